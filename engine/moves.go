@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"slices"
+
 	"conclave/engine/door"
 	"conclave/engine/internal/moves"
 	"conclave/engine/view"
@@ -109,7 +111,17 @@ func (c *Chooser) SeedForTails() (seed uint64, err error) {
 // tries every order need not put it off.
 func (c *Chooser) Alone(p *Prospect) []Move {
 	defer c.enter().Unlock()
-	return moves.Alone(&c.clock, p)
+	return slices.Collect(func(yield func(Move) bool) { moves.Alone(&c.clock, p, yield) })
+}
+
+// FirstAlone is the first move of Alone, if there is one.
+func (c *Chooser) FirstAlone(p *Prospect) (first Move, found bool) {
+	defer c.enter().Unlock()
+	moves.Alone(&c.clock, p, func(m Move) bool {
+		first, found = m, true
+		return false
+	})
+	return first, found
 }
 
 // SaysAlone is Alone of a statement in an open transaction that has no other under way.

@@ -18,8 +18,8 @@ func (y *player) lone() (ch choice, found bool) {
 			return choice{kind: say, thread: uint8(i)}, true
 		}
 	}
-	if moves := y.cluster.Chooser().Alone(p); len(moves) > 0 {
-		return choiceOf(moves[0]), true
+	if m, found := y.cluster.Chooser().FirstAlone(p); found {
+		return choiceOf(m), true
 	}
 	return ch, false
 }
@@ -75,6 +75,7 @@ type foreseen struct {
 }
 
 func (st *step) foresee() {
+	st.KeepText()
 	st.op, st.onData = session.OpOf(st.Node)
 	st.claim.From, st.claim.To = st.op.Key, st.op.Key+"\x00"
 	st.claim.Writes = st.op.Kind != engine.OpGet

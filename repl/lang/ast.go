@@ -22,6 +22,9 @@ type Statement struct {
 	written string
 }
 
+// KeepText has the statement keep its canonical text, for who runs it many times.
+func (s *Statement) KeepText() { s.written = s.Canonical() }
+
 // Canonical is the statement's canonical text, without the session prefix, and "" for one that
 // did not parse. It is for reading back. A SAY may hold raw bidi marks, so whoever prints the text
 // passes it through Escape, which changes nothing else in it.

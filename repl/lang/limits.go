@@ -30,7 +30,14 @@ func CheckLimits(s Stmt) string {
 	case Get:
 		l.key(s.Key)
 		return l.message
-	case limited:
+	}
+	return checkAll(s)
+}
+
+// checkAll is CheckLimits of any statement. It allocates, for its limits pass an interface.
+func checkAll(s Stmt) string {
+	var l limits
+	if s, is := s.(limited); is {
 		s.limits(&l)
 	}
 	if r := RowOf(s); len(r.leaves) > 0 {

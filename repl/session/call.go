@@ -131,9 +131,11 @@ func (s *Sessions) Drain(emit func(*Result)) {
 		emit(&w.result)
 	}
 	for _, c := range s.clients {
+		if c.own != nil {
+			*c.own, s.spare = call{}, c.own
+		}
 		c.last, c.own, c.open = nil, nil, nil
 	}
-	s.spare = nil
 }
 
 // perform lets a statement do what it does, and says besides what has come of a KILL ... AT and

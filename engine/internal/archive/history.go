@@ -98,7 +98,7 @@ func (a *Archive) AppendHistory(b []byte) []byte {
 	b = a.World.Shared.Directory.AppendState(a.World.Chronicle.AppendTo(b))
 	for _, n := range a.World.Nodes[1:] {
 		b = append(b, byte(n.State))
-		for _, r := range n.States() {
+		for r := range n.States {
 			b = codec.AppendUint(codec.AppendString(b, r.Span.Lo), uint64(r.Cut()))
 			for _, t := range r.InDoubt() {
 				b = codec.AppendUint(b, uint64(t.Txn))

@@ -21,7 +21,14 @@ const leafLines = 256
 
 type leaf struct {
 	number int
-	lines  [leafLines]told
+	lines  []told // the first leaf has only those that were asked for: most runs are short
+}
+
+func (f *leaf) line(i base.TxnID) *told {
+	for int(i) >= len(f.lines) {
+		f.lines = append(f.lines, told{})
+	}
+	return &f.lines[i]
 }
 
 type told struct {
@@ -39,7 +46,7 @@ func (l *outcomes) line(id base.TxnID) *told {
 	number := int(id / leafLines)
 	for _, f := range l.unfolded {
 		if f.number == number {
-			return &f.lines[id%leafLines]
+			return f.line(id % leafLines)
 		}
 	}
 	if number >= l.folded.End() {
@@ -47,7 +54,7 @@ func (l *outcomes) line(id base.TxnID) *told {
 	}
 	f := l.unfold(number)
 	l.unfolded = append(l.unfolded, f)
-	return &f.lines[id%leafLines]
+	return f.line(id % leafLines)
 }
 
 // read is the line of a transaction, for one who only looks.
@@ -58,10 +65,10 @@ func (l *outcomes) read(id base.TxnID) told {
 	number := int(id / leafLines)
 	for _, f := range l.unfolded {
 		if f.number == number {
-			return f.lines[id%leafLines]
+			return *f.line(id % leafLines)
 		}
 	}
-	return l.unfold(number).lines[id%leafLines]
+	return *l.unfold(number).line(id % leafLines)
 }
 
 // fold folds up all leaves: a new one is begun.
@@ -79,7 +86,8 @@ func (l *outcomes) fold() {
 
 func (f *leaf) fold(b []byte) []byte {
 	near := uint64(0)
-	for _, t := range &f.lines {
+	for i := range base.TxnID(leafLines) {
+		t := f.line(i)
 		b = appendNear(append(b, byte(t.phases)<<4|byte(t.how)), uint64(t.start), near)
 		near = uint64(t.start)
 		b = appendNear(b, uint64(t.commit), near)
@@ -90,13 +98,16 @@ func (f *leaf) fold(b []byte) []byte {
 // unfold is a leaf of its own: an empty one where nothing was folded up yet.
 func (l *outcomes) unfold(number int) *leaf {
 	f := &leaf{number: number}
+	if number > 0 {
+		f.lines = make([]told, leafLines)
+	}
 	if number >= l.folded.End() {
 		return f
 	}
 	d := codec.NewDecoder(l.folded.At(number))
 	near := uint64(0)
-	for i := range f.lines {
-		t, head := &f.lines[i], d.Byte()
+	for i := range base.TxnID(leafLines) {
+		t, head := f.line(i), d.Byte()
 		near = readNear(d, near)
 		t.start, t.commit = base.TS(near), base.TS(readNear(d, near))
 		t.phases, t.how = int8(head>>4), check.Answer(head&15)

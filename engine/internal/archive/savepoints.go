@@ -17,7 +17,7 @@ func (s *Story) savepoint(op *txn.Op) []check.Op {
 	if s.points == nil {
 		s.points = new(txn.Savepoints)
 	}
-	ops := s.txn.Ops
+	ops := s.txn().Ops
 	at, found := s.points.Do(op, len(ops))
 	if !found || op.Kind != view.OpRollbackTo {
 		return ops

@@ -148,7 +148,7 @@ func (ev *evidence) lookIn(n *node.Node, id base.TxnID) {
 			ev.active = true
 		}
 	}
-	for _, r := range n.States() {
+	for r := range n.States {
 		if ts, did, known := r.Outcome(id); known && did {
 			ev.committed, ev.commitTS = true, ts
 		} else if known {

@@ -49,10 +49,12 @@ var checkLevels = [...]check.Level{
 
 // Story is what the client of an open transaction has seen so far. The zero one is not kept.
 type Story struct {
-	txn     *check.Txn
-	chapter *chapter        // where that stands
+	chapter *chapter
+	place   int             // in the chapter
 	points  *txn.Savepoints // places among its operations; nil before the first
 }
+
+func (s *Story) txn() *check.Txn { return &s.chapter.live[s.place] }
 
 // Kept reports whether somebody wants to know it.
 func (s *Story) Kept() bool { return s.chapter != nil && !s.chapter.gone }
@@ -60,7 +62,7 @@ func (s *Story) Kept() bool { return s.chapter != nil && !s.chapter.gone }
 // SetLevel says that the client has chosen another isolation level.
 func (s *Story) SetLevel(level base.Isolation) {
 	if s.Kept() {
-		s.txn.Level = checkLevels[level]
+		s.txn().Level = checkLevels[level]
 	}
 }
 
@@ -75,12 +77,12 @@ func (k *keeper) begins(t *txn.Txn) Story {
 	k.moments++
 	k.count++
 	c := k.chapters[len(k.chapters)-1]
-	c.live = c.live[:len(c.live)+1]
+	c.live = slices.Grow(c.live, 1)[:len(c.live)+1]
 	c.open++
 	s := &c.live[len(c.live)-1] // it is zero, but for the room that Ops has
 	s.ID, s.Level, s.Start = uint64(t.ID), checkLevels[t.Isolation], uint64(t.Snapshot())
 	s.Began = k.moments
-	return Story{txn: s, chapter: c}
+	return Story{chapter: c, place: len(c.live) - 1}
 }
 
 // turn begins a chapter.
@@ -98,7 +100,7 @@ func (k *keeper) turn(first uint64) {
 	}
 	clear(k.full[len(kept):])
 	k.full = kept
-	if k.room == nil {
+	if k.room == nil && k.count > 0 { // the first chapter grows: most runs are short
 		k.room = make([]check.Txn, chapterStories)
 	}
 	k.chapters = append(k.chapters, &chapter{live: k.room[:0], first: first, began: k.moments})
@@ -204,7 +206,7 @@ func (s *Story) Hears(op *txn.Op, reply *txn.Reply, snapshot base.TS) {
 	default:
 		return
 	}
-	ops, at := s.txn.Ops, uint64(snapshot)
+	ops, at := s.txn().Ops, uint64(snapshot)
 	switch op.Kind {
 	case view.OpGet:
 		if reply.Found || op.IfLocked != view.SkipLocked {
@@ -235,7 +237,7 @@ func (s *Story) Hears(op *txn.Op, reply *txn.Reply, snapshot base.TS) {
 		}
 		ops = append(ops, readOf(op.Key, reply.Saw, at), wrote)
 	}
-	s.txn.Ops = ops
+	s.txn().Ops = ops
 }
 
 func readOf(key string, v base.Version, at uint64) check.Op {
@@ -263,7 +265,8 @@ func (k *keeper) ends(s *Story, how check.Answer, ts base.TS) {
 	if s.Kept() {
 		s.chapter.open--
 		k.moments++
-		s.txn.Answer, s.txn.Commit, s.txn.Ended = how, uint64(ts), k.moments
+		t := s.txn()
+		t.Answer, t.Commit, t.Ended = how, uint64(ts), k.moments
 	}
 	*s = Story{} // its room will be another's
 }

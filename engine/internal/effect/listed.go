@@ -16,7 +16,7 @@ type listed List
 func (l *List) add(k Kind) *Effect {
 	n := len(l.Effects)
 	if n == cap(l.Effects) {
-		l.Effects = slices.Grow(l.Effects, 16)
+		l.Effects = slices.Grow(l.Effects, 8)
 	}
 	l.Effects = l.Effects[:n+1]
 	l.Lists()

@@ -21,17 +21,17 @@ func inside(c *clock.Clock, p *view.Prospect) independent.Prospect {
 	return n
 }
 
-// Alone lists the moves that are one transaction's affair: whatever else can happen before such a
+// Alone yields the moves that are one transaction's affair: whatever else can happen before such a
 // move, it can be made all the same, and it makes no difference which of them is first. So who
 // tries every order need not put it off.
-func Alone(c *clock.Clock, p *view.Prospect) (moves []view.Move) {
+func Alone(c *clock.Clock, p *view.Prospect, yield func(view.Move) bool) {
 	n := inside(c, p)
 	for _, e := range c.World.Sim.PendingIn(make([]*sim.Event, 2*base.Few)) {
-		if c.World.Alone(e, n) && !(e.Kind == sim.Deliver && c.World.Dead(e.To, e.Msg)) {
-			moves = append(moves, moveOf(e))
+		dead := e.Kind == sim.Deliver && c.World.Dead(e.To, e.Msg)
+		if !dead && c.World.Alone(e, n) && !yield(moveOf(e)) {
+			return
 		}
 	}
-	return moves
 }
 
 // SaysAlone is Alone of a data operation that a client may say; of COMMIT where op is nil.

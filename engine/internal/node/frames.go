@@ -40,7 +40,7 @@ type frame struct {
 // stands; the rest is what the frame before has left there.
 func (w *World) push(what work, n *Node) *frame {
 	if len(w.frames) == cap(w.frames) {
-		w.frames = slices.Grow(w.frames, 16)
+		w.frames = slices.Grow(w.frames, 8)
 	}
 	w.frames = w.frames[:len(w.frames)+1]
 	f := &w.frames[len(w.frames)-1]

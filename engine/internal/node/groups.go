@@ -239,17 +239,18 @@ func (w *World) Leader(id base.RangeID) (leader base.NodeID) {
 	return leader
 }
 
-// States are the plain replicas on the node, and what its copies have committed.
-func (n *Node) States() (list []*replica.Replica) {
+// States yields the plain replicas on the node, and what its copies have committed.
+func (n *Node) States(yield func(*replica.Replica) bool) {
 	for _, h := range n.replicas {
-		list = append(list, h.replica)
-	}
-	for _, h := range n.copies {
-		if r := h.copy.State(); r != nil {
-			list = append(list, r)
+		if !yield(h.replica) {
+			return
 		}
 	}
-	return list
+	for _, h := range n.copies {
+		if r := h.copy.State(); r != nil && !yield(r) {
+			return
+		}
+	}
 }
 
 // TakeElected lists the ranges whose leaders have changed since it was last asked.

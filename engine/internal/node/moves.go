@@ -53,7 +53,7 @@ func (w *World) Overdue() []TimerName {
 		} else if h.replica != nil {
 			id := base.TxnID(e.Arg)
 			overdue = h.replica.Helps(e.Word, id, w.around(h, id, talk))
-			d, _ := doubtAt(h.replica, id)
+			d, _ := h.replica.Doubt(id)
 			early = d.Terminates && d.Open
 		} else {
 			overdue = w.unanswered(h.coordinator, e, talk)
@@ -164,12 +164,8 @@ func (w *World) around(h *host, id base.TxnID, talk []talking) (a replica.Around
 			a.Spoken, a.Asked = true, a.Asked || t.question
 		}
 	}
-	at, others := base.NodeID(0), []base.Addr(nil)
-	for _, d := range r.InDoubt() {
-		if d.Txn == id {
-			at, others = d.Coordinator, d.Others
-		}
-	}
+	doubt, _ := r.Doubt(id)
+	at := doubt.Coordinator
 	if at == 0 {
 		at = r.LockerNode(id)
 	}
@@ -182,25 +178,16 @@ func (w *World) around(h *host, id base.TxnID, talk []talking) (a replica.Around
 		a.Known = true
 		a.Missed = slices.Contains(c.coordinator.Missing(), r.ID)
 	}
-	for _, o := range others {
+	for _, o := range doubt.Others {
 		peer := w.host(o.Range)
 		if peer == nil || !reaches(peer.node.ID) {
 			a.Away = true
 			continue
 		}
-		d, inDoubt := doubtAt(peer.replica, id)
+		d, inDoubt := peer.replica.Doubt(id)
 		a.Told, a.Led = a.Told || !inDoubt, a.Led || d.Open
 	}
 	return a
-}
-
-func doubtAt(r *replica.Replica, id base.TxnID) (d replica.Doubt, inDoubt bool) {
-	for _, d := range r.InDoubt() {
-		if d.Txn == id {
-			return d, true
-		}
-	}
-	return d, false
 }
 
 // unanswered reports whether what a coordinator's timer waits for cannot come any more.

@@ -82,26 +82,38 @@ type Doubt struct {
 func (r *Replica) InDoubt() []Doubt {
 	var list []Doubt
 	for _, t := range r.prepared() {
-		d := Doubt{
-			Txn: t.id, Start: t.start, Coordinator: t.coordinator, Blocked: t.doubt.stage == blocked,
-		}
-		if d.Asks = t.doubt.stage.String(); t.leads() {
-			d.Asks = "leading"
-		}
-		d.Open = t.doubt.stage == askingCoordinator || t.doubt.stage == askingPeers
-		d.Terminates, d.Precommit = t.protocol == base.ThreePhase, t.precommitTS
-		d.WasDown = t.ending.wasDown
-		if t.protocol == base.Anchored {
-			d.Anchor = t.anchor()
-		}
-		for _, a := range t.prepare.Participants {
-			if a.Range != r.ID {
-				d.Others = append(d.Others, a)
-			}
-		}
-		list = append(list, d)
+		list = append(list, r.doubtOf(t))
 	}
 	return list
+}
+
+// Doubt tells of one transaction, if it is in doubt here.
+func (r *Replica) Doubt(id base.TxnID) (d Doubt, inDoubt bool) {
+	if t := r.txns.Get(id); t != nil && t.phase == prepared {
+		return r.doubtOf(t), true
+	}
+	return d, false
+}
+
+func (r *Replica) doubtOf(t *txn) Doubt {
+	d := Doubt{
+		Txn: t.id, Start: t.start, Coordinator: t.coordinator, Blocked: t.doubt.stage == blocked,
+	}
+	if d.Asks = t.doubt.stage.String(); t.leads() {
+		d.Asks = "leading"
+	}
+	d.Open = t.doubt.stage == askingCoordinator || t.doubt.stage == askingPeers
+	d.Terminates, d.Precommit = t.protocol == base.ThreePhase, t.precommitTS
+	d.WasDown = t.ending.wasDown
+	if t.protocol == base.Anchored {
+		d.Anchor = t.anchor()
+	}
+	for _, a := range t.prepare.Participants {
+		if a.Range != r.ID {
+			d.Others = append(d.Others, a)
+		}
+	}
+	return d
 }
 
 // Outcome is what the table says of a transaction: whether it committed, and when; known is false

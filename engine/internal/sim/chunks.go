@@ -5,7 +5,7 @@ package sim
 const (
 	chunkBits  = 18
 	chunkSize  = 1 << chunkBits
-	firstChunk = 1 << 9
+	firstChunk = 1 << 7
 )
 
 // Chunks are those that the files of a cluster have given back, for the next ones: a log and its
