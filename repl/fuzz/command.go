@@ -68,9 +68,6 @@ type fuzzing struct {
 	subject     string
 }
 
-// shrinkFor is how long a failure is made shorter, at most.
-const shrinkFor = 60 * time.Second
-
 func (f *fuzzing) run(o *repl.Options) int {
 	only := subjectNamed(f.subject)
 	if only == nil && f.subject != "" {
@@ -130,7 +127,7 @@ func (f *fuzzing) tell(o *repl.Options, p *performance) {
 	if p.differs || found.kind == "endless" {
 		return // no script shows it, or none that ends
 	}
-	lines, plays := shrink(p.play, found.kind, shrinkFor)
+	lines, plays := shrink(p.play, found.kind)
 	name := f.out
 	if name == "" {
 		name = fmt.Sprintf("fuzz-%d.kv", p.seed)

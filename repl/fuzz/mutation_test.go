@@ -69,7 +69,7 @@ func search(t *testing.T, m enginetest.Mistake) {
 			first = seed - *from + 1
 		}
 		tries++
-		lines, plays := shrink(p, f.kind, 20*time.Second)
+		lines, plays := shrink(p, f.kind)
 		t.Logf("seed %d: %s: %d lines of %d in %d plays", seed, f.says, len(lines), len(p.lines), plays)
 		both := excusesOf(lines)
 		lift()

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"conclave/repl/session"
 )
@@ -20,16 +19,20 @@ import (
 type shrinking struct {
 	about  *subject
 	kind   string
-	until  time.Time
+	work   int             // so far, as mostWork counts it
 	whole  bool            // a play ends with an end of its own
 	blind  bool            // the failure shows without the trace, which takes half the time of a play
 	passed map[string]bool // scripts that were tried in vain
 	plays  int
 }
 
-// shrink is the shortest script that fails as p does. It takes as long as it may.
-func shrink(p *play, kind string, budget time.Duration) (lines []string, plays int) {
-	s := &shrinking{about: p.subject, kind: kind, until: time.Now().Add(budget)}
+// mostWork bounds a shrinking to about a minute: so many lines and events in all its plays. No clock
+// is asked, so a seed gives the same script on every machine.
+const mostWork = 5_000_000
+
+// shrink is the shortest script that fails as p does.
+func shrink(p *play, kind string) (lines []string, plays int) {
+	s := &shrinking{about: p.subject, kind: kind}
 	lines = slices.Clone(p.lines)
 	if s.whole = p.ending > 0; s.whole {
 		lines = lines[:p.ending]
@@ -93,13 +96,17 @@ func (p *play) has(kind string) bool {
 
 func (s *shrinking) fails(lines []string) bool {
 	text := strings.Join(lines, "\n")
-	if s.passed[text] || !time.Now().Before(s.until) {
+	if s.passed[text] || s.work >= mostWork {
 		return false
 	}
 	if s.passed == nil {
 		s.passed = map[string]bool{}
 	}
-	s.passed[text] = !s.run(lines).has(s.kind)
+	p := s.run(lines)
+	if s.work += len(p.lines); !p.dead {
+		s.work += int(p.Cluster().Tally().Events)
+	}
+	s.passed[text] = !p.has(s.kind)
 	return !s.passed[text]
 }
 

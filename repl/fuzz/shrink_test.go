@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"conclave/engine/enginetest"
 )
@@ -19,8 +18,8 @@ func TestNoLineThatShowsAMistakeCanBeSpared(t *testing.T) {
 		if f == nil || !strings.HasPrefix(f.kind, "CHECK ") {
 			continue
 		}
-		lines, _ := shrink(p, f.kind, time.Minute)
-		s := &shrinking{about: general, kind: f.kind, until: time.Now().Add(time.Minute)}
+		lines, _ := shrink(p, f.kind)
+		s := &shrinking{about: general, kind: f.kind}
 		if !s.fails(lines) {
 			t.Fatalf("it fails no more in %s:\n%s", f.kind, strings.Join(lines, "\n"))
 		}
