@@ -51,18 +51,18 @@ func crashAt(point, name string, seed uint64) (f field) {
 	r := play(name, Script{Stmts: stmts}, session.Config{Seed: seed}, func() bool { return false })
 	f.reached = len(r.unfired) == 0
 	for _, a := range r.answers {
-		key, reads := strings.CutPrefix(a.statement, "GET ")
+		get, reads := a.stmt.(lang.Get)
 		switch {
 		case a.statement == "COMMIT":
 			f.client = strings.TrimPrefix(a.does, "answers ")
-		case !reads, strings.HasPrefix(a.does, "answers old"):
-		case strings.HasPrefix(a.does, "answers new"):
-			f.fresh = append(f.fresh, key)
+		case !reads, a.value == "old":
+		case a.value == "new":
+			f.fresh = append(f.fresh, get.Key)
 		default:
 			f.failed = a.statement + " " + a.does
 		}
 		if reads && a.held {
-			f.waits = append(f.waits, key)
+			f.waits = append(f.waits, get.Key)
 		}
 	}
 	return f

@@ -27,6 +27,8 @@ type (
 // answer is what became of a statement.
 type answer struct {
 	turn
+	stmt  lang.Stmt
+	value string // that it has answered
 	does  string // as it goes on behind the statement in a sentence: "commits", "answers 3"
 	held  bool   // it has waited for another transaction
 	began time.Duration
@@ -34,6 +36,7 @@ type answer struct {
 
 // take takes a result of the statement. To wait for STEP is no difference between protocols.
 func (a *answer) take(r *session.Result) {
+	a.value = r.Value.S
 	switch {
 	case r.Status == session.Waiting:
 		a.does, a.held = stillWaiting, r.WaitsFor.Reason != "step" && r.WaitsFor.Reason != "break"

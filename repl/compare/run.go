@@ -216,7 +216,7 @@ func (r *run) excludes(res *session.Result) bool {
 func (r *run) asked(res *session.Result) *answer {
 	at := place{res.File, res.Line, res.Session, res.Statement}
 	r.times[at]++
-	a := &answer{turn: turn{at, r.times[at]}, began: r.began}
+	a := &answer{turn: turn{at, r.times[at]}, stmt: res.Stmt, began: r.began}
 	if res.By != "" || res.Resumed { // it did not begin with the statement under way
 		a.began = res.Time
 	}
@@ -227,15 +227,12 @@ func (r *run) asked(res *session.Result) *answer {
 	return a
 }
 
-// writes are the first words of statements that change data.
-var writes = strings.Fields("PUT DELETE CPUT INCR IMPORT MSET INSERT UPDATE UPSERT CREATE DROP")
-
 // tally counts how a COMMIT, or a write outside of a transaction, was answered.
 func (r *run) tally(res *session.Result) {
-	word, _, _ := strings.Cut(res.Statement, " ")
+	row := lang.RowOf(res.Stmt)
 	alone := res.HasAuto || res.Error != nil && r.s.TxnOf(res.Session) == 0
 	switch {
-	case word != "COMMIT" && !(alone && slices.Contains(writes, word)):
+	case row.Word != "COMMIT" && !(alone && row.Does.Has(lang.Alters)):
 	case res.Error == nil, res.Outcome == "committed": // also where it breaks an INVARIANT
 		r.committed++
 	case res.Error.Code == "OUTCOME_UNKNOWN":

@@ -46,6 +46,7 @@ const (
 
 	Begins  // a transaction: not where the session waits, nor in a transaction that has failed
 	Works   // in a transaction, or as one: the same
+	Alters  // data, or tables
 	Ends    // a transaction: not where the session waits
 	Asks    // it waits for what nodes ask one another, and belongs to no transaction
 	Unsaved // SAVE leaves it out: it did nothing, or what stands in the script as well

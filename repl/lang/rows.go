@@ -15,11 +15,11 @@ var dataRows = []Row{
 			"FOR SHARE the shared one. Where that would wait, NOWAIT answers LOCKED, and SKIP LOCKED " +
 			"no value.",
 		Example: "PUT bob 10; GET bob => 10"},
-	{Form: "PUT key value", Stmt: Put{}, Does: Works | Steps | Portable,
+	{Form: "PUT key value", Stmt: Put{}, Does: Works | Alters | Steps | Portable,
 		Text: "Writes a value. In a transaction others see it after COMMIT; outside one it " +
 			"commits at once. A value with white space needs quotes.",
 		Example: `PUT bob "10 coins"`},
-	{Form: "DELETE key", Also: "DEL", Stmt: Delete{}, Does: Works | Steps | Portable,
+	{Form: "DELETE key", Also: "DEL", Stmt: Delete{}, Does: Works | Alters | Steps | Portable,
 		Text:    "Removes the value of a key. DEL is the same.",
 		Example: "PUT bob 10; DELETE bob; GET bob => NIL"},
 	{Form: "SCAN [from [to]] [LIMIT n]" + lockingForm + "\nSCAN PREFIX p [LIMIT n]" + lockingForm,
@@ -29,11 +29,11 @@ var dataRows = []Row{
 			"returned, as in GET. SKIP LOCKED leaves out the keys that it would wait for: with LIMIT 1, " +
 			"under READ COMMITTED, that is a job queue.",
 		Example: "PUT ann 5; PUT bob 10; SCAN a j LIMIT 10 => ann=5 bob=10"},
-	{Form: "CPUT key expected new", Stmt: CPut{}, Does: Works | Steps | Portable,
+	{Form: "CPUT key expected new", Stmt: CPut{}, Does: Works | Alters | Steps | Portable,
 		Text: "Writes the new value only if the key has the expected one; if not, the error is " +
 			"CONDITION_FAILED. NIL on either side stands for no value. Answers the new value.",
 		Example: "CPUT bob NIL 10 => 10"},
-	{Form: "INCR key [by]", Stmt: Incr{}, Does: Works | Steps | Portable,
+	{Form: "INCR key [by]", Stmt: Incr{}, Does: Works | Alters | Steps | Portable,
 		Text: "Adds to a 64-bit whole number, writes the sum and answers it. No value counts as " +
 			"0; if `by` is left out, 1 is added.",
 		Example: "INCR bob -3 => -3"},
@@ -91,7 +91,7 @@ var dataRows = []Row{
 		Text: "Reads several keys in one transaction, and answers the pairs of those that have a " +
 			"value, in the order in which they were named.",
 		Example: "PUT ann 5; PUT zoe 9; MGET zoe bob ann => zoe=9 ann=5"},
-	{Form: "MSET key value [key value ...]", Stmt: MSet{}, Does: Works | Steps | Portable,
+	{Form: "MSET key value [key value ...]", Stmt: MSet{}, Does: Works | Alters | Steps | Portable,
 		Text:    "Writes several keys in one transaction: all of them, or none.",
 		Example: "MSET ann 5 zoe 9; SCAN => ann=5 zoe=9"},
 	{Form: "EXISTS key ...", Stmt: Exists{}, Does: Works | Steps | Portable,

@@ -190,7 +190,7 @@ var restRows = []Row{
 			"file that says SOURCE.",
 		Example: "SOURCE accounts.kv"},
 	{Form: "IMPORT file [INTO table] [PREFIX p] [HEADER ON|OFF] [SEPARATOR s] [ENCODING name]",
-		Stmt: Import{}, Does: Works | Portable,
+		Stmt: Import{}, Does: Works | Alters | Portable,
 		Text: "Writes the keys and values of a table, as spreadsheets save it (CSV), in one " +
 			"transaction: the open one, or one of its own. Of two columns the first has the keys. Of " +
 			"more, the value of each cell gets the key row/column, by the first cell of its row and the " +

@@ -22,14 +22,15 @@ const exampleTable = "CREATE TABLE t (name TEXT PRIMARY KEY, n INT);\n"
 
 var sqlRows = []Row{
 	{Form: "CREATE TABLE t (column type [rule ...], ...) [LAYOUT ROWS|COLUMNS]\n" +
-		"CREATE [UNIQUE] INDEX i ON t (column, ...)", Stmt: Create{}, Does: Works | Portable,
+		"CREATE [UNIQUE] INDEX i ON t (column, ...)",
+		Stmt: Create{}, Does: Works | Alters | Portable,
 		Words: []string{"TABLE", "LAYOUT", "PRIMARY"},
 		Text: "Makes a table or an index. The types are INT, TEXT and BOOL. The rules are PRIMARY KEY, " +
 			"NOT NULL, DEFAULT v and CHECK (e); a key of several columns comes after them all, as " +
 			"PRIMARY KEY (a, b). A row is one key; with LAYOUT COLUMNS each of its columns is.",
 		Example: exampleTable + "CREATE INDEX by_n ON t (n); RANGES"},
 	{Form: "INSERT INTO t [(columns)] VALUES (...), ...",
-		Stmt: Insert{}, Does: Works | Steps | Portable,
+		Stmt: Insert{}, Does: Works | Alters | Steps | Portable,
 		Text:    "Adds rows, all of them or none, and answers how many.",
 		Example: exampleTable + "INSERT INTO t VALUES ('bob', 10), ('zoe', 5); GET t/bob => n=10"},
 	{Form: "SELECT * | e [AS name], ... FROM t [WHERE e] [GROUP BY c, ...] [ORDER BY e [DESC], ...] " +
@@ -39,13 +40,14 @@ var sqlRows = []Row{
 			"aggregates are COUNT, SUM, MIN, MAX and AVG. FOR UPDATE and FOR SHARE lock the rows; " +
 			"NOWAIT or SKIP LOCKED may follow.",
 		Example: exampleTable + "SELECT COUNT(*) FROM t WHERE name LIKE 'b%' => 0"},
-	{Form: "UPDATE t SET column = e, ... [WHERE e]", Stmt: Update{}, Does: Works | Steps | Portable,
+	{Form: "UPDATE t SET column = e, ... [WHERE e]",
+		Stmt: Update{}, Does: Works | Alters | Steps | Portable,
 		Text:    "Changes rows, all of them or none, and answers how many.",
 		Example: exampleTable + "UPDATE t SET n = n + 1 WHERE name = 'bob' => 0"},
-	{Form: "DELETE FROM t [WHERE e]", Stmt: DeleteFrom{}, Does: Works | Steps | Portable,
+	{Form: "DELETE FROM t [WHERE e]", Stmt: DeleteFrom{}, Does: Works | Alters | Steps | Portable,
 		Text:    "Removes rows, and answers how many.",
 		Example: exampleTable + "DELETE FROM t WHERE n IS NULL => 0"},
-	{Form: "DROP TABLE t\nDROP INDEX i", Stmt: DropTable{}, Does: Works | Steps | Portable,
+	{Form: "DROP TABLE t\nDROP INDEX i", Stmt: DropTable{}, Does: Works | Alters | Steps | Portable,
 		Text:    "Removes a table with its rows and indexes, or an index.",
 		Example: exampleTable + "DROP TABLE t; TABLES => EMPTY"},
 	{Form: "EXPLAIN statement", Stmt: Explain{}, Does: Looks | Portable,
