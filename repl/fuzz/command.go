@@ -121,9 +121,7 @@ func (f *fuzzing) tell(o *repl.Options, p *performance) {
 	}
 	found := p.play.best()
 	fmt.Fprintf(o.Stdout, "FAIL %s\n     %s: %s\n", repeat, found.kind, lang.Escape(found.says))
-	if len(p.play.stack) > 0 {
-		fmt.Fprintf(o.Stderr, "%s\n", lang.Escape(string(p.play.stack)))
-	}
+	fmt.Fprintf(o.Stderr, "%s", p.play.stack) // of a panic; no key or value stands in it
 	if p.differs || found.kind == "endless" {
 		return // no script shows it, or none that ends
 	}
