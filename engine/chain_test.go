@@ -41,6 +41,63 @@ func TestAChainOfWaitersIsNotFollowedForEachOfThem(t *testing.T) {
 	}
 }
 
+// Each reader of a prepared key makes its node ask again. Not all the others hear of that, but all
+// hear when the answer changes (P5).
+func TestALongQueueHearsOnlyNews(t *testing.T) {
+	messages := func(n int) int64 {
+		c := enginetest.Cluster(t, engine.Options{})
+		prepare(t, c, "1")
+		var readers []*engine.Ticket
+		read := func() {
+			txn, _ := c.Begin(engine.TxnOptions{Node: "n3"})
+			readers = append(readers, txn.Submit(engine.Op{Kind: engine.OpGet, Key: "k1"}))
+			c.Settle(readers[len(readers)-1])
+		}
+		for range n {
+			read()
+		}
+		c.Kill("n1")
+		read()
+		for i, k := range readers {
+			if w, _ := k.Waits(); w.Reason != "indoubt" {
+				t.Fatalf("reader %d of %d has heard %+v", i, n, w)
+			}
+		}
+		return c.Tally().Messages
+	}
+	if few, many := messages(100), messages(400); many > 5*few {
+		t.Errorf("100 readers take %d messages, 400 take %d", few, many)
+	}
+}
+
+// prepare leaves a transaction of n1 prepared on n2 and n3.
+func prepare(t *testing.T, c *engine.Cluster, name string) {
+	txn, _ := c.Begin(engine.TxnOptions{})
+	txn.Put("k"+name, "1")
+	txn.Put("z"+name, "1")
+	if err := txn.Prepare(name); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestTheLogIsNotReadAgainForEachDoubt(t *testing.T) {
+	allocations := func(n int) float64 {
+		c := enginetest.Cluster(t, engine.Options{})
+		for i := range n {
+			prepare(t, c, fmt.Sprint(i))
+		}
+		for i, d := range c.Doubts()[:n] {
+			if d.LSN != uint64(i+1) || d.Verdict != "undecided" {
+				t.Fatalf("doubt %d is %+v", i, d)
+			}
+		}
+		return testing.AllocsPerRun(1, func() { c.Doubts() })
+	}
+	if few, many := allocations(30), allocations(300); many > 15*few {
+		t.Errorf("30 doubts take %.0f allocations, 300 take %.0f", few, many)
+	}
+}
+
 // Transactions that wait for each other in a circle lose one of them as soon as the messages have
 // come, and not after a timeout: whoever comes last, and if all come at once.
 func TestACircleIsFoundAtOnce(t *testing.T) {

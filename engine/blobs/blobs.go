@@ -107,6 +107,17 @@ func (p *page) start(i int) uint32 {
 	return p.ends[i-1]
 }
 
+// Backward yields each one with its index, newest first.
+func (l *List) Backward(yield func(int, []byte) bool) {
+	for i := l.end - 1; i >= l.first; {
+		for p, at := l.find(i); at >= 0 && i >= l.first; at, i = at-1, i-1 {
+			if !yield(i, p.text[p.start(at):p.ends[at]:p.ends[at]]) {
+				return
+			}
+		}
+	}
+}
+
 // find is the page of an index, and where it stands there.
 func (l *List) find(i int) (p *page, at int) {
 	k := len(l.pages) - 1

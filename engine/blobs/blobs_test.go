@@ -62,6 +62,15 @@ func (k *known) check(t *rapid.T) {
 	if l.First() != k.first || l.Len() != len(got) || !slices.Equal(got, k.all[k.first:]) {
 		t.Fatalf("from %d on there are %d, and not from %d on %d", l.First(), len(got), k.first, len(k.all)-k.first)
 	}
+	next := l.End()
+	for i, b := range l.Backward {
+		if next--; i != next || string(b) != k.all[i] {
+			t.Fatalf("backward, %d is %q, in the place of %d", i, b, next)
+		}
+	}
+	if next != k.first {
+		t.Fatalf("backward, it ends at %d, not at %d", next, k.first)
+	}
 	if l.Bytes() < least || len(k.all) > 0 && l.Bytes() > least+2*(fullText+1000) {
 		t.Fatalf("%d of %d bytes take %d", len(got), least, l.Bytes())
 	}

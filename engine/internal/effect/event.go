@@ -42,7 +42,7 @@ func (e *Event) Says() base.Facts {
 	case e.Record != nil:
 		f = wal.Facts(e.Record)
 	case whats[e.What].says != nil:
-		f.Text = whats[e.What].says(&f)
+		f.Text = whats[e.What].says(&e.Facts)
 	}
 	return f
 }

@@ -92,11 +92,12 @@ func coordinates(c *clock.Clock, n *node.Node) (parts []view.Part) {
 
 // takesPart is where the node takes part: what is prepared, what waits, and who holds locks.
 func takesPart(c *clock.Clock, n *node.Node) (parts []view.Part) {
+	since := preparedSince(c, n)
 	for _, r := range n.Replicas() {
 		for _, d := range r.InDoubt() {
 			parts = append(parts, view.Part{
 				Txn: uint64(d.Txn), Phase: "prepared", Stage: d.Asks, Home: d.Coordinator.String(),
-				Since: preparedSince(c, n.ID, d.Txn), CommitTS: uint64(d.Precommit),
+				Since: since[d.Txn], CommitTS: uint64(d.Precommit),
 			})
 		}
 		for _, w := range r.Waits() {

@@ -13,16 +13,16 @@ func Trace(c *clock.Clock, n int) []view.Trace {
 	if c.World.Recorder == nil {
 		return nil
 	}
-	if n <= 0 {
-		n = int(c.World.Recorder.Total())
+	if kept := c.World.Recorder.Len(); n <= 0 || n > kept {
+		n = kept
 	}
-	entries := c.World.Recorder.Last(n)
-	first := c.World.Recorder.Total() - uint64(len(entries)) + 1
-	views := make([]view.Trace, len(entries))
-	for i := range entries {
-		views[i] = traceView(&entries[i])
-		views[i].Seq = first + uint64(i)
-	}
+	views, first := make([]view.Trace, n), c.World.Recorder.Total()-uint64(n)+1
+	c.World.Recorder.Backward(nil, func(e *effect.Event) bool {
+		n--
+		views[n] = traceView(e)
+		views[n].Seq = first + uint64(n)
+		return n > 0
+	})
 	return views
 }
 
@@ -73,7 +73,7 @@ func TraceOf(c *clock.Clock, txn uint64) []view.Trace {
 	}
 	var views []view.Trace
 	seq := c.World.Recorder.Total()
-	c.World.Recorder.Backward(0, func(e *effect.Event) bool {
+	c.World.Recorder.Backward(nil, func(e *effect.Event) bool {
 		if e.Txn == base.TxnID(txn) || concernsAll(e) {
 			v := traceView(e)
 			v.Seq = seq

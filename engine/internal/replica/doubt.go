@@ -90,6 +90,9 @@ type doubt struct {
 	unanswered []base.RangeID // askingPeers: who has not answered
 }
 
+// open reports whether a question waits for its answer.
+func (d *doubt) open() bool { return d.stage == askingCoordinator || d.stage == askingPeers }
+
 // settled reports whether no question is open.
 func (d *doubt) settled() bool { return d.stage == pending || d.stage == blocked }
 
@@ -284,8 +287,8 @@ func (r *Replica) asked(m *msg.Ask, out *effect.List) {
 // Asking reports whether a question of this replica is open.
 func (r *Replica) Asking() bool {
 	open := func(t *txn) bool {
-		return t.doubt.stage == askingCoordinator || t.doubt.stage == askingPeers
+		return t.phase == prepared && t.doubt.open()
 	}
-	return slices.ContainsFunc(r.prepared(), open) ||
-		slices.ContainsFunc(r.lockerList(), func(l *locker) bool { return l.asking })
+	return r.inDoubt > 0 && r.txns.Any(open) ||
+		r.lockers.Any(func(l *locker) bool { return l.asking })
 }

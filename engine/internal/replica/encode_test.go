@@ -33,7 +33,7 @@ func TestEveryFieldIsAccountedFor(t *testing.T) {
 		{locker{}, []string{"id", "coordinator", "records", "ask", "lease", "backoff", "asking"}},
 		{rangeHold{}, []string{"span", "by"}},
 		{logged{}, []string{"position", "point", "txn"}},
-		{wait{}, []string{"Waiter", "at", "m"}},
+		{wait{}, []string{"Waiter", "at", "m", "heard"}},
 		{doubt{}, []string{"stage", "tries", "backoff", "timer", "unanswered"}},
 		{txn{}, []string{
 			"id", "start", "coordinator", "protocol", "phase", "heuristic", "corrected", "forced", "why",

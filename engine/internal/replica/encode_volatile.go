@@ -216,6 +216,7 @@ func (r *Replica) appendQueues(b []byte) []byte {
 		b = codec.AppendUint(b, uint64(queue.Len()))
 		for w := queue.Front(); w != nil; w = w.Next() {
 			b = msg.Append(b, w.Who.m)
+			b = append(codec.AppendUint(b, uint64(w.Who.heard.of)), byte(w.Who.heard.stage))
 		}
 	})
 	return b
@@ -260,7 +261,7 @@ func (r *Replica) decodeWait(rec *record, d *codec.Decoder) {
 		d.Fail(errTable)
 		return
 	}
-	r.enqueue(rec, m)
+	r.enqueue(rec, m).heard = news{d.Txn(), stage(d.Byte())}
 }
 
 // Essence forgets what matters only to clocks: how long the next pauses are.

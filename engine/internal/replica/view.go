@@ -102,7 +102,7 @@ func (r *Replica) doubtOf(t *txn) Doubt {
 	if d.Asks = t.doubt.stage.String(); t.leads() {
 		d.Asks = "leading"
 	}
-	d.Open = t.doubt.stage == askingCoordinator || t.doubt.stage == askingPeers
+	d.Open = t.doubt.open()
 	d.Terminates, d.Precommit = t.protocol == base.ThreePhase, t.precommitTS
 	d.WasDown = t.ending.wasDown
 	if t.protocol == base.Anchored {

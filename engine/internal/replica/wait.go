@@ -13,8 +13,15 @@ import (
 // participant at most, so it waits at one key at most.
 type wait struct {
 	lock.Waiter[*wait]
-	at *record
-	m  msg.Message
+	at    *record
+	m     msg.Message
+	heard news // of its last WAITING; kept only far back in a queue
+}
+
+// news is how a question about a holder was settled.
+type news struct {
+	of    base.TxnID
+	stage stage
 }
 
 // request serves a request, or puts it into the queue of the key that it must wait for.
@@ -226,6 +233,7 @@ func (r *Replica) rangeHeld(key string, id base.TxnID) bool {
 func (r *Replica) tellWaiting(w *wait, out *effect.List) { out.Send(r.waiting(w)) }
 
 func (r *Replica) waiting(w *wait) *msg.Waiting {
+	w.heard = news{}
 	head := w.m.Head()
 	m := &msg.Waiting{Seq: seqOf(w.m), Key: w.at.Key, Settled: true}
 	m.Header = msg.Header{Txn: head.Txn, Range: r.Addr(), Node: head.Node}
@@ -255,11 +263,22 @@ func (r *Replica) askHolders(w *wait, out *effect.List) {
 	}
 }
 
-// tellWaitersFor answers WAITING again to all who wait for t: a question about it has been settled.
+// toldAlways is how many at the front of a queue hear of every question. Each new waiter causes a
+// question, so to tell all each time would take messages by the square of their number.
+const toldAlways = 16
+
+// tellWaitersFor answers WAITING again to those who wait for t: a question about it has been
+// settled. Far back in a queue nobody is told the same twice (P5).
 func (r *Replica) tellWaitersFor(t *txn, out *effect.List) {
+	now := news{t.id, t.doubt.stage}
 	for _, rec := range r.heldBy(t) {
-		for w := rec.State.busy.queue.Front(); w != nil; w = w.Next() {
-			r.tellWaiting(w.Who, out)
+		for place, w := 0, rec.State.busy.queue.Front(); w != nil; place, w = place+1, w.Next() {
+			if place < toldAlways {
+				r.tellWaiting(w.Who, out)
+			} else if w.Who.heard != now {
+				r.tellWaiting(w.Who, out)
+				w.Who.heard = now
+			}
 		}
 	}
 }

@@ -106,11 +106,12 @@ func appendHead(b []byte, h Head) []byte {
 // headSize is how many bytes that takes.
 const headSize = 16
 
-func readHead(b []byte) (e effect.Event) {
+func readHead(b []byte) Head {
 	word := binary.LittleEndian.Uint64(b[8:])
-	e.Time, e.Txn = base.Time(binary.LittleEndian.Uint64(b)), base.TxnID(word>>16)
-	e.Node, e.What = base.NodeID(word>>8&0xff), effect.What(word&0xff)
-	return e
+	return Head{
+		Time: base.Time(binary.LittleEndian.Uint64(b)), Txn: base.TxnID(word >> 16),
+		Node: base.NodeID(word >> 8 & 0xff), What: effect.What(word & 0xff),
+	}
 }
 
 // appendFacts appends which facts are said, and those.
@@ -164,40 +165,37 @@ func (r *Recorder) Bytes() int64 { return int64(r.Len()) * 2 * 144 }
 // Total is how many events there ever were.
 func (r *Recorder) Total() uint64 { return uint64(r.events.End()) }
 
-// Last is the last n events that are kept, oldest first.
-func (r *Recorder) Last(n int) []effect.Event {
-	last := make([]effect.Event, min(n, r.Len()))
-	for i := range last {
-		last[i] = r.event(r.events.End() - len(last) + i)
-	}
-	return last
-}
-
-// Backward gives the events that are kept to fn, newest first, until it says false. With the number
-// of a transaction it gives only those that are its own.
-func (r *Recorder) Backward(of base.TxnID, fn func(*effect.Event) bool) {
-	for n := range r.Len() {
-		i := r.events.End() - n - 1
-		if of != 0 && readHead(r.events.At(i)).Txn != of {
+// Backward gives the events that are kept to fn, newest first, until it says false. Each is good
+// until the next one. Only those are read back that are wanted; nil wants all.
+func (r *Recorder) Backward(wanted func(Head) bool, fn func(*effect.Event) bool) {
+	var e effect.Event
+	var d codec.Decoder
+	oldest := r.events.End() - r.Len()
+	for i, b := range r.events.Backward {
+		if i < oldest {
+			return
+		}
+		if wanted != nil && !wanted(readHead(b)) {
 			continue
 		}
-		if e := r.event(i); !fn(&e) {
+		if e = r.event(i, b, &d); !fn(&e) {
 			return
 		}
 	}
 }
 
-// event reads an event back.
-func (r *Recorder) event(i int) effect.Event {
-	b := r.events.At(i)
-	e, d := readHead(b), codec.NewDecoder(b[headSize:])
+// event reads back the i-th event from its bytes. The decoder is only room.
+func (r *Recorder) event(i int, b []byte, d *codec.Decoder) effect.Event {
+	h := readHead(b)
+	e := effect.Event{Time: h.Time, Node: h.Node, What: h.What, Txn: h.Txn}
+	*d = *codec.NewDecoder(b[headSize:])
 	switch {
 	case e.What == effect.Reached:
 		e.Point = effect.Point(d.Byte())
 	case e.What.Moves():
 		e.Peer, e.ID = base.NodeID(d.Byte()), d.Uint()
 		if ago := int(d.Uint()); ago > 0 {
-			e.Msg = r.event(i - ago).Msg
+			e.Msg = r.event(i-ago, r.events.At(i-ago), d).Msg
 		} else {
 			e.Msg = raft.DecodeAny(d)
 		}
@@ -209,7 +207,7 @@ func (r *Recorder) event(i int) effect.Event {
 		e.Facts = readFacts(d)
 	}
 	if err := d.Done(); err != nil {
-		panic(fmt.Sprintf("trace: the trace has %x: %v", r.events.At(i), err))
+		panic(fmt.Sprintf("trace: the trace has %x: %v", b, err))
 	}
 	return e
 }

@@ -2,6 +2,7 @@ package trace
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -44,6 +45,15 @@ func put(r *Recorder, e *effect.Event) {
 	}
 }
 
+func keptBy(r *Recorder) (all []effect.Event) {
+	r.Backward(nil, func(e *effect.Event) bool {
+		all = append(all, *e)
+		return true
+	})
+	slices.Reverse(all)
+	return all
+}
+
 func TestAnAnswerStandsWhereItWasPutOut(t *testing.T) {
 	r := NewRecorder(10)
 	committed := base.Facts{Status: "committed", TS: 400}
@@ -56,7 +66,7 @@ func TestAnAnswerStandsWhereItWasPutOut(t *testing.T) {
 		{Node: 1, What: effect.Reached, Point: effect.VotesIn, Txn: 3},
 		{Node: 1, What: effect.Answered, Txn: 4, Facts: committed},
 	}
-	if got := r.Last(10); !reflect.DeepEqual(got, want) {
+	if got := keptBy(r); !reflect.DeepEqual(got, want) {
 		t.Errorf("the trace has %+v", got)
 	}
 }
@@ -67,11 +77,11 @@ func TestWhatIsReadBackOfTheTraceIsWhatWasPutIn(t *testing.T) {
 	same := func(kept int) {
 		t.Helper()
 		want := all[max(len(all)-kept, 0):]
-		if got := r.Last(1 << 20); !reflect.DeepEqual(got, want) {
+		if got := keptBy(r); !reflect.DeepEqual(got, want) {
 			t.Fatalf("after %d events the last %d of them are not those that were put in", len(all), kept)
 		}
 		at := len(all)
-		r.Backward(3, func(e *effect.Event) bool {
+		r.Backward(func(h Head) bool { return h.Txn == 3 }, func(e *effect.Event) bool {
 			for at--; all[at].Txn != base.TxnID(3); at-- {
 			}
 			if !reflect.DeepEqual(*e, all[at]) {
