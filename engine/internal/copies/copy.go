@@ -20,6 +20,9 @@ type Host interface {
 	Committed(e *wal.RaftEntry)
 	// Urge says that a statement waits for what follows, though a timer may have set it off.
 	Urge()
+	// Calm says that no statement does, and Urgent reports whether one does.
+	Calm()
+	Urgent() bool
 	// Sibling is the node's copy of another range: a blank one if it has none.
 	Sibling(id base.RangeID) *Copy
 }
@@ -64,7 +67,10 @@ func (c *Copy) Open() bool { return c.service != nil && c.service.open }
 // Receive takes a message: of another copy, or for the range.
 func (c *Copy) Receive(m msg.Message, out *effect.List) {
 	if own, is := m.(raft.Message); is {
-		c.Raft.Receive(own, out)
+		before := c.Raft.Status().Commit
+		if c.Raft.Receive(own, out); c.Raft.BeginsRound() && c.nobodyWaits(before) {
+			c.host.Calm()
+		}
 	} else if c.Open() {
 		c.service.reuse(out)
 		c.service.replica.Receive(c.service.kept(m), c.service.begin(out))

@@ -1,6 +1,8 @@
 package copies
 
 import (
+	"slices"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mistake"
@@ -26,9 +28,10 @@ type service struct {
 
 // held is a message that is held back, or a point behind one.
 type held struct {
-	msg   msg.Message // nil for a point
-	point effect.Point
-	txn   base.TxnID
+	msg    msg.Message // nil for a point
+	point  effect.Point
+	txn    base.TxnID
+	urgent bool // a statement waits for it
 }
 
 // beginService is Q5. The new leader asks at once about all that is in doubt: the answer may have
@@ -85,7 +88,7 @@ func (c *Copy) carry(out *effect.List) {
 			if !appended && answers(e.Msg) && !mistake.Planted(30) {
 				round = c.Raft.Confirm()
 			}
-			s.box.Hold(held{msg: e.Msg}, round)
+			s.box.Hold(held{msg: e.Msg, urgent: c.host.Urgent()}, round)
 			holding = true
 		case effect.Trace:
 			if holding && follows(e.Point) {
@@ -115,6 +118,27 @@ func answers(m msg.Message) bool {
 	return true
 }
 
+// repeats reports whether a message comes again and again while somebody waits. What a timer has
+// caused of these stays in the background, also when it leaves together with a statement's answer.
+func repeats(m msg.Message) bool {
+	switch m := m.(type) {
+	case *msg.Waiting, *msg.Chase, *msg.Inquire, *msg.Ask:
+		return true
+	case *msg.Outcome:
+		return m.Status != msg.Committed && m.Status != msg.Aborted
+	}
+	return false
+}
+
+// nobodyWaits reports whether the leader has nothing to do but to answer questions that timers have
+// caused; commit is its commit index before this step. The end of one round of Q6 begins the next.
+// While such questions keep coming, a statement that waited for these rounds would never end (Q12).
+func (c *Copy) nobodyWaits(commit uint64) bool {
+	s := c.service
+	return s != nil && s.box.Appended <= commit && c.Raft.Status().Commit == commit &&
+		!slices.ContainsFunc(s.box.Waiting(), func(h outbox.Held[held]) bool { return h.Item.urgent })
+}
+
 // release lets go what may leave now, in its order.
 func (c *Copy) release(out *effect.List) {
 	box := &c.service.box
@@ -123,6 +147,10 @@ func (c *Copy) release(out *effect.List) {
 		m := h.Item.msg
 		if m == nil {
 			out.Point(h.Item.point, h.Item.txn)
+			continue
+		}
+		if !h.Item.urgent && repeats(m) {
+			out.Sink.SendInBackground(m)
 			continue
 		}
 		if h.Round != 0 && !m.ToParticipant() {

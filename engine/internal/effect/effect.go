@@ -55,7 +55,7 @@ type Effect struct {
 	Point Point // Trace: a point of the protocol, or NoPoint
 	// Decision says of an Append that it may use a full disk's reserve (W3).
 	Decision bool
-	// Background says of a SetTimer that what it starts is not part of a statement.
+	// Background says of a SetTimer or a Send that what it starts is not part of a statement.
 	Background bool
 	Wake       uint8  // SetTimer: what the room is to be told
 	Arg        uint64 // SetTimer: about what
@@ -125,6 +125,7 @@ func (a *Arena) Reset() {
 type Sink interface {
 	Append(rec wal.Record, decision bool)
 	Send(m msg.Message)
+	SendInBackground(m msg.Message) // whatever has set off this step
 	SetTimer(t *Timer, wake uint8, arg uint64, after base.Time, background bool)
 	StopTimer(t *Timer)
 	Answer(txn base.TxnID)

@@ -34,7 +34,15 @@ func (l *listed) Append(rec wal.Record, decision bool) {
 }
 
 // Send is Sink.
-func (l *listed) Send(m msg.Message) { l.add(Send).Msg = m }
+func (l *listed) Send(m msg.Message) { l.send(m, false) }
+
+// SendInBackground is Sink.
+func (l *listed) SendInBackground(m msg.Message) { l.send(m, true) }
+
+func (l *listed) send(m msg.Message, background bool) {
+	e := l.add(Send)
+	e.Msg, e.Background = m, background
+}
 
 // Answer is Sink.
 func (l *listed) Answer(txn base.TxnID) { l.add(Answer).Txn = txn }

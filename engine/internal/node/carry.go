@@ -98,7 +98,7 @@ func (n *Node) perform(h *host, e *effect.Effect) {
 	w := n.world
 	switch e.Kind {
 	case effect.Send:
-		n.send(e.Msg)
+		n.send(e.Msg, w.background || e.Background)
 	case effect.Answer:
 		h.answer()
 	case effect.Waits:
@@ -135,7 +135,7 @@ func (n *Node) goOn(h *host, m msg.Message) {
 }
 
 // send puts a message on the network.
-func (n *Node) send(m msg.Message) {
+func (n *Node) send(m msg.Message, background bool) {
 	w := n.world
 	head := m.Head()
 	to := head.Node
@@ -145,7 +145,7 @@ func (n *Node) send(m msg.Message) {
 	if to != n.ID {
 		w.outward++
 	}
-	id, fate := w.Sim.Send(n.ID, to, m, w.background)
+	id, fate := w.Sim.Send(n.ID, to, m, background)
 	if n.passes(effect.Sent, m, id, to); fate == sim.Vanished {
 		n.passes(effect.Lost, m, id, to)
 		w.missed(m)

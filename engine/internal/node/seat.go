@@ -40,7 +40,9 @@ func (s seat) Patience() base.Time {
 	return least + step*w.chance.Between(0, least/step)
 }
 
-func (s seat) Urge() { s.node.world.background = false }
+func (s seat) Urge()        { s.node.world.background = false }
+func (s seat) Calm()        { s.node.world.background = true }
+func (s seat) Urgent() bool { return !s.node.world.background }
 
 func (s seat) Sibling(id base.RangeID) *copies.Copy {
 	if s.node.world.group(id) == nil {

@@ -161,7 +161,7 @@ func (h *host) Send(m msg.Message) {
 		to = w.groups[head.Range.Range].hosts[head.Node]
 	}
 	if to == nil || !w.near || w.Sim.Full() {
-		n.send(m)
+		n.send(m, w.background)
 		return
 	}
 	if to.node != n {
@@ -171,6 +171,9 @@ func (h *host) Send(m msg.Message) {
 	e.From, e.To, e.Incarnation = n.ID, to.node.ID, to.node.incarnation
 	e.Msg, e.Owner = m, to
 }
+
+// SendInBackground is effect.Sink. Only a copy does that, so nothing is held back here.
+func (h *host) SendInBackground(m msg.Message) { h.node.send(m, true) }
 
 // list is who takes the rest of a step, and what was left for its end.
 func (h *host) list() effect.Sink {

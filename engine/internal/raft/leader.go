@@ -80,13 +80,16 @@ func (r *Raft) Confirm() (round uint64) {
 	return r.leads.round + 1
 }
 
+// BeginsRound reports whether the next Flush does.
+func (r *Raft) BeginsRound() bool { return r.leads.wanted && r.leads.confirmed == r.leads.round }
+
 // Confirmed is the last round that a majority has answered.
 func (r *Raft) Confirmed() uint64 { return r.leads.confirmed }
 
 // broadcast sends each peer what is new to it. One that is out of reach gets one try.
 func (r *Raft) broadcast(out *effect.List) {
 	l, last := &r.leads, r.last()
-	if l.wanted && l.confirmed == l.round {
+	if r.BeginsRound() {
 		l.round, l.wanted = l.round+1, false
 		r.countRound(out)
 	}
