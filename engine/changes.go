@@ -31,9 +31,9 @@ func (c *Cluster) LastTS() uint64 {
 func (c *Cluster) KeepSnapshot(ts, before uint64) {
 	defer c.enter().Unlock()
 	if ts != 0 {
-		c.clock.World.Shared.Oracle.OpenSnapshot(base.TS(ts))
+		c.clock.World.Shared.Oracle.Pin(base.TS(ts))
 	}
 	if before != 0 {
-		c.clock.World.Shared.Oracle.EndSnapshot(base.TS(before))
+		c.clock.World.Shared.Oracle.Unpin(base.TS(before))
 	}
 }

@@ -16,7 +16,7 @@ var errState = errors.New("oracle: not the canonical form of an oracle")
 func (o *Oracle) AppendState(b []byte) []byte {
 	b = codec.AppendUint(b, uint64(o.Last()))
 	b = codec.AppendUint(b, uint64(o.persisted-o.Last()))
-	b = o.snapshots.append(b)
+	b = o.pinned.append(o.snapshots.append(b))
 	return o.undecided.append(b)
 }
 
@@ -31,6 +31,7 @@ func DecodeState(d *codec.Decoder) *Oracle {
 	}
 	o := &Oracle{next: last + 1, persisted: last + ahead}
 	o.snapshots.decode(d)
+	o.pinned.decode(d)
 	o.undecided.decode(d)
 	return o
 }

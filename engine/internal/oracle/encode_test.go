@@ -19,8 +19,9 @@ func someStep(t *rapid.T) step {
 	return rapid.SampledFrom([]step{
 		func(o *Oracle) Stamp { return o.Begin() },
 		func(o *Oracle) Stamp { return o.Draw() },
-		func(o *Oracle) Stamp { o.OpenSnapshot(min(ts, o.Last())); return Stamp{Low: o.Low()} },
+		func(o *Oracle) Stamp { o.Pin(min(ts, o.Last())); return Stamp{Low: o.Low()} },
 		func(o *Oracle) Stamp { o.EndSnapshot(ts); return Stamp{Low: o.Low()} },
+		func(o *Oracle) Stamp { o.Unpin(ts); return Stamp{Low: o.Low()} },
 		func(o *Oracle) Stamp { o.EndTxn(ts); return Stamp{Low: o.Low()} },
 		func(o *Oracle) Stamp { return Stamp{TS: o.Last()} },
 	}).Draw(t, "step")
@@ -120,7 +121,7 @@ func FuzzDecodeState(f *testing.F) {
 	f.Add(o.AppendState(nil))
 	o.Begin()
 	o.Begin()
-	o.OpenSnapshot(1)
+	o.Pin(1)
 	f.Add(o.AppendState(nil))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := codec.NewDecoder(b)

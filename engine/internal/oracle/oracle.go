@@ -36,7 +36,8 @@ type Stamp struct {
 type Oracle struct {
 	next      base.TS
 	persisted base.TS // the high-water mark: no number above it was given out
-	snapshots openSet
+	snapshots openSet // by start_ts
+	pinned    openSet // snapshots that were not drawn
 	undecided openSet
 }
 
@@ -67,17 +68,26 @@ func (o *Oracle) Begin() Stamp {
 func (o *Oracle) Draw() Stamp { return o.stamp(o.draw()) }
 
 func (o *Oracle) stamp(ts base.TS) Stamp {
-	return Stamp{TS: ts, Low: o.snapshots.least(ts), Mark: o.undecided.least(ts)}
+	return Stamp{TS: ts, Low: o.low(ts), Mark: o.undecided.least(ts)}
 }
 
 // Low is the smallest open snapshot, or the last timestamp drawn if none is open.
-func (o *Oracle) Low() base.TS { return o.snapshots.least(o.Last()) }
+func (o *Oracle) Low() base.TS { return o.low(o.Last()) }
 
-// OpenSnapshot counts a snapshot that was not drawn as a start_ts: AS OF.
-func (o *Oracle) OpenSnapshot(ts base.TS) { o.snapshots.add(ts) }
+func (o *Oracle) low(none base.TS) base.TS {
+	return min(o.snapshots.least(none), o.pinned.least(none))
+}
 
-// EndSnapshot says that nothing will be read at ts any more by one of those that opened it.
-func (o *Oracle) EndSnapshot(ts base.TS) { o.snapshots.remove(ts) }
+// EndSnapshot says that the transaction that began at start reads nothing more. A second time does
+// nothing: a coordinator that crashes cannot know whether its participant has said so.
+func (o *Oracle) EndSnapshot(start base.TS) { o.snapshots.remove(start) }
+
+// Pin counts a snapshot that was not drawn: that of AS OF, or of a reader of changes. It may be the
+// start_ts of another transaction, so it is counted apart from these.
+func (o *Oracle) Pin(ts base.TS) { o.pinned.add(ts) }
+
+// Unpin takes back one Pin.
+func (o *Oracle) Unpin(ts base.TS) { o.pinned.remove(ts) }
 
 // EndTxn says that the transaction that began at start is over at every node (G2). A second time
 // does nothing.
@@ -91,7 +101,7 @@ func (o *Oracle) Undecided(start base.TS) bool { return o.undecided.has(start) }
 
 // Age grows with every draw and with every end that was told, at least by one.
 func (o *Oracle) Age() uint64 {
-	return 4*uint64(o.Last()) - uint64(o.snapshots.len()+o.undecided.len())
+	return 4*uint64(o.Last()) - uint64(o.snapshots.len()+o.pinned.len()+o.undecided.len())
 }
 
 // Restart is the oracle coming back from what it persisted: it goes on above the high-water mark.

@@ -91,9 +91,9 @@ func TestLowAndMarkAreTheSmallestThatIsOpen(t *testing.T) {
 	want(o.Begin(), 3, 2, 2)
 	o.EndSnapshot(2) // it is checked, and not yet over everywhere
 	want(o.Draw(), 4, 3, 2)
-	o.OpenSnapshot(1) // AS OF
+	o.Pin(1) // AS OF
 	want(o.Draw(), 5, 1, 2)
-	o.EndSnapshot(1)
+	o.Unpin(1)
 	o.EndTxn(2)
 	o.EndTxn(2)
 	want(o.Draw(), 6, 3, 3)

@@ -91,7 +91,7 @@ func (t *Txn) Init(id base.TxnID, node base.NodeID, o Options, out *effect.List)
 	t.Start, t.snapshot, t.Low, t.Mark = stamp.TS, stamp.TS, stamp.Low, stamp.Mark
 	if o.AsOf != 0 {
 		out.Oracle.EndSnapshot(t.Start)
-		out.Oracle.OpenSnapshot(o.AsOf)
+		out.Oracle.Pin(o.AsOf)
 		t.snapshot = o.AsOf
 	}
 	t.statement.txn = t
@@ -181,7 +181,7 @@ func (t *Txn) End(out *effect.List) {
 // before P2.3 has seen it.
 func (t *Txn) EndSnapshot(out *effect.Shared) {
 	if t.AsOf != 0 {
-		out.Oracle.EndSnapshot(t.AsOf)
+		out.Oracle.Unpin(t.AsOf)
 	} else {
 		out.Oracle.EndSnapshot(t.Start)
 	}
