@@ -80,6 +80,23 @@ func prepare(t *testing.T, c *engine.Cluster, name string) {
 	}
 }
 
+func TestEachDoubtSaysSinceWhen(t *testing.T) {
+	for trace, want := range map[int]string{1000: "[1s 2s 1s 2s]", 0: "[-1ns -1ns -1ns -1ns]"} {
+		c := enginetest.Cluster(t, engine.Options{Trace: trace})
+		for _, name := range []string{"1", "2"} {
+			c.Advance(time.Second)
+			prepare(t, c, name)
+		}
+		var since []time.Duration
+		for _, d := range c.Doubts() {
+			since = append(since, time.Duration(d.Since))
+		}
+		if fmt.Sprint(since) != want {
+			t.Errorf("with a trace of %d: since %v, not %s", trace, since, want)
+		}
+	}
+}
+
 func TestTheLogIsNotReadAgainForEachDoubt(t *testing.T) {
 	allocations := func(n int) float64 {
 		c := enginetest.Cluster(t, engine.Options{})

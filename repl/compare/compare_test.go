@@ -44,6 +44,9 @@ func TestWhatIsCounted(t *testing.T) {
 		{"two-phase", transfer + "KILL n1 AT votes.in; a: COMMIT; b: GET kim; c: GET zoe; ADVANCE 2s",
 			"0, 0, 1, 2, 4s,"},
 		{"pessimistic", transfer + "b: PUT kim 2; ADVANCE 1s; ROLLBACK; ADVANCE 5s", "0, 0, 0, 0, 1s,"},
+		{"two-phase", "DELETE a; CPUT a NIL 1; INCR a; MSET b 1; MGET a; EXISTS a", "4, 0, 0, 0,"},
+		{"two-phase", "CREATE TABLE t (a INT PRIMARY KEY, b INT); INSERT INTO t VALUES (1, 1);\n" +
+			"UPDATE t SET b = 2; SELECT * FROM t; DELETE FROM t; DROP TABLE t;", "5, 0, 0, 0,"},
 		{"none", "AFTER 1s PUT kim 1; ADVANCE 2s; SET history off", `1, 0, 0, 0, 0s, 2, 1, "no history"`},
 	} {
 		rows, _ := compared(t, c.src, c.name)

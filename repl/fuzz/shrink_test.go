@@ -23,6 +23,10 @@ func TestNoLineThatShowsAMistakeCanBeSpared(t *testing.T) {
 		if !s.fails(lines) {
 			t.Fatalf("it fails no more in %s:\n%s", f.kind, strings.Join(lines, "\n"))
 		}
+		tired := &shrinking{about: general, kind: f.kind, work: mostWork - 1}
+		if tired.take(p.lines); tired.plays != 1 {
+			t.Errorf("with work left for one play, it has made %d", tired.plays)
+		}
 		for i := range lines {
 			if less := slices.Delete(slices.Clone(lines), i, i+1); s.fails(less) {
 				t.Errorf("%q can be spared of\n%s", lines[i], strings.Join(lines, "\n"))

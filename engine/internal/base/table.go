@@ -96,7 +96,7 @@ func (t *Table[V]) Delete(id TxnID) {
 // Len is how many transactions are in the table.
 func (t *Table[V]) Len() int { return t.used }
 
-// Any reports whether one of them is so. It takes no time to sort them.
+// Any reports whether one of them is so. Unlike All, it does not sort them.
 func (t *Table[V]) Any(is func(*V) bool) bool {
 	return slices.ContainsFunc(t.slots, func(s slot[V]) bool { return s.value != nil && is(s.value) })
 }
