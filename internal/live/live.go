@@ -19,12 +19,14 @@ type Server struct {
 
 // Cluster is a cluster that connections use concurrently.
 type Cluster interface {
-	// Lock excludes the connections, and returns the sessions. RESET replaces them. All other
-	// methods need the lock.
+	// Lock takes the mutex that the connections use, and returns the cluster's sessions. They are
+	// valid only until Unlock, because RESET replaces them. All other methods need the lock.
 	Lock() *session.Sessions
 	Unlock()
-	// Deliver passes a result on if it belongs to a connection, and reports whether it does. It
-	// must be called for all results of the statements that the dashboard runs.
+	// Deliver passes a result to the connection whose session produced it, and reports whether
+	// there is such a connection. A statement of the dashboard, such as STEP, can finish a
+	// connection's blocked statement, so Deliver must be called for every result that the dashboard
+	// receives.
 	Deliver(*session.Result) bool
 	// Permit returns why the dashboard may not run a statement, or nil.
 	Permit(lang.Statement) error

@@ -38,6 +38,7 @@ func Read(q lang.Ask, line string) (answer string, kind Kind) {
 	isValid := len(errs) == 0 && len(stmts) > 0
 	first, _, _ := strings.Cut(line, " ")
 	isKeyword := slices.Contains(lang.Keywords(), strings.ToUpper(first))
+	// A semicolon or a session prefix ("a: ...") marks a statement, unless it is the right answer.
 	if isValid && strings.ContainsAny(line, ";:") && !containsFold(q.Answers, line) {
 		return "", Statement
 	}

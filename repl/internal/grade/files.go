@@ -67,11 +67,12 @@ func readSubmission(file string) ([]byte, error) {
 	return session.ReadScript(file)
 }
 
-// readPolicy confines the reads of one submission to its own folder.
+// readPolicy confines the reads of one submission (a student's script) to its own folder.
 //
-// Every .kv file counts as a submission or a rubric, whether or not it is being graded. A subfolder
-// that has a .kv file belongs to the submission in that file. So a submission gets the same score
-// alone as it does with the whole class.
+// No .kv file can be read: each counts as a submission or a rubric, whether or not it is being
+// graded. A subfolder with a .kv file counts as another student's, and cannot be read either. These
+// rules do not depend on which files are graded, so a submission gets the same score alone as with
+// the whole class.
 type readPolicy struct {
 	folder  string
 	private []string // the rubric and all submissions, even if not named *.kv

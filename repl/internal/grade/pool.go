@@ -16,6 +16,10 @@ import (
 	"conclave/repl/session"
 )
 
+// A submission is a student's script, and the rubric is the teacher's: a set-up, and tasks that
+// earn points. Submissions are untrusted, so they run in worker processes that can be killed. This
+// file is the parent's side; worker.go is the worker's.
+
 // Default limits of one submission, including the rubric's set-up and tasks.
 const (
 	DefaultTimeout = 10 * time.Second
@@ -49,6 +53,7 @@ func (g *Grader) Run(files []string, report func(Result) bool) error {
 	var next atomic.Int64
 	var running sync.WaitGroup
 	for range min(runtime.GOMAXPROCS(0), maxWorkers) {
+		// One goroutine takes the worker that has tried the set-up. The others start their own.
 		w := first
 		first = nil
 		running.Go(func() {
@@ -62,7 +67,7 @@ func (g *Grader) Run(files []string, report func(Result) bool) error {
 	}
 	for _, result := range results {
 		if !report(<-result) {
-			next.Store(int64(len(files)))
+			next.Store(int64(len(files))) // no further file is started
 			break
 		}
 	}
@@ -80,7 +85,7 @@ func (g *Grader) gradeOn(w *worker, files []string, file string) (result Result,
 		}
 	}
 	if reason := g.call(w, file, &result, g.Timeout); reason != "" {
-		return g.Rubric.zero(file, reason), nil
+		return g.Rubric.zeroScore(file, reason), nil
 	}
 	return result, w
 }
@@ -146,7 +151,7 @@ func (g *Grader) call(w *worker, request, reply any, timeout time.Duration) (rea
 		return fmt.Sprintf("timeout: it ran for more than %s", timeout)
 	case w.cmd.ProcessState.ExitCode() == exitMemory:
 		return fmt.Sprintf("memory limit: it needs more than %d MiB", g.Memory)
-	case strings.Contains(crash, "memory"):
+	case strings.Contains(crash, "memory"): // the Go runtime's "out of memory"
 		return "memory limit: the system has no more"
 	}
 	return strings.TrimSuffix(fmt.Sprintf("crashed (%s): %s", w.cmd.ProcessState, crash), ": ")

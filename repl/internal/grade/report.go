@@ -62,6 +62,7 @@ func Table(r *Rubric, files []string, details bool) Format {
 	for i, task := range r.Tasks {
 		t.widths = append(t.widths, max(len(formatPoints(task.Points)), len(strconv.Itoa(i+1))+1))
 	}
+	// A score is written as "earned/maximum".
 	t.widths = append(t.widths, max(len("score"), 2*len(formatPoints(r.MaxScore()))+1))
 	return t
 }
@@ -106,13 +107,13 @@ func (t *table) line(file string, numbers []string, note string) string {
 	return strings.TrimRight(line+"  "+note, " ") + "\n"
 }
 
-// gradebook is the CSV format.
-type gradebook struct{ rubric *Rubric }
+// csvFormat is the CSV format.
+type csvFormat struct{ rubric *Rubric }
 
 // CSV returns a Format for spreadsheets, in which no cell is a formula.
-func CSV(r *Rubric) Format { return gradebook{r} }
+func CSV(r *Rubric) Format { return csvFormat{r} }
 
-func (g gradebook) Header() string {
+func (g csvFormat) Header() string {
 	cells := []string{"file", "score", "max_score"}
 	for _, task := range g.rubric.Tasks {
 		cells = append(cells, task.Name)
@@ -120,7 +121,7 @@ func (g gradebook) Header() string {
 	return csvLine(append(cells, "note"))
 }
 
-func (g gradebook) Row(res Result) string {
+func (g csvFormat) Row(res Result) string {
 	cells := []string{res.File, formatPoints(res.Score), formatPoints(g.rubric.MaxScore())}
 	for i := range res.Tasks {
 		cells = append(cells, formatPoints(g.rubric.earned(res, i)))

@@ -11,6 +11,10 @@ import (
 	"conclave/repl/lang"
 )
 
+// A rubric is a .kv script that comments divide into parts. The statements before "# submission"
+// are the set-up, and the student's script runs at that line. Each "# task (2 points): NAME" starts
+// a task, whose expectations (EXPECT, or "=> value") test what the script has left behind.
+
 // Rubric is a parsed rubric.
 type Rubric struct {
 	File   string
@@ -27,7 +31,7 @@ type Task struct {
 	Name   string
 	Points float64
 
-	line  int
+	line  int // of its marker
 	stmts []lang.Statement
 }
 
@@ -55,7 +59,7 @@ func ParseRubric(file string, src []byte) (*Rubric, error) {
 	if err := r.readMarkers(); err != nil {
 		return nil, err
 	}
-	task := -1
+	task := -1 // the index of the task that contains st; -1 before the first
 	for _, st := range stmts {
 		for task+1 < len(r.Tasks) && r.Tasks[task+1].line < st.Pos.Line {
 			task++

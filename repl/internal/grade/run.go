@@ -12,6 +12,10 @@ import (
 	"conclave/repl/session"
 )
 
+// One submission, a student's script, is graded on a new cluster in three steps: the rubric's
+// set-up, the submission, and the rubric's tasks. A task passes if all its expectations hold. An
+// expectation (EXPECT, or "=> value") tests the result of the session's previous statement.
+
 // Result is the grade of one submission. Its text is escaped.
 type Result struct {
 	File   string // not escaped
@@ -41,8 +45,8 @@ const (
 // addPoints adds points without the binary rounding error that would show in 0.1 + 0.2.
 func addPoints(a, b float64) float64 { return math.Round((a+b)*1e4) / 1e4 }
 
-// zero returns the result of a submission whose tasks did not run.
-func (r *Rubric) zero(file, reason string) Result {
+// zeroScore returns the result of a submission whose tasks did not run.
+func (r *Rubric) zeroScore(file, reason string) Result {
 	res := Result{File: file, Reason: clip(reason), Tasks: make([]TaskResult, len(r.Tasks))}
 	for i := range res.Tasks {
 		res.Tasks[i].Output = res.Reason
@@ -77,7 +81,9 @@ func (r *Rubric) start(config session.Config) (a *attempt, err error) {
 	for _, st := range r.setup {
 		a.sess.Execute(st, session.Place{File: r.File})
 	}
-	// A pending EXPECTATION is a crash point that has not fired: the submission may still reach it.
+	// Pending lists the errors that no EXPECT has matched, and with the code EXPECTATION the crash
+	// points that are set but have not fired. The latter are no failure: the submission may still
+	// reach them.
 	pending := slices.DeleteFunc(a.sess.Pending(), func(f session.Failure) bool {
 		return f.Code == "EXPECTATION"
 	})
@@ -96,12 +102,13 @@ func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, 
 	a.result.Errors, a.result.NumErrors = errs[:min(len(errs), maxErrors)], len(errs)
 	a.readFile = session.ReadScript
 	a.sess.SetPolicy(session.KeepGoing)
-	a.runTask(a.rubric.prologue)
+	a.runTask(a.rubric.prologue) // it earns no points, so its outcome is ignored
 	for _, t := range a.rubric.Tasks {
 		outcome := a.runTask(t.stmts)
 		if outcome.Passed {
 			a.result.Score = addPoints(a.result.Score, t.Points)
-		} else if a.sess.Standing().Waits { // blocked: the next task would fail with BUSY
+			// a statement is blocked: the next task would fail with BUSY
+		} else if a.sess.Standing().Waits {
 			a.sess.Execute(lang.Statement{Node: lang.Rollback{}}, session.Place{File: a.rubric.File})
 		}
 		a.result.Tasks = append(a.result.Tasks, outcome)
@@ -122,7 +129,8 @@ func (a *attempt) runSubmission(src []byte) {
 		if len(errs) == 0 {
 			stmts, errs = parser.End(stmts)
 		}
-		if parser.Abandon(); len(errs) > 0 && next > first+1 {
+		parser.Abandon()
+		if len(errs) > 0 && next > first+1 {
 			// Unfinished SQL has taken the following lines as its continuation. Report its first
 			// line, and parse the others again on their own.
 			a.addError(first+1, errs[0].Code, errs[0].Message)
@@ -142,28 +150,29 @@ func (a *attempt) runLine(stmts []lang.Statement) {
 	})
 }
 
-// trackError records the error of a statement, and forgets it if an EXPECT then matches it. Any
-// other statement of the session ends that chance, except one that keeps the session's last result
-// (lang.Aside). Results from other files are ignored.
+// trackError records the error of a statement, and erases it if an EXPECT then matches it. EXPECT
+// tests the session's last result, so the error stands once another statement has replaced that
+// result. A statement with the trait lang.Aside does not replace it.
 func (a *attempt) trackError(r *session.Result) {
-	_, isCheck := r.Stmt.(lang.Expect)
+	_, isExpectation := r.Stmt.(lang.Expect)
 	last, hasFailed := a.lastError[r.Session]
 	switch {
-	case r.File != a.result.File:
-	case r.Error != nil && isCheck:
+	case r.File != a.result.File: // from a file that the submission has sourced
+	case r.Error != nil && isExpectation:
 		a.addError(r.Line, r.Error.Code, r.Error.Message)
 	case r.Error != nil:
 		a.lastError[r.Session] = len(a.errors)
 		a.addError(r.Line, r.Error.Code, r.Error.Message)
-	case isCheck && hasFailed:
+	case isExpectation && hasFailed:
 		a.errors[last] = ""
 	case !lang.RowOf(r.Stmt).Does.Has(lang.Aside):
 		delete(a.lastError, r.Session)
 	}
 }
 
-// place returns the location of the submission's statements. Dir is explicit, because a file whose
-// name starts with -e would otherwise have the working directory as its own.
+// place returns the location of the submission's statements. Dir is explicit, because package
+// session takes a file name that starts with -e for a script on the command line, whose paths are
+// relative to the working directory.
 func (a *attempt) place() session.Place {
 	return session.Place{File: a.result.File, Dir: filepath.Dir(a.result.File)}
 }
@@ -177,11 +186,11 @@ func (a *attempt) addError(line int, code, message string) {
 func (a *attempt) runTask(stmts []lang.Statement) TaskResult {
 	outcome := TaskResult{Passed: true}
 	for i, st := range stmts {
-		isExpected := i+1 < len(stmts) && isExpect(stmts[i+1])
+		nextIsExpect := i+1 < len(stmts) && isExpect(stmts[i+1])
 		a.sess.Stream(st, session.Place{File: a.rubric.File}, func(r *session.Result) {
-			_, isCheck := r.Stmt.(lang.Expect)
+			_, isExpectation := r.Stmt.(lang.Expect)
 			_, isSource := r.Stmt.(lang.Source)
-			if (isCheck || isSource && !isExpected) && r.Error != nil && outcome.Passed {
+			if (isExpectation || isSource && !nextIsExpect) && r.Error != nil && outcome.Passed {
 				outcome = TaskResult{Output: clip(r.Error.Message)}
 			}
 		})

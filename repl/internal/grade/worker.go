@@ -15,6 +15,9 @@ import (
 	"conclave/repl/session"
 )
 
+// A worker is a child process that grades submissions (students' scripts) against a rubric, one at
+// a time. Its parent (pool.go) sends gob values to its standard input, and kills it at the timeout.
+
 // workerVariable is set in the environment of a worker process.
 const workerVariable = "CONCLAVE_GRADE_WORKER"
 
@@ -67,6 +70,7 @@ func Work(config session.Config, in io.Reader, out io.Writer) error {
 		return encoder.Encode(err.Error())
 	}
 	private := append(job.Submissions, job.RubricFile)
+	// The empty string tells the parent that the set-up has succeeded.
 	for err = encoder.Encode(""); err == nil; {
 		result := rubric.gradeFile(config, <-files, private)
 		if memoryInUse() > job.Memory/8 { // the next submission must not pay for this one's garbage
@@ -85,7 +89,7 @@ func (r *Rubric) gradeFile(config session.Config, file string, private []string)
 		if pathErr := (*fs.PathError)(nil); errors.As(err, &pathErr) {
 			err = pathErr.Err
 		}
-		result := r.zero(file, fmt.Sprintf("cannot read it: %v", err))
+		result := r.zeroScore(file, fmt.Sprintf("cannot read it: %v", err))
 		result.Ungraded = ungraded
 		return result
 	}
@@ -98,7 +102,7 @@ func (r *Rubric) gradeFile(config session.Config, file string, private []string)
 
 // ungraded returns the result of a submission that could not be run.
 func (r *Rubric) ungraded(file string, err error) Result {
-	result := r.zero(file, "not graded: "+err.Error())
+	result := r.zeroScore(file, "not graded: "+err.Error())
 	result.Ungraded = true
 	return result
 }

@@ -33,10 +33,10 @@ const DefaultAddress = "127.0.0.1:5433"
 
 // The exit codes of the server itself.
 const (
-	exitFailed    = 1
-	exitUsage     = 2
-	exitCannotRun = 126
-	exitNotFound  = 127
+	exitFailed    = 1   // --check found an anomaly
+	exitUsage     = 2   // the server or its dashboard could not start
+	exitCannotRun = 126 // the command could not be run
+	exitNotFound  = 127 // the command does not exist
 )
 
 // The environment variables that hold the passwords.
@@ -47,17 +47,17 @@ const (
 
 // Options holds the command line of `conclave serve`.
 type Options struct {
-	Listen          string
-	Init            []string
+	Listen          string   // HOST:PORT or a port; "" for the default
+	Init            []string // .sql and .kv files to run before serving
 	Faults          []database.Fault
 	Check           database.Level // "" if the history is not checked at exit
-	Dash            bool
+	Dash            bool           // show the dashboard
 	TLSCert, TLSKey string
-	Command         []string
+	Command         []string // the program to run against the server, with its arguments
 }
 
-// Run serves until the command ends, the dashboard is closed or a signal arrives. It returns the
-// exit code.
+// Run serves until the command (the program after --) ends, the dashboard is closed or a signal
+// arrives. It returns the exit code.
 func Run(o *repl.Options, opts Options) int {
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
@@ -68,11 +68,14 @@ func Run(o *repl.Options, opts Options) int {
 		return exitUsage
 	}
 	code := 0
-	if len(opts.Command) > 0 {
+	switch {
+	case len(opts.Command) > 0:
 		code = in.runCommand(o, opts.Command, signals)
-	} else if fmt.Fprintln(o.Stdout, in.url()); opts.Dash {
+	case opts.Dash:
+		fmt.Fprintln(o.Stdout, in.url())
 		code = in.showDashboard(o, signals)
-	} else {
+	default:
+		fmt.Fprintln(o.Stdout, in.url())
 		<-signals
 	}
 	signal.Stop(signals) // a second signal ends the process at once
@@ -98,6 +101,7 @@ type instance struct {
 	server   *pgwire.Server
 }
 
+// start initializes the cluster, and accepts connections in a new goroutine.
 func start(o *repl.Options, opts Options) (in *instance, err error) {
 	in = new(instance)
 	if in.config, err = securityConfig(o, opts); err != nil {
@@ -105,7 +109,7 @@ func start(o *repl.Options, opts Options) (in *instance, err error) {
 	}
 	address := DefaultAddress
 	if len(opts.Command) > 0 {
-		address = "127.0.0.1:0"
+		address = "127.0.0.1:0" // any free port
 	}
 	tcp, err := listenAddress(cmp.Or(opts.Listen, address), in.config.Password != "")
 	if err != nil {
@@ -151,7 +155,7 @@ func securityConfig(o *repl.Options, opts Options) (config pgwire.Config, err er
 
 // listenAddress resolves the value of --listen. Without a password only loopback is allowed.
 func listenAddress(address string, hasPassword bool) (*net.TCPAddr, error) {
-	if strings.Trim(address, "0123456789") == "" {
+	if strings.Trim(address, "0123456789") == "" { // only a port
 		address = "127.0.0.1:" + address
 	}
 	tcp, err := net.ResolveTCPAddr("tcp", address)
@@ -170,7 +174,7 @@ func initializer(files []string) (func(*database.DB) error, error) {
 	scripts := map[string]string{}
 	for _, file := range files {
 		switch strings.ToLower(filepath.Ext(file)) {
-		case ".kv":
+		case ".kv": // db.Source reads it
 		case ".sql":
 			text, err := os.ReadFile(session.AtHome(file))
 			if err != nil {
@@ -232,7 +236,8 @@ func (in *instance) runCommand(o *repl.Options, words []string, signals <-chan o
 	cmd := exec.Command(words[0], words[1:]...)
 	cmd.Env, cmd.Stdin, cmd.Stdout, cmd.Stderr = in.environment(), o.Stdin, o.Stdout, o.Stderr
 	if err := cmd.Start(); err != nil {
-		if printError(o, err); errors.Is(err, exec.ErrNotFound) || errors.Is(err, os.ErrNotExist) {
+		printError(o, err)
+		if errors.Is(err, exec.ErrNotFound) || errors.Is(err, os.ErrNotExist) {
 			return exitNotFound
 		}
 		return exitCannotRun
@@ -251,7 +256,7 @@ func (in *instance) runCommand(o *repl.Options, words []string, signals <-chan o
 			}
 		case <-ended:
 			if status, ok := cmd.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() {
-				return 128 + int(status.Signal())
+				return 128 + int(status.Signal()) // as a shell reports it
 			}
 			return cmd.ProcessState.ExitCode()
 		}

@@ -6,6 +6,10 @@ import (
 	"conclave/repl/lang"
 )
 
+// The simulated cluster has a virtual clock, which moves only when it is told to. This file
+// advances it in step with the wall clock, whenever DB's mutex is taken. A tick takes the mutex for
+// only that purpose, so that timers fire while every connection is waiting.
+
 const (
 	// clockStep is the least amount by which virtual time is advanced.
 	clockStep = time.Millisecond
@@ -17,51 +21,57 @@ const (
 // cluster, so a long computation makes no timer expire.
 type clock struct {
 	lockedAt, freeSince time.Time
-	// lag is how far virtual time is behind. It is negative after a statement has skipped ahead to a
-	// timer.
+	// lag is how far virtual time is behind the wall clock. It is negative after a statement has
+	// advanced virtual time itself, for example to a timeout.
 	lag     time.Duration
-	timer   *time.Timer
-	ticking bool
+	timer   *time.Timer // calls DB.tick
+	ticking bool        // timer is set
 }
 
-func (k *clock) start(tick func()) {
-	k.freeSince = time.Now()
-	k.timer = time.AfterFunc(time.Hour, tick)
-	k.timer.Stop()
+// start begins to measure time. It creates the timer stopped: release sets it.
+func (clk *clock) start(tick func()) {
+	clk.freeSince = time.Now()
+	clk.timer = time.AfterFunc(time.Hour, tick)
+	clk.timer.Stop()
 }
 
-// release is called before the mutex is unlocked. Without ticks, time catches up at the next lock,
-// so an idle server does nothing.
-func (k *clock) release(needsTicks bool) {
-	k.freeSince = time.Now()
-	if needsTicks && !k.ticking {
-		k.ticking = true
-		k.timer.Reset(tickInterval)
+// release is called before the mutex is unlocked. It schedules a tick if one is needed. Otherwise
+// time catches up at the next lock, so an idle server does nothing.
+func (clk *clock) release(needsTicks bool) {
+	clk.freeSince = time.Now()
+	if needsTicks && !clk.ticking {
+		clk.ticking = true
+		clk.timer.Reset(tickInterval)
 	}
 }
 
+// tick advances virtual time, which is a side effect of lock. unlock schedules the next tick.
 func (db *DB) tick() {
 	db.lock()
 	defer db.unlock()
 	db.clock.ticking = false
 }
 
+// needsTicks reports whether time must pass although no statement arrives: a statement is blocked,
+// or a node that a fault has crashed is waiting for its restart.
 func (db *DB) needsTicks() bool {
 	return (db.blocked > 0 || db.faults.crashed != 0) && !db.isClosed() && !db.isPaused()
 }
 
-// isPaused reports whether events run only on STEP or RUN.
+// isPaused reports whether events run only on STEP or RUN: after AUTO OFF, or at a breakpoint.
 func (db *DB) isPaused() bool { return !db.cluster().Auto() || db.cluster().Paused() }
 
-// catchUp advances virtual time by the time for which the mutex was free.
+// catchUp advances virtual time by the time for which the mutex was free. It also restarts the node
+// that a fault has crashed, if that is due.
 func (db *DB) catchUp() {
-	k := &db.clock
-	k.lockedAt = time.Now()
-	if k.lag += k.lockedAt.Sub(k.freeSince); k.lag >= clockStep {
+	clk := &db.clock
+	clk.lockedAt = time.Now()
+	if clk.lag += clk.lockedAt.Sub(clk.freeSince); clk.lag >= clockStep {
 		if !db.isPaused() {
-			db.sess.Steer(lang.Advance{By: lang.D(k.lag.Truncate(clockStep))}, db.emit)
+			// Steer runs the statement outside any session.
+			db.sess.Steer(lang.Advance{By: lang.D(clk.lag.Truncate(clockStep))}, db.emit)
 		}
-		k.lag %= clockStep
+		clk.lag %= clockStep
 	}
 	if db.faults.crashed != 0 && db.cluster().Now() >= db.faults.recoverAt {
 		db.recoverCrashed()

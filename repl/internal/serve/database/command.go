@@ -12,15 +12,18 @@ import (
 	"conclave/repl/result"
 )
 
+// A command is a statement of conclave's own language (package lang), such as KILL n2, as opposed
+// to SQL. The server itself implements FAULT, FAULTS, HELP FAULT, CHECK and RESET.
+
 // commandTimeLimit is how long a command, such as a huge ADVANCE, may hold the mutex.
 const commandTimeLimit = 2 * time.Second
 
-// The keywords of the statements that a connection may run. Any other is refused, including all
-// that use files, end the program, or control a transaction. Inspection statements that are not
-// listed are allowed by their traits.
+// The keywords of the commands that any user may run, and of those that need an administrator.
+// needsAdmin also allows most read-only statements. It refuses the rest, including all that use
+// files, end the program, or control a transaction.
 var (
-	userWords  = strings.Fields("DIAGRAM EXISTS GET HELP MGET SCAN WHY")
-	adminWords = strings.Fields(`ADVANCE AFTER AUTO BREAK CHECKPOINT CORRUPT CPUT DELAY DELETE
+	userKeywords  = strings.Fields("DIAGRAM EXISTS GET HELP MGET SCAN WHY")
+	adminKeywords = strings.Fields(`ADVANCE AFTER AUTO BREAK CHECKPOINT CORRUPT CPUT DELAY DELETE
 		DELIVER DISK DROP DUP HEAL INCR INVARIANT KILL LATENCY LEAD MOVE MSET PARTITION PUT RECOVER
 		RESOLVE RUN SET SPLIT STEP`)
 )
@@ -75,8 +78,11 @@ func ParseCommand(text string) (*Command, *sqlerr.Error) {
 // needsAdmin reports whether a statement affects other users. It returns an error if no connection
 // may run the statement.
 func needsAdmin(st lang.Stmt) (bool, *sqlerr.Error) {
+	// The statement table gives the keyword, the group and the traits (Does). Looks means
+	// read-only. Outside means external effects; Unsaved and Aside mark statements that SAVE and
+	// EXPECT skip.
 	row := lang.RowOf(st)
-	usesFile, refused := false, row.Group == lang.GroupSQL && !row.Does.Has(lang.Looks)
+	usesFile, isForbidden := false, row.Group == lang.GroupSQL && !row.Does.Has(lang.Looks)
 	switch st := st.(type) {
 	case lang.After:
 		_, err := needsAdmin(st.Then)
@@ -89,16 +95,16 @@ func needsAdmin(st lang.Stmt) (bool, *sqlerr.Error) {
 	case lang.Source, lang.Save, lang.Import, lang.Explore, lang.Compare:
 		usesFile = true
 	case lang.KillClient, lang.SetTransaction, lang.Schedule:
-		refused = true
+		isForbidden = true
 	}
 	switch {
 	case usesFile:
 		return false, sqlerr.New(stateNoPrivilege, "%v", errNoFiles)
-	case refused:
-	case slices.Contains(userWords, row.Word),
+	case isForbidden: // the error is below
+	case slices.Contains(userKeywords, row.Word),
 		row.Does.Has(lang.Looks) && !row.Does.Has(lang.Outside|lang.Unsaved|lang.Aside):
 		return false, nil
-	case slices.Contains(adminWords, row.Word):
+	case slices.Contains(adminKeywords, row.Word):
 		return true, nil
 	}
 	return false, sqlerr.New(sqlerr.FeatureNotSupported, "%s is not available over a connection",
@@ -107,13 +113,14 @@ func needsAdmin(st lang.Stmt) (bool, *sqlerr.Error) {
 
 func (cmd *Command) needsAdmin() bool {
 	if cmd.st == nil {
-		return cmd.IsServerState()
+		return cmd.ChangesServer()
 	}
 	needs, _ := needsAdmin(cmd.st)
 	return needs
 }
 
-// Columns returns a table with the columns of the command's answer, and changes nothing.
+// Columns returns a table with the columns of the command's answer. It runs a read-only command to
+// find them; any other command answers with one column of text.
 func (c *Conn) Columns(cmd *Command) (*result.Table, *sqlerr.Error) {
 	switch {
 	case cmd.Word == "FAULTS":
@@ -134,7 +141,7 @@ func (c *Conn) Run(cmd *Command) (*result.Table, *sqlerr.Error) {
 		return textTable("ok"), c.db.reset()
 	}
 	c.db.lock()
-	defer c.release()
+	defer c.unlockAndDelay()
 	switch cmd.Word {
 	case "FAULT":
 		text, err := c.db.armFault(cmd.args)
@@ -159,33 +166,38 @@ func (c *Conn) Run(cmd *Command) (*result.Table, *sqlerr.Error) {
 // WHY and STATUS refer to its last transaction.
 func (c *Conn) runStatement(cmd *Command) (*result.Table, *sqlerr.Error) {
 	name := c.name
-	if _, later := cmd.st.(lang.After); later {
-		c.db.runOwn(cmd.st) // the statement may outlive the connection
+	if _, isAfter := cmd.st.(lang.After); isAfter {
+		c.db.runAsServer(cmd.st) // the connection may end before AFTER fires
 		return textTable("ok"), nil
 	}
+	// Any statement but an inspection runs in a second session, outside the open transaction.
 	if !lang.RowOf(cmd.st).Does.Has(lang.Looks) {
-		if c.side == "" {
-			c.side = c.db.register(c.name+"_cmd", c)
+		if c.cmdSession == "" {
+			c.cmdSession = c.db.register(c.name+"_cmd", c)
 		}
-		name = c.side
+		name = c.cmdSession
 	}
 	err := c.await(name, true, func() {
 		defer time.AfterFunc(commandTimeLimit, c.db.sess.Interrupt).Stop()
-		c.stream(name, cmd.st)
+		c.submit(name, cmd.st)
 	})
-	if c.delay = 0; err != nil { // ADVANCE is meant to skip ahead
+	c.delay = 0 // ADVANCE is meant to skip virtual time, so the reply does not wait for it
+	if err != nil {
 		return nil, err
 	}
 	r := &c.result
+	// Keep two details of the prompt out of the text: that the statement had to wait, and that the
+	// second session was created.
 	r.Resumed = false
 	r.Notes = slices.DeleteFunc(r.Notes, func(n string) bool { return n == "new session "+name })
 	switch {
-	case cmd.needsAdmin(): // Columns has promised text
+	case cmd.needsAdmin(): // Columns has described the answer as text
 	case r.Rows != nil:
 		return r.Rows, nil
 	case r.HasValue:
 		t := result.NewTable("value")
-		if t.Add(r.Value.S); r.Value.Null {
+		t.Add(r.Value.S)
+		if r.Value.Null {
 			t.Rows[0][0].State = result.Null
 		}
 		return t, nil
@@ -208,5 +220,5 @@ func textTable(text string) *result.Table {
 	return t
 }
 
-// IsServerState reports whether the command changes the server rather than its cluster.
-func (cmd *Command) IsServerState() bool { return cmd.Word == "FAULT" || cmd.Word == "RESET" }
+// ChangesServer reports whether the command changes the server rather than its cluster.
+func (cmd *Command) ChangesServer() bool { return cmd.Word == "FAULT" || cmd.Word == "RESET" }

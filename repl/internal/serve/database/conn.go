@@ -15,6 +15,11 @@ import (
 	"conclave/repl/session"
 )
 
+// A session is a named client of the cluster (package session), with at most one transaction. A
+// statement is submitted to a session under DB's mutex, and its result arrives through DB.route: at
+// once, or later if it blocks on a lock or a message. A long SQL statement also yields the mutex
+// after each timeSlice, and its goroutine then resumes it.
+
 // Client is the protocol side of a connection.
 type Client interface {
 	// Wait blocks until done is ready. It returns an error instead if the statement is cancelled or
@@ -24,7 +29,7 @@ type Client interface {
 	Interrupted() *sqlerr.Error
 }
 
-// Identity describes a connection to other sessions.
+// Identity describes a connection, as pg_stat_activity shows it.
 type Identity struct {
 	ID          uint32 // the process ID of the protocol
 	User        string
@@ -35,48 +40,50 @@ type Identity struct {
 // Conn is the session of one connection. Its methods must be called from one goroutine.
 type Conn struct {
 	Identity
-	db     *DB
-	client Client
-	env    *builtin.Env
-	name   string // of its session
-	side   string // of the session for its commands, which are outside the transaction; or ""
+	db         *DB
+	client     Client
+	env        *builtin.Env
+	name       string // of its session
+	cmdSession string // the name of its second session, for commands outside the transaction; or ""
 
-	txn       *txnRecord // the open transaction, or nil
+	txn       *loggedTxn // the open transaction, or nil
 	discarded bool       // RESET has discarded txn
 	query     string     // the latest SQL statement
 	activeAt  time.Time  // when that was submitted
 
-	pending bool // a statement has been submitted, and result is not yet set
-	waiting bool // the goroutine waits for done
-	yielded bool // the statement has paused its computation, and must be resumed
-	done    chan struct{}
-	result  session.Result
-	delay   time.Duration // virtual time that statements have skipped, and the reply must wait
+	pending bool           // a statement has been submitted, and result is not yet set
+	waiting bool           // the goroutine waits for done
+	yielded bool           // the statement has paused its computation, and must be resumed
+	done    chan struct{}  // receives one value when waiting is cleared
+	result  session.Result // of the latest statement
+	delay   time.Duration  // virtual time that statements have skipped; see unlockAndDelay
 }
 
-// Connect opens a session, and assigns who.ID.
-func (db *DB) Connect(who Identity, client Client, env *builtin.Env) *Conn {
+// Connect opens a session, and assigns identity.ID.
+func (db *DB) Connect(identity Identity, client Client, env *builtin.Env) *Conn {
 	db.lock()
 	defer db.unlock()
 	db.lastID++
-	who.ID = db.lastID
-	c := &Conn{Identity: who, db: db, client: client, env: env, done: make(chan struct{}, 1)}
+	identity.ID = db.lastID
+	c := &Conn{Identity: identity, db: db, client: client, env: env, done: make(chan struct{}, 1)}
 	env.Poll = c.poll
 	c.attach()
 	return c
 }
 
+// attach gives the connection a session, named after its application.
 func (c *Conn) attach() {
 	c.name = c.db.register(sessionName(c.Application), c)
 	c.db.sess.SetEnv(c.name, c.env)
 }
 
+// detach removes the connection's sessions.
 func (c *Conn) detach() {
-	for _, name := range []string{c.name, c.side} {
+	for _, name := range []string{c.name, c.cmdSession} {
 		delete(c.db.conns, name)
 		c.db.sess.Remove(name)
 	}
-	c.side = ""
+	c.cmdSession = ""
 }
 
 // reattach moves the connection to the cluster that RESET has installed.
@@ -117,7 +124,8 @@ func (db *DB) register(base string, c *Conn) string {
 func (c *Conn) Rename(application string) {
 	c.db.lock()
 	defer c.db.unlock()
-	if c.Application = application; c.txn == nil {
+	c.Application = application
+	if c.txn == nil {
 		c.detach()
 		c.attach()
 	}
@@ -131,17 +139,21 @@ func (c *Conn) Close() {
 	c.detach()
 }
 
-// maxDelay bounds the wait of release. A statement can skip far ahead, to the end of a lock lease.
+// maxDelay bounds the wait of unlockAndDelay. A statement can skip far ahead in virtual time, to
+// the end of a lock lease.
 const maxDelay = 2 * time.Second
 
-// release unlocks the mutex. If the statement skipped ahead in virtual time, to a timeout or over a
-// latency, release then waits as long in real time.
-func (c *Conn) release() {
+// unlockAndDelay unlocks the mutex. The simulation does not wait for a latency or a timeout, but
+// jumps ahead in virtual time. If the statement did so, unlockAndDelay then waits as long in real
+// time, so that the client sees the delay.
+func (c *Conn) unlockAndDelay() {
 	delay := min(c.delay, maxDelay)
-	if c.delay = 0; delay < clockStep {
+	c.delay = 0
+	if delay < clockStep {
 		c.db.unlock()
 		return
 	}
+	// Virtual time is already ahead by delay, so it must not advance again during the wait.
 	c.db.clock.lag = min(c.db.clock.lag, -delay)
 	c.db.unlock()
 	_ = c.Sleep(delay) // the statement is over, so an interruption only ends the delay
@@ -154,11 +166,13 @@ func (c *Conn) Sleep(d time.Duration) *sqlerr.Error {
 	return c.client.Wait(done, false)
 }
 
+// complete marks the pending statement as finished, and wakes its goroutine.
 func (c *Conn) complete() {
 	c.pending, c.yielded = false, false
 	c.wake()
 }
 
+// wake signals done if the connection's goroutine is waiting in block.
 func (c *Conn) wake() {
 	if c.waiting {
 		c.waiting = false
@@ -167,16 +181,16 @@ func (c *Conn) wake() {
 	}
 }
 
-// await calls submit, and waits for the result of the statement that it starts in a session. The
+// await calls start, and waits for the result of the statement that it starts in a session. The
 // mutex is held on entry and on return. Cancelling a blocked statement rolls its transaction back.
-func (c *Conn) await(name string, cancelable bool, submit func()) *sqlerr.Error {
+func (c *Conn) await(name string, cancelable bool, start func()) *sqlerr.Error {
 	db := c.db
 	if db.isClosed() {
 		return errShutdown()
 	}
 	c.pending = true
 	before := db.cluster().Now()
-	submit()
+	start()
 	c.delay += time.Duration(db.cluster().Now() - before)
 	for c.pending {
 		if c.yielded {
@@ -191,8 +205,9 @@ func (c *Conn) await(name string, cancelable bool, submit func()) *sqlerr.Error 
 // timeSlice is how long a statement may compute before other connections get the mutex.
 const timeSlice = 3 * time.Millisecond
 
-// poll is called by the SQL engine during a long computation. If the statement was blocked before,
-// that happens in the goroutine that has unblocked it.
+// poll is called by the SQL engine during a long computation, and makes the statement stop or
+// yield. A statement that was blocked continues in the goroutine that unblocked it, so poll may run
+// there. It then wakes the connection's own goroutine, which resumes the statement.
 func (c *Conn) poll() error {
 	if err := c.client.Interrupted(); err != nil {
 		return err
@@ -209,14 +224,15 @@ func (c *Conn) poll() error {
 func (c *Conn) resume() {
 	c.db.unlock()
 	runtime.Gosched()
-	if c.db.lock(); c.yielded { // RESET may have ended the statement
+	c.db.lock()
+	if c.yielded { // RESET may have ended the statement
 		c.yielded = false
 		c.db.sess.ResumeSQL(c.name, c.db.emit)
 	}
 }
 
 // block releases the mutex until the pending statement has its result, or has yielded. It returns
-// an error if the statement is still blocked.
+// an error if the wait is interrupted while the statement is still blocked.
 func (c *Conn) block(cancelable bool) (err *sqlerr.Error) {
 	c.waiting = true
 	c.db.blocked++
@@ -246,7 +262,7 @@ func (c *Conn) block(cancelable bool) (err *sqlerr.Error) {
 // cancel rolls back the blocked statement of a session, and returns reason.
 func (c *Conn) cancel(name string, reason *sqlerr.Error) *sqlerr.Error {
 	if !c.db.isClosed() {
-		c.stream(name, lang.Rollback{})
+		c.submit(name, lang.Rollback{})
 	}
 	if name == c.name && c.txn != nil {
 		c.finish(aborted)
@@ -254,13 +270,14 @@ func (c *Conn) cancel(name string, reason *sqlerr.Error) *sqlerr.Error {
 	return reason
 }
 
-func (c *Conn) stream(name string, st lang.Stmt) {
+// submit starts a statement in the named session. Its result goes to DB.route.
+func (c *Conn) submit(name string, st lang.Stmt) {
 	c.db.sess.Stream(lang.Statement{Session: name, Node: st}, session.Place{}, c.db.emit)
 }
 
-// run runs a statement that controls the transaction. It cannot be cancelled.
-func (c *Conn) run(st lang.Stmt) *sqlerr.Error {
-	return c.await(c.name, false, func() { c.stream(c.name, st) })
+// runControl runs a statement that controls the transaction. It cannot be cancelled.
+func (c *Conn) runControl(st lang.Stmt) *sqlerr.Error {
+	return c.await(c.name, false, func() { c.submit(c.name, st) })
 }
 
 // errorOf converts the error of a result, which may be nil.
@@ -286,7 +303,7 @@ func (c *Conn) ensureTxn(options *lang.Begin) *sqlerr.Error {
 	case c.txn != nil:
 		return nil
 	}
-	if err := c.run(*options); err != nil {
+	if err := c.runControl(*options); err != nil {
 		return err
 	}
 	c.txn = c.db.log.begin(c.db.sess.TxnOf(c.name), c.name, options.Isolation)
@@ -323,7 +340,7 @@ const (
 // options.
 func (c *Conn) Execute(options *lang.Begin, st Statement) (*exec.Answer, *sqlerr.Error) {
 	c.db.lock()
-	defer c.release()
+	defer c.unlockAndDelay()
 	c.query, c.activeAt = cmp.Or(st.Text, c.query), c.db.clock.lockedAt
 	if err := c.ensureTxn(options); err != nil {
 		return nil, err
@@ -346,13 +363,13 @@ func (c *Conn) Execute(options *lang.Begin, st Statement) (*exec.Answer, *sqlerr
 // Control runs SAVEPOINT, RELEASE, ROLLBACK TO or SET TRANSACTION, as Execute does.
 func (c *Conn) Control(options *lang.Begin, st lang.Stmt) *sqlerr.Error {
 	c.db.lock()
-	defer c.release()
+	defer c.unlockAndDelay()
 	if err := c.ensureTxn(options); err != nil {
 		return err
 	}
-	err := c.run(st)
+	err := c.runControl(st)
 	if err == nil {
-		c.txn.control(st)
+		c.txn.recordControl(st)
 	}
 	return err
 }
@@ -363,7 +380,7 @@ func (c *Conn) Commit() *sqlerr.Error {
 		return nil
 	}
 	c.db.lock()
-	defer c.release()
+	defer c.unlockAndDelay()
 	if c.discarded {
 		c.rollback()
 		return errReset()
@@ -374,12 +391,12 @@ func (c *Conn) Commit() *sqlerr.Error {
 	return c.commit(false)
 }
 
-// commit runs COMMIT. concealed means that the client will not learn the outcome.
-func (c *Conn) commit(concealed bool) *sqlerr.Error {
-	err := c.run(lang.Commit{})
-	c.txn.ambiguous = concealed
+// commit runs COMMIT. hidesOutcome means that a fault will keep the outcome from the client.
+func (c *Conn) commit(hidesOutcome bool) *sqlerr.Error {
+	err := c.runControl(lang.Commit{})
+	c.txn.ambiguous = hidesOutcome
 	switch {
-	case err == nil, err.Code == "INVARIANT":
+	case err == nil, err.Code == "INVARIANT": // a violation is reported after the commit
 		c.finish(committed)
 	case err.State == stateOutcomeUnknown:
 		c.txn.ambiguous = true
@@ -396,7 +413,7 @@ func (c *Conn) Rollback() {
 		return
 	}
 	c.db.lock()
-	defer c.release()
+	defer c.unlockAndDelay()
 	c.rollback()
 }
 
@@ -405,14 +422,15 @@ func (c *Conn) rollback() {
 		return
 	}
 	if !c.discarded {
-		_ = c.run(lang.Rollback{}) // fails only if the transaction is gone already
+		_ = c.runControl(lang.Rollback{}) // fails only if the transaction is gone already
 	}
 	c.finish(aborted)
 }
 
 // finish records the outcome of the open transaction, and forgets it.
 func (c *Conn) finish(o outcome) {
-	if c.txn.outcome = o; !c.discarded {
+	c.txn.outcome = o
+	if !c.discarded {
 		c.db.totals.count(o)
 		c.db.log.end(c.txn)
 	}
@@ -422,13 +440,15 @@ func (c *Conn) finish(o outcome) {
 // PrepareTxn runs PREPARE TRANSACTION. The connection has no transaction afterwards.
 func (c *Conn) PrepareTxn(options *lang.Begin, gid string) *sqlerr.Error {
 	c.db.lock()
-	defer c.release()
+	defer c.unlockAndDelay()
 	err := c.ensureTxn(options)
 	if err == nil {
-		err = c.run(lang.Prepare{Name: gid})
+		err = c.runControl(lang.Prepare{Name: gid})
 	}
 	if err != nil {
-		if c.rollback(); err.Code == "TXN_OPEN" {
+		// TXN_OPEN here means that another prepared transaction has this gid.
+		c.rollback()
+		if err.Code == "TXN_OPEN" {
 			err.State = sqlerr.DuplicateObject
 		}
 		return err
@@ -438,11 +458,11 @@ func (c *Conn) PrepareTxn(options *lang.Begin, gid string) *sqlerr.Error {
 	return nil
 }
 
-// Decide runs COMMIT PREPARED or ROLLBACK PREPARED. Only the user who prepared the transaction, or
-// an administrator, may do so.
-func (c *Conn) Decide(gid string, commit bool) *sqlerr.Error {
+// FinishPrepared runs COMMIT PREPARED or ROLLBACK PREPARED. Only the user who prepared the
+// transaction, or an administrator, may do so.
+func (c *Conn) FinishPrepared(gid string, commit bool) *sqlerr.Error {
 	c.db.lock()
-	defer c.release()
+	defer c.unlockAndDelay()
 	if by, known := c.db.log.prepared[gid]; known && by.user != c.User && !c.IsAdmin {
 		return sqlerr.New(stateNoPrivilege, "permission denied to finish prepared transaction")
 	}
@@ -450,7 +470,7 @@ func (c *Conn) Decide(gid string, commit bool) *sqlerr.Error {
 	if commit {
 		st, o = lang.CommitPrepared{Name: gid}, committed
 	}
-	err := c.run(st)
+	err := c.runControl(st)
 	if err == nil {
 		delete(c.db.log.prepared, gid)
 		c.db.totals.count(o)

@@ -47,17 +47,17 @@ type Config struct {
 // DB is a cluster with its connections. It is safe for concurrent use.
 type DB struct {
 	config Config
-	closed chan struct{}
-	emit   func(*session.Result) // route, bound once
+	closed chan struct{}         // closed by Close
+	emit   func(*session.Result) // the method value of route, allocated once
 
-	resetting sync.Mutex // serializes RESET, and guards files
-	files     map[string][]byte
+	resetting sync.Mutex        // serializes RESET, and guards files
+	files     map[string][]byte // the contents of the .kv files that Init has read, by path
 
 	mu       sync.Mutex
 	sess     *session.Sessions
-	conns    map[string]*Conn // by the names of their sessions
-	lastID   uint32
-	blocked  int // connections whose statement is waiting
+	conns    map[string]*Conn // by session name; a connection may have two sessions
+	lastID   uint32           // the latest Identity.ID
+	blocked  int              // connections whose statement is waiting
 	clock    clock
 	faults   injector
 	log      txnLog
@@ -88,11 +88,13 @@ func newDB(config Config) *DB {
 	return db
 }
 
-// build returns an initialized cluster. It runs Init on a private DB, which has no faults. Files
-// are read only the first time, so RESET does not depend on their later contents.
+// build returns the sessions of a newly initialized cluster. It runs Init on a private DB, which
+// has no faults. Files are read only the first time, so RESET does not depend on their later
+// contents.
 func (db *DB) build() (*session.Sessions, error) {
 	initializing := true
 	config := db.config.Session
+	// As at the prompt, a failed statement does not end the run. EXPLORE and COMPARE are disabled.
 	config.Policy, config.Explore, config.Compare = session.Prompt, nil, nil
 	config.WriteFile = func(string, []byte) error { return errNoFiles }
 	config.ReadFile = func(path string) (text []byte, err error) {
@@ -113,10 +115,12 @@ func (db *DB) build() (*session.Sessions, error) {
 	private.sess = sess
 	private.clock.start(private.tick)
 	defer private.clock.timer.Stop()
-	bounds, _ := lang.ParseLine(
+	// A server runs for long, so bound its memory: keep no journal of events, collect old versions,
+	// and limit the history.
+	settings, _ := lang.ParseLine(
 		fmt.Sprintf("SET journal off; SET gc on; SET history %d", historyLimit), 0)
-	for _, st := range bounds {
-		private.runOwn(st.Node)
+	for _, st := range settings {
+		private.runAsServer(st.Node)
 	}
 	if db.config.Init != nil {
 		err = db.config.Init(private)
@@ -134,7 +138,7 @@ func (db *DB) Source(file string) (err error) {
 	defer db.unlock()
 	st := lang.Statement{Session: serverSession, Node: lang.Source{File: file}}
 	db.sess.Stream(st, session.Place{File: "-"}, func(r *session.Result) {
-		if _, own := r.Stmt.(lang.Source); own && r.Error != nil {
+		if _, isSource := r.Stmt.(lang.Source); isSource && r.Error != nil {
 			err = errors.New(r.Error.Message)
 		}
 	})
@@ -149,6 +153,7 @@ func (db *DB) lock() {
 	}
 }
 
+// unlock frees the mutex, and schedules a tick if something waits for time to pass.
 func (db *DB) unlock() {
 	db.clock.release(db.needsTicks())
 	db.mu.Unlock()
@@ -165,12 +170,13 @@ func (db *DB) isClosed() bool {
 
 func (db *DB) cluster() *engine.Cluster { return db.sess.Cluster() }
 
-// runOwn runs a statement of the server itself, and discards its result.
-func (db *DB) runOwn(st lang.Stmt) {
+// runAsServer runs a statement in the server's own session, and discards its result.
+func (db *DB) runAsServer(st lang.Stmt) {
 	db.sess.Stream(lang.Statement{Session: serverSession, Node: st}, session.Place{}, db.emit)
 }
 
-// route passes a final result to the connection that expects it.
+// route passes a final result to the connection that waits for it. It ignores the notice that a
+// statement is blocked, and the results of statements that AFTER or a service ran (r.By).
 func (db *DB) route(r *session.Result) {
 	if c := db.conns[r.Session]; c != nil && c.pending && r.Status != session.Waiting && r.By == "" {
 		c.result = *r
@@ -189,11 +195,11 @@ func (db *DB) reset() *sqlerr.Error {
 	}
 	db.lock()
 	defer db.unlock()
-	db.findings.add(db.conclude())
+	db.findings.add(db.finalFindings())
 	db.sess, db.log = sess, txnLog{}
 	db.faults.reset()
 	for name, c := range db.conns {
-		if name == c.name {
+		if name == c.name { // skip the entry for the connection's command session
 			c.reattach()
 		}
 	}
@@ -207,7 +213,7 @@ func (db *DB) Close() (report string, failed bool) {
 	defer db.mu.Unlock()
 	close(db.closed)
 	db.clock.timer.Stop()
-	db.findings.add(db.conclude())
+	db.findings.add(db.finalFindings())
 	return db.totals.String() + "\n" + db.findings.text(db.config.Level, db.config.Check),
 		len(db.findings.anomalies) > 0
 }

@@ -38,14 +38,15 @@ unknown-committed, unknown-aborted        40003 at COMMIT
 disconnect-committed, disconnect-aborted  the connection closes at COMMIT
 crash                                     a node crashes during the commit, for a second`
 
+// isAtCommit reports whether the fault fires at COMMIT, rather than at the first write.
 func (k faultKind) isAtCommit() bool { return k != conflictStatement && k != deadlock }
 
 // Fault is an armed fault. If neither every nor percent is set, it fires once.
 type Fault struct {
 	kind    faultKind
-	every   int
-	percent float64
-	seen    int // transactions that it could have hit
+	every   int     // it hits every nth transaction; or 0
+	percent float64 // it hits with this probability; or 0
+	seen    int     // transactions that it could have hit since its last hit
 }
 
 // ParseFault parses "kind [ONCE | EVERY n | n%]".

@@ -13,6 +13,10 @@ import (
 	"conclave/repl/result"
 )
 
+// A fault is armed by FAULT or --fault, and is injected when it hits a transaction. Only a crash
+// fault makes the cluster fail for real. For the others, the server commits or rolls back the
+// transaction itself, and makes up the error that the client sees.
+
 const (
 	// downtime is how long a node stays down after a crash fault.
 	downtime = time.Second
@@ -26,7 +30,7 @@ type injector struct {
 	initial  []*Fault // from the command line
 	armed    []*Fault
 	random   *rand.Rand
-	injected []injection
+	injected []injection // the latest maxListed, oldest first
 
 	crashed   lang.NodeID // the node that a crash fault has taken down, or 0
 	recoverAt int64       // in virtual time
@@ -34,7 +38,7 @@ type injector struct {
 
 // injection is a fault that has hit a transaction.
 type injection struct {
-	txn  *txnRecord
+	txn  *loggedTxn
 	kind faultKind
 }
 
@@ -47,14 +51,16 @@ func newInjector(faults []Fault, seed uint64) injector {
 	return in
 }
 
-// reset arms the faults of the command line again. The random source and the counts of EVERY carry
-// on, or else a suite of short tests would have the same few transactions hit in each test.
+// reset arms the faults of the command line again. The random source and the counts of EVERY are
+// not reset. Otherwise, with a RESET before each test, faults would hit the same positions in every
+// test.
 func (in *injector) reset() {
 	in.armed, in.injected, in.crashed = slices.Clone(in.initial), nil, 0
 }
 
-// draw returns the fault that hits a transaction at its first write or at its commit, or nil.
-func (in *injector) draw(txn *txnRecord, atCommit bool) (hit *Fault) {
+// draw returns the fault that hits a transaction at its first write or at its commit, or nil. It
+// counts the transaction toward EVERY, and disarms a ONCE fault that hits.
+func (in *injector) draw(txn *loggedTxn, atCommit bool) (hit *Fault) {
 	if len(in.armed) == 0 || !txn.hasChanges() || txn.hasDDL {
 		return nil
 	}
@@ -106,6 +112,7 @@ func (c *Conn) injectAtCommit(kind faultKind) *sqlerr.Error {
 		if err := c.commit(true); txn.outcome != committed {
 			return err // a real failure came first, so there is no fault to list
 		}
+		// commit has cleared c.txn, which recordFault reads.
 		c.txn = txn
 		c.recordFault(kind)
 		c.txn = nil
@@ -135,7 +142,8 @@ func (k faultKind) clientError() *sqlerr.Error {
 	return err
 }
 
-// The crash points that a commit reaches.
+// The crash points that a commit reaches. A crash point is a named place in the commit protocol at
+// which a node can be made to crash.
 var (
 	onePhasePoints    = []string{"onephase.received", "onephase.logged", "onephase.answered"}
 	participantPoints = []string{
@@ -148,7 +156,8 @@ var (
 )
 
 // pickCrash chooses a node and a crash point on the path of a transaction's commit.
-func (db *DB) pickCrash(txn *txnRecord) (node, point string) {
+func (db *DB) pickCrash(txn *loggedTxn) (node, point string) {
+	// The participants are the nodes on which the transaction holds locks.
 	var participants []string
 	locks, _ := db.cluster().LockViews("")
 	for _, l := range locks {
@@ -164,6 +173,7 @@ func (db *DB) pickCrash(txn *txnRecord) (node, point string) {
 	case len(participants) > 1:
 		return pick(participants), pick(participantPoints)
 	case atCoordinator:
+		// Without a second participant there are no votes, so only the first two points apply.
 		return txn.coordinator, pick(coordinatorPoints[:2])
 	}
 	return participants[0], pick(onePhasePoints)
@@ -175,14 +185,16 @@ func (c *Conn) commitWithCrash() *sqlerr.Error {
 	name, point := db.pickCrash(c.txn)
 	number, _ := strconv.Atoi(strings.TrimPrefix(name, "n"))
 	db.faults.crashed, db.faults.recoverAt = lang.NodeID(number), cluster.Now()+int64(downtime)
-	others := len(cluster.Failpoints())
+	failpointsBefore := len(cluster.Failpoints())
 	_ = cluster.KillAt(name, point, 1) // the node and the point exist
 	err := c.commit(false)
-	// A commit that fails early, or uses another protocol, does not reach the point.
-	if cluster == db.cluster() && len(cluster.Failpoints()) > others {
+	// A failpoint is removed when it fires. If it is still set, the commit failed early or used
+	// another protocol, and the node is crashed now instead. A RESET during the commit replaces the
+	// cluster, and then nothing is left to do.
+	if cluster == db.cluster() && len(cluster.Failpoints()) > failpointsBefore {
 		cluster.KillClear()
 		if db.faults.crashed != 0 {
-			db.runOwn(lang.Kill{Node: db.faults.crashed})
+			db.runAsServer(lang.Kill{Node: db.faults.crashed})
 		}
 	}
 	return err
@@ -192,7 +204,7 @@ func (c *Conn) commitWithCrash() *sqlerr.Error {
 func (db *DB) recoverCrashed() {
 	node := db.faults.crashed
 	db.faults.crashed = 0
-	db.runOwn(lang.Recover{Node: node})
+	db.runAsServer(lang.Recover{Node: node})
 	db.resolveOutcomes()
 }
 
@@ -222,7 +234,8 @@ func (c *Conn) listFaults() (*result.Table, *sqlerr.Error) {
 	for db.resolveOutcomes(); len(db.log.undecided) > 0 && db.faults.crashed != 0 && !db.isPaused(); {
 		db.unlock()
 		err := c.Sleep(tickInterval)
-		if db.lock(); err != nil {
+		db.lock()
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -41,7 +41,7 @@ func (liveCluster) Permit(st lang.Statement) error {
 func (l liveCluster) Connections() (list []live.Connection) {
 	var conns []*Conn
 	for name, c := range l.db.conns {
-		if name == c.name {
+		if name == c.name { // skip the entry for the connection's command session
 			conns = append(conns, c)
 		}
 	}

@@ -15,6 +15,11 @@ import (
 	"conclave/repl/lang"
 )
 
+// The statement log keeps the SQL of recent transactions, so that a report can quote it. It also
+// finds possible duplicates. A commit is ambiguous if its client did not learn the outcome. If a
+// later transaction has the same fingerprint, a hash of its statements, the client has probably
+// retried a transaction that had already committed.
+
 // Bounds on what the log keeps of one transaction.
 const (
 	maxLoggedStatements = 30
@@ -29,21 +34,22 @@ type outcome string
 const (
 	committed outcome = "committed"
 	aborted   outcome = "aborted"
-	undecided outcome = "unknown"
+	undecided outcome = "unknown" // still open, or the server does not know the outcome yet
 	prepared  outcome = "prepared"
 )
 
-// txnRecord is a transaction as its application wrote it.
-type txnRecord struct {
+// loggedTxn is the statement log's entry for one transaction. It is unrelated to the transaction
+// record of the commit protocol.
+type loggedTxn struct {
 	id          uint64
 	session     string
-	coordinator string
+	coordinator string // the name of a node
 	isolation   lang.Isolation
 	statements  []loggedStatement
 	omitted     int // statements beyond maxLoggedStatements
 	changes     int // statements that changed rows and were not rolled back to a savepoint
 	savepoints  []savepoint
-	hasWritten  bool
+	hasWritten  bool // it has changed rows, even if a savepoint has undone that
 	hasDDL      bool
 	outcome     outcome
 	ambiguous   bool // the client does not know the outcome
@@ -51,22 +57,22 @@ type txnRecord struct {
 
 type savepoint struct {
 	name    string
-	changes int
+	changes int // loggedTxn.changes when it was set
 }
 
 type loggedStatement struct {
 	text string
 	args []types.Value
 	kind Kind
-	rows int
-	// digest stands for what was cut from a long text or long arguments. It is 0 if nothing was.
+	rows int // how many it changed or returned
+	// digest is the hash of the whole statement if shorten has cut it, and otherwise 0.
 	digest uint64
 }
 
-func (t *txnRecord) hasChanges() bool { return t.changes > 0 }
+func (t *loggedTxn) hasChanges() bool { return t.changes > 0 }
 
 // record appends a statement that succeeded. It reports whether that is the first to change rows.
-func (t *txnRecord) record(st Statement, answer *exec.Answer) (isFirstWrite bool) {
+func (t *loggedTxn) record(st Statement, answer *exec.Answer) (isFirstWrite bool) {
 	rows := max(answer.Count, len(answer.Rows))
 	t.hasDDL = t.hasDDL || st.Kind == DDL
 	if (st.Kind == Insert || st.Kind == Write) && rows > 0 {
@@ -112,8 +118,9 @@ func abbreviate(s string, limit int) string {
 	return strings.ToValidUTF8(s[:limit], "") + "..."
 }
 
-// control records a savepoint statement.
-func (t *txnRecord) control(st lang.Stmt) {
+// recordControl records SAVEPOINT, RELEASE, ROLLBACK TO or SET TRANSACTION.
+func (t *loggedTxn) recordControl(st lang.Stmt) {
+	// The statement has succeeded, so the savepoint exists.
 	find := func(name string) int {
 		i := len(t.savepoints) - 1
 		for i > 0 && t.savepoints[i].name != name {
@@ -131,12 +138,13 @@ func (t *txnRecord) control(st lang.Stmt) {
 		t.savepoints, t.changes = t.savepoints[:i+1], t.savepoints[i].changes
 	}
 	if len(t.statements) < maxLoggedStatements {
+		// The kind DDL keeps the statement out of the fingerprints.
 		t.statements = append(t.statements, loggedStatement{text: lang.Canonical(st), kind: DDL})
 	}
 }
 
 // firstWrite returns the first statement that changed rows.
-func (t *txnRecord) firstWrite() string {
+func (t *loggedTxn) firstWrite() string {
 	for _, s := range t.statements {
 		if (s.kind == Insert || s.kind == Write) && s.rows > 0 {
 			return s.String()
@@ -179,7 +187,7 @@ func (s *loggedStatement) hashShape(h *maphash.Hash) {
 // fingerprints returns hashes that a repetition of the transaction shares with it. The first covers
 // its writes. The second is for a transaction that computes its updates from what it reads: it
 // covers its reads and inserts, but only the shape of its updates.
-func (t *txnRecord) fingerprints() []uint64 {
+func (t *loggedTxn) fingerprints() []uint64 {
 	var writes, reads maphash.Hash
 	writes.SetSeed(hashSeed)
 	reads.SetSeed(hashSeed)
@@ -205,35 +213,36 @@ func (t *txnRecord) fingerprints() []uint64 {
 
 // txnLog holds the statements of the latest transactions.
 type txnLog struct {
-	recent    []*txnRecord // by ID
-	undecided []*txnRecord
+	recent    []*loggedTxn // by ID
+	undecided []*loggedTxn // their commits ended with an unknown outcome; see resolveOutcomes
 	// ambiguous holds, by fingerprint, the transactions that may have committed without their client
 	// knowing, and have not been repeated.
-	ambiguous map[uint64]*txnRecord
+	ambiguous map[uint64]*loggedTxn
 	repeats   []repeat
 	prepared  map[string]preparedBy // by global ID
 }
 
 // repeat is a transaction with an unknown outcome, and a later one that made the same changes.
-type repeat struct{ first, second *txnRecord }
+type repeat struct{ first, second *loggedTxn }
 
+// preparedBy records who ran PREPARE TRANSACTION, and when.
 type preparedBy struct {
 	user string
 	at   time.Time
 }
 
-func (l *txnLog) begin(id uint64, session string, isolation lang.Isolation) *txnRecord {
+func (l *txnLog) begin(id uint64, session string, isolation lang.Isolation) *loggedTxn {
 	if len(l.recent) > historyLimit+historyLimit/50 { // the engine keeps a few more than its limit
 		l.recent[0] = nil
 		l.recent = l.recent[1:]
 	}
-	t := &txnRecord{id: id, session: session, isolation: isolation, outcome: undecided}
+	t := &loggedTxn{id: id, session: session, isolation: isolation, outcome: undecided}
 	l.recent = append(l.recent, t)
 	return t
 }
 
-func (l *txnLog) find(id uint64) *txnRecord {
-	i, found := slices.BinarySearchFunc(l.recent, id, func(t *txnRecord, id uint64) int {
+func (l *txnLog) find(id uint64) *loggedTxn {
+	i, found := slices.BinarySearchFunc(l.recent, id, func(t *loggedTxn, id uint64) int {
 		return cmp.Compare(t.id, id)
 	})
 	if !found {
@@ -250,15 +259,17 @@ func (l *txnLog) prepare(gid string, by preparedBy) {
 }
 
 // end notes a finished transaction, and whether it repeats one with an unknown outcome.
-func (l *txnLog) end(t *txnRecord) {
+func (l *txnLog) end(t *loggedTxn) {
 	if t.outcome == undecided && len(l.undecided) < maxListed {
 		l.undecided = append(l.undecided, t)
 	}
+	// Only a transaction whose changes may have committed can be part of a duplicate. If it is not
+	// ambiguous itself, it matters only as the repetition of one that is.
 	if t.outcome == aborted || !t.hasChanges() || !t.ambiguous && len(l.ambiguous) == 0 {
 		return
 	}
-	prints := t.fingerprints()
-	for _, p := range prints {
+	fingerprints := t.fingerprints()
+	for _, p := range fingerprints {
 		if first := l.ambiguous[p]; first != nil {
 			for _, q := range first.fingerprints() {
 				delete(l.ambiguous, q)
@@ -272,10 +283,11 @@ func (l *txnLog) end(t *txnRecord) {
 	if !t.ambiguous {
 		return
 	}
+	// A full map is dropped to bound memory, at the price of missing some duplicates.
 	if l.ambiguous == nil || len(l.ambiguous) > maxListed {
-		l.ambiguous = map[uint64]*txnRecord{}
+		l.ambiguous = map[uint64]*loggedTxn{}
 	}
-	for _, p := range prints {
+	for _, p := range fingerprints {
 		l.ambiguous[p] = t
 	}
 }
@@ -283,7 +295,7 @@ func (l *txnLog) end(t *txnRecord) {
 // resolveOutcomes asks the cluster about the transactions whose commit had no known outcome.
 func (db *DB) resolveOutcomes() {
 	cluster := db.cluster()
-	db.log.undecided = slices.DeleteFunc(db.log.undecided, func(t *txnRecord) bool {
+	db.log.undecided = slices.DeleteFunc(db.log.undecided, func(t *loggedTxn) bool {
 		switch status, err := cluster.Status(t.id); {
 		case status.Outcome == view.OutcomeCommitted:
 			t.outcome = committed

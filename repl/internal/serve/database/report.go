@@ -11,6 +11,10 @@ import (
 	"conclave/repl/phrase"
 )
 
+// A report has two kinds of findings. An anomaly is a violation of an isolation level in the
+// history of transactions, under Adya's name for it (G-single, G2, ...). A possible duplicate is a
+// transaction that committed without its client knowing, and that a later one repeated.
+
 // Level is an isolation level to check a history against, named as in `conclave check`.
 type Level string
 
@@ -90,8 +94,8 @@ func (f *findings) text(level Level, checked bool) string {
 	return b.String()
 }
 
-// conclude returns the findings of a cluster that is about to be discarded.
-func (db *DB) conclude() findings {
+// finalFindings returns the findings of a cluster that is about to be discarded.
+func (db *DB) finalFindings() findings {
 	if db.faults.crashed != 0 {
 		db.recoverCrashed()
 	}
@@ -149,6 +153,7 @@ func (db *DB) describeAnomaly(a engine.Anomaly) string {
 	}
 	title, advice := classify(a.Name, edges)
 	fmt.Fprintf(&b, "anomaly: %s (%s)\n", title, a.Name)
+	// Words has a sentence for each edge of the cycle. Replace the raw key in it by the row.
 	for i, sentence := range a.Words {
 		if i < len(edges) && edges[i].key != "" {
 			if at := strings.LastIndex(sentence, edges[i].key); at >= 0 {
@@ -186,8 +191,9 @@ func classify(name string, edges []edge) (title, advice string) {
 	return title, ""
 }
 
-// describeKey names the row that a key stores, as in "row (id)=(42) of accounts".
+// describeKey names the row that is stored under a key, as in "row (id)=(42) of accounts".
 func (db *DB) describeKey(key string) string {
+	// The key of a row is the table's name and the values of its primary key, joined by slashes.
 	name, rest, _ := strings.Cut(key, "/")
 	for _, t := range db.sess.TablesOf(serverSession) {
 		if t.Name != name {
@@ -210,8 +216,8 @@ func (db *DB) describeKey(key string) string {
 	return "key " + key
 }
 
-// decodeNumber removes from a part of a key what makes numbers sort: "B42" is 42, and "-Z2(-7)" is
-// -7.
+// decodeNumber returns the number in one part of a key. Numbers are encoded so that they sort as
+// strings: 42 is stored as "B42", and -7 as "-Z2(-7)".
 func decodeNumber(part string) string {
 	if _, plain, has := strings.Cut(part, "("); has {
 		return strings.TrimSuffix(plain, ")")
@@ -225,7 +231,7 @@ func decodeNumber(part string) string {
 }
 
 // listing returns the transaction's statements, indented under a heading.
-func (t *txnRecord) listing() string {
+func (t *loggedTxn) listing() string {
 	var b strings.Builder
 	level := strings.ToUpper(string(t.isolation))
 	if t.isolation == lang.Snapshot {

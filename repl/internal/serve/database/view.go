@@ -28,7 +28,7 @@ type Activity struct {
 // Activity returns the state of all connections, by ID.
 func (v View) Activity() (all []Activity) {
 	for name, c := range v.c.db.conns {
-		if name == c.name {
+		if name == c.name { // skip the entry for the connection's command session
 			all = append(all, Activity{c.Identity, c.txn != nil, c.pending, c.waiting, c.query})
 		}
 	}

@@ -43,30 +43,33 @@ func New(view database.View, databaseName, user string, settings func() []types.
 
 // virtualTable defines a table of the catalog.
 type virtualTable struct {
-	// columns lists "name" for a text column, or else "name:type" with a letter of columnTypes.
-	// "name=value" gives all rows the same value, which rows leaves out.
+	// columns lists "name" for a text column, or else "name:type" with a letter of columnTypes. A
+	// suffix "=value" makes the column a constant. The function rows passes to add only the values
+	// of the other columns.
 	columns string
 	rows    func(c *Catalog, add func(values ...any)) // nil if there are none
 }
 
+// columnTypes maps the letters of virtualTable.columns to types.
 var columnTypes = map[string]types.Type{
 	"": types.Of(types.Text), "b": types.Of(types.Bool), "i": types.Of(types.Int4),
 	"o": types.Of(types.OID), "t": types.Of(types.TimestampTZ), "a": types.ArrayOf(types.Int2),
 }
 
-// Table implements builtin.Env.Virtual.
+// Table returns a table of pg_catalog or information_schema, or nil if there is no such table. It
+// implements builtin.Env.Virtual.
 func (c *Catalog) Table(schemaName, name string) *builtin.Virtual {
-	define := systemTable
+	define := pgCatalogTable
 	if schemaName == "information_schema" {
-		define = standardTable
+		define = informationSchemaTable
 	}
 	t := define(name)
 	if t.columns == "" {
 		return nil
 	}
 	v := new(builtin.Virtual)
-	var constants types.Row
-	var computed []int
+	var constants types.Row // a row with only the "name=value" columns filled in
+	var computed []int      // the indexes of the other columns
 	for i, spec := range strings.Fields(t.columns) {
 		spec, text, isConstant := strings.Cut(spec, "=")
 		name, letter, _ := strings.Cut(spec, ":")
@@ -94,6 +97,7 @@ func (c *Catalog) Table(schemaName, name string) *builtin.Virtual {
 	return v
 }
 
+// valueOf converts a Go value to a SQL value. nil, and any type not listed, is NULL.
 func valueOf(value any) types.Value {
 	switch v := value.(type) {
 	case types.Value:
@@ -108,8 +112,8 @@ func valueOf(value any) types.Value {
 	return types.Value{}
 }
 
-// when returns value if the condition holds, and otherwise NULL.
-func when(condition bool, value any) any {
+// valueIf returns value if the condition holds, and otherwise NULL.
+func valueIf(condition bool, value any) any {
 	if condition {
 		return value
 	}
@@ -179,7 +183,7 @@ type constraint struct {
 	kind       string // PRIMARY KEY, UNIQUE, CHECK or FOREIGN KEY
 	columns    []int
 	definition string
-	indexOID   int
+	indexOID   int // of the index that enforces it, or 0
 	foreignKey *schema.ForeignKey
 }
 
@@ -235,5 +239,5 @@ func (c *Catalog) findRelation(text string) (oid int, found bool) {
 			return i.oid(), true
 		}
 	}
-	return oidOf("pg_catalog", name), systemTable(name).columns != ""
+	return oidOf("pg_catalog", name), pgCatalogTable(name).columns != ""
 }

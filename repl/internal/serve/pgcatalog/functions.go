@@ -13,17 +13,18 @@ type values = []types.Value
 // Functions returns the functions of the catalog, for builtin.Env.Functions.
 func (c *Catalog) Functions() map[string][]*builtin.Func {
 	all := map[string][]*builtin.Func{}
-	// define adds a function, whose signature has the letters of columnTypes, with "s" for text. Its
-	// result comes last, and the arguments after the first are optional.
+	// define adds a function under each of the space-separated names. signature has a letter for
+	// each argument and then one for the result: s (text), b (bool), i (int4) or o (oid). The
+	// arguments after the first are optional. call may return a *sqlerr.Error.
 	define := func(names, signature string, call func(values) any) {
-		var of []types.Type
+		var signatureTypes []types.Type
 		for _, letter := range signature {
-			of = append(of, columnTypes[strings.Trim(string(letter), "s")])
+			signatureTypes = append(signatureTypes, columnTypes[strings.Trim(string(letter), "s")])
 		}
 		for name := range strings.FieldsSeq(names) {
-			for n := min(1, len(of)-1); n < len(of); n++ {
+			for n := min(1, len(signatureTypes)-1); n < len(signatureTypes); n++ {
 				all[name] = append(all[name], &builtin.Func{
-					Args: of[:n], Result: of[len(of)-1], Volatile: true,
+					Args: signatureTypes[:n], Result: signatureTypes[len(signatureTypes)-1], Volatile: true,
 					Call: func(_ *builtin.Context, args values) (types.Value, *sqlerr.Error) {
 						result := call(args)
 						err, _ := result.(*sqlerr.Error)
@@ -44,6 +45,7 @@ func (c *Catalog) Functions() map[string][]*builtin.Func {
 	define("col_description", "ois", constant(nil))
 	define("pg_get_expr", "sobs", func(args values) any { return args[0] })
 	define("format_type", "ois", formatType)
+	// The form with two arguments accepts NULL for the type modifier.
 	all["format_type"][1].CalledOnNull = true
 	define("pg_get_indexdef", "oibs", c.indexDefinition)
 	define("pg_get_constraintdef", "obs", c.constraintDefinition)
@@ -55,13 +57,15 @@ func (c *Catalog) Functions() map[string][]*builtin.Func {
 	})
 	define("to_regclass", "ss", func(args values) any {
 		_, found := c.findRelation(args[0].S)
-		return when(found, strings.TrimPrefix(args[0].S, "public."))
+		return valueIf(found, strings.TrimPrefix(args[0].S, "public."))
 	})
 	define("regtype to_regtype", "so", findType)
 	define("pg_isolation_test_session_is_blocked", "isb", c.isBlocked)
 	return all
 }
 
+// formatType implements format_type(oid, modifier). PostgreSQL adds 4 to the modifier of a string
+// or numeric type, and packs a numeric's precision and scale into 16 bits each.
 func formatType(args values) any {
 	t, known := types.FromOID(uint32(args[0].N))
 	if !known || args[0].IsNull() {
@@ -80,8 +84,9 @@ func formatType(args values) any {
 	return t.String()
 }
 
+// findType returns the OID of the type that args[0] names, or NULL.
 func findType(args values) any {
-	for kind := types.Int; kind < types.Array; kind++ {
+	for kind := types.Int; kind < types.Array; kind++ { // all scalar types
 		if t := types.Of(kind); args[0].S == kind.ShortName() || args[0].S == t.String() {
 			return int(t.OID())
 		}

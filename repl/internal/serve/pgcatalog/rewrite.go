@@ -2,7 +2,8 @@ package pgcatalog
 
 import "strings"
 
-// noRows answers a query about a feature that conclave lacks.
+// noRows replaces a query about a feature that conclave lacks. It has enough columns for any of
+// them.
 const noRows = "SELECT NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL WHERE false"
 
 // foreignKeys starts a query of foreign keys. psql finds its columns by name.

@@ -7,11 +7,16 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// Each table is a virtualTable: a list of columns, and a function that calls add for each row. A
+// column is written name[:type][=constant]. The type is text, or b (bool), i (int4), o (oid), t
+// (timestamptz) or a (int2[]). add takes the values of the columns that have no constant, in order.
+// The numbers among the constants are PostgreSQL's, such as 2200 for the schema public.
+
 // owner is the name of the role that owns everything.
 const owner = "conclave"
 
-// systemTable returns a table of pg_catalog, or the zero value.
-func systemTable(name string) virtualTable {
+// pgCatalogTable returns a table of pg_catalog, or the zero value.
+func pgCatalogTable(name string) virtualTable {
 	return map[string]virtualTable{
 		"pg_class": {`oid:o relname relkind relam:o relnatts:i relchecks:i relhasindex:b
 			relhastriggers:b relnamespace:o=2200 relowner:o=10 reltablespace:o=0 reltoastrelid:o=0
@@ -62,7 +67,7 @@ func systemTable(name string) virtualTable {
 		"pg_prepared_xacts": {"transaction:i gid prepared:t owner database",
 			func(c *Catalog, add func(...any)) {
 				for _, p := range c.view.PreparedTxns() {
-					add(int(p.ID), p.GID, when(!p.At.IsZero(), types.OfTime(p.At)), p.Owner, c.database)
+					add(int(p.ID), p.GID, valueIf(!p.At.IsZero(), types.OfTime(p.At)), p.Owner, c.database)
 				}
 			}},
 		"pg_stat_activity": {"datname pid:i usename application_name wait_event_type state query",
@@ -79,7 +84,8 @@ func systemTable(name string) virtualTable {
 
 func (c *Catalog) classRows(add func(...any)) {
 	for _, t := range c.view.Tables() {
-		// PostgreSQL enforces foreign keys with triggers, and psql looks for them only if there are any.
+		// PostgreSQL enforces foreign keys with triggers, so psql looks for the foreign keys of a
+		// table only if relhastriggers is set.
 		hasTriggers := len(t.ForeignKeys)+len(t.Children) > 0
 		add(oidOf(t.Name), t.Name, "r", heapOID, len(t.Visible()), len(t.Checks),
 			t.HasKey() || len(t.Indexes) > 0, hasTriggers)
@@ -108,9 +114,9 @@ func identityOf(column *schema.Column) string {
 
 func (c *Catalog) attributeRows(add func(...any)) {
 	c.eachColumn(func(t *schema.Table, column *schema.Column, number int) {
-		of := column.Decl
+		typ := column.Decl
 		identity := map[string]string{"ALWAYS": "a", "BY DEFAULT": "d"}[identityOf(column)]
-		add(oidOf(t.Name), column.Name, number, int(of.OID()), int(of.Modifier()), int(of.Size()),
+		add(oidOf(t.Name), column.Name, number, int(typ.OID()), int(typ.Modifier()), int(typ.Size()),
 			column.NotNull, defaultOf(t, column) != "", identity)
 	})
 }
@@ -136,13 +142,14 @@ func (c *Catalog) constraintRows(add func(...any)) {
 		if k.foreignKey != nil {
 			parent = oidOf(k.foreignKey.Parent)
 		}
+		// contype is the first letter of the kind: p, u, c or f.
 		add(k.oid(), k.name, strings.ToLower(k.kind[:1]), oidOf(k.table.Name), k.indexOID,
 			columnNumbers(k.table, k.columns), parent)
 	}
 }
 
 func (*Catalog) typeRows(add func(...any)) {
-	for kind := types.Int; kind < types.Array; kind++ {
+	for kind := types.Int; kind < types.Array; kind++ { // all scalar types
 		t, array, name := types.Of(kind), types.ArrayOf(kind), kind.ShortName()
 		add(int(t.OID()), name, int(t.Size()), 0, int(array.OID()), name+"in")
 		add(int(array.OID()), "_"+name, -1, int(t.OID()), 0, "array_in")
@@ -157,12 +164,12 @@ func (c *Catalog) activityRows(add func(...any)) {
 		} else if a.InTxn {
 			state = "idle in transaction"
 		}
-		add(c.database, int(a.ID), a.User, a.Application, when(a.IsBlocked, "Lock"), state, a.Query)
+		add(c.database, int(a.ID), a.User, a.Application, valueIf(a.IsBlocked, "Lock"), state, a.Query)
 	}
 }
 
-// standardTable returns a table of information_schema, or the zero value.
-func standardTable(name string) virtualTable {
+// informationSchemaTable returns a table of information_schema, or the zero value.
+func informationSchemaTable(name string) virtualTable {
 	const (
 		table      = "table_catalog table_schema=public table_name "
 		constraint = "constraint_catalog constraint_schema=public constraint_name " + table
@@ -209,31 +216,34 @@ func yesOrNo(b bool) string {
 
 func (c *Catalog) columnRows(add func(...any)) {
 	c.eachColumn(func(t *schema.Table, column *schema.Column, number int) {
-		of, identity, text := column.Decl, identityOf(column), defaultOf(t, column)
+		typ, identity, text := column.Decl, identityOf(column), defaultOf(t, column)
 		var precision, radix, scale, timePrecision, increment any
-		switch kind := of.Kind; {
+		switch kind := typ.Kind; {
 		case kind.Class() == types.Int:
-			precision, radix, scale = 8*int(of.Size()), 2, 0
+			precision, radix, scale = 8*int(typ.Size()), 2, 0
 		case kind == types.Real:
 			precision, radix = 53, 2
 		case kind == types.Float4:
 			precision, radix = 24, 2
 		case kind == types.Numeric:
-			precision, radix, scale = when(of.Len > 0, int(of.Len)), 10, when(of.Len > 0, int(of.Scale))
+			precision, radix = valueIf(typ.Len > 0, int(typ.Len)), 10
+			scale = valueIf(typ.Len > 0, int(typ.Scale))
 		case kind == types.Date:
 			timePrecision = 0
 		case kind >= types.Time && kind <= types.Interval:
-			if timePrecision = 6; of.Len > 0 {
-				timePrecision = int(of.Modifier())
+			timePrecision = 6
+			if typ.Len > 0 {
+				timePrecision = int(typ.Modifier())
 			}
 		}
 		if identity != "" {
 			increment = types.OfInt(column.Sequence.Step).String()
 		}
-		add(c.database, t.Name, column.Name, number, when(text != "", text), yesOrNo(!column.NotNull),
-			strings.Replace(of.Base().String(), "bpchar", "character", 1),
-			when(of.Kind.IsString() && of.Len > 0, int(of.Len)), precision, radix, scale, timePrecision,
-			of.Kind.ShortName(), yesOrNo(identity != ""), when(identity != "", identity), increment)
+		add(c.database, t.Name, column.Name, number, valueIf(text != "", text), yesOrNo(!column.NotNull),
+			strings.Replace(typ.Base().String(), "bpchar", "character", 1),
+			valueIf(typ.Kind.IsString() && typ.Len > 0, int(typ.Len)),
+			precision, radix, scale, timePrecision,
+			typ.Kind.ShortName(), yesOrNo(identity != ""), valueIf(identity != "", identity), increment)
 	})
 }
 

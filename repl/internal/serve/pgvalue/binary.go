@@ -18,7 +18,8 @@ var be = binary.BigEndian
 
 // AppendField appends a value with its length, as in a DataRow message. NULL has the length -1.
 func AppendField(b []byte, v types.Value, t types.Type, isBinary bool, zone *time.Location) []byte {
-	if b = append(b, 0xff, 0xff, 0xff, 0xff); v.IsNull() {
+	b = append(b, 0xff, 0xff, 0xff, 0xff)
+	if v.IsNull() {
 		return b
 	}
 	start := len(b)
@@ -31,6 +32,7 @@ func AppendField(b []byte, v types.Value, t types.Type, isBinary bool, zone *tim
 	return b
 }
 
+// appendBinary appends PostgreSQL's binary form of v. For the types not listed, that is the text.
 func appendBinary(b []byte, v types.Value, t types.Type) []byte {
 	switch t.Kind {
 	case types.Bool:
@@ -159,6 +161,8 @@ func decodeBinary(b []byte, t types.Type) (types.Value, *sqlerr.Error) {
 	return Decode(b, t, false, nil)
 }
 
+// decodeTime decodes a date, time or timestamp. The extreme values mean -infinity and infinity, so
+// those of a 32-bit date are widened to 64 bits.
 func decodeTime(b []byte, t types.Type) (types.Value, *sqlerr.Error) {
 	v := types.Value{Type: t.Kind}
 	if t.Kind != types.Date {
@@ -177,8 +181,9 @@ func decodeTime(b []byte, t types.Type) (types.Value, *sqlerr.Error) {
 	return types.CheckYear(v)
 }
 
+// decodeArray is the inverse of appendArray.
 func decodeArray(b []byte, t types.Type) (types.Value, *sqlerr.Error) {
-	const header, dimension = 12, 8
+	const header, dimension = 12, 8 // sizes in bytes
 	switch {
 	case len(b) < header:
 		return types.Value{}, badBinary(t)

@@ -37,7 +37,7 @@ func (f *CopyFormat) AppendHeader(b []byte, names []string) []byte {
 // AppendTrailer appends what follows the rows.
 func (f *CopyFormat) AppendTrailer(b []byte) []byte {
 	if f.Binary {
-		return append(b, 0xff, 0xff)
+		return append(b, 0xff, 0xff) // a field count of -1
 	}
 	return b
 }
@@ -84,6 +84,8 @@ func (f *CopyFormat) appendEscaped(b []byte, s string) []byte {
 	return b
 }
 
+// appendCSV appends a field. It is quoted if it has a special character, or could be taken for NULL
+// or for the end marker.
 func (f *CopyFormat) appendCSV(b []byte, s string) []byte {
 	special := string([]byte{f.Delimiter, f.Quote, '\n', '\r'})
 	if s != f.Null && s != `\.` && !strings.ContainsAny(s, special) {
@@ -125,7 +127,7 @@ func (r *CopyReader) Feed(rows [][]types.Value, piece []byte, isLast bool) ([][]
 	*sqlerr.Error) {
 	r.data = append(r.data, piece...)
 	if isLast && !r.Format.Binary && len(r.data) > 0 {
-		r.data = append(r.data, '\n')
+		r.data = append(r.data, '\n') // the last row need not end with a newline
 	}
 	next := r.nextText
 	if r.Format.Binary {
@@ -168,6 +170,7 @@ func (r *CopyReader) decode(fields [][]byte) (row []types.Value, err *sqlerr.Err
 // nextBinary consumes the header, a row or the trailer, if that is complete. Only a row has fields.
 func (r *CopyReader) nextBinary() (fields [][]byte, complete bool, err *sqlerr.Error) {
 	if !r.started {
+		// The length of the signature, and the offset of the header extension's length.
 		const signature, extension = 11, len(binaryHeader) - 4
 		if len(r.data) < len(binaryHeader) {
 			return nil, false, nil
@@ -219,6 +222,7 @@ func (r *CopyReader) nextText() (fields [][]byte, complete bool, err *sqlerr.Err
 			field = nil
 		}
 		fields = append(fields, field)
+		// One field too many is enough for decode to report the error.
 		if more = n < len(line) && len(fields) <= len(r.Columns); more {
 			line = line[n+1:]
 		}
@@ -246,7 +250,7 @@ func (r *CopyReader) cutLine() (line []byte, complete bool) {
 // cutTextField returns the first field of a line without its quotes and escapes, and its length in
 // the line.
 func (f *CopyFormat) cutTextField(line []byte) (field []byte, n int) {
-	field = []byte{}
+	field = []byte{} // not nil, which would mean NULL
 	for quoted := false; n < len(line) && (quoted || line[n] != f.Delimiter); n++ {
 		c, hasNext := line[n], n+1 < len(line)
 		switch {

@@ -27,6 +27,7 @@ func appendNumeric(b []byte, text string) []byte {
 		text, sign = text[1:], signNegative
 	}
 	whole, fraction, _ := strings.Cut(text, ".")
+	// Pad both parts with zeros to a multiple of four decimal digits; -n&3 is what n lacks.
 	padded := "000"[:-len(whole)&3] + whole + fraction + "000"[:-len(fraction)&3]
 	weight := (len(whole)+3)/4 - 1
 	for strings.HasPrefix(padded, "0000") {
@@ -72,7 +73,8 @@ func numericText(b []byte) (text []byte) {
 		if digit > 9999 {
 			return nil
 		}
-		if text = fmt.Appendf(text, "%04d", digit); power == 0 {
+		text = fmt.Appendf(text, "%04d", digit)
+		if power == 0 {
 			point, text = len(text), append(text, '.')
 		}
 	}

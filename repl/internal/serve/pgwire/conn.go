@@ -21,10 +21,10 @@ type conn struct {
 	*socket
 	server       *Server
 	db           *database.Conn // nil before authentication
-	env          builtin.Env
+	env          builtin.Env    // what SQL sees of the connection: time zone, catalog, functions
 	databaseName string
-	secret       [4]byte       // of cancel requests
-	canceled     chan struct{} // receives them
+	secret       [4]byte       // the key that a cancel request must present
+	canceled     chan struct{} // holds a value while a cancel request is pending
 
 	settings settings
 	initial  settings          // after the startup message
@@ -32,12 +32,12 @@ type conn struct {
 	reported map[string]string // the values last sent in ParameterStatus
 	txn      txnState
 
-	statements  map[string]*statement // prepared, by name
-	preparedSQL int                   // the length of their texts
-	portals     map[string]*portal
-	skipping    bool // an extended query has failed: messages are ignored until Sync
-	// tagAt and tagEnd delimit the latest CommandComplete in the output buffer.
-	tagAt, tagEnd int
+	statements   map[string]*statement // prepared, by name
+	preparedSize int                   // the total length of their names and texts
+	portals      map[string]*portal
+	skipsToSync  bool // an extended query has failed: messages are ignored until Sync
+	// tagStart and tagEnd delimit the latest CommandComplete in the output buffer, for sync.
+	tagStart, tagEnd int
 
 	deadline time.Time     // of statement_timeout; zero if there is none
 	sleep    time.Duration // requested by pg_sleep in the current statement
@@ -56,11 +56,11 @@ func newConn(s *Server, socket net.Conn) *conn {
 }
 
 // connect opens the connection's session.
-func (c *conn) connect(db *database.DB, who database.Identity) {
-	who.Application = c.setting("application_name")
+func (c *conn) connect(db *database.DB, identity database.Identity) {
+	identity.Application = c.setting("application_name")
 	c.env.Postgres, c.env.Clock = true, time.Now
-	c.db = db.Connect(who, c, &c.env)
-	catalog := pgcatalog.New(c.db.View(), c.databaseName, who.User, c.allSettings)
+	c.db = db.Connect(identity, c, &c.env)
+	catalog := pgcatalog.New(c.db.View(), c.databaseName, identity.User, c.allSettings)
 	c.env.Virtual, c.env.Functions = catalog.Table, catalog.Functions()
 	c.addFunctions()
 }
@@ -148,10 +148,10 @@ func (c *conn) handle(m pgproto3.FrontendMessage) *sqlerr.Error {
 	case *pgproto3.Terminate:
 		return errDisconnect
 	case *pgproto3.Sync:
-		c.skipping = false
+		c.skipsToSync = false
 		return c.finishQuery(c.sync())
 	}
-	if c.skipping {
+	if c.skipsToSync {
 		return nil
 	}
 	var err *sqlerr.Error
@@ -177,7 +177,7 @@ func (c *conn) handle(m pgproto3.FrontendMessage) *sqlerr.Error {
 		return errProtocol("unexpected message")
 	}
 	if err != nil {
-		c.skipping = true
+		c.skipsToSync = true
 		if err = c.fail(err); err == nil {
 			c.flush()
 		}
@@ -205,29 +205,30 @@ func (c *conn) finishQuery(err *sqlerr.Error) *sqlerr.Error {
 			return err
 		}
 	}
-	c.ready()
+	c.sendReady()
 	return nil
 }
 
-func (c *conn) ready() {
+// sendReady sends the changed settings and ReadyForQuery, and flushes the output.
+func (c *conn) sendReady() {
 	if c.derived.changed {
 		c.reportSettings()
 	}
-	c.out = append(c.out, 'Z', 0, 0, 0, 5, c.txn.status())
+	c.out = append(c.out, 'Z', 0, 0, 0, 5, c.txn.status()) // type, length, transaction status
 	c.flush()
-	c.tagEnd = 0
+	c.tagEnd = 0 // the buffer holds no CommandComplete now
 }
 
-// field makes s safe as a field of a message, which ends at a zero byte.
-func field(s string) string {
+// sanitize makes s safe as a string in a message, which must be UTF-8 and ends at a zero byte.
+func sanitize(s string) string {
 	return strings.ToValidUTF8(strings.ReplaceAll(s, "\x00", `\x00`), "\uFFFD")
 }
 
 func (c *conn) sendError(severity string, err *sqlerr.Error) {
 	response := &pgproto3.ErrorResponse{
 		Severity: severity, SeverityUnlocalized: severity, Code: err.State,
-		Message: field(strings.TrimSuffix(err.What, ".")), Detail: field(err.Detail),
-		Hint: field(err.Fix), TableName: err.Table, ColumnName: err.Column,
+		Message: sanitize(strings.TrimSuffix(err.What, ".")), Detail: sanitize(err.Detail),
+		Hint: sanitize(err.Fix), TableName: err.Table, ColumnName: err.Column,
 		ConstraintName: err.Constraint,
 	}
 	if err.Table != "" {
@@ -236,13 +237,14 @@ func (c *conn) sendError(severity string, err *sqlerr.Error) {
 	c.send(response)
 }
 
+// sendNotice sends a NOTICE or WARNING, unless client_min_messages suppresses it.
 func (c *conn) sendNotice(severity, state, message string) {
 	if level := c.setting("client_min_messages"); level == "error" ||
 		level == "warning" && severity == "NOTICE" {
 		return
 	}
 	c.send(&pgproto3.NoticeResponse{
-		Severity: severity, SeverityUnlocalized: severity, Code: state, Message: field(message),
+		Severity: severity, SeverityUnlocalized: severity, Code: state, Message: sanitize(message),
 	})
 }
 
@@ -252,7 +254,8 @@ func (c *conn) startStatement() {
 	if len(c.canceled) > 0 {
 		<-c.canceled
 	}
-	if c.deadline = (time.Time{}); c.derived.statementTimeout > 0 {
+	c.deadline = (time.Time{})
+	if c.derived.statementTimeout > 0 {
 		c.deadline = time.Now().Add(c.derived.statementTimeout)
 	}
 }
@@ -292,6 +295,7 @@ func (c *conn) Wait(done <-chan struct{}, isLock bool) *sqlerr.Error {
 	}
 	c.timer.Reset(watchDelay)
 	defer c.timer.Stop()
+	// gone is nil, and so never ready, until the socket is watched.
 	for gone := (<-chan struct{})(nil); ; {
 		select {
 		case <-done:

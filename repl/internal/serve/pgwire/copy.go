@@ -31,6 +31,8 @@ type copyStatement struct {
 	format pgvalue.CopyFormat
 }
 
+// parseCopy parses COPY. A table with its columns is turned into a SELECT, which gives COPY TO its
+// rows, and COPY FROM the names and types of the columns.
 func parseCopy(p *parser, st *statement) {
 	p.expect("COPY")
 	cp := &copyStatement{text: st.text}
@@ -38,7 +40,9 @@ func parseCopy(p *parser, st *statement) {
 		cp.query = p.query(strings.Join(p.list(), ","))
 	} else {
 		start, columns := p.offset(), "*"
-		if cp.table = p.name(); p.accept(".") {
+		// A schema before the table's name is dropped.
+		cp.table = p.name()
+		if p.accept(".") {
 			cp.table = p.name()
 		}
 		table := p.text[start:max(start, p.offset())]
@@ -49,9 +53,9 @@ func parseCopy(p *parser, st *statement) {
 	}
 	switch {
 	case cp.table != "" && p.accept("FROM", "STDIN"):
-		st.run = cp.from
+		st.run = cp.runFrom
 	case p.accept("TO", "STDOUT"):
-		st.run = cp.to
+		st.run = cp.runTo
 	case p.acceptOne("FROM", "TO") != "" && (p.at(parse.String) || p.accept("PROGRAM")):
 		p.fail(sqlerr.New("42501", "a connection cannot use the server's files or programs").
 			Advise(`Use STDIN or STDOUT, or psql's \copy.`))
@@ -64,10 +68,13 @@ func parseCopy(p *parser, st *statement) {
 // copyOptions parses the options of COPY, in parentheses or in the syntax before PostgreSQL 9.0.
 func (p *parser) copyOptions() map[string]string {
 	options := map[string]string{}
-	if p.accept("WITH"); p.accept("(") {
+	p.accept("WITH")
+	if p.accept("(") {
 		for more := true; more; more = p.accept(",") {
 			name := p.name()
-			if options[name] = "true"; !p.at(parse.Sign) {
+			// An option without a value, which a comma or parenthesis follows, is true.
+			options[name] = "true"
+			if !p.at(parse.Sign) {
 				options[name] = p.take(parse.Word, parse.String, parse.Number)
 			}
 			if p.accept("(") || p.accept("*") {
@@ -92,6 +99,7 @@ func (p *parser) copyOptions() map[string]string {
 	return options
 }
 
+// copyFormat checks the options, and fills in the defaults of their format.
 func (p *parser) copyFormat(options map[string]string) pgvalue.CopyFormat {
 	f := pgvalue.CopyFormat{Delimiter: '\t', Null: `\N`}
 	invalid := func(name string) {
@@ -111,7 +119,7 @@ func (p *parser) copyFormat(options map[string]string) pgvalue.CopyFormat {
 	for name, value := range options {
 		ok := true
 		switch name {
-		case "format", "freeze":
+		case "format", "freeze": // the format is set above, and FREEZE has no effect
 		case "null":
 			f.Null = value
 		case "header":
@@ -142,15 +150,15 @@ func (cp *copyStatement) formatCodes(columns int) (overall byte, each []uint16) 
 	return overall, slices.Repeat([]uint16{uint16(overall)}, columns)
 }
 
-func namesAndTypes(columns []schema.Column) (names []string, of []types.Type) {
+func namesAndTypes(columns []schema.Column) (names []string, columnTypes []types.Type) {
 	for _, column := range columns {
-		names, of = append(names, column.Name), append(of, column.Decl)
+		names, columnTypes = append(names, column.Name), append(columnTypes, column.Decl)
 	}
-	return names, of
+	return names, columnTypes
 }
 
-// to runs COPY TO STDOUT.
-func (cp *copyStatement) to(c *conn) (answer, *sqlerr.Error) {
+// runTo runs COPY TO STDOUT.
+func (cp *copyStatement) runTo(c *conn) (answer, *sqlerr.Error) {
 	a, err := c.execute(cp.query, nil)
 	if err != nil {
 		return a, err
@@ -160,7 +168,8 @@ func (cp *copyStatement) to(c *conn) (answer, *sqlerr.Error) {
 	names, columnTypes := namesAndTypes(a.columns)
 	var data pgproto3.CopyData
 	send := func(b []byte) {
-		if data.Data = b; len(b) > 0 {
+		data.Data = b
+		if len(b) > 0 {
 			c.send(&data)
 			c.flushIfFull()
 		}
@@ -174,8 +183,8 @@ func (cp *copyStatement) to(c *conn) (answer, *sqlerr.Error) {
 	return answer{tag: "COPY " + strconv.Itoa(len(a.rows))}, nil
 }
 
-// from runs COPY FROM STDIN.
-func (cp *copyStatement) from(c *conn) (answer, *sqlerr.Error) {
+// runFrom runs COPY FROM STDIN.
+func (cp *copyStatement) runFrom(c *conn) (answer, *sqlerr.Error) {
 	if err := c.describe(cp.query); err != nil {
 		return answer{}, err
 	}
@@ -244,7 +253,7 @@ func (c *conn) receiveCopyData() ([]byte, *sqlerr.Error) {
 			return nil, nil
 		case *pgproto3.CopyFail:
 			return nil, sqlerr.New(sqlerr.QueryCanceled, "COPY from stdin failed: %s", m.Message)
-		case *pgproto3.Flush, *pgproto3.Sync:
+		case *pgproto3.Flush, *pgproto3.Sync: // the protocol ignores them during COPY
 		default:
 			return nil, errProtocol("unexpected message during COPY from stdin")
 		}

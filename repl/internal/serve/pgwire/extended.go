@@ -13,12 +13,16 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// The extended query protocol: Parse creates a prepared statement, Bind makes a portal of it,
+// Execute runs the portal, and Sync ends a pipeline of such messages. The name "" denotes the
+// unnamed statement or portal, which the next Parse or Bind replaces.
+
 // portal is a statement with its arguments. The first Execute runs it to completion, whatever the
 // row limit; later ones fetch the remaining rows.
 type portal struct {
 	statement *statement
 	args      []types.Value
-	formats   formats
+	formats   formats // of the result columns
 	hasRun    bool
 	answer    answer // its rows are those not yet sent
 }
@@ -32,7 +36,7 @@ func (c *conn) handleParse(m *pgproto3.Parse) *sqlerr.Error {
 	}
 	st, err := &statement{}, (*sqlerr.Error)(nil)
 	switch texts := split(m.Query); len(texts) {
-	case 0:
+	case 0: // an empty query
 	case 1:
 		st, err = parseStatement(texts[0])
 	default:
@@ -57,7 +61,7 @@ func (c *conn) prepare(name string, st *statement) *sqlerr.Error {
 	switch {
 	case c.statements[name] != nil:
 		return sqlerr.New("42P05", "prepared statement %q already exists", name)
-	case len(c.statements) >= maxStatements || c.preparedSQL+len(name)+len(st.text) > maxPreparedSQL:
+	case len(c.statements) >= maxStatements || c.preparedSize+len(name)+len(st.text) > maxPreparedSQL:
 		return sqlerr.New(sqlerr.ProgramLimitExceeded, "too many prepared statements").
 			Advise("DEALLOCATE some.")
 	}
@@ -68,7 +72,7 @@ func (c *conn) prepare(name string, st *statement) *sqlerr.Error {
 		return err
 	}
 	c.statements[name] = st
-	c.preparedSQL += len(name) + len(st.text)
+	c.preparedSize += len(name) + len(st.text)
 	return nil
 }
 
@@ -99,7 +103,7 @@ func (c *conn) describe(st *statement) (err *sqlerr.Error) {
 
 func (c *conn) dropStatement(name string) {
 	if st := c.statements[name]; st != nil {
-		c.preparedSQL -= len(name) + len(st.text)
+		c.preparedSize -= len(name) + len(st.text)
 		delete(c.statements, name)
 	}
 }
@@ -150,7 +154,7 @@ func (c *conn) handleBind(m *pgproto3.Bind) *sqlerr.Error {
 
 func (c *conn) addPortal(name string, p *portal) *sqlerr.Error {
 	switch {
-	case name == "":
+	case name == "": // the unnamed portal is replaced
 	case c.portals[name] != nil:
 		return sqlerr.New("42P03", "portal %q already exists", name)
 	case len(c.portals) >= maxPortals:
@@ -163,7 +167,7 @@ func (c *conn) addPortal(name string, p *portal) *sqlerr.Error {
 func (c *conn) handleDescribe(m *pgproto3.Describe) *sqlerr.Error {
 	var columns []schema.Column
 	var f formats
-	if m.ObjectType == 'S' {
+	if m.ObjectType == 'S' { // a statement; otherwise a portal
 		st, err := c.findStatement(m.Name)
 		if err != nil {
 			return err
@@ -246,12 +250,13 @@ func (c *conn) handleClose(m *pgproto3.Close) {
 	c.send(&pgproto3.CloseComplete{})
 }
 
-// sync commits the implicit transaction of a pipeline. If that fails, the last statement's
-// CommandComplete is withdrawn if it has not been sent, so that the statement itself has the error.
+// sync commits the implicit transaction of a pipeline. A client that has received CommandComplete
+// may take the statement for successful. So if the commit fails while the last CommandComplete is
+// still at the end of the buffer, sync removes it, and the error takes its place.
 func (c *conn) sync() *sqlerr.Error {
 	err := c.commitImplicit()
 	if err != nil && c.tagEnd > 0 && c.tagEnd == len(c.out) {
-		c.out = c.out[:c.tagAt]
+		c.out = c.out[:c.tagStart]
 	}
 	return err
 }

@@ -12,26 +12,32 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// The SQL statements for prepared statements and cursors. Each parseX function reads a statement
+// and sets st.run to the function that executes it; tagged builds one that returns only a command
+// tag. These statements share conn.statements and conn.portals with the extended protocol.
+
 func parsePrepare(p *parser, st *statement) {
-	if p.expect("PREPARE"); len(p.tokens) == 2 && p.accept("TRANSACTION") {
+	p.expect("PREPARE")
+	if len(p.tokens) == 2 && p.accept("TRANSACTION") {
 		parsePrepareTransaction(p, st)
 		return
 	}
 	name := p.name()
-	var typed *statement // a query with a column of each declared type
+	var typesQuery *statement // a query with a column of each declared type
 	if p.accept("(") {
-		typed = p.query("SELECT NULL::" + strings.Join(p.list(), ", NULL::"))
+		typesQuery = p.query("SELECT NULL::" + strings.Join(p.list(), ", NULL::"))
 	}
 	p.expect("AS")
 	body := p.query(p.rest())
 	st.run = tagged("PREPARE", func(c *conn) *sqlerr.Error {
+		// describe stores types in the statement, so each run of this PREPARE needs its own copy.
 		prepared := *body
 		prepared.sql = &exec.Prepared{Statement: body.sql.Statement}
-		if typed != nil {
-			if err := c.describe(typed); err != nil {
+		if typesQuery != nil {
+			if err := c.describe(typesQuery); err != nil {
 				return err
 			}
-			for _, column := range typed.columns {
+			for _, column := range typesQuery.columns {
 				prepared.params = append(prepared.params, column.Decl)
 			}
 		}
@@ -66,13 +72,14 @@ func parseExecute(p *parser, st *statement) {
 }
 
 // evaluate computes expressions as values of the given types.
-func (c *conn) evaluate(expressions []string, as []types.Type) (types.Row, *sqlerr.Error) {
+func (c *conn) evaluate(expressions []string, targetTypes []types.Type) (types.Row, *sqlerr.Error) {
 	if len(expressions) == 0 {
 		return nil, nil
 	}
 	casts := make([]string, len(expressions))
 	for i, e := range expressions {
-		casts[i] = "CAST(" + e + "\nAS " + as[i].String() + ")"
+		// The newline ends a -- comment at the end of the expression.
+		casts[i] = "CAST(" + e + "\nAS " + targetTypes[i].String() + ")"
 	}
 	tree, err := parse.Postgres("SELECT " + strings.Join(casts, ", "))
 	if err != nil {
@@ -90,7 +97,9 @@ func (c *conn) evaluate(expressions []string, as []types.Type) (types.Row, *sqle
 }
 
 func parseDeallocate(p *parser, st *statement) {
-	if p.expect("DEALLOCATE"); len(p.tokens) > 1 {
+	// PREPARE is an optional keyword, unless it is the last word and so the statement's name.
+	p.expect("DEALLOCATE")
+	if len(p.tokens) > 1 {
 		p.accept("PREPARE")
 	}
 	if p.accept("ALL") {
@@ -108,6 +117,7 @@ func parseDeallocate(p *parser, st *statement) {
 	})
 }
 
+// deallocateAll drops the named statements. The unnamed one belongs to the extended protocol.
 func (c *conn) deallocateAll() {
 	for name := range c.statements {
 		if name != "" {
@@ -144,7 +154,8 @@ func parseFetch(p *parser, st *statement) {
 	if p.acceptOne("PRIOR", "FIRST", "LAST", "ABSOLUTE", "RELATIVE", "BACKWARD", "-") != "" {
 		p.fail(sqlerr.Unsupported("scrolling a cursor"))
 	}
-	if p.acceptOne("NEXT", "FORWARD"); p.accept("ALL") {
+	p.acceptOne("NEXT", "FORWARD")
+	if p.accept("ALL") {
 		count = math.MaxInt
 	} else if p.at(parse.Number) {
 		count, _ = strconv.Atoi(p.take(parse.Number))
@@ -161,7 +172,8 @@ func parseFetch(p *parser, st *statement) {
 		}
 		a, n := cursor.answer, min(count, len(cursor.answer.rows))
 		cursor.answer.rows = a.rows[n:]
-		if a.rows, a.tag = a.rows[:n], word+" "+strconv.Itoa(n); word == "MOVE" {
+		a.rows, a.tag = a.rows[:n], word+" "+strconv.Itoa(n)
+		if word == "MOVE" {
 			a.columns, a.rows = nil, nil
 		}
 		return a, nil
@@ -169,7 +181,8 @@ func parseFetch(p *parser, st *statement) {
 }
 
 func parseClose(p *parser, st *statement) {
-	if p.expect("CLOSE"); p.accept("ALL") {
+	p.expect("CLOSE")
+	if p.accept("ALL") {
 		st.run = tagged("CLOSE CURSOR ALL", func(c *conn) *sqlerr.Error {
 			clear(c.portals)
 			return nil

@@ -20,7 +20,7 @@ import (
 type answer struct {
 	columns []schema.Column // nil if there is no result set
 	rows    []types.Row
-	tag     string
+	tag     string // the command tag, such as "UPDATE 1"
 }
 
 // handleQuery runs a simple query. Its statements are parsed first, and share an implicit
@@ -72,7 +72,8 @@ func (c *conn) execute(st *statement, args []types.Value) (answer, *sqlerr.Error
 		}
 		return answerOf(table), nil
 	}
-	if c.startTxn(); st.run != nil {
+	c.startTxn()
+	if st.run != nil {
 		return st.run(c)
 	}
 	call := &exec.Call{Prepared: st.sql, Args: args}
@@ -112,15 +113,15 @@ func answerOf(t *result.Table) answer {
 		row := make(types.Row, len(cells))
 		for i, cell := range cells {
 			switch kind := t.Columns[i].Kind; {
-			case cell.State != result.Present:
+			case cell.State != result.Present: // NULL
 			case kind == result.Number:
 				row[i] = types.OfInt(cell.N)
 			case kind == result.Bool:
 				row[i] = types.OfBool(cell.B)
 			case kind == result.List:
-				row[i] = types.OfText(field(strings.Join(cell.L, " ")))
+				row[i] = types.OfText(sanitize(strings.Join(cell.L, " ")))
 			default:
-				row[i] = types.OfText(field(cell.S))
+				row[i] = types.OfText(sanitize(cell.S))
 			}
 		}
 		a.rows = append(a.rows, row)
@@ -156,20 +157,23 @@ func (c *conn) sendDescription(columns []schema.Column, f formats) {
 // sendRows encodes DataRow messages in place, which saves an allocation for each value.
 func (c *conn) sendRows(columns []schema.Column, rows []types.Row, f formats) {
 	for _, row := range rows {
+		// A message is the type 'D', a length that is filled in below, and the number of columns.
 		start := len(c.out) + 1
 		c.out = binary.BigEndian.AppendUint16(append(c.out, 'D', 0, 0, 0, 0), uint16(len(columns)))
 		for i := range columns {
 			c.out = pgvalue.AppendField(c.out, row[i], columns[i].Decl, f.isBinary(i), c.env.Zone)
 		}
 		binary.BigEndian.PutUint32(c.out[start:], uint32(len(c.out)-start))
-		if c.flushIfFull(); c.err != nil {
+		c.flushIfFull()
+		if c.err != nil {
 			return
 		}
 	}
 }
 
+// sendTag sends CommandComplete, and notes its place in the buffer so that sync can withdraw it.
 func (c *conn) sendTag(tag string) {
-	c.tagAt = len(c.out)
+	c.tagStart = len(c.out)
 	c.out = binary.BigEndian.AppendUint32(append(c.out, 'C'), uint32(4+len(tag)+1))
 	c.out = append(append(c.out, tag...), 0)
 	c.tagEnd = len(c.out)

@@ -18,7 +18,7 @@ import (
 func RunScript(db *database.DB, name, script string) error {
 	input := new(scriptInput)
 	c := newConn(New(db, Config{}), input)
-	c.backend.SetMaxBodyLen(0)
+	c.backend.SetMaxBodyLen(0) // no limit: the data of a COPY is one message
 	c.databaseName = "conclave"
 	_ = c.set("application_name", "init", false) // any name is valid
 	c.connect(db, database.Identity{User: "conclave", IsAdmin: true})
@@ -27,7 +27,7 @@ func RunScript(db *database.DB, name, script string) error {
 	for at := 0; at < len(script); {
 		sql, data, length := cutCopyData(script[at:])
 		input.load(data)
-		offset := at
+		offset := at // of the current statement, for the line number of an error
 		for _, text := range split(sql) {
 			offset += max(0, strings.Index(script[offset:], text))
 			if err := c.runScriptStatement(text); err != nil {
@@ -44,7 +44,7 @@ func RunScript(db *database.DB, name, script string) error {
 }
 
 func (c *conn) runScriptStatement(text string) error {
-	if st, err := parseStatement(text); err == nil && st.command != nil && st.command.IsServerState() {
+	if st, err := parseStatement(text); err == nil && st.command != nil && st.command.ChangesServer() {
 		return fmt.Errorf("%s cannot run in an --init file", st.command.Word)
 	}
 	if err := c.handleQuery(text); err != nil {
@@ -64,7 +64,8 @@ func cutCopyData(script string) (sql, data string, length int) {
 	}
 	length = at[1]
 	for line := range strings.Lines(script[at[1]:]) {
-		if length += len(line); strings.TrimSpace(line) == `\.` {
+		length += len(line)
+		if strings.TrimSpace(line) == `\.` {
 			break
 		}
 	}
@@ -78,6 +79,7 @@ type scriptInput struct {
 	messages bytes.Reader
 }
 
+// load makes data the next input, as the messages CopyData and CopyDone.
 func (in *scriptInput) load(data string) {
 	b, _ := (&pgproto3.CopyData{Data: []byte(data)}).Encode(nil) // fails only beyond 1 GB
 	b, _ = (&pgproto3.CopyDone{}).Encode(b)

@@ -63,9 +63,9 @@ type Server struct {
 	wg     sync.WaitGroup
 
 	mu        sync.Mutex
-	loggingIn []net.Conn // oldest first
-	conns     []*conn
-	sockets   map[net.Conn]bool
+	loggingIn []net.Conn        // oldest first
+	conns     []*conn           // those that have logged in
+	sockets   map[net.Conn]bool // all open ones; nil after Close
 }
 
 // New returns a server for db.

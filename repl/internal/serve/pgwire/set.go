@@ -8,6 +8,10 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// SET, SHOW, RESET and DISCARD, which act on the connection's run-time parameters (settings.go).
+// Each parseX function reads a statement and sets st.run to the function that executes it; tagged
+// builds one that returns only a command tag.
+
 func parseSet(p *parser, st *statement) {
 	p.expect("SET")
 	if p.accept("SESSION", "CHARACTERISTICS", "AS", "TRANSACTION") {
@@ -35,11 +39,12 @@ func parseSet(p *parser, st *statement) {
 	case p.accept("SCHEMA"):
 		name = "search_path"
 	default:
-		if name = p.parameterName(); p.acceptOne("TO", "=") == "" {
+		name = p.parameterName()
+		if p.acceptOne("TO", "=") == "" {
 			p.syntaxError()
 		}
 	}
-	if p.acceptOne("DEFAULT", "LOCAL") != "" {
+	if p.acceptOne("DEFAULT", "LOCAL") != "" { // LOCAL as in SET TIME ZONE LOCAL
 		st.run = tagged("SET", func(c *conn) *sqlerr.Error { return c.reset(name, isLocal) })
 		return
 	}
@@ -63,6 +68,7 @@ func (c *conn) setDefaultModes(m modes) (err *sqlerr.Error) {
 	return err
 }
 
+// parameterName reads the name of a parameter, or the keywords that stand for one.
 func (p *parser) parameterName() string {
 	switch {
 	case p.accept("TIME", "ZONE"):
@@ -78,7 +84,8 @@ func (p *parser) parameterName() string {
 }
 
 func parseShow(p *parser, st *statement) {
-	if p.expect("SHOW"); p.accept("ALL") {
+	p.expect("SHOW")
+	if p.accept("ALL") {
 		st.columns = textColumns("name", "setting")
 		st.run = func(c *conn) (answer, *sqlerr.Error) {
 			return answer{st.columns, c.allSettings(), "SHOW"}, nil
@@ -97,7 +104,8 @@ func parseShow(p *parser, st *statement) {
 }
 
 func parseReset(p *parser, st *statement) {
-	if p.expect("RESET"); p.accept("ALL") {
+	p.expect("RESET")
+	if p.accept("ALL") {
 		st.run = tagged("RESET", func(c *conn) *sqlerr.Error {
 			c.restoreSettings(c.initial)
 			return nil
@@ -115,7 +123,7 @@ func parseDiscard(p *parser, st *statement) {
 		p.syntaxError()
 	}
 	st.run = tagged("DISCARD "+what, func(c *conn) *sqlerr.Error {
-		if what != "ALL" {
+		if what != "ALL" { // the others have no effect here
 			return nil
 		}
 		err := c.forbidBlock("DISCARD ALL")

@@ -19,7 +19,7 @@ import (
 
 // parameter describes a run-time parameter.
 type parameter struct {
-	name, initial string
+	name, defaultValue string
 	// check returns the canonical form of a value, or false. It is nil if the value is fixed.
 	check    func(string) (string, bool)
 	reported bool // changes are sent in ParameterStatus
@@ -72,7 +72,8 @@ var parameters = []parameter{
 	{"xmloption", "content", anyValue, false},
 }
 
-// findParameter returns a parameter. A name with a dot is the application's own.
+// findParameter returns a parameter. Any name with a dot is accepted, as a custom parameter of the
+// application.
 func findParameter(name string) (parameter, *sqlerr.Error) {
 	for _, p := range parameters {
 		if strings.EqualFold(p.name, name) {
@@ -163,11 +164,14 @@ var timeUnits = []struct {
 	{"ms", time.Millisecond}, {"us", time.Microsecond}, {"", time.Millisecond},
 }
 
+// parseDuration parses a timeout. As in PostgreSQL, a number without a unit is in milliseconds, and
+// the maximum is MaxInt32 milliseconds.
 func parseDuration(s string) (time.Duration, bool) {
 	for _, unit := range timeUnits {
 		number, has := strings.CutSuffix(s, unit.name)
 		n, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
-		if n *= float64(unit.size); has && err == nil && n >= 0 && n <= math.MaxInt32*1e6 {
+		n *= float64(unit.size)
+		if has && err == nil && n >= 0 && n <= math.MaxInt32*1e6 {
 			return time.Duration(n).Round(time.Millisecond), true
 		}
 	}
@@ -184,13 +188,15 @@ func checkDuration(s string) (string, bool) {
 	return "0", ok
 }
 
-// settings holds the values that differ from the initial ones. The maps are never modified, so a
-// copy is a snapshot to roll back to.
+// settings holds the values that SET (session) and SET LOCAL (local) have given to parameters. The
+// maps are never modified, so a copy of the struct is a state to roll back to.
 type settings struct {
 	session, local map[string]string
 	version        int // differs between any two states of one connection
 }
 
+// withoutLocal drops the values of SET LOCAL. set assigns only positive versions, so the negated
+// version is unused.
 func (s settings) withoutLocal() settings {
 	if s.local != nil {
 		s.local, s.version = nil, -s.version
@@ -210,20 +216,22 @@ func (s settings) lookup(name string) (string, bool) {
 type derivedSettings struct {
 	statementTimeout, lockTimeout, idleTimeout time.Duration
 
-	isolation string
-	level     lang.Isolation
+	isolation string         // the default level, as PostgreSQL names it
+	level     lang.Isolation // the same level, as the cluster names it
 	readOnly  bool
 
 	changed     bool // since the last ParameterStatus
-	lastVersion int
+	lastVersion int  // the highest settings.version assigned so far
 }
 
+// restoreSettings returns to an earlier copy of the settings, unless they are unchanged.
 func (c *conn) restoreSettings(s settings) {
 	if s.version != c.settings.version {
 		c.useSettings(s)
 	}
 }
 
+// useSettings makes s the current settings, and recomputes c.derived and the time zone.
 func (c *conn) useSettings(s settings) {
 	c.settings = s
 	d := &c.derived
@@ -234,7 +242,8 @@ func (c *conn) useSettings(s settings) {
 	d.level = isolationLevels[d.isolation]
 	d.readOnly = c.setting("default_transaction_read_only") == "on"
 	d.changed = true
-	if c.env.Zone = nil; c.setting("TimeZone") != "UTC" {
+	c.env.Zone = nil
+	if c.setting("TimeZone") != "UTC" {
 		c.env.Zone = zoneOf(c.setting("TimeZone"))
 	}
 }
@@ -245,6 +254,7 @@ func (c *conn) setting(name string) string {
 	return value
 }
 
+// show returns the current value of a parameter, as SHOW does.
 func (c *conn) show(name string) (string, *sqlerr.Error) {
 	p, err := findParameter(name)
 	value, isSet := c.settings.lookup(p.name)
@@ -258,7 +268,7 @@ func (c *conn) show(name string) (string, *sqlerr.Error) {
 	case strings.Contains(name, "."):
 		return "", errUnknownParameter(name)
 	}
-	return p.initial, nil
+	return p.defaultValue, nil
 }
 
 // allSettings returns the names and values of the parameters, by name.
@@ -317,7 +327,7 @@ func (c *conn) reset(name string, isLocal bool) *sqlerr.Error {
 	}
 	value, isSet := c.initial.lookup(p.name)
 	if !isSet {
-		value = p.initial
+		value = p.defaultValue
 	}
 	if strings.HasPrefix(p.name, "transaction_") {
 		value = c.setting("default_" + p.name)
@@ -325,7 +335,8 @@ func (c *conn) reset(name string, isLocal bool) *sqlerr.Error {
 	return c.set(name, value, isLocal)
 }
 
-// reportSettings sends the reported parameters that have changed.
+// reportSettings sends ParameterStatus for the reported parameters that have changed. It also
+// renames the session after a change of application_name.
 func (c *conn) reportSettings() {
 	c.derived.changed = false
 	report := func(name, value string) {

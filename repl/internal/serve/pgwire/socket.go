@@ -19,7 +19,7 @@ const (
 // socket is a connection with its buffers.
 type socket struct {
 	net.Conn
-	backend *pgproto3.Backend // reads from the socket itself
+	backend *pgproto3.Backend // decodes the messages that it gets from socket.Read
 	ahead   []byte            // input that watch has read
 	out     []byte
 	err     error // the first failure to write; later output is dropped
@@ -32,6 +32,7 @@ func newSocket(conn net.Conn) *socket {
 	return s
 }
 
+// Read returns first the input that watch has read ahead.
 func (s *socket) Read(p []byte) (int, error) {
 	if len(s.ahead) == 0 {
 		return s.Conn.Read(p)
@@ -41,6 +42,7 @@ func (s *socket) Read(p []byte) (int, error) {
 	return n, nil
 }
 
+// send appends a message to the output buffer.
 func (s *socket) send(m pgproto3.BackendMessage) {
 	out, err := m.Encode(s.out)
 	if err != nil {
@@ -50,6 +52,7 @@ func (s *socket) send(m pgproto3.BackendMessage) {
 	s.out = out
 }
 
+// flush writes the output buffer. It frees a buffer that a large message has grown.
 func (s *socket) flush() {
 	if s.err == nil && len(s.out) > 0 {
 		_, s.err = s.Write(s.out)
@@ -74,7 +77,8 @@ func (s *socket) watch() (gone <-chan struct{}, stop func()) {
 		buf := make([]byte, 4<<10)
 		for len(s.ahead) < maxReadAhead {
 			n, err := s.Conn.Read(buf)
-			if s.ahead = append(s.ahead, buf[:n]...); err != nil {
+			s.ahead = append(s.ahead, buf[:n]...)
+			if err != nil {
 				if !errors.Is(err, os.ErrDeadlineExceeded) {
 					close(closed)
 				}
@@ -83,6 +87,7 @@ func (s *socket) watch() (gone <-chan struct{}, stop func()) {
 		}
 	}()
 	return closed, func() {
+		// An expired deadline ends the goroutine's Read.
 		_ = s.SetReadDeadline(time.Now()) // fails only on a closed socket, whose Read has returned
 		<-stopped
 		_ = s.SetReadDeadline(time.Time{})

@@ -79,7 +79,7 @@ func (c *conn) startup() *sqlerr.Error {
 	c.send(&pgproto3.AuthenticationOk{})
 	c.reportSettings()
 	c.send(&pgproto3.BackendKeyData{ProcessID: c.db.ID, SecretKey: c.secret[:]})
-	c.ready()
+	c.sendReady()
 	return nil
 }
 
@@ -92,6 +92,7 @@ func (c *conn) negotiate() (*pgproto3.StartupMessage, *sqlerr.Error) {
 		}
 		switch m := m.(type) {
 		case *pgproto3.StartupMessage:
+			// Parameters named _pq_.* request protocol extensions. The server supports none.
 			extensions := slices.DeleteFunc(slices.Sorted(maps.Keys(m.Parameters)),
 				func(name string) bool { return !strings.HasPrefix(name, "_pq_.") })
 			if m.ProtocolVersion != pgproto3.ProtocolVersion30 || len(extensions) > 0 {
@@ -105,14 +106,14 @@ func (c *conn) negotiate() (*pgproto3.StartupMessage, *sqlerr.Error) {
 			return nil, errDisconnect
 		case *pgproto3.SSLRequest:
 			if _, encrypted := c.Conn.(*tls.Conn); c.server.tls != nil && !encrypted {
-				c.out = append(c.out, 'S')
+				c.out = append(c.out, 'S') // TLS is accepted
 				c.flush()
 				// The new socket has a new buffer, so no plain text is taken for encrypted input.
 				c.socket = newSocket(tls.Server(c.Conn, c.server.tls))
 				continue
 			}
 		}
-		c.out = append(c.out, 'N')
+		c.out = append(c.out, 'N') // this kind of encryption is refused
 		c.flush()
 	}
 	return nil, errProtocol("expected a startup message")
@@ -122,7 +123,7 @@ func (c *conn) negotiate() (*pgproto3.StartupMessage, *sqlerr.Error) {
 func (c *conn) authenticate(user string) (isAdmin bool, err *sqlerr.Error) {
 	auth := c.server.auth
 	if auth == nil {
-		return true, nil
+		return true, nil // without a password, every user is an administrator
 	}
 	verifier := auth.user
 	if isAdmin = user == adminUser && auth.admin != nil; isAdmin {
@@ -188,6 +189,7 @@ func (c *conn) applyStartup(parameters map[string]string) *sqlerr.Error {
 // parseOptions parses "-c name=value --name=value", in which a backslash escapes a space.
 func parseOptions(options string) map[string]string {
 	given := map[string]string{}
+	// A zero byte stands in for an escaped space while the words are split.
 	options = strings.NewReplacer(`\\`, `\`, `\ `, "\x00").Replace(options)
 	for word := range strings.FieldsSeq(options) {
 		word = strings.TrimPrefix(strings.TrimPrefix(word, "-c"), "--")

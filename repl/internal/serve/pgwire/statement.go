@@ -13,6 +13,10 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// A connection accepts three kinds of statement. Queries, DML and DDL go to the SQL engine. Utility
+// statements, such as BEGIN, SET and COPY, concern the connection and are parsed in this package.
+// Commands, such as KILL n2, are in conclave's own language, and may have the prefix CONCLAVE.
+
 // statement is a parsed statement. One of sql, command and run is set, unless it is empty.
 type statement struct {
 	text    string
@@ -68,12 +72,14 @@ func utilityParser(word string) func(*parser, *statement) {
 	return nil
 }
 
-// sqlWords are the first words that both languages have, and that mean SQL without the prefix.
+// sqlWords are first words that always mean SQL, even if conclave's language has the same keyword.
+// The command then needs the prefix CONCLAVE.
 var sqlWords = strings.Fields("SELECT INSERT UPDATE DELETE CREATE DROP LOCK EXPLAIN ALTER " +
 	"TRUNCATE WITH VALUES TABLE VACUUM ANALYZE COMMENT DO LOAD IMPORT")
 
-// split returns the statements of a query. A word of conclave's language, such as 5ms, can be a
+// split returns the statements of a query. A command can contain a word, such as 5ms, that is a
 // lexical error in SQL. parse.Split stops there, and leaves the rest of the query in one piece.
+// split then cuts that piece at its first semicolon, and splits the remainder again.
 func split(query string) []string {
 	var done []string
 	for {
@@ -100,6 +106,7 @@ func isCommand(text string) bool {
 		utilityParser(word) == nil && !slices.Contains(sqlWords, word) && database.IsKeyword(word)
 }
 
+// parseStatement parses one statement of any of the three kinds.
 func parseStatement(text string) (st *statement, err *sqlerr.Error) {
 	word, rest := firstWord(text)
 	st = &statement{text: text}
@@ -113,7 +120,7 @@ func parseStatement(text string) (st *statement, err *sqlerr.Error) {
 			p.expectEnd()
 		}
 		if err = p.err; err != nil && err.State == sqlerr.SyntaxError && database.IsKeyword(word) {
-			if _, other := database.ParseCommand(word + rest); other == nil {
+			if _, commandErr := database.ParseCommand(word + rest); commandErr == nil {
 				err.Advise("For conclave's own %s, write CONCLAVE %s.", word, word)
 			}
 		}
@@ -154,7 +161,7 @@ func firstWord(text string) (word, rest string) {
 		}
 	}
 	n := 0
-	for n < len(text) && ('a' <= text[n]|0x20 && text[n]|0x20 <= 'z') {
+	for n < len(text) && ('a' <= text[n]|0x20 && text[n]|0x20 <= 'z') { // |0x20: to lower case
 		n++
 	}
 	return strings.ToUpper(text[:n]), text[n:]
@@ -217,7 +224,8 @@ func (p *parser) syntaxError() {
 }
 
 func (p *parser) fail(err *sqlerr.Error) {
-	if p.tokens = nil; p.err == nil {
+	p.tokens = nil
+	if p.err == nil {
 		p.err = err
 	}
 }
@@ -229,7 +237,8 @@ func (p *parser) take(classes ...parse.Class) string {
 		return ""
 	}
 	t := p.tokens[0]
-	if p.tokens = p.tokens[1:]; t.Class == parse.Word {
+	p.tokens = p.tokens[1:]
+	if t.Class == parse.Word {
 		return strings.ToLower(t.Text)
 	}
 	return t.Text
@@ -263,7 +272,8 @@ func (p *parser) list() (items []string) {
 		case sign == "(" || sign == "[":
 			depth++
 		case depth == 0 && sign != "]":
-			if items, start = append(items, p.text[start:end]), p.offset(); sign == ")" {
+			items, start = append(items, p.text[start:end]), p.offset()
+			if sign == ")" {
 				return items
 			}
 		case sign != ",":

@@ -14,11 +14,11 @@ import (
 // begins only with the first statement that needs it, and takes its snapshot then.
 type txnState struct {
 	isOpen     bool
-	isExplicit bool
+	isExplicit bool          // it is a transaction block, opened by BEGIN
 	failure    *sqlerr.Error // the error that has failed an explicit transaction, or nil
-	options    lang.Begin
-	isolation  string   // as PostgreSQL names it
-	settings   settings // at the start, for ROLLBACK
+	options    lang.Begin    // for the transaction in the cluster
+	isolation  string        // as PostgreSQL names it
+	settings   settings      // at the start, for ROLLBACK
 	savepoints []savepoint
 }
 
@@ -89,7 +89,8 @@ func (c *conn) abortTxn(err *sqlerr.Error) {
 		c.rollback()
 		return
 	}
-	if c.txn.failure = cmp.Or(c.txn.failure, err); len(c.txn.savepoints) == 0 {
+	c.txn.failure = cmp.Or(c.txn.failure, err)
+	if len(c.txn.savepoints) == 0 {
 		c.db.Rollback()
 	}
 }
@@ -106,6 +107,7 @@ func (c *conn) checkNotFailed(st *statement) *sqlerr.Error {
 
 const stateActiveTxn = "25001"
 
+// requireBlock returns an error for the statement named what, unless BEGIN has opened a block.
 func (c *conn) requireBlock(what string) *sqlerr.Error {
 	if c.txn.isExplicit {
 		return nil
@@ -113,6 +115,8 @@ func (c *conn) requireBlock(what string) *sqlerr.Error {
 	return sqlerr.New(sqlerr.NoActiveTransaction, "%s can only be used in transaction blocks", what)
 }
 
+// forbidBlock returns an error for the statement named what inside a block, or after an earlier
+// statement of the same implicit transaction has reached the cluster.
 func (c *conn) forbidBlock(what string) *sqlerr.Error {
 	if !c.txn.isExplicit && !c.db.InTxn() {
 		return nil
@@ -144,7 +148,7 @@ func (p *parser) modes() (m modes) {
 			m.readOnly = "on"
 		case p.accept("READ", "WRITE"):
 			m.readOnly = "off"
-		case p.accept("DEFERRABLE"), p.accept("NOT", "DEFERRABLE"):
+		case p.accept("DEFERRABLE"), p.accept("NOT", "DEFERRABLE"): // ignored
 		default:
 			p.syntaxError()
 		}
@@ -158,7 +162,7 @@ func (c *conn) setModes(m modes) *sqlerr.Error {
 	isolation := cmp.Or(m.isolation, t.isolation)
 	readOnly := m.readOnly == "on" || m.readOnly == "" && t.options.ReadOnly
 	switch {
-	case !c.db.InTxn():
+	case !c.db.InTxn(): // no query has run yet, so any change is allowed
 	case isolation != t.isolation:
 		return sqlerr.New(stateActiveTxn,
 			"SET TRANSACTION ISOLATION LEVEL must be called before any query")
@@ -202,12 +206,13 @@ func parseEnd(p *parser, st *statement) {
 			if err := c.forbidBlock(word + " PREPARED"); err != nil {
 				return err
 			}
-			return c.db.Decide(gid, commits)
+			return c.db.FinishPrepared(gid, commits)
 		})
 		return
 	}
 	st.endsTxn = true
-	if p.acceptOne("WORK", "TRANSACTION"); word == "ROLLBACK" && p.accept("TO") {
+	p.acceptOne("WORK", "TRANSACTION")
+	if word == "ROLLBACK" && p.accept("TO") {
 		name := p.savepointName()
 		st.run = tagged("ROLLBACK", func(c *conn) *sqlerr.Error { return c.rollbackTo(name) })
 		return
@@ -238,7 +243,8 @@ func parsePrepareTransaction(p *parser, st *statement) {
 	gid := p.take(parse.String)
 	st.endsTxn = true
 	st.run = func(c *conn) (answer, *sqlerr.Error) {
-		if c.warnOutsideBlock(); !c.txn.isExplicit || c.txn.failure != nil {
+		c.warnOutsideBlock()
+		if !c.txn.isExplicit || c.txn.failure != nil {
 			c.rollback()
 			return answer{tag: "ROLLBACK"}, nil
 		}
@@ -248,6 +254,7 @@ func parsePrepareTransaction(p *parser, st *statement) {
 	}
 }
 
+// savepointName reads "[SAVEPOINT] name". A lone SAVEPOINT is itself the name.
 func (p *parser) savepointName() string {
 	if len(p.tokens) > 1 {
 		p.accept("SAVEPOINT")
