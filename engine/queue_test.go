@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// A read intent is the mark that a prepared SERIALIZABLE transaction leaves on the keys that it
+// A read intent is the marker that a prepared SERIALIZABLE transaction leaves on the keys that it
 // read. The PREPARE of a lock holder can wait at the key for such an intent. It must not also wait
 // for the requests that are queued for its own lock.
 func TestLockHolderBypassesItsWaiters(t *testing.T) {

@@ -54,9 +54,9 @@ func (c *Cluster) Leader(key string) (string, error) {
 	return fault.Leader(&c.sched, key)
 }
 
-// SubmitLead transfers the leadership of key's range to its replica on a node. The ticket is done
-// when that replica serves requests. If the node can reach no leader, its replica starts an
-// election at once, and the ticket is done when any replica wins.
+// SubmitLead transfers the leadership of key's range to its replica on a node. The ticket (a
+// future) is done when that replica serves requests. If the node can reach no leader, its replica
+// starts an election at once, and the ticket is done when any replica wins.
 func (c *Cluster) SubmitLead(key, on string) *Ticket {
 	return c.submitAdminOp(key, func() (*node.AdminOp, error) { return fault.Lead(&c.sched, key, on) })
 }

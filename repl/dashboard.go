@@ -35,6 +35,7 @@ func (r *runner) trackLesson(st lang.Stmt) {
 	if l, ok := st.(lang.Lesson); ok && l.Name != "" {
 		r.lastLesson = l.Name
 	} else if r.lastLesson != "" && !lang.RowOf(st).Does.Has(lang.Looks) {
+		// Only an inspection statement (lang.Looks) leaves the lesson current.
 		r.lastLesson = ""
 	}
 }

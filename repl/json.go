@@ -79,7 +79,7 @@ func (o *jsonWriter) imported(r *session.Result) {
 	case r.Status != session.OK:
 	case r.Imported != nil:
 		o.key("keys").int(int64(len(r.Imported.Pairs)))
-		o.leftOut(r.Imported.Left)
+		o.leftOut(r.Imported.Left) // the skipped rows
 	case r.ImportedInto != nil:
 		o.leftOut(r.ImportedInto.Left)
 		o.key("retyped").open('[')

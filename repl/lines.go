@@ -51,7 +51,7 @@ func (l *lineReader) next() ([]byte, bool) {
 		if l.err != nil {
 			return l.last()
 		}
-		from -= l.makeRoom()
+		from -= l.makeSpace()
 		l.beforeRead()
 		var n int
 		n, l.err = l.r.Read(l.buf[l.end:])
@@ -66,9 +66,9 @@ func (l *lineReader) last() ([]byte, bool) {
 	return line, len(line) > 0 && !l.skipping
 }
 
-// makeRoom frees space in a full buffer, by moving the unread bytes to the front or by growing it.
+// makeSpace frees space in a full buffer, by moving the unread bytes to the front or by growing it.
 // It returns how far the bytes moved.
-func (l *lineReader) makeRoom() int {
+func (l *lineReader) makeSpace() int {
 	if l.end < len(l.buf) {
 		return 0
 	}

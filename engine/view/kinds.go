@@ -130,7 +130,8 @@ const (
 	ReasonAlreadyVoted   = "it has voted"
 )
 
-// Trace events other than crash points (Trace.Event). Trace.What has the same information, typed.
+// Trace events other than crash points, the named protocol steps at which a node can be crashed
+// (Trace.Event). Trace.What has the same information, typed.
 const (
 	EventReply     = "answer"
 	EventLost      = "lost"

@@ -25,7 +25,8 @@ kim: GET kim
 zoe: GET zoe
 RECOVER n1`
 
-// crashPoints lists the coordinator's crash points in order, each with what has happened by then.
+// crashPoints lists the coordinator's crash points (the protocol steps at which KILL can crash it)
+// in order, each with what has happened by then.
 var crashPoints = [][2]string{
 	{"prepare.send", "no PREPARE is sent"},
 	{"prepare.sent", "one PREPARE is sent"},

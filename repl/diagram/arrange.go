@@ -11,7 +11,7 @@ func arrange(events []*event, columns []Column) []Row {
 	a := arranger{column: map[string]int{}, sendRow: map[*message]int{}}
 	for i, c := range columns {
 		a.column[c.Name] = i
-		a.lives = append(a.lives, c.Start)
+		a.lifelines = append(a.lifelines, c.Start)
 	}
 	for len(events) > 0 {
 		n, first := 1, events[0]
@@ -25,18 +25,18 @@ func arrange(events []*event, columns []Column) []Row {
 }
 
 // arranger places the events of a sequence diagram in rows. A column is the client or a node, a
-// mark is a symbol on one column, and lives holds the current state of each column's lifeline.
+// mark is a symbol on one column, and lifelines holds the current state of each column's lifeline.
 // queues lists, per column, the events of the current instant that are not yet placed, and split
 // the messages that need two rows.
 type arranger struct {
-	column  map[string]int
-	lives   []Life
-	rows    []Row
-	sendRow map[*message]int // the row in which each message was sent
-	queues  map[string][]*event
-	split   map[*message]bool
-	canJoin bool            // the last row has marks that other marks may join
-	pending map[*event]bool // events not yet placed
+	column    map[string]int
+	lifelines []Life
+	rows      []Row
+	sendRow   map[*message]int // the row in which each message was sent
+	queues    map[string][]*event
+	split     map[*message]bool
+	canJoin   bool            // the last row has marks that other marks may join
+	pending   map[*event]bool // events not yet placed
 }
 
 // placeInstant places events that have the same virtual time.
@@ -206,7 +206,7 @@ func (a *arranger) dequeue(e *event) {
 
 func (a *arranger) addRow(e *event, item Item) {
 	a.rows = append(a.rows, Row{
-		Time: e.time, Seq: e.seq, Items: []Item{item}, Lives: append([]Life(nil), a.lives...),
+		Time: e.time, Seq: e.seq, Items: []Item{item}, Lives: append([]Life(nil), a.lifelines...),
 	})
 }
 
@@ -241,7 +241,7 @@ func (a *arranger) updateLifeline(e *event) {
 		return
 	}
 	c := a.column[e.at]
-	a.lives[c] = *e.life
+	a.lifelines[c] = *e.life
 	if n := len(a.rows); n > 0 {
 		a.rows[n-1].Lives[c] = *e.life
 	}

@@ -157,6 +157,7 @@ func (col *collector) onFirstEvent(v *engine.TraceView) {
 	for name, l := range col.logs {
 		col.down[name] = l.down
 	}
+	// Says holds the event's structured details.
 	col.truncated = v.What != engine.TraceTimestamp || v.Says.Status != view.TimestampStart
 }
 

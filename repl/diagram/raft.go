@@ -103,7 +103,7 @@ func (col *collector) handleRaft(v *engine.TraceView) bool {
 	case v.Event == "read.confirmed": // a quorum has acknowledged a ReadIndex round
 		col.replicated = true
 	case v.Txn != col.txn || col.down == nil:
-	case v.Kind == engine.TraceAppend && v.Says.Count > 0:
+	case v.Kind == engine.TraceAppend && v.Says.Count > 0: // Says: the record's details
 		col.onEntryAppend(v)
 		return true
 	case v.Event == view.PointEntryCommitted:

@@ -10,8 +10,8 @@ import (
 	"conclave/repl/diagram"
 )
 
-// TestRandomRuns draws every transaction of random runs with faults, from complete and truncated
-// traces, and checks each diagram against its trace.
+// TestRandomRuns draws every transaction of simulation runs with faults, from complete and
+// truncated traces, and checks each diagram against its trace.
 func TestRandomRuns(t *testing.T) {
 	runs := 40
 	if testing.Short() {

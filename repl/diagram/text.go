@@ -154,21 +154,21 @@ func newTextLayout(d *Diagram, limit int) *textLayout {
 		timeWidth = max(timeWidth, phrase.Width(c)+1)
 	}
 	first := timeWidth + len(Client)/2
-	room, nodes := w-first-1, len(d.Columns)-1
+	available, nodes := w-first-1, len(d.Columns)-1
 	want, wantClient := t.wantedRight(), max(t.wantedClientGap(), 13)
 	var gap, toClient int
 	for _, sp := range spacings {
 		right, clientGap := min(want, sp.right), min(wantClient, sp.clientGap)
-		gap, toClient = divideWidth(room-right, nodes, clientGap)
+		gap, toClient = divideWidth(available-right, nodes, clientGap)
 		if gap >= sp.minGap || nodes < 2 {
 			break
 		}
 		if sp.minGap > minGap {
 			continue
 		}
-		if limit := max((room-rightOfOthers-clientGap)/minGap+1, 1); nodes > limit {
+		if limit := max((available-rightOfOthers-clientGap)/minGap+1, 1); nodes > limit {
 			nodes, t.shared = limit, limit
-			gap, toClient = divideWidth(room-rightOfOthers, nodes, clientGap)
+			gap, toClient = divideWidth(available-rightOfOthers, nodes, clientGap)
 		}
 	}
 	t.assignLifelines()
@@ -181,15 +181,15 @@ func newTextLayout(d *Diagram, limit int) *textLayout {
 }
 
 // divideWidth divides a width among the gaps between lifelines.
-func divideWidth(room, nodes, clientGap int) (gap, toClient int) {
+func divideWidth(width, nodes, clientGap int) (gap, toClient int) {
 	if nodes < 2 {
-		return 0, max(min(room, maxGap), 1)
+		return 0, max(min(width, maxGap), 1)
 	}
-	gap = min(room/nodes, maxGap)
+	gap = min(width/nodes, maxGap)
 	toClient = gap
 	if gap < clientGap {
-		toClient = min(clientGap, room)
-		gap = (room - toClient) / (nodes - 1)
+		toClient = min(clientGap, width)
+		gap = (width - toClient) / (nodes - 1)
 	}
 	return max(gap, 1), max(toClient, 1)
 }

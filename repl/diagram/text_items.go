@@ -77,13 +77,13 @@ func (t *textLayout) mark(c *canvas, item *Item, row *Row, level int, symbol str
 	x := t.at(item.From)
 	c.put(x, symbol, item.Tone)
 	indent := t.indent(item)
-	room := t.width - x - indent
-	free, left := room, 0
+	available := t.width - x - indent
+	free, left := available, 0
 	if i := t.slot[item.From] + 1; i < len(t.x) {
 		free = t.x[i] - x - indent - 1
 	}
 	if len(row.Items) == 1 && isSentence(item.Kind) { // it may cover neighbouring lifelines
-		free, left = room, x-t.x[0]-3
+		free, left = available, x-t.x[0]-3
 	}
 	for i := min(level, len(item.Labels)-1); i < len(item.Labels); i++ {
 		l := t.label(item, i)
@@ -97,7 +97,7 @@ func (t *textLayout) mark(c *canvas, item *Item, row *Row, level int, symbol str
 			return
 		}
 	}
-	c.put(x+indent, phrase.Cut(t.label(item, len(item.Labels)-1), room), item.Tone)
+	c.put(x+indent, phrase.Cut(t.label(item, len(item.Labels)-1), available), item.Tone)
 }
 
 // indent returns the distance between a mark's lifeline and its label.
@@ -210,7 +210,7 @@ func (t *textLayout) placeLabel(c *canvas, item *Item, begin, end int, right boo
 		c.put(x, phrase.Cut(t.Columns[other].Name+" "+labels[len(labels)-1], t.width-x), item.Tone)
 		return
 	}
-	reach := t.labelRoom(begin, end, atLeft)
+	reach := t.labelSpace(begin, end, atLeft)
 	if fateOf(item.Kind) != "" && item.Kind != UnderWay { // show the fate even across a lifeline
 		reach = end - begin
 	}
@@ -232,21 +232,21 @@ func (t *textLayout) placeLabel(c *canvas, item *Item, begin, end int, right boo
 	c.put(x, label, item.Tone)
 }
 
-// fit returns the first label that fits in room cells with a space on each side, or else the first
+// fit returns the first label that fits in width cells with a space on each side, or else the first
 // that fits without spaces, or else the last one truncated.
-func fit(labels []string, room int) (label string, fits bool) {
+func fit(labels []string, width int) (label string, fits bool) {
 	for _, blank := range []string{" ", ""} {
 		for _, l := range labels {
-			if l = blank + l + blank; phrase.Width(l) <= room {
+			if l = blank + l + blank; phrase.Width(l) <= width {
 				return l, true
 			}
 		}
 	}
-	return phrase.Cut(labels[len(labels)-1], room), false
+	return phrase.Cut(labels[len(labels)-1], width), false
 }
 
-// labelRoom returns how far a label can extend from one end of a line before it covers a lifeline.
-func (t *textLayout) labelRoom(begin, end int, atLeft bool) int {
+// labelSpace returns how far a label can extend from one end of a line before it covers a lifeline.
+func (t *textLayout) labelSpace(begin, end int, atLeft bool) int {
 	reach := end - begin
 	for _, x := range t.x {
 		switch {

@@ -97,7 +97,8 @@ var templates = map[engine.TraceKind]struct{ whole, short string }{
 // sentence describes a trace line. A kind with no template is shown as TRACE shows it.
 func sentence(v *engine.TraceView) string {
 	if whole := templates[v.What].whole; whole != "" {
-		message := fmt.Sprintf("m%d %s %s", v.Message, label.Message(v.Word), &v.Says)
+		details := &v.Says
+		message := fmt.Sprintf("m%d %s %s", v.Message, label.Message(v.Word), details)
 		return fillTemplate(whole, v, strings.TrimSpace(message))
 	}
 	where := v.Node

@@ -73,8 +73,8 @@ func (run *runner) progressOf(name string) *progress {
 	return &run.threads[i]
 }
 
-// onBackgroundResult applies a result's effects on other sessions. It reports whether the result
-// came from background work, which has no thread to update.
+// onBackgroundResult applies a result's consequences for other sessions. It reports whether the
+// result came from background work, which has no thread to update.
 func (run *runner) onBackgroundResult(r *session.Result) bool {
 	if kill, is := r.Stmt.(lang.KillClient); is {
 		if t := run.progressOf(kill.Session); t != nil {

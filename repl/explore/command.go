@@ -161,6 +161,7 @@ func progressPrinter(show func(line string)) func(Progress) {
 			return
 		}
 		lastShown = time.Now()
+		// Ahead counts the states found by lookahead, and Left those not yet expanded.
 		rate := float64(p.States+p.Ahead) / lastShown.Sub(began).Seconds()
 		show(fmt.Sprintf("%s, %s a second, depth %d, at least %s left, %v",
 			phrase.Count(p.States, "state"), phrase.Number(int(rate)),

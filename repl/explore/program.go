@@ -87,7 +87,7 @@ func (p *Program) filter(stmts []lang.Statement) (kept []lang.Statement, err err
 		if st.Session == "" {
 			st.Session = current
 		}
-		does := lang.RowOf(st.Node).Does
+		does := lang.RowOf(st.Node).Does // the statement's traits
 		switch node := st.Node.(type) {
 		case lang.Quit:
 			return kept, nil

@@ -195,11 +195,11 @@ func (x *expander) try(tr transition) {
 	}
 }
 
-// distinctCrashPoints returns the crash points of the last transition that lead to distinct states.
-// Only a node's externally visible effects (messages, results and log writes) survive its crash, so
-// one point between two such effects is enough. A point before the first effect or after the last
-// is equivalent to a crash before or after the transition, unless the transition is a client
-// statement or a recovery.
+// distinctCrashPoints returns the crash points (protocol steps at which a node can be crashed) of
+// the last transition that lead to distinct states. Only a node's externally visible effects
+// (messages, results and log writes) survive its crash, so one point between two such effects is
+// enough. A point before the first effect or after the last is equivalent to a crash before or
+// after the transition, unless the transition is a client statement or a recovery.
 func (run *runner) distinctCrashPoints(tr transition) (points []point) {
 	after := run.effectsAfter
 	for i, p := range run.points {

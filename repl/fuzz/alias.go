@@ -25,7 +25,7 @@ func (sim *simulation) aliases(keyword string) (list []alias) {
 	}
 	switch {
 	// The run has ended abnormally, and its cluster cannot be inspected.
-	case sim.dead:
+	case sim.engineFailed:
 	case keyword == "DELIVER" || keyword == "DROP" || keyword == "DUP":
 		for _, m := range sim.Cluster().Messages() {
 			add(m.Message, m.Kind+"/"+m.From+"/"+m.To)

@@ -16,9 +16,9 @@ import (
 type client struct {
 	*generator
 	name       string
-	todo       []func() string // the remaining statements; "" means roll back
+	remaining  []func() string // the statements still to run; "" means roll back
 	isTransfer bool            // the transaction moves money, so it must roll back after any error
-	txn        string          // the transaction that todo belongs to
+	txn        string          // the transaction that remaining belongs to
 }
 
 // next returns the client's next statement.
@@ -26,7 +26,7 @@ func (c *client) next() string {
 	open := c.ledger.open[c.name]
 	switch {
 	case open == nil && c.chance(150):
-		c.todo = nil
+		c.remaining = nil
 		return c.autocommit()
 	case open == nil:
 		return c.begin()
@@ -37,11 +37,11 @@ func (c *client) next() string {
 	case c.failedLast() && c.chance(700):
 		return c.oneOf("ROLLBACK", "ROLLBACK", "COMMIT")
 	}
-	if len(c.todo) == 0 {
+	if len(c.remaining) == 0 {
 		return c.oneOf("COMMIT", "COMMIT", "COMMIT", "COMMIT", "COMMIT", "COMMIT", "COMMIT", "ROLLBACK")
 	}
-	line := c.todo[0]()
-	c.todo = c.todo[1:]
+	line := c.remaining[0]()
+	c.remaining = c.remaining[1:]
 	if line == "" {
 		return "ROLLBACK"
 	}
@@ -84,7 +84,7 @@ func (c *client) begin() string {
 	if level == "" {
 		options = ""
 	}
-	c.todo, c.txn, c.isTransfer = nil, "", false
+	c.remaining, c.txn, c.isTransfer = nil, "", false
 	if c.plan.scenario.begin != nil {
 		if line := c.plan.scenario.begin(c); line != "" {
 			return line
@@ -123,7 +123,7 @@ func (c *client) begin() string {
 		c.planWriteSkew()
 	default:
 		for range 1 + c.IntN(4) {
-			c.todo = append(c.todo, c.anyStatement)
+			c.remaining = append(c.remaining, c.anyStatement)
 		}
 	}
 	return "BEGIN" + options
@@ -170,7 +170,7 @@ func (c *client) write() string {
 
 func (c *client) planReads() {
 	for range 2 + c.IntN(3) {
-		c.todo = append(c.todo, c.read)
+		c.remaining = append(c.remaining, c.read)
 	}
 }
 
@@ -185,14 +185,14 @@ func (c *client) planTransfer(locked bool) {
 	amount := 1 + c.IntN(9)
 	fixed := func(line string) func() string { return func() string { return line } }
 	if locked {
-		c.todo = append(c.todo, fixed("LOCK "+from), fixed("LOCK "+to))
+		c.remaining = append(c.remaining, fixed("LOCK "+from), fixed("LOCK "+to))
 	}
 	got := map[string]int{}
 	readBalance := func(key string) (ok bool) { // stores the result of the preceding GET
 		got[key], ok = c.lastNumber("GET " + key)
 		return ok
 	}
-	c.todo = append(c.todo, c.requireLock(locked, fixed("GET "+from)), func() string {
+	c.remaining = append(c.remaining, c.requireLock(locked, fixed("GET "+from)), func() string {
 		if !readBalance(from) {
 			return ""
 		}
@@ -229,7 +229,7 @@ func (c *client) requireLock(locked bool, fn func() string) func() string {
 // planIncrTransfer moves money between two accounts with INCR, which is correct at every level.
 func (c *client) planIncrTransfer() {
 	from, to, amount := c.letter()+"m", c.letter()+"m", 1+c.IntN(9)
-	c.todo = append(c.todo,
+	c.remaining = append(c.remaining,
 		func() string { return fmt.Sprintf("INCR %s -%d", from, amount) },
 		func() string {
 			if c.failedLast() {
@@ -251,14 +251,16 @@ func (c *client) planIncrTransfer() {
 func (c *client) planLeaseRace() (on string) {
 	from, to, amount := c.letters[0], c.letter(), 1+c.IntN(9)
 	if from == to {
-		c.todo = append(c.todo, func() string { return "LOCK " + from + "1" }, c.read, c.read)
+		c.remaining = append(c.remaining,
+			func() string { return "LOCK " + from + "1" }, c.read, c.read)
 		return " ON " + c.nodeOf(from)
 	}
 	c.isTransfer = true
 	guarded := func(format string, args ...any) func() string {
 		return c.requireLock(true, func() string { return fmt.Sprintf(format, args...) })
 	}
-	c.todo = append(c.todo, func() string { return "LOCK " + from + "m" }, guarded("GET %sm", from),
+	c.remaining = append(c.remaining, func() string { return "LOCK " + from + "m" },
+		guarded("GET %sm", from),
 		func() string {
 			has, read := c.lastNumber("GET " + from + "m")
 			if !read {
@@ -274,12 +276,12 @@ func (c *client) planLeaseRace() (on string) {
 // of two-phase commit.
 func (c *client) planMultiRangeWrite() {
 	for _, letter := range c.letters {
-		c.todo = append(c.todo, func() string {
+		c.remaining = append(c.remaining, func() string {
 			return "PUT " + letter + c.oneOf("1", "2") + " " +
 				c.freshValue()
 		})
 	}
-	c.todo = append(c.todo, func() string { return "COMMIT" })
+	c.remaining = append(c.remaining, func() string { return "COMMIT" })
 }
 
 // nodeOf returns the node that hosts a key.
@@ -315,15 +317,15 @@ func (c *client) planWriteSkew() {
 	}
 	if c.scans || c.chance(250) {
 		letter := c.letter()
-		c.todo = append(c.todo, func() string { return "SCAN PREFIX " + letter })
+		c.remaining = append(c.remaining, func() string { return "SCAN PREFIX " + letter })
 		if c.chance(500) {
-			c.todo = append(c.todo, func() string { return "SCAN PREFIX " + c.letter() })
+			c.remaining = append(c.remaining, func() string { return "SCAN PREFIX " + c.letter() })
 		}
 	} else {
-		c.todo = append(c.todo, func() string { return "GET " + one },
+		c.remaining = append(c.remaining, func() string { return "GET " + one },
 			func() string { return "GET " + other })
 	}
-	c.todo = append(c.todo, func() string {
+	c.remaining = append(c.remaining, func() string {
 		if c.chance(200) {
 			return "DELETE " + one
 		}

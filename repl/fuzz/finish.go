@@ -20,7 +20,7 @@ import (
 func (sim *simulation) finish() {
 	sim.finalPhase = len(sim.lines)
 	sim.heal()
-	if sim.extra.onHealed != nil && !sim.dead {
+	if sim.extra.onHealed != nil && !sim.engineFailed {
 		sim.extra.onHealed(sim)
 	}
 	sim.endClients()
@@ -57,7 +57,8 @@ func (sim *simulation) heal() {
 	sim.exec("RUN")
 }
 
-// hadEffectCrash reports whether the run has armed a crash between two effects on the node.
+// hadEffectCrash reports whether the run has armed a crash between two effects (outputs such as
+// message sends) on the node.
 func (sim *simulation) hadEffectCrash(node string) bool {
 	return slices.ContainsFunc(sim.lines, func(line string) bool {
 		// The language has no statement for such a crash, so a script spells it as a SAY
@@ -113,7 +114,7 @@ func (sim *simulation) waitingSessions() []string {
 
 // checkQuiescent checks that all nodes are up and that no lock or transaction remains.
 func (sim *simulation) checkQuiescent(when string) {
-	if sim.dead {
+	if sim.engineFailed {
 		return
 	}
 	c := sim.Cluster()
@@ -168,13 +169,13 @@ func (sim *simulation) checkGarbageCollected() {
 
 // verifyData runs CHECK and compares the results that clients received with the stored data.
 func (sim *simulation) verifyData() {
-	if sim.dead {
+	if sim.engineFailed {
 		return
 	}
 	sim.exec("CHECK")
 	sim.ledger.verify(sim)
 	sim.verifyScan()
-	if sim.extra.onEnd != nil && !sim.dead {
+	if sim.extra.onEnd != nil && !sim.engineFailed {
 		sim.extra.onEnd(sim)
 	}
 }
@@ -211,7 +212,7 @@ func (sim *simulation) restartAll() {
 	sim.exec("RECOVER ALL")
 	sim.exec("ADVANCE 1m")
 	sim.checkQuiescent("a virtual minute after restarting all nodes")
-	if sim.dead {
+	if sim.engineFailed {
 		return
 	}
 	if after := sim.versions(); !slices.Equal(before, after) {

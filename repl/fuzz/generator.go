@@ -49,7 +49,7 @@ func (p plan) simulate() *simulation {
 		gen.rollBackUnfinished()
 		gen.finish()
 	}
-	if !gen.dead {
+	if !gen.engineFailed {
 		gen.stats.countOutcomes(gen.simulation)
 	}
 	return gen.simulation
@@ -59,7 +59,7 @@ func (p plan) simulate() *simulation {
 // committing half of a transfer would violate the INVARIANT.
 func (gen *generator) rollBackUnfinished() {
 	for _, c := range gen.txnClients {
-		if len(c.todo) > 0 && gen.ledger.open[c.name] != nil {
+		if len(c.remaining) > 0 && gen.ledger.open[c.name] != nil {
 			gen.exec(c.name + ": ROLLBACK")
 		}
 	}

@@ -163,7 +163,7 @@ func runScript(t *testing.T, text string) (failures []session.Failure, found []v
 	for _, line := range strings.Split(text, "\n") {
 		sim.exec(line)
 	}
-	if sim.dead {
+	if sim.engineFailed {
 		return nil, sim.violations
 	}
 	end := sim.End()

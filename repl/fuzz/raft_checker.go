@@ -76,7 +76,7 @@ func raftEventOf(e *engine.TraceView) string {
 	case e.Event == view.PointMoveSwitched:
 		return covMoved
 	case e.Kind != engine.TraceDeliver:
-	case e.Says.Why == view.ReasonAlreadyVoted:
+	case e.Says.Why == view.ReasonAlreadyVoted: // Says: the message's details
 		return covVoteTaken
 	case e.Says.Why == view.ReasonStaleLog:
 		return covOlderLog

@@ -42,6 +42,7 @@ func (c *replayChecker) execute(sim *simulation, st lang.Statement) (results []s
 	sim.bounded(st, func() {
 		sim.Stream(st, session.Place{File: "-"}, func(r *session.Result) {
 			results = append(results, *r)
+			// lang.Renews marks a statement that replaces the cluster.
 			renews := r.Error == nil && lang.RowOf(r.Stmt).Does.Has(lang.Renews)
 			c.answers = append(c.answers, answer{entries, describeAnswer(r), renews})
 		})
@@ -49,7 +50,7 @@ func (c *replayChecker) execute(sim *simulation, st lang.Statement) (results []s
 	for i := range results {
 		r := &results[i]
 		sim.addToHash(describeAnswer(r))
-		if sim.dead || r.Error != nil {
+		if sim.engineFailed || r.Error != nil {
 			continue
 		}
 		switch node := r.Stmt.(type) {

@@ -30,7 +30,7 @@ type scenario struct {
 	setup func(p *plan, r *rand.Rand, lines []string) []string
 	// next returns the next line, or "" to let the generator choose. It may queue further lines.
 	next func(gen *generator) string
-	// begin returns a client's BEGIN and puts the transaction's statements in its todo list, or
+	// begin returns a client's BEGIN and puts the transaction's statements in client.remaining, or
 	// returns "" for an ordinary transaction.
 	begin func(c *client) string
 	// newChecker returns an additional checker. It is called once per cluster.
@@ -87,7 +87,7 @@ func scenarioNames() string {
 func (s *scenario) simulate(seed uint64) *simulation {
 	if s.generate != nil {
 		sim := s.newSimulation()
-		if s.generate(sim, seed); !sim.dead {
+		if s.generate(sim, seed); !sim.engineFailed {
 			sim.stats.countOutcomes(sim)
 		}
 		return sim

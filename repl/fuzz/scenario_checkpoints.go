@@ -44,6 +44,7 @@ var _ = register(&scenario{
 				decided[e.Node] = e.LSN
 			case e.Kind == engine.TraceCrash:
 				delete(decided, e.Node)
+			// Says holds the event's structured details.
 			case e.Says.Status == view.CheckpointWritten && decided[e.Node] > sim.protocol.synced[e.Node]:
 				sim.covered[checkpointInSync]++
 			}

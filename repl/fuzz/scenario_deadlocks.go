@@ -30,7 +30,8 @@ var _ = register(&scenario{
 	},
 	begin: func(c *client) string {
 		for _, i := range c.Perm(len(c.letters)) {
-			c.todo = append(c.todo, func() string { return "PUT " + c.letters[i] + "1 " + c.freshValue() })
+			c.remaining = append(c.remaining,
+				func() string { return "PUT " + c.letters[i] + "1 " + c.freshValue() })
 		}
 		return "BEGIN READ COMMITTED PESSIMISTIC ON " + c.anyNode()
 	},

@@ -51,7 +51,7 @@ func beginLocking(c *client) string {
 		return ""
 	}
 	for range 2 + c.IntN(6) {
-		c.todo = append(c.todo, c.lockingStatement)
+		c.remaining = append(c.remaining, c.lockingStatement)
 	}
 	return "BEGIN ON " + c.anyNode() +
 		c.oneOf("", " READ COMMITTED", " READ COMMITTED", " SERIALIZABLE") +
@@ -68,7 +68,7 @@ func (c *client) lockingStatement() string {
 		return "LOCK " + c.scratchKey() + c.oneOf("", " SHARED") + c.oneOf("", " NOWAIT")
 	case n < 7:
 		name := c.oneOf("s", "t")
-		c.todo = append(c.todo, c.write, c.read, func() string {
+		c.remaining = append(c.remaining, c.write, c.read, func() string {
 			return c.oneOf("ROLLBACK TO ", "ROLLBACK TO ", "RELEASE ") + name
 		})
 		return "SAVEPOINT " + name

@@ -33,6 +33,7 @@ var _ = register(&scenario{
 		return checker{onTrace: func(sim *simulation, e *engine.TraceView) {
 			line := sim.lines[len(sim.lines)-1]
 			sawManualCheckpoint = sawManualCheckpoint || strings.Contains(line, "CHECKPOINT")
+			// Says holds the event's structured details.
 			if !sawManualCheckpoint && e.Says.Status == view.CheckpointWritten &&
 				!strings.Contains(line, "FILL") {
 				sim.covered[covAutoCheckpoint]++

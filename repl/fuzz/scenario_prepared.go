@@ -117,7 +117,7 @@ func (c preparedChecker) onHealed(sim *simulation) {
 		}
 	}
 	for range maxFinishRounds {
-		if sim.commitOpen(); sim.dead {
+		if sim.commitOpen(); sim.engineFailed {
 			return
 		}
 		if len(sim.ledger.waiting)+len(sim.Cluster().Prepared()) == 0 {

@@ -79,8 +79,8 @@ func withReplicas(lines []string, replicas int) []string {
 // are healed quickly.
 func (p *plan) isAdminHeavy() bool { return p.variant() < 3 }
 
-// addRaftCrashPoints adds half as many Raft crash points as the plan has crash points. It removes
-// the general faults from a mild plan.
+// addRaftCrashPoints adds half as many Raft crash points as the plan has crash points, the named
+// protocol steps at which KILL can crash a node. It removes the general faults from a mild plan.
 func (p *plan) addRaftCrashPoints(r *rand.Rand) {
 	if p.isMild() {
 		p.faultRate, p.restartRate, p.theme = 0, 0, noTheme

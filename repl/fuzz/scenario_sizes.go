@@ -18,11 +18,12 @@ var _ = register(&scenario{
 		}
 		// Write 62 to 71 keys, on either side of the threshold of 64.
 		for _, i := range c.Perm(62 + c.IntN(10)) {
-			c.todo = append(c.todo, func() string {
+			c.remaining = append(c.remaining, func() string {
 				return fmt.Sprintf("PUT %sw%d %s", c.letter(), i, c.freshValue())
 			})
 		}
-		c.todo = append(c.todo, c.anyStatement, c.read, func() string { return "INCR " + c.scratchKey() })
+		c.remaining = append(c.remaining, c.anyStatement, c.read,
+			func() string { return "INCR " + c.scratchKey() })
 		return "BEGIN"
 	},
 	next: func(gen *generator) string {

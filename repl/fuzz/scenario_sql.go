@@ -31,11 +31,11 @@ var _ = register(&scenario{
 			createPairs, createCodes)
 	},
 	begin: func(c *client) string {
-		c.todo, c.isTransfer = nil, false
+		c.remaining, c.isTransfer = nil, false
 		if c.chance(400) {
 			return c.sql()
 		}
-		c.todo = slices.Repeat([]func() string{c.sql}, 1+c.IntN(3))
+		c.remaining = slices.Repeat([]func() string{c.sql}, 1+c.IntN(3))
 		return "BEGIN " + c.oneOf("READ COMMITTED", "READ COMMITTED", "SNAPSHOT", "SERIALIZABLE") +
 			c.oneOf("", " PESSIMISTIC")
 	},

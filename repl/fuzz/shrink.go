@@ -87,7 +87,7 @@ func (s *shrinker) run(lines []string) *simulation {
 		sim.finish()
 	case s.kind == "liveness":
 		sim.checkQuiescent("at the end")
-	case !sim.dead:
+	case !sim.engineFailed:
 		sim.ledger.verify(sim)
 	}
 	return sim
@@ -106,7 +106,7 @@ func (s *shrinker) fails(lines []string) bool {
 		s.passed = map[string]bool{}
 	}
 	sim := s.run(lines)
-	if s.work += len(sim.lines); !sim.dead {
+	if s.work += len(sim.lines); !sim.engineFailed {
 		s.work += int(sim.Cluster().Counters().Events)
 	}
 	s.passed[text] = !sim.hasViolation(s.kind)

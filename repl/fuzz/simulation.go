@@ -39,24 +39,24 @@ type violation struct {
 // trace event to the checkers.
 type simulation struct {
 	*session.Sessions
-	lines      []string // the lines executed so far
-	finalPhase int      // index in lines where the final phase begins, or 0
-	results    [][]session.Result
-	scenario   *scenario
-	extra      checker // the scenario's own checker
-	ledger     ledger
-	protocol   protocolChecker
-	flips      corruptionChecker
-	covered    coverage
-	memory     traceMemory
-	stats      stats
-	violations []violation
-	latest     []engine.TraceView // the trace events of the last line
-	seen       uint64             // number of trace events processed
-	hash       uint64             // of the trace and the results
-	dead       bool               // the engine panicked or livelocked and must not be called again
-	stack      []byte             // the stack trace of the panic
-	voided     bool               // an undetectable bit flip has voided the invariants
+	lines        []string // the lines executed so far
+	finalPhase   int      // index in lines where the final phase begins, or 0
+	results      [][]session.Result
+	scenario     *scenario
+	extra        checker // the scenario's own checker
+	ledger       ledger
+	protocol     protocolChecker
+	flips        corruptionChecker
+	covered      coverage
+	memory       traceMemory
+	stats        stats
+	violations   []violation
+	latest       []engine.TraceView // the trace events of the last line
+	seen         uint64             // number of trace events processed
+	hash         uint64             // of the trace and the results
+	engineFailed bool               // the engine panicked or livelocked; do not call it again
+	stack        []byte             // the stack trace of the panic
+	voided       bool               // an undetectable bit flip has voided the invariants
 	// the last line caused a crash, a lost message or a reply to an inquiry
 	disrupted    bool
 	lastInformed string // the node that last committed a transaction or reported an outcome
@@ -147,13 +147,13 @@ func (sim *simulation) bestViolation() *violation {
 
 // exec executes one line, which may hold several statements, and runs the checkers on the outcome.
 func (sim *simulation) exec(line string) (results []session.Result) {
-	if sim.dead {
+	if sim.engineFailed {
 		return nil
 	}
 	sim.lines = append(sim.lines, line)
 	defer func() {
 		if err := recover(); err != nil {
-			sim.dead = true
+			sim.engineFailed = true
 			sim.stack = debug.Stack()
 			sim.fail("panic", "the engine panics: %v", err)
 		}
@@ -161,7 +161,7 @@ func (sim *simulation) exec(line string) (results []session.Result) {
 	}()
 	stmts, _ := lang.ParseLine(line, len(sim.lines))
 	if sim.extra.execute != nil {
-		for i := 0; i < len(stmts) && !sim.dead; i++ {
+		for i := 0; i < len(stmts) && !sim.engineFailed; i++ {
 			results = append(results, sim.extra.execute(sim, stmts[i])...)
 			sim.stats.countStatement(stmts[i].Node, false)
 		}
@@ -193,7 +193,7 @@ func (sim *simulation) bounded(st lang.Statement, run func()) {
 	run()
 	if c.Counters().Events >= limit {
 		sim.fail("livelock", "%s has not ended after %d events", st.Canonical(), maxEvents)
-		sim.dead = true
+		sim.engineFailed = true
 	}
 }
 
@@ -288,7 +288,7 @@ func (sim *simulation) processTrace() {
 		case e.Kind == engine.TraceAppend && e.Word == view.RecordCommitted:
 			sim.lastInformed = e.Node
 		case e.Kind == engine.TraceSend && e.Word == view.MsgOutcome &&
-			e.Says.Status != view.StatusPending:
+			e.Says.Status != view.StatusPending: // Says: the message's details
 			sim.disrupted, sim.lastInformed = true, e.Node
 		}
 		sim.addToHash(e.Node, e.Event, e.Detail)

@@ -14,7 +14,7 @@ import (
 // Update is the -update flag, which rewrites golden files.
 var Update = flag.Bool("update", false, "rewrite the golden files")
 
-// Hold fails the test if got differs from the file at path. With -update it writes the file first.
+// Hold asserts that got equals the golden file at path. With -update it writes the file first.
 func Hold(t testing.TB, path, got string) {
 	t.Helper()
 	if *Update {

@@ -10,7 +10,7 @@ import (
 // Compare is COMPARE file [UNDER name ...].
 type Compare struct {
 	File  string
-	Under []string `is:"under"`
+	Under []string `is:"under"` // the variants to compare
 }
 
 // compareConfigs pairs each name that COMPARE accepts with the setting it is a value of, or "".

@@ -16,8 +16,8 @@ type Row struct {
 	Also  string   // a synonym of the keyword, or ""
 	Words []string // further keywords of the statement that Form does not show
 	Stmt  Stmt     // the zero value of its syntax tree node
-	Does  Traits
-	Text  string // its description in HELP
+	Does  Traits   // the statement's traits
+	Text  string   // its description in HELP
 	// Example is one or two lines that run on a fresh cluster.
 	Example string
 

@@ -43,7 +43,7 @@ type client struct {
 	// The current attempt.
 	loop      retry.Loop
 	txn       *engine.Txn
-	ticket    *engine.Ticket // of the operation in flight, or nil
+	ticket    *engine.Ticket // the future of the operation in flight, or nil
 	stepIndex int            // index into steps
 	inquiries int            // made after an unknown outcome; 0 if the outcome is known
 }

@@ -107,6 +107,7 @@ func (c *Call) Key() string { return Key(c.Name) }
 
 // State returns a fingerprint of the call, as once.Program requires.
 func (c *Call) State() string {
+	// Mine is true while the client holds the saga open.
 	return fmt.Sprint(c.phase, c.turn, c.step.ID, c.conflicts, c.maybeCommitted, c.disconnected,
 		c.Mine, c.next,
 		c.tookOverUndo, errorKind(c.cause))

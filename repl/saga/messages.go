@@ -20,7 +20,8 @@ func (c *Call) Doing() string {
 	case acquiring:
 		return "the start of " + c.named()
 	case stepping:
-		return fmt.Sprintf("step %d of %s", c.Known.Standing+1, c.named())
+		committedSteps := c.Known.Standing
+		return fmt.Sprintf("step %d of %s", committedSteps+1, c.named())
 	case ending:
 		return "the end of " + c.named()
 	case compensating:

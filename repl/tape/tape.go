@@ -127,7 +127,7 @@ func unquote(s string) (string, error) {
 	return s, nil
 }
 
-// vhs leaves a border around the terminal and room for a scroll bar on the right, in pixels.
+// vhs leaves a border around the terminal and space for a scroll bar on the right, in pixels.
 const border, scrollBar = 5, 15
 
 // Size returns a lower bound for the terminal's columns and rows. It assumes that a character is

@@ -58,6 +58,7 @@ func Answer(r *session.Result) (text string, tone diagram.Tone) {
 	case r.Error != nil:
 		return formatErrorCode(r.Error.Code)
 	case r.Became != nil && r.HasValue:
+		// Told holds the result's summary lines.
 		return r.Value.S + " " + r.Told[0], diagram.Plain
 	case r.Became != nil && r.Rows != nil && len(r.Rows.Rows) == 1:
 		return sanitize(r.Selected(1)), diagram.Plain

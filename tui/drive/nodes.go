@@ -447,6 +447,7 @@ func (b *sceneBuilder) lostRecords(card *engine.NodeSummary) (lost []scene.Recor
 	for i := from; i < len(b.trace); i++ {
 		v := &b.trace[i]
 		if v.Node == card.Node && v.Kind == engine.TraceAppend && v.LSN > kept {
+			// Says holds the record's structured details.
 			lost = append(lost, scene.Record{
 				LSN: v.LSN, Type: shownType(v.Word, v.Says.Index != 0), Txn: v.Txn,
 				Detail: sanitize(v.Says.String()), Lost: true,

@@ -123,7 +123,7 @@ func (sc *sceneCache) afterResult(r *session.Result) {
 // traceLines is how many of the latest trace events a scene uses.
 const traceLines = 300
 
-// Room limits the size of a scene to what the screen can show.
+// Room holds the size limits of a scene, which match what the screen can show.
 type Room struct {
 	Rows   int // maximum number of keys, and of log records, per node
 	Script int // script lines on each side of the next statement

@@ -85,6 +85,7 @@ func (d *Driver) runTyped(st lang.Statement, atPause bool) {
 	cache := d.cache
 	entry := d.pushUndo(true)
 	d.atPause = atPause
+	// Any statement but an inspection (lang.Looks) is an intervention.
 	if !lang.RowOf(st.Node).Does.Has(lang.Looks) {
 		d.intervened, d.offered = true, nil
 	}

@@ -110,7 +110,7 @@ func TestCommonSizes(t *testing.T) {
 		}
 		for _, part := range c.parts {
 			if p.Part[part].Empty() {
-				t.Errorf("%dx%d has no room for part %d", c.w, c.h, part)
+				t.Errorf("%dx%d has no space for part %d", c.w, c.h, part)
 			}
 		}
 	}

@@ -214,7 +214,8 @@ func (p *painter) drawCardTitle(a canvas.Area, n *scene.Node, focused bool) {
 	a.Put(x, 0, " "+state+" ", ink)
 }
 
-// drawCrashPoints draws the node's armed crash points on the bottom border.
+// drawCrashPoints draws the node's armed crash points, the protocol steps at which it is set to
+// crash, on the bottom border.
 func (p *painter) drawCrashPoints(a canvas.Area, n *scene.Node) {
 	if len(n.Armed) == 0 {
 		return

@@ -288,7 +288,7 @@ func drawLock(a canvas.Area, y int, l *scene.Lock, andMore bool, hidden int) {
 	ps.draw(a, x, y, w)
 }
 
-// textColumns returns the first column and the width of a row's text, leaving room for the change
+// textColumns returns the first column and the width of a row's text, leaving space for the change
 // mark on the left and a space on the right.
 func textColumns(a canvas.Area) (x, w int) {
 	x = 1

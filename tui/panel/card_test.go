@@ -8,7 +8,7 @@ import (
 	"conclave/tui/scene"
 )
 
-// The log has room for a fourth record until any card has a third key.
+// The log has space for a fourth record until any card has a third key.
 func TestUnusedKeyRowGoesToLog(t *testing.T) {
 	for keys, seen := range map[int]bool{0: true, 2: true, 3: false} {
 		s := inDoubt(t)

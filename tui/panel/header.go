@@ -148,7 +148,7 @@ func (p *painter) drawNextStatement() {
 	}
 	available := a.W - 2
 	if len(sc.Lines) > 0 || len(p.s.Events) == 0 {
-		available = a.W * 3 / 5 // leave room for the text on the left
+		available = a.W * 3 / 5 // leave space for the text on the left
 	}
 	if len(next) > 0 {
 		// a short statement needs less

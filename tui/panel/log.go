@@ -12,7 +12,7 @@ import (
 )
 
 // drawLog draws the tail of a node's log. The log grows downward, so existing records move only
-// once the area is full. If there is room, a divider separates synced from unsynced records.
+// once the area is full. If there is space, a divider separates synced from unsynced records.
 func (p *painter) drawLog(a canvas.Area, n *scene.Node) {
 	if a.Empty() {
 		return
@@ -60,7 +60,7 @@ func measureLog(records []scene.Record) (c logColumns) {
 	return c
 }
 
-// draw draws one record. On the right it notes that the record is lost or, if there is no room for
+// draw draws one record. On the right it notes that the record is lost or, if there is no space for
 // a divider, not synced.
 func (c logColumns) draw(a canvas.Area, y int, r *scene.Record) {
 	drawChangeMark(a, y, r.Changed)

@@ -71,7 +71,7 @@ func (p *painter) arrowEnd(m message, x1, x2 int) int {
 	if m.Fate != states.Lost {
 		return x2
 	}
-	const minimum = 10 // a shorter arrow has no room for a label
+	const minimum = 10 // a shorter arrow has no space for a label
 	end := x2
 	for _, card := range p.cardsAfterWalls() {
 		switch wall := card.X - 1; {

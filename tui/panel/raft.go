@@ -62,7 +62,7 @@ type rpc struct {
 	from, to []string
 }
 
-// drawRPCs draws the range's messages, oldest first. If there is room, the last row stands for the
+// drawRPCs draws the range's messages, oldest first. If there is space, the last row stands for the
 // leader's idle heartbeats, which are not simulated.
 func (p *painter) drawRPCs() {
 	a := p.area(Wire)

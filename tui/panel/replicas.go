@@ -32,8 +32,8 @@ var roleStyles = map[string]struct {
 
 // logPosition formats a replica's commit index, "#5", and any uncommitted entries after it, "#5+1".
 func logPosition(c *scene.Copy) string {
-	if c.Ahead > 0 {
-		return fmt.Sprintf("#%d+%d", c.Committed, c.Ahead)
+	if uncommitted := c.Ahead; uncommitted > 0 {
+		return fmt.Sprintf("#%d+%d", c.Committed, uncommitted)
 	}
 	return fmt.Sprintf("#%d", c.Committed)
 }

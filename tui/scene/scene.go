@@ -80,7 +80,7 @@ type Node struct {
 }
 
 // Role is a node's role in a transaction, such as "T4 coordinator: votes 1/2" or "T4 participant:
-// PREPARED, in doubt 40ms". Detail is shown after Phase if there is room.
+// PREPARED, in doubt 40ms". Detail is shown after Phase if there is space.
 type Role struct {
 	Txn     uint64
 	Part    string // "coordinator", "participant"

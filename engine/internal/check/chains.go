@@ -113,7 +113,7 @@ func (c *Checker) buildChains() {
 			continue
 		case v.txn != priorWriter:
 			if w := c.lastWrite(v.txn, key); w != nil {
-				w.at = pending
+				w.chainPos = pending
 			}
 		}
 		c.chainStart[key+1]++
@@ -151,8 +151,8 @@ func (c *Checker) setPosition(t, key, at int32) {
 		return
 	}
 	if w := c.lastWrite(t, key); w != nil {
-		if w.at < 0 {
-			w.at = at
+		if w.chainPos < 0 {
+			w.chainPos = at
 		}
 	} else if _, ok := c.unmatched[versionID{key, t}]; !ok {
 		c.unmatched[versionID{key, t}] = at
@@ -173,7 +173,7 @@ func (c *Checker) addUninstalled() {
 			continue
 		}
 		for _, w := range c.writesOf(int32(i)) {
-			if o := &c.ops[w.op]; w.at == notInChain {
+			if o := &c.ops[w.op]; w.chainPos == notInChain {
 				v := chainEntry{txn: int32(i), ts: t.Commit, tombstone: o.Kind == Delete}
 				list = append(list, uninstalled{v, o.key})
 			}
@@ -194,7 +194,7 @@ func (c *Checker) chain(key int32) []chainEntry {
 // positionOf returns the position of t's version in the key's chain, or notInChain.
 func (c *Checker) positionOf(t, key int32) int32 {
 	if w := c.lastWrite(t, key); w != nil {
-		return w.at
+		return w.chainPos
 	}
 	if at, ok := c.unmatched[versionID{key, t}]; ok {
 		return at

@@ -69,7 +69,7 @@ type op struct {
 const scanResult = Scan + 1
 
 // write is the last write of a key by a transaction.
-type write struct{ op, at int32 } // index in ops, and position in the key's chain
+type write struct{ op, chainPos int32 } // index in ops, and position in the key's chain
 
 // chainEntry is a version in a key's chain.
 type chainEntry struct {

@@ -10,7 +10,8 @@ import (
 )
 
 // Clients is the client side of a cluster: the open transactions, their pending operations, and the
-// recorded history. It implements node.Client, through which the nodes report on operations.
+// recorded history. It implements node.Client, through which the nodes report on operations. Each
+// operation has a Ticket, a future for its result.
 type Clients struct {
 	Mutex        scheduler.Locker // held by every caller
 	History      history.Store

@@ -10,7 +10,8 @@ import (
 // called during the event that ends the operation (SetListener), or it is called after that event
 // (Then).
 
-// Finished returns the tickets that have ended after a wait since the last call.
+// Finished returns the tickets (futures of submitted operations) that have ended after a wait since
+// the last call.
 func (c *Clients) Finished() []*Ticket {
 	list := c.finished
 	c.finished = nil

@@ -58,7 +58,7 @@ func (c *Clients) findPrepared(name string) (p *preparedEntry, coordinator *node
 	return nil, nil
 }
 
-// prepare submits PREPARE name.
+// prepare submits PREPARE name. The ticket tk, the operation's future, receives the result.
 func (t *Txn) prepare(tk *Ticket) {
 	c, name := t.clients, tk.op.Key
 	if err := clienterr.CheckName(name); err != nil {

@@ -12,7 +12,7 @@ import (
 
 // This file implements node.Client: it turns what coordinators report into results and history
 // entries. A node.Txn is a transaction's state at its coordinator. Its Owner is the client's
-// handle, a Txn, whose ticket receives the result of the current operation.
+// handle, a Txn, whose ticket (a future) receives the result of the current operation.
 
 // HandleReply handles the coordinator's reply to an operation. It reports whether a further step is
 // scheduled to run after the current event.

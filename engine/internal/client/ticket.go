@@ -7,7 +7,8 @@ import (
 	"conclave/engine/view"
 )
 
-// ticketState is the progress of an operation.
+// ticketState is the progress of an operation, as recorded in its Ticket, the future for its
+// result.
 type ticketState uint8
 
 const (

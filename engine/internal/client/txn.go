@@ -35,6 +35,7 @@ const (
 //
 // The client may keep the handle indefinitely. The coordinator state, which is many times larger,
 // is recycled as soon as the transaction has finished on every node and has no message in flight.
+// Each operation reports its result through a Ticket, which is a future.
 type Txn struct {
 	clients    *Clients
 	options    Options

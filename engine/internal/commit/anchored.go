@@ -53,7 +53,8 @@ func (a *anchored) PhaseName() string {
 }
 
 // SendRequests moves the anchor to the front of the participant list that each PREPARE carries,
-// which is how participants recognize it.
+// which is how participants recognize it. The sends are appended to out as effects, actions that
+// the node performs.
 func (a *anchored) SendRequests(out *effect.List) {
 	if i := slices.IndexFunc(a.Addrs, func(x base.Addr) bool { return x.Range == a.anchor }); i > 0 {
 		a.Addrs = slices.Concat(a.Addrs[i:i+1], a.Addrs[:i], a.Addrs[i+1:])

@@ -95,7 +95,8 @@ func (c *Coordinator) Phases() int {
 // NumParticipants returns the number of participants.
 func (c *Coordinator) NumParticipants() int { return len(c.Parts) }
 
-// Commit handles the client's COMMIT.
+// Commit handles the client's COMMIT. A coordinator performs no I/O: it appends effects (sends, log
+// appends, timers) to out, for the node to perform.
 func (c *Coordinator) Commit(out *effect.List) {
 	if !c.HasWritten() { // nothing to log or to vote on (P1)
 		c.EndSnapshot(&out.Shared)

@@ -104,7 +104,8 @@ func sampleCoordinators() (all []*Coordinator) {
 	add(begin(txn.Options{}, l), one, func(c *Coordinator) { c.HandleTimer(txn.TimerVote, 1, l) })
 	add(begin(txn.Options{AsOf: 1}, l), func(c *Coordinator) { c.Rollback(l) })
 	add(new(Coordinator), func(c *Coordinator) {
-		c.Recover(&wal.Commit{Txn: 9, Participants: []base.Addr{{Range: 1, Epoch: 2}}}, 2, 5)
+		c.Recover(&wal.Commit{Txn: 9, Participants: []base.Addr{{Range: 1, Epoch: 2}}}, 2)
+		c.TxnWatermark = 5
 	})
 	return all
 }
@@ -144,7 +145,8 @@ func TestRejectsTruncatedState(t *testing.T) {
 // The reply to an abandoned statement may arrive after a crash, at the recovered coordinator.
 func TestRecoveredIgnoresStaleReplies(t *testing.T) {
 	c, l := new(Coordinator), newList()
-	c.Recover(&wal.Commit{Txn: 9, Participants: []base.Addr{{Range: 1}}}, 2, 5)
+	c.Recover(&wal.Commit{Txn: 9, Participants: []base.Addr{{Range: 1}}}, 2)
+	c.TxnWatermark = 5
 	for _, m := range []msg.Message{
 		&msg.ReadReply{}, &msg.ScanReply{}, &msg.LockReply{},
 		&msg.Waiting{Seq: 1}, &msg.WrongRange{Seq: 1},

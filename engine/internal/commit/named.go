@@ -160,7 +160,7 @@ func (n *named) HandleFailure(
 	}
 }
 
-// Footprint tells the model checker that the effects of every message are unknown, because any
+// Footprint tells the model checker that the consequences of every message are unknown, because any
 // client may be about to decide.
 func (n *named) Footprint(msg.Message) independent.Footprint { return independent.Footprint{} }
 

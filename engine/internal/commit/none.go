@@ -22,6 +22,8 @@ func newNone(c *Coordinator) Protocol {
 
 func (n *none) PhaseName() string { return view.PhaseNoProtocol }
 
+// HandleReply handles a participant's reply. out collects the effects, such as sends, that the node
+// is to perform.
 func (n *none) HandleReply(p *txn.Participant, m msg.Message, out *effect.List) {
 	switch m := m.(type) {
 	case *msg.OnePhaseReply:

@@ -25,6 +25,8 @@ func newOnePhase(c *Coordinator) Protocol {
 
 func (o *onePhase) PhaseName() string { return view.PhaseOnePhase }
 
+// SendRequests starts the commit. out collects the effects, the sends and timers that the node is
+// to perform.
 func (o *onePhase) SendRequests(out *effect.List) {
 	p := &o.Parts[0]
 	o.Send(p, out)

@@ -11,7 +11,8 @@ import (
 )
 
 // Protocol is the coordinator's side of a commit protocol. From COMMIT on it sends the requests,
-// handles the replies, advances the transaction's txn.Phase, and finally ends the transaction.
+// handles the replies, advances the transaction's txn.Phase, and finally ends the transaction. Its
+// methods perform no I/O, but append effects (sends, log appends, timers) to out.
 type Protocol interface {
 	// PhaseName returns the name of the current step while the transaction is undecided.
 	PhaseName() string
@@ -35,8 +36,8 @@ type Protocol interface {
 	// Advance takes the next step, after a log record has become durable or after a possible
 	// breakpoint.
 	Advance(out *effect.List)
-	// Footprint describes the effects that delivering one of the protocol's messages can have on
-	// other transactions. It lets EXPLORE skip interleavings; the zero value is always correct.
+	// Footprint describes how delivering one of the protocol's messages can affect other
+	// transactions. It lets EXPLORE skip interleavings; the zero value is always correct.
 	Footprint(m msg.Message) independent.Footprint
 	// AppendProtocolState and DecodeProtocolState encode the protocol's own fields.
 	AppendProtocolState(b []byte) []byte
@@ -70,7 +71,8 @@ const (
 	numVariants
 )
 
-// variants lists the ways to commit. The last two need no handleUnknown, because no message carries
+// variants lists the commit protocols. Anchored logs the decision in the anchor, the range that
+// holds the transaction record. The last two need no handleUnknown, because no message carries
 // their numbers.
 var variants = [numVariants]variant{
 	protocol.TwoPhase:   {protocol.TwoPhase.Describe(), newTwoPhase, presumeAbort},

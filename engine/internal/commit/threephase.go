@@ -35,6 +35,7 @@ func (t *threePhase) PhaseName() string {
 func (t *threePhase) Irrevocable() bool { return t.precommitSent }
 
 // Advance runs after the last vote, after the last PREACK, and when the commit record is durable.
+// It appends the next effects (sends, log appends) to out.
 func (t *threePhase) Advance(out *effect.List) {
 	switch {
 	case t.Phase != txn.Preparing:
@@ -133,8 +134,8 @@ func (t *threePhase) precommitDone(p *txn.Participant, out *effect.List) {
 	}
 }
 
-// Footprint tells the model checker that the effects of every message are unknown, because each may
-// race with the termination protocol.
+// Footprint tells the model checker that the consequences of every message are unknown, because
+// each may race with the termination protocol.
 func (t *threePhase) Footprint(msg.Message) independent.Footprint { return independent.Footprint{} }
 
 func (t *threePhase) AppendProtocolState(b []byte) []byte {

@@ -23,7 +23,8 @@ func newTwoPhase(c *Coordinator) Protocol {
 func (t *twoPhase) PhaseName() string { return view.PhaseVoting }
 
 // SendRequests sends PREPARE to all participants in key order, or only to the next one if prepares
-// are ordered (rule P3 in docs/protocol.md).
+// are ordered (rule P3 in docs/protocol.md). Here and below, out collects effects: the sends, log
+// appends and timers that the node is to perform.
 func (t *twoPhase) SendRequests(out *effect.List) {
 	if mutant.Active(mutant.CommitTSBeforeVotes) && t.record.CommitTS == 0 {
 		t.allocateCommitTS(out)
@@ -45,7 +46,8 @@ func (t *twoPhase) SendRequests(out *effect.List) {
 	}
 }
 
-// Send sends PREPARE before the decision, and COMMIT after it.
+// Send sends PREPARE before the decision, and COMMIT after it. Both carry the watermarks below
+// which a participant may discard old versions (LowWatermark) and outcomes (TxnWatermark).
 func (t *twoPhase) Send(p *txn.Participant, out *effect.List) {
 	if t.Phase != txn.Preparing {
 		m := out.Commits.New()
@@ -243,10 +245,10 @@ func (t *twoPhase) Footprint(m msg.Message) (fp independent.Footprint) {
 }
 
 // Recover initializes c, which must be zero, from a commit record that no END follows in the log.
-// The coordinator then retransmits COMMIT (D6).
-func (c *Coordinator) Recover(rec *wal.Commit, node base.NodeID, txnWatermark base.TS) {
+// The coordinator then retransmits COMMIT (D6), with watermarks of 0, which discard nothing.
+func (c *Coordinator) Recover(rec *wal.Commit, node base.NodeID) {
 	c.Txn.Recover(rec.Txn, node, rec.StartTS, rec.Participants)
-	c.TxnWatermark, c.record = txnWatermark, *rec
+	c.record = *rec
 	c.setVariant(c.Protocol)
 	c.Reply = txn.Reply{Committed: true, CommitTS: rec.CommitTS, Phases: c.Phases()}
 }

@@ -8,8 +8,9 @@ import (
 	"conclave/engine/internal/wal"
 )
 
-// buffer is the Sink that stores a step's effects in its List, for package node to apply later. The
-// other Sink, the fast path, applies each effect at once.
+// buffer is the Sink that stores a step's effects (a state machine's sends, log appends and timers)
+// in its List, for package node to apply later. The other Sink, the fast path, applies each effect
+// at once.
 type buffer List
 
 // add appends an effect of kind k for the caller to fill in, and makes l buffer all later effects.

@@ -45,6 +45,7 @@ func CommitProgress(sched *scheduler.Scheduler, id uint64) (view.Course, bool) {
 			for _, r := range t.PendingRanges() {
 				v.Ranges = append(v.Ranges, r.String())
 			}
+			// The anchor is the range that holds the transaction record, if ranges are replicated.
 			if t.Anchor() != 0 {
 				v.Anchor = t.Anchor().String()
 			}

@@ -19,7 +19,8 @@ type Decide struct {
 }
 
 // DecideReply (DECIDED) answers Decide with Committed or Aborted, or with NoRecord if the
-// transaction is below the transaction watermark (Q8a).
+// transaction is below the transaction watermark, so that its outcome may have been forgotten
+// (Q8a).
 type DecideReply struct {
 	toCoordinator
 	Status Status

@@ -21,7 +21,9 @@ import "strconv"
 // ID is the number of a mutant. Tables and file names write it as M5.
 type ID int
 
-// The mutants. Tests and scripts refer to them by number, so the numbers never change.
+// The mutants. Tests and scripts refer to them by number, so the numbers never change. In their
+// names, a read intent is a prepared read, and the anchor is the range that holds the transaction
+// record.
 const (
 	ReadIgnoresIntents             ID = 1
 	CommitTSBeforeVotes            ID = 2

@@ -8,7 +8,8 @@ import (
 	"conclave/engine/view"
 )
 
-// Do runs an operation to completion. The caller parks while another transaction blocks it.
+// Do runs an operation to completion. The caller parks while another transaction blocks it. A
+// ticket is the future for the operation's result.
 func Do(t *client.Txn, op *view.Op, result *view.Result) {
 	m := Of(t.Clients())
 	m.mu.Lock()

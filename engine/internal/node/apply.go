@@ -30,6 +30,7 @@ func (f *frame) applyEffects() (done bool) {
 	n, h, l := f.node, f.host, f.list
 	for f.index < len(l.Effects) {
 		e := &l.Effects[f.index]
+		// An effect is background work if no statement waits for it.
 		l.Priority.Background = e.Background
 		switch e.Kind {
 		case effect.Append:

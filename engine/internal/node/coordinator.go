@@ -29,7 +29,8 @@ type Txn struct {
 	host  host
 }
 
-// Clear resets a transaction that was reported as Spent, so that it can be passed to Begin again.
+// Clear resets a transaction that was passed to Client.Recycle, so that it can be passed to Begin
+// again.
 func (t *Txn) Clear() {
 	t.Coordinator.Clear()
 	t.Owner = nil

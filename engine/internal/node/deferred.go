@@ -13,12 +13,14 @@ type deferredTask struct {
 	background bool
 }
 
-// deferTask queues do with the current priority.
+// deferTask queues do with the current priority: foreground if a statement waits for the work,
+// background otherwise.
 func (x *executor) deferTask(do func()) {
 	x.deferred = append(x.deferred, deferredTask{do, x.priority.Background})
 }
 
-// deferStep schedules a step of h as a deferred task. The step is skipped if h is gone by then.
+// deferStep schedules a step of h as a deferred task. A step is one call of a state machine, which
+// emits effects such as sends and log appends. The step is skipped if h is gone by then.
 func (h *host) deferStep(step func(*effect.List)) {
 	h.node.world.exec.deferTask(func() {
 		if h.gone {

@@ -11,8 +11,9 @@ import (
 // docs/protocol.md). This file tells the outboxes which records a sync has covered, and releases
 // their output.
 
-// newOutbox is the initial outbox of a host. Position 1 stands for the node's START record, which
-// is normally durable already; see holdUntilStarted.
+// newOutbox is the initial outbox of a host. An outbox holds back a state machine's effects
+// (outputs such as messages) until the records before them are durable. Position 1 stands for the
+// node's START record, which is normally durable already; see holdUntilStarted.
 var newOutbox = outbox.Box[effect.Effect]{Appended: 1, Durable: 1}
 
 // unsyncedRecord is a WAL record that is not durable yet, with its host and its position in that
@@ -99,6 +100,7 @@ func (f *frame) releaseNext() (done bool) {
 	}
 	if e := first.Item; !f.node.crashBeforeEffect() {
 		priority := &f.node.world.exec.priority
+		// Background work is work that no statement waits for.
 		wasBackground := priority.Background
 		priority.Background = e.Background
 		f.node.apply(f.host, &e)

@@ -24,9 +24,11 @@ func (w *World) FireNext(until base.Time) bool {
 	return true
 }
 
-// FireDue is the fast path's event loop. It runs events due at the current instant until no
-// foreground event is left, a client must act, or limit events have run, and returns their number.
-// It returns 0, leaving the events to FireNext, if the trace is recorded or the fast path is off.
+// FireDue is the event loop of the fast path, which applies the state machines' outputs without
+// buffering them. It runs events due at the current instant until no foreground event (one that a
+// statement waits for) is left, a client must act, or limit events have run, and returns their
+// number. It returns 0, leaving the events to FireNext, if the trace is recorded or the fast path
+// is off.
 func (w *World) FireDue(limit int) (fired int) {
 	if w.selectPath(); !w.fast.enabled || w.Recorder != nil {
 		return 0

@@ -7,8 +7,8 @@ import (
 	"conclave/engine/internal/effect"
 )
 
-// executor applies the effects that state machines have buffered (the general path, as opposed to
-// fastpath.go).
+// executor applies the effects (sends, log appends, timers) that state machines have buffered. This
+// is the general path; the fast path in fastpath.go applies each effect as it is emitted.
 //
 // The work that an event causes within its instant forms a tree. A step emits effects; one of them
 // makes a record durable; the record's owner is notified and emits effects of its own, which are

@@ -28,7 +28,8 @@ func (r *recycler) hasBacklog() bool { return len(r.spent) > reclaimBatch }
 
 // reclaim resets the arenas and returns the finished transactions to the client. The caller ensures
 // that nothing refers to them: no step is paused and no event is pending. The nodes' outboxes are
-// then empty too, since a held effect would be waiting for a pending sync.
+// then empty too, since a held effect (a state machine's output, such as a message) would be
+// waiting for a pending sync.
 func (r *recycler) reclaim(c Client) {
 	// There is little to free until a transaction finishes, so most such calls are skipped.
 	if len(r.spent) == 0 && r.skipped < reclaimBatch {

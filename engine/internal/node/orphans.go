@@ -17,9 +17,9 @@ type orphan struct {
 	peers []base.Addr
 }
 
-// addOrphan records that t's coordinator has crashed. With an anchor range, nothing waits for the
-// node to recover: the transaction finishes now or, if DECIDE has been sent, at the anchor (rule
-// Q8a).
+// addOrphan records that t's coordinator has crashed. If the transaction has an anchor, a range
+// that holds its transaction record, nothing waits for the node to recover: the transaction
+// finishes now or, if DECIDE has been sent, at the anchor (rule Q8a).
 func (n *Node) addOrphan(t *Txn) {
 	if t.Protocol.Describe().UsesAnchor {
 		if !t.DelegatedToAnchor() {

@@ -18,7 +18,7 @@ type points struct {
 	pausedAt       effect.Event // the last breakpoint hit
 }
 
-// isActive reports whether reaching a crash point can have any effect.
+// isActive reports whether reaching a crash point can do anything.
 func (ps *points) isActive() bool {
 	return len(ps.failpoints) > 0 || len(ps.breakpoints) > 0 || ps.OnPoint != nil
 }

@@ -113,7 +113,8 @@ func (w *World) notifyCoordinators(step func(*Txn, *effect.List)) {
 }
 
 // OnCommit reports a committed entry to the range directory, the oracle (rule Q8a) and the decision
-// log. The rest of the step runs in the foreground, unless the entry is a no-op.
+// log. The rest of the step runs in the foreground (as work that a statement waits for), unless the
+// entry is a no-op.
 func (rh raftHost) OnCommit(e *wal.RaftEntry) {
 	w := rh.node.world
 	w.groups.markActive(rh.group)

@@ -32,7 +32,6 @@ type durableState struct {
 	replicas     []*replication.Replica
 	decisions    []*wal.Commit // commit decisions without an END record
 	prepared     preparedTxns
-	txnWatermark base.TS
 	restarts     int // the number of START records replayed
 }
 
@@ -230,7 +229,7 @@ func (n *Node) restore(state *durableState) {
 	}
 	for _, rec := range state.decisions {
 		t := &Txn{}
-		t.Recover(rec, n.ID, state.txnWatermark)
+		t.Recover(rec, n.ID)
 		n.addCoordinator(t, rec.Txn)
 	}
 	n.restoreReplicas(state)

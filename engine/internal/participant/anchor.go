@@ -36,7 +36,8 @@ func (anchored) coordinatorTimeout(s *base.Settings) base.Time {
 	return max(s.VoteTimeout, s.Inquiry)
 }
 
-// askPeers asks only the anchor (Q8). The anchor itself aborts the transaction.
+// askPeers asks only the anchor (Q8). The anchor itself aborts the transaction. Messages and log
+// records go to out as effects, which the node performs.
 func (a anchored) askPeers(p *Participant, t *txn, out *effect.List) {
 	if t.anchor() == p.ID {
 		p.abortAsAnchor(t.id, t.start, out)
@@ -92,7 +93,8 @@ func (p *Participant) anchorStatus(id base.TxnID, start base.TS) (msg.Status, ba
 		return msg.Committed, txnRec.commitTS
 	}
 	switch t := p.txns.Get(id); {
-	// Outcomes below the transaction watermark are forgotten.
+	// Outcomes below the transaction watermark, the start of the oldest unfinished transaction, are
+	// forgotten.
 	case t == nil && start < p.txnWatermark:
 		return msg.NoRecord, 0
 	// No decision is logged: there is at most an operator's decision, or an abort in memory.

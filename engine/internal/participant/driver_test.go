@@ -358,7 +358,7 @@ func (cl *cluster) crash(n base.NodeID) {
 		case c.IsDecided():
 			rec := *c.Decision()
 			recovered := &host{coordinator: new(commit.Coordinator), timers: map[uint64]timer{}}
-			recovered.coordinator.Recover(&rec, n, 0)
+			recovered.coordinator.Recover(&rec, n)
 			left = append(left, recovered)
 		default:
 			c.HandleCrash(&cl.shared)

@@ -11,9 +11,10 @@ import (
 )
 
 // A checkpoint of a participant (rule W5 in docs/protocol.md) holds its address and span, the
-// versions, the in-doubt transactions with their intents and read intents, and the outcomes that
-// the transaction watermark has not passed. Locks, queues and inquiries are volatile and are not
-// included.
+// versions, the in-doubt transactions with their intents (prepared writes) and read intents
+// (prepared reads), and the outcomes of transactions that began at or after the transaction
+// watermark, the start of the oldest unfinished one. Locks, queues and inquiries are volatile and
+// are not included.
 
 var errState = errors.New("participant: malformed state")
 

@@ -23,10 +23,12 @@ import (
 //
 // The diagram shows two-phase commit. Under every protocol the coordinator is asked first, and any
 // node that knows the outcome reports it. What happens otherwise depends on the protocol named in
-// PREPARE; see terminator.
+// PREPARE; see terminator. With replicated ranges, the only peer asked is the anchor, the range
+// that holds the transaction record.
 
 // terminator is the protocol-specific part of resolving an in-doubt transaction: the termination
-// protocol.
+// protocol. Its methods append effects (sends, log appends, timers) to out, for the node to
+// perform.
 type terminator interface {
 	// askPeers is called when the coordinator does not answer, to ask other participants.
 	askPeers(r *Participant, t *txn, out *effect.List)

@@ -9,7 +9,8 @@ import (
 )
 
 // record is the MVCC record of one key: its versions and its keyState. It is neither a log record
-// (wal.Record) nor an anchor's transaction record (txnRecord).
+// (wal.Record) nor a transaction record (txnRecord), which is a commit decision. The range that
+// holds a transaction's record is called its anchor.
 type record = mvcc.Record[keyState]
 
 // keyState is what a key has besides its versions. The entry is nil unless the key is in use.
@@ -151,7 +152,8 @@ func (p *Participant) head(id base.TxnID, coordinator base.NodeID) msg.Header {
 	return msg.Header{Txn: id, Range: p.Addr(), Node: coordinator}
 }
 
-// Receive handles a message.
+// Receive handles a message. A participant performs no I/O: it appends effects (sends, log appends,
+// timers) to out, for the node to perform.
 func (p *Participant) Receive(m msg.Message, out *effect.List) {
 	if out.EmitPoints && p.maybePause(m, out) {
 		return

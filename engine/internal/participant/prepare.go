@@ -13,13 +13,15 @@ import (
 // tryPrepare runs the checks of a PREPARE (rule P2 in docs/protocol.md) and votes, all in one
 // event. If another transaction holds a key, it returns that key's record instead, for the request
 // to wait at. A waiting PREPARE acquires nothing, and its retry starts again from the first check.
+// The log append and the vote go to out as effects, for the node to perform.
 func (p *Participant) tryPrepare(m *msg.Prepare, out *effect.List) *record {
 	if t := p.txns.Get(m.Txn); t != nil { // already known (P2.1)
 		p.repeatVote(t, m, out)
 		return nil
 	}
 	// A transaction that is too old gets a no vote. Its earlier outcome may have been forgotten
-	// (P2.1, G2), or a tombstone that conflicts with it may have been garbage collected (G1).
+	// (P2.1, G2), or a tombstone that conflicts with it may have been garbage collected (G1). The
+	// transaction watermark is the start of the oldest unfinished transaction.
 	if m.Start < max(p.txnWatermark, p.gcThreshold) {
 		p.voteNo(m.Header, msg.Reason{Code: msg.BelowWatermark}, out)
 		return nil

@@ -24,7 +24,8 @@ type inquiryResult struct {
 	stage  stage
 }
 
-// handleRequest serves a request, or queues it at the key that blocks it.
+// handleRequest serves a request, or queues it at the key that blocks it. Replies go to out, the
+// list of effects that the node is to perform.
 func (p *Participant) handleRequest(m msg.Message, out *effect.List) {
 	head := m.Head()
 	if w := p.waiters.Get(head.Txn); w != nil {
@@ -147,8 +148,8 @@ func (p *Participant) dequeue(w *waiter) {
 	}
 }
 
-// blockers returns the transactions that block a request. A read is blocked only by an intent, any
-// other request also by locks and read intents.
+// blockers returns the transactions that block a request. A read is blocked only by an intent (a
+// prepared write), any other request also by locks and read intents (prepared reads).
 func (p *Participant) blockers(w *waiter) []*blocker {
 	return p.blockersOf(w.at, w.m.Head().Txn, w.IsReader)
 }

@@ -63,7 +63,8 @@ func (threePhase) recovered(t *txn) {
 }
 
 // askPeers starts the election by asking the peers of lower rank. A participant that has crashed
-// defers to all that have not, so it asks every peer.
+// defers to all that have not, so it asks every peer. The messages go to out as effects, which the
+// node performs.
 func (threePhase) askPeers(p *Participant, t *txn, out *effect.List) {
 	t.termination.round = round{}
 	candidates := t.prepare.Participants

@@ -62,8 +62,8 @@ func (p *Participant) preparedTxns() []*txn {
 	return slices.DeleteFunc(p.allTxns(), func(t *txn) bool { return t.phase != prepared })
 }
 
-// finish records a transaction's outcome, which is kept until the transaction watermark passes it
-// (G2).
+// finish records a transaction's outcome, which is kept until the transaction watermark, the start
+// of the oldest unfinished transaction, passes it (G2).
 func (p *Participant) finish(t *txn, outcome phase) {
 	if t.phase == prepared {
 		p.inDoubt--

@@ -9,7 +9,8 @@ import (
 
 // This file provides read-only views for inspection. The protocol does not depend on them.
 
-// Hold describes a lock, an intent or a read intent, with the transactions that wait at its key.
+// Hold describes a lock, an intent (a prepared write) or a read intent (a prepared read), with the
+// transactions that wait at its key.
 type Hold struct {
 	Key     string // or the span of a read intent: "[a, c)"
 	Txn     base.TxnID

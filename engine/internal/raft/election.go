@@ -12,7 +12,8 @@ import (
 
 // PreCampaign starts the PreVote phase of an election: the replica asks whether it could win,
 // without incrementing its term (Ongaro's thesis §9.6; rule Q4 in docs/protocol.md). Leaders and
-// non-voters ignore the call.
+// non-voters ignore the call. As everywhere in this package, messages and timers are appended to
+// out as effects, which the caller performs.
 func (r *Raft) PreCampaign(out *effect.List) {
 	if r.role == Leader || !r.members.IsVoter(r.Node) {
 		return

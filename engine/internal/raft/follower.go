@@ -16,7 +16,8 @@ type followerState struct {
 
 // checkTerm reports whether a message comes from the leader of the current term, and if so makes
 // the replica its follower. A message from an earlier term gets a reply, from which the stale
-// leader learns the current term.
+// leader learns the current term. The reply is appended to out, the effects that the caller is to
+// perform.
 func (r *Raft) checkTerm(e *Envelope, out *effect.List) bool {
 	if e.Term < r.term {
 		r.send(r.newAppendReply(e.From), out)

@@ -65,7 +65,7 @@ func (r *Raft) rebuildProgress() {
 }
 
 // Propose appends rec to the leader's log and returns its index. The caller must not modify rec
-// afterwards.
+// afterwards. The WAL write and the messages go to out as effects, for the caller to perform.
 func (r *Raft) Propose(rec wal.Record, out *effect.List) uint64 {
 	e := r.entrySlab.New()
 	e.Range, e.Term, e.Index, e.Commit, e.Record = r.Range, r.term, r.lastIndex()+1, r.commit, rec

@@ -104,7 +104,8 @@ func (r *Raft) restoreSnapshot(s *wal.Snapshot) {
 	}
 }
 
-// commitTo advances the commit index to index and applies the entries in order (rule Q3).
+// commitTo advances the commit index to index and applies the entries in order (rule Q3). out
+// collects the resulting effects, such as messages, for the caller to perform.
 func (r *Raft) commitTo(index uint64, out *effect.List) {
 	for r.commit < index {
 		e := r.entries[r.commit-r.compacted.Index]

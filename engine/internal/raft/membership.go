@@ -23,7 +23,8 @@ import (
 func (r *Raft) IsMoving() bool { return r.members.To != 0 || r.pendingConfIndex > r.commit }
 
 // StartMove starts moving the replica on node from to node to, which must have none. CanServe must
-// be true and IsMoving false.
+// be true and IsMoving false. The caller performs the effects (log appends, messages) that are
+// added to out.
 func (r *Raft) StartMove(from, to base.NodeID, out *effect.List) {
 	r.proposeConfChange(&wal.Members{Voters: r.members.Voters, From: from, To: to}, out)
 }

@@ -24,7 +24,8 @@ func (r Role) String() string {
 	return [...]string{view.RoleFollower, view.RoleCandidate, view.RoleCandidate, view.RoleLeader}[r]
 }
 
-// StateMachine is the replicated state machine to which committed entries are applied.
+// StateMachine is the replicated state machine to which committed entries are applied. Like Raft
+// itself it performs no I/O, but appends effects (sends, log appends, timers) to out.
 type StateMachine interface {
 	// Apply applies the next committed entry.
 	Apply(e *wal.RaftEntry, out *effect.List)

@@ -16,7 +16,7 @@ import (
 	"conclave/engine/internal/raft/rafttest"
 )
 
-var seeds = flag.Uint64("seeds", 500, "number of random runs")
+var seeds = flag.Uint64("seeds", 500, "number of simulation runs")
 
 // run is a group that is driven by random actions.
 type run struct {

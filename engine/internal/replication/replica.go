@@ -64,7 +64,8 @@ func (r *Replica) Bootstrap(state string, isLeader bool) *wal.Snapshot {
 // leadership.
 func (r *Replica) AcceptsRequests() bool { return r.service != nil && r.service.accepting }
 
-// Receive handles a Raft message or a request for the range.
+// Receive handles a Raft message or a request for the range. It appends the resulting effects
+// (sends, log appends, timers) to out, for the node to perform.
 func (r *Replica) Receive(m msg.Message, out *effect.List) {
 	if raftMsg, ok := m.(raft.Message); ok {
 		prevCommit := r.Raft.Status().CommitIndex

@@ -17,8 +17,8 @@ import (
 // into Raft entries, and holds its messages until those entries are committed.
 type service struct {
 	participant *participant.Participant
-	// list collects the participant's effects. It has its own arena, because held messages outlive
-	// a step.
+	// list collects the participant's effects: its log appends, messages and timers. It has its own
+	// arena, because held messages outlive a step.
 	list      *effect.List
 	accepting bool                   // false during a leadership transfer
 	durable   uint64                 // the number of the participant's records that are committed
@@ -131,7 +131,8 @@ func revealsState(m msg.Message) bool {
 }
 
 // isPeriodic reports whether m is sent repeatedly while a transaction waits. If a timer caused such
-// a message, it stays in the background even when it is released together with a foreground reply.
+// a message, it stays in the background (no statement waits for it) even when it is released
+// together with a foreground reply.
 func isPeriodic(m msg.Message) bool {
 	switch m := m.(type) {
 	case *msg.Waiting, *msg.HolderProbe, *msg.Inquire, *msg.PeerInquire:

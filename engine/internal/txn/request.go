@@ -125,7 +125,8 @@ func (r *Request) IsWaiting() bool { return r.Pending && r.waitID != 0 }
 // timerArg returns the timer argument that identifies the participant's request.
 func (p *Participant) timerArg() uint64 { return uint64(p.Addr.Range) }
 
-// MarkSent marks the request as pending and starts its timeout.
+// MarkSent marks the request as pending and starts its timeout. The timer goes to out as an effect,
+// which the node performs.
 func (p *Participant) MarkSent(out *effect.List) { p.markSent(p.timerArg(), out) }
 
 func (r *Request) markSent(arg uint64, out *effect.List) {

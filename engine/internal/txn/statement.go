@@ -84,7 +84,8 @@ type scanState struct {
 }
 
 // Do starts a data operation. No other operation may be in progress, and the caller must not modify
-// op until this one has finished.
+// op until this one has finished. Requests and the reply go to out as effects, which the node
+// performs.
 func (t *Txn) Do(op *Op, out *effect.List) {
 	s := &t.statement
 	// An operation that needs no lock counts as locked from the start.

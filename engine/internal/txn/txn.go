@@ -94,7 +94,8 @@ func (t *Txn) ensureStorage() *storage {
 }
 
 // Init begins a new transaction in t and allocates its start timestamp. It works in place because a
-// Txn is embedded in a larger struct.
+// Txn is embedded in a larger struct. Like the other methods, it performs no I/O but appends
+// effects (sends, timers, trace events) to out.
 func (t *Txn) Init(id base.TxnID, node base.NodeID, o Options, out *effect.List) {
 	stamp := out.NextStartTS(id)
 	t.ID, t.Node, t.Options, t.Protocol = id, node, o, out.Settings.Protocol

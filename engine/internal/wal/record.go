@@ -8,7 +8,7 @@ import (
 // Type identifies the kind of a record. The values are part of the on-disk format.
 type Type uint8
 
-// The record types.
+// The record types. The anchor is the replicated range that holds a transaction's record.
 const (
 	TypeStart Type = 1 + iota
 	TypePrepared

@@ -14,7 +14,8 @@ import (
 	"conclave/engine/internal/wal"
 )
 
-// Group is a set of nodes and the network between them.
+// Group is a set of nodes and the network between them. It performs the effects (sends, log
+// appends, timers) that their replicas emit.
 type Group struct {
 	Nodes    []*Node        // n1 first
 	InFlight []raft.Message // oldest first
