@@ -10,6 +10,9 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// Binding resolves names and assigns types. A statement runs on one array of values, and a slot is
+// an index into that array; each column of each source of rows gets one (see tree.go).
+
 // Catalog finds the tables of a statement.
 type Catalog interface {
 	// Table returns the named table, or an error.
@@ -65,7 +68,7 @@ func Bind(st *parse.Statement, c Catalog, env *builtin.Env, params []types.Type)
 		b.Params = make([]types.Type, n)
 		copy(b.Params, params)
 	}
-	b.Query = b.resolved(b.statement(st, nil))
+	b.Query = b.resolveAsText(b.statement(st, nil))
 	for i := range b.Params {
 		if b.Params[i].Kind == types.Null {
 			b.Params[i].Kind = types.Text
@@ -74,7 +77,8 @@ func Bind(st *parse.Statement, c Catalog, env *builtin.Env, params []types.Type)
 	return &b.Statement, nil
 }
 
-// Rules holds the bound defaults and CHECK constraints of a table. They read the row from slot 0.
+// Rules holds the bound defaults and CHECK constraints of a table. They expect the row's columns in
+// the slots from 0 on.
 type Rules struct {
 	Defaults []*Expr // nil for a column without one
 	Checks   []*Expr
@@ -100,7 +104,8 @@ func RulesOf(t *schema.Table) (_ *Rules, err *sqlerr.Error) {
 	return rules, nil
 }
 
-// Conversion binds the value that a column gets from a row of t, which may be nil, in slot 0.
+// Conversion binds e as a value for the column to. If t is not nil, e can use the columns of t,
+// whose row starts at slot 0.
 func Conversion(e *parse.Expr, t *schema.Table, to *schema.Column, env *builtin.Env) (_ *Expr,
 	err *sqlerr.Error) {
 	defer catch(&err)
@@ -143,15 +148,17 @@ func (b *binder) constant(v types.Value, t types.Type, from *parse.Expr) *Expr {
 	return e
 }
 
+// slot returns an expression that reads a slot.
 func (b *binder) slot(slot int, t types.Type, from *parse.Expr) *Expr {
 	e := b.node(Slot, t, from)
 	e.Slot = slot
-	b.use(slot)
+	b.recordRead(slot)
 	return e
 }
 
-// use records that the queries being bound read a slot.
-func (b *binder) use(slot int) {
+// recordRead records a read of a slot. Each query being bound whose own slots start after it is
+// correlated, and lists the slot in Outer.
+func (b *binder) recordRead(slot int) {
 	for _, q := range b.open {
 		if slot < q.Lo && !slices.Contains(q.Outer, slot) {
 			q.Outer = append(q.Outer, slot)
@@ -177,11 +184,12 @@ type scope struct {
 	clause string // for errors
 }
 
-// in returns the scope for a clause that allows no aggregate.
-func (s *scope) in(clause string) *scope {
+// forClause returns a scope with the same names, for a clause that allows no aggregate.
+func (s *scope) forClause(clause string) *scope {
 	return &scope{parent: s.parent, sources: s.sources, ctes: s.ctes, clause: clause}
 }
 
+// cte is a common table expression: an element of WITH.
 type cte struct {
 	name    string
 	query   *Query // nil while a recursive one is being bound
@@ -204,7 +212,7 @@ type source struct {
 func (b *binder) columnOf(s *source, c int, from *parse.Expr) *Expr {
 	switch {
 	case s.merged != nil:
-		b.useAll(s.merged[c])
+		b.recordReads(s.merged[c])
 		return s.merged[c]
 	case s.slots != nil:
 		return b.slot(s.slots[c], s.columns[c].Decl, from)
@@ -212,17 +220,18 @@ func (b *binder) columnOf(s *source, c int, from *parse.Expr) *Expr {
 	return b.slot(s.base+c, s.columns[c].Decl, from)
 }
 
-func (b *binder) useAll(e *Expr) {
+// recordReads calls recordRead for each slot in e.
+func (b *binder) recordReads(e *Expr) {
 	if e.Op == Slot {
-		b.use(e.Slot)
+		b.recordRead(e.Slot)
 	}
 	for _, arg := range e.Args {
-		b.useAll(arg)
+		b.recordReads(arg)
 	}
 }
 
-// find returns the source and index of a column, or nil. table may be "".
-func find(sources []source, table string, name parse.Name) (found *source, column int) {
+// findColumn returns the source and index of a column, or nil. table may be "".
+func findColumn(sources []source, table string, name parse.Name) (found *source, column int) {
 	for i := range sources {
 		s := &sources[i]
 		for c := 0; c < len(s.columns) && (table == "" || table == s.name); c++ {
@@ -247,10 +256,11 @@ func (b *binder) column(e *parse.Expr, in *scope) *Expr {
 		panic(sqlerr.Unsupported("whole rows as values").At(e.Pos))
 	}
 	for s := in; s != nil; s = s.parent {
-		if source, c := find(s.sources, e.Name, name); source != nil {
+		if source, c := findColumn(s.sources, e.Name, name); source != nil {
 			return b.columnOf(source, c, e)
 		}
 	}
+	// No column has this name. Some functions are called without parentheses.
 	switch name.Is {
 	case "current_timestamp", "current_date", "localtimestamp", "localtime", "current_user",
 		"session_user", "user", "current_schema", "current_catalog":
@@ -263,6 +273,7 @@ func (b *binder) column(e *parse.Expr, in *scope) *Expr {
 	panic(noColumn(e, in).At(e.Pos))
 }
 
+// noColumn returns the error for an unknown column, with suggestions from the columns in scope.
 func noColumn(e *parse.Expr, in *scope) *sqlerr.Error {
 	name, owner := schema.FormatName(e.Value.S), ""
 	var names []string

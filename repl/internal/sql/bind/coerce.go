@@ -9,6 +9,10 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// This file converts expressions between types. A quoted literal, a NULL and an undeclared
+// parameter start with an unknown type (the kind types.Null), and are resolved to the type that
+// their context needs.
+
 var (
 	boolean = types.Of(types.Bool)
 	text    = types.Of(types.Text)
@@ -35,6 +39,7 @@ func (b *binder) convert(e *Expr, to types.Type, context types.Coercion) *Expr {
 	case context == types.Implicit && to.Len == 0 && from.Kind.Class() == to.Kind.Class() &&
 		from.Elem == to.Elem:
 		return e // the values are the same
+	// A constant is cast now, but a timestamptz only when the statement runs.
 	case e.Op == Const && from.Kind != types.TimestampTZ:
 		v, err := types.Cast(e.Value, to, context == types.Explicit, b.env.Zone)
 		if err == nil { // otherwise it fails only if it is evaluated
@@ -141,7 +146,8 @@ func operandType(a, b types.Type) (types.Type, bool) {
 	return t.Base(), ok && t.Kind != types.JSON
 }
 
-// comparedAs returns the type in which e is compared with a value of type t.
+// comparedAs returns the type in which e, taken to have type t, is compared with other. It fails if
+// there is none.
 func (b *binder) comparedAs(e *Expr, t types.Type, other *Expr) types.Type {
 	common, ok := operandType(t, other.Type)
 	if !ok {
@@ -162,6 +168,7 @@ func requireOrder(e *Expr) {
 
 // typeName returns the name of a type in the session's dialect.
 func (b *binder) typeName(t types.Type) string {
+	// The conclave dialect has names of its own only for the kinds up to Real.
 	if b.env.Postgres || t.Kind > types.Real {
 		return t.Base().String()
 	}
@@ -184,8 +191,8 @@ func describe(e *Expr) string {
 	return "the expression"
 }
 
-// resolved gives the type text to the columns of q that have none.
-func (b *binder) resolved(q *Query) *Query {
+// resolveAsText gives the type text to the columns of q whose type is unknown, and returns q.
+func (b *binder) resolveAsText(q *Query) *Query {
 	for i := range q.Columns {
 		if q.Columns[i].Decl.Kind == types.Null {
 			b.resolveColumn(q, i, text)
@@ -199,8 +206,8 @@ func (b *binder) resolveColumn(q *Query, i int, to types.Type) {
 	q.Columns[i] = schema.NewColumn(q.Columns[i].Name, q.Outputs[i].Type)
 }
 
-// converted returns a query with the rows of q, in the types of the given columns.
-func (b *binder) converted(q *Query, to []schema.Column, context types.Coercion) *Query {
+// convertQuery returns a query with the rows of q, in the types of the given columns.
+func (b *binder) convertQuery(q *Query, to []schema.Column, context types.Coercion) *Query {
 	outer := &Query{Range: q.Range, Outer: q.Outer, From: &Relation{Range: q.Range, Query: q},
 		Columns: to}
 	same := true

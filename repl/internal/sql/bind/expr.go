@@ -9,6 +9,10 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// This file binds expressions: it turns a parse.Expr into an Expr with resolved names and a type.
+// The kind types.Null marks a type that is still unknown, and e.Cmp holds the operator of a
+// comparison or of arithmetic.
+
 func (b *binder) expr(e *parse.Expr, s *scope) *Expr {
 	switch e.Op {
 	case parse.Literal:
@@ -27,6 +31,7 @@ func (b *binder) expr(e *parse.Expr, s *scope) *Expr {
 	case parse.Or:
 		return b.node(Or, boolean, e, b.condition(e.L, s, "OR"), b.condition(e.R, s, "OR"))
 	case parse.Not:
+		// For a row, IS NOT NULL is not the negation of IS NULL: no field may be NULL.
 		if e.L.Op == parse.IsNull && e.L.L.Op == parse.RowOf {
 			return b.nullTest(e.L, s, true)
 		}
@@ -84,6 +89,7 @@ func (b *binder) and(left, right *Expr) *Expr {
 	return b.node(And, boolean, right.Source, left, right)
 }
 
+// literal binds a constant. A quoted one has an unknown type until its context gives it one.
 func (b *binder) literal(e *parse.Expr) *Expr {
 	kind := e.Value.Type
 	if kind == types.Text {
@@ -171,42 +177,44 @@ func (b *binder) anyRow(e *parse.Expr, left []*Expr, rows []*parse.Expr, s *scop
 }
 
 var (
+	// Both lists are in the order of the operators parse.Eq to parse.Ge.
 	comparisons = []string{"=", "<>", "<", "<=", ">", ">="}
 	negations   = []parse.Op{parse.Ne, parse.Eq, parse.Ge, parse.Gt, parse.Le, parse.Lt}
 )
 
-// quantified binds ANY. For ALL it returns ANY with the opposite comparison, which must be negated.
+// quantified binds ANY and ALL. x < ALL (q) equals NOT (x >= ANY (q)), so for ALL it returns ANY
+// with the opposite comparison, and the caller adds the NOT.
 func (b *binder) quantified(e *parse.Expr, s *scope) *Expr {
-	any := b.node(Any, boolean, e, b.fields(e.L, s)...)
-	if any.Cmp = parse.Eq + parse.Op(slices.Index(comparisons, e.Name)); e.Op == parse.All {
-		any.Cmp = negations[any.Cmp-parse.Eq]
+	test := b.node(Any, boolean, e, b.fields(e.L, s)...)
+	if test.Cmp = parse.Eq + parse.Op(slices.Index(comparisons, e.Name)); e.Op == parse.All {
+		test.Cmp = negations[test.Cmp-parse.Eq]
 	}
 	if e.Query == nil {
 		array := b.expr(e.R, s)
-		if len(any.Args) > 1 || array.Type.Kind != types.Array && !isUnknown(array) {
+		if len(test.Args) > 1 || array.Type.Kind != types.Array && !isUnknown(array) {
 			fail("42809", e.Pos, "ANY and ALL compare a value with an array or a subquery")
 		}
-		t := b.comparedAs(any.Args[0], any.Args[0].Type,
+		t := b.comparedAs(test.Args[0], test.Args[0].Type,
 			b.node(Const, types.Of(array.Type.Elem), e.R))
-		any.Args = []*Expr{b.convert(any.Args[0], t, types.Implicit),
+		test.Args = []*Expr{b.convert(test.Args[0], t, types.Implicit),
 			b.convert(array, types.ArrayOf(t.Kind), types.Implicit)}
-		return any
+		return test
 	}
-	q := b.resolved(b.subquery(e, s))
-	if len(q.Columns) != len(any.Args) {
+	q := b.resolveAsText(b.subquery(e, s))
+	if len(q.Columns) != len(test.Args) {
 		fail(sqlerr.SyntaxError, e.Pos, "the subquery must return %d column(s), not %d",
-			len(any.Args), len(q.Columns))
+			len(test.Args), len(q.Columns))
 	}
-	if len(any.Args) > 1 && any.Cmp != parse.Eq {
+	if len(test.Args) > 1 && test.Cmp != parse.Eq {
 		panic(sqlerr.Unsupported("comparisons of rows with a subquery other than IN").At(e.Pos))
 	}
 	columns := make([]schema.Column, len(q.Columns))
-	for i, arg := range any.Args {
+	for i, arg := range test.Args {
 		t := b.comparedAs(arg, arg.Type, q.Outputs[i])
-		any.Args[i], columns[i] = b.convert(arg, t, types.Implicit), schema.NewColumn("", t)
+		test.Args[i], columns[i] = b.convert(arg, t, types.Implicit), schema.NewColumn("", t)
 	}
-	any.Query = b.register(b.converted(q, columns, types.Implicit))
-	return any
+	test.Query = b.register(b.convertQuery(q, columns, types.Implicit))
+	return test
 }
 
 func (b *binder) subquery(e *parse.Expr, s *scope) *Query {
@@ -222,9 +230,10 @@ func (b *binder) register(q *Query) *Query {
 	return q
 }
 
+// subqueryValue binds EXISTS (query), ARRAY(query) or a scalar subquery.
 func (b *binder) subqueryValue(e *parse.Expr, s *scope) *Expr {
 	value := b.node(Exists, boolean, e)
-	value.Query = b.register(b.resolved(b.subquery(e, s)))
+	value.Query = b.register(b.resolveAsText(b.subquery(e, s)))
 	switch columns := value.Query.Columns; {
 	case e.Op == parse.Exists:
 	case len(columns) != 1:
@@ -241,11 +250,13 @@ func (b *binder) subqueryValue(e *parse.Expr, s *scope) *Expr {
 func (b *binder) operator(e *parse.Expr, left, right *Expr) *Expr {
 	l, r := left.Type.Kind, right.Type.Kind
 	switch t, ok := operandType(left.Type, right.Type); {
+	// LIKE is PostgreSQL's operator ~~. For ILIKE, the parser has put ~~* in e.Name.
 	case e.Op == parse.Like && e.Name == "":
 		return b.call("~~", e, []*Expr{left, right})
 	case e.Op == parse.Like:
 		return b.call(e.Name, e, []*Expr{left, right})
 	case e.Op == parse.Concat:
+		// If one operand is a string, the other is cast to text. bytea, jsonb and arrays are not.
 		if t.Kind != types.Bytea && t.Kind != types.JSONB && l != types.Array && r != types.Array &&
 			(l.IsString() || r.IsString() || l == types.Null || r == types.Null) {
 			left, right = b.convert(left, text, types.Explicit), b.convert(right, text,
@@ -264,6 +275,7 @@ func (b *binder) operator(e *parse.Expr, left, right *Expr) *Expr {
 	return b.call(e.Op.String(), e, []*Expr{left, right})
 }
 
+// negate binds unary minus. A number is multiplied by -1, which also detects overflow.
 func (b *binder) negate(e *parse.Expr, operand *Expr) *Expr {
 	if isUnknown(operand) {
 		operand = b.convert(operand, bigint, types.Implicit)

@@ -10,19 +10,24 @@ import (
 	"conclave/repl/internal/sql/sqlerr"
 )
 
+// This file binds FROM. Each element becomes a Relation, which produces rows, and a source in the
+// scope, which names their columns. A column's value is in a slot, an index into the statement's
+// array of values. A relation fills the slots [Lo, Hi), and Outer lists those of others that it
+// reads.
+
 // from joins left, which may be nil, with the elements of FROM, and adds their columns to s.
 func (b *binder) from(left *Relation, list []*parse.Source, s *scope) *Relation {
 	for _, item := range list {
 		if right := b.relation(item, s); left == nil {
 			left = right
 		} else {
-			left = joined("INNER", left, right)
+			left = newJoin("INNER", left, right)
 		}
 	}
 	return left
 }
 
-func joined(kind string, left, right *Relation) *Relation {
+func newJoin(kind string, left, right *Relation) *Relation {
 	return &Relation{
 		Range: Range{min(left.Lo, right.Lo), max(left.Hi, right.Hi)}, Join: kind, Left: left,
 		Right: right,
@@ -34,20 +39,22 @@ func (b *binder) relation(item *parse.Source, s *scope) *Relation {
 	if item.Left != nil {
 		return b.join(item, s)
 	}
+	// allocate(0) gives an empty range at the next free slot. Hi is set below.
 	r := &Relation{Range: b.allocate(0), Name: cmp.Or(item.Alias.Is, item.Table.Is)}
 	added := source{name: r.Name, base: r.Lo, relation: r}
 	switch {
 	case item.Query != nil:
+		// Only a LATERAL subquery sees the earlier elements of the same FROM.
 		visible := s.parent
 		if item.Lateral {
 			visible = s
 		}
-		r.Query = b.resolved(b.statement(item.Query, visible))
+		r.Query = b.resolveAsText(b.statement(item.Query, visible))
 		added.columns, added.slots, r.Outer = r.Query.Columns, r.Query.Out, r.Query.Outer
 	case item.Function != nil:
 		added.columns, added.base = b.functionTable(item.Function, r, s), b.Slots-1
 	default:
-		added.columns = b.named(item, r, s)
+		added.columns = b.namedRelation(item, r, s)
 		b.allocate(len(added.columns))
 	}
 	r.Hi, added.columns = b.Slots, renamed(added.columns, item.Columns)
@@ -65,9 +72,10 @@ func (s *scope) add(added source, at parse.Pos) {
 	s.sources = append(s.sources, added)
 }
 
-// named binds an element of WITH, a virtual table or a table, and returns its columns.
-func (b *binder) named(item *parse.Source, r *Relation, s *scope) []schema.Column {
+// namedRelation binds an element of WITH, a virtual table or a table, and returns its columns.
+func (b *binder) namedRelation(item *parse.Source, r *Relation, s *scope) []schema.Column {
 	name := item.Table
+	// A scope holds at most one element of WITH.
 	for ; s != nil && item.Schema == ""; s = s.parent {
 		switch {
 		case len(s.ctes) == 0 || s.ctes[0].name != name.Is:
@@ -80,7 +88,7 @@ func (b *binder) named(item *parse.Source, r *Relation, s *scope) []schema.Colum
 		}
 		r.CTE = s.ctes[0].query
 		for _, slot := range r.CTE.Outer {
-			b.use(slot)
+			b.recordRead(slot)
 		}
 		return s.ctes[0].columns
 	}
@@ -99,16 +107,17 @@ func (b *binder) named(item *parse.Source, r *Relation, s *scope) []schema.Colum
 
 // functionTable binds a function in FROM. Its value is in the last slot allocated.
 func (b *binder) functionTable(e *parse.Expr, r *Relation, s *scope) []schema.Column {
+	// This placeholder collects, in its Outer, the slots that the arguments read.
 	arguments := &Query{Range: r.Range}
 	b.open = append(b.open, arguments)
 	defer func() { b.open, r.Outer = b.open[:len(b.open)-1], arguments.Outer }()
 	if isSetReturning(e.Name) {
-		call, t := b.setCall(e, b.exprs(e.List, s.in("FROM")))
+		call, t := b.setCall(e, b.exprs(e.List, s.forClause("FROM")))
 		r.Call = &call
 		return []schema.Column{schema.NewColumn(r.Name, t)}
 	}
 	b.allocate(1)
-	value := b.expr(e, s.in("FROM"))
+	value := b.expr(e, s.forClause("FROM"))
 	if r.Values = [][]*Expr{{value}}; b.Slots > r.Lo+1 {
 		panic(sqlerr.Unsupported("a subquery in a function of FROM").At(e.Pos))
 	}
@@ -116,6 +125,7 @@ func (b *binder) functionTable(e *parse.Expr, r *Relation, s *scope) []schema.Co
 }
 
 func (b *binder) join(item *parse.Source, s *scope) *Relation {
+	// The left side adds s.sources[first:middle], and the right side s.sources[middle:].
 	first := len(s.sources)
 	left := b.relation(item.Left, s)
 	middle := len(s.sources)
@@ -126,7 +136,7 @@ func (b *binder) join(item *parse.Source, s *scope) *Relation {
 			s.sources[i].nullable = true
 		}
 	}
-	r := joined(item.Join, left, right)
+	r := newJoin(item.Join, left, right)
 	if item.Join != "INNER" && item.Join != "LEFT" && slices.ContainsFunc(right.Outer, left.Has) {
 		fail(sqlerr.InvalidColumnRef, parse.Pos{}, "LATERAL needs an inner or a left join")
 	}
@@ -149,7 +159,7 @@ func (b *binder) using(item *parse.Source, r *Relation, left, right []source) (m
 	for i := 0; item.Natural && i < len(left); i++ {
 		for c, col := range left[i].columns {
 			name := parse.Name{Is: col.Name}
-			if other, _ := find(right, "", name); other != nil && !col.Hidden &&
+			if other, _ := findColumn(right, "", name); other != nil && !col.Hidden &&
 				!slices.Contains(left[i].replaced, c) {
 				names = append(names, name)
 			}
@@ -158,7 +168,7 @@ func (b *binder) using(item *parse.Source, r *Relation, left, right []source) (m
 	for _, name := range names {
 		pair := make([]*Expr, 2)
 		for i, side := range [][]source{left, right} {
-			source, c := find(side, "", name)
+			source, c := findColumn(side, "", name)
 			if source == nil {
 				fail(sqlerr.UndefinedColumn, name.Pos, "both sides of USING need a column %s",
 					schema.FormatName(name.Is))
@@ -167,6 +177,7 @@ func (b *binder) using(item *parse.Source, r *Relation, left, right []source) (m
 		}
 		r.On = b.and(r.On, b.compare(parse.Eq, nil, pair[0], pair[1]))
 		t := b.unify(pair, "USING")
+		// The merged column comes from the side that is never NULL-extended; FULL coalesces both.
 		switch item.Join {
 		case "INNER", "LEFT":
 			pair = pair[:1]

@@ -11,9 +11,14 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
-// function binds a call. Some names are not functions, but look like them.
+// This file binds calls of functions, operators and aggregates. A set-returning function produces
+// several rows. Its value, like that of an aggregate, is computed into a slot (an index into the
+// statement's array of values), and the bound expression reads that slot.
+
+// function binds a call, including the constructs that only look like one, such as COALESCE.
 func (b *binder) function(e *parse.Expr, s *scope) *Expr {
 	switch {
+	// Only count(*) has no operand.
 	case e.IsAggregate() && e.L == nil:
 		return b.aggregate("count", nil, e, s)
 	case e.IsAggregate():
@@ -76,6 +81,7 @@ func (b *binder) call(name string, from *parse.Expr, args []*Expr) *Expr {
 		panic(b.noFunction(name, from, have, overloads != nil))
 	}
 	for i, arg := range args {
+		// A parameter that accepts any type, or any array, needs no cast of a typed argument.
 		if want := f.Arg(i); isUnknown(arg) || want.Kind != types.Null &&
 			want != types.Of(types.Array) {
 			args[i] = b.convert(arg, want, types.Implicit)
@@ -83,6 +89,7 @@ func (b *binder) call(name string, from *parse.Expr, args []*Expr) *Expr {
 	}
 	e := b.node(Call, f.Result, from, args...)
 	switch e.Func = f; {
+	// A subscript has the type of the array's elements.
 	case name == "[]":
 		e.Type = types.Of(args[0].Type.Elem)
 	case e.Type.Kind == types.Int4 && !b.env.Postgres:
@@ -91,6 +98,8 @@ func (b *binder) call(name string, from *parse.Expr, args []*Expr) *Expr {
 	return e
 }
 
+// noFunction returns the error for a call that fits no overload. exists reports whether the name
+// has any.
 func (b *binder) noFunction(name string, from *parse.Expr, have []types.Type,
 	exists bool) *sqlerr.Error {
 	names := make([]string, len(have))
@@ -102,6 +111,7 @@ func (b *binder) noFunction(name string, from *parse.Expr, have []types.Type,
 	case name == "currval", name == "lastval", name == "setval", name == "nextval":
 		return sqlerr.Unsupported("this use of " + name).At(from.Pos).
 			Advise("RETURNING gives a new row's id.")
+	// The comparison tells the name of a function from an operator such as +.
 	case !exists && name[0] >= 'a':
 		return sqlerr.New(sqlerr.UndefinedFunction, "there is no function %.40s", name).
 			At(from.Pos).WithCode("SYNTAX")
@@ -112,12 +122,14 @@ func (b *binder) noFunction(name string, from *parse.Expr, have []types.Type,
 		Advise("A cast converts a value: x::text.")
 }
 
+// aggregate adds an aggregate call to the query, and returns an expression that reads its result.
+// Equal calls share one slot.
 func (b *binder) aggregate(name string, list []*parse.Expr, e *parse.Expr, s *scope) *Expr {
 	if s.query == nil {
 		fail(sqlerr.GroupingError, e.Pos, "the aggregate %s is not allowed in %s",
 			strings.ToUpper(name), s.clause)
 	}
-	inner := s.in("an aggregate")
+	inner := s.forClause("an aggregate")
 	a := &Aggregate{Name: name, Args: b.exprs(list, inner), Arity: len(list), Type: bigint}
 	have := make([]types.Type, len(a.Args))
 	for i, arg := range a.Args {
@@ -193,8 +205,8 @@ func (b *binder) setCall(e *parse.Expr, args []*Expr) (SetCall, types.Type) {
 	return SetCall{args, b.allocate(1).Lo}, t.Base()
 }
 
-// columnName returns PostgreSQL's name for a result column without an alias. A weak name gives way
-// to that of an enclosing cast or CASE.
+// columnName returns PostgreSQL's name for a result column without an alias. strong is false for a
+// fallback name, which an enclosing cast or CASE replaces with its own.
 func columnName(e *parse.Expr) (name string, strong bool) {
 	switch e.Op {
 	case parse.Column:

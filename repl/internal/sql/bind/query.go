@@ -10,8 +10,13 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// This file binds queries. A slot is an index into the statement's array of values. The outputs of
+// a query are the expressions that it computes for each row: first the select list, which q.Columns
+// describes, then those that only ORDER BY and DISTINCT ON need.
+
 // statement binds a query or a write. Columns of quoted literals are left without a type.
 func (b *binder) statement(st *parse.Statement, parent *scope) *Query {
+	// One allocation holds the query, its scope and its first source.
 	all := new(struct {
 		Query
 		scope
@@ -33,7 +38,8 @@ func (b *binder) statement(st *parse.Statement, parent *scope) *Query {
 	if st.Kind == parse.Select {
 		b.order(st, q, s)
 		b.checkGrouping(q, s)
-		q.Limit, q.Offset = b.count(st.LimitBy, s, "LIMIT"), b.count(st.Offset, s, "OFFSET")
+		q.Limit = b.limitOrOffset(st.LimitBy, s, "LIMIT")
+		q.Offset = b.limitOrOffset(st.Offset, s, "OFFSET")
 		b.lock(st, q, s)
 	}
 	q.Hi, b.open = b.Slots, b.open[:len(b.open)-1]
@@ -51,7 +57,7 @@ func (b *binder) with(list []parse.CTE, s *scope) *scope {
 		if c.Recursive {
 			inner = &scope{parent: s, ctes: []cte{{name: c.Name.Is}}}
 		}
-		q := b.register(b.resolved(b.statement(c.Query, inner)))
+		q := b.register(b.resolveAsText(b.statement(c.Query, inner)))
 		if c.Query.Writes() {
 			b.Effects = append(b.Effects, q)
 		}
@@ -137,6 +143,7 @@ func (b *binder) star(table parse.Name, q *Query, s *scope) {
 		}
 		n := len(source.columns)
 		found, q.Outputs, q.Out = true, slices.Grow(q.Outputs, n), slices.Grow(q.Out, n)
+		// Allocate the nodes for all the columns at once.
 		if len(b.free) < n {
 			b.free = make([]Expr, n)
 		}
@@ -146,7 +153,7 @@ func (b *binder) star(table parse.Name, q *Query, s *scope) {
 			}
 			if b.addOutput(q, b.columnOf(source, c, nil)); len(q.Columns) == c &&
 				(c == 0 || &q.Columns[0] == &source.columns[0]) {
-				q.Columns = source.columns[: c+1 : c+1] // saves a copy
+				q.Columns = source.columns[: c+1 : c+1] // shared, to save a copy
 			} else {
 				q.Columns = append(q.Columns, source.columns[c])
 			}
@@ -159,7 +166,8 @@ func (b *binder) star(table parse.Name, q *Query, s *scope) {
 	}
 }
 
-// addOutput appends an output, and returns its index. A column keeps its slot.
+// addOutput appends an output, and returns its index. A plain column of q's own sources keeps its
+// slot; any other expression gets a new one.
 func (b *binder) addOutput(q *Query, e *Expr) int {
 	slot := e.Slot
 	if e.Op != Slot || slot < q.Lo {
@@ -185,12 +193,14 @@ func namedOutput(e *parse.Expr, q *Query) int {
 // outputFor returns the output for an element of ORDER BY or DISTINCT ON. It adds one if necessary.
 func (b *binder) outputFor(e *parse.Expr, q *Query, s *scope) int {
 	i := namedOutput(e, q)
+	// In the postgres dialect, a name is ambiguous if two different outputs have it.
 	for k := i + 1; i >= 0 && e.IsColumn() && b.env.Postgres && k < len(q.Columns); k++ {
 		if q.Columns[k].Name == e.Value.S && !equal(q.Outputs[k], q.Outputs[i]) {
 			fail(sqlerr.AmbiguousColumn, e.Pos, "the column %s is ambiguous",
 				schema.FormatName(e.Value.S))
 		}
 	}
+	// In the conclave dialect, a repeated name can be given with its suffix, as in sum_2.
 	for k := 0; i < 0 && !b.env.Postgres && e.IsColumn() && e.Name == "" &&
 		k < len(q.Columns); k++ {
 		if UniqueName(q.Columns, k) == e.Value.S {
@@ -236,13 +246,13 @@ func (b *binder) order(st *parse.Statement, q *Query, s *scope) {
 func (b *binder) groupKey(e *parse.Expr, q *Query, s *scope) (key *Expr) {
 	i := namedOutput(e, q)
 	if e.IsColumn() {
-		if source, _ := find(s.sources, e.Name,
+		if source, _ := findColumn(s.sources, e.Name,
 			parse.Name{Is: e.Value.S, Pos: e.Pos}); source != nil {
 			i = -1
 		}
 	}
 	if i < 0 {
-		key = b.expr(e, s.in("GROUP BY"))
+		key = b.expr(e, s.forClause("GROUP BY"))
 	} else {
 		key = q.Outputs[i]
 	}
@@ -301,8 +311,8 @@ func (s *scope) isDetermined(slot int, isKey func(*Expr) bool) bool {
 	return false
 }
 
-// count binds LIMIT or OFFSET, which may be nil.
-func (b *binder) count(e *parse.Expr, s *scope, clause string) *Expr {
+// limitOrOffset binds LIMIT or OFFSET, which may be nil.
+func (b *binder) limitOrOffset(e *parse.Expr, s *scope, clause string) *Expr {
 	if e == nil {
 		return nil
 	}
@@ -310,6 +320,7 @@ func (b *binder) count(e *parse.Expr, s *scope, clause string) *Expr {
 		clause)
 }
 
+// lock binds FOR UPDATE or FOR SHARE, and lists the tables whose rows it locks.
 func (b *binder) lock(st *parse.Statement, q *Query, s *scope) {
 	if !st.For {
 		return
@@ -329,6 +340,7 @@ func (b *binder) lock(st *parse.Statement, q *Query, s *scope) {
 			return n.Is == source.name
 		})
 		switch r := source.relation; {
+		// Skip a source that OF does not name, or that is neither a table nor a subquery.
 		case r == nil || st.LockOf != nil && !named || r.Table == nil && r.Query == nil:
 		case source.nullable:
 			panic(sqlerr.Unsupported("FOR UPDATE on the nullable side of an outer join").
@@ -347,7 +359,7 @@ func (b *binder) setOp(st *parse.Statement, s *scope) *Relation {
 	r := &Relation{Range: b.allocate(0)}
 	left := b.statement(st.Set.Left, s.parent)
 	if st.Set.Right == nil {
-		r.Query, r.Hi = b.resolved(left), b.Slots
+		r.Query, r.Hi = b.resolveAsText(left), b.Slots
 		s.sources = append(s.sources, source{columns: left.Columns, slots: left.Out})
 		return r
 	}
@@ -364,8 +376,8 @@ func (b *binder) setOp(st *parse.Statement, s *scope) *Relation {
 		}
 	}
 	r.SetOp = st.Set
-	r.Operands = [2]*Query{b.converted(left, columns, types.Implicit),
-		b.converted(right, columns, types.Implicit)}
+	r.Operands = [2]*Query{b.convertQuery(left, columns, types.Implicit),
+		b.convertQuery(right, columns, types.Implicit)}
 	r.Out = b.allocate(len(columns))
 	r.Hi, s.sources = b.Slots, append(s.sources, source{columns: columns, base: r.Out.Lo})
 	return r
@@ -374,7 +386,7 @@ func (b *binder) setOp(st *parse.Statement, s *scope) *Relation {
 // values binds VALUES as a query, and adds its result to s.
 func (b *binder) values(rows [][]*parse.Expr, s *scope) *Relation {
 	r := &Relation{Range: b.allocate(len(rows[0])), Values: make([][]*Expr, len(rows))}
-	inner := s.in("VALUES")
+	inner := s.forClause("VALUES")
 	for i, row := range rows {
 		if slices.Contains(row, nil) {
 			fail(sqlerr.SyntaxError, parse.Pos{},

@@ -35,7 +35,7 @@ type Range struct{ Lo, Hi int }
 // Has reports whether the range contains a slot.
 func (r Range) Has(slot int) bool { return r.Lo <= slot && slot < r.Hi }
 
-// Query is one SELECT.
+// Query is one SELECT, or a write with its RETURNING list.
 type Query struct {
 	Range       // all slots that it fills
 	ID    int   // its index in Statement.Subqueries
@@ -52,7 +52,7 @@ type Query struct {
 	Outputs    []*Expr // the select list, followed by what only ORDER BY and DISTINCT ON need
 	Out        []int   // the slot of each output
 	Columns    []schema.Column
-	Distinct   []int // the outputs that must differ
+	Distinct   []int // the indexes of the outputs that DISTINCT compares
 	Order      []SortKey
 	Limit      *Expr
 	Offset     *Expr
@@ -69,7 +69,7 @@ type Lock struct {
 	parse.Locking
 	Tables  []*Relation
 	KeyOnly bool // FOR KEY SHARE
-	NoKey   bool // it does not exclude FOR KEY SHARE
+	NoKey   bool // the lock does not block FOR KEY SHARE
 	// ForWrite is the lock of UPDATE and DELETE, which only pessimistic READ COMMITTED takes.
 	ForWrite bool
 }
@@ -86,7 +86,7 @@ type Aggregate struct {
 	Filter   *Expr
 }
 
-// SetCall is a call of generate_series or unnest.
+// SetCall is a call of a set-returning function: generate_series or unnest.
 type SetCall struct {
 	Args []*Expr // start, stop and step; or one array
 	Slot int
@@ -124,12 +124,15 @@ type Write struct {
 	Columns  []int  // the columns that INSERT gives, or that SET assigns
 	Set      []*Expr
 	Conflict *Conflict
-	Returns  bool
+	// Returns is set if the statement has RETURNING.
+	Returns bool
 }
 
 // Conflict is the ON CONFLICT clause of an INSERT.
 type Conflict struct {
+	// Arbiters are the unique indexes on which a duplicate triggers the clause.
 	Arbiters []*schema.Index
+	// Excluded is the slots of the row proposed for insertion, which SQL calls "excluded".
 	Excluded Range
 	Columns  []int
 	Set      []*Expr // nil for DO NOTHING

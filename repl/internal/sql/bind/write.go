@@ -11,6 +11,10 @@ import (
 	"conclave/repl/phrase"
 )
 
+// This file binds INSERT, UPDATE and DELETE. Each becomes a Write, whose Source query produces the
+// rows to insert or change. w.Row is the slots (indexes into the statement's array of values) that
+// hold a row of the table being written.
+
 // write binds an INSERT, UPDATE or DELETE as the query q, whose select list is RETURNING.
 func (b *binder) write(st *parse.Statement, q *Query, s *scope) {
 	t := b.table(st.Table)
@@ -28,6 +32,7 @@ func (b *binder) write(st *parse.Statement, q *Query, s *scope) {
 		w.Source.Where = b.condition(st.Where, s, "WHERE")
 		w.Source.Hi, s.clause = w.Source.From.Hi, "SET"
 		w.Columns, w.Set = b.assignments(st.Items, t, s)
+		// An UPDATE that assigns no primary key column locks like FOR NO KEY UPDATE.
 		w.Source.Lock.NoKey = st.Kind == parse.Update && !schema.Overlap(w.Columns, t.Key.Columns)
 	}
 	q.From, s.clause = &Relation{Range: Range{w.Row.Lo, b.Slots}, Write: w}, "RETURNING"
@@ -69,6 +74,8 @@ func (b *binder) insert(st *parse.Statement, w *Write, s *scope) {
 	if w.Columns = must(t.Resolve(st.Columns...)); st.Columns == nil {
 		w.Columns = t.Visible()
 	}
+	// fit checks that n values suit the columns. Without a column list, the last columns can be
+	// left out.
 	fit := func(n int) {
 		if n > len(w.Columns) || n < len(st.Columns) {
 			panic(schema.Suggest(sqlerr.New(sqlerr.SyntaxError,
@@ -87,16 +94,17 @@ func (b *binder) insert(st *parse.Statement, w *Write, s *scope) {
 				rejectGenerated(&columns[i])
 			}
 		}
-		w.Source = b.converted(w.Source, columns, types.Assignment)
+		w.Source = b.convertQuery(w.Source, columns, types.Assignment)
 	} else {
 		fit(len(st.Rows[0]))
 		w.Source = b.insertedValues(st, w, &scope{parent: s.parent, clause: "VALUES"})
 	}
 	if st.Conflict != nil {
-		w.Conflict = b.conflict(st.Conflict, t, s.in("ON CONFLICT"))
+		w.Conflict = b.conflict(st.Conflict, t, s.forClause("ON CONFLICT"))
 	}
 }
 
+// insertedValues binds the VALUES of an INSERT as a query, in the types of the columns.
 func (b *binder) insertedValues(st *parse.Statement, w *Write, s *scope) *Query {
 	n := len(w.Columns)
 	r := &Relation{Range: b.allocate(n), Values: make([][]*Expr, len(st.Rows))}
@@ -117,6 +125,8 @@ func (b *binder) insertedValues(st *parse.Statement, w *Write, s *scope) *Query 
 	return q
 }
 
+// conflict binds ON CONFLICT. Its arbiters are the unique indexes that match the given columns or
+// constraint, or all of them if the clause gives neither.
 func (b *binder) conflict(clause *parse.OnConflict, t *schema.Table, s *scope) *Conflict {
 	c := &Conflict{Excluded: b.allocate(len(t.Columns))}
 	columns := must(t.Resolve(clause.Columns...))

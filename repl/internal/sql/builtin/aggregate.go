@@ -42,6 +42,7 @@ func AggregateType(name string, arg types.Type, postgres bool) (types.Type, bool
 		if k == types.Varchar {
 			return types.Of(types.Text), true
 		}
+		// PostgreSQL has no min or max of bool, nor of the kinds from UUID on, except arrays.
 		return arg.Base(), k != types.JSON &&
 			(!postgres || k != types.Bool && (k < types.UUID || k == types.Array))
 	case "string_agg":
@@ -51,6 +52,7 @@ func AggregateType(name string, arg types.Type, postgres bool) (types.Type, bool
 	case "json_agg", "jsonb_agg":
 		return typeNamed(name[:len(name)-len("_agg")]), true
 	}
+	// The remaining aggregates are bool_and, bool_or and every.
 	return arg, k == types.Bool
 }
 
@@ -61,7 +63,10 @@ func KeepsNull(name string) bool {
 
 // Accumulator is the state of an aggregate over one group. The zero value has seen no row.
 type Accumulator struct {
-	count  int64
+	// count is the number of rows added.
+	count int64
+	// value is the sum, minimum or maximum so far. For an aggregate that collects its inputs in
+	// values, value.N is their size in bytes.
 	value  types.Value
 	values []types.Value
 }
@@ -84,6 +89,7 @@ func (a *Accumulator) Add(c *Context, name string, kind types.Kind,
 			a.value = v
 		}
 	default:
+		// args[1] is the separator.
 		if name == "string_agg" && a.count > 1 {
 			a.values = append(a.values, args[1])
 		}
@@ -104,6 +110,7 @@ func addUp(c *Context, sum, v value, kind types.Kind) (value, failure) {
 		return add(c, sum, v)
 	case v.Type.IsFloat():
 		return types.FloatOp('+', sum, v, kind)
+	// Both operands are within half the range of int64, so their sum cannot overflow.
 	case sum.Type == types.Int && max(sum.N, v.N) < math.MaxInt64/2 &&
 		min(sum.N, v.N) > math.MinInt64/2:
 		return types.OfInt(sum.N + v.N), nil

@@ -18,8 +18,8 @@ import (
 type Env struct {
 	Postgres bool
 	Zone     *time.Location   // nil is UTC
-	Clock    func() time.Time // nil is virtual time
-	Random   func() uint64    // nil follows the seed
+	Clock    func() time.Time // nil uses the simulation's virtual time
+	Random   func() uint64    // nil draws from Context.Seed
 	// Poll is called every few thousand rows of a computation. An error ends the statement.
 	Poll      func() error
 	Functions map[string][]*Func // they hide built-in functions of the same name
@@ -36,7 +36,7 @@ type Virtual struct {
 // Context is what a function can use besides its arguments.
 type Context struct {
 	*Env
-	TxnStart, StatementStart int64   // timestamps
+	TxnStart, StatementStart int64   // in microseconds since 2000-01-01
 	Seed                     *uint64 // the state of the generator
 }
 
@@ -54,7 +54,8 @@ func (c *Context) random() uint64 {
 type (
 	value   = types.Value
 	failure = *sqlerr.Error
-	body    = func(*Context, []value) (value, failure)
+	// body implements a function. It gets the values of the arguments, by convention named a.
+	body = func(*Context, []value) (value, failure)
 )
 
 // Func is one overload of a function or operator.
@@ -73,8 +74,10 @@ func (f *Func) Arg(i int) types.Type { return f.Args[min(i, len(f.Args)-1)] }
 // registry holds the overloads of each name.
 type registry map[string][]*Func
 
-// def defines functions with a signature in PostgreSQL's short type names, such as "text int8 >
-// text". Arguments in brackets are optional; "any" accepts every type; "..." repeats the last one.
+// def defines an overload for each of the space-separated names. The signature is "arguments >
+// result" in PostgreSQL's short type names, such as "text int8 > text". Arguments in brackets are
+// optional; "any" accepts every type; "..." repeats the last one. def returns the overload with all
+// the arguments.
 func (r registry) def(names, signature string, call body) (f *Func) {
 	args, result, _ := strings.Cut(signature, "> ")
 	f = &Func{Result: typeNamed(result), Call: call}
@@ -96,6 +99,8 @@ func (r registry) def(names, signature string, call body) (f *Func) {
 	return f
 }
 
+// typeNamed returns the type with a short name such as int8, or _int8 for its array. Any other name
+// gives the zero Type.
 func typeNamed(name string) types.Type {
 	if elem, is := strings.CutPrefix(name, "_"); is {
 		return types.ArrayOf(typeNamed(elem).Kind)
@@ -108,6 +113,7 @@ func typeNamed(name string) types.Type {
 	return types.Type{}
 }
 
+// functions returns the built-in functions, which are registered on first use.
 var functions = sync.OnceValue(func() registry {
 	r := registry{}
 	r.defineText()
@@ -147,7 +153,10 @@ func (f *Func) cost(args []types.Type) (cost int) {
 	for i, have := range args {
 		switch want := f.Arg(i); {
 		case want.Kind == types.Null, want == types.Of(types.Array) && have.Kind == types.Array:
+			// A parameter that accepts any type costs more than a cast between related types.
 			cost += 20
+		// The kind Null marks an argument of unknown type, such as a quoted literal. It prefers the
+		// type of the other operand, which is free, and then text.
 		case have.Kind == types.Null && len(args) == 2 && want.Kind == args[1-i].Kind:
 		case have.Kind == types.Null && want.Kind == types.Text:
 			cost++
@@ -157,6 +166,7 @@ func (f *Func) cost(args []types.Type) (cost int) {
 			return -1
 		case have.Kind.Class() == types.Int && want.Kind.Class() == types.Int &&
 			have.Kind != want.Kind:
+			// The narrowest integer type that fits wins.
 			cost += int(want.Size())
 		default:
 			cost += types.Distance(have.Kind, want.Kind)
@@ -176,11 +186,13 @@ func (r registry) defineSystem() {
 	constant("current_database current_catalog current_user session_user user", "> name",
 		"conclave")
 	r.def("random", "> float8", func(c *Context, _ []value) (value, failure) {
+		// 53 random bits fill the mantissa of a number in [0, 1).
 		return types.OfReal(float64(c.random()>>11) / (1 << 53)), nil
 	}).Volatile = true
 	r.def("gen_random_uuid", "> uuid", func(c *Context, _ []value) (value, failure) {
 		var b [16]byte
 		binary.BigEndian.PutUint64(b[:], c.random()&^0xf000|0x4000) // version 4
+		// The top bits 10 are the UUID's variant.
 		binary.BigEndian.PutUint64(b[8:], c.random()>>2|1<<63)
 		return types.OfUUID(b), nil
 	}).Volatile = true
@@ -197,6 +209,7 @@ func (r registry) defineSystem() {
 	r.def("array_to_string", "array text > text", func(c *Context, a []value) (value, failure) {
 		return join(c, a[0].Elements(), a[1].S)
 	})
+	// The parser turns the subscript a[i] into a call of "[]". Indexes start at 1.
 	r.def("[]", "array int8 > any", func(_ *Context, a []value) (value, failure) {
 		if list := a[0].Elements(); a[1].N >= 1 && a[1].N <= int64(len(list)) {
 			return list[a[1].N-1], nil

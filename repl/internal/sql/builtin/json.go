@@ -11,6 +11,10 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// This file has the JSON functions and operators. r.def takes names, a signature "arguments >
+// result" in which _text means text[], and a body that gets the arguments as a. A JSON value keeps
+// its text in the field S.
+
 func (r registry) defineJSON() {
 	for _, k := range []types.Kind{types.JSON, types.JSONB} {
 		name := k.ShortName()
@@ -19,12 +23,14 @@ func (r registry) defineJSON() {
 				r.def(op, name+arg+" > "+name, func(_ *Context, a []value) (value, failure) {
 					return jsonPath(a[0], a[1]), nil
 				})
+				// The operators ->> and #>> select the same value, and return it as text.
 				r.def(op+">", name+arg+" > text", func(_ *Context, a []value) (value, failure) {
 					return jsonText(jsonPath(a[0], a[1])), nil
 				})
 			}
 		}
 		r.def(name+"_typeof", name+" > text", func(_ *Context, a []value) (value, failure) {
+			// The first character tells the type. For a number, IndexByte gives -1.
 			names := []string{"number", "object", "array", "string", "boolean", "boolean", "null"}
 			return text(names[1+strings.IndexByte(`{["tfn`, strings.TrimSpace(a[0].S)[0])])
 		})
@@ -53,6 +59,7 @@ func (r registry) defineJSON() {
 	r.def("<@", "jsonb jsonb > bool", func(_ *Context, a []value) (value, failure) {
 		return jsonContains(a[1], a[0]), nil
 	})
+	// The ? operator tests for a key of an object, a string in an array, or an equal string.
 	r.def("?", "jsonb text > bool", func(_ *Context, a []value) (value, failure) {
 		return types.OfBool(!jsonPath(a[0], a[1]).IsNull() ||
 			jsonContains(a[0], types.OfJSONB(a[1].S)).IsTrue()), nil
@@ -103,6 +110,7 @@ func jsonText(v value) value {
 	return types.OfText(v.S)
 }
 
+// toJSON returns the JSON text for a SQL value.
 func toJSON(c *Context, v value) string {
 	switch s := v.Text(c.Zone); {
 	case v.IsNull():
@@ -152,6 +160,7 @@ func jsonObject(c *Context, a []value, kind types.Kind) (value, failure) {
 	return jsonOf("{", parts, "}", kind)
 }
 
+// jsonConcat merges two objects. Other operands are concatenated as arrays.
 func jsonConcat(_ *Context, a []value) (value, failure) {
 	if len(a[0].S)+len(a[1].S) > 1<<20 {
 		return value{}, TooLong()
@@ -172,6 +181,7 @@ func asList(tree any) []any {
 	return []any{tree}
 }
 
+// jsonContains computes a @> b. At the top level, an array also contains its bare scalars.
 func jsonContains(a, b value) value {
 	x, y := types.DecodeJSON(a.S), types.DecodeJSON(b.S)
 	if a.S[0] == '[' && b.S[0] != '{' {

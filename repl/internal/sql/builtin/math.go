@@ -10,6 +10,11 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// This file has the mathematical functions. r.def takes names, a signature "arguments > result"
+// with optional arguments in brackets, and a body that gets the arguments as a. The scale of a
+// numeric is its number of fractional digits, and is capped at 1000 for a computed result, as in
+// PostgreSQL.
+
 // Arithmetic applies one of + - * / % to two numbers of a kind.
 func Arithmetic(op byte, a, b types.Value, kind types.Kind) (types.Value, *sqlerr.Error) {
 	switch {
@@ -68,6 +73,8 @@ func (r registry) defineMath() {
 	r.def("power pow ^", "numeric numeric > numeric", decimalPower)
 }
 
+// defineRounding defines a rounding function for float8 and numeric. scale is the part of the
+// signature for an optional number of digits, or "".
 func (r registry) defineRounding(names string, float func(float64) float64, mode apd.Rounder,
 	scale string) {
 	r.def(names, "float8 > float8", func(_ *Context, a []value) (value, failure) {
@@ -101,6 +108,8 @@ func (r registry) defineReal(names string, float func(float64) float64,
 			return v, err
 		}
 		d, scale := a[0].Decimal(), int32(16)
+		// Choose the scale for about 16 significant digits. weight is the argument's exponent in
+		// base 10,000, so its square root has about 2*weight digits before the point.
 		if weight, _ := types.Weight(d); names == "sqrt" {
 			scale = 15 - 2*weight
 		} else if v.Float() != 0 {
@@ -109,6 +118,7 @@ func (r registry) defineReal(names string, float func(float64) float64,
 		scale = min(max(scale, a[0].Scale(), 0), 1000)
 		if _, err := decimal(apd.BaseContext.WithPrecision(precisionFor(v, scale)), d,
 			d); err != nil {
+			// OfDecimal reports an infinite decimal as an overflow.
 			d.Form = apd.Infinite
 			return types.OfDecimal(d)
 		}
@@ -131,6 +141,8 @@ func power(a []value) (value, failure) {
 	return value{}, sqlerr.New(sqlerr.OutOfRange, "overflow: this power is out of range")
 }
 
+// decimalPower is power for numerics. The floating-point result checks the domain, and estimates
+// how many digits are needed.
 func decimalPower(_ *Context, a []value) (value, failure) {
 	v, err := power(a)
 	if err != nil {

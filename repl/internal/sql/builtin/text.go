@@ -16,11 +16,16 @@ import (
 	"conclave/repl/lang"
 )
 
+// This file has the string functions. r.def takes names, a signature "arguments > result" with
+// optional arguments in brackets, and a body that gets the arguments as a. A value keeps a string
+// in its field S, and an integer in N.
+
 // TooLong returns the error for a computed string that no row could hold.
 func TooLong() *sqlerr.Error {
 	return sqlerr.New(sqlerr.ProgramLimitExceeded, "the resulting string is longer than 1 MiB")
 }
 
+// text returns s as the result of a function, or an error if it is too long to store.
 func text(s string) (value, failure) {
 	if len(s) > lang.MaxValue {
 		return value{}, TooLong()
@@ -85,10 +90,12 @@ func (r registry) defineText() {
 		return pad(a, false)
 	})
 	r.def("repeat", "text int8 > text", func(_ *Context, a []value) (value, failure) {
+		// The count is capped just above what fits, so that text fails without a huge allocation.
 		return text(strings.Repeat(a[0].S,
 			int(min(max(a[1].N, 0), int64(lang.MaxValue/max(len(a[0].S), 1)+1)))))
 	})
 	r.def("ascii", "text > int4", func(_ *Context, a []value) (value, failure) {
+		// The appended NUL makes the result 0 for an empty string.
 		first, _ := utf8.DecodeRuneInString(a[0].S + "\x00")
 		return types.OfInt(int64(first)), nil
 	})
@@ -102,6 +109,7 @@ func (r registry) defineText() {
 func (r registry) definePatterns() {
 	r.def("strpos position", "text text > int4", func(_ *Context, a []value) (value, failure) {
 		i := strings.Index(a[0].S, a[1].S)
+		// The added space makes positions start at 1, and gives 0 if there is no match.
 		return types.OfInt(int64(utf8.RuneCountInString((" " + a[0].S)[:i+1]))), nil
 	})
 	r.def("starts_with", "text text > bool", func(_ *Context, a []value) (value, failure) {
@@ -123,6 +131,7 @@ func (r registry) definePatterns() {
 		}
 		return types.OfArray(types.Text, list), nil
 	})
+	// ~~ is LIKE and ~~* is ILIKE. The overload for bpchar, which is char(n), keeps the padding.
 	for _, signature := range []string{"text text > bool", "bpchar text > bool"} {
 		r.def("~~", signature, func(_ *Context, a []value) (value, failure) {
 			return types.OfBool(like(a[0].S, a[1].S)), nil
@@ -141,6 +150,7 @@ func (r registry) definePatterns() {
 	r.def("regexp_replace", "text text text [text] > text", regexpReplace)
 }
 
+// optional returns the string argument i, or otherwise if the call omits it.
 func optional(a []value, i int, otherwise string) string {
 	if i < len(a) {
 		return a[i].S
@@ -222,6 +232,7 @@ func format(c *Context, a []value) (value, failure) {
 
 func substring(_ *Context, a []value) (value, failure) {
 	runes := []rune(a[0].S)
+	// Clamping to 1<<40, far beyond any string, keeps the sum below from overflowing.
 	n, from := int64(len(runes)), max(min(a[1].N, 1<<40), -1<<40)-1
 	to := n
 	if len(a) > 2 {
@@ -286,6 +297,7 @@ func encode(_ *Context, a []value) (value, failure) {
 		return text(hex.EncodeToString([]byte(a[0].S)))
 	case "base64":
 		var lines []string
+		// 57 bytes encode to a line of 76 characters, as in PostgreSQL.
 		for chunk := range slices.Chunk([]byte(a[0].S), 57) {
 			lines = append(lines, base64.StdEncoding.EncodeToString(chunk))
 		}
@@ -321,6 +333,8 @@ func likeEscape(_ *Context, a []value) (value, failure) {
 	}
 }
 
+// compile compiles a regular expression with PostgreSQL's defaults: a dot matches a newline, and
+// the longest match wins.
 func compile(pattern string, ignoreCase bool) (*regexp.Regexp, failure) {
 	flags := "(?s)"
 	if ignoreCase {
@@ -340,6 +354,7 @@ func regexpReplace(_ *Context, a []value) (value, failure) {
 	if err != nil {
 		return value{}, err
 	}
+	// Translate the replacement's \1 and \& to the ${1} and ${0} of package regexp.
 	pairs := []string{"$", "$$", `\\`, `\`, `\&`, "${0}"}
 	for _, digit := range strings.Split("123456789", "") {
 		pairs = append(pairs, `\`+digit, "${"+digit+"}")

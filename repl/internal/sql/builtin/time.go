@@ -11,6 +11,10 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// This file has the date and time functions. r.def takes names, a signature "arguments > result"
+// with optional arguments in brackets, and a body that gets the arguments as a. A value's field N
+// counts days for a date, and microseconds for the other types.
+
 func scaleInterval(v value, by float64) (value, failure) {
 	months, days, micros := v.Interval()
 	if by == 1 || by == -1 {
@@ -27,11 +31,13 @@ func add(c *Context, v, by value) (value, failure) {
 	}
 	m1, d1, n1 := v.Interval()
 	m2, d2, n2 := by.Interval()
+	// MakeInterval only checks the range here: its floats would lose microseconds.
 	_, err := types.MakeInterval(float64(m1+m2), float64(d1+d2), float64(n1+n2))
 	return types.OfInterval(m1+m2, d1+d2, n1+n2), err
 }
 
-func infinite(a []value) failure {
+// errIfInfinite returns an error if an argument is infinite, or else nil.
+func errIfInfinite(a []value) failure {
 	for _, v := range a {
 		if !v.IsFinite() {
 			return sqlerr.New(sqlerr.DatetimeOverflow,
@@ -56,12 +62,13 @@ func (r registry) defineTimeOperators() {
 		if t != "interval" {
 			r.def("-", t+" "+t+" > interval", func(_ *Context, a []value) (value, failure) {
 				n := a[0].N - a[1].N
-				return types.OfInterval(0, int32(n/types.Day), n%types.Day), infinite(a)
+				return types.OfInterval(0, int32(n/types.Day), n%types.Day), errIfInfinite(a)
 			})
 		}
 	}
 	addDays := func(date value, n int64) (value, failure) {
 		if date.IsFinite() {
+			// Clamping prevents an overflow. CheckYear still rejects the result.
 			date.N += min(max(n, -1<<40), 1<<40)
 		}
 		return types.CheckYear(date)
@@ -76,10 +83,10 @@ func (r registry) defineTimeOperators() {
 		return addDays(a[0], -a[1].N)
 	})
 	r.def("-", "date date > int4", func(_ *Context, a []value) (value, failure) {
-		return types.OfInt(a[0].N - a[1].N), infinite(a)
+		return types.OfInt(a[0].N - a[1].N), errIfInfinite(a)
 	})
 	r.def("+", "date time > timestamp", func(_ *Context, a []value) (value, failure) {
-		return value{Type: types.Timestamp, N: a[0].N*types.Day + a[1].N}, infinite(a)
+		return value{Type: types.Timestamp, N: a[0].N*types.Day + a[1].N}, errIfInfinite(a)
 	})
 	r.def("-", "interval > interval", func(_ *Context, a []value) (value, failure) {
 		return scaleInterval(a[0], -1)
@@ -116,6 +123,7 @@ func divideInterval(v value, by float64) (value, failure) {
 	return types.MakeInterval(float64(months)/by, float64(days)/by, float64(micros)/by)
 }
 
+// now returns the start of the transaction, as a value of the given kind.
 func (c *Context) now(kind types.Kind) (value, failure) {
 	return types.Cast(value{Type: types.TimestampTZ, N: c.TxnStart}, types.Of(kind), true, c.Zone)
 }
@@ -131,6 +139,7 @@ func (r registry) defineTime() {
 			if len(a) == 0 {
 				return v, nil
 			}
+			// The argument is the number of fractional digits, and Len is that number plus 1.
 			return types.Cast(v, types.Type{Kind: kind, Len: int32(min(max(a[0].N, 0), 6)) + 1},
 				true, c.Zone)
 		})
@@ -147,7 +156,7 @@ func (r registry) defineTime() {
 		})
 	}
 	for _, t := range []string{"timestamptz", "timestamp"} {
-		r.def("date_trunc", "text "+t+" > "+t, truncate)
+		r.def("date_trunc", "text "+t+" > "+t, dateTrunc)
 		r.def("age", t+" ["+t+"] > interval", age)
 		r.def("to_char", t+" text > text", toChar)
 		r.def("date", t+" > date", func(c *Context, a []value) (value, failure) {
@@ -171,6 +180,7 @@ func (r registry) defineTime() {
 
 func atTimeZone(_ *Context, a []value) (value, failure) {
 	zone, to := types.ZoneNamed(a[0].S), types.Timestamp
+	// Offsets are rejected: PostgreSQL reads them here with POSIX's reversed sign.
 	if zone == nil || a[0].S[0] == '+' || a[0].S[0] == '-' {
 		return value{}, sqlerr.New(sqlerr.InvalidParameter, "the time zone %.40q is not known",
 			a[0].S)
@@ -197,6 +207,7 @@ func extract(c *Context, a []value) (value, failure) {
 		months, days, _ := v.Interval()
 		fields = map[string]int{"year": int(months / 12), "month": int(months % 12),
 			"day": int(days)}
+		// Span counts a year as 360 days, but the epoch of an interval counts 365.25.
 		sinceEpoch = v.Span() + int64(months/12)*(5*types.Day+6*types.Hour)
 	default:
 		isoYear, week := t.ISOWeek()
@@ -216,7 +227,7 @@ func extract(c *Context, a []value) (value, failure) {
 	unit := unitOf(a[0])
 	switch n, known := fields[unit]; {
 	case !v.IsFinite():
-		return value{}, infinite(a)
+		return value{}, errIfInfinite(a)
 	case known:
 		return types.OfDecimal(apd.New(int64(n), 0))
 	case unit == "epoch" && v.Type == types.Date:
@@ -231,7 +242,9 @@ func extract(c *Context, a []value) (value, failure) {
 	return unknownUnit(a[0])
 }
 
-func truncate(c *Context, a []value) (value, failure) {
+// dateTrunc implements date_trunc. It keeps the fields of a timestamp from the year down to the
+// given unit, and resets the smaller ones.
+func dateTrunc(c *Context, a []value) (value, failure) {
 	t := a[1].AsTime(c.Zone)
 	f := [7]int{t.Year(), int(t.Month()), t.Day(), t.Hour(), t.Minute(), t.Second(),
 		t.Nanosecond() / 1e6 * 1e6}
@@ -249,6 +262,7 @@ func truncate(c *Context, a []value) (value, failure) {
 	case unit == "quarter":
 		f[1] -= (f[1] - 1) % 3
 	case unit == "week":
+		// A week starts on Monday.
 		f[2] -= (int(t.Weekday()) + 6) % 7
 	}
 	copy(f[keep:], []int{0, 1, 1, 0, 0, 0, 0}[keep:])
@@ -274,11 +288,12 @@ func age(c *Context, a []value) (value, failure) {
 		days, micros = days-1, micros+types.Day
 	}
 	if days < 0 {
+		// Borrow the length of early's month: day 0 of the next month is its last day.
 		months, days = months-1, days+time.Date(early.Year(), early.Month()+1, 0, 0, 0, 0, 0,
 			time.UTC).Day()
 	}
 	v, _ := scaleInterval(types.OfInterval(int32(months), int32(days), micros), sign)
-	return v, infinite(a)
+	return v, errIfInfinite(a)
 }
 
 // dateFields maps the patterns of to_char to layouts of package time. Longer ones come first.
@@ -293,6 +308,8 @@ func toChar(c *Context, a []value) (value, failure) {
 	var b strings.Builder
 	t, quoted := a[0].AsTime(c.Zone), false
 	for s := a[1].S; s != ""; {
+		// n bytes of the format produce part. n stays 1 unless a pattern matches. The prefix FM
+		// suppresses padding.
 		n, part := 1, s[:1]
 		rest, trim := strings.CutPrefix(s, "FM")
 		for _, f := range dateFields {
@@ -309,13 +326,14 @@ func toChar(c *Context, a []value) (value, failure) {
 		b.WriteString(part)
 		s = s[n:]
 	}
-	if err := infinite(a); err != nil {
+	if err := errIfInfinite(a); err != nil {
 		return value{}, err
 	}
 	return text(b.String())
 }
 
-// dateField formats one field. The case of pattern selects that of a name.
+// dateField formats one field. The name of a month or day follows the case of pattern: MON gives
+// JAN, and Mon gives Jan.
 func dateField(t time.Time, pattern, layout string, trim bool) string {
 	s := strings.TrimPrefix(t.Format(layout), ".")
 	if pattern == strings.ToUpper(pattern) {

@@ -6,15 +6,19 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
-// function parses a word that a parenthesis follows.
+// This file parses function calls and type names. Keywords inside a call are translated to plain
+// arguments, so position(a IN b) becomes the call position(b, a).
+
+// function parses a word followed by a parenthesis: an aggregate, EXISTS, ARRAY, CAST, ROW or a
+// call.
 func (p *parser) function() *Expr {
-	p.grow()
+	p.countOperator()
 	name := Name{strings.ToLower(p.tok.text), p.tok.pos}
 	for op := Count; op <= Avg; op++ {
 		if p.acceptUnlisted(op.String()) {
 			e := p.node(op, name.Pos, nil)
 			e.Details = new(Details)
-			if p.open(); op != Count || !p.accept("*") {
+			if p.openParen(); op != Count || !p.accept("*") {
 				e.Distinct = p.acceptUnlisted("DISTINCT")
 				e.L = p.expr()
 			}
@@ -31,7 +35,7 @@ func (p *parser) function() *Expr {
 		return e
 	case "cast":
 		p.take("CAST")
-		p.open()
+		p.openParen()
 		e := p.expr()
 		p.require("AS")
 		e = p.cast(e)
@@ -39,7 +43,7 @@ func (p *parser) function() *Expr {
 		return e
 	case "row":
 		p.take("ROW")
-		p.open()
+		p.openParen()
 		e := p.node(RowOf, name.Pos, nil)
 		e.List = p.exprs()
 		p.require(")")
@@ -51,7 +55,7 @@ func (p *parser) function() *Expr {
 // call parses the arguments of a function, with the keywords that some of them take.
 func (p *parser) call(name Name) *Expr {
 	e := p.callOf(name.Is, name.Pos)
-	switch p.open(); {
+	switch p.openParen(); {
 	case p.peekIs(")"):
 	case name.Is == "extract":
 		e.List = []*Expr{p.literal(p.tok.pos, types.OfText(strings.ToLower(p.tok.text)))}
@@ -81,6 +85,8 @@ func (p *parser) call(name Name) *Expr {
 	return p.endCall(e)
 }
 
+// trim parses the arguments of trim([side] [characters FROM] s), and makes e a call of ltrim, rtrim
+// or btrim with s first.
 func (p *parser) trim(e *Expr) {
 	side := p.acceptAny("LEADING", "TRAILING", "BOTH")
 	e.Name = map[string]string{"LEADING": "ltrim", "TRAILING": "rtrim", "BOTH": "btrim",
@@ -103,7 +109,7 @@ func (p *parser) endCall(e *Expr) *Expr {
 		p.require(")")
 	}
 	if p.peekIs("OVER") {
-		p.reject("window functions")
+		p.rejectUnsupported("window functions")
 	}
 	return e
 }
@@ -121,6 +127,7 @@ var typeNames = map[string]types.Kind{
 	"uuid": types.UUID, "bytea": types.Bytea, "json": types.JSON, "jsonb": types.JSONB,
 }
 
+// typeName parses a type, with its modifiers and an optional [] for an array.
 func (p *parser) typeName() (t TypeName) {
 	word := strings.ToLower(p.tok.text)
 	kind, known := typeNames[word]
@@ -128,7 +135,7 @@ func (p *parser) typeName() (t TypeName) {
 	case p.tok.class != Word && p.tok.class != QuotedName:
 		p.unexpected()
 	case !known && unsupportedTypes[word]:
-		p.reject("the type " + word)
+		p.rejectUnsupported("the type " + word)
 	case !known:
 		p.failAs("42704", p.tok.pos, "there is no type %.40s: HELP SQL lists the types", p.tok.text)
 	}
@@ -146,7 +153,7 @@ func (p *parser) typeName() (t TypeName) {
 	}
 	if p.acceptPair("WITH", "TIME", "ZONE") {
 		if t.Type.Kind = types.TimestampTZ; kind == types.Time {
-			p.reject("the type timetz")
+			p.rejectUnsupported("the type timetz")
 		}
 	}
 	if p.acceptPair("WITHOUT", "TIME", "ZONE"); p.acceptPair("[", "]") {
@@ -157,11 +164,12 @@ func (p *parser) typeName() (t TypeName) {
 
 // modifiers parses the length, or the precision and scale, of a type.
 func (p *parser) modifiers(t *types.Type) {
-	p.open()
+	p.openParen()
 	at, n := p.tok.pos, p.integer("a length")
 	valid := n >= 1
 	switch k := t.Kind; {
 	case k.IsString():
+		// The cap is PostgreSQL's largest declared length.
 		t.Len = int32(min(n, 10<<20))
 		valid = n >= 0 // 0 is unlimited
 	case k == types.Numeric:
@@ -171,9 +179,11 @@ func (p *parser) modifiers(t *types.Type) {
 		}
 		t.Len, t.Scale, valid = int32(n), int32(scale), valid && n <= 1000 && 0 <= scale &&
 			scale <= n
+	// In float(n), n counts bits of mantissa, and a real has 24.
 	case k == types.Real && n <= 24:
 		t.Kind = types.Float4
 	case types.Time <= k && k <= types.TimestampTZ:
+		// Len is the number of fractional digits plus 1, because 0 means that none was given.
 		t.Len, valid = int32(min(n, 6))+1, n >= 0
 	}
 	if !valid {

@@ -10,6 +10,11 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// This file has the parser's operations on tokens. A peek method tests the next token, an accept
+// method consumes it if it matches, and require fails if it does not. Each consumed token is
+// appended to the canonical text: the statement on one line, with upper-case keywords and uniform
+// spacing.
+
 // Error is a syntax error. It has either a Message, or the token found and the alternatives wanted.
 type Error struct {
 	Pos     Pos
@@ -34,31 +39,33 @@ type parser struct {
 	lexer
 	st       *Statement // the outermost statement
 	depth    int        // the nesting of queries
-	isStored bool       // the text is a table's descriptor
+	isStored bool       // the text is a table's stored schema
 	err      *Error
 	text     []byte
 	noSpace  bool   // no space precedes the next token in the canonical text
 	free     []Expr // preallocated nodes
 	size     int    // the operators and parentheses in the current expression
 
-	// record wanted; only errors and completion need it, so it is set in a second pass
+	// trackWanted turns on the recording of wanted, which only errors and completion need.
 	trackWanted bool
 	wanted      []string // what would have been valid at tok
 }
 
-// take consumes the token, and appends as to the canonical text.
-func (p *parser) take(as string) {
-	if !p.noSpace && (len(as) != 1 || strings.IndexByte(",).[]", as[0]) < 0) && as != "::" {
+// take consumes the next token, and appends the given spelling of it to the canonical text.
+func (p *parser) take(spelling string) {
+	if !p.noSpace && (len(spelling) != 1 || strings.IndexByte(",).[]", spelling[0]) < 0) &&
+		spelling != "::" {
 		p.text = append(p.text, ' ')
 	}
-	p.text, p.noSpace, p.wanted = append(p.text, as...), false, p.wanted[:0]
-	switch as {
+	p.text, p.noSpace, p.wanted = append(p.text, spelling...), false, p.wanted[:0]
+	switch spelling {
 	case "(", ".", "[", "::":
 		p.noSpace = true
 	}
 	p.next()
 }
 
+// want records alternatives that are valid at the next token, for errors and completion.
 func (p *parser) want(what ...string) {
 	for i := 0; p.trackWanted && i < len(what); i++ {
 		if !slices.Contains(p.wanted, what[i]) {
@@ -152,7 +159,7 @@ func (p *parser) unexpected() {
 		e.Found = types.OfText(e.Found).Literal()
 	case Word, Sign:
 		if feature := unsupported[strings.ToUpper(p.tok.text)]; feature != "" {
-			p.reject(feature)
+			p.rejectUnsupported(feature)
 			return
 		} else if p.tok.text == "==" {
 			e.Message = "SQL compares with a single ="
@@ -163,6 +170,8 @@ func (p *parser) unexpected() {
 
 func (p *parser) fail(at Pos, format string, args ...any) { p.failAs("", at, format, args...) }
 
+// failAs records the first error, with a SQLSTATE ("" for a syntax error). It also empties the
+// lexer, so that the callers see the end of input and return without checking for an error.
 func (p *parser) failAs(state string, at Pos, format string, args ...any) {
 	if p.err == nil {
 		p.err, p.lexer = &Error{Pos: at, Message: fmt.Sprintf(format, args...),
@@ -170,8 +179,8 @@ func (p *parser) failAs(state string, at Pos, format string, args ...any) {
 	}
 }
 
-// reject fails because the next token starts a feature that is not implemented.
-func (p *parser) reject(feature string) {
+// rejectUnsupported fails because the next token starts a feature that is not implemented.
+func (p *parser) rejectUnsupported(feature string) {
 	p.failAs(sqlerr.FeatureNotSupported, p.tok.pos, "conclave does not support %s", feature)
 }
 
@@ -188,8 +197,8 @@ func (p *parser) acceptAny(words ...string) string {
 	return ""
 }
 
-// following returns the token after the next one.
-func (p *parser) following() token {
+// peekSecond returns the token after the next one.
+func (p *parser) peekSecond() token {
 	ahead := p.lexer
 	ahead.next()
 	return ahead.tok
@@ -197,7 +206,7 @@ func (p *parser) following() token {
 
 // peekPair reports whether the next two tokens are the given keywords or punctuation.
 func (p *parser) peekPair(first, second string) bool {
-	return p.peekIs(first) && p.following().is(second)
+	return p.peekIs(first) && p.peekSecond().is(second)
 }
 
 // acceptPair is accept for a first word that is a keyword only if the second follows.
@@ -214,8 +223,8 @@ func (t token) is(word string) bool {
 	return (t.class == Word || t.class == Sign) && isKeyword(t.text, word)
 }
 
-// open consumes a parenthesis that directly follows a name.
-func (p *parser) open() {
+// openParen consumes a parenthesis that directly follows a name.
+func (p *parser) openParen() {
 	p.noSpace = true
 	p.require("(")
 }
@@ -264,8 +273,9 @@ func QuoteName(name string) string {
 	return `"` + strings.ReplaceAll(name, `"`, `""`) + `"`
 }
 
-// isReserved reports whether a lower-case word must be quoted to be an identifier. Stored
-// descriptors depend on this list, so any other keyword is one only in its position.
+// isReserved reports whether a lower-case word must be quoted to be an identifier. Schemas are
+// stored as SQL text in which only these words are quoted, so the list must not grow. Any other
+// keyword is a keyword only where the grammar expects it.
 func isReserved(word string) bool {
 	switch word {
 	case "select", "from", "where", "group", "order", "limit", "for", "as", "and", "or", "not",

@@ -7,6 +7,10 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// This file parses the statements that work on whole tables. p.isStored is set for a descriptor:
+// the SQL text in which a table's schema is stored. Only a descriptor can use EPOCH and REFERENCED
+// BY.
+
 // definition parses a statement that works on whole tables, and reports whether one was next.
 func (p *parser) definition(st *Statement) bool {
 	if p.peekIs("SELECT") || p.peekIs("UPDATE") {
@@ -20,11 +24,12 @@ func (p *parser) definition(st *Statement) bool {
 	}
 	st.Definition = &Definition{Command: word}
 	if word == "CREATE" || word == "DROP" || word == "ALTER" {
+		// Skip the words before the kind of object, so that the error can name an unsupported one.
 		if !p.acceptPair("OR", "REPLACE") && p.peekPair("CONSTRAINT", "TRIGGER") {
 			p.require("CONSTRAINT")
 		}
 		if feature := unsupportedObjects[strings.ToUpper(p.tok.text)]; feature != "" {
-			p.reject(feature)
+			p.rejectUnsupported(feature)
 		}
 	}
 	switch word {
@@ -43,6 +48,7 @@ func (p *parser) definition(st *Statement) bool {
 	case "LOCK":
 		p.lock(st)
 	default:
+		// VACUUM, ANALYZE and COMMENT have no effect, so their arguments are not checked.
 		for st.Kind = Maintenance; p.tok.class != tEnd; {
 			p.takeAny()
 		}
@@ -50,8 +56,10 @@ func (p *parser) definition(st *Statement) bool {
 	return true
 }
 
+// cascade parses an optional RESTRICT or CASCADE, and reports whether it was CASCADE.
 func (p *parser) cascade() bool { return !p.acceptUnlisted("RESTRICT") && p.accept("CASCADE") }
 
+// names parses a list of tables or indexes. The first also becomes st.Table or st.Index.
 func (p *parser) names(st *Statement, what string) {
 	for more := true; more; more = p.accept(",") {
 		st.Names = append(st.Names, p.tableName(what))
@@ -63,7 +71,8 @@ func (p *parser) names(st *Statement, what string) {
 	}
 }
 
-// lock parses LOCK TABLE. The modes that do not exclude writers set Share.
+// lock parses LOCK TABLE. It sets Share for the modes that do not exclude writers, which are those
+// weaker than the mode SHARE.
 func (p *parser) lock(st *Statement) {
 	st.Kind = LockTable
 	p.acceptUnlisted("TABLE")
@@ -97,7 +106,7 @@ func (p *parser) create(st *Statement) {
 		return
 	}
 	st.Kind, st.Unique = CreateIndex, p.accept("UNIQUE")
-	if p.require("INDEX"); p.peekIs("CONCURRENTLY") && !p.following().is("ON") {
+	if p.require("INDEX"); p.peekIs("CONCURRENTLY") && !p.peekSecond().is("ON") {
 		p.require("CONCURRENTLY")
 	}
 	if !p.peekIs("ON") {
@@ -105,19 +114,20 @@ func (p *parser) create(st *Statement) {
 	}
 	p.require("ON")
 	if st.Table = p.tableName(ATable); p.acceptUnlisted("USING") {
-		p.name(aName) // the access method changes no answer
+		p.name(aName) // the access method is ignored
 	}
 	p.require("(")
 	for more := true; more; more = p.accept(",") {
-		if p.peekIs("(") || p.following().is("(") {
-			p.reject("indexes on expressions")
+		if p.peekIs("(") || p.peekSecond().is("(") {
+			p.rejectUnsupported("indexes on expressions")
 		}
 		st.Columns = append(st.Columns, p.name(AColumn))
+		// ASC, DESC and NULLS are accepted and ignored.
 		p.direction()
 	}
 	p.requireDistinct(st.Columns)
 	if p.require(")"); p.peekIs("WHERE") {
-		p.reject("partial indexes")
+		p.rejectUnsupported("partial indexes")
 	}
 }
 
@@ -133,7 +143,7 @@ func (p *parser) newName() Name {
 // table parses what follows the name in CREATE TABLE.
 func (p *parser) table(st *Statement) {
 	if p.peekIs("AS") || p.peekPair("(", "LIKE") {
-		p.reject("CREATE TABLE AS and LIKE")
+		p.rejectUnsupported("CREATE TABLE AS and LIKE")
 	}
 	var names []Name
 	p.require("(")
@@ -156,11 +166,12 @@ func (p *parser) table(st *Statement) {
 			st.Columns = c.Columns
 		}
 	}
-	if p.acceptPair("WITH", "(") { // storage parameters change no answer
+	if p.acceptPair("WITH", "(") { // storage parameters are ignored
 		for p.err == nil && !p.accept(")") {
 			p.takeAny()
 		}
 	}
+	// MySQL's ENGINE clause is accepted and ignored.
 	if p.acceptPair("ENGINE", "=") {
 		p.takeAny()
 	}
@@ -170,8 +181,8 @@ func (p *parser) table(st *Statement) {
 	}
 }
 
-// constraint parses a constraint, if one is next, and appends it to list. column is set inside a
-// column's definition.
+// constraint parses a constraint, appends it to list, and reports whether it consumed anything.
+// Inside a column's definition, column holds that column's name; for a table constraint it is nil.
 func (p *parser) constraint(list *[]Constraint, column []Name) bool {
 	c := Constraint{Name: Name{Pos: p.tok.pos}, Columns: column}
 	if p.acceptUnlisted("CONSTRAINT") {
@@ -212,7 +223,7 @@ func (p *parser) references(c *Constraint) {
 		c.ParentColumns = p.columnList()
 	}
 	if !p.acceptPair("MATCH", "SIMPLE") && p.peekIs("MATCH") {
-		p.reject("MATCH FULL and MATCH PARTIAL")
+		p.rejectUnsupported("MATCH FULL and MATCH PARTIAL")
 	}
 	for p.accept("ON") {
 		action := &c.OnDelete
@@ -265,7 +276,7 @@ func (p *parser) field(list *[]Constraint) Field {
 				identity = "BY DEFAULT"
 			}
 			if p.require("AS"); p.peekIs("(") {
-				p.reject("generated columns")
+				p.rejectUnsupported("generated columns")
 			}
 			p.require("IDENTITY")
 			f.Sequence = p.sequence(identity)
@@ -279,7 +290,7 @@ func (p *parser) field(list *[]Constraint) Field {
 
 func (p *parser) defaultValue(f *Field) {
 	from := len(p.text)
-	f.Default, p.size = p.binary(levelConcat), 0 // NOT NULL may follow
+	f.Default, p.size = p.binary(levelConcat), 0 // stop before NOT NULL
 	f.DefaultText = strings.TrimSpace(string(p.text[from:]))
 }
 
@@ -301,7 +312,7 @@ func (p *parser) sequence(identity string) *Sequence {
 		case p.isStored && p.acceptUnlisted("EPOCH"):
 			s.Epoch = p.integer("a number")
 		case !p.acceptUnlisted("NO") || p.acceptAny("MINVALUE", "MAXVALUE", "CYCLE") == "":
-			p.reject("options of a sequence other than START and INCREMENT")
+			p.rejectUnsupported("options of a sequence other than START and INCREMENT")
 		}
 	}
 	return s
@@ -339,6 +350,8 @@ func (p *parser) alter(st *Statement) {
 	}
 }
 
+// alterColumn parses ALTER COLUMN. DROP DEFAULT becomes SET DEFAULT without an expression, and DROP
+// NOT NULL becomes SET NOT NULL with NotNull false. The USING of TYPE goes in Field.Default.
 func (p *parser) alterColumn(a *Action) {
 	p.accept("COLUMN")
 	a.Name, a.Field = p.name(AColumn), new(Field)

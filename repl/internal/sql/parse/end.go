@@ -5,15 +5,20 @@ import (
 	"strings"
 )
 
+// A script mixes SQL with conclave's key-value language (GET, PUT, ...). This file finds where a
+// SQL statement begins and ends, without parsing it. It ends at a semicolon, or at the => that
+// introduces its expected result.
+
 // Begins reports whether line starts with a SQL statement. Where the key-value language has the
 // same first word, it is SQL only if the rest cannot be a statement of that language.
 func Begins(line string) bool {
+	// The string has the first characters of all SQL statements; |0x20 makes a letter lower case.
 	if len(line) < len("WITH") || strings.IndexByte("acdeilpstuvw(", line[0]|0x20) < 0 {
 		return false // the fast path for GET and PUT
 	}
 	first, rest := cutWord(line)
 	if strings.HasPrefix(rest, ":") || strings.HasPrefix(rest, "-") && !isComment(rest) {
-		return false // a session name
+		return false // the word names a session, as in "update: GET k"
 	}
 	switch second, after := cutWord(rest); {
 	case isKeyword(first, "SELECT"), isKeyword(first, "UPDATE"):
@@ -54,6 +59,7 @@ func startsWithName(s string) bool {
 	return name != s && (wordLen(name) > 0 || strings.HasPrefix(name, `"`))
 }
 
+// cutWord skips white space, and splits s after its first word.
 func cutWord(s string) (word, rest string) {
 	if s != "" && !wordBytes[s[0]] {
 		s = strings.TrimLeftFunc(s, isSpace)
@@ -71,7 +77,7 @@ func isComment(s string) bool {
 // End finds the end of a statement that may span lines. The zero value is at the start of a
 // statement.
 type End struct {
-	inside  byte   // the open quote, * inside a block comment, or 0
+	inside  byte   // the open quote (', " or $), * inside a block comment, or 0
 	tag     string // the open dollar quote
 	escapes bool   // the open quote is E'
 	depth   int    // the nesting depth of parentheses

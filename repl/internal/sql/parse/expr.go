@@ -8,6 +8,8 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// This file parses expressions by precedence climbing. A level is the precedence of an operator.
+
 // Operator precedence, from lowest to highest, as in PostgreSQL.
 const (
 	levelOr = iota + 1
@@ -28,6 +30,7 @@ const (
 // maxExprSize limits the size of an expression, and so the recursion depth of code that walks it.
 const maxExprSize = 10_000
 
+// expr parses a whole expression. Its size does not count toward that of an enclosing one.
 func (p *parser) expr() *Expr {
 	outer := p.size
 	e := p.binary(levelOr)
@@ -64,14 +67,16 @@ func (p *parser) callOf(name string, at Pos, args ...*Expr) *Expr {
 	return e
 }
 
-func (p *parser) grow() {
+// countOperator counts one operator or parenthesis toward maxExprSize.
+func (p *parser) countOperator() {
 	if p.size++; p.size > maxExprSize {
 		p.failAs(sqlerr.StatementTooComplex, p.tok.pos,
 			"an expression can have at most %d operators and parentheses", maxExprSize)
 	}
 }
 
-// operator returns the next operator and its precedence, which is 0 if there is none.
+// operator returns the next operator and its precedence, which is 0 if there is none. Cast stands
+// for all that postfix parses, and Call for the operators that are implemented as functions.
 func (p *parser) operator() (Op, int) {
 	switch p.tok.class {
 	case Sign:
@@ -129,7 +134,7 @@ func (p *parser) binary(minLevel int) *Expr {
 		if level < minLevel {
 			return e
 		}
-		p.grow()
+		p.countOperator()
 		at, not := p.tok.pos, false
 		switch {
 		case level == levelIs:
@@ -154,6 +159,7 @@ func (p *parser) binary(minLevel int) *Expr {
 	}
 }
 
+// operatorName consumes an operator, which may be written OPERATOR(pg_catalog.op).
 func (p *parser) operatorName() string {
 	wrapped := p.acceptPair("OPERATOR", "(")
 	if wrapped {
@@ -168,7 +174,7 @@ func (p *parser) operatorName() string {
 
 // quantified parses ANY or ALL after the comparison e, if one of them is next.
 func (p *parser) quantified(e *Expr) bool {
-	if p.tok.class != Word || !p.peekAny("ANY", "SOME", "ALL") || !p.following().is("(") {
+	if p.tok.class != Word || !p.peekAny("ANY", "SOME", "ALL") || !p.peekSecond().is("(") {
 		return false
 	}
 	e.Name, e.Op, e.Details = e.Op.String(), Any, new(Details)
@@ -196,6 +202,7 @@ func (p *parser) isTest(left *Expr) (e *Expr, not bool) {
 	case p.acceptPair("DISTINCT", "FROM"):
 		e.Op, e.R = IsDistinct, p.binary(levelCompare)
 	case p.peekAny("TRUE", "FALSE"):
+		// x IS TRUE becomes NOT (x IS DISTINCT FROM TRUE).
 		e.Op, e.R, not = IsDistinct, p.operand(), !not
 	case !p.acceptUnlisted("UNKNOWN"):
 		p.require("NULL")
@@ -221,6 +228,7 @@ func (p *parser) predicate(left *Expr) *Expr {
 		e.Op, e.List = Between, []*Expr{low, p.binary(levelConcat)}
 	default:
 		if e.Op = Like; p.acceptUnlisted("ILIKE") {
+			// This is PostgreSQL's operator for ILIKE.
 			e.Name = "~~*"
 		} else {
 			p.require("LIKE")
@@ -253,7 +261,7 @@ func (p *parser) collation() {
 	p.require("COLLATE")
 	p.acceptPair("pg_catalog", ".")
 	if name := strings.ToLower(p.tok.text); name != "c" && name != "posix" && name != "default" {
-		p.reject("collations other than C")
+		p.rejectUnsupported("collations other than C")
 	}
 	p.takeAny()
 }
@@ -261,6 +269,7 @@ func (p *parser) collation() {
 // cast parses the name of a type, and returns the cast of e to it.
 func (p *parser) cast(e *Expr) *Expr {
 	p.acceptPair("pg_catalog", ".")
+	// A cast to regclass, regtype and the like is a catalog lookup, so it becomes a call.
 	if name := strings.ToLower(p.tok.text); p.tok.class == Word && strings.HasPrefix(name, "reg") {
 		e = p.callOf(name, p.tok.pos, e)
 		p.take(name)
@@ -308,18 +317,19 @@ func (p *parser) keywordOperand() *Expr {
 	case p.acceptUnlisted("TRUE"), p.acceptUnlisted("FALSE"):
 		return p.literal(t.pos, types.OfBool(isKeyword(t.text, "TRUE")))
 	case p.acceptUnlisted("NOT"):
-		p.grow()
+		p.countOperator()
 		return p.node(Not, t.pos, p.binary(levelNot))
 	case p.acceptUnlisted("CASE"):
 		return p.caseExpr(t.pos)
 	case p.peekPair("ARRAY", "["):
 		e := p.node(ArrayOf, t.pos, nil)
 		if p.require("ARRAY", "["); !p.peekIs("]") {
-			p.grow()
+			p.countOperator()
 			e.List = p.exprs()
 		}
 		p.require("]")
 		return e
+	// A word before = is no typed literal. This common case skips the lookup below.
 	case strings.HasPrefix(p.rest, " ="):
 	case p.isTypedLiteral():
 		e := p.cast(nil)
@@ -341,12 +351,12 @@ func (p *parser) isTypedLiteral() bool {
 	if _, known := typeNames[strings.ToLower(p.tok.text)]; !known {
 		return false
 	}
-	t := p.following()
+	t := p.peekSecond()
 	return t.class == String || p.peekIs("TIMESTAMP") && (t.is("WITH") || t.is("WITHOUT"))
 }
 
 func (p *parser) caseExpr(at Pos) *Expr {
-	p.grow()
+	p.countOperator()
 	e := p.node(Case, at, nil)
 	if !p.peekIs("WHEN") {
 		e.L = p.expr()
@@ -373,7 +383,7 @@ func (p *parser) signed() *Expr {
 		e.Details = &Details{Query: p.subquery()}
 		return e
 	case p.acceptUnlisted("("):
-		p.grow()
+		p.countOperator()
 		e := p.binary(levelOr)
 		if p.acceptUnlisted(",") {
 			row := p.node(RowOf, at, nil)
@@ -383,14 +393,14 @@ func (p *parser) signed() *Expr {
 		return e
 	case p.acceptUnlisted("-"):
 		p.noSpace = !p.peekIs("-") // -- would start a comment
-		if p.tok.class == Number && !p.following().is("::") {
+		if p.tok.class == Number && !p.peekSecond().is("::") {
 			return p.number(at, "-")
 		}
-		p.grow()
+		p.countOperator()
 		return p.node(Neg, at, p.binary(levelSign))
 	case p.acceptUnlisted("+"):
 		p.noSpace = true
-		p.grow()
+		p.countOperator()
 		e := p.node(Add, at, p.literal(at, types.OfInt(0)))
 		e.R = p.binary(levelSign)
 		return e
@@ -408,12 +418,12 @@ func (p *parser) reference() *Expr {
 	at := name.Pos
 	for n := 0; n < 2 && p.acceptUnlisted("."); n++ {
 		if n == 1 && table != "public" && table != "pg_catalog" && table != "information_schema" {
-			p.reject("schemas other than public")
+			p.rejectUnsupported("schemas other than public")
 		}
 		switch table = name.Is; {
 		case p.acceptUnlisted("*"):
 			name.Is = ""
-		case p.following().is("("):
+		case p.peekSecond().is("("):
 			return p.function()
 		case p.tok.class == Word: // here even a reserved word is a name
 			name.Is = strings.ToLower(p.tok.text)

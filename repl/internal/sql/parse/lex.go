@@ -11,6 +11,9 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// This file splits a statement into tokens. Where a byte is compared after |0x20, that makes an
+// ASCII letter lower case.
+
 // Class is the type of a token.
 type Class uint8
 
@@ -30,7 +33,7 @@ type token struct {
 	class     Class
 	text      string // without its quotes
 	pos       Pos
-	canonical string // the source of a string literal, if that is already canonical
+	canonical string // a string literal with its quotes, if the canonical text can reuse it
 }
 
 // lexer splits a statement into tokens.
@@ -38,8 +41,8 @@ type lexer struct {
 	rest string
 	at   Pos // the position of rest
 	tok  token
-	// isWire selects PostgreSQL's own lexical rules: # is an operator, and a string can hold
-	// control characters.
+	// isWire is set for text from a PostgreSQL client instead of a script. Then # is an operator,
+	// comments nest, and a string can hold control characters.
 	isWire bool
 }
 
@@ -79,6 +82,7 @@ func (l *lexer) next() {
 	}
 }
 
+// bad makes the token a lexical error, and discards the remaining input.
 func (l *lexer) bad(why string) { l.tok.class, l.tok.text, l.rest = tBad, why, "" }
 
 // skipSpace skips white space and comments.
@@ -159,6 +163,7 @@ func dollarTag(s string) string {
 	return s[:n+1]
 }
 
+// sign lexes an operator or a punctuation mark.
 func (l *lexer) sign() {
 	r, n := utf8.DecodeRuneInString(l.rest)
 	switch l.rest[:min(2, len(l.rest))] {
@@ -269,7 +274,9 @@ func wordLen(s string) (n int) {
 	}))
 }
 
-func isDigit(c byte) bool   { return '0' <= c && c <= '9' }
+func isDigit(c byte) bool { return '0' <= c && c <= '9' }
+
+// isSpace includes the zero-width space and the byte order mark, which pasted text can contain.
 func isSpace(r rune) bool   { return unicode.IsSpace(r) || r == '\u200b' || r == '\ufeff' }
 func isControl(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' }
 

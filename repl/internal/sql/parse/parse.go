@@ -25,7 +25,7 @@ func Parse(src string, at Pos) (*Statement, *Error) {
 	return parser{lexer: lexer{rest: src, at: at}}.run()
 }
 
-// Descriptor parses one statement of a table's descriptor.
+// Descriptor parses one statement of a table's descriptor, the SQL text that stores its schema.
 func Descriptor(src string) (*Statement, *Error) {
 	return parser{lexer: lexer{rest: src}, isStored: true}.run()
 }
@@ -45,6 +45,8 @@ func Postgres(src string) (*Statement, *sqlerr.Error) {
 		phrase.Cut(err.Found, 60)).Advise("Expected %s.", phrase.Or(err.Wanted))
 }
 
+// run parses the statement. Recording the valid alternatives is slow, so it is done only after a
+// failure, by parsing again from the start.
 func (p parser) run() (*Statement, *Error) {
 	start := p
 	if p.parse(); p.err != nil {
@@ -52,6 +54,7 @@ func (p parser) run() (*Statement, *Error) {
 		start.parse()
 		return nil, start.err
 	}
+	// If the source is already canonical, sharing it saves an allocation.
 	if p.st.Text = start.rest; string(p.text) != start.rest {
 		p.st.Text = string(p.text)
 	}
@@ -61,6 +64,7 @@ func (p parser) run() (*Statement, *Error) {
 // Next returns what can follow src, the start of a statement, and the statement's table if src
 // names it.
 func Next(src string) (wanted []string, table string) {
+	// No rule accepts the appended NUL, so the parser fails there and lists what it would accept.
 	p := parser{lexer: lexer{rest: src + " \x00", at: Pos{Line: 1, Col: 1}}, trackWanted: true}
 	if p.parse(); p.err == nil || p.err.Found != "\x00" {
 		return nil, ""
@@ -78,8 +82,8 @@ type Token struct {
 	Offset int
 }
 
-// Tokens splits the text of a PostgreSQL client into tokens. After an error it returns those
-// before.
+// Tokens splits the text of a PostgreSQL client into tokens. On a lexical error it also returns the
+// tokens before the error.
 func Tokens(src string) (tokens []Token, err *sqlerr.Error) {
 	for l := (lexer{rest: src, isWire: true}); ; {
 		l.skipSpace()
@@ -99,6 +103,8 @@ func Split(query string) (statements []string) {
 	l := lexer{rest: query, isWire: true}
 	for l.skipSpace(); l.rest != ""; l.skipSpace() {
 		text := l.rest
+		// The lexer is not needed if there is no semicolon, or only a final one that cannot be
+		// inside a string or a line comment.
 		if n := strings.IndexByte(text, ';'); n < 0 || n == len(text)-1 && n > 0 &&
 			!strings.ContainsAny(text, `'"$`) && !strings.Contains(text, "--") {
 			return append(statements, strings.TrimSuffix(text, ";"))
@@ -129,7 +135,7 @@ func (p *parser) parse() {
 	p.next()
 	if p.st.Explain = p.acceptUnlisted("EXPLAIN"); p.st.Explain &&
 		(p.peekAny("ANALYZE", "VERBOSE") || p.peekIs("(") && !p.startsQuery()) {
-		p.reject("options of EXPLAIN")
+		p.rejectUnsupported("options of EXPLAIN")
 	}
 	if !p.definition(p.st) {
 		p.statement(p.st)
@@ -163,6 +169,7 @@ func (p *parser) statement(st *Statement) {
 	p.query(st)
 }
 
+// target parses the table that UPDATE or DELETE changes, and its alias.
 func (p *parser) target(st *Statement) {
 	st.Table = p.tableName(ATable)
 	st.Alias = p.alias()
@@ -190,12 +197,12 @@ func (p *parser) assignments(items []Item) []Item {
 		if !p.peekIs("(") {
 			name := p.name(AColumn)
 			p.require("=")
-			items = append(items, Item{Name: name, Expr: p.orDefault()})
+			items = append(items, Item{Name: name, Expr: p.exprOrDefault()})
 			continue
 		}
 		names := p.columnList()
 		if p.require("="); p.startsQuery() {
-			p.reject("a subquery that sets several columns")
+			p.rejectUnsupported("a subquery that sets several columns")
 		}
 		p.acceptUnlisted("ROW")
 		for i, e := range p.rows(len(names), false)[0] {
@@ -207,6 +214,7 @@ func (p *parser) assignments(items []Item) []Item {
 		for i := range items {
 			names[i] = items[i].Name
 		}
+		// Assigning a column twice is a syntax error, so clear the SQLSTATE of requireDistinct.
 		if ok := p.err == nil; p.requireDistinct(names) != nil && ok && p.err != nil {
 			p.err.State = ""
 		}
@@ -214,7 +222,8 @@ func (p *parser) assignments(items []Item) []Item {
 	return items
 }
 
-func (p *parser) orDefault() *Expr {
+// exprOrDefault parses an expression, or returns nil for DEFAULT.
+func (p *parser) exprOrDefault() *Expr {
 	if p.acceptUnlisted("DEFAULT") {
 		return nil
 	}
@@ -251,7 +260,7 @@ func (p *parser) rows(width int, several bool) (rows [][]*Expr) {
 		at, row := p.tok.pos, make([]*Expr, 0, width)
 		p.require("(")
 		for more := true; more; more = p.accept(",") {
-			row = append(row, p.orDefault())
+			row = append(row, p.exprOrDefault())
 		}
 		if p.require(")"); width > 0 && len(row) != width {
 			p.fail(at, "each row needs one value for each column: %d, not %d", width, len(row))
@@ -265,7 +274,7 @@ func (p *parser) onConflict() *OnConflict {
 	c := new(OnConflict)
 	if p.peekIs("(") {
 		if c.Columns = p.columnList(); p.peekIs("WHERE") {
-			p.reject("partial indexes")
+			p.rejectUnsupported("partial indexes")
 		}
 	} else if p.accept("ON", "CONSTRAINT") {
 		c.Constraint = p.name(aName)

@@ -7,6 +7,9 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// This file parses queries. st is the query being parsed, which may be nested; p.st is the
+// outermost statement.
+
 // Limits on the shape of a query, and so on the recursion depth of code that walks it.
 const (
 	maxQueryDepth = 100
@@ -53,6 +56,7 @@ func (p *parser) startsQuery() bool {
 	return first.is("SELECT") || first.is("TABLE")
 }
 
+// fullQuery parses a query with its optional WITH.
 func (p *parser) fullQuery(st *Statement) {
 	p.with(st)
 	p.query(st)
@@ -71,7 +75,7 @@ func (p *parser) with(st *Statement) {
 		}
 		p.require("(")
 		if c.Query = p.nested((*parser).statement); c.Query.Writes() && st != p.st {
-			p.reject("a WITH that writes below the top level")
+			p.rejectUnsupported("a WITH that writes below the top level")
 		}
 		p.require(")")
 		st.With = append(st.With, c)
@@ -96,6 +100,7 @@ func (p *parser) query(st *Statement) {
 	}
 }
 
+// intersection parses a chain of INTERSECT, which binds more tightly than UNION and EXCEPT.
 func (p *parser) intersection(st *Statement) {
 	p.simpleQuery(st)
 	for n := 0; p.peekIs("INTERSECT"); n++ {
@@ -103,7 +108,8 @@ func (p *parser) intersection(st *Statement) {
 	}
 }
 
-// setOp makes st the left operand of the nth set operation in a row.
+// setOp parses a set operator and its right operand. The query in st becomes the left operand, and
+// st becomes the operation. n is the number of operations already in this chain.
 func (p *parser) setOp(st *Statement, n int, operand func(*parser, *Statement)) {
 	if n == maxSetOps {
 		p.failAs(sqlerr.StatementTooComplex, p.tok.pos,
@@ -119,6 +125,7 @@ func (p *parser) setOp(st *Statement, n int, operand func(*parser, *Statement)) 
 	set.Right = p.nested(operand)
 }
 
+// simpleQuery parses an operand of a set operation.
 func (p *parser) simpleQuery(st *Statement) {
 	switch {
 	case p.accept("SELECT"):
@@ -126,6 +133,7 @@ func (p *parser) simpleQuery(st *Statement) {
 	case p.acceptUnlisted("VALUES"):
 		st.Rows = p.rows(0, true)
 	case p.acceptUnlisted("TABLE"):
+		// TABLE t means SELECT * FROM t, and the zero Item is *.
 		st.Items, st.From = []Item{{}}, []*Source{{Table: p.tableName(ATable)}}
 	case p.peekIs("("):
 		st.Set = &SetOp{Left: p.subquery()}
@@ -141,7 +149,8 @@ func (p *parser) selectClauses(st *Statement) {
 			p.require(")")
 		}
 	} else if p.peekIs("ALL") {
-		if t := p.following(); t.class != Sign && t.class != tEnd &&
+		// ALL is not reserved: before an operator or the end of the item, it names a column.
+		if t := p.peekSecond(); t.class != Sign && t.class != tEnd &&
 			!endsItem(strings.ToLower(t.text)) {
 			p.require("ALL")
 		}
@@ -150,7 +159,7 @@ func (p *parser) selectClauses(st *Statement) {
 		st.Items = p.items(st.Items)
 	}
 	if p.peekIs("INTO") {
-		p.reject("SELECT INTO")
+		p.rejectUnsupported("SELECT INTO")
 	}
 	if p.accept("FROM") {
 		p.from(st)
@@ -159,7 +168,7 @@ func (p *parser) selectClauses(st *Statement) {
 	}
 	if st.Where = p.where(); p.accept("GROUP", "BY") {
 		if p.peekPair("ROLLUP", "(") || p.peekPair("CUBE", "(") || p.peekPair("GROUPING", "SETS") {
-			p.reject("grouping sets")
+			p.rejectUnsupported("grouping sets")
 		}
 		st.GroupBy = p.exprs()
 		for _, e := range st.GroupBy {
@@ -190,11 +199,12 @@ func (p *parser) items(items []Item) []Item {
 func (p *parser) item() Item {
 	from, at := len(p.text), p.tok.pos
 	e := p.expr()
+	// A column without a name is t.*, with t in e.Name.
 	if e.IsColumn() && e.Value.S == "" {
 		return Item{Name: Name{e.Name, at}}
 	}
 	to := len(p.text)
-	if p.peekIs("AS") && p.following().class == Word { // here even a reserved word is a name
+	if p.peekIs("AS") && p.peekSecond().class == Word { // here even a reserved word is a name
 		p.require("AS")
 		name := Name{strings.ToLower(p.tok.text), p.tok.pos}
 		p.take(QuoteName(name.Is))
@@ -229,11 +239,12 @@ func (p *parser) alias() Name {
 // isMisspelledClause reports whether the next word cannot be an alias, because another name follows
 // it, as in SELECT a FORM t.
 func (p *parser) isMisspelledClause() bool {
-	t := p.following()
+	t := p.peekSecond()
 	return t.class == Word && !endsItem(strings.ToLower(t.text))
 }
 
-// endsItem reports whether a lower-case word is an alias only after AS.
+// endsItem reports whether a lower-case word can start the next clause, and so is not taken as an
+// alias unless AS precedes it.
 func endsItem(word string) bool {
 	switch word {
 	case "join", "inner", "left", "right", "full", "cross", "natural", "using", "union", "except",
@@ -249,7 +260,7 @@ func (p *parser) where() *Expr {
 		return nil
 	}
 	if p.peekPair("CURRENT", "OF") {
-		p.reject("cursors")
+		p.rejectUnsupported("cursors")
 	}
 	return p.expr()
 }
@@ -263,6 +274,7 @@ func (p *parser) orderList() (order []Order) {
 	return order
 }
 
+// direction parses ASC or DESC, and NULLS FIRST or LAST. By default NULL is the largest value.
 func (p *parser) direction() (desc, nullsFirst bool) {
 	if desc = !p.accept("ASC") && p.accept("DESC"); !p.acceptUnlisted("NULLS") {
 		return desc, desc
@@ -292,7 +304,7 @@ func (p *parser) limit(st *Statement) {
 				st.LimitBy = p.expr()
 			}
 			if p.acceptAny("ROW", "ROWS"); p.peekIs("WITH") {
-				p.reject("FETCH WITH TIES")
+				p.rejectUnsupported("FETCH WITH TIES")
 			}
 			p.require("ONLY")
 		default:
@@ -304,6 +316,7 @@ func (p *parser) limit(st *Statement) {
 	}
 }
 
+// locking parses what follows the FOR of a locking clause.
 func (p *parser) locking(st *Statement) {
 	st.For, p.st.HasLocks = true, true
 	switch {
@@ -322,7 +335,7 @@ func (p *parser) locking(st *Statement) {
 	st.NoWait = p.accept("NOWAIT")
 	st.Skip = !st.NoWait && p.accept("SKIP", "LOCKED")
 	if p.st.SkipsLocked = p.st.SkipsLocked || st.Skip; p.peekIs("FOR") {
-		p.reject("several locking clauses in one query")
+		p.rejectUnsupported("several locking clauses in one query")
 	}
 }
 
@@ -331,6 +344,7 @@ func (p *parser) from(st *Statement) {
 	for more := true; more; more = p.accept(",") {
 		st.From = append(st.From, p.joins(&count))
 	}
+	// The Table of a SELECT is the leftmost one of its joins.
 	for first := st.From[0]; st.Kind == Select && first != nil; first = first.Left {
 		st.Table = first.Table
 	}
@@ -368,7 +382,7 @@ func (p *parser) source(count *int) *Source {
 		return s
 	}
 	if p.peekIs("LATERAL") {
-		t := p.following()
+		t := p.peekSecond()
 		s.Lateral = (t.is("(") || t.class == Word && !endsItem(strings.ToLower(t.text))) &&
 			p.accept("LATERAL")
 	}
@@ -420,7 +434,7 @@ func (p *parser) qualifiedName(what string) (schema string, name Name) {
 		schema = ""
 	case "pg_catalog", "information_schema":
 	default:
-		p.reject("schemas other than public")
+		p.rejectUnsupported("schemas other than public")
 	}
 	p.require(".")
 	return schema, p.name(what)
@@ -429,14 +443,14 @@ func (p *parser) qualifiedName(what string) (schema string, name Name) {
 // tableName parses the name of a table or index in the schema public.
 func (p *parser) tableName(what string) Name {
 	if p.peekIs("ONLY") {
-		if t := p.following(); t.class == QuotedName || t.class == Word &&
+		if t := p.peekSecond(); t.class == QuotedName || t.class == Word &&
 			!endsItem(strings.ToLower(t.text)) && !t.is("VALUES") {
 			p.require("ONLY")
 		}
 	}
 	schema, name := p.qualifiedName(what)
 	if schema != "" {
-		p.reject("changes to " + schema)
+		p.rejectUnsupported("changes to " + schema)
 	}
 	return name
 }

@@ -7,10 +7,12 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// This file defines the syntax tree. The target of a statement is the table that it changes.
+
 // Pos is a position in a script.
 type Pos = sqlerr.Pos
 
-// Name is an identifier and its position. An unquoted identifier is converted to lower case.
+// Name is an identifier and its position. Is holds the text, in lower case unless it was quoted.
 type Name struct {
 	Is  string
 	Pos Pos
@@ -72,7 +74,7 @@ type Statement struct {
 	LockOf      []Name // FOR UPDATE OF
 	LocksNoKey  bool   // FOR NO KEY UPDATE, or with Share, FOR KEY SHARE
 
-	*Definition // set from CreateTable on
+	*Definition // set for CreateTable and the later Kinds
 }
 
 // Writes reports whether the statement inserts, updates or deletes rows.
@@ -121,7 +123,8 @@ type OnConflict struct {
 	Where      *Expr
 }
 
-// Locking is FOR UPDATE|SHARE [NOWAIT | SKIP LOCKED].
+// Locking is FOR UPDATE|SHARE [NOWAIT | SKIP LOCKED]. For reports whether the clause is present.
+// LOCK TABLE also uses Share and NoWait.
 type Locking struct{ For, Share, NoWait, Skip bool }
 
 // Item is a named expression. A nil Expr is the * of SELECT or the DEFAULT of UPDATE.
@@ -138,7 +141,7 @@ type Order struct {
 	NullsFirst bool
 }
 
-// Definition holds the clauses of CREATE and DROP.
+// Definition holds the clauses of the statements that work on whole tables.
 type Definition struct {
 	If       bool // IF EXISTS, IF NOT EXISTS
 	Fields   []Field
@@ -164,13 +167,14 @@ type Constraint struct {
 
 	Parent             Name
 	ParentColumns      []Name
-	OnDelete, OnUpdate string // "" for NO ACTION, RESTRICT, CASCADE, SET NULL or SET DEFAULT
+	OnDelete, OnUpdate string // RESTRICT, CASCADE, SET NULL, SET DEFAULT, or "" for NO ACTION
 }
 
 // Action is one action of ALTER TABLE.
 type Action struct {
 	// Kind is ADD (with a Field or only Constraints), DROP COLUMN, DROP CONSTRAINT, SET DEFAULT,
-	// SET NOT NULL, TYPE, SPLIT, or in a descriptor REFERENCED BY.
+	// SET NOT NULL, TYPE or SPLIT. A stored schema also has REFERENCED BY, which names a table that
+	// has a foreign key to this one.
 	Kind        string
 	Name        Name
 	If, Cascade bool
@@ -202,7 +206,7 @@ func (t TypeName) In(postgres bool) types.Type {
 type Sequence struct {
 	Identity    string // ALWAYS, BY DEFAULT, or "" for SERIAL
 	Start, Step int64
-	Epoch       int64 // tells the counters of a restarted sequence apart
+	Epoch       int64 // counts restarts; each epoch keeps its counter under a new key
 }
 
 // Field is a column as CREATE TABLE declares it.
@@ -251,7 +255,7 @@ const (
 	Avg
 	Call       // Name(List): a function, or an operator that is not listed above
 	Param      // $n, with n in Value.N
-	Cast       // L as the type To; Name is the type's name
+	Cast       // L as the type To
 	Case       // CASE [L] WHEN List[0] THEN List[1] ... [ELSE R]
 	Subquery   // (Query), or with the Name "array", ARRAY(Query)
 	Exists     // EXISTS (Query)
@@ -278,7 +282,7 @@ type Expr struct {
 	Value    types.Value // a literal's value; for a column, S is the name
 	L, R     *Expr
 	List     []*Expr // IN: the values; BETWEEN: the two bounds
-	Name     string  // for a column, the table before it
+	Name     string  // a column's table qualifier; for other operators, see Op
 	*Details         // set for Cast, subqueries and calls
 }
 

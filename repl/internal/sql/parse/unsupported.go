@@ -27,6 +27,7 @@ var unsupported = map[string]string{
 	"PREPARE": "PREPARE ... AS in scripts: a client of conclave serve can use it",
 }
 
+// unsupportedTypes holds PostgreSQL types that fail as unsupported instead of as unknown.
 var unsupportedTypes = map[string]bool{
 	"money": true, "timetz": true, "xml": true, "inet": true, "cidr": true, "bit": true,
 	"point": true, "tsvector": true, "daterange": true, "tsrange": true, "tstzrange": true,

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// The SQLSTATEs, named as in appendix A of PostgreSQL's manual.
+// The SQLSTATEs. The names follow those in appendix A of PostgreSQL's manual, some shortened.
 const (
 	FeatureNotSupported   = "0A000"
 	CardinalityViolation  = "21000"
@@ -65,7 +65,7 @@ const (
 	SequenceLimitExceeded = "2200H"
 )
 
-// codes maps SQLSTATEs to conclave's error codes. Any other SQLSTATE is TYPE.
+// codes maps SQLSTATEs to conclave's error codes. Any other SQLSTATE gets the code TYPE.
 var codes = map[string]string{
 	FeatureNotSupported: "UNSUPPORTED", NotNullViolation: "NOT_NULL", UniqueViolation: "UNIQUE",
 	ForeignKeyViolation: "FOREIGN_KEY", DependentObjects: "FOREIGN_KEY",

@@ -15,7 +15,12 @@ import (
 	"conclave/repl/phrase"
 )
 
-// Coercion is a context in which a value changes its type. Each allows the casts of those before.
+// This file converts values between types. The kind Null is the unknown type of a quoted literal.
+// Kind.Class gives the kind that represents a type's values: Int for all integer types, for
+// example.
+
+// Coercion is a context in which a value changes its type. Each context also allows the casts of
+// the earlier ones. Never marks a cast that none allows.
 type Coercion uint8
 
 // The contexts.
@@ -26,7 +31,8 @@ const (
 	Never
 )
 
-// ranks orders the kinds of each category. A kind is cast implicitly to those of a higher rank.
+// ranks orders the kinds of each category. The tens digit is the category: numbers, strings or
+// timestamps. A kind is cast implicitly to those of a higher rank in its category.
 var ranks = [Void + 1]int{
 	Int2: 11, Int4: 12, Int: 13, OID: 14, Numeric: 15, Float4: 16, Real: 17,
 	Char: 21, Varchar: 22, Name: 23, Text: 24, Date: 31, Timestamp: 32, TimestampTZ: 33,
@@ -125,6 +131,8 @@ func Cast(v Value, to Type, explicit bool, zone *time.Location) (Value, *sqlerr.
 	return v, nil
 }
 
+// fitString applies the length of varchar(n) or char(n). Excess spaces are always dropped, other
+// excess characters only with truncate. A char(n) is padded with spaces.
 func fitString(s string, t Type, truncate bool) (Value, *sqlerr.Error) {
 	if limit := int(t.Len); limit > 0 && (len(s) > limit || t.Kind == Char) {
 		if n := utf8.RuneCountInString(s); n > limit {
@@ -167,6 +175,7 @@ func castNumeric(v Value, to Type) (_ Value, err *sqlerr.Error) {
 	case Int:
 		v = Value{Type: Numeric, S: v.String()}
 	case Real:
+		// A float64 has 15 reliable decimal digits, and a float32 has 6.
 		v, err = parseNumeric(strconv.FormatFloat(v.Float(), 'g', 15, 64))
 	case Float4:
 		v, err = parseNumeric(strconv.FormatFloat(v.Float(), 'g', 6, 64))
@@ -246,6 +255,7 @@ func Parse(text string, t Type, zone *time.Location) (Value, *sqlerr.Error) {
 	return parseTime(s, t, zone)
 }
 
+// parseBool accepts any prefix of the names below, except "o", which could be on or off.
 func parseBool(s string) (Value, *sqlerr.Error) {
 	word := strings.ToLower(s)
 	for i, name := range [...]string{"false", "true", "no", "yes", "0", "1", "off", "on"} {

@@ -12,6 +12,9 @@ import (
 	"conclave/repl/internal/sql/sqlerr"
 )
 
+// This file has arrays and JSON. A Value keeps either as PostgreSQL's text form in S, such as
+// {1,2,NULL}, and an array has the Kind of its elements in N.
+
 // OfArray returns a one-dimensional array.
 func OfArray(elem Kind, elements []Value) Value {
 	b := []byte{'{'}
@@ -52,6 +55,7 @@ func parseElements(s string, elem Kind, zone *time.Location) (list []Value, err 
 		return nil, nil
 	}
 	var field []byte
+	// quoted records that the current element had quotes, so that "NULL" stays a string.
 	inQuotes, quoted := false, false
 	for i := 1; i < len(s); i++ {
 		switch c := s[i]; {
@@ -143,6 +147,7 @@ func writeJSONB(b *bytes.Buffer, tree any) {
 		e := json.NewEncoder(b)
 		e.SetEscapeHTML(false)
 		_ = e.Encode(tree) // a string, a boolean or null
+		// Remove the newline that Encode appends.
 		b.Truncate(b.Len() - 1)
 	}
 }

@@ -13,6 +13,10 @@ import (
 	"conclave/repl/internal/sql/sqlerr"
 )
 
+// A Value's field N counts days since 2000-01-01 for a date, microseconds since then for a
+// timestamp, and microseconds since midnight for a time. The largest and smallest int64 stand for
+// infinity and -infinity.
+
 // Durations in microseconds.
 const (
 	Second int64 = 1_000_000
@@ -61,6 +65,7 @@ func CheckYear(v Value) (Value, *sqlerr.Error) {
 	if v.Type != Date {
 		days = FromTime(v.AsTime(nil), Date).N
 	}
+	// The bounds are 0001-01-01 and 9999-12-31.
 	if v.IsFinite() && (days < -730_119 || days > 2_921_939) {
 		return Value{}, sqlerr.New(sqlerr.DatetimeOverflow,
 			"the date is outside the years 1 to 9999")
@@ -83,6 +88,7 @@ func castTime(v Value, to Type, zone *time.Location) Value {
 		t = inZone(t, zone)
 	}
 	if to.Len > 0 {
+		// Len is the number of fractional digits plus 1, and a Duration counts 1e-9 seconds.
 		t = t.Round(time.Duration(math.Pow10(10 - int(to.Len))))
 	}
 	return FromTime(t, to.Kind)
@@ -102,6 +108,7 @@ func (v Value) appendTime(b []byte, zone *time.Location) []byte {
 		return t.AppendFormat(b, "2006-01-02 15:04:05.999999")
 	default:
 		b = t.AppendFormat(b, "2006-01-02 15:04:05.999999-07:00:00")
+		// Omit the seconds, and then the minutes, of the zone's offset if they are zero.
 		for i := 0; i < 2 && string(b[len(b)-3:]) == ":00"; i++ {
 			b = b[:len(b)-3]
 		}
@@ -115,6 +122,9 @@ func appendClock(b []byte, n int64) []byte {
 		n/Hour, n/Minute%60, n/Second%60, n%Second))...)
 }
 
+// timePattern matches a date, a time and a zone, each optional. The submatches are year, month and
+// day (1-3) or month, day and year (4-6); hour, minute and second (7-9); AM or PM (10); and the
+// zone (11).
 var timePattern = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`(?i)^(?:(\d{4})[-/.]?(\d\d?)[-/.]?(\d\d?)|` +
 		`(\d\d?)[-/](\d\d?)[-/](\d{4}))?` +
@@ -190,6 +200,7 @@ func ZoneNamed(name string) *time.Location {
 		return time.FixedZone(name, hours*3600)
 	}
 	for _, layout := range []string{"-07", "-07:00", "-0700", "-07:00:00"} {
+		// The second form gives the hour a leading zero: +5 becomes +05.
 		for _, text := range []string{name, name[:min(1, len(name))] + "0" +
 			name[min(1, len(name)):]} {
 			if t, err := time.ParseInLocation(layout, text, time.UTC); err == nil {
@@ -214,11 +225,13 @@ func AddInterval(v, by Value, zone *time.Location) (Value, *sqlerr.Error) {
 		return v, nil
 	case max(months, -months) > 120_000 || max(days, -days) > 4_000_000 ||
 		max(micros, -micros) > 1<<60:
+		// The interval exceeds 10,000 years. This date makes CheckYear return its error.
 		return CheckYear(Value{Type: Date, N: math.MaxInt32})
 	}
 	t := v.AsTime(zone)
 	if months != 0 || days != 0 {
 		month := t.Month() + time.Month(months)
+		// Day 0 of the next month is the last of this one. A later day is clamped to it.
 		last := time.Date(t.Year(), month+1, 0, 0, 0, 0, 0, time.UTC).Day()
 		t = time.Date(t.Year(), month, min(t.Day(), last)+int(days), t.Hour(), t.Minute(),
 			t.Second(),

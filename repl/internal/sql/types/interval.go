@@ -12,6 +12,9 @@ import (
 	"conclave/repl/internal/sql/sqlerr"
 )
 
+// An interval has separate months, days and microseconds, because months and days vary in length. A
+// Value keeps the microseconds in N, and packs the months and days into the eight bytes of S.
+
 // OfInterval returns an interval value.
 func OfInterval(months, days int32, micros int64) Value {
 	b := binary.BigEndian.AppendUint64(nil, uint64(uint32(months))<<32|uint64(uint32(days)))
@@ -38,12 +41,15 @@ func MakeInterval(months, days, micros float64) (Value, *sqlerr.Error) {
 	days, rest = math.Modf(days)
 	carry, seconds := math.Modf(round((rest+restOfMonths)*86400) / 86400)
 	days, micros = days+moreDays+carry, math.RoundToEven(micros+round(seconds*86400)*1e6)
+	// The bounds keep Span within an int64. The negated form also rejects NaN.
 	if !(math.Abs(months) < 1e6 && math.Abs(days) < 3e7 && math.Abs(micros) < 3e18) {
 		return Value{}, sqlerr.New(sqlerr.DatetimeOverflow, "the interval is out of range")
 	}
 	return OfInterval(int32(months), int32(days), int64(micros)), nil
 }
 
+// appendInterval appends a form such as "1 year 2 mons -3 days +04:05:06". A positive field has a
+// sign only after a negative one.
 func (v Value) appendInterval(b []byte) []byte {
 	months, days, micros := v.Interval()
 	start, afterNegative := len(b), false
@@ -74,7 +80,8 @@ func (v Value) appendInterval(b []byte) []byte {
 	return b
 }
 
-// intervalUnits gives the months, days and microseconds of each unit.
+// intervalUnits gives the months, days and microseconds of each unit. Names are matched between
+// spaces, without a plural s (hence "centurie"). The two spaces before "s" match an absent unit.
 var intervalUnits = []struct {
 	names string
 	size  [3]float64
@@ -86,6 +93,8 @@ var intervalUnits = []struct {
 	{" ms msec millisecond ", [3]float64{2: 1e3}}, {" us usec microsecond ", [3]float64{2: 1}},
 }
 
+// intervalField matches one field of an interval. The submatches are a sign (1), and either hours,
+// minutes and seconds (2-4) or a number and its unit (5-6).
 var intervalField = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^[ ,@]*([-+]?) *(?:(\d+):(\d+)(?::([\d.]+))?|([\d.]+) *([a-z]*))`)
 })
@@ -93,6 +102,7 @@ var intervalField = sync.OnceValue(func() *regexp.Regexp {
 // parseInterval parses quantities with units, a time such as 04:05:06, or the format of ISO 8601.
 func parseInterval(text string) (Value, *sqlerr.Error) {
 	s, ago := strings.CutSuffix(strings.ToLower(text), " ago")
+	// In ISO 8601, as in P1M2DT3M, an M means months before the T and minutes after it.
 	if iso, is := strings.CutPrefix(s, "p"); is {
 		date, clock, _ := strings.Cut(iso, "t")
 		s = strings.ReplaceAll(date, "m", "mon") + clock

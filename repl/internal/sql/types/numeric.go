@@ -103,6 +103,7 @@ func DecimalOp(op byte, a, b Value) (Value, *sqlerr.Error) {
 		divide(x, y)
 	}
 	if err != nil {
+		// OfDecimal reports an infinite decimal as an overflow.
 		x.Form = apd.Infinite
 	}
 	return OfDecimal(x)
@@ -137,6 +138,8 @@ func Weight(d *apd.Decimal) (weight int32, first int) {
 	}
 	digits := d.Coeff.String()
 	power := int32(len(digits)) + d.Exponent - 1
+	// Four decimal digits make one in base 10,000. Unlike / and %, >>2 and &3 round down for a
+	// negative power.
 	first, _ = strconv.Atoi((digits + "000")[:power&3+1])
 	return power >> 2, first
 }
@@ -149,6 +152,7 @@ func trimZeros(s string) string {
 	return s
 }
 
+// compareDecimals compares the texts of two Numerics.
 func compareDecimals(a, b string) int {
 	switch negativeA, negativeB := a[0] == '-', b[0] == '-'; {
 	case negativeA && negativeB:
@@ -167,6 +171,7 @@ func compareDecimals(a, b string) int {
 // IntOp applies one of + - * / % to two integers. The result must fit in kind.
 func IntOp(op byte, a, b int64, kind Kind) (Value, *sqlerr.Error) {
 	var n int64
+	// MinInt64 times or divided by -1 overflows, and the other checks would miss it.
 	fits := a != math.MinInt64 || b != -1
 	switch {
 	case op == '+':

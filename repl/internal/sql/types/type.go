@@ -13,8 +13,8 @@ import (
 // Kind is a type without its modifiers.
 type Kind uint8
 
-// The kinds. As a static type, Null is that of NULL and of a quoted literal, which the context
-// determines.
+// The kinds. As a static type, Null means unknown: NULL and a quoted literal have it until their
+// context gives them a type. Code compares kinds with < and >, so their order matters.
 const (
 	Null Kind = iota
 	Int       // bigint
@@ -44,7 +44,8 @@ const (
 
 // kinds describes each kind as pg_type does.
 var kinds = [...]struct {
-	name, short   string
+	name, short string
+	// These are PostgreSQL's object identifiers of the type and of its array type.
 	oid, arrayOID uint32
 	size          int16
 	class         Kind
@@ -83,7 +84,7 @@ func (k Kind) String() string {
 	return strings.ToUpper(kinds[k].short)
 }
 
-// Class returns the kind of the values of this kind.
+// Class returns the kind that represents values of this kind: Int for Int2, Text for Varchar.
 func (k Kind) Class() Kind { return kinds[k].class }
 
 // ShortName returns PostgreSQL's internal name of the kind, such as int4.
@@ -146,6 +147,7 @@ func (t Type) Modifier() int32 {
 	switch {
 	case t.Len == 0:
 		return -1
+	// PostgreSQL adds 4, the size of a value's length header, for numerics and strings.
 	case t.Kind == Numeric:
 		return t.Len<<16 | t.Scale + 4
 	case t.Kind.IsString():

@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 )
 
-// Value is one value. The zero value is NULL.
+// Value is one SQL value. The zero value is NULL. Type says how to read N and S.
 type Value struct {
 	Type Kind
 	// N holds an Int, a Bool as 0 or 1, the bits of a float64, a Date in days and a timestamp in
@@ -71,6 +71,7 @@ func (v Value) Compare(w Value) int {
 	case v.Type == Int && w.Type == Int:
 		return cmp.Compare(v.N, w.N)
 	case v.Type == Null || w.Type == Null:
+		// Null is the smallest Kind, so the reversed comparison puts it last.
 		return cmp.Compare(w.Type, v.Type)
 	case v.Type.IsFloat() || w.Type.IsFloat():
 		return cmp.Compare(-w.Float(), -v.Float()) // negated, so that NaN is the largest
@@ -160,7 +161,8 @@ func (v Value) AppendText(b []byte, zone *time.Location) []byte {
 	return append(b, v.S...)
 }
 
-// appendFloat appends the shortest exact form of f, with an exponent if it is tiny or at least big.
+// appendFloat appends the shortest exact form of f. It uses an exponent if the magnitude is below
+// 1e-4, or is big or more.
 func appendFloat(b []byte, f float64, bits int, big float64) []byte {
 	switch abs := math.Abs(f); {
 	case math.IsInf(f, 1):
@@ -203,6 +205,7 @@ func Printable(s string) bool {
 		s = s[1:]
 	}
 	for _, r := range s {
+		// Reject control characters, and those that change the direction of text.
 		if r < ' ' || r > '~' && (r <= 0x9f || unicode.Is(unicode.Bidi_Control, r)) {
 			return false
 		}
