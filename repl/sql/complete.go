@@ -9,8 +9,9 @@ import (
 // Complete returns the keywords and names that can follow before, the start of a statement. Until
 // the statement names a table, it offers the columns of all tables.
 func Complete(before string, tables []*Table) (keywords, names []string) {
-	wanted, of := syntax.Next(before)
+	wanted, table := syntax.Next(before)
 	for _, want := range wanted {
+		// want is a keyword, a punctuation mark, or a placeholder such as syntax.ATable.
 		if want == strings.ToUpper(want) && len(want) > 1 {
 			keywords = append(keywords, want)
 		}
@@ -22,7 +23,7 @@ func Complete(before string, tables []*Table) (keywords, names []string) {
 				for _, i := range t.Indexes {
 					names = append(names, i.Name)
 				}
-			case want == syntax.AColumn && (of == "" || of == t.Name):
+			case want == syntax.AColumn && (table == "" || table == t.Name):
 				names = append(names, t.ColumnNames()...)
 			}
 		}

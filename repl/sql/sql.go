@@ -27,7 +27,7 @@ type (
 	Run = exec.Run
 	// Answer is the result of a job.
 	Answer = exec.Answer
-	// Became summarizes the key operations that a statement ran.
+	// Became summarizes the key operations that a statement was translated into.
 	Became = exec.Became
 	// Cluster describes the placement of keys and the commit settings.
 	Cluster = exec.Cluster
@@ -47,7 +47,7 @@ type (
 	// Outcome is the outcome of a transaction.
 	Outcome = catalog.Outcome
 
-	// Table is a parsed descriptor. It is immutable.
+	// Table is a table's schema. It is immutable.
 	Table = schema.Table
 	// Column is a column of a table or of a result.
 	Column = schema.Column
@@ -67,6 +67,6 @@ const (
 	Forgotten = catalog.Forgotten // it has ended, but its outcome is no longer recorded
 )
 
-// Described parses a key and its value as a table's descriptor. It returns nil if they are other
-// data.
+// Described parses a key and its value as a table's descriptor: its CREATE statements, stored under
+// its name. It returns nil if they are other data.
 func Described(key, value string) *Table { return schema.Described(key, value) }

@@ -94,7 +94,7 @@ const (
 	Real = types.Real
 )
 
-// Elements of Error.Wanted other than keywords and punctuation.
+// Placeholders for names. Next and Error.Wanted list them beside keywords and punctuation.
 const (
 	ATable  = parse.ATable
 	AColumn = parse.AColumn

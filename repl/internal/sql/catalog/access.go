@@ -7,19 +7,24 @@ import (
 	"conclave/repl/internal/sql/schema"
 )
 
+// What a transaction has done to tables and sequences. Catalog.Commit checks these accesses for
+// conflicts. The catalog clock counts commits, and a descriptor is a table's schema as stored under
+// its name. A counter is the key behind a sequence; it is normally advanced in a separate
+// transaction, so that it is never rolled back.
+
 // Since returns the catalog clock of the snapshot of a statement that starts now.
 func (c *Catalog) Since(t *Txn) uint64 {
 	if t.IsReadCommitted() {
 		c.resolvePending()
 		return c.clock
 	}
-	return t.began
+	return t.beganAt
 }
 
 // Renew records that t has taken a new snapshot before its first read.
 func (c *Catalog) Renew(t *Txn) {
 	c.resolvePending()
-	t.began = c.clock
+	t.beganAt = c.clock
 }
 
 // WroteRows records that t wrote rows of a table, after reading its schema at clock since.
@@ -37,7 +42,8 @@ func (c *Catalog) Claimed(t *Txn, name string, since uint64) {
 	c.add(t, access{tableClaim, name, nil, since, t.seesAllRows(name)})
 }
 
-// seesAllRows reports whether no row of a table can be missing from the statement's snapshot.
+// seesAllRows reports whether the statement's snapshot has every committed row of a table. That is
+// so under READ COMMITTED if the snapshot was taken with an exclusive table lock held.
 func (t *Txn) seesAllRows(name string) bool {
 	return t.IsReadCommitted() && t.LockOf(name) == engine.Exclusive
 }
@@ -45,8 +51,8 @@ func (t *Txn) seesAllRows(name string) bool {
 // Damaged returns the last schema of a table whose descriptor was overwritten or deleted by a
 // key-value statement, or nil.
 func (c *Catalog) Damaged(name string) *schema.Table {
-	if k := c.tables[name]; k != nil && k.damaged {
-		return k.table
+	if cached := c.tables[name]; cached != nil && cached.damaged {
+		return cached.table
 	}
 	return nil
 }
@@ -80,7 +86,7 @@ func (t *Txn) ForgetLocks() { t.locks = t.locks[:0] }
 
 // HasSavepoint reports whether the transaction has a savepoint.
 func (t *Txn) HasSavepoint() bool {
-	return slices.ContainsFunc(t.accesses, func(u access) bool { return u.kind == savepointMark })
+	return slices.ContainsFunc(t.accesses, func(a access) bool { return a.kind == savepointMark })
 }
 
 // ChangedRow records that t updated or deleted the row with the given key.
@@ -125,5 +131,6 @@ func (t *Txn) Drew(key string) {
 	}
 }
 
-// CanWriteCounter reports whether a write of the counter would not conflict with t's own draws.
+// CanWriteCounter reports whether t can write a counter. It cannot after Drew: that other
+// transaction committed after t's snapshot, so the write would conflict.
 func (t *Txn) CanWriteCounter(key string) bool { return !slices.Contains(t.drawn, key) }

@@ -1,8 +1,9 @@
 // Package catalog tracks the tables of a store, and what each transaction has done to them.
 //
-// Reading the descriptor in every statement would double its cost and make each row depend on a
-// second node. The Catalog caches descriptors instead, and tracks which transactions may use the
-// Cached version.
+// A table's schema is stored as text, its descriptor, under the table's name: the schema key.
+// Reading that key in every statement would double the statement's cost and make each row depend on
+// a second node. The Catalog caches descriptors instead, and tracks which transactions may use the
+// cached version.
 package catalog
 
 import (
@@ -26,7 +27,7 @@ import (
 // catalog applies first-committer-wins to them.
 type Catalog struct {
 	Store  Store
-	Shared bool // other processes also use the store, so the cache is never valid
+	Shared bool // other processes use the store too, so statements bypass the cache
 
 	Random uint64 // the state of the generator behind random()
 
@@ -59,7 +60,7 @@ const (
 type cacheEntry struct {
 	table *schema.Table // nil after DROP
 	stale bool          // the schema key may differ from table
-	// an operation outside SQL has written the descriptor of table
+	// damaged is set once a key-value statement has overwritten or deleted the descriptor.
 	damaged bool
 	// the clock at the last commit of TRUNCATE or LOCK TABLE
 	lockedAt uint64
@@ -75,7 +76,7 @@ type Txn struct {
 
 	Start int64 // the value of now(), as a timestamp
 
-	began          uint64
+	beganAt        uint64
 	locks          []tableLock
 	drawn          []string        // the counters that it has advanced outside the transaction
 	changedRows    map[string]bool // the rows with foreign keys that it has updated or deleted
@@ -83,7 +84,8 @@ type Txn struct {
 	outcomeUnknown bool // its COMMIT returned without a known outcome
 }
 
-// access records that a transaction wrote rows, wrote a schema, or set a savepoint.
+// access records one action of a transaction, of a kind listed below. name is that of the table,
+// savepoint or counter.
 type access struct {
 	kind     accessKind
 	name     string
@@ -105,7 +107,7 @@ const (
 // Begin records the start of a transaction.
 func (c *Catalog) Begin(t *Txn) {
 	c.resolvePending()
-	t.began, t.accesses, t.locks, t.drawn, t.changedRows = c.clock, t.accesses[:0], t.locks[:0],
+	t.beganAt, t.accesses, t.locks, t.drawn, t.changedRows = c.clock, t.accesses[:0], t.locks[:0],
 		nil, nil
 }
 
@@ -115,6 +117,7 @@ func (c *Catalog) resolvePending() {
 		if t := c.pending[i]; t.outcomeUnknown {
 			if outcome := c.Store.Outcome(t.ID); outcome != Undecided {
 				c.End(t, outcome)
+				// End has removed t from pending.
 				i--
 			}
 		}
@@ -126,8 +129,8 @@ func (c *Catalog) resolvePending() {
 func (c *Catalog) Sees(t *Txn, op *engine.Op) {
 	switch op.Kind {
 	case engine.OpPut, engine.OpDelete, engine.OpCPut:
-		if k := c.tables[op.Key]; k != nil {
-			k.stale, k.damaged = true, k.table != nil
+		if cached := c.tables[op.Key]; cached != nil {
+			cached.stale, cached.damaged = true, cached.table != nil
 		}
 	case engine.OpSavepoint:
 		t.accesses = append(t.accesses, access{kind: savepointMark, name: op.Key})
@@ -137,8 +140,9 @@ func (c *Catalog) Sees(t *Txn, op *engine.Op) {
 		}
 	case engine.OpRelease:
 		if i := t.last(savepointMark, op.Key); i >= 0 {
-			kept := slices.DeleteFunc(t.accesses[i:], func(u access) bool {
-				return u.kind == savepointMark
+			// RELEASE drops this savepoint and the later ones, and keeps the writes.
+			kept := slices.DeleteFunc(t.accesses[i:], func(a access) bool {
+				return a.kind == savepointMark
 			})
 			t.accesses = t.accesses[:i+len(kept)]
 		}
@@ -156,31 +160,31 @@ func (t *Txn) last(kind accessKind, name string) int {
 
 // HasWritten reports whether a SQL statement has written in the transaction.
 func (t *Txn) HasWritten() bool {
-	return slices.ContainsFunc(t.accesses, func(u access) bool { return u.kind != savepointMark })
+	return slices.ContainsFunc(t.accesses, func(a access) bool { return a.kind != savepointMark })
 }
 
 // IsReadCommitted reports whether each statement takes a new snapshot.
 func (t *Txn) IsReadCommitted() bool { return t.Options.Isolation == engine.ReadCommitted }
 
-// add records an access.
-func (c *Catalog) add(t *Txn, u access) {
-	if i := t.last(u.kind, u.name); i >= 0 && sameSchema(t.accesses[i].table, u.table) {
+// add records an access, unless it repeats an earlier one, and creates the table's cache entry.
+func (c *Catalog) add(t *Txn, a access) {
+	if i := t.last(a.kind, a.name); i >= 0 && sameSchema(t.accesses[i].table, a.table) {
 		return
 	}
-	t.accesses = append(t.accesses, u)
-	c.entry(u.name)
+	t.accesses = append(t.accesses, a)
+	c.entry(a.name)
 }
 
 // entry returns the cache entry for a name, creating it if necessary.
 func (c *Catalog) entry(name string) *cacheEntry {
-	k := c.tables[name]
-	if k == nil {
-		if k = (&cacheEntry{stale: true}); c.tables == nil {
+	cached := c.tables[name]
+	if cached == nil {
+		if cached = (&cacheEntry{stale: true}); c.tables == nil {
 			c.tables = map[string]*cacheEntry{}
 		}
-		c.tables[name] = k
+		c.tables[name] = cached
 	}
-	return k
+	return cached
 }
 
 func sameSchema(a, b *schema.Table) bool {
@@ -194,37 +198,38 @@ func (c *Catalog) Commit(t *Txn) error {
 		return nil
 	}
 	c.resolvePending()
-	for _, u := range t.accesses {
+	for _, a := range t.accesses {
 		switch {
-		case !c.conflicts(u):
-		case u.kind == rowWrite:
+		case !c.conflicts(a):
+		case a.kind == rowWrite:
 			return view.Errorf(engine.ErrConflict,
 				"another transaction dropped, altered or locked "+
-					"%s while this one was writing its rows.", schema.FormatName(u.name))
+					"%s while this one was writing its rows.", schema.FormatName(a.name))
 		default:
 			return view.Errorf(engine.ErrConflict, "another transaction wrote rows of %s that "+
-				"this change of the table did not see.", schema.FormatName(u.name))
+				"this change of the table did not see.", schema.FormatName(a.name))
 		}
 	}
 	c.pending = append(c.pending, t)
 	return nil
 }
 
-// conflicts reports whether a concurrent transaction has committed, or is committing, the opposite
-// kind of access to the same table.
-func (c *Catalog) conflicts(u access) bool {
-	k := c.tables[u.name]
+// conflicts reports whether a concurrent transaction has committed, or is committing, an access to
+// the same table that conflicts with a. Row writes conflict with schema changes, TRUNCATE and LOCK
+// TABLE, but not with each other.
+func (c *Catalog) conflicts(a access) bool {
+	cached := c.tables[a.name]
 	switch {
-	case u.isLocked, u.kind == savepointMark, u.kind == counterReset:
+	case a.isLocked, a.kind == savepointMark, a.kind == counterReset:
 		return false
-	case u.kind != rowWrite:
-		return k.rowsWrittenAt > u.since || c.committing(rowWrite, u.name) != nil
-	case k.lockedAt > u.since || c.committing(tableClaim, u.name) != nil:
+	case a.kind != rowWrite:
+		return cached.rowsWrittenAt > a.since || c.committing(rowWrite, a.name) != nil
+	case cached.lockedAt > a.since || c.committing(tableClaim, a.name) != nil:
 		return true
 	}
-	next := c.committing(schemaWrite, u.name)
-	return k.schemaChangedAt > u.since && !sameSchema(k.table, u.table) ||
-		next != nil && !sameSchema(next.table, u.table)
+	next := c.committing(schemaWrite, a.name)
+	return cached.schemaChangedAt > a.since && !sameSchema(cached.table, a.table) ||
+		next != nil && !sameSchema(next.table, a.table)
 }
 
 // committing returns the latest matching access of a transaction whose COMMIT is in progress, or
@@ -238,7 +243,8 @@ func (c *Catalog) committing(kind accessKind, name string) *access {
 	return nil
 }
 
-// End records the outcome of a COMMIT.
+// End records the outcome of a COMMIT. If that is Undecided, t stays pending, and the store is
+// asked again later. Forgotten is treated as a commit whose schema must be read again.
 func (c *Catalog) End(t *Txn, outcome Outcome) {
 	i := slices.Index(c.pending, t)
 	if t.outcomeUnknown = outcome == Undecided; i < 0 || t.outcomeUnknown {
@@ -248,15 +254,15 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 		return
 	}
 	c.clock++
-	for _, u := range t.accesses {
-		switch k := c.tables[u.name]; u.kind {
+	for _, a := range t.accesses {
+		switch cached := c.tables[a.name]; a.kind {
 		case rowWrite:
-			k.rowsWrittenAt = c.clock
+			cached.rowsWrittenAt = c.clock
 		case tableClaim:
-			k.lockedAt = c.clock
+			cached.lockedAt = c.clock
 		case schemaWrite: // this outcome may arrive after that of a later schema change
-			k.stale = outcome == Forgotten || k.schemaChangedAt > u.since
-			k.table, k.schemaChangedAt = u.table, c.clock
+			cached.stale = outcome == Forgotten || cached.schemaChangedAt > a.since
+			cached.table, cached.schemaChangedAt = a.table, c.clock
 		}
 	}
 }
@@ -264,18 +270,20 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 // Cached returns the cached schema if it is valid for a snapshot at catalog clock since. If it
 // returns nil, the transaction must read the schema key.
 func (c *Catalog) Cached(t *Txn, since uint64, name string) *schema.Table {
-	k := c.tables[name]
-	if k == nil || c.Shared || k.stale || k.schemaChangedAt > since || t.Options.AsOf != 0 ||
-		t.last(schemaWrite, name) >= 0 || c.committing(schemaWrite, name) != nil {
+	cached := c.tables[name]
+	if cached == nil || c.Shared || cached.stale || cached.schemaChangedAt > since ||
+		t.Options.AsOf != 0 || t.last(schemaWrite, name) >= 0 ||
+		c.committing(schemaWrite, name) != nil {
 		return nil
 	}
-	return k.table
+	return cached.table
 }
 
 // ParseSchema returns the table that a key and value define, or nil, using and filling the cache.
 func (c *Catalog) ParseSchema(key, value string) *schema.Table {
-	if k := c.tables[key]; k != nil && k.table != nil && k.table.Descriptor() == value {
-		return k.table
+	cached := c.tables[key]
+	if cached != nil && cached.table != nil && cached.table.Descriptor() == value {
+		return cached.table
 	}
 	t := schema.Described(key, value)
 	if t != nil && (c.tables[key] == nil || c.Shared && c.tables[key].schemaChangedAt == 0) {
@@ -287,11 +295,11 @@ func (c *Catalog) ParseSchema(key, value string) *schema.Table {
 // Look returns a table's schema as changed by t, or else as last committed, or nil. It runs no
 // operation.
 func (c *Catalog) Look(t *Txn, name string) *schema.Table {
-	switch i, k := t.last(schemaWrite, name), c.tables[name]; {
+	switch i, cached := t.last(schemaWrite, name), c.tables[name]; {
 	case i >= 0:
 		return t.accesses[i].table
-	case k != nil && (c.Shared || !k.stale && c.committing(schemaWrite, name) == nil):
-		return k.table
+	case cached != nil && (c.Shared || !cached.stale && c.committing(schemaWrite, name) == nil):
+		return cached.table
 	}
 	return schema.Described(name, c.Store.Newest(name))
 }
@@ -320,14 +328,14 @@ func (c *Catalog) State(t *Txn) string {
 		fmt.Fprint(&b, *c.rowIDs[key])
 	}
 	for _, name := range c.Names() {
-		k := c.tables[name]
-		fmt.Fprint(&b, k.stale, k.schemaChangedAt > t.began, k.rowsWrittenAt > t.began,
-			k.lockedAt > t.began,
+		cached := c.tables[name]
+		fmt.Fprint(&b, cached.stale, cached.schemaChangedAt > t.beganAt,
+			cached.rowsWrittenAt > t.beganAt, cached.lockedAt > t.beganAt,
 			c.committing(rowWrite, name) != nil, c.committing(schemaWrite, name) != nil)
 	}
-	for _, u := range t.accesses {
-		if u.kind != savepointMark {
-			fmt.Fprint(&b, c.conflicts(u))
+	for _, a := range t.accesses {
+		if a.kind != savepointMark {
+			fmt.Fprint(&b, c.conflicts(a))
 		}
 	}
 	return b.String()

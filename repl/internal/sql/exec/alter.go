@@ -10,24 +10,30 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// ALTER TABLE, and the upkeep of foreign keys in any schema change. The functions here only change
+// an edit (ddl.go), which holds a table's schema before and after the statement. A child is a table
+// with a foreign key, and its parent is the table that it references.
+
 func (r *Run) alterTable() {
 	st := r.Statement
-	e := r.existing(st.Table, st.If)
+	e := r.editExisting(st.Table, st.If)
 	for i := 0; e != nil && i < len(st.Actions) && !r.halted; i++ {
 		key := e.after.ColumnList(e.after.Key.Columns)
 		r.fail(r.alter(e, &st.Actions[i]))
 		e.rewrites = e.rewrites || key != e.after.ColumnList(e.after.Key.Columns)
 	}
 	if e != nil {
-		r.ddl.tell("table", e.name, "altered")
+		r.ddl.report("table", e.name, "altered")
 	}
 }
 
+// alter applies one action to the edit. a.If is IF EXISTS or IF NOT EXISTS, and Name.Is is the text
+// of an identifier.
 func (r *Run) alter(e *edit, a *parse.Action) *sqlerr.Error {
 	t := e.after
 	switch {
 	case a.Kind == "ADD":
-		return r.add(e, a)
+		return r.addToTable(e, a)
 	case a.Kind == "SPLIT":
 		return sqlerr.Unsupported("SPLIT AT together with other actions")
 	case a.Kind == "DROP CONSTRAINT" && t.HasConstraint(a.Name.Is) && (t.Index(a.Name.Is) == nil ||
@@ -52,6 +58,7 @@ func (r *Run) alter(e *edit, a *parse.Action) *sqlerr.Error {
 			return sqlerr.Unsupported("tables without columns")
 		}
 		e.rewrites = true
+	// This is also DROP DEFAULT, and the next case is also DROP NOT NULL.
 	case "SET DEFAULT":
 		col.DefaultExpr, col.DefaultText, col.Sequence = a.Field.Default, a.Field.DefaultText, nil
 	case "SET NOT NULL":
@@ -66,7 +73,8 @@ func (r *Run) alter(e *edit, a *parse.Action) *sqlerr.Error {
 	return nil
 }
 
-func (r *Run) add(e *edit, a *parse.Action) *sqlerr.Error {
+// addToTable runs ADD COLUMN and ADD CONSTRAINT.
+func (r *Run) addToTable(e *edit, a *parse.Action) *sqlerr.Error {
 	t := e.after
 	if f := a.Field; f != nil {
 		if a.If && t.Column(f.Name.Is) >= 0 {
@@ -89,6 +97,7 @@ func (r *Run) add(e *edit, a *parse.Action) *sqlerr.Error {
 	return nil
 }
 
+// changeType runs ALTER COLUMN ... TYPE. a.Field.Default holds the USING expression, if any.
 func (r *Run) changeType(e *edit, col *schema.Column, a *parse.Action) (err *sqlerr.Error) {
 	value := a.Field.Default
 	if value == nil {
@@ -105,7 +114,9 @@ func (r *Run) changeType(e *edit, col *schema.Column, a *parse.Action) (err *sql
 	return err
 }
 
-// linkParents validates the foreign keys of a table, and updates its entry in each parent.
+// linkParents validates the new foreign keys of the edited table, or all of them if a column has
+// changed its type. It adds the table to the Children of each parent, and removes it from those of
+// the tables that it no longer references.
 func (r *Run) linkParents(e *edit) {
 	var before, after []string
 	for i := 0; e.before != nil && i < len(e.before.ForeignKeys); i++ {
@@ -120,7 +131,7 @@ func (r *Run) linkParents(e *edit) {
 		if after = append(after, fk.Parent); !isNew && e.converted == nil {
 			continue
 		}
-		if parent := r.existing(parse.Name{Is: fk.Parent}, false); parent != nil {
+		if parent := r.editExisting(parse.Name{Is: fk.Parent}, false); parent != nil {
 			if r.fail(validateReference(e.after, fk,
 				parent.after)); !slices.Contains(parent.after.Children, e.name) {
 				parent.after.Children = append(parent.after.Children, e.name)
@@ -138,14 +149,15 @@ func (r *Run) linkParents(e *edit) {
 	}
 }
 
-// validateReference checks a foreign key of child against its parent, which may be nil. If the key
-// names no columns of the parent, it gets those of the primary key.
+// validateReference checks a foreign key of child against its parent, which may be nil. If fk names
+// no columns of the parent, it sets fk.ParentColumns to the parent's primary key.
 func validateReference(child *schema.Table, fk *schema.ForeignKey,
 	parent *schema.Table) *sqlerr.Error {
 	name := schema.FormatName(fk.Parent)
 	switch {
 	case parent == nil:
 		return sqlerr.New(sqlerr.UndefinedTable, "there is no table %s", name)
+	// The statement has named the referenced columns.
 	case fk.ParentColumns != nil:
 	case !parent.HasKey():
 		return sqlerr.New(sqlerr.UndefinedObject, "%s has no primary key to reference", name).

@@ -10,15 +10,16 @@ import (
 	"conclave/repl/internal/sql/sqlerr"
 )
 
-// A change of the schema has two parts. This file computes the new descriptors. That can halt the
-// run to lock or read a descriptor, and then starts again. migrate.go brings the keys into line
-// with them.
+// A schema change has two parts. This file computes the new descriptors: a descriptor is a table's
+// schema, stored as SQL text under the table's name. To lock or read one, the run halts until that
+// key operation is done, and define then starts again from the beginning. In the second part,
+// migrate.go rewrites the rows and index entries to match.
 
-// definition is the progress of a statement that works on whole tables.
-type definition struct {
+// ddlState is the progress of a statement that works on whole tables: DDL, TRUNCATE or LOCK TABLE.
+type ddlState struct {
 	edits    []*edit
-	counters map[string]*int64 // the sequences that start again, with the values drawn since
-	told     []string
+	counters map[string]*int64 // by key, the values drawn from each new or restarted sequence
+	summary  []string
 	notices  []string
 	migration
 }
@@ -30,7 +31,7 @@ type edit struct {
 	text          string // the CREATE TABLE as it was typed
 	truncates     bool
 	restarts      bool                  // its sequences start again
-	isDamaged     bool                  // before is no longer the value of the descriptor's key
+	isDamaged     bool                  // a key-value statement overwrote or deleted the descriptor
 	rewrites      bool                  // every row is stored anew
 	validates     bool                  // every row must be checked against new constraints
 	added         []string              // the new columns
@@ -52,15 +53,15 @@ func (r *Run) edit(name string) *edit {
 	return r.ddl.edits[len(r.ddl.edits)-1]
 }
 
-func (d *definition) find(name string) *edit {
+func (d *ddlState) find(name string) *edit {
 	if i := slices.IndexFunc(d.edits, func(e *edit) bool { return e.name == name }); i >= 0 {
 		return d.edits[i]
 	}
 	return nil
 }
 
-// existing is like edit, but a missing table is an error or, with IF EXISTS, a notice.
-func (r *Run) existing(name parse.Name, ifExists bool) *edit {
+// editExisting is like edit, but a missing table is an error or, with IF EXISTS, a notice.
+func (r *Run) editExisting(name parse.Name, ifExists bool) *edit {
 	e := r.edit(name.Is)
 	if e == nil && ifExists {
 		r.ddl.skip("there is no table " + schema.FormatName(name.Is))
@@ -70,16 +71,18 @@ func (r *Run) existing(name parse.Name, ifExists bool) *edit {
 	return e
 }
 
-func (d *definition) skip(why string) { d.notices = append(d.notices, why) }
+// skip records why IF EXISTS or IF NOT EXISTS left something undone.
+func (d *ddlState) skip(why string) { d.notices = append(d.notices, why) }
 
-func (d *definition) tell(kind, name, what string) {
-	d.told = append(d.told, kind+" "+schema.FormatName(name)+" "+what)
+// report adds a summary line, such as "table t created".
+func (d *ddlState) report(kind, name, what string) {
+	d.summary = append(d.summary, kind+" "+schema.FormatName(name)+" "+what)
 }
 
 // define computes the edits of the statement.
 func (r *Run) define() {
 	st := r.Statement
-	r.ddl, r.Tag = new(definition), tags[st.Kind]
+	r.ddl, r.Tag = new(ddlState), commandTags[st.Kind]
 	switch st.Kind {
 	case parse.CreateTable:
 		r.createTable(st)
@@ -97,12 +100,12 @@ func (r *Run) define() {
 		r.lockTables()
 	default:
 		r.Tag = st.Command
-		r.ddl.told = []string{"nothing to do: " + st.Command + " has no effect here"}
+		r.ddl.summary = []string{"nothing to do: " + st.Command + " has no effect here"}
 	}
 	if r.seal(); r.halted {
 		return
 	}
-	r.Told, r.Notices, r.step = r.ddl.told, r.ddl.notices, (*Run).migrate
+	r.Told, r.Notices, r.step = r.ddl.summary, r.ddl.notices, (*Run).migrate
 	for _, why := range r.Notices {
 		r.Told = append(r.Told, "nothing to do: "+why)
 	}
@@ -130,14 +133,18 @@ func (r *Run) seal() {
 	}
 }
 
-// resetSequences gives a counter to each sequence that is new or restarts.
+// resetSequences starts a counter at zero for each sequence that is new or restarts.
 func (r *Run) resetSequences(e *edit) {
 	t := e.after
 	for i := range t.Columns {
 		col := &t.Columns[i]
+		// An existing column keeps its counter, except with RESTART IDENTITY. The hidden row number
+		// never restarts.
 		if col.Sequence == nil || !e.restarts && e.sourceOf(col) >= 0 || e.restarts && col.Hidden {
 			continue
 		}
+		// Values are drawn in separate transactions. If this one has drawn some, its own write of
+		// the counter would conflict with them, so the sequence moves to a new key: the next epoch.
 		for !r.Txn.CanWriteCounter(t.SequenceKey(col)) && !col.Hidden {
 			next := *col.Sequence
 			next.Epoch++
@@ -178,7 +185,7 @@ func (r *Run) createTable(st *parse.Statement) {
 		r.failOccupied(name, name)
 	default:
 		r.ddl.edits = append(r.ddl.edits, &edit{name: name, after: t, text: st.Text})
-		r.ddl.tell("table", name, "created")
+		r.ddl.report("table", name, "created")
 	}
 }
 
@@ -204,7 +211,7 @@ func (r *Run) createIndex() {
 			schema.FormatName(st.Index.Is)).At(st.Index.Pos).
 			Advise("Choose another name, or DROP INDEX it first."))
 	}
-	e := r.existing(st.Table, false)
+	e := r.editExisting(st.Table, false)
 	if e == nil {
 		return
 	}
@@ -217,7 +224,7 @@ func (r *Run) createIndex() {
 			schema.FormatName(i.Name)))
 	}
 	e.after.Indexes = append(e.after.Indexes, i)
-	r.ddl.tell("index", i.Name, "created")
+	r.ddl.report("index", i.Name, "created")
 }
 
 func (r *Run) dropIndexes() {
@@ -229,7 +236,7 @@ func (r *Run) dropIndexes() {
 		switch {
 		case e != nil && e.after.Index(name.Is) != nil && !e.after.Index(name.Is).Constraint:
 			e.after.DropConstraint(name.Is)
-			r.ddl.tell("index", name.Is, "dropped")
+			r.ddl.report("index", name.Is, "dropped")
 		case e != nil && e.after.HasConstraint(name.Is):
 			r.fail(sqlerr.New(sqlerr.DependentObjects, "the index %s belongs to a constraint",
 				schema.FormatName(name.Is)).
@@ -251,11 +258,12 @@ func (r *Run) dropTables() {
 			e = &edit{name: name.Is, before: t, isDamaged: true}
 			r.ddl.edits = append(r.ddl.edits, e)
 		} else if e == nil {
-			r.existing(name, r.Statement.If)
+			r.editExisting(name, r.Statement.If)
 			continue
 		}
+		// An edit without a new schema drops the table.
 		e.after = nil
-		r.ddl.tell("table", name.Is, "dropped")
+		r.ddl.report("table", name.Is, "dropped")
 	}
 }
 
@@ -263,12 +271,12 @@ func (r *Run) truncate() {
 	st := r.Statement
 	names := slices.Clone(st.Names)
 	for i := 0; i < len(names); i++ {
-		e := r.existing(names[i], false)
+		e := r.editExisting(names[i], false)
 		if e == nil {
 			return
 		}
 		e.truncates, e.restarts = true, st.Restart
-		r.ddl.tell("table", e.name, "truncated")
+		r.ddl.report("table", e.name, "truncated")
 		for _, child := range e.before.Children {
 			if slices.ContainsFunc(names, func(n parse.Name) bool { return n.Is == child }) {
 				continue
@@ -283,6 +291,7 @@ func (r *Run) truncate() {
 	}
 }
 
+// lockTables runs LOCK TABLE. The zero policy waits for the lock, and Txn.Own means autocommit.
 func (r *Run) lockTables() {
 	st, mode, policy := r.Statement, engine.Exclusive, engine.IfLocked(0)
 	if r.Txn.Own {
@@ -299,12 +308,12 @@ func (r *Run) lockTables() {
 		if r.lockDescriptor(name.Is, mode, policy); r.table(name.Is) == nil {
 			r.fail(r.noTable(name))
 		}
-		r.ddl.tell("table", name.Is, "locked")
+		r.ddl.report("table", name.Is, "locked")
 	}
 }
 
 // record reports the finished statement to the catalog.
-func (d *definition) record(r *Run) {
+func (d *ddlState) record(r *Run) {
 	for _, e := range d.edits {
 		if e.changesDescriptor() {
 			r.Catalog.WroteSchema(r.Txn, e.name, e.after, r.since)

@@ -13,6 +13,10 @@ import (
 	"conclave/repl/phrase"
 )
 
+// Expression evaluation. A statement has one array of values, its slots, which holds the current
+// row of each relation; a column reference reads a slot. An expression can halt the run, which then
+// waits for a key operation, such as a subquery's read, and evaluates the expression again.
+
 // The truth values of three-valued logic.
 var sqlTrue, sqlFalse, null = types.OfBool(true), types.OfBool(false), types.Value{}
 
@@ -21,34 +25,38 @@ type evalState struct {
 	context    builtin.Context
 	slots      []types.Value
 	stack      []types.Value // the arguments of the calls in progress
-	key        []byte        // the buffer of hashKey
+	hashBuf    []byte        // the buffer of hashKey and hashSlots
 	subqueries []subquery    // by ID
-	copies     map[*plan.Scan]*tableCopy
-	sets       map[*bind.Expr]*valueSet
+	// copies has the tables that repeated scans keep in memory, and sets the evaluated right-hand
+	// sides of IN and ANY.
+	copies map[*plan.Scan]*tableCopy
+	sets   map[*bind.Expr]*valueSet
 
-	spare    []types.Value // storage for the next rows
-	work     int           // the rows that operators have examined
-	heldRows int
-	held     int // the bytes of the rows that the statement has kept or computed
+	spare        []types.Value // storage for the next rows
+	rowsExamined int           // the rows that operators have examined
+	heldRows     int
+	heldBytes    int // the size of the rows that the statement has kept or computed
 }
 
 // Limits on the resources of one statement.
 const (
-	maxWork     = 20_000_000
-	maxHeldRows = 5_000_000
-	maxHeld     = 512 << 20
-	valueSize   = 32
-	pollEvery   = 4096
+	maxRowsExamined = 20_000_000
+	maxHeldRows     = 5_000_000
+	maxHeldBytes    = 512 << 20
+	// valueSize is the size of a types.Value in bytes, and pollEvery the number of rows between two
+	// checks for cancellation.
+	valueSize = 32
+	pollEvery = 4096
 )
 
 // tick counts one row of work, and reports whether the run may continue.
 func (r *Run) tick() bool {
-	if r.work++; r.work%pollEvery != 0 || r.halted {
+	if r.rowsExamined++; r.rowsExamined%pollEvery != 0 || r.halted {
 		return !r.halted
 	}
-	if r.work > maxWork {
+	if r.rowsExamined > maxRowsExamined {
 		r.fail(sqlerr.New(sqlerr.ProgramLimitExceeded, "a statement can examine at most %s rows",
-			phrase.Number(maxWork)).
+			phrase.Number(maxRowsExamined)).
 			Advise("Check that each join has a condition."))
 	} else if r.Poller != nil {
 		r.poll()
@@ -56,24 +64,26 @@ func (r *Run) tick() bool {
 	return !r.halted
 }
 
-// hold counts memory that the statement keeps.
-func (r *Run) hold(rows, bytes int) {
-	if r.heldRows, r.held = r.heldRows+rows, r.held+bytes; r.heldRows > maxHeldRows ||
-		r.held > maxHeld {
+// chargeMemory counts rows and bytes that the statement keeps, and fails it if they exceed a limit.
+// Negative amounts release memory.
+func (r *Run) chargeMemory(rows, bytes int) {
+	if r.heldRows, r.heldBytes = r.heldRows+rows, r.heldBytes+bytes; r.heldRows > maxHeldRows ||
+		r.heldBytes > maxHeldBytes {
 		r.fail(sqlerr.New(sqlerr.ProgramLimitExceeded,
 			"a statement can hold at most %s rows and %d MiB",
-			phrase.Number(maxHeldRows), maxHeld>>20).Advise("Select fewer rows, or use LIMIT."))
+			phrase.Number(maxHeldRows), maxHeldBytes>>20).
+			Advise("Select fewer rows, or use LIMIT."))
 	}
 }
 
-// newRow returns a row of NULLs. Rows are allocated in growing batches.
+// newRow returns a row of NULLs. Rows are allocated in batches that grow to about 4096 values.
 func (r *Run) newRow(width int) types.Row {
 	if len(r.spare) < width || r.spare == nil {
 		r.spare = make([]types.Value, width*min(1+r.heldRows, 1+4096/(width+1)))
 	}
 	row := r.spare[:width:width]
 	r.spare = r.spare[width:]
-	r.hold(1, width*valueSize)
+	r.chargeMemory(1, width*valueSize)
 	return row
 }
 
@@ -95,20 +105,23 @@ func (r *Run) save(row types.Row) types.Row {
 	return saved
 }
 
-// appendHash appends a text that is equal exactly for values that are not distinct.
+// appendHash appends an encoding of v for use as a map key. Two values have the same encoding
+// exactly if they are not distinct, so there are no collisions.
 func appendHash(b []byte, v types.Value) []byte {
 	v = v.Canonical()
+	// The first byte is 0 for NULL and 1 for any other value.
 	b = binary.AppendVarint(append(b, byte(min(v.Type, 1))), v.N)
 	return append(binary.AppendUvarint(b, uint64(len(v.S))), v.S...)
 }
 
-// hashKey returns the hash of some values, which is valid until the next call.
+// hashKey returns the map key of some values. It is left in r.hashBuf, and valid until the next
+// call.
 func (r *Run) hashKey(values []types.Value) []byte {
-	r.key = r.key[:0]
+	r.hashBuf = r.hashBuf[:0]
 	for _, v := range values {
-		r.key = appendHash(r.key, v)
+		r.hashBuf = appendHash(r.hashBuf, v)
 	}
-	return r.key
+	return r.hashBuf
 }
 
 // evalAll evaluates a list. The result is valid until the next evaluation.
@@ -123,8 +136,8 @@ func (r *Run) evalAll(list []*bind.Expr) []types.Value {
 	return values
 }
 
-// holds reports whether all terms are true. It returns false if the run is halted.
-func (r *Run) holds(terms []*bind.Expr) bool {
+// allTrue reports whether all terms are true. It returns false if the run is halted.
+func (r *Run) allTrue(terms []*bind.Expr) bool {
 	for _, e := range terms {
 		if !r.eval(e).IsTrue() || r.halted {
 			return false
@@ -160,6 +173,7 @@ func (r *Run) eval(e *bind.Expr) types.Value {
 		}
 		return logical(dominant, left, r.eval(e.Args[1]))
 	case bind.Not:
+		// NOT x is x = false, also for NULL.
 		return compare(parse.Eq, r.eval(e.Args[0]), sqlFalse)
 	case bind.IsNull:
 		return types.OfBool(r.eval(e.Args[0]).IsNull())
@@ -170,6 +184,7 @@ func (r *Run) eval(e *bind.Expr) types.Value {
 	case bind.In:
 		return r.evalIn(e)
 	case bind.Case:
+		// Args has pairs of WHEN and THEN, followed by ELSE.
 		for i := 0; i+1 < len(e.Args); i += 2 {
 			if r.eval(e.Args[i]).IsTrue() {
 				return r.eval(e.Args[i+1])
@@ -199,8 +214,8 @@ func (r *Run) eval(e *bind.Expr) types.Value {
 	v, err := r.compute(e, args)
 	if err != nil {
 		r.fail(err.At(e.Pos()))
-	} else if len(v.S) > 256 { // a long string costs about as much as a row for each 256 bytes
-		r.hold(0, len(v.S))
+	} else if len(v.S) > 256 { // only long strings count toward the memory limit
+		r.chargeMemory(0, len(v.S))
 	}
 	return v
 }
@@ -212,6 +227,7 @@ func (r *Run) compute(e *bind.Expr, args []types.Value) (v types.Value, err *sql
 		if !compare(parse.Eq, args[0], args[1]).IsTrue() {
 			v = args[0]
 		}
+	// GREATEST or LEAST.
 	case e.Op == bind.Extreme:
 		for _, arg := range args {
 			if v.IsNull() || compare(e.Cmp, arg, v).IsTrue() {
@@ -220,6 +236,7 @@ func (r *Run) compute(e *bind.Expr, args []types.Value) (v types.Value, err *sql
 		}
 	case e.Op == bind.MakeArray:
 		v = types.OfArray(e.Type.Elem, args)
+	// The remaining operators return NULL if an argument is NULL.
 	case slices.ContainsFunc(args, types.Value.IsNull) && (e.Func == nil || !e.Func.CalledOnNull):
 	case e.Op == bind.Arithmetic:
 		return builtin.Arithmetic(e.Cmp.String()[0], args[0], args[1], e.Type.Kind)

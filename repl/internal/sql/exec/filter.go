@@ -10,15 +10,16 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
-// A statement reads more keys than its result depends on. The filters here tell the history which
-// changes of those keys would have mattered, so that CHECK reports no anomaly for the others.
+// The engine records each transaction's reads, and the CHECK statement searches that history for
+// isolation anomalies. A SQL statement reads more keys than its result depends on. The filters here
+// say which changes of those keys would have mattered, so that CHECK reports no anomaly for others.
 
 // predicate is the engine.RowFilter of a scan: a row matters only if it matches the terms.
 type predicate struct {
 	table      *schema.Table
 	row        bind.Range
 	terms      []*bind.Expr
-	slots      []types.Value // those of the statement when the scan began
+	slots      []types.Value // the statement's current column values when the scan began
 	call       *Call
 	context    builtin.Context
 	isRelocked bool // a matching row is read again under a lock, and only that read counts
@@ -53,19 +54,20 @@ func (p *predicate) Matters(key string, read, other *string) bool {
 	return p.matches(key, other)
 }
 
-// matches reports whether a version of a key can belong to a matching row. That is assumed for a
-// key that holds no whole row, and if the test fails.
+// matches reports whether a version of a key can belong to a matching row. If in doubt it returns
+// true: for a key that holds no whole row, and if decoding or evaluation fails.
 func (p *predicate) matches(key string, value *string) bool {
 	if value == nil {
 		return false
 	}
+	// The statement may have ended, so evaluate in a scratch Run. An error sets its halted flag.
 	r := &Run{Job: Job{Env: p.context.Env, Call: p.call}}
 	r.slots, r.context = slices.Clone(p.slots), p.context
 	if p.table.ByColumn || !p.table.IsRowKey(key) {
 		return true
 	}
 	r.decode(p.table, []engine.Pair{{Key: key, Value: *value}}, r.row(p.row))
-	return r.halted || r.holds(p.terms) || r.halted
+	return r.halted || r.allTrue(p.terms) || r.halted
 }
 
 // existence is the engine.RowFilter of a read that only asks whether a key exists.
@@ -76,8 +78,8 @@ func (existence) Matters(_ string, read, other *string) bool {
 	return (read == nil) != (other == nil)
 }
 
-// irrelevant is the engine.RowFilter of a read that other means protect: that of a descriptor, or
-// one that is repeated under a lock.
+// irrelevant is the engine.RowFilter of a read that cannot cause an anomaly: the read of a table's
+// schema, which the catalog checks for conflicts, or a read that is repeated under a lock.
 type irrelevant struct{}
 
 // Matters implements engine.RowFilter.

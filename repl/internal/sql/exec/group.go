@@ -9,16 +9,21 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// The operators for aggregates and for set-returning functions. They pass rows in r.slots. Any
+// evaluation can halt the run to wait for a read; next is then called again, so each operator keeps
+// its position in its fields.
+
 // group computes GROUP BY and the aggregates.
 type group struct {
 	*bind.Query
-	input  input
-	byKey  map[string]*groupState
-	groups []*groupState
-	added  int // the aggregates that have taken the current row
-	isRead bool
+	input       input
+	byKey       map[string]*groupState
+	groups      []*groupState
+	added       int // the number of aggregates that have taken the current row
+	isInputDone bool
 }
 
+// groupState is one group: its values of GROUP BY, its first row, and the state of each aggregate.
 type groupState struct {
 	key, first   types.Row
 	accumulators []builtin.Accumulator
@@ -26,7 +31,7 @@ type groupState struct {
 }
 
 func (g *group) next(r *Run) bool {
-	for !g.isRead && g.input.peek(r) {
+	for !g.isInputDone && g.input.peek(r) {
 		if g.add(r); !g.input.consume(r) {
 			return false
 		}
@@ -34,8 +39,9 @@ func (g *group) next(r *Run) bool {
 	if r.halted {
 		return false
 	}
-	if !g.isRead {
-		if g.isRead = true; g.GroupBy == nil {
+	if !g.isInputDone {
+		// Without GROUP BY there is one group, even if there are no rows.
+		if g.isInputDone = true; g.GroupBy == nil {
 			g.find(r, nil)
 		}
 		slices.SortFunc(g.groups, func(a, b *groupState) int {
@@ -54,7 +60,8 @@ func (g *group) next(r *Run) bool {
 	return !r.halted
 }
 
-// find returns the group with a key. The current row is the first of a new one.
+// find returns the group with a key. If there is none, it creates one, whose first row is the
+// current row.
 func (g *group) find(r *Run, key types.Row) *groupState {
 	if g.GroupBy == nil && g.groups != nil {
 		return g.groups[0]
@@ -66,8 +73,9 @@ func (g *group) find(r *Run, key types.Row) *groupState {
 		}
 		s = &groupState{key: slices.Clone(key), first: r.save(r.row(g.Range))}
 		s.accumulators = make([]builtin.Accumulator, len(g.Aggregates))
-		g.byKey[string(r.key)], g.groups = s, append(g.groups, s)
-		r.hold(0, 200+len(r.key)+64*len(g.Aggregates))
+		g.byKey[string(r.hashBuf)], g.groups = s, append(g.groups, s)
+		// The numbers estimate the bytes of a group and of an accumulator.
+		r.chargeMemory(0, 200+len(r.hashBuf)+64*len(g.Aggregates))
 	}
 	return s
 }
@@ -80,14 +88,15 @@ func (g *group) add(r *Run) {
 	for s := g.find(r, key); g.added < len(g.Aggregates); g.added++ {
 		a := g.Aggregates[g.added]
 		var args types.Row
-		counts := a.Filter == nil || r.eval(a.Filter).IsTrue()
-		if counts {
+		passesFilter := a.Filter == nil || r.eval(a.Filter).IsTrue()
+		if passesFilter {
 			args = r.evalAll(a.Args)
 		}
 		switch {
 		case r.halted:
 			return
-		case !counts, a.Arity > 0 && args[0].IsNull() && !builtin.KeepsNull(a.Name):
+		// Skip a row that FILTER rejects, and a NULL that the aggregate ignores.
+		case !passesFilter, a.Arity > 0 && args[0].IsNull() && !builtin.KeepsNull(a.Name):
 		case a.Order == nil:
 			r.fail(s.accumulators[g.added].Add(&r.context, a.Name, a.Type.Kind, args))
 		default:
@@ -106,6 +115,7 @@ func (s *groupState) result(r *Run, a *bind.Aggregate, i int) types.Value {
 		seen := map[string]bool{}
 		for _, args := range sortRows(s.collected[i], a.Order) {
 			if key := string(r.hashKey(args[:a.Arity])); !seen[key] {
+				// Without DISTINCT nothing is marked as seen, so duplicates count.
 				seen[key] = a.Distinct
 				r.fail(s.accumulators[i].Add(&r.context, a.Name, a.Type.Kind, args))
 			}
@@ -125,9 +135,9 @@ type expand struct {
 
 // series is the remaining values of generate_series or unnest.
 type series struct {
-	at, stop, step types.Value // at is NULL at the end
-	direction      int
-	elements       []types.Value
+	current, stop, step types.Value // current is NULL at the end
+	direction           int
+	elements            []types.Value
 }
 
 func (e *expand) next(r *Run) bool {
@@ -153,6 +163,7 @@ func (e *expand) next(r *Run) bool {
 	return false
 }
 
+// startSeries takes the array of unnest, or the start, stop and step of generate_series.
 func (r *Run) startSeries(args []types.Value) series {
 	switch {
 	case r.halted || slices.Contains(args, null):
@@ -164,7 +175,7 @@ func (r *Run) startSeries(args []types.Value) series {
 	if args[2].Type == types.Interval {
 		zero = types.OfInterval(0, 0, 0)
 	}
-	s := series{at: args[0], stop: args[1], step: args[2], direction: args[2].Compare(zero)}
+	s := series{current: args[0], stop: args[1], step: args[2], direction: args[2].Compare(zero)}
 	if s.direction == 0 {
 		r.fail(sqlerr.New(sqlerr.InvalidParameter, "the step of generate_series must not be zero"))
 	}
@@ -176,13 +187,13 @@ func (s *series) next(r *Run) (v types.Value, ok bool) {
 		v, s.elements = s.elements[0], s.elements[1:]
 		return v, true
 	}
-	if v = s.at; v.IsNull() || v.Compare(s.stop)*s.direction > 0 {
+	if v = s.current; v.IsNull() || v.Compare(s.stop)*s.direction > 0 {
 		return null, false
 	}
 	if s.step.Type == types.Interval { // an overflow gives NULL, which ends the series
-		s.at, _ = types.AddInterval(v, s.step, r.Env.Zone)
+		s.current, _ = types.AddInterval(v, s.step, r.Env.Zone)
 	} else {
-		s.at, _ = builtin.Arithmetic('+', v, s.step, v.Type)
+		s.current, _ = builtin.Arithmetic('+', v, s.step, v.Type)
 	}
 	return v, true
 }

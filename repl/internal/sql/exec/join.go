@@ -7,10 +7,13 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
-// maxLookups is the number of rows for which a join looks up an index. A join with more rows reads
-// the whole right side into a hash table.
+// maxLookups is the number of left rows for which a join looks up an index. For any further rows it
+// reads the whole right side into a hash table.
 const maxLookups = 200
 
+// join runs a lookup join or a hash join. It passes rows in r.slots, the statement's array of
+// current column values. Whenever the run halts to wait for a read, next returns false, and the
+// next call continues from the position that these fields record.
 type join struct {
 	*plan.Join
 	left    operator // nil once it is exhausted
@@ -27,6 +30,8 @@ type join struct {
 	candidate int               // the next row to test, counted from 1; -1 before the probe
 }
 
+// joinRow is a right row in the hash table. next is the following row with the same key, counted
+// from 1, or 0.
 type joinRow struct {
 	row     types.Row
 	next    int
@@ -39,6 +44,7 @@ func (j *join) next(r *Run) bool {
 			if r.halted {
 				return false
 			}
+			// From here on, candidate is the position of nextUnmatched in rows.
 			j.left, j.candidate = nil, 0
 			break
 		}
@@ -48,6 +54,7 @@ func (j *join) next(r *Run) bool {
 		} else if r.halted {
 			return false
 		}
+		// An outer join returns an unmatched left row with NULLs on the right.
 		if j.hasLeft = false; !j.matched && j.Kind != "INNER" {
 			clear(r.row(j.RightSlots))
 			return true
@@ -86,7 +93,7 @@ func (j *join) match(r *Run) bool {
 	for j.candidate > 0 && r.tick() {
 		c := &j.rows[j.candidate-1]
 		copy(r.row(j.RightSlots), c.row)
-		matches := r.holds(j.Terms)
+		matches := r.allTrue(j.Terms)
 		if r.halted {
 			break
 		}
@@ -108,6 +115,7 @@ func (j *join) build(r *Run) bool {
 		if j.hasRight = r.halted; r.halted {
 			return false
 		}
+		// A NULL key matches nothing, so its row joins no chain. A FULL join still returns it.
 		if j.rows = append(j.rows, joinRow{row: r.save(r.row(j.RightSlots))}); slices.Contains(key,
 			null) {
 			continue
@@ -118,7 +126,7 @@ func (j *join) build(r *Run) bool {
 		} else {
 			j.rows[chain[1]-1].next = len(j.rows)
 		}
-		j.chains[string(r.key)] = [2]int{chain[0], len(j.rows)}
+		j.chains[string(r.hashBuf)] = [2]int{chain[0], len(j.rows)}
 	}
 	j.isBuilt = !r.halted
 	return j.isBuilt

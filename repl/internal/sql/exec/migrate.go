@@ -14,7 +14,12 @@ import (
 	"conclave/repl/phrase"
 )
 
-// migration is the progress in bringing the keys into line with the edits.
+// The second part of a schema change, and IMPORT. ddl.go has computed an edit for each table: its
+// schema before and after. The code here collects the writes that make the rows, the index entries
+// and the descriptor (the stored schema) match. When it queues reads the run halts, and the step is
+// called again with their results in r.pairs.
+
+// migration is the progress in applying the edits to the stored keys.
 type migration struct {
 	next      int // the edit in progress
 	stage     migrationStage
@@ -52,7 +57,7 @@ func missingIn(other, t *schema.Table) []schema.Index {
 	})
 }
 
-// probes returns the scans that check that the new prefixes are unused.
+// probes returns the scans that check that no key has the prefix of a new table or index.
 func (e *edit) probes() (ops []engine.Op) {
 	var prefixes []string
 	if e.before == nil {
@@ -103,6 +108,7 @@ func (r *Run) migrate() {
 			}
 		}
 	}
+	// An IMPORT that creates its table inserts the rows now.
 	if r.File != nil && (r.root.next(r) || r.halted) {
 		return
 	}
@@ -112,11 +118,13 @@ func (r *Run) migrate() {
 	}
 	for _, key := range slices.Sorted(maps.Keys(d.counters)) {
 		n := *d.counters[key]
-		r.writes = append(r.writes, write{key: key, new: strconv.FormatInt(n, 10), had: n == 0,
-			has: n > 0, unchecked: true})
+		// Store each counter, or delete it if no value was drawn.
+		r.writes = append(r.writes, write{key: key, new: strconv.FormatInt(n, 10), existed: n == 0,
+			exists: n > 0, unchecked: true})
 		d.resetKeys = append(d.resetKeys, key)
 	}
 	if st := r.Statement; st != nil && st.Kind == parse.CreateIndex && d.edits != nil {
+		// Told[0] is the summary line "index i created".
 		r.Told[0] += ", over " + phrase.Count(d.rows, "row")
 	}
 	r.step = (*Run).validate
@@ -139,7 +147,7 @@ func (r *Run) migrateStage(e *edit) {
 	case deletingKeys:
 		r.writes = slices.Grow(r.writes, len(r.pairs))
 		for _, p := range r.pairs {
-			r.writes = append(r.writes, write{key: p.Key, had: true, unchecked: true})
+			r.writes = append(r.writes, write{key: p.Key, existed: true, unchecked: true})
 		}
 		r.pairs, d.reader = nil, nil
 	case visitingRows:
@@ -148,6 +156,7 @@ func (r *Run) migrateStage(e *edit) {
 	for _, op := range ops {
 		r.enqueue(op)
 	}
+	// The run is halted, so migrate returns without advancing the stage.
 	if ops != nil {
 		d.stage++
 	}
@@ -182,7 +191,7 @@ func (r *Run) visitRows(e *edit) {
 			return
 		}
 		if e.rewrites {
-			r.replace(c, nil)
+			r.addChange(c, nil)
 			continue
 		}
 		if e.validates {
@@ -190,7 +199,7 @@ func (r *Run) visitRows(e *edit) {
 			r.changes = append(r.changes, c)
 		}
 		for _, i := range indexes {
-			r.addIndexKeys(e.after.Index(i.Name), c.after, write{has: true, rowChange: c})
+			r.addIndexKeys(e.after.Index(i.Name), c.after, write{exists: true, rowChange: c})
 		}
 	}
 }
@@ -212,11 +221,12 @@ func (r *Run) convert(e *edit, old types.Row) types.Row {
 }
 
 func (e *edit) descriptorWrite() write {
-	w := write{key: e.name, had: e.before != nil, has: e.after != nil, unchecked: e.isDamaged}
-	if w.had {
+	w := write{key: e.name, existed: e.before != nil, exists: e.after != nil,
+		unchecked: e.isDamaged}
+	if w.existed {
 		w.old = e.before.Descriptor()
 	}
-	if w.has {
+	if w.exists {
 		w.new = e.after.Descriptor()
 	}
 	return w
@@ -238,6 +248,7 @@ func (r *Run) writeDescriptor(e *edit) {
 			slices.ContainsFunc(e.after.Columns, func(c schema.Column) bool {
 				return c.Sequence != nil && e.after.SequenceKey(&c) == key
 			})
+		// migrate deletes a counter that is zero.
 		if !isUsed && r.Txn.CanWriteCounter(key) {
 			r.ddl.counters[key] = new(int64)
 		}
@@ -258,6 +269,7 @@ func (r *Run) importFile() {
 	}
 }
 
+// startImport sets r.root to the INSERT of the file's rows, and r.ddl if it must create the table.
 func (r *Run) startImport() {
 	r.ddl = nil
 	r.lockTable(r.Name, engine.Shared)
@@ -267,7 +279,7 @@ func (r *Run) startImport() {
 		if r.fail(err); err != nil {
 			return
 		}
-		r.ddl = new(definition)
+		r.ddl = new(ddlState)
 		r.createTable(st)
 		if r.seal(); r.halted {
 			return

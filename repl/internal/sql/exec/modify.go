@@ -12,6 +12,10 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// The operators of INSERT, UPDATE and DELETE, and COPY. They only collect row changes, which
+// write.go applies afterwards. Any evaluation can halt the run to wait for a read; next is then
+// called again, so each operator keeps its position in its fields.
+
 var verbs = [...]string{parse.Insert: "inserted", parse.Update: "updated", parse.Delete: "deleted"}
 
 // writer is what INSERT, UPDATE and DELETE share. They consume all their input before they return
@@ -20,7 +24,7 @@ type writer struct {
 	*bind.Write
 	isMain   bool // it is the statement itself, not an element of WITH
 	returned rowList
-	set      int // the assignments of the current row that are evaluated
+	assigned int // the number of assignments evaluated for the current row
 }
 
 func (r *Run) openWrite(n *plan.Write) operator {
@@ -36,8 +40,8 @@ func (r *Run) openWrite(n *plan.Write) operator {
 	return &update{writer: w, input: input{operator: r.open(n.Input)}, isBlind: r.isBlind(n.Write)}
 }
 
-// done counts a row that was written, and keeps it for RETURNING.
-func (w *writer) done(r *Run, row types.Row) {
+// recordRow counts a row that was written, and keeps it for RETURNING.
+func (w *writer) recordRow(r *Run, row types.Row) {
 	if w.isMain {
 		r.Count++
 	}
@@ -50,17 +54,18 @@ func (w *writer) done(r *Run, row types.Row) {
 
 // assign evaluates assignments into row, and reports whether all are done.
 func (w *writer) assign(r *Run, row types.Row, columns []int, values []*bind.Expr) bool {
-	for ; w.set < len(values); w.set++ {
-		if row[columns[w.set]] = r.eval(values[w.set]); r.halted {
+	for ; w.assigned < len(values); w.assigned++ {
+		if row[columns[w.assigned]] = r.eval(values[w.assigned]); r.halted {
 			return false
 		}
 	}
-	w.set = 0
+	w.assigned = 0
 	return true
 }
 
-// claim reports whether the statement changes the row or takes the key for the first time.
-func (r *Run) claim(key string) bool {
+// markWritten records that the statement writes a row or a unique key, and reports whether this is
+// the first time.
+func (r *Run) markWritten(key string) bool {
 	if r.rowsWritten == nil {
 		r.rowsWritten = map[string]bool{}
 	}
@@ -69,8 +74,10 @@ func (r *Run) claim(key string) bool {
 	return first
 }
 
-// isBlind reports whether an UPDATE or DELETE can write its rows without checking their values:
-// because it has locked them, or because what it writes does not depend on them.
+// isBlind reports whether an UPDATE or DELETE under READ COMMITTED can write its rows without
+// checking that they are unchanged. It can if it has locked them, or if neither the choice of rows
+// nor the written values depend on their non-key columns. At other isolation levels it returns
+// false, because the store detects the conflict.
 func (r *Run) isBlind(w *bind.Write) bool {
 	t := w.Table
 	if !r.Txn.IsReadCommitted() || r.Txn.Options.Pessimistic {
@@ -107,9 +114,11 @@ func (u *update) next(r *Run) bool {
 	t, c := u.Table, &u.change
 	for u.input.operator != nil && u.input.peek(r) {
 		row := r.row(u.Row)
+		// A nil table means that the work on this row has not begun.
 		if c.table == nil {
+			// A join, or a write in WITH, can reach a row twice. Only the first change counts.
 			if mayRepeat := u.Source.From.Table == nil || r.plan.Effects != nil; mayRepeat &&
-				!r.claim(t.RowKey(row)) {
+				!r.markWritten(t.RowKey(row)) {
 				u.input.consume(r)
 				continue
 			}
@@ -121,8 +130,8 @@ func (u *update) next(r *Run) bool {
 		if !u.assign(r, c.after, u.Columns, u.Set) {
 			return false
 		}
-		r.replace(*c, writtenColumns(t, u.Columns))
-		u.done(r, c.after)
+		r.addChange(*c, writtenColumns(t, u.Columns))
+		u.recordRow(r, c.after)
 		if c.table = nil; !u.input.consume(r) {
 			return false
 		}
@@ -139,7 +148,7 @@ type insert struct {
 	writer
 	input   operator    // nil once it is exhausted
 	rows    []types.Row // not yet inserted
-	n       int         // the number of rows[0]
+	n       int         // the position of rows[0] among all rows to insert
 	filled  int         // the columns of rows[0] that have their value or default
 	isFresh bool
 	upsert  upsert
@@ -170,8 +179,8 @@ func (in *insert) next(r *Run) bool {
 			}
 		}
 		if in.Conflict == nil {
-			r.replace(c, nil)
-			in.done(r, c.after)
+			r.addChange(c, nil)
+			in.recordRow(r, c.after)
 		} else {
 			in.resolveConflict(r, c)
 		}
@@ -182,7 +191,8 @@ func (in *insert) next(r *Run) bool {
 	return !r.halted && in.returned.next(r)
 }
 
-// upsert is the progress of ON CONFLICT for one row.
+// upsert is the progress of ON CONFLICT for one row. An arbiter is a unique index, or the primary
+// key, in which ON CONFLICT looks for a conflicting row.
 type upsert struct {
 	stage     upsertStage
 	arbiter   int
@@ -214,9 +224,10 @@ func (in *insert) resolveConflict(r *Run, c rowChange) {
 		i := arbiters[u.arbiter]
 		key := t.OwnedKey(i, c.after)
 		switch found := len(r.pairs) > 0; {
+		// A NULL conflicts with nothing.
 		case key == "":
 		case u.stage == probing && r.rowsWritten[key]:
-			in.meetsOwnRow(r)
+			in.conflictWithOwnRow(r)
 			return
 		case u.stage == probing:
 			u.stage = readKey
@@ -242,8 +253,9 @@ func (in *insert) probeFilter(r *Run) engine.RowFilter {
 	return existence{}
 }
 
-// meetsOwnRow handles a conflict with a row that the statement itself has written.
-func (in *insert) meetsOwnRow(r *Run) {
+// conflictWithOwnRow handles a conflict with a row that the statement itself has written: DO
+// NOTHING skips the new row, and DO UPDATE fails.
+func (in *insert) conflictWithOwnRow(r *Run) {
 	if in.upsert = (upsert{}); in.Conflict.Set != nil {
 		r.fail(sqlerr.New(sqlerr.CardinalityViolation,
 			"ON CONFLICT DO UPDATE cannot change a row a second time").
@@ -253,13 +265,13 @@ func (in *insert) meetsOwnRow(r *Run) {
 
 func (in *insert) writeRow(r *Run, c rowChange, columns []int) {
 	for _, i := range in.Table.AllIndexes() {
-		r.claim(in.Table.OwnedKey(i, c.after))
+		r.markWritten(in.Table.OwnedKey(i, c.after))
 	}
 	if c.before != nil {
-		r.claim(in.Table.OwnedKey(&in.Table.Key, c.before))
+		r.markWritten(in.Table.OwnedKey(&in.Table.Key, c.before))
 	}
-	r.replace(c, columns)
-	in.done(r, c.after)
+	r.addChange(c, columns)
+	in.recordRow(r, c.after)
 	in.upsert = upsert{}
 }
 
@@ -271,6 +283,7 @@ func (in *insert) updateConflicting(r *Run, i *schema.Index, proposed types.Row)
 		*u, r.pairs = upsert{}, nil
 		return
 	case u.stage < readRow:
+		// The value of a unique index's key is the key of the row.
 		key := r.pairs[0].Value
 		if u.stage = readRow; i == &t.Key {
 			key = t.RowKey(proposed)
@@ -289,7 +302,7 @@ func (in *insert) updateConflicting(r *Run, i *schema.Index, proposed types.Row)
 			return
 		}
 		if u.row = r.save(u.old); r.rowsWritten[t.OwnedKey(&t.Key, u.old)] {
-			in.meetsOwnRow(r)
+			in.conflictWithOwnRow(r)
 			return
 		}
 	}
@@ -341,6 +354,7 @@ func (r *Run) startCopy() {
 	rows := make([]types.Row, len(r.Call.rows))
 	for n := 0; n < len(rows) && !r.halted; n++ {
 		values := r.Call.rows[n]
+		// SQLSTATE 22P04 is bad_copy_file_format.
 		if rows[n] = r.newRow(len(t.Columns)); len(values) != len(columns) {
 			r.fail(sqlerr.New("22P04", "line %d has %d fields for %d columns", n+1, len(values),
 				len(columns)))

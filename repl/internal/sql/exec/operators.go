@@ -9,7 +9,9 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
-// operator produces the rows of a node of a plan.
+// operator produces the rows of a node of a plan, as in the iterator model. Rows are passed in
+// r.slots, the statement's array of current column values, where each node has its own positions.
+// An operator that needs keys queues their reads and halts the run until the results arrive.
 type operator interface {
 	// next puts the next row into the node's slots. It returns false at the end, and if the run is
 	// halted. In the second case it is called again later, and continues where it stopped.
@@ -58,13 +60,15 @@ func (r *Run) open(n plan.Node) operator {
 	}
 }
 
-// input is the input of an operator that can halt the run while it works on a row.
+// input wraps the input of an operator that can halt the run while it works on a row. The row stays
+// current until it is consumed, so the operator finds it again when the run continues.
 type input struct {
 	operator
 	hasRow bool // the slots hold a row that is not yet consumed
 }
 
-// peek makes sure that the slots hold a row that is not yet consumed.
+// peek fetches the next row unless the current one is still unconsumed, and reports whether there
+// is a row.
 func (in *input) peek(r *Run) bool {
 	in.hasRow = in.hasRow || in.next(r)
 	return in.hasRow
@@ -108,6 +112,7 @@ func (c *cteScan) next(r *Run) bool {
 	return c.rowList.next(r)
 }
 
+// values returns the rows of VALUES. row and column are the next expression to evaluate.
 type values struct {
 	*bind.Relation
 	row, column int
@@ -133,7 +138,7 @@ type filter struct {
 
 func (f *filter) next(r *Run) bool {
 	for f.input.peek(r) {
-		if matches := r.holds(f.terms); !f.input.consume(r) || matches {
+		if matches := r.allTrue(f.terms); !f.input.consume(r) || matches {
 			return matches
 		}
 	}
@@ -177,6 +182,7 @@ func (b *buffer) next(r *Run) bool {
 	if q := b.sortBy; b.input != nil && q != nil {
 		keys := slices.Clone(q.Order)
 		for i := range keys {
+			// Convert the number of an output to its position in a saved row.
 			keys[i].Index = q.Out[keys[i].Index] - q.Lo
 		}
 		b.rows = sortRows(b.rows, keys)
@@ -195,6 +201,7 @@ func sortRows(rows []types.Row, keys []bind.SortKey) []types.Row {
 		for _, k := range keys {
 			a, b := &rows[i][k.Index], &rows[j][k.Index]
 			order, reverse := a.Compare(*b), k.Desc
+			// Compare sorts NULL last. NULLS FIRST reverses that, whatever the direction.
 			if a.IsNull() || b.IsNull() {
 				reverse = k.NullsFirst
 			}
@@ -213,13 +220,13 @@ func sortRows(rows []types.Row, keys []bind.SortKey) []types.Row {
 	return sorted
 }
 
-// hashSlots returns the hash of some slots, which is valid until the next hash.
+// hashSlots returns a map key for some slots. It is valid until the next hashSlots or hashKey.
 func (r *Run) hashSlots(slots []int) []byte {
-	r.key = r.key[:0]
+	r.hashBuf = r.hashBuf[:0]
 	for _, slot := range slots {
-		r.key = appendHash(r.key, r.slots[slot])
+		r.hashBuf = appendHash(r.hashBuf, r.slots[slot])
 	}
-	return r.key
+	return r.hashBuf
 }
 
 type distinct struct {
@@ -232,7 +239,7 @@ func (d *distinct) next(r *Run) bool {
 	for d.input.next(r) {
 		if key := r.hashSlots(d.slots); !d.seen[string(key)] {
 			d.seen[string(key)] = true
-			r.hold(1, len(key))
+			r.chargeMemory(1, len(key))
 			return !r.halted
 		}
 	}
@@ -246,15 +253,16 @@ type limit struct {
 	isStarted     bool
 }
 
-// bounds evaluates LIMIT and OFFSET. count is -1 for no limit.
-func (r *Run) bounds(l *plan.Limit) (count, offset int64) {
+// evalLimit evaluates LIMIT and OFFSET. count is -1 for no limit.
+func (r *Run) evalLimit(l *plan.Limit) (count, offset int64) {
 	eval := func(e *bind.Expr, otherwise int64, state, clause string) int64 {
 		if e == nil {
 			return otherwise
 		}
 		switch v := r.eval(e); {
 		case v.N < 0:
-			r.fail(sqlerr.New(state, "%s must not be negative", clause).At(e.Pos()).WithCode("SYNTAX"))
+			r.fail(sqlerr.New(state, "%s must not be negative", clause).At(e.Pos()).
+				WithCode("SYNTAX"))
 		case !v.IsNull():
 			return v.N
 		}
@@ -266,7 +274,7 @@ func (r *Run) bounds(l *plan.Limit) (count, offset int64) {
 
 func (l *limit) next(r *Run) bool {
 	if !l.isStarted {
-		l.count, l.offset = r.bounds(l.Limit)
+		l.count, l.offset = r.evalLimit(l.Limit)
 		l.isStarted = !r.halted
 	}
 	for !r.halted && l.count != 0 && l.input.next(r) {
@@ -309,12 +317,14 @@ func (s *setOp) next(r *Run) bool {
 	return false
 }
 
-// admits counts a row of one side, and reports whether it belongs to the result.
+// admits counts a row of one side (0 is left), and reports whether it belongs to the result. For a
+// left row of INTERSECT or EXCEPT, n is the number of equal right rows not yet matched. UNION and
+// EXCEPT without ALL set the count to 1 to suppress later duplicates.
 func (s *setOp) admits(r *Run, key string, side int) bool {
 	op, all := s.Relation.SetOp.Op, s.Relation.SetOp.All
 	n, known := s.counts[key]
 	if !known {
-		r.hold(1, len(key))
+		r.chargeMemory(1, len(key))
 	}
 	switch {
 	case op != "UNION" && side == 1:

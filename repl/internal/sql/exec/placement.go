@@ -12,6 +12,10 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// Where the keys of a table are placed. The cluster divides the key space into ranges (shards).
+// Table t has its descriptor, or stored schema, at the key t, its rows under t/, its index entries
+// under t@, and its uniqueness keys and sequences under t#.
+
 // Cluster describes the placement of keys and the commit settings.
 type Cluster struct {
 	Ranges   []engine.RangeView // nil on PostgreSQL and etcd
@@ -36,9 +40,10 @@ func (c *Cluster) rangesOf(s schema.Span) (list []int) {
 // current node.
 type Cut struct{ Key, Node string }
 
-// Cuts returns the splits that spread a new table with a TEXT key over the nodes, at the same
-// letters that divide the cluster's own ranges. They are in descending key order, so each range
-// that moves is empty. A table that already spans several ranges is left alone.
+// Cuts returns the splits that spread a new table with a TEXT key over the nodes. letters has the
+// split keys of the cluster's initial ranges; the table's rows are divided at the same values. The
+// splits are in descending key order, so each range that moves is empty. A table that already spans
+// several ranges is left alone.
 func (c *Cluster) Cuts(st *parse.Statement, nodes, letters []string) []Cut {
 	t, err := schema.New(st, false)
 	if err != nil || !hasTextKey(t) || len(nodes) == 1 {
@@ -53,14 +58,14 @@ func (c *Cluster) Cuts(st *parse.Statement, nodes, letters []string) []Cut {
 		letters = engine.EvenSplits(len(nodes))
 	}
 	var cuts []Cut
-	now := c.Ranges[current[0]]
-	if now.To != rows.To {
+	home := c.Ranges[current[0]]
+	if home.To != rows.To {
 		cuts = append(cuts, Cut{Key: rows.To})
 	}
 	for i, letter := range slices.Backward(letters) {
 		cuts = append(cuts, Cut{rows.From + letter, nodes[i+1]})
 	}
-	if now.Node != nodes[0] && now.From != rows.From {
+	if home.Node != nodes[0] && home.From != rows.From {
 		cuts = append(cuts, Cut{rows.From, nodes[0]})
 	}
 	return cuts
@@ -71,10 +76,10 @@ func hasTextKey(t *schema.Table) bool {
 }
 
 // Spread returns the splits that put a new table of the postgres dialect, with its descriptor and
-// its indexes, into one range on the given node. isUsed reports whether a key has a prefix.
+// its indexes, into one range on the given node. isUsed reports whether any key has the prefix.
 func (c *Cluster) Spread(table, node string, isUsed func(prefix string) bool) (cuts []Cut) {
 	all := schema.Span{From: table, To: schema.PrefixEnd(table + "@")}
-	if isUsed(table) { // such as t1, which lies between the rows and the indexes of t
+	if isUsed(table) { // a table t1 sorts between t/ and t@, so leave the indexes out
 		all.To = schema.PrefixEnd(table + "/")
 	}
 	current := c.rangesOf(all)
@@ -99,7 +104,7 @@ func (j *Job) Splits() bool {
 func SplitKeys(j Job) (keys []string, _ error) {
 	r := &Run{Job: j}
 	r.Start()
-	r.onlyLooks = true
+	r.isCatalogOnly = true
 	t, err := (*resolver)(r).Table(j.Statement.Table)
 	if err != nil {
 		return nil, err

@@ -17,7 +17,7 @@ type Prepared struct {
 	Columns   []schema.Column // of the result; set by Describe and by each run
 
 	plan plan.Plan
-	zone *time.Location // in which the plan's literals were read
+	zone *time.Location // the time zone in which the plan's literals were read
 }
 
 // Call is a prepared statement with the values of its parameters.
@@ -25,10 +25,11 @@ type Call struct {
 	Prepared *Prepared
 	Args     []types.Value
 
-	rows []types.Row // COPY
+	rows []types.Row // the data of COPY
 }
 
-// isCurrent reports whether p has a plan for the tables that r sees.
+// isCurrent reports whether p's plan is valid for the schemas and the time zone that r sees. It can
+// halt the run to read a schema.
 func (p *Prepared) isCurrent(r *Run) bool {
 	if p.plan.Statement == nil || p.zone != r.Env.Zone {
 		return false
@@ -46,8 +47,10 @@ func (p *Prepared) isCurrent(r *Run) bool {
 func Describe(j Job) error {
 	p := j.Call.Prepared
 	r := &Run{Job: j}
-	if r.onlyLooks = true; p.Statement.Definition == nil {
-		r.planned()
+	// A schema change, which has a Definition, has no parameters or result. For other statements,
+	// planning stores the types in p.
+	if r.isCatalogOnly = true; p.Statement.Definition == nil {
+		r.buildPlan()
 	}
 	if p.Statement.Explain {
 		p.Columns = planColumns
@@ -55,6 +58,7 @@ func Describe(j Job) error {
 	return r.err
 }
 
+// planColumns is the result of EXPLAIN.
 var planColumns = []schema.Column{schema.NewColumn("QUERY PLAN", types.Of(types.Text))}
 
 // Copy returns a bulk INSERT into the given columns, or into all. A value is cast to the type of
@@ -72,7 +76,8 @@ func Copy(table string, columns []string, rows [][]types.Value) *Call {
 	return c
 }
 
-var tags = [...]string{
+// commandTags has PostgreSQL's command tag for each kind of statement.
+var commandTags = [...]string{
 	parse.Select: "SELECT", parse.Insert: "INSERT", parse.Update: "UPDATE", parse.Delete: "DELETE",
 	parse.CreateTable: "CREATE TABLE", parse.CreateIndex: "CREATE INDEX",
 	parse.DropTable: "DROP TABLE",
@@ -87,6 +92,7 @@ func (a *Answer) CommandTag() string {
 	case "SELECT":
 		return "SELECT " + strconv.Itoa(len(a.Rows))
 	case "INSERT":
+		// The 0 is an object ID, which PostgreSQL no longer assigns.
 		return "INSERT 0 " + strconv.Itoa(a.Count)
 	case "UPDATE", "DELETE", "COPY":
 		return a.Tag + " " + strconv.Itoa(a.Count)

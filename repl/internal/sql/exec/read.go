@@ -13,6 +13,9 @@ import (
 	"conclave/repl/phrase"
 )
 
+// Reading rows from keys. A reader never waits: it queues GETs and SCANs, which halts the run, and
+// finds their results in r.pairs when it is called again. A span is a key or an interval of keys.
+
 // pageSize is the number of keys that are read at first, if the others may not be needed.
 const pageSize = 1000
 
@@ -24,31 +27,34 @@ type reader struct {
 
 	locking    parse.Locking // NOWAIT and SKIP LOCKED also apply to reads that take no lock
 	takesLocks bool
-	isAside    bool
-	limit      int // of each scan; 0 for none
-	page       int // if not 0, the only span is read in growing pages
-	merged     []schema.Span
-	filter     engine.RowFilter // tells the history which rows matter; may be nil
+	// isAside reads outside the statement's transaction, and so sees the latest committed rows.
+	isAside bool
+	limit   int // of each scan; 0 for none
+	page    int // if not 0, the only span is read in growing pages
+	// merged has the original spans, if one scan that covers them all is read in their place.
+	merged []schema.Span
+	filter engine.RowFilter // tells the history which rows matter; may be nil
 
-	asked   bool
-	rowKeys []string // from a secondary index; not yet read
-	pairs   []engine.Pair
-	inline  [1]engine.Pair
+	// isWaiting is set while the results of queued reads are not yet taken.
+	isWaiting bool
+	rowKeys   []string // from a secondary index; not yet read
+	pairs     []engine.Pair
+	inline    [1]engine.Pair
 }
 
-// next decodes the next row.
-func (s *reader) next(r *Run, row types.Row) bool {
-	if s.asked {
-		s.receive(r)
+// next decodes the next row into row. It returns false at the end, and if it halts the run.
+func (rd *reader) next(r *Run, row types.Row) bool {
+	if rd.isWaiting {
+		rd.receive(r)
 	}
-	if len(s.pairs) == 0 {
-		s.ask(r)
+	if len(rd.pairs) == 0 {
+		rd.queueReads(r)
 		return false
 	}
 	if !r.tick() {
 		return false
 	}
-	s.pairs = s.pairs[r.decode(s.table, s.pairs, row):]
+	rd.pairs = rd.pairs[r.decode(rd.table, rd.pairs, row):]
 	return !r.halted
 }
 
@@ -63,76 +69,82 @@ func (r *Run) decode(t *schema.Table, pairs []engine.Pair, row types.Row) int {
 	return n
 }
 
-// ask queues the next reads, if any remain.
-func (s *reader) ask(r *Run) {
-	n := len(s.rowKeys)
-	if s.page > 0 {
-		n = min(n, s.page)
+// queueReads queues the next reads, if any remain.
+func (rd *reader) queueReads(r *Run) {
+	n := len(rd.rowKeys)
+	if rd.page > 0 {
+		n = min(n, rd.page)
 	}
-	for _, key := range s.rowKeys[:n] {
-		r.enqueue(s.search(r, s.table.RowSpan(key)))
+	for _, key := range rd.rowKeys[:n] {
+		r.enqueue(rd.readOp(r, rd.table.RowSpan(key)))
 	}
-	for _, span := range s.spans {
-		r.enqueue(s.search(r, span))
+	for _, span := range rd.spans {
+		r.enqueue(rd.readOp(r, span))
 	}
-	if s.asked = n+len(s.spans) > 0; !s.asked {
+	if rd.isWaiting = n+len(rd.spans) > 0; !rd.isWaiting {
 		return
 	}
-	s.rowKeys, r.aside, r.merged = s.rowKeys[n:], s.isAside, s.merged
-	if s.locking.Skip {
-		r.skipping = s.table
+	rd.rowKeys, r.aside, r.merged = rd.rowKeys[n:], rd.isAside, rd.merged
+	if rd.locking.Skip {
+		r.skipping = rd.table
 	}
 }
 
 // isPaged reports whether the reader's span is read in pages.
-func (s *reader) isPaged() bool {
-	return s.page > 0 && s.limit == 0 && s.index == &s.table.Key && !s.table.ByColumn &&
-		len(s.spans) == 1 && s.spans[0].To != "" && !s.locking.For
+func (rd *reader) isPaged() bool {
+	return rd.page > 0 && rd.limit == 0 && rd.index == &rd.table.Key && !rd.table.ByColumn &&
+		len(rd.spans) == 1 && rd.spans[0].To != "" && !rd.locking.For
 }
 
-// search returns the read of a span. All searches of a statement share one snapshot. With NOWAIT or
-// SKIP LOCKED they do not wait for intents either. (On PostgreSQL and etcd, reads never wait.)
-func (s *reader) search(r *Run, span schema.Span) engine.Op {
+// readOp returns the read of a span. All such reads of a statement share one snapshot. With NOWAIT
+// or SKIP LOCKED they do not wait for uncommitted writes. (On PostgreSQL and etcd, for which
+// Catalog.Shared is set, reads never wait.)
+func (rd *reader) readOp(r *Run, span schema.Span) engine.Op {
 	op := span.Read()
-	if op.Filter = s.filter; !s.isAside {
-		op.SameSnapshot, r.searched = r.searched, true
+	if op.Filter = rd.filter; !rd.isAside {
+		op.SameSnapshot, r.hasSnapshot = r.hasSnapshot, true
 	}
-	if (s.locking.NoWait || s.locking.Skip) && !r.Catalog.Shared {
+	if (rd.locking.NoWait || rd.locking.Skip) && !r.Catalog.Shared {
 		op.IfLocked = engine.NoWait
 	}
-	if s.isPaged() {
-		op.Limit = s.page
+	if rd.isPaged() {
+		op.Limit = rd.page
 	} else if op.Kind == engine.OpScan {
-		op.Limit = s.limit
+		op.Limit = rd.limit
 	}
-	if s.takesLocks {
-		applyLocking(&op, s.locking, s.table)
+	if rd.takesLocks {
+		applyLocking(&op, rd.locking, rd.table)
 	}
 	return op
 }
 
-func (s *reader) receive(r *Run) {
-	if s.asked, s.pairs = false, r.pairs; len(s.pairs) == 1 {
-		s.inline[0] = s.pairs[0]
-		s.pairs = s.inline[:]
+// receive takes the results of the queued reads. Entries of a secondary index give the keys of the
+// rows to read next. After a full page, the span continues with a page four times as large.
+func (rd *reader) receive(r *Run) {
+	// A single pair may be in the run's inline buffer, which the next read overwrites, so copy it.
+	if rd.isWaiting, rd.pairs = false, r.pairs; len(rd.pairs) == 1 {
+		rd.inline[0] = rd.pairs[0]
+		rd.pairs = rd.inline[:]
 	}
 	r.pairs = r.inline.pairs[:0]
 	switch {
-	case s.index != &s.table.Key && len(s.spans) > 0:
-		for _, p := range s.pairs {
-			s.rowKeys = append(s.rowKeys, s.table.RowKeyOf(s.index, p.Key))
+	case rd.index != &rd.table.Key && len(rd.spans) > 0:
+		for _, p := range rd.pairs {
+			rd.rowKeys = append(rd.rowKeys, rd.table.RowKeyOf(rd.index, p.Key))
 		}
-		slices.Sort(s.rowKeys)
-		s.rowKeys, s.pairs, s.spans, s.merged = slices.Compact(s.rowKeys), nil, nil, nil
-	case s.isPaged() && len(s.pairs) == s.page:
-		s.spans[0].From, s.page = s.pairs[s.page-1].Key+"\x00", 4*s.page
+		slices.Sort(rd.rowKeys)
+		rd.rowKeys, rd.pairs, rd.spans, rd.merged = slices.Compact(rd.rowKeys), nil, nil, nil
+	case rd.isPaged() && len(rd.pairs) == rd.page:
+		rd.spans[0].From, rd.page = rd.pairs[rd.page-1].Key+"\x00", 4*rd.page
 	default:
-		s.spans = nil
+		rd.spans = nil
 	}
 }
 
-// skip skips the row at which op would have waited. A scan is retried as two scans around that row.
-func (r *Run) skip(op engine.Op, locked error) {
+// skipLocked implements SKIP LOCKED after op has failed on a locked row. A locking read gives up
+// the rest of the batch, which belongs to that row. A plain scan is retried as two scans around the
+// row.
+func (r *Run) skipLocked(op engine.Op, locked error) {
 	var at *engine.Error
 	if op.Lock != 0 {
 		r.next, r.pairs = len(r.ops), nil

@@ -12,13 +12,17 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
-// Foreign keys are enforced after a statement's writes, with locks on guard keys (Table.GuardKey).
+// Foreign keys are enforced after a statement's writes. A child is a row with a foreign key, and
+// its parent is the row that it references. Each parent has a guard: a key whose lock protects the
+// referenced values, but not the other columns (Table.GuardKey).
 //
-// The writer of a child takes a shared lock on the parent's guard, and then reads the parent. The
-// remover of a parent locks the guard exclusively, writes it, and then looks for children. So one
-// of them waits for the other, while other updates of the parent do not touch the guard. Under a
-// fixed snapshot, a child that comes second gets CONFLICT from the write of the guard; a remover
-// that comes second finds the child by also reading the latest committed state.
+// A transaction that writes a child takes a shared lock on the guard, and then reads the parent.
+// One that removes a parent locks the guard exclusively, writes it, and then looks for children. So
+// one of the two waits for the other, while other updates of the parent do not touch the guard.
+//
+// Above READ COMMITTED, the one that waited has a snapshot from before the other's commit. If it
+// writes the child, it gets CONFLICT because the guard was written. If it removes the parent, it
+// finds the new child by also reading the latest committed rows.
 
 // referenceTask enforces one foreign key for a list of changes.
 type referenceTask struct {
@@ -26,18 +30,21 @@ type referenceTask struct {
 	fk            *schema.ForeignKey
 	referenced    []int       // the parent's columns
 	changes       []rowChange // of the parent if removes is set, or else of the child
-	removes       bool
-	action        string
+	removesParent bool
+	// action is that of ON DELETE or ON UPDATE, and "" for NO ACTION.
+	action string
 
-	asked    bool
-	byKey    map[string]rowChange // by the hash of the removed values
-	readers  []*reader            // those that are not yet exhausted
-	children []types.Row          // not yet locked
-	cascaded []rowChange          // the results of the action
-	seen     map[string]bool      // the keys of the children in the transaction's own view
+	// isWaiting is set once reads are queued. The run halts, and resumes with the results in
+	// r.pairs.
+	isWaiting bool
+	byKey     map[string]rowChange // by the hash of the removed values
+	readers   []*reader            // those that are not yet exhausted
+	children  []types.Row          // not yet locked
+	cascaded  []rowChange          // the results of the action
+	seen      map[string]bool      // the keys of the children in the transaction's own view
 }
 
-// removesKey reports whether the change removes a row's values of some columns.
+// removesKey reports whether the row had non-NULL values in the columns, and no longer has them.
 func (c *rowChange) removesKey(columns []int) bool {
 	return c.before != nil && !hasNull(c.before, columns) &&
 		(c.after == nil || schema.CompareColumns(columns, c.before, c.after) != 0)
@@ -61,11 +68,15 @@ func (r *Run) guardRemovedKeys() {
 				continue
 			}
 			isKey, key := index == &t.Key, t.GuardKey(index, c.before)
+			// A pessimistic write locks the guard by itself; an optimistic one needs this lock. The
+			// postgres dialect also locks the guard of an unreferenced row, to wait for FOR KEY
+			// SHARE.
 			if t.Children != nil && !r.Txn.Options.Pessimistic || isKey && t.Children == nil &&
 				r.Env.Postgres {
 				r.enqueue(engine.Op{Kind: engine.OpLock, Key: key, Lock: engine.Exclusive})
 			}
-			if isKey && t.Children != nil { // a uniqueness key is written anyway
+			// other guards are uniqueness keys, which are written anyway
+			if isKey && t.Children != nil {
 				r.enqueue(engine.Op{Kind: engine.OpDelete, Key: key})
 			}
 		}
@@ -84,11 +95,12 @@ func (r *Run) enforceReferences() {
 		slices.SortStableFunc(r.tasks, func(a, b referenceTask) int {
 			return b.priority() - a.priority()
 		})
-		// under READ COMMITTED, read what has committed while this statement waited
-		r.searched = false
+		// Under READ COMMITTED, take a new snapshot, to see what committed while this statement
+		// waited.
+		r.hasSnapshot = false
 	}
 	for len(r.tasks) > 0 {
-		if task := &r.tasks[0]; !task.removes {
+		if task := &r.tasks[0]; !task.removesParent {
 			task.checkParents(r)
 		} else if r.writes = r.writes[:0]; task.findChildren(r) {
 			task.handleChildren(r)
@@ -104,9 +116,11 @@ func (r *Run) enforceReferences() {
 	r.step = (*Run).finish
 }
 
+// priority is highest for the tasks that run first: referential actions, then the checks of NO
+// ACTION, then the checks that parents exist.
 func (task *referenceTask) priority() int {
 	switch {
-	case !task.removes:
+	case !task.removesParent:
 		return 0
 	case task.action == "":
 		return 1
@@ -143,7 +157,9 @@ func (r *Run) referenceTasks() (tasks []referenceTask) {
 			for i := 0; child != nil && i < len(child.ForeignKeys); i++ {
 				fk := &child.ForeignKeys[i]
 				task := referenceTask{parent: t, child: child, fk: fk, referenced: t.Referenced(fk),
-					removes: true}
+					removesParent: true}
+				// k is 0 for deleted parents and 1 for updated ones. NO ACTION allows a key to be
+				// removed if another row takes it over.
 				for k, action := range []string{fk.OnDelete, fk.OnUpdate} {
 					task.action = action
 					add(task, func(c *rowChange) bool {
@@ -167,10 +183,11 @@ func (r *Run) referenceTasks() (tasks []referenceTask) {
 // isTakenOver reports whether another row now has the values that row had in some unique columns.
 func (r *Run) isTakenOver(t *schema.Table, columns []int, row types.Row) bool {
 	w := r.writeOf(t.OwnedKey(t.UniqueOn(columns), row))
-	return w != nil && w.has
+	return w != nil && w.exists
 }
 
-// checkParents fails unless each new reference has its parent.
+// checkParents fails unless each new reference has its parent. The first call queues the locks and
+// reads, and the second checks their results.
 func (task *referenceTask) checkParents(r *Run) {
 	if task.parent == nil {
 		parent, err := (*resolver)(r).Table(parse.Name{Is: task.fk.Parent})
@@ -186,14 +203,14 @@ func (task *referenceTask) checkParents(r *Run) {
 			schema.FormatName(t.Name), schema.FormatName(task.fk.Name)))
 		return
 	}
-	for i := 0; task.asked && i < len(r.pairs); i++ {
+	for i := 0; task.isWaiting && i < len(r.pairs); i++ {
 		seen[r.pairs[i].Key] = true
 	}
 	for _, c := range task.changes {
 		copyColumns(row, task.referenced, c.after, task.fk.Columns)
 		switch key := t.OwnedKey(index, row); {
 		case seen[key]:
-		case task.asked:
+		case task.isWaiting:
 			r.fail(r.File.Locate(task.violation(r, "%s has no row with %s, which %s references",
 				row,
 				keyDetail(task.child, task.fk.Columns,
@@ -207,7 +224,7 @@ func (task *referenceTask) checkParents(r *Run) {
 			r.enqueue(engine.Op{Kind: engine.OpGet, Key: key, Filter: existence{}})
 		}
 	}
-	task.asked, r.pairs = true, nil
+	task.isWaiting, r.pairs = true, nil
 }
 
 func copyColumns(to types.Row, toColumns []int, from types.Row, fromColumns []int) {
@@ -220,12 +237,12 @@ func (task *referenceTask) violation(r *Run, format string, parent types.Row,
 	detail string) *sqlerr.Error {
 	err := sqlerr.New(sqlerr.ForeignKeyViolation, format, schema.FormatName(task.parent.Name),
 		task.parent.DescribeValues(task.referenced, parent), schema.FormatName(task.child.Name))
-	err.What = r.named(task.fk.Name) + err.What
+	err.What = r.constraintPrefix(task.fk.Name) + err.What
 	err.Table, err.Constraint, err.Detail = task.child.Name, task.fk.Name, detail
 	return err
 }
 
-func (task *referenceTask) stillReferenced(r *Run, c rowChange) {
+func (task *referenceTask) failStillReferenced(r *Run, c rowChange) {
 	r.fail(task.violation(r, "the row of %s with %s is still referenced by %s", c.before,
 		keyDetail(task.parent, task.referenced,
 			c.before)+` is still referenced from table "`+task.child.Name+`".`).
@@ -250,6 +267,7 @@ func (task *referenceTask) start(r *Run) {
 	task.byKey, task.seen = map[string]rowChange{}, map[string]bool{}
 	in := reader{table: t, index: &t.Key}
 	all := t.AllIndexes()
+	// Use an index that starts with a column of the foreign key, or else scan the whole table.
 	usable := slices.IndexFunc(all, func(i *schema.Index) bool {
 		return slices.Contains(task.fk.Columns, i.Columns[0])
 	})
@@ -270,8 +288,11 @@ func (task *referenceTask) start(r *Run) {
 	if in.spans = sortSpans(in.spans); usable < 0 {
 		in.spans = []schema.Span{schema.PrefixSpan(t.Key.Prefix())}
 	}
-	// each child is read again under a lock, and the guard excludes new ones
+	// The anomaly check can ignore these reads: each child is read again under a lock, and the
+	// guard excludes new ones.
 	in.filter = irrelevant{}
+	// With a fixed snapshot, a second reader sees the latest committed rows, provided that the
+	// table itself is committed. It runs in a separate transaction (isAside).
 	latest := in
 	if task.readers = []*reader{&in}; !r.Txn.IsReadCommitted() &&
 		r.Catalog.Look(new(catalog.Txn), t.Name) != nil {
@@ -298,9 +319,10 @@ func (task *referenceTask) findChildren(r *Run) bool {
 			case !refers:
 			case !in.isAside:
 				task.children, task.seen[t.RowKey(row)] = append(task.children, r.save(row)), true
+			// The first reader has found this child, or this transaction has changed it.
 			case task.seen[t.RowKey(row)] || r.Txn.HasChangedRow(t.RowKey(row)):
 			case task.restricts():
-				task.stillReferenced(r, c)
+				task.failStillReferenced(r, c)
 			default:
 				r.failWith(view.Errorf(engine.ErrConflict,
 					"another transaction has added a row of %s that "+
@@ -320,7 +342,8 @@ func (task *referenceTask) handleChildren(r *Run) {
 	t, fk := task.child, task.fk
 	for ; len(task.children) > 0; task.children = task.children[1:] {
 		old := task.children[0]
-		if task.asked = !task.asked; task.asked {
+		// Each child takes two calls: one queues the lock, and the next takes the row.
+		if task.isWaiting = !task.isWaiting; task.isWaiting {
 			r.lockRow(t, t.RowKey(old), parse.Locking{Share: task.restricts()})
 			return
 		}
@@ -332,7 +355,7 @@ func (task *referenceTask) handleChildren(r *Run) {
 		row := r.save(old)
 		switch {
 		case task.restricts():
-			task.stillReferenced(r, c)
+			task.failStillReferenced(r, c)
 		case task.action == "CASCADE" && c.after == nil:
 			row = nil
 		default:
@@ -340,7 +363,7 @@ func (task *referenceTask) handleChildren(r *Run) {
 				row[column] = task.newValue(r, c, i)
 			}
 			if task.action == "SET DEFAULT" && schema.CompareColumns(fk.Columns, old, row) == 0 {
-				task.stillReferenced(r, c)
+				task.failStillReferenced(r, c)
 			}
 		}
 		if r.halted {
@@ -350,7 +373,7 @@ func (task *referenceTask) handleChildren(r *Run) {
 			rowChange{table: t, before: old, after: row, isBlind: true})
 	}
 	for _, c := range task.cascaded {
-		r.replace(c, writtenColumns(t, fk.Columns))
+		r.addChange(c, writtenColumns(t, fk.Columns))
 	}
 	task.cascaded = nil
 }

@@ -37,9 +37,10 @@ type Job struct {
 	Statement *parse.Statement
 	File      *importer.File // IMPORT
 	Name      string         // the table of IMPORT and TABLES
-	Catalog   *catalog.Catalog
-	Txn       *catalog.Txn
-	Cluster   *Cluster // for EXPLAIN
+	// Catalog caches the schemas. Txn.Own is set in an autocommit transaction.
+	Catalog *catalog.Catalog
+	Txn     *catalog.Txn
+	Cluster *Cluster // for EXPLAIN
 
 	Env    *builtin.Env // nil is conclave's dialect
 	Call   *Call        // set if Statement is prepared
@@ -50,8 +51,8 @@ type Job struct {
 // Poller is asked during a long computation whether it must stop.
 type Poller interface{ Poll() error }
 
-// Looks reports whether the job only inspects: EXPLAIN or TABLES. These run no operations unless
-// the store is shared.
+// Looks reports whether the job only inspects: EXPLAIN or TABLES. These run no operations, except
+// on PostgreSQL and etcd, where they must read the schemas.
 func (j *Job) Looks() bool { return j.File == nil && (j.Statement == nil || j.Statement.Explain) }
 
 // Reads reports whether the job changes no table.
@@ -73,33 +74,35 @@ type Answer struct {
 	Told    []string // summary lines of a change of the schema, and of IMPORT
 	Created bool     // IMPORT created its table
 	Text    string   // EXPLAIN
-	Became  Became
+	// Became summarizes the key operations that the statement ran.
+	Became Became
 
 	Tag     string   // PostgreSQL's command tag, without its count
 	Notices []string // what IF EXISTS and IF NOT EXISTS have skipped
 }
 
-// Run is a job in progress. A step is a method expression, never a closure, so all state is in this
-// struct and can be snapshotted. A step that halts the run is called again later.
+// Run is a job in progress. It advances in steps, each of which queues key operations or chooses
+// the next step. A step is a method expression, never a closure, so all state is in this struct and
+// can be snapshotted. A step that halts the run is called again later.
 type Run struct {
 	Job
 	Answer
 	step func(*Run) // nil at the end
 	batch
-	halted   bool   // it waits for the queued operations, or has failed
-	err      error  // the statement's error
-	since    uint64 // the catalog clock of the statement's snapshot
-	searched bool   // a read has been queued, which fixes the statement's snapshot
-	restarts int
+	halted      bool   // it waits for the queued operations, or has failed
+	err         error  // the statement's error
+	since       uint64 // the catalog's commit count at the statement's snapshot
+	hasSnapshot bool   // a read has been queued, which fixes the statement's snapshot
+	restarts    int
 
 	tableState
 	evalState
 	writeState
-	plan      plan.Plan
-	root      operator
-	effects   int // the number of Plan.Effects that have run
-	sequences sequenceState
-	ddl       *definition
+	plan        plan.Plan
+	root        operator
+	effectsDone int // the number of Plan.Effects that have run
+	sequences   sequenceState
+	ddl         *ddlState
 
 	// inline provides the initial slice storage, so a single-row statement allocates little.
 	inline struct {
@@ -115,14 +118,15 @@ type batch struct {
 	ops   []engine.Op
 	next  int           // the index of the next operation in ops
 	pairs []engine.Pair // what the operations have read so far
-	request
+	batchMode
 }
 
-// request says how the operations of a batch are run, and what their results mean.
-type request struct {
-	aside      bool          // each runs in a transaction of its own
-	skipping   *schema.Table // rows of this table that are locked are skipped
-	merged     []schema.Span // the spans that one scan covers
+// batchMode says how the operations of a batch are run, and what their results mean.
+type batchMode struct {
+	aside    bool          // each runs in a transaction of its own
+	skipping *schema.Table // rows of this table that are locked are skipped
+	merged   []schema.Span // the spans in place of which one covering scan is read
+	// These are set if the batch locks, or reads, the key that holds a table's schema.
 	locksTable bool
 	loadsTable bool
 	yields     bool // see IsYield
@@ -132,6 +136,7 @@ var defaultEnv builtin.Env
 
 // Start starts the job, or restarts it, possibly in another transaction.
 func (r *Run) Start() {
+	// On a restart, keep only the job and the sequence values that it has reserved.
 	if r.ops != nil {
 		*r = Run{Job: r.Job, sequences: r.sequences.restarted()}
 	}
@@ -151,7 +156,7 @@ func (r *Run) Next(last *engine.Result) (*engine.Op, error) {
 		r.handleResult(&r.ops[r.next-1], last)
 	}
 	for r.next == len(r.ops) && r.step != nil {
-		r.ops, r.next, r.request, r.halted = r.ops[:0], 0, request{}, false
+		r.ops, r.next, r.batchMode, r.halted = r.ops[:0], 0, batchMode{}, false
 		failed := r.err != nil
 		if r.step(r); r.err != nil && !failed {
 			r.abort(r.err)
@@ -170,7 +175,8 @@ func (r *Run) Next(last *engine.Result) (*engine.Op, error) {
 // that of the statement. Sequences and the checks of foreign keys need that.
 func (r *Run) IsAside() bool { return r.aside }
 
-// TakeMerged returns the reads that the latest operation replaces, if it is a merged scan.
+// TakeMerged returns the reads that the latest operation replaces, if it is one scan that covers
+// several spans so that they share a snapshot. It returns them only once.
 func (r *Run) TakeMerged() (reads []engine.Op) {
 	for _, s := range r.merged {
 		reads = append(reads, s.Read())
@@ -198,7 +204,7 @@ func (r *Run) failWith(err error) {
 
 // abort drops the queued operations, and undoes the statement's writes.
 func (r *Run) abort(err error) {
-	r.ops, r.next, r.request, r.step, r.err = r.ops[:0], 0, request{}, nil, err
+	r.ops, r.next, r.batchMode, r.step, r.err = r.ops[:0], 0, batchMode{}, nil, err
 	if r.hasSavepoint {
 		r.enqueue(engine.Op{Kind: engine.OpRollbackTo, Key: savepoint})
 		r.enqueue(engine.Op{Kind: engine.OpRelease, Key: savepoint})
@@ -214,6 +220,7 @@ func (r *Run) handleResult(op *engine.Op, got *engine.Result) {
 		r.hasSavepoint = true
 	case r.locksTable:
 		r.Txn.Locked(op.Key, op.Lock)
+		// The schemas may have changed during the wait for the lock.
 		r.since, r.loaded = r.Catalog.Since(r.Txn), nil
 	case r.loadsTable:
 		r.setTable(op.Key, r.Catalog.ParseSchema(op.Key, got.Value))
@@ -230,11 +237,12 @@ func (r *Run) handleResult(op *engine.Op, got *engine.Result) {
 func (r *Run) handleError(op *engine.Op, err error) {
 	switch {
 	case r.skipping != nil && errors.Is(err, engine.ErrLocked):
-		r.skip(*op, err)
+		r.skipLocked(*op, err)
 	case r.lostUniqueKey(op, err):
 		r.abort(r.duplicate(r.writeOf(op.Key), alreadyHas))
 	default:
 		r.Txn.ForgetLocks()
+		// A conditional write (CPUT) fails if its row has changed since it was read.
 		if r.abort(err); errors.Is(err, engine.ErrConditionFailed) {
 			r.step = (*Run).restart
 		}
@@ -242,7 +250,7 @@ func (r *Run) handleError(op *engine.Op, err error) {
 }
 
 // restart retries the statement under READ COMMITTED, after a row changed between its read and its
-// write.
+// write. An autocommit statement fails with CONFLICT instead.
 func (r *Run) restart() {
 	const limit = 10
 	switch n := r.restarts + 1; {
@@ -286,6 +294,7 @@ func (r *Run) begin() {
 // prepare binds and plans the statement, unless its earlier plan is still valid.
 func (r *Run) prepare() {
 	st := r.Statement
+	// Lock the tables that the statement and the elements of its WITH write.
 	for i := 0; i <= len(st.With); i++ {
 		target := st
 		if i > 0 {
@@ -295,7 +304,7 @@ func (r *Run) prepare() {
 			return
 		}
 	}
-	if r.plan = r.planned(); r.halted {
+	if r.plan = r.buildPlan(); r.halted {
 		return
 	}
 	if r.slots = r.inline.slots[:]; r.plan.Slots > len(r.slots) {
@@ -305,11 +314,12 @@ func (r *Run) prepare() {
 		r.step = (*Run).explainPlan
 		return
 	}
-	r.Columns, r.Tag = r.plan.Query.Columns, tags[st.Kind]
+	r.Columns, r.Tag = r.plan.Query.Columns, commandTags[st.Kind]
 	r.root, r.step = r.open(r.plan.Root), (*Run).pull
 }
 
-func (r *Run) planned() plan.Plan {
+// buildPlan returns the statement's plan. A prepared statement keeps it for its later runs.
+func (r *Run) buildPlan() plan.Plan {
 	var p *Prepared
 	var declared []types.Type
 	if r.Call != nil {
@@ -333,10 +343,10 @@ func (r *Run) planned() plan.Plan {
 	return planned
 }
 
-// pull collects the rows of the statement.
+// pull runs the elements of WITH that write, and then collects the rows of the statement.
 func (r *Run) pull() {
-	for ; r.effects < len(r.plan.Effects); r.effects++ {
-		if r.subquery(r.plan.Effects[r.effects], 0); r.halted {
+	for ; r.effectsDone < len(r.plan.Effects); r.effectsDone++ {
+		if r.subquery(r.plan.Effects[r.effectsDone], 0); r.halted {
 			return
 		}
 	}

@@ -11,15 +11,18 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// The operators that scan a table and lock its rows. They pass rows in r.slots. When they queue a
+// read, the run halts and next returns false; it is called again when the results are there.
+
 // scan returns the rows of a table that match a filter.
 type scan struct {
 	*plan.Scan
-	reader     reader
-	isStarted  bool
-	isRelocked bool // each row that it returns is read again under a lock
-	hasRow     bool // the slots hold a row that is not yet tested
-	tests      bool // the filter can be false
-	inline     [1]schema.Span
+	reader      reader
+	isStarted   bool
+	isRelocked  bool // each row that it returns is read again under a lock
+	hasRow      bool // the slots hold a row that is not yet tested
+	needsFilter bool // a row that is read can fail the filter
+	inline      [1]schema.Span
 
 	copy     *tableCopy // if set, the rows are taken from memory
 	fromCopy *rowList
@@ -29,12 +32,13 @@ type scan struct {
 type tableCopy struct {
 	rows    []types.Row
 	isFull  bool
-	byValue map[string][]types.Row // by the column of Scan.Probe
+	byValue map[string][]types.Row // the rows by their value in the column of Scan.Probe
 	opens   int
 }
 
-// openScan opens a scan. Once a scan that reads a large part of its table is repeated, as in a
-// correlated subquery, it keeps the whole table in memory.
+// openScan opens a scan. A scan without an equality on its index may be opened many times, as in a
+// correlated subquery. It then keeps the whole table in memory: from the second time if it reads
+// the whole table anyway, and after 20 more if it has bounds.
 func (r *Run) openScan(n *plan.Scan) *scan {
 	s := &scan{Scan: n, reader: reader{table: n.Table, index: n.Index}}
 	if len(n.Equal) > 0 || r.root == nil {
@@ -56,7 +60,7 @@ func (r *Run) openScan(n *plan.Scan) *scan {
 // start evaluates the spans, and decides how they are read.
 func (s *scan) start(r *Run) {
 	t, in := s.Table, &s.reader
-	if s.tests = !s.IsPlain() || s.copy != nil; s.copy != nil {
+	if s.needsFilter = !s.IsPlain() || s.copy != nil; s.copy != nil {
 		in.index, in.spans, s.isStarted = &t.Key, []schema.Span{schema.PrefixSpan(t.Key.Prefix())},
 			true
 		return
@@ -67,22 +71,24 @@ func (s *scan) start(r *Run) {
 		// On PostgreSQL and etcd each read would get its own snapshot, but a statement must use
 		// one. Read all spans with a single scan.
 		last := in.spans[n-1]
-		in.merged, s.tests = in.spans, true
+		in.merged, s.needsFilter = in.spans, true
 		in.spans = []schema.Span{{From: in.spans[0].From, To: max(last.To, last.From+"\x00")}}
 	}
-	if s.Limit != nil && !s.tests && (in.takesLocks || !in.locking.For) {
-		if count, offset := r.bounds(s.Limit); count == 0 {
+	// Pass LIMIT to the store if every row that is read is returned. 1<<30 prevents overflow.
+	if s.Limit != nil && !s.needsFilter && (in.takesLocks || !in.locking.For) {
+		if count, offset := r.evalLimit(s.Limit); count == 0 {
 			in.spans = nil
 		} else if count > 0 {
 			in.limit = int(min(min(count, 1<<30)+min(offset, 1<<30), 1<<30))
 		}
 	}
+	// Rows must come in primary key order. If the keys sort differently, sort a private copy.
 	if !s.IsKeyOrdered(t) {
 		s.copy = new(tableCopy)
 	} else if s.StopsEarly && !r.Catalog.Shared {
 		in.page = pageSize
 	}
-	if s.isStarted = !r.halted; !in.takesLocks && (s.tests || s.isRelocked) {
+	if s.isStarted = !r.halted; !in.takesLocks && (s.needsFilter || s.isRelocked) {
 		in.filter = r.rowFilter(s)
 	}
 }
@@ -95,7 +101,7 @@ func (s *scan) next(r *Run) bool {
 		}
 	}
 	for s.hasRow || s.read(r) {
-		matches := !s.tests || r.holds(s.Filter)
+		matches := !s.needsFilter || r.allTrue(s.Filter)
 		if s.hasRow = r.halted; matches || r.halted {
 			return matches
 		}
@@ -150,14 +156,14 @@ func (s *scan) candidates(r *Run) []types.Row {
 	return c.byValue[string(r.hashKey([]types.Value{r.eval(value)}))]
 }
 
-// lock locks each row of its input, and tests it again if it has changed meanwhile.
+// lock locks each row of its input, and tests it again if it has changed since it was read.
 type lock struct {
 	*plan.Lock
-	locking parse.Locking
-	input   input
-	locked  int // the tables of the current row that are locked
-	asked   bool
-	changed bool
+	locking   parse.Locking
+	input     input
+	locked    int // the number of tables whose current row is locked
+	isWaiting bool
+	changed   bool
 }
 
 // lockingOf returns the locks that n takes in this transaction, and whether its scan takes them.
@@ -170,9 +176,11 @@ func (r *Run) lockingOf(n *plan.Lock) (l parse.Locking, isDirect bool) {
 	return l, l.For && n.Direct != nil && r.guardMode(n, n.Direct.Table) == 0
 }
 
-// guardMode returns the mode in which n locks the guard of a row of t, or 0.
+// guardMode returns the mode in which n locks the guard of a row of t, or 0 for no lock. The guard
+// is a key whose lock protects only the row's primary key, for foreign keys and FOR KEY SHARE.
 func (r *Run) guardMode(n *plan.Lock, t *schema.Table) engine.LockMode {
 	switch {
+	// Conclave's dialect uses guards only in referenced tables, for FOR KEY SHARE and for writes.
 	case !r.Env.Postgres && (t.Children == nil || !n.KeyOnly && !n.ForWrite):
 	case n.KeyOnly:
 		return engine.Shared
@@ -189,7 +197,8 @@ func (r *Run) openLock(n *plan.Lock) operator {
 		return in
 	}
 	if s := scanBelow(in); s == nil {
-		// a join must not see its rows change
+		// The input is a join, which keeps its current rows in the slots. Locking reads newer
+		// versions into the same slots, so let the join finish first.
 		in = &buffer{input: in, rowList: rowList{slots: n.Slots}}
 		markRelocked(in, n)
 	} else if s.reader.locking, s.reader.takesLocks, s.isRelocked = locking, isDirect,
@@ -230,11 +239,11 @@ func (l *lock) next(r *Run) bool {
 	for l.input.peek(r) {
 		exists := true
 		for ; exists && l.locked < len(l.Tables); l.locked++ {
-			if exists = l.lockTable(r, l.Tables[l.locked]); r.halted {
+			if exists = l.lockCurrentRow(r, l.Tables[l.locked]); r.halted {
 				return false
 			}
 		}
-		matches := exists && (!l.changed || r.holds(l.Recheck))
+		matches := exists && (!l.changed || r.allTrue(l.Recheck))
 		if !l.input.consume(r) {
 			return false
 		}
@@ -245,10 +254,12 @@ func (l *lock) next(r *Run) bool {
 	return false
 }
 
-// lockTable locks the current row of one table, and reports whether it still exists.
-func (l *lock) lockTable(r *Run, of *bind.Relation) bool {
-	t, row := of.Table, r.row(of.Range)
-	if l.asked = !l.asked; !l.asked {
+// lockCurrentRow locks the current row of one table. It takes two calls: the first queues the reads
+// and halts the run, and the second reports whether the row still exists.
+func (l *lock) lockCurrentRow(r *Run, rel *bind.Relation) bool {
+	t, row := rel.Table, r.row(rel.Range)
+	if l.isWaiting = !l.isWaiting; !l.isWaiting {
+		// Copy the row into the spare capacity of the stack, to avoid an allocation.
 		before := append(r.stack, row...)[len(r.stack):]
 		exists := r.takeRow(t, row)
 		l.changed = l.changed || !slices.Equal(before, row)

@@ -13,18 +13,20 @@ import (
 )
 
 // A sequence is a key that counts the values drawn. INCR advances it in a transaction of its own,
-// so it is never rolled back, and no one waits for it. Only a transaction that has created or
-// restarted a sequence advances it with its own writes, because no other can see that counter yet.
+// so it is never rolled back, and no transaction waits for it. The exception is a transaction that
+// has created or restarted the sequence. It owns the counter, which no other transaction can see
+// yet, and advances it with its own writes.
 
-// rowIDBlock is the number of hidden row numbers that are reserved at once.
+// rowIDBlock is the number of row IDs reserved at once for a table without a primary key.
 const rowIDBlock = 1000
 
 // sequenceState holds the values that a statement has reserved.
 type sequenceState struct {
-	reserved []reservation
-	asked    int64 // the number of values in the INCR that is in flight
+	reserved  []reservation
+	requested int64 // the number of values in the INCR that is in flight
 }
 
+// reservation is a block of values of one counter. first is kept so that a retry can reuse them.
 type reservation struct {
 	key   string
 	first int64
@@ -63,6 +65,7 @@ func (r *Run) nextValue(t *schema.Table, c, remaining int) types.Value {
 		return null
 	}
 	n := r.nextCount(t.SequenceKey(col), int64(remaining), col.Hidden)
+	// The nth value is Start + (n-1)*Step.
 	v, err := types.IntOp('*', n-1, col.Sequence.Step, types.Int)
 	if err == nil {
 		v, err = types.IntOp('+', v.N, col.Sequence.Start, col.Decl.Kind)
@@ -75,7 +78,9 @@ func (r *Run) nextValue(t *schema.Table, c, remaining int) types.Value {
 	return v
 }
 
-// nextCount returns the next value of a counter, from 1.
+// nextCount returns the next value of a counter, from 1. If none is reserved, it queues an INCR,
+// which halts the run, and returns 0; the next call finds the result in r.pairs. With mayCache,
+// unused values stay in the catalog for later statements.
 func (r *Run) nextCount(key string, remaining int64, mayCache bool) int64 {
 	if r.ddl != nil && r.ddl.counters[key] != nil {
 		*r.ddl.counters[key]++
@@ -86,10 +91,10 @@ func (r *Run) nextCount(key string, remaining int64, mayCache bool) int64 {
 	if mayCache && !isOwned && !r.Catalog.Shared {
 		block, remaining = r.Catalog.RowIDs(key), max(remaining, rowIDBlock)
 	}
-	if s.asked > 0 {
+	if s.requested > 0 {
 		last, _ := strconv.ParseInt(r.pairs[0].Value, 10, 64) // INCR returns an integer
-		s.add(key, catalog.Block{Next: last - s.asked + 1, Last: last}, block, isOwned)
-		s.asked, r.pairs = 0, nil
+		s.add(key, catalog.Block{Next: last - s.requested + 1, Last: last}, block, isOwned)
+		s.requested, r.pairs = 0, nil
 	}
 	for i := 0; i < len(s.reserved) && (block == nil || block.Next > block.Last); i++ {
 		if s.reserved[i].key == key {
@@ -98,7 +103,7 @@ func (r *Run) nextCount(key string, remaining int64, mayCache bool) int64 {
 	}
 	if block == nil || block.Next > block.Last {
 		r.enqueue(engine.Op{Kind: engine.OpIncr, Key: key, By: remaining})
-		if s.asked, r.aside = remaining, !isOwned; !isOwned {
+		if s.requested, r.aside = remaining, !isOwned; !isOwned {
 			r.Txn.Drew(key)
 		}
 		return 0

@@ -9,7 +9,8 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
-// show runs TABLES: one row per table, or per column of the named table.
+// show runs TABLES: one row per table or, if r.Name is set, per column of that table. If the run
+// halts to read the schemas, show is called again.
 func (r *Run) show() {
 	tables := r.allTables()
 	if r.halted {

@@ -12,6 +12,10 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// Turns a plan.Access, the conditions on the leading columns of an index, into the spans of keys to
+// read. A key is the index's prefix followed by one part for each column. Each part but the last is
+// escaped and ends in a slash.
+
 // spansOf evaluates an access to t, and appends its spans in key order to spans, which is empty.
 func (r *Run) spansOf(spans []schema.Span, t *schema.Table, a *plan.Access) []schema.Span {
 	spans = append(spans, schema.Span{From: a.Index.Prefix()})
@@ -32,11 +36,12 @@ func (r *Run) spansOf(spans []schema.Span, t *schema.Table, a *plan.Access) []sc
 		}
 		spans = sortSpans(product)
 	}
+	// If the equalities give whole keys, each span is a single key.
 	if t.IsLastPart(a.Index, len(a.Equal)-1) {
 		return spans
 	}
 	for i := range spans {
-		b := bounds{schema.PrefixSpan(spans[i].From), spans[i].From,
+		b := boundedSpan{schema.PrefixSpan(spans[i].From), spans[i].From,
 			t.IsLastPart(a.Index, len(a.Equal))}
 		for _, bound := range a.Bounds {
 			if bound.Op == parse.IsNull {
@@ -60,7 +65,7 @@ func (r *Run) appendValues(values []types.Value, list []*bind.Expr) []types.Valu
 	for _, e := range list {
 		if e.Op != bind.Any {
 			values = append(values, r.eval(e))
-		} else if s := r.candidates(e); s != nil {
+		} else if s := r.anyOperand(e); s != nil {
 			for _, row := range s.rows {
 				values = append(values, row[0])
 			}
@@ -69,16 +74,20 @@ func (r *Run) appendValues(values []types.Value, list []*bind.Expr) []types.Valu
 	return slices.DeleteFunc(values, types.Value.IsNull)
 }
 
-// bounds is a span within the keys that consist of prefix followed by a column value.
-type bounds struct {
+// boundedSpan is a span within the keys that consist of prefix followed by a column value.
+type boundedSpan struct {
 	schema.Span
 	prefix string
 	last   bool // the value is the last part of the key
 }
 
-func (b *bounds) intersect(s schema.Span) { b.From, b.To = max(b.From, s.From), min(b.To, s.To) }
+func (b *boundedSpan) intersect(s schema.Span) {
+	b.From, b.To = max(b.From, s.From), min(b.To, s.To)
+}
 
-func (b *bounds) narrow(op parse.Op, v types.Value) {
+// narrow restricts the span to the keys whose column can satisfy "column op v". For LIKE, that is
+// the keys that start with the pattern's text before its first special character.
+func (b *boundedSpan) narrow(op parse.Op, v types.Value) {
 	switch {
 	case v.IsNull():
 		b.To = b.From
@@ -99,11 +108,12 @@ func (b *bounds) narrow(op parse.Op, v types.Value) {
 		same = schema.PrefixSpan(at)
 	}
 	// "a b/" sorts before "a/", although "a b" sorts after "a". So a string in the middle of a key
-	// is a valid bound only up to its first byte that is not greater than '/'.
+	// is a valid bound only up to its first byte that is not greater than '/'. '0' follows '/'.
 	if !b.last && v.Type.IsString() {
 		at = b.prefix + v.S[:strings.IndexFunc(v.S+"/", func(r rune) bool { return r <= '/' })]
 		same = schema.Span{From: at, To: at + "0"}
 	} else if op == parse.Gt || op == parse.Lt {
+		// A strict bound excludes the keys that have this value.
 		same.From, same.To = same.To, same.From
 	}
 	if op == parse.Gt || op == parse.Ge {

@@ -9,9 +9,9 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
-// subquery is the latest run of a subquery. Its rows are reused while the outer slots that it reads
-// are unchanged, so it runs once if it is not correlated, and an expression that halted the run
-// finds it where it stopped.
+// subquery is the latest execution of a subquery. outer has the values that it read from enclosing
+// queries. Its rows are reused while those are unchanged, so an uncorrelated subquery runs once. If
+// it halts the run to wait for a read, the next evaluation continues where it stopped.
 type subquery struct {
 	outer []types.Value
 	input operator // nil before the first run
@@ -34,7 +34,7 @@ func (r *Run) subquery(q *bind.Query, limit int) *valueSet {
 		current = s.outer[i] == r.slots[q.Outer[i]]
 	}
 	if !current {
-		r.hold(-len(s.rows), -len(s.rows)*len(q.Columns)*valueSize)
+		r.chargeMemory(-len(s.rows), -len(s.rows)*len(q.Columns)*valueSize)
 		*s = subquery{outer: s.outer[:0], input: r.open(r.plan.Subplans[q.ID])}
 		for _, slot := range q.Outer {
 			s.outer = append(s.outer, r.slots[slot])
@@ -54,6 +54,7 @@ func (r *Run) evalSubquery(e *bind.Expr) types.Value {
 	if e.Op == bind.Exists {
 		limit = 1
 	} else if e.Op == bind.Scalar {
+		// A second row is enough to detect the error.
 		limit = 2
 	}
 	switch s := r.subquery(e.Query, limit); {
@@ -84,7 +85,8 @@ func setOf(values []types.Value) *valueSet {
 	return &valueSet{rows: slices.Collect(slices.Chunk(types.Row(values), 1))}
 }
 
-// any compares left with each row, and returns the three-valued OR.
+// any compares left with each row, and returns the three-valued OR. From the second test for
+// equality on, a set of more than 8 rows uses a hash table, and compares only the rows with NULL.
 func (s *valueSet) any(r *Run, op parse.Op, left types.Row) types.Value {
 	rows := s.rows
 	if op == parse.Eq && s.isTested && len(rows) > 8 && !slices.Contains(left, null) {
@@ -94,7 +96,8 @@ func (s *valueSet) any(r *Run, op parse.Op, left types.Row) types.Value {
 		rows = s.withNull
 	}
 	found := sqlFalse
-	s.isTested, r.work = true, r.work+len(rows)/pollEvery*pollEvery
+	// Count the work in multiples of pollEvery, so that tick does not skip its next check.
+	s.isTested, r.rowsExamined = true, r.rowsExamined+len(rows)/pollEvery*pollEvery
 	for i := 0; i < len(rows) && found != sqlTrue; i++ {
 		match := sqlTrue
 		for c, v := range left {
@@ -133,6 +136,7 @@ func isConstant(e *bind.Expr) bool {
 	return e.Op == bind.Const || e.Op == bind.Param || e.Op == bind.Cast && isConstant(e.Args[0])
 }
 
+// evalIn evaluates IN with a list. A list of more than 8 constants is evaluated once and kept.
 func (r *Run) evalIn(e *bind.Expr) types.Value {
 	left, list, s := r.eval(e.Args[0]), e.Args[1:], r.sets[e]
 	if s == nil && len(list) > 8 && !slices.ContainsFunc(list, func(e *bind.Expr) bool {
@@ -151,8 +155,8 @@ func (r *Run) evalIn(e *bind.Expr) types.Value {
 	return found
 }
 
-// candidates returns the right-hand side of ANY. It returns nil for NULL, or if the run is halted.
-func (r *Run) candidates(e *bind.Expr) *valueSet {
+// anyOperand returns the right-hand side of ANY. It returns nil for NULL, or if the run is halted.
+func (r *Run) anyOperand(e *bind.Expr) *valueSet {
 	if e.Query != nil {
 		return r.subquery(e.Query, 0)
 	}
@@ -168,7 +172,7 @@ func (r *Run) candidates(e *bind.Expr) *valueSet {
 }
 
 func (r *Run) evalAny(e *bind.Expr) types.Value {
-	s, left := r.candidates(e), e.Args
+	s, left := r.anyOperand(e), e.Args
 	if s == nil {
 		return null
 	} else if e.Query == nil {

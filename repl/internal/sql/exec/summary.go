@@ -10,7 +10,8 @@ import (
 	"conclave/repl/phrase"
 )
 
-// Became summarizes the key operations that a statement ran: the first few, and their number.
+// Became summarizes the key operations that a statement was translated into: the first four, and
+// the total number.
 type Became struct {
 	keys  [4]string
 	kinds [4]engine.OpKind
@@ -32,7 +33,8 @@ var opNames = [...]string{
 	engine.OpCPut: "CPUT", engine.OpIncr: "INCR", engine.OpLock: "LOCK",
 }
 
-// String returns a summary such as "GET, PUT accounts/bob".
+// String returns a summary such as "GET, PUT accounts/bob". Consecutive operations on one key name
+// it once.
 func (b Became) String() string {
 	if b.n == 1 {
 		return opNames[b.kinds[0]] + " " + quoteShort(b.keys[0])

@@ -10,11 +10,16 @@ import (
 	"conclave/repl/internal/sql/sqlerr"
 )
 
+// How a statement finds and locks tables. A table's descriptor is its schema, stored under its
+// name. To read or lock one, the run halts, and the current step is called again afterwards. A
+// shared store is PostgreSQL or etcd, where other processes can change descriptors.
+
 // tableState is what a statement has learnt about tables.
 type tableState struct {
-	loaded     map[string]*schema.Table // the descriptors that it has read or written; nil for none
-	isKeyTaken bool                     // the key Job.Name exists
-	onlyLooks  bool                     // it must not run operations
+	// by name, as read or written; nil if there is no such table
+	loaded        map[string]*schema.Table
+	isKeyTaken    bool // the key Job.Name exists, as a table or other data
+	isCatalogOnly bool // it must not run operations, and uses only the catalog
 
 	listed   []*schema.Table // the tables found so far on a shared store
 	listing  bool
@@ -34,7 +39,7 @@ func (r *Run) table(name string) *schema.Table {
 	if t, known := r.loaded[name]; known || r.halted {
 		return t
 	}
-	if r.onlyLooks || r.Looks() && !r.Catalog.Shared {
+	if r.isCatalogOnly || r.Looks() && !r.Catalog.Shared {
 		return r.Catalog.Look(r.Txn, name)
 	}
 	t := r.Catalog.Cached(r.Txn, r.since, name)
@@ -45,8 +50,9 @@ func (r *Run) table(name string) *schema.Table {
 	return t
 }
 
-// lockTable takes the table lock of the postgres dialect: a shared one for writing rows, and an
-// exclusive one for anything else. It returns false if the run is halted.
+// lockTable takes the table lock of the postgres dialect, and does nothing in conclave's. Writers
+// of rows take a shared lock, and schema changes an exclusive one. It returns false if the run is
+// halted.
 func (r *Run) lockTable(name string, mode engine.LockMode) bool {
 	if r.Env.Postgres {
 		r.lockDescriptor(name, mode, 0)
@@ -69,12 +75,13 @@ func (c *resolver) Table(name parse.Name) (*schema.Table, *sqlerr.Error) {
 	switch t := r.table(name.Is); {
 	case t != nil:
 		return t, nil
-	case r.halted: // the statement is bound again when the descriptor has been read
+	case r.halted: // a placeholder error: binding is retried after the descriptor is read
 		return nil, new(sqlerr.Error)
 	}
 	return nil, r.noTable(name)
 }
 
+// SequenceOwner returns the table and column of a sequence named as in PostgreSQL: t_id_seq.
 func (c *resolver) SequenceOwner(name string) (*schema.Table, int) {
 	name = strings.Trim(strings.TrimPrefix(name, "public."), `"`)
 	for _, t := range (*Run)(c).allTables() {
@@ -108,7 +115,7 @@ const listPageSize = 500
 
 // allTables returns all tables. On a shared store it halts the run while it searches for them.
 func (r *Run) allTables() []*schema.Table {
-	if !r.Catalog.Shared || r.onlyLooks {
+	if !r.Catalog.Shared || r.isCatalogOnly {
 		return r.Catalog.Tables(r.Txn)
 	}
 	if r.isListed || r.halted {

@@ -14,24 +14,30 @@ import (
 	"conclave/repl/lang"
 )
 
+// The last steps of a statement: row changes become writes of keys, which are validated and then
+// queued. A uniqueness key is the key that a row holds for its value in a unique index, so that two
+// writers of that value conflict. With LAYOUT COLUMNS (Table.ByColumn), each column of a row has a
+// key of its own. CPUT is a write that fails unless the key has an expected value.
+
 // writeState holds the pending writes of a statement.
 type writeState struct {
 	writes       []write
 	tables       []*schema.Table // those whose rows it writes
 	changes      []rowChange     // the changes that foreign keys must be checked for
 	tasks        []referenceTask
-	rowsWritten  map[string]bool // the rows that it has changed, where it could meet one twice
+	rowsWritten  map[string]bool // the rows and unique keys written, if one could recur
 	hasSavepoint bool
-	rereads      bool // the duplicate keys are being read under a lock
+	isRereading  bool // a duplicate key is being read again under a lock
 }
 
-// write is the change of one key. had and has say whether it exists before and after.
+// write is the change of one key. existed and exists say whether it has a value before and after.
 type write struct {
-	key      string
-	old, new string
-	had, has bool
-	// unchecked means that it need not fail if the key has changed: the row is locked or is
-	// overwritten blindly, or each writer of this key also writes another key of the statement.
+	key             string
+	old, new        string
+	existed, exists bool
+	// unchecked means that the write need not fail if the key has changed since it was read. Either
+	// the row is locked or overwritten blindly, or a concurrent writer of this key would also
+	// conflict on another key of the statement.
 	unchecked bool
 	isUnique  bool          // it is a uniqueness key
 	unique    *schema.Index // the index that requires this key to be unused, or nil
@@ -72,7 +78,7 @@ func (r *Run) checkRow(c *rowChange) {
 		check := t.Checks[i]
 		columns := t.CheckColumns(check)
 		err = sqlerr.New(sqlerr.CheckViolation, "%sCHECK (%s) fails for the row with %s",
-			r.named(check.Name), check.Text,
+			r.constraintPrefix(check.Name), check.Text,
 			t.DescribeValues(schema.Union(t.Key.Columns, columns), row)).
 			Advise("Nothing was changed.")
 		err.Table, err.Constraint = t.Name, check.Name
@@ -80,16 +86,18 @@ func (r *Run) checkRow(c *rowChange) {
 	}
 }
 
-// named returns the start of a message about a constraint. Clients of PostgreSQL look for its name.
-func (r *Run) named(constraint string) string {
+// constraintPrefix returns the start of a message about a violated constraint. Only the postgres
+// dialect has one, because its clients look for the constraint's name.
+func (r *Run) constraintPrefix(constraint string) string {
 	if !r.Env.Postgres {
 		return ""
 	}
 	return `the constraint "` + constraint + `" is violated: `
 }
 
-// replace adds the writes of a change. columns are those that an update writes with LAYOUT COLUMNS.
-func (r *Run) replace(c rowChange, columns []int) {
+// addChange checks the new row, and adds the writes of a change. columns are those that an update
+// writes with LAYOUT COLUMNS.
+func (r *Run) addChange(c rowChange, columns []int) {
 	t := c.table
 	if c.after != nil {
 		if r.checkRow(&c); r.halted {
@@ -114,8 +122,8 @@ func (r *Run) replace(c rowChange, columns []int) {
 
 func (r *Run) addWrites(c rowChange, columns []int) {
 	t := c.table
-	w := write{had: c.before != nil, has: c.after != nil, unique: &t.Key, rowChange: c}
-	if w.unchecked = c.isFresh || c.isBlind && w.had; w.has {
+	w := write{existed: c.before != nil, exists: c.after != nil, unique: &t.Key, rowChange: c}
+	if w.unchecked = c.isFresh || c.isBlind && w.existed; w.exists {
 		w.key = t.RowKey(c.after)
 	} else {
 		w.key = t.RowKey(c.before)
@@ -128,12 +136,13 @@ func (r *Run) addWrites(c rowChange, columns []int) {
 		}
 		r.writes = append(r.writes, w)
 	}
-	r.hold(0, 256*(1+2*len(t.Indexes))+len(w.new))
+	// 256 estimates the bytes of a write. An index can need two: a removal and an addition.
+	r.chargeMemory(0, 256*(1+2*len(t.Indexes))+len(w.new))
 	for i := range t.Indexes {
-		if i := &t.Indexes[i]; !w.had || !w.has ||
+		if i := &t.Indexes[i]; !w.existed || !w.exists ||
 			schema.CompareColumns(i.Columns, c.before, c.after) != 0 {
-			r.addIndexKeys(i, c.before, write{had: true, rowChange: c})
-			r.addIndexKeys(i, c.after, write{has: true, rowChange: c})
+			r.addIndexKeys(i, c.before, write{existed: true, rowChange: c})
+			r.addIndexKeys(i, c.after, write{exists: true, rowChange: c})
 		}
 	}
 }
@@ -144,25 +153,28 @@ func (r *Run) addColumnWrites(whole write, columns []int) {
 	t := whole.table
 	for c := range t.Columns {
 		w := write{key: whole.key + t.Columns[c].Name, rowChange: whole.rowChange}
-		if w.had = whole.had && !w.before[c].IsNull(); w.had {
+		if w.existed = whole.existed && !w.before[c].IsNull(); w.existed {
 			w.old = w.before[c].String()
 		}
-		if w.has = whole.has && !w.after[c].IsNull(); w.has {
+		if w.exists = whole.exists && !w.after[c].IsNull(); w.exists {
 			w.new = w.after[c].String()
 		}
 		if c == t.Key.Columns[0] {
 			w.unique = &t.Key
 		}
-		w.unchecked = w.isFresh || w.isBlind && (w.had || w.unique == nil)
-		if !whole.has || !whole.had && w.has || whole.had && slices.Contains(columns, c) {
+		w.unchecked = w.isFresh || w.isBlind && (w.existed || w.unique == nil)
+		// A delete writes every column, an insert those that are not NULL, and an update the given
+		// ones.
+		if !whole.exists || !whole.existed && w.exists ||
+			whole.existed && slices.Contains(columns, c) {
 			r.writes = append(r.writes, w)
 		}
 	}
 }
 
-// writtenColumns returns the columns that an update of some writes with LAYOUT COLUMNS. Writers of
-// different columns do not conflict. They must conflict if a constraint or an index covers both
-// columns, so each then writes all the covered columns.
+// writtenColumns returns the columns that an UPDATE writes with LAYOUT COLUMNS, given those that it
+// sets. Writers of different columns do not conflict. They must conflict if a constraint or an
+// index covers both columns, so each then writes all the covered columns.
 func writtenColumns(t *schema.Table, set []int) []int {
 	if !t.ByColumn {
 		return nil
@@ -194,14 +206,14 @@ func (r *Run) addIndexKeys(i *schema.Index, row types.Row, w write) {
 	w.key, w.unchecked = t.IndexEntry(i, row), true
 	r.writes = append(r.writes, w)
 	if w.key = t.UniqueKey(i, row); w.key != "" {
-		w.new, w.unchecked, w.unique, w.isUnique = t.RowKey(row), w.had || w.isFresh, i, true
+		w.new, w.unchecked, w.unique, w.isUnique = t.RowKey(row), w.existed || w.isFresh, i, true
 		r.writes = append(r.writes, w)
 	}
 }
 
-// merge sorts the writes by key and combines those with the same key, because one row may take over
-// a key that another gives up.
-func (r *Run) merge() {
+// mergeWrites sorts the writes by key and combines those with the same key, because one row may
+// take over a key that another gives up.
+func (r *Run) mergeWrites() {
 	byKey := func(a, b write) int { return cmp.Or(strings.Compare(a.key, b.key), a.n-b.n) }
 	if !slices.IsSortedFunc(r.writes, byKey) {
 		slices.SortFunc(r.writes, byKey)
@@ -213,15 +225,15 @@ func (r *Run) merge() {
 			continue
 		}
 		first := &merged[len(merged)-1]
-		if first.has && w.has {
+		if first.exists && w.exists {
 			r.fail(r.duplicate(&w, "two rows of %s would have %s"))
 			return
 		}
-		if w.has {
-			first.has, first.new, first.rowChange = true, w.new, w.rowChange
+		if w.exists {
+			first.exists, first.new, first.rowChange = true, w.new, w.rowChange
 		}
-		if w.had {
-			first.had, first.old, first.unchecked = true, w.old, w.unchecked
+		if w.existed {
+			first.existed, first.old, first.unchecked = true, w.old, w.unchecked
 		}
 	}
 	r.writes = merged
@@ -267,7 +279,9 @@ func keyDetail(t *schema.Table, columns []int, row types.Row) string {
 }
 
 // mustBeUnused reports whether the write fails if its key exists.
-func (w *write) mustBeUnused() bool { return w.unique != nil && w.has && !w.had && !w.isFresh }
+func (w *write) mustBeUnused() bool {
+	return w.unique != nil && w.exists && !w.existed && !w.isFresh
+}
 
 // checksByWriting reports whether a CPUT alone checks that a key is unused. It waits for the key's
 // lock, and then reads the latest version.
@@ -289,7 +303,7 @@ func (r *Run) lostUniqueKey(op *engine.Op, err error) bool {
 
 // validate checks the size limits, and queues reads of the new keys that must be unused.
 func (r *Run) validate() {
-	r.merge()
+	r.mergeWrites()
 	for i := 0; i < len(r.writes) && !r.halted; i++ {
 		if w := &r.writes[i]; len(w.key) > lang.MaxKey || len(w.new) > lang.MaxValue {
 			err := sqlerr.New(sqlerr.ProgramLimitExceeded, "%s",
@@ -304,25 +318,29 @@ func (r *Run) validate() {
 			r.enqueue(engine.Op{Kind: engine.OpGet, Key: w.key, Filter: existence{}})
 		}
 	}
-	r.step, r.rereads = (*Run).apply, false
+	r.step, r.isRereading = (*Run).apply, false
 }
 
-// apply queues the writes, unless one of the unique keys already exists.
+// apply queues the writes, unless one of the unique keys already exists. r.pairs has the keys that
+// the reads of validate have found.
 func (r *Run) apply() {
 	switch {
-	case len(r.pairs) > 0 && r.Txn.Options.Pessimistic && !r.rereads:
+	case len(r.pairs) > 0 && r.Txn.Options.Pessimistic && !r.isRereading:
 		// An open transaction may be removing the key. Wait for it.
-		r.rereads = true
+		r.isRereading = true
 		r.enqueue(engine.Op{Kind: engine.OpGet, Key: r.pairs[0].Key, Lock: engine.Shared})
 	case len(r.pairs) > 0:
 		r.fail(r.duplicate(r.writeOf(r.pairs[0].Key), alreadyHas))
-	case r.rereads:
+	case r.isRereading:
+		// The duplicate was removed during the wait, so check all keys again.
 		r.step = (*Run).validate
 	case len(r.writes) == 0 && r.changes == nil:
 		r.step = (*Run).enforceReferences
 	default:
-		// A buffered write cannot fail, but one that locks or reads can, and needs a savepoint. In
-		// the postgres dialect, a failure ends the transaction.
+		// A statement that fails after some of its writes must undo them with a savepoint. That can
+		// happen if writes lock or check their keys, or if foreign keys are checked afterwards.
+		// With autocommit (Own) and in the postgres dialect, a failure ends the whole transaction
+		// anyway.
 		canFail := r.Txn.Options.Pessimistic || r.Txn.IsReadCommitted() || r.Catalog.Shared
 		if canFail = canFail && len(r.writes) > 1 || r.changes != nil; canFail && !r.hasSavepoint &&
 			!r.Txn.Own && !r.Env.Postgres {
@@ -354,13 +372,13 @@ func (r *Run) opFor(w *write) engine.Op {
 	op := engine.Op{Kind: engine.OpDelete, Key: w.key}
 	switch {
 	case r.Txn.IsReadCommitted() && !w.unchecked:
-		if op.Kind = engine.OpCPut; w.had {
+		if op.Kind = engine.OpCPut; w.existed {
 			op.Old = &w.old
 		}
-		if w.has {
+		if w.exists {
 			op.New = &w.new
 		}
-	case w.has:
+	case w.exists:
 		op.Kind, op.Value = engine.OpPut, w.new
 	}
 	return op

@@ -5,8 +5,9 @@ import (
 	"conclave/repl/internal/sql/builtin"
 )
 
-// poll asks the Poller whether to go on. To yield, the run halts as it does for a read, on a
-// placeholder operation.
+// poll asks the Poller whether a long computation may continue. On ErrYield it hands control back
+// to the caller of Next, by queueing a placeholder operation and halting as for a read. Any other
+// error fails the statement.
 func (r *Run) poll() {
 	if err := r.Poller.Poll(); err != builtin.ErrYield {
 		r.failWith(err)

@@ -18,14 +18,16 @@ import (
 	"conclave/repl/sheet"
 )
 
-// File is a CSV file being imported into a table.
+// File is a CSV file being imported into a table. Its Grid has the non-empty lines. The first
+// Titles of them are captions above the table, so Lines[Titles] is the header, if there is one.
 type File struct {
 	Name   string
 	Header string // "on", "off", or "" if unspecified
 	sheet.Grid
-	Left    []sheet.Left // the skipped rows, set once the file has been read
+	Left    []sheet.Left // all skipped lines, unlike Grid.Left; set by Rows
 	Retyped []Retyped    // set if the file has created its table
 
+	// body has the lines that become rows.
 	body    []sheet.Line
 	columns []int // the table column for each file column
 }
@@ -108,6 +110,7 @@ func kindOf(cell string) types.Kind {
 		return types.Int
 	case strings.EqualFold(cell, "true") || strings.EqualFold(cell, "false"):
 		return types.Bool
+	// The test of the first byte spares most text the regular expression.
 	case cell[0] <= '9' && decimalPattern().MatchString(cell):
 		return types.Numeric
 	}
@@ -123,20 +126,20 @@ func cellOf(line sheet.Line, c int) string {
 
 // inferType returns a kind that represents every value of column c.
 func inferType(body []sheet.Line, c int) types.Kind {
-	all := types.Null
+	kind := types.Null
 	for _, line := range body {
 		if cellOf(line, c) == "" {
 			continue
 		}
-		common, ok := types.Common(types.Of(all), types.Of(kindOf(line.Cells[c])))
-		if all = common.Kind; !ok || all == types.Text {
+		common, ok := types.Common(types.Of(kind), types.Of(kindOf(line.Cells[c])))
+		if kind = common.Kind; !ok || kind == types.Text {
 			return types.Text
 		}
 	}
-	if all == types.Null {
+	if kind == types.Null {
 		return types.Text
 	}
-	return all
+	return kind
 }
 
 // isKey reports whether the first column, of the given kind, has a different value in each line.
@@ -186,8 +189,9 @@ func (f *File) TypeWarnings(t *schema.Table) (notes []string) {
 var footnotePattern = lazy.Regexp(
 	`(?i)^([*†‡¹²³#]|[(\[]?[0-9a-z][)\]] |(foot)?notes?\b|sources?\b|©)|:( |$)|( \S+){3}`)
 
-// withoutFootnotes splits off the last lines of a table of several columns, as far as they have one
-// cell, and either follow an empty line or read like a remark.
+// withoutFootnotes splits off the footnotes below a table of several columns. Among the trailing
+// lines that have only one cell, they start at the first that matches footnotePattern, or that has
+// several words and follows an empty line.
 func (f *File) withoutFootnotes(body []sheet.Line) (rows, footnotes []sheet.Line) {
 	first := len(body)
 	for first > 0 && len(body[first-1].Cells) == 1 {
@@ -205,8 +209,9 @@ func (f *File) withoutFootnotes(body []sheet.Line) (rows, footnotes []sheet.Line
 	return body, nil
 }
 
-// mapColumns detects the header and maps each file column to a table column. The first line is a
-// header if it contains the name of a column.
+// mapColumns detects the header and maps each file column to a table column. Unless Header decides,
+// the first line is data if none of its cells names a column, or if some do not and one is a
+// number.
 func (f *File) mapColumns(t *schema.Table) *sqlerr.Error {
 	head := f.Lines[f.Titles]
 	f.columns, f.body, f.Left = nil, f.Lines, slices.Clone(f.Grid.Left)
@@ -223,9 +228,9 @@ func (f *File) mapColumns(t *schema.Table) *sqlerr.Error {
 		}
 		f.columns = append(f.columns, c)
 	}
-	data := slices.Max(f.columns) < 0 ||
+	looksLikeData := slices.Max(f.columns) < 0 ||
 		slices.Min(f.columns) < 0 && slices.ContainsFunc(head.Cells, isNumber)
-	if f.Header == "off" || f.Header == "" && data {
+	if f.Header == "off" || f.Header == "" && looksLikeData {
 		f.columns = t.Visible()
 		return nil
 	}

@@ -10,12 +10,15 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// The choice of an index for a scan. A term is one operand of the top-level ANDs of a condition. An
+// expression reads a column through its slot: its position in the statement's array of values.
+
 // Access is the part of an index that contains every row that can match some conditions: given
 // values in its leading columns, and optionally bounds on the next. It may contain other rows too.
 type Access struct {
 	Index *schema.Index
-	// Equal has the possible values of each leading column. An element of the operator Any stands
-	// for the elements of its array or the rows of its subquery.
+	// Equal has the possible values of each leading column. An expression whose Op is bind.Any
+	// stands for all elements of its array or all rows of its subquery.
 	Equal  [][]*bind.Expr
 	Bounds []Bound
 	Exact  bool // every row in it matches all the conditions
@@ -44,6 +47,7 @@ func (a *Access) Score() int {
 	if a.IsPointLookup() {
 		return 1 << 20
 	}
+	// An equality counts for more than all bounds together.
 	return 2*len(a.Equal) + min(len(a.Bounds), 1)
 }
 
@@ -58,8 +62,9 @@ func (a *Access) IsKeyOrdered(t *schema.Table) bool {
 	return true
 }
 
-// sortsAsKey reports whether a part of a key sorts as its values do. A string in the middle of a
-// key does not: "a b/" sorts before "a/", although "a b" sorts after "a".
+// sortsAsKey reports whether a part of a key sorts as its values do. JSON and the kinds after it,
+// such as arrays, never do. Nor does a string in the middle of a key: "a b/" sorts before "a/",
+// although "a b" sorts after "a".
 func sortsAsKey(k types.Kind, last bool) bool { return k < types.JSON && (last || !k.IsString()) }
 
 // chooseAccess returns the access through the primary key, unless the terms constrain a secondary
@@ -88,6 +93,7 @@ func AccessThrough(i *schema.Index, r *bind.Relation, terms []*bind.Expr) Access
 		}
 		n := len(values)
 		if n > 0 && values[0].Op == bind.Any {
+			// The number of values is not known yet, so assume the most.
 			n = maxSpans
 		}
 		if n == 0 || spans > 1 && n > 1 && spans*n > maxSpans {
@@ -95,6 +101,7 @@ func AccessThrough(i *schema.Index, r *bind.Relation, terms []*bind.Expr) Access
 		}
 		a.Equal, spans = append(a.Equal, values), spans*n
 	}
+	// exact counts the terms that every row in the access is certain to satisfy.
 	exact := len(a.Equal)
 	if n := len(a.Equal); n < len(i.Columns) {
 		c := i.Columns[n]
@@ -125,15 +132,16 @@ func (c column) isKnown(e *bind.Expr) bool {
 	return e.Op == bind.Const || e.Op != bind.Any && !e.Reads(c.of.Range) && !e.IsVolatile()
 }
 
-var truth = [2][]*bind.Expr{{{Value: types.OfBool(false)}}, {{Value: types.OfBool(true)}}}
+// boolConstants has the lists (false) and (true), for the conditions NOT c and c.
+var boolConstants = [2][]*bind.Expr{{{Value: types.OfBool(false)}}, {{Value: types.OfBool(true)}}}
 
 // equalValues returns the values to which e restricts the column, or nil.
 func (c column) equalValues(e *bind.Expr) []*bind.Expr {
 	switch {
 	case c.is(e):
-		return truth[1]
+		return boolConstants[1]
 	case e.Op == bind.Not && c.is(e.Args[0]):
-		return truth[0]
+		return boolConstants[0]
 	case e.Op == bind.Or:
 		if left, right := c.equalValues(e.Args[0]), c.equalValues(e.Args[1]); left != nil &&
 			right != nil {
@@ -141,6 +149,7 @@ func (c column) equalValues(e *bind.Expr) []*bind.Expr {
 		}
 	case e.Op == bind.Compare && e.Cmp == parse.Eq && c.is(e.Args[1]) && c.isKnown(e.Args[0]):
 		return e.Args[:1]
+	// The remaining forms have the column on the left.
 	case len(e.Args) == 0 || !c.is(e.Args[0]):
 	case e.Op == bind.In || e.Op == bind.Compare && e.Cmp == parse.Eq:
 		if !slices.ContainsFunc(e.Args[1:], func(e *bind.Expr) bool { return !c.isKnown(e) }) {
@@ -163,6 +172,7 @@ func (c column) bound(e *bind.Expr) (Bound, bool) {
 	switch {
 	case e.Op == bind.IsNull:
 		return Bound{Op: parse.IsNull}, c.is(e.Args[0])
+	// LIKE, but not ILIKE, which has a Name. The pattern must not start with a special character.
 	case e.Op == bind.Call && e.Source.Op == parse.Like && e.Source.Name == "":
 		pattern := e.Args[1]
 		hasPrefix := pattern.Op != bind.Const || strings.IndexAny(pattern.Value.S+"%", `%_\`) > 0

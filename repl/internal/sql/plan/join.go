@@ -7,6 +7,10 @@ import (
 	"conclave/repl/internal/sql/parse"
 )
 
+// Join planning. A term is one operand of the top-level ANDs of a condition. Each relation fills a
+// Range of slots, which are positions in the statement's array of values; its Outer has the slots
+// of other relations that it reads, as with LATERAL.
+
 // flatten appends the operands of nested inner joins to list, and their conditions to terms.
 func flatten(r *bind.Relation, list []*bind.Relation, terms []*bind.Expr) ([]*bind.Relation,
 	[]*bind.Expr) {
@@ -29,8 +33,9 @@ func partition(terms []*bind.Expr, test func(*bind.Expr) bool) (yes, no []*bind.
 	return yes, no
 }
 
-// innerJoins joins relations in the order in which they are written, except that one without a
-// condition waits for those that have one, to avoid a cross product.
+// innerJoins joins relations in the order in which they are written. To avoid a cross product, it
+// postpones a relation that no term connects to those joined so far. Each term is tested as soon as
+// all its relations are joined.
 func innerJoins(rest []*bind.Relation, terms []*bind.Expr) (n Node) {
 	var joined bind.Range // it covers all relations so far, and perhaps others between them
 	for len(rest) > 0 {
@@ -59,7 +64,8 @@ func readsAny(e *bind.Expr, list []*bind.Relation) bool {
 	return slices.ContainsFunc(list, func(r *bind.Relation) bool { return e.Reads(r.Range) })
 }
 
-// isConnected reports whether r can be joined next, with a condition on it and the rows so far.
+// isConnected reports whether r can be joined next: it depends on no later relation, and a term
+// relates it to the joined ones.
 func isConnected(r *bind.Relation, later []*bind.Relation, joined bind.Range,
 	terms []*bind.Expr) bool {
 	for _, other := range later {
@@ -86,6 +92,7 @@ func join(kind string, left Node, slots bind.Range, r *bind.Relation, terms []*b
 		return j
 	}
 	readsLeft := func(e *bind.Expr) bool { return readsBeside(e, slots, r.Range) || e.IsVolatile() }
+	// Terms on r alone filter it before the join. A FULL join must keep all its rows.
 	across, own := partition(terms, func(e *bind.Expr) bool {
 		return kind == "FULL" || readsLeft(e)
 	})
@@ -103,6 +110,8 @@ func join(kind string, left Node, slots bind.Range, r *bind.Relation, terms []*b
 		j.Terms = append(j.Terms, e)
 	}
 	j.Right = relation(r, own)
+	// Use lookups if the left row narrows an index further. Without an equality a hash table is of
+	// no use, so then there are only lookups.
 	if whole, is := j.Right.(*Scan); is && r.Table != nil && kind != "FULL" {
 		if lookup := relation(r, terms).(*Scan); lookup.Score() > whole.Score() {
 			if j.Lookup = lookup; j.LeftKeys == nil {

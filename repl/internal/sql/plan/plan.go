@@ -17,7 +17,9 @@ import (
 	"conclave/repl/internal/sql/bind"
 )
 
-// Plan is the plan of a statement.
+// Plan is the plan of a statement. Its operators pass rows in slots: positions in one array of
+// values, which the binder has assigned. A term is one operand of the top-level ANDs of a
+// condition.
 type Plan struct {
 	*bind.Statement
 	Root     Node
@@ -34,7 +36,7 @@ type Scan struct {
 	Filter []*bind.Expr
 	// StopsEarly is set if the rows are needed in this order, and perhaps only the first ones.
 	StopsEarly bool
-	Limit      *Limit // set if all that it reads goes to that operator
+	Limit      *Limit // set if the scan may stop after OFFSET + LIMIT matches
 }
 
 // IsPlain reports whether every key that the scan reads is one matching row.
@@ -60,8 +62,9 @@ type Filter struct {
 	Terms []*bind.Expr
 }
 
-// Join combines each row of Left with the matching rows of a relation. It finds them by running
-// Lookup or, once that has cost enough, in a hash table of Right. Either may be nil.
+// Join combines each row of Left with the matching rows of a relation. For the first left rows it
+// runs Lookup, and for the others it uses a hash table of Right. If one of the two is nil, the
+// other serves all rows.
 type Join struct {
 	Kind                string // INNER, LEFT or FULL
 	Left, Lookup, Right Node
@@ -160,7 +163,7 @@ func query(q *bind.Query) Node {
 		n = &Expand{n, q.SetCalls}
 	}
 	// Outputs are computed as late as possible: after LIMIT, and after rows are locked and read
-	// again.
+	// again. Only those that DISTINCT and ORDER BY need are computed early.
 	early := q.Distinct
 	for i := 0; !inOrder && i < len(q.Order); i++ {
 		early = append(slices.Clip(early), q.Order[i].Index)
@@ -226,7 +229,7 @@ func project(input Node, q *bind.Query, selected func(int) bool) Node {
 	return &Project{input, q, outputs}
 }
 
-// lock adds the query's locks to input. scan is the whole FROM clause, or nil.
+// lock adds the query's locks to input. scan is nil unless the FROM clause is a single table.
 func lock(input Node, q *bind.Query, scan *Scan) Node {
 	if q.Lock == nil || q.Lock.Tables == nil {
 		return input
@@ -271,6 +274,8 @@ func relation(r *bind.Relation, terms []*bind.Expr) Node {
 	case r.Join == "INNER":
 		return innerJoins(flatten(r, nil, slices.Clip(terms)))
 	case r.Join == "LEFT":
+		// Terms that read only the left side can be tested before the join. The others must see the
+		// NULLs of unmatched rows.
 		below, above := partition(terms, func(e *bind.Expr) bool {
 			return !e.Reads(r.Right.Range) && !e.IsVolatile()
 		})

@@ -9,11 +9,15 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
-// A descriptor is SQL in conclave's dialect, so there INT has 64 bits, and VARCHAR(n) is a text.
-// Columns of the postgres dialect are written INT4 and CHARACTER VARYING(n).
+// A descriptor is a table's schema as stored under its name: CREATE TABLE, a CREATE INDEX for each
+// index, and an ALTER TABLE ... REFERENCED BY for each table with a foreign key to it.
+//
+// It is always written in conclave's dialect, where INT has 64 bits and VARCHAR(n) is TEXT. The
+// postgres dialect's types of those names are therefore written INT4 and CHARACTER VARYING(n).
 
-// Seal ends the editing of t, and computes its descriptor. The descriptor starts with text, a
-// CREATE TABLE as it was typed, if that gives the same table. For "" the previous text is tried.
+// Seal ends the editing of t, and computes its descriptor. text is the CREATE TABLE as the user
+// typed it, or "" for the one that t had before. The descriptor keeps that text if it still defines
+// the same table, and otherwise has a generated one.
 func (t *Table) Seal(text string) {
 	if t.derive(); text == "" {
 		text = t.create
@@ -121,6 +125,7 @@ func Described(key, value string) (t *Table) {
 		return nil
 	}
 	for rest := value + ";"; rest != ""; {
+		// n is the offset of the semicolon that ends the next statement, or -1.
 		n := new(parse.End).In(rest)
 		st, syntaxErr := parse.Descriptor(rest[:max(n, 0)])
 		var err *sqlerr.Error

@@ -10,7 +10,11 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
-// rowID is the name of the hidden column. No declared column can have it.
+// Building and changing a Table. After the last change, Table.Seal computes the derived fields and
+// the stored form; until then the table is unsealed.
+
+// rowID is the name of the hidden column that numbers the rows of a table without a primary key. No
+// declared column can have an empty name.
 const rowID = ""
 
 // New builds an unsealed table from a CREATE TABLE statement in the given dialect.
@@ -107,6 +111,7 @@ func (t *Table) ChooseName(columns []int, suffix string) string {
 	for _, c := range columns {
 		base += "_" + t.Columns[c].Name
 	}
+	// An index's name is part of its keys, in which these characters are separators.
 	base = strings.NewReplacer("/", "_", "@", "_", "#", "_").Replace(base) + "_" + suffix
 	name := base
 	for n := 1; t.HasConstraint(name); n++ {
@@ -139,12 +144,14 @@ func (t *Table) AddConstraint(c parse.Constraint) *sqlerr.Error {
 		if hidden := t.Column(rowID); hidden >= 0 {
 			t.DropColumn(hidden)
 		}
+		// Resolve again, because dropping the hidden column can renumber the others.
 		t.Key.Columns, _ = t.Resolve(c.Columns...)
 		t.keyName = c.Name.Is
 	case c.Kind == "UNIQUE":
 		t.Indexes = append(t.Indexes, Index{name(columns, "key"), columns, true, true, ""})
 	case c.Kind == "CHECK":
 		check := Check{Text: c.Check.Name.Is, Expr: c.Check.Expr}
+		// As in PostgreSQL, the name includes a column only if there is exactly one.
 		if columns = t.CheckColumns(check); len(columns) > 1 {
 			columns = nil
 		}

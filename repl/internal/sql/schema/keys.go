@@ -13,6 +13,11 @@ import (
 	"conclave/repl/internal/sql/types"
 )
 
+// The encoding of rows as keys and values; the package comment shows each kind of key. A key is a
+// prefix followed by one part for each indexed column. With LAYOUT COLUMNS (Table.ByColumn), each
+// column of a row has its own key. A row holds a uniqueness key for its value in each unique index,
+// so that two writers of that value conflict.
+
 // appendInt appends an order-preserving encoding of n. From 10 upward, a leading letter encodes the
 // number of digits. For a negative number the letter and digits are complemented, and the plain
 // number follows in parentheses for readability:
@@ -65,6 +70,8 @@ func keyText(v types.Value) string {
 	case types.Numeric:
 		return decimalKey(v.S)
 	case types.Real, types.Float4:
+		// N has the IEEE 754 bits. They sort as unsigned numbers once the sign bit of a positive
+		// number, or every bit of a negative one, is flipped.
 		bits := uint64(v.N) ^ 1<<63
 		if v.N < 0 {
 			bits = ^uint64(v.N)
@@ -87,6 +94,8 @@ func keyText(v types.Value) string {
 //	-Y57_4~  <  -Y57~  <  0  <  0_5  <  7  <  B42_5
 func decimalKey(s string) string {
 	s, negative := strings.CutPrefix(strings.Replace(s, ".", "_", 1), "-")
+	// n is the number of digits before the point. Above 26 the letters run out, and n is written in
+	// five digits. The final ~ sorts a negative number after those that extend its digits.
 	n := strings.IndexByte(s+"_", '_')
 	switch {
 	case negative:
@@ -111,6 +120,7 @@ func decimalKey(s string) string {
 // isInvertible reports whether a value of the kind can be recovered from its key. A key column of
 // any other kind is also stored in the row's value.
 func isInvertible(k types.Kind) bool {
+	// The kinds up to Bool are Null, Int, Text and Bool.
 	return k <= types.Bool || k == types.UUID || k == types.Date
 }
 
@@ -201,6 +211,7 @@ func (t *Table) decodeKey(key string, row types.Row) (rest string, ok bool) {
 		switch {
 		case !isInvertible(kind):
 			continue
+		// Only an integer of several characters has a prefix to remove: see appendInt.
 		case kind != types.Int || len(text) < 2:
 		case text[0] == '-':
 			_, text, _ = strings.Cut(text[:len(text)-1], "(")
@@ -356,8 +367,8 @@ func (t *Table) SpanAround(key string) Span {
 	return Span{key, key + "\x00"}
 }
 
-// OwnedKey returns the key that exists exactly if a row has these values in a unique index or the
-// primary key. It returns "" if one of them is NULL.
+// OwnedKey returns the key that exists exactly if some row has the same values as row in i, a
+// unique index or the primary key. It returns "" if one of the values is NULL.
 func (t *Table) OwnedKey(i *Index, row types.Row) string {
 	switch {
 	case i != &t.Key:
@@ -369,12 +380,14 @@ func (t *Table) OwnedKey(i *Index, row types.Row) string {
 }
 
 // GuardKey returns the key whose lock protects a row's values in a unique index or the primary key,
-// but not its other columns. For the primary key it is next to the row, and never has a value.
+// but not its other columns. Foreign keys lock it. For the primary key it sorts next to the row,
+// and never has a value.
 func (t *Table) GuardKey(i *Index, row types.Row) string {
 	switch last := i.Columns[len(i.Columns)-1]; {
 	case i != &t.Key:
 		return t.UniqueKey(i, row)
 	case t.Columns[last].Type.IsString() && !t.ByColumn:
+		// Without the NUL, this would be the key of a row whose string ends in #key.
 		return t.RowKey(row) + "\x00#key"
 	}
 	return t.RowKey(row) + "#key"

@@ -31,6 +31,7 @@ type Column struct {
 	NotNull bool
 	Default types.Value // the default, if that is a literal
 
+	// Decl is the declared type, such as varchar(20).
 	Decl        types.Type
 	Hidden      bool // the row number of a table without a primary key
 	DefaultText string
@@ -71,7 +72,9 @@ type ForeignKey struct {
 	OnDelete, OnUpdate string
 }
 
-// Table is a parsed descriptor. It is immutable once sealed: a schema change edits a clone.
+// Table is a parsed descriptor. It is immutable once Seal has been called: a schema change edits a
+// clone. Key is the primary key, and Indexes has the secondary indexes. Lists of columns hold
+// positions in Columns.
 type Table struct {
 	Name     string
 	Columns  []Column
