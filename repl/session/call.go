@@ -37,7 +37,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	}
 	if s.server != nil {
 		var done func()
-		emit, done = s.beginRecording(st, emit)
+		emit, done = s.server.recording.begin(s, st, emit)
 		defer done()
 	}
 	s.maybeSnapshot()
@@ -156,7 +156,7 @@ func (s *Sessions) perform(x *call, st lang.Stmt) *Error {
 		}
 	}
 	if s.server != nil {
-		if done, err := s.interceptOnServer(x, st); done {
+		if done, err := s.server.intercept(x, st, s.jobs); done {
 			return err
 		}
 	}
@@ -203,7 +203,7 @@ func (x *call) finish(s *Sessions, err *Error) {
 
 // deliver records a result as the last of its session, and emits it.
 func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) {
-	s.afterResult(c, r)
+	c.applyErrorRules(r, &s.settings)
 	switch {
 	case r.By != "":
 	// it disconnected during this statement, so an error does not fail the script

@@ -46,9 +46,11 @@ type chain struct {
 // maxAttempts limits how often an autocommit statement is run.
 const maxAttempts = 10
 
-// runChain runs k in the open transaction, or in a new one if k.tables.Own is set.
-func (s *Sessions) runChain(x *call, k *chain) *Error {
-	if k.s, k.c, k.txn = s, x.c, x.c.Txn; k.tables.Own {
+// run runs the program until it finishes or blocks. It uses the session's open transaction, or an
+// autocommit transaction if tables.Own is set.
+func (k *chain) run(s *Sessions, x *call) *Error {
+	k.s, k.c, k.txn = s, x.c, x.c.Txn
+	if k.tables.Own {
 		node, note, err := s.coordinatorFor(&x.c.Client)
 		if err != nil {
 			return err

@@ -100,7 +100,7 @@ func lostKeysNote(cluster *engine.Cluster, at Place, canGoBack bool) string {
 // limit only if it differs from its default.
 func handleShow(s *Sessions, x *call, st lang.Show) *Error {
 	if st.Name == lang.TransactionIsolation {
-		s.showIsolation(x, st.Name)
+		x.showIsolation(st.Name, settings.EngineIsolation(s.settings.Isolation))
 		return nil
 	}
 	t := x.Table("name", "value")
@@ -122,7 +122,11 @@ func handleSet(s *Sessions, _ *call, st lang.Set) *Error {
 	set := s.settings
 	set.Apply(st)
 	if s.server != nil {
-		return s.applyOnServer(set)
+		if err := s.server.Set(set.TxnOptions(), set.Engine(), int(set.History)); err != nil {
+			return errs.From(err)
+		}
+		s.settings = set
+		return nil
 	}
 	if err := s.cluster.SetSettings(set.Engine()); err != nil {
 		return errs.From(err)

@@ -18,11 +18,15 @@ import (
 
 // handleImport writes the rows of a file, in the open transaction or in a new one.
 func handleImport(s *Sessions, x *call, st lang.Import) (err *Error) {
-	if st.Table != "" {
-		err = s.importInto(x, st)
-	} else {
-		err = s.importPairs(x, st)
+	switch got := s.readImport(x, st); {
+	case got.Err != nil:
+		err = got.Err
+	case st.Table != "":
+		err = newImportQuery(s.catalog, x.c, st, got).run(s, x)
+	default:
+		err = s.importPairs(x, st, got.Table)
 	}
+	// SAVE needs to know how the IMPORT went (save_import.go).
 	if x.entry >= 0 {
 		if got := s.journal.Extra(x.entry).Import; got != nil {
 			got.Waited, got.Failed = x.Result.Status == Waiting, err != nil
@@ -33,12 +37,8 @@ func handleImport(s *Sessions, x *call, st lang.Import) (err *Error) {
 
 // importPairs runs an IMPORT of keys and values. Outside a transaction it runs in an optimistic one
 // of its own, which is not retried: it starts with all its attempts used.
-func (s *Sessions) importPairs(x *call, st lang.Import) *Error {
-	got := s.readImport(x, st)
-	if got.Err != nil {
-		return got.Err
-	}
-	table, tables := got.Table, &x.c.tables
+func (s *Sessions) importPairs(x *call, st lang.Import, table *sheet.Table) *Error {
+	tables := &x.c.tables
 	if x.c.Txn == nil {
 		tables = &sql.Txn{Own: true, Options: s.settings.TxnOptions()}
 		tables.Options.Pessimistic = false
@@ -48,9 +48,9 @@ func (s *Sessions) importPairs(x *call, st lang.Import) *Error {
 	x.Tell(table.Sample())
 	x.Tell(table.Notes...)
 	rows := &pairWriter{pairs: table.Pairs, catalog: s.catalog, tables: &x.c.tables}
-	run := &chain{program: rows, tables: tables, attempts: maxAttempts}
-	err := s.runChain(x, run)
-	if err != nil && run.loop.Stage != retry.Committing {
+	ch := &chain{program: rows, tables: tables, attempts: maxAttempts}
+	err := ch.run(s, x)
+	if err != nil && ch.loop.Stage != retry.Committing {
 		x.Result.Imported, x.Result.Told = nil, nil
 	}
 	return err

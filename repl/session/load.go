@@ -67,7 +67,7 @@ func handleLoad(s *Sessions, x *call, st lang.Load) *Error {
 	if s.settings.Sync == 0 && s.settings.EffectiveLatency().Max == 0 {
 		x.Note("messages and syncs take no time: try SET latency 1ms 3ms")
 	}
-	l := s.startLoad(x, st)
+	l := startLoad(s, x, st)
 	l.run()
 	report := l.end()
 	x.Result.Load, x.Result.Text = report, report.Text()
@@ -86,7 +86,8 @@ func handleLoad(s *Sessions, x *call, st lang.Load) *Error {
 	return nil
 }
 
-func (s *Sessions) startLoad(x *call, st lang.Load) *loadRun {
+// startLoad starts the workload. A replay repeats the user input that the journal has recorded.
+func startLoad(s *Sessions, x *call, st lang.Load) *loadRun {
 	plan := load.PlanOf(st)
 	plan.Seed, plan.Txn, plan.Tables = s.Seed(), s.settings.TxnOptions(), s.catalog.Names()
 	l := &loadRun{s: s, x: x, input: new(journal.LoadInput)}

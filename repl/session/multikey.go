@@ -19,19 +19,21 @@ type batch struct {
 	failed  error
 }
 
-func handleMGet(s *Sessions, x *call, st lang.MGet) *Error { return s.readKeys(x, st.Keys) }
+func handleMGet(s *Sessions, x *call, st lang.MGet) *Error { return readKeys(s, x, st.Keys) }
 
-func handleExists(s *Sessions, x *call, st lang.Exists) *Error { return s.readKeys(x, st.Keys) }
+func handleExists(s *Sessions, x *call, st lang.Exists) *Error { return readKeys(s, x, st.Keys) }
 
-func (s *Sessions) readKeys(x *call, keys []string) *Error {
+// readKeys runs MGET or EXISTS.
+func readKeys(s *Sessions, x *call, keys []string) *Error {
 	b, o := new(batch), s.settings.TxnOptions()
 	for _, key := range keys {
 		b.ops = append(b.ops, engine.Op{Kind: engine.OpGet, Key: key})
 	}
-	if o.ReadOnly = true; o.Isolation == engine.ReadCommitted {
+	o.ReadOnly = true
+	if o.Isolation == engine.ReadCommitted {
 		o.Isolation = engine.Snapshot // all keys are read from one snapshot
 	}
-	return s.runBatch(x, b, o)
+	return b.run(s, x, o)
 }
 
 func handleMSet(s *Sessions, x *call, st lang.MSet) *Error {
@@ -48,17 +50,17 @@ func handleMSet(s *Sessions, x *call, st lang.MSet) *Error {
 		b.ops = append(append([]engine.Op{point(engine.OpSavepoint)}, b.ops...), point(engine.OpRelease))
 		b.onError = []engine.Op{point(engine.OpRollbackTo), point(engine.OpRelease)}
 	}
-	return s.runBatch(x, b, s.settings.TxnOptions())
+	return b.run(s, x, s.settings.TxnOptions())
 }
 
-// runBatch runs the batch in the open transaction, or in an autocommit transaction with options o.
-func (s *Sessions) runBatch(x *call, b *batch, o engine.TxnOptions) *Error {
-	run := &chain{program: b, tables: &x.c.tables, locks: !o.ReadOnly}
+// run runs the batch in the open transaction, or in an autocommit transaction with options o.
+func (b *batch) run(s *Sessions, x *call, o engine.TxnOptions) *Error {
+	ch := &chain{program: b, tables: &x.c.tables, locks: !o.ReadOnly}
 	if x.c.Txn == nil {
 		// Own means that the statement has a transaction of its own.
-		run.tables = &sql.Txn{Own: true, Options: o}
+		ch.tables = &sql.Txn{Own: true, Options: o}
 	}
-	return s.runChain(x, run)
+	return ch.run(s, x)
 }
 
 func (b *batch) Start() { b.rest, b.found, b.failed = b.ops, []Pair{}, nil }

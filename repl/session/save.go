@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine"
 	"conclave/repl/lang"
 	"conclave/repl/phrase"
 	"conclave/repl/session/internal/errs"
@@ -32,7 +33,8 @@ func handleSave(s *Sessions, x *call, st lang.Save) *Error {
 	err := w.writeScript()
 	// Expanding an IMPORT into other statements can change the run. If it has, write the script
 	// again with the imported data inline.
-	if err == nil && w.hasExpanded && !w.wasInterrupted && w.scratch.progress() != s.progress() {
+	if err == nil && w.hasExpanded && !w.wasInterrupted &&
+		progressOf(w.scratch.cluster) != progressOf(s.cluster) {
 		w = &scriptWriter{source: s, prefersData: true}
 		err = w.writeScript()
 	}
@@ -61,8 +63,8 @@ type progress struct {
 	events, lastTS uint64
 }
 
-func (s *Sessions) progress() progress {
-	return progress{s.cluster.Now(), s.cluster.EventCount(), s.cluster.LastTS()}
+func progressOf(cluster *engine.Cluster) progress {
+	return progress{cluster.Now(), cluster.EventCount(), cluster.LastTS()}
 }
 
 // scriptWriter builds the script of a run.
@@ -82,7 +84,7 @@ type scriptWriter struct {
 
 func (w *scriptWriter) writeScript() *Error {
 	if w.source.server != nil {
-		return w.writeRecording(w.source.server)
+		return w.writeRecording(w.source.server.Name(), &w.source.server.recording)
 	}
 	log := &w.source.journal
 	config := Config{
@@ -236,14 +238,14 @@ func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 func (w *scriptWriter) runAndWrite(st lang.Statement) {
 	var results []Result
 	s := w.scratch
-	c, before := s.clients.current, s.progress()
+	c, before := s.clients.current, progressOf(s.cluster)
 	if st.Session != "" {
 		c = s.clients.find(st.Session)
 	}
 	isWaiting := c != nil && c.waiting() != nil &&
 		lang.RowOf(st.Node).Does.Has(lang.Begins|lang.Works|lang.Ends)
 	s.Stream(st, Place{File: "-"}, func(r *Result) { results = append(results, *r) })
-	if !isWaiting || !isOnlyBusy(results) || s.progress() != before {
+	if !isWaiting || !isOnlyBusy(results) || progressOf(s.cluster) != before {
 		w.write(st, results)
 	}
 }

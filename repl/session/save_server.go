@@ -13,21 +13,23 @@ type recording struct {
 	stopped *client // a session whose transaction was interrupted and is not yet ended
 }
 
-// beginRecording is called before a statement runs on a Server. It first emits the results that
+// begin is called before a statement runs on a Server. It first emits the results that
 // arrived since the last statement, because real time passes in between. The caller passes the
 // statement's results to capture, and then calls done.
-func (s *Sessions) beginRecording(st lang.Statement, emit func(*Result)) (capture func(*Result),
-	done func()) {
+func (rec *recording) begin(
+	s *Sessions, st lang.Statement, emit func(*Result),
+) (capture func(*Result), done func()) {
 	var results []Result
 	capture = func(r *Result) {
 		results = append(results, *r)
 		emit(r)
 	}
-	if s.awaitBefore(st) || !journal.TraitsOf(st.Node).Has(journal.Expect) {
+	// An EXPECT that does not need the blocked statement's result must see the last result as it is.
+	if s.server.external.awaitBefore(st) || !journal.TraitsOf(st.Node).Has(journal.Expect) {
 		for _, w := range s.takeResumed() {
 			s.deliver(w.c, &w.result, w.entry, capture)
 		}
-		s.server.written.writeResumed(results, true)
+		rec.written.writeResumed(results, true)
 		results = nil
 	}
 	switch st.Node.(type) {
@@ -37,9 +39,9 @@ func (s *Sessions) beginRecording(st lang.Statement, emit func(*Result)) (captur
 	entry := s.journal.Len()
 	return capture, func() {
 		if s.journal.Dropped {
-			s.server.recording = recording{}
+			*rec = recording{} // SAVE is impossible without the journal
 		} else if entry < s.journal.Len() {
-			s.server.record(s, s.journal.Entry(entry), results)
+			rec.record(s, s.journal.Entry(entry), results)
 		}
 	}
 }
@@ -49,12 +51,13 @@ func (s *Sessions) beginRecording(st lang.Statement, emit func(*Result)) (captur
 // not support.
 func (rec *recording) record(s *Sessions, e journal.Entry, results []Result) {
 	w, c := &rec.written, s.clients.find(e.Statement.Session)
-	w.scratch = s
+	w.scratch = s // there is no scratch cluster, so the writer consults the live sessions
 	omit := rec.stopped == c && !journal.KeepsLastResult(e.Statement.Node)
 	for _, r := range results {
 		omit = omit || r.Error != nil && r.Error.Code == CodeUnsupported
 	}
 	_, awaits := e.Statement.Node.(lang.Await)
+	// Stops lists the points at which the user interrupted the statement.
 	if len(e.Stops) > 0 && c.failed && !awaits {
 		rec.stopped = c
 	} else if rec.stopped == c && c.Txn == nil {
@@ -64,6 +67,7 @@ func (rec *recording) record(s *Sessions, e journal.Entry, results []Result) {
 	if !omit && !(awaits && len(e.Stops) > 0) {
 		equivalent = w.equivalent(&e)
 	}
+	// The recorded results apply only if the equivalent is the same kind of statement.
 	if len(equivalent) == 1 && lang.RowOf(equivalent[0].Node) == lang.RowOf(e.Statement.Node) {
 		if !isOnlyBusy(results) {
 			w.write(equivalent[0], results)
@@ -89,16 +93,16 @@ func (w *scriptWriter) writeResumed(results []Result, await bool) {
 }
 
 // writeRecording writes the script of a run on a Server.
-func (w *scriptWriter) writeRecording(v *serverState) *Error {
-	if v.written.lines < 0 {
+func (w *scriptWriter) writeRecording(serverName string, rec *recording) *Error {
+	if rec.written.lines < 0 {
 		return errs.New(errs.Limit, "a statement is too long for a line of a script.")
 	}
-	w.line("# A saved conclave run on " + v.Name() + ": each statement with its result.")
+	w.line("# A saved conclave run on " + serverName + ": each statement with its result.")
 	for _, st := range w.preamble() {
 		w.write(st, nil)
 	}
-	w.text.WriteString(v.written.text.String())
-	w.statements += v.written.statements
-	w.attachments = v.written.attachments
+	w.text.WriteString(rec.written.text.String())
+	w.statements += rec.written.statements
+	w.attachments = rec.written.attachments
 	return nil
 }

@@ -24,7 +24,9 @@ func (s *Sessions) End() Ending {
 	var e Ending
 	known := len(s.script.failures)
 	s.running = -1
-	e.Results = s.endExternalWaits()
+	if s.server != nil {
+		e.Results = s.server.external.awaitAtEnd()
+	}
 	if !s.script.halted {
 		s.closeErrors(s.clients.all...)
 		for _, f := range unfiredCrashPoints(&s.admin) {

@@ -6,9 +6,9 @@ import (
 	"conclave/engine"
 	"conclave/repl/lang"
 	"conclave/repl/saga"
+	"conclave/repl/session/internal/background"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
-	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
 )
 
@@ -46,9 +46,9 @@ var portableSettings = []string{"isolation", "mode", "lock-timeout", "history", 
 // serverState is a Server with the sessions' state for it.
 type serverState struct {
 	Server
-	begun    bool           // the current script has run a statement, so a CLUSTER is not its first
-	expected map[*wait]bool // the waits that an EXPECT has matched
-	recording
+	hasBegun  bool // the current script has run a statement, so a CLUSTER is not its first
+	external  externalWaits
+	recording recording
 }
 
 // prefixScanner is a Server that can read keys outside any session's transaction.
@@ -56,16 +56,10 @@ type prefixScanner interface {
 	ScanPrefix(prefix string) ([]engine.Pair, error)
 }
 
-// connect attaches the configured Server.
-func (s *Sessions) connect() error {
-	server, err := s.config.Connect()
-	if err != nil {
-		return err
-	}
-	s.server = &serverState{Server: server, expected: map[*wait]bool{}}
-	s.origin.Base = journal.Base{Settings: s.settings, Topology: s.config.defaultTopology()}
-	s.open(server)
-	return nil
+// newServerState returns the state for running the sessions s on server.
+func newServerState(s *Sessions, server Server) *serverState {
+	external := externalWaits{sessions: s, expected: map[*wait]bool{}}
+	return &serverState{Server: server, external: external}
 }
 
 // Server returns the real database behind the sessions, or nil.
@@ -76,6 +70,7 @@ func (s *Sessions) Server() Server {
 	return s.server.Server
 }
 
+// records returns the source of the transaction history and of key listings.
 func (s *Sessions) records() Records {
 	if s.server != nil {
 		return s.server
@@ -89,32 +84,34 @@ func (v *serverState) hasSetting(name string) bool {
 	return v == nil || slices.Contains(portableSettings, name)
 }
 
-// interceptOnServer handles the statements that differ or are unsupported on a Server. done is
+// intercept handles the statements that differ or are unsupported on a Server. done is
 // false for all others.
-func (s *Sessions) interceptOnServer(x *call, parsed lang.Stmt) (done bool, err *Error) {
-	v := s.server
+func (v *serverState) intercept(
+	x *call, parsed lang.Stmt, jobs *background.Runner,
+) (done bool, err *Error) {
 	v.Use(x.c.Name)
-	isFirst := !v.begun
-	v.begun = v.begun || !journal.KeepsLastResult(parsed)
+	isFirst := !v.hasBegun
+	// USE, SAY, PAUSE and AWAIT, which keep the last result, do not count as a first statement.
+	v.hasBegun = v.hasBegun || !journal.KeepsLastResult(parsed)
 	setting, node := "", false
 	switch st := parsed.(type) {
 	case lang.Source, lang.Lesson:
-		v.begun = false
+		v.hasBegun = false
 	case lang.Nodes:
 		t := x.Table("node", "state", "role", "name", "address")
 		for _, m := range v.Members() {
 			t.Add(m.Node, m.State, stmt.OrAbsent(m.Role), stmt.OrAbsent(m.Name), m.Address)
 		}
 		return true, nil
-	case lang.Sagas:
+	case lang.Sagas: // earlier processes may have stored sagas, so load them before SAGAS runs
 		if scanner, ok := v.Server.(prefixScanner); ok {
 			pairs, err := scanner.ScanPrefix(saga.Key(""))
 			if err != nil {
 				return true, errs.From(err)
 			}
-			s.jobs.LoadSagas(pairs)
+			jobs.LoadSagas(pairs)
 		}
-	case lang.Cluster:
+	case lang.Cluster: // many scripts start with it, and should still run on a Server
 		if isFirst {
 			x.Result.Text = "CLUSTER is ignored: " + v.Name() + " keeps its nodes and its data."
 			return true, nil
@@ -132,7 +129,7 @@ func (s *Sessions) interceptOnServer(x *call, parsed lang.Stmt) (done bool, err 
 	case node:
 		return true, errs.New(CodeUnsupported, "on %s the coordinator cannot be chosen.", v.Name()).
 			Todo("Leave out ON.")
-	case setting != "" && !s.server.hasSetting(setting):
+	case setting != "" && !v.hasSetting(setting):
 		return true, errs.New(CodeUnsupported, "%s is a setting of the simulated cluster, not of %s.",
 			setting, v.Name()).Todo("SHOW lists the settings that work here.")
 	// The statement table marks the statements that work on a Server as Portable.
@@ -156,15 +153,4 @@ func unsupported(st lang.Stmt, name string) *Error {
 	}
 	return errs.New(CodeUnsupported, "%s needs simulated nodes or virtual time, which %s lacks.",
 		word, name).Todo(advice)
-}
-
-// applyOnServer applies changed settings to the Server.
-func (s *Sessions) applyOnServer(set settings.Settings) *Error {
-	before := s.settings
-	s.settings = set
-	if err := s.server.Set(s.settings.TxnOptions(), set.Engine(), int(set.History)); err != nil {
-		s.settings = before
-		return errs.From(err)
-	}
-	return nil
 }

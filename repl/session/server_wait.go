@@ -19,15 +19,23 @@ import (
 // maxExternalWait is how long a script waits for another process.
 const maxExternalWait = time.Minute
 
+// externalWaits blocks a script for its external waits.
+type externalWaits struct {
+	sessions *Sessions
+	expected map[*wait]bool // the waits that the script has matched with EXPECT WAITING
+}
+
 // isExternal reports whether w is an unexpected wait that no session of this run can end.
-func (v *serverState) isExternal(w *wait) bool {
+func (e *externalWaits) isExternal(w *wait) bool {
 	on := w.waitsFor()
-	return !v.expected[w] && (on.Txn == 0 || on.Reason != view.WaitLock)
+	// on.Txn is the holder of the lock, or 0 if that is no transaction of this run.
+	return !e.expected[w] && (on.Txn == 0 || on.Reason != view.WaitLock)
 }
 
 // awaitBefore waits for the session's blocked statement if st needs its result, and reports whether
 // st needs it.
-func (s *Sessions) awaitBefore(st lang.Statement) bool {
+func (e *externalWaits) awaitBefore(st lang.Statement) bool {
+	s := e.sessions
 	c := s.clients.find(cmp.Or(st.Session, s.clients.current.Name))
 	if c == nil || c.waiting() == nil || !s.tracksFailures() {
 		return false
@@ -37,7 +45,7 @@ func (s *Sessions) awaitBefore(st lang.Statement) bool {
 		return false
 	case lang.Expect:
 		if c.last != nil && slices.ContainsFunc(node.Alternatives, c.last.Fits) {
-			s.server.expected[c.waiting()] = true
+			e.expected[c.waiting()] = true
 			return false
 		}
 	default:
@@ -46,13 +54,14 @@ func (s *Sessions) awaitBefore(st lang.Statement) bool {
 			return false
 		}
 	}
-	s.awaitExternal(c.waiting(), s.store.Now())
+	e.await(c.waiting(), s.store.Now())
 	return true
 }
 
-// awaitExternal waits while w is external and a lock wait, until maxExternalWait after since.
-func (s *Sessions) awaitExternal(w *wait, since int64) {
-	for !w.ticket.Done() && s.server.isExternal(w) &&
+// await waits while w is external and a lock wait, until maxExternalWait after since.
+func (e *externalWaits) await(w *wait, since int64) {
+	s := e.sessions
+	for !w.ticket.Done() && e.isExternal(w) &&
 		s.store.Now()-since < int64(maxExternalWait) {
 		if !s.awaitTicket(w.ticket) || w.waitsFor().Reason != view.WaitLock {
 			return
@@ -60,10 +69,11 @@ func (s *Sessions) awaitExternal(w *wait, since int64) {
 	}
 }
 
-// endExternalWaits waits for the external waits at the end of a script, and returns the results
+// awaitAtEnd waits for the external waits at the end of a script, and returns the results
 // that arrive. Each statement that is still waiting afterwards is a failure.
-func (s *Sessions) endExternalWaits() (results []Result) {
-	if s.server == nil || !s.tracksFailures() || s.script.halted || s.cancelled() {
+func (e *externalWaits) awaitAtEnd() (results []Result) {
+	s := e.sessions
+	if !s.tracksFailures() || s.script.halted || s.cancelled() {
 		return nil
 	}
 	s.interrupt.setRunning(true)
@@ -73,11 +83,11 @@ func (s *Sessions) endExternalWaits() (results []Result) {
 		before = len(results)
 		for _, c := range s.clients.all {
 			if w := c.waiting(); w != nil && !s.cancelled() {
-				s.awaitExternal(w, since)
+				e.await(w, since)
 			}
 		}
 		for _, w := range s.takeResumed() {
-			if s.server.expected[w] {
+			if e.expected[w] {
 				results = append(results, w.result)
 				continue
 			}
@@ -85,7 +95,7 @@ func (s *Sessions) endExternalWaits() (results []Result) {
 		}
 	}
 	for _, c := range s.clients.all {
-		if w := c.waiting(); w != nil && s.server.isExternal(w) && !s.cancelled() {
+		if w := c.waiting(); w != nil && e.isExternal(w) && !s.cancelled() {
 			s.addFailures(w.externalFailure())
 		}
 	}

@@ -101,7 +101,14 @@ func New(config Config) (*Sessions, error) {
 		}
 	}
 	if config.Connect != nil {
-		return s, s.connect()
+		server, err := config.Connect()
+		if err != nil {
+			return s, err
+		}
+		s.server = newServerState(s, server)
+		s.origin.Base = journal.Base{Settings: s.settings, Topology: s.config.defaultTopology()}
+		s.open(server)
+		return s, nil
 	}
 	if err := s.startCluster(s.config.defaultTopology()); err != nil {
 		return nil, err

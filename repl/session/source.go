@@ -100,66 +100,76 @@ func handleSource(s *Sessions, x *call, st lang.Source) *Error {
 	if len(syntaxErrs) > 0 {
 		return parseError(syntaxErrs)
 	}
-	return s.runFile(x, path, statements, x.emit)
+	return sourcedFile{s, x, path}.run(statements)
 }
 
-// runFile runs the statements of the file at path.
-func (s *Sessions) runFile(x *call, path string, statements []lang.Statement,
-	emit func(*Result)) *Error {
+// sourcedFile is a file that a SOURCE or LESSON statement is running.
+type sourcedFile struct {
+	sessions *Sessions
+	caller   *call // the SOURCE or LESSON
+	path     string
+}
+
+// run runs the file's statements, and returns the error of the SOURCE or LESSON itself.
+func (f sourcedFile) run(statements []lang.Statement) *Error {
+	s := f.sessions
 	s.script.depth++
 	for i, inner := range statements {
 		if s.Left() || s.script.halted || s.cancelled() {
 			break
 		}
 		if s.config.Sourced != nil {
-			_, isLesson := x.Result.Stmt.(lang.Lesson)
-			if s.config.Sourced(statements[i:], isLesson); s.Left() { // the user quit at a pause
+			_, isLesson := f.caller.Result.Stmt.(lang.Lesson)
+			s.config.Sourced(statements[i:], isLesson)
+			if s.Left() { // the user quit at a pause
 				break
 			}
 		}
-		s.run(inner, Place{File: path}, emit)
+		s.run(inner, Place{File: f.path}, f.caller.emit)
 	}
-	return s.finishFile(x, path)
+	return f.finish()
 }
 
-// finishFile ends a sourced file. An open error, one that no EXPECT has matched yet, of the
+// finish ends a sourced file. An open error, one that no EXPECT has matched yet, of the
 // sourcing session becomes a failure, because the result of SOURCE replaces that session's last
-// result. If the user has abandoned the file for another lesson, SOURCE has no result (x.silent).
-func (s *Sessions) finishFile(x *call, path string) *Error {
+// result. If the user has abandoned the file for another lesson, SOURCE has no result (silent).
+func (f sourcedFile) finish() *Error {
+	s := f.sessions
 	if !s.script.halted && !s.cancelled() {
-		s.closeErrors(x.c)
+		s.closeErrors(f.caller.c)
 	}
 	s.script.depth--
 	atPrompt := s.script.depth == 0 && s.config.Policy == Prompt
 	s.script.changed = s.script.changed && !atPrompt
 	if s.script.abandoned {
-		x.silent, s.script.abandoned = true, !atPrompt
+		f.caller.silent, s.script.abandoned = true, !atPrompt
 		return nil
 	}
 	if atPrompt {
-		return s.finishFileAtPrompt(path)
+		return f.finishAtPrompt()
 	}
-	x.silent = s.script.halted
+	f.caller.silent = s.script.halted
 	if s.cancelled() {
-		return interruptedFile(path)
+		return interruptedFile(f.path)
 	}
 	return nil
 }
 
-// finishFileAtPrompt turns the failure that stopped a file into the error of SOURCE, and lets the
+// finishAtPrompt turns the failure that stopped a file into the error of SOURCE, and lets the
 // user continue.
-func (s *Sessions) finishFileAtPrompt(path string) *Error {
+func (f sourcedFile) finishAtPrompt() *Error {
+	s := f.sessions
 	failures := s.script.failures
 	s.script.failures, s.script.halted = nil, false
 	for _, c := range s.clients.all {
 		c.openErrors = nil
 	}
 	if len(failures) > 0 {
-		f := failures[0]
-		return errs.New(f.Code, "stopped at %s:%d: %s", f.File, f.Line, f.Message)
+		first := failures[0]
+		return errs.New(first.Code, "stopped at %s:%d: %s", first.File, first.Line, first.Message)
 	}
 	if s.cancelled() {
-		return interruptedFile(path)
+		return interruptedFile(f.path)
 	}
 	return nil
 }
@@ -207,7 +217,7 @@ func handleLesson(s *Sessions, x *call, st lang.Lesson) *Error {
 		name = fmt.Sprintf("lesson %d, %s", l.Number, l.Name)
 	}
 	x.Tell("end of " + name + ": you can continue on its cluster")
-	return s.runFile(x, l.File(), statements, x.emit)
+	return sourcedFile{s, x, l.File()}.run(statements)
 }
 
 // Clean returns the statements that set up the cluster and settings that a lesson assumes.

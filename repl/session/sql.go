@@ -19,79 +19,109 @@ import (
 	"conclave/repl/sql"
 )
 
-// handleSQL runs an SQL statement. Package sql turns it into key operations; this file supplies
-// their transaction and builds the Result.
+// Package sql turns a SQL statement, which it calls a Job, into a sequence of key operations. This
+// file supplies the transaction, has a chain (chain.go) submit the operations, and builds the
+// Result.
+
+// handleSQL runs a SQL statement.
 func handleSQL(s *Sessions, x *call, st lang.Stmt) *Error {
 	job := sql.Job{Statement: lang.TreeOf(st)}
-	if c := x.c.call; c != nil && c.Prepared.Statement == job.Statement {
-		job.Call = c
+	if prepared := x.c.call; prepared != nil && prepared.Prepared.Statement == job.Statement {
+		job.Call = prepared // StreamSQL has supplied arguments for this statement
 	}
 	return s.runSQL(x, job)
 }
 
+// handleTables runs TABLES, which is a Job without a Statement.
 func handleTables(s *Sessions, x *call, st lang.Tables) *Error {
 	return s.runSQL(x, sql.Job{Name: st.Table})
 }
 
-// query holds the state of one SQL statement in a single allocation.
-type query struct {
-	sql.Run
-	chain    chain
-	own      sql.Txn
-	imported *journal.Import // set for IMPORT
-
-	isInterrupted bool
-}
-
+// runSQL runs a job until it finishes or blocks. It reuses the memory of the previous query.
 func (s *Sessions) runSQL(x *call, job sql.Job) *Error {
 	q := s.spareQuery
-	if s.spareQuery = nil; q == nil {
+	s.spareQuery = nil
+	if q == nil {
 		q = new(query)
 	}
 	q.Job = job
-	err := s.runQuery(x, q)
-	// otherwise a wait or the catalog may still refer to it
+	err := q.run(s, x)
+	// A query that has blocked or failed cannot be reused: a wait or the catalog may refer to it.
 	if err == nil && x.Result.Status == OK {
 		*q, s.spareQuery = query{}, q
 	}
 	return err
 }
 
-func (s *Sessions) runQuery(x *call, q *query) *Error {
-	q.Env, q.Poller = s.envOf(x.c), q
-	if q.Catalog, q.Txn, q.Now = s.catalog, &x.c.tables, s.sqlNow(x.c); x.c.Txn == nil {
-		q.Txn, q.own.Own, q.own.Options, q.own.Start = &q.own, true, s.settings.TxnOptions(), q.Now
-		o := &q.own.Options
-		if o.ReadOnly = q.Reads() && !q.Locks(); o.ReadOnly && !q.Looks() &&
-			o.Isolation == engine.ReadCommitted {
-			// equivalent for one statement, however many reads it makes
-			o.Isolation = engine.Snapshot
-		}
-		o.Pessimistic = o.Pessimistic && (q.File == nil || q.Env.Postgres)
+// query holds the state of one SQL statement in a single allocation. It is the program of its
+// chain.
+type query struct {
+	sql.Run // embeds the input, sql.Job, and the output, sql.Answer
+
+	chain         chain
+	autocommitTxn sql.Txn         // used if the session has no open transaction
+	imported      *journal.Import // the journal's record of an IMPORT; otherwise nil
+	isInterrupted bool            // Poll has seen an Interrupt
+}
+
+// isInspection reports whether the statement is EXPLAIN or TABLES, which read no rows.
+func (q *query) isInspection() bool { return q.Looks() }
+
+// needsLocks reports whether the statement writes, or is a locking read such as FOR UPDATE.
+func (q *query) needsLocks() bool { return !q.Reads() || q.Locks() }
+
+// run runs the query in the session of the given call, until it finishes or blocks.
+func (q *query) run(s *Sessions, x *call) *Error {
+	q.Env, q.Poller, q.chain.s = x.c.sqlEnv(&s.settings), q, s
+	q.Catalog, q.Txn, q.Now = s.catalog, &x.c.tables, s.sqlNow(x.c)
+	if x.c.Txn == nil {
+		q.useAutocommit(s.settings.TxnOptions())
 	}
-	switch q.chain.s = s; {
+	switch {
+	case q.Splits() && s.cluster == nil:
+		return errs.New(CodeUnsupported, "SPLIT AT needs the simulated cluster.")
 	case q.Splits():
-		return s.splitTable(x, q)
-	case !q.Looks():
-		s.spreadTable(x, &q.Job)
-		s.takeSnapshot(x.c)
+		return newTablePlacer(s, x.c).splitTable(x, q)
+	case !q.isInspection():
+		if s.cluster != nil && mayCreateTable(&q.Job) {
+			newTablePlacer(s, x.c).spreadTable(x, &q.Job)
+		}
+		x.c.takeFirstSnapshot(s.catalog, q.Env)
+	// On the simulated cluster the catalog has every schema cached, so an inspection needs no
+	// operation and finishes in its first step.
 	case s.cluster != nil:
-		q.Cluster = s.sqlCluster(x.c)
+		q.Cluster = plannerView(s, x.c)
 		q.Start()
 		if _, err := q.Run.Next(nil); err != nil {
 			return errs.From(err)
 		}
 		q.fill(&x.Result)
 		return nil
+	// On a real database an inspection must read the schemas, which a blocked session cannot do.
 	case x.c.waiting() != nil:
 		return x.c.waiting().busyError()
 	default:
-		q.Cluster = new(sql.Cluster)
+		q.Cluster = new(sql.Cluster) // a real database has no ranges for EXPLAIN to show
 	}
 	q.chain.program, q.chain.tables = q, q.Txn
-	// SKIP LOCKED continues after LOCKED, and keeps the locks it has.
-	q.chain.locks = (!q.Reads() || q.Locks()) && (q.Statement == nil || !q.Statement.SkipsLocked)
-	return s.runChain(x, &q.chain)
+	// With SKIP LOCKED, a LOCKED error does not end the statement, which keeps the locks it has.
+	// Its operations are therefore not submitted as parts of one locking statement.
+	q.chain.locks = q.needsLocks() && (q.Statement == nil || !q.Statement.SkipsLocked)
+	return q.chain.run(s, x)
+}
+
+// useAutocommit gives the query a transaction of its own. o holds the default options.
+func (q *query) useAutocommit(o engine.TxnOptions) {
+	o.ReadOnly = !q.needsLocks()
+	if o.ReadOnly && !q.isInspection() && o.Isolation == engine.ReadCommitted {
+		// READ COMMITTED means one snapshot per statement, however many reads that makes.
+		o.Isolation = engine.Snapshot
+	}
+	if q.File != nil && !q.Env.Postgres {
+		o.Pessimistic = false // an IMPORT does not lock its rows one by one
+	}
+	q.Txn = &q.autocommitTxn
+	q.Txn.Own, q.Txn.Options, q.Txn.Start = true, o, q.Now
 }
 
 // Next implements retry.Program. In the postgres dialect an error rolls the transaction back at
@@ -121,21 +151,23 @@ func (q *query) Poll() error {
 // fill copies the query's output into r.
 func (q *query) fill(r *Result) {
 	r.Text, r.Told = q.Text, q.Told
-	if became := q.Became; !q.Looks() {
+	if !q.isInspection() {
+		became := q.Became // the key operations that the statement was translated to
 		r.Became = &became
 	}
 	switch {
-	case q.Call != nil:
+	case q.Call != nil: // a prepared statement returns typed values
 		answer := q.Answer
 		r.Typed = &answer
 	case q.Columns != nil:
-		r.Rows = tableOf(&q.Answer, !q.Looks())
+		r.Rows = tableOf(&q.Answer, !q.isInspection())
 	}
+	// Verb is "inserted", "updated" or "deleted". The number of such rows is the result's value.
 	if q.Verb != "" && q.Columns == nil {
 		r.HasValue, r.Value.S = true, strconv.Itoa(q.Count)
 		r.Told = append([]string{phrase.Form(q.Count, "row") + " " + q.Verb}, r.Told...)
 	}
-	if q.File != nil {
+	if q.File != nil { // an IMPORT; File.Left lists the rows that it skipped
 		q.imported.Inserted, q.imported.Created, r.ImportedInto = true, q.Created, q.File
 		r.Told = append(append(r.Told, describeSkipped(q.File.Left)), q.File.Notes...)
 	}
@@ -148,6 +180,7 @@ func kindOf(a *sqlexec.Answer, c int) result.Kind {
 		return result.Number
 	case k == types.Bool:
 		return result.Bool
+	// A column of floats with a NaN or an infinity is given as strings: JSON has no such numbers.
 	case k == types.Numeric,
 		k.IsFloat() && !slices.ContainsFunc(a.Rows, func(row types.Row) bool {
 			return !row[c].IsFinite()
@@ -192,6 +225,7 @@ func (s *Sessions) Tables() []*sql.Table { return s.catalog.Tables(&s.clients.cu
 // catalogStore adapts a Store to the SQL catalog.
 type catalogStore struct{ Store }
 
+// newCatalog returns the cache of table schemas for a store. seed drives random() and UUIDs.
 func newCatalog(store Store, seed uint64) *sql.Catalog {
 	_, ours := store.(clusterStore)
 	if !ours { // processes that share a store must not generate the same UUIDs
@@ -200,18 +234,21 @@ func newCatalog(store Store, seed uint64) *sql.Catalog {
 	return &sql.Catalog{Store: catalogStore{store}, Shared: !ours, Random: seed}
 }
 
+// Outcome returns the outcome of a transaction whose client did not learn it.
 func (c catalogStore) Outcome(txn uint64) sql.Outcome {
 	switch v, err := c.Status(txn); {
 	case v.Outcome == view.OutcomeCommitted:
 		return sql.Committed
 	case v.Outcome == view.OutcomeAborted:
 		return sql.Aborted
+	// If every node is up and none knows the transaction, its record has been discarded.
 	case err != nil, v.Outcome == view.OutcomeUnknown && len(c.LiveNodes()) == len(c.NodeNames()):
 		return sql.Forgotten
 	}
 	return sql.Undecided
 }
 
+// Newest returns the latest committed value of a key, or "". On a real database it is always "".
 func (c catalogStore) Newest(key string) string {
 	if cluster, ours := c.Store.(clusterStore); ours {
 		if all := cluster.VersionViews(key); len(all) > 0 {

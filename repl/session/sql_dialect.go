@@ -16,26 +16,28 @@ import (
 	"conclave/repl/sql"
 )
 
-// The dialects share one implementation. Env.Postgres selects PostgreSQL's behaviour in these
-// places:
+// There are two SQL dialects, conclave and postgres (SET dialect). They share one implementation,
+// and Env.Postgres selects PostgreSQL's behaviour in these places:
 //
 //	difference                                      where
 //	widths of INT, VARCHAR(n) and CHAR(n)           parse.TypeName.In
 //	types of literals and aggregates, column names  package bind
 //	READ COMMITTED and writers that wait            settings.Settings.Apply
-//	the snapshot is taken at the first statement    Sessions.takeSnapshot
-//	an error aborts the transaction                 Sessions.afterResult, query.Next
+//	the snapshot is taken at the first statement    client.takeFirstSnapshot
+//	an error aborts the transaction                 client.applyErrorRules, query.Next
 //	FOR UPDATE outside a transaction                exec.Run.begin
 //	table locks                                     exec.Run.lockTable
-//	placement of new tables                         Sessions.spreadTable
+//	placement of new tables                         tablePlacer.spreadTable
 //	LOCK t and DELETE FROM are SQL                  Sessions.runOnDescriptor, lang.Parser
 var conclaveEnv, postgresEnv = &builtin.Env{}, &builtin.Env{Postgres: true}
 
-func (s *Sessions) envOf(c *client) *builtin.Env {
+// sqlEnv returns the SQL environment of the session: the one given to SetEnv, or else the shared one
+// of the dialect in set.
+func (c *client) sqlEnv(set *settings.Settings) *builtin.Env {
 	switch {
 	case c.env != nil:
 		return c.env
-	case s.settings.Dialect == settings.Postgres:
+	case set.Dialect == settings.Postgres:
 		return postgresEnv
 	}
 	return conclaveEnv
@@ -55,42 +57,50 @@ func (s *Sessions) sqlNow(c *client) int64 {
 	return virtualEpoch + s.startTally.Now/int64(time.Microsecond)
 }
 
-// takeSnapshot moves the snapshot of a transaction in the postgres dialect from its BEGIN to its
-// first statement.
-func (s *Sessions) takeSnapshot(c *client) {
+// takeFirstSnapshot is called before each SQL statement. The engine takes a transaction's MVCC
+// snapshot at BEGIN, but PostgreSQL at the first statement. In that dialect, the first statement
+// therefore renews the snapshot.
+func (c *client) takeFirstSnapshot(catalog *sql.Catalog, env *builtin.Env) {
 	t, ours := c.Txn.(clusterTxn)
-	if !ours || c.hasSnapshot || c.tables.IsReadCommitted() || !s.envOf(c).Postgres {
+	if !ours || c.hasSnapshot || c.tables.IsReadCommitted() || !env.Postgres {
 		return
 	}
-	if c.hasSnapshot = true; t.RenewSnapshot() {
-		s.catalog.Renew(&c.tables)
+	c.hasSnapshot = true
+	if t.RenewSnapshot() {
+		catalog.Renew(&c.tables)
 	}
 }
 
-// afterResult completes the error of a statement with its SQLSTATE. In the postgres dialect, it
-// lets an error abort the transaction, and ROLLBACK TO recover it.
-func (s *Sessions) afterResult(c *client, r *Result) {
+// applyErrorRules is called for each result of the session. In the postgres dialect, an error fails
+// the open transaction and carries a SQLSTATE (Error.State). A ROLLBACK TO that succeeds recovers a
+// failed transaction.
+func (c *client) applyErrorRules(r *Result, set *settings.Settings) {
 	if r.Status != Failed && !c.failed {
 		return
 	}
-	bad, isInvalid := r.Stmt.(lang.Invalid)
-	postgres := s.envOf(c).Postgres
-	switch _, recovers := r.Stmt.(lang.RollbackTo); {
-	case r.Status == OK && recovers:
+	postgres := c.sqlEnv(set).Postgres
+	_, isRollbackTo := r.Stmt.(lang.RollbackTo)
+	switch {
+	case r.Status == OK && isRollbackTo:
 		c.failed = false
-	case r.Status != Failed:
-	case postgres && c.Txn != nil && r.Error.Code != errs.Busy &&
-		(isInvalid && bad.Err.InSQL || lang.RowOf(r.Stmt).Does.Has(lang.Works) ||
-			lang.TreeOf(r.Stmt) != nil):
+	// BUSY means that the statement was not run, so it does not affect the transaction.
+	case r.Status == Failed && postgres && c.Txn != nil && r.Error.Code != errs.Busy &&
+		isSQLOrData(r.Stmt):
 		c.failed = true
 	}
 	switch e := r.Error; {
-	case e == nil || e.State == sqlerr.FeatureNotSupported:
+	case e == nil || e.State == sqlerr.FeatureNotSupported: // both dialects keep this SQLSTATE
 	case !postgres:
 		e.State = ""
 	case e.State == "":
 		e.State = sqlerr.StateOf(e.Code)
 	}
+}
+
+// isSQLOrData reports whether st is SQL, even with a syntax error, or reads or writes keys.
+func isSQLOrData(st lang.Stmt) bool {
+	bad, isInvalid := st.(lang.Invalid)
+	return isInvalid && bad.Err.InSQL || lang.RowOf(st).Does.Has(lang.Works) || lang.TreeOf(st) != nil
 }
 
 // canRecover reports whether st is a ROLLBACK TO that can recover the session's failed transaction.
@@ -114,7 +124,7 @@ func (s *Sessions) runOnDescriptor(x *call, op *engine.Op) (done bool, err *Erro
 			text += " NOWAIT"
 		}
 		if st, bad := sqlparse.Parse(text, sqlparse.Pos{}); bad == nil &&
-			op.Lock != engine.Shared && s.envOf(x.c).Postgres {
+			op.Lock != engine.Shared && x.c.sqlEnv(&s.settings).Postgres {
 			x.Result.Stmt = lang.SQLStatement(st)
 			return true, s.runSQL(x, sql.Job{Statement: st})
 		}
@@ -125,9 +135,9 @@ func (s *Sessions) runOnDescriptor(x *call, op *engine.Op) (done bool, err *Erro
 	return false, nil
 }
 
-// showIsolation runs SHOW transaction_isolation.
-func (s *Sessions) showIsolation(x *call, name string) {
-	level := settings.EngineIsolation(s.settings.Isolation)
+// showIsolation runs SHOW transaction_isolation, which uses PostgreSQL's names for the levels. name
+// is the column's name, and level the default, shown if no transaction is open.
+func (x *call) showIsolation(name string, level engine.Isolation) {
 	if x.c.Txn != nil {
 		level = x.c.tables.Options.Isolation
 	}
@@ -158,7 +168,7 @@ func (s *Sessions) StreamSQL(session string, call *sqlexec.Call, emit func(*Resu
 func (s *Sessions) DescribeSQL(session string, p *sqlexec.Prepared) *Error {
 	c, _ := s.clients.resolve(session)
 	job := sql.Job{Statement: p.Statement, Call: &sqlexec.Call{Prepared: p}, Catalog: s.catalog,
-		Txn: &c.tables, Env: s.envOf(c)}
+		Txn: &c.tables, Env: c.sqlEnv(&s.settings)}
 	if err := sqlexec.Describe(job); err != nil {
 		return errs.From(err)
 	}

@@ -10,17 +10,14 @@ import (
 	"conclave/repl/sql"
 )
 
-// importInto runs IMPORT file INTO table.
-func (s *Sessions) importInto(x *call, st lang.Import) *Error {
-	got := s.readImport(x, st)
-	if got.Err != nil {
-		return got.Err
-	}
+// newImportQuery returns the query that runs IMPORT file INTO table. got holds the parsed file.
+func newImportQuery(catalog *sql.Catalog, c *client, st lang.Import, got *journal.Import) *query {
 	q := &query{imported: got}
-	q.File, q.Name = fileOf(st, got), tableName(s.catalog, x.c, st.Table)
-	return s.runQuery(x, q)
+	q.File, q.Name = fileOf(st, got), tableName(catalog, c, st.Table)
+	return q
 }
 
+// fileOf returns the parsed file of an IMPORT in the form that package sql takes.
 func fileOf(st lang.Import, got *journal.Import) *sql.File {
 	return &sql.File{Name: st.File, Header: string(st.Header), Grid: got.Grid}
 }
