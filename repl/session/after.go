@@ -19,30 +19,31 @@ type Timed = background.Timed
 // Fired returns the statements that AFTER has run since the last statement began, in order.
 func (s *Sessions) Fired() []Timed { return s.timers.Fired }
 
-func handleAfter(s *Sessions, x *call, st lang.After) *Error {
+// handleAfter schedules a statement to run in a session after a delay of virtual time.
+func handleAfter(s *Sessions, call *callState, st lang.After) *Error {
 	if journal.IsExternal(st.Then) {
 		return errs.New(errs.Syntax, "AFTER cannot run a statement that writes a file.").
 			Todo("Put it on a line of its own.")
 	}
-	c, notes := s.clients.resolve(cmp.Or(st.Session, x.c.Name))
-	x.Note(notes...)
+	c, notes := s.clients.resolve(cmp.Or(st.Session, call.client.Name))
+	call.Note(notes...)
 	due := time.Duration(s.store.Now()) + st.Delay.D
-	s.timers.Add(due, c.Name, st.Then, x.Place)
-	s.setAlarm()
-	x.Tell(fmt.Sprintf("%s will run it at %s", c.Name, due))
+	s.timers.Add(due, c.Name, st.Then, call.Place)
+	s.setAlarm() // so that the cluster calls runTimer when it is due
+	call.Tell(fmt.Sprintf("%s will run it at %s", c.Name, due))
 	return nil
 }
 
-func handleAfterList(s *Sessions, x *call, _ lang.AfterList) *Error {
-	table := x.Table("time", "session", "statement")
+func handleAfterList(s *Sessions, call *callState, _ lang.AfterList) *Error {
+	table := call.Table("time", "session", "statement")
 	for _, t := range s.timers.Pending() {
 		table.Add(t.Time.String(), t.Session, t.Statement)
 	}
 	return nil
 }
 
-func handleAfterClear(s *Sessions, x *call, _ lang.AfterClear) *Error {
-	x.Tell(phrase.Count(len(s.timers.Pending()), "statement") + " will not run")
+func handleAfterClear(s *Sessions, call *callState, _ lang.AfterClear) *Error {
+	call.Tell(phrase.Count(len(s.timers.Pending()), "statement") + " will not run")
 	s.timers.Clear()
 	s.setAlarm()
 	return nil
@@ -55,10 +56,10 @@ func (s *Sessions) runTimer() {
 	if st == nil {
 		return
 	}
-	x := s.newBackgroundCall(s.clients.find(session), st, place, result.ByAfter)
+	call := s.newBackgroundCall(s.clients.find(session), st, place, result.ByAfter)
 	// This statement runs in the middle of another, whose counters must be restored afterwards.
-	outer := s.startTally
-	s.startTally = x.before
-	s.finishBackgroundCall(x, s.perform(x, st))
-	s.startTally = outer
+	outer := s.startCounters
+	s.startCounters = call.before
+	s.finishBackgroundCall(call, s.perform(call, st))
+	s.startCounters = outer
 }

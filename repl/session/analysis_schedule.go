@@ -15,16 +15,16 @@ import (
 )
 
 // schedule classifies a textbook schedule, and runs it on a scratch cluster.
-func (an analyzer) schedule(x *stmt.Call, st lang.Schedule) *Error {
+func (an analyzer) schedule(call *stmt.Call, st lang.Schedule) *Error {
 	steps := schedule.New(st.Steps)
 	if a, b := itemsDifferingInCase(st.Steps); a != "" {
-		x.Note(fmt.Sprintf("%s and %s differ only in case, and are treated as different items", a, b))
+		call.Note(fmt.Sprintf("%s and %s differ only in case, and are treated as different items", a, b))
 	}
 	if st.File != "" {
 		if err := an.drawSchedule(steps, st.File); err != nil {
 			return err
 		}
-		x.Note("the precedence graph is in " + st.File)
+		call.Note("the precedence graph is in " + st.File)
 	}
 	scratch, err := New(Config{Trace: -1})
 	if err != nil {
@@ -35,12 +35,12 @@ func (an analyzer) schedule(x *stmt.Call, st lang.Schedule) *Error {
 	if err := scratch.startCluster(an.topology); err != nil {
 		return errs.From(err)
 	}
-	verdicts, t := steps.Verdicts(), x.Table("property", "holds", "because")
+	verdicts, t := steps.Verdicts(), call.Table("property", "holds", "because")
 	for _, v := range verdicts {
 		t.Add(v.Property, v.Holds, v.Because)
 	}
 	how := fmt.Sprintf("%s, %s", an.settings.Isolation, an.settings.Mode)
-	x.Result.Text = steps.Explain(verdicts) + "\n" + steps.Play(scheduleRunner{scratch}, how)
+	call.Result.Text = steps.Explain(verdicts) + "\n" + steps.Play(scheduleRunner{scratch}, how)
 	return nil
 }
 
@@ -74,6 +74,7 @@ func (an analyzer) drawSchedule(steps *schedule.Schedule, file string) *Error {
 // name.
 type scheduleRunner struct{ s *Sessions }
 
+// Say runs a statement in a session, and returns its result and those of the statements it resumed.
 func (sr scheduleRunner) Say(session string, st lang.Stmt) (answers []schedule.Answer) {
 	sr.s.Stream(lang.Statement{Session: session, Node: st}, Place{File: "-"}, func(r *Result) {
 		answers = append(answers, schedule.Answer{

@@ -17,11 +17,11 @@ import (
 
 // handleBack replays the journal up to the first undone statement, on a new cluster or from a
 // snapshot (snapshots.go). If it is interrupted, nothing changes.
-func handleBack(s *Sessions, x *call, st lang.Back) *Error {
+func handleBack(s *Sessions, call *callState, st lang.Back) *Error {
 	if err := s.journal.CheckKept(s.settings.Journal, "cannot go back"); err != nil {
 		return err
 	}
-	first, n := s.journal.FindUndo(st, x.Place.File)
+	first, n := s.journal.FindUndo(st, call.Place.File)
 	switch {
 	case first < 0 && st.Commit:
 		return errs.New(errs.Limit, "there is no COMMIT to go back to.").
@@ -41,7 +41,7 @@ func handleBack(s *Sessions, x *call, st lang.Back) *Error {
 		return err
 	}
 	if !s.failUndoneErrors(first) {
-		x.silent = true
+		call.silent = true
 		return nil
 	}
 	s.restoreState(rebuilt)
@@ -49,7 +49,7 @@ func handleBack(s *Sessions, x *call, st lang.Back) *Error {
 	if n > 1 {
 		what = fmt.Sprintf("%s, starting with %s", phrase.Count(n, "statement"), what)
 	}
-	x.Tell("undone: "+what, s.journal.DescribeNextUndo())
+	call.Tell("undone: "+what, s.journal.DescribeNextUndo())
 	return nil
 }
 
@@ -68,30 +68,31 @@ func (s *Sessions) replayFromStart(log journal.Journal) (*Sessions, *Error) {
 
 // replayAfter replays the entries of log that follow a memory snapshot, and takes further snapshots
 // as it goes. A replay skips most read-only statements, which leaves their sessions with an
-// outdated last result. Each snapshot records these sessions as stale.
+// outdated last result. Each snapshot records these sessions.
 func (s *Sessions) replayAfter(from snapshot, log journal.Journal, cancelled func() bool) *Error {
 	s.journal, s.replaying = log, true
-	isLast, stale := log.LastPerSession(from.entries), map[string]bool{}
-	maps.Copy(stale, from.stale)
+	isLast, outdated := log.LastPerSession(from.entries), map[string]bool{}
+	maps.Copy(outdated, from.outdatedSessions)
 	for i := from.entries; i < log.Len() && !cancelled(); i++ {
-		traits, before := log.Traits(i), s.tally().Events
+		traits, before := log.Traits(i), s.counters().Events
 		s.replayEntry(i, isLast[i])
 		switch {
 		// The entry belongs to no session, or leaves its session's last result in place.
 		case traits.Has(journal.Steered | journal.KeepsLast):
 		case traits.Has(journal.NewCluster):
-			clear(stale)
+			clear(outdated)
 		// replayEntry has skipped it.
 		case traits.Has(journal.ReadOnly) && !isLast[i]:
-			stale[log.Session(i)] = true
-		case len(stale) > 0:
-			delete(stale, log.Session(i))
+			outdated[log.Session(i)] = true
+		case len(outdated) > 0:
+			delete(outdated, log.Session(i))
 		}
-		if s.snapshots.isDue(i+1, &log, int64(s.tally().Events-before)) {
-			s.snapshots.take(s, i+1, stale)
+		if s.snapshots.isDue(i+1, &log, int64(s.counters().Events-before)) {
+			s.snapshots.take(s, i+1, outdated)
 		}
 	}
-	if s.replaying = false; cancelled() {
+	s.replaying = false
+	if cancelled() {
 		return errs.New(errs.Unavailable, "interrupted: nothing is undone.")
 	}
 	return nil
@@ -102,7 +103,7 @@ func (s *Sessions) replayAfter(from snapshot, log journal.Journal, cancelled fun
 func (s *Sessions) replayEntry(i int, last bool) {
 	traits := s.journal.Traits(i)
 	e := s.journal.Entry(i)
-	s.running = i
+	s.runningEntry = i
 	switch {
 	// A user interface ran this AUTO, STEP or RUN. StopAt repeats the user's interruptions.
 	case traits.Has(journal.Steered):
@@ -130,7 +131,7 @@ func (s *Sessions) replayEntry(i int, last bool) {
 // replaceState takes over the state of rebuilt.
 func (s *Sessions) replaceState(rebuilt *Sessions) {
 	s.state, s.snapshots = rebuilt.state, rebuilt.snapshots
-	s.running = -1
+	s.runningEntry = -1
 	s.stateReplaced()
 }
 
@@ -151,18 +152,18 @@ func (s *Sessions) restoreState(rebuilt *Sessions) {
 func (cs *clientSet) hasFailureFrom(cut int) bool {
 	return slices.ContainsFunc(cs.all, func(c *client) bool {
 		return slices.ContainsFunc(c.openErrors,
-			func(f Failure) bool { return f.entry >= cut && f.failsScript })
+			func(f Failure) bool { return f.entry >= cut && f.canFailScript })
 	})
 }
 
 // failUndoneErrors turns the open errors of the entries from cut on into failures, because no
-// EXPECT can match them once they are undone. An error without failsScript is only dropped. It
+// EXPECT can match them once they are undone. An error without canFailScript is only dropped. It
 // returns false if the script has halted.
 func (s *Sessions) failUndoneErrors(cut int) bool {
 	var undone []Failure
 	for _, c := range s.clients.all {
 		c.openErrors = slices.DeleteFunc(c.openErrors, func(f Failure) bool {
-			if f.entry >= cut && f.failsScript {
+			if f.entry >= cut && f.canFailScript {
 				undone = append(undone, f)
 			}
 			return f.entry >= cut

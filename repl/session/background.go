@@ -19,11 +19,11 @@ import (
 
 // turnState is what the current statement shares with the background turns.
 type turnState struct {
-	alarmSet    bool    // some background work needs turns
-	interrupted bool    // the user interrupted the current statement
-	active      *call   // the current statement, or nil
-	unreported  []*wait // started in a turn, and not yet reported as done or waiting
-	ready       []*wait // results not yet delivered, in order
+	alarmSet    bool       // some background work needs turns
+	interrupted bool       // the user interrupted the current statement
+	active      *callState // the current statement, or nil
+	unreported  []*wait    // started in a turn, and not yet reported as done or waiting
+	ready       []*wait    // results not yet delivered, in order
 
 	timers background.Timers
 	leases leases
@@ -56,9 +56,10 @@ func (s *Sessions) setAlarm() {
 	a := engine.Alarm{At: s.nextTurn(), Busy: s.hasWorkInFlight()}
 	// Always asks for a turn after every event, for work that depends on results and not on the
 	// time.
-	a.Always = s.subscribed() ||
+	a.Always = s.ensureFeed() ||
 		s.timers.HasDeferred() || len(s.unreported)+len(s.leases) > 0 || s.jobs.IsActive()
-	if s.alarmSet = a.Always || a.At != engine.Never; s.alarmSet {
+	s.alarmSet = a.Always || a.At != engine.Never
+	if s.alarmSet {
 		a.Listener = (*host)(s)
 	}
 	if s.cluster != nil {
@@ -68,22 +69,22 @@ func (s *Sessions) setAlarm() {
 
 // finishBackground runs after a statement. It starts the background work that is due, and runs
 // events until all of that work has finished or is blocked.
-func (s *Sessions) finishBackground(x *call) {
+func (s *Sessions) finishBackground(call *callState) {
 	// Remember the armed crash points, to report those that the background work hits. Held means
 	// that the cluster is stopped at a breakpoint.
-	armed := s.admin.Triggers(x.after.Held)
+	armed := s.admin.Triggers(call.after.Held)
 	for more := s.alarmSet && !s.interrupted; more; {
 		s.runTurn()
 		more = s.settle(nil) && s.cluster != nil && s.nextTurn() <= s.store.Now()
 		s.ready = s.takeResumed()
 		s.reportWaiting()
 		if s.interrupted {
-			x.Note("interrupted: background work continues with the next statement")
+			call.Note("interrupted: background work continues with the next statement")
 		}
 	}
-	x.after = s.tally()
-	s.admin.NoteTriggered(&x.Call, x.after.Held, armed)
-	x.Note(s.jobs.TakeNotes()...)
+	call.after = s.counters()
+	s.admin.NoteTriggered(&call.Call, call.after.Held, armed)
+	call.Note(s.jobs.TakeNotes()...)
 }
 
 // inTxnStatement reports whether the current statement uses a transaction.
@@ -92,33 +93,34 @@ func (t *turnState) inTxnStatement() bool {
 }
 
 // usesTxn reports whether a statement begins, uses or ends its session's transaction.
-// lang.RowOf(st).Does holds the statement's traits from the grammar's table.
 func usesTxn(st lang.Stmt) bool {
 	_, rollback := st.(lang.Rollback)
-	return rollback || lang.RowOf(st).Does.Has(lang.Begins|lang.Works|lang.Ends)
+	return rollback || needsUnblockedSession(st)
 }
 
 // newBackgroundCall returns the call for a statement started in a turn. It is not journaled,
 // because replaying the statement that caused it starts it again.
-func (s *Sessions) newBackgroundCall(c *client, st lang.Stmt, at Place, by result.By) *call {
-	x := &call{c: c, entry: -1, before: s.tally(), generation: s.generation, emit: func(*Result) {}}
-	x.Place = at
-	x.Result = Result{
+func (s *Sessions) newBackgroundCall(c *client, st lang.Stmt, at Place, by result.By) *callState {
+	call := &callState{client: c, entry: -1, before: s.counters(), generation: s.generation,
+		emit: func(*Result) {}}
+	call.Place = at
+	call.Result = Result{
 		File: at.File, Line: at.Line, Session: c.Name, Txn: c.TxnName(),
 		Statement: lang.Canonical(st), Stmt: st, Status: OK, Time: -1, By: by,
 	}
-	return x
+	return call
 }
 
 // finishBackgroundCall queues the result of a background call. If the call still needs events, it
 // is reported later.
-func (s *Sessions) finishBackgroundCall(x *call, err *Error) {
-	if x.finish(s, err); x.Result.Status != Waiting {
-		s.ready = append(s.ready, &wait{c: x.c, entry: -1, result: x.Result})
+func (s *Sessions) finishBackgroundCall(call *callState, err *Error) {
+	call.finish(s, err)
+	if call.Result.Status != Waiting {
+		s.ready = append(s.ready, &wait{client: call.client, entry: -1, result: call.Result})
 		return
 	}
-	w := x.c.waits[len(x.c.waits)-1]
-	w.unreported, w.result.Notes = true, x.Result.Notes
+	w := call.client.waits[len(call.client.waits)-1]
+	w.unreported, w.result.Notes = true, call.Result.Notes
 	s.unreported = append(s.unreported, w)
 }
 

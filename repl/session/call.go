@@ -12,10 +12,12 @@ import (
 	"conclave/repl/session/internal/stmt"
 )
 
-// call is the execution state of one statement.
-type call struct {
+// callState is the execution state of one statement. The embedded stmt.Call holds its source
+// location and its Result. Here an entry is an index into the journal, the list of statements that
+// BACK and SAVE replay, and a ticket is a future for a submitted operation.
+type callState struct {
 	stmt.Call
-	c          *client
+	client     *client
 	emit       func(*Result)
 	ticket     Ticket          // the first ticket that it ran events for
 	prefix     string          // the session prefix as written, or ""
@@ -29,8 +31,8 @@ type call struct {
 	silent     bool            // it has no result: another statement's failure halted it
 }
 
-// run executes one statement and emits its results. Statements of sourced files also pass through
-// here.
+// run executes one statement and emits its result, along with those of the blocked statements that
+// it resumed. Statements of sourced files also pass through here.
 func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	if s.quit || s.script.halted {
 		return
@@ -43,83 +45,87 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	s.maybeSnapshot()
 	c, notes := s.clients.resolve(st.Session)
 	switch {
-	case journal.KeepsLastResult(st.Node):
+	case journal.KeepsLastResult(st.Node): // an EXPECT may still match the session's open errors
 	case !s.tracksFailures():
-		c.openErrors = nil // the user may have typed between a statement and its EXPECT
+		c.openErrors = nil // nothing can fail, so the errors are only forgotten
 	case len(c.openErrors) > 0 && !s.closeErrors(c):
 		return
 	}
 	if at.Line == 0 {
 		at.Line = st.Pos.Line
 	}
-	x := s.calls.get()
-	x.c, x.Place, x.prefix, x.emit, x.before, x.generation = c, at, st.Session, emit, s.tally(),
-		s.generation
-	x.Result.File, x.Result.Line, x.Result.Session, x.Result.Txn = at.File, at.Line, c.Name,
-		c.TxnName()
-	x.Result.Statement, x.Result.Status, x.Result.Stmt = st.Canonical(), OK, st.Node
-	x.Result.Time, x.Result.Real, x.Result.Notes = -1, s.server != nil, notes
-	x.Note(st.Remark)
+	call := s.calls.get()
+	call.client, call.Place, call.prefix, call.emit = c, at, st.Session, emit
+	call.before, call.generation = s.counters(), s.generation
+	call.Result.File, call.Result.Line = at.File, at.Line
+	call.Result.Session, call.Result.Txn = c.Name, c.TxnName()
+	call.Result.Statement, call.Result.Status, call.Result.Stmt = st.Canonical(), OK, st.Node
+	call.Result.Time, call.Result.Real, call.Result.Notes = -1, s.server != nil, notes
+	call.Note(st.Remark)
 	wasDropped := s.journal.Dropped
-	x.entry, x.entryID = s.record(&journal.Entry{Statement: st, At: at}, x.Result.Statement, c)
+	call.entry, call.entryID = s.record(&journal.Entry{Statement: st, At: at},
+		call.Result.Statement, c)
 	if s.journal.Dropped && !wasDropped {
-		x.Note(journal.DropNote(s.settings.Journal))
+		call.Note(journal.DropNote(s.settings.Journal))
 	}
-	s.running, s.startTally = x.entry, x.before
-	s.active, s.interrupted, s.timers.Fired = x, false, nil
-	err := s.perform(x, st.Node)
+	s.runningEntry, s.startCounters = call.entry, call.before
+	s.active, s.interrupted, s.timers.Fired = call, false, nil
+	err := s.perform(call, st.Node)
 	s.active = nil
-	if x.silent {
+	if call.silent {
 		return
 	}
 	isNewSession := notes != nil
-	if x.generation != s.generation {
-		isNewSession = x.prefix != "" && s.clients.find(x.prefix) == nil
+	if call.generation != s.generation {
+		isNewSession = call.prefix != "" && s.clients.find(call.prefix) == nil
 	}
-	s.rebindCall(x)
+	s.rebindCall(call)
 	if _, isBack := st.Node.(lang.Back); isBack && isNewSession {
-		s.recordSession(x)
+		s.recordSession(call)
 	}
-	x.finish(s, err)
+	call.finish(s, err)
 	if (s.alarmSet || s.jobs.HasNotes()) && !isReadOnly(st.Node) {
-		s.finishBackground(x)
+		s.finishBackground(call)
 	}
-	own := &x.Result
+	// Deliver the results in order of virtual time, with this statement's own first on a tie.
+	own := &call.Result
 	var resumed []*wait
-	if x.after.Resumed || len(s.ready) > 0 {
+	if call.after.Resumed || len(s.ready) > 0 {
 		resumed = s.takeResumed()
 	}
 	for len(resumed) > 0 && resumed[0].result.Time < own.Time {
-		s.deliver(resumed[0].c, &resumed[0].result, resumed[0].entry, emit)
+		s.deliver(resumed[0].client, &resumed[0].result, resumed[0].entry, emit)
 		resumed = resumed[1:]
 	}
-	s.deliver(x.c, own, x.entry, emit)
-	s.calls.put(x)
+	s.deliver(call.client, own, call.entry, emit)
+	s.calls.put(call)
 	for _, w := range resumed {
-		s.deliver(w.c, &w.result, w.entry, emit)
+		s.deliver(w.client, &w.result, w.entry, emit)
 	}
 }
 
 // callPool recycles calls.
-type callPool struct{ spare *call }
+type callPool struct{ spare *callState }
 
 // get returns a zeroed call, reusing the spare one if possible. A call is half a kilobyte, so
 // callers fill it in place.
-func (p *callPool) get() *call {
-	x := p.spare
-	if p.spare = nil; x == nil {
-		return new(call)
+func (p *callPool) get() *callState {
+	call := p.spare
+	p.spare = nil
+	if call == nil {
+		return new(callState)
 	}
-	*x = call{}
-	return x
+	*call = callState{}
+	return call
 }
 
 // put releases a finished call. If its result is now the last of its session, the call that held
 // the previous result becomes the spare. This halves the allocations of a PUT.
-func (p *callPool) put(x *call) {
-	// otherwise the journal also holds the result
-	if c := x.c; c.last == &x.Result && !journal.IsExternal(x.Result.Stmt) {
-		p.spare, c.lastCall = c.lastCall, x
+func (p *callPool) put(call *callState) {
+	// The journal keeps the result of an external statement (one that uses files), so its call must
+	// not be reused.
+	if c := call.client; c.last == &call.Result && !journal.IsExternal(call.Result.Stmt) {
+		p.spare, c.lastCall = c.lastCall, call
 	}
 }
 
@@ -137,7 +143,7 @@ func (s *Sessions) Drain(emit func(*Result)) {
 	}
 	for _, c := range s.clients.all {
 		if c.lastCall != nil {
-			*c.lastCall, s.calls.spare = call{}, c.lastCall
+			*c.lastCall, s.calls.spare = callState{}, c.lastCall
 		}
 		c.last, c.lastCall, c.openErrors = nil, nil, nil
 	}
@@ -145,9 +151,9 @@ func (s *Sessions) Drain(emit func(*Result)) {
 
 // perform runs a statement's handler, and adds notes on the crash points and breakpoints that were
 // hit meanwhile.
-func (s *Sessions) perform(x *call, st lang.Stmt) *Error {
-	x.after = x.before
-	if err := x.checkAllowed(); err != nil {
+func (s *Sessions) perform(call *callState, st lang.Stmt) *Error {
+	call.after = call.before
+	if err := call.checkAllowed(); err != nil {
 		return err
 	}
 	if s.script.sandboxed {
@@ -156,48 +162,48 @@ func (s *Sessions) perform(x *call, st lang.Stmt) *Error {
 		}
 	}
 	if s.server != nil {
-		if done, err := s.server.intercept(x, st, s.jobs); done {
+		if done, err := s.server.intercept(call, st, s.jobs); done {
 			return err
 		}
 	}
 	s.jobs.Observe(st)
-	before := s.admin.Triggers(x.before.Held)
-	err := s.dispatch(x, st)
-	if !x.hasAfter {
-		x.after = s.tally()
+	before := s.admin.Triggers(call.before.Held)
+	err := s.dispatch(call, st)
+	if !call.hasAfter {
+		call.after = s.counters()
 	}
-	if x.reportCost {
-		x.Result.Cost = cost(&x.before, &x.after)
+	if call.reportCost {
+		call.Result.Cost = cost(&call.before, &call.after)
 	}
-	if x.generation == s.generation {
-		s.admin.NoteTriggered(&x.Call, x.after.Held, before)
+	if call.generation == s.generation {
+		s.admin.NoteTriggered(&call.Call, call.after.Held, before)
 	}
 	return err
 }
 
 // rebindCall looks up a call's session again if the statement replaced the state (CLUSTER, RESET,
 // BACK).
-func (s *Sessions) rebindCall(x *call) {
-	if x.generation == s.generation {
+func (s *Sessions) rebindCall(call *callState) {
+	if call.generation == s.generation {
 		return
 	}
-	x.c, _ = s.clients.resolve(x.prefix)
-	x.Result.Txn = ""
-	if x.entry >= 0 && s.journal.ID(x.entry) != x.entryID {
-		x.entry = -1 // a BACK inside the file has undone its SOURCE
+	call.client, _ = s.clients.resolve(call.prefix)
+	call.Result.Txn = ""
+	if call.entry >= 0 && s.journal.ID(call.entry) != call.entryID {
+		call.entry = -1 // a BACK inside the file has undone its SOURCE
 	}
 }
 
 // finish fills in the remaining fields of the statement's own result.
-func (x *call) finish(s *Sessions, err *Error) {
+func (call *callState) finish(s *Sessions, err *Error) {
 	if err != nil {
-		x.Result.Status, x.Result.Error = Failed, err
+		call.Result.Status, call.Result.Error = Failed, err
 	}
-	if x.Result.Txn == "" {
-		x.Result.Txn = x.c.TxnName()
+	if call.Result.Txn == "" {
+		call.Result.Txn = call.client.TxnName()
 	}
-	if x.Result.Time < 0 {
-		x.Result.Time = time.Duration(s.store.Now())
+	if call.Result.Time < 0 {
+		call.Result.Time = time.Duration(s.store.Now())
 	}
 }
 
@@ -205,8 +211,8 @@ func (x *call) finish(s *Sessions, err *Error) {
 func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) {
 	c.applyErrorRules(r, &s.settings)
 	switch {
-	case r.By != "":
-	// it disconnected during this statement, so an error does not fail the script
+	case r.By != "": // a result of background work, which no EXPECT compares
+	// The session disconnected during this statement, so an error does not fail the script.
 	case c.successor != nil:
 		c.successor.last, c.successor.lastEntry = r, entry
 	default:
@@ -217,8 +223,8 @@ func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) 
 
 // checkAllowed rejects a statement that may not run now. The order of the checks is specified in
 // docs/language.md: syntax, BUSY, failed transaction, limits.
-func (x *call) checkAllowed() *Error {
-	st := x.Result.Stmt
+func (call *callState) checkAllowed() *Error {
+	st := call.Result.Stmt
 	if bad, is := st.(lang.Invalid); is {
 		if e := bad.Err; e.InSQL {
 			err := errs.New(e.Code, "%s (line %d, column %d)", e.Message, e.Pos.Line, e.Pos.Col)
@@ -227,18 +233,25 @@ func (x *call) checkAllowed() *Error {
 		}
 		return errs.New(bad.Err.Code, "%s", bad.Err.Message)
 	}
+	// The grammar marks the statements that begin (Begins), use (Works) or end (Ends) a transaction.
 	traits := lang.RowOf(st).Does
-	if w := x.c.waiting(); w != nil && traits.Has(lang.Begins|lang.Works|lang.Ends) {
+	if w := call.client.waiting(); w != nil && traits.Has(lang.Begins|lang.Works|lang.Ends) {
 		return w.busyError()
 	}
-	if x.c.failed && traits.Has(lang.Begins|lang.Works) && !x.c.canRecover(st) {
-		return errs.New(errs.TxnAborted, "%s has failed.", x.c.TxnName()).
+	if call.client.failed && traits.Has(lang.Begins|lang.Works) && !call.client.canRecover(st) {
+		return errs.New(errs.TxnAborted, "%s has failed.", call.client.TxnName()).
 			Todo("ROLLBACK it, then BEGIN again.")
 	}
 	if problem := lang.CheckLimits(st); problem != "" {
 		return errs.New(errs.Limit, "%s.", problem)
 	}
 	return nil
+}
+
+// needsUnblockedSession reports whether st begins, uses or commits a transaction, and so fails with
+// BUSY while its session is blocked. ROLLBACK does not: it cancels the wait.
+func needsUnblockedSession(st lang.Stmt) bool {
+	return lang.RowOf(st).Does.Has(lang.Begins | lang.Works | lang.Ends)
 }
 
 // busyError returns the BUSY error for a session that is blocked in w.
@@ -248,18 +261,19 @@ func (w *wait) busyError() *Error {
 	if stmt.IsPaused(*on) {
 		return err
 	}
-	return err.Todo("ROLLBACK cancels it; AWAIT %s advances time.", w.c.Name)
+	return err.Todo("ROLLBACK cancels it; AWAIT %s advances time.", w.client.Name)
 }
 
-// tally returns the cluster's counters. On a Server only the time is meaningful.
-func (s *Sessions) tally() engine.Counters {
+// counters returns the cluster's counters. On a Server only the time is meaningful; Resumed is
+// always set there, so that the caller looks for finished statements.
+func (s *Sessions) counters() engine.Counters {
 	if s.cluster == nil {
 		return engine.Counters{Now: s.store.Now(), Resumed: true, AllUp: s.server != nil}
 	}
 	return s.cluster.Counters()
 }
 
-// cost returns the messages and log records between two tallies.
+// cost returns the messages and log records between two readings of the counters.
 func cost(before, after *engine.Counters) result.Cost {
 	return result.Cost{
 		Messages: after.Messages - before.Messages, Records: after.Records - before.Records,

@@ -11,36 +11,40 @@ import (
 	"conclave/repl/sql"
 )
 
-// program is a statement that consists of several operations. Its state must be plain data.
+// program is a statement that consists of several operations, such as SQL, MSET or IMPORT. Its
+// state must be plain data, because BACK and EXPLORE snapshot it.
 type program interface {
 	retry.Program
 	// fill completes the result of a statement that succeeded.
 	fill(r *Result)
 }
 
-// chain runs the operations of a program one after another, and presents them as a single Ticket.
-// Outside a transaction it begins its own, and retries after a conflict like any autocommit
-// statement. It is the retry.Client of its loop.
+// chain runs the operations of a program one after another, and presents them as a single Ticket, a
+// future for the statement's result. Outside a transaction it begins its own, and retries after a
+// conflict like any autocommit statement.
+//
+// The state machine is retry.Loop, which calls the chain back to begin, submit, commit and retry.
+// Its stage is Working while the program's operations run, and then Committing.
 type chain struct {
-	s       *Sessions
-	c       *client
-	program program // nil if the chain only ends the open transaction
-	loop    retry.Loop
-	txn     Txn
-	tables  *sql.Txn // the SQL layer's state for txn
-	ticket  Ticket   // of the operation in flight
+	sessions *Sessions
+	client   *client
+	program  program // nil if the chain only ends the open transaction
+	loop     retry.Loop
+	txn      Txn
+	tables   *sql.Txn // the SQL layer's state for txn; its Own is true for autocommit
+	ticket   Ticket   // of the operation in flight
 
-	attempts int
-	steps    int    // operations completed
-	digest   uint64 // a hash of their results since the chain first blocked
-	waited   bool   // it has blocked at least once
-	locks    bool   // it takes locks, so the lock timeout applies
-	started  bool   // this attempt has submitted an operation
-	isAside  bool   // the operation in flight has a transaction of its own
-	prepares bool   // it ends in PREPARE name instead of COMMIT
-	stopped  bool   // Follow must not continue: it is being cancelled, or its client is gone
-	yielded  bool   // it has no operation in flight, and waits for ResumeSQL
-	doneAt   int64
+	attempts     int
+	steps        int    // operations completed
+	digest       uint64 // a hash of their results since the chain first blocked, for Progress
+	hasBlocked   bool   // it has blocked at least once
+	takesLocks   bool   // it takes locks, so the lock timeout applies
+	hasSubmitted bool   // this attempt has submitted an operation
+	inSideTxn    bool   // the operation in flight runs in a separate transaction
+	prepares     bool   // it ends in PREPARE name instead of COMMIT
+	stopped      bool   // Follow must not continue: it is being cancelled, or its client is gone
+	yielded      bool   // it has no operation in flight, and waits for ResumeSQL
+	doneAt       int64
 }
 
 // maxAttempts limits how often an autocommit statement is run.
@@ -48,33 +52,35 @@ const maxAttempts = 10
 
 // run runs the program until it finishes or blocks. It uses the session's open transaction, or an
 // autocommit transaction if tables.Own is set.
-func (k *chain) run(s *Sessions, x *call) *Error {
-	k.s, k.c, k.txn = s, x.c, x.c.Txn
-	if k.tables.Own {
-		node, note, err := s.coordinatorFor(&x.c.Client)
+func (ch *chain) run(s *Sessions, call *callState) *Error {
+	ch.sessions, ch.client, ch.txn = s, call.client, call.client.Txn
+	if ch.tables.Own {
+		node, note, err := s.coordinatorFor(&call.client.Client)
 		if err != nil {
 			return err
 		}
-		x.Note(note)
-		k.tables.Options.Node = node
+		call.Note(note)
+		ch.tables.Options.Node = node
 	}
-	k.loop.Program, k.loop.LeaveOpen = k.program, !k.tables.Own
-	k.loop.Start(k)
-	k.advance()
-	return s.submit(x, k)
+	ch.loop.Program, ch.loop.LeaveOpen = ch.program, !ch.tables.Own
+	ch.loop.Start(ch)
+	ch.advance()
+	return s.submit(call, ch)
 }
 
-// submitCommit submits op, the COMMIT or PREPARE of the open transaction. If that has written SQL
-// tables, the catalog must take part, and the ticket is a chain.
+// submitCommit submits op, the COMMIT or PREPARE of the open transaction. If the transaction has
+// written SQL tables, the catalog (the cache of schemas) must approve the commit and learn its
+// outcome, so the ticket is a chain.
 func (s *Sessions) submitCommit(c *client, op engine.Op) Ticket {
 	if !c.tables.HasWritten() {
 		return c.Txn.Submit(op)
 	}
 	tables := c.tables // the catalog may keep it longer than the session does
-	k := &chain{s: s, c: c, txn: c.Txn, tables: &tables, prepares: op.Kind == engine.OpPrepare}
-	k.loop.EndTxn(explicitCommit{k, op})
-	k.advance()
-	return k
+	ch := &chain{sessions: s, client: c, txn: c.Txn, tables: &tables,
+		prepares: op.Kind == engine.OpPrepare}
+	ch.loop.EndTxn(explicitCommit{ch, op})
+	ch.advance()
+	return ch
 }
 
 // explicitCommit is a chain that ends its transaction with the user's COMMIT or PREPARE.
@@ -84,230 +90,246 @@ type explicitCommit struct {
 }
 
 // CommitOp implements retry.Client.
-func (k explicitCommit) CommitOp() (engine.Op, error) { return k.op, k.s.catalog.Commit(k.tables) }
+func (ch explicitCommit) CommitOp() (engine.Op, error) {
+	return ch.op, ch.sessions.catalog.Commit(ch.tables)
+}
 
 // Begin implements retry.Client.
-func (k *chain) Begin() error {
-	k.started = false
-	if k.attempts++; !k.tables.Own {
+func (ch *chain) Begin() error {
+	ch.hasSubmitted = false
+	ch.attempts++
+	if !ch.tables.Own {
 		return nil
 	}
-	if k.s.server != nil {
-		k.s.server.Use(k.c.Name)
+	if ch.sessions.server != nil {
+		ch.sessions.server.Use(ch.client.Name)
 	}
-	txn, err := k.s.store.Begin(k.tables.Options)
+	txn, err := ch.sessions.store.Begin(ch.tables.Options)
 	if err != nil {
 		return err
 	}
-	k.txn, k.tables.ID = txn, txn.ID()
-	k.s.recordOwner(&k.c.Client, txn)
-	k.s.catalog.Begin(k.tables)
+	ch.txn, ch.tables.ID = txn, txn.ID()
+	ch.sessions.recordOwner(&ch.client.Client, txn)
+	ch.sessions.catalog.Begin(ch.tables)
 	return nil
 }
 
 // Submit implements retry.Client. The operations of a program share one lock timeout.
-func (k *chain) Submit(op engine.Op) {
-	q, isSQL := k.program.(*query)
-	if k.yielded = isSQL && k.loop.Stage == retry.Working && q.IsYield(); k.yielded {
+func (ch *chain) Submit(op engine.Op) {
+	q, isSQL := ch.program.(*query)
+	ch.yielded = isSQL && ch.loop.Stage == retry.Working && q.IsYield()
+	if ch.yielded {
 		return
 	}
-	if k.isAside = isSQL && k.loop.Stage == retry.Working && q.IsAside(); k.isAside {
-		k.submitAside(op)
+	ch.inSideTxn = isSQL && ch.loop.Stage == retry.Working && q.IsAside()
+	if ch.inSideTxn {
+		ch.submitInSideTxn(op)
 		return
 	}
-	if k.loop.Stage == retry.Working {
-		if k.locks && !k.started {
+	if ch.loop.Stage == retry.Working {
+		// Part groups the operations into one statement for the lock timeout.
+		if ch.takesLocks && !ch.hasSubmitted {
 			op.Part = engine.FirstPart
-		} else if k.locks {
+		} else if ch.takesLocks {
 			op.Part = engine.NextPart
 		}
-		if isSQL && k.s.server != nil {
-			k.s.server.Narrow(k.txn, q.TakeMerged())
+		if isSQL && ch.sessions.server != nil {
+			ch.sessions.server.Narrow(ch.txn, q.TakeMerged())
 		}
 	}
-	k.started, k.ticket = true, k.txn.Submit(op)
+	ch.hasSubmitted, ch.ticket = true, ch.txn.Submit(op)
 }
 
-// submitAside starts an operation in a transaction of its own.
-func (k *chain) submitAside(op engine.Op) {
-	o := engine.TxnOptions{Node: k.txn.Node(), ReadOnly: true}
+// submitInSideTxn starts an operation in a separate transaction: the increment of a sequence,
+// which is not rolled back with the statement, or a read such as the check of a foreign key.
+func (ch *chain) submitInSideTxn(op engine.Op) {
+	o := engine.TxnOptions{Node: ch.txn.Node(), ReadOnly: true}
 	if op.Kind == engine.OpIncr {
 		o = engine.TxnOptions{Node: o.Node, Isolation: engine.ReadCommitted, Pessimistic: true}
 	}
-	if k.s.server != nil {
-		k.s.server.Use(k.c.Name)
+	if ch.sessions.server != nil {
+		ch.sessions.server.Use(ch.client.Name)
 	}
-	k.ticket = k.s.store.SubmitAuto(o, op)
+	ch.ticket = ch.sessions.store.SubmitAuto(o, op)
 }
 
 // CommitOp implements retry.Client.
-func (k *chain) CommitOp() (engine.Op, error) {
+func (ch *chain) CommitOp() (engine.Op, error) {
 	op := engine.Op{Kind: engine.OpCommit}
-	// an IMPORT of keys waits like an explicit COMMIT
-	if _, imports := k.program.(*pairWriter); k.s.settings.LockTimeout != 0 && !imports {
+	// The lock timeout applies to an autocommit, but an IMPORT of keys waits like an explicit
+	// COMMIT.
+	if _, imports := ch.program.(*pairWriter); ch.sessions.settings.LockTimeout != 0 && !imports {
 		op.IfLocked = engine.TimeOut
 	}
-	return op, k.s.catalog.Commit(k.tables)
+	return op, ch.sessions.catalog.Commit(ch.tables)
 }
 
 // Rollback implements retry.Client.
-func (k *chain) Rollback() bool {
-	k.Submit(engine.Op{Kind: engine.OpRollback})
+func (ch *chain) Rollback() bool {
+	ch.Submit(engine.Op{Kind: engine.OpRollback})
 	return true
 }
 
-// Retry implements retry.Client: an autocommit statement is retried after a conflict or deadlock.
-func (k *chain) Retry(stage retry.Stage, err error) bool {
+// Retry implements retry.Client: an autocommit statement is retried after a conflict or deadlock,
+// which once.Lost recognizes.
+func (ch *chain) Retry(stage retry.Stage, err error) bool {
 	if stage == retry.Committing {
-		k.s.catalog.End(k.tables, k.outcome(err))
+		ch.sessions.catalog.End(ch.tables, ch.outcome(err))
 	}
-	return once.Lost(err) && k.tables.Own && k.attempts < maxAttempts && !k.isPartlyCommitted()
+	return once.Lost(err) && ch.tables.Own && ch.attempts < maxAttempts && !ch.isPartlyCommitted()
 }
 
 // DisableRetry disables retries, after the client has disconnected. Inside an open transaction,
 // which will be rolled back, the chain also submits nothing more.
-func (k *chain) DisableRetry() {
-	k.attempts, k.stopped = maxAttempts, k.loop.Stage == retry.Working && !k.Done() && !k.tables.Own
+func (ch *chain) DisableRetry() {
+	ch.attempts = maxAttempts
+	ch.stopped = ch.loop.Stage == retry.Working && !ch.Done() && !ch.tables.Own
 }
 
 // advance continues for as long as operations are done. The simulated cluster calls Follow when the
 // next one completes, so STEP, RUN and ADVANCE carry the whole statement forward.
-func (k *chain) advance() {
-	for got := &k.s.chainEnding; !k.Done(); k.steps++ {
-		if k.yielded {
+func (ch *chain) advance() {
+	for got := &ch.sessions.chainCompletion; !ch.Done(); ch.steps++ {
+		if ch.yielded {
 			return
 		}
-		if t, ok := k.ticket.(clusterTicket); ok && t.Then(k) || !k.ticket.Take(got) {
+		// Then returns true if the operation is still running, and has the engine call Follow later.
+		if t, ok := ch.ticket.(clusterTicket); ok && t.Then(ch) || !ch.ticket.Take(got) {
 			return
 		}
-		if r := &got.Result; k.waited && k.loop.Stage == retry.Working {
+		if r := &got.Result; ch.hasBlocked && ch.loop.Stage == retry.Working {
 			h := fnv.New64()
-			fmt.Fprint(h, k.digest, r.Found, r.Value, r.Pairs, r.Err != nil)
-			k.digest = h.Sum64()
+			fmt.Fprint(h, ch.digest, r.Found, r.Value, r.Pairs, r.Err != nil)
+			ch.digest = h.Sum64()
 		}
-		if k.isAside && once.Unknown(got.Result.Err) { // the statement itself has not committed
+		// The unknown outcome is that of the separate transaction. The statement has not committed.
+		if ch.inSideTxn && once.Unknown(got.Result.Err) {
 			got.Result.Err = &engine.Error{Kind: engine.ErrUnavailable,
 				Message: "the node of a sequence has failed."}
 		}
-		k.loop.Receive(k, &got.Result)
+		ch.loop.Receive(ch, &got.Result)
 	}
-	k.doneAt = k.s.store.Now()
+	ch.doneAt = ch.sessions.store.Now()
 }
 
 // isPartlyCommitted reports whether some participants committed and others did not, which can
 // happen under SET protocol none.
-func (k *chain) isPartlyCommitted() bool {
-	return (&Result{Phases: k.loop.Commit.Phases, Participants: k.loop.Commit.Participants}).Torn()
+func (ch *chain) isPartlyCommitted() bool {
+	return (&Result{Phases: ch.loop.Commit.Phases, Participants: ch.loop.Commit.Participants}).Torn()
 }
 
 // outcome converts the error of the chain's COMMIT to an outcome for the catalog.
-func (k *chain) outcome(err error) sql.Outcome {
+func (ch *chain) outcome(err error) sql.Outcome {
 	switch {
-	case err == nil && k.prepares, once.Unknown(err):
+	case err == nil && ch.prepares, once.Unknown(err):
 		return sql.Undecided
 	case err == nil || errs.BrokeInvariant(err):
 		return sql.Committed
-	case k.isPartlyCommitted():
-		return sql.Forgotten
+	case ch.isPartlyCommitted():
+		return sql.Forgotten // it has ended, but neither committed nor aborted as a whole
 	}
 	return sql.Aborted
 }
 
 // Follow is called by the engine when the operation in flight has completed.
-func (k *chain) Follow() {
-	if k.stopped || k.Done() {
+func (ch *chain) Follow() {
+	if ch.stopped || ch.Done() {
 		return
 	}
-	if k.advance(); k.Done() && k.waited {
-		if s, w := k.s, k.s.waiting[k]; w != nil {
+	ch.advance()
+	if ch.Done() && ch.hasBlocked {
+		if s, w := ch.sessions, ch.sessions.waiting[ch]; w != nil {
 			if s.cluster != nil {
-				s.ready = s.takeResumed() // these finished earlier
+				s.ready = s.takeResumed() // queue the statements that finished earlier first
 			}
 			s.enqueue(s.resume(w))
 		}
 	}
 }
 
-// drive calls run, which is Store.Settle or Store.Await, for a ticket that may be a chain.
+// drive calls run, which is Store.Settle or Store.Await, for a ticket that may be a chain. The
+// store knows only single operations, so a chain is run one operation at a time until it finishes
+// or makes no progress. drive returns false if it was interrupted.
 func drive(store Store, ticket Ticket, run func(Store, Ticket) bool) bool {
-	k, ok := ticket.(*chain)
+	ch, ok := ticket.(*chain)
 	if !ok {
 		return run(store, ticket)
 	}
-	if k.Done() {
+	if ch.Done() {
 		return store.Settle(nil)
 	}
-	for before := -1; !k.Done() && !k.yielded && before != k.steps; {
-		before = k.steps
-		if !run(store, k.ticket) {
+	for before := -1; !ch.Done() && !ch.yielded && before != ch.steps; {
+		before = ch.steps
+		if !run(store, ch.ticket) {
 			return false
 		}
-		if k.s.cluster == nil { // a Server does not call Follow
-			k.Follow()
+		if ch.sessions.cluster == nil { // a Server does not call Follow
+			ch.Follow()
 		}
 	}
-	k.waited = true
+	ch.hasBlocked = true
 	return true
 }
 
 // Done reports whether the whole statement has finished.
-func (k *chain) Done() bool { return k.loop.Done }
+func (ch *chain) Done() bool { return ch.loop.Done }
 
 // Txn returns the transaction of the latest attempt.
-func (k *chain) Txn() Txn { return k.txn }
+func (ch *chain) Txn() Txn { return ch.txn }
 
 // Waits returns what the operation in flight waits for.
-func (k *chain) Waits() (engine.Wait, bool) {
-	if k.Done() || k.yielded {
+func (ch *chain) Waits() (engine.Wait, bool) {
+	if ch.Done() || ch.yielded {
 		return engine.Wait{}, false
 	}
-	return k.ticket.Waits()
+	return ch.ticket.Waits()
 }
 
 // Cancel rolls the transaction back, unless it is already decided.
-func (k *chain) Cancel() error {
-	if k.Done() {
+func (ch *chain) Cancel() error {
+	if ch.Done() {
 		return &engine.Error{Kind: engine.ErrNoTxn, Message: "the statement has ended."}
 	}
-	k.stopped = true
-	err := k.ticket.Cancel()
-	if k.isAside { // whatever became of that transaction, the statement's own is still open
-		k.txn.Submit(engine.Op{Kind: engine.OpRollback})
+	ch.stopped = true
+	err := ch.ticket.Cancel()
+	if ch.inSideTxn { // Cancel ended only the separate transaction; the statement's own is still open
+		ch.txn.Submit(engine.Op{Kind: engine.OpRollback})
 		err = nil
 	}
-	switch k.stopped, k.attempts = false, maxAttempts; {
+	ch.stopped, ch.attempts = false, maxAttempts
+	switch {
 	case err == nil:
-		k.s.catalog.End(k.tables, sql.Aborted)
+		ch.sessions.catalog.End(ch.tables, sql.Aborted)
 	case once.Unknown(err):
-		k.s.catalog.End(k.tables, sql.Undecided)
-	default:
-		k.Follow()
+		ch.sessions.catalog.End(ch.tables, sql.Undecided)
+	default: // the transaction is already decided, so the statement finishes normally
+		ch.Follow()
 		return err
 	}
-	k.loop.Done, k.loop.Err, k.doneAt = true, err, k.s.store.Now()
+	ch.loop.Done, ch.loop.Err, ch.doneAt = true, err, ch.sessions.store.Now()
 	return err
 }
 
 // Take stores the outcome of the statement in e, if it has finished.
-func (k *chain) Take(e *engine.Completion) bool {
-	if k.Done() {
-		e.Result = engine.Result{Commit: k.loop.Commit, Err: k.loop.Err}
-		e.At, e.Now = k.doneAt, k.s.tally()
+func (ch *chain) Take(e *engine.Completion) bool {
+	if ch.Done() {
+		e.Result = engine.Result{Commit: ch.loop.Commit, Err: ch.loop.Err}
+		e.At, e.Now = ch.doneAt, ch.sessions.counters()
 	}
-	return k.Done()
+	return ch.Done()
 }
 
-// Progress returns a fingerprint of the session state that the cluster does not show: how far a
-// multi-operation statement has got, and the SQL state of its transaction.
+// Progress returns, for the model checker, a fingerprint of the session state that the cluster does
+// not show: how far a multi-operation statement has got, and the SQL state of its transaction.
 func (s *Sessions) Progress(name string) string {
 	c := s.clients.find(name)
 	if c == nil {
 		return ""
 	}
 	if w := c.waiting(); w != nil {
-		if k, ok := w.ticket.(*chain); ok {
-			return fmt.Sprintln(k.loop.Stage, k.Done(), k.attempts, k.steps, k.digest,
-				s.catalog.State(k.tables))
+		if ch, ok := w.ticket.(*chain); ok {
+			return fmt.Sprintln(ch.loop.Stage, ch.Done(), ch.attempts, ch.steps, ch.digest,
+				s.catalog.State(ch.tables))
 		}
 	}
 	if c.Txn == nil {

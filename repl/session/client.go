@@ -18,19 +18,20 @@ const mainSession = "main"
 // client is one session: a client of the cluster, like one database connection.
 type client struct {
 	stmt.Client
-	tables    sql.Txn // the SQL layer's state for the open transaction
-	failed    bool    // the open transaction has failed; only COMMIT or ROLLBACK is allowed
-	waits     []*wait // at most one data statement, and any number of admin operations
-	successor *client // after a disconnect, set on the copy that keeps the transaction
+	tables sql.Txn // the SQL layer's state for the open transaction
+	failed bool    // the open transaction has failed; only COMMIT or ROLLBACK is allowed
+	waits  []*wait // at most one data statement, and any number of admin operations
+	// successor is set only on the orphaned copy that keeps a transaction after a disconnect.
+	successor *client
 
-	env         *builtin.Env  // its own dialect, or nil
-	call        *sqlexec.Call // the prepared statement that StreamSQL is starting
-	hasSnapshot bool          // the open transaction has run a SQL statement
+	env          *builtin.Env  // its own SQL dialect and settings (SetEnv), or nil
+	preparedCall *sqlexec.Call // the prepared statement that StreamSQL is starting
+	hasSnapshot  bool          // takeFirstSnapshot has run for the open transaction
 
-	last       *Result   // the result that EXPECT compares; nil before the first
-	lastCall   *call     // the call that contains last, if it may be reused
-	lastEntry  int       // journal index of the statement that produced last, or -1
-	openErrors []Failure // errors since its last statement began that no EXPECT has matched
+	last       *Result    // the result that EXPECT compares; nil before the first
+	lastCall   *callState // the call that contains last, if it may be reused
+	lastEntry  int        // journal index of the statement that produced last, or -1
+	openErrors []Failure  // errors since its last statement began that no EXPECT has matched
 }
 
 // clientSet is the set of sessions.
@@ -42,7 +43,7 @@ type clientSet struct {
 
 // wait is a blocked statement. Its ticket is the future for the result.
 type wait struct {
-	c          *client
+	client     *client
 	ticket     Ticket
 	entry      int    // journal index, or -1
 	unreported bool   // no Waiting result was emitted, so the final one is not marked Resumed
@@ -98,11 +99,11 @@ func (c *client) clearTxn() { c.Txn, c.failed, c.tables = nil, false, sql.Txn{} 
 // firstNode is the default home node.
 const firstNode = "n1"
 
-// coordinatorFor returns the node that coordinates a session's next transaction, and a note if that
-// is not its home node.
+// coordinatorFor returns the node that coordinates a session's next transaction. That is its home
+// node (USE ... ON) or, with a note, the next live one if the home node is down.
 func (s *Sessions) coordinatorFor(c *stmt.Client) (node, note string, err *Error) {
 	home := cmp.Or(c.Home, firstNode)
-	if s.startTally.AllUp {
+	if s.startCounters.AllUp {
 		return home, "", nil
 	}
 	live := s.store.LiveNodes()
@@ -112,7 +113,8 @@ func (s *Sessions) coordinatorFor(c *stmt.Client) (node, note string, err *Error
 	case live[0] == home:
 		return home, "", nil
 	}
-	if node = nextLive(s.store.NodeNames(), live, home); node != home {
+	node = nextLive(s.store.NodeNames(), live, home)
+	if node != home {
 		note = home + " is down: " + node + " coordinates"
 	}
 	return node, note, nil
@@ -131,7 +133,7 @@ func nextLive(all, live []string, home string) string {
 }
 
 // handleUse makes a session the current one, and sets its home node if one is given.
-func handleUse(s *Sessions, x *call, st lang.Use) *Error {
+func handleUse(s *Sessions, call *callState, st lang.Use) *Error {
 	home := ""
 	if st.HasNode {
 		var err *Error
@@ -140,11 +142,11 @@ func handleUse(s *Sessions, x *call, st lang.Use) *Error {
 		}
 	}
 	c, notes := s.clients.resolve(st.Session)
-	x.Note(notes...)
+	call.Note(notes...)
 	if st.HasNode {
 		c.Home = home
 		if !slices.Contains(s.store.LiveNodes(), home) {
-			x.Note(home + " is down: the next live node coordinates meanwhile")
+			call.Note(home + " is down: the next live node coordinates meanwhile")
 		}
 	}
 	s.clients.current = c

@@ -33,7 +33,7 @@ func (s *Sessions) startCluster(topology settings.Topology) error {
 	cluster.LimitHistory(s.settings.History.Max())
 	s.cluster = cluster
 	s.origin = origin{journal.Base{Settings: s.settings, Topology: topology},
-		s.journal.ID(s.running)}
+		s.journal.ID(s.runningEntry)}
 	s.open(clusterStore{cluster})
 	if s.journal.Dropped && s.settings.Journal != settings.KeepNone {
 		base := s.origin.Base
@@ -44,14 +44,14 @@ func (s *Sessions) startCluster(topology settings.Topology) error {
 
 // handleCluster creates a new cluster. Omitted arguments take their start-up values. LATENCY
 // overrides the latency setting for this cluster only.
-func handleCluster(s *Sessions, x *call, st lang.Cluster) *Error {
+func handleCluster(s *Sessions, call *callState, st lang.Cluster) *Error {
 	topology := s.config.defaultTopology().With(st)
 	before := s.settings
 	s.settings.ClusterLatency = nil
 	if st.HasLatency {
 		s.settings.ClusterLatency = &settings.Latency{Min: st.Latency.Min.D, Max: st.Latency.Max.D}
 	}
-	err := s.restart(x, topology)
+	err := s.restart(call, topology)
 	if err != nil {
 		s.settings = before
 	}
@@ -59,23 +59,23 @@ func handleCluster(s *Sessions, x *call, st lang.Cluster) *Error {
 }
 
 // handleReset recreates the cluster with the same topology.
-func handleReset(s *Sessions, x *call,
+func handleReset(s *Sessions, call *callState,
 	_ lang.Reset) *Error {
-	return s.restart(x, s.origin.Topology)
+	return s.restart(call, s.origin.Topology)
 }
 
 // restart replaces the cluster, and discards every session but main.
-func (s *Sessions) restart(x *call, topology settings.Topology) *Error {
-	old, lost := s.clients.all, lostKeysNote(s.cluster, x.Place, !s.journal.Dropped)
+func (s *Sessions) restart(call *callState, topology settings.Topology) *Error {
+	old, lost := s.clients.all, lostKeysNote(s.cluster, call.Place, !s.journal.Dropped)
 	if err := s.startCluster(topology); err != nil {
 		return errs.From(err)
 	}
 	for _, c := range old {
 		if c.Txn != nil {
-			x.Note(c.TxnName() + " of " + c.Name + " was discarded with its cluster")
+			call.Note(c.TxnName() + " of " + c.Name + " was discarded with its cluster")
 		}
 	}
-	x.Note(lost)
+	call.Note(lost)
 	s.closeErrors(old...) // these sessions will run no further statement
 	return nil
 }
@@ -98,12 +98,12 @@ func lostKeysNote(cluster *engine.Cluster, at Place, canGoBack bool) string {
 
 // handleShow lists one setting, or all in the order of HELP. The full list includes a retention
 // limit only if it differs from its default.
-func handleShow(s *Sessions, x *call, st lang.Show) *Error {
+func handleShow(s *Sessions, call *callState, st lang.Show) *Error {
 	if st.Name == lang.TransactionIsolation {
-		x.showIsolation(st.Name, settings.EngineIsolation(s.settings.Isolation))
+		call.showIsolation(st.Name, settings.EngineIsolation(s.settings.Isolation))
 		return nil
 	}
-	t := x.Table("name", "value")
+	t := call.Table("name", "value")
 	initial, set := s.config.defaultSettings(), s.effectiveSettings()
 	for _, setting := range lang.Settings() {
 		if !s.server.hasSetting(setting.Name) {
@@ -118,7 +118,7 @@ func handleShow(s *Sessions, x *call, st lang.Show) *Error {
 }
 
 // handleSet changes a setting.
-func handleSet(s *Sessions, _ *call, st lang.Set) *Error {
+func handleSet(s *Sessions, _ *callState, st lang.Set) *Error {
 	set := s.settings
 	set.Apply(st)
 	if s.server != nil {
@@ -141,8 +141,8 @@ func handleSet(s *Sessions, _ *call, st lang.Set) *Error {
 	return nil
 }
 
-func handleLatency(s *Sessions, x *call, st lang.Latency) *Error {
-	return handleSet(s, x, lang.Set{Name: "latency", Min: st.Min, HasMax: st.HasMax, Max: st.Max})
+func handleLatency(s *Sessions, call *callState, st lang.Latency) *Error {
+	return handleSet(s, call, lang.Set{Name: "latency", Min: st.Min, HasMax: st.HasMax, Max: st.Max})
 }
 
 // effectiveSettings returns the settings with the timeouts that the cluster really uses.

@@ -13,8 +13,8 @@ import (
 
 // lease keeps the transaction of a disconnected client open until its keepalive expires.
 type lease struct {
-	c     *client // the client at the time of the disconnect
-	until int64   // virtual time of expiry
+	client *client // the client at the time of the disconnect
+	until  int64   // virtual time of expiry
 }
 
 type leases []lease
@@ -24,7 +24,7 @@ func (l *leases) add(c *client, now int64, keepalive time.Duration) {
 }
 
 // handleKillClient disconnects a session, or crashes a service.
-func handleKillClient(s *Sessions, x *call, st lang.KillClient) *Error {
+func handleKillClient(s *Sessions, call *callState, st lang.KillClient) *Error {
 	c := s.clients.find(st.Session)
 	if c == nil {
 		return errs.New(errs.NoSuchNode, "there is no node or session %s.", st.Session).
@@ -34,24 +34,24 @@ func handleKillClient(s *Sessions, x *call, st lang.KillClient) *Error {
 	case err != nil:
 		return err
 	case isService:
-		x.Tell(c.Name + " is stopped")
+		call.Tell(c.Name + " is stopped")
 	default:
-		x.Tell(c.Name + " has disconnected")
+		call.Tell(c.Name + " has disconnected")
 	}
-	s.disconnect(x, c)
+	s.disconnect(call, c)
 	s.setAlarm()
 	return nil
 }
 
 // disconnect moves a session's transaction and waiting statements to an orphaned copy of its
 // client. They continue there, and their results are discarded.
-func (s *Sessions) disconnect(x *call, c *client) {
+func (s *Sessions) disconnect(call *callState, c *client) {
 	orphan := &client{failed: c.failed, waits: c.waits, successor: c}
 	orphan.Name, orphan.Home, orphan.Txn = c.Name, c.Home, c.Txn
 	// Mine means that this session is the saga's current orchestrator.
 	if c.Saga != nil && c.Saga.Mine {
 		name := lang.Quote(c.Saga.Name)
-		x.Tell(fmt.Sprintf("saga %s is unchanged: SAGA %s resumes it", name, name))
+		call.Tell(fmt.Sprintf("saga %s is unchanged: SAGA %s resumes it", name, name))
 	}
 	c.clearTxn()
 	c.waits, c.Saga = nil, nil
@@ -63,18 +63,18 @@ func (s *Sessions) disconnect(x *call, c *client) {
 		}
 	}
 	for _, w := range orphan.waits {
-		w.c = orphan
+		w.client = orphan
 		markSent(w.result.Stmt, w.ticket)
 	}
-	if s.inTxnStatement() && s.active.c == c {
-		s.active.c = orphan
+	if s.inTxnStatement() && s.active.client == c {
+		s.active.client = orphan
 		s.active.Note(c.Name + " has disconnected and does not receive this result")
 		markSent(s.active.Result.Stmt, s.active.ticket)
 	}
 	s.jobs.Disconnect(&c.Client, &orphan.Client)
 	if orphan.Txn != nil && !endSent {
 		s.leases.add(orphan, s.store.Now(), s.settings.Keepalive)
-		x.Tell(fmt.Sprintf("%s stays open until the keepalive (%s) expires", orphan.TxnName(),
+		call.Tell(fmt.Sprintf("%s stays open until the keepalive (%s) expires", orphan.TxnName(),
 			s.settings.Keepalive))
 	}
 }
@@ -83,7 +83,7 @@ func (s *Sessions) disconnect(x *call, c *client) {
 func (t *turnState) enqueue(w *wait) {
 	// Only an orphaned client has a successor. The results of background work, for which By is set,
 	// are reported even then.
-	if w.c.successor == nil || w.result.By != "" {
+	if w.client.successor == nil || w.result.By != "" {
 		t.ready = append(t.ready, w)
 	}
 }
@@ -91,14 +91,14 @@ func (t *turnState) enqueue(w *wait) {
 // expireLeases rolls back the transactions whose keepalive has expired by now.
 func (s *Sessions) expireLeases(now int64) {
 	s.leases = slices.DeleteFunc(s.leases, func(lease lease) bool {
-		if lease.until > now || s.active != nil && s.active.c == lease.c {
+		if lease.until > now || s.active != nil && s.active.client == lease.client {
 			return false
 		}
-		for _, w := range slices.Clone(lease.c.waits) {
+		for _, w := range slices.Clone(lease.client.waits) {
 			s.waiting.remove(w)
 		}
-		if lease.c.Txn != nil {
-			lease.c.Txn.Submit(engine.Op{Kind: engine.OpRollback}) // also cancels a waiting operation
+		if lease.client.Txn != nil {
+			lease.client.Txn.Submit(engine.Op{Kind: engine.OpRollback}) // also cancels a waiting operation
 		}
 		return true
 	})
@@ -106,10 +106,10 @@ func (s *Sessions) expireLeases(now int64) {
 
 // nextExpiry returns when the next lease expires. A lease does not expire while its own client's
 // statement, active, is running.
-func (l leases) nextExpiry(active *call) int64 {
+func (l leases) nextExpiry(active *callState) int64 {
 	next := engine.Never
 	for _, lease := range l {
-		if active == nil || active.c != lease.c {
+		if active == nil || active.client != lease.client {
 			next = min(next, lease.until)
 		}
 	}
@@ -120,8 +120,8 @@ func (l leases) nextExpiry(active *call) int64 {
 func (l leases) expiries() map[uint64]time.Duration {
 	all := map[uint64]time.Duration{}
 	for _, lease := range l {
-		if lease.c.Txn != nil && !lease.c.failed {
-			all[lease.c.Txn.ID()] = time.Duration(lease.until)
+		if lease.client.Txn != nil && !lease.client.failed {
+			all[lease.client.Txn.ID()] = time.Duration(lease.until)
 		}
 	}
 	return all

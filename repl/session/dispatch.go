@@ -8,42 +8,42 @@ import (
 )
 
 // dispatch calls the handler of a statement.
-func (s *Sessions) dispatch(x *call, st lang.Stmt) *Error {
+func (s *Sessions) dispatch(call *callState, st lang.Stmt) *Error {
 	if op, is := stmt.OpOf(st); is {
-		return s.runData(x, op)
+		return s.runData(call, op)
 	}
-	return handlers[lang.RowOf(st)](s, x, st)
+	return handlers[lang.RowOf(st)](s, call, st)
 }
 
 // handleSay does nothing: the printer shows the text.
-func handleSay(*Sessions, *call, lang.Say) *Error { return nil }
+func handleSay(*Sessions, *callState, lang.Say) *Error { return nil }
 
 // handleAsk does nothing: the prompt or the dashboard shows the question and takes the answer.
-func handleAsk(*Sessions, *call, lang.Ask) *Error { return nil }
+func handleAsk(*Sessions, *callState, lang.Ask) *Error { return nil }
 
-func handlePause(s *Sessions, _ *call, _ lang.Pause) *Error {
+func handlePause(s *Sessions, _ *callState, _ lang.Pause) *Error {
 	if s.config.Pause != nil {
 		s.config.Pause()
 	}
 	return nil
 }
 
-func handleTiming(s *Sessions, _ *call, st lang.Timing) *Error {
+func handleTiming(s *Sessions, _ *callState, st lang.Timing) *Error {
 	s.timing = st.On
 	return nil
 }
 
-func handleHelpOn(_ *Sessions, x *call, st lang.HelpOn) *Error {
-	x.Result.Text, _ = lang.Help(st.Word)
+func handleHelpOn(_ *Sessions, call *callState, st lang.HelpOn) *Error {
+	call.Result.Text, _ = lang.Help(st.Word)
 	return nil
 }
 
-func handleQuit(s *Sessions, _ *call, _ lang.Quit) *Error {
+func handleQuit(s *Sessions, _ *callState, _ lang.Quit) *Error {
 	s.quit = true
 	return nil
 }
 
-func handleDashboard(s *Sessions, _ *call, _ lang.Dashboard) *Error {
+func handleDashboard(s *Sessions, _ *callState, _ lang.Dashboard) *Error {
 	if !s.config.Screen {
 		return errs.New(errs.IO, "DASHBOARD needs a terminal.").
 			Todo("TRACE and DIAGRAM work without one.")

@@ -89,5 +89,6 @@
 //
 // Transactions use only the interfaces Store, Txn and Ticket, so a real database (a Server, opened
 // by Config.Connect) can replace the simulated cluster. Fault injection and most inspection need
-// the simulation. On a Server, a statement fails with UNSUPPORTED unless its lang.Row is Portable.
+// the simulation. On a Server, a statement fails with UNSUPPORTED unless the grammar marks it
+// Portable.
 package session

@@ -9,9 +9,9 @@ import (
 	"conclave/repl/session/internal/stmt"
 )
 
-// handler runs a statement: it fills in x.Result, or returns an error. checkAllowed has already
+// handler runs a statement: it fills in call.Result, or returns an error. checkAllowed has already
 // accepted the statement.
-type handler func(s *Sessions, x *call, st lang.Stmt) *Error
+type handler func(s *Sessions, call *callState, st lang.Stmt) *Error
 
 // binding pairs a kind of statement, given by its zero value, with its handler.
 type binding struct {
@@ -29,6 +29,8 @@ func init() {
 	}
 }
 
+// bindings lists the handlers. The adapters on, onAdmin and so on infer the kind of statement from
+// a handler's parameter, and supply the receiver that its package needs.
 func bindings() []binding {
 	type (
 		adm = admin.Admin
@@ -90,45 +92,52 @@ func bindings() []binding {
 }
 
 // on binds a handler to the statement type S.
-func on[S lang.Stmt](run func(*Sessions, *call, S) *Error) binding {
+func on[S lang.Stmt](run func(*Sessions, *callState, S) *Error) binding {
 	var kind S
-	return binding{kind, func(s *Sessions, x *call,
+	return binding{kind, func(s *Sessions, call *callState,
 		st lang.Stmt) *Error {
-		return run(s, x, st.(S))
+		return run(s, call, st.(S))
 	}}
 }
 
 func onAdmin[S lang.Stmt](run func(*admin.Admin, *stmt.Call, S) *Error) binding {
-	return on(func(s *Sessions, x *call, st S) *Error { return run(&s.admin, x.shared(), st) })
+	return on(func(s *Sessions, call *callState, st S) *Error {
+		return run(&s.admin, call.shared(), st)
+	})
 }
 
 // onAdminOp binds a method that submits an admin operation. The statement waits for its ticket.
 func onAdminOp[S lang.Stmt](submit func(*admin.Admin, S) *engine.Ticket) binding {
-	return on(func(s *Sessions, x *call, st S) *Error {
-		return s.submit(x, clusterTicket{submit(&s.admin, st)})
+	return on(func(s *Sessions, call *callState, st S) *Error {
+		return s.submit(call, clusterTicket{submit(&s.admin, st)})
 	})
 }
 
 func onInspect[S lang.Stmt](run func(*inspect.Inspector, *stmt.Call, S) *Error) binding {
-	return on(func(s *Sessions, x *call, st S) *Error { return run(s.inspector(), x.shared(), st) })
+	return on(func(s *Sessions, call *callState, st S) *Error {
+		return run(s.inspector(), call.shared(), st)
+	})
 }
 
 func onJobs[S lang.Stmt](run func(*background.Runner, *stmt.Call, S) *Error) binding {
-	return on(func(s *Sessions, x *call, st S) *Error { return run(s.jobs, x.shared(), st) })
+	return on(func(s *Sessions, call *callState, st S) *Error {
+		return run(s.jobs, call.shared(), st)
+	})
 }
 
 func onAnalyzer[S lang.Stmt](run func(analyzer, *stmt.Call, S) *Error) binding {
-	return on(func(s *Sessions, x *call, st S) *Error {
-		return run(analyzer{s.config, s.settings, s.origin.Topology, s.cancelled}, x.shared(), st)
+	return on(func(s *Sessions, call *callState, st S) *Error {
+		return run(analyzer{s.config, s.settings, s.origin.Topology, s.cancelled}, call.shared(), st)
 	})
 }
 
 // shared returns the call as the handlers of other packages take it.
-func (x *call) shared() *stmt.Call {
-	x.Client = &x.c.Client
-	return &x.Call
+func (call *callState) shared() *stmt.Call {
+	call.Client = &call.client.Client
+	return &call.Call
 }
 
+// inspector returns the receiver for the inspection statements, such as NODES and CHECK.
 func (s *Sessions) inspector() *inspect.Inspector {
 	return &inspect.Inspector{
 		Cluster: s.cluster, Store: s.store, Records: s.records(), Journal: &s.journal,

@@ -29,7 +29,7 @@ func (h *host) Ring(due bool) {
 	s.jobs.Advance()
 	s.ready = s.takeResumed()
 	s.reportWaiting()
-	if s.subscribed() {
+	if s.ensureFeed() {
 		s.Publish()
 	}
 	s.jobs.React()
@@ -66,12 +66,10 @@ func (h *host) FirstInTxn() *stmt.Client {
 // IsBusy is true if the session is blocked, or is in the middle of a transactional statement.
 func (h *host) IsBusy(session string, st lang.Stmt) bool {
 	c := h.clients.find(session)
-	if h.inTxnStatement() && h.active.c == c {
+	if h.inTxnStatement() && h.active.client == c {
 		return usesTxn(st)
 	}
-	// A blocked session cannot run a statement that begins, uses or commits a transaction. It can
-	// run ROLLBACK, which cancels the wait.
-	return c.waiting() != nil && lang.RowOf(st).Does.Has(lang.Begins|lang.Works|lang.Ends)
+	return c.waiting() != nil && needsUnblockedSession(st)
 }
 
 func (h *host) IsIdle() bool {
@@ -89,7 +87,7 @@ func (h *host) BeginJobTxn(c *stmt.Client, key string) (txn Txn, note string, er
 	if s.server != nil {
 		s.server.Use(key) // a separate connection, because the job may outlive its statement
 	}
-	s.startTally.AllUp = s.tally().AllUp
+	s.startCounters.AllUp = s.counters().AllUp
 	o.Node, note, _ = s.coordinatorFor(c) // if no node is up, Begin fails
 	if txn, err = s.store.Begin(o); err == nil {
 		s.recordOwner(c, txn)
@@ -112,8 +110,8 @@ func (h *host) SagaReturned(run *background.SagaRun) {
 
 func (h *host) Report(service string, st lang.Stmt, at Place, fill func(*Result) *Error) {
 	s := h.sessions()
-	x := s.newBackgroundCall(s.clients.find(service), st, at, result.ByService)
-	s.finishBackgroundCall(x, fill(&x.Result))
+	call := s.newBackgroundCall(s.clients.find(service), st, at, result.ByService)
+	s.finishBackgroundCall(call, fill(&call.Result))
 }
 
 func (h *host) Lease(service string, txn Txn) {

@@ -17,19 +17,19 @@ import (
 )
 
 // handleImport writes the rows of a file, in the open transaction or in a new one.
-func handleImport(s *Sessions, x *call, st lang.Import) (err *Error) {
-	switch got := s.readImport(x, st); {
+func handleImport(s *Sessions, call *callState, st lang.Import) (err *Error) {
+	switch got := s.readImport(call, st); {
 	case got.Err != nil:
 		err = got.Err
 	case st.Table != "":
-		err = newImportQuery(s.catalog, x.c, st, got).run(s, x)
+		err = newImportQuery(s.catalog, call.client, st, got).run(s, call)
 	default:
-		err = s.importPairs(x, st, got.Table)
+		err = s.importPairs(call, st, got.Table)
 	}
 	// SAVE needs to know how the IMPORT went (save_import.go).
-	if x.entry >= 0 {
-		if got := s.journal.Extra(x.entry).Import; got != nil {
-			got.Waited, got.Failed = x.Result.Status == Waiting, err != nil
+	if call.entry >= 0 {
+		if got := s.journal.Extra(call.entry).Import; got != nil {
+			got.Waited, got.Failed = call.Result.Status == Waiting, err != nil
 		}
 	}
 	return err
@@ -37,21 +37,21 @@ func handleImport(s *Sessions, x *call, st lang.Import) (err *Error) {
 
 // importPairs runs an IMPORT of keys and values. Outside a transaction it runs in an optimistic one
 // of its own, which is not retried: it starts with all its attempts used.
-func (s *Sessions) importPairs(x *call, st lang.Import, table *sheet.Table) *Error {
-	tables := &x.c.tables
-	if x.c.Txn == nil {
+func (s *Sessions) importPairs(call *callState, st lang.Import, table *sheet.Table) *Error {
+	tables := &call.client.tables
+	if call.client.Txn == nil {
 		tables = &sql.Txn{Own: true, Options: s.settings.TxnOptions()}
 		tables.Options.Pessimistic = false
 	}
-	x.Result.Imported = table
-	x.Tell(phrase.Count(len(table.Pairs), "key")+" from "+st.File, describeSkipped(table.Left))
-	x.Tell(table.Sample())
-	x.Tell(table.Notes...)
-	rows := &pairWriter{pairs: table.Pairs, catalog: s.catalog, tables: &x.c.tables}
+	call.Result.Imported = table
+	call.Tell(phrase.Count(len(table.Pairs), "key")+" from "+st.File, describeSkipped(table.Left))
+	call.Tell(table.Sample())
+	call.Tell(table.Notes...)
+	rows := &pairWriter{pairs: table.Pairs, catalog: s.catalog, tables: &call.client.tables}
 	ch := &chain{program: rows, tables: tables, attempts: maxAttempts}
-	err := ch.run(s, x)
+	err := ch.run(s, call)
 	if err != nil && ch.loop.Stage != retry.Committing {
-		x.Result.Imported, x.Result.Told = nil, nil
+		call.Result.Imported, call.Result.Told = nil, nil
 	}
 	return err
 }
@@ -84,21 +84,24 @@ func (p *pairWriter) Next(last *engine.Result) (*engine.Op, error) {
 
 func (*pairWriter) fill(*Result) {}
 
-// readImport parses the file of an IMPORT. A replay returns what the original run read.
-func (s *Sessions) readImport(x *call, st lang.Import) *journal.Import {
+// readImport reads and parses the file of an IMPORT, and stores the content in the statement's
+// journal entry. A replay returns that, so it does not depend on the file.
+func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 	if s.replaying {
-		return s.journal.Extra(s.running).Import
+		return s.journal.Extra(s.runningEntry).Import
 	}
 	got := new(journal.Import)
-	if x.entry >= 0 {
-		s.journal.Extra(x.entry).Import = got
+	if call.entry >= 0 {
+		s.journal.Extra(call.entry).Import = got
 	}
 	src, err := []byte(st.Data), error(nil)
 	if !st.HasData {
-		src, err = s.config.ReadFile(stmt.Path(x.Place, st.File))
+		src, err = s.config.ReadFile(stmt.Path(call.Place, st.File))
 	}
-	if got.Source = src; err != nil {
-		got.Err = errs.New(errs.IO, "cannot read %s: %s.", stmt.Path(x.Place, st.File), errs.Reason(err))
+	got.Source = src
+	if err != nil {
+		got.Err = errs.New(errs.IO, "cannot read %s: %s.", stmt.Path(call.Place, st.File),
+			errs.Reason(err))
 		return got
 	}
 	if st.Table != "" {
@@ -121,8 +124,8 @@ func (s *Sessions) readImport(x *call, st lang.Import) *journal.Import {
 			return got
 		}
 	}
-	if x.c.Txn != nil && s.server == nil {
-		got.Err = checkImportWouldBlock(s.cluster, x.c.Txn.ID(), table.Pairs)
+	if call.client.Txn != nil && s.server == nil {
+		got.Err = checkImportWouldBlock(s.cluster, call.client.Txn.ID(), table.Pairs)
 	}
 	return got
 }

@@ -44,10 +44,10 @@ func Meanwhile(st lang.Statement) (lang.After, error) {
 // loadRun is a LOAD in progress.
 type loadRun struct {
 	*load.Run
-	s       *Sessions
-	x       *call
-	input   *journal.LoadInput
-	bounded bool // it has started to discard old versions and history
+	sessions *Sessions
+	call     *callState
+	input    *journal.LoadInput
+	bounded  bool // it has started to discard old versions and history
 }
 
 var chartFormats = map[string]func(*load.Report) string{
@@ -56,7 +56,7 @@ var chartFormats = map[string]func(*load.Report) string{
 }
 
 // handleLoad runs a workload, and reports its figures and chart.
-func handleLoad(s *Sessions, x *call, st lang.Load) *Error {
+func handleLoad(s *Sessions, call *callState, st lang.Load) *Error {
 	draw := chartFormats[strings.ToLower(filepath.Ext(st.File))]
 	switch {
 	case st.File != "" && draw == nil:
@@ -65,19 +65,19 @@ func handleLoad(s *Sessions, x *call, st lang.Load) *Error {
 		return errs.New(errs.Busy, "time does not advance at a breakpoint.").Todo("RUN continues.")
 	}
 	if s.settings.Sync == 0 && s.settings.EffectiveLatency().Max == 0 {
-		x.Note("messages and syncs take no time: try SET latency 1ms 3ms")
+		call.Note("messages and syncs take no time: try SET latency 1ms 3ms")
 	}
-	l := startLoad(s, x, st)
+	l := startLoad(s, call, st)
 	l.run()
 	report := l.end()
-	x.Result.Load, x.Result.Text = report, report.Text()
-	x.Result.Rows, x.Result.Total = loadRows(report, report.Intervals()...),
+	call.Result.Load, call.Result.Text = report, report.Text()
+	call.Result.Rows, call.Result.Total = loadRows(report, report.Intervals()...),
 		loadRows(report, report.Total())
 	if draw != nil && !s.replaying {
 		if err := s.config.writeFile(st.File, []byte(draw(report))); err != nil {
 			return err
 		}
-		x.Note("the chart is in " + st.File)
+		call.Note("the chart is in " + st.File)
 	}
 	// Broken is the violation of an INVARIANT.
 	if report.Broken != nil {
@@ -87,19 +87,20 @@ func handleLoad(s *Sessions, x *call, st lang.Load) *Error {
 }
 
 // startLoad starts the workload. A replay repeats the user input that the journal has recorded.
-func startLoad(s *Sessions, x *call, st lang.Load) *loadRun {
+func startLoad(s *Sessions, call *callState, st lang.Load) *loadRun {
 	plan := load.PlanOf(st)
 	plan.Seed, plan.Txn, plan.Tables = s.Seed(), s.settings.TxnOptions(), s.catalog.Names()
-	l := &loadRun{s: s, x: x, input: new(journal.LoadInput)}
+	l := &loadRun{sessions: s, call: call, input: new(journal.LoadInput)}
 	switch {
 	case s.replaying:
-		l.input = cmp.Or(s.journal.Extra(s.running).Load, l.input)
-	case x.entry >= 0:
-		s.journal.Extra(x.entry).Load = l.input
+		l.input = cmp.Or(s.journal.Extra(s.runningEntry).Load, l.input)
+	case call.entry >= 0:
+		s.journal.Extra(call.entry).Load = l.input
 	}
 	l.Run = load.Start(s.cluster, plan)
 	id, _ := protocol.Lookup(s.settings.Value("protocol"))
-	if l.Setting = id.String(); !id.Describe().Atomic {
+	l.Setting = id.String()
+	if !id.Describe().Atomic {
 		l.Setting = id.Describe().Title
 	}
 	l.Setting += ", " + phrase.Count(s.origin.Topology.Nodes, "node")
@@ -118,7 +119,7 @@ func startLoad(s *Sessions, x *call, st lang.Load) *loadRun {
 // the load's duration, and l.Passed the part that has run.
 func (l *loadRun) run() {
 	const stride = 10 * time.Millisecond
-	s, end := l.s, cmp.Or(l.input.InterruptedAt, l.For)
+	s, end := l.sessions, cmp.Or(l.input.InterruptedAt, l.For)
 	for l.Passed < end {
 		next := min(l.Passed+stride, end)
 		if s.watcher != nil {
@@ -131,29 +132,32 @@ func (l *loadRun) run() {
 		}
 		// To runs the load up to that time, and returns false if it could not.
 		if !l.To(next) {
-			l.x.Note("a breakpoint ended the load")
+			l.call.Note("a breakpoint ended the load")
 			return
 		}
 		for _, w := range s.takeResumed() {
-			s.deliver(w.c, &w.result, w.entry, l.x.emit)
+			s.deliver(w.client, &w.result, w.entry, l.call.emit)
 		}
-		if l.limitMemory(); s.cancelled() && next < end {
+		l.limitMemory()
+		if s.cancelled() && next < end {
 			l.input.InterruptedAt = next
-			l.x.Note("interrupted")
+			l.call.Note("interrupted")
 			return
 		}
 	}
 }
 
+// schedule runs an AFTER whose delay is measured from the start of the load.
 func (l *loadRun) schedule(after lang.After) {
 	after.Delay = lang.D(after.Delay.D - l.Passed)
-	_ = l.s.dispatch(&call{Call: stmt.Call{Place: Place{File: stmt.Interactive}}, c: l.x.c},
-		after) // validated by Meanwhile
+	call := &callState{client: l.call.client}
+	call.Place.File = stmt.Interactive
+	_ = l.sessions.dispatch(call, after) // validated by Meanwhile
 }
 
 // addMarks marks on the chart the statements that AFTER has run.
 func (l *loadRun) addMarks() {
-	for _, t := range l.s.Fired()[len(l.Marks):] {
+	for _, t := range l.sessions.Fired()[len(l.Marks):] {
 		l.Marks = append(l.Marks, load.Mark{At: t.Time - l.Start, What: lang.Escape(t.Statement)})
 	}
 }
@@ -161,7 +165,7 @@ func (l *loadRun) addMarks() {
 // limitMemory keeps the memory of a long load constant, by discarding old versions and history
 // while it runs. An explicit SET history n is respected.
 func (l *loadRun) limitMemory() {
-	set := &l.s.settings
+	set := &l.sessions.settings
 	// Do nothing until the load has begun more transactions than the limit, or if the settings
 	// bound memory already.
 	if l.Begun <= max(loadHistoryLimit, set.History.Max()) || set.GC &&
@@ -169,25 +173,27 @@ func (l *loadRun) limitMemory() {
 		return
 	}
 	l.bounded = true
-	l.s.cluster.SetKeepVersions(false)
-	l.s.cluster.LimitHistory(cmp.Or(set.History.Max(), loadHistoryLimit))
+	l.sessions.cluster.SetKeepVersions(false)
+	l.sessions.cluster.LimitHistory(cmp.Or(set.History.Max(), loadHistoryLimit))
 }
 
+// end stops the load, restores the retention settings, and returns the report.
 func (l *loadRun) end() *load.Report {
 	l.addMarks()
-	s, report := l.s, l.End()
+	s, report := l.sessions, l.End()
 	// Run the remaining foreground events. nil means that no particular ticket is awaited.
 	s.settle(nil)
 	if l.bounded {
 		s.cluster.SetKeepVersions(!s.settings.GC)
 		s.cluster.LimitHistory(s.settings.History.Max())
-		l.x.Note("old versions and history were dropped; a high SET history n keeps them")
+		l.call.Note("old versions and history were dropped; a high SET history n keeps them")
 	}
 	return report
 }
 
 // loadRows returns a table with one row for each interval.
 func loadRows(r *load.Report, intervals ...load.Figures) *result.Table {
+	// The suffix :n marks a column of numbers, and :l one of lists.
 	t := result.NewTable("time", "committed:n", "retried:n", "given_up:n", "unknown:n",
 		"blocked:n", "p50", "p95", "p99", "messages:n", "syncs:n", "after:l")
 	for _, f := range intervals {
@@ -216,7 +222,8 @@ func savedLoad(st lang.Statement, input *journal.LoadInput) (script []lang.State
 		return nil // the LOAD never started
 	}
 	saved := st.Node.(lang.Load)
-	if saved.File = ""; input.InterruptedAt > 0 {
+	saved.File = ""
+	if input.InterruptedAt > 0 {
 		saved.HasFor, saved.For = true, lang.D(input.InterruptedAt)
 	}
 	for _, after := range input.Afters {

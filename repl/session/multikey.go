@@ -19,12 +19,16 @@ type batch struct {
 	failed  error
 }
 
-func handleMGet(s *Sessions, x *call, st lang.MGet) *Error { return readKeys(s, x, st.Keys) }
+func handleMGet(s *Sessions, call *callState, st lang.MGet) *Error {
+	return readKeys(s, call, st.Keys)
+}
 
-func handleExists(s *Sessions, x *call, st lang.Exists) *Error { return readKeys(s, x, st.Keys) }
+func handleExists(s *Sessions, call *callState, st lang.Exists) *Error {
+	return readKeys(s, call, st.Keys)
+}
 
 // readKeys runs MGET or EXISTS.
-func readKeys(s *Sessions, x *call, keys []string) *Error {
+func readKeys(s *Sessions, call *callState, keys []string) *Error {
 	b, o := new(batch), s.settings.TxnOptions()
 	for _, key := range keys {
 		b.ops = append(b.ops, engine.Op{Kind: engine.OpGet, Key: key})
@@ -33,34 +37,35 @@ func readKeys(s *Sessions, x *call, keys []string) *Error {
 	if o.Isolation == engine.ReadCommitted {
 		o.Isolation = engine.Snapshot // all keys are read from one snapshot
 	}
-	return b.run(s, x, o)
+	return b.run(s, call, o)
 }
 
-func handleMSet(s *Sessions, x *call, st lang.MSet) *Error {
+// handleMSet writes several keys atomically.
+func handleMSet(s *Sessions, call *callState, st lang.MSet) *Error {
 	b := new(batch)
 	for _, p := range st.Pairs {
 		b.ops = append(b.ops, engine.Op{Kind: engine.OpPut, Key: p.Key, Value: p.Value})
 		// The SQL catalog is told of every write, because the key may belong to a table.
-		s.catalog.Sees(&x.c.tables, &b.ops[len(b.ops)-1])
+		s.catalog.Sees(&call.client.tables, &b.ops[len(b.ops)-1])
 	}
 	// In a pessimistic transaction each PUT takes a lock, and may fail. A savepoint undoes the
 	// earlier ones then, so that the statement is atomic.
-	if x.c.Txn != nil && x.c.tables.Options.Pessimistic {
+	if call.client.Txn != nil && call.client.tables.Options.Pessimistic {
 		point := func(kind engine.OpKind) engine.Op { return engine.Op{Kind: kind, Key: "MSET"} }
 		b.ops = append(append([]engine.Op{point(engine.OpSavepoint)}, b.ops...), point(engine.OpRelease))
 		b.onError = []engine.Op{point(engine.OpRollbackTo), point(engine.OpRelease)}
 	}
-	return b.run(s, x, s.settings.TxnOptions())
+	return b.run(s, call, s.settings.TxnOptions())
 }
 
 // run runs the batch in the open transaction, or in an autocommit transaction with options o.
-func (b *batch) run(s *Sessions, x *call, o engine.TxnOptions) *Error {
-	ch := &chain{program: b, tables: &x.c.tables, locks: !o.ReadOnly}
-	if x.c.Txn == nil {
+func (b *batch) run(s *Sessions, call *callState, o engine.TxnOptions) *Error {
+	ch := &chain{program: b, tables: &call.client.tables, takesLocks: !o.ReadOnly}
+	if call.client.Txn == nil {
 		// Own means that the statement has a transaction of its own.
 		ch.tables = &sql.Txn{Own: true, Options: o}
 	}
-	return ch.run(s, x)
+	return ch.run(s, call)
 }
 
 func (b *batch) Start() { b.rest, b.found, b.failed = b.ops, []Pair{}, nil }

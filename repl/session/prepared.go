@@ -11,37 +11,36 @@ import (
 	"conclave/repl/session/internal/stmt"
 )
 
-// handlePrepare runs PREPARE name, the first phase of two-phase commit. x is the statement being
-// executed, and x.c its session. If the session has no transaction, or a failed one, PREPARE gives
-// the same error as COMMIT would.
-func handlePrepare(s *Sessions, x *call, st lang.Prepare) *Error {
-	if x.c.Txn == nil || x.c.failed {
-		return handleCommit(s, x, lang.Commit{})
+// handlePrepare runs PREPARE name, the first phase of two-phase commit. If the session has no
+// transaction, or a failed one, PREPARE gives the same error as COMMIT would.
+func handlePrepare(s *Sessions, call *callState, st lang.Prepare) *Error {
+	if call.client.Txn == nil || call.client.failed {
+		return handleCommit(s, call, lang.Commit{})
 	}
 	// For the operations in this file, Op.Key holds the name of the prepared transaction.
-	return s.submit(x, s.submitCommit(x.c, engine.Op{Kind: engine.OpPrepare, Key: st.Name}))
+	return s.submit(call, s.submitCommit(call.client, engine.Op{Kind: engine.OpPrepare, Key: st.Name}))
 }
 
-func handleCommitPrepared(s *Sessions, x *call, st lang.CommitPrepared) *Error {
-	return s.decide(x, engine.Op{Kind: engine.OpCommitPrepared, Key: st.Name})
+func handleCommitPrepared(s *Sessions, call *callState, st lang.CommitPrepared) *Error {
+	return s.decide(call, engine.Op{Kind: engine.OpCommitPrepared, Key: st.Name})
 }
 
-func handleRollbackPrepared(s *Sessions, x *call, st lang.RollbackPrepared) *Error {
-	return s.decide(x, engine.Op{Kind: engine.OpRollbackPrepared, Key: st.Name})
+func handleRollbackPrepared(s *Sessions, call *callState, st lang.RollbackPrepared) *Error {
+	return s.decide(call, engine.Op{Kind: engine.OpRollbackPrepared, Key: st.Name})
 }
 
 // decide commits or rolls back a prepared transaction. The session's open transaction is not
 // affected.
-func (s *Sessions) decide(x *call, op engine.Op) *Error {
+func (s *Sessions) decide(call *callState, op engine.Op) *Error {
 	// The ticket is the handle of the submitted operation, which may finish later.
 	ticket := s.store.SubmitAuto(engine.TxnOptions{}, op)
 	if t := ticket.Txn(); t != nil {
-		x.Result.Txn = phrase.Txn(t.ID())
-		if x.c.Txn == nil {
-			x.c.LastTxn, x.c.LastNode = t.ID(), t.Node()
+		call.Result.Txn = phrase.Txn(t.ID())
+		if call.client.Txn == nil {
+			call.client.LastTxn, call.client.LastNode = t.ID(), t.Node()
 		}
 	}
-	return s.submit(x, ticket)
+	return s.submit(call, ticket)
 }
 
 // isDecision reports whether st is COMMIT PREPARED or ROLLBACK PREPARED.
@@ -77,6 +76,7 @@ func applyPreparedResult(c *client, r *Result, outcome *engine.Result, err *Erro
 	}
 }
 
+// describePrepared returns the sentences for a successful PREPARE: the votes, and how to end it.
 func describePrepared(r *Result, name string) []string {
 	var votes []string
 	for _, p := range r.Participants {

@@ -134,7 +134,7 @@ func dumpState(t *testing.T, s *Sessions) string {
 		"NODES", "TXNS", "LOCKS", "VERSIONS", "WAL", "RANGES", "MESSAGES", "STATS", "TRACE 400", "SHOW",
 	} {
 		st := parse(t, look)[0]
-		x := &call{c: s.clients.current}
+		x := &callState{client: s.clients.current}
 		if err := s.dispatch(x, st.Node); err != nil {
 			t.Fatal(err)
 		}

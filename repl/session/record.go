@@ -40,7 +40,7 @@ func (s *Sessions) Entered() int { return s.journal.Len() }
 // neither it nor the undone statements had run.
 func (s *Sessions) record(e *journal.Entry, text string, c *client) (entry int, id uint64) {
 	if s.replaying {
-		return s.running, s.journal.ID(s.running)
+		return s.runningEntry, s.journal.ID(s.runningEntry)
 	}
 	if _, is := e.Statement.Node.(lang.Back); is {
 		return -1, 0
@@ -60,10 +60,10 @@ func (s *Sessions) record(e *journal.Entry, text string, c *client) (entry int, 
 
 // recordSession journals that a BACK, which is not journaled itself, has created its session. The
 // entry is an EXPECT, of which a replay only resolves the session.
-func (s *Sessions) recordSession(x *call) {
+func (s *Sessions) recordSession(call *callState) {
 	expect := lang.Expect{Alternatives: []lang.Expectation{lang.WordOK}}
-	e := journal.Entry{Statement: lang.Statement{Session: x.prefix, Node: expect}, At: x.Place}
-	s.record(&e, lang.Canonical(expect), x.c)
+	e := journal.Entry{Statement: lang.Statement{Session: call.prefix, Node: expect}, At: call.Place}
+	s.record(&e, lang.Canonical(expect), call.client)
 }
 
 // recordResult stores the result of a statement that a replay does not run, and returns the index
@@ -88,11 +88,11 @@ func (s *Sessions) recordResult(r *Result, entry int) int {
 // returns completed.
 func (s *Sessions) recordStop(completed bool) bool {
 	s.interrupted = s.interrupted || !completed
-	if !completed && !s.replaying && s.running >= 0 {
-		e, now := s.journal.Extra(s.running), s.tally()
+	if !completed && !s.replaying && s.runningEntry >= 0 {
+		e, now := s.journal.Extra(s.runningEntry), s.counters()
 		if len(e.Stops) == 0 {
 			e.Elapsed = journal.Elapsed{
-				Events: now.Events - s.startTally.Events, Time: time.Duration(now.Now - s.startTally.Now),
+				Events: now.Events - s.startCounters.Events, Time: time.Duration(now.Now - s.startCounters.Now),
 			}
 		}
 		e.Stops = append(e.Stops, now.Events)
@@ -104,8 +104,8 @@ func (s *Sessions) recordStop(completed bool) bool {
 // With a nil ticket it runs until only background events remain. It returns false if it was
 // interrupted.
 func (s *Sessions) settle(ticket Ticket) bool {
-	if x := s.active; x != nil && x.ticket == nil {
-		x.ticket = ticket
+	if call := s.active; call != nil && call.ticket == nil {
+		call.ticket = ticket
 	}
 	return s.recordStop(drive(s.store, ticket, Store.Settle))
 }

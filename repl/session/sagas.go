@@ -38,8 +38,8 @@ func (s *Sessions) Business() (text string, txns []uint64) {
 }
 
 // handleSaga runs SAGA name, DO, SAGA END or SAGA CANCEL until it finishes or blocks.
-func handleSaga(s *Sessions, x *call, st lang.Stmt) *Error {
-	run, err := s.jobs.StartSaga(&x.c.Client, st)
+func handleSaga(s *Sessions, call *callState, st lang.Stmt) *Error {
+	run, err := s.jobs.StartSaga(&call.client.Client, st)
 	if err != nil {
 		return err
 	}
@@ -54,22 +54,23 @@ func handleSaga(s *Sessions, x *call, st lang.Stmt) *Error {
 		}
 	}
 	if run.Done() {
-		return run.Fill(&x.Result)
+		return run.Fill(&call.Result)
 	}
-	s.trackAutocommit(x.c, &x.Result, run)
-	s.waiting.block(x, run)
+	s.trackAutocommit(call.client, &call.Result, run)
+	s.waiting.block(call, run)
 	return nil
 }
 
 // awaitTicket is Store.Await for any ticket. The store knows only tickets of single operations, so
-// a chain of operations or a saga statement is awaited one operation at a time.
+// a chain of operations or a saga statement is awaited one operation at a time. A saga statement is
+// awaited for at most a minute.
 func (s *Sessions) awaitTicket(ticket Ticket) bool {
 	run, ok := ticket.(*background.SagaRun)
 	if !ok {
 		return drive(s.store, ticket, Store.Await)
 	}
 	for until := s.store.Now() + int64(time.Minute); !run.Done(); {
-		now, events := s.store.Now(), s.tally().Events
+		now, events := s.store.Now(), s.counters().Events
 		completed := true
 		if inFlight := run.InFlight(); inFlight != nil {
 			completed = s.store.Await(inFlight)
@@ -77,7 +78,7 @@ func (s *Sessions) awaitTicket(ticket Ticket) bool {
 			completed = s.cluster.Advance(time.Duration(max(0, min(until, s.nextTurn())-now)))
 		}
 		s.runTurn()
-		if !completed || s.store.Now() >= until || s.tally().Events == events {
+		if !completed || s.store.Now() >= until || s.counters().Events == events {
 			return completed
 		}
 	}

@@ -58,10 +58,10 @@ func (s *Sessions) Sandbox(run func()) {
 // cancelWaiting cancels the blocked statements, and then rolls back the transactions of the clients
 // that have disconnected. In the other order, the released locks would let the statements run.
 func (s *Sessions) cancelWaiting() {
-	s.running = -1
+	s.runningEntry = -1
 	for _, w := range s.clients.cancelOrder(blockers(s.cluster)) {
 		if s.waiting[w.ticket] == w {
-			s.cancelAtEnd(w.c, w)
+			s.cancelAtEnd(w.client, w)
 		}
 	}
 	s.expireLeases(engine.Never)
@@ -83,7 +83,8 @@ func checkSandbox(st lang.Stmt) *Error {
 	switch st := st.(type) {
 	case lang.Reset, lang.Cluster, lang.Back, lang.Lesson:
 	case lang.Set:
-		if what = "SET history"; st.Name != "history" {
+		what = "SET history"
+		if st.Name != "history" {
 			return nil
 		}
 	case lang.After:

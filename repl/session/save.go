@@ -22,9 +22,9 @@ import (
 // deterministic.
 
 // handleSave writes the run, or its history, to a file.
-func handleSave(s *Sessions, x *call, st lang.Save) *Error {
+func handleSave(s *Sessions, call *callState, st lang.Save) *Error {
 	if st.History {
-		return s.inspector().SaveHistory(x.shared(), st.File)
+		return s.inspector().SaveHistory(call.shared(), st.File)
 	}
 	if err := s.journal.CheckKept(s.settings.Journal, "the run cannot be saved"); err != nil {
 		return err
@@ -46,13 +46,13 @@ func handleSave(s *Sessions, x *call, st lang.Save) *Error {
 		if err := s.config.writeFile(path, []byte(a.content)); err != nil {
 			return err
 		}
-		x.Note("the script imports " + path + ", which is too large for a line: keep them together")
+		call.Note("the script imports " + path + ", which is too large for a line: keep them together")
 	}
 	if err := s.config.writeFile(st.File, []byte(w.text.String())); err != nil {
 		return err
 	}
-	x.Tell(fmt.Sprintf("%s in %s", phrase.Count(w.statements, "statement"), st.File))
-	x.Note(w.notes...)
+	call.Tell(fmt.Sprintf("%s in %s", phrase.Count(w.statements, "statement"), st.File))
+	call.Note(w.notes...)
 	return nil
 }
 
@@ -114,7 +114,7 @@ func (w *scriptWriter) writeScript() *Error {
 		if !e.Steered {
 			w.ensureSession(e.Statement.Session)
 		}
-		if w.lines < 0 {
+		if w.lines < 0 { // see line
 			return errs.New(errs.Limit, "%s is too long for a line of a script.",
 				lang.Keyword(e.Statement.Node))
 		}
@@ -189,10 +189,12 @@ func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 	st := e.Original()
 	traits := lang.RowOf(st.Node).Does
 	switch {
-	// Omit Unsaved statements, and those that use a file, which may not exist elsewhere.
+	// Omit the statements that the grammar marks Unsaved, and those that use a file, which may not
+	// exist elsewhere.
 	case traits.Has(lang.Unsaved), journal.IsExternal(st.Node) && !journal.KeepsLastResult(st.Node):
 		return nil
-	// a CLUSTER or RESET that failed; the script starts after any other
+	// Renews marks CLUSTER and RESET. This one failed, since the script starts after the last that
+	// succeeded.
 	case traits.Has(lang.Renews):
 		return nil
 	}
@@ -243,7 +245,7 @@ func (w *scriptWriter) runAndWrite(st lang.Statement) {
 		c = s.clients.find(st.Session)
 	}
 	isWaiting := c != nil && c.waiting() != nil &&
-		lang.RowOf(st.Node).Does.Has(lang.Begins|lang.Works|lang.Ends)
+		needsUnblockedSession(st.Node)
 	s.Stream(st, Place{File: "-"}, func(r *Result) { results = append(results, *r) })
 	if !isWaiting || !isOnlyBusy(results) || progressOf(s.cluster) != before {
 		w.write(st, results)

@@ -30,7 +30,8 @@ func (w *scriptWriter) importEquivalent(e *journal.Entry, st lang.Statement) []l
 		got.Waited && (len(list) != 1 || got.Created)
 	if needsData || w.prefersData {
 		original.HasData, original.Data = true, string(got.Source)
-		if st.Node = original; needsData || fitsOnLine(st) {
+		st.Node = original
+		if needsData || fitsOnLine(st) {
 			return []lang.Statement{st}
 		}
 	}

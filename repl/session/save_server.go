@@ -6,11 +6,12 @@ import (
 	"conclave/repl/session/internal/journal"
 )
 
-// recording is the script that SAVE writes for a run on a Server. Such a run cannot be replayed, so
-// results are recorded as they arrive.
+// recording is the script that SAVE writes for a run on a Server, a real database. SAVE normally
+// obtains the results by replaying the journal, the list of statements run. A run on a Server
+// cannot be replayed, so its results are recorded as they arrive.
 type recording struct {
-	written scriptWriter
-	stopped *client // a session whose transaction was interrupted and is not yet ended
+	script      scriptWriter
+	interrupted *client // a session whose transaction was interrupted and is not yet ended
 }
 
 // begin is called before a statement runs on a Server. It first emits the results that
@@ -27,9 +28,9 @@ func (rec *recording) begin(
 	// An EXPECT that does not need the blocked statement's result must see the last result as it is.
 	if s.server.external.awaitBefore(st) || !journal.TraitsOf(st.Node).Has(journal.Expect) {
 		for _, w := range s.takeResumed() {
-			s.deliver(w.c, &w.result, w.entry, capture)
+			s.deliver(w.client, &w.result, w.entry, capture)
 		}
-		rec.written.writeResumed(results, true)
+		rec.script.writeResumed(results, true)
 		results = nil
 	}
 	switch st.Node.(type) {
@@ -50,18 +51,18 @@ func (rec *recording) begin(
 // ROLLBACK, so the session's later statements in it are omitted, as are those that a Server does
 // not support.
 func (rec *recording) record(s *Sessions, e journal.Entry, results []Result) {
-	w, c := &rec.written, s.clients.find(e.Statement.Session)
+	w, c := &rec.script, s.clients.find(e.Statement.Session)
 	w.scratch = s // there is no scratch cluster, so the writer consults the live sessions
-	omit := rec.stopped == c && !journal.KeepsLastResult(e.Statement.Node)
+	omit := rec.interrupted == c && !journal.KeepsLastResult(e.Statement.Node)
 	for _, r := range results {
 		omit = omit || r.Error != nil && r.Error.Code == CodeUnsupported
 	}
 	_, awaits := e.Statement.Node.(lang.Await)
 	// Stops lists the points at which the user interrupted the statement.
 	if len(e.Stops) > 0 && c.failed && !awaits {
-		rec.stopped = c
-	} else if rec.stopped == c && c.Txn == nil {
-		rec.stopped = nil
+		rec.interrupted = c
+	} else if rec.interrupted == c && c.Txn == nil {
+		rec.interrupted = nil
 	}
 	var equivalent []lang.Statement
 	if !omit && !(awaits && len(e.Stops) > 0) {
@@ -80,7 +81,8 @@ func (rec *recording) record(s *Sessions, e journal.Entry, results []Result) {
 	w.writeResumed(results, false)
 }
 
-// writeResumed appends an EXPECT for each resumed result, after an AWAIT if await is set.
+// writeResumed appends an EXPECT for each resumed result, that of a statement that had been
+// blocked. If await is set, an AWAIT of its session precedes each.
 func (w *scriptWriter) writeResumed(results []Result, await bool) {
 	for i := range results {
 		if r := &results[i]; r.Resumed {
@@ -94,15 +96,15 @@ func (w *scriptWriter) writeResumed(results []Result, await bool) {
 
 // writeRecording writes the script of a run on a Server.
 func (w *scriptWriter) writeRecording(serverName string, rec *recording) *Error {
-	if rec.written.lines < 0 {
+	if rec.script.lines < 0 { // see scriptWriter.line
 		return errs.New(errs.Limit, "a statement is too long for a line of a script.")
 	}
 	w.line("# A saved conclave run on " + serverName + ": each statement with its result.")
 	for _, st := range w.preamble() {
 		w.write(st, nil)
 	}
-	w.text.WriteString(rec.written.text.String())
-	w.statements += rec.written.statements
-	w.attachments = rec.written.attachments
+	w.text.WriteString(rec.script.text.String())
+	w.statements += rec.script.statements
+	w.attachments = rec.script.attachments
 	return nil
 }

@@ -17,12 +17,13 @@ type Failure struct {
 	Code    string
 	Message string
 
-	order       int  // sequence number, to report open errors in the order they occurred
-	entry       int  // journal index of the statement, or -1
-	failsScript bool // it occurred while failures were tracked
+	order         int  // sequence number, to report open errors in the order they occurred
+	entry         int  // journal index of the statement, or -1
+	canFailScript bool // it occurred while failures were tracked
 }
 
-// script tracks the failures of the running script.
+// script tracks the failures of the running script. An error is first open: an EXPECT may still
+// match it. It is confirmed as a failure when its session runs another statement, or ends.
 type script struct {
 	depth        int // nesting depth of SOURCE
 	failures     []Failure
@@ -30,7 +31,7 @@ type script struct {
 	halted       bool   // no further statement runs
 	expectFailed bool   // the last statement was an EXPECT that did not hold
 	failedIn     string // the session of the last statement, if that returned an error
-	order        int
+	lastOrder    int
 	changed      bool // the user changed state, so expectations need not hold
 	abandoned    bool // the user started another lesson
 }
@@ -49,8 +50,8 @@ func (s *Sessions) tracksFailures() bool {
 }
 
 // TakePart calls run, which executes the user's stmts while a script is paused. Their errors are
-// not failures. Once one of them changes state (it is not lang.Looks), the rest of the script
-// cannot fail either.
+// not failures. Once one of them changes state (lang.Looks marks those that do not), the rest of
+// the script cannot fail either.
 func (s *Sessions) TakePart(stmts []lang.Statement, run func()) {
 	depth, policy, running, before := s.script.depth, s.config.Policy, s.interrupt.running.Load(),
 		s.generation
@@ -107,11 +108,11 @@ func (s *Sessions) trackResult(c *client, r *Result, entry int) {
 	}
 }
 
-func (sc *script) newFailure(r *Result, entry int, failsScript bool) Failure {
-	sc.order++
+func (sc *script) newFailure(r *Result, entry int, canFailScript bool) Failure {
+	sc.lastOrder++
 	return Failure{
 		File: r.File, Line: r.Line, Code: r.Error.Code, Message: r.Error.Message,
-		order: sc.order, entry: entry, failsScript: failsScript,
+		order: sc.lastOrder, entry: entry, canFailScript: canFailScript,
 	}
 }
 
@@ -155,7 +156,7 @@ func (s *Sessions) closeErrors(clients ...*client) bool {
 			continue
 		}
 		for _, f := range c.openErrors {
-			if f.failsScript {
+			if f.canFailScript {
 				open = append(open, f)
 			}
 		}
@@ -173,22 +174,22 @@ func inOrder(list []Failure) []Failure {
 // handleExpect compares the session's last result with the alternatives. An alternative that names
 // an open error clears it, even if another alternative also holds. That includes an error that was
 // followed at once by a resumed result of the same session.
-func handleExpect(s *Sessions, x *call, st lang.Expect) *Error {
-	last := x.c.last
+func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
+	last := call.client.last
 	if last == nil {
-		return errs.New(errs.Expectation, "%s has no result yet to compare.", x.c.Name)
+		return errs.New(errs.Expectation, "%s has no result yet to compare.", call.client.Name)
 	}
 	holds := false
 	for _, a := range st.Alternatives {
 		fit := last.Fits(a)
 		switch a := a.(type) {
 		case lang.ExpectError:
-			fit = x.c.matchError(string(a)) || fit
+			fit = call.client.matchError(string(a)) || fit
 		case lang.ExpectCode:
-			fit = x.c.matchError(a.Code()) || fit
+			fit = call.client.matchError(a.Code()) || fit
 		case lang.ExpectAnomaly:
 			if fit {
-				x.c.matchError(last.Error.Code)
+				call.client.matchError(last.Error.Code)
 			}
 		}
 		holds = holds || fit

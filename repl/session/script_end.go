@@ -23,7 +23,7 @@ type Ending struct {
 func (s *Sessions) End() Ending {
 	var e Ending
 	known := len(s.script.failures)
-	s.running = -1
+	s.runningEntry = -1
 	if s.server != nil {
 		e.Results = s.server.external.awaitAtEnd()
 	}
@@ -43,7 +43,7 @@ func (s *Sessions) End() Ending {
 
 	// Cancel waiters first: if the lock holders were rolled back first, the waiters would run.
 	for _, w := range s.clients.cancelOrder(blockers(s.cluster)) {
-		e.Notes = append(e.Notes, s.cancelAtEnd(w.c, w))
+		e.Notes = append(e.Notes, s.cancelAtEnd(w.client, w))
 	}
 	for _, w := range s.takeResumed() {
 		e.Results = append(e.Results, w.result)
@@ -75,7 +75,8 @@ func (cs *clientSet) cancelOrder(holderOf func(*wait) string) (order []*wait) {
 			}
 		}
 	}
-	// also its holder, if the scan passed it and it has no other waiter
+	// take appends remaining[i] to the order. It then takes the statement of the transaction that
+	// this one waited for, if that has no other waiter and its index is below scanned.
 	take := func(i, scanned int) {
 		for remaining[i] != nil {
 			order = append(order, remaining[i])

@@ -29,7 +29,7 @@ func (s *Sessions) Line(stmts []lang.Statement, run func([]lang.Statement) bool)
 		}
 	}
 	if firstInvalid >= 0 {
-		s.skip(stmts[firstInvalid+1:])
+		s.closeSkippedErrors(stmts[firstInvalid+1:])
 		if len(stmts) == 1 {
 			return ""
 		}
@@ -38,7 +38,7 @@ func (s *Sessions) Line(stmts []lang.Statement, run func([]lang.Statement) bool)
 	for i := range stmts {
 		more, rest := run(stmts[i:]), stmts[i+1:]
 		if len(rest) > 0 && s.stopsLine(rest) {
-			s.skip(rest)
+			s.closeSkippedErrors(rest)
 			return "skipped: " + phrase.Clip(lang.InOneLine(rest))
 		}
 		if !more {
@@ -88,8 +88,9 @@ func (s *Sessions) stopsLine(rest []lang.Statement) bool {
 		s.clients.nextExpect(session, rest) == nil
 }
 
-// skip closes the open errors that the skipped statements would have closed if they had run.
-func (s *Sessions) skip(rest []lang.Statement) {
+// closeSkippedErrors closes the open errors that the skipped statements would have closed if
+// they had run.
+func (s *Sessions) closeSkippedErrors(rest []lang.Statement) {
 	for _, st := range rest {
 		if c := s.clients.find(cmp.Or(st.Session, s.clients.current.Name)); c != nil &&
 			!journal.KeepsLastResult(st.Node) && s.tracksFailures() {

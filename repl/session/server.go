@@ -23,12 +23,14 @@ type Server interface {
 	Where() string
 	// Use sets the session that owns the transactions begun from now on.
 	Use(session string)
-	// Narrow restricts the next read of t, as CHECK sees it, to parts. nil means the whole read.
+	// Narrow is called when the next read of t is one scan that replaces several smaller reads,
+	// parts. The history that CHECK examines then records only parts. nil means the whole read.
 	Narrow(t Txn, parts []engine.Op)
 	// Members queries the state of the nodes.
 	Members() []Member
-	// Set applies the settings that a server supports. history is the number of transactions to
-	// keep; a negative number keeps all.
+	// Set applies the settings that a server supports. initial holds the default options of a
+	// transaction. history is the number of transactions to keep for CHECK; a negative number keeps
+	// all.
 	Set(initial engine.TxnOptions, settings engine.Settings, history int) error
 	// Close rolls back open transactions and releases the connections.
 	Close()
@@ -80,31 +82,31 @@ func (s *Sessions) records() Records {
 
 // hasSetting reports whether a setting applies. A nil receiver stands for the simulated cluster,
 // where all do.
-func (v *serverState) hasSetting(name string) bool {
-	return v == nil || slices.Contains(portableSettings, name)
+func (srv *serverState) hasSetting(name string) bool {
+	return srv == nil || slices.Contains(portableSettings, name)
 }
 
 // intercept handles the statements that differ or are unsupported on a Server. done is
 // false for all others.
-func (v *serverState) intercept(
-	x *call, parsed lang.Stmt, jobs *background.Runner,
+func (srv *serverState) intercept(
+	call *callState, parsed lang.Stmt, jobs *background.Runner,
 ) (done bool, err *Error) {
-	v.Use(x.c.Name)
-	isFirst := !v.hasBegun
+	srv.Use(call.client.Name)
+	isFirst := !srv.hasBegun
 	// USE, SAY, PAUSE and AWAIT, which keep the last result, do not count as a first statement.
-	v.hasBegun = v.hasBegun || !journal.KeepsLastResult(parsed)
+	srv.hasBegun = srv.hasBegun || !journal.KeepsLastResult(parsed)
 	setting, node := "", false
 	switch st := parsed.(type) {
 	case lang.Source, lang.Lesson:
-		v.hasBegun = false
+		srv.hasBegun = false
 	case lang.Nodes:
-		t := x.Table("node", "state", "role", "name", "address")
-		for _, m := range v.Members() {
+		t := call.Table("node", "state", "role", "name", "address")
+		for _, m := range srv.Members() {
 			t.Add(m.Node, m.State, stmt.OrAbsent(m.Role), stmt.OrAbsent(m.Name), m.Address)
 		}
 		return true, nil
 	case lang.Sagas: // earlier processes may have stored sagas, so load them before SAGAS runs
-		if scanner, ok := v.Server.(prefixScanner); ok {
+		if scanner, ok := srv.Server.(prefixScanner); ok {
 			pairs, err := scanner.ScanPrefix(saga.Key(""))
 			if err != nil {
 				return true, errs.From(err)
@@ -113,7 +115,7 @@ func (v *serverState) intercept(
 		}
 	case lang.Cluster: // many scripts start with it, and should still run on a Server
 		if isFirst {
-			x.Result.Text = "CLUSTER is ignored: " + v.Name() + " keeps its nodes and its data."
+			call.Result.Text = "CLUSTER is ignored: " + srv.Name() + " keeps its nodes and its data."
 			return true, nil
 		}
 	case lang.Set:
@@ -127,14 +129,14 @@ func (v *serverState) intercept(
 	}
 	switch {
 	case node:
-		return true, errs.New(CodeUnsupported, "on %s the coordinator cannot be chosen.", v.Name()).
+		return true, errs.New(CodeUnsupported, "on %s the coordinator cannot be chosen.", srv.Name()).
 			Todo("Leave out ON.")
-	case setting != "" && !v.hasSetting(setting):
+	case setting != "" && !srv.hasSetting(setting):
 		return true, errs.New(CodeUnsupported, "%s is a setting of the simulated cluster, not of %s.",
-			setting, v.Name()).Todo("SHOW lists the settings that work here.")
+			setting, srv.Name()).Todo("SHOW lists the settings that work here.")
 	// The statement table marks the statements that work on a Server as Portable.
 	case !lang.RowOf(parsed).Does.Has(lang.Portable):
-		return true, unsupported(parsed, v.Name())
+		return true, unsupported(parsed, srv.Name())
 	}
 	return false, nil
 }

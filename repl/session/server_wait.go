@@ -32,8 +32,8 @@ func (e *externalWaits) isExternal(w *wait) bool {
 	return !e.expected[w] && (on.Txn == 0 || on.Reason != view.WaitLock)
 }
 
-// awaitBefore waits for the session's blocked statement if st needs its result, and reports whether
-// st needs it.
+// awaitBefore is called before st runs. If st needs the result of its session's blocked statement,
+// awaitBefore waits for as long as that wait is external, and returns true.
 func (e *externalWaits) awaitBefore(st lang.Statement) bool {
 	s := e.sessions
 	c := s.clients.find(cmp.Or(st.Session, s.clients.current.Name))
@@ -49,8 +49,8 @@ func (e *externalWaits) awaitBefore(st lang.Statement) bool {
 			return false
 		}
 	default:
-		// Only statements that use a transaction fail with BUSY while their session is waiting.
-		if !lang.RowOf(node).Does.Has(lang.Begins | lang.Works | lang.Ends) {
+		// Other statements can run while their session is blocked.
+		if !needsUnblockedSession(node) {
 			return false
 		}
 	}
@@ -58,7 +58,8 @@ func (e *externalWaits) awaitBefore(st lang.Statement) bool {
 	return true
 }
 
-// await waits while w is external and a lock wait, until maxExternalWait after since.
+// await blocks while w is an external wait for a lock, at most until maxExternalWait after the time
+// since. For an external wait of another kind it calls Store.Await only once.
 func (e *externalWaits) await(w *wait, since int64) {
 	s := e.sessions
 	for !w.ticket.Done() && e.isExternal(w) &&
@@ -91,7 +92,7 @@ func (e *externalWaits) awaitAtEnd() (results []Result) {
 				results = append(results, w.result)
 				continue
 			}
-			s.deliver(w.c, &w.result, w.entry, func(r *Result) { results = append(results, *r) })
+			s.deliver(w.client, &w.result, w.entry, func(r *Result) { results = append(results, *r) })
 		}
 	}
 	for _, c := range s.clients.all {

@@ -45,10 +45,10 @@ type Sessions struct {
 	generation  int
 	lastEntryID uint64 // never decreases, even after BACK
 
-	calls       callPool
-	ending      engine.Completion // result buffer for tickets, to avoid an allocation
-	spareQuery  *query            // a finished query, for reuse
-	chainEnding engine.Completion // result buffer for the operations of a chain
+	calls           callPool
+	completion      engine.Completion // a reused buffer for the result of a ticket
+	spareQuery      *query            // a finished query, for reuse
+	chainCompletion engine.Completion // the same for the operations of a chain
 
 	timing, quit bool
 	script       script
@@ -71,11 +71,11 @@ type state struct {
 	owners  owners // which session began each transaction
 	admin   admin.Admin
 	turnState
-	catalog    *sql.Catalog
-	journal    journal.Journal
-	running    int             // journal index of the current statement, or -1
-	startTally engine.Counters // the cluster's counters when it started
-	replaying  bool            // no journaling, file output or PAUSE during a replay
+	catalog       *sql.Catalog
+	journal       journal.Journal
+	runningEntry  int             // journal index of the current statement, or -1
+	startCounters engine.Counters // the cluster's counters when that statement started
+	replaying     bool            // no journaling, file output or PAUSE during a replay
 }
 
 // interruptState is the state that Interrupt accesses from another goroutine.
@@ -135,8 +135,8 @@ func (s *Sessions) stateReplaced() {
 	s.interrupt.store.Store(&store)
 	s.admin.Host, s.jobs.Host = (*host)(s), (*host)(s)
 	for ticket := range s.waiting {
-		if k, ok := ticket.(*chain); ok {
-			k.s = s
+		if ch, ok := ticket.(*chain); ok {
+			ch.sessions = s
 		}
 	}
 	s.setAlarm()

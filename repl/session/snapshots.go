@@ -26,10 +26,10 @@ type snapshots struct {
 
 // snapshot is the state after a prefix of the journal.
 type snapshot struct {
-	entries int
-	id      uint64          // ID of the last entry of the prefix
-	step    *rewind.Step    // the difference from the previous snapshot; nil for the first
-	stale   map[string]bool // sessions whose last result here differs from a full replay's
+	entries          int
+	id               uint64          // ID of the last entry of the prefix
+	step             *rewind.Step    // the difference from the previous snapshot; nil for the first
+	outdatedSessions map[string]bool // their last result here differs from a full replay's
 }
 
 // snapshotGap is the number of entries between the last snapshot of a replay and its end. Tests
@@ -56,28 +56,29 @@ func (s *Sessions) ExpectBack() { s.expectsBack = s.server == nil }
 
 // maybeSnapshot takes a snapshot between two statements, if one is due.
 func (s *Sessions) maybeSnapshot() {
-	j, ss := &s.journal, &s.snapshots
+	log, ss := &s.journal, &s.snapshots
 	// Replaying fewer than 4*snapshotGap entries is fast enough without a snapshot.
-	if !s.expectsBack || j.Len() < 4*snapshotGap || j.Len() > maxSnapshotEntries || s.active != nil {
+	if !s.expectsBack || log.Len() < 4*snapshotGap || log.Len() > maxSnapshotEntries ||
+		s.active != nil {
 		return
 	}
-	if ss.base != j.Base {
+	if ss.base != log.Base {
 		*ss = snapshots{}
 	}
-	if len(ss.taken) > 0 && j.Len()-ss.taken[len(ss.taken)-1].entries < max(4*snapshotGap,
-		j.Len()/growthDivisor) {
+	if len(ss.taken) > 0 && log.Len()-ss.taken[len(ss.taken)-1].entries < max(4*snapshotGap,
+		log.Len()/growthDivisor) {
 		return
 	}
-	if (j.Traits(j.Len()-1) | j.Traits(j.Len()-2)).Has(journal.Steered) {
+	if (log.Traits(log.Len()-1) | log.Traits(log.Len()-2)).Has(journal.Steered) {
 		return // Unsteer may still remove an entry that only steps events
 	}
-	stale := map[string]bool{}
+	outdated := map[string]bool{}
 	for _, c := range s.clients.all {
 		if c.last != nil && c.lastEntry < 0 { // the result of a BACK, which is not journaled
-			stale[c.Name] = true
+			outdated[c.Name] = true
 		}
 	}
-	ss.take(s, j.Len(), stale)
+	ss.take(s, log.Len(), outdated)
 }
 
 // isDue reports whether a replay of log should take a snapshot after the given number of entries.
@@ -97,13 +98,13 @@ func (ss *snapshots) isDue(entries int, log *journal.Journal, events int64) bool
 }
 
 // take appends a snapshot of s.
-func (ss *snapshots) take(s *Sessions, entries int, stale map[string]bool) {
+func (ss *snapshots) take(s *Sessions, entries int, outdated map[string]bool) {
 	for _, c := range s.clients.all {
 		c.shareLast() // the last result is in a pooled call, which is reused outside the snapshot
 	}
 	ss.base = s.journal.Base
 	id := s.journal.ID(entries - 1)
-	ss.taken = append(ss.taken, snapshot{entries, id, ss.capture(s), maps.Clone(stale)})
+	ss.taken = append(ss.taken, snapshot{entries, id, ss.capture(s), maps.Clone(outdated)})
 }
 
 // capture records the state of s on the tape, and returns the difference from the previous capture.
@@ -127,11 +128,11 @@ func (ss *snapshots) latestFor(log *journal.Journal) int {
 			continue
 		}
 		// A snapshot is usable only if the later entries replace every outdated last result in it.
-		stale := maps.Clone(snap.stale)
+		outdated := maps.Clone(snap.outdatedSessions)
 		for k := range log.LastPerSession(snap.entries) {
-			delete(stale, log.Session(k))
+			delete(outdated, log.Session(k))
 		}
-		if len(stale) == 0 {
+		if len(outdated) == 0 {
 			return i
 		}
 	}

@@ -86,8 +86,8 @@ func ReadScript(path string) ([]byte, error) {
 
 // handleSource runs a file in the current cluster and sessions. The whole file is parsed first, so
 // a syntax error anywhere in it changes nothing.
-func handleSource(s *Sessions, x *call, st lang.Source) *Error {
-	path := stmt.Path(x.Place, st.File)
+func handleSource(s *Sessions, call *callState, st lang.Source) *Error {
+	path := stmt.Path(call.Place, st.File)
 	if err := s.sources.enter(path, s.script.depth); err != nil {
 		return err
 	}
@@ -100,13 +100,13 @@ func handleSource(s *Sessions, x *call, st lang.Source) *Error {
 	if len(syntaxErrs) > 0 {
 		return parseError(syntaxErrs)
 	}
-	return sourcedFile{s, x, path}.run(statements)
+	return sourcedFile{s, call, path}.run(statements)
 }
 
 // sourcedFile is a file that a SOURCE or LESSON statement is running.
 type sourcedFile struct {
 	sessions *Sessions
-	caller   *call // the SOURCE or LESSON
+	caller   *callState // the SOURCE or LESSON
 	path     string
 }
 
@@ -136,7 +136,7 @@ func (f sourcedFile) run(statements []lang.Statement) *Error {
 func (f sourcedFile) finish() *Error {
 	s := f.sessions
 	if !s.script.halted && !s.cancelled() {
-		s.closeErrors(f.caller.c)
+		s.closeErrors(f.caller.client)
 	}
 	s.script.depth--
 	atPrompt := s.script.depth == 0 && s.config.Policy == Prompt
@@ -192,15 +192,15 @@ func parseError(syntaxErrs []*lang.Error) *Error {
 // handleLesson lists the lessons, or runs one on a new cluster. A lesson assumes three nodes,
 // transactions numbered from T1 and default settings, so it starts with the statements of Clean.
 // They are journaled like the lesson's own, and BACK can undo them.
-func handleLesson(s *Sessions, x *call, st lang.Lesson) *Error {
+func handleLesson(s *Sessions, call *callState, st lang.Lesson) *Error {
 	course := lesson.Course(s.config.Lessons)
 	if st.Name == "" {
-		x.Result.Text = "To start one, type LESSON and its number, name, or a prefix of the name.\n\n" +
-			lesson.List(course)
+		call.Result.Text = "To start one, type LESSON and its number, name, " +
+			"or a prefix of the name.\n\n" + lesson.List(course)
 		return nil
 	}
 	l, err := lesson.Open(s.config.Lessons, st.Name, func(name string) ([]byte, error) {
-		return s.config.ReadFile(stmt.Path(x.Place, name))
+		return s.config.ReadFile(stmt.Path(call.Place, name))
 	})
 	if err != nil {
 		return errs.New(errs.NoSuchLesson, "%s", withFullStop(err))
@@ -216,8 +216,8 @@ func handleLesson(s *Sessions, x *call, st lang.Lesson) *Error {
 	if l.Number > 0 {
 		name = fmt.Sprintf("lesson %d, %s", l.Number, l.Name)
 	}
-	x.Tell("end of " + name + ": you can continue on its cluster")
-	return sourcedFile{s, x, l.File()}.run(statements)
+	call.Tell("end of " + name + ": you can continue on its cluster")
+	return sourcedFile{s, call, l.File()}.run(statements)
 }
 
 // Clean returns the statements that set up the cluster and settings that a lesson assumes.

@@ -24,30 +24,31 @@ import (
 // Result.
 
 // handleSQL runs a SQL statement.
-func handleSQL(s *Sessions, x *call, st lang.Stmt) *Error {
+func handleSQL(s *Sessions, call *callState, st lang.Stmt) *Error {
 	job := sql.Job{Statement: lang.TreeOf(st)}
-	if prepared := x.c.call; prepared != nil && prepared.Prepared.Statement == job.Statement {
+	prepared := call.client.preparedCall
+	if prepared != nil && prepared.Prepared.Statement == job.Statement {
 		job.Call = prepared // StreamSQL has supplied arguments for this statement
 	}
-	return s.runSQL(x, job)
+	return s.runSQL(call, job)
 }
 
 // handleTables runs TABLES, which is a Job without a Statement.
-func handleTables(s *Sessions, x *call, st lang.Tables) *Error {
-	return s.runSQL(x, sql.Job{Name: st.Table})
+func handleTables(s *Sessions, call *callState, st lang.Tables) *Error {
+	return s.runSQL(call, sql.Job{Name: st.Table})
 }
 
 // runSQL runs a job until it finishes or blocks. It reuses the memory of the previous query.
-func (s *Sessions) runSQL(x *call, job sql.Job) *Error {
+func (s *Sessions) runSQL(call *callState, job sql.Job) *Error {
 	q := s.spareQuery
 	s.spareQuery = nil
 	if q == nil {
 		q = new(query)
 	}
 	q.Job = job
-	err := q.run(s, x)
+	err := q.run(s, call)
 	// A query that has blocked or failed cannot be reused: a wait or the catalog may refer to it.
-	if err == nil && x.Result.Status == OK {
+	if err == nil && call.Result.Status == OK {
 		*q, s.spareQuery = query{}, q
 	}
 	return err
@@ -71,43 +72,43 @@ func (q *query) isInspection() bool { return q.Looks() }
 func (q *query) needsLocks() bool { return !q.Reads() || q.Locks() }
 
 // run runs the query in the session of the given call, until it finishes or blocks.
-func (q *query) run(s *Sessions, x *call) *Error {
-	q.Env, q.Poller, q.chain.s = x.c.sqlEnv(&s.settings), q, s
-	q.Catalog, q.Txn, q.Now = s.catalog, &x.c.tables, s.sqlNow(x.c)
-	if x.c.Txn == nil {
+func (q *query) run(s *Sessions, call *callState) *Error {
+	q.Env, q.Poller, q.chain.sessions = call.client.sqlEnv(&s.settings), q, s
+	q.Catalog, q.Txn, q.Now = s.catalog, &call.client.tables, s.sqlNow(call.client)
+	if call.client.Txn == nil {
 		q.useAutocommit(s.settings.TxnOptions())
 	}
 	switch {
 	case q.Splits() && s.cluster == nil:
 		return errs.New(CodeUnsupported, "SPLIT AT needs the simulated cluster.")
 	case q.Splits():
-		return newTablePlacer(s, x.c).splitTable(x, q)
+		return newTablePlacer(s, call.client).splitTable(call, q)
 	case !q.isInspection():
 		if s.cluster != nil && mayCreateTable(&q.Job) {
-			newTablePlacer(s, x.c).spreadTable(x, &q.Job)
+			newTablePlacer(s, call.client).spreadTable(call, &q.Job)
 		}
-		x.c.takeFirstSnapshot(s.catalog, q.Env)
+		call.client.takeFirstSnapshot(s.catalog, q.Env)
 	// On the simulated cluster the catalog has every schema cached, so an inspection needs no
 	// operation and finishes in its first step.
 	case s.cluster != nil:
-		q.Cluster = plannerView(s, x.c)
+		q.Cluster = plannerView(s, call.client)
 		q.Start()
 		if _, err := q.Run.Next(nil); err != nil {
 			return errs.From(err)
 		}
-		q.fill(&x.Result)
+		q.fill(&call.Result)
 		return nil
 	// On a real database an inspection must read the schemas, which a blocked session cannot do.
-	case x.c.waiting() != nil:
-		return x.c.waiting().busyError()
+	case call.client.waiting() != nil:
+		return call.client.waiting().busyError()
 	default:
 		q.Cluster = new(sql.Cluster) // a real database has no ranges for EXPLAIN to show
 	}
 	q.chain.program, q.chain.tables = q, q.Txn
 	// With SKIP LOCKED, a LOCKED error does not end the statement, which keeps the locks it has.
 	// Its operations are therefore not submitted as parts of one locking statement.
-	q.chain.locks = q.needsLocks() && (q.Statement == nil || !q.Statement.SkipsLocked)
-	return q.chain.run(s, x)
+	q.chain.takesLocks = q.needsLocks() && (q.Statement == nil || !q.Statement.SkipsLocked)
+	return q.chain.run(s, call)
 }
 
 // useAutocommit gives the query a transaction of its own. o holds the default options.
@@ -124,19 +125,20 @@ func (q *query) useAutocommit(o engine.TxnOptions) {
 	q.Txn.Own, q.Txn.Options, q.Txn.Start = true, o, q.Now
 }
 
-// Next implements retry.Program. In the postgres dialect an error rolls the transaction back at
-// once, which frees its locks, unless ROLLBACK TO can still recover it.
+// Next returns the next operation, given the result of the last one. An error normally leaves the
+// session's transaction open. It rolls the transaction back at once, which frees its locks, in two
+// cases: after an interrupt, and in the postgres dialect if there is no savepoint to recover to.
 func (q *query) Next(last *engine.Result) (*engine.Op, error) {
 	op, err := q.Run.Next(last)
 	if err != nil && !q.Txn.Own && (q.Env.Postgres && !q.Txn.HasSavepoint() || q.isInterrupted) {
-		q.chain.loop.LeaveOpen, q.chain.c.failed = false, true
+		q.chain.loop.LeaveOpen, q.chain.client.failed = false, true
 	}
 	return op, err
 }
 
 // Poll implements exec.Poller: it ends a long computation after Interrupt.
 func (q *query) Poll() error {
-	if s := q.chain.s; s.cancelled() {
+	if s := q.chain.sessions; s.cancelled() {
 		s.recordStop(false)
 		q.isInterrupted = true
 		return sqlerr.New(sqlerr.QueryCanceled,
@@ -148,7 +150,7 @@ func (q *query) Poll() error {
 	return nil
 }
 
-// fill copies the query's output into r.
+// fill copies the query's output into r. Told holds the summary lines that are printed.
 func (q *query) fill(r *Result) {
 	r.Text, r.Told = q.Text, q.Told
 	if !q.isInspection() {
@@ -174,15 +176,15 @@ func (q *query) fill(r *Result) {
 }
 
 // kindOf returns the kind of the cells of a result's column c.
-func kindOf(a *sqlexec.Answer, c int) result.Kind {
-	switch k := a.Columns[c].Type; {
-	case k == types.Int:
+func kindOf(answer *sqlexec.Answer, c int) result.Kind {
+	switch typ := answer.Columns[c].Type; {
+	case typ == types.Int:
 		return result.Number
-	case k == types.Bool:
+	case typ == types.Bool:
 		return result.Bool
 	// A column of floats with a NaN or an infinity is given as strings: JSON has no such numbers.
-	case k == types.Numeric,
-		k.IsFloat() && !slices.ContainsFunc(a.Rows, func(row types.Row) bool {
+	case typ == types.Numeric,
+		typ.IsFloat() && !slices.ContainsFunc(answer.Rows, func(row types.Row) bool {
 			return !row[c].IsFinite()
 		}):
 		return result.Decimal
@@ -190,21 +192,22 @@ func kindOf(a *sqlexec.Answer, c int) result.Kind {
 	return result.String
 }
 
-// tableOf converts the rows of a query. selected reports that they are user data, not EXPLAIN or
-// TABLES output.
-func tableOf(a *sql.Answer, selected bool) *result.Table {
-	n := len(a.Columns)
-	t := &result.Table{Columns: make([]result.Column, n), Rows: make([][]result.Cell, len(a.Rows))}
-	for c := range a.Columns {
-		t.Columns[c] = result.Column{Name: bind.UniqueName(a.Columns, c), Kind: kindOf(a, c),
-			Data: selected, SQL: selected}
+// tableOf converts the rows of a query. isUserData is false for the output of EXPLAIN and TABLES.
+func tableOf(answer *sql.Answer, isUserData bool) *result.Table {
+	n := len(answer.Columns)
+	t := &result.Table{Columns: make([]result.Column, n),
+		Rows: make([][]result.Cell, len(answer.Rows))}
+	for c := range answer.Columns {
+		t.Columns[c] = result.Column{Name: bind.UniqueName(answer.Columns, c), Kind: kindOf(answer, c),
+			Data: isUserData, SQL: isUserData}
 	}
-	cells := make([]result.Cell, n*len(a.Rows))
-	for i, row := range a.Rows {
+	cells := make([]result.Cell, n*len(answer.Rows))
+	for i, row := range answer.Rows {
 		t.Rows[i], cells = cells[:n:n], cells[n:]
 		for c, v := range row {
 			cell := &t.Rows[i][c]
-			switch cell.State = result.Present; v.Type {
+			cell.State = result.Present
+			switch v.Type {
 			case types.Null:
 				cell.State = result.Null
 			case types.Int:
@@ -227,11 +230,11 @@ type catalogStore struct{ Store }
 
 // newCatalog returns the cache of table schemas for a store. seed drives random() and UUIDs.
 func newCatalog(store Store, seed uint64) *sql.Catalog {
-	_, ours := store.(clusterStore)
-	if !ours { // processes that share a store must not generate the same UUIDs
+	_, isSimulated := store.(clusterStore)
+	if !isSimulated { // processes that share a store must not generate the same UUIDs
 		seed = rand.Uint64()
 	}
-	return &sql.Catalog{Store: catalogStore{store}, Shared: !ours, Random: seed}
+	return &sql.Catalog{Store: catalogStore{store}, Shared: !isSimulated, Random: seed}
 }
 
 // Outcome returns the outcome of a transaction whose client did not learn it.
@@ -250,7 +253,7 @@ func (c catalogStore) Outcome(txn uint64) sql.Outcome {
 
 // Newest returns the latest committed value of a key, or "". On a real database it is always "".
 func (c catalogStore) Newest(key string) string {
-	if cluster, ours := c.Store.(clusterStore); ours {
+	if cluster, isSimulated := c.Store.(clusterStore); isSimulated {
 		if all := cluster.VersionViews(key); len(all) > 0 {
 			return all[len(all)-1].Value
 		}

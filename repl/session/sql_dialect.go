@@ -31,8 +31,8 @@ import (
 //	LOCK t and DELETE FROM are SQL                  Sessions.runOnDescriptor, lang.Parser
 var conclaveEnv, postgresEnv = &builtin.Env{}, &builtin.Env{Postgres: true}
 
-// sqlEnv returns the SQL environment of the session: the one given to SetEnv, or else the shared one
-// of the dialect in set.
+// sqlEnv returns the SQL environment of the session: the one given to SetEnv, or else the shared
+// one of the dialect in set.
 func (c *client) sqlEnv(set *settings.Settings) *builtin.Env {
 	switch {
 	case c.env != nil:
@@ -46,7 +46,8 @@ func (c *client) sqlEnv(set *settings.Settings) *builtin.Env {
 // virtualEpoch is the value of now() when a cluster starts.
 var virtualEpoch = types.OfTime(time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)).N
 
-// sqlNow returns the current time of a session, as a timestamp.
+// sqlNow returns the value of now() for a statement of session c, as a SQL timestamp in
+// microseconds. On the simulated cluster it follows virtual time.
 func (s *Sessions) sqlNow(c *client) int64 {
 	switch {
 	case c.env != nil && c.env.Clock != nil:
@@ -54,15 +55,15 @@ func (s *Sessions) sqlNow(c *client) int64 {
 	case s.server != nil:
 		return types.OfTime(time.Now()).N
 	}
-	return virtualEpoch + s.startTally.Now/int64(time.Microsecond)
+	return virtualEpoch + s.startCounters.Now/int64(time.Microsecond)
 }
 
 // takeFirstSnapshot is called before each SQL statement. The engine takes a transaction's MVCC
 // snapshot at BEGIN, but PostgreSQL at the first statement. In that dialect, the first statement
 // therefore renews the snapshot.
 func (c *client) takeFirstSnapshot(catalog *sql.Catalog, env *builtin.Env) {
-	t, ours := c.Txn.(clusterTxn)
-	if !ours || c.hasSnapshot || c.tables.IsReadCommitted() || !env.Postgres {
+	t, isSimulated := c.Txn.(clusterTxn)
+	if !isSimulated || c.hasSnapshot || c.tables.IsReadCommitted() || !env.Postgres {
 		return
 	}
 	c.hasSnapshot = true
@@ -109,11 +110,12 @@ func (c *client) canRecover(st lang.Stmt) bool {
 	return is && c.Txn != nil && c.tables.HasSavepoint() && c.Txn.State() == view.TxnActive
 }
 
-// runOnDescriptor handles a key-value statement whose key is the name of a table. It returns true
-// if the statement is SQL in this dialect, and has run.
-func (s *Sessions) runOnDescriptor(x *call, op *engine.Op) (done bool, err *Error) {
+// runOnDescriptor checks whether op writes or locks the descriptor of a table, the key that has the
+// table's name and holds its schema. The user probably meant the table, so it adds a note. In the
+// postgres dialect an exclusive LOCK t means LOCK TABLE t: it runs that instead, and returns true.
+func (s *Sessions) runOnDescriptor(call *callState, op *engine.Op) (done bool, err *Error) {
 	if op.Kind == engine.OpGet || op.Kind == engine.OpScan || op.Kind.OnSavepoint() ||
-		!s.catalog.Knows(op.Key) || s.catalog.Look(&x.c.tables, op.Key) == nil {
+		!s.catalog.Knows(op.Key) || s.catalog.Look(&call.client.tables, op.Key) == nil {
 		return false, nil
 	}
 	name := sqlparse.QuoteName(op.Key)
@@ -124,28 +126,28 @@ func (s *Sessions) runOnDescriptor(x *call, op *engine.Op) (done bool, err *Erro
 			text += " NOWAIT"
 		}
 		if st, bad := sqlparse.Parse(text, sqlparse.Pos{}); bad == nil &&
-			op.Lock != engine.Shared && x.c.sqlEnv(&s.settings).Postgres {
-			x.Result.Stmt = lang.SQLStatement(st)
-			return true, s.runSQL(x, sql.Job{Statement: st})
+			op.Lock != engine.Shared && call.client.sqlEnv(&s.settings).Postgres {
+			call.Result.Stmt = lang.SQLStatement(st)
+			return true, s.runSQL(call, sql.Job{Statement: st})
 		}
 		advice = text + " locks the table, and " + advice
 	}
-	x.Note("the key " + lang.Quote(op.Key) + " is the descriptor of the table " + name + ": " +
+	call.Note("the key " + lang.Quote(op.Key) + " is the descriptor of the table " + name + ": " +
 		advice)
 	return false, nil
 }
 
 // showIsolation runs SHOW transaction_isolation, which uses PostgreSQL's names for the levels. name
 // is the column's name, and level the default, shown if no transaction is open.
-func (x *call) showIsolation(name string, level engine.Isolation) {
-	if x.c.Txn != nil {
-		level = x.c.tables.Options.Isolation
+func (call *callState) showIsolation(name string, level engine.Isolation) {
+	if call.client.Txn != nil {
+		level = call.client.tables.Options.Isolation
 	}
-	x.Table(name).Add(map[engine.Isolation]string{
+	call.Table(name).Add(map[engine.Isolation]string{
 		engine.ReadCommitted: "read committed", engine.Snapshot: "repeatable read",
 		engine.Serializable: "serializable",
 	}[level])
-	x.Result.Rows.Columns[0].SQL = true
+	call.Result.Rows.Columns[0].SQL = true
 }
 
 // SetEnv gives a session its own dialect and SQL settings. It creates a missing session.
@@ -154,14 +156,14 @@ func (s *Sessions) SetEnv(session string, env *builtin.Env) {
 	c.env = env
 }
 
-// StreamSQL is Stream for a prepared statement. The result has Typed in place of Rows. BACK and
-// SAVE do not replay the arguments.
+// StreamSQL is Stream for a prepared statement with its arguments. The rows are in Result.Typed
+// instead of Result.Rows. BACK and SAVE do not replay the arguments.
 func (s *Sessions) StreamSQL(session string, call *sqlexec.Call, emit func(*Result)) {
 	c, _ := s.clients.resolve(session)
-	c.call = call
+	c.preparedCall = call
 	s.Stream(lang.Statement{Session: session, Node: lang.SQLStatement(call.Prepared.Statement)},
 		Place{File: "-"}, emit)
-	c.call = nil
+	c.preparedCall = nil
 }
 
 // DescribeSQL sets the types of the parameters and the result of p, without running it.

@@ -10,6 +10,9 @@ import (
 	"conclave/repl/sql"
 )
 
+// IMPORT file INTO table loads a CSV or similar file into a SQL table, and creates the table if it
+// is missing. A journal.Import holds the parsed file and what the IMPORT did, for BACK and SAVE.
+
 // newImportQuery returns the query that runs IMPORT file INTO table. got holds the parsed file.
 func newImportQuery(catalog *sql.Catalog, c *client, st lang.Import, got *journal.Import) *query {
 	q := &query{imported: got}
@@ -43,7 +46,8 @@ func readGrid(got *journal.Import, st lang.Import, src []byte) {
 	}
 }
 
-// importStatements returns the SQL statements equivalent to a completed IMPORT INTO.
+// importStatements returns the SQL statements that SAVE writes in place of a completed IMPORT INTO.
+// c is the session on the scratch cluster, or nil if it does not exist yet.
 func (w *scriptWriter) importStatements(c *client, st lang.Import,
 	got *journal.Import) (list []lang.Stmt) {
 	if !got.Inserted {
@@ -55,7 +59,8 @@ func (w *scriptWriter) importStatements(c *client, st lang.Import,
 	s := w.scratch
 	name := tableName(s.catalog, c, st.Table)
 	table := s.catalog.Look(&c.tables, name)
-	// on a Server the script is written after the IMPORT has created the table
+	// On a Server the script is written after the IMPORT has run. A table that it created must be
+	// treated as missing, so that the statements begin with CREATE TABLE.
 	if got.Created && s.server != nil {
 		table = nil
 	}

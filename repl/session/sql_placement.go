@@ -45,7 +45,7 @@ func newTablePlacer(s *Sessions, c *client) *tablePlacer {
 	return &tablePlacer{s.cluster, &s.admin, s.catalog, s.origin.Topology, plannerView(s, c)}
 }
 
-// mayCreateTable reports whether job is a CREATE TABLE, or an IMPORT, which creates a missing table.
+// mayCreateTable reports whether job is a CREATE TABLE, or an IMPORT, which may create one.
 func mayCreateTable(job *sql.Job) bool {
 	return job.File != nil || job.Statement != nil && job.Statement.Kind == syntax.CreateTable
 }
@@ -56,7 +56,7 @@ func (p *tablePlacer) hasKeys(prefix string) bool { return len(p.cluster.Keys(pr
 // spreadTable splits the key range of a new table across the nodes. It must run before the
 // transaction writes, because only an empty range without locks can move to another node. A split
 // that fails gives a note, not an error.
-func (p *tablePlacer) spreadTable(x *call, job *sql.Job) {
+func (p *tablePlacer) spreadTable(call *callState, job *sql.Job) {
 	st, o := job.Statement, &job.Txn.Options
 	if p.topology.OneRange || o.ReadOnly || o.AsOf != 0 {
 		return
@@ -81,7 +81,7 @@ func (p *tablePlacer) spreadTable(x *call, job *sql.Job) {
 		cuts = p.planner.Spread(name, node, p.hasKeys)
 	}
 	// Moving replicas runs events. Background work, for which By is set, may not run any.
-	isBackground := x.Result.By != ""
+	isBackground := call.Result.By != ""
 	for _, cut := range cuts {
 		if c := p.cluster; c.Replicas() > 1 && (!c.Auto() || c.Paused() || isBackground) {
 			why = "replicas cannot move while events are paused."
@@ -90,12 +90,12 @@ func (p *tablePlacer) spreadTable(x *call, job *sql.Job) {
 		}
 	}
 	if why != "" {
-		x.Note("not spread over all nodes: " + why)
+		call.Note("not spread over all nodes: " + why)
 	}
 }
 
 // splitTable runs ALTER TABLE ... SPLIT AT: the rows from each key on go to the next node.
-func (p *tablePlacer) splitTable(x *call, q *query) *Error {
+func (p *tablePlacer) splitTable(call *callState, q *query) *Error {
 	keys, err := sqlexec.SplitKeys(q.Job)
 	nodes := p.cluster.NodeNames()
 	for i := 0; i < len(keys) && err == nil; i++ {
@@ -119,7 +119,7 @@ func (p *tablePlacer) splitTable(x *call, q *query) *Error {
 		return errs.From(err)
 	}
 	q.Tag = "ALTER TABLE" // the command tag for PostgreSQL clients
-	q.fill(&x.Result)
-	x.Result.Became = nil // a split runs no key operations
+	q.fill(&call.Result)
+	call.Result.Became = nil // a split runs no key operations
 	return nil
 }

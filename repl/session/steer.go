@@ -79,26 +79,27 @@ func (s *Sessions) Steer(st lang.Stmt, emit func(*Result)) {
 	s.steer(st, emit)
 }
 
+// steer is the part of Steer that a replay repeats.
 func (s *Sessions) steer(st lang.Stmt, emit func(*Result)) {
-	x := &call{c: &client{}, emit: emit, before: s.tally(), generation: s.generation}
-	x.Result = Result{Stmt: st, Status: OK}
+	call := &callState{client: &client{}, emit: emit, before: s.counters(), generation: s.generation}
+	call.Result = Result{Stmt: st, Status: OK}
 	e := journal.Entry{Statement: lang.Statement{Node: st}, At: Place{File: "-"}, Steered: true}
-	x.entry, _ = s.record(&e, lang.Canonical(st), x.c)
-	s.running, s.startTally, s.interrupted = x.entry, x.before, false
-	_ = s.perform(x, st) // AUTO, STEP and RUN cannot fail
-	s.finishBackground(x)
+	call.entry, _ = s.record(&e, lang.Canonical(st), call.client)
+	s.runningEntry, s.startCounters, s.interrupted = call.entry, call.before, false
+	_ = s.perform(call, st) // AUTO, STEP and RUN cannot fail
+	s.finishBackground(call)
 	for _, w := range s.takeResumed() {
-		s.deliver(w.c, &w.result, w.entry, emit)
+		s.deliver(w.client, &w.result, w.entry, emit)
 	}
 }
 
 // Look runs an inspection statement on behalf of a user interface. It is not journaled.
 func (s *Sessions) Look(st lang.Stmt) Result {
-	x := &call{c: &client{Client: stmt.Client{Name: "-"}}, entry: -1, before: s.tally(),
-		generation: s.generation}
-	x.Result = Result{File: "-", Statement: lang.Canonical(st), Stmt: st, Status: OK, Time: -1}
-	x.finish(s, s.perform(x, st))
-	return x.Result
+	call := &callState{client: &client{Client: stmt.Client{Name: "-"}}, entry: -1,
+		before: s.counters(), generation: s.generation}
+	call.Result = Result{File: "-", Statement: lang.Canonical(st), Stmt: st, Status: OK, Time: -1}
+	call.finish(s, s.perform(call, st))
+	return call.Result
 }
 
 // Done journals a statement whose events have already been run through Steer, such as a RUN up to

@@ -62,6 +62,7 @@ func (ticket clusterTicket) Txn() Txn {
 	return nil
 }
 
+// engineTicket unwraps a ticket of the simulated cluster. nil, for no particular ticket, stays nil.
 func engineTicket(ticket Ticket) *engine.Ticket {
 	if ticket == nil {
 		return nil

@@ -38,9 +38,9 @@ func (s *Sessions) Publish() (blocked string) {
 	return ""
 }
 
-// subscribed reports whether there is a subscriber, and opens its feed on the current cluster if
-// necessary.
-func (s *Sessions) subscribed() bool {
+// ensureFeed opens the subscriber's feed on the current cluster, if it is not open yet. It reports
+// whether there is a subscriber.
+func (s *Sessions) ensureFeed() bool {
 	if s.subscriber != nil && s.published == nil {
 		s.published = service.NewFeed(s.cluster, s.subscriber.prefix, s.cluster.LastTS())
 	}

@@ -17,8 +17,8 @@ import (
 )
 
 // handleBegin starts a transaction. It only draws a timestamp; no event runs.
-func handleBegin(s *Sessions, x *call, st lang.Begin) *Error {
-	c := x.c
+func handleBegin(s *Sessions, call *callState, st lang.Begin) *Error {
+	c := call.client
 	if c.Txn != nil {
 		return errs.New(errs.TxnOpen, "%s is open.", c.TxnName()).
 			Todo("COMMIT or ROLLBACK it first.")
@@ -51,12 +51,12 @@ func handleBegin(s *Sessions, x *call, st lang.Begin) *Error {
 	if beginErr != nil {
 		return errs.From(beginErr)
 	}
-	x.Note(note)
+	call.Note(note)
 	c.Txn, c.failed = txn, false
 	c.tables.ID, c.tables.Options, c.tables.Start, c.hasSnapshot = txn.ID(), o, s.sqlNow(c), false
 	s.catalog.Begin(&c.tables)
 	s.recordOwner(&c.Client, txn)
-	x.Result.Begun = &result.Begun{StartTS: txn.StartTS(), AsOf: o.AsOf, Node: txn.Node()}
+	call.Result.Begun = &result.Begun{StartTS: txn.StartTS(), AsOf: o.AsOf, Node: txn.Node()}
 	return nil
 }
 
@@ -74,13 +74,13 @@ func liveNode(store Store, id lang.NodeID) (string, *Error) {
 }
 
 // runData runs a read or write, in the open transaction or in autocommit mode.
-func (s *Sessions) runData(x *call, op engine.Op) *Error {
-	if done, err := s.runOnDescriptor(x, &op); done {
+func (s *Sessions) runData(call *callState, op engine.Op) *Error {
+	if done, err := s.runOnDescriptor(call, &op); done {
 		return err
 	}
-	s.catalog.Sees(&x.c.tables, &op)
-	if x.c.Txn != nil {
-		return s.submit(x, x.c.Txn.Submit(op))
+	s.catalog.Sees(&call.client.tables, &op)
+	if call.client.Txn != nil {
+		return s.submit(call, call.client.Txn.Submit(op))
 	}
 	if op.Kind.OnSavepoint() {
 		return errs.New(errs.NoTxn, "a savepoint needs an open transaction.").
@@ -91,18 +91,18 @@ func (s *Sessions) runData(x *call, op engine.Op) *Error {
 			Todo("BEGIN one first.")
 	}
 	o := s.settings.TxnOptions()
-	node, note, err := s.coordinatorFor(&x.c.Client)
+	node, note, err := s.coordinatorFor(&call.client.Client)
 	if err != nil {
 		return err
 	}
-	x.Note(note)
+	call.Note(note)
 	o.Node = node
-	return s.submit(x, s.store.SubmitAuto(o, op))
+	return s.submit(call, s.store.SubmitAuto(o, op))
 }
 
 // handleCommit commits the open transaction. A failed transaction is ended too, with an error.
-func handleCommit(s *Sessions, x *call, _ lang.Commit) *Error {
-	c := x.c
+func handleCommit(s *Sessions, call *callState, _ lang.Commit) *Error {
+	c := call.client
 	switch {
 	case c.Txn == nil:
 		return errs.New(errs.NoTxn, "%s has no open transaction.", c.Name).
@@ -113,15 +113,15 @@ func handleCommit(s *Sessions, x *call, _ lang.Commit) *Error {
 		return errs.New(errs.TxnAborted, "%s had failed, and has changed nothing.", id).
 			Todo("BEGIN again and retry.")
 	}
-	return s.submit(x, s.submitCommit(c, engine.Op{Kind: engine.OpCommit}))
+	return s.submit(call, s.submitCommit(c, engine.Op{Kind: engine.OpCommit}))
 }
 
 // handleRollback rolls back the open transaction, and cancels a blocked statement.
-func handleRollback(s *Sessions, x *call, _ lang.Rollback) *Error {
-	c := x.c
+func handleRollback(s *Sessions, call *callState, _ lang.Rollback) *Error {
+	c := call.client
 	if w := c.waiting(); w != nil && !w.isAdmin() {
-		return s.cancel(x, w)
-	} else if w != nil && s.detachAdminOps(x) {
+		return s.cancel(call, w)
+	} else if w != nil && s.detachAdminOps(call) {
 		return nil
 	}
 	switch {
@@ -129,17 +129,17 @@ func handleRollback(s *Sessions, x *call, _ lang.Rollback) *Error {
 		return errs.New(errs.NoTxn, "%s has no open transaction to roll back.", c.Name)
 	case c.failed:
 		s.endFailed(c)
-		x.Result.Outcome = stmt.RolledBack
+		call.Result.Outcome = stmt.RolledBack
 		return nil
 	}
-	return s.submit(x, c.Txn.Submit(engine.Op{Kind: engine.OpRollback}))
+	return s.submit(call, c.Txn.Submit(engine.Op{Kind: engine.OpRollback}))
 }
 
 // endFailed acknowledges a failed transaction to the engine. The result is ignored: the locks were
 // released at the error.
 func (s *Sessions) endFailed(c *client) {
-	k := c.Txn.Submit(engine.Op{Kind: engine.OpRollback})
-	s.settle(k)
+	ticket := c.Txn.Submit(engine.Op{Kind: engine.OpRollback})
+	s.settle(ticket)
 	c.clearTxn()
 }
 
@@ -153,30 +153,32 @@ func (s *Sessions) recordOwner(c *stmt.Client, t Txn) {
 	c.LastTxn, c.LastNode = id, t.Node()
 }
 
-// submit runs events until the statement's ticket is done or blocked.
-func (s *Sessions) submit(x *call, k Ticket) *Error {
-	alone := len(s.waiting) == 0 // otherwise the cost would include the statements that it resumes
-	completed := s.settle(k)
-	done, err := s.takeResult(x.c, &x.Result, k)
+// submit runs events until the statement's ticket, the future for its submitted operation, is done
+// or blocked. A blocked statement is registered, and gets its final result when it is resumed.
+func (s *Sessions) submit(call *callState, ticket Ticket) *Error {
+	noneBlocked := len(s.waiting) == 0 // else the cost would include the statements it resumes
+	completed := s.settle(ticket)
+	done, err := s.takeResult(call.client, &call.Result, ticket)
 	switch {
 	case done:
-		x.after, x.hasAfter = s.ending.Now, true
-		x.reportCost = alone && (x.Result.HasAuto || x.Result.HasPhases)
+		call.after, call.hasAfter = s.completion.Now, true
+		call.reportCost = noneBlocked && (call.Result.HasAuto || call.Result.HasPhases)
 		return err
 	case !completed:
-		return s.abortInterrupted(x, k)
+		return s.abortInterrupted(call, ticket)
 	}
-	s.waiting.block(x, k)
+	s.waiting.block(call, ticket)
 	return nil
 }
 
 // takeResult fills r from a ticket, if that is done, and updates the session's transaction.
-// Immediate and resumed results both pass through here.
-func (s *Sessions) takeResult(c *client, r *Result, k Ticket) (done bool, err *Error) {
-	begun := k.Txn() != nil
-	auto := s.trackAutocommit(c, r, k)
-	outcome := &s.ending
-	if !k.Take(outcome) {
+// Immediate and resumed results both pass through here. A transaction that violated an INVARIANT
+// has committed, so it has both values and an error.
+func (s *Sessions) takeResult(c *client, r *Result, ticket Ticket) (done bool, err *Error) {
+	begun := ticket.Txn() != nil
+	auto := s.trackAutocommit(c, r, ticket)
+	outcome := &s.completion
+	if !ticket.Take(outcome) {
 		return false, nil
 	}
 	r.Time = time.Duration(outcome.At)
@@ -192,7 +194,7 @@ func (s *Sessions) takeResult(c *client, r *Result, k Ticket) (done bool, err *E
 	}
 	if err == nil || errs.BrokeInvariant(outcome.Err) {
 		s.applyResult(c, r, &outcome.Result, auto, nil)
-		if chain, is := k.(*chain); is && chain.program != nil {
+		if chain, is := ticket.(*chain); is && chain.program != nil {
 			chain.program.fill(r)
 		}
 		if auto && err != nil { // it did commit, so report that as a COMMIT would
@@ -237,13 +239,13 @@ func (s *Sessions) applyResult(c *client, r *Result, outcome *engine.Result, aut
 	}
 }
 
-// trackAutocommit reports whether k is an autocommit statement, and if so records its current
-// transaction in r and c.
-func (s *Sessions) trackAutocommit(c *client, r *Result, k Ticket) bool {
+// trackAutocommit reports whether ticket belongs to an autocommit statement, and if so records its
+// current transaction in r and c.
+func (s *Sessions) trackAutocommit(c *client, r *Result, ticket Ticket) bool {
 	if c.Txn != nil || isDecision(r.Stmt) {
 		return false
 	}
-	if t := k.Txn(); t != nil {
+	if t := ticket.Txn(); t != nil {
 		s.recordOwner(&c.Client, t)
 		r.Txn = phrase.Txn(t.ID())
 	}
@@ -257,7 +259,8 @@ func fillValues(r *Result, outcome *engine.Result) {
 		r.HasValue = true
 		r.Value = result.Optional{Null: !outcome.Found, S: outcome.Value}
 	case lang.Scan:
-		if r.Pairs = outcome.Pairs; r.Pairs == nil {
+		r.Pairs = outcome.Pairs
+		if r.Pairs == nil {
 			r.Pairs = []Pair{}
 		}
 		if prefix, star := strings.CutSuffix(st.From, "*"); star && prefix != "" && !st.HasTo {
@@ -274,8 +277,8 @@ type changeable interface {
 }
 
 // handleSetTransaction changes the options of the open transaction.
-func handleSetTransaction(s *Sessions, x *call, st lang.SetTransaction) *Error {
-	c := x.c
+func handleSetTransaction(s *Sessions, call *callState, st lang.SetTransaction) *Error {
+	c := call.client
 	t, can := c.Txn.(changeable)
 	var err error
 	switch {
@@ -290,16 +293,17 @@ func handleSetTransaction(s *Sessions, x *call, st lang.SetTransaction) *Error {
 	case st.Isolation != "":
 		if err = t.SetIsolation(settings.EngineIsolation(st.Isolation)); err == nil {
 			c.tables.Options.Isolation = settings.EngineIsolation(st.Isolation)
-			x.Tell(c.TxnName() + " has isolation level " + string(st.Isolation))
+			call.Tell(c.TxnName() + " has isolation level " + string(st.Isolation))
 		}
 	}
 	if err == nil && st.ReadOnly {
 		if err = t.SetReadOnly(); err == nil {
 			c.tables.Options.ReadOnly = true
-			x.Tell(c.TxnName() + " is read-only")
+			call.Tell(c.TxnName() + " is read-only")
 		}
 	}
-	if c.failed = c.Txn.State() == view.TxnFailed; err != nil {
+	c.failed = c.Txn.State() == view.TxnFailed
+	if err != nil {
 		return errs.From(err)
 	}
 	return nil

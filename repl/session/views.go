@@ -144,7 +144,7 @@ func (s *Sessions) Owner(txn uint64) string {
 	}
 	for _, w := range s.waiting { // a retry of an autocommit statement, not yet in owners
 		if t := w.ticket.Txn(); t != nil && t.ID() == txn {
-			return w.c.Name
+			return w.client.Name
 		}
 	}
 	return ""

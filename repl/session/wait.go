@@ -30,13 +30,13 @@ func (ws waitSet) chainOf(op Ticket) *chain {
 }
 
 // block registers the statement as waiting for ticket.
-func (ws waitSet) block(x *call, ticket Ticket) {
-	w := &wait{c: x.c, ticket: ticket, entry: x.entry, result: x.Result}
+func (ws waitSet) block(call *callState, ticket Ticket) {
+	w := &wait{client: call.client, ticket: ticket, entry: call.entry, result: call.Result}
 	w.result.Notes = nil
-	x.Result.Status = Waiting
-	x.Result.WaitsFor = w.waitsFor()
-	w.result.WaitsFor = x.Result.WaitsFor
-	x.c.waits = append(x.c.waits, w)
+	call.Result.Status = Waiting
+	call.Result.WaitsFor = w.waitsFor()
+	w.result.WaitsFor = call.Result.WaitsFor
+	call.client.waits = append(call.client.waits, w)
 	ws[ticket] = w
 }
 
@@ -55,7 +55,7 @@ func (w *wait) waitsFor() *result.WaitsFor {
 // remove unregisters a wait. No further result is reported for it.
 func (ws waitSet) remove(w *wait) {
 	delete(ws, w.ticket)
-	w.c.waits = slices.DeleteFunc(w.c.waits, func(o *wait) bool { return o == w })
+	w.client.waits = slices.DeleteFunc(w.client.waits, func(o *wait) bool { return o == w })
 }
 
 // takeResumed removes and returns the waiting statements that have finished, in order of
@@ -83,7 +83,7 @@ func (s *Sessions) takeResumed() []*wait {
 func (s *Sessions) resume(w *wait) *wait {
 	s.waiting.remove(w)
 	w.result.Resumed, w.result.WaitsFor = !w.unreported, nil
-	if _, err := s.takeResult(w.c, &w.result, w.ticket); err != nil {
+	if _, err := s.takeResult(w.client, &w.result, w.ticket); err != nil {
 		w.result.Status, w.result.Error = Failed, err
 	}
 	return w
@@ -91,44 +91,44 @@ func (s *Sessions) resume(w *wait) *wait {
 
 // cancel runs ROLLBACK on a blocked statement and its transaction. If the transaction is already
 // decided, the statement still gets its result. If the outcome is unknown, that error is final.
-func (s *Sessions) cancel(x *call, w *wait) *Error {
+func (s *Sessions) cancel(call *callState, w *wait) *Error {
 	cancelErr := w.ticket.Cancel()
 	// Afterwards, run the events that the cancellation causes.
 	defer s.settle(nil)
-	x.Result.Txn = w.result.Txn
-	s.trackAutocommit(x.c, &x.Result, w.ticket) // an autocommit retry has a new transaction
+	call.Result.Txn = w.result.Txn
+	s.trackAutocommit(call.client, &call.Result, w.ticket) // an autocommit retry has a new transaction
 	if cancelErr == nil {
 		s.waiting.remove(w)
-		x.c.clearTxn()
-		x.Result.Outcome = stmt.RolledBack
+		call.client.clearTxn()
+		call.Result.Outcome = stmt.RolledBack
 		return nil
 	}
 	err := errs.From(cancelErr)
 	if err.Code == errs.OutcomeUnknown {
 		s.waiting.remove(w)
-		x.c.clearTxn()
-		addAdvice(err, &x.Result, false, false)
+		call.client.clearTxn()
+		addAdvice(err, &call.Result, false, false)
 	}
 	return err
 }
 
 // detachAdminOps runs ROLLBACK on a session that waits only for admin operations. They continue,
 // but the session stops waiting. It returns true if no transaction is left to roll back.
-func (s *Sessions) detachAdminOps(x *call) bool {
-	for _, w := range slices.Clone(x.c.waits) {
+func (s *Sessions) detachAdminOps(call *callState) bool {
+	for _, w := range slices.Clone(call.client.waits) {
 		_ = w.ticket.Cancel() // cannot fail: there is no transaction
 		s.waiting.remove(w)
-		x.Note(w.result.Statement + " continues in the background")
+		call.Note(w.result.Statement + " continues in the background")
 	}
-	if x.c.Txn != nil {
+	if call.client.Txn != nil {
 		return false
 	}
-	x.Result.Outcome = stmt.RolledBack
+	call.Result.Outcome = stmt.RolledBack
 	return true
 }
 
 // handleAwait advances time until the named session is no longer blocked.
-func handleAwait(s *Sessions, x *call, st lang.Await) *Error {
+func handleAwait(s *Sessions, call *callState, st lang.Await) *Error {
 	c := s.clients.find(st.Session)
 	if c == nil {
 		return errs.New(errs.NoSuchSession, "there is no session %s.", st.Session).
@@ -140,9 +140,9 @@ func handleAwait(s *Sessions, x *call, st lang.Await) *Error {
 		case w.ticket.Done():
 			continue
 		case !completed:
-			x.Note("interrupted: " + c.Name + " is still waiting")
+			call.Note("interrupted: " + c.Name + " is still waiting")
 		default:
-			x.Note(c.Name + " is still waiting " + explain.Wait(*w.waitsFor()))
+			call.Note(c.Name + " is still waiting " + explain.Wait(*w.waitsFor()))
 		}
 		break
 	}
@@ -151,23 +151,23 @@ func handleAwait(s *Sessions, x *call, st lang.Await) *Error {
 
 // abortInterrupted ends a statement that was interrupted before it finished or blocked. Its
 // transaction is rolled back unless it is already decided.
-func (s *Sessions) abortInterrupted(x *call, ticket Ticket) *Error {
-	c := x.c
-	if isAdminOp(x.Result.Stmt) {
-		x.Note("interrupted: the replies arrive later")
+func (s *Sessions) abortInterrupted(call *callState, ticket Ticket) *Error {
+	c := call.client
+	if isAdminOp(call.Result.Stmt) {
+		call.Note("interrupted: the replies arrive later")
 		return nil
 	}
 	cancelErr := ticket.Cancel()
 	s.settle(nil)
 	if cancelErr != nil && ticket.Done() {
-		x.Note("interrupted too late: the statement had finished")
-		_, err := s.takeResult(c, &x.Result, ticket)
+		call.Note("interrupted too late: the statement had finished")
+		_, err := s.takeResult(c, &call.Result, ticket)
 		return err
 	}
-	auto := s.trackAutocommit(c, &x.Result, ticket)
-	x.Result.Time = time.Duration(s.store.Now())
-	id := x.Result.Txn
-	switch x.Result.Stmt.(type) {
+	auto := s.trackAutocommit(c, &call.Result, ticket)
+	call.Result.Time = time.Duration(s.store.Now())
+	id := call.Result.Txn
+	switch call.Result.Stmt.(type) {
 	case lang.Commit, lang.Rollback, lang.Prepare:
 		c.clearTxn()
 	default:

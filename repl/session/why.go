@@ -11,13 +11,14 @@ import (
 
 // handleWhy explains a session, a saga, a service or a transaction; by default the session's last
 // transaction.
-func handleWhy(s *Sessions, x *call, st lang.Why) *Error {
+func handleWhy(s *Sessions, call *callState, st lang.Why) *Error {
 	if !st.HasTxn {
-		if x.Result.Text = s.jobs.Why(cmp.Or(st.Session, x.c.Name)); x.Result.Text != "" {
+		call.Result.Text = s.jobs.Why(cmp.Or(st.Session, call.client.Name))
+		if call.Result.Text != "" {
 			return nil
 		}
 	}
-	c, id := x.c, uint64(st.Txn)
+	c, id := call.client, uint64(st.Txn)
 	switch {
 	case st.Session != "":
 		if c = s.clients.find(st.Session); c == nil {
@@ -40,16 +41,16 @@ func handleWhy(s *Sessions, x *call, st lang.Why) *Error {
 	}
 	switch {
 	case client.On != nil && (!st.HasTxn || client.On.Txn == id):
-		x.Result.Subject = phrase.Txn(client.On.Txn)
-		x.Result.Text = world.Statement(client)
+		call.Result.Subject = phrase.Txn(client.On.Txn)
+		call.Result.Text = world.Statement(client)
 	case id == 0:
 		return errs.New(errs.NoTxn, "%s has had no transaction yet, and is not waiting.", c.Name).
 			Todo("WHY T1 names one.")
 	default:
-		x.Result.Subject = phrase.Txn(id)
-		x.Result.Text = world.Transaction(id)
+		call.Result.Subject = phrase.Txn(id)
+		call.Result.Text = world.Transaction(id)
 		if !st.HasTxn {
-			x.Result.Text += s.jobs.WhyUnfinished(c.Name)
+			call.Result.Text += s.jobs.WhyUnfinished(c.Name)
 		}
 	}
 	return nil
