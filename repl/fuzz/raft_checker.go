@@ -14,8 +14,8 @@ import (
 //
 //	always          replicas commit the same entries, and the same entries give the same state
 //	in the trace    one vote per term, synced before it is sent; one leader per term (Q1)
-//	with a quorum   no statement times out; after a quiet period there is a leader and nothing
-//	                is in doubt
+//	with a quorum   no statement times out, except after a split vote; after a quiet period there
+//	                is a leader and nothing is in doubt
 //	after healing   every replica has every entry, and no MOVE is in progress
 type raftChecker struct {
 	votedFor map[replicaTerm]string // the candidate that each replica voted for
@@ -26,6 +26,7 @@ type raftChecker struct {
 	severe             bool             // the run has had a fault worse than one node down
 	down               int              // number of nodes that are down
 	lastCrash          int64            // time of the last crash
+	splitVoteUntil     int64            // until this time, a split vote explains a timeout
 	timedOut           map[uint64]int64 // time of each transaction's last timeout
 }
 
@@ -148,11 +149,19 @@ func (c *raftChecker) trackFaults(sim *simulation, e *engine.TraceView) {
 		c.lastCrash, c.severe = e.Time, c.severe || c.down > 1 || sim.Cluster().Replicas() == 1
 	case engine.TraceRecover:
 		c.down--
+	case engine.TraceCampaign:
+		// The replica has voted in its current term, and that term has no leader. Raft does not
+		// bound the number of such split votes, so a few in a row can outlast a statement.
+		group, term := e.Says.Who, e.Says.Count
+		if c.votedFor[replicaTerm{e.Node, group, term}] != "" &&
+			c.leaders[replicaTerm{"", group, term}] == "" {
+			c.splitVoteUntil = e.Time + int64(time.Second)
+		}
 	case engine.TraceTimeout:
 		c.timedOut[e.Txn] = e.Time
 	case engine.TraceReply:
 		at, late := c.timedOut[e.Txn]
-		if late && at == e.Time && e.Says.Why != "" && !c.severe {
+		if late && at == e.Time && e.Says.Why != "" && !c.severe && e.Time > c.splitVoteUntil {
 			sim.fail("availability", "every range has a quorum, but T%d fails: %s", e.Txn, e.Detail)
 		}
 	}

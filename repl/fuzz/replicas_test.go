@@ -48,3 +48,15 @@ func TestResultsAreIndependentOfReplication(t *testing.T) {
 		}
 	}
 }
+
+// In this run several elections in a row fail, and a commit times out although its range has a
+// quorum. Raft allows that.
+func TestTimeoutAfterSplitVotesIsNoViolation(t *testing.T) {
+	sim := scenarioNamed("replicas").simulate(60)
+	if !strings.Contains(transcript(sim), "did not reply in time") {
+		t.Fatal("no statement times out in this run any more: choose another seed")
+	}
+	if len(sim.violations) > 0 {
+		t.Errorf("%+v", sim.violations)
+	}
+}
