@@ -15,8 +15,8 @@ import (
 // maxSagaSteps is how many steps the row of a saga lists.
 const maxSagaSteps = 3
 
-// addSagasAndServices adds sagas and services to the session list. A service uses the row of its
-// session, and a saga gets a row after that of its owner.
+// addSagasAndServices adds sagas and services to the session list. A service, which WHEN defines
+// to react to changes of keys, uses the row of its session. A saga gets a row after its owner's.
 func (b *sceneBuilder) addSagasAndServices(list []scene.Session) []scene.Session {
 	indexOf := func(name string) int {
 		return slices.IndexFunc(list, func(s scene.Session) bool { return s.Name == name })
