@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"conclave/engine/internal/base"
 	"conclave/engine/internal/mutex"
 	"conclave/engine/view"
 )
@@ -20,6 +21,18 @@ type (
 const (
 	Shared    = view.Shared    // compatible with other shared locks; blocks writers
 	Exclusive = view.Exclusive // compatible with no other lock
+)
+
+// Priority ranks a transaction among those that wait for the same keys. A higher priority goes
+// first in a key's queue, and a deadlock aborts a transaction of the lowest priority in the cycle.
+// A priority takes no lock away from its holder, and does not affect write-write conflicts.
+type Priority = base.Priority
+
+// The priorities. The zero value is PriorityNormal.
+const (
+	PriorityLow    = base.PriorityLow
+	PriorityNormal = base.PriorityNormal
+	PriorityHigh   = base.PriorityHigh
 )
 
 // The wait policies.

@@ -100,6 +100,8 @@ type TxnOptions struct {
 	Node string
 	// AsOf makes the transaction read-only at a past timestamp. 0 is the present.
 	AsOf uint64
+	// Priority decides the order in lock queues, and which transaction a deadlock aborts.
+	Priority Priority
 }
 
 // EvenSplits returns the default split keys for a cluster with the given number of nodes.

@@ -46,6 +46,7 @@ type Txn struct {
 	Coordinator string
 	StartTS     uint64
 	ReadOnly    bool
+	Priority    string // "high" or "low"; "" for the normal priority
 }
 
 // Lock is a row of LOCKS.

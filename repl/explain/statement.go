@@ -1,7 +1,9 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -35,6 +37,7 @@ func (w *World) Statement(c Client) string {
 				"Readers do not overtake a waiting writer, which could otherwise starve.",
 				e.txnWithOwner(wait.Behind))
 		}
+		e.explainPriorities(wait)
 		for _, explainer := range holderExplainers {
 			if explainer(e, wait) {
 				break
@@ -42,6 +45,35 @@ func (w *World) Statement(c Client) string {
 		}
 	}
 	return e.text()
+}
+
+// explainPriorities says how priorities affect a wait: which waiters are ahead because theirs is
+// higher, and that a holder of a lower priority keeps its lock.
+func (e *explanation) explainPriorities(wait *engine.WaitView) {
+	priorities := map[uint64]string{}
+	for _, v := range e.Cluster.TxnViews() {
+		priorities[v.Txn] = v.Priority
+	}
+	rank := func(txn uint64) int { return slices.Index([]string{"low", "", "high"}, priorities[txn]) }
+	var ahead []string
+	for _, other := range e.Cluster.Waits() {
+		if other.Node == wait.Node && other.Key == wait.Key && rank(other.Txn) > rank(wait.Txn) {
+			ahead = append(ahead, e.txnWithOwner(other.Txn))
+		}
+	}
+	name, priority := phrase.Txn(wait.Txn), cmp.Or(priorities[wait.Txn], "normal")
+	if n := len(ahead); n > 0 {
+		if n > 3 {
+			ahead = append(ahead[:2], fmt.Sprintf("%d more", n-2))
+		}
+		e.addf("%s has %s priority, so %s %s ahead of it in the queue.", name, priority,
+			phrase.And(ahead), phrase.Form(n, "is", "are"))
+	}
+	// The priority of a prepared holder is unknown once its coordinator has crashed.
+	if holder := wait.Holders[0]; !holder.Prepared && rank(holder.Txn) < rank(wait.Txn) {
+		e.addf("%s has a higher priority than %s, but a priority takes no lock away from its holder.",
+			name, phrase.Txn(holder.Txn))
+	}
 }
 
 // holderExplainers give the reasons why a lock's first holder has not finished, most serious first.

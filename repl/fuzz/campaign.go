@@ -59,20 +59,42 @@ func newCampaign(from, seeds uint64, jobs int) *campaign {
 	}
 }
 
-// simulate runs a seed in the general scenario and in one other scenario, chosen round-robin.
+// simulate runs a seed in the general scenario and in those of scenariosOf.
 func (c *campaign) simulate(seed uint64) *seedResult {
 	if c.only != nil {
 		return c.only.simulateTwice(seed)
 	}
-	first := general.simulateTwice(seed)
-	if first.sim.bestViolation() != nil || len(scenarios) == 0 {
-		return first
+	result := general.simulateTwice(seed)
+	for _, s := range scenariosOf(seed) {
+		if result.sim.bestViolation() != nil {
+			break
+		}
+		next := s.simulateTwice(seed)
+		next.sim.stats.add(&result.sim.stats)
+		next.sim.stats.Seeds = 1
+		next.sim.covered.add(result.sim.covered)
+		result = next
 	}
-	second := scenarios[seed%uint64(len(scenarios))].simulateTwice(seed)
-	second.sim.stats.add(&first.sim.stats)
-	second.sim.stats.Seeds = 1
-	second.sim.covered.add(first.sim.covered)
-	return second
+	return result
+}
+
+// scenariosOf returns the scenarios that a seed runs after the general one.
+func scenariosOf(seed uint64) []*scenario {
+	var roundRobin, extra []*scenario
+	for _, s := range scenarios {
+		if s.isExtra {
+			extra = append(extra, s)
+		} else {
+			roundRobin = append(roundRobin, s)
+		}
+	}
+	if len(roundRobin) == 0 {
+		return extra
+	}
+	if i := seed % uint64(len(roundRobin)); i > 0 {
+		return roundRobin[i : i+1]
+	}
+	return append(roundRobin[:1], extra...)
 }
 
 // events returns the coverage events of the campaign's scenarios.

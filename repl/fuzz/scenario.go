@@ -21,6 +21,9 @@ import (
 type scenario struct {
 	name   string
 	events []string // the coverage events that its checker counts
+	// isExtra keeps the scenario out of the round-robin, in which a seed's number selects the
+	// scenario. It runs in addition, once per round.
+	isExtra bool
 
 	// generate executes the whole run of a seed, in place of the plan and its generator.
 	generate func(sim *simulation, seed uint64)

@@ -158,6 +158,7 @@ type (
 		Isolation     Isolation
 		IsolationWord bool // the keyword ISOLATION preceded the level
 		Order         []BeginOption
+		Priority      string // "high", "normal" or "low"; "" if unspecified
 	}
 	// Get is GET key.
 	Get struct {
@@ -207,6 +208,7 @@ const (
 	BeginOn
 	BeginAsOf
 	BeginIsolation
+	BeginPriority
 )
 
 // Nodes, disks and network.

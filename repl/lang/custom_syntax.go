@@ -10,7 +10,7 @@ import (
 // their order; PARTITION, with its groups; and SET, whose value depends on the setting.
 
 var beginOptions = []string{"OPTIMISTIC", "PESSIMISTIC", "READ", "ONLY", "ON", "AS", "OF",
-	"ISOLATION", "COMMITTED", "SNAPSHOT", "SERIALIZABLE"}
+	"ISOLATION", "COMMITTED", "SNAPSHOT", "SERIALIZABLE", "PRIORITY", "HIGH", "NORMAL", "LOW"}
 
 // read parses options until none matches.
 func (b Begin) read(c *cursor) Stmt {
@@ -30,7 +30,7 @@ func (b Begin) read(c *cursor) Stmt {
 // optionWords names BEGIN's options in errors.
 var optionWords = map[BeginOption]string{
 	BeginMode: "OPTIMISTIC or PESSIMISTIC", BeginReadOnly: "READ ONLY", BeginOn: "ON node",
-	BeginAsOf: "AS OF", BeginIsolation: "an isolation level",
+	BeginAsOf: "AS OF", BeginIsolation: "an isolation level", BeginPriority: "PRIORITY",
 }
 
 // option parses one option. ok is false if the next token starts none.
@@ -49,6 +49,9 @@ func (b *Begin) option(c *cursor) (option BeginOption, ok bool) {
 		c.require("OF")
 		b.HasAsOf, b.AsOf = true, c.num(aTimestamp)
 		return BeginAsOf, true
+	case c.accept("PRIORITY"):
+		b.Priority = lowered(c.oneOf("HIGH", "NORMAL", "LOW"))
+		return BeginPriority, true
 	case c.accept("ISOLATION"):
 		b.IsolationWord = true
 		b.Isolation = Isolation(lowered(c.oneOf("READ", "SNAPSHOT", "SERIALIZABLE")))
@@ -78,7 +81,7 @@ func (b Begin) write(w *writer) {
 	if len(order) == 0 { // built in code
 		set := [...]bool{
 			BeginMode: b.Mode != "", BeginReadOnly: b.ReadOnly, BeginOn: b.HasNode,
-			BeginAsOf: b.HasAsOf, BeginIsolation: b.Isolation != "",
+			BeginAsOf: b.HasAsOf, BeginIsolation: b.Isolation != "", BeginPriority: b.Priority != "",
 		}
 		for o, is := range set {
 			if is {
@@ -99,6 +102,8 @@ func (b Begin) write(w *writer) {
 		case BeginIsolation:
 			w.emitIf(b.IsolationWord, kw("ISOLATION"))
 			w.emit(upper(string(b.Isolation)))
+		case BeginPriority:
+			w.emit("PRIORITY", upper(b.Priority))
 		}
 	}
 }

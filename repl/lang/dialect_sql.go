@@ -17,7 +17,7 @@ type SetTransaction struct {
 func (SetTransaction) read(c *cursor) Stmt {
 	at := c.peek().pos
 	b := Begin{}.read(c).(Begin)
-	if b.Mode != "" || b.HasNode || b.HasAsOf {
+	if b.Mode != "" || b.HasNode || b.HasAsOf || b.Priority != "" {
 		c.failf(at, "SET TRANSACTION accepts an isolation level and READ ONLY: give other "+
 			"options to "+
 			"BEGIN")

@@ -167,7 +167,10 @@ var terms = []Term{
 	{"refused", "A message to a node that is down is refused immediately, like a refused " +
 		"connection. That proves that it had no effect; a timeout does not.", "crash"},
 	{"deadlock", "A cycle of transactions that wait for each other. None can proceed, so the " +
-		"youngest is aborted as the deadlock victim.", "deadlock"},
+		"youngest of those with the lowest priority is aborted as the deadlock victim.", "deadlock"},
+	{"priority", "BEGIN PRIORITY HIGH, NORMAL or LOW. A higher priority goes first in the queue " +
+		"of a key, and is never the victim of a deadlock that includes a lower one. It takes no " +
+		"lock away from its holder.", "deadlock"},
 	{"wait-for-graph", "The graph with an edge from each waiting transaction to each holder of the " +
 		"key that it needs. A cycle in it is a deadlock. LOCKS and WHY show the edges.", "deadlock"},
 	{"probe", "A deadlock probe follows the edges of the wait-for graph from node to node (edge " +

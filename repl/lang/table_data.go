@@ -6,7 +6,8 @@ var dataRows = []Row{
 		Text: "Begins a transaction in this session. Options, in any order: OPTIMISTIC (conflicts " +
 			"are detected at COMMIT) or PESSIMISTIC (each write locks its key); READ ONLY; ON node, to " +
 			"choose the coordinator; AS OF ts, to read at a past timestamp; [ISOLATION] READ " +
-			"COMMITTED, SNAPSHOT or SERIALIZABLE. SET isolation and SET mode change the defaults.",
+			"COMMITTED, SNAPSHOT or SERIALIZABLE; PRIORITY HIGH, NORMAL or LOW, for lock queues and " +
+			"deadlocks. SET isolation and SET mode change the defaults.",
 		Example: "BEGIN SERIALIZABLE ON n2; GET bob; COMMIT"},
 	{Form: "GET key" + lockingForm, Stmt: Get{}, Does: Works | Steps | Portable,
 		Text: "Returns the value of a key, or reports that it has none. Outside a transaction it " +

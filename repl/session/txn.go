@@ -16,6 +16,9 @@ import (
 	"conclave/repl/session/internal/stmt"
 )
 
+// priorities maps lang.Begin.Priority to the engine's type. Any other value is the normal priority.
+var priorities = map[string]engine.Priority{"high": engine.PriorityHigh, "low": engine.PriorityLow}
+
 // handleBegin starts a transaction. It only draws a timestamp; no event runs.
 func handleBegin(s *Sessions, call *callState, st lang.Begin) *Error {
 	c := call.client
@@ -30,7 +33,7 @@ func handleBegin(s *Sessions, call *callState, st lang.Begin) *Error {
 	if st.Mode != "" {
 		o.Pessimistic = st.Mode == lang.Pessimistic
 	}
-	o.ReadOnly = st.ReadOnly
+	o.ReadOnly, o.Priority = st.ReadOnly, priorities[st.Priority]
 	if st.HasAsOf {
 		if !st.AsOf.In(1, math.MaxInt64) {
 			return errs.New(errs.Limit, "AS OF takes a timestamp of 1 or more, not %s.", st.AsOf)

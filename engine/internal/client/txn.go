@@ -17,6 +17,7 @@ type Options struct {
 	NoWait      bool
 	Node        string
 	AsOf        uint64
+	Priority    base.Priority
 }
 
 // isReadOnly reports whether the transaction cannot write.
@@ -77,6 +78,9 @@ func (t *Txn) begin(o *Options, auto bool) error {
 	if o.Isolation > base.Serializable {
 		return clienterr.Limitf("isolation level %d does not exist.", o.Isolation)
 	}
+	if !o.Priority.IsValid() {
+		return clienterr.Limitf("priority %d does not exist.", o.Priority)
+	}
 	if last := c.sched.World.Shared.Oracle.Last(); base.TS(o.AsOf) > last {
 		return clienterr.Limitf("AS OF %d is in the future: the latest timestamp is %d.", o.AsOf,
 			last)
@@ -107,6 +111,7 @@ func protocolOptions(o *Options, auto bool) txn.Options {
 		Isolation:   o.Isolation,
 		ReadOnly:    o.isReadOnly(),
 		Pessimistic: o.Pessimistic,
+		Priority:    o.Priority,
 		Autocommit:  auto,
 		AsOf:        base.TS(o.AsOf),
 	}

@@ -69,6 +69,9 @@ func (t *Txn) txnView() view.Txn {
 		Mode: view.ModeOptimistic, Coordinator: t.node.String(), StartTS: uint64(t.start),
 		ReadOnly: t.options.isReadOnly(),
 	}
+	if t.options.Priority != base.PriorityNormal {
+		v.Priority = t.options.Priority.String()
+	}
 	if t.options.Pessimistic {
 		v.Mode = view.ModePessimistic
 	}

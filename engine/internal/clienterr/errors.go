@@ -205,6 +205,10 @@ func describeReason(id base.TxnID, reason msg.Reason) string {
 		return fmt.Sprintf("%v lost its lock on %s: the node restarted or released the lock.",
 			id, reason.Key)
 	case msg.Deadlock:
+		if reason.ByPriority {
+			return fmt.Sprintf("%v and %v wait for each other; %v has the lowest priority, so it is "+
+				"aborted.", id, reason.Txn, id)
+		}
 		return fmt.Sprintf("%v and %v wait for each other; %v is the youngest, so it is aborted.",
 			id, reason.Txn, id)
 	case msg.Locked:

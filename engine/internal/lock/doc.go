@@ -1,8 +1,8 @@
 // Package lock provides the wait queue of a key and the path of a deadlock probe.
 //
-// Each key has one FIFO queue, shared by lock requests, PREPAREs and blocked readers (rule L1 in
-// docs/protocol.md). The queue is an intrusive linked list, so a waiter is removed in constant
-// time.
+// Each key has one queue, shared by lock requests, PREPAREs and blocked readers (rule L1 in
+// docs/protocol.md). It is ordered by priority, and FIFO within a priority (L10). The queue is an
+// intrusive linked list, so a waiter is removed in constant time.
 //
 //	key x   held by T3     queue:  T5 prepare · T6 read · T8 lock
 //
@@ -12,9 +12,9 @@
 //	T5 waits for T3 (T5's wait 1), T3 waits for T9 (wait 4), T9 waits for T5 (wait 2)
 //
 // A probe that reaches a transaction already on its path has found a cycle. The victim is the
-// transaction with the largest ID in the cycle. Each coordinator numbers the waits of its
-// transaction, because the victim may have finished that wait, and begun another, by the time that
-// it is notified.
+// transaction with the lowest priority in the cycle, and among those the one with the largest ID.
+// Each coordinator numbers the waits of its transaction, because the victim may have finished that
+// wait, and begun another, by the time that it is notified.
 //
 // Package participant decides which requests conflict and when a queue advances.
 package lock

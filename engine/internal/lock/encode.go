@@ -14,12 +14,13 @@ func DecodePath(d *codec.Decoder) Path { return codec.List(d, decodeStep) }
 func appendStep(b []byte, s Step) []byte {
 	b = codec.AppendUint(b, uint64(s.Txn))
 	b = codec.AppendUint(b, s.Wait)
-	return codec.AppendUint(b, uint64(s.Coordinator))
+	return codec.AppendPriority(codec.AppendUint(b, uint64(s.Coordinator)), s.Priority)
 }
 
 func decodeStep(d *codec.Decoder) (s Step) {
 	s.Txn = d.Txn()
 	s.Wait = d.Uint()
 	s.Coordinator = base.NodeID(d.Uint32())
+	s.Priority = codec.Priority(d)
 	return s
 }

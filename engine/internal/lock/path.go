@@ -7,6 +7,7 @@ type Step struct {
 	Txn         base.TxnID
 	Wait        uint64 // the number that the coordinator gave to this wait
 	Coordinator base.NodeID
+	Priority    base.Priority
 }
 
 // Path is a path in the wait-for graph. It is immutable once sent, so Extend makes a copy.
@@ -31,11 +32,11 @@ func (p Path) Cycle(txn base.TxnID) (Path, bool) {
 	return nil, false
 }
 
-// Victim returns the step with the largest transaction ID.
+// Victim returns the step with the lowest priority, and among those the largest transaction ID.
 func (p Path) Victim() Step {
 	victim := p[0]
 	for _, s := range p[1:] {
-		if s.Txn > victim.Txn {
+		if s.Priority < victim.Priority || s.Priority == victim.Priority && s.Txn > victim.Txn {
 			victim = s
 		}
 	}

@@ -71,7 +71,7 @@ func Append(b []byte, m Message) []byte {
 	b = codec.AppendUint(b, uint64(h.Txn))
 	b = codec.AppendAddr(b, h.Range)
 	b = codec.AppendCoordinator(b, h.Node, h.Protocol)
-	return e.append(b)
+	return e.append(codec.AppendPriority(b, h.Priority))
 }
 
 // Decode reads what Append wrote. Malformed input sets the decoder's error, and the result is then
@@ -86,6 +86,7 @@ func Decode(d *codec.Decoder) Message {
 	h.Txn = d.Txn()
 	h.Range = codec.Addr(d)
 	h.Node, h.Protocol = codec.Coordinator(d)
+	h.Priority = codec.Priority(d)
 	m.decode(d)
 	return m
 }
@@ -235,12 +236,12 @@ func (m *LockReply) append(b []byte) []byte {
 	b = codec.AppendUint(b, m.Seq)
 	b = codec.AppendString(b, m.Key)
 	b = codec.AppendGrant(b, m.Grant)
-	return AppendReason(b, m.Failure)
+	return codec.AppendBool(AppendReason(b, m.Failure), m.Overtook)
 }
 
 func (m *LockReply) decode(d *codec.Decoder) {
 	m.Seq, m.Key, m.Grant = d.Uint(), d.String(), codec.Grant(d)
-	m.Failure = DecodeReason(d)
+	m.Failure, m.Overtook = DecodeReason(d), d.Bool()
 }
 
 func (m *Waiting) append(b []byte) []byte {
@@ -251,7 +252,8 @@ func (m *Waiting) append(b []byte) []byte {
 		b = codec.AppendUint(b, uint64(h.Coordinator))
 		return codec.AppendBool(b, h.Prepared)
 	})
-	return codec.AppendBool(codec.AppendBool(b, m.Confirmed), m.InDoubt)
+	b = codec.AppendBool(codec.AppendBool(b, m.Confirmed), m.InDoubt)
+	return codec.AppendBool(b, m.Overtook)
 }
 
 func (m *Waiting) decode(d *codec.Decoder) {
@@ -260,7 +262,7 @@ func (m *Waiting) decode(d *codec.Decoder) {
 		h.Txn, h.Coordinator, h.Prepared = d.Txn(), base.NodeID(d.Uint32()), d.Bool()
 		return h
 	})
-	m.Confirmed, m.InDoubt = d.Bool(), d.Bool()
+	m.Confirmed, m.InDoubt, m.Overtook = d.Bool(), d.Bool(), d.Bool()
 }
 
 func (*Release) append(b []byte) []byte  { return b }
@@ -365,13 +367,14 @@ func appendTS(b []byte, ts base.TS) []byte { return codec.AppendUint(b, uint64(t
 // AppendReason appends all fields of a reason, whether or not its code uses them.
 func AppendReason(b []byte, r Reason) []byte {
 	if r == (Reason{}) {
-		return append(b, 0, 0, 0, 0, 0, 0)
+		return append(b, 0, 0, 0, 0, 0, 0, 0)
 	}
 	b = append(b, byte(r.Code))
 	b = codec.AppendString(b, r.Key)
 	b = codec.AppendUint(b, uint64(r.Txn))
 	b = appendTS(appendTS(b, r.TS), r.ReadTS)
-	return codec.AppendUint(b, uint64(r.Range)<<32|uint64(r.Node))
+	b = codec.AppendUint(b, uint64(r.Range)<<32|uint64(r.Node))
+	return codec.AppendBool(b, r.ByPriority)
 }
 
 // DecodeReason reads what AppendReason wrote.
@@ -379,6 +382,7 @@ func DecodeReason(d *codec.Decoder) Reason {
 	r := Reason{Code: DecodeCode(d), Key: d.String(), Txn: d.Txn(), TS: d.TS(), ReadTS: d.TS()}
 	where := d.Uint()
 	r.Node, r.Range = base.NodeID(where), base.RangeID(where>>32)
+	r.ByPriority = d.Bool()
 	return r
 }
 

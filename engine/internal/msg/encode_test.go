@@ -166,6 +166,9 @@ func fill(t *rapid.T, v reflect.Value) {
 	case *base.Protocol:
 		*p = base.Protocol(rapid.IntRange(0, int(protocol.Count)-1).Draw(t, "protocol"))
 		return
+	case *base.Priority:
+		*p = base.Priority(rapid.IntRange(-1, 1).Draw(t, "priority"))
+		return
 	case *base.Value:
 		if p.Tombstone = rapid.Bool().Draw(t, "tombstone"); !p.Tombstone {
 			p.Data = rapid.String().Draw(t, "data")

@@ -31,6 +31,7 @@ type Header struct {
 	Range    base.Addr     // the participant
 	Node     base.NodeID   // the coordinator's node
 	Protocol base.Protocol // the transaction's commit protocol
+	Priority base.Priority // the transaction's priority, in a request from its coordinator
 }
 
 // Head implements Message for every struct that embeds a Header.
@@ -88,13 +89,14 @@ const (
 
 // Reason is a failure code with the details that are reported to the client.
 type Reason struct {
-	Code   Code
-	Key    string       // the key concerned, if any
-	Txn    base.TxnID   // the conflicting transaction, if any
-	TS     base.TS      // NewerVersion: of that version; SnapshotTooOld: the oldest readable
-	ReadTS base.TS      // NewerVersion, SnapshotTooOld: the transaction's snapshot
-	Node   base.NodeID  // Refused, Timeout, DiskFull, CoordinatorLost: the node
-	Range  base.RangeID // Timeout, OutcomeUnknown: the range
+	Code       Code
+	ByPriority bool         // Deadlock: another transaction in the cycle has a higher priority
+	Key        string       // the key concerned, if any
+	Txn        base.TxnID   // the conflicting transaction, if any
+	TS         base.TS      // NewerVersion: of that version; SnapshotTooOld: the oldest readable
+	ReadTS     base.TS      // NewerVersion, SnapshotTooOld: the transaction's snapshot
+	Node       base.NodeID  // Refused, Timeout, DiskFull, CoordinatorLost: the node
+	Range      base.RangeID // Timeout, OutcomeUnknown: the range
 }
 
 // Holder is a transaction that blocks a request, with the node that coordinates it.

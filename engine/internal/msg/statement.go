@@ -65,6 +65,8 @@ type LockReply struct {
 	Key     string
 	Grant   base.Grant
 	Failure Reason
+	// Overtook is true if requests of a lower priority are queued at the key (L10).
+	Overtook bool
 }
 
 // Waiting reports that a request is queued at a key, and which transactions hold the key. Confirmed
@@ -77,6 +79,7 @@ type Waiting struct {
 	Holders   []Holder
 	Confirmed bool
 	InDoubt   bool
+	Overtook  bool // as in LockReply
 }
 
 // Release frees all of a transaction's locks at a participant, and removes its waiting request from

@@ -266,7 +266,11 @@ func (p *Participant) decodeWaiter(rec *record, d *codec.Decoder) {
 		d.Fail(errState)
 		return
 	}
-	p.enqueue(rec, m).lastResult = inquiryResult{d.Txn(), stage(d.Byte())}
+	w := p.enqueue(rec, m)
+	w.lastResult = inquiryResult{d.Txn(), stage(d.Byte())}
+	if w.Next() != nil { // the queue was not in order of priority
+		d.Fail(errState)
+	}
 }
 
 // Normalize clears the backoff intervals, which are irrelevant to the model checker.

@@ -21,7 +21,8 @@ import (
 //
 // A shared request does not overtake a waiting exclusive request, which a stream of shared requests
 // would otherwise starve. An upgrade from shared to exclusive goes to the front of the queue,
-// because all other waiters already wait for that holder.
+// because all other waiters already wait for that holder. Both rules apply among equal priorities:
+// a shared request does overtake an exclusive request or an upgrade of a lower priority (L10).
 
 // hold is one transaction's lock on a key.
 type hold struct {
@@ -73,22 +74,22 @@ func (e *lockEntry) mode() string {
 func (e *lockEntry) hasWriter() bool { return e.intent != nil || e.exclusive }
 
 // mustWait reports whether a transaction must wait for a shared or an exclusive lock on a key.
-func (p *Participant) mustWait(rec *record, id base.TxnID, shared bool) bool {
+func (p *Participant) mustWait(rec *record, from *msg.Header, shared bool) bool {
 	entry := rec.State.entry
 	switch {
 	case !shared:
-		return p.heldByOther(rec, id)
+		return p.heldByOther(rec, from.Txn)
 	case entry == nil:
 		return false
 	}
-	return entry.hasWriter() || len(entry.exclusiveAhead(id, 1)) > 0
+	return entry.hasWriter() || len(entry.exclusiveAhead(from, 1)) > 0
 }
 
 // exclusiveAhead returns up to limit exclusive requests that are queued before the transaction's
-// own.
-func (e *lockEntry) exclusiveAhead(id base.TxnID, limit int) (list []*waiter) {
+// own, or before the position that its request would get.
+func (e *lockEntry) exclusiveAhead(from *msg.Header, limit int) (list []*waiter) {
 	for w := e.queue.Front(); w != nil && len(list) < limit; w = w.Next() {
-		if w.Value.m.Head().Txn == id {
+		if w.Value.m.Head().Txn == from.Txn || w.Priority < from.Priority {
 			break
 		}
 		if !w.IsReader && !w.IsShared {
@@ -102,17 +103,39 @@ func (e *lockEntry) exclusiveAhead(id base.TxnID, limit int) (list []*waiter) {
 // no holder blocks.
 func (w *waiter) queuedBehind(limit int) []*waiter {
 	if entry := w.at.State.entry; w.IsShared && !entry.hasWriter() {
-		return entry.exclusiveAhead(w.m.Head().Txn, limit)
+		return entry.exclusiveAhead(w.m.Head(), limit)
 	}
 	return nil
 }
 
-// prioritizeUpgrade moves w to the front of its queue if its transaction holds a shared lock on the
-// key.
+// prioritizeUpgrade moves w ahead of the other waiters of its priority if its transaction holds a
+// shared lock on the key.
 func (w *waiter) prioritizeUpgrade() {
 	if !w.IsReader && !w.at.State.entry.exclusive && holdOf(w.at, w.m.Head().Txn) != nil {
 		w.MoveToFront()
 	}
+}
+
+// serveUpgrade retries the request of a key's sole lock holder, wherever it is in the queue: an
+// exclusive request ahead of it waits for that holder, whatever its priority. Only shared requests
+// of a higher priority, which the holder does not block, are served before it.
+func (p *Participant) serveUpgrade(rec *record, out *effect.List) {
+	entry := rec.State.entry
+	if len(entry.holds) != 1 {
+		return
+	}
+	upgrade := p.waiters.Get(entry.holds[0].owner.id)
+	if upgrade == nil || upgrade.at != rec {
+		return
+	}
+	for w := entry.queue.Front(); w.Priority > upgrade.Priority; {
+		next := w.Next()
+		if w.IsShared {
+			p.retry(w.Value, out)
+		}
+		w = next
+	}
+	p.retry(upgrade, out)
 }
 
 // wakeShared marks a key's queue to be served if it has shared requests, which may no longer be

@@ -21,7 +21,7 @@ func (p *Participant) tryLock(m *msg.Lock, out *effect.List) *record {
 	switch h := holdOf(rec, m.Txn); {
 	case h != nil && (m.Shared || rec.State.entry.exclusive): // already held
 		reply.Grant, h.seq = h.grant, max(h.seq, m.Seq)
-	case rec != nil && p.mustWait(rec, m.Txn, m.Shared):
+	case rec != nil && p.mustWait(rec, &m.Header, m.Shared):
 		return rec
 	// The key does not exist, but a prepared transaction has read a span that contains it. An empty
 	// record is created to hold the queue.
@@ -40,6 +40,9 @@ func (p *Participant) tryLock(m *msg.Lock, out *effect.List) *record {
 			reply.Grant = p.grant(m)
 			out.Trace(effect.LockGranted, m.Txn, base.Facts{Key: m.Key})
 		}
+	}
+	if rec != nil && rec.State.entry != nil {
+		reply.Overtook = rec.State.entry.queue.HasLowerPriority(m.Priority)
 	}
 	out.Send(reply)
 	return nil

@@ -100,7 +100,7 @@ func sameRequest(a, b msg.Message) bool {
 	return a.Kind() == b.Kind() && seqOf(a) == seqOf(b)
 }
 
-// startWaiting appends a request to a key's queue. If a prepared transaction holds the key, the
+// startWaiting adds a request to a key's queue. If a prepared transaction holds the key, the
 // participant inquires about its outcome at once (rule D3 in docs/protocol.md).
 func (p *Participant) startWaiting(at *record, m msg.Message, out *effect.List) {
 	w := p.enqueue(at, m)
@@ -129,7 +129,7 @@ func (p *Participant) announceWait(w *waiter, out *effect.List) {
 
 func (p *Participant) enqueue(at *record, m msg.Message) *waiter {
 	w := &waiter{at: at, m: msg.Retain(m)}
-	w.Value, w.IsReader = w, isRead(m)
+	w.Value, w.IsReader, w.Priority = w, isRead(m), m.Head().Priority
 	if req, is := m.(*msg.Lock); is {
 		w.IsShared = req.Shared
 	}
@@ -246,6 +246,7 @@ func (p *Participant) newWaiting(w *waiter) *msg.Waiting {
 	head := w.m.Head()
 	m := &msg.Waiting{Seq: seqOf(w.m), Key: w.at.Key, Confirmed: true}
 	m.Header = msg.Header{Txn: head.Txn, Range: p.Addr(), Node: head.Node}
+	m.Overtook = w.at.State.entry.queue.HasLowerPriority(w.Priority)
 	for _, h := range p.blockers(w) {
 		m.Holders = append(m.Holders, h.holder())
 		if h.txn != nil {
@@ -342,32 +343,43 @@ func (p *Participant) wakeWaitersIn(reads []base.Read) {
 	}
 }
 
-// servePendingQueues serves the queues of released keys until none is left.
+// servePendingQueues serves the queues of released keys until none is left. The queue whose first
+// waiter has the highest priority goes first, because a PREPARE that waits at one key also takes
+// the other keys that it writes (L10).
 func (p *Participant) servePendingQueues(out *effect.List) {
 	for len(p.queuesToServe) > 0 {
-		rec := p.queuesToServe[0]
-		p.queuesToServe = p.queuesToServe[:copy(p.queuesToServe, p.queuesToServe[1:])]
+		next, highest := 0, frontPriority(p.queuesToServe[0])
+		for i, rec := range p.queuesToServe {
+			if priority := frontPriority(rec); priority > highest {
+				next, highest = i, priority
+			}
+		}
+		rec := p.queuesToServe[next]
+		p.queuesToServe = slices.Delete(p.queuesToServe, next, next+1)
 		p.serveQueue(rec, out)
 	}
 }
 
+// frontPriority returns the priority of a key's first waiter, or normal if it has none.
+func frontPriority(rec *record) base.Priority {
+	if entry := rec.State.entry; entry != nil && entry.queue.Len() > 0 {
+		return entry.queue.Front().Priority
+	}
+	return base.PriorityNormal
+}
+
 // serveQueue retries a key's waiters in order (L1). Reads are retried at any position. Other
 // requests are retried only if the key is available to them, and a request that is still blocked
-// keeps its position. The sole holder of the key's lock goes first, because all other waiters wait
-// for it.
+// keeps its position.
 func (p *Participant) serveQueue(rec *record, out *effect.List) {
 	if rec.State.entry == nil {
 		return
 	}
-	if holds := rec.State.entry.holds; len(holds) == 1 {
-		if w := p.waiters.Get(holds[0].owner.id); w != nil && w.at == rec {
-			p.retry(w, out)
-		}
-	}
+	p.serveUpgrade(rec, out)
 	queue := &rec.State.entry.queue
 	for w := queue.Front(); w != nil; {
 		next := w.Next()
-		if !w.IsReader && p.mustWait(rec, w.Value.m.Head().Txn, w.IsShared) {
+		if !w.IsReader && p.mustWait(rec, w.Value.m.Head(), w.IsShared) {
 			if queue.NumReaders() == 0 {
 				break
 			}

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"math/bits"
+	"slices"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
@@ -28,6 +29,7 @@ func (t *Txn) handleWaiting(m *msg.Waiting, out *effect.List) {
 		r.waitID = t.numWaits
 	}
 	r.HasWaited = true
+	t.wasProbed = t.wasProbed || m.Overtook // the overtaken requests now wait for this one (L10)
 	r.restartTimers(arg, out)
 	if s := &t.statement; r == &s.Request && s.noWait() {
 		// Confirmed means that the participant has finished inquiring whether the holders have
@@ -77,10 +79,8 @@ func (t *Txn) ResendProbes(out *effect.List) {
 // (L3). The probe must be exhaustive if another transaction may already wait for the path's first
 // one, because the new wait may then close a cycle.
 func (t *Txn) sendProbe(path lock.Path, exhaustive bool, r *Request, out *effect.List) {
-	m := &msg.Probe{
-		Path:       path.Extend(lock.Step{Txn: t.ID, Wait: r.waitID, Coordinator: t.Node}),
-		Exhaustive: exhaustive,
-	}
+	step := lock.Step{Txn: t.ID, Wait: r.waitID, Coordinator: t.Node, Priority: t.Priority}
+	m := &msg.Probe{Path: path.Extend(step), Exhaustive: exhaustive}
 	m.Header = t.Head(r.Addr)
 	out.Send(m)
 }
@@ -105,8 +105,8 @@ func (t *Txn) eachWait(fn func(*Request)) {
 
 // HandleHolderProbe handles a probe whose last transaction waits for t. If t is not on the path, it
 // forwards the probe along each of t's waits. Otherwise there is a cycle, and it notifies the
-// victim, the transaction with the largest ID. If t itself is the victim, it returns the Victim
-// message instead of sending it.
+// victim (see lock.Path.Victim). If t itself is the victim, it returns the Victim message instead
+// of sending it.
 //
 // After probeDepth steps, a probe that is not exhaustive passes only through transactions that
 // outrank its initiator. The probe of the lowest-ranked transaction in a cycle still completes it,
@@ -144,7 +144,10 @@ func (t *Txn) HandleVictim(m *msg.Victim, out *effect.List) (reason msg.Reason, 
 	if current {
 		out.Trace(effect.Deadlocked, t.ID, base.Facts{Who: m.Cycle.Txns()})
 	}
-	return msg.Reason{Code: msg.Deadlock, Key: t.Wait.Key, Txn: nextInCycle(m.Cycle, t.ID)}, current
+	reason = msg.Reason{Code: msg.Deadlock, Key: t.Wait.Key, Txn: nextInCycle(m.Cycle, t.ID)}
+	isHigher := func(s lock.Step) bool { return s.Priority > t.Priority }
+	reason.ByPriority = slices.ContainsFunc(m.Cycle, isHigher)
+	return reason, current
 }
 
 // nextInCycle returns the transaction that id waits for in the cycle.

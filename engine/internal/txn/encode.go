@@ -39,7 +39,7 @@ func (t *Txn) AppendState(b []byte) []byte {
 	b = codec.AppendUint(b, uint64(t.ID))
 	b = codec.AppendCoordinator(b, t.Node, t.Protocol)
 	b = appendTS(b, t.Start)
-	b = append(b, byte(t.Isolation))
+	b = codec.AppendPriority(append(b, byte(t.Isolation)), t.Priority)
 	b = codec.AppendBool(b, t.ReadOnly)
 	b = codec.AppendBool(b, t.Pessimistic)
 	b = codec.AppendBool(b, t.Autocommit)
@@ -68,7 +68,7 @@ func (t *Txn) DecodeState(d *codec.Decoder) {
 	t.ID = d.Txn()
 	t.Node, t.Protocol = codec.Coordinator(d)
 	t.Start = d.TS()
-	t.Isolation = base.Isolation(d.Byte())
+	t.Isolation, t.Priority = base.Isolation(d.Byte()), codec.Priority(d)
 	t.ReadOnly, t.Pessimistic, t.Autocommit, t.AsOf = d.Bool(), d.Bool(), d.Bool(), d.TS()
 	t.Phase = Phase(d.Byte())
 	if t.Isolation > base.Serializable || t.Phase > Ended {

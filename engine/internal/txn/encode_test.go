@@ -36,7 +36,8 @@ func TestEveryFieldIsAccountedFor(t *testing.T) {
 			"unanswered", "storage",
 		}},
 		{storage{}, []string{"writes", "parts", "addrs", "votes"}},
-		{Options{}, []string{"Isolation", "ReadOnly", "Pessimistic", "Autocommit", "AsOf"}},
+		{Options{}, []string{"Isolation", "ReadOnly", "Pessimistic", "Priority", "Autocommit",
+			"AsOf"}},
 		{Reply{}, []string{
 			"Failure", "Aborted", "Found", "Version", "Previous", "Pairs", "Committed", "CommitTS",
 			"Phases", "Votes",

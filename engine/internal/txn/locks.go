@@ -168,6 +168,7 @@ func (s *statement) handleLockReply(m *msg.LockReply, out *effect.List) {
 		return
 	}
 	s.Close(out)
+	t.wasProbed = t.wasProbed || m.Overtook // the overtaken requests now wait for this one (L10)
 	if m.Failure.Code != msg.None {
 		t.AbortActive(m.Failure, out)
 		return

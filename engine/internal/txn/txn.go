@@ -38,6 +38,7 @@ type Options struct {
 	Isolation   base.Isolation
 	ReadOnly    bool
 	Pessimistic bool
+	Priority    base.Priority
 	Autocommit  bool    // a single statement; it needs no second snapshot
 	AsOf        base.TS // the timestamp of a historical read, or 0
 }
@@ -64,7 +65,7 @@ type Txn struct {
 	lockRanges                 []base.Addr // ranges that may hold a lock, even if no grant arrived
 
 	numWaits  uint64    // the number of waits so far; identifies a wait in probes
-	wasProbed bool      // a probe showed that another transaction waits for this one (L3)
+	wasProbed bool      // another transaction is known to have waited for this one (L3, L10)
 	seq       uint64    // the number of the latest statement request
 	statement statement // the current data operation, while Active
 
@@ -159,7 +160,7 @@ func (t *Txn) BufferedWrites(limit int) (writes []base.Write, more int) {
 
 // Head returns the header for a message to a participant.
 func (t *Txn) Head(addr base.Addr) msg.Header {
-	return msg.Header{Txn: t.ID, Range: addr, Node: t.Node, Protocol: t.Protocol}
+	return msg.Header{Txn: t.ID, Range: addr, Node: t.Node, Protocol: t.Protocol, Priority: t.Priority}
 }
 
 // SetReply finishes the current operation with the reply r.

@@ -76,6 +76,10 @@ func (s *Server) trimHistory() {
 }
 
 func (s *Server) Begin(o engine.TxnOptions) (session.Txn, error) {
+	if o.Priority != engine.PriorityNormal {
+		return nil, driver.Unsupported("transactions on "+s.db.Name()+" have no priorities.",
+			"Leave out PRIORITY.")
+	}
 	if err := s.db.Supports(o); err != nil {
 		return nil, err
 	}

@@ -59,6 +59,9 @@ func parseSet(p *parser, st *statement) {
 }
 
 func (c *conn) setDefaultModes(m modes) (err *sqlerr.Error) {
+	if m.priority != "" {
+		return sqlerr.Unsupported("a default priority").Advise("Give PRIORITY in each BEGIN.")
+	}
 	if m.isolation != "" {
 		err = c.set("default_transaction_isolation", m.isolation, false)
 	}

@@ -3,6 +3,7 @@ package pgwire
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"conclave/repl/internal/sql/parse"
 	"conclave/repl/internal/sql/sqlerr"
@@ -132,7 +133,7 @@ func (c *conn) warnOutsideBlock() {
 
 // modes holds the transaction modes of BEGIN or SET TRANSACTION, as values of settings. A mode that
 // is not given is "".
-type modes struct{ isolation, readOnly string }
+type modes struct{ isolation, readOnly, priority string }
 
 func (p *parser) modes() (m modes) {
 	for ; !p.atEnd(); p.accept(",") {
@@ -148,6 +149,10 @@ func (p *parser) modes() (m modes) {
 			m.readOnly = "on"
 		case p.accept("READ", "WRITE"):
 			m.readOnly = "off"
+		case p.accept("PRIORITY"): // as in CockroachDB
+			if m.priority = strings.ToLower(p.acceptOne("HIGH", "NORMAL", "LOW")); m.priority == "" {
+				p.syntaxError()
+			}
 		case p.accept("DEFERRABLE"), p.accept("NOT", "DEFERRABLE"): // ignored
 		default:
 			p.syntaxError()
@@ -161,11 +166,14 @@ func (c *conn) setModes(m modes) *sqlerr.Error {
 	t := &c.txn
 	isolation := cmp.Or(m.isolation, t.isolation)
 	readOnly := m.readOnly == "on" || m.readOnly == "" && t.options.ReadOnly
+	priority := cmp.Or(m.priority, t.options.Priority)
 	switch {
 	case !c.db.InTxn(): // no query has run yet, so any change is allowed
 	case isolation != t.isolation:
 		return sqlerr.New(stateActiveTxn,
 			"SET TRANSACTION ISOLATION LEVEL must be called before any query")
+	case cmp.Or(priority, "normal") != cmp.Or(t.options.Priority, "normal"):
+		return sqlerr.New(stateActiveTxn, "transaction priority must be set before any query")
 	case t.options.ReadOnly && !readOnly:
 		return sqlerr.New(stateActiveTxn, "transaction read-write mode must be set before any query")
 	case readOnly && !t.options.ReadOnly:
@@ -174,7 +182,7 @@ func (c *conn) setModes(m modes) *sqlerr.Error {
 		}
 	}
 	t.isolation, t.options.Isolation = isolation, isolationLevels[isolation]
-	t.options.ReadOnly = readOnly
+	t.options.ReadOnly, t.options.Priority = readOnly, priority
 	return nil
 }
 

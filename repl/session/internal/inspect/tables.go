@@ -40,6 +40,7 @@ func (in *Inspector) Txns(call *stmt.Call, _ lang.Txns) *result.Error {
 			stmt.OrAbsent(v.Coordinator),
 			stmt.OrAbsent(v.StartTS))
 	}
+	call.Note(in.priorityNote())
 	return nil
 }
 
@@ -55,8 +56,26 @@ func (in *Inspector) Locks(call *stmt.Call, st lang.Locks) *result.Error {
 	}
 	if len(views) == 0 {
 		call.Note(in.optimisticNote(call.Client))
+	} else {
+		call.Note(in.priorityNote())
 	}
 	return nil
+}
+
+// priorityNote lists the transactions whose priority is not normal, or returns "" if there are
+// none.
+func (in *Inspector) priorityNote() string {
+	names := map[string][]string{}
+	for _, v := range in.Cluster.TxnViews() {
+		names[v.Priority] = append(names[v.Priority], phrase.Txn(v.Txn))
+	}
+	var parts []string
+	for _, priority := range []string{"high", "low"} {
+		if list := names[priority]; len(list) > 0 {
+			parts = append(parts, priority+" priority: "+strings.Join(list, " "))
+		}
+	}
+	return strings.Join(parts, "; ")
 }
 
 // optimisticNote explains that the session's transaction holds no locks because it is optimistic.
