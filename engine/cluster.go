@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/client"
+	"conclave/engine/internal/datadir"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mutex"
 	"conclave/engine/internal/node"
@@ -12,6 +13,7 @@ import (
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/trace"
+	"conclave/engine/internal/vfs"
 )
 
 // MaxNodes is the largest number of nodes in a cluster.
@@ -23,37 +25,59 @@ type Cluster struct {
 	settings base.Settings
 	sched    scheduler.Scheduler // runs the events, and owns the nodes
 	clients  client.Clients
+
+	dir       *datadir.Dir // nil in memory
+	recovered bool         // it was recovered from dir
 }
 
 // New starts a cluster. It returns ErrLimit if the options are invalid.
+//
+// With Options.Dir it returns when every node has recovered, and only transactions of Prepare are
+// in doubt. It refuses a directory, and leaves it unchanged, if the directory is in use (ErrBusy),
+// has a newer format (ErrUnsupported), is damaged (ErrCorrupt), or holds something other than the
+// cluster that the options describe (ErrLimit). An I/O error is ErrUnavailable.
 func New(o Options) (*Cluster, error) {
-	splits, err := o.splits()
-	if err == nil {
-		err = cmp.Or(o.checkReplicas(len(splits)+1), o.Settings.check(o.Replicas))
+	if o.Dir != "" {
+		return open(o, vfs.OS)
 	}
+	shape, err := o.shape()
 	if err != nil {
 		return nil, err
 	}
-	seed := o.Seed
-	if seed == 0 {
-		seed = 1
+	return start(o, shape, nil)
+}
+
+// start starts a cluster whose options are valid. dir is nil for a cluster in memory.
+func start(o Options, shape datadir.Shape, dir *datadir.Dir) (c *Cluster, err error) {
+	c = &Cluster{settings: o.Settings.base(o.KeepVersions, shape.Replicas), dir: dir}
+	c.recovered = dir != nil && dir.Stored != nil
+	shared := effect.Shared{Settings: &c.settings}
+	if c.recovered {
+		shared.Oracle, shared.Directory = oracle.After(dir.Stored.LastTS), dir.Stored.Directory()
+	} else {
+		shared.Oracle, shared.Directory = oracle.New(), ranges.New(shape.Splits)
 	}
-	nodes := len(splits) + 1
-	if o.OneRange {
-		splits = nil
-	}
-	c := &Cluster{settings: o.Settings.base(o.KeepVersions, o.Replicas)}
-	shared := effect.Shared{
-		Oracle: oracle.New(), Directory: ranges.New(splits), Settings: &c.settings,
-	}
-	shared.Directory.AddNodes(nodes)
-	shared.Directory.Replicas = max(o.Replicas, 1)
+	shared.Directory.AddNodes(shape.Nodes)
+	shared.Directory.Replicas = shape.Replicas
 	var recorder *trace.Recorder
 	if o.Trace > 0 {
 		recorder = trace.NewRecorder(o.Trace)
 	}
-	c.sched.World = node.NewWorld(seed, nodes, shared, &c.clients, recorder)
+	seed := cmp.Or(o.Seed, 1)
+	if dir == nil {
+		c.sched.World = node.NewWorld(seed, shape.Nodes, shared, &c.clients, recorder)
+	} else {
+		dir.OnSync = c.mu.UseFiles()
+		c.sched.World, err = node.OpenWorld(
+			seed, shape.Nodes, shared, &c.clients, recorder, dir, dir.Stored)
+	}
+	if err != nil {
+		return nil, err
+	}
 	c.mu.Init(&c.sched, &c.clients)
+	if c.recovered {
+		c.clients.StartAfter(dir.Stored.LastTS, dir.Stored.LastTxn)
+	}
 	if o.KeepOutcomes {
 		c.clients.History.KeepOutcomes()
 	}
@@ -86,11 +110,13 @@ func (c *Cluster) SetKeepVersions(keep bool) {
 // lock locks the cluster and returns its mutex, for use as defer c.lock().Unlock().
 func (c *Cluster) lock() *mutex.Mutex {
 	c.mu.Lock()
+	c.mu.FinishSyncs()
 	return &c.mu
 }
 
 // lockToRun is like lock, for a caller that is about to run events.
 func (c *Cluster) lockToRun() *mutex.Mutex {
 	c.mu.LockToRun()
+	c.mu.FinishSyncs()
 	return &c.mu
 }

@@ -30,6 +30,13 @@
 // reads a clock. With one caller, the same options, seed and operations produce the same trace,
 // byte for byte.
 //
+// # Data directory
+//
+// A cluster is in memory unless Options.Dir names a directory. Then each node's log is a real file,
+// a commit returns once it is synced, and New recovers the cluster after any crash. Concurrent
+// callers of the blocking methods share their syncs, which run without the mutex. The other methods
+// first wait for those syncs. docs/storage.md has the guarantees and the format.
+//
 // # Histories
 //
 // With Options.History, the cluster records what its clients see and what its nodes install. Check
@@ -52,6 +59,7 @@
 // only those below it:
 //
 //	internal/mutex        the mutex, and blocked callers
+//	internal/datadir      the data directory
 //	internal/client       transaction handles, tickets, autocommit
 //	internal/inspect      views of the cluster's state
 //	internal/transition   enabled transitions, for the model checker

@@ -51,6 +51,10 @@ var (
 // ErrCorrupt means that a node's log is damaged before its tail, so the node refuses to start.
 var ErrCorrupt = view.ErrCorrupt
 
+// ErrUnsupported means that an operation would damage or discard the contents of a data directory,
+// or that the directory has a newer format.
+var ErrUnsupported = view.ErrUnsupported
+
 // Error is the type of the errors that methods return. It wraps one of the sentinel errors above,
 // and its message names the key, the node and the transactions.
 type Error = view.Error

@@ -119,7 +119,7 @@ func (c *Cluster) SubmitHeal() *Ticket {
 }
 
 // Heal is the blocking form of SubmitHeal.
-func (c *Cluster) Heal() { c.Settle(c.SubmitHeal()) }
+func (c *Cluster) Heal() { _ = c.await(c.SubmitHeal()) } // it cannot fail
 
 // ClearLinkFaults cancels the pending drops and duplications, and removes the delays. Unlike Heal,
 // it keeps the partitions and retransmits nothing.
@@ -182,7 +182,7 @@ func (c *Cluster) Disk(name string, mode DiskMode) error {
 }
 
 // Corrupt flips a bit of a record in a node's log. The node detects that when it restarts. A second
-// call flips the bit back.
+// call flips the bit back. With a data directory it returns ErrUnsupported.
 func (c *Cluster) Corrupt(name string, lsn uint64) error {
 	defer c.lock().Unlock()
 	return fault.Corrupt(&c.sched, name, lsn)

@@ -57,7 +57,7 @@ func CheckHistory(h *History, level Level) []Anomaly { return check.Anomalies(h,
 // the history and the invariants, which depend on it. Turning it on again starts a partial history.
 func (c *Cluster) SetHistory(on bool) {
 	defer c.lock().Unlock()
-	c.clients.History.SetEnabled(on, c.clients.LastTxnID() > 0)
+	c.clients.History.SetEnabled(on, c.clients.LastTxnID() > c.clients.History.RecoveredTxn())
 }
 
 // LimitHistory bounds the history to the last txns transactions, plus up to about a hundred; 0 is

@@ -30,10 +30,14 @@ var pure = []string{
 	"txn", "raft", "replication", "outbox",
 }
 
+// impure lists the packages with the engine's concurrency and its real files. They are exempt from
+// rule S2, so no other internal package may import them.
+var impure = []string{
+	"engine/internal/mutex", "engine/internal/datadir", "engine/internal/vfs",
+	"engine/internal/vfs/memfs",
+}
+
 const (
-	// mutexPkg holds the engine's concurrency. It is exempt from rule S2, so no other internal
-	// package may import it.
-	mutexPkg = "engine/internal/mutex"
 	// protocolPkg is the only package outside engine that the engine may import. It is linted like
 	// the engine's internal packages.
 	protocolPkg = "internal/protocol"
@@ -180,7 +184,7 @@ func (l *linter) checkFiles(dir string, sources map[string]string) {
 	files := l.parse(dir, sources)
 	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}}
 	l.types(dir, files, info)
-	deterministic := strings.HasPrefix(dir, "engine/internal/") && dir != mutexPkg || dir == protocolPkg
+	deterministic := strings.HasPrefix(dir, "engine/internal/") && !slices.Contains(impure, dir) || dir == protocolPkg
 	for _, f := range files {
 		name := path.Base(l.fset.Position(f.Package).Filename)
 		l.checkLayering(dir, f)
@@ -253,7 +257,7 @@ func (l *linter) checkLayering(dir string, f *ast.File) {
 		switch {
 		case own && first != "engine" && p != module+"/"+protocolPkg,
 			own && dir == protocolPkg,
-			internal && p == module+"/"+mutexPkg,
+			internal && !slices.Contains(impure, dir) && slices.Contains(impure, first+"/"+rest),
 			own && internal && rest == "",
 			internal && slices.Contains(pure, pkg) && (rest == "internal/sim" || rest == "internal/node"):
 			l.report(spec.Pos(), "import of %s violates the layering", p)

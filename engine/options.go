@@ -1,11 +1,13 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/clienterr"
+	"conclave/engine/internal/datadir"
 	"conclave/engine/internal/ranges"
 	"conclave/internal/protocol"
 )
@@ -58,6 +60,12 @@ type Options struct {
 	// KeepVersions disables garbage collection (SET gc off), so that any past timestamp can be
 	// read.
 	KeepVersions bool
+
+	// Dir is a directory in which the cluster is kept, or "" for memory (docs/storage.md). If it is
+	// missing or empty, New creates a cluster there. Otherwise New recovers the stored cluster, and
+	// Nodes, Splits, OneRange and Replicas must be unset or agree with it. Call Cluster.Close to
+	// release the directory.
+	Dir string
 }
 
 // Settings can be changed while a cluster runs. A zero field selects the default.
@@ -106,6 +114,19 @@ type TxnOptions struct {
 
 // EvenSplits returns the default split keys for a cluster with the given number of nodes.
 func EvenSplits(nodes int) []string { return ranges.EvenSplits(nodes) }
+
+// shape validates the options of a new cluster, and returns its shape.
+func (o *Options) shape() (datadir.Shape, error) {
+	splits, err := o.splits()
+	shape := datadir.Shape{Nodes: len(splits) + 1, Replicas: max(o.Replicas, 1), Splits: splits}
+	if o.OneRange {
+		shape.Splits = nil
+	}
+	if err == nil {
+		err = cmp.Or(o.checkReplicas(shape.Nodes), o.Settings.check(o.Replicas))
+	}
+	return shape, err
+}
 
 // splits validates the node count and the split keys, and returns the split keys.
 func (o *Options) splits() ([]string, error) {

@@ -79,8 +79,11 @@ func (c *Cluster) MoveReplica(key, from, to string) error {
 
 // await runs events until the ticket is done, and returns its error.
 func (c *Cluster) await(ticket *Ticket) error {
-	c.Settle(ticket)
-	return ticket.Result().Err
+	defer c.lockToRun().Unlock()
+	c.sched.World.BeginInline()
+	defer c.sched.World.EndInline()
+	c.sched.Settle(ticket.inner())
+	return ticket.inner().Result().Err
 }
 
 // submitAdminOp starts the LEAD or MOVE that plan returns. If plan returns no operation, the ticket

@@ -22,7 +22,9 @@ func (tk *Ticket) lockCluster() *mutex.Mutex {
 // Submit starts an operation and runs no events. The ticket is valid until the next Submit. While
 // an operation is pending, every other one except a rollback fails with ErrWaiting.
 func (t *Txn) Submit(op Op) *Ticket {
-	defer t.lockCluster().Unlock()
+	mu := t.lockCluster()
+	defer mu.Unlock()
+	mu.FinishSyncs()
 	return (*Ticket)(t.inner().Submit(&op))
 }
 

@@ -31,6 +31,7 @@ var (
 	ErrNodeUp          = errors.New("node is up")
 	ErrNodeDown        = errors.New("node is down")
 	ErrCorrupt         = errors.New("log is corrupt")
+	ErrUnsupported     = errors.New("unsupported")
 )
 
 // Error is the type of the engine's errors. Its message names the key, the node and the
@@ -42,7 +43,7 @@ type Error struct {
 	Node    string // the node concerned, or ""
 	Txn     uint64 // the transaction that got the error, or 0
 	Other   uint64 // the conflicting or blocking transaction, or 0
-	Cause   error  // the error of a context that has ended, or nil
+	Cause   error  // the error of a context that has ended or of the file system, or nil
 }
 
 // Error returns the kind and the message.

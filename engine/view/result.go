@@ -32,7 +32,7 @@ type Result struct {
 type Wait struct {
 	Key    string
 	Txn    uint64 // the blocking transaction
-	Reason string // WaitLock, WaitInDoubt, WaitStep or WaitBreakpoint
+	Reason string // WaitLock, WaitInDoubt, WaitStep, WaitBreakpoint or WaitSync
 }
 
 // Ending is the completion of an operation.

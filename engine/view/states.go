@@ -71,6 +71,7 @@ const (
 	WaitInDoubt    = "indoubt" // an in-doubt transaction has an intent on the key
 	WaitStep       = "step"    // AUTO is off
 	WaitBreakpoint = "break"   // the cluster is paused at a breakpoint
+	WaitSync       = "sync"    // a sync of real files is running (Cluster.SyncInBackground)
 )
 
 // Phases of a coordinator (Part.Phase, Course.Phase).

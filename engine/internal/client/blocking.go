@@ -44,6 +44,8 @@ func (t *Txn) Resume(tk *Ticket) *view.Result {
 	// ticket.
 	t.clients.blockingTicket = nil
 	switch {
+	// A wait for a sync is short, and is neither reported nor cancelled.
+	case tk.AwaitsSync():
 	case t.options.NoWait:
 		return &view.Result{Err: t.errors().Waiting(tk.wait)}
 	case t.contextEnded():
@@ -62,6 +64,9 @@ func (tk *Ticket) RunEvents() {
 
 // IsBlocked reports whether the operation is waiting for another transaction.
 func (tk *Ticket) IsBlocked() bool { return tk.txn.coord.IsWaiting() }
+
+// AwaitsSync reports whether the operation is not blocked, and a background sync is pending.
+func (tk *Ticket) AwaitsSync() bool { return tk.clients.sched.AwaitsSync() && tk.IsRunnable() }
 
 // newBlockingTicket returns a ticket for a blocking method. To save an allocation per operation, it
 // normally returns the same ticket every time. That is safe because a caller holds the cluster's

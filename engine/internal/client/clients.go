@@ -39,6 +39,20 @@ func (c *Clients) Init(sched *scheduler.Scheduler, mu scheduler.Locker) {
 	sched.WaitsForEvents = c.hasRunningOp
 }
 
+// StartAfter continues the numbering of a cluster that was recovered from its data directory, and
+// makes its prepared transactions known by name.
+func (c *Clients) StartAfter(lastTS base.TS, lastID base.TxnID) {
+	c.lastID = lastID
+	c.History.StartAfter(lastTS, lastID)
+	for _, n := range c.sched.World.Nodes[1:] {
+		for _, t := range n.Coordinators() {
+			if t.AwaitsClient() {
+				c.prepared.add(&preparedEntry{name: t.Name(), id: t.ID, node: n.ID, acknowledged: true})
+			}
+		}
+	}
+}
+
 // LastTxnID returns the ID of the most recently begun transaction.
 func (c *Clients) LastTxnID() base.TxnID { return c.lastID }
 

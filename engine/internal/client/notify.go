@@ -77,6 +77,8 @@ func (v *VirtualClient) OnDone() { v.mux.ready = append(v.mux.ready, v.number) }
 // time. The client is -1 if the time until is reached first, or if the cluster is paused at a
 // breakpoint.
 func (m *Multiplexer) Next(sched *scheduler.Scheduler, until int64) (client int, now int64) {
+	sched.World.BeginInline()
+	defer sched.World.EndInline()
 	if m.returned == len(m.ready) {
 		m.ready, m.returned = m.ready[:0], 0
 	}

@@ -58,6 +58,8 @@ func (tk *Ticket) WaitsFor() (w view.Wait) {
 		w.Reason = view.WaitBreakpoint
 	case tk.state == running && c.sched.Manual:
 		w.Reason = view.WaitStep
+	case tk.state == running && tk.waited && c.sched.World.SyncsInBackground():
+		w.Reason = view.WaitSync
 	}
 	return w
 }
@@ -155,6 +157,8 @@ func (t *Txn) cancel() error {
 	if tk.state == done {
 		return t.errors().AlreadyEnded()
 	}
+	c.sched.World.BeginInline()
+	defer c.sched.World.EndInline()
 	tk.cancelled = true
 	wasActive := t.coord.Phase == txn.Active
 	if t.coord.Rollback() {

@@ -56,7 +56,7 @@ func (b Builder) AlreadyFailed() error {
 func (b Builder) CoordinatorLost() error {
 	e := b.errorf(view.ErrUnavailable, "%v is lost: its coordinator %v crashed.", b.Txn, b.Node)
 	e.Node = b.Node.String()
-	return e
+	return b.World.AddDiskError(e)
 }
 
 // OutcomeUnknown returns the error for a COMMIT whose coordinator crashed before it replied.
@@ -64,7 +64,7 @@ func (b Builder) OutcomeUnknown() error {
 	e := b.errorf(view.ErrOutcomeUnknown,
 		"%v crashed before reporting the outcome of %v: it may have committed.", b.Node, b.Txn)
 	e.Node = b.Node.String()
-	return e
+	return b.World.AddDiskError(e)
 }
 
 // CommitPending returns the error for a client that stops waiting before its COMMIT is durable.
@@ -165,7 +165,7 @@ func (b Builder) FromReason(reason msg.Reason) error {
 	} else {
 		e.Node = b.nodeOf(reason.Key)
 	}
-	return e
+	return b.World.AddDiskError(e)
 }
 
 // kindOf returns the sentinel error for a failure code. The default is ErrUnavailable.

@@ -121,12 +121,17 @@ func restart(s *scheduler.Scheduler, name string) (*node.Node, error) {
 		return nil, &view.Error{Kind: view.ErrNodeUp, Node: name, Message: name + " is already up."}
 	}
 	if err := n.Recover(); err != nil {
-		return nil, corruptError(name, err)
+		return nil, startError(name, err)
 	}
 	return n, nil
 }
 
-func corruptError(name string, err error) error {
+// startError converts an error of recovery.
+func startError(name string, err error) error {
+	if e, ok := err.(*view.Error); ok { // of real files
+		e.Node, e.Message = name, name+" does not start: "+e.Message
+		return e
+	}
 	e := &view.Error{
 		Kind: view.ErrCorrupt, Node: name, Message: fmt.Sprintf("%s does not start: %v.", name, err),
 	}

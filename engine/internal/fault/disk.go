@@ -36,6 +36,10 @@ func Corrupt(s *scheduler.Scheduler, name string, lsn uint64) error {
 	if err != nil {
 		return err
 	}
+	if n.HasFiles() {
+		return view.Errorf(view.ErrUnsupported,
+			"CORRUPT would damage the real log of %s. Try it on a cluster in memory.", name)
+	}
 	if err := scheduler.LogOf(n).Corrupt(base.LSN(lsn), wal.PayloadBit); err != nil {
 		return view.Errorf(view.ErrLimit,
 			"LSN %d is not in the WAL of %s. WAL %s lists its records.", lsn, name, name)
@@ -47,15 +51,21 @@ func Corrupt(s *scheduler.Scheduler, name string, lsn uint64) error {
 
 // Checkpoint takes a checkpoint of the named node, or of all running nodes if name is "".
 func Checkpoint(s *scheduler.Scheduler, name string) error {
+	s.World.BeginInline()
+	defer s.World.EndInline()
 	if name == "" {
 		// Nodes is indexed by node ID, and IDs start at 1.
+		var failed error
 		for _, n := range s.World.Nodes[1:] {
-			if n.State == node.Up {
-				n.Checkpoint()
+			if n.State != node.Up {
+				continue
+			}
+			if n.Checkpoint(); n.HasDiskError() {
+				failed = unavailableError(s, n)
 			}
 		}
 		s.Settle(nil)
-		return nil
+		return failed
 	}
 	n, err := s.Node(name)
 	if err != nil {
@@ -67,7 +77,7 @@ func Checkpoint(s *scheduler.Scheduler, name string) error {
 	n.Checkpoint()
 	s.Settle(nil)
 	if n.State != node.Up {
-		return unavailableError(n) // a sync of the checkpoint failed, which crashes the node
+		return unavailableError(s, n) // a sync of the checkpoint failed, which crashes the node
 	}
 	return nil
 }

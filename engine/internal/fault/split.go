@@ -12,6 +12,8 @@ import (
 // Split splits the range that contains key at key. The right half goes to node to, or stays in
 // place if to is "".
 func Split(s *scheduler.Scheduler, key, to string) error {
+	s.World.BeginInline()
+	defer s.World.EndInline()
 	d := *s.World.Shared.Directory.Locate(key)
 	from := s.World.Nodes[d.Node]
 	target := from
@@ -31,9 +33,9 @@ func Split(s *scheduler.Scheduler, key, to string) error {
 	case s.World.Shared.Settings.Replicated:
 		return splitGroup(s, &d, key, from)
 	case from.State != node.Up:
-		return unavailableError(from)
+		return unavailableError(s, from)
 	case target.State != node.Up:
-		return unavailableError(target)
+		return unavailableError(s, target)
 	case from.DiskFull() || target.DiskFull():
 		return view.Errorf(view.ErrUnavailable, "cannot SPLIT while a disk is full. Free the disk first.")
 	case s.World.Group(d.ID) != nil:
@@ -46,7 +48,7 @@ func Split(s *scheduler.Scheduler, key, to string) error {
 	s.Settle(nil)
 	for _, n := range []*node.Node{from, target} {
 		if n.State != node.Up {
-			return unavailableError(n) // a sync of the split failed, which crashes the node
+			return unavailableError(s, n) // a sync of the split failed, which crashes the node
 		}
 	}
 	return nil
@@ -71,11 +73,11 @@ func checkSplittable(w *node.World, d *ranges.Descriptor, key string, moves bool
 	return nil
 }
 
-func unavailableError(n *node.Node) error {
-	return &view.Error{
+func unavailableError(s *scheduler.Scheduler, n *node.Node) error {
+	return s.World.AddDiskError(&view.Error{
 		Kind: view.ErrUnavailable, Node: n.ID.String(),
 		Message: fmt.Sprintf("%v is down. RECOVER it first.", n.ID),
-	}
+	})
 }
 
 func notEmptyError(key string) error {

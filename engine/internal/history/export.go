@@ -31,7 +31,7 @@ func (st *Store) Export() *check.History {
 	if st.recorder == nil {
 		return nil
 	}
-	h := &check.History{Partial: st.recorder.partial, Txns: make([]check.Txn, 0, st.recorder.count)}
+	h := &check.History{Partial: st.hasPriorVersions(), Txns: make([]check.Txn, 0, st.recorder.count)}
 	st.recorder.each(func(t *check.Txn) { h.Txns = append(h.Txns, *t) }, nil)
 	st.exportNodes(historyBuilder{h})
 	return h
@@ -43,7 +43,7 @@ func (st *Store) NewChecker() *check.Checker {
 	if st.recorder == nil {
 		return nil
 	}
-	checker := check.NewChecker(st.recorder.count, st.recorder.partial)
+	checker := check.NewChecker(st.recorder.count, st.hasPriorVersions())
 	st.recorder.each(checker.AddTxn, make([]check.Op, 0, 8))
 	st.exportNodes(checker)
 	return checker

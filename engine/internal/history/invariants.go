@@ -30,6 +30,9 @@ func (st *Store) SetInvariant(v check.Invariant) error {
 		return view.Errorf(view.ErrLimit,
 			"an invariant needs the complete history, and that is not recorded.")
 	}
+	if err := st.checkRecoveredReadable(); err != nil {
+		return err
+	}
 	var oldList, newList []check.Invariant
 	index := -1
 	if st.invariants != nil {
@@ -75,7 +78,9 @@ func (st *Store) resetMonitors(list []check.Invariant) {
 		prepared: map[base.TxnID][]*wal.Prepared{},
 	}
 	for _, v := range list {
-		st.invariants.monitors = append(st.invariants.monitors, check.NewMonitor(v))
+		m := check.NewMonitor(v)
+		st.addRecoveredVersions(m)
+		st.invariants.monitors = append(st.invariants.monitors, m)
 	}
 	st.catchUp()
 }

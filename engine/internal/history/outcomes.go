@@ -14,6 +14,9 @@ type outcomeTable struct {
 	packed   blobs.List // indexed by page number
 	unpacked []*outcomePage
 	first    base.TxnID // earlier rows have been dropped
+	// skipped is the last transaction from before the cluster was recovered. Rows are numbered from
+	// the next one, as row 1.
+	skipped base.TxnID
 }
 
 // pageRows is the number of rows in a page.
@@ -41,9 +44,10 @@ type outcomeRow struct {
 // row returns a transaction's row for writing. The pointer is valid until the next call. Writes to
 // the row of a dropped transaction are discarded.
 func (table *outcomeTable) row(id base.TxnID) *outcomeRow {
-	if id < table.first {
+	if id < table.first || id <= table.skipped {
 		return new(outcomeRow)
 	}
+	id -= table.skipped
 	number := int(id / pageRows)
 	for _, page := range table.unpacked {
 		if page.number == number {
@@ -60,9 +64,10 @@ func (table *outcomeTable) row(id base.TxnID) *outcomeRow {
 
 // read returns a copy of a transaction's row.
 func (table *outcomeTable) read(id base.TxnID) outcomeRow {
-	if id < table.first {
+	if id < table.first || id <= table.skipped {
 		return outcomeRow{}
 	}
+	id -= table.skipped
 	number := int(id / pageRows)
 	for _, page := range table.unpacked {
 		if page.number == number {
@@ -121,7 +126,7 @@ func (table *outcomeTable) unpack(number int) *outcomePage {
 // dropBefore drops the rows of the transactions before first.
 func (table *outcomeTable) dropBefore(first base.TxnID) {
 	table.first = max(table.first, first)
-	if oldest := int(table.first / pageRows); oldest > table.packed.First() {
+	if oldest := int((table.first - table.skipped) / pageRows); oldest > table.packed.First() {
 		table.packAll()
 		table.packed.Drop(oldest)
 	}
@@ -130,5 +135,5 @@ func (table *outcomeTable) dropBefore(first base.TxnID) {
 // size returns the number of rows up to transaction last, and their memory use.
 func (table *outcomeTable) size(last base.TxnID) (rows, bytes int64) {
 	bytes = table.packed.Bytes() + int64(len(table.unpacked))*pageRows*24 // an outcomeRow has 24 bytes
-	return int64(last + 1 - max(table.first, 1)), bytes
+	return int64(last + 1 - max(table.first, table.skipped+1)), bytes
 }

@@ -17,10 +17,16 @@ type Store struct {
 	recorder   *recorder     // nil unless the history is recorded
 	limit      int           // transactions to retain; 0 is unlimited
 	invariants *invariants   // nil if no invariant is set
+
+	// The last timestamp and transaction before the cluster was recovered, or 0 (recovered.go).
+	recoveredTS  base.TS
+	recoveredTxn base.TxnID
 }
 
 // KeepOutcomes starts recording the outcomes that are reported to clients.
-func (st *Store) KeepOutcomes() { st.outcomes = new(outcomeTable) }
+func (st *Store) KeepOutcomes() {
+	st.outcomes = &outcomeTable{skipped: st.recoveredTxn}
+}
 
 // SetEnabled starts recording the history, or discards it together with the invariants. partial
 // must be true if transactions have run before.
@@ -29,6 +35,9 @@ func (st *Store) SetEnabled(on, partial bool) {
 	case on && st.recorder == nil:
 		st.recorder = &recorder{partial: partial, limit: st.limit}
 		st.World.DecisionLog = new(trace.DecisionLog)
+		if st.recoveredTxn > 0 && !partial {
+			st.addRecoveredPrepares()
+		}
 	case !on && st.recorder != nil:
 		for _, c := range st.recorder.chunks {
 			c.dropped = true

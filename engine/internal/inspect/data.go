@@ -116,15 +116,22 @@ func logTail(sched *scheduler.Scheduler, n *node.Node, count int) []wal.Entry {
 	return log.Tail(count)
 }
 
+// recordView is Record for a running cluster, which knows whether a Raft entry is committed.
 func recordView(sched *scheduler.Scheduler, id base.NodeID, e wal.Entry) view.Record {
+	v := Record(id, e)
+	if entry, ok := e.Record.(*wal.RaftEntry); ok {
+		g := sched.World.Group(entry.Range)
+		v.Uncommitted = g != nil && !g.IsCommitted(entry)
+	}
+	return v
+}
+
+// Record returns the view of an entry of node id's log.
+func Record(id base.NodeID, e wal.Entry) view.Record {
 	v := view.Record{Node: id.String(), LSN: uint64(e.LSN), Synced: e.Synced, Type: view.RecordDamaged}
 	if e.Record != nil {
 		v.Type = wal.Inner(e.Record).Type().String()
 		v.Txn, v.Detail = uint64(e.Record.TxnID()), e.Record.Detail()
-		if entry, ok := e.Record.(*wal.RaftEntry); ok {
-			g := sched.World.Group(entry.Range)
-			v.Uncommitted = g != nil && !g.IsCommitted(entry)
-		}
 		if r := e.Record.RangeID(); r != 0 {
 			v.Range = r.String()
 		}

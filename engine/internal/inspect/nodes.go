@@ -69,12 +69,13 @@ func Ranges(sched *scheduler.Scheduler) []view.Range {
 	all := sched.World.Shared.Directory.All()
 	views := make([]view.Range, len(all))
 	for i, d := range all {
-		views[i] = rangeView(&d)
+		views[i] = Range(&d)
 	}
 	return views
 }
 
-func rangeView(d *ranges.Descriptor) view.Range {
+// Range returns the view of a range.
+func Range(d *ranges.Descriptor) view.Range {
 	return view.Range{
 		Range: d.ID.String(), From: d.Span.Lo, To: d.Span.Hi, Node: d.Node.String(),
 		Epoch: uint64(d.Epoch),

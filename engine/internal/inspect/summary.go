@@ -28,7 +28,7 @@ func NodeSummary(sched *scheduler.Scheduler, name string, limits view.Glance) (v
 	}
 	for _, d := range sched.World.Shared.Directory.All() {
 		if d.Node == n.ID {
-			v.Ranges = append(v.Ranges, rangeView(&d))
+			v.Ranges = append(v.Ranges, Range(&d))
 		}
 	}
 	for _, a := range sched.World.Failpoints() {

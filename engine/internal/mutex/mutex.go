@@ -28,6 +28,11 @@ type Mutex struct {
 	sched       *scheduler.Scheduler
 	clients     *client.Clients
 	parked      []*waiter // callers that wait for another transaction (wait.go)
+
+	// These channels signal the end of a background sync, to the parked callers and to the caller
+	// of SyncInBackground. They are nil for a cluster in memory (syncs.go).
+	synced, syncedForOwner chan struct{}
+	alwaysBackground       bool // SyncInBackground has been called
 }
 
 // Init connects the zero Mutex to a cluster.
@@ -122,6 +127,10 @@ const (
 // keep the previous version, every outcome must be remembered, and more of them conflict.
 func (m *Mutex) lockToBegin() {
 	if m.mu.TryLock() {
+		return
+	}
+	if m.synced != nil { // with real files, transactions must overlap to share their syncs
+		m.mu.Lock()
 		return
 	}
 	m.beginQueue.Lock()

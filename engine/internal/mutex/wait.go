@@ -14,9 +14,12 @@ func Do(t *client.Txn, op *view.Op, result *view.Result) {
 	m := Of(t.Clients())
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.beginBlockingCall()
 	r, ticket := t.Call(op)
+	wakeups := 0
 	for m.markSettled(); r == nil; m.markSettled() {
 		m.park(ticket)
+		m.afterWakeup(ticket, &wakeups)
 		r = t.Resume(ticket)
 	}
 	*result = *r
@@ -44,9 +47,11 @@ func Scan(t *client.Txn, op *view.Op, fn func(key, value string) bool) error {
 func (m *Mutex) Decide(op view.Op) view.Result {
 	m.Lock()
 	defer m.Unlock()
-	ticket := m.clients.Decide(op)
+	m.beginBlockingCall()
+	ticket, wakeups := m.clients.Decide(op), 0
 	for ticket.RunEvents(); !ticket.Ended(); ticket.RunEvents() {
 		m.park(ticket)
+		m.afterWakeup(ticket, &wakeups)
 	}
 	m.markSettled()
 	return *ticket.Result()
@@ -60,6 +65,8 @@ func (m *Mutex) markSettled() { m.setDirty(m.clients.HasLostTxn()) }
 type waiter struct {
 	ticket *client.Ticket // nil once woken
 	woken  chan struct{}
+	// forSync is true if it waits for a background sync, and not for another transaction.
+	forSync bool
 }
 
 // OnDone wakes the caller if it is still parked. It implements client.Listener.
@@ -71,21 +78,22 @@ func (w *waiter) OnDone() {
 	}
 }
 
-// park releases the mutex until the ticket is done or no longer blocked, or the context of its
-// transaction ends.
+// park releases the mutex until the ticket is done or no longer blocked, the context of its
+// transaction ends, or a background sync is done.
 func (m *Mutex) park(ticket *client.Ticket) {
-	w := &waiter{ticket, make(chan struct{})}
+	w := &waiter{ticket, make(chan struct{}), ticket.AwaitsSync()}
 	ticket.SetListener(w)
 	m.parked = append(m.parked, w)
 	m.sched.OnSettled = m.wakeUnblocked
 	var ctxDone <-chan struct{}
-	if ctx, ok := ticket.Txn().Context().(context.Context); ok {
+	if ctx, ok := ticket.Txn().Context().(context.Context); ok && !w.forSync {
 		ctxDone = ctx.Done()
 	}
 	m.mu.Unlock()
 	select {
 	case <-w.woken:
 	case <-ctxDone:
+	case <-m.synced:
 	}
 	m.mu.Lock()
 	w.OnDone()
@@ -95,7 +103,7 @@ func (m *Mutex) park(ticket *client.Ticket) {
 // result may now depend on a timeout, so they must advance virtual time themselves.
 func (m *Mutex) wakeUnblocked() {
 	m.parked = slices.DeleteFunc(m.parked, func(w *waiter) bool {
-		if w.ticket != nil && !w.ticket.IsBlocked() {
+		if w.ticket != nil && w.mustWake() {
 			w.OnDone()
 		}
 		return w.ticket == nil
@@ -103,4 +111,12 @@ func (m *Mutex) wakeUnblocked() {
 	if len(m.parked) == 0 {
 		m.sched.OnSettled = nil
 	}
+}
+
+// mustWake reports whether what the caller has parked for is over.
+func (w *waiter) mustWake() bool {
+	if w.forSync {
+		return !w.ticket.AwaitsSync()
+	}
+	return !w.ticket.IsBlocked()
 }

@@ -44,7 +44,7 @@ func (f *frame) applyEffects() (done bool) {
 			if h.CanSend() || h.replica != nil || f.mutantSkipsHold() {
 				break
 			}
-			if !h.AllDurable() && n.world.Shared.Settings.Sync == 0 {
+			if !h.AllDurable() && n.world.Shared.Settings.Sync == 0 && !n.world.SyncsInBackground() {
 				// The sync may crash the node, or push frames that must run before this effect.
 				if depth := len(n.world.exec.frames); !n.syncNow() || len(n.world.exec.frames) > depth {
 					return false // retry this effect later

@@ -121,6 +121,7 @@ func (n *Node) runCheckpointStep(step uint64) {
 		cp.Checkpoint = nil
 		n.checkpointSize = max(minCheckpointSize, n.log.CheckpointSize())
 		n.world.Counters.Checkpoints++
+		n.flushFiles()
 	default:
 		n.lastCheckpointTS = cp.lastTS
 		n.traceCheckpoint(view.CheckpointRenamed)

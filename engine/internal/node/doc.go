@@ -42,6 +42,8 @@
 //	durable.go, sync.go       syncs, and the output that they release
 //	checkpoint.go, split.go   multi-step operations that survive a crash at any step
 //	recover.go                crash recovery
+//	store.go, open.go         a data directory, and the start of a cluster from it
+//	sync_background.go        syncs of real files that run outside the cluster's mutex
 //	prepared.go, orphans.go   transactions that outlive a crash of their coordinator
 //	groups.go, replicas.go    Raft groups, and their replicas on a node
 //	rafthost.go, admin.go     callbacks from a replica; LEAD, MOVE and SPLIT

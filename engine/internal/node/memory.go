@@ -1,6 +1,8 @@
 package node
 
 import (
+	"slices"
+
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/raft"
 )
@@ -22,6 +24,14 @@ const reclaimBatch = 8
 
 // retire queues a finished transaction for reuse.
 func (r *recycler) retire(t *Txn) { r.spent = append(r.spent, t) }
+
+// dropBacklog leaves the finished transactions to the garbage collector if there are very many. A
+// busy cluster on real files always has a sync pending, so that reclaim never runs.
+func (r *recycler) dropBacklog() {
+	if len(r.spent) > 100*reclaimBatch {
+		r.spent = slices.Delete(r.spent, 0, len(r.spent))
+	}
+}
 
 // hasBacklog reports whether many finished transactions are waiting for reclaim.
 func (r *recycler) hasBacklog() bool { return len(r.spent) > reclaimBatch }

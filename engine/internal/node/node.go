@@ -36,7 +36,8 @@ type Node struct {
 	incarnation base.Incarnation
 	State       State
 	world       *World
-	disk        *sim.Disk
+	disk        *sim.Disk // with real files, it holds their buffers
+	files       Files     // nil unless the cluster has a data directory
 
 	// Volatile state, lost in a crash.
 	log            *wal.Log
@@ -57,6 +58,7 @@ type Node struct {
 	// Bookkeeping of the simulation, which a crash does not affect.
 	orphans          []orphan
 	downReason       string  // "killed", "at decision.logged", ...
+	diskErr          error   // the I/O error of its files at the last crash, or nil
 	tornTail         string  // describes what the last recovery truncated
 	lastCheckpointTS base.TS // see LastCheckpointTS
 	crashCountdown   int     // effects left until an injected crash; 0 if none is set
@@ -151,7 +153,15 @@ func (n *Node) Crash(reason string) {
 	if w.ChooseTail != nil {
 		n.truncateTail()
 	}
-	n.disk.Crash(w.diskRandom)
+	if n.files == nil {
+		n.disk.Crash(w.diskRandom)
+	} else {
+		n.dropPendingSync()
+		n.files.Crash(w.diskRandom)
+		if n.diskErr = n.files.Err(); n.diskErr != nil {
+			n.downReason += ": " + n.diskErr.Error()
+		}
+	}
 	if w.DecisionLog != nil && n.log.SyncedLSN() < n.log.LastLSN() {
 		w.DecisionLog.DropLost(n.ID, n.disk, n.log.SyncedLSN())
 	}

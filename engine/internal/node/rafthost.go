@@ -122,7 +122,10 @@ func (rh raftHost) OnCommit(e *wal.RaftEntry) {
 	case *wal.NoOp:
 		return
 	case *wal.Split:
-		w.groups.add(rec.Right, rh.group.Members.Voters, rec.To, e.Term)
+		// After a restart of the whole cluster, the entry can be committed a second time.
+		if w.groups.lookup(rec.Right) == nil {
+			w.groups.add(rec.Right, rh.group.Members.Voters, rec.To, e.Term)
+		}
 		rh.node.publishSplit(rec)
 	case *wal.AnchorEnd:
 		w.Shared.Oracle.EndTxn(rec.StartTS)

@@ -37,8 +37,8 @@ type durableState struct {
 
 // format initializes the disk of a new node with a checkpoint of its empty ranges and an empty WAL,
 // and starts the node.
-func (n *Node) format() {
-	n.log = wal.Create(n.disk)
+func (n *Node) format() error {
+	n.log = wal.Create(n.walDisk())
 	w := n.world
 	n.incarnation = 1
 	n.resetMemory()
@@ -51,12 +51,16 @@ func (n *Node) format() {
 	if err == nil {
 		err = n.log.Complete(c)
 	}
+	if err == nil && n.files != nil {
+		err = n.files.Flush()
+	}
 	if err != nil {
-		panic(err) // a new disk cannot fail
+		return n.explain(err)
 	}
 	n.checkpointSize = minCheckpointSize
 	w.Sim.SetUp(n.ID, n.incarnation)
 	n.State = Up
+	return nil
 }
 
 // resetMemory clears the node's volatile state.
@@ -80,33 +84,95 @@ func (n *Node) addParticipant(p *participant.Participant) *host {
 }
 
 // Recover restarts a node that is down: it replays the WAL and inquires about all in-doubt
-// transactions. Recovery is idempotent, so it can be repeated after a crash (rule D2). An error
-// means that the WAL is corrupt; the node then stays down and its disk is unchanged (rule W2).
+// transactions. Recovery is idempotent, so it can be repeated after a crash (rule D2). After an
+// error the node is down. If the WAL is corrupt, its disk is unchanged (rule W2).
 func (n *Node) Recover() error {
-	log, found, err := wal.Open(n.disk)
+	w := n.world
+	if w.closed {
+		return ClosedError()
+	}
+	w.BeginInline()
+	defer w.EndInline()
+	found, err := n.readDisk()
+	if err == nil && w.saveErr != nil {
+		err = w.save()
+	}
+	if err == nil {
+		err = n.repairFiles()
+	}
 	if err != nil {
 		return err
 	}
-	state, err := n.readState(found, n.publishSplit)
+	n.install(found)
+	w.runExternal(n.restart)
+	n.checkpointIfRestartedOften(found.state)
+	if n.HasDiskError() {
+		return n.explain(n.diskErr)
+	}
+	return nil
+}
+
+// recovery is what a node has read from its disk.
+type recovery struct {
+	log    *wal.Log
+	state  *durableState
+	torn   *wal.TornTail
+	splits []*wal.Split // the splits in the WAL, which the range directory may lack
+}
+
+// readDisk replays the node's WAL. It changes neither the cluster nor any real file.
+func (n *Node) readDisk() (*recovery, error) {
+	if n.files != nil {
+		if err := n.files.Load(); err != nil {
+			return nil, err
+		}
+	}
+	log, found, err := wal.Open(n.walDisk())
 	if err != nil {
+		return nil, n.explain(err)
+	}
+	r := &recovery{log: log, torn: found.Torn}
+	r.state, err = n.readState(found, func(s *wal.Split) { r.splits = append(r.splits, s) })
+	return r, n.explain(err)
+}
+
+// repairFiles makes what readDisk has read durable, and removes what it has discarded.
+func (n *Node) repairFiles() error {
+	if n.files == nil {
+		return nil
+	}
+	return n.explain(n.files.Flush())
+}
+
+// explain adds the file and the offset to an error of real files. err may be nil.
+func (n *Node) explain(err error) error {
+	if err == nil || n.files == nil {
 		return err
+	}
+	return n.files.Explain(err)
+}
+
+// install gives the node its recovered state, as a new incarnation. restart must follow.
+func (n *Node) install(found *recovery) {
+	for _, split := range found.splits {
+		n.publishSplit(split)
 	}
 	n.resetMemory()
-	n.log = log
-	n.incarnation = state.incarnation + 1
+	n.log = found.log
+	n.incarnation = found.state.incarnation + 1
 	n.State = Recovering
 	n.world.Counters.Recoveries++
 	n.world.Sim.SetUp(n.ID, n.incarnation)
 	n.Trace(effect.Recovered, base.Facts{})
-	n.reportTornTail(found.Torn)
-	n.checkpointSize = max(minCheckpointSize, log.CheckpointSize())
+	n.reportTornTail(found.torn)
+	n.checkpointSize = max(minCheckpointSize, n.log.CheckpointSize())
+	n.restore(found.state)
+}
 
-	n.restore(state)
-	n.world.runExternal(func() { n.restart() })
+func (n *Node) checkpointIfRestartedOften(state *durableState) {
 	if state.restarts+1 >= maxRestarts {
 		n.maybeCheckpoint(true)
 	}
-	return nil
 }
 
 // reportTornTail reports that recovery has truncated a torn record, if it has (rule W2).

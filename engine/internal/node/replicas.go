@@ -53,6 +53,7 @@ func (n *Node) convertToGroup(old *host) {
 	w.routes.set(p.ID, nil)
 	if w.groups.lookup(p.ID) == nil {
 		w.groups.add(p.ID, snapshot.Members.Voters, n.ID, 1)
+		w.metadataChanged()
 	}
 	n.replicaOf(p.ID).replica.Bootstrap(snapshot.State, true)
 	n.syncNow()

@@ -26,13 +26,20 @@ func (n *Node) split(id base.RangeID, key string, to *Node) {
 	h := w.routes.lookup(id)
 	rec := &wal.Split{
 		Range: id, Epoch: h.participant.Epoch + 1, At: key,
-		Right: w.Shared.Directory.NextID(), RightEpoch: 1, To: to.ID,
+		Right: w.Shared.Directory.Reserve(), RightEpoch: 1, To: to.ID,
 	}
 	span := base.Span{Lo: key, Hi: h.participant.Span.Hi}
 	table := ""
 	if to != n {
+		// If the split ends after the adoption, the ID must stay used, also across a restart.
+		if !w.metadataChanged() {
+			return
+		}
 		table = string(h.participant.AppendTxnTable(nil))
 		to.adoptRange(&wal.AdoptRange{Range: rec.Right, Epoch: rec.RightEpoch, Span: span, Table: table})
+		if to.State == Down { // its real disk has failed
+			return
+		}
 	}
 	l := w.newList(n)
 	l.Append(rec)
@@ -46,8 +53,7 @@ func (n *Node) split(id base.RangeID, key string, to *Node) {
 }
 
 // crashIfDiskFails crashes the node if its disk cannot sync (rule W3), and reports whether the node
-// is down. A split checks this before the target adopts the range, because a half-finished split
-// would use the range ID that the next split gets.
+// is down. A split checks this first, so that the target does not adopt a range in vain.
 func (n *Node) crashIfDiskFails() bool {
 	if n.disk.Mode() == sim.DiskFail && n.State != Down {
 		n.handleSyncFailure()
@@ -88,7 +94,10 @@ func (n *Node) publishDurableSplits(upTo base.LSN) {
 	n.splits = n.splits[k:]
 }
 
-// publishSplit records a durable split in the range directory.
+// publishSplit records a durable split in the range directory, unless it is there already.
 func (n *Node) publishSplit(rec *wal.Split) {
-	n.world.Shared.Directory.Split(rec.Range, rec.Epoch, rec.At, rec.Right, rec.RightEpoch, rec.To)
+	if dir := n.world.Shared.Directory; dir.NodeOf(rec.Right) == 0 {
+		dir.Split(rec.Range, rec.Epoch, rec.At, rec.Right, rec.RightEpoch, rec.To)
+		n.world.metadataChanged()
+	}
 }

@@ -21,6 +21,8 @@ func (n *Node) maybeSync() {
 		n.world.Sim.Promote(n.syncSeq)
 	// handleSyncEnd starts the next sync.
 	case n.syncing:
+	case d == 0 && n.world.SyncsInBackground():
+		n.requestSync()
 	case d == 0:
 		n.syncNow()
 	default:
@@ -39,7 +41,7 @@ func (n *Node) syncNow() (ok bool) {
 		return false
 	}
 	n.handleDurable()
-	return true
+	return n.State != Down // it may have completed a checkpoint, whose flush can fail
 }
 
 // handleSyncEnd completes the sync in flight. Records appended in the meantime get another sync.

@@ -30,6 +30,9 @@ type World struct {
 	groups   // the Raft groups
 	adminOps // pending LEAD, MOVE and SPLIT operations
 
+	storeState      // the data directory, if there is one
+	backgroundSyncs // its syncs that are in flight
+
 	exec   executor // applies buffered effects (the general path)
 	fast   fastPath // applies effects as they are emitted
 	memory recycler // reuses messages and transactions
@@ -47,6 +50,15 @@ type Counters struct {
 
 // NewWorld returns a running cluster with the ranges placed as in the directory.
 func NewWorld(seed uint64, nodes int, shared effect.Shared, c Client, r *trace.Recorder) *World {
+	w := newWorld(seed, nodes, shared, c, r)
+	if err := w.format(); err != nil {
+		panic(err) // a new simulated disk cannot fail
+	}
+	return w
+}
+
+// newWorld returns a cluster whose nodes are down and have empty disks.
+func newWorld(seed uint64, nodes int, shared effect.Shared, c Client, r *trace.Recorder) *World {
 	w := &World{
 		Sim: sim.New(seed, nodes, shared.Settings), Shared: shared, Client: c, Recorder: r,
 		Nodes: make([]*Node, nodes+1), diskRandom: sim.NewRand(seed, "disk"),
@@ -59,14 +71,21 @@ func NewWorld(seed uint64, nodes int, shared effect.Shared, c Client, r *trace.R
 	for id := base.NodeID(1); int(id) <= nodes; id++ {
 		w.Nodes[id] = &Node{ID: id, world: w, disk: chunks.NewDisk()}
 	}
-	if shared.Settings.Replicated {
+	return w
+}
+
+// format initializes the disks of a new cluster and starts its nodes.
+func (w *World) format() error {
+	if w.Shared.Settings.Replicated {
 		w.groups.bootstrap()
 	}
 	for _, n := range w.Nodes[1:] {
-		n.format()
+		if err := n.format(); err != nil {
+			return err
+		}
 	}
 	w.exec.runDeferred()
-	return w
+	return nil
 }
 
 // ExternalEffects counts the actions whose consequences survive a crash of their node: messages to
@@ -86,9 +105,10 @@ func (w *World) newList(n *Node) *effect.List {
 	return l
 }
 
-// mayInterrupt reports whether something may happen between two effects of a step.
+// mayInterrupt reports whether something may happen between two effects of a step. With real files,
+// any sync can fail.
 func (w *World) mayInterrupt() bool {
-	return w.points.isActive() || w.Shared.Settings.Sync > 0 || DisableFastPath
+	return w.points.isActive() || w.Shared.Settings.Sync > 0 || w.store != nil || DisableFastPath
 }
 
 // runExternal runs fn, and the frames that it pushes, on behalf of a client or an operator. Frames
@@ -115,9 +135,10 @@ func (w *World) HasOpenInquiries() bool {
 // ReleasePairs frees the result of a scan that the client has finished reading.
 func (w *World) ReleasePairs(pairs []msg.Pair) { w.memory.arena.PairPool.Free(pairs) }
 
-// reclaim frees the memory of finished steps, unless one is paused. No event may be pending.
+// reclaim frees the memory of finished steps, unless one is paused or an outbox waits for a
+// background sync. No event may be pending.
 func (w *World) reclaim() {
-	if w.exec.isIdle() {
+	if w.exec.isIdle() && !w.HasPendingSyncs() {
 		w.memory.reclaim(w.Client)
 	}
 }

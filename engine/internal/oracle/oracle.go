@@ -40,10 +40,16 @@ type Oracle struct {
 	snapshots  openSet // start timestamps of open snapshots
 	pinned     openSet // snapshots registered with Pin
 	unfinished openSet
+
+	// OnReserve, if not nil, is called with each new high-water mark before it is used.
+	OnReserve func(mark base.TS)
 }
 
 // New returns an oracle whose first timestamp is 1.
 func New() *Oracle { return &Oracle{next: 1} }
+
+// After returns an oracle whose first timestamp follows last.
+func After(last base.TS) *Oracle { return &Oracle{next: last + 1, persisted: last} }
 
 // Last returns the last timestamp allocated, or 0.
 func (o *Oracle) Last() base.TS { return o.next - 1 }
@@ -51,10 +57,16 @@ func (o *Oracle) Last() base.TS { return o.next - 1 }
 func (o *Oracle) allocate() base.TS {
 	ts := o.next
 	if ts > o.persisted {
-		o.persisted = ts + batch - 1
+		o.reserve()
 	}
 	o.next++
 	return ts
+}
+
+func (o *Oracle) reserve() {
+	if o.persisted = o.next + batch - 1; o.OnReserve != nil {
+		o.OnReserve(o.persisted)
+	}
 }
 
 // Begin allocates a start timestamp, and registers it as an open snapshot and an unfinished
@@ -94,6 +106,9 @@ func (o *Oracle) Unpin(ts base.TS) { o.pinned.remove(ts) }
 // EndTxn records that the transaction that began at start has finished on every node (rule G2). It
 // is idempotent.
 func (o *Oracle) EndTxn(start base.TS) { o.unfinished.remove(start) }
+
+// ResumeTxn registers a transaction from before a restart as unfinished.
+func (o *Oracle) ResumeTxn(start base.TS) { o.unfinished.add(start) }
 
 // UnfinishedCount returns the number of transactions that have not finished on every node.
 func (o *Oracle) UnfinishedCount() int { return o.unfinished.len() }

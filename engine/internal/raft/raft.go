@@ -110,6 +110,9 @@ func (r *Raft) Status() Status { return Status{r.role, r.term, r.lastIndex(), r.
 // Members returns the latest configuration in the replica's log.
 func (r *Raft) Members() *wal.Members { return &r.members }
 
+// Committed returns the last committed entry, and the configuration as of that entry.
+func (r *Raft) Committed() (EntryID, wal.Members) { return r.entryID(r.commit), r.committedMembers }
+
 // IsUninitialized reports whether the replica has no state, because it has not received its first
 // snapshot or has left the group.
 func (r *Raft) IsUninitialized() bool { return len(r.committedMembers.Voters) == 0 }

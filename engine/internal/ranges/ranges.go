@@ -73,6 +73,18 @@ func New(splits []string) *Directory {
 	return d
 }
 
+// Restore returns a directory of the given ranges, which are in key order and have IDs below next.
+func Restore(ordered []Descriptor, next base.RangeID) *Directory {
+	d := &Directory{Replicas: 1, byID: make([]base.NodeID, next)}
+	for _, r := range ordered {
+		d.AddNodes(int(r.Node))
+		d.byID[r.ID] = r.Node
+		d.perNode[r.Node]++
+	}
+	d.setRanges(ordered)
+	return d
+}
+
 // setRanges stores the initial ranges, which are in key order and listed in byID.
 func (d *Directory) setRanges(ordered []Descriptor) {
 	d.blocks = slices.Collect(slices.Chunk(ordered, maxBlock))

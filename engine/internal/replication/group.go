@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -22,6 +23,9 @@ type Group struct {
 
 	bootstrap bootstrapConfig
 	terms     []raft.EntryID // the first committed entry of each term that has one
+	// restoredIndex is the commit index that Restore found. The terms of earlier entries are
+	// unknown until a replica applies them.
+	restoredIndex uint64
 }
 
 // bootstrapConfig is the initial configuration of a group.
@@ -39,6 +43,32 @@ func NewGroup(id base.RangeID, voters []base.NodeID, leader base.NodeID, term ui
 	}
 }
 
+// FirstConfig returns the arguments of NewGroup.
+func (g *Group) FirstConfig() (voters []base.NodeID, leader base.NodeID, term uint64) {
+	return g.bootstrap.voters, g.bootstrap.leader, g.bootstrap.term
+}
+
+// Restore rebuilds a new Group after a restart of the whole cluster. It is called with each
+// recovered replica, before any has taken a step, and adopts the state of the most advanced one.
+func (g *Group) Restore(r *raft.Raft) {
+	if last, members := r.Committed(); !r.IsUninitialized() {
+		g.learnTerm(last)
+		if last.Index > g.CommitIndex {
+			g.CommitIndex, g.restoredIndex, g.Members = last.Index, last.Index, members
+		}
+	}
+}
+
+// learnTerm records the term of a committed entry, which may precede known ones.
+func (g *Group) learnTerm(id raft.EntryID) {
+	byTerm := func(e raft.EntryID, term uint64) int { return cmp.Compare(e.Term, term) }
+	if i, found := slices.BinarySearchFunc(g.terms, id.Term, byTerm); found {
+		g.terms[i].Index = min(g.terms[i].Index, id.Index)
+	} else {
+		g.terms = slices.Insert(g.terms, i, id)
+	}
+}
+
 // Term returns the term of the last committed entry.
 func (g *Group) Term() uint64 { return g.terms[len(g.terms)-1].Term }
 
@@ -46,6 +76,9 @@ func (g *Group) Term() uint64 { return g.terms[len(g.terms)-1].Term }
 // is the first to do so.
 func (g *Group) recordCommit(e *wal.RaftEntry, node base.NodeID) (first bool) {
 	if e.Index <= g.CommitIndex {
+		if e.Index < g.restoredIndex {
+			g.learnTerm(raft.EntryID{Term: e.Term, Index: e.Index})
+		}
 		if !g.IsCommitted(e) && !slices.Contains(g.DivergedNodes, node) {
 			g.DivergedNodes = append(g.DivergedNodes, node)
 			g.Divergence = fmt.Sprintf("%v has committed #%d of %v in term %d, another replica in term %d",

@@ -34,7 +34,11 @@ func (s *Scheduler) CoordinatorNode(name string) (*node.Node, error) {
 			return n, nil
 		}
 	}
-	return nil, view.Errorf(view.ErrUnavailable, "no node is up. RECOVER one first.")
+	if s.World.IsClosed() {
+		return nil, node.ClosedError()
+	}
+	none := view.Errorf(view.ErrUnavailable, "no node is up. RECOVER one first.")
+	return nil, s.World.AddDiskError(none)
 }
 
 // DownError returns the error for an operation that needs n to be up.

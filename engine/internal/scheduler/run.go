@@ -14,6 +14,8 @@ func (s *Scheduler) idleTimeout() base.Time {
 // Await runs events until op has finished, or until idleTimeout passes without progress. Like Run
 // and Advance, it returns false if it was interrupted.
 func (s *Scheduler) Await(op Operation) bool {
+	s.World.BeginInline()
+	defer s.World.EndInline()
 	records, until := s.World.Counters.Records, s.World.Sim.Now()+s.idleTimeout()
 	for n := uint(1); !op.Ended() && !s.Paused; n++ {
 		if s.shouldStop(n) {
@@ -34,6 +36,8 @@ func (s *Scheduler) Await(op Operation) bool {
 // Step runs the next n events. If only timers are left and a statement is waiting, time advances to
 // the next timer.
 func (s *Scheduler) Step(n int) (v view.Step) {
+	s.World.BeginInline()
+	defer s.World.EndInline()
 	// Whole stays true unless the run is interrupted. Lines records where the trace of each event
 	// begins.
 	v.Whole = true
@@ -61,7 +65,7 @@ func (s *Scheduler) step() bool {
 	case s.World.Paused():
 		s.resume()
 		return true
-	case !s.World.Sim.Idle(), s.hasWaiters():
+	case !s.World.Sim.Idle(), s.World.HasPendingSyncs(), s.hasWaiters():
 		return s.FireNext(base.Forever)
 	}
 	return false
@@ -110,6 +114,8 @@ func (s *Scheduler) StepWith(fire func() bool) (v view.Step, err error) {
 // Run runs events for the virtual duration d, resuming from a breakpoint if necessary. If d is
 // Forever, it runs until no statement is waiting for events. It stops early at the next breakpoint.
 func (s *Scheduler) Run(d base.Time) bool {
+	s.World.BeginInline()
+	defer s.World.EndInline()
 	s.Paused = false
 	if s.World.Paused() {
 		s.resume()
@@ -122,7 +128,13 @@ func (s *Scheduler) Run(d base.Time) bool {
 }
 
 // Advance advances virtual time by d, running all events and timers that become due.
-func (s *Scheduler) Advance(d base.Time) bool { return s.run(s.World.Sim.Now() + d) }
+func (s *Scheduler) Advance(d base.Time) bool {
+	if d > maxBackgroundAdvance {
+		s.World.BeginInline()
+		defer s.World.EndInline()
+	}
+	return s.run(s.World.Sim.Now() + d)
+}
 
 func (s *Scheduler) run(until base.Time) bool {
 	for n := uint(1); !s.Paused; n++ {
@@ -134,7 +146,7 @@ func (s *Scheduler) run(until base.Time) bool {
 			return s.Settle(nil)
 		case !s.FireNext(until):
 			if until != base.Forever {
-				s.World.Sim.Advance(until)
+				s.World.Sim.Advance(min(until, s.World.SyncHorizon()))
 			}
 			return s.Settle(nil)
 		}
@@ -143,9 +155,10 @@ func (s *Scheduler) run(until base.Time) bool {
 }
 
 // IsQuiescent reports whether all consequences of the submitted statements are finished: no
-// foreground event, paused event or deferred step is left.
+// foreground event, paused event, deferred step or background sync is left.
 func (s *Scheduler) IsQuiescent() bool {
-	return s.World.Sim.Foreground() == 0 && !s.World.Paused() && len(s.deferred) == 0
+	return s.World.Sim.Foreground() == 0 && !s.World.Paused() && len(s.deferred) == 0 &&
+		!s.World.HasPendingSyncs()
 }
 
 // TraceLen returns the number of trace events recorded so far.

@@ -43,7 +43,7 @@ const interruptEvery = 256
 
 // Settle runs events until none is in the foreground and op, if not nil, has finished or is waiting
 // for another client. It advances time to timers if necessary. It returns false if it was
-// interrupted.
+// interrupted. It returns early if only background syncs of real files are left (syncs.go).
 func (s *Scheduler) Settle(op Operation) bool {
 	for n := uint(1); ; {
 		if len(s.deferred) > 0 {
@@ -58,6 +58,11 @@ func (s *Scheduler) Settle(op Operation) bool {
 				op.MarkPaused()
 			}
 			return true
+		case s.World.HasPendingSyncs() && s.World.Sim.Foreground() == 0:
+			if !s.World.PollSyncs() {
+				s.yieldToSyncs(op)
+				return true
+			}
 		case s.World.Sim.Foreground() == 0 && (op == nil || !op.IsRunnable()) && !s.Alarm.Busy:
 			if s.OnSettled != nil {
 				s.OnSettled()
@@ -72,7 +77,10 @@ func (s *Scheduler) Settle(op Operation) bool {
 			fired = 1
 		}
 		if fired == 0 {
-			return true // no event or timer is left
+			if s.World.HasPendingSyncs() {
+				s.yieldToSyncs(op)
+			}
+			return true // no event or timer is left that may run now
 		}
 		n += uint(fired)
 	}
@@ -90,6 +98,13 @@ func (s *Scheduler) fireDue(limit int) (fired int) {
 
 // FireNext runs the earliest event or timer due by until, and reports whether there was one.
 func (s *Scheduler) FireNext(until base.Time) bool {
+	if s.World.HasPendingSyncs() {
+		return s.fireDuringSyncs(until)
+	}
+	return s.fire(until)
+}
+
+func (s *Scheduler) fire(until base.Time) bool {
 	if s.Alarm.Listener != nil && !s.InAlarm {
 		return s.fireNextOrAlarm(until)
 	}
@@ -157,7 +172,7 @@ func (s *Scheduler) Resend(except *node.Node, done func()) {
 // passed. The deadline is needed because nodes also inquire on behalf of waiting requests, and such
 // inquiries can overlap forever.
 func (s *Scheduler) checkInquiries() {
-	quiet := s.World.Sim.Foreground() == 0 && !s.World.Paused()
+	quiet := s.World.Sim.Foreground() == 0 && !s.World.Paused() && !s.World.HasPendingSyncs()
 	expired := s.World.Sim.Now() >= s.resendDeadline
 	if s.World.SetAwaitingInquiries(!expired); quiet && (expired || !s.World.HasOpenInquiries()) {
 		s.World.SetAwaitingInquiries(false)

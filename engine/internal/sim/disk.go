@@ -109,6 +109,17 @@ func (d *Disk) Create(name string) *File {
 	return f
 }
 
+// Load creates a synced file whose contents begin at offset start, whatever the disk's mode is.
+func (d *Disk) Load(name string, start int64, contents []byte) {
+	f, mode := d.Create(name), d.mode
+	f.start, f.base, f.size, d.mode = start, start, start, DiskOK
+	_ = f.Append(contents, false) // only a full disk rejects it
+	f.synced, d.mode = f.size, mode
+}
+
+// LastKnownSync implements wal.Disk. A simulated disk keeps no record of its syncs across a crash.
+func (d *Disk) LastKnownSync(string) (offset int64, known bool) { return 0, false }
+
 // Remove deletes the named file, if it exists, and frees its memory.
 func (d *Disk) Remove(name string) {
 	i, ok := d.find(name)

@@ -12,7 +12,7 @@ type File struct {
 	start       int64    // the offset of the first byte that has not been dropped
 	size        int64    // the offset after the last byte
 	synced      int64    // the offset after the last synced byte; at least start
-	base        int64    // the offset of chunks[0]: start, rounded down to a chunk boundary
+	base        int64    // the offset of chunks[0]: less than a chunk before start
 	chunks      [][]byte // the bytes from size on are arbitrary
 	tail        []byte   // the unused end of the last chunk
 	prefetched  int      // the length of the prefix of tail that prefetch has read

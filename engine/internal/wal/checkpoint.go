@@ -8,12 +8,6 @@ import (
 	"conclave/engine/internal/sim"
 )
 
-// File names of a complete checkpoint and of one that is being written.
-const (
-	checkpointFile = "checkpoint"
-	checkpointTemp = "checkpoint.tmp"
-)
-
 // Layout of a checkpoint file; integers are little-endian:
 //
 //	├──────────────────┼─────┼────────┼─────────┄┄─────────┼────────┼────────┤
@@ -124,7 +118,7 @@ func (c *Checkpoint) Advance() (done bool) {
 		l.checkpoint = nil
 		return true
 	}
-	l.disk.Rename(checkpointTemp, checkpointFile)
+	l.disk.Rename(checkpointTemp, CheckpointFile)
 	l.checkpointSize = c.file.Size()
 	c.renamed = true
 	return false
@@ -165,14 +159,14 @@ type storedCheckpoint struct {
 
 // readCheckpoint reads the disk's checkpoint. The file was synced before it was renamed, so any
 // damage is corruption and not a torn write.
-func readCheckpoint(disk *sim.Disk) (c storedCheckpoint, err error) {
-	f := disk.Open(checkpointFile)
+func readCheckpoint(disk Disk) (c storedCheckpoint, err error) {
+	f := disk.Open(CheckpointFile)
 	if f == nil {
 		return c, nil
 	}
 	b := f.Bytes()
 	if len(b) < checkpointHeader+checkpointTrailer {
-		return c, &CorruptError{File: checkpointFile, Reason: "the checkpoint is too short"}
+		return c, &CorruptError{File: CheckpointFile, Reason: "the checkpoint is too short"}
 	}
 	end := len(b) - checkpointTrailer
 	head, trailer := b[len(checkpointMagic):], b[end:]
@@ -181,11 +175,11 @@ func readCheckpoint(disk *sim.Disk) (c storedCheckpoint, err error) {
 	c.logOffset = int64(binary.LittleEndian.Uint64(head[8:]))
 	switch {
 	case binary.LittleEndian.Uint32(trailer[8:]) != crc32.Checksum(b[:end+8], castagnoli):
-		return c, &CorruptError{checkpointFile, 0, c.lsn, "the CRC does not match"}
+		return c, &CorruptError{CheckpointFile, 0, c.lsn, "the CRC does not match"}
 	case string(b[:len(checkpointMagic)]) != checkpointMagic || c.logOffset < 0:
-		return c, &CorruptError{checkpointFile, 0, c.lsn, "invalid checkpoint header"}
+		return c, &CorruptError{CheckpointFile, 0, c.lsn, "invalid checkpoint header"}
 	case binary.LittleEndian.Uint64(trailer) != uint64(len(c.payload)):
-		return c, &CorruptError{checkpointFile, int64(end), c.lsn, "the length does not match"}
+		return c, &CorruptError{CheckpointFile, int64(end), c.lsn, "the length does not match"}
 	}
 	return c, nil
 }

@@ -163,17 +163,17 @@ func TestCrashDuringRecovery(t *testing.T) {
 	c.Advance()
 	n.append(t, &End{7})
 	n.sync(t)
-	whole := n.disk.Open(logFile).Size()
-	n.disk.Open(logFile).Append([]byte("torn"), false)
+	whole := n.disk.Open(LogFile).Size()
+	n.disk.Open(LogFile).Append([]byte("torn"), false)
 	n.disk.Create(checkpointTemp).Append([]byte("left over"), false)
 	for subset := range 1 << 3 {
 		disk := n.disk.Clone()
 		disk.Sync()
 		if subset&1 > 0 {
-			disk.Open(logFile).Truncate(whole)
+			disk.Open(LogFile).Truncate(whole)
 		}
 		if subset&2 > 0 {
-			disk.Open(logFile).DropBefore(c.logOffset)
+			disk.Open(LogFile).DropBefore(c.logOffset)
 		}
 		if subset&4 > 0 {
 			disk.Remove(checkpointTemp)
@@ -181,7 +181,7 @@ func TestCrashDuringRecovery(t *testing.T) {
 		if got := recoveredState(t, disk); !bytes.Equal(got, n.state) {
 			t.Fatalf("subset %b: the state differs", subset)
 		}
-		if f := disk.Open(logFile); f.Start() != c.logOffset || f.Size() != whole {
+		if f := disk.Open(LogFile); f.Start() != c.logOffset || f.Size() != whole {
 			t.Fatalf("subset %b: the log is from %d to %d", subset, f.Start(), f.Size())
 		}
 	}
@@ -255,14 +255,14 @@ func TestCheckpointDetectsBitFlips(t *testing.T) {
 	n := newFakeNode()
 	n.append(t, &Start{1}, &End{3})
 	n.log.Checkpoint(n.state)
-	f := n.disk.Open(checkpointFile)
+	f := n.disk.Open(CheckpointFile)
 	for at := range f.Size() {
 		for bit := range 8 {
 			f.FlipBit(at, bit)
 			before := contents(n.disk)
 			var corrupt *CorruptError
 			_, _, err := Open(n.disk)
-			if !errors.As(err, &corrupt) || corrupt.File != checkpointFile {
+			if !errors.As(err, &corrupt) || corrupt.File != CheckpointFile {
 				t.Fatalf("byte %d, bit %d: %v", at, bit, err)
 			}
 			if !maps.Equal(before, contents(n.disk)) {
@@ -273,7 +273,7 @@ func TestCheckpointDetectsBitFlips(t *testing.T) {
 	}
 	for size := range f.Size() {
 		disk := n.disk.Clone()
-		disk.Open(checkpointFile).Truncate(size)
+		disk.Open(CheckpointFile).Truncate(size)
 		if _, _, err := Open(disk); err == nil {
 			t.Fatalf("a checkpoint of %d bytes of %d was read", size, f.Size())
 		}

@@ -46,7 +46,7 @@ func hostileTail(n int) *sim.Disk {
 		data = binary.LittleEndian.AppendUint32(data, 0)
 		data = binary.LittleEndian.AppendUint64(data, 2)
 	}
-	return diskOf(logFile, data)
+	return diskOf(LogFile, data)
 }
 
 func TestHostileTailIsTorn(t *testing.T) {
@@ -62,7 +62,7 @@ func BenchmarkSearchHostile(b *testing.B) {
 			disk := hostileTail(size)
 			b.SetBytes(int64(size))
 			for b.Loop() {
-				(&index{file: disk.Open(logFile), first: 2}).findNextFrame(18)
+				(&index{file: disk.Open(LogFile), first: 2}).findNextFrame(18)
 			}
 		})
 	}

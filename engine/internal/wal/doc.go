@@ -47,6 +47,9 @@
 // stored value that looks like a frame, with a plausible LSN and checksum, makes a torn record look
 // corrupt.
 //
+// Real files have neither limit. They record their last known sync (Disk.LastKnownSync): an invalid
+// record before it is corrupt, and one after it is torn.
+//
 // # Checkpoints
 //
 // Checkpoints bound the size of the log and the time of recovery. A crash may occur between any two

@@ -23,13 +23,13 @@ func FuzzOpen(tf *testing.F) {
 	l := Create(disk)
 	mustAppend(f, l, randomRecords(1, 4)...)
 	l.Checkpoint([]byte("payload"))
-	f.Add(data, disk.Open(checkpointFile).Bytes(), uint16(0))
-	f.Add(data, disk.Open(checkpointFile).Bytes(), uint16(ends[4]))
+	f.Add(data, disk.Open(CheckpointFile).Bytes(), uint16(0))
+	f.Add(data, disk.Open(CheckpointFile).Bytes(), uint16(ends[4]))
 	f.Fuzz(func(t *testing.T, log, checkpoint []byte, drop uint16) {
-		disk := diskOf(logFile, log)
-		disk.Open(logFile).DropBefore(min(int64(drop), int64(len(log))))
+		disk := diskOf(LogFile, log)
+		disk.Open(LogFile).DropBefore(min(int64(drop), int64(len(log))))
 		if len(checkpoint) > 0 {
-			disk.Create(checkpointFile).Append(checkpoint, false)
+			disk.Create(CheckpointFile).Append(checkpoint, false)
 		}
 		disk.Sync()
 		before := contents(disk)

@@ -187,7 +187,7 @@ func logOf(t testing.TB, records []Record) (data []byte, ends []int64) {
 		mustAppend(t, l, rec)
 		ends = append(ends, l.Size())
 	}
-	return d.Open(logFile).Bytes(), ends
+	return d.Open(LogFile).Bytes(), ends
 }
 
 // makeFrame returns the bytes that Append writes for rec.

@@ -3,7 +3,6 @@ package wal
 import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
-	"conclave/engine/internal/sim"
 )
 
 // Entry is a record and its position in the log, for inspection.
@@ -52,7 +51,7 @@ func (l *Log) Record(lsn base.LSN) (Record, bool) {
 
 func (l *Log) entry(r *reader, d *codec.Decoder, lsn base.LSN) Entry {
 	offset, ok := l.offsetOf(lsn)
-	e := Entry{LSN: lsn, Synced: lsn <= l.synced, File: logFile, Offset: offset}
+	e := Entry{LSN: lsn, Synced: lsn <= l.synced, File: LogFile, Offset: offset}
 	if !ok {
 		return e
 	}
@@ -89,8 +88,8 @@ func (l *Log) Corrupt(lsn base.LSN, bit int) error {
 // Inspect opens the log of a stopped node without recovering it, for reading and for Corrupt. The
 // result must not be appended to. A damaged record or a torn tail appears as an Entry with a nil
 // Record; a torn tail also counts as not synced. Inspect returns nil if there is no log.
-func Inspect(disk *sim.Disk) *Log {
-	file := disk.Open(logFile)
+func Inspect(disk Disk) *Log {
+	file := disk.Open(LogFile)
 	if file == nil {
 		return nil
 	}

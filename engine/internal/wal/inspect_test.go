@@ -139,12 +139,12 @@ func TestInspect(t *testing.T) {
 
 func TestInspectTornTail(t *testing.T) {
 	data, ends := logOf(t, randomRecords(1, 5))
-	l := Inspect(diskOf(logFile, data[:len(data)-1]))
+	l := Inspect(diskOf(LogFile, data[:len(data)-1]))
 	entries := l.Tail(9)
 	if len(entries) != 5 {
 		t.Fatalf("%d entries", len(entries))
 	}
-	if want := (Entry{LSN: 5, File: logFile, Offset: ends[4]}); entries[4] != want {
+	if want := (Entry{LSN: 5, File: LogFile, Offset: ends[4]}); entries[4] != want {
 		t.Errorf("the last entry is %+v", entries[4])
 	}
 	if !entries[3].Synced || entries[3].Record == nil {
@@ -158,7 +158,7 @@ func TestInspectAfterDamagedLength(t *testing.T) {
 	l.Corrupt(14, 0)
 	l.Corrupt(15, PayloadBit)
 	entries := Inspect(l.disk).Tail(9)
-	lost := Entry{LSN: 15, Synced: true, File: logFile, Offset: noOffset}
+	lost := Entry{LSN: 15, Synced: true, File: LogFile, Offset: noOffset}
 	if len(entries) != 9 || entries[4] != lost || entries[5].Record == nil {
 		t.Errorf("%d entries: %+v", len(entries), entries)
 	}
@@ -170,7 +170,7 @@ func TestInspectAfterDamagedLength(t *testing.T) {
 // Inspect lists the log even if the checkpoint is damaged.
 func TestInspectWithDamagedCheckpoint(t *testing.T) {
 	disk, _, records := droppedLog(t, 25)
-	disk.Open(checkpointFile).FlipBit(40, 1)
+	disk.Open(CheckpointFile).FlipBit(40, 1)
 	entries := Inspect(disk).Tail(99)
 	if len(entries) != 15 || entries[0].LSN != 11 {
 		t.Fatalf("%d entries: %+v", len(entries), entries)

@@ -5,13 +5,10 @@ import (
 	"conclave/engine/internal/sim"
 )
 
-// logFile is the file name of the log.
-const logFile = "log"
-
 // Log is the write-ahead log of one node, open for appending.
 type Log struct {
 	index
-	disk   *sim.Disk
+	disk   Disk
 	synced base.LSN // last durable record
 
 	checkpoint     *Checkpoint // in progress, or nil
@@ -42,11 +39,11 @@ func (x *index) offsetOf(lsn base.LSN) (int64, bool) {
 }
 
 // Create creates an empty log on a disk that has none.
-func Create(disk *sim.Disk) *Log {
-	if disk.Open(logFile) != nil {
+func Create(disk Disk) *Log {
+	if disk.Open(LogFile) != nil {
 		panic("wal: Create on a disk that has a log")
 	}
-	return &Log{disk: disk, index: index{file: disk.Create(logFile), first: 1}}
+	return &Log{disk: disk, index: index{file: disk.Create(LogFile), first: 1}}
 }
 
 // Append writes a record at the end of the log and returns its LSN. The record is durable only

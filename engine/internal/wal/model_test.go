@@ -91,14 +91,14 @@ func TestRecoveryMatchesModel(t *testing.T) {
 
 func checkRecovery(t *rapid.T, data []byte) (corrupt bool) {
 	end, records, corrupt := modelScan(data)
-	disk := diskOf(logFile, data)
+	disk := diskOf(LogFile, data)
 	_, rec, err := Open(disk)
 	if corrupt {
 		var got *CorruptError
 		if !errors.As(err, &got) || got.Offset != int64(end) || got.LSN != base.LSN(records+1) {
 			t.Fatalf("%v, want corrupt at %d, LSN %d", err, end, records+1)
 		}
-		if disk.Open(logFile).Size() != int64(len(data)) {
+		if disk.Open(LogFile).Size() != int64(len(data)) {
 			t.Fatal("the disk was changed")
 		}
 		return true
@@ -106,7 +106,7 @@ func checkRecovery(t *rapid.T, data []byte) (corrupt bool) {
 	if err != nil {
 		t.Fatalf("%v, want torn at %d, LSN %d", err, end, records+1)
 	}
-	if (rec.Torn != nil) != (end < len(data)) || disk.Open(logFile).Size() != int64(end) {
+	if (rec.Torn != nil) != (end < len(data)) || disk.Open(LogFile).Size() != int64(end) {
 		t.Fatalf("torn %+v; the records end at %d of %d", rec.Torn, end, len(data))
 	}
 	checkInspect(t, disk, records)

@@ -18,7 +18,7 @@ func truncatesTornTails(t *testing.T) bool {
 		if whole < len(records) && ends[whole+1] <= int64(n) {
 			whole++
 		}
-		_, back, err := Open(diskOf(logFile, data[:n]))
+		_, back, err := Open(diskOf(LogFile, data[:n]))
 		if err != nil || int(back.last) != whole {
 			return false
 		}
@@ -33,7 +33,7 @@ func rejectsCorruption(t *testing.T) bool {
 		damaged := append([]byte(nil), data...)
 		damaged[ends[i]+headerSize-1] ^= 1
 		var corrupt *CorruptError
-		if _, _, err := Open(diskOf(logFile, damaged)); !errors.As(err, &corrupt) {
+		if _, _, err := Open(diskOf(LogFile, damaged)); !errors.As(err, &corrupt) {
 			return false
 		}
 	}

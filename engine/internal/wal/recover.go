@@ -27,12 +27,12 @@ type Recovered struct {
 //
 // Open is idempotent: after a crash between any two of its changes, a second Open has the same
 // result (rule D2).
-func Open(disk *sim.Disk) (*Log, *Recovered, error) {
+func Open(disk Disk) (*Log, *Recovered, error) {
 	c, err := readCheckpoint(disk)
 	if err != nil {
 		return nil, nil, err
 	}
-	file := disk.Open(logFile)
+	file := disk.Open(LogFile)
 	if err := checkFile(file, c); err != nil {
 		return nil, nil, err
 	}
@@ -55,15 +55,22 @@ func Open(disk *sim.Disk) (*Log, *Recovered, error) {
 // tail or as corruption (rule W2).
 func (l *Log) scanAll(offset int64) (*TornTail, error) {
 	stop, size := l.scan(offset), l.file.Size()
-	if stop == size {
+	switch synced, known := l.disk.LastKnownSync(LogFile); {
+	case known && stop < synced && stop == size:
+		return nil, &CorruptError{LogFile, stop, l.next(), "the log ends before its last sync"}
+	case known && stop < synced:
+		return nil, &CorruptError{LogFile, stop, l.next(), "a synced record is invalid"}
+	case stop == size:
 		return nil, nil
+	// A real disk writes unsynced pages in any order, so a valid record after an invalid one proves
+	// nothing. On the simulated disk it does.
+	case !known:
+		if at, lsn, validAfter := l.findNextFrame(stop); !isTornTail(validAfter) {
+			reason := fmt.Sprintf("invalid record, followed by valid LSN %d at offset %d", lsn, at)
+			return nil, &CorruptError{LogFile, stop, l.next(), reason}
+		}
 	}
-	at, lsn, validAfter := l.findNextFrame(stop)
-	if !isTornTail(validAfter) {
-		reason := fmt.Sprintf("invalid record, followed by valid LSN %d at offset %d", lsn, at)
-		return nil, &CorruptError{logFile, stop, l.next(), reason}
-	}
-	return &TornTail{logFile, stop, l.next(), size - stop}, nil
+	return &TornTail{LogFile, stop, l.next(), size - stop}, nil
 }
 
 // checkFile checks that the log file continues where the checkpoint ends.
@@ -73,11 +80,11 @@ func checkFile(file *sim.File, c storedCheckpoint) error {
 	case file == nil && c.payload == nil:
 		return ErrNoLog
 	case file == nil:
-		return &CorruptError{logFile, c.logOffset, lsn, "the file is missing"}
+		return &CorruptError{LogFile, c.logOffset, lsn, "the file is missing"}
 	case file.Start() > c.logOffset:
-		return &CorruptError{logFile, c.logOffset, lsn, "record dropped without a checkpoint"}
+		return &CorruptError{LogFile, c.logOffset, lsn, "record dropped without a checkpoint"}
 	case file.Size() < c.logOffset:
-		return &CorruptError{logFile, file.Size(), lsn, "the log ends before the checkpoint"}
+		return &CorruptError{LogFile, file.Size(), lsn, "the log ends before the checkpoint"}
 	}
 	return nil
 }
@@ -94,11 +101,11 @@ func (r *Recovered) Each(fn func(base.LSN, Record) error) error {
 		}
 		h, payload, ok := rd.frame(offset)
 		if !ok {
-			return &CorruptError{logFile, offset, lsn, "the record changed during recovery"}
+			return &CorruptError{LogFile, offset, lsn, "the record changed during recovery"}
 		}
 		rec, err := DecodeWith(d, h.typ, payload)
 		if err != nil {
-			return &CorruptError{logFile, offset, lsn, err.Error()}
+			return &CorruptError{LogFile, offset, lsn, err.Error()}
 		}
 		if err := fn(lsn, rec); err != nil {
 			return err

@@ -19,13 +19,13 @@ func TestRecoveryFromEveryPrefix(t *testing.T) {
 		if whole < len(records) && ends[whole+1] <= int64(n) {
 			whole++
 		}
-		disk := diskOf(logFile, data[:n])
+		disk := diskOf(LogFile, data[:n])
 		got := mustOpen(t, disk)
 		if !bytes.Equal(framesOf(got.records), data[:ends[whole]]) {
 			t.Fatalf("prefix of %d bytes: %d records, want %d, or they differ", n, len(got.records), whole)
 		}
 		checkTorn(t, got.Torn, n, ends[whole], base.LSN(whole+1))
-		if size := disk.Open(logFile).Size(); size != ends[whole] {
+		if size := disk.Open(LogFile).Size(); size != ends[whole] {
 			t.Fatalf("prefix of %d bytes: %d are left, want %d", n, size, ends[whole])
 		}
 		_, again, err := Open(disk)
@@ -51,7 +51,7 @@ func checkTorn(t *testing.T, torn *TornTail, n int, end int64, lsn base.LSN) {
 		}
 		return
 	}
-	want := TornTail{logFile, end, lsn, int64(n) - end}
+	want := TornTail{LogFile, end, lsn, int64(n) - end}
 	if torn == nil || *torn != want {
 		t.Fatalf("prefix of %d bytes: torn %+v, want %+v", n, torn, want)
 	}
@@ -61,7 +61,7 @@ func checkTorn(t *testing.T, torn *TornTail, n int, end int64, lsn base.LSN) {
 func TestAppendAfterTornTail(t *testing.T) {
 	records := randomRecords(2, 16)
 	data, _ := logOf(t, records)
-	disk := diskOf(logFile, data[:len(data)-1])
+	disk := diskOf(LogFile, data[:len(data)-1])
 	l := mustOpen(t, disk).log
 	more := randomRecords(3, 16)
 	mustAppend(t, l, more...)
@@ -73,8 +73,8 @@ func TestAppendAfterTornTail(t *testing.T) {
 func TestEveryFlippedBitInTheMiddleIsCorrupt(t *testing.T) {
 	records := randomRecords(4, 24)
 	data, ends := logOf(t, records)
-	disk := diskOf(logFile, data)
-	file := disk.Open(logFile)
+	disk := diskOf(LogFile, data)
+	file := disk.Open(LogFile)
 	record := 0
 	for at := range ends[len(records)-1] {
 		if at == ends[record+1] {
@@ -88,7 +88,7 @@ func TestEveryFlippedBitInTheMiddleIsCorrupt(t *testing.T) {
 			if !errors.As(err, &corrupt) {
 				t.Fatalf("byte %d, bit %d, in LSN %d: %v", at, bit, record+1, err)
 			}
-			want := CorruptError{logFile, ends[record], base.LSN(record + 1), corrupt.Reason}
+			want := CorruptError{LogFile, ends[record], base.LSN(record + 1), corrupt.Reason}
 			if *corrupt != want {
 				t.Fatalf("byte %d, bit %d, in LSN %d: %v", at, bit, record+1, err)
 			}
@@ -109,8 +109,8 @@ func TestEveryFlippedBitInTheLastRecordIsTorn(t *testing.T) {
 	last := ends[len(records)-1]
 	for at := last; at < int64(len(data)); at++ {
 		for bit := range 8 {
-			disk := diskOf(logFile, data)
-			disk.Open(logFile).FlipBit(at, bit)
+			disk := diskOf(LogFile, data)
+			disk.Open(LogFile).FlipBit(at, bit)
 			got := mustOpen(t, disk)
 			if !equalRecords(got.records, records[:23]) {
 				t.Fatalf("byte %d, bit %d: %d records", at, bit, len(got.records))
@@ -156,7 +156,7 @@ func TestCrashKeepsSyncedRecords(t *testing.T) {
 func TestGarbageAfterLastRecord(t *testing.T) {
 	records := randomRecords(6, 8)
 	data, _ := logOf(t, records)
-	name := logFile
+	name := LogFile
 	old := makeFrame(3, records[2])
 	later := makeFrame(9, &End{1})
 	gap := makeFrame(12, &End{1})
@@ -196,7 +196,7 @@ func TestOpenWithMissingFiles(t *testing.T) {
 	if _, _, err := Open(sim.NewDisk()); !errors.Is(err, ErrNoLog) {
 		t.Errorf("Open of an empty disk: %v", err)
 	}
-	if got := mustOpen(t, diskOf(logFile, nil)); len(got.records) != 0 || got.Torn != nil {
+	if got := mustOpen(t, diskOf(LogFile, nil)); len(got.records) != 0 || got.Torn != nil {
 		t.Errorf("Open of an empty log: %+v", got)
 	}
 	if _, _, err := Open(diskOf("log.x", []byte("not ours"))); !errors.Is(err, ErrNoLog) {
@@ -206,9 +206,9 @@ func TestOpenWithMissingFiles(t *testing.T) {
 	n.append(t, randomRecords(1, 10)...)
 	n.log.Checkpoint(n.state)
 	for what, damage := range map[string]func(*sim.Disk){
-		"the checkpoint": func(d *sim.Disk) { d.Remove(checkpointFile) },
-		"the log":        func(d *sim.Disk) { d.Remove(logFile) },
-		"the log's end":  func(d *sim.Disk) { d.Create(logFile) },
+		"the checkpoint": func(d *sim.Disk) { d.Remove(CheckpointFile) },
+		"the log":        func(d *sim.Disk) { d.Remove(LogFile) },
+		"the log's end":  func(d *sim.Disk) { d.Create(LogFile) },
 	} {
 		disk := n.disk.Clone()
 		damage(disk)

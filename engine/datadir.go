@@ -1,0 +1,214 @@
+package engine
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/clienterr"
+	"conclave/engine/internal/datadir"
+	"conclave/engine/internal/inspect"
+	"conclave/engine/internal/node"
+	"conclave/engine/internal/vfs"
+	"conclave/engine/view"
+)
+
+// This file has the API of a cluster with a data directory (Options.Dir; docs/storage.md).
+
+// open starts the cluster in o.Dir, or creates one there.
+func open(o Options, fs vfs.FS) (*Cluster, error) {
+	if !datadir.Exists(fs, o.Dir) {
+		if _, err := o.shape(); err != nil {
+			return nil, err
+		}
+		if err := datadir.Make(fs, o.Dir); err != nil {
+			return nil, err
+		}
+	}
+	dir, err := datadir.Open(fs, o.Dir, false)
+	if err != nil {
+		return nil, err
+	}
+	var c *Cluster
+	if dir.Stored == nil {
+		c, err = create(o, dir)
+	} else if err = cmp.Or(o.checkShape(dir.Shape), o.Settings.check(dir.Shape.Replicas)); err == nil {
+		c, err = start(o, dir.Shape, dir)
+	}
+	if err != nil {
+		dir.Close()
+	}
+	return c, err
+}
+
+// create starts a new cluster in dir.
+func create(o Options, dir *datadir.Dir) (*Cluster, error) {
+	shape, err := o.shape()
+	if err == nil {
+		err = dir.Create(shape)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return start(o, shape, dir)
+}
+
+// checkShape returns an error if an option that is set contradicts the stored cluster.
+func (o *Options) checkShape(stored datadir.Shape) error {
+	var has, wanted string
+	switch {
+	case o.Nodes != 0 && o.Nodes != stored.Nodes:
+		has, wanted = fmt.Sprintf("a node count of %d", stored.Nodes), fmt.Sprint(o.Nodes)
+	case o.Replicas != 0 && o.Replicas != stored.Replicas:
+		has, wanted = fmt.Sprintf("a replica count of %d", stored.Replicas), fmt.Sprint(o.Replicas)
+	case (o.Splits != nil || o.OneRange) && !slices.Equal(o.Splits, stored.Splits):
+		has, wanted = fmt.Sprintf("the split keys %q", stored.Splits), fmt.Sprintf("%q", o.Splits)
+	default:
+		return nil
+	}
+	return clienterr.Limitf("the cluster in %s has %s, not %s. Leave that option out, or name "+
+		"another folder.", o.Dir, has, wanted)
+}
+
+// Dir returns the path of the data directory, or "" for a cluster in memory. isNew is false if the
+// cluster was recovered from the directory.
+func (c *Cluster) Dir() (path string, isNew bool) {
+	if c.dir == nil {
+		return "", true
+	}
+	return c.dir.Path, !c.recovered
+}
+
+// Close stops a cluster that has a data directory, and unlocks the directory. Open transactions are
+// aborted, and later operations fail with ErrUnavailable. Exiting without Close loses nothing that
+// was committed. Close does nothing if the cluster is in memory or already closed.
+func (c *Cluster) Close() error {
+	defer c.lock().Unlock()
+	if c.dir == nil || c.sched.World.IsClosed() {
+		return nil
+	}
+	return cmp.Or(c.stop(), c.dir.Close())
+}
+
+// stop stops all nodes, and leaves the directory locked.
+func (c *Cluster) stop() error {
+	c.sched.World.BeginInline() // for good
+	c.sched.Settle(nil)
+	err := c.sched.World.Close(c.clients.LastTxnID())
+	c.sched.Settle(nil)
+	c.dir.CloseDisks()
+	c.mu.CloseFiles()
+	return err
+}
+
+// Recreate closes c and returns a new cluster in the same data directory, or in memory if c has
+// none. o.Dir is ignored. It returns ErrUnsupported, and leaves c running, if that could discard
+// stored data.
+func (c *Cluster) Recreate(o Options) (*Cluster, error) {
+	if o.Dir = ""; c.dir == nil {
+		return New(o)
+	}
+	defer c.lock().Unlock()
+	if c.sched.World.IsClosed() {
+		return nil, node.ClosedError()
+	}
+	if _, err := o.shape(); err != nil {
+		return nil, err
+	}
+	if c.mayHoldData() {
+		return nil, view.Errorf(view.ErrUnsupported, "a new cluster would discard the data in %s. "+
+			"Start with another folder instead.", c.dir.Path)
+	}
+	_ = c.stop() // its files are about to be removed
+	next, err := create(o, c.dir)
+	if err != nil {
+		c.dir.Close()
+	}
+	return next, err
+}
+
+// mayHoldData reports whether a range has a key or cannot be read, or a transaction is prepared.
+func (c *Cluster) mayHoldData() bool {
+	w := c.sched.World
+	for _, d := range w.Shared.Directory.All() {
+		if p := w.CommittedState(d.ID); p == nil || !p.EmptyFrom("") {
+			return true
+		}
+	}
+	return len(c.clients.Prepared()) > 0
+}
+
+// SyncInBackground is for a server that drives a cluster with tickets and must not block on a sync.
+// From now on Settle returns while an operation waits for a sync, and the operation ends later, as
+// after a wait for a lock. The channel receives a value when a sync is done; the server must then
+// call Settle. Close closes the channel. It is nil for a cluster in memory.
+//
+// Advance by at most 100ms does not block either, and stops early rather than let a
+// slow sync cause a timeout. The other methods that run events wait for their syncs.
+func (c *Cluster) SyncInBackground() <-chan struct{} {
+	defer c.lock().Unlock()
+	return c.mu.SyncInBackground()
+}
+
+// DirView describes a data directory.
+type DirView struct {
+	Format   int // the version of its format
+	Replicas int
+	LastTS   uint64 // no larger timestamp has been used
+	Ranges   []RangeView
+	Logs     []LogView // one per node
+}
+
+// LogView describes the files of one node.
+type LogView struct {
+	Node            string
+	File            string // the path of the log
+	Bytes           int64  // its size
+	CheckpointLSN   uint64 // the last record that the checkpoint covers
+	CheckpointBytes int64
+	Records         []RecordView
+	Offsets         []int64 // of each record in the file; -1 if damage hides it
+	TornTail        string  // describes what the next start will truncate, or is ""
+	Damage          error   // wraps ErrCorrupt, or ErrUnavailable if a file cannot be read
+}
+
+// InspectDir lists and verifies the logs in the data directory of a stopped cluster. It changes
+// nothing. Damage to the files of a node is reported in its LogView, not as an error.
+func InspectDir(path string) (DirView, error) { return inspectDir(path, vfs.OS) }
+
+func inspectDir(path string, fs vfs.FS) (DirView, error) {
+	dir, err := datadir.Open(fs, path, true)
+	if err != nil {
+		return DirView{}, err
+	}
+	defer dir.Close()
+	if dir.Stored == nil {
+		return DirView{}, clienterr.Limitf("%s holds no cluster.", path)
+	}
+	v := DirView{
+		Format: datadir.Format, Replicas: dir.Shape.Replicas, LastTS: uint64(dir.Stored.LastTS),
+	}
+	for _, r := range dir.Stored.Ranges {
+		v.Ranges = append(v.Ranges, inspect.Range(&r.Descriptor))
+	}
+	for id := base.NodeID(1); int(id) <= dir.Shape.Nodes; id++ {
+		v.Logs = append(v.Logs, logView(id, dir.Verify(id)))
+	}
+	return v, nil
+}
+
+func logView(id base.NodeID, r datadir.Report) LogView {
+	v := LogView{
+		Node: id.String(), File: r.LogPath, Bytes: r.LogBytes, Damage: r.Damage,
+		CheckpointLSN: uint64(r.CheckpointLSN), CheckpointBytes: r.CheckpointBytes,
+	}
+	for _, e := range r.Entries {
+		v.Records, v.Offsets = append(v.Records, inspect.Record(id, e)), append(v.Offsets, e.Offset)
+	}
+	if t := r.Torn; t != nil {
+		v.TornTail = fmt.Sprintf("%s has a torn tail of %d bytes at offset %d, which the next start "+
+			"truncates", r.LogPath, t.Bytes, t.Offset)
+	}
+	return v
+}

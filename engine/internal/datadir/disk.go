@@ -1,0 +1,230 @@
+package datadir
+
+import (
+	"slices"
+
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/sim"
+	"conclave/engine/internal/vfs"
+	"conclave/engine/internal/wal"
+)
+
+// Disk is the directory of one node. It implements node.Files.
+//
+// The contents of its files are buffered in a simulated disk, from which package wal reads and to
+// which it appends. A flush makes the files equal to the buffers, durably. It is planned as a list
+// of steps while the cluster's mutex is held; the steps carry copies of the bytes, so they can run
+// without the mutex. Flushes run one at a time, in order.
+type Disk struct {
+	buffers *sim.Disk
+	dir     *Dir
+	id      base.NodeID
+	files   map[string]*file // by name
+	dirOps  []step           // the creations, renames and removals since the last flush
+	// logLimit is the end of the log as the node's last crash left it, or noLimit. A failed flush
+	// may have left more in the file, on which nothing depends.
+	logLimit int64
+
+	// writer belongs to the last background flush until done is closed.
+	writer  writer
+	done    chan struct{}
+	started bool // StartSync has started the sync that EndSync will complete
+}
+
+const noLimit = 1<<63 - 1
+
+// step is a part of a flush.
+type step func(*writer)
+
+// file is the state of a real file once the planned flushes have run.
+type file struct {
+	header
+	durable int64 // the position up to which it equals its buffer, durably
+	end     int64 // the position of its end
+}
+
+func (d *Dir) newDisk(id base.NodeID, buffers *sim.Disk) *Disk {
+	disk := &Disk{
+		buffers: buffers, dir: d, id: id, files: map[string]*file{}, logLimit: noLimit,
+		writer: writer{fs: d.fs, dir: d.nodePath(id), open: map[string]vfs.File{}},
+		done:   make(chan struct{}),
+	}
+	close(disk.done)
+	d.disks = append(d.disks, disk)
+	return disk
+}
+
+// Open returns the buffer of a file, or nil.
+func (d *Disk) Open(name string) *sim.File { return d.buffers.Open(name) }
+
+// Create creates an empty file.
+func (d *Disk) Create(name string) *sim.File {
+	d.files[name] = new(file)
+	d.dirOps = append(d.dirOps, func(w *writer) {
+		w.create(name)
+		w.write(name, header{}.encode(d.id), 0)
+		w.sync(name)
+	})
+	return d.buffers.Create(name)
+}
+
+// Remove removes a file, if it exists.
+func (d *Disk) Remove(name string) {
+	if d.files[name] != nil {
+		delete(d.files, name)
+		d.dirOps = append(d.dirOps, func(w *writer) { w.remove(name) })
+		d.buffers.Remove(name)
+	}
+}
+
+// Rename renames a file, which must be synced.
+func (d *Disk) Rename(from, to string) {
+	d.buffers.Rename(from, to)
+	d.files[to] = d.files[from]
+	delete(d.files, from)
+	d.dirOps = append(d.dirOps, func(w *writer) { w.rename(from, to) })
+}
+
+// LastKnownSync returns the position up to which a file is known to have been durable.
+func (d *Disk) LastKnownSync(name string) (position int64, known bool) {
+	return min(d.files[name].synced, d.logLimit), true
+}
+
+// BeginSync notes what the next EndSync makes durable.
+func (d *Disk) BeginSync() sim.Sync { return d.buffers.BeginSync() }
+
+// EndSync completes a sync. It waits for the flush that StartSync has started, or else flushes.
+func (d *Disk) EndSync(s sim.Sync) error {
+	if !d.started {
+		d.run(d.plan(nil))
+	}
+	if d.started = false; d.Err() != nil {
+		return d.Err()
+	}
+	return d.buffers.EndSync(s)
+}
+
+// Sync flushes, and marks the buffers as synced.
+func (d *Disk) Sync() error {
+	if err := d.Flush(); err != nil {
+		return err
+	}
+	return d.buffers.Sync()
+}
+
+// Flush flushes on the calling goroutine.
+func (d *Disk) Flush() error {
+	d.run(d.plan(nil))
+	return d.Err()
+}
+
+// StartSync flushes on a new goroutine, and then calls Dir.OnSync.
+func (d *Disk) StartSync() {
+	steps, previous, done := d.plan(nil), d.done, make(chan struct{})
+	d.done, d.started = done, true
+	d.dir.running.Go(func() {
+		<-previous
+		for _, s := range steps {
+			s(&d.writer)
+		}
+		close(done)
+		d.dir.OnSync()
+	})
+}
+
+// IsIdle reports whether the background flushes have ended.
+func (d *Disk) IsIdle() bool {
+	select {
+	case <-d.done:
+		return true
+	default:
+		return false
+	}
+}
+
+// Err waits for the background flushes, and returns the first error since Load.
+func (d *Disk) Err() error {
+	<-d.done
+	return d.writer.err
+}
+
+func (d *Disk) run(steps []step) {
+	<-d.done
+	for _, s := range steps {
+		s(&d.writer)
+	}
+}
+
+// Crash keeps the synced bytes of each file and a random prefix of the others, as a simulated disk
+// does, and closes the files. If they cannot be written, only the synced bytes of the log are kept.
+func (d *Disk) Crash(random interface{ IntN(n int) int }) {
+	synced := map[string]int64{}
+	for _, f := range d.buffers.Files() {
+		synced[f.Name()] = f.SyncedSize()
+	}
+	d.buffers.Crash(random)
+	d.run(d.plan(synced))
+	d.writer.sync(wal.LogFile) // for its header
+	d.writer.closeAll()
+	log := d.buffers.Open(wal.LogFile)
+	if d.writer.err != nil {
+		log.Truncate(synced[wal.LogFile])
+	}
+	d.started, d.logLimit = false, log.Size()
+}
+
+// plan returns the steps of a flush. The headers record the end of each file as synced, unless
+// synced has an earlier position for it, because its last record may be torn.
+func (d *Disk) plan(synced map[string]int64) (steps []step) {
+	if err := d.dir.saveErr; err != nil {
+		return []step{func(w *writer) { w.fail(err) }}
+	}
+	// The directory comes first: the log may drop its records only after the checkpoint that
+	// replaces them durably has its name.
+	if len(d.dirOps) > 0 {
+		steps, d.dirOps = append(d.dirOps, (*writer).syncDir), nil
+	}
+	for _, buffer := range d.buffers.Files() {
+		next := header{start: buffer.Start(), synced: buffer.Size()}
+		if position, ok := synced[buffer.Name()]; ok {
+			next.synced = position
+		}
+		f := d.files[buffer.Name()]
+		if want := (file{next, buffer.Size(), buffer.Size()}); *f != want {
+			steps = append(steps, d.planFile(buffer, *f, next))
+			*f = want
+		}
+	}
+	return steps
+}
+
+// planFile returns the step that changes a file from the state old to the contents of its buffer,
+// with the header next.
+func (d *Disk) planFile(buffer *sim.File, old file, next header) step {
+	name, end := buffer.Name(), buffer.Size()
+	// A checkpoint has dropped the beginning of the log. Only the few later records are copied.
+	if next.start != old.start {
+		contents := append(next.encode(d.id), buffer.Bytes()...)
+		return func(w *writer) { w.replace(name, contents) }
+	}
+	from := min(old.durable, end)
+	var scratch []byte
+	added := buffer.View(from, int(end-from), &scratch)
+	if scratch == nil { // the view aliases the buffer
+		added = slices.Clone(added)
+	}
+	return func(w *writer) {
+		// The header must never promise more than the file has, so it is lowered before the file
+		// is cut, and raised after the sync.
+		if next.synced < old.synced {
+			w.write(name, next.encode(d.id), 0)
+			w.sync(name)
+		}
+		w.write(name, added, next.offset(from))
+		if old.end > end {
+			w.truncate(name, next.offset(end))
+		}
+		w.sync(name)
+		w.write(name, next.encode(d.id), 0)
+	}
+}

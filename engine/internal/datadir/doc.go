@@ -1,0 +1,13 @@
+// Package datadir keeps a cluster in a data directory. docs/storage.md specifies the format.
+//
+//	manifest        the cluster's shape, its ranges, and a bound on its timestamps   manifest.go
+//	n1/log          the write-ahead log of node n1                                   disk.go
+//	n1/checkpoint   its last checkpoint
+//
+// A Dir is the locked directory, and a Disk is the part of one node. Package wal uses a Disk just
+// as it uses a simulated one. Appends go to buffers in memory, and a sync writes them to the files
+// and syncs those. A sync may run on a goroutine of its own, which touches only the files.
+//
+// Every method must be called with the cluster's mutex held. Only package engine imports this
+// package, which is exempt from the determinism rule (S2 in docs/protocol.md).
+package datadir

@@ -1,0 +1,110 @@
+package datadir
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/sim"
+	"conclave/engine/internal/wal"
+)
+
+// Load replaces the buffers by the contents of the files, and clears Err. It changes no file.
+//
+// What Load reads may come from the operating system's cache, and not be durable: the process was
+// killed before a sync, or a sync failed. The next flush therefore syncs the directory, and writes
+// the log again from its last known sync on.
+func (d *Disk) Load() error {
+	d.run([]step{(*writer).closeAll})
+	contents, files := map[string][]byte{}, map[string]*file{}
+	names := []string{wal.CheckpointFile, wal.LogFile}
+	for _, name := range names {
+		path := d.writer.path(name)
+		b, err := d.dir.fs.ReadFile(path)
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			return damageError(path, 0, "the file is missing")
+		case err != nil:
+			return ioError(d.writer.dir, err)
+		}
+		h, problem := decodeHeader(b, d.id)
+		if problem != "" {
+			return damageError(path, 0, problem)
+		}
+		b = b[headerSize:]
+		f := &file{header: h, durable: h.synced, end: h.start + int64(len(b))}
+		if name == wal.CheckpointFile { // it was synced before it got its name
+			f.synced, f.durable = f.end, f.end
+		} else {
+			b = b[:max(0, min(f.end, d.logLimit)-h.start)]
+		}
+		contents[name], files[name] = b, f
+	}
+	for _, f := range d.buffers.Files() {
+		d.buffers.Remove(f.Name())
+	}
+	d.files, d.dirOps, d.writer.err = files, nil, nil
+	for _, name := range names {
+		d.buffers.Load(name, files[name].start, contents[name])
+		d.dirOps = append(d.dirOps, func(w *writer) { w.remove(name + tempSuffix) })
+	}
+	return nil
+}
+
+// Explain converts an error of recovery into one that names the file and the offset in it.
+func (d *Disk) Explain(err error) error {
+	var damage *wal.CorruptError
+	var pathErr *fs.PathError
+	switch {
+	case errors.As(err, &damage):
+		offset := max(headerSize, d.files[damage.File].offset(damage.Offset))
+		reason := fmt.Sprintf("%s (LSN %d)", damage.Reason, damage.LSN)
+		return damageError(d.writer.path(damage.File), offset, reason)
+	case errors.As(err, &pathErr), err == d.Err():
+		return ioError(d.writer.dir, err)
+	}
+	// The checksums match, but the records do not fit the checkpoint or the manifest.
+	return damageError(d.writer.path(wal.LogFile), headerSize, err.Error())
+}
+
+// Report is the result of verifying the files of one node.
+type Report struct {
+	LogPath                   string
+	LogBytes, CheckpointBytes int64
+	CheckpointLSN             base.LSN
+	Entries                   []wal.Entry // their offsets are those in the file
+	Torn                      *wal.TornTail
+	Damage                    error
+}
+
+// Verify reads the files of a node as recovery would, and lists the records of its log.
+func (d *Dir) Verify(id base.NodeID) Report {
+	disk := d.newDisk(id, sim.NewDisk())
+	r := Report{LogPath: disk.writer.path(wal.LogFile)}
+	if r.Damage = disk.Load(); r.Damage != nil {
+		return r
+	}
+	log, checkpoint := disk.files[wal.LogFile], disk.files[wal.CheckpointFile]
+	r.LogBytes, r.CheckpointBytes = log.offset(log.end), checkpoint.offset(checkpoint.end)
+	wal.Inspect(disk).Entries(1, func(e wal.Entry) bool {
+		if e.Synced = e.Offset < log.synced; e.Offset >= 0 {
+			e.Offset = log.offset(e.Offset)
+		}
+		r.Entries = append(r.Entries, e)
+		return true
+	})
+	// Open changes only the buffers, which are never flushed.
+	_, found, err := wal.Open(disk)
+	if err == nil {
+		r.CheckpointLSN = found.CheckpointLSN
+		if r.Torn = found.Torn; r.Torn != nil {
+			r.Torn.Offset = log.offset(r.Torn.Offset)
+		}
+		err = found.Each(func(base.LSN, wal.Record) error { return nil })
+	}
+	if err != nil {
+		r.Damage = disk.Explain(err)
+	}
+	return r
+}

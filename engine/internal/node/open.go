@@ -1,0 +1,134 @@
+package node
+
+import (
+	"slices"
+
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/effect"
+	"conclave/engine/internal/participant"
+	"conclave/engine/internal/trace"
+)
+
+// This file starts a cluster from its data directory. Every node recovers as it does after KILL
+// (recover.go). What differs is that the state outside the nodes was lost too: the view of each
+// Raft group, and the oracle's set of unfinished transactions. Both are rebuilt from the nodes.
+
+// OpenWorld is NewWorld for a cluster with a Store. If stored is nil it creates the nodes' files.
+// Otherwise it recovers the nodes, and shared must have the stored oracle and range directory.
+func OpenWorld(
+	seed uint64, nodes int, shared effect.Shared, c Client, r *trace.Recorder,
+	store Store, stored *Metadata,
+) (*World, error) {
+	w := newWorld(seed, nodes, shared, c, r)
+	w.store, shared.Oracle.OnReserve = store, w.reserveTimestamps
+	for _, n := range w.Nodes[1:] {
+		n.files = store.Files(n.ID, n.disk)
+	}
+	if stored != nil {
+		return w, w.reopen(stored)
+	}
+	if err := w.format(); err != nil {
+		return nil, err
+	}
+	return w, w.save()
+}
+
+func (w *World) reopen(stored *Metadata) error {
+	for _, r := range stored.Ranges {
+		if r.Voters != nil {
+			w.groups.add(r.ID, r.Voters, r.Leader, r.Term)
+		}
+	}
+	// All nodes are read before any file is changed, so that damage leaves the directory as it is.
+	found := make([]*recovery, len(w.Nodes))
+	for _, n := range w.Nodes[1:] {
+		var err error
+		if found[n.ID], err = n.readDisk(); err != nil {
+			return err
+		}
+		for _, replica := range found[n.ID].state.replicas {
+			g := w.groups.lookup(replica.Raft.Range)
+			if g == nil {
+				return n.files.Explain(errInvalidState)
+			}
+			g.Restore(replica.Raft)
+		}
+	}
+	if err := w.save(); err != nil {
+		return err
+	}
+	for _, n := range w.Nodes[1:] {
+		if err := n.repairFiles(); err != nil {
+			return err
+		}
+		// The outcome of an earlier transaction may have been dropped with a checkpoint.
+		n.lastCheckpointTS = stored.LastTS
+	}
+	// No node takes a step before all are installed. Their first inquiries thus find each other,
+	// and each group has seen the commit index of every replica before one can leave it.
+	w.runExternal(func() {
+		for _, n := range w.Nodes[1:] {
+			n.install(found[n.ID])
+		}
+		for _, n := range slices.Backward(w.Nodes[1:]) { // the stack runs them in reverse
+			n.restart()
+		}
+	})
+	for _, n := range w.Nodes[1:] {
+		n.checkpointIfRestartedOften(found[n.ID].state)
+	}
+	return w.finishRecovery()
+}
+
+// maxRecoveryRounds bounds the virtual time of finishRecovery, in election timeouts.
+const maxRecoveryRounds = 1000
+
+// finishRecovery runs events until each range has a leader and the transactions that the crash
+// interrupted have ended. No new transaction exists meanwhile, so no watermark advances (rule G2 in
+// docs/protocol.md). Afterwards only those of PREPARE name have to hold the watermark back.
+func (w *World) finishRecovery() error {
+	until, settings := w.Sim.Now(), w.Shared.Settings
+	for range maxRecoveryRounds {
+		for w.FireNext(until) {
+		}
+		w.Sim.Advance(until)
+		for _, n := range w.Nodes[1:] {
+			if n.State == Down {
+				return n.files.Explain(n.diskErr)
+			}
+		}
+		if w.Sim.Foreground() == 0 && w.isRecovered() {
+			break
+		}
+		until += max(settings.ElectionTimeout, settings.Inquiry)
+	}
+	for _, n := range w.Nodes[1:] {
+		for _, t := range n.Coordinators() {
+			w.Shared.Oracle.ResumeTxn(t.Start)
+		}
+	}
+	w.TakeLeaderChanges() // the first leaders are no news
+	return nil
+}
+
+// isRecovered reports whether every range is served, and every unfinished transaction waits for a
+// client's COMMIT PREPARED or ROLLBACK PREPARED.
+func (w *World) isRecovered() bool {
+	awaitsClient := func(n base.NodeID, id base.TxnID) bool {
+		t := w.coordinator(n, id)
+		return t != nil && t.AwaitsClient()
+	}
+	for _, n := range w.Nodes[1:] {
+		if slices.ContainsFunc(n.Coordinators(), func(t *Txn) bool { return !t.AwaitsClient() }) {
+			return false
+		}
+	}
+	for _, d := range w.Shared.Directory.All() {
+		p := w.Serving(d.ID)
+		if p == nil || p.HasTxnRecords() || slices.ContainsFunc(p.InDoubt(),
+			func(t participant.InDoubtTxn) bool { return !awaitsClient(t.Coordinator, t.Txn) }) {
+			return false
+		}
+	}
+	return true
+}

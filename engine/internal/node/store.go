@@ -1,0 +1,188 @@
+package node
+
+import (
+	"fmt"
+
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/ranges"
+	"conclave/engine/internal/sim"
+	"conclave/engine/internal/wal"
+	"conclave/engine/view"
+)
+
+// A cluster with a data directory has a Store. Each node then keeps its WAL in real files, and the
+// state that belongs to no node is saved as Metadata whenever it changes.
+
+// Store is a data directory (package datadir).
+type Store interface {
+	// Files returns the files of a node, which are buffered in the given simulated disk.
+	Files(id base.NodeID, buffers *sim.Disk) Files
+	// Save durably replaces the metadata. After an error all syncs fail until a Save succeeds.
+	Save(*Metadata) error
+}
+
+// Files is the real disk of a node.
+type Files interface {
+	wal.Disk
+	// Load reads the files into the buffers, for recovery.
+	Load() error
+	// Flush makes all changes to the buffers durable. Unlike Sync it leaves them marked as
+	// unsynced, so the simulation does not notice.
+	Flush() error
+	// StartSync, called after BeginSync, runs the sync in the background. EndSync does not block
+	// once IsIdle is true.
+	StartSync()
+	IsIdle() bool
+	// Err waits until the files are idle, and returns their first I/O error since Load.
+	Err() error
+	Crash(random interface{ IntN(n int) int })
+	// Explain converts an error of recovery or of Flush into one for the user.
+	Explain(error) error
+}
+
+// Metadata is the durable state of a cluster outside its nodes.
+type Metadata struct {
+	// No timestamp or transaction ID above these has been used.
+	LastTS    base.TS
+	LastTxn   base.TxnID
+	NextRange base.RangeID
+	Ranges    []RangeMetadata // in key order
+}
+
+// RangeMetadata is an entry of the range directory. If the range is a Raft group, it includes the
+// group's first configuration; the later ones are in the replicas' logs.
+type RangeMetadata struct {
+	ranges.Descriptor
+	Voters []base.NodeID
+	Leader base.NodeID
+	Term   uint64
+}
+
+// Directory returns the stored range directory.
+func (m *Metadata) Directory() *ranges.Directory {
+	ordered := make([]ranges.Descriptor, len(m.Ranges))
+	for i, r := range m.Ranges {
+		ordered[i] = r.Descriptor
+	}
+	return ranges.Restore(ordered, m.NextRange)
+}
+
+// storeState is the state of a World that has a Store.
+type storeState struct {
+	store   Store   // nil in memory
+	bound   base.TS // Metadata.LastTS as it was last saved
+	saveErr error   // of the last Save
+	closed  bool
+}
+
+const (
+	// timestampReserve is the step by which the saved bound on timestamps grows. A crash skips at
+	// most about that many.
+	timestampReserve = 100_000
+	// timestampMargin is how far ahead of its use the bound is raised. If that fails, the steps
+	// that run until the nodes are down stay below the old bound.
+	timestampMargin = 10_000
+)
+
+// reserveTimestamps is called each time the oracle raises its high-water mark (rule O1 in
+// docs/protocol.md).
+func (w *World) reserveTimestamps(mark base.TS) {
+	if mark+timestampMargin/2 > w.bound {
+		w.metadataChanged()
+	}
+}
+
+// metadataChanged saves the metadata, if there is a Store, and reports whether that succeeded.
+// Otherwise all nodes crash after the current step, because each may depend on the change.
+func (w *World) metadataChanged() (ok bool) {
+	if w.store == nil || w.save() == nil {
+		return true
+	}
+	w.exec.deferTask(func() {
+		for _, n := range w.Nodes[1:] {
+			if n.State != Down {
+				n.handleSyncFailure()
+			}
+		}
+	})
+	return false
+}
+
+// save saves the metadata of a running cluster. Each transaction takes a timestamp, so the bound on
+// timestamps is one on transaction IDs too.
+func (w *World) save() error {
+	needed := w.Shared.Oracle.Last() + timestampMargin
+	bound := (needed/timestampReserve + 1) * timestampReserve
+	if w.saveErr = w.store.Save(w.metadata(bound, base.TxnID(bound))); w.saveErr == nil {
+		w.bound = bound
+	}
+	return w.saveErr
+}
+
+func (w *World) metadata(lastTS base.TS, lastTxn base.TxnID) *Metadata {
+	m := &Metadata{LastTS: lastTS, LastTxn: lastTxn, NextRange: w.Shared.Directory.NextID()}
+	for _, d := range w.Shared.Directory.All() {
+		r := RangeMetadata{Descriptor: d}
+		if g := w.groups.lookup(d.ID); g != nil {
+			r.Voters, r.Leader, r.Term = g.FirstConfig()
+		}
+		m.Ranges = append(m.Ranges, r)
+	}
+	return m
+}
+
+// Close syncs and stops all nodes of a cluster with a Store, for good. It saves the exact last
+// timestamp and transaction ID, so that the next start skips none.
+func (w *World) Close(lastTxn base.TxnID) (err error) {
+	w.closed = true
+	for _, n := range w.Nodes[1:] {
+		if n.State == Down {
+			continue
+		}
+		_ = n.log.Sync() // it also fails after DISK FAIL; Err below reports a real failure
+		n.Crash("the cluster was closed")
+		if failure := n.files.Err(); failure != nil && err == nil {
+			err = n.files.Explain(failure)
+		}
+	}
+	w.TopologyChanged()
+	if saveErr := w.store.Save(w.metadata(w.Shared.Oracle.Last(), lastTxn)); err == nil {
+		err = saveErr
+	}
+	return err
+}
+
+// IsClosed reports whether Close has been called.
+func (w *World) IsClosed() bool { return w.closed }
+
+// ClosedError returns the error for an operation on a closed cluster.
+func ClosedError() error { return view.Errorf(view.ErrUnavailable, "the cluster is closed.") }
+
+// AddDiskError extends the message of an error that a node's absence can cause. If an I/O error has
+// taken a node down, it names that error. It returns e.
+func (w *World) AddDiskError(e *view.Error) *view.Error {
+	if w.store == nil || e.Kind != view.ErrUnavailable && e.Kind != view.ErrOutcomeUnknown {
+		return e
+	}
+	for _, n := range w.Nodes[1:] {
+		if n.HasDiskError() {
+			e.Message += fmt.Sprintf(" The disk of %v has failed: %v.", n.ID, n.diskErr)
+			break
+		}
+	}
+	return e
+}
+
+// HasFiles reports whether the node's disk is real.
+func (n *Node) HasFiles() bool { return n.files != nil }
+
+// HasDiskError reports whether the node is down after an I/O error.
+func (n *Node) HasDiskError() bool { return n.State == Down && n.diskErr != nil }
+
+// walDisk returns the disk on which the node keeps its WAL.
+func (n *Node) walDisk() wal.Disk {
+	if n.files != nil {
+		return n.files
+	}
+	return n.disk
+}

@@ -1,0 +1,106 @@
+package node
+
+import (
+	"slices"
+
+	"conclave/engine/internal/base"
+)
+
+// A sync of real files runs in one of two ways. An inline sync blocks the step that needs it, so
+// the cluster behaves exactly as one in memory. A background sync runs on another goroutine, while
+// the cluster serves other clients and other nodes sync too:
+//
+//	requested   a step has appended a record
+//	started     no event of this instant is left, so the sync covers all their records
+//	done        PollSyncs schedules the event that completes it, as for a simulated sync
+
+// backgroundSyncs is the state of the background syncs of a World.
+type backgroundSyncs struct {
+	pendingSyncs []pendingSync // requested or started, oldest first
+	background   bool          // see SetBackgroundSyncs
+	inline       int           // the number of BeginInline calls without EndInline
+}
+
+type pendingSync struct {
+	node        *Node
+	requestedAt base.Time
+	started     bool
+}
+
+// SetBackgroundSyncs chooses how later syncs run. The cluster must have a Store.
+func (b *backgroundSyncs) SetBackgroundSyncs(on bool) { b.background = on }
+
+// BeginInline makes syncs run inline until the matching EndInline.
+func (b *backgroundSyncs) BeginInline() { b.inline++ }
+
+// EndInline undoes BeginInline.
+func (b *backgroundSyncs) EndInline() { b.inline-- }
+
+// SyncsInBackground reports whether a new sync would run in the background.
+func (b *backgroundSyncs) SyncsInBackground() bool { return b.background && b.inline == 0 }
+
+// HasPendingSyncs reports whether a background sync has yet to become an event.
+func (b *backgroundSyncs) HasPendingSyncs() bool { return len(b.pendingSyncs) > 0 }
+
+func (n *Node) requestSync() {
+	w := n.world
+	n.syncing = true
+	w.pendingSyncs = append(w.pendingSyncs, pendingSync{node: n, requestedAt: w.Sim.Now()})
+}
+
+// dropPendingSync forgets the background sync of a node that crashes.
+func (n *Node) dropPendingSync() {
+	w := n.world
+	w.pendingSyncs = slices.DeleteFunc(w.pendingSyncs, func(p pendingSync) bool { return p.node == n })
+}
+
+// PollSyncs starts the requested syncs, schedules the completion of those that are done, and
+// reports whether there was one. While syncs run inline, it waits for the oldest.
+func (w *World) PollSyncs() (done bool) {
+	for i := range w.pendingSyncs {
+		if p := &w.pendingSyncs[i]; !p.started {
+			n := p.node
+			p.started, n.sync, n.foregroundSync = true, n.log.BeginSync(), false
+			n.files.StartSync()
+		}
+	}
+	if !w.SyncsInBackground() {
+		_ = w.pendingSyncs[0].node.files.Err() // only to wait; handleSyncEnd gets the error
+	}
+	w.pendingSyncs = slices.DeleteFunc(w.pendingSyncs, func(p pendingSync) bool {
+		if !p.node.files.IsIdle() {
+			return false
+		}
+		w.Sim.ScheduleSync(p.node.ID, 0, false)
+		done = true
+		return true
+	})
+	w.memory.dropBacklog()
+	return done
+}
+
+// SyncHorizon returns the virtual time beyond which the cluster must not advance before the oldest
+// pending sync is done. However long a sync really takes, in virtual time it is then too short to
+// cause a timeout or an election (rule U2 in docs/protocol.md).
+func (w *World) SyncHorizon() base.Time {
+	if !w.HasPendingSyncs() {
+		return base.Forever
+	}
+	const syncsPerTimeout = 10
+	s := w.Shared.Settings
+	shortest := min(s.Inquiry, s.ElectionTimeout, s.VoteTimeout, s.LockLease)
+	return w.pendingSyncs[0].requestedAt + shortest/syncsPerTimeout
+}
+
+// flushFiles makes the last steps of a checkpoint, the rename and the truncation, reach the files.
+func (n *Node) flushFiles() {
+	switch {
+	case n.files == nil:
+	case !n.world.SyncsInBackground():
+		if n.files.Flush() != nil {
+			n.handleSyncFailure()
+		}
+	case !n.syncing: // otherwise a later sync takes them along
+		n.requestSync()
+	}
+}
