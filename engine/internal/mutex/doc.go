@@ -1,6 +1,6 @@
-// Package mutex makes a cluster safe for concurrent use. Like the packages of the data directory, it
-// may use locks, channels and contexts (rule S2 in docs/protocol.md), so no other package under
-// engine/internal may import it.
+// Package mutex makes a cluster safe for concurrent use. It may use locks, channels and contexts,
+// which rule S2 in docs/protocol.md forbids elsewhere, so no other package under engine/internal
+// may import it.
 //
 // One mutex guards the whole cluster. Its holder runs the events that its operation needs. A caller
 // that must wait for another transaction releases the mutex and parks:
