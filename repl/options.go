@@ -54,6 +54,9 @@ type Options struct {
 	// Explore runs the model checker for EXPLORE. It is nil if there is no model checker.
 	Explore func(lang.Explore, []byte, session.Config, func() bool) session.Explored
 
+	// NewCoordinator enables ENLIST; see session.Config. It is nil in conclave itself.
+	NewCoordinator func(isEmpty bool) session.Coordinator
+
 	// Connect connects to an external database, once per script. If nil, the built-in engine is
 	// used.
 	Connect func() (session.Server, error)
@@ -83,6 +86,8 @@ func (o *Options) Config() session.Config {
 		policy = session.KeepGoing
 	}
 	return session.Config{
+		NewCoordinator: o.NewCoordinator,
+
 		Nodes: o.Nodes, Seed: o.Seed, Splits: o.Splits, Policy: policy, Lessons: o.Lessons,
 		Replicas: o.Replicas, Explore: o.Explore, Compare: compare.Scripts, Connect: o.Connect,
 	}

@@ -120,6 +120,10 @@ func (t Table) unknownFlag(c *Command, flags *pflag.FlagSet, name string) error 
 		return errors.New("--store needs the program conclave-stores: in conclave's folder, " +
 			"run go run -C repl/stores . --store URL")
 	}
+	if name == "--participant" && t[0].program == "" {
+		return errors.New("--participant needs the program conclave-stores: in conclave's folder, " +
+			"run go run -C repl/stores . --participant NAME=ADDRESS")
+	}
 	var known []string
 	flags.VisitAll(func(f *pflag.Flag) { known = append(known, f.Name) })
 	suggestion := ""

@@ -100,6 +100,8 @@ func (p *Program) filter(stmts []lang.Statement) (kept []lang.Statement, err err
 		case lang.Source, lang.Lesson, lang.Import:
 			return nil, p.errorAt(st, "%s cannot be explored: put its statements here",
 				lang.Keyword(st.Node))
+		case lang.Enlist:
+			return nil, p.errorAt(st, "ENLIST is UNSUPPORTED: real services cannot be explored")
 		case lang.Load:
 			return nil, p.errorAt(st, "LOAD has too many interleavings to explore: write a few transactions")
 		case lang.After:

@@ -95,6 +95,10 @@ var kindOfName = map[string]*arg{
 	"service":  aService,
 	"saga":     aSaga,
 	"dead":     aDeadNode,
+
+	"participant": {description: "a participant", read: (*cursor).name},
+	"operation":   {description: "an operation", read: (*cursor).name, limit: (*limits).value},
+	"payload":     {description: "a payload", read: (*cursor).text, limit: (*limits).value},
 }
 
 var aKey = &arg{description: "a key", offer: OfferKey, read: (*cursor).text, limit: (*limits).key}

@@ -184,8 +184,9 @@ var codes = []ErrorCode{
 	{"TXN_OPEN", "BEGIN inside a transaction; SET TRANSACTION after a read or write; PREPARE " +
 		"with " +
 		"a name in use"},
-	{"TXN_ABORTED", "the transaction has failed; end it with ROLLBACK"},
-	{"READ_ONLY", "a write or a LOCK in a read-only transaction"},
+	{"TXN_ABORTED", "the transaction has failed; end it with ROLLBACK. From COMMIT, it has " +
+		"ended: it had failed, or a participant of ENLIST voted no"},
+	{"READ_ONLY", "a write, LOCK or ENLIST in a read-only transaction"},
 	{"NOT_INTEGER", "INCR of a value that is not a 64-bit integer, or the sum overflows"},
 	{"CONDITION_FAILED", "CPUT found a value other than the expected one"},
 	{"CONFLICT", "the transaction conflicted with another and was aborted; retry it"},
@@ -202,6 +203,7 @@ var codes = []ErrorCode{
 		"not " +
 		"in doubt on that node"},
 	{"NO_SUCH_SAVEPOINT", "the transaction has no savepoint of that name; nothing has changed"},
+	{"NO_SUCH_PARTICIPANT", "ENLIST of a name that no --participant flag has given"},
 	{"NO_SUCH_POINT", "no crash point of that name; HELP POINTS lists them"},
 	{"NO_SUCH_MESSAGE", "no such message is in flight; MESSAGES lists them"},
 	{"NO_SUCH_LESSON", "no lesson of that name; LESSON lists them"},

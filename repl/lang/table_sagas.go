@@ -43,4 +43,13 @@ var sagaRows = []Row{
 	{Form: "RECOVER service", Stmt: RecoverService{}, Does: Steps,
 		Text:    "Restarts a service from its consumer offset.",
 		Example: "WHEN count PREFIX in/ DO INCR n; KILL count; RECOVER count"},
+	{Form: "ENLIST participant operation [payload]", Stmt: Enlist{}, Does: Works | Portable,
+		Text: "Adds a gRPC service to the open transaction. COMMIT then runs two-phase commit with " +
+			"it: Prepare carries the operation and the payload, and a no vote fails the COMMIT. It " +
+			"needs conclave-stores --participant NAME=ADDRESS; see docs/participants.md.",
+		Example: "BEGIN; PUT order 7; ENLIST stock reserve item-7; COMMIT"},
+	{Form: "UNACKNOWLEDGED", Stmt: Unacknowledged{}, Does: Looks | Unsaved | Portable,
+		Text: "Lists the participants of ENLIST that have not acknowledged their Commit or Rollback " +
+			"yet. The coordinator repeats those calls in the background.",
+		Example: "BEGIN; ENLIST stock reserve item-7; COMMIT; UNACKNOWLEDGED"},
 }

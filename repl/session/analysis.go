@@ -36,6 +36,10 @@ func (an analyzer) explore(call *stmt.Call, st lang.Explore) *Error {
 	if err != nil {
 		return err
 	}
+	stmts, _ := lang.ParseFile(name, src) // the model checker reports the syntax errors
+	if err := refuseEnlist("EXPLORE", name, stmts); err != nil {
+		return err
+	}
 	st.File = name
 	found := an.config.Explore(st, src, an.config, an.cancelled)
 	var syntaxErr *lang.Error
@@ -91,6 +95,9 @@ func (an analyzer) compare(call *stmt.Call, st lang.Compare) *Error {
 	stmts, syntaxErrs := lang.ParseFile(path, src)
 	if len(syntaxErrs) > 0 {
 		return parseError(syntaxErrs)
+	}
+	if err := refuseEnlist("COMPARE", path, stmts); err != nil {
+		return err
 	}
 	rows, text := an.config.Compare(Script{path, stmts}, st.Under, an.config, an.cancelled)
 	if an.cancelled() {

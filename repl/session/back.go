@@ -56,7 +56,7 @@ func handleBack(s *Sessions, call *callState, st lang.Back) *Error {
 // replayFromStart returns new sessions that have run exactly the statements of log. It starts from
 // a new cluster, whereas rebuild uses a memory snapshot if it can.
 func (s *Sessions) replayFromStart(log journal.Journal) (*Sessions, *Error) {
-	rebuilt, err := New(s.config.forReplay())
+	rebuilt, err := newSessions(s.config.forReplay())
 	if err != nil {
 		return nil, errs.From(err)
 	}

@@ -84,6 +84,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 		s.recordSession(call)
 	}
 	call.finish(s, err)
+	s.advanceCoordinator(call)
 	if (s.alarmSet || s.jobs.HasNotes()) && !isReadOnly(st.Node) {
 		s.finishBackground(call)
 	}

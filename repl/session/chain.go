@@ -121,10 +121,13 @@ func (ch *chain) Submit(op engine.Op) {
 	if ch.yielded {
 		return
 	}
-	ch.inSideTxn = isSQL && ch.loop.Stage == retry.Working && q.IsAside()
+	ch.inSideTxn = isSQL && ch.loop.Stage == retry.Working && q.IsAside() || ch.isRecording()
 	if ch.inSideTxn {
 		ch.submitInSideTxn(op)
 		return
+	}
+	if op.Kind == engine.OpScan {
+		op.To = ch.sessions.external.scanEnd(op.Key, op.To)
 	}
 	if ch.loop.Stage == retry.Working {
 		// Part groups the operations into one statement for the lock timeout.
@@ -141,9 +144,10 @@ func (ch *chain) Submit(op engine.Op) {
 }
 
 // submitInSideTxn starts an operation in a separate transaction: the increment of a sequence,
-// which is not rolled back with the statement, or a read such as the check of a foreign key.
+// which is not rolled back with the statement, a read such as the check of a foreign key, or the
+// record of a transaction's external participants.
 func (ch *chain) submitInSideTxn(op engine.Op) {
-	o := engine.TxnOptions{Node: ch.txn.Node(), ReadOnly: true}
+	o := engine.TxnOptions{Node: ch.txn.Node(), ReadOnly: !ch.isRecording()}
 	if op.Kind == engine.OpIncr {
 		o = engine.TxnOptions{Node: o.Node, Isolation: engine.ReadCommitted, Pessimistic: true}
 	}
@@ -158,7 +162,8 @@ func (ch *chain) CommitOp() (engine.Op, error) {
 	op := engine.Op{Kind: engine.OpCommit}
 	// The lock timeout applies to an autocommit, but an IMPORT of keys waits like an explicit
 	// COMMIT.
-	if _, imports := ch.program.(*pairWriter); ch.sessions.settings.LockTimeout != 0 && !imports {
+	_, imports := ch.program.(*pairWriter)
+	if ch.sessions.settings.LockTimeout != 0 && !imports && !ch.isEnlistedCommit() {
 		op.IfLocked = engine.TimeOut
 	}
 	return op, ch.sessions.catalog.Commit(ch.tables)
@@ -176,14 +181,16 @@ func (ch *chain) Retry(stage retry.Stage, err error) bool {
 	if stage == retry.Committing {
 		ch.sessions.catalog.End(ch.tables, ch.outcome(err))
 	}
+	ch.loop.Err = ch.endEnlisted(err)
 	return once.Lost(err) && ch.tables.Own && ch.attempts < maxAttempts && !ch.isPartlyCommitted()
 }
 
 // DisableRetry disables retries, after the client has disconnected. Inside an open transaction,
-// which will be rolled back, the chain also submits nothing more.
+// which will be rolled back, the chain also submits nothing more. A COMMIT runs to its end.
 func (ch *chain) DisableRetry() {
 	ch.attempts = maxAttempts
-	ch.stopped = ch.loop.Stage == retry.Working && !ch.Done() && !ch.tables.Own
+	ch.stopped = ch.loop.Stage == retry.Working && !ch.Done() && !ch.tables.Own &&
+		!ch.isEnlistedCommit()
 }
 
 // advance continues for as long as operations are done. The simulated cluster calls Follow when the
@@ -203,7 +210,7 @@ func (ch *chain) advance() {
 			ch.digest = h.Sum64()
 		}
 		// The unknown outcome is that of the separate transaction. The statement has not committed.
-		if ch.inSideTxn && once.Unknown(got.Result.Err) {
+		if ch.inSideTxn && once.Unknown(got.Result.Err) && !ch.isRecording() {
 			got.Result.Err = &engine.Error{Kind: engine.ErrUnavailable,
 				Message: "the node of a sequence has failed."}
 		}
@@ -300,8 +307,10 @@ func (ch *chain) Cancel() error {
 	switch {
 	case err == nil:
 		ch.sessions.catalog.End(ch.tables, sql.Aborted)
+		_ = ch.endEnlisted(errCancelled) // the caller reports the rollback
 	case once.Unknown(err):
 		ch.sessions.catalog.End(ch.tables, sql.Undecided)
+		err = ch.endEnlisted(err)
 	default: // the transaction is already decided, so the statement finishes normally
 		ch.Follow()
 		return err

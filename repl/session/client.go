@@ -24,6 +24,9 @@ type client struct {
 	// successor is set only on the orphaned copy that keeps a transaction after a disconnect.
 	successor *client
 
+	enlisted      enlistments // the external participants of the open transaction
+	hasNoProtocol bool        // the open transaction began under SET protocol none
+
 	env          *builtin.Env  // its own SQL dialect and settings (SetEnv), or nil
 	preparedCall *sqlexec.Call // the prepared statement that StreamSQL is starting
 	hasSnapshot  bool          // takeFirstSnapshot has run for the open transaction
@@ -94,7 +97,7 @@ func (cs *clientSet) add(name string) *client {
 }
 
 // clearTxn forgets the transaction, whatever its outcome.
-func (c *client) clearTxn() { c.Txn, c.failed, c.tables = nil, false, sql.Txn{} }
+func (c *client) clearTxn() { c.Txn, c.failed, c.tables, c.enlisted = nil, false, sql.Txn{}, nil }
 
 // firstNode is the default home node.
 const firstNode = "n1"

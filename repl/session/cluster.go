@@ -66,6 +66,9 @@ func handleReset(s *Sessions, call *callState,
 
 // restart replaces the cluster, and discards every session but main.
 func (s *Sessions) restart(call *callState, topology settings.Topology) *Error {
+	if err := s.external.discard(); err != nil {
+		return errs.From(err)
+	}
 	old, lost := s.clients.all, lostKeysNote(s.cluster, call.Place, !s.journal.Dropped)
 	if err := s.startCluster(topology); err != nil {
 		return errs.From(err)
@@ -76,6 +79,7 @@ func (s *Sessions) restart(call *callState, topology settings.Topology) *Error {
 		}
 	}
 	call.Note(lost)
+	s.external.votes = votes{}
 	s.closeErrors(old...) // these sessions will run no further statement
 	return nil
 }

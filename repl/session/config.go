@@ -52,6 +52,9 @@ type Config struct {
 	Explore func(st lang.Explore, src []byte, config Config, stop func() bool) Explored
 	// Compare, if not nil, implements COMPARE.
 	Compare Comparer
+	// NewCoordinator, if not nil, enables ENLIST. It is called once the store is open. isEmpty is
+	// true if the store is new, so that there is nothing to recover.
+	NewCoordinator func(isEmpty bool) Coordinator
 	// Progress, if not nil, shows the progress of a long statement. Each line replaces the previous
 	// one, and "" erases it.
 	Progress func(line string)

@@ -85,6 +85,11 @@
 // ticket of the running statement. That rolls its transaction back, unless it is already decided,
 // in which case the decision is the result. A reported outcome is always the true one.
 //
+// # External participants
+//
+// With Config.NewCoordinator, ENLIST adds services to a transaction. Its COMMIT then runs two-phase
+// commit with them through a Coordinator (coordinator.go, enlist.go, enlist_commit.go).
+//
 // # Real databases
 //
 // Transactions use only the interfaces Store, Txn and Ticket, so a real database (a Server, opened

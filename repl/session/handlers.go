@@ -43,6 +43,9 @@ func bindings() []binding {
 		on(handlePrepare), on(handleCommitPrepared), on(handleRollbackPrepared),
 		on(handleMGet), on(handleExists), on(handleMSet), on(handleImport),
 
+		// External participants.
+		on(handleEnlist), on(handleUnacknowledged),
+
 		// SQL.
 		{lang.Select{}, handleSQL}, {lang.Insert{}, handleSQL}, {lang.Update{}, handleSQL},
 		{lang.DeleteFrom{}, handleSQL}, {lang.Create{}, handleSQL}, {lang.DropTable{}, handleSQL},
@@ -83,7 +86,7 @@ func bindings() []binding {
 		onInspect((*ins).Versions), onInspect((*ins).Wal), onInspect((*ins).Ranges),
 		onInspect((*ins).Replicas), onInspect((*ins).Messages), onInspect((*ins).Stats),
 		onInspect((*ins).Trace), onInspect((*ins).Prepared), onInspect((*ins).Status),
-		onInspect((*ins).Changes), onInspect((*ins).Check), onInspect((*ins).Invariant),
+		onInspect((*ins).Changes), onInspect((*ins).Check), on(handleInvariant),
 		onInspect((*ins).Diagram), onInspect((*ins).Raft), on(handleWhy),
 
 		// Analyses on scratch clusters.
@@ -141,6 +144,6 @@ func (call *callState) shared() *stmt.Call {
 func (s *Sessions) inspector() *inspect.Inspector {
 	return &inspect.Inspector{
 		Cluster: s.cluster, Store: s.store, Records: s.records(), Journal: &s.journal,
-		Owner: s.Owner, WriteFile: s.config.writeFile,
+		Owner: s.Owner, WriteFile: s.config.writeFile, HiddenPrefix: s.external.keyPrefix(),
 	}
 }

@@ -12,6 +12,10 @@ import (
 // Every example in HELP must pass on a new cluster, and must use the statement that it illustrates.
 func TestHelpExamples(t *testing.T) {
 	for _, e := range lang.Rows() {
+		switch e.Stmt.(type) {
+		case lang.Enlist, lang.Unacknowledged:
+			continue // they need a coordinator; its tests in repl/stores run these examples
+		}
 		s, err := New(Config{
 			Policy:  Stop,
 			Screen:  true,

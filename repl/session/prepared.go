@@ -17,6 +17,10 @@ func handlePrepare(s *Sessions, call *callState, st lang.Prepare) *Error {
 	if call.client.Txn == nil || call.client.failed {
 		return handleCommit(s, call, lang.Commit{})
 	}
+	if len(call.client.enlisted) > 0 {
+		return errs.New(CodeUnsupported, "PREPARE cannot detach a transaction after ENLIST.").
+			Todo("%s is still open: COMMIT or ROLLBACK it.", call.client.TxnName())
+	}
 	// For the operations in this file, Op.Key holds the name of the prepared transaction.
 	return s.submit(call, s.submitCommit(call.client, engine.Op{Kind: engine.OpPrepare, Key: st.Name}))
 }

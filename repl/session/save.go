@@ -99,6 +99,7 @@ func (w *scriptWriter) writeScript() *Error {
 	for _, st := range w.preamble() {
 		w.runAndWrite(st)
 	}
+	w.scratch.external = w.source.external.dryRun()
 	first := log.IndexAfter(w.source.origin.entryID)
 	if first > 0 && log.Entry(first-1).Named { // the prefix of the CLUSTER or RESET
 		w.ensureSession(log.Session(first - 1))

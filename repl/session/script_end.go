@@ -53,6 +53,7 @@ func (s *Sessions) End() Ending {
 			e.Notes = append(e.Notes, note)
 		}
 	}
+	e.Notes = append(e.Notes, s.closeCoordinator()...)
 	if s.server != nil {
 		s.server.Close()
 	}

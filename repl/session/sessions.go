@@ -56,6 +56,7 @@ type Sessions struct {
 	interrupt    interruptState
 	watcher      Watcher
 	subscriber   *subscriber
+	external     external
 }
 
 // state is everything that BACK restores. It must be plain data, without closures or goroutines,
@@ -87,6 +88,15 @@ type interruptState struct {
 
 // New starts a cluster with one session, main.
 func New(config Config) (*Sessions, error) {
+	s, err := newSessions(config)
+	if err == nil {
+		s.startCoordinator()
+	}
+	return s, err
+}
+
+// newSessions is New without the coordinator of external participants.
+func newSessions(config Config) (*Sessions, error) {
 	s := &Sessions{config: config}
 	if s.config.Trace == 0 {
 		s.config.Trace = settings.DefaultTrace

@@ -56,6 +56,9 @@ func (s *Sessions) ExpectBack() { s.expectsBack = s.server == nil }
 
 // maybeSnapshot takes a snapshot between two statements, if one is due.
 func (s *Sessions) maybeSnapshot() {
+	if s.external.hasEnlisted {
+		return
+	}
 	log, ss := &s.journal, &s.snapshots
 	// Replaying fewer than 4*snapshotGap entries is fast enough without a snapshot.
 	if !s.expectsBack || log.Len() < 4*snapshotGap || log.Len() > maxSnapshotEntries ||
@@ -143,6 +146,9 @@ func (ss *snapshots) latestFor(log *journal.Journal) int {
 // if there is one, and otherwise calls replayFromStart. Restoring a snapshot overwrites memory in
 // place, so after a success only the open errors of s remain valid. On failure nothing has changed.
 func (s *Sessions) rebuild(log journal.Journal) (*Sessions, *Error) {
+	if err := s.external.checkReplay(); err != nil {
+		return nil, err
+	}
 	ss, i := &s.snapshots, s.snapshots.latestFor(&log)
 	if i < 0 {
 		return s.replayFromStart(log)

@@ -55,7 +55,7 @@ func handleBegin(s *Sessions, call *callState, st lang.Begin) *Error {
 		return errs.From(beginErr)
 	}
 	call.Note(note)
-	c.Txn, c.failed = txn, false
+	c.Txn, c.failed, c.hasNoProtocol = txn, false, s.hasNoProtocol()
 	c.tables.ID, c.tables.Options, c.tables.Start, c.hasSnapshot = txn.ID(), o, s.sqlNow(c), false
 	s.catalog.Begin(&c.tables)
 	s.recordOwner(&c.Client, txn)
@@ -80,6 +80,9 @@ func liveNode(store Store, id lang.NodeID) (string, *Error) {
 func (s *Sessions) runData(call *callState, op engine.Op) *Error {
 	if done, err := s.runOnDescriptor(call, &op); done {
 		return err
+	}
+	if op.Kind == engine.OpScan {
+		op.To = s.external.scanEnd(op.Key, op.To)
 	}
 	s.catalog.Sees(&call.client.tables, &op)
 	if call.client.Txn != nil {
@@ -115,6 +118,8 @@ func handleCommit(s *Sessions, call *callState, _ lang.Commit) *Error {
 		s.endFailed(c)
 		return errs.New(errs.TxnAborted, "%s had failed, and has changed nothing.", id).
 			Todo("BEGIN again and retry.")
+	case len(c.enlisted) > 0:
+		return s.commitEnlisted(call, c.enlisted.participants())
 	}
 	return s.submit(call, s.submitCommit(c, engine.Op{Kind: engine.OpCommit}))
 }
@@ -234,6 +239,9 @@ func (s *Sessions) applyResult(c *client, r *Result, outcome *engine.Result, aut
 	}
 	if err != nil {
 		return
+	}
+	if len(c.enlisted) > 0 {
+		c.enlisted = c.enlisted.after(r.Stmt)
 	}
 	fillValues(r, outcome)
 	if auto {

@@ -126,10 +126,24 @@ func (in *Inspector) Invariant(x *stmt.Call, st lang.Invariant) *result.Error {
 	return nil
 }
 
+// firstChanges is Cluster.FirstChanges without the hidden keys.
+func (in *Inspector) firstChanges(prefix string, after uint64, n int) (engine.Changes, error) {
+	if in.HiddenPrefix == "" || strings.HasPrefix(prefix, in.HiddenPrefix) {
+		return in.Cluster.FirstChanges(prefix, after, n)
+	}
+	got, err := in.Cluster.FirstChanges(prefix, after, 0) // hidden changes must not count towards n
+	got.List = slices.DeleteFunc(slices.Clone(got.List),
+		func(c engine.Change) bool { return strings.HasPrefix(c.Key, in.HiddenPrefix) })
+	if n > 0 {
+		got.List = got.List[:min(n, len(got.List))]
+	}
+	return got, err
+}
+
 // Changes lists the committed changes under a prefix, in commit order.
 func (in *Inspector) Changes(x *stmt.Call, st lang.Changes) *result.Error {
 	after := uint64(max(st.From.V, 1) - 1)
-	got, err := in.Cluster.FirstChanges(st.Prefix, after, int(min(st.Limit.V, math.MaxInt32)))
+	got, err := in.firstChanges(st.Prefix, after, int(min(st.Limit.V, math.MaxInt32)))
 	if err != nil {
 		return errs.From(err).Todo("RECOVER the node, or use a PREFIX on other nodes.")
 	}

@@ -18,6 +18,9 @@ type Inspector struct {
 	Records backend.Records
 	Journal *journal.Journal
 
+	// HiddenPrefix, if not "", marks the keys that CHANGES omits unless its prefix asks for them.
+	HiddenPrefix string
+
 	Owner     func(txn uint64) string // returns the session that began txn, or ""
 	WriteFile func(name string, text []byte) *result.Error
 }

@@ -117,6 +117,9 @@ func (s Settings) Engine() engine.Settings {
 	}
 }
 
+// Protocol returns the commit protocol of new transactions.
+func (s *Settings) Protocol() engine.Protocol { return s.protocol }
+
 // Apply runs a SET statement. The parser has validated its name and value.
 func (s *Settings) Apply(st lang.Set) {
 	switch f := s.field(st.Name).(type) {

@@ -1,0 +1,205 @@
+package session
+
+import (
+	"slices"
+
+	"conclave/engine"
+	"conclave/repl/lang"
+	"conclave/repl/session/internal/errs"
+	"conclave/repl/session/internal/stmt"
+)
+
+// This file connects the sessions to a Coordinator of external participants. The COMMIT of a
+// transaction that has some is in enlist_commit.go.
+
+// external is the sessions' state for their Coordinator.
+type external struct {
+	coordinator Coordinator // nil if there is none
+	hasEnlisted bool        // an ENLIST has succeeded, so the run cannot be replayed for BACK
+	votes       votes
+}
+
+// enlistment is an ENLIST of the open transaction, or a savepoint that was set after one.
+type enlistment struct {
+	lang.Enlist
+	savepoint string // not empty for a savepoint
+}
+
+// enlistments lists the participants of a transaction, and the savepoints between them. Unless it
+// is empty, it starts with a participant.
+type enlistments []enlistment
+
+// participants returns the ENLIST statements that are in effect.
+func (list enlistments) participants() (all []lang.Enlist) {
+	for _, e := range list {
+		if e.savepoint == "" {
+			all = append(all, e.Enlist)
+		}
+	}
+	return all
+}
+
+// after returns the list as it is after st has succeeded. The list must not be empty. A savepoint
+// that is not in it was set before the first ENLIST, and has the index -1.
+func (list enlistments) after(st lang.Stmt) enlistments {
+	index := func(savepoint string) int {
+		i := len(list) - 1
+		for i >= 0 && list[i].savepoint != savepoint {
+			i--
+		}
+		return i
+	}
+	switch st := st.(type) {
+	case lang.Savepoint:
+		return append(list, enlistment{savepoint: st.Name})
+	case lang.RollbackTo:
+		return list[:index(st.Name)+1]
+	case lang.Release:
+		from := max(0, index(st.Name))
+		kept := slices.DeleteFunc(list[from:], func(e enlistment) bool { return e.savepoint != "" })
+		return list[:from+len(kept)]
+	}
+	return list
+}
+
+func errNoCoordinator(st lang.Stmt) *Error {
+	return errs.New(CodeUnsupported, "%s needs external participants, and this run has none.",
+		lang.Keyword(st)).
+		Todo("Start conclave-stores --participant NAME=ADDRESS: see docs/participants.md.")
+}
+
+// handleEnlist adds a participant to the open transaction. Nobody is called before COMMIT.
+func handleEnlist(s *Sessions, call *callState, st lang.Enlist) *Error {
+	c := call.client
+	switch {
+	case s.external.coordinator == nil:
+		return errNoCoordinator(st)
+	case s.hasNoProtocol(), c.Txn != nil && c.hasNoProtocol:
+		return errs.New(CodeUnsupported, "ENLIST needs atomic commit, which protocol none lacks.").
+			Todo("SET protocol two-phase, and BEGIN again.")
+	case c.Txn == nil:
+		return errs.New(errs.NoTxn, "ENLIST needs an open transaction.").Todo("BEGIN one first.")
+	case c.tables.Options.ReadOnly || c.tables.Options.AsOf != 0:
+		return errs.New("READ_ONLY", "%s is read-only: it cannot enlist a participant.", c.TxnName())
+	}
+	if err := s.external.coordinator.Check(st); err != nil {
+		return errs.From(err)
+	}
+	c.enlisted = append(c.enlisted, enlistment{Enlist: st})
+	// BACK is refused from now on, so its memory snapshots are of no use.
+	s.external.hasEnlisted, s.snapshots = true, snapshots{}
+	call.Tell(st.Participant + " will vote at COMMIT")
+	return nil
+}
+
+// hasNoProtocol reports whether new transactions commit with the protocol none.
+func (s *Sessions) hasNoProtocol() bool { return s.settings.Protocol() == engine.NoProtocol }
+
+func handleUnacknowledged(s *Sessions, call *callState, st lang.Unacknowledged) *Error {
+	if s.external.coordinator == nil {
+		return errNoCoordinator(st)
+	}
+	rows, err := s.external.coordinator.Unacknowledged()
+	if err != nil {
+		return errs.From(err)
+	}
+	call.Result.Rows = rows
+	return nil
+}
+
+// checkReplay returns an error if the run cannot be rebuilt from its journal, as BACK needs.
+func (e *external) checkReplay() *Error {
+	if e.hasEnlisted {
+		return errs.New(CodeUnsupported,
+			"cannot go back after ENLIST: calls to real participants cannot be undone.")
+	}
+	return nil
+}
+
+// discard is called before the cluster is replaced. An error keeps it.
+func (e *external) discard() error {
+	if e.coordinator == nil {
+		return nil
+	}
+	return e.coordinator.Discard()
+}
+
+// startCoordinator creates the configured coordinator, if any, and lets it recover.
+func (s *Sessions) startCoordinator() {
+	if s.config.NewCoordinator == nil {
+		return
+	}
+	isEmpty := false
+	if s.cluster != nil {
+		_, isEmpty = s.cluster.Dir()
+	}
+	s.external.coordinator = s.config.NewCoordinator(isEmpty)
+	s.external.coordinator.Advance(s.lendCluster()) // there is no result yet to carry its notes
+}
+
+// advanceCoordinator gives the coordinator, if any, its turn after a statement.
+func (s *Sessions) advanceCoordinator(call *callState) {
+	if s.external.coordinator != nil && !isReadOnly(call.Result.Stmt) {
+		call.Note(s.external.coordinator.Advance(s.lendCluster())...)
+		call.after = s.counters() // its transactions may have resumed waiting statements
+	}
+}
+
+// closeCoordinator returns the notes of the coordinator, if any, on what it leaves unfinished.
+func (s *Sessions) closeCoordinator() []string {
+	if s.external.coordinator == nil {
+		return nil
+	}
+	return s.external.coordinator.Close(s.lendCluster())
+}
+
+// lendCluster returns the simulated cluster if it can run a transaction now, and otherwise nil.
+func (s *Sessions) lendCluster() Store {
+	if s.cluster == nil || !s.cluster.Auto() || s.cluster.Paused() {
+		return nil
+	}
+	return s.store
+}
+
+// keyPrefix returns the prefix of the coordinator's keys, or "" if there is no coordinator.
+func (e *external) keyPrefix() string {
+	if e.coordinator == nil {
+		return ""
+	}
+	return e.coordinator.KeyPrefix()
+}
+
+// scanEnd returns the end of a scan from one key to another, such that it omits the coordinator's
+// keys unless it starts among them. Besides hiding them, that keeps a SERIALIZABLE transaction from
+// conflicting with the record of its own participants.
+func (e *external) scanEnd(from, to string) string {
+	if prefix := e.keyPrefix(); from < prefix && (to == "" || to > prefix) {
+		return prefix
+	}
+	return to
+}
+
+// handleInvariant keeps the coordinator's keys, which are not integers, out of the sum.
+func handleInvariant(s *Sessions, call *callState, st lang.Invariant) *Error {
+	from, to := stmt.Bounds(st.Span)
+	if end := s.external.scanEnd(from, to); end != to {
+		st.Span = lang.Span{HasFrom: true, From: from, HasTo: true, To: end}
+	}
+	return s.inspector().Invariant(call.shared(), st)
+}
+
+// refuseEnlist returns an error if a script for the statement what, which runs its script many
+// times, contains an ENLIST.
+func refuseEnlist(what, file string, script []lang.Statement) *Error {
+	for _, st := range script {
+		node := st.Node
+		if after, is := node.(lang.After); is {
+			node = after.Then
+		}
+		if _, is := node.(lang.Enlist); is {
+			return errs.New(CodeUnsupported, "%s:%d: %s runs a script many times, so it cannot "+
+				"ENLIST a real participant.", file, st.Pos.Line, what)
+		}
+	}
+	return nil
+}
