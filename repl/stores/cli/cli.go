@@ -1,5 +1,5 @@
-// Package cli is the command line of conclave-stores: conclave's commands with a --store flag, and
-// compare.
+// Package cli is the command line of conclave-stores: conclave's commands with the flags --store
+// and --participant, and its own commands compare, bench and certify.
 package cli
 
 import (
@@ -8,6 +8,7 @@ import (
 	"flag"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/charmbracelet/x/term"
@@ -31,14 +32,16 @@ const (
 	exitInterrupted = 130
 )
 
-const help = `conclave-stores: conclave's statements on PostgreSQL and on etcd.
+const help = `conclave-stores: conclave's statements on PostgreSQL, etcd and gRPC services.
 
   conclave-stores --store URL               a prompt
   conclave-stores --store URL FILE ...      run scripts; also -e and < FILE
   conclave-stores compare FILE --with URL   show where the results differ
+  conclave-stores --participant NAME=ADDR   let ENLIST use a gRPC service
 
   postgres://user@host:5432/db[/SCHEMA]     PGPASSWORD and ~/.pgpass work
   etcd://host1:2379,host2:2379[/PREFIX]     etcds:// uses TLS
+  127.0.0.1:7001 or grpcs://host:7001       a participant; TLS unless loopback
 
 Committed data stays in the database, in the schema or prefix conclave
 unless you name another. Without --store, conclave's own engine runs.`
@@ -50,17 +53,21 @@ var strayURL = regexp.MustCompile(`^[\w=-]+://`)
 func Run(o *repl.Options, args []string) int {
 	o.Program = "conclave-stores"
 	for i, arg := range args { // reject a misplaced URL here: later errors would print its password
+		if arg == "--" && slices.Contains(args[:i], "certify") {
+			break // the rest is another program's command line
+		}
 		flag, _, _ := strings.Cut(arg, "=")
 		if !strings.HasPrefix(arg, "-") && i > 0 {
 			flag = args[i-1]
 		}
-		if strayURL.MatchString(arg) && flag != "--store" && flag != "--with" {
+		if strayURL.MatchString(arg) && flag != "--store" && flag != "--with" &&
+			flag != "--participant" {
 			return command.Usage(o, "", "a URL goes after --store, or after --with of compare")
 		}
 	}
 	s := new(store)
 	defer s.close()
-	code := command.Of(o.Program, s.scripts(), s.compare(), s.bench(),
+	code := command.Of(o.Program, s.scripts(), s.compare(), s.bench(), certifyCommand(),
 		s.onScratch(command.Test()), s.onUserKeys(command.Lesson())).Run(o, args)
 	if s.code != 0 {
 		return s.code
@@ -90,6 +97,8 @@ type store struct {
 	hasURL, wipe bool
 	db, scratch  driver.DB
 	code         int // the exit code, if the database could not be used
+
+	participants participants
 }
 
 func (s *store) setURL(url string) error {
@@ -135,6 +144,7 @@ func (s *store) connectScratch() (session.Server, error) {
 }
 
 func (s *store) close() {
+	s.participants.close()
 	for _, db := range []driver.DB{s.scratch, s.db} {
 		if db != nil {
 			db.Close()
@@ -142,12 +152,14 @@ func (s *store) close() {
 	}
 }
 
-// withStoreFlag adds --store to a command. If the flag is given, configure is called before the
-// command runs.
+// withStoreFlag adds --store and the flags for participants to a command. If --store is given,
+// configure is called before the command runs.
 func (s *store) withStoreFlag(c *command.Command, configure func(*repl.Options)) *command.Command {
 	base := *c
 	c.Flags = func(o *repl.Options, f *flag.FlagSet) {
-		if f.Func("store", "use the database at `URL`", s.setURL); base.Flags != nil {
+		f.Func("store", "use the database at `URL`", s.setURL)
+		s.participants.declareFlags(f)
+		if base.Flags != nil {
 			base.Flags(o, f)
 		}
 	}
@@ -160,6 +172,9 @@ func (s *store) withStoreFlag(c *command.Command, configure func(*repl.Options))
 			configure(o)
 		case s.wipe:
 			return command.Usage(o, c.Name, "--wipe needs --store URL")
+		}
+		if err := s.enableEnlist(o); err != nil {
+			return command.Usage(o, c.Name, "%v", err)
 		}
 		return base.Run(o, args)
 	}

@@ -1,0 +1,132 @@
+// Package rpc calls a participant's TransactionService over gRPC. The coordinator and certify share
+// it.
+package rpc
+
+import (
+	"context"
+	"strings"
+	"sync"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/connectivity"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/status"
+
+	pb "conclave-stores/internal/transactionpb"
+	"conclave/repl/phrase"
+)
+
+// Method is a method of TransactionService.
+type Method string
+
+// The methods.
+const (
+	Prepare  Method = "Prepare"
+	Commit   Method = "Commit"
+	Rollback Method = "Rollback"
+)
+
+// Request is a call of any method. Only Prepare sends Operation and Payload.
+type Request struct {
+	Method              Method
+	TxID, ParticipantID string
+	Operation, Payload  string
+}
+
+// Reply is the response of any method.
+type Reply struct {
+	Success bool
+	Message string
+}
+
+// Client is a connection to one participant, which is made at the first call. It is safe for
+// concurrent use.
+type Client struct {
+	hostPort    string
+	credentials credentials.TransportCredentials
+
+	mu   sync.Mutex
+	conn *grpc.ClientConn
+}
+
+// NewClient validates an address and loads its TLS files.
+func NewClient(address string) (*Client, error) {
+	hostPort, credentials, err := parseAddress(address)
+	if err != nil {
+		return nil, err
+	}
+	return &Client{hostPort: hostPort, credentials: credentials}, nil
+}
+
+// connection returns the connection, or a new one if it has failed. A failed connection rejects
+// calls until its own backoff of up to two minutes has passed, even if the participant is up again.
+func (c *Client) connection() (_ *grpc.ClientConn, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.conn != nil && c.conn.GetState() == connectivity.TransientFailure {
+		c.conn.Close()
+		c.conn = nil
+	}
+	if c.conn == nil {
+		// The passthrough scheme leaves name resolution to the dialer.
+		c.conn, err = grpc.NewClient("passthrough:///"+c.hostPort,
+			grpc.WithTransportCredentials(c.credentials), grpc.WithNoProxy())
+	}
+	return c.conn, err
+}
+
+// Call makes one attempt of a call. An error is a gRPC status.
+func (c *Client) Call(ctx context.Context, r Request) (Reply, error) {
+	conn, err := c.connection()
+	if err != nil {
+		return Reply{}, err
+	}
+	var response interface {
+		GetSuccess() bool
+		GetErrorMessage() string
+	}
+	switch service := pb.NewTransactionServiceClient(conn); r.Method {
+	case Prepare:
+		response, err = service.Prepare(ctx, &pb.PrepareRequest{
+			TxId: r.TxID, ParticipantId: r.ParticipantID, Operation: r.Operation,
+			Payload: []byte(r.Payload),
+		})
+	case Commit:
+		response, err = service.Commit(ctx,
+			&pb.CommitRequest{TxId: r.TxID, ParticipantId: r.ParticipantID})
+	case Rollback:
+		response, err = service.Rollback(ctx,
+			&pb.RollbackRequest{TxId: r.TxID, ParticipantId: r.ParticipantID})
+	}
+	// The getters accept the nil response that comes with an error.
+	return Reply{response.GetSuccess(), oneLine(response.GetErrorMessage())}, err
+}
+
+// Close closes the connection. A later call makes a new one.
+func (c *Client) Close() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.conn != nil {
+		c.conn.Close()
+		c.conn = nil
+	}
+}
+
+// Describe returns a short description of an error of Call.
+func Describe(err error) string {
+	s := status.Convert(err)
+	switch {
+	case s.Code() == codes.DeadlineExceeded:
+		return "timed out"
+	case strings.Contains(s.Message(), "connection refused"):
+		return "connection refused"
+	}
+	return oneLine(s.Code().String() + ": " + s.Message())
+}
+
+// oneLine makes a participant's message fit into a sentence.
+func oneLine(message string) string {
+	const maxWidth = 1000
+	return phrase.Cut(strings.Join(strings.Fields(message), " "), maxWidth)
+}

@@ -1,0 +1,144 @@
+package rpc
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"net"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+
+	pb "conclave-stores/internal/transactionpb"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// The addresses are only parsed; nothing connects to them.
+func TestParseAddress(t *testing.T) {
+	t.Chdir(t.TempDir())
+	must(t, os.WriteFile("empty.pem", nil, 0o600))
+	for address, want := range map[string]string{
+		"127.0.0.1:7001": "insecure", "localhost:7001": "insecure", "[::1]:7001": "insecure",
+		"grpcs://stock.example:7001": "tls",
+
+		"192.0.2.1:7001": "loopback only", "stock.example:7001": "loopback only",
+		"0.0.0.0:7001": "loopback only", "127.0.0.1.example:7001": "loopback only",
+
+		"": "HOST:PORT", "7001": "HOST:PORT", ":7001": "HOST:PORT", "127.0.0.1:0": "HOST:PORT",
+		"127.0.0.1:70000": "HOST:PORT", "http://127.0.0.1:7001": "HOST:PORT",
+		"127.0.0.1:7001?cacert=empty.pem": "HOST:PORT",
+
+		"grpcs://localhost:1?cacert=missing.pem": "no such file",
+		"grpcs://localhost:1?cacert=empty.pem":   "no certificate",
+		"grpcs://localhost:1?cert=empty.pem":     "together with key",
+		"grpcs://localhost:1?insecure=true":      "the parameters are",
+	} {
+		var got string
+		if _, credentials, err := parseAddress(address); err != nil {
+			got = err.Error()
+		} else {
+			got = credentials.Info().SecurityProtocol
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("%q: got %q, want %q", address, got, want)
+		}
+	}
+}
+
+// echo votes yes, and returns the request as its message.
+type echo struct {
+	pb.UnimplementedTransactionServiceServer
+}
+
+func (echo) Prepare(_ context.Context, r *pb.PrepareRequest) (*pb.PrepareResponse, error) {
+	fields := []string{r.TxId, r.ParticipantId, r.Operation, string(r.Payload)}
+	return &pb.PrepareResponse{Success: true, ErrorMessage: strings.Join(fields, "\n")}, nil
+}
+
+func serve(t *testing.T, address string, options ...grpc.ServerOption) (string, *grpc.Server) {
+	listener, err := net.Listen("tcp", address)
+	must(t, err)
+	server := grpc.NewServer(options...)
+	pb.RegisterTransactionServiceServer(server, echo{})
+	go server.Serve(listener)
+	t.Cleanup(server.Stop)
+	return listener.Addr().String(), server
+}
+
+func newClient(t *testing.T, address string) *Client {
+	client, err := NewClient(address)
+	must(t, err)
+	t.Cleanup(client.Close)
+	return client
+}
+
+func prepare(t *testing.T, client *Client) error {
+	reply, err := client.Call(t.Context(), Request{Prepare, "id", "stock", "reserve", "item-7"})
+	if err == nil && reply != (Reply{true, "id stock reserve item-7"}) {
+		t.Errorf("the reply is %+v", reply)
+	}
+	return err
+}
+
+// The first call after a participant has come back succeeds, without gRPC's own backoff.
+func TestReconnectsAtOnce(t *testing.T) {
+	address, server := serve(t, "127.0.0.1:0")
+	client := newClient(t, address)
+	must(t, prepare(t, client))
+	server.Stop()
+	for err := error(nil); err == nil || Describe(err) != "connection refused"; {
+		err = prepare(t, client) // the first may still use the old connection
+	}
+	serve(t, address)
+	must(t, prepare(t, client))
+}
+
+func TestMutualTLS(t *testing.T) {
+	t.Chdir(t.TempDir())
+	public, private, err := ed25519.GenerateKey(nil)
+	must(t, err)
+	template := &x509.Certificate{
+		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, NotAfter: time.Now().Add(time.Hour),
+	}
+	certDER, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	must(t, err)
+	keyDER, err := x509.MarshalPKCS8PrivateKey(private)
+	must(t, err)
+	certPEM := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certDER})
+	keyPEM := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER})
+	must(t, os.WriteFile("cert.pem", certPEM, 0o600))
+	must(t, os.WriteFile("key.pem", keyPEM, 0o600))
+	pair, err := tls.X509KeyPair(certPEM, keyPEM)
+	must(t, err)
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(certPEM)
+	address, _ := serve(t, "127.0.0.1:0", grpc.Creds(credentials.NewTLS(&tls.Config{
+		Certificates: []tls.Certificate{pair}, ClientCAs: roots,
+		ClientAuth: tls.RequireAndVerifyClientCert,
+	})))
+
+	secure := tlsScheme + address
+	must(t, prepare(t, newClient(t, secure+"?cacert=cert.pem&cert=cert.pem&key=key.pem")))
+	for what, address := range map[string]string{
+		"in plain text":                address,
+		"to an untrusted server":       secure + "?cert=cert.pem&key=key.pem",
+		"without a client certificate": secure + "?cacert=cert.pem",
+	} {
+		if prepare(t, newClient(t, address)) == nil {
+			t.Errorf("a call %s has succeeded", what)
+		}
+	}
+}
