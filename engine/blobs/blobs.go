@@ -69,15 +69,19 @@ func (l *List) Open() []byte {
 func (l *List) Close(data []byte) {
 	p := l.pages[len(l.pages)-1]
 	p.data, p.ends = data, append(p.ends, uint32(len(data)))
-	if l.end++; p.full() && l.spare.data == nil {
+	// A full page hands its buffers to the next one, and keeps a copy without spare capacity.
+	if l.end++; p.full() && l.spare.data == nil && p.isReusable() {
 		l.spare.reuse(p)
 		p.data, p.ends = slices.Clone(p.data), slices.Clone(p.ends)
 	}
 }
 
+// isReusable reports whether the page's buffers are small enough to serve another page.
+func (p *page) isReusable() bool { return cap(p.data) <= 2*maxPageBytes }
+
 // reuse takes over the buffers of another page, unless they are large.
 func (p *page) reuse(other *page) {
-	if cap(other.data) <= 2*maxPageBytes {
+	if other.isReusable() {
 		p.data, p.ends = other.data[:0], other.ends[:0]
 	}
 }
@@ -159,6 +163,15 @@ func (l *List) To(end int) List {
 		m--
 	}
 	return List{pages: l.pages[:m:m], first: l.first, end: end, shared: true}
+}
+
+// Clone returns a copy that shares no memory with l, so that another goroutine may use it.
+func (l *List) Clone() List {
+	pages := make([]*page, len(l.pages))
+	for i, p := range l.pages {
+		pages[i] = &page{p.first, slices.Clone(p.data), slices.Clone(p.ends)}
+	}
+	return List{pages: pages, first: l.first, end: l.end}
 }
 
 // Drop discards the elements before index first. Memory is freed a page at a time, and is reused

@@ -23,6 +23,9 @@ type Event struct {
 	Record wal.Record
 	LSN    base.LSN // Appended, Synced
 	Facts  base.Facts
+	// IsAbridged is set if Msg or Record was too large to keep, and lacks its keys and values. Facts
+	// then describes the original.
+	IsAbridged bool
 }
 
 // Name returns the event's name in the output of TRACE.
@@ -37,6 +40,7 @@ func (e *Event) Name() string {
 func (e *Event) Details() base.Facts {
 	f := e.Facts
 	switch {
+	case e.IsAbridged:
 	case e.Msg != nil:
 		f = e.Msg.Facts()
 	case e.Record != nil:

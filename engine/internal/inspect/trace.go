@@ -38,6 +38,11 @@ func traceView(e *effect.Event) view.Trace {
 		Message: e.ID, LSN: uint64(e.LSN), Kind: e.What, What: e.What, Says: f,
 		Raft: raftDetail(e.Msg, e.Record),
 	}
+	if entry, is := e.Record.(*wal.RaftEntry); is && e.IsAbridged { // f.Value has its keys
+		if v.Raft = f.Value; entry.Record.Type() == wal.TypePrepared {
+			v.Raft = "prepare " + f.Value
+		}
+	}
 	if e.What > effect.Submitted {
 		v.Kind = effect.Other
 	}

@@ -74,7 +74,17 @@ func (n *Node) traceMessage(what effect.What, m msg.Message, id uint64, peer bas
 
 // observeRecord reports the record just appended to the decision log and the trace.
 func (n *Node) observeRecord(rec wal.Record) {
-	w, lsn, payload := n.world, n.log.LastLSN(), n.log.LastPayload()
+	w, lsn := n.world, n.log.LastLSN()
+	if trace.IsLarge(rec) { // LastPayload would copy it
+		if w.DecisionLog != nil {
+			w.DecisionLog.Add(n.ID, lsn, rec, nil)
+		}
+		if w.Recorder != nil {
+			w.Recorder.AddLargeRecord(n.traceHeader(effect.Appended, rec.TxnID()), lsn, rec)
+		}
+		return
+	}
+	payload := n.log.LastPayload()
 	if w.DecisionLog != nil {
 		w.DecisionLog.Add(n.ID, lsn, rec, payload)
 	}

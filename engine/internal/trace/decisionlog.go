@@ -18,6 +18,9 @@ import (
 // Records stay in their log encoding, because most are read only by CHECK. A PUT takes 50 bytes, a
 // fifth of its decoded size.
 type DecisionLog struct {
+	// Admit, if not nil, is called with the approximate size of each record, and may refuse it.
+	Admit func(bytes int) bool
+
 	entries   blobs.List
 	decoder   codec.Decoder
 	committed base.LSN // number of records committed by Raft groups
@@ -35,17 +38,24 @@ type Position struct {
 	LSN  base.LSN
 }
 
-// Add is called for every appended record, with its encoding. It keeps only prepare and decision
-// records.
+// Add is called for every appended record. payload is its encoding, or nil if the caller does not
+// have that. Only prepare and decision records are kept.
 func (l *DecisionLog) Add(n base.NodeID, lsn base.LSN, rec wal.Record, payload []byte) {
 	switch rec.Type() {
 	case wal.TypePrepared, wal.TypeCommit, wal.TypeCommitted, wal.TypeAborted: // kept
 	default:
 		return
 	}
+	// 32 estimates the bytes of an entry without writes.
+	if l.Admit != nil && !l.Admit(32+codec.WritesSize(wal.WritesOf(rec))) {
+		return
+	}
 	l.entries.Add(func(b []byte) []byte {
 		b = codec.AppendUint(codec.AppendUint(b, uint64(n)), uint64(lsn))
 		b = codec.AppendUint(append(b, byte(rec.Type())), uint64(rec.TxnID()))
+		if payload == nil {
+			return wal.AppendRecord(b, rec)
+		}
 		return append(b, payload...)
 	})
 }
@@ -66,7 +76,7 @@ func (l *DecisionLog) AddCommitted(leader base.NodeID, rec wal.Record) {
 		rec = &anchor.Committed
 	}
 	l.committed++
-	l.Add(leader, firstReplicatedLSN+l.committed, rec, wal.AppendRecord(nil, rec))
+	l.Add(leader, firstReplicatedLSN+l.committed, rec, nil)
 }
 
 // AppendTo appends the encoding of all entries to b.
@@ -77,6 +87,9 @@ func (l *DecisionLog) AppendTo(b []byte) []byte {
 	}
 	return b
 }
+
+// Clone returns a copy of the entries that shares no memory with l.
+func (l *DecisionLog) Clone() *DecisionLog { return &DecisionLog{entries: l.entries.Clone()} }
 
 // First returns the index of the oldest entry.
 func (l *DecisionLog) First() int { return l.entries.First() }

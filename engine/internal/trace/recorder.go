@@ -57,6 +57,12 @@ func (r *Recorder) AddRecord(h Header, lsn base.LSN, t wal.Type, payload []byte)
 	r.close(append(append(b, byte(t)), payload...))
 }
 
+// AddLargeRecord is AddRecord for a record of which IsLarge is true.
+func (r *Recorder) AddLargeRecord(h Header, lsn base.LSN, rec wal.Record) {
+	payload := appendOriginalFacts(wal.AppendRecord(nil, abridgeRecord(rec)), wal.Facts(rec))
+	r.AddRecord(h, lsn, rec.Type(), payload)
+}
+
 // AddMessage adds an event about a message. A message that is delivered soon after it was sent is
 // encoded only once: the second event stores its distance from the first, and the first stores 0.
 func (r *Recorder) AddMessage(h Header, m msg.Message, id uint64, peer base.NodeID) {
@@ -67,6 +73,10 @@ func (r *Recorder) AddMessage(h Header, m msg.Message, id uint64, peer base.Node
 		return
 	}
 	r.sent, r.sentAt = id, at
+	if short := abridgeMessage(m); short != nil {
+		r.close(appendOriginalFacts(raft.AppendAny(append(b, 0), short), m.Facts()))
+		return
+	}
 	r.close(raft.AppendAny(append(b, 0), m))
 }
 
@@ -198,7 +208,8 @@ func (r *Recorder) decodeEvent(i int, b []byte, d *codec.Decoder) effect.Event {
 	case e.What.Moves():
 		e.Peer, e.ID = base.NodeID(d.Byte()), d.Uint()
 		if distance := int(d.Uint()); distance > 0 {
-			e.Msg = r.decodeEvent(i-distance, r.events.At(i-distance), d).Msg
+			sent := r.decodeEvent(i-distance, r.events.At(i-distance), d)
+			e.Msg, e.Facts, e.IsAbridged = sent.Msg, sent.Facts, sent.IsAbridged
 		} else {
 			e.Msg = raft.DecodeAny(d)
 		}
@@ -208,6 +219,9 @@ func (r *Recorder) decodeEvent(i int, b []byte, d *codec.Decoder) effect.Event {
 		e.LSN = base.LSN(d.Uint())
 	default:
 		e.Facts = readFacts(d)
+	}
+	if d.Remaining() > 0 { // see abridge.go
+		e.Facts, e.IsAbridged = readOriginalFacts(d), true
 	}
 	if err := d.Done(); err != nil {
 		panic(fmt.Sprintf("trace: cannot decode event %x: %v", b, err))

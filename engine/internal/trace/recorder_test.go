@@ -10,6 +10,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
+	"conclave/engine/internal/raft"
 	"conclave/engine/internal/wal"
 )
 
@@ -104,5 +105,45 @@ func TestRecorderRoundTrip(t *testing.T) {
 	checkKept(20)
 	if r.Total() != uint64(len(all)) {
 		t.Errorf("added %d events, but Total = %d", len(all), r.Total())
+	}
+}
+
+// A large message or record takes little space, and is described like the original.
+func TestLargeEventsAreAbridged(t *testing.T) {
+	writes := slices.Repeat([]base.Write{{Key: "key", Value: base.Value{Data: "value"}}}, 5000)
+	prepare, pairs := &msg.Prepare{Batch: msg.Batch{Writes: writes}}, &msg.ScanReply{}
+	prepare.Range.Range, pairs.Pairs = 7, make([]msg.Pair, 5000)
+	entry := &wal.RaftEntry{Range: 7, Term: 2, Index: 9, Record: &wal.Prepared{Writes: writes}}
+	snapshot := &wal.Snapshot{Index: 9, State: strings.Repeat("s", 5000)}
+	snapshot.Members.Voters = []base.NodeID{1}
+	events := []effect.Event{
+		{What: effect.Sent, ID: 1, Msg: prepare},
+		{What: effect.Delivered, ID: 1, Msg: prepare},
+		{What: effect.Sent, ID: 2, Msg: pairs},
+		{What: effect.Sent, ID: 3, Msg: &msg.OnePhase{Batch: prepare.Batch}},
+		{What: effect.Sent, ID: 4, Msg: &raft.AppendEntries{Entries: []*wal.RaftEntry{entry}}},
+		{What: effect.Sent, ID: 5, Msg: &raft.InstallSnapshot{Snapshot: snapshot}},
+		{What: effect.Appended, Record: entry},
+		{What: effect.Appended, Record: snapshot},
+		{What: effect.Appended, Record: &wal.Committed{Range: 7, OnePhase: true, Writes: writes}},
+	}
+	r := NewRecorder(100)
+	for _, e := range events {
+		if e.Msg != nil {
+			addEvent(r, &e)
+		} else if IsLarge(e.Record) {
+			r.AddLargeRecord(Header{What: e.What}, 0, e.Record)
+		}
+	}
+	kept := keptEvents(r)
+	if len(kept) != len(events) || r.events.Bytes() > 2000 {
+		t.Fatalf("%d events in %d bytes", len(kept), r.events.Bytes())
+	}
+	for i, want := range events {
+		got, gotFacts, wantFacts := kept[i], kept[i].Details(), want.Details()
+		if gotFacts != wantFacts || got.Text(&gotFacts) != want.Text(&wantFacts) ||
+			got.Range() != want.Range() {
+			t.Errorf("event %d is %q, want %q", i, got.Text(&gotFacts), want.Text(&wantFacts))
+		}
 	}
 }

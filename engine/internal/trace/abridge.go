@@ -1,0 +1,111 @@
+package trace
+
+import (
+	"slices"
+
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/codec"
+	"conclave/engine/internal/msg"
+	"conclave/engine/internal/raft"
+	"conclave/engine/internal/wal"
+)
+
+// The trace is limited by its number of events, so no event may be as large as the data: a scan or
+// a commit can carry a million keys. Of such a message or record, the trace keeps a copy without
+// its lists, followed by the facts of the original, which are all that is printed.
+
+// maxItems is the largest number of keys with which a message or a record is traced in full.
+const maxItems = 64
+
+// IsLarge reports whether a record has too many keys to be traced in full, or holds a snapshot.
+func IsLarge(rec wal.Record) bool {
+	switch rec := rec.(type) {
+	case *wal.Prepared:
+		return len(rec.Writes)+len(rec.Reads) > maxItems
+	case *wal.Committed:
+		return len(rec.Writes) > maxItems
+	case *wal.RaftEntry:
+		return IsLarge(rec.Record)
+	case *wal.Snapshot:
+		return true
+	}
+	return false
+}
+
+// abridgeRecord returns a copy of a large record without its data, and any other record unchanged.
+func abridgeRecord(rec wal.Record) wal.Record {
+	if !IsLarge(rec) {
+		return rec
+	}
+	switch rec := rec.(type) {
+	case *wal.Prepared:
+		short := *rec
+		short.Writes, short.Reads = nil, nil
+		return &short
+	case *wal.Committed:
+		short := *rec
+		short.Writes = nil
+		return &short
+	case *wal.RaftEntry:
+		short := *rec
+		short.Record = abridgeRecord(rec.Record)
+		return &short
+	}
+	short := *rec.(*wal.Snapshot)
+	short.State = ""
+	return &short
+}
+
+// abridgeMessage returns a copy of a large message without its data, or nil if m is small.
+func abridgeMessage(m msg.Message) msg.Message {
+	isLarge := func(b *msg.Batch) bool { return len(b.Writes)+len(b.Reads)+len(b.Locks) > maxItems }
+	switch m := m.(type) {
+	case *msg.Scan:
+		if len(m.OwnWrites) > maxItems {
+			return withHeader(new(msg.Scan), m)
+		}
+	case *msg.ScanReply:
+		if len(m.Pairs) > maxItems {
+			return withHeader(new(msg.ScanReply), m)
+		}
+	case *msg.Prepare:
+		if isLarge(&m.Batch) {
+			return withHeader(new(msg.Prepare), m)
+		}
+	case *msg.OnePhase:
+		if isLarge(&m.Batch) {
+			return withHeader(new(msg.OnePhase), m)
+		}
+	case *raft.InstallSnapshot:
+		short := *m
+		short.Snapshot = abridgeRecord(m.Snapshot).(*wal.Snapshot)
+		return &short
+	case *raft.AppendEntries:
+		if slices.ContainsFunc(m.Entries, func(e *wal.RaftEntry) bool { return IsLarge(e) }) {
+			short := *m
+			short.Entries = slices.Clone(m.Entries)
+			for i, e := range m.Entries {
+				short.Entries[i] = abridgeRecord(e).(*wal.RaftEntry)
+			}
+			return &short
+		}
+	}
+	return nil
+}
+
+// withHeader gives an empty message the header of another, and returns it.
+func withHeader(empty, other msg.Message) msg.Message {
+	*empty.Head() = *other.Head()
+	return empty
+}
+
+// appendOriginalFacts appends the facts that follow an abridged message or record.
+func appendOriginalFacts(b []byte, f base.Facts) []byte {
+	return codec.AppendUint(appendFacts(b, &f), f.Index)
+}
+
+func readOriginalFacts(d *codec.Decoder) base.Facts {
+	f := readFacts(d)
+	f.Index = d.Uint()
+	return f
+}
