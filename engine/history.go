@@ -68,6 +68,21 @@ func (c *Cluster) LimitHistory(txns int) {
 	c.clients.History.SetLimit(txns)
 }
 
+// LimitHistoryBytes bounds the history to about n bytes as well, by dropping its oldest
+// transactions. The operations of a transaction that alone needs a sixteenth of n are not kept, so
+// Check sees only the versions that it installed. n must be positive, and at most 1 GiB.
+func (c *Cluster) LimitHistoryBytes(n int) {
+	defer c.lock().Unlock()
+	c.clients.History.SetMaxBytes(n)
+}
+
+// OversizeTxns returns the number of transactions in the history whose operations were not kept
+// because of LimitHistoryBytes.
+func (c *Cluster) OversizeTxns() int {
+	defer c.lock().Unlock()
+	return c.clients.History.OversizeTxns()
+}
+
 // HasHistory reports whether the history is being recorded.
 func (c *Cluster) HasHistory() bool {
 	defer c.lock().Unlock()
@@ -80,6 +95,23 @@ func (c *Cluster) Check(level Level) []Anomaly {
 		return checker.Anomalies(level)
 	}
 	return nil
+}
+
+// PrepareCheck divides Check in two. It copies the history, which is quick, and returns a function
+// that checks the copy. That may be called once, from any goroutine, while the cluster runs on. It
+// holds filterLock whenever it calls a RowFilter.
+func (c *Cluster) PrepareCheck(level Level, filterLock interface {
+	Lock()
+	Unlock()
+}) (run func() []Anomaly) {
+	defer c.lock().Unlock()
+	snapshot := c.clients.History.Snapshot()
+	return func() []Anomaly {
+		if snapshot == nil {
+			return nil
+		}
+		return snapshot.NewChecker(filterLock).Anomalies(level)
+	}
 }
 
 func (c *Cluster) newChecker() *check.Checker {

@@ -21,6 +21,12 @@ func randomWorkload(t *testing.T, txns, limit int) *Cluster {
 		t.Fatal(err)
 	}
 	c.LimitHistory(limit)
+	return runRandomTxns(t, c, txns)
+}
+
+// runRandomTxns runs overlapping random transactions until c has begun txns in all, and returns c.
+func runRandomTxns(t *testing.T, c *Cluster, txns int) *Cluster {
+	t.Helper()
 	r := rand.New(rand.NewPCG(1, 2))
 	key := func() string { return fmt.Sprintf("%c%d", 'a'+rune(r.IntN(26)), r.IntN(3)) }
 	var open []*Txn

@@ -78,16 +78,20 @@ func (b historyBuilder) AddVersion(v *check.Item) {
 }
 
 func (st *Store) exportNodes(out sink) {
+	exportLog(st.World.DecisionLog, out)
+	for _, d := range st.World.Shared.Directory.All() {
+		st.exportRange(out, d)
+	}
+}
+
+// exportLog sends the decisions and the installed versions of a decision log to out.
+func exportLog(log *trace.DecisionLog, out sink) {
 	logs := logReader{
 		out: out, prepared: map[txnRange]*wal.Prepared{}, heuristic: map[txnRange]bool{},
 		sinceHeuristic: map[string][]installRef{}, awaitingTS: map[base.TxnID]bool{},
 	}
-	log := st.World.DecisionLog
 	for i := log.First(); i < log.End(); i++ {
 		logs.read(log.At(i))
-	}
-	for _, d := range st.World.Shared.Directory.All() {
-		st.exportRange(out, d)
 	}
 }
 

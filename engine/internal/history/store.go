@@ -16,6 +16,7 @@ type Store struct {
 	outcomes   *outcomeTable // nil unless outcomes are recorded
 	recorder   *recorder     // nil unless the history is recorded
 	limit      int           // transactions to retain; 0 is unlimited
+	budget     *budget       // nil unless the size of the history is limited
 	invariants *invariants   // nil if no invariant is set
 
 	// The last timestamp and transaction before the cluster was recovered, or 0 (recovered.go).
@@ -38,6 +39,7 @@ func (st *Store) SetEnabled(on, partial bool) {
 		if st.recoveredTxn > 0 && !partial {
 			st.addRecoveredPrepares()
 		}
+		st.attachBudget()
 	case !on && st.recorder != nil:
 		for _, c := range st.recorder.chunks {
 			c.dropped = true
@@ -74,6 +76,9 @@ func (st *Store) begin(t *txn.Txn) (log TxnLog) {
 		st.outcomes.row(t.ID).start = t.Start
 	}
 	if st.recorder != nil {
+		if st.budget != nil {
+			st.enforceBudget()
+		}
 		log = st.recorder.begin(t)
 		if st.recorder.count%chunkSize == 0 {
 			st.trim()

@@ -26,6 +26,8 @@ type recorder struct {
 	clock   uint64      // logical clock; ticks when a transaction begins or ends
 	packed  blobs.List  // the packed chunks
 	spare   []check.Txn // buffer of a packed chunk, for reuse
+	scratch []byte      // in which chunks are packed
+	budget  *budget     // may be nil
 }
 
 // chunkSize is the number of transactions in a full chunk.
@@ -40,6 +42,10 @@ type chunk struct {
 	began   uint64      // the logical clock when the chunk was started
 	packed  int         // its index in recorder.packed
 	filters []opFilter  // those of its operations, which cannot be packed
+	budget  *budget     // the recorder's
+	// spentBefore is budget.spent when the chunk was started.
+	spentBefore int64
+	oversize    int // number of transactions whose operations were too large to keep
 }
 
 // opFilter is the filter of an operation of a packed transaction.
@@ -56,7 +62,8 @@ var checkLevels = [...]check.Level{
 // TxnLog records what the client of an open transaction sees. The zero value records nothing.
 type TxnLog struct {
 	chunk      *chunk
-	index      int             // in the chunk
+	index      int32           // in the chunk
+	bytes      int32           // charged to the budget, or oversize
 	savepoints *txn.Savepoints // positions in its operations; nil before the first
 }
 
@@ -96,7 +103,7 @@ func (r *recorder) begin(t *txn.Txn) TxnLog {
 	entry.ID, entry.Level, entry.Start = uint64(t.ID), checkLevels[t.Isolation],
 		uint64(t.Snapshot())
 	entry.Began = r.clock
-	return TxnLog{chunk: c, index: len(c.live) - 1}
+	return TxnLog{chunk: c, index: int32(len(c.live) - 1)}
 }
 
 // startChunk starts a new chunk, and packs the full chunks that have no open transaction.
@@ -117,26 +124,32 @@ func (r *recorder) startChunk(first uint64) {
 	if r.spare == nil && r.count > 0 { // the first chunk grows on demand: most runs are short
 		r.spare = make([]check.Txn, chunkSize)
 	}
-	r.chunks = append(r.chunks, &chunk{live: r.spare[:0], first: first, began: r.clock})
-	r.spare = nil
+	c := &chunk{live: r.spare[:0], first: first, began: r.clock, budget: r.budget}
+	if r.budget != nil {
+		c.spentBefore = r.budget.spent
+	}
+	r.chunks, r.spare = append(r.chunks, c), nil
 }
 
 // pack encodes a chunk as bytes, and keeps its buffer for the next chunk.
 func (r *recorder) pack(c *chunk) {
-	c.packed = r.packed.End()
-	r.packed.Add(func(b []byte) []byte {
-		prev := c.began
-		for i := range c.live {
-			b = packTxn(b, &c.live[i], prev)
-			prev = c.live[i].Began
-			for k, op := range c.live[i].Ops {
-				if op.Filter != nil {
-					c.filters = append(c.filters, opFilter{int32(i), int32(k), op.Filter})
-				}
+	// The scratch buffer has grown in earlier calls, so the list allocates at most once.
+	const maxScratch = 256 << 10
+	b, prev := r.scratch[:0], c.began
+	for i := range c.live {
+		t := &c.live[i]
+		b, prev = packTxn(b, t, prev), t.Began
+		for k := range t.Ops {
+			if f := t.Ops[k].Filter; f != nil {
+				c.filters = append(c.filters, opFilter{int32(i), int32(k), f})
 			}
 		}
-		return b
-	})
+	}
+	c.packed = r.packed.End()
+	r.packed.Close(append(r.packed.Open(), b...))
+	if cap(b) <= maxScratch {
+		r.scratch = b
+	}
 	if !c.shared {
 		r.spare = resetForReuse(c.live)
 	}
@@ -145,7 +158,7 @@ func (r *recorder) pack(c *chunk) {
 
 // resetForReuse zeroes txns, keeping the capacity of short operation lists.
 func resetForReuse(txns []check.Txn) []check.Txn {
-	const maxOps = 8 // larger lists are not kept
+	const maxOps = 16 // larger lists are not kept
 	for i := range txns {
 		ops := txns[i].Ops
 		clear(ops)
@@ -157,11 +170,12 @@ func resetForReuse(txns []check.Txn) []check.Txn {
 	return txns
 }
 
-// dropOldest drops the oldest chunks while the remaining ones hold at least limit transactions. It
-// reports whether it dropped any.
+// dropOldest drops the oldest chunks while the remaining ones hold at least limit transactions, or
+// while the budget is exceeded and there is a newer chunk. It reports whether it dropped any.
 func (r *recorder) dropOldest() bool {
 	dropped := 0
-	for r.limit > 0 && r.count-chunkSize >= r.limit {
+	for r.limit > 0 && r.count-chunkSize >= r.limit ||
+		r.count > chunkSize && r.budget.isExceededSince(r.chunks[dropped]) {
 		dropped++
 		r.count -= chunkSize
 	}
@@ -227,6 +241,9 @@ func (l *TxnLog) RecordOp(op *txn.Op, reply *txn.Reply, snapshot base.TS) {
 	switch reply.Failure.Code {
 	case msg.None, msg.ConditionFailed, msg.NotInteger: // the operation saw or changed data
 	default:
+		return
+	}
+	if l.chunk.budget != nil && !l.charge(op, reply) {
 		return
 	}
 	ops, readTS := l.txn().Ops, uint64(snapshot)

@@ -1,0 +1,75 @@
+package engine
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"sync"
+	"testing"
+)
+
+func newBudgetCluster(t *testing.T, replicas, bytes int) *Cluster {
+	t.Helper()
+	c, err := New(Options{History: true, KeepOutcomes: true, Replicas: replicas})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.LimitHistoryBytes(bytes)
+	return c
+}
+
+// overwriteAll commits one transaction that writes every key of runRandomTxns, with values of the
+// given size.
+func overwriteAll(t *testing.T, c *Cluster, size int) {
+	t.Helper()
+	x, err := c.Begin(TxnOptions{})
+	for i := 0; i < 26*3 && err == nil; i++ {
+		err = x.Put(fmt.Sprintf("%c%d", 'a'+i/3, i%3), strings.Repeat("v", size))
+	}
+	if err == nil {
+		_, err = x.Commit()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// However the budget cuts the history, it stays within its size and shows no false anomaly.
+func TestHistoryBudget(t *testing.T) {
+	const budget = 200_000
+	for _, replicas := range []int{1, 3} {
+		c := newBudgetCluster(t, replicas, budget)
+		check := func(when string, wantPartial bool, wantOversize int) {
+			t.Helper()
+			_, _, partial := c.HistorySpan()
+			size := c.clients.History.Sizes(c.clients.LastTxnID()).HistoryBytes
+			if found := c.Check(CheckOwn); found != nil || partial != wantPartial || size > budget ||
+				c.OversizeTxns() != wantOversize {
+				t.Fatalf("%d replicas, %s: anomalies %v, partial %v, %d bytes, %d oversize",
+					replicas, when, found, partial, size, c.OversizeTxns())
+			}
+		}
+		overwriteAll(t, c, 1)
+		overwriteAll(t, c, 200)
+		overwriteAll(t, c, 1)
+		check("after an oversize transaction", false, 1)
+		overwriteAll(t, c, 20_000)
+		check("after a record that exceeds the budget", true, 0)
+		overwriteAll(t, c, 1)
+		runRandomTxns(t, c, 1500)
+		check("after many transactions", true, 0)
+		if txns, _, _ := c.HistorySpan(); txns < 200 || txns > 1200 {
+			t.Errorf("%d replicas: the history has %d transactions", replicas, txns)
+		}
+	}
+}
+
+// PrepareCheck finds what Check found when it was called, whatever the cluster does afterwards.
+func TestPrepareCheckUsesACopy(t *testing.T) {
+	c := randomWorkload(t, 700, 300)
+	want, run := c.Check(CheckSerializable), c.PrepareCheck(CheckSerializable, new(sync.Mutex))
+	runRandomTxns(t, c, 2000)
+	if got := run(); len(want) == 0 || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

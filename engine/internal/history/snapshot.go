@@ -1,0 +1,97 @@
+package history
+
+import (
+	"slices"
+
+	"conclave/engine/internal/check"
+	"conclave/engine/internal/trace"
+)
+
+// Snapshot is a copy of a history that shares no mutable memory with its cluster, so it can be
+// checked while the cluster runs on. Taking it is mostly copying bytes, and much quicker than the
+// check.
+type Snapshot struct {
+	txns    recorder
+	log     *trace.DecisionLog
+	state   []check.Range // with only the versions that the recorded transactions wrote
+	partial bool
+}
+
+// Locker is a mutex.
+type Locker interface {
+	Lock()
+	Unlock()
+}
+
+// Snapshot returns a copy of the history so far, or nil if none is recorded.
+func (st *Store) Snapshot() *Snapshot {
+	r := st.recorder
+	if r == nil {
+		return nil
+	}
+	s := &Snapshot{
+		txns: recorder{count: r.count, packed: r.packed.Clone()},
+		log:  st.World.DecisionLog.Clone(), partial: st.hasPriorVersions(),
+	}
+	for _, c := range r.chunks {
+		clone := *c
+		clone.live = slices.Clone(c.live)
+		for i := range clone.live {
+			clone.live[i].Ops = slices.Clone(c.live[i].Ops)
+		}
+		s.txns.chunks = append(s.txns.chunks, &clone)
+	}
+	state := recentVersions{historyBuilder{new(check.History)}, r.first}
+	for _, d := range st.World.Shared.Directory.All() {
+		st.exportRange(state, d)
+	}
+	s.state = state.State
+	return s
+}
+
+// recentVersions is a sink that skips the versions of the transactions before first, which the
+// checker would ignore.
+type recentVersions struct {
+	historyBuilder
+	first uint64
+}
+
+func (r recentVersions) AddVersion(v *check.Item) {
+	if v.Txn >= r.first {
+		r.historyBuilder.AddVersion(v)
+	}
+}
+
+// NewChecker is Store.NewChecker for the snapshot, and may be called once. The filters of reads are
+// code of the cluster's clients, so the checker holds filterLock while it calls one.
+func (s *Snapshot) NewChecker(filterLock Locker) *check.Checker {
+	checker := check.NewChecker(s.txns.count, s.partial)
+	s.txns.each(func(t *check.Txn) {
+		for i := range t.Ops {
+			if op := &t.Ops[i]; op.Filter != nil {
+				op.Filter = lockedFilter{op.Filter, filterLock}
+			}
+		}
+		checker.AddTxn(t)
+	}, make([]check.Op, 0, 8))
+	exportLog(s.log, checker)
+	for i := range s.state {
+		checker.AddRange(&s.state[i])
+		for k := range s.state[i].Versions {
+			checker.AddVersion(&s.state[i].Versions[k])
+		}
+	}
+	return checker
+}
+
+// lockedFilter calls a filter with a mutex held.
+type lockedFilter struct {
+	check.Filter
+	mu Locker
+}
+
+func (f lockedFilter) Matters(key string, read, other *string) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.Filter.Matters(key, read, other)
+}
