@@ -34,6 +34,9 @@ type Op struct {
 	// SameSnapshot makes a non-locking read use the snapshot of the previous operation, even under
 	// ReadCommitted.
 	SameSnapshot bool
+	// NoLock makes a write of a pessimistic transaction skip the request for its key's lock. It is
+	// for a caller that holds that lock already, or another one that all writers of the key take.
+	NoLock bool
 
 	Key   string  // Scan: the first key; unused by Commit and Rollback
 	To    string  // Scan: the exclusive end; "" is unbounded

@@ -10,6 +10,7 @@ import "conclave/engine/internal/base"
 type Arena struct {
 	Reads           base.Slab[Read]
 	ReadReplies     base.Slab[ReadReply]
+	LockReplies     base.Slab[LockReply]
 	Prepares        base.Slab[Prepare]
 	Votes           base.Slab[Vote]
 	Commits         base.Slab[Commit]
@@ -26,6 +27,7 @@ type Arena struct {
 func (a *Arena) Reset() {
 	a.Reads.Reset()
 	a.ReadReplies.Reset()
+	a.LockReplies.Reset()
 	a.Prepares.Reset()
 	a.Votes.Reset()
 	a.Commits.Reset()

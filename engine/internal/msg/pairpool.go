@@ -15,8 +15,12 @@ const (
 	maxPooledPairs  = 1024 // the largest capacity kept
 )
 
-// New returns an empty slice with a capacity of exactly n.
+// New returns an empty slice with a capacity of exactly n. It returns nil if n is large, because a
+// scan with a high limit may well find few pairs.
 func (p *PairPool) New(n int) []Pair {
+	if n > maxPooledPairs {
+		return nil
+	}
 	for i := len(p.free) - 1; i >= 0; i-- {
 		if list := p.free[i]; cap(list) == n {
 			last := len(p.free) - 1

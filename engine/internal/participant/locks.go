@@ -16,8 +16,8 @@ func (p *Participant) tryLock(m *msg.Lock, out *effect.List) *record {
 		return nil // a stale duplicate: the transaction is already prepared or finished
 	}
 	rec := p.keys.Find(m.Key)
-	reply := &msg.LockReply{Seq: m.Seq, Key: m.Key}
-	reply.Header = m.Header
+	reply := out.LockReplies.New()
+	reply.Header, reply.Seq, reply.Key = m.Header, m.Seq, m.Key
 	switch h := holdOf(rec, m.Txn); {
 	case h != nil && (m.Shared || rec.State.entry.exclusive): // already held
 		reply.Grant, h.seq = h.grant, max(h.seq, m.Seq)

@@ -337,6 +337,9 @@ func (p *Participant) entryOf(rec *record) *lockEntry {
 	return rec.State.entry
 }
 
+// maxSpareEntries bounds the free list, which a bulk load would fill with an entry for each key.
+const maxSpareEntries = 1 << 12
+
 // keyReleased is called when a transaction stops holding or waiting for a key. If there are
 // waiters, it marks the queue to be served. If the key is no longer in use, it drops the lock table
 // entry, and the record too if that has no versions.
@@ -346,7 +349,9 @@ func (p *Participant) keyReleased(rec *record) {
 	case entry == nil:
 	case entry.isUnused():
 		rec.State.entry = nil
-		p.spareEntries = append(p.spareEntries, entry)
+		if len(p.spareEntries) < maxSpareEntries {
+			p.spareEntries = append(p.spareEntries, entry)
+		}
 		if !rec.HasVersion() {
 			p.keys.Remove(rec)
 		}

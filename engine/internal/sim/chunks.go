@@ -12,10 +12,12 @@ const (
 // sizes, and reusing memory costs a fifth of allocating it. The list is LIFO, because the latest
 // chunk may still be in the CPU cache.
 //
-// All disks of a cluster share one pool, as their peaks do not coincide. The pool needs no bound:
-// it never exceeds what the logs and one checkpoint have used. Sharing saves 700 bytes of
+// All disks of a cluster share one pool, as their peaks do not coincide. Sharing saves 700 bytes of
 // allocation per transfer compared with a small pool per disk.
 type ChunkPool struct{ free [][]byte }
+
+// maxFreeChunks limits a pool to 64 MiB, so that it does not keep the log of a bulk load for ever.
+const maxFreeChunks = 64 << 20 / chunkSize
 
 // get returns a chunk of at least size bytes with arbitrary contents. size is at most chunkSize.
 func (c *ChunkPool) get(size int) []byte {
@@ -30,7 +32,7 @@ func (c *ChunkPool) get(size int) []byte {
 // put returns the full-size chunks to the pool.
 func (c *ChunkPool) put(chunks [][]byte) {
 	for _, chunk := range chunks {
-		if len(chunk) == chunkSize {
+		if len(chunk) == chunkSize && len(c.free) < maxFreeChunks {
 			c.free = append(c.free, chunk)
 		}
 	}

@@ -59,8 +59,9 @@ func TestEveryFieldIsAccountedFor(t *testing.T) {
 			"rest", "piece", "done", "results", "found", "skipped", "needsRescan",
 		}},
 		{Op{}, []string{
-			"Kind", "Lock", "IfLocked", "Part", "SameSnapshot", "Key", "To", "Value", "Limit", "By", "Old",
-			"New",
+			"Kind", "Lock", "IfLocked", "Part", "SameSnapshot",
+			"NoLock", // it only sets statement.locked
+			"Key", "To", "Value", "Limit", "By", "Old", "New",
 			"Filter", // only the history check reads it; it affects no step of the protocol
 		}},
 	} {

@@ -174,7 +174,9 @@ func (s *statement) handleLockReply(m *msg.LockReply, out *effect.List) {
 		return
 	}
 	// A locking read remembers the prior mode, to restore it if the key is not returned.
-	if l := t.locks(); s.op.Lock != 0 {
+	// For a GET that is part of a statement and skips nothing, acquiredByParts is enough.
+	if l := t.locks(); s.op.Lock != 0 &&
+		(s.op.Part == 0 || s.scanState != nil || s.op.IfLocked == view.SkipLocked) {
 		if l.acquired == nil {
 			l.acquired = map[string]view.LockMode{}
 		}

@@ -89,7 +89,7 @@ type scanState struct {
 func (t *Txn) Do(op *Op, out *effect.List) {
 	s := &t.statement
 	// An operation that needs no lock counts as locked from the start.
-	s.op, s.locked = op, !op.locks() && !(t.Pessimistic && op.writes())
+	s.op, s.locked = op, !op.locks() && !(t.Pessimistic && op.writes() && !op.NoLock)
 	s.scanState = nil
 	if t.lockState != nil && op.Part != view.NextPart {
 		t.lockState.endStatement(out)
