@@ -204,7 +204,8 @@ func (ch *chain) advance() {
 		if t, ok := ch.ticket.(clusterTicket); ok && t.Then(ch) || !ch.ticket.Take(got) {
 			return
 		}
-		if r := &got.Result; ch.hasBlocked && ch.loop.Stage == retry.Working {
+		// Only the model checker needs the digest, and it never runs a server's sessions (env).
+		if r := &got.Result; ch.hasBlocked && ch.loop.Stage == retry.Working && ch.client.env == nil {
 			h := fnv.New64()
 			fmt.Fprint(h, ch.digest, r.Found, r.Value, r.Pairs, r.Err != nil)
 			ch.digest = h.Sum64()

@@ -153,16 +153,21 @@ func (q *query) Poll() error {
 // fill copies the query's output into r. Told holds the summary lines that are printed.
 func (q *query) fill(r *Result) {
 	r.Text, r.Told = q.Text, q.Told
-	if !q.isInspection() {
-		became := q.Became // the key operations that the statement was translated to
-		r.Became = &became
-	}
 	switch {
 	case q.Call != nil: // a prepared statement returns typed values
 		answer := q.Answer
 		r.Typed = &answer
 	case q.Columns != nil:
 		r.Rows = tableOf(&q.Answer, !q.isInspection())
+	}
+	// Became lists the key operations that the statement was translated to.
+	switch {
+	case q.isInspection():
+	case r.Typed != nil:
+		r.Became = &r.Typed.Became
+	default:
+		became := q.Became
+		r.Became = &became
 	}
 	// Verb is "inserted", "updated" or "deleted". The number of such rows is the result's value.
 	if q.Verb != "" && q.Columns == nil {

@@ -92,6 +92,9 @@ func (e *edit) listings() (ops []engine.Op) {
 	return ops
 }
 
+// replacesRows reports whether visitRows deletes each old row, so that the rows need no listing.
+func (e *edit) replacesRows() bool { return e.visitsRows() && e.rewrites && !e.before.ByColumn }
+
 // visitsRows reports whether the edit must read the table's rows.
 func (e *edit) visitsRows() bool {
 	return e.before != nil && e.after != nil && (e.rewrites || e.validates ||
@@ -143,11 +146,13 @@ func (r *Run) migrateStage(e *edit) {
 			r.failOccupied(r.pairs[0].Key, e.name)
 			return
 		}
-		ops = e.listings()
+		if ops = e.listings(); e.replacesRows() {
+			ops = ops[:len(ops)-1] // the last listing is that of the rows
+		}
 	case deletingKeys:
 		r.writes = slices.Grow(r.writes, len(r.pairs))
 		for _, p := range r.pairs {
-			r.writes = append(r.writes, write{key: p.Key, existed: true, unchecked: true})
+			r.addWrite(e.deletion(p.Key))
 		}
 		r.pairs, d.reader = nil, nil
 	case visitingRows:
@@ -157,9 +162,14 @@ func (r *Run) migrateStage(e *edit) {
 		r.enqueue(op)
 	}
 	// The run is halted, so migrate returns without advancing the stage.
-	if ops != nil {
+	if len(ops) > 0 {
 		d.stage++
 	}
+}
+
+// deletion returns the write that deletes a key of the old table.
+func (e *edit) deletion(key string) write {
+	return write{key: key, existed: true, unchecked: true, rowChange: rowChange{table: e.before}}
 }
 
 func (r *Run) failOccupied(key, table string) {
@@ -178,6 +188,7 @@ func (r *Run) visitRows(e *edit) {
 	if d.reader == nil {
 		d.reader = &reader{table: old, index: &old.Key,
 			spans: []schema.Span{schema.PrefixSpan(old.Key.Prefix())}}
+		d.reader.pageForServer(r)
 	}
 	r.tables = append(r.tables[:0], e.after)
 	indexes := e.newIndexes()
@@ -190,8 +201,11 @@ func (r *Run) visitRows(e *edit) {
 		if r.halted {
 			return
 		}
+		// The limit on a statement's memory would bar any change of a large table. So only what a row
+		// needs beyond its present size counts.
+		r.chargeMemory(0, -writesSize(old)-len(old.Columns)*valueSize-len(d.reader.last.Value))
 		if e.rewrites {
-			r.addChange(c, nil)
+			r.rewriteRow(e, c)
 			continue
 		}
 		if e.validates {
@@ -201,6 +215,18 @@ func (r *Run) visitRows(e *edit) {
 		for _, i := range indexes {
 			r.addIndexKeys(e.after.Index(i.Name), c.after, write{exists: true, rowChange: c})
 		}
+	}
+}
+
+// rewriteRow adds the writes that replace the latest row of the reader by c.after.
+func (r *Run) rewriteRow(e *edit, c rowChange) {
+	first, oldKey := len(r.writes), r.ddl.reader.last.Key
+	switch r.addChange(c, nil); {
+	case r.halted || !e.replacesRows():
+	case r.writes[first].key == oldKey: // one write will do, and the list stays sorted
+		r.writes[first].existed, r.writes[first].isCovered = true, false
+	default:
+		r.addWrite(e.deletion(oldKey))
 	}
 }
 

@@ -16,8 +16,13 @@ import (
 // Reading rows from keys. A reader never waits: it queues GETs and SCANs, which halts the run, and
 // finds their results in r.pairs when it is called again. A span is a key or an interval of keys.
 
-// pageSize is the number of keys that are read at first, if the others may not be needed.
-const pageSize = 1000
+// A span may be read in pages, each with a scan of its own. These are their numbers of keys.
+const (
+	pageSize        = 1000 // of the first page, if the other keys may not be needed
+	serverPageSize  = 2048 // of the first page, if the only purpose is to yield between pages
+	maxPageSize     = 16_000
+	lockingPageSize = 256 // of every page of a locking scan, which sends a request for each key
+)
 
 // reader reads the rows in some spans of an index, in the order of their keys.
 type reader struct {
@@ -27,6 +32,7 @@ type reader struct {
 
 	locking    parse.Locking // NOWAIT and SKIP LOCKED also apply to reads that take no lock
 	takesLocks bool
+	pagesLocks bool // page applies although the scan takes locks
 	// isAside reads outside the statement's transaction, and so sees the latest committed rows.
 	isAside bool
 	limit   int // of each scan; 0 for none
@@ -40,6 +46,20 @@ type reader struct {
 	rowKeys   []string // from a secondary index; not yet read
 	pairs     []engine.Pair
 	inline    [1]engine.Pair
+	last      engine.Pair // the first pair of the latest row
+}
+
+// pageForServer makes a reader use pages if a server runs the statement, so that a large scan does
+// not hold up other connections. Under READ COMMITTED a lock starts a new snapshot, so between the
+// pages of a scan that takes no locks, the statement must not take any either.
+func (rd *reader) pageForServer(r *Run) {
+	switch {
+	case r.Env.Poll == nil || r.Catalog.Shared || rd.index != &rd.table.Key:
+	case rd.takesLocks && !rd.locking.Skip:
+		rd.page, rd.pagesLocks = lockingPageSize, true
+	case rd.page == 0 && (r.ddl != nil || r.Reads() && !r.Locks()):
+		rd.page = serverPageSize
+	}
 }
 
 // next decodes the next row into row. It returns false at the end, and if it halts the run.
@@ -54,6 +74,7 @@ func (rd *reader) next(r *Run, row types.Row) bool {
 	if !r.tick() {
 		return false
 	}
+	rd.last = rd.pairs[0]
 	rd.pairs = rd.pairs[r.decode(rd.table, rd.pairs, row):]
 	return !r.halted
 }
@@ -93,7 +114,7 @@ func (rd *reader) queueReads(r *Run) {
 // isPaged reports whether the reader's span is read in pages.
 func (rd *reader) isPaged() bool {
 	return rd.page > 0 && rd.limit == 0 && rd.index == &rd.table.Key && !rd.table.ByColumn &&
-		len(rd.spans) == 1 && rd.spans[0].To != "" && !rd.locking.For
+		len(rd.spans) == 1 && rd.spans[0].To != "" && (!rd.locking.For || rd.pagesLocks)
 }
 
 // readOp returns the read of a span. All such reads of a statement share one snapshot. With NOWAIT
@@ -119,7 +140,7 @@ func (rd *reader) readOp(r *Run, span schema.Span) engine.Op {
 }
 
 // receive takes the results of the queued reads. Entries of a secondary index give the keys of the
-// rows to read next. After a full page, the span continues with a page four times as large.
+// rows to read next. After a full page, the span continues with a larger one.
 func (rd *reader) receive(r *Run) {
 	// A single pair may be in the run's inline buffer, which the next read overwrites, so copy it.
 	if rd.isWaiting, rd.pairs = false, r.pairs; len(rd.pairs) == 1 {
@@ -135,7 +156,9 @@ func (rd *reader) receive(r *Run) {
 		slices.Sort(rd.rowKeys)
 		rd.rowKeys, rd.pairs, rd.spans, rd.merged = slices.Compact(rd.rowKeys), nil, nil, nil
 	case rd.isPaged() && len(rd.pairs) == rd.page:
-		rd.spans[0].From, rd.page = rd.pairs[rd.page-1].Key+"\x00", 4*rd.page
+		if rd.spans[0].From = rd.pairs[rd.page-1].Key + "\x00"; !rd.pagesLocks {
+			rd.page = min(4*rd.page, maxPageSize)
+		}
 	default:
 		rd.spans = nil
 	}

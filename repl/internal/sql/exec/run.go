@@ -129,7 +129,9 @@ type batchMode struct {
 	// These are set if the batch locks, or reads, the key that holds a table's schema.
 	locksTable bool
 	loadsTable bool
-	yields     bool // see IsYield
+	// yields is set if the batch is one placeholder, and yieldsInBatch while a placeholder has been
+	// returned ahead of its next operation. See IsYield.
+	yields, yieldsInBatch bool
 }
 
 var defaultEnv builtin.Env
@@ -152,7 +154,8 @@ func (r *Run) Start() {
 // Next takes the result of the previous operation (nil on the first call) and returns the next
 // operation. When the statement is finished it returns nil and the statement's error.
 func (r *Run) Next(last *engine.Result) (*engine.Op, error) {
-	if last != nil {
+	hasYielded := r.yieldsInBatch
+	if r.yieldsInBatch = false; last != nil && !hasYielded {
 		r.handleResult(&r.ops[r.next-1], last)
 	}
 	for r.next == len(r.ops) && r.step != nil {
@@ -165,6 +168,12 @@ func (r *Run) Next(last *engine.Result) (*engine.Op, error) {
 	}
 	if r.next == len(r.ops) {
 		return nil, r.err
+	}
+	if r.Env.Poll != nil && !hasYielded && r.pollBeforeOp() {
+		if r.yieldsInBatch {
+			return &placeholder, nil
+		}
+		return r.Next(nil) // the statement was cancelled
 	}
 	r.next++
 	r.Became.add(&r.ops[r.next-1])

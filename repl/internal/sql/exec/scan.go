@@ -88,6 +88,7 @@ func (s *scan) start(r *Run) {
 	} else if s.StopsEarly && !r.Catalog.Shared {
 		in.page = pageSize
 	}
+	in.pageForServer(r)
 	if s.isStarted = !r.halted; !in.takesLocks && (s.needsFilter || s.isRelocked) {
 		in.filter = r.rowFilter(s)
 	}

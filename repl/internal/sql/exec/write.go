@@ -22,6 +22,7 @@ import (
 // writeState holds the pending writes of a statement.
 type writeState struct {
 	writes       []write
+	queued       int             // how far enqueueWrites has got
 	tables       []*schema.Table // those whose rows it writes
 	changes      []rowChange     // the changes that foreign keys must be checked for
 	tasks        []referenceTask
@@ -39,6 +40,7 @@ type write struct {
 	// the row is locked or overwritten blindly, or a concurrent writer of this key would also
 	// conflict on another key of the statement.
 	unchecked bool
+	isCovered bool          // no other transaction can hold or want the key's lock; see NoLock
 	isUnique  bool          // it is a uniqueness key
 	unique    *schema.Index // the index that requires this key to be unused, or nil
 	rowChange
@@ -131,13 +133,17 @@ func (r *Run) addWrites(c rowChange, columns []int) {
 	if t.ByColumn {
 		r.addColumnWrites(w, columns)
 	} else {
+		// The statement has locked a row that it overwrites blindly. The key of a new row in a table
+		// without a primary key has a row number that no other statement has drawn.
+		if r.checksByWriting() && (w.existed && c.isBlind || !w.existed && !t.HasKey()) {
+			w.unchecked, w.isCovered = true, true
+		}
 		if w.new = t.EncodeValue(c.after); r.Txn.IsReadCommitted() && !w.unchecked {
 			w.old = t.EncodeValue(c.before)
 		}
-		r.writes = append(r.writes, w)
+		r.addWrite(w)
 	}
-	// 256 estimates the bytes of a write. An index can need two: a removal and an addition.
-	r.chargeMemory(0, 256*(1+2*len(t.Indexes))+len(w.new))
+	r.chargeMemory(0, writesSize(t)+len(w.new))
 	for i := range t.Indexes {
 		if i := &t.Indexes[i]; !w.existed || !w.exists ||
 			schema.CompareColumns(i.Columns, c.before, c.after) != 0 {
@@ -145,6 +151,19 @@ func (r *Run) addWrites(c rowChange, columns []int) {
 			r.addIndexKeys(i, c.after, write{exists: true, rowChange: c})
 		}
 	}
+}
+
+// writesSize estimates the bytes of the writes for one row of t, without its value. An index can
+// need two writes: a removal and an addition.
+func writesSize(t *schema.Table) int { return 256 * (1 + 2*len(t.Indexes)) }
+
+// addWrite appends a write. The list doubles, because append grows a long one by only a quarter,
+// and so allocates five times its final size.
+func (r *Run) addWrite(w write) {
+	if len(r.writes) == cap(r.writes) {
+		r.writes = slices.Grow(r.writes, len(r.writes))
+	}
+	r.writes = append(r.writes, w)
 }
 
 // addColumnWrites writes a row with LAYOUT COLUMNS, where a NULL column has no key. Deleting a row
@@ -204,16 +223,19 @@ func (r *Run) addIndexKeys(i *schema.Index, row types.Row, w write) {
 	}
 	t := w.table
 	w.key, w.unchecked = t.IndexEntry(i, row), true
-	r.writes = append(r.writes, w)
+	r.addWrite(w)
 	if w.key = t.UniqueKey(i, row); w.key != "" {
 		w.new, w.unchecked, w.unique, w.isUnique = t.RowKey(row), w.existed || w.isFresh, i, true
-		r.writes = append(r.writes, w)
+		r.addWrite(w)
 	}
 }
 
 // mergeWrites sorts the writes by key and combines those with the same key, because one row may
 // take over a key that another gives up.
 func (r *Run) mergeWrites() {
+	if len(r.writes) < 2 {
+		return
+	}
 	byKey := func(a, b write) int { return cmp.Or(strings.Compare(a.key, b.key), a.n-b.n) }
 	if !slices.IsSortedFunc(r.writes, byKey) {
 		slices.SortFunc(r.writes, byKey)
@@ -234,6 +256,7 @@ func (r *Run) mergeWrites() {
 		}
 		if w.existed {
 			first.existed, first.old, first.unchecked = true, w.old, w.unchecked
+			first.isCovered = w.isCovered
 		}
 	}
 	r.writes = merged
@@ -347,23 +370,45 @@ func (r *Run) apply() {
 			r.enqueue(engine.Op{Kind: engine.OpSavepoint, Key: savepoint})
 		}
 		r.guardRemovedKeys()
+		r.queued, r.step = 0, (*Run).enqueueWrites
 		r.enqueueWrites()
+	}
+}
+
+// writeBatch is the number of writes that are queued at a time.
+const writeBatch = 1024
+
+// enqueueWrites queues the next batch of writes. It makes two passes, to write rows first although
+// uniqueness keys sort before them. A transaction that waits for a row must not hold its index
+// keys, or it would deadlock with the row's holder.
+func (r *Run) enqueueWrites() {
+	n := len(r.writes)
+	r.ops = slices.Grow(r.ops, min(n, writeBatch))
+	for end := len(r.ops) + writeBatch; r.queued < 2*n && len(r.ops) < end; r.queued++ {
+		w, isSecondPass := &r.writes[r.queued%n], r.queued >= n
+		if (w.isUnique && r.ddl == nil) != isSecondPass {
+			continue
+		}
+		op := r.opFor(w)
+		op.NoLock = w.isCovered || r.isBulkWrite(w)
+		op.SameSnapshot = op.NoLock && op.Kind != engine.OpCPut // it reads nothing
+		r.enqueue(op)
+	}
+	if r.queued == 2*n {
 		r.step = (*Run).enforceReferences
 	}
 }
 
-// enqueueWrites queues the row writes first, although uniqueness keys sort before them. A
-// transaction that waits for a row must not hold its index keys, or it would deadlock with the
-// row's holder.
-func (r *Run) enqueueWrites() {
-	r.ops = slices.Grow(r.ops, len(r.writes))
-	for _, late := range [...]bool{false, true} {
-		for i := range r.writes {
-			if w := &r.writes[i]; (w.isUnique && r.ddl == nil) == late {
-				r.enqueue(r.opFor(w))
-			}
-		}
-	}
+// minBulkWrites is the number of writes from which a statement relies on an exclusive table lock.
+const minBulkWrites = 1000
+
+// isBulkWrite reports whether w is one of many writes to a table that the transaction has locked
+// exclusively, as a schema change or TRUNCATE does. That keeps all writers out, so the keys need no
+// locks. A locking read takes no table lock, though: if one holds a row, the COMMIT waits for it
+// in place of the statement, and cannot be cancelled. So a small statement locks its keys anyway.
+func (r *Run) isBulkWrite(w *write) bool {
+	return len(r.writes) >= minBulkWrites && w.table != nil && r.checksByWriting() &&
+		r.Txn.LockOf(w.table.Name) == engine.Exclusive
 }
 
 // opFor returns the operation for a write. READ COMMITTED does not check a PUT for conflicts, so

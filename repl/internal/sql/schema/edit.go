@@ -189,7 +189,7 @@ func (t *Table) derive() {
 	t.Key.Unique, t.Key.prefix = true, t.Name+"/"
 	for i := range t.Columns {
 		c := &t.Columns[i]
-		c.inKey, c.label = slices.Contains(t.Key.Columns, i), quoteIfNeeded(c.Name)+"="
+		c.inKey, c.label = slices.Contains(t.Key.Columns, i), string(appendQuoted(nil, c.Name))+"="
 		c.NotNull, c.Default = c.NotNull || c.inKey, types.Value{}
 		if e := c.DefaultExpr; e != nil && e.Op == parse.Literal {
 			c.Default = e.Value

@@ -254,15 +254,19 @@ func isPlainDecimal(s string) bool {
 		strings.Trim(fraction, "0123456789") == ""
 }
 
-// quoteIfNeeded returns s as it appears in an encoded row.
-func quoteIfNeeded(s string) string {
+// appendQuoted appends s as it appears in an encoded row: in quotes, if it needs them.
+func appendQuoted(b []byte, s string) []byte {
 	if s == "" || strings.ContainsAny(s, " \"=\n") {
-		return strconv.Quote(s)
+		return strconv.AppendQuote(b, s)
 	}
-	return s
+	return append(b, s...)
 }
 
-// EncodeValue returns the value stored under a row's key: its non-key columns that are not NULL.
+// isPadded reports whether the column's type is char(n), whose values are padded with spaces.
+func (c *Column) isPadded() bool { return c.Type == types.Char && c.Decl.Len > 0 }
+
+// EncodeValue returns the value stored under a row's key: its non-key columns that are not NULL. A
+// char(n) is stored without its padding.
 func (t *Table) EncodeValue(row types.Row) string {
 	b := make([]byte, 0, 128)
 	for c, v := range row {
@@ -274,8 +278,10 @@ func (t *Table) EncodeValue(row types.Row) string {
 		}
 		if b = append(b, t.Columns[c].label...); v.Type == types.Int {
 			b = strconv.AppendInt(b, v.N, 10)
+		} else if t.Columns[c].isPadded() {
+			b = appendQuoted(b, v.Trimmed())
 		} else {
-			b = append(b, quoteIfNeeded(v.String())...)
+			b = appendQuoted(b, v.String())
 		}
 	}
 	return string(b)
@@ -303,6 +309,9 @@ func (t *Table) decodeValue(value string, row types.Row) bool {
 			text, value = rest[:n], rest[n+1:]
 		} else {
 			value = ""
+		}
+		if col.isPadded() {
+			text = types.Pad(text, int(col.Decl.Len))
 		}
 		if row[c], ok = parseValue(text, col.Decl); !ok {
 			return false

@@ -143,10 +143,15 @@ func fitString(s string, t Type, truncate bool) (Value, *sqlerr.Error) {
 			}
 			s = kept
 		} else if t.Kind == Char {
-			s += strings.Repeat(" ", limit-n)
+			s = Pad(s, limit)
 		}
 	}
 	return Value{Type: t.Kind.Class(), S: s}, nil
+}
+
+// Pad appends spaces to s until it has n characters. Padding an empty string rarely allocates.
+func Pad(s string, n int) string {
+	return s + strings.Repeat(" ", max(0, n-utf8.RuneCountInString(s)))
 }
 
 func castNumber(v Value, to Type) (_ Value, err *sqlerr.Error) {
