@@ -24,6 +24,13 @@ func (c *Cluster) KillAt(name, point string, n int) error {
 	return fault.KillAt(&c.sched, name, point, n)
 }
 
+// RemoveFailpoint removes the failpoint with the given FailpointView.Number. It reports whether
+// that was still set.
+func (c *Cluster) RemoveFailpoint(number int) bool {
+	defer c.lock().Unlock()
+	return c.sched.World.RemoveFailpoint(number)
+}
+
 // KillClear removes all failpoints.
 func (c *Cluster) KillClear() {
 	defer c.lock().Unlock()

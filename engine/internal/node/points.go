@@ -1,6 +1,8 @@
 package node
 
 import (
+	"slices"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 )
@@ -72,6 +74,15 @@ func (ps *points) AddFailpoint(f Failpoint) {
 	ps.failpointCount++
 	f.Number = ps.failpointCount
 	ps.failpoints = append(ps.failpoints, f)
+}
+
+// RemoveFailpoint removes the failpoint with a number, and reports whether there was one.
+func (ps *points) RemoveFailpoint(number int) bool {
+	n := len(ps.failpoints)
+	ps.failpoints = slices.DeleteFunc(ps.failpoints, func(f Failpoint) bool {
+		return f.Number == number
+	})
+	return len(ps.failpoints) < n
 }
 
 // ClearFailpoints removes all failpoints.

@@ -62,6 +62,7 @@ func Run(o *repl.Options, opts Options) int {
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer signal.Stop(signals)
+	defer tuneRuntime(o, opts.Dash)()
 	in, err := start(o, opts)
 	if err != nil {
 		printError(o, err)

@@ -137,8 +137,16 @@ func (c *Conn) Run(cmd *Command) (*result.Table, *sqlerr.Error) {
 		return nil, sqlerr.New(stateNoPrivilege, "permission denied: %s affects other users", cmd.Word).
 			Advise("Connect as the user admin.")
 	}
-	if cmd.Word == "RESET" {
+	switch cmd.Word { // these two do most of their work without the mutex
+	case "RESET":
 		return textTable("ok"), c.db.reset()
+	case "CHECK":
+		level, ok := ParseLevel(cmp.Or(cmd.args, string(c.db.config.Level)))
+		if !ok {
+			return nil, sqlerr.New(sqlerr.SyntaxError, "CHECK takes READ COMMITTED, SNAPSHOT, "+
+				"SERIALIZABLE or OWN")
+		}
+		return textTable(c.db.runCheck(level)), nil
 	}
 	c.db.lock()
 	defer c.unlockAndDelay()
@@ -150,14 +158,6 @@ func (c *Conn) Run(cmd *Command) (*result.Table, *sqlerr.Error) {
 		return textTable(faultHelp), nil
 	case "FAULTS":
 		return c.listFaults()
-	case "CHECK":
-		level, ok := ParseLevel(cmp.Or(cmd.args, string(c.db.config.Level)))
-		if !ok {
-			return nil, sqlerr.New(sqlerr.SyntaxError, "CHECK takes READ COMMITTED, SNAPSHOT, "+
-				"SERIALIZABLE or OWN")
-		}
-		found := c.db.check(level)
-		return textTable(found.text(level, true)), nil
 	}
 	return c.runStatement(cmd)
 }
@@ -179,7 +179,7 @@ func (c *Conn) runStatement(cmd *Command) (*result.Table, *sqlerr.Error) {
 	}
 	err := c.await(name, true, func() {
 		defer time.AfterFunc(commandTimeLimit, c.db.sess.Interrupt).Stop()
-		c.submit(name, cmd.st)
+		c.submit(name, lang.Statement{Node: cmd.st})
 	})
 	c.delay = 0 // ADVANCE is meant to skip virtual time, so the reply does not wait for it
 	if err != nil {

@@ -3,7 +3,6 @@ package database
 import (
 	"cmp"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -50,6 +49,11 @@ type Conn struct {
 	discarded bool       // RESET has discarded txn
 	query     string     // the latest SQL statement
 	activeAt  time.Time  // when that was submitted
+	// lastLogged is the number of statements that the previous transaction logged, which predicts
+	// that of the next.
+	lastLogged int
+	// beginStmt is the latest BEGIN. It and commitStmt are reused; see formatted.
+	beginStmt, commitStmt lang.Statement
 
 	pending bool           // a statement has been submitted, and result is not yet set
 	waiting bool           // the goroutine waits for done
@@ -66,6 +70,7 @@ func (db *DB) Connect(identity Identity, client Client, env *builtin.Env) *Conn 
 	db.lastID++
 	identity.ID = db.lastID
 	c := &Conn{Identity: identity, db: db, client: client, env: env, done: make(chan struct{}, 1)}
+	c.beginStmt, c.commitStmt = formatted(lang.Begin{}), formatted(lang.Commit{})
 	env.Poll = c.poll
 	c.attach()
 	return c
@@ -203,7 +208,10 @@ func (c *Conn) await(name string, cancelable bool, start func()) *sqlerr.Error {
 }
 
 // timeSlice is how long a statement may compute before other connections get the mutex.
-const timeSlice = 3 * time.Millisecond
+const timeSlice = 5 * time.Millisecond
+
+// turn is how long the others then have, at least.
+const turn = 100 * time.Microsecond
 
 // poll is called by the SQL engine during a long computation, and makes the statement stop or
 // yield. A statement that was blocked continues in the goroutine that unblocked it, so poll may run
@@ -222,8 +230,13 @@ func (c *Conn) poll() error {
 
 // resume lets other connections run, and then continues the statement that has yielded.
 func (c *Conn) resume() {
+	hasOthers := len(c.db.conns) > 1
 	c.db.unlock()
-	runtime.Gosched()
+	if hasOthers {
+		// Go looks for readable sockets only when a thread has nothing to run, or every 10 ms. So
+		// runtime.Gosched would not do on a single thread.
+		time.Sleep(turn)
+	}
 	c.db.lock()
 	if c.yielded { // RESET may have ended the statement
 		c.yielded = false
@@ -262,7 +275,7 @@ func (c *Conn) block(cancelable bool) (err *sqlerr.Error) {
 // cancel rolls back the blocked statement of a session, and returns reason.
 func (c *Conn) cancel(name string, reason *sqlerr.Error) *sqlerr.Error {
 	if !c.db.isClosed() {
-		c.submit(name, lang.Rollback{})
+		c.submit(name, lang.Statement{Node: lang.Rollback{}})
 	}
 	if name == c.name && c.txn != nil {
 		c.finish(aborted)
@@ -271,13 +284,27 @@ func (c *Conn) cancel(name string, reason *sqlerr.Error) *sqlerr.Error {
 }
 
 // submit starts a statement in the named session. Its result goes to DB.route.
-func (c *Conn) submit(name string, st lang.Stmt) {
-	c.db.sess.Stream(lang.Statement{Session: name, Node: st}, session.Place{}, c.db.emit)
+func (c *Conn) submit(name string, st lang.Statement) {
+	st.Session = name
+	c.db.sess.Stream(st, session.Place{}, c.db.emit)
 }
 
 // runControl runs a statement that controls the transaction. It cannot be cancelled.
 func (c *Conn) runControl(st lang.Stmt) *sqlerr.Error {
+	return c.runFormatted(lang.Statement{Node: st})
+}
+
+// runFormatted is runControl for a statement that may have its text already; see formatted.
+func (c *Conn) runFormatted(st lang.Statement) *sqlerr.Error {
 	return c.await(c.name, false, func() { c.submit(c.name, st) })
+}
+
+// formatted returns a statement that keeps its canonical text, which each of its results carries.
+// BEGIN and COMMIT run too often to format that every time.
+func formatted(node lang.Stmt) lang.Statement {
+	st := lang.Statement{Node: node}
+	st.KeepText()
+	return st
 }
 
 // errorOf converts the error of a result, which may be nil.
@@ -303,11 +330,17 @@ func (c *Conn) ensureTxn(options *lang.Begin) *sqlerr.Error {
 	case c.txn != nil:
 		return nil
 	}
-	if err := c.runControl(*options); err != nil {
+	if last, _ := c.beginStmt.Node.(lang.Begin); last.Isolation != options.Isolation ||
+		last.ReadOnly != options.ReadOnly || last.Mode != options.Mode ||
+		last.Priority != options.Priority {
+		c.beginStmt = formatted(*options)
+	}
+	if err := c.runFormatted(c.beginStmt); err != nil {
 		return err
 	}
 	c.txn = c.db.log.begin(c.db.sess.TxnOf(c.name), c.name, options.Isolation)
 	c.txn.coordinator = c.result.Begun.Node
+	c.txn.statements = make([]loggedStatement, 0, c.lastLogged)
 	return nil
 }
 
@@ -393,7 +426,7 @@ func (c *Conn) Commit() *sqlerr.Error {
 
 // commit runs COMMIT. hidesOutcome means that a fault will keep the outcome from the client.
 func (c *Conn) commit(hidesOutcome bool) *sqlerr.Error {
-	err := c.runControl(lang.Commit{})
+	err := c.runFormatted(c.commitStmt)
 	c.txn.ambiguous = hidesOutcome
 	switch {
 	case err == nil, err.Code == "INVARIANT": // a violation is reported after the commit
@@ -429,7 +462,7 @@ func (c *Conn) rollback() {
 
 // finish records the outcome of the open transaction, and forgets it.
 func (c *Conn) finish(o outcome) {
-	c.txn.outcome = o
+	c.txn.outcome, c.lastLogged = o, len(c.txn.statements)
 	if !c.discarded {
 		c.db.totals.count(o)
 		c.db.log.end(c.txn)

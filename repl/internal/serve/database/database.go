@@ -26,8 +26,12 @@ import (
 	"conclave/repl/session"
 )
 
-// historyLimit is the number of transactions that CHECK and the statement log cover.
-const historyLimit = 20_000
+const (
+	// historyLimit is the number of transactions that CHECK and the statement log cover.
+	historyLimit = 20_000
+	// historyBytes makes CHECK cover fewer, if they read or write many rows.
+	historyBytes = 64 << 20
+)
 
 // serverSession runs the statements that the server issues itself.
 const serverSession = "main"
@@ -50,6 +54,7 @@ type DB struct {
 	closed chan struct{}         // closed by Close
 	emit   func(*session.Result) // the method value of route, allocated once
 
+	checking  sync.Mutex        // serializes CHECK, which bounds its memory
 	resetting sync.Mutex        // serializes RESET, and guards files
 	files     map[string][]byte // the contents of the .kv files that Init has read, by path
 
@@ -122,11 +127,16 @@ func (db *DB) build() (*session.Sessions, error) {
 	for _, st := range settings {
 		private.runAsServer(st.Node)
 	}
+	cluster := sess.Cluster()
+	cluster.LimitHistoryBytes(historyBytes)
 	if db.config.Init != nil {
 		err = db.config.Init(private)
 	}
 	private.mu.Lock() // waits for a tick in progress
 	defer private.mu.Unlock()
+	if sess.Cluster() != cluster { // a .kv file has run CLUSTER
+		sess.Cluster().LimitHistoryBytes(historyBytes)
+	}
 	close(private.closed)
 	initializing = false
 	return sess, err

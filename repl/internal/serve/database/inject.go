@@ -185,17 +185,15 @@ func (c *Conn) commitWithCrash() *sqlerr.Error {
 	name, point := db.pickCrash(c.txn)
 	number, _ := strconv.Atoi(strings.TrimPrefix(name, "n"))
 	db.faults.crashed, db.faults.recoverAt = lang.NodeID(number), cluster.Now()+int64(downtime)
-	failpointsBefore := len(cluster.Failpoints())
 	_ = cluster.KillAt(name, point, 1) // the node and the point exist
+	failpoints := cluster.Failpoints() // the earlier ones are those of KILL ... AT
+	own := failpoints[len(failpoints)-1].Number
 	err := c.commit(false)
 	// A failpoint is removed when it fires. If it is still set, the commit failed early or used
 	// another protocol, and the node is crashed now instead. A RESET during the commit replaces the
 	// cluster, and then nothing is left to do.
-	if cluster == db.cluster() && len(cluster.Failpoints()) > failpointsBefore {
-		cluster.KillClear()
-		if db.faults.crashed != 0 {
-			db.runAsServer(lang.Kill{Node: db.faults.crashed})
-		}
+	if cluster == db.cluster() && cluster.RemoveFailpoint(own) && db.faults.crashed != 0 {
+		db.runAsServer(lang.Kill{Node: db.faults.crashed})
 	}
 	return err
 }

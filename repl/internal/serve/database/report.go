@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/repl/internal/sql/schema"
 	"conclave/repl/lang"
 	"conclave/repl/phrase"
 )
@@ -59,6 +60,7 @@ type findings struct {
 	duplicates []string // likewise
 	repeats    int      // the number of possible duplicates, described or not
 	checked    int      // transactions
+	oversize   int      // those of them whose reads were too many to keep
 	partial    bool     // earlier transactions were no longer in the history
 }
 
@@ -69,6 +71,7 @@ func (f *findings) add(more findings) {
 	f.duplicates = f.duplicates[:min(len(f.duplicates), maxReported)]
 	f.repeats += more.repeats
 	f.checked += more.checked
+	f.oversize += more.oversize
 	f.partial = f.partial || more.partial
 }
 
@@ -84,6 +87,10 @@ func (f *findings) text(level Level, checked bool) string {
 			span = "the last " + span + "; earlier ones were not kept"
 		}
 		fmt.Fprintf(&b, "check at level %s: %s in %s\n", level, verdict, span)
+		if f.oversize > 0 {
+			fmt.Fprintf(&b, "not checked, because of their size: the reads of %s\n",
+				phrase.Count(f.oversize, "transaction"))
+		}
 	}
 	for _, paragraph := range slices.Concat(f.anomalies, f.duplicates) {
 		b.WriteString("\n" + paragraph)
@@ -100,19 +107,44 @@ func (db *DB) finalFindings() findings {
 		db.recoverCrashed()
 	}
 	if db.config.Check {
-		return db.check(db.config.Level)
+		return db.check(func() []engine.Anomaly { return db.cluster().Check(levels[db.config.Level]) })
 	}
 	return db.findDuplicates()
 }
 
-// check returns the anomalies and the possible duplicates of the current cluster.
-func (db *DB) check(level Level) findings {
+// check returns the anomalies and the possible duplicates of the current cluster. findAnomalies
+// may release the mutex meanwhile, so all that describes them is gathered first.
+func (db *DB) check(findAnomalies func() []engine.Anomaly) findings {
 	f := db.findDuplicates()
 	f.checked, _, f.partial = db.cluster().HistorySpan()
-	for _, a := range db.cluster().Check(levels[level]) {
-		f.anomalies = append(f.anomalies, db.describeAnomaly(a))
+	f.oversize = db.cluster().OversizeTxns()
+	d := describer{txnLog{recent: slices.Clone(db.log.recent)}, db.sess.TablesOf(serverSession)}
+	for _, a := range findAnomalies() {
+		f.anomalies = append(f.anomalies, d.describeAnomaly(a))
 	}
 	return f
+}
+
+// runCheck runs CHECK. It takes the mutex itself, and releases it while it searches a copy of the
+// history, so that the other connections go on.
+func (db *DB) runCheck(level Level) string {
+	db.checking.Lock()
+	defer db.checking.Unlock()
+	db.lock()
+	defer db.unlock()
+	found := db.check(func() []engine.Anomaly {
+		run := db.cluster().PrepareCheck(levels[level], &db.mu)
+		db.unlock()
+		defer db.lock()
+		return run()
+	})
+	return found.text(level, true)
+}
+
+// describer explains anomalies, from the statements of recent transactions and the tables.
+type describer struct {
+	log    txnLog
+	tables []*schema.Table
 }
 
 func (db *DB) findDuplicates() (f findings) {
@@ -145,7 +177,7 @@ func parseEdge(text string) (e edge) {
 }
 
 // describeAnomaly explains an anomaly in terms of tables, rows and SQL statements.
-func (db *DB) describeAnomaly(a engine.Anomaly) string {
+func (d *describer) describeAnomaly(a engine.Anomaly) string {
 	var b strings.Builder
 	edges := make([]edge, len(a.Cycle))
 	for i, text := range a.Cycle {
@@ -157,13 +189,13 @@ func (db *DB) describeAnomaly(a engine.Anomaly) string {
 	for i, sentence := range a.Words {
 		if i < len(edges) && edges[i].key != "" {
 			if at := strings.LastIndex(sentence, edges[i].key); at >= 0 {
-				sentence = sentence[:at] + db.describeKey(edges[i].key) + sentence[at+len(edges[i].key):]
+				sentence = sentence[:at] + d.describeKey(edges[i].key) + sentence[at+len(edges[i].key):]
 			}
 		}
 		fmt.Fprintf(&b, "  %s.\n", lang.Escape(sentence))
 	}
 	for _, id := range slices.Sorted(slices.Values(a.Txns)) {
-		if t := db.log.find(id); t != nil {
+		if t := d.log.find(id); t != nil {
 			b.WriteString(t.listing())
 		}
 	}
@@ -192,10 +224,10 @@ func classify(name string, edges []edge) (title, advice string) {
 }
 
 // describeKey names the row that is stored under a key, as in "row (id)=(42) of accounts".
-func (db *DB) describeKey(key string) string {
+func (d *describer) describeKey(key string) string {
 	// The key of a row is the table's name and the values of its primary key, joined by slashes.
 	name, rest, _ := strings.Cut(key, "/")
-	for _, t := range db.sess.TablesOf(serverSession) {
+	for _, t := range d.tables {
 		if t.Name != name {
 			continue
 		}

@@ -21,7 +21,7 @@ import (
 
 // copyBatch is the number of rows that COPY FROM inserts at a time. Other connections run between
 // two batches.
-const copyBatch = 2000
+const copyBatch = 1000
 
 // copyStatement is a parsed COPY.
 type copyStatement struct {
