@@ -393,6 +393,38 @@ func TestDirSyncsInParallelOutsideTheLock(t *testing.T) {
 	}
 }
 
+// A read waits for a sync only if it would return something that the sync makes durable.
+func TestDirReadsWaitOnlyForWhatTheySee(t *testing.T) {
+	get := func(key string) Op { return Op{Kind: OpGet, Key: key} }
+	scan := func(from, to string) Op { return Op{Kind: OpScan, Key: from, To: to} }
+	for _, tc := range []struct {
+		write, read Op
+		waits       bool
+	}{
+		{Op{Kind: OpPut, Key: "b"}, get("a"), false},
+		{Op{Kind: OpPut, Key: "b"}, get("c"), false},
+		{Op{Kind: OpPut, Key: "b"}, scan("a", "b"), false},
+		{Op{Kind: OpPut, Key: "b"}, Op{Kind: OpLock, Key: "a"}, false},
+		{Op{Kind: OpPut, Key: "b"}, get("b"), true},
+		{Op{Kind: OpPut, Key: "b"}, scan("a", "c"), true},
+		{Op{Kind: OpDelete, Key: "b"}, get("a"), false},
+		{Op{Kind: OpDelete, Key: "b"}, get("b"), true},
+		{Op{Kind: OpDelete, Key: "b"}, scan("a", "c"), true},
+	} {
+		fs := memfs.New()
+		c := openIn(t, fs, Options{})
+		noError(t, commitPairs(t, c, "a", "1", "b", "1"))
+		_, release := holdSyncs(t, fs)
+		c.SyncInBackground()
+		c.Settle(c.SubmitAuto(TxnOptions{}, tc.write))
+		read := beginWriting(t, c).Submit(tc.read)
+		if c.Settle(read); read.Done() == tc.waits {
+			t.Errorf("during %+v, %+v is done: %t", tc.write, tc.read, read.Done())
+		}
+		release()
+	}
+}
+
 func TestDirSyncInBackground(t *testing.T) {
 	for _, replicas := range []int{1, 3} {
 		fs := memfs.New()

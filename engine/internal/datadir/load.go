@@ -4,6 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"runtime"
+	"sync"
+	"sync/atomic"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/sim"
@@ -107,4 +110,19 @@ func (d *Dir) Verify(id base.NodeID) Report {
 		r.Damage = disk.Explain(err)
 	}
 	return r
+}
+
+// Parallel calls fn with 0 to n-1, concurrently, and waits for the calls.
+func (*Dir) Parallel(n int, fn func(i int)) {
+	var next atomic.Int64
+	var workers sync.WaitGroup
+	// One more than the processors keeps them all busy when n is just above their number.
+	for range min(n, runtime.GOMAXPROCS(0)+1) {
+		workers.Go(func() {
+			for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
+				fn(i)
+			}
+		})
+	}
+	workers.Wait()
 }

@@ -65,13 +65,25 @@ func (v *Packed) append(b []byte) []byte {
 // versions read so far.
 func (s *Store[S]) DecodeVersions(d *codec.Decoder) {
 	last := ""
-	for i, keys := 0, d.Count(); i < keys && d.Err() == nil; i++ {
+	keys, isNew := d.Count(), s.Len() == 0
+	if isNew && keys > slots {
+		s.index.resize(keys)
+	}
+	for i := 0; i < keys && d.Err() == nil; i++ {
 		key, count := d.String(), d.Count()
 		if count == 0 || i > 0 && key <= last {
 			d.Fail(ErrNotCanonical)
 			return
 		}
-		s.Ensure(key).decode(d, count, &s.garbage)
+		var r *Record[S]
+		if isNew { // the keys ascend, so neither the index nor the tree has to be searched
+			r = newRecord[S](key)
+			s.index.add(hash(key), r)
+			s.tree.Load(r)
+		} else {
+			r = s.Ensure(key)
+		}
+		r.decode(d, count, &s.garbage)
 		last = key
 	}
 }

@@ -111,10 +111,13 @@ func (x *index[S]) remove(h uint64, r *Record[S]) bool {
 }
 
 // rebuild resizes the table so that at most half of the slots are used.
-func (x *index[S]) rebuild() {
+func (x *index[S]) rebuild() { x.resize(x.count) }
+
+// resize resizes the table so that count records use at most half of the slots.
+func (x *index[S]) resize(count int) {
 	old := x.buckets
 	size := 1
-	for size*slots < 2*x.count {
+	for size*slots < 2*count {
 		size *= 2
 	}
 	*x = index[S]{buckets: make([]bucket[S], size)}

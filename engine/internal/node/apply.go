@@ -32,6 +32,7 @@ func (f *frame) applyEffects() (done bool) {
 		e := &l.Effects[f.index]
 		// An effect is background work if no statement waits for it.
 		l.Priority.Background = e.Background
+		early := false // e need not wait for the records before it
 		switch e.Kind {
 		case effect.Append:
 			f.index++
@@ -44,6 +45,9 @@ func (f *frame) applyEffects() (done bool) {
 			if h.CanSend() || h.replica != nil || f.mutantSkipsHold() {
 				break
 			}
+			if early = e.Kind == effect.Send && h.mayReplyEarly(e.Msg); early {
+				break
+			}
 			if !h.AllDurable() && n.world.Shared.Settings.Sync == 0 && !n.world.SyncsInBackground() {
 				// The sync may crash the node, or push frames that must run before this effect.
 				if depth := len(n.world.exec.frames); !n.syncNow() || len(n.world.exec.frames) > depth {
@@ -54,7 +58,7 @@ func (f *frame) applyEffects() (done bool) {
 		}
 		f.index++
 		switch {
-		case f.holding && e.Kind != effect.SetTimer && e.Kind != effect.StopTimer:
+		case f.holding && !early && e.Kind != effect.SetTimer && e.Kind != effect.StopTimer:
 			h.Hold(*e, 0)
 		case n.crashBeforeEffect():
 			return false
@@ -92,7 +96,11 @@ func (n *Node) appendRecord(h *host, e *effect.Effect) (ok bool) {
 	}
 	h.Appended++
 	n.world.noteAppended(n, e.Record)
-	n.unsynced = append(n.unsynced, unsyncedRecord{n.log.LastLSN(), h, h.Appended})
+	record := h.lastRecord()
+	if n.files != nil {
+		record.visible = visibilityOf(e.Record)
+	}
+	n.unsynced = append(n.unsynced, record)
 	n.foregroundSync = n.foregroundSync || !n.world.exec.priority.Background
 	return true
 }

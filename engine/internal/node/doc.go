@@ -44,6 +44,7 @@
 //	recover.go                crash recovery
 //	store.go, open.go         a data directory, and the start of a cluster from it
 //	sync_background.go        syncs of real files that run outside the cluster's mutex
+//	early_reply.go            replies that need not wait for such a sync
 //	prepared.go, orphans.go   transactions that outlive a crash of their coordinator
 //	groups.go, replicas.go    Raft groups, and their replicas on a node
 //	rafthost.go, admin.go     callbacks from a replica; LEAD, MOVE and SPLIT

@@ -22,6 +22,12 @@ type unsyncedRecord struct {
 	lsn      base.LSN
 	host     *host
 	position uint64
+	visible  visibility // set only with real files (early_reply.go)
+}
+
+// lastRecord describes the record that h has just appended.
+func (h *host) lastRecord() unsyncedRecord {
+	return unsyncedRecord{lsn: h.node.log.LastLSN(), host: h, position: h.Appended}
 }
 
 // takeDurable removes the records up to LSN upTo from n.unsynced, advances their outboxes, and
@@ -114,7 +120,7 @@ func (f *frame) releaseNext() (done bool) {
 func (n *Node) holdUntilStarted(h *host) {
 	if !n.self.AllDurable() {
 		h.Durable = 0
-		n.unsynced = append(n.unsynced, unsyncedRecord{n.unsynced[0].lsn, h, 1})
+		n.unsynced = append(n.unsynced, unsyncedRecord{lsn: n.unsynced[0].lsn, host: h, position: 1})
 	}
 }
 

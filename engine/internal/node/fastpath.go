@@ -132,7 +132,7 @@ func (h *host) finishStep(l *effect.List) {
 	if l == w.fast.list { // it becomes an ordinary list
 		w.fast.renewList(w)
 		if !h.AllDurable() {
-			n.unsynced = append(n.unsynced, unsyncedRecord{n.log.LastLSN(), h, h.Appended})
+			n.unsynced = append(n.unsynced, h.lastRecord())
 		}
 	}
 	n.pushEffects(h, l)

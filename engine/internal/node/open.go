@@ -1,11 +1,13 @@
 package node
 
 import (
+	"cmp"
 	"slices"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/participant"
+	"conclave/engine/internal/replication"
 	"conclave/engine/internal/trace"
 )
 
@@ -40,19 +42,9 @@ func (w *World) reopen(stored *Metadata) error {
 		}
 	}
 	// All nodes are read before any file is changed, so that damage leaves the directory as it is.
-	found := make([]*recovery, len(w.Nodes))
-	for _, n := range w.Nodes[1:] {
-		var err error
-		if found[n.ID], err = n.readDisk(); err != nil {
-			return err
-		}
-		for _, replica := range found[n.ID].state.replicas {
-			g := w.groups.lookup(replica.Raft.Range)
-			if g == nil {
-				return n.files.Explain(errInvalidState)
-			}
-			g.Restore(replica.Raft)
-		}
+	found, err := w.replayAll()
+	if err != nil {
+		return err
 	}
 	if err := w.save(); err != nil {
 		return err
@@ -64,6 +56,13 @@ func (w *World) reopen(stored *Metadata) error {
 		// The outcome of an earlier transaction may have been dropped with a checkpoint.
 		n.lastCheckpointTS = stored.LastTS
 	}
+	var replicas []*replication.Replica
+	for _, r := range found[1:] {
+		replicas = append(replicas, r.state.replicas...)
+	}
+	for _, replica := range replicas {
+		replica.Replaying = true
+	}
 	// No node takes a step before all are installed. Their first inquiries thus find each other,
 	// and each group has seen the commit index of every replica before one can leave it.
 	w.runExternal(func() {
@@ -74,10 +73,41 @@ func (w *World) reopen(stored *Metadata) error {
 			n.restart()
 		}
 	})
+	w.store.Parallel(len(replicas), func(i int) {
+		replicas[i].Replaying = false
+		replicas[i].State() // applies the entries that the restart has found to be committed
+	})
 	for _, n := range w.Nodes[1:] {
 		n.checkpointIfRestartedOften(found[n.ID].state)
 	}
 	return w.finishRecovery()
+}
+
+// replayAll replays the WALs of all nodes, and restores the Raft groups from their replicas. The
+// result is indexed by node ID.
+func (w *World) replayAll() (found []*recovery, err error) {
+	nodes := w.Nodes[1:]
+	found = make([]*recovery, len(w.Nodes))
+	for _, n := range nodes {
+		if found[n.ID], err = n.openLog(); err != nil {
+			return nil, err
+		}
+	}
+	errs := make([]error, len(nodes))
+	w.store.Parallel(len(nodes), func(i int) { errs[i] = nodes[i].replay(found[nodes[i].ID]) })
+	if err := cmp.Or(errs...); err != nil {
+		return nil, err
+	}
+	for _, n := range nodes {
+		for _, replica := range found[n.ID].state.replicas {
+			g := w.groups.lookup(replica.Raft.Range)
+			if g == nil {
+				return nil, n.explain(errInvalidState)
+			}
+			g.Restore(replica.Raft)
+		}
+	}
+	return found, nil
 }
 
 // maxRecoveryRounds bounds the virtual time of finishRecovery, in election timeouts.
@@ -94,7 +124,7 @@ func (w *World) finishRecovery() error {
 		w.Sim.Advance(until)
 		for _, n := range w.Nodes[1:] {
 			if n.State == Down {
-				return n.files.Explain(n.diskErr)
+				return n.diskError()
 			}
 		}
 		if w.Sim.Foreground() == 0 && w.isRecovered() {

@@ -93,7 +93,10 @@ func (n *Node) Recover() error {
 	}
 	w.BeginInline()
 	defer w.EndInline()
-	found, err := n.readDisk()
+	found, err := n.openLog()
+	if err == nil {
+		err = n.replay(found)
+	}
 	if err == nil && w.saveErr != nil {
 		err = w.save()
 	}
@@ -106,37 +109,37 @@ func (n *Node) Recover() error {
 	n.install(found)
 	w.runExternal(n.restart)
 	n.checkpointIfRestartedOften(found.state)
-	if n.HasDiskError() {
-		return n.explain(n.diskErr)
-	}
-	return nil
+	return n.diskError()
 }
 
 // recovery is what a node has read from its disk.
 type recovery struct {
+	*wal.Recovered
 	log    *wal.Log
 	state  *durableState
-	torn   *wal.TornTail
 	splits []*wal.Split // the splits in the WAL, which the range directory may lack
 }
 
-// readDisk replays the node's WAL. It changes neither the cluster nor any real file.
-func (n *Node) readDisk() (*recovery, error) {
+// openLog reads and verifies the node's WAL. It changes neither the cluster nor any real file.
+func (n *Node) openLog() (*recovery, error) {
 	if n.files != nil {
 		if err := n.files.Load(); err != nil {
 			return nil, err
 		}
 	}
 	log, found, err := wal.Open(n.walDisk())
-	if err != nil {
-		return nil, n.explain(err)
-	}
-	r := &recovery{log: log, torn: found.Torn}
-	r.state, err = n.readState(found, func(s *wal.Split) { r.splits = append(r.splits, s) })
-	return r, n.explain(err)
+	return &recovery{Recovered: found, log: log}, n.explain(err)
 }
 
-// repairFiles makes what readDisk has read durable, and removes what it has discarded.
+// replay fills in the state and the splits of r. It changes nothing else, so several nodes may
+// replay at once.
+func (n *Node) replay(r *recovery) (err error) {
+	r.state, err = n.readState(r.Recovered, func(s *wal.Split) { r.splits = append(r.splits, s) })
+	r.Checkpoint = nil // it is large
+	return n.explain(err)
+}
+
+// repairFiles makes what openLog has read durable, and removes what it has discarded.
 func (n *Node) repairFiles() error {
 	if n.files == nil {
 		return nil
@@ -164,7 +167,7 @@ func (n *Node) install(found *recovery) {
 	n.world.Counters.Recoveries++
 	n.world.Sim.SetUp(n.ID, n.incarnation)
 	n.Trace(effect.Recovered, base.Facts{})
-	n.reportTornTail(found.torn)
+	n.reportTornTail(found.Torn)
 	n.checkpointSize = max(minCheckpointSize, n.log.CheckpointSize())
 	n.restore(found.state)
 }

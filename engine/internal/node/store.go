@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 
 	"conclave/engine/internal/base"
@@ -19,6 +20,8 @@ type Store interface {
 	Files(id base.NodeID, buffers *sim.Disk) Files
 	// Save durably replaces the metadata. After an error all syncs fail until a Save succeeds.
 	Save(*Metadata) error
+	// Parallel calls fn with 0 to n-1, concurrently, and waits for the calls.
+	Parallel(n int, fn func(i int))
 }
 
 // Files is the real disk of a node.
@@ -136,20 +139,20 @@ func (w *World) metadata(lastTS base.TS, lastTxn base.TxnID) *Metadata {
 func (w *World) Close(lastTxn base.TxnID) (err error) {
 	w.closed = true
 	for _, n := range w.Nodes[1:] {
+		// Reading a checkpoint is several times faster than replaying a log of that size.
+		if n.State == Up && n.log.Size() > minCheckpointSize {
+			n.maybeCheckpoint(true)
+			err = cmp.Or(err, n.diskError())
+		}
 		if n.State == Down {
 			continue
 		}
-		_ = n.log.Sync() // it also fails after DISK FAIL; Err below reports a real failure
+		_ = n.log.Sync() // it also fails after DISK FAIL; diskError reports a real failure
 		n.Crash("the cluster was closed")
-		if failure := n.files.Err(); failure != nil && err == nil {
-			err = n.files.Explain(failure)
-		}
+		err = cmp.Or(err, n.diskError())
 	}
 	w.TopologyChanged()
-	if saveErr := w.store.Save(w.metadata(w.Shared.Oracle.Last(), lastTxn)); err == nil {
-		err = saveErr
-	}
-	return err
+	return cmp.Or(err, w.store.Save(w.metadata(w.Shared.Oracle.Last(), lastTxn)))
 }
 
 // IsClosed reports whether Close has been called.
@@ -178,6 +181,14 @@ func (n *Node) HasFiles() bool { return n.files != nil }
 
 // HasDiskError reports whether the node is down after an I/O error.
 func (n *Node) HasDiskError() bool { return n.State == Down && n.diskErr != nil }
+
+// diskError returns the I/O error that has taken the node down, for the user, or nil.
+func (n *Node) diskError() error {
+	if n.State != Down {
+		return nil
+	}
+	return n.explain(n.diskErr)
+}
 
 // walDisk returns the disk on which the node keeps its WAL.
 func (n *Node) walDisk() wal.Disk {

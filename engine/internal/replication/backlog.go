@@ -1,6 +1,8 @@
 package replication
 
 import (
+	"slices"
+
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/wal"
 )
@@ -15,8 +17,8 @@ const maxBacklog = 64
 // enqueue queues a committed record. A record with many writes is applied at once: batching would
 // gain nothing, and would charge its cost to a later, small transaction.
 func (r *Replica) enqueue(rec wal.Record) {
-	if r.backlog = append(r.backlog, rec); len(r.backlog) == maxBacklog ||
-		len(wal.WritesOf(rec)) >= maxBacklog {
+	r.backlog = append(r.backlog, rec)
+	if !r.Replaying && (len(r.backlog) >= maxBacklog || len(wal.WritesOf(rec)) >= maxBacklog) {
 		// State applies the backlog.
 		r.State()
 	}
@@ -25,7 +27,9 @@ func (r *Replica) enqueue(rec wal.Record) {
 // State applies the backlog and returns the state machine, or nil if the replica is uninitialized.
 func (r *Replica) State() *participant.Participant {
 	if len(r.backlog) > 0 {
-		r.state.ApplyEntries(r.backlog)
+		for batch := range slices.Chunk(r.backlog, maxBacklog) {
+			r.state.ApplyEntries(batch)
+		}
 		clear(r.backlog)
 		r.backlog = r.backlog[:0]
 	}

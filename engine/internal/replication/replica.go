@@ -34,6 +34,9 @@ type Replica struct {
 	state   *participant.Participant // nil while uninitialized; access it through State
 	backlog []wal.Record             // committed records not yet applied to state
 	service *service                 // nil unless this is the leader and its no-op is committed
+	// Replaying lifts the limit on the backlog, so that the replicas of a cluster that is starting
+	// can apply theirs in parallel.
+	Replaying bool
 }
 
 // New returns an uninitialized replica.

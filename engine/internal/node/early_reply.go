@@ -1,0 +1,60 @@
+package node
+
+import (
+	"slices"
+
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/msg"
+	"conclave/engine/internal/wal"
+)
+
+// A participant's messages normally wait for all its earlier records (rule W4 in docs/protocol.md).
+// On real files a busy participant always has an unsynced record, so every read would wait for a
+// sync. With background syncs, a reply therefore leaves at once if it would be just as true after a
+// crash has discarded those records.
+
+// visibility says what a read can see of a record. The zero value allows for anything.
+type visibility struct {
+	from      base.TS // the record writes no version below this timestamp
+	keepsKeys bool    // it deletes no key
+}
+
+func visibilityOf(rec wal.Record) (v visibility) {
+	switch rec := rec.(type) {
+	case *wal.Prepared: // an intent only makes a read wait
+		v = visibility{base.MaxTS, true}
+	case *wal.Committed:
+		if !rec.Heuristic {
+			// Only the record of a one-phase commit lists the writes.
+			deletes := func(w base.Write) bool { return w.Value.Tombstone }
+			v = visibility{rec.CommitTS, rec.OnePhase && !slices.ContainsFunc(rec.Writes, deletes)}
+		}
+	}
+	return v
+}
+
+// mayReplyEarly reports whether m, a message of h, depends on none of h's unsynced records.
+func (h *host) mayReplyEarly(m msg.Message) bool {
+	if h.participant == nil || !h.node.world.SyncsInBackground() {
+		return false
+	}
+	var newest base.TS // of the versions that m returns
+	omitsKeys := false // m shows that some key has no value
+	var failure msg.Code
+	switch m := m.(type) {
+	case *msg.ReadReply:
+		newest, omitsKeys, failure = m.Version.TS, !m.Found, m.Failure.Code
+	case *msg.ScanReply:
+		omitsKeys, failure = true, m.Failure.Code
+		for i := range m.Pairs {
+			newest = max(newest, m.Pairs[i].Version().TS)
+		}
+	case *msg.LockReply: // a crash that discards the records also discards the lock (rule L5)
+		failure = m.Failure.Code
+	default:
+		return false
+	}
+	return failure == msg.None && !slices.ContainsFunc(h.node.unsynced, func(r unsyncedRecord) bool {
+		return r.host == h && (newest >= r.visible.from || omitsKeys && !r.visible.keepsKeys)
+	})
+}
