@@ -94,6 +94,7 @@ func (c *Cluster) Close() error {
 // stop stops all nodes, and leaves the directory locked.
 func (c *Cluster) stop() error {
 	c.sched.World.BeginInline() // for good
+	c.sched.Alarm.Listener, c.sched.Alarm.Always, c.sched.Alarm.Busy = nil, false, false
 	c.sched.Settle(nil)
 	err := c.sched.World.Close(c.clients.LastTxnID())
 	c.sched.Settle(nil)

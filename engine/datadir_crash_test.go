@@ -26,6 +26,7 @@ import (
 
 var (
 	killRounds = flag.Int("kill-rounds", 4, "rounds of TestDirSurvivesSIGKILL for each replica count")
+	faultSeeds = flag.Int("fault-seeds", 4, "seeds of TestDirSurvivesRandomFaults")
 	everyOp    = flag.Bool("every-op", false, "fail every file operation in turn, not a sample")
 )
 
@@ -273,6 +274,73 @@ func TestDirSurvivesEachFailingOperation(t *testing.T) {
 					t.Fatalf("%d replicas, %d failures from operation %d on: %v", replicas, count, first, err)
 				}
 			}
+		}
+	}
+}
+
+// randomFault injects a fault or changes the ranges. Most choices do not apply, and fail.
+func randomFault(c *Cluster, random *rand.Rand) {
+	node := func() string { return fmt.Sprint("n", 1+random.IntN(4)) }
+	key := journalAccounts[random.IntN(len(journalAccounts))]
+	points := strings.Fields("votes.in decision.appended decision.logged decision.received ack.sent")
+	switch random.IntN(9) {
+	case 0:
+		c.Kill(node())
+	case 1:
+		c.KillAt(node(), points[random.IntN(len(points))], 1)
+	case 2:
+		c.Checkpoint(node())
+	case 3:
+		c.Split(key, "")
+	case 4:
+		c.Split(key+"~", node())
+	case 5:
+		c.Lead(key, node())
+	case 6:
+		c.SubmitMove(key, node(), node())
+	case 7:
+		c.MoveReplica(key, c.ReplicaViews(key)[0].Node, node())
+	default:
+		recoverAll(c)
+	}
+}
+
+// Each run starts from what a power failure at a random moment has left of the previous one.
+func TestDirSurvivesRandomFaults(t *testing.T) {
+	for seed := range uint64(*faultSeeds) {
+		random, fs, j := rand.New(rand.NewPCG(seed, 3)), memfs.New(), newJournal()
+		o := scenarioOptions(1 + 2*int(seed%2))
+		if seed%6 == 0 {
+			o.Settings.Protocol = ThreePhase
+		}
+		if seed%4 >= 2 {
+			o.Settings.Sync, o.Settings.LatencyMax = time.Millisecond, 2*time.Millisecond
+		}
+		for run := range 6 {
+			var mu sync.Mutex
+			old, told, left, tear := fs, j, 1+random.IntN(600), rand.New(rand.NewPCG(seed, 4))
+			old.Before = func(string, string) error {
+				mu.Lock()
+				defer mu.Unlock()
+				if left--; left == 0 {
+					j = told.clone()
+					fs = old.AfterPowerFailure(tear)
+				}
+				return nil
+			}
+			o.Seed, told.noWait = random.Uint64(), true
+			c, err := open(o, old)
+			if err == nil {
+				err = told.verify(c)
+			}
+			if err != nil {
+				t.Fatalf("seed %d, run %d: %v", seed, run, err)
+			}
+			for range 25 {
+				randomFault(c, random)
+				told.transfer(c, random)
+			}
+			c.Close()
 		}
 	}
 }

@@ -457,6 +457,12 @@ func TestDirSyncInBackground(t *testing.T) {
 		if syncs := len(started); syncs > 2*replicas {
 			t.Errorf("%d syncs for %d commits on %d replicas", syncs, clients, replicas)
 		}
+		noError(t, c.Kill("n3"))
+		c.Settle(c.SubmitAuto(TxnOptions{}, Op{Kind: OpPut, Key: "a"}))
+		recovery := c.SubmitRecover("n3")
+		if c.Settle(recovery); !recovery.Done() {
+			t.Error("RECOVER has not waited for the syncs")
+		}
 		noError(t, c.Close())
 		for range woken { // Close closes it
 		}

@@ -19,6 +19,12 @@ func (c *Cluster) Settle(ticket *Ticket) bool {
 	if ticket == nil {
 		return c.sched.Settle(nil)
 	}
+	// RECOVER, HEAL, LEAD and MOVE have no transaction. Some end only when no sync is pending, which
+	// a busy server would never let happen.
+	if c.dir != nil && ticket.inner().Txn() == nil {
+		c.sched.World.BeginInline()
+		defer c.sched.World.EndInline()
+	}
 	return c.sched.Settle(ticket.inner())
 }
 

@@ -48,8 +48,9 @@ func (d *Disk) Load() error {
 		d.buffers.Remove(f.Name())
 	}
 	d.files, d.dirOps, d.writer.err = files, nil, nil
+	d.buffers.LoadReadOnly(wal.CheckpointFile, contents[wal.CheckpointFile])
+	d.buffers.Load(wal.LogFile, files[wal.LogFile].start, contents[wal.LogFile])
 	for _, name := range names {
-		d.buffers.Load(name, files[name].start, contents[name])
 		d.dirOps = append(d.dirOps, func(w *writer) { w.remove(name + tempSuffix) })
 	}
 	return nil

@@ -117,6 +117,12 @@ func (d *Disk) Load(name string, start int64, contents []byte) {
 	f.synced, d.mode = f.size, mode
 }
 
+// LoadReadOnly creates a synced file that will not be changed. It keeps contents without a copy.
+func (d *Disk) LoadReadOnly(name string, contents []byte) {
+	f := d.Create(name)
+	f.readOnly, f.size, f.synced = contents, int64(len(contents)), int64(len(contents))
+}
+
 // LastKnownSync implements wal.Disk. A simulated disk keeps no record of its syncs across a crash.
 func (d *Disk) LastKnownSync(string) (offset int64, known bool) { return 0, false }
 

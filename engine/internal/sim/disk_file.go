@@ -14,6 +14,7 @@ type File struct {
 	synced      int64    // the offset after the last synced byte; at least start
 	base        int64    // the offset of chunks[0]: less than a chunk before start
 	chunks      [][]byte // the bytes from size on are arbitrary
+	readOnly    []byte   // replaces chunks after LoadReadOnly
 	tail        []byte   // the unused end of the last chunk
 	prefetched  int      // the length of the prefix of tail that prefetch has read
 	prefetchSum byte     // keeps the compiler from eliminating the reads in prefetch
@@ -124,6 +125,9 @@ func (f *File) View(offset int64, n int, scratch *[]byte) []byte {
 		return nil
 	}
 	n = int(min(int64(n), f.size-offset))
+	if f.readOnly != nil {
+		return f.readOnly[offset:][:n:n]
+	}
 	i, at := f.locate(offset)
 	if at+n <= len(f.chunks[i]) {
 		return f.chunks[i][at : at+n : at+n]
@@ -148,8 +152,12 @@ func (f *File) locate(offset int64) (chunk, at int) {
 	return int(offset >> chunkBits), int(offset & (chunkSize - 1))
 }
 
-// Bytes returns a copy of the file's contents from Start on.
+// Bytes returns a copy of the file's contents from Start on. Those of a read-only file are not
+// copied.
 func (f *File) Bytes() []byte {
+	if f.readOnly != nil {
+		return f.readOnly
+	}
 	b := make([]byte, 0, f.size-f.base)
 	for _, chunk := range f.chunks {
 		b = append(b, chunk[:min(len(chunk), cap(b)-len(b))]...)
