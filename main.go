@@ -30,6 +30,7 @@ func commands() command.Table {
 		command.Lesson(),
 		tui.Command(),
 		command.Serve(),
+		command.Inspect(),
 		command.Test(),
 		command.Exercise(),
 		command.Grade(),

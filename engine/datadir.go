@@ -32,6 +32,7 @@ func open(o Options, fs vfs.FS) (*Cluster, error) {
 	}
 	var c *Cluster
 	if dir.Stored == nil {
+		dir.Provisional = o.Provisional
 		c, err = create(o, dir)
 	} else if err = cmp.Or(o.checkShape(dir.Shape), o.Settings.check(dir.Shape.Replicas)); err == nil {
 		c, err = start(o, dir.Shape, dir)

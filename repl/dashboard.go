@@ -32,7 +32,7 @@ var errNoDashboard = errors.New("this program has no dashboard")
 
 // trackLesson maintains Screen.Lesson. It is called before each statement that the user types.
 func (r *runner) trackLesson(st lang.Stmt) {
-	if l, ok := st.(lang.Lesson); ok && l.Name != "" {
+	if l, ok := st.(lang.Lesson); ok && l.Name != "" && r.opts.Data == "" {
 		r.lastLesson = l.Name
 	} else if r.lastLesson != "" && !lang.RowOf(st).Does.Has(lang.Looks) {
 		// Only an inspection statement (lang.Looks) leaves the lesson current.

@@ -56,6 +56,7 @@ type promptLoop struct {
 // welcome prints a banner of at most three lines, ending with a statement to try.
 func (p *promptLoop) welcome() {
 	if p.text == nil {
+		p.reportRecovery()
 		return
 	}
 	if server := p.sess.Load().Server(); server != nil {
@@ -70,7 +71,14 @@ func (p *promptLoop) welcome() {
 	head := fmt.Sprintf("conclave %s   %s   snapshot isolation   two-phase commit   seed %d",
 		Version, phrase.Count(int64(state.All), "node"), seed)
 	p.out.line(p.text.Style.painted(bold, head))
-	p.out.line("HELP explains, LESSON teaches, DASHBOARD shows.  Try:  PUT bob 10")
+	switch found := session.Recovered(p.sess.Load()); {
+	case found != "":
+		p.out.line(lang.Escape(found) + ".  Try:  SCAN LIMIT 10")
+	case p.opts.Data != "":
+		p.out.line("Commits are kept in " + lang.Escape(p.opts.Data) + ".  Try:  PUT bob 10")
+	default:
+		p.out.line("HELP explains, LESSON teaches, DASHBOARD shows.  Try:  PUT bob 10")
+	}
 	p.out.line("")
 }
 
@@ -135,6 +143,7 @@ func (p *promptLoop) catchSignals() (stop func()) {
 		for s := range signals {
 			if s != os.Interrupt {
 				p.restoreTerminal()
+				p.closeBeforeExit()
 				os.Exit(128 + int(s.(syscall.Signal)))
 			}
 			if p.running.Load() {

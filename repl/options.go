@@ -38,6 +38,7 @@ type Options struct {
 	Seed      uint64
 	Splits    []string
 	Replicas  int
+	Data      string // the folder that keeps the cluster, or ""
 
 	// For Test only: the time limit of each script, or 0, and the file of a JUnit report, or "".
 	Timeout time.Duration
@@ -90,6 +91,7 @@ func (o *Options) Config() session.Config {
 
 		Nodes: o.Nodes, Seed: o.Seed, Splits: o.Splits, Policy: policy, Lessons: o.Lessons,
 		Replicas: o.Replicas, Explore: o.Explore, Compare: compare.Scripts, Connect: o.Connect,
+		Dir: o.Data,
 	}
 }
 

@@ -26,6 +26,7 @@ type runner struct {
 
 	sess          atomic.Pointer[session.Sessions] // the current run; the signal handler reads it
 	interrupted   atomic.Bool
+	exiting       atomic.Bool           // see closeBeforeExit
 	interruptOnce sync.Once             // guards reportInterrupt
 	reported      int                   // how many failures of sess have been reported
 	onResult      func(*session.Result) // emit, bound once to save an allocation per statement
@@ -64,7 +65,7 @@ func newRunner(o *Options) *runner {
 	return r
 }
 
-// startCluster starts a fresh cluster.
+// startCluster starts a fresh cluster, or the one in the data folder.
 func (r *runner) startCluster(config session.Config) error {
 	if r.tty != nil {
 		config.Screen = r.opts.Dashboard != nil
@@ -135,7 +136,11 @@ func (r *runner) step(stmts []lang.Statement, at session.Place) bool {
 		r.echoStatement(sess, stmts, stmts[0])
 	}
 	r.trackLesson(stmts[0].Node)
+	r.yieldToSignal()
 	sess.Stream(stmts[0], at, r.onResult)
+	if r.opts.Data != "" { // a process that is killed should have printed its commits
+		r.out.flush()
+	}
 	if r.openDashboard {
 		r.openDashboard = false
 		r.runDashboard()
@@ -254,6 +259,7 @@ func (r *runner) note(s string) {
 // exitCode flushes the output and returns the run's exit code.
 func (r *runner) exitCode() int {
 	r.out.flush()
+	r.yieldToSignal()
 	if code, message := r.out.exitStatus(); code != exitOK {
 		if message != "" {
 			fmt.Fprintln(r.opts.Stderr, "conclave: "+message)

@@ -114,7 +114,8 @@ func (o *Options) suggestName(name string, lessonErr error) string {
 	return "; see conclave help and conclave lesson"
 }
 
-// runScripts runs each file or lesson on a fresh cluster, or all -e arguments on one.
+// runScripts runs each file or lesson on a fresh cluster, or all -e arguments on one. With a data
+// folder, each file restarts the cluster that the previous one has left there.
 func runScripts(o *Options) int {
 	scripts, ok := parseAll(o)
 	if !ok {
@@ -134,6 +135,9 @@ func runScripts(o *Options) int {
 			if err := r.startCluster(o.Config()); err != nil {
 				return usageError(o, err)
 			}
+		}
+		if i == 0 {
+			r.reportRecovery()
 		}
 		if slices.ContainsFunc(s.stmts, isBack) {
 			r.sess.Load().ExpectBack()
@@ -168,6 +172,7 @@ func runStdin(o *Options) int {
 	if err := r.startCluster(o.Config()); err != nil {
 		return usageError(o, err)
 	}
+	r.reportRecovery()
 	in := newLineReader(o.Stdin, r.out.flush)
 	var parser lang.Parser
 	var stmts []lang.Statement

@@ -33,6 +33,7 @@ func catchSignals(r *runner) (stop func()) {
 		for s := range signals {
 			if s != os.Interrupt {
 				r.restoreTerminal()
+				r.closeBeforeExit()
 				// By convention, a process that a signal ends exits with 128 plus the signal's
 				// number.
 				os.Exit(128 + int(s.(syscall.Signal)))
@@ -42,6 +43,7 @@ func catchSignals(r *runner) (stop func()) {
 			time.AfterFunc(interruptGrace, func() {
 				r.restoreTerminal()
 				r.reportInterrupt()
+				r.closeBeforeExit()
 				Exit(exitInterrupted)
 			})
 		}

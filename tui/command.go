@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -44,6 +45,7 @@ logs, the messages in flight, the sessions, and the script that is running.
 Space runs the next statement, n the next event, b goes back, ? lists all
 keys. Without a script, press : and type statements.`,
 		Cluster: true,
+		Data:    true,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
 			f.BoolVar(&a.play, "play", false, "play the script without waiting for keys")
 			f.StringVar(&a.speed, "speed", "", "playback speed, such as `2x` or 0.5")
@@ -78,9 +80,6 @@ func (a *dashFlags) run(o *repl.Options, args []string) int {
 			return exitUsage
 		}
 	}
-	if w.Sessions, err = session.New(w.sessionConfig(o)); err != nil {
-		return command.Usage(o, "dash", "%v", err)
-	}
 	if terminal.IsPlain(o.LookupEnv) {
 		fmt.Fprintln(o.Stderr, "conclave: "+errDumbTerminal.Error())
 		return exitUsage
@@ -91,6 +90,12 @@ func (a *dashFlags) run(o *repl.Options, args []string) int {
 		return exitUsage
 	}
 	defer closeTerminal()
+	if w.Sessions, err = session.New(w.sessionConfig(o)); err != nil {
+		return command.Usage(o, "dash", "%v", err)
+	}
+	if found := session.Recovered(w.Sessions); found != "" {
+		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(found))
+	}
 	var warning string
 	if w.History, warning = terminal.OpenHistory(o.LookupEnv); warning != "" {
 		defer fmt.Fprintln(o.Stderr, "conclave: "+warning)
@@ -120,6 +125,7 @@ func runUntilExit(o *repl.Options, w *World) int {
 	var signalNumber int
 	defer quitOnSignal(w, &signalNumber)()
 	failed, err := Run(w)
+	err = cmp.Or(err, session.CloseDir(w.Sessions))
 	switch {
 	case signalNumber != 0:
 		return 128 + signalNumber

@@ -109,7 +109,9 @@ func (m *model) enterLine() tea.Cmd {
 		m.notice = lang.Escape("cannot save the history: " + err.Error())
 	}
 	m.closeCommand()
-	if l, ok := stmts[0].Node.(lang.Lesson); ok && len(stmts) == 1 && l.Name != "" {
+	// With a data folder, LESSON goes to the sessions, which refuse it.
+	l, isLesson := stmts[0].Node.(lang.Lesson)
+	if isLesson && len(stmts) == 1 && l.Name != "" && session.DataDir(m.world.Sessions) == "" {
 		return m.startLesson(l.Name)
 	}
 	return m.enter(stmts)

@@ -24,6 +24,8 @@ type Command struct {
 
 	// Cluster adds --nodes, --replicas, --seed and --split, which are stored in the Options.
 	Cluster bool
+	// Data adds --data, which is stored in the Options.
+	Data bool
 	// YieldsToFile makes a file with the command's name run as a script instead, unless the command
 	// line has a flag that scripts do not take. Set it on a new command, so that it hides no script.
 	YieldsToFile bool

@@ -107,7 +107,7 @@ func (t Table) addCompletions(cmd *cobra.Command, c *Command, lessons []string) 
 		// Registration fails only for an unknown or already registered flag.
 		_ = cmd.RegisterFlagCompletionFunc(f.Name, func(_ *cobra.Command, _ []string, typed string) (
 			[]string, cobra.ShellCompDirective) {
-			if value == "FILE" {
+			if value == "FILE" || value == "DIR" {
 				return nil, cobra.ShellCompDirectiveDefault // any file
 			}
 			return t.candidates([]string{value}, typed, lessons)

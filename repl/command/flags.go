@@ -27,6 +27,9 @@ func (c *Command) flags(o *repl.Options) *flag.FlagSet {
 		f.Func("seed", "random seed `N` (default 1)", setSeed(o))
 		f.Func("split", "split ranges at the keys `K,K...`, one fewer than nodes", addSplits(o))
 	}
+	if c.Data {
+		f.Func("data", "keep the cluster in the folder `DIR` (default: in memory)", setData(o))
+	}
 	if c.Flags != nil {
 		c.Flags(o, f)
 	}
@@ -71,6 +74,15 @@ func setSeed(o *repl.Options) func(string) error {
 	}
 }
 
+func setData(o *repl.Options) func(string) error {
+	return func(v string) error {
+		if o.Data = v; v == "" {
+			return errors.New("takes the name of a folder")
+		}
+		return nil
+	}
+}
+
 func addSplits(o *repl.Options) func(string) error {
 	return func(v string) error {
 		o.Splits = append(o.Splits, strings.Split(v, ",")...)
@@ -98,8 +110,8 @@ func checkCluster(o *repl.Options) error {
 	if o.Nodes == 0 && len(o.Splits) > 0 {
 		o.Nodes = len(o.Splits) + 1
 	}
-	// A cluster has 3 nodes by default.
-	if nodes := cmp.Or(o.Nodes, 3); o.Replicas > nodes {
+	// A cluster has 3 nodes by default, but the one in a data folder may have more.
+	if nodes := cmp.Or(o.Nodes, 3); o.Replicas > nodes && (o.Data == "" || o.Nodes != 0) {
 		return fmt.Errorf("--replicas %d needs at least as many nodes, not %d: add --nodes",
 			o.Replicas, nodes)
 	}

@@ -37,7 +37,10 @@ func (t Table) Help(c *Command) string {
 		fmt.Fprintf(&b, "  %-16s %s\n", strings.TrimSpace(spelling(f.Name)+" "+value), usage)
 	})
 	if c.Tail != "" {
-		b.WriteString("\n" + strings.Trim(c.Tail, "\n") + "\n")
+		if c.Name != "" { // the root's help has no line to spare
+			b.WriteString("\n")
+		}
+		b.WriteString(strings.Trim(c.Tail, "\n") + "\n")
 	}
 	return b.String()
 }

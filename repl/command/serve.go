@@ -29,6 +29,7 @@ disconnect-committed, disconnect-aborted and crash.`,
 		Tail: `An address other than loopback needs CONCLAVE_PASSWORD. Statements that affect
 other users then need the user admin, with CONCLAVE_ADMIN_PASSWORD.`,
 		Cluster:      true,
+		Data:         true,
 		YieldsToFile: true,
 		Flags:        func(_ *repl.Options, f *flag.FlagSet) { serveFlags(opts, f) },
 		Run: func(o *repl.Options, args []string) int {

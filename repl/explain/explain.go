@@ -68,6 +68,8 @@ func Wait(on engine.Wait) string {
 		return "for STEP or RUN"
 	case on.Reason == view.WaitBreakpoint:
 		return "at a BREAK, for STEP or RUN"
+	case on.Reason == view.WaitSync:
+		return "for a sync of the log"
 	case on.Key == "" && on.Txn == 0:
 		return "for a reply"
 	case on.Key == "":

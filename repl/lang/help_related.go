@@ -114,7 +114,11 @@ var notes = []struct{ words, text string }{
 	{"timeout", "The settings vote-timeout, inquiry and lock-lease control how long nodes wait, " +
 		"and lock-timeout how long a statement waits. All time is virtual; ADVANCE moves it forward."},
 	{"backup restore dump export", "SAVE writes the run as a script, and SOURCE replays it. The " +
-		"cluster's data is in memory and is lost on exit."},
+		"cluster's data is in memory and is lost on exit, unless conclave was started with --data " +
+		"DIR. To back up such a folder, stop conclave and copy it."},
+	{"persistence persist folder", "conclave --data DIR keeps the cluster in a folder, " +
+		"and recovers it at the next start. BACK, CORRUPT, RESET and LESSON do not work then. " +
+		"conclave inspect DIR prints and verifies its logs."},
 	{"user password login", "There are no users or privileges. A session is one client, and is " +
 		"created on first use: `alice: GET bob`."},
 }

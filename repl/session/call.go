@@ -167,6 +167,11 @@ func (s *Sessions) perform(call *callState, st lang.Stmt) *Error {
 			return err
 		}
 	}
+	if s.dir != nil {
+		if done, err := s.interceptOnDir(call, st); done {
+			return err
+		}
+	}
 	s.jobs.Observe(st)
 	before := s.admin.Triggers(call.before.Held)
 	err := s.dispatch(call, st)

@@ -20,16 +20,33 @@ type origin struct {
 
 // startCluster replaces the cluster by a new one with the current settings.
 func (s *Sessions) startCluster(topology settings.Topology) error {
-	cluster, err := engine.New(engine.Options{
+	create := engine.New
+	if s.dir != nil {
+		create = s.cluster.Recreate // it refuses to discard data
+	}
+	cluster, err := create(s.engineOptions(topology))
+	if err != nil {
+		return err
+	}
+	if s.dir != nil {
+		s.dir.recovered = ""
+	}
+	s.useCluster(cluster, topology)
+	return nil
+}
+
+func (s *Sessions) engineOptions(topology settings.Topology) engine.Options {
+	return engine.Options{
 		Nodes: topology.Nodes, Seed: topology.Seed, Splits: topology.Splits,
 		Replicas: topology.Replicas,
 		Settings: s.settings.Engine(), KeepVersions: !s.settings.GC, KeepOutcomes: true,
 		Trace: s.settings.Trace, History: s.settings.History != settings.KeepNone,
 		OneRange: topology.OneRange,
-	})
-	if err != nil {
-		return err
 	}
+}
+
+// useCluster makes cluster the store of the sessions.
+func (s *Sessions) useCluster(cluster *engine.Cluster, topology settings.Topology) {
 	cluster.LimitHistory(s.settings.History.Max())
 	s.cluster = cluster
 	s.origin = origin{journal.Base{Settings: s.settings, Topology: topology},
@@ -39,7 +56,6 @@ func (s *Sessions) startCluster(topology settings.Topology) error {
 		base := s.origin.Base
 		s.journal = journal.Journal{Base: &base} // a new cluster can start a new journal
 	}
-	return nil
 }
 
 // handleCluster creates a new cluster. Omitted arguments take their start-up values. LATENCY
@@ -47,15 +63,20 @@ func (s *Sessions) startCluster(topology settings.Topology) error {
 func handleCluster(s *Sessions, call *callState, st lang.Cluster) *Error {
 	topology := s.config.defaultTopology().With(st)
 	before := s.settings
-	s.settings.ClusterLatency = nil
-	if st.HasLatency {
-		s.settings.ClusterLatency = &settings.Latency{Min: st.Latency.Min.D, Max: st.Latency.Max.D}
-	}
+	s.settings.ClusterLatency = clusterLatency(st)
 	err := s.restart(call, topology)
 	if err != nil {
 		s.settings = before
 	}
 	return err
+}
+
+// clusterLatency returns the LATENCY of a CLUSTER, or nil.
+func clusterLatency(st lang.Cluster) *settings.Latency {
+	if !st.HasLatency {
+		return nil
+	}
+	return &settings.Latency{Min: st.Latency.Min.D, Max: st.Latency.Max.D}
 }
 
 // handleReset recreates the cluster with the same topology.

@@ -32,6 +32,12 @@ type Config struct {
 	Splits   []string
 	Replicas int // default number of replicas per range; 0 means 1
 
+	// Dir, if not "", is the folder that keeps the cluster; see engine.Options. Nodes, Splits and
+	// Replicas then default to the folder's. End or CloseDir closes it.
+	Dir string
+	// Provisional is that of engine.Options.
+	Provisional bool
+
 	Policy Policy
 	// Screen reports that a terminal is available for DASHBOARD. The caller opens the dashboard
 	// after the statement returns.

@@ -198,6 +198,9 @@ func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 	// succeeded.
 	case traits.Has(lang.Renews):
 		return nil
+	// The data folder made this statement fail. In memory it would have an effect.
+	case w.source.dir != nil && w.source.dir.refusal(st.Node) != nil:
+		return nil
 	}
 	if _, is := st.Node.(lang.Import); is && len(e.Stops) == 0 {
 		return w.importEquivalent(e, st)

@@ -57,6 +57,7 @@ func (s *Sessions) End() Ending {
 	if s.server != nil {
 		s.server.Close()
 	}
+	s.closeDirAtEnd()
 	s.quit = true
 	return e
 }

@@ -37,6 +37,7 @@ type Place = stmt.Place
 type Sessions struct {
 	config Config
 	server *serverState // nil on the simulated cluster; if set, cluster is nil
+	dir    *dataDir     // nil unless the cluster has a data folder
 	state
 	snapshots   snapshots
 	expectsBack bool
@@ -120,7 +121,13 @@ func newSessions(config Config) (*Sessions, error) {
 		s.open(server)
 		return s, nil
 	}
-	if err := s.startCluster(s.config.defaultTopology()); err != nil {
+	var err error
+	if config.Dir != "" {
+		err = s.openDir()
+	} else {
+		err = s.startCluster(s.config.defaultTopology())
+	}
+	if err != nil {
 		return nil, err
 	}
 	return s, nil

@@ -52,7 +52,7 @@ const (
 
 // ExpectBack announces that BACK or Return may be used. A long run then takes snapshots in advance,
 // so that the first one is fast too.
-func (s *Sessions) ExpectBack() { s.expectsBack = s.server == nil }
+func (s *Sessions) ExpectBack() { s.expectsBack = s.server == nil && s.dir == nil }
 
 // maybeSnapshot takes a snapshot between two statements, if one is due.
 func (s *Sessions) maybeSnapshot() {

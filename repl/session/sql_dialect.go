@@ -52,7 +52,7 @@ func (s *Sessions) sqlNow(c *client) int64 {
 	switch {
 	case c.env != nil && c.env.Clock != nil:
 		return types.OfTime(c.env.Clock()).N
-	case s.server != nil:
+	case s.server != nil, s.dir != nil: // the data outlives the run, and with it virtual time
 		return types.OfTime(time.Now()).N
 	}
 	return virtualEpoch + s.startCounters.Now/int64(time.Microsecond)

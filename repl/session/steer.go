@@ -52,6 +52,9 @@ func (s *Sessions) Mark() Mark {
 func (s *Sessions) Return(m Mark) error {
 	s.interrupt.setRunning(true)
 	defer s.interrupt.setRunning(false)
+	if s.dir != nil {
+		return s.dir.refusal(lang.Back{})
+	}
 	if m.journal.Dropped {
 		return errs.New(errs.Limit, "cannot go back: the journal was dropped (SET journal).")
 	}

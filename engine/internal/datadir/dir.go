@@ -34,6 +34,8 @@ type Dir struct {
 	Stored *node.Metadata
 	// OnSync is called after each background sync, on that sync's goroutine.
 	OnSync func()
+	// Provisional makes Save mark the directory as still being created. Establish clears it.
+	Provisional bool
 
 	fs      vfs.FS
 	lock    io.Closer
@@ -42,6 +44,7 @@ type Dir struct {
 	// saveErr is the error of the last Save. While it is set no disk writes, because a record may
 	// depend on what the manifest lacks.
 	saveErr error
+	saved   *node.Metadata // the argument of the last Save
 }
 
 // Exists reports whether there is anything at path.
@@ -176,8 +179,21 @@ func (d *Dir) removeNodes() error {
 // Save atomically replaces the manifest.
 func (d *Dir) Save(meta *node.Metadata) error {
 	path := filepath.Join(d.Path, manifestFile)
-	d.saveErr = replaceFile(d.fs, path, newManifest(d.Shape, meta).encode())
+	m := newManifest(d.Shape, meta)
+	m.Creating = m.Creating || d.Provisional
+	d.saved, d.saveErr = meta, replaceFile(d.fs, path, m.encode())
 	return ioError(d.Path, d.saveErr)
+}
+
+// Establish makes a provisional directory count as one that holds a cluster.
+func (d *Dir) Establish() error {
+	if !d.Provisional {
+		return nil
+	}
+	d.Provisional = false
+	err := d.Save(d.saved)
+	d.Provisional = err != nil
+	return err
 }
 
 // replaceFile atomically and durably replaces the contents of a file, which must not be open.

@@ -37,7 +37,8 @@ type manifest struct {
 	Nodes    int      `json:"nodes"`
 	Replicas int      `json:"replicas"`
 	Splits   [][]byte `json:"splits"`
-	// Creating is set until the files of all nodes exist. Such a directory counts as empty.
+	// Creating is set until the files of all nodes exist, and while Dir.Provisional is. Such a
+	// directory counts as empty.
 	Creating  bool            `json:"creating,omitempty"`
 	LastTS    base.TS         `json:"last_timestamp"`
 	LastTxn   base.TxnID      `json:"last_transaction"`

@@ -66,6 +66,25 @@ func (p *Participant) KeysFrom(lo string, fn func(key string) bool) {
 	})
 }
 
+// EachValue calls fn, in key order, for each key whose newest version is a value.
+func (p *Participant) EachValue(fn func(key, value string)) {
+	p.keys.Ascend(p.Span, func(rec *record) bool {
+		if v, found := rec.Newest(); found && !v.Value.Tombstone {
+			fn(rec.Key, v.Value.Data)
+		}
+		return true
+	})
+}
+
+// EachPreparedWrite calls fn for each write of each prepared transaction.
+func (p *Participant) EachPreparedWrite(fn func(id base.TxnID, w base.Write)) {
+	for _, t := range p.preparedTxns() {
+		for _, w := range t.prepare.Writes {
+			fn(t.id, w)
+		}
+	}
+}
+
 // InDoubtTxn describes a transaction that is in doubt here.
 type InDoubtTxn struct {
 	Txn         base.TxnID

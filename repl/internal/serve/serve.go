@@ -68,6 +68,12 @@ func Run(o *repl.Options, opts Options) int {
 		printError(o, err)
 		return exitUsage
 	}
+	if found := in.db.Recovered(); found != "" {
+		if len(opts.Init) > 0 {
+			found += "; --init is skipped"
+		}
+		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(found))
+	}
 	code := 0
 	switch {
 	case len(opts.Command) > 0:
@@ -127,6 +133,7 @@ func start(o *repl.Options, opts Options) (in *instance, err error) {
 		return nil, err
 	}
 	if in.listener, err = net.ListenTCP("tcp", tcp); err != nil {
+		in.db.Close()
 		return nil, fmt.Errorf("%w; choose another address with --listen", err)
 	}
 	in.server = pgwire.New(in.db, in.config)

@@ -86,7 +86,7 @@ func (s *store) enableEnlist(o *repl.Options) error {
 			Timeout:      cmp.Or(s.participants.timeout, defaultCallTimeout),
 			DB:           cmp.Or(s.scratch, s.db), // the one that the sessions have just connected to
 			IsEmpty:      isEmpty,
-			IsVolatile:   s.scratch != nil || s.db == nil,
+			IsVolatile:   s.scratch != nil || s.db == nil && o.Data == "",
 		})
 	}
 	return nil

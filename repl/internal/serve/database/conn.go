@@ -492,11 +492,11 @@ func (c *Conn) PrepareTxn(options *lang.Begin, gid string) *sqlerr.Error {
 }
 
 // FinishPrepared runs COMMIT PREPARED or ROLLBACK PREPARED. Only the user who prepared the
-// transaction, or an administrator, may do so.
+// transaction, or an administrator, may do so. After a restart that user is unknown, and any may.
 func (c *Conn) FinishPrepared(gid string, commit bool) *sqlerr.Error {
 	c.db.lock()
 	defer c.unlockAndDelay()
-	if by, known := c.db.log.prepared[gid]; known && by.user != c.User && !c.IsAdmin {
+	if by := c.db.log.prepared[gid]; by.user != "" && by.user != c.User && !c.IsAdmin {
 		return sqlerr.New(stateNoPrivilege, "permission denied to finish prepared transaction")
 	}
 	st, o := lang.Stmt(lang.RollbackPrepared{Name: gid}), aborted

@@ -6,6 +6,7 @@
 //
 //	database.go  the mutex, RESET, shutdown
 //	clock.go     virtual time, which follows the wall clock while the mutex is free
+//	datadir.go   group commit, and what else differs with --data
 //	conn.go      one connection's session and transaction
 //	command.go   conclave's own statements, and who may run them
 //	fault.go     the syntax of FAULT
@@ -44,7 +45,8 @@ type Config struct {
 	// before each RESET and at Close.
 	Level Level
 	Check bool
-	// Init fills a new DB, at the start and for each RESET. It may be nil.
+	// Init fills a new DB, at the start and for each RESET. It may be nil. It does not run on
+	// the cluster of an existing data folder.
 	Init func(*DB) error
 }
 
@@ -84,6 +86,8 @@ func Open(config Config) (*DB, error) {
 	db.sess = sess
 	db.faults = newInjector(config.Faults, sess.Seed())
 	db.clock.start(db.tick)
+	db.adoptPrepared()
+	db.startSyncs()
 	return db, nil
 }
 
@@ -101,6 +105,7 @@ func (db *DB) build() (*session.Sessions, error) {
 	config := db.config.Session
 	// As at the prompt, a failed statement does not end the run. EXPLORE and COMPARE are disabled.
 	config.Policy, config.Explore, config.Compare = session.Prompt, nil, nil
+	config.Provisional = true // a new data folder counts as empty until Init has succeeded
 	config.WriteFile = func(string, []byte) error { return errNoFiles }
 	config.ReadFile = func(path string) (text []byte, err error) {
 		if !initializing {
@@ -129,7 +134,7 @@ func (db *DB) build() (*session.Sessions, error) {
 	}
 	cluster := sess.Cluster()
 	cluster.LimitHistoryBytes(historyBytes)
-	if db.config.Init != nil {
+	if db.config.Init != nil && session.Recovered(sess) == "" {
 		err = db.config.Init(private)
 	}
 	private.mu.Lock() // waits for a tick in progress
@@ -139,6 +144,12 @@ func (db *DB) build() (*session.Sessions, error) {
 	}
 	close(private.closed)
 	initializing = false
+	if err == nil {
+		err = sess.Cluster().Establish()
+	}
+	if err != nil {
+		_ = session.CloseDir(sess) // the first error is the one to report
+	}
 	return sess, err
 }
 
@@ -197,6 +208,9 @@ func (db *DB) route(r *session.Result) {
 // reset replaces the cluster by a newly initialized one. The open transactions of all connections
 // fail.
 func (db *DB) reset() *sqlerr.Error {
+	if err := db.checkReset(); err != nil {
+		return err
+	}
 	db.resetting.Lock()
 	defer db.resetting.Unlock()
 	sess, err := db.build()
@@ -216,16 +230,19 @@ func (db *DB) reset() *sqlerr.Error {
 	return nil
 }
 
-// Close wakes all waiting connections with an error, and returns the final report. failed is set if
-// the report has an anomaly.
+// Close wakes all waiting connections with an error, closes the data folder, and returns the final
+// report. failed is set if the report has an anomaly, or the folder could not be closed.
 func (db *DB) Close() (report string, failed bool) {
 	db.lock()
 	defer db.mu.Unlock()
 	close(db.closed)
 	db.clock.timer.Stop()
 	db.findings.add(db.finalFindings())
-	return db.totals.String() + "\n" + db.findings.text(db.config.Level, db.config.Check),
-		len(db.findings.anomalies) > 0
+	report = db.totals.String() + "\n" + db.findings.text(db.config.Level, db.config.Check)
+	if err := session.CloseDir(db.sess); err != nil {
+		return report + err.Error() + "\n", true
+	}
+	return report, len(db.findings.anomalies) > 0
 }
 
 // The SQLSTATEs that only a server raises.

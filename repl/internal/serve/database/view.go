@@ -27,9 +27,11 @@ type Activity struct {
 
 // Activity returns the state of all connections, by ID.
 func (v View) Activity() (all []Activity) {
+	awaitsSync := v.c.db.sessionsAwaitingSync()
 	for name, c := range v.c.db.conns {
 		if name == c.name { // skip the entry for the connection's command session
-			all = append(all, Activity{c.Identity, c.txn != nil, c.pending, c.waiting, c.query})
+			isBlocked := c.waiting && !awaitsSync[name]
+			all = append(all, Activity{c.Identity, c.txn != nil, c.pending, isBlocked, c.query})
 		}
 	}
 	slices.SortFunc(all, func(a, b Activity) int { return cmp.Compare(a.ID, b.ID) })

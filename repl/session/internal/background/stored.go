@@ -8,7 +8,7 @@ import (
 )
 
 // LoadSagas replaces the cached saga records with those among pairs, the keys under saga.Key("").
-// On a real database they include the sagas of other processes.
+// On a real database or a data folder they include the sagas of other processes.
 func (r *Runner) LoadSagas(pairs []engine.Pair) {
 	r.sagas = map[string]saga.Record{}
 	for _, p := range pairs {

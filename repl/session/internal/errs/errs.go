@@ -64,6 +64,7 @@ var engineCodes = []struct {
 	{engine.ErrNodeUp, "NODE_UP"},
 	{engine.ErrNodeDown, NodeDown},
 	{engine.ErrCorrupt, "CORRUPT"},
+	{engine.ErrUnsupported, "UNSUPPORTED"},
 	{saga.ErrStuck, "STUCK"},
 	{engine.ErrInvariant, Invariant},
 }

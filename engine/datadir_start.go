@@ -1,0 +1,43 @@
+package engine
+
+import (
+	"slices"
+
+	"conclave/engine/internal/inspect"
+)
+
+// This file has what a program needs when it starts on a data directory: to fill a new one
+// atomically, and to rebuild its own state from a recovered one.
+
+// Establish ends the effect of Options.Provisional: from now on New recovers this cluster. It does
+// nothing for any other cluster.
+func (c *Cluster) Establish() error {
+	defer c.lock().Unlock()
+	if c.dir == nil {
+		return nil
+	}
+	return c.dir.Establish()
+}
+
+// InitialSplits returns the split keys with which the cluster in a data directory was created. It
+// returns none if that had one range, or is in memory.
+func (c *Cluster) InitialSplits() []string {
+	if c.dir == nil {
+		return nil
+	}
+	return slices.Clone(c.dir.Shape.Splits)
+}
+
+// EachValue calls fn, in key order, for each key of the reachable ranges that has a committed
+// value. It runs no events. fn must not use the cluster.
+func (c *Cluster) EachValue(fn func(key, value string)) {
+	defer c.lock().Unlock()
+	inspect.EachValue(&c.sched, fn)
+}
+
+// EachPreparedWrite is like EachValue, for the writes of the undecided transactions, by range and
+// transaction. value is "" for a deletion.
+func (c *Cluster) EachPreparedWrite(fn func(txn uint64, key, value string)) {
+	defer c.lock().Unlock()
+	inspect.EachPreparedWrite(&c.sched, fn)
+}

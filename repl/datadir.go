@@ -1,0 +1,43 @@
+package repl
+
+import (
+	"time"
+
+	"conclave/repl/lang"
+	"conclave/repl/session"
+)
+
+// closeGrace is how long a process that a signal ends waits for its data folder to close.
+const closeGrace = 5 * time.Second
+
+// reportRecovery prints to standard error what the data folder held, if anything.
+func (r *runner) reportRecovery() {
+	if found := session.Recovered(r.sess.Load()); found != "" {
+		r.printError("conclave: " + lang.Escape(found))
+	}
+}
+
+// closeBeforeExit closes the data folder, if there is one, for a signal handler that is about to
+// exit. If that fails or takes too long, nothing is lost: the next start recovers as after a crash.
+func (r *runner) closeBeforeExit() {
+	sess := r.sess.Load()
+	if sess == nil || r.opts.Data == "" {
+		return
+	}
+	r.exiting.Store(true)
+	r.interrupted.Store(true)
+	closed := make(chan error, 1)
+	go func() { closed <- session.CloseDir(sess) }()
+	select {
+	case <-closed:
+	case <-time.After(closeGrace):
+	}
+}
+
+// yieldToSignal blocks forever if a signal handler is closing the data folder, so that the handler
+// decides the exit code.
+func (r *runner) yieldToSignal() {
+	if r.exiting.Load() {
+		select {}
+	}
+}

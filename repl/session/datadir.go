@@ -1,0 +1,241 @@
+package session
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"conclave/engine"
+	"conclave/repl/lang"
+	"conclave/repl/phrase"
+	"conclave/repl/saga"
+	"conclave/repl/session/internal/errs"
+	"conclave/repl/session/internal/journal"
+)
+
+// This file has what differs when the cluster is kept in a data folder (Config.Dir; docs/data.md).
+// Such a cluster may start with data, and cannot be replaced or rebuilt from the journal.
+
+// dataDir is the sessions' state for a data folder.
+type dataDir struct {
+	path       string
+	recovered  string // describes what the folder held; "" if the cluster is new
+	hasBegun   bool   // the current script has run a statement, so a CLUSTER is not its opening
+	isGCChosen bool   // SET gc or maybeEnableGC has set gc
+	statements int    // how many have run
+}
+
+// Recovered returns a sentence about the data that New found in Config.Dir, or "" if the cluster is
+// new or in memory.
+func Recovered(s *Sessions) string {
+	if s.dir == nil {
+		return ""
+	}
+	return s.dir.recovered
+}
+
+// DataDir returns the data folder of the sessions' cluster, or "".
+func DataDir(s *Sessions) string {
+	if s.dir == nil {
+		return ""
+	}
+	return s.dir.path
+}
+
+// CloseDir stops a cluster that has a data folder, and unlocks the folder. It does nothing for any
+// other store. End calls it. It may be called from any goroutine, and more than once.
+func CloseDir(s *Sessions) error {
+	if s.dir == nil {
+		return nil
+	}
+	s.Interrupt()
+	return (*s.interrupt.store.Load()).(clusterStore).Close()
+}
+
+// Settle runs the events that are due, and emits the results of the statements that finish. A
+// server calls it after each sync; see engine.Cluster.SyncInBackground. It is not journaled.
+func Settle(s *Sessions, emit func(*Result)) {
+	s.runningEntry = -1
+	s.settle(nil)
+	for _, w := range s.takeResumed() {
+		s.deliver(w.client, &w.result, w.entry, emit)
+	}
+}
+
+// openDir starts the cluster of Config.Dir. It takes the folder out of the configuration, so that
+// no cluster that is built from a copy of that, such as one of EXPLORE, can reach it.
+func (s *Sessions) openDir() error {
+	config := &s.config
+	topology := config.defaultTopology()
+	o := s.engineOptions(topology)
+	o.Dir, o.Provisional, o.Nodes = AtHome(config.Dir), config.Provisional, config.Nodes
+	cluster, err := engine.New(o)
+	if err != nil {
+		return errs.From(err)
+	}
+	s.dir, config.Dir = &dataDir{path: config.Dir}, ""
+	if _, isNew := cluster.Dir(); isNew {
+		s.useCluster(cluster, topology)
+		return nil
+	}
+	topology.Nodes, topology.Replicas = len(cluster.NodeNames()), cluster.Replicas()
+	switch splits := cluster.InitialSplits(); {
+	case len(splits) < topology.Nodes-1:
+		topology.OneRange = true
+	case !slices.Equal(splits, engine.EvenSplits(topology.Nodes)):
+		topology.Splits = splits
+	}
+	// A CLUSTER without arguments now means the folder's shape.
+	config.Nodes, config.Replicas, config.Splits = topology.Nodes, topology.Replicas, topology.Splits
+	s.useCluster(cluster, topology)
+	s.recoverCaches()
+	if s.maybeEnableGC() {
+		s.dir.recovered += "; gc is on"
+	}
+	return nil
+}
+
+// recoverCaches fills the SQL catalog and the list of sagas from the keys of a recovered cluster,
+// and describes what it found.
+func (s *Sessions) recoverCaches() {
+	var keys, unfinished int
+	var sagas []engine.Pair
+	s.cluster.EachValue(func(key, value string) {
+		keys++
+		s.catalog.RecoverValue(key, value)
+		if strings.HasPrefix(key, saga.Key("")) {
+			sagas = append(sagas, engine.Pair{Key: key, Value: value})
+			if record, _ := saga.Parse(value); !record.State.Over() {
+				unfinished++
+			}
+		}
+	})
+	tables := len(s.catalog.Names())
+	s.cluster.EachPreparedWrite(s.catalog.RecoverPreparedWrite)
+	s.jobs.LoadSagas(sagas)
+	// With the seed alone, gen_random_uuid() would repeat the values of the last run.
+	s.catalog.Random = rand.NewPCG(s.Seed(), s.cluster.LastTS()).Uint64()
+
+	found := []string{phrase.Count(s.origin.Topology.Nodes, "node"), phrase.Count(keys, "key")}
+	add := func(n int, what string) {
+		if n > 0 {
+			found = append(found, phrase.Count(n, what))
+		}
+	}
+	add(tables, "table")
+	add(unfinished, "unfinished saga")
+	add(len(s.cluster.Prepared()), "prepared transaction")
+	s.dir.recovered = "recovered " + s.dir.path + ": " + strings.Join(found, ", ")
+	if n := len(s.cluster.TornTails()); n > 0 {
+		s.dir.recovered += "; truncated " + phrase.Count(n, "torn log tail")
+	}
+}
+
+// interceptOnDir handles the statements that differ or are unsupported with a data folder. done is
+// false for all others.
+func (s *Sessions) interceptOnDir(call *callState, parsed lang.Stmt) (done bool, err *Error) {
+	d := s.dir
+	isOpening := !d.hasBegun
+	// USE, SAY, PAUSE and AWAIT, which keep the last result, may precede the opening CLUSTER.
+	d.hasBegun = d.hasBegun || !journal.KeepsLastResult(parsed)
+	switch st := parsed.(type) {
+	case lang.Set:
+		d.hasBegun, d.isGCChosen = !isOpening, d.isGCChosen || st.Name == "gc"
+	case lang.Source:
+		d.hasBegun = false
+	case lang.Cluster:
+		if isOpening && s.hasShape(st) && s.mayHoldData() {
+			return true, s.keepCluster(call, st)
+		}
+	case lang.Save:
+		if !st.History && d.recovered != "" {
+			return true, errs.New(CodeUnsupported, "a saved script starts on an empty cluster, but "+
+				"this run began with the data in %s.", d.path).Todo("To keep the data, copy the folder.")
+		}
+	}
+	if err := d.refusal(parsed); err != nil {
+		return true, err
+	}
+	if d.statements++; d.statements%gcCheckInterval == 0 && s.maybeEnableGC() {
+		call.Note("gc is on, because the folder exceeds 1 MiB")
+	}
+	return false, nil
+}
+
+// refusal returns the error for a statement that no cluster with a data folder can run, or nil.
+func (d *dataDir) refusal(parsed lang.Stmt) *Error {
+	var what string
+	switch st := parsed.(type) {
+	case lang.After:
+		return d.refusal(st.Then)
+	case lang.Back:
+		what = "going back would undo what is committed in"
+	case lang.Reset:
+		what = "RESET would discard the data in"
+	case lang.Corrupt:
+		what = "CORRUPT would damage the data in"
+	case lang.Lesson:
+		if st.Name == "" { // it only lists the lessons
+			return nil
+		}
+		what = "a lesson needs a cluster of its own, and would write to"
+	default:
+		return nil
+	}
+	return errs.New(CodeUnsupported, "%s %s.", what, d.path).Todo("It works without --data.")
+}
+
+// hasShape reports whether a CLUSTER asks for the nodes, replicas and initial ranges that the
+// cluster has.
+func (s *Sessions) hasShape(st lang.Cluster) bool {
+	current := s.origin.Topology
+	wanted := current.With(st)
+	return wanted.Nodes == current.Nodes && max(wanted.Replicas, 1) == s.cluster.Replicas() &&
+		(st.Split == nil && !st.HasRanges || slices.Equal(st.Split, s.cluster.InitialSplits()))
+}
+
+// mayHoldData reports whether the cluster was recovered, or has since been given a key.
+func (s *Sessions) mayHoldData() bool {
+	return s.dir.recovered != "" || len(s.cluster.Keys("", 1)) > 0
+}
+
+// keepCluster runs a script's opening CLUSTER that matches the folder. Only its LATENCY has an
+// effect.
+func (s *Sessions) keepCluster(call *callState, st lang.Cluster) *Error {
+	set := s.settings
+	set.ClusterLatency = clusterLatency(st)
+	if err := s.cluster.SetSettings(set.Engine()); err != nil {
+		return errs.From(err)
+	}
+	s.settings = set
+	call.Note("the cluster in " + s.dir.path + " keeps its data")
+	return nil
+}
+
+const (
+	// gcThreshold is the size of the nodes' files, in bytes, beyond which old versions are collected.
+	gcThreshold = 1 << 20
+	// gcCheckInterval is the number of statements between two checks of that size.
+	gcCheckInterval = 64
+)
+
+// maybeEnableGC turns on the setting gc if the folder is large, and reports whether it did. By
+// default all versions are kept for VERSIONS and AS OF, so checkpoints would grow with every write.
+func (s *Sessions) maybeEnableGC() bool {
+	isLarge := func(v engine.StatView) bool { return v.Name == "disk-bytes" && v.Value > gcThreshold }
+	if s.dir.isGCChosen || !slices.ContainsFunc(s.cluster.Stats(), isLarge) {
+		return false
+	}
+	s.dir.isGCChosen, s.settings.GC = true, true
+	s.cluster.SetKeepVersions(false)
+	return true
+}
+
+// closeDirAtEnd closes the data folder for End. An error becomes a failure of the run.
+func (s *Sessions) closeDirAtEnd() {
+	if err := CloseDir(s); err != nil {
+		e := errs.From(err)
+		s.script.failures = append(s.script.failures,
+			Failure{File: s.dir.path, Code: e.Code, Message: e.Message})
+	}
+}
