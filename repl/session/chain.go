@@ -150,6 +150,7 @@ func (ch *chain) submitInSideTxn(op engine.Op) {
 	o := engine.TxnOptions{Node: ch.txn.Node(), ReadOnly: !ch.isRecording()}
 	if op.Kind == engine.OpIncr {
 		o = engine.TxnOptions{Node: o.Node, Isolation: engine.ReadCommitted, Pessimistic: true}
+		op.Part = engine.FirstPart // so that it reads the counter after any wait for its lock
 	}
 	if ch.sessions.server != nil {
 		ch.sessions.server.Use(ch.client.Name)

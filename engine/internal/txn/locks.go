@@ -194,7 +194,10 @@ func (s *statement) handleLockReply(m *msg.LockReply, out *effect.List) {
 	switch {
 	// The snapshot stays. Only a READ COMMITTED transaction takes a new one after the grant, to see
 	// what the previous holder wrote.
-	case t.Isolation != base.ReadCommitted || t.Autocommit:
+	case t.Isolation != base.ReadCommitted:
+	// An autocommit statement is retried after a conflict instead. That could starve it in a long
+	// queue, so a part of a SQL statement that has waited does take a new snapshot.
+	case t.Autocommit && (s.op.Part == 0 || t.numWaits == 0):
 	case s.scanState != nil:
 		s.needsRescan = true
 	default:
