@@ -79,6 +79,14 @@ func (tk *Ticket) Cancel() error {
 	return tk.inner().Cancel()
 }
 
+// InterruptWait fails an operation that waits for another transaction with ErrLocked, as
+// Settings.LockTimeout does: unlike with Cancel, the transaction stays open. It returns false, and
+// does nothing, for a Commit and for an operation that waits for something else.
+func (tk *Ticket) InterruptWait() bool {
+	defer tk.lockCluster().Unlock()
+	return tk.inner().InterruptWait()
+}
+
 // DisableRetry makes the current attempt of an autocommit statement its last one, because its
 // client is gone.
 func (tk *Ticket) DisableRetry() {

@@ -139,6 +139,12 @@ func (t *Txn) rejectClosed(op *view.Op) error {
 	return err
 }
 
+// InterruptWait fails an operation that waits for another transaction, and reports whether it did.
+func (tk *Ticket) InterruptWait() bool {
+	t := tk.txn
+	return t != nil && tk.state != done && t.state == open && t.coord.InterruptWait()
+}
+
 // Cancel rolls back the transaction of a waiting operation. For an admin ticket it only ends the
 // wait.
 func (tk *Ticket) Cancel() error {

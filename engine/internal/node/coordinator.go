@@ -101,6 +101,14 @@ func (t *Txn) Rollback() (possible bool) {
 	return possible
 }
 
+// InterruptWait fails a statement that waits for another transaction, and reports whether it did.
+func (t *Txn) InterruptWait() bool {
+	s := t.beginStep()
+	interrupted := t.Coordinator.InterruptWait(s.list)
+	t.endStep(s)
+	return interrupted
+}
+
 // GiveUp ends the client's wait for the reply to a one-phase commit.
 func (t *Txn) GiveUp() {
 	s := t.beginStep()

@@ -65,6 +65,17 @@ func (t *Txn) CheckLockTimeout(out *effect.List) (reason msg.Reason, abort bool)
 	return reason, t.Phase != Active
 }
 
+// InterruptWait fails a statement that waits for another transaction, as an expired lock-timeout
+// does. It reports whether there was one.
+func (t *Txn) InterruptWait(out *effect.List) bool {
+	if t.Phase != Active || !t.IsWaiting() {
+		return false
+	}
+	t.statement.stopWaiting(
+		msg.Reason{Code: msg.LockTimeout, Key: t.Wait.Key, Txn: t.Wait.Holder}, out)
+	return true
+}
+
 // endOperation clears the lock state of one operation. The lock-timeout keeps running if more
 // operations of the same statement may follow.
 func (t *Txn) endOperation(out *effect.List) {
