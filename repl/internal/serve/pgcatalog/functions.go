@@ -1,67 +1,167 @@
 package pgcatalog
 
 import (
+	"cmp"
+	"strconv"
 	"strings"
 
 	"conclave/repl/internal/sql/builtin"
+	"conclave/repl/internal/sql/parse"
 	"conclave/repl/internal/sql/sqlerr"
 	"conclave/repl/internal/sql/types"
 )
 
 type values = []types.Value
 
-// Functions returns the functions of the catalog, for builtin.Env.Functions.
-func (c *Catalog) Functions() map[string][]*builtin.Func {
-	all := map[string][]*builtin.Func{}
-	// define adds a function under each of the space-separated names. signature has a letter for
-	// each argument and then one for the result: s (text), b (bool), i (int4) or o (oid). The
-	// arguments after the first are optional. call may return a *sqlerr.Error.
-	define := func(names, signature string, call func(values) any) {
-		var signatureTypes []types.Type
-		for _, letter := range signature {
-			signatureTypes = append(signatureTypes, columnTypes[strings.Trim(string(letter), "s")])
-		}
-		for name := range strings.FieldsSeq(names) {
-			for n := min(1, len(signatureTypes)-1); n < len(signatureTypes); n++ {
-				all[name] = append(all[name], &builtin.Func{
-					Args: signatureTypes[:n], Result: signatureTypes[len(signatureTypes)-1], Volatile: true,
-					Call: func(_ *builtin.Context, args values) (types.Value, *sqlerr.Error) {
-						result := call(args)
-						err, _ := result.(*sqlerr.Error)
-						return valueOf(result), err
-					},
-				})
-			}
+// functions holds the overloads of each name.
+type functions map[string][]*builtin.Func
+
+// define adds a function under each of the space-separated names. signature has a letter for each
+// argument and then one for the result: s (text), or a letter of columnTypes. The arguments after
+// the first are optional. call may return a *sqlerr.Error.
+func (all functions) define(names, signature string, call func(values) any) {
+	var signatureTypes []types.Type
+	for _, letter := range signature {
+		signatureTypes = append(signatureTypes, columnTypes[strings.Trim(string(letter), "s")])
+	}
+	for name := range strings.FieldsSeq(names) {
+		for n := min(1, len(signatureTypes)-1); n < len(signatureTypes); n++ {
+			all[name] = append(all[name], &builtin.Func{
+				Args: signatureTypes[:n], Result: signatureTypes[len(signatureTypes)-1], Volatile: true,
+				Call: func(_ *builtin.Context, args values) (types.Value, *sqlerr.Error) {
+					result := call(args)
+					err, _ := result.(*sqlerr.Error)
+					return valueOf(result), err
+				},
+			})
 		}
 	}
+}
+
+// Functions returns the functions of the catalog, for builtin.Env.Functions.
+func (c *Catalog) Functions() map[string][]*builtin.Func {
+	all := functions{}
 	constant := func(value any) func(values) any { return func(values) any { return value } }
-	define("current_database current_catalog", "s", constant(c.database))
-	define("current_user session_user user", "s", constant(c.user))
-	define("pg_table_is_visible pg_type_is_visible", "ob", constant(true))
-	define("pg_get_userbyid", "os", constant(owner))
-	define("pg_encoding_to_char", "is", constant("UTF8"))
-	define("pg_is_in_recovery", "b", constant(false))
-	define("obj_description shobj_description", "oss", constant(nil))
-	define("col_description", "ois", constant(nil))
-	define("pg_get_expr", "sobs", func(args values) any { return args[0] })
-	define("format_type", "ois", formatType)
+	all.define("current_database current_catalog", "s", constant(c.database))
+	all.define("current_user session_user user", "s", constant(c.user))
+	all.define("current_schemas", "bS", currentSchemas)
+	all.define("pg_table_is_visible pg_type_is_visible pg_collation_is_visible", "ob", constant(true))
+	all.define("pg_function_is_visible", "ob", constant(true))
+	all.define("pg_get_userbyid", "os", constant(owner))
+	all.define("pg_encoding_to_char", "is", constant("UTF8"))
+	all.define("pg_is_in_recovery", "b", constant(false))
+	// There are no comments and no user-defined functions, and the size of a table is not known.
+	all.define("obj_description shobj_description", "oss", constant(nil))
+	all.define("col_description", "ois", constant(nil))
+	all.define("pg_get_function_result pg_get_function_arguments", "os", constant(nil))
+	all.define("pg_table_size", "ol", constant(nil))
+	all.define("pg_size_pretty", "ls", func(args values) any { return args[0].String() + " bytes" })
+	all.define("pg_get_expr", "sobs", func(args values) any { return args[0] })
+	all.define("format_type", "ois", formatType)
 	// The form with two arguments accepts NULL for the type modifier.
 	all["format_type"][1].CalledOnNull = true
-	define("pg_get_indexdef", "oibs", c.indexDefinition)
-	define("pg_get_constraintdef", "obs", c.constraintDefinition)
-	define("regclass", "so", func(args values) any {
-		if oid, found := c.findRelation(args[0].S); found {
+	all.define("pg_get_indexdef", "oibs", c.indexDefinition)
+	all.define("pg_get_constraintdef", "obs", c.constraintDefinition)
+	all.define("pg_get_serial_sequence", "sss", c.serialSequence)
+	all.define("quote_ident", "ss", func(args values) any { return parse.QuoteName(args[0].S) })
+	all.define("pg_isolation_test_session_is_blocked", "isb", c.isBlocked)
+
+	all.defineAlias("regclass", sqlerr.UndefinedTable, "relation", c.findRelation, c.relationName)
+	all.defineAlias("regtype", sqlerr.UndefinedObject, "type", findType, func(oid int) string {
+		if t, known := types.FromOID(uint32(oid)); known {
+			return typeName(t)
+		}
+		return ""
+	})
+	all.defineAlias("regnamespace", "3F000", "schema",
+		func(name string) int {
+			return map[string]int{"pg_catalog": catalogOID, "public": publicOID}[unqualified(name)]
+		},
+		func(oid int) string {
+			return map[int]string{catalogOID: "pg_catalog", publicOID: "public"}[oid]
+		})
+	// A function has no OID here: pg_type.typinput holds its name.
+	all.define("regproc", "ss", func(args values) any { return unqualified(args[0].S) })
+	return all
+}
+
+// defineAlias defines an OID alias type such as regclass, whose values are OIDs that are written as
+// names. The parser turns a cast to it into a call of the function alias, and the binder displays
+// the result with the function alias+"out". find and nameOf return zero for an unknown object, and
+// the cast then fails with the SQLSTATE state.
+func (all functions) defineAlias(alias, state, noun string, find func(name string) int,
+	nameOf func(oid int) string) {
+	all.define(alias, "so", func(args values) any {
+		if oid, err := strconv.Atoi(args[0].S); err == nil {
+			return oid
+		} else if oid = find(args[0].S); oid != 0 {
 			return oid
 		}
-		return sqlerr.New(sqlerr.UndefinedTable, "relation %q does not exist", args[0].S)
+		return sqlerr.New(state, "%s %q does not exist", noun, args[0].S)
 	})
-	define("to_regclass", "ss", func(args values) any {
-		_, found := c.findRelation(args[0].S)
-		return valueIf(found, strings.TrimPrefix(args[0].S, "public."))
+	all.define(alias, "oo", func(args values) any { return args[0] })
+	all.define("to_"+alias, "so", func(args values) any {
+		oid := find(args[0].S)
+		return valueIf(oid != 0, oid)
 	})
-	define("regtype to_regtype", "so", findType)
-	define("pg_isolation_test_session_is_blocked", "isb", c.isBlocked)
-	return all
+	all.define(alias+"out", "os", func(args values) any {
+		return cmp.Or(nameOf(int(args[0].N)), args[0].String())
+	})
+}
+
+// unqualified returns the name in a text such as public."Orders", without its schema and quotes.
+func unqualified(text string) string {
+	tokens, _ := parse.Tokens(text)
+	if len(tokens) == 0 {
+		return ""
+	}
+	last := tokens[len(tokens)-1]
+	if last.Class == parse.Word {
+		return strings.ToLower(last.Text)
+	}
+	return last.Text
+}
+
+func (c *Catalog) findRelation(text string) int {
+	want := unqualified(text)
+	for oid, name := range c.relations {
+		if name == want {
+			return oid
+		}
+	}
+	return 0
+}
+
+func (c *Catalog) relationName(want int) string {
+	for oid, name := range c.relations {
+		if oid == want {
+			return parse.QuoteName(name)
+		}
+	}
+	return ""
+}
+
+// findType returns the OID of a type under any of its names, or 0.
+func findType(name string) int {
+	st, err := parse.Postgres("SELECT NULL::" + name)
+	if err != nil || len(st.Items) != 1 || st.Items[0].Expr.Op != parse.Cast {
+		return 0
+	}
+	return int(st.Items[0].Expr.To.In(true).OID())
+}
+
+// typeName returns the SQL name of a type, without modifiers.
+func typeName(t types.Type) string {
+	return strings.Replace(t.Base().String(), "bpchar", "character", 1)
+}
+
+// currentSchemas returns the search path. args[0] says whether to include pg_catalog.
+func currentSchemas(args values) any {
+	path := values{types.OfText("pg_catalog"), types.OfText("public")}
+	if !args[0].IsTrue() {
+		path = path[1:]
+	}
+	return types.OfArray(types.Text, path)
 }
 
 // formatType implements format_type(oid, modifier). PostgreSQL adds 4 to the modifier of a string
@@ -84,20 +184,26 @@ func formatType(args values) any {
 	return t.String()
 }
 
-// findType returns the OID of the type that args[0] names, or NULL.
-func findType(args values) any {
-	for kind := types.Int; kind < types.Array; kind++ { // all scalar types
-		if t := types.Of(kind); args[0].S == kind.ShortName() || args[0].S == t.String() {
-			return int(t.OID())
+// indexDefinition returns the CREATE INDEX of an index or, if args[1] is positive, the name of its
+// column with that number.
+func (c *Catalog) indexDefinition(args values) any {
+	for _, i := range c.indexes() {
+		switch {
+		case int64(i.oid()) != args[0].N:
+		case len(args) == 1 || args[1].N <= 0:
+			return i.definition()
+		case args[1].N <= int64(len(i.Columns)):
+			return i.table.ColumnList(i.Columns[args[1].N-1:][:1])
 		}
 	}
 	return nil
 }
 
-func (c *Catalog) indexDefinition(args values) any {
-	for _, i := range c.indexes() {
-		if int64(i.oid()) == args[0].N {
-			return i.definition()
+// serialSequence implements pg_get_serial_sequence(table, column).
+func (c *Catalog) serialSequence(args values) any {
+	for _, s := range c.sequences() {
+		if len(args) == 2 && s.column.Name == args[1].S && s.table.Name == unqualified(args[0].S) {
+			return "public." + parse.QuoteName(s.name())
 		}
 	}
 	return nil

@@ -33,9 +33,44 @@ var rewrites = []struct{ prefix, marker, replacement string }{
 		"SELECT 1, NULL, 0 FROM pg_class WHERE relname = 'pgbench_accounts'"},
 }
 
+// fragments lists the parts of clients' catalog queries that need SQL which the engine lacks. In a
+// query that has the marker, each part is replaced by the string after it, in order.
+var fragments = []struct {
+	marker string
+	pairs  []string
+}{
+	// JDBC's getColumns numbers the columns without gaps. pg_attribute has none here.
+	{"pg_catalog.pg_attribute a", []string{
+		"row_number() OVER (PARTITION BY a.attrelid ORDER BY a.attnum)", "a.attnum",
+	}},
+	// JDBC's getPrimaryKeys, getIndexInfo and getBestRowIdentifier expand an array to records of an
+	// element x and its position n.
+	{"information_schema._pg_expandarray(i.indkey)", []string{
+		"(information_schema._pg_expandarray(i.indkey)).n", "generate_subscripts(i.indkey, 1)",
+		"information_schema._pg_expandarray(i.indkey)", "unnest(i.indkey)",
+		"(result.KEYS).x", "result.KEYS",
+		"(i.keys).x", "i.keys",
+		"tmp.I_INDOPTION[tmp.ORDINAL_POSITION - 1]", "0",
+	}},
+	// JDBC's getSQLKeywords asks for the keywords that standard SQL lacks.
+	{"select string_agg(word, ',') from", []string{
+		"pg_catalog.pg_get_keywords()", "unnest('{ilike,limit,offset,returning}'::text[]) AS word",
+	}},
+	// SQLAlchemy 1 expects the text form of an int2vector.
+	{"ix.indoption::varchar", []string{"ix.indkey::varchar", "array_to_string(ix.indkey, ' ')"}},
+}
+
 // Rewrite returns an equivalent of a client's catalog query that the SQL engine can run. It returns
 // any other query unchanged.
 func Rewrite(query string) string {
+	if !strings.Contains(query, "pg_") {
+		return query
+	}
+	for _, f := range fragments {
+		if strings.Contains(query, f.marker) {
+			query = strings.NewReplacer(f.pairs...).Replace(query)
+		}
+	}
 	for _, r := range rewrites {
 		if strings.HasPrefix(query, r.prefix) && strings.Contains(query, r.marker) {
 			return strings.ReplaceAll(r.replacement, "$oid", firstQuotedNumber(query))

@@ -298,6 +298,9 @@ func (b *binder) cast(e *parse.Expr, s *scope) *Expr {
 	} else {
 		operand = b.expr(e.L, s)
 	}
+	if to.Kind.IsString() {
+		operand = b.displayed(e.L, operand)
+	}
 	result := b.convert(operand, to, types.Explicit)
 	if result == nil {
 		fail(sqlerr.CannotCoerce, e.Pos, "%s cannot be cast to %s", b.typeName(operand.Type),

@@ -168,10 +168,28 @@ func (b *binder) aggregate(name string, list []*parse.Expr, e *parse.Expr, s *sc
 	return b.slot(q.Aggregates[i].Slot, a.Type, e)
 }
 
-func isSetReturning(name string) bool { return name == "generate_series" || name == "unnest" }
+// displayed returns bound, the binding of e, as PostgreSQL displays it. That differs only for a
+// cast to an OID alias type such as regclass. The cast is a call that returns the OID, and a
+// function such as regclassout turns that into the object's name.
+func (b *binder) displayed(e *parse.Expr, bound *Expr) *Expr {
+	if e.Op == parse.Call && bound.Type.Kind == types.OID {
+		if output := strings.TrimPrefix(e.Name, "to_") + "out"; b.env.Overloads(output) != nil {
+			return b.call(output, e, []*Expr{bound})
+		}
+	}
+	return bound
+}
 
-// setCall binds generate_series or unnest, and returns the type of its rows.
+func isSetReturning(name string) bool {
+	return name == "generate_series" || name == "generate_subscripts" || name == "unnest"
+}
+
+// setCall binds a set-returning function, and returns the type of its rows.
 func (b *binder) setCall(e *parse.Expr, args []*Expr) (SetCall, types.Type) {
+	if e.Name == "generate_subscripts" { // the series from 1 to the array's length
+		first := b.constant(types.OfInt(1), types.Of(types.Int4), e)
+		args = []*Expr{first, b.call("array_length", e, args)}
+	}
 	have := make([]types.Type, len(args))
 	var t types.Type
 	for i, arg := range args {
@@ -214,7 +232,9 @@ func columnName(e *parse.Expr) (name string, strong bool) {
 	case parse.Count, parse.Sum, parse.Min, parse.Max, parse.Avg:
 		return strings.ToLower(e.Op.String()), true
 	case parse.Call:
-		if e.Name == "[]" {
+		// The parser turns a subscript, and a cast to regclass or the like, into a call.
+		if e.Name == "[]" ||
+			strings.HasPrefix(e.Name, "reg") && len(e.List) == 1 && e.List[0].IsColumn() {
 			return columnName(e.List[0])
 		} else if !e.IsOperator {
 			return e.Name, true

@@ -123,6 +123,9 @@ func (b *binder) selectList(items []parse.Item, q *Query, s *scope) {
 				name = e.Query.Columns[0].Name
 			}
 		}
+		if len(b.open) == 1 { // the outermost query, whose rows go to the client
+			e = b.displayed(item.Expr, e)
+		}
 		b.addOutput(q, e)
 		q.Columns = append(q.Columns, schema.NewColumn(name, e.Type))
 	}
