@@ -187,7 +187,7 @@ func (c *Conn) wake() {
 }
 
 // await calls start, and waits for the result of the statement that it starts in a session. The
-// mutex is held on entry and on return. Cancelling a blocked statement rolls its transaction back.
+// mutex is held on entry and on return.
 func (c *Conn) await(name string, cancelable bool, start func()) *sqlerr.Error {
 	db := c.db
 	if db.isClosed() {
@@ -272,9 +272,14 @@ func (c *Conn) block(cancelable bool) (err *sqlerr.Error) {
 	return err
 }
 
-// cancel rolls back the blocked statement of a session, and returns reason.
+// cancel ends the blocked statement of a session, and returns reason. If it waits for another
+// transaction, only the statement fails. Any other wait, as for a node or a paused cluster, can be
+// ended only by rolling the transaction back.
 func (c *Conn) cancel(name string, reason *sqlerr.Error) *sqlerr.Error {
 	if !c.db.isClosed() {
+		if session.InterruptSQL(c.db.sess, name, c.db.emit) {
+			return reason
+		}
 		c.submit(name, lang.Statement{Node: lang.Rollback{}})
 	}
 	if name == c.name && c.txn != nil {
@@ -312,12 +317,28 @@ func errorOf(e *session.Error) *sqlerr.Error {
 	if e == nil {
 		return nil
 	}
-	return &sqlerr.Error{
+	err := &sqlerr.Error{
 		Code: e.Code, State: cmp.Or(e.State, sqlerr.StateOf(e.Code)), Fix: e.Advice,
 		What:       strings.TrimSpace(strings.TrimSuffix(e.Message, e.Advice)),
 		Constraint: e.Constraint, Table: e.Table, Column: e.Column, Detail: e.Detail,
 	}
+	// Some retry loops look for PostgreSQL's wording, so conclave's explanation becomes the detail.
+	switch e.Code {
+	case "CONFLICT":
+		err.What, err.Detail = conflictMessage, err.What
+	case "DEADLOCK":
+		err.What, err.Detail = deadlockMessage, err.What
+	case "LOCKED":
+		err.What, err.Detail = "could not obtain lock", err.What
+	}
+	return err
 }
+
+// The messages of SQLSTATE 40001 and 40P01 in PostgreSQL.
+const (
+	conflictMessage = "could not serialize access due to concurrent update"
+	deadlockMessage = "deadlock detected"
+)
 
 // InTxn reports whether the connection has a transaction in the cluster.
 func (c *Conn) InTxn() bool { return c.txn != nil }

@@ -128,10 +128,9 @@ func (k faultKind) clientError() *sqlerr.Error {
 	var err *sqlerr.Error
 	switch k {
 	case conflict, conflictStatement:
-		err = sqlerr.New(sqlerr.SerializationFailure,
-			"could not serialize access due to concurrent update").Advise("Retry the transaction.")
+		err = sqlerr.New(sqlerr.SerializationFailure, conflictMessage).Advise("Retry the transaction.")
 	case deadlock:
-		err = sqlerr.New(stateDeadlock, "deadlock detected").Advise("Retry the transaction.")
+		err = sqlerr.New(stateDeadlock, deadlockMessage).Advise("Retry the transaction.")
 	case unknownCommitted, unknownAborted:
 		err = sqlerr.New(stateOutcomeUnknown, "the outcome of the commit is unknown").
 			Advise("The transaction may have committed. Repeat it only if it is idempotent.")

@@ -185,12 +185,10 @@ func (d *describer) describeAnomaly(a engine.Anomaly) string {
 	}
 	title, advice := classify(a.Name, edges)
 	fmt.Fprintf(&b, "anomaly: %s (%s)\n", title, a.Name)
-	// Words has a sentence for each edge of the cycle. Replace the raw key in it by the row.
+	// Words has a sentence for each edge of the cycle. It speaks of keys.
 	for i, sentence := range a.Words {
 		if i < len(edges) && edges[i].key != "" {
-			if at := strings.LastIndex(sentence, edges[i].key); at >= 0 {
-				sentence = sentence[:at] + d.describeKey(edges[i].key) + sentence[at+len(edges[i].key):]
-			}
+			sentence = d.inTermsOfTables(sentence, edges[i].key)
 		}
 		fmt.Fprintf(&b, "  %s.\n", lang.Escape(sentence))
 	}
@@ -223,29 +221,44 @@ func classify(name string, edges []edge) (title, advice string) {
 	return title, ""
 }
 
-// describeKey names the row that is stored under a key, as in "row (id)=(42) of accounts".
-func (d *describer) describeKey(key string) string {
-	// The key of a row is the table's name and the values of its primary key, joined by slashes.
-	name, rest, _ := strings.Cut(key, "/")
-	for _, t := range d.tables {
-		if t.Name != name {
-			continue
-		}
-		if !t.HasKey() {
-			return "a row of " + name
-		}
-		var columns []string
-		values := strings.SplitN(rest, "/", len(t.Key.Columns))
-		for i, c := range t.Key.Columns {
-			columns = append(columns, t.Columns[c].Name)
-			if i < len(values) && t.Columns[c].Decl.Kind.IsNumber() {
-				values[i] = decodeNumber(values[i])
-			}
-		}
-		return fmt.Sprintf("row (%s)=(%s) of %s", strings.Join(columns, ", "),
-			strings.Join(values, ", "), name)
+// inTermsOfTables rewrites the checker's sentence about a key: it names the row instead of the key,
+// and the table instead of the bounds of a scan.
+func (d *describer) inTermsOfTables(sentence, key string) string {
+	// The key of a row is the table's name and the values of its primary key, joined by slashes. In
+	// the key of an index entry, @ and the index's name follow the table's name.
+	prefix, rest, _ := strings.Cut(key, "/")
+	name, index, isEntry := strings.Cut(prefix, "@")
+	at := strings.LastIndex(sentence, key)
+	i := slices.IndexFunc(d.tables, func(t *schema.Table) bool { return t.Name == name })
+	if at < 0 || i < 0 {
+		return sentence
 	}
-	return "key " + key
+	before, after := sentence[:at], sentence[at+len(key):]
+	// The sentence about a scan is "T1 scanned FROM to TO before T2 wrote KEY".
+	if reader, _, isScan := strings.Cut(before, " scanned "); isScan {
+		before = reader + " searched " + name + before[strings.LastIndex(before, " before "):]
+	}
+	if isEntry {
+		return before + "a row of " + name + " (found by the index " + index + ")" + after
+	}
+	return before + describeRow(d.tables[i], rest) + after
+}
+
+// describeRow names the row with an encoded primary key, as in "row (id)=(42) of accounts".
+func describeRow(t *schema.Table, key string) string {
+	if !t.HasKey() {
+		return "a row of " + t.Name
+	}
+	var columns []string
+	values := strings.SplitN(key, "/", len(t.Key.Columns))
+	for i, c := range t.Key.Columns {
+		columns = append(columns, t.Columns[c].Name)
+		if i < len(values) && t.Columns[c].Decl.Kind.IsNumber() {
+			values[i] = decodeNumber(values[i])
+		}
+	}
+	return fmt.Sprintf("row (%s)=(%s) of %s", strings.Join(columns, ", "),
+		strings.Join(values, ", "), t.Name)
 }
 
 // decodeNumber returns the number in one part of a key. Numbers are encoded so that they sort as

@@ -1,6 +1,7 @@
 package pgwire
 
 import (
+	"crypto/tls"
 	"errors"
 	"io"
 	"net"
@@ -95,6 +96,10 @@ func (c *conn) serve() {
 			c.sendError("FATAL", err)
 			_ = c.SetWriteDeadline(time.Now().Add(time.Second))
 			c.flush()
+		}
+		// Without TLS's closing alert, libpq reports even a successful cancel request as failed.
+		if encrypted, ok := c.Conn.(*tls.Conn); ok {
+			_ = encrypted.CloseWrite() // has its own deadline; fails if the client is gone
 		}
 	}()
 	for err = c.startup(); err == nil; {

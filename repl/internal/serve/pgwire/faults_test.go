@@ -108,6 +108,17 @@ func TestLostUpdateReport(t *testing.T) {
 	}
 }
 
+func TestWriteSkewReportNamesTables(t *testing.T) {
+	s := startServer(t, Config{})
+	a, b := s.connect(), s.connect()
+	const begin = "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT sum(balance) FROM accounts => 200"
+	a.script(begin)
+	b.script(begin)
+	a.script("UPDATE accounts SET balance = 0 WHERE id = 1; COMMIT => COMMIT")
+	b.script(`UPDATE accounts SET balance = 0 WHERE id = 42; COMMIT => COMMIT
+		CHECK SERIALIZABLE => ~T3 searched accounts before T4 wrote row (id)=(42) of accounts.`)
+}
+
 func TestPossibleDuplicates(t *testing.T) {
 	const (
 		readThenWrite = "SELECT balance FROM accounts WHERE id = 1; UPDATE accounts SET balance = "

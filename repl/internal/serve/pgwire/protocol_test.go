@@ -2,8 +2,13 @@ package pgwire
 
 import (
 	"bytes"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"io"
+	"math/big"
 	"net"
 	"os"
 	"os/exec"
@@ -112,6 +117,33 @@ func TestPasswords(t *testing.T) {
 	student.script("NODES; FAULTS; CHECK; WAL n1; DELETE FROM accounts; WHY => ~is open")
 }
 
+// A connection must end with TLS's closing alert. Without it, libpq reports that a cancel request
+// has failed.
+func TestTLS(t *testing.T) {
+	public, private, _ := ed25519.GenerateKey(nil)
+	template := &x509.Certificate{SerialNumber: big.NewInt(1)}
+	certificate, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := startServer(t, Config{Password: "sesame", TLS: &tls.Config{Certificates: []tls.Certificate{
+		{Certificate: [][]byte{certificate}, PrivateKey: private},
+	}}})
+	url := strings.Replace(s.url("bob:sesame"), "sslmode=disable", "sslmode=require", 1)
+	conn, err := pgx.Connect(t.Context(), url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &client{conn, t, t.Context()}
+	c.script("SELECT count(*) FROM accounts => 2")
+	c.PgConn().Frontend().Send(&pgproto3.Terminate{})
+	_ = c.PgConn().Frontend().Flush()
+	// crypto/tls does not report a missing alert, so look for its record on the socket below.
+	if alert, _ := io.ReadAll(c.PgConn().Conn().(*tls.Conn).NetConn()); len(alert) == 0 {
+		t.Error("the server closed the socket without an alert")
+	}
+}
+
 func TestBadClientsDoNotStallOthers(t *testing.T) {
 	s := startServer(t, Config{})
 	for range maxLoggingIn + 1 {
@@ -217,6 +249,13 @@ CREATE TABLE t (id serial PRIMARY KEY, a int REFERENCES accounts, s varchar(9) U
 \dt
 \d t
 \d accounts
+\d t_pkey
+\d t_id_seq
+\d+ t
+\dt+
+\df
+\du
+\l
 `, "psql", "-X", "-v", "ON_ERROR_STOP=1", "-f", "-")
 	out = strings.Join(strings.Fields(out), " ")
 	for _, want := range []string{
@@ -224,6 +263,7 @@ CREATE TABLE t (id serial PRIMARY KEY, a int REFERENCES accounts, s varchar(9) U
 		"s | character varying(9)", `"t_pkey" PRIMARY KEY, btree (id)`,
 		`"t_s_key" UNIQUE CONSTRAINT, btree (s)`, `"t_s_check" CHECK (`,
 		`"t_a_fkey" FOREIGN KEY (a) REFERENCES accounts(id)`, `Referenced by: TABLE "t"`,
+		`primary key, btree, for table "public.t"`, "Owned by: public.t.id",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the output lacks %q:\n%s", want, out)

@@ -1,14 +1,23 @@
 package pgwire
 
 import (
+	"errors"
 	"strings"
 	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// TestStatements runs scripts on one connection each. The expected results are PostgreSQL's, except
-// for conclave's own statements.
-func TestStatements(t *testing.T) {
-	for name, script := range map[string]string{
+// runScripts runs each script on a new server. The expected results in these tests are
+// PostgreSQL's, except for conclave's own statements.
+func runScripts(t *testing.T, scripts map[string]string) {
+	for name, script := range scripts {
+		t.Run(name, func(t *testing.T) { startServer(t, Config{}).connect().script(script) })
+	}
+}
+
+func TestTransactionStatements(t *testing.T) {
+	runScripts(t, map[string]string{
 		"a query is one transaction": `
 			INSERT INTO accounts VALUES (2, 0); SELECT 1/0 => 22012
 			INSERT INTO accounts VALUES (2, 0); SELEC => 42601
@@ -43,6 +52,17 @@ func TestStatements(t *testing.T) {
 			SET TRANSACTION PRIORITY NORMAL => 25001
 			ROLLBACK; BEGIN PRIORITY URGENT => 42601
 			ROLLBACK; SET SESSION CHARACTERISTICS AS TRANSACTION PRIORITY LOW => 0A000`,
+		"two-phase commit": `
+			BEGIN; UPDATE accounts SET balance = 7; PREPARE TRANSACTION 'x1' => PREPARE TRANSACTION
+			SELECT gid, owner, database FROM pg_prepared_xacts => x1|alice|test
+			COMMIT PREPARED 'x2' => 42704
+			COMMIT PREPARED 'x1' => COMMIT PREPARED
+			SELECT sum(balance) FROM accounts => 14`,
+	})
+}
+
+func TestConnectionStatements(t *testing.T) {
+	runScripts(t, map[string]string{
 		"settings": `
 			SET statement_timeout TO '60s'; SHOW statement_timeout => 1min
 			BEGIN; SET LOCAL statement_timeout = 0; SET my.flag = on; COMMIT; SHOW statement_timeout => 1min
@@ -61,12 +81,11 @@ func TestStatements(t *testing.T) {
 			DEALLOCATE q; EXECUTE q (1, 1) => 26000
 			BEGIN; DECLARE c CURSOR FOR SELECT generate_series(1, 4); MOVE c; FETCH 2 FROM c => 2,3
 			COMMIT; FETCH c => 34000`,
-		"two-phase commit": `
-			BEGIN; UPDATE accounts SET balance = 7; PREPARE TRANSACTION 'x1' => PREPARE TRANSACTION
-			SELECT gid, owner, database FROM pg_prepared_xacts => x1|alice|test
-			COMMIT PREPARED 'x2' => 42704
-			COMMIT PREPARED 'x1' => COMMIT PREPARED
-			SELECT sum(balance) FROM accounts => 14`,
+	})
+}
+
+func TestCommands(t *testing.T) {
+	runScripts(t, map[string]string{
 		"commands are outside the transaction": `
 			BEGIN; PUT k v => ~ok
 			ROLLBACK; GET k => v
@@ -85,15 +104,7 @@ func TestStatements(t *testing.T) {
 			BACK => 0A000
 			CONCLAVE ROLLBACK => 0A000
 			SELECT 1 => 1`,
-		"catalog": `
-			CREATE TABLE c (id serial PRIMARY KEY, a int REFERENCES accounts, n varchar(9)) => CREATE TABLE
-			SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'c'::regclass => integer,integer,character varying(9)
-			SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE contype = 'f' => FOREIGN KEY (a) REFERENCES accounts(id)
-			SELECT is_nullable FROM information_schema.columns WHERE table_name = 'c' => NO,YES,YES
-			SELECT relkind, relhasrules, relnamespace FROM pg_class WHERE relname = 'c_pkey' => i|f|2200`,
-	} {
-		t.Run(name, func(t *testing.T) { startServer(t, Config{}).connect().script(script) })
-	}
+	})
 }
 
 func TestLockWaits(t *testing.T) {
@@ -123,6 +134,46 @@ func TestLockWaits(t *testing.T) {
 
 	holder.script("SET idle_in_transaction_session_timeout = 1; BEGIN; " + update + " => 103")
 	waiter.script(update + " => 103")
+}
+
+// An interrupted wait fails only its statement: the transaction keeps its earlier writes and locks,
+// and the statement's own locks and its place in the queue are released.
+func TestSavepointSurvivesInterruptedWait(t *testing.T) {
+	s := startServer(t, Config{})
+	holder, waiter, other := s.connect(), s.connect(), s.connect()
+	holder.script("BEGIN; UPDATE accounts SET balance = 0 WHERE id = 42 => UPDATE 1")
+	waiter.script(`BEGIN; INSERT INTO accounts VALUES (2, 7); SAVEPOINT s => SAVEPOINT
+		SET LOCAL lock_timeout = 1; UPDATE accounts SET balance = 5 WHERE id IN (1, 42) => 55P03
+		ROLLBACK TO s; SET LOCAL lock_timeout = 1; ALTER TABLE accounts ADD note text => 55P03
+		ROLLBACK TO s => ROLLBACK`)
+	cancel := func(sql string) {
+		result := waiter.start(other, sql)
+		if err := waiter.PgConn().CancelRequest(waiter.ctx); err != nil {
+			t.Fatal(err)
+		}
+		expect(t, result, "57014")
+		waiter.script("SELECT 1 => 25P02\nROLLBACK TO s => ROLLBACK")
+	}
+	cancel("DELETE FROM accounts")
+	holder.script("PREPARE TRANSACTION 'p' => PREPARE TRANSACTION")
+	cancel("SELECT * FROM accounts") // a read waits for a prepared row
+	other.script(`ROLLBACK PREPARED 'p' => ROLLBACK PREPARED
+		SELECT balance FROM accounts FOR UPDATE NOWAIT => 100,100
+		SET LOCAL lock_timeout = 1; INSERT INTO accounts VALUES (2, 0) => 55P03`)
+	waiter.script("COMMIT; SELECT balance FROM accounts => 100,7,100")
+}
+
+func TestConflictHasPostgresMessage(t *testing.T) {
+	s := startServer(t, Config{})
+	a, b := s.connect(), s.connect()
+	a.script("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM accounts => 2")
+	b.script("UPDATE accounts SET balance = 1 => UPDATE 2")
+	var failure *pgconn.PgError
+	if _, err := a.Exec(a.ctx, "UPDATE accounts SET balance = 2"); !errors.As(err, &failure) ||
+		failure.Message != "could not serialize access due to concurrent update" ||
+		!strings.Contains(failure.Detail, "accounts/1 was written") {
+		t.Errorf("got %#v", err)
+	}
 }
 
 func TestPausedClusterHoldsCommit(t *testing.T) {
