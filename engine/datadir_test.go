@@ -277,6 +277,19 @@ func TestDirDiskErrors(t *testing.T) {
 	}
 }
 
+// A record whose sync has failed can be read from the cache, but is not on the disk. If the next
+// start accepts it, it must write it again.
+func TestDirRewritesWhatAFailedSyncHasLeft(t *testing.T) {
+	fs, value := memfs.New(), strings.Repeat("v", 2000)
+	c := openIn(t, fs, Options{Nodes: 1})
+	fs.Before = func(op, _ string) error { return map[string]error{"Sync": syscall.EIO}[op] }
+	wantError(t, commitPairs(t, c, "a", value), ErrOutcomeUnknown, syscall.EIO.Error())
+	wantError(t, c.Close(), ErrUnavailable, syscall.EIO.Error())
+	fs.Before = nil
+	wantPairs(t, openIn(t, fs, Options{}), "a="+value)
+	wantPairs(t, openIn(t, fs.AfterPowerFailure(nil), Options{}), "a="+value)
+}
+
 // Read-only transactions write no record, but use up timestamps.
 func TestDirReservesTimestamps(t *testing.T) {
 	fs := memfs.New()
