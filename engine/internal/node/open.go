@@ -46,15 +46,16 @@ func (w *World) reopen(stored *Metadata) error {
 	if err != nil {
 		return err
 	}
-	if err := w.save(); err != nil {
-		return err
-	}
 	for _, n := range w.Nodes[1:] {
 		if err := n.repairFiles(); err != nil {
 			return err
 		}
 		// The outcome of an earlier transaction may have been dropped with a checkpoint.
 		n.lastCheckpointTS = stored.LastTS
+	}
+	// The repair comes first, because it may free the space that this needs.
+	if err := w.save(); err != nil {
+		return err
 	}
 	var replicas []*replication.Replica
 	for _, r := range found[1:] {
