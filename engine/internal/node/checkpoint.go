@@ -151,7 +151,10 @@ func (n *Node) writeCheckpoint() (*wal.Checkpoint, error) {
 		return b[:0]
 	}
 	rest := n.appendState(n.world.memory.checkpoint[:0], write)
-	n.world.memory.checkpoint = write(rest)
+	// A large prepared transaction is encoded in one piece. Do not keep a buffer of that size.
+	if rest = write(rest); cap(rest) <= 4<<20 {
+		n.world.memory.checkpoint = rest
+	}
 	if err == nil {
 		err = c.Finish()
 	}

@@ -82,6 +82,8 @@ func (p *Participant) finish(t *txn, outcome phase) {
 func (p *Participant) freePreparedState(t *txn) {
 	if state := t.preparedState; state != nil && state != &p.scratch {
 		p.preparedPool.Free(state)
+	} else if len(p.scratch.records) > maxSpareEntries { // do not keep the writes of a bulk load
+		p.scratch, p.writeRecords = preparedState{}, nil
 	}
 	t.preparedState = nil
 }
