@@ -3,6 +3,7 @@ package engine
 import (
 	"crypto/sha256"
 
+	"conclave/engine/internal/base"
 	"conclave/engine/internal/check"
 )
 
@@ -177,4 +178,12 @@ func (c *Cluster) SetInvariant(inv Invariant) error {
 func (c *Cluster) Status(number uint64) (StatusView, error) {
 	defer c.lock().Unlock()
 	return c.clients.Status(number)
+}
+
+// Outcome is like the Outcome of Status, but cheap enough to be polled. On a cluster with much data
+// it may report an unknown outcome while a node is down, although Status would find it in a log.
+// The transaction must exist.
+func (c *Cluster) Outcome(number uint64) string {
+	defer c.lock().Unlock()
+	return c.clients.Outcome(base.TxnID(number))
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"conclave/engine/view"
 )
 
 func newBudgetCluster(t *testing.T, replicas, bytes int) *Cluster {
@@ -71,5 +73,33 @@ func TestPrepareCheckUsesACopy(t *testing.T) {
 	runRandomTxns(t, c, 2000)
 	if got := run(); len(want) == 0 || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+// On a cluster with much data, Outcome follows a commit through its coordinator's crash without
+// searching the logs and the versions.
+func TestOutcomeOfLargeCluster(t *testing.T) {
+	for point, want := range map[string]string{
+		"prepare.send": view.OutcomeAborted, "votes.in": view.OutcomeAborted,
+		"decision.logged": view.OutcomeCommitted,
+	} {
+		c := newBudgetCluster(t, 1, 1<<20)
+		for range 20 {
+			overwriteAll(t, c, 200)
+		}
+		x, err := c.Begin(TxnOptions{Node: "n1"})
+		noError(t, err, x.Put("k", "1"), x.Put("z", "1"), c.KillAt("n1", point, 1))
+		if _, err := x.Commit(); err == nil {
+			t.Fatalf("%s: the commit succeeded", point)
+		}
+		var got string
+		allocs := testing.AllocsPerRun(1, func() { got = c.Outcome(x.ID()) })
+		if got != view.OutcomeInDoubt && got != view.OutcomeUnknown || allocs > 50 {
+			t.Errorf("%s: %s with %v allocations while n1 is down", point, got, allocs)
+		}
+		err = c.Recover("n1")
+		if got := c.Outcome(x.ID()); err != nil || got != want {
+			t.Errorf("%s: %s, %v after the recovery, want %s", point, got, err, want)
+		}
 	}
 }

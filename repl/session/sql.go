@@ -244,7 +244,15 @@ func newCatalog(store Store, seed uint64) *sql.Catalog {
 
 // Outcome returns the outcome of a transaction whose client did not learn it.
 func (c catalogStore) Outcome(txn uint64) sql.Outcome {
-	switch v, err := c.Status(txn); {
+	var v engine.StatusView
+	var err error
+	// The catalog asks before every statement until it learns the outcome, so this must be cheap.
+	if cluster, isSimulated := c.Store.(clusterStore); isSimulated {
+		v.Outcome = cluster.Cluster.Outcome(txn)
+	} else {
+		v, err = c.Status(txn)
+	}
+	switch {
 	case v.Outcome == view.OutcomeCommitted:
 		return sql.Committed
 	case v.Outcome == view.OutcomeAborted:

@@ -104,6 +104,11 @@ func (c *Clients) Status(number uint64) (view.Status, error) {
 	return c.History.Status(id, c.mayStillCommit(id)), nil
 }
 
+// Outcome is a cheaper Status for a transaction that exists; see history.Store.Outcome.
+func (c *Clients) Outcome(id base.TxnID) string {
+	return c.History.Outcome(id, c.mayStillCommit(id))
+}
+
 // mayStillCommit reports whether the transaction's client can still commit it.
 func (c *Clients) mayStillCommit(id base.TxnID) bool {
 	t := c.findOpen(id)

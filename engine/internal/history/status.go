@@ -1,6 +1,8 @@
 package history
 
 import (
+	"slices"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/check"
 	"conclave/engine/internal/msg"
@@ -63,6 +65,43 @@ func (st *Store) Status(id base.TxnID, active bool) view.Status {
 	return v
 }
 
+// isLarge reports whether a node has too much data to search it often.
+func isLarge(n *node.Node) bool {
+	keys := 0
+	for r := range n.CommittedStates {
+		keys += r.NumKeys()
+	}
+	return keys > 1000 || n.Disk().Bytes() > 64<<10
+}
+
+// Outcome returns Status(id, active).Outcome, for a caller that asks until the outcome is known.
+// Status reads every log and every version, so on a large cluster Outcome first tries the nodes'
+// transaction tables. If they know nothing, it reports OutcomeUnknown until all nodes are up.
+func (st *Store) Outcome(id base.TxnID, active bool) string {
+	ev := evidence{active: active}
+	for _, n := range st.World.Nodes[1:] {
+		if n.State == node.Up {
+			ev.addTxnTables(n, id)
+		} else {
+			ev.nodeDown = true
+		}
+	}
+	switch {
+	case !slices.ContainsFunc(st.World.Nodes[1:], isLarge):
+	case ev.committed:
+		return view.OutcomeCommitted
+	case ev.aborted:
+		return view.OutcomeAborted
+	case ev.active:
+		return view.OutcomeActive
+	case ev.inDoubt:
+		return view.OutcomeInDoubt
+	case ev.nodeDown:
+		return view.OutcomeUnknown
+	}
+	return st.Status(id, active).Outcome
+}
+
 // gatherEvidence collects evidence from all nodes. It also lists the transaction's log records in
 // v, including those of crashed nodes.
 func (st *Store) gatherEvidence(id base.TxnID, start base.TS, v *view.Status) evidence {
@@ -72,7 +111,8 @@ func (st *Store) gatherEvidence(id base.TxnID, start base.TS, v *view.Status) ev
 		if !up {
 			ev.nodeDown = true
 		} else {
-			ev.addNodeState(n, id)
+			ev.addTxnTables(n, id)
+			ev.addVersions(n, id)
 			// start is 0 if outcomes are not recorded.
 			ev.truncated = ev.truncated || n.LastCheckpointTS() >= max(start, 1)
 		}
@@ -138,9 +178,8 @@ func (ev *evidence) addRaftEntry(e *wal.RaftEntry, g *replication.Group, up bool
 	}
 }
 
-// addNodeState adds the evidence in a live node's memory: coordinators, transaction tables and
-// versions.
-func (ev *evidence) addNodeState(n *node.Node, id base.TxnID) {
+// addTxnTables adds the evidence of a live node's coordinators and transaction tables.
+func (ev *evidence) addTxnTables(n *node.Node, id base.TxnID) {
 	for _, t := range n.Coordinators() {
 		switch {
 		case t.ID != id: // another transaction
@@ -158,9 +197,15 @@ func (ev *evidence) addNodeState(n *node.Node, id base.TxnID) {
 		} else if known {
 			ev.aborted = true
 		}
-		for _, d := range r.InDoubt() {
-			ev.inDoubt = ev.inDoubt || d.Txn == id
+		if _, inDoubt := r.FindInDoubt(id); inDoubt {
+			ev.inDoubt = true
 		}
+	}
+}
+
+// addVersions adds the evidence of a live node's versions, unless a commit is known already.
+func (ev *evidence) addVersions(n *node.Node, id base.TxnID) {
+	for r := range n.CommittedStates {
 		if !ev.committed {
 			r.Versions(r.Span, func(_ string, v base.Version) {
 				if v.Txn == id {

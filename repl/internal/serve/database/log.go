@@ -296,12 +296,12 @@ func (l *txnLog) end(t *loggedTxn) {
 func (db *DB) resolveOutcomes() {
 	cluster := db.cluster()
 	db.log.undecided = slices.DeleteFunc(db.log.undecided, func(t *loggedTxn) bool {
-		switch status, err := cluster.Status(t.id); {
-		case status.Outcome == view.OutcomeCommitted:
+		switch outcome := cluster.Outcome(t.id); {
+		case outcome == view.OutcomeCommitted:
 			t.outcome = committed
-		case status.Outcome == view.OutcomeAborted,
+		case outcome == view.OutcomeAborted,
 			// No node has a record of it, so it is presumed aborted.
-			err == nil && status.Outcome == view.OutcomeUnknown && cluster.Counters().AllUp:
+			outcome == view.OutcomeUnknown && cluster.Counters().AllUp:
 			t.outcome = aborted
 		default:
 			return false
