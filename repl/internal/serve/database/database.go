@@ -20,6 +20,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"time"
 
 	"conclave/engine"
 	"conclave/repl/internal/sql/sqlerr"
@@ -57,8 +58,10 @@ type DB struct {
 	emit   func(*session.Result) // the method value of route, allocated once
 
 	checking  sync.Mutex        // serializes CHECK, which bounds its memory
-	resetting sync.Mutex        // serializes RESET, and guards files
+	resetting sync.Mutex        // serializes RESET, and guards the next three fields
 	files     map[string][]byte // the contents of the .kv files that Init has read, by path
+	spare     *session.Sessions // initialized for the next RESET, or nil
+	buildTime time.Duration     // how long the latest initialization took
 
 	mu       sync.Mutex
 	sess     *session.Sessions
@@ -101,6 +104,7 @@ func newDB(config Config) *DB {
 // has no faults. Files are read only the first time, so RESET does not depend on their later
 // contents.
 func (db *DB) build() (*session.Sessions, error) {
+	defer func(start time.Time) { db.buildTime = time.Since(start) }(time.Now())
 	initializing := true
 	config := db.config.Session
 	// As at the prompt, a failed statement does not end the run. EXPLORE and COMPARE are disabled.
@@ -213,9 +217,14 @@ func (db *DB) reset() *sqlerr.Error {
 	}
 	db.resetting.Lock()
 	defer db.resetting.Unlock()
-	sess, err := db.build()
-	if err != nil {
-		return sqlerr.New(sqlerr.InternalError, "RESET failed: %v", err)
+	sess, err := db.spare, error(nil)
+	if db.spare = nil; sess == nil {
+		if sess, err = db.build(); err != nil {
+			return sqlerr.New(sqlerr.InternalError, "RESET failed: %v", err)
+		}
+	}
+	if db.buildTime < maxSpareBuildTime {
+		go db.buildSpare()
 	}
 	db.lock()
 	defer db.unlock()
@@ -228,6 +237,21 @@ func (db *DB) reset() *sqlerr.Error {
 		}
 	}
 	return nil
+}
+
+// maxSpareBuildTime keeps a large cluster from getting a spare, which would double its memory.
+const maxSpareBuildTime = time.Second
+
+// buildSpare initializes the cluster for the next RESET. One RESET is usually followed by a test and
+// another, which then need not wait for Init.
+func (db *DB) buildSpare() {
+	db.resetting.Lock()
+	defer db.resetting.Unlock()
+	if db.spare == nil && !db.isClosed() {
+		if sess, err := db.build(); err == nil { // the next RESET would report an error
+			db.spare = sess
+		}
+	}
 }
 
 // Close wakes all waiting connections with an error, closes the data folder, and returns the final

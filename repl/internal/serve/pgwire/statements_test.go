@@ -203,6 +203,9 @@ func TestReset(t *testing.T) {
 	a.script(`COMMIT => 40001
 		SELECT * FROM extra => 42P01
 		UPDATE accounts SET balance = 0 => UPDATE 2`)
+	for range 3 { // these use the cluster that the previous RESET has prepared
+		a.script(`CONCLAVE RESET; DELETE FROM accounts WHERE balance = 100 => DELETE 2`)
+	}
 }
 
 func TestScriptErrorHasItsLine(t *testing.T) {
