@@ -87,11 +87,8 @@ func handleReset(s *Sessions, call *callState,
 
 // restart replaces the cluster, and discards every session but main.
 func (s *Sessions) restart(call *callState, topology settings.Topology) *Error {
-	if err := s.external.discard(); err != nil {
-		return errs.From(err)
-	}
 	old, lost := s.clients.all, lostKeysNote(s.cluster, call.Place, !s.journal.Dropped)
-	if err := s.startCluster(topology); err != nil {
+	if err := s.external.discard(func() error { return s.startCluster(topology) }); err != nil {
 		return errs.From(err)
 	}
 	for _, c := range old {

@@ -24,8 +24,9 @@ type Coordinator interface {
 	Advance(cluster Store) (notes []string)
 	// Unacknowledged returns the table of UNACKNOWLEDGED.
 	Unacknowledged() (*result.Table, error)
-	// Discard is called before CLUSTER or RESET discards all keys. An error stops the statement.
-	Discard() error
+	// Discard calls replace, which discards all keys for CLUSTER or RESET unless it fails. If a
+	// participant still depends on the keys, Discard returns an error instead.
+	Discard(replace func() error) error
 	// DryRun returns a coordinator for a scratch cluster. It calls nobody, and every vote is yes.
 	DryRun() Coordinator
 	// Close waits briefly for acknowledgements, and returns notes on those that are still missing.

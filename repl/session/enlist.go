@@ -116,12 +116,12 @@ func (e *external) checkReplay() *Error {
 	return nil
 }
 
-// discard is called before the cluster is replaced. An error keeps it.
-func (e *external) discard() error {
+// discard calls replace, which replaces the cluster, unless the coordinator needs its keys.
+func (e *external) discard(replace func() error) error {
 	if e.coordinator == nil {
-		return nil
+		return replace()
 	}
-	return e.coordinator.Discard()
+	return e.coordinator.Discard(replace)
 }
 
 // startCoordinator creates the configured coordinator, if any, and lets it recover.

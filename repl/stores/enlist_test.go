@@ -124,6 +124,12 @@ func (g *gate) pass(point string) {
 	}
 }
 
+func (g *gate) numCalls() int {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return len(g.methods)
+}
+
 // states returns the latest state of each transaction in the participant's log.
 func (g *gate) states(t *testing.T) map[string]string {
 	log, err := os.ReadFile(g.logFile)
@@ -149,6 +155,10 @@ func newSystem(t *testing.T, store ...string) *system {
 }
 
 func forEachDurableStore(t *testing.T, test func(*testing.T, *system)) {
+	t.Run("folder", func(t *testing.T) { test(t, newSystem(t, "--data", t.TempDir())) })
+	t.Run("replicated", func(t *testing.T) {
+		test(t, newSystem(t, "--data", t.TempDir(), "--replicas", "3"))
+	})
 	forEachStore(t, func(t *testing.T, db testDB) { test(t, newSystem(t, "--store", db.url())) })
 }
 
@@ -297,10 +307,8 @@ func TestCoordinatorKilledAtRandom(t *testing.T) {
 		before := 0
 		for range *kills {
 			c := s.start(strings.Repeat(enlistScript("BEGIN", "charge")+"COMMIT\n", 500))
-			g, calls := s.gates[0], 0
-			count := func() int { g.mu.Lock(); defer g.mu.Unlock(); return len(g.methods) }
-			calls = count() + 2 + rand.N(10)
-			waitUntil(t, "it has made some calls", func() bool { return count() >= calls })
+			calls := s.gates[0].numCalls() + 3 + rand.N(10) // at least one whole transaction
+			waitUntil(t, "it has made some calls", func() bool { return s.gates[0].numCalls() >= calls })
 			c.kill()
 			after := s.recoverAndCount()
 			if after <= before || t.Failed() {
@@ -355,12 +363,7 @@ func TestEnlistWithUnknownOutcome(t *testing.T) {
 		late := <-proxy.held
 		defer late.server.Close()
 		c.readUntil(t, "OUTCOME_UNKNOWN")
-		isFinished := func() bool {
-			g := s.gates[1]
-			g.mu.Lock()
-			defer g.mu.Unlock()
-			return len(g.methods) > 1
-		}
+		isFinished := func() bool { return s.gates[1].numCalls() > 1 }
 		want := 1 // on PostgreSQL the open transaction's lock keeps the decision from being settled
 		if db.scheme == "etcd://" {
 			want = 0

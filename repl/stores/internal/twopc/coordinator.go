@@ -197,7 +197,7 @@ func (c *Coordinator) describeNoRecovery() string {
 }
 
 // Discard implements session.Coordinator. The calls of decided transactions continue.
-func (c *Coordinator) Discard() error {
+func (c *Coordinator) Discard(replace func() error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, t := range c.txns {
@@ -206,6 +206,9 @@ func (c *Coordinator) Discard() error {
 				"waiting for. End its COMMIT or RECOVER the nodes; UNACKNOWLEDGED shows the state.",
 				phrase.Who(t.unacknowledged(), "is", "are"))
 		}
+	}
+	if err := replace(); err != nil {
+		return err
 	}
 	for _, t := range c.txns {
 		t.isDiscarded = true

@@ -206,6 +206,16 @@ func TestOnlySuccessAcknowledges(t *testing.T) {
 	h.expectNoKeys()
 }
 
+func TestDeliveryOutlivesItsCluster(t *testing.T) {
+	for _, st := range []string{"RESET", "CLUSTER NODES 2 REPLICAS 3 => ERROR LIMIT"} {
+		h := newHarness(t, noTimeout)
+		h.on(rpc.Commit, "pay", func(context.Context) (*rpc.Reply, error) { return &rpc.Reply{}, nil })
+		h.run("BEGIN; " + order + "COMMIT; " + st + "; UNACKNOWLEDGED => participant=pay")
+		h.on(rpc.Commit, "", nil)
+		h.expectNoKeys()
+	}
+}
+
 func TestHangingCommitDoesNotBlock(t *testing.T) {
 	h := newHarness(t, time.Hour)
 	h.on(rpc.Commit, "pay", hang)
@@ -219,7 +229,8 @@ func TestEndWaitsForAcknowledgements(t *testing.T) {
 		return &rpc.Reply{Success: attempts.Add(1) == 3}, nil
 	})
 	h.run("BEGIN; " + order + "COMMIT")
-	if notes := h.End().Notes; notes != nil || h.Cluster().Keys(binaryPrefix, 1) != nil {
+	notes := h.End().Notes
+	if notes != nil || attempts.Load() != 3 || h.Cluster().Keys(binaryPrefix, 1) != nil {
 		t.Errorf("after %d attempts, the notes are %q", attempts.Load(), notes)
 	}
 }
