@@ -52,7 +52,7 @@ func (rec *recording) begin(
 // not support.
 func (rec *recording) record(s *Sessions, e journal.Entry, results []Result) {
 	w, c := &rec.script, s.clients.find(e.Statement.Session)
-	w.scratch = s // there is no scratch cluster, so the writer consults the live sessions
+	w.source, w.scratch = s, s // there is no scratch cluster: the writer consults the live sessions
 	omit := rec.interrupted == c && !journal.KeepsLastResult(e.Statement.Node)
 	for _, r := range results {
 		omit = omit || r.Error != nil && r.Error.Code == CodeUnsupported
