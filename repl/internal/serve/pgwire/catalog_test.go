@@ -40,7 +40,10 @@ func TestCatalogFollowsSchemaChanges(t *testing.T) {
 }
 
 // TestClientsReadCatalog runs real clients, because package pgcatalog recognizes some of their
-// queries by their text. Each .out file is the program's output on PostgreSQL 15.
+// queries by their text. Each .out file is the program's output on PostgreSQL 15. The test
+// needs the JDBC driver's jar, and a Python with SQLAlchemy and psycopg:
+//
+//	CONCLAVE_TEST_JDBC=/usr/share/java/postgresql.jar CONCLAVE_TEST_PYTHON=python3 go test
 func TestClientsReadCatalog(t *testing.T) {
 	jar, python := os.Getenv("CONCLAVE_TEST_JDBC"), os.Getenv("CONCLAVE_TEST_PYTHON")
 	for _, test := range []struct {
