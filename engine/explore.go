@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"conclave/engine/internal/mutex"
+	"conclave/engine/internal/node"
 	"conclave/engine/internal/transition"
 	"conclave/engine/view"
 )
@@ -165,6 +166,35 @@ func (e *Explorer) TrackReadOnly() {
 	e.clients.ReadOnlyTxns.Enabled = true
 }
 
+// Reductions tells the cluster what the model checker guarantees about the rest of a run, so that
+// it can offer fewer transitions and give more states the same fingerprint.
+type Reductions = node.Reductions
+
+// Reduce replaces the reductions. It ignores them if ranges are replicated, if garbage collection
+// is on, or unless the history is recorded and TrackReadOnly has been called.
+func (e *Explorer) Reduce(r Reductions) {
+	defer e.lock().Unlock()
+	settings := e.sched.World.Shared.Settings
+	if settings.KeepVersions && !settings.Replicated && e.clients.History.IsEnabled() &&
+		e.clients.ReadOnlyTxns.Enabled {
+		e.sched.World.Reductions = r
+	}
+}
+
+// NeedsProbes reports whether deadlock probes are being skipped although one might find a cycle.
+// The search must then start again without Reductions.SkipProbes.
+func (e *Explorer) NeedsProbes() bool {
+	defer e.lock().Unlock()
+	return e.sched.World.Reductions.SkipProbes && e.sched.World.NeedsProbes()
+}
+
+// HasFailed reports whether the open transaction id has been aborted or has lost its coordinator,
+// so that its remaining operations fail without reaching any node.
+func (e *Explorer) HasFailed(id uint64) bool {
+	defer e.lock().Unlock()
+	return e.clients.HasFailed(id)
+}
+
 // Fingerprinter computes fingerprints. It reuses its buffers between calls.
 type Fingerprinter struct {
 	inner transition.Fingerprinter
@@ -191,3 +221,8 @@ func (f *Fingerprinter) Of(
 	}
 	return f.inner.Fingerprint(&s)
 }
+
+// Omitted counts the parts of the history that the last fingerprint left out, because their checks
+// are final (see Explorer.Reduce). If a transition increases the count, the model checker must
+// check the new state even if its fingerprint is known.
+func (f *Fingerprinter) Omitted() int { return f.inner.Omitted }

@@ -9,12 +9,13 @@ func TestBackgroundWork(t *testing.T) {
 	for name, c := range map[string]struct{ script, want, never string }{
 		"a timer races with its client": {
 			"PUT a free\nann: CPUT a free held; AFTER 30s CPUT a held free; CPUT a held ann",
-			"ann CPUT a held ann CONDITION_FAILED", "ann CPUT a free held"},
-		"a timer fires only after its AFTER": {"ann: PUT a 1; AFTER 1s GET a; PUT a 2", "2 in", "NIL"},
+			"ann CPUT a held ann ann, CONDITION_FAILED", "ann CPUT a free held"},
+		"a timer fires only after its AFTER": {"ann: PUT a 1; AFTER 1s GET a; PUT a 2",
+			"GET a 1, 2", "NIL"},
 		"a service reacts once": {"WHEN c PREFIX in DO INCR total\nann: PUT in 1\nbob: GET total",
-			" 1 in", " 2 in"},
+			"GET total 1, NIL", " 2,"},
 		"a saga is taken over": {"CLUSTER NODES 1\nann: SAGA s; DO INCR a\nbob: KILL ann; SAGA s",
-			"cancelled", " 2 in"},
+			"cancelled", " 2,"},
 	} {
 		r := mustExplore(t, c.script, Options{})
 		text := strings.Join(strings.Fields(r.Text()), " ")

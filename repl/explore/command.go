@@ -29,19 +29,23 @@ func Command() *command.Command {
 		Summary: "model-check a small script in every interleaving",
 		Usage: []string{
 			"explore FILE|LESSON [--crashes N] [--drops N] [--dups N] [--states N]",
-			"explore ... [--memory SIZE] [--jobs N]",
+			"explore ... [--memory SIZE] [--jobs N] [--expect] [--no-reduction]",
 		},
 		Help: `Runs a script in every interleaving of its sessions' statements, message
 deliveries, log syncs and timers; optionally also with crashes and with lost or
 duplicated messages at every possible point. The statements of session main
 before any other session's are the setup, which runs once, in order. The
-invariants are checked in every state, and the results are counted. If an
-invariant is violated, the shortest counterexample is printed as a script.
+invariants are checked in every state, and the possible results are listed. If
+an invariant is violated, a short counterexample is printed as a script.
+
+The script's expectations (=>) are ignored unless --expect is given. Those of
+WAITING and of inspection statements are never checked.
 
 Keep the script small: two clients with a few statements each. If the limit on
 states is reached, the report says "Not exhaustive" and what was covered.
 Ctrl-C prints the report so far. The report is the same on any number of cores.`,
-		Tail:    "The exit code is 1 if an invariant was violated, 130 if interrupted.",
+		Tail: "The exit code is 1 if an invariant or an expectation was violated,\n" +
+			"130 if interrupted.",
 		Cluster: true,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
 			f.IntVar(&e.options.Crashes, "crashes", 0, "with up to `N` crashes")
@@ -51,6 +55,10 @@ Ctrl-C prints the report so far. The report is the same on any number of cores.`
 				"keep at most `N` states; a million take about 200 MB")
 			f.StringVar(&e.memory, "memory", "", "keep as many states as fit into `SIZE`: 500MB, 4GB")
 			f.IntVar(&e.options.Jobs, "jobs", 0, "search on `N` cores (all)")
+			f.BoolVar(&e.options.Expect, "expect", false,
+				"require the expectations (=>) to hold in every order")
+			f.BoolVar(&e.options.NoReduction, "no-reduction", false,
+				"use only the basic reductions: slower, same results")
 			f.StringVar(&e.out, "o", "", "write the counterexample script to `FILE`")
 		},
 		Run: e.run,
@@ -181,6 +189,7 @@ func Statement(
 	p.On(config)
 	r, err := p.runWithProgress(Options{
 		Crashes: int(st.Crashes.V), Drops: int(st.Drops.V), Dups: int(st.Dups.V), Stop: stop,
+		Expect: st.Expect,
 	}, config.Progress)
 	if err != nil {
 		e.Errors = []error{err}

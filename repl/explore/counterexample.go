@@ -2,6 +2,7 @@ package explore
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"conclave/engine"
@@ -16,6 +17,11 @@ func (s *search) script(path []transition) string {
 	// The first transition of a path only chooses the node that may crash; it is not a statement.
 	path = path[1:]
 	w := &scriptWriter{program: s.program, operator: s.program.operator()}
+	// An event's statement would replace the last result of the current session, which the final
+	// EXPECT may refer to.
+	if s.expect {
+		w.eventPrefix = w.operator + ": "
+	}
 	for i, tr := range path {
 		killAt := ""
 		if tr.crashAt != 0 {
@@ -36,7 +42,7 @@ func (s *search) script(path []transition) string {
 		}
 		w.lines = append(w.lines, nonempty(killAt, text)...)
 		for _, m := range run.immediate {
-			w.lines = append(w.lines, statement(m))
+			w.lines = append(w.lines, w.eventPrefix+statement(m))
 		}
 		w.expectErrors(run.results)
 	}
@@ -46,9 +52,10 @@ func (s *search) script(path []transition) string {
 
 // scriptWriter collects the lines of a script.
 type scriptWriter struct {
-	program  *Program
-	operator string // the session that issues the fault statements
-	lines    []string
+	program     *Program
+	operator    string // the session that issues the fault statements
+	eventPrefix string // the session prefix of DELIVER, STEP and their like
+	lines       []string
 }
 
 func nonempty(lines ...string) (list []string) {
@@ -67,7 +74,7 @@ func (w *scriptWriter) statementFor(run *runner, tr transition) string {
 		if tr.kind == engine.TransitionRecover {
 			return w.operator + ": " + text // RECOVER blocks, so it needs a spare session
 		}
-		return text
+		return w.eventPrefix + text
 	}
 	t := w.program.threads[tr.thread]
 	st := t.stmts[run.threads[tr.thread].next]
@@ -96,7 +103,13 @@ func (w *scriptWriter) expectErrors(results []session.Result) {
 
 // finalChecks returns the statements that fail in the violating state.
 func (s *search) finalChecks(run *runner) []string {
-	switch {
+	run.checkWaitingExpectations()
+	switch failed := run.unexpected; {
+	case failed != nil && failed.message == s.violation:
+		if slices.ContainsFunc(s.program.setup, failed.refersTo) {
+			return nil // see setupLines
+		}
+		return []string{failed.line()}
 	case len(run.cluster.Check(engine.CheckOwn)) > 0:
 		return []string{"CHECK"}
 	case len(run.cluster.Check(s.program.level)) > 0:
@@ -160,6 +173,9 @@ func (p *Program) setupLines(run *runner) (lines []string) {
 			text = prefixed(st.Session, st)
 		}
 		lines = append(lines, text)
+		if failed := run.unexpected; failed != nil && failed.refersTo(st) {
+			lines = append(lines, failed.line())
+		}
 	}
 	return lines
 }

@@ -8,8 +8,8 @@
 //	                    └────────▸ ○ ─────────┘       a node crashes or recovers
 //	                                                  a message is lost or duplicated
 //
-// The search is breadth first, so a counterexample is as short as possible. Every transition
-// corresponds to a statement, so the counterexample is a runnable script.
+// The search is breadth first, so a counterexample is short. Every transition corresponds to a
+// statement, so the counterexample is a runnable script.
 //
 // Identifiers such as W2 are the rules in docs/protocol.md.
 //
@@ -25,9 +25,9 @@
 // (engine.Fingerprint). It includes the order of timestamps, each session's transaction and the
 // results that clients have received. It excludes the clock and the values of timestamps.
 //
-// # Reductions
+// # Basic reductions
 //
-// None of these loses a reachable outcome:
+// None of these loses a reachable outcome, and they always apply:
 //
 //   - Events that take no time are not delayed: a node's message to itself, and a message that is
 //     refused because its receiver is down. This is the semantics of the language.
@@ -85,6 +85,23 @@
 // reduction_test.go checks, on fixed and random scripts, that the terminal states are identical
 // with and without the reduction.
 //
+// # Further reductions
+//
+// Unless Options.NoReduction is set, a script that only reads and writes keys is reduced further.
+// That merges terminal states too. It preserves the possible results of each statement, the
+// verdict, and of each terminal state which COMMITs committed, the data, and whether it is blocked.
+// Each argument is next to its code:
+//
+//	plain.go                            past results; statements of failed transactions
+//	engine/internal/transition/history  reads and commits whose checks are final
+//	engine/internal/codec/abstraction   finished transactions, watermarks, snapshots, incarnations
+//	engine/internal/node/explore_reduce deadlock probes; second copies of messages
+//	engine/internal/node/explore_first  inquiries, decisions and retransmissions that may go first
+//
+// The last two rely on what a repeated message does in the protocol. To test that itself, allow
+// duplicates, which turns them off until the duplicates are used, or set NoReduction.
+// differential_test.go compares the two searches on generated scripts, also with mutants.
+//
 // # Timers
 //
 // On a slow network any timer could fire at any moment, which would make the state space far
@@ -98,7 +115,7 @@
 // isolation level, or the level of the script's CHECK statement) and every INVARIANT, and requires
 // that the engine does not panic. In a terminal state nothing may be in doubt, and a statement may
 // be waiting only for a transaction that the script leaves open. If a node is down, such a state is
-// counted as blocked instead of being reported.
+// counted as blocked instead of being reported. expectations.go adds the script's own expectations.
 //
 // # Limits
 //

@@ -41,6 +41,7 @@ func TestStateCounts(t *testing.T) {
 				t.Errorf("%d states, %d terminal, %v interleavings, exhaustive %t; want %d, %d, %d\n%s",
 					r.States, r.Ends, r.Orders, r.Whole, c.states, c.ends, c.orders, r.Text())
 			}
+			c.o.NoReduction = true
 			r = mustExplore(t, "CLUSTER NODES 2\n"+c.script, c.o)
 			if r.States != c.reduced || r.Ends != c.reducedEnds {
 				t.Errorf("reduced: %d states, %d terminal; want %d, %d", r.States, r.Ends, c.reduced,
@@ -52,7 +53,7 @@ func TestStateCounts(t *testing.T) {
 
 // No fault produces a false violation, and the same script and options give the same report.
 func TestDeterministic(t *testing.T) {
-	for _, o := range []Options{{Crashes: 1}, {Drops: 1}, {Dups: 1}, {Crashes: 1, States: 100}} {
+	for _, o := range []Options{{Crashes: 1}, {Drops: 1}, {Dups: 1}, {Crashes: 1, States: 30}} {
 		one, other := mustExplore(t, transfer, o), mustExplore(t, transfer, o)
 		if one.Text() != other.Text() {
 			t.Errorf("%+v: first report\n%s\nsecond report\n%s", o, one.Text(), other.Text())
@@ -90,7 +91,7 @@ func TestRedundantCrashPoints(t *testing.T) {
 			if len(errs) > 0 {
 				t.Fatal(errs)
 			}
-			s, err := p.search(Options{Crashes: 1, States: DefaultStates})
+			s, err := p.search(Options{Crashes: 1, States: DefaultStates, NoReduction: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -111,26 +112,16 @@ func TestRedundantCrashPoints(t *testing.T) {
 
 // Of two transactions that write the same key, each commits in some interleavings and conflicts in
 // others, and at least one always commits.
-func TestOutcomesAreCounted(t *testing.T) {
+func TestPossibleResults(t *testing.T) {
 	r := mustExplore(t, "CLUSTER NODES 2\nalice: BEGIN; PUT zoe 1; COMMIT\n"+
 		"carol: BEGIN; PUT zoe 2; COMMIT\n", Options{})
 	for _, want := range []string{
-		"alice COMMIT", "carol COMMIT", "committed", "CONFLICT", "always one",
+		"alice COMMIT  committed, CONFLICT\n", "carol COMMIT  committed, CONFLICT\n",
+		"both may commit, always one\n",
 	} {
 		if !strings.Contains(r.Text(), want) {
 			t.Errorf("no %q in\n%s", want, r.Text())
 		}
-	}
-	both, one := 0.0, 0.0
-	for _, x := range r.outcomes {
-		if x.results[0][2] == "committed" && x.results[1][2] == "committed" {
-			both += x.count
-		} else {
-			one += x.count
-		}
-	}
-	if both == 0 || one == 0 || both+one != r.Orders {
-		t.Errorf("both commit in %v of %v interleavings, one in %v", both, r.Orders, one)
 	}
 }
 
@@ -139,7 +130,7 @@ func TestOutcomesAreCounted(t *testing.T) {
 func TestRollbackCancelsStatement(t *testing.T) {
 	r := mustExplore(t, "CLUSTER NODES 2\nalice: BEGIN; PUT zoe 1; COMMIT; ROLLBACK\n", Options{})
 	for _, want := range []string{
-		"alice COMMIT    cancelled", ", committed", "alice ROLLBACK  OUTCOME_UNKNOWN", ", NO_TXN",
+		"alice COMMIT    committed, cancelled", "alice ROLLBACK  NO_TXN, OUTCOME_UNKNOWN",
 	} {
 		if !strings.Contains(r.Text(), want) {
 			t.Errorf("no %q in\n%s", want, r.Text())

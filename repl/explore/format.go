@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"fmt"
 	"strings"
 
 	"conclave/repl/phrase"
@@ -22,13 +21,4 @@ func wrapIndented(text string, width int) []string {
 		lines[i] = indent + lines[i]
 	}
 	return lines
-}
-
-// formatCount formats n exactly if a float64 can represent it, and approximately otherwise.
-func formatCount(n float64) string {
-	if n < 1e15 {
-		return phrase.Number(int(n))
-	}
-	digits, power, _ := strings.Cut(fmt.Sprintf("%.1e", n), "e+")
-	return "about " + digits + " x 10^" + power
 }

@@ -14,8 +14,8 @@ import (
 
 // checkState describes the invariant violations in the runner's current state, or returns "".
 func (w *worker) checkState() string {
-	if w.runner.invariantError != "" {
-		return w.runner.invariantError
+	if wrong := w.runner.wrongResult(); wrong != "" {
+		return wrong
 	}
 	var violations []string
 	for _, a := range w.checkCache.Check(w.runner.cluster, w.program.level) {
@@ -47,24 +47,30 @@ type outcome [][]string
 // timers enabled.
 func (w *worker) checkTerminal(i int32) *terminalResult {
 	run := w.runner
-	doubt, waits := run.inDoubt(), run.waiting()
-	res := &terminalResult{outcome: run.outcome(), blocked: doubt != "" || waits != ""}
+	doubt, waiter := run.inDoubt(), run.waiting()
+	res := &terminalResult{outcome: run.outcome(), blocked: doubt != "" || waiter != ""}
 	if w.onTerminal != nil {
 		w.onTerminal(run, terminal{state: i, blocked: res.blocked})
 	}
 	healthy := len(run.cluster.LiveNodes()) == len(run.cluster.NodeNames()) &&
 		!w.program.hasOwnFaults()
-	if !res.blocked || !healthy || run.hasIdleOpenTxn() || len(run.cluster.Prepared()) > 0 {
+	if !res.blocked || !healthy {
+		return res
+	}
+	if run.hasIdleOpenTxn() || len(run.cluster.Prepared()) > 0 {
+		run.checkWaitingExpectations()
+		res.violation = run.wrongResult()
 		return res
 	}
 	run.cluster.SetAuto(true)
 	run.cluster.Advance(time.Minute)
 	run.sessions.Drain(run.onResult)
-	switch doubt, waits = run.inDoubt(), run.waiting(); {
+	switch doubt, waiter = run.inDoubt(), run.waiting(); {
 	case doubt != "":
 		res.violation = doubt + ", although every node is up and no message is in flight"
-	case waits != "":
-		res.violation = waits + " never completes, although every node is up and no message is in flight"
+	case waiter != "":
+		res.violation = waiter +
+			" never completes, although every node is up and no message is in flight"
 	}
 	return res
 }
@@ -75,7 +81,7 @@ func (run *runner) outcome() (o outcome) {
 		t := &run.threads[i]
 		results := slices.Clone(t.results)
 		if t.busy {
-			results[len(results)-1] = "waits"
+			results[len(results)-1] = waits
 		}
 		o = append(o, results)
 	}
@@ -90,6 +96,7 @@ func (s *search) addTerminal(i int32, exp *expansion) {
 		n = len(s.outcomes)
 		s.outcomeIndex[key] = n
 		s.outcomes = append(s.outcomes, exp.terminal.outcome)
+		s.answers.addUnanswered(exp.terminal.outcome)
 	}
 	s.terminals = append(s.terminals, terminal{i, n, exp.terminal.blocked})
 	if exp.terminal.violation != "" {

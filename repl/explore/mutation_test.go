@@ -125,7 +125,10 @@ func TestMutantsAreKilled(t *testing.T) {
 			if states == 0 || states > maxQuickStates || *hunt {
 				return
 			}
-			if r := mu.explore(t); r.Wrong == "" || r.Length != transitions {
+			if r := mu.explore(t, false); r.Wrong == "" {
+				t.Errorf("the reduced search finds nothing in %d states", r.States)
+			}
+			if r := mu.explore(t, true); r.Wrong == "" || r.Length != transitions {
 				t.Errorf("found in %d transitions after %d states, want %d: %q; search again with -hunt",
 					r.Length, r.States, transitions, r.Wrong)
 			}
@@ -136,10 +139,11 @@ func TestMutantsAreKilled(t *testing.T) {
 // search explores the script with the mutant active, and saves the counterexample.
 func (mu *mutation) search(t *testing.T) {
 	restore := enginetest.Activate(mu.m)
-	r := mu.explore(t)
+	r, reduced := mu.explore(t, true), mu.explore(t, false)
 	restore()
-	if r.Wrong == "" {
-		t.Fatalf("%v was not found in %d states", mu.m, r.States)
+	if r.Wrong == "" || reduced.Wrong == "" {
+		t.Fatalf("%v: %q in %d states; reduced, %q in %d", mu.m, r.Wrong, r.States, reduced.Wrong,
+			reduced.States)
 	}
 	t.Logf("%v after %d states, in %d transitions: %s", mu.m, r.States, r.Length, r.Wrong)
 	text := fmt.Sprintf("# %v: %s\n# found by explore after %d states, %d transitions: %s\n\n", mu.m,
@@ -181,14 +185,16 @@ func (mu *mutation) search(t *testing.T) {
 // testHooks injects the faults that have no statement.
 var testHooks = hooks{"the oracle restarts": (*engine.Cluster).RestartOracle}
 
-func (mu *mutation) explore(t *testing.T) *Report {
+func (mu *mutation) explore(t *testing.T, noReduction bool) *Report {
 	t.Helper()
 	p, errs := read("x.kv", []byte(mu.script), testHooks)
 	if len(errs) > 0 {
 		t.Fatal(errs)
 	}
 	p.stopOnError = mu.stopOnError
-	r, err := p.Run(mu.o)
+	o := mu.o
+	o.NoReduction = noReduction
+	r, err := p.Run(o)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,18 +12,19 @@ import (
 // Program is a script prepared for model checking: setup statements that run once without faults,
 // and the statements of each session, which are interleaved.
 type Program struct {
-	Name        string
-	setup       []lang.Statement
-	threads     []*thread
-	ignored     []lang.Statement // ignored statements, such as those that order events
-	kills       bool             // the script itself crashes nodes
-	base        clusterConfig    // the default cluster configuration
-	level       engine.Level     // the level that every state is checked against, set by CHECK
-	check       string           // the text of that CHECK
-	gates       map[string]gate  // for the sessions that model an AFTER
-	hooks       hooks
-	stopOnError bool             // for tests: a session stops after its first error
-	syncs       []lang.Statement // SET sync, so that syncs are events, unless the setup has one
+	Name         string
+	setup        []lang.Statement
+	threads      []*thread
+	ignored      []lang.Statement // ignored statements, such as those that order events
+	kills        bool             // the script itself crashes nodes
+	base         clusterConfig    // the default cluster configuration
+	level        engine.Level     // the level that every state is checked against, set by CHECK
+	check        string           // the text of that CHECK
+	gates        map[string]gate  // for the sessions that model an AFTER
+	hooks        hooks
+	expectations expectations
+	stopOnError  bool             // for tests: a session stops after its first error
+	syncs        []lang.Statement // SET sync, so that syncs are events, unless the setup has one
 }
 
 // thread holds the statements of one session.
@@ -48,8 +49,8 @@ type hooks map[string]func(*engine.Cluster)
 
 // Read parses a script into a program. The statements of session main before any other session's
 // are the setup, up to the last point at which no transaction is open. Inspection statements,
-// EXPECT, SAY and PAUSE are ignored. CHECK SNAPSHOT or CHECK SERIALIZABLE sets the level that every
-// state is checked against.
+// SAY and PAUSE are ignored, and so is EXPECT without Options.Expect. CHECK SNAPSHOT or CHECK
+// SERIALIZABLE sets the level that every state is checked against.
 func Read(name string, src []byte) (*Program, []error) { return read(name, src, nil) }
 
 func read(name string, src []byte, actions hooks) (*Program, []error) {
@@ -72,6 +73,7 @@ func read(name string, src []byte, actions hooks) (*Program, []error) {
 	if err != nil {
 		return nil, []error{err}
 	}
+	p.expectations = readExpectations(stmts, kept)
 	for _, t := range p.threads {
 		for i := range t.stmts {
 			t.stmts[i].computeFootprint()

@@ -13,6 +13,11 @@ import (
 // findIndependent returns an enabled transition that commutes with everything that can happen
 // before it, if there is one. The search then takes only that transition (partial-order reduction).
 func (run *runner) findIndependent() (tr transition, found bool) {
+	if run.reductions.On {
+		if tr, found = run.findFailing(); found {
+			return tr, true
+		}
+	}
 	// With two or more crashes left, any node may crash, so nothing is independent.
 	if run.limits.crashes-run.used.crashes > 1 || run.mayCancel() {
 		return tr, false
@@ -55,7 +60,7 @@ func (run *runner) pendingInput() *engine.PendingInput {
 	p := &run.pendingBuf
 	*p = engine.PendingInput{
 		Claims: p.Claims[:0],
-		Lossy:  run.used.drops < run.limits.drops || run.used.dups < run.limits.dups,
+		Lossy:  run.isLossy(),
 	}
 	if run.crashTarget != 0 {
 		p.Victim = nodeName(run.crashTarget)

@@ -3,7 +3,6 @@ package explore
 import (
 	"fmt"
 	"slices"
-	"sort"
 	"strings"
 
 	"conclave/repl/lang"
@@ -16,8 +15,8 @@ type Report struct {
 	// Whole reports whether the search was exhaustive. If not, Why says what stopped it.
 	Whole bool
 	Why   string
-	// Orders is the number of interleavings that reach a terminal state, or 0 if the state graph
-	// has a cycle.
+	// Orders is the number of paths to a terminal state that the reductions have left, or 0 if the
+	// state graph has a cycle.
 	Orders float64
 	// Wrong describes the invariant violation, or is "" if none was found. Script is the
 	// counterexample, and Length its number of transitions.
@@ -29,23 +28,19 @@ type Report struct {
 	stopped   bool
 	program   *Program
 	limits    faultCounts
-	outcomes  []outcomeCount
+	expect    bool
+	answers   answerSets
+	outcomes  []outcome
 	blocked   int
 	example   string // the WHY text of one blocked terminal state
 	exampleAt int    // transitions to that state
-}
-
-// outcomeCount is an outcome with the number of interleavings, or of terminal states, that have it.
-type outcomeCount struct {
-	results outcome
-	count   float64
 }
 
 // report summarizes the search.
 func (s *search) report() *Report {
 	r := &Report{
 		States: len(s.states), Choices: len(s.edges), Ends: len(s.terminals), program: s.program,
-		limits: s.limits(), stopped: s.stopped, Wrong: s.violation, covered: s.progress(),
+		limits: s.limits, stopped: s.stopped, Wrong: s.violation, covered: s.progress(),
 		Whole: s.violation == "" && !s.full && !s.stopped,
 	}
 	switch {
@@ -59,7 +54,13 @@ func (s *search) report() *Report {
 	case s.violation != "":
 		r.Why = "it stopped at the first violation"
 	}
-	s.countOutcomes(r)
+	r.expect, r.answers, r.outcomes = s.expect, s.answers, s.outcomes
+	r.answers.sort()
+	if paths, finite := s.countPaths(); finite {
+		for _, e := range s.terminals {
+			r.Orders += paths[e.state]
+		}
+	}
 	s.countBlocked(r)
 	if s.violation != "" {
 		path := s.path(s.violatingState)
@@ -67,28 +68,6 @@ func (s *search) report() *Report {
 		r.Script = s.script(path)
 	}
 	return r
-}
-
-// countOutcomes counts each outcome by interleavings or, if the state graph has a cycle, by
-// terminal states.
-func (s *search) countOutcomes(r *Report) {
-	paths, finite := s.countPaths()
-	counts := make([]float64, len(s.outcomes))
-	for _, e := range s.terminals {
-		n := 1.0
-		if finite {
-			n = paths[e.state]
-			r.Orders += n
-		}
-		counts[e.outcome] += n
-	}
-	for i, n := range counts {
-		r.outcomes = append(r.outcomes, outcomeCount{s.outcomes[i], n})
-	}
-	sort.SliceStable(r.outcomes, func(i,
-		k int) bool {
-		return r.outcomes[i].count > r.outcomes[k].count
-	})
 }
 
 // countPaths counts the paths to each state, in topological order. finite is false if the state
@@ -155,9 +134,12 @@ func (r *Report) Text() string {
 	if len(r.program.ignored) > 0 {
 		line("Ignored, because the model checker orders the events: %s.", r.program.ignoredKeywords())
 	}
+	if text := r.program.expectations.summary(r.expect); text != "" {
+		line("%s", text)
+	}
 	line("")
-	line("%s, %s, %s%s", phrase.Count(r.States, "state"), phrase.Count(r.Choices, "transition"),
-		phrase.Count(r.Ends, "terminal state"), r.interleavingsText())
+	line("%s, %s, %s", phrase.Count(r.States, "state"), phrase.Count(r.Choices, "transition"),
+		phrase.Count(r.Ends, "terminal state"))
 	r.writeResults(line)
 	r.writeCommitPairs(line)
 	if r.blocked > 0 {
@@ -174,45 +156,16 @@ func (r *Report) Text() string {
 	return b.String()
 }
 
-func (r *Report) interleavingsText() string {
-	switch {
-	case r.Orders > 0:
-		text := "1 interleaving"
-		if r.Orders > 1 {
-			text = formatCount(r.Orders) + " interleavings"
-		}
-		return ", " + text
-	case r.Ends > 0:
-		return "; infinitely many interleavings, because some repeat a state"
-	}
-	return ""
-}
-
-// unit names what the tables count.
-func (r *Report) unit() string {
-	if r.Orders > 0 {
-		return "interleavings"
-	}
-	return "terminal states"
-}
-
 // writeResults lists the results of each COMMIT, and of each other statement whose result varies.
 func (r *Report) writeResults(line func(string, ...any)) {
 	var rows [][2]string
 	for i, t := range r.program.threads {
 		for k := range t.stmts {
-			counts := map[string]float64{}
-			for _, o := range r.outcomes {
-				text := "not run"
-				if k < len(o.results[i]) {
-					text = o.results[i][k]
-				}
-				counts[text] += o.count
-			}
+			answers := r.answers[i][k]
 			_, commits := t.stmts[k].Node.(lang.Commit)
-			// counts has one entry for each distinct result of the statement.
-			if len(counts) > 1 || commits && len(counts) > 0 {
-				rows = append(rows, [2]string{r.program.label(i, k), distribution(counts)})
+			if len(answers) > 1 || commits && len(answers) > 0 {
+				rows = append(rows,
+					[2]string{r.program.label(i, k), lang.Escape(strings.Join(answers, ", "))})
 			}
 		}
 	}
@@ -220,7 +173,7 @@ func (r *Report) writeResults(line func(string, ...any)) {
 		return
 	}
 	line("")
-	line("Results, by number of %s:", r.unit())
+	line("Possible results:")
 	width := 0
 	for _, row := range rows {
 		width = max(width, len(row[0]))
@@ -235,26 +188,8 @@ func (r *Report) writeResults(line func(string, ...any)) {
 	}
 }
 
-// distribution formats counts as "committed in 210, CONFLICT in 102", most frequent first.
-func distribution(counts map[string]float64) string {
-	words := make([]string, 0, len(counts))
-	for w := range counts {
-		words = append(words, w)
-	}
-	sort.Slice(words, func(i, k int) bool {
-		if counts[words[i]] != counts[words[k]] {
-			return counts[words[i]] > counts[words[k]]
-		}
-		return words[i] < words[k]
-	})
-	for i, w := range words {
-		words[i] = lang.Escape(w) + " in " + formatCount(counts[w])
-	}
-	return strings.Join(words, ", ")
-}
-
-// writeCommitPairs says, for each pair of COMMITs in different sessions, how often both commit and
-// how often neither does.
+// writeCommitPairs says, for each pair of COMMITs in different sessions, whether both can commit
+// and whether both can fail.
 func (r *Report) writeCommitPairs(line func(string, ...any)) {
 	type commit struct{ thread, at int }
 	var commits []commit
@@ -265,39 +200,32 @@ func (r *Report) writeCommitPairs(line func(string, ...any)) {
 			}
 		}
 	}
-	committed := func(o outcome, c commit) bool {
-		return c.at < len(o[c.thread]) && o[c.thread][c.at] == "committed"
+	commitsIn := func(o outcome, c commit) int {
+		if c.at < len(o[c.thread]) && o[c.thread][c.at] == committed {
+			return 1
+		}
+		return 0
 	}
 	for i, a := range commits {
 		for _, b := range commits[i+1:] {
-			one, other, both, neither := 0.0, 0.0, 0.0, 0.0
-			for _, t := range r.outcomes {
-				switch x, y := committed(t.results, a), committed(t.results, b); {
-				case x && y:
-					both += t.count
-				case x:
-					one += t.count
-				case y:
-					other += t.count
-				default:
-					neither += t.count
-				}
+			var possible [3]bool // indexed by how many of the two commit
+			for _, o := range r.outcomes {
+				possible[commitsIn(o, a)+commitsIn(o, b)] = true
 			}
-			if a.thread == b.thread || one+other+both == 0 {
+			if a.thread == b.thread || !possible[1] && !possible[2] {
 				continue
 			}
+			both, neither := "never both", "always one"
+			if possible[2] {
+				both = "both may commit"
+			}
+			if possible[0] {
+				neither = "possibly neither"
+			}
 			line("  %s and %s: %s, %s", r.program.label(a.thread, a.at),
-				r.program.label(b.thread, b.at), countOrNever("both commit in", "never both", both),
-				countOrNever("neither in", "always one", neither))
+				r.program.label(b.thread, b.at), both, neither)
 		}
 	}
-}
-
-func countOrNever(some, never string, n float64) string {
-	if n == 0 {
-		return never
-	}
-	return some + " " + formatCount(n)
 }
 
 // writeVerdict writes the last paragraph of the report.
@@ -319,6 +247,9 @@ func (r *Report) writeVerdict(b *strings.Builder, line func(string, ...any)) {
 		line("Exhaustive. In every state each transaction is atomic, the results reported to "+
 			"clients are true, and reads satisfy the requested isolation level. "+
 			"In every terminal state nothing is in doubt, unless %s.", unless)
+		if r.expect && r.program.expectations.checkable > 0 {
+			line("The required expectations hold in every order.")
+		}
 	default:
 		line("Not exhaustive: %s. No violation was found in the states visited.", r.Why)
 		line("Covered: every interleaving of at least the first %s. Not expanded: %s.",

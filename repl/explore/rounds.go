@@ -16,6 +16,9 @@ const (
 	// states that a worker takes at once; they are neighbours, so replays are short
 	batchSize       = 32
 	batchesPerRound = 32 // batches per worker and round
+	// Each worker fills its own caches and replays its own paths, which costs more than it saves on
+	// a small round. Unless Options.Jobs is set, a worker gets at least this many states.
+	minShare = 8 * batchSize
 )
 
 // run expands states in the order of their discovery, until none is left.
@@ -26,6 +29,10 @@ func (s *search) run() {
 	jobs := cmp.Or(s.options.Jobs, runtime.GOMAXPROCS(0))
 	if s.onTerminal != nil {
 		jobs, s.noLookahead = 1, true
+	}
+	share := batchSize
+	if s.options.Jobs == 0 {
+		share = minShare
 	}
 	s.add(-1, s.worker(0).initialStates())
 	s.nextLevel = len(s.states)
@@ -38,7 +45,7 @@ func (s *search) run() {
 		}
 		s.lookahead = s.shouldLookAhead()
 		n := min(s.nextLevel-s.expanded, jobs*batchesPerRound*batchSize)
-		s.round(s.expansions[:n], max(1, min(jobs, n/batchSize)))
+		s.round(s.expansions[:n], max(1, min(jobs, n/share)))
 		s.mergeExpansions(n)
 	}
 }
@@ -96,7 +103,7 @@ func (w *worker) work(expansions []*expansion, taken *atomic.Int64) {
 			}
 			state := int32(w.expanded + i)
 			w.goTo(state)
-			if expansions[i] = w.expand(rank{w.depth, state}); w.broken {
+			if expansions[i] = w.expand(rank{w.depth, state}, w.states[state].omitted); w.broken {
 				if w.lookahead {
 					expansions[i] = nil // the expansion is incomplete
 				}

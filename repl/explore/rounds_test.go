@@ -13,7 +13,7 @@ func TestReportIsIndependentOfJobs(t *testing.T) {
 		script, want string
 		o            Options
 	}{
-		{transfer, "Exhaustive.", Options{Crashes: 1, Drops: 1}},
+		{transfer, "Exhaustive.", Options{Crashes: 2, Drops: 1}},
 		{reader, "the memory limit of 300 KB", Options{Crashes: 2, Memory: 300 << 10}},
 		{weak, "VIOLATION after", Options{Drops: 1, Dups: 1}},
 	} {

@@ -22,12 +22,20 @@ type runner struct {
 	cluster  *engine.Cluster
 	threads  []progress
 
-	limits         faultCounts // the fault budget of a whole path
-	reduce         bool        // partial-order reduction is on, so crashTarget is chosen in advance
+	runOptions
 	used           faultCounts
 	crashTarget    uint8    // when one crash is left: the node that may crash, or 0 for none
 	crashed        []string // the nodes that the search has crashed, sorted
 	invariantError string   // the message of a failed INVARIANT
+	unexpected     *failedExpectation
+}
+
+// runOptions is what all runners of a search have in common.
+type runOptions struct {
+	limits     faultCounts       // the fault budget of a whole path
+	expect     bool              // expectations are checked
+	reduce     bool              // partial-order reduction is on, so crashTarget is chosen in advance
+	reductions engine.Reductions // the further reductions of a plain program (plain.go)
 }
 
 // stepInfo is what a runner observed during its last transition. It is not part of the state.
@@ -65,7 +73,7 @@ type point struct {
 var errSetup = errors.New("setup failed")
 
 // start runs the program's setup on a new cluster.
-func (p *Program) start(limits faultCounts) (*runner, error) {
+func (p *Program) start(o runOptions) (*runner, error) {
 	cfg, setup := p.clusterConfig()
 	config := session.Config{
 		// A negative Trace disables tracing.
@@ -76,7 +84,7 @@ func (p *Program) start(limits faultCounts) (*runner, error) {
 	if err != nil {
 		return nil, err
 	}
-	run := &runner{program: p, sessions: s, threads: make([]progress, len(p.threads)), limits: limits}
+	run := &runner{program: p, sessions: s, threads: make([]progress, len(p.threads)), runOptions: o}
 	run.stepInfo = new(stepInfo)
 	for _, st := range append(setup[:len(setup):len(setup)], p.syncs...) {
 		for _, r := range s.Execute(st, session.Place{File: p.Name}) {
@@ -84,11 +92,15 @@ func (p *Program) start(limits faultCounts) (*runner, error) {
 				return nil, fmt.Errorf("%s:%d: %w: %s returns %s", p.Name, st.Pos.Line, errSetup,
 					st.Canonical(), summarize(&r))
 			}
+			if r.By == "" && !r.Resumed {
+				run.checkExpectations(&st, &r)
+			}
 		}
 	}
 	run.cluster = s.Cluster()
 	run.cluster.SetAuto(false)
 	run.cluster.Explorer().TrackReadOnly()
+	run.setCrashTarget(0)
 	return run, nil
 }
 
@@ -111,7 +123,7 @@ func (run *runner) apply(tr transition) error {
 	run.points, run.unsynced, run.results = run.points[:0], -1, run.results[:0]
 	run.used.count(tr)
 	if kept := int(tr.kept); tr.crashes() {
-		run.crashTarget = tr.crashTarget
+		run.setCrashTarget(tr.crashTarget)
 		if i, found := slices.BinarySearch(run.crashed, tr.crashedNode()); !found {
 			run.crashed = slices.Insert(run.crashed, i, tr.crashedNode())
 		}
@@ -119,6 +131,8 @@ func (run *runner) apply(tr transition) error {
 			run.unsynced = unsynced
 			return kept
 		})
+	} else if tr.kind == engine.TransitionDrop || tr.kind == engine.TransitionDup {
+		run.setCrashTarget(run.crashTarget) // the network may be reliable from now on
 	}
 	if tr.crashAt != 0 {
 		at := tr.crashAt.point()
@@ -241,7 +255,9 @@ func (run *runner) onResult(r *session.Result) {
 		return
 	}
 	t.busy, t.failed = false, t.failed || r.Error != nil
-	t.results[t.indexOf(r)] = summarize(r)
+	index := t.indexOf(r)
+	t.results[index] = summarize(r)
+	run.checkExpectations(&run.program.threads[k].stmts[index].Statement, r)
 	switch r.Stmt.(type) {
 	case lang.Begin:
 		t.open = t.open || r.Error == nil
@@ -264,7 +280,7 @@ func (run *runner) onResult(r *session.Result) {
 func (t *progress) cancelPending() {
 	for i := range t.results {
 		if t.results[i] == "" {
-			t.results[i] = "cancelled"
+			t.results[i] = cancelled
 		}
 	}
 }
@@ -310,9 +326,14 @@ func summarize(r *session.Result) string {
 // transaction and results.
 func (run *runner) clientState() engine.ClientState {
 	b, cs := run.text[:0], engine.ClientState{Txns: run.clients.Txns[:0], AsOf: run.clients.AsOf[:0]}
-	for _, n := range [...]int{run.used.crashes, run.used.drops, run.used.dups, int(run.crashTarget)} {
+	crashes := run.used.crashes
+	if run.reductions.On && run.limits.crashes-crashes == 1 && run.crashTarget == 0 {
+		crashes++ // to have chosen no node for the last crash is the same as to have none left
+	}
+	for _, n := range [...]int{crashes, run.used.drops, run.used.dups, int(run.crashTarget)} {
 		b = binary.AppendUvarint(b, uint64(n))
 	}
+	b = append(b, run.wrongResult()...) // so that a state with a wrong result is never a known one
 	for i := range run.threads {
 		t := &run.threads[i]
 		b = strconv.AppendBool(binary.AppendUvarint(append(b, '|'), uint64(t.next)), t.busy)
@@ -324,6 +345,10 @@ func (run *runner) clientState() engine.ClientState {
 				cs.AsOf = append(cs.AsOf, uint64(begin.AsOf.V))
 			}
 		}
+		if run.reductions.On {
+			b = t.appendCommitted(strconv.AppendBool(b, t.open))
+			continue
+		}
 		for _, result := range t.results {
 			b = append(append(b, ' '), result...)
 		}
@@ -333,6 +358,14 @@ func (run *runner) clientState() engine.ClientState {
 	cs.Text, cs.Txns = string(b)+background, append(cs.Txns, txns...)
 	run.text, run.clients = b, cs
 	return cs
+}
+
+// wrongResult describes a result that has violated an INVARIANT or an expectation, or returns "".
+func (run *runner) wrongResult() string {
+	if run.invariantError == "" && run.unexpected != nil {
+		return run.unexpected.message
+	}
+	return run.invariantError
 }
 
 // txnOf returns the open transaction of session i, or 0.

@@ -13,6 +13,11 @@ type Options struct {
 	States               int  // maximum states; 0 means DefaultStates, or no limit if Memory is set
 	Memory               Size // maximum memory for states; 0 means no limit
 	Jobs                 int  // number of workers; 0 means one per core
+	// Expect requires the script's expectations to hold in every order.
+	Expect bool
+	// NoReduction limits the search to its basic reductions. It then visits many more states, and
+	// finds the same results.
+	NoReduction bool
 
 	// Progress is called before each round, and the search ends when Stop returns true. Either may
 	// be nil.
@@ -41,6 +46,7 @@ func (f *faultCounts) count(tr transition) {
 type state struct {
 	parent     int32
 	unfinished int32 // unfinished children, plus one until this state is expanded
+	omitted    int32 // see engine.Fingerprinter.Omitted
 	by         transition
 	then       span // the independent transitions taken after by, in search.independent
 }
@@ -50,8 +56,9 @@ type span struct{ from, n uint32 }
 
 // search is a breadth-first search over the states of the real engine.
 type search struct {
-	program   *Program
-	options   Options
+	program *Program
+	options Options
+	runOptions
 	nodes     []string // the nodes that may be crashed
 	seen      map[engine.Fingerprint]int32
 	states    []state
@@ -69,10 +76,10 @@ type search struct {
 
 	outcomeIndex map[string]int // index into outcomes, by text
 	outcomes     []outcome
+	answers      answerSets
 
 	allPoints       bool // for tests: also crash at redundant points
 	exact           bool // for tests: distinguish the start order of read-only transactions
-	reduce          bool // partial-order reduction is on
 	independent     []transition
 	findIndependent func(*runner) (transition, bool) // replaced by tests
 	onTerminal      func(*runner, terminal)          // for tests
@@ -81,6 +88,7 @@ type search struct {
 	violatingState int32  // the violating state
 	full           bool   // Options.States or Options.Memory was reached
 	stopped        bool
+	needsProbes    bool // deadlock probes were skipped, but one may find a cycle
 }
 
 type edge struct{ from, to int32 }
@@ -97,22 +105,37 @@ func (p *Program) Run(o Options) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.run()
-	return s.report(), nil
+	return s.complete().report(), nil
+}
+
+// complete runs the search. If that turns out to need the deadlock probes that it has skipped,
+// complete runs and returns a new search that delivers them.
+func (s *search) complete() *search {
+	if s.run(); !s.needsProbes {
+		return s
+	}
+	again, _ := s.program.search(s.options) // the setup has succeeded before
+	again.reductions.SkipProbes, again.onTerminal = false, s.onTerminal
+	*s = search{} // frees its states
+	again.run()
+	return again
 }
 
 // search returns a new search. It fails if the program's setup does.
 func (p *Program) search(o Options) (*search, error) {
 	s := &search{
 		program: p, options: o, seen: map[engine.Fingerprint]int32{}, outcomeIndex: map[string]int{},
-		findIndependent: (*runner).findIndependent,
+		findIndependent: (*runner).findIndependent, answers: newAnswerSets(p),
 	}
-	run, err := p.start(s.limits())
+	s.limits, s.expect, s.reduce = faultCounts{o.Crashes, o.Drops, o.Dups}, o.Expect, p.isReducible()
+	run, err := p.start(s.runOptions)
 	if err != nil {
 		return nil, err
 	}
 	s.nodes = p.involvedNodes(run.cluster)
-	s.reduce = p.isReducible()
+	if !o.NoReduction {
+		s.reductions = p.reductions(o.Crashes >= len(run.cluster.NodeNames()))
+	}
 	return s, nil
 }
 
@@ -129,7 +152,9 @@ func (s *search) crashTargets(left int) []uint8 {
 	return list
 }
 
-func (s *search) isDone() bool { return s.violation != "" || s.full || s.stopped }
+func (s *search) isDone() bool {
+	return s.violation != "" || s.full || s.stopped || s.needsProbes
+}
 
 // add merges the expansion of state from, or the initial states if from is -1. The order does not
 // depend on which worker made the expansion.
@@ -149,6 +174,12 @@ func (s *search) add(from int32, exp *expansion) {
 }
 
 func (s *search) addSuccessor(from int32, succ *successor) {
+	if s.needsProbes = succ.needsProbes; s.needsProbes {
+		return
+	}
+	for _, a := range succ.answers {
+		s.answers.add(a)
+	}
 	to, known := s.seen[succ.fingerprint]
 	if succ.failed || !known {
 		outOfMemory := s.options.Memory > 0 && s.memory() >= s.options.Memory
@@ -159,7 +190,7 @@ func (s *search) addSuccessor(from int32, succ *successor) {
 		to = int32(len(s.states))
 		then := span{uint32(len(s.independent)), uint32(len(succ.then))}
 		s.independent = append(s.independent, succ.then...)
-		s.states = append(s.states, state{from, 1, succ.by, then})
+		s.states = append(s.states, state{from, 1, succ.omitted, succ.by, then})
 		s.expansions = append(s.expansions, succ.next)
 		if !succ.failed {
 			s.seen[succ.fingerprint] = to
@@ -191,10 +222,6 @@ func (s *search) release(i int32) {
 	}
 }
 
-func (s *search) limits() faultCounts {
-	return faultCounts{s.options.Crashes, s.options.Drops, s.options.Dups}
-}
-
 // path returns the transitions that lead to state i. The first one only sets crashTarget.
 func (s *search) path(i int32) []transition {
 	var path []transition
@@ -217,10 +244,10 @@ func (s *search) then(i int32) []transition {
 
 // replay returns a new runner in the state that a path leads to.
 func (s *search) replay(path []transition) *runner {
-	run, err := s.program.start(s.limits())
-	run.reduce = s.reduce
+	run, err := s.program.start(s.runOptions)
 	if len(path) > 0 {
-		run.crashTarget, path = path[0].crashTarget, path[1:]
+		run.setCrashTarget(path[0].crashTarget)
+		path = path[1:]
 	}
 	for i := 0; i < len(path) && err == nil; i++ {
 		err = run.apply(path[i])

@@ -41,8 +41,11 @@ type successor struct {
 	by          transition
 	fingerprint engine.Fingerprint
 	checked     bool         // false if another worker claimed the state first
-	failed      bool         // the transition failed or panicked
+	failed      bool         // the violation is not a property of the fingerprint
 	then        []transition // the independent transitions taken after by
+	answers     []answer     // the results that the search has not recorded yet
+	omitted     int32        // see engine.Fingerprinter.Omitted
+	needsProbes bool         // see search.needsProbes
 	violation   string
 	next        *expansion // its own expansion, if made by lookahead
 }
@@ -61,7 +64,7 @@ func (w *worker) initialStates() *expansion {
 	x := &expander{worker: w, expansion: new(expansion), rank: rank{depth: -1}}
 	for _, target := range w.crashTargets(w.options.Crashes) {
 		x.restore()
-		w.runner.crashTarget = target
+		w.runner.setCrashTarget(target)
 		x.recordSuccessor(transition{crashTarget: target})
 	}
 	return x.expansion
@@ -105,7 +108,7 @@ func (w *worker) goTo(i int32) {
 func (w *worker) replayStep(i int32) {
 	var err error
 	if by := w.states[i].by; w.states[i].parent < 0 {
-		w.runner.crashTarget = by.crashTarget
+		w.runner.setCrashTarget(by.crashTarget)
 	} else {
 		err = w.runner.apply(by)
 	}
@@ -126,14 +129,15 @@ type expander struct {
 	rank        rank
 	used        faultCounts
 	crashTarget uint8
-	level       int  // how many of the worker's steps lead to the state
-	dirty       bool // the runner has left the state
+	omitted     int32 // that of the state
+	level       int   // how many of the worker's steps lead to the state
+	dirty       bool  // the runner has left the state
 }
 
 // expand tries every transition that is enabled in the runner's current state.
-func (w *worker) expand(r rank) *expansion {
+func (w *worker) expand(r rank, omitted int32) *expansion {
 	x := expander{worker: w, expansion: new(expansion), rank: r, used: w.runner.used,
-		crashTarget: w.runner.crashTarget}
+		crashTarget: w.runner.crashTarget, omitted: omitted}
 	regular, faults := x.enabled(make([]transition, 0, 12), make([]transition, 0, 6))
 	// A path that has chosen a node to crash is not complete until that node has crashed.
 	isTerminal := len(regular) == 0 && x.crashTarget == 0
@@ -263,19 +267,22 @@ func (run *runner) tryApply(tr transition) (violation string) {
 
 // recordSuccessor records the runner's current state as a successor, and checks it if it is new.
 func (x *expander) recordSuccessor(by transition) {
-	var then []transition
-	if x.reduce {
-		then = x.applyIndependent()
-	}
 	w, run := x.worker, x.runner
-	succ := successor{by: by, then: then,
-		fingerprint: w.fingerprints.Of(run.cluster, run.clientState(), run.canStillCrash)}
+	succ := successor{by: by}
+	succ.then, succ.needsProbes = w.applyIndependent()
+	succ.fingerprint = w.fingerprints.Of(run.cluster, run.clientState(), run.canStillCrash)
+	succ.omitted, succ.answers = int32(w.fingerprints.Omitted()), x.answers.missing(run)
 	next := rank{x.rank.depth + 1, x.rank.from}
 	if _, known := x.seen[succ.fingerprint]; !known && x.claims.claim(succ.fingerprint, next) {
 		succ.checked, succ.violation = true, w.checkState()
 		// With lookahead, expand the new state at once, but only one level ahead (lookahead.go).
 		if w.broken = succ.violation != ""; !w.broken && x.lookahead && x.rank.depth == x.depth {
-			succ.next = w.expand(next)
+			succ.next = w.expand(next, succ.omitted)
+		}
+	} else if succ.omitted > x.omitted {
+		// The fingerprint leaves out a part of the history that only this path may have.
+		if violation := w.checkState(); violation != "" {
+			succ.checked, succ.failed, succ.violation, w.broken = true, true, violation, true
 		}
 	}
 	x.successors = append(x.successors, succ)
@@ -322,12 +329,16 @@ func (x *expander) mayCrash(node string) bool {
 	return left > 1 || left == 1 && (!x.reduce || nodeName(x.crashTarget) == node)
 }
 
-// applyIndependent applies independent transitions until none is enabled, and returns them.
-func (w *worker) applyIndependent() (applied []transition) {
-	for {
+// applyIndependent applies independent transitions until none is enabled, and returns them. It
+// stops early at a wrong result, and in a state that needs the deadlock probes.
+func (w *worker) applyIndependent() (applied []transition, needsProbes bool) {
+	for w.reduce && w.runner.wrongResult() == "" {
+		if w.reductions.SkipProbes && w.runner.cluster.Explorer().NeedsProbes() {
+			return applied, true
+		}
 		tr, found := w.findIndependent(w.runner)
 		if !found {
-			return applied
+			break
 		}
 		if len(applied) > 1000 {
 			panic("explore: endless sequence of independent transitions")
@@ -337,4 +348,5 @@ func (w *worker) applyIndependent() (applied []transition) {
 		}
 		applied = append(applied, tr)
 	}
+	return applied, false
 }

@@ -66,11 +66,12 @@ type (
 		Keys []string // set by KEYS, in which case Span is unused
 		Sum  Num
 	}
-	// Explore is EXPLORE file [CRASHES n] [DROPS n] [DUPS n].
+	// Explore is EXPLORE file [CRASHES n] [DROPS n] [DUPS n] [EXPECT].
 	Explore struct {
 		File                          string
 		HasCrashes, HasDrops, HasDups bool
 		Crashes, Drops, Dups          Num `from:"0"`
+		Expect                        bool
 	}
 )
 

@@ -143,9 +143,11 @@ var checkRows = []Row{
 			"and at every later commit that writes one of them. A violating transaction still commits, " +
 			"and returns the error INVARIANT. Put white space around the =.",
 		Example: "PUT ann 10; PUT bob 20; INVARIANT money SUM KEYS ann bob = 30"},
-	{Form: "EXPLORE file [CRASHES n] [DROPS n] [DUPS n]", Stmt: Explore{}, Does: Looks | Unsaved,
+	{Form: "EXPLORE file [CRASHES n] [DROPS n] [DUPS n] [EXPECT]", Stmt: Explore{},
+		Does: Looks | Unsaved,
 		Text: "Runs the model checker on a small script: it tries every possible order of events, " +
-			"with up to the given numbers of crashes, dropped messages and duplicated messages.",
+			"with up to the given numbers of crashes, dropped messages and duplicated messages. " +
+			"With EXPECT, the script's expectations must hold in every order.",
 		Example: "EXPLORE transfer.kv CRASHES 1"},
 	{Form: "COMPARE file [UNDER name ...]", Stmt: Compare{}, Does: Looks | Unsaved,
 		Text: "Runs a script or lesson once per configuration, each on a fresh cluster, and shows " +

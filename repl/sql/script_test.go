@@ -124,7 +124,7 @@ func TestExploreInterleavesStatements(t *testing.T) {
 	r := execLine(t, newSessions(t, session.Config{
 		Explore: explore.Statement, ReadFile: func(string) ([]byte, error) { return []byte(script), nil },
 	}), "EXPLORE two.kv")
-	for _, want := range []string{"Exhaustive", "10 in ", "11 in ", "12 in "} {
+	for _, want := range []string{"Exhaustive", "10, 11, 12"} {
 		if !strings.Contains(r.Text, want) {
 			t.Errorf("no %q in\n%s", want, r.Text)
 		}

@@ -28,6 +28,12 @@ func (c *Clients) IsIndependent(id uint64, op view.Op, p *view.Prospect) bool {
 		transition.OpIndependent(c.sched, t.coord, (*txn.Op)(&op), p)
 }
 
+// HasFailed reports whether an open transaction has been aborted, or has lost its coordinator.
+func (c *Clients) HasFailed(id uint64) bool {
+	t := c.findOpen(base.TxnID(id))
+	return t != nil && (t.state == failed || t.lost)
+}
+
 // AppendState appends an encoding of the open transactions and their pending operations, for the
 // hash by which the model checker recognizes a state. rename maps transaction IDs to canonical
 // ones, so that equivalent states have the same encoding.

@@ -28,6 +28,10 @@ type Canonicalizer struct {
 	renumber func(base.TxnID) base.TxnID
 	used     []*symbol // the symbols that occur in the current state
 
+	abstract   bool
+	liveStarts []base.TS   // see SetStarts
+	scanning   *cachedPart // the part whose symbols are being collected, or nil
+
 	cache      map[string]*cachedPart // by format number and encoding
 	symbols    map[number]*symbol
 	cacheBytes int // the approximate size of the cache
@@ -58,19 +62,31 @@ type part struct {
 
 // cachedPart is a part that has been decoded, with the timestamps and transaction IDs in it.
 type cachedPart struct {
-	key     string // its key in Canonicalizer.cache
-	symbols []*symbol
-	last    partDigest // the most recently used of digests
-	digests []partDigest
-	format  *Format
-	text    string // the encoding that format decodes
+	key      string // its key in Canonicalizer.cache
+	symbols  []*symbol
+	live     []base.TxnID // see Decoder.MarkLive
+	hasGrant bool         // see Decoder.MarkGrant
+	last     partDigest   // the most recently used of digests
+	digests  []partDigest
+	format   *Format
+	text     string // the encoding that format decodes
 }
 
-// number is a timestamp or a transaction ID.
+// number is a value that the canonical encoding replaces.
 type number struct {
-	raw   uint64
-	isTxn bool
+	raw  uint64
+	kind numberKind
 }
+
+type numberKind uint8
+
+const (
+	timestamp numberKind = iota
+	txnID
+	watermark    // only in an abstract encoding
+	snapshot     // the same
+	grantCounter // the same
+)
 
 // symbol is a number and its replacement in the current state: a rank or a new transaction ID.
 type symbol struct {
@@ -152,30 +168,38 @@ func (c *Canonicalizer) lookup(format *Format, source, derive func([]byte) []byt
 		cached.text = string(derive(c.text[:0]))
 	}
 	c.cache[cached.key], c.cacheBytes = cached, c.cacheBytes+cachedPartBytes+len(cached.key)
-	// This pass only collects the part's symbols.
-	c.reencode(cached, func(s *symbol) uint64 {
-		if !slices.Contains(cached.symbols, s) {
-			cached.symbols = append(cached.symbols, s)
-		}
-		return s.raw
-	})
+	c.scanning = cached
+	c.reencode(cached)
+	c.scanning = nil
 	return cached
 }
 
-// reencode decodes a part and encodes it into c.reencoded, with each symbol replaced by its value.
-func (c *Canonicalizer) reencode(cached *cachedPart, value func(*symbol) uint64) {
-	replace := func(n number) uint64 {
-		s := c.symbols[n]
-		if s == nil {
-			s = &symbol{number: n}
-			c.symbols[n] = s
-		}
-		return value(s)
+// replace returns the value of a number in the current state. The first pass over a part only
+// collects its symbols, and leaves the numbers unchanged.
+func (c *Canonicalizer) replace(n number) uint64 {
+	s := c.symbols[n]
+	if s == nil {
+		s = &symbol{number: n}
+		c.symbols[n] = s
 	}
+	if c.scanning == nil {
+		return s.value
+	}
+	if !slices.Contains(c.scanning.symbols, s) {
+		c.scanning.symbols = append(c.scanning.symbols, s)
+	}
+	return s.raw
+}
+
+// reencode decodes a part and encodes it into c.reencoded, with each symbol replaced by its value.
+func (c *Canonicalizer) reencode(cached *cachedPart) {
 	d := NewSharedDecoder([]byte(cached.text))
-	d.MapTimestamps(func(ts base.TS) base.TS { return base.TS(replace(number{uint64(ts), false})) })
+	d.canon = c
+	d.MapTimestamps(func(ts base.TS) base.TS {
+		return base.TS(c.replace(number{uint64(ts), timestamp}))
+	})
 	d.MapTxnIDs(func(id base.TxnID) base.TxnID {
-		return base.TxnID(replace(number{uint64(id), true}))
+		return base.TxnID(c.replace(number{uint64(id), txnID}))
 	})
 	c.reencoded = cached.format.reencode(d, c.reencoded[:0])
 	if err := d.Done(); err != nil {
@@ -199,15 +223,22 @@ func (c *Canonicalizer) Bytes() []byte {
 // assignValues assigns each symbol of the current state its rank or its new transaction ID.
 func (c *Canonicalizer) assignValues() {
 	for _, s := range c.used {
-		if !s.isTxn {
+		if s.kind == timestamp {
 			c.ranks.Add(base.TS(s.raw))
 		}
 	}
+	hasGrant := slices.ContainsFunc(c.parts, func(p part) bool { return p.hasGrant })
 	for _, s := range c.used {
 		switch {
-		case !s.isTxn:
+		case s.kind == grantCounter && !hasGrant:
+			s.value = 1
+		case s.kind == snapshot:
+			s.value = uint64(c.rankSnapshot(base.TS(s.raw)))
+		case s.kind == watermark:
+			s.value = uint64(c.rankWatermark(base.TS(s.raw)))
+		case s.kind == timestamp:
 			s.value = uint64(c.ranks.Rank(base.TS(s.raw)))
-		case c.renumber != nil:
+		case s.kind == txnID && c.renumber != nil:
 			s.value = uint64(c.renumber(base.TxnID(s.raw)))
 		default:
 			s.value = s.raw
@@ -232,7 +263,7 @@ func (c *Canonicalizer) digest(cached *cachedPart) partDigest {
 			return cached.last
 		}
 	}
-	c.reencode(cached, func(s *symbol) uint64 { return s.value })
+	c.reencode(cached)
 	sum := sha256.Sum256(c.reencoded)
 	low, high := binary.LittleEndian.Uint64(sum[:]), binary.LittleEndian.Uint64(sum[8:])
 	cached.last = partDigest{values, low, high}

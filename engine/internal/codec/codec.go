@@ -77,7 +77,8 @@ type Decoder struct {
 	text      string // if shared: a copy of the input from the first string to the end
 	mapTS     func(base.TS) base.TS
 	mapTxn    func(base.TxnID) base.TxnID
-	lastAddrs *cachedAddrs // the last long list that SharedAddrs decoded
+	canon     *Canonicalizer // set if it decodes a part of a state
+	lastAddrs *cachedAddrs   // the last long list that SharedAddrs decoded
 }
 
 // NewDecoder returns a decoder that reads from b, which must not change during decoding. Each

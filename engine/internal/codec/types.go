@@ -79,6 +79,7 @@ func AppendGrant(b []byte, g base.Grant) []byte {
 
 // Grant reads what AppendGrant wrote.
 func Grant(d *Decoder) base.Grant {
+	d.MarkGrant()
 	return base.Grant{Incarnation: base.Incarnation(d.Uint32()), Number: d.Uint()}
 }
 

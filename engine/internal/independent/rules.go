@@ -33,6 +33,9 @@ func (r Rules) touchesNoSharedState(t Txn, to base.NodeID, m msg.Message) bool {
 	case *msg.Probe, *msg.HolderProbe:
 		return !r.mayDeadlock()
 	}
+	if _, locks := m.(*msg.Lock); locks && r.OneWriter {
+		return true
+	}
 	fp := t.Footprint(m)
 	if !m.ToParticipant() {
 		return r.StepIndependent(head.Txn, head.Node, fp)
@@ -43,19 +46,30 @@ func (r Rules) touchesNoSharedState(t Txn, to base.NodeID, m msg.Message) bool {
 	}
 	switch fp.Touches {
 	case NamedKeys:
-		return r.noConflicts(head.Txn, func(fn accessFunc) { msg.EachAccess(m, fn) })
+		return r.NamedKeysFree(m)
 	case HeldKeys:
-		return r.noConflicts(head.Txn, func(fn accessFunc) {
-			part.EachAccess(func(other base.TxnID, fp base.Span, writes bool) {
-				if other == head.Txn {
-					fn(fp, writes)
-				}
-			})
-		})
+		return r.HeldKeysFree(head.Txn, part)
 	case AllKeys:
 		return r.ConflictFree(head.Txn, t)
 	}
 	return true
+}
+
+// NamedKeysFree reports whether no other transaction can conflict with the request m.
+func (r Rules) NamedKeysFree(m msg.Message) bool {
+	return r.noConflicts(m.Head().Txn, func(fn accessFunc) { msg.EachAccess(m, fn) })
+}
+
+// HeldKeysFree reports whether no other transaction can conflict with the keys that transaction id
+// holds or waits for at a participant.
+func (r Rules) HeldKeysFree(id base.TxnID, part Range) bool {
+	return r.noConflicts(id, func(fn accessFunc) {
+		part.EachAccess(func(other base.TxnID, s base.Span, writes bool) {
+			if other == id {
+				fn(s, writes)
+			}
+		})
+	})
 }
 
 // SendIndependent reports whether releasing m from an outbox on node n is independent. Either m
@@ -83,14 +97,19 @@ func (r Rules) StepIndependent(id base.TxnID, node base.NodeID, fp Footprint) bo
 		host := r.NodeOf(rangeID)
 		// A request to the coordinator's own node is handled within this step, so its conflicts
 		// count as the step's. The delivery of a remote request is a separate event.
+		meetsOthers := !req.Writes || !r.OneWriter // a request that writes is for a lock
 		switch local := host == node; {
-		case !r.StaysUp(host), local && req.MustBeRemote, local && r.conflicts(id, req.Span, req.Writes):
+		case !r.StaysUp(host), local && req.MustBeRemote,
+			local && meetsOthers && r.conflicts(id, req.Span, req.Writes):
 			return false
 		case local && req.ConflictTS != 0:
 			// A newer version makes the lock request fail, which finishes the transaction.
 			part := r.Range(rangeID)
 			fp.Ends = fp.Ends || part != nil && !part.UnchangedSince(req.Span.Lo, req.ConflictTS)
 		}
+	}
+	if r.OneWriter {
+		return !fp.TakesTimestamp || !r.othersMayTakeTimestamp(id)
 	}
 	// Finishing a transaction changes the watermarks that later timestamp allocations return. A
 	// step that finishes one or allocates a timestamp is therefore independent only if no other

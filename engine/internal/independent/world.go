@@ -17,6 +17,9 @@ type Future struct {
 	TakesTimestamp bool         // one of those statements allocates a timestamp
 	Lossy          bool         // a message may still be dropped or duplicated
 	MayCancel      bool         // a client may cancel a waiting operation
+	// OneWriter is set if at most one transaction ever writes or locks. No other then meets its
+	// locks, which do not block reads, and the transaction watermark has no effect.
+	OneWriter bool
 }
 
 // Footprint describes the consequences of an event for its transaction, as far as other

@@ -169,7 +169,9 @@ func (m *Read) append(b []byte) []byte {
 	return appendTS(b, m.ReadTS)
 }
 
-func (m *Read) decode(d *codec.Decoder) { m.Seq, m.Key, m.ReadTS = d.Uint(), d.String(), d.TS() }
+func (m *Read) decode(d *codec.Decoder) {
+	m.Seq, m.Key, m.ReadTS = d.Uint(), d.String(), d.Snapshot()
+}
 
 func (m *ReadReply) append(b []byte) []byte {
 	b = codec.AppendUint(b, m.Seq)
@@ -197,7 +199,7 @@ func (m *Scan) append(b []byte) []byte {
 }
 
 func (m *Scan) decode(d *codec.Decoder) {
-	m.Seq, m.Span, m.ReadTS = d.Uint(), codec.Span(d), d.TS()
+	m.Seq, m.Span, m.ReadTS = d.Uint(), codec.Span(d), d.Snapshot()
 	limit := d.Uint()
 	if limit > math.MaxInt {
 		d.Fail(errMessage)
@@ -281,7 +283,7 @@ func (m *Prepare) append(b []byte) []byte {
 
 func (m *Prepare) decode(d *codec.Decoder) {
 	m.Batch = DecodeBatch(d)
-	m.Participants, m.LowWatermark, m.TxnWatermark = codec.Addrs(d), d.TS(), d.TS()
+	m.Participants, m.LowWatermark, m.TxnWatermark = codec.Addrs(d), d.TS(), d.Watermark()
 }
 
 func (m *Vote) append(b []byte) []byte { return AppendReason(codec.AppendBool(b, m.Yes), m.Reason) }
@@ -293,7 +295,7 @@ func (m *Commit) append(b []byte) []byte {
 }
 
 func (m *Commit) decode(d *codec.Decoder) {
-	m.CommitTS, m.LowWatermark, m.TxnWatermark = d.TS(), d.TS(), d.TS()
+	m.CommitTS, m.LowWatermark, m.TxnWatermark = d.TS(), d.TS(), d.Watermark()
 }
 
 func (m *Abort) append(b []byte) []byte  { return appendTS(b, m.Start) }
@@ -339,7 +341,7 @@ func (m *Outcome) decode(d *codec.Decoder) {
 	if m.Status > NoRecord {
 		d.Fail(errMessage)
 	}
-	m.CommitTS, m.LowWatermark, m.TxnWatermark = d.TS(), d.TS(), d.TS()
+	m.CommitTS, m.LowWatermark, m.TxnWatermark = d.TS(), d.TS(), d.Watermark()
 }
 
 func (m *Probe) append(b []byte) []byte {

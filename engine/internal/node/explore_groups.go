@@ -18,7 +18,7 @@ var (
 		return replication.DecodeDurable(d, 0).AppendDurable(b, nil)
 	})
 	messageFormat = codec.NewFormat(func(d *codec.Decoder, b []byte) []byte {
-		return appendNormalized(b, msg.Decode(d))
+		return appendNormalized(d, b, msg.Decode(d))
 	})
 )
 

@@ -18,7 +18,8 @@ func (w *World) Independent(e *sim.Event, future independent.Future) bool {
 	rules := independent.Rules{World: worldView{w}, Future: future}
 	switch e.Kind {
 	case sim.Deliver:
-		return !future.Lossy && rules.DeliveryIndependent(e.From, e.To, e.Msg)
+		return !future.Lossy && rules.DeliveryIndependent(e.From, e.To, e.Msg) ||
+			w.mayGoFirst(rules, e.Msg, false)
 	case sim.SyncEnd:
 		return w.Nodes[e.To].syncIndependent(rules)
 	}
@@ -36,8 +37,12 @@ func (w *World) OpIndependent(t *Txn, op *txn.Op, future independent.Future) boo
 // release only messages to other nodes and client answers, whose recipients can handle them at any
 // later time.
 func (n *Node) syncIndependent(rules independent.Rules) bool {
-	if rules.MayCancel || !rules.StaysUp(n.ID) || len(n.splits) > 0 || n.checkpoint.unsynced ||
-		!n.self.AllDurable() {
+	if rules.MayCancel || !rules.StaysUp(n.ID) || len(n.splits) > 0 || n.checkpoint.unsynced {
+		return false
+	}
+	// The START record of a recovery holds back output like any other record, so the same test
+	// applies. Only a reduced search uses that.
+	if !n.self.AllDurable() && !n.world.Reductions.On {
 		return false
 	}
 	for _, u := range n.unsynced {
@@ -57,7 +62,7 @@ func (h *host) durableIndependent(upTo uint64, rules independent.Rules) bool {
 		}
 		switch e := &held.Item; e.Kind {
 		case effect.Send:
-			if !rules.SendIndependent(h.node.ID, e.Msg) {
+			if !rules.SendIndependent(h.node.ID, e.Msg) && !h.node.releaseMayGoFirst(rules, e.Msg) {
 				return false
 			}
 		case effect.Answer:

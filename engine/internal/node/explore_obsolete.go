@@ -21,9 +21,14 @@ import (
 //	INQUIRE and its OUTCOME               the inquirer is not in doubt and holds no lock for the
 //	                                      transaction, and neither can become true
 //	ABORT                                 the transaction has ended there and left no state
+//
+// The Reductions add the messages of isRedundant.
 func (w *World) IsObsolete(to base.NodeID, m msg.Message) bool {
 	head := m.Head()
 	if w.Shared.Settings.Replicated && w.obsoleteAnchorMessage(to, m) {
+		return true
+	}
+	if w.Reductions.On && w.isRedundant(m) {
 		return true
 	}
 	if !m.ToParticipant() {

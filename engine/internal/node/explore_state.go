@@ -30,7 +30,8 @@ import (
 // It omits virtual time, backoff durations, event numbers and due times, the background flag, and
 // details that are only shown to the user, such as what a statement waits for. Of the synced WAL it
 // has the resulting state instead of the records, because only recovery reads them. The WAL of a
-// running node that can no longer crash is omitted entirely.
+// running node that can no longer crash is omitted entirely. With World.Reductions it is also
+// abstract, as codec.Canonicalizer.SetAbstract describes.
 
 // EncodeState adds the world to a canonical encoding. It must be called between events. mayCrash
 // reports whether a node can still crash. name maps transaction IDs to canonical ones, which
@@ -38,7 +39,13 @@ import (
 func (w *World) EncodeState(
 	c *codec.Canonicalizer, mayCrash func(base.NodeID) bool, name func(base.TxnID) base.TxnID,
 ) {
-	c.AddPart(oracleFormat, w.Shared.Oracle.AppendState)
+	// Without garbage collection, open snapshots have no effect, and the last timestamp is below all
+	// future ones whatever it is. That leaves the transactions that hold back the watermark.
+	if !w.Reductions.On {
+		c.AddPart(oracleFormat, w.Shared.Oracle.AppendState)
+	} else if !w.Reductions.OneWriter {
+		c.AddPart(unfinishedFormat, w.Shared.Oracle.AppendUnfinished)
+	}
 	c.AddRaw(w.Shared.Directory.AppendState)
 	c.AddRaw(w.Sim.AppendFaults)
 	for _, n := range w.Nodes[1:] {
@@ -60,9 +67,15 @@ var (
 	oracleFormat = codec.NewFormat(func(d *codec.Decoder, b []byte) []byte {
 		return oracle.DecodeState(d).AppendState(b)
 	})
+	unfinishedFormat = codec.NewFormat(func(d *codec.Decoder, b []byte) []byte {
+		for range d.Count() {
+			b = codec.AppendUint(b, uint64(d.TS()))
+		}
+		return b
+	})
 	eventFormat = codec.NewFormat(func(d *codec.Decoder, b []byte) []byte {
 		b = append(codec.AppendUint(b, d.Uint()), d.Byte())
-		return appendNormalized(codec.AppendUint(b, d.Uint()), raft.DecodeAny(d))
+		return appendNormalized(d, codec.AppendUint(b, d.Uint()), raft.DecodeAny(d))
 	})
 	orphanFormat = codec.NewFormat(func(d *codec.Decoder, b []byte) []byte {
 		return codec.AppendUint(codec.AppendUint(b, uint64(d.Txn())), uint64(d.TS()))
@@ -70,12 +83,17 @@ var (
 	participantFormat = codec.NewFormat(func(d *codec.Decoder, b []byte) []byte {
 		r := participant.DecodeState(d)
 		r.Normalize()
+		r.Abstract(d)
 		return r.AppendState(b)
 	})
 	coordinatorFormat = codec.NewFormat(func(d *codec.Decoder, b []byte) []byte {
 		var c commit.Coordinator
 		c.DecodeState(d)
 		c.Normalize()
+		d.MarkLive(c.ID)
+		if d.IsAbstract() && c.AsOf != 0 {
+			c.Start = 0 // it reads at AsOf instead, and only the oracle keeps its start
+		}
 		return c.AppendState(b)
 	})
 	recoveredFormat = codec.NewFormat(func(d *codec.Decoder, b []byte) []byte {
@@ -85,13 +103,19 @@ var (
 		if whole {
 			state := &durableState{node: new(Node)}
 			state.decodeFrom(d)
+			state.abstract(d)
 			b = state.encode(b, nil)
 		}
 		return b
 	})
 	recordFormat = codec.NewFormat(func(d *codec.Decoder, b []byte) []byte {
 		t := wal.Type(d.Byte())
-		return wal.AppendRecord(append(b, byte(t)), wal.ReadRecord(d, t))
+		rec := wal.ReadRecord(d, t)
+		if start, is := rec.(*wal.Start); is {
+			start.Incarnation = codec.GrantCounter(d, start.Incarnation)
+		}
+		d.MarkLive(rec.TxnID())
+		return wal.AppendRecord(append(b, byte(t)), rec)
 	})
 	heldFormat = codec.NewFormat(func(d *codec.Decoder, b []byte) []byte {
 		b = codec.AppendUint(b, d.Uint())
@@ -99,7 +123,7 @@ var (
 		b = append(b, byte(kind), d.Byte())
 		b = codec.AppendUint(b, uint64(d.Txn()))
 		if kind == effect.Send {
-			b = appendNormalized(b, msg.Decode(d))
+			b = appendNormalized(d, b, msg.Decode(d))
 		}
 		return b
 	})
@@ -107,16 +131,31 @@ var (
 
 // appendNormalized appends m without the fields that are only shown to the user, and without the
 // flag that decides how far a deadlock probe is forwarded (see txn.Txn.Normalize).
-func appendNormalized(b []byte, m msg.Message) []byte {
+func appendNormalized(d *codec.Decoder, b []byte, m msg.Message) []byte {
+	d.MarkLive(m.Head().Txn)
 	switch m := m.(type) {
 	case *msg.Waiting:
 		m.Confirmed, m.InDoubt = false, false
+		if d.IsAbstract() { // only NOWAIT and lock-timeout act on these
+			m.Key, m.Holders = "", nil
+		}
 	case *msg.Probe:
 		m.Exhaustive = false
 	case *msg.HolderProbe:
 		m.Exhaustive = false
 	}
 	return raft.AppendAny(b, m)
+}
+
+// abstract applies codec.Canonicalizer.SetAbstract to a state that d has just decoded.
+func (s *durableState) abstract(d *codec.Decoder) {
+	s.incarnation = codec.GrantCounter(d, s.incarnation)
+	for _, rec := range s.decisions {
+		d.MarkLive(rec.Txn)
+	}
+	for _, p := range s.participants {
+		p.Abstract(d)
+	}
 }
 
 // encodeState adds the node to c.
@@ -127,14 +166,20 @@ func (n *Node) encodeState(
 		b = append(b, byte(n.State), byte(n.disk.Mode()))
 		b = codec.AppendBool(b, n.checkpoint.Checkpoint != nil)
 		b = codec.AppendBool(b, n.checkpoint.unsynced)
+		if n.world.Reductions.On {
+			return b // the participants and the WAL have the incarnation, where it matters
+		}
 		return codec.AppendUint(b, uint64(n.incarnation))
 	})
 	if mayCrash || n.State == Down {
 		n.encodeDisk(c)
 	}
 	for _, o := range n.orphans {
-		if !n.world.Shared.Oracle.IsUnfinished(o.start) {
-			continue // the oracle already counts it as finished
+		if !n.world.Shared.Oracle.IsUnfinished(o.start) || n.world.Reductions.OneWriter {
+			continue // it has no effect on the transaction watermark, or that has none
+		}
+		if n.world.Reductions.On && o.peers == nil {
+			o.txn = 0 // the start timestamp identifies it, if it is live
 		}
 		c.AddUnordered(orphanFormat, func(b []byte) []byte {
 			return codec.AppendUint(codec.AppendUint(b, uint64(o.txn)), uint64(o.start))
@@ -156,6 +201,10 @@ func (n *Node) encodeState(
 	})
 	for _, h := range hosts {
 		c.AddPart(coordinatorFormat, h.coordinator.AppendState)
+		// NeedsProbes depends on this, and a decided coordinator does not encode its waits.
+		if n.world.Reductions.SkipProbes {
+			c.AddRaw(func(b []byte) []byte { return codec.AppendBool(b, h.coordinator.HasEverWaited()) })
+		}
 		h.encodeOutbox(c)
 	}
 	n.self.encodeOutbox(c)
@@ -212,11 +261,20 @@ func (loseAll) IntN(int) int { return 0 }
 
 // encodeOutbox adds h's outbox to c.
 func (h *host) encodeOutbox(c *codec.Canonicalizer) {
+	count := 0
+	for _, held := range h.HeldItems() {
+		if h.matters(&held.Item) {
+			count++
+		}
+	}
 	c.AddRaw(func(b []byte) []byte {
 		b = codec.AppendUint(b, h.recordsUntilDurable(h.Appended))
-		return codec.AppendUint(b, uint64(len(h.HeldItems())))
+		return codec.AppendUint(b, uint64(count))
 	})
 	for _, held := range h.HeldItems() {
+		if !h.matters(&held.Item) {
+			continue
+		}
 		c.AddPart(heldFormat, func(b []byte) []byte {
 			b = codec.AppendUint(b, h.recordsUntilDurable(held.Position))
 			b = append(b, byte(held.Item.Kind), byte(held.Item.Point))
@@ -227,6 +285,20 @@ func (h *host) encodeOutbox(c *codec.Canonicalizer) {
 			return b
 		})
 	}
+}
+
+// matters reports whether the release of a held effect can make a difference. A skipped probe makes
+// none, and neither does a crash point on a node that cannot crash.
+func (h *host) matters(e *effect.Effect) bool {
+	w := h.node.world
+	switch e.Kind {
+	case effect.Trace:
+		return !w.Reductions.On || !w.staysUp(h.node.ID)
+	case effect.Send:
+		_, isProbe := e.Msg.(*msg.HolderProbe)
+		return !isProbe || !w.Reductions.SkipProbes
+	}
+	return true
 }
 
 // recordsUntilDurable returns how many records of the node's WAL must become durable before h's

@@ -36,6 +36,9 @@ func DecodeState(d *codec.Decoder) *Oracle {
 	return o
 }
 
+// AppendUnfinished appends the number of unfinished transactions and their start timestamps.
+func (o *Oracle) AppendUnfinished(b []byte) []byte { return o.unfinished.append(b) }
+
 func (s *openSet) append(b []byte) []byte {
 	b = codec.AppendUint(b, uint64(s.len()))
 	for _, e := range s.entries[s.head:] {

@@ -82,7 +82,7 @@ func (t *txn) append(b []byte) []byte {
 }
 
 func (p *Participant) decodeTable(d *codec.Decoder) {
-	p.txnWatermark, p.gcThreshold = d.TS(), d.TS()
+	p.txnWatermark, p.gcThreshold = d.Watermark(), d.TS()
 	last := base.TxnID(0)
 	for i := range d.Count() {
 		t := decodeTxn(d)

@@ -14,8 +14,14 @@ import (
 // Fingerprinter computes fingerprints: the hashes by which the model checker recognizes a state
 // that it has visited. It reuses its buffers between calls.
 type Fingerprinter struct {
-	canon    codec.Canonicalizer
-	readOnly []check.Txn
+	// Omitted counts the parts of the history that the last fingerprint left out (history.go). It
+	// never decreases along a path, and a state in which it has increased must be checked.
+	Omitted int
+
+	canon                    codec.Canonicalizer
+	txns                     []check.Txn
+	ops                      []check.Op
+	resolved, live, detached []base.TS
 }
 
 // State is the input of a fingerprint: a cluster and its clients.
@@ -40,25 +46,36 @@ type Renamer = func(base.TxnID) base.TxnID
 func (f *Fingerprinter) Fingerprint(s *State) view.Fingerprint {
 	ids, starts := s.readOnlyTxns()
 	rename := newRenamer(ids, s.Users.Txns)
+	abstract := s.World.Reductions.On
+	f.canon.SetAbstract(abstract)
 	f.canon.Reset(rename, starts)
 	s.World.EncodeState(&f.canon, func(n base.NodeID) bool { return s.MayCrash(n.String()) }, rename)
 	f.canon.AddRaw(func(b []byte) []byte { return s.Clients(b, rename) })
-	f.readOnly = f.readOnly[:0]
-	s.Histories(func(t *check.Txn) {
-		if _, readOnly := slices.BinarySearch(ids, base.TxnID(t.ID)); readOnly {
-			f.readOnly = append(f.readOnly, *t)
-			return
-		}
-		f.canon.AddPart(historyFormat, func(b []byte) []byte { return appendHistory(b, t) })
-	})
-	for i := range f.readOnly {
-		t := &f.readOnly[i]
-		t.ID = 0 // no other history refers to a read-only transaction, so its ID is irrelevant
-		f.canon.AddUnordered(historyFormat, func(b []byte) []byte { return appendHistory(b, t) })
+	if f.Omitted = 0; abstract {
+		f.addAbstractHistory(s)
+	} else {
+		f.addHistory(s, ids)
 	}
 	s.encodeUsers(&f.canon)
 	sum := sha256.Sum256(f.canon.Bytes())
 	return view.Fingerprint(sum[:16])
+}
+
+// addHistory adds the whole history. ids lists the read-only transactions, whose order is ignored.
+func (f *Fingerprinter) addHistory(s *State, ids []base.TxnID) {
+	f.txns = f.txns[:0]
+	s.Histories(func(t *check.Txn) {
+		if _, readOnly := slices.BinarySearch(ids, base.TxnID(t.ID)); readOnly {
+			f.txns = append(f.txns, *t)
+			return
+		}
+		f.canon.AddPart(historyFormat, func(b []byte) []byte { return appendHistory(b, t) })
+	})
+	for i := range f.txns {
+		t := &f.txns[i]
+		t.ID = 0 // no other history refers to a read-only transaction, so its ID is irrelevant
+		f.canon.AddUnordered(historyFormat, func(b []byte) []byte { return appendHistory(b, t) })
+	}
 }
 
 // ReadOnlyTxns records the read-only transactions.
@@ -131,7 +148,7 @@ var (
 	// transaction IDs and timestamps with canonical ones on the way.
 	historyFormat   = codec.NewFormat(reencodeHistory)
 	timestampFormat = codec.NewFormat(func(d *codec.Decoder, b []byte) []byte {
-		return codec.AppendUint(append(b, d.Byte()), uint64(d.TS()))
+		return codec.AppendUint(append(b, d.Byte()), uint64(d.Snapshot()))
 	})
 	txnsFormat = codec.NewFormat(func(d *codec.Decoder, b []byte) []byte {
 		return codec.AppendList(b, codec.List(d, (*codec.Decoder).Txn),

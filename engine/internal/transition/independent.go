@@ -14,6 +14,7 @@ import (
 func toFuture(s *scheduler.Scheduler, p *view.Prospect) independent.Future {
 	future := independent.Future{
 		Claims: p.Claims, TakesTimestamp: p.Draws, Lossy: p.Lossy, MayCancel: p.Fickle,
+		OneWriter: s.World.Reductions.OneWriter,
 	}
 	if p.Victim != "" {
 		if victim, err := s.Node(p.Victim); err == nil {

@@ -69,7 +69,7 @@ func (t *Txn) DecodeState(d *codec.Decoder) {
 	t.Node, t.Protocol = codec.Coordinator(d)
 	t.Start = d.TS()
 	t.Isolation, t.Priority = base.Isolation(d.Byte()), codec.Priority(d)
-	t.ReadOnly, t.Pessimistic, t.Autocommit, t.AsOf = d.Bool(), d.Bool(), d.Bool(), d.TS()
+	t.ReadOnly, t.Pessimistic, t.Autocommit, t.AsOf = d.Bool(), d.Bool(), d.Bool(), d.Snapshot()
 	t.Phase = Phase(d.Byte())
 	if t.Isolation > base.Serializable || t.Phase > Ended {
 		d.Fail(errState)
@@ -82,7 +82,7 @@ func (t *Txn) DecodeState(d *codec.Decoder) {
 	t.Wait = decodeWait(d)
 	t.decodeTimeout(d)
 	if t.Phase != Resolving && t.Phase != Ended {
-		t.LowWatermark, t.TxnWatermark = d.TS(), d.TS()
+		t.LowWatermark, t.TxnWatermark = d.TS(), d.Watermark()
 	}
 	switch t.Phase {
 	case Active:
@@ -134,7 +134,7 @@ func (t *Txn) appendActive(b []byte) []byte {
 }
 
 func (t *Txn) decodeActive(d *codec.Decoder) {
-	t.snapshot = d.TS()
+	t.snapshot = d.Snapshot()
 	for i, n, last := 0, d.Count(), ""; i < n && d.Err() == nil; i++ {
 		w := codec.Write(d)
 		if i > 0 && w.Key <= last {
@@ -281,7 +281,7 @@ func (s *statement) decode(d *codec.Decoder) {
 	if s.op.Kind == 0 || s.op.Kind > view.OpLock {
 		d.Fail(errState)
 	}
-	s.readTS, s.locked = d.TS(), d.Bool()
+	s.readTS, s.locked = d.Snapshot(), d.Bool()
 	s.op.SameSnapshot = d.Bool()
 	if s.op.Kind == view.OpScan {
 		s.scanState = new(scanState)

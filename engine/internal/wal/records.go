@@ -172,7 +172,7 @@ func (r *Committed) decode(d *codec.Decoder) {
 	r.StartTS = d.TS()
 	r.CommitTS = d.TS()
 	r.LowWatermark = d.TS()
-	r.TxnWatermark = d.TS()
+	r.TxnWatermark = d.Watermark()
 	r.Coordinator = base.NodeID(d.Uint32())
 	r.OnePhase = d.Bool()
 	r.Heuristic = d.Bool()

@@ -1,0 +1,132 @@
+package node
+
+import (
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/independent"
+	"conclave/engine/internal/msg"
+	"conclave/engine/internal/txn"
+)
+
+// Package independent finds deliveries that commute with everything else. It gives up on a message
+// of a finished transaction, and on one with a retransmission or an inquiry in flight beside it.
+// This file covers those for two-phase commit, by a weaker argument: delivering the message later
+// leads to the same results, and differs at most in how often a message is repeated.
+//
+// The arguments assume a reliable network and, unless they say otherwise, that the coordinator and
+// the participant stay up. Whatever the coordinator sends from now on then reaches the participant,
+// after any delay. So a second copy of a decision adds no moment at which that could learn it.
+
+// mayGoFirst reports whether the model checker may deliver m now and skip the other orders. A local
+// message, one from a node to itself, is answered within the same transition.
+func (w *World) mayGoFirst(rules independent.Rules, m msg.Message, local bool) bool {
+	if !w.Reductions.On || !w.isReliableTwoPhase() {
+		return false
+	}
+	head := m.Head()
+	t, h := w.coordinator(head.Node, head.Txn), w.routes.lookup(head.Range.Range)
+	// An early ACK saves a retransmission at most, so the participant need not stay up.
+	if _, isAck := m.(*msg.Ack); isAck {
+		return w.staysUp(head.Node) && (w.ignoresAck(head) ||
+			t.Phase == txn.Notifying && rules.StepIndependent(t.ID, t.Node, t.Footprint(m)))
+	}
+	if h == nil || !w.staysUp(h.node.ID) {
+		return false
+	}
+	switch m := m.(type) {
+	case *msg.Commit:
+		return w.decisionMayGoFirst(rules, h, head.Txn, true)
+	case *msg.Abort:
+		return w.decisionMayGoFirst(rules, h, head.Txn, false)
+	case *msg.Outcome:
+		if m.Status == msg.Committed || m.Status == msg.Aborted {
+			return w.decisionMayGoFirst(rules, h, head.Txn, m.Status == msg.Committed)
+		}
+	case *msg.PeerInquire:
+		return !local && w.askMayGoFirst(h, m)
+	}
+	return w.staysUp(head.Node) && w.exchangeMayGoFirst(rules, h, t, m, local)
+}
+
+// exchangeMayGoFirst is mayGoFirst for the other messages between participant h and the coordinator
+// t, which is nil if the transaction is gone from its node.
+func (w *World) exchangeMayGoFirst(
+	rules independent.Rules, h *host, t *Txn, m msg.Message, local bool,
+) bool {
+	switch m := m.(type) {
+	// The reply is the same later, or turns from PENDING into a decision that is sent anyway. A
+	// local reply with a decision takes effect at once, which other transactions could notice.
+	case *msg.Inquire:
+		return !local || t != nil && !t.IsDecided()
+	// It has no decision, and only ends an inquiry so that another can follow.
+	case *msg.Outcome:
+		return true
+	// A repeated yes vote is ignored, or answered with ABORT if the coordinator is gone (D6).
+	case *msg.Vote:
+		return m.Yes && !local && (t == nil || t.hasReplyFrom(m.Range.Range))
+	// It only allows a resend, which is answered with WAITING again because the queue survives.
+	case *msg.Waiting:
+		return w.Reductions.SkipProbes && (t == nil || t.NumPending() <= 1) &&
+			h.participant.IsQueued(m.Txn)
+	case *msg.Prepare:
+		return !local && w.prepareMayGoFirst(rules, h, t, m)
+	}
+	return false
+}
+
+// askMayGoFirst is mayGoFirst for an ASK to participant h, whatever happens to the coordinator. The
+// asking participant must stay up too. If h has committed, its reply is final. If the asker has the
+// outcome already and h knows the transaction, neither of them learns anything.
+func (w *World) askMayGoFirst(h *host, m *msg.PeerInquire) bool {
+	asker := w.routes.lookup(m.From.Range)
+	if asker == nil || !w.staysUp(asker.node.ID) {
+		return false
+	}
+	_, committed, finished := h.participant.Outcome(m.Txn)
+	return committed || !w.mayInquire(asker, m.Txn) && (finished || h.participant.IsInDoubt(m.Txn))
+}
+
+// decisionMayGoFirst is mayGoFirst for any message that tells participant h the outcome of a
+// transaction. All of them say the same, so their order among each other is irrelevant.
+//
+// The coordinator need not stay up. If it misses the ACK, it sends COMMIT again when it recovers
+// (D6). A peer that asks meanwhile is told the outcome instead of "in doubt", after any delay, and
+// it would otherwise have asked again and been told the same (D5).
+func (w *World) decisionMayGoFirst(
+	rules independent.Rules, h *host, id base.TxnID, commits bool,
+) bool {
+	p := h.participant
+	if _, _, finished := p.Outcome(id); finished && !p.HoldsLocks(id) && !p.IsQueued(id) {
+		return true // it changes nothing
+	}
+	// No request of the transaction can overtake it, no other transaction can notice when the keys
+	// are released, and a COMMITTED record joins no other record's sync.
+	return !w.mayRequest(h, id) && rules.HeldKeysFree(id, p) &&
+		(!commits || rules.LogDurable(h.node.ID))
+}
+
+// prepareMayGoFirst is mayGoFirst for a PREPARE to participant h.
+func (w *World) prepareMayGoFirst(rules independent.Rules, h *host, t *Txn, m *msg.Prepare) bool {
+	// The coordinator needs no vote. If the participant knows the transaction, it only repeats one.
+	if t == nil || t.IsDecided() || t.hasReplyFrom(m.Range.Range) {
+		_, _, finished := h.participant.Outcome(m.Txn)
+		return finished || h.participant.IsInDoubt(m.Txn)
+	}
+	// The coordinator waits for this vote alone, and cannot be a deadlock victim. No ABORT can thus
+	// overtake the PREPARE, and only its own keys matter, not those in other ranges.
+	return w.Reductions.SkipProbes && t.NumPending() == 1 && rules.LogDurable(h.node.ID) &&
+		!rules.HasCompetingMessage(m) && rules.NamedKeysFree(m)
+}
+
+// releaseMayGoFirst reports whether a sync on n that releases m may complete now, although
+// rules.SendIndependent is false: m is a skipped probe, or a local message that may go first.
+func (n *Node) releaseMayGoFirst(rules independent.Rules, m msg.Message) bool {
+	switch m.(type) {
+	case *msg.Probe, *msg.HolderProbe:
+		return n.world.Reductions.SkipProbes
+	}
+	to := m.Head().Node
+	if m.ToParticipant() {
+		to = rules.NodeOf(m.Head().Range.Range)
+	}
+	return to == n.ID && n.world.mayGoFirst(rules, m, true)
+}

@@ -1,0 +1,134 @@
+package node
+
+import (
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/msg"
+	"conclave/engine/internal/sim"
+	"conclave/engine/internal/txn"
+	"conclave/internal/protocol"
+)
+
+// Reductions holds what the model checker guarantees about the rest of a run. With the zero value,
+// a World omits only the messages of IsObsolete's table and the orders of package independent.
+type Reductions struct {
+	// On guarantees that clients only read and write keys, without NOWAIT, savepoints or a
+	// lock-timeout, and that the model checker injects all faults. Ranges must not be replicated,
+	// and garbage collection must be off.
+	On bool
+	// Reliable guarantees that no further message is lost or duplicated.
+	Reliable bool
+	// AnyMayCrash is set if any node may still crash. Otherwise only node number Victim may, or none
+	// if that is 0.
+	AnyMayCrash bool
+	Victim      uint8
+	// SkipProbes guarantees that the search is abandoned if NeedsProbes is ever true.
+	SkipProbes bool
+	// ForgetReads guarantees that no transaction is SERIALIZABLE, and that each is checked at its
+	// own level (see package transition).
+	ForgetReads bool
+	// OneWriter guarantees that at most one transaction ever writes or locks. The transaction
+	// watermark is then irrelevant: only that writer takes it to the participants, and it cannot be
+	// above the writer's own start (rule G2 in docs/protocol.md).
+	OneWriter bool
+}
+
+// staysUp reports whether a node is up and cannot crash, according to the Reductions.
+func (w *World) staysUp(n base.NodeID) bool {
+	r := &w.Reductions
+	return w.Nodes[n].State == Up && !r.AnyMayCrash && base.NodeID(r.Victim) != n
+}
+
+// NeedsProbes reports whether a deadlock probe that is delivered now could abort a transaction.
+//
+// A probe closes a cycle when it passes from a queued request to a holder that is on its path
+// already, so that holder has waited before. The victim is aborted only if it has been waiting
+// from the time when it joined the path, and thus is waiting now (L3). In a search that has no such
+// state, probes only ever cause other probes, and need not be delivered.
+func (w *World) NeedsProbes() bool {
+	holderHasWaited, oneIsWaiting := false, false
+	for _, h := range w.routes.byRange {
+		if h != nil {
+			h.participant.EachBlocker(func(id base.TxnID, coordinator base.NodeID) {
+				t := w.coordinator(coordinator, id)
+				holderHasWaited = holderHasWaited || t != nil && t.HasEverWaited()
+			})
+		}
+	}
+	if holderHasWaited {
+		worldView{w}.eachHost(func(h *host) {
+			oneIsWaiting = oneIsWaiting || h.coordinator != nil && h.coordinator.IsWaiting()
+		})
+	}
+	return oneIsWaiting
+}
+
+// isRedundant extends IsObsolete under the Reductions, for a message in flight.
+//
+// Of two copies of a message, the second is redundant if it would have no effect after the first.
+// That needs a reliable network, on which only a crash of the recipient loses a message, and then
+// loses both copies.
+func (w *World) isRedundant(m msg.Message) bool {
+	r, head := &w.Reductions, m.Head()
+	switch m := m.(type) {
+	case *msg.Probe, *msg.HolderProbe:
+		return r.SkipProbes
+	// Only the first WAITING of a request changes the coordinator. Later ones send a probe.
+	case *msg.Waiting:
+		t := w.coordinator(head.Node, head.Txn)
+		return r.SkipProbes && t != nil && t.NumPending() <= 1 &&
+			(t.KnowsWait(m) || r.Reliable && w.isSecondCopy(m))
+	case *msg.Ack:
+		return w.ignoresAck(head) || r.Reliable && w.isSecondCopy(m)
+	// A second COMMIT only yields a second ACK (C3). A recovered coordinator could count that.
+	case *msg.Commit:
+		return r.Reliable && w.staysUp(head.Node) && w.isSecondCopy(m)
+	// The reader is gone and ignores the reply. A read that has to wait makes the participant ask
+	// for the outcome of the intent, but its timer does that too whenever the outcome may not come.
+	case *msg.Read, *msg.Scan:
+		return w.isReliableTwoPhase() && w.coordinator(head.Node, head.Txn) == nil
+	}
+	return false
+}
+
+// isReliableTwoPhase reports whether the arguments about inquiries apply. In two-phase commit an
+// inquiry only fetches a decision. In three-phase commit it can start the termination protocol.
+func (w *World) isReliableTwoPhase() bool {
+	return w.Reductions.Reliable && w.Shared.Settings.Protocol == protocol.TwoPhase
+}
+
+// ignoresAck reports whether the coordinator has the ACK with this header already, or is gone. Only
+// its recovery can change that, and the crash before it loses the messages in flight to it (D1).
+func (w *World) ignoresAck(head *msg.Header) bool {
+	t := w.coordinator(head.Node, head.Txn)
+	return t == nil || t.Phase == txn.Notifying && t.hasReplyFrom(head.Range.Range)
+}
+
+// hasReplyFrom reports whether a participant has replied in the current round of messages.
+func (t *Txn) hasReplyFrom(id base.RangeID) bool {
+	part := t.FindPart(id)
+	return part != nil && part.Answered
+}
+
+// isSecondCopy reports whether m is not the first of the messages in flight that equal it.
+func (w *World) isSecondCopy(m msg.Message) bool {
+	for e := range w.Sim.EachPending {
+		if e.Kind == sim.Deliver && isCopy(e.Msg, m) {
+			return e.Msg != m
+		}
+	}
+	return false
+}
+
+// isCopy reports whether a has the same effect as b, which is a WAITING, a COMMIT or an ACK.
+func isCopy(a, b msg.Message) bool {
+	if x, y := a.Head(), b.Head(); x.Txn != y.Txn || x.Range != y.Range || a.Kind() != b.Kind() {
+		return false
+	}
+	switch a := a.(type) {
+	case *msg.Waiting:
+		return a.Seq == b.(*msg.Waiting).Seq
+	case *msg.Commit:
+		return a.TxnWatermark == b.(*msg.Commit).TxnWatermark
+	}
+	return true
+}

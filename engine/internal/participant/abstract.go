@@ -1,0 +1,48 @@
+package participant
+
+import (
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/codec"
+	"conclave/engine/internal/msg"
+)
+
+// Abstract applies codec.Canonicalizer.SetAbstract to a participant that d has just decoded, by
+// clearing the state that no later step can depend on. The result is fit only to be encoded again.
+func (p *Participant) Abstract(d *codec.Decoder) {
+	if !d.IsAbstract() {
+		return
+	}
+	p.EachAccess(func(id base.TxnID, _ base.Span, _ bool) { d.MarkLive(id) })
+	// These two only relate crash points to unsynced records, which the node encodes itself.
+	p.appended, p.pendingPoints = 0, nil
+	if p.holders.Len() > 0 {
+		d.MarkGrant()
+	}
+	p.incarnation, p.grants = codec.GrantCounter(d, p.incarnation), codec.GrantCounter(d, p.grants)
+	for _, t := range p.allTxns() {
+		switch {
+		case t.phase == prepared || t.heuristic:
+		// An outcome is kept to answer messages, and none will name a retired transaction.
+		case codec.IsDetached(t.start):
+			p.txns.Delete(t.id)
+		default:
+			t.coordinator, t.protocol = 0, 0 // replies take both from the request
+			// A coordinator that has sent ABORT is gone, and never sees the reason of a no vote.
+			if t.reason == msg.RolledBack {
+				t.reason = msg.AbortedByPeer
+			}
+		}
+	}
+}
+
+// EachBlocker calls fn for each transaction that a queued request waits for.
+func (p *Participant) EachBlocker(fn func(id base.TxnID, coordinator base.NodeID)) {
+	if p.waiters.Len() == 0 {
+		return
+	}
+	for _, w := range p.allWaiters() {
+		for _, b := range p.blockers(w) {
+			fn(b.holder().Txn, b.holder().Coordinator)
+		}
+	}
+}

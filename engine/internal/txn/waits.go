@@ -1,0 +1,24 @@
+package txn
+
+import "conclave/engine/internal/msg"
+
+// HasEverWaited reports whether a request of the transaction has been answered with WAITING. Only
+// such a transaction can be on the path of a deadlock probe.
+func (t *Txn) HasEverWaited() bool { return t.numWaits > 0 }
+
+// KnowsWait reports whether m is about a request that is already known to wait. Apart from sending
+// a probe and describing the wait to the client, m then only restarts timers that are running.
+func (t *Txn) KnowsWait(m *msg.Waiting) bool {
+	r, _ := t.waitingRequest(m)
+	return r != nil && r.IsWaiting()
+}
+
+// NumPending returns the number of participants with a request that awaits its final reply.
+func (t *Txn) NumPending() (n int) {
+	for i := range t.Parts {
+		if t.Parts[i].Pending {
+			n++
+		}
+	}
+	return n
+}

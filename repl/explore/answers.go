@@ -1,0 +1,88 @@
+package explore
+
+import (
+	"cmp"
+	"slices"
+
+	"conclave/repl/lang"
+)
+
+// The report lists the possible results of each statement. They are collected from the transitions
+// that produce them, and not from the terminal states, because a reduced search merges states that
+// differ only in past results.
+
+// answer is one possible result of a statement.
+type answer struct {
+	thread, index int // the statement is program.threads[thread].stmts[index]
+	text          string
+}
+
+// What the report shows for a statement that has no result.
+const (
+	cancelled = "cancelled" // a ROLLBACK or KILL ended it
+	waits     = "waits"     // it is waiting in a terminal state
+	notRun    = "not run"   // an earlier statement of its session is
+)
+
+// answerSets holds the possible results by thread and statement.
+type answerSets [][][]string
+
+func newAnswerSets(p *Program) answerSets {
+	sets := make(answerSets, len(p.threads))
+	for i, t := range p.threads {
+		sets[i] = make([][]string, len(t.stmts))
+	}
+	return sets
+}
+
+func (sets answerSets) add(a answer) {
+	if set := &sets[a.thread][a.index]; !slices.Contains(*set, a.text) {
+		*set = append(*set, a.text)
+	}
+}
+
+// missing returns the runner's results that are not in the sets yet.
+func (sets answerSets) missing(run *runner) (list []answer) {
+	for i := range run.threads {
+		for k, text := range run.threads[i].results {
+			if text != "" && !slices.Contains(sets[i][k], text) {
+				list = append(list, answer{i, k, text})
+			}
+		}
+	}
+	return list
+}
+
+// addUnanswered adds the statements that have no result in a terminal state.
+func (sets answerSets) addUnanswered(o outcome) {
+	for i, results := range o {
+		if n := len(results); n > 0 && results[n-1] == waits {
+			sets.add(answer{i, n - 1, waits})
+		}
+		for k := len(results); k < len(sets[i]); k++ {
+			sets.add(answer{i, k, notRun})
+		}
+	}
+}
+
+// sort orders each set alphabetically, but with errors after the other results, and the lack of a
+// result last. The order in which the search found them is thus not visible.
+func (sets answerSets) sort() {
+	codes := lang.Codes()
+	class := func(text string) int {
+		switch {
+		case slices.Contains(codes, text):
+			return 1
+		case text == cancelled, text == waits, text == notRun:
+			return 2
+		}
+		return 0
+	}
+	for _, thread := range sets {
+		for _, set := range thread {
+			slices.SortFunc(set, func(a, b string) int {
+				return cmp.Or(cmp.Compare(class(a), class(b)), cmp.Compare(a, b))
+			})
+		}
+	}
+}

@@ -1,0 +1,268 @@
+package explore
+
+import (
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"conclave/engine/enginetest"
+)
+
+// These tests run each script with and without Options.NoReduction, and compare what the searches
+// find. For a longer run:
+//
+//	go test ./repl/explore -run 'SameFindings' -compare 500 -compare-states 30000
+//	go test -tags mutants ./repl/explore -run 'SameMutants' -compare 100
+var (
+	compareScripts = flag.Int("compare", 14,
+		"how many generated scripts to explore with and without --no-reduction")
+	compareFrom   = flag.Uint64("compare-from", 0, "the seed of the first such script")
+	compareStates = flag.Int("compare-states", 1500,
+		"skip a script if its search with --no-reduction has more states than this")
+)
+
+// findings is what a search reports or must preserve, as a set of lines: each possible result of
+// each statement, and for each terminal state which COMMITs committed, which nodes are up, whether
+// it is blocked, and the data. If the search found a violation, that is the only line.
+type findings map[string]bool
+
+const violationFound = "a violation"
+
+// findingsOf explores a script, after passing the search to tamper if that is not nil. It returns
+// nil if the search reaches its limit.
+func findingsOf(t *testing.T, script string, o Options, tamper func(*search)) (findings, int) {
+	t.Helper()
+	p, errs := Read("x.kv", []byte(script))
+	if len(errs) > 0 {
+		t.Fatal(errs)
+	}
+	s, err := p.search(o)
+	if err != nil {
+		t.Fatalf("%v\n%s", err, script)
+	}
+	found := findings{}
+	s.onTerminal = func(run *runner, e terminal) { found[describeTerminal(run, e)] = true }
+	if tamper != nil {
+		tamper(s)
+	}
+	switch s = s.complete(); {
+	case s.violation != "":
+		return findings{violationFound: true}, len(s.states)
+	case s.full:
+		return nil, len(s.states)
+	}
+	for i, thread := range s.answers {
+		for k, set := range thread {
+			for _, text := range set {
+				found[p.label(i, k)+" => "+text] = true
+			}
+		}
+	}
+	return found, len(s.states)
+}
+
+func describeTerminal(run *runner, e terminal) string {
+	text := fmt.Sprintf("up %v, blocked %t, committed", run.cluster.LiveNodes(), e.blocked)
+	for i := range run.threads {
+		text += fmt.Sprint(" ", run.threads[i].appendCommitted(nil))
+	}
+	for _, v := range run.cluster.VersionViews("") {
+		text += fmt.Sprintf(", %s=%s", v.Key, v.Value)
+	}
+	return text
+}
+
+// differences explores a script both ways, and returns the findings of only one search. compared is
+// false if the script is too large.
+func differences(
+	t *testing.T, script string, o Options, tamper func(*search),
+) (lines []string, compared bool) {
+	t.Helper()
+	o.NoReduction = true
+	want, states := findingsOf(t, script, o, nil)
+	if want == nil {
+		return nil, false
+	}
+	o.NoReduction, o.States = false, 4*o.States
+	got, reduced := findingsOf(t, script, o, tamper)
+	t.Logf("%d states, reduced to %d; violation: %t", states, reduced, want[violationFound])
+	for _, line := range slices.Sorted(maps.Keys(want)) {
+		if !got[line] {
+			lines = append(lines, "missed: "+line)
+		}
+	}
+	for _, line := range slices.Sorted(maps.Keys(got)) {
+		if !want[line] {
+			lines = append(lines, "only in the reduced search: "+line)
+		}
+	}
+	return lines, true
+}
+
+const (
+	// deadlock takes two locks in opposite orders.
+	deadlock = "CLUSTER NODES 2\nalice: BEGIN PESSIMISTIC; PUT bob 1; PUT zoe 1; COMMIT\n" +
+		"carol: BEGIN PESSIMISTIC; PUT zoe 2; PUT bob 2; COMMIT\n"
+	// readSkew is legal at its own level, and violates the level of its CHECK.
+	readSkew = "CLUSTER NODES 1\nalice: BEGIN; PUT ann 1; PUT bob 1; COMMIT\n" +
+		"carol: BEGIN READ COMMITTED; GET ann; GET bob; COMMIT\nCHECK SNAPSHOT\n"
+)
+
+func TestSameFindingsOnFixedScripts(t *testing.T) {
+	t.Parallel()
+	for script, o := range map[string]Options{
+		transfer: {Crashes: 2}, deadlock: {}, readSkew: {}, increments: {Drops: 1},
+		transfer + "carol: GET zoe\n": {Crashes: 1},
+	} {
+		o.States = 20_000
+		if lines, compared := differences(t, script, o, nil); len(lines) > 0 || !compared {
+			t.Errorf("%+v, compared %t\n%s%s", o, compared, script, strings.Join(lines, "\n"))
+		}
+	}
+}
+
+func TestSameFindingsOnGeneratedScripts(t *testing.T) {
+	t.Parallel()
+	count := 0
+	for i := range uint64(*compareScripts) {
+		seed := *compareFrom + i
+		script, o := generateCase(rand.New(rand.NewPCG(seed, 35)))
+		lines, compared := differences(t, script, o, nil)
+		if len(lines) > 0 {
+			t.Errorf("seed %d, %+v\n%s%s", seed, o, script, strings.Join(lines, "\n"))
+		}
+		if compared {
+			count++
+		}
+	}
+	if t.Logf("compared %d of %d scripts", count, *compareScripts); 3*count < *compareScripts {
+		t.Error("too many scripts were too large")
+	}
+}
+
+// The comparison notices when a reduction is applied although its condition does not hold.
+func TestComparisonDetectsUnsoundReductions(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		script string
+		o      Options
+		tamper func(*search)
+	}{
+		"a statement never comes after a crash": {transfer, Options{Crashes: 1}, func(s *search) {
+			s.findIndependent = func(run *runner) (transition, bool) {
+				if run.threads[0].open && run.canRunNext(0) {
+					return transition{kind: runStatement}, true
+				}
+				return run.findIndependent()
+			}
+		}},
+		"the locks of two writers never meet": {deadlock, Options{},
+			func(s *search) { s.reductions.OneWriter = true }},
+	} {
+		c.o.States = 20_000
+		if lines, _ := differences(t, c.script, c.o, c.tamper); len(lines) == 0 {
+			t.Errorf("%s, and the findings are the same", name)
+		}
+	}
+}
+
+// A search that skips the deadlock probes starts again if, and only if, they can find a cycle.
+func TestProbesAreDeliveredWhenNeeded(t *testing.T) {
+	for script, needed := range map[string]bool{deadlock: true, blind: false} {
+		p, _ := Read("x.kv", []byte(script))
+		s, err := p.search(Options{States: DefaultStates})
+		if err != nil {
+			t.Fatal(err)
+		}
+		s = s.complete()
+		text := s.report().Text()
+		if s.reductions.SkipProbes == needed || strings.Contains(text, "DEADLOCK") != needed {
+			t.Errorf("probes skipped: %t\n%s", s.reductions.SkipProbes, text)
+		}
+	}
+}
+
+// With a mutant active, the reduced search finds a violation whenever the other one does, also in
+// the scripts that were chosen for other mutants.
+func TestSameMutantsAreKilled(t *testing.T) {
+	enginetest.NeedMutants(t)
+	for i, mu := range mutations {
+		t.Run(mu.m.String(), func(t *testing.T) {
+			defer enginetest.Activate(mu.m)()
+			for k := range uint64(*compareScripts / 14) {
+				seed := *compareFrom + k*uint64(len(mutations)) + uint64(i)
+				script, o := generateCase(rand.New(rand.NewPCG(seed, 35)))
+				other := mutations[(i+1+int(k))%len(mutations)]
+				if k%2 == 0 && !strings.Contains(other.script, "op:") {
+					script, o = other.script, other.o
+				}
+				o.States, o.NoReduction = *compareStates, true
+				if want, _ := findingsOf(t, script, o, nil); !want[violationFound] {
+					continue
+				}
+				o.States, o.NoReduction = 4*o.States, false
+				if got, _ := findingsOf(t, script, o, nil); !got[violationFound] {
+					t.Errorf("%+v: the reduced search finds no violation in\n%s", o, script)
+				}
+				t.Logf("killed by both searches, seed %d", seed)
+			}
+		})
+	}
+}
+
+// generateCase returns a small script with a fault budget. The more faults, the fewer statements.
+func generateCase(r *rand.Rand) (string, Options) {
+	pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }
+	o := []Options{
+		{}, {Crashes: 1}, {Crashes: 1}, {Crashes: 1}, {Crashes: 2}, {Drops: 1}, {Dups: 1},
+		{Drops: 2}, {Crashes: 1, Drops: 1}, {Crashes: 1, Dups: 1}, {Drops: 1, Dups: 1},
+	}[r.IntN(11)]
+	o.States = *compareStates
+	faults := 2*o.Crashes + o.Drops + o.Dups
+	lines := []string{pick("CLUSTER NODES 2", "CLUSTER NODES 2", "CLUSTER NODES 3"),
+		pick("", "", "", "", "SET protocol three-phase", "SET protocol none")}
+	if r.IntN(12) == 0 {
+		lines, faults = []string{"CLUSTER REPLICAS 3"}, faults+2
+	}
+	lines = append(lines, pick("", "SET prepare ordered"), pick("", "", "SET one-phase off"),
+		pick("", "", "", "SET isolation serializable", "SET isolation read-committed"),
+		pick("", "", "", "SET mode pessimistic"), pick("", "", "", "", "", "", "SET sync 0s"),
+		pick("", "", "", "", "", "", "", "", "", "SET gc on"), pick("", "PUT bob 1; PUT zoe 1"))
+	for i, name := range []string{"alice", "carol", "dave"} {
+		if i == 1 && faults > 2 && r.IntN(2) == 0 || i == 2 && (faults > 1 || r.IntN(2) == 0) {
+			break
+		}
+		lines = append(lines, pick("", "", "USE "+name+" ON n2"),
+			name+": "+generateSession(r, i == 0 || r.IntN(2+faults) == 0))
+	}
+	lines = append(lines, pick("", "", "", "", "", "", "CHECK SNAPSHOT", "CHECK SERIALIZABLE"))
+	lines = slices.DeleteFunc(lines, func(l string) bool { return l == "" })
+	return strings.Join(lines, "\n") + "\n", o
+}
+
+// generateSession returns one autocommit statement, or a transaction.
+func generateSession(r *rand.Rand, isTxn bool) string {
+	pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }
+	statement := func(key string) string {
+		return pick("GET "+key, "GET "+key, "PUT "+key+" 5", "PUT "+key+" 6", "INCR "+key,
+			"DELETE "+key, "CPUT "+key+" 1 2", "SCAN")
+	}
+	first, second := pick("bob", "joe", "zoe"), pick("bob", "zoe")
+	if !isTxn {
+		return statement(second)
+	}
+	begin := pick("BEGIN", "BEGIN", "BEGIN PRIORITY HIGH", "BEGIN PESSIMISTIC", "BEGIN ON n2")
+	body := pick(
+		"PUT "+first+" 3; PUT "+second+" 4", "PUT bob 7; PUT zoe 7", "PUT zoe 8; PUT joe 8",
+		statement(first)+"; "+statement(second), "GET "+first+"; PUT "+second+" 9",
+		"LOCK "+first+"; "+statement(second), statement(second))
+	if r.IntN(8) == 0 {
+		begin, body = pick("BEGIN READ ONLY", "BEGIN AS OF 2", "BEGIN AS OF 6"), "GET zoe; GET "+first
+	}
+	return begin + "; " + body + "; " +
+		pick("COMMIT", "COMMIT", "COMMIT", "COMMIT", "COMMIT; GET "+second, "ROLLBACK")
+}

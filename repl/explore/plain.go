@@ -1,0 +1,128 @@
+package explore
+
+import (
+	"slices"
+
+	"conclave/engine"
+	"conclave/repl/lang"
+	"conclave/repl/session"
+)
+
+// A plain program only reads and writes keys in transactions: it has no SQL, saga, savepoint or
+// fault of its own. A session of such a program has no state except its position and its
+// transaction, and the search alone decides what can go wrong. The reductions in this file rely on
+// that, and Options.NoReduction turns them off. docs/checking.md lists them all.
+
+// reductions returns the engine's reductions for the program, which are off unless it is plain.
+// mayAllCrash says whether the search can have all nodes down at once.
+func (p *Program) reductions(mayAllCrash bool) engine.Reductions {
+	if !p.isReducible() || p.stopOnError {
+		return engine.Reductions{}
+	}
+	r := engine.Reductions{On: true, SkipProbes: true, OneWriter: !mayAllCrash && p.hasOneWriter()}
+	// A CHECK may demand more than a transaction's own level, and then any read can be on a cycle.
+	r.ForgetReads = p.level == engine.CheckOwn
+	stmts := slices.Clone(p.setup)
+	for _, t := range p.threads {
+		for i := range t.stmts {
+			stmts = append(stmts, t.stmts[i].Statement)
+		}
+	}
+	for _, st := range stmts {
+		if !isPlain(st.Node) {
+			return engine.Reductions{}
+		}
+		switch node := st.Node.(type) {
+		case lang.Set:
+			r.ForgetReads = r.ForgetReads && node.Word != string(lang.Serializable)
+		case lang.Begin:
+			r.ForgetReads = r.ForgetReads && node.Isolation != lang.Serializable
+		}
+	}
+	return r
+}
+
+// hasOneWriter reports whether at most one transaction after the setup writes or locks. It assumes
+// that some node is always up, so that a BEGIN fails only if it names a node or a timestamp.
+func (p *Program) hasOneWriter() bool {
+	writers := 0
+	for _, t := range p.threads {
+		open, counted := false, false
+		for i := range t.stmts {
+			switch st := t.stmts[i].Node.(type) {
+			case lang.Begin:
+				open = open || !st.HasNode && !st.HasAsOf
+			case lang.Commit, lang.Rollback:
+				open, counted = false, false
+			default:
+				writes := t.stmts[i].access.Writes
+				if writes && !open {
+					return false // an autocommit statement may be retried in a new transaction
+				}
+				if writes && !counted {
+					writers, counted = writers+1, true
+				}
+			}
+		}
+	}
+	return writers <= 1
+}
+
+// plainSettings lists the settings that a plain program may change.
+var plainSettings = []string{"isolation", "mode", "one-phase", "prepare", "protocol", "sync"}
+
+// isPlain reports whether a plain program may contain a statement. isReducible restricts the
+// statements after the setup further.
+func isPlain(st lang.Stmt) bool {
+	switch st := st.(type) {
+	case lang.Cluster, lang.Use, lang.Invariant, lang.Begin, lang.Commit, lang.Rollback, lang.MSet:
+		return true
+	case lang.Set:
+		return slices.Contains(plainSettings, st.Name)
+	}
+	op, accessesKeys := session.OpOf(st)
+	return accessesKeys && !op.Kind.OnSavepoint()
+}
+
+// setCrashTarget sets the node of the last crash, and tells the engine which faults remain.
+func (run *runner) setCrashTarget(node uint8) {
+	run.crashTarget = node
+	if r := run.reductions; r.On {
+		r.AnyMayCrash, r.Victim = run.limits.crashes-run.used.crashes > 1, node
+		r.Reliable = !run.isLossy()
+		run.cluster.Explorer().Reduce(r)
+	}
+}
+
+// isLossy reports whether a message may still be lost or duplicated.
+func (run *runner) isLossy() bool {
+	return run.used.drops < run.limits.drops || run.used.dups < run.limits.dups
+}
+
+// findFailing returns the next statement of a session whose transaction has failed, if there is
+// one. Its result is already determined and it reaches no node, so it commutes with everything,
+// even with a crash.
+func (run *runner) findFailing() (tr transition, found bool) {
+	for i := range run.threads {
+		t := &run.threads[i]
+		if t.open && !t.busy && run.canRunNext(i) && run.cluster.Explorer().HasFailed(run.txnOf(i)) {
+			return transition{kind: runStatement, thread: uint8(i)}, true
+		}
+	}
+	return tr, false
+}
+
+// appendCommitted appends all that the report needs to know of a session's past results: which of
+// its COMMITs have committed. The session's future does not depend on its results, because a script
+// has no conditions. They have been recorded as answers, and compared with their expectations.
+func (t *progress) appendCommitted(b []byte) []byte {
+	for k, result := range t.results {
+		if result == committed {
+			b = append(b, byte(k), byte(k>>8))
+		}
+	}
+	return b
+}
+
+// committed is the result of a successful COMMIT.
+const committed = "committed"
