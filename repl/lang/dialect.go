@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"conclave/repl/internal/sql/sqlerr"
 )
 
 // dialectEntry describes syntax from PostgreSQL, MySQL or Redis. The parser, its errors, completion
@@ -14,6 +16,7 @@ type dialectEntry struct {
 	where       position
 
 	advice string // if set, the syntax is unsupported, and this says what to use
+	isSQL  bool   // the unsupported syntax is PostgreSQL's, so its error has a SQLSTATE
 	// if set, parses the rest of the statement in place of a substitution
 	read func(c *cursor) Stmt
 }
@@ -40,9 +43,13 @@ func init() { // avoids an initialization cycle through the read functions
 			where: inOptions},
 		{spellings: "READ WRITE|NOT DEFERRABLE|DEFERRABLE|WITH CONSISTENT SNAPSHOT",
 			where: inOptions},
-		{spellings: "COMMIT WORK|COMMIT TRANSACTION|END WORK|END TRANSACTION|END",
+		{spellings: "COMMIT AND CHAIN|ROLLBACK AND CHAIN", replacement: "BEGIN", isSQL: true,
+			advice: "BEGIN the next transaction after COMMIT or ROLLBACK"},
+		{spellings: "COMMIT AND NO CHAIN|COMMIT WORK|COMMIT TRANSACTION|" +
+			"END WORK|END TRANSACTION|END",
 			replacement: "COMMIT"},
-		{spellings: "ROLLBACK WORK|ROLLBACK TRANSACTION|ABORT WORK|ABORT TRANSACTION",
+		{spellings: "ROLLBACK AND NO CHAIN|ROLLBACK WORK|ROLLBACK TRANSACTION|ABORT WORK|" +
+			"ABORT TRANSACTION",
 			replacement: "ROLLBACK"},
 		{spellings: "PREPARE TRANSACTION|XA PREPARE", replacement: "PREPARE", where: beforeMore},
 		{spellings: "XA COMMIT", replacement: "COMMIT PREPARED"},
@@ -55,7 +62,9 @@ func init() { // avoids an initialization cycle through the read functions
 				"'name'"},
 		{spellings: "SET SESSION TRANSACTION|SET GLOBAL TRANSACTION|" +
 			"SET SESSION CHARACTERISTICS AS TRANSACTION", replacement: "SET"},
-		{spellings: "SET LOCAL", replacement: "SET", where: beforeMore,
+		{spellings: "SET CONSTRAINTS", replacement: "SET", where: beforeMore, isSQL: true,
+			advice: "constraints are checked at the end of each statement"},
+		{spellings: "SET LOCAL", replacement: "SET", where: beforeMore, isSQL: true,
 			advice: "a setting applies to all sessions until it is changed: omit LOCAL"},
 		{spellings: "SET AUTOCOMMIT", replacement: "BEGIN",
 			advice: "a statement outside a transaction always autocommits; BEGIN opens a " +
@@ -141,6 +150,10 @@ func (c *cursor) translate() (st Stmt, done bool) {
 	if fold(c.peek().text, "SET") {
 		c.toks = stripAssignment(c.toks)
 	}
+	// A BEGIN at the end of a line runs at once, so its options on the next line change it.
+	if len(c.toks) > 3 && fold(c.peek().text, "ISOLATION") && fold(c.toks[1].text, "LEVEL") {
+		c.toks = append(wordsAt(at, "SET TRANSACTION"), c.toks...)
+	}
 	if c.showsIsolation() {
 		c.toks = c.toks[len(c.toks)-1:]
 		return Show{Name: TransactionIsolation}, true
@@ -149,6 +162,9 @@ func (c *cursor) translate() (st Stmt, done bool) {
 	case s == nil:
 	case s.advice != "":
 		c.failf(at, "%s is not supported: %s", strings.Join(s.words, " "), s.advice)
+		if s.isSQL {
+			c.err.State = sqlerr.FeatureNotSupported
+		}
 		return nil, true
 	case s.read != nil:
 		c.toks = c.toks[len(s.words):]

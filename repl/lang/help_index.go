@@ -10,10 +10,10 @@ import (
 // appears in one row.
 var overviewRows = []struct{ task, words string }{
 	{"Read and write", "GET PUT DELETE SCAN INCR CPUT"},
-	{"Many keys, tables", "MGET MSET EXISTS ALTER TRUNCATE"},
-	{"SQL", "CREATE INSERT SELECT UPDATE EXPLAIN TABLES"},
+	{"Many keys, tables", "MGET MSET EXISTS ALTER TRUNCATE TABLES"},
+	{"SQL", "CREATE INSERT SELECT UPDATE EXPLAIN EXECUTE"},
 	{"Transactions", "BEGIN COMMIT ROLLBACK LOCK SAVEPOINT RELEASE"},
-	{"Concurrent clients", "USE AWAIT PREPARE PREPARED LOAD"},
+	{"Concurrent clients", "USE AWAIT LOAD PREPARE PREPARED DEALLOCATE"},
 	{"Sagas and services", "SAGA DO SAGAS CHANGES WHEN WHENS ENLIST"},
 	{"Node faults", "KILL DISK CORRUPT"},
 	{"Network faults", "PARTITION DROP DUP DELAY LATENCY"},

@@ -110,7 +110,8 @@ func (l *lexer) next(t *token) {
 		t.kind, t.text = kPrefix, l.src[l.i:l.i+n]
 		l.skip(n)
 		l.skip(1)
-	case l.atStmtStart && strings.HasPrefix(l.src[l.i:], "/*"):
+	case c == '/' && strings.HasPrefix(l.src[l.i:], "/*") &&
+		(l.atStmtStart || l.postgres && strings.Contains(l.src[l.i+len("/*"):], "*/")):
 		l.skipComment()
 		l.next(t)
 	case l.atStmtStart && syntax.Begins(l.src[l.i:]):

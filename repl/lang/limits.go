@@ -30,6 +30,8 @@ func CheckLimits(s Stmt) string {
 	case Get:
 		l.key(s.Key)
 		return l.message
+	case Select:
+		return ""
 	}
 	return checkAll(s)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/repl/internal/sql/sqlerr"
 	"conclave/repl/sql/syntax"
 )
 
@@ -32,6 +33,9 @@ func (c *cursor) statement() Stmt {
 		rows := byWord[upper(t.text)]
 		if rows == nil {
 			c.failf(t.pos, "%s", unknownWord(t.text))
+			if syntax.Instead(t.text) != "" && t.text[0] != '\\' { // not a command of psql
+				c.err.State = sqlerr.FeatureNotSupported
+			}
 			return nil
 		}
 		c.take()

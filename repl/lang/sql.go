@@ -57,6 +57,12 @@ func SQLStatement(tree *syntax.Statement) Stmt {
 		return Truncate{q}
 	case tree.Kind == parse.LockTable:
 		return LockTable{q}
+	case tree.Kind == parse.Prepare:
+		return PrepareAs{q}
+	case tree.Kind == parse.Execute:
+		return Execute{q}
+	case tree.Kind == parse.Deallocate:
+		return Deallocate{q}
 	default:
 		return Alter{q}
 	}
@@ -128,16 +134,44 @@ func (l *lexer) skipComment() {
 // isSQLPrefix reports whether text is only the first words of a SQL statement, which the key-value
 // language also has.
 func isSQLPrefix(text string, postgres bool) bool {
-	if len(text) > 40 || text[0]|0x20 != 'd' {
+	if len(text) > 40 || text[0]|0x20 != 'd' && !postgres {
 		return false
 	}
-	switch strings.Join(strings.Fields(upper(text)), " ") {
+	switch normalizeWords(text) {
 	case "DELETE", "DROP":
 		return true
-	case "DELETE FROM":
+	case "DELETE FROM", "LOCK", "LOCK TABLE", "TABLE", "PREPARE":
 		return postgres
 	}
 	return false
+}
+
+// normalizeWords returns text in upper case, with single spaces between its words.
+func normalizeWords(text string) string { return strings.Join(strings.Fields(upper(text)), " ") }
+
+// continuations has the first words of transaction statements that PostgreSQL's users break across
+// lines, each with the starts of the lines that can follow. Alone, the first words are an error.
+var continuations = map[string][]string{
+	"START":            {"TRANSACTION"},
+	"SET":              {"TRANSACTION", "SESSION"},
+	"SET TRANSACTION":  {"ISOLATION", "READ"},
+	"SHOW TRANSACTION": {"ISOLATION"},
+}
+
+// holdForContinuation buffers line if it ends in a key of continuations, and reports whether so.
+func (p *Parser) holdForContinuation(line string, lineNo int) bool {
+	if !p.postgres || len(line) > 60 || !strings.ContainsAny(line, "Ss") {
+		return false
+	}
+	last := line[strings.LastIndexAny(line, ";:")+1:]
+	next := continuations[normalizeWords(last)]
+	if next == nil || strings.ContainsAny(line, `#'"`) || strings.Contains(line, "--") ||
+		strings.Contains(upper(line), "SAY") {
+		return false
+	}
+	p.pending = &pendingLines{first: lineNo, continuations: next}
+	p.pending.text.WriteString(line)
+	return true
 }
 
 // sql lexes a SQL statement. In "; =>" it skips the semicolon, so the expectation stays attached.
@@ -170,6 +204,8 @@ type pendingLines struct {
 	first   int    // the line number of the first line
 	session string // the SQL statement's session prefix
 	tooLong bool   // the text exceeded MaxLine and is no longer buffered
+	// continuations is set instead of unterminatedSQL by holdForContinuation.
+	continuations []string
 }
 
 // Open reports whether a SQL statement continues on the next line.
@@ -185,6 +221,8 @@ func (p *Parser) Line(out []Statement, line string, lineNo int) ([]Statement, []
 	line = strings.TrimSuffix(strings.TrimSuffix(line, "\n"), "\r")
 	if p.pending != nil {
 		return p.continueSQL(out, line, lineNo)
+	} else if p.holdForContinuation(line, lineNo) {
+		return out, nil
 	}
 	p.mayContinue = true
 	stmts, errs := p.parseText(out, line, lineNo)
@@ -217,7 +255,12 @@ func (p *Parser) continueSQL(out []Statement, line string, lineNo int) ([]Statem
 	if rest, is := strings.CutPrefix(strings.TrimLeft(line, " "), "->"); is && p.pasted {
 		line = rest // a pasted continuation prompt
 	}
-	if h.isPrefix && strings.TrimSpace(line) != "" &&
+	if word, _, _ := strings.Cut(strings.TrimLeft(line, " \t"), " "); h.continuations != nil &&
+		foldIn(strings.TrimSuffix(word, ";"), h.continuations) {
+		p.pending = nil
+		return p.Line(out, h.text.String()+" "+line, h.first)
+	}
+	if h.continuations != nil || h.isPrefix && strings.TrimSpace(line) != "" &&
 		!syntax.Begins(h.text.String()[h.from:]+" "+line) &&
 		!isSQLPrefix(h.text.String()[h.from:]+" "+line, true) {
 		out, errs := p.End(out)

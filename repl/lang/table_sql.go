@@ -17,6 +17,9 @@ type (
 	Alter      struct{ SQL } // also VACUUM, ANALYZE and COMMENT
 	Truncate   struct{ SQL }
 	LockTable  struct{ SQL }
+	PrepareAs  struct{ SQL } // PREPARE name AS statement
+	Execute    struct{ SQL }
+	Deallocate struct{ SQL }
 	// Tables is TABLES [table].
 	Tables struct{ Table string }
 )
@@ -84,6 +87,16 @@ var sqlRows = []Row{
 			"dialect " +
 			"they wait; otherwise the second to commit fails.",
 		Example: exampleTable + "BEGIN; LOCK TABLE t; COMMIT"},
+	{Form: "PREPARE name [(type, ...)] AS statement", Stmt: PrepareAs{}, Does: Works | Portable,
+		Text: "Names a SQL statement with the parameters $1, $2, ... for EXECUTE in this session. " +
+			"A parameter without a type takes that of its context. ROLLBACK does not undo it.",
+		Example: "PREPARE twice(INT) AS SELECT 2 * $1; EXECUTE twice(21) => 42"},
+	{Form: "EXECUTE name [(e, ...)]", Stmt: Execute{}, Does: Works | Alters | Steps | Portable,
+		Text:    "Runs a statement of PREPARE ... AS, with a value for each parameter.",
+		Example: exampleTable + "PREPARE q AS INSERT INTO t VALUES ($1); EXECUTE q('bob') => 1"},
+	{Form: "DEALLOCATE name|ALL", Stmt: Deallocate{}, Does: Works | Portable,
+		Text:    "Forgets a statement of PREPARE ... AS, or all of this session's.",
+		Example: "PREPARE one AS SELECT 1; DEALLOCATE one;"},
 	{Form: "EXPLAIN statement", Stmt: Explain{}, Does: Looks | Portable,
 		Text: "Shows which keys a SQL statement would read and write, on which ranges and nodes, " +
 			"with which locks, and how it would commit. The statement is not run.",
@@ -111,5 +124,5 @@ func helpSQL() string {
 		"behaviour. There are no views, triggers, procedures or window functions.", "") +
 		"\n\n" + wrap("HELP explains CREATE, INSERT, SELECT, UPDATE, DELETE, DROP, ALTER, "+
 		"TRUNCATE, "+
-		"EXPLAIN, TABLES and IMPORT. LESSON sql traces one UPDATE down to the logs.", "")
+		"EXECUTE, EXPLAIN, TABLES and IMPORT. LESSON sql traces one UPDATE down to the logs.", "")
 }

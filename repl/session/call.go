@@ -232,12 +232,13 @@ func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) 
 func (call *callState) checkAllowed() *Error {
 	st := call.Result.Stmt
 	if bad, is := st.(lang.Invalid); is {
-		if e := bad.Err; e.InSQL {
-			err := errs.New(e.Code, "%s (line %d, column %d)", e.Message, e.Pos.Line, e.Pos.Col)
-			err.State = e.State
-			return err
+		e := bad.Err
+		err := errs.New(e.Code, "%s", e.Message)
+		if e.InSQL {
+			err = errs.New(e.Code, "%s (line %d, column %d)", e.Message, e.Pos.Line, e.Pos.Col)
 		}
-		return errs.New(bad.Err.Code, "%s", bad.Err.Message)
+		err.State = e.State
+		return err
 	}
 	// The grammar marks the statements that begin (Begins), use (Works) or end (Ends) a transaction.
 	traits := lang.RowOf(st).Does

@@ -149,7 +149,8 @@ func (ch *chain) Submit(op engine.Op) {
 func (ch *chain) submitInSideTxn(op engine.Op) {
 	o := engine.TxnOptions{Node: ch.txn.Node(), ReadOnly: !ch.isRecording()}
 	if op.Kind == engine.OpIncr {
-		o = engine.TxnOptions{Node: o.Node, Isolation: engine.ReadCommitted, Pessimistic: true}
+		o = engine.TxnOptions{Node: o.Node, Isolation: engine.ReadCommitted,
+			Pessimistic: !ch.sessions.catalog.Lockless}
 		op.Part = engine.FirstPart // so that it reads the counter after any wait for its lock
 	}
 	if ch.sessions.server != nil {
@@ -337,14 +338,18 @@ func (s *Sessions) Progress(name string) string {
 	if c == nil {
 		return ""
 	}
+	drawn := "" // currval can tell two states apart by the values that the session has drawn
+	if c.sql.drawn != nil {
+		drawn = fmt.Sprint(c.sql.drawn)
+	}
 	if w := c.waiting(); w != nil {
 		if ch, ok := w.ticket.(*chain); ok {
-			return fmt.Sprintln(ch.loop.Stage, ch.Done(), ch.attempts, ch.steps, ch.digest,
+			return drawn + fmt.Sprintln(ch.loop.Stage, ch.Done(), ch.attempts, ch.steps, ch.digest,
 				s.catalog.State(ch.tables))
 		}
 	}
 	if c.Txn == nil {
-		return ""
+		return drawn
 	}
-	return s.catalog.State(&c.tables)
+	return drawn + s.catalog.State(&c.tables)
 }

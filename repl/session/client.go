@@ -29,7 +29,8 @@ type client struct {
 
 	env          *builtin.Env  // its own SQL dialect and settings (SetEnv), or nil
 	preparedCall *sqlexec.Call // the prepared statement that StreamSQL is starting
-	hasSnapshot  bool          // takeFirstSnapshot has run for the open transaction
+	sql          sqlMemory
+	hasSnapshot  bool // takeFirstSnapshot has run for the open transaction
 
 	last       *Result    // the result that EXPECT compares; nil before the first
 	lastCall   *callState // the call that contains last, if it may be reused

@@ -143,6 +143,9 @@ func handleShow(s *Sessions, call *callState, st lang.Show) *Error {
 func handleSet(s *Sessions, _ *callState, st lang.Set) *Error {
 	set := s.settings
 	set.Apply(st)
+	if st.Name == "dialect" && s.catalog.Lockless {
+		set.Mode = lang.Optimistic // the postgres dialect's writers cannot wait there
+	}
 	if s.server != nil {
 		if err := s.server.Set(set.TxnOptions(), set.Engine(), int(set.History)); err != nil {
 			return errs.From(err)

@@ -54,7 +54,7 @@ func (s *Sessions) disconnect(call *callState, c *client) {
 		call.Tell(fmt.Sprintf("saga %s is unchanged: SAGA %s resumes it", name, name))
 	}
 	c.clearTxn()
-	c.waits, c.Saga = nil, nil
+	c.waits, c.Saga, c.sql = nil, nil, sqlMemory{}
 	endSent := false // COMMIT or PREPARE has been submitted
 	markSent := func(st lang.Stmt, ticket Ticket) {
 		endSent = endSent || lang.RowOf(st).Does.Has(lang.Ends)

@@ -51,6 +51,7 @@ func bindings() []binding {
 		{lang.DeleteFrom{}, handleSQL}, {lang.Create{}, handleSQL}, {lang.DropTable{}, handleSQL},
 		{lang.Alter{}, handleSQL}, {lang.Truncate{}, handleSQL}, {lang.LockTable{}, handleSQL},
 		{lang.Explain{}, handleSQL}, on(handleTables),
+		on(handlePrepareAs), on(handleExecute), on(handleDeallocate),
 
 		// Sessions and scripts.
 		on(handleUse), on(handleAwait), on(handleKillClient), on(handleExpect), on(handleSource),

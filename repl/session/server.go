@@ -43,7 +43,9 @@ type Member struct{ Node, State, Role, Name, Address string }
 const CodeUnsupported = "UNSUPPORTED"
 
 // portableSettings lists the settings that apply to a Server.
-var portableSettings = []string{"isolation", "mode", "lock-timeout", "history", "journal"}
+var portableSettings = []string{
+	"isolation", "mode", "lock-timeout", "history", "journal", "dialect",
+}
 
 // serverState is a Server with the sessions' state for it.
 type serverState struct {

@@ -1,10 +1,12 @@
 package session
 
 import (
+	"sync"
 	"sync/atomic"
 
 	"conclave/engine"
 	"conclave/internal/atomicfile"
+	sqlexec "conclave/repl/internal/sql/exec"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/admin"
@@ -47,9 +49,10 @@ type Sessions struct {
 	lastEntryID uint64 // never decreases, even after BACK
 
 	calls           callPool
-	completion      engine.Completion // a reused buffer for the result of a ticket
-	spareQuery      *query            // a finished query, for reuse
-	chainCompletion engine.Completion // the same for the operations of a chain
+	completion      engine.Completion         // a reused buffer for the result of a ticket
+	spareQuery      *query                    // a finished query, for reuse
+	chainCompletion engine.Completion         // the same for the operations of a chain
+	plans           func() *sqlexec.PlanCache // see sql.Job.Plans; may be nil
 
 	timing, quit bool
 	script       script
@@ -99,6 +102,7 @@ func New(config Config) (*Sessions, error) {
 // newSessions is New without the coordinator of external participants.
 func newSessions(config Config) (*Sessions, error) {
 	s := &Sessions{config: config}
+	s.plans = sync.OnceValue(func() *sqlexec.PlanCache { return new(sqlexec.PlanCache) })
 	if s.config.Trace == 0 {
 		s.config.Trace = settings.DefaultTrace
 	}

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/view"
 	"conclave/repl/internal/sql/bind"
 	sqlexec "conclave/repl/internal/sql/exec"
+	"conclave/repl/internal/sql/schema"
 	"conclave/repl/internal/sql/sqlerr"
 	"conclave/repl/internal/sql/types"
 	"conclave/repl/lang"
@@ -26,6 +27,9 @@ import (
 // handleSQL runs a SQL statement.
 func handleSQL(s *Sessions, call *callState, st lang.Stmt) *Error {
 	job := sql.Job{Statement: lang.TreeOf(st)}
+	if explain, is := st.(lang.Explain); is && job.Statement.Prepared != nil {
+		return s.executePrepared(call, explain.SQL)
+	}
 	prepared := call.client.preparedCall
 	if prepared != nil && prepared.Prepared.Statement == job.Statement {
 		job.Call = prepared // StreamSQL has supplied arguments for this statement
@@ -63,9 +67,11 @@ type query struct {
 	autocommitTxn sql.Txn         // used if the session has no open transaction
 	imported      *journal.Import // the journal's record of an IMPORT; otherwise nil
 	isInterrupted bool            // Poll has seen an Interrupt
+	isTyped       bool            // StreamSQL has started it, so its rows go into Result.Typed
+	memory        *sqlMemory      // of its session
 }
 
-// isInspection reports whether the statement is EXPLAIN or TABLES, which read no rows.
+// isInspection reports whether the statement is EXPLAIN, PREPARE or TABLES, which read no rows.
 func (q *query) isInspection() bool { return q.Looks() }
 
 // needsLocks reports whether the statement writes, or is a locking read such as FOR UPDATE.
@@ -75,6 +81,9 @@ func (q *query) needsLocks() bool { return !q.Reads() || q.Locks() }
 func (q *query) run(s *Sessions, call *callState) *Error {
 	q.Env, q.Poller, q.chain.sessions = call.client.sqlEnv(&s.settings), q, s
 	q.Catalog, q.Txn, q.Now = s.catalog, &call.client.tables, s.sqlNow(call.client)
+	q.memory, q.Drawn, q.Plans = &call.client.sql, &call.client.sql.drawn, s.plans
+	q.Level = call.client.tables.Options.Isolation
+	q.isTyped = q.Call != nil && q.Call == call.client.preparedCall
 	if call.client.Txn == nil {
 		q.useAutocommit(s.settings.TxnOptions())
 	}
@@ -113,7 +122,7 @@ func (q *query) run(s *Sessions, call *callState) *Error {
 
 // useAutocommit gives the query a transaction of its own. o holds the default options.
 func (q *query) useAutocommit(o engine.TxnOptions) {
-	o.ReadOnly = !q.needsLocks()
+	o.ReadOnly, q.Level = !q.needsLocks(), o.Isolation
 	if o.ReadOnly && !q.isInspection() && o.Isolation == engine.ReadCommitted {
 		// READ COMMITTED means one snapshot per statement, however many reads that makes.
 		o.Isolation = engine.Snapshot
@@ -154,7 +163,10 @@ func (q *query) Poll() error {
 func (q *query) fill(r *Result) {
 	r.Text, r.Told = q.Text, q.Told
 	switch {
-	case q.Call != nil: // a prepared statement returns typed values
+	case q.Call != nil && q.Call.OnlyPlans:
+		q.memory.statements = append(q.memory.statements, namedStatement{q.Name, q.Call.Prepared})
+		r.Told = []string{"statement " + schema.FormatName(q.Name) + " prepared"}
+	case q.isTyped:
 		answer := q.Answer
 		r.Typed = &answer
 	case q.Columns != nil:
@@ -200,8 +212,13 @@ func kindOf(answer *sqlexec.Answer, c int) result.Kind {
 // tableOf converts the rows of a query. isUserData is false for the output of EXPLAIN and TABLES.
 func tableOf(answer *sql.Answer, isUserData bool) *result.Table {
 	n := len(answer.Columns)
-	t := &result.Table{Columns: make([]result.Column, n),
-		Rows: make([][]result.Cell, len(answer.Rows))}
+	withRow := new(struct { // saves an allocation if there is one row
+		result.Table
+		rows [1][]result.Cell
+	})
+	t := &withRow.Table
+	t.Columns = make([]result.Column, n)
+	t.Rows = slices.Grow(withRow.rows[:0], len(answer.Rows))[:len(answer.Rows)]
 	for c := range answer.Columns {
 		t.Columns[c] = result.Column{Name: bind.UniqueName(answer.Columns, c), Kind: kindOf(answer, c),
 			Data: isUserData, SQL: isUserData}
@@ -239,7 +256,9 @@ func newCatalog(store Store, seed uint64) *sql.Catalog {
 	if !isSimulated { // processes that share a store must not generate the same UUIDs
 		seed = rand.Uint64()
 	}
-	return &sql.Catalog{Store: catalogStore{store}, Shared: !isSimulated, Random: seed}
+	locker, mayLackLocks := store.(interface{ HasLocks() bool })
+	return &sql.Catalog{Store: catalogStore{store}, Shared: !isSimulated, Random: seed,
+		Lockless: mayLackLocks && !locker.HasLocks()}
 }
 
 // Outcome returns the outcome of a transaction whose client did not learn it.

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"strings"
 	"time"
 
 	"conclave/engine"
@@ -28,7 +29,7 @@ import (
 //	FOR UPDATE outside a transaction                exec.Run.begin
 //	table locks                                     exec.Run.lockTable
 //	placement of new tables                         tablePlacer.spreadTable
-//	LOCK t and DELETE FROM are SQL                  Sessions.runOnDescriptor, lang.Parser
+//	LOCK t and DELETE FROM are SQL                  Sessions.readAsSQL, lang.Parser
 var conclaveEnv, postgresEnv = &builtin.Env{}, &builtin.Env{Postgres: true}
 
 // sqlEnv returns the SQL environment of the session: the one given to SetEnv, or else the shared
@@ -101,7 +102,8 @@ func (c *client) applyErrorRules(r *Result, set *settings.Settings) {
 // isSQLOrData reports whether st is SQL, even with a syntax error, or reads or writes keys.
 func isSQLOrData(st lang.Stmt) bool {
 	bad, isInvalid := st.(lang.Invalid)
-	return isInvalid && bad.Err.InSQL || lang.RowOf(st).Does.Has(lang.Works) || lang.TreeOf(st) != nil
+	return isInvalid && (bad.Err.InSQL || bad.Err.State != "") ||
+		lang.RowOf(st).Does.Has(lang.Works) || lang.TreeOf(st) != nil
 }
 
 // canRecover reports whether st is a ROLLBACK TO that can recover the session's failed transaction.
@@ -110,31 +112,44 @@ func (c *client) canRecover(st lang.Stmt) bool {
 	return is && c.Txn != nil && c.tables.HasSavepoint() && c.Txn.State() == view.TxnActive
 }
 
-// runOnDescriptor checks whether op writes or locks the descriptor of a table, the key that has the
-// table's name and holds its schema. The user probably meant the table, so it adds a note. In the
-// postgres dialect an exclusive LOCK t means LOCK TABLE t: it runs that instead, and returns true.
-func (s *Sessions) runOnDescriptor(call *callState, op *engine.Op) (done bool, err *Error) {
+// readAsSQL applies the postgres dialect to a key-value operation that is also a statement of SQL.
+// The name of a savepoint is folded to lower case. If LOCK t can be read as LOCK TABLE t, that
+// statement is returned.
+func (s *Sessions) readAsSQL(c *client, op *engine.Op) *sqlparse.Statement {
+	switch {
+	// A session with its own environment belongs to the server, which has parsed its SQL.
+	case s.settings.Dialect != settings.Postgres || c.env != nil:
+	case op.Kind.OnSavepoint():
+		op.Key = strings.ToLower(op.Key)
+	case op.Kind == engine.OpLock && op.Lock != engine.Shared &&
+		!strings.ContainsAny(op.Key, " -#"):
+		text := "LOCK TABLE " + op.Key
+		if s.catalog.Look(&c.tables, op.Key) != nil { // the lexer has removed the quotes of a name
+			text = "LOCK TABLE " + sqlparse.QuoteName(op.Key)
+		}
+		if op.IfLocked == engine.NoWait {
+			text += " NOWAIT"
+		}
+		st, _ := sqlparse.Parse(text, sqlparse.Pos{})
+		return st
+	}
+	return nil
+}
+
+// noteDescriptor adds a note if op writes or locks the descriptor of a table: the key that has the
+// table's name and holds its schema. The user probably meant the table.
+func (s *Sessions) noteDescriptor(call *callState, op *engine.Op) {
 	if op.Kind == engine.OpGet || op.Kind == engine.OpScan || op.Kind.OnSavepoint() ||
 		!s.catalog.Knows(op.Key) || s.catalog.Look(&call.client.tables, op.Key) == nil {
-		return false, nil
+		return
 	}
 	name := sqlparse.QuoteName(op.Key)
 	advice := "DELETE FROM " + name + " deletes its rows"
 	if op.Kind == engine.OpLock {
-		text := "LOCK TABLE " + name
-		if op.IfLocked == engine.NoWait {
-			text += " NOWAIT"
-		}
-		if st, bad := sqlparse.Parse(text, sqlparse.Pos{}); bad == nil &&
-			op.Lock != engine.Shared && call.client.sqlEnv(&s.settings).Postgres {
-			call.Result.Stmt = lang.SQLStatement(st)
-			return true, s.runSQL(call, sql.Job{Statement: st})
-		}
-		advice = text + " locks the table, and " + advice
+		advice = "LOCK TABLE " + name + " locks the table, and " + advice
 	}
 	call.Note("the key " + lang.Quote(op.Key) + " is the descriptor of the table " + name + ": " +
 		advice)
-	return false, nil
 }
 
 // showIsolation runs SHOW transaction_isolation, which uses PostgreSQL's names for the levels. name
@@ -143,10 +158,7 @@ func (call *callState) showIsolation(name string, level engine.Isolation) {
 	if call.client.Txn != nil {
 		level = call.client.tables.Options.Isolation
 	}
-	call.Table(name).Add(map[engine.Isolation]string{
-		engine.ReadCommitted: "read committed", engine.Snapshot: "repeatable read",
-		engine.Serializable: "serializable",
-	}[level])
+	call.Table(name).Add(sqlexec.IsolationName(level))
 	call.Result.Rows.Columns[0].SQL = true
 }
 

@@ -14,6 +14,7 @@ import (
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
+	"conclave/repl/sql"
 )
 
 // priorities maps lang.Begin.Priority to the engine's type. Any other value is the normal priority.
@@ -78,9 +79,11 @@ func liveNode(store Store, id lang.NodeID) (string, *Error) {
 
 // runData runs a read or write, in the open transaction or in autocommit mode.
 func (s *Sessions) runData(call *callState, op engine.Op) *Error {
-	if done, err := s.runOnDescriptor(call, &op); done {
-		return err
+	if st := s.readAsSQL(call.client, &op); st != nil {
+		call.Result.Stmt = lang.SQLStatement(st)
+		return s.runSQL(call, sql.Job{Statement: st})
 	}
+	s.noteDescriptor(call, &op)
 	if op.Kind == engine.OpScan {
 		op.To = s.external.scanEnd(op.Key, op.To)
 	}

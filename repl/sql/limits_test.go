@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/repl/internal/sql/builtin"
+	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/repl/sql/syntax"
 )
@@ -26,6 +28,27 @@ func TestLimits(t *testing.T) {
 	}
 }
 
+// Interrupt ends a long computation, and rolls its transaction back. The environment's Poll stands
+// in for the Ctrl-C that arrives in the middle of it.
+func TestInterrupt(t *testing.T) {
+	for _, query := range []string{
+		"SELECT count(*) FROM generate_series(1, 1000000)",
+		"INSERT INTO t SELECT a.n FROM t a, t b, t c",
+		"SELECT 1 FROM t a WHERE a.n > (SELECT count(*) FROM t b, t c WHERE b.n + c.n > a.n)",
+	} {
+		s, polls := newSessions(t, session.Config{}), 0
+		execLine(t, s, "CREATE TABLE t (n INT); INSERT INTO t SELECT generate_series(1, 100)")
+		s.SetEnv("main", &builtin.Env{Poll: func() error { polls++; s.Interrupt(); return nil }})
+		r := execLine(t, s, "BEGIN; DELETE FROM t WHERE n = 1; "+query)
+		if r.Error == nil || !strings.HasPrefix(r.Error.Message, "interrupted") || polls != 1 {
+			t.Errorf("%s: got %v after %d polls", query, r.Error, polls)
+		}
+		if r := execLine(t, s, "COMMIT; SELECT count(*) FROM t"); r.Selected(1) != "100" {
+			t.Errorf("%s: %q rows remain", query, r.Selected(1))
+		}
+	}
+}
+
 // A filtered scan with a LIMIT reads one page, a long IN list reads only its keys, and a join of
 // many rows stops looking them up.
 func TestOperationCounts(t *testing.T) {
@@ -40,6 +63,38 @@ func TestOperationCounts(t *testing.T) {
 	} {
 		if r := execLine(t, s, query); r.Selected(1) != want { // reading the junk would fail
 			t.Errorf("%.80s: got %q, %v, want %s", query, r.Selected(1), r.Error, want)
+		}
+	}
+}
+
+// Each statement must fail once, with 0A000, and nothing inside it may run.
+func TestUnsupportedFeaturesAreNamed(t *testing.T) {
+	for text, feature := range map[string]string{
+		"DO $$\nBEGIN\nDELETE FROM t;\nCOMMIT;\nEND $$;":           "procedural code",
+		"MERGE INTO t USING u ON true\nWHEN MATCHED THEN\nDELETE;": "MERGE",
+		"DECLARE c CURSOR FOR\nSELECT 1;":                          "cursors",
+		"GRANT ALL ON t TO bob;":                                   "privileges",
+		"CALL transfer(1, 2);":                                     "procedures",
+		"COMMIT AND CHAIN;":                                        "AND CHAIN",
+		"ALTER TABLE t ADD CHECK (n > 0) NOT VALID;":               "NOT VALID",
+		"SELECT * FROM unnest(ARRAY[1]) WITH ORDINALITY;":          "ORDINALITY",
+		"SELECT (SELECT max(t.n)) FROM t;":                         "aggregate of the outer query",
+		"SELECT xmin FROM t;":                                      "system columns",
+		"SELECT INTERVAL '1 2' DAY TO HOUR;":                       "intervals",
+		"SELECT pg_advisory_lock(1);":                              "pg_advisory_lock",
+	} {
+		s := newSessions(t, session.Config{})
+		execLine(t, s, "SET dialect postgres; CREATE TABLE t (n INT)")
+		var parser lang.Parser
+		var stmts []lang.Statement
+		for i, line := range strings.Split(text, "\n") {
+			stmts, _ = parser.Line(stmts, line, i+1)
+		}
+		if len(stmts) != 1 {
+			t.Errorf("%s is read as %d statements", text, len(stmts))
+		} else if err := s.Execute(stmts[0], session.Place{})[0].Error; err == nil ||
+			err.State != "0A000" || !strings.Contains(err.Message, feature) {
+			t.Errorf("%s: %+v", text, err)
 		}
 	}
 }

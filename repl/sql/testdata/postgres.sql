@@ -56,3 +56,33 @@ DROP TABLE IF EXISTS nope, accounts CASCADE; INSERT INTO moves (account) VALUES 
 CREATE TABLE tree (id NUMERIC PRIMARY KEY, up NUMERIC REFERENCES tree ON DELETE CASCADE);
 INSERT INTO tree VALUES (1.50, -10), (-10, NULL), (-9.5, 1.5), (100, NULL), (0.05, 100), (-9.55, NULL); INSERT INTO tree VALUES (1.5);
 SELECT id FROM tree WHERE id > -9.55 ORDER BY id; DELETE FROM tree WHERE id = -10; SELECT * FROM tree ORDER BY id;
+
+-- Functions, operators and spellings that applications and courses use.
+SELECT to_char(1234.5, 'FM9999.00'), to_char(1234.5, '$9,999.99'), to_char(5, '000'), to_char(-5.5, '999D99'), to_char(12, 'FM000000');
+SELECT to_char(0.5, '0.99'), to_char(0.5, '9.99'), to_char(12345, '99'), to_char(0, '99'), to_char(0, '9.99'), to_char(1, 'FM9.99'), to_char(0, 'FM9.99'), to_char(5, '9,999');
+SELECT to_date('05 Dec 2000', 'DD Mon YYYY'), to_date('20240305', 'YYYYMMDD'), to_timestamp('3/5/24 01:11 PM', 'MM/DD/YY HH:MI AM'); SELECT to_date('x', 'YYYY'); SELECT to_date('2024-02-30', 'YYYY-MM-DD');
+SELECT to_char(DATE '2024-03-05', 'Day, FMDD Month YYYY "Q"Q IYYY-IW D ID WW'), to_char(TIME '10:11', 'HH12:MI AM');
+SELECT make_timestamp(2024, 1, 2, 3, 4, 5.5), make_time(1, 2, 3), make_interval(1, 0, 1, 1, 2), 'tomorrow'::date - 'yesterday'::date;
+SELECT INTERVAL '1-2', INTERVAL '-1-2', INTERVAL '90' MINUTE * 1, INTERVAL '1.5' SECOND * 1, DOUBLE PRECISION '1.5', N'abc'::text;
+SELECT 'March 5, 2024 10:00'::timestamp, 'Tue Mar 05 2024'::date, '5-MAR-24'::date, '2024-03-05 10:00 America/New_York'::timestamptz;
+SELECT extract(millennium FROM DATE '2024-03-05'), extract(timezone FROM now()), date_trunc('decade', DATE '2024-03-05');
+SELECT 1 << 3, 16 >> 2, 1 << 31, div(7, 2), div(-7.5, 2), degrees(pi()), radians(180), sin(0), atan2(1, 1), to_hex(255), to_hex(-1); SELECT asin(2);
+SELECT translate('abc', 'ab', 'x'), substring('abc123' FROM '[0-9]+'), substring('ab' FROM 'x'), regexp_match('ab12', '([a-z]+)(x)?(\d+)'), format('x');
+SELECT 'abc' ~~ 'a%', 'abc' !~~ 'a%', 'abc' ~~* 'A%', 'abc' !~~* 'A%';
+SELECT ARRAY[1, 2] || 3, ARRAY[1] || ARRAY[2], 0 || ARRAY[1], ARRAY[1, 2] @> ARRAY[1], ARRAY[1] <@ '{1,2}', ARRAY['a'] && ARRAY['b'], ARRAY[1] || '{2}';
+SELECT array_append(ARRAY['a'], 'b'), array_remove(ARRAY[1, 2, NULL], 2), array_position(ARRAY[1, 2], 2), array_cat(NULL::int[], ARRAY[2]);
+SELECT jsonb_set('{"a": 1}', '{a}', '2'), jsonb_set('[1]', '{5}', '2'), jsonb_set('[1]', '{-5}', '2'), jsonb_set('{}', '{a}', '1', false), jsonb_set('{}', '{a,b}', '1');
+SELECT '{"a": 1, "b": 2}'::jsonb - 'a', '["a", 1]'::jsonb - 'a', '{"a": {"b": 1}}'::jsonb #- '{a,b}', '[1, 2]'::jsonb #- '{7}', ('{"a": 1}'::jsonb)['a'];
+SELECT '{"a": 1}'::jsonb ?| ARRAY['a', 'b'], '{"a": 1}'::jsonb ?& ARRAY['a', 'b'], jsonb_extract_path_text('{"a": 1}', 'a'), json_build_object(), jsonb_build_array();
+SELECT '{"a": 1}'::jsonb = '{"a": 1.0}', '[1.50]'::jsonb @> '1.5', count(DISTINCT j) FROM (VALUES ('[1]'::jsonb), ('[1.0]')) v (j);
+SELECT j FROM (VALUES ('10'::jsonb), ('2'), ('"a"'), ('null'), ('true'), ('false'), ('[1, 2]'), ('[3]'), ('{"b": 1}'), ('{"aa": 0}')) v (j) ORDER BY j;
+SELECT (1, 2) = (SELECT 1, 2), (1, 2) < (SELECT 1, 3), (1, 2) = (SELECT 1, 2 WHERE false); SELECT (1, 2) = (SELECT 1);
+SELECT * FROM ((SELECT 1 a)) x, (((SELECT 2 b) UNION (SELECT 3))) y ORDER BY 2; SELECT current_setting('transaction_isolation'), txid_current() > 0;
+CREATE TABLE orders (id SERIAL PRIMARY KEY, total NUMERIC(8,2), code INT[3], tags TEXT ARRAY UNIQUE NULLS DISTINCT, name TEXT);
+CREATE INDEX like_name ON orders (name text_pattern_ops) INCLUDE (total); DROP INDEX CONCURRENTLY IF EXISTS like_name;
+SELECT currval('orders_id_seq'); INSERT INTO orders (total) VALUES (10), (20.5), (7); SELECT currval('orders_id_seq'), lastval();
+SELECT nextval('orders_id_seq'::regclass), currval(pg_get_serial_sequence('orders', 'id')); SELECT currval('nope');
+SELECT stddev(total), variance(total), stddev_pop(id), var_pop(id), var_samp(id::float8), stddev(1), count(ALL id) FROM ONLY orders;
+UPDATE orders o SET (total, name) = (SELECT max(total), 'max' FROM orders WHERE id < o.id) WHERE id > 1 RETURNING id, total, name;
+UPDATE orders SET orders.total = 1; SELECT name, total FROM orders GROUP BY (name, total) ORDER BY 1, 2;
+SELECT a.id FROM orders a LEFT JOIN orders b JOIN orders c ON c.id = b.id + 1 ON a.id = b.id WHERE c.id IS NULL;

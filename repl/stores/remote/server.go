@@ -91,6 +91,11 @@ func (s *Server) interruptible(call func(context.Context) error) error {
 	return nil
 }
 
+// HasLocks reports whether transactions can take locks. Without them, SQL uses conditional writes.
+func (s *Server) HasLocks() bool {
+	return s.db.Supports(engine.TxnOptions{Pessimistic: true}) == nil
+}
+
 func (s *Server) Set(defaults engine.TxnOptions, settings engine.Settings, history int) error {
 	if err := s.db.Supports(defaults); err != nil {
 		return err

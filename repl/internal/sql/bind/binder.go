@@ -28,6 +28,8 @@ type binder struct {
 	env     *builtin.Env
 	open    []*Query // the queries being bound, outermost first
 	free    []Expr   // preallocated nodes
+	// rowQuery is the latest subquery that gives a row. The expressions for its fields share it.
+	rowQuery *Query
 }
 
 func catch(err **sqlerr.Error) {
@@ -104,8 +106,8 @@ func RulesOf(t *schema.Table) (_ *Rules, err *sqlerr.Error) {
 	return rules, nil
 }
 
-// Conversion binds e as a value for the column to. If t is not nil, e can use the columns of t,
-// whose row starts at slot 0.
+// Conversion binds e as a value for the column to, or for a parameter. If t is not nil, e can use
+// the columns of t, whose row starts at slot 0.
 func Conversion(e *parse.Expr, t *schema.Table, to *schema.Column, env *builtin.Env) (_ *Expr,
 	err *sqlerr.Error) {
 	defer catch(&err)
@@ -263,14 +265,33 @@ func (b *binder) column(e *parse.Expr, in *scope) *Expr {
 	// No column has this name. Some functions are called without parentheses.
 	switch name.Is {
 	case "current_timestamp", "current_date", "localtimestamp", "localtime", "current_user",
-		"session_user", "user", "current_schema", "current_catalog":
+		"session_user", "user", "current_schema", "current_catalog", "current_role":
 		if e.Name == "" && (name.Is != "user" || b.env.Postgres) {
 			return b.call(name.Is, e, nil)
 		}
 	case "current_time":
 		panic(sqlerr.Unsupported("the type timetz").At(e.Pos).Advise("Use LOCALTIME."))
 	}
+	if feature := b.unsupportedColumn(e, in); feature != "" {
+		panic(sqlerr.Unsupported(feature).At(e.Pos))
+	}
 	panic(noColumn(e, in).At(e.Pos))
+}
+
+// unsupportedColumn returns the feature of PostgreSQL that an unknown column stands for, or "". In
+// conclave's dialect it is always an unknown column.
+func (b *binder) unsupportedColumn(e *parse.Expr, in *scope) string {
+	name := e.Value.S
+	for s := in; s != nil && b.env.Postgres; s = s.parent {
+		for _, source := range s.sources {
+			if slices.Contains([]string{"xmin", "xmax", "cmin", "cmax", "ctid"}, name) {
+				return "system columns such as " + name
+			} else if e.Name == "" && name == source.name {
+				return "whole rows as values"
+			}
+		}
+	}
+	return ""
 }
 
 // noColumn returns the error for an unknown column, with suggestions from the columns in scope.

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"slices"
 	"strings"
 
 	"conclave/repl/internal/sql/parse"
@@ -62,18 +63,30 @@ func (b *binder) resolve(e *Expr, to types.Type) *Expr {
 		return e
 	case e.Value.IsNull():
 		return b.constant(e.Value, to, e.Source)
-	case to.Kind >= types.Date && to.Kind <= types.TimestampTZ &&
-		strings.EqualFold(e.Value.S, "now"):
-		return b.convert(b.call("now", e.Source, nil), to, types.Explicit)
-	case to.Kind >= types.Date && to.Kind <= types.TimestampTZ &&
-		strings.EqualFold(e.Value.S, "today"):
-		return b.convert(b.call("current_date", e.Source, nil), to, types.Explicit)
+	case to.Kind >= types.Date && to.Kind <= types.TimestampTZ:
+		if relative := b.relativeTime(e); relative != nil {
+			return b.require(relative, to, types.Explicit, "this literal")
+		}
 	}
 	v, err := types.Parse(e.Value.S, to, b.env.Zone)
 	if err != nil {
 		panic(err.At(e.Pos()))
 	}
 	return b.constant(v, to, e.Source)
+}
+
+// relativeTime returns the expression for a literal such as 'now' or 'tomorrow', or else nil.
+func (b *binder) relativeTime(e *Expr) *Expr {
+	word := strings.ToLower(e.Value.S)
+	if word == "now" || word == "now()" {
+		return b.call("now", e.Source, nil)
+	}
+	i := slices.Index([]string{"yesterday", "today", "tomorrow"}, word)
+	if i < 0 {
+		return nil
+	}
+	days := b.constant(types.OfInt(int64(i-1)), bigint, e.Source)
+	return b.call("+", e.Source, []*Expr{b.call("current_date", e.Source, nil), days})
 }
 
 // require converts e, or fails. what names the clause or column that needs the type.

@@ -42,7 +42,7 @@ func (b *binder) expr(e *parse.Expr, s *scope) *Expr {
 		if e.L.Op != parse.RowOf && e.R.Op != parse.RowOf {
 			return b.compare(e.Op, e, b.expr(e.L, s), b.expr(e.R, s))
 		}
-		return b.compareRows(e.Op, e, b.fields(e.L, s), b.fields(e.R, s))
+		return b.compareRows(e.Op, e, b.fields(rowFor(e.L, e.R), s), b.fields(rowFor(e.R, e.L), s))
 	case parse.In:
 		return b.inList(e, s)
 	case parse.Between:
@@ -106,6 +106,19 @@ func (b *binder) fields(e *parse.Expr, s *scope) []*Expr {
 		return b.exprs(e.List, s)
 	}
 	return []*Expr{b.expr(e, s)}
+}
+
+// rowFor returns e as an operand to compare with other. If e is a subquery and other is a row, that
+// is a row of the subquery's columns.
+func rowFor(e, other *parse.Expr) *parse.Expr {
+	if e.Op != parse.Subquery || e.Name != "" || other.Op != parse.RowOf {
+		return e
+	}
+	row := &parse.Expr{Op: parse.RowOf}
+	for i := range other.List {
+		row.List = append(row.List, parse.FieldOf(e, i, len(other.List)))
+	}
+	return row
 }
 
 // nullTest binds IS NULL, or IS NOT NULL. For a row, it must hold for each field.
@@ -219,7 +232,7 @@ func (b *binder) quantified(e *parse.Expr, s *scope) *Expr {
 
 func (b *binder) subquery(e *parse.Expr, s *scope) *Query {
 	if b.catalog == nil {
-		panic(sqlerr.Unsupported("subqueries in the definition of a table").At(e.Pos))
+		panic(sqlerr.Unsupported("subqueries in a table's definition or in EXECUTE").At(e.Pos))
 	}
 	return b.statement(e.Query, s)
 }
@@ -233,9 +246,17 @@ func (b *binder) register(q *Query) *Query {
 // subqueryValue binds EXISTS (query), ARRAY(query) or a scalar subquery.
 func (b *binder) subqueryValue(e *parse.Expr, s *scope) *Expr {
 	value := b.node(Exists, boolean, e)
-	value.Query = b.register(b.resolveAsText(b.subquery(e, s)))
+	if value.Query = b.rowQuery; e.Field == 0 {
+		value.Query = b.register(b.resolveAsText(b.subquery(e, s)))
+	}
 	switch columns := value.Query.Columns; {
 	case e.Op == parse.Exists:
+	case e.Fields > 0 && len(columns) != e.Fields:
+		fail(sqlerr.SyntaxError, e.Pos, "the subquery must return %d column(s), not %d", e.Fields,
+			len(columns))
+	case e.Fields > 0:
+		b.rowQuery, b.IsPrivate = value.Query, true // a parse.Shape has no position for a field
+		value.Op, value.Slot, value.Type = Scalar, e.Field, columns[e.Field].Decl
 	case len(columns) != 1:
 		fail(sqlerr.SyntaxError, e.Pos, "a subquery that gives a value must return one column")
 	case e.Name == "array":

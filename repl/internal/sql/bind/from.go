@@ -94,6 +94,7 @@ func (b *binder) namedRelation(item *parse.Source, r *Relation, s *scope) []sche
 	}
 	if b.env.Virtual != nil && (item.Schema != "" || strings.HasPrefix(name.Is, "pg_")) {
 		if r.Virtual = b.env.Virtual(item.Schema, name.Is); r.Virtual != nil {
+			b.IsPrivate = true
 			return r.Virtual.Columns
 		}
 	}

@@ -27,6 +27,9 @@ func (b *binder) function(e *parse.Expr, s *scope) *Expr {
 		return b.aggregate(e.Name, e.List, e, s)
 	case e.Distinct || e.Filter != nil || e.Order != nil:
 		fail("42809", e.Pos, "%s is not an aggregate function", e.Name)
+	case b.catalog != nil && (e.Name == "nextval" || e.Name == "currval") && len(e.List) == 1,
+		b.catalog != nil && e.Name == "lastval" && len(e.List) == 0:
+		return b.sequenceCall(e)
 	}
 	args := b.exprs(e.List, s)
 	switch name := e.Name; {
@@ -49,15 +52,6 @@ func (b *binder) function(e *parse.Expr, s *scope) *Expr {
 	case name == "pg_typeof" && len(args) == 1:
 		return b.constant(types.OfText(strings.Replace(args[0].Type.Base().String(), "bpchar",
 			"character", 1)), text, e)
-	case name == "nextval" && len(args) == 1 && args[0].Op == Const && b.catalog != nil:
-		result := b.node(NextValue, bigint, e)
-		result.Table, result.Slot = b.catalog.SequenceOwner(args[0].Value.S)
-		if result.Table == nil {
-			fail(sqlerr.UndefinedTable, e.Pos, "there is no sequence %s",
-				schema.FormatName(args[0].Value.S))
-		}
-		b.Tables = append(b.Tables, result.Table)
-		return result
 	case isSetReturning(name):
 		if s.query == nil || s.clause == "HAVING" {
 			panic(sqlerr.Unsupported(name + " outside FROM and the select list").At(e.Pos))
@@ -69,6 +63,44 @@ func (b *binder) function(e *parse.Expr, s *scope) *Expr {
 	return b.call(e.Name, e, args)
 }
 
+// sequenceCall binds nextval, currval or lastval.
+func (b *binder) sequenceCall(e *parse.Expr) *Expr {
+	result := b.node(LastValue, bigint, e)
+	if e.Name == "lastval" {
+		return result
+	} else if e.Name == "nextval" {
+		result.Op = NextValue
+	}
+	name := sequenceName(e.List[0])
+	if name == "" {
+		panic(sqlerr.Unsupported("a computed name of a sequence").At(e.Pos))
+	}
+	if result.Table, result.Slot = b.catalog.SequenceOwner(name); result.Table == nil {
+		fail(sqlerr.UndefinedTable, e.Pos, "there is no sequence %s", schema.FormatName(name))
+	}
+	b.Tables, b.IsPrivate = append(b.Tables, result.Table), true
+	return result
+}
+
+// sequenceName returns the name that 's', 's'::regclass or pg_get_serial_sequence('t', 'c') gives,
+// or "".
+func sequenceName(e *parse.Expr) string {
+	switch {
+	case e.Op == parse.Literal:
+		return e.Value.S
+	case e.Op == parse.Cast:
+		return sequenceName(e.L)
+	case e.Op == parse.Call && e.Name == "regclass" && len(e.List) == 1:
+		return sequenceName(e.List[0])
+	case e.Op == parse.Call && e.Name == "pg_get_serial_sequence" && len(e.List) == 2:
+		if table, column := sequenceName(e.List[0]), sequenceName(e.List[1]); table != "" &&
+			column != "" {
+			return strings.ReplaceAll(table, `"`, "") + "_" + column + "_seq"
+		}
+	}
+	return ""
+}
+
 // call binds the overload of a function or operator that fits the arguments.
 func (b *binder) call(name string, from *parse.Expr, args []*Expr) *Expr {
 	have := make([]types.Type, len(args))
@@ -77,6 +109,7 @@ func (b *binder) call(name string, from *parse.Expr, args []*Expr) *Expr {
 	}
 	overloads := b.env.Overloads(name)
 	f := builtin.Choose(overloads, have)
+	b.IsPrivate = b.IsPrivate || b.env.Functions[name] != nil
 	if f == nil {
 		panic(b.noFunction(name, from, have, overloads != nil))
 	}
@@ -90,7 +123,7 @@ func (b *binder) call(name string, from *parse.Expr, args []*Expr) *Expr {
 	e := b.node(Call, f.Result, from, args...)
 	switch e.Func = f; {
 	// A subscript has the type of the array's elements.
-	case name == "[]":
+	case name == "[]" && args[0].Type.Kind == types.Array:
 		e.Type = types.Of(args[0].Type.Elem)
 	case e.Type.Kind == types.Int4 && !b.env.Postgres:
 		e.Type = bigint
@@ -108,9 +141,14 @@ func (b *binder) noFunction(name string, from *parse.Expr, have []types.Type,
 	}
 	list := strings.Join(names, ", ")
 	switch {
-	case name == "currval", name == "lastval", name == "setval", name == "nextval":
+	case name == "currval", name == "lastval", name == "nextval":
 		return sqlerr.Unsupported("this use of " + name).At(from.Pos).
-			Advise("RETURNING gives a new row's id.")
+			Advise("Declare the column SERIAL, and get a new row's id with RETURNING.")
+	case !exists && name == "pg_sleep":
+		return sqlerr.Unsupported("pg_sleep in scripts").At(from.Pos).
+			Advise("ADVANCE 1s moves virtual time forward.")
+	case !exists && builtin.IsUnsupported(name):
+		return sqlerr.Unsupported("the function " + name).At(from.Pos)
 	// The comparison tells the name of a function from an operator such as +.
 	case !exists && name[0] >= 'a':
 		return sqlerr.New(sqlerr.UndefinedFunction, "there is no function %.40s", name).
@@ -125,12 +163,15 @@ func (b *binder) noFunction(name string, from *parse.Expr, have []types.Type,
 // aggregate adds an aggregate call to the query, and returns an expression that reads its result.
 // Equal calls share one slot.
 func (b *binder) aggregate(name string, list []*parse.Expr, e *parse.Expr, s *scope) *Expr {
-	if s.query == nil {
+	inner := s.forClause("an aggregate")
+	a := &Aggregate{Name: name, Args: b.exprs(list, inner), Arity: len(list), Type: bigint}
+	if b.readsOnlyOuter(a.Args) {
+		panic(sqlerr.Unsupported("an aggregate of the outer query inside a subquery").At(e.Pos).
+			Advise("Compute it in a subquery of FROM."))
+	} else if s.query == nil {
 		fail(sqlerr.GroupingError, e.Pos, "the aggregate %s is not allowed in %s",
 			strings.ToUpper(name), s.clause)
 	}
-	inner := s.forClause("an aggregate")
-	a := &Aggregate{Name: name, Args: b.exprs(list, inner), Arity: len(list), Type: bigint}
 	have := make([]types.Type, len(a.Args))
 	for i, arg := range a.Args {
 		if isUnknown(arg) && (name == "sum" || name == "avg") {
@@ -178,6 +219,19 @@ func (b *binder) displayed(e *parse.Expr, bound *Expr) *Expr {
 		}
 	}
 	return bound
+}
+
+// readsOnlyOuter reports whether the arguments of an aggregate read columns of an enclosing query,
+// and none of their own. SQL then computes the aggregate over the rows of that enclosing query.
+func (b *binder) readsOnlyOuter(args []*Expr) bool {
+	if len(b.open) < 2 {
+		return false
+	}
+	reads := func(r Range) bool {
+		return slices.ContainsFunc(args, func(e *Expr) bool { return e.Reads(r) })
+	}
+	own := b.open[len(b.open)-1].Lo
+	return reads(Range{0, own}) && !reads(Range{own, b.Slots})
 }
 
 func isSetReturning(name string) bool {

@@ -27,6 +27,9 @@ type Statement struct {
 	Slots      int
 	Params     []types.Type
 	Tables     []*schema.Table // all that it names
+	// IsPrivate is set if binding has used more than Tables and the built-in functions, so that the
+	// result may be invalid for another session or at another time.
+	IsPrivate bool
 }
 
 // Range is the slots in [Lo, Hi).
@@ -162,12 +165,13 @@ const (
 	NullIf
 	Extreme // GREATEST or LEAST: the argument for which Cmp holds
 	MakeArray
-	Scalar // the value of Query
+	Scalar // the column Slot of the only row of Query
 	Exists
 	ArrayOfQuery
 	Any       // Args Cmp any row of Query or, without one, Args[0] Cmp any element of Args[1]
 	Default   // the default of the column Slot of Table
 	NextValue // the next value of the sequence of the column Slot of Table
+	LastValue // the session's latest value of that sequence or, without a Table, of any
 )
 
 // Expr is a bound expression.
@@ -215,7 +219,7 @@ func (e *Expr) Reads(r Range) bool {
 
 // IsVolatile reports whether e can have another value each time it is evaluated.
 func (e *Expr) IsVolatile() bool {
-	return e.Op == NextValue || e.Func != nil && e.Func.Volatile ||
+	return e.Op == NextValue || e.Op == LastValue || e.Func != nil && e.Func.Volatile ||
 		slices.ContainsFunc(e.Args, (*Expr).IsVolatile)
 }
 

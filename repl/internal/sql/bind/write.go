@@ -42,7 +42,16 @@ func (b *binder) write(st *parse.Statement, q *Query, s *scope) {
 // value binds the new value of a column. e is nil for DEFAULT.
 func (b *binder) value(e *parse.Expr, t *schema.Table, c int, s *scope) *Expr {
 	if e != nil {
-		return b.assign(b.expr(e, s), &t.Columns[c])
+		value := b.assign(b.expr(e, s), &t.Columns[c])
+		// A constant under a cast is one that could not be converted. PostgreSQL reports that even
+		// if no row is written.
+		if value.Op == Cast && value.Args[0].Op == Const && b.env.Postgres {
+			if _, err := types.Cast(value.Args[0].Value, value.Type, value.Explicit,
+				b.env.Zone); err != nil {
+				panic(err.At(value.Pos()))
+			}
+		}
+		return value
 	}
 	value := b.node(Default, t.Columns[c].Decl, nil)
 	value.Table, value.Slot = t, c

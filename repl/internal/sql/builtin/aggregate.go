@@ -2,6 +2,9 @@ package builtin
 
 import (
 	"math"
+	"strings"
+
+	"github.com/cockroachdb/apd/v3"
 
 	"conclave/repl/internal/sql/sqlerr"
 	"conclave/repl/internal/sql/types"
@@ -14,6 +17,15 @@ func IsAggregate(name string) bool {
 		"every", "json_agg", "jsonb_agg":
 		return true
 	}
+	return isDispersion(name)
+}
+
+// isDispersion reports whether name is a variance or a standard deviation.
+func isDispersion(name string) bool {
+	switch name {
+	case "variance", "var_samp", "var_pop", "stddev", "stddev_samp", "stddev_pop":
+		return true
+	}
 	return false
 }
 
@@ -21,6 +33,10 @@ func IsAggregate(name string) bool {
 // them.
 func AggregateType(name string, arg types.Type, postgres bool) (types.Type, bool) {
 	k, isInt := arg.Kind, arg.Kind.Class() == types.Int
+	if isDispersion(name) {
+		t, _ := AggregateType("avg", arg, postgres)
+		return t, k.IsNumber()
+	}
 	switch name {
 	case "count":
 		return types.Of(types.Int), true
@@ -66,7 +82,7 @@ type Accumulator struct {
 	// count is the number of rows added.
 	count int64
 	// value is the sum, minimum or maximum so far. For an aggregate that collects its inputs in
-	// values, value.N is their size in bytes.
+	// values, value.N is their size in bytes. For a variance, values[0] is the sum of the squares.
 	value  types.Value
 	values []types.Value
 }
@@ -76,6 +92,9 @@ func (a *Accumulator) Add(c *Context, name string, kind types.Kind,
 	args []types.Value) (err *sqlerr.Error) {
 	if a.count++; name == "count" {
 		return nil
+	}
+	if isDispersion(name) {
+		return a.addSquare(args[0])
 	}
 	switch v := args[0]; name {
 	case "sum", "avg":
@@ -127,6 +146,8 @@ func (a *Accumulator) Result(c *Context, name string, t types.Type) (types.Value
 		return value{}, nil
 	case name == "sum":
 		return types.Cast(a.value, t, true, nil)
+	case isDispersion(name):
+		return a.dispersion(name, t)
 	case name == "avg" && t.Kind == types.Interval:
 		return divideInterval(a.value, n.Float())
 	case name == "avg":
@@ -139,4 +160,53 @@ func (a *Accumulator) Result(c *Context, name string, t types.Type) (types.Value
 		return jsonArray(c, a.values, t.Kind)
 	}
 	return a.value, nil
+}
+
+// addSquare adds v to the sum, and its square to the sum of the squares. Both are exact numerics,
+// so that their difference loses no digits.
+func (a *Accumulator) addSquare(v value) (err failure) {
+	if a.count == 1 {
+		a.value, a.values = types.OfInt(0), []value{types.OfInt(0)}
+	}
+	if v, err = types.Cast(v, types.Of(types.Numeric), true, nil); err != nil {
+		return err
+	}
+	a.value, a.values[0] = exact('+', a.value, v, &err), exact('+', a.values[0],
+		exact('*', v, v, &err), &err)
+	return err
+}
+
+// exact is types.DecimalOp for a chain of operations. It does nothing once *err is set.
+func exact(op byte, x, y value, err *failure) (v value) {
+	if *err == nil {
+		v, *err = types.DecimalOp(op, x, y)
+	}
+	return v
+}
+
+// dispersion returns the variance (n Σx² - (Σx)²) / (n m), or its square root. m is n for a
+// population, and n-1 for a sample.
+func (a *Accumulator) dispersion(name string, t types.Type) (v value, err failure) {
+	n, m := a.count, a.count-1
+	if strings.HasSuffix(name, "_pop") {
+		m = n
+	}
+	if m == 0 {
+		return value{}, nil
+	}
+	v = exact('-', exact('*', types.OfInt(n), a.values[0], &err),
+		exact('*', a.value, a.value, &err), &err)
+	if err != nil || v.Decimal().IsZero() {
+		v, _ = types.Cast(types.OfInt(0), t, true, nil)
+		return v, err
+	}
+	if v = exact('/', v, types.OfInt(n*m), &err); err == nil && strings.HasPrefix(name, "stddev") {
+		d := v.Decimal()
+		_, _ = apd.BaseContext.WithPrecision(uint32(len(v.S))+20).Sqrt(d, d) // d is positive
+		v, err = types.Round(d, v.Scale(), apd.RoundHalfUp)
+	}
+	if err != nil {
+		return v, err
+	}
+	return types.Cast(v, t, true, nil)
 }

@@ -38,6 +38,8 @@ type Context struct {
 	*Env
 	TxnStart, StatementStart int64   // in microseconds since 2000-01-01
 	Seed                     *uint64 // the state of the generator
+	TxnID                    uint64
+	Isolation                string // the transaction's level, as PostgreSQL names it
 }
 
 // random returns the next random number. The generator is SplitMix64 (Steele, Lea and Flood 2014).
@@ -121,7 +123,12 @@ var functions = sync.OnceValue(func() registry {
 	r.defineMath()
 	r.defineTimeOperators()
 	r.defineTime()
+	r.defineFormats()
 	r.defineJSON()
+	r.defineJSONB()
+	r.defineRegexps()
+	r.defineFloats()
+	r.defineArrays()
 	r.defineSystem()
 	return r
 })
@@ -164,6 +171,8 @@ func (f *Func) cost(args []types.Type) (cost int) {
 			cost += types.Distance(types.Null, want.Kind)
 		case types.CoercionOf(have, want) != types.Implicit:
 			return -1
+		case have.Kind == types.Array:
+			cost += types.Distance(have.Elem, want.Elem)
 		case have.Kind.Class() == types.Int && want.Kind.Class() == types.Int &&
 			have.Kind != want.Kind:
 			// The narrowest integer type that fits wins.
@@ -183,8 +192,8 @@ func (r registry) defineSystem() {
 	}
 	constant("version", "> text", "PostgreSQL 15.0 (conclave)")
 	constant("current_schema", "> name", "public")
-	constant("current_database current_catalog current_user session_user user", "> name",
-		"conclave")
+	constant("current_database current_catalog current_user session_user user current_role",
+		"> name", "conclave")
 	r.def("random", "> float8", func(c *Context, _ []value) (value, failure) {
 		// 53 random bits fill the mantissa of a number in [0, 1).
 		return types.OfReal(float64(c.random()>>11) / (1 << 53)), nil
@@ -196,24 +205,29 @@ func (r registry) defineSystem() {
 		binary.BigEndian.PutUint64(b[8:], c.random()>>2|1<<63)
 		return types.OfUUID(b), nil
 	}).Volatile = true
-	r.def("cardinality", "array > int4", func(_ *Context, a []value) (value, failure) {
-		return types.OfInt(int64(len(a[0].Elements()))), nil
-	})
-	r.def("array_length array_upper", "array int8 > int4",
-		func(_ *Context, a []value) (value, failure) {
-			if n := len(a[0].Elements()); n > 0 && a[1].N == 1 {
-				return types.OfInt(int64(n)), nil
-			}
-			return value{}, nil
-		})
-	r.def("array_to_string", "array text > text", func(c *Context, a []value) (value, failure) {
-		return join(c, a[0].Elements(), a[1].S)
-	})
-	// The parser turns the subscript a[i] into a call of "[]". Indexes start at 1.
-	r.def("[]", "array int8 > any", func(_ *Context, a []value) (value, failure) {
-		if list := a[0].Elements(); a[1].N >= 1 && a[1].N <= int64(len(list)) {
-			return list[a[1].N-1], nil
+	r.def("txid_current pg_current_xact_id", "> int8",
+		func(c *Context, _ []value) (value, failure) { return types.OfInt(int64(c.TxnID)), nil })
+	// The server replaces this function with one that knows the settings of a connection.
+	r.def("current_setting", "text > text", func(c *Context, a []value) (value, failure) {
+		if !strings.EqualFold(a[0].S, "transaction_isolation") {
+			return value{}, sqlerr.Unsupported("current_setting in scripts, except for " +
+				"transaction_isolation").Advise("SHOW lists the settings.")
 		}
-		return value{}, nil
+		return text(c.Isolation)
+	})
+}
+
+// unsupported has the starts of the names of well-known PostgreSQL functions that are not
+// implemented.
+var unsupported = strings.Fields(`setval pg_advisory_ pg_try_advisory_ pg_get_serial_sequence
+	pg_notify pg_blocking_pids pg_export_snapshot pg_current_snapshot txid_ pg_backend_pid
+	row_to_json json_ jsonb_ array_ regexp_ string_to_ justify_ date_bin make_timestamptz timeofday
+	to_number to_tsvector to_tsquery overlay width_bucket percentile_ corr covar_ regr_ bit_and
+	bit_or uuid_generate_`)
+
+// IsUnsupported reports whether an unknown function is probably one of PostgreSQL's.
+func IsUnsupported(name string) bool {
+	return slices.ContainsFunc(unsupported, func(start string) bool {
+		return strings.HasPrefix(name, start)
 	})
 }

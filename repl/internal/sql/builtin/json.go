@@ -45,26 +45,113 @@ func (r registry) defineJSON() {
 		r.def("to_"+name, "any > "+name, func(c *Context, a []value) (value, failure) {
 			return types.Parse(toJSON(c, a[0]), types.Of(k), nil)
 		})
-		r.def(name+"_build_array", "any ... > "+name, func(c *Context, a []value) (value, failure) {
-			return jsonArray(c, a, k)
-		}).CalledOnNull = true
-		r.def(name+"_build_object", "any ... > "+name,
+		r.def(name+"_extract_path_text", name+" text ... > text",
+			func(_ *Context, a []value) (value, failure) {
+				return jsonText(jsonPath(a[0], types.OfArray(types.Text, a[1:]))), nil
+			})
+		r.def(name+"_build_array", "[any] ... > "+name,
+			func(c *Context, a []value) (value, failure) {
+				return jsonArray(c, a, k)
+			}).CalledOnNull = true
+		r.def(name+"_build_object", "[any] ... > "+name,
 			func(c *Context, a []value) (value, failure) {
 				return jsonObject(c, a, k)
 			}).CalledOnNull = true
 	}
+}
+
+// defineJSONB defines the operators that only jsonb has.
+func (r registry) defineJSONB() {
 	r.def("@>", "jsonb jsonb > bool", func(_ *Context, a []value) (value, failure) {
 		return jsonContains(a[0], a[1]), nil
 	})
 	r.def("<@", "jsonb jsonb > bool", func(_ *Context, a []value) (value, failure) {
 		return jsonContains(a[1], a[0]), nil
 	})
-	// The ? operator tests for a key of an object, a string in an array, or an equal string.
 	r.def("?", "jsonb text > bool", func(_ *Context, a []value) (value, failure) {
-		return types.OfBool(!jsonPath(a[0], a[1]).IsNull() ||
-			jsonContains(a[0], types.OfJSONB(a[1].S)).IsTrue()), nil
+		return types.OfBool(jsonHas(a[0], a[1])), nil
 	})
 	r.def("||", "jsonb jsonb > jsonb", jsonConcat)
+	r.def("[]", "jsonb text > jsonb", func(_ *Context, a []value) (value, failure) {
+		return jsonPath(a[0], types.OfArray(types.Text, a[1:])), nil
+	})
+	for _, op := range []string{"?|", "?&"} { // any or all of the keys
+		r.def(op, "jsonb _text > bool", func(_ *Context, a []value) (value, failure) {
+			// The first key that is present decides ?|, and the first that is absent decides ?&.
+			decisive := op == "?|"
+			isDecided := slices.ContainsFunc(a[1].Elements(), func(key value) bool {
+				return !key.IsNull() && jsonHas(a[0], key) == decisive
+			})
+			return types.OfBool(isDecided == decisive), nil
+		})
+	}
+	r.def("-", "jsonb text > jsonb", jsonRemoveKey)
+	r.def("#-", "jsonb _text > jsonb", func(_ *Context, a []value) (value, failure) {
+		return jsonEdit(a[0], a[1].Elements(), nil)
+	})
+	r.def("jsonb_set", "jsonb _text jsonb [bool] > jsonb", jsonSet)
+}
+
+// jsonSet implements jsonb_set. With false as its last argument, a missing member is not created.
+func jsonSet(_ *Context, a []value) (value, failure) {
+	if len(a) > 3 && !a[3].IsTrue() && jsonPath(a[0], a[1]).IsNull() {
+		return a[0], nil
+	}
+	return jsonEdit(a[0], a[1].Elements(), []any{types.DecodeJSON(a[2].S)})
+}
+
+// jsonHas reports whether v has a key, is an array with that string, or is that string.
+func jsonHas(v, key value) bool {
+	return !jsonPath(v, key).IsNull() || jsonContains(v, types.OfJSONB(key.S)).IsTrue()
+}
+
+// jsonRemoveKey removes a member from an object, or the equal strings from an array.
+func jsonRemoveKey(_ *Context, a []value) (value, failure) {
+	if list, is := types.DecodeJSON(a[0].S).([]any); is {
+		return types.OfJSONB(slices.DeleteFunc(list, func(e any) bool { return e == a[1].S })), nil
+	}
+	return jsonEdit(a[0], a[1:], nil)
+}
+
+// jsonEdit replaces what a path selects in v with the only element of with, or removes it if with
+// is empty.
+func jsonEdit(v value, path []value, with []any) (value, failure) {
+	if v.S[0] != '{' && v.S[0] != '[' {
+		return value{}, sqlerr.New(sqlerr.InvalidParameter, "a scalar JSON value has no members")
+	}
+	result := types.OfJSONB(edited(types.DecodeJSON(v.S), path, with))
+	_, err := text(result.S)
+	return result, err
+}
+
+// edited is jsonEdit for a decoded value. Only the last step of the path can be created.
+func edited(tree any, path []value, with []any) any {
+	if len(path) == 0 {
+		return tree
+	}
+	key, isLast := path[0].S, len(path) == 1
+	switch tree := tree.(type) {
+	case map[string]any:
+		if member, found := tree[key]; found && !isLast {
+			tree[key] = edited(member, path[1:], with)
+		} else if isLast && with == nil {
+			delete(tree, key)
+		} else if isLast {
+			tree[key] = with[0]
+		}
+	case []any:
+		i, err := strconv.Atoi(key)
+		if i < 0 { // counted from the end
+			i += len(tree)
+		}
+		if err == nil && isLast {
+			return slices.Replace(tree, min(max(i, 0), len(tree)), min(max(i, -1), len(tree)-1)+1,
+				with...)
+		} else if err == nil && 0 <= i && i < len(tree) {
+			tree[i] = edited(tree[i], path[1:], with)
+		}
+	}
+	return tree
 }
 
 // jsonPath returns the member or element of v that a key, an index or an array of them selects.
@@ -208,5 +295,5 @@ func contains(whole, part any) bool {
 		}
 		return is
 	}
-	return whole == part
+	return types.CompareJSON(whole, part) == 0
 }

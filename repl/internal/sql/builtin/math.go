@@ -41,12 +41,7 @@ func (r registry) defineMath() {
 				return Arithmetic('%', a[0], a[1], k)
 			})
 			if k != types.Numeric {
-				r.def("&", binary, func(_ *Context, a []value) (value, failure) {
-					return types.OfInt(a[0].N & a[1].N), nil
-				})
-				r.def("|", binary, func(_ *Context, a []value) (value, failure) {
-					return types.OfInt(a[0].N | a[1].N), nil
-				})
+				r.defineBits(k)
 			}
 		}
 	}
@@ -71,6 +66,59 @@ func (r registry) defineMath() {
 		return power(a)
 	})
 	r.def("power pow ^", "numeric numeric > numeric", decimalPower)
+	r.def("div", "numeric numeric > numeric", func(_ *Context, a []value) (value, failure) {
+		rest, err := types.DecimalOp('%', a[0], a[1])
+		if err != nil {
+			return rest, err
+		}
+		multiple, _ := types.DecimalOp('-', a[0], rest) // it is nearer to zero than a[0]
+		quotient, err := types.DecimalOp('/', multiple, a[1])
+		if err != nil {
+			return quotient, err
+		}
+		return types.Round(quotient.Decimal(), 0, apd.RoundDown)
+	})
+}
+
+// defineBits defines the bitwise operators of an integer kind.
+func (r registry) defineBits(k types.Kind) {
+	name, bits := k.ShortName(), 8*int64(types.Of(k).Size())
+	r.def("&", name+" "+name+" > "+name, func(_ *Context, a []value) (value, failure) {
+		return types.OfInt(a[0].N & a[1].N), nil
+	})
+	r.def("|", name+" "+name+" > "+name, func(_ *Context, a []value) (value, failure) {
+		return types.OfInt(a[0].N | a[1].N), nil
+	})
+	// The count wraps around, as it does in PostgreSQL on common processors. The bits that leave
+	// the type's width are dropped.
+	mask := max(bits, 32) - 1
+	r.def("<<", name+" int8 > "+name, func(_ *Context, a []value) (value, failure) {
+		return types.OfInt(a[0].N << (a[1].N & mask) << (64 - bits) >> (64 - bits)), nil
+	})
+	r.def(">>", name+" int8 > "+name, func(_ *Context, a []value) (value, failure) {
+		return types.OfInt(a[0].N >> (a[1].N & mask)), nil
+	})
+}
+
+// defineFloats defines the functions that exist only for double precision.
+func (r registry) defineFloats() {
+	for name, f := range map[string]func(float64) float64{
+		"sin": math.Sin, "cos": math.Cos, "tan": math.Tan, "asin": math.Asin, "acos": math.Acos,
+		"atan": math.Atan, "cbrt": math.Cbrt,
+		"degrees": func(x float64) float64 { return x / (math.Pi / 180) },
+		"radians": func(x float64) float64 { return x * (math.Pi / 180) },
+	} {
+		r.def(name, "float8 > float8", func(_ *Context, a []value) (value, failure) {
+			v := types.OfReal(f(a[0].Float()))
+			if !v.IsFinite() && a[0].IsFinite() {
+				return v, sqlerr.New(sqlerr.OutOfRange, "the argument of %s is out of range", name)
+			}
+			return v, nil
+		})
+	}
+	r.def("atan2", "float8 float8 > float8", func(_ *Context, a []value) (value, failure) {
+		return types.OfReal(math.Atan2(a[0].Float(), a[1].Float())), nil
+	})
 }
 
 // defineRounding defines a rounding function for float8 and numeric. scale is the part of the

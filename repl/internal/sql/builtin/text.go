@@ -1,11 +1,13 @@
 package builtin
 
 import (
+	"cmp"
 	"crypto/md5"
 	"encoding/base64"
 	"encoding/hex"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -75,7 +77,7 @@ func (r registry) defineText() {
 		}
 		return join(c, a[1:], a[0].S)
 	}).CalledOnNull = true
-	r.def("format", "text any ... > text", format).CalledOnNull = true
+	r.def("format", "text [any] ... > text", format).CalledOnNull = true
 	r.def("substring substr", "text int8 [int8] > text", substring)
 	r.def("left", "text int8 > text", func(_ *Context, a []value) (value, failure) {
 		return text(left(a[0].S, a[1].N))
@@ -102,6 +104,7 @@ func (r registry) defineText() {
 	r.def("chr", "int8 > text", func(_ *Context, a []value) (value, failure) {
 		return text(string(rune(a[0].N)))
 	})
+	r.def("translate", "text text text > text", translate)
 	r.def("encode", "bytea text > text", encode)
 	r.def("decode", "text text > bytea", decode)
 }
@@ -133,14 +136,26 @@ func (r registry) definePatterns() {
 	})
 	// ~~ is LIKE and ~~* is ILIKE. The overload for bpchar, which is char(n), keeps the padding.
 	for _, signature := range []string{"text text > bool", "bpchar text > bool"} {
-		r.def("~~", signature, func(_ *Context, a []value) (value, failure) {
-			return types.OfBool(like(a[0].S, a[1].S)), nil
-		})
-		r.def("~~*", signature, func(_ *Context, a []value) (value, failure) {
-			return types.OfBool(like(strings.ToLower(a[0].S), strings.ToLower(a[1].S))), nil
-		})
+		for _, not := range []string{"", "!"} {
+			r.def(not+"~~", signature, func(_ *Context, a []value) (value, failure) {
+				return types.OfBool(like(a[0].S, a[1].S) == (not == "")), nil
+			})
+			r.def(not+"~~*", signature, func(_ *Context, a []value) (value, failure) {
+				matches := like(strings.ToLower(a[0].S), strings.ToLower(a[1].S))
+				return types.OfBool(matches == (not == "")), nil
+			})
+		}
 	}
 	r.def("like_escape", "text text > text", likeEscape)
+	r.def("to_hex", "int8 > text", func(_ *Context, a []value) (value, failure) {
+		return text(strconv.FormatUint(uint64(a[0].N), 16))
+	})
+	r.def("to_hex", "int4 > text", func(_ *Context, a []value) (value, failure) {
+		return text(strconv.FormatUint(uint64(uint32(a[0].N)), 16))
+	})
+}
+
+func (r registry) defineRegexps() {
 	for _, op := range []string{"~", "~*", "!~", "!~*"} {
 		r.def(op, "text text > bool", func(_ *Context, a []value) (value, failure) {
 			re, err := compile(a[1].S, strings.HasSuffix(op, "*"))
@@ -148,6 +163,48 @@ func (r registry) definePatterns() {
 		})
 	}
 	r.def("regexp_replace", "text text text [text] > text", regexpReplace)
+	r.def("substring", "text text > text", func(_ *Context, a []value) (value, failure) {
+		groups, err := regexpMatch(a)
+		return append(groups, value{})[0], err
+	})
+	r.def("regexp_match", "text text [text] > _text", func(_ *Context, a []value) (value, failure) {
+		groups, err := regexpMatch(a)
+		if groups == nil {
+			return value{}, err
+		}
+		return types.OfArray(types.Text, groups), nil
+	})
+}
+
+// regexpMatch returns the groups of the first match of a[1] in a[0], or the whole match if the
+// pattern has none. It returns nil if there is no match.
+func regexpMatch(a []value) (groups []value, err failure) {
+	re, err := compile(a[1].S, strings.Contains(optional(a, 2, ""), "i"))
+	if err != nil {
+		return nil, err
+	}
+	m := re.FindStringSubmatchIndex(a[0].S)
+	if len(m) > 2 {
+		m = m[2:]
+	}
+	for span := range slices.Chunk(m, 2) {
+		if groups = append(groups, value{}); span[0] >= 0 {
+			groups[len(groups)-1] = types.OfText(a[0].S[span[0]:span[1]])
+		}
+	}
+	return groups, nil
+}
+
+// translate replaces each character that is in a[1] with the one at the same position in a[2], or
+// removes it if a[2] is shorter.
+func translate(_ *Context, a []value) (value, failure) {
+	to, replacements := []rune(a[2].S), map[rune]rune{}
+	for i, r := range slices.Backward([]rune(a[1].S)) { // the first occurrence counts
+		if replacements[r] = -1; i < len(to) {
+			replacements[r] = to[i]
+		}
+	}
+	return text(strings.Map(func(r rune) rune { return cmp.Or(replacements[r], r) }, a[0].S))
 }
 
 // optional returns the string argument i, or otherwise if the call omits it.
@@ -212,6 +269,8 @@ func format(c *Context, a []value) (value, failure) {
 		case strings.HasPrefix(s, "%"):
 			b = append(b, '%')
 			continue
+		case s != "" && strings.Contains("-*123456789", s[:1]):
+			return value{}, sqlerr.Unsupported("widths and positions in format")
 		case s == "" || !strings.Contains("sIL", s[:1]) || len(args) == 0:
 			return value{}, sqlerr.New(sqlerr.InvalidParameter,
 				"format needs an argument for each of %%s, %%I and %%L, and has no other "+

@@ -158,7 +158,6 @@ func (r registry) defineTime() {
 	for _, t := range []string{"timestamptz", "timestamp"} {
 		r.def("date_trunc", "text "+t+" > "+t, dateTrunc)
 		r.def("age", t+" ["+t+"] > interval", age)
-		r.def("to_char", t+" text > text", toChar)
 		r.def("date", t+" > date", func(c *Context, a []value) (value, failure) {
 			return types.Cast(a[0], types.Of(types.Date), true, c.Zone)
 		})
@@ -176,6 +175,26 @@ func (r registry) defineTime() {
 		return types.Parse(fmt.Sprintf("%04d-%02d-%02d", a[0].N, a[1].N, a[2].N),
 			types.Of(types.Date), nil)
 	})
+	r.def("make_time", "int8 int8 float8 > time", func(_ *Context, a []value) (value, failure) {
+		return types.Parse(fmt.Sprintf("%d:%d:%f", a[0].N, a[1].N, a[2].Float()),
+			types.Of(types.Time), nil)
+	})
+	r.def("make_timestamp", "int8 int8 int8 int8 int8 float8 > timestamp",
+		func(_ *Context, a []value) (value, failure) {
+			return types.Parse(fmt.Sprintf("%04d-%d-%d %d:%d:%f", a[0].N, a[1].N, a[2].N, a[3].N,
+				a[4].N, a[5].Float()), types.Of(types.Timestamp), nil)
+		})
+	r.def("make_interval", "[int8] [int8] [int8] [int8] [int8] [int8] [float8] > interval",
+		makeInterval)
+}
+
+// makeInterval takes years, months, weeks, days, hours, minutes and seconds.
+func makeInterval(_ *Context, a []value) (value, failure) {
+	var f [7]float64
+	for i, v := range a {
+		f[i] = v.Float()
+	}
+	return types.MakeInterval(12*f[0]+f[1], 7*f[2]+f[3], ((f[4]*60+f[5])*60+f[6])*1e6)
 }
 
 func atTimeZone(_ *Context, a []value) (value, failure) {
@@ -217,7 +236,10 @@ func extract(c *Context, a []value) (value, failure) {
 			"quarter": (int(t.Month()) + 2) / 3,
 			"dow":     int(t.Weekday()), "isodow": (int(t.Weekday())+6)%7 + 1, "doy": t.YearDay(),
 			"week": week, "isoyear": isoYear, "decade": t.Year() / 10,
-			"century": (t.Year() + 99) / 100,
+			"century": (t.Year() + 99) / 100, "millennium": (t.Year() + 999) / 1000,
+		}
+		if v.Type == types.TimestampTZ {
+			_, fields["timezone"] = t.Zone()
 		}
 	}
 	if v.Type != types.Date {
@@ -250,15 +272,16 @@ func dateTrunc(c *Context, a []value) (value, failure) {
 		t.Nanosecond() / 1e6 * 1e6}
 	unit := unitOf(a[0])
 	keep, known := map[string]int{
-		"year": 1, "quarter": 2, "month": 2, "week": 3, "day": 3, "hour": 4, "minute": 5,
-		"second":      6,
-		"millisecond": 7,
+		"decade": 1, "year": 1, "quarter": 2, "month": 2, "week": 3, "day": 3, "hour": 4,
+		"minute": 5, "second": 6, "millisecond": 7,
 	}[unit]
 	switch {
 	case !known:
 		return unknownUnit(a[0])
 	case !a[1].IsFinite():
 		return a[1], nil
+	case unit == "decade":
+		f[0] -= f[0] % 10
 	case unit == "quarter":
 		f[1] -= (f[1] - 1) % 3
 	case unit == "week":
@@ -294,58 +317,4 @@ func age(c *Context, a []value) (value, failure) {
 	}
 	v, _ := scaleInterval(types.OfInterval(int32(months), int32(days), micros), sign)
 	return v, errIfInfinite(a)
-}
-
-// dateFields maps the patterns of to_char to layouts of package time. Longer ones come first.
-var dateFields = [][2]string{
-	{"YYYY", "2006"}, {"HH24", "15"}, {"HH12", "03"}, {"MONTH", "January"}, {"MON", "Jan"},
-	{"DDD", "002"}, {"DAY", "Monday"}, {"DY", "Mon"}, {"YY", "06"}, {"MM", "01"}, {"DD", "02"},
-	{"HH", "03"}, {"MI", "04"}, {"SS", "05"}, {"MS", ".000"}, {"US", ".000000"}, {"AM", "PM"},
-	{"PM", "PM"}, {"TZ", "MST"},
-}
-
-func toChar(c *Context, a []value) (value, failure) {
-	var b strings.Builder
-	t, quoted := a[0].AsTime(c.Zone), false
-	for s := a[1].S; s != ""; {
-		// n bytes of the format produce part. n stays 1 unless a pattern matches. The prefix FM
-		// suppresses padding.
-		n, part := 1, s[:1]
-		rest, trim := strings.CutPrefix(s, "FM")
-		for _, f := range dateFields {
-			if size := len(f[0]); !quoted && n == 1 &&
-				strings.EqualFold(rest[:min(size, len(rest))], f[0]) {
-				n, part = len(s)-len(rest)+size, dateField(t, rest[:size], f[1], trim)
-			}
-		}
-		if n == 1 && part == `"` {
-			quoted, part = !quoted, ""
-		} else if n == 1 && !quoted && strings.ContainsAny(part, "DIJQWY") {
-			return value{}, sqlerr.Unsupported("the pattern " + part + " of to_char")
-		}
-		b.WriteString(part)
-		s = s[n:]
-	}
-	if err := errIfInfinite(a); err != nil {
-		return value{}, err
-	}
-	return text(b.String())
-}
-
-// dateField formats one field. The name of a month or day follows the case of pattern: MON gives
-// JAN, and Mon gives Jan.
-func dateField(t time.Time, pattern, layout string, trim bool) string {
-	s := strings.TrimPrefix(t.Format(layout), ".")
-	if pattern == strings.ToUpper(pattern) {
-		s = strings.ToUpper(s)
-	} else if pattern == strings.ToLower(pattern) {
-		s = strings.ToLower(s)
-	}
-	switch {
-	case trim:
-		return strings.TrimLeft(s[:len(s)-1], "0") + s[len(s)-1:]
-	case layout == "January" || layout == "Monday":
-		return fmt.Sprintf("%-9s", s)
-	}
-	return s
 }

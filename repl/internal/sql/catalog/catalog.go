@@ -26,8 +26,9 @@ import (
 // keys, so the store sees no conflict, yet a new index would miss a concurrently inserted row. The
 // catalog applies first-committer-wins to them.
 type Catalog struct {
-	Store  Store
-	Shared bool // other processes use the store too, so statements bypass the cache
+	Store    Store
+	Shared   bool // other processes use the store too, so statements bypass the cache
+	Lockless bool // the store has no locks, as etcd has none
 
 	Random uint64 // the state of the generator behind random()
 

@@ -24,6 +24,7 @@ var sqlTrue, sqlFalse, null = types.OfBool(true), types.OfBool(false), types.Val
 type evalState struct {
 	context    builtin.Context
 	slots      []types.Value
+	args       []types.Value // the values of the parameters
 	stack      []types.Value // the arguments of the calls in progress
 	hashBuf    []byte        // the buffer of hashKey and hashSlots
 	subqueries []subquery    // by ID
@@ -164,7 +165,7 @@ func (r *Run) eval(e *bind.Expr) types.Value {
 	case bind.Slot:
 		return r.slots[e.Slot]
 	case bind.Param:
-		return r.Call.Args[e.Slot]
+		return r.args[e.Slot]
 	case bind.And, bind.Or:
 		dominant := types.OfBool(e.Op == bind.Or)
 		left := r.eval(e.Args[0])
@@ -206,6 +207,8 @@ func (r *Run) eval(e *bind.Expr) types.Value {
 		return r.defaultOf(e.Table, e.Slot, 1)
 	case bind.NextValue:
 		return r.nextValue(e.Table, e.Slot, 1)
+	case bind.LastValue:
+		return r.lastValue(e.Table, e.Slot)
 	}
 	args := r.evalAll(e.Args)
 	if r.halted {
@@ -213,7 +216,7 @@ func (r *Run) eval(e *bind.Expr) types.Value {
 	}
 	v, err := r.compute(e, args)
 	if err != nil {
-		r.fail(err.At(e.Pos()))
+		r.fail(err.At(r.position(e)))
 	} else if len(v.S) > 256 { // only long strings count toward the memory limit
 		r.chargeMemory(0, len(v.S))
 	}

@@ -20,7 +20,7 @@ type predicate struct {
 	row        bind.Range
 	terms      []*bind.Expr
 	slots      []types.Value // the statement's current column values when the scan began
-	call       *Call
+	args       []types.Value // of its parameters
 	context    builtin.Context
 	isRelocked bool // a matching row is read again under a lock, and only that read counts
 }
@@ -34,11 +34,8 @@ func (r *Run) rowFilter(s *scan) engine.RowFilter {
 	if len(terms) == 0 && !s.isRelocked {
 		return nil
 	}
-	p := &predicate{s.Table, s.Range, terms, slices.Clone(r.slots), nil, r.context, s.isRelocked}
-	if r.Call != nil {
-		p.call = &Call{Args: slices.Clone(r.Call.Args)}
-	}
-	return p
+	return &predicate{s.Table, s.Range, terms, slices.Clone(r.slots), slices.Clone(r.args),
+		r.context, s.isRelocked}
 }
 
 // needsRun reports whether e cannot be evaluated after its statement has ended.
@@ -61,8 +58,8 @@ func (p *predicate) matches(key string, value *string) bool {
 		return false
 	}
 	// The statement may have ended, so evaluate in a scratch Run. An error sets its halted flag.
-	r := &Run{Job: Job{Env: p.context.Env, Call: p.call}}
-	r.slots, r.context = slices.Clone(p.slots), p.context
+	r := &Run{Job: Job{Env: p.context.Env}}
+	r.slots, r.args, r.context = slices.Clone(p.slots), p.args, p.context
 	if p.table.ByColumn || !p.table.IsRowKey(key) {
 		return true
 	}

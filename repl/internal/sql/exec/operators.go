@@ -261,7 +261,7 @@ func (r *Run) evalLimit(l *plan.Limit) (count, offset int64) {
 		}
 		switch v := r.eval(e); {
 		case v.N < 0:
-			r.fail(sqlerr.New(state, "%s must not be negative", clause).At(e.Pos()).
+			r.fail(sqlerr.New(state, "%s must not be negative", clause).At(r.position(e)).
 				WithCode("SYNTAX"))
 		case !v.IsNull():
 			return v.N

@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"time"
 
+	"conclave/repl/internal/sql/bind"
 	"conclave/repl/internal/sql/parse"
 	"conclave/repl/internal/sql/plan"
 	"conclave/repl/internal/sql/schema"
@@ -14,7 +15,7 @@ import (
 type Prepared struct {
 	Statement *parse.Statement
 	Params    []types.Type    // a zero Type is inferred
-	Columns   []schema.Column // of the result; set by Describe and by each run
+	Columns   []schema.Column // of the result; set by Describe
 
 	plan plan.Plan
 	zone *time.Location // the time zone in which the plan's literals were read
@@ -24,6 +25,10 @@ type Prepared struct {
 type Call struct {
 	Prepared *Prepared
 	Args     []types.Value
+	// Exprs has the arguments of EXECUTE, which are evaluated in place of Args.
+	Exprs []*parse.Expr
+	// OnlyPlans makes the job bind and plan the statement without running it, as PREPARE does.
+	OnlyPlans bool
 
 	rows []types.Row // the data of COPY
 }
@@ -40,6 +45,22 @@ func (p *Prepared) isCurrent(r *Run) bool {
 		}
 	}
 	return true
+}
+
+// setArguments sets the values of the parameters of a prepared statement.
+func (r *Run) setArguments() {
+	if r.Call == nil || r.cached != nil { // the parameters of a cached plan are literals
+		return
+	}
+	r.args = r.Call.Args
+	for i, e := range r.Call.Exprs {
+		to := schema.NewColumn("$"+strconv.Itoa(i+1), r.plan.Params[i])
+		value, err := bind.Conversion(e, nil, &to, r.Env)
+		if r.fail(err); r.halted {
+			return
+		}
+		r.args = append(r.args, r.eval(value))
+	}
 }
 
 // Describe sets the types of the parameters and the result of the job's prepared statement. It runs

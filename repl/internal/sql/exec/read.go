@@ -135,6 +135,11 @@ func (rd *reader) readOp(r *Run, span schema.Span) engine.Op {
 	}
 	if rd.takesLocks {
 		applyLocking(&op, rd.locking, rd.table)
+		// A GET also locks a key that has no value, but PostgreSQL locks only rows that exist. So
+		// does a scan.
+		if op.Kind == engine.OpGet && r.Env.Postgres {
+			op.Kind, op.To = engine.OpScan, op.Key+"\x00"
+		}
 	}
 	return op
 }

@@ -22,7 +22,8 @@ import (
 //
 // Above READ COMMITTED, the one that waited has a snapshot from before the other's commit. If it
 // writes the child, it gets CONFLICT because the guard was written. If it removes the parent, it
-// finds the new child by also reading the latest committed rows.
+// finds the new child by also reading the latest committed rows. guards.go has the operations on
+// guards.
 
 // referenceTask enforces one foreign key for a list of changes.
 type referenceTask struct {
@@ -37,11 +38,16 @@ type referenceTask struct {
 	// isWaiting is set once reads are queued. The run halts, and resumes with the results in
 	// r.pairs.
 	isWaiting bool
-	byKey     map[string]rowChange // by the hash of the removed values
-	readers   []*reader            // those that are not yet exhausted
-	children  []types.Row          // not yet locked
-	cascaded  []rowChange          // the results of the action
-	seen      map[string]bool      // the keys of the children in the transaction's own view
+	// On a shared store, found has the parents that exist, and confirmations counts the calls of
+	// confirmParents.
+	found         []engine.Pair
+	confirmations int
+
+	byKey    map[string]rowChange // by the hash of the removed values
+	readers  []*reader            // those that are not yet exhausted
+	children []types.Row          // not yet locked
+	cascaded []rowChange          // the results of the action
+	seen     map[string]bool      // the keys of the children in the transaction's own view
 }
 
 // removesKey reports whether the row had non-NULL values in the columns, and no longer has them.
@@ -56,31 +62,6 @@ func (c *rowChange) addsKey(columns []int) bool {
 
 func hasNull(row types.Row, columns []int) bool {
 	return slices.ContainsFunc(columns, func(c int) bool { return row[c].IsNull() })
-}
-
-// guardRemovedKeys queues the locks and writes of the guards of the keys that are being removed.
-func (r *Run) guardRemovedKeys() {
-	for i := range r.changes {
-		c := &r.changes[i]
-		t := c.table
-		for _, index := range t.AllIndexes() {
-			if !index.Unique || !c.removesKey(index.Columns) {
-				continue
-			}
-			isKey, key := index == &t.Key, t.GuardKey(index, c.before)
-			// A pessimistic write locks the guard by itself; an optimistic one needs this lock. The
-			// postgres dialect also locks the guard of an unreferenced row, to wait for FOR KEY
-			// SHARE.
-			if t.Children != nil && !r.Txn.Options.Pessimistic || isKey && t.Children == nil &&
-				r.Env.Postgres {
-				r.enqueue(engine.Op{Kind: engine.OpLock, Key: key, Lock: engine.Exclusive})
-			}
-			// other guards are uniqueness keys, which are written anyway
-			if isKey && t.Children != nil {
-				r.enqueue(engine.Op{Kind: engine.OpDelete, Key: key})
-			}
-		}
-	}
 }
 
 // enforceReferences runs the tasks that the applied writes have caused. Actions come before checks,
@@ -203,6 +184,10 @@ func (task *referenceTask) checkParents(r *Run) {
 			schema.FormatName(t.Name), schema.FormatName(task.fk.Name)))
 		return
 	}
+	if task.found != nil {
+		task.confirmParents(r, index)
+		return
+	}
 	for i := 0; task.isWaiting && i < len(r.pairs); i++ {
 		seen[r.pairs[i].Key] = true
 	}
@@ -219,10 +204,13 @@ func (task *referenceTask) checkParents(r *Run) {
 			return
 		default:
 			seen[key] = true
-			r.enqueue(engine.Op{Kind: engine.OpLock, Key: t.GuardKey(index, row),
-				Lock: engine.Shared})
+			r.guardParent(t, index, row)
 			r.enqueue(engine.Op{Kind: engine.OpGet, Key: key, Filter: existence{}})
 		}
+	}
+	if task.isWaiting && r.Catalog.Shared {
+		task.found = slices.Clone(r.pairs)
+		task.confirmParents(r, index)
 	}
 	task.isWaiting, r.pairs = true, nil
 }
@@ -344,7 +332,11 @@ func (task *referenceTask) handleChildren(r *Run) {
 		old := task.children[0]
 		// Each child takes two calls: one queues the lock, and the next takes the row.
 		if task.isWaiting = !task.isWaiting; task.isWaiting {
-			r.lockRow(t, t.RowKey(old), parse.Locking{Share: task.restricts()})
+			if r.Catalog.Lockless {
+				r.enqueue(t.RowSpan(t.RowKey(old)).Read())
+			} else {
+				r.lockRow(t, t.RowKey(old), parse.Locking{Share: task.restricts()})
+			}
 			return
 		}
 		exists := r.takeRow(t, old)
@@ -370,7 +362,7 @@ func (task *referenceTask) handleChildren(r *Run) {
 			return
 		}
 		task.cascaded = append(task.cascaded,
-			rowChange{table: t, before: old, after: row, isBlind: true})
+			rowChange{table: t, before: old, after: row, isBlind: !r.Catalog.Lockless})
 	}
 	for _, c := range task.cascaded {
 		r.addChange(c, writtenColumns(t, fk.Columns))

@@ -36,24 +36,44 @@ import (
 type Job struct {
 	Statement *parse.Statement
 	File      *importer.File // IMPORT
-	Name      string         // the table of IMPORT and TABLES
+	Name      string         // the table of IMPORT and TABLES; the name that PREPARE gives
 	// Catalog caches the schemas. Txn.Own is set in an autocommit transaction.
 	Catalog *catalog.Catalog
 	Txn     *catalog.Txn
 	Cluster *Cluster // for EXPLAIN
 
-	Env    *builtin.Env // nil is conclave's dialect
-	Call   *Call        // set if Statement is prepared
-	Now    int64        // the time at which the statement starts, as a timestamp
-	Poller Poller       // may be nil
+	Env  *builtin.Env // nil is conclave's dialect
+	Call *Call        // set if Statement is prepared
+	Now  int64        // the time at which the statement starts, as a timestamp
+	// Level is the isolation level that the session has asked for. Txn may have a stronger one.
+	Level  engine.Isolation
+	Poller Poller // may be nil
+	Drawn  *Drawn // the session's latest values of sequences; may be nil
+	// Plans returns the plan cache, and may be nil. It is a function because snapshots do not
+	// traverse closures.
+	Plans func() *PlanCache
+}
+
+// IsolationName returns PostgreSQL's name for an isolation level.
+func IsolationName(level engine.Isolation) string {
+	switch level {
+	case engine.ReadCommitted:
+		return "read committed"
+	case engine.Serializable:
+		return "serializable"
+	}
+	return "repeatable read"
 }
 
 // Poller is asked during a long computation whether it must stop.
 type Poller interface{ Poll() error }
 
-// Looks reports whether the job only inspects: EXPLAIN or TABLES. These run no operations, except
-// on PostgreSQL and etcd, where they must read the schemas.
-func (j *Job) Looks() bool { return j.File == nil && (j.Statement == nil || j.Statement.Explain) }
+// Looks reports whether the job only inspects: EXPLAIN, PREPARE or TABLES. These run no operations,
+// except on PostgreSQL and etcd, where they must read the schemas.
+func (j *Job) Looks() bool {
+	return j.File == nil && (j.Statement == nil || j.Statement.Explain ||
+		j.Call != nil && j.Call.OnlyPlans)
+}
 
 // Reads reports whether the job changes no table.
 func (j *Job) Reads() bool {
@@ -99,6 +119,7 @@ type Run struct {
 	evalState
 	writeState
 	plan        plan.Plan
+	cached      *cachedPlan // the entry that plan comes from, or nil
 	root        operator
 	effectsDone int // the number of Plan.Effects that have run
 	sequences   sequenceState
@@ -110,6 +131,7 @@ type Run struct {
 		pairs  [1]engine.Pair
 		writes [1]write
 		slots  [8]types.Value
+		args   [2]types.Value
 	}
 }
 
@@ -147,7 +169,7 @@ func (r *Run) Start() {
 		r.Env = &defaultEnv
 	}
 	r.context = builtin.Context{Env: r.Env, TxnStart: r.Txn.Start, StatementStart: r.Now,
-		Seed: &r.Catalog.Random}
+		Seed: &r.Catalog.Random, TxnID: r.Txn.ID, Isolation: IsolationName(r.Level)}
 	r.step, r.since = (*Run).begin, r.Catalog.Since(r.Txn)
 }
 
@@ -316,6 +338,13 @@ func (r *Run) prepare() {
 	if r.plan = r.buildPlan(); r.halted {
 		return
 	}
+	if r.Call != nil && r.Call.OnlyPlans {
+		r.step = nil
+		return
+	}
+	if r.setArguments(); r.halted {
+		return
+	}
 	if r.slots = r.inline.slots[:]; r.plan.Slots > len(r.slots) {
 		r.slots = make([]types.Value, r.plan.Slots)
 	}
@@ -327,7 +356,8 @@ func (r *Run) prepare() {
 	r.root, r.step = r.open(r.plan.Root), (*Run).pull
 }
 
-// buildPlan returns the statement's plan. A prepared statement keeps it for its later runs.
+// buildPlan returns the statement's plan. The plan cache, or else a prepared statement, keeps it
+// for later runs.
 func (r *Run) buildPlan() plan.Plan {
 	var p *Prepared
 	var declared []types.Type
@@ -341,9 +371,16 @@ func (r *Run) buildPlan() plan.Plan {
 			r.Statement.Params))
 		return plan.Plan{}
 	}
+	cache := r.planCache()
+	if cache != nil && cache.lookUp(r) {
+		return r.cached.plan
+	}
 	bound, err := bind.Bind(r.Statement, (*resolver)(r), r.Env, declared)
 	if r.fail(err); r.halted {
 		return plan.Plan{}
+	}
+	if cache != nil && cache.add(r, bound) {
+		return r.cached.plan
 	}
 	planned := plan.Build(bound)
 	if p != nil {

@@ -268,7 +268,7 @@ func (l *lock) lockCurrentRow(r *Run, rel *bind.Relation) bool {
 	}
 	mode := r.guardMode(l.Lock, t)
 	if mode != 0 {
-		op := engine.Op{Kind: engine.OpLock, Key: t.GuardKey(&t.Key, row), Lock: mode}
+		op := engine.Op{Kind: engine.OpLock, Key: r.guardKey(t, &t.Key, row), Lock: mode}
 		if l.NoWait || l.Skip {
 			op.IfLocked = engine.NoWait
 		}

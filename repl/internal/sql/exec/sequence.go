@@ -75,7 +75,39 @@ func (r *Run) nextValue(t *schema.Table, c, remaining int) types.Value {
 			"the sequence of %s has reached the limit of %s",
 			schema.FormatName(col.Name), col.Decl))
 	}
+	if !r.halted && !col.Hidden && r.Drawn != nil {
+		r.Drawn.record(drawnValue{t.Name, col.Name, v.N})
+	}
 	return v
+}
+
+// Drawn holds the latest value that a session has drawn from each sequence, for currval and
+// lastval. The most recent one is last.
+type Drawn []drawnValue
+
+type drawnValue struct {
+	table, column string
+	value         int64
+}
+
+func (d *Drawn) record(v drawnValue) {
+	*d = append(slices.DeleteFunc(*d, func(old drawnValue) bool {
+		return old.table == v.table && old.column == v.column
+	}), v)
+}
+
+// lastValue returns the session's latest value of a column's sequence or, if t is nil, of any.
+func (r *Run) lastValue(t *schema.Table, c int) types.Value {
+	if r.Drawn != nil {
+		for _, v := range slices.Backward(*r.Drawn) {
+			if t == nil || v.table == t.Name && v.column == t.Columns[c].Name {
+				return types.OfInt(v.value)
+			}
+		}
+	}
+	r.fail(sqlerr.New(sqlerr.NotInPrerequisite, "this session has not drawn a value yet").
+		Advise("currval and lastval follow an INSERT or nextval."))
+	return null
 }
 
 // nextCount returns the next value of a counter, from 1. If none is reserved, it queues an INCR,

@@ -65,9 +65,9 @@ func (r *Run) evalSubquery(e *bind.Expr) types.Value {
 		return types.OfArray(e.Type.Elem, slices.Concat(s.rows...))
 	case len(s.rows) > 1:
 		r.fail(sqlerr.New(sqlerr.CardinalityViolation,
-			"a subquery that gives a value returned several rows").At(e.Pos()))
+			"a subquery that gives a value returned several rows").At(r.position(e)))
 	case len(s.rows) == 1:
-		return s.rows[0][0]
+		return s.rows[0][e.Slot]
 	}
 	return null
 }

@@ -54,7 +54,7 @@ func (r *Run) table(name string) *schema.Table {
 // of rows take a shared lock, and schema changes an exclusive one. It returns false if the run is
 // halted.
 func (r *Run) lockTable(name string, mode engine.LockMode) bool {
-	if r.Env.Postgres {
+	if r.Env.Postgres && !r.Catalog.Lockless {
 		r.lockDescriptor(name, mode, 0)
 	}
 	return !r.halted

@@ -347,6 +347,12 @@ func (r *Run) validate() {
 // apply queues the writes, unless one of the unique keys already exists. r.pairs has the keys that
 // the reads of validate have found.
 func (r *Run) apply() {
+	// PostgreSQL reports a duplicate in the primary key first. Row keys sort after uniqueness keys.
+	if i := slices.IndexFunc(r.pairs, func(p engine.Pair) bool {
+		return r.Env.Postgres && !r.writeOf(p.Key).isUnique
+	}); i > 0 {
+		r.pairs = r.pairs[i:]
+	}
 	switch {
 	case len(r.pairs) > 0 && r.Txn.Options.Pessimistic && !r.isRereading:
 		// An open transaction may be removing the key. Wait for it.

@@ -19,7 +19,9 @@ func (p *parser) function() *Expr {
 			e := p.node(op, name.Pos, nil)
 			e.Details = new(Details)
 			if p.openParen(); op != Count || !p.accept("*") {
-				e.Distinct = p.acceptUnlisted("DISTINCT")
+				if e.Distinct = p.acceptUnlisted("DISTINCT"); !e.Distinct {
+					p.acceptAll()
+				}
 				e.L = p.expr()
 			}
 			return p.endCall(e)
@@ -70,6 +72,9 @@ func (p *parser) call(name Name) *Expr {
 		p.trim(e)
 	default:
 		e.Distinct = p.acceptUnlisted("DISTINCT")
+		if p.tok.class == Word && strings.HasPrefix(strings.TrimLeft(p.rest, " "), "=>") {
+			p.rejectUnsupported("named arguments")
+		}
 		if e.List = p.exprs(); name.Is != "substring" {
 			break
 		}
@@ -156,10 +161,30 @@ func (p *parser) typeName() (t TypeName) {
 			p.rejectUnsupported("the type timetz")
 		}
 	}
-	if p.acceptPair("WITHOUT", "TIME", "ZONE"); p.acceptPair("[", "]") {
+	// In SELECT x::interval day, the last word would otherwise be taken as an alias.
+	if kind == types.Interval && p.peekAny(intervalFields...) {
+		p.rejectUnsupported(intervalRestrictions)
+	}
+	if p.acceptPair("WITHOUT", "TIME", "ZONE"); p.arraySuffix() {
 		t = TypeName{Type: types.ArrayOf(t.Type.Kind)}
 	}
 	return t
+}
+
+// arraySuffix parses the [], [n] or ARRAY of an array type, if one is next. As in PostgreSQL, the
+// length n is not enforced.
+func (p *parser) arraySuffix() bool {
+	isArray := p.acceptUnlisted("ARRAY")
+	if !p.acceptUnlisted("[") {
+		return isArray
+	}
+	if p.tok.class == Number {
+		p.integer("a length")
+	}
+	if p.require("]"); p.peekIs("[") {
+		p.rejectUnsupported("arrays of several dimensions")
+	}
+	return true
 }
 
 // modifiers parses the length, or the precision and scale, of a type.
@@ -182,6 +207,8 @@ func (p *parser) modifiers(t *types.Type) {
 	// In float(n), n counts bits of mantissa, and a real has 24.
 	case k == types.Real && n <= 24:
 		t.Kind = types.Float4
+	case k == types.Interval && n < 6:
+		p.rejectUnsupported(intervalRestrictions)
 	case types.Time <= k && k <= types.TimestampTZ:
 		// Len is the number of fractional digits plus 1, because 0 means that none was given.
 		t.Len, valid = int32(min(n, 6))+1, n >= 0

@@ -42,9 +42,11 @@ type parser struct {
 	isStored bool       // the text is a table's stored schema
 	err      *Error
 	text     []byte
-	noSpace  bool   // no space precedes the next token in the canonical text
-	free     []Expr // preallocated nodes
-	size     int    // the operators and parentheses in the current expression
+	noSpace  bool    // no space precedes the next token in the canonical text
+	free     []Expr  // preallocated nodes
+	nodes    []*Expr // the nodes created so far, up to one more than maxShapeNodes
+	spare    *Source // a preallocated source, or nil
+	size     int     // the operators and parentheses in the current expression
 
 	// trackWanted turns on the recording of wanted, which only errors and completion need.
 	trackWanted bool
@@ -158,7 +160,7 @@ func (p *parser) unexpected() {
 	case String:
 		e.Found = types.OfText(e.Found).Literal()
 	case Word, Sign:
-		if feature := unsupported[strings.ToUpper(p.tok.text)]; feature != "" {
+		if feature := p.unsupportedFeature(); feature != "" {
 			p.rejectUnsupported(feature)
 			return
 		} else if p.tok.text == "==" {

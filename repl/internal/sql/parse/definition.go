@@ -13,9 +13,6 @@ import (
 
 // definition parses a statement that works on whole tables, and reports whether one was next.
 func (p *parser) definition(st *Statement) bool {
-	if p.peekIs("SELECT") || p.peekIs("UPDATE") {
-		return false
-	}
 	p.want("SELECT", "UPDATE", "INSERT", "DELETE", "CREATE", "DROP")
 	word := p.acceptAny("CREATE", "DROP", "ALTER", "TRUNCATE", "LOCK", "VACUUM", "ANALYZE",
 		"COMMENT")
@@ -93,6 +90,9 @@ func (p *parser) drop(st *Statement) {
 	if st.Kind = DropTable; !p.accept("TABLE") {
 		p.require("INDEX")
 		st.Kind, what = DropIndex, AnIndex
+		if p.peekIs("CONCURRENTLY") && p.peekSecond().class != tEnd {
+			p.require("CONCURRENTLY")
+		}
 	}
 	st.If = p.accept("IF", "EXISTS")
 	p.names(st, what)
@@ -122,11 +122,18 @@ func (p *parser) create(st *Statement) {
 			p.rejectUnsupported("indexes on expressions")
 		}
 		st.Columns = append(st.Columns, p.name(AColumn))
-		// ASC, DESC and NULLS are accepted and ignored.
+		// An operator class such as text_pattern_ops, ASC, DESC and NULLS change no answer, and are
+		// ignored.
+		if p.tok.class == Word && strings.HasSuffix(strings.ToLower(p.tok.text), "_ops") {
+			p.name(aName)
+		}
 		p.direction()
 	}
 	p.requireDistinct(st.Columns)
-	if p.require(")"); p.peekIs("WHERE") {
+	if p.require(")"); p.acceptUnlisted("INCLUDE") { // likewise ignored
+		p.columnList()
+	}
+	if p.peekIs("WHERE") {
 		p.rejectUnsupported("partial indexes")
 	}
 }
@@ -193,6 +200,9 @@ func (p *parser) constraint(list *[]Constraint, column []Name) bool {
 		c.Kind = "PRIMARY"
 	case p.accept("UNIQUE"):
 		c.Kind = "UNIQUE"
+		p.acceptPair("NULLS", "DISTINCT")
+	case column == nil && p.peekPair("EXCLUDE", "USING"):
+		p.rejectUnsupported("exclusion constraints")
 	case p.accept("CHECK", "("):
 		from, at := len(p.text), p.tok.pos
 		c.Kind, c.Check.Expr = "CHECK", p.expr()
@@ -319,6 +329,9 @@ func (p *parser) sequence(identity string) *Sequence {
 }
 
 func (p *parser) alter(st *Statement) {
+	if p.peekIs("INDEX") {
+		p.rejectUnsupported("ALTER INDEX")
+	}
 	p.require("TABLE")
 	st.Kind, st.If, st.Table = AlterTable, p.acceptPair("IF", "EXISTS"), p.tableName(ATable)
 	for more := true; more; more = p.accept(",") {
@@ -343,6 +356,8 @@ func (p *parser) alter(st *Statement) {
 			a.Kind, a.Rows = "SPLIT", p.rows(0, true)
 		case p.isStored && p.acceptPair("REFERENCED", "BY"):
 			a.Kind, a.Name = "REFERENCED BY", p.name(ATable)
+		case p.peekAny("SET", "RESET", "ENABLE", "DISABLE", "VALIDATE"):
+			p.rejectUnsupported("ALTER TABLE ... " + strings.ToUpper(p.tok.text))
 		default:
 			p.unexpected()
 		}
@@ -365,6 +380,8 @@ func (p *parser) alterColumn(a *Action) {
 		if a.Kind, a.Field.Decl = "TYPE", p.typeName(); p.acceptUnlisted("USING") {
 			a.Field.Default = p.expr()
 		}
+	case p.peekPair("ADD", "GENERATED"), p.peekPair("DROP", "IDENTITY"), p.peekIs("RESTART"):
+		p.rejectUnsupported("changes to the identity of an existing column")
 	default:
 		if a.Kind, a.Field.NotNull = "SET NOT NULL", p.accept("SET"); !a.Field.NotNull {
 			p.require("DROP")

@@ -13,7 +13,7 @@ import (
 // same first word, it is SQL only if the rest cannot be a statement of that language.
 func Begins(line string) bool {
 	// The string has the first characters of all SQL statements; |0x20 makes a letter lower case.
-	if len(line) < len("WITH") || strings.IndexByte("acdeilpstuvw(", line[0]|0x20) < 0 {
+	if len(line) < len("WITH") || strings.IndexByte("acdeilmpstuvw(", line[0]|0x20) < 0 {
 		return false // the fast path for GET and PUT
 	}
 	first, rest := cutWord(line)
@@ -28,7 +28,14 @@ func Begins(line string) bool {
 			unsupportedObjects[strings.ToUpper(second)] != ""
 	case isKeyword(first, "DELETE"):
 		return isKeyword(second, "FROM") && startsWithName(after)
+	// The saga statement DO is followed by a write.
+	case isKeyword(first, "DO"):
+		return isKeyword(second, "LANGUAGE") || second == "" && after != "" &&
+			(after[0] == '$' || after[0] == '\'')
 	case isKeyword(first, "LOCK"):
+		if isKeyword(second, "public") && strings.HasPrefix(after, ".") {
+			_, after = cutWord(after[1:])
+		}
 		word, _ := cutWord(after)
 		return isKeyword(second, "TABLE") && startsWithName(after) &&
 			!slices.Contains([]string{"SHARED", "NOWAIT", "EXCLUSIVE"}, strings.ToUpper(word)) ||
@@ -50,7 +57,7 @@ func Begins(line string) bool {
 // firstWords start only SQL statements.
 var firstWords = []string{
 	"INSERT", "CREATE", "EXPLAIN", "WITH", "VALUES", "ALTER", "TRUNCATE", "VACUUM", "ANALYZE",
-	"COMMENT",
+	"COMMENT", "EXECUTE", "DEALLOCATE", "MERGE", "DECLARE",
 }
 
 // startsWithName reports whether s is white space followed by an identifier.
@@ -68,10 +75,16 @@ func cutWord(s string) (word, rest string) {
 	return s[:n], s[n:]
 }
 
-// isComment reports whether s starts a line comment. #> and #>> are operators of JSON.
+// isComment reports whether s starts a line comment. #>> is an operator of JSON, and so are #> and
+// #- before a path.
 func isComment(s string) bool {
-	return s[0] == '#' && !strings.HasPrefix(s, "#> '") && !strings.HasPrefix(s, "#>>") &&
-		!strings.HasPrefix(s, "#>'") || strings.HasPrefix(s, "--")
+	if !strings.HasPrefix(s, "#>") && !strings.HasPrefix(s, "#-") {
+		return s[0] == '#' || strings.HasPrefix(s, "--")
+	}
+	path := strings.TrimLeft(s[2:], " ")
+	word, _ := cutWord(path)
+	return !strings.HasPrefix(s, "#>>") && !strings.HasPrefix(path, "'") &&
+		!strings.HasPrefix(path, "$") && !isKeyword(word, "ARRAY")
 }
 
 // End finds the end of a statement that may span lines. The zero value is at the start of a
@@ -129,7 +142,7 @@ func (e *End) scan(line string) int {
 			if c == e.inside {
 				e.inside = 0
 			}
-		case c == ';', two == "=>", isComment(two):
+		case c == ';', two == "=>", isComment(line[i:]):
 			return i
 		case c == '\'', c == '"':
 			e.inside = c

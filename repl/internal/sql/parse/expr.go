@@ -53,6 +53,9 @@ func (p *parser) node(op Op, at Pos, left *Expr) *Expr {
 	e := &p.free[0]
 	p.free = p.free[1:]
 	e.Op, e.Pos, e.L = op, at, left
+	if len(p.nodes) <= maxShapeNodes {
+		p.nodes = append(p.nodes, e)
+	}
 	if e.IsColumn() || e.IsAggregate() {
 		e.Ref = int32(p.st.Refs)
 		p.st.Refs++
@@ -89,7 +92,8 @@ func (p *parser) operator() (Op, int) {
 			return Cast, levelCast
 		case "^":
 			return Call, levelPower
-		case "->", "->>", "#>", "#>>", "~", "~*", "!~", "!~*", "@>", "<@", "?", "&", "|":
+		case "->", "->>", "#>", "#>>", "~", "~*", "!~", "!~*", "@>", "<@", "?", "&", "|",
+			"&&", "?|", "?&", "#-", "<<", ">>", "~~", "~~*", "!~~", "!~~*":
 			return Call, levelConcat
 		}
 		for op := Eq; op <= Mod; op++ {
@@ -223,6 +227,9 @@ func (p *parser) predicate(left *Expr) *Expr {
 		e.List = p.exprs()
 		p.require(")")
 	case p.accept("BETWEEN"):
+		if p.peekIs("SYMMETRIC") && !p.peekSecond().is("AND") {
+			p.rejectUnsupported("BETWEEN SYMMETRIC")
+		}
 		low := p.binary(levelConcat)
 		p.require("AND")
 		e.Op, e.List = Between, []*Expr{low, p.binary(levelConcat)}
@@ -232,6 +239,9 @@ func (p *parser) predicate(left *Expr) *Expr {
 			e.Name = "~~*"
 		} else {
 			p.require("LIKE")
+		}
+		if p.peekAny("ANY", "SOME", "ALL") && p.peekSecond().is("(") {
+			p.rejectUnsupported("LIKE ANY and LIKE ALL")
 		}
 		if e.R = p.binary(levelConcat); p.acceptUnlisted("ESCAPE") {
 			e.R = p.callOf("like_escape", e.Pos, e.R, p.binary(levelConcat))
@@ -246,7 +256,9 @@ func (p *parser) postfix(e *Expr) *Expr {
 	case p.acceptUnlisted("::"):
 		return p.cast(e)
 	case p.acceptUnlisted("["):
-		e = p.callOf("[]", at, e, p.expr())
+		if e = p.callOf("[]", at, e, p.expr()); p.peekIs(":") {
+			p.rejectUnsupported("slices of arrays")
+		}
 		p.require("]")
 	case p.acceptPair("AT", "TIME", "ZONE"):
 		return p.callOf("timezone", at, p.binary(levelSign), e)
@@ -288,8 +300,7 @@ func (p *parser) operand() *Expr {
 		if t.canonical == "" {
 			t.canonical = types.OfText(t.text).Literal()
 		}
-		p.take(t.canonical)
-		return p.literal(t.pos, types.OfText(t.text))
+		return p.takeLiteral(t.pos, t.canonical, types.OfText(t.text))
 	case Parameter:
 		n, err := strconv.ParseUint(t.text, 10, 16)
 		if err != nil || n == 0 {
@@ -337,13 +348,23 @@ func (p *parser) keywordOperand() *Expr {
 			p.unexpected()
 		}
 		e.L = p.operand()
-		if e.Op == Cast && e.To.Type.Kind == types.Interval {
-			unit := p.acceptAny("YEAR", "MONTH", "DAY", "HOUR", "MINUTE", "SECOND")
-			e.L.Value.S = strings.TrimSpace(e.L.Value.S + " " + unit)
+		if e.Op == Cast && e.To.Type.Kind == types.Interval && p.peekAny(intervalFields...) {
+			p.intervalUnit(e.L)
 		}
 		return e
 	}
 	return nil
+}
+
+var intervalFields = []string{"YEAR", "MONTH", "DAY", "HOUR", "MINUTE", "SECOND"}
+
+// intervalUnit parses the unit of a literal such as INTERVAL '3' DAY, and appends it to the string.
+func (p *parser) intervalUnit(literal *Expr) {
+	if _, err := strconv.Atoi(literal.Value.S); p.peekSecond().is("TO") ||
+		err != nil && (!p.peekIs("SECOND") || strings.ContainsAny(literal.Value.S, ": ")) {
+		p.rejectUnsupported(intervalRestrictions)
+	}
+	literal.Value.S += " " + p.acceptAny(intervalFields...)
 }
 
 // isTypedLiteral reports whether a type and a string are next, as in DATE '2024-01-31'.
@@ -352,7 +373,15 @@ func (p *parser) isTypedLiteral() bool {
 		return false
 	}
 	t := p.peekSecond()
-	return t.class == String || p.peekIs("TIMESTAMP") && (t.is("WITH") || t.is("WITHOUT"))
+	return t.class == String || p.peekIs("DOUBLE") && t.is("PRECISION") && p.peekThirdIsString() ||
+		p.peekAny("TIMESTAMP", "TIME") && (t.is("WITH") || t.is("WITHOUT"))
+}
+
+func (p *parser) peekThirdIsString() bool {
+	ahead := p.lexer
+	ahead.next()
+	ahead.next()
+	return ahead.tok.class == String
 }
 
 func (p *parser) caseExpr(at Pos) *Expr {
@@ -443,6 +472,16 @@ func (p *parser) literal(at Pos, v types.Value) *Expr {
 	return e
 }
 
+// takeLiteral consumes a number or a string, and notes its place in the canonical text. The offsets
+// overflow only in a statement that is too long to have a Shape.
+func (p *parser) takeLiteral(at Pos, spelling string, v types.Value) *Expr {
+	e := p.literal(at, v)
+	e.textFrom = uint16(len(p.text))
+	p.take(spelling)
+	e.textTo = uint16(len(p.text))
+	return e
+}
+
 // number parses an integer, or a numeric if it has a fraction or exceeds 64 bits.
 func (p *parser) number(at Pos, sign string) *Expr {
 	n, err := strconv.ParseInt(sign+p.tok.text, 10, 64)
@@ -453,6 +492,5 @@ func (p *parser) number(at Pos, sign string) *Expr {
 			p.failAs(sqlerr.OutOfRange, at, "this number is out of range")
 		}
 	}
-	p.take(p.tok.text)
-	return p.literal(at, v)
+	return p.takeLiteral(at, p.tok.text, v)
 }

@@ -2,7 +2,6 @@ package parse
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -71,12 +70,16 @@ func (l *lexer) next() {
 	case c|0x20 == 'e' && strings.HasPrefix(l.rest[1:], "'"):
 		l.skip(1)
 		l.quoted(String, true)
+	case c|0x20 == 'n' && strings.HasPrefix(l.rest[1:], "'"): // a national character string
+		l.skip(1)
+		l.quoted(String, false)
 	case isDigit(c), c == '.' && len(l.rest) > 1 && isDigit(l.rest[1]):
 		l.number()
 	case c == '$':
 		l.dollar()
 	case n > 0:
-		l.tok.class, l.tok.text = Word, l.skip(n)
+		l.tok.class, l.tok.text, l.rest = Word, l.rest[:n], l.rest[n:]
+		l.at.Col += utf8.RuneCountInString(l.tok.text)
 	default:
 		l.sign()
 	}
@@ -167,9 +170,14 @@ func dollarTag(s string) string {
 func (l *lexer) sign() {
 	r, n := utf8.DecodeRuneInString(l.rest)
 	switch l.rest[:min(2, len(l.rest))] {
-	case "<=", ">=", "<>", "!=", "||", "::", "==", "->", "#>", "~*", "!~", "@>", "<@":
-		if n = 2; slices.Contains([]string{"->>", "#>>", "!~*"}, l.rest[:min(3, len(l.rest))]) {
-			n = 3
+	case "<=", ">=", "<>", "!=", "||", "::", "==", "@>", "<@", "&&", "?|", "?&", "#-", "<<", ">>":
+		n = 2
+	case "->", "#>", "~*", "!~", "~~":
+		n = 2
+		for _, longer := range [...]string{"->>", "#>>", "!~*", "~~*", "!~~", "!~~*"} {
+			if strings.HasPrefix(l.rest, longer) {
+				n = len(longer)
+			}
 		}
 	case "/*":
 		l.bad("this comment is not closed with */")

@@ -14,7 +14,9 @@ package parse
 
 import (
 	"cmp"
+	"slices"
 	"strings"
+	"sync"
 
 	"conclave/repl/internal/sql/sqlerr"
 	"conclave/repl/phrase"
@@ -22,17 +24,17 @@ import (
 
 // Parse parses one statement, without its semicolon. at is the position of src, for errors.
 func Parse(src string, at Pos) (*Statement, *Error) {
-	return parser{lexer: lexer{rest: src, at: at}}.run()
+	return run(lexer{rest: src, at: at}, false)
 }
 
 // Descriptor parses one statement of a table's descriptor, the SQL text that stores its schema.
 func Descriptor(src string) (*Statement, *Error) {
-	return parser{lexer: lexer{rest: src}, isStored: true}.run()
+	return run(lexer{rest: src}, true)
 }
 
 // Postgres parses one statement that a PostgreSQL client has sent.
 func Postgres(src string) (*Statement, *sqlerr.Error) {
-	st, err := parser{lexer: lexer{rest: src, at: Pos{Line: 1, Col: 1}, isWire: true}}.run()
+	st, err := run(lexer{rest: src, at: Pos{Line: 1, Col: 1}, isWire: true}, false)
 	switch {
 	case err == nil:
 		return st, nil
@@ -45,20 +47,30 @@ func Postgres(src string) (*Statement, *sqlerr.Error) {
 		phrase.Cut(err.Found, 60)).Advise("Expected %s.", phrase.Or(err.Wanted))
 }
 
-// run parses the statement. Recording the valid alternatives is slow, so it is done only after a
-// failure, by parsing again from the start.
-func (p parser) run() (*Statement, *Error) {
-	start := p
+// parsers recycles parsers with their text buffers.
+var parsers = sync.Pool{New: func() any { return new(parser) }}
+
+// run parses the statement in l. Recording the valid alternatives is slow, so it is done only after
+// a failure, by parsing again from the start.
+func run(l lexer, isStored bool) (*Statement, *Error) {
+	p := parsers.Get().(*parser)
+	p.lexer, p.isStored = l, isStored
 	if p.parse(); p.err != nil {
-		start.trackWanted = true
-		start.parse()
-		return nil, start.err
+		*p = parser{lexer: l, isStored: isStored, trackWanted: true}
+		p.parse()
+		return nil, p.err
 	}
 	// If the source is already canonical, sharing it saves an allocation.
-	if p.st.Text = start.rest; string(p.text) != start.rest {
-		p.st.Text = string(p.text)
+	st := p.st
+	if st.Text = l.rest; string(p.text) != l.rest {
+		st.Text = string(p.text)
 	}
-	return p.st, nil
+	if len(p.nodes) <= maxShapeNodes && len(p.text) <= maxShapeText {
+		st.Nodes = p.nodes
+		*p = parser{text: p.text[:0]}
+		parsers.Put(p)
+	}
+	return st, nil
 }
 
 // Next returns what can follow src, the start of a statement, and the statement's table if src
@@ -125,19 +137,22 @@ func Split(query string) (statements []string) {
 func (p *parser) parse() {
 	first := new(struct { // one allocation holds most of a short statement
 		Statement
-		items [1]Item
-		from  [1]*Source
-		exprs [3]Expr
+		items  [1]Item
+		from   [1]*Source
+		source Source
+		exprs  [3]Expr
+		nodes  [3]*Expr
 	})
 	first.Limit, first.Items, first.From = -1, first.items[:0], first.from[:0]
-	p.st, p.free = &first.Statement, first.exprs[:]
-	p.text, p.noSpace = make([]byte, 0, len(p.rest)), true
+	p.st, p.spare = &first.Statement, &first.source
+	p.free, p.nodes = first.exprs[:], first.nodes[:0]
+	p.text, p.noSpace = slices.Grow(p.text, len(p.rest)), true
 	p.next()
 	if p.st.Explain = p.acceptUnlisted("EXPLAIN"); p.st.Explain &&
 		(p.peekAny("ANALYZE", "VERBOSE") || p.peekIs("(") && !p.startsQuery()) {
 		p.rejectUnsupported("options of EXPLAIN")
 	}
-	if !p.definition(p.st) {
+	if p.peekAny("SELECT", "UPDATE") || !p.definition(p.st) && !p.preparedStatement(p.st) {
 		p.statement(p.st)
 	}
 	if p.tok.class != tEnd {
@@ -196,13 +211,22 @@ func (p *parser) assignments(items []Item) []Item {
 	for more := true; more; more = p.accept(",") {
 		if !p.peekIs("(") {
 			name := p.name(AColumn)
+			if p.peekIs(".") {
+				p.failAs(sqlerr.UndefinedColumn, name.Pos, "SET takes a column without its table")
+			} else if p.peekIs("[") {
+				p.rejectUnsupported("assignments to an element of an array")
+			}
 			p.require("=")
 			items = append(items, Item{Name: name, Expr: p.exprOrDefault()})
 			continue
 		}
 		names := p.columnList()
 		if p.require("="); p.startsQuery() {
-			p.rejectUnsupported("a subquery that sets several columns")
+			row := p.operand()
+			for i, name := range names {
+				items = append(items, Item{Name: name, Expr: FieldOf(row, i, len(names))})
+			}
+			continue
 		}
 		p.acceptUnlisted("ROW")
 		for i, e := range p.rows(len(names), false)[0] {
@@ -238,10 +262,15 @@ func (p *parser) insert(st *Statement) {
 	if p.want("("); p.peekIs("(") && !p.startsQuery() {
 		st.Columns = p.columnList()
 	}
+	if p.peekPair("OVERRIDING", "USER") {
+		p.rejectUnsupported("OVERRIDING USER VALUE")
+	}
 	st.Overriding = p.acceptPair("OVERRIDING", "SYSTEM", "VALUE")
 	switch {
 	case p.accept("VALUES"):
-		st.Rows = p.rows(len(st.Columns), true)
+		if st.Rows = p.rows(len(st.Columns), true); p.peekAny("UNION", "ORDER", "LIMIT") {
+			p.rejectUnsupported("clauses after the VALUES of an INSERT (put them in parentheses)")
+		}
 	case p.acceptPair("DEFAULT", "VALUES"):
 		st.Rows = [][]*Expr{nil}
 	default:

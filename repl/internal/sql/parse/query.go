@@ -148,12 +148,8 @@ func (p *parser) selectClauses(st *Statement) {
 			st.DistinctOn = p.exprs()
 			p.require(")")
 		}
-	} else if p.peekIs("ALL") {
-		// ALL is not reserved: before an operator or the end of the item, it names a column.
-		if t := p.peekSecond(); t.class != Sign && t.class != tEnd &&
-			!endsItem(strings.ToLower(t.text)) {
-			p.require("ALL")
-		}
+	} else {
+		p.acceptAll()
 	}
 	if !p.peekIs("FROM") || p.depth == 0 { // EXISTS (SELECT FROM t) has no columns
 		st.Items = p.items(st.Items)
@@ -167,10 +163,17 @@ func (p *parser) selectClauses(st *Statement) {
 		p.unexpected()
 	}
 	if st.Where = p.where(); p.accept("GROUP", "BY") {
-		if p.peekPair("ROLLUP", "(") || p.peekPair("CUBE", "(") || p.peekPair("GROUPING", "SETS") {
+		if p.peekPair("ROLLUP", "(") || p.peekPair("CUBE", "(") || p.peekPair("GROUPING", "SETS") ||
+			p.peekPair("(", ")") {
 			p.rejectUnsupported("grouping sets")
 		}
-		st.GroupBy = p.exprs()
+		for _, e := range p.exprs() {
+			if e.Op == RowOf { // GROUP BY (a, b) means GROUP BY a, b
+				st.GroupBy = append(st.GroupBy, e.List...)
+			} else {
+				st.GroupBy = append(st.GroupBy, e)
+			}
+		}
 		for _, e := range st.GroupBy {
 			if e.IsColumn() {
 				st.Columns = append(st.Columns, Name{e.Value.S, e.Pos})
@@ -179,6 +182,18 @@ func (p *parser) selectClauses(st *Statement) {
 	}
 	if p.acceptUnlisted("HAVING") {
 		st.Having = p.expr()
+	}
+}
+
+// acceptAll consumes the ALL that is the opposite of DISTINCT. The word is not reserved: before an
+// operator or the end of the item, it names a column.
+func (p *parser) acceptAll() {
+	if !p.peekIs("ALL") {
+		return
+	}
+	if t := p.peekSecond(); t.class != Sign && t.class != tEnd &&
+		!endsItem(strings.ToLower(t.text)) {
+		p.require("ALL")
 	}
 }
 
@@ -249,7 +264,8 @@ func endsItem(word string) bool {
 	switch word {
 	case "join", "inner", "left", "right", "full", "cross", "natural", "using", "union", "except",
 		"intersect", "having", "offset", "fetch", "returning", "set", "window", "over", "with",
-		"between", "tablesample", "within", "similar", "do", "commit", "rollback", "begin":
+		"between", "overlaps", "tablesample", "within", "similar", "do",
+		"commit", "rollback", "begin":
 		return true
 	}
 	return isReserved(word)
@@ -268,6 +284,9 @@ func (p *parser) where() *Expr {
 func (p *parser) orderList() (order []Order) {
 	for more := true; more; more = p.accept(",") {
 		o := Order{Expr: p.expr()}
+		if p.peekIs("USING") {
+			p.rejectUnsupported("ORDER BY ... USING")
+		}
 		o.Desc, o.NullsFirst = p.direction()
 		order = append(order, o)
 	}
@@ -362,11 +381,14 @@ func (p *parser) joins(count *int) *Source {
 			p.acceptUnlisted("OUTER")
 		}
 		p.require("JOIN")
-		switch j.Right, left = p.source(count), j; {
-		case kind == "CROSS" || j.Natural:
-		case p.accept("USING"):
+		if left = j; kind == "CROSS" || j.Natural {
+			j.Right = p.source(count)
+			continue
+		}
+		// The right side can itself be a join, as in a JOIN b JOIN c ON ... ON ...
+		if j.Right = p.joins(count); p.accept("USING") {
 			j.Using = p.columnList()
-		default:
+		} else {
 			p.require("ON")
 			j.On = p.expr()
 		}
@@ -375,7 +397,10 @@ func (p *parser) joins(count *int) *Source {
 }
 
 func (p *parser) source(count *int) *Source {
-	s := new(Source)
+	s := p.spare
+	if p.spare = nil; s == nil {
+		s = new(Source)
+	}
 	if *count++; *count > maxSources {
 		p.failAs(sqlerr.StatementTooComplex, p.tok.pos, "FROM can have at most %d tables",
 			maxSources)
@@ -391,9 +416,12 @@ func (p *parser) source(count *int) *Source {
 		s.Query = p.subquery()
 	case p.acceptUnlisted("("):
 		s = p.joins(count)
-		p.require(")")
+		if p.require(")"); p.alias().Is != "" {
+			p.rejectUnsupported("an alias for a join")
+		}
 		return s
 	default:
+		p.acceptOnly()
 		if s.Schema, s.Table = p.qualifiedName(ATable); p.peekIs("(") {
 			s.Function = p.call(s.Table)
 		}
@@ -408,20 +436,28 @@ func (p *parser) source(count *int) *Source {
 // parenthesesHoldQuery tells ((SELECT ...) UNION ...) from a join or an expression that starts with
 // a subquery, by the token after the inner parentheses.
 func (p *parser) parenthesesHoldQuery() bool {
-	ahead := p.lexer
-	ahead.next()
-	if ahead.next(); !ahead.tok.is("SELECT") {
+	ahead, inner := p.lexer, 0
+	for ahead.next(); ahead.tok.is("(") && inner <= maxQueryDepth; ahead.next() {
+		inner++
+	}
+	if !ahead.tok.is("SELECT") {
 		return false
 	}
-	for depth := 1; depth > 0 && ahead.tok.class != tEnd; ahead.next() {
-		if ahead.tok.is("(") {
-			depth++
-		} else if ahead.tok.is(")") {
-			depth--
+	// Leave the inner parentheses one by one. After each, the query must end or continue.
+	for ; inner > 0; inner-- {
+		for depth := 1; depth > 0 && ahead.tok.class != tEnd; ahead.next() {
+			if ahead.tok.is("(") {
+				depth++
+			} else if ahead.tok.is(")") {
+				depth--
+			}
+		}
+		if t := ahead.tok; !t.is("UNION") && !t.is("EXCEPT") && !t.is("INTERSECT") &&
+			!t.is("ORDER") && !t.is(")") {
+			return false
 		}
 	}
-	t := ahead.tok
-	return t.is("UNION") || t.is("EXCEPT") || t.is("INTERSECT") || t.is("ORDER") || t.is(")")
+	return true
 }
 
 // qualifiedName parses a name with an optional schema. The schema public is returned as "".
@@ -440,14 +476,20 @@ func (p *parser) qualifiedName(what string) (schema string, name Name) {
 	return schema, p.name(what)
 }
 
-// tableName parses the name of a table or index in the schema public.
-func (p *parser) tableName(what string) Name {
+// acceptOnly consumes the ONLY before the name of a table. It has no effect, because tables do not
+// inherit.
+func (p *parser) acceptOnly() {
 	if p.peekIs("ONLY") {
 		if t := p.peekSecond(); t.class == QuotedName || t.class == Word &&
 			!endsItem(strings.ToLower(t.text)) && !t.is("VALUES") {
 			p.require("ONLY")
 		}
 	}
+}
+
+// tableName parses the name of a table or index in the schema public.
+func (p *parser) tableName(what string) Name {
+	p.acceptOnly()
 	schema, name := p.qualifiedName(what)
 	if schema != "" {
 		p.rejectUnsupported("changes to " + schema)

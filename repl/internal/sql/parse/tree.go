@@ -21,7 +21,7 @@ type Name struct {
 // Kind is the kind of a statement.
 type Kind uint8
 
-// The kinds of statement. CreateTable and those after it work on whole tables.
+// The kinds of statement. Those from CreateTable to Maintenance work on whole tables.
 const (
 	Select Kind = iota
 	Insert
@@ -35,6 +35,9 @@ const (
 	Truncate
 	LockTable
 	Maintenance // VACUUM, ANALYZE or COMMENT, which have no effect
+	Prepare     // PREPARE name AS statement
+	Execute
+	Deallocate
 )
 
 // Statement is a parsed statement. Fields that do not apply to its Kind are zero.
@@ -74,7 +77,21 @@ type Statement struct {
 	LockOf      []Name // FOR UPDATE OF
 	LocksNoKey  bool   // FOR NO KEY UPDATE, or with Share, FOR KEY SHARE
 
-	*Definition // set for CreateTable and the later Kinds
+	*Definition // set for the Kinds from CreateTable to Maintenance
+
+	Prepared *Prepared // set for Prepare, Execute and Deallocate
+
+	// Nodes has all expression nodes in the order of their creation, for Shape. It is nil in a
+	// nested or a large statement.
+	Nodes []*Expr
+}
+
+// Prepared holds the clauses of PREPARE, EXECUTE and DEALLOCATE.
+type Prepared struct {
+	Name  Name       // "" for DEALLOCATE ALL
+	Types []TypeName // PREPARE: the types of the first parameters
+	Body  *Statement // PREPARE
+	Args  []*Expr    // EXECUTE
 }
 
 // Writes reports whether the statement inserts, updates or deletes rows.
@@ -284,6 +301,9 @@ type Expr struct {
 	List     []*Expr // IN: the values; BETWEEN: the two bounds
 	Name     string  // a column's table qualifier; for other operators, see Op
 	*Details         // set for Cast, subqueries and calls
+
+	// A number or string as typed is at Statement.Text[textFrom:textTo]. Other nodes have zeros.
+	textFrom, textTo uint16
 }
 
 // Details holds the fields that few expressions need.
@@ -294,6 +314,14 @@ type Details struct {
 	IsOperator bool
 	Filter     *Expr
 	Order      []Order
+	// A Subquery that gives a row has Fields columns, and the node stands for the column Field.
+	// Fields is 0 for a subquery that gives one value.
+	Field, Fields int
+}
+
+// FieldOf returns the expression for column i of the subquery e, which must give n columns.
+func FieldOf(e *Expr, i, n int) *Expr {
+	return &Expr{Op: Subquery, Pos: e.Pos, Details: &Details{Query: e.Query, Field: i, Fields: n}}
 }
 
 // Find returns the first node of e, in preorder, for which test is true, or nil. e may be nil.

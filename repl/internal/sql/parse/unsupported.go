@@ -1,6 +1,9 @@
 package parse
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // unsupportedObjects names the features behind the words that can follow CREATE, ALTER or DROP.
 var unsupportedObjects = map[string]string{
@@ -18,13 +21,27 @@ var unsupported = map[string]string{
 	"OVER": "window functions", "WINDOW": "window functions", "WITHIN": "ordered-set aggregates",
 	"SIMILAR": "SIMILAR TO", "TABLESAMPLE": "TABLESAMPLE", "PARTITION": "partitioned tables",
 	"INHERITS": "table inheritance", "DEFERRABLE": "deferrable constraints",
-	"DEFERRED": "deferrable constraints", "RENAME": "RENAME", "OWNER": "roles", "MERGE": "MERGE",
-	"CALL": "procedures", "DO": "procedural code", "GRANT": "privileges", "REVOKE": "privileges",
+	"DEFERRED": "deferrable constraints", "RENAME": "RENAME", "OWNER": "roles",
+	"MERGE": "MERGE: write INSERT ... ON CONFLICT",
+	"CALL":  "procedures", "DO": "procedural code", "GRANT": "privileges", "REVOKE": "privileges",
 	"DECLARE": "cursors", "LISTEN": "notifications", "NOTIFY": "notifications",
-	"INCLUDE": "covering indexes", "SYMMETRIC": "BETWEEN SYMMETRIC",
-	"ORDINALITY": "WITH ORDINALITY",
-	"DUPLICATE":  "ON DUPLICATE KEY (write ON CONFLICT)", "REFRESH": "views",
-	"PREPARE": "PREPARE ... AS in scripts: a client of conclave serve can use it",
+	"OVERLAPS": "OVERLAPS", "TABLESPACE": "tablespaces", "REINDEX": "REINDEX",
+	"DUPLICATE": "ON DUPLICATE KEY (write ON CONFLICT)", "REFRESH": "views",
+}
+
+// unsupportedPairs is like unsupported, for a word together with the next one.
+var unsupportedPairs = map[string]string{
+	"WITH ORDINALITY": "WITH ORDINALITY", "NOT VALID": "constraints that are NOT VALID",
+	"NULLS NOT": "NULLS NOT DISTINCT", "INITIALLY DEFERRED": "deferrable constraints",
+}
+
+const intervalRestrictions = "intervals that are restricted to some fields or digits"
+
+// unsupportedFeature returns the name of the feature that starts at the next token, or "".
+func (p *parser) unsupportedFeature() string {
+	word := strings.ToUpper(p.tok.text)
+	pair := word + " " + strings.ToUpper(p.peekSecond().text)
+	return cmp.Or(unsupported[word], unsupportedPairs[pair])
 }
 
 // unsupportedTypes holds PostgreSQL types that fail as unsupported instead of as unknown.
@@ -36,18 +53,21 @@ var unsupportedTypes = map[string]bool{
 
 // statementAdvice has the advice for first words that start no statement.
 var statementAdvice = map[string]string{
-	"MERGE":   "conclave does not support MERGE: write INSERT ... ON CONFLICT",
 	"REPLACE": "conclave does not support REPLACE: write INSERT ... ON CONFLICT",
 	"GRANT":   noPrivileges, "REVOKE": noPrivileges, "CALL": "conclave does not support procedures",
+	"FETCH": noCursors, "CLOSE": noCursors, "LISTEN": noNotifications, "NOTIFY": noNotifications,
+	"REFRESH": "conclave does not support views", "REINDEX": "conclave does not support REINDEX",
 	`\L`: oneDatabase, `\C`: oneDatabase, `\DN`: oneDatabase, `\DU`: oneDatabase,
 	`\CONNINFO`: oneDatabase, `\X`: plainResults, `\PSET`: plainResults,
 	`\I`: "SOURCE file runs a script", `\COPY`: "IMPORT file.csv INTO t fills a table",
 }
 
 const (
-	noPrivileges = "conclave does not support privileges: every session can do everything"
-	oneDatabase  = `there is one database, without users: \dt lists its tables`
-	plainResults = "results are tables, or with --json one object per row"
+	noPrivileges    = "conclave does not support privileges: every session can do everything"
+	noCursors       = "conclave does not support cursors in scripts"
+	noNotifications = "conclave does not support notifications"
+	oneDatabase     = `there is one database, without users: \dt lists its tables`
+	plainResults    = "results are tables, or with --json one object per row"
 )
 
 // Instead returns the advice for an unsupported SQL statement that starts with word, or "".

@@ -48,7 +48,8 @@ func (s *Scan) Probe() (c int, value *bind.Expr) {
 	for _, term := range s.Filter {
 		for i := 0; term.Op == bind.Compare && i < len(s.Table.Columns); i++ {
 			list := column{s.Relation, s.Lo + i}.equalValues(term)
-			if len(list) == 1 && (value == nil || value.Op == bind.Const) {
+			if len(list) == 1 && (value == nil || value.Op == bind.Const ||
+				value.Op == bind.Param) {
 				c, value = i, list[0]
 			}
 		}

@@ -32,6 +32,7 @@ const (
 	CheckViolation        = "23514"
 	ReadOnlyTransaction   = "25006"
 	NoActiveTransaction   = "25P01"
+	InvalidStatementName  = "26000"
 	DependentObjects      = "2BP01"
 	SyntaxError           = "42601"
 	DuplicateColumn       = "42701"
@@ -50,6 +51,7 @@ const (
 	ReservedName          = "42939"
 	UndefinedTable        = "42P01"
 	UndefinedParameter    = "42P02"
+	DuplicateStatement    = "42P05"
 	DuplicateTable        = "42P07"
 	InvalidColumnRef      = "42P10"
 	InvalidTableDef       = "42P16"
@@ -77,6 +79,7 @@ var codes = map[string]string{
 	UndefinedTable: "NO_SUCH_TABLE", UndefinedObject: "NO_SUCH_TABLE",
 	DuplicateTable: "TABLE_EXISTS", DuplicateObject: "TABLE_EXISTS", ReservedName: "RESERVED",
 	ProgramLimitExceeded: "LIMIT", StatementTooComplex: "LIMIT", SequenceLimitExceeded: "LIMIT",
+	InvalidStatementName: "SYNTAX", DuplicateStatement: "SYNTAX",
 	ObjectInUse: "BUSY", QueryCanceled: "UNAVAILABLE", SerializationFailure: "CONFLICT",
 }
 

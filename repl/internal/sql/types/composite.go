@@ -114,7 +114,77 @@ func OfJSONB(tree any) Value {
 	return Value{Type: JSONB, S: b.String()}
 }
 
-// writeJSONB writes the normal form of jsonb, in which shorter keys come first.
+// sortedKeys returns the keys of an object in the order of jsonb, in which shorter keys come first.
+func sortedKeys(object map[string]any) []string {
+	return slices.SortedFunc(maps.Keys(object), func(x, y string) int {
+		return cmp.Or(len(x)-len(y), strings.Compare(x, y))
+	})
+}
+
+// CompareJSON orders two results of DecodeJSON as jsonb does: first by their types, and arrays and
+// objects then by their sizes.
+func CompareJSON(a, b any) int {
+	if order := jsonRank(a) - jsonRank(b); order != 0 {
+		return order
+	}
+	switch a := a.(type) {
+	case string:
+		return strings.Compare(a, b.(string))
+	case json.Number:
+		return compareDecimals(string(a), string(b.(json.Number)))
+	case []any:
+		if b := b.([]any); len(a) == len(b) {
+			return slices.CompareFunc(a, b, CompareJSON)
+		}
+		return len(a) - len(b.([]any))
+	case map[string]any:
+		return CompareJSON(members(a), members(b.(map[string]any)))
+	}
+	return 0
+}
+
+func jsonRank(tree any) int {
+	switch tree := tree.(type) {
+	case nil:
+		return 0
+	case string:
+		return 1
+	case json.Number:
+		return 2
+	case bool:
+		return 3 + int(OfBool(tree).N)
+	case []any:
+		return 5
+	}
+	return 6
+}
+
+// members returns the keys of an object, each followed by its value.
+func members(object map[string]any) (list []any) {
+	for _, key := range sortedKeys(object) {
+		list = append(list, key, object[key])
+	}
+	return list
+}
+
+// withoutZeros removes the trailing zeros of all fractions in a result of DecodeJSON, in place.
+func withoutZeros(tree any) any {
+	switch tree := tree.(type) {
+	case json.Number:
+		return json.Number(trimZeros(string(tree)))
+	case []any:
+		for i := range tree {
+			tree[i] = withoutZeros(tree[i])
+		}
+	case map[string]any:
+		for key := range tree {
+			tree[key] = withoutZeros(tree[key])
+		}
+	}
+	return tree
+}
+
+// writeJSONB writes the normal form of jsonb.
 func writeJSONB(b *bytes.Buffer, tree any) {
 	separate := func(i int) {
 		if i > 0 {
@@ -124,9 +194,7 @@ func writeJSONB(b *bytes.Buffer, tree any) {
 	switch tree := tree.(type) {
 	case map[string]any:
 		b.WriteByte('{')
-		for i, key := range slices.SortedFunc(maps.Keys(tree), func(x, y string) int {
-			return cmp.Or(len(x)-len(y), strings.Compare(x, y))
-		}) {
+		for i, key := range sortedKeys(tree) {
 			separate(i)
 			writeJSONB(b, key)
 			b.WriteString(": ")

@@ -128,7 +128,8 @@ func appendClock(b []byte, n int64) []byte {
 var timePattern = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`(?i)^(?:(\d{4})[-/.]?(\d\d?)[-/.]?(\d\d?)|` +
 		`(\d\d?)[-/](\d\d?)[-/](\d{4}))?` +
-		`[T ]*(?:(\d\d?):(\d\d?)(?::(\d\d?(?:\.\d*)?))? *([AP]M)?)? *([-+][\d:]+|[a-z][\w/+-]*)?$`)
+		`[T ]*(?:(\d\d?):(\d\d?)(?::(\d\d?(?:\.\d*)?))? *([AP]M\b)?)?` +
+		` *([-+][\d:]+|[a-z][\w/+-]*)?$`)
 })
 
 // parseTime parses a date, time or timestamp: in ISO order, as month/day/year, or with the name of
@@ -143,15 +144,8 @@ func parseTime(s string, t Type, zone *time.Location) (Value, *sqlerr.Error) {
 		s = "1970-01-01 00:00Z"
 	}
 	m := timePattern().FindStringSubmatch(s)
-	for _, layout := range []string{"January 2, 2006", "Jan 2, 2006", "January 2 2006",
-		"Jan 2 2006",
-		"2 January 2006", "2 Jan 2006", "2-Jan-2006"} {
-		if m != nil {
-			break
-		}
-		if day, err := time.Parse(layout, s); err == nil {
-			m = timePattern().FindStringSubmatch(day.Format(time.DateOnly))
-		}
+	if m == nil {
+		m = timePattern().FindStringSubmatch(withISODate(s))
 	}
 	if m == nil || t.Kind == Time && m[7] == "" || t.Kind != Time && m[1]+m[4] == "" {
 		return Value{}, invalid(s, t)
@@ -166,6 +160,25 @@ func parseTime(s string, t Type, zone *time.Location) (Value, *sqlerr.Error) {
 		}
 	}
 	return CheckYear(castTime(FromTime(local, Timestamp), t, zone))
+}
+
+// withISODate replaces a date with the name of the month, at the start of s, with its ISO form. The
+// name of the weekday may precede it.
+func withISODate(s string) string {
+	words := strings.Fields(strings.ReplaceAll(s, ",", " "))
+	if len(words) > 0 && len(words[0]) >= 3 {
+		if _, err := time.Parse("Mon", words[0][:3]); err == nil {
+			words = words[1:]
+		}
+	}
+	for _, layout := range []string{"January 2 2006", "Jan 2 2006", "2 January 2006", "2 Jan 2006",
+		"2-Jan-2006", "2-Jan-06", "2006-Jan-2"} {
+		n := min(1+strings.Count(layout, " "), len(words))
+		if day, err := time.Parse(layout, strings.Join(words[:n], " ")); err == nil {
+			return day.Format(time.DateOnly) + " " + strings.Join(words[n:], " ")
+		}
+	}
+	return s
 }
 
 // timeOf returns the time that the submatches of timePattern give, and whether it exists.

@@ -99,6 +99,10 @@ var intervalField = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^[ ,@]*([-+]?) *(?:(\d+):(\d+)(?::([\d.]+))?|([\d.]+) *([a-z]*))`)
 })
 
+var yearsAndMonths = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^([-+]?)(\d+)-(\d+)( |$)`)
+})
+
 // parseInterval parses quantities with units, a time such as 04:05:06, or the format of ISO 8601.
 func parseInterval(text string) (Value, *sqlerr.Error) {
 	s, ago := strings.CutSuffix(strings.ToLower(text), " ago")
@@ -107,6 +111,8 @@ func parseInterval(text string) (Value, *sqlerr.Error) {
 		date, clock, _ := strings.Cut(iso, "t")
 		s = strings.ReplaceAll(date, "m", "mon") + clock
 	}
+	// The SQL standard writes years and months as 1-2, with one sign for both.
+	s = yearsAndMonths().ReplaceAllString(s, "$1$2 year $1$3 mon$4")
 	var sum [3]float64
 	for first := true; first || s != ""; first = false {
 		m := intervalField().FindStringSubmatch(s)

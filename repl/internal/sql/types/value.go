@@ -77,8 +77,10 @@ func (v Value) Compare(w Value) int {
 		return cmp.Compare(-w.Float(), -v.Float()) // negated, so that NaN is the largest
 	}
 	switch v.Type {
-	case Text, UUID, Bytea, JSON, JSONB:
+	case Text, UUID, Bytea, JSON:
 		return strings.Compare(v.S, w.S)
+	case JSONB:
+		return CompareJSON(DecodeJSON(v.S), DecodeJSON(w.S))
 	case Char:
 		return strings.Compare(v.Trimmed(), w.Trimmed())
 	case Numeric:
@@ -106,6 +108,10 @@ func (v Value) Canonical() Value {
 		v.S = v.Trimmed()
 	case Numeric:
 		v.S = trimZeros(v.S)
+	case JSONB:
+		if strings.Contains(v.S, ".") {
+			return OfJSONB(withoutZeros(DecodeJSON(v.S)))
+		}
 	case Interval:
 		return Value{Type: Interval, N: v.Span()}
 	case Real, Float4:

@@ -1,0 +1,52 @@
+package parse
+
+// This file parses PREPARE name AS, EXECUTE and DEALLOCATE in scripts. The server parses them
+// itself, because there they share their names with the statements of the wire protocol.
+
+// preparedStatement parses one of the three statements, and reports whether one was next.
+func (p *parser) preparedStatement(st *Statement) bool {
+	if p.isWire || st.Explain && !p.peekIs("EXECUTE") {
+		return false
+	}
+	switch p.acceptAny("PREPARE", "EXECUTE", "DEALLOCATE") {
+	case "PREPARE":
+		p.prepare(st)
+	case "EXECUTE":
+		st.Kind, st.Prepared = Execute, &Prepared{Name: p.name(aName)}
+		if p.peekIs("(") {
+			p.openParen()
+			st.Prepared.Args = p.exprs()
+			p.require(")")
+		}
+	case "DEALLOCATE":
+		st.Kind, st.Prepared = Deallocate, new(Prepared)
+		if p.peekSecond().class != tEnd { // as the last word, PREPARE is the name
+			p.acceptUnlisted("PREPARE")
+		}
+		if !p.accept("ALL") {
+			st.Prepared.Name = p.name(aName)
+		}
+	default:
+		return false
+	}
+	return true
+}
+
+func (p *parser) prepare(st *Statement) {
+	st.Kind, st.Prepared = Prepare, &Prepared{Name: p.name(aName)}
+	if p.peekIs("(") {
+		p.openParen()
+		for more := true; more; more = p.accept(",") {
+			st.Prepared.Types = append(st.Prepared.Types, p.typeName())
+		}
+		p.require(")")
+	}
+	p.require("AS")
+	// The body runs on its own, so it collects its parameters and locking clauses in place of st.
+	body, from := &Statement{Limit: -1}, len(p.text)
+	p.st = body
+	p.statement(body)
+	if p.st, st.Prepared.Body = st, body; p.err == nil {
+		body.Text = string(p.text[from+len(" "):])
+	}
+}

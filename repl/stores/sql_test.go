@@ -1,0 +1,76 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"conclave/repl/session"
+)
+
+// One process stores the keys that release 6596f35 wrote, and another one uses its tables.
+func TestReleasedTablesOpen(t *testing.T) {
+	script, err := os.ReadFile("../sql/testdata/released_tables.kv")
+	must(t, err)
+	dump, queries, _ := strings.Cut(string(script), "\nSELECT")
+	forEachStore(t, func(t *testing.T, testdb testDB) {
+		connect(t, testdb.url()).run(dump)
+		connect(t, testdb.url()).run("SELECT" + queries)
+	})
+}
+
+// Two clients with their own sessions and caches, as two processes have, insert at the same time.
+func TestSequencesAreShared(t *testing.T) {
+	forEachStore(t, func(t *testing.T, testdb testDB) {
+		a, b := connect(t, testdb.url()), connect(t, testdb.url())
+		a.run("CREATE TABLE t (id SERIAL, n INT)")
+		// An open transaction makes nobody wait for its value, and does not give it back.
+		a.run("BEGIN; INSERT INTO t (n) VALUES (0) RETURNING id => 1")
+		b.run("INSERT INTO t (n) VALUES (0) RETURNING id => 2")
+		a.run("ROLLBACK; INSERT INTO t (n) VALUES (0) RETURNING id => 3")
+		var group sync.WaitGroup
+		for _, client := range []testClient{a, b} {
+			group.Go(func() {
+				for range 10 {
+					if r := client.try("INSERT INTO t (n) VALUES (1), (2)"); r.Error != nil {
+						t.Error(r.Error)
+					}
+				}
+			})
+		}
+		group.Wait()
+		a.run("SELECT count(*) AS n, count(DISTINCT id) AS ids, max(id) FROM t => n=42 ids=42 max=43")
+	})
+}
+
+// Two transactions begin. One adds a child and the other removes its parent, in either order, and
+// the first commits before or after the second one's statement. Exactly one may succeed.
+func TestForeignKeysLeaveNoOrphan(t *testing.T) {
+	forEachStore(t, func(t *testing.T, testdb testDB) {
+		client := connect(t, testdb.url())
+		client.run(`CREATE TABLE p (id TEXT PRIMARY KEY, u TEXT UNIQUE);
+			CREATE TABLE c (id TEXT PRIMARY KEY, byid TEXT REFERENCES p, byu TEXT REFERENCES p (u))`)
+		for _, level := range []string{"READ COMMITTED", "SNAPSHOT", "SERIALIZABLE"} {
+			for n := range 8 {
+				column := []string{"byid", "byu"}[n%2]
+				pair := []string{"INSERT INTO c (id, " + column + ") VALUES ('1', 'x')", "DELETE FROM p"}
+				if n/2%2 == 1 {
+					slices.Reverse(pair)
+				}
+				order := []string{"a: %[2]s; a: COMMIT; b: %[3]s;", "a: %[2]s; b: %[3]s; a: COMMIT;"}[n/4]
+				script := fmt.Sprintf("DELETE FROM c; DELETE FROM p; INSERT INTO p VALUES ('x', 'x');"+
+					"a: BEGIN %[1]s; b: BEGIN %[1]s; "+order+" AWAIT b; b: COMMIT", level, pair[0], pair[1])
+				for _, st := range parse(script) {
+					client.Execute(st, session.Place{})
+				}
+				r := client.try("SELECT (SELECT count(*) FROM p) + count(*) FROM c")
+				if want := []string{"2", "0"}[n/2%2]; r.Selected(1) != want {
+					t.Errorf("%s: %s rows, want %s", script, r.Selected(1), want)
+				}
+			}
+		}
+	})
+}
