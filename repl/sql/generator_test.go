@@ -53,19 +53,25 @@ var (
 			"length(%s)", "(%n)::int",
 			"coalesce(%i, %i)", "nullif(%i, %i)", "greatest(%i, %i)",
 			"CASE WHEN %b THEN %i ELSE %i END",
-			"strpos(%s, %s)", "(%i)::bigint",
+			"strpos(%s, %s)", "(%i)::bigint", "(%d - %d)", "(%i & %i)",
+			"(jsonb_build_object('k', %i) ->> 'k')::int", "cardinality(ARRAY[%i] || %i)",
 		},
 		'n': {
 			"(%n + %n)", "(%n * %i)", "(%n / 7)", "(%n / 0.3)", "round(%n, 1)", "ceil(%n)", "(-%n)",
 			"least(%n, %i)",
 			"mod(%n, 0.7)", "extract(month FROM %d)", "CASE %i WHEN 1 THEN %n WHEN 2 THEN %i END",
-			"trunc(%n)",
+			"trunc(%n)", "div(%n, 0.3)", "(%n)::numeric(12,1)", "((%n)::float8 * 4)::numeric",
+			"extract(epoch FROM %d - TIMESTAMP '2024-01-01 06:00')",
 		},
 		's': {
 			"(%s || %s)", "(%s || %n)", "upper(%s)", "substr(%s, 2)", "left(%s, 1)",
 			"coalesce(%s, %s)", "(%d)::text",
 			"concat(%i, %b, %s)", "replace(%s, 'a', 'xy')", "trim(%s)", "lpad(%s, 3, '*')",
-			"(%d + interval '1 month 2 hours')::text",
+			"(%d + interval '1 month 2 hours')::text", "((%s)::char(3) || '|')", "(%s)::varchar(1)",
+			"to_char(%n, 'FM990.09')", "to_char(%n, '9,999.9')", "to_char(%d, 'Dy DD Mon YY Q IW')",
+			"(%i * interval '90 minutes')::text", "md5(%s)::uuid::text", "encode((%s)::bytea, 'hex')",
+			"jsonb_set('{\"a\": [1]}', '{a,1}', to_jsonb(%s))::text", "translate(%s, 'ab', 'x')",
+			"((%d)::timestamptz - interval '1 day 1 second')::text", "((%n)::real)::text",
 		},
 		'b': {
 			"(%i = %i)", "(%i < %i)", "(%n >= %n)", "(%n = %i)", "(%s > %s)", "(%s = %s)",
@@ -73,9 +79,12 @@ var (
 			"(%b OR %b)", "(NOT %b)", "(%i IS NULL)", "(%i IN (%i, %i, 3))",
 			"(%n BETWEEN %n AND %n)",
 			"(%s LIKE 'a_')", "(%s ILIKE %s)", "(%s IS DISTINCT FROM %s)", "((%i, %s) < (%i, %s))",
-			"(%i = ANY (ARRAY[1, 3, %i]))", "(%b IS NOT TRUE)",
+			"(%i = ANY (ARRAY[1, 3, %i]))", "(%b IS NOT TRUE)", "((%i, %b) IN ((1, true), (%i, %b)))",
+			"(to_jsonb(%n) < to_jsonb(%i))", "((%s)::char(3) = %s)", "(ARRAY[%s]::text[] && ARRAY['a'::text, %s])",
+			"((%i, %s) = (SELECT %i, %s))",
 		},
-		'd': {"(%d + 30)", "greatest(%d, %d)", "date_trunc('month', %d)::date"},
+		'd': {"(%d + 30)", "greatest(%d, %d)", "date_trunc('month', %d)::date",
+			"to_date(to_char(%d, 'DD/MM/YYYY'), 'DD/MM/YYYY')"},
 	}
 )
 
@@ -153,6 +162,15 @@ func (g *generator) write(inserts bool) string {
 		"DELETE FROM h x USING c y WHERE x.id = y.ref AND %b",
 		"INSERT INTO h (id, s) SELECT id, s FROM p x WHERE %b AND id < 2",
 		"CREATE INDEX ON %t ("+g.oneOf("ref", "s, n", "n", "d, b")+")",
+		// The same statements with other literals share a cached plan.
+		fmt.Sprintf("UPDATE h SET n = %s, d = '2024-0%d-28' WHERE id = %d",
+			g.oneOf("1.005", "7", "'2.5'", "'x'", "1e6", "49.999"), 1+g.IntN(3), g.IntN(12)),
+		fmt.Sprintf("INSERT INTO h (id, ref, s) VALUES (%s, %s, '%s')", g.oneOf("1", "3000000000"),
+			g.oneOf("2", "3", "40000"), strings.Repeat("z", g.IntN(40))),
+		"UPDATE h x SET (b, d) = (SELECT b, d FROM p WHERE id = x.ref) WHERE %b",
+		g.oneOf("ALTER TABLE h ADD COLUMN IF NOT EXISTS k char(2) DEFAULT 'k'", "ALTER TABLE h DROP IF EXISTS k",
+			"ALTER TABLE h ADD CONSTRAINT k CHECK (id < 11)", "ALTER TABLE h DROP CONSTRAINT k",
+			"ALTER TABLE h ALTER ref TYPE int", "TRUNCATE h RESTART IDENTITY"),
 		"WITH gone AS (DELETE FROM h x WHERE %b AND id > 7 RETURNING id) SELECT count(*) FROM gone")
 }
 
@@ -180,6 +198,13 @@ func (g *generator) query() string {
 			"count(*) < 9 ORDER BY 1",
 		"SELECT x.id, %s"+from+g.oneOf(" UNION", " UNION ALL", " EXCEPT",
 			" INTERSECT ALL")+" SELECT ref, s FROM %t"+order,
+		"SELECT DISTINCT ON (x.b) x.b, x.id"+from+" ORDER BY 1, 2",
+		"SELECT x.b, x.d, variance(x.id), stddev_pop(x.n), bool_or(%b)"+from+" GROUP BY (x.b, x.d)",
+		"SELECT x.id, generate_series(1, x.ref / 2)"+from,
+		"SELECT v.k, count(q.id) FROM (VALUES (1), (2), (NULL)) v (k) LEFT JOIN LATERAL (SELECT x.id"+
+			from+") q ON q.id = v.k GROUP BY v.k",
+		fmt.Sprintf("SELECT id, s FROM p WHERE id BETWEEN %d AND %d.5 OR n = %d + 0.5 OR s IN ('%s')",
+			g.IntN(6), g.IntN(9), g.IntN(3), g.oneOf("a", "b", "")),
 		"WITH w AS (SELECT %i AS k"+from+") SELECT k, count(*) FROM w, generate_series(1, 2) "+
 			"GROUP BY k")
 }

@@ -16,12 +16,14 @@ import (
 
 	sqlexec "conclave/repl/internal/sql/exec"
 	"conclave/repl/internal/sql/parse"
+	"conclave/repl/internal/sql/types"
 	"conclave/repl/session"
 )
 
 var (
 	statementCount = flag.Int("postgres", 0, "compare this many random statements with PostgreSQL")
 	firstSeed      = flag.Uint64("seed", 1, "the seed of the first schema")
+	maxFailures    = flag.Int("failures", 20, "stop comparing after this many differences")
 )
 
 // perSchema is the number of statements after which the tables are replaced.
@@ -33,14 +35,14 @@ func TestSameAnswersAsPostgres(t *testing.T) {
 	if *statementCount == 0 {
 		t.Skip("-postgres N runs it")
 	}
-	psql := startPostgres(t)
+	psql := startPostgres(t).psql
 	corpus, err := os.ReadFile("testdata/postgres.sql")
 	if err != nil {
 		t.Fatal(err)
 	}
 	compare(t, psql, "postgres.sql", parse.Split(string(corpus)), false)
 	failures := 0
-	for n := uint64(0); int(n)*perSchema < *statementCount && failures < 20; n++ {
+	for n := uint64(0); int(n)*perSchema < *statementCount && failures < *maxFailures; n++ {
 		g := &generator{Rand: rand.New(rand.NewPCG(*firstSeed+n, 0))}
 		failures += compare(t, psql, fmt.Sprint("seed ", *firstSeed+n), g.script(perSchema), true)
 	}
@@ -92,22 +94,28 @@ func ourAnswer(s *session.Sessions, text string) (got string) {
 				got = "error " + r.Error.State
 				return
 			}
-			var columns, rows []string
+			var columns []string
 			for _, c := range r.Typed.Columns {
 				columns = append(columns, c.Name+"|"+baseType(c.Decl.String()))
 			}
-			for _, row := range r.Typed.Rows {
-				cells := make([]string, len(row))
-				for i, v := range row {
-					if cells[i] = "NULL"; !v.IsNull() {
-						cells[i] = v.Text(nil)
-					}
-				}
-				rows = append(rows, strings.Join(cells, "|"))
-			}
+			rows := formatRows(r.Typed.Rows)
 			got = answer(text, columns, rows, fmt.Sprint(max(r.Typed.Count, len(rows))))
 		})
 	return got
+}
+
+// formatRows formats each row as psql does.
+func formatRows(rows []types.Row) (lines []string) {
+	for _, row := range rows {
+		cells := make([]string, len(row))
+		for i, v := range row {
+			if cells[i] = "NULL"; !v.IsNull() {
+				cells[i] = v.Text(nil)
+			}
+		}
+		lines = append(lines, strings.Join(cells, "|"))
+	}
+	return lines
 }
 
 // baseType removes the modifiers from the name of a type.
@@ -136,9 +144,14 @@ func theirAnswer(output, text string) string {
 	return answer(text, columns, rows, count)
 }
 
-// startPostgres starts a server on a socket in a temporary directory, and returns a function that
-// runs a psql script on it.
-func startPostgres(t *testing.T) func(script string) string {
+// postgres is a running server.
+type postgres struct {
+	dir  string                     // it has the socket
+	psql func(script string) string // runs a script, and returns its output
+}
+
+// startPostgres starts a server on a socket in a temporary directory.
+func startPostgres(t *testing.T) postgres {
 	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
 	if path, err := exec.LookPath("initdb"); err == nil {
 		found = append([]string{path}, found...)
@@ -172,7 +185,7 @@ func startPostgres(t *testing.T) func(script string) string {
 	run("", "pg_ctl", "start", "-w", "-D", "data", "-l", "log", "-o",
 		"-c listen_addresses= -c fsync=off -c jit=off -c timezone=UTC -k "+dir)
 	t.Cleanup(func() { run("", "pg_ctl", "stop", "-m", "immediate", "-D", "data") })
-	return func(script string) string {
+	return postgres{dir, func(script string) string {
 		return run(script, "psql", "-h", dir, "-U", "test", "-XqAt", "-P", "null=NULL", "postgres")
-	}
+	}}
 }
