@@ -19,6 +19,9 @@ import (
 var _ = register(&scenario{
 	name: "sql",
 	setup: func(_ *plan, r *rand.Rand, lines []string) []string {
+		if r.IntN(3) == 0 {
+			lines = append(lines, "SET dialect postgres")
+		}
 		return append(lines,
 			// while the table's node is down, every client waits for it, for minutes
 			"SET inquiry 500ms",
@@ -33,20 +36,36 @@ var _ = register(&scenario{
 	begin: func(c *client) string {
 		c.remaining, c.isTransfer = nil, false
 		if c.chance(400) {
-			return c.sql()
+			return c.oneOf(c.sql(), c.sql(), insertKim+" ON CONFLICT DO NOTHING;", countOrphans+";")
 		}
-		c.remaining = slices.Repeat([]func() string{c.sql}, 1+c.IntN(3))
+		next := c.sql
+		if c.chance(500) {
+			next = c.parentOrChild
+		}
+		c.remaining = slices.Repeat([]func() string{next}, 1+c.IntN(3))
 		return "BEGIN " + c.oneOf("READ COMMITTED", "READ COMMITTED", "SNAPSHOT", "SERIALIZABLE") +
 			c.oneOf("", " PESSIMISTIC")
 	},
-	newChecker: func() checker { return checker{onResult: checkSum, onEnd: checkTable} },
+	newChecker: func() checker { return checker{onResult: checkSQLResult, onEnd: checkTable} },
 })
 
 const (
-	createPairs = "CREATE INDEX pairs ON pay (a, b);"
-	createCodes = "CREATE UNIQUE INDEX codes ON pay (code);"
-	selectSum   = "SELECT SUM(money) FROM pay WHERE name IN ('ann', 'zoe')"
+	createPairs  = "CREATE INDEX pairs ON pay (a, b);"
+	createCodes  = "CREATE UNIQUE INDEX codes ON pay (code);"
+	selectSum    = "SELECT SUM(money) FROM pay WHERE name IN ('ann', 'zoe')"
+	insertKim    = "INSERT INTO pay (name, a, b) VALUES ('kim', 0, 0)"
+	countOrphans = "SELECT COUNT(*) FROM remark WHERE name NOT IN (SELECT name FROM pay)"
 )
+
+// parentOrChild returns a statement that adds a child of one row, or removes that row. These race
+// too rarely among the statements of sql.
+func (c *client) parentOrChild() string {
+	if c.chance(150) {
+		return "DELETE FROM remark WHERE name = 'kim';"
+	}
+	return c.oneOf("INSERT INTO remark (name) VALUES ('kim');",
+		"DELETE FROM pay WHERE name = 'kim';")
+}
 
 // sql returns a random statement on the table.
 func (c *client) sql() string {
@@ -56,8 +75,11 @@ func (c *client) sql() string {
 	return c.oneOf(
 		"UPDATE pay SET money = money + sign"+c.oneOf(";", " WHERE name IN ('ann', 'zoe');"),
 		fmt.Sprintf("INSERT INTO pay (name, a, b, code) VALUES (%s, 1, 0, %d);", guest, n%3),
-		c.oneOf("INSERT INTO remark (name) VALUES ("+guest+");",
-			"DELETE FROM remark WHERE name = "+guest+";"),
+		fmt.Sprintf("INSERT INTO pay (name, a, b, code) VALUES (%s, 0, 0, %d) ON CONFLICT %s;",
+			guest, n, c.oneOf("DO NOTHING", "(name) DO UPDATE SET code = excluded.code")),
+		"INSERT INTO remark (name) VALUES ("+guest+");",
+		c.oneOf("DELETE FROM remark", "DELETE FROM pay", "DELETE FROM pay")+
+			" WHERE name = "+guest+";",
 		fmt.Sprintf("UPDATE pay SET %s = %d%s;", c.oneOf("a", "b"), n, where),
 		"UPDATE pay SET code = "+c.oneOf("code + 1", "NULL", "1", "2")+where+";",
 		c.oneOf("DELETE FROM pay", "UPDATE pay SET name = "+c.oneOf("'bob'", "'tom'"))+where+
@@ -68,12 +90,18 @@ func (c *client) sql() string {
 			"DROP INDEX pairs;", "DROP INDEX codes;"))
 }
 
-// checkSum checks the sum of the money. Under READ COMMITTED a transaction may see its own write of
-// one row together with a newer version of the other, so only autocommit statements are checked.
-func checkSum(sim *simulation, r *session.Result) {
+// checkSQLResult checks the sum of the money and the foreign key. Under READ COMMITTED a
+// transaction may see its own write of one row together with a newer version of another, so only
+// autocommit statements are checked.
+func checkSQLResult(sim *simulation, r *session.Result) {
 	if r.Statement == selectSum && r.HasAuto && !sim.ledger.heuristicUsed &&
 		r.Rows.Rows[0][0].N != 0 {
 		sim.fail("table", "the sum of the money is %d, want 0", r.Rows.Rows[0][0].N)
+	}
+	// A later statement can remove an orphan or give it a parent, so the end is too late to look.
+	if r.Statement == countOrphans && r.HasAuto && !sim.ledger.heuristicUsed &&
+		r.Rows.Rows[0][0].N != 0 {
+		sim.fail("table", "%d remarks reference a row that does not exist", r.Rows.Rows[0][0].N)
 	}
 	if lang.TreeOf(r.Stmt) != nil && r.Error != nil && r.Error.Code == "TYPE" &&
 		!sim.ledger.heuristicUsed {
@@ -93,9 +121,7 @@ func checkTable(sim *simulation) {
 		return
 	}
 	rows(selectSum)
-	for _, row := range rows("SELECT name FROM remark WHERE name NOT IN (SELECT name FROM pay)") {
-		sim.fail("table", "a remark references %s, which does not exist", row[0].S)
-	}
+	rows(countOrphans)
 	// An index entry is a key under pay@. A unique index also has a key under pay# for each value.
 	var want, got []string
 	for _, row := range rows("SELECT name, a, b, code FROM pay") {

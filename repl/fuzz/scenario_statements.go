@@ -60,6 +60,17 @@ var templateGroups = []string{
 		"DELETE FROM $table WHERE n < $n; | SELECT * FROM $table; | PUT $table/$row $value | " +
 		"SELECT n FROM $table WHERE name = '$row' $locking; | EXPLAIN DELETE FROM $table; | " +
 		"DELETE $table;",
+	"CREATE TABLE IF NOT EXISTS t (name TEXT PRIMARY KEY, n INT); INSERT INTO t " +
+		"VALUES ('$row', $n) ON CONFLICT (name) DO UPDATE SET n = t.n + $n RETURNING *; | " +
+		"CREATE TABLE c (id SERIAL, name TEXT REFERENCES $table ON DELETE CASCADE, x UUID); | " +
+		"INSERT INTO c (name, x) VALUES ('$row', gen_random_uuid()) RETURNING *, now(); | " +
+		"INSERT INTO c DEFAULT VALUES; SELECT lastval(); | SET dialect postgres | " +
+		"SELECT * FROM c JOIN $table USING (name); | LOCK TABLE $table; | " +
+		"DELETE FROM $table WHERE name = '$row'; | TRUNCATE c RESTART IDENTITY; | " +
+		"ALTER TABLE $table ADD m NUMERIC UNIQUE; | ALTER TABLE $table DROP m; | " +
+		"ALTER TABLE $table SPLIT AT VALUES ('$row'); | DROP TABLE IF EXISTS c, u CASCADE; | " +
+		"PREPARE q AS UPDATE $table SET n = $n WHERE name = $1; EXECUTE q('$row'); | " +
+		"EXECUTE q('$row'); | DEALLOCATE ALL; | SET dialect conclave",
 	"IMPORT $csv | IMPORT $csv PREFIX in | IMPORT $csv INTO $table | IMPORT $csv INTO $table | " +
 		`IMPORT inline.csv DATA "bob,7\nzoe,8" | SOURCE accounts.kv | SOURCE self.kv`,
 	"SAGA $name | SAGA $name | DO INCR $key UNDO INCR $key -1 | DO PUT $key $n UNDO DELETE $key | " +
