@@ -31,14 +31,14 @@ breaks with the calls that show it. docs/participants.md explains the rules.`,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
 			config = certify.Config{CallTimeout: defaultCallTimeout, StartTimeout: time.Minute}
 			f.StringVar(&config.Operation, "operation", "reserve",
-				"`NAME` of an operation that gets a yes vote (default reserve)")
+				"an operation `NAME` that gets a yes vote (default reserve)")
 			f.Func("payload", "its payload `TEXT` (default: a new item each time)", func(v string) error {
 				config.Payload = &v
 				return nil
 			})
-			f.Func("call-timeout", "`TIME` limit of a call (default 5s)",
+			f.Func("call-timeout", "allow each call `TIME` (default 5s)",
 				setDuration(&config.CallTimeout))
-			f.Func("start-timeout", "`TIME` limit until it listens (default 1m)",
+			f.Func("start-timeout", "allow each start `TIME` (default 1m)",
 				setDuration(&config.StartTimeout))
 		},
 		Run: func(o *repl.Options, args []string) int {

@@ -30,11 +30,11 @@ type participants struct {
 
 func (p *participants) declareFlags(f *flag.FlagSet) {
 	p.flags = nil // a command line may be parsed more than once
-	f.Func("participant", "`NAME=ADDRESS` of a service for ENLIST; repeatable", func(v string) error {
+	f.Func("participant", "let ENLIST use `NAME=ADDRESS`; may be repeated", func(v string) error {
 		p.flags = append(p.flags, v)
 		return nil
 	})
-	f.Func("call-timeout", "`TIME` limit of a call to a participant (default 5s)",
+	f.Func("call-timeout", "allow each call to a participant `TIME` (default 5s)",
 		setDuration(&p.timeout))
 }
 
