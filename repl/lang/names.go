@@ -227,7 +227,8 @@ var codes = []ErrorCode{
 	{"CHECK_FAILED", "a row would violate a CHECK constraint"},
 	{"RESERVED", "the keys under saga/ and when/ are reserved for sagas and services"},
 	{"UNSUPPORTED", "the statement works on the built-in engine, but not on PostgreSQL or etcd " +
-		"(--store), or it would discard or damage the data in a folder (--data)"},
+		"(--store), or it would discard or damage the data in a folder (--data); ENLIST without " +
+		"--participant, or with BACK, EXPLORE, COMPARE, PREPARE or the protocol none"},
 }
 
 // Codes returns the error codes in HELP order.
