@@ -21,8 +21,9 @@ func tuneRuntime(o *repl.Options, hasDashboard bool) (restore func()) {
 	}
 	// Only one statement computes at a time, and the clients usually run on the same machine, so
 	// they get half of the processors. On two, a second thread of the server makes a transaction a
-	// quarter more expensive: it has to be woken, and it moves the cluster to another cache.
-	if _, isSet := o.LookupEnv("GOMAXPROCS"); !isSet && !hasDashboard {
+	// quarter more expensive: it has to be woken, and it moves the cluster to another cache. With
+	// a data folder all are needed, because a sync keeps its processor until the runtime notices.
+	if _, isSet := o.LookupEnv("GOMAXPROCS"); !isSet && !hasDashboard && o.Data == "" {
 		procs = runtime.GOMAXPROCS(max(1, runtime.GOMAXPROCS(0)/2))
 	}
 	return func() {
