@@ -189,7 +189,10 @@ func (w *scriptWriter) preamble() []lang.Statement {
 func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 	st := e.Original()
 	traits := lang.RowOf(st.Node).Does
+	_, isInvalid := st.Node.(lang.Invalid)
 	switch {
+	case isInvalid:
+		return w.failingEquivalent(e)
 	// Omit the statements that the grammar marks Unsaved, and those that use a file, which may not
 	// exist elsewhere.
 	case traits.Has(lang.Unsaved), journal.IsExternal(st.Node) && !journal.KeepsLastResult(st.Node):
@@ -235,6 +238,20 @@ func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 			return []lang.Statement{begin, st}
 		}
 	}
+	return []lang.Statement{st}
+}
+
+// failingEquivalent returns what to write for a statement that has failed, and that a script cannot
+// repeat. That is nothing, unless its error has aborted a transaction of the postgres dialect.
+func (w *scriptWriter) failingEquivalent(e *journal.Entry) []lang.Statement {
+	st, c := e.Original(), w.scratch.clients.find(e.Statement.Session)
+	if c == nil || c.Txn == nil || c.waiting() != nil || !isSQLOrData(st.Node) ||
+		!c.sqlEnv(&w.scratch.settings).Postgres {
+		return nil
+	}
+	w.line("# In place of a statement that aborted the transaction:")
+	failing, _ := lang.ParseLine("SELECT 1 / 0", 0)
+	st.Node = failing[0].Node
 	return []lang.Statement{st}
 }
 

@@ -21,7 +21,7 @@ func (w *scriptWriter) importEquivalent(e *journal.Entry, st lang.Statement) []l
 	got, original := e.Import, st.Node.(lang.Import)
 	switch {
 	case got == nil || got.Err != nil:
-		return nil
+		return w.failingEquivalent(e)
 	case original.HasData:
 		return []lang.Statement{st}
 	}
