@@ -250,7 +250,7 @@ func (w *scriptWriter) failingEquivalent(e *journal.Entry) []lang.Statement {
 		return nil
 	}
 	w.line("# In place of a statement that aborted the transaction:")
-	failing, _ := lang.ParseLine("SELECT 1 / 0", 0)
+	failing, _ := lang.ParseLine("EXPLAIN SELECT omitted", 0) // it, too, fails before it runs
 	st.Node = failing[0].Node
 	return []lang.Statement{st}
 }

@@ -313,15 +313,28 @@ func (in *interleaving) explain() string {
 	switch {
 	case in.level == "SERIALIZABLE" && (got == conflict || want == conflict):
 		return "SERIALIZABLE aborts at other points"
-	case runs("DO NOTHING") && got == answer("", nil, nil, "0") && otherRan(changesParent):
+	case runs("DO NOTHING") && got == answer("", nil, nil, "0") &&
+		otherRan(changesParent+"|"+writesUnique):
 		return "DO NOTHING ignores concurrent changes of the row that it finds"
 	case runs(writesUnique) && got == "error 23505" && (want == waits || want == deadlock):
 		return "a duplicate is reported without waiting"
+	case runs(writesUnique) && got == waits && want == "error 23505" && otherRan("FOR UPDATE|"+writesChild):
+		return "a duplicate waits for a lock on the row that it finds"
 	case in.level == "REPEATABLE READ" && runs(writesUnique) && got == conflict &&
 		otherRan(changesParent):
 		return "a duplicate that has changed since the snapshot is a serialization failure"
-	case (want == waits || want == deadlock) && (runs(changesOtherKey) && otherRan(sharesKey) ||
-		runs(sharesKey) && otherRan(changesOtherKey)):
+	case in.level == "REPEATABLE READ" && runs(writesUnique) && got == "error 23505" &&
+		otherRan(writesUnique) && otherRan(changesParent):
+		return "a key that was taken and given up since the snapshot is a duplicate"
+	case in.level == "READ COMMITTED" && i != in.last && otherRan("SET id") &&
+		got == answer("", nil, nil, "0"):
+		return "a waiting statement loses a row whose primary key changes"
+	case slices.Contains(in.got[:], deadlock) &&
+		strings.Contains(in.latest[0]+in.latest[1], "FOR UPDATE"),
+		slices.Contains(in.got[:], deadlock) && otherRan(changesParent) && runs("DELETE FROM p|SET id"):
+		return "a remover holds the guard while it waits for the row"
+	case slices.Contains([]string{waits, deadlock, conflict}, want) &&
+		(runs(changesOtherKey) && otherRan(sharesKey) || runs(sharesKey) && otherRan(changesOtherKey)):
 		return "a guard protects only one key of its row"
 	case runs(writesChild) && got == waits && want == "error 23503" && otherRan(writesUnique):
 		return "a child waits for an uncommitted parent"

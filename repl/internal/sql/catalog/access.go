@@ -81,8 +81,19 @@ func (t *Txn) Locked(name string, mode engine.LockMode) {
 	t.locks = append(t.locks, tableLock{name, mode})
 }
 
-// ForgetLocks must be called when a failed statement may have released its table locks.
-func (t *Txn) ForgetLocks() { t.locks = t.locks[:0] }
+// ForgetLocks must be called when a failed statement may have released its locks.
+func (t *Txn) ForgetLocks() { t.locks, t.lockedParents = t.locks[:0], nil }
+
+// LockedParent records that t holds the exclusive lock on a row of a referenced table.
+func (t *Txn) LockedParent(key string) {
+	if t.lockedParents == nil {
+		t.lockedParents = map[string]bool{}
+	}
+	t.lockedParents[key] = true
+}
+
+// HasLockedParent reports whether LockedParent was called with key.
+func (t *Txn) HasLockedParent(key string) bool { return t.lockedParents[key] }
 
 // HasSavepoint reports whether the transaction has a savepoint.
 func (t *Txn) HasSavepoint() bool {

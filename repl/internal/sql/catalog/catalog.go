@@ -81,6 +81,7 @@ type Txn struct {
 	locks          []tableLock
 	drawn          []string        // the counters that it has advanced outside the transaction
 	changedRows    map[string]bool // the rows with foreign keys that it has updated or deleted
+	lockedParents  map[string]bool // see LockedParent
 	accesses       []access
 	outcomeUnknown bool // its COMMIT returned without a known outcome
 }
@@ -110,6 +111,7 @@ func (c *Catalog) Begin(t *Txn) {
 	c.resolvePending()
 	t.beganAt, t.accesses, t.locks, t.drawn, t.changedRows = c.clock, t.accesses[:0], t.locks[:0],
 		nil, nil
+	t.lockedParents = nil
 }
 
 // resolvePending asks the store for the outcomes that clients did not learn.

@@ -28,6 +28,11 @@ func (r *Run) guardKey(t *schema.Table, i *schema.Index, row types.Row) string {
 
 // guardParent queues the operation with which the writer of a child protects its parent.
 func (r *Run) guardParent(t *schema.Table, i *schema.Index, row types.Row) {
+	// The lock on a row that this transaction has updated already keeps removers out. One of them
+	// may hold the guard while it waits for the row, so asking for the guard would be a deadlock.
+	if i == &t.Key && r.Txn.HasLockedParent(t.RowKey(row)) {
+		return
+	}
 	if key := r.guardKey(t, i, row); !r.Catalog.Lockless {
 		r.enqueue(engine.Op{Kind: engine.OpLock, Key: key, Lock: engine.Shared})
 	} else if i == &t.Key { // the guard of a unique index has a value; see confirmParents

@@ -198,6 +198,7 @@ type upsert struct {
 	arbiter   int
 	old, row  types.Row
 	isChecked bool
+	isLocking bool // no arbiter had a conflict, and their keys are now being locked
 }
 
 type upsertStage uint8
@@ -205,15 +206,14 @@ type upsertStage uint8
 const (
 	probing     upsertStage = iota // about to read the arbiter's key
 	readKey                        // that read is done
-	lockedKey                      // it was unused, and has been read again under a lock
 	readRow                        // the conflicting row has been read
 	testingRow                     // WHERE is being evaluated
 	updatingRow                    // SET is being evaluated
 )
 
 // resolveConflict inserts a row unless it conflicts in an arbiter index. It halts the run until
-// that is known. A pessimistic transaction locks each key that it finds unused, and so waits for a
-// concurrent insert of the same key.
+// that is known. If a pessimistic transaction finds all keys unused, it reads them again under a
+// lock, and so waits for a concurrent insert of the same key.
 func (in *insert) resolveConflict(r *Run, c rowChange) {
 	t, u, arbiters := in.Table, &in.upsert, in.Conflict.Arbiters
 	if !u.isChecked {
@@ -229,6 +229,10 @@ func (in *insert) resolveConflict(r *Run, c rowChange) {
 		case u.stage == probing && r.rowsWritten[key]:
 			in.conflictWithOwnRow(r)
 			return
+		case u.stage == probing && u.isLocking:
+			u.stage = readKey
+			r.enqueue(engine.Op{Kind: engine.OpGet, Key: key, Lock: engine.Exclusive})
+			return
 		case u.stage == probing:
 			u.stage = readKey
 			r.enqueue(engine.Op{Kind: engine.OpGet, Key: key, Filter: in.probeFilter(r)})
@@ -236,11 +240,12 @@ func (in *insert) resolveConflict(r *Run, c rowChange) {
 		case u.stage >= readRow || found:
 			in.updateConflicting(r, i, c.after)
 			return
-		case u.stage == readKey && r.Txn.Options.Pessimistic:
-			u.stage = lockedKey
-			r.enqueue(engine.Op{Kind: engine.OpGet, Key: key, Lock: engine.Exclusive})
-			return
 		}
+	}
+	if !r.halted && !u.isLocking && r.Txn.Options.Pessimistic {
+		u.isLocking, u.arbiter = true, 0
+		in.resolveConflict(r, c)
+		return
 	}
 	in.writeRow(r, c, nil)
 }

@@ -157,6 +157,11 @@ func (r *Run) referenceTasks() (tasks []referenceTask) {
 		if c.before != nil && c.table.ForeignKeys != nil && !r.Txn.IsReadCommitted() {
 			r.Txn.ChangedRow(c.table.RowKey(c.before))
 		}
+		// On a shared store, ROLLBACK TO can release the lock.
+		if c.before != nil && c.table.Children != nil && r.Txn.Options.Pessimistic &&
+			!r.Catalog.Shared && !c.table.ByColumn {
+			r.Txn.LockedParent(c.table.RowKey(c.before))
+		}
 	}
 	return tasks
 }
