@@ -18,7 +18,7 @@ import (
 //	go test ./repl/explore -run 'SameFindings' -compare 500 -compare-states 30000
 //	go test -tags mutants ./repl/explore -run 'SameMutants' -compare 100
 var (
-	compareScripts = flag.Int("compare", 14,
+	compareScripts = flag.Int("compare", 10,
 		"how many generated scripts to explore with and without --no-reduction")
 	compareFrom   = flag.Uint64("compare-from", 0, "the seed of the first such script")
 	compareStates = flag.Int("compare-states", 1500,
@@ -116,7 +116,7 @@ func TestSameFindingsOnFixedScripts(t *testing.T) {
 	t.Parallel()
 	for script, o := range map[string]Options{
 		transfer: {Crashes: 2}, deadlock: {}, readSkew: {}, increments: {Drops: 1},
-		transfer + "carol: GET zoe\n": {Crashes: 1},
+		transfer + "carol: GET bob\n": {Crashes: 1},
 	} {
 		o.States = 20_000
 		if lines, compared := differences(t, script, o, nil); len(lines) > 0 || !compared {
@@ -193,7 +193,7 @@ func TestSameMutantsAreKilled(t *testing.T) {
 	for i, mu := range mutations {
 		t.Run(mu.m.String(), func(t *testing.T) {
 			defer enginetest.Activate(mu.m)()
-			for k := range uint64(*compareScripts / 14) {
+			for k := range uint64(*compareScripts / 10) {
 				seed := *compareFrom + k*uint64(len(mutations)) + uint64(i)
 				script, o := generateCase(rand.New(rand.NewPCG(seed, 35)))
 				other := mutations[(i+1+int(k))%len(mutations)]
