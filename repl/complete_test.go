@@ -84,7 +84,7 @@ func TestCompletion(t *testing.T) {
 		{"use al ", "on"},
 		{"CLUSTER SEED 1 ", "NODES|REPLICAS|RANGES|SEED|LATENCY|SPLIT"},
 		{"STEP n2 inquiry ", "T3|T12"},
-		{"GET bob => ERROR NO_SUCH_P", "NO_SUCH_POINT"},
+		{"GET bob => ERROR NO_SUCH_PO", "NO_SUCH_POINT"},
 		{"USE al", "alice"},
 		{"USE AL", ""},
 		{"STATUS T", "T3|T12"},
