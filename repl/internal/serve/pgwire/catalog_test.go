@@ -40,7 +40,7 @@ func TestCatalogFollowsSchemaChanges(t *testing.T) {
 }
 
 // TestClientsReadCatalog runs real clients, because package pgcatalog recognizes some of their
-// queries by their text. Each .out file is the program's output on PostgreSQL 15. The test
+// queries by their text. Each .golden file is the program's output on PostgreSQL 15. The test
 // needs the JDBC driver's jar, and a Python with SQLAlchemy and psycopg:
 //
 //	CONCLAVE_TEST_JDBC=/usr/share/java/postgresql.jar CONCLAVE_TEST_PYTHON=python3 go test
@@ -50,8 +50,8 @@ func TestClientsReadCatalog(t *testing.T) {
 		name, variable, output string
 		command                []string
 	}{
-		{"JDBC", jar, "Metadata.out", []string{"java", "-cp", jar, "testdata/Metadata.java"}},
-		{"SQLAlchemy", python, "reflect.out", []string{python, "testdata/reflect.py"}},
+		{"JDBC", jar, "Metadata.golden", []string{"java", "-cp", jar, "testdata/Metadata.java"}},
+		{"SQLAlchemy", python, "reflect.golden", []string{python, "testdata/reflect.py"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if test.variable == "" {
