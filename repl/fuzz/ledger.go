@@ -82,11 +82,11 @@ func (l *ledger) onResult(sim *simulation, r *session.Result) {
 		l.waiting[r.Session] = true
 		return
 	}
-	if r.Error != nil && r.Error.Code == "BUSY" {
-		return
-	}
 	if r.Resumed {
 		delete(l.waiting, r.Session)
+	}
+	if r.Error != nil && r.Error.Code == "BUSY" {
+		return
 	}
 	switch r.Stmt.(type) {
 	case lang.Begin:

@@ -320,8 +320,15 @@ func (r *Run) lostUniqueKey(op *engine.Op, err error) bool {
 		return false
 	}
 	w := r.writeOf(op.Key)
-	return w != nil && w.mustBeUnused() && (errors.Is(err, engine.ErrConditionFailed) ||
-		errors.Is(err, engine.ErrConflict) && r.Txn.Options.Isolation == engine.Snapshot)
+	return w != nil && (w.mustBeUnused() || w.isColumnOfNewRow()) &&
+		(errors.Is(err, engine.ErrConditionFailed) ||
+			errors.Is(err, engine.ErrConflict) && r.Txn.Options.Isolation == engine.Snapshot)
+}
+
+// isColumnOfNewRow reports whether w is one column of an inserted row with LAYOUT COLUMNS. It may be
+// written before the column of the primary key, and its key exists only if the row does.
+func (w *write) isColumnOfNewRow() bool {
+	return w.table != nil && w.table.ByColumn && w.before == nil && !w.existed && !w.isFresh
 }
 
 // validate checks the size limits, and queues reads of the new keys that must be unused.
