@@ -171,9 +171,16 @@ func (w *scriptWriter) preamble() []lang.Statement {
 	}
 	opening := []lang.Statement{{Node: st}}
 	initial, now := w.source.config.defaultSettings(), w.source.settings
+	// SET dialect comes first, because it also sets the isolation level and the mode.
+	if set.Dialect != initial.Dialect || set.Dialect != now.Dialect {
+		setDialect := settings.Statement("dialect", string(set.Dialect))
+		opening = append(opening, setDialect...)
+		initial.Apply(setDialect[0].Node.(lang.Set))
+	}
 	for _, name := range lang.SettingNames() {
 		value := set.Configured(name)
 		switch {
+		case name == "dialect":
 		case name == "journal": // does not affect results
 		case name == "latency" && set.ClusterLatency != nil: // SET would cancel CLUSTER LATENCY
 		case value != initial.Configured(name) || value != now.Configured(name):

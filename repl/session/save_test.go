@@ -33,6 +33,11 @@ func TestSaveWritesConfigAsCluster(t *testing.T) {
 		{flags, "PUT a 1; CLUSTER NODES 2", "CLUSTER NODES 2 SEED 9 => OK\n"},
 		{flags, "CLUSTER SEED 3; PUT a 1; RESET",
 			"CLUSTER NODES 4 SEED 3 SPLIT b \"c x\" d => OK\n"},
+		{Config{}, "SET isolation serializable; RESET; SET dialect postgres",
+			"CLUSTER NODES 3 SEED 1 => OK\nSET dialect conclave => OK\n" +
+				"SET isolation serializable => OK\nSET mode optimistic => OK\nSET dialect postgres => OK\n"},
+		{Config{}, "SET dialect postgres; SET isolation snapshot; RESET",
+			"CLUSTER NODES 3 SEED 1 => OK\nSET dialect postgres => OK\nSET isolation snapshot => OK\n"},
 		{flags, "CLUSTER LATENCY 1ms 2ms\nCLUSTER SPLIT x y z LATENCY",
 			"CLUSTER NODES 4 SEED 9 LATENCY 1ms 2ms SPLIT b \"c x\" d => OK\n"},
 	} {
@@ -93,9 +98,9 @@ PUT "c d" "e=\"f"; SCAN; GET nobody; SCAN x; NODES; STATUS; INCR n; DELETE a`)
 }
 
 func TestSaveErrors(t *testing.T) {
-	s := newOnEngine(t, Config{WriteFile: func(string, []byte) error { return errors.New("no room") }})
+	s := newOnEngine(t, Config{WriteFile: func(string, []byte) error { return errors.New("disk full") }})
 	r := exec(t, s, "PUT a 1\nSAVE f.kv")[1]
-	if r.Error == nil || r.Error.Code != errs.IO || r.Error.Message != "cannot write f.kv: no room." {
+	if r.Error == nil || r.Error.Code != errs.IO || r.Error.Message != "cannot write f.kv: disk full." {
 		t.Errorf("got %v", r.Error)
 	}
 	s = newOnEngine(t, Config{})
