@@ -28,23 +28,16 @@ import (
 // then that of a known state. Fingerprinter.Omitted tells the model checker when that is.
 
 // addAbstractHistory adds what CHECK may still depend on. The cluster must have been added.
+//
+// It also sorts the start timestamps into two lists for the canonicalizer, which renumbers them:
+//
+//	live       of writers for which the cluster still has state. Their order matters.
+//	detached   of read-only transactions and retired writers. Nothing compares two of these, so
+//	           states that differ only in their order get the same fingerprint.
 func (f *Fingerprinter) addAbstractHistory(s *State) {
-	f.txns, f.resolved = f.txns[:0], append(f.resolved[:0], s.ReadOnly.starts...)
-	s.Histories(func(t *check.Txn) {
-		f.txns = append(f.txns, *t)
-		if !s.ReadOnly.has(t.ID) {
-			f.resolved = append(f.resolved, base.TS(t.Start))
-		}
-		if t.Answer == check.Committed {
-			f.resolved = append(f.resolved, base.TS(t.Commit))
-		}
-	})
-	horizon := base.MaxTS
-	for ts := range f.canon.Timestamps {
-		if ts < horizon && !slices.Contains(f.resolved, ts) {
-			horizon = ts
-		}
-	}
+	f.txns = f.txns[:0]
+	s.Histories(func(t *check.Txn) { f.txns = append(f.txns, *t) })
+	horizon := f.horizon(s)
 	f.live, f.detached = f.live[:0], append(f.detached[:0], s.ReadOnly.starts...)
 	for i := range f.txns {
 		f.addAbstractTxn(s, &f.txns[i], uint64(horizon))
@@ -53,42 +46,75 @@ func (f *Fingerprinter) addAbstractHistory(s *State) {
 	f.canon.SetStarts(f.live, f.detached)
 }
 
-// addAbstractTxn adds the history of one transaction, which it may modify.
-func (f *Fingerprinter) addAbstractTxn(s *State, t *check.Txn, horizon uint64) {
-	forgetsReads := s.World.Reductions.ForgetReads || t.Answer == check.Aborted
-	f.ops = f.ops[:0]
-	reads, writes := false, false
-	for _, op := range t.Ops {
-		isRead := op.Kind == check.Read || op.Kind == check.Scan
-		if isRead && forgetsReads && max(op.At, t.Start) < horizon {
-			f.Omitted++
-			continue
+// horizon returns the smallest unresolved timestamp, or MaxTS if there is none.
+func (f *Fingerprinter) horizon(s *State) base.TS {
+	f.resolved = append(f.resolved[:0], s.ReadOnly.starts...)
+	for i := range f.txns {
+		t := &f.txns[i]
+		if !s.ReadOnly.has(t.ID) {
+			f.resolved = append(f.resolved, base.TS(t.Start))
 		}
-		f.ops, reads, writes = append(f.ops, op), reads || isRead, writes || !isRead
+		if t.Answer == check.Committed {
+			f.resolved = append(f.resolved, base.TS(t.Commit))
+		}
 	}
-	t.Ops = f.ops
+	horizon := base.MaxTS
+	for ts := range f.canon.Timestamps {
+		if ts < horizon && !slices.Contains(f.resolved, ts) {
+			horizon = ts
+		}
+	}
+	return horizon
+}
+
+// addAbstractTxn adds what CHECK may still need of one transaction, which may be nothing. It
+// modifies t, which is a copy.
+func (f *Fingerprinter) addAbstractTxn(s *State, t *check.Txn, horizon uint64) {
+	hasReads, hasWrites := f.dropFinalReads(s, t, horizon)
 	switch {
-	case s.ReadOnly.has(t.ID):
-		if !reads {
+	case s.ReadOnly.has(t.ID): // its start is already in f.detached
+		if !hasReads {
 			return
 		}
 		t.ID = 0 // no other history refers to a read-only transaction
 	case f.canon.IsLive(base.TxnID(t.ID)):
 		f.live = append(f.live, base.TS(t.Start))
-	case !reads && !writes:
+	case !hasReads && !hasWrites: // it is retired, and has left nothing to check
 		return
-	case writes:
+	case hasWrites: // it is a retired writer
 		f.detached = append(f.detached, base.TS(t.Start))
-		if !reads && t.Answer == check.Aborted {
+		// An aborted one has installed nothing, and never will.
+		if !hasReads && t.Answer == check.Aborted {
 			f.Omitted++
 			return
 		}
-		if !reads && t.Answer == check.Committed && t.Commit < horizon {
+		// Later reads are checked against the writes of a committed one, so those stay. Its start
+		// served only the check for a write conflict, which is final below the horizon.
+		if !hasReads && t.Answer == check.Committed && t.Commit < horizon {
 			f.Omitted++
 			t.Start = 0
 		}
 	}
 	f.canon.AddUnordered(historyFormat, func(b []byte) []byte { return appendHistory(b, t) })
+}
+
+// dropFinalReads removes from t.Ops the reads below the horizon that can be on no forbidden cycle.
+// It reports whether reads and writes remain.
+func (f *Fingerprinter) dropFinalReads(s *State, t *check.Txn,
+	horizon uint64) (hasReads, hasWrites bool) {
+	mayDrop := s.World.Reductions.ForgetReads || t.Answer == check.Aborted
+	f.ops = f.ops[:0]
+	for _, op := range t.Ops {
+		isRead := op.Kind == check.Read || op.Kind == check.Scan
+		if isRead && mayDrop && max(op.At, t.Start) < horizon {
+			f.Omitted++
+			continue
+		}
+		f.ops = append(f.ops, op)
+		hasReads, hasWrites = hasReads || isRead, hasWrites || !isRead
+	}
+	t.Ops = f.ops
+	return hasReads, hasWrites
 }
 
 // has reports whether a transaction is read-only.
