@@ -88,7 +88,12 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	if (s.alarmSet || s.jobs.HasNotes()) && !isReadOnly(st.Node) {
 		s.finishBackground(call)
 	}
-	// Deliver the results in order of virtual time, with this statement's own first on a tie.
+	s.deliverInOrder(call, emit)
+}
+
+// deliverInOrder delivers the results of a call and of the statements that it resumed. They are in
+// order of virtual time, with the call's own first on a tie. It releases the call.
+func (s *Sessions) deliverInOrder(call *callState, emit func(*Result)) {
 	own := &call.Result
 	var resumed []*wait
 	if call.after.Resumed || len(s.ready) > 0 {

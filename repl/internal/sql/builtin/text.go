@@ -78,6 +78,10 @@ func (r registry) defineText() {
 		return join(c, a[1:], a[0].S)
 	}).CalledOnNull = true
 	r.def("format", "text [any] ... > text", format).CalledOnNull = true
+	r.defineSubstrings()
+}
+
+func (r registry) defineSubstrings() {
 	r.def("substring substr", "text int8 [int8] > text", substring)
 	r.def("left", "text int8 > text", func(_ *Context, a []value) (value, failure) {
 		return text(left(a[0].S, a[1].N))
