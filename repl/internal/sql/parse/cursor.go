@@ -48,6 +48,8 @@ type parser struct {
 	spare    *Source // a preallocated source, or nil
 	size     int     // the operators and parentheses in the current expression
 
+	templates *templateCache // kept when the parser is recycled
+
 	// trackWanted turns on the recording of wanted, which only errors and completion need.
 	trackWanted bool
 	wanted      []string // what would have been valid at tok

@@ -54,7 +54,7 @@ func (p *parser) node(op Op, at Pos, left *Expr) *Expr {
 	p.free = p.free[1:]
 	e.Op, e.Pos, e.L = op, at, left
 	if len(p.nodes) <= maxShapeNodes {
-		p.nodes = append(p.nodes, e)
+		e.index, p.nodes = uint16(len(p.nodes)), append(p.nodes, e)
 	}
 	if e.IsColumn() || e.IsAggregate() {
 		e.Ref = int32(p.st.Refs)

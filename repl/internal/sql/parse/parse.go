@@ -47,18 +47,35 @@ func Postgres(src string) (*Statement, *sqlerr.Error) {
 		phrase.Cut(err.Found, 60)).Advise("Expected %s.", phrase.Or(err.Wanted))
 }
 
-// parsers recycles parsers with their text buffers.
-var parsers = sync.Pool{New: func() any { return new(parser) }}
+// parsers recycles parsers with their text buffers and templates.
+var parsers = sync.Pool{New: func() any { return &parser{templates: new(templateCache)} }}
 
-// run parses the statement in l. Recording the valid alternatives is slow, so it is done only after
-// a failure, by parsing again from the start.
+// run returns the tree of the statement in l.
 func run(l lexer, isStored bool) (*Statement, *Error) {
 	p := parsers.Get().(*parser)
-	p.lexer, p.isStored = l, isStored
+	defer parsers.Put(p)
+	if isStored {
+		return p.run(&l, isStored)
+	}
+	if st := p.templates.parse(&l); st != nil {
+		return st, nil
+	}
+	st, err := p.run(&l, isStored)
+	if err == nil && st.Nodes != nil {
+		p.templates.add(st, &l)
+	}
+	return st, err
+}
+
+// run parses the statement in l, and leaves p ready for the next. Recording the valid alternatives
+// is slow, so it is done only after a failure, by parsing again from the start.
+func (p *parser) run(l *lexer, isStored bool) (*Statement, *Error) {
+	defer p.reset()
+	p.lexer, p.isStored = *l, isStored
 	if p.parse(); p.err != nil {
-		*p = parser{lexer: l, isStored: isStored, trackWanted: true}
-		p.parse()
-		return nil, p.err
+		again := parser{lexer: *l, isStored: isStored, trackWanted: true}
+		again.parse()
+		return nil, again.err
 	}
 	// If the source is already canonical, sharing it saves an allocation.
 	st := p.st
@@ -67,10 +84,15 @@ func run(l lexer, isStored bool) (*Statement, *Error) {
 	}
 	if len(p.nodes) <= maxShapeNodes && len(p.text) <= maxShapeText {
 		st.Nodes = p.nodes
-		*p = parser{text: p.text[:0]}
-		parsers.Put(p)
 	}
 	return st, nil
+}
+
+// reset keeps only the parser's templates, and its text buffer unless that is large.
+func (p *parser) reset() {
+	if *p = (parser{text: p.text[:0], templates: p.templates}); cap(p.text) > 2*maxShapeText {
+		p.text = nil
+	}
 }
 
 // Next returns what can follow src, the start of a statement, and the statement's table if src
@@ -134,15 +156,18 @@ func Split(query string) (statements []string) {
 	return statements
 }
 
+// storage holds most of a short statement in one allocation.
+type storage struct {
+	Statement
+	items  [1]Item
+	from   [1]*Source
+	source Source
+	exprs  [3]Expr
+	nodes  [3]*Expr
+}
+
 func (p *parser) parse() {
-	first := new(struct { // one allocation holds most of a short statement
-		Statement
-		items  [1]Item
-		from   [1]*Source
-		source Source
-		exprs  [3]Expr
-		nodes  [3]*Expr
-	})
+	first := new(storage)
 	first.Limit, first.Items, first.From = -1, first.items[:0], first.from[:0]
 	p.st, p.spare = &first.Statement, &first.source
 	p.free, p.nodes = first.exprs[:], first.nodes[:0]

@@ -304,6 +304,7 @@ type Expr struct {
 
 	// A number or string as typed is at Statement.Text[textFrom:textTo]. Other nodes have zeros.
 	textFrom, textTo uint16
+	index            uint16 // in Statement.Nodes
 }
 
 // Details holds the fields that few expressions need.
