@@ -30,6 +30,11 @@ func (s Span) Overlaps(o Span) bool { return !s.Intersect(o).Empty() }
 // KeySpan returns the span that contains only key.
 func KeySpan(key string) Span { return Span{Lo: key, Hi: key + "\x00"} }
 
+// IsKey reports whether s is the KeySpan of s.Lo.
+func (s Span) IsKey() bool {
+	return len(s.Hi) == len(s.Lo)+1 && s.Hi[len(s.Lo)] == 0 && s.Hi[:len(s.Lo)] == s.Lo
+}
+
 // PrefixSpan returns the span of all keys that begin with prefix.
 func PrefixSpan(prefix string) Span {
 	for last := len(prefix) - 1; last >= 0; last-- {

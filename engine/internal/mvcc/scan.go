@@ -43,6 +43,14 @@ const maxBatch = 64
 // records that the caller expects to read. fn must not retain a batch or call AscendBatches.
 func (s *Store[S]) AscendBatches(span base.Span, expected int, fn func([]*Record[S]) bool) {
 	buf := s.scanBuffer()
+	if span.IsKey() { // the hash index is faster than the tree
+		if r := s.Find(span.Lo); r != nil {
+			buf.batch = append(buf.batch[:0], r)
+			fn(buf.batch)
+			clear(buf.batch)
+		}
+		return
+	}
 	batch, size := buf.batch[:0], max(1, min(expected, maxBatch))
 	// The upper bound is checked once per batch: comparing each key while the batch is collected
 	// would load the records one at a time.

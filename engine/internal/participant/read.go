@@ -71,6 +71,8 @@ func (p *Participant) scanPairs(
 	if m.Limit > 0 && m.Limit < expected {
 		expected = m.Limit
 		pairs = out.PairPool.New(m.Limit)
+	} else if m.Span.IsKey() {
+		pairs = make([]msg.Pair, 0, 1)
 	}
 	p.keys.AscendBatches(m.Span, expected+1, func(records []*record) bool {
 		list := pairs // a local variable is faster than a captured one

@@ -232,13 +232,13 @@ func (s *statement) releaseUnused(returned []msg.Pair, out *effect.List) {
 	for i := range returned {
 		delete(l.acquired, returned[i].Key)
 	}
-	for _, key := range slices.Backward(slices.Sorted(maps.Keys(l.acquired))) {
-		if h := l.find(key); h != nil && h.mode != l.acquired[key] {
-			h.mode = l.acquired[key]
-			t.unlock(key, t.seq, out)
-		}
-	}
 	if len(l.acquired) > 0 {
+		for _, key := range slices.Backward(slices.Sorted(maps.Keys(l.acquired))) {
+			if h := l.find(key); h != nil && h.mode != l.acquired[key] {
+				h.mode = l.acquired[key]
+				t.unlock(key, t.seq, out)
+			}
+		}
 		l.held, l.index = slices.DeleteFunc(l.held, func(h heldLock) bool { return h.mode == 0 }), nil
 	}
 	used := slices.DeleteFunc(t.lockRanges[l.rangesBefore:], func(a base.Addr) bool {

@@ -80,7 +80,11 @@ func (t *Txn) InterruptWait(out *effect.List) bool {
 // operations of the same statement may follow.
 func (t *Txn) endOperation(out *effect.List) {
 	l, op := t.lockState, t.statement.op
-	l.acquired, l.rangesBefore = nil, 0
+	// A small map is kept for the next statement.
+	if l.rangesBefore = 0; len(l.acquired) > maxUnindexed {
+		l.acquired = nil
+	}
+	clear(l.acquired)
 	if t.Phase != Active || !t.Autocommit && (op == nil || op.Part == 0) {
 		l.endStatement(out)
 	}

@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"fmt"
 	"strconv"
 
 	"conclave/engine/internal/base"
@@ -45,9 +44,9 @@ func (o *Op) Facts() base.Facts {
 		words := [...]string{"SAVEPOINT", "ROLLBACK TO", "RELEASE"}
 		f.Request, f.Key, f.Value = words[o.Kind-view.OpSavepoint], "", o.Key
 	case view.OpScan:
-		f.Request, f.Key, f.Value = "SCAN", "", fmt.Sprintf("[%s, %s)", o.Key, o.To)
+		f.Request, f.Key, f.Value = "SCAN", "", "["+o.Key+", "+o.To+")"
 		if o.Limit > 0 {
-			f.Value += fmt.Sprintf(" LIMIT %d", o.Limit)
+			f.Value += " LIMIT " + strconv.Itoa(o.Limit)
 		}
 	}
 	if o.locks() {
