@@ -1,6 +1,7 @@
 package repl
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -18,25 +19,21 @@ func (t *Text) appendTable(dst []byte, tab *result.Table) []byte {
 	if len(tab.Rows) == 0 {
 		return t.appendLine(dst, label{dim, "(no rows)"}, "", nil)
 	}
-	texts := make([][]string, len(tab.Rows))
-	widths := make([]int, len(tab.Columns))
-	for c, col := range tab.Columns {
-		widths[c] = phrase.Width(col.Name)
+	// texts has the headers, and then the cells row by row. A small table stays on the stack.
+	n := len(tab.Columns)
+	texts, widths := slices.Grow(make([]string, 0, 16), n*(1+len(tab.Rows))), make([]int, 0, 8)
+	for _, col := range tab.Columns {
+		texts, widths = append(texts, col.Name), append(widths, phrase.Width(col.Name))
 	}
-	for r, row := range tab.Rows {
-		texts[r] = make([]string, len(row))
+	for _, row := range tab.Rows {
 		for c, cell := range row {
-			texts[r][c] = cellText(tab.Columns[c], cell)
-			widths[c] = max(widths[c], min(phrase.Width(texts[r][c]), maxColumnWidth))
+			text := cellText(tab.Columns[c], cell)
+			texts, widths[c] = append(texts, text), max(widths[c], min(phrase.Width(text), maxColumnWidth))
 		}
 	}
-	headers := make([]string, len(tab.Columns))
-	for c, col := range tab.Columns {
-		headers[c] = col.Name
-	}
-	dst = t.appendRow(dst, dim, tab.Columns, headers, widths)
-	for _, row := range texts {
-		dst = t.appendRow(dst, plain, tab.Columns, row, widths)
+	dst, texts = t.appendRow(dst, dim, tab.Columns, texts[:n], widths), texts[n:]
+	for _, row := range tab.Rows {
+		dst, texts = t.appendRow(dst, plain, tab.Columns, texts[:len(row)], widths), texts[len(row):]
 	}
 	return dst
 }

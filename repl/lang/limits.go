@@ -30,7 +30,7 @@ func CheckLimits(s Stmt) string {
 	case Get:
 		l.key(s.Key)
 		return l.message
-	case Select:
+	case Select, Insert, Update, DeleteFrom, Commit:
 		return ""
 	}
 	return checkAll(s)

@@ -106,6 +106,8 @@ var (
 	getRow     *Row // cached for the fast path of RowOf
 	putRow     *Row
 	selectRow  *Row
+	beginRow   *Row
+	commitRow  *Row
 )
 
 func init() {
@@ -136,6 +138,7 @@ func init() {
 	}
 	getRow, putRow = byType[reflect.TypeFor[Get]()], byType[reflect.TypeFor[Put]()]
 	selectRow = byType[reflect.TypeFor[Select]()]
+	beginRow, commitRow = byType[reflect.TypeFor[Begin]()], byType[reflect.TypeFor[Commit]()]
 }
 
 // RowOf returns the table row of a statement. The row of an Invalid has an empty Word.
@@ -147,6 +150,10 @@ func RowOf(s Stmt) *Row {
 		return getRow
 	case Select:
 		return selectRow
+	case Begin:
+		return beginRow
+	case Commit:
+		return commitRow
 	}
 	r := byType[reflect.TypeOf(s)]
 	if r == nil {

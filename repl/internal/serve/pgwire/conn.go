@@ -39,6 +39,7 @@ type conn struct {
 	skipsToSync  bool // an extended query has failed: messages are ignored until Sync
 	// tagStart and tagEnd delimit the latest CommandComplete in the output buffer, for sync.
 	tagStart, tagEnd int
+	description      pgproto3.RowDescription // the latest
 
 	deadline time.Time     // of statement_timeout; zero if there is none
 	sleep    time.Duration // requested by pg_sleep in the current statement

@@ -2,6 +2,7 @@ package pgwire
 
 import (
 	"encoding/binary"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -137,21 +138,23 @@ func (f formats) isBinary(i int) bool {
 }
 
 func (c *conn) sendDescription(columns []schema.Column, f formats) {
-	fields := make([]pgproto3.FieldDescription, len(columns))
+	// The message is reused, with the buffers of its names.
+	fields := slices.Grow(c.description.Fields[:0], len(columns))[:len(columns)]
 	for i := range columns {
 		t := columns[i].Decl
 		if t.Kind == types.Null {
 			t = types.Of(types.Text)
 		}
 		fields[i] = pgproto3.FieldDescription{
-			Name: []byte(columns[i].Name), DataTypeOID: t.OID(), DataTypeSize: t.Size(),
-			TypeModifier: t.Modifier(),
+			Name: append(fields[i].Name[:0], columns[i].Name...), DataTypeOID: t.OID(),
+			DataTypeSize: t.Size(), TypeModifier: t.Modifier(),
 		}
 		if f.isBinary(i) {
 			fields[i].Format = pgproto3.BinaryFormat
 		}
 	}
-	c.send(&pgproto3.RowDescription{Fields: fields})
+	c.description.Fields = fields
+	c.send(&c.description)
 }
 
 // sendRows encodes DataRow messages in place, which saves an allocation for each value.

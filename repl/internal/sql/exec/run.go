@@ -132,6 +132,7 @@ type Run struct {
 		writes [1]write
 		slots  [8]types.Value
 		args   [2]types.Value
+		scan   scan // unused while its plan is nil
 	}
 }
 

@@ -40,7 +40,11 @@ type tableCopy struct {
 // correlated subquery. It then keeps the whole table in memory: from the second time if it reads
 // the whole table anyway, and after 20 more if it has bounds.
 func (r *Run) openScan(n *plan.Scan) *scan {
-	s := &scan{Scan: n, reader: reader{table: n.Table, index: n.Index}}
+	s := &r.inline.scan
+	if s.Scan != nil {
+		s = new(scan)
+	}
+	s.Scan, s.reader.table, s.reader.index = n, n.Table, n.Index
 	if len(n.Equal) > 0 || r.root == nil {
 		return s
 	}
