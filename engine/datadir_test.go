@@ -438,6 +438,32 @@ func TestDirReadsWaitOnlyForWhatTheySee(t *testing.T) {
 	}
 }
 
+// The coordinator's record makes a two-phase commit durable, so readers need not wait for the
+// participants' records.
+func TestDirReadsTwoPhaseCommitBeforeItsLastSyncs(t *testing.T) {
+	fs := memfs.New()
+	c := openIn(t, fs, Options{})
+	var syncs atomic.Int32
+	released := make(chan struct{})
+	defer close(released)
+	fs.Before = func(op, _ string) error {
+		if op == "Sync" && syncs.Add(1) > 3 { // after two PREPARED records and the decision
+			<-released
+		}
+		return nil
+	}
+	synced := c.SyncInBackground()
+	commit := beginWriting(t, c, "max", "1", "zoe", "2").Submit(Op{Kind: OpCommit})
+	for c.Settle(commit); !commit.Done(); c.Settle(commit) {
+		<-synced
+	}
+	read := beginWriting(t, c).Submit(Op{Kind: OpScan, Key: "a"})
+	if c.Settle(read); !read.Done() || len(read.Result().Pairs) != 2 {
+		t.Fatalf("the scan is done: %t, with %+v", read.Done(), read.Result())
+	}
+	wantPairs(t, openIn(t, fs.AfterPowerFailure(nil), Options{}), "max=1 zoe=2")
+}
+
 func TestDirSyncInBackground(t *testing.T) {
 	for _, replicas := range []int{1, 3} {
 		fs := memfs.New()

@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/wal"
+	"conclave/internal/protocol"
 )
 
 // A participant's messages normally wait for all its earlier records (rule W4 in docs/protocol.md).
@@ -19,12 +20,18 @@ type visibility struct {
 	keepsKeys bool    // it deletes no key
 }
 
-func visibilityOf(rec wal.Record) (v visibility) {
+func visibilityOf(rec wal.Record, s *base.Settings) (v visibility) {
 	switch rec := rec.(type) {
 	case *wal.Prepared: // an intent only makes a read wait
 		v = visibility{base.MaxTS, true}
 	case *wal.Committed:
-		if !rec.Heuristic {
+		switch {
+		case rec.Heuristic:
+		// The PREPARED record and the coordinator's decision are durable. If a crash discards this
+		// record, the transaction is in doubt, and then commits again at the same timestamp.
+		case !rec.OnePhase && s.Protocol == protocol.TwoPhase && !s.Replicated:
+			v = visibility{base.MaxTS, true}
+		default:
 			// Only the record of a one-phase commit lists the writes.
 			deletes := func(w base.Write) bool { return w.Value.Tombstone }
 			v = visibility{rec.CommitTS, rec.OnePhase && !slices.ContainsFunc(rec.Writes, deletes)}
