@@ -200,8 +200,10 @@ func (c *Conn) await(name string, cancelable bool, start func()) *sqlerr.Error {
 	for c.pending {
 		if c.yielded {
 			c.resume()
-		} else if err := c.block(cancelable); err != nil {
+		} else if err := c.block(cancelable); err != nil && cancelable {
 			return c.cancel(name, err)
+		} else if err != nil { // the server is closed, and the caller ends the transaction
+			return err
 		}
 	}
 	return errorOf(c.result.Error)

@@ -192,6 +192,19 @@ func TestPausedClusterHoldsCommit(t *testing.T) {
 	expect(t, result, "COMMIT")
 }
 
+func TestShutdownInterruptsCommit(t *testing.T) {
+	s := startServer(t, Config{})
+	student, teacher := s.connect(), s.connect()
+	student.script("BEGIN; DELETE FROM accounts => DELETE 2")
+	teacher.script("AUTO OFF => ~ok")
+	result := make(chan string, 1)
+	go func() { result <- student.run("COMMIT") }()
+	for !strings.Contains(teacher.run("TXNS"), "committing") && len(result) == 0 {
+	}
+	s.db.Close()
+	expect(t, result, "57P01")
+}
+
 func TestReset(t *testing.T) {
 	s := startServer(t, Config{})
 	a, waiter, tester := s.connect(), s.connect(), s.connect()
