@@ -3,7 +3,6 @@ package database
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"conclave/engine"
@@ -226,7 +225,7 @@ func classify(name string, edges []edge) (title, advice string) {
 func (d *describer) inTermsOfTables(sentence, key string) string {
 	// The key of a row is the table's name and the values of its primary key, joined by slashes. In
 	// the key of an index entry, @ and the index's name follow the table's name.
-	prefix, rest, _ := strings.Cut(key, "/")
+	prefix, _, _ := strings.Cut(key, "/")
 	name, index, isEntry := strings.Cut(prefix, "@")
 	at := strings.LastIndex(sentence, key)
 	i := slices.IndexFunc(d.tables, func(t *schema.Table) bool { return t.Name == name })
@@ -241,38 +240,10 @@ func (d *describer) inTermsOfTables(sentence, key string) string {
 	if isEntry {
 		return before + "a row of " + name + " (found by the index " + index + ")" + after
 	}
-	return before + describeRow(d.tables[i], rest) + after
-}
-
-// describeRow names the row with an encoded primary key, as in "row (id)=(42) of accounts".
-func describeRow(t *schema.Table, key string) string {
-	if !t.HasKey() {
-		return "a row of " + t.Name
+	if row := d.tables[i].DescribeKey(key); row != "" && d.tables[i].HasKey() {
+		return before + "row " + row + " of " + name + after
 	}
-	var columns []string
-	values := strings.SplitN(key, "/", len(t.Key.Columns))
-	for i, c := range t.Key.Columns {
-		columns = append(columns, t.Columns[c].Name)
-		if i < len(values) && t.Columns[c].Decl.Kind.IsNumber() {
-			values[i] = decodeNumber(values[i])
-		}
-	}
-	return fmt.Sprintf("row (%s)=(%s) of %s", strings.Join(columns, ", "),
-		strings.Join(values, ", "), t.Name)
-}
-
-// decodeNumber returns the number in one part of a key. Numbers are encoded so that they sort as
-// strings: 42 is stored as "B42", and -7 as "-Z2(-7)".
-func decodeNumber(part string) string {
-	if _, plain, has := strings.Cut(part, "("); has {
-		return strings.TrimSuffix(plain, ")")
-	}
-	if part != "" && part[0] >= 'A' {
-		if _, err := strconv.ParseUint(part[1:], 10, 64); err == nil {
-			return part[1:]
-		}
-	}
-	return part
+	return before + "a row of " + name + after
 }
 
 // listing returns the transaction's statements, indented under a heading.

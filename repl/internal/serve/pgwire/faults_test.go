@@ -119,6 +119,16 @@ func TestWriteSkewReportNamesTables(t *testing.T) {
 		CHECK SERIALIZABLE => ~T3 searched accounts before T4 wrote row (id)=(42) of accounts.`)
 }
 
+func TestReportShowsKeyValues(t *testing.T) {
+	s := startServer(t, Config{})
+	a, b := s.connect(), s.connect()
+	a.script(`CREATE TABLE t (day date, name text, n int, PRIMARY KEY (name, day)) => CREATE TABLE
+		INSERT INTO t VALUES ('2024-02-29', 'a/b c', 0) => INSERT 0 1
+		BEGIN; SELECT n FROM t => 0`)
+	b.script("UPDATE t SET n = 1 => UPDATE 1")
+	a.script("UPDATE t SET n = 1; COMMIT; CHECK => ~row (name, day)=(a/b c, 2024-02-29) of t")
+}
+
 func TestPossibleDuplicates(t *testing.T) {
 	const (
 		readThenWrite = "SELECT balance FROM accounts WHERE id = 1; UPDATE accounts SET balance = "
