@@ -2,6 +2,7 @@ package database
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -40,9 +41,13 @@ func IsKeyword(word string) bool {
 	return word == "FAULT" || word == "FAULTS" || slices.Contains(lang.Keywords(), word)
 }
 
+// sqlComment matches a comment in a command that the server implements. Those have no strings that
+// could contain one.
+var sqlComment = regexp.MustCompile(`--.*|(?s:/\*.*?\*/)`)
+
 // ParseCommand parses a statement without the prefix CONCLAVE.
 func ParseCommand(text string) (*Command, *sqlerr.Error) {
-	words := strings.Fields(text)
+	words := strings.Fields(sqlComment.ReplaceAllString(text, " "))
 	if len(words) == 0 {
 		return nil, sqlerr.New(sqlerr.SyntaxError, "CONCLAVE needs a statement").
 			Advise("CONCLAVE HELP lists them.")

@@ -93,6 +93,11 @@ func TestCommands(t *testing.T) {
 			KILL n1; KILL n3; SELECT 1 FROM accounts => 40001
 			RECOVER ALL; SELECT count(*) FROM accounts => 2
 			WHY => ~committed`,
+		"comments": `
+			FAULT /* kind */ conflict 10% -- of the writers => armed: conflict 10%
+			CONCLAVE /* the prefix */ RESET -- between tests => ok
+			FAULTS -- none => SELECT 0
+			CHECK /* default level */ => ~no anomaly`,
 		"no files and no exit": `
 			SOURCE x.kv => 42501
 			SAVE HISTORY x => 42501
