@@ -12,6 +12,7 @@
 //	statement.go  which statements go to the SQL engine, and which are handled here
 //	txn.go        transaction blocks, savepoints, PREPARE TRANSACTION
 //	settings.go   the run-time parameters; set.go has SET, SHOW, RESET and DISCARD
+//	timezone.go   the values of the parameter TimeZone
 //	prepare.go    PREPARE, EXECUTE and DEALLOCATE; cursors
 //	copy.go       COPY
 //	functions.go  the SQL functions that concern the connection

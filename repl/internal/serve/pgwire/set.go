@@ -32,6 +32,10 @@ func parseSet(p *parser, st *statement) {
 		return
 	case p.acceptOne("ROLE", "AUTHORIZATION") != "":
 		p.fail(sqlerr.Unsupported("roles"))
+	case p.accept("TIME", "ZONE", "INTERVAL"):
+		hours := p.zoneInterval()
+		st.run = tagged("SET", func(c *conn) *sqlerr.Error { return c.set("timezone", hours, isLocal) })
+		return
 	case p.accept("TIME", "ZONE"):
 		name = "timezone"
 	case p.accept("NAMES"):

@@ -140,21 +140,6 @@ func onOff(b bool) string {
 	return "off"
 }
 
-// zoneOf returns the zone with a name, or with a number of hours east of Greenwich; or nil.
-func zoneOf(s string) *time.Location {
-	if hours, err := strconv.ParseFloat(s, 64); err == nil && math.Abs(hours) <= 15 {
-		return time.FixedZone(s, int(hours*3600))
-	}
-	return types.ZoneNamed(s)
-}
-
-func checkZone(s string) (string, bool) {
-	if strings.EqualFold(s, "UTC") {
-		return "UTC", true
-	}
-	return s, zoneOf(s) != nil
-}
-
 // timeUnits lists the units of a timeout, largest first.
 var timeUnits = []struct {
 	name string

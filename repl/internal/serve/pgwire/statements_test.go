@@ -74,6 +74,18 @@ func TestConnectionStatements(t *testing.T) {
 			SHOW TIME ZONE => UTC
 			SET statement_timeout = 1 => SET
 			SELECT pg_sleep(1000) => 57014`,
+		"time zones": `
+			PREPARE p AS SELECT '2024-07-01 12:00Z'::timestamptz => PREPARE
+			SET TIME ZONE 'GMT-05:30'; EXECUTE p => 2024-07-01 17:30:00+05:30
+			SET TIME ZONE 'UTC+3'; EXECUTE p => 2024-07-01 09:00:00-03
+			SET TIME ZONE '+02:00'; EXECUTE p => 2024-07-01 10:00:00-02
+			SET TIME ZONE '+02'; EXECUTE p => 2024-07-01 14:00:00+02
+			SET TIME ZONE INTERVAL '+05:30' HOUR TO MINUTE; EXECUTE p => 2024-07-01 17:30:00+05:30
+			SHOW TIME ZONE => <+05:30>-05:30
+			SET TIME ZONE 'CET'; EXECUTE p => 2024-07-01 14:00:00+02
+			SET TIME ZONE 'america/new_york'; SHOW TIME ZONE => America/New_York
+			SET TIME ZONE 'UTC+99' => 22023
+			SET TIME ZONE INTERVAL 'Asia/Tokyo' => 22023`,
 		"prepared statements and cursors": `
 			PREPARE q (int) AS SELECT balance + $2 FROM accounts WHERE id = $1 => PREPARE
 			EXECUTE q (40 + 2, '1') => 101
