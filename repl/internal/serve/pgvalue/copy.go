@@ -14,7 +14,12 @@ type CopyFormat struct {
 	Binary, CSV, Header      bool
 	Delimiter, Quote, Escape byte
 	Null                     string
+	// These options of CSV are nil, or have an entry for each column. ForceQuote quotes every value
+	// but NULL. ForceNotNull reads no field as NULL, and ForceNull also a quoted one.
+	ForceQuote, ForceNotNull, ForceNull []bool
 }
+
+func isForced(option []bool, column int) bool { return column < len(option) && option[column] }
 
 // binaryHeader is the signature, the flags and the length of the header extension.
 const binaryHeader = "PGCOPY\n\xff\r\n\x00" + "\x00\x00\x00\x00" + "\x00\x00\x00\x00"
@@ -31,7 +36,9 @@ func (f *CopyFormat) AppendHeader(b []byte, names []string) []byte {
 	for i, name := range names {
 		row[i] = types.OfText(name)
 	}
-	return f.AppendRow(b, row, nil, nil)
+	unforced := *f
+	unforced.ForceQuote = nil
+	return unforced.AppendRow(b, row, nil, nil)
 }
 
 // AppendTrailer appends what follows the rows.
@@ -60,7 +67,7 @@ func (f *CopyFormat) AppendRow(b []byte, row types.Row, columns []types.Type,
 		case v.IsNull():
 			b = append(b, f.Null...)
 		case f.CSV:
-			b = f.appendCSV(b, v.Text(zone))
+			b = f.appendCSV(b, v.Text(zone), isForced(f.ForceQuote, i))
 		default:
 			b = f.appendEscaped(b, v.Text(zone))
 		}
@@ -84,11 +91,11 @@ func (f *CopyFormat) appendEscaped(b []byte, s string) []byte {
 	return b
 }
 
-// appendCSV appends a field. It is quoted if it has a special character, or could be taken for NULL
-// or for the end marker.
-func (f *CopyFormat) appendCSV(b []byte, s string) []byte {
+// appendCSV appends a field. It is quoted if that is forced, if it has a special character, or if
+// it could be taken for NULL or for the end marker.
+func (f *CopyFormat) appendCSV(b []byte, s string, forced bool) []byte {
 	special := string([]byte{f.Delimiter, f.Quote, '\n', '\r'})
-	if s != f.Null && s != `\.` && !strings.ContainsAny(s, special) {
+	if !forced && s != f.Null && s != `\.` && !strings.ContainsAny(s, special) {
 		return append(b, s...)
 	}
 	b = append(b, f.Quote)
@@ -218,7 +225,7 @@ func (r *CopyReader) nextText() (fields [][]byte, complete bool, err *sqlerr.Err
 	}
 	for more := true; more; {
 		field, n := r.Format.cutTextField(line)
-		if string(line[:n]) == r.Format.Null {
+		if r.Format.isNull(line[:n], field, len(fields)) {
 			field = nil
 		}
 		fields = append(fields, field)
@@ -228,6 +235,14 @@ func (r *CopyReader) nextText() (fields [][]byte, complete bool, err *sqlerr.Err
 		}
 	}
 	return fields, true, nil
+}
+
+// isNull reports whether a field is NULL. raw is the field with its quotes and escapes.
+func (f *CopyFormat) isNull(raw, field []byte, column int) bool {
+	if string(raw) == f.Null {
+		return !isForced(f.ForceNotNull, column)
+	}
+	return isForced(f.ForceNull, column) && string(field) == f.Null
 }
 
 // cutLine consumes the data up to a newline that is neither escaped nor quoted.

@@ -29,13 +29,16 @@ type copyStatement struct {
 	table  string     // "" for COPY (query)
 	query  *statement // selects the columns
 	format pgvalue.CopyFormat
+	// forced has the columns of force_quote, force_not_null and force_null, by option. An empty list
+	// stands for all.
+	forced map[string][]string
 }
 
 // parseCopy parses COPY. A table with its columns is turned into a SELECT, which gives COPY TO its
 // rows, and COPY FROM the names and types of the columns.
 func parseCopy(p *parser, st *statement) {
 	p.expect("COPY")
-	cp := &copyStatement{text: st.text}
+	cp := &copyStatement{text: st.text, forced: map[string][]string{}}
 	if p.accept("(") {
 		cp.query = p.query(strings.Join(p.list(), ","))
 	} else {
@@ -51,8 +54,9 @@ func parseCopy(p *parser, st *statement) {
 		}
 		cp.query = p.query("SELECT " + columns + " FROM " + table)
 	}
+	isFrom := cp.table != "" && p.accept("FROM", "STDIN")
 	switch {
-	case cp.table != "" && p.accept("FROM", "STDIN"):
+	case isFrom:
 		st.run = cp.runFrom
 	case p.accept("TO", "STDOUT"):
 		st.run = cp.runTo
@@ -62,16 +66,31 @@ func parseCopy(p *parser, st *statement) {
 	default:
 		p.syntaxError()
 	}
-	cp.format = p.copyFormat(p.copyOptions())
+	cp.format = p.copyFormat(p.copyOptions(cp.forced))
+	for name := range cp.forced {
+		if !cp.format.CSV || isFrom == (name == "force_quote") {
+			p.fail(sqlerr.New(sqlerr.FeatureNotSupported,
+				"the COPY option %s is not available in this format or direction", name))
+		}
+	}
 }
 
 // copyOptions parses the options of COPY, in parentheses or in the syntax before PostgreSQL 9.0.
-func (p *parser) copyOptions() map[string]string {
+// It adds those that take columns to forced, and returns the others.
+func (p *parser) copyOptions(forced map[string][]string) map[string]string {
 	options := map[string]string{}
 	p.accept("WITH")
 	if p.accept("(") {
 		for more := true; more; more = p.accept(",") {
 			name := p.name()
+			if name == "force_quote" || name == "force_not_null" || name == "force_null" {
+				if forced[name] = nil; !p.accept("*") {
+					p.expect("(")
+					forced[name] = p.names()
+					p.expect(")")
+				}
+				continue
+			}
 			// An option without a value, which a comma or parenthesis follows, is true.
 			options[name] = "true"
 			if !p.at(parse.Sign) {
@@ -92,11 +111,30 @@ func (p *parser) copyOptions() map[string]string {
 			options[name] = p.take(parse.String)
 		case "header", "freeze":
 			options[name] = "true"
+		case "force":
+			if name = "force_quote"; p.accept("NOT", "NULL") {
+				name = "force_not_null"
+			} else if p.accept("NULL") {
+				name = "force_null"
+			} else {
+				p.expect("QUOTE")
+			}
+			if forced[name] = nil; !p.accept("*") {
+				forced[name] = p.names()
+			}
 		default:
 			p.fail(sqlerr.Unsupported("the COPY option " + name))
 		}
 	}
 	return options
+}
+
+// names reads names that are separated by commas.
+func (p *parser) names() (names []string) {
+	for more := true; more; more = p.accept(",") {
+		names = append(names, p.name())
+	}
+	return names
 }
 
 // copyFormat checks the options, and fills in the defaults of their format.
@@ -138,6 +176,12 @@ func (p *parser) copyFormat(options map[string]string) pgvalue.CopyFormat {
 			invalid(name)
 		}
 	}
+	switch {
+	case !f.CSV && (f.Quote != 0 || f.Escape != 0), f.Binary && f.Header:
+		p.fail(sqlerr.New(sqlerr.FeatureNotSupported, "a COPY option is not available in this format"))
+	case f.Delimiter == f.Quote:
+		p.fail(sqlerr.New(sqlerr.InvalidParameter, "COPY delimiter and quote must be different"))
+	}
 	f.Escape = cmp.Or(f.Escape, f.Quote)
 	return f
 }
@@ -157,8 +201,42 @@ func namesAndTypes(columns []schema.Column) (names []string, columnTypes []types
 	return names, columnTypes
 }
 
+// describe finds the columns of the COPY, checks them, and sets the format's options for each.
+func (cp *copyStatement) describe(c *conn) *sqlerr.Error {
+	if err := c.describe(cp.query); err != nil {
+		return err
+	}
+	names, _ := namesAndTypes(cp.query.columns)
+	if len(names) == 0 {
+		return sqlerr.New(sqlerr.FeatureNotSupported, "COPY query must have a RETURNING clause")
+	}
+	for i, name := range names {
+		if cp.table != "" && slices.Contains(names[:i], name) {
+			return sqlerr.New("42701", "column %q specified more than once", name)
+		}
+	}
+	flags := map[string][]bool{}
+	for option, columns := range cp.forced {
+		for _, column := range columns {
+			if !slices.Contains(names, column) {
+				return sqlerr.New(sqlerr.UndefinedColumn, "the COPY has no column %q", column)
+			}
+		}
+		for _, name := range names {
+			flags[option] = append(flags[option], columns == nil || slices.Contains(columns, name))
+		}
+	}
+	f := &cp.format
+	f.ForceQuote, f.ForceNotNull = flags["force_quote"], flags["force_not_null"]
+	f.ForceNull = flags["force_null"]
+	return nil
+}
+
 // runTo runs COPY TO STDOUT.
 func (cp *copyStatement) runTo(c *conn) (answer, *sqlerr.Error) {
+	if err := cp.describe(c); err != nil {
+		return answer{}, err
+	}
 	a, err := c.execute(cp.query, nil)
 	if err != nil {
 		return a, err
@@ -168,24 +246,27 @@ func (cp *copyStatement) runTo(c *conn) (answer, *sqlerr.Error) {
 	names, columnTypes := namesAndTypes(a.columns)
 	var data pgproto3.CopyData
 	send := func(b []byte) {
-		data.Data = b
-		if len(b) > 0 {
+		if data.Data = b; len(b) > 0 {
 			c.send(&data)
 			c.flushIfFull()
 		}
+		data.Data = b[:0]
 	}
-	send(cp.format.AppendHeader(nil, names))
+	// As in PostgreSQL, the binary header shares the message of what follows it. psycopg needs that.
+	if data.Data = cp.format.AppendHeader(nil, names); !cp.format.Binary {
+		send(data.Data)
+	}
 	for _, row := range a.rows {
-		send(cp.format.AppendRow(data.Data[:0], row, columnTypes, c.env.Zone))
+		send(cp.format.AppendRow(data.Data, row, columnTypes, c.env.Zone))
 	}
-	send(cp.format.AppendTrailer(nil))
+	send(cp.format.AppendTrailer(data.Data))
 	c.send(&pgproto3.CopyDone{})
 	return answer{tag: "COPY " + strconv.Itoa(len(a.rows))}, nil
 }
 
 // runFrom runs COPY FROM STDIN.
 func (cp *copyStatement) runFrom(c *conn) (answer, *sqlerr.Error) {
-	if err := c.describe(cp.query); err != nil {
+	if err := cp.describe(c); err != nil {
 		return answer{}, err
 	}
 	names, columnTypes := namesAndTypes(cp.query.columns)
