@@ -219,6 +219,9 @@ func TestDirReportsEveryDamagedByte(t *testing.T) {
 			if inspected == nil {
 				inspected = v.Logs[0].Damage
 			}
+			if path == "data/n1/log" && offset > 0 && v.Logs[0].CheckpointLSN == 0 {
+				t.Fatalf("byte %d: the LSN of the checkpoint is not reported", at)
+			}
 			wantError(t, inspected, ErrCorrupt, err.Error())
 			rewrite(t, fs, path, flip)
 		}

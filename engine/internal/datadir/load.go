@@ -98,6 +98,9 @@ func (d *Dir) Verify(id base.NodeID) Report {
 		r.Entries = append(r.Entries, e)
 		return true
 	})
+	if len(r.Entries) > 0 { // Open returns no LSN if the log is damaged
+		r.CheckpointLSN = r.Entries[0].LSN - 1
+	}
 	// Open changes only the buffers, which are never flushed.
 	_, found, err := wal.Open(disk)
 	if err == nil {
