@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"conclave/engine/view"
 	"conclave/repl/internal/sql/schema"
 )
 
@@ -36,6 +37,53 @@ func (v View) Activity() (all []Activity) {
 	}
 	slices.SortFunc(all, func(a, b Activity) int { return cmp.Compare(a.ID, b.ID) })
 	return all
+}
+
+// Lock is a lock or an intent that a transaction holds on a key, or waits for.
+type Lock struct {
+	Key       string
+	Txn       uint64
+	ID        uint32 // of the transaction's connection, or 0 if it has none
+	IsGranted bool
+	Mode      string // as in view.Lock, if it is granted
+	BlockedBy uint32 // the ID of the blocking transaction's connection, or 0
+}
+
+// Locks returns the granted locks, and then those that connections wait for.
+func (v View) Locks() (all []Lock) {
+	ids := v.idsByTxn()
+	locks, _ := v.c.db.cluster().LockViews("") // fails only for an unknown node
+	for _, l := range locks {
+		all = append(all, Lock{Key: l.Key, Txn: l.Txn, ID: ids[l.Txn], IsGranted: true, Mode: l.Mode})
+	}
+	return append(all, v.LockWaits()...)
+}
+
+// LockWaits returns the locks that connections wait for.
+func (v View) LockWaits() (all []Lock) {
+	ids := v.idsByTxn()
+	for _, client := range v.c.db.sess.Clients() {
+		c := v.c.db.conns[client.Name]
+		for _, w := range client.Waits {
+			if c != nil && (w.For.Reason == view.WaitLock || w.For.Reason == view.WaitInDoubt) {
+				all = append(all, Lock{
+					Key: w.For.Key, Txn: v.c.db.sess.TxnOf(client.Name), ID: c.ID, BlockedBy: ids[w.For.Txn],
+				})
+			}
+		}
+	}
+	return all
+}
+
+// idsByTxn returns the ID of the connection of each open transaction.
+func (v View) idsByTxn() map[uint64]uint32 {
+	ids := map[uint64]uint32{}
+	for _, c := range v.c.db.conns {
+		if c.txn != nil && !c.discarded {
+			ids[c.txn.id] = c.ID
+		}
+	}
+	return ids
 }
 
 // PreparedTxn is a transaction that waits for COMMIT PREPARED or ROLLBACK PREPARED.

@@ -7,6 +7,7 @@
 //	tables.go              the tables of pg_catalog
 //	information_schema.go  the tables of information_schema
 //	functions.go           the functions of pg_catalog
+//	locks.go               pg_locks and pg_blocking_pids
 //	rewrite.go             queries of clients that the SQL engine cannot run as they are
 package pgcatalog
 
@@ -37,7 +38,7 @@ const (
 type Catalog struct {
 	view           database.View
 	database, user string
-	settings       func() []types.Row // name and value
+	conn           Connection
 
 	// cache holds values that were computed from the descriptors in cachedFor. Without it, a
 	// correlated subquery would compute a whole table again for each row.
@@ -45,9 +46,15 @@ type Catalog struct {
 	cachedFor []*schema.Table
 }
 
+// Connection has the functions that list the state of a connection.
+type Connection struct {
+	Settings func() []types.Row // name and value
+	Cursors  func() []types.Row // name, statement, and whether it is WITH HOLD
+}
+
 // New returns the catalog of a connection.
-func New(view database.View, databaseName, user string, settings func() []types.Row) *Catalog {
-	return &Catalog{view: view, database: databaseName, user: user, settings: settings}
+func New(view database.View, databaseName, user string, conn Connection) *Catalog {
+	return &Catalog{view: view, database: databaseName, user: user, conn: conn}
 }
 
 // cached returns the value of compute, which must depend only on the connection's tables. A change
@@ -75,7 +82,7 @@ type virtualTable struct {
 var columnTypes = map[string]types.Type{
 	"": types.Of(types.Text), "b": types.Of(types.Bool), "i": types.Of(types.Int4),
 	"l": types.Of(types.Int), "o": types.Of(types.OID), "t": types.Of(types.TimestampTZ),
-	"a": types.ArrayOf(types.Int2), "S": types.ArrayOf(types.Text),
+	"a": types.ArrayOf(types.Int2), "I": types.ArrayOf(types.Int4), "S": types.ArrayOf(types.Text),
 }
 
 // Table returns a table of pg_catalog or information_schema, or nil if there is no such table. It

@@ -65,6 +65,7 @@ func (c *Catalog) Functions() map[string][]*builtin.Func {
 	all.define("pg_get_serial_sequence", "sss", c.serialSequence)
 	all.define("quote_ident", "ss", func(args values) any { return parse.QuoteName(args[0].S) })
 	all.define("pg_isolation_test_session_is_blocked", "isb", c.isBlocked)
+	all.define("pg_blocking_pids", "iI", c.blockingPIDs)
 
 	all.defineAlias("regclass", sqlerr.UndefinedTable, "relation", c.findRelation, c.relationName)
 	all.defineAlias("regtype", sqlerr.UndefinedObject, "type", findType, func(oid int) string {

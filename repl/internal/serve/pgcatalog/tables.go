@@ -76,10 +76,18 @@ var serverTables = sync.OnceValue(func() map[string]virtualTable {
 			rolcanlogin:b=t rolreplication:b=f rolbypassrls:b=f rolconnlimit:i=-1 rolvaliduntil:t=null`,
 			func(_ *Catalog, add func(...any)) { add(ownerOID, owner) }},
 		"pg_settings": {"name setting", func(c *Catalog, add func(...any)) {
-			for _, row := range c.settings() {
+			for _, row := range c.conn.Settings() {
 				add(row[0], row[1])
 			}
 		}},
+		"pg_cursors": {"name statement is_holdable:b is_binary:b=f is_scrollable:b=f",
+			func(c *Catalog, add func(...any)) {
+				for _, row := range c.conn.Cursors() {
+					add(row[0], row[1], row[2])
+				}
+			}},
+		"pg_locks": {"locktype database:o=1 relation:o transactionid:l pid:i mode granted:b",
+			(*Catalog).lockRows},
 		"pg_prepared_xacts": {"transaction:i gid prepared:t owner database",
 			func(c *Catalog, add func(...any)) {
 				for _, p := range c.view.PreparedTxns() {

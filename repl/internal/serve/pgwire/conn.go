@@ -26,6 +26,7 @@ type conn struct {
 	databaseName string
 	secret       [4]byte       // the key that a cancel request must present
 	canceled     chan struct{} // holds a value while a cancel request is pending
+	terminated   chan struct{} // closed by pg_terminate_backend
 
 	settings settings
 	initial  settings          // after the startup message
@@ -50,7 +51,7 @@ func newConn(s *Server, socket net.Conn) *conn {
 	c := &conn{
 		socket: newSocket(socket), server: s, canceled: make(chan struct{}, 1),
 		reported: map[string]string{}, statements: map[string]*statement{},
-		portals: map[string]*portal{}, timer: time.NewTimer(time.Hour),
+		portals: map[string]*portal{}, timer: time.NewTimer(time.Hour), terminated: make(chan struct{}),
 	}
 	c.timer.Stop()
 	c.useSettings(settings{})
@@ -62,7 +63,8 @@ func (c *conn) connect(db *database.DB, identity database.Identity) {
 	identity.Application = c.setting("application_name")
 	c.env.Postgres, c.env.Clock = true, time.Now
 	c.db = db.Connect(identity, c, &c.env)
-	catalog := pgcatalog.New(c.db.View(), c.databaseName, identity.User, c.allSettings)
+	catalog := pgcatalog.New(c.db.View(), c.databaseName, identity.User,
+		pgcatalog.Connection{Settings: c.allSettings, Cursors: c.allCursors})
 	c.env.Virtual, c.env.Functions = catalog.Table, catalog.Functions()
 	c.addFunctions()
 }
@@ -81,6 +83,21 @@ func errProtocol(format string, args ...any) *sqlerr.Error {
 
 func errShutdown() *sqlerr.Error {
 	return sqlerr.New(database.StateShutdown, "terminating connection: the server is shutting down")
+}
+
+func errTerminated() *sqlerr.Error {
+	return sqlerr.New(database.StateShutdown, "terminating connection due to administrator command")
+}
+
+// checkAlive returns an error if the server is closed or the connection has been terminated.
+func (c *conn) checkAlive() *sqlerr.Error {
+	switch {
+	case isClosed(c.server.closed):
+		return errShutdown()
+	case isClosed(c.terminated):
+		return errTerminated()
+	}
+	return nil
 }
 
 // serve runs the connection to its end. A panic ends only this connection.
@@ -120,8 +137,8 @@ func (c *conn) receive() (pgproto3.FrontendMessage, *sqlerr.Error) {
 		_ = c.SetReadDeadline(time.Now().Add(c.derived.idleTimeout))
 		defer c.SetReadDeadline(time.Time{})
 	}
-	if c.server.isClosed() {
-		return nil, errShutdown()
+	if err := c.checkAlive(); err != nil {
+		return nil, err
 	}
 	m, err := c.backend.Receive()
 	if err != nil {
@@ -135,8 +152,8 @@ func (c *conn) readError(err error) *sqlerr.Error {
 	var tooLong *pgproto3.ExceededMaxBodyLenErr
 	var network net.Error
 	switch {
-	case c.server.isClosed():
-		return errShutdown()
+	case c.checkAlive() != nil:
+		return c.checkAlive()
 	case errors.Is(err, os.ErrDeadlineExceeded) && c.txn.isExplicit:
 		return sqlerr.New(stateIdleTimeout, "terminating connection due to idle-in-transaction timeout")
 	case errors.As(err, &tooLong):
@@ -277,10 +294,8 @@ func (c *conn) Interrupted() *sqlerr.Error {
 		return errCanceled("user request")
 	case !c.deadline.IsZero() && time.Now().After(c.deadline):
 		return errCanceled("statement timeout")
-	case c.server.isClosed():
-		return errShutdown()
 	}
-	return nil
+	return c.checkAlive()
 }
 
 // watchDelay is how long a statement waits before the socket is watched for a disconnect. Most
@@ -315,6 +330,8 @@ func (c *conn) Wait(done <-chan struct{}, isLock bool) *sqlerr.Error {
 			return errCanceled("statement timeout")
 		case <-c.server.closed:
 			return errShutdown()
+		case <-c.terminated:
+			return errTerminated()
 		case <-gone:
 			return errDisconnect
 		case <-c.timer.C: // fires once

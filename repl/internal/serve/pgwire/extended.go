@@ -25,6 +25,8 @@ type portal struct {
 	formats   formats // of the result columns
 	hasRun    bool
 	answer    answer // its rows are those not yet sent
+	hasHold   bool   // it is a cursor WITH HOLD
+	isHeld    bool   // and its transaction has committed
 }
 
 func (c *conn) handleParse(m *pgproto3.Parse) *sqlerr.Error {
@@ -89,6 +91,11 @@ func (c *conn) describe(st *statement) (err *sqlerr.Error) {
 			return err
 		}
 		st.columns = answerOf(table).columns
+	case st.declares != nil:
+		query := st.declares.query
+		query.params = st.params
+		err = c.describe(query)
+		st.params = query.params
 	case st.executes != "":
 		if target := c.statements[st.executes]; target != nil {
 			st.columns = target.columns

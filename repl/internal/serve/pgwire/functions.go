@@ -41,6 +41,12 @@ func (c *conn) addFunctions() {
 	add("pg_backend_pid", types.Int4, func(values) (types.Value, *sqlerr.Error) {
 		return types.OfInt(int64(c.db.ID)), nil
 	})
+	add("pg_cancel_backend", types.Bool, func(v values) (types.Value, *sqlerr.Error) {
+		return c.signal(v[0].N, (*conn).cancel, errCanceled("user request"))
+	}, types.Int4)
+	add("pg_terminate_backend", types.Bool, func(v values) (types.Value, *sqlerr.Error) {
+		return c.signal(v[0].N, (*conn).terminate, errTerminated())
+	}, types.Int4)
 	// The connection sleeps after the statement, so that it does not hold the database's mutex.
 	add("pg_sleep", types.Void, func(v values) (types.Value, *sqlerr.Error) {
 		const longest = 365 * 24 * time.Hour
@@ -49,4 +55,18 @@ func (c *conn) addFunctions() {
 		}
 		return types.OfText(""), nil
 	}, types.Real)
+}
+
+// signal calls f with the connection that has an ID, and returns whether there is one. If that is c
+// itself, the statement fails with own instead. Users share one password, so an equal user name
+// gives no right to signal a connection.
+func (c *conn) signal(id int64, f func(*conn), own *sqlerr.Error) (types.Value, *sqlerr.Error) {
+	switch {
+	case id == int64(c.db.ID):
+		return types.Value{}, own
+	case !c.db.IsAdmin:
+		return types.Value{}, sqlerr.New("42501", "permission denied to signal another connection").
+			Advise("Connect as the user admin.")
+	}
+	return types.OfBool(c.server.withConn(id, f)), nil
 }

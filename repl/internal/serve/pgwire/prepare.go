@@ -1,7 +1,9 @@
 package pgwire
 
 import (
+	"maps"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -126,26 +128,61 @@ func (c *conn) deallocateAll() {
 	}
 }
 
-// parseDeclare parses DECLARE. A cursor is a portal that holds all the rows of its query.
+// cursor is a parsed DECLARE.
+type cursor struct {
+	name    string
+	query   *statement
+	hasHold bool
+}
+
 func parseDeclare(p *parser, st *statement) {
 	p.expect("DECLARE")
-	name := p.name()
+	st.declares = &cursor{name: p.name()}
 	p.accept("NO", "SCROLL")
-	if !p.accept("CURSOR", "FOR") && !p.accept("CURSOR", "WITHOUT", "HOLD", "FOR") {
+	st.declares.hasHold = p.accept("CURSOR", "WITH", "HOLD", "FOR")
+	if !st.declares.hasHold && !p.accept("CURSOR", "FOR") &&
+		!p.accept("CURSOR", "WITHOUT", "HOLD", "FOR") {
 		p.fail(sqlerr.Unsupported("cursors with options"))
 	}
-	query := p.query(p.rest())
-	st.run = tagged("DECLARE CURSOR", func(c *conn) *sqlerr.Error {
-		if err := c.requireBlock("DECLARE CURSOR"); err != nil {
-			return err
+	if st.declares.query = p.query(p.rest()); st.declares.query.kind != database.Read {
+		p.fail(sqlerr.New(sqlerr.SyntaxError, "a cursor needs a query that changes nothing"))
+	}
+}
+
+// declare runs DECLARE. A cursor is a portal that holds all the rows of its query.
+func (c *conn) declare(st *statement, args []types.Value) (answer, *sqlerr.Error) {
+	d := st.declares
+	if err := c.requireBlock("DECLARE CURSOR"); err != nil && !d.hasHold {
+		return answer{}, err
+	}
+	a, err := c.execute(d.query, args)
+	if err != nil {
+		return answer{}, err
+	}
+	described := &statement{text: st.text, columns: a.columns}
+	return answer{tag: "DECLARE CURSOR"},
+		c.addPortal(d.name, &portal{statement: described, hasRun: true, answer: a, hasHold: d.hasHold})
+}
+
+// closePortals drops the portals at the end of a transaction, except the cursors WITH HOLD of
+// committed transactions.
+func (c *conn) closePortals(committed bool) {
+	for name, p := range c.portals {
+		if p.isHeld = p.isHeld || p.hasHold && committed; !p.isHeld {
+			delete(c.portals, name)
 		}
-		a, err := c.execute(query, nil)
-		if err != nil {
-			return err
+	}
+}
+
+// allCursors returns the rows of pg_cursors.
+func (c *conn) allCursors() (rows []types.Row) {
+	for _, name := range slices.Sorted(maps.Keys(c.portals)) {
+		if p := c.portals[name]; name != "" {
+			rows = append(rows,
+				types.Row{types.OfText(name), types.OfText(p.statement.text), types.OfBool(p.hasHold)})
 		}
-		described := &statement{text: query.text, columns: a.columns}
-		return c.addPortal(name, &portal{statement: described, hasRun: true, answer: a})
-	})
+	}
+	return rows
 }
 
 // parseFetch parses FETCH and MOVE.

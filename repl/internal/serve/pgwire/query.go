@@ -76,6 +76,8 @@ func (c *conn) execute(st *statement, args []types.Value) (answer, *sqlerr.Error
 	c.startTxn()
 	if st.run != nil {
 		return st.run(c)
+	} else if st.declares != nil {
+		return c.declare(st, args)
 	}
 	call := &exec.Call{Prepared: st.sql, Args: args}
 	return c.executeSQL(database.Statement{Call: call, Text: st.text, Kind: st.kind})
@@ -83,6 +85,9 @@ func (c *conn) execute(st *statement, args []types.Value) (answer, *sqlerr.Error
 
 // executeSQL runs a statement of the SQL engine.
 func (c *conn) executeSQL(st database.Statement) (answer, *sqlerr.Error) {
+	if n := st.Call.Prepared.Statement.Params; n > len(st.Call.Args) {
+		return answer{}, sqlerr.New(sqlerr.UndefinedParameter, "there is no parameter $%d", n)
+	}
 	c.sleep = 0
 	a, err := c.db.Execute(&c.txn.options, st)
 	if err == nil && c.sleep > 0 {

@@ -137,16 +137,45 @@ func (s *Server) forget(c *conn, socket net.Conn) {
 
 // cancel interrupts the statement of the connection with the given key.
 func (s *Server) cancel(id uint32, secret []byte) {
+	s.withConn(int64(id), func(c *conn) {
+		if subtle.ConstantTimeCompare(c.secret[:], secret) == 1 {
+			c.cancel()
+		}
+	})
+}
+
+// withConn calls f with the connection that has an ID, and reports whether there is one. It holds
+// the server's mutex meanwhile.
+func (s *Server) withConn(id int64, f func(*conn)) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, c := range s.conns {
-		if c.db.ID == id && subtle.ConstantTimeCompare(c.secret[:], secret) == 1 {
-			select {
-			case c.canceled <- struct{}{}:
-			default:
-			}
-		}
+	i := slices.IndexFunc(s.conns, func(c *conn) bool { return int64(c.db.ID) == id })
+	if i >= 0 {
+		f(s.conns[i])
 	}
+	return i >= 0
+}
+
+// cancel interrupts the connection's statement.
+func (c *conn) cancel() {
+	select {
+	case c.canceled <- struct{}{}:
+	default:
+	}
+}
+
+// terminate ends the connection. The server's mutex must be held.
+func (c *conn) terminate() {
+	if !isClosed(c.terminated) {
+		close(c.terminated)
+		interruptIO(c.Conn)
+	}
+}
+
+// interruptIO ends a blocked read, and leaves the connection time to say why it ends.
+func interruptIO(socket net.Conn) {
+	_ = socket.SetReadDeadline(time.Now()) // these fail only on a closed socket
+	_ = socket.SetWriteDeadline(time.Now().Add(shutdownGrace / 2))
 }
 
 // shutdownGrace is how long Close waits for connections, which may be held by a paused cluster.
@@ -157,8 +186,7 @@ func (s *Server) Close() {
 	s.mu.Lock()
 	close(s.closed)
 	for socket := range s.sockets {
-		_ = socket.SetReadDeadline(time.Now()) // the connection then says why it ends
-		_ = socket.SetWriteDeadline(time.Now().Add(shutdownGrace / 2))
+		interruptIO(socket)
 	}
 	s.sockets = nil
 	s.mu.Unlock()
@@ -173,9 +201,9 @@ func (s *Server) Close() {
 	}
 }
 
-func (s *Server) isClosed() bool {
+func isClosed(ch <-chan struct{}) bool {
 	select {
-	case <-s.closed:
+	case <-ch:
 		return true
 	default:
 		return false

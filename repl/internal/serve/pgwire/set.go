@@ -137,6 +137,7 @@ func parseDiscard(p *parser, st *statement) {
 		if err == nil {
 			c.restoreSettings(c.initial)
 			c.deallocateAll()
+			clear(c.portals)
 		}
 		return err
 	})

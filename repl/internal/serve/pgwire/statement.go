@@ -17,12 +17,14 @@ import (
 // statements, such as BEGIN, SET and COPY, concern the connection and are parsed in this package.
 // Commands, such as KILL n2, are in conclave's own language, and may have the prefix CONCLAVE.
 
-// statement is a parsed statement. One of sql, command and run is set, unless it is empty.
+// statement is a parsed statement. One of sql, command, run and declares is set, unless it is
+// empty.
 type statement struct {
-	text    string
-	sql     *exec.Prepared    // it is for the SQL engine
-	command *database.Command // it is one of conclave's own
-	run     utility           // it is handled in this package
+	text     string
+	sql      *exec.Prepared    // it is for the SQL engine
+	command  *database.Command // it is one of conclave's own
+	run      utility           // it is handled in this package
+	declares *cursor           // it is DECLARE, the only utility statement with parameters
 
 	kind     database.Kind // of sql
 	endsTxn  bool          // it is allowed in a failed transaction

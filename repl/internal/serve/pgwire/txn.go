@@ -62,7 +62,7 @@ func (c *conn) endTxn(committed bool) {
 		c.restoreSettings(kept)
 	}
 	c.txn = txnState{}
-	clear(c.portals)
+	c.closePortals(committed)
 }
 
 func (c *conn) commit() *sqlerr.Error {
