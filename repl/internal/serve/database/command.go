@@ -2,11 +2,11 @@ package database
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"conclave/internal/lazy"
 	"conclave/repl"
 	"conclave/repl/internal/sql/sqlerr"
 	"conclave/repl/lang"
@@ -43,11 +43,11 @@ func IsKeyword(word string) bool {
 
 // sqlComment matches a comment in a command that the server implements. Those have no strings that
 // could contain one.
-var sqlComment = regexp.MustCompile(`--.*|(?s:/\*.*?\*/)`)
+var sqlComment = lazy.Regexp(`--.*|(?s:/\*.*?\*/)`)
 
 // ParseCommand parses a statement without the prefix CONCLAVE.
 func ParseCommand(text string) (*Command, *sqlerr.Error) {
-	words := strings.Fields(sqlComment.ReplaceAllString(text, " "))
+	words := strings.Fields(sqlComment().ReplaceAllString(text, " "))
 	if len(words) == 0 {
 		return nil, sqlerr.New(sqlerr.SyntaxError, "CONCLAVE needs a statement").
 			Advise("CONCLAVE HELP lists them.")

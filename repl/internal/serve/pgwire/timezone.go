@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"conclave/internal/lazy"
 	"conclave/repl/internal/sql/parse"
 	"conclave/repl/internal/sql/sqlerr"
 	"conclave/repl/internal/sql/types"
@@ -38,7 +39,7 @@ func checkZone(s string) (string, bool) {
 // zoneOf returns the zone for a canonical value of TimeZone, or nil.
 func zoneOf(s string) *time.Location {
 	// The offset of a POSIX zone is west of Greenwich. JDBC sends GMT-02:00 for Java's GMT+02:00.
-	if m := posixZone.FindStringSubmatch(s); m != nil {
+	if m := posixZone().FindStringSubmatch(s); m != nil {
 		west, _ := time.ParseDuration(m[1] + "h0" + m[2] + "m")
 		if west.Abs() > maxZoneHours*time.Hour {
 			return nil
@@ -53,7 +54,7 @@ func zoneOf(s string) *time.Location {
 }
 
 // posixZone matches an optional name, the hours and the optional minutes.
-var posixZone = regexp.MustCompile(`^(?:[A-Za-z]+|<[^>]*>)?([+-]?\d\d?)(?::([0-5]\d))?$`)
+var posixZone = lazy.Regexp(`^(?:[A-Za-z]+|<[^>]*>)?([+-]?\d\d?)(?::([0-5]\d))?$`)
 
 // zoneInterval reads the rest of SET TIME ZONE INTERVAL, and returns the hours as text.
 func (p *parser) zoneInterval() string {
