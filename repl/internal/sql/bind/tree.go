@@ -75,6 +75,15 @@ type Lock struct {
 	NoKey   bool // the lock does not block FOR KEY SHARE
 	// ForWrite is the lock of UPDATE and DELETE, which only pessimistic READ COMMITTED takes.
 	ForWrite bool
+	// NewKey has the values that an UPDATE assigns to primary key columns, by the column's slot. It
+	// is nil if they cannot be computed ahead of the write.
+	NewKey []KeyValue
+}
+
+// KeyValue is the new value of the column in a slot.
+type KeyValue struct {
+	Slot  int
+	Value *Expr
 }
 
 // Aggregate is a call of an aggregate function.

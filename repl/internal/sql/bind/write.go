@@ -34,9 +34,30 @@ func (b *binder) write(st *parse.Statement, q *Query, s *scope) {
 		w.Columns, w.Set = b.assignments(st.Items, t, s)
 		// An UPDATE that assigns no primary key column locks like FOR NO KEY UPDATE.
 		w.Source.Lock.NoKey = st.Kind == parse.Update && !schema.Overlap(w.Columns, t.Key.Columns)
+		w.Source.Lock.NewKey = newKey(w)
 	}
 	q.From, s.clause = &Relation{Range: Range{w.Row.Lo, b.Slots}, Write: w}, "RETURNING"
 	b.selectList(st.Returning, q, s)
+}
+
+// newKey returns Lock.NewKey for a write.
+func newKey(w *Write) (key []KeyValue) {
+	for i, c := range w.Columns {
+		if !slices.Contains(w.Table.Key.Columns, c) {
+			continue
+		}
+		if !isRepeatable(w.Set[i]) {
+			return nil
+		}
+		key = append(key, KeyValue{w.Row.Lo + c, w.Set[i]})
+	}
+	return key
+}
+
+// isRepeatable reports whether e can be evaluated twice with the same result and without a read.
+func isRepeatable(e *Expr) bool {
+	return e.Query == nil && e.Table == nil && !e.IsVolatile() &&
+		!slices.ContainsFunc(e.Args, func(arg *Expr) bool { return !isRepeatable(arg) })
 }
 
 // value binds the new value of a column. e is nil for DEFAULT.

@@ -1,9 +1,11 @@
 package exec
 
 import (
+	"slices"
 	"strings"
 
 	"conclave/engine"
+	"conclave/repl/internal/sql/bind"
 	"conclave/repl/internal/sql/schema"
 	"conclave/repl/internal/sql/types"
 )
@@ -38,6 +40,15 @@ func (r *Run) guardParent(t *schema.Table, i *schema.Index, row types.Row) {
 	} else if i == &t.Key { // the guard of a unique index has a value; see confirmParents
 		r.enqueue(engine.Op{Kind: engine.OpCPut, Key: key})
 	}
+}
+
+// keepsKey reports whether an UPDATE assigns the current row the primary key that it has, as an ORM
+// does that writes all columns. Such an update must not wait for the row's children. If a newer
+// version of the row changes the outcome, guardRemovedKeys still locks the guard.
+func (r *Run) keepsKey(key []bind.KeyValue) bool {
+	return key != nil && !slices.ContainsFunc(key, func(k bind.KeyValue) bool {
+		return r.eval(k.Value).Compare(r.slots[k.Slot]) != 0
+	})
 }
 
 // guardRemovedKeys queues the locks and writes of the guards of the keys that are being removed.

@@ -271,7 +271,7 @@ func (l *lock) lockCurrentRow(r *Run, rel *bind.Relation) bool {
 		return exists
 	}
 	mode := r.guardMode(l.Lock, t)
-	if mode != 0 {
+	if mode != 0 && !r.keepsKey(l.NewKey) {
 		op := engine.Op{Kind: engine.OpLock, Key: r.guardKey(t, &t.Key, row), Lock: mode}
 		if l.NoWait || l.Skip {
 			op.IfLocked = engine.NoWait
