@@ -196,6 +196,12 @@ type cte struct {
 	name    string
 	query   *Query // nil while a recursive one is being bound
 	columns []schema.Column
+
+	// These are set while an element of WITH RECURSIVE is being bound. union and initial, its left
+	// operand, are set once the binder has reached the right operand.
+	definition *parse.CTE
+	union      *Relation
+	initial    *Query
 }
 
 // source is a named list of columns.

@@ -81,7 +81,7 @@ func (b *binder) namedRelation(item *parse.Source, r *Relation, s *scope) []sche
 		case len(s.ctes) == 0 || s.ctes[0].name != name.Is:
 			continue
 		case s.ctes[0].query == nil:
-			panic(sqlerr.Unsupported("recursive queries").At(name.Pos))
+			return b.workingTable(&s.ctes[0], r, name.Pos)
 		case s.ctes[0].columns == nil:
 			fail(sqlerr.FeatureNotSupported, name.Pos, "%s has no RETURNING",
 				schema.FormatName(name.Is))

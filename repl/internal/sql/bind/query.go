@@ -55,13 +55,14 @@ func (b *binder) with(list []parse.CTE, s *scope) *scope {
 		}
 		inner := s
 		if c.Recursive {
-			inner = &scope{parent: s, ctes: []cte{{name: c.Name.Is}}}
+			inner = &scope{parent: s, ctes: []cte{{name: c.Name.Is, definition: &list[i]}}}
 		}
 		q := b.register(b.resolveAsText(b.statement(c.Query, inner)))
 		if c.Query.Writes() {
 			b.Effects = append(b.Effects, q)
 		}
-		s = &scope{parent: s, ctes: []cte{{c.Name.Is, q, renamed(q.Columns, c.Columns)}}}
+		s = &scope{parent: s,
+			ctes: []cte{{name: c.Name.Is, query: q, columns: renamed(q.Columns, c.Columns)}}}
 	}
 	return s
 }
@@ -366,6 +367,7 @@ func (b *binder) setOp(st *parse.Statement, s *scope) *Relation {
 		s.sources = append(s.sources, source{columns: left.Columns, slots: left.Out})
 		return r
 	}
+	b.allowRecursion(st, s, r, left)
 	right := b.statement(st.Set.Right, s.parent)
 	if len(left.Columns) != len(right.Columns) {
 		fail(sqlerr.SyntaxError, parse.Pos{}, "both sides of %s need the same number of columns",
@@ -378,7 +380,9 @@ func (b *binder) setOp(st *parse.Statement, s *scope) *Relation {
 			requireOrder(&Expr{Type: t})
 		}
 	}
-	r.SetOp = st.Set
+	if r.SetOp = st.Set; r.IsRecursive {
+		checkRecursion(st, left, right, columns)
+	}
 	r.Operands = [2]*Query{b.convertQuery(left, columns, types.Implicit),
 		b.convertQuery(right, columns, types.Implicit)}
 	r.Out = b.allocate(len(columns))

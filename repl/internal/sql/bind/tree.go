@@ -114,6 +114,7 @@ type Relation struct {
 	Virtual *builtin.Virtual
 	Query   *Query // a subquery, which fills the slots Query.Out
 	CTE     *Query
+	Working *Relation // the recursive UNION whose latest rows it reads
 	Values  [][]*Expr
 	Call    *SetCall
 	Write   *Write
@@ -125,6 +126,10 @@ type Relation struct {
 	SetOp    *parse.SetOp
 	Operands [2]*Query
 	Out      Range // the slots of the result of SetOp
+	// IsRecursive is set if the right operand reads the UNION's rows. The slot Iteration then has
+	// another value in each run of that operand.
+	IsRecursive bool
+	Iteration   int
 }
 
 // Write is an INSERT, UPDATE or DELETE. As a relation, it has the rows that RETURNING sees.

@@ -32,6 +32,8 @@ type evalState struct {
 	// sides of IN and ANY.
 	copies map[*plan.Scan]*tableCopy
 	sets   map[*bind.Expr]*valueSet
+	// working has the working table of each recursive UNION.
+	working map[*bind.Relation][]types.Row
 
 	spare        []types.Value // storage for the next rows
 	rowsExamined int           // the rows that operators have examined

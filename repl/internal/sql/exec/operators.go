@@ -45,6 +45,9 @@ func (r *Run) open(n plan.Node) operator {
 	case *plan.Limit:
 		return &limit{Limit: n, input: r.open(n.Input)}
 	case *plan.SetOp:
+		if n.IsRecursive {
+			return &recursiveUnion{SetOp: n, input: r.open(n.Inputs[0]), seen: map[string]bool{}}
+		}
 		return &setOp{SetOp: n, inputs: [2]operator{r.open(n.Inputs[0]), r.open(n.Inputs[1])},
 			counts: map[string]int{}}
 	case *plan.Write:
@@ -53,6 +56,8 @@ func (r *Run) open(n plan.Node) operator {
 	switch leaf := n.(*bind.Relation); {
 	case leaf.Virtual != nil:
 		return &rowList{slots: leaf.Range, rows: leaf.Virtual.Rows()}
+	case leaf.Working != nil:
+		return &rowList{slots: leaf.Range, rows: r.working[leaf.Working]}
 	case leaf.CTE != nil:
 		return &cteScan{query: leaf.CTE, rowList: rowList{slots: leaf.Range}}
 	default:
@@ -338,4 +343,42 @@ func (s *setOp) admits(r *Run, key string, side int) bool {
 		s.counts[key] = 1
 	}
 	return (n > 0) == (op == "INTERSECT")
+}
+
+// recursiveUnion returns the rows of its left operand. Then it runs its right operand on the rows
+// of the previous iteration, until an iteration adds none.
+type recursiveUnion struct {
+	*plan.SetOp
+	input operator
+	side  int         // the operand that input runs
+	added []types.Row // in this iteration
+	seen  map[string]bool
+}
+
+func (u *recursiveUnion) next(r *Run) bool {
+	for {
+		for out := u.Operands[u.side].Out[:u.Out.Hi-u.Out.Lo]; u.input.next(r); {
+			if !u.Relation.SetOp.All {
+				key := r.hashSlots(out)
+				if u.seen[string(key)] {
+					continue
+				}
+				u.seen[string(key)] = true
+			}
+			row := r.gather(out)
+			u.added = append(u.added, row)
+			copy(r.row(u.Out), row)
+			return !r.halted
+		}
+		if r.halted || u.added == nil {
+			return false
+		}
+		if r.working == nil {
+			r.working = map[*bind.Relation][]types.Row{}
+		}
+		r.working[u.Relation], u.added = u.added, nil
+		// rowsExamined differs in each iteration, also if the whole UNION runs again.
+		r.slots[u.Iteration] = types.OfInt(int64(r.rowsExamined))
+		u.input, u.side = r.open(u.Inputs[1]), 1
+	}
 }

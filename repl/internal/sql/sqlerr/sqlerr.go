@@ -55,6 +55,7 @@ const (
 	DuplicateTable        = "42P07"
 	InvalidColumnRef      = "42P10"
 	InvalidTableDef       = "42P16"
+	InvalidRecursion      = "42P19"
 	ProgramLimitExceeded  = "54000"
 	StatementTooComplex   = "54001"
 	NotInPrerequisite     = "55000"
@@ -79,7 +80,7 @@ var codes = map[string]string{
 	UndefinedTable: "NO_SUCH_TABLE", UndefinedObject: "NO_SUCH_TABLE",
 	DuplicateTable: "TABLE_EXISTS", DuplicateObject: "TABLE_EXISTS", ReservedName: "RESERVED",
 	ProgramLimitExceeded: "LIMIT", StatementTooComplex: "LIMIT", SequenceLimitExceeded: "LIMIT",
-	InvalidStatementName: "SYNTAX", DuplicateStatement: "SYNTAX",
+	InvalidStatementName: "SYNTAX", DuplicateStatement: "SYNTAX", InvalidRecursion: "SYNTAX",
 	ObjectInUse: "BUSY", QueryCanceled: "UNAVAILABLE", SerializationFailure: "CONFLICT",
 }
 
