@@ -69,10 +69,10 @@ var sqlRows = []Row{
 	{Form: "DROP TABLE t\nDROP INDEX i", Stmt: DropTable{}, Does: Works | Alters | Steps | Portable,
 		Text:    "Drops a table with its rows and indexes, or drops an index.",
 		Example: exampleTable + "DROP TABLE t; TABLES => EMPTY"},
-	{Form: "ALTER TABLE t ADD|DROP|ALTER ...\nALTER TABLE t SPLIT AT VALUES (key), ...",
+	{Form: "ALTER TABLE t ADD|DROP|ALTER|RENAME ...\nALTER TABLE t SPLIT AT VALUES (key), ...",
 		Stmt: Alter{}, Does: Works | Alters | Steps | Portable,
-		Text: "Adds or drops a column or a constraint, or changes a column's type, default or " +
-			"NOT NULL. " +
+		Text: "Adds, drops or renames a column or a constraint, renames the table, or changes a " +
+			"column's type, default or NOT NULL. " +
 			"SPLIT AT puts the rows from that primary key on onto the next node.",
 		Example: exampleTable +
 			"ALTER TABLE t ADD city TEXT; TABLES t => column=city"},

@@ -148,7 +148,7 @@ func (ch *chain) Submit(op engine.Op) {
 // record of a transaction's external participants.
 func (ch *chain) submitInSideTxn(op engine.Op) {
 	o := engine.TxnOptions{Node: ch.txn.Node(), ReadOnly: !ch.isRecording()}
-	if op.Kind == engine.OpIncr {
+	if op.Kind == engine.OpIncr || op.Kind == engine.OpPut && !ch.isRecording() {
 		o = engine.TxnOptions{Node: o.Node, Isolation: engine.ReadCommitted,
 			Pessimistic: !ch.sessions.catalog.Lockless}
 		op.Part = engine.FirstPart // so that it reads the counter after any wait for its lock

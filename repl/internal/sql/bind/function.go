@@ -30,6 +30,8 @@ func (b *binder) function(e *parse.Expr, s *scope) *Expr {
 	case b.catalog != nil && (e.Name == "nextval" || e.Name == "currval") && len(e.List) == 1,
 		b.catalog != nil && e.Name == "lastval" && len(e.List) == 0:
 		return b.sequenceCall(e)
+	case b.catalog != nil && e.Name == "setval" && (len(e.List) == 2 || len(e.List) == 3):
+		return b.setval(e, s)
 	}
 	args := b.exprs(e.List, s)
 	switch name := e.Name; {
@@ -63,7 +65,16 @@ func (b *binder) function(e *parse.Expr, s *scope) *Expr {
 	return b.call(e.Name, e, args)
 }
 
-// sequenceCall binds nextval, currval or lastval.
+func (b *binder) setval(e *parse.Expr, s *scope) *Expr {
+	boolean := types.Of(types.Bool)
+	args := append(b.exprs(e.List[1:], s), b.constant(types.OfBool(true), boolean, e))
+	result := b.sequenceCall(e)
+	result.Op, result.Args = SetValue, []*Expr{b.require(args[0], bigint, types.Implicit, "setval"),
+		b.require(args[1], boolean, types.Implicit, "setval")}
+	return result
+}
+
+// sequenceCall binds nextval, currval or lastval, and the sequence of setval.
 func (b *binder) sequenceCall(e *parse.Expr) *Expr {
 	result := b.node(LastValue, bigint, e)
 	if e.Name == "lastval" {
@@ -87,18 +98,34 @@ func (b *binder) sequenceCall(e *parse.Expr) *Expr {
 func sequenceName(e *parse.Expr) string {
 	switch {
 	case e.Op == parse.Literal:
-		return e.Value.S
+		return unquoteName(e.Value.S)
 	case e.Op == parse.Cast:
 		return sequenceName(e.L)
 	case e.Op == parse.Call && e.Name == "regclass" && len(e.List) == 1:
 		return sequenceName(e.List[0])
 	case e.Op == parse.Call && e.Name == "pg_get_serial_sequence" && len(e.List) == 2:
-		if table, column := sequenceName(e.List[0]), sequenceName(e.List[1]); table != "" &&
-			column != "" {
-			return strings.ReplaceAll(table, `"`, "") + "_" + column + "_seq"
+		// Unlike the table, the column is not given as an identifier.
+		if table, column := sequenceName(e.List[0]), e.List[1]; table != "" &&
+			column.Op == parse.Literal {
+			return table + "_" + column.Value.S + "_seq"
 		}
 	}
 	return ""
+}
+
+// unquoteName returns the name for which an identifier, possibly in the schema public, stands.
+func unquoteName(s string) string {
+	tokens, _ := parse.Tokens(s)
+	if len(tokens) == 3 && strings.EqualFold(tokens[0].Text, "public") && tokens[1].Text == "." {
+		tokens = tokens[2:]
+	}
+	switch {
+	case len(tokens) != 1:
+		return s
+	case tokens[0].Class == parse.QuotedName:
+		return tokens[0].Text
+	}
+	return strings.ToLower(tokens[0].Text)
 }
 
 // call binds the overload of a function or operator that fits the arguments.
@@ -141,7 +168,7 @@ func (b *binder) noFunction(name string, from *parse.Expr, have []types.Type,
 	}
 	list := strings.Join(names, ", ")
 	switch {
-	case name == "currval", name == "lastval", name == "nextval":
+	case name == "currval", name == "lastval", name == "nextval", name == "setval":
 		return sqlerr.Unsupported("this use of " + name).At(from.Pos).
 			Advise("Declare the column SERIAL, and get a new row's id with RETURNING.")
 	case !exists && name == "pg_sleep":

@@ -185,6 +185,7 @@ const (
 	Any       // Args Cmp any row of Query or, without one, Args[0] Cmp any element of Args[1]
 	Default   // the default of the column Slot of Table
 	NextValue // the next value of the sequence of the column Slot of Table
+	SetValue  // sets that sequence to Args[0]; Args[1] says whether that value counts as drawn
 	LastValue // the session's latest value of that sequence or, without a Table, of any
 )
 
@@ -233,7 +234,8 @@ func (e *Expr) Reads(r Range) bool {
 
 // IsVolatile reports whether e can have another value each time it is evaluated.
 func (e *Expr) IsVolatile() bool {
-	return e.Op == NextValue || e.Op == LastValue || e.Func != nil && e.Func.Volatile ||
+	return e.Op == NextValue || e.Op == SetValue || e.Op == LastValue ||
+		e.Func != nil && e.Func.Volatile ||
 		slices.ContainsFunc(e.Args, (*Expr).IsVolatile)
 }
 

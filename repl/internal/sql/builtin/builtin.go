@@ -198,7 +198,7 @@ func (r registry) defineSystem() {
 		// 53 random bits fill the mantissa of a number in [0, 1).
 		return types.OfReal(float64(c.random()>>11) / (1 << 53)), nil
 	}).Volatile = true
-	r.def("gen_random_uuid", "> uuid", func(c *Context, _ []value) (value, failure) {
+	r.def("gen_random_uuid uuid_generate_v4", "> uuid", func(c *Context, _ []value) (value, failure) {
 		var b [16]byte
 		binary.BigEndian.PutUint64(b[:], c.random()&^0xf000|0x4000) // version 4
 		// The top bits 10 are the UUID's variant.
@@ -219,7 +219,7 @@ func (r registry) defineSystem() {
 
 // unsupported has the starts of the names of well-known PostgreSQL functions that are not
 // implemented.
-var unsupported = strings.Fields(`setval pg_advisory_ pg_try_advisory_ pg_get_serial_sequence
+var unsupported = strings.Fields(`pg_advisory_ pg_try_advisory_ pg_get_serial_sequence
 	pg_notify pg_blocking_pids pg_export_snapshot pg_current_snapshot txid_ pg_backend_pid
 	row_to_json json_ jsonb_ array_ regexp_ string_to_ justify_ date_bin make_timestamptz timeofday
 	to_number to_tsvector to_tsquery overlay width_bucket percentile_ corr covar_ regr_ bit_and

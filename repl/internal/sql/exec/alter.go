@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"slices"
 
 	"conclave/repl/internal/sql/bind"
@@ -16,15 +17,42 @@ import (
 
 func (r *Run) alterTable() {
 	st := r.Statement
-	e := r.editExisting(st.Table, st.If)
-	for i := 0; e != nil && i < len(st.Actions) && !r.halted; i++ {
-		key := e.after.ColumnList(e.after.Key.Columns)
-		r.fail(r.alter(e, &st.Actions[i]))
-		e.rewrites = e.rewrites || key != e.after.ColumnList(e.after.Key.Columns)
+	table, actions := st.Table, st.Actions
+	if table.Is == "" {
+		if table, actions = r.findOwner(actions[0]); table.Is == "" {
+			return
+		}
+	}
+	e := r.editExisting(table, st.If)
+	for i := 0; e != nil && i < len(actions) && !r.halted; i++ {
+		t := e.after
+		key := t.ColumnList(t.Key.Columns)
+		r.fail(r.alter(e, &actions[i]))
+		e.rewrites = e.rewrites || key != t.ColumnList(t.Key.Columns)
 	}
 	if e != nil {
 		r.ddl.report("table", e.name, "altered")
 	}
+}
+
+// findOwner translates the action of ALTER INDEX or ALTER SEQUENCE into those of ALTER TABLE. The
+// table's name is "" if the index or sequence does not exist.
+func (r *Run) findOwner(a parse.Action) (table parse.Name, _ []parse.Action) {
+	r.Tag = r.Statement.Command
+	missing := "there is no index " + schema.FormatName(a.Name.Is)
+	if a.Kind != "RESTART" {
+		table.Is = r.ownerOf(a.Name.Is)
+	} else if t, c := (*resolver)(r).SequenceOwner(a.Name.Is); t != nil {
+		table.Is, a.Name.Is = t.Name, t.Columns[c].Name
+	} else {
+		missing = "there is no sequence " + schema.FormatName(a.Name.Is)
+	}
+	if table.Is == "" && r.Statement.If {
+		r.ddl.skip(missing)
+	} else if table.Is == "" {
+		r.fail(sqlerr.New(sqlerr.UndefinedTable, "%s", missing).At(a.Name.Pos))
+	}
+	return table, []parse.Action{a}
 }
 
 // alter applies one action to the edit. a.If is IF EXISTS or IF NOT EXISTS, and Name.Is is the text
@@ -34,6 +62,14 @@ func (r *Run) alter(e *edit, a *parse.Action) *sqlerr.Error {
 	switch {
 	case a.Kind == "ADD":
 		return r.addToTable(e, a)
+	case a.Kind == "RENAME TABLE":
+		return r.renameTable(e, a.NewName)
+	case a.Kind == "RENAME CONSTRAINT":
+		if t.Index(a.Name.Is) != nil && r.ownerOf(a.NewName.Is) != "" {
+			return sqlerr.New(sqlerr.DuplicateTable, "the index %s already exists",
+				schema.FormatName(a.NewName.Is)).At(a.NewName.Pos)
+		}
+		return t.RenameConstraint(a.Name, a.NewName)
 	case a.Kind == "SPLIT":
 		return sqlerr.Unsupported("SPLIT AT together with other actions")
 	case a.Kind == "DROP CONSTRAINT" && t.HasConstraint(a.Name.Is) && (t.Index(a.Name.Is) == nil ||
@@ -58,6 +94,10 @@ func (r *Run) alter(e *edit, a *parse.Action) *sqlerr.Error {
 			return sqlerr.Unsupported("tables without columns")
 		}
 		e.rewrites = true
+	case "RENAME COLUMN":
+		return r.renameColumn(e, c, a)
+	case "RESTART":
+		return e.restartAt(col, a.RestartAt)
 	// This is also DROP DEFAULT, and the next case is also DROP NOT NULL.
 	case "SET DEFAULT":
 		col.DefaultExpr, col.DefaultText, col.Sequence = a.Field.Default, a.Field.DefaultText, nil
@@ -71,6 +111,19 @@ func (r *Run) alter(e *edit, a *parse.Action) *sqlerr.Error {
 		return r.changeType(e, col, a)
 	}
 	return nil
+}
+
+// restartAt makes next, or else the start, the next value of a column's sequence.
+func (e *edit) restartAt(col *schema.Column, next *int64) (err *sqlerr.Error) {
+	if col.Sequence == nil {
+		return sqlerr.New(sqlerr.NotInPrerequisite, "%s has no sequence",
+			schema.FormatName(col.Name))
+	}
+	if e.counts == nil {
+		e.counts = map[string]int64{}
+	}
+	e.counts[col.Name], err = countBefore(col, *cmp.Or(next, &col.Sequence.Start))
+	return err
 }
 
 // addToTable runs ADD COLUMN and ADD CONSTRAINT.

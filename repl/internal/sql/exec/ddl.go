@@ -1,13 +1,16 @@
 package exec
 
 import (
+	"cmp"
 	"slices"
 
 	"conclave/engine"
 	"conclave/repl/internal/sql/bind"
 	"conclave/repl/internal/sql/parse"
+	"conclave/repl/internal/sql/plan"
 	"conclave/repl/internal/sql/schema"
 	"conclave/repl/internal/sql/sqlerr"
+	"conclave/repl/internal/sql/types"
 )
 
 // A schema change has two parts. This file computes the new descriptors: a descriptor is a table's
@@ -36,7 +39,13 @@ type edit struct {
 	validates     bool                  // every row must be checked against new constraints
 	added         []string              // the new columns
 	converted     map[string]*bind.Expr // the new values of columns whose type changes
+	counts        map[string]int64      // by column, the counters that RESTART sets
+	oldNames      map[string]string     // the former names of renamed columns
+	movedFrom     *schema.Table         // for a renamed table, its former schema; before is nil
 }
+
+// source returns the table from which the rows come, or nil.
+func (e *edit) source() *schema.Table { return cmp.Or(e.before, e.movedFrom) }
 
 // edit locks a table, and returns its edit. It returns nil if the table does not exist, or if the
 // run is halted.
@@ -85,7 +94,11 @@ func (r *Run) define() {
 	r.ddl, r.Tag = new(ddlState), commandTags[st.Kind]
 	switch st.Kind {
 	case parse.CreateTable:
-		r.createTable(st)
+		if st.Query != nil {
+			r.createTableAs()
+		} else {
+			r.createTable(st)
+		}
 	case parse.CreateIndex:
 		r.createIndex()
 	case parse.DropTable:
@@ -133,15 +146,23 @@ func (r *Run) seal() {
 	}
 }
 
-// resetSequences starts a counter at zero for each sequence that is new or restarts.
+// resetSequences starts a counter for each sequence that is new, restarts or is renamed.
 func (r *Run) resetSequences(e *edit) {
 	t := e.after
 	for i := range t.Columns {
 		col := &t.Columns[i]
-		// An existing column keeps its counter, except with RESTART IDENTITY. The hidden row number
-		// never restarts.
-		if col.Sequence == nil || !e.restarts && e.sourceOf(col) >= 0 || e.restarts && col.Hidden {
+		if col.Sequence == nil {
 			continue
+		}
+		// An existing column keeps its counter, except with RESTART. The hidden row number never
+		// restarts.
+		count, restarts := e.counts[col.Name]
+		if old := e.sourceOf(col); old >= 0 && !restarts && (!e.restarts || col.Hidden) {
+			key := e.source().SequenceKey(&e.source().Columns[old])
+			if key == t.SequenceKey(col) {
+				continue
+			}
+			count = r.latestCount(key)
 		}
 		// Values are drawn in separate transactions. If this one has drawn some, its own write of
 		// the counter would conflict with them, so the sequence moves to a new key: the next epoch.
@@ -152,17 +173,20 @@ func (r *Run) resetSequences(e *edit) {
 			t.Seal("")
 		}
 		if key := t.SequenceKey(col); r.Txn.CanWriteCounter(key) {
-			r.ddl.counters[key] = new(int64)
+			r.ddl.counters[key] = &count
+		} else if count != 0 {
+			r.fail(sqlerr.Unsupported("reusing the name of a table without a primary key in the " +
+				"transaction that inserted into it"))
 		}
 	}
 }
 
 // sourceOf returns the old column from which a column takes its values, or -1 if it is new.
 func (e *edit) sourceOf(col *schema.Column) int {
-	if e.before == nil || slices.Contains(e.added, col.Name) {
+	if e.source() == nil || slices.Contains(e.added, col.Name) {
 		return -1
 	}
-	return e.before.Column(col.Name)
+	return e.source().Column(cmp.Or(e.oldNames[col.Name], col.Name))
 }
 
 func (r *Run) createTable(st *parse.Statement) {
@@ -177,16 +201,42 @@ func (r *Run) createTable(st *parse.Statement) {
 		r.ddl.skip("the table " + schema.FormatName(name) + " already exists")
 	case err != nil:
 		r.fail(err)
-	case old != nil:
-		r.fail(sqlerr.New(sqlerr.DuplicateTable, "table %s already exists",
-			schema.FormatName(name)).At(st.Table.Pos).
-			Advise("Choose another name, or DROP TABLE it first."))
-	case r.isKeyTaken:
-		r.failOccupied(name, name)
+	case old != nil || r.isKeyTaken:
+		r.claimName(st.Table)
 	default:
 		r.ddl.edits = append(r.ddl.edits, &edit{name: name, after: t, text: st.Text})
 		r.ddl.report("table", name, "created")
 	}
+}
+
+// createTableAs runs CREATE TABLE ... AS. It sets r.root to the INSERT of the query's rows.
+func (r *Run) createTableAs() {
+	st := *r.Statement
+	if st.Params > 0 {
+		r.fail(sqlerr.Unsupported("parameters in CREATE TABLE AS"))
+		return
+	}
+	bound, err := bind.Bind(st.Query, (*resolver)(r), r.Env, nil)
+	if r.fail(err); r.halted {
+		return
+	}
+	st.Definition, st.Text = &parse.Definition{If: st.If}, ""
+	for _, c := range bound.Query.Columns {
+		if c.Decl.Kind == types.Void {
+			r.fail(sqlerr.New(sqlerr.InvalidTableDef, "a column cannot have the type void"))
+		}
+		st.Fields = append(st.Fields,
+			parse.Field{Name: parse.Name{Is: c.Name}, Decl: parse.TypeName{Type: c.Decl}})
+	}
+	if r.createTable(&st); r.ddl.edits == nil || r.Statement.NoData {
+		r.Tag = "CREATE TABLE AS"
+		return
+	}
+	t := r.ddl.edits[0].after
+	r.plan, r.slots, r.Tag = plan.Build(bound), make([]types.Value, bound.Slots), "SELECT"
+	r.insertRows(t, t.Visible(), nil, true)
+	in := r.root.(*insert)
+	in.Source, in.input = bound.Query, r.open(r.plan.Root)
 }
 
 // ownerOf returns the name of the table that has the named index, or "".

@@ -209,6 +209,8 @@ func (r *Run) eval(e *bind.Expr) types.Value {
 		return r.defaultOf(e.Table, e.Slot, 1)
 	case bind.NextValue:
 		return r.nextValue(e.Table, e.Slot, 1)
+	case bind.SetValue:
+		return r.setValue(e.Table, e.Slot, r.eval(e.Args[0]), r.eval(e.Args[1]))
 	case bind.LastValue:
 		return r.lastValue(e.Table, e.Slot)
 	}

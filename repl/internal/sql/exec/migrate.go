@@ -93,11 +93,13 @@ func (e *edit) listings() (ops []engine.Op) {
 }
 
 // replacesRows reports whether visitRows deletes each old row, so that the rows need no listing.
-func (e *edit) replacesRows() bool { return e.visitsRows() && e.rewrites && !e.before.ByColumn }
+func (e *edit) replacesRows() bool {
+	return e.visitsRows() && e.rewrites && e.before != nil && !e.before.ByColumn
+}
 
 // visitsRows reports whether the edit must read the table's rows.
 func (e *edit) visitsRows() bool {
-	return e.before != nil && e.after != nil && (e.rewrites || e.validates ||
+	return e.source() != nil && e.after != nil && (e.rewrites || e.validates ||
 		len(e.newIndexes()) > 0)
 }
 
@@ -111,8 +113,8 @@ func (r *Run) migrate() {
 			}
 		}
 	}
-	// An IMPORT that creates its table inserts the rows now.
-	if r.File != nil && (r.root.next(r) || r.halted) {
+	// CREATE TABLE AS, and an IMPORT that creates its table, insert the rows now.
+	if r.root != nil && (r.root.next(r) || r.halted) {
 		return
 	}
 	for _, e := range d.edits {
@@ -123,7 +125,7 @@ func (r *Run) migrate() {
 		n := *d.counters[key]
 		// Store each counter, or delete it if no value was drawn.
 		r.writes = append(r.writes, write{key: key, new: strconv.FormatInt(n, 10), existed: n == 0,
-			exists: n > 0, unchecked: true})
+			exists: n != 0, unchecked: true})
 		d.resetKeys = append(d.resetKeys, key)
 	}
 	if st := r.Statement; st != nil && st.Kind == parse.CreateIndex && d.edits != nil {
@@ -181,7 +183,7 @@ func (r *Run) failOccupied(key, table string) {
 
 // visitRows stores each row anew, or checks it and adds it to the new indexes.
 func (r *Run) visitRows(e *edit) {
-	d, old := r.ddl, e.before
+	d, old := r.ddl, e.source()
 	if !e.visitsRows() {
 		return
 	}

@@ -111,7 +111,8 @@ var commandTags = [...]string{
 func (a *Answer) CommandTag() string {
 	switch a.Tag {
 	case "SELECT":
-		return "SELECT " + strconv.Itoa(len(a.Rows))
+		// CREATE TABLE AS has this tag too, with the rows that it has inserted.
+		return "SELECT " + strconv.Itoa(max(len(a.Rows), a.Count))
 	case "INSERT":
 		// The 0 is an object ID, which PostgreSQL no longer assigns.
 		return "INSERT 0 " + strconv.Itoa(a.Count)

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 
@@ -24,6 +25,11 @@ const rowIDBlock = 1000
 type sequenceState struct {
 	reserved  []reservation
 	requested int64 // the number of values in the INCR that is in flight
+	// assigned has the counters that setval has set, by key. They are stored when the statement ends.
+	assigned map[string]int64
+	// read has the results of latestCount, and reading is the key of its latest read.
+	read    map[string]int64
+	reading string
 }
 
 // reservation is a block of values of one counter. first is kept so that a retry can reuse them.
@@ -81,6 +87,59 @@ func (r *Run) nextValue(t *schema.Table, c, remaining int) types.Value {
 	return v
 }
 
+// setValue runs setval. If isDrawn is false, v is the next value, and otherwise the latest one.
+func (r *Run) setValue(t *schema.Table, c int, v, isDrawn types.Value) types.Value {
+	if r.halted || v.IsNull() || isDrawn.IsNull() {
+		return null
+	}
+	col, s := &t.Columns[c], &r.sequences
+	n, err := countBefore(col, v.N)
+	if r.fail(err); err != nil {
+		return null
+	}
+	if isDrawn.IsTrue() {
+		if n++; r.Drawn != nil {
+			r.Drawn.record(drawnValue{t.Name, col.Name, v.N})
+		}
+	}
+	if s.assigned == nil {
+		s.assigned = map[string]int64{}
+	}
+	s.assigned[t.SequenceKey(col)] = n
+	return v
+}
+
+// countBefore returns the counter with which v is the next value of a column's sequence.
+func countBefore(col *schema.Column, v int64) (int64, *sqlerr.Error) {
+	s := col.Sequence
+	_, err := types.Cast(types.OfInt(v), col.Decl, true, nil)
+	distance, overflow := types.IntOp('-', v, s.Start, types.Int)
+	switch {
+	case err != nil || overflow != nil || s.Step > 0 && v < min(s.Start, 1):
+		return 0, sqlerr.New(sqlerr.OutOfRange, "%d is out of range for the sequence of %s", v,
+			schema.FormatName(col.Name))
+	case distance.N%s.Step != 0:
+		return 0, sqlerr.Unsupported("moving a sequence by other than a multiple of its INCREMENT")
+	}
+	return distance.N / s.Step, nil
+}
+
+// storeAssigned queues the write of one counter that setval has set, and reports whether there was
+// one. Like an INCR, the write is not part of the transaction unless that owns the counter.
+func (r *Run) storeAssigned() bool {
+	s := &r.sequences
+	if len(s.assigned) == 0 {
+		return false
+	}
+	key := slices.Min(slices.Collect(maps.Keys(s.assigned)))
+	r.enqueue(engine.Op{Kind: engine.OpPut, Key: key, Value: strconv.FormatInt(s.assigned[key], 10)})
+	if delete(s.assigned, key); !r.Txn.OwnsCounter(key) {
+		r.aside = true
+		r.Txn.Drew(key)
+	}
+	return true
+}
+
 // Drawn holds the latest value that a session has drawn from each sequence, for currval and
 // lastval. The most recent one is last.
 type Drawn []drawnValue
@@ -119,6 +178,10 @@ func (r *Run) nextCount(key string, remaining int64, mayCache bool) int64 {
 		return *r.ddl.counters[key]
 	}
 	s, isOwned := &r.sequences, r.Txn.OwnsCounter(key)
+	if n, isAssigned := s.assigned[key]; isAssigned && s.requested == 0 {
+		s.assigned[key]++
+		return n + 1
+	}
 	var block *catalog.Block
 	if mayCache && !isOwned && !r.Catalog.Shared {
 		block, remaining = r.Catalog.RowIDs(key), max(remaining, rowIDBlock)

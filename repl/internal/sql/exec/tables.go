@@ -83,7 +83,6 @@ func (c *resolver) Table(name parse.Name) (*schema.Table, *sqlerr.Error) {
 
 // SequenceOwner returns the table and column of a sequence named as in PostgreSQL: t_id_seq.
 func (c *resolver) SequenceOwner(name string) (*schema.Table, int) {
-	name = strings.Trim(strings.TrimPrefix(name, "public."), `"`)
 	for _, t := range (*Run)(c).allTables() {
 		for i, col := range t.Columns {
 			if col.Sequence != nil && name == t.Name+"_"+col.Name+"_seq" {

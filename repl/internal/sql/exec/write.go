@@ -444,6 +444,9 @@ func (r *Run) opFor(w *write) engine.Op {
 
 // finish is the last step: it reports the writes to the catalog.
 func (r *Run) finish() {
+	if r.storeAssigned() {
+		return
+	}
 	if r.hasSavepoint {
 		r.hasSavepoint = false
 		r.enqueue(engine.Op{Kind: engine.OpRelease, Key: savepoint})

@@ -20,6 +20,9 @@ func (p *parser) definition(st *Statement) bool {
 		return false
 	}
 	st.Definition = &Definition{Command: word}
+	if word == "CREATE" && p.extension(st) || word == "ALTER" && p.alterPart(st) {
+		return true
+	}
 	if word == "CREATE" || word == "DROP" || word == "ALTER" {
 		// Skip the words before the kind of object, so that the error can name an unsupported one.
 		if !p.acceptPair("OR", "REPLACE") && p.peekPair("CONSTRAINT", "TRIGGER") {
@@ -49,6 +52,23 @@ func (p *parser) definition(st *Statement) bool {
 		for st.Kind = Maintenance; p.tok.class != tEnd; {
 			p.takeAny()
 		}
+	}
+	return true
+}
+
+// extension parses CREATE EXTENSION, and reports whether it was next. It accepts only those that
+// applications install to generate UUIDs, which are built in.
+func (p *parser) extension(st *Statement) bool {
+	if !p.acceptUnlisted("EXTENSION") {
+		return false
+	}
+	st.Kind, st.Command = Maintenance, "CREATE EXTENSION"
+	p.acceptPair("IF", "NOT", "EXISTS")
+	if name := strings.ToLower(p.tok.text); name != "pgcrypto" && name != "uuid-ossp" {
+		p.rejectUnsupported("extensions")
+	}
+	for p.tok.class != tEnd {
+		p.takeAny()
 	}
 	return true
 }
@@ -133,8 +153,10 @@ func (p *parser) create(st *Statement) {
 	if p.require(")"); p.acceptUnlisted("INCLUDE") { // likewise ignored
 		p.columnList()
 	}
-	if p.peekIs("WHERE") {
-		p.rejectUnsupported("partial indexes")
+	if p.peekIs("WHERE") && st.Unique {
+		p.rejectUnsupported("partial indexes that are unique")
+	} else if p.acceptUnlisted("WHERE") { // an index of all rows gives the same answers
+		p.expr()
 	}
 }
 
@@ -149,8 +171,12 @@ func (p *parser) newName() Name {
 
 // table parses what follows the name in CREATE TABLE.
 func (p *parser) table(st *Statement) {
-	if p.peekIs("AS") || p.peekPair("(", "LIKE") {
-		p.rejectUnsupported("CREATE TABLE AS and LIKE")
+	if p.acceptUnlisted("AS") {
+		st.Query = p.nested((*parser).fullQuery)
+		st.NoData = !p.acceptPair("WITH", "DATA") && p.acceptPair("WITH", "NO", "DATA")
+		return
+	} else if p.peekPair("(", "LIKE") {
+		p.rejectUnsupported("CREATE TABLE ... LIKE")
 	}
 	var names []Name
 	p.require("(")
@@ -326,66 +352,4 @@ func (p *parser) sequence(identity string) *Sequence {
 		}
 	}
 	return s
-}
-
-func (p *parser) alter(st *Statement) {
-	if p.peekIs("INDEX") {
-		p.rejectUnsupported("ALTER INDEX")
-	}
-	p.require("TABLE")
-	st.Kind, st.If, st.Table = AlterTable, p.acceptPair("IF", "EXISTS"), p.tableName(ATable)
-	for more := true; more; more = p.accept(",") {
-		var a Action
-		switch {
-		case p.accept("ADD"):
-			if a.Kind = "ADD"; !p.constraint(&a.Constraints, nil) {
-				p.acceptUnlisted("COLUMN")
-				a.If = p.acceptPair("IF", "NOT", "EXISTS")
-				f := p.field(&a.Constraints)
-				a.Field = &f
-			}
-		case p.accept("DROP"):
-			if a.Kind = "DROP CONSTRAINT"; !p.accept("CONSTRAINT") {
-				p.accept("COLUMN")
-				a.Kind = "DROP COLUMN"
-			}
-			a.If, a.Name, a.Cascade = p.acceptPair("IF", "EXISTS"), p.name(AColumn), p.cascade()
-		case p.accept("ALTER"):
-			p.alterColumn(&a)
-		case p.accept("SPLIT", "AT", "VALUES"):
-			a.Kind, a.Rows = "SPLIT", p.rows(0, true)
-		case p.isStored && p.acceptPair("REFERENCED", "BY"):
-			a.Kind, a.Name = "REFERENCED BY", p.name(ATable)
-		case p.peekAny("SET", "RESET", "ENABLE", "DISABLE", "VALIDATE"):
-			p.rejectUnsupported("ALTER TABLE ... " + strings.ToUpper(p.tok.text))
-		default:
-			p.unexpected()
-		}
-		st.Actions = append(st.Actions, a)
-	}
-}
-
-// alterColumn parses ALTER COLUMN. DROP DEFAULT becomes SET DEFAULT without an expression, and DROP
-// NOT NULL becomes SET NOT NULL with NotNull false. The USING of TYPE goes in Field.Default.
-func (p *parser) alterColumn(a *Action) {
-	p.accept("COLUMN")
-	a.Name, a.Field = p.name(AColumn), new(Field)
-	switch {
-	case p.acceptPair("SET", "DEFAULT"):
-		a.Kind = "SET DEFAULT"
-		p.defaultValue(a.Field)
-	case p.acceptPair("DROP", "DEFAULT"):
-		a.Kind = "SET DEFAULT"
-	case p.acceptPair("SET", "DATA", "TYPE"), p.accept("TYPE"):
-		if a.Kind, a.Field.Decl = "TYPE", p.typeName(); p.acceptUnlisted("USING") {
-			a.Field.Default = p.expr()
-		}
-	case p.peekPair("ADD", "GENERATED"), p.peekPair("DROP", "IDENTITY"), p.peekIs("RESTART"):
-		p.rejectUnsupported("changes to the identity of an existing column")
-	default:
-		if a.Kind, a.Field.NotNull = "SET NOT NULL", p.accept("SET"); !a.Field.NotNull {
-			p.require("DROP")
-		}
-		p.require("NOT", "NULL")
-	}
 }

@@ -64,7 +64,7 @@ type Statement struct {
 	Offset  *Expr
 	GroupBy []*Expr
 	Having  *Expr
-	Query   *Statement // the rows of an INSERT, unless it has Rows
+	Query   *Statement // the rows of CREATE TABLE AS, or of an INSERT without Rows
 
 	Distinct    bool
 	DistinctOn  []*Expr
@@ -172,7 +172,8 @@ type Definition struct {
 	Actions     []Action     // ALTER TABLE
 	Cascade     bool
 	Restart     bool   // RESTART IDENTITY
-	Command     string // the first word of a Maintenance statement
+	Command     string // the command tag of a Maintenance statement, ALTER INDEX or ALTER SEQUENCE
+	NoData      bool   // CREATE TABLE ... AS ... WITH NO DATA
 }
 
 // Constraint is a table constraint.
@@ -190,10 +191,12 @@ type Constraint struct {
 // Action is one action of ALTER TABLE.
 type Action struct {
 	// Kind is ADD (with a Field or only Constraints), DROP COLUMN, DROP CONSTRAINT, SET DEFAULT,
-	// SET NOT NULL, TYPE or SPLIT. A stored schema also has REFERENCED BY, which names a table that
-	// has a foreign key to this one.
+	// SET NOT NULL, TYPE, RESTART, RENAME TABLE, RENAME COLUMN, RENAME CONSTRAINT or SPLIT. A stored
+	// schema also has REFERENCED BY, which names a table that has a foreign key to this one.
 	Kind        string
 	Name        Name
+	NewName     Name   // RENAME
+	RestartAt   *int64 // nil for the start of the sequence
 	If, Cascade bool
 	Field       *Field
 	Constraints []Constraint

@@ -21,7 +21,7 @@ var unsupported = map[string]string{
 	"OVER": "window functions", "WINDOW": "window functions", "WITHIN": "ordered-set aggregates",
 	"SIMILAR": "SIMILAR TO", "TABLESAMPLE": "TABLESAMPLE", "PARTITION": "partitioned tables",
 	"INHERITS": "table inheritance", "DEFERRABLE": "deferrable constraints",
-	"DEFERRED": "deferrable constraints", "RENAME": "RENAME", "OWNER": "roles",
+	"DEFERRED": "deferrable constraints", "OWNER": "roles",
 	"MERGE": "MERGE: write INSERT ... ON CONFLICT",
 	"CALL":  "procedures", "DO": "procedural code", "GRANT": "privileges", "REVOKE": "privileges",
 	"DECLARE": "cursors", "LISTEN": "notifications", "NOTIFY": "notifications",

@@ -20,10 +20,8 @@ const rowID = ""
 // New builds an unsealed table from a CREATE TABLE statement in the given dialect.
 func New(st *parse.Statement, postgres bool) (*Table, *sqlerr.Error) {
 	name := st.Table.Is
-	if name == "saga" || name == "when" {
-		return nil, sqlerr.New(sqlerr.ReservedName,
-			"the keys under %s/ are reserved for sagas and services", name).
-			Advise("Give the table another name.")
+	if err := checkTableName(name); err != nil {
+		return nil, err
 	}
 	t := &Table{Name: name, ByColumn: st.ByColumn}
 	for i := range st.Fields {
@@ -37,6 +35,15 @@ func New(st *parse.Statement, postgres bool) (*Table, *sqlerr.Error) {
 		}
 	}
 	return t, nil
+}
+
+func checkTableName(name string) *sqlerr.Error {
+	if name != "saga" && name != "when" {
+		return nil
+	}
+	return sqlerr.New(sqlerr.ReservedName,
+		"the keys under %s/ are reserved for sagas and services", name).
+		Advise("Give the table another name.")
 }
 
 // Clone returns a copy of t that can be edited.
