@@ -214,6 +214,7 @@ type source struct {
 	replaced []int   // the columns that need a table's name, because USING has merged them
 	relation *Relation
 	nullable bool // an outer join can make it NULL
+	isScalar bool // it is a function with one column, for which its own name also stands
 }
 
 // columnOf returns the expression for a column of a source.
@@ -266,6 +267,13 @@ func (b *binder) column(e *parse.Expr, in *scope) *Expr {
 	for s := in; s != nil; s = s.parent {
 		if source, c := findColumn(s.sources, e.Name, name); source != nil {
 			return b.columnOf(source, c, e)
+		}
+	}
+	for s := in; s != nil && e.Name == ""; s = s.parent {
+		for i := range s.sources {
+			if source := &s.sources[i]; source.isScalar && source.name == name.Is {
+				return b.columnOf(source, 0, e)
+			}
 		}
 	}
 	// No column has this name. Some functions are called without parentheses.

@@ -52,7 +52,8 @@ func (b *binder) relation(item *parse.Source, s *scope) *Relation {
 		r.Query = b.resolveAsText(b.statement(item.Query, visible))
 		added.columns, added.slots, r.Outer = r.Query.Columns, r.Query.Out, r.Query.Outer
 	case item.Function != nil:
-		added.columns, added.base = b.functionTable(item.Function, r, s), b.Slots-1
+		added.columns = b.functionTable(item, r, s)
+		added.base, added.isScalar = b.Slots-len(added.columns), len(added.columns) == 1
 	default:
 		added.columns = b.namedRelation(item, r, s)
 		b.allocate(len(added.columns))
@@ -106,16 +107,17 @@ func (b *binder) namedRelation(item *parse.Source, r *Relation, s *scope) []sche
 	return r.Table.Columns
 }
 
-// functionTable binds a function in FROM. Its value is in the last slot allocated.
-func (b *binder) functionTable(e *parse.Expr, r *Relation, s *scope) []schema.Column {
+// functionTable binds a function in FROM. Its columns are in the last slots allocated.
+func (b *binder) functionTable(item *parse.Source, r *Relation, s *scope) []schema.Column {
+	e := item.Function
 	// This placeholder collects, in its Outer, the slots that the arguments read.
 	arguments := &Query{Range: r.Range}
 	b.open = append(b.open, arguments)
 	defer func() { b.open, r.Outer = b.open[:len(b.open)-1], arguments.Outer }()
 	if isSetReturning(e.Name) {
-		call, t := b.setCall(e, b.exprs(e.List, s.forClause("FROM")))
-		r.Call = &call
-		return []schema.Column{schema.NewColumn(r.Name, t)}
+		return b.setTable(item, b.exprs(e.List, s.forClause("FROM")), r)
+	} else if item.Ordinality {
+		panic(sqlerr.Unsupported("WITH ORDINALITY after " + e.Name).At(e.Pos))
 	}
 	b.allocate(1)
 	value := b.expr(e, s.forClause("FROM"))
@@ -123,6 +125,25 @@ func (b *binder) functionTable(e *parse.Expr, r *Relation, s *scope) []schema.Co
 		panic(sqlerr.Unsupported("a subquery in a function of FROM").At(e.Pos))
 	}
 	return []schema.Column{schema.NewColumn(r.Name, value.Type)}
+}
+
+// setTable binds a set-returning function in FROM. There, unnest gives a column for each array.
+func (b *binder) setTable(item *parse.Source, args []*Expr, r *Relation) (columns []schema.Column) {
+	e, name, lists := item.Function, r.Name, [][]*Expr{args}
+	if e.Name == "unnest" && len(args) > 1 {
+		name, lists = e.Name, slices.Collect(slices.Chunk(args, 1))
+	} else if strings.Contains(e.Name, "_array_elements") {
+		name = "value"
+	}
+	for _, list := range lists {
+		call, t := b.setCall(e, list)
+		r.Calls, columns = append(r.Calls, call), append(columns, schema.NewColumn(name, t))
+	}
+	if item.Ordinality {
+		r.Calls = append(r.Calls, SetCall{Slot: b.allocate(1).Lo})
+		columns = append(columns, schema.NewColumn("ordinality", bigint))
+	}
+	return columns
 }
 
 func (b *binder) join(item *parse.Source, s *scope) *Relation {

@@ -210,7 +210,7 @@ func (b *binder) aggregate(name string, list []*parse.Expr, e *parse.Expr, s *sc
 	}
 	if ok := false; len(have) > 0 {
 		a.Type, ok = builtin.AggregateType(name, have[0], b.env.Postgres)
-		if !ok || (name == "string_agg") != (len(have) == 2) || len(have) > 2 {
+		if !ok || len(have) != builtin.AggregateArity(name) {
 			panic(b.noFunction(name, e, have, true))
 		}
 	}
@@ -262,12 +262,16 @@ func (b *binder) readsOnlyOuter(args []*Expr) bool {
 }
 
 func isSetReturning(name string) bool {
-	return name == "generate_series" || name == "generate_subscripts" || name == "unnest"
+	return name == "generate_series" || name == "generate_subscripts" || name == "unnest" ||
+		builtin.ReturnsSet(name)
 }
 
 // setCall binds a set-returning function, and returns the type of its rows.
 func (b *binder) setCall(e *parse.Expr, args []*Expr) (SetCall, types.Type) {
-	if e.Name == "generate_subscripts" { // the series from 1 to the array's length
+	if builtin.ReturnsSet(e.Name) {
+		array := b.call(e.Name, e, args)
+		return SetCall{[]*Expr{array}, b.allocate(1).Lo}, types.Of(array.Type.Elem)
+	} else if e.Name == "generate_subscripts" { // the series from 1 to the array's length
 		first := b.constant(types.OfInt(1), types.Of(types.Int4), e)
 		args = []*Expr{first, b.call("array_length", e, args)}
 	}

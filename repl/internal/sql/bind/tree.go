@@ -98,9 +98,9 @@ type Aggregate struct {
 	Filter   *Expr
 }
 
-// SetCall is a call of a set-returning function: generate_series or unnest.
+// SetCall is a call of a set-returning function. All are forms of generate_series or unnest.
 type SetCall struct {
-	Args []*Expr // start, stop and step; or one array
+	Args []*Expr // start, stop and step; or one array; or none for WITH ORDINALITY
 	Slot int
 }
 
@@ -116,7 +116,7 @@ type Relation struct {
 	CTE     *Query
 	Working *Relation // the recursive UNION whose latest rows it reads
 	Values  [][]*Expr
-	Call    *SetCall
+	Calls   []SetCall
 	Write   *Write
 
 	Join        string // INNER, LEFT or FULL

@@ -17,7 +17,17 @@ func IsAggregate(name string) bool {
 		"every", "json_agg", "jsonb_agg":
 		return true
 	}
-	return isDispersion(name)
+	return isDispersion(name) || isObjectAgg(name)
+}
+
+func isObjectAgg(name string) bool { return name == "json_object_agg" || name == "jsonb_object_agg" }
+
+// AggregateArity returns the number of arguments of an aggregate other than count(*).
+func AggregateArity(name string) int {
+	if name == "string_agg" || isObjectAgg(name) {
+		return 2
+	}
+	return 1
 }
 
 // isDispersion reports whether name is a variance or a standard deviation.
@@ -65,8 +75,8 @@ func AggregateType(name string, arg types.Type, postgres bool) (types.Type, bool
 		return types.Of(types.Text), k.IsString()
 	case "array_agg":
 		return types.ArrayOf(k), k != types.Array
-	case "json_agg", "jsonb_agg":
-		return typeNamed(name[:len(name)-len("_agg")]), true
+	case "json_agg", "jsonb_agg", "json_object_agg", "jsonb_object_agg":
+		return typeNamed(name[:strings.IndexByte(name, '_')]), true
 	}
 	// The remaining aggregates are bool_and, bool_or and every.
 	return arg, k == types.Bool
@@ -74,7 +84,7 @@ func AggregateType(name string, arg types.Type, postgres bool) (types.Type, bool
 
 // KeepsNull reports whether an aggregate takes NULL as a value, instead of ignoring it.
 func KeepsNull(name string) bool {
-	return name == "array_agg" || name == "json_agg" || name == "jsonb_agg"
+	return name == "array_agg" || name == "json_agg" || name == "jsonb_agg" || isObjectAgg(name)
 }
 
 // Accumulator is the state of an aggregate over one group. The zero value has seen no row.
@@ -108,9 +118,11 @@ func (a *Accumulator) Add(c *Context, name string, kind types.Kind,
 			a.value = v
 		}
 	default:
-		// args[1] is the separator.
+		// args[1] is the separator, or the value for the key v.
 		if name == "string_agg" && a.count > 1 {
 			a.values = append(a.values, args[1])
+		} else if isObjectAgg(name) {
+			a.values, v = append(a.values, v), args[1]
 		}
 		if a.values, a.value.N = append(a.values,
 			v), a.value.N+int64(len(v.S))+1; a.value.N > 1<<20 {
@@ -156,6 +168,12 @@ func (a *Accumulator) Result(c *Context, name string, t types.Type) (types.Value
 		return join(c, a.values, "")
 	case name == "array_agg":
 		return types.OfArray(t.Elem, a.values), nil
+	case isObjectAgg(name):
+		v, err := jsonObject(c, a.values, t.Kind)
+		if err == nil && t.Kind == types.JSON { // PostgreSQL pads the braces
+			v.S = "{ " + v.S[1:len(v.S)-1] + " }"
+		}
+		return v, err
 	case a.values != nil:
 		return jsonArray(c, a.values, t.Kind)
 	}

@@ -25,6 +25,12 @@ func (r registry) defineArrays() {
 			}
 			return value{}, nil
 		})
+	r.def("array_lower", "array int8 > int4", func(_ *Context, a []value) (value, failure) {
+		if len(a[0].Elements()) > 0 && a[1].N == 1 {
+			return types.OfInt(1), nil
+		}
+		return value{}, nil
+	})
 	r.def("array_to_string", "array text > text", func(c *Context, a []value) (value, failure) {
 		return join(c, a[0].Elements(), a[1].S)
 	})

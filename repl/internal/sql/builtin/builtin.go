@@ -129,6 +129,7 @@ var functions = sync.OnceValue(func() registry {
 	r.defineRegexps()
 	r.defineFloats()
 	r.defineArrays()
+	r.defineSets()
 	r.defineSystem()
 	return r
 })
@@ -222,8 +223,9 @@ func (r registry) defineSystem() {
 var unsupported = strings.Fields(`pg_advisory_ pg_try_advisory_ pg_get_serial_sequence
 	pg_notify pg_blocking_pids pg_export_snapshot pg_current_snapshot txid_ pg_backend_pid
 	row_to_json json_ jsonb_ array_ regexp_ string_to_ justify_ date_bin make_timestamptz timeofday
-	to_number to_tsvector to_tsquery overlay width_bucket percentile_ corr covar_ regr_ bit_and
-	bit_or uuid_generate_`)
+	to_number to_tsvector to_tsquery width_bucket percentile_ corr covar_ regr_ bit_ uuid_generate_
+	isfinite num_nulls num_nonnulls setseed trim_scale min_scale convert_ sha224 sha384 sha512
+	factorial quote_nullable get_byte set_byte to_ascii gen_salt crypt digest`)
 
 // IsUnsupported reports whether an unknown function is probably one of PostgreSQL's.
 func IsUnsupported(name string) bool {

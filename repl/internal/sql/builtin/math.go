@@ -1,6 +1,7 @@
 package builtin
 
 import (
+	"cmp"
 	"math"
 	"strings"
 
@@ -42,6 +43,7 @@ func (r registry) defineMath() {
 			})
 			if k != types.Numeric {
 				r.defineBits(k)
+				r.defineDivisors(k)
 			}
 		}
 	}
@@ -62,6 +64,7 @@ func (r registry) defineMath() {
 	r.defineReal("exp", math.Exp, (*apd.Context).Exp, sqlerr.OutOfRange)
 	r.defineReal("ln", math.Log, (*apd.Context).Ln, sqlerr.InvalidLogarithm)
 	r.defineReal("log log10", math.Log10, (*apd.Context).Log10, sqlerr.InvalidLogarithm)
+	r.def("log", "numeric numeric > numeric", logarithm)
 	r.def("power pow ^", "float8 float8 > float8", func(_ *Context, a []value) (value, failure) {
 		return power(a)
 	})
@@ -98,6 +101,45 @@ func (r registry) defineBits(k types.Kind) {
 	r.def(">>", name+" int8 > "+name, func(_ *Context, a []value) (value, failure) {
 		return types.OfInt(a[0].N >> (a[1].N & mask)), nil
 	})
+}
+
+// defineDivisors defines gcd and lcm for an integer kind.
+func (r registry) defineDivisors(k types.Kind) {
+	signature := k.ShortName() + " " + k.ShortName() + " > " + k.ShortName()
+	gcd := func(x, y int64) int64 {
+		for y != 0 {
+			x, y = y, x%y
+		}
+		return x
+	}
+	// positive returns the absolute value of x*y.
+	positive := func(x, y int64) (value, failure) {
+		v, err := types.IntOp('*', x, y, k)
+		if err != nil || v.N >= 0 {
+			return v, err
+		}
+		return types.IntOp('*', v.N, -1, k)
+	}
+	r.def("gcd", signature, func(_ *Context, a []value) (value, failure) {
+		return positive(gcd(a[0].N, a[1].N), 1)
+	})
+	r.def("lcm", signature, func(_ *Context, a []value) (value, failure) {
+		return positive(a[0].N/cmp.Or(gcd(a[0].N, a[1].N), 1), a[1].N)
+	})
+}
+
+// logarithm returns the logarithm of a[1] to the base a[0], with about 16 significant digits.
+func logarithm(_ *Context, a []value) (value, failure) {
+	base, x := a[0].Decimal(), a[1].Decimal()
+	if base.Sign() <= 0 || x.Sign() <= 0 {
+		return value{}, sqlerr.New(sqlerr.InvalidLogarithm, "the arguments of log must be positive")
+	}
+	scale := min(max(16, a[0].Scale(), a[1].Scale()), 1000)
+	c := apd.MakeErrDecimal(apd.BaseContext.WithPrecision(uint32(2*scale) + 20))
+	if c.Quo(x, c.Ln(x, x), c.Ln(base, base)); c.Err() != nil {
+		return value{}, sqlerr.New(sqlerr.DivisionByZero, "division by zero: the base of log is 1")
+	}
+	return types.Round(x, scale, apd.RoundHalfUp)
 }
 
 // defineFloats defines the functions that exist only for double precision.

@@ -3,6 +3,7 @@ package builtin
 import (
 	"cmp"
 	"crypto/md5"
+	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
 	"regexp"
@@ -61,6 +62,13 @@ func (r registry) defineText() {
 	}
 	r.def("octet_length", "text > int4", size)
 	r.def("length octet_length", "bytea > int4", size)
+	r.def("bit_length", "text > int4", func(_ *Context, a []value) (value, failure) {
+		return types.OfInt(8 * int64(len(a[0].S))), nil
+	})
+	r.def("sha256", "bytea > bytea", func(_ *Context, a []value) (value, failure) {
+		sum := sha256.Sum256([]byte(a[0].S))
+		return value{Type: types.Bytea, S: string(sum[:])}, nil
+	})
 	r.def("||", "text text > text", func(_ *Context, a []value) (value, failure) {
 		return text(a[0].S + a[1].S)
 	})
@@ -83,6 +91,7 @@ func (r registry) defineText() {
 
 func (r registry) defineSubstrings() {
 	r.def("substring substr", "text int8 [int8] > text", substring)
+	r.def("overlay", "text text int8 [int8] > text", overlay)
 	r.def("left", "text int8 > text", func(_ *Context, a []value) (value, failure) {
 		return text(left(a[0].S, a[1].N))
 	})
@@ -131,13 +140,6 @@ func (r registry) definePatterns() {
 		return text(strings.ReplaceAll(a[0].S, a[1].S, a[2].S))
 	})
 	r.def("split_part", "text text int8 > text", splitPart)
-	r.def("string_to_array", "text text > _text", func(_ *Context, a []value) (value, failure) {
-		var list []value
-		for _, part := range split(a[0].S, a[1].S) {
-			list = append(list, types.OfText(part))
-		}
-		return types.OfArray(types.Text, list), nil
-	})
 	// ~~ is LIKE and ~~* is ILIKE. The overload for bpchar, which is char(n), keeps the padding.
 	for _, signature := range []string{"text text > bool", "bpchar text > bool"} {
 		for _, not := range []string{"", "!"} {
@@ -197,6 +199,20 @@ func regexpMatch(a []value) (groups []value, err failure) {
 		}
 	}
 	return groups, nil
+}
+
+// overlay puts a[1] in place of a[3] characters of a[0], from the position a[2].
+func overlay(_ *Context, a []value) (value, failure) {
+	runes, count := []rune(a[0].S), int64(utf8.RuneCountInString(a[1].S))
+	if len(a) > 3 {
+		count = a[3].N
+	}
+	if a[2].N < 1 {
+		return value{}, sqlerr.New(sqlerr.SubstringError, "the position must be at least 1")
+	}
+	n := int64(len(runes))
+	end := min(max(min(a[2].N-1, lang.MaxValue)+min(count, lang.MaxValue), 0), n)
+	return text(string(runes[:min(a[2].N-1, n)]) + a[1].S + string(runes[end:]))
 }
 
 // translate replaces each character that is in a[1] with the one at the same position in a[2], or

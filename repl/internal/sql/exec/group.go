@@ -152,7 +152,8 @@ func (e *expand) next(r *Run) bool {
 		found := false
 		for i, call := range e.calls {
 			v, ok := e.series[i].next(r)
-			r.slots[call.Slot], found = v, found || ok
+			// WITH ORDINALITY, which has no arguments, only numbers the rows of the others.
+			r.slots[call.Slot], found = v, found || ok && call.Args != nil
 		}
 		if found {
 			return true
@@ -168,6 +169,8 @@ func (r *Run) startSeries(args []types.Value) series {
 	switch {
 	case r.halted || slices.Contains(args, null):
 		return series{}
+	case len(args) == 0: // WITH ORDINALITY
+		return series{current: types.OfInt(1), step: types.OfInt(1)}
 	case len(args) == 1:
 		return series{elements: args[0].Elements()}
 	}
@@ -187,7 +190,7 @@ func (s *series) next(r *Run) (v types.Value, ok bool) {
 		v, s.elements = s.elements[0], s.elements[1:]
 		return v, true
 	}
-	if v = s.current; v.IsNull() || v.Compare(s.stop)*s.direction > 0 {
+	if v = s.current; v.IsNull() || s.direction != 0 && v.Compare(s.stop)*s.direction > 0 {
 		return null, false
 	}
 	if s.step.Type == types.Interval { // an overflow gives NULL, which ends the series

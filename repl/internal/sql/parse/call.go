@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"slices"
 	"strings"
 
 	"conclave/repl/internal/sql/types"
@@ -70,9 +71,19 @@ func (p *parser) call(name Name) *Expr {
 		e.List = []*Expr{p.expr(), part}
 	case name.Is == "trim":
 		p.trim(e)
+	case name.Is == "make_interval" && p.peekNamedArgument():
+		p.intervalArguments(e)
+	case name.Is == "overlay":
+		if e.List = p.exprs(); p.acceptUnlisted("PLACING") {
+			e.List = append(e.List, p.expr())
+			p.require("FROM")
+			if e.List = append(e.List, p.expr()); p.acceptUnlisted("FOR") {
+				e.List = append(e.List, p.expr())
+			}
+		}
 	default:
 		e.Distinct = p.acceptUnlisted("DISTINCT")
-		if p.tok.class == Word && strings.HasPrefix(strings.TrimLeft(p.rest, " "), "=>") {
+		if p.peekNamedArgument() {
 			p.rejectUnsupported("named arguments")
 		}
 		if e.List = p.exprs(); name.Is != "substring" {
@@ -88,6 +99,34 @@ func (p *parser) call(name Name) *Expr {
 		}
 	}
 	return p.endCall(e)
+}
+
+func (p *parser) peekNamedArgument() bool {
+	return p.tok.class == Word && strings.HasPrefix(strings.TrimLeft(p.rest, " "), "=>")
+}
+
+// intervalParameters are those of make_interval, which is nearly always called with their names.
+var intervalParameters = []string{"YEARS", "MONTHS", "WEEKS", "DAYS", "HOURS", "MINS", "SECS"}
+
+// intervalArguments parses the named arguments of make_interval. The omitted ones are zero.
+func (p *parser) intervalArguments(e *Expr) {
+	e.List = make([]*Expr, len(intervalParameters))
+	for more := true; more; more = p.accept(",") {
+		i := slices.IndexFunc(intervalParameters, p.peekIs)
+		if p.want(intervalParameters...); i < 0 || e.List[i] != nil || !p.peekNamedArgument() {
+			p.unexpected()
+			break
+		}
+		// The lexer has no token for =>, so skip it before the name is consumed.
+		p.rest = strings.TrimLeft(p.rest, " ")[len("=>"):]
+		p.take(intervalParameters[i] + " =>")
+		e.List[i] = p.expr()
+	}
+	for i := range e.List {
+		if e.List[i] == nil {
+			e.List[i] = p.literal(e.Pos, types.OfInt(0))
+		}
+	}
 }
 
 // trim parses the arguments of trim([side] [characters FROM] s), and makes e a call of ltrim, rtrim

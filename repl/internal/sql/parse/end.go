@@ -142,6 +142,7 @@ func (e *End) scan(line string) int {
 			if c == e.inside {
 				e.inside = 0
 			}
+		case two == "=>" && e.depth > 0 && endsInParameter(line[:i]):
 		case c == ';', two == "=>", isComment(line[i:]):
 			return i
 		case c == '\'', c == '"':
@@ -159,4 +160,11 @@ func (e *End) scan(line string) int {
 		}
 	}
 	return len(line)
+}
+
+// endsInParameter reports whether s ends in the name of an argument of make_interval.
+func endsInParameter(s string) bool {
+	s = strings.TrimRight(s, " ")
+	word := s[strings.LastIndexAny(s, "(, \t")+1:]
+	return slices.ContainsFunc(intervalParameters, func(p string) bool { return isKeyword(word, p) })
 }

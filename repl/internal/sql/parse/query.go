@@ -423,7 +423,7 @@ func (p *parser) source(count *int) *Source {
 	default:
 		p.acceptOnly()
 		if s.Schema, s.Table = p.qualifiedName(ATable); p.peekIs("(") {
-			s.Function = p.call(s.Table)
+			s.Function, s.Ordinality = p.call(s.Table), p.acceptPair("WITH", "ORDINALITY")
 		}
 	}
 	if s.Alias = p.alias(); s.Alias.Is != "" && p.peekIs("(") {

@@ -125,6 +125,8 @@ type Source struct {
 	Alias    Name
 	Columns  []Name // the aliases of its columns
 
+	Ordinality bool // WITH ORDINALITY
+
 	Join        string // INNER, LEFT, RIGHT or FULL
 	Left, Right *Source
 	On          *Expr

@@ -31,8 +31,8 @@ var unsupported = map[string]string{
 
 // unsupportedPairs is like unsupported, for a word together with the next one.
 var unsupportedPairs = map[string]string{
-	"WITH ORDINALITY": "WITH ORDINALITY", "NOT VALID": "constraints that are NOT VALID",
-	"NULLS NOT": "NULLS NOT DISTINCT", "INITIALLY DEFERRED": "deferrable constraints",
+	"NOT VALID": "constraints that are NOT VALID", "NULLS NOT": "NULLS NOT DISTINCT",
+	"INITIALLY DEFERRED": "deferrable constraints", "USING INDEX": "constraints USING INDEX",
 }
 
 const intervalRestrictions = "intervals that are restricted to some fields or digits"

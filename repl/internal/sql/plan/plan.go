@@ -287,8 +287,8 @@ func relation(r *bind.Relation, terms []*bind.Expr) Node {
 			conjuncts(nil, r.On)), terms)
 	case r.Query != nil:
 		return filter(query(r.Query), terms)
-	case r.Call != nil:
-		return filter(&Expand{Calls: []bind.SetCall{*r.Call}}, terms)
+	case r.Calls != nil:
+		return filter(&Expand{Calls: r.Calls}, terms)
 	case r.SetOp != nil:
 		return filter(&SetOp{r, [2]Node{query(r.Operands[0]), query(r.Operands[1])}}, terms)
 	case r.Write != nil:
