@@ -34,6 +34,7 @@ func TestInterrupt(t *testing.T) {
 	for _, query := range []string{
 		"SELECT count(*) FROM generate_series(1, 1000000)",
 		"INSERT INTO t SELECT a.n FROM t a, t b, t c",
+		"SELECT sum(length(repeat('x', 100000 + n))) FROM t",
 		"SELECT 1 FROM t a WHERE a.n > (SELECT count(*) FROM t b, t c WHERE b.n + c.n > a.n)",
 	} {
 		s, polls := newSessions(t, session.Config{}), 0

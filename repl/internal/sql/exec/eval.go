@@ -223,6 +223,8 @@ func (r *Run) eval(e *bind.Expr) types.Value {
 		r.fail(err.At(r.position(e)))
 	} else if len(v.S) > 256 { // only long strings count toward the memory limit
 		r.chargeMemory(0, len(v.S))
+		// They also count as work, up to the next check, so that a few slow rows can be cancelled.
+		r.rowsExamined = min(r.rowsExamined+len(v.S)/256, r.rowsExamined|(pollEvery-1))
 	}
 	return v
 }
