@@ -155,6 +155,11 @@ func isKey(body []sheet.Line, kind types.Kind) bool {
 	return true
 }
 
+// amountPattern matches a number as a spreadsheet formats it: with a currency or percent sign,
+// spaces between thousands, an exponent, or parentheses for its sign.
+var amountPattern = lazy.Regexp(
+	`^[-+−(\p{Sc}\p{Zs}]*\p{Nd}[\p{Nd}.,'\p{Zs}]*([eE][-+]?[0-9]+)?[-)%\p{Sc}\p{Zs}]*$`)
+
 // TypeWarnings returns a note for each column of a new table that is TEXT although it is mostly
 // numeric, and records them in Retyped.
 func (f *File) TypeWarnings(t *schema.Table) (notes []string) {
@@ -164,7 +169,7 @@ func (f *File) TypeWarnings(t *schema.Table) (notes []string) {
 		numbers, first := 0, -1
 		for n := 0; n < len(body) && col.Type == types.Text; n++ {
 			cell := cellOf(body[n], c)
-			if isNumber(cell) {
+			if isNumber(cell) || amountPattern().MatchString(cell) {
 				numbers++
 			}
 			if first < 0 && cell != "" && !kindOf(cell).IsNumber() {
