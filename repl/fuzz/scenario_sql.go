@@ -13,7 +13,7 @@ import (
 
 // In this scenario clients write a table at all isolation levels while its indexes are created and
 // dropped and nodes fail. At the end the table must satisfy its constraints, its indexes must
-// match its rows, and no row of a second table may have lost its parent.
+// match its rows, and no child row of another table may have lost its parent.
 // One UPDATE transfers money between two rows, so a partially applied statement or
 // a lost update changes their sum.
 var _ = register(&scenario{
@@ -31,18 +31,26 @@ var _ = register(&scenario{
 			"INSERT INTO pay VALUES ('ann', -1, 0, 0, 0), ('zoe', 1, 0, 0, 0);",
 			"CREATE TABLE remark (id SERIAL PRIMARY KEY, name TEXT REFERENCES pay"+
 				[]string{"", " ON DELETE CASCADE ON UPDATE SET NULL"}[r.IntN(2)]+");",
-			createPairs, createCodes)
+			createPairs, createCodes,
+			"CREATE TABLE team (id INT PRIMARY KEY);",
+			"INSERT INTO team SELECT generate_series(1, 20);",
+			"CREATE TABLE player (id SERIAL PRIMARY KEY, team INT REFERENCES team"+
+				[]string{"", " ON DELETE CASCADE"}[r.IntN(2)]+");")
 	},
 	begin: func(c *client) string {
 		c.remaining, c.isTransfer = nil, false
 		if c.chance(400) {
-			return c.oneOf(c.sql(), c.sql(), insertKim+" ON CONFLICT DO NOTHING;", countOrphans+";")
+			return c.oneOf(c.sql(), c.sql(), insertKim+" ON CONFLICT DO NOTHING;",
+				countOrphans+";", insertPlayer)
 		}
 		next := c.sql
-		if c.chance(500) {
+		if c.chance(400) {
 			next = c.parentOrChild
 		}
-		c.remaining = slices.Repeat([]func() string{next}, 1+c.IntN(3))
+		if c.remaining = slices.Repeat([]func() string{next}, 1+c.IntN(3)); c.chance(300) {
+			c.remaining = []func() string{func() string { return deletePlayers },
+				func() string { return deleteTeam }}
+		}
 		return "BEGIN " + c.oneOf("READ COMMITTED", "READ COMMITTED", "SNAPSHOT", "SERIALIZABLE") +
 			c.oneOf("", " PESSIMISTIC")
 	},
@@ -55,6 +63,16 @@ const (
 	selectSum    = "SELECT SUM(money) FROM pay WHERE name IN ('ann', 'zoe')"
 	insertKim    = "INSERT INTO pay (name, a, b) VALUES ('kim', 0, 0)"
 	countOrphans = "SELECT COUNT(*) FROM remark WHERE name NOT IN (SELECT name FROM pay)"
+)
+
+// The clients add players to the first team while others remove it. A team is never inserted again,
+// so unlike a remark, a player that has lost its parent is still an orphan at the end.
+const (
+	firstTeam     = "(SELECT id FROM team LIMIT 1)"
+	insertPlayer  = "INSERT INTO player (team) VALUES (" + firstTeam + ");"
+	deletePlayers = "DELETE FROM player WHERE team = " + firstTeam + ";"
+	deleteTeam    = "DELETE FROM team WHERE id = " + firstTeam + ";"
+	countTeamless = "SELECT COUNT(*) FROM player WHERE team NOT IN (SELECT id FROM team)"
 )
 
 // parentOrChild returns a statement that adds a child of one row, or removes that row. These race
@@ -122,6 +140,9 @@ func checkTable(sim *simulation) {
 	}
 	rows(selectSum)
 	rows(countOrphans)
+	if count := rows(countTeamless); count != nil && count[0][0].N != 0 {
+		sim.fail("table", "%d players reference a team that does not exist", count[0][0].N)
+	}
 	// An index entry is a key under pay@. A unique index also has a key under pay# for each value.
 	var want, got []string
 	for _, row := range rows("SELECT name, a, b, code FROM pay") {
