@@ -25,7 +25,7 @@ const rowIDBlock = 1000
 type sequenceState struct {
 	reserved  []reservation
 	requested int64 // the number of values in the INCR that is in flight
-	// assigned has the counters that setval has set, by key. They are stored when the statement ends.
+	// assigned has the counters that setval has set, by key, until the statement ends.
 	assigned map[string]int64
 	// read has the results of latestCount, and reading is the key of its latest read.
 	read    map[string]int64
@@ -67,7 +67,7 @@ func (r *Run) defaultOf(t *schema.Table, c, remaining int) types.Value {
 // nextValue draws the next value of a column's sequence. It reserves remaining values at once.
 func (r *Run) nextValue(t *schema.Table, c, remaining int) types.Value {
 	col := &t.Columns[c]
-	if r.halted {
+	if !r.mayChangeSequence() {
 		return null
 	}
 	n := r.nextCount(t.SequenceKey(col), int64(remaining), col.Hidden)
@@ -87,9 +87,19 @@ func (r *Run) nextValue(t *schema.Table, c, remaining int) types.Value {
 	return v
 }
 
+// mayChangeSequence fails the statement in a read-only transaction, and reports whether the run
+// continues. An autocommit SELECT is read-only only because it writes no row, so it may.
+func (r *Run) mayChangeSequence() bool {
+	if o := &r.Txn.Options; !r.Txn.Own && (o.ReadOnly || o.AsOf != 0) {
+		r.fail(sqlerr.New(sqlerr.ReadOnlyTransaction, "T%d is read-only, so it cannot change a "+
+			"sequence", r.Txn.ID).Advise("End it, and BEGIN a read-write transaction."))
+	}
+	return !r.halted
+}
+
 // setValue runs setval. If isDrawn is false, v is the next value, and otherwise the latest one.
 func (r *Run) setValue(t *schema.Table, c int, v, isDrawn types.Value) types.Value {
-	if r.halted || v.IsNull() || isDrawn.IsNull() {
+	if v.IsNull() || isDrawn.IsNull() || !r.mayChangeSequence() {
 		return null
 	}
 	col, s := &t.Columns[c], &r.sequences
@@ -132,7 +142,8 @@ func (r *Run) storeAssigned() bool {
 		return false
 	}
 	key := slices.Min(slices.Collect(maps.Keys(s.assigned)))
-	r.enqueue(engine.Op{Kind: engine.OpPut, Key: key, Value: strconv.FormatInt(s.assigned[key], 10)})
+	r.enqueue(engine.Op{Kind: engine.OpPut, Key: key,
+		Value: strconv.FormatInt(s.assigned[key], 10)})
 	if delete(s.assigned, key); !r.Txn.OwnsCounter(key) {
 		r.aside = true
 		r.Txn.Drew(key)
