@@ -6,8 +6,9 @@ import (
 	"conclave/repl/internal/sql/sqlerr"
 )
 
-// This file binds WITH RECURSIVE. A recursive query is a UNION whose right operand reads the working
-// table: the rows that the previous iteration has added, and at first those of the left operand.
+// This file binds WITH RECURSIVE. A recursive query is a UNION whose right operand reads the
+// working table: the rows that the previous iteration has added, and at first those of the left
+// operand.
 
 // allowRecursion lets the right operand of st read the working table, if st is the query of an
 // element of WITH RECURSIVE.

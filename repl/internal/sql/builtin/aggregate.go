@@ -20,7 +20,9 @@ func IsAggregate(name string) bool {
 	return isDispersion(name) || isObjectAgg(name)
 }
 
-func isObjectAgg(name string) bool { return name == "json_object_agg" || name == "jsonb_object_agg" }
+func isObjectAgg(name string) bool {
+	return name == "json_object_agg" || name == "jsonb_object_agg"
+}
 
 // AggregateArity returns the number of arguments of an aggregate other than count(*).
 func AggregateArity(name string) int {

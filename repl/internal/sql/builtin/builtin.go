@@ -199,13 +199,14 @@ func (r registry) defineSystem() {
 		// 53 random bits fill the mantissa of a number in [0, 1).
 		return types.OfReal(float64(c.random()>>11) / (1 << 53)), nil
 	}).Volatile = true
-	r.def("gen_random_uuid uuid_generate_v4", "> uuid", func(c *Context, _ []value) (value, failure) {
-		var b [16]byte
-		binary.BigEndian.PutUint64(b[:], c.random()&^0xf000|0x4000) // version 4
-		// The top bits 10 are the UUID's variant.
-		binary.BigEndian.PutUint64(b[8:], c.random()>>2|1<<63)
-		return types.OfUUID(b), nil
-	}).Volatile = true
+	r.def("gen_random_uuid uuid_generate_v4", "> uuid",
+		func(c *Context, _ []value) (value, failure) {
+			var b [16]byte
+			binary.BigEndian.PutUint64(b[:], c.random()&^0xf000|0x4000) // version 4
+			// The top bits 10 are the UUID's variant.
+			binary.BigEndian.PutUint64(b[8:], c.random()>>2|1<<63)
+			return types.OfUUID(b), nil
+		}).Volatile = true
 	r.def("txid_current pg_current_xact_id", "> int8",
 		func(c *Context, _ []value) (value, failure) { return types.OfInt(int64(c.TxnID)), nil })
 	// The server replaces this function with one that knows the settings of a connection.

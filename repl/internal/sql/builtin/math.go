@@ -134,8 +134,12 @@ func logarithm(_ *Context, a []value) (value, failure) {
 	if base.Sign() <= 0 || x.Sign() <= 0 {
 		return value{}, sqlerr.New(sqlerr.InvalidLogarithm, "the arguments of log must be positive")
 	}
-	scale := min(max(16, a[0].Scale(), a[1].Scale()), 1000)
-	c := apd.MakeErrDecimal(apd.BaseContext.WithPrecision(uint32(2*scale) + 20))
+	// digits estimates the number of digits of a natural logarithm before the point.
+	digits := func(v value) int32 {
+		return int32(min(max(math.Log10(math.Abs(math.Log(v.Float()))), -20), 20))
+	}
+	scale := min(max(16-digits(a[1])+digits(a[0]), a[0].Scale(), a[1].Scale(), 0), 1000)
+	c := apd.MakeErrDecimal(apd.BaseContext.WithPrecision(uint32(scale) + 60))
 	if c.Quo(x, c.Ln(x, x), c.Ln(base, base)); c.Err() != nil {
 		return value{}, sqlerr.New(sqlerr.DivisionByZero, "division by zero: the base of log is 1")
 	}

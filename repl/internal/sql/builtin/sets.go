@@ -25,10 +25,11 @@ func ReturnsSet(name string) bool {
 func (r registry) defineSets() {
 	for _, k := range []types.Kind{types.JSON, types.JSONB} {
 		name := k.ShortName()
-		r.def(name+"_array_elements", name+" > _"+name, func(_ *Context, a []value) (value, failure) {
-			list, err := jsonElements(a[0])
-			return types.OfArray(k, list), err
-		})
+		r.def(name+"_array_elements", name+" > _"+name,
+			func(_ *Context, a []value) (value, failure) {
+				list, err := jsonElements(a[0])
+				return types.OfArray(k, list), err
+			})
 		r.def(name+"_array_elements_text", name+" > _text",
 			func(_ *Context, a []value) (value, failure) {
 				list, err := jsonElements(a[0])
@@ -40,7 +41,9 @@ func (r registry) defineSets() {
 		r.def(name+"_object_keys", name+" > _text", jsonKeys)
 	}
 	r.def("string_to_array string_to_table", "text text > _text",
-		func(_ *Context, a []value) (value, failure) { return textArray(split(a[0].S, a[1].S)), nil })
+		func(_ *Context, a []value) (value, failure) {
+			return textArray(split(a[0].S, a[1].S)), nil
+		})
 	r.def("regexp_split_to_array regexp_split_to_table", "text text [text] > _text",
 		func(_ *Context, a []value) (value, failure) {
 			re, err := compile(a[1].S, strings.Contains(optional(a, 2, ""), "i"))

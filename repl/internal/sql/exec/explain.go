@@ -49,14 +49,19 @@ type explainedScan struct {
 
 // explainPlan ends the run with the output of EXPLAIN for a query or a write.
 func (r *Run) explainPlan() {
-	x := &explainer{Run: r, scans: map[*bind.Relation]*explainedScan{}}
-	for _, n := range r.plan.Subplans {
-		x.walk(n, nil)
-	}
-	if x.walk(r.plan.Root, nil); len(x.sentences) == 0 {
+	x := &explainer{Run: r}
+	if x.walkPlan(); len(x.sentences) == 0 {
 		x.ddl = &ddlState{notices: []string{"the statement names no table"}}
 	}
 	x.end()
+}
+
+func (x *explainer) walkPlan() {
+	x.scans = map[*bind.Relation]*explainedScan{}
+	for _, n := range x.plan.Subplans {
+		x.walk(n, nil)
+	}
+	x.walk(x.plan.Root, nil)
 }
 
 // end stores the output in the run's Answer. A prepared statement also gets it as rows.
@@ -344,6 +349,9 @@ func (x *explainer) addIndexWrites(t *schema.Table, i *schema.Index, key string,
 // explainDefinition ends the run with the output of EXPLAIN for a change of the schema.
 func (r *Run) explainDefinition() {
 	x, fresh := &explainer{Run: r}, write{exists: true, rowChange: rowChange{isFresh: true}}
+	if r.root != nil { // CREATE TABLE AS
+		x.walkPlan()
+	}
 	for _, e := range r.ddl.edits {
 		if e.before == nil {
 			x.add(schema.Span{From: e.name}.Read())
@@ -362,7 +370,7 @@ func (r *Run) explainDefinition() {
 				schema.Span{From: op.Key, To: op.To})
 		}
 		indexes := e.newIndexes()
-		if e.rewrites {
+		if e.rewrites || r.root != nil {
 			var all schema.Span
 			fresh.key, all = anyRow(e.after)
 			fresh.unchecked, indexes = true, e.after.Indexes

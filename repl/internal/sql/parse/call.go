@@ -113,8 +113,9 @@ func (p *parser) intervalArguments(e *Expr) {
 	e.List = make([]*Expr, len(intervalParameters))
 	for more := true; more; more = p.accept(",") {
 		i := slices.IndexFunc(intervalParameters, p.peekIs)
-		if p.want(intervalParameters...); i < 0 || e.List[i] != nil || !p.peekNamedArgument() {
-			p.unexpected()
+		if i < 0 || e.List[i] != nil || !p.peekNamedArgument() {
+			p.fail(p.tok.pos, "make_interval takes each of these by name at most once: %s",
+				strings.ToLower(strings.Join(intervalParameters, ", ")))
 			break
 		}
 		// The lexer has no token for =>, so skip it before the name is consumed.

@@ -166,5 +166,7 @@ func (e *End) scan(line string) int {
 func endsInParameter(s string) bool {
 	s = strings.TrimRight(s, " ")
 	word := s[strings.LastIndexAny(s, "(, \t")+1:]
-	return slices.ContainsFunc(intervalParameters, func(p string) bool { return isKeyword(word, p) })
+	return slices.ContainsFunc(intervalParameters, func(p string) bool {
+		return isKeyword(word, p)
+	})
 }

@@ -193,8 +193,8 @@ type Constraint struct {
 // Action is one action of ALTER TABLE.
 type Action struct {
 	// Kind is ADD (with a Field or only Constraints), DROP COLUMN, DROP CONSTRAINT, SET DEFAULT,
-	// SET NOT NULL, TYPE, RESTART, RENAME TABLE, RENAME COLUMN, RENAME CONSTRAINT or SPLIT. A stored
-	// schema also has REFERENCED BY, which names a table that has a foreign key to this one.
+	// SET NOT NULL, TYPE, RESTART, RENAME TABLE, RENAME COLUMN, RENAME CONSTRAINT or SPLIT. A
+	// stored schema also has REFERENCED BY, which names a table that has a foreign key to this one.
 	Kind        string
 	Name        Name
 	NewName     Name   // RENAME

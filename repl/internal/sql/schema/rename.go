@@ -54,7 +54,8 @@ func (c *Check) renameColumn(old, name string) bool {
 	tokens, _ := parse.Tokens(text)
 	for _, t := range slices.Backward(tokens) {
 		rest, found := strings.CutPrefix(text[t.Offset:], spelling)
-		if found && t.Text == old && !strings.HasPrefix(rest, "(") && !strings.HasPrefix(rest, ".") {
+		if found && t.Text == old && !strings.HasPrefix(rest, "(") &&
+			!strings.HasPrefix(rest, ".") {
 			text = text[:t.Offset] + parse.QuoteName(name) + rest
 			references--
 		}
