@@ -25,7 +25,7 @@ func ParseFile(name string, src []byte) ([]Statement, []*Error) {
 		src = nil
 	}
 	text, more := string(src), 0
-	var p Parser
+	p := Parser{isFile: true}
 	for no := 1; text != ""; no++ {
 		var line string
 		line, text, _ = strings.Cut(text, "\n")
@@ -79,6 +79,7 @@ type Parser struct {
 	pending         *pendingLines // nil unless a SQL statement continues on the next line
 	commentSessions commentSessions
 
+	isFile      bool // ParseFile is parsing
 	mayContinue bool // Line is parsing
 	postgres    bool // SET dialect postgres has been parsed
 	legacy      bool // the first line was legacySaveHeader

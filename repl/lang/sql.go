@@ -156,15 +156,30 @@ var continuations = map[string][]string{
 	"SET":              {"TRANSACTION", "SESSION"},
 	"SET TRANSACTION":  {"ISOLATION", "READ"},
 	"SHOW TRANSACTION": {"ISOLATION"},
+	"SAVEPOINT":        {anyWord},
+	"RELEASE":          {anyWord},
+	"ROLLBACK TO":      {anyWord},
+}
+
+const anyWord = "*"
+
+// fileContinuations is like continuations, for first words that are a statement by themselves. Only
+// in a file can such a statement wait for the next line.
+var fileContinuations = map[string][]string{
+	"ROLLBACK": {"TO"},
+	"SHOW":     {"TRANSACTION", "TRANSACTION_ISOLATION"},
 }
 
 // holdForContinuation buffers line if it ends in a key of continuations, and reports whether so.
 func (p *Parser) holdForContinuation(line string, lineNo int) bool {
-	if !p.postgres || len(line) > 60 || !strings.ContainsAny(line, "Ss") {
+	if !p.postgres || len(line) > 60 {
 		return false
 	}
-	last := line[strings.LastIndexAny(line, ";:")+1:]
-	next := continuations[normalizeWords(last)]
+	last := normalizeWords(line[strings.LastIndexAny(line, ";:")+1:])
+	next := continuations[last]
+	if next == nil && p.isFile {
+		next = fileContinuations[last]
+	}
 	if next == nil || strings.ContainsAny(line, `#'"`) || strings.Contains(line, "--") ||
 		strings.Contains(upper(line), "SAY") {
 		return false
@@ -256,7 +271,7 @@ func (p *Parser) continueSQL(out []Statement, line string, lineNo int) ([]Statem
 		line = rest // a pasted continuation prompt
 	}
 	if word, _, _ := strings.Cut(strings.TrimLeft(line, " \t"), " "); h.continuations != nil &&
-		foldIn(strings.TrimSuffix(word, ";"), h.continuations) {
+		(h.continuations[0] == anyWord || foldIn(strings.TrimSuffix(word, ";"), h.continuations)) {
 		p.pending = nil
 		return p.Line(out, h.text.String()+" "+line, h.first)
 	}
