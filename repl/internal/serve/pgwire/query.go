@@ -11,6 +11,7 @@ import (
 	"conclave/repl/internal/serve/database"
 	"conclave/repl/internal/serve/pgvalue"
 	"conclave/repl/internal/sql/exec"
+	"conclave/repl/internal/sql/parse"
 	"conclave/repl/internal/sql/schema"
 	"conclave/repl/internal/sql/sqlerr"
 	"conclave/repl/internal/sql/types"
@@ -41,6 +42,11 @@ func (c *conn) handleQuery(query string) *sqlerr.Error {
 	if len(statements) == 0 {
 		c.send(&pgproto3.EmptyQueryResponse{})
 		return c.commitImplicit()
+	}
+	// Alone, the statement would release its lock at once. Several statements form a block.
+	if sql := statements[0].sql; len(statements) == 1 && sql != nil &&
+		sql.Statement.Kind == parse.LockTable && !c.txn.isExplicit {
+		return c.requireBlock("LOCK TABLE")
 	}
 	for i, st := range statements {
 		a, err := c.execute(st, nil)

@@ -33,6 +33,7 @@ func TestTransactionStatements(t *testing.T) {
 			SELECT count(*) FROM accounts => 2`,
 		"savepoints": `
 			SAVEPOINT a => 25P01
+			LOCK TABLE accounts => 25P01
 			BEGIN; INSERT INTO accounts VALUES (2, 0); SAVEPOINT "A"; SET lock_timeout = 5000 => SET
 			INSERT INTO accounts VALUES (3, 0), (1, 0) => 23505
 			ROLLBACK TO a => 3B001
