@@ -74,8 +74,8 @@ func (c *client) takeFirstSnapshot(catalog *sql.Catalog, env *builtin.Env) {
 }
 
 // applyErrorRules is called for each result of the session. In the postgres dialect, an error fails
-// the open transaction and carries a SQLSTATE (Error.State). A ROLLBACK TO that succeeds recovers a
-// failed transaction.
+// the open transaction, and a ROLLBACK TO that succeeds recovers it. An error carries a SQLSTATE
+// (Error.State) in that dialect, and for any SQL statement.
 func (c *client) applyErrorRules(r *Result, set *settings.Settings) {
 	if r.Status != Failed && !c.failed {
 		return
@@ -91,20 +91,22 @@ func (c *client) applyErrorRules(r *Result, set *settings.Settings) {
 		c.failed = true
 	}
 	switch e := r.Error; {
-	case e == nil || e.State == sqlerr.FeatureNotSupported: // both dialects keep this SQLSTATE
-	case !postgres:
+	case e == nil || e.State == sqlerr.FeatureNotSupported: // any statement keeps this SQLSTATE
+	case !postgres && !isSQL(r.Stmt):
 		e.State = ""
 	case e.State == "":
 		e.State = sqlerr.StateOf(e.Code)
 	}
 }
 
-// isSQLOrData reports whether st is SQL, even with a syntax error, or reads or writes keys.
-func isSQLOrData(st lang.Stmt) bool {
+// isSQL reports whether st is SQL, even with a syntax error.
+func isSQL(st lang.Stmt) bool {
 	bad, isInvalid := st.(lang.Invalid)
-	return isInvalid && (bad.Err.InSQL || bad.Err.State != "") ||
-		lang.RowOf(st).Does.Has(lang.Works) || lang.TreeOf(st) != nil
+	return isInvalid && (bad.Err.InSQL || bad.Err.State != "") || lang.TreeOf(st) != nil
 }
+
+// isSQLOrData reports whether st is SQL, or reads or writes keys.
+func isSQLOrData(st lang.Stmt) bool { return isSQL(st) || lang.RowOf(st).Does.Has(lang.Works) }
 
 // canRecover reports whether st is a ROLLBACK TO that can recover the session's failed transaction.
 func (c *client) canRecover(st lang.Stmt) bool {

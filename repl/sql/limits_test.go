@@ -108,3 +108,16 @@ func numbers(n int) string {
 	}
 	return strings.Join(list, ", ")
 }
+
+func TestDefaultDialectHasSQLStates(t *testing.T) {
+	s := newSessions(t, session.Config{})
+	execLine(t, s, "CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1); PUT k x")
+	for line, state := range map[string]string{
+		"INSERT INTO t VALUES (1)": "23505", "SELECT 1 / 0": "22012", "SELECT * FROM u": "42P01",
+		"INCR k 1": "", // not SQL
+	} {
+		if r := execLine(t, s, line); r.Error == nil || r.Error.State != state {
+			t.Errorf("%s: got %+v, want SQLSTATE %q", line, r.Error, state)
+		}
+	}
+}
