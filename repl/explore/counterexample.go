@@ -41,6 +41,7 @@ func (s *search) script(path []transition) string {
 			_ = run.tryApply(tr) // the search has already applied it without error
 		}
 		w.lines = append(w.lines, nonempty(killAt, text)...)
+		w.expectRecoverError(run, tr)
 		for _, m := range run.immediate {
 			w.lines = append(w.lines, w.eventPrefix+statement(m))
 		}
@@ -98,6 +99,18 @@ func (w *scriptWriter) expectErrors(results []session.Result) {
 		if r.Error != nil && r.By == "" {
 			w.lines = append(w.lines, fmt.Sprintf("%s: EXPECT ERROR %s", r.Session, r.Error.Code))
 		}
+	}
+}
+
+// expectRecoverError is expectErrors for a RECOVER of the script, which bypasses the sessions.
+func (w *scriptWriter) expectRecoverError(run *runner, tr transition) {
+	if tr.kind != runStatement {
+		return
+	}
+	t := &run.threads[tr.thread]
+	st, result := &w.program.threads[tr.thread].stmts[t.next-1], t.results[t.next-1]
+	if waitsForInquiries(st.Node) && result != "ok" {
+		w.lines = append(w.lines, fmt.Sprintf("%s: EXPECT ERROR %s", w.operator, result))
 	}
 }
 

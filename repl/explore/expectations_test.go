@@ -19,6 +19,8 @@ func TestFailedExpectations(t *testing.T) {
 		{transfer + "alice: EXPECT COMMITTED", "x.kv:2: expected COMMITTED", Options{Crashes: 1}},
 		{transfer + "alice: EXPECT PHASES 1", "x.kv:2: expected PHASES 1", Options{}},
 		{"alice: BEGIN; LOCK a\ncarol: PUT a 1 => OK", "x.kv:2: expected OK", Options{}},
+		// The counterexample must get past a RECOVER that fails in this order.
+		{"alice: PUT a 1\ncarol: RECOVER n1; GET a => 1", "x.kv:2: expected 1", Options{}},
 		// The expectation of a resumed statement is that of its final result.
 		{"alice: PUT a 1\ncarol: GET a => WAITING\ncarol: EXPECT 1", "x.kv:2: expected 1", Options{}},
 	} {

@@ -235,7 +235,7 @@ func (run *runner) submitWithoutWaiting(st lang.Stmt) (text string) {
 	}
 	// The ticket is a future for the result, and nothing waits for it here.
 	if ticket := run.cluster.SubmitRecover(nodes...); ticket.Done() && ticket.Result().Err != nil {
-		return "error"
+		return session.CodeOf(ticket.Result().Err)
 	}
 	return "ok"
 }

@@ -53,3 +53,6 @@ func handleDashboard(s *Sessions, _ *callState, _ lang.Dashboard) *Error {
 
 // OpOf converts a data statement to an engine operation. It returns false for any other statement.
 func OpOf(st lang.Stmt) (engine.Op, bool) { return stmt.OpOf(st) }
+
+// CodeOf returns the error code with which a statement reports an error of the engine.
+func CodeOf(err error) string { return errs.From(err).Code }
