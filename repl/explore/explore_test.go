@@ -71,6 +71,9 @@ func TestLimitsAreReported(t *testing.T) {
 	if r.States != 100 || r.Whole || !strings.Contains(r.Text(), want) {
 		t.Errorf("%d states, whole %t:\n%s", r.States, r.Whole, r.Text())
 	}
+	if !strings.Contains(r.Text(), "\nPossible results found so far:\n") {
+		t.Errorf("the list of results claims to be complete:\n%s", r.Text())
+	}
 	stopped := mustExplore(t, transfer, Options{Crashes: 2, Stop: func() bool { return true }})
 	if stopped.Whole || !strings.Contains(stopped.Text(), "Not exhaustive: it was interrupted") {
 		t.Errorf("whole %t:\n%s", stopped.Whole, stopped.Text())

@@ -48,7 +48,7 @@ func (s *search) report() *Report {
 		r.Why = fmt.Sprintf("the memory limit of %v was reached at %s", s.options.Memory,
 			phrase.Count(len(s.states), "state"))
 	case s.full:
-		r.Why = fmt.Sprintf("the limit of %s states was reached", phrase.Number(s.options.States))
+		r.Why = fmt.Sprintf("the limit of %s was reached", phrase.Count(s.options.States, "state"))
 	case s.stopped:
 		r.Why = "it was interrupted"
 	case s.violation != "":
@@ -173,7 +173,11 @@ func (r *Report) writeResults(line func(string, ...any)) {
 		return
 	}
 	line("")
-	line("Possible results:")
+	if r.Whole {
+		line("Possible results:")
+	} else {
+		line("Possible results found so far:")
+	}
 	width := 0
 	for _, row := range rows {
 		width = max(width, len(row[0]))
