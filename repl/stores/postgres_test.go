@@ -62,6 +62,19 @@ func TestClosedConnectionIsReplaced(t *testing.T) {
 	client.run("zed: GET a => 1")
 }
 
+// A sequence is incremented in a second transaction of the session, like the record of an ENLIST.
+func TestSideTransactionsShareAConnection(t *testing.T) {
+	pg := sharedPostgres(t)
+	testdb := pg.newDB()
+	client := connect(t, testdb.url())
+	client.run("CREATE TABLE t (id SERIAL PRIMARY KEY, n INT);")
+	for range 5 {
+		client.run("BEGIN; INSERT INTO t (n) VALUES (1); COMMIT")
+	}
+	// Each connection that has committed a write has a receipt.
+	assertContains(t, pg.sql(t, "SELECT count(*) FROM "+path.Base(testdb.path)+".receipts"), "[[2]]")
+}
+
 func TestPostgresPasswords(t *testing.T) {
 	url := strings.Replace(sharedPostgres(t).newDB().url(), ":"+password, "", 1)
 	assertContains(t, runProgram(t, 1, "--store", url, "-e", "GET a"), "PGPASSWORD")

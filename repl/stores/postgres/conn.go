@@ -21,6 +21,7 @@ import (
 type conn struct {
 	*pgx.Conn
 	name         string // its key in the table of each connection's last commit (receipts)
+	session      string // the session that it belongs to; "" for the monitor
 	unreplicated bool   // a commit has stopped waiting for a synchronous standby
 	lockTimeout  bool   // lock_timeout is set by the server, the role or the URL
 }
@@ -30,7 +31,7 @@ func (d *db) connect(ctx context.Context, session string) (*conn, error) {
 	if config.RuntimeParams["application_name"] == "" {
 		config.RuntimeParams["application_name"] = strings.TrimSpace("conclave " + session)
 	}
-	c := &conn{name: fmt.Sprintf("%s-%d", d.id, d.counter.Add(1))}
+	c := &conn{name: fmt.Sprintf("%s-%d", d.id, d.counter.Add(1)), session: session}
 	config.OnNotice = c.onNotice
 	var err error
 	if c.Conn, err = pgx.ConnectConfig(ctx, config); err != nil {
@@ -55,6 +56,29 @@ func (c *conn) close() {
 		defer cancel()
 		_ = c.Close(ctx) // the socket is closed in any case
 	}
+}
+
+// takeIdle returns an idle connection of a session, or nil.
+func (d *db) takeIdle(session string) *conn {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	c := d.idle[session]
+	delete(d.idle, session)
+	if c == nil && d.spare != nil && d.spare.session == session {
+		c, d.spare = d.spare, nil
+	}
+	return c
+}
+
+// putIdle keeps a connection for the next transaction of its session.
+func (d *db) putIdle(c *conn) {
+	d.mu.Lock()
+	surplus := d.idle[c.session]
+	if d.idle[c.session] = c; surplus != nil {
+		surplus, d.spare = d.spare, surplus
+	}
+	d.mu.Unlock()
+	surplus.close()
 }
 
 // withConn runs the idempotent function do on the idle connection c, or on a new one if c is nil or

@@ -33,6 +33,9 @@ type db struct {
 	mu    sync.Mutex
 	idle  map[string]*conn  // by session
 	names map[uint32]string // the names of open transactions, by backend PID
+	// spare is a second idle connection of the last session that had two transactions at once, as
+	// for a sequence or an ENLIST. There is only one, because the server limits connections.
+	spare *conn
 	// the names of the transactions whose outcome is unknown, until a standby is known to have them
 	unconfirmed map[string]bool
 
@@ -158,6 +161,8 @@ func (d *db) Close() {
 		c.close()
 	}
 	clear(d.idle)
+	d.spare.close()
+	d.spare = nil
 	d.mu.Unlock()
 	sql := fmt.Sprintf(`DELETE FROM %[1]s WHERE connection IN (SELECT connection FROM %[1]s
 		WHERE connection LIKE '%[2]s-%%' FOR UPDATE SKIP LOCKED)`, d.receipts, d.id)

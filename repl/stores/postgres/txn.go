@@ -36,10 +36,7 @@ var beginSQL = map[engine.Isolation]string{
 func (d *db) Begin(ctx context.Context, o driver.Options) (driver.Txn, error) {
 	ctx, cancel := context.WithTimeout(ctx, d.timeout)
 	defer cancel()
-	d.mu.Lock()
-	c := d.idle[o.Session]
-	delete(d.idle, o.Session)
-	d.mu.Unlock()
+	c := d.takeIdle(o.Session)
 	access, column, exported := "", "", ""
 	if o.ReadOnly {
 		access = " READ ONLY"
@@ -99,10 +96,9 @@ func (t *txn) Rollback() {
 	}
 	t.db.mu.Lock()
 	delete(t.db.names, t.pid)
-	other := t.db.idle[t.Session]
-	t.db.idle[t.Session], t.conn = t.conn, nil
 	t.db.mu.Unlock()
-	other.close()
+	t.db.putIdle(t.conn)
+	t.conn = nil
 }
 
 func (t *txn) Commit(ctx context.Context) (driver.Commit, error) {
