@@ -331,7 +331,7 @@ func TestTwoCoordinators(t *testing.T) {
 				first.readUntil(t, "another coordinator")
 			} else { // the second waits for the lock of the decision key
 				second := s.start("UNACKNOWLEDGED")
-				second.readUntil(t, "unknown")
+				second.readUntil(t, "another coordinator is still running")
 				s.releaseCalls()
 				first.readUntil(t, "voted yes")
 				second.input.Close()

@@ -113,14 +113,28 @@ func (c *Client) Close() {
 	}
 }
 
+// connectionErrors maps a part of gRPC's message for a failed connection to its description.
+var connectionErrors = []struct{ part, description string }{
+	{"connection refused", "connection refused"},
+	{"unknown authority", "its certificate authority is unknown; name it with ?cacert=FILE"},
+	{"does not look like a TLS handshake", "it does not use TLS; leave out " + tlsScheme},
+	{"error reading server preface", "it closed the connection; it may require " + tlsScheme +
+		", or a client certificate (?cert=FILE&key=FILE)"},
+}
+
 // Describe returns a short description of an error of Call.
 func Describe(err error) string {
 	s := status.Convert(err)
-	switch {
-	case s.Code() == codes.DeadlineExceeded:
+	if s.Code() == codes.DeadlineExceeded {
 		return "timed out"
-	case strings.Contains(s.Message(), "connection refused"):
-		return "connection refused"
+	}
+	// A participant's own status can have the same words, about a service that it calls.
+	if s.Code() == codes.Unavailable && strings.Contains(s.Message(), "connection error: desc") {
+		for _, e := range connectionErrors {
+			if strings.Contains(s.Message(), e.part) {
+				return e.description
+			}
+		}
 	}
 	return oneLine(s.Code().String() + ": " + s.Message())
 }

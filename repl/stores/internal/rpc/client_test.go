@@ -14,7 +14,9 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/status"
 
 	pb "conclave-stores/internal/transactionpb"
 )
@@ -106,6 +108,13 @@ func TestReconnectsAtOnce(t *testing.T) {
 	must(t, prepare(t, client))
 }
 
+func TestDescribeKeepsAParticipantsStatus(t *testing.T) {
+	got := Describe(status.Error(codes.Internal, "my database: connection refused"))
+	if got != "Internal: my database: connection refused" {
+		t.Error(got)
+	}
+}
+
 func TestMutualTLS(t *testing.T) {
 	t.Chdir(t.TempDir())
 	public, private, err := ed25519.GenerateKey(nil)
@@ -132,13 +141,17 @@ func TestMutualTLS(t *testing.T) {
 
 	secure := tlsScheme + address
 	must(t, prepare(t, newClient(t, secure+"?cacert=cert.pem&cert=cert.pem&key=key.pem")))
-	for what, address := range map[string]string{
-		"in plain text":                address,
-		"to an untrusted server":       secure + "?cert=cert.pem&key=key.pem",
-		"without a client certificate": secure + "?cacert=cert.pem",
+	plain, _ := serve(t, "127.0.0.1:0")
+	for address, advice := range map[string]string{
+		// The error of these two depends on when the client notices that the server has closed.
+		address:                               "",
+		secure + "?cacert=cert.pem":           "",
+		secure + "?cert=cert.pem&key=key.pem": "?cacert=FILE",
+		tlsScheme + plain:                     "leave out grpcs://",
 	} {
-		if prepare(t, newClient(t, address)) == nil {
-			t.Errorf("a call %s has succeeded", what)
+		err := prepare(t, newClient(t, address))
+		if err == nil || !strings.Contains(Describe(err), advice) {
+			t.Errorf("a call to %s: got %v, want the advice %q", address, err, advice)
 		}
 	}
 }

@@ -114,6 +114,8 @@ func (c *Coordinator) settle(store session.Store, t *transaction) error {
 		return do(abort).Err
 	})
 	switch {
+	case c.config.DB != nil && errors.Is(err, engine.ErrLocked):
+		return driver.Errorf(engine.ErrLocked, "another coordinator is still running its COMMIT.")
 	case err != nil:
 		return err
 	case isDeleted: // another coordinator has collected all acknowledgements
