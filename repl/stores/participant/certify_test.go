@@ -39,6 +39,8 @@ func serveWithBug(bug string) {
 	for b, state := range p.states {
 		if bug == "forgets votes" && state == prepared || bug == "forgets aborts" && state == aborted {
 			delete(p.states, b)
+		} else if bug == "commits at a restart" && state == prepared {
+			p.states[b] = committed
 		}
 	}
 	listener, err := net.Listen("tcp", "127.0.0.1:"+os.Getenv("PORT"))
@@ -62,11 +64,18 @@ func (p *participant) wrongAnswer(bug string, request any) (any, error) {
 		GetTxId() string
 		GetParticipantId() string
 	})
-	state := p.states[branch{r.GetTxId(), r.GetParticipantId()}]
+	b := branch{r.GetTxId(), r.GetParticipantId()}
+	state := p.states[b]
 	switch request.(type) {
 	case *pb.PrepareRequest:
 		if bug == "always votes no" || bug == "refuses a second Prepare" && state == prepared {
 			return &pb.PrepareResponse{ErrorMessage: "no"}, nil
+		}
+		if bug == "prepares again after "+state {
+			delete(p.states, b)
+		}
+		if bug == "stores only the last vote" {
+			_ = p.log.Truncate(0)
 		}
 	case *pb.CommitRequest:
 		switch {
@@ -123,6 +132,14 @@ func TestCertify(t *testing.T) {
 		{"commits aborted", []string{"Commit after Rollback"}, `expected success=false`},
 		{"forgets votes", []string{"a yes vote survives"}, `SIGKILL.*\s+Commit\S+ +-> success=false`},
 		{"forgets aborts", []string{durable}, `SIGKILL.*\s+Prepare\S+ +-> success=true`},
+		{"commits at a restart", []string{"a yes vote survives"},
+			`SIGKILL.*\s+Rollback\S+ +-> success=false`},
+		{"stores only the last vote", []string{"a yes vote survives"},
+			`SIGKILL.*\s+Commit\S+ +-> success=false`},
+		{"prepares again after committed", []string{"Rollback after Commit"},
+			`Prepare\S+ +-> success=true\s+Rollback\S+ +-> success=true\s+expected`},
+		{"prepares again after aborted", []string{unknownID, "Commit after Rollback", durable},
+			`Prepare\S+ +-> success=true\s+Commit\S+ +-> success=true\s+expected`},
 		{"crashes", []string{"Commit without Prepare"}, `(?s)no answer.*no such transaction`},
 	} {
 		t.Run(c.bug, func(t *testing.T) {

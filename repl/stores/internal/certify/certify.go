@@ -93,14 +93,7 @@ func (t *tester) play(ctx context.Context, scenario []step) (lines []string, hol
 			return []string{err.Error()}, false
 		}
 	}
-	// The participant's files may remain from earlier runs, so the ID is random.
-	id := strings.ToLower(rand.Text()[:12])
-	request := rpc.Request{
-		TxID: id, ParticipantID: "certify", Operation: t.config.Operation, Payload: "item-" + id,
-	}
-	if t.config.Payload != nil {
-		request.Payload = *t.config.Payload
-	}
+	first, other := t.newRequest(), t.newRequest()
 	for _, s := range scenario {
 		if s == restart {
 			lines = append(lines, "SIGKILL, and a restart in the same folder")
@@ -109,19 +102,40 @@ func (t *tester) play(ctx context.Context, scenario []step) (lines []string, hol
 			}
 			continue
 		}
+		request := first
+		if s.isOther {
+			if t.config.Payload != nil {
+				continue // it could rightly wait for the item that the first transaction holds
+			}
+			request = other
+		}
 		request.Method = s.method
-		answer, isRight := t.call(ctx, request, s.mustSucceed)
-		lines = append(lines, fmt.Sprintf("%-22s -> %s", fmt.Sprintf("%s(%s)", s.method, id), answer))
+		answer, isRight := t.call(ctx, request, s)
+		sent := fmt.Sprintf("%s(%s)", s.method, request.TxID)
+		lines = append(lines, fmt.Sprintf("%-22s -> %s", sent, answer))
 		if !isRight {
-			return append(lines, fmt.Sprintf("%22s    expected success=%t", "", s.mustSucceed)), false
+			return append(lines, fmt.Sprintf("%22s    expected %s", "", s.expected())), false
 		}
 	}
 	return lines, true
 }
 
+// newRequest returns the request of a new transaction, without a method.
+func (t *tester) newRequest() rpc.Request {
+	// The participant's files may remain from earlier runs, so the ID is random.
+	id := strings.ToLower(rand.Text()[:12])
+	request := rpc.Request{
+		TxID: id, ParticipantID: "certify", Operation: t.config.Operation, Payload: "item-" + id,
+	}
+	if t.config.Payload != nil {
+		request.Payload = *t.config.Payload
+	}
+	return request
+}
+
 // call makes one call, and returns the answer as text. An error status counts as success=false,
 // as it does for the coordinator, unless it means that the participant gave no answer.
-func (t *tester) call(ctx context.Context, r rpc.Request, mustSucceed bool) (string, bool) {
+func (t *tester) call(ctx context.Context, r rpc.Request, s step) (string, bool) {
 	ctx, cancel := context.WithTimeout(ctx, t.config.CallTimeout)
 	defer cancel()
 	reply, err := t.process.client.Call(ctx, r)
@@ -131,14 +145,14 @@ func (t *tester) call(ctx context.Context, r rpc.Request, mustSucceed bool) (str
 		if reply.Message != "" {
 			answer += fmt.Sprintf(" %q", reply.Message)
 		}
-		return answer, reply.Success == mustSucceed
+		return answer, s.allows(reply.Success)
 	case codes.Unimplemented:
 		return lang.Escape(rpc.Describe(err)) + " (the .proto file must have no package name)", false
 	case codes.Unavailable, codes.DeadlineExceeded, codes.Canceled:
 		t.process.kill() // it has crashed or hangs; the next scenario starts it again
 		return "no answer: " + lang.Escape(rpc.Describe(err)), false
 	}
-	return lang.Escape(rpc.Describe(err)), !mustSucceed
+	return lang.Escape(rpc.Describe(err)), s.allows(false)
 }
 
 // printOutput shows the last lines that the participant has printed, if it is no longer running.
