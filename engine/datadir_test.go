@@ -467,6 +467,39 @@ func TestDirReadsTwoPhaseCommitBeforeItsLastSyncs(t *testing.T) {
 	wantPairs(t, openIn(t, fs.AfterPowerFailure(nil), Options{}), "max=1 zoe=2")
 }
 
+// While another node syncs, the second phase of a commit shares the syncs of the next commit.
+func TestDirDelaysSyncsOfSecondPhase(t *testing.T) {
+	fs := memfs.New()
+	c := openIn(t, fs, Options{})
+	var syncs atomic.Int32
+	released := make(chan struct{})
+	fs.Before = func(op, path string) error {
+		if op == "Sync" && strings.Contains(path, "n1") {
+			<-released
+		} else if op == "Sync" {
+			syncs.Add(1)
+		}
+		return nil
+	}
+	synced := c.SyncInBackground()
+	c.Settle(c.SubmitAuto(TxnOptions{}, Op{Kind: OpPut, Key: "ann"}))
+	for range 2 {
+		tx, err := c.Begin(TxnOptions{Node: "n2"})
+		noError(t, err, tx.Put("max", "1"), tx.Put("zoe", "2"))
+		commit := tx.Submit(Op{Kind: OpCommit})
+		for c.Settle(commit); !commit.Done(); c.Settle(commit) {
+			<-synced
+		}
+	}
+	if n := syncs.Load(); n != 6 {
+		t.Errorf("%d syncs, want one for each of four votes and two decisions", n)
+	}
+	close(released)
+	for c.Settle(nil); len(c.TxnViews()) > 0; c.Settle(nil) {
+		<-synced
+	}
+}
+
 func TestDirSyncInBackground(t *testing.T) {
 	for _, replicas := range []int{1, 3} {
 		fs := memfs.New()

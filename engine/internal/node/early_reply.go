@@ -18,23 +18,27 @@ import (
 type visibility struct {
 	from      base.TS // the record writes no version below this timestamp
 	keepsKeys bool    // it deletes no key
+	// followsDecision is set for the records of the second phase of two-phase commit.
+	followsDecision bool
 }
 
 func visibilityOf(rec wal.Record, s *base.Settings) (v visibility) {
 	switch rec := rec.(type) {
 	case *wal.Prepared: // an intent only makes a read wait
-		v = visibility{base.MaxTS, true}
+		v = visibility{from: base.MaxTS, keepsKeys: true}
+	case *wal.End:
+		v.followsDecision = !s.Replicated
 	case *wal.Committed:
 		switch {
 		case rec.Heuristic:
 		// The PREPARED record and the coordinator's decision are durable. If a crash discards this
 		// record, the transaction is in doubt, and then commits again at the same timestamp.
 		case !rec.OnePhase && s.Protocol == protocol.TwoPhase && !s.Replicated:
-			v = visibility{base.MaxTS, true}
+			v = visibility{from: base.MaxTS, keepsKeys: true, followsDecision: true}
 		default:
 			// Only the record of a one-phase commit lists the writes.
 			deletes := func(w base.Write) bool { return w.Value.Tombstone }
-			v = visibility{rec.CommitTS, rec.OnePhase && !slices.ContainsFunc(rec.Writes, deletes)}
+			v.from, v.keepsKeys = rec.CommitTS, rec.OnePhase && !slices.ContainsFunc(rec.Writes, deletes)
 		}
 	}
 	return v

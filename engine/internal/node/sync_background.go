@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/effect"
+	"conclave/engine/internal/msg"
 )
 
 // A sync of real files runs in one of two ways. An inline sync blocks the step that needs it, so
@@ -13,6 +15,12 @@ import (
 //	requested   a step has appended a record
 //	started     no event of this instant is left, so the sync covers all their records
 //	done        PollSyncs schedules the event that completes it, as for a simulated sync
+//
+// No client waits for the records of the second phase of a commit. While other nodes are syncing, a
+// sync of only such records is delayed, so that the node's next PREPARED record can share it.
+
+// maxSyncDelay is the number of other syncs that may end before a delayed one starts.
+const maxSyncDelay = 8
 
 // backgroundSyncs is the state of the background syncs of a World.
 type backgroundSyncs struct {
@@ -25,6 +33,7 @@ type pendingSync struct {
 	node        *Node
 	requestedAt base.Time
 	started     bool
+	delay       int // the number of syncs that have ended since the request
 }
 
 // SetBackgroundSyncs chooses how later syncs run. The cluster must have a Store.
@@ -57,26 +66,62 @@ func (n *Node) dropPendingSync() {
 // PollSyncs starts the requested syncs, schedules the completion of those that are done, and
 // reports whether there was one. While syncs run inline, it waits for the oldest.
 func (w *World) PollSyncs() (done bool) {
-	for i := range w.pendingSyncs {
-		if p := &w.pendingSyncs[i]; !p.started {
-			n := p.node
-			p.started, n.sync, n.foregroundSync = true, n.log.BeginSync(), false
-			n.files.StartSync()
-		}
+	w.startSyncs(func(p *pendingSync) bool {
+		return p.delay >= maxSyncDelay || p.node.isSyncAwaited()
+	})
+	if !w.SyncsInBackground() ||
+		!slices.ContainsFunc(w.pendingSyncs, func(p pendingSync) bool { return p.started }) {
+		w.startSyncs(func(*pendingSync) bool { return true })
 	}
 	if !w.SyncsInBackground() {
 		_ = w.pendingSyncs[0].node.files.Err() // only to wait; handleSyncEnd gets the error
 	}
 	w.pendingSyncs = slices.DeleteFunc(w.pendingSyncs, func(p pendingSync) bool {
-		if !p.node.files.IsIdle() {
+		if !p.started || !p.node.files.IsIdle() {
 			return false
 		}
 		w.Sim.ScheduleSync(p.node.ID, 0, false)
 		done = true
 		return true
 	})
+	for i := 0; done && i < len(w.pendingSyncs); i++ {
+		w.pendingSyncs[i].delay++
+	}
 	w.memory.dropBacklog()
 	return done
+}
+
+// startSyncs starts the requested syncs for which isDue returns true.
+func (w *World) startSyncs(isDue func(*pendingSync) bool) {
+	for i := range w.pendingSyncs {
+		if p := &w.pendingSyncs[i]; !p.started && isDue(p) {
+			n := p.node
+			p.started, n.sync, n.foregroundSync = true, n.log.BeginSync(), false
+			n.files.StartSync()
+		}
+	}
+}
+
+// isSyncAwaited reports whether a client may be waiting for the node's next sync.
+func (n *Node) isSyncAwaited() bool {
+	return len(n.unsynced) == 0 || slices.ContainsFunc(n.unsynced, func(r unsyncedRecord) bool {
+		return !r.visible.followsDecision || r.host.holdsReply()
+	})
+}
+
+// holdsReply reports whether h holds back a message other than an ACK, or an answer to a client.
+func (h *host) holdsReply() bool {
+	for _, held := range h.HeldItems() {
+		switch e := &held.Item; e.Kind {
+		case effect.Answer, effect.ReportWait:
+			return true
+		case effect.Send:
+			if _, isAck := e.Msg.(*msg.Ack); !isAck {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // SyncHorizon returns the virtual time beyond which the cluster must not advance before the oldest
