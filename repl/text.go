@@ -280,7 +280,10 @@ func (t *Text) appendSQLResult(dst []byte, r *session.Result, notes []string) []
 		if n == 0 {
 			return t.appendLine(dst, label{dim, "(no rows)"}, "", notes)
 		}
-		count := label{dim, "(" + phrase.Count(n, "row") + ")"}
+		count := label{dim, "(1 row)"}
+		if n > 1 {
+			count.text = "(" + phrase.Count(n, "row") + ")"
+		}
 		return t.appendLine(t.appendTable(dst, r.Rows), count, "", notes)
 	}
 	summary := lang.Escape(r.Told[0])

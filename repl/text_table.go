@@ -45,23 +45,26 @@ func (t *Text) appendRow(dst []byte, style textStyle, cols []result.Column, text
 	for last > 0 && texts[last] == "" {
 		last--
 	}
-	line := make([]byte, 0, 128)
+	from := len(dst)
 	for c, s := range texts[:last+1] {
 		if c > 0 && t.tight {
-			line = append(line, ' ')
+			dst = append(dst, ' ')
 		} else if c > 0 {
-			line = append(line, "  "...)
+			dst = append(dst, "  "...)
 		}
 		switch {
 		case cols[c].Kind == result.Number, cols[c].Kind == result.Decimal:
-			line = append(pad(line, s, widths[c]), s...)
+			dst = append(pad(dst, s, widths[c]), s...)
 		case c == last:
-			line = append(line, s...)
+			dst = append(dst, s...)
 		default:
-			line = pad(append(line, s...), s, widths[c])
+			dst = pad(append(dst, s...), s, widths[c])
 		}
 	}
-	return append(t.Style.paint(dst, style, string(line)), '\n')
+	if t.Style.on {
+		dst = t.Style.paint(dst[:from], style, string(dst[from:]))
+	}
+	return append(dst, '\n')
 }
 
 // cellText formats a cell. User data is quoted as it would be typed, so that an empty string is

@@ -18,6 +18,7 @@ import (
 type templateCache struct {
 	entries [16]*template // filled from the start, and then replaced in turn
 	added   int
+	matched [8]literal // a buffer for match
 }
 
 // template is a statement of one line of ASCII text, on one table and without subqueries.
@@ -38,9 +39,8 @@ type literal struct {
 
 // parse returns the tree of the statement in l if that repeats a template, or else nil.
 func (c *templateCache) parse(l *lexer) *Statement {
-	var buf [8]literal
 	for _, t := range c.entries[:min(c.added, len(c.entries))] {
-		if literals, ok := t.match(l, buf[:0]); ok {
+		if literals, ok := t.match(l, c.matched[:0]); ok {
 			return t.instantiate(l.rest, l.at, literals)
 		}
 	}
