@@ -9,6 +9,7 @@ import (
 	"conclave/repl/phrase"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
+	"conclave/repl/session/internal/settings"
 )
 
 // The journal is the list of the statements run so far. Runs are deterministic, so BACK undoes
@@ -117,7 +118,9 @@ func (s *Sessions) replayEntry(i int, last bool) {
 		}
 		return
 	// The statement is skipped, but it may have been the first use of its session.
-	case traits.Has(journal.ReadOnly) && !traits.Has(journal.KeepsLast) && !last,
+	case traits.Has(journal.ReadOnly) && !traits.Has(journal.KeepsLast) && !last &&
+		// In the postgres dialect, even a failed EXPLAIN or a syntax error fails the transaction.
+		(s.settings.Dialect != settings.Postgres || !isSQL(e.Statement.Node)),
 		traits.Has(journal.Expect):
 		s.clients.resolve(e.Original().Session)
 		return

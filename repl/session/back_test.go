@@ -108,3 +108,11 @@ func TestEndCancelsPausedStatements(t *testing.T) {
 		t.Errorf("notes are\n%s", notes)
 	}
 }
+
+func TestBackKeepsTransactionFailedByInspection(t *testing.T) {
+	s := newOnEngine(t, Config{})
+	exec(t, s, "SET dialect postgres; BEGIN; EXPLAIN SELECT * FROM missing; NODES; x: PUT k 1; BACK 1")
+	if r := exec(t, s, "main: PUT k 2")[0]; r.Error == nil || r.Error.Code != errs.TxnAborted {
+		t.Errorf("after BACK, PUT returns %+v", r.Error)
+	}
+}
