@@ -306,6 +306,7 @@ func (in *interleaving) explain() string {
 	}
 	const writesUnique, writesChild = "INSERT INTO p|SET u|SET id", "INSERT INTO c|UPDATE c"
 	const sharesKey, changesParent = writesChild + "|FOR KEY SHARE", "UPDATE p|DO UPDATE|DELETE FROM p"
+	const insertsChild, removesParent = "INSERT INTO c", "DELETE FROM p|SET id"
 	changesOtherKey := "SET u" // a key other than the referenced one
 	if strings.Contains(in.setup[1], "(u)") {
 		changesOtherKey = "SET u|SET id|FOR UPDATE"
@@ -320,24 +321,34 @@ func (in *interleaving) explain() string {
 		return "a duplicate is reported without waiting"
 	case runs(writesUnique) && got == waits && want == "error 23505" && otherRan("FOR UPDATE|"+writesChild):
 		return "a duplicate waits for a lock on the row that it finds"
-	case in.level == "REPEATABLE READ" && runs(writesUnique) && got == conflict &&
-		otherRan(changesParent):
+	case in.level == "REPEATABLE READ" && got == conflict &&
+		(runs(writesUnique) && otherRan(changesParent) || runs(insertsChild) && otherRan("UPDATE c")):
 		return "a duplicate that has changed since the snapshot is a serialization failure"
-	case in.level == "REPEATABLE READ" && runs(writesUnique) && got == "error 23505" &&
-		otherRan(writesUnique) && otherRan(changesParent):
+	case in.level == "REPEATABLE READ" && got == "error 23505" &&
+		(runs(writesUnique) && otherRan(writesUnique) && otherRan(changesParent) ||
+			runs(insertsChild) && otherRan(insertsChild) && otherRan("DELETE FROM")):
 		return "a key that was taken and given up since the snapshot is a duplicate"
 	case in.level == "READ COMMITTED" && i != in.last && otherRan("SET id") &&
 		got == answer("", nil, nil, "0"):
 		return "a waiting statement loses a row whose primary key changes"
+	case in.level == "READ COMMITTED" && i != in.last && otherRan(removesParent) &&
+		otherRan("INSERT INTO p") && got != waits && !strings.HasPrefix(got, "error"):
+		return "a waiting statement finds a row that was deleted and inserted again"
+	case in.level == "REPEATABLE READ" && runs(writesChild) && got == conflict &&
+		want == "error 23503" && otherRan(removesParent):
+		return "a parent that was removed since the snapshot is a serialization failure"
 	case slices.Contains(in.got[:], deadlock) &&
 		strings.Contains(in.latest[0]+in.latest[1], "FOR UPDATE"),
-		slices.Contains(in.got[:], deadlock) && otherRan(changesParent) && runs("DELETE FROM p|SET id"):
+		slices.Contains(in.got[:], deadlock) && runs("FOR KEY SHARE") && otherRan(removesParent),
+		slices.Contains(in.got[:], deadlock) && otherRan(changesParent) && runs(removesParent):
 		return "a remover holds the guard while it waits for the row"
 	case slices.Contains([]string{waits, deadlock, conflict}, want) &&
 		(runs(changesOtherKey) && otherRan(sharesKey) || runs(sharesKey) && otherRan(changesOtherKey)):
 		return "a guard protects only one key of its row"
 	case runs(writesChild) && got == waits && want == "error 23503" && otherRan(writesUnique):
 		return "a child waits for an uncommitted parent"
+	case runs(removesParent+"|SET u") && got == waits && want == "error 23503" && otherRan("UPDATE c"):
+		return "a remover waits for a transaction that updates a child"
 	}
 	return ""
 }
