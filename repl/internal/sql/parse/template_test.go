@@ -19,6 +19,7 @@ var repeatForms = []string{
 	"SELECT a FROM t WHERE extract(year FROM a) = ? AND coalesce(a, ?) IS DISTINCT FROM ?",
 	"SELECT a FROM t WHERE a ? ? ?",
 	"SELECT a FROM t WHERE a = ?? GROUP BY a",
+	"SELECT a FROM t WHERE a = ? # a comment only in a script",
 	"VALUES (?, ?), (?, ?)",
 	"UPDATE t SET n = n + ?, s = ?, d = DEFAULT WHERE id = ? AND p = $1",
 	"UPDATE t SET (a, b) = (?, ?) WHERE id=?",
