@@ -16,39 +16,39 @@ type (
 // stops before the first undecided transaction. Changes runs no events, and returns ErrUnavailable
 // while a node with such keys is down.
 func (c *Cluster) Changes(prefix string, after uint64) (Changes, error) {
-	defer c.lock().Unlock()
-	return inspect.Changes(&c.sched, prefix, base.TS(after), 0)
+	defer lock(c).Unlock()
+	return inspect.Changes(schedOf(c), prefix, base.TS(after), 0)
 }
 
 // FirstChanges is like Changes, but returns only the first n changes above the GC threshold, or all
 // changes if n is 0. Repeated calls take time proportional to n, however long the feed is. UpTo and
 // Undecided describe the whole feed, and the list may end within a commit.
 func (c *Cluster) FirstChanges(prefix string, after uint64, n int) (Changes, error) {
-	defer c.lock().Unlock()
-	return inspect.Changes(&c.sched, prefix, base.TS(after), n)
+	defer lock(c).Unlock()
+	return inspect.Changes(schedOf(c), prefix, base.TS(after), n)
 }
 
 // NewestVersion returns the last of VersionViews(key), if any, without visiting the others.
 func (c *Cluster) NewestVersion(key string) (VersionView, bool) {
-	defer c.lock().Unlock()
-	return inspect.NewestVersion(&c.sched, key)
+	defer lock(c).Unlock()
+	return inspect.NewestVersion(schedOf(c), key)
 }
 
 // LastTS returns the most recently allocated timestamp.
 func (c *Cluster) LastTS() uint64 {
-	defer c.lock().Unlock()
-	return uint64(c.sched.World.Shared.Oracle.Last())
+	defer lock(c).Unlock()
+	return uint64(worldOf(c).Shared.Oracle.Last())
 }
 
 // KeepSnapshot pins ts as if a transaction were reading at it, so that garbage collection keeps all
 // later changes (rule G1 in docs/protocol.md). It also unpins before, the ts of an earlier call.
 // Either may be 0 for none.
 func (c *Cluster) KeepSnapshot(ts, before uint64) {
-	defer c.lock().Unlock()
+	defer lock(c).Unlock()
 	if ts != 0 {
-		c.sched.World.Shared.Oracle.Pin(base.TS(ts))
+		worldOf(c).Shared.Oracle.Pin(base.TS(ts))
 	}
 	if before != 0 {
-		c.sched.World.Shared.Oracle.Unpin(base.TS(before))
+		worldOf(c).Shared.Oracle.Unpin(base.TS(before))
 	}
 }

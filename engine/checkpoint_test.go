@@ -13,7 +13,7 @@ func TestParticipantOnlyNodeCheckpoints(t *testing.T) {
 	for range 100 {
 		c.put(c.begin(TxnOptions{Node: "n1"}), "kim", value, "zoe", value).Commit()
 	}
-	for _, n := range c.sched.World.Nodes[2:] {
+	for _, n := range worldOf(c.Cluster).Nodes[2:] {
 		if n.LastCheckpointTS() == 0 {
 			t.Errorf("%v appended 10 MB without a checkpoint", n.ID)
 		}

@@ -59,8 +59,8 @@ const (
 // true time; it affects timestamps unless they come from the Oracle. rate, from 1 to 1000, is the
 // speed of the node's leader leases and Raft timers in percent. A correct clock has 0 and 100.
 func (c *Cluster) SetClock(name string, offset time.Duration, rate int) error {
-	defer c.lock().Unlock()
-	n, err := c.sched.Node(name)
+	defer lock(c).Unlock()
+	n, err := schedOf(c).Node(name)
 	switch {
 	case err != nil:
 		return err
@@ -76,14 +76,14 @@ func (c *Cluster) SetClock(name string, offset time.Duration, rate int) error {
 
 // Clocks returns the source of timestamps, and the clocks of all nodes in order.
 func (c *Cluster) Clocks() (TimestampSource, []ClockView) {
-	defer c.lock().Unlock()
-	return TimestampSource(c.settings.Timestamps), inspect.Clocks(&c.sched)
+	defer lock(c).Unlock()
+	return TimestampSource(stateOf(c).settings.Timestamps), inspect.Clocks(schedOf(c))
 }
 
 // PercolatorLocks returns the Percolator locks of the live nodes, by node and transaction.
 func (c *Cluster) PercolatorLocks() []PercolatorLockView {
-	defer c.lock().Unlock()
-	return inspect.PercolatorLocks(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.PercolatorLocks(schedOf(c))
 }
 
 // checkClocks validates the settings that concern clocks.
@@ -112,11 +112,11 @@ func checkStoredSource(source TimestampSource) error {
 // checkSourceChange returns an error if the running cluster cannot switch to the source.
 func (c *Cluster) checkSourceChange(source TimestampSource) error {
 	switch {
-	case timestamp.Source(source) == c.settings.Timestamps:
+	case timestamp.Source(source) == stateOf(c).settings.Timestamps:
 		return nil
-	case c.dir != nil:
+	case stateOf(c).dir != nil:
 		return checkStoredSource(source)
-	case c.sched.World.Shared.Oracle.Count() > 0:
+	case worldOf(c).Shared.Oracle.Count() > 0:
 		return clienterr.Limitf("the source of timestamps cannot change once one has been allocated. "+
 			"RESET, and then SET timestamps %v.", source)
 	}

@@ -22,7 +22,14 @@ import (
 const MaxNodes = base.MaxNodes
 
 // Cluster is a set of simulated nodes with their network and disks. It is safe for concurrent use.
-type Cluster struct {
+type Cluster struct{ state any }
+
+// Cluster, Txn and Ticket keep their state in an interface, and none of their methods mentions an
+// internal type in its signature. Otherwise every package that imports engine would compile the
+// engine's generic types again, which doubles the time of a build.
+
+// clusterState is the state of a Cluster.
+type clusterState struct {
 	mu       mutex.Mutex
 	settings base.Settings
 	sched    scheduler.Scheduler // runs the events, and owns the nodes
@@ -32,6 +39,11 @@ type Cluster struct {
 	dir       *datadir.Dir  // nil in memory
 	recovered bool          // it was recovered from dir
 }
+
+func stateOf(c *Cluster) *clusterState        { return c.state.(*clusterState) }
+func schedOf(c *Cluster) *scheduler.Scheduler { return &stateOf(c).sched }
+func worldOf(c *Cluster) *node.World          { return stateOf(c).sched.World }
+func clientsOf(c *Cluster) *client.Clients    { return &stateOf(c).clients }
 
 // New starts a cluster. It returns ErrLimit if the options are invalid.
 //
@@ -52,10 +64,11 @@ func New(o Options) (*Cluster, error) {
 
 // start starts a cluster whose options are valid. dir is nil for a cluster in memory.
 func start(o Options, shape datadir.Shape, dir *datadir.Dir) (c *Cluster, err error) {
-	c = &Cluster{settings: o.Settings.base(o.KeepVersions, shape.Replicas), shape: shape, dir: dir}
-	c.recovered = dir != nil && dir.Stored != nil
-	shared := effect.Shared{Settings: &c.settings}
-	if c.recovered {
+	s := &clusterState{shape: shape, dir: dir}
+	s.settings, c = o.Settings.base(o.KeepVersions, shape.Replicas), &Cluster{s}
+	s.recovered = dir != nil && dir.Stored != nil
+	shared := effect.Shared{Settings: &s.settings}
+	if s.recovered {
 		shared.Oracle, shared.Directory = oracle.After(dir.Stored.LastTS), dir.Stored.Directory()
 	} else {
 		shared.Oracle, shared.Directory = oracle.New(), ranges.New(shape.Splits)
@@ -68,23 +81,23 @@ func start(o Options, shape datadir.Shape, dir *datadir.Dir) (c *Cluster, err er
 	}
 	seed := cmp.Or(o.Seed, 1)
 	if dir == nil {
-		c.sched.World = node.NewWorld(seed, shape.Nodes, shared, &c.clients, recorder)
+		s.sched.World = node.NewWorld(seed, shape.Nodes, shared, &s.clients, recorder)
 	} else {
-		dir.OnSync = c.mu.UseFiles()
-		c.sched.World, err = node.OpenWorld(
-			seed, shape.Nodes, shared, &c.clients, recorder, dir, dir.Stored)
+		dir.OnSync = s.mu.UseFiles()
+		s.sched.World, err = node.OpenWorld(
+			seed, shape.Nodes, shared, &s.clients, recorder, dir, dir.Stored)
 	}
 	if err != nil {
 		return nil, err
 	}
-	c.mu.Init(&c.sched, &c.clients)
-	if c.recovered {
-		c.clients.StartAfter(dir.Stored.LastTS, dir.Stored.LastTxn)
+	s.mu.Init(&s.sched, &s.clients)
+	if s.recovered {
+		s.clients.StartAfter(dir.Stored.LastTS, dir.Stored.LastTxn)
 	}
 	if o.KeepOutcomes {
-		c.clients.History.KeepOutcomes()
+		s.clients.History.KeepOutcomes()
 	}
-	c.clients.History.SetEnabled(o.History, false)
+	s.clients.History.SetEnabled(o.History, false)
 	return c, nil
 }
 
@@ -94,45 +107,47 @@ func (c *Cluster) SetSettings(s Settings) error {
 	if err := s.check(c.Replicas()); err != nil {
 		return err
 	}
-	defer c.lock().Unlock()
+	defer lock(c).Unlock()
 	if err := c.checkSourceChange(s.Timestamps); err != nil {
 		return err
 	}
-	oracle := c.sched.World.Services.OracleNode
+	oracle := worldOf(c).Services.OracleNode
 	if err := topology.CheckProtocol(protocol.ID(s.Protocol), oracle); err != nil {
 		return err
 	}
-	before := c.settings
-	c.settings = s.base(before.KeepVersions, c.Replicas())
-	if c.settings.Timestamps != before.Timestamps {
-		c.sched.World.SelectTimestampSource()
+	before := stateOf(c).settings
+	stateOf(c).settings = s.base(before.KeepVersions, c.Replicas())
+	if stateOf(c).settings.Timestamps != before.Timestamps {
+		worldOf(c).SelectTimestampSource()
 	}
-	if c.settings.LeaderLease != before.LeaderLease {
-		c.sched.World.CancelLeases()
+	if stateOf(c).settings.LeaderLease != before.LeaderLease {
+		worldOf(c).CancelLeases()
 	}
 	// Timers that are already running assume the old latency, and would now fire too early.
-	if c.settings.SlowerThan(&before) {
-		c.sched.World.PostponeTimers()
+	if stateOf(c).settings.SlowerThan(&before) {
+		worldOf(c).PostponeTimers()
 	}
 	return nil
 }
 
 // SetKeepVersions disables garbage collection of old versions if keep is true (SET gc off).
 func (c *Cluster) SetKeepVersions(keep bool) {
-	defer c.lock().Unlock()
-	c.settings.KeepVersions = keep
+	defer lock(c).Unlock()
+	stateOf(c).settings.KeepVersions = keep
 }
 
-// lock locks the cluster and returns its mutex, for use as defer c.lock().Unlock().
-func (c *Cluster) lock() *mutex.Mutex {
-	c.mu.Lock()
-	c.mu.FinishSyncs()
-	return &c.mu
+// lock locks the cluster and returns its mutex, for use as defer lock(c).Unlock().
+func lock(c *Cluster) *mutex.Mutex {
+	mu := &stateOf(c).mu
+	mu.Lock()
+	mu.FinishSyncs()
+	return mu
 }
 
 // lockToRun is like lock, for a caller that is about to run events.
-func (c *Cluster) lockToRun() *mutex.Mutex {
-	c.mu.LockToRun()
-	c.mu.FinishSyncs()
-	return &c.mu
+func lockToRun(c *Cluster) *mutex.Mutex {
+	mu := &stateOf(c).mu
+	mu.LockToRun()
+	mu.FinishSyncs()
+	return mu
 }

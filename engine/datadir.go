@@ -78,10 +78,10 @@ func (o *Options) checkShape(stored datadir.Shape) error {
 // Dir returns the path of the data folder, or "" for a cluster in memory. isNew is false if the
 // cluster was recovered from the directory.
 func (c *Cluster) Dir() (path string, isNew bool) {
-	if c.dir == nil {
+	if stateOf(c).dir == nil {
 		return "", true
 	}
-	return c.dir.Path, !c.recovered
+	return stateOf(c).dir.Path, !stateOf(c).recovered
 }
 
 // Close stops a cluster that has a data folder, and unlocks the directory. Open transactions are
@@ -89,22 +89,22 @@ func (c *Cluster) Dir() (path string, isNew bool) {
 // was committed. Close does nothing if the cluster is in memory or already closed. It returns
 // ErrUnavailable if it meets an I/O error, or if one has left a node down.
 func (c *Cluster) Close() error {
-	defer c.lock().Unlock()
-	if c.dir == nil || c.sched.World.IsClosed() {
+	defer lock(c).Unlock()
+	if stateOf(c).dir == nil || worldOf(c).IsClosed() {
 		return nil
 	}
-	return cmp.Or(c.stop(), c.dir.Close())
+	return cmp.Or(c.stop(), stateOf(c).dir.Close())
 }
 
 // stop stops all nodes, and leaves the directory locked.
 func (c *Cluster) stop() error {
-	c.sched.World.BeginInline() // for good
-	c.sched.Alarm.Listener, c.sched.Alarm.Always, c.sched.Alarm.Busy = nil, false, false
-	c.sched.Settle(nil)
-	err := c.sched.World.Close(c.clients.LastTxnID())
-	c.sched.Settle(nil)
-	c.dir.CloseDisks()
-	c.mu.CloseFiles()
+	worldOf(c).BeginInline() // for good
+	schedOf(c).Alarm.Listener, schedOf(c).Alarm.Always, schedOf(c).Alarm.Busy = nil, false, false
+	schedOf(c).Settle(nil)
+	err := worldOf(c).Close(clientsOf(c).LastTxnID())
+	schedOf(c).Settle(nil)
+	stateOf(c).dir.CloseDisks()
+	stateOf(c).mu.CloseFiles()
 	return err
 }
 
@@ -112,7 +112,7 @@ func (c *Cluster) stop() error {
 // node has recovered since, or nil. errors.Is matches ErrUnavailable and the system's error, such
 // as syscall.ENOSPC. It does not wait for syncs.
 func (c *Cluster) DiskError() (err error) {
-	c.mu.With(func() { err = c.sched.World.FirstDiskError() })
+	stateOf(c).mu.With(func() { err = worldOf(c).FirstDiskError() })
 	return err
 }
 
@@ -125,14 +125,14 @@ func (c *Cluster) backup(dir string, fs vfs.System) error {
 	if dir == "" {
 		return clienterr.Limitf("a backup needs the name of a folder.")
 	}
-	c.lock()
-	if err := checkStoredSource(TimestampSource(c.settings.Timestamps)); err != nil {
-		c.mu.Unlock()
+	lock(c)
+	if err := checkStoredSource(TimestampSource(stateOf(c).settings.Timestamps)); err != nil {
+		stateOf(c).mu.Unlock()
 		return err
 	}
-	image := c.sched.World.Image(c.clients.LastTxnID())
-	c.mu.Unlock()
-	return datadir.Backup(fs, dir, c.shape, image)
+	image := worldOf(c).Image(clientsOf(c).LastTxnID())
+	stateOf(c).mu.Unlock()
+	return datadir.Backup(fs, dir, stateOf(c).shape, image)
 }
 
 // Recreate closes c and returns a new cluster in the same data folder, or in memory if c has
@@ -140,11 +140,11 @@ func (c *Cluster) backup(dir string, fs vfs.System) error {
 // stored data.
 func (hooks) Recreate(c *Cluster, o Options) (*Cluster, error) {
 	o.Dir = ""
-	if c.dir == nil {
+	if stateOf(c).dir == nil {
 		return New(o)
 	}
-	defer c.lock().Unlock()
-	if c.sched.World.IsClosed() {
+	defer lock(c).Unlock()
+	if worldOf(c).IsClosed() {
 		return nil, node.ClosedError()
 	}
 	if _, err := o.shape(); err != nil {
@@ -155,25 +155,25 @@ func (hooks) Recreate(c *Cluster, o Options) (*Cluster, error) {
 	}
 	if c.mayHoldData() {
 		return nil, view.Errorf(view.ErrUnsupported, "a new cluster would discard the data in %s. "+
-			"Start with another folder instead.", c.dir.Path)
+			"Start with another folder instead.", stateOf(c).dir.Path)
 	}
 	_ = c.stop() // its files are about to be removed
-	next, err := create(o, c.dir)
+	next, err := create(o, stateOf(c).dir)
 	if err != nil {
-		c.dir.Close()
+		stateOf(c).dir.Close()
 	}
 	return next, err
 }
 
 // mayHoldData reports whether a range has a key or cannot be read, or a transaction is prepared.
 func (c *Cluster) mayHoldData() bool {
-	w := c.sched.World
+	w := worldOf(c)
 	for _, d := range w.Shared.Directory.All() {
 		if p := w.CommittedState(d.ID); p == nil || !p.EmptyFrom("") {
 			return true
 		}
 	}
-	return len(c.clients.Prepared()) > 0
+	return len(clientsOf(c).Prepared()) > 0
 }
 
 // SyncInBackground is for a server that drives a cluster with tickets and must not block on a sync.
@@ -184,8 +184,8 @@ func (c *Cluster) mayHoldData() bool {
 // Advance by at most 100ms does not block either, and stops early rather than let a
 // slow sync cause a timeout. The other methods that run events wait for their syncs.
 func (hooks) SyncInBackground(c *Cluster) <-chan struct{} {
-	defer c.lock().Unlock()
-	return c.mu.SyncInBackground()
+	defer lock(c).Unlock()
+	return stateOf(c).mu.SyncInBackground()
 }
 
 // DirView describes a data folder.

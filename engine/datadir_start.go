@@ -19,35 +19,35 @@ func (hooks) NewProvisional(o Options) (*Cluster, error) {
 // Establish ends the effect of NewProvisional: from now on New recovers this cluster. It does
 // nothing for any other cluster.
 func (hooks) Establish(c *Cluster) error {
-	defer c.lock().Unlock()
-	if c.dir == nil {
+	defer lock(c).Unlock()
+	if stateOf(c).dir == nil {
 		return nil
 	}
-	return c.dir.Establish()
+	return stateOf(c).dir.Establish()
 }
 
 // InitialNodes returns the number of nodes with which the cluster was created.
-func (c *Cluster) InitialNodes() int { return c.shape.Nodes }
+func (c *Cluster) InitialNodes() int { return stateOf(c).shape.Nodes }
 
 // InitialSplits returns the split keys with which the cluster in a data folder was created. It
 // returns none if that had one range, or is in memory.
 func (c *Cluster) InitialSplits() []string {
-	if c.dir == nil {
+	if stateOf(c).dir == nil {
 		return nil
 	}
-	return slices.Clone(c.shape.Splits)
+	return slices.Clone(stateOf(c).shape.Splits)
 }
 
 // EachValue calls fn, in key order, for each key of the reachable ranges that has a committed
 // value. It runs no events. fn must not use the cluster.
 func (c *Cluster) EachValue(fn func(key, value string)) {
-	defer c.lock().Unlock()
-	inspect.EachValue(&c.sched, fn)
+	defer lock(c).Unlock()
+	inspect.EachValue(schedOf(c), fn)
 }
 
 // EachPreparedWrite is like EachValue, for the writes of the undecided transactions, by range and
 // transaction. value is "" for a deletion.
 func (c *Cluster) EachPreparedWrite(fn func(txn uint64, key, value string)) {
-	defer c.lock().Unlock()
-	inspect.EachPreparedWrite(&c.sched, fn)
+	defer lock(c).Unlock()
+	inspect.EachPreparedWrite(schedOf(c), fn)
 }

@@ -3,7 +3,6 @@ package engine
 import (
 	"slices"
 
-	"conclave/engine/internal/mutex"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/transition"
 	"conclave/engine/view"
@@ -47,7 +46,7 @@ type Explorer Cluster
 // Explorer returns the methods of c that only a model checker needs.
 func (c *Cluster) Explorer() *Explorer { return (*Explorer)(c) }
 
-func (e *Explorer) lock() *mutex.Mutex { return (*Cluster)(e).lock() }
+func (e *Explorer) cluster() *Cluster { return (*Cluster)(e) }
 
 // Transitions returns the events that can happen next: a message between two nodes arrives, a log
 // sync completes, or a timer fires. The caller adds faults itself, and must have called
@@ -57,14 +56,14 @@ func (e *Explorer) lock() *mutex.Mutex { return (*Cluster)(e).lock() }
 // small, a timer is listed only if the reply that it waits for can no longer arrive, because a
 // message was lost or a node is unreachable.
 func (e *Explorer) Transitions() []Transition {
-	defer e.lock().Unlock()
-	return transition.List(&e.sched)
+	defer lock(e.cluster()).Unlock()
+	return transition.List(schedOf(e.cluster()))
 }
 
 // Apply performs a transition.
 func (e *Explorer) Apply(t Transition) error {
-	defer e.lock().Unlock()
-	return transition.Apply(&e.sched, t)
+	defer lock(e.cluster()).Unlock()
+	return transition.Apply(schedOf(e.cluster()), t)
 }
 
 // RunImmediate runs the events whose order the model checker does not vary, and returns them: a
@@ -75,60 +74,60 @@ func (e *Explorer) Apply(t Transition) error {
 // its node: only a crash could reveal whether that sync had happened. In a replicated cluster it
 // completes every sync.
 func (e *Explorer) RunImmediate(mayCrash func(node string) bool) []Transition {
-	defer e.lock().Unlock()
-	return transition.RunImmediate(&e.sched, mayCrash)
+	defer lock(e.cluster()).Unlock()
+	return transition.RunImmediate(schedOf(e.cluster()), mayCrash)
 }
 
 // StepNode runs a node's next local event. That is either the completion of its log sync, or a
 // refusal: the notice that a message which it sent was not delivered, because the receiver is down.
 func (c *Cluster) StepNode(name string) (StepView, error) {
-	defer c.lock().Unlock()
-	return transition.StepNode(&c.sched, name)
+	defer lock(c).Unlock()
+	return transition.StepNode(schedOf(c), name)
 }
 
 // StepTimer fires the first timer that a node has set for a transaction. timeout is the name of the
 // timer's setting: vote-timeout, inquiry or lock-lease.
 func (c *Cluster) StepTimer(name, timeout string, txn uint64) (StepView, error) {
-	defer c.lock().Unlock()
-	return transition.StepTimer(&c.sched, name, timeout, txn)
+	defer lock(c).Unlock()
+	return transition.StepTimer(schedOf(c), name, timeout, txn)
 }
 
 // OnPoint calls fn whenever a node reaches a crash point, a named place in the protocol at which
 // KillAt can crash it. fn receives the value of ExternalEffects at that moment. A nil fn removes
 // the callback.
 func (e *Explorer) OnPoint(fn func(node, point string, externalEffects uint64)) {
-	defer e.lock().Unlock()
-	transition.OnPoint(&e.sched, fn)
+	defer lock(e.cluster()).Unlock()
+	transition.OnPoint(schedOf(e.cluster()), fn)
 }
 
 // ExternalEffects returns a counter of the actions of nodes that would survive their crash:
 // messages to other nodes, replies to clients, log records, and calls of the timestamp oracle. If
 // the counter is the same at two crash points of a node, a crash at either leads to the same state.
 func (e *Explorer) ExternalEffects() uint64 {
-	defer e.lock().Unlock()
-	return transition.ExternalEffects(&e.sched)
+	defer lock(e.cluster()).Unlock()
+	return transition.ExternalEffects(schedOf(e.cluster()))
 }
 
 // ChooseTails lets fn decide what a crash does to the tail of a log, the records that are appended
 // but not yet synced. fn receives their number and returns how many survive. Without it, the
 // cluster's seeded random source decides.
 func (e *Explorer) ChooseTails(fn func(unsynced int) (kept int)) {
-	defer e.lock().Unlock()
-	e.sched.World.ChooseTail = fn
+	defer lock(e.cluster()).Unlock()
+	worldOf(e.cluster()).ChooseTail = fn
 }
 
 // HadUnsyncedTail reports whether any node has crashed with unsynced log records.
 func (e *Explorer) HadUnsyncedTail() bool {
-	defer e.lock().Unlock()
-	return len(e.sched.World.TailCuts) > 0
+	defer lock(e.cluster()).Unlock()
+	return len(worldOf(e.cluster()).TailCuts) > 0
 }
 
 // SeedForTails returns the smallest seed with which the random source would have made the same
 // choices as the ChooseTails callback has made so far. A script can then reproduce those crashes
 // with that seed alone. It returns an error if none of the first few million seeds does.
 func (e *Explorer) SeedForTails() (seed uint64, err error) {
-	defer e.lock().Unlock()
-	return transition.SeedForTails(&e.sched)
+	defer lock(e.cluster()).Unlock()
+	return transition.SeedForTails(schedOf(e.cluster()))
 }
 
 // Independent returns the enabled transitions whose order does not matter. A transition is
@@ -136,16 +135,16 @@ func (e *Explorer) SeedForTails() (seed uint64, err error) {
 // leads to the same state. That includes the future events described by pending. The model checker
 // may perform such a transition first and skip the other orders (partial-order reduction).
 func (e *Explorer) Independent(pending *PendingInput) []Transition {
-	defer e.lock().Unlock()
+	defer lock(e.cluster()).Unlock()
 	return slices.Collect(func(yield func(Transition) bool) {
-		transition.Independent(&e.sched, pending, yield)
+		transition.Independent(schedOf(e.cluster()), pending, yield)
 	})
 }
 
 // FirstIndependent returns the first result of Independent, if there is one.
 func (e *Explorer) FirstIndependent(pending *PendingInput) (first Transition, found bool) {
-	defer e.lock().Unlock()
-	transition.Independent(&e.sched, pending, func(t Transition) bool {
+	defer lock(e.cluster()).Unlock()
+	transition.Independent(schedOf(e.cluster()), pending, func(t Transition) bool {
 		first, found = t, true
 		return false
 	})
@@ -155,15 +154,15 @@ func (e *Explorer) FirstIndependent(pending *PendingInput) (first Transition, fo
 // OpIndependent reports whether submitting op in transaction id would be an independent transition
 // (see Independent). It is false unless the transaction is open and has no operation in progress.
 func (e *Explorer) OpIndependent(id uint64, op Op, pending *PendingInput) bool {
-	defer e.lock().Unlock()
-	return e.clients.IsIndependent(id, op, pending)
+	defer lock(e.cluster()).Unlock()
+	return clientsOf(e.cluster()).IsIndependent(id, op, pending)
 }
 
 // TrackReadOnly starts recording which transactions only read. Two such transactions cannot affect
 // each other, so Fingerprinter.Of can then ignore which of them began first.
 func (e *Explorer) TrackReadOnly() {
-	defer e.lock().Unlock()
-	e.clients.ReadOnlyTxns.Enabled = true
+	defer lock(e.cluster()).Unlock()
+	clientsOf(e.cluster()).ReadOnlyTxns.Enabled = true
 }
 
 // Reduce tells the cluster what the model checker guarantees about the rest of a run, so that it
@@ -171,35 +170,43 @@ func (e *Explorer) TrackReadOnly() {
 // are replicated, if garbage collection is on, or unless the history is recorded and TrackReadOnly
 // has been called.
 func (hooks) Reduce(e *Explorer, r node.Reductions) {
-	defer e.lock().Unlock()
-	settings := e.sched.World.Shared.Settings
-	if settings.KeepVersions && !settings.Replicated && e.clients.History.IsEnabled() &&
-		e.clients.ReadOnlyTxns.Enabled {
-		e.sched.World.Reductions = r
+	defer lock(e.cluster()).Unlock()
+	settings := worldOf(e.cluster()).Shared.Settings
+	clients := clientsOf(e.cluster())
+	if settings.KeepVersions && !settings.Replicated && clients.History.IsEnabled() &&
+		clients.ReadOnlyTxns.Enabled {
+		worldOf(e.cluster()).Reductions = r
 	}
 }
 
 // NeedsProbes reports whether deadlock probes are being skipped although one might find a cycle.
 // The search must then start again without Reductions.SkipProbes.
 func (hooks) NeedsProbes(e *Explorer) bool {
-	defer e.lock().Unlock()
-	return e.sched.World.Reductions.SkipProbes && e.sched.World.NeedsProbes()
+	defer lock(e.cluster()).Unlock()
+	return worldOf(e.cluster()).Reductions.SkipProbes && worldOf(e.cluster()).NeedsProbes()
 }
 
 // HasFailed reports whether the open transaction id has been aborted or has lost its coordinator,
 // so that its remaining operations fail without reaching any node.
 func (hooks) HasFailed(e *Explorer, id uint64) bool {
-	defer e.lock().Unlock()
-	return e.clients.HasFailed(id)
+	defer lock(e.cluster()).Unlock()
+	return clientsOf(e.cluster()).HasFailed(id)
 }
 
 // Fingerprinter computes fingerprints. It reuses its buffers between calls.
 type Fingerprinter struct {
-	inner transition.Fingerprinter
+	state any // a *transition.Fingerprinter, once it has been used; see Cluster
 	// Exact keeps read-only transactions from being interchangeable; see Of.
 	//
 	// Deprecated: only conclave's own model checker needs it.
 	Exact bool
+}
+
+func fingerprinterOf(f *Fingerprinter) *transition.Fingerprinter {
+	if f.state == nil {
+		f.state = new(transition.Fingerprinter)
+	}
+	return f.state.(*transition.Fingerprinter)
 }
 
 // SetExact sets whether fingerprints keep the order among read-only transactions.
@@ -215,18 +222,19 @@ func (hooks) SetExact(f *Fingerprinter, exact bool) { f.Exact = exact }
 func (f *Fingerprinter) Of(
 	c *Cluster, clients ClientState, mayCrash func(node string) bool,
 ) Fingerprint {
-	defer c.lock().Unlock()
+	defer lock(c).Unlock()
 	s := transition.State{
-		Scheduler: &c.sched, ReadOnly: &c.clients.ReadOnlyTxns, Users: &clients, MayCrash: mayCrash,
-		Clients: c.clients.AppendState, Histories: c.clients.History.EachTxn,
+		Scheduler: schedOf(c), ReadOnly: &clientsOf(c).ReadOnlyTxns, Users: &clients,
+		MayCrash: mayCrash, Clients: clientsOf(c).AppendState,
+		Histories: clientsOf(c).History.EachTxn,
 	}
 	if f.Exact {
 		s.ReadOnly = nil
 	}
-	return f.inner.Fingerprint(&s)
+	return fingerprinterOf(f).Fingerprint(&s)
 }
 
 // Omitted counts the parts of the history that the last fingerprint left out, because their checks
 // are final (see Reduce). If a transition increases the count, the model checker must
 // check the new state even if its fingerprint is known.
-func (hooks) Omitted(f *Fingerprinter) int { return f.inner.Omitted }
+func (hooks) Omitted(f *Fingerprinter) int { return fingerprinterOf(f).Omitted }

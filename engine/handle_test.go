@@ -13,12 +13,12 @@ func TestEndedHandleIsIsolated(t *testing.T) {
 	h := newHarness(t, Options{})
 	old := h.put(h.begin(TxnOptions{Node: "n2"}), "a", "1", "z", "1")
 	before := fmt.Sprint(old.ID(), old.Node(), old.StartTS(), old.Snapshot(), old.HasWritten())
-	state := h.world.Nodes[2].Coordinator(old.inner().ID())
+	state := h.world.Nodes[2].Coordinator(txnOf(old).ID())
 	if _, err := old.Commit(); err != nil {
 		t.Fatal(err)
 	}
 	next := h.begin(TxnOptions{Node: "n3"})
-	if state == nil || h.world.Nodes[3].Coordinator(next.inner().ID()) != state {
+	if state == nil || h.world.Nodes[3].Coordinator(txnOf(next).ID()) != state {
 		t.Fatal("the coordinator state was not recycled")
 	}
 	h.put(next, "a", "2")

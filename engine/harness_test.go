@@ -30,7 +30,7 @@ func newHarness(t *testing.T, o Options) *harness {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &harness{t, c, c.sched.World}
+	return &harness{t, c, worldOf(c)}
 }
 
 // step runs the next event, and reports whether there was one.
@@ -38,7 +38,7 @@ func (h *harness) step() bool {
 	e, ok := h.world.Sim.Next()
 	if ok {
 		h.world.Fire(e)
-		h.sched.RunDeferred()
+		schedOf(h.Cluster).RunDeferred()
 	}
 	return ok
 }
@@ -62,7 +62,7 @@ func (h *harness) advance(d time.Duration) {
 			break
 		}
 		h.world.Fire(e)
-		h.sched.RunDeferred()
+		schedOf(h.Cluster).RunDeferred()
 	}
 	h.world.Sim.Advance(until)
 }

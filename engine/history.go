@@ -64,42 +64,43 @@ func CheckHistory(h *History, level Level) []Anomaly { return check.Anomalies(h,
 // SetHistory turns the recording of the history on or off (SET history). Turning it off discards
 // the history and the invariants, which depend on it. Turning it on again starts a partial history.
 func (c *Cluster) SetHistory(on bool) {
-	defer c.lock().Unlock()
-	c.clients.History.SetEnabled(on, c.clients.LastTxnID() > c.clients.History.RecoveredTxn())
+	defer lock(c).Unlock()
+	clients := clientsOf(c)
+	clients.History.SetEnabled(on, clients.LastTxnID() > clients.History.RecoveredTxn())
 }
 
 // LimitHistory bounds the history to the last txns transactions, plus up to about a hundred; 0 is
 // unlimited. Once older ones have been dropped, the History is Partial, no new invariant can be
 // set, and Status knows of a dropped transaction only what the nodes still have.
 func (c *Cluster) LimitHistory(txns int) {
-	defer c.lock().Unlock()
-	c.clients.History.SetLimit(txns)
+	defer lock(c).Unlock()
+	clientsOf(c).History.SetLimit(txns)
 }
 
 // LimitHistoryBytes bounds the history to about n bytes as well, by dropping its oldest
 // transactions. The operations of a transaction that alone needs a sixteenth of n are not kept, so
 // Check sees only the versions that it installed. n must be positive, and at most 1 GiB.
 func (hooks) LimitHistoryBytes(c *Cluster, n int) {
-	defer c.lock().Unlock()
-	c.clients.History.SetMaxBytes(n)
+	defer lock(c).Unlock()
+	clientsOf(c).History.SetMaxBytes(n)
 }
 
 // OversizeTxns returns the number of transactions in the history whose operations were not kept
 // because of LimitHistoryBytes.
 func (hooks) OversizeTxns(c *Cluster) int {
-	defer c.lock().Unlock()
-	return c.clients.History.OversizeTxns()
+	defer lock(c).Unlock()
+	return clientsOf(c).History.OversizeTxns()
 }
 
 // HasHistory reports whether the history is being recorded.
 func (c *Cluster) HasHistory() bool {
-	defer c.lock().Unlock()
-	return c.clients.History.IsEnabled()
+	defer lock(c).Unlock()
+	return clientsOf(c).History.IsEnabled()
 }
 
 // Check returns the anomalies of the history so far. It returns nil if no history is recorded.
 func (c *Cluster) Check(level Level) []Anomaly {
-	if checker := c.newChecker(); checker != nil {
+	if checker := newChecker(c); checker != nil {
 		return checker.Anomalies(level)
 	}
 	return nil
@@ -109,8 +110,8 @@ func (c *Cluster) Check(level Level) []Anomaly {
 // that checks the copy. That may be called once, from any goroutine, while the cluster runs on. It
 // holds filterLock whenever it calls a RowFilter.
 func (hooks) PrepareCheck(c *Cluster, level Level, filterLock sync.Locker) func() []Anomaly {
-	defer c.lock().Unlock()
-	snapshot := c.clients.History.Snapshot()
+	defer lock(c).Unlock()
+	snapshot := clientsOf(c).History.Snapshot()
 	return func() []Anomaly {
 		if snapshot == nil {
 			return nil
@@ -119,16 +120,16 @@ func (hooks) PrepareCheck(c *Cluster, level Level, filterLock sync.Locker) func(
 	}
 }
 
-func (c *Cluster) newChecker() *check.Checker {
-	defer c.lock().Unlock()
-	return c.clients.History.NewChecker()
+func newChecker(c *Cluster) *check.Checker {
+	defer lock(c).Unlock()
+	return clientsOf(c).History.NewChecker()
 }
 
 // HistorySpan returns the number of transactions in the history, the ID of the first, and whether
 // earlier ones are missing.
 func (c *Cluster) HistorySpan() (txns int, first uint64, partial bool) {
-	defer c.lock().Unlock()
-	return c.clients.History.Span()
+	defer lock(c).Unlock()
+	return clientsOf(c).History.Span()
 }
 
 // CheckCache speeds up checking many clusters with similar runs. It remembers the histories that
@@ -144,9 +145,9 @@ func (cache *CheckCache) Check(c *Cluster, level Level) []Anomaly {
 		return c.Check(level)
 	}
 	cache.buf = append(cache.buf[:0], byte(level))
-	c.lock()
-	cache.buf = c.clients.History.AppendState(cache.buf)
-	c.mu.Unlock()
+	lock(c)
+	cache.buf = clientsOf(c).History.AppendState(cache.buf)
+	stateOf(c).mu.Unlock()
 	sum := sha256.Sum256(cache.buf)
 	if cache.correct[sum] {
 		return nil
@@ -167,8 +168,8 @@ const maxCachedHistories = 1 << 17
 // History returns the history so far, or nil if none is recorded. The caller must not modify it,
 // because it shares memory with the cluster.
 func (c *Cluster) History() *History {
-	defer c.lock().Unlock()
-	return c.clients.History.Export()
+	defer lock(c).Unlock()
+	return clientsOf(c).History.Export()
 }
 
 // SetInvariant checks inv from now on, at every commit that writes one of its keys. It replaces an
@@ -176,21 +177,21 @@ func (c *Cluster) History() *History {
 // ErrNotInteger means that a value is not an integer and inv is not set. The history must have been
 // recorded since the cluster started.
 func (c *Cluster) SetInvariant(inv Invariant) error {
-	defer c.lock().Unlock()
-	return c.clients.History.SetInvariant(inv)
+	defer lock(c).Unlock()
+	return clientsOf(c).History.SetInvariant(inv)
 }
 
 // Status returns the outcome of a transaction: the one reported to its client, or else what the
 // logs, transaction tables and versions of the live nodes show.
 func (c *Cluster) Status(number uint64) (StatusView, error) {
-	defer c.lock().Unlock()
-	return c.clients.Status(number)
+	defer lock(c).Unlock()
+	return clientsOf(c).Status(number)
 }
 
 // Outcome is like the Outcome of Status, but cheap enough to be polled. On a cluster with much data
 // it may report an unknown outcome while a node is down, although Status would find it in a log.
 // The transaction must exist.
 func (c *Cluster) Outcome(number uint64) string {
-	defer c.lock().Unlock()
-	return c.clients.Outcome(base.TxnID(number))
+	defer lock(c).Unlock()
+	return clientsOf(c).Outcome(base.TxnID(number))
 }

@@ -44,7 +44,7 @@ func TestHistoryBudget(t *testing.T) {
 		check := func(when string, wantPartial bool, wantOversize int) {
 			t.Helper()
 			_, _, partial := c.HistorySpan()
-			size := c.clients.History.Sizes(c.clients.LastTxnID()).HistoryBytes
+			size := clientsOf(c).History.Sizes(clientsOf(c).LastTxnID()).HistoryBytes
 			if found := c.Check(CheckOwn); found != nil || partial != wantPartial || size > budget ||
 				c.OversizeTxns() != wantOversize {
 				t.Fatalf("%d replicas, %s: anomalies %v, partial %v, %d bytes, %d oversize",

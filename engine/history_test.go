@@ -30,7 +30,7 @@ func runRandomTxns(t *testing.T, c *Cluster, txns int) *Cluster {
 	r := rand.New(rand.NewPCG(1, 2))
 	key := func() string { return fmt.Sprintf("%c%d", 'a'+rune(r.IntN(26)), r.IntN(3)) }
 	var open []*Txn
-	for int(c.clients.LastTxnID()) < txns {
+	for int(clientsOf(c).LastTxnID()) < txns {
 		x, err := c.Begin(TxnOptions{Isolation: Isolation(r.IntN(3))})
 		if err != nil {
 			t.Fatal(err)
@@ -116,11 +116,11 @@ func TestOutcomesSurvivePacking(t *testing.T) {
 		}
 		checked += len(want)
 	}
-	if s := c.clients.History.Sizes(c.clients.LastTxnID()); checked == 0 || s.Outcomes != 2000 || s.OutcomesBytes > 5*2000+2*256*24 {
+	if s := clientsOf(c).History.Sizes(clientsOf(c).LastTxnID()); checked == 0 || s.Outcomes != 2000 || s.OutcomesBytes > 5*2000+2*256*24 {
 		t.Errorf("%+v", s)
 	}
 	c.LimitHistory(100)
-	if s := c.clients.History.Sizes(c.clients.LastTxnID()); s.Outcomes < 100 || s.Outcomes > 100+2*chunkSize {
+	if s := clientsOf(c).History.Sizes(clientsOf(c).LastTxnID()); s.Outcomes < 100 || s.Outcomes > 100+2*chunkSize {
 		t.Errorf("%d outcomes are kept", s.Outcomes)
 	}
 }
@@ -156,7 +156,7 @@ func TestInvariantWithBoundedHistory(t *testing.T) {
 	if err := c.SetInvariant(Invariant{Name: "other", Sum: 7}); err == nil {
 		t.Error("an invariant was accepted on a partial history")
 	}
-	if n := c.sched.World.DecisionLog.Len(); n > 300 {
+	if n := worldOf(c).DecisionLog.Len(); n > 300 {
 		t.Errorf("%d records are kept", n)
 	}
 }

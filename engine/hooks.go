@@ -10,6 +10,6 @@ func init() { hookregistry.Engine = hooks{} }
 
 // Tune sets the options of c that only tests use.
 func (hooks) Tune(c *Cluster, t hookregistry.Tuning) {
-	defer c.lock().Unlock()
-	c.sched.World.Tune(t)
+	defer lock(c).Unlock()
+	worldOf(c).Tune(t)
 }

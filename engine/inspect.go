@@ -8,171 +8,171 @@ import (
 
 // NodeViews returns the nodes, in order.
 func (c *Cluster) NodeViews() []NodeView {
-	defer c.lock().Unlock()
-	return inspect.Nodes(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.Nodes(schedOf(c))
 }
 
 // ArmedCrashPoints returns the crashes set by KillAt that have not fired yet, in the order in which
 // they were set.
 func (c *Cluster) ArmedCrashPoints() []ArmedCrashPointView {
-	defer c.lock().Unlock()
-	return inspect.ArmedCrashPoints(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.ArmedCrashPoints(schedOf(c))
 }
 
 // PausedAt returns the breakpoint at which the cluster is paused, if any.
 func (c *Cluster) PausedAt() (v BreakpointView, paused bool) {
-	defer c.lock().Unlock()
-	return inspect.Breakpoint(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.Breakpoint(schedOf(c))
 }
 
 // LockViews returns the locks and intents of a node, or of all live nodes for "", by key.
 func (c *Cluster) LockViews(name string) ([]LockView, error) {
-	defer c.lock().Unlock()
-	return inspect.Locks(&c.sched, name)
+	defer lock(c).Unlock()
+	return inspect.Locks(schedOf(c), name)
 }
 
 // VersionViews returns the versions of a key, or of all keys for "", by key and oldest first. It
 // omits the keys of nodes that are down.
 func (c *Cluster) VersionViews(key string) []VersionView {
-	defer c.lock().Unlock()
-	return inspect.Versions(&c.sched, key)
+	defer lock(c).Unlock()
+	return inspect.Versions(schedOf(c), key)
 }
 
 // Keys returns up to limit keys that have the prefix and a value, in order.
 func (c *Cluster) Keys(prefix string, limit int) []string {
-	defer c.lock().Unlock()
-	return inspect.Keys(&c.sched, prefix, limit)
+	defer lock(c).Unlock()
+	return inspect.Keys(schedOf(c), prefix, limit)
 }
 
 // Records returns the last n log records of a node, or of every node for "". If n is 0, it returns
 // all that the log still has. The log of a node that is down is read from its disk.
 func (c *Cluster) Records(name string, n int) ([]RecordView, error) {
-	defer c.lock().Unlock()
-	return inspect.Records(&c.sched, name, n)
+	defer lock(c).Unlock()
+	return inspect.Records(schedOf(c), name, n)
 }
 
 // RangeViews returns the ranges in key order.
 func (c *Cluster) RangeViews() []RangeView {
-	defer c.lock().Unlock()
-	return inspect.Ranges(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.Ranges(schedOf(c))
 }
 
 // Trace returns the last n trace events, or all that are kept if n is 0.
 func (c *Cluster) Trace(n int) []TraceView {
-	defer c.lock().Unlock()
-	return inspect.Trace(&c.sched, n)
+	defer lock(c).Unlock()
+	return inspect.Trace(schedOf(c), n)
 }
 
 // TraceTotal returns the number of events ever traced, including dropped ones.
 func (c *Cluster) TraceTotal() uint64 {
-	defer c.lock().Unlock()
-	return inspect.TraceTotal(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.TraceTotal(schedOf(c))
 }
 
 // LimitTrace sets the number of events that the trace keeps. It does nothing if tracing is off.
 func (c *Cluster) LimitTrace(events int) {
-	defer c.lock().Unlock()
-	inspect.LimitTrace(&c.sched, events)
+	defer lock(c).Unlock()
+	inspect.LimitTrace(schedOf(c), events)
 }
 
 // TraceOf returns the trace events of one transaction, and the other events that its diagram needs:
 // crashes, recoveries, syncs, and the ends of transactions that may have blocked it.
 func (c *Cluster) TraceOf(txn uint64) []TraceView {
-	defer c.lock().Unlock()
-	return inspect.TraceOf(&c.sched, txn)
+	defer lock(c).Unlock()
+	return inspect.TraceOf(schedOf(c), txn)
 }
 
 // IsCheckpointing reports whether a node is writing a checkpoint, or will start one when the step
 // that is paused at a breakpoint ends.
 func (c *Cluster) IsCheckpointing(name string) bool {
-	defer c.lock().Unlock()
-	return inspect.IsCheckpointing(&c.sched, name)
+	defer lock(c).Unlock()
+	return inspect.IsCheckpointing(schedOf(c), name)
 }
 
 // NodeNames returns the names of all nodes that have not been removed, in order.
 func (c *Cluster) NodeNames() []string {
-	defer c.lock().Unlock()
-	return inspect.NodeNames(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.NodeNames(schedOf(c))
 }
 
 // LiveNodes returns the names of the nodes that are not down, in order.
 func (c *Cluster) LiveNodes() []string {
-	defer c.lock().Unlock()
-	return inspect.LiveNodes(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.LiveNodes(schedOf(c))
 }
 
 // Messages returns the messages in flight, in order of arrival.
 func (c *Cluster) Messages() []MessageView {
-	defer c.lock().Unlock()
-	return inspect.Messages(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.Messages(schedOf(c))
 }
 
 // NodeSummary returns a summary of a node, within the given limits.
 func (c *Cluster) NodeSummary(name string, limits SummaryLimits) (NodeSummary, error) {
-	defer c.lock().Unlock()
-	return inspect.NodeSummary(&c.sched, name, limits)
+	defer lock(c).Unlock()
+	return inspect.NodeSummary(schedOf(c), name, limits)
 }
 
 // Waits returns all requests that are queued at a key, by node and transaction.
 func (c *Cluster) Waits() []WaitView {
-	defer c.lock().Unlock()
-	return inspect.Waits(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.Waits(schedOf(c))
 }
 
 // InDoubt returns the in-doubt transactions of the live nodes, by node and transaction.
 func (c *Cluster) InDoubt() []InDoubtView {
-	defer c.lock().Unlock()
-	return inspect.InDoubt(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.InDoubt(schedOf(c))
 }
 
 // CommitProgress returns the state of a transaction's coordinator. It returns false if no live node
 // is coordinating the transaction.
 func (c *Cluster) CommitProgress(id uint64) (CommitProgressView, bool) {
-	defer c.lock().Unlock()
-	return inspect.CommitProgress(&c.sched, id)
+	defer lock(c).Unlock()
+	return inspect.CommitProgress(schedOf(c), id)
 }
 
 // Reaches reports whether a message from one node can be delivered to another: the receiver is up,
 // and no partition separates them.
 func (c *Cluster) Reaches(from, to string) bool {
-	defer c.lock().Unlock()
-	return inspect.Reaches(&c.sched, from, to)
+	defer lock(c).Unlock()
+	return inspect.Reaches(schedOf(c), from, to)
 }
 
 // TxnViews returns, by ID, the transactions that have not finished on every node: those that their
 // client has not ended, those whose decision is still being sent, and those that are in doubt while
 // their coordinator is down.
 func (c *Cluster) TxnViews() []TxnView {
-	defer c.lock().Unlock()
-	return c.clients.TxnViews()
+	defer lock(c).Unlock()
+	return clientsOf(c).TxnViews()
 }
 
 // Counters returns the cluster's progress counters.
 func (c *Cluster) Counters() (counters Counters) {
-	defer c.lock().Unlock()
-	c.clients.ReadCounters(&counters)
+	defer lock(c).Unlock()
+	clientsOf(c).ReadCounters(&counters)
 	return counters
 }
 
 // Stats returns the cluster's cumulative counters and current sizes.
 func (c *Cluster) Stats() []StatView {
-	defer c.lock().Unlock()
-	stats := inspect.Stats(&c.sched, &c.clients.History, c.clients.LastTxnID())
-	return append(stats, c.clients.OutcomeStats()...)
+	defer lock(c).Unlock()
+	stats := inspect.Stats(schedOf(c), &clientsOf(c).History, clientsOf(c).LastTxnID())
+	return append(stats, clientsOf(c).OutcomeStats()...)
 }
 
 // Network returns the injected network faults: the groups of a partition, if there is one, and the
 // faulty links.
 func (c *Cluster) Network() (groups [][]string, links []LinkView) {
-	defer c.lock().Unlock()
-	for _, ids := range c.sched.World.Sim.Partitions() {
+	defer lock(c).Unlock()
+	for _, ids := range worldOf(c).Sim.Partitions() {
 		var names []string
 		for _, id := range ids {
 			names = append(names, id.String())
 		}
 		groups = append(groups, names)
 	}
-	for _, l := range c.sched.World.Sim.LinkFaults() {
+	for _, l := range worldOf(c).Sim.LinkFaults() {
 		links = append(links, LinkView{
 			From: l.From.String(), To: l.To.String(), Drop: l.Drop, Dup: l.Dup,
 			Delay: time.Duration(l.Delay),

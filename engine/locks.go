@@ -90,7 +90,7 @@ func (t *Txn) GetFor(key string, mode LockMode, policy IfLocked) (string, bool, 
 func (t *Txn) ScanFor(from, to string, limit int, mode LockMode, policy IfLocked) ([]Pair, error) {
 	var pairs []Pair
 	op := &Op{Kind: OpScan, Key: from, To: to, Limit: limit, Lock: mode, IfLocked: policy}
-	err := mutex.Scan(t.inner(), op, func(key, value string) bool {
+	err := mutex.Scan(txnOf(t), op, func(key, value string) bool {
 		pairs = append(pairs, Pair{Key: key, Value: value})
 		return true
 	})

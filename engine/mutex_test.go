@@ -81,7 +81,7 @@ func (d *randomDriver) begin() {
 	if d.log("begin", o, err); err == nil {
 		if d.alwaysLock {
 			// A transaction with a context always takes the mutex.
-			txn.inner().SetContext(context.Background())
+			txnOf(txn).SetContext(context.Background())
 		}
 		d.txns = append(d.txns, txn)
 	}
@@ -99,7 +99,7 @@ func (d *randomDriver) operate(i int) {
 		case d.oneIn(20):
 			value = strings.Repeat("v", MaxValue+1)
 		}
-		if mutex.CanWriteUnlocked(txn.inner()) {
+		if mutex.CanWriteUnlocked(txnOf(txn)) {
 			d.buffered++
 		}
 		if n < 7 {
@@ -156,9 +156,9 @@ func (d *randomDriver) disturb() {
 // the cluster would make the next write take the mutex too, and few writes would then skip it.
 func (d *randomDriver) observe() {
 	if d.ticket != nil {
-		d.log("ticket", d.ticket.inner().Ended(), d.ticket.inner().WaitsFor(), *d.ticket.inner().Result())
+		d.log("ticket", ticketOf(d.ticket).Ended(), ticketOf(d.ticket).WaitsFor(), *ticketOf(d.ticket).Result())
 	}
-	d.log(d.sched.EventCount, d.world.Sim.Now(), d.world.Sim.Foreground(), d.world.Shared.Oracle.Last())
+	d.log(schedOf(d.Cluster).EventCount, d.world.Sim.Now(), d.world.Sim.Foreground(), d.world.Shared.Oracle.Last())
 	if d.oneIn(8) {
 		d.log(d.TxnViews(), d.VersionViews(""), d.Stats(), d.Check(CheckOwn))
 	}

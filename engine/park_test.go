@@ -25,9 +25,9 @@ func TestUnblockedCallerAdvancesTime(t *testing.T) {
 		result <- err
 	}()
 	parked := func() bool {
-		h.mu.Lock()
-		defer h.mu.Unlock()
-		return h.sched.OnSettled != nil // set while any caller is parked
+		stateOf(h.Cluster).mu.Lock()
+		defer stateOf(h.Cluster).mu.Unlock()
+		return schedOf(h.Cluster).OnSettled != nil // set while any caller is parked
 	}
 	for !parked() {
 		select {

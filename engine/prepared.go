@@ -26,24 +26,24 @@ func (t *Txn) Prepare(name string) error { return t.do(&Op{Kind: OpPrepare, Key:
 // CommitPrepared commits the named prepared transaction. It returns ErrNoSuchTxn if there is none,
 // and ErrUnavailable while its coordinator is down.
 func (c *Cluster) CommitPrepared(name string) (CommitInfo, error) {
-	r := c.mu.Decide(Op{Kind: OpCommitPrepared, Key: name})
+	r := stateOf(c).mu.Decide(Op{Kind: OpCommitPrepared, Key: name})
 	return r.Commit, r.Err
 }
 
 // RollbackPrepared rolls back the named prepared transaction. It fails as CommitPrepared does.
 func (c *Cluster) RollbackPrepared(name string) error {
-	return c.mu.Decide(Op{Kind: OpRollbackPrepared, Key: name}).Err
+	return stateOf(c).mu.Decide(Op{Kind: OpRollbackPrepared, Key: name}).Err
 }
 
 // Prepared returns the prepared transactions of the live coordinators, oldest first.
 func (c *Cluster) Prepared() (list []PreparedView) {
-	defer c.lock().Unlock()
-	return c.clients.Prepared()
+	defer lock(c).Unlock()
+	return clientsOf(c).Prepared()
 }
 
 // PreparedByID looks up a prepared transaction by ID. While its coordinator is down, a transaction
 // counts as prepared if its Prepare succeeded.
 func (c *Cluster) PreparedByID(id uint64) (v PreparedView, ok bool) {
-	defer c.lock().Unlock()
-	return c.clients.PreparedByID(id)
+	defer lock(c).Unlock()
+	return clientsOf(c).PreparedByID(id)
 }

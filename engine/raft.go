@@ -11,12 +11,12 @@ type RaftView = view.Raft
 // RaftViews returns the Raft group of the range that contains key, or all groups for "". Each log
 // is limited to its last entries. Unreplicated ranges are omitted.
 func (c *Cluster) RaftViews(key string, entries int) []RaftView {
-	defer c.lock().Unlock()
-	return inspect.Raft(&c.sched, key, entries)
+	defer lock(c).Unlock()
+	return inspect.Raft(schedOf(c), key, entries)
 }
 
 // NextEventAt returns the virtual time of the next event or timer, or Never if there is none.
 func (c *Cluster) NextEventAt() int64 {
-	defer c.lock().Unlock()
-	return int64(inspect.NextEventAt(&c.sched))
+	defer lock(c).Unlock()
+	return int64(inspect.NextEventAt(schedOf(c)))
 }

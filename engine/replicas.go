@@ -26,46 +26,48 @@ const (
 )
 
 // Replicas returns the number of replicas of each range.
-func (c *Cluster) Replicas() int { return c.sched.World.Shared.Directory.Replicas }
+func (c *Cluster) Replicas() int { return worldOf(c).Shared.Directory.Replicas }
 
 // ReplicaViews returns the replicas of the range that contains key, or of all ranges for "".
 func (c *Cluster) ReplicaViews(key string) []ReplicaView {
-	defer c.lock().Unlock()
-	return inspect.Replicas(&c.sched, key)
+	defer lock(c).Unlock()
+	return inspect.Replicas(schedOf(c), key)
 }
 
 // Groups returns the ranges that are Raft groups: all of them in a replicated cluster, and
 // otherwise those that have been moved.
 func (c *Cluster) Groups() []GroupView {
-	defer c.lock().Unlock()
-	return inspect.Groups(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.Groups(schedOf(c))
 }
 
 // NewLeaders returns the groups whose leader has changed since the last call.
 func (c *Cluster) NewLeaders() []GroupView {
-	defer c.lock().Unlock()
-	return inspect.NewLeaders(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.NewLeaders(schedOf(c))
 }
 
 // Leader returns the live node that leads the range of key in the highest term. It returns
 // ErrNodeDown if there is none.
 func (c *Cluster) Leader(key string) (string, error) {
-	defer c.lock().Unlock()
-	return fault.Leader(&c.sched, key)
+	defer lock(c).Unlock()
+	return fault.Leader(schedOf(c), key)
 }
 
 // SubmitLead transfers the leadership of key's range to its replica on a node. The ticket (a
 // future) is done when that replica serves requests. If the node can reach no leader, its replica
 // starts an election at once, and the ticket is done when any replica wins.
 func (c *Cluster) SubmitLead(key, on string) *Ticket {
-	return c.submitAdminOp(key, func() (*node.AdminOp, error) { return fault.Lead(&c.sched, key, on) })
+	return submitAdminOp(c, key, func() (*node.AdminOp, error) {
+		return fault.Lead(schedOf(c), key, on)
+	})
 }
 
 // SubmitMove moves a replica of key's range to a node that has none, while transactions continue.
 // from may be "" if the range has one replica. After ErrUnavailable the move may still complete.
 func (c *Cluster) SubmitMove(key, from, to string) *Ticket {
-	return c.submitAdminOp(key, func() (*node.AdminOp, error) {
-		return fault.Move(&c.sched, key, from, to)
+	return submitAdminOp(c, key, func() (*node.AdminOp, error) {
+		return fault.Move(schedOf(c), key, from, to)
 	})
 }
 
@@ -79,18 +81,18 @@ func (c *Cluster) MoveReplica(key, from, to string) error {
 
 // await runs events until the ticket is done, and returns its error.
 func (c *Cluster) await(ticket *Ticket) error {
-	defer c.lockToRun().Unlock()
-	c.sched.World.BeginInline()
-	defer c.sched.World.EndInline()
-	c.sched.Settle(ticket.inner())
-	return ticket.inner().Result().Err
+	defer lockToRun(c).Unlock()
+	worldOf(c).BeginInline()
+	defer worldOf(c).EndInline()
+	schedOf(c).Settle(ticketOf(ticket))
+	return ticketOf(ticket).Result().Err
 }
 
 // submitAdminOp starts the LEAD or MOVE that plan returns. If plan returns no operation, the ticket
 // ends at once with plan's error, which is nil if there is nothing to do.
-func (c *Cluster) submitAdminOp(key string, plan func() (*node.AdminOp, error)) *Ticket {
-	defer c.lock().Unlock()
-	ticket := c.clients.NewAdminTicket()
+func submitAdminOp(c *Cluster, key string, plan func() (*node.AdminOp, error)) *Ticket {
+	defer lock(c).Unlock()
+	ticket := clientsOf(c).NewAdminTicket()
 	var op *node.AdminOp
 	err := clienterr.CheckKey(key)
 	if err == nil {
@@ -98,12 +100,12 @@ func (c *Cluster) submitAdminOp(key string, plan func() (*node.AdminOp, error)) 
 	}
 	if op == nil {
 		ticket.End(err)
-		return (*Ticket)(ticket)
+		return (*Ticket)(ticket.Handle())
 	}
 	op.Owner = adminTicket{ticket}
-	c.sched.World.StartAdminOp(op)
-	c.sched.AfterChange()
-	return (*Ticket)(ticket)
+	worldOf(c).StartAdminOp(op)
+	schedOf(c).AfterChange()
+	return (*Ticket)(ticket.Handle())
 }
 
 // adminTicket lets the nodes complete the ticket of a LEAD or MOVE.
@@ -114,6 +116,6 @@ func (t adminTicket) AdminOpEnded(op *node.AdminOp) { t.End(fault.AdminError(op)
 // CheckReplicas returns an error if two replicas of a range have committed different entries, or
 // have reached different states from the same entries. It reads all data of every live replica.
 func (c *Cluster) CheckReplicas() error {
-	defer c.lock().Unlock()
-	return inspect.CheckReplicas(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.CheckReplicas(schedOf(c))
 }

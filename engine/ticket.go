@@ -7,14 +7,17 @@ import (
 
 // Ticket is a future for the result of a submitted operation. Submitting only schedules events; the
 // ticket becomes done while a caller runs them, with Cluster.Settle, Step or Run.
-type Ticket client.Ticket
+type Ticket client.Handle
 
-func (tk *Ticket) inner() *client.Ticket { return (*client.Ticket)(tk) }
-func (tk *Ticket) mutex() *mutex.Mutex   { return mutex.Of(tk.inner().Clients()) }
+func ticketOf(tk *Ticket) *client.Ticket {
+	return client.Target[client.Ticket]((*client.Handle)(tk))
+}
 
-// lockCluster locks the cluster and returns its mutex, for a deferred Unlock.
-func (tk *Ticket) lockCluster() *mutex.Mutex {
-	mu := tk.mutex()
+func ticketMutex(tk *Ticket) *mutex.Mutex { return mutex.Of(ticketOf(tk).Clients()) }
+
+// lockTicket locks the cluster and returns its mutex, for a deferred Unlock.
+func lockTicket(tk *Ticket) *mutex.Mutex {
+	mu := ticketMutex(tk)
 	mu.Lock()
 	return mu
 }
@@ -22,51 +25,51 @@ func (tk *Ticket) lockCluster() *mutex.Mutex {
 // Submit starts an operation and runs no events. The ticket is valid until the next Submit. While
 // an operation is pending, every other one except a rollback fails with ErrWaiting.
 func (t *Txn) Submit(op Op) *Ticket {
-	mu := t.lockCluster()
+	mu := lockTxn(t)
 	defer mu.Unlock()
 	mu.FinishSyncs()
-	return (*Ticket)(t.inner().Submit(&op))
+	return (*Ticket)(txnOf(t).Submit(&op).Handle())
 }
 
 // SubmitAuto starts op in its own transaction (autocommit). After a conflict or a deadlock the
 // statement is retried, up to ten attempts in all. SubmitAuto runs no events.
 func (c *Cluster) SubmitAuto(o TxnOptions, op Op) *Ticket {
-	defer c.lock().Unlock()
-	return (*Ticket)(c.clients.SubmitAuto(client.Options(o), &op))
+	defer lock(c).Unlock()
+	return (*Ticket)(clientsOf(c).SubmitAuto(client.Options(o), &op).Handle())
 }
 
 // Done reports whether the operation has ended.
 func (tk *Ticket) Done() bool {
-	defer tk.lockCluster().Unlock()
-	return tk.inner().Ended()
+	defer lockTicket(tk).Unlock()
+	return ticketOf(tk).Ended()
 }
 
 // Result returns the operation's result. It is valid once Done is true.
 func (tk *Ticket) Result() (r Result) {
-	defer tk.lockCluster().Unlock()
-	return *tk.inner().Result()
+	defer lockTicket(tk).Unlock()
+	return *ticketOf(tk).Result()
 }
 
 // Take reports whether the operation has ended, and if so stores its result in e. The caller must
 // not use the ticket or its autocommit transaction afterwards, because the next autocommit
 // statement reuses their memory.
 func (tk *Ticket) Take(e *Completion) (ended bool) {
-	defer tk.lockCluster().Unlock()
-	return tk.inner().Take(e)
+	defer lockTicket(tk).Unlock()
+	return ticketOf(tk).Take(e)
 }
 
 // Txn returns the ticket's transaction. For an autocommit statement that is the latest attempt, or
 // nil if none was begun.
 func (tk *Ticket) Txn() (t *Txn) {
-	tk.mutex().With(func() { t = (*Txn)(tk.inner().Txn()) })
+	ticketMutex(tk).With(func() { t = (*Txn)(ticketOf(tk).Txn().Handle()) })
 	return t
 }
 
 // Waits reports whether the operation is waiting, and for what: another transaction, a recovery, or
 // a call of Step or Run.
 func (tk *Ticket) Waits() (w Wait, waits bool) {
-	defer tk.lockCluster().Unlock()
-	w = tk.inner().WaitsFor()
+	defer lockTicket(tk).Unlock()
+	w = ticketOf(tk).WaitsFor()
 	return w, w.Reason != ""
 }
 
@@ -75,32 +78,32 @@ func (tk *Ticket) Waits() (w Wait, waits bool) {
 // statement keeps its own result and Cancel returns ErrNoTxn, or ErrOutcomeUnknown if the decision
 // is unknown. For RECOVER and HEAL, Cancel only ends the wait.
 func (tk *Ticket) Cancel() error {
-	defer tk.lockCluster().Unlock()
-	return tk.inner().Cancel()
+	defer lockTicket(tk).Unlock()
+	return ticketOf(tk).Cancel()
 }
 
 // InterruptWait fails an operation that waits for another transaction with ErrLocked, as
 // Settings.LockTimeout does: unlike with Cancel, the transaction stays open. It returns false, and
 // does nothing, for a Commit and for an operation that waits for something else.
 func (hooks) InterruptWait(tk *Ticket) bool {
-	defer tk.lockCluster().Unlock()
-	return tk.inner().InterruptWait()
+	defer lockTicket(tk).Unlock()
+	return ticketOf(tk).InterruptWait()
 }
 
 // DisableRetry makes the current attempt of an autocommit statement its last one, because its
 // client is gone.
 func (tk *Ticket) DisableRetry() {
-	defer tk.lockCluster().Unlock()
-	tk.inner().DisableRetry()
+	defer lockTicket(tk).Unlock()
+	ticketOf(tk).DisableRetry()
 }
 
 // Finished returns the tickets that have ended after a wait since the last call, in the order in
 // which they ended.
 func (c *Cluster) Finished() []*Ticket {
-	defer c.lock().Unlock()
+	defer lock(c).Unlock()
 	var list []*Ticket
-	for _, tk := range c.clients.Finished() {
-		list = append(list, (*Ticket)(tk))
+	for _, tk := range clientsOf(c).Finished() {
+		list = append(list, (*Ticket)(tk.Handle()))
 	}
 	return list
 }
@@ -117,8 +120,8 @@ type Continuation interface {
 // the operation has already ended, Then returns false and does not call f. A cluster with
 // continuations must be used by a single goroutine.
 func (tk *Ticket) Then(f Continuation) bool {
-	defer tk.lockCluster().Unlock()
-	return tk.inner().Then(f)
+	defer lockTicket(tk).Unlock()
+	return ticketOf(tk).Then(f)
 }
 
 // Multiplexer lets one goroutine simulate many concurrent clients. It reports each result at the
@@ -126,31 +129,34 @@ func (tk *Ticket) Then(f Continuation) bool {
 // others are in flight.
 type Multiplexer struct {
 	cluster *Cluster
-	inner   client.Multiplexer
+	state   any // a *client.Multiplexer; see Cluster
 }
 
 // VirtualClient is one client of a Multiplexer.
-type VirtualClient struct{ inner client.VirtualClient }
+type VirtualClient struct{ state any } // a *client.VirtualClient; see Cluster
 
 // NewMultiplexer returns a Multiplexer for c.
-func (c *Cluster) NewMultiplexer() *Multiplexer { return &Multiplexer{cluster: c} }
+func (c *Cluster) NewMultiplexer() *Multiplexer {
+	return &Multiplexer{c, new(client.Multiplexer)}
+}
 
 // Client returns the virtual client that Next identifies by number.
 func (m *Multiplexer) Client(number int) *VirtualClient {
-	return &VirtualClient{m.inner.Client(number)}
+	v := m.state.(*client.Multiplexer).Client(number)
+	return &VirtualClient{&v}
 }
 
 // Submit is like Txn.Submit. Multiplexer.Next reports when the ticket is done, and Cluster.Finished
 // does not.
 func (v *VirtualClient) Submit(t *Txn, op Op) *Ticket {
-	defer t.lockCluster().Unlock()
-	return (*Ticket)(v.inner.Submit(t.inner(), &op))
+	defer lockTxn(t).Unlock()
+	return (*Ticket)(v.state.(*client.VirtualClient).Submit(txnOf(t), &op).Handle())
 }
 
 // Next runs events until an operation ends, and returns the number of its client and the virtual
-// time. The client is -1 if the time until is reached first, or if the cluster is paused at a
+// time. The number is -1 if the time until is reached first, or if the cluster is paused at a
 // breakpoint.
-func (m *Multiplexer) Next(until int64) (client int, now int64) {
-	defer m.cluster.lock().Unlock()
-	return m.inner.Next(&m.cluster.sched, until)
+func (m *Multiplexer) Next(until int64) (number int, now int64) {
+	defer lock(m.cluster).Unlock()
+	return m.state.(*client.Multiplexer).Next(schedOf(m.cluster), until)
 }

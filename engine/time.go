@@ -15,56 +15,56 @@ import (
 // With SetAuto(false), or at a breakpoint, it runs no events, and the ticket waits for Step or Run.
 // It returns false if Interrupt stopped it early.
 func (c *Cluster) Settle(ticket *Ticket) bool {
-	defer c.lockToRun().Unlock()
+	defer lockToRun(c).Unlock()
 	if ticket == nil {
-		return c.sched.Settle(nil)
+		return schedOf(c).Settle(nil)
 	}
 	// RECOVER, HEAL, LEAD and MOVE have no transaction. Some end only when no sync is pending, which
 	// a busy server would never let happen.
-	if c.dir != nil && ticket.inner().Txn() == nil {
-		c.sched.World.BeginInline()
-		defer c.sched.World.EndInline()
+	if stateOf(c).dir != nil && ticketOf(ticket).Txn() == nil {
+		worldOf(c).BeginInline()
+		defer worldOf(c).EndInline()
 	}
-	return c.sched.Settle(ticket.inner())
+	return schedOf(c).Settle(ticketOf(ticket))
 }
 
 // Await runs events until ticket is done, or until a virtual minute passes without a new log
 // record. Like Run, RunFor and Advance, it returns false if Interrupt stopped it early.
 func (c *Cluster) Await(ticket *Ticket) bool {
-	defer c.lockToRun().Unlock()
-	return c.sched.Await(ticket.inner())
+	defer lockToRun(c).Unlock()
+	return schedOf(c).Await(ticketOf(ticket))
 }
 
 // SetAuto implements the AUTO statement. If auto is false, the events that statements cause run
 // only in Step and Run.
 func (c *Cluster) SetAuto(auto bool) {
-	defer c.lock().Unlock()
-	c.sched.Manual = !auto
-	c.sched.Settle(nil)
+	defer lock(c).Unlock()
+	schedOf(c).Manual = !auto
+	schedOf(c).Settle(nil)
 }
 
 // Auto reports whether AUTO is ON.
 func (c *Cluster) Auto() bool {
-	defer c.lock().Unlock()
-	return !c.sched.Manual
+	defer lock(c).Unlock()
+	return !schedOf(c).Manual
 }
 
 // Step runs the next n events: messages, syncs, and timers that are due. If no event is left and a
 // statement is waiting for one, time advances to the next timer.
 func (c *Cluster) Step(n int) StepView {
-	defer c.lockToRun().Unlock()
-	return c.sched.Step(n)
+	defer lockToRun(c).Unlock()
+	return schedOf(c).Step(n)
 }
 
 // StepOrAdvance is like Step(1), but advances time to the next timer even if no statement is
 // waiting.
 func (c *Cluster) StepOrAdvance() StepView {
-	defer c.lockToRun().Unlock()
-	saved := c.sched.WaitsForEvents
-	defer func() { c.sched.WaitsForEvents = saved }()
+	defer lockToRun(c).Unlock()
+	saved := schedOf(c).WaitsForEvents
+	defer func() { schedOf(c).WaitsForEvents = saved }()
 	// Step advances time only for a waiting statement, so pretend that there is one.
-	c.sched.WaitsForEvents = func() bool { return true }
-	return c.sched.Step(1)
+	schedOf(c).WaitsForEvents = func() bool { return true }
+	return schedOf(c).Step(1)
 }
 
 // Run resumes the cluster, also from a breakpoint. It runs until every statement that was waiting
@@ -79,52 +79,52 @@ func (c *Cluster) Run(d time.Duration) bool {
 
 // RunFor is like Run for the duration d. If d is 0, it runs only the events that are due now.
 func (c *Cluster) RunFor(d time.Duration) bool {
-	defer c.lockToRun().Unlock()
-	return c.sched.Run(base.Time(d))
+	defer lockToRun(c).Unlock()
+	return schedOf(c).Run(base.Time(d))
 }
 
 // Advance advances virtual time by d, and fires every timer that becomes due.
 func (c *Cluster) Advance(d time.Duration) bool {
-	defer c.lockToRun().Unlock()
-	return c.sched.Advance(base.Time(d))
+	defer lockToRun(c).Unlock()
+	return schedOf(c).Advance(base.Time(d))
 }
 
 // IsQuiescent reports whether no foreground event is pending, that is, whether everything that
 // statements have caused has finished.
 func (c *Cluster) IsQuiescent() bool {
-	defer c.lock().Unlock()
-	return c.sched.IsQuiescent()
+	defer lock(c).Unlock()
+	return schedOf(c).IsQuiescent()
 }
 
 // Paused reports whether the cluster is paused at a breakpoint.
 func (c *Cluster) Paused() bool {
-	defer c.lock().Unlock()
-	return c.sched.Paused
+	defer lock(c).Unlock()
+	return schedOf(c).Paused
 }
 
 // Now returns the virtual time in nanoseconds since the cluster started.
 func (c *Cluster) Now() int64 {
-	defer c.lock().Unlock()
-	return int64(c.sched.World.Sim.Now())
+	defer lock(c).Unlock()
+	return int64(worldOf(c).Sim.Now())
 }
 
 // EventCount returns the number of events run since the cluster started. It identifies the place at
 // which Interrupt stopped a run.
 func (c *Cluster) EventCount() uint64 {
-	defer c.lock().Unlock()
-	return c.sched.EventCount
+	defer lock(c).Unlock()
+	return schedOf(c).EventCount
 }
 
 // StopAt makes later runs stop when EventCount reaches each of counts, once for each. It replays
 // earlier interrupts deterministically.
 func (c *Cluster) StopAt(counts ...uint64) {
-	defer c.lock().Unlock()
-	c.sched.StopAt = counts
+	defer lock(c).Unlock()
+	schedOf(c).StopAt = counts
 }
 
 // Interrupt makes a running Settle, Await, Run or Advance stop within a bounded number of events.
 // It is the only method that does not take the mutex, so it may be called while a statement runs.
-func (c *Cluster) Interrupt() { c.mu.Interrupt() }
+func (c *Cluster) Interrupt() { stateOf(c).mu.Interrupt() }
 
 // Alarm lets a client act at a virtual time, between two events, whichever caller advances the
 // time.
@@ -145,16 +145,17 @@ const Never = int64(base.Forever)
 // SetAlarm replaces the alarm. The zero Alarm removes it. A cluster with an alarm must be used by a
 // single goroutine.
 func (c *Cluster) SetAlarm(a Alarm) {
-	defer c.lock().Unlock()
-	c.sched.Alarm = scheduler.Alarm{
-		Listener: a.Listener, At: base.Time(a.At), Always: a.Always, Busy: a.Busy, Mutex: &c.mu,
+	defer lock(c).Unlock()
+	schedOf(c).Alarm = scheduler.Alarm{
+		Listener: a.Listener, At: base.Time(a.At), Always: a.Always, Busy: a.Busy,
+		Mutex: &stateOf(c).mu,
 	}
 }
 
 // FireAlarm fires the alarm now, if one is set.
 func (c *Cluster) FireAlarm() {
-	defer c.lock().Unlock()
-	if c.sched.Alarm.Listener != nil && !c.sched.InAlarm {
-		c.sched.Ring(true)
+	defer lock(c).Unlock()
+	if schedOf(c).Alarm.Listener != nil && !schedOf(c).InAlarm {
+		schedOf(c).Ring(true)
 	}
 }

@@ -23,15 +23,15 @@ const (
 // AddNode starts an empty node with the next unused number, and returns its name. It returns
 // ErrLimit after n99. Rebalance gives the node replicas.
 func (c *Cluster) AddNode() (string, error) {
-	defer c.lock().Unlock()
-	return topology.AddNode(&c.sched)
+	defer lock(c).Unlock()
+	return topology.AddNode(schedOf(c))
 }
 
 // SubmitRebalance evens out the replicas of the running nodes, and then their leaders, one step at
 // a time and while transactions continue. It stops at the first error; calling it again continues
 // the work. Ticket.Steps lists the steps.
 func (c *Cluster) SubmitRebalance() *Ticket {
-	return c.submitRun(func(r topology.Reporter) error { return topology.Rebalance(&c.sched, r) })
+	return submitRun(c, func(r topology.Reporter) error { return topology.Rebalance(schedOf(c), r) })
 }
 
 // SubmitRemoveNode moves all replicas off a node, waits for the transactions that it coordinates,
@@ -42,24 +42,24 @@ func (c *Cluster) SubmitRebalance() *Ticket {
 // error leaves the node draining: it gets no new replica or transaction, and calling
 // SubmitRemoveNode again continues the work.
 func (c *Cluster) SubmitRemoveNode(name string) *Ticket {
-	return c.submitRun(func(r topology.Reporter) error {
-		return topology.RemoveNode(&c.sched, name, r)
+	return submitRun(c, func(r topology.Reporter) error {
+		return topology.RemoveNode(schedOf(c), name, r)
 	})
 }
 
-func (c *Cluster) submitRun(start func(topology.Reporter) error) *Ticket {
-	defer c.lock().Unlock()
-	ticket := c.clients.NewAdminTicket()
+func submitRun(c *Cluster, start func(topology.Reporter) error) *Ticket {
+	defer lock(c).Unlock()
+	ticket := clientsOf(c).NewAdminTicket()
 	if err := start(ticket); err != nil {
 		ticket.End(err)
 	}
-	return (*Ticket)(ticket)
+	return (*Ticket)(ticket.Handle())
 }
 
 // Steps returns the steps that a rebalance or a node removal has completed so far.
 func (tk *Ticket) Steps() []RebalanceStep {
-	defer tk.lockCluster().Unlock()
-	return tk.inner().Steps()
+	defer lockTicket(tk).Unlock()
+	return ticketOf(tk).Steps()
 }
 
 // Rebalance is the blocking form of SubmitRebalance. It returns the completed steps, also with an
@@ -80,8 +80,8 @@ func (c *Cluster) awaitSteps(ticket *Ticket) ([]RebalanceStep, error) {
 // ActiveNodes returns the names of the nodes that are neither draining nor removed, in order. They
 // may be down.
 func (c *Cluster) ActiveNodes() []string {
-	defer c.lock().Unlock()
-	return inspect.ActiveNodes(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.ActiveNodes(schedOf(c))
 }
 
 // PlaceOracle puts the timestamp oracle on a node, or moves it there. From then on each timestamp
@@ -89,27 +89,27 @@ func (c *Cluster) ActiveNodes() []string {
 // every commit has two phases. A transaction that gets no timestamp aborts with ErrUnavailable. It
 // has no effect while timestamps come from clocks.
 func (c *Cluster) PlaceOracle(name string) error {
-	defer c.lock().Unlock()
-	return topology.PlaceOracle(&c.sched, name)
+	defer lock(c).Unlock()
+	return topology.PlaceOracle(schedOf(c), name)
 }
 
 // PlaceDirectory puts the range directory on a node, or moves it there. From then on every node
 // routes by a cache of its own, which a redirect or a lookup corrects. While the directory's node
 // is down, cached routes keep working, but ranges cannot be split or moved.
 func (c *Cluster) PlaceDirectory(name string) error {
-	defer c.lock().Unlock()
-	return topology.PlaceDirectory(&c.sched, name)
+	defer lock(c).Unlock()
+	return topology.PlaceDirectory(schedOf(c), name)
 }
 
 // Services returns the nodes that hold the timestamp oracle and the range directory, or "" for a
 // service that has not been placed.
 func (c *Cluster) Services() (oracle, directory string) {
-	defer c.lock().Unlock()
-	return inspect.Services(&c.sched)
+	defer lock(c).Unlock()
+	return inspect.Services(schedOf(c))
 }
 
 // Routes returns the routing table of a node, or of all live nodes for "".
 func (c *Cluster) Routes(name string) ([]RouteView, error) {
-	defer c.lock().Unlock()
-	return inspect.Routes(&c.sched, name)
+	defer lock(c).Unlock()
+	return inspect.Routes(schedOf(c), name)
 }

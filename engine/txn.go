@@ -9,14 +9,14 @@ import (
 )
 
 // Txn is a transaction. It must be used by one goroutine at a time.
-type Txn client.Txn
+type Txn client.Handle
 
-func (t *Txn) inner() *client.Txn  { return (*client.Txn)(t) }
-func (t *Txn) mutex() *mutex.Mutex { return mutex.Of(t.inner().Clients()) }
+func txnOf(t *Txn) *client.Txn     { return client.Target[client.Txn]((*client.Handle)(t)) }
+func txnMutex(t *Txn) *mutex.Mutex { return mutex.Of(txnOf(t).Clients()) }
 
-// lockCluster locks the cluster and returns its mutex, for a deferred Unlock.
-func (t *Txn) lockCluster() *mutex.Mutex {
-	mu := t.mutex()
+// lockTxn locks the cluster and returns its mutex, for a deferred Unlock.
+func lockTxn(t *Txn) *mutex.Mutex {
+	mu := txnMutex(t)
 	mu.Lock()
 	return mu
 }
@@ -24,14 +24,14 @@ func (t *Txn) lockCluster() *mutex.Mutex {
 // do runs an operation to completion. It is inlined, so the result stays on the caller's stack.
 func (t *Txn) do(op *Op) *Result {
 	r := new(Result)
-	mutex.Do((*client.Txn)(t), op, r)
+	mutex.Do((*client.Handle)(t), op, r)
 	return r
 }
 
 // Begin starts a transaction. It never waits and runs no events.
 func (c *Cluster) Begin(o TxnOptions) (*Txn, error) {
-	t, err := c.mu.Begin((*client.Options)(&o))
-	return (*Txn)(t), err
+	t, err := stateOf(c).mu.Begin((*client.Options)(&o))
+	return (*Txn)(t.Handle()), err
 }
 
 // BeginContext is like Begin, but bounds the transaction's waits. Once ctx has ended, the waiting
@@ -39,37 +39,37 @@ func (c *Cluster) Begin(o TxnOptions) (*Txn, error) {
 // names the key and its holder, and errors.Is also matches the context's error. A Commit that is
 // too far along to be rolled back returns its own result, which may be ErrOutcomeUnknown.
 func (c *Cluster) BeginContext(ctx context.Context, o TxnOptions) (*Txn, error) {
-	t, err := c.mu.BeginContext(ctx, (*client.Options)(&o))
-	return (*Txn)(t), err
+	t, err := stateOf(c).mu.BeginContext(ctx, (*client.Options)(&o))
+	return (*Txn)(t.Handle()), err
 }
 
 // ID returns the transaction's number: 4 for T4.
-func (t *Txn) ID() uint64 { return uint64(t.inner().ID()) }
+func (t *Txn) ID() uint64 { return uint64(txnOf(t).ID()) }
 
 // Node returns the name of the transaction's coordinator.
-func (t *Txn) Node() string { return t.inner().Node().String() }
+func (t *Txn) Node() string { return txnOf(t).Node().String() }
 
 // StartTS returns the timestamp allocated at Begin. After PlaceOracle it is 0 until the first data
 // operation has ended.
-func (t *Txn) StartTS() uint64 { return uint64(t.inner().Start()) }
+func (t *Txn) StartTS() uint64 { return uint64(txnOf(t).Start()) }
 
 // Snapshot returns the timestamp at which the transaction reads: StartTS, AsOf, or under
 // ReadCommitted that of its last statement.
 func (t *Txn) Snapshot() (ts uint64) {
-	t.mutex().With(func() { ts = uint64(t.inner().Snapshot()) })
+	txnMutex(t).With(func() { ts = uint64(txnOf(t).Snapshot()) })
 	return ts
 }
 
 // State returns "active", "waiting", "failed" or "ended". A failed transaction was aborted by an
 // error, and its client has not ended it yet.
 func (t *Txn) State() (state string) {
-	t.mutex().With(func() { state = t.inner().State() })
+	txnMutex(t).With(func() { state = txnOf(t).State() })
 	return state
 }
 
 // HasWritten reports whether the transaction has buffered a write.
 func (t *Txn) HasWritten() (wrote bool) {
-	t.mutex().With(func() { wrote = t.inner().HasWritten() })
+	txnMutex(t).With(func() { wrote = txnOf(t).HasWritten() })
 	return wrote
 }
 
@@ -82,16 +82,16 @@ func (t *Txn) Get(key string) (value string, found bool, err error) {
 // Put writes a value. The strings are retained, not copied.
 func (t *Txn) Put(key, value string) error {
 	// Usually a write only goes into the transaction's own buffer, which needs no mutex.
-	if mutex.CanWriteUnlocked(t.inner()) {
-		return t.inner().BufferWrite(key, base.Value{Data: value})
+	if mutex.CanWriteUnlocked(txnOf(t)) {
+		return txnOf(t).BufferWrite(key, base.Value{Data: value})
 	}
 	return t.do(&Op{Kind: OpPut, Key: key, Value: value}).Err
 }
 
 // Delete deletes a key.
 func (t *Txn) Delete(key string) error {
-	if mutex.CanWriteUnlocked(t.inner()) {
-		return t.inner().BufferWrite(key, base.Value{Tombstone: true})
+	if mutex.CanWriteUnlocked(txnOf(t)) {
+		return txnOf(t).BufferWrite(key, base.Value{Tombstone: true})
 	}
 	return t.do(&Op{Kind: OpDelete, Key: key}).Err
 }
@@ -114,7 +114,7 @@ func (t *Txn) Lock(key string) error { return t.do(&Op{Kind: OpLock, Key: key}).
 // Scan calls fn for the pairs in [from, to), in key order, until fn returns false. An empty to or a
 // limit of 0 is unbounded. All pairs are read before the first call, so fn may use the transaction.
 func (t *Txn) Scan(from, to string, limit int, fn func(key, value string) bool) error {
-	return mutex.Scan(t.inner(), &Op{Kind: OpScan, Key: from, To: to, Limit: limit}, fn)
+	return mutex.Scan(txnOf(t), &Op{Kind: OpScan, Key: from, To: to, Limit: limit}, fn)
 }
 
 // Commit makes the transaction's writes visible atomically. It ends the transaction whatever the
@@ -141,19 +141,19 @@ func (t *Txn) Release(name string) error { return t.do(&Op{Kind: OpRelease, Key:
 // SetIsolation changes the isolation level. It returns ErrTxnOpen if the transaction has already
 // read or written. The snapshot remains the one taken at Begin.
 func (t *Txn) SetIsolation(level Isolation) error {
-	defer t.lockCluster().Unlock()
-	return t.inner().SetIsolation(level)
+	defer lockTxn(t).Unlock()
+	return txnOf(t).SetIsolation(level)
 }
 
 // RenewSnapshot moves the snapshot to the present, unless the transaction has already read or
 // written. It reports whether the snapshot is then at the present.
 func (hooks) RenewSnapshot(t *Txn) bool {
-	defer t.lockCluster().Unlock()
-	return t.inner().RenewSnapshot()
+	defer lockTxn(t).Unlock()
+	return txnOf(t).RenewSnapshot()
 }
 
 // SetReadOnly makes the transaction read-only, under the same condition as SetIsolation.
 func (t *Txn) SetReadOnly() error {
-	defer t.lockCluster().Unlock()
-	return t.inner().SetReadOnly()
+	defer lockTxn(t).Unlock()
+	return txnOf(t).SetReadOnly()
 }

@@ -108,6 +108,7 @@ func (c *Clients) decide(tk *Ticket) {
 	t := &Txn{
 		clients: tk.clients, id: p.id, start: coord.Start, node: p.node, coord: coord, ticket: tk,
 	}
+	t.handle.target = t
 	// Detach the handle of the client that prepared the transaction. After a recovery there is
 	// none.
 	if previous, ok := coord.Owner.(*Txn); ok {

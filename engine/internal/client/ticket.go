@@ -24,6 +24,7 @@ const (
 // Ticket is a future for the result of a submitted operation. It becomes done during an event of
 // the simulated cluster, whichever caller is running the events.
 type Ticket struct {
+	handle       Handle
 	clients      *Clients
 	txn          *Txn
 	op           view.Op

@@ -43,6 +43,7 @@ const (
 // is recycled as soon as the transaction has finished on every node and has no message in flight.
 // Each operation reports its result through a Ticket, which is a future.
 type Txn struct {
+	handle     Handle
 	clients    *Clients
 	options    Options
 	id         base.TxnID
@@ -97,6 +98,7 @@ func (t *Txn) begin(o *Options, auto bool) error {
 		}
 	}
 	c.lastID++
+	t.handle.target = t
 	t.options, t.id, t.node = *o, c.lastID, coordNode.ID
 	t.coord, t.ticket = c.allocTxn(), idleTicket
 	t.coord.Owner = t

@@ -10,7 +10,8 @@ import (
 
 // Do runs an operation to completion. The caller parks while another transaction blocks it. A
 // ticket is the future for the operation's result.
-func Do(t *client.Txn, op *view.Op, result *view.Result) {
+func Do(h *client.Handle, op *view.Op, result *view.Result) {
+	t := client.Target[client.Txn](h)
 	m := Of(t.Clients())
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -28,7 +29,7 @@ func Do(t *client.Txn, op *view.Op, result *view.Result) {
 // Scan runs a scan to completion. It calls fn without the mutex, so fn may use the transaction.
 func Scan(t *client.Txn, op *view.Op, fn func(key, value string) bool) error {
 	var r view.Result
-	Do(t, op, &r)
+	Do(t.Handle(), op, &r)
 	if r.Err != nil {
 		return r.Err
 	}
