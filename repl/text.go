@@ -298,6 +298,9 @@ func (t *Text) appendSQLResult(dst []byte, r *session.Result, notes []string) []
 		}
 		return t.appendLine(t.appendTable(dst, r.Rows), count, "", notes)
 	}
+	if len(r.Told) == 0 { // SET CONSTRAINTS and DISCARD ALL have no summary
+		return t.appendLine(dst, label{green, "ok"}, lang.Escape(r.Statement), notes)
+	}
 	summary := lang.Escape(r.Told[0])
 	if r.HasValue {
 		summary = r.Value.S + " " + summary
