@@ -46,7 +46,7 @@ func (b *binder) sequenceCall(e *parse.Expr, s *scope) *Expr {
 		return result
 	}
 	name := withoutCasts(e.List[0])
-	if name.Op != parse.Literal || b.catalog == nil {
+	if name.Op != parse.Literal || name.Value.IsNull() || b.catalog == nil {
 		result.Args = []*Expr{b.require(b.displayed(b.expr(name, s)), text, types.Implicit, e.Name)}
 		return result
 	}

@@ -230,6 +230,9 @@ func (e *edit) restartAt(col *schema.Column, next *int64) *sqlerr.Error {
 		col.Sequence = &s
 		count, err = col.CountBefore(value)
 	}
+	if err != nil && err.State == sqlerr.OutOfRange { // the SQLSTATE of setval, not of RESTART
+		err.State = sqlerr.InvalidParameter
+	}
 	e.setCount(col, count)
 	return err
 }
