@@ -1,0 +1,323 @@
+package fault
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"conclave/internal/sql/types"
+)
+
+// command runs a command, and returns its rows, its SQLSTATE, or "other" if it is no Command.
+func (h *harness) command(text string) string {
+	cmd, err := ParseCommand(text)
+	var rows [][]string
+	if cmd != nil {
+		rows, err = h.Run(cmd)
+	}
+	if err != nil {
+		return err.State
+	} else if cmd == nil {
+		return "other"
+	}
+	return fmt.Sprint(rows)
+}
+
+func wantParts(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if absent, isAbsent := strings.CutPrefix(part, "!"); strings.Contains(text, absent) == isAbsent {
+			t.Errorf("want %q in:\n%.2000s", part, text)
+		}
+	}
+}
+
+func TestCommands(t *testing.T) {
+	h := newHarness(t, "conflict")
+	for text, want := range map[string]string{
+		"FAULT 'conflict 5%'": "armed: conflict 5%", "FAULT crash 100%": "armed: crash 100%",
+		"FAULT clear": "no fault is armed", "FAULTS": "[]", "HELP FAULT": "[FAULT CLEAR ",
+		"help faults": "[FAULT CLEAR ", "HELP": "other", "HELP KILL": "other", "WHY fault": "other",
+		"HELP FAULT 'x'": "other", "FAULT": "42601", "FAULT flood": "42601", "FAULTS x": "42601",
+		"FAULTS 'x'": "42601", "FAULTS x 'x'": "42601", "FAULT CLEAR 'x'": "42601",
+		"FAULT 'conflict' 'x'": "42601", "FAULT 'conflict": "42601", "FAULT crash 101%": "42601",
+		"FAULT crash EVERY 99999999999999999999": "42601", "FAULT crash MATCHING x 'x'": "42601",
+	} {
+		wantParts(t, h.command(text), want)
+	}
+	h.Injector = NewInjector(Config{HasNoCluster: true})
+	wantParts(t, h.command("FAULT crash"), "0A000")
+	for range maxArmed {
+		wantParts(t, h.command("FAULT conflict"), "armed")
+	}
+	wantParts(t, h.command("FAULT conflict"), "54000")
+}
+
+func TestContainsTextInAnyCase(t *testing.T) {
+	for _, test := range []struct {
+		text, statement string
+		want            Kind
+	}{
+		{"update a", "UPDATE a", Conflict}, {"update ab", "UPDATE a", None},
+		{"über", "UPDATE ÜBER", Conflict}, {"ab", "UPDATE aaab", Conflict},
+	} {
+		h := newHarness(t, "conflict MATCHING '"+test.text+"'")
+		if got, _ := h.run(test.statement); got != test.want {
+			t.Errorf("%+v: got %q", test, got)
+		}
+	}
+}
+
+func TestWhichFaultHits(t *testing.T) {
+	h := newHarness(t, "crash") // the harness allows no crash
+	h.command("FAULT conflict")
+	h.command("FAULT unknown-aborted")
+	for _, want := range []Kind{Conflict, UnknownAborted, None} {
+		if got, _ := h.run("UPDATE a"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	txn := h.begin()
+	txn.Log(Statement{Text: "UPDATE b", Effect: Write, Rows: 1})
+	if kind := txn.AtCommit(true); kind != Crash || !kind.Commits() {
+		t.Errorf("got %q", kind)
+	}
+	txn.End(Committed)
+	wantParts(t, h.command("FAULTS"), "UPDATE a] [T4 crash committed UPDATE b]]")
+	wantParts(t, h.Report().Totals, "2 commits, 2 aborts, 3 faults")
+	wantParts(t, Conflict.ClientError().Detail, "injected")
+
+	// A commit that fails by itself has not been hit.
+	for fault, fail := range map[string]func(*Txn){
+		"conflict": (*Txn).Withdraw, "unknown-committed": func(*Txn) {},
+	} {
+		h := newHarness(t, fault)
+		txn := h.begin()
+		txn.Log(Statement{Text: "UPDATE b", Effect: Write, Rows: 1})
+		txn.AtCommit(false)
+		fail(txn)
+		txn.End(Aborted)
+		wantParts(t, fmt.Sprint(h.Report()), "1 abort, 0 faults", "a real error came first")
+	}
+}
+
+func TestExposure(t *testing.T) {
+	for _, test := range []struct {
+		fault, script string
+		want          Exposure
+	}{
+		{"conflict", "a", Exposure{AtCommit: true}}, {"deadlock", "a", Exposure{AtStatement: true}},
+		{"conflict MATCHING 'b'", "a", Exposure{}},
+		{"conflict MATCHING 'b'", "B a", Exposure{AtCommit: true}},
+	} {
+		h, got, both := newHarness(t, test.fault), Exposure{}, Exposure{true, true}
+		for text := range strings.FieldsSeq(test.script) {
+			h.Expose(&got, text)
+			h.Expose(&both, text)
+		}
+		if got != test.want || both != (Exposure{true, true}) {
+			t.Errorf("%+v: got %+v and %+v", test, got, both)
+		}
+	}
+}
+
+// A proxy asks its server whether a function has written, if a fault or the report depends on that.
+func TestWritesOfFunctions(t *testing.T) {
+	for _, effect := range []Effect{Call, Insert, Write} {
+		h := newHarness(t, "unknown-committed")
+		for _, want := range []Kind{UnknownCommitted, None} { // the second is the retry
+			txn, exposure := h.begin(), Exposure{}
+			txn.Log(Statement{Text: "SELECT 1"})
+			txn.Log(Statement{Text: "SELECT pay()", Effect: effect})
+			h.Expose(&exposure, "")
+			if !exposure.AtCommit || !txn.NeedsWriteCheck(true) || txn.NeedsWriteCheck(false) {
+				t.Error("only the commit depends on the write")
+			}
+			txn.MarkWritten()
+			if txn.NeedsWriteCheck(true) || txn.AtCommit(false) != want {
+				t.Errorf("want %q, and no second check", want)
+			}
+			txn.End(Committed)
+		}
+		wantParts(t, h.command("FAULTS"), "committed SELECT pay()]")
+		wantParts(t, h.Duplicates(), "T2 looks like its retry")
+		h.now = h.now.Add(retryWindow + 1)
+		if h.begin().NeedsWriteCheck(true) || h.Now() != (Moment{}) {
+			t.Error("nothing depends on a write after the window")
+		}
+	}
+	txn := newHarness(t, "deadlock").begin()
+	txn.Log(Statement{Text: "SELECT 1"})
+	if txn.MarkWritten(); txn.AtStatement() != Deadlock {
+		t.Error("the write is not hit")
+	}
+}
+
+func TestSavepointsOfTheLog(t *testing.T) {
+	txn := newHarness(t, "conflict").begin()
+	txn.Savepoint("a")
+	txn.Log(Statement{Text: "UPDATE t", Effect: Write, Rows: 1})
+	txn.Savepoint("b")
+	txn.Savepoint("a")
+	txn.Release("a")
+	txn.Release("unknown")
+	txn.RollbackTo("unknown")
+	txn.RollbackTo("a")
+	had := txn.HasSavepoints()
+	if txn.Release("a"); !had || txn.HasSavepoints() || txn.AtCommit(false) != None {
+		t.Error("the savepoints or the write remain")
+	}
+	wantParts(t, txn.Listing(), "SAVEPOINT b\n", "RELEASE a\n", "ROLLBACK TO a\n", "!more")
+}
+
+func TestListingIsBounded(t *testing.T) {
+	x := func(n int) string { return strings.Repeat("x", n) }
+	h := newHarness(t, "conflict")
+	txn := h.begin()
+	for _, st := range []Statement{
+		{Text: ""}, {Text: "a" + x(399)}, {Text: "b" + x(399) + "c"},
+		{Text: "d", Args: []types.Value{types.OfText(x(80)), types.OfText(x(81))}},
+		{Text: "e", Args: make([]types.Value, 21)},
+	} {
+		txn.Log(st)
+	}
+	finish(txn, strings.Repeat("SELECT 1; ", 26)+"SELECT FOR SHARE; UPDATE first; UPDATE second")
+	wantParts(t, txn.Listing(), "(app):\n    a"+x(399)+"\n", "b"+x(196)+" ... "+x(196)+"c\n",
+		"d  -- $1 = '"+x(80)+"', $2 = '"+x(80)+"...'\n", "$20 = NULL\n", "!SHARE",
+		"UPDATE first\n    and 2 more statements\n")
+	if !txn.HasLockingRead() || Abbreviate("ab", 2) != "ab" {
+		t.Error("the locking read is forgotten, or a text of the full length is cut")
+	}
+}
+
+func TestHistoryIsBounded(t *testing.T) {
+	h := &harness{Injector: NewInjector(Config{History: 2})}
+	for range 5 {
+		h.begin()
+	}
+	if all := h.History(); all.Find(2) != nil || all.Find(3).ID != 3 || all.Find(6) != nil {
+		t.Errorf("the history has %d transactions", len(all))
+	}
+	if h.Reset(); len(h.History()) > 0 {
+		t.Error("the history survives Reset")
+	}
+	h = newHarness(t, "conflict EVERY 1")
+	for range maxListed + 1 {
+		h.run("UPDATE a")
+	}
+	wantParts(t, h.command("FAULTS"), "[[T2 ", "[T10001 ")
+}
+
+func TestWhatLooksLikeARetry(t *testing.T) {
+	long, text := strings.Repeat("x", maxWholeSize/2), types.OfText
+	at := func(n int64) types.Value { return types.Value{Type: types.Timestamp, N: n} }
+	for _, test := range []struct {
+		first, second string
+		a, b          types.Value
+		warns         bool
+	}{
+		{"INSERT 'a'", "INSERT 'b'", at(0), at(0), false},
+		{"INSERT a b", "INSERT ab", at(0), at(0), false},
+		{"INSERT", "INSERT", at(1), at(2), true},
+		{"INSERT", "INSERT", text("a"), text("b"), false},
+		{"INSERT", "INSERT", text("2026-01-02 03:04"), text("2026-01-02 03:05"), true},
+		{"INSERT", "INSERT", text(long + long + "a"), text(long + long + "a"), true},
+		{"INSERT", "INSERT", text(long + long + "a"), text(long + long + "b"), false},
+		{"INSERT " + long + "a" + long, "INSERT " + long + "b" + long, at(0), at(0), false},
+		{"SELECT a; INSERT", "SELECT b; INSERT", at(0), at(0), true},
+		{"CALL a; INSERT", "CALL b; INSERT", at(0), at(0), true},
+		{"SELECT a; UPDATE t 1", "SELECT a; UPDATE t 2", at(0), at(0), true},
+		{"SELECT a; UPDATE t 1", "SELECT b; UPDATE t 2", at(0), at(0), false},
+		{"SELECT a; UPDATE t", "SELECT a; UPDATE u", at(0), at(0), false},
+		{`SELECT a; UPDATE "t"`, `SELECT a; UPDATE "u"`, at(0), at(0), false},
+		{"SELECT a; INSERT 1", "SELECT a; INSERT 2", at(0), at(0), false},
+		{"INSERT", "INSERT; ROLLBACK", at(0), at(0), false},
+		{strings.Repeat("INSERT; ", 30) + "INSERT", strings.Repeat("INSERT; ", 31) + "INSERT", at(0),
+			at(0), false},
+	} {
+		h := newHarness(t, "unknown-committed")
+		h.run(test.first, test.a)
+		if h.run(test.second, test.b); (h.Duplicates() != "") != test.warns {
+			t.Errorf("%.30s, %.30s: want a warning: %v", test.first, test.second, test.warns)
+		}
+	}
+}
+
+// A later ambiguous commit opens a window again, but not that of an earlier one.
+func TestWindowsOfSeveralCommits(t *testing.T) {
+	for name, between := range map[string]func(*harness){
+		"time":  func(h *harness) { h.now = h.now.Add(retryWindow + time.Nanosecond) },
+		"RESET": func(h *harness) { h.Reset(); h.command("FAULT CLEAR") },
+		"DROP":  func(h *harness) { h.begin().Log(Statement{Text: "DROP TABLE t", Effect: DDL}) },
+		"":      func(*harness) {},
+	} {
+		h := newHarness(t, "unknown-committed")
+		h.run("INSERT a")
+		between(h)
+		early := h.begin()
+		h.command("FAULT unknown-committed")
+		h.run("INSERT b")
+		finish(early, "INSERT b")
+		other := h.begin()
+		other.Database = "other"
+		finish(other, "INSERT b")
+		h.run("INSERT a")
+		h.run("INSERT a")
+		want := map[string]int{"": 1}[name]
+		if got := strings.Count(h.Duplicates(), "looks like"); got != want {
+			t.Errorf("%s: %d duplicates, want %d", name, got, want)
+		}
+	}
+}
+
+func TestUnknownOutcomesAreResolved(t *testing.T) {
+	for _, test := range []struct {
+		text          string
+		first, second Outcome
+		want          string
+	}{
+		{"INSERT", Committed, Committed, "{2 commits, 0 aborts, 0 faults\n \npossible duplicate"},
+		{"INSERT", Aborted, Committed, "{1 commit, 1 abort, 0 faults\n }"},
+		{"INSERT", Committed, Aborted, "{1 commit, 1 abort, 0 faults\n }"},
+		{"COPY t FROM STDIN", Committed, Committed, "{2 commits, 0 aborts, 0 faults\n }"},
+	} {
+		h := &harness{Injector: NewInjector(Config{})}
+		h.duplicates.now = func() time.Time { return time.Unix(1, 0) }
+		for range 2 {
+			txn := h.begin()
+			txn.Log(Statement{Text: test.text, Effect: Insert, Rows: 1})
+			txn.End(Unknown)
+		}
+		if h.Resolve(func(uint64) Outcome { return Unknown }) ||
+			!h.Resolve(func(id uint64) Outcome { return []Outcome{test.first, test.second}[id-1] }) {
+			t.Error("Resolve misreports whether all outcomes are known")
+		}
+		wantParts(t, fmt.Sprint(h.Report()), test.want)
+	}
+}
+
+func TestReportIsBounded(t *testing.T) {
+	for n, want := range map[int][]string{
+		5: {"!more"},
+		7: {"and 2 more possible duplicates", "and 2 more faults that never", "!T11", "!EVERY 105"},
+	} {
+		h := &harness{Injector: NewInjector(Config{})}
+		for i := range n {
+			h.command("FAULT unknown-committed")
+			h.run(fmt.Sprint("INSERT ", i))
+			h.run(fmt.Sprint("INSERT ", i))
+			h.command(fmt.Sprint("FAULT conflict EVERY ", 100+i))
+			h.command(fmt.Sprint("FAULT conflict EVERY ", 100+i)) // counts once
+		}
+		wantParts(t, h.Report().Warnings, append(want, "T10 looks", "EVERY 104 never")...)
+	}
+	h := newHarness(t, "conflict EVERY 9")
+	for range 4 {
+		h.run("UPDATE a")
+		h.run("UPDATE b; ROLLBACK")
+	}
+	wantParts(t, h.Report().Warnings, "4 transactions changed rows and then", "T6: ", "!T8")
+	h.run("UPDATE a")
+	wantParts(t, h.Report().Warnings, "only 5 transactions")
+}
