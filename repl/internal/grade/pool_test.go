@@ -13,12 +13,12 @@ import (
 )
 
 // TestMain makes the test binary a worker if its first argument is "worker". With a second
-// argument, that worker prints it and exits at its first submission.
+// argument, that worker prints it and exits at its first submission. With a third it exits at once.
 func TestMain(m *testing.M) {
 	switch {
 	case len(os.Args) < 2 || os.Args[1] != "worker":
 		os.Exit(m.Run())
-	case !IsWorker(os.LookupEnv):
+	case !IsWorker(os.LookupEnv), len(os.Args) > 3:
 	case len(os.Args) == 2:
 		_ = Work(session.Config{}, os.Stdin, os.Stdout)
 	default:
