@@ -60,7 +60,7 @@ func (d *Door) BeginContext(ctx context.Context, o *client.Options) (*client.Txn
 }
 
 // Do runs an operation to completion.
-func Do(t *client.Txn, op *view.Op, result *view.Result) { mutex.Do(t, op, result) }
+func Do(t *client.Txn, op *view.Op, result *view.Result) { mutex.Do(t.Handle(), op, result) }
 
 // Scan runs a scan to completion and calls fn for its pairs.
 func Scan(t *client.Txn, op *view.Op, fn func(key, value string) bool) error {
