@@ -410,7 +410,7 @@ func TestDirSyncsInParallelOutsideTheLock(t *testing.T) {
 	c := openIn(t, fs, Options{})
 	started, release := holdSyncs(t, fs)
 	ctx, cancel := context.WithCancel(context.Background())
-	tx, err := c.BeginContext(ctx, TxnOptions{NoWait: true})
+	tx, err := c.BeginContext(ctx, TxnOptions{NoWait: true, Node: "n2"})
 	noError(t, err, tx.Put("ann", "1"), tx.Put("zoe", "1"))
 	done := make(chan error)
 	go func() {
@@ -510,8 +510,8 @@ func TestDirDelaysSyncsOfSecondPhase(t *testing.T) {
 			<-synced
 		}
 	}
-	if n := syncs.Load(); n != 6 {
-		t.Errorf("%d syncs, want one for each of four votes and two decisions", n)
+	if n := syncs.Load(); n != 4 { // the vote on n2 shares the sync of the decision
+		t.Errorf("%d syncs, want one for each of two votes and two decisions", n)
 	}
 	close(released)
 	for c.Settle(nil); len(c.TxnViews()) > 0; c.Settle(nil) {

@@ -180,3 +180,10 @@ func (c *Cluster) Network() (groups [][]string, links []LinkView) {
 	}
 	return groups, links
 }
+
+// PauseTrace drops the trace and stops recording it, or resumes that. The cluster must not be
+// paused at a breakpoint.
+func (hooks) PauseTrace(c *Cluster, pause bool) {
+	defer lock(c).Unlock()
+	worldOf(c).PauseTrace(pause)
+}

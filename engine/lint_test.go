@@ -45,6 +45,7 @@ const (
 // shared lists the packages outside engine that the engine may import.
 var shared = []string{
 	protocolPkg, "internal/autocommit", "internal/hookregistry", "internal/timestamp",
+	"internal/asyncsync",
 }
 
 const (

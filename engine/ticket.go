@@ -31,6 +31,21 @@ func (t *Txn) Submit(op Op) *Ticket {
 	return (*Ticket)(txnOf(t).Submit(&op).Handle())
 }
 
+// Do is Submit followed by Settle, with one acquisition of the mutex. If the operation has ended,
+// it returns the result, which is valid until the transaction's next operation, and otherwise the
+// ticket. elapsed is the virtual time that has passed.
+func (hooks) Do(t *Txn, op *Op) (result *Result, pending *Ticket, elapsed int64) {
+	mu := txnMutex(t)
+	mu.LockToRun()
+	defer mu.Unlock()
+	mu.FinishSyncs()
+	tk, took := txnOf(t).SubmitAndSettle(op)
+	if tk.Ended() {
+		return tk.Result(), nil, int64(took)
+	}
+	return nil, (*Ticket)(tk.Handle()), int64(took)
+}
+
 // SubmitAuto starts op in its own transaction (autocommit). After a conflict or a deadlock the
 // statement is retried, up to ten attempts in all. SubmitAuto runs no events.
 func (c *Cluster) SubmitAuto(o TxnOptions, op Op) *Ticket {

@@ -159,3 +159,10 @@ func (c *Cluster) FireAlarm() {
 		schedOf(c).Ring(true)
 	}
 }
+
+// AdvanceIfIdle is Advance if no event, timer or alarm is due within d, and Finished has nothing to
+// report. Otherwise it does nothing, and returns false.
+func (hooks) AdvanceIfIdle(c *Cluster, d time.Duration) bool {
+	defer lock(c).Unlock()
+	return !clientsOf(c).HasFinished() && schedOf(c).AdvanceIfIdle(base.Time(d))
+}

@@ -9,6 +9,7 @@ package enginehook
 
 import (
 	"sync"
+	"time"
 
 	"conclave/engine"
 	"conclave/internal/hookregistry"
@@ -29,6 +30,11 @@ type Hooks interface {
 	LimitHistoryBytes(c *engine.Cluster, n int)
 	OversizeTxns(c *engine.Cluster) int
 	PrepareCheck(c *engine.Cluster, l engine.Level, filterLock sync.Locker) func() []engine.Anomaly
+
+	// The speed of the server.
+	Do(t *engine.Txn, op *engine.Op) (result *engine.Result, pending *engine.Ticket, elapsed int64)
+	AdvanceIfIdle(c *engine.Cluster, d time.Duration) bool
+	PauseTrace(c *engine.Cluster, pause bool)
 
 	// PostgreSQL's semantics.
 	InterruptWait(tk *engine.Ticket) bool

@@ -60,6 +60,12 @@ func (c *Clients) LastTxnID() base.TxnID { return c.lastID }
 // HasLostTxn reports whether a client holds a transaction whose coordinator has crashed.
 func (c *Clients) HasLostTxn() bool { return c.lostCount > 0 }
 
+// HasFinished reports whether Finished would return a ticket.
+func (c *Clients) HasFinished() bool { return len(c.finished) > 0 }
+
+// HasOpenTxn implements node.Client.
+func (c *Clients) HasOpenTxn() bool { return c.first != nil }
+
 // HasShortTxns reports whether transactions are open and all of them are among the last 1,024
 // begun, so that they are likely to end soon.
 func (c *Clients) HasShortTxns() bool { return c.first != nil && c.lastID-c.first.id < 1<<10 }

@@ -84,7 +84,22 @@ func (t *Txn) Submit(op *view.Op) *Ticket {
 	return tk
 }
 
-// submit starts op on k, a new or reset ticket.
+// SubmitAndSettle is Submit followed by the events that are due. It also returns the virtual time
+// that they took. Finished does not report the ticket unless it is still pending afterwards.
+func (t *Txn) SubmitAndSettle(op *view.Op) (*Ticket, base.Time) {
+	sched := t.clients.sched
+	before, tk := sched.World.Sim.Now(), t.Submit(op)
+	tk.listener = silentListener{}
+	sched.Settle(tk)
+	tk.listener = nil
+	return tk, sched.World.Sim.Now() - before
+}
+
+type silentListener struct{}
+
+func (silentListener) OnDone() {}
+
+// submit starts op on tk, a new or reset ticket.
 func (t *Txn) submit(tk *Ticket, op *view.Op) {
 	tk.clients, tk.txn, tk.state = t.clients, t, running
 	tk.op = *op

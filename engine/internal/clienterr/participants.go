@@ -11,34 +11,41 @@ import (
 )
 
 // ParticipantCache converts votes into the participant list of a commit result. It caches lists of
-// one or two participants that all voted yes, because nearly every commit repeats an earlier list.
+// a few participants that all voted yes, because nearly every commit repeats an earlier list.
 // Writing a new list to uncached memory is the most expensive part of a reply, about 3% of a
 // transfer.
 type ParticipantCache struct {
 	version int // of the directory; a split or leader change invalidates the lists
 	lists   [64]struct {
-		first, last base.RangeID
-		list        []view.Participant
+		ranges [maxCachedRanges]base.RangeID // 0 after the last
+		list   []view.Participant
 	}
 }
 
+// maxCachedRanges is the length of the longest list that is cached.
+const maxCachedRanges = 4
+
 // ForVotes returns the participant list for votes. The list may be shared and must not be modified.
 func (p *ParticipantCache) ForVotes(votes []txn.Vote, d *ranges.Directory) []view.Participant {
-	if len(votes) == 0 || len(votes) > 2 {
+	if len(votes) == 0 || len(votes) > maxCachedRanges {
 		return buildParticipants(votes, d)
 	}
-	first, last := &votes[0], &votes[len(votes)-1]
-	if !first.Yes() || !last.Yes() {
-		return buildParticipants(votes, d)
+	var ids [maxCachedRanges]base.RangeID
+	hash := uint(0)
+	for i := range votes {
+		if !votes[i].Yes() {
+			return buildParticipants(votes, d)
+		}
+		ids[i], hash = votes[i].Range, 7*hash+uint(votes[i].Range)
 	}
 	// Every split adds a range, so this sum grows with every change of the directory.
 	if version := len(d.All()) + d.LeaderChanges; p.version != version {
 		*p = ParticipantCache{version: version}
 	}
-	// The cache is direct-mapped by a hash of the two range IDs; a collision replaces the entry.
-	cached := &p.lists[(7*first.Range+last.Range)%base.RangeID(len(p.lists))]
-	if cached.first != first.Range || cached.last != last.Range {
-		cached.first, cached.last, cached.list = first.Range, last.Range, buildParticipants(votes, d)
+	// The cache is direct-mapped by a hash of the range IDs; a collision replaces the entry.
+	cached := &p.lists[hash%uint(len(p.lists))]
+	if cached.ranges != ids {
+		cached.ranges, cached.list = ids, buildParticipants(votes, d)
 	}
 	return cached.list
 }

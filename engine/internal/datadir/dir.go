@@ -43,7 +43,8 @@ type Dir struct {
 	system  vfs.System
 	root    vfs.Root // all files are opened through it
 	disks   []*Disk
-	running sync.WaitGroup // the background syncs
+	running sync.WaitGroup // the background syncs, and the wait of Linger
+	linger  linger
 	// saveErr is the error of the last Save. While it is set no disk writes, because a record may
 	// depend on what the manifest lacks.
 	saveErr error

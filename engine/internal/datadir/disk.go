@@ -44,6 +44,7 @@ type file struct {
 	header
 	durable int64 // the position up to which it equals its buffer, durably
 	end     int64 // the position of its end
+	padding int64 // the number of zeros after that
 }
 
 func (d *Dir) newDisk(id base.NodeID, buffers *sim.Disk) *Disk {
@@ -142,8 +143,9 @@ func (d *Disk) Flush() error {
 
 // StartSync flushes on a new goroutine, and then calls Dir.OnSync.
 func (d *Disk) StartSync() {
+	d.started, d.dir.linger.hasWaited = true, false
 	steps, previous, done := d.plan(nil), d.done, make(chan struct{})
-	d.done, d.started = done, true
+	d.done = done
 	d.dir.running.Go(func() {
 		<-previous
 		for _, s := range steps {
@@ -185,6 +187,7 @@ func (d *Disk) Crash(random interface{ IntN(n int) int }) {
 		synced[f.Name()] = f.SyncedSize()
 	}
 	d.buffers.Crash(random)
+	d.started = false
 	d.run(d.plan(synced))
 	log := d.buffers.Open(wal.LogFile)
 	d.writer.sync(wal.LogFile) // for its header
@@ -196,7 +199,7 @@ func (d *Disk) Crash(random interface{ IntN(n int) int }) {
 			_ = d.writer.fs.Remove(d.writer.path(wal.CheckpointFile + tempSuffix))
 		}
 	}
-	d.started, d.logLimit = false, log.Size()
+	d.logLimit = log.Size()
 }
 
 // plan returns the steps of a flush. The headers record the end of each file as synced, unless
@@ -223,23 +226,47 @@ func (d *Disk) plan(synced map[string]int64) (steps []step) {
 		// Until this run has saved a manifest, the one that Open has read may not be durable. The
 		// repairs of recovery therefore keep the old stamp, and the old format.
 		hasSaved := d.dir.run != 0
-		if *f == (file{next, end, end}) && !(hasSaved && f.isFormat1()) {
+		padding := int64(0)
+		if d.started && buffer.Name() == wal.LogFile {
+			padding = f.paddingFor(&next)
+		}
+		if *f == (file{next, end, end, padding}) && !(hasSaved && f.isFormat1()) {
 			continue
 		}
 		if hasSaved {
 			next.stamp = d.dir.stamp()
 		}
-		steps = append(steps, d.planFile(buffer, *f, next))
-		*f = file{next, end, end}
+		steps = append(steps, d.planFile(buffer, *f, next, padding))
+		*f = file{next, end, end, padding}
 	}
 	return steps
 }
 
+// A sync that changes the size of a file must also write the file system's metadata. A long log
+// that is synced in the background therefore grows in steps, and ends in zeros until another kind
+// of flush removes them.
+const (
+	minPaddedSize = 256 << 10
+	paddingStep   = 64 << 10
+)
+
+// paddingFor returns the padding of a log that changes to the header next.
+func (f *file) paddingFor(next *header) int64 {
+	switch left := f.end + f.padding - next.written; {
+	case next.start != f.start, f.isFormat1(), next.written < f.end,
+		next.written-next.start < minPaddedSize:
+		return 0
+	case left >= 0:
+		return left
+	}
+	return paddingStep
+}
+
 // planFile returns the step that changes a file from the state old to the contents of its buffer,
-// with the header next.
-func (d *Disk) planFile(buffer *sim.File, old file, next header) step {
+// with the header next and the given padding.
+func (d *Disk) planFile(buffer *sim.File, old file, next header, padding int64) step {
 	name, end, after := buffer.Name(), buffer.Size(), next.encode(d.id)
-	oldSize, newSize := old.offset(old.end), next.offset(end)
+	oldSize, newSize := old.offset(old.end)+old.padding, next.offset(end)+padding
 	// A checkpoint has dropped the beginning of the log, so that only the few later records are
 	// copied, or the file is upgraded from format 1.
 	if next.start != old.start || next.size() != old.size() {
@@ -254,6 +281,9 @@ func (d *Disk) planFile(buffer *sim.File, old file, next header) step {
 	added := buffer.View(from, int(end-from), &scratch)
 	if scratch == nil { // the view aliases the buffer
 		added = slices.Clone(added)
+	}
+	if newSize > oldSize {
+		added = append(added, make([]byte, padding)...)
 	}
 	// The last known sync must never promise more than the file has, so it is lowered before the
 	// file is cut, and raised after the sync.

@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -65,6 +66,10 @@ func (d *Disk) readFile(name string) (*file, []byte, error) {
 	}
 	if h.written < d.durable.Position {
 		return nil, nil, mismatchError("%s is older than %s", d.path(name), "the running cluster")
+	}
+	if rest := b[min(f.end, h.written)-h.start:]; len(bytes.TrimLeft(rest, "\x00")) == 0 {
+		f.padding = int64(len(rest))
+		f.end -= f.padding
 	}
 	// Records that the stamp does not cover are blanked, so that recovery takes them for a torn tail.
 	clear(b[min(f.end, h.written)-h.start:])

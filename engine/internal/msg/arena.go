@@ -10,6 +10,9 @@ import "conclave/engine/internal/base"
 type Arena struct {
 	Reads           base.Slab[Read]
 	ReadReplies     base.Slab[ReadReply]
+	Scans           base.Slab[Scan]
+	ScanReplies     base.Slab[ScanReply]
+	Locks           base.Slab[Lock]
 	LockReplies     base.Slab[LockReply]
 	Prepares        base.Slab[Prepare]
 	Votes           base.Slab[Vote]
@@ -27,6 +30,9 @@ type Arena struct {
 func (a *Arena) Reset() {
 	a.Reads.Reset()
 	a.ReadReplies.Reset()
+	a.Scans.Reset()
+	a.ScanReplies.Reset()
+	a.Locks.Reset()
 	a.LockReplies.Reset()
 	a.Prepares.Reset()
 	a.Votes.Reset()

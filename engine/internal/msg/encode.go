@@ -241,25 +241,26 @@ func (m *ScanReply) decode(d *codec.Decoder) {
 func (m *Lock) append(b []byte) []byte {
 	b = codec.AppendUint(b, m.Seq)
 	b = codec.AppendString(b, m.Key)
-	b = appendTS(appendTS(b, m.Start), m.CheckTS)
+	b = appendTS(appendTS(appendTS(b, m.Start), m.CheckTS), m.FoundTS)
 	return codec.AppendBool(codec.AppendBool(b, m.Shared), m.NoWait)
 }
 
 func (m *Lock) decode(d *codec.Decoder) {
 	m.Seq, m.Key, m.Start, m.CheckTS = d.Uint(), d.String(), d.TS(), d.TS()
-	m.Shared, m.NoWait = d.Bool(), d.Bool()
+	m.FoundTS, m.Shared, m.NoWait = d.TS(), d.Bool(), d.Bool()
 }
 
 func (m *LockReply) append(b []byte) []byte {
 	b = codec.AppendUint(b, m.Seq)
 	b = codec.AppendString(b, m.Key)
 	b = codec.AppendGrant(b, m.Grant)
-	return codec.AppendBool(AppendReason(b, m.Failure), m.Overtook)
+	b = codec.AppendBool(AppendReason(b, m.Failure), m.Overtook)
+	return codec.AppendBool(b, m.IsUnchanged)
 }
 
 func (m *LockReply) decode(d *codec.Decoder) {
 	m.Seq, m.Key, m.Grant = d.Uint(), d.String(), codec.Grant(d)
-	m.Failure, m.Overtook = DecodeReason(d), d.Bool()
+	m.Failure, m.Overtook, m.IsUnchanged = DecodeReason(d), d.Bool(), d.Bool()
 }
 
 func (m *Waiting) append(b []byte) []byte {

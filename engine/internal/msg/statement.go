@@ -59,8 +59,9 @@ type Lock struct {
 	Key     string
 	Start   base.TS
 	CheckTS base.TS
-	Shared  bool // request a shared lock (L7)
-	NoWait  bool // the request is cancelled on a confirmed WAITING (L8)
+	FoundTS base.TS // of the version that a scan of this one key has found, or 0 (L9)
+	Shared  bool    // request a shared lock (L7)
+	NoWait  bool    // the request is cancelled on a confirmed WAITING (L8)
 }
 
 // LockReply (GRANTED) answers Lock with the grant, or with the conflict that prevented it.
@@ -72,6 +73,8 @@ type LockReply struct {
 	Failure Reason
 	// Overtook is true if requests of a lower priority are queued at the key (L10).
 	Overtook bool
+	// IsUnchanged is true if the version at Lock.FoundTS is still the newest.
+	IsUnchanged bool
 }
 
 // Waiting reports that a request is queued at a key, and which transactions hold the key. Confirmed

@@ -17,6 +17,8 @@ type Client interface {
 	HandleWait(t *Txn)
 	// HandleCoordinatorCrash reports that the coordinator's node has crashed.
 	HandleCoordinatorCrash(t *Txn)
+	// HasOpenTxn reports whether a client has a transaction that it has not ended.
+	HasOpenTxn() bool
 	// Recycle reports that t has committed everywhere and that only the client still refers to it,
 	// so it can be reused.
 	Recycle(t *Txn)

@@ -18,23 +18,25 @@ import (
 type visibility struct {
 	from      base.TS // the record writes no version below this timestamp
 	keepsKeys bool    // it deletes no key
-	// followsDecision is set for the records of the second phase of two-phase commit.
-	followsDecision bool
+	// isLazy is set for the records of two-phase commit that need no sync of their own: those of the
+	// second phase, and a PREPARED record on the coordinator's node.
+	isLazy bool
 }
 
-func visibilityOf(rec wal.Record, s *base.Settings) (v visibility) {
+func visibilityOf(rec wal.Record, s *base.Settings, on base.NodeID) (v visibility) {
 	switch rec := rec.(type) {
 	case *wal.Prepared: // an intent only makes a read wait
 		v = visibility{from: base.MaxTS, keepsKeys: true}
+		v.isLazy = rec.Coordinator == on && rec.Protocol == protocol.TwoPhase && !s.Replicated
 	case *wal.End:
-		v.followsDecision = !s.Replicated
+		v.isLazy = !s.Replicated
 	case *wal.Committed:
 		switch {
 		case rec.Heuristic:
 		// The PREPARED record and the coordinator's decision are durable. If a crash discards this
 		// record, the transaction is in doubt, and then commits again at the same timestamp.
 		case !rec.OnePhase && s.Protocol == protocol.TwoPhase && !s.Replicated:
-			v = visibility{from: base.MaxTS, keepsKeys: true, followsDecision: true}
+			v = visibility{from: base.MaxTS, keepsKeys: true, isLazy: true}
 		default:
 			// Only the record of a one-phase commit lists the writes.
 			deletes := func(w base.Write) bool { return w.Value.Tombstone }
@@ -62,6 +64,10 @@ func (h *host) mayReplyEarly(m msg.Message) bool {
 		}
 	case *msg.LockReply: // a crash that discards the records also discards the lock (rule L5)
 		failure = m.Failure.Code
+	// A coordinator on this node appends its decision to the same log, after the PREPARED record, and
+	// a crash that discards that record also ends the coordinator.
+	case *msg.Vote:
+		return m.Yes && m.Node == h.node.ID && m.Protocol == protocol.TwoPhase
 	default:
 		return false
 	}

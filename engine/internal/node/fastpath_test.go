@@ -19,6 +19,7 @@ type recordingClient struct{ calls []string }
 func (h *recordingClient) HandleReply(*Txn) bool       { return h.record("answered") }
 func (h *recordingClient) HandleWait(*Txn)             { h.record("waits") }
 func (h *recordingClient) HandleCoordinatorCrash(*Txn) { h.record("lost") }
+func (*recordingClient) HasOpenTxn() bool              { return false }
 func (h *recordingClient) Recycle(*Txn)                {}
 
 func (h *recordingClient) record(call string) (mustAct bool) {

@@ -28,6 +28,9 @@ type Store interface {
 	Save(*Metadata) error
 	// CheckStamps returns an error unless the metadata and the opened logs belong together.
 	CheckStamps() error
+	// Linger reports whether a sync may be put off. After true, the end of that wait is signalled
+	// like the end of a sync. It reports false when no sync has started for a few milliseconds.
+	Linger() bool
 	// Parallel calls fn with 0 to n-1, concurrently, and waits for the calls.
 	Parallel(n int, fn func(i int))
 }

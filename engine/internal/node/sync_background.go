@@ -16,8 +16,9 @@ import (
 //	started     no event of this instant is left, so the sync covers all their records
 //	done        PollSyncs schedules the event that completes it, as for a simulated sync
 //
-// No client waits for the records of the second phase of a commit. While other nodes are syncing, a
-// sync of only such records is delayed, so that the node's next PREPARED record can share it.
+// No client waits for the records of the second phase of a commit. While other nodes are syncing
+// or transactions are open, a sync of only such records is delayed, so that the node's next
+// PREPARED record can share it.
 
 // maxSyncDelay is the number of other syncs that may end before a delayed one starts.
 const maxSyncDelay = 8
@@ -69,8 +70,7 @@ func (w *World) PollSyncs() (done bool) {
 	w.startSyncs(func(p *pendingSync) bool {
 		return p.delay >= maxSyncDelay || p.node.isSyncAwaited()
 	})
-	if !w.SyncsInBackground() ||
-		!slices.ContainsFunc(w.pendingSyncs, func(p pendingSync) bool { return p.started }) {
+	if !w.SyncsInBackground() || !w.mayDelaySyncs() {
 		w.startSyncs(func(*pendingSync) bool { return true })
 	}
 	if !w.SyncsInBackground() {
@@ -91,6 +91,12 @@ func (w *World) PollSyncs() (done bool) {
 	return done
 }
 
+// mayDelaySyncs reports whether PollSyncs is sure to be called again, and another sync is likely.
+func (w *World) mayDelaySyncs() bool {
+	return slices.ContainsFunc(w.pendingSyncs, func(p pendingSync) bool { return p.started }) ||
+		w.Client.HasOpenTxn() && w.store.Linger()
+}
+
 // startSyncs starts the requested syncs for which isDue returns true.
 func (w *World) startSyncs(isDue func(*pendingSync) bool) {
 	for i := range w.pendingSyncs {
@@ -105,7 +111,7 @@ func (w *World) startSyncs(isDue func(*pendingSync) bool) {
 // isSyncAwaited reports whether a client may be waiting for the node's next sync.
 func (n *Node) isSyncAwaited() bool {
 	return len(n.unsynced) == 0 || slices.ContainsFunc(n.unsynced, func(r unsyncedRecord) bool {
-		return !r.visible.followsDecision || r.host.holdsReply()
+		return !r.visible.isLazy || r.host.holdsReply()
 	})
 }
 

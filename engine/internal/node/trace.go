@@ -17,6 +17,18 @@ func (n *Node) Trace(what effect.What, f base.Facts) { n.world.trace(n.ID, what,
 // Trace records an event that belongs to no node.
 func (w *World) Trace(what effect.What, f base.Facts) { w.trace(0, what, 0, &f) }
 
+// PauseTrace stops or resumes the recording of the trace. Stopping drops its events, so that it has
+// no gap. No step may be paused at a breakpoint.
+func (w *World) PauseTrace(pause bool) {
+	if pause && w.Recorder != nil {
+		w.Recorder.Clear()
+		w.Recorder, w.pausedRecorder = nil, w.Recorder
+	} else if !pause && w.pausedRecorder != nil {
+		w.Recorder, w.pausedRecorder = w.pausedRecorder, nil
+	}
+	w.fast.renewList(w)
+}
+
 // TraceAnswer records an answer that a client gets without a coordinator.
 func (w *World) TraceAnswer(txn base.TxnID, answer string, why msg.Code) {
 	w.trace(0, effect.Answered, txn, &base.Facts{Status: answer, Why: why.String()})

@@ -12,13 +12,14 @@ import (
 // World is a simulated cluster: the nodes, the simulator and the services that they share, and the
 // observers.
 type World struct {
-	Sim      *sim.Sim
-	Shared   effect.Shared
-	Nodes    []*Node // indexed by node ID; element 0 is nil
-	Client   Client
-	Recorder *trace.Recorder // nil if the trace is not recorded
-	Counters Counters
-	Services Services
+	Sim            *sim.Sim
+	Shared         effect.Shared
+	Nodes          []*Node // indexed by node ID; element 0 is nil
+	Client         Client
+	Recorder       *trace.Recorder // nil if the trace is not recorded
+	pausedRecorder *trace.Recorder // holds the Recorder during PauseTrace
+	Counters       Counters
+	Services       Services
 	// DecisionLog is nil unless CHECK or INVARIANT needs it.
 	DecisionLog *trace.DecisionLog
 	// ChooseTail, if not nil, replaces the random choice of how many unsynced records survive a

@@ -32,7 +32,7 @@ func TestEveryFieldIsAccountedFor(t *testing.T) {
 		{lockEntry{}, []string{"intent", "holds", "exclusive", "readers", "queue"}},
 		{hold{}, []string{"owner", "grant", "seq"}},
 		{lockHolder{}, []string{
-			"id", "coordinator", "records", "inquiryTimer", "lease", "backoff", "inquiring",
+			"id", "coordinator", "records", "inline", "inquiryTimer", "lease", "backoff", "inquiring",
 		}},
 		{spanIntent{}, []string{"span", "owner"}},
 		{pendingPoint{}, []string{"position", "point", "txn"}},

@@ -37,10 +37,11 @@ func (p *Participant) tryLock(m *msg.Lock, out *effect.List) *record {
 			}
 		}
 		if reply.Failure.Code == msg.None {
-			reply.Grant = p.grant(m)
+			reply.Grant = p.grant(m, rec)
 			out.Trace(effect.LockGranted, m.Txn, base.Facts{Key: m.Key})
 		}
 	}
+	reply.IsUnchanged = m.FoundTS != 0 && rec != nil && rec.NewestTS() == m.FoundTS
 	if rec != nil && rec.State.entry != nil {
 		reply.Overtook = rec.State.entry.queue.HasLowerPriority(m.Priority)
 	}
@@ -62,16 +63,19 @@ func (p *Participant) tryValidate(m *msg.Validate, out *effect.List) {
 }
 
 // grant gives the lock to the sender of m. The grant's number and incarnation let PREPARE detect a
-// lock that was lost in a crash, or released and acquired again (L5).
-func (p *Participant) grant(m *msg.Lock) base.Grant {
+// lock that was lost in a crash, or released and acquired again (L5). rec is nil for a new key.
+func (p *Participant) grant(m *msg.Lock, rec *record) base.Grant {
 	p.grants++
 	g := base.Grant{Incarnation: p.incarnation, Number: p.grants}
 	l := p.holders.Get(m.Txn)
 	if l == nil {
-		l = &lockHolder{id: m.Txn, coordinator: m.Node}
+		l = p.holderPool.New()
+		l.id, l.coordinator, l.records = m.Txn, m.Node, l.inline[:0]
 		p.holders.Put(m.Txn, l)
 	}
-	rec := p.keys.Ensure(m.Key)
+	if rec == nil {
+		rec = p.keys.Ensure(m.Key)
+	}
 	l.records = append(l.records, rec)
 	p.entryOf(rec).addHold(hold{l, g, m.Seq}, !m.Shared)
 	return g
@@ -121,6 +125,7 @@ func (p *Participant) removeHolder(l *lockHolder, out *effect.List) {
 	p.holders.Delete(l.id)
 	out.StopTimer(&l.inquiryTimer)
 	out.StopTimer(&l.lease)
+	p.holderPool.Free(l)
 }
 
 // handleRelease removes a transaction's waiting request and releases its locks (L6, P1).

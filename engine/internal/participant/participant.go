@@ -37,6 +37,7 @@ type lockHolder struct {
 	id          base.TxnID
 	coordinator base.NodeID
 	records     []*record
+	inline      [2]*record // the initial storage of records
 
 	// The inquiry about the holder, while another transaction waits for one of its locks (rule L4
 	// in docs/protocol.md):
@@ -112,6 +113,7 @@ type Pool struct {
 	spareEntries  []*lockEntry
 	txnPool       base.Pool[txn]
 	preparedPool  base.Pool[preparedState]
+	holderPool    base.Pool[lockHolder]
 	txnRecordPool base.Pool[txnRecord]
 	scratch       preparedState // for a one-phase transaction, during its single step
 }
@@ -208,6 +210,7 @@ func (p *Participant) recycle(out *effect.List) {
 	if out.NothingPending {
 		p.txnPool.Recycle()
 		p.preparedPool.Recycle()
+		p.holderPool.Recycle()
 	}
 }
 

@@ -50,8 +50,8 @@ func (p *Participant) tryRead(m *msg.Read, out *effect.List) *record {
 // tryScan is like tryRead for every key of a span, in one event. It also waits for intents on keys
 // that have no version yet (R5).
 func (p *Participant) tryScan(m *msg.Scan, out *effect.List) (waitAt *record) {
-	reply := &msg.ScanReply{Seq: m.Seq, Failure: p.checkSnapshot(m.ReadTS)}
-	reply.Header = m.Header
+	reply := out.ScanReplies.New()
+	reply.Header, reply.Seq, reply.Failure = m.Header, m.Seq, p.checkSnapshot(m.ReadTS)
 	if reply.Failure.Code == msg.None {
 		reply.Pairs, reply.More, waitAt = p.scanPairs(m, out)
 		if waitAt != nil {

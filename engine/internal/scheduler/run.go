@@ -142,6 +142,19 @@ func (s *Scheduler) Advance(d base.Time) bool {
 	return s.run(s.World.Sim.Now() + d)
 }
 
+// AdvanceIfIdle advances virtual time by d if nothing else would happen meanwhile, and reports
+// whether it did.
+func (s *Scheduler) AdvanceIfIdle(d base.Time) bool {
+	w := s.World
+	until := w.Sim.Now() + d
+	if s.Paused || s.Alarm.Listener != nil || s.HasDeferred() || until > w.SyncHorizon() ||
+		!w.Sim.IsIdleUntil(until) {
+		return false
+	}
+	w.Sim.Advance(until)
+	return true
+}
+
 func (s *Scheduler) run(until base.Time) bool {
 	for n := uint(1); !s.Paused; n++ {
 		s.RunDeferred()

@@ -330,6 +330,16 @@ func (s *Sim) Advance(t base.Time) {
 	s.now = max(s.now, t)
 }
 
+// IsIdleUntil reports whether no event is pending, and no timer is due by t.
+func (s *Sim) IsIdleUntil(t base.Time) bool {
+	if !s.Idle() {
+		return false
+	}
+	s.timers.flush()
+	first := s.timers.first()
+	return first == nil || first.At > t
+}
+
 // Pending returns the pending events, excluding timers, ordered by (time, sequence number).
 func (s *Sim) Pending() []Event { return copyEvents(s.PendingIn(make([]*Event, base.SmallTable))) }
 

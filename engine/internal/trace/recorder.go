@@ -168,6 +168,12 @@ func (r *Recorder) Resize(limit int) {
 	r.limit, r.sent = limit, 0
 }
 
+// Clear drops all events.
+func (r *Recorder) Clear() {
+	r.events.Drop(r.events.End())
+	r.sent = 0
+}
+
 // Len returns the number of events that are kept.
 func (r *Recorder) Len() int { return min(r.events.Len(), r.limit) }
 

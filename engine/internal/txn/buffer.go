@@ -115,6 +115,15 @@ func (b *buffer) ascend(s base.Span, fn func(base.Write) bool) {
 	}
 }
 
+// hasAnyIn reports whether a key of the span is written.
+func (b *buffer) hasAnyIn(s base.Span) (has bool) {
+	b.ascend(s, func(base.Write) bool {
+		has = true
+		return false
+	})
+	return has
+}
+
 // all returns the writes in key order. The caller may slice the result and send the pieces.
 func (b *buffer) all() []base.Write {
 	if b.tree == nil {

@@ -37,7 +37,7 @@ func TestEveryFieldIsAccountedFor(t *testing.T) {
 			"numWaits", "wasProbed", "seq", "statement", "Parts", "Addrs",
 			"unanswered", "storage",
 		}},
-		{storage{}, []string{"writes", "parts", "addrs", "votes"}},
+		{storage{}, []string{"writes", "parts", "addrs", "votes", "scan", "locking"}},
 		{Options{}, []string{"Isolation", "ReadOnly", "Pessimistic", "Locking", "Priority", "Autocommit",
 			"AsOf"}},
 		{Reply{}, []string{

@@ -45,7 +45,7 @@ const maxUnindexed = 16
 // locks returns the transaction's lockState, allocating it if necessary.
 func (t *Txn) locks() *lockState {
 	if t.lockState == nil {
-		t.lockState = new(lockState)
+		t.initLockState()
 	}
 	return t.lockState
 }
@@ -157,7 +157,9 @@ func (s *statement) wantedMode(key string) view.LockMode {
 
 func (s *statement) sendLock(key string, out *effect.List) {
 	t := s.txn
-	m := &msg.Lock{Seq: t.seq, Key: key, Start: t.Start, CheckTS: t.lockCheckTS()}
+	m := out.Locks.New()
+	m.Seq, m.Key, m.Start, m.CheckTS = t.seq, key, t.Start, t.lockCheckTS()
+	m.FoundTS = s.foundTS(out)
 	m.Header, m.Shared, m.NoWait = t.Head(s.Addr), s.wantedMode(key) == view.Shared, s.noWait()
 	t.addLockRange(s.Addr)
 	out.Send(m)
@@ -208,6 +210,8 @@ func (s *statement) handleLockReply(m *msg.LockReply, out *effect.List) {
 	// An autocommit statement is retried after a conflict instead. That could starve it in a long
 	// queue, so a part of a SQL statement that has waited does take a new snapshot.
 	case t.Autocommit && !t.Locking && (s.op.Part == 0 || t.numWaits == 0):
+	case m.IsUnchanged: // the first pass has read what a second one would
+		t.snapshot, s.needsRescan = s.readTS, false
 	case s.scanState != nil:
 		s.needsRescan = true
 	default:

@@ -10,8 +10,9 @@ import (
 	"conclave/engine/internal/ranges"
 )
 
-// plan divides a transaction's writes, reads and locks into one batch per range, in key order. It
-// appends to parts, which must be empty and have zeroed spare capacity.
+// plan divides a transaction's writes, reads and locks into one batch per range, in key order. The
+// writes and locks must be sorted. It appends to parts, which must be empty and have zeroed spare
+// capacity.
 func plan(d *ranges.Directory, all *msg.Batch, parts []Participant) []Participant {
 	parts = splitWrites(d, all, parts)
 	if len(all.Reads) == 0 && len(all.Locks) == 0 {
@@ -21,14 +22,16 @@ func plan(d *ranges.Directory, all *msg.Batch, parts []Participant) []Participan
 	for _, r := range all.Reads {
 		p.addRead(r)
 	}
-	for _, l := range all.Locks {
-		b := p.batch(p.directory.Locate(l.Key))
-		b.Locks = append(b.Locks, l)
+	for locks := all.Locks; len(locks) > 0; {
+		r, n := d.Locate(locks[0].Key), 1
+		for n < len(locks) && r.Span.Contains(locks[n].Key) {
+			n++
+		}
+		p.batch(r).Locks, locks = locks[:n:n], locks[n:]
 	}
 	for i := range p.parts {
 		b := &p.parts[i].Batch
 		b.Reads = sortReads(b.Reads)
-		slices.SortFunc(b.Locks, func(x, y base.HeldLock) int { return strings.Compare(x.Key, y.Key) })
 	}
 	return p.parts
 }
@@ -119,7 +122,7 @@ func (t *Txn) Plan(d *ranges.Directory) {
 	if len(all.Writes) == 0 && !t.Locking {
 		all.Reads = nil // a transaction without writes has read one snapshot (P1)
 	}
-	t.setParts(plan(d, &all, t.ensureStorage().parts[:0]))
+	t.setParts(plan(d, &all, t.partStorage()))
 }
 
 // IsSingleRange reports whether there is exactly one participant, and no other range may hold a
@@ -136,15 +139,17 @@ func (t *Txn) IsSingleRange() bool {
 	return true
 }
 
+// heldLocks returns the transaction's locks in key order.
 func (t *Txn) heldLocks() []base.HeldLock {
 	locks := t.lockState.all()
 	if len(locks) == 0 {
 		return nil
 	}
-	held := make([]base.HeldLock, len(locks))
-	for i, l := range locks {
-		held[i] = base.HeldLock{Key: l.key, Grant: l.grant}
+	held := slices.Grow(t.storage.locking.batchLocks[:0], len(locks))
+	for _, l := range locks {
+		held = append(held, base.HeldLock{Key: l.key, Grant: l.grant})
 	}
+	slices.SortFunc(held, func(x, y base.HeldLock) int { return strings.Compare(x.Key, y.Key) })
 	return held
 }
 
@@ -153,7 +158,7 @@ func (t *Txn) setParts(parts []Participant) {
 	t.Parts = parts
 	var addrs []base.Addr
 	if t.storage != nil && t.Addrs == nil { // otherwise sent messages refer to the old list
-		addrs = t.storage.addrs[:0]
+		addrs = t.addrStorage()
 	}
 	t.unanswered = 0
 	for i := range parts {

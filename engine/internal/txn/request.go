@@ -66,9 +66,9 @@ func (v *Vote) Yes() bool { return v.Value == VoteYes }
 
 // Votes returns the participants' votes in key order.
 func (t *Txn) Votes() []Vote {
-	var votes []Vote
-	if t.storage != nil && len(t.Parts) <= len(t.storage.votes) {
-		votes = t.storage.votes[:len(t.Parts)]
+	votes := t.voteStorage()
+	if len(t.Parts) <= cap(votes) {
+		votes = votes[:len(t.Parts)]
 	} else {
 		votes = make([]Vote, len(t.Parts))
 	}

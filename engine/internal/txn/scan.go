@@ -58,7 +58,7 @@ func (s *statement) handleScanReply(m *msg.ScanReply, out *effect.List) {
 // merge appends a piece's pairs and the transaction's own writes to the results, in key order.
 func (s *statement) merge(piece base.Span, pairs []msg.Pair) {
 	t := s.txn
-	if t.writes.len() == 0 && s.results == nil {
+	if s.results == nil && !t.writes.hasAnyIn(piece) {
 		s.results = pairs
 		return
 	}

@@ -20,6 +20,8 @@ import (
 //	pass 1   finds job1, waits for its lock; the holder deletes job1 and commits; granted
 //	pass 2   finds job2; granted
 //	pass 3   finds job2, which is the result; the lock on job1 is released
+//
+// A scan of a single key needs no second pass if the grant says that the key is unchanged.
 
 func (s *statement) beginLockingScan(out *effect.List) {
 	// The first pass only finds keys, so it reads at the latest timestamp without allocating one.
@@ -33,13 +35,24 @@ func (s *statement) beginLockingScan(out *effect.List) {
 	s.continueLockingScan(out)
 }
 
+// foundTS returns the timestamp of the version that a scan of a single key has found, if an
+// unchanged key spares it the second pass, and otherwise 0. That needs the first pass to have read
+// at the oracle's latest timestamp, and the grant to come from the only replica.
+func (s *statement) foundTS(out *effect.List) base.TS {
+	if s.scanState == nil || !s.needsRescan || !s.op.span().IsKey() || s.txn.Locking ||
+		out.Oracle.Source != nil || out.Oracle.Node != 0 || out.Settings.Replicated {
+		return 0
+	}
+	return s.found[0].TS
+}
+
 // continueLockingScan requests the next lock or the next piece, or replies to the client.
 func (s *statement) continueLockingScan(out *effect.List) {
 	t := s.txn
 	for ; len(s.found) > 0 && !s.reachedLimit(); s.found = s.found[1:] {
 		key := s.found[0].Key
 		if _, acquired := t.locks().acquired[key]; acquired && !s.isSkipped(key) {
-			s.results = append(s.results, s.found[0])
+			s.keepFound()
 		} else if !s.isSkipped(key) {
 			s.locked = false
 			s.startRequest(out)
@@ -55,6 +68,15 @@ func (s *statement) continueLockingScan(out *effect.List) {
 	default:
 		s.releaseUnused(s.results, out)
 		s.finishScan(out)
+	}
+}
+
+// keepFound adds the first pair of found to the results. It shares their storage if it can.
+func (s *scanState) keepFound() {
+	if s.results == nil {
+		s.results = s.found[:1:1]
+	} else {
+		s.results = append(s.results, s.found[0])
 	}
 }
 

@@ -101,7 +101,8 @@ func (t *Txn) Do(op *Op, out *effect.List) {
 		return
 	}
 	if op.Kind == view.OpScan {
-		s.scanState = &scanState{rest: op.span(), done: op.span().Empty()}
+		s.scanState = t.newScanState()
+		s.rest, s.done = op.span(), op.span().Empty()
 	}
 	if op.SameSnapshot || op.SetsSnapshot {
 		t.chooseSnapshot(op, out)
@@ -186,7 +187,7 @@ func (t *Txn) Write(key string, v base.Value) { t.write(key, v, t.blindWriteChec
 
 func (t *Txn) write(key string, v base.Value, check base.TS) {
 	if b := &t.writes; b.len() == 0 {
-		b.small = t.ensureStorage().writes[:0]
+		b.small = t.writeStorage()
 	}
 	if t.undo != nil {
 		t.undo.record(&t.writes, key)
@@ -216,7 +217,8 @@ func (s *statement) send(out *effect.List) {
 		s.piece = s.rest.Intersect(desc.Span)
 		remaining := max(0, s.op.Limit-len(s.results))
 		own, deleted := t.writes.keysIn(&s.piece, remaining)
-		m := &msg.Scan{Seq: t.seq, Span: s.piece, ReadTS: s.readTS, OwnWrites: s.noWaitKeys(own)}
+		m := out.Scans.New()
+		m.Seq, m.Span, m.ReadTS, m.OwnWrites = t.seq, s.piece, s.readTS, s.noWaitKeys(own)
 		if remaining > 0 {
 			// Each buffered deletion may hide one of the pairs that the range returns.
 			m.Limit = remaining + deleted

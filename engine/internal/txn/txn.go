@@ -78,26 +78,7 @@ type Txn struct {
 	Parts      []Participant // the participants in key order, from COMMIT on
 	Addrs      []base.Addr   // the addresses of Parts
 	unanswered int           // the number of Parts that have not Answered
-	storage    *storage      // allocated at the first write
-}
-
-// storage provides the initial capacity of a typical transaction's slices in a single allocation. A
-// transaction that writes nothing does not need it.
-type storage struct {
-	writes [2]base.Write
-	parts  [2]Participant
-	addrs  [2]base.Addr
-	votes  [2]Vote
-}
-
-func (s *storage) clear() { *s = storage{} }
-
-// ensureStorage returns the transaction's storage, allocating it if necessary.
-func (t *Txn) ensureStorage() *storage {
-	if t.storage == nil {
-		t.storage = new(storage)
-	}
-	return t.storage
+	storage    *storage      // allocated on first use
 }
 
 // Init begins a new transaction in t and allocates its start timestamp. It works in place because a
@@ -131,11 +112,11 @@ func (t *Txn) RenewStart(out *effect.List) {
 // Clear prepares t for another Init.
 func (t *Txn) Clear() {
 	kept := t.storage
+	if kept != nil {
+		kept.clear(t.lockState != nil)
+	}
 	*t = Txn{}
 	t.storage = kept
-	if kept != nil {
-		kept.clear()
-	}
 }
 
 // Recover initializes t, which must be zero, as a decided transaction found in the log.

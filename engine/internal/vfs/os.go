@@ -103,10 +103,10 @@ func (r osRoot) Close() error {
 	return r.lock.Close()
 }
 
-// osFile lets Linux replace fsync by fdatasync (sync_linux.go).
+// osFile lets Linux replace fsync by fdatasync, and fstat by statx (sync_linux.go).
 type osFile struct{ *os.File }
 
-func (f osFile) Check(size int64) error {
+func (f osFile) check(size int64) error {
 	info, err := f.Stat()
 	if err == nil && (isUnlinked(info) || info.Size() != size) {
 		return &fs.PathError{Op: "write", Path: f.Name(), Err: ErrReplaced}
