@@ -1,5 +1,6 @@
 // Package frame reads and writes the messages of the PostgreSQL protocol without decoding them, as
-// a proxy needs to. Package pgproto3 decodes the few that matter.
+// a proxy needs to. Package pgproto3 decodes the few that matter. NewSource and NewSink make fewer
+// system calls than a net.Conn.
 package frame
 
 import (
@@ -8,7 +9,6 @@ import (
 	"io"
 	"net"
 	"slices"
-	"strings"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 )
@@ -42,35 +42,20 @@ type Reader struct {
 	// BeforeRead, if not nil, is called when the buffered messages are used up. It is the time to
 	// flush what they have produced.
 	BeforeRead func() error
-	// Final lists the types of message after which the peer usually waits for an answer.
-	Final string
 
-	source     source
+	source     io.ReadCloser
 	buf        []byte
 	start, end int // buf[start:end] is unread
 	last       int // the size of the latest message, which ends at start
 }
 
-// source is the receiving half of a connection.
-type source interface {
-	// read is io.Reader's Read. isQuiet is a hint that no data has arrived since the last call.
-	read(p []byte, isQuiet bool) (int, error)
-	close()
-}
-
-// plainSource works for any connection.
-type plainSource struct{ io.Reader }
-
-func (s plainSource) read(p []byte, _ bool) (int, error) { return s.Read(p) }
-func (plainSource) close()                               {}
-
 // NewReader returns a Reader of messages up to MaxSize.
 func NewReader(conn net.Conn) *Reader {
-	return &Reader{Limit: MaxSize, source: newSource(conn), buf: make([]byte, bufferSize)}
+	return &Reader{Limit: MaxSize, source: NewSource(conn), buf: make([]byte, bufferSize)}
 }
 
 // Close releases the connection, and does not close it.
-func (r *Reader) Close() { r.source.close() }
+func (r *Reader) Close() { r.source.Close() }
 
 // Next returns the next message, which is valid until the next call.
 func (r *Reader) Next() (Message, error) { return r.next(1) }
@@ -83,10 +68,8 @@ func (r *Reader) Startup() ([]byte, error) { return r.next(0) }
 func (r *Reader) Unread() { r.start, r.last = r.start-r.last, 0 }
 
 func (r *Reader) next(typeSize int) ([]byte, error) {
-	isQuiet := r.start == r.end && r.last > 0 &&
-		strings.IndexByte(r.Final, r.buf[r.start-r.last]) >= 0
 	r.last = 0
-	if err := r.fill(typeSize+4, isQuiet); err != nil {
+	if err := r.fill(typeSize + 4); err != nil {
 		return nil, err
 	}
 	length := int64(binary.BigEndian.Uint32(r.buf[r.start+typeSize:]))
@@ -94,7 +77,7 @@ func (r *Reader) next(typeSize int) ([]byte, error) {
 		return nil, fmt.Errorf("invalid message length %d", length)
 	}
 	size := int(length) + typeSize
-	if err := r.fill(size, false); err != nil {
+	if err := r.fill(size); err != nil {
 		return nil, err
 	}
 	r.start, r.last = r.start+size, size
@@ -103,7 +86,7 @@ func (r *Reader) next(typeSize int) ([]byte, error) {
 
 // fill reads until n bytes are buffered. The buffer grows with the data that arrives, and not with
 // the length that a message claims.
-func (r *Reader) fill(n int, isQuiet bool) error {
+func (r *Reader) fill(n int) error {
 	for r.end-r.start < n {
 		if r.BeforeRead != nil {
 			if err := r.BeforeRead(); err != nil {
@@ -120,11 +103,11 @@ func (r *Reader) fill(n int, isQuiet bool) error {
 			copy(r.buf, unread)
 		}
 		r.start, r.end = 0, len(unread)
-		got, err := r.source.read(r.buf[r.end:], isQuiet)
+		got, err := r.source.Read(r.buf[r.end:])
 		if got == 0 && err != nil {
 			return err
 		}
-		r.end, isQuiet = r.end+got, false
+		r.end += got
 	}
 	return nil
 }
@@ -137,7 +120,7 @@ type Writer struct {
 }
 
 // NewWriter returns a Writer to conn.
-func NewWriter(conn net.Conn) *Writer { return &Writer{sink: newSink(conn)} }
+func NewWriter(conn net.Conn) *Writer { return &Writer{sink: NewSink(conn)} }
 
 // Send appends whole messages. It writes large ones at once.
 func (w *Writer) Send(messages []byte) {

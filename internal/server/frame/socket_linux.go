@@ -5,13 +5,15 @@ import (
 	"io"
 	"iter"
 	"net"
+	"sync/atomic"
 	"syscall"
+	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
 
-// A proxy spends most of its time in system calls, and net.Conn makes more than are needed. Each
+// A server spends much of its time in system calls, and net.Conn makes more than are needed. Each
 // Read first tries a socket that is known to be empty, and each call after an idle moment wakes the
 // runtime's monitor thread. This file avoids both. The sockets are non-blocking, so raw system
 // calls are safe.
@@ -26,80 +28,109 @@ func rawConn(conn net.Conn) syscall.RawConn {
 	return nil
 }
 
-// transfer is recvfrom or sendto. p must not be empty.
-func transfer(call, fd uintptr, p []byte, flags uintptr) (int, syscall.Errno) {
-	for {
-		n, _, errno := unix.RawSyscall6(call, fd, uintptr(unsafe.Pointer(&p[0])), uintptr(len(p)),
-			flags, 0, 0)
-		if errno != unix.EINTR {
-			return int(n), errno
-		}
+// The monitor thread preempts long computations. Once the program is idle, it sleeps until the next
+// ordinary system call or the next timer. isMonitorDue says that such a timer is running.
+var (
+	isMonitorDue atomic.Bool
+	monitorTimer = time.AfterFunc(time.Hour, func() { isMonitorDue.Store(false) })
+)
+
+// scheduleMonitor makes sure that the monitor thread runs within the scheduler's time slice.
+func scheduleMonitor(fd uintptr) {
+	if !isMonitorDue.Load() && !isMonitorDue.Swap(true) {
+		monitorTimer.Reset(10 * time.Millisecond)
+		_, _ = unix.Read(int(fd), nil) // its present sleep may be longer
 	}
 }
 
 // socketSource reads in a coroutine that stays inside one call of RawConn.Read. A new call would
 // forget that the poller has reported data, so it could not wait without trying the socket first.
 type socketSource struct {
-	p       []byte // the arguments of read
-	isQuiet bool
-	next    func() (int, bool)
-	stop    func()
-	err     error
+	raw  syscall.RawConn
+	next func() (int, bool) // nil if there is no coroutine
+	stop func()
+	err  error // why the coroutine has ended
+
+	// The arguments of recvmsg. With TCP_INQ, control receives the number of bytes that are left,
+	// which is positive if only the end of the stream is; see tcp(7).
+	message unix.Msghdr
+	buffer  unix.Iovec
+	control struct {
+		unix.Cmsghdr
+		left int32
+	}
 }
 
-func newSource(conn net.Conn) source {
+// NewSource returns the receiving half of conn. It must be closed before conn is.
+func NewSource(conn net.Conn) io.ReadCloser {
 	raw := rawConn(conn)
 	if raw == nil {
-		return plainSource{conn}
+		return io.NopCloser(conn)
 	}
-	s := new(socketSource)
-	s.next, s.stop = iter.Pull(func(yield func(int) bool) {
-		err := raw.Read(func(fd uintptr) bool { return s.receive(fd, yield) })
-		s.err = cmp.Or(s.err, err, net.ErrClosed)
+	_ = raw.Control(func(fd uintptr) { // if this fails, each read tries the socket
+		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_INQ, 1)
 	})
+	s := &socketSource{raw: raw}
+	s.message.Iov, s.message.Iovlen = &s.buffer, 1
+	s.message.Control = (*byte)(unsafe.Pointer(&s.control))
 	return s
+}
+
+func (s *socketSource) Read(p []byte) (int, error) {
+	if len(p) == 0 {
+		return 0, nil
+	}
+	if s.next == nil {
+		s.next, s.stop = iter.Pull(func(yield func(int) bool) {
+			s.err = nil
+			err := s.raw.Read(func(fd uintptr) bool { return s.receive(fd, yield) })
+			s.err = cmp.Or(s.err, err)
+		})
+	}
+	s.buffer.Base = &p[0]
+	s.buffer.SetLen(len(p))
+	if n, ok := s.next(); ok {
+		return n, nil
+	}
+	s.next = nil // after an expired deadline, the caller may read again
+	return 0, s.err
 }
 
 // receive yields the size of each read. It returns false to wait for the poller.
 func (s *socketSource) receive(fd uintptr, yield func(int) bool) (isDone bool) {
 	for {
-		n, errno := transfer(unix.SYS_RECVFROM, fd, s.p, 0)
+		s.message.SetControllen(int(unsafe.Sizeof(s.control)))
+		n, _, errno := unix.RawSyscall(unix.SYS_RECVMSG, fd, uintptr(unsafe.Pointer(&s.message)), 0)
 		switch {
+		case errno == unix.EINTR:
+			continue
 		case errno == unix.EAGAIN:
 			return false
 		case errno != 0:
-			s.err = errno
+			s.err = &net.OpError{Op: "read", Err: errno}
 			return true
 		case n == 0:
 			s.err = io.EOF
 			return true
 		}
-		isDrained := n < len(s.p)
-		if !yield(n) {
+		scheduleMonitor(fd)
+		isDrained := s.message.Controllen > 0 && s.control.Level == unix.IPPROTO_TCP &&
+			s.control.Type == unix.TCP_CM_INQ && s.control.left == 0
+		if !yield(int(n)) {
 			return true
 		}
-		// The poller reports all data that arrives after a short read. It does not report an end of
-		// file that came before it, but the answer to a final message then provokes a reset.
-		if isDrained && s.isQuiet {
+		if isDrained { // the poller reports all that has arrived since
 			return false
 		}
-		if !isDrained {
-			// An ordinary system call wakes the monitor, which keeps a long stream from starving
-			// other connections.
-			_, _ = unix.Read(int(fd), nil)
-		}
 	}
 }
 
-func (s *socketSource) read(p []byte, isQuiet bool) (int, error) {
-	s.p, s.isQuiet = p, isQuiet
-	if n, ok := s.next(); ok {
-		return n, nil
+func (s *socketSource) Close() error {
+	if s.next != nil {
+		s.stop()
 	}
-	return 0, cmp.Or(s.err, net.ErrClosed)
+	return nil
 }
-
-func (s *socketSource) close() { s.stop() }
 
 // socketSink writes with raw system calls.
 type socketSink struct {
@@ -109,7 +140,8 @@ type socketSink struct {
 	err  error
 }
 
-func newSink(conn net.Conn) io.Writer {
+// NewSink returns the sending half of conn.
+func NewSink(conn net.Conn) io.Writer {
 	s := &socketSink{raw: rawConn(conn)}
 	if s.raw == nil {
 		return conn
@@ -121,21 +153,27 @@ func newSink(conn net.Conn) io.Writer {
 func (s *socketSink) Write(p []byte) (int, error) {
 	s.rest = p
 	err := s.raw.Write(s.send)
-	return len(p) - len(s.rest), cmp.Or(err, s.err)
+	n := len(p) - len(s.rest)
+	s.rest = nil
+	return n, cmp.Or(err, s.err)
 }
 
 // sendRest returns false to wait for the poller.
 func (s *socketSink) sendRest(fd uintptr) (isDone bool) {
 	for len(s.rest) > 0 {
-		n, errno := transfer(unix.SYS_SENDTO, fd, s.rest, unix.MSG_NOSIGNAL)
-		if errno == unix.EAGAIN {
+		n, _, errno := unix.RawSyscall6(unix.SYS_SENDTO, fd, uintptr(unsafe.Pointer(&s.rest[0])),
+			uintptr(len(s.rest)), unix.MSG_NOSIGNAL, 0, 0)
+		switch errno {
+		case 0:
+			s.rest = s.rest[n:]
+			scheduleMonitor(fd)
+		case unix.EINTR:
+		case unix.EAGAIN:
 			return false
-		}
-		if errno != 0 {
+		default:
 			s.err = errno
-			break
+			return true
 		}
-		s.rest = s.rest[n:]
 	}
 	return true
 }

@@ -7,5 +7,8 @@ import (
 	"net"
 )
 
-func newSource(conn net.Conn) source  { return plainSource{conn} }
-func newSink(conn net.Conn) io.Writer { return conn }
+// NewSource returns the receiving half of conn.
+func NewSource(conn net.Conn) io.ReadCloser { return io.NopCloser(conn) }
+
+// NewSink returns the sending half of conn.
+func NewSink(conn net.Conn) io.Writer { return conn }

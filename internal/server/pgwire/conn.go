@@ -1,7 +1,6 @@
 package pgwire
 
 import (
-	"conclave/internal/sql/memory"
 	"crypto/tls"
 	"errors"
 	"io"
@@ -15,6 +14,7 @@ import (
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
 	"conclave/internal/sql/conn"
+	"conclave/internal/sql/memory"
 	"conclave/internal/sql/params"
 	"conclave/internal/sql/sqlerr"
 )
@@ -89,6 +89,7 @@ func (c *connection) checkAlive() *sqlerr.Error {
 // serve runs the connection to its end. A panic ends only this connection.
 func (c *connection) serve() {
 	var err *sqlerr.Error
+	defer c.release()
 	defer func() {
 		if p := recover(); p != nil {
 			err = sqlerr.New(sqlerr.InternalError, "internal error: %v", p)
@@ -136,6 +137,9 @@ func (c *connection) receive() (pgproto3.FrontendMessage, *sqlerr.Error) {
 	kind, length, err := c.nextMessage()
 	if err != nil {
 		return nil, c.readError(err)
+	}
+	if m := c.decodeBuffered(kind, length); m != nil {
+		return m, nil
 	}
 	// The decoded message is a copy. Receive refuses one that is too long, without reading it.
 	if refusal := c.sql.Memory.Resize(&c.messageCharge, 2*length); refusal != nil &&

@@ -16,7 +16,6 @@
 package pgwire
 
 import (
-	"conclave/internal/sql/params"
 	"crypto/subtle"
 	"crypto/tls"
 	"errors"
@@ -26,6 +25,7 @@ import (
 	"time"
 
 	"conclave/internal/server/database"
+	"conclave/internal/sql/params"
 )
 
 // The limits of a server. docs/serve.md lists them.

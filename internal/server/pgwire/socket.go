@@ -2,6 +2,7 @@ package pgwire
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"io"
@@ -10,6 +11,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgproto3"
+
+	"conclave/internal/server/frame"
 )
 
 const (
@@ -23,12 +26,23 @@ const (
 // each is known before pgproto3 allocates it.
 type socket struct {
 	net.Conn
+	// source and sink stand in for Conn's Read and Write after the login; until then they are nil.
+	source  io.ReadCloser
+	sink    io.Writer
 	backend *pgproto3.Backend // decodes the messages that it gets from message
 	in      *bufio.Reader     // reads from socket.Read
 	message io.LimitedReader  // the rest of the current message in in
 	ahead   []byte            // input that watch has read
 	out     []byte
-	err     error // the first failure to write; later output is dropped
+	// frequent has the messages that are decoded in place.
+	frequent struct {
+		query    pgproto3.Query
+		bind     pgproto3.Bind
+		describe pgproto3.Describe
+		execute  pgproto3.Execute
+		sync     pgproto3.Sync
+	}
+	err error // the first failure to write; later output is dropped
 }
 
 func newSocket(conn net.Conn) *socket {
@@ -40,10 +54,30 @@ func newSocket(conn net.Conn) *socket {
 	return s
 }
 
+// endLogin must be called when Conn has become the connection that carries the messages.
+func (s *socket) endLogin() {
+	s.source, s.sink = frame.NewSource(s.Conn), frame.NewSink(s.Conn)
+	s.backend.SetMaxBodyLen(maxMessageSize)
+}
+
+// release must be called before Conn is closed.
+func (s *socket) release() {
+	if s.source != nil {
+		s.source.Close()
+	}
+}
+
+func (s *socket) readConn(p []byte) (int, error) {
+	if s.source == nil {
+		return s.Conn.Read(p)
+	}
+	return s.source.Read(p)
+}
+
 // Read returns first the input that watch has read ahead.
 func (s *socket) Read(p []byte) (int, error) {
 	if len(s.ahead) == 0 {
-		return s.Conn.Read(p)
+		return s.readConn(p)
 	}
 	n := copy(p, s.ahead)
 	s.ahead = s.ahead[n:]
@@ -59,6 +93,34 @@ func (s *socket) nextMessage() (kind byte, length int, err error) {
 	}
 	s.message.N = max(1+int64(binary.BigEndian.Uint32(header[1:])), 5)
 	return header[0], int(s.message.N), nil
+}
+
+// decodeBuffered decodes the next message without copying it, if it is of a frequent kind and whole
+// in the buffer. Otherwise it returns nil and consumes nothing.
+func (s *socket) decodeBuffered(kind byte, length int) (m pgproto3.FrontendMessage) {
+	if length > s.in.Buffered() || s.source == nil {
+		return nil
+	}
+	switch f := &s.frequent; kind {
+	case 'Q':
+		m = &f.query
+	case 'B':
+		m = &f.bind
+	case 'D':
+		m = &f.describe
+	case 'E':
+		m = &f.execute
+	case 'S':
+		m = &f.sync
+	default:
+		return nil
+	}
+	whole, _ := s.in.Peek(length) // these cannot fail for buffered bytes
+	if binary.BigEndian.Uint32(whole[1:]) < 4 || m.Decode(whole[5:]) != nil {
+		return nil // backend reports the error
+	}
+	_, _ = s.in.Discard(length)
+	return m
 }
 
 // receiveStartup returns a message that has no type. pgproto3 refuses an unknown minor version of the
@@ -90,7 +152,7 @@ func (s *socket) send(m pgproto3.BackendMessage) {
 // flush writes the output buffer. It frees a buffer that a large message has grown.
 func (s *socket) flush() {
 	if s.err == nil && len(s.out) > 0 {
-		_, s.err = s.Write(s.out)
+		_, s.err = cmp.Or[io.Writer](s.sink, s.Conn).Write(s.out)
 	}
 	s.out = s.out[:0]
 	if cap(s.out) > 4*flushSize {
@@ -112,7 +174,7 @@ func (s *socket) watch() (gone <-chan struct{}, stop func()) {
 		defer close(stopped)
 		buf := make([]byte, 4<<10)
 		for len(s.ahead) < maxReadAhead {
-			n, err := s.Conn.Read(buf)
+			n, err := s.readConn(buf)
 			s.ahead = append(s.ahead, buf[:n]...)
 			if err != nil {
 				if !errors.Is(err, os.ErrDeadlineExceeded) {

@@ -79,7 +79,7 @@ func (c *connection) startup() *sqlerr.Error {
 			maxConnections)
 	}
 	_ = raw.SetDeadline(time.Time{})
-	c.backend.SetMaxBodyLen(maxMessageSize)
+	c.endLogin()
 	c.send(&pgproto3.AuthenticationOk{})
 	c.reportSettings()
 	c.send(&pgproto3.BackendKeyData{ProcessID: c.db.ID, SecretKey: c.secret[:]})

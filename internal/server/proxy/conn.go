@@ -137,9 +137,9 @@ var errDisconnect = errors.New("the connection is closed by a fault")
 
 // relay forwards messages in both directions until the connection ends.
 func (c *conn) relay() {
-	c.fromClient.Limit, c.fromClient.Final = frame.MaxSize, "QS"
+	c.fromClient.Limit = frame.MaxSize
 	c.fromClient.BeforeRead = c.toUpstream.Flush
-	c.fromUpstream.Final, c.fromUpstream.BeforeRead = "Z", c.flushOutput
+	c.fromUpstream.BeforeRead = c.flushOutput
 	var replies sync.WaitGroup
 	replies.Go(func() {
 		c.relayReplies()
