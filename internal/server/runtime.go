@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"runtime/debug"
 
+	"conclave/internal/asyncsync"
 	"conclave/repl"
 )
 
@@ -21,8 +22,8 @@ func tuneRuntime(o *repl.Options, opts Options) (restore func()) {
 	procs := 0
 	switch _, isSet := o.LookupEnv("GOMAXPROCS"); {
 	case isSet:
-	// A sync keeps its processor until the runtime notices, and all nodes can sync at once.
-	case o.Data != "":
+	// A blocking sync keeps its processor until the runtime notices, and all nodes can sync at once.
+	case o.Data != "" && !asyncsync.Enable():
 		procs = runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + concurrentSyncs)
 	// Only one statement computes at a time, and the clients usually run on the same machine, so
 	// they get half of the processors. On two, a second thread of the server makes a transaction a

@@ -37,6 +37,9 @@ func (o *owners) add(txn uint64, name string) {
 	if n := len(*o); n > 0 && (*o)[n-1].to == txn-1 && (*o)[n-1].name == name {
 		(*o)[n-1].to = txn // the common case
 		return
+	} else if n == 0 || (*o)[n-1].to < txn {
+		*o = append(*o, ownerRun{txn, txn, name})
+		return
 	}
 	if i, found := o.find(txn); !found {
 		*o = slices.Insert(*o, i, ownerRun{txn, txn, name})
@@ -46,6 +49,6 @@ func (o *owners) add(txn uint64, name string) {
 // trim drops all but the last limit runs, once there are twice as many.
 func (o *owners) trim(limit int) {
 	if len(*o) >= 2*limit {
-		*o = slices.Clone((*o)[len(*o)-limit:])
+		*o = slices.Delete(*o, 0, len(*o)-limit)
 	}
 }

@@ -1,6 +1,10 @@
 package database
 
-import "time"
+import (
+	"time"
+
+	"conclave/internal/enginehook"
+)
 
 // The simulated cluster has a virtual clock, which moves only when it is told to. This file
 // advances it in step with the wall clock, whenever DB's mutex is taken. A tick takes the mutex for
@@ -17,6 +21,7 @@ const (
 // cluster, so a long computation makes no timer expire.
 type clock struct {
 	lockedAt, freeSince time.Time
+	totalFree           time.Duration
 	// lag is how far virtual time is behind the wall clock. It is negative after a statement has
 	// advanced virtual time itself, for example to a timeout.
 	lag     time.Duration
@@ -27,6 +32,7 @@ type clock struct {
 // start begins to measure time. It creates the timer stopped: release sets it.
 func (clk *clock) start(tick func()) {
 	clk.freeSince = time.Now()
+	clk.lockedAt = clk.freeSince
 	clk.timer = time.AfterFunc(time.Hour, tick)
 	clk.timer.Stop()
 }
@@ -34,7 +40,7 @@ func (clk *clock) start(tick func()) {
 // release is called before the mutex is unlocked. It schedules a tick if one is needed. Otherwise
 // time catches up at the next lock, so an idle server does nothing.
 func (clk *clock) release(needsTicks bool) {
-	clk.freeSince = time.Now()
+	clk.freeSince = clk.lockedAt.Add(time.Since(clk.lockedAt)) // reads one clock, and Now two
 	if needsTicks && !clk.ticking {
 		clk.ticking = true
 		clk.timer.Reset(tickInterval)
@@ -63,10 +69,14 @@ func (db *DB) isPaused() bool { return !db.cluster().Auto() || db.cluster().Paus
 func (db *DB) catchUp() {
 	clk := &db.clock
 	clk.lockedAt = time.Now()
-	clk.lag += clk.lockedAt.Sub(clk.freeSince)
+	free := clk.lockedAt.Sub(clk.freeSince)
+	clk.lag, clk.totalFree = clk.lag+free, clk.totalFree+free
 	if clk.lag >= clockStep {
-		if !db.isPaused() {
-			db.console.Advance(clk.lag.Truncate(clockStep))
+		switch d := clk.lag.Truncate(clockStep); {
+		case db.isPaused():
+		case db.commands == 0 && !db.hasDashboard && enginehook.Engine.AdvanceIfIdle(db.cluster(), d):
+		default: // this also passes results on to the sessions
+			db.console.Advance(d)
 		}
 		clk.lag %= clockStep
 	}

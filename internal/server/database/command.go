@@ -105,6 +105,7 @@ func (c *Conn) RunCommand(command conn.Command) (conn.Result, *sqlerr.Error) {
 	if cmd.fault != nil {
 		return c.runFaultCommand(cmd.fault)
 	}
+	c.db.tracing.keep(c.db)
 	result, err := c.runStatement(cmd.statement)
 	if cmd.word == "REMOVE" && err != nil && err.State == sqlerr.ObjectInUse && c.awaitDrain() {
 		return c.runStatement(cmd.statement)
@@ -142,6 +143,8 @@ func (c *Conn) runStatement(st Statement) (result conn.Result, err *sqlerr.Error
 		return result, errShutdown()
 	}
 	session, isDone := c.session, false
+	c.db.commands++
+	defer func() { c.db.commands-- }()
 	session.Run(st, func(r conn.Result, e *sqlerr.Error) {
 		result, err, isDone = r, e, true
 		c.wake()

@@ -56,8 +56,10 @@ type Conn struct {
 
 	run        exec.Run          // the latest statement
 	runCharge  memory.Charge     // for its working memory
+	hasRun     bool              // run is not zero
 	isUnlocked bool              // it computes without the mutex
-	completion engine.Completion // of the latest operation
+	op         engine.Op         // the latest operation
+	completion engine.Completion // its result, if it has waited
 	query      string            // the text of the latest statement
 	activeAt   time.Time         // when that began
 	isActive   bool              // it has not ended
@@ -73,6 +75,7 @@ type Conn struct {
 func (db *DB) Connect(identity Identity, client Client, functions conn.Functions) *Conn {
 	db.lock()
 	defer db.unlock()
+	db.tracing.resume(db)
 	db.lastID++
 	c := &Conn{Identity: identity, ID: db.lastID, db: db, client: client, done: make(chan struct{}, 1)}
 	c.session = db.console.NewSession(c.Application)

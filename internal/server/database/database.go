@@ -6,6 +6,7 @@
 //
 //	database.go   the mutex, RESET, shutdown
 //	clock.go      virtual time, which follows the wall clock while the mutex is free
+//	tracing.go    pausing the trace under load
 //	datadir.go    group commit, and what else differs with --data
 //	conn.go       one connection, and what the system catalog reads of it
 //	statement.go  running a SQL statement on the engine; txn.go has its transaction
@@ -17,13 +18,14 @@
 package database
 
 import (
-	"conclave/internal/sql/memory"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"conclave/engine"
 	"conclave/internal/server/fault"
 	"conclave/internal/sql/exec"
+	"conclave/internal/sql/memory"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/traffic"
 )
@@ -47,8 +49,9 @@ type Config struct {
 
 // DB is a cluster with its connections. It is safe for concurrent use.
 type DB struct {
-	config Config
-	closed chan struct{} // closed by Close
+	config    Config
+	closed    chan struct{} // closed by Close
+	hasClosed atomic.Bool   // says the same, and is quicker to read
 
 	checking  sync.Mutex    // serializes CHECK, which bounds its memory
 	resetting sync.Mutex    // serializes RESET, and guards the next two fields
@@ -61,9 +64,11 @@ type DB struct {
 	conns        []*Conn // by ID
 	lastID       uint32  // the latest Conn.ID
 	blocked      int     // connections whose statement is waiting
+	commands     int     // statements of the language that are in progress
 	hasDashboard bool
 	meter        traffic.Meter
 	clock        clock
+	tracing      tracing
 	prepared     map[string]preparedBy // by global ID
 	faults       *fault.Injector
 	crashed      string   // the node that a crash fault has taken down, or ""
@@ -114,7 +119,7 @@ func (db *DB) build() (Console, error) {
 	}
 	private.mu.Lock() // waits for a tick in progress
 	defer private.mu.Unlock()
-	close(private.closed)
+	private.markClosed()
 	if err == nil {
 		err = console.Establish()
 	}
@@ -136,6 +141,7 @@ func (db *DB) Source(file string) error {
 func (db *DB) LockForDashboard() Console {
 	db.lock()
 	db.hasDashboard = true
+	db.tracing.keep(db)
 	return db.console
 }
 
@@ -158,12 +164,12 @@ func (db *DB) unlock() {
 }
 
 func (db *DB) isClosed() bool {
-	select {
-	case <-db.closed:
-		return true
-	default:
-		return false
-	}
+	return db.hasClosed.Load()
+}
+
+func (db *DB) markClosed() {
+	db.hasClosed.Store(true)
+	close(db.closed)
 }
 
 func (db *DB) cluster() *engine.Cluster { return db.console.Cluster() }
@@ -189,6 +195,7 @@ func (db *DB) reset() *sqlerr.Error {
 	db.lock()
 	defer db.unlock()
 	db.findings.add(db.finalFindings())
+	db.tracing.resume(db)
 	db.console = console
 	for gid := range db.prepared {
 		db.forgetPrepared(gid)
@@ -220,7 +227,7 @@ func (db *DB) buildSpare() {
 func (db *DB) Close() (report string, failed bool) {
 	db.lock()
 	defer db.mu.Unlock()
-	close(db.closed)
+	db.markClosed()
 	db.clock.timer.Stop()
 	db.findings.add(db.finalFindings())
 	faults := db.faults.Report()

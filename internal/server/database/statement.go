@@ -20,19 +20,20 @@ import (
 // maxQueryText is how much of a connection's latest statement is kept, as in PostgreSQL.
 const maxQueryText = 1024
 
-// newJob returns the job for a call in the connection's transaction.
-func (c *Conn) newJob(call *exec.Call) exec.Job {
-	job := exec.Job{Statement: call.Prepared.Statement, Call: call, Catalog: c.db.console.Catalog()}
-	c.SQL.Attach(&job)
+// initJob makes a zero job that of a call in the connection's transaction.
+func (c *Conn) initJob(job *exec.Job, call *exec.Call) {
+	job.Statement, job.Call, job.Catalog = call.Prepared.Statement, call, c.db.console.Catalog()
+	c.SQL.Attach(job)
 	job.Simulated = c.db.cluster()
-	return job
 }
 
 // Describe implements conn.Backend.
 func (c *Conn) Describe(p *exec.Prepared) *sqlerr.Error {
 	c.db.lock()
 	defer c.db.unlock()
-	return c.clientError(exec.Describe(c.newJob(&exec.Call{Prepared: p})))
+	var job exec.Job
+	c.initJob(&job, &exec.Call{Prepared: p})
+	return c.clientError(exec.Describe(job))
 }
 
 // Run implements conn.Backend.
@@ -51,8 +52,11 @@ func (c *Conn) Run(call *exec.Call, text string) (*exec.Answer, *sqlerr.Error) {
 	if err := c.ensureTxn(); err != nil {
 		return nil, err
 	}
+	c.db.tracing.observe(c)
+	c.Release()
 	r := &c.run
-	*r = exec.Run{Job: c.newJob(call)}
+	c.hasRun = true
+	c.initJob(&r.Job, call)
 	r.Poller, r.Plans, r.Now = c, c.db.plans, types.OfTime(c.activeAt).N
 	err := c.clientError(c.runJob(r))
 	c.SQL.Memory.Free(&c.runCharge)
@@ -75,7 +79,11 @@ func (c *Conn) Run(call *exec.Call, text string) (*exec.Answer, *sqlerr.Error) {
 }
 
 // Release frees the memory of the latest statement, whose answer is then invalid.
-func (c *Conn) Release() { c.run = exec.Run{} }
+func (c *Conn) Release() {
+	if c.hasRun {
+		c.run, c.op, c.hasRun = exec.Run{}, engine.Op{}, false
+	}
+}
 
 // runJob passes the key operations of a statement to the engine, one after another.
 func (c *Conn) runJob(r *exec.Run) error {
@@ -103,35 +111,34 @@ func (c *Conn) runJob(r *exec.Run) error {
 		if next == nil {
 			return err
 		}
-		op, inSideTxn := *next, r.InSideTxn()
-		c.measureOp(&op)
+		c.op = *next
+		op, inSideTxn := &c.op, r.InSideTxn()
+		c.measureOp(op)
 		if c.db.accesses != nil {
 			c.recordAccess(next, inSideTxn)
 		}
-		var ticket *engine.Ticket
-		holder, err := exec.AdvisoryHolder(r, &op, c.txn.Node())
+		holder, err := exec.AdvisoryHolder(r, op, c.txn.Node())
 		if err != nil {
 			return err
 		}
+		var abandoned *sqlerr.Error
 		if holder != nil {
 			c.session.Own(holder)
-			ticket = holder.Submit(op)
+			last, abandoned = c.await(holder.Submit(*op), true)
 		} else if inSideTxn {
-			options := exec.SideTxn(&op, c.txn.Node(), r.Catalog)
-			ticket = c.db.cluster().SubmitAuto(options, op)
+			options := exec.SideTxn(op, c.txn.Node(), r.Catalog)
+			last, abandoned = c.await(c.db.cluster().SubmitAuto(options, *op), true)
 		} else {
 			op.Part, part = max(op.Part, part), laterPart
-			ticket = c.txn.Submit(op)
+			last, abandoned = c.do(op, true)
 		}
-		var abandoned *sqlerr.Error
-		last, abandoned = c.await(ticket, true)
 		if abandoned != nil {
 			c.rollback()
 			return abandoned
 		}
 		if inSideTxn {
 			last.Err = exec.SideTxnError(last.Err)
-		} else if err := c.chargeTxn(&op, last); err != nil {
+		} else if err := c.chargeTxn(op, last); err != nil {
 			c.rollback() // a savepoint would not free the memory
 			return err
 		}

@@ -1,12 +1,12 @@
 package database
 
 import (
-	"conclave/internal/sql/memory"
 	"time"
 
 	"conclave/engine"
 	"conclave/internal/server/fault"
 	"conclave/internal/sql/catalog"
+	"conclave/internal/sql/memory"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
 )
@@ -23,7 +23,7 @@ func (c *Conn) checkUsable() *sqlerr.Error {
 }
 
 // levelNames has the name of each isolation level in SQL.
-var levelNames = map[engine.Isolation]string{
+var levelNames = [...]string{
 	engine.ReadCommitted: "READ COMMITTED", engine.Snapshot: "REPEATABLE READ",
 	engine.Serializable: "SERIALIZABLE",
 }
@@ -59,7 +59,7 @@ func (c *Conn) Savepoint(kind engine.OpKind, name string) *sqlerr.Error {
 		return err
 	}
 	op := engine.Op{Kind: kind, Key: name, NoLock: true} // ROLLBACK TO releases locks
-	if _, err := c.control(c.txn.Submit(op)); err != nil {
+	if _, err := c.control(op); err != nil {
 		return err
 	}
 	c.db.console.Catalog().Sees(&c.SQL.Txn, &op)
@@ -74,9 +74,16 @@ func (c *Conn) Savepoint(kind engine.OpKind, name string) *sqlerr.Error {
 	return nil
 }
 
-// control waits for an operation that controls a transaction. Its result is nil if it was abandoned.
-func (c *Conn) control(ticket *engine.Ticket) (*engine.Result, *sqlerr.Error) {
-	result, abandoned := c.await(ticket, false)
+// control runs an operation that controls the transaction. Its result is nil if it was abandoned.
+func (c *Conn) control(op engine.Op) (*engine.Result, *sqlerr.Error) {
+	c.op = op
+	return c.withClientError(c.do(&c.op, false))
+}
+
+// withClientError returns the error of an operation, or the reason for which it was abandoned.
+func (c *Conn) withClientError(
+	result *engine.Result, abandoned *sqlerr.Error,
+) (*engine.Result, *sqlerr.Error) {
 	if abandoned != nil {
 		return nil, abandoned
 	}
@@ -112,11 +119,11 @@ func (c *Conn) submitEnd(op engine.Op) *sqlerr.Error {
 		tables = new(catalog.Txn) // the catalog may keep it longer than the connection does
 		*tables = c.SQL.Txn
 		if err := schemas.Commit(tables); err != nil {
-			_, _ = c.control(c.txn.Submit(engine.Op{Kind: engine.OpRollback})) // cannot fail
+			_, _ = c.control(engine.Op{Kind: engine.OpRollback}) // cannot fail
 			return c.clientError(err)
 		}
 	}
-	result, err := c.control(c.txn.Submit(op))
+	result, err := c.control(op)
 	if tables != nil && result == nil {
 		schemas.End(tables, catalog.Aborted)
 	} else if tables != nil {
@@ -155,7 +162,7 @@ func (c *Conn) rollback() {
 	}
 	if c.checkUsable() == nil {
 		// This fails only if the transaction is gone already.
-		_, _ = c.control(c.txn.Submit(engine.Op{Kind: engine.OpRollback}))
+		_, _ = c.control(engine.Op{Kind: engine.OpRollback})
 	}
 	if c.db.hasDashboard {
 		c.session.ShowEnd(nil, nil)
@@ -220,7 +227,7 @@ func (c *Conn) FinishPrepared(gid string, commit bool) *sqlerr.Error {
 	if commit {
 		op.Kind, outcome = engine.OpCommitPrepared, fault.Committed
 	}
-	_, err := c.control(c.db.cluster().SubmitAuto(engine.TxnOptions{}, op))
+	_, err := c.withClientError(c.await(c.db.cluster().SubmitAuto(engine.TxnOptions{}, op), false))
 	if err == nil {
 		c.db.forgetPrepared(gid)
 		c.db.faults.Count(outcome)

@@ -23,6 +23,16 @@ const (
 	maxDelay = 2 * time.Second
 )
 
+// do runs an operation of the connection's transaction, and returns what await does.
+func (c *Conn) do(op *engine.Op, isStatement bool) (*engine.Result, *sqlerr.Error) {
+	result, pending, elapsed := enginehook.Engine.Do(c.txn, op)
+	c.delay += time.Duration(elapsed)
+	if pending != nil {
+		return c.await(pending, isStatement)
+	}
+	return result, nil
+}
+
 // await runs events until a submitted operation is done, and returns its result, which is valid
 // until the next call. The operation may be abandoned instead: await then returns the reason, and
 // the transaction is rolled back or gone. If only the operation has failed because the client

@@ -34,9 +34,10 @@ type Txn struct {
 
 	injector    *Injector
 	statements  []loggedStatement
-	omitted     int  // statements beyond maxLoggedStatements
-	omitsLock   bool // one of those is a locking read
-	changes     int  // statements that changed rows and were not rolled back to a savepoint
+	first       [1]loggedStatement // the initial storage of statements
+	omitted     int                // statements beyond maxLoggedStatements
+	omitsLock   bool               // one of those is a locking read
+	changes     int                // statements that changed rows and were not rolled back to a savepoint
 	savepoints  []savepoint
 	hasWritten  bool // it has changed rows, even if a savepoint has undone that
 	hasCall     bool
@@ -108,7 +109,10 @@ func (t *Txn) log(st Statement) {
 		t.omitsLock = t.omitsLock || st.Effect == Read && isLockingRead(st.Text)
 	default:
 		if t.statements == nil {
-			t.statements = make([]loggedStatement, 0, 5)
+			t.statements = t.first[:0]
+		} else if len(t.statements) == 1 {
+			t.statements = append(make([]loggedStatement, 0, 5), t.first[0])
+			t.first[0] = loggedStatement{}
 		}
 		t.statements = append(t.statements, s)
 	}

@@ -82,9 +82,7 @@ func (c *Conn) End(committed bool) {
 		c.restoreSettings(b.settings)
 	}
 	c.block, c.Txn = block{isImplicitBlock: c.block.isImplicitBlock}, catalog.Txn{}
-	if len(c.portals) > 0 {
-		c.closePortals(committed)
-	}
+	c.closePortals(committed)
 }
 
 // EndImplicit ends the implicit transaction that a script's statement has opened, if there is one.
@@ -135,7 +133,7 @@ func (c *Conn) Released(name string) {
 	}
 	c.restoreReadOnly(i)
 	c.block.savepoints = c.block.savepoints[:i]
-	for _, p := range c.portals {
+	for _, p := range c.allPortals {
 		p.savepoints = min(p.savepoints, i)
 	}
 }
@@ -151,7 +149,7 @@ func (c *Conn) RolledBackTo(name string) {
 	b.savepoints = b.savepoints[:i+1]
 	c.restoreSettings(b.savepoints[i].settings)
 	c.restoreReadOnly(i)
-	for name, p := range c.portals {
+	for name, p := range c.allPortals {
 		if p.savepoints > i {
 			c.ClosePortal(name)
 		}

@@ -57,9 +57,11 @@ type Conn struct {
 	block          block
 	settings       settings
 	statements     statementSet
-	portals        map[string]*Portal
-	result         memory.Charge   // for the latest result
-	lastValues     exec.LastValues // of sequences
+	portals        map[string]*Portal // the named ones
+	unnamed        Portal             // closed if it has no statement
+	call           exec.Call          // of a socket's latest plain statement
+	result         memory.Charge      // for the latest result
+	lastValues     exec.LastValues    // of sequences
 }
 
 // Identity describes a connection to the catalog.

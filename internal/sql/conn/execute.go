@@ -19,7 +19,6 @@ func (c *Conn) Execute(st *Statement, args []types.Value) (Result, *sqlerr.Error
 	c.startTxn()
 	switch kind := st.Tree.Kind; {
 	case kind == parse.Copy:
-
 		c.runBoundPortals()
 		return c.backend.Copy(st)
 	case kind == parse.LockTable: // outside a block the lock would be released at once
@@ -33,6 +32,8 @@ func (c *Conn) Execute(st *Statement, args []types.Value) (Result, *sqlerr.Error
 		}
 	case parse.Begin <= kind && kind <= parse.SetTransaction:
 		return c.control(kind, parse.UtilityOf(st.Tree))
+	case kind == parse.Select || kind == parse.Insert || kind == parse.Update || kind == parse.Delete:
+		return c.executeDML(st, args)
 	}
 	result, call, err := c.Start(st, args)
 	switch {
@@ -56,6 +57,20 @@ func (c *Conn) Execute(st *Statement, args []types.Value) (Result, *sqlerr.Error
 		return Result{}, err
 	}
 	return c.Finish(st, call, answer), nil
+}
+
+// executeDML is the rest of Execute for the most frequent statements. It reuses one call.
+func (c *Conn) executeDML(st *Statement, args []types.Value) (Result, *sqlerr.Error) {
+	if st.Tree.Kind != parse.Select || st.Tree.Writes() {
+		c.runBoundPortals() // before they could overwrite the call
+	}
+	c.call.Prepared, c.call.Args = &st.prepared, args
+	answer, err := c.Run(&c.call, st.Text)
+	c.call.Prepared, c.call.Args = nil, nil
+	if err != nil {
+		return Result{}, err
+	}
+	return Result{answer.Columns, answer.Rows, answer.CommandTag()}, nil
 }
 
 // Run passes a call to the backend, and queues its notices.

@@ -1,13 +1,13 @@
 package conn
 
 import (
-	"conclave/internal/sql/memory"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"conclave/internal/sql/exec"
+	"conclave/internal/sql/memory"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -50,7 +50,6 @@ func (c *Conn) addPortal(name string, p *Portal) {
 	if c.portals == nil {
 		c.portals = map[string]*Portal{}
 	}
-	c.ClosePortal(name) // the unnamed one is replaced
 	p.savepoints = len(c.block.savepoints)
 	c.portals[name] = p
 }
@@ -64,20 +63,44 @@ func (c *Conn) Bind(name string, st *Statement, args []types.Value, formats []in
 	if err != nil {
 		return err
 	}
-	p := &Portal{Statement: st, Formats: formats, args: args}
-	size := SizeOf(args)
-	if name != "" { // it can outlast its statement
-		size += st.charge.Size()
+	if name == "" {
+		c.ClosePortal("")
+		p := &c.unnamed
+		*p = Portal{Statement: st, Formats: formats, args: args, savepoints: len(c.block.savepoints)}
+		if err = c.Memory.Resize(&p.inputCharge, SizeOf(args)); err != nil {
+			c.ClosePortal("")
+		}
+		return err
 	}
+	p := &Portal{Statement: st, Formats: formats, args: args}
+	size := SizeOf(args) + st.charge.Size() // it can outlast its statement
 	if err = c.Memory.Resize(&p.inputCharge, size); err == nil {
 		c.addPortal(name, p)
 	}
 	return err
 }
 
+// findPortal returns an open portal, or nil.
+func (c *Conn) findPortal(name string) *Portal {
+	if name == "" && c.unnamed.Statement != nil {
+		return &c.unnamed
+	}
+	return c.portals[name]
+}
+
+// allPortals iterates over the open portals, which may be closed meanwhile.
+func (c *Conn) allPortals(yield func(string, *Portal) bool) {
+	if c.unnamed.Statement != nil && !yield("", &c.unnamed) {
+		return
+	}
+	if len(c.portals) > 0 {
+		maps.All(c.portals)(yield)
+	}
+}
+
 // Portal returns an open portal.
 func (c *Conn) Portal(name string) (*Portal, *sqlerr.Error) {
-	if p := c.portals[name]; p != nil {
+	if p := c.findPortal(name); p != nil {
 		return p, nil
 	}
 	return nil, sqlerr.New(sqlerr.InvalidCursorName, "cursor %q does not exist", name)
@@ -85,15 +108,21 @@ func (c *Conn) Portal(name string) (*Portal, *sqlerr.Error) {
 
 // ClosePortal closes a portal, if it is open.
 func (c *Conn) ClosePortal(name string) {
-	if p := c.portals[name]; p != nil {
-		c.Memory.Free(&p.inputCharge)
-		c.Memory.Free(&p.resultCharge)
+	p := c.findPortal(name)
+	if p == nil {
+		return
+	}
+	c.Memory.Free(&p.inputCharge)
+	c.Memory.Free(&p.resultCharge)
+	if name == "" {
+		*p = Portal{}
+	} else {
 		delete(c.portals, name)
 	}
 }
 
 func (c *Conn) closeAllPortals() {
-	for name := range c.portals {
+	for name := range c.allPortals {
 		c.ClosePortal(name)
 	}
 }
@@ -109,6 +138,14 @@ func (c *Conn) ExecutePortal(p *Portal, limit int) (Result, *sqlerr.Error) {
 		return Result{}, sqlerr.New(sqlerr.NotInPrerequisite, "the portal cannot be run again")
 	}
 	p.hasReplied = true
+	if !p.hasRun && st.Columns == nil { // a COMMIT, for example, closes its own portal
+		p.hasRun = true
+		result, err := c.Execute(st, p.args)
+		if err == nil {
+			err = checkResultType(st, result.Columns)
+		}
+		return result, err
+	}
 	c.runPortal(p)
 	if p.err != nil {
 		return Result{}, p.err
@@ -132,10 +169,11 @@ func (c *Conn) runPortal(p *Portal) {
 		return
 	}
 	p.hasRun = true
-	p.result, p.err = c.Execute(p.Statement, p.args)
+	st := p.Statement
+	p.result, p.err = c.Execute(st, p.args)
 	c.Memory.Move(&p.resultCharge, &c.result)
 	if p.err == nil {
-		p.err = checkResultType(p.Statement, p.result.Columns)
+		p.err = checkResultType(st, p.result.Columns)
 	}
 }
 
@@ -153,21 +191,21 @@ func checkResultType(st *Statement, columns []schema.Column) *sqlerr.Error {
 // the portals that have been bound and not yet executed must read first.
 func (c *Conn) runBoundPortals() {
 	var names []string
-	for name, p := range c.portals {
+	for name, p := range c.allPortals {
 		if t := p.Statement.Tree; !p.hasRun && t != nil && t.Kind == parse.Select && !t.Writes() {
 			names = append(names, name)
 		}
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		c.runPortal(c.portals[name])
+		c.runPortal(c.findPortal(name))
 	}
 }
 
 // closePortals drops the portals at the end of a transaction, except the cursors WITH HOLD of
 // committed transactions.
 func (c *Conn) closePortals(committed bool) {
-	for name, p := range c.portals {
+	for name, p := range c.allPortals {
 		p.isHeld, p.savepoints = p.isHeld || p.hasHold && committed, 0
 		if !p.isHeld {
 			c.ClosePortal(name)
@@ -239,10 +277,8 @@ func (c *Conn) closeCursor(name string) *sqlerr.Error {
 	return err
 }
 
-// cursorNames returns the sorted names of the portals, but for the unnamed one.
-func (c *Conn) cursorNames() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.portals)), func(s string) bool { return s == "" })
-}
+// cursorNames returns the sorted names of the named portals.
+func (c *Conn) cursorNames() []string { return slices.Sorted(maps.Keys(c.portals)) }
 
 // allCursors returns the rows of pg_cursors.
 func (c *Conn) allCursors() (rows []types.Row) {

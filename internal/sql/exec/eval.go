@@ -89,7 +89,11 @@ func (r *Run) chargeMemory(rows, bytes int) {
 // newRow returns a row of NULLs. Rows are allocated in batches that grow to about 4096 values.
 func (r *Run) newRow(width int) types.Row {
 	if len(r.spare) < width || r.spare == nil {
-		r.spare = make([]types.Value, width*min(1+r.heldRows, 1+4096/(width+1)))
+		rows := 1 + r.heldRows
+		if r.heldRows == 0 && r.Verb == "updated" { // the row before and after
+			rows = 2
+		}
+		r.spare = make([]types.Value, width*min(rows, 1+4096/(width+1)))
 	}
 	row := r.spare[:width:width]
 	r.spare = r.spare[width:]

@@ -108,6 +108,16 @@ var commandTags = [...]string{
 
 // CommandTag returns the tag with which PostgreSQL completes the statement, such as INSERT 0 3.
 func (a *Answer) CommandTag() string {
+	if max(len(a.Rows), a.Count) == 1 { // the frequent tags need no allocation
+		switch {
+		case a.Tag == "SELECT":
+			return "SELECT 1"
+		case a.Tag == "INSERT" && a.Count == 1:
+			return "INSERT 0 1"
+		case a.Tag == "UPDATE" && a.Count == 1:
+			return "UPDATE 1"
+		}
+	}
 	switch a.Tag {
 	case "SELECT":
 		// CREATE TABLE AS has this tag too, with the rows that it has inserted.

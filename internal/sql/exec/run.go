@@ -136,6 +136,8 @@ type Run struct {
 		writes [1]write
 		slots  [8]types.Value
 		args   [2]types.Value
+		stack  [3]types.Value
+		tables [1]*schema.Table
 		scan   scan // unused while its plan is nil
 	}
 }
@@ -169,6 +171,7 @@ func (r *Run) Start() {
 		*r = Run{Job: r.Job, sequences: r.sequences.restarted()}
 	}
 	r.ops, r.pairs, r.writes = r.inline.ops[:0], r.inline.pairs[:0], r.inline.writes[:0]
+	r.stack, r.tables = r.inline.stack[:0], r.inline.tables[:0]
 	if r.Env == nil {
 		r.Env = &defaultEnv
 	}
