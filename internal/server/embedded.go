@@ -15,6 +15,7 @@ import (
 	"conclave/internal/server/pgwire"
 	"conclave/repl"
 	"conclave/repl/lang"
+	"conclave/repl/session"
 )
 
 // The environment variables that hold the passwords.
@@ -47,7 +48,7 @@ func openEmbedded(o *repl.Options, opts Options, address *net.TCPAddr) (*embedde
 	db, err := database.Open(database.Config{
 		Language: console.New(o.Config()), Faults: opts.Faults, Init: initialize,
 		Level: cmp.Or(opts.Check, database.DefaultLevel), Check: opts.Check != "",
-		Memory: newBudget(o, opts.Memory),
+		Memory: newBudget(o, opts.Memory), Backups: session.AtHome(opts.Backups),
 	})
 	if err != nil {
 		return nil, err

@@ -50,6 +50,7 @@ type Options struct {
 	Check           database.Level // "" if the history is not checked at exit
 	Dash            bool           // show the dashboard
 	Memory          int64          // the budget of all connections, in bytes; 0 for the default
+	Backups         string         // the folder for BACKUP, or ""
 	TLSCert, TLSKey string
 	Command         []string // the program to run against the server, with its arguments
 }

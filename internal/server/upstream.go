@@ -28,6 +28,7 @@ func checkUpstreamFlags(o *repl.Options, opts Options) error {
 	}{
 		{opts.Check != "", "--check", "it needs the history that only the embedded cluster records"},
 		{o.Data != "", "--data", "the upstream server keeps the data"},
+		{opts.Backups != "", "--backups", "the upstream server keeps the data"},
 		{opts.Memory != 0, "--memory", "it limits the embedded cluster"},
 		{opts.Dash, "--dash", "the dashboard shows the embedded cluster"},
 		{o.Splits != nil, "--split", "it configures the embedded cluster"},

@@ -84,6 +84,7 @@ func serveFlags(opts *server.Options, f *flag.FlagSet) {
 		opts.Memory, err = server.ParseSize(v)
 		return err
 	})
+	f.StringVar(&opts.Backups, "backups", "", "let the statement BACKUP write a new folder in `DIR`")
 	f.BoolVar(&opts.Dash, "dash", false, "show the cluster on the dashboard")
 	f.StringVar(&opts.TLSCert, "tls-cert", "", "`FILE` with the TLS certificate, in PEM")
 	f.StringVar(&opts.TLSKey, "tls-key", "", "`FILE` with its private key")

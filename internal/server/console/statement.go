@@ -67,7 +67,10 @@ func needsAdmin(st lang.Stmt) (bool, *sqlerr.Error) {
 		usesFile = st.File != ""
 	case lang.Timeline:
 		usesFile = st.File != ""
-	case lang.Source, lang.Save, lang.Backup, lang.Import, lang.Explore, lang.Compare:
+	case lang.Backup:
+		return false, sqlerr.New(sqlerr.InsufficientPrivilege, "%v", errNoFiles).
+			Advise("BACKUP without a name writes to the folder of --backups.")
+	case lang.Source, lang.Save, lang.Import, lang.Explore, lang.Compare:
 		usesFile = true
 	case lang.KillClient, lang.SetTransaction, lang.Schedule:
 		isForbidden = true

@@ -17,7 +17,7 @@ import (
 )
 
 // Command is one of conclave's own statements, such as KILL n2, as opposed to SQL. The server itself
-// implements CHECK, RESET and those of package fault; the Language has the others.
+// implements CHECK, RESET, BACKUP and those of package fault; the Language has the others.
 type Command struct {
 	word      string
 	args      string         // of CHECK
@@ -32,7 +32,8 @@ func (cmd *Command) Keyword() string { return cmd.word }
 func (cmd *Command) ChangesServer() bool { return cmd.word == "FAULT" || cmd.word == "RESET" }
 
 func (cmd *Command) needsAdmin() bool {
-	return cmd.ChangesServer() || cmd.statement != nil && cmd.statement.NeedsAdmin()
+	return cmd.ChangesServer() || cmd.word == "BACKUP" ||
+		cmd.statement != nil && cmd.statement.NeedsAdmin()
 }
 
 // IsKeyword implements conn.Commands.
@@ -59,7 +60,7 @@ func (db *DB) ParseCommand(text string) (conn.Command, *sqlerr.Error) {
 	switch word, args := strings.ToUpper(words[0]), strings.Join(words[1:], " "); {
 	case word == "RESET" && args != "":
 		return nil, sqlerr.New(sqlerr.SyntaxError, "RESET takes no argument")
-	case word == "RESET", word == "CHECK":
+	case word == "RESET", word == "CHECK", word == "BACKUP" && args == "":
 		return &Command{word: word, args: strings.Trim(args, "'")}, nil
 	}
 	st, err := db.config.Language.Parse(text)
@@ -89,7 +90,10 @@ func (c *Conn) RunCommand(command conn.Command) (conn.Result, *sqlerr.Error) {
 		return conn.Result{}, sqlerr.New(sqlerr.InsufficientPrivilege,
 			"permission denied: %s affects other users", cmd.word).Advise("Connect as the user admin.")
 	}
-	switch cmd.word { // these two do most of their work without the mutex
+	switch cmd.word { // these do most of their work without the mutex
+	case "BACKUP":
+		name, err := c.db.backup()
+		return TextResult(name), err
 	case "RESET":
 		return TextResult("ok"), c.db.reset()
 	case "CHECK":

@@ -42,6 +42,8 @@ type Config struct {
 	Level  Level
 	Check  bool
 	Memory *memory.Budget // of all connections; nil for no limit
+	// Backups is the folder in which BACKUP creates its folders, or "" to refuse it.
+	Backups string
 	// Init fills a new DB, at the start and for each RESET. It may be nil. It does not run on
 	// the cluster of an existing data folder.
 	Init func(*DB) error
@@ -54,6 +56,7 @@ type DB struct {
 	hasClosed atomic.Bool   // says the same, and is quicker to read
 
 	checking  sync.Mutex    // serializes CHECK, which bounds its memory
+	backingUp sync.Mutex    // likewise for BACKUP
 	resetting sync.Mutex    // serializes RESET, and guards the next two fields
 	spare     Console       // initialized for the next RESET, or nil
 	buildTime time.Duration // how long the latest initialization took

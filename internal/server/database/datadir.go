@@ -1,8 +1,11 @@
 package database
 
 import (
+	"errors"
+	"path/filepath"
 	"time"
 
+	"conclave/engine"
 	"conclave/internal/enginehook"
 	"conclave/internal/sql/sqlerr"
 )
@@ -56,4 +59,26 @@ func (db *DB) checkReset() *sqlerr.Error {
 	}
 	return sqlerr.New(sqlerr.FeatureNotSupported, "RESET would discard the server's data folder").
 		Advise("It works without --data.")
+}
+
+// backup writes a new data folder inside Config.Backups, and returns its name. The client has no
+// influence on the path. Other statements wait only while the cluster copies its files in memory.
+func (db *DB) backup() (name string, _ *sqlerr.Error) {
+	if db.config.Backups == "" {
+		return "", sqlerr.New(sqlerr.InsufficientPrivilege, "the server has no folder for backups").
+			Advise("Start it with --backups DIR.")
+	}
+	db.backingUp.Lock()
+	defer db.backingUp.Unlock()
+	db.mu.Lock()
+	cluster := db.cluster()
+	db.mu.Unlock()
+	name = time.Now().UTC().Format("20060102T150405.000000Z")
+	switch err := cluster.Backup(filepath.Join(db.config.Backups, name)); {
+	case errors.Is(err, engine.ErrUnsupported):
+		return "", sqlerr.New(sqlerr.FeatureNotSupported, "%v", err)
+	case err != nil:
+		return "", sqlerr.New(sqlerr.IOError, "BACKUP failed: %v", err)
+	}
+	return name, nil
 }

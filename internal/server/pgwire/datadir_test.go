@@ -11,11 +11,11 @@ import (
 	"conclave/repl/session"
 )
 
-// serveDir starts a server on a data folder. stop closes it.
+// serveDir starts a server on a data folder, which gets its backups in dir.backups. stop closes it.
 func serveDir(t *testing.T, dir string) (s *testServer, stop func()) {
 	db, err := database.Open(database.Config{
 		Language: console.New(session.Config{Dir: dir}),
-		Level:    database.DefaultLevel, Check: true,
+		Level:    database.DefaultLevel, Check: true, Backups: dir + ".backups",
 		Init: func(db *database.DB) error { return RunScript(db, "accounts.sql", accounts) },
 	})
 	if err != nil {
@@ -70,4 +70,21 @@ func TestDataDir(t *testing.T) {
 		COMMIT PREPARED 'x' => COMMIT PREPARED
 		SELECT balance FROM accounts ORDER BY id => 7,180
 		INSERT INTO log (client) VALUES (0) RETURNING id => 81`)
+}
+
+// BACKUP without a name writes a folder that has the committed rows, and not the uncommitted ones.
+func TestBackup(t *testing.T) {
+	dir := t.TempDir()
+	s, stop := serveDir(t, dir)
+	defer stop()
+	c := s.connect()
+	c.script(`
+		UPDATE accounts SET balance = 7 WHERE id = 1 => UPDATE 1
+		BEGIN; UPDATE accounts SET balance = 8 => UPDATE 2`)
+	restored, stopRestored := serveDir(t, dir+".backups/"+c.run("BACKUP"))
+	defer stopRestored()
+	restored.connect().script(`
+		SELECT balance FROM accounts ORDER BY id => 7,100
+		BACKUP elsewhere => 42501`)
+	startServer(t, Config{}).connect().script(`BACKUP => 42501`)
 }
