@@ -96,6 +96,9 @@ func (r *Recorder) AddReply(h Header, f *base.Facts) {
 	r.scratch = appendFacts(appendHeader(r.scratch[:0], h), f)
 	r.events.Set(r.reserved-1, r.scratch)
 	r.reserved = 0
+	if len(r.scratch) > longEvent {
+		r.limitBytes()
+	}
 }
 
 // open starts an event. The caller appends its body and passes the result to close.
@@ -107,6 +110,25 @@ func (r *Recorder) close(b []byte) {
 	// page is ready when the next one is needed.
 	if end := r.events.End(); end%slack == slack/2 {
 		r.events.Drop(max(r.events.First(), end-r.limit-slack))
+	}
+	if len(b) > longEvent {
+		r.limitBytes()
+	}
+}
+
+// Each read or write of a long value leaves copies of it in the trace, so the number of events does
+// not bound its size. That is checked after a long event; longEvent exceeds a page of the list.
+const (
+	longEvent = 20 << 10
+	maxBytes  = 32 << 20
+)
+
+// limitBytes drops all events if they take more than maxBytes. Keeping the latest would not do,
+// because they may refer back to older ones.
+func (r *Recorder) limitBytes() {
+	if r.reserved == 0 && r.events.Bytes() > maxBytes {
+		r.events.Drop(r.events.End())
+		r.sent = 0
 	}
 }
 

@@ -147,3 +147,18 @@ func TestLargeEventsAreAbridged(t *testing.T) {
 		}
 	}
 }
+
+func TestLongValuesDoNotFillMemory(t *testing.T) {
+	r, long := NewRecorder(100_000), &base.Facts{Value: strings.Repeat("v", 1<<20)}
+	for range 100 {
+		for _, e := range sampleEvents() {
+			addEvent(r, &e)
+		}
+		r.ReserveReply()
+		r.AddFacts(Header{What: effect.Submitted}, long)
+		r.AddReply(Header{What: effect.Answered}, long)
+		if size := r.events.Bytes(); size > maxBytes || len(keptEvents(r)) != r.Len() {
+			t.Fatalf("%d events take %d bytes", r.Len(), size)
+		}
+	}
+}
