@@ -92,24 +92,36 @@ func (r *Run) nextValue(t *schema.Table, c, remaining int) types.Value {
 	return v
 }
 
-// nextval runs that function. Its INCR waits for a transaction that moves or drops the counter, and
-// may then have drawn from a key that is no longer in use.
+// nextval runs that function. Its INCR waits for a transaction that alters, moves or drops the
+// sequence, and may then have drawn from a key that is no longer in use.
 func (r *Run) nextval(t *schema.Table, c int) types.Value {
+	if now, at := r.latestSequence(t, c); now != nil {
+		t, c = now, at
+	}
 	v := r.nextValue(t, c, 1)
 	r.restartIfMoved(t, c)
 	return v
 }
 
+// latestSequence returns the present definition of the sequence of a bound column, or nil if its
+// counter has moved.
+func (r *Run) latestSequence(t *schema.Table, c int) (*schema.Table, int) {
+	if r.Catalog.Shared {
+		return t, c
+	}
+	now, key := r.Catalog.Look(r.Txn, t.Name), t.SequenceKey(&t.Columns[c])
+	for i := 0; now != nil && i < len(now.Columns); i++ {
+		if col := &now.Columns[i]; col.Sequence != nil && now.SequenceKey(col) == key {
+			return now, i
+		}
+	}
+	return nil, 0
+}
+
 // restartIfMoved restarts the statement if the counter of a column's sequence has moved since the
 // statement was bound.
 func (r *Run) restartIfMoved(t *schema.Table, c int) {
-	if r.halted || r.Catalog.Shared {
-		return
-	}
-	now, key := r.Catalog.Look(r.Txn, t.Name), t.SequenceKey(&t.Columns[c])
-	if now == nil || !slices.ContainsFunc(now.Columns, func(col schema.Column) bool {
-		return col.Sequence != nil && now.SequenceKey(&col) == key
-	}) {
+	if now, _ := r.latestSequence(t, c); now == nil && !r.halted {
 		r.step, r.halted = (*Run).restart, true
 	}
 }
