@@ -108,8 +108,8 @@ func (s *Locks) Holder(key string, cluster *engine.Cluster, fallback string) (*e
 	if l := s.held[key]; l != nil {
 		return l.holder, nil
 	}
-	o := engine.TxnOptions{Node: nodeOf(key, cluster), Isolation: engine.ReadCommitted,
-		Pessimistic: true}
+	o := engine.TxnOptions{Node: nodeOf(key, cluster.RangeViews()),
+		Isolation: engine.ReadCommitted, Pessimistic: true}
 	holder, err := cluster.Begin(o)
 	if err != nil { // that node is down, and another may take its range over
 		o.Node = fallback
@@ -125,8 +125,7 @@ func (s *Locks) Holder(key string, cluster *engine.Cluster, fallback string) (*e
 	return holder, nil
 }
 
-func nodeOf(key string, cluster *engine.Cluster) string {
-	ranges := cluster.RangeViews()
+func nodeOf(key string, ranges []engine.RangeView) string {
 	return ranges[slices.IndexFunc(ranges, func(r engine.RangeView) bool {
 		return r.To == "" || key < r.To
 	})].Node
@@ -202,9 +201,13 @@ func (s *Locks) Holders() (ids []uint64) {
 // Verify fails if a crash or a new leader has taken a lock from the session, which then loses all
 // its locks. Others may have had the key since, so the session must not go on as if it held it.
 func (s *Locks) Verify(cluster *engine.Cluster) *sqlerr.Error {
+	if len(s.held) == 0 {
+		return nil
+	}
+	ranges, granted := cluster.RangeViews(), grantedLocks(cluster)
 	for _, key := range s.keys() {
 		l := s.held[key]
-		if l.holder.State() == view.TxnActive && hasLock(cluster, key, l.holder.ID()) {
+		if l.holder.State() == view.TxnActive && granted[grant{nodeOf(key, ranges), key, l.holder.ID()}] {
 			continue
 		}
 		s.UnlockAll()
@@ -215,9 +218,19 @@ func (s *Locks) Verify(cluster *engine.Cluster) *sqlerr.Error {
 	return nil
 }
 
-func hasLock(cluster *engine.Cluster, key string, txn uint64) bool {
-	locks, _ := cluster.LockViews(nodeOf(key, cluster)) // a range without a node has none
-	return slices.ContainsFunc(locks, func(l view.Lock) bool { return l.Key == key && l.Txn == txn })
+// grant is an entry of a node's lock table.
+type grant struct {
+	node, key string
+	txn       uint64
+}
+
+func grantedLocks(cluster *engine.Cluster) map[grant]bool {
+	locks, _ := cluster.LockViews("") // only an unknown node is an error
+	granted := map[grant]bool{}
+	for _, l := range locks {
+		granted[grant{l.Node, l.Key, l.Txn}] = true
+	}
+	return granted
 }
 
 // Fingerprint encodes the counts of the locks, for the model checker.
