@@ -36,9 +36,11 @@ func TestServerReportsFailedDisk(t *testing.T) {
 	check(err)
 	conn, err := pgx.Connect(t.Context(), strings.TrimSpace(url))
 	check(err)
-	_, err = conn.Exec(t.Context(), "CREATE TABLE t (k int PRIMARY KEY)")
+	_, err = conn.Exec(t.Context(), "CREATE TABLE t (k serial PRIMARY KEY)")
 	check(errors.Join(err, os.RemoveAll(dir)))
-	for _, sql := range []string{"INSERT INTO t VALUES (1)", "INSERT INTO t VALUES (2)", "SELECT * FROM t"} {
+	for _, sql := range []string{
+		"INSERT INTO t DEFAULT VALUES", "INSERT INTO t VALUES (2)", "SELECT * FROM t", "PUT a 1",
+	} {
 		var failure *pgconn.PgError
 		if _, err = conn.Exec(t.Context(), sql); !errors.As(err, &failure) || failure.Code != "58030" {
 			t.Errorf("%s gives %v, want SQLSTATE 58030", sql, err)

@@ -91,10 +91,10 @@ func (c *client) trackSavepoints(st lang.Stmt, set *settings.Settings) {
 }
 
 // setSQLState gives an error its SQLSTATE, or removes it. Any statement keeps that of a feature that
-// is not supported.
+// is not supported, and that of a failed disk.
 func setSQLState(e *Error, needsState bool) {
 	switch {
-	case e.State == sqlerr.FeatureNotSupported:
+	case e.State == sqlerr.FeatureNotSupported, errs.IsDiskFailure(e):
 	case !needsState:
 		e.State = ""
 	case e.State == "":

@@ -227,10 +227,15 @@ func SideTxn(op *engine.Op, node string, c *catalog.Catalog) engine.TxnOptions {
 // SideTxnError returns the error that a statement gets from its side transaction. An unknown
 // outcome of that one is not the statement's, which has not committed.
 func SideTxnError(err error) error {
-	if errors.Is(err, engine.ErrOutcomeUnknown) {
-		return &engine.Error{Kind: engine.ErrUnavailable, Message: "the node of a sequence has failed."}
+	e, is := err.(*engine.Error)
+	if !is || e.Kind != engine.ErrOutcomeUnknown {
+		return err
 	}
-	return err
+	message := "the node of a sequence has failed."
+	if e.Cause != nil {
+		message = "the disk of a sequence has failed: " + e.Cause.Error() + "."
+	}
+	return &engine.Error{Kind: engine.ErrUnavailable, Message: message, Cause: e.Cause}
 }
 
 // SharesLockTimeout reports whether the operations of a job are the parts of one locking statement
