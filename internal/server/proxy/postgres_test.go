@@ -16,6 +16,7 @@ CREATE TABLE once (n int UNIQUE DEFERRABLE INITIALLY DEFERRED);
 CREATE SEQUENCE ids;
 CREATE FUNCTION f() RETURNS int LANGUAGE plpgsql
   AS $$ BEGIN INSERT INTO t VALUES (1); RETURN 1; END $$;
+CREATE VIEW v AS SELECT f();
 CREATE PROCEDURE p() LANGUAGE plpgsql AS $$ BEGIN COMMIT; INSERT INTO t VALUES (1); END $$`
 
 const insert = "INSERT INTO t VALUES (1)"
@@ -51,6 +52,7 @@ func testFaults(t *testing.T, url, direct string) {
 			"WITH i AS (" + insert + ") SELECT 1", "SELECT 1; " + insert + "; SELECT 2",
 			"BEGIN | " + insert + " | /* ; */ end work", "BEGIN | SELECT f() | COMMIT AND CHAIN",
 			"BEGIN; " + insert + "; COMMIT; " + insert, insert + "; COMMIT; " + insert,
+			"BEGIN; TABLE v; COMMIT", "E BEGIN | E TABLE v | E COMMIT | S",
 			"PREPARE q AS " + insert + " | EXECUTE q", "COPY t FROM STDIN | d 1 | c",
 			"E " + insert + " | S", "E SELECT f() | S", "E CALL p() | S",
 			"L " + insert + " RETURNING n | S",
@@ -156,6 +158,7 @@ func testTransparency(t *testing.T, url, direct string) {
 		"LOCK t", "SET LOCAL work_mem = '1MB'", "COPY (SELECT 1) TO STDOUT", "DISCARD ALL", "",
 		"DO $$ BEGIN RAISE NOTICE 'a;'; END $$", "BEGIN ISOLATION LEVEL SERIALIZABLE",
 		"UPDATE t SET n = 1 WHERE false", "SELECT generate_series(1, 3)",
+		"DECLARE c CURSOR FOR SELECT f()",
 	}
 	random := rand.New(rand.NewPCG(1, 2))
 	pick := func(list ...string) string { return list[random.IntN(len(list))] }

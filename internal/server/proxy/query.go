@@ -10,6 +10,7 @@ import (
 	"conclave/internal/server/fault"
 	"conclave/internal/server/frame"
 	"conclave/internal/server/statement"
+	"conclave/internal/sql/parse"
 )
 
 // query is a simple query. PostgreSQL would run it to its end, commits included. So if a fault
@@ -30,6 +31,12 @@ func isCommand(st statement.Statement) bool {
 	return cmd != nil || err != nil
 }
 
+// mayWrite reports whether the upstream is to be asked about a statement. In a block that includes
+// every query, since a view or a cursor can hide a function that writes.
+func mayWrite(st *statement.Statement, inBlock bool) bool {
+	return st.MayWrite() || inBlock && st.Kind == statement.Query
+}
+
 // needsSteps reports whether the query has a command, or a place where a fault could hit. If
 // it does, the output is held.
 func (q *query) needsSteps() bool {
@@ -46,14 +53,14 @@ func (q *query) needsSteps() bool {
 	inBlock, mayHaveWritten := s.inBlock, s.txn != nil
 	for _, st := range q.statements {
 		switch {
-		case st.MayWrite() && c.exposure.AtStatement,
+		case mayWrite(&st, inBlock) && c.exposure.AtStatement,
 			st.Kind == statement.Commit && mayHaveWritten && c.exposure.AtCommit:
 			return true
 		case st.Kind == statement.Begin:
 			inBlock = true
 		case st.EndsTxn():
 			inBlock, mayHaveWritten = st.Chains, false
-		case st.MayWrite():
+		case mayWrite(&st, inBlock):
 			mayHaveWritten = true
 		}
 	}
@@ -131,7 +138,7 @@ func (q *query) step(i int) bool {
 		}
 	case s.inBlock, st.Kind == statement.Begin, st.UsesSavepoint(),
 		q.isSingle && !st.MayWrite() && s.txn == nil:
-	case q.isSingle && st.Kind == statement.Procedure:
+	case q.isSingle && (st.Kind == statement.Procedure || isDeclare(st)):
 		return q.runProcedure(st, r)
 	default:
 		c.start("BEGIN", ownRequest(statement.Begin))
@@ -142,7 +149,7 @@ func (q *query) step(i int) bool {
 		text, r.shift = q.text, 0
 	}
 	return c.run(frame.Encode(&pgproto3.Query{String: text}), r) &&
-		(!st.MayWrite() || !c.injectAtStatement())
+		(!mayWrite(st, c.state().inBlock) || !c.injectAtStatement())
 }
 
 var noTransactionWarning = frame.Encode(&pgproto3.NoticeResponse{
@@ -150,8 +157,13 @@ var noTransactionWarning = frame.Encode(&pgproto3.NoticeResponse{
 	Message: "there is no transaction in progress",
 })
 
-// runProcedure runs CALL or DO, which could not commit inside a block. The extended protocol keeps
-// its last transaction open without one.
+func isDeclare(st *statement.Statement) bool {
+	word, _ := parse.CutWord(st.Text)
+	return word == "DECLARE"
+}
+
+// runProcedure runs a statement that a block would change: CALL and DO could not commit in it, and
+// DECLARE would not fail. The extended protocol keeps the last transaction open without one.
 func (q *query) runProcedure(st *statement.Statement, r request) bool {
 	c := q.conn
 	r.statements, r.conceals, r.portal = nil, "123n", &portal{prepared: &prepared{Statement: *st}}

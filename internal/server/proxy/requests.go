@@ -140,9 +140,9 @@ func (c *conn) handleExecute(m frame.Message) {
 		}
 	case p.Kind == statement.CopyIn && !isExposed:
 		c.run(m, r)
-	case p.Kind == statement.CopyIn, p.MayWrite() && c.exposure.AtStatement:
+	case p.Kind == statement.CopyIn, c.exposure.AtStatement && mayWrite(&p.Statement, true):
 		c.hold()
-		if c.run(m, r) {
+		if c.run(m, r) && mayWrite(&p.Statement, c.state().inBlock) {
 			c.injectAtStatement()
 		}
 	default:
