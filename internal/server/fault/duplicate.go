@@ -78,15 +78,19 @@ func (d *duplicates) moment() Moment {
 // observeStatement ends all windows if st cleans up after a test. The same writes after that are
 // the next test's fixture.
 func (d *duplicates) observeStatement(st Statement) {
-	if !d.watchUntil.IsZero() && (st.Effect == DDL || st.Effect == Write) && emptiesTable(st.Text) {
+	if !d.watchUntil.IsZero() && emptiesTable(st) {
 		d.cleanups++
 		d.watchUntil = time.Time{}
 	}
 }
 
-// emptiesTable reports whether a statement is TRUNCATE, DROP, or DELETE without a condition.
-func emptiesTable(text string) bool {
-	scanner := parse.NewScanner(text, false)
+// emptiesTable reports whether a statement is TRUNCATE, DROP, or DELETE without a condition. A
+// DO block or a call of a function counts if it mentions TRUNCATE.
+func emptiesTable(st Statement) bool {
+	if st.Effect != DDL && st.Effect != Write {
+		return st.Effect == Call && containsFold(st.Text, "truncate")
+	}
+	scanner := parse.NewScanner(st.Text, false)
 	t, _ := scanner.Next()
 	if !t.IsWord("DELETE") {
 		return t.IsWord("TRUNCATE") || t.IsWord("DROP")

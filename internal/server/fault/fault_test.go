@@ -158,6 +158,7 @@ func TestDuplicates(t *testing.T) {
 		"after a pause":            {wait(retryWindow), retry, false, true},
 		"much later":               {wait(retryWindow + 1), retry, false, false},
 		"after TRUNCATE":           {run("TRUNCATE t"), retry, false, false},
+		"after a procedure":        {run("CALL truncate_all()"), retry, false, false},
 		"after DELETE":             {run("DELETE FROM t"), retry, false, false},
 		"after other work":         {run("DELETE FROM u WHERE a"), retry, false, true},
 	} {
