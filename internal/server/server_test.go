@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"testing"
 
 	"conclave/internal/server/child"
@@ -99,5 +100,13 @@ func TestParseSize(t *testing.T) {
 		if got, err := ParseSize(text); got != want || (err == nil) != (want != 0) {
 			t.Errorf("%q: got %d, %v, want %d", text, got, err, want)
 		}
+	}
+}
+
+// A program that reads only the PG* variables gets the URL's options too.
+func TestOptionsInEnvironment(t *testing.T) {
+	e := child.Endpoint{Params: map[string][]string{"options": {"-c search_path=shop"}}}
+	if !slices.Contains(e.Environment(), "PGOPTIONS=-c search_path=shop") {
+		t.Error("PGOPTIONS is not set")
 	}
 }

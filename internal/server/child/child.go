@@ -62,6 +62,9 @@ func (e Endpoint) Environment() []string {
 			address = e.url(url.UserPassword(e.User, e.Password))
 		}
 	}
+	if e.Params.Has("options") { // such as the search_path
+		env = append(env, "PGOPTIONS="+e.Params.Get("options"))
+	}
 	return append(env, "DATABASE_URL="+address, "PGHOST="+e.Host, "PGPORT="+e.Port, "PGUSER="+e.User,
 		"PGDATABASE="+e.Database, "PGSSLMODE="+e.SSLMode)
 }
