@@ -70,6 +70,9 @@ func copyFormat(options map[string]string) (f pgvalue.CopyFormat, err *sqlerr.Er
 		case "null":
 			f.Null = value
 		case "header":
+			if strings.EqualFold(value, "match") {
+				return f, sqlerr.Unsupported("HEADER MATCH")
+			}
 			value, ok = params.CheckBool(value)
 			f.Header = value == "on"
 		case "encoding":

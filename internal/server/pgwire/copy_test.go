@@ -54,6 +54,7 @@ func TestInvalidCopy(t *testing.T) {
 		SELECT count(*) FROM accounts => 2
 		COPY accounts (id, id) TO STDOUT => 42701
 		COPY accounts TO STDOUT (FORCE_QUOTE *) => 0A000
+		COPY accounts FROM STDIN (HEADER MATCH) => 0A000
 		COPY accounts TO STDOUT (QUOTE '"') => 0A000
 		COPY accounts TO STDOUT (FORMAT binary, HEADER) => 0A000
 		COPY accounts TO STDOUT (FORMAT csv, DELIMITER '"') => 22023
