@@ -150,7 +150,7 @@ func (c *Conn) Hold(bytes int) *sqlerr.Error { return c.SQL.Memory.Resize(&c.run
 
 // chargeTxn charges for what an operation leaves with its transaction.
 func (c *Conn) chargeTxn(op *engine.Op, result *engine.Result) *sqlerr.Error {
-	const perKey = 200 // an entry of the write buffer, the lock table or the read set
+	const perKey = 300 // an entry of the write buffer, the lock table or the read set
 	size := 0
 	switch {
 	case op.Kind != engine.OpGet && op.Kind != engine.OpScan:

@@ -1,6 +1,8 @@
 package pgwire
 
 import (
+	"strings"
+
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"conclave/internal/server/pgvalue"
@@ -61,6 +63,9 @@ func (c *connection) handleBind(m *pgproto3.Bind) *sqlerr.Error {
 	args := make([]types.Value, len(st.Params))
 	for i, raw := range m.Parameters {
 		isBinary := formats(m.ParameterFormatCodes).isBinary(i)
+		if err := c.admitArgument(raw, st.Params[i], isBinary); err != nil {
+			return err
+		}
 		args[i], err = pgvalue.Decode(raw, st.Params[i], isBinary, c.sql.Env.Zone)
 		if err != nil {
 			return err
@@ -70,6 +75,18 @@ func (c *connection) handleBind(m *pgproto3.Bind) *sqlerr.Error {
 		return err
 	}
 	c.send(&pgproto3.BindComplete{})
+	return nil
+}
+
+// admitArgument charges for decoding an array or a JSON value.
+func (c *connection) admitArgument(raw []byte, t types.Type, isBinary bool) *sqlerr.Error {
+	switch {
+	case t.Kind == types.Array && isBinary:
+		return c.sql.Memory.Resize(&c.treeCharge, 12*len(raw))
+	case t.Kind == types.Array, t.Kind == types.JSONB:
+		text := strings.TrimPrefix(string(raw), "\x01") // the version of binary jsonb
+		return c.sql.Memory.Resize(&c.treeCharge, types.DecodedSize(text))
+	}
 	return nil
 }
 

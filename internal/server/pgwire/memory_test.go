@@ -27,6 +27,9 @@ func TestMemoryBudget(t *testing.T) {
 		"arguments":   "SELECT length(concat(" + copies + ")) FROM " + megabyteString,
 		"a hash key":  "SELECT count(*) FROM (SELECT DISTINCT " + copies + " FROM " + megabyteString + ") d",
 		"an array":    "SELECT cardinality(array_agg(s)) FROM " + megabyteString + ", generate_series(1, 30)",
+		"a literal":   "SELECT '{1" + strings.Repeat(",1", 400_000) + "}'::int[] IS NULL",
+		"JSON":        "SELECT ('[1' || repeat(',1', 400000) || ']')::jsonb IS NULL",
+		"elements":    "SELECT string_to_array(repeat('a', 400000), NULL) IS NULL",
 		"a tree":      "SELECT 1 IN (1" + strings.Repeat(",1", 100_000) + ")",
 		"statements":  strings.Repeat("SELECT 1;", 10_000),
 		"a message":   "SELECT 1 --" + strings.Repeat("x", 10<<20),
@@ -38,6 +41,11 @@ func TestMemoryBudget(t *testing.T) {
 		c.script("SELECT count(*) FROM wide => 0")
 		if used := budget.Used(); used != 0 {
 			t.Errorf("%s: %d bytes remain in use", name, used)
+		}
+	}
+	for _, arg := range []any{make([]int32, 400_000), "{1" + strings.Repeat(",1", 400_000) + "}"} {
+		if _, err := c.Exec(c.ctx, "SELECT $1::int[] IS NULL", arg); stateOf(err) != "53200" {
+			t.Errorf("a parameter of type %T: %v", arg, err)
 		}
 	}
 }
@@ -80,6 +88,8 @@ func TestSlowPatterns(t *testing.T) {
 		"repeat('a', 1000000) ILIKE '%' || repeat('_a', 20000) || 'b%'",
 		"repeat('a', 1000000) ~ (repeat('a?', 20000) || 'b')",
 		"regexp_replace(repeat('a', 1000000), 'a*b|a', '', 'g')",
+		"btrim(repeat('é', 500000), repeat('ü', 499999) || 'é')",
+		"('[' || repeat('1,', 200000) || '2]')::jsonb @> ('[' || repeat('2,', 200000) || '2]')::jsonb",
 	} {
 		result := make(chan string, 1)
 		go func() { result <- c.run("SELECT " + expr) }()

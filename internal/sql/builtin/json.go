@@ -62,11 +62,11 @@ func (r registry) defineJSON() {
 
 // defineJSONB defines the operators that only jsonb has.
 func (r registry) defineJSONB() {
-	r.def("@>", "jsonb jsonb > bool", func(_ *Context, a []value) (value, *sqlerr.Error) {
-		return jsonContains(a[0], a[1]), nil
+	r.def("@>", "jsonb jsonb > bool", func(c *Context, a []value) (value, *sqlerr.Error) {
+		return jsonContains(c, a[0], a[1])
 	})
-	r.def("<@", "jsonb jsonb > bool", func(_ *Context, a []value) (value, *sqlerr.Error) {
-		return jsonContains(a[1], a[0]), nil
+	r.def("<@", "jsonb jsonb > bool", func(c *Context, a []value) (value, *sqlerr.Error) {
+		return jsonContains(c, a[1], a[0])
 	})
 	r.def("?", "jsonb text > bool", func(_ *Context, a []value) (value, *sqlerr.Error) {
 		return types.OfBool(jsonHas(a[0], a[1])), nil
@@ -76,13 +76,14 @@ func (r registry) defineJSONB() {
 		return jsonPath(a[0], types.OfArray(types.Text, a[1:])), nil
 	})
 	for _, op := range []string{"?|", "?&"} { // any or all of the keys
-		r.def(op, "jsonb _text > bool", func(_ *Context, a []value) (value, *sqlerr.Error) {
+		r.def(op, "jsonb _text > bool", func(c *Context, a []value) (_ value, err *sqlerr.Error) {
 			// The first key that is present decides ?|, and the first that is absent decides ?&.
 			decisive := op == "?|"
 			isDecided := slices.ContainsFunc(a[1].Elements(), func(key value) bool {
-				return !key.IsNull() && jsonHas(a[0], key) == decisive
+				err = c.spend(10 * len(a[0].S))
+				return err != nil || !key.IsNull() && jsonHas(a[0], key) == decisive
 			})
-			return types.OfBool(isDecided == decisive), nil
+			return types.OfBool(isDecided == decisive), err
 		})
 	}
 	r.def("-", "jsonb text > jsonb", jsonRemoveKey)
@@ -102,7 +103,11 @@ func jsonSet(_ *Context, a []value) (value, *sqlerr.Error) {
 
 // jsonHas reports whether v has a key, is an array with that string, or is that string.
 func jsonHas(v, key value) bool {
-	return !jsonPath(v, key).IsNull() || jsonContains(v, types.OfJSONB(key.S)).IsTrue()
+	if !jsonPath(v, key).IsNull() {
+		return true
+	}
+	found, _ := jsonContains(new(Context), v, types.OfJSONB(key.S)) // without a Poller it cannot fail
+	return found.IsTrue()
 }
 
 // jsonRemoveKey removes a member from an object, or the equal strings from an array.
@@ -307,28 +312,42 @@ func asList(tree any) []any {
 }
 
 // jsonContains computes a @> b. At the top level, an array also contains its bare scalars.
-func jsonContains(a, b value) value {
+func jsonContains(c *Context, a, b value) (value, *sqlerr.Error) {
 	x, y := types.DecodeJSON(a.S), types.DecodeJSON(b.S)
 	if a.S[0] == '[' && b.S[0] != '{' {
 		y = asList(y)
 	}
-	return types.OfBool(contains(x, y))
+	s := containment{context: c}
+	found := s.contains(x, y)
+	return types.OfBool(found), s.err
 }
 
-func contains(whole, part any) bool {
+// containment is a search that takes quadratic time in arrays. It ends once err is set.
+type containment struct {
+	context *Context
+	err     *sqlerr.Error
+}
+
+func (s *containment) contains(whole, part any) bool {
+	if s.err == nil {
+		s.err = s.context.spend(50)
+	}
+	if s.err != nil {
+		return false
+	}
 	switch part := part.(type) {
 	case map[string]any:
 		object, is := whole.(map[string]any)
 		for key, want := range part {
 			have, found := object[key]
-			is = is && found && contains(have, want)
+			is = is && found && s.contains(have, want)
 		}
 		return is
 	case []any:
 		list, is := whole.([]any)
 		for _, want := range part {
 			is = is && slices.ContainsFunc(list, func(have any) bool {
-				return contains(have, want)
+				return s.contains(have, want)
 			})
 		}
 		return is

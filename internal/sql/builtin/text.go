@@ -45,11 +45,21 @@ func (r registry) defineText() {
 			return text(f(a[0].S))
 		})
 	}
-	for name, f := range map[string]func(string, string) string{
-		"btrim": strings.Trim, "ltrim": strings.TrimLeft, "rtrim": strings.TrimRight,
+	for name, f := range map[string]func(string, func(rune) bool) string{
+		"btrim": strings.TrimFunc, "ltrim": strings.TrimLeftFunc, "rtrim": strings.TrimRightFunc,
 	} {
-		r.def(name, "text [text] > text", func(_ *Context, a []value) (value, *sqlerr.Error) {
-			return text(f(a[0].S, optional(a, 1, " ")))
+		r.def(name, "text [text] > text", func(c *Context, a []value) (_ value, err *sqlerr.Error) {
+			set := optional(a, 1, " ")
+			trimmed := f(a[0].S, func(char rune) bool {
+				if err == nil {
+					err = c.spend(len(set))
+				}
+				return err == nil && strings.ContainsRune(set, char)
+			})
+			if err != nil {
+				return value{}, err
+			}
+			return text(trimmed)
 		})
 	}
 	r.def("length char_length character_length", "text > int4",

@@ -82,7 +82,7 @@ func (r *Run) chargeMemory(rows, bytes int) {
 			Advise("Select fewer rows, or use LIMIT."))
 	} else if r.host != nil && r.heldBytes > r.hostedBytes+holdStep && !r.halted {
 		r.hostedBytes = r.heldBytes
-		r.fail(r.host.Hold(r.heldBytes + holdStep))
+		r.fail(r.host.Hold(r.heldBytes + rowOverhead*r.heldRows + holdStep))
 	}
 }
 

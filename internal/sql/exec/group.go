@@ -166,6 +166,7 @@ type series struct {
 	current, stop, step types.Value // current is NULL at the end
 	direction           int
 	elements            []types.Value
+	held                int // the number of elements at the start
 }
 
 func (e *expand) next(r *Run) bool {
@@ -190,6 +191,9 @@ func (e *expand) next(r *Run) bool {
 		if found {
 			return true
 		}
+		for i := range e.series {
+			r.chargeMemory(0, -valueSize*e.series[i].held)
+		}
 		e.series = e.series[:0]
 		e.input.consume(r)
 	}
@@ -204,7 +208,8 @@ func (r *Run) startSeries(args []types.Value) series {
 	case len(args) == 0: // WITH ORDINALITY
 		return series{current: types.OfInt(1), step: types.OfInt(1)}
 	case len(args) == 1:
-		return series{elements: args[0].Elements()}
+		elements := r.elementsOf(args[0])
+		return series{elements: elements, held: len(elements)}
 	}
 	zero := types.OfReal(0)
 	if args[2].Type == types.Interval {

@@ -19,6 +19,8 @@ type Host interface {
 const (
 	// holdStep is the unit in which a statement asks its Host for memory.
 	holdStep = 64 << 10
+	// rowOverhead is what a held row takes besides its values: its slice, in a list that grows.
+	rowOverhead = 48
 	// longValues is the total length above which a list of values gets the care of computeLong and
 	// canCopy.
 	longValues = 4 << 10
@@ -45,6 +47,16 @@ func (r *Run) canCopy(values []types.Value) bool {
 // computeLong is compute for long arguments, on which a function may take seconds. One that is not
 // volatile depends only on them, so other statements run meanwhile.
 func (r *Run) computeLong(e *bind.Expr, args []types.Value) (types.Value, *sqlerr.Error) {
+	decoded := 0
+	for _, v := range args {
+		if e.Type.Kind == types.Array && e.Func != nil && v.Type.IsString() {
+			decoded += 2 * valueSize * len(v.S) // each character may become an element
+		} else if isComposite(v.Type) || isComposite(e.Type.Kind) {
+			decoded += types.DecodedSize(v.S)
+		}
+	}
+	r.chargeMemory(0, decoded)
+	defer r.chargeMemory(0, -decoded)
 	if !r.canCopy(args) {
 		return null, nil
 	}
@@ -53,6 +65,21 @@ func (r *Run) computeLong(e *bind.Expr, args []types.Value) (types.Value, *sqler
 		defer r.host.Lock()
 	}
 	return r.compute(e, args)
+}
+
+func isComposite(k types.Kind) bool { return k == types.Array || k == types.JSON || k == types.JSONB }
+
+// elementsOf returns the elements of an array, or nil if the statement lacks the memory. They count
+// as held until the caller releases that many values.
+func (r *Run) elementsOf(array types.Value) []types.Value {
+	decoded := types.DecodedSize(array.S)
+	r.chargeMemory(0, decoded)
+	if r.halted {
+		return nil
+	}
+	elements := array.Elements()
+	r.chargeMemory(0, valueSize*len(elements)-decoded)
+	return elements
 }
 
 // noLongWork is the Poller of a filter. CHECK evaluates that later, and need not get an answer.

@@ -167,7 +167,10 @@ func (r *Run) anyOperand(e *bind.Expr) *valueSet {
 	case array.IsNull() || r.halted:
 		return nil
 	case s == nil || s.array != array:
-		s = r.keepSet(e, setOf(array.Elements()))
+		if s != nil {
+			r.chargeMemory(0, -valueSize*len(s.rows))
+		}
+		s = r.keepSet(e, setOf(r.elementsOf(array)))
 		s.array = array
 	}
 	return s

@@ -20,6 +20,7 @@ import (
 
 	"conclave/internal/phrase"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/types"
 )
 
 // Parse parses one statement, without its semicolon. at is the position of src, for errors.
@@ -161,6 +162,8 @@ func EstimateMemory(query string) int {
 			size += perToken * len(rest) / 2
 		} else if l.tok.is(";") {
 			size += perStatement
+		} else if l.tok.class == String {
+			size += types.DecodedSize(l.tok.text)
 		}
 	}
 	return size

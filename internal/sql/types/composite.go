@@ -43,6 +43,17 @@ func appendArray(b []byte, elements []Value, zone *time.Location) []byte {
 	return append(b, '}')
 }
 
+// DecodedSize estimates the memory that decoding takes if text is an array or a JSON value, which
+// can be fifty times its length.
+func DecodedSize(text string) int {
+	const perElement, perObject = 100, 400
+	if text = strings.TrimLeft(text, whiteSpace); text == "" || text[0] != '{' && text[0] != '[' {
+		return 0
+	}
+	return perElement*(strings.Count(text, ",")+strings.Count(text, "[")) +
+		perObject*strings.Count(text, "{")
+}
+
 // Elements returns the elements of an array.
 func (v Value) Elements() []Value {
 	elements, _ := parseElements(v.S, Of(Kind(v.N)), nil) // the text is valid by construction
