@@ -189,7 +189,7 @@ func (cp *copyStatement) runFrom(c *connection) (conn.Result, *sqlerr.Error) {
 
 	reader := pgvalue.CopyReader{Format: cp.format, Columns: columnTypes, Zone: c.sql.Env.Zone}
 	var rows [][]types.Value
-	var size, count int
+	var size, count, inserted int // inserted is what size was at the latest batch
 	var checksum uint32 // tells one COPY from another in the statement log
 	for isLast := false; !isLast; {
 		piece, err := c.receiveCopyData()
@@ -210,14 +210,16 @@ func (cp *copyStatement) runFrom(c *connection) (conn.Result, *sqlerr.Error) {
 			err.Detail = fmt.Sprintf("COPY %s, line %d.", cp.Table, reader.Line)
 			return conn.Result{}, err
 		}
-		for len(rows) >= copyBatch || isLast && len(rows) > 0 {
+		// Waiting rows do not count toward the memory budget, so long ones cannot wait for a full batch.
+		mayWait := !isLast && size-inserted < 1<<20
+		for len(rows) >= copyBatch || !mayWait && len(rows) > 0 {
 			n := min(len(rows), copyBatch)
 			_, err := c.sql.Run(exec.CopyInto(cp.query.Tree.Table, names, rows[:n:n]),
 				fmt.Sprintf("%s -- rows %d to %d, CRC %08x", cp.text, count+1, count+n, checksum))
 			if err != nil {
 				return conn.Result{}, err
 			}
-			rows, count = rows[n:], count+n
+			rows, count, inserted = rows[n:], count+n, size
 		}
 	}
 	return conn.Result{Tag: "COPY " + strconv.Itoa(count)}, nil
