@@ -208,6 +208,18 @@ func (d *Decoder) String() string {
 	return d.text[at : at+int(n)]
 }
 
+// StringBytes is String without a copy: the result is part of the input.
+func (d *Decoder) StringBytes() []byte {
+	n := d.Uint()
+	if n > uint64(len(d.b)) {
+		d.Fail(ErrTruncated)
+		return nil
+	}
+	b := d.b[:n]
+	d.b = d.b[n:]
+	return b
+}
+
 // Count reads the length of a list whose items take at least one byte each.
 func (d *Decoder) Count() int {
 	n := d.Uint()

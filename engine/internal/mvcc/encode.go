@@ -64,27 +64,49 @@ func (v *Packed) append(b []byte) []byte {
 // records keep their State. On malformed input it sets the decoder's error, and the store holds the
 // versions read so far.
 func (s *Store[S]) DecodeVersions(d *codec.Decoder) {
-	last := ""
 	keys, isNew := d.Count(), s.Len() == 0
 	if isNew && keys > slots {
 		s.index.resize(keys)
 	}
+	var batch [maxBatch]*Record[S] // the new records that are not yet in the index
+	last, n := "", 0
 	for i := 0; i < keys && d.Err() == nil; i++ {
-		key, count := d.String(), d.Count()
-		if count == 0 || i > 0 && key <= last {
+		key, count := d.StringBytes(), d.Count()
+		if count == 0 || i > 0 && string(key) <= last {
 			d.Fail(ErrNotCanonical)
-			return
+			break
 		}
 		var r *Record[S]
 		if isNew { // the keys ascend, so neither the index nor the tree has to be searched
-			r = newRecord[S](key)
-			s.index.add(hash(key), r)
+			r = newRecordOfBytes[S](key)
 			s.tree.Load(r)
+			if batch[n], n = r, n+1; n == len(batch) {
+				s.addAll(batch[:])
+				n = 0
+			}
 		} else {
-			r = s.Ensure(key)
+			r = s.Ensure(string(key))
 		}
 		r.decode(d, count, &s.garbage)
-		last = key
+		last = r.Key
+	}
+	s.addAll(batch[:n])
+}
+
+// addAll adds up to maxBatch records to the index. It first loads their buckets in a tight loop, so
+// that the CPU overlaps the cache misses.
+func (s *Store[S]) addAll(records []*Record[S]) {
+	var hashes [maxBatch]uint64
+	for i, r := range records {
+		hashes[i] = hash(r.Key)
+	}
+	buckets, sum := s.index.buckets, 0
+	for _, h := range hashes[:len(records)] {
+		sum += int(buckets[h&uint64(len(buckets)-1)].tags[0])
+	}
+	s.prefetchSink = sum
+	for i, r := range records {
+		s.index.add(hashes[i], r)
 	}
 }
 

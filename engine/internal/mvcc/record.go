@@ -54,6 +54,17 @@ func newRecord[S any](key string) *Record[S] {
 	return r
 }
 
+// newRecordOfBytes is newRecord for a key that the caller may change afterwards.
+func newRecordOfBytes[S any](key []byte) *Record[S] {
+	r := new(Record[S])
+	if len(key) <= len(r.keyBuf) {
+		r.Key = unsafe.String(&r.keyBuf[0], copy(r.keyBuf[:], key))
+	} else {
+		r.Key = string(key)
+	}
+	return r
+}
+
 func pack(v base.Version) Packed {
 	if v.Txn > maxTxn {
 		panic("mvcc: transaction ID does not fit in a version")

@@ -35,8 +35,8 @@ func (s *Store[S]) Ascend(span base.Span, fn func(*Record[S]) bool) {
 	})
 }
 
-// maxBatch is the largest number of records that AscendBatches prefetches at once.
-const maxBatch = 64
+// The smallest and the largest number of records that AscendBatches prefetches at once.
+const firstBatch, maxBatch = 4, 64
 
 // AscendBatches is like Ascend, but passes the records in batches whose keys and values are
 // prefetched, which doubles the speed when they are not in the CPU cache. expected is the number of
@@ -52,6 +52,9 @@ func (s *Store[S]) AscendBatches(span base.Span, expected int, fn func([]*Record
 		return
 	}
 	batch, size := buf.batch[:0], max(1, min(expected, maxBatch))
+	if expected > 4*maxBatch && span.Hi != "" { // no estimate, so the span may well be short
+		size = firstBatch
+	}
 	// The upper bound is checked once per batch: comparing each key while the batch is collected
 	// would load the records one at a time.
 	flush := func() (more bool) {
@@ -63,7 +66,7 @@ func (s *Store[S]) AscendBatches(span base.Span, expected int, fn func([]*Record
 		more = n > 0 && fn(batch[:n]) && n == len(batch)
 		expected -= n
 		clear(batch)
-		batch, size = batch[:0], max(1, min(expected, maxBatch))
+		batch, size = batch[:0], max(1, min(expected, 4*size, maxBatch))
 		return more
 	}
 	s.seek(span.Lo, func(r *Record[S]) bool {

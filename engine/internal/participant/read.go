@@ -47,10 +47,18 @@ func (p *Participant) tryRead(m *msg.Read, out *effect.List) *record {
 	return nil
 }
 
+// maxArenaPairs bounds the pairs of a reply in the arena, which keeps them until it is overwritten.
+const maxArenaPairs = 256
+
 // tryScan is like tryRead for every key of a span, in one event. It also waits for intents on keys
 // that have no version yet (R5).
 func (p *Participant) tryScan(m *msg.Scan, out *effect.List) (waitAt *record) {
-	reply := out.ScanReplies.New()
+	var reply *msg.ScanReply
+	if m.Span.IsKey() || m.Limit > 0 && m.Limit <= maxArenaPairs {
+		reply = out.ScanReplies.New()
+	} else {
+		reply = new(msg.ScanReply)
+	}
 	reply.Header, reply.Seq, reply.Failure = m.Header, m.Seq, p.checkSnapshot(m.ReadTS)
 	if reply.Failure.Code == msg.None {
 		reply.Pairs, reply.More, waitAt = p.scanPairs(m, out)
