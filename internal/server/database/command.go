@@ -110,6 +110,7 @@ func (c *Conn) RunCommand(command conn.Command) (conn.Result, *sqlerr.Error) {
 		return c.runFaultCommand(cmd.fault)
 	}
 	c.db.tracing.keep(c.db)
+	c.db.sequences.giveBackAll()
 	result, err := c.runStatement(cmd.statement)
 	if cmd.word == "REMOVE" && err != nil && err.State == sqlerr.ObjectInUse && c.awaitDrain() {
 		return c.runStatement(cmd.statement)

@@ -3,6 +3,7 @@ package database
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
 	"conclave/engine"
@@ -144,7 +145,12 @@ func (s catalogSource) Tables() []*schema.Table {
 	return s.c.db.console.Catalog().Objects(&s.c.SQL.Txn)
 }
 
-func (s catalogSource) Newest(key string) string { return s.c.db.console.Catalog().Store.Newest(key) }
+func (s catalogSource) Newest(key string) string {
+	if r := s.c.db.sequences.byKey[key]; r != nil {
+		return strconv.FormatInt(r.drawn, 10)
+	}
+	return s.c.db.console.Catalog().Store.Newest(key)
+}
 
 func (s catalogSource) Cluster() *engine.Cluster { return s.c.db.cluster() }
 

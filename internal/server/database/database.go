@@ -8,6 +8,7 @@
 //	clock.go      virtual time, which follows the wall clock while the mutex is free
 //	tracing.go    pausing the trace under load
 //	datadir.go    group commit, and what else differs with --data
+//	sequences.go  counters that are stored ahead, with --data
 //	conn.go       one connection, and what the system catalog reads of it
 //	statement.go  running a SQL statement on the engine; txn.go has its transaction
 //	wait.go       blocking, cancelling, and sharing the mutex
@@ -67,7 +68,8 @@ type DB struct {
 	conns        []*Conn // by ID
 	lastID       uint32  // the latest Conn.ID
 	blocked      int     // connections whose statement is waiting
-	commands     int     // statements of the language that are in progress
+	sequences    reservations
+	commands     int // statements of the language that are in progress
 	hasDashboard bool
 	meter        traffic.Meter
 	clock        clock
@@ -230,6 +232,7 @@ func (db *DB) buildSpare() {
 func (db *DB) Close() (report string, failed bool) {
 	db.lock()
 	defer db.mu.Unlock()
+	db.sequences.giveBackAll()
 	db.markClosed()
 	db.clock.timer.Stop()
 	db.findings.add(db.finalFindings())

@@ -28,6 +28,7 @@ func (db *DB) startSyncs() {
 	if synced == nil {
 		return
 	}
+	db.sequences = reservations{db.cluster(), map[string]*reservation{}}
 	go func() {
 		for range synced {
 			db.lock()

@@ -49,6 +49,9 @@ func (c *Conn) Run(call *exec.Call, text string) (*exec.Answer, *sqlerr.Error) {
 	if len(text) > maxQueryText {
 		c.query = strings.Clone(fault.Abbreviate(text, maxQueryText))
 	}
+	if call.Prepared.Statement.Definition != nil { // before its snapshot
+		c.db.sequences.giveBackAll()
+	}
 	if err := c.ensureTxn(); err != nil {
 		return nil, err
 	}
@@ -126,9 +129,9 @@ func (c *Conn) runJob(r *exec.Run) error {
 			c.session.Own(holder)
 			last, abandoned = c.await(holder.Submit(*op), true)
 		} else if inSideTxn {
-			options := exec.SideTxn(op, c.txn.Node(), r.Catalog)
-			last, abandoned = c.await(c.db.cluster().SubmitAuto(options, *op), true)
+			last, abandoned = c.runAside(op, r)
 		} else {
+			c.db.sequences.giveBackFor(op)
 			op.Part, part = max(op.Part, part), laterPart
 			last, abandoned = c.do(op, true)
 		}

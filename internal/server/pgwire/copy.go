@@ -190,7 +190,7 @@ func (cp *copyStatement) runFrom(c *connection) (conn.Result, *sqlerr.Error) {
 	reader := pgvalue.CopyReader{Format: cp.format, Columns: columnTypes, Zone: c.sql.Env.Zone}
 	var rows [][]types.Value
 	var size, count, inserted int // inserted is what size was at the latest batch
-	var checksum uint32 // tells one COPY from another in the statement log
+	var checksum uint32           // tells one COPY from another in the statement log
 	for isLast := false; !isLast; {
 		piece, err := c.receiveCopyData()
 		if err != nil {

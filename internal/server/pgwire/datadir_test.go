@@ -3,9 +3,11 @@ package pgwire
 import (
 	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"testing"
 
+	"conclave/engine/view"
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
 	"conclave/repl/session"
@@ -87,4 +89,50 @@ func TestBackup(t *testing.T) {
 		SELECT balance FROM accounts ORDER BY id => 7,100
 		BACKUP elsewhere => 42501`)
 	startServer(t, Config{}).connect().script(`BACKUP => 42501`)
+}
+
+// The counter of a sequence is stored ahead, which shows only after a crash.
+func TestDataDirReservesSequenceValues(t *testing.T) {
+	dir := t.TempDir()
+	s, stop := serveDir(t, dir)
+	a, b := s.connect(), s.connect()
+	syncs := func() int64 {
+		defer s.db.UnlockForDashboard()
+		stats := s.db.LockForDashboard().Cluster().Stats()
+		return stats[slices.IndexFunc(stats, func(v view.Stat) bool { return v.Name == view.StatSyncs })].Value
+	}
+	a.script("CREATE SEQUENCE s; CREATE TABLE t (id serial PRIMARY KEY) => CREATE TABLE")
+	before := syncs()
+	for i := 1; i <= 100; i += 2 {
+		a.script(fmt.Sprint("SELECT nextval('s') => ", i))
+		b.script(fmt.Sprint("SELECT nextval('s') => ", i+1))
+	}
+	if n := syncs() - before; n > 10 {
+		t.Errorf("100 draws took %d syncs", n)
+	}
+	a.script(`SELECT last_value FROM pg_sequences WHERE sequencename = 's' => 100
+		SELECT nextval('s') => 101
+		SELECT setval('s', 7) => 7
+		SELECT nextval('s') => 8
+		ALTER SEQUENCE s RENAME TO r; SELECT nextval('r') => 9
+		SELECT nextval('r') => 10
+		ALTER SEQUENCE r RESTART => ALTER SEQUENCE
+		SELECT nextval('r') => 1
+		INSERT INTO t DEFAULT VALUES RETURNING id => 1
+		INSERT INTO t SELECT FROM generate_series(1, 50); SELECT max(id) FROM t => 51
+		TRUNCATE t RESTART IDENTITY => TRUNCATE TABLE
+		INSERT INTO t DEFAULT VALUES RETURNING id => 1
+		SELECT nextval('r') => 2`)
+
+	crashed := t.TempDir()
+	if err := s.db.LockForDashboard().Cluster().Backup(crashed); err != nil {
+		t.Fatal(err)
+	}
+	s.db.UnlockForDashboard()
+	stop()
+	for dir, want := range map[string]string{dir: "= 3", crashed: "BETWEEN 3 AND 35"} {
+		s, stop = serveDir(t, dir)
+		s.connect().script("SELECT n " + want + " FROM nextval('r') n => t")
+		stop()
+	}
 }
