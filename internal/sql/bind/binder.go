@@ -131,6 +131,7 @@ func (b *binder) constant(v types.Value, t types.Type, from *parse.Expr) *Expr {
 
 // slot returns an expression that reads a slot.
 func (b *binder) slot(slot int, t types.Type, from *parse.Expr) *Expr {
+	b.markUsed(slot)
 	e := b.node(Slot, t, from)
 	e.Slot = slot
 	b.recordRead(slot)

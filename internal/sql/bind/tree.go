@@ -31,6 +31,8 @@ type Statement struct {
 	// IsPrivate is set if binding has used more than Tables and the built-in functions, so that the
 	// result may be invalid for another session or at another time.
 	IsPrivate bool
+
+	used usedSlots
 }
 
 // Range is the slots in [Lo, Hi).

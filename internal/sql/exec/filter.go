@@ -65,7 +65,7 @@ func (p *predicate) matches(key string, value *string) bool {
 	if p.table.ByColumn || !p.table.IsRowKey(key) {
 		return true
 	}
-	r.decode(p.table, []engine.Pair{{Key: key, Value: *value}}, r.row(p.row))
+	r.decode(p.table, []engine.Pair{{Key: key, Value: *value}}, r.row(p.row), 0)
 	return r.halted || r.allTrue(p.terms) || r.halted
 }
 

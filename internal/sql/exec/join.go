@@ -26,8 +26,8 @@ type join struct {
 	hasRight  bool     // the slots hold a right row that is not yet in it
 	isBuilt   bool
 	rows      []joinRow
-	chains    map[string][2]int // the first and last row with each key, counted from 1
-	candidate int               // the next row to test, counted from 1; -1 before the probe
+	chains    joinChains
+	candidate int // the next row to test, counted from 1; -1 before the probe
 }
 
 // joinRow is a right row in the hash table. next is the following row with the same key, counted
@@ -36,6 +36,36 @@ type joinRow struct {
 	row     types.Row
 	next    int
 	matched bool
+}
+
+// joinChains has the first and last row with each key, counted from 1.
+type joinChains struct {
+	byInt   map[int64][2]int32 // for a key that is one integer
+	byBytes map[string][2]int32
+}
+
+// intKey returns the integer that stands for a key, if there is one.
+func intKey(key []types.Value) (int64, bool) {
+	if len(key) != 1 {
+		return 0, false
+	}
+	v := bucketKey(key[0])
+	return v.N, isIntKey(v)
+}
+
+func (c *joinChains) get(r *Run, key []types.Value) [2]int32 {
+	if n, isInt := intKey(key); isInt {
+		return c.byInt[n]
+	}
+	return c.byBytes[string(r.hashKey(key))]
+}
+
+func (c *joinChains) set(r *Run, key []types.Value, chain [2]int32) {
+	if n, isInt := intKey(key); isInt {
+		c.byInt[n] = chain
+	} else {
+		c.byBytes[string(r.hashKey(key))] = chain
+	}
 }
 
 func (j *join) next(r *Run) bool {
@@ -69,10 +99,11 @@ func (j *join) advance(r *Run) bool {
 	if !j.left.next(r) {
 		return false
 	}
+	previous := j.lookup
 	j.hasLeft, j.matched, j.lookup, j.candidate = true, false, nil, -1
 	j.lookups++
 	if j.Lookup != nil && (j.Right == nil || j.lookups <= maxLookups) {
-		j.lookup = r.open(j.Lookup)
+		j.lookup = r.reopen(previous, j.Lookup)
 	}
 	return true
 }
@@ -90,7 +121,7 @@ func (j *join) match(r *Run) bool {
 		if r.halted {
 			return false
 		}
-		j.candidate = j.chains[string(r.hashKey(key))][0]
+		j.candidate = int(j.chains.get(r, key)[0])
 	}
 	for j.candidate > 0 && r.tick() {
 		c := &j.rows[j.candidate-1]
@@ -111,7 +142,7 @@ func (j *join) match(r *Run) bool {
 // build fills the hash table, and reports whether it is complete.
 func (j *join) build(r *Run) bool {
 	if j.right == nil {
-		j.right, j.chains = r.open(j.Right), map[string][2]int{}
+		j.right, j.chains = r.open(j.Right), joinChains{map[int64][2]int32{}, map[string][2]int32{}}
 	}
 	for !j.isBuilt && (j.hasRight || j.right.next(r)) {
 		key := r.evalAll(j.RightKeys)
@@ -120,18 +151,17 @@ func (j *join) build(r *Run) bool {
 			return false
 		}
 		// A NULL key matches nothing, so its row joins no chain. A FULL join still returns it.
-		j.rows = append(j.rows, joinRow{row: r.save(r.row(j.RightSlots))})
-		if slices.Contains(key,
-			null) {
+		j.rows = appendDoubling(j.rows, joinRow{row: r.save(r.row(j.RightSlots))})
+		if slices.Contains(key, null) {
 			continue
 		}
-		chain := j.chains[string(r.hashKey(key))]
+		chain := j.chains.get(r, key)
 		if chain[0] == 0 {
-			chain[0] = len(j.rows)
+			chain[0] = int32(len(j.rows))
 		} else {
 			j.rows[chain[1]-1].next = len(j.rows)
 		}
-		j.chains[string(r.hashBuf)] = [2]int{chain[0], len(j.rows)}
+		j.chains.set(r, key, [2]int32{chain[0], int32(len(j.rows))})
 	}
 	j.isBuilt = !r.halted
 	return j.isBuilt

@@ -27,9 +27,10 @@ const (
 
 // reader reads the rows in some spans of an index, in the order of their keys.
 type reader struct {
-	table *schema.Table
-	index *schema.Index
-	spans []schema.Span // not yet read
+	table   *schema.Table
+	index   *schema.Index
+	spans   []schema.Span // not yet read
+	skipped uint64        // the columns that need not be decoded, as a bit set
 
 	locking    parse.Locking // NOWAIT and SKIP LOCKED also apply to reads that take no lock
 	takesLocks bool
@@ -79,13 +80,14 @@ func (rd *reader) next(r *Run, row types.Row) bool {
 		return false
 	}
 	rd.last = rd.pairs[0]
-	rd.pairs = rd.pairs[r.decode(rd.table, rd.pairs, row):]
+	rd.pairs = rd.pairs[r.decode(rd.table, rd.pairs, row, rd.skipped):]
 	return !r.halted
 }
 
-// decode fills row from the leading pairs, and returns how many it consumed.
-func (r *Run) decode(t *schema.Table, pairs []engine.Pair, row types.Row) int {
-	n, ok := t.DecodeRow(pairs, row)
+// decode fills row from the leading pairs, and returns how many it consumed. It may omit the
+// columns in the bit set skipped.
+func (r *Run) decode(t *schema.Table, pairs []engine.Pair, row types.Row, skipped uint64) int {
+	n, ok := t.DecodeColumns(pairs, row, skipped)
 	if !ok {
 		r.fail(sqlerr.New(sqlerr.DataCorrupted, "the key %s does not hold a valid row of %s",
 			kvtext.Quote(phrase.Cut(pairs[n].Key, 80)), schema.FormatName(t.Name)).
@@ -224,7 +226,7 @@ func (r *Run) takeRow(t *schema.Table, row types.Row) bool {
 	pairs := r.pairs
 	r.pairs = r.inline.pairs[:0]
 	if len(pairs) > 0 {
-		r.decode(t, pairs, row)
+		r.decode(t, pairs, row, 0)
 	}
 	return len(pairs) > 0 && !r.halted
 }

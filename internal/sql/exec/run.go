@@ -124,7 +124,8 @@ type Run struct {
 	plan        plan.Plan
 	cached      *cachedPlan // the entry that plan comes from, or nil
 	root        operator
-	effectsDone int // the number of Plan.Effects that have run
+	spareScan   *scan // see reopen
+	effectsDone int   // the number of Plan.Effects that have run
 	sequences   sequenceState
 	advisory    advisoryState
 	ddl         *ddlState

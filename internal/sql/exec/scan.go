@@ -26,46 +26,62 @@ type scan struct {
 
 	alternative int // the element of Alternatives that the reader reads
 
-	copy     *tableCopy // if set, the rows are taken from memory
-	fromCopy *rowList
+	copy      *tableCopy // if set, the rows are taken from memory
+	fromCopy  rowList
+	hasProbed bool // fromCopy is set
 }
 
 // tableCopy holds all rows of a scan in memory: to sort them, or because the scan runs many times.
 type tableCopy struct {
-	rows    []types.Row
-	isFull  bool
-	byValue map[string][]types.Row // the rows by their value in the column of Scan.Probe
-	opens   int
+	rows        []types.Row
+	isFull      bool
+	opens       int
+	opensBefore int // see opensBeforeCopy
+	// probe is the value that Scan.Probe looks for, and byValue has the rows by its column.
+	probe   *bind.Expr
+	byValue rowBuckets
 }
 
 // openScan opens a scan. One that is opened many times, as in a correlated subquery, keeps the whole
 // table in memory: see opensBeforeCopy.
 func (r *Run) openScan(n *plan.Scan) *scan {
 	s := &r.inline.scan
-	if s.Scan != nil {
+	if r.spareScan != nil {
+		s, r.spareScan = r.spareScan, nil
+		*s = scan{}
+	} else if s.Scan != nil {
 		s = new(scan)
 	}
 	s.Scan, s.reader.table, s.reader.index = n, n.Table, n.Index
-	if r.root == nil || n.Order != nil {
-		return s
+	if st := r.Statement; st != nil && st.Kind == parse.Select && !st.HasLocks && !st.Writes() {
+		s.reader.skipped = r.plan.Unused(n.Range)
 	}
-	limit := opensBeforeCopy(n, r.Catalog.Shared)
-	if limit == 0 {
+	if r.root == nil || n.Order != nil {
 		return s
 	}
 	c := r.copies[n]
 	if c == nil {
-		c = new(tableCopy)
+		c = &tableCopy{opensBefore: opensBeforeCopy(n, r.Catalog.Shared)}
 		if r.copies == nil {
 			r.copies = map[*plan.Scan]*tableCopy{}
 		}
 		r.copies[n] = c
 	}
 	c.opens++
-	if c.opens > limit {
+	if c.opensBefore > 0 && c.opens > c.opensBefore {
 		s.copy = c
 	}
 	return s
+}
+
+// reopen is open for an operator that takes the place of old, whose memory it reuses. old may be nil.
+func (r *Run) reopen(old operator, n plan.Node) operator {
+	r.spareScan = scanBelow(old)
+	if p, is := old.(*project); is && p.Project == n {
+		p.input, p.done = input{operator: r.open(p.Input)}, 0
+		return p
+	}
+	return r.open(n)
 }
 
 // opensBeforeCopy returns how often a scan reads its index before a copy of the table is cheaper, or 0
@@ -74,7 +90,7 @@ func opensBeforeCopy(n *plan.Scan, isShared bool) int {
 	switch {
 	case len(n.Equal) > 0:
 		if _, value := n.Probe(); value != nil && len(n.Equal) == 1 && n.IsOneSpan() {
-			return 5000
+			return 2000
 		}
 		return 0
 	case !isShared && (len(n.Bounds) > 1 || n.Alternatives != nil):
@@ -88,8 +104,10 @@ func (s *scan) start(r *Run) {
 	t, in := s.Table, &s.reader
 	s.needsFilter = !s.IsPlain() || s.copy != nil
 	if s.copy != nil {
-		in.index, in.spans, s.isStarted = &t.Key, []schema.Span{schema.PrefixSpan(t.Key.Prefix())},
-			true
+		in.index, s.isStarted = &t.Key, true
+		if !s.copy.isFull {
+			in.spans = []schema.Span{schema.PrefixSpan(t.Key.Prefix())}
+		}
 		return
 	}
 	if s.Alternatives != nil && !r.Catalog.Shared {
@@ -158,7 +176,7 @@ func (s *scan) fillCopy(r *Run) {
 	row, c := r.row(s.Range), s.copy
 	for {
 		for s.reader.next(r, row) {
-			c.rows = append(c.rows, r.save(row))
+			c.rows = appendDoubling(c.rows, r.save(row))
 		}
 		if r.halted || c.opens > 0 || r.Catalog.Shared || s.alternative+1 >= len(s.Alternatives) {
 			break
@@ -213,9 +231,9 @@ func (s *scan) read(r *Run) bool {
 	if !c.isFull {
 		s.fillCopy(r)
 	}
-	if s.fromCopy == nil && !r.halted {
+	if !s.hasProbed && !r.halted {
 		if rows := s.candidates(r); !r.halted {
-			s.fromCopy = &rowList{s.Range, rows}
+			s.fromCopy, s.hasProbed = rowList{s.Range, rows}, true
 		}
 	}
 	return !r.halted && s.fromCopy.next(r)
@@ -224,18 +242,14 @@ func (s *scan) read(r *Run) bool {
 // candidates returns the rows of the copy that can match.
 func (s *scan) candidates(r *Run) []types.Row {
 	c := s.copy
-	column, value := s.Probe()
-	if value == nil || c.opens == 0 {
-		return c.rows
-	}
-	if c.byValue == nil {
-		c.byValue = map[string][]types.Row{}
-		for _, row := range c.rows {
-			key := string(r.hashKey(row[column : column+1]))
-			c.byValue[key] = append(c.byValue[key], row)
+	if c.probe == nil {
+		column, value := s.Probe()
+		if value == nil || c.opens == 0 {
+			return c.rows
 		}
+		c.probe, c.byValue = value, newRowBuckets(c.rows, column)
 	}
-	return c.byValue[string(r.hashKey([]types.Value{r.eval(value)}))]
+	return c.byValue.find(r.eval(c.probe))
 }
 
 // lock locks each row of its input, and tests it again if it has changed since it was read.

@@ -35,7 +35,11 @@ func (r *Run) subquery(q *bind.Query, limit int) *valueSet {
 	}
 	if !current {
 		r.chargeMemory(-len(s.rows), -len(s.rows)*len(q.Columns)*valueSize)
-		*s = subquery{outer: s.outer[:0], input: r.open(r.plan.Subplans[q.ID])}
+		rows := s.rows
+		*s = subquery{outer: s.outer[:0], input: r.reopen(s.input, r.plan.Subplans[q.ID])}
+		if limit > 0 { // no caller keeps such a list
+			s.rows = rows[:0]
+		}
 		for _, slot := range q.Outer {
 			s.outer = append(s.outer, r.slots[slot])
 		}

@@ -164,13 +164,15 @@ func (r *Run) addWrites(c rowChange, columns []int) {
 // need two writes: a removal and an addition.
 func writesSize(t *schema.Table) int { return 256 * (1 + 2*len(t.Indexes)) }
 
-// addWrite appends a write. The list doubles, because append grows a long one by only a quarter,
-// and so allocates five times its final size.
-func (r *Run) addWrite(w write) {
-	if len(r.writes) == cap(r.writes) {
-		r.writes = slices.Grow(r.writes, len(r.writes))
+func (r *Run) addWrite(w write) { r.writes = appendDoubling(r.writes, w) }
+
+// appendDoubling is append for a list that may become long. That grows one by only a quarter, and so
+// allocates five times its final size.
+func appendDoubling[T any](list []T, v T) []T {
+	if len(list) == cap(list) {
+		list = slices.Grow(list, len(list))
 	}
-	r.writes = append(r.writes, w)
+	return append(list, v)
 }
 
 // addColumnWrites writes a row with LAYOUT COLUMNS, where a NULL column has no key. Deleting a row

@@ -235,6 +235,9 @@ func (t *Table) decodeKey(key string, row types.Row) (rest string, ok bool) {
 func parseValue(text string, t types.Type) (types.Value, bool) {
 	switch kind := t.Kind.Class(); kind {
 	case types.Int:
+		if n, length := leadingInt(text); length > 0 && length == len(text) {
+			return types.OfInt(n), true
+		}
 		n, err := strconv.ParseInt(text, 10, 64)
 		return types.OfInt(n), err == nil
 	case types.Bool:
@@ -292,7 +295,8 @@ func (t *Table) EncodeValue(row types.Row) string {
 }
 
 // decodeValue fills the non-key columns of row, and reports whether value is a valid encoded row.
-func (t *Table) decodeValue(value string, row types.Row) bool {
+// The columns in the bit set skipped become NULL.
+func (t *Table) decodeValue(value string, row types.Row, skipped uint64) bool {
 	for c := range t.Columns {
 		col := &t.Columns[c]
 		if col.inKey && isInvertible(col.Type) {
@@ -304,7 +308,10 @@ func (t *Table) decodeValue(value string, row types.Row) bool {
 			continue
 		}
 		text := rest
-		if strings.HasPrefix(rest, `"`) {
+		if n, length := leadingInt(rest); length > 0 && col.Type == types.Int {
+			row[c], value = types.OfInt(n), rest[min(length+1, len(rest)):]
+			continue
+		} else if strings.HasPrefix(rest, `"`) {
 			// an unclosed quote stays in value, which fails below
 			quoted, _ := strconv.QuotedPrefix(rest)
 			text, _ = strconv.Unquote(quoted)
@@ -313,6 +320,10 @@ func (t *Table) decodeValue(value string, row types.Row) bool {
 			text, value = rest[:n], rest[n+1:]
 		} else {
 			value = ""
+		}
+		if skipped>>c&1 != 0 && !col.inKey && col.Type != types.Int {
+			row[c] = types.Value{}
+			continue
 		}
 		if col.isPadded() {
 			text = types.Pad(text, int(col.Decl.Len))
@@ -325,11 +336,33 @@ func (t *Table) decodeValue(value string, row types.Row) bool {
 	return value == ""
 }
 
+// leadingInt returns the integer at the start of s and its length, if it has at most 18 digits and a
+// space or nothing follows. Otherwise the length is 0. It is several times faster than strconv.
+func leadingInt(s string) (n int64, length int) {
+	first := 0
+	if s != "" && s[0] == '-' {
+		first = 1
+	}
+	for length = first; length < len(s) && s[length]-'0' <= 9; length++ {
+		n = 10*n + int64(s[length]-'0')
+	}
+	if length == first || length-first > 18 || length < len(s) && s[length] != ' ' {
+		return 0, 0
+	}
+	return n * int64(1-2*first), length
+}
+
 // DecodeRow fills row from the leading pairs, and returns how many it consumed. If they hold no
 // valid row, it returns the index of the offending pair and false.
 func (t *Table) DecodeRow(pairs []engine.Pair, row types.Row) (n int, ok bool) {
+	return t.DecodeColumns(pairs, row, 0)
+}
+
+// DecodeColumns is DecodeRow for a caller that does not need the columns in the bit set skipped. It
+// may leave them NULL, unless they are in the primary key.
+func (t *Table) DecodeColumns(pairs []engine.Pair, row types.Row, skipped uint64) (n int, ok bool) {
 	if !t.ByColumn {
-		if _, ok = t.decodeKey(pairs[0].Key, row); !ok || !t.decodeValue(pairs[0].Value, row) {
+		if _, ok = t.decodeKey(pairs[0].Key, row); !ok || !t.decodeValue(pairs[0].Value, row, skipped) {
 			return 0, false
 		}
 		return 1, true
