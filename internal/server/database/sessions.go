@@ -2,15 +2,17 @@ package database
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"conclave/internal/sql/advisory"
+	"conclave/internal/sql/exec"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
 )
 
-// This file has what concerns several connections: their databases and their advisory locks.
+// This file has what concerns several connections: their databases and their locks.
 
 // SelectDatabase must be called before the first statement. A name that was never created stands for
 // the default database.
@@ -60,6 +62,25 @@ func (c *Conn) awaitDisconnects(key string, isForced bool) *sqlerr.Error {
 		}
 		if err := c.Sleep(interval); err != nil {
 			return err
+		}
+	}
+}
+
+// lockForReaders precedes a request for an exclusive lock. A plain read takes no table lock, so if the
+// request must wait for the connections that have read a table, they get their shared locks now.
+func (c *Conn) lockForReaders(r *exec.Run, key string) {
+	if !strings.HasSuffix(key, "#") {
+		return
+	}
+	c.SQL.Advisory.Unshare(key)
+	for _, o := range c.db.conns {
+		if o == c || o.txn == nil || o.discarded || o.SQL.Advisory.Has(key) ||
+			!exec.ExcludesReader(r, key, &o.SQL.Txn) {
+			continue
+		}
+		// If no node can begin the holder, the request itself fails.
+		if ticket, err := o.SQL.Advisory.Share(key, c.db.cluster(), c.txn.Node()); err == nil {
+			c.settle(ticket)
 		}
 	}
 }

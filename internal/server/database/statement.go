@@ -120,6 +120,9 @@ func (c *Conn) runJob(r *exec.Run) error {
 		if c.db.accesses != nil {
 			c.recordAccess(next, inSideTxn)
 		}
+		if op.Kind == engine.OpLock && op.Lock == engine.Exclusive {
+			c.lockForReaders(r, op.Key)
+		}
 		holder, err := exec.AdvisoryHolder(r, op, c.txn.Node())
 		if err != nil {
 			return err

@@ -284,9 +284,6 @@ func (in *interleaving) explain() string {
 		(runs(writesUnique) && otherRan(writesUnique) && otherRan(changesParent) ||
 			runs(insertsChild) && otherRan(insertsChild) && otherRan("DELETE FROM")):
 		return "a key that was taken and given up since the snapshot is a duplicate"
-	case in.level == "READ COMMITTED" && i != in.last && otherRan("SET id") &&
-		got == noRows:
-		return "a waiting statement loses a row whose primary key changes"
 	case in.level == "READ COMMITTED" && i != in.last && otherRan(removesParent) &&
 		otherRan("INSERT INTO p") && got != waits && !strings.HasPrefix(got, "error"):
 		return "a waiting statement finds a row that was deleted and inserted again"

@@ -93,3 +93,22 @@ func TestPsqlCommandsInScript(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestDeadlockOfReaderAndDDL(t *testing.T) {
+	s := startServer(t, Config{})
+	clients, results := []*client{s.connect(), s.connect()}, make(chan string)
+	clients[0].run("CREATE TABLE t0 (k int); CREATE TABLE t1 (k int)")
+	for i, c := range clients {
+		c.run(fmt.Sprintf("BEGIN; SELECT * FROM t%d", i))
+	}
+	for i, c := range clients {
+		go func() {
+			result := c.run(fmt.Sprintf("TRUNCATE t%d", 1-i))
+			c.run("ROLLBACK")
+			results <- result
+		}()
+	}
+	if got := <-results + " " + <-results; strings.Count(got, "40P01") != 1 {
+		t.Errorf("got %s, want one deadlock", got)
+	}
+}

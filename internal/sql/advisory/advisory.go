@@ -147,6 +147,28 @@ func (s *Locks) Granted(r *Request) {
 	}
 }
 
+// Share has a holder ask for a shared lock on a key that the session does not have, and keep it until
+// the open transaction ends. The session need not wait for the ticket.
+func (s *Locks) Share(key string, cluster *engine.Cluster, fallback string) (*engine.Ticket, error) {
+	holder, err := s.Holder(key, cluster, fallback)
+	if err != nil {
+		return nil, err
+	}
+	s.Granted(&Request{Key: key, Mode: engine.Shared, ForTxn: true, Session: true})
+	return holder.Submit(engine.Op{Kind: engine.OpLock, Key: key, Lock: engine.Shared}), nil
+}
+
+// Has reports whether the session has a holder for a key.
+func (s *Locks) Has(key string) bool { return s != nil && s.held[key] != nil }
+
+// Unshare undoes Share.
+func (s *Locks) Unshare(key string) {
+	if s.Has(key) {
+		s.held[key].forTxn = false
+		s.Tidy(key)
+	}
+}
+
 // Unlock gives up one lock of session scope, and reports whether the session had it.
 func (s *Locks) Unlock(key string, mode engine.LockMode) bool {
 	l := s.held[key]
@@ -207,7 +229,8 @@ func (s *Locks) Verify(cluster *engine.Cluster) *sqlerr.Error {
 	ranges, granted := cluster.RangeViews(), grantedLocks(cluster)
 	for _, key := range s.keys() {
 		l := s.held[key]
-		if l.holder.State() == view.TxnActive && granted[grant{nodeOf(key, ranges), key, l.holder.ID()}] {
+		if !IsKey(key) || // see Share
+			l.holder.State() == view.TxnActive && granted[grant{nodeOf(key, ranges), key, l.holder.ID()}] {
 			continue
 		}
 		s.UnlockAll()

@@ -67,5 +67,5 @@ func (w *Waiter) blocksWithHolder(other *Waiter) bool {
 
 // ErrDeadlock returns the error of a victim.
 func ErrDeadlock() error {
-	return view.Errorf(engine.ErrDeadlock, "sessions wait for each other's advisory locks.")
+	return view.Errorf(engine.ErrDeadlock, "sessions wait for each other's advisory or table locks.")
 }

@@ -14,7 +14,7 @@ import (
 type Rules struct {
 	Defaults []*Expr // nil for a column without one
 	Checks   []*Expr
-	Indexes  map[string]IndexRule // of the unique indexes with expressions or predicates
+	Indexes  map[string]IndexRule // of the indexes with expressions, and the partial unique ones
 }
 
 // compiledRules is the value of Table.Compiled. The dialects differ in the types of literals and
@@ -46,7 +46,7 @@ func BindRules(t *schema.Table, postgres bool) (_ *Rules, err *sqlerr.Error) {
 	b := newRuleBinder(t, postgres)
 	rules := &Rules{Defaults: make([]*Expr, len(t.Columns)), Indexes: map[string]IndexRule{}}
 	for _, i := range t.AllIndexes() {
-		if i.Unique && i.IsComputed() {
+		if i.Unique && i.IsComputed() || i.HasExpression() {
 			rules.Indexes[i.Name] = b.indexRule(t, i)
 		}
 	}

@@ -37,6 +37,10 @@ type Env struct {
 	Virtual func(schema, name string) *Virtual
 }
 
+// IsClient reports whether the session is a connection to the server. Those follow PostgreSQL also
+// where scripts keep the results that were released.
+func (e *Env) IsClient() bool { return e.Poll != nil }
+
 // Schemas returns the search path.
 func (e *Env) Schemas() []string {
 	if e.SearchPath == nil {

@@ -45,6 +45,30 @@ func (c *Catalog) Claimed(t *Txn, name string, since uint64) {
 		isLocked: t.seesAllRows(name)})
 }
 
+// ChangedKey records that t changed the primary key of a row of a table.
+func (c *Catalog) ChangedKey(t *Txn, table string) {
+	c.add(t, access{kind: keyChange, name: table, isLocked: true})
+}
+
+// HasKeyChanged reports whether a transaction that called ChangedKey has committed after the clock
+// since, or is committing.
+func (c *Catalog) HasKeyChanged(table string, since uint64) bool {
+	cached := c.tables[table]
+	return cached != nil && (cached.keyChangedAt > since || c.committing(keyChange, table) != nil)
+}
+
+// AddedLabel records that t ran ADD VALUE on an enum.
+func (t *Txn) AddedLabel(enum, label string) {
+	t.accesses = append(t.accesses, access{kind: labelAdded, name: enum + "\x00" + label, isLocked: true})
+}
+
+// HasAddedLabel reports whether AddedLabel has recorded a label.
+func (t *Txn) HasAddedLabel(enum, label string) bool {
+	return slices.ContainsFunc(t.accesses, func(a access) bool {
+		return a.kind == labelAdded && a.name == enum+"\x00"+label
+	})
+}
+
 // seesAllRows reports whether the statement's snapshot has every committed row of a table. That is
 // so under READ COMMITTED if the snapshot was taken with an exclusive table lock held.
 func (t *Txn) seesAllRows(name string) bool {

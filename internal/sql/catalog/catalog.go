@@ -88,6 +88,8 @@ type cacheEntry struct {
 	damaged bool
 	// the clock at the last commit of TRUNCATE or LOCK TABLE
 	lockedAt uint64
+	// the clock at the last commit that changed the primary key of a row
+	keyChangedAt uint64
 	// the clock at the last commit of the schema, and of a row
 	schemaChangedAt, rowsWrittenAt uint64
 }
@@ -110,18 +112,20 @@ type Txn struct {
 	deferrals             deferrals
 	counters              []Counter // one for each access of the kind counterReset
 	hasRolledBackCounters bool
+	hasForgottenLocks     bool
 	outcomeUnknown        bool // its COMMIT returned without a known outcome
 }
 
 // access records one action of a transaction, of a kind listed below. name is that of the table,
 // savepoint or counter.
 type access struct {
-	kind      accessKind
-	name      string
-	table     *schema.Table // the schema under which the rows were written, or the new schema
-	since     uint64        // the catalog clock of the snapshot that it read
-	isLocked  bool          // a table lock excludes conflicts
-	deferrals *deferrals    // of a savepoint
+	kind       accessKind
+	name       string
+	table      *schema.Table // the schema under which the rows were written, or the new schema
+	since      uint64        // the catalog clock of the snapshot that it read
+	isLocked   bool          // a table lock excludes conflicts
+	tablesRead int32         // of a savepoint: how many there were
+	deferrals  *deferrals    // of a savepoint
 }
 
 type accessKind uint8
@@ -132,12 +136,14 @@ const (
 	savepointMark
 	tableClaim   // TRUNCATE or LOCK TABLE
 	counterReset // name is the key of a sequence's counter
+	keyChange    // an UPDATE of a primary key
+	labelAdded   // name is that of an enum, a zero byte, and the label
 )
 
 // Begin records the start of a transaction.
 func (c *Catalog) Begin(t *Txn) {
 	c.resolvePending()
-	t.tablesRead, t.deferrals = nil, deferrals{}
+	t.tablesRead, t.deferrals, t.hasForgottenLocks = nil, deferrals{}, false
 	t.beganAt, t.accesses, t.locks, t.drawn, t.changedRows = c.clock, t.accesses[:0], t.locks[:0],
 		nil, nil
 	t.lockedParents, t.counters, t.hasRolledBackCounters = nil, nil, false
@@ -166,11 +172,13 @@ func (c *Catalog) Sees(t *Txn, op *engine.Op) {
 		}
 	case engine.OpSavepoint:
 		saved := t.deferrals
-		t.accesses = append(t.accesses, access{kind: savepointMark, name: op.Key, deferrals: &saved})
+		t.accesses = append(t.accesses, access{kind: savepointMark, name: op.Key, deferrals: &saved,
+			tablesRead: int32(len(t.tablesRead))})
 	case engine.OpRollbackTo:
 		t.ForgetLocks()
 		if i := t.last(savepointMark, op.Key); i >= 0 {
 			t.accesses, t.deferrals = t.accesses[:i+1], *t.accesses[i].deferrals
+			t.tablesRead = t.tablesRead[:t.accesses[i].tablesRead]
 			t.rollBackCounters()
 		}
 	case engine.OpRelease:
@@ -306,6 +314,8 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 			cached.rowsWrittenAt = c.clock
 		case tableClaim:
 			cached.lockedAt = c.clock
+		case keyChange:
+			cached.keyChangedAt = c.clock
 		case schemaWrite: // this outcome may arrive after that of a later schema change
 			cached.stale = outcome == Forgotten || cached.schemaChangedAt > a.since
 			cached.table, cached.schemaChangedAt = a.table, c.clock

@@ -31,7 +31,10 @@ func (t *Txn) Locked(name string, mode engine.LockMode) {
 }
 
 // ForgetLocks must be called when a failed statement or ROLLBACK TO may have released its locks.
-func (t *Txn) ForgetLocks() { t.locks, t.lockedParents = t.locks[:0], nil }
+func (t *Txn) ForgetLocks() { t.locks, t.lockedParents, t.hasForgottenLocks = t.locks[:0], nil, true }
+
+// HasForgottenLocks reports whether t may hold locks that LockOf does not know of.
+func (t *Txn) HasForgottenLocks() bool { return t.hasForgottenLocks }
 
 // exclusiveLock is a table lock that excludes locking reads. Its transaction holds it, waits for it,
 // or has ended unnoticed.
@@ -79,9 +82,12 @@ func (c *Catalog) OtherExclusive(t *Txn, table string) (exists, blocksReads bool
 	return exists, blocksReads
 }
 
+// HasRead reports whether Read has recorded a table.
+func (t *Txn) HasRead(table string) bool { return slices.Contains(t.tablesRead, table) }
+
 // Read records that t reads a table without a lock, and reports whether it has done so before.
 func (t *Txn) Read(table string) (isRepeated bool) {
-	isRepeated = slices.Contains(t.tablesRead, table)
+	isRepeated = t.HasRead(table)
 	if !isRepeated && !t.Own {
 		t.tablesRead = append(t.tablesRead, table)
 	}

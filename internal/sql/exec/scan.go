@@ -260,6 +260,7 @@ type lock struct {
 	locked    int // the number of tables whose current row is locked
 	isWaiting bool
 	changed   bool
+	keyShare
 }
 
 // lockingOf returns the locks that n takes in this transaction, and whether its scan takes them.
@@ -389,6 +390,9 @@ func (l *lock) lockCurrentRow(r *Run, rel *bind.Relation) bool {
 		// Copy the row into the spare capacity of the stack, to avoid an allocation.
 		before := append(r.stack, row...)[len(r.stack):]
 		exists := r.takeRow(t, row)
+		if !exists || l.KeyOnly {
+			l.adjust(r, t, row, before, exists)
+		}
 		l.changed = l.changed || !slices.Equal(before, row)
 		return exists
 	}
@@ -401,6 +405,7 @@ func (l *lock) lockCurrentRow(r *Run, rel *bind.Relation) bool {
 		r.enqueue(op)
 	}
 	if mode == engine.Shared {
+		l.keyShare = keyShare{keepsRow: r.isOutdated(t, row)}
 		r.enqueue(t.RowSpan(t.RowKey(row)).Read())
 	} else {
 		r.lockRow(t, t.RowKey(row), l.locking)

@@ -87,7 +87,7 @@ func (r *Run) nextValue(t *schema.Table, c, remaining int) types.Value {
 	}
 	v := types.OfInt(next)
 	if !r.halted && !col.Hidden && r.Drawn != nil {
-		r.Drawn.record(drawnValue{t.Name, col.Name, v.N})
+		r.Drawn.record(drawnValue{t.Name, col.Name, v.N, false})
 	}
 	return v
 }
@@ -95,6 +95,9 @@ func (r *Run) nextValue(t *schema.Table, c, remaining int) types.Value {
 // nextval runs that function. Its INCR waits for a transaction that alters, moves or drops the
 // sequence, and may then have drawn from a key that is no longer in use.
 func (r *Run) nextval(t *schema.Table, c int) types.Value {
+	if !t.IsTable() && r.sequences.requested == 0 && r.Reads() { // an INSERT does not pay for this
+		r.lockForReading(t.Name)
+	}
 	if now, at := r.latestSequence(t, c); now != nil {
 		t, c = now, at
 	}
@@ -156,7 +159,7 @@ func (r *Run) setValue(t *schema.Table, c int, v, isDrawn types.Value) types.Val
 	if isDrawn.IsTrue() {
 		n++
 		if r.Drawn != nil {
-			r.Drawn.record(drawnValue{t.Name, col.Name, v.N})
+			r.Drawn.record(drawnValue{t.Name, col.Name, v.N, false})
 		}
 	}
 	if s.assigned == nil {
@@ -218,6 +221,7 @@ type LastValues []drawnValue
 type drawnValue struct {
 	table, column string
 	value         int64
+	isDropped     bool // the session has dropped the sequence, although perhaps not for good
 }
 
 func (d *LastValues) record(v drawnValue) {
@@ -231,10 +235,20 @@ func (d *LastValues) forget(table string) {
 	*d = slices.DeleteFunc(*d, func(v drawnValue) bool { return v.table == table })
 }
 
+// drop marks the values of a table's sequences.
+func (d LastValues) drop(table string) {
+	for i := range d {
+		d[i].isDropped = d[i].isDropped || d[i].table == table
+	}
+}
+
 // lastValue returns the session's latest value of a column's sequence or, if t is nil, of any.
 func (r *Run) lastValue(t *schema.Table, c int) types.Value {
 	if r.Drawn != nil {
 		for _, v := range slices.Backward(*r.Drawn) {
+			if t == nil && v.isDropped && r.names().peek(v.table) == nil {
+				break
+			}
 			if t == nil || v.table == t.Name && v.column == t.Columns[c].Name {
 				return types.OfInt(v.value)
 			}

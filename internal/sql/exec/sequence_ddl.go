@@ -17,6 +17,9 @@ func (d definer) changeSequence(n parse.Name, o *parse.Object) {
 	var e *edit
 	owner, c := d.names().SequenceOwner(n)
 	if owner != nil {
+		if !owner.IsTable() {
+			d.lockExclusive(owner.Name, true)
+		}
 		e = d.editObject(owner.Name)
 	}
 	if e == nil || e.before.Descriptor() != owner.Descriptor() {
@@ -82,6 +85,15 @@ func (d definer) alterSequence(e *edit, col *schema.Column, o *parse.SequenceOpt
 	if o.Type != nil && !e.after.IsTable() { // that of a column follows the column's type
 		*col = schema.NewColumn(col.Name, o.Type.In(d.Env.Postgres))
 		col.Sequence = &s
+		// A bound that was the limit of the old type follows the type.
+		was, is := old.Limit(), col.Limit()
+		lowest, highest := old.Bounds()
+		if o.Min == nil && s.HasMin && lowest == -was-1 {
+			s.Min = -is - 1
+		}
+		if o.Max == nil && !o.NoMax && highest == was {
+			s.Max, s.HasMax = is, s.HasMax || s.Step < 0
+		}
 	}
 	s.Offset += old.Sequence.Start - s.Start
 	d.fail(col.ValidateSequence())
@@ -192,6 +204,9 @@ func (d definer) setIdentity(e *edit, col *schema.Column, a *parse.Action) *sqle
 	case isAdded && (col.Sequence != nil || col.DefaultExpr != nil || !col.NotNull):
 		return sqlerr.New(sqlerr.NotInPrerequisite, "%s must be NOT NULL, and have no default or identity",
 			schema.FormatName(col.Name))
+	case isAdded && slices.Contains(e.added, col.Name):
+		return sqlerr.Unsupported("ADD GENERATED on a column while it is added").
+			Advise("Put GENERATED in the column's definition.")
 	case isAdded:
 		col.Sequence = a.Field.Sequence
 		e.setCount(col, 0)

@@ -2,8 +2,10 @@ package exec
 
 import (
 	"slices"
+	"strings"
 
 	"conclave/engine"
+	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
 )
@@ -19,6 +21,7 @@ import (
 //
 // t# is locked first, so a transaction that holds it can still write while DDL waits. A plain read
 // locks t# only if the catalog knows of a request for an exclusive lock, and so waits for that one.
+// In the other order, the server takes t# on behalf of the clients that have read; see ExcludesReader.
 // To lock a key the run halts, and the current step is called again afterwards.
 
 func readLockKey(table string) string { return table + "#" }
@@ -32,7 +35,8 @@ func (j *Job) IsLockTable() bool { return j.Statement != nil && j.Statement.Kind
 
 // lockKey queues the request for a table lock, unless the transaction has it.
 func (r *Run) lockKey(key string, mode engine.LockMode) {
-	if r.halted || r.Inspects() || r.Txn.LockOf(key) >= mode {
+	if r.halted || r.Inspects() || r.Txn.LockOf(key) >= mode ||
+		mode == engine.Shared && r.Advisory.Has(key) {
 		return
 	}
 	op := engine.Op{Kind: engine.OpLock, Key: key, Lock: mode, SetsSnapshot: r.DefersSnapshot}
@@ -45,10 +49,27 @@ func (r *Run) lockKey(key string, mode engine.LockMode) {
 
 // lockTable locks the key of a descriptor. It returns false if the run is halted.
 func (r *Run) lockTable(name string, mode engine.LockMode) bool {
-	if r.usesTableLocks() {
-		r.lockKey(name, mode)
+	if !r.usesTableLocks() {
+		return !r.halted
 	}
+	// A new writer queues behind DDL that is still waiting for readers. An old one would deadlock.
+	if isWanted, _ := r.Catalog.OtherExclusive(r.Txn, name); isWanted && mode == engine.Shared &&
+		r.Env.IsClient() && !r.Txn.HasForgottenLocks() {
+		r.lockShared(name)
+	}
+	r.lockKey(name, mode)
 	return !r.halted
+}
+
+// ExcludesReader reports whether the exclusive lock on a key, for which the run asks, must wait for
+// another transaction that has read a table without a lock.
+func ExcludesReader(r *Run, key string, reader *catalog.Txn) bool {
+	table, isReadLock := strings.CutSuffix(key, "#")
+	if !r.locksTable || !isReadLock || !reader.HasRead(table) || reader.LockOf(key) != 0 {
+		return false
+	}
+	_, blocksReads := r.Catalog.OtherExclusive(reader, table)
+	return blocksReads
 }
 
 // lockShared keeps a table from being rewritten. A transaction that writes the table must not ask

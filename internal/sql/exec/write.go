@@ -124,6 +124,7 @@ func (r *Run) addChange(c rowChange, columns []int) {
 		removal := c // the primary key changes
 		removal.after, c.before = nil, nil
 		r.addWrites(removal, nil)
+		r.recordKeyChange(t)
 	}
 	r.addWrites(c, columns)
 }
@@ -236,6 +237,8 @@ func (r *Run) addIndexKeys(i *schema.Index, row types.Row, w write) {
 	if !i.HasExpression() {
 		w.key, w.unchecked = t.IndexEntry(i, row), true
 		r.addWrite(w)
+	} else if w.exists && !i.Unique && r.Env.IsClient() {
+		indexValues(r, t, i, row) // only for its errors
 	}
 	w.key = ownedKey(r, t, i, row)
 	if w.key != "" {

@@ -52,10 +52,13 @@ func (t *Table) SequenceName(c *Column) string {
 	return cmp.Or(c.Sequence.Name, t.LocalName()+"_"+c.Name+"_seq")
 }
 
+// Limit returns the greatest value of an integer column's type.
+func (c *Column) Limit() int64 { return math.MaxInt64 >> (64 - 8*c.Decl.Size()) }
+
 // Bounds returns the least and the greatest value of a column's sequence.
 func (c *Column) Bounds() (lowest, highest int64) {
 	s := c.Sequence
-	lowest, highest = min(1, s.Start), math.MaxInt64>>(64-8*c.Decl.Size())
+	lowest, highest = min(1, s.Start), c.Limit()
 	if s.Step < 0 {
 		lowest, highest = -highest-1, max(-1, s.Start)
 	}
@@ -74,7 +77,7 @@ func (c *Column) ValidateSequence() *sqlerr.Error {
 		return sqlerr.New(sqlerr.InvalidParameter, "a sequence must have an integer type")
 	}
 	lowest, highest := c.Bounds()
-	limit := int64(math.MaxInt64 >> (64 - 8*c.Decl.Size()))
+	limit := c.Limit()
 	switch {
 	case lowest >= highest || highest > limit || lowest < -limit-1:
 		return sqlerr.New(sqlerr.InvalidParameter, "MINVALUE %d and MAXVALUE %d are invalid for %s",
