@@ -118,7 +118,14 @@ SELECT date '01/02/03'; SELECT date '0044-03-15 BC'; SELECT date '9999-12-31' + 
 SELECT timestamptz '2024-01-01 10:00 MSK'; SELECT interval 'P0001-02-03';
 SELECT to_char(now(), 'DDth'); SELECT to_char(now(), 'CC'); SELECT to_char(interval '1h', 'HH24');
 SELECT to_timestamp('2024 1.5', 'YYYY SS.FF3'); SELECT date_trunc('century', now());
-SELECT sinh(1); SELECT md5('a'::bytea); SELECT concat(VARIADIC ARRAY[1]); SELECT x'1f'; SELECT @ 1`
+SELECT sinh(1); SELECT md5('a'::bytea); SELECT concat(VARIADIC ARRAY[1]); SELECT x'1f'; SELECT @ 1;
+SELECT 'a' COLLATE "POSIX"; SELECT NULL::t; SELECT hashtext('a'); SELECT '1.2.3.4'::inet + 1;
+SELECT '10/8'::inet; SELECT * FROM pg_timezone_abbrevs; SELECT relfilenode FROM pg_class;
+SELECT * FROM information_schema.parameters; SELECT v FROM t GROUP BY id, ROLLUP (v);
+WITH RECURSIVE a AS (SELECT * FROM t), t AS (SELECT 1) SELECT * FROM a;
+SELECT to_char(1e10::float8, '99999999999.999999'); SELECT substring('ab' FROM 'a#"b#"' FOR '#');
+CREATE TABLE c (s text COMPRESSION pglz); CREATE TABLE pg_temp.c (n int); SELECT 1e120000;
+SELECT 'a' ~<~ 'b'; SELECT ROW(); SELECT pg_relation_size('t'); SELECT interval '-2147483648 days'`
 
 func TestUnsupportedIsRefused(t *testing.T) {
 	check := func(t *testing.T, url, want string) {

@@ -21,6 +21,8 @@ type Catalog interface {
 	SequenceOwner(name parse.Name) (*schema.Table, int)
 	// Type returns the named enum, or an error.
 	Type(name parse.Name) (*schema.Table, *sqlerr.Error)
+	// CheckLabel fails for a label of an enum that the transaction must not use yet.
+	CheckLabel(enum types.Type, label string) *sqlerr.Error
 }
 
 // binder binds one statement. It reports an error by a panic, which catch turns into a result.
@@ -180,7 +182,7 @@ func (s *scope) forClause(clause string) *scope {
 // cte is a common table expression: an element of WITH.
 type cte struct {
 	name    string
-	query   *Query // nil while a recursive one is being bound
+	query   *Query // nil for a recursive one that is being bound, or comes later
 	columns []schema.Column
 
 	// These are set while an element of WITH RECURSIVE is being bound. union and initial, its left
@@ -288,6 +290,9 @@ func (b *binder) unsupportedColumn(e *parse.Expr, in *scope) string {
 				return "system columns such as " + name
 			} else if e.Name == "" && name == source.name {
 				return "whole rows as values"
+			} else if r := source.relation; r != nil && r.Virtual != nil && b.env.IsClient() &&
+				(e.Name == "" || e.Name == source.name) {
+				return "the catalog column " + name
 			}
 		}
 	}

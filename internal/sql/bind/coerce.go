@@ -74,6 +74,9 @@ func (b *binder) resolve(e *Expr, to types.Type) *Expr {
 		}
 	}
 	v, err := types.Parse(e.Value.S, to, b.env.Zone)
+	if err == nil && to.Kind == types.Enum && b.catalog != nil {
+		err = b.catalog.CheckLabel(to, v.S)
+	}
 	if err != nil {
 		panic(err.At(e.Pos()))
 	}

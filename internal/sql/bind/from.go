@@ -17,9 +17,12 @@ import (
 
 // from joins left, which may be nil, with the elements of FROM, and adds their columns to s.
 func (b *binder) from(left *Relation, list []*parse.Source, s *scope) *Relation {
+	target := left
 	for _, item := range list {
 		if right := b.relation(item, s); left == nil {
 			left = right
+		} else if target != nil && b.env.IsClient() && slices.ContainsFunc(right.Outer, target.Has) {
+			fail(sqlerr.InvalidColumnRef, item.Table.Pos, "LATERAL cannot use the table that is changed")
 		} else {
 			left = newJoin("INNER", left, right)
 		}
@@ -101,7 +104,9 @@ func (b *binder) namedRelation(item *parse.Source, r *Relation, s *scope) []sche
 			return r.Virtual.Columns
 		}
 	}
-	if item.Schema != "" {
+	if item.Schema != "" && b.env.IsClient() {
+		panic(sqlerr.Unsupported("the catalog table " + item.Schema + "." + name.Is).At(name.Pos))
+	} else if item.Schema != "" {
 		fail(sqlerr.UndefinedTable, name.Pos, "there is no table %s.%s", item.Schema,
 			schema.FormatName(name.Is))
 	}

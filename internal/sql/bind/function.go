@@ -63,6 +63,8 @@ func (b *binder) function(e *parse.Expr, s *scope) *Expr {
 	case name == "pg_typeof" && len(args) == 1:
 		return b.constant(types.OfText(strings.Replace(args[0].Type.Base().String(), "bpchar",
 			"character", 1)), text, e)
+	case name == "regclass" && b.env.IsClient():
+		return b.regclass(e, args)
 	case isSetReturning(name):
 		return b.selectedSetCall(e, args, s)
 	}
@@ -134,7 +136,7 @@ func (b *binder) noFunction(name string, from *parse.Expr, have []types.Type,
 			Advise("ADVANCE 1s moves virtual time forward.")
 	case !exists && builtin.IsUnsupported(name):
 		return sqlerr.Unsupported("the function " + name).At(from.Pos)
-	case !exists && builtin.IsKnownToPostgres(name):
+	case (!exists || b.env.IsClient() && b.env.Defines(name)) && builtin.IsKnownToPostgres(name):
 		return sqlerr.Unsupported("the function " + name).At(from.Pos).WithCode("SYNTAX")
 	case builtin.HasUnsupportedOverload(name, have):
 		return sqlerr.Unsupported(name + " for (" + list + ")").At(from.Pos).WithCode("TYPE")
@@ -193,9 +195,17 @@ func (b *binder) aggregate(name string, list []*parse.Expr, e *parse.Expr, s *sc
 		requireOrder(a.Args[0])
 		a.Order = []SortKey{{}}
 	}
-	q := s.query
+	if name == "json_agg" && b.env.IsClient() &&
+		(have[0].Kind == types.Array || list[0].IsColumn() && findRow(list[0], inner) != nil) {
+		a.Name = builtin.JSONAggOfLines
+	}
+	return b.addAggregate(a, s.query, e)
+}
+
+// addAggregate returns an expression that reads the result of a, or of an equal aggregate of q.
+func (b *binder) addAggregate(a *Aggregate, q *Query, e *parse.Expr) *Expr {
 	i := slices.IndexFunc(q.Aggregates, func(o *Aggregate) bool {
-		return o.Name == name && o.Distinct == a.Distinct && equal(o.Filter, a.Filter) &&
+		return o.Name == a.Name && o.Distinct == a.Distinct && equal(o.Filter, a.Filter) &&
 			slices.Equal(o.Order, a.Order) && slices.EqualFunc(o.Args, a.Args, equal)
 	})
 	if i < 0 {

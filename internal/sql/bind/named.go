@@ -2,6 +2,7 @@ package bind
 
 import (
 	"slices"
+	"strings"
 
 	"conclave/internal/sql/builtin"
 	"conclave/internal/sql/parse"
@@ -59,6 +60,17 @@ func (b *binder) displayed(e *Expr) *Expr {
 		return b.call(name+"out", e.Source, []*Expr{e})
 	}
 	return e
+}
+
+// regclass binds a cast to that type. A literal is looked up at once, so that an unknown name fails even
+// if no row needs it. Not so a table of the system: clients name many that are missing here.
+func (b *binder) regclass(e *parse.Expr, args []*Expr) *Expr {
+	isName := isUnknown(args[0]) && args[0].Value.Type == types.Text
+	call := b.call(e.Name, e, args)
+	if name := args[0].Value; isName && !strings.Contains(name.S, "pg_") {
+		must(call.Func.Call(nil, []types.Value{name}))
+	}
+	return call
 }
 
 // shifted returns e + by.
@@ -120,7 +132,11 @@ func findRow(e *parse.Expr, in *scope) (row *source) {
 // rowToJSON returns the object with the columns of a row, or NULL for the row that an outer join adds.
 func (b *binder) rowToJSON(row *source, from *parse.Expr) *Expr {
 	var args []*Expr
-	for c, col := range row.columns {
+	columns := row.columns
+	if r := row.relation; r != nil && r.Table != nil { // the row type of a table ignores aliases
+		columns = r.Table.Columns
+	}
+	for c, col := range columns {
 		if !col.Hidden {
 			args = append(args, b.constant(types.OfText(col.Name), text, nil), b.columnOf(row, c, nil))
 		}

@@ -58,7 +58,10 @@ func (b *binder) with(list []parse.CTE, s *scope) *scope {
 		}
 		inner := s
 		if c.Recursive {
-			inner = &scope{parent: s, ctes: []cte{{name: c.Name.Is, definition: &list[i]}}}
+			for k := i + 1; k < len(list) && b.env.Postgres; k++ {
+				inner = &scope{parent: inner, ctes: []cte{{name: list[k].Name.Is}}}
+			}
+			inner = &scope{parent: inner, ctes: []cte{{name: c.Name.Is, definition: &list[i]}}}
 		}
 		q := b.register(b.resolveAsText(b.statement(c.Query, inner)))
 		if c.Query.Writes() {
@@ -337,7 +340,7 @@ func (b *binder) setOp(st *parse.Statement, s *scope) *Relation {
 	}
 	r.SetOp = st.Set
 	if r.IsRecursive {
-		checkRecursion(st, left, right, columns)
+		b.checkRecursion(st, left, right, columns)
 	}
 	r.Operands = [2]*Query{b.convertQuery(left, columns, types.Implicit),
 		b.convertQuery(right, columns, types.Implicit)}

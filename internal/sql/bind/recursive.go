@@ -24,6 +24,10 @@ func (b *binder) allowRecursion(st *parse.Statement, s *scope, union *Relation, 
 
 // workingTable binds r as the reference of c to itself, and returns its columns.
 func (b *binder) workingTable(c *cte, r *Relation, at parse.Pos) []schema.Column {
+	if c.definition == nil {
+		panic(sqlerr.Unsupported("a reference to a later element of WITH RECURSIVE").At(at).
+			Advise("Change their order."))
+	}
 	if c.union == nil || c.union.IsRecursive {
 		fail(sqlerr.InvalidRecursion, at, "%s can refer to itself only once, after its last UNION",
 			schema.FormatName(c.name))
@@ -35,7 +39,7 @@ func (b *binder) workingTable(c *cte, r *Relation, at parse.Pos) []schema.Column
 }
 
 // checkRecursion checks the operands of a recursive UNION, whose result has the given columns.
-func checkRecursion(st *parse.Statement, left, right *Query, columns []schema.Column) {
+func (b *binder) checkRecursion(st *parse.Statement, left, right *Query, columns []schema.Column) {
 	switch {
 	case st.Order != nil || st.LimitBy != nil || st.Offset != nil:
 		panic(sqlerr.Unsupported("ORDER BY, LIMIT and OFFSET on a recursive UNION"))
@@ -43,7 +47,8 @@ func checkRecursion(st *parse.Statement, left, right *Query, columns []schema.Co
 		fail(sqlerr.InvalidRecursion, parse.Pos{}, "a recursive query cannot have an aggregate")
 	}
 	for i, col := range left.Columns {
-		if have, want := col.Decl.Base(), columns[i].Decl.Base(); have != want {
+		if have, want := col.Decl, columns[i].Decl; have.Base() != want.Base() ||
+			have != want && b.env.IsClient() {
 			panic(sqlerr.New(sqlerr.DatatypeMismatch,
 				"column %d of the recursive query starts as %s, but becomes %s", i+1, have, want).
 				Advise("Cast it before UNION."))

@@ -20,6 +20,9 @@ func IsAggregate(name string) bool {
 	return isDispersion(name) || isObjectAgg(name)
 }
 
+// JSONAggOfLines is json_agg of rows or arrays, of which PostgreSQL starts each on a new line.
+const JSONAggOfLines = "json_agg of lines"
+
 func isObjectAgg(name string) bool {
 	return name == "json_object_agg" || name == "jsonb_object_agg"
 }
@@ -86,7 +89,8 @@ func AggregateType(name string, arg types.Type, postgres bool) (types.Type, bool
 
 // KeepsNull reports whether an aggregate takes NULL as a value, instead of ignoring it.
 func KeepsNull(name string) bool {
-	return name == "array_agg" || name == "json_agg" || name == "jsonb_agg" || isObjectAgg(name)
+	return name == "array_agg" || name == "json_agg" || name == "jsonb_agg" || isObjectAgg(name) ||
+		name == JSONAggOfLines
 }
 
 // Accumulator is the state of an aggregate over one group. The zero value has seen no row.
@@ -182,6 +186,11 @@ func (a *Accumulator) Result(c *Context, name string, t types.Type) (types.Value
 		}
 		return v, err
 	case a.values != nil:
+		for i := 1; i < len(a.values) && name == JSONAggOfLines; i++ {
+			if v := a.values[i]; !v.IsNull() {
+				a.values[i] = value{Type: types.JSON, S: "\n " + toJSON(c, v)}
+			}
+		}
 		return jsonArray(c, a.values, t.Kind)
 	}
 	return a.value, nil

@@ -1,6 +1,8 @@
 package builtin
 
 import (
+	"fmt"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -22,6 +24,7 @@ func (r registry) defineConversions() {
 		}
 		return text(a[0].S)
 	})
+	r.def("char", "text > text", internalChar).Result = types.Of(types.Text).Aliased(types.InternalChar)
 	r.def("row_to_json", "json > json", func(_ *Context, a []value) (value, *sqlerr.Error) {
 		return a[0], nil // the binder has applied RowToJSON
 	})
@@ -70,4 +73,17 @@ func Quantified(f *Func, all bool) *Func {
 		Args: []types.Type{f.Args[0], types.ArrayOf(types.Text)}, Result: f.Result, CalledOnNull: true,
 		Call: call,
 	}
+}
+
+// internalChar is the cast to "char", which keeps one byte. Outside ASCII that is written as \ooo.
+func internalChar(_ *Context, a []value) (value, *sqlerr.Error) {
+	s := a[0].S + "\x00"
+	if n, err := strconv.ParseUint(strings.TrimPrefix(a[0].S, `\`), 8, 8); err == nil && len(s) == 5 &&
+		s[0] == '\\' {
+		s = string([]byte{byte(n)})
+	}
+	if s[0] >= utf8.RuneSelf {
+		return text(fmt.Sprintf(`\%o`, s[0]))
+	}
+	return text(strings.TrimSuffix(s[:1], "\x00"))
 }

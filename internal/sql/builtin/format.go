@@ -1,6 +1,7 @@
 package builtin
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/cockroachdb/apd/v3"
@@ -31,7 +32,7 @@ func (r registry) defineFormats() {
 // numberToChar formats a number. In the template, 9 is a digit, and 0 is one that is kept as a
 // leading or trailing zero. D and G stand for the point and the comma. The sign is put directly
 // before the first digit, and a number that does not fit is shown as #.
-func numberToChar(_ *Context, a []value) (value, *sqlerr.Error) {
+func numberToChar(c *Context, a []value) (value, *sqlerr.Error) {
 	template, isTrim := strings.CutPrefix(a[1].S, "FM")
 	if !isTrim {
 		template, isTrim = strings.CutPrefix(template, "fm")
@@ -47,6 +48,14 @@ func numberToChar(_ *Context, a []value) (value, *sqlerr.Error) {
 	}
 	template = strings.NewReplacer("D", ".", "G", ",").Replace(template)
 	before, after, hasPoint := strings.Cut(template, ".")
+	if f := a[0]; f.Type.IsFloat() && f.IsFinite() { // it is rounded in binary, to at most 15 digits
+		digits := strconv.FormatFloat(f.Float(), 'f', countDigits(after), 64)
+		if len(strings.TrimPrefix(digits, "-")) > len(".")+15 && after != "" && c.IsClient() {
+			return value{}, sqlerr.Unsupported("to_char of a float with more than 15 digits")
+		} else if c.IsClient() {
+			a = []value{types.OfText(digits)}
+		}
+	}
 	v, err := types.Cast(a[0], types.Of(types.Numeric), true, nil)
 	if err == nil {
 		v, err = types.Round(v.Decimal(), int32(countDigits(after)), apd.RoundHalfUp)

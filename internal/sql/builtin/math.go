@@ -282,8 +282,7 @@ func decimalPower(_ *Context, a []value) (value, *sqlerr.Error) {
 		d.SetInt64(1)
 	} else if _, err := apd.BaseContext.WithPrecision(precisionFor(v,
 		scale)).Pow(d, d, a[1].Decimal()); err != nil {
-		d.Form = apd.Infinite
-		return types.OfDecimal(d)
+		return value{}, errBeyondFloat()
 	}
 	return types.Round(d, scale, apd.RoundHalfUp)
 }

@@ -1,6 +1,7 @@
 package builtin
 
 import (
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -26,9 +27,9 @@ func IsUnsupported(name string) bool {
 	})
 }
 
-// otherFunctions lists more of the functions in PostgreSQL's manual that are not implemented. A name
-// that ends in _ stands for all that start with it.
-var otherFunctions = strings.Fields(`pg_ has_ ts_ xml xmlelement xpath inet_ lo_ enum_ range_
+// otherFunctions lists more of the functions in PostgreSQL's manual that are not implemented, as
+// patterns of path.Match.
+var otherFunctions = strings.Fields(`pg_* has_* ts_* *xml* xpath* inet_* lo_* enum_* range_*
 	sinh cosh tanh asinh acosh atanh sind cosd tand cot cotd asind acosd atand atan2d scale
 	normalize is_normalized unistr parse_ident convert get_bit set_bit trim_array mode rank
 	dense_rank row_number percent_rank cume_dist ntile lag lead first_value last_value nth_value
@@ -36,12 +37,18 @@ var otherFunctions = strings.Fields(`pg_ has_ ts_ xml xmlelement xpath inet_ lo_
 	setweight to_regproc to_regprocedure to_regoper to_regrole current_query getdatabaseencoding
 	host masklen point box circle polygon int4range int8range numrange daterange tsrange tstzrange
 	int2 int4 int8 float4 float8 numeric text varchar bpchar bool name oid time timestamp
-	timestamptz interval booleq boolne texteq textcat int4pl int4mul float4send float8send`)
+	timestamptz interval booleq boolne texteq textcat int4pl int4mul float4send float8send
+	abbrev broadcast cidr hostmask netmask network set_masklen money timetz *multirange *_subdiff
+	hash* *_hash *_hash_extended *larger *smaller *_statefunc float[48]_* numeric_* int[248]inc* int8dec*
+	brin_* gin_* bt*cmp xid8cmp amvalidate loread lowrite makeaclitem acl* similar_*escape textlen notlike
+	row_security_active get_current_ts_config tsquery_* tsvector_* to_reg* regproc* regoper* regconfig
+	regdictionary regcollation`)
 
 // IsKnownToPostgres reports whether an unknown function is in otherFunctions.
 func IsKnownToPostgres(name string) bool {
 	return slices.ContainsFunc(otherFunctions, func(other string) bool {
-		return name == other || strings.HasSuffix(other, "_") && strings.HasPrefix(name, other)
+		matches, _ := path.Match(other, name) // the patterns are valid
+		return matches
 	})
 }
 
@@ -59,6 +66,7 @@ var unsupportedOverloads = sync.OnceValue(func() registry {
 		{"to_char", "interval text"}, {"date_trunc", "text interval"},
 		{"date_trunc", "text timestamptz text"}, {"timezone", "interval any"}, {"timezone", "text time"},
 		{"-", "date time"}, {"+", "time date"}, {"-", "jsonb _text"}, {"- []", "jsonb int4"},
+		{"+ -", "inet int8"}, {"+", "int8 inet"}, {"- & |", "inet inet"}, {"quote_literal", "any"},
 	} {
 		r.def(overload[0], overload[1]+" > any", nil)
 	}

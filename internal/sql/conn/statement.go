@@ -102,6 +102,9 @@ func Parse(text string, commands Commands) (*Statement, *sqlerr.Error) {
 			rest = word + rest
 		}
 		command, err := commands.ParseCommand(rest)
+		if err != nil && word == "CLUSTER" {
+			err = sqlerr.Unsupported("CLUSTER")
+		}
 		return &Statement{Text: text, Command: command}, err
 	}
 	tree, err := parse.Postgres(pgcatalog.Rewrite(text))

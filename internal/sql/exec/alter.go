@@ -20,6 +20,10 @@ func (r *Run) alterTable() {
 	table, actions := st.Table, st.Actions
 	if table.Is == "" {
 		table = r.indexTable(actions[0].Name)
+	} else if r.Env.IsClient() && actions[0].Kind == parse.ActionRenameTable &&
+		r.names().indexOwner(table) != "" {
+		actions = []parse.Action{{Kind: parse.ActionRenameConstraint, Name: table, NewName: actions[0].NewName}}
+		table = stored(r.names().indexOwner(table))
 	}
 	if table.Is == "" || r.alterSequenceAsTable(st) {
 		return
@@ -47,6 +51,7 @@ func alterPass(a parse.Action) int {
 	switch {
 	case a.Kind == parse.ActionDropColumn, a.Kind == parse.ActionDropConstraint,
 		a.Kind == parse.ActionSetDefault && a.Field.Default == nil,
+		a.Kind == parse.ActionSetIdentity && a.Field.Sequence == nil,
 		a.Kind == parse.ActionSetNotNull && !a.Field.NotNull:
 		return 0
 	case a.Kind == parse.ActionSetType:
@@ -61,7 +66,9 @@ func alterPass(a parse.Action) int {
 func (r *Run) indexTable(index parse.Name) parse.Name {
 	r.Tag = r.Statement.Command
 	owner, missing := r.names().indexOwner(index), "there is no index "+schema.FormatName(index.Is)
-	if owner == "" && r.Statement.If {
+	if owner == "" && r.Env.IsClient() && r.names().peek(r.names().locate(index)) != nil {
+		r.fail(sqlerr.Unsupported("ALTER INDEX on what is not an index"))
+	} else if owner == "" && r.Statement.If {
 		r.ddl.skip(missing)
 	} else if owner == "" {
 		r.fail(sqlerr.New(sqlerr.UndefinedTable, "%s", missing).At(index.Pos))

@@ -43,6 +43,7 @@ type edit struct {
 	counts        map[string]int64      // by column, the counters that RESTART sets
 	oldNames      map[string]string     // the former names of renamed columns
 	relabeled     *relabeling           // the RENAME VALUE that its rows must follow
+	addedLabel    *string               // of ADD VALUE
 	follows       bool                  // it only follows the change of a type or a sequence
 	movedFrom     *schema.Table         // for a renamed table, its former schema; before is nil
 }
@@ -325,6 +326,11 @@ func (r *Run) truncate() {
 		}
 		e.truncates, e.restarts = true, st.Restart
 		r.ddl.report("table", e.name, "truncated")
+		if st.Restart {
+			definer{r}.editOwned(e.name, func(string) bool { return true }, func(sequence *edit) {
+				r.fail(sequence.restartAt(&sequence.after.Columns[0], nil))
+			})
+		}
 		for _, child := range e.before.Children {
 			if slices.ContainsFunc(names, func(n parse.Name) bool { return n.Is == child }) {
 				continue
@@ -340,11 +346,15 @@ func (r *Run) truncate() {
 	}
 }
 
-// checkNamedObjects fails if VACUUM, ANALYZE or COMMENT names something that does not exist.
+// checkNamedObjects fails if VACUUM, ANALYZE, COMMENT or GRANT names something that does not exist.
 // conclave's dialect does not look at their arguments.
 func (r *Run) checkNamedObjects() {
 	st := r.Statement
 	if !r.Env.Postgres {
+		return
+	}
+	if o := parse.ObjectOf(st); o != nil {
+		definer{r}.requireObjects(o.Class)
 		return
 	}
 	var t *schema.Table
@@ -378,6 +388,11 @@ func (d *ddlState) record(r *Run) {
 		}
 		if e.source() == nil && r.Drawn != nil { // an earlier table may have had the name
 			r.Drawn.forget(e.name)
+		} else if e.after == nil && r.Env.IsClient() && !(definer{r}).isMoved(e) {
+			r.Drawn.drop(e.name)
+		}
+		if e.addedLabel != nil {
+			r.Txn.AddedLabel(e.name, *e.addedLabel)
 		}
 		if e.truncates {
 			r.Catalog.Claimed(r.Txn, e.name, r.since)

@@ -174,8 +174,8 @@ func (d deferrer) rejectPending(pending []catalog.Deferred, e *edit) {
 		isNamed := d.Statement != nil && d.Statement.Kind != parse.CreateTable &&
 			d.names().locate(d.Statement.Table) == e.name
 		isRewritten := e.after == nil || e.rewrites || e.truncates
-		if e.name == check.Changed && (isNamed || isRewritten) || e.name == check.Table &&
-			definer(d).isMoved(e) {
+		losesCheck := definer(d).isMoved(e) || e.after != nil && !e.after.HasConstraint(check.Constraint)
+		if e.name == check.Changed && (isNamed || isRewritten) || e.name == check.Table && losesCheck {
 			d.fail(sqlerr.New(sqlerr.ObjectInUse, "cannot change %s because it has pending trigger events",
 				schema.FormatName(e.name)).Advise("SET CONSTRAINTS ALL IMMEDIATE runs its deferred checks."))
 		}

@@ -33,6 +33,9 @@ func (d definer) changeType(n parse.Name, o *parse.Object) {
 	if d.halted {
 		return
 	}
+	if d.Env.IsClient() && len(labels) > len(e.before.EnumType().Labels()) {
+		e.addedLabel = &o.Label.New
+	}
 	d.fail(t.SetLabels(labels))
 	d.editUsers(usesEnum(e.name), func(user *edit) {
 		for i := range user.after.Columns {
@@ -47,6 +50,15 @@ func (d definer) changeType(n parse.Name, o *parse.Object) {
 		}
 	})
 	d.ddl.report("type", n.Is, "altered")
+}
+
+// CheckLabel implements bind.Catalog.
+func (c *resolver) CheckLabel(enum types.Type, label string) *sqlerr.Error {
+	if !c.Txn.HasAddedLabel(enum.Name(), label) {
+		return nil
+	}
+	return sqlerr.New(sqlerr.UnsafeNewEnumValue, "unsafe use of new value %q of enum type %s", label,
+		enum.LocalName()).Advise("New enum values must be committed before they can be used.")
 }
 
 func usesEnum(name string) func(*schema.Table) bool {

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"slices"
+	"strings"
 
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/parse"
@@ -101,6 +102,9 @@ func (c *resolver) creationSchema(n parse.Name) (string, *sqlerr.Error) {
 }
 
 func noSchema(name string) *sqlerr.Error {
+	if name == "pg_temp" || name == "pg_catalog" {
+		return sqlerr.Unsupported("objects in the schema " + name).WithCode("TYPE")
+	}
 	return sqlerr.New(sqlerr.InvalidSchemaName, "schema %q does not exist", name).
 		Advise("CREATE SCHEMA creates one.")
 }
@@ -129,6 +133,9 @@ func (c *resolver) Table(name parse.Name) (*schema.Table, *sqlerr.Error) {
 		return nil, sqlerr.Unsupported("a sequence as a table").At(name.Pos).
 			Advise("pg_sequences lists the sequences.")
 	}
+	if r.Env.IsClient() && strings.HasPrefix(name.Is, "pg_") {
+		return nil, sqlerr.Unsupported("this use of the catalog table " + name.Is).At(name.Pos)
+	}
 	return nil, r.noTable(name)
 }
 
@@ -137,7 +144,15 @@ func (c *resolver) Type(name parse.Name) (*schema.Table, *sqlerr.Error) {
 	if t := (*Run)(c).object(c.locate(name)); t.Is(parse.ClassType) {
 		return t, nil
 	}
-	return nil, bind.NoType(name)
+	return nil, c.noType(name)
+}
+
+// noType returns the error for a name that is not that of an enum.
+func (c *resolver) noType(name parse.Name) *sqlerr.Error {
+	if c.Env.IsClient() && c.peek(c.locate(name)).IsTable() {
+		return sqlerr.Unsupported("the row type of a table").At(name.Pos)
+	}
+	return bind.NoType(name)
 }
 
 // SequenceOwner implements bind.Catalog. A sequence that is not a column's is its own owner.

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/sql/bind"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -67,7 +66,7 @@ func (d definer) resolveType(t *parse.TypeName) {
 	}
 	enum := d.use(d.names().locate(t.Named))
 	if !enum.Is(parse.ClassType) {
-		d.fail(bind.NoType(t.Named))
+		d.fail(d.names().noType(t.Named))
 		return
 	}
 	t.Type, t.Named = t.Type.WithEnum(enum.EnumType()), parse.Name{}
@@ -108,6 +107,19 @@ func (d definer) missing(class, state string, n parse.Name) {
 		return
 	}
 	d.fail(err.At(n.Pos).WithCode("NO_SUCH_TABLE"))
+}
+
+// requireObjects fails unless the schemas or the types that the statement names exist.
+func (d definer) requireObjects(class string) {
+	for _, n := range d.Statement.Names {
+		if class == parse.ClassType {
+			_, err := d.names().Type(n)
+			d.fail(err)
+		} else if !d.names().hasSchema(n.Is) && !strings.HasPrefix(n.Is, "pg_") &&
+			n.Is != "information_schema" {
+			d.fail(noSchema(n.Is))
+		}
+	}
 }
 
 // exists is missing for an object that is in the way of CREATE.

@@ -20,6 +20,9 @@ func (r *Run) renameTable(e *edit, name parse.Name) *sqlerr.Error {
 	if local == "" { // SET SCHEMA
 		prefix, local = definer{r}.creationPrefix(name), t.LocalName()
 	}
+	if prefix == t.Prefix && name.Is == "" && r.Env.Postgres {
+		return nil
+	}
 	name.Is = prefix + local
 	r.claimName(name)
 	if r.halted {

@@ -27,6 +27,9 @@ func (r *Run) bindNewRules(e *edit) {
 			return c.DefaultExpr == col.DefaultExpr
 		}) {
 			definer{r}.qualifySequences(col)
+			if l := col.DefaultExpr.Find(isLiteral); l != nil && col.Decl.Kind == types.Enum {
+				r.fail(r.names().CheckLabel(col.Decl, l.Value.S))
+			}
 			r.fixLiterals(&col.DefaultText, &col.DefaultExpr, t, col)
 		}
 	}
@@ -61,3 +64,5 @@ func (r *Run) fixLiterals(text *string, tree **parse.Expr, t *schema.Table, col 
 		*tree = parse.StoredExpr(*text)
 	}
 }
+
+func isLiteral(e *parse.Expr) bool { return e.Op == parse.Literal }

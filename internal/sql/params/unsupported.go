@@ -34,14 +34,14 @@ func (p Parameter) ErrValue(value string) *sqlerr.Error {
 
 // unsupportedNames has the starts of the names of PostgreSQL's other parameters.
 var unsupportedNames = strings.Fields(`allow_ archive_ array_nulls autovacuum backslash_quote
-	block_size checkpoint_ commit_ config_file constraint_exclusion cpu_ cursor_tuple data_ debug_
+	block_size checkpoint_ commit_ compute_query_id config_file constraint_exclusion cpu_ cursor_tuple data_ debug_
 	default_statistics default_text_search default_toast effective_ enable_
 	escape_string_warning force_parallel from_collapse fsync full_page geqo gin_ hash_mem hba_file
 	hot_standby idle_session is_superuser jit_ join_collapse lc_ listen_addresses lo_compat log_
 	maintenance_ max_ min_ parallel_ password_encryption plan_cache_mode port quote_all_identifiers
-	random_page_cost role seq_page_cost session_ shared_ ssl synchronize_seqscans
+	random_page_cost restrict_ role seq_page_cost session_ shared_ ssl synchronize_seqscans
 	synchronous_standby tcp_ temp_ timezone_abbreviations track_ transaction_deferrable
-	transform_null_equals vacuum_ wal_ xmlbinary`)
+	transform_null_equals vacuum_ wal_ xml`)
 
 func isUnsupported(name string) bool {
 	return slices.ContainsFunc(unsupportedNames, func(start string) bool {

@@ -130,6 +130,9 @@ func (p *parser) alterColumn(a *Action) {
 		a.Kind, a.Field.Sequence = ActionAddIdentity, p.identity()
 	case p.acceptPhrase("SET", "GENERATED"):
 		a.Kind, a.Field.Sequence = ActionSetIdentity, &Sequence{Identity: p.generatedWhen()}
+		if p.peekAny("SET", "RESTART") {
+			p.rejectUnsupported("several options in one ALTER COLUMN")
+		}
 	case p.acceptPhrase("DROP", "IDENTITY"):
 		a.Kind, a.If = ActionSetIdentity, p.acceptPhrase("IF", "EXISTS")
 	case p.peekIs("RESET"), p.peekIs("SET") && p.peekOption():

@@ -50,6 +50,9 @@ func (p *parser) function() *Expr {
 	case "row":
 		p.take("ROW")
 		p.openParen()
+		if p.isWire && p.peekIs(")") {
+			p.rejectUnsupported("rows without fields")
+		}
 		e := p.node(RowOf, name.Pos, nil)
 		e.List = p.exprs()
 		p.require(")")
@@ -62,6 +65,8 @@ func (p *parser) function() *Expr {
 func (p *parser) call(name Name) *Expr {
 	e := p.callOf(name.Is, name.Pos)
 	switch p.openParen(); {
+	case p.isWire && strings.HasPrefix(name.Is, "xml"):
+		p.rejectUnsupported("XML")
 	case p.peekIs(")"):
 	case name.Is == "extract":
 		e.List = []*Expr{p.literal(p.tok.pos, types.OfText(strings.ToLower(p.tok.text)))}
@@ -101,6 +106,9 @@ func (p *parser) call(name Name) *Expr {
 			e.List = append(e.List, p.literal(e.Pos, types.OfInt(1)))
 		}
 		if p.acceptSilently("FOR") {
+			if p.isWire && p.tok.class == String && e.List[len(e.List)-1].Value.Type == types.Text {
+				p.rejectUnsupported("SIMILAR TO")
+			}
 			e.List = append(e.List, p.expr())
 		}
 	}

@@ -66,7 +66,11 @@ func (p *parser) copiedColumns(st *Statement) {
 // copyOptions parses the options in parentheses.
 func (p *parser) copyOptions(cp *CopyClause) {
 	for more := true; more; more = p.accept(",") {
-		switch name := p.identifier(); {
+		name := p.identifier()
+		_, isForced := cp.Forced[name]
+		switch _, isSet := cp.Options[name]; {
+		case isSet || isForced:
+			p.fail(p.tok.pos, "conflicting or redundant options")
 		case name == "force_quote" || name == "force_not_null" || name == "force_null":
 			cp.Forced[name] = nil
 			if !p.accept("*") {

@@ -132,6 +132,9 @@ func (p *parser) name(what string) Name {
 func (p *parser) columns() (names []Name) {
 	for more := true; more; more = p.accept(",") {
 		names = append(names, p.name(AColumn))
+		if p.isWire && p.peekIs("[") {
+			p.rejectUnsupported("assignments to an element of an array")
+		}
 	}
 	return names
 }
@@ -161,6 +164,9 @@ func (p *parser) unexpected() {
 	switch p.tok.class {
 	case tBad:
 		e.Message = p.tok.text
+		if p.isWire && e.Message == controlInName {
+			e.State = sqlerr.FeatureNotSupported
+		}
 	case String:
 		e.Found = types.OfText(e.Found).Literal()
 	case Word, Sign:

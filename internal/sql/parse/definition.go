@@ -3,6 +3,7 @@ package parse
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"conclave/internal/sql/sqlerr"
@@ -159,7 +160,11 @@ func (p *parser) create(st *Statement) {
 func (p *parser) storageParameters() {
 	if p.acceptPhrase("WITH", "(") {
 		for p.err == nil && !p.accept(")") {
-			p.takeAny()
+			if !p.isWire || !p.acceptPhrase("fillfactor", "=") || p.tok.class != Number {
+				p.takeAny()
+			} else if n, _ := strconv.ParseFloat(p.tok.text, 64); n < 9.5 || n > 100.5 {
+				p.failAs(sqlerr.InvalidParameter, p.tok.pos, "fillfactor must be between 10 and 100")
+			}
 		}
 	}
 }
@@ -184,7 +189,7 @@ func (p *parser) table(st *Statement) {
 		return
 	} else if p.peekPair("(", ")") && p.isWire {
 		p.rejectUnsupported("tables without columns")
-	} else if p.peekAny("OF", "WITH") || p.namesColumnsOnly() {
+	} else if p.peekAny("OF", "WITH", "USING") || p.namesColumnsOnly() {
 		p.rejectUnsupported("this form of CREATE TABLE")
 	}
 	var names []Name
@@ -355,6 +360,9 @@ func (p *parser) field(list *[]Constraint) Field {
 			}
 			f.Sequence = p.identity()
 		case p.peekIs("COLLATE"):
+			if p.isWire && !f.Decl.Type.Scalar().Kind.IsString() {
+				p.failAs(sqlerr.DatatypeMismatch, p.tok.pos, "only a string has a collation")
+			}
 			p.collation()
 		default:
 			return f

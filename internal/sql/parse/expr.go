@@ -146,6 +146,7 @@ func (p *parser) binary(minLevel int) *Expr {
 		}
 		previous = level
 		p.countOperator()
+		p.rejectLongerOperator(op)
 		at, not := p.tok.pos, false
 		switch {
 		case level == levelIs:
@@ -204,7 +205,7 @@ func (p *parser) quantified(e *Expr) bool {
 	if p.acceptAny("ANY", "SOME", "ALL") == "ALL" {
 		e.Op = All
 	}
-	if p.startsQuery() {
+	if p.startsQuery() || p.isWire && p.peekPair("(", "(") && p.parenthesesHoldQuery() {
 		e.Query = p.subquery()
 		return true
 	}
@@ -296,11 +297,13 @@ func (p *parser) postfix(e *Expr) *Expr {
 }
 
 // collation parses COLLATE, and returns the name. Only those that order by bytes are accepted.
+// PostgreSQL rejects an expression that mixes two of them, so a client has only C and the default.
 func (p *parser) collation() string {
 	p.require("COLLATE")
 	p.acceptPhrase("pg_catalog", ".")
 	name := p.tok.text
-	if !slices.Contains([]string{"c", "posix", "default", "ucs_basic"}, strings.ToLower(name)) {
+	if i := slices.Index([]string{"c", "default", "posix", "ucs_basic"}, strings.ToLower(name)); i < 0 ||
+		i > 1 && p.isWire {
 		p.rejectUnsupported("collations other than C")
 	}
 	p.takeAny()
@@ -317,6 +320,11 @@ func (p *parser) cast(e *Expr) *Expr {
 		if p.arraySuffix() {
 			e.Name = "_" + name
 		}
+		return e
+	}
+	if p.isWire && p.tok.class == QuotedName && p.tok.text == "char" && !p.peekSecond().is("[") {
+		e = p.callOf("char", p.tok.pos, e)
+		p.take(types.InternalChar)
 		return e
 	}
 	e = p.node(Cast, p.tok.pos, e)
@@ -385,6 +393,8 @@ func (p *parser) keywordOperand() *Expr {
 		p.rejectUnsupported("bit strings")
 	case p.peekIs("U") && (strings.HasPrefix(p.rest, "&'") || strings.HasPrefix(p.rest, `&"`)):
 		p.rejectUnsupported("Unicode escapes after U&")
+	case p.isWire && p.peekPair("COLLATION", "FOR"):
+		p.rejectUnsupported("COLLATION FOR")
 	case p.isTypedLiteral():
 		e := p.cast(nil)
 		if p.tok.class != String {
@@ -419,16 +429,21 @@ func (p *parser) isTypedLiteral() bool {
 	if _, known := typeNames[word]; !known {
 		return strings.HasPrefix(p.rest, " '") && isUnsupportedType(word)
 	}
-	t := p.peekSecond()
-	return t.class == String || p.peekIs("DOUBLE") && t.is("PRECISION") && p.peekThirdIsString() ||
-		p.peekAny("TIMESTAMP", "TIME") && (t.is("WITH") || t.is("WITHOUT"))
-}
-
-func (p *parser) peekThirdIsString() bool {
 	ahead := p.lexer
-	ahead.next()
-	ahead.next()
-	return ahead.tok.class == String
+	if ahead.next(); ahead.tok.is("PRECISION") || ahead.tok.is("VARYING") {
+		ahead.next()
+	}
+	if ahead.tok.is("(") { // modifiers
+		for ahead.next(); ahead.tok.class == Number || ahead.tok.is(","); {
+			ahead.next()
+		}
+		if !ahead.tok.is(")") {
+			return false
+		}
+		ahead.next()
+	}
+	t := ahead.tok
+	return t.class == String || p.peekAny("TIMESTAMP", "TIME") && (t.is("WITH") || t.is("WITHOUT"))
 }
 
 func (p *parser) caseExpr(at Pos) *Expr {
@@ -470,7 +485,7 @@ func (p *parser) signed() *Expr {
 			p.rejectUnsupported("fields of composite values")
 		}
 		return e
-	case p.peekAny("@", "~", "|", "||") && p.isWire:
+	case p.peekAny("@", "~", "|", "||", "!") && p.isWire:
 		p.rejectUnsupported("prefix operators other than + and -")
 	case p.acceptSilently("-"):
 		p.noSpace = !p.peekIs("-") // -- would start a comment

@@ -235,6 +235,8 @@ func (l *lexer) sign() {
 	}
 }
 
+const controlInName = "a quoted name must not contain control characters"
+
 // quoted lexes up to the closing quote. A doubled quote stands for one.
 func (l *lexer) quoted(as Class, escapes bool) {
 	quote, end, doubled := l.rest[:1], 1, false
@@ -260,8 +262,10 @@ func (l *lexer) quoted(as Class, escapes bool) {
 	l.tok.class, l.tok.text = as, text
 	switch {
 	case l.isLenient && escapes: // the text is left as it is
-	case !l.isLenient && as == QuotedName && (text == "" || !types.Printable(text)):
-		l.bad("a quoted name must not be empty or contain control characters")
+	case !l.isLenient && as == QuotedName && text == "":
+		l.bad("a quoted name must not be empty")
+	case !l.isLenient && as == QuotedName && !types.Printable(text):
+		l.bad(controlInName)
 	case !l.isWire && !types.Printable(text) &&
 		(!utf8.ValidString(text) || strings.ContainsFunc(text, isControl)):
 		l.bad(`this string has a raw control byte or is not UTF-8: write it with escapes, E'\x1b'`)

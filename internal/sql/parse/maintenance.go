@@ -48,7 +48,16 @@ func (p *parser) commented(st *Statement) {
 	if !p.acceptSilently("ON") {
 		return
 	}
-	switch p.acceptAny("TABLE", "COLUMN", "INDEX", "SEQUENCE", "CONSTRAINT") {
+	switch p.acceptAny("TABLE", "COLUMN", "INDEX", "SEQUENCE", "CONSTRAINT", ClassSchema, ClassType) {
+	case ClassSchema:
+		p.schemaNames(st)
+	case ClassType:
+		if !p.isWire {
+			return
+		}
+		if t := p.typeName(); t.Named.Is != "" {
+			st.Names, st.object = []Name{t.Named}, &Object{Class: ClassType}
+		}
 	case "TABLE":
 		st.Names = []Name{p.tableName(ATable)}
 	case "COLUMN":
@@ -71,7 +80,7 @@ func (p *parser) commented(st *Statement) {
 		}
 		st.Names = []Name{p.tableName(ATable)}
 	default:
-		if p.isWire && !p.peekAny("SCHEMA", "EXTENSION", "DATABASE", "TYPE") {
+		if p.isWire && !p.peekAny("EXTENSION", "DATABASE") {
 			p.rejectUnsupported("comments on this kind of object")
 		}
 	}
@@ -79,7 +88,8 @@ func (p *parser) commented(st *Statement) {
 
 // storedComment turns a client's COMMENT on a table or a column into ALTER TABLE, so that it is kept.
 func (p *parser) storedComment(st *Statement) {
-	if !p.isWire && !p.isStored || len(st.Names) != 1 || st.Index.Is != "" || !p.acceptSilently("IS") {
+	if !p.isWire && !p.isStored || len(st.Names) != 1 || st.Index.Is != "" || st.object != nil ||
+		!p.acceptSilently("IS") {
 		return
 	}
 	a := Action{Kind: ActionComment}

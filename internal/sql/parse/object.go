@@ -228,9 +228,21 @@ func (p *parser) grantOnSchema(st *Statement) bool {
 	}
 	st.Kind, st.Definition = Maintenance, &Definition{Command: strings.ToUpper(p.tok.text)}
 	for p.tok.class != tEnd {
-		p.takeAny()
+		if p.acceptPhrase("ON", ClassSchema) {
+			p.schemaNames(st)
+		} else {
+			p.takeAny()
+		}
 	}
 	return true
+}
+
+// schemaNames parses the schemas of a statement that only requires them to exist.
+func (p *parser) schemaNames(st *Statement) {
+	st.object = &Object{Class: ClassSchema}
+	for more := true; more; more = p.accept(",") {
+		st.Names = append(st.Names, p.name(aName))
+	}
 }
 
 // userType parses the name of a type that is not built in. A descriptor spells out its labels.

@@ -360,7 +360,9 @@ func (p *parser) rows(width int, several bool) (rows [][]*Expr) {
 			row = append(row, p.exprOrDefault())
 		}
 		p.require(")")
-		if width > 0 && len(row) != width {
+		if e := row[0]; p.isWire && e != nil && e.IsColumn() && e.Value.S == "" {
+			p.rejectUnsupported("whole rows as values")
+		} else if width > 0 && len(row) != width {
 			p.fail(at, "each row needs one value for each column: %d, not %d", width, len(row))
 		}
 		rows, width = append(rows, row), len(row)

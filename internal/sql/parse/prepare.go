@@ -38,7 +38,11 @@ func (p *parser) prepare(st *Statement) {
 	if p.peekIs("(") {
 		p.openParen()
 		for more := true; more; more = p.accept(",") {
-			st.Prepared.Types = append(st.Prepared.Types, p.typeName())
+			t := p.typeName()
+			if t.Named.Is != "" && p.isWire {
+				p.rejectUnsupported("user-defined types in the list of PREPARE (cast the parameter)")
+			}
+			st.Prepared.Types = append(st.Prepared.Types, t)
 		}
 		p.require(")")
 	}

@@ -165,7 +165,7 @@ func (p *parser) selectClauses(st *Statement) {
 		p.acceptAll()
 	}
 	if p.isWire && (p.tok.class == tEnd || p.peekIs("FROM") && p.depth == 0 ||
-		p.peekAny("UNION", "INTERSECT", "EXCEPT", "WHERE", ")")) {
+		p.peekAny("UNION", "INTERSECT", "EXCEPT", "WHERE", "INTO", ")")) {
 		p.rejectUnsupported("an empty select list")
 	}
 	if !p.peekIs("FROM") || p.depth == 0 { // EXISTS (SELECT FROM t) has no columns
@@ -181,12 +181,15 @@ func (p *parser) selectClauses(st *Statement) {
 	}
 	st.Where = p.where()
 	if p.accept("GROUP", "BY") {
-		if p.peekPair("ROLLUP", "(") || p.peekPair("CUBE", "(") || p.peekPair("GROUPING", "SETS") ||
-			p.peekPair("(", ")") {
-			p.rejectUnsupported("grouping sets")
+		if p.isWire { // these matter only with grouping sets
+			p.acceptAny("ALL", "DISTINCT")
 		}
-		for _, e := range p.exprs() {
-			if e.Op == RowOf { // GROUP BY (a, b) means GROUP BY a, b
+		for more := true; more; more = p.accept(",") {
+			if p.peekPair("ROLLUP", "(") || p.peekPair("CUBE", "(") || p.peekPair("GROUPING", "SETS") ||
+				p.peekPair("(", ")") {
+				p.rejectUnsupported("grouping sets")
+			}
+			if e := p.expr(); e.Op == RowOf { // GROUP BY (a, b) means GROUP BY a, b
 				st.GroupBy = append(st.GroupBy, e.List...)
 			} else {
 				st.GroupBy = append(st.GroupBy, e)
@@ -459,6 +462,7 @@ func (p *parser) source(count *int) *Source {
 	default:
 		p.acceptOnly()
 		s.Schema, s.Table = p.qualifiedName(ATable)
+		p.acceptDescendants()
 		if p.peekIs("(") {
 
 			s.Function, s.Ordinality = p.call(s.Table), p.acceptPhrase("WITH", "ORDINALITY")
@@ -552,6 +556,13 @@ func (p *parser) acceptOnly() {
 	}
 }
 
+// acceptDescendants consumes the * after the name of a table, which is the opposite of ONLY.
+func (p *parser) acceptDescendants() {
+	if p.isWire {
+		p.acceptSilently("*")
+	}
+}
+
 // tableName parses the name of a table or index.
 func (p *parser) tableName(what string) Name {
 	p.acceptOnly()
@@ -559,5 +570,6 @@ func (p *parser) tableName(what string) Name {
 	if schema != "" {
 		p.rejectUnsupported("changes to " + schema)
 	}
+	p.acceptDescendants()
 	return name
 }

@@ -104,7 +104,9 @@ func (p *parser) sequenceOption(o *SequenceOptions) bool {
 	case p.acceptSilently("MAXVALUE"):
 		o.Max = number("MAXVALUE")
 	case p.acceptSilently("CACHE"):
-		number("CACHE")
+		if *number("CACHE") < 1 {
+			p.failAs(sqlerr.InvalidParameter, p.tok.pos, "CACHE must be greater than zero")
+		}
 	case p.acceptSilently("CYCLE"):
 		o.Cycles = &yes
 	case p.acceptPhrase("NO", "CYCLE"):

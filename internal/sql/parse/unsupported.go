@@ -50,12 +50,20 @@ var unsupportedPairs = map[string]string{
 	"SECURITY LABEL": "security labels", "IMPORT FOREIGN": "foreign tables",
 }
 
+// unsupportedOnWire is like unsupported, for words that are a syntax error in a script.
+var unsupportedOnWire = map[string]string{
+	"COMPRESSION": "COMPRESSION", "LOAD": "LOAD", "OPTION": "XML", "@": "text search",
+}
+
 const intervalRestrictions = "intervals that are restricted to some fields or digits"
 
 // unsupportedFeature returns the name of the feature that starts at the next token, or "".
 func (p *parser) unsupportedFeature() string {
 	word := strings.ToUpper(p.tok.text)
 	pair := word + " " + strings.ToUpper(p.peekSecond().text)
+	if p.isWire {
+		return cmp.Or(unsupported[word], unsupportedPairs[pair], unsupportedOnWire[word])
+	}
 	return cmp.Or(unsupported[word], unsupportedPairs[pair])
 }
 
@@ -64,6 +72,14 @@ func (p *parser) unsupportedFeature() string {
 func (p *parser) rejectContinuedString() {
 	if p.tok.class == String && p.tok.pos.Line > 1 && p.isWire && p.text[len(p.text)-1] == '\'' {
 		p.rejectUnsupported("strings that continue on another line")
+	}
+}
+
+// rejectLongerOperator fails if a client's operator continues after the next token, as <-> does.
+func (p *parser) rejectLongerOperator(op Op) {
+	if p.isWire && p.tok.class == Sign && op != Cast && p.rest != "" && p.rest[0] != ' ' &&
+		(strings.IndexByte("<>~@&|", p.rest[0]) >= 0 || strings.HasPrefix(p.rest, "->")) {
+		p.rejectUnsupported("this operator")
 	}
 }
 

@@ -8,6 +8,7 @@
 //	tables.go              the tables of pg_catalog
 //	information_schema.go  the tables of information_schema
 //	functions.go           the functions of pg_catalog
+//	privileges.go          has_table_privilege and the like
 //	aliases.go             regclass, regtype and the other aliases of OID
 //	locks.go               pg_locks, pg_blocking_pids and pg_prepared_xacts
 //	rewrite.go             queries of clients that the SQL engine cannot run as they are

@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -47,10 +48,7 @@ func (c *Catalog) Functions() map[string][]*builtin.Func {
 		return types.OfArray(types.Name,
 			c.path(args[0].IsTrue()))
 	})
-	all.define("current_schema", "n", func(values) any {
-		return append(c.path(false),
-			types.Value{})[0]
-	})
+	all.define("current_schema", "n", func(values) any { return append(c.path(false), types.Value{})[0] })
 	all.define("pg_table_is_visible", "ob", func(args values) any {
 		return c.isVisible(c.relations(),
 			int(args[0].N))
@@ -64,19 +62,16 @@ func (c *Catalog) Functions() map[string][]*builtin.Func {
 	all.define("pg_is_in_recovery pg_is_other_temp_schema", "b", constant(false))
 	all.define("pg_is_other_temp_schema pg_relation_is_publishable", "ob", constant(false))
 	all.define("pg_my_temp_schema", "o", constant(0))
-	// Every user can do everything.
-	for _, signature := range []string{"sssb", "ossb", "sosb", "oosb", "ohsb"} {
-		all.define(`has_schema_privilege has_table_privilege has_database_privilege has_column_privilege
-has_any_column_privilege has_sequence_privilege has_type_privilege pg_has_role`, signature, constant(true))
-	}
+	c.definePrivileges(all)
 	// There are no functions, views or triggers, and the size of a table is not known.
 	all.define("shobj_description", "oss", constant(nil))
 	all.define(`pg_get_function_result pg_get_function_arguments pg_get_function_identity_arguments
 pg_get_functiondef pg_get_partkeydef pg_get_statisticsobjdef_columns pg_tablespace_location`, "os", constant(nil))
 	all.define("pg_get_viewdef pg_get_triggerdef pg_get_ruledef", "obs", constant(nil))
-	all.define("pg_table_size pg_relation_size pg_total_relation_size pg_indexes_size", "ol",
-		constant(nil))
-	all.define("pg_size_pretty", "ls", func(args values) any { return args[0].String() + " bytes" })
+	const sizes = "pg_table_size pg_relation_size pg_total_relation_size pg_indexes_size"
+	all.define(sizes, "ol", constant(nil))
+	all.define(sizes, "sl", func(values) any { return sqlerr.Unsupported("the sizes of tables") })
+	all.define("pg_size_pretty", "ls", prettySize)
 	all.define("obj_description", "oss", func(args values) any { return c.comment(args[0].N, 0) })
 	all.define("col_description", "ois", func(args values) any {
 		return c.comment(args[0].N,
@@ -92,6 +87,19 @@ pg_get_functiondef pg_get_partkeydef pg_get_statisticsobjdef_columns pg_tablespa
 	all.define("pg_blocking_pids", "iI", c.blockingPIDs)
 	c.defineAliases(all)
 	return all
+}
+
+// prettySize implements pg_size_pretty. A unit is used below 10,240, and a half is rounded up.
+func prettySize(args values) any {
+	size := args[0].N
+	if -10240 < size && size < 10240 {
+		return fmt.Sprint(size, " bytes")
+	}
+	halves, units := size/512, []string{"kB", "MB", "GB", "TB", "PB"}
+	for ; max(halves, -halves) >= 2*10240-1 && len(units) > 1; units = units[1:] {
+		halves /= 1024
+	}
+	return fmt.Sprint((halves+halves%2)/2, " ", units[0])
 }
 
 // path returns the schemas of the search path that exist.
@@ -128,6 +136,9 @@ func (c *Catalog) formatTypeCall(args values) any {
 		modifier = int32(args[1].N)
 	}
 	name := c.formatType(int(args[0].N), modifier)
+	if elem := strings.TrimSuffix(name, "[]"); elem == "bpchar" && args[len(args)-1].IsNull() {
+		name = "character" + name[len(elem):]
+	}
 	return valueIf(name != "", name)
 }
 

@@ -55,8 +55,8 @@ unique_constraint_name match_option=NONE update_rule delete_rule`, (*Catalog).fo
 				}
 			}
 		}},
-		"sequences": {`sequence_catalog sequence_schema sequence_name data_type start_value minimum_value
-maximum_value increment cycle_option`, (*Catalog).serialRows},
+		"sequences": {`sequence_catalog sequence_schema sequence_name data_type numeric_precision:i
+numeric_precision_radix:i=2 numeric_scale:i=0 start_value minimum_value maximum_value increment cycle_option`, (*Catalog).serialRows},
 		"views":    {columns: table + "view_definition"},
 		"routines": {columns: "specific_name routine_catalog routine_schema routine_name routine_type data_type"},
 		"triggers": {columns: "trigger_catalog trigger_schema trigger_name event_object_schema event_object_table"},
@@ -96,8 +96,9 @@ func (c *Catalog) serialRows(add func(...any)) {
 	for _, s := range c.sequences() {
 		if options := s.column.Sequence; options.Identity == "" {
 			lowest, highest := s.column.Bounds()
-			add(c.database, s.table.Schema(), s.name(), s.column.Decl.String(), fmt.Sprint(options.Start),
-				fmt.Sprint(lowest), fmt.Sprint(highest), fmt.Sprint(options.Step), yesOrNo(options.Cycles))
+			add(c.database, s.table.Schema(), s.name(), s.column.Decl.String(), 8*int(s.column.Decl.Size()),
+				fmt.Sprint(options.Start), fmt.Sprint(lowest), fmt.Sprint(highest),
+				fmt.Sprint(options.Step), yesOrNo(options.Cycles))
 		}
 	}
 }

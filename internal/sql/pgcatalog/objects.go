@@ -174,8 +174,15 @@ func parenthesized(c schema.Check) string {
 }
 
 func (i index) definition() string {
+	shown := *i.Index
+	shown.Elements = slices.Clone(i.Elements)
+	for n, e := range shown.Elements {
+		if parse.Eq <= e.Expr.Op && e.Expr.Op <= parse.Mod { // an operator has parentheses of its own
+			shown.Elements[n].Text = parenthesized(e.Check)
+		}
+	}
 	text := "INDEX " + parse.QuoteName(i.name) + " ON " + i.table.Qualified(i.table.LocalName()) +
-		" USING " + i.method() + " " + i.table.ElementList(i.Index)
+		" USING " + i.method() + " " + i.table.ElementList(&shown)
 	if i.isUnique() {
 		text = "UNIQUE " + text
 	}

@@ -52,7 +52,7 @@ indisready:b=t indislive:b=t indisexclusion:b=f indcheckxmin:b=f indisreplident:
 indnullsnotdistinct:b=f`, (*Catalog).indexRows},
 		"pg_constraint": {`oid:o conname connamespace:o contype conrelid:o conkey:a conindid:o confrelid:o confkey:a
 confupdtype confdeltype confmatchtype condeferrable:b condeferred:b conbin contypid:o=0 convalidated:b=t
-conparentid:o=0 connoinherit:b=f conislocal:b=t coninhcount:i=0`, (*Catalog).constraintRows},
+conparentid:o=0 connoinherit:b conislocal:b=t coninhcount:i=0`, (*Catalog).constraintRows},
 		"pg_sequence": {"seqrelid:o seqtypid:o seqstart:l seqincrement:l seqmin:l seqmax:l seqcycle:b seqcache:l=1",
 			(*Catalog).sequenceRows},
 		"pg_depend": {"classid:o objid:o objsubid:i=0 refclassid:o refobjid:o refobjsubid:i deptype",
@@ -187,10 +187,11 @@ func (c *Catalog) attributeRows(add func(...any)) {
 			identityCodes[identityOf(column)])
 	})
 	for _, i := range c.indexes() {
+		names := i.table.ElementNames(i.Index)
 		for n, e := range i.table.ElementsOf(i.Index) {
-			column := schema.NewColumn(cmp.Or(e.Expr.Name, "expr"), types.Of(types.Text))
+			column := schema.NewColumn(names[n], types.Of(types.Text))
 			if e.Expr.IsColumn() {
-				column = i.table.Columns[i.table.Column(e.Expr.Value.S)]
+				column.Decl = i.table.Columns[i.table.Column(e.Expr.Value.S)].Decl
 			}
 			addColumn(i.oid(), n+1, &column, false, false, "")
 		}
@@ -277,7 +278,7 @@ func (c *Catalog) constraintRows(add func(...any)) {
 		add(k.oid(), k.name, schemaOID(k.table.Schema()), strings.ToLower(k.kind[:1]), oidOf(k.table.Name),
 			columnNumbers(k.table, k.columns), indexOID, parentOID, parentKey, onUpdate, onDelete, match,
 			k.deferral() != parse.NotDeferrable, k.deferral() == parse.InitiallyDeferred,
-			valueIf(k.kind == "CHECK", k.condition()))
+			valueIf(k.kind == "CHECK", k.condition()), k.kind != "CHECK")
 	}
 }
 

@@ -125,18 +125,25 @@ func (t *Table) ChooseName(columns []int, suffix string) string {
 
 // ChooseIndexName is ChooseName for an index, which can have expressions.
 func (t *Table) ChooseIndexName(i *Index) string {
-	base := t.LocalName()
+	return t.unusedName(t.LocalName()+"_"+strings.Join(t.ElementNames(i), "_"), "idx")
+}
+
+// ElementNames returns distinct names for the elements of an index, formed as in PostgreSQL.
+func (t *Table) ElementNames(i *Index) (names []string) {
 	for _, e := range t.ElementsOf(i) {
-		switch {
-		case e.Expr.IsColumn():
-			base += "_" + e.Expr.Value.S
-		case e.Operand() == e.Text:
-			base += "_" + e.Expr.Name
-		default:
-			base += "_expr"
+		base := "expr"
+		if e.Expr.IsColumn() {
+			base = e.Expr.Value.S
+		} else if e.Operand() == e.Text {
+			base = e.Expr.Name
 		}
+		name := base
+		for n := 1; slices.Contains(names, name); n++ {
+			name = base + strconv.Itoa(n)
+		}
+		names = append(names, name)
 	}
-	return t.unusedName(base, "idx")
+	return names
 }
 
 func (t *Table) unusedName(base, suffix string) string {

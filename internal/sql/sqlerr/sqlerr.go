@@ -88,6 +88,7 @@ const (
 	TooManyConnections    = "53300"
 	CannotChangeParameter = "55P02"
 	LockNotAvailable      = "55P03"
+	UnsafeNewEnumValue    = "55P04"
 	DiskFull              = "53100"
 	IOError               = "58030"
 	OutOfMemory           = "53200"

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"strings"
 
+	"conclave/internal/lazy"
 	"conclave/internal/sql/sqlerr"
 )
 
@@ -32,9 +33,13 @@ func parsePrefix(s string) (netip.Prefix, bool) {
 	return netip.PrefixFrom(address, address.BitLen()), err == nil && address.Zone() == ""
 }
 
+var looseInet = lazy.Regexp(`^(\d+(\.\d+){0,2}/\d+|(\d+\.)*0\d[\d./]*)$`)
+
 func parseInet(s string) (Value, *sqlerr.Error) {
 	p, ok := parsePrefix(s)
-	if !ok {
+	if !ok && looseInet().MatchString(s) {
+		return Value{}, sqlerr.Unsupported("IP addresses with leading zeros or omitted parts").WithCode("TYPE")
+	} else if !ok {
 		return Value{}, invalid(s, Of(Inet))
 	}
 	return OfInet(p), nil

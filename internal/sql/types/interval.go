@@ -41,7 +41,7 @@ func MakeInterval(months, days, micros float64) (Value, *sqlerr.Error) {
 	days, micros = days+moreDays+carry, math.RoundToEven(micros+round(seconds*86400)*1e6)
 	// The bounds keep Span within an int64. The negated form also rejects NaN.
 	if !(math.Abs(months) < 1e6 && math.Abs(days) < 3e7 && math.Abs(micros) < 3e18) {
-		if max(math.Abs(months), math.Abs(days)) <= math.MaxInt32 && math.Abs(micros) < math.MaxInt64 {
+		if max(math.Abs(months), math.Abs(days)) <= -math.MinInt32 && math.Abs(micros) <= -math.MinInt64 {
 			return Value{}, sqlerr.Unsupported("intervals of more than 80,000 years").WithCode("TYPE")
 		}
 		return Value{}, sqlerr.New(sqlerr.DatetimeOverflow, "the interval is out of range")

@@ -33,7 +33,7 @@ func OfDecimal(d *apd.Decimal) (Value, *sqlerr.Error) {
 		const postgresDigits = 131072
 		if d.Form == apd.Finite && d.Exponent >= -maxDigits &&
 			d.NumDigits()+int64(d.Exponent) <= postgresDigits {
-			return Value{}, sqlerr.Unsupported("numbers of more than 16,383 digits").WithCode("TYPE")
+			return Value{}, errDigits()
 		}
 		return Value{}, sqlerr.New(sqlerr.OutOfRange, "the value overflows the numeric format")
 	}
@@ -43,9 +43,15 @@ func OfDecimal(d *apd.Decimal) (Value, *sqlerr.Error) {
 	return Value{Type: Numeric, S: d.Text('f')}, nil
 }
 
+func errDigits() *sqlerr.Error {
+	return sqlerr.Unsupported("numbers of more than 16,383 digits").WithCode("TYPE")
+}
+
 func parseNumeric(s string) (Value, *sqlerr.Error) {
 	d, _, err := apd.NewFromString(s)
-	switch {
+	switch _, exponent, _ := strings.Cut(s, "e"); {
+	case err != nil && len(exponent) == len("131071") && strings.Contains(err.Error(), "exponent out of range"):
+		return Value{}, errDigits()
 	case err != nil:
 		return Value{}, invalid(s, Of(Numeric))
 	case d.Form != apd.Finite:
