@@ -46,7 +46,8 @@ func TestMemoryBudget(t *testing.T) {
 	// The budget must end this COPY before its last line, which is invalid.
 	lines := strings.Repeat("1\t"+strings.Repeat("a", 100_000)+"\n", 200) + "x\ty\n"
 	c.script("CREATE TABLE copied (k int, a text) => CREATE TABLE")
-	if _, err := c.PgConn().CopyFrom(c.ctx, strings.NewReader(lines), "COPY copied FROM STDIN"); stateOf(err) != "53200" {
+	_, err := c.PgConn().CopyFrom(c.ctx, strings.NewReader(lines), "COPY copied FROM STDIN")
+	if stateOf(err) != "53200" {
 		t.Errorf("COPY of long rows: %v", err)
 	}
 	for _, arg := range []any{make([]int32, 400_000), "{1" + strings.Repeat(",1", 400_000) + "}"} {
