@@ -32,18 +32,19 @@ func (t *Txn) Submit(op Op) *Ticket {
 }
 
 // Do is Submit followed by Settle, with one acquisition of the mutex. If the operation has ended,
-// it returns the result, which is valid until the transaction's next operation, and otherwise the
-// ticket. elapsed is the virtual time that has passed.
+// it returns the result, which is valid until the next call, and otherwise the ticket.
+// elapsed is the virtual time that has passed.
 func (hooks) Do(t *Txn, op *Op) (result *Result, pending *Ticket, elapsed int64) {
 	mu := txnMutex(t)
 	mu.LockToRun()
 	defer mu.Unlock()
 	mu.FinishSyncs()
-	tk, took := txnOf(t).SubmitAndSettle(op)
-	if tk.Ended() {
-		return tk.Result(), nil, int64(took)
+	before := txnOf(t).Clients().Now()
+	result, tk := txnOf(t).SubmitAndSettle(op)
+	if tk != nil {
+		pending = (*Ticket)(tk.Handle())
 	}
-	return nil, (*Ticket)(tk.Handle()), int64(took)
+	return result, pending, int64(txnOf(t).Clients().Now() - before)
 }
 
 // SubmitAuto starts op in its own transaction (autocommit). After a conflict or a deadlock the

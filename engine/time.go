@@ -166,3 +166,11 @@ func (hooks) AdvanceIfIdle(c *Cluster, d time.Duration) bool {
 	defer lock(c).Unlock()
 	return !clientsOf(c).HasFinished() && schedOf(c).AdvanceIfIdle(base.Time(d))
 }
+
+// SettleAll is Settle without a ticket. It returns the virtual time that has passed.
+func (hooks) SettleAll(c *Cluster) (elapsed int64) {
+	defer lockToRun(c).Unlock()
+	before := clientsOf(c).Now()
+	schedOf(c).Settle(nil)
+	return int64(clientsOf(c).Now() - before)
+}

@@ -34,6 +34,7 @@ type Hooks interface {
 	// The speed of the server.
 	Do(t *engine.Txn, op *engine.Op) (result *engine.Result, pending *engine.Ticket, elapsed int64)
 	AdvanceIfIdle(c *engine.Cluster, d time.Duration) bool
+	SettleAll(c *engine.Cluster) (elapsed int64)
 	PauseTrace(c *engine.Cluster, pause bool)
 
 	// PostgreSQL's semantics.

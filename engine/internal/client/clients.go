@@ -25,6 +25,7 @@ type Clients struct {
 	lostCount      int            // transactions in the list whose coordinator crashed
 	finished       []*Ticket      // ended after a wait, and not yet returned by Finished
 	blockingTicket *Ticket        // shared by the blocking methods; may be nil
+	settledTicket  *Ticket        // for the next SubmitAndSettle; may be nil
 	freeAuto       *autoStatement // released by Take, for reuse; may be nil
 	outcomes       outcomeCounts
 
@@ -59,6 +60,9 @@ func (c *Clients) LastTxnID() base.TxnID { return c.lastID }
 
 // HasLostTxn reports whether a client holds a transaction whose coordinator has crashed.
 func (c *Clients) HasLostTxn() bool { return c.lostCount > 0 }
+
+// Now returns the virtual time.
+func (c *Clients) Now() base.Time { return c.sched.World.Sim.Now() }
 
 // HasFinished reports whether Finished would return a ticket.
 func (c *Clients) HasFinished() bool { return len(c.finished) > 0 }

@@ -84,17 +84,32 @@ func (t *Txn) Submit(op *view.Op) *Ticket {
 	return tk
 }
 
-// SubmitAndSettle is Submit followed by the events that are due. It also returns the virtual time
-// that they took. Finished does not report the ticket unless it is still pending afterwards.
-func (t *Txn) SubmitAndSettle(op *view.Op) (*Ticket, base.Time) {
-	sched := t.clients.sched
-	before, tk := sched.World.Sim.Now(), t.Submit(op)
+// SubmitAndSettle is Submit followed by the events that are due. If the operation ends, it returns
+// the result, which is valid until the next call, and otherwise the ticket.
+func (t *Txn) SubmitAndSettle(op *view.Op) (*view.Result, *Ticket) {
+	c := t.clients
+	t.needsMutex = true
+	tk := c.settledTicket
+	c.settledTicket = nil // an event may lead to another call
+	if tk == nil || base.Poison {
+		tk = new(Ticket)
+	} else {
+		*tk = Ticket{}
+	}
 	tk.listener = silentListener{}
-	sched.Settle(tk)
-	tk.listener = nil
-	return tk, sched.World.Sim.Now() - before
+	t.submit(tk, op)
+	c.sched.Settle(tk)
+	if tk.listener = nil; tk.state != done {
+		return nil, tk
+	}
+	if t.ticket == tk {
+		t.ticket = idleTicket
+	}
+	c.settledTicket = tk
+	return &tk.result, nil
 }
 
+// silentListener keeps Finished from reporting a ticket.
 type silentListener struct{}
 
 func (silentListener) OnDone() {}

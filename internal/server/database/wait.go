@@ -172,7 +172,7 @@ func (c *Conn) Lock() {
 // the delay.
 func (c *Conn) unlockAndDelay() {
 	if !c.db.isClosed() {
-		c.settle(nil)
+		c.delay += time.Duration(enginehook.Engine.SettleAll(c.db.cluster()))
 	}
 	delay := min(c.delay, maxDelay)
 	c.delay, c.isActive = 0, false

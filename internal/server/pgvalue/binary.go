@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"math"
 	"net/netip"
+	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -109,6 +110,10 @@ func Decode(b []byte, t types.Type, isBinary bool, zone *time.Location) (types.V
 		return types.Value{}, nil
 	case isBinary:
 		return decodeBinary(b, t)
+	case t.Kind == types.Int || t.Kind == types.Int4:
+		if n, err := strconv.ParseInt(string(b), 10, 32); err == nil { // the string is not allocated
+			return types.OfInt(n), nil
+		}
 	}
 	s := string(b)
 	if err := CheckText(s); err != nil {
