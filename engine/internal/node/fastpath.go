@@ -18,7 +18,8 @@ import (
 //
 // A message may leave only when the records appended before it are durable (rule W4 in
 // docs/protocol.md). The fast path syncs on the spot, where the general path would hold the message
-// in an outbox.
+// in an outbox. It never syncs real files: a step leaves it to append a record, or to send a
+// message that must wait.
 type fastPath struct {
 	enabled bool         // nothing can interrupt a step
 	instant bool         // messages are not traced, and arrive at the instant they are sent
@@ -39,7 +40,13 @@ func (w *World) selectPath() {
 // records, unless a sync is still in flight from before the setting changed.
 func (h *host) canUseFastPath() bool {
 	n := h.node
-	return !h.gone && !n.syncing && n.crashCountdown == 0 && n.disk.Mode() == sim.DiskOK
+	if h.gone || n.crashCountdown != 0 || n.disk.Mode() != sim.DiskOK {
+		return false
+	}
+	if n.files != nil {
+		return h.replica == nil && (h.participant != nil || h.CanSend())
+	}
+	return !n.syncing
 }
 
 // renewList takes a new list for the fast path from the pool.
@@ -57,7 +64,10 @@ func (p *fastPath) begin(h *host) *effect.List {
 }
 
 // hasFollowUp reports whether a step of h has left postponed actions or unsynced records.
-func (p *fastPath) hasFollowUp(h *host) bool { return p.pending != 0 || !h.AllDurable() }
+func (p *fastPath) hasFollowUp(h *host) bool { return p.pending != 0 || h.mustSync() }
+
+// mustSync reports whether h has records that the fast path has appended, and not yet synced.
+func (h *host) mustSync() bool { return !h.AllDurable() && h.node.files == nil }
 
 // leave switches the rest of h's step, including the postponed actions, to the general path, and
 // returns the sink that buffers it.
@@ -107,7 +117,7 @@ func (h *host) finishStep(l *effect.List) {
 	n := h.node
 	w := n.world
 	for w.fast.pending != followBuffered {
-		dirty := !h.AllDurable()
+		dirty := h.mustSync()
 		if dirty {
 			h.syncNow()
 		}
@@ -128,7 +138,7 @@ func (h *host) finishStep(l *effect.List) {
 	w.fast.pending = 0
 	if l == w.fast.list { // it becomes an ordinary list
 		w.fast.renewList(w)
-		if !h.AllDurable() {
+		if h.mustSync() {
 			n.unsynced = append(n.unsynced, h.lastRecord())
 		}
 	}
@@ -156,6 +166,10 @@ func (h *host) syncNow() {
 // failure.
 func (h *host) Append(rec wal.Record, decision bool) {
 	n := h.node
+	if n.files != nil {
+		n.world.fast.leave(h).Append(rec, decision)
+		return
+	}
 	if _, err := n.log.Append(rec, decision); err != nil {
 		h.node.world.fast.leave(h).Append(rec, decision)
 		return
@@ -168,8 +182,9 @@ func (h *host) Append(rec wal.Record, decision bool) {
 // notified before m leaves. A participant only emits trace events then, so it is notified on the
 // spot; a coordinator takes the general path.
 func (h *host) Send(m msg.Message) {
-	if h.replica == nil && !h.CanSend() { // a Raft replica holds its own output (rules Q1, Q2)
-		if h.participant == nil && h.awaitsDurable() {
+	// A Raft replica holds its own output (rules Q1, Q2).
+	if h.replica == nil && !h.CanSend() && (h.node.files == nil || !h.mayReplyEarly(m)) {
+		if h.node.files != nil || h.participant == nil && h.awaitsDurable() {
 			h.node.world.fast.leave(h).Send(m)
 			return
 		}

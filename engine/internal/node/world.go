@@ -124,8 +124,8 @@ func (w *World) newList(n *Node) *effect.List {
 // mayInterrupt reports whether something may happen between two effects of a step. With real files,
 // any sync can fail.
 func (w *World) mayInterrupt() bool {
-	return w.points.isActive() || w.Shared.Settings.Sync > 0 || w.store != nil ||
-		w.tuning.DisableFastPath
+	return w.points.isActive() || w.Shared.Settings.Sync > 0 || w.tuning.DisableFastPath ||
+		w.store != nil && !w.SyncsInBackground()
 }
 
 // runExternal runs fn, and the frames that it pushes, on behalf of a client or an operator. Frames
