@@ -2,6 +2,7 @@ package database
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"slices"
 	"strconv"
@@ -38,55 +39,63 @@ func (s *reservations) draw(op *engine.Op, options engine.TxnOptions) (engine.Re
 	if s.cluster == nil || op.Kind != engine.OpIncr {
 		return engine.Result{}, false
 	}
-	r := s.byKey[op.Key]
-	if r == nil || r.stored-r.drawn < op.By {
-		if r = s.reserve(*op, r, options); r == nil {
-			return engine.Result{}, false
+	if r := s.byKey[op.Key]; r == nil || r.stored-r.drawn < op.By {
+		if err := s.reserve(*op, options); err != nil {
+			return engine.Result{Err: err}, !errors.Is(err, engine.ErrLocked) && err != errNotNow
 		}
 	}
+	r := s.byKey[op.Key]
 	r.drawn += op.By
 	return engine.Result{Value: strconv.FormatInt(r.drawn, 10), Found: true}, true
 }
 
-// reserve advances a counter beyond what op asks for. old is its reservation, or nil.
-func (s *reservations) reserve(op engine.Op, old *reservation, o engine.TxnOptions) *reservation {
+var errNotNow = errors.New("no values can be reserved now")
+
+// reserve advances a counter beyond what op asks for.
+func (s *reservations) reserve(op engine.Op, o engine.TxnOptions) error {
+	old := s.byKey[op.Key]
 	if old == nil && len(s.byKey) >= maxReservations || !s.cluster.Auto() || s.cluster.Paused() {
-		return nil
+		return errNotNow
 	}
 	op.By += reserveAhead
-	value, ok := s.commit(op, o)
-	stored, err := strconv.ParseInt(value, 10, 64)
-	if !ok || err != nil {
-		return nil
+	value, err := s.commit(op, o)
+	if err != nil {
+		return err
 	}
+	stored, _ := strconv.ParseInt(value, 10, 64) // INCR returns an integer
 	r := &reservation{stored - op.By, stored}
 	if old != nil && old.stored == r.drawn {
 		r.drawn = old.drawn
 	}
 	s.byKey[op.Key] = r
-	return r
+	return nil
 }
 
 // commit runs op in a transaction of its own, and returns its value. It fails if the key is locked.
-func (s *reservations) commit(op engine.Op, o engine.TxnOptions) (value string, ok bool) {
+func (s *reservations) commit(op engine.Op, o engine.TxnOptions) (value string, err error) {
 	txn, err := s.cluster.Begin(o)
 	if err != nil {
-		return "", false
+		return "", err
 	}
-	run := func(op engine.Op) bool {
+	run := func(op engine.Op) error {
 		ticket := txn.Submit(op)
 		if ticket.Then(ignored{}) {
 			s.cluster.Await(ticket)
 		}
+		if !ticket.Done() { // at a breakpoint
+			return errNotNow
+		}
 		value = cmp.Or(value, ticket.Result().Value)
-		return ticket.Done() && ticket.Result().Err == nil
+		return ticket.Result().Err
 	}
-	ok = run(engine.Op{Kind: engine.OpLock, Key: op.Key, IfLocked: engine.NoWait}) && run(op) &&
-		run(engine.Op{Kind: engine.OpCommit})
-	if !ok {
-		run(engine.Op{Kind: engine.OpRollback})
+	lock := engine.Op{Kind: engine.OpLock, Key: op.Key, IfLocked: engine.NoWait}
+	for _, op := range []engine.Op{lock, op, {Kind: engine.OpCommit}} {
+		if err := run(op); err != nil {
+			_ = run(engine.Op{Kind: engine.OpRollback}) // fails only if the transaction has ended
+			return "", err
+		}
 	}
-	return value, ok
+	return value, nil
 }
 
 // ignored keeps a ticket from being reported to the sessions.
@@ -123,7 +132,7 @@ func (s *reservations) giveBack(key string) {
 	delete(s.byKey, key)
 	if r != nil && r.drawn < r.stored {
 		stored, drawn := strconv.FormatInt(r.stored, 10), strconv.FormatInt(r.drawn, 10)
-		s.commit(engine.Op{Kind: engine.OpCPut, Key: key, Old: &stored, New: &drawn},
+		_, _ = s.commit(engine.Op{Kind: engine.OpCPut, Key: key, Old: &stored, New: &drawn},
 			engine.TxnOptions{Isolation: engine.ReadCommitted, Pessimistic: true})
 	}
 }
