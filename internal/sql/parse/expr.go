@@ -297,13 +297,11 @@ func (p *parser) postfix(e *Expr) *Expr {
 }
 
 // collation parses COLLATE, and returns the name. Only those that order by bytes are accepted.
-// PostgreSQL rejects an expression that mixes two of them, so a client has only C and the default.
 func (p *parser) collation() string {
 	p.require("COLLATE")
 	p.acceptPhrase("pg_catalog", ".")
 	name := p.tok.text
-	if i := slices.Index([]string{"c", "default", "posix", "ucs_basic"}, strings.ToLower(name)); i < 0 ||
-		i > 1 && p.isWire {
+	if !slices.Contains([]string{"c", "posix", "default", "ucs_basic"}, strings.ToLower(name)) {
 		p.rejectUnsupported("collations other than C")
 	}
 	p.takeAny()
