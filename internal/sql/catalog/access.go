@@ -57,6 +57,17 @@ func (c *Catalog) HasKeyChanged(table string, since uint64) bool {
 	return cached != nil && (cached.keyChangedAt > since || c.committing(keyChange, table) != nil)
 }
 
+// NoteRename records that a transaction gives a sequence a new name.
+func (c *Catalog) NoteRename(from, to string) { c.entry(from).renamedTo = to }
+
+// RenamedTo returns the name that NoteRename has recorded, or "".
+func (c *Catalog) RenamedTo(name string) string {
+	if cached := c.tables[name]; cached != nil {
+		return cached.renamedTo
+	}
+	return ""
+}
+
 // AddedLabel records that t ran ADD VALUE on an enum.
 func (t *Txn) AddedLabel(enum, label string) {
 	t.accesses = append(t.accesses, access{kind: labelAdded, name: enum + "\x00" + label, isLocked: true})

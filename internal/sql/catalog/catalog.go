@@ -82,8 +82,9 @@ func OutcomeOf(err error, commit *engine.CommitInfo, prepares bool) Outcome {
 
 // cacheEntry is the catalog's state for one table name.
 type cacheEntry struct {
-	table *schema.Table // nil after DROP
-	stale bool          // the schema key may differ from table
+	table     *schema.Table // nil after DROP
+	renamedTo string        // the name that the latest RENAME of a sequence has given it
+	stale     bool          // the schema key may differ from table
 	// damaged is set once a key-value statement has overwritten or deleted the descriptor.
 	damaged bool
 	// the clock at the last commit of TRUNCATE or LOCK TABLE

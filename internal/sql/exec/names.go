@@ -161,6 +161,11 @@ func (c *resolver) SequenceOwner(name parse.Name) (renamed *schema.Table, column
 	if t := c.peek(c.locate(name)); t.Is(parse.ClassSequence) {
 		return t, 0
 	}
+	if used := r.sequences.used; used == c.locate(name) && c.Catalog.RenamedTo(used) != "" {
+		if t := c.peek(c.Catalog.RenamedTo(used)); t.Is(parse.ClassSequence) {
+			return t, 0
+		}
+	}
 	tables := r.allTables()
 	for _, prefix := range c.prefixes(name) {
 		for _, t := range tables {

@@ -32,6 +32,9 @@ type sequenceState struct {
 	// read has the results of latestCount, and reading is the key of its latest read.
 	read    map[string]int64
 	reading string
+	// used is the standalone sequence of the latest nextval. If that has waited for a RENAME, the
+	// statement is bound again, and must still find the sequence.
+	used string
 	// latest is the sequence that a computed name has stood for.
 	latest struct {
 		name   string
@@ -54,7 +57,7 @@ func (s sequenceState) restarted() sequenceState {
 	for i := range list {
 		list[i].Next = list[i].first
 	}
-	return sequenceState{reserved: list}
+	return sequenceState{reserved: list, used: s.used}
 }
 
 // defaultOf returns the default of a column. remaining is the number of rows that will need one.
@@ -95,6 +98,9 @@ func (r *Run) nextValue(t *schema.Table, c, remaining int) types.Value {
 // nextval runs that function. Its INCR waits for a transaction that alters, moves or drops the
 // sequence, and may then have drawn from a key that is no longer in use.
 func (r *Run) nextval(t *schema.Table, c int) types.Value {
+	if !t.IsTable() {
+		r.sequences.used = t.Name
+	}
 	if !t.IsTable() && r.sequences.requested == 0 && r.Reads() { // an INSERT does not pay for this
 		r.lockForReading(t.Name)
 	}

@@ -60,7 +60,9 @@ func (d definer) renameSequence(e *edit, col *schema.Column, to parse.Name) {
 	t, old := e.after, e.before.Qualified(e.after.SequenceName(col))
 	switch other, _ := d.names().SequenceOwner(beside(t, to)); {
 	case !t.IsTable():
-		t = d.move(e, to)
+		if t = d.move(e, to); !d.halted {
+			d.Catalog.NoteRename(e.name, t.Name)
+		}
 	case to.Is == "":
 		d.fail(sqlerr.Unsupported("moving the sequence of a column to another schema"))
 	case other != nil:
