@@ -85,11 +85,9 @@ func (c *Catalog) OtherExclusive(t *Txn, table string) (exists, blocksReads bool
 // HasRead reports whether Read has recorded a table.
 func (t *Txn) HasRead(table string) bool { return slices.Contains(t.tablesRead, table) }
 
-// Read records that t reads a table without a lock, and reports whether it has done so before.
-func (t *Txn) Read(table string) (isRepeated bool) {
-	isRepeated = t.HasRead(table)
-	if !isRepeated && !t.Own {
+// Read records that t reads a table for the first time, without a lock.
+func (t *Txn) Read(table string) {
+	if !t.Own {
 		t.tablesRead = append(t.tablesRead, table)
 	}
-	return isRepeated
 }

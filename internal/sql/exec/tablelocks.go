@@ -87,9 +87,11 @@ func (r *Run) lockForReading(name string) {
 	case !r.usesTableLocks() || r.halted || o.ReadOnly || o.AsOf != 0 || r.Txn.LockOf(name) != 0:
 	case r.Locks():
 		r.lockShared(name)
-	case !r.Txn.Read(name):
+	case !r.Txn.HasRead(name):
 		if _, blocksReads := r.Catalog.OtherExclusive(r.Txn, name); blocksReads {
 			r.lockShared(name)
+		} else {
+			r.Txn.Read(name)
 		}
 	}
 }
