@@ -156,3 +156,19 @@ func TestDirStopsWhenLogIsReplaced(t *testing.T) {
 		}
 	}
 }
+
+// Each start saves a manifest of its own, which must keep all that the last one had.
+func TestDirKeepsItsShapeOverSeveralStarts(t *testing.T) {
+	files, o := memfs.New(), Options{Nodes: 3, Splits: []string{"b", "c"}}
+	c := openIn(t, files, o)
+	_, addErr := c.AddNode()
+	_, err := c.RemoveNode("n2")
+	noError(t, addErr, err, c.Close())
+	for range 3 {
+		c = openIn(t, files, o)
+		if got := strings.Join(c.ActiveNodes(), " "); got != "n1 n3 n4" {
+			t.Fatalf("the nodes are %s", got)
+		}
+		noError(t, commitPairs(t, c, "a", "1", "b", "1", "c", "1"), c.Close())
+	}
+}

@@ -2,7 +2,6 @@ package sql_test
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,6 +26,8 @@ type mapStore struct {
 	fail func(*engine.Op) error
 	// uncommitted hides a key from the reads outside the transaction.
 	uncommitted string
+	meter       *meter // may be nil
+	isDryRun    bool   // no transaction commits, so the catalog does not change
 }
 
 func newMapStore(t *testing.T, isLockless bool, options engine.TxnOptions) *mapStore {
@@ -50,10 +51,14 @@ func (s *mapStore) apply(op *engine.Op, isAside bool) (r engine.Result) {
 			r.Value, r.Found = s.values[op.Key]
 		}
 	case engine.OpScan:
-		for _, key := range slices.Sorted(maps.Keys(s.values)) {
-			if op.Key <= key && (op.To == "" || key < op.To) && (op.Limit == 0 || len(r.Pairs) < op.Limit) {
-				r.Pairs = append(r.Pairs, engine.Pair{Key: key, Value: s.values[key]})
+		for key, value := range s.values {
+			if op.Key <= key && (op.To == "" || key < op.To) {
+				r.Pairs = append(r.Pairs, engine.Pair{Key: key, Value: value})
 			}
+		}
+		slices.SortFunc(r.Pairs, func(a, b engine.Pair) int { return strings.Compare(a.Key, b.Key) })
+		if op.Limit > 0 {
+			r.Pairs = r.Pairs[:min(op.Limit, len(r.Pairs))]
 		}
 	case engine.OpIncr:
 		n, _ := strconv.ParseInt(s.values[op.Key], 10, 64)
@@ -104,6 +109,9 @@ func (s *mapStore) run(texts string) (result string) {
 			job.Statement = st
 		}
 		s.txn, s.log = sql.Txn{ID: s.txn.ID + 1, Options: s.txn.Options}, nil
+		if s.meter != nil {
+			job.Poller = s.meter
+		}
 		s.catalog.Begin(&s.txn)
 		r := &sql.Run{Job: job}
 		r.Start()
@@ -117,8 +125,13 @@ func (s *mapStore) run(texts string) (result string) {
 				entry += " for " + read.Key
 			}
 			got := s.apply(op, r.InSideTxn())
-			s.log = append(s.log, entry)
+			if s.log = append(s.log, entry); s.meter != nil {
+				s.meter.count(op, &got)
+			}
 			op, err = r.Next(&got)
+		}
+		if ended := s.txn; err == nil && !s.isDryRun && s.catalog.Commit(&ended) == nil {
+			s.catalog.End(&ended, sql.Committed)
 		}
 		result = fmt.Sprint(r.Rows, r.Text)
 		if err != nil {

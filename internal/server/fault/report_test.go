@@ -321,3 +321,32 @@ func TestReportIsBounded(t *testing.T) {
 	h.run("UPDATE a")
 	wantParts(t, h.Report().Warnings, "only 5 transactions")
 }
+
+func TestReasonsThatDoNotApply(t *testing.T) {
+	h := newHarness(t, "conflict")
+	wantParts(t, h.Report().Warnings, "No transaction ran")
+	h.run("CALL p()")
+	h.run("SELECT 1; ROLLBACK")
+	wantParts(t, h.Report().Warnings, "No transaction changed rows")
+	txn := h.begin()
+	txn.Savepoint("s")
+	txn.Log(Statement{Text: "UPDATE a", Effect: Write, Rows: 1})
+	txn.RollbackTo("s")
+	finish(txn, "SELECT 1")
+	wantParts(t, h.Report().Warnings, "1 transaction changed rows and then rolled back")
+
+	h = newHarness(t, "deadlock EVERY 2")
+	h.run("CALL p(); ROLLBACK")
+	wantParts(t, h.Report().Warnings, "No transaction changed rows")
+	h.run("UPDATE a; ROLLBACK")
+	wantParts(t, h.Report().Warnings, "only 1 transaction")
+	h.command("FAULT CLEAR")
+	h.command("FAULT deadlock EVERY 2") // it shares the counts of the first
+	h.run("UPDATE a")
+	wantParts(t, h.Report().Warnings, "only 2 transactions")
+
+	h = newHarness(t, "conflict")
+	h.command("FAULT unknown-aborted")
+	h.run("UPDATE a")
+	wantParts(t, h.Report().Warnings, "Another fault or a real error came first")
+}

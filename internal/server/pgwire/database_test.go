@@ -164,7 +164,7 @@ func TestActivityOfConnections(t *testing.T) {
 	a.script("SET application_name = third => SET")
 	a.wantReplies("EOF", &wire.Terminate{})
 	b.script("SELECT count(*) FROM pg_stat_activity => 1")
-	wantParts(t, b.run("SESSIONS"), "!shop", "!third")
+	b.script("SET application_name = third => SET\nBEGIN; SELECT 1; TXNS => ~|third|") // the name is free
 }
 
 func TestSaveAndRestoreValues(t *testing.T) {

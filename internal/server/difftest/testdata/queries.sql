@@ -186,3 +186,42 @@ INSERT INTO times DEFAULT VALUES RETURNING *;
 INSERT INTO times VALUES ('2024-01-01 12:00');
 CREATE TABLE bad (n int DEFAULT 'x');
 CREATE TABLE bad (n int CHECK (nothing));
+
+-- The limits of types.
+SELECT count(*) FROM generate_series(2147483646, 2147483647);
+SELECT count(*) FROM generate_series(9223372036854775805, 9223372036854775807, 2);
+SELECT count(*) FROM (SELECT k FROM t LIMIT 4294967297) l;
+SELECT k FROM t LIMIT 2 OFFSET 4294967295;
+SELECT sum(v) FROM (VALUES (1e308::float8), (1e308::float8)) l (v);
+SELECT string_agg(s, ',') FROM (SELECT s FROM pair WHERE n = 1 ORDER BY s) l;
+
+-- Writes to several tables in one statement, and actions before checks.
+CREATE TABLE mp (k int PRIMARY KEY, u int UNIQUE DEFERRABLE);
+CREATE TABLE mq (k int PRIMARY KEY, u int);
+CREATE TABLE mc (k int, p int REFERENCES mp ON DELETE CASCADE ON UPDATE CASCADE, q int REFERENCES mq, again int REFERENCES mp);
+CREATE INDEX ON mc (q, p);
+INSERT INTO mp VALUES (1, 1), (2, 2), (3, 3);
+INSERT INTO mq VALUES (1, 1), (2, 2), (3, 3);
+INSERT INTO mc VALUES (1, 1, 2, 1), (2, 3, 3, NULL);
+DELETE FROM mp WHERE k = 2;
+WITH q AS (DELETE FROM mq WHERE k = 1) UPDATE mp SET u = 9 WHERE k = 3;
+WITH q AS (INSERT INTO mq VALUES (8, 9)) INSERT INTO mc VALUES (3, 1, 8);
+WITH q AS (UPDATE mp SET k = 4 WHERE k = 3) DELETE FROM mq WHERE k = 1;
+DELETE FROM mq WHERE k IN (8, 3);
+SELECT * FROM mc ORDER BY k;
+DELETE FROM mp WHERE k = 1;
+SELECT * FROM mc ORDER BY k;
+
+-- Pending checks block every change of their table.
+CREATE TABLE pp (k int PRIMARY KEY);
+CREATE TABLE pc (k int REFERENCES pp DEFERRABLE INITIALLY DEFERRED, n int);
+INSERT INTO pp VALUES (1);
+BEGIN;
+INSERT INTO pc VALUES (9);
+SAVEPOINT s;
+TRUNCATE one, pc;
+ROLLBACK TO s;
+DROP TABLE one, pc;
+ROLLBACK TO s;
+TRUNCATE pp CASCADE;
+ROLLBACK;

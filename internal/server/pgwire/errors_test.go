@@ -1,0 +1,137 @@
+package pgwire
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"strings"
+	"testing"
+	"time"
+
+	wire "github.com/jackc/pgx/v5/pgproto3"
+)
+
+func TestDetailsOfViolations(t *testing.T) {
+	c := startServer(t, Config{}).connect()
+	c.script(`CREATE TABLE c (a int REFERENCES accounts, n int CHECK (n > 0) UNIQUE) => CREATE TABLE
+		INSERT INTO c VALUES (1, 1) => INSERT 0 1`)
+	for sql, want := range map[string]string{
+		"INSERT INTO c VALUES (1, 0)": "c|c_n_check|",
+		"INSERT INTO c VALUES (1, 1)": "c|c_n_key|Key (n)=(1) already exists.",
+		"INSERT INTO c VALUES (2)":    `c|c_a_fkey|Key (a)=(2) is not present in table "accounts".`,
+		"DELETE FROM accounts":        `c|c_a_fkey|Key (id)=(1) is still referenced from table "c".`,
+	} {
+		_, err := c.PgConn().Exec(c.ctx, sql).ReadAll()
+		if e := pgErrorOf(t, err); e.TableName+"|"+e.ConstraintName+"|"+e.Detail != want {
+			t.Errorf("%s: %+v", sql, e)
+		}
+	}
+}
+
+func TestErrorsInsideAPipeline(t *testing.T) {
+	c := startServer(t, Config{}).connect()
+	c.wantReplies("C[BEGIN] Z[T] ERROR[34000] Z[E]", "BEGIN", describeBound,
+		&wire.Close{ObjectType: 'S'}, syncMessage)
+	c.wantReplies("C[ROLLBACK] Z[I] 1 2 D[1] D[42] C[SELECT 2] Z[I]", "ROLLBACK",
+		parseUnnamed("SELECT id FROM accounts"), bindUnnamed, &wire.Execute{MaxRows: math.MaxUint32},
+		syncMessage)
+	c.wantReplies("1 t[] T[QUERY PLAN:25:0] Z[I]", parseUnnamed("EXPLAIN TABLE accounts"),
+		describeQuery, syncMessage)
+
+	// A named statement leaves the unnamed one.
+	c.wantReplies("1 1 2 D[1] C[SELECT 1] Z[I]", parseUnnamed("SELECT 1"),
+		&wire.Parse{Name: "s", Query: "SELECT 2"}, bindUnnamed, runUnnamed, syncMessage)
+	c.script("BEGIN READ ONLY; SAVEPOINT s => SAVEPOINT")
+	c.wantReplies("G[0 0] ERROR[25006] Z[E]", "COPY accounts FROM STDIN",
+		&wire.CopyData{Data: []byte("7\t0\n")}, &wire.CopyDone{})
+	c.script("ROLLBACK; BEGIN; SELECT 1; SET TRANSACTION READ ONLY => SET")
+	c.wantReplies("G[0 0] ERROR[25006] Z[E]", "COPY accounts FROM STDIN",
+		&wire.CopyData{Data: []byte("7\t0\n")}, &wire.CopyDone{})
+}
+
+// The rows of a COPY must fit the schema that their table has when they arrive.
+func TestSchemaChangesDuringCopy(t *testing.T) {
+	for change, want := range map[string]string{
+		"DROP TABLE accounts": "42P01", "ALTER TABLE accounts DROP balance": "42703",
+		"ALTER TABLE accounts ALTER balance TYPE smallint": "22003",
+	} {
+		s := startServer(t, Config{})
+		c := s.connect()
+		c.wantReplies("G[0 0]", "COPY accounts FROM STDIN")
+		s.connect().script(change + " => ~TABLE")
+		c.wantReplies("ERROR["+want+"] Z[I]", &wire.CopyData{Data: []byte("7\t99999\n")},
+			&wire.CopyDone{})
+	}
+}
+
+func TestTemplateIsIndependentOfItsCopy(t *testing.T) {
+	s := startServer(t, Config{})
+	c := s.connect()
+	c.script(`CREATE SEQUENCE s OWNED BY accounts.id; CREATE SEQUENCE free => CREATE SEQUENCE
+		CREATE TABLE c (a int REFERENCES accounts, n int DEFAULT nextval('free')) => CREATE TABLE
+		CREATE DATABASE twin TEMPLATE conclave => CREATE DATABASE
+		DROP SEQUENCE free CASCADE; DROP TABLE accounts CASCADE => DROP TABLE`)
+	twin := s.connectTo("twin")
+	twin.script(`INSERT INTO c VALUES (1) RETURNING n, nextval('s') => 1|1
+		DELETE FROM accounts => 23503
+		DROP TABLE c, accounts; SELECT nextval('s') => 42P01`)
+}
+
+func TestReportOfShortHistory(t *testing.T) {
+	s := startServer(t, Config{})
+	c := s.connect()
+	c.script("CONCLAVE SET history 2 => ~ok" + strings.Repeat("\n"+charge+" => UPDATE 1", 150))
+	c.script("CHECK => ~earlier ones were not kept\nCONCLAVE RESET => ok")
+	report, _ := s.db.Close()
+	wantParts(t, report, "no anomaly in the last ")
+}
+
+// The report at exit waits for no crashed node, and knows the outcome of each commit.
+func TestReportAfterCrashFault(t *testing.T) {
+	for crashes := range 6 {
+		withFakeClock(t, func(t *testing.T, s *fakeClockServer) {
+			c := s.connect()
+			for range crashes + 1 {
+				time.Sleep(12 * time.Second)
+				c.run("FAULT crash; " + charge)
+			}
+			c.script("CONCLAVE RESET; NODES => ~n1")
+			var commits, aborts int
+			totals := strings.ReplaceAll(s.db.Faults().Report().Totals, "s", "")
+			if _, err := fmt.Sscanf(totals, "%d commit, %d abort", &commits, &aborts); err != nil ||
+				commits+aborts != crashes+1 {
+				t.Errorf("after %d crashes: %s", crashes+1, totals)
+			}
+		})
+	}
+}
+
+func TestSessionsFollowTheirConnections(t *testing.T) {
+	s := startServer(t, Config{})
+	a, b := s.connect(), s.connect()
+	a.script("SET application_name = one => SET\nSET application_name = two => SET")
+	a.script("SELECT pg_try_advisory_lock(1); CREATE TABLE t (n int) => CREATE TABLE")
+	b.script("SET application_name = one => SET\nBEGIN; TABLE t => ~SELECT") // the name is free again
+	wantParts(t, b.run("TXNS"), "|one|", "|two|")
+	wantParts(t, b.run("RANGES"), "|t|tA|")
+	if secret := a.PgConn().SecretKey(); bytes.Equal(secret, b.PgConn().SecretKey()) {
+		t.Errorf("both connections have the secret %x", secret)
+	}
+	a.script("KILL n2 AT onephase.logged; KILL n3 AT onephase.logged => ~")
+	a.script("INSERT INTO t VALUES (1) => 40001") // the node of its sequence fails
+}
+
+// The lock-timeout of the cluster applies to a statement as a whole, which then frees its rows.
+func TestTimeoutOfAWholeStatement(t *testing.T) {
+	withFakeClock(t, func(t *testing.T, s *fakeClockServer) {
+		first, second, c := s.connect(), s.connect(), s.connect()
+		first.script("CONCLAVE SET lock-timeout 3s; BEGIN; " + charge + " => UPDATE 1")
+		second.script("BEGIN; DELETE FROM accounts WHERE id = 42 => DELETE 1")
+		go func() {
+			time.Sleep(2 * time.Second)
+			first.run("COMMIT")
+		}()
+		c.takes(3*time.Second, "BEGIN; SAVEPOINT s; UPDATE accounts SET balance = 0 => 55P03")
+		first.script("SELECT id FROM accounts FOR UPDATE SKIP LOCKED => 1")
+	})
+}
