@@ -135,3 +135,32 @@ func TestTimeoutOfAWholeStatement(t *testing.T) {
 		first.script("SELECT id FROM accounts FOR UPDATE SKIP LOCKED => 1")
 	})
 }
+
+func TestCopyWaitsForTableLock(t *testing.T) {
+	withFakeClock(t, func(t *testing.T, s *fakeClockServer) {
+		c := s.connect()
+		s.connect().script("BEGIN; LOCK accounts IN SHARE MODE => LOCK TABLE")
+		c.script("SET lock_timeout = '1s' => SET")
+		c.wantReplies("G[0 0]", "COPY accounts FROM STDIN")
+		c.wantReplies("ERROR[55P03] Z[I]", &wire.CopyData{Data: []byte("7\t0\n")}, &wire.CopyDone{})
+	})
+}
+
+func TestLimitOfMessagesOutlastsALongOne(t *testing.T) {
+	c := startServer(t, Config{}).connect()
+	c.script("SELECT 1" + strings.Repeat(" ", 100_000) + "+ 1 => 2")
+	_, _ = c.PgConn().Conn().Write([]byte("Q\x01\x00\x00\x05"))
+	_ = c.PgConn().Conn().SetDeadline(time.Now().Add(time.Minute))
+	m, err := c.PgConn().Frontend().Receive()
+	if e, is := m.(*wire.ErrorResponse); !is || !strings.Contains(e.Message, "the limit is 16777216") {
+		t.Errorf("got %v and %v", m, err)
+	}
+}
+
+func TestResetReleasesAdvisoryLocks(t *testing.T) {
+	s := startServer(t, Config{})
+	c := s.connect()
+	c.script("SELECT pg_try_advisory_lock(1) => t\nCONCLAVE RESET => ok")
+	s.connect().script("SELECT pg_try_advisory_lock(1) => t")
+	c.script("SELECT pg_try_advisory_lock(1) => f")
+}

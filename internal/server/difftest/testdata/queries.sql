@@ -225,3 +225,14 @@ DROP TABLE one, pc;
 ROLLBACK TO s;
 TRUNCATE pp CASCADE;
 ROLLBACK;
+
+-- An action is never deferred, and NO ACTION lets another row take a key over.
+CREATE TABLE ap (k int PRIMARY KEY);
+CREATE TABLE ac (k int REFERENCES ap ON DELETE CASCADE DEFERRABLE INITIALLY DEFERRED, n int REFERENCES ap);
+INSERT INTO ap VALUES (1), (2), (3);
+INSERT INTO ac VALUES (3, NULL), (NULL, 1);
+BEGIN;
+DELETE FROM ap WHERE k = 3;
+SELECT count(*) FROM ac;
+COMMIT;
+UPDATE ap SET k = k - 1;
