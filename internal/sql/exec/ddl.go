@@ -388,7 +388,7 @@ func (d *ddlState) record(r *Run) {
 		}
 		if e.source() == nil && r.Drawn != nil { // an earlier table may have had the name
 			r.Drawn.forget(e.name)
-		} else if e.after == nil && r.Env.IsClient() && !(definer{r}).isMoved(e) {
+		} else if e.after == nil && r.Drawn != nil && r.Env.IsClient() && !(definer{r}).isMoved(e) {
 			r.Drawn.drop(e.name)
 		}
 		if e.addedLabel != nil {
