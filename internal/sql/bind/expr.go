@@ -287,6 +287,7 @@ func (b *binder) subqueryValue(e *parse.Expr, s *scope) *Expr {
 	}
 	switch columns := value.Query.Columns; {
 	case e.Op == parse.Exists:
+		b.dropOutputs(value.Query, e)
 	case e.Fields > 0 && len(columns) != e.Fields:
 		fail(sqlerr.SyntaxError, e.Pos, "the subquery must return %d column(s), not %d", e.Fields,
 			len(columns))
@@ -303,6 +304,20 @@ func (b *binder) subqueryValue(e *parse.Expr, s *scope) *Expr {
 		value.Op, value.Type = Scalar, columns[0].Decl
 	}
 	return value
+}
+
+// dropOutputs replaces the select list of the query of an EXISTS by NULLs, unless the query is one
+// of those whose list PostgreSQL evaluates.
+func (b *binder) dropOutputs(q *Query, exists *parse.Expr) {
+	if len(q.Aggregates) > 0 || len(q.SetCalls) > 0 || q.Having != nil || q.Offset != nil ||
+		q.Lock != nil {
+		return
+	}
+	for i, output := range q.Outputs {
+		if output.Op != Slot && output.Op != Const {
+			q.Outputs[i] = b.constant(types.Value{}, output.Type, exists)
+		}
+	}
 }
 
 // operator binds LIKE, || or an arithmetic operator.
