@@ -14,17 +14,19 @@ import (
 // request and event are struct iocb and struct io_event of linux/aio_abi.h, in little-endian order.
 type (
 	request struct {
-		data                          uint64
-		key, rwFlags                  uint32
-		opcode                        uint16
-		priority                      int16
-		fd                            uint32
-		buf, length, offset, reserved uint64
-		flags, eventFD                uint32
+		data           uint64
+		_              [2]uint32 // aio_key, aio_rw_flags
+		opcode         uint16
+		_              int16 // aio_reqprio
+		fd             uint32
+		_              [4]uint64 // aio_buf, aio_nbytes, aio_offset, aio_reserved2
+		flags, eventFD uint32
 	}
 	event struct {
-		data, request   uint64
-		result, result2 int64
+		data   uint64
+		_      uint64 // obj
+		result int64
+		_      int64 // res2
 	}
 )
 
