@@ -91,6 +91,13 @@ func (db *DB) Connect(identity Identity, client Client, functions conn.Functions
 // Copy implements conn.Backend.
 func (c *Conn) Copy(st *conn.Statement) (conn.Result, *sqlerr.Error) { return c.client.Copy(st) }
 
+// HoldsAdvisoryLocks implements conn.Backend.
+func (c *Conn) HoldsAdvisoryLocks() bool {
+	c.db.lock()
+	defer c.db.unlock()
+	return c.SQL.Advisory.Holders() != nil
+}
+
 // reattach moves the connection to the cluster that RESET has installed, and wakes its statement.
 func (c *Conn) reattach() {
 	c.session, c.ticket = c.db.console.NewSession(c.Application), nil

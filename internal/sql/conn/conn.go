@@ -98,6 +98,8 @@ type Backend interface {
 	PrepareTxn(gid string) *sqlerr.Error
 	// FinishPrepared runs COMMIT PREPARED or ROLLBACK PREPARED.
 	FinishPrepared(gid string, commit bool) *sqlerr.Error
+	// HoldsAdvisoryLocks reads Conn.Advisory, which other connections can change.
+	HoldsAdvisoryLocks() bool
 	// Copy exchanges the data of a COPY with the client.
 	Copy(*Statement) (Result, *sqlerr.Error)
 	// DescribeCommand returns the columns of a command's answer, and RunCommand runs it outside the

@@ -131,13 +131,20 @@ func (c *Conn) Start(st *Statement, args []types.Value) (Result, *exec.Call, *sq
 		result, err = c.show(u.Name)
 	case parse.Discard:
 		result.Tag, err = u.Tag, c.discard(u.Name)
-		if u.Name == "ALL" && err == nil && c.Advisory.Holders() != nil {
+		if u.Name == "ALL" && err == nil && c.holdsAdvisoryLocks() {
 			call = exec.UnlockAll()
 		}
 	default:
 		call = &exec.Call{Prepared: &st.prepared, Args: args}
 	}
 	return result, call, err
+}
+
+func (c *Conn) holdsAdvisoryLocks() bool {
+	if c.backend != nil {
+		return c.backend.HoldsAdvisoryLocks()
+	}
+	return c.Advisory.Holders() != nil
 }
 
 // Finish returns the result of a statement whose call has succeeded. answer is not used if the call
