@@ -64,8 +64,10 @@ func (c *Conn) Run(call *exec.Call, text string) (*exec.Answer, *sqlerr.Error) {
 	err := c.clientError(c.runJob(r))
 	c.SQL.Memory.Free(&c.runCharge)
 	if err == nil {
+		effect := effectOf(r.Statement)
 		kind := c.log.Record(fault.Statement{
-			Text: text, Args: call.Args, Effect: effectOf(r.Statement), Rows: max(r.Count, len(r.Rows)),
+			Text: text, Args: call.Args, Effect: effect, Rows: max(r.Count, len(r.Rows)),
+			Serials: fault.Serials(text, effect, r.Rows),
 		})
 		if kind != fault.None { // ROLLBACK or ROLLBACK TO undoes the statement
 			err = kind.ClientError()

@@ -2,15 +2,12 @@ package fault
 
 import (
 	"fmt"
-	"hash/maphash"
 	"slices"
 	"strings"
 	"time"
 
-	"conclave/internal/lazy"
 	"conclave/internal/phrase"
 	"conclave/internal/sql/parse"
-	"conclave/internal/sql/types"
 )
 
 // retryWindow is how soon after an ambiguous commit a transaction must begin to count as its retry.
@@ -21,13 +18,14 @@ const retryWindow = 5 * time.Second
 // statements, the client has probably retried a transaction that had already committed.
 type duplicates struct {
 	now func() time.Time
-	// suspects holds, by fingerprint and oldest first, the ambiguous transactions that have not been
-	// repeated.
+	// suspects holds the ambiguous transactions by the sum of a fingerprint, oldest first.
 	suspects   map[uint64][]*suspect
 	size       int       // the number of transactions that were added to suspects
 	watchUntil time.Time // the end of the latest suspect's window; zero once that has passed
 	ambiguous  int       // the number of ambiguous commits so far
 	cleanups   int       // the number of statements so far that emptied a table during a window
+	// watchesReads says that a plain query, as of a view, made the changes of a suspect.
+	watchesReads bool
 
 	repeats    []repeat
 	sinceReset int // the index of the first repeat after the latest reset
@@ -44,9 +42,10 @@ func (m Moment) isWatched() bool { return m.ambiguous > 0 }
 
 // suspect is a transaction whose commit was ambiguous.
 type suspect struct {
-	txn        *Txn
-	ended      Moment
-	isRepeated bool
+	txn          *Txn
+	ended        Moment
+	fingerprints []fingerprint
+	isRepeated   bool
 }
 
 // couldBeRetriedAt reports whether a transaction that begins at start can be a retry of s.
@@ -112,8 +111,11 @@ func (d *duplicates) observe(t *Txn) {
 	}
 	fingerprints := t.fingerprints()
 	for _, p := range fingerprints {
-		list := d.suspects[p]
-		i := slices.IndexFunc(list, func(s *suspect) bool { return s.couldBeRetriedAt(t.start) })
+		list := d.suspects[p.sum]
+		isLike := func(q fingerprint) bool { return q.sum == p.sum && q.matches(&p) }
+		i := slices.IndexFunc(list, func(s *suspect) bool {
+			return s.couldBeRetriedAt(t.start) && slices.ContainsFunc(s.fingerprints, isLike)
+		})
 		if i >= 0 && len(d.repeats) < maxListed {
 			list[i].isRepeated = true
 			d.repeats = append(d.repeats, repeat{list[i].txn, t})
@@ -125,94 +127,23 @@ func (d *duplicates) observe(t *Txn) {
 	}
 }
 
-// maxAlike bounds the suspects with one fingerprint.
+// maxAlike bounds the suspects with one sum.
 const maxAlike = 64
 
-func (d *duplicates) add(t *Txn, fingerprints []uint64) {
+func (d *duplicates) add(t *Txn, fingerprints []fingerprint) {
 	// A full map is dropped to bound memory, at the price of missing some duplicates.
 	if d.suspects == nil || d.size > maxListed {
 		d.suspects, d.size = map[uint64][]*suspect{}, 0
 	}
 	d.size++
 	d.ambiguous++
-	s := &suspect{txn: t, ended: Moment{d.now(), d.ambiguous, d.cleanups}}
+	s := &suspect{txn: t, ended: Moment{d.now(), d.ambiguous, d.cleanups}, fingerprints: fingerprints}
+	d.watchesReads = t.writesInRead || d.watchesReads && !d.watchUntil.IsZero()
 	d.watchUntil = s.ended.at.Add(retryWindow)
 	for _, p := range fingerprints {
-		list := append(d.suspects[p], s)
-		d.suspects[p] = list[max(0, len(list)-maxAlike):]
+		list := append(d.suspects[p.sum], s)
+		d.suspects[p.sum] = list[max(0, len(list)-maxAlike):]
 	}
-}
-
-var hashSeed = maphash.MakeSeed()
-
-// generated matches the values that an application makes anew for each attempt: a timestamp, as SQL
-// or JSON writes it, and a UUID.
-var generated = lazy.Regexp(`\d{4}-\d\d-\d\d[ T]\d\d:\d\d(:\d\d(\.\d+)?)?` +
-	`( ?(Z|UTC|[+-]\d\d(:?\d\d){0,2}))?|[[:xdigit:]]{8}(-?[[:xdigit:]]{4}){3}-?[[:xdigit:]]{12}`)
-
-// hash hashes the statement without its comments, timestamps and UUIDs. If isShape is set, it
-// leaves out all constants and parameters.
-func (s *loggedStatement) hash(h *maphash.Hash, isShape bool) {
-	scanner := parse.NewScanner(s.Text, false)
-	for t, ok := scanner.Next(); ok; t, ok = scanner.Next() {
-		switch {
-		case isShape && t.Class != parse.Word && t.Class != parse.QuotedName:
-			continue
-		case t.Class == parse.String:
-			h.WriteString(generated().ReplaceAllLiteralString(t.Text, ""))
-		default:
-			h.WriteString(t.Text)
-		}
-		h.WriteByte(0)
-	}
-	if isShape {
-		return
-	}
-	maphash.WriteComparable(h, s.digest)
-	for _, v := range s.Args {
-		if v.Type != types.Timestamp && v.Type != types.TimestampTZ {
-			v.S = generated().ReplaceAllLiteralString(v.S, "")
-			maphash.WriteComparable(h, v)
-		}
-	}
-}
-
-// fingerprints returns hashes that a repetition of the transaction shares with it. The first covers
-// its writes. The second is for a transaction that computes its updates from what it reads: it
-// covers its reads and inserts, but only the shape of its updates. A transaction has none if the
-// log lacks what it wrote, as with COPY.
-func (t *Txn) fingerprints() []uint64 {
-	var writes, reads maphash.Hash
-	for _, h := range []*maphash.Hash{&writes, &reads} {
-		h.SetSeed(hashSeed)
-		h.WriteString(t.Database)
-		maphash.WriteComparable(h, t.omitted)
-	}
-	hasRead, hasWrite := false, false
-	for i := range t.statements {
-		switch s := &t.statements[i]; {
-		case s.Effect == Read, s.Effect == Call && !s.isWrite:
-			hasRead = true
-			s.hash(&reads, false)
-		case s.Effect != Control:
-			hasWrite = hasWrite || s.isWrite && !isCopy(s.Text)
-			s.hash(&writes, false)
-			s.hash(&reads, s.Effect == Write)
-		}
-	}
-	switch {
-	case !hasWrite:
-		return nil
-	case hasRead:
-		return []uint64{writes.Sum64(), reads.Sum64()}
-	}
-	return []uint64{writes.Sum64()}
-}
-
-func isCopy(text string) bool {
-	scanner := parse.NewScanner(text, false)
-	first, _ := scanner.Next()
-	return first.IsWord("COPY")
 }
 
 // describeRepeats returns a paragraph for each of the first repeats of which both transactions have

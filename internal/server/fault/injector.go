@@ -116,7 +116,11 @@ func (in *Injector) active() []*armed {
 }
 
 // Exposure says where the injector needs to be asked about a transaction.
-type Exposure struct{ AtStatement, AtCommit bool }
+type Exposure struct {
+	AtStatement, AtCommit bool
+	// InReads says that even a write by a plain query matters, which a view can hide.
+	InReads bool
+}
 
 // Expose adds to e the places where a fault could hit a transaction with the given statement. It is
 // for a back end that must pay for the chance to inject a fault, and returns the present moment.
@@ -127,10 +131,13 @@ func (in *Injector) Expose(e *Exposure, text string) Moment {
 		if f.lower == "" || containsFold(text, f.lower) {
 			e.AtCommit = e.AtCommit || f.kind.isAtCommit()
 			e.AtStatement = e.AtStatement || !f.kind.isAtCommit()
+			e.InReads = true
 		}
 	}
 	now := in.duplicates.moment()
-	e.AtCommit = e.AtCommit || now.isWatched() // the report needs to know whether it has written
+	if now.isWatched() { // the report needs to know whether it has written
+		e.AtCommit, e.InReads = true, e.InReads || in.duplicates.watchesReads
+	}
 	return now
 }
 

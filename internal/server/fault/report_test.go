@@ -107,16 +107,17 @@ func TestExposure(t *testing.T) {
 		fault, script string
 		want          Exposure
 	}{
-		{"conflict", "a", Exposure{AtCommit: true}}, {"deadlock", "a", Exposure{AtStatement: true}},
+		{"conflict", "a", Exposure{AtCommit: true, InReads: true}},
+		{"deadlock", "a", Exposure{AtStatement: true, InReads: true}},
 		{"conflict MATCHING 'b'", "a", Exposure{}},
-		{"conflict MATCHING 'b'", "B a", Exposure{AtCommit: true}},
+		{"conflict MATCHING 'b'", "B a", Exposure{AtCommit: true, InReads: true}},
 	} {
-		h, got, both := newHarness(t, test.fault), Exposure{}, Exposure{true, true}
+		h, got, both := newHarness(t, test.fault), Exposure{}, Exposure{true, true, true}
 		for text := range strings.FieldsSeq(test.script) {
 			h.Expose(&got, text)
 			h.Expose(&both, text)
 		}
-		if got != test.want || both != (Exposure{true, true}) {
+		if got != test.want || both != (Exposure{true, true, true}) {
 			t.Errorf("%+v: got %+v and %+v", test, got, both)
 		}
 	}
@@ -131,7 +132,8 @@ func TestWritesOfFunctions(t *testing.T) {
 			txn.Log(Statement{Text: "SELECT 1"})
 			txn.Log(Statement{Text: "SELECT pay()", Effect: effect})
 			h.Expose(&exposure, "")
-			if !exposure.AtCommit || !txn.NeedsWriteCheck(true) || txn.NeedsWriteCheck(false) {
+			if !exposure.AtCommit || exposure.InReads != (want != None) ||
+				!txn.NeedsWriteCheck(true) || txn.NeedsWriteCheck(false) {
 				t.Error("only the commit depends on the write")
 			}
 			txn.MarkWritten()
@@ -240,6 +242,35 @@ func TestWhatLooksLikeARetry(t *testing.T) {
 		h.run(test.first, test.a)
 		if h.run(test.second, test.b); (h.Duplicates() != "") != test.warns {
 			t.Errorf("%.30s, %.30s: want a warning: %v", test.first, test.second, test.warns)
+		}
+	}
+}
+
+func TestRetryWithNewSerials(t *testing.T) {
+	for _, test := range []struct {
+		source, first, second string // source returns 1, and in the second transaction 2
+		warns                 bool
+	}{
+		{"INSERT", "INSERT (1, 1)", "INSERT (2, 1)", true},
+		{"INSERT", `INSERT '{"order": 1}'`, `INSERT '{"order": 2}'`, true},
+		{"SELECT NEXTVAL ('s')", "INSERT (1, 7)", "INSERT (2, 7)", true},
+		{"INSERT", "INSERT (1, 7)", "INSERT (2, 8)", false},
+		{"INSERT", "INSERT (2)", "INSERT (1)", false},
+		{"INSERT", "INSERT (1.05)", "INSERT (2.5)", false},
+		{"INSERT", "INSERT t1", "INSERT t2", false},
+		{"SELECT value FROM jobs", "INSERT (1)", "INSERT (2)", false},
+	} {
+		h := newHarness(t, "unknown-committed")
+		effect := map[string]Effect{"INSERT": Insert}[test.source]
+		for i, text := range []string{test.first, test.second} {
+			txn, rows := h.begin(), []types.Row{{types.OfInt(int64(i + 1))}}
+			txn.Log(Statement{
+				Text: test.source, Effect: effect, Rows: 1, Serials: Serials(test.source, effect, rows),
+			})
+			finish(txn, text)
+		}
+		if (h.Duplicates() != "") != test.warns {
+			t.Errorf("%+v: got %q", test, h.Duplicates())
 		}
 	}
 }

@@ -34,10 +34,11 @@ const (
 
 // Statement is a SQL statement that has succeeded.
 type Statement struct {
-	Text   string        // "" for a part of another statement, which is not listed
-	Args   []types.Value // must not be changed afterwards
-	Effect Effect
-	Rows   int // how many it changed or returned
+	Text    string        // "" for a part of another statement, which is not listed
+	Args    []types.Value // must not be changed afterwards
+	Effect  Effect
+	Rows    int     // how many it changed or returned
+	Serials []int64 // see the function Serials
 }
 
 type loggedStatement struct {

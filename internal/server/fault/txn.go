@@ -32,18 +32,19 @@ type Txn struct {
 	Isolation string
 	Database  string // set by a back end that has several
 
-	injector    *Injector
-	statements  []loggedStatement
-	first       [1]loggedStatement // the initial storage of statements
-	omitted     int                // statements beyond maxLoggedStatements
-	omitsLock   bool               // one of those is a locking read
-	changes     int                // statements that changed rows and were not rolled back to a savepoint
-	savepoints  []savepoint
-	hasWritten  bool // it has changed rows, even if a savepoint has undone that
-	hasCall     bool
-	hasDDL      bool
-	endsInWrite bool // its latest statement has changed rows, or may have
-	outcome     Outcome
+	injector     *Injector
+	statements   []loggedStatement
+	first        [1]loggedStatement // the initial storage of statements
+	omitted      int                // statements beyond maxLoggedStatements
+	omitsLock    bool               // one of those is a locking read
+	changes      int                // statements that changed rows, unless ROLLBACK TO undid them
+	savepoints   []savepoint
+	hasWritten   bool // it has changed rows, even if a savepoint has undone that
+	hasCall      bool
+	hasDDL       bool
+	writesInRead bool // only a statement with the effect Read can have made its changes
+	endsInWrite  bool // its latest statement has changed rows, or may have
+	outcome      Outcome
 
 	matched     []*armed // the faults with MATCHING whose text one of its statements contains
 	drawn       []*armed // the faults that have had their chance at one of its writes
@@ -159,16 +160,23 @@ func (t *Txn) NeedsWriteCheck(atCommit bool) bool {
 }
 
 // MarkWritten notes that the transaction has changed rows although no statement has said so. Each
-// statement that could have done it is taken for a write.
+// statement that could have done it is taken for a write. That is true of plain queries, which can
+// call a function through a view, only if there is no other.
 func (t *Txn) MarkWritten() {
 	t.injector.mu.Lock()
 	defer t.injector.mu.Unlock()
 	t.changes++
 	t.hasWritten, t.endsInWrite = true, true
+	mayWrite := func(s loggedStatement) bool {
+		return s.Effect == Call || s.Effect == Insert || s.Effect == Write
+	}
+	t.writesInRead = !slices.ContainsFunc(t.statements, mayWrite)
 	for i := range t.statements {
-		if s := &t.statements[i]; s.Effect == Call || s.Effect == Insert || s.Effect == Write {
-			s.isWrite = true
+		s := &t.statements[i]
+		if t.writesInRead && s.Effect == Read {
+			s.Effect = Call
 		}
+		s.isWrite = mayWrite(*s)
 	}
 }
 

@@ -158,6 +158,28 @@ func TestPossibleDuplicates(t *testing.T) {
 	}
 }
 
+func TestRetryOfAnOrderWithLines(t *testing.T) {
+	s := startServer(t, Config{})
+	c := s.connect()
+	c.run("CREATE TABLE orders (id serial); CREATE TABLE lines (id int, n int)")
+	c.run("FAULT unknown-committed")
+	for range 2 {
+		var id int
+		c.run("BEGIN")
+		row := c.QueryRow(c.ctx, "INSERT INTO orders DEFAULT VALUES RETURNING id")
+		if err := row.Scan(&id); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.Exec(c.ctx, "INSERT INTO lines VALUES ($1, $2)", id, 1); err != nil {
+			t.Fatal(err)
+		}
+		c.run("COMMIT")
+	}
+	if report, _ := s.db.Close(); !strings.Contains(report, "possible duplicate") {
+		t.Error(report)
+	}
+}
+
 func TestInjectedErrorLeavesFailedState(t *testing.T) {
 	c := startServer(t, Config{}).connect()
 	c.script(`BEGIN; INSERT INTO accounts VALUES (2, 0); SAVEPOINT test => SAVEPOINT

@@ -11,6 +11,7 @@ import (
 	"conclave/internal/server/fault"
 	"conclave/internal/server/frame"
 	"conclave/internal/server/statement"
+	"conclave/internal/sql/types"
 )
 
 // conn is a client's connection, with its connection to the upstream.
@@ -59,8 +60,9 @@ type session struct {
 	isSynced    bool // the latest answer is ReadyForQuery, with this status
 	status      byte
 
-	txn     *fault.Txn   // nil until the transaction has a statement to log
-	begunAt fault.Moment // when the client sent BEGIN
+	txn      *fault.Txn   // nil until the transaction has a statement to log
+	begunAt  fault.Moment // when the client sent BEGIN
+	returned []types.Row  // the first rows of the present statement; see keepReturned
 
 	// hasError says that an error has come since the ReadyForQuery before the latest answer.
 	hasError bool

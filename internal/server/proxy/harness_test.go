@@ -49,6 +49,7 @@ func newInjector(t testing.TB, faults ...string) *fault.Injector {
 // has one of these forms:
 //
 //	E sql       Parse, Bind, Describe and Execute
+//	B sql       Parse, Bind and Execute, with a binary result
 //	P name sql  Parse
 //	X name      Bind and Execute
 //	L sql       Parse, Bind and Execute with a limit of one row; M continues it
@@ -64,6 +65,9 @@ func encode(script string) (b []byte) {
 		switch form, rest, _ := strings.Cut(part, " "); form {
 		case "E":
 			add(&pgproto3.Parse{Query: rest}, &pgproto3.Bind{}, &pgproto3.Describe{ObjectType: 'P'},
+				&pgproto3.Execute{})
+		case "B":
+			add(&pgproto3.Parse{Query: rest}, &pgproto3.Bind{ResultFormatCodes: []int16{1}},
 				&pgproto3.Execute{})
 		case "P":
 			name, sql, _ := strings.Cut(rest, " ")

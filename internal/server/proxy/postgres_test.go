@@ -22,13 +22,15 @@ CREATE PROCEDURE p() LANGUAGE plpgsql AS $$ BEGIN COMMIT; INSERT INTO t VALUES (
 const insert = "INSERT INTO t VALUES (1)"
 
 func TestPostgres(t *testing.T) {
-	server := pgtest.Start(t, nil)
+	server := pgtest.Start(t, map[string]string{
+		"postgresql.auto.conf": "max_prepared_transactions = 2",
+	})
 	direct := fmt.Sprintf("127.0.0.1:%d", server.Port)
 	connect(t, direct).expect(schema, "CREATE PROCEDURE, I")
 	for name, test := range map[string]func(t *testing.T, url, direct string){
 		"Faults": testFaults, "Spared": testSpared, "FailedState": testFailedState,
 		"Commands": testCommands, "Transparency": testTransparency, "Report": testReport,
-		"Streams": testStreams,
+		"Streams": testStreams, "Retries": testRetries, "PrepareTransaction": testPrepareTransaction,
 	} {
 		t.Run(name, func(t *testing.T) {
 			connect(t, direct).expect("TRUNCATE t, once", "I")
@@ -53,6 +55,7 @@ func testFaults(t *testing.T, url, direct string) {
 			"BEGIN | " + insert + " | /* ; */ end work", "BEGIN | SELECT f() | COMMIT AND CHAIN",
 			"BEGIN; " + insert + "; COMMIT; " + insert, insert + "; COMMIT; " + insert,
 			"BEGIN; TABLE v; COMMIT", "E BEGIN | E TABLE v | E COMMIT | S",
+			"TABLE v", "SELECT 1; SELECT * FROM v", "E SELECT * FROM v | S",
 			"PREPARE q AS " + insert + " | EXECUTE q", "COPY t FROM STDIN | d 1 | c",
 			"E " + insert + " | S", "E SELECT f() | S", "E CALL p() | S",
 			"L " + insert + " RETURNING n | S",
@@ -158,7 +161,7 @@ func testTransparency(t *testing.T, url, direct string) {
 		"LOCK t", "SET LOCAL work_mem = '1MB'", "COPY (SELECT 1) TO STDOUT", "DISCARD ALL", "",
 		"DO $$ BEGIN RAISE NOTICE 'a;'; END $$", "BEGIN ISOLATION LEVEL SERIALIZABLE",
 		"UPDATE t SET n = 1 WHERE false", "SELECT generate_series(1, 3)",
-		"DECLARE c CURSOR FOR SELECT f()",
+		"DECLARE c CURSOR FOR SELECT f()", "DECLARE d CURSOR FOR TABLE v", "TABLE v", "FETCH d",
 	}
 	random := rand.New(rand.NewPCG(1, 2))
 	pick := func(list ...string) string { return list[random.IntN(len(list))] }
@@ -205,6 +208,40 @@ func testReport(t *testing.T, url, _ string) {
 		if !strings.Contains(r.Totals+r.Warnings, want) {
 			t.Errorf("the report lacks %q:\n%s", want, r)
 		}
+	}
+}
+
+// testRetries runs transactions twice, with 1 and then 2 in place of #.
+func testRetries(t *testing.T, url, direct string) {
+	const order = "BEGIN | INSERT INTO t VALUES (nextval('ids')) RETURNING 'text', n | "
+	for script, warns := range map[string]bool{
+		"TABLE v": true, "E TABLE v | S": true,
+		order + "INSERT INTO t VALUES (#), (1) | COMMIT":                          true,
+		order + "INSERT INTO t VALUES (#), (#0) | COMMIT":                         false,
+		"BEGIN | E SELECT nextval('ids') | S | INSERT INTO t VALUES (#) | COMMIT": true,
+		"BEGIN | B INSERT INTO t SELECT nextval('ids') RETURNING n | S | " +
+			"INSERT INTO t VALUES (#) | COMMIT": true,
+	} {
+		connect(t, direct).run("ALTER SEQUENCE ids RESTART")
+		s, address := startProxy(t, url, "unknown-committed")
+		c := connect(t, address)
+		c.expect(strings.ReplaceAll(script, "#", "1"), "40003, I")
+		c.run(strings.ReplaceAll(script, "#", "2"))
+		if got := s.faults.Duplicates(); (got != "") != warns {
+			t.Errorf("%s: got %q", script, got)
+		}
+	}
+}
+
+func testPrepareTransaction(t *testing.T, url, direct string) {
+	_, address := startProxy(t, url, "conflict EVERY 1000")
+	const prepare = "PREPARE TRANSACTION 'g'"
+	for _, query := range []string{
+		prepare + "; " + insert, insert + "; " + prepare + "; " + insert, prepare,
+		"BEGIN; " + insert + "; COMMIT; " + prepare, prepare + "; " + prepare + "; " + insert,
+	} {
+		script := query + " | COMMIT PREPARED 'g' | DELETE FROM t"
+		connect(t, address).expect(script, connect(t, direct).run(script))
 	}
 }
 

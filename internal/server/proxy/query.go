@@ -31,10 +31,10 @@ func isCommand(st statement.Statement) bool {
 	return cmd != nil || err != nil
 }
 
-// mayWrite reports whether the upstream is to be asked about a statement. In a block that includes
-// every query, since a view or a cursor can hide a function that writes.
-func mayWrite(st *statement.Statement, inBlock bool) bool {
-	return st.MayWrite() || inBlock && st.Kind == statement.Query
+// mayWrite reports whether the upstream is to be asked about a statement. That can include every
+// query, since a view or a cursor can hide a function that writes.
+func (c *conn) mayWrite(st *statement.Statement) bool {
+	return st.MayWrite() || c.exposure.InReads && st.Kind == statement.Query
 }
 
 // needsSteps reports whether the query has a command, or a place where a fault could hit. If
@@ -53,14 +53,14 @@ func (q *query) needsSteps() bool {
 	inBlock, mayHaveWritten := s.inBlock, s.txn != nil
 	for _, st := range q.statements {
 		switch {
-		case mayWrite(&st, inBlock) && c.exposure.AtStatement,
+		case c.mayWrite(&st) && c.exposure.AtStatement,
 			st.Kind == statement.Commit && mayHaveWritten && c.exposure.AtCommit:
 			return true
 		case st.Kind == statement.Begin:
 			inBlock = true
 		case st.EndsTxn():
 			inBlock, mayHaveWritten = st.Chains, false
-		case mayWrite(&st, inBlock):
+		case c.mayWrite(&st):
 			mayHaveWritten = true
 		}
 	}
@@ -129,6 +129,11 @@ func (q *query) step(i int) bool {
 		c.rollback()
 		q.isWrapped = false
 	case st.EndsTxn():
+		if st.Kind == statement.PrepareTxn && !s.inBlock && !q.isSingle {
+			// As a query of its own it would have no transaction to prepare.
+			c.start("BEGIN", ownRequest(statement.Begin))
+			q.isWrapped = true
+		}
 		if q.isWrapped {
 			c.answer(noTransactionWarning)
 		}
@@ -137,7 +142,7 @@ func (q *query) step(i int) bool {
 			return false
 		}
 	case s.inBlock, st.Kind == statement.Begin, st.UsesSavepoint(),
-		q.isSingle && !st.MayWrite() && s.txn == nil:
+		q.isSingle && !c.mayWrite(st) && s.txn == nil:
 	case q.isSingle && (st.Kind == statement.Procedure || isDeclare(st)):
 		return q.runProcedure(st, r)
 	default:
@@ -149,7 +154,7 @@ func (q *query) step(i int) bool {
 		text, r.shift = q.text, 0
 	}
 	return c.run(frame.Encode(&pgproto3.Query{String: text}), r) &&
-		(!mayWrite(st, c.state().inBlock) || !c.injectAtStatement())
+		(!c.mayWrite(st) || !c.injectAtStatement())
 }
 
 var noTransactionWarning = frame.Encode(&pgproto3.NoticeResponse{

@@ -13,6 +13,7 @@ import (
 	"conclave/internal/server/fault"
 	"conclave/internal/server/frame"
 	"conclave/internal/server/statement"
+	"conclave/internal/sql/types"
 )
 
 // relayReplies handles the upstream's messages until either connection fails. All functions that it
@@ -61,10 +62,16 @@ func (c *conn) handleReply(m frame.Message) {
 		c.out.forward(m)
 	}
 	switch kind {
+	case 'D':
+		if st := r.current(); c.inBlock && st != nil && st.MayWrite() {
+			c.keepReturned(m)
+		}
 	case 'C', 's': // CommandComplete, PortalSuspended
 		tag, _ := cutString(m.Body())
 		c.handleCompletion(r, tag)
+		c.returned = nil
 	case 'E':
+		c.returned = nil
 		c.handleError(r)
 		return
 	case 'Z':
@@ -115,6 +122,28 @@ func (c *conn) keepConcealed(m frame.Message) {
 	case 'E':
 		c.failure = decodeError(m)
 	}
+}
+
+// keepReturned keeps the integers of a row, which later statements of the block may use. Their
+// format is guessed, since the client need not have asked for a description.
+func (c *conn) keepReturned(m frame.Message) {
+	var fields pgproto3.DataRow
+	if len(c.returned) > 0 && len(c.returned)*len(c.returned[0]) >= fault.MaxSerials ||
+		fields.Decode(m.Body()) != nil || len(fields.Values) == 0 {
+		return
+	}
+	row := make(types.Row, len(fields.Values))
+	for i, field := range fields.Values {
+		if n, err := strconv.ParseInt(string(field[:min(len(field), 20)]), 10, 64); err == nil {
+			row[i] = types.OfInt(n)
+		} else if len(field) == 2 || len(field) == 4 || len(field) == 8 {
+			row[i] = types.OfInt(0)
+			for _, b := range field {
+				row[i].N = row[i].N<<8 | int64(b)
+			}
+		}
+	}
+	c.returned = append(c.returned, row)
 }
 
 // shiftPosition makes the position in an error refer to the client's whole query.
@@ -231,6 +260,7 @@ func (c *conn) logStatement(r *request, st *statement.Statement, tag []byte) {
 	if logged.Effect == fault.Insert || logged.Effect == fault.Write {
 		logged.Rows, _ = strconv.Atoi(string(tag[bytes.LastIndexByte(tag, ' ')+1:]))
 	}
+	logged.Serials = fault.Serials(logged.Text, logged.Effect, c.returned)
 	c.ensureTxn(r).Log(logged)
 }
 

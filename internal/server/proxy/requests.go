@@ -140,9 +140,9 @@ func (c *conn) handleExecute(m frame.Message) {
 		}
 	case p.Kind == statement.CopyIn && !isExposed:
 		c.run(m, r)
-	case p.Kind == statement.CopyIn, c.exposure.AtStatement && mayWrite(&p.Statement, true):
+	case p.Kind == statement.CopyIn, c.exposure.AtStatement && c.mayWrite(&p.Statement):
 		c.hold()
-		if c.run(m, r) && mayWrite(&p.Statement, c.state().inBlock) {
+		if c.run(m, r) && c.mayWrite(&p.Statement) {
 			c.injectAtStatement()
 		}
 	default:
@@ -178,7 +178,7 @@ func (c *conn) mayCommitAtSync() bool {
 		if r.kind == 'S' || r.kind == 'Q' {
 			return false
 		}
-		if r.portal != nil && r.portal.MayWrite() {
+		if r.portal != nil && c.mayWrite(&r.portal.Statement) {
 			return true
 		}
 	}
