@@ -111,8 +111,8 @@ func TestDirCopiedWhileRunningIsRefusedOrWhole(t *testing.T) {
 			}
 			return nil
 		}
-		for j := newJournal(); len(j.committed) < 12; {
-			j.transfer(c, random)
+		for l := newLedger(); len(l.committed) < 12; {
+			l.transfer(c, random)
 		}
 		noError(t, c.Close())
 		opened := 0
@@ -138,7 +138,7 @@ func TestDirCopiedWhileRunningIsRefusedOrWhole(t *testing.T) {
 				continue
 			}
 			opened++
-			noError(t, newJournal().verify(c), c.Close())
+			noError(t, newLedger().verify(c), c.Close())
 		}
 		if opened == 0 || opened == copies {
 			t.Errorf("%d replicas: %d of %d copies were opened", replicas, opened, copies)
@@ -248,22 +248,23 @@ func TestBackupIsConsistent(t *testing.T) {
 		c, err := New(Options{Nodes: 4, Replicas: o.Replicas})
 		if noError(t, err); o.Dir != "" {
 			c = openIn(t, memfs.New(), o)
+			useSmallJournal(c)
 		}
-		j, random := newJournal(), rand.New(rand.NewPCG(uint64(i), 6))
-		j.noWait = true
+		l, random := newLedger(), rand.New(rand.NewPCG(uint64(i), 6))
+		l.noWait = true
 		var client sync.WaitGroup
 		client.Go(func() {
-			for random := rand.New(rand.NewPCG(uint64(i), 7)); len(j.clone().committed) < 20; {
-				j.transfer(c, random)
+			for random := rand.New(rand.NewPCG(uint64(i), 7)); len(l.clone().committed) < 20; {
+				l.transfer(c, random)
 			}
 		})
 		for round := range 18 {
 			if round >= 4 {
 				client.Wait()
 				randomFault(c, random)
-				j.transfer(c, random)
+				l.transfer(c, random)
 			}
-			fs, told := memfs.New(), j.clone()
+			fs, told := memfs.New(), l.clone()
 			noError(t, c.backup("copy", fs))
 			noError(t, told.verifyIn(fs.AfterPowerFailure(nil), Options{Dir: "copy"}))
 		}

@@ -31,41 +31,41 @@ var (
 	everyOp    = flag.Bool("every-op", false, "fail every file operation in turn, not a sample")
 )
 
-// journal is what the clients of a bank have been told. Each transfer moves 1 between two accounts,
+// ledger is what the clients of a bank have been told. Each transfer moves 1 between two accounts,
 // and writes a receipt key that names them, so the receipts determine every balance.
-type journal struct {
+type ledger struct {
 	mu              sync.Mutex
 	committed       map[string]bool // by receipt; false if it was reported as aborted
 	lastTS, lastTxn uint64
 	noWait          bool // a transfer gives up if another transaction blocks it
 }
 
-// journalAccounts are spread over the three default ranges.
-var journalAccounts = strings.Fields("a0 a1 a2 a3 m0 m1 m2 m3 z0 z1 z2 z3")
+// ledgerAccounts are spread over the three default ranges.
+var ledgerAccounts = strings.Fields("a0 a1 a2 a3 m0 m1 m2 m3 z0 z1 z2 z3")
 
-func newJournal() *journal { return &journal{committed: map[string]bool{}} }
+func newLedger() *ledger { return &ledger{committed: map[string]bool{}} }
 
-func (j *journal) clone() *journal {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	return &journal{committed: maps.Clone(j.committed), lastTS: j.lastTS, lastTxn: j.lastTxn}
+func (l *ledger) clone() *ledger {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return &ledger{committed: maps.Clone(l.committed), lastTS: l.lastTS, lastTxn: l.lastTxn}
 }
 
-func (j *journal) saw(txn, ts uint64) {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	j.lastTxn, j.lastTS = max(j.lastTxn, txn), max(j.lastTS, ts)
+func (l *ledger) saw(txn, ts uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.lastTxn, l.lastTS = max(l.lastTxn, txn), max(l.lastTS, ts)
 }
 
 // transfer runs a random transfer, and returns its receipt.
-func (j *journal) transfer(c *Cluster, random *rand.Rand) (receipt string, err error) {
-	tx, err := c.Begin(TxnOptions{NoWait: j.noWait})
+func (l *ledger) transfer(c *Cluster, random *rand.Rand) (receipt string, err error) {
+	tx, err := c.Begin(TxnOptions{NoWait: l.noWait})
 	if err != nil {
 		return "", err
 	}
-	j.saw(tx.ID(), tx.StartTS())
-	from := journalAccounts[random.IntN(len(journalAccounts))]
-	to := journalAccounts[random.IntN(len(journalAccounts))]
+	l.saw(tx.ID(), tx.StartTS())
+	from := ledgerAccounts[random.IntN(len(ledgerAccounts))]
+	to := ledgerAccounts[random.IntN(len(ledgerAccounts))]
 	receipt = fmt.Sprintf("%s/%s/%d", from, to, tx.ID())
 	if _, err = tx.Increment(from, -1); err == nil {
 		_, err = tx.Increment(to, 1)
@@ -78,19 +78,19 @@ func (j *journal) transfer(c *Cluster, random *rand.Rand) (receipt string, err e
 		return receipt, err
 	}
 	info, err := tx.Commit()
-	j.saw(0, info.CommitTS)
+	l.saw(0, info.CommitTS)
 	if errors.Is(err, ErrWaiting) {
 		tx.Rollback()
 	} else if !errors.Is(err, ErrOutcomeUnknown) {
-		j.mu.Lock()
-		defer j.mu.Unlock()
-		j.committed[receipt] = err == nil
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.committed[receipt] = err == nil
 	}
 	return receipt, err
 }
 
 // verify checks a cluster that has just been opened.
-func (j *journal) verify(c *Cluster) error {
+func (l *ledger) verify(c *Cluster) error {
 	if doubts := c.InDoubt(); len(doubts) > 0 {
 		return fmt.Errorf("in doubt: %+v", doubts)
 	}
@@ -99,8 +99,8 @@ func (j *journal) verify(c *Cluster) error {
 		return err
 	}
 	defer tx.Rollback()
-	if tx.ID() <= j.lastTxn || tx.StartTS() <= j.lastTS {
-		return fmt.Errorf("T%d at %d follows T%d at %d", tx.ID(), tx.StartTS(), j.lastTxn, j.lastTS)
+	if tx.ID() <= l.lastTxn || tx.StartTS() <= l.lastTS {
+		return fmt.Errorf("T%d at %d follows T%d at %d", tx.ID(), tx.StartTS(), l.lastTxn, l.lastTS)
 	}
 	present, excess := map[string]bool{}, map[string]int{}
 	err = tx.Scan("", "", 0, func(key, value string) bool {
@@ -117,7 +117,7 @@ func (j *journal) verify(c *Cluster) error {
 	if err != nil {
 		return err
 	}
-	for receipt, committed := range j.committed {
+	for receipt, committed := range l.committed {
 		if present[receipt] != committed {
 			return fmt.Errorf("%s: reported as committed %t, present %t", receipt, committed, !committed)
 		}
@@ -132,16 +132,16 @@ func (j *journal) verify(c *Cluster) error {
 
 // verifyIn opens the cluster in fs, checks it, and checks that it accepts a transfer.
 // The next start must find the same commits, and nothing to repair.
-func (j *journal) verifyIn(fs *memfs.FS, o Options) error {
+func (l *ledger) verifyIn(fs *memfs.FS, o Options) error {
 	c, err := open(o, fs)
 	if err != nil {
 		return err
 	}
 	defer c.Close()
-	if err := cmp.Or(j.verify(c), verifySecondStart(c, fs, o)); err != nil {
+	if err := cmp.Or(l.verify(c), verifySecondStart(c, fs, o)); err != nil {
 		return err
 	}
-	for _, key := range journalAccounts {
+	for _, key := range ledgerAccounts {
 		if err := c.await(c.SubmitAuto(TxnOptions{}, Op{Kind: OpIncr, Key: key})); err != nil {
 			return err
 		}
@@ -168,9 +168,10 @@ func verifySecondStart(c *Cluster, fs *memfs.FS, o Options) error {
 
 // runScenario uses every kind of file operation, with transfers in between. It ignores errors, and
 // recovers the nodes that they take down.
-func (j *journal) runScenario(fs *memfs.FS, o Options) {
+func (l *ledger) runScenario(fs *memfs.FS, s scenario) {
+	o := s.options()
 	random := rand.New(rand.NewPCG(1, 1))
-	j.noWait = true // only this goroutine can recover the coordinator of a transaction in doubt
+	l.noWait = true // only this goroutine can recover the coordinator of a transaction in doubt
 	for _, steps := range [][]func(*Cluster) error{{
 		func(c *Cluster) error { return c.Split("zz", map[int]string{1: "n1"}[o.Replicas]) },
 		func(c *Cluster) error { return c.Checkpoint("n2") },
@@ -185,10 +186,13 @@ func (j *journal) runScenario(fs *memfs.FS, o Options) {
 		if err != nil {
 			continue
 		}
+		if s.usesJournal {
+			useSmallJournal(c)
+		}
 		for _, step := range steps {
 			step(c)
 			for range 2 {
-				j.transfer(c, random)
+				l.transfer(c, random)
 				recoverAll(c)
 			}
 		}
@@ -204,26 +208,31 @@ func recoverAll(c *Cluster) {
 	}
 }
 
-func scenarioOptions(replicas int) Options {
-	return Options{Dir: "data", Nodes: 4, Splits: []string{"j", "s", "zzz"}, Replicas: replicas}
+type scenario struct {
+	replicas    int
+	usesJournal bool
+}
+
+func (s scenario) options() Options {
+	return Options{Dir: "data", Nodes: 4, Splits: []string{"j", "s", "zzz"}, Replicas: s.replicas}
 }
 
 // powerFailures runs the scenario, and checks what a power failure would have left before every
 // stride-th file operation. The syncs for which skip is true do nothing.
-func powerFailures(o Options, stride int, skip func(op, path string) bool) error {
+func powerFailures(s scenario, stride int, skip func(op, path string) bool) error {
 	type image struct {
 		at      string
-		journal *journal
+		ledger *ledger
 		fs      *memfs.FS
 	}
 	var mu sync.Mutex
 	var images []image
-	fs, j, ops, random := memfs.New(), newJournal(), 0, rand.New(rand.NewPCG(2, 2))
+	fs, l, ops, random := memfs.New(), newLedger(), 0, rand.New(rand.NewPCG(2, 2))
 	fs.Before = func(op, path string) error {
 		mu.Lock()
 		defer mu.Unlock()
 		if ops++; ops%stride == 0 {
-			at, told := fmt.Sprintf("operation %d, %s %s", ops, op, path), j.clone()
+			at, told := fmt.Sprintf("operation %d, %s %s", ops, op, path), l.clone()
 			images = append(images,
 				image{at, told, fs.AfterPowerFailure(random)}, image{at, told, fs.AfterPowerFailure(nil)})
 		}
@@ -232,11 +241,11 @@ func powerFailures(o Options, stride int, skip func(op, path string) bool) error
 		}
 		return nil
 	}
-	if j.runScenario(fs, o); len(j.committed) < 10 {
-		return fmt.Errorf("only %d transfers ended", len(j.committed))
+	if l.runScenario(fs, s); len(l.committed) < 10 {
+		return fmt.Errorf("only %d transfers ended", len(l.committed))
 	}
 	for _, im := range images {
-		if err := im.journal.verifyIn(im.fs, o); err != nil {
+		if err := im.ledger.verifyIn(im.fs, s.options()); err != nil {
 			return fmt.Errorf("power failure before %s: %w", im.at, err)
 		}
 	}
@@ -252,9 +261,9 @@ func sample(stride int) int {
 }
 
 func TestDirSurvivesPowerFailure(t *testing.T) {
-	for replicas, stride := range map[int]int{1: 5, 3: 17} {
-		if err := powerFailures(scenarioOptions(replicas), sample(stride), nil); err != nil {
-			t.Errorf("%d replicas: %v", replicas, err)
+	for s, stride := range map[scenario]int{{1, false}: 5, {3, false}: 17, {1, true}: 5, {3, true}: 29} {
+		if err := powerFailures(s, sample(stride), nil); err != nil {
+			t.Errorf("%+v: %v", s, err)
 		}
 	}
 }
@@ -263,10 +272,10 @@ func TestDirSurvivesPowerFailure(t *testing.T) {
 func TestDirNeedsEachSync(t *testing.T) {
 	for _, removed := range []string{
 		"Sync data/n1/log", "Sync data/n2/checkpoint.tmp", "Sync data/n2/log.tmp",
-		"Sync data/manifest.tmp", "SyncDir data/n2", "SyncDir data", "SyncDir .",
+		"Sync data/manifest.tmp", "SyncDir data/n2", "SyncDir data", "SyncDir .", "Sync data/journal",
 	} {
 		skip := func(op, path string) bool { return op+" "+path == removed }
-		if powerFailures(scenarioOptions(1), 23, skip) == nil {
+		if powerFailures(scenario{1, strings.Contains(removed, "journal")}, 23, skip) == nil {
 			t.Errorf("nothing was lost without %s", removed)
 		}
 	}
@@ -274,23 +283,23 @@ func TestDirNeedsEachSync(t *testing.T) {
 
 // One operation fails, or all do for a while. The nodes are recovered as the scenario goes on.
 func TestDirSurvivesEachFailingOperation(t *testing.T) {
-	for replicas, stride := range map[int]int{1: 13, 3: 71} {
-		o := scenarioOptions(replicas)
+	for s, stride := range map[scenario]int{{1, false}: 13, {3, false}: 71, {1, true}: 17, {3, true}: 149} {
+		o := s.options()
 		for first, reached := 1, true; reached; first += sample(stride) {
 			for _, count := range []int{1, 6} {
 				var ops atomic.Int64
-				fs, j := memfs.New(), newJournal()
+				fs, l := memfs.New(), newLedger()
 				fs.Before = func(string, string) error {
 					if n := int(ops.Add(1)); n >= first && n < first+count {
 						return syscall.ENOSPC
 					}
 					return nil
 				}
-				j.runScenario(fs, o)
+				l.runScenario(fs, s)
 				reached, fs.Before = int(ops.Load()) >= first, nil
-				err := errors.Join(j.verifyIn(fs.AfterPowerFailure(nil), o), j.verifyIn(fs, o))
+				err := errors.Join(l.verifyIn(fs.AfterPowerFailure(nil), o), l.verifyIn(fs, o))
 				if err != nil {
-					t.Fatalf("%d replicas, %d failures from operation %d on: %v", replicas, count, first, err)
+					t.Fatalf("%+v, %d failures from operation %d on: %v", s, count, first, err)
 				}
 			}
 		}
@@ -300,7 +309,7 @@ func TestDirSurvivesEachFailingOperation(t *testing.T) {
 // randomFault injects a fault or changes the ranges. Most choices do not apply, and fail.
 func randomFault(c *Cluster, random *rand.Rand) {
 	node := func() string { return fmt.Sprint("n", 1+random.IntN(4)) }
-	key := journalAccounts[random.IntN(len(journalAccounts))]
+	key := ledgerAccounts[random.IntN(len(ledgerAccounts))]
 	points := strings.Fields("votes.in decision.appended decision.logged decision.received ack.sent")
 	switch random.IntN(9) {
 	case 0:
@@ -327,8 +336,8 @@ func randomFault(c *Cluster, random *rand.Rand) {
 // Each run starts from what a power failure at a random moment has left of the previous one.
 func TestDirSurvivesRandomFaults(t *testing.T) {
 	for seed := range uint64(*faultSeeds) {
-		random, fs, j := rand.New(rand.NewPCG(seed, 3)), memfs.New(), newJournal()
-		o := scenarioOptions(1 + 2*int(seed%2))
+		random, fs, l := rand.New(rand.NewPCG(seed, 3)), memfs.New(), newLedger()
+		o := scenario{replicas: 1 + 2*int(seed%2)}.options()
 		if seed%6 == 0 {
 			o.Settings.Protocol = ThreePhase
 		}
@@ -337,12 +346,12 @@ func TestDirSurvivesRandomFaults(t *testing.T) {
 		}
 		for run := range 6 {
 			var mu sync.Mutex
-			old, told, left, tear := fs, j, 1+random.IntN(600), rand.New(rand.NewPCG(seed, 4))
+			old, told, left, tear := fs, l, 1+random.IntN(600), rand.New(rand.NewPCG(seed, 4))
 			old.Before = func(string, string) error {
 				mu.Lock()
 				defer mu.Unlock()
 				if left--; left == 0 {
-					j = told.clone()
+					l = told.clone()
 					fs = old.AfterPowerFailure(tear)
 				}
 				return nil
@@ -354,6 +363,9 @@ func TestDirSurvivesRandomFaults(t *testing.T) {
 			}
 			if err != nil {
 				t.Fatalf("seed %d, run %d: %v", seed, run, err)
+			}
+			if run%3 != 0 {
+				useSmallJournal(c)
 			}
 			for range 25 {
 				randomFault(c, random)
@@ -378,16 +390,19 @@ func runBankChild(config string) {
 	if err != nil {
 		panic(err)
 	}
-	j := newJournal()
+	if os.Getpid()%2 == 0 {
+		useSmallJournal(c)
+	}
+	l := newLedger()
 	for range 16 {
 		go func() {
 			for random := rand.New(rand.NewPCG(rand.Uint64(), 0)); ; {
-				receipt, err := j.transfer(c, random)
+				receipt, err := l.transfer(c, random)
 				switch {
 				case err == nil:
-					j.mu.Lock()
-					fmt.Println(receipt, j.lastTxn, j.lastTS)
-					j.mu.Unlock()
+					l.mu.Lock()
+					fmt.Println(receipt, l.lastTxn, l.lastTS)
+					l.mu.Unlock()
 				case !errors.Is(err, ErrConflict) && !errors.Is(err, ErrDeadlock):
 					panic(err)
 				case random.IntN(100) == 0:
@@ -401,7 +416,7 @@ func runBankChild(config string) {
 }
 
 // killBankChild starts a child and kills it at a random moment, which may be during its recovery.
-func (j *journal) killBankChild(t *testing.T, o Options, duringStart bool) {
+func (l *ledger) killBankChild(t *testing.T, o Options, duringStart bool) {
 	cmd := exec.Command(os.Args[0], "-test.run=^TestDirSurvivesSIGKILL$")
 	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d %s", childEnv, o.Replicas, o.Dir))
 	var stderr strings.Builder
@@ -422,8 +437,8 @@ func (j *journal) killBankChild(t *testing.T, o Options, duringStart bool) {
 		if _, err := fmt.Sscan(lines.Text(), &receipt, &txn, &ts); err != nil {
 			t.Fatalf("the child printed %q", lines.Text())
 		}
-		j.committed[receipt] = true
-		j.saw(txn, ts)
+		l.committed[receipt] = true
+		l.saw(txn, ts)
 		if left--; left == 0 {
 			killWithin(3 * time.Millisecond)
 		}
@@ -441,23 +456,23 @@ func TestDirSurvivesSIGKILL(t *testing.T) {
 		commits := 0
 		// A new directory now and then keeps the rounds short.
 		for rounds := range slices.Chunk(make([]struct{}, *killRounds), 50) {
-			o, j := Options{Dir: t.TempDir(), Replicas: replicas}, newJournal()
+			o, l := Options{Dir: t.TempDir(), Replicas: replicas}, newLedger()
 			for round := range rounds {
 				if round%4 == 0 {
-					j.killBankChild(t, o, true)
+					l.killBankChild(t, o, true)
 				}
-				if j.killBankChild(t, o, false); round%4 == 1 {
-					j.killBankChild(t, o, true)
+				if l.killBankChild(t, o, false); round%4 == 1 {
+					l.killBankChild(t, o, true)
 				}
 				c, err := New(o)
 				if err == nil {
-					err = errors.Join(j.verify(c), c.Close())
+					err = errors.Join(l.verify(c), c.Close())
 				}
 				if err != nil {
 					t.Fatalf("%d replicas, round %d: %v", replicas, round, err)
 				}
 			}
-			commits += len(j.committed)
+			commits += len(l.committed)
 		}
 		t.Logf("%d replicas: %d rounds, %d acknowledged commits", replicas, *killRounds, commits)
 	}

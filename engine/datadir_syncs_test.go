@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"fmt"
-	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -56,42 +54,5 @@ func TestDirEndsDelayedSyncs(t *testing.T) {
 	commitInBackground(t, c, synced, beginWriting(t, c, "max", "1", "zoe", "2"))
 	for c.Settle(nil); len(c.TxnViews()) > 1; c.Settle(nil) {
 		<-synced
-	}
-}
-
-func TestDirPadsALongLog(t *testing.T) {
-	const log = "data/n1/log"
-	fs := memfs.New()
-	c := openIn(t, fs, Options{Nodes: 1})
-	size := func(fs *memfs.FS) int {
-		b, err := fs.ReadFile(log)
-		noError(t, err)
-		return len(b)
-	}
-	noError(t, commitPairs(t, c, "big", strings.Repeat("x", 300<<10)))
-	padded := size(fs)
-	for i := range 20 {
-		noError(t, commitPairs(t, c, "k", fmt.Sprint(i)))
-	}
-	if size(fs) != padded {
-		t.Errorf("the log has grown from %d to %d bytes", padded, size(fs))
-	}
-	for i := range 20 { // beyond the padding
-		noError(t, commitPairs(t, c, "big", strings.Repeat("y", 10<<10), "k", fmt.Sprint(i)))
-	}
-	noError(t, commitPairs(t, c, "big", "z"))
-
-	crashed := fs.AfterPowerFailure(nil)
-	if view, err := inspectDir("data", crashed); err != nil || view.Logs[0].TornTail != "" ||
-		view.Logs[0].Damage != nil {
-		t.Errorf("the padding is taken for a torn tail or damage: %v, %+v", err, view.Logs[0].TornTail)
-	}
-	reopened := openIn(t, crashed, Options{Nodes: 1})
-	noError(t, commitPairs(t, reopened, "l", "1"))
-	wantPairs(t, openIn(t, crashed.AfterPowerFailure(nil), Options{Nodes: 1}), "big=z k=19 l=1")
-
-	padded = size(fs)
-	if noError(t, c.Close()); size(fs) >= padded {
-		t.Errorf("a closed log has %d bytes, and had %d with its padding", size(fs), padded)
 	}
 }

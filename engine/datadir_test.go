@@ -566,14 +566,14 @@ func TestDirSyncInBackground(t *testing.T) {
 // Concurrent transfers, with crashes and elections that need virtual time to pass.
 func TestDirConcurrentClients(t *testing.T) {
 	for _, replicas := range []int{1, 3} {
-		fs, j, o := memfs.New(), newJournal(), Options{Dir: "data", Replicas: replicas, History: true}
+		fs, l, o := memfs.New(), newLedger(), Options{Dir: "data", Replicas: replicas, History: true}
 		c := openIn(t, fs, o)
 		var clients sync.WaitGroup
 		for i := range uint64(8) {
 			clients.Go(func() {
 				random := rand.New(rand.NewPCG(i, 0))
 				for n := range 100 {
-					if j.transfer(c, random); i == 0 && n%10 == 0 {
+					if l.transfer(c, random); i == 0 && n%10 == 0 {
 						name := fmt.Sprint("n", 1+n%3)
 						c.Kill(name)
 						c.Recover(name)
@@ -585,6 +585,6 @@ func TestDirConcurrentClients(t *testing.T) {
 		if anomalies := c.Check(CheckSnapshot); len(anomalies) > 0 {
 			t.Errorf("anomalies %+v", anomalies)
 		}
-		noError(t, j.verifyIn(fs.AfterPowerFailure(nil), o))
+		noError(t, l.verifyIn(fs.AfterPowerFailure(nil), o))
 	}
 }

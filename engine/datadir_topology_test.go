@@ -32,13 +32,13 @@ var (
 )
 
 // finishReshape opens what a failure has left after done steps, checks it, and repeats the rest.
-func (j *journal) finishReshape(fs *memfs.FS, o Options, done int) error {
+func (l *ledger) finishReshape(fs *memfs.FS, o Options, done int) error {
 	c, err := open(o, fs)
 	if err != nil {
 		return err
 	}
 	defer c.Close()
-	if err := j.verify(c); err != nil {
+	if err := l.verify(c); err != nil {
 		return err
 	}
 	shape := fmt.Sprint(c.NodeNames())
@@ -54,21 +54,21 @@ func (j *journal) finishReshape(fs *memfs.FS, o Options, done int) error {
 	if err == nil {
 		_, err = c.Rebalance()
 	}
-	return cmp.Or(err, j.verify(c))
+	return cmp.Or(err, l.verify(c))
 }
 
 func TestDirKeepsItsShapeAtEveryStep(t *testing.T) {
 	type image struct {
 		at      string
 		done    int
-		journal *journal
+		ledger *ledger
 		fs      *memfs.FS
 	}
 	for replicas, stride := range map[int]int{1: 7, 3: 17} {
 		var mu sync.Mutex
 		var images []image
 		var done atomic.Int64
-		o, fs, j, ops := Options{Dir: "data", Replicas: replicas}, memfs.New(), newJournal(), 0
+		o, fs, l, ops := Options{Dir: "data", Replicas: replicas}, memfs.New(), newLedger(), 0
 		random, torn := rand.New(rand.NewPCG(1, 1)), rand.New(rand.NewPCG(2, 2))
 		c := openIn(t, fs, o)
 		fs.Before = func(op, path string) error {
@@ -77,7 +77,7 @@ func TestDirKeepsItsShapeAtEveryStep(t *testing.T) {
 			ops++
 			if ops%sample(stride) == 0 {
 				at := fmt.Sprintf("operation %d, %s %s", ops, op, path)
-				steps, told := int(done.Load()), j.clone()
+				steps, told := int(done.Load()), l.clone()
 				images = append(images, image{at, steps, told, fs.AfterPowerFailure(torn)},
 					image{at, steps, told, fs.AfterPowerFailure(nil)})
 			}
@@ -86,12 +86,12 @@ func TestDirKeepsItsShapeAtEveryStep(t *testing.T) {
 		for _, step := range reshapeSteps {
 			noError(t, step(c))
 			done.Add(1)
-			_, err := j.transfer(c, random)
+			_, err := l.transfer(c, random)
 			noError(t, err)
 		}
 		noError(t, c.Close())
 		for _, im := range images {
-			if err := im.journal.finishReshape(im.fs, o, im.done); err != nil {
+			if err := im.ledger.finishReshape(im.fs, o, im.done); err != nil {
 				t.Fatalf("%d replicas, power failure before %s: %v", replicas, im.at, err)
 			}
 		}
@@ -103,9 +103,9 @@ func TestDirKeepsItsShapeAfterDiskErrors(t *testing.T) {
 	o := Options{Dir: "data"}
 	for first, reached := 1, true; reached; first += sample(7) {
 		var ops atomic.Int64
-		fs, j, random, done := memfs.New(), newJournal(), rand.New(rand.NewPCG(1, 1)), 0
+		fs, l, random, done := memfs.New(), newLedger(), rand.New(rand.NewPCG(1, 1)), 0
 		c := openIn(t, fs, o)
-		_, err := j.transfer(c, random)
+		_, err := l.transfer(c, random)
 		noError(t, err)
 		c.NodeViews() // finishes the syncs
 		fs.Before = func(string, string) error {
@@ -120,7 +120,7 @@ func TestDirKeepsItsShapeAfterDiskErrors(t *testing.T) {
 		recoverAll(c)
 		c.Close()
 		reached, fs.Before = int(ops.Load()) >= first, nil
-		if err := j.finishReshape(fs, o, done); err != nil {
+		if err := l.finishReshape(fs, o, done); err != nil {
 			t.Fatalf("operation %d has failed: %v", first, err)
 		}
 	}

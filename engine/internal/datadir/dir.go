@@ -39,12 +39,18 @@ type Dir struct {
 	OnSync func()
 	// Provisional makes Save mark the directory as still being created. Establish clears it.
 	Provisional bool
+	Journal     JournalOptions
 
 	system  vfs.System
 	root    vfs.Root // all files are opened through it
 	disks   []*Disk
 	running sync.WaitGroup // the background syncs, and the wait of Linger
 	linger  linger
+
+	journal        *journal // nil while all syncs go to the logs
+	directSyncs    int      // the background syncs that have gone to the logs
+	hasJournalFile bool
+
 	// saveErr is the error of the last Save. While it is set no disk writes, because a record may
 	// depend on what the manifest lacks.
 	saveErr error
@@ -91,7 +97,7 @@ func Open(fsys vfs.System, path string, readOnly bool) (*Dir, error) {
 	case err != nil:
 		return nil, ioError(path, err)
 	}
-	d := &Dir{Path: path, system: fsys, root: root, manifest: new(manifest)}
+	d := &Dir{Path: path, Journal: defaultJournal, system: fsys, root: root, manifest: new(manifest)}
 	if err := d.readManifest(); err != nil {
 		root.Close()
 		return nil, err
@@ -138,8 +144,9 @@ func (d *Dir) readManifest() error {
 	d.manifest, d.generation, d.contents, d.Format = m, m.Generation, [][]byte{b}, formatOf(b)
 	if !m.Creating {
 		d.Shape, d.Stored = m.shape(), m.metadata()
-		return nil
+		return d.readJournal()
 	}
+	d.hasJournalFile = slices.Contains(names, journalFile)
 	// The directory counts as empty, so an outdated manifest would have its data discarded.
 	h, problem := decodeHeader(d.firstLog(), 1)
 	if problem == "" && h.cluster == m.Cluster && h.generation > m.Generation {
@@ -160,7 +167,7 @@ func (d *Dir) firstLog() []byte {
 // counts as empty until the first Save.
 func (d *Dir) Create(shape Shape) error {
 	d.CloseDisks()
-	d.Shape, d.Stored, d.manifest = shape, nil, new(manifest)
+	d.Shape, d.Stored, d.manifest, d.journal = shape, nil, new(manifest), nil
 	if err := d.Save(nil); err != nil {
 		return err
 	}
@@ -218,6 +225,9 @@ func (d *Dir) Save(meta *node.Metadata) error {
 		m.Logs = append(m.Logs, disk.durable)
 	}
 	d.saved, d.saveErr = meta, d.checkNotReplaced()
+	if j := d.journal; j != nil && d.saveErr == nil {
+		m.Journal, d.saveErr = j.run, j.sync(j.end())
+	}
 	if d.saveErr != nil {
 		return ioError(d.Path, d.saveErr)
 	}
@@ -226,6 +236,9 @@ func (d *Dir) Save(meta *node.Metadata) error {
 	d.saveErr = replaceFile(d.root, manifestFile, b)
 	if d.saveErr == nil {
 		d.manifest, d.run, d.contents = m, m.Run, [][]byte{b}
+		if d.hasJournalFile && d.journal == nil {
+			d.hasJournalFile = d.root.Remove(journalFile) != nil // it is never read
+		}
 	}
 	return ioError(d.Path, d.saveErr)
 }
@@ -331,6 +344,9 @@ func (d *Dir) CloseDisks() {
 	d.running.Wait()
 	for _, disk := range d.disks {
 		disk.writer.closeAll()
+	}
+	if d.journal != nil {
+		d.journal.writer.closeAll()
 	}
 	d.disks = nil
 }

@@ -3,6 +3,7 @@ package datadir
 import (
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/sim"
@@ -27,6 +28,9 @@ type Disk struct {
 	logLimit int64
 	// durable is the end of the records on which other files may depend. No crash loses one.
 	durable logMark
+	// The log is durable in its file up to inFile, and its entries in the journal end at inJournal.
+	inFile    atomic.Int64
+	inJournal int64
 
 	// writer belongs to the last background flush until done is closed.
 	writer  writer
@@ -44,7 +48,6 @@ type file struct {
 	header
 	durable int64 // the position up to which it equals its buffer, durably
 	end     int64 // the position of its end
-	padding int64 // the number of zeros after that
 }
 
 func (d *Dir) newDisk(id base.NodeID, buffers *sim.Disk) *Disk {
@@ -97,7 +100,7 @@ func (d *Disk) Rename(from, to string) {
 
 // LastKnownSync returns the position up to which a file is known to have been durable.
 func (d *Disk) LastKnownSync(name string) (position int64, known bool) {
-	return min(d.files[name].synced, d.logLimit), true
+	return min(max(d.files[name].synced, d.inJournal), d.logLimit), true
 }
 
 // BeginSync notes what the next EndSync makes durable.
@@ -141,10 +144,22 @@ func (d *Disk) Flush() error {
 	return d.Err()
 }
 
-// StartSync flushes on a new goroutine, and then calls Dir.OnSync.
+// StartSync syncs the journal in the background if that takes the new records, and else flushes.
 func (d *Disk) StartSync() {
 	d.started, d.dir.linger.hasWaited = true, false
-	steps, previous, done := d.plan(nil), d.done, make(chan struct{})
+	if !d.Journal() {
+		d.dir.directSyncs++
+		d.start(d.plan(nil))
+		return
+	}
+	f := d.files[wal.LogFile]
+	size := f.offset(f.end)
+	d.start([]step{d.dir.syncJournal(), func(w *writer) { w.check(wal.LogFile, size) }})
+}
+
+// start runs steps on a new goroutine, and then calls Dir.OnSync.
+func (d *Disk) start(steps []step) {
+	previous, done := d.done, make(chan struct{})
 	d.done = done
 	d.dir.running.Go(func() {
 		<-previous
@@ -212,10 +227,11 @@ func (d *Disk) plan(synced map[string]int64) (steps []step) {
 	if err != nil {
 		return []step{func(w *writer) { w.fail(err) }}
 	}
-	// The directory comes first: the log may drop its records only after the checkpoint that
-	// replaces them durably has its name.
+	steps = append(steps, d.dir.syncJournal())
+	// The directory comes before the files: the log may drop its records only after the checkpoint
+	// that replaces them durably has its name.
 	if len(d.dirOps) > 0 {
-		steps, d.dirOps = append(d.dirOps, (*writer).syncDir), nil
+		steps, d.dirOps = append(append(steps, d.dirOps...), (*writer).syncDir), nil
 	}
 	for _, buffer := range d.buffers.Files() {
 		f, end := d.files[buffer.Name()], buffer.Size()
@@ -226,47 +242,32 @@ func (d *Disk) plan(synced map[string]int64) (steps []step) {
 		// Until this run has saved a manifest, the one that Open has read may not be durable. The
 		// repairs of recovery therefore keep the old stamp, and the old format.
 		hasSaved := d.dir.run != 0
-		padding := int64(0)
-		if d.started && buffer.Name() == wal.LogFile {
-			padding = f.paddingFor(&next)
-		}
-		if *f == (file{next, end, end, padding}) && !(hasSaved && f.isFormat1()) {
+		if *f == (file{next, end, end}) && !(hasSaved && f.isFormat1()) {
 			continue
 		}
 		if hasSaved {
 			next.stamp = d.dir.stamp()
 		}
-		steps = append(steps, d.planFile(buffer, *f, next, padding))
-		*f = file{next, end, end, padding}
+		steps = append(steps, d.planFile(buffer, *f, next))
+		*f = file{next, end, end}
 	}
-	return steps
-}
-
-// A sync that changes the size of a file must also write the file system's metadata. A long log
-// that is synced in the background therefore grows in steps, and ends in zeros until another kind
-// of flush removes them.
-const (
-	minPaddedSize = 256 << 10
-	paddingStep   = 64 << 10
-)
-
-// paddingFor returns the padding of a log that changes to the header next.
-func (f *file) paddingFor(next *header) int64 {
-	switch left := f.end + f.padding - next.written; {
-	case next.start != f.start, f.isFormat1(), next.written < f.end,
-		next.written-next.start < minPaddedSize:
-		return 0
-	case left >= 0:
-		return left
+	log := d.files[wal.LogFile]
+	if log == nil { // the node is being created
+		return steps
 	}
-	return paddingStep
+	end := log.end
+	return append(steps, func(w *writer) {
+		if w.err == nil {
+			d.inFile.Store(end)
+		}
+	})
 }
 
 // planFile returns the step that changes a file from the state old to the contents of its buffer,
-// with the header next and the given padding.
-func (d *Disk) planFile(buffer *sim.File, old file, next header, padding int64) step {
+// with the header next.
+func (d *Disk) planFile(buffer *sim.File, old file, next header) step {
 	name, end, after := buffer.Name(), buffer.Size(), next.encode(d.id)
-	oldSize, newSize := old.offset(old.end)+old.padding, next.offset(end)+padding
+	oldSize, newSize := old.offset(old.end), next.offset(end)
 	// A checkpoint has dropped the beginning of the log, so that only the few later records are
 	// copied, or the file is upgraded from format 1.
 	if next.start != old.start || next.size() != old.size() {
@@ -281,9 +282,6 @@ func (d *Disk) planFile(buffer *sim.File, old file, next header, padding int64) 
 	added := buffer.View(from, int(end-from), &scratch)
 	if scratch == nil { // the view aliases the buffer
 		added = slices.Clone(added)
-	}
-	if newSize > oldSize {
-		added = append(added, make([]byte, padding)...)
 	}
 	// The last known sync must never promise more than the file has, so it is lowered before the
 	// file is cut, and raised after the sync.

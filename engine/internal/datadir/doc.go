@@ -3,6 +3,7 @@
 //	manifest        the cluster's shape, its ranges, and a bound on its timestamps   manifest.go
 //	n1/log          the write-ahead log of node n1                                   disk.go
 //	n1/checkpoint   its last checkpoint
+//	journal         the latest appends to all logs, while the cluster is busy        journaling.go
 //
 // Their stamps show whether the files belong together (stamp.go). Backup writes a new directory.
 //

@@ -64,16 +64,21 @@ func (d *Disk) readFile(name string) (*file, []byte, error) {
 		f.synced, f.written, f.durable = f.end, f.end, f.end
 		return f, b, nil
 	}
-	if h.written < d.durable.Position {
+	// Records that the stamp does not cover are blanked, so that recovery takes them for a torn tail.
+	// Mere zeros there are no records.
+	valid := min(f.end, h.written) - h.start
+	if len(bytes.TrimLeft(b[valid:], "\x00")) == 0 {
+		b = b[:valid]
+	}
+	clear(b[valid:])
+	if b, err = d.overlayJournal(b, h.start, valid); err != nil {
+		return nil, nil, err
+	}
+	if max(h.written, d.inJournal) < d.durable.Position {
 		return nil, nil, mismatchError("%s is older than %s", d.path(name), "the running cluster")
 	}
-	if rest := b[min(f.end, h.written)-h.start:]; len(bytes.TrimLeft(rest, "\x00")) == 0 {
-		f.padding = int64(len(rest))
-		f.end -= f.padding
-	}
-	// Records that the stamp does not cover are blanked, so that recovery takes them for a torn tail.
-	clear(b[min(f.end, h.written)-h.start:])
-	return f, b[:max(0, min(f.end, d.logLimit)-h.start)], nil
+	d.inFile.Store(min(h.synced, d.logLimit))
+	return f, b[:max(0, min(int64(len(b)), d.logLimit-h.start))], nil
 }
 
 // Explain converts an error of recovery into one that names the file and the offset in it.
@@ -127,7 +132,7 @@ func verify(disk *Disk) Report {
 	log, checkpoint := disk.files[wal.LogFile], disk.files[wal.CheckpointFile]
 	r.LogBytes, r.CheckpointBytes = log.offset(log.end), checkpoint.offset(checkpoint.end)
 	wal.Inspect(disk).Entries(1, func(e wal.Entry) bool {
-		e.Synced = e.Offset < log.synced
+		e.Synced = e.Offset < max(log.synced, disk.inJournal)
 		if e.Offset >= 0 {
 			e.Offset = log.offset(e.Offset)
 		}

@@ -41,6 +41,8 @@ type manifest struct {
 	Run        randomID  `json:"run"`
 	Generation uint64    `json:"generation"`
 	Logs       []logMark `json:"logs"`
+	// Journal is the run in the header of the journal, or 0 if the logs need none.
+	Journal randomID `json:"journal,omitempty"`
 
 	Nodes    int      `json:"nodes"`
 	Replicas int      `json:"replicas"`

@@ -98,7 +98,7 @@ func (n *Node) appendRecord(h *host, e *effect.Effect) (ok bool) {
 	n.world.noteAppended(n, e.Record)
 	record := h.lastRecord()
 	if n.files != nil {
-		record.visible = visibilityOf(e.Record, n.world.Shared.Settings, n.ID)
+		record.visible = visibilityOf(e.Record, n.world.Shared.Settings)
 	}
 	n.unsynced = append(n.unsynced, record)
 	n.foregroundSync = n.foregroundSync || !n.world.exec.priority.Background

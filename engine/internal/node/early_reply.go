@@ -18,16 +18,16 @@ import (
 type visibility struct {
 	from      base.TS // the record writes no version below this timestamp
 	keepsKeys bool    // it deletes no key
-	// isLazy is set for the records of two-phase commit that need no sync of their own: those of the
-	// second phase, and a PREPARED record on the coordinator's node.
+	// isLazy is set for the records of two-phase commit that need no sync of their own, unless a
+	// vote is held for it.
 	isLazy bool
 }
 
-func visibilityOf(rec wal.Record, s *base.Settings, on base.NodeID) (v visibility) {
+func visibilityOf(rec wal.Record, s *base.Settings) (v visibility) {
 	switch rec := rec.(type) {
 	case *wal.Prepared: // an intent only makes a read wait
 		v = visibility{from: base.MaxTS, keepsKeys: true}
-		v.isLazy = rec.Coordinator == on && rec.Protocol == protocol.TwoPhase && !s.Replicated
+		v.isLazy = rec.Protocol == protocol.TwoPhase && !s.Replicated
 	case *wal.End:
 		v.isLazy = !s.Replicated
 	case *wal.Committed:
@@ -65,9 +65,10 @@ func (h *host) mayReplyEarly(m msg.Message) bool {
 	case *msg.LockReply: // a crash that discards the records also discards the lock (rule L5)
 		failure = m.Failure.Code
 	// A coordinator on this node appends its decision to the same log, after the PREPARED record, and
-	// a crash that discards that record also ends the coordinator.
+	// a crash that discards that record also ends the coordinator. The journal orders the
+	// records of different nodes in the same way.
 	case *msg.Vote:
-		return m.Yes && m.Node == h.node.ID && m.Protocol == protocol.TwoPhase
+		return m.Yes && m.Protocol == protocol.TwoPhase && (m.Node == h.node.ID || h.node.files.Journal())
 	default:
 		return false
 	}

@@ -31,6 +31,12 @@ type Store interface {
 	// Linger reports whether a sync may be put off. After true, the end of that wait is signalled
 	// like the end of a sync. It reports false when no sync has started for a few milliseconds.
 	Linger() bool
+	// MaybeCreateJournal creates a journal if there have been many background syncs, and reports
+	// whether it did. The journal is used after the next Save.
+	MaybeCreateJournal() bool
+	// DropJournal lets the next Save remove the journal, unless a log lacks some of its entries. No
+	// sync may be in flight.
+	DropJournal()
 	// Parallel calls fn with 0 to n-1, concurrently, and waits for the calls.
 	Parallel(n int, fn func(i int))
 }
@@ -43,6 +49,9 @@ type Files interface {
 	// Flush makes all changes to the buffers durable. Unlike Sync it leaves them marked as
 	// unsynced, so the simulation does not notice.
 	Flush() error
+	// Journal adds the new records to the journal that the nodes share, and reports whether it could.
+	// They then survive a crash of the node, and are durable once any later sync of any node is.
+	Journal() bool
 	// StartSync, called after BeginSync, runs the sync in the background. EndSync does not block
 	// once IsIdle is true.
 	StartSync()
@@ -175,6 +184,7 @@ func (w *World) Close(lastTxn base.TxnID) (err error) {
 		err = cmp.Or(err, n.diskError())
 	}
 	w.TopologyChanged()
+	w.store.DropJournal()
 	return cmp.Or(err, w.store.Save(w.metadata(w.Shared.Oracle.Last(), lastTxn)))
 }
 

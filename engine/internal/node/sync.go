@@ -51,6 +51,9 @@ func (n *Node) handleSyncEnd() {
 		n.handleSyncFailure()
 		return
 	}
+	if w := n.world; w.SyncsInBackground() && w.store.MaybeCreateJournal() {
+		w.metadataChanged()
+	}
 	n.world.exec.push(callFrame, n).fn = n.maybeSync
 	n.handleDurable()
 }

@@ -16,9 +16,9 @@ import (
 //	started     no event of this instant is left, so the sync covers all their records
 //	done        PollSyncs schedules the event that completes it, as for a simulated sync
 //
-// No client waits for the records of the second phase of a commit. While other nodes are syncing
-// or transactions are open, a sync of only such records is delayed, so that the node's next
-// PREPARED record can share it.
+// No client waits for the records of the second phase of a commit, or for one whose vote has left
+// early. While other nodes are syncing or transactions are open, a sync of only such records is
+// delayed, so that a later record can share it.
 
 // maxSyncDelay is the number of other syncs that may end before a delayed one starts.
 const maxSyncDelay = 8

@@ -1,0 +1,205 @@
+package engine
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+
+	"conclave/engine/internal/datadir"
+	"conclave/engine/internal/vfs"
+	"conclave/engine/internal/vfs/memfs"
+)
+
+// useSmallJournal makes c create its journal after the next background sync. A few transfers fill it.
+func useSmallJournal(c *Cluster) {
+	defer lock(c).Unlock()
+	stateOf(c).dir.Journal = datadir.JournalOptions{Size: 8 << 10}
+}
+
+// openWithJournal returns a cluster with ann=0 and zoe=0 whose next commit goes to the journal.
+func openWithJournal(t *testing.T, fs vfs.System, dir string) *Cluster {
+	c := openIn(t, fs, Options{Dir: dir})
+	useSmallJournal(c)
+	noError(t, commitPairs(t, c, "ann", "0", "zoe", "0"))
+	c.NodeViews() // finishes the syncs
+	return c
+}
+
+func TestJournalCommitsOverThreeNodesWithOneSync(t *testing.T) {
+	fs := memfs.New()
+	c := openWithJournal(t, fs, "data")
+	beginWriting(t, c) // an open transaction delays the syncs of the second phase
+	tx := beginWriting(t, c, "ann", "1", "max", "1", "zoe", "1")
+	var syncs atomic.Int32
+	released := make(chan struct{})
+	defer close(released)
+	fs.Before = func(op, _ string) error {
+		if op == "Sync" && syncs.Add(1) > 1 {
+			<-released
+		}
+		return nil
+	}
+	commitInBackground(t, c, c.SyncInBackground(), tx)
+	wantPairs(t, openIn(t, fs.AfterPowerFailure(nil), Options{}), "ann=1 max=1 zoe=1")
+}
+
+// A participant that crashes directly after its early vote still has its PREPARED record.
+func TestJournalKeepsAnEarlyVote(t *testing.T) {
+	for seed := range uint64(8) {
+		c := openIn(t, memfs.New(), Options{Seed: seed})
+		useSmallJournal(c)
+		noError(t, commitPairs(t, c, "ann", "0", "zoe", "0"), c.KillAt("n3", "vote.sent", 1))
+		tx, err := c.Begin(TxnOptions{Node: "n1"})
+		noError(t, err, tx.Put("ann", "1"), tx.Put("zoe", "1"))
+		_, err = tx.Commit()
+		noError(t, err, c.Recover("n3"))
+		wantPairs(t, c, "ann=1 zoe=1")
+	}
+}
+
+func TestJournalSurvivesPowerFailureUnderLoad(t *testing.T) {
+	fs, l, tear := memfs.New(), newLedger(), rand.New(rand.NewPCG(1, 9))
+	c := openIn(t, fs, Options{})
+	useSmallJournal(c)
+	var mu sync.Mutex
+	images, writes := map[*memfs.FS]*ledger{}, map[string]int{}
+	fs.Before = func(op, path string) error {
+		mu.Lock()
+		defer mu.Unlock()
+		if writes[path]++; op == "Sync" && tear.IntN(sample(3)) == 0 {
+			acknowledged := l.clone()
+			images[fs.AfterPowerFailure(tear)] = acknowledged
+		}
+		return nil
+	}
+	var clients sync.WaitGroup
+	for i := range uint64(4) {
+		clients.Go(func() {
+			for random := rand.New(rand.NewPCG(i, 8)); len(l.clone().committed) < 120; {
+				l.transfer(c, random)
+			}
+		})
+	}
+	clients.Wait()
+	noError(t, c.Close())
+	if writes["data/journal"] < 20 {
+		t.Errorf("the journal was hardly used: %v", writes)
+	}
+	if names, _ := fs.List("data"); slices.Contains(names, "journal") {
+		t.Errorf("a clean stop has left %v", names)
+	}
+	images[fs] = l
+	for image, acknowledged := range images {
+		noError(t, acknowledged.verifyIn(image, Options{Dir: "data"}))
+	}
+}
+
+// A failed sync of the journal may have dropped its data. RECOVER must write that again.
+func TestJournalThatFails(t *testing.T) {
+	fs := memfs.New()
+	c := openWithJournal(t, fs, "data")
+	var isFailing atomic.Bool
+	isFailing.Store(true)
+	fs.Before = func(op, path string) error {
+		if op == "Sync" && path == "data/journal" && isFailing.Load() {
+			return syscall.EIO
+		}
+		return nil
+	}
+	wantError(t, commitPairs(t, c, "ann", "1", "zoe", "1"), ErrOutcomeUnknown, "journal")
+	c.NodeViews() // finishes the syncs
+	isFailing.Store(false)
+	recoverAll(c)
+	wantPairs(t, c, "ann=1 zoe=1")
+	wantPairs(t, openIn(t, fs.AfterPowerFailure(nil), Options{}), "ann=1 zoe=1")
+}
+
+func TestJournalAcknowledgesNothingOnceAFileIsDeleted(t *testing.T) {
+	for _, name := range []string{"journal", "n1/log", "n3/log"} {
+		fs := memfs.New()
+		c := openWithJournal(t, fs, "data")
+		noError(t, fs.Remove("data/"+name))
+		if commitPairs(t, c, "ann", "1", "zoe", "1") == nil {
+			t.Errorf("a commit is acknowledged without %s", name)
+		}
+	}
+}
+
+func TestJournalThatDoesNotFitIsRefused(t *testing.T) {
+	live := t.TempDir()
+	c := openIn(t, vfs.OS, Options{Dir: live})
+	snapshot := func(c *Cluster, dir string, commits int) string {
+		for i := range commits {
+			noError(t, commitPairs(t, c, "ann", fmt.Sprint(i), "zoe", fmt.Sprint(i, strings.Repeat("x", 100))))
+		}
+		c.NodeViews() // finishes the syncs
+		return copyOf(t, dir)
+	}
+	without := snapshot(c, live, 0)
+	useSmallJournal(c)
+	early := snapshot(c, live, 4)
+	late := snapshot(c, live, 40) // the journal has been reset
+	other := t.TempDir()
+	foreign := snapshot(openWithJournal(t, vfs.OS, other), other, 1)
+
+	from := func(dir, name string) func(string) {
+		return func(to string) { overwrite(t, to, dir, name) }
+	}
+	edit := func(change func([]byte) []byte) func(string) {
+		return func(dir string) { rewrite(t, vfs.OS, filepath.Join(dir, "journal"), change) }
+	}
+	flip := func(offset int) func(string) {
+		return edit(func(b []byte) []byte { b[offset]++; return b })
+	}
+	for _, tc := range []struct {
+		dir    string
+		change func(dir string)
+		want   string
+	}{
+		{early, func(dir string) { os.Remove(filepath.Join(dir, "journal")) }, "the file is missing"},
+		{early, edit(func(b []byte) []byte { return b[:len(b)-1] }), "journal is damaged at offset 8191"},
+		{early, edit(func(b []byte) []byte { return b[:100] }), "shorter than its header"},
+		{early, flip(17), "the header is invalid"},
+		{early, flip(headerSize), "journal is damaged at offset 512: an entry"},
+		{early, flip(headerSize + 45), "journal is damaged at offset 512: an entry"},
+		{early, from(foreign, "journal"), "different copies"},
+		{early, from(without, "manifest"), "manifest is older than"},
+		{early, from(late, "journal"), "log is older than"},
+		{late, from(early, "n3"), "n3/log is older than"},
+		{early, from(late, "n3"), "n1/log is older than"},
+	} {
+		dir := copyOf(t, tc.dir)
+		tc.change(dir)
+		before := filesIn(t, dir)
+		_, err := New(Options{Dir: dir})
+		if wantError(t, err, ErrCorrupt, filepath.FromSlash(tc.want)); !maps.Equal(before, filesIn(t, dir)) {
+			t.Errorf("%v, but the folder has changed", err)
+		}
+	}
+
+	// A torn last entry is no damage, and neither is a journal to which the manifest does not refer.
+	edit(func(b []byte) []byte { b[len(bytes.TrimRight(b, "\x00"))-1]++; return b })(early)
+	wantPairs(t, openIn(t, vfs.OS, Options{Dir: early}), "ann=3 zoe=3"+strings.Repeat("x", 100))
+	from(foreign, "journal")(without)
+	wantPairs(t, openIn(t, vfs.OS, Options{Dir: without}), "")
+}
+
+// testdata/journal is a copy of a running folder whose last commits are only in its journal.
+func TestJournalSampleOpens(t *testing.T) {
+	dir := copyOf(t, filepath.Join("testdata", "journal"))
+	v, err := InspectDir(dir)
+	noError(t, err)
+	if last := v.Logs[0].Records[len(v.Logs[0].Records)-1]; v.Logs[0].Damage != nil || !last.Synced {
+		t.Errorf("damage: %v; the last record: %+v", v.Logs[0].Damage, last)
+	}
+	wantPairs(t, openIn(t, vfs.OS, Options{Dir: dir}), "ann=2 max=1 zoe=2")
+}
