@@ -27,8 +27,8 @@ type duplicates struct {
 	// watchesReads says that a plain query, as of a view, made the changes of a suspect.
 	watchesReads bool
 
-	repeats    []repeat
-	sinceReset int // the index of the first repeat after the latest reset
+	repeats    []*suspect // those that have a retry
+	sinceReset int        // the index of the first repeat after the latest reset
 }
 
 // Moment is a point in time, ordered relative to ambiguous commits and to statements that empty a
@@ -45,17 +45,15 @@ type suspect struct {
 	txn          *Txn
 	ended        Moment
 	fingerprints []fingerprint
-	isRepeated   bool
+	retry        *Txn // a later transaction that made the same changes, or nil
+	others       int  // transactions that made them too
 }
 
 // couldBeRetriedAt reports whether a transaction that begins at start can be a retry of s.
 func (s *suspect) couldBeRetriedAt(start Moment) bool {
-	return !s.isRepeated && start.ambiguous >= s.ended.ambiguous &&
+	return s.retry == nil && start.ambiguous >= s.ended.ambiguous &&
 		start.cleanups == s.ended.cleanups && start.at.Sub(s.ended.at) <= retryWindow
 }
-
-// repeat is a transaction with an unknown outcome, and a later one that made the same changes.
-type repeat struct{ first, second *Txn }
 
 func (d *duplicates) reset() {
 	d.suspects, d.watchUntil, d.sinceReset = nil, time.Time{}, len(d.repeats)
@@ -105,21 +103,27 @@ func emptiesTable(st Statement) bool {
 // observe notes a finished transaction, and whether it repeats one with an unknown outcome.
 func (d *duplicates) observe(t *Txn) {
 	// Only a transaction whose changes may have committed can be part of a duplicate. If it is not
-	// ambiguous itself, it matters only as the repetition of one that is.
-	if t.outcome == Aborted || !t.hasChanges() || t.hasDDL || !t.ambiguous && !t.start.isWatched() {
+	// ambiguous itself, it matters only if it is like one that is.
+	isWatched := t.start.isWatched() || !d.watchUntil.IsZero()
+	if t.outcome == Aborted || !t.hasChanges() || t.hasDDL || !t.ambiguous && !isWatched {
 		return
 	}
-	fingerprints := t.fingerprints()
+	fingerprints, isRepeat := t.fingerprints(), false
+	var alike []*suspect
 	for _, p := range fingerprints {
-		list := d.suspects[p.sum]
 		isLike := func(q fingerprint) bool { return q.sum == p.sum && q.matches(&p) }
-		i := slices.IndexFunc(list, func(s *suspect) bool {
-			return s.couldBeRetriedAt(t.start) && slices.ContainsFunc(s.fingerprints, isLike)
-		})
-		if i >= 0 && len(d.repeats) < maxListed {
-			list[i].isRepeated = true
-			d.repeats = append(d.repeats, repeat{list[i].txn, t})
-			break
+		for _, s := range d.suspects[p.sum] {
+			if !slices.Contains(alike, s) && slices.ContainsFunc(s.fingerprints, isLike) {
+				alike = append(alike, s)
+			}
+		}
+	}
+	for _, s := range alike {
+		if !isRepeat && s.couldBeRetriedAt(t.start) && len(d.repeats) < maxListed {
+			s.retry, isRepeat = t, true
+			d.repeats = append(d.repeats, s)
+		} else if s.ended.cleanups == d.cleanups && !isRepeat {
+			s.others++
 		}
 	}
 	if t.ambiguous {
@@ -146,13 +150,22 @@ func (d *duplicates) add(t *Txn, fingerprints []fingerprint) {
 	}
 }
 
+// caveat returns a line that weakens the suspicion, or "".
+func (s *suspect) caveat() string {
+	if s.others == 0 {
+		return ""
+	}
+	return "  But " + phrase.Count(s.others, "other transaction") +
+		" did the same, so these may be separate requests.\n"
+}
+
 // describeRepeats returns a paragraph for each of the first repeats of which both transactions have
 // committed.
-func describeRepeats(repeats []repeat) string {
+func describeRepeats(repeats []*suspect) string {
 	var b strings.Builder
 	n := 0
 	for _, r := range repeats {
-		if r.first.outcome != Committed || r.second.outcome != Committed {
+		if r.txn.outcome != Committed || r.retry.outcome != Committed {
 			continue
 		}
 		n++
@@ -160,8 +173,8 @@ func describeRepeats(repeats []repeat) string {
 			fmt.Fprintf(&b,
 				"\npossible duplicate: %s committed, but its client did not learn the outcome.\n"+
 					"  %s looks like its retry, so the change may have been made twice.\n"+
-					"%s%s  If it is a retry, make it idempotent, as with a unique key for each request.\n",
-				r.first.name(), r.second.name(), r.first.listing(), r.second.listing())
+					"%s%s%s  If it is a retry, make it idempotent, as with a unique key for each request.\n",
+				r.txn.name(), r.retry.name(), r.caveat(), r.txn.listing(), r.retry.listing())
 		}
 	}
 	if n > MaxReported {

@@ -16,8 +16,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
@@ -165,30 +163,4 @@ func (f Fault) String() string {
 		s += " MATCHING " + types.OfText(f.text).Literal()
 	}
 	return s
-}
-
-// containsFold reports whether s contains lower, which is in lower case, in any letter case.
-func containsFold(s, lower string) bool {
-	for i := range len(lower) {
-		if lower[i] >= utf8.RuneSelf {
-			return strings.Contains(strings.ToLower(s), lower)
-		}
-	}
-	if len(s) < len(lower) {
-		return false
-	}
-	starts := s[:len(s)-len(lower)+1]
-	for _, first := range [...]byte{lower[0], byte(unicode.ToUpper(rune(lower[0])))} {
-		for i := 0; ; i++ {
-			n := strings.IndexByte(starts[i:], first)
-			if n < 0 {
-				break
-			}
-			i += n
-			if strings.EqualFold(s[i:i+len(lower)], lower) {
-				return true
-			}
-		}
-	}
-	return false
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 )
@@ -47,9 +46,9 @@ type Injector struct {
 // armed is an armed fault.
 type armed struct {
 	Fault
-	lower string // Fault.text in lower case
-	seen  int    // transactions that it could have hit since its last hit
-	usage *usage
+	folded string // fold(Fault.text)
+	seen   int    // transactions that it could have hit since its last hit
+	usage  *usage
 }
 
 func (in *Injector) newArmed(f Fault) *armed {
@@ -60,7 +59,7 @@ func (in *Injector) newArmed(f Fault) *armed {
 	} else if len(in.usage) < maxArmed {
 		in.usage = append(in.usage, u)
 	}
-	return &armed{Fault: f, lower: strings.ToLower(f.text), usage: u}
+	return &armed{Fault: f, folded: fold(f.text), usage: u}
 }
 
 // injection is a fault that has hit a transaction.
@@ -128,7 +127,7 @@ func (in *Injector) Expose(e *Exposure, text string) Moment {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	for _, f := range in.active() {
-		if f.lower == "" || containsFold(text, f.lower) {
+		if f.folded == "" || containsFold(text, f.folded) {
 			e.AtCommit = e.AtCommit || f.kind.isAtCommit()
 			e.AtStatement = e.AtStatement || !f.kind.isAtCommit()
 			e.InReads = true

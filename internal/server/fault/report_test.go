@@ -61,6 +61,9 @@ func TestContainsTextInAnyCase(t *testing.T) {
 	}{
 		{"update a", "UPDATE a", Conflict}, {"update ab", "UPDATE a", None},
 		{"über", "UPDATE ÜBER", Conflict}, {"ab", "UPDATE aaab", Conflict},
+		{"a  set", "UPDATE a\r\n\tSET", Conflict}, {"a set", "UPDATE aset", None},
+		{" a ", "UPDATE  x\na\nSET", Conflict}, {" a ", "UPDATE   ab   ", None},
+		{"ü set", "UPDATE Ü\n SET", Conflict}, {"a set", "UPDATE a     ", None},
 	} {
 		h := newHarness(t, "conflict MATCHING '"+test.text+"'")
 		if got, _ := h.run(test.statement); got != test.want {
@@ -193,6 +196,12 @@ func TestListingIsBounded(t *testing.T) {
 	}
 }
 
+func TestListingClosesLineComments(t *testing.T) {
+	txn := newHarness(t, "conflict").begin()
+	txn.Log(Statement{Text: "-- name: Pay\nUPDATE t -- why\n  SET s = '--\n' -- end"})
+	wantParts(t, txn.Listing(), "  /* name: Pay */ UPDATE t /* why */ SET s = '-- ' -- end\n")
+}
+
 func TestHistoryIsBounded(t *testing.T) {
 	h := &harness{Injector: NewInjector(Config{History: 2})}
 	for range 5 {
@@ -300,6 +309,17 @@ func TestWindowsOfSeveralCommits(t *testing.T) {
 			t.Errorf("%s: %d duplicates, want %d", name, got, want)
 		}
 	}
+}
+
+func TestSimilarRequestsWeakenTheSuspicion(t *testing.T) {
+	h := newHarness(t, "unknown-committed")
+	concurrent := h.begin()
+	h.run("SELECT a; INSERT a")
+	h.run("SELECT a; INSERT a")
+	h.run("INSERT b")
+	wantParts(t, h.Duplicates(), "T3 looks like", "!separate")
+	finish(concurrent, "SELECT a; INSERT a")
+	wantParts(t, h.Duplicates(), "But 1 other transaction did the same")
 }
 
 func TestUnknownOutcomesAreResolved(t *testing.T) {

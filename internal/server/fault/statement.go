@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"conclave/internal/lazy"
+	"conclave/internal/sql/parse"
 	"conclave/internal/sql/types"
 )
 
@@ -96,7 +98,7 @@ func Abbreviate(s string, limit int) string {
 
 // String returns the statement on one line, with its parameters.
 func (s loggedStatement) String() string {
-	text := strings.Join(strings.Fields(s.Text), " ")
+	text := oneLine(s.Text)
 	separator := "  -- "
 	for i, v := range s.Args {
 		text += separator + "$" + strconv.Itoa(i+1) + " = " + v.Literal()
@@ -104,3 +106,18 @@ func (s loggedStatement) String() string {
 	}
 	return text
 }
+
+// oneLine joins the lines of a statement. A line comment, which would then seem to include the rest,
+// becomes a block comment.
+func oneLine(text string) string {
+	var b strings.Builder
+	scanner, end := parse.NewScanner(text, false), 0
+	for t, ok := scanner.Next(); ok; t, ok = scanner.Next() {
+		b.WriteString(lineComment().ReplaceAllString(text[end:t.Offset], "/* $1 */ "))
+		end = scanner.Offset()
+		b.WriteString(text[t.Offset:end])
+	}
+	return strings.Join(strings.Fields(b.String()+text[end:]), " ")
+}
+
+var lineComment = lazy.Regexp(`--(.*)\n`)

@@ -97,7 +97,7 @@ func (t *Txn) log(st Statement) {
 		t.hasWritten = true
 	}
 	for _, f := range in.active() {
-		if f.lower != "" && !slices.Contains(t.matched, f) && containsFold(st.Text, f.lower) {
+		if f.folded != "" && !slices.Contains(t.matched, f) && containsFold(st.Text, f.folded) {
 			t.matched = append(t.matched, f)
 			f.usage.hasMatched = true
 		}
@@ -140,7 +140,7 @@ func (t *Txn) atStatement() Kind {
 }
 
 // isAimedAt reports whether the transaction satisfies the MATCHING of f, if that has one.
-func (t *Txn) isAimedAt(f *armed) bool { return f.lower == "" || slices.Contains(t.matched, f) }
+func (t *Txn) isAimedAt(f *armed) bool { return f.folded == "" || slices.Contains(t.matched, f) }
 
 // isTarget reports whether f can hit the transaction, provided that it has changed rows.
 func (t *Txn) isTarget(f *armed, atCommit bool) bool {

@@ -83,7 +83,8 @@ func (u *usage) reason() string {
 		return "  It could have hit only " + phrase.Count(u.chances, "transaction") +
 			". Raise its rate.\n"
 	case u.fault.text != "" && !u.hasMatched:
-		return "  No statement contained the text.\n"
+		return "  No statement contained the text. An ORM may write \"names\" in quotes, and the values\n" +
+			"  of parameters are not searched.\n"
 	case u.undoneCalls > 0:
 		return "  It fires at COMMIT, but " + phrase.Count(u.undoneCalls, "transaction") +
 			" called functions and then rolled back.\n" + rollbackAdvice
