@@ -106,3 +106,10 @@ func (db *DB) breakSessionDeadlock() {
 		blocked[i].wake()
 	}
 }
+
+// IsRemoving implements exec.Peers.
+func (c *Conn) IsRemoving(key string) bool {
+	return slices.ContainsFunc(c.db.conns, func(o *Conn) bool {
+		return o != c && o.txn != nil && o.SQL.Txn.HasRemoved(key)
+	})
+}

@@ -137,7 +137,7 @@ func (c *Conn) runJob(r *exec.Run) error {
 			last, abandoned = c.runAside(op, r)
 		} else {
 			c.db.sequences.giveBackFor(op)
-			op.Part, part = max(op.Part, part), laterPart
+			op.Part, part = cmp.Or(op.Part, part), laterPart
 			last, abandoned = c.do(op, true)
 		}
 		if abandoned != nil {

@@ -227,7 +227,9 @@ func (c *connection) handle(m pgproto3.FrontendMessage) *sqlerr.Error {
 	case *pgproto3.Close:
 		c.handleClose(m)
 	case *pgproto3.Flush:
-		c.flush()
+		if err = c.readBoundPortals(); err == nil {
+			c.flush()
+		}
 	case *pgproto3.CopyData, *pgproto3.CopyDone, *pgproto3.CopyFail: // the rest of a failed COPY
 	default:
 		return errProtocol("unexpected message")

@@ -151,10 +151,22 @@ func (c *connection) handleClose(m *pgproto3.Close) {
 	c.send(&pgproto3.CloseComplete{})
 }
 
+// readBoundPortals gives the portals that wait for their Execute the snapshot of their Bind.
+func (c *connection) readBoundPortals() *sqlerr.Error {
+	if !c.sql.HasBoundPortals() {
+		return nil
+	}
+	c.startStatement()
+	return c.endStatement(c.sql.ReadBoundPortals())
+}
+
 // sync commits the implicit transaction of a pipeline. A client that has received CommandComplete
 // may take the statement for successful. So if the commit fails while the last CommandComplete is
 // still at the end of the buffer, sync removes it, and the error takes its place.
 func (c *connection) sync() *sqlerr.Error {
+	if c.sql.InBlock() {
+		return c.readBoundPortals()
+	}
 	err := c.sql.CommitImplicit()
 	if err != nil && c.tagEnd > 0 && c.tagEnd == len(c.out) {
 		c.out = c.out[:c.tagStart]

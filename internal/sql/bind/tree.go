@@ -69,6 +69,9 @@ type Query struct {
 	text       string // of a subquery in an expression
 }
 
+// IsVolatile reports whether q has a volatile expression.
+func (q *Query) IsVolatile() bool { return q.isVolatile }
+
 // SortKey is an element of ORDER BY.
 type SortKey struct {
 	Index            int // of an output, or of an aggregate's argument

@@ -41,6 +41,9 @@ type Catalog struct {
 	pending    []*Txn // transactions whose COMMIT has started and whose outcome is unknown
 
 	exclusive []exclusiveLock
+
+	replaced     []replacement
+	replacements uint64 // see Replacements
 }
 
 // Store lets a Catalog inspect the store. Its methods have no side effects.
@@ -109,6 +112,7 @@ type Txn struct {
 	drawn                 []string        // the counters that it has advanced outside the transaction
 	changedRows           map[string]bool // the rows with foreign keys that it has updated or deleted
 	lockedParents         map[string]bool // see LockedParent
+	removed               map[string]bool // see Removed
 	accesses              []access
 	deferrals             deferrals
 	counters              []Counter // one for each access of the kind counterReset
@@ -127,6 +131,7 @@ type access struct {
 	isLocked   bool          // a table lock excludes conflicts
 	tablesRead int32         // of a savepoint: how many there were
 	deferrals  *deferrals    // of a savepoint
+	keys       *[]string     // of rowsReplaced
 }
 
 type accessKind uint8
@@ -139,6 +144,7 @@ const (
 	counterReset // name is the key of a sequence's counter
 	keyChange    // an UPDATE of a primary key
 	labelAdded   // name is that of an enum, a zero byte, and the label
+	rowsReplaced
 )
 
 // Begin records the start of a transaction.
@@ -147,7 +153,7 @@ func (c *Catalog) Begin(t *Txn) {
 	t.tablesRead, t.deferrals, t.hasForgottenLocks = nil, deferrals{}, false
 	t.beganAt, t.accesses, t.locks, t.drawn, t.changedRows = c.clock, t.accesses[:0], t.locks[:0],
 		nil, nil
-	t.lockedParents, t.counters, t.hasRolledBackCounters = nil, nil, false
+	t.lockedParents, t.removed, t.counters, t.hasRolledBackCounters = nil, nil, nil, false
 }
 
 // resolvePending asks the store for the outcomes that clients did not learn.
@@ -263,6 +269,7 @@ func (c *Catalog) Commit(t *Txn) error {
 		}
 	}
 	c.pending = append(c.pending, t)
+	c.addReplacement(t)
 	return nil
 }
 

@@ -74,8 +74,7 @@ func (c *Conn) CommitImplicit() *sqlerr.Error {
 	return c.commit()
 }
 
-// Abort reacts to an error. As in PostgreSQL, the locks are released at once unless there is a
-// savepoint to return to.
+// Abort reacts to an error. As in PostgreSQL, the locks since the latest savepoint are released at once.
 func (c *Conn) Abort(err *sqlerr.Error) {
 	b := &c.block
 	if !b.isExplicit {
@@ -83,8 +82,10 @@ func (c *Conn) Abort(err *sqlerr.Error) {
 		return
 	}
 	b.hasFailed, b.failure = true, cmp.Or(b.failure, err)
-	if len(b.savepoints) == 0 {
+	if n := len(b.savepoints); n == 0 {
 		c.backend.Rollback()
+	} else if c.Txn.ID != 0 {
+		_ = c.backend.Savepoint(engine.OpRollbackTo, b.savepoints[n-1].name) // ROLLBACK TO reports a failure
 	}
 }
 

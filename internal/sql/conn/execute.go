@@ -114,7 +114,7 @@ func (c *Conn) Start(st *Statement, args []types.Value) (Result, *exec.Call, *sq
 		result, err = c.deallocate(st.Tree.Prepared.Name.Is)
 	case parse.Declare:
 		if err = c.checkDeclare(u); err == nil {
-			call = &exec.Call{Prepared: &st.prepared, Args: args}
+			call = &exec.Call{Prepared: &st.prepared, Args: args, DefersError: c.backend != nil && !u.HasHold}
 		}
 	case parse.Fetch, parse.Move:
 		result, err = c.fetch(u, st.Tree.Kind == parse.Move)

@@ -26,6 +26,7 @@ type Portal struct {
 	hasReplied bool // it has answered an Execute message
 	result     Result
 	err        *sqlerr.Error // of a run by runBoundPortals
+	rowErr     *sqlerr.Error // of the row after the last one in the result of a cursor
 	current    types.Row     // the row on which a cursor is positioned, or nil
 	savepoints int           // how many were set when it was opened; it ends with the last of them
 	hasHold    bool          // it is a cursor WITH HOLD
@@ -155,6 +156,9 @@ func (c *Conn) ExecutePortal(p *Portal, limit int) (Result, *sqlerr.Error) {
 		p.result.Rows = result.Rows[limit:]
 		return Result{Columns: result.Columns, Rows: result.Rows[:limit]}, nil
 	}
+	if p.rowErr != nil {
+		return Result{}, p.rowErr
+	}
 	p.result.Rows = nil
 	c.Memory.Move(&c.result, &p.resultCharge)
 	if isResumed { // the tag counts the rows of this Execute
@@ -190,16 +194,39 @@ func checkResultType(st *Statement, columns []schema.Column) *sqlerr.Error {
 // runBoundPortals is called before the transaction writes. A query has its snapshot from Bind, so
 // the portals that have been bound and not yet executed must read first.
 func (c *Conn) runBoundPortals() {
-	var names []string
+	for _, name := range c.boundPortals() {
+		c.runPortal(c.findPortal(name))
+	}
+}
+
+// boundPortals returns the sorted names of the queries that have been bound and not yet run.
+func (c *Conn) boundPortals() (names []string) {
 	for name, p := range c.allPortals {
 		if t := p.Statement.Tree; !p.hasRun && t != nil && t.Kind == parse.Select && !t.Writes() {
 			names = append(names, name)
 		}
 	}
 	slices.Sort(names)
-	for _, name := range names {
-		c.runPortal(c.findPortal(name))
+	return names
+}
+
+// HasBoundPortals reports whether a query has been bound and not yet run.
+func (c *Conn) HasBoundPortals() bool { return c.boundPortals() != nil }
+
+// ReadBoundPortals must be called before the server answers a Bind that no Execute has followed, since
+// the client can then cause a commit that the query must not see. It runs only the queries without
+// effects. The error of a row is left to Execute.
+func (c *Conn) ReadBoundPortals() *sqlerr.Error {
+	for _, name := range c.boundPortals() {
+		p := c.findPortal(name)
+		if p.Statement.prepared.HasEffects || c.block.hasFailed {
+			continue
+		}
+		if c.runPortal(p); p.err != nil && !exec.IsErrorOfRow(p.err) {
+			return p.err
+		}
 	}
+	return nil
 }
 
 // closePortals drops the portals at the end of a transaction, except the cursors WITH HOLD of
@@ -226,7 +253,7 @@ func (c *Conn) finishDeclare(st *Statement, answer *exec.Answer) Result {
 	u := parse.UtilityOf(st.Tree)
 	p := &Portal{
 		Statement: &Statement{Text: st.Text, Tree: u.Query, Columns: answer.Columns},
-		hasRun:    true, hasReplied: true, hasHold: u.HasHold,
+		hasRun:    true, hasReplied: true, hasHold: u.HasHold, rowErr: answer.RowError,
 		result: Result{answer.Columns, answer.Rows, answer.CommandTag()},
 	}
 	c.addPortal(u.Name, p)
@@ -249,6 +276,9 @@ func (c *Conn) fetch(u *parse.Utility, moves bool) (Result, *sqlerr.Error) {
 		return Result{}, p.err
 	}
 	n := int(min(u.Count, int64(len(p.result.Rows))))
+	if int64(n) < u.Count && p.rowErr != nil {
+		return Result{}, p.rowErr
+	}
 	rows := p.result.Rows[:n]
 	p.result.Rows = p.result.Rows[n:]
 	switch {

@@ -56,13 +56,12 @@ func (s *advisoryState) eval(r *Run, e *bind.Expr, args []types.Value) types.Val
 }
 
 func (s *advisoryState) lock(r *Run, request advisory.Request) bool {
-	if s.isWaiting {
+	if s.isWaiting && s.isRefused {
 		s.isWaiting = false
-		if s.isRefused {
-			r.Advisory.Tidy(request.Key)
-			return false
-		}
-		r.Advisory.Granted(&s.request)
+		r.Advisory.Tidy(request.Key)
+		return false
+	} else if s.isWaiting {
+		s.granted(r)
 		return true
 	}
 	isHeld, err := r.Advisory.Holds(&request, r.Txn.Options.ReadOnly || r.Txn.Options.AsOf != 0)
@@ -83,9 +82,15 @@ func (s *advisoryState) lock(r *Run, request advisory.Request) bool {
 	return false
 }
 
+// granted records that the operation of the request has succeeded.
+func (s *advisoryState) granted(r *Run) {
+	s.isWaiting = false
+	r.Advisory.Granted(&s.request)
+}
+
 // absorbs takes the error of the lock's operation, and reports whether the statement goes on.
 func (s *advisoryState) absorbs(r *Run, err error) bool {
-	s.isRefused = s.request.NoWait && errors.Is(err, engine.ErrLocked)
+	s.isRefused = s.request.NoWait && !r.locksTable && errors.Is(err, engine.ErrLocked)
 	if !s.isRefused {
 		r.Advisory.Tidy(s.request.Key)
 	}

@@ -36,8 +36,8 @@ type evalState struct {
 	// working has the working table of each recursive UNION.
 	working map[*bind.Relation][]types.Row
 
-	spare        []types.Value // storage for the next rows
-	rowsExamined int           // the rows that operators have examined
+	memory       operatorMemory // of the query that is running
+	rowsExamined int            // the rows that operators have examined
 	heldRows     int
 	heldBytes    int  // the size of the rows that the statement has kept or computed
 	host         Host // the Poller, if it is one
@@ -86,18 +86,24 @@ func (r *Run) chargeMemory(rows, bytes int) {
 	}
 }
 
+// hold is chargeMemory for what an operator keeps only until its query runs again.
+func (r *Run) hold(rows, bytes int) {
+	r.memory.rows, r.memory.bytes = r.memory.rows+rows, r.memory.bytes+bytes
+	r.chargeMemory(rows, bytes)
+}
+
 // newRow returns a row of NULLs. Rows are allocated in batches that grow to about 4096 values.
 func (r *Run) newRow(width int) types.Row {
-	if len(r.spare) < width || r.spare == nil {
+	if len(r.memory.spare) < width || r.memory.spare == nil {
 		rows := 1 + r.heldRows
 		if r.heldRows == 0 && r.Verb == "updated" { // the row before and after
 			rows = 2
 		}
-		r.spare = make([]types.Value, width*min(rows, 1+4096/(width+1)))
+		r.memory.spare = make([]types.Value, width*min(rows, 1+4096/(width+1)))
 	}
-	row := r.spare[:width:width]
-	r.spare = r.spare[width:]
-	r.chargeMemory(1, width*valueSize)
+	row := r.memory.spare[:width:width]
+	r.memory.spare = r.memory.spare[width:]
+	r.hold(1, width*valueSize)
 	return row
 }
 

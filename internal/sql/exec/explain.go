@@ -178,10 +178,10 @@ func anyRow(t *schema.Table) (string, schema.Span) {
 }
 
 // needsRows reports whether evaluating e needs a row, a subquery or a sequence.
-func (x *explainer) needsRows(e *bind.Expr) bool {
+func needsRows(e *bind.Expr) bool {
 	return e != nil && (e.Op == bind.Slot || e.Query != nil ||
 		e.Table != nil && e.Table.Columns[e.Slot].Sequence != nil ||
-		e.IsVolatile() || slices.ContainsFunc(e.Args, x.needsRows))
+		e.IsVolatile() || slices.ContainsFunc(e.Args, needsRows))
 }
 
 func (x *explainer) addScan(n *plan.Scan, lockNode *plan.Lock) {
@@ -199,9 +199,8 @@ func (x *explainer) addScan(n *plan.Scan, lockNode *plan.Lock) {
 	if lockNode != nil {
 		in.locking, in.takesLocks = x.lockingOf(lockNode)
 	}
-	s.isTemplate = slices.ContainsFunc(slices.Concat(n.Equal...), x.needsRows) ||
-		slices.ContainsFunc(n.Bounds, func(b plan.Bound) bool { return x.needsRows(b.Value) }) ||
-		n.Limit != nil && (x.needsRows(n.Limit.Count) || x.needsRows(n.Limit.Offset))
+	s.isTemplate = slices.ContainsFunc(slices.Concat(n.Equal...), needsRows) ||
+		slices.ContainsFunc(n.Bounds, func(b plan.Bound) bool { return needsRows(b.Value) })
 	if s.isTemplate {
 		in.spans = []schema.Span{schema.PrefixSpan(n.Index.Prefix())}
 		span := schema.Span{From: n.Index.Prefix() +
@@ -302,7 +301,7 @@ func (x *explainer) addInsert(n *plan.Write) {
 	defer x.describeReferences(t, t.Visible(), false)
 	isKnown := from != nil && from.Values != nil && n.Conflict == nil &&
 		x.Statement.Kind == parse.Insert && x.plan.Effects == nil &&
-		!slices.ContainsFunc(slices.Concat(from.Values...), x.needsRows)
+		!slices.ContainsFunc(slices.Concat(from.Values...), needsRows)
 	for c, col := range t.Columns {
 		isKnown = isKnown && (slices.Contains(n.Columns, c) || col.Sequence == nil &&
 			(col.DefaultExpr == nil || col.DefaultExpr.Op == parse.Literal))

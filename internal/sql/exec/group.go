@@ -78,7 +78,7 @@ func (g *group) find(r *Run, key types.Row) *groupState {
 		s.accumulators = make([]builtin.Accumulator, len(g.Aggregates))
 		g.byKey[string(r.hashBuf)], g.groups = s, append(g.groups, s)
 		// The numbers estimate the bytes of a group and of an accumulator.
-		r.chargeMemory(0, 200+len(r.hashBuf)+64*len(g.Aggregates))
+		r.hold(0, 200+len(r.hashBuf)+64*len(g.Aggregates))
 	}
 	return s
 }
@@ -150,7 +150,7 @@ func (r *Run) accumulate(to *builtin.Accumulator, a *bind.Aggregate, args types.
 	before := to.Kept()
 	r.fail(to.Add(&r.context, a.Name, a.Type.Kind, args))
 	if more := to.Kept() - before; more > 0 {
-		r.chargeMemory(0, more*valueSize)
+		r.hold(0, more*valueSize)
 	}
 }
 

@@ -205,6 +205,7 @@ type upsert struct {
 	arbiter   int
 	old, row  types.Row
 	isChecked bool
+	hasWaited bool // for the removal of the conflicting key
 	isLocking bool // no arbiter had a conflict, and their keys are now being locked
 }
 
@@ -300,6 +301,9 @@ func (in *insert) writeRow(r *Run, c rowChange, columns []int) {
 func (in *insert) updateConflicting(r *Run, i *schema.Index, proposed types.Row) {
 	t, u, clause := in.Table, &in.upsert, in.Conflict
 	switch {
+	case clause.Set == nil && !u.hasWaited && r.awaitRemoval(r.pairs[0].Key):
+		u.hasWaited = true
+		return
 	case clause.Set == nil:
 		*u, r.pairs = upsert{}, nil
 		return

@@ -59,7 +59,7 @@ func (r *Run) open(n plan.Node) operator {
 	case leaf.Working != nil:
 		return &rowList{slots: leaf.Range, rows: r.working[leaf.Working]}
 	case leaf.CTE != nil:
-		return &cteScan{query: leaf.CTE, rowList: rowList{slots: leaf.Range}}
+		return &cteScan{Relation: leaf}
 	default:
 		return &values{Relation: leaf}
 	}
@@ -98,23 +98,6 @@ func (l *rowList) next(r *Run) bool {
 	copy(r.row(l.slots), l.rows[0])
 	l.rows = l.rows[1:]
 	return true
-}
-
-// cteScan returns the rows of an element of WITH.
-type cteScan struct {
-	rowList
-	query *bind.Query // nil once it has run
-}
-
-func (c *cteScan) next(r *Run) bool {
-	if c.query != nil {
-		s := r.subquery(c.query, 0)
-		if s == nil {
-			return false
-		}
-		c.rows, c.query = s.rows, nil
-	}
-	return c.rowList.next(r)
 }
 
 // values returns the rows of VALUES. row and column are the next expression to evaluate.
@@ -246,7 +229,7 @@ func (d *distinct) next(r *Run) bool {
 	for d.input.next(r) {
 		if key := r.hashSlots(d.slots); !d.seen[string(key)] {
 			d.seen[string(key)] = true
-			r.chargeMemory(1, len(key))
+			r.hold(1, len(key))
 			return !r.halted
 		}
 	}
@@ -258,6 +241,12 @@ type limit struct {
 	input         operator
 	count, offset int64
 	isStarted     bool
+}
+
+// knowsLimit reports whether a scan may evaluate a limit, which its operator evaluates too.
+func (r *Run) knowsLimit(l *plan.Limit) bool {
+	isUnknown := func(e *bind.Expr) bool { return e != nil && (e.IsVolatile() || r.Inspects() && needsRows(e)) }
+	return !isUnknown(l.Count) && !isUnknown(l.Offset)
 }
 
 // evalLimit evaluates LIMIT and OFFSET. count is -1 for no limit.
@@ -331,7 +320,7 @@ func (s *setOp) admits(r *Run, key string, side int) bool {
 	op, all := s.Relation.SetOp.Op, s.Relation.SetOp.All
 	n, known := s.counts[key]
 	if !known {
-		r.chargeMemory(1, len(key))
+		r.hold(1, len(key))
 	}
 	switch {
 	case op != "UNION" && side == 1:

@@ -2,12 +2,14 @@ package exec
 
 import (
 	"strconv"
+	"strings"
 	"time"
 
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/plan"
 	"conclave/internal/sql/schema"
+	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
 )
 
@@ -16,6 +18,8 @@ type Prepared struct {
 	Statement *parse.Statement
 	Params    []types.Type    // a zero Type is inferred
 	Columns   []schema.Column // of the result; set by Describe
+	// HasEffects is set by Describe if the statement locks rows or has a volatile call.
+	HasEffects bool
 
 	plan plan.Plan
 	zone *time.Location // the time zone in which the plan's literals were read
@@ -29,6 +33,8 @@ type Call struct {
 	Exprs []*parse.Expr
 	// OnlyPlans makes the job bind and plan the statement without running it, as PREPARE does.
 	OnlyPlans bool
+	// DefersError makes the error of a row end the rows, as Answer.RowError, and not fail the job.
+	DefersError bool
 
 	rows []types.Row // the data of COPY
 }
@@ -65,7 +71,9 @@ func Describe(j Job) error {
 	// planning stores the types in p.
 	r.isCatalogOnly = true
 	if p.Statement.Definition == nil {
-		r.buildPlan()
+		if planned := r.buildPlan(); planned.Statement != nil {
+			p.HasEffects = p.Statement.HasLocks || planned.Query.IsVolatile()
+		}
 	}
 	if p.Statement.Explain {
 		p.Columns = PlanColumns
@@ -129,4 +137,10 @@ func (a *Answer) CommandTag() string {
 		return a.Tag + " " + strconv.Itoa(a.Count)
 	}
 	return a.Tag
+}
+
+// IsErrorOfRow reports whether err is a data exception or a cardinality violation. These depend on the
+// row at hand, and leave the store's transaction open.
+func IsErrorOfRow(err *sqlerr.Error) bool {
+	return strings.HasPrefix(err.State, "22") || err.State == sqlerr.CardinalityViolation
 }

@@ -81,6 +81,9 @@ func (rd *reader) next(r *Run, row types.Row) bool {
 	}
 	rd.last = rd.pairs[0]
 	rd.pairs = rd.pairs[r.decode(rd.table, rd.pairs, row, rd.skipped):]
+	if rd.takesLocks && r.wasReplaced(rd.table, row) {
+		return rd.next(r, row)
+	}
 	return !r.halted
 }
 

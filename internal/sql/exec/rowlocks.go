@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"conclave/engine"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
@@ -51,4 +52,81 @@ func (l *lock) adjust(r *Run, t *schema.Table, row, before types.Row, exists boo
 		l.isRelocked, l.isWaiting = true, true
 		r.lockRow(t, t.RowKey(row), parse.Locking{Share: true, NoWait: l.NoWait, Skip: l.Skip})
 	}
+}
+
+// lockOrder is the order in which a client locks a row and its guard. PostgreSQL has one lock for the
+// two. To hold one while waiting for the other would deadlock with a holder that asks for both. So
+// the second request does not wait: if it is refused, the first lock is released, and the two swap.
+type lockOrder struct{ swaps int }
+
+// maxSwaps bounds the attempts, after which the second request waits too.
+const maxSwaps = 16
+
+// lockBoth queues the exclusive locks of a guard and of the row with a key.
+func (o *lockOrder) lockBoth(r *Run, guard engine.Op, key string) {
+	first, second := guard, engine.Op{Kind: engine.OpGet, Key: key, Lock: engine.Exclusive}
+	if o.swaps%2 == 1 {
+		first, second = second, first
+	}
+	first.Part, second.Part = engine.FirstPart, engine.NextPart
+	if o.swaps < maxSwaps {
+		second.IfLocked = engine.NoWait
+	}
+	r.enqueue(first)
+	r.enqueue(second)
+	r.triesLock = true
+}
+
+// mustSwap reports whether the second request of lockBoth was refused.
+func (o *lockOrder) mustSwap(r *Run) bool {
+	if !r.wasRefused {
+		o.swaps = 0
+		return false
+	}
+	o.swaps, r.wasRefused, r.pairs = o.swaps+1, false, r.inline.pairs[:0]
+	return true
+}
+
+// Peers is a Host that knows the transactions of the other connections.
+type Peers interface {
+	// IsRemoving reports whether one of them has called catalog.Txn.Removed with a key.
+	IsRemoving(key string) bool
+}
+
+// awaitRemoval queues a wait for the transaction that is removing a unique key, if there is one, and a
+// read of the key. It keeps no lock.
+func (r *Run) awaitRemoval(key string) bool {
+	if peers, is := r.Poller.(Peers); !is || !r.Txn.IsReadCommitted() || !peers.IsRemoving(key) {
+		return false
+	}
+	r.enqueue(engine.Op{Kind: engine.OpSavepoint, Key: savepoint, NoLock: true})
+	r.enqueue(engine.Op{Kind: engine.OpGet, Key: key, Lock: engine.Shared})
+	r.enqueue(engine.Op{Kind: engine.OpRollbackTo, Key: savepoint})
+	r.enqueue(engine.Op{Kind: engine.OpRelease, Key: savepoint})
+	return true
+}
+
+// recordRemovals notes the rows and unique keys that a client's statement has removed, and the rows
+// that it has inserted in the place of such a one.
+func (r *Run) recordRemovals() {
+	var replaced []string
+	for i := range r.writes {
+		switch w := &r.writes[i]; {
+		case w.unique == nil || w.existed == w.exists:
+		case w.existed:
+			r.Txn.Removed(w.key)
+		case !w.isUnique && r.Txn.HasRemoved(w.key):
+			replaced = append(replaced, w.key)
+		}
+	}
+	if replaced != nil {
+		r.Txn.Replaced(replaced)
+	}
+}
+
+// wasReplaced reports whether the row that the statement has locked is not the one of its snapshot,
+// because that was deleted and another inserted with its key.
+func (r *Run) wasReplaced(t *schema.Table, row types.Row) bool {
+	return r.Catalog.Replacements() > r.replacements && r.Txn.IsReadCommitted() &&
+		r.Catalog.WasReplaced(t.RowKey(row), r.replacements)
 }

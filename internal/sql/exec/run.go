@@ -89,13 +89,14 @@ func (j *Job) Locks() bool { return !j.Inspects() && j.File == nil && j.Statemen
 
 // Answer is the result of a job.
 type Answer struct {
-	Columns []schema.Column // nil if it returns no rows
-	Rows    []types.Row
-	Verb    string // "inserted", "updated" or "deleted", with Count
-	Count   int
-	Told    []string // summary lines of a change of the schema, and of IMPORT
-	Created bool     // IMPORT created its table
-	Text    string   // EXPLAIN
+	Columns  []schema.Column // nil if it returns no rows
+	Rows     []types.Row
+	RowError *sqlerr.Error // see Call.DefersError
+	Verb     string        // "inserted", "updated" or "deleted", with Count
+	Count    int
+	Told     []string // summary lines of a change of the schema, and of IMPORT
+	Created  bool     // IMPORT created its table
+	Text     string   // EXPLAIN
 	// Became summarizes the key operations that the statement ran.
 	Became Became
 
@@ -112,11 +113,13 @@ type Run struct {
 	Answer
 	step func(*Run) // nil at the end
 	batch
-	halted      bool   // it waits for the queued operations, or has failed
-	err         error  // the statement's error
-	since       uint64 // the catalog's commit count at the statement's snapshot
-	hasSnapshot bool   // a read has been queued, which fixes the statement's snapshot
-	restarts    int
+	halted       bool   // it waits for the queued operations, or has failed
+	err          error  // the statement's error
+	since        uint64 // the catalog's commit count at the statement's snapshot
+	hasSnapshot  bool   // a read has been queued, which fixes the statement's snapshot
+	replacements uint64 // Catalog.Replacements at the start
+	wasRefused   bool   // a lock of a batch with triesLock was not free
+	restarts     int
 
 	tableState
 	evalState
@@ -161,6 +164,7 @@ type batchMode struct {
 	loadsTable bool
 
 	locksAdvisory bool
+	triesLock     bool // a lock that is not free is no error
 }
 
 var defaultEnv builtin.Env
@@ -179,7 +183,7 @@ func (r *Run) Start() {
 	r.context = builtin.Context{Env: r.Env, TxnStart: r.Txn.Start, StatementStart: r.Now,
 		Seed: &r.Catalog.Random, TxnID: r.Txn.ID, Isolation: IsolationName(r.Level), Poller: r.Poller}
 	r.host, _ = r.Poller.(Host)
-	r.step, r.since = (*Run).begin, r.Catalog.Since(r.Txn)
+	r.step, r.since, r.replacements = (*Run).begin, r.Catalog.Since(r.Txn), r.Catalog.Replacements()
 }
 
 // Next takes the result of the previous operation (nil on the first call) and returns the next
@@ -291,11 +295,14 @@ func (r *Run) handleResult(op *engine.Op, got *engine.Result) {
 	case got.Err != nil:
 		r.handleError(op, got.Err)
 	case op.Kind == engine.OpSavepoint:
-		r.hasSavepoint = true
+		r.hasSavepoint = !op.NoLock // that of awaitRemoval ends with its batch
 	case r.locksTable:
 		r.Txn.Locked(op.Key, op.Lock)
 		// The schemas may have changed during the wait for the lock.
-		r.since, r.loaded = r.Catalog.Since(r.Txn), nil
+		r.since, r.replacements, r.loaded = r.Catalog.Since(r.Txn), r.Catalog.Replacements(), nil
+		if r.locksAdvisory {
+			r.advisory.granted(r)
+		}
 	case r.loadsTable:
 		r.setTable(op.Key, r.Catalog.ParseSchema(op.Key, got.Value))
 		r.isKeyTaken = r.isKeyTaken || got.Found && op.Key == r.Name
@@ -311,6 +318,8 @@ func (r *Run) handleResult(op *engine.Op, got *engine.Result) {
 func (r *Run) handleError(op *engine.Op, err error) {
 	switch {
 	case r.locksAdvisory && r.advisory.absorbs(r, err):
+	case r.triesLock && op.IfLocked == engine.NoWait && errors.Is(err, engine.ErrLocked):
+		r.wasRefused = true
 	case r.skipping != nil && errors.Is(err, engine.ErrLocked):
 		r.skipLocked(*op, err)
 	case r.lostUniqueKey(op, err):
@@ -356,7 +365,7 @@ func (r *Run) begin() {
 		r.fail(sqlerr.New(sqlerr.NoActiveTransaction,
 			"FOR UPDATE and FOR SHARE need an open transaction").
 			Advise("BEGIN one first."))
-	case (r.Locks() || !r.Reads()) && (o.ReadOnly || o.AsOf != 0):
+	case (r.Locks() || !r.Reads()) && (o.ReadOnly || o.AsOf != 0) && !(r.IsLockTable() && r.Env.IsClient()):
 		r.fail(sqlerr.New(sqlerr.ReadOnlyTransaction, "T%d is read-only", r.Txn.ID).
 			Advise("End it, and BEGIN a read-write transaction."))
 	case r.File != nil:
@@ -455,6 +464,9 @@ func (r *Run) pull() {
 	}
 	for r.root.next(r) {
 		r.Rows = append(r.Rows, r.gather(r.plan.Query.Out[:len(r.Columns)]))
+	}
+	if err, is := r.err.(*sqlerr.Error); is && r.Call != nil && r.Call.DefersError && IsErrorOfRow(err) {
+		r.RowError, r.err, r.halted = err, nil, false
 	}
 	if !r.halted {
 		r.step = (*Run).validate

@@ -130,7 +130,7 @@ func (s *scan) start(r *Run) {
 		in.spans = []schema.Span{{From: in.spans[0].From, To: max(last.To, last.From+"\x00")}}
 	}
 	// Pass LIMIT to the store if every row that is read is returned. 1<<30 prevents overflow.
-	if s.Limit != nil && !s.needsFilter && (in.takesLocks || !in.locking.For) {
+	if s.Limit != nil && !s.needsFilter && r.knowsLimit(s.Limit) && (in.takesLocks || !in.locking.For) {
 		if count, offset := r.evalLimit(s.Limit); count == 0 {
 			in.spans = nil
 		} else if count > 0 {
@@ -174,6 +174,9 @@ func (s *scan) startWalk(r *Run) {
 // fillCopy reads all rows into the copy, and sorts them by their primary key.
 func (s *scan) fillCopy(r *Run) {
 	row, c := r.row(s.Range), s.copy
+	if c.opens > 0 { // the copy outlasts this run of its subquery
+		defer func(rows, bytes int) { r.memory.rows, r.memory.bytes = rows, bytes }(r.memory.rows, r.memory.bytes)
+	}
 	for {
 		for s.reader.next(r, row) {
 			c.rows = appendDoubling(c.rows, r.save(row))
@@ -259,8 +262,9 @@ type lock struct {
 	input     input
 	locked    int // the number of tables whose current row is locked
 	isWaiting bool
-	changed   bool
+	recheck
 	keyShare
+	lockOrder
 }
 
 // lockingOf returns the locks that n takes in this transaction, and whether its scan takes them.
@@ -351,11 +355,11 @@ func (l *lock) next(r *Run) bool {
 				return false
 			}
 		}
-		matches := exists && (!l.changed || r.stillJoins(l.Joins) && r.allTrue(l.Recheck))
+		matches := exists && (l.changed == nil || r.stillJoins(l.Joins) && l.stillMatches(r, l.Recheck))
 		if !l.input.consume(r) {
 			return false
 		}
-		l.locked, l.changed = 0, false
+		l.locked, l.recheck = 0, recheck{}
 		if matches {
 			return true
 		}
@@ -363,37 +367,21 @@ func (l *lock) next(r *Run) bool {
 	return false
 }
 
-// stillJoins tests the join conditions of the current row again. Like PostgreSQL it looks for no
-// other partner: a row that has lost its match in an outer join gets NULLs. The nullable side of a
-// join is never locked, and so is unchanged.
-func (r *Run) stillJoins(rel *bind.Relation) bool {
-	if rel == nil || rel.Join != "INNER" && rel.Join != "LEFT" {
-		return true
-	}
-	if !r.stillJoins(rel.Left) || rel.Join == "INNER" && !r.stillJoins(rel.Right) {
-		return false
-	}
-	matches := rel.On == nil || r.eval(rel.On).IsTrue()
-	if !matches && rel.Join == "LEFT" && !r.halted {
-		clear(r.row(rel.Right.Range))
-		return true
-	}
-	return matches
-}
-
 // lockCurrentRow locks the current row of one table. It takes two calls: the first queues the reads
 // and halts the run, and the second reports whether the row still exists.
 func (l *lock) lockCurrentRow(r *Run, rel *bind.Relation) bool {
 	t, row := rel.Table, r.row(rel.Range)
-	l.isWaiting = !l.isWaiting
+	l.isWaiting = !l.isWaiting || l.mustSwap(r)
 	if !l.isWaiting {
 		// Copy the row into the spare capacity of the stack, to avoid an allocation.
 		before := append(r.stack, row...)[len(r.stack):]
-		exists := r.takeRow(t, row)
+		exists := r.takeRow(t, row) && !r.wasReplaced(t, row)
 		if !exists || l.KeyOnly {
 			l.adjust(r, t, row, before, exists)
 		}
-		l.changed = l.changed || !slices.Equal(before, row)
+		if !slices.Equal(before, row) {
+			l.changed = append(l.changed, rowVersion{rel.Range, slices.Clone(before)})
+		}
 		return exists
 	}
 	mode := r.guardMode(l.Lock, t)
@@ -401,6 +389,9 @@ func (l *lock) lockCurrentRow(r *Run, rel *bind.Relation) bool {
 		op := engine.Op{Kind: engine.OpLock, Key: r.guardKey(t, &t.Key, row), Lock: mode}
 		if l.NoWait || l.Skip {
 			op.IfLocked = engine.NoWait
+		} else if mode == engine.Exclusive && r.Env.IsClient() && !t.ByColumn {
+			l.lockBoth(r, op, t.RowKey(row))
+			return false
 		}
 		r.enqueue(op)
 	}

@@ -17,6 +17,15 @@ type subquery struct {
 	input operator // nil before the first run
 	done  bool
 	valueSet
+	memory operatorMemory
+	slots  []types.Value // of an element of WITH, as they were after its latest row
+}
+
+// operatorMemory is the memory of a query's operators and rows. Each subquery has its own, which is
+// released when it runs again. A batch of rows that it shared would live as long as any of them.
+type operatorMemory struct {
+	spare       []types.Value // storage for the next rows
+	rows, bytes int           // what hold has charged
 }
 
 // subquery returns the rows of q: all, or at most limit if that is positive. It returns nil if the
@@ -25,6 +34,17 @@ func (r *Run) subquery(q *bind.Query, limit int) *valueSet {
 	if r.halted {
 		return nil
 	}
+	s := r.startSubquery(q, limit > 0) // with a limit, no caller keeps the list
+	s.fill(r, q, limit)
+	s.done = !r.halted
+	if r.halted {
+		return nil
+	}
+	return &s.valueSet
+}
+
+// startSubquery returns the execution of q for the current values of the enclosing queries.
+func (r *Run) startSubquery(q *bind.Query, reusesList bool) *subquery {
 	if r.subqueries == nil {
 		r.subqueries = make([]subquery, len(r.plan.Subplans))
 	}
@@ -34,24 +54,55 @@ func (r *Run) subquery(q *bind.Query, limit int) *valueSet {
 		current = s.outer[i] == r.slots[q.Outer[i]]
 	}
 	if !current {
-		r.chargeMemory(-len(s.rows), -len(s.rows)*len(q.Columns)*valueSize)
+		r.chargeMemory(-s.memory.rows, -s.memory.bytes)
 		rows := s.rows
-		*s = subquery{outer: s.outer[:0], input: r.reopen(s.input, r.plan.Subplans[q.ID])}
-		if limit > 0 { // no caller keeps such a list
+		*s = subquery{outer: s.outer[:0], input: r.reopen(s.input, r.plan.Subplans[q.ID]),
+			memory: operatorMemory{spare: s.memory.spare}}
+		if reusesList {
 			s.rows = rows[:0]
 		}
 		for _, slot := range q.Outer {
 			s.outer = append(s.outer, r.slots[slot])
 		}
 	}
-	for !s.done && (limit == 0 || len(s.rows) < limit) && r.nextOfSubquery(s.input) {
+	return s
+}
+
+// fill computes more rows: all, or until there are limit if that is positive.
+func (s *subquery) fill(r *Run, q *bind.Query, limit int) {
+	if s.done {
+		return
+	}
+	r.memory, s.memory = s.memory, r.memory
+	for (limit == 0 || len(s.rows) < limit) && r.nextOfSubquery(s.input) {
 		s.rows = append(s.rows, r.gather(q.Out[:len(q.Columns)]))
 	}
-	s.done = !r.halted
-	if r.halted {
-		return nil
+	r.memory, s.memory = s.memory, r.memory
+}
+
+// cteScan returns the rows of an element of WITH. For a client it computes only those that are read.
+type cteScan struct {
+	*bind.Relation
+	position int
+}
+
+func (c *cteScan) next(r *Run) bool {
+	s := r.startSubquery(c.CTE, false)
+	switch own := r.row(c.CTE.Range); {
+	case s.done || c.position < len(s.rows):
+	case r.Env.IsClient():
+		copy(own, s.slots) // a sort in the enclosing query overwrites them
+		s.fill(r, c.CTE, c.position+1)
+		s.slots, s.done = append(s.slots[:0], own...), !r.halted && c.position == len(s.rows)
+	default:
+		r.subquery(c.CTE, 0)
 	}
-	return &s.valueSet
+	if c.position >= len(s.rows) || !r.tick() {
+		return false
+	}
+	copy(r.row(c.Range), s.rows[c.position])
+	c.position++
+	return true
 }
 
 func (r *Run) evalSubquery(e *bind.Expr) types.Value {
@@ -105,15 +156,20 @@ func (s *valueSet) any(r *Run, op parse.Op, left types.Row) types.Value {
 	// Count the work in multiples of pollEvery, so that tick does not skip its next check.
 	s.isTested, r.rowsExamined = true, r.rowsExamined+len(rows)/pollEvery*pollEvery
 	for i := 0; i < len(rows) && found != sqlTrue; i++ {
-		match := sqlTrue
-		for c, v := range left {
-			match = logical(sqlFalse, match, compare(op, v, rows[i][c]))
-		}
-		if found = logical(sqlTrue, found, match); len(left) == 1 && left[0].IsNull() {
+		if found = logical(sqlTrue, found, compareRows(op, left, rows[i])); len(left) == 1 && left[0].IsNull() {
 			break
 		}
 	}
 	return found
+}
+
+// compareRows returns the three-valued AND of the comparisons of the fields.
+func compareRows(op parse.Op, left, right types.Row) types.Value {
+	match := sqlTrue
+	for c, v := range left {
+		match = logical(sqlFalse, match, compare(op, v, right[c]))
+	}
+	return match
 }
 
 func (s *valueSet) hash(r *Run) {

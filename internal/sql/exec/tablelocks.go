@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/internal/sql/advisory"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
@@ -39,8 +40,14 @@ func (r *Run) lockKey(key string, mode engine.LockMode) {
 		mode == engine.Shared && r.Advisory.Has(key) {
 		return
 	}
+	noWait := r.IsLockTable() && r.Statement.NoWait
+	if r.Txn.Options.ReadOnly { // the engine gives it no locks, so a holder takes them
+		r.advisory.lock(r, advisory.Request{Key: key, Mode: mode, ForTxn: true, NoWait: noWait})
+		r.locksTable = r.halted
+		return
+	}
 	op := engine.Op{Kind: engine.OpLock, Key: key, Lock: mode, SetsSnapshot: r.DefersSnapshot}
-	if r.IsLockTable() && r.Statement.NoWait {
+	if noWait {
 		op.IfLocked = engine.NoWait
 	}
 	r.enqueue(op)
@@ -84,7 +91,7 @@ func (r *Run) lockShared(name string) {
 // for a transaction that has read the table before, so that one does not wait for DDL.
 func (r *Run) lockForReading(name string) {
 	switch o := &r.Txn.Options; {
-	case !r.usesTableLocks() || r.halted || o.ReadOnly || o.AsOf != 0 || r.Txn.LockOf(name) != 0:
+	case !r.usesTableLocks() || r.halted || o.ReadOnly && !r.Env.IsClient() || o.AsOf != 0 || r.Txn.LockOf(name) != 0:
 	case r.Locks():
 		r.lockShared(name)
 	case !r.Txn.HasRead(name):

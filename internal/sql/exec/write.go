@@ -434,6 +434,9 @@ func (r *Run) enqueueWrites() {
 		r.enqueue(op)
 	}
 	if r.queued == 2*n {
+		if r.ddl == nil && r.Env.IsClient() {
+			r.recordRemovals()
+		}
 		r.step = (*Run).enforceReferences
 	}
 }

@@ -1,0 +1,31 @@
+package sql_test
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestCorrelatedSubqueryReleasesMemory(t *testing.T) {
+	measure := newServedStore(t)
+	for _, subquery := range []string{
+		"SELECT max(s + g) FROM c", "SELECT s FROM c ORDER BY s * g DESC LIMIT 1",
+		"SELECT count(DISTINCT s + g) FROM c", "SELECT DISTINCT g FROM c", "SELECT g UNION SELECT g",
+	} {
+		result, m := measure("SELECT count(*) FROM generate_series(1, 5000) g WHERE (" + subquery + ") > 0")
+		if result != "[[5000]]" || m.held > 0 {
+			t.Errorf("%s => %s holds %d bytes", subquery, result, m.held)
+		}
+	}
+}
+
+func TestExplainOfLimitBySubquery(t *testing.T) {
+	measure := newServedStore(t)
+	for query, want := range map[string]string{
+		"SELECT * FROM t LIMIT (SELECT 1)":              "SCAN PREFIX t/",
+		"SELECT * FROM t WHERE id = 7 LIMIT (SELECT 1)": "GET t/7",
+	} {
+		if got, _ := measure("EXPLAIN " + query); !strings.Contains(got, want) || strings.Contains(got, "<") {
+			t.Errorf("EXPLAIN %s lacks %s:\n%s", query, want, got)
+		}
+	}
+}
