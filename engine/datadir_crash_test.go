@@ -221,9 +221,9 @@ func (s scenario) options() Options {
 // stride-th file operation. The syncs for which skip is true do nothing.
 func powerFailures(s scenario, stride int, skip func(op, path string) bool) error {
 	type image struct {
-		at      string
+		at     string
 		ledger *ledger
-		fs      *memfs.FS
+		fs     *memfs.FS
 	}
 	var mu sync.Mutex
 	var images []image

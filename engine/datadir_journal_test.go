@@ -203,3 +203,14 @@ func TestJournalSampleOpens(t *testing.T) {
 	}
 	wantPairs(t, openIn(t, vfs.OS, Options{Dir: dir}), "ann=2 max=1 zoe=2")
 }
+
+// The coordinator's records are too large for the journal. The vote of n3 has relied on the journal.
+func TestJournalIsSyncedBeforeALog(t *testing.T) {
+	fs, large := memfs.New(), strings.Repeat("x", 4<<10)
+	c := openWithJournal(t, fs, "data")
+	beginWriting(t, c) // an open transaction delays the sync of n3
+	tx, err := c.Begin(TxnOptions{Node: "n1"})
+	noError(t, err, tx.Put("ann", large), tx.Put("zoe", "1"))
+	commitInBackground(t, c, c.SyncInBackground(), tx)
+	wantPairs(t, openIn(t, fs.AfterPowerFailure(nil), Options{}), "ann="+large+" zoe=1")
+}

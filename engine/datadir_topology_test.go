@@ -59,10 +59,10 @@ func (l *ledger) finishReshape(fs *memfs.FS, o Options, done int) error {
 
 func TestDirKeepsItsShapeAtEveryStep(t *testing.T) {
 	type image struct {
-		at      string
-		done    int
+		at     string
+		done   int
 		ledger *ledger
-		fs      *memfs.FS
+		fs     *memfs.FS
 	}
 	for replicas, stride := range map[int]int{1: 7, 3: 17} {
 		var mu sync.Mutex
