@@ -72,7 +72,8 @@ func checkTable(t *testing.T, column, rows string) {
 	page := string(src)
 	from := strings.Index(page, "\n| "+column+" |")
 	from += strings.Index(page[from:], "-|\n") + 2
-	checkGolden(t, file, page[:from]+rows+page[from+strings.Index(page[from:], "\n\n"):])
+	end := from + strings.Index(page[from:]+"\n", "\n\n") // the table may end the page
+	checkGolden(t, file, page[:from]+rows+page[end:])
 }
 
 func TestHermitage(t *testing.T) {
