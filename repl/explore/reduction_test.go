@@ -130,6 +130,17 @@ func TestReductionKeepsOrdersOfWriteAndLaterScan(t *testing.T) {
 	}
 }
 
+// If a transaction has only local participants, the order of its node's log decides whether it ends
+// before another transaction allocates a timestamp.
+func TestReductionKeepsOrdersOfLocalCommitAndTimestamp(t *testing.T) {
+	t.Parallel()
+	const script = "CLUSTER NODES 2\nSET one-phase off\nUSE alice ON n2\n" +
+		"alice: BEGIN; PUT zoe 1; COMMIT\ncarol: BEGIN; PUT yan 1; COMMIT\n"
+	if whole, _ := compareReduction(t, script, Options{}); whole == 0 {
+		t.Error("too many states to compare")
+	}
+}
+
 func TestStatementsClaimAllTheirKeys(t *testing.T) {
 	for text, want := range map[string]engine.KeyAccess{
 		"GET b": {From: "b", To: "b\x00"}, "SCAN b d": {From: "b", To: "d"}, "SCAN b": {From: "b"},

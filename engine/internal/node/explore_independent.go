@@ -1,6 +1,8 @@
 package node
 
 import (
+	"slices"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/independent"
@@ -81,7 +83,16 @@ func (h *host) durableIndependent(upTo uint64, rules independent.Rules) bool {
 		}
 	}
 	t := h.coordinator
-	return t == nil || !t.AwaitsDurable() || rules.ConflictFree(t.ID, t)
+	if t == nil || !t.AwaitsDurable() {
+		return true
+	}
+	// Without a remote participant no message can delay the end of the transaction. It then ends
+	// with the sync of the participant's record, which must precede that of all later records.
+	ends := !slices.ContainsFunc(t.Parts, func(p txn.Participant) bool {
+		return rules.NodeOf(p.Addr.Range) != h.node.ID
+	})
+	return rules.ConflictFree(t.ID, t) &&
+		rules.StepIndependent(t.ID, h.node.ID, independent.Footprint{Known: true, Ends: ends})
 }
 
 // worldView implements independent.World.
