@@ -39,7 +39,7 @@ type runningLoad struct {
 
 // runJob returns a command that runs j as a coroutine. The command returns a loadUpdate if j is
 // suspended in a LOAD, and a jobResult when j has finished. Glimpse returns the scene during the
-// LOAD, Heard the new results, and Changed records that the user has intervened.
+// LOAD, and Changed records that the user has intervened.
 func runJob(d *drive.Driver, limits drive.Room, j job) tea.Cmd {
 	var (
 		proceed tea.Cmd

@@ -25,11 +25,16 @@ func isPause(st lang.Statement) bool {
 	return false
 }
 
+func isAsk(st lang.Statement) bool {
+	_, is := st.Node.(lang.Ask)
+	return is
+}
+
 // hideAnswers shortens each line with an ASK, so that the script panel does not give the answer
 // away.
 func (s *Script) hideAnswers() {
 	for _, st := range s.stmts {
-		if _, is := st.Node.(lang.Ask); is {
+		if isAsk(st) {
 			line := []rune(s.lines[st.Pos.Line-1])
 			s.lines[st.Pos.Line-1] = string(line[:min(st.Pos.Col-1, len(line))]) + "ASK …"
 		}

@@ -106,7 +106,7 @@ func (s *Script) hasText(from, to int) bool {
 // skipPauses returns the index after the PAUSEs that start at index at. An ASK ends them.
 func (s *Script) skipPauses(at int) int {
 	for ; at < len(s.stmts) && isPause(s.stmts[at]); at++ {
-		if _, is := s.stmts[at].Node.(lang.Ask); is {
+		if isAsk(s.stmts[at]) {
 			return at + 1
 		}
 	}

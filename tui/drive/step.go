@@ -122,6 +122,9 @@ func (d *Driver) runPendingEvents() bool {
 // steppable, it only starts that statement.
 func (d *Driver) runBeat(stepped bool) {
 	entry := d.pushUndo(true)
+	if d.next > 0 && isAsk(d.script.stmts[d.next-1]) {
+		d.caption = nil // it asks what the next statements are about to show
+	}
 	for more := true; more; {
 		b := d.script.beatAt(d.next)
 		d.runCaption(b)

@@ -32,16 +32,16 @@ func (a *Admin) RemoveNode(st lang.RemoveNode) *engine.Ticket {
 // Place puts the oracle or the directory on a node.
 func (a *Admin) Place(call *stmt.Call, st lang.Place) *result.Error {
 	node := st.Node.String()
-	place, told := a.cluster.PlaceDirectory, " holds the directory; each node caches its routes"
+	place, summary := a.cluster.PlaceDirectory, " holds the directory; each node caches its routes"
 	if st.Oracle {
-		place, told = a.cluster.PlaceOracle, " holds the oracle; each timestamp costs a round trip"
+		place, summary = a.cluster.PlaceOracle, " holds the oracle; each timestamp costs a round trip"
 		if source, _ := a.cluster.Clocks(); source != engine.Oracle {
-			told = " holds the oracle, which timestamps " + source.String() + " does not use"
+			summary = " holds the oracle, which timestamps " + source.String() + " does not use"
 		}
 	}
 	err := a.act(call, func() error { return place(node) })
 	if err == nil {
-		call.Tell(node + told)
+		call.Tell(node + summary)
 	}
 	return err
 }
