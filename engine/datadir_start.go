@@ -27,7 +27,7 @@ func (hooks) Establish(c *Cluster) error {
 }
 
 // InitialNodes returns the number of nodes with which the cluster was created.
-func (c *Cluster) InitialNodes() int { return stateOf(c).shape.Nodes }
+func (hooks) InitialNodes(c *Cluster) int { return stateOf(c).shape.Nodes }
 
 // InitialSplits returns the split keys with which the cluster in a data folder was created. It
 // returns none if that had one range, or is in memory.

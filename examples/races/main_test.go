@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"conclave/internal/pgtest"
+	"conclave/internal/race"
 	"conclave/repl"
 	"conclave/repl/command"
 )
@@ -91,7 +92,7 @@ func conclave(t *testing.T, args ...string) (int, string) {
 	defer out.Close()
 	o := repl.Process(nil)
 	o.Stdout, o.Stderr = out, out
-	code := command.New(command.Scripts(), command.Race()).Run(o, args)
+	code := command.New(command.Scripts(), race.Command()).Run(o, args)
 	text, _ := os.ReadFile(out.Name())
 	return code, string(text)
 }

@@ -5,6 +5,7 @@ package cli
 import (
 	"os"
 
+	"conclave/internal/race"
 	"conclave/repl"
 	"conclave/repl/bench"
 	"conclave/repl/check"
@@ -28,7 +29,7 @@ func Commands() command.Table {
 		command.Scripts(),
 		command.Lesson(),
 		tui.Command(),
-		command.Race(),
+		race.Command(),
 		command.Serve(),
 		command.Inspect(),
 		command.Test(),

@@ -23,6 +23,7 @@ type Hooks interface {
 	// Data folders.
 	NewProvisional(o engine.Options) (*engine.Cluster, error)
 	Establish(c *engine.Cluster) error
+	InitialNodes(c *engine.Cluster) int
 	Recreate(c *engine.Cluster, o engine.Options) (*engine.Cluster, error)
 	SyncInBackground(c *engine.Cluster) <-chan struct{}
 

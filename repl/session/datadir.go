@@ -123,7 +123,7 @@ func (s *Sessions) openDir() error {
 		s.useCluster(cluster, topology)
 		return nil
 	}
-	topology.Nodes, topology.Replicas = cluster.InitialNodes(), cluster.Replicas()
+	topology.Nodes, topology.Replicas = enginehook.Engine.InitialNodes(cluster), cluster.Replicas()
 	switch splits := cluster.InitialSplits(); {
 	case len(splits) < topology.Nodes-1:
 		topology.OneRange = true

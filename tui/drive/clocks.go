@@ -11,6 +11,7 @@ import (
 	"conclave/internal/timestamp"
 	"conclave/repl/diagram"
 	"conclave/repl/phrase"
+	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
 )
 
@@ -27,7 +28,7 @@ func (b *sceneBuilder) addClocks(nodes []scene.Node) {
 		if i < 0 {
 			continue
 		}
-		nodes[i].Clock = scene.Clock{Shown: true, Rate: c.Rate}
+		nodes[i].Clock = detail.Clock{Shown: true, Rate: c.Rate}
 		if source != engine.Oracle {
 			nodes[i].Clock.Physical, nodes[i].Clock.Offset = c.Physical, c.Offset
 			nodes[i].Clock.Logical = c.Logical

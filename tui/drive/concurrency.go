@@ -11,7 +11,7 @@ import (
 	"conclave/internal/timeline"
 	"conclave/internal/timeline/txns"
 	"conclave/repl/phrase"
-	"conclave/tui/scene"
+	"conclave/tui/internal/detail"
 )
 
 // Limits that keep a scene quick to build on a busy cluster.
@@ -48,7 +48,7 @@ func (b *sceneBuilder) timelineView() *timeline.Timeline {
 
 // waitForGraph returns the waits for locks, or nil if there is none. After a deadlock was ended or
 // prevented, it returns the edges that caused the abort, until a client submits another statement.
-func (b *sceneBuilder) waitForGraph() (edges []scene.WaitEdge) {
+func (b *sceneBuilder) waitForGraph() (edges []detail.WaitEdge) {
 	for i, e := range slices.Backward(b.trace) {
 		if e.What == engine.TraceSubmit && e.Seq <= b.cache.actionSeq {
 			break
@@ -75,7 +75,7 @@ func (b *sceneBuilder) waitForGraph() (edges []scene.WaitEdge) {
 			holders = []view.Holder{{Txn: w.Behind}}
 		}
 		for _, h := range holders {
-			edges = append(edges, scene.WaitEdge{
+			edges = append(edges, detail.WaitEdge{
 				From: b.waitNode(w.Txn), To: b.waitNode(h.Txn), Key: sanitize(w.Key),
 			})
 		}
@@ -86,7 +86,7 @@ func (b *sceneBuilder) waitForGraph() (edges []scene.WaitEdge) {
 // abortedWaits returns the edges for which e aborts a transaction, or nil if e is another event.
 func (b *sceneBuilder) abortedWaits(
 	e *engine.TraceView, before []engine.TraceView,
-) (edges []scene.WaitEdge) {
+) (edges []detail.WaitEdge) {
 	if e.What != engine.TraceDeadlock && e.What != engine.TraceDied && e.What != engine.TraceWounded {
 		return nil
 	}
@@ -95,7 +95,7 @@ func (b *sceneBuilder) abortedWaits(
 		id, _ := strconv.ParseUint(name[1:], 10, 64)
 		others = append(others, id)
 	}
-	node := func(id uint64, fate string) scene.WaitNode {
+	node := func(id uint64, fate string) detail.WaitNode {
 		n := b.waitNode(id)
 		if id == e.Txn {
 			n.Fate = fate
@@ -103,7 +103,7 @@ func (b *sceneBuilder) abortedWaits(
 		return n
 	}
 	add := func(from, to uint64, key, fate string) {
-		edges = append(edges, scene.WaitEdge{
+		edges = append(edges, detail.WaitEdge{
 			From: node(from, fate), To: node(to, fate), Key: sanitize(key),
 		})
 	}
@@ -130,6 +130,6 @@ func lastWaitKey(trace []engine.TraceView, txn uint64) string {
 	return ""
 }
 
-func (b *sceneBuilder) waitNode(txn uint64) scene.WaitNode {
-	return scene.WaitNode{Name: strings.TrimSpace(phrase.Txn(txn) + " " + sanitize(b.sess.Owner(txn)))}
+func (b *sceneBuilder) waitNode(txn uint64) detail.WaitNode {
+	return detail.WaitNode{Name: strings.TrimSpace(phrase.Txn(txn) + " " + sanitize(b.sess.Owner(txn)))}
 }

@@ -7,13 +7,13 @@ import (
 	"conclave/internal/timestamp"
 	"conclave/repl/phrase"
 	"conclave/tui/canvas"
-	"conclave/tui/scene"
+	"conclave/tui/internal/detail"
 	"conclave/tui/style"
 )
 
 // drawClock draws a node's clock on the first row of a, if it is shown, and returns the other rows:
 // "clock 1005.002 +5ms". An arrow shows how far messages have advanced a hybrid clock.
-func drawClock(a canvas.Area, c *scene.Clock) canvas.Area {
+func drawClock(a canvas.Area, c *detail.Clock) canvas.Area {
 	if !c.Shown || a.H < 2 {
 		return a
 	}

@@ -5,7 +5,7 @@ import (
 
 	"conclave/repl/phrase"
 	"conclave/tui/canvas"
-	"conclave/tui/scene"
+	"conclave/tui/internal/detail"
 	"conclave/tui/style"
 )
 
@@ -25,10 +25,10 @@ func (p *painter) drawWaitFor() {
 	if cycle := findCycle(rest); cycle != nil {
 		end := drawWaitCycle(a, left, cycle)
 		next = [2]int{end + 4, end + 4}
-		rest = slices.DeleteFunc(rest, func(e scene.WaitEdge) bool { return slices.Contains(cycle, e) })
+		rest = slices.DeleteFunc(rest, func(e detail.WaitEdge) bool { return slices.Contains(cycle, e) })
 	}
 	for hidden := 0; len(rest) > 0; {
-		var path []scene.WaitEdge
+		var path []detail.WaitEdge
 		path, rest = takePath(rest)
 		text := append(waitSpans(path, style.Doubt), nodeSpans(path[len(path)-1].To)...)
 		y := slices.IndexFunc(next[:], func(x int) bool { return x == left || x+text.width() < a.W })
@@ -44,7 +44,7 @@ func (p *painter) drawWaitFor() {
 }
 
 // drawWaitCycle draws a cycle from column x on, and returns its last column.
-func drawWaitCycle(a canvas.Area, x int, cycle []scene.WaitEdge) (end int) {
+func drawWaitCycle(a canvas.Area, x int, cycle []detail.WaitEdge) (end int) {
 	text := waitSpans(cycle, style.Bad)
 	last := &text[len(text)-1]
 	last.text = last.text[:len(last.text)-len("▸ ")]
@@ -59,7 +59,7 @@ func drawWaitCycle(a canvas.Area, x int, cycle []scene.WaitEdge) (end int) {
 }
 
 // waitSpans returns each edge of a path as its first transaction and an arrow.
-func waitSpans(path []scene.WaitEdge, ink style.Ink) (text spans) {
+func waitSpans(path []detail.WaitEdge, ink style.Ink) (text spans) {
 	for _, e := range path {
 		arrow := span{" ──" + phrase.Cut(e.Key, 16) + "─▸ ", ink}
 		text = append(append(text, nodeSpans(e.From)...), arrow)
@@ -67,7 +67,7 @@ func waitSpans(path []scene.WaitEdge, ink style.Ink) (text spans) {
 	return text
 }
 
-func nodeSpans(n scene.WaitNode) spans {
+func nodeSpans(n detail.WaitNode) spans {
 	text := spans{{phrase.Cut(n.Name, 16), style.Strong}}
 	if n.Fate != "" {
 		text = append(text, span{" ✗ " + n.Fate, style.Bad})
@@ -77,25 +77,25 @@ func nodeSpans(n scene.WaitNode) spans {
 
 // takePath removes a path from a graph. It starts at a transaction for which no other waits, if
 // there is one.
-func takePath(edges []scene.WaitEdge) (path, rest []scene.WaitEdge) {
-	at := max(slices.IndexFunc(edges, func(e scene.WaitEdge) bool {
-		return !slices.ContainsFunc(edges, func(other scene.WaitEdge) bool { return other.To == e.From })
+func takePath(edges []detail.WaitEdge) (path, rest []detail.WaitEdge) {
+	at := max(slices.IndexFunc(edges, func(e detail.WaitEdge) bool {
+		return !slices.ContainsFunc(edges, func(other detail.WaitEdge) bool { return other.To == e.From })
 	}), 0)
 	for at >= 0 {
 		e := edges[at]
 		path, edges = append(path, e), slices.Delete(edges, at, at+1)
-		at = slices.IndexFunc(edges, func(next scene.WaitEdge) bool { return next.From == e.To })
+		at = slices.IndexFunc(edges, func(next detail.WaitEdge) bool { return next.From == e.To })
 	}
 	return path, edges
 }
 
 // findCycle returns the edges of a cycle, or nil.
-func findCycle(edges []scene.WaitEdge) []scene.WaitEdge {
-	visited := map[scene.WaitEdge]bool{}
-	var extend func(path []scene.WaitEdge) []scene.WaitEdge
-	extend = func(path []scene.WaitEdge) []scene.WaitEdge {
+func findCycle(edges []detail.WaitEdge) []detail.WaitEdge {
+	visited := map[detail.WaitEdge]bool{}
+	var extend func(path []detail.WaitEdge) []detail.WaitEdge
+	extend = func(path []detail.WaitEdge) []detail.WaitEdge {
 		last := path[len(path)-1]
-		follows := func(e scene.WaitEdge) bool { return e.From == last.To }
+		follows := func(e detail.WaitEdge) bool { return e.From == last.To }
 		if i := slices.IndexFunc(path, follows); i >= 0 {
 			return path[i:]
 		}
@@ -114,7 +114,7 @@ func findCycle(edges []scene.WaitEdge) []scene.WaitEdge {
 		return nil
 	}
 	for _, e := range edges {
-		if cycle := extend([]scene.WaitEdge{e}); cycle != nil {
+		if cycle := extend([]detail.WaitEdge{e}); cycle != nil {
 			return cycle
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"conclave/internal/traffic"
 	"conclave/repl/diagram"
 	"conclave/repl/load"
+	"conclave/tui/internal/detail"
 )
 
 // Scene is the state of the cluster, the sessions and the script at one instant.
@@ -25,7 +26,7 @@ type Scene struct {
 	Saga     *Saga              // the saga view, if it is shown
 	Timeline *timeline.Timeline // the timeline view, if it is shown
 	Traffic  *traffic.Report    // the traffic view of a server, if it is shown
-	WaitFor  []WaitEdge         // the wait-for graph
+	WaitFor  []detail.WaitEdge  // the wait-for graph
 	Network  Network
 	Sessions []Session
 	Events   []Event // the tail of the trace, newest last
@@ -73,7 +74,7 @@ type Node struct {
 	Services    []string
 	StaleRoutes int  // the stale entries of its routing cache
 	Draining    bool // REMOVE NODE has begun
-	Clock       Clock
+	Clock       detail.Clock
 
 	Roles       []Role
 	RolesHidden int
@@ -87,14 +88,6 @@ type Node struct {
 	// Story has one sentence for each thing that a crash lost or recovery replayed.
 	Story   []string
 	Changed bool // the last step changed something on the card
-}
-
-// Clock is a node's clock. The readings are 0 if timestamps come from the oracle.
-type Clock struct {
-	Shown            bool
-	Physical, Offset time.Duration
-	Logical          time.Duration // the reading to which messages have advanced it
-	Rate             int           // in percent
 }
 
 // Role is a node's role in a transaction, such as "T4 coordinator: votes 1/2" or "T4 participant:

@@ -30,15 +30,3 @@ type SagaStep struct {
 	Compensation string // "" if it has none
 	Tone         diagram.Tone
 }
-
-// WaitEdge is an edge of the wait-for graph.
-type WaitEdge struct {
-	From, To WaitNode
-	Key      string
-}
-
-// WaitNode is a transaction in the wait-for graph.
-type WaitNode struct {
-	Name string // "T4 carol"
-	Fate string // "victim", "dies" or "wounded" if it has just been aborted; otherwise ""
-}

@@ -1,4 +1,4 @@
-package command
+package race
 
 import (
 	"errors"
@@ -6,15 +6,15 @@ import (
 	"strconv"
 	"time"
 
-	"conclave/internal/race"
 	"conclave/internal/race/search"
 	"conclave/repl"
+	"conclave/repl/command"
 )
 
-// Race returns the command `conclave race`.
-func Race() *Command {
-	opts := new(race.Options)
-	return &Command{
+// Command returns the command `conclave race`.
+func Command() *command.Command {
+	opts := new(Options)
+	return &command.Command{
 		Name:    "race",
 		Summary: "find races and unsafe retries in a PostgreSQL application",
 		Usage:   []string{"race PROGRAM [PROGRAM [PROGRAM]]"},
@@ -30,20 +30,20 @@ the database in DATABASE_URL and the PG* variables.
 		Tail: `The exit code is 1 for a finding of the kind race, fault or invariant, and 2 if
 there is no verdict. The kinds error and partial are warnings.`,
 		YieldsToFile: true,
-		Flags:        func(_ *repl.Options, f *flag.FlagSet) { raceFlags(opts, f) },
+		Flags:        func(_ *repl.Options, f *flag.FlagSet) { declareFlags(opts, f) },
 		Run: func(o *repl.Options, args []string) int {
 			opts.Commands = args
 			if err := opts.Check(); err != nil {
-				return Usage(o, "race", "%v", err)
+				return command.Usage(o, "race", "%v", err)
 			}
-			return race.Run(o, *opts)
+			return Run(o, *opts)
 		},
 	}
 }
 
-func raceFlags(opts *race.Options, f *flag.FlagSet) {
-	*opts = race.Options{
-		Timeout: race.DefaultTimeout, TimeLimit: race.DefaultTimeLimit, Preemptions: race.DefaultPreemptions,
+func declareFlags(opts *Options, f *flag.FlagSet) {
+	*opts = Options{
+		Timeout: DefaultTimeout, TimeLimit: DefaultTimeLimit, Preemptions: DefaultPreemptions,
 	}
 	f.Func("init", "run a .sql or .kv `FILE` once, first; repeatable", appendTo(&opts.Init))
 	f.Func("setup", "then run a shell `COMMAND`, such as migrations; repeatable", appendTo(&opts.Setup))
