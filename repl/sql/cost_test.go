@@ -74,6 +74,7 @@ const measuredStatements = `SELECT count(*) FROM t; SELECT id FROM t WHERE n = 3
 	SELECT sum((SELECT count(*) FROM c WHERE s > g)) FROM generate_series(1, 30) g;
 	SELECT sum((SELECT count(*) FROM c WHERE s BETWEEN g AND g + 1)) FROM generate_series(1, 50) g;
 	SELECT sum((SELECT count(*) FROM c WHERE s = g OR s > g + 1)) FROM generate_series(1, 30) g;
+	SELECT count(*), sum(id) FROM generate_series(-2999, 60) g JOIN s ON a = g OR u = g OR b = 'k' || g + 1;
 	SELECT sum((SELECT s FROM c WHERE s = g)) FROM generate_series(1, 5010) g;
 	SELECT count(*) FROM s a, s b WHERE a.id + b.id = 0;
 	SELECT length(md5(repeat('x', 5000))) + length(repeat('x', 5000) || 'x');
@@ -121,6 +122,19 @@ func TestMemoryOfStatements(t *testing.T) {
 		result, m := measure(query)
 		if kB := m.held / 1000; kB < least || kB > 2*least+300 || strings.HasPrefix(result, "error") {
 			t.Errorf("%s => %s holds %d kB, want at least %d", query, result, kB, least)
+		}
+	}
+}
+
+// Reading a table in reverse touches no key outside it, whichever keys sort before and after it.
+func TestReverseReadStaysInItsTable(t *testing.T) {
+	measure := newServedStore(t)
+	for _, table := range []string{"c", "s", "t"} { // less than a page, a few pages, and many
+		query := "SELECT count(*) FROM (SELECT * FROM " + table + " ORDER BY 1 DESC LIMIT 5000) r"
+		const others = `CREATE TABLE "A" AS SELECT 1 AS n; CREATE TABLE z AS SELECT 1 AS n; `
+		want, _ := measure("SELECT count(*) FROM " + table)
+		if got, _ := measure(others + query); !strings.HasSuffix(got, want) {
+			t.Errorf("%s => %s, want %s", query, got, want)
 		}
 	}
 }

@@ -37,9 +37,9 @@ type tableCopy struct {
 	isFull      bool
 	opens       int
 	opensBefore int // see opensBeforeCopy
-	// probe is the value that Scan.Probe looks for, and byValue has the rows by its column.
-	probe   *bind.Expr
-	byValue rowBuckets
+	// byValue has the rows by the column of each of Scan.Equalities.
+	equalities []plan.Equality
+	byValue    []rowBuckets
 }
 
 // openScan opens a scan. One that is opened many times, as in a correlated subquery, keeps the whole
@@ -87,12 +87,15 @@ func (r *Run) reopen(old operator, n plan.Node) operator {
 // opensBeforeCopy returns how often a scan reads its index before a copy of the table is cheaper, or 0
 // if it never is. A copy is searched by a hash table if there is an equality, and else row by row.
 func opensBeforeCopy(n *plan.Scan, isShared bool) int {
+	const opensBeforeHashing = 2000
 	switch {
 	case len(n.Equal) > 0:
 		if _, value := n.Probe(); value != nil && len(n.Equal) == 1 && n.IsOneSpan() {
-			return 2000
+			return opensBeforeHashing
 		}
 		return 0
+	case !isShared && n.HasOnlyEqualAlternatives():
+		return opensBeforeHashing
 	case !isShared && (len(n.Bounds) > 1 || n.Alternatives != nil):
 		return 0
 	}
@@ -194,10 +197,14 @@ func (s *scan) fillCopy(r *Run) {
 	if r.halted {
 		return
 	}
+	c.rows, c.isFull = s.sortByKey(c.rows), true
+}
+
+// sortByKey sorts rows of the table by their primary key, and removes duplicates.
+func (s *scan) sortByKey(rows []types.Row) []types.Row {
 	compare := func(a, b types.Row) int { return schema.CompareColumns(s.Table.Key.Columns, a, b) }
-	slices.SortFunc(c.rows, compare)
-	c.rows = slices.CompactFunc(c.rows, func(a, b types.Row) bool { return compare(a, b) == 0 })
-	c.isFull = true
+	slices.SortFunc(rows, compare)
+	return slices.CompactFunc(rows, func(a, b types.Row) bool { return compare(a, b) == 0 })
 }
 
 func (s *scan) next(r *Run) bool {
@@ -245,14 +252,25 @@ func (s *scan) read(r *Run) bool {
 // candidates returns the rows of the copy that can match.
 func (s *scan) candidates(r *Run) []types.Row {
 	c := s.copy
-	if c.probe == nil {
-		column, value := s.Probe()
-		if value == nil || c.opens == 0 {
-			return c.rows
+	if c.equalities == nil && c.opens > 0 {
+		c.equalities = s.Equalities()
+		for _, e := range c.equalities {
+			c.byValue = append(c.byValue, newRowBuckets(c.rows, e.Column))
 		}
-		c.probe, c.byValue = value, newRowBuckets(c.rows, column)
 	}
-	return c.byValue.find(r.eval(c.probe))
+	switch len(c.equalities) {
+	case 0:
+		return c.rows
+	case 1:
+		return c.byValue[0].find(r.eval(c.equalities[0].Value))
+	}
+	var rows []types.Row
+	for i, e := range c.equalities {
+		if v := r.eval(e.Value); !v.IsNull() {
+			rows = append(rows, c.byValue[i].find(v)...)
+		}
+	}
+	return s.sortByKey(rows)
 }
 
 // lock locks each row of its input, and tests it again if it has changed since it was read.

@@ -97,7 +97,10 @@ func (w *walker) receive(r *Run) {
 	}
 	slices.Reverse(pairs)
 	w.parts = append(w.parts, walkPart{pairs: pairs})
-	middle := midpoint(rest)
+	if rest.From >= rest.To {
+		return
+	}
+	middle := min(midpoint(rest), rest.To)
 	if r.Catalog.Shared { // a round trip costs more than many keys
 		middle, w.page = rest.To, maxPageSize
 	}

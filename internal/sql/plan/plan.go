@@ -63,6 +63,34 @@ func (s *Scan) Probe() (c int, value *bind.Expr) {
 	return c, value
 }
 
+// Equality is the condition that a column equals a value that does not depend on the row.
+type Equality struct {
+	Column int
+	Value  *bind.Expr
+}
+
+// Equalities returns conditions of which each matching row satisfies at least one: that of each
+// alternative, or else that of Probe. It returns nil if there are none.
+func (s *Scan) Equalities() (list []Equality) {
+	if !s.HasOnlyEqualAlternatives() {
+		if column, value := s.Probe(); value != nil {
+			list = []Equality{{column, value}}
+		}
+		return list
+	}
+	for _, a := range s.Alternatives {
+		list = append(list, Equality{a.Index.Columns[0], a.Equal[0][0]})
+	}
+	return list
+}
+
+// HasOnlyEqualAlternatives reports whether there are alternatives, and each is one equality.
+func (s *Scan) HasOnlyEqualAlternatives() bool {
+	return s.Alternatives != nil && !slices.ContainsFunc(s.Alternatives, func(a Access) bool {
+		return len(a.Equal) != 1 || !a.IsOneSpan()
+	})
+}
+
 // Filter passes the rows for which all terms are true. Without an input, it tests one empty row.
 type Filter struct {
 	Input Node
