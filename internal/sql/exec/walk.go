@@ -17,6 +17,7 @@ type walker struct {
 	*plan.Order
 	parts     []walkPart // not yet returned; the next is the last
 	page      int
+	returned  int // the number of pairs so far
 	isWaiting bool
 	ties      []engine.Pair // in reverse, the entries with the latest values, which may be incomplete
 }
@@ -27,8 +28,9 @@ type walkPart struct {
 	pairs []engine.Pair
 }
 
-// firstWalkPage is the number of keys in a walker's first page, and in all of them in reverse.
-const firstWalkPage = 32
+// The number of keys in a walker's first page. In reverse, most of the pages that lead to the end of
+// the span are never returned, so pages stay that small until many keys have been.
+const firstWalkPage, firstReversePage = 32, 2
 
 // newWalker returns a walker of the spans of an access, of which there is at most one.
 func newWalker(n *plan.Scan, spans []schema.Span, nulls schema.Span) *walker {
@@ -65,9 +67,13 @@ func (w *walker) fill(r *Run, rd *reader) bool {
 	next := w.parts[len(w.parts)-1]
 	if next.pairs != nil {
 		w.parts = w.parts[:len(w.parts)-1]
+		w.returned += len(next.pairs)
 		return w.give(rd, next.pairs) || w.fill(r, rd)
 	}
 	op := rd.readOp(r, next.span)
+	if w.IsReverse && !r.Catalog.Shared {
+		w.page = min(firstReversePage+2*w.returned, maxPageSize)
+	}
 	if !r.Catalog.Shared || !r.Txn.IsReadCommitted() { // there each page would have its own snapshot
 		op.Limit = w.page
 	}
@@ -119,6 +125,9 @@ func midpoint(s schema.Span) string {
 		}
 		if isBounded && len(key) < len(s.To) {
 			high = s.To[len(key)]
+		}
+		if '0' <= low && low <= '9' { // most keys are numbers
+			high = min(high, '9'+1)
 		}
 		if middle := (int(max(low, lowest-1)) + int(min(high, highest+1))) / 2; middle > int(low) &&
 			middle < int(high) {
