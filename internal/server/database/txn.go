@@ -1,6 +1,7 @@
 package database
 
 import (
+	"strings"
 	"time"
 
 	"conclave/engine"
@@ -195,6 +196,15 @@ func (c *Conn) PrepareTxn(gid string) *sqlerr.Error {
 	c.db.lock()
 	defer c.unlockAndDelay()
 	err := c.ensureTxn()
+	if c.SQL.Advisory.KeepsForTxn() {
+		err = sqlerr.Unsupported("PREPARE TRANSACTION with an advisory lock that the session holds too")
+	}
+	// Of a prepared transaction, only the writes exclude shared locks. A read lock of a table has no value.
+	for _, key := range catalog.ExclusiveLocks(&c.SQL.Txn) {
+		if err == nil && strings.HasSuffix(key, "#") && !c.SQL.Advisory.Has(key) {
+			_, err = c.control(engine.Op{Kind: engine.OpDelete, Key: key})
+		}
+	}
 	if err == nil {
 		err = c.submitEnd(engine.Op{Kind: engine.OpPrepare, Key: gid})
 	}

@@ -36,6 +36,7 @@ type binder struct {
 	// rowQuery is the latest subquery that gives a row. The expressions for its fields share it.
 	rowQuery  *Query
 	sequences sequenceUse
+	derived   []*Query // the subqueries in FROM
 	// timeLiterals collects, where there is no catalog, the literals whose value depends on the
 	// clock or the time zone.
 	timeLiterals []*Expr
@@ -82,6 +83,10 @@ func Bind(st *parse.Statement, c Catalog, env *builtin.Env, params []types.Type)
 		copy(b.Params, params)
 	}
 	b.Query = b.resolveAsText(b.statement(st, nil))
+	if env.IsClient() {
+		b.Query = b.displayedQuery(b.Query)
+		b.dropUnusedOutputs()
+	}
 	for i := range b.Params {
 		if b.Params[i].Kind == types.Null {
 			b.Params[i].Kind = types.Text
@@ -110,6 +115,9 @@ func (b *binder) node(op Op, t types.Type, from *parse.Expr, args ...*Expr) *Exp
 	for _, arg := range args {
 		e.size += arg.size
 		e.isVolatile = e.isVolatile || arg.isVolatile
+	}
+	if op == Arithmetic && args[0].Op == Const && args[1].Op == Const {
+		b.HasConstantArithmetic = true
 	}
 	if e.size > maxExprSize {
 		fail(sqlerr.StatementTooComplex, e.Pos(), "this expression is too complex")

@@ -181,12 +181,19 @@ func operandType(a, b types.Type) (types.Type, bool) {
 // there is none.
 func (b *binder) comparedAs(e *Expr, t types.Type, other *Expr) types.Type {
 	common, ok := operandType(t, other.Type)
-	if !ok {
+	if !ok && (isTextOfOID(t) || isTextOfOID(other.Type)) {
+		panic(sqlerr.Unsupported("the OID of a function, or of the result of pg_typeof").At(other.Pos()))
+	} else if !ok {
 		fail(sqlerr.UndefinedFunction, other.Pos(),
 			"%s is %s and %s is %s: they cannot be compared",
 			describe(e), b.typeName(t), describe(other), b.typeName(other.Type))
 	}
 	return common
+}
+
+// isTextOfOID reports whether t is an alias of OID whose values are only names here.
+func isTextOfOID(t types.Type) bool {
+	return t.Kind == types.Text && strings.HasPrefix(t.Name(), "reg")
 }
 
 // requireOrder fails if values of the type of e can be neither sorted nor grouped.

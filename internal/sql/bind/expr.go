@@ -27,9 +27,9 @@ func (b *binder) expr(e *parse.Expr, s *scope) *Expr {
 		p.Slot = int(e.Value.N - 1)
 		return p
 	case parse.And:
-		return b.node(And, boolean, e, b.condition(e.L, s, "AND"), b.condition(e.R, s, "AND"))
+		return b.connective(And, e, s)
 	case parse.Or:
-		return b.node(Or, boolean, e, b.condition(e.L, s, "OR"), b.condition(e.R, s, "OR"))
+		return b.connective(Or, e, s)
 	case parse.Not:
 		// For a row, IS NOT NULL is not the negation of IS NULL: no field may be NULL.
 		if e.L.Op == parse.IsNull && e.L.L.Op == parse.RowOf {
@@ -80,6 +80,16 @@ func (b *binder) exprs(list []*parse.Expr, s *scope) []*Expr {
 	return bound
 }
 
+// connective binds AND or OR.
+func (b *binder) connective(op Op, e *parse.Expr, s *scope) *Expr {
+	what := e.Op.String()
+	result := b.node(op, boolean, e, b.condition(e.L, s, what), b.condition(e.R, s, what))
+	if b.env.IsClient() {
+		s.rejectSetCalls(result, what)
+	}
+	return result
+}
+
 func (b *binder) not(e *Expr) *Expr { return b.node(Not, boolean, e.Source, e) }
 
 // and returns the conjunction of two conditions. The first may be nil.
@@ -125,6 +135,9 @@ func rowFor(e, other *parse.Expr) *parse.Expr {
 // nullTest binds IS NULL, or IS NOT NULL. For a row, it must hold for each field.
 func (b *binder) nullTest(e *parse.Expr, s *scope, negated bool) (all *Expr) {
 	for _, field := range b.fields(e.L, s) {
+		if e.Name == "unknown" && b.env.IsClient() {
+			field = b.require(field, boolean, types.Implicit, "IS UNKNOWN")
+		}
 		test := b.node(IsNull, boolean, e, field)
 		if negated {
 			test = b.not(test)

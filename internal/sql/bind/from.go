@@ -53,6 +53,7 @@ func (b *binder) relation(item *parse.Source, s *scope) *Relation {
 			visible = s
 		}
 		r.Query = b.resolveAsText(b.statement(item.Query, visible))
+		b.derived = append(b.derived, r.Query)
 		added.columns, added.slots, r.Outer = r.Query.Columns, r.Query.Out, r.Query.Outer
 	case item.Function != nil:
 		added.columns = b.functionTable(item, r, s)
@@ -112,6 +113,29 @@ func (b *binder) namedRelation(item *parse.Source, r *Relation, s *scope) []sche
 	}
 	r.Table = b.table(name)
 	return r.Table.Columns
+}
+
+// rejectOmittedRows fails if WHERE asks a table of the catalog, by name, for rows that it lacks.
+func rejectOmittedRows(where *Expr, s *scope) {
+	for _, term := range Terms(nil, where) {
+		if term.Op != In && (term.Op != Compare || term.Cmp != parse.Eq) || term.Args[0].Op != Slot {
+			continue
+		}
+		for _, source := range s.sources {
+			r, slot := source.relation, term.Args[0].Slot
+			if r == nil || r.Virtual == nil || r.Virtual.Omits == nil || !r.Has(slot) {
+				continue
+			}
+			for _, e := range term.Args[1:] {
+				if e.Op == Call && len(e.Args) == 1 { // a cast to regclass or the like
+					e = e.Args[0]
+				}
+				if e.Op == Const && r.Virtual.Omits(r.Virtual.Columns[slot-r.Lo].Name, e.Value.S) {
+					panic(sqlerr.Unsupported("the rows of the catalog on " + e.Value.S).At(e.Pos()))
+				}
+			}
+		}
+	}
 }
 
 // functionTable binds a function in FROM. Its columns are in the last slots allocated.

@@ -61,8 +61,11 @@ func (b *binder) function(e *parse.Expr, s *scope) *Expr {
 		}
 		return b.node(NullIf, t, e, test.Args...)
 	case name == "pg_typeof" && len(args) == 1:
-		return b.constant(types.OfText(strings.Replace(args[0].Type.Base().String(), "bpchar",
-			"character", 1)), text, e)
+		name := strings.Replace(args[0].Type.Base().String(), "bpchar", "character", 1)
+		if args[0].Type.Kind == types.Text {
+			name = cmp.Or(args[0].Type.Name(), name)
+		}
+		return b.constant(types.OfText(name), text.Aliased("regtype"), e)
 	case name == "regclass" && b.env.IsClient():
 		return b.regclass(e, args)
 	case isSetReturning(name):
@@ -89,6 +92,10 @@ func (b *binder) callOneOf(overloads []*builtin.Func, name string, from *parse.E
 	}
 	for i, arg := range args {
 		want := f.Arg(i)
+		if want.Kind == types.Null && arg.Type.Kind == types.OID {
+			arg = b.displayed(arg)
+			args[i] = arg
+		}
 		if want == bigint && b.env.Postgres && builtin.TakesInt4(name) {
 			want = types.Of(types.Int4)
 		}
@@ -206,12 +213,19 @@ func (b *binder) aggregate(name string, list []*parse.Expr, e *parse.Expr, s *sc
 func (b *binder) addAggregate(a *Aggregate, q *Query, e *parse.Expr) *Expr {
 	i := slices.IndexFunc(q.Aggregates, func(o *Aggregate) bool {
 		return o.Name == a.Name && o.Distinct == a.Distinct && equal(o.Filter, a.Filter) &&
-			slices.Equal(o.Order, a.Order) && slices.EqualFunc(o.Args, a.Args, equal)
+			slices.Equal(o.Order, a.Order) && slices.EqualFunc(o.Args, a.Args, equal) &&
+			!slices.ContainsFunc(a.Args, drawsValue)
 	})
 	if i < 0 {
 		i, a.Slot, q.Aggregates = len(q.Aggregates), b.allocate(1).Lo, append(q.Aggregates, a)
 	}
 	return b.slot(q.Aggregates[i].Slot, a.Type, e)
+}
+
+// drawsValue reports whether e has a call of nextval or random, each of which gives a value of its own.
+func drawsValue(e *Expr) bool {
+	return e.Op == NextValue || e.Op == Call && e.Func.Volatile && len(e.Args) == 0 ||
+		slices.ContainsFunc(e.Args, drawsValue)
 }
 
 // readsOnlyOuter reports whether the arguments of an aggregate read columns of an enclosing query,
@@ -237,8 +251,8 @@ func columnName(e *parse.Expr) (name string, strong bool) {
 		return strings.ToLower(e.Op.String()), true
 	case parse.Call:
 		// The parser turns a subscript, and a cast to regclass or the like, into a call.
-		isCast := strings.HasPrefix(e.Name, "reg") && len(e.List) == 1
-		if e.Name == "[]" || isCast && e.List[0].IsColumn() {
+		isCast := (strings.HasPrefix(e.Name, "reg") || e.Name == "char") && len(e.List) == 1
+		if e.Name == "[]" || isCast && (e.List[0].IsColumn() || e.List[0].Name == "[]") {
 			return columnName(e.List[0])
 		} else if !e.IsOperator {
 			return e.Name, !isCast

@@ -5,6 +5,7 @@ import (
 
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/types"
 )
 
 // This file binds GROUP BY. The outputs of a group are computed from its first row.
@@ -34,6 +35,9 @@ func (b *binder) checkGrouping(q *Query, s *scope) {
 	q.IsGrouped = len(q.GroupBy)+len(q.Aggregates) > 0 || q.Having != nil
 	if !q.IsGrouped {
 		return
+	}
+	if len(q.GroupBy)+len(q.Aggregates) == 0 && b.env.IsClient() { // PostgreSQL reads no row for HAVING alone
+		q.Where = b.constant(types.OfBool(false), boolean, nil)
 	}
 	for _, key := range markKeyCalls(q) {
 		for _, a := range q.Aggregates {

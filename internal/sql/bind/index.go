@@ -92,6 +92,11 @@ func (b *binder) arbiters(clause *parse.OnConflict, t *schema.Table, alias strin
 	case slices.ContainsFunc(matching, func(i *schema.Index) bool { return !i.Unique }):
 		fail(sqlerr.NotInPrerequisite, parse.Pos{}, "ON CONFLICT cannot use a deferrable constraint")
 	case len(matching) > 0:
+	case target != nil && b.env.IsClient() && slices.ContainsFunc(t.AllIndexes(), func(i *schema.Index) bool {
+		return i.Unique && i.Where.Expr != nil && want.mayInfer(rules.indexRule(t, i))
+	}):
+		panic(sqlerr.Unsupported("ON CONFLICT with a predicate other than that of the index").
+			Advise("Repeat the WHERE of the index."))
 	case clause.Constraint.Is != "":
 		fail(sqlerr.UndefinedObject, clause.Constraint.Pos, "%s has no unique constraint %s",
 			schema.FormatName(t.Name), schema.FormatName(clause.Constraint.Is))
@@ -111,6 +116,17 @@ func (b *binder) arbiters(clause *parse.OnConflict, t *schema.Table, alias strin
 func (target IndexRule) infers(index IndexRule) bool {
 	return hasAll(target.Values, index.Values) && hasAll(index.Values, target.Values) &&
 		hasAll(Terms(nil, target.Where), Terms(nil, index.Where))
+}
+
+// mayInfer reports whether the predicate of the target can imply that of an index with the same values:
+// each term of that is on a column which the target's reads.
+func (target IndexRule) mayInfer(index IndexRule) bool {
+	var sharesColumn func(e *Expr) bool
+	sharesColumn = func(e *Expr) bool {
+		return e.Op == Slot && target.Where.Reads(Range{e.Slot, e.Slot + 1}) || slices.ContainsFunc(e.Args, sharesColumn)
+	}
+	return target.infers(IndexRule{Values: index.Values}) &&
+		!slices.ContainsFunc(Terms(nil, index.Where), func(e *Expr) bool { return !sharesColumn(e) })
 }
 
 func hasAll(list, wanted []*Expr) bool {

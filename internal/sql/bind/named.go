@@ -62,6 +62,23 @@ func (b *binder) displayed(e *Expr) *Expr {
 	return e
 }
 
+// displayedQuery returns q with each column displayed. A select list has done that, but * and UNION have not.
+func (b *binder) displayedQuery(q *Query) *Query {
+	if !slices.ContainsFunc(q.Columns, func(c schema.Column) bool {
+		return c.Decl.IsVector() || c.Decl.Kind == types.OID && c.Decl.Name() != ""
+	}) || q.From != nil && q.From.Write != nil {
+		return q
+	}
+	outer := &Query{Range: q.Range, From: &Relation{Range: q.Range, Query: q}, isVolatile: q.isVolatile}
+	for i, c := range q.Columns {
+		e := b.displayed(b.slot(q.Out[i], c.Decl, nil))
+		b.addOutput(outer, e)
+		outer.Columns = append(outer.Columns, schema.NewColumn(c.Name, e.Type))
+	}
+	outer.Hi = b.Slots
+	return outer
+}
+
 // regclass binds a cast to that type. A literal is looked up at once, so that an unknown name fails even
 // if no row needs it. Not so a table of the system: clients name many that are missing here.
 func (b *binder) regclass(e *parse.Expr, args []*Expr) *Expr {

@@ -94,6 +94,9 @@ func (b *binder) selectClauses(st *parse.Statement, q *Query, s *scope) {
 	q.From = b.from(nil, st.From, s)
 	s.clause = "WHERE"
 	q.Where = b.condition(st.Where, s, "WHERE")
+	if b.IsPrivate && b.env.IsClient() {
+		rejectOmittedRows(q.Where, s)
+	}
 	s.query, s.clause = q, ""
 	b.selectList(st.Items, q, s)
 	for _, e := range st.GroupBy {

@@ -5,6 +5,7 @@ import (
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/types"
 )
 
 // This file binds the expressions of a table's definition.
@@ -94,4 +95,24 @@ func Conversion(e *parse.Expr, t *schema.Table, to *schema.Column, env *builtin.
 		b.columns, s = append(b.columns, t.Columns...), rowScope(t, "")
 	}
 	return b.assign(b.expr(e, s), to), nil
+}
+
+// CheckDefault fails unless the default of a column can be assigned to its new type. USING does not
+// apply to the default.
+func CheckDefault(t *schema.Table, col *schema.Column, to types.Type) (err *sqlerr.Error) {
+	defer catch(&err)
+	from := bigint // of a sequence
+	if e := col.DefaultExpr; e != nil && (e.Op != parse.Literal || !e.Value.IsNull()) {
+		from = newRuleBinder(t, true).expr(e, &scope{clause: "DEFAULT"}).Type
+	} else if col.Sequence == nil || col.Sequence.Identity != "" {
+		return nil
+	}
+	if from.Kind == types.Null {
+		from = col.Decl
+	}
+	if types.CoercionOf(from, to) > types.Assignment {
+		return sqlerr.New(sqlerr.DatatypeMismatch, "the default of %s cannot be cast automatically to %s",
+			schema.FormatName(col.Name), to).Advise("DROP the DEFAULT first, and SET it afterwards.")
+	}
+	return nil
 }

@@ -31,6 +31,8 @@ type Statement struct {
 	// IsPrivate is set if binding has used more than Tables and the built-in functions, so that the
 	// result may be invalid for another session or at another time.
 	IsPrivate bool
+	// HasConstantArithmetic is set if both operands of an arithmetic operator are constants.
+	HasConstantArithmetic bool
 
 	used usedSlots
 }

@@ -1,5 +1,11 @@
 package bind
 
+import (
+	"slices"
+
+	"conclave/internal/sql/types"
+)
+
 // usedSlots is the set of the slots that a statement's expressions read, among the first 256.
 type usedSlots [4]uint64
 
@@ -17,4 +23,18 @@ func (s *Statement) Unused(r Range) (mask uint64) {
 		}
 	}
 	return mask
+}
+
+// dropUnusedOutputs replaces by NULL the columns of the subqueries in FROM that nothing reads, and that
+// PostgreSQL therefore does not compute.
+func (b *binder) dropUnusedOutputs() {
+	for _, q := range b.derived {
+		for i, e := range q.Outputs {
+			isSorted := slices.ContainsFunc(q.Order, func(k SortKey) bool { return k.Index == i })
+			if e.Op != Slot && q.Distinct == nil && !isSorted && !q.isVolatile &&
+				b.Unused(Range{q.Out[i], q.Out[i] + 1}) != 0 {
+				q.Outputs[i] = b.constant(types.Value{}, e.Type, e.Source)
+			}
+		}
+	}
 }

@@ -19,10 +19,13 @@ type Env struct {
 	Postgres bool
 
 	// Database is the prefix of the names in the session's database; see package schema.
-	Database string
+	Database     string
+	DatabaseName string // by which the session has reached it
 	// SearchPath lists the schemas in which a name is looked up. nil is User and then public.
 	SearchPath []string
-	User       string
+	// CatalogPosition is that of pg_catalog in the search path, from 1. It is 0 if that omits it.
+	CatalogPosition int
+	User            string
 	// SkipsForeignKeys is set by session_replication_role = replica.
 	SkipsForeignKeys bool
 	HasISOIntervals  bool             // IntervalStyle is iso_8601
@@ -53,6 +56,8 @@ func (e *Env) Schemas() []string {
 type Virtual struct {
 	Columns []schema.Column
 	Rows    func() []types.Row
+	// Omits reports whether PostgreSQL has rows with a value in a column, and the table lacks them. It may be nil.
+	Omits func(column, value string) bool
 }
 
 // Context is what a function can use besides its arguments.

@@ -246,7 +246,7 @@ func toJSON(c *Context, v value) string {
 		}
 		return "[" + strings.Join(parts, ",") + "]"
 	case v.Type == types.TimestampTZ && v.IsFinite():
-		return v.AsTime(c.Zone).Format(`"2006-01-02T15:04:05.999999-07:00"`)
+		return `"` + strings.TrimSuffix(v.AsTime(c.Zone).Format("2006-01-02T15:04:05.999999-07:00:00"), ":00") + `"`
 	case v.Type == types.Timestamp:
 		return `"` + strings.Replace(s, " ", "T", 1) + `"`
 	default:

@@ -2,6 +2,7 @@ package builtin
 
 import (
 	"regexp"
+	"strconv"
 	"strings"
 
 	"conclave/internal/lazy"
@@ -130,6 +131,11 @@ func (t *translation) next() {
 		m := quantifier().FindStringSubmatch(t.rest)
 		if c != '{' || m[1] != "" { // a fixed count has no preference
 			t.hasLazy, t.hasGreedy = t.hasLazy || m[2] != "", t.hasGreedy || m[2] == ""
+		}
+		for count := range strings.SplitSeq(strings.Trim(m[0], "{}?*+"), ",") {
+			if n, _ := strconv.Atoi(count); n > 255 { // 0 if there is none
+				t.err = sqlerr.New(sqlerr.InvalidRegexp, "invalid regular expression: a count can be at most 255")
+			}
 		}
 		t.copy(len(m[0]))
 	default:

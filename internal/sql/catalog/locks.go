@@ -25,6 +25,16 @@ func (t *Txn) LockOf(name string) (mode engine.LockMode) {
 	return mode
 }
 
+// ExclusiveLocks returns the keys for which LockOf is Exclusive.
+func ExclusiveLocks(t *Txn) (keys []string) {
+	for _, l := range t.locks {
+		if l.mode == engine.Exclusive {
+			keys = append(keys, l.name)
+		}
+	}
+	return keys
+}
+
 // Locked records a table lock.
 func (t *Txn) Locked(name string, mode engine.LockMode) {
 	t.locks = append(t.locks, tableLock{name, mode})

@@ -114,7 +114,7 @@ type Functions map[string][]*builtin.Func
 // Open connects c to the database that its catalog describes. A socket also passes its backend and
 // its own functions; a script passes nil for both.
 func (c *Conn) Open(source pgcatalog.Source, backend Backend, own Functions) {
-	c.backend, c.Env.User = backend, c.User
+	c.backend, c.Env.User, c.Env.DatabaseName = backend, c.User, c.Database
 	// Only the closures refer to these, so that snapshots skip them. They hold no state.
 	pg := pgcatalog.New(source, c.Database, c.User,
 		pgcatalog.Connection{Env: &c.Env, Settings: c.allSettings, Cursors: c.allCursors})
@@ -139,7 +139,7 @@ func (c *Conn) Reset() {
 	c.Advisory.UnlockAll()
 	c.Advisory.EndTxn()
 	*c = Conn{Identity: c.Identity, Env: c.Env, backend: c.backend, beginStatement: c.beginStatement}
-	c.Env.Zone, c.Env.SearchPath, c.Env.SkipsForeignKeys = nil, nil, false
+	c.Env.Zone, c.Env.SearchPath, c.Env.CatalogPosition, c.Env.SkipsForeignKeys = nil, nil, 0, false
 }
 
 // IsOpen reports whether Open has been called.

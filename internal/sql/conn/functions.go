@@ -28,6 +28,7 @@ func (c *Conn) functions(pg *pgcatalog.Catalog, own Functions) Functions {
 	all.Define("current_setting", types.Text, c.currentSetting, types.Text)
 	all.Define("current_setting", types.Text, c.currentSetting, types.Text, types.Bool)
 	all.Define("set_config", types.Text, c.setConfig, types.Text, types.Text, types.Bool)
+	all["set_config"][0].CalledOnNull = true
 	all.Define("pg_backend_pid", types.Int4, c.backendPID)
 	maps.Copy(all, own)
 	return all
@@ -47,7 +48,16 @@ func (c *Conn) currentSetting(ctx *builtin.Context, v []types.Value) (types.Valu
 }
 
 func (c *Conn) setConfig(ctx *builtin.Context, v []types.Value) (types.Value, *sqlerr.Error) {
-	if err := c.Set(v[0].S, v[1].S, v[2].IsTrue()); err != nil {
+	var err *sqlerr.Error
+	switch {
+	case v[0].IsNull():
+		err = sqlerr.New("22004", "SET requires parameter name") // null_value_not_allowed
+	case v[1].IsNull() && v[0].S != "":
+		err = c.reset(v[0].S, v[2].IsTrue())
+	default:
+		err = c.Set(v[0].S, v[1].S, v[2].IsTrue())
+	}
+	if err != nil {
 		return types.Value{}, err
 	}
 	return c.currentSetting(ctx, v[:1])

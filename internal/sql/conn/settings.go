@@ -85,9 +85,9 @@ func (c *Conn) restoreSettings(v values) {
 	s.readOnly = c.Setting("default_transaction_read_only") == "on"
 	c.Env.SkipsForeignKeys = c.Setting("session_replication_role") == "replica"
 	c.Env.HasISOIntervals = c.Setting("IntervalStyle") == "iso_8601"
-	c.Env.SearchPath = nil
+	c.Env.SearchPath, c.Env.CatalogPosition = nil, 0
 	if path, isSet := s.lookup("search_path"); isSet {
-		c.Env.SearchPath = params.SearchPath(path, c.User)
+		c.Env.SearchPath, c.Env.CatalogPosition = params.SearchPath(path, c.User)
 	}
 	// A plan is valid for one *time.Location, so an unchanged zone keeps its pointer.
 	switch zone := c.Setting("TimeZone"); {

@@ -22,7 +22,7 @@ func (r *Run) alterTable() {
 		table = r.indexTable(actions[0].Name)
 	} else if r.Env.IsClient() && actions[0].Kind == parse.ActionRenameTable &&
 		r.names().indexOwner(table) != "" {
-		actions = []parse.Action{{Kind: parse.ActionRenameConstraint, Name: table, NewName: actions[0].NewName}}
+		actions = []parse.Action{{Kind: parse.ActionRenameConstraint, Part: "INDEX", Name: table, NewName: actions[0].NewName}}
 		table = stored(r.names().indexOwner(table))
 	}
 	if table.Is == "" || r.alterSequenceAsTable(st) {
@@ -67,7 +67,7 @@ func (r *Run) indexTable(index parse.Name) parse.Name {
 	r.Tag = r.Statement.Command
 	owner, missing := r.names().indexOwner(index), "there is no index "+schema.FormatName(index.Is)
 	if owner == "" && r.Env.IsClient() && r.names().peek(r.names().locate(index)) != nil {
-		r.fail(sqlerr.Unsupported("ALTER INDEX on what is not an index"))
+		r.fail(sqlerr.Unsupported(r.Tag + " on what is not an index"))
 	} else if owner == "" && r.Statement.If {
 		r.ddl.skip(missing)
 	} else if owner == "" {
@@ -110,16 +110,17 @@ func (r *Run) alter(e *edit, a *parse.Action) *sqlerr.Error {
 	case a.Kind == parse.ActionSetDeferral:
 		return setDeferral(t, a)
 	case a.Kind == parse.ActionRenameConstraint:
-		if t.Index(a.Name.Is) != nil && r.names().indexOwner(beside(t, a.NewName)) != "" {
+		isIndex := a.Part != "" || !t.HasRule(a.Name.Is) && t.HasConstraint(a.Name.Is)
+		if isIndex && r.names().indexOwner(beside(t, a.NewName)) != "" {
 			return sqlerr.New(sqlerr.DuplicateTable, "the index %s already exists",
 				schema.FormatName(a.NewName.Is)).At(a.NewName.Pos)
+		} else if isIndex {
+			return t.RenameIndex(a.Name, a.NewName)
 		}
 		return t.RenameConstraint(a.Name, a.NewName)
 	case a.Kind == parse.ActionSplit:
 		return sqlerr.Unsupported("SPLIT AT together with other actions")
-	case a.Kind == parse.ActionDropConstraint && t.HasConstraint(a.Name.Is) &&
-		(t.Index(a.Name.Is) == nil ||
-			t.Index(a.Name.Is).Constraint):
+	case a.Kind == parse.ActionDropConstraint && t.IsConstraint(a.Name.Is):
 		t.DropConstraint(a.Name.Is)
 		return nil
 	case a.Kind == parse.ActionDropConstraint && !a.If:
@@ -242,9 +243,14 @@ func (r *Run) changeType(e *edit, col *schema.Column, a *parse.Action) (err *sql
 	}
 	decl := a.Field.Decl
 	definer{r}.resolveType(&decl)
+	if r.Env.IsClient() {
+		r.fail(bind.CheckDefault(e.after, col, decl.In(true)))
+	}
 	col.Decl = decl.In(r.Env.Postgres)
 	col.Type = col.Decl.Kind.Class()
-	if col.Sequence != nil && col.Type != types.Int {
+	if col.Sequence != nil && col.Type != types.Int && !isIdentity(col) && r.Env.IsClient() {
+		return sqlerr.Unsupported("a SERIAL column that is no integer").Advise("DROP its DEFAULT first.")
+	} else if col.Sequence != nil && col.Type != types.Int {
 		return sqlerr.New(sqlerr.InvalidParameter, "an identity column must have an integer type")
 	}
 	e.rewrites = true

@@ -33,6 +33,14 @@ func isTemplate(name string) bool { return name == "template0" || name == "templ
 
 func isBuiltInDatabase(name string) bool { return name == "postgres" || isTemplate(name) }
 
+// requireDatabase fails unless pg_database lists a name.
+func (d definer) requireDatabase(n parse.Name) {
+	if n.Is != d.Env.DatabaseName && !isBuiltInDatabase(n.Is) &&
+		!d.names().peek(schema.DatabaseKey(n.Is)).Is(parse.ClassDatabase) {
+		d.missing(parse.ClassDatabase, sqlerr.InvalidCatalogName, n)
+	}
+}
+
 // copyDatabase copies the objects and rows of a template to the database with the key to.
 func (d definer) copyDatabase(template, to string) {
 	from := schema.DatabaseKey(template)
@@ -58,6 +66,9 @@ func (d definer) copyDatabase(template, to string) {
 		t.Name, t.Prefix, t.Children = moved(t.Name), moved(t.Prefix), nil
 		for i := range t.ForeignKeys {
 			t.ForeignKeys[i].Parent = moved(t.ForeignKeys[i].Parent)
+		}
+		for i := range t.Columns {
+			editSequence(&t.Columns[i], func(s *schema.Sequence) { s.Counter = "" })
 		}
 		if t.Owner.Table != "" {
 			t.Owner.Table = moved(t.Owner.Table)

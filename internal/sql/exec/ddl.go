@@ -140,7 +140,6 @@ func (r *Run) define() {
 		r.Tag = st.Command
 		r.ddl.summary = []string{"nothing to do: " + st.Command + " has no effect here"}
 	}
-	r.checkRelationNames()
 	r.seal()
 	if r.halted {
 		return
@@ -156,6 +155,7 @@ func (r *Run) define() {
 
 // seal completes the edits: it links the foreign keys, and computes the descriptors.
 func (r *Run) seal() {
+	definer{r}.nameRelations()
 	d, pending := r.ddl, r.Txn.Pending()
 	for i := 0; i < len(d.edits) && !r.halted; i++ { // the list can grow
 		deferrer{r}.rejectPending(pending, d.edits[i])
@@ -249,6 +249,9 @@ func (r *Run) createTable(typed *parse.Statement) {
 		definer{r}.resolveType(&st.Fields[i].Decl)
 	}
 	st.Constraints = definer{r}.resolveParents(st.Constraints, name, st.Prefix)
+	if r.Env.IsClient() {
+		st.Constraints = withoutRepeatedKeys(st.Constraints)
+	}
 	t, err := schema.New(&st, r.Env.Postgres)
 	switch {
 	case r.halted:
@@ -390,6 +393,9 @@ func (d *ddlState) record(r *Run) {
 			r.Drawn.forget(e.name)
 		} else if e.after == nil && r.Drawn != nil && r.Env.IsClient() && !(definer{r}).isMoved(e) {
 			r.Drawn.drop(e.name)
+		}
+		if r.Drawn != nil && r.Env.IsClient() {
+			r.Drawn.follow(e)
 		}
 		if e.addedLabel != nil {
 			r.Txn.AddedLabel(e.name, *e.addedLabel)

@@ -125,7 +125,7 @@ func (d deferrer) setConstraints() {
 
 // schedule adds a deferred check to the task of its constraint, unless that has been dropped.
 func (d deferrer) schedule(t *schema.Table, check catalog.Deferred) {
-	if i := t.Index(check.Constraint); i != nil {
+	if i := t.Index(check.Constraint); i != nil && i.Constraint {
 		d.uniqueChecks = append(d.uniqueChecks, uniqueCheck{table: t, index: i, keys: check.Keys})
 	}
 	fk := t.ForeignKey(check.Constraint)

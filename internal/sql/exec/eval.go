@@ -294,9 +294,20 @@ func (r *Run) compute(e *bind.Expr, args []types.Value) (v types.Value, err *sql
 	case e.Op == bind.Cast:
 		return types.Cast(args[0], e.Type, e.Explicit, r.Env.Zone)
 	default:
-		return e.Func.Call(&r.context, args)
+		return e.Func.Call(&r.context, r.inIntervalStyle(args, e.Type))
 	}
 	return v, nil
+}
+
+// inIntervalStyle returns the arguments of a call with the given result. One that gives text or JSON
+// gets its intervals as IntervalStyle writes them.
+func (r *Run) inIntervalStyle(args []types.Value, result types.Type) []types.Value {
+	if k := result.Kind; r.Env.HasISOIntervals && (k.IsString() || k == types.JSON || k == types.JSONB) {
+		for i := range args {
+			args[i] = args[i].WithISOIntervals()
+		}
+	}
+	return args
 }
 
 // logical computes three-valued OR if dominant is true, and AND if it is false.

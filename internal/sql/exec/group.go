@@ -148,7 +148,7 @@ func (s *groupState) result(r *Run, a *bind.Aggregate, i int) types.Value {
 // accumulate adds a row to an aggregate, and charges for the values that it keeps.
 func (r *Run) accumulate(to *builtin.Accumulator, a *bind.Aggregate, args types.Row) {
 	before := to.Kept()
-	r.fail(to.Add(&r.context, a.Name, a.Type.Kind, args))
+	r.fail(to.Add(&r.context, a.Name, a.Type.Kind, r.inIntervalStyle(args, a.Type)))
 	if more := to.Kept() - before; more > 0 {
 		r.hold(0, more*valueSize)
 	}

@@ -49,7 +49,7 @@ func (r *Run) dropIndexes() {
 		}
 		switch {
 		case e != nil && e.after.Index(name.Is) != nil && !e.after.Index(name.Is).Constraint:
-			e.after.DropConstraint(name.Is)
+			e.after.DropIndex(name.Is)
 			r.ddl.report("index", name.Is, "dropped")
 		case e != nil && e.after.HasConstraint(name.Is):
 			r.fail(sqlerr.New(sqlerr.DependentObjects, "the index %s belongs to a constraint",

@@ -277,10 +277,11 @@ func (r *Run) writeDescriptor(e *edit) {
 			continue
 		}
 		key := e.before.SequenceKey(col)
-		isUsed := e.after != nil &&
-			slices.ContainsFunc(e.after.Columns, func(c schema.Column) bool {
+		isUsed := slices.ContainsFunc(r.ddl.edits, func(e *edit) bool {
+			return e.after != nil && slices.ContainsFunc(e.after.Columns, func(c schema.Column) bool {
 				return c.Sequence != nil && e.after.SequenceKey(&c) == key
 			})
+		})
 		// migrate deletes a counter that is zero.
 		if !isUsed && r.Txn.CanWriteCounter(key) {
 			r.ddl.counters[key] = new(int64)

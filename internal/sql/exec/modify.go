@@ -185,6 +185,7 @@ func (in *insert) next(r *Run) bool {
 				return false
 			}
 		}
+		r.sequences.rows = int64(in.n + 1)
 		if in.Conflict == nil {
 			r.addChange(c, nil)
 			in.recordRow(r, c.after)
@@ -343,7 +344,11 @@ func (in *insert) updateConflicting(r *Run, i *schema.Index, proposed types.Row)
 		return
 	}
 	u.stage = updatingRow
-	if in.assign(r, u.row, clause.Columns, clause.Set) {
+	switch {
+	case !in.assign(r, u.row, clause.Columns, clause.Set):
+	case r.rowsWritten[t.OwnedKey(&t.Key, u.old)]: // by an element of WITH that SET has read
+		*u = upsert{}
+	default:
 		in.writeRow(r, rowChange{table: t, before: u.old, after: u.row,
 			isBlind: r.Txn.Options.Pessimistic},
 			writtenColumns(t, clause.Columns))

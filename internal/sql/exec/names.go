@@ -94,7 +94,10 @@ func (c *resolver) creationSchema(n parse.Name) (string, *sqlerr.Error) {
 	} else if n.Schema != "" {
 		return n.Schema, nil
 	}
-	if i := slices.IndexFunc(c.searchPath(), c.hasSchema); i >= 0 {
+	i := slices.IndexFunc(c.searchPath(), c.hasSchema)
+	if at := c.Env.CatalogPosition; at > 0 && at <= i+1 && c.Env.IsClient() {
+		return "", noSchema("pg_catalog").Advise("It comes first in search_path.")
+	} else if i >= 0 {
 		return c.searchPath()[i], nil
 	}
 	return "", sqlerr.New(sqlerr.InvalidSchemaName, "no schema has been selected to create in").
@@ -213,7 +216,12 @@ func beside(t *schema.Table, n parse.Name) parse.Name {
 // binder, and so can halt the run.
 func (c *resolver) sees(bound *bind.Statement, isExact bool) bool {
 	for i, t := range bound.Tables {
-		now := (*Run)(c).object(c.locate(bound.Names[i]))
+		var now *schema.Table
+		if name := bound.Names[i]; name.Schema == parse.StoredName && c.Env.IsClient() {
+			now = c.peek(name.Is) // the table of a sequence is not read
+		} else {
+			now = (*Run)(c).object(c.locate(name))
+		}
 		if now != t && (isExact || now == nil || now.Descriptor() != t.Descriptor()) {
 			return false
 		}

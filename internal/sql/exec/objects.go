@@ -109,12 +109,14 @@ func (d definer) missing(class, state string, n parse.Name) {
 	d.fail(err.At(n.Pos).WithCode("NO_SUCH_TABLE"))
 }
 
-// requireObjects fails unless the schemas or the types that the statement names exist.
+// requireObjects fails unless the schemas, types or databases that the statement names exist.
 func (d definer) requireObjects(class string) {
 	for _, n := range d.Statement.Names {
 		if class == parse.ClassType {
 			_, err := d.names().Type(n)
 			d.fail(err)
+		} else if class == parse.ClassDatabase {
+			d.requireDatabase(n)
 		} else if !d.names().hasSchema(n.Is) && !strings.HasPrefix(n.Is, "pg_") &&
 			n.Is != "information_schema" {
 			d.fail(noSchema(n.Is))
@@ -219,6 +221,9 @@ func (d definer) createInSchema(n parse.Name, o *parse.Object) {
 		t.Owner = schema.Owner{}
 		d.setOwner(e, &o.Options)
 		d.fail(t.Columns[0].ValidateSequence())
+		if o.Options.Restarts {
+			d.fail(e.restartAt(&t.Columns[0], o.Options.RestartAt))
+		}
 	}
 	d.ddl.report(t.Noun(), n.Is, "created")
 }

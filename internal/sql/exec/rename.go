@@ -11,7 +11,7 @@ import (
 )
 
 // RENAME. The names of a table and its columns are part of its keys and values, so renaming one
-// rewrites the rows, and moves the counters of the sequences.
+// rewrites the rows. In a script it also moves the counters of the sequences.
 
 // renameTable turns e into the edit that drops the table, and adds one that creates it again.
 func (r *Run) renameTable(e *edit, name parse.Name) *sqlerr.Error {
@@ -51,41 +51,6 @@ func (r *Run) claimName(name parse.Name) {
 			Advise("Choose another name, or DROP TABLE it first."))
 	} else if r.isKeyTaken {
 		r.failOccupied(name.Is, name.Is)
-	}
-}
-
-// checkRelationNames fails in the postgres dialect if the statement gives a table or an index the name
-// of another one. There they share one namespace. A shared store is not searched for this.
-func (r *Run) checkRelationNames() {
-	st := r.Statement
-	if !r.Env.Postgres || r.Catalog.Shared || len(r.ddl.edits) == 0 || r.halted {
-		return
-	}
-	var names []parse.Name
-	e := r.ddl.edits[0]
-	constraints := slices.Clip(st.Constraints)
-	for _, a := range st.Actions {
-		constraints = append(constraints, a.Constraints...)
-	}
-	for _, c := range constraints {
-		if c.Kind == "PRIMARY" || c.Kind == "UNIQUE" {
-			names = append(names, c.Name)
-		}
-	}
-	if st.Kind == parse.CreateTable {
-		names = append(names, st.Table)
-	} else if st.Kind == parse.CreateIndex {
-		names = append(names, st.Index)
-	}
-	for _, name := range names {
-		if name.Is == "" || e.after == nil {
-			continue
-		}
-		if owner := r.names().indexOwner(beside(e.after, name)); owner != "" && owner != e.name ||
-			r.names().peek(e.after.Prefix+name.Is).IsTable() && st.Kind != parse.CreateTable {
-			r.fail(sqlerr.New(sqlerr.DuplicateTable, "a table or an index is already named %s",
-				schema.FormatName(name.Is)).At(name.Pos))
-		}
 	}
 }
 

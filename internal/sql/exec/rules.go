@@ -7,6 +7,7 @@ import (
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
+	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
 )
 
@@ -45,6 +46,9 @@ func (r *Run) bindNewRules(e *edit) {
 // of a check.
 func (r *Run) fixLiterals(text *string, tree **parse.Expr, t *schema.Table, col *schema.Column) {
 	literals, err := bind.TimeLiterals(*tree, t, col, r.Env)
+	if err != nil && err.State == sqlerr.UndefinedObject && r.Env.IsClient() && (*tree).Find(r.castsToObject) != nil {
+		err = sqlerr.Unsupported("a cast in a table's definition to a type that none of its columns has")
+	}
 	r.fail(err)
 	stored := parse.StoredExpr(*text)
 	if len(literals) == 0 || stored == nil {
@@ -66,3 +70,8 @@ func (r *Run) fixLiterals(text *string, tree **parse.Expr, t *schema.Table, col 
 }
 
 func isLiteral(e *parse.Expr) bool { return e.Op == parse.Literal }
+
+// castsToObject reports whether e is a cast to an enum, or to the row type of a table.
+func (r *Run) castsToObject(e *parse.Expr) bool {
+	return e.Op == parse.Cast && e.To.Named.Is != "" && r.names().peek(r.names().locate(e.To.Named)) != nil
+}

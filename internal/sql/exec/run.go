@@ -128,6 +128,7 @@ type Run struct {
 	cached      *cachedPlan // the entry that plan comes from, or nil
 	root        operator
 	spareScan   *scan // see reopen
+	hasAllRows  bool  // root is exhausted
 	effectsDone int   // the number of Plan.Effects that have run
 	sequences   sequenceState
 	advisory    advisoryState
@@ -222,7 +223,7 @@ func (r *Run) InSideTxn() bool { return r.inSideTxn }
 // SideTxn returns the options of the transaction of its own in which op runs, and marks op as a
 // statement. node coordinates the statement's transaction.
 func SideTxn(op *engine.Op, node string, c *catalog.Catalog) engine.TxnOptions {
-	if op.Kind != engine.OpIncr && op.Kind != engine.OpPut {
+	if op.Kind != engine.OpIncr && op.Kind != engine.OpPut && op.Kind != engine.OpCPut {
 		return engine.TxnOptions{Node: node, ReadOnly: true}
 	}
 	op.Part = engine.FirstPart // so that it reads the counter after any wait for its lock
@@ -280,7 +281,7 @@ func (r *Run) failWith(err error) {
 // abort drops the queued operations, and undoes the statement's writes.
 func (r *Run) abort(err error) {
 	r.ops, r.next, r.batchMode, r.step, r.err = r.ops[:0], 0, batchMode{}, nil, err
-	if _, isSQL := err.(*sqlerr.Error); isSQL && len(r.sequences.assigned) > 0 {
+	if _, isSQL := err.(*sqlerr.Error); isSQL && len(r.sequences.assigned)+len(r.sequences.reserved) > 0 {
 		r.step = (*Run).keepAssigned
 	}
 	if r.hasSavepoint {
@@ -416,6 +417,9 @@ func (r *Run) prepare() {
 		r.step = (*Run).explainPlan
 		return
 	}
+	if r.plan.HasConstantArithmetic && r.Env.IsClient() {
+		r.checkConstants()
+	}
 	r.Columns, r.Tag = r.plan.Query.Columns, commandTags[st.Kind]
 	r.root, r.step = r.open(r.plan.Root), (*Run).pull
 }
@@ -454,16 +458,23 @@ func (r *Run) buildPlan() plan.Plan {
 	return planned
 }
 
-// pull runs the elements of WITH that write, and then collects the rows of the statement.
+// pull collects the rows of the statement, and runs the elements of WITH that write. A script runs
+// those first. PostgreSQL runs one when it is read, and the others last and in reverse order.
 func (r *Run) pull() {
-	for ; r.effectsDone < len(r.plan.Effects); r.effectsDone++ {
-		r.subquery(r.plan.Effects[r.effectsDone], 0)
-		if r.halted {
+	effects, isClient := r.plan.Effects, r.Env.IsClient()
+	for ; !isClient && r.effectsDone < len(effects); r.effectsDone++ {
+		if r.subquery(effects[r.effectsDone], 0); r.halted {
 			return
 		}
 	}
-	for r.root.next(r) {
+	for !r.hasAllRows && r.root.next(r) {
 		r.Rows = append(r.Rows, r.gather(r.plan.Query.Out[:len(r.Columns)]))
+	}
+	r.hasAllRows = !r.halted
+	for ; !r.halted && r.effectsDone < len(effects); r.effectsDone++ {
+		if r.subquery(effects[len(effects)-1-r.effectsDone], 0); r.halted {
+			return
+		}
 	}
 	if err, is := r.err.(*sqlerr.Error); is && r.Call != nil && r.Call.DefersError && IsErrorOfRow(err) {
 		r.RowError, r.err, r.halted = err, nil, false

@@ -32,6 +32,9 @@ type sequenceState struct {
 	// read has the results of latestCount, and reading is the key of its latest read.
 	read    map[string]int64
 	reading string
+	awaited string // the counter of the latest awaitSequence
+	// rows is the number of rows that an INSERT has filled, and unused that of those after a duplicate.
+	rows, unused int64
 	// used is the standalone sequence of the latest nextval. If that has waited for a RENAME, the
 	// statement is bound again, and must still find the sequence.
 	used string
@@ -84,7 +87,8 @@ func (r *Run) nextValue(t *schema.Table, c, remaining int) types.Value {
 	}
 	n := r.nextCount(t.SequenceKey(col), int64(remaining), col.Hidden)
 	next, ok := col.NthValue(n)
-	if !ok {
+	if !ok && !r.halted {
+		r.sequences.undraw(t.SequenceKey(col))
 		r.fail(sqlerr.New(sqlerr.SequenceLimitExceeded, "the sequence %s has reached its limit",
 			schema.FormatName(t.SequenceName(col))))
 	}
@@ -151,11 +155,12 @@ func (r *Run) setValue(t *schema.Table, c int, v, isDrawn types.Value) types.Val
 	if v.IsNull() || isDrawn.IsNull() || !r.mayChangeSequence() {
 		return null
 	}
-	r.lockForReading(t.Name) // a RENAME must not move the counter before it is written
+	r.awaitSequence(t, c)
 	r.restartIfMoved(t, c)
 	if r.halted {
 		return null
 	}
+	t, c = r.latestSequence(t, c)
 	col, s := &t.Columns[c], &r.sequences
 	n, err := col.CountBefore(v.N)
 	r.fail(err)
@@ -175,6 +180,21 @@ func (r *Run) setValue(t *schema.Table, c int, v, isDrawn types.Value) types.Val
 	return v
 }
 
+// awaitSequence waits for a transaction that alters or moves the sequence of a column. For a client,
+// other changes of its table leave the counter alone, so that one waits only for the counter.
+func (r *Run) awaitSequence(t *schema.Table, c int) {
+	s, key := &r.sequences, t.SequenceKey(&t.Columns[c])
+	switch {
+	case !t.IsTable() || !r.Env.IsClient():
+		r.lockForReading(t.Name)
+	case s.awaited == key:
+		r.pairs = nil
+	case !r.Txn.OwnsCounter(key):
+		r.enqueue(engine.Op{Kind: engine.OpIncr, Key: key})
+		s.awaited, r.inSideTxn = key, true
+	}
+}
+
 // storeAssigned queues the write of one counter that setval has set, and reports whether there was
 // one. Like an INCR, the write is not part of the transaction unless that owns the counter.
 func (r *Run) storeAssigned() bool {
@@ -187,6 +207,7 @@ func (r *Run) storeAssigned() bool {
 		Value: strconv.FormatInt(s.assigned[key], 10)})
 	r.Txn.SetCount(key, s.assigned[key])
 	delete(s.assigned, key)
+	s.reserved = slices.DeleteFunc(s.reserved, func(v reservation) bool { return v.key == key })
 	if !r.Txn.OwnsCounter(key) {
 		r.inSideTxn = true
 		r.Txn.Drew(key)
@@ -196,8 +217,54 @@ func (r *Run) storeAssigned() bool {
 
 // keepAssigned is the last step of a failed statement. An error does not undo setval.
 func (r *Run) keepAssigned() {
-	if !r.storeAssigned() {
+	if !r.storeAssigned() && !r.giveBack() {
 		r.step = nil
+	}
+}
+
+// giveBack queues the return of the values of one reservation that PostgreSQL, which inserts row by
+// row, would not have drawn. That has no effect if others have drawn since. It reports whether there
+// was a reservation.
+func (r *Run) giveBack() bool {
+	s := &r.sequences
+	if len(s.reserved) == 0 || !r.Env.IsClient() {
+		return false
+	}
+	v := s.reserved[0]
+	s.reserved = s.reserved[1:]
+	if w := r.mainInsert(); w != nil && r.Drawn != nil && v.Next-v.first == s.rows && s.unused > 0 {
+		for i := range w.Table.Columns {
+			if col := &w.Table.Columns[i]; col.Sequence != nil && w.Table.SequenceKey(col) == v.key {
+				v.Next -= s.unused
+				last, _ := col.NthValue(v.Next - 1)
+				r.Drawn.record(drawnValue{w.Table.Name, col.Name, last, false})
+			}
+		}
+	}
+	if stored, drawn := strconv.FormatInt(v.Last, 10), strconv.FormatInt(v.Next-1, 10); v.isOwned {
+		r.Txn.SetCount(v.key, v.Next-1)
+	} else if stored != drawn {
+		r.enqueue(engine.Op{Kind: engine.OpCPut, Key: v.key, Old: &stored, New: &drawn})
+		r.inSideTxn = true
+	}
+	return true
+}
+
+// mainInsert returns the statement if that is an INSERT, and has no other write.
+func (r *Run) mainInsert() *bind.Write {
+	if r.plan.Statement == nil || r.plan.Effects != nil || r.Statement.Kind != parse.Insert {
+		return nil
+	}
+	return r.plan.Query.From.Write
+}
+
+// undraw takes back the latest value of a counter, which was beyond its limit.
+func (s *sequenceState) undraw(key string) {
+	for i, v := range slices.Backward(s.reserved) {
+		if v.key == key {
+			s.reserved[i].Next--
+			return
+		}
 	}
 }
 
@@ -234,6 +301,24 @@ func (d *LastValues) record(v drawnValue) {
 	*d = append(slices.DeleteFunc(*d, func(old drawnValue) bool {
 		return old.table == v.table && old.column == v.column
 	}), v)
+}
+
+// follow lets currval find the values of the sequences that an edit renames.
+func (d *LastValues) follow(e *edit) {
+	for i := 0; e.after != nil && i < len(e.after.Columns); i++ {
+		col := &e.after.Columns[i]
+		c := e.sourceOf(col)
+		at := slices.IndexFunc(*d, func(v drawnValue) bool {
+			return c >= 0 && v.table == e.source().Name && v.column == e.source().Columns[c].Name
+		})
+		if at >= 0 && ((*d)[at].table != e.name || (*d)[at].column != col.Name) {
+			renamed := drawnValue{e.name, col.Name, (*d)[at].value, false}
+			*d = slices.Insert(*d, at+1, renamed)
+			*d = slices.DeleteFunc(*d, func(v drawnValue) bool {
+				return v.table == e.name && v.column == col.Name && v != renamed
+			})
+		}
+	}
 }
 
 // forget removes the values of a table's sequences.

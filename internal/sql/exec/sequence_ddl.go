@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"slices"
 
+	"conclave/engine"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/types"
 )
 
 // A sequence belongs to a SERIAL or identity column, or is an object of its own. A default names one
@@ -104,6 +106,8 @@ func (d definer) alterSequence(e *edit, col *schema.Column, o *parse.SequenceOpt
 	case d.halted:
 	case o.Restarts:
 		d.fail(e.restartAt(col, o.RestartAt))
+	case d.Env.IsClient() && *o != parse.SequenceOptions{SetsOwner: true, Owner: o.Owner, OwnerColumn: o.OwnerColumn}:
+		d.resumeSequence(e, &old, col)
 	case s.Step != old.Sequence.Step || old.Sequence.Cycles:
 		count := d.latestCount(e.before.SequenceKey(&old))
 		if last, ok := old.NthValue(count); count != 0 && ok {
@@ -111,6 +115,26 @@ func (d definer) alterSequence(e *edit, col *schema.Column, o *parse.SequenceOpt
 			e.setCount(col, 1)
 		}
 	}
+}
+
+// resumeSequence lets an altered sequence go on after its last value, which must be within the new
+// bounds. As in PostgreSQL, the transaction then owns the counter.
+func (d definer) resumeSequence(e *edit, old, col *schema.Column) {
+	key := e.before.SequenceKey(old)
+	if d.Txn.CanWriteCounter(key) { // no value must be drawn after the read
+		d.lockTable(key, engine.Exclusive)
+	}
+	count := d.latestCount(key)
+	last, isDrawn := old.NthValue(count)
+	if isDrawn = isDrawn && count != 0; !isDrawn {
+		last, _ = old.NthValue(count + 1)
+	}
+	if lowest, highest := col.Bounds(); last < lowest || last > highest {
+		d.fail(sqlerr.New(sqlerr.InvalidParameter, "the current value %d is not between %d and %d", last,
+			lowest, highest))
+	}
+	col.Sequence.Offset = last - col.Sequence.Start
+	e.setCount(col, types.OfBool(isDrawn).N)
 }
 
 // setOwner runs OWNED BY.

@@ -295,6 +295,9 @@ const alreadyHas = "%s already has a row with %s"
 func (r *Run) duplicate(w *write, format string) *sqlerr.Error {
 	t := w.table
 	i := cmp.Or(w.unique, &t.Key)
+	if main := r.mainInsert(); main != nil && main.Table == t && w.key != "" {
+		r.sequences.unused = r.sequences.rows - int64(w.n+1)
+	}
 	err := sqlerr.New(sqlerr.UniqueViolation, format, schema.FormatName(t.Name),
 		t.DescribeValues(i.Columns, w.after)).
 		Advise("The primary key allows only one.")

@@ -3,6 +3,7 @@
 package params
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strconv"
@@ -34,7 +35,7 @@ var All = []Parameter{
 	{"bytea_output", "hex", oneOf("hex"), false},
 	{"client_encoding", "UTF8", CheckEncoding, true},
 	{"client_min_messages", "notice",
-		oneOf("debug1", "debug", "log", "info", "notice", "warning", "error"), false},
+		checkMessageLevel, false},
 	{"DateStyle", "ISO, MDY", checkDateStyle, true},
 	{"default_transaction_isolation", "read committed", CheckIsolation, false},
 	{"default_transaction_read_only", "off", CheckBool, true},
@@ -63,7 +64,7 @@ var All = []Parameter{
 
 	// These are accepted because clients and dumps set them. They change no result.
 	{"check_function_bodies", "on", CheckBool, false},
-	{"deadlock_timeout", "1s", checkDuration, false},
+	{"deadlock_timeout", "1s", checkPositiveDuration, false},
 	{"default_table_access_method", "heap", oneOf("heap"), false},
 	{"default_tablespace", "", oneOf("", "pg_default"), false},
 	{"default_with_oids", "off", checkOff, false},
@@ -74,7 +75,7 @@ var All = []Parameter{
 	{"jit", "off", CheckBool, false},
 	{"row_security", "on", CheckBool, false},
 	{"synchronous_commit", "on", checkSynchronousCommit, false},
-	{"work_mem", "4MB", anyValue, false},
+	{"work_mem", "4MB", checkWorkMem, false},
 	{"xmloption", "content", oneOf("content", "document"), false},
 }
 
@@ -87,6 +88,8 @@ func Find(name string) (Parameter, *sqlerr.Error) {
 		}
 	}
 	switch {
+	case strings.HasPrefix(strings.ToLower(name), "plpgsql."):
+		return Parameter{}, sqlerr.Unsupported("the parameters of procedural code")
 	case customName().MatchString(name):
 		return Parameter{Name: strings.ToLower(name), Check: anyValue}, nil
 	case strings.Contains(name, "."):
@@ -95,6 +98,12 @@ func Find(name string) (Parameter, *sqlerr.Error) {
 		return Parameter{}, sqlerr.Unsupported("the parameter " + name).WithCode("NO_SUCH_TABLE")
 	}
 	return Parameter{}, ErrUnknown(name)
+}
+
+// TakesOneValue reports whether a parameter exists, and its value is not a list.
+func TakesOneValue(name string) bool {
+	p, err := Find(name)
+	return err == nil && p.Name != "search_path" && p.Name != "DateStyle"
 }
 
 var customName = lazy.Regexp(`^[\pL_][\pL\d_$]*(\.[\pL_][\pL\d_$]*)+$`)
@@ -115,13 +124,13 @@ func oneOf(values ...string) func(string) (string, bool) {
 
 // checkApplication keeps 63 printable ASCII characters, as PostgreSQL does.
 func checkApplication(s string) (string, bool) {
-	s = strings.Map(func(r rune) rune {
-		if r < ' ' || r > '~' {
-			return '?'
+	name := []byte(s[:min(len(s), 63)])
+	for i, b := range name {
+		if b < ' ' || b > '~' {
+			name[i] = '?'
 		}
-		return r
-	}, s)
-	return s[:min(len(s), 63)], true
+	}
+	return string(name), true
 }
 
 // CheckEncoding accepts the names of the encodings that need no conversion.
@@ -155,9 +164,10 @@ func checkSynchronousCommit(s string) (string, bool) {
 	return oneOf("local", "remote_write", "remote_apply")(s)
 }
 
-// SearchPath returns the schemas in a value of search_path, apart from pg_catalog. It is never nil.
-func SearchPath(path, user string) []string {
-	names := []string{}
+// SearchPath returns the schemas in a value of search_path, apart from pg_catalog. They are never
+// nil. catalog is the position of that one, from 1, or 0.
+func SearchPath(path, user string) (names []string, catalog int) {
+	names = []string{}
 	for _, name := range schemaName().FindAllString(path, -1) {
 		if name[0] != '"' {
 			name = strings.ToLower(name)
@@ -165,19 +175,25 @@ func SearchPath(path, user string) []string {
 		switch name = strings.Trim(name, `"`); name {
 		case "$user":
 			names = append(names, user)
-		case "", "pg_catalog":
+		case "pg_catalog":
+			catalog = cmp.Or(catalog, len(names)+1)
+		case "":
 		default:
 			names = append(names, name)
 		}
 	}
-	return names
+	return names, catalog
 }
+
+var nameList = lazy.Regexp(`^\s*((("[^"]*")+|[^\s,"][^\s,]*)\s*(,\s*(("[^"]*")+|[^\s,"][^\s,]*)\s*)*)?$`)
 
 var schemaName = lazy.Regexp(`("[^"]*")+|[^\s,]+`)
 
 // checkSearchPath accepts any schemas that do not exist, because PostgreSQL skips those.
 func checkSearchPath(s string) (string, bool) {
-	return s, !slices.Contains(SearchPath(s, ""), "information_schema")
+	names, catalog := SearchPath(s, "")
+	createsTemporary := len(names) > 0 && names[0] == "pg_temp" && catalog != 1
+	return s, nameList().MatchString(s) && !slices.Contains(names, "information_schema") && !createsTemporary
 }
 
 // CheckIsolation accepts the name of an isolation level.
@@ -228,4 +244,33 @@ func checkDuration(s string) (string, bool) {
 		}
 	}
 	return "0", ok
+}
+
+func checkPositiveDuration(s string) (string, bool) {
+	s, ok := checkDuration(s)
+	return s, ok && s != "0"
+}
+
+func checkMessageLevel(s string) (string, bool) {
+	if strings.EqualFold(s, "debug") {
+		return "debug2", true
+	}
+	return oneOf("debug5", "debug4", "debug3", "debug2", "debug1", "log", "info", "notice", "warning", "error")(s)
+}
+
+// checkWorkMem accepts an amount of memory, by default in kB, and returns it in the largest exact unit.
+func checkWorkMem(s string) (string, bool) {
+	units := []string{"B", "kB", "MB", "GB", "TB"}
+	number := strings.TrimRight(strings.TrimSpace(s), "BkMGT")
+	unit := slices.Index(units, cmp.Or(strings.TrimSpace(s)[len(number):], "kB"))
+	n, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
+	kB := math.RoundToEven(math.Ldexp(n, 10*(unit-1)))
+	if err != nil || unit < 0 || !(64 <= kB && kB <= math.MaxInt32) {
+		return "", false
+	}
+	amount := int(kB)
+	for unit = 1; amount%1024 == 0; unit++ {
+		amount /= 1024
+	}
+	return strconv.Itoa(amount) + units[unit], true
 }

@@ -16,8 +16,12 @@ func checkZone(s string) (string, bool) {
 		return "UTC", true
 	}
 	if hours, err := strconv.ParseFloat(s, 64); err == nil {
-		minutes := int(math.Round(math.Abs(hours) * 60))
+		seconds := int(math.Round(math.Abs(hours) * 3600))
+		minutes := seconds / 60
 		offset := strings.TrimSuffix(fmt.Sprintf("%02d:%02d", minutes/60, minutes%60), ":00")
+		if seconds%60 != 0 {
+			offset = fmt.Sprintf("%02d:%02d:%02d", minutes/60, minutes%60, seconds%60)
+		}
 		if s = "<+" + offset + ">-" + offset; hours < 0 {
 			s = "<-" + offset + ">+" + offset
 		}

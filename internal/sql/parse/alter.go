@@ -14,7 +14,7 @@ func (p *parser) alterPart(st *Statement) bool {
 		return false
 	}
 	st.Kind, st.Command, st.If = AlterTable, "ALTER INDEX", p.acceptPhrase("IF", "EXISTS")
-	a := Action{Kind: ActionRenameConstraint, Name: p.tableName(aName)}
+	a := Action{Kind: ActionRenameConstraint, Part: "INDEX", Name: p.tableName(aName)}
 	if !p.acceptPhrase("RENAME", "TO") {
 		p.rejectUnsupported("this form of ALTER INDEX")
 	}

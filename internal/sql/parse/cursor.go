@@ -134,6 +134,8 @@ func (p *parser) columns() (names []Name) {
 		names = append(names, p.name(AColumn))
 		if p.isWire && p.peekIs("[") {
 			p.rejectUnsupported("assignments to an element of an array")
+		} else if p.isWire && p.peekIs(".") {
+			p.rejectUnsupported("fields of composite values")
 		}
 	}
 	return names

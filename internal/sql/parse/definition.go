@@ -3,7 +3,6 @@ package parse
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"conclave/internal/sql/sqlerr"
@@ -35,7 +34,7 @@ func (p *parser) definition(st *Statement) bool {
 			p.require("CONSTRAINT")
 		}
 		if word == "CREATE" {
-			p.acceptSilently("UNLOGGED")
+			st.storage.IsUnlogged = p.acceptSilently("UNLOGGED")
 		}
 		if p.object(st, word) {
 			return true
@@ -156,19 +155,6 @@ func (p *parser) create(st *Statement) {
 	p.table(st)
 }
 
-// storageParameters parses an optional WITH (...), which changes no answer.
-func (p *parser) storageParameters() {
-	if p.acceptPhrase("WITH", "(") {
-		for p.err == nil && !p.accept(")") {
-			if !p.isWire || !p.acceptPhrase("fillfactor", "=") || p.tok.class != Number {
-				p.takeAny()
-			} else if n, _ := strconv.ParseFloat(p.tok.text, 64); n < 9.5 || n > 100.5 {
-				p.failAs(sqlerr.InvalidParameter, p.tok.pos, "fillfactor must be between 10 and 100")
-			}
-		}
-	}
-}
-
 // newName parses the name of a new table, index or constraint.
 func (p *parser) newName() Name {
 	n := p.tableName(aName)
@@ -216,7 +202,7 @@ func (p *parser) table(st *Statement) {
 			st.Columns = c.Columns
 		}
 	}
-	p.storageParameters()
+	st.storage.Parameters = p.storageParameters()
 	// MySQL's ENGINE clause is accepted and ignored.
 	if p.acceptPhrase("ENGINE", "=") {
 		p.takeAny()
@@ -296,12 +282,16 @@ func (p *parser) references(c *Constraint) {
 	if !p.acceptPhrase("MATCH", "SIMPLE") && p.peekIs("MATCH") {
 		p.rejectUnsupported("MATCH FULL and MATCH PARTIAL")
 	}
-	for p.accept("ON") {
+	for previous := (*string)(nil); p.accept("ON"); {
 		action := &c.OnDelete
 		if !p.accept("DELETE") {
 			p.require("UPDATE")
 			action = &c.OnUpdate
 		}
+		if action == previous {
+			p.rejectOnWire("this action of the foreign key is given twice")
+		}
+		previous = action
 		switch {
 		case p.accept("NO", "ACTION"):
 		case p.accept("RESTRICT"):

@@ -230,7 +230,9 @@ func (p *parser) isTest(left *Expr) (e *Expr, not bool) {
 	case p.peekAny("TRUE", "FALSE"):
 		// x IS TRUE becomes NOT (x IS DISTINCT FROM TRUE).
 		e.Op, e.R, not = IsDistinct, p.operand(), !not
-	case !p.acceptSilently("UNKNOWN"):
+	case p.acceptSilently("UNKNOWN"):
+		e.Name = "unknown"
+	default:
 		p.require("NULL")
 	}
 	return e, not

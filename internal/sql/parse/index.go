@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/lazy"
 	"conclave/internal/sql/sqlerr"
 )
 
@@ -78,6 +79,9 @@ func (p *parser) indexElements() (elements []IndexElement, columns []Name) {
 	return elements, columns
 }
 
+// operatorClass matches the names of PostgreSQL's operator classes, and of those of pg_trgm.
+var operatorClass = lazy.Regexp(`^(quad_|kd_)?[a-z\d]+(_pattern|_path|_trgm|_lsn|_image|_inclusion|_bloom|_minmax(_multi)?)*_ops$`)
+
 func (p *parser) indexElement() (e IndexElement) {
 	switch {
 	case p.acceptSilently("("):
@@ -102,6 +106,11 @@ func (p *parser) indexElement() (e IndexElement) {
 	}
 	if p.tok.class != String && strings.HasSuffix(strings.ToLower(p.tok.text), "_ops") {
 		e.Class = p.name(aName).Is
+		if p.isWire && !operatorClass().MatchString(e.Class) {
+			p.failAs(sqlerr.UndefinedObject, p.tok.pos, "operator class %q does not exist", e.Class)
+		} else if p.isWire && p.peekIs("(") {
+			p.rejectUnsupported("parameters of an operator class")
+		}
 	}
 	e.Desc, e.NullsFirst = p.direction()
 	return e

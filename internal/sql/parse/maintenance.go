@@ -1,6 +1,9 @@
 package parse
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // maintenance parses VACUUM, ANALYZE and COMMENT. They have no effect, so only the objects that they
 // name are kept: tables in st.Names, columns of the last one in st.Columns, and an index, a sequence
@@ -8,8 +11,9 @@ import "strings"
 func (p *parser) maintenance(st *Statement) {
 	st.Kind, st.forbidsBlock = Maintenance, st.Command == "VACUUM"
 	if st.Command == "COMMENT" {
+		kind := strings.ToUpper(p.peekSecond().text)
 		p.commented(st)
-		p.storedComment(st)
+		p.storedComment(st, kind)
 	} else {
 		p.analyzed(st)
 	}
@@ -25,9 +29,7 @@ func (p *parser) peekName() bool {
 // analyzed parses the options and the tables of VACUUM or ANALYZE.
 func (p *parser) analyzed(st *Statement) {
 	if p.acceptSilently("(") {
-		for p.tok.class != tEnd && !p.acceptSilently(")") {
-			p.takeAny()
-		}
+		p.vacuumOptions()
 	}
 	for p.acceptAny("FULL", "FREEZE", "VERBOSE", "ANALYZE") != "" {
 	}
@@ -43,6 +45,28 @@ func (p *parser) analyzed(st *Statement) {
 	}
 }
 
+var vacuumOptions = strings.Fields(`FULL FREEZE VERBOSE ANALYZE ANALYSE DISABLE_PAGE_SKIPPING SKIP_LOCKED
+INDEX_CLEANUP PROCESS_TOAST TRUNCATE PARALLEL`)
+
+// vacuumOptions parses the options in parentheses, after the first of those.
+func (p *parser) vacuumOptions() {
+	isOn := map[string]bool{"PROCESS_TOAST": true}
+	for p.tok.class != tEnd && !p.acceptSilently(")") {
+		name := strings.ToUpper(p.tok.text)
+		if !slices.Contains(vacuumOptions, name) {
+			p.rejectOnWire("there is no option %.40s", name)
+		}
+		p.takeAny()
+		isOn[name] = !p.peekAny("FALSE", "OFF") && p.tok.text != "0"
+		for p.tok.class != tEnd && !p.peekIs(")") && !p.acceptSilently(",") {
+			p.takeAny()
+		}
+	}
+	if p.isWire && isOn["FULL"] && (isOn["PARALLEL"] || !isOn["PROCESS_TOAST"]) {
+		p.rejectUnsupported("these options together with FULL")
+	}
+}
+
 // commented parses the object of COMMENT.
 func (p *parser) commented(st *Statement) {
 	if !p.acceptSilently("ON") {
@@ -50,7 +74,7 @@ func (p *parser) commented(st *Statement) {
 	}
 	switch p.acceptAny("TABLE", "COLUMN", "INDEX", "SEQUENCE", "CONSTRAINT", ClassSchema, ClassType) {
 	case ClassSchema:
-		p.schemaNames(st)
+		p.requiredNames(st, ClassSchema)
 	case ClassType:
 		if !p.isWire {
 			return
@@ -72,6 +96,9 @@ func (p *parser) commented(st *Statement) {
 		}
 	case "INDEX", "SEQUENCE":
 		st.Index = p.tableName(AnIndex)
+		if p.isStored && p.acceptSilently("ON") {
+			st.Names = []Name{p.name(ATable)}
+		}
 	case "CONSTRAINT":
 		st.Index = p.name(aName)
 		p.require("ON")
@@ -86,18 +113,24 @@ func (p *parser) commented(st *Statement) {
 	}
 }
 
-// storedComment turns a client's COMMENT on a table or a column into ALTER TABLE, so that it is kept.
-func (p *parser) storedComment(st *Statement) {
-	if !p.isWire && !p.isStored || len(st.Names) != 1 || st.Index.Is != "" || st.object != nil ||
-		!p.acceptSilently("IS") {
+// storedComment turns a client's COMMENT on a table or a part of one into ALTER TABLE, so that it is
+// kept. kind is the word after ON.
+func (p *parser) storedComment(st *Statement, kind string) {
+	a := Action{Kind: ActionComment}
+	switch kind {
+	case "TABLE":
+	case "COLUMN":
+		a.Name = append(st.Columns, Name{})[0]
+	case "INDEX", "CONSTRAINT":
+		a.Name, a.Part = st.Index, kind
+	default:
 		return
 	}
-	a := Action{Kind: ActionComment}
+	if !p.isWire && !p.isStored || !p.acceptSilently("IS") {
+		return
+	}
 	if !p.acceptSilently("NULL") {
 		a.NewName.Is = p.stringLiteral()
 	}
-	if st.Columns != nil {
-		a.Name = st.Columns[0]
-	}
-	st.Kind, st.Table, st.Actions = AlterTable, st.Names[0], []Action{a}
+	st.Kind, st.Table, st.Actions = AlterTable, append(st.Names, Name{})[0], []Action{a}
 }

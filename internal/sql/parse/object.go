@@ -229,7 +229,9 @@ func (p *parser) grantOnSchema(st *Statement) bool {
 	st.Kind, st.Definition = Maintenance, &Definition{Command: strings.ToUpper(p.tok.text)}
 	for p.tok.class != tEnd {
 		if p.acceptPhrase("ON", ClassSchema) {
-			p.schemaNames(st)
+			p.requiredNames(st, ClassSchema)
+		} else if p.isWire && p.acceptPhrase("ON", ClassDatabase) {
+			p.requiredNames(st, ClassDatabase)
 		} else {
 			p.takeAny()
 		}
@@ -237,9 +239,9 @@ func (p *parser) grantOnSchema(st *Statement) bool {
 	return true
 }
 
-// schemaNames parses the schemas of a statement that only requires them to exist.
-func (p *parser) schemaNames(st *Statement) {
-	st.object = &Object{Class: ClassSchema}
+// requiredNames parses the schemas or databases of a statement that only requires them to exist.
+func (p *parser) requiredNames(st *Statement, class string) {
+	st.object = &Object{Class: class}
 	for more := true; more; more = p.accept(",") {
 		st.Names = append(st.Names, p.name(aName))
 	}
@@ -251,7 +253,10 @@ func (p *parser) userType() (t TypeName) {
 		p.require("ENUM")
 		return TypeName{Type: types.EnumOf(p.stringLiteral(), p.stringLiteral(), p.labels())}
 	}
-	_, t.Named = p.qualifiedName("a type")
+	var system string
+	if system, t.Named = p.qualifiedName("a type"); system != "" && p.isWire {
+		p.rejectUnsupported("the types of " + system)
+	}
 	t.Type.Kind = types.Enum
 	if p.peekIs("(") { // an enum has no modifiers
 		p.failAs(sqlerr.UndefinedObject, t.Named.Pos, "there is no type %.40s: HELP SQL lists the types",

@@ -24,8 +24,8 @@ type SequenceOptions struct {
 	OwnerColumn Name
 
 	// These occur only in a descriptor.
-	Epoch, Offset int64
-	FirstName     string
+	Epoch, Offset      int64
+	FirstName, Counter string
 }
 
 // Applied returns s with the options that are given.
@@ -35,7 +35,7 @@ func (o *SequenceOptions) Applied(s Sequence) Sequence {
 	s.Max, s.HasMax = *cmp.Or(o.Max, &s.Max), o.Max != nil || s.HasMax && !o.NoMax
 	s.Cycles, s.Name = *cmp.Or(o.Cycles, &s.Cycles), cmp.Or(o.Name, s.Name)
 	s.Epoch, s.Offset = cmp.Or(o.Epoch, s.Epoch), cmp.Or(o.Offset, s.Offset)
-	s.FirstName = cmp.Or(o.FirstName, s.FirstName)
+	s.FirstName, s.Counter = cmp.Or(o.FirstName, s.FirstName), cmp.Or(o.Counter, s.Counter)
 	return s
 }
 
@@ -70,7 +70,17 @@ func (p *parser) sequence(identity string) *Sequence {
 
 // sequenceOptions parses any number of options.
 func (p *parser) sequenceOptions(o *SequenceOptions) {
-	for p.sequenceOption(o) {
+	for seen := map[string]bool{}; ; {
+		option := strings.ToUpper(p.tok.text)
+		if option == "NO" {
+			option = strings.ToUpper(p.peekSecond().text)
+		}
+		if !p.sequenceOption(o) {
+			break
+		} else if seen[option] {
+			p.rejectOnWire("the option %s is given twice", option)
+		}
+		seen[option] = true
 	}
 	if s := o.NewSequence(""); p.isWire && (s.Step > 0 && !s.HasMin && s.Start < 1 || s.Step < 0 &&
 		!s.HasMax && s.Start > -1) &&
@@ -134,6 +144,8 @@ func (p *parser) sequenceOption(o *SequenceOptions) bool {
 		o.Epoch = p.integer("a number")
 	case p.isStored && p.acceptSilently("NAME"):
 		o.FirstName = p.name(ATable).Is
+	case p.isStored && p.acceptSilently("COUNTER"):
+		o.Counter = p.stringLiteral()
 	case p.isStored && p.acceptSilently("OFFSET"):
 		o.Offset = p.integer("a number")
 	default:

@@ -218,6 +218,7 @@ type Definition struct {
 	object       *Object
 	index        *IndexClause
 	deferral     Deferral // of SET CONSTRAINTS
+	storage      Storage
 }
 
 // ForbidsBlock reports whether PostgreSQL refuses to run a statement in a transaction block.
@@ -264,6 +265,7 @@ const (
 
 // Action is one action of ALTER TABLE.
 type Action struct {
+	Part string // INDEX or CONSTRAINT, if COMMENT or RENAME is on one of those
 	// Kind is ADD, DROP COLUMN, DROP CONSTRAINT, SET DEFAULT, SET NOT NULL, TYPE, RESTART, RENAME
 	// TABLE, RENAME COLUMN, RENAME CONSTRAINT or SPLIT.
 	Kind        string
@@ -309,6 +311,7 @@ type Sequence struct {
 	Min, Max               int64
 	HasMin, HasMax, Cycles bool
 	Name                   string // "" for the one that follows from its table and column
+	Counter                string // the key of epoch 0; "" for the one that follows from its table and column
 }
 
 // Field is a column as CREATE TABLE declares it.

@@ -61,7 +61,9 @@ const intervalRestrictions = "intervals that are restricted to some fields or di
 func (p *parser) unsupportedFeature() string {
 	word := strings.ToUpper(p.tok.text)
 	pair := word + " " + strings.ToUpper(p.peekSecond().text)
-	if p.isWire {
+	if p.isWire && word == "&" && strings.HasSuffix(strings.ToLower(string(p.text)), " u") {
+		return "Unicode escapes after U&"
+	} else if p.isWire {
 		return cmp.Or(unsupported[word], unsupportedPairs[pair], unsupportedOnWire[word])
 	}
 	return cmp.Or(unsupported[word], unsupportedPairs[pair])
@@ -78,7 +80,8 @@ func (p *parser) rejectContinuedString() {
 // rejectLongerOperator fails if a client's operator continues after the next token, as <-> does.
 func (p *parser) rejectLongerOperator(op Op) {
 	if p.isWire && p.tok.class == Sign && op != Cast && p.rest != "" && p.rest[0] != ' ' &&
-		(strings.IndexByte("<>~@&|", p.rest[0]) >= 0 || strings.HasPrefix(p.rest, "->")) {
+		(strings.IndexByte("<>~@&|", p.rest[0]) >= 0 || strings.HasPrefix(p.rest, "->") ||
+			p.rest[0] == '=' && op != Eq) {
 		p.rejectUnsupported("this operator")
 	}
 }

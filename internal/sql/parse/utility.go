@@ -262,6 +262,9 @@ func (p *parser) set(u *Utility) Kind {
 		}
 		values = append(values, value)
 	}
+	if p.isWire && len(values) > 1 && params.TakesOneValue(u.Name) {
+		p.failAs(sqlerr.InvalidParameter, p.tok.pos, "SET %s takes only one argument", u.Name)
+	}
 	u.Value = strings.Join(values, ", ")
 	return Set
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"conclave/internal/sql/builtin"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -23,11 +24,27 @@ func (c *Catalog) defineAliases(all functions) {
 		func(oid int) string { return strings.Replace(c.formatType(oid, -1), "bpchar", "character", 1) })
 	all.defineAlias("regnamespace", sqlerr.InvalidSchemaName, "schema", c.findSchema, c.schemaName)
 	all.defineAlias("regrole", sqlerr.UndefinedObject, "role",
-		func(string) int { return ownerOID }, func(int) string { return owner })
+		func(string) int { return ownerOID }, func(int) string { return parse.QuoteName(c.role()) })
+	for _, f := range []*builtin.Func{all["regrole"][0], all["to_regrole"][0]} {
+		call := f.Call
+		f.Call = func(ctx *builtin.Context, args values) (types.Value, *sqlerr.Error) {
+			if err := c.checkRole(types.OfText(schema.ParseName(args[0].S).Is)); err != nil {
+				return types.Value{}, err
+			}
+			return call(ctx, args)
+		}
+	}
 	// A function has no OID here: pg_type.typinput holds its name.
 	all.define("regproc regprocedure", "ss", func(args values) any {
-		name, _, _ := strings.Cut(args[0].S, "(")
-		return schema.ParseName(name).Is
+		text, _, hasArguments := strings.Cut(args[0].S, "(")
+		name := schema.ParseName(text)
+		isInput := slices.ContainsFunc(types.Scalars(), func(k types.Kind) bool { return name.Is == k.ShortName()+"in" }) ||
+			slices.Contains([]string{"array_in", "enum_in", "record_in", "domain_in", "range_in"}, name.Is)
+		if cmp.Or(name.Schema, "pg_catalog") != "pg_catalog" ||
+			!isInput && (hasArguments || c.conn.Env.Overloads(name.Is) == nil) {
+			return sqlerr.Unsupported("looking up the function " + args[0].Literal())
+		}
+		return name.Is
 	})
 }
 

@@ -128,6 +128,7 @@ var columnTypes = map[string]types.Type{
 	"a": types.ArrayOf(types.Int2), "I": types.ArrayOf(types.Int4), "S": types.ArrayOf(types.Text),
 	"n": types.Of(types.Name), "N": types.ArrayOf(types.Name), "O": types.ArrayOf(types.OID),
 	"h": types.Of(types.Int2), "f": types.Of(types.Float4), "c": types.Of(types.Text).Aliased(types.InternalChar),
+	"r": types.Of(types.Text).Aliased("regproc"),
 	"v": types.ArrayOf(types.Int2).Aliased("int2vector"), "V": types.ArrayOf(types.OID).Aliased("oidvector"),
 }
 
@@ -146,7 +147,7 @@ func (c *Catalog) Table(schemaName, name string) *builtin.Virtual {
 	if t.columns == "" {
 		return nil
 	}
-	v := new(builtin.Virtual)
+	v := &builtin.Virtual{Omits: func(column, value string) bool { return c.omits(name, column, value) }}
 	var constants types.Row // a row with only the "name=value" columns filled in
 	var computed []int      // the indexes of the other columns
 	for i, spec := range strings.Fields(t.columns) {
@@ -180,6 +181,22 @@ func (c *Catalog) Table(schemaName, name string) *builtin.Virtual {
 		v.Rows = func() []types.Row { return cached(c, schemaName+"."+name, compute) }
 	}
 	return v
+}
+
+// omits implements builtin.Virtual.Omits. No table has rows for the system's own tables and functions.
+func (c *Catalog) omits(table, column, value string) bool {
+	switch table + "." + column {
+	case "pg_class.relname", "pg_class.oid", "pg_attribute.attrelid", "pg_tables.tablename", "pg_views.viewname",
+		"tables.table_name", "columns.table_name":
+		name := schema.ParseName(value).Is
+		return c.relations().byName[relation{"pg_catalog", name}] != 0 || name == "pg_authid"
+	case "pg_class.relnamespace", "pg_proc.pronamespace", "pg_tables.schemaname", "pg_views.schemaname",
+		"pg_rules.schemaname", "tables.table_schema", "columns.table_schema":
+		return value == "pg_catalog"
+	case "pg_proc.proname":
+		return c.conn.Env.Overloads(value) != nil || strings.HasPrefix(value, "lo_")
+	}
+	return false
 }
 
 // valueOf converts a Go value to a SQL value. nil, and any type not listed, is NULL.

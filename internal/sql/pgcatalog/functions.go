@@ -57,7 +57,7 @@ func (c *Catalog) Functions() map[string][]*builtin.Func {
 		return args[0].N < firstUserOID || c.isVisible(c.enums(), int(args[0].N&^1))
 	})
 	all.define("pg_function_is_visible pg_collation_is_visible", "ob", constant(true))
-	all.define("pg_get_userbyid", "on", constant(owner))
+	all.define("pg_get_userbyid", "on", constant(c.role()))
 	all.define("pg_encoding_to_char", "in", constant("UTF8"))
 	all.define("pg_is_in_recovery pg_is_other_temp_schema", "b", constant(false))
 	all.define("pg_is_other_temp_schema pg_relation_is_publishable", "ob", constant(false))
@@ -104,10 +104,11 @@ func prettySize(args values) any {
 
 // path returns the schemas of the search path that exist.
 func (c *Catalog) path(withCatalog bool) (path values) {
-	if withCatalog {
-		path = append(path, types.OfText("pg_catalog"))
+	names := c.conn.Env.Schemas()
+	if at := c.conn.Env.CatalogPosition; at > 0 || withCatalog {
+		names = slices.Insert(slices.Clone(names), max(at-1, 0), "pg_catalog")
 	}
-	for _, name := range c.conn.Env.Schemas() {
+	for _, name := range names {
 		if v := types.OfText(name); slices.Contains(c.schemas(), name) && !slices.Contains(path, v) {
 			path = append(path, v)
 		}

@@ -21,7 +21,7 @@ var informationSchemaTables = sync.OnceValue(func() map[string]virtualTable {
 	return map[string]virtualTable{
 		"schemata": {"catalog_name schema_name schema_owner", func(c *Catalog, add func(...any)) {
 			for _, name := range c.schemas() {
-				add(c.database, name, owner)
+				add(c.database, name, c.role())
 			}
 		}},
 		"tables": {table + "table_type is_insertable_into=YES is_typed=NO", func(c *Catalog,

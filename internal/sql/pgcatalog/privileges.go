@@ -2,6 +2,7 @@ package pgcatalog
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"conclave/internal/sql/schema"
@@ -15,7 +16,7 @@ import (
 func (c *Catalog) definePrivileges(all functions) {
 	const ofColumn = "select insert update references"
 	for _, f := range []struct{ name, alias, privileges string }{
-		{"has_table_privilege", "regclass", ofColumn + " delete truncate trigger rule"},
+		{"has_table_privilege", "regclass", ofColumn + " delete truncate trigger"},
 		{"has_any_column_privilege", "regclass", ofColumn}, {"has_column_privilege", "regclass", ofColumn},
 		{"has_sequence_privilege", "regclass", "usage select update"},
 		{"has_schema_privilege", "regnamespace", "create usage"}, {"has_type_privilege", "regtype", "usage"},
@@ -29,11 +30,22 @@ func (c *Catalog) definePrivileges(all functions) {
 			last := len(args) - 1
 			for word := range strings.SplitSeq(strings.ToLower(args[last].S), ",") {
 				word, _, _ = strings.Cut(strings.TrimSpace(word), " with ")
-				if !slices.Contains(strings.Fields(f.privileges), word) {
+				if word == "rule" {
+					return sqlerr.Unsupported("rules")
+				} else if !slices.Contains(strings.Fields(f.privileges), word) {
 					return sqlerr.New(sqlerr.InvalidParameter, "unrecognized privilege type: %.40q", word)
 				}
 			}
-			return c.hasObject(all, f.name, f.alias, args[last-len(objects[0]):last])
+			roles, object := args[:last-len(objects[0])], args[last-len(objects[0]):last]
+			if f.name == "pg_has_role" {
+				roles = args[:last]
+			}
+			for _, role := range roles {
+				if err := c.checkRole(role); err != nil {
+					return err
+				}
+			}
+			return c.hasObject(all, f.name, f.alias, object)
 		}
 		for _, object := range objects {
 			for _, user := range []string{"", "s", "o"} {
@@ -45,14 +57,24 @@ func (c *Catalog) definePrivileges(all functions) {
 	}
 }
 
+// checkRole fails unless a name or an OID is that of the only role.
+func (c *Catalog) checkRole(role types.Value) *sqlerr.Error {
+	if text := role.String(); text == c.role() || text == strconv.Itoa(ownerOID) {
+		return nil
+	}
+	return sqlerr.Unsupported("roles other than the current user")
+}
+
 // hasObject returns true if an object and its optional column exist. Otherwise it returns an error for a
 // name, and NULL for a number. alias is the type that finds the object, or "" if all exist.
 func (c *Catalog) hasObject(all functions, function, alias string, args values) any {
-	if alias == "" || strings.Contains(args[0].S, "pg_") {
+	if alias == "" {
 		return true
 	}
 	oid, err := all[alias][0].Call(nil, values{types.OfText(args[0].String())})
-	if err != nil {
+	if strings.HasPrefix(schema.ParseName(args[0].S).Is, "pg_") && (err != nil || len(args) > 1) {
+		return sqlerr.Unsupported("the privileges on this part of the catalog")
+	} else if err != nil {
 		return err
 	}
 	if name, _ := all[alias+"out"][0].Call(nil, values{oid}); name.S == oid.String() {

@@ -18,8 +18,8 @@ import (
 // a name if it is called so. add takes the values of the columns that have no constant, in order. The
 // numbers among the constants are PostgreSQL's, such as 10 for the first role.
 
-// owner is the name of the role that owns everything.
-const owner = "conclave"
+// role returns the name of the only role, which owns everything: that of the connection's user.
+func (c *Catalog) role() string { return cmp.Or(c.user, "conclave") }
 
 // schemaTables returns the tables of pg_catalog that describe the user's objects, by name.
 var schemaTables = sync.OnceValue(func() map[string]virtualTable {
@@ -37,9 +37,9 @@ var schemaTables = sync.OnceValue(func() map[string]virtualTable {
 		}}
 	return map[string]virtualTable{
 		"pg_class": {`oid:o relname relnamespace:o relkind relam:o relnatts:h relchecks:h relhasindex:b
-relhastriggers:b relowner:o=10 reltype:o=0 reltablespace:o=0 reltoastrelid:o=0 reloftype:o=0
-relpersistence=p relhasrules:b=f relrowsecurity:b=f relforcerowsecurity:b=f relispartition:b=f
-relhassubclass:b=f relisshared:b=f relispopulated:b=t relreplident=d reloptions:S=null relacl:S=null
+relhastriggers:b relpersistence reloptions:S relowner:o=10 reltype:o=0 reltablespace:o=0 reltoastrelid:o=0 reloftype:o=0
+relhasrules:b=f relrowsecurity:b=f relforcerowsecurity:b=f relispartition:b=f
+relhassubclass:b=f relisshared:b=f relispopulated:b=t relreplident=d relacl:S=null
 relpartbound=null reltuples:f=-1 relpages:i=0`, (*Catalog).classRows},
 		"pg_attribute": {`attrelid:o attname attnum:h atttypid:o atttypmod:i attlen:h attnotnull:b atthasdef:b
 attidentity attstorage attndims:i attgenerated= attisdropped:b=f attcollation:o=0 attcompression=
@@ -58,7 +58,7 @@ conparentid:o=0 connoinherit:b conislocal:b=t coninhcount:i=0`, (*Catalog).const
 		"pg_depend": {"classid:o objid:o objsubid:i=0 refclassid:o refobjid:o refobjsubid:i deptype",
 			(*Catalog).dependencyRows},
 		"pg_description": {"objoid:o classoid:o objsubid:i description", (*Catalog).commentRows},
-		"pg_type": {`oid:o typname typnamespace:o typtype:c typcategory typlen:h typelem:o typarray:o typinput
+		"pg_type": {`oid:o typname typnamespace:o typtype:c typcategory typlen:h typelem:o typarray:o typinput:r
 typowner:o=10 typdelim:c=, typbasetype:o=0 typrelid:o=0 typcollation:o=0 typnotnull:b=f typisdefined:b=t
 typtypmod:i=-1 typndims:i=0 typdefault=null typacl:S=null`, (*Catalog).typeRows},
 		"pg_enum": {"oid:o enumtypid:o enumsortorder:f enumlabel:n", (*Catalog).enumRows},
@@ -72,7 +72,7 @@ typtypmod:i=-1 typndims:i=0 typdefault=null typacl:S=null`, (*Catalog).typeRows}
 		"pg_tables": {"schemaname tablename tableowner:n hasindexes:b tablespace:n=null hasrules:b=f hastriggers:b=f rowsecurity:b=f",
 			func(c *Catalog, add func(...any)) {
 				for _, t := range c.tables() {
-					add(t.Schema(), t.LocalName(), owner, t.HasKey() || len(t.Indexes) > 0)
+					add(t.Schema(), t.LocalName(), c.role(), t.HasKey() || len(t.Indexes) > 0)
 				}
 			}},
 		"pg_indexes": {"schemaname tablename indexname tablespace:n=null indexdef", func(c *Catalog,
@@ -93,7 +93,7 @@ var accessMethods = map[string]int{"btree": btreeOID, "hash": 405, "gist": 783, 
 
 // serverTables returns the other tables of pg_catalog that have rows, by name.
 var serverTables = sync.OnceValue(func() map[string]virtualTable {
-	theOwner := func(_ *Catalog, add func(...any)) { add(ownerOID, owner) }
+	theOwner := func(c *Catalog, add func(...any)) { add(ownerOID, c.role()) }
 	return map[string]virtualTable{
 		"pg_am": {"oid:o amname amtype", func(_ *Catalog, add func(...any)) {
 			add(heapOID, "heap", "t")
@@ -147,6 +147,9 @@ func (c *Catalog) databaseRows(add func(...any)) {
 	if !isListed {
 		add(c.database, databaseOID(""))
 	}
+	if c.database != "postgres" && c.conn.Env.IsClient() { // tools connect to it to create others
+		add("postgres", oidOf("postgres", "database"))
+	}
 }
 
 func (c *Catalog) classRows(add func(...any)) {
@@ -156,15 +159,32 @@ func (c *Catalog) classRows(add func(...any)) {
 		hasTriggers := len(t.ForeignKeys)+len(t.Children) > 0
 		add(oidOf(t.Name), t.LocalName(), schemaOID(t.Schema()), "r", heapOID, len(t.Visible()),
 			len(t.Checks),
-			t.HasKey() || len(t.Indexes) > 0, hasTriggers)
+			t.HasKey() || len(t.Indexes) > 0, hasTriggers, persistenceOf(t), parametersOf(t))
 	}
 	for _, i := range c.indexes() {
 		add(i.oid(), i.name, schemaOID(i.table.Schema()), "i", cmp.Or(accessMethods[i.method()], btreeOID),
-			len(i.table.ElementsOf(i.Index)), 0, false, false)
+			len(i.table.ElementsOf(i.Index)), 0, false, false, persistenceOf(i.table))
 	}
 	for _, s := range c.sequences() {
-		add(s.oid(), s.name(), schemaOID(s.table.Schema()), "S", 0, 0, 0, false, false)
+		add(s.oid(), s.name(), schemaOID(s.table.Schema()), "S", 0, 0, 0, false, false, persistenceOf(s.table))
 	}
+}
+
+// persistenceOf returns pg_class.relpersistence.
+func persistenceOf(t *schema.Table) string {
+	if t.Storage.IsUnlogged {
+		return "u"
+	}
+	return "p"
+}
+
+// parametersOf returns pg_class.reloptions.
+func parametersOf(t *schema.Table) any {
+	var list values
+	for _, p := range t.Storage.Parameters {
+		list = append(list, types.OfText(p))
+	}
+	return valueIf(list != nil, types.OfArray(types.Text, list))
 }
 
 // attributeRows lists the columns of tables and of indexes.
@@ -216,6 +236,16 @@ func (c *Catalog) commentRows(add func(...any)) {
 			add(oidOf(t.Name), class, number, column.Comment)
 		}
 	})
+	for _, k := range c.constraints() {
+		if text := k.table.CommentOn(schema.ConstraintComment, k.name); text != "" {
+			add(k.oid(), oidOf("pg_catalog", "pg_constraint"), 0, text)
+		}
+	}
+	for _, i := range c.indexes() {
+		if text := i.table.CommentOn(schema.IndexComment, i.name); text != "" {
+			add(i.oid(), class, 0, text)
+		}
+	}
 }
 
 // defaultClass is the operator class of an element of an index that names none.
@@ -296,7 +326,7 @@ func (c *Catalog) sequenceStateRows(add func(...any)) {
 		count, _ := strconv.ParseInt(c.source.Newest(s.table.SequenceKey(s.column)), 10, 64) // "" is 0
 		last, isValid := s.column.NthValue(count)
 		o := s.column.Sequence
-		add(s.table.Schema(), s.name(), owner, s.column.Decl.String(), o.Start, lowest, highest, o.Step,
+		add(s.table.Schema(), s.name(), c.role(), s.column.Decl.String(), o.Start, lowest, highest, o.Step,
 			o.Cycles,
 			valueIf(isValid && count != 0, last))
 	}

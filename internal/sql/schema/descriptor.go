@@ -52,6 +52,10 @@ func (t *Table) Seal(text string) {
 				literal(c.Comment)
 		}
 	}
+	for _, c := range t.partComments {
+		t.descriptor += fmt.Sprintf("; COMMENT ON %s %s ON %s IS %s", c.Kind, parse.QuoteName(c.Name), name,
+			literal(c.Text))
+	}
 	if t.SkipsForeignKeys {
 		t.descriptor += "; ALTER TABLE " + name + " DISABLE TRIGGER ALL"
 	}
@@ -85,7 +89,14 @@ func (t *Table) render() string {
 	for _, fk := range t.ForeignKeys {
 		constraint(fk.Name, "FOREIGN KEY ("+t.ColumnList(fk.Columns)+") "+fk.References()+fk.Deferral.String())
 	}
-	text := "CREATE TABLE " + t.renderName() + " (" + strings.Join(parts, ", ") + ")"
+	text := "TABLE " + t.renderName() + " (" + strings.Join(parts, ", ") + ")"
+	if t.Storage.IsUnlogged {
+		text = "UNLOGGED " + text
+	}
+	text = "CREATE " + text
+	if t.Storage.Parameters != nil {
+		text += " WITH " + literalList(t.Storage.Parameters)
+	}
 	if t.ByColumn {
 		text += " LAYOUT COLUMNS"
 	}

@@ -23,7 +23,7 @@ func New(st *parse.Statement, postgres bool) (*Table, *sqlerr.Error) {
 	if err := checkTableName(name); err != nil {
 		return nil, err
 	}
-	t := &Table{Name: name, Prefix: st.Prefix, ByColumn: st.ByColumn}
+	t := &Table{Name: name, Prefix: st.Prefix, ByColumn: st.ByColumn, Storage: parse.StorageOf(st)}
 	for i := range st.Fields {
 		if err := t.AddColumn(&st.Fields[i], postgres); err != nil {
 			return nil, err
@@ -53,6 +53,7 @@ func (t *Table) Clone() *Table {
 		slices.Clone(t.Checks)
 	c.ForeignKeys, c.Children, c.Compiled = slices.Clone(t.ForeignKeys), slices.Clone(t.Children),
 		nil
+	c.partComments = slices.Clone(t.partComments)
 	return &c
 }
 
@@ -105,12 +106,26 @@ func (t *Table) DropColumn(c int) {
 	for i := range t.ForeignKeys {
 		t.ForeignKeys[i].Columns = renumber(t.ForeignKeys[i].Columns)
 	}
+	t.dropComments()
 }
 
 // HasConstraint reports whether a constraint or an index of t has the name.
 func (t *Table) HasConstraint(name string) bool {
-	return t.HasKey() && name == t.KeyName() || t.Index(name) != nil ||
-		slices.ContainsFunc(t.Checks, func(c Check) bool { return c.Name == name }) ||
+	return t.hasIndex(name) || t.HasRule(name)
+}
+
+// IsConstraint is HasConstraint without the indexes of CREATE INDEX, whose names a constraint can share.
+func (t *Table) IsConstraint(name string) bool {
+	return t.HasRule(name) || t.hasIndex(name) && (t.Index(name) == nil || t.Index(name).Constraint)
+}
+
+func (t *Table) hasIndex(name string) bool {
+	return t.HasKey() && name == t.KeyName() || t.Index(name) != nil
+}
+
+// HasRule reports whether a CHECK or a foreign key of t has the name.
+func (t *Table) HasRule(name string) bool {
+	return slices.ContainsFunc(t.Checks, func(c Check) bool { return c.Name == name }) ||
 		slices.ContainsFunc(t.ForeignKeys, func(fk ForeignKey) bool { return fk.Name == name })
 }
 
@@ -172,10 +187,8 @@ func (t *Table) AddConstraint(c parse.Constraint) *sqlerr.Error {
 	case c.Kind == "PRIMARY" && t.HasKey():
 		return sqlerr.New(sqlerr.InvalidTableDef, "%s already has a primary key",
 			FormatName(t.Name))
-	case t.HasConstraint(c.Name.Is):
-		return sqlerr.New(sqlerr.DuplicateObject, "%s already has a constraint %s",
-			FormatName(t.Name),
-			FormatName(c.Name.Is)).At(c.Name.Pos)
+	case t.IsConstraint(c.Name.Is), t.hasIndex(c.Name.Is) && (c.Kind == "PRIMARY" || c.Kind == "UNIQUE"):
+		return t.errConstraintExists(c.Name)
 	case c.Kind == "PRIMARY":
 		if hidden := t.Column(rowID); hidden >= 0 {
 			t.DropColumn(hidden)
@@ -207,29 +220,23 @@ func (t *Table) AddConstraint(c parse.Constraint) *sqlerr.Error {
 	return nil
 }
 
-// SetComment runs COMMENT.
-func (t *Table) SetComment(a *parse.Action) *sqlerr.Error {
-	if a.Name.Is == "" {
-		t.Comment = a.NewName.Is
-		return nil
-	}
-	columns, err := t.Resolve(a.Name)
-	if err == nil {
-		t.Columns[columns[0]].Comment = a.NewName.Is
-	}
-	return err
+// DropIndex removes an index.
+func (t *Table) DropIndex(name string) {
+	t.Indexes = slices.DeleteFunc(t.Indexes, func(i Index) bool { return i.Name == name })
+	t.dropComments()
 }
 
-// DropConstraint removes the named constraint or index.
+// DropConstraint removes a constraint.
 func (t *Table) DropConstraint(name string) {
 	if t.HasKey() && name == t.KeyName() {
 		t.Key.Columns, t.keyName = nil, ""
 	}
-	t.Indexes = slices.DeleteFunc(t.Indexes, func(i Index) bool { return i.Name == name })
+	t.Indexes = slices.DeleteFunc(t.Indexes, func(i Index) bool { return i.Name == name && i.Constraint })
 	t.Checks = slices.DeleteFunc(t.Checks, func(c Check) bool { return c.Name == name })
 	t.ForeignKeys = slices.DeleteFunc(t.ForeignKeys, func(fk ForeignKey) bool {
 		return fk.Name == name
 	})
+	t.dropComments()
 }
 
 // derive computes the fields that follow from the others. A table without a key gets a hidden one.

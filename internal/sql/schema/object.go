@@ -64,12 +64,14 @@ func (c *Column) UsesEnum(name string) bool { return c.Decl.IsEnum() && c.Decl.N
 
 func literal(s string) string { return types.OfText(s).Literal() }
 
-func labelList(enum types.Type) string {
-	labels := enum.Labels()
-	for i := range labels {
-		labels[i] = literal(labels[i])
+func labelList(enum types.Type) string { return literalList(enum.Labels()) }
+
+func literalList(texts []string) string {
+	literals := make([]string, len(texts))
+	for i, text := range texts {
+		literals[i] = literal(text)
 	}
-	return "(" + strings.Join(labels, ", ") + ")"
+	return "(" + strings.Join(literals, ", ") + ")"
 }
 
 // renderName returns the name in the CREATE statement of a descriptor.

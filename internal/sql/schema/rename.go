@@ -90,31 +90,72 @@ func (c *Check) renameColumn(old, name string) bool {
 	return true
 }
 
-// RenameConstraint changes the name of a constraint or an index.
+// RenameConstraint changes the name of a constraint or, if there is none with the old name, an index.
 func (t *Table) RenameConstraint(old, name parse.Name) *sqlerr.Error {
 	switch {
 	case !t.HasConstraint(old.Is):
 		return sqlerr.New(sqlerr.UndefinedObject, "%s has no constraint %s", FormatName(t.Name),
 			FormatName(old.Is)).At(old.Pos)
-	case t.HasConstraint(name.Is):
-		return sqlerr.New(sqlerr.DuplicateObject, "%s already has a constraint %s",
-			FormatName(t.Name), FormatName(name.Is)).At(name.Pos)
-	case t.HasKey() && old.Is == t.KeyName():
-		t.keyName = name.Is
-	case t.Index(old.Is) != nil:
-		t.Index(old.Is).Name = name.Is
+	case !t.HasRule(old.Is):
+		return t.RenameIndex(old, name)
+	case t.IsConstraint(name.Is):
+		return t.errConstraintExists(name)
 	}
-	for i := range t.Checks {
-		if t.Checks[i].Name == old.Is {
-			t.Checks[i].Name = name.Is
-		}
+	t.mapRuleNames(replacing(old.Is, name.Is))
+	t.moveComment(ConstraintComment, old.Is, name.Is)
+	return nil
+}
+
+// RenameIndex changes the name of an index or of the primary key, and of its constraint.
+func (t *Table) RenameIndex(old, name parse.Name) *sqlerr.Error {
+	isConstraint := t.Index(old.Is) == nil || t.Index(old.Is).Constraint
+	if t.hasIndex(name.Is) || isConstraint && t.HasRule(name.Is) {
+		return t.errConstraintExists(name)
 	}
-	for i := range t.ForeignKeys {
-		if t.ForeignKeys[i].Name == old.Is {
-			t.ForeignKeys[i].Name = name.Is
-		}
+	t.mapIndexNames(replacing(old.Is, name.Is))
+	t.moveComment(IndexComment, old.Is, name.Is)
+	if isConstraint {
+		t.moveComment(ConstraintComment, old.Is, name.Is)
 	}
 	return nil
+}
+
+func (t *Table) errConstraintExists(name parse.Name) *sqlerr.Error {
+	return sqlerr.New(sqlerr.DuplicateObject, "%s already has a constraint %s", FormatName(t.Name),
+		FormatName(name.Is)).At(name.Pos)
+}
+
+func replacing(old, name string) func(string) string {
+	return func(s string) string {
+		if s == old {
+			return name
+		}
+		return s
+	}
+}
+
+// MapNames replaces the name of each constraint and index.
+func (t *Table) MapNames(replace func(string) string) {
+	t.mapIndexNames(replace)
+	t.mapRuleNames(replace)
+}
+
+func (t *Table) mapIndexNames(replace func(string) string) {
+	if t.HasKey() {
+		t.keyName = replace(t.KeyName())
+	}
+	for i := range t.Indexes {
+		t.Indexes[i].Name = replace(t.Indexes[i].Name)
+	}
+}
+
+func (t *Table) mapRuleNames(replace func(string) string) {
+	for i := range t.Checks {
+		t.Checks[i].Name = replace(t.Checks[i].Name)
+	}
+	for i := range t.ForeignKeys {
+		t.ForeignKeys[i].Name = replace(t.ForeignKeys[i].Name)
+	}
 }
 
 // RenameType replaces the name of an enum in the casts of t's defaults, checks and indexes.

@@ -34,11 +34,19 @@ func splitCounter(counter, step int64) (n, remainder int64) {
 
 // SequenceKey returns the key of the counter of a column's sequence.
 func (t *Table) SequenceKey(c *Column) string {
-	key := t.SequencePrefix() + escaper.Replace(c.Name)
+	key := t.CounterOf(c)
 	if c.Sequence.Epoch != 0 {
 		key += "/" + strconv.FormatInt(c.Sequence.Epoch, 10)
 	}
 	return key
+}
+
+// CounterOf returns the SequenceKey of epoch 0, with which those of the other epochs start.
+func (t *Table) CounterOf(c *Column) string {
+	if c.Sequence.Counter != "" {
+		return c.Sequence.Counter
+	}
+	return t.SequencePrefix() + escaper.Replace(c.Name)
 }
 
 // SequencePrefix returns the prefix of the keys of the table's sequences.
@@ -156,6 +164,9 @@ func renderOptions(s *Sequence) string {
 	if s.FirstName != "" {
 		text += " NAME " + parse.QuoteName(s.FirstName)
 	}
+	if s.Counter != "" {
+		text += " COUNTER " + literal(s.Counter)
+	}
 	if s.Name != "" {
 		text += " SEQUENCE NAME " + parse.QuoteName(s.Name)
 	}
@@ -163,9 +174,10 @@ func renderOptions(s *Sequence) string {
 }
 
 // SequencesIn returns the texts that name a sequence in the calls of nextval in e, which may be nil.
+// A name that is cast to text is looked up only when the call runs, and is omitted.
 func SequencesIn(e *parse.Expr) (literals []*parse.Expr) {
 	e.Find(func(e *parse.Expr) bool {
-		if e.Op == parse.Call && e.Name == "nextval" && len(e.List) == 1 {
+		if e.Op == parse.Call && e.Name == "nextval" && len(e.List) == 1 && e.List[0].Op != parse.Cast {
 			if l := e.List[0].Find(func(e *parse.Expr) bool { return e.Op == parse.Literal }); l != nil {
 				literals = append(literals, l)
 			}

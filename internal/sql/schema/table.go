@@ -97,15 +97,17 @@ type Table struct {
 	// Prefix is the start of Name that stands for the database and the schema; see names.go.
 	Prefix           string
 	Comment          string
+	Storage          parse.Storage
 	SkipsForeignKeys bool // DISABLE TRIGGER ALL
 	// These are set in objects that are not tables; see object.go.
 	Class     string
 	IsDropped bool
 	Owner     Owner
 
-	keyName    string
-	create     string // the CREATE TABLE of the descriptor
-	descriptor string
+	partComments []partComment
+	keyName      string
+	create       string // the CREATE TABLE of the descriptor
+	descriptor   string
 }
 
 // Descriptor returns the value of the table's key.

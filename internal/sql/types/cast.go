@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -338,8 +339,9 @@ func OfUUID(b [16]byte) Value {
 // parseBytea accepts the hex format and the escape format.
 func parseBytea(s string) (Value, *sqlerr.Error) {
 	if digits, isHex := strings.CutPrefix(s, `\x`); isHex {
-		b, err := hex.DecodeString(strings.Join(strings.Fields(digits), ""))
-		if err != nil {
+		groups := strings.Fields(digits)
+		b, err := hex.DecodeString(strings.Join(groups, ""))
+		if err != nil || slices.ContainsFunc(groups, func(g string) bool { return len(g)%2 == 1 }) {
 			return Value{}, sqlerr.New(sqlerr.InvalidParameter, "invalid hexadecimal data")
 		}
 		return Value{Type: Bytea, S: string(b)}, nil

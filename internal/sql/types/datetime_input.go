@@ -23,6 +23,8 @@ var timePattern = lazy.Regexp(`(?i)^(?:(\d{4})[-/.](\d\d?)[-/.](\d\d?)|(\d{4})(\
 	`(?:(?:^|[T ]+)(\d\d?):(\d\d?)(?::(\d\d?(?:\.\d*)?))? *([AP]M\b)?)?` +
 	` *([-+][\d:]+|[a-z][\w/:+-]*)?$`)
 
+var hourAlone = lazy.Regexp(`^[Tt]\d\d?$`)
+
 // parseTime parses a date, time or timestamp: in ISO order, as month/day/year, or with the name of
 // the month.
 func parseTime(s string, t Type, zone *time.Location) (Value, *sqlerr.Error) {
@@ -38,6 +40,9 @@ func parseTime(s string, t Type, zone *time.Location) (Value, *sqlerr.Error) {
 	m := timePattern().FindStringSubmatch(s)
 	if m == nil {
 		m = timePattern().FindStringSubmatch(withISODate(s))
+	}
+	if m != nil && m[10] == "" && hourAlone().MatchString(m[14]) { // it is no POSIX zone
+		return Value{}, invalid(s, t)
 	}
 	if m == nil || t.Kind == Time && m[10] == "" || t.Kind != Time && m[1]+m[4]+m[7] == "" {
 		return Value{}, errTimeForm(s, t)
@@ -133,7 +138,7 @@ var (
 
 	relativeWords = strings.Fields("now today tomorrow yesterday allballs")
 	// fillerWords can be part of a date, but give none of its fields.
-	fillerWords = strings.Fields("t j y m d h mm s am pm ad bc at on dst sun sunday mon monday tue " +
+	fillerWords = strings.Fields("t y m d h mm s am pm ad bc at on dst sun sunday mon monday tue " +
 		"tues tuesday wed weds wednesday thu thur thurs thursday fri friday sat saturday")
 )
 
@@ -145,7 +150,7 @@ func errTimeForm(s string, t Type) *sqlerr.Error {
 		_, isAbbreviation := abbreviations[token]
 		switch isNumber := token[0] <= '9' && token[0] >= '0'; {
 		case isNumber && strings.Contains(token, ":"):
-		case isNumber && len(token) >= 6, slices.Contains(relativeWords, token):
+		case isNumber && len(token) >= 6, slices.Contains(relativeWords, token), token == "j": // j starts a Julian day
 			fields += 3
 		case isNumber && len(token) == 3: // a day of the year
 			fields += 2

@@ -69,7 +69,12 @@ type intervalSum struct {
 func parseInterval(text string) (Value, *sqlerr.Error) {
 	s, ago := strings.CutSuffix(strings.ToLower(text), " ago")
 	// In ISO 8601, as in P1M2DT3M, an M means months before the T and minutes after it.
-	if m := isoInterval().FindStringSubmatch(s); m != nil {
+	if strings.HasPrefix(text, "p") { // the designator of ISO 8601 is a capital
+		return Value{}, invalid(text, Of(Interval))
+	} else if m := isoInterval().FindStringSubmatch(s); m != nil {
+		if s == "pt" {
+			m[2] = "0s"
+		}
 		s = strings.ReplaceAll(m[1], "m", "mon") + m[2]
 	} else if isoAlternative().MatchString(s) {
 		return Value{}, sqlerr.Unsupported("this form of an interval").WithCode("TYPE")
@@ -134,7 +139,9 @@ func (sum *intervalSum) see(units uint, isNew bool) {
 // year is rounded to months, and one of a smaller unit passes to the next field.
 func (sum *intervalSum) add(number string, i int, isNegative bool) int64 {
 	digits, decimals, _ := strings.Cut(number, ".")
-	whole, err := strconv.ParseInt("0"+digits, 10, 64)
+	magnitude, err := strconv.ParseUint("0"+digits, 10, 64)
+	whole := int64(magnitude) // only the least integer is its own negation
+	sum.overflows = sum.overflows || whole < 0 && (whole != math.MinInt64 || !isNegative)
 	fraction, _ := strconv.ParseFloat("0."+decimals, 64)
 	u, sign := timeUnits[i], int64(1)
 	if isNegative {

@@ -63,8 +63,8 @@ func ZoneNamed(name string) *time.Location {
 	return LoadZone(name)
 }
 
-// posixZone matches an optional name, the hours and the optional minutes.
-var posixZone = lazy.Regexp(`^(?:[A-Za-z]+|<[^>]*>)?([+-]?\d\d?)(?::([0-5]\d))?$`)
+// posixZone matches an optional name, the hours, and optional minutes and seconds.
+var posixZone = lazy.Regexp(`^(?:[A-Za-z]+|<[^>]*>)?([+-]?\d\d?)(?::([0-5]\d))?(?::([0-5]\d))?$`)
 
 var zoneWord = lazy.Regexp(`[a-z]+`)
 
@@ -73,11 +73,11 @@ var zoneWord = lazy.Regexp(`[a-z]+`)
 func LoadZone(name string) *time.Location {
 	// The offset of a POSIX zone is west of Greenwich. JDBC sends GMT-02:00 for Java's GMT+02:00.
 	if m := posixZone().FindStringSubmatch(name); m != nil {
-		west, _ := time.ParseDuration(m[1] + "h0" + m[2] + "m")
+		west, _ := time.ParseDuration(m[1] + "h0" + m[2] + "m0" + m[3] + "s")
 		if west.Abs() >= maxZoneOffset {
 			return nil
 		}
-		return time.FixedZone(name, -int(west.Seconds()))
+		return time.FixedZone(strings.ToUpper(name), -int(west.Seconds()))
 	}
 	if zone, err := time.LoadLocation(name); err == nil && name != "" && name != "Local" {
 		return zone

@@ -21,3 +21,18 @@ ROLLBACK;
 -- A LIMIT is evaluated once.
 SELECT k FROM t ORDER BY k LIMIT nextval('s');
 SELECT currval('s');
+
+-- Unused columns and rows are not computed, but constants are.
+SELECT k FROM (SELECT k, 1 / v FROM t) q ORDER BY k;
+SELECT k FROM (SELECT k, 1 / v AS r FROM t ORDER BY r) q;
+SELECT 5 FROM t WHERE 1 / v > 0 HAVING true;
+SELECT CASE WHEN k > 9 THEN 2 % 0 END FROM t;
+UPDATE t SET v = 2147483647 + 1 WHERE k = 9;
+SELECT CASE WHEN 1 > 9 THEN 2 % 0 WHEN true THEN 1 ELSE 2 % 0 END, coalesce(1, 1 / 0), false AND 1 / 0 = 1;
+
+-- A write in WITH that nothing reads runs last.
+WITH w AS (UPDATE t SET v = 7 WHERE k < 3) UPDATE t SET v = 8 WHERE k = 1 RETURNING *;
+WITH a AS (INSERT INTO t VALUES (4, nextval('s'))), b AS (INSERT INTO t VALUES (5, nextval('s'))) SELECT nextval('s');
+WITH w AS (INSERT INTO t VALUES (3, 0) ON CONFLICT (k) DO UPDATE SET v = 30 RETURNING v)
+INSERT INTO t VALUES (3, 0) ON CONFLICT (k) DO UPDATE SET v = (SELECT v + 1 FROM w);
+SELECT * FROM t ORDER BY k;

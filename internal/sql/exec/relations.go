@@ -1,0 +1,249 @@
+package exec
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"conclave/internal/sql/parse"
+	"conclave/internal/sql/schema"
+	"conclave/internal/sql/sqlerr"
+)
+
+// In PostgreSQL the tables, indexes and sequences of a schema are relations, and share one namespace.
+// A generated name is cut to maxName bytes, and gets a number if it is taken.
+
+const maxName = 63
+
+// namespace holds what the objects that a statement leaves unchanged have taken.
+type namespace struct {
+	relations map[string]bool // by stored name
+	counters  map[string]bool // by Table.CounterOf
+}
+
+// relationsOf returns the names of t, which may be nil, of its indexes and of its sequences.
+func relationsOf(t *schema.Table) []string {
+	if !t.IsTable() && !t.Is(parse.ClassSequence) {
+		return nil
+	}
+	names := append(indexNames(t), t.LocalName())
+	if t.IsTable() && t.HasKey() {
+		names = append(names, t.KeyName())
+	}
+	for i := range t.Columns {
+		if col := &t.Columns[i]; t.IsTable() && col.Sequence != nil && !col.Hidden {
+			names = append(names, t.SequenceName(col))
+		}
+	}
+	return names
+}
+
+func (n namespace) add(t *schema.Table) {
+	for _, name := range relationsOf(t) {
+		n.relations[t.Prefix+name] = true
+	}
+	for i := range t.Columns {
+		if col := &t.Columns[i]; col.Sequence != nil {
+			n.counters[t.CounterOf(col)] = true
+		}
+	}
+}
+
+// editSequence changes a copy of the sequence of a column, if that has one.
+func editSequence(col *schema.Column, change func(*schema.Sequence)) {
+	if col.Sequence != nil {
+		s := *col.Sequence
+		change(&s)
+		col.Sequence = &s
+	}
+}
+
+// nameRelations settles the names and counters that the edits add. A shared store is not searched.
+func (d definer) nameRelations() {
+	if d.Catalog.Shared || d.halted || len(d.ddl.edits) == 0 {
+		return
+	}
+	others := namespace{map[string]bool{}, map[string]bool{}}
+	for _, t := range d.allObjects() {
+		if d.ddl.find(t.Name) == nil && t.Database() == d.Env.Database && d.sharesPrefix(t) {
+			others.add(t)
+		}
+	}
+	for _, e := range d.ddl.edits {
+		if t := e.after; t == nil || t.Database() != d.Env.Database || t.Class == parse.ClassDatabase {
+			continue
+		}
+		d.placeCounters(e, others)
+		if d.Env.IsClient() && e.after.IsTable() {
+			d.fitGeneratedNames(e, others)
+		}
+		if d.Env.Postgres {
+			d.checkNames(e, others)
+		}
+	}
+}
+
+// sharesPrefix reports whether the edits can collide with t. A counter can be that of another schema.
+func (d definer) sharesPrefix(t *schema.Table) bool {
+	return slices.ContainsFunc(d.ddl.edits, func(e *edit) bool { return e.after != nil && e.after.Prefix == t.Prefix }) ||
+		slices.ContainsFunc(t.Columns, func(c schema.Column) bool { return c.Sequence != nil && c.Sequence.Counter != "" })
+}
+
+// placeCounters lets the sequences of a table or column that a client renames keep their names and
+// counters, so that nextval and setval need not wait. A new one avoids the counters that are kept.
+func (d definer) placeCounters(e *edit, others namespace) {
+	t, source := e.after, e.source()
+	var placed []*schema.Column
+	for i := range t.Columns {
+		col := &t.Columns[i]
+		if col.Sequence == nil || col.Hidden {
+			continue
+		}
+		var old *schema.Column
+		if c := e.sourceOf(col); c >= 0 && source.Columns[c].Sequence != nil {
+			old = &source.Columns[c]
+		}
+		switch {
+		case old != nil && source.CounterOf(old) == t.CounterOf(col):
+		case old != nil && d.Env.IsClient() && t.IsTable():
+			editSequence(col, func(s *schema.Sequence) {
+				s.Name, s.Counter = source.SequenceName(old), source.CounterOf(old)
+			})
+		default:
+			placed = append(placed, col)
+			continue
+		}
+		others.counters[t.CounterOf(col)] = true
+	}
+	for _, col := range placed {
+		for others.counters[t.CounterOf(col)] { // no escaped name ends in %
+			editSequence(col, func(s *schema.Sequence) { s.Counter = t.CounterOf(col) + "%" })
+		}
+	}
+}
+
+// checkNames fails if an edit gives a relation the name of another.
+func (d definer) checkNames(e *edit, others namespace) {
+	t, had := e.after, relationsOf(e.before)
+	names := relationsOf(t)
+	for _, name := range names {
+		isTaken := others.relations[t.Prefix+name] || countOf(names, name) > 1
+		if !isTaken || countOf(names, name) <= countOf(had, name) || !d.Env.IsClient() && !d.isGiven(name) {
+			continue
+		}
+		why := "a table, an index or a sequence is already named " + schema.FormatName(name)
+		if d.createsIfMissing(name) {
+			if d.root != nil {
+				d.Tag = "CREATE TABLE AS"
+			}
+			d.ddl, d.root = &ddlState{notices: []string{why}}, nil
+			return
+		}
+		d.fail(sqlerr.New(sqlerr.DuplicateTable, "%s", why))
+	}
+}
+
+// createsIfMissing reports whether the statement is CREATE ... IF NOT EXISTS of a name.
+func (d definer) createsIfMissing(name string) bool {
+	st := d.Statement
+	return st != nil && st.If && strings.HasPrefix(st.Command, "CREATE") && cmp.Or(st.Index.Is, st.Table.Is) == name
+}
+
+func countOf(names []string, name string) (n int) {
+	for _, other := range names {
+		if other == name {
+			n++
+		}
+	}
+	return n
+}
+
+// isGiven reports whether the statement spells out a name.
+func (d definer) isGiven(name string) bool {
+	st := d.Statement
+	if st == nil {
+		return false
+	}
+	names := func(c parse.Constraint) bool { return c.Name.Is == name }
+	return st.Kind == parse.CreateTable && st.Table.Is == name || st.Index.Is == name ||
+		slices.ContainsFunc(st.Constraints, names) ||
+		slices.ContainsFunc(st.Actions, func(a parse.Action) bool {
+			return a.NewName.Is == name || slices.ContainsFunc(a.Constraints, names)
+		})
+}
+
+// fitGeneratedNames gives the unnamed constraints, indexes and sequences of an edit PostgreSQL's names.
+func (d definer) fitGeneratedNames(e *edit, others namespace) {
+	t, source := e.after, e.source()
+	fit := func(name string) string {
+		rest, hasTable := strings.CutPrefix(name, t.LocalName()+"_")
+		if !hasTable || d.isGiven(name) || source != nil && source.HasConstraint(name) {
+			return name
+		}
+		at := strings.LastIndexByte(rest, '_')
+		columns, label := rest[:max(at, 0)], strings.TrimRight(rest[at+1:], "0123456789")
+		for n := 0; ; n++ {
+			fitted := shortName(t.LocalName(), columns, label+strings.TrimPrefix(strconv.Itoa(n), "0"))
+			isOwn := t.HasConstraint(fitted) || slices.Contains(relationsOf(t), fitted)
+			if !others.relations[t.Prefix+fitted] && (fitted == name || !isOwn) {
+				return fitted
+			}
+		}
+	}
+	t.MapNames(fit)
+	for i := range t.Columns {
+		col := &t.Columns[i]
+		if col.Sequence == nil || col.Hidden || col.Sequence.Name != "" {
+			continue
+		}
+		if c := e.sourceOf(col); c < 0 || source.Columns[c].Sequence == nil {
+			if name := fit(t.SequenceName(col)); name != t.SequenceName(col) {
+				editSequence(col, func(s *schema.Sequence) { s.Name = name })
+			}
+		}
+	}
+}
+
+// shortName joins the parts of a generated name. It cuts the longer of the first two until that fits.
+func shortName(table, columns, label string) string {
+	a, b := len(table), len(columns)
+	for a+min(b, 1)+b+1+len(label) > maxName && a+b > 0 {
+		if a > b {
+			a--
+		} else {
+			b--
+		}
+	}
+	name := strings.ToValidUTF8(table[:a], "") + "_"
+	if b > 0 {
+		name += strings.ToValidUTF8(columns[:b], "") + "_"
+	}
+	return name + label
+}
+
+// withoutRepeatedKeys drops each UNIQUE of a CREATE TABLE that repeats the primary key or an earlier
+// one, as PostgreSQL does. That one takes over the name if it has none.
+func withoutRepeatedKeys(list []parse.Constraint) []parse.Constraint {
+	for i := 0; i < len(list); i++ {
+		c := list[i]
+		isSame := func(kind string) func(parse.Constraint) bool {
+			return func(o parse.Constraint) bool {
+				return o.Kind == kind && o.Deferral == c.Deferral &&
+					slices.EqualFunc(o.Columns, c.Columns, func(a, b parse.Name) bool { return a.Is == b.Is })
+			}
+		}
+		kept := slices.IndexFunc(list, isSame("PRIMARY"))
+		if kept < 0 {
+			kept = slices.IndexFunc(list[:i], isSame("UNIQUE"))
+		}
+		if c.Kind != "UNIQUE" || kept < 0 {
+			continue
+		}
+		if list[kept].Name.Is == "" {
+			list[kept].Name = c.Name
+		}
+		list, i = slices.Delete(list, i, i+1), i-1
+	}
+	return list
+}
