@@ -141,6 +141,25 @@ func TestReductionKeepsOrdersOfLocalCommitAndTimestamp(t *testing.T) {
 	}
 }
 
+// A SCAN, and the PREPARE that validates it, go to every range of its span.
+func TestReductionConsidersAllRangesOfAScan(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		clients string
+		crashes int
+	}{
+		{"SET gc on\nUSE alice ON n2\nalice: BEGIN; GET yan; COMMIT\n" +
+			"carol: BEGIN; GET zoe; SCAN; COMMIT", 1},
+		{"alice: BEGIN SERIALIZABLE ON n2; SCAN; PUT bob 1; COMMIT\ncarol: PUT zoe 1", 0},
+		{"USE alice ON n2\nalice: SCAN\ncarol: BEGIN; PUT bob 1; COMMIT", 0},
+	} {
+		script := "CLUSTER NODES 2\n" + c.clients + "\n"
+		if whole, _ := compareReduction(t, script, Options{Crashes: c.crashes}); whole == 0 {
+			t.Errorf("too many states to compare:\n%s", script)
+		}
+	}
+}
+
 func TestStatementsClaimAllTheirKeys(t *testing.T) {
 	for text, want := range map[string]engine.KeyAccess{
 		"GET b": {From: "b", To: "b\x00"}, "SCAN b d": {From: "b", To: "d"}, "SCAN b": {From: "b"},

@@ -1,6 +1,8 @@
 package independent
 
 import (
+	"iter"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
 )
@@ -93,20 +95,11 @@ func (r Rules) StepIndependent(id base.TxnID, node base.NodeID, fp Footprint) bo
 		return false
 	}
 	for _, req := range fp.Requests {
-		rangeID := r.Locate(req.Span.Lo)
-		host := r.NodeOf(rangeID)
-		// A request to the coordinator's own node is handled within this step, so its conflicts
-		// count as the step's. The delivery of a remote request is a separate event.
-		meetsOthers := !req.Writes || !r.OneWriter // a request that writes is for a lock
-		switch local := host == node; {
-		case !r.StaysUp(host), local && req.MustBeRemote,
-			local && meetsOthers && r.conflicts(id, req.Span, req.Writes):
+		ok, ends := r.requestIndependent(id, node, req)
+		if !ok {
 			return false
-		case local && req.ConflictTS != 0:
-			// A newer version makes the lock request fail, which finishes the transaction.
-			part := r.Range(rangeID)
-			fp.Ends = fp.Ends || part != nil && !part.UnchangedSince(req.Span.Lo, req.ConflictTS)
 		}
+		fp.Ends = fp.Ends || ends
 	}
 	if r.OneWriter {
 		return !fp.TakesTimestamp || !r.othersMayTakeTimestamp(id)
@@ -118,11 +111,54 @@ func (r Rules) StepIndependent(id base.TxnID, node base.NodeID, fp Footprint) bo
 		!r.othersMayTakeTimestamp(id) && !(fp.TakesTimestamp && r.UnfinishedTxns() > 1)
 }
 
+// requestIndependent reports whether the coordinator on node can send req without touching keys
+// that others touch, and whether that finishes the transaction.
+//
+// A request to the coordinator's own node is handled within the same step, so its conflicts count
+// as the step's, and a scan goes on to its next range. The delivery of a remote request is a
+// separate event.
+func (r Rules) requestIndependent(id base.TxnID, node base.NodeID, req Request) (ok, ends bool) {
+	meetsOthers := !req.Writes || !r.OneWriter // a request that writes is for a lock
+	for rangeID := range r.rangesOf(req.Span) {
+		switch host := r.NodeOf(rangeID); {
+		case !r.StaysUp(host):
+			return false, false
+		case host != node && !req.MustBeRemote:
+			return true, false
+		case host != node:
+		case req.MustBeRemote, meetsOthers && r.conflicts(id, req.Span, req.Writes):
+			return false, false
+		case req.ConflictTS != 0:
+			// A newer version makes the lock request fail, which finishes the transaction.
+			part := r.Range(rangeID)
+			return true, part != nil && !part.UnchangedSince(req.Span.Lo, req.ConflictTS)
+		}
+	}
+	return true, req.IsLast
+}
+
+// rangesOf yields the ranges that overlap s, in the order of their keys.
+func (r Rules) rangesOf(s base.Span) iter.Seq[base.RangeID] {
+	return func(yield func(base.RangeID) bool) {
+		for key := s.Lo; ; {
+			id, end := r.Locate(key)
+			if !yield(id) || end == "" || !s.Contains(end) {
+				return
+			}
+			key = end
+		}
+	}
+}
+
 // ConflictFree reports whether no other transaction can conflict with any access of t, and the
 // nodes that t accesses stay up.
 func (r Rules) ConflictFree(id base.TxnID, t Txn) bool {
 	up := true
-	t.EachAccess(func(s base.Span, _ bool) { up = up && r.StaysUp(r.NodeOf(r.Locate(s.Lo))) })
+	t.EachAccess(func(s base.Span, _ bool) {
+		for rangeID := range r.rangesOf(s) {
+			up = up && r.StaysUp(r.NodeOf(rangeID))
+		}
+	})
 	return up && r.noConflicts(id, t.EachAccess)
 }
 

@@ -44,11 +44,13 @@ const (
 	AllKeys          // all keys of the transaction, in any range
 )
 
-// Request is a request that a step sends.
+// Request is a request that a step sends. If its span covers several ranges, it goes to all at once
+// if MustBeRemote is set, and otherwise to one after another.
 type Request struct {
 	Span         base.Span
 	Writes       bool
-	MustBeRemote bool    // the step is not independent if the range is on the coordinator's node
+	MustBeRemote bool    // the step is not independent if a range is on the coordinator's node
+	IsLast       bool    // the reply from its last range finishes the transaction
 	ConflictTS   base.TS // for a lock: a version newer than this aborts the transaction
 }
 
@@ -72,8 +74,8 @@ type Range interface {
 // World is the view of a cluster that Rules needs.
 type World interface {
 	IsUp(n base.NodeID) bool
-	LogDurable(n base.NodeID) bool // the node's WAL has no unsynced record
-	Locate(key string) base.RangeID
+	LogDurable(n base.NodeID) bool                   // the node's WAL has no unsynced record
+	Locate(key string) (id base.RangeID, end string) // end is the range's Span.Hi
 	NodeOf(r base.RangeID) base.NodeID
 	UnfinishedTxns() int             // the oracle's count
 	Messages(fn func(m msg.Message)) // in flight or held in an outbox

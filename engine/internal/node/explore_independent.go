@@ -99,9 +99,13 @@ func (h *host) durableIndependent(upTo uint64, rules independent.Rules) bool {
 type worldView struct{ w *World }
 
 func (v worldView) IsUp(n base.NodeID) bool           { return v.w.Nodes[n].State == Up }
-func (v worldView) Locate(key string) base.RangeID    { return v.w.Shared.Directory.Locate(key).ID }
 func (v worldView) NodeOf(r base.RangeID) base.NodeID { return v.w.Shared.Directory.NodeOf(r) }
 func (v worldView) UnfinishedTxns() int               { return v.w.Shared.Oracle.UnfinishedCount() }
+
+func (v worldView) Locate(key string) (id base.RangeID, end string) {
+	d := v.w.Shared.Directory.Locate(key)
+	return d.ID, d.Span.Hi
+}
 
 // HasCompetingMessage reports whether a duplicate of m, or another message of the same transaction,
 // range and direction, is in flight or held in an outbox.

@@ -46,8 +46,8 @@ func (t *Txn) scanReplyFootprint(m *msg.ScanReply) independent.Footprint {
 	case s.piece.Hi == s.rest.Hi: // the last piece
 		return independent.Footprint{Known: true, Ends: t.Autocommit}
 	}
-	next := base.Span{Lo: s.piece.Hi, Hi: s.rest.Hi}
-	return independent.Footprint{Known: true, Requests: []independent.Request{{Span: next}}}
+	next := independent.Request{Span: base.Span{Lo: s.piece.Hi, Hi: s.rest.Hi}, IsLast: t.Autocommit}
+	return independent.Footprint{Known: true, Requests: []independent.Request{next}}
 }
 
 // OpFootprint returns the footprint of starting a data operation, or of COMMIT if op is nil.
