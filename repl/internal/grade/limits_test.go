@@ -1,10 +1,14 @@
 package grade
 
 import (
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"conclave/repl/session"
 )
 
 func TestLinesOfErrors(t *testing.T) {
@@ -14,6 +18,8 @@ func TestLinesOfErrors(t *testing.T) {
 		"CREATE TABLE t (\na int); COMMIT\nPUT a 1":          "line 2: NO_TXN",
 		"SELECT (1,\n2 3,\nPUT a 1":                          "line 1: SYNTAX",
 		"PUT a 1; FROB\nPUT a 1":                             "line 1: SYNTAX",
+		"PUT a 1; SELECT\n1; COMMIT\nCOMMIT":                 "line 2: NO_TXN",
+		"PUT a 1\nSELECT 1\nCOMMIT":                          "line 2: SYNTAX",
 		"PUT a 1\r\nCOMMIT\r\n":                              "line 2: NO_TXN",
 	} {
 		got := gradeText(t, r, t.TempDir(), text)
@@ -69,5 +75,91 @@ func TestSetupThatCannotRun(t *testing.T) {
 	}
 	if got := gradeText(t, g.Rubric, t.TempDir(), "PUT a 1"); !got.Ungraded || got.Score != 0 {
 		t.Errorf("%+v", got)
+	}
+}
+
+// A folder that cannot be listed is reported as ungraded. Here its path is too long.
+func TestFindListsUnreadableFolder(t *testing.T) {
+	dir := t.TempDir()
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer root.Close()
+	if err := root.MkdirAll(strings.Repeat(strings.Repeat("x", 200)+"/", 22), 0o777); err != nil {
+		t.Skip(err)
+	}
+	if files, skipped, err := Find([]string{dir}, ""); len(files) != 1 || len(skipped) > 0 || err != nil {
+		t.Errorf("%d files, %d skipped, %v", len(files), len(skipped), err)
+	}
+}
+
+func TestDeletedFolderGivesNoAccess(t *testing.T) {
+	dir := t.TempDir()
+	t.Chdir(dir)
+	if err := os.Remove(dir); err != nil {
+		t.Skip(err)
+	}
+	if path, err := realPath("."); err == nil {
+		t.Errorf("the working directory is %s", path)
+	}
+	if _, err := relativePath(dir, filepath.Dir(dir), realPath); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("got %v", err)
+	}
+}
+
+// UTF-16 without a byte order mark has a zero in more than a quarter of its bytes.
+func TestDetectionOfEncodings(t *testing.T) {
+	for src, want := range map[string]string{
+		"a\x00b\x00c\x00-N": "abc中", "\x00a\x00b\x00cN-": "abc中",
+		"a\x00b\x00cdef": "a\x00b\x00cdef", "\x00a\x00bcdef": "\x00a\x00bcdef",
+		"\ufeffa\xff": "\ufeffa\xff", // the parser reports the invalid byte
+	} {
+		if got := string(decode([]byte(src))); got != want {
+			t.Errorf("%q: got %q, want %q", src, got, want)
+		}
+	}
+}
+
+// SCORE runs the tasks again on another cluster, which must not touch the terminal.
+func TestScoreDoesNotPause(t *testing.T) {
+	r := parse(t, "# submission\n# task (1 point): x\nPAUSE; GET a => NIL")
+	sess, err := r.Open(session.Config{Pause: func() { t.Error("SCORE has paused") }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := typeAtPrompt(t, sess, "SCORE => score=1 task=total").Error; err != nil {
+		t.Error(err)
+	}
+	if _, err := r.Open(session.Config{Nodes: -1}); err == nil {
+		t.Error("a cluster of -1 nodes has been opened")
+	}
+}
+
+func TestScoreReportsSetupThatNoLongerRuns(t *testing.T) {
+	data := writeFile(t, filepath.Join(t.TempDir(), "data.kv"), "PUT b 1")
+	sess, err := parse(t, `SOURCE "`+filepath.ToSlash(data)+"\"\n"+trivialRubric).Open(session.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	writeFile(t, data, "COMMIT")
+	if err := typeAtPrompt(t, sess, "SCORE").Error; err == nil ||
+		!strings.Contains(err.Message, "the set-up fails") {
+		t.Errorf("got %v", err)
+	}
+}
+
+// A variable refers to the task's own last statement, and never stands for an empty cell.
+func TestResultsThatVariablesIgnore(t *testing.T) {
+	for task, passes := range map[string]bool{
+		"PUT b 1; AFTER 1s PUT c 1; AFTER 2s VERSIONS b; ADVANCE 3s => txn=$x": false,
+		"PUT b 1; AFTER 1s VERSIONS b; WAL; ADVANCE 3s => txn=$x":              false,
+		"CHECKPOINT n1; WAL n1 => txn=$x type=CHECKPOINT":                      false,
+		"PUT b 1; WAL n1 => txn=$x":                                            true,
+	} {
+		got := gradeText(t, parse(t, "# submission\n# task (1 point): x\n"+task), t.TempDir(), "")
+		if got.Tasks[0].Passed != passes {
+			t.Errorf("%s: %+v", task, got)
+		}
 	}
 }

@@ -14,8 +14,11 @@ import (
 
 // TestMain makes the test binary a worker if its first argument is "worker". With a second
 // argument, that worker prints it and exits at its first submission. With a third it exits at once.
+// The first argument "logger" makes it a loggingWorker.
 func TestMain(m *testing.M) {
 	switch {
+	case len(os.Args) == 3 && os.Args[1] == "logger":
+		loggingWorker(os.Args[2])
 	case len(os.Args) < 2 || os.Args[1] != "worker":
 		os.Exit(m.Run())
 	case !IsWorker(os.LookupEnv), len(os.Args) > 3:
