@@ -184,14 +184,14 @@ func (c *Catalog) Table(schemaName, name string) *builtin.Virtual {
 }
 
 // omits implements builtin.Virtual.Omits. No table has rows for the system's own tables and functions.
+// Nor for their columns, but clients such as TypeORM ask for one to detect a feature, and must go on.
 func (c *Catalog) omits(table, column, value string) bool {
 	switch table + "." + column {
-	case "pg_class.relname", "pg_class.oid", "pg_attribute.attrelid", "pg_tables.tablename", "pg_views.viewname",
-		"tables.table_name", "columns.table_name":
+	case "pg_class.relname", "pg_class.oid", "pg_tables.tablename", "pg_views.viewname", "tables.table_name":
 		name := schema.ParseName(value).Is
 		return c.relations().byName[relation{"pg_catalog", name}] != 0 || name == "pg_authid"
 	case "pg_class.relnamespace", "pg_proc.pronamespace", "pg_tables.schemaname", "pg_views.schemaname",
-		"pg_rules.schemaname", "tables.table_schema", "columns.table_schema":
+		"pg_rules.schemaname", "tables.table_schema":
 		return value == "pg_catalog"
 	case "pg_proc.proname":
 		return c.conn.Env.Overloads(value) != nil || strings.HasPrefix(value, "lo_")

@@ -68,3 +68,6 @@ ALTER TABLE d ALTER n TYPE boolean USING n > 0;
 ALTER TABLE d ALTER id TYPE boolean USING id > 0;
 ALTER TABLE d ALTER z TYPE mood USING z::mood, ALTER n TYPE text;
 ALTER TABLE d ALTER s TYPE mood USING s::mood, ALTER s DROP DEFAULT;
+
+-- Clients ask for a column of the catalog to detect a feature.
+SELECT true FROM information_schema.columns WHERE table_name = 'pg_class' AND column_name = 'relhasoids';
