@@ -92,7 +92,8 @@ func (c logColumns) draw(a canvas.Area, y int, r *scene.Record) {
 var unbreakable = strings.NewReplacer(
 	"one phase", "one\u00a0phase", "incarnation ", "incarnation\u00a0",
 	"by an operator", "by\u00a0an\u00a0operator", "read ", "read\u00a0",
-	"term ", "term\u00a0", "vote for ", "vote\u00a0for\u00a0", ", ", ",\u00a0")
+	"term ", "term\u00a0", "vote for ", "vote\u00a0for\u00a0", ", ", ",\u00a0", " bytes", "\u00a0bytes",
+	"the replica is removed", "replica\u00a0removed")
 
 // spans formats a record's LSN, sync symbol, type, transaction and detail.
 func (c logColumns) spans(r *scene.Record) spans {
