@@ -34,7 +34,7 @@ func Find(args []string, rubricFile string) (files, skipped []string, err error)
 			continue
 		}
 		root := arg + string(filepath.Separator) // follows arg if it is a symbolic link
-		err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
+		_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 			switch {
 			case err != nil: // grading reports the unreadable folder
 				add(&files, path)
@@ -47,10 +47,7 @@ func Find(args []string, rubricFile string) (files, skipped []string, err error)
 				add(&skipped, path)
 			}
 			return nil
-		})
-		if err != nil {
-			return nil, nil, err
-		}
+		}) // the function returns no error
 	}
 	return files, slices.DeleteFunc(skipped, func(path string) bool {
 		absolute, _ := filepath.Abs(path)
@@ -149,8 +146,8 @@ func relativePath(folder, path string, resolve func(string) (string, error)) (st
 	if path, err = resolve(path); err != nil {
 		return "", err
 	}
-	relative, err := filepath.Rel(folder, path)
-	if err != nil || !filepath.IsLocal(relative) {
+	relative, _ := filepath.Rel(folder, path) // "" if there is none
+	if !filepath.IsLocal(relative) {
 		return "", errOutside
 	}
 	return relative, nil

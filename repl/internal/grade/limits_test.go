@@ -163,3 +163,16 @@ func TestResultsThatVariablesIgnore(t *testing.T) {
 		}
 	}
 }
+
+// A SET among the lines that repeat the set-up runs again, since it is the student's.
+func TestSettingBeforeRepeatedSetupIsKept(t *testing.T) {
+	r := parse(t, "INCR a 1\n# submission\n# task (1 point): x\nGET a => 1")
+	var saved string
+	sess, _ := session.New(saving(&saved))
+	typeAtPrompt(t, sess, "INCR a 1; SAVE mine.kv")
+	text := strings.Replace(saved, "INCR a 1", "SET mode pessimistic\nINCR a 1", 1) +
+		"BEGIN; TXNS => mode=pessimistic\nROLLBACK"
+	if got := gradeText(t, r, t.TempDir(), text); got.Score != 1 || got.NumErrors > 0 {
+		t.Errorf("%+v\n%s", got, text)
+	}
+}
