@@ -1,6 +1,7 @@
 package sql_test
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -38,6 +39,11 @@ const chargedStatements = `
 	SELECT sum((SELECT count(*) FROM s WHERE id IN (g, g + 1))) FROM generate_series(1, 2010) g;
 	SELECT count(*) FROM t WHERE id = (SELECT max(s) FROM c); SELECT count(*) FROM t, s WHERE t.id < 100;
 	SELECT count(*) FROM generate_series(1, 3) g WHERE g IN (SELECT -generate_series(1, 9000));
+	SELECT id FROM t WHERE n = 11 LIMIT 1; SELECT count(*) FROM (SELECT id FROM t FOR SHARE SKIP LOCKED) l;
+	SELECT count(*) FROM generate_series(1, 5000) g WHERE 0 < ANY (SELECT generate_series(1, 8192));
+	SELECT count(*) FROM generate_series(1, 5000) g WHERE g IN (SELECT generate_series(1, 8192));
+	SELECT count(*) FROM (SELECT 1 FROM t, generate_series(1, 3) INTERSECT ALL SELECT n FROM t, c) i;
+	SELECT count(*) FROM (SELECT 1 FROM (SELECT repeat('x', 100000) v) x GROUP BY v) g;
 	INSERT INTO s (id, b) SELECT id + 100, 'b' FROM t WHERE id <= 500; UPDATE t SET n = 0;
 	INSERT INTO s (id, a) VALUES (0, length(repeat('x', 200000)));
 	CREATE TABLE n AS SELECT repeat('x', 100000) v; CREATE TABLE n AS SELECT * FROM t;
@@ -188,6 +194,140 @@ func TestWhichErrorsAreDuplicates(t *testing.T) {
 		var e *sqlerr.Error
 		if err == nil || (errors.As(err, &e) && e.State == sqlerr.UniqueViolation) != test.isDuplicate {
 			t.Errorf("%s: %s after %v: %v", m.name, test.text, test.failure, err)
+		}
+	}
+}
+
+// A filter says whether another version of a key that was read would have changed the result.
+func TestWhichVersionsMatter(t *testing.T) {
+	s := modeNamed("client").newStore(t, `CREATE TABLE t (id int PRIMARY KEY, n int, s text); CREATE INDEX i ON t (n);
+		CREATE TABLE w (id int PRIMARY KEY, n int) LAYOUT COLUMNS;
+		INSERT INTO t VALUES (1, 0), (2, 5); INSERT INTO t VALUES (3, 0, repeat('a', 20000))`)
+	versions := map[string]*string{"none": nil}
+	for name, value := range map[string]string{"damaged": "?", "empty": "",
+		"n=0": s.values["t/1"], "n=5": s.values["t/2"], "long": s.values["t/3"]} {
+		versions[name] = &value
+	}
+	const positive = "SELECT id FROM t WHERE n + 0 > 0"
+	for _, test := range []struct {
+		text, key, read, other string
+		want                   bool
+	}{
+		{positive, "t/1", "n=0", "n=5", true}, {positive, "t/1", "n=5", "none", true},
+		{positive, "t/1", "n=0", "none", false}, {positive, "t/1", "none", "n=0", false},
+		{positive, "t/1", "n=0", "damaged", true},
+		{"SELECT id FROM t WHERE n > 7 AND s IS NULL", "t@i/8/1", "none", "empty", true},
+		{"SELECT id FROM w WHERE n > 0", "w/1/n", "none", "empty", true},
+		{"SELECT id FROM t WHERE 1 / n > 1 AND id > 1 AND id < 3", "t/2", "n=5", "n=0", true},
+		{positive + " FOR UPDATE", "t/2", "n=5", "n=0", false},
+		{"INSERT INTO t VALUES (1) ON CONFLICT DO NOTHING", "t/1", "n=0", "none", false},
+		// A condition that takes long counts as true, and does not poll the ended statement.
+		{"SELECT id FROM t WHERE id < 3 AND s LIKE '%' || repeat('a', 500) || '_b%'", "t/1", "n=0", "long", true},
+	} {
+		var filter engine.RowFilter
+		s.fail = func(op *engine.Op) error {
+			filter = cmp.Or(filter, op.Filter)
+			return nil
+		}
+		_, err := s.runJob(sql.Job{Statement: mustParse(t, test.text), Env: &s.env, Poller: idlePoller{}})
+		if err != nil || filter.Matters(test.key, versions[test.read], versions[test.other]) != test.want {
+			t.Errorf("%+v: %v", test, err)
+		}
+	}
+}
+
+// SKIP LOCKED reads around a row in doubt, in the same snapshot. Other errors end the statement, and
+// after one of the store it stores no setval.
+func TestOperationsAfterAnError(t *testing.T) {
+	const skip = " AND n + 0 = 1 FOR UPDATE SKIP LOCKED"
+	locked := &engine.Error{Kind: engine.ErrLocked, Key: "t/2"}
+	for _, test := range []struct {
+		text    string
+		failure error
+		want    string
+	}{
+		{"SELECT id FROM t WHERE id > 0" + skip, locked,
+			"SCAN t/1..t/2 NOWAIT same predicate, SCAN t/2+..t0 NOWAIT same predicate"},
+		{"SELECT id FROM t WHERE id >= 2" + skip, locked, "NOWAIT new predicate, SCAN t/2+..t0 NOWAIT same predicate"},
+		{"SELECT id FROM t WHERE id = 2" + skip, locked, "0 [] GET t/2 NOWAIT new predicate"},
+		{"SELECT id FROM t WHERE id > 0" + skip, engine.ErrUnavailable,
+			"error: unavailable SCAN t/1..t0 NOWAIT new predicate"},
+		{"SELECT setval('q', 5), (SELECT count(*) FROM t)", engine.ErrUnavailable, "error: unavailable SCAN t/..t0 new"},
+	} {
+		m := modeNamed("pessimistic")
+		s := m.newStore(t, "CREATE TABLE t (id int PRIMARY KEY, n int); CREATE SEQUENCE q")
+		s.fail = func(*engine.Op) error {
+			s.fail = nil
+			return test.failure
+		}
+		if got := strings.Join(strings.Fields(s.trace(m, test.text)), " "); !strings.HasSuffix(got, test.want) {
+			t.Errorf("%s:\n got %s\nwant %s", test.text, got, test.want)
+		}
+	}
+}
+
+func TestRulesForDriversOfARun(t *testing.T) {
+	for text, want := range map[string]bool{
+		"SELECT 1 FROM t": false, "SELECT 1 FROM t FOR SHARE": true, "DELETE FROM t": true,
+		"SELECT 1 FROM t FOR UPDATE SKIP LOCKED": false,
+	} {
+		if got := exec.SharesLockTimeout(&sql.Job{Statement: mustParse(t, text)}); got != want {
+			t.Errorf("%s shares one lock timeout: %v", text, got)
+		}
+	}
+	for kind, writes := range map[engine.OpKind]bool{engine.OpGet: false, engine.OpIncr: true, engine.OpPut: true} {
+		op := engine.Op{Kind: kind}
+		if o := exec.SideTxn(&op, "n2", new(sql.Catalog)); o.ReadOnly == writes || o.Node != "n2" ||
+			(op.Part == engine.FirstPart) != writes {
+			t.Errorf("%+v runs with %+v", op, o)
+		}
+	}
+	full := errors.New("no space")
+	err := exec.SideTxnError(&engine.Error{Kind: engine.ErrOutcomeUnknown, Cause: full}).(*engine.Error)
+	if err.Kind != engine.ErrUnavailable || err.Cause != full || !strings.Contains(err.Message, "disk of a sequence") {
+		t.Errorf("%+v", err)
+	}
+}
+
+func TestExplainOnASharedStore(t *testing.T) {
+	s := modeNamed("shared").newStore(t, "CREATE TABLE t (id int PRIMARY KEY, u int UNIQUE)")
+	for where, want := range map[string]string{
+		"id IN (1, 3)": "they are read in one scan", "id = 1 OR u = 2": "Keys SCAN PREFIX t/ Locks",
+		"id IN (1, 3) FOR UPDATE": "no other row is read",
+	} {
+		if got := s.run("EXPLAIN SELECT * FROM t WHERE " + where); !strings.Contains(
+			strings.Join(strings.Fields(got), " "), want) {
+			t.Errorf("%s: %s", where, got)
+		}
+	}
+}
+
+// A new table gets only the splits that its range lacks.
+func TestSplitsOfNewTables(t *testing.T) {
+	cluster := func(bounds ...string) *sql.Cluster {
+		c, from := new(sql.Cluster), ""
+		for _, to := range append(bounds, "") {
+			c.Ranges, from = append(c.Ranges, engine.RangeView{From: from, To: to, Node: "n2"}), to
+		}
+		return c
+	}
+	create, nodes := mustParse(t, "CREATE TABLE t (k text PRIMARY KEY)"), []string{"n1", "n2"}
+	isUnused := func(string) bool { return false }
+	for i, test := range []struct {
+		got  []sql.Cut
+		want string
+	}{
+		{cluster().Cuts(create, nodes, []string{"g"}), "[{t0 } {t/g n2} {t/ n1}]"},
+		{cluster("t/", "t0").Cuts(create, nodes, []string{"g"}), "[{t/g n2}]"},
+		{cluster("t/x").Cuts(create, nodes, []string{"g"}), "[]"},
+		{cluster("t/", "t0").Cuts(create, nodes, []string{"other/1"}), "[{t/" + engine.EvenSplits(2)[0] + " n2}]"},
+		{cluster().Spread("t", "n1", isUnused), "[{tA } {t n1}]"},
+		{cluster("tA").Spread("t", "n1", isUnused), "[{t n1}]"},
+		{cluster("t").Spread("t", "n1", isUnused), "[]"},
+		{cluster("t/5").Spread("t", "n1", isUnused), "[]"},
+	} {
+		if got := fmt.Sprint(test.got); got != test.want {
+			t.Errorf("case %d: got %s, want %s", i+1, got, test.want)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"conclave/internal/server/database"
 	"conclave/internal/sql/memory"
@@ -209,4 +210,47 @@ func TestReservedValuesAreNotSkipped(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A reader whose transaction RESET has discarded delays no schema change of the new cluster.
+func TestDiscardedReaderHoldsNoLock(t *testing.T) {
+	withDB(t, "", database.Config{}, func(db *testDB) {
+		reader, c := db.connect(), db.connect()
+		reader.script("BEGIN; SELECT count(*) FROM t => 2")
+		c.takes(0, "CONCLAVE RESET => ok\nCREATE TABLE t (n int) => CREATE\nTRUNCATE t => TRUNCATE")
+		c.script("SELECT count(*) FROM pg_locks l JOIN pg_stat_activity a USING (pid) WHERE pid = 2 => 0")
+	})
+}
+
+// A connection frees all that it holds when it ends, and its transaction's locks when that ends.
+func TestWhatEndsWithAConnection(t *testing.T) {
+	budget := memory.NewBudget(1 << 30)
+	withDB(t, "", database.Config{Memory: budget}, func(db *testDB) {
+		a, b := db.connect(), db.connect()
+		a.script(`SELECT pg_try_advisory_xact_lock(1) => t
+			SELECT pg_try_advisory_lock(2) => t
+			DECLARE c CURSOR WITH HOLD FOR SELECT repeat('x', 600000) => DECLARE`)
+		b.script("BEGIN; SELECT pg_try_advisory_xact_lock(1), pg_try_advisory_xact_lock(2) => t|f")
+		a.script("SELECT pg_try_advisory_xact_lock(1) => f")
+		if a.Close(); budget.Used() != 0 {
+			t.Errorf("%d bytes remain in use", budget.Used())
+		}
+		b.script("SELECT pg_try_advisory_xact_lock(2) => t")
+	})
+}
+
+// The client waits for each simulated latency, also of an operation that has blocked.
+func TestLatencyIsRealTime(t *testing.T) {
+	withDB(t, "", database.Config{}, func(db *testDB) {
+		c := db.connect()
+		c.script("CREATE TABLE u (id serial) => CREATE\nCONCLAVE SET latency 10ms => ok") // on another node
+		for _, query := range []string{"BEGIN; SELECT * FROM u", "SELECT nextval('u_id_seq')",
+			"INSERT INTO u VALUES (0); " + update, "COMMIT"} {
+			start, virtualStart := time.Now(), db.cluster.Now()
+			c.run(query)
+			if wall := time.Since(start); wall == 0 || wall != time.Duration(db.cluster.Now()-virtualStart) {
+				t.Errorf("%s took %v, and %v in virtual time", query, wall, time.Duration(db.cluster.Now()-virtualStart))
+			}
+		}
+	})
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -277,4 +278,66 @@ func TestRetryAfterAnEarlierBlock(t *testing.T) {
 	wantParts(t, a.run("CHECK"), "!possible duplicate")
 	a.script(charge + " => UPDATE 1")
 	wantParts(t, a.run("CHECK"), "possible duplicate")
+}
+
+// COPY collects short rows into a batch, however they arrive, and inserts long ones at once.
+func TestBatchesOfCopy(t *testing.T) {
+	c := startServer(t, Config{}).connect()
+	c.script("CREATE TABLE t (s text) => CREATE TABLE\nFAULT conflict EVERY 1 => ~armed")
+	row := func(length int) any { return &wire.CopyData{Data: []byte(strings.Repeat("x", length-1) + "\n")} }
+	const start, half = "COPY t FROM STDIN", 1 << 19
+	c.wantReplies("G[0] ERROR[40001] Z[I]", start, row(2), row(2), row(2), &wire.CopyDone{})
+	c.wantReplies("G[0] ERROR[40001] Z[I]", start, row(half), row(half), row(2), row(2), &wire.CopyDone{})
+	wantParts(t, c.run("FAULTS"), "rows 1 to 3,", "rows 1 to 2,")
+
+	// Each batch is a write, at which a fault can strike.
+	c.script("FAULT CLEAR; FAULT deadlock MATCHING 'rows 3 to 4' => ~armed")
+	c.wantReplies("G[0] ERROR[40P01] Z[I]", start, row(half), row(half), row(2), row(2), &wire.CopyDone{})
+}
+
+func TestLocalSettingsCountTowardTheLimit(t *testing.T) {
+	var query strings.Builder
+	for i := range 500 {
+		fmt.Fprintf(&query, "SET my.s%d = 1; SET LOCAL my.s%[1]d = 2;", i)
+	}
+	startServer(t, Config{}).connect().script("BEGIN;" + query.String() + "SAVEPOINT s => SAVEPOINT" + `
+		SET my.s0 = 3 => 54000
+		ROLLBACK TO s; SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL SERIALIZABLE, READ ONLY => 54000`)
+}
+
+func TestSettingsInTheFingerprint(t *testing.T) {
+	server := New(openDB(t), Config{})
+	for sql, isEmpty := range map[string]bool{
+		"SELECT 1": true, "SET timezone = 'CET'": false, "BEGIN; SET my.a = 1; ROLLBACK": false,
+	} {
+		if c, _ := serveInput(server, 0, &wire.Query{String: sql}); (c.sql.Fingerprint() == "") != isEmpty {
+			t.Errorf("%s: %q", sql, c.sql.Fingerprint())
+		}
+	}
+}
+
+// A connection keeps no reference to a large message or result after it has answered.
+func TestIdleConnectionKeepsLittleMemory(t *testing.T) {
+	const size = 4 << 20
+	c := startServer(t, Config{}).connect()
+	inUse := func() int64 {
+		var stats runtime.MemStats
+		c.wantReplies("3", &wire.Close{ObjectType: 'S'}, &wire.Flush{}) // waits for the previous message
+		runtime.GC()
+		runtime.ReadMemStats(&stats)
+		return int64(stats.HeapAlloc)
+	}
+	before := inUse()
+	for _, query := range []string{
+		fmt.Sprintf("SELECT length(v) FROM repeat('x', %d) v", size),
+		fmt.Sprintf("SELECT 1 / (length(v) - %d) FROM repeat('x', %[1]d) v", size),
+	} {
+		if c.run(query); inUse() > before+size/2 {
+			t.Errorf("%s leaves %d bytes", query, inUse()-before)
+		}
+	}
+	large, _ := (&wire.CopyData{Data: make([]byte, size)}).Encode(nil) // ignored outside a COPY
+	if _, err := c.PgConn().Conn().Write(large); err != nil || inUse() > before+size/2 {
+		t.Errorf("a message leaves %d bytes: %v", inUse()-before, err)
+	}
 }

@@ -176,3 +176,34 @@ INSERT INTO now_checked VALUES (1);
 BEGIN;
 DELETE FROM dp;
 ROLLBACK;
+CREATE TABLE de (k int REFERENCES dp DEFERRABLE INITIALLY DEFERRED);
+BEGIN;
+DELETE FROM dp WHERE k = 0;
+INSERT INTO de VALUES (1);
+CREATE TABLE sibling (k int REFERENCES dp);
+SAVEPOINT s;
+TRUNCATE de;
+ROLLBACK TO s;
+COMMIT;
+
+-- A foreign key finds its parent by the search path, also if the new table has the parent's name.
+CREATE SCHEMA app;
+CREATE TABLE app.dp (k int PRIMARY KEY, up int REFERENCES dp);
+INSERT INTO app.dp VALUES (5, 5);
+INSERT INTO app.dp VALUES (5, 1);
+CREATE TABLE app.only_here (k int PRIMARY KEY);
+CREATE TABLE only_here (k int PRIMARY KEY, up int REFERENCES app.only_here);
+INSERT INTO only_here VALUES (1, 1);
+DROP SCHEMA app CASCADE;
+
+-- A sequence that changes its type keeps a bound that was given.
+CREATE SEQUENCE down AS smallint INCREMENT -1 MINVALUE -9 MAXVALUE 32767;
+ALTER SEQUENCE down AS integer;
+CREATE SEQUENCE narrow AS integer MAXVALUE 2147483647 START 32767;
+ALTER SEQUENCE narrow AS smallint;
+SELECT nextval('down'), nextval('narrow');
+SELECT nextval('narrow');
+ALTER SEQUENCE narrow INCREMENT -2;
+SELECT nextval('narrow');
+ALTER SEQUENCE narrow RENAME TO wide;
+SELECT nextval('wide'), nextval('narrow');

@@ -91,3 +91,24 @@ SELECT k FROM t WHERE k = 2;
 SET IntervalStyle = iso_8601;
 SELECT interval '1 day'::text, interval '1 day'::interval = '24h', concat('', 1)::text, upper('a');
 RESET IntervalStyle;
+PREPARE unused (int) AS SELECT k FROM t WHERE k = 2;
+EXECUTE unused (1);
+EXECUTE unused ('x');
+PREPARE declared (numeric) AS SELECT $1 / 2 FROM t WHERE k = 2;
+ALTER TABLE t ADD m int;
+EXECUTE declared (1);
+DEALLOCATE ALL;
+
+-- In reverse, equal values can fill several pages.
+CREATE TABLE ties (k int PRIMARY KEY, v int NOT NULL);
+CREATE INDEX ON ties (v);
+INSERT INTO ties SELECT g, g / 150 FROM generate_series(1, 299) g;
+SELECT count(*), sum(v) FROM (SELECT v FROM ties ORDER BY v DESC LIMIT 200) x;
+SELECT count(*), sum(k) FROM (SELECT k FROM ties ORDER BY v DESC, k LIMIT 200) x;
+
+-- The last step of an aggregate can fail, and a series counts in either direction.
+SELECT array_agg(a) FROM (VALUES (1), (NULL)) v (a) HAVING sum(1e308::float8) > 0;
+SELECT generate_series(3, 1, -1), generate_series(0.5, 2, 0.75);
+SELECT generate_series(timestamp '2024-01-03', '2024-01-01', '-1 day');
+SELECT generate_series(1.0, 2, 0);
+SELECT (SELECT unnest(ARRAY(SELECT k FROM t)) LIMIT 1) > 0, cardinality(ARRAY(SELECT k FROM t));
