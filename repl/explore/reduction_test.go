@@ -160,6 +160,14 @@ func TestReductionConsidersAllRangesOfAScan(t *testing.T) {
 	}
 }
 
+func TestReductionLetsReleaseOvertakeADuplicateLock(t *testing.T) {
+	t.Parallel()
+	const script = "CLUSTER NODES 2\nalice: BEGIN; LOCK zoe; COMMIT\n"
+	if whole, _ := compareReduction(t, script, Options{Dups: 1}); whole == 0 {
+		t.Error("too many states to compare")
+	}
+}
+
 func TestStatementsClaimAllTheirKeys(t *testing.T) {
 	for text, want := range map[string]engine.KeyAccess{
 		"GET b": {From: "b", To: "b\x00"}, "SCAN b d": {From: "b", To: "d"}, "SCAN b": {From: "b"},

@@ -213,8 +213,9 @@ func (t *twoPhase) handleAck(p *txn.Participant, out *effect.List) {
 // prepares are ordered, and the last ACK ends the transaction.
 func (t *twoPhase) Footprint(m msg.Message) (fp independent.Footprint) {
 	switch m := m.(type) {
-	case *msg.Prepare:
-		return independent.Footprint{Known: true, Logs: true, Touches: independent.AllKeys}
+	case *msg.Prepare: // the decision can overtake a duplicate of one that has been answered
+		p := t.FindPart(m.Range.Range)
+		fp.Known, fp.Logs, fp.Touches = p != nil && p.Pending, true, independent.AllKeys
 	case *msg.Commit:
 		return independent.Footprint{Known: true, Logs: true, Touches: independent.HeldKeys}
 	case *msg.Abort:

@@ -80,7 +80,7 @@ type World interface {
 	UnfinishedTxns() int             // the oracle's count
 	Messages(fn func(m msg.Message)) // in flight or held in an outbox
 	// HasCompetingMessage reports whether another message of the same transaction and range is in
-	// flight or held in the same direction as m, so that their order may matter.
+	// flight or held in the same direction as m, or can cause one, so that their order may matter.
 	HasCompetingMessage(m msg.Message) bool
 	Txn(n base.NodeID, id base.TxnID) Txn // nil if there is none
 	Txns(fn func(id base.TxnID, t Txn))

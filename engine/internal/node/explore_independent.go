@@ -108,9 +108,12 @@ func (v worldView) Locate(key string) (id base.RangeID, end string) {
 }
 
 // HasCompetingMessage reports whether a duplicate of m, or another message of the same transaction,
-// range and direction, is in flight or held in an outbox.
+// range and direction, is in flight or held in an outbox. A reply competes with a LOCK or a PREPARE
+// too, because it can make the coordinator send a message that overtakes this copy.
 func (v worldView) HasCompetingMessage(m msg.Message) (found bool) {
 	head, duplicates := m.Head(), 0
+	_, isLock := m.(*msg.Lock)
+	_, isPrepare := m.(*msg.Prepare)
 	competes := func(other msg.Message) bool {
 		if other == m {
 			duplicates++
@@ -118,7 +121,7 @@ func (v worldView) HasCompetingMessage(m msg.Message) (found bool) {
 		}
 		h := other.Head()
 		return h.Txn == head.Txn && h.Range.Range == head.Range.Range &&
-			other.ToParticipant() == m.ToParticipant()
+			(other.ToParticipant() == m.ToParticipant() || isLock || isPrepare)
 	}
 	for e := range v.w.Sim.EachPending {
 		found = found || e.Msg != nil && competes(e.Msg) && !v.w.IsObsolete(e.To, e.Msg)

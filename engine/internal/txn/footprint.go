@@ -13,8 +13,10 @@ import (
 // Footprint returns the footprint of delivering a statement's request or its reply.
 func (t *Txn) Footprint(m msg.Message) (fp independent.Footprint) {
 	switch m := m.(type) {
-	case *msg.Read, *msg.Scan, *msg.Lock:
+	case *msg.Read, *msg.Scan:
 		return independent.Footprint{Known: true, Touches: independent.NamedKeys}
+	case *msg.Lock: // RELEASE can overtake a duplicate of one that has been answered
+		return independent.Footprint{Known: t.statement.isCurrent(m.Seq), Touches: independent.NamedKeys}
 	case *msg.Release:
 		return independent.Footprint{Known: true, Touches: independent.HeldKeys}
 	case *msg.ReadReply:
