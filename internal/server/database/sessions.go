@@ -5,6 +5,9 @@ import (
 	"strings"
 	"time"
 
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/enginehook"
 	"conclave/internal/sql/advisory"
 	"conclave/internal/sql/exec"
 	"conclave/internal/sql/parse"
@@ -112,4 +115,33 @@ func (c *Conn) IsRemoving(key string) bool {
 	return slices.ContainsFunc(c.db.conns, func(o *Conn) bool {
 		return o != c && o.txn != nil && o.SQL.Txn.HasRemoved(key)
 	})
+}
+
+// overtake lets a request for a shared lock on a row pass the exclusive ones in the queue, if no holder
+// excludes it. It reports whether any has left the queue, which it joins again when its connection runs.
+func (c *Conn) overtake(wait *engine.Wait) (hasPassed bool) {
+	if c.op.Lock != engine.Shared || wait.Reason != view.WaitLock {
+		return false
+	}
+	ahead := slices.DeleteFunc(slices.Clone(c.db.conns), func(o *Conn) bool {
+		if o.ticket == nil || !exec.CanYield(&o.run) {
+			return true
+		}
+		other, _ := o.ticket.Waits()
+		return other.Key != wait.Key
+	})
+	if len(ahead) == 0 {
+		return false
+	}
+	locks, _ := c.db.cluster().LockViews("") // fails only for an unknown node
+	if slices.ContainsFunc(locks, func(l view.Lock) bool { return l.Key == wait.Key && l.Mode != view.LockShared }) {
+		return false
+	}
+	for _, o := range ahead {
+		if enginehook.Engine.InterruptWait(o.ticket) {
+			exec.Yield(&o.run)
+			hasPassed = true
+		}
+	}
+	return hasPassed
 }

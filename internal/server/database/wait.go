@@ -45,6 +45,10 @@ func (c *Conn) await(ticket *engine.Ticket, isStatement bool) (*engine.Result, *
 	for !ticket.Take(&c.completion) {
 		// The end of a transaction can be interrupted only while it waits for another transaction.
 		wait, _ := ticket.Waits()
+		if c.overtake(&wait) {
+			c.settle(ticket)
+			continue
+		}
 		mayInterrupt := isStatement || wait.Reason == view.WaitLock || wait.Reason == view.WaitInDoubt
 		c.measureWait(&wait)
 		c.ticket = ticket

@@ -126,7 +126,7 @@ WITH RECURSIVE a AS (SELECT * FROM t), t AS (SELECT 1) SELECT * FROM a;
 SELECT to_char(1e10::float8, '99999999999.999999'); SELECT substring('ab' FROM 'a#"b#"' FOR '#');
 CREATE TABLE c (s text COMPRESSION pglz); CREATE TABLE pg_temp.c (n int); SELECT 1e120000;
 SELECT 'a' ~<~ 'b'; SELECT ROW(); SELECT pg_relation_size('t'); SELECT interval '-2147483648 days';
-SELECT date 'J7'; SELECT 1 AS U&"a"; SET TIME ZONE 40; SET search_path = pg_temp;
+SELECT 't[]'::regtype; SET plpgsql.speed = 1; SELECT date 'J7'; SELECT 1 AS U&"a"; SET TIME ZONE 40; SET search_path = pg_temp;
 SELECT 'pg_monitor'::regrole; SELECT has_table_privilege('pg_monitor', 't', 'select');
 SELECT 'abs(int)'::regprocedure; SELECT oid FROM pg_class WHERE relname = 'pg_type';
 SELECT oid FROM pg_proc WHERE proname IN ('lower'); SELECT 1 FROM pg_type WHERE typinput = 0;

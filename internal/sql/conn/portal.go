@@ -29,6 +29,7 @@ type Portal struct {
 	rowErr     *sqlerr.Error // of the row after the last one in the result of a cursor
 	current    types.Row     // the row on which a cursor is positioned, or nil
 	savepoints int           // how many were set when it was opened; it ends with the last of them
+	hasFailed  bool          // FETCH has returned rowErr
 	hasHold    bool          // it is a cursor WITH HOLD
 	isHeld     bool          // and its transaction has committed
 
@@ -268,7 +269,7 @@ func (c *Conn) fetch(u *parse.Utility, moves bool) (Result, *sqlerr.Error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if !p.hasRun && p.Statement.Columns == nil {
+	if !p.hasRun && p.Statement.Columns == nil || p.hasFailed {
 		return Result{}, sqlerr.New(sqlerr.NotInPrerequisite, "portal %q cannot be run", u.Name)
 	}
 	c.runPortal(p)
@@ -277,6 +278,7 @@ func (c *Conn) fetch(u *parse.Utility, moves bool) (Result, *sqlerr.Error) {
 	}
 	n := int(min(u.Count, int64(len(p.result.Rows))))
 	if int64(n) < u.Count && p.rowErr != nil {
+		p.hasFailed = true
 		return Result{}, p.rowErr
 	}
 	rows := p.result.Rows[:n]

@@ -87,6 +87,13 @@ func (o *lockOrder) mustSwap(r *Run) bool {
 	return true
 }
 
+// CanYield reports whether the run waits for the first lock of lockBoth. It can leave that queue and ask
+// again, so that a shared request overtakes it as in PostgreSQL.
+func CanYield(r *Run) bool { return r.triesLock && r.next == 1 && !r.hasYielded }
+
+// Yield tells such a run that its wait has been interrupted for that purpose.
+func Yield(r *Run) { r.hasYielded = true }
+
 // Peers is a Host that knows the transactions of the other connections.
 type Peers interface {
 	// IsRemoving reports whether one of them has called catalog.Txn.Removed with a key.

@@ -118,6 +118,7 @@ type Run struct {
 	since        uint64 // the catalog's commit count at the statement's snapshot
 	hasSnapshot  bool   // a read has been queued, which fixes the statement's snapshot
 	replacements uint64 // Catalog.Replacements at the start
+	hasYielded   bool   // see Yield
 	wasRefused   bool   // a lock of a batch with triesLock was not free
 	restarts     int
 
@@ -291,10 +292,12 @@ func (r *Run) abort(err error) {
 }
 
 func (r *Run) handleResult(op *engine.Op, got *engine.Result) {
+	hasYielded := r.hasYielded
+	r.hasYielded = false
 	switch {
 	case r.err != nil: // rolling back to the savepoint
 	case got.Err != nil:
-		r.handleError(op, got.Err)
+		r.handleError(op, got.Err, hasYielded)
 	case op.Kind == engine.OpSavepoint:
 		r.hasSavepoint = !op.NoLock // that of awaitRemoval ends with its batch
 	case r.locksTable:
@@ -316,9 +319,11 @@ func (r *Run) handleResult(op *engine.Op, got *engine.Result) {
 	}
 }
 
-func (r *Run) handleError(op *engine.Op, err error) {
+func (r *Run) handleError(op *engine.Op, err error, hasYielded bool) {
 	switch {
 	case r.locksAdvisory && r.advisory.absorbs(r, err):
+	case hasYielded && errors.Is(err, engine.ErrLocked): // ask again
+		r.next = 0
 	case r.triesLock && op.IfLocked == engine.NoWait && errors.Is(err, engine.ErrLocked):
 		r.wasRefused = true
 	case r.skipping != nil && errors.Is(err, engine.ErrLocked):

@@ -66,7 +66,7 @@ var All = []Parameter{
 	{"check_function_bodies", "on", CheckBool, false},
 	{"deadlock_timeout", "1s", checkPositiveDuration, false},
 	{"default_table_access_method", "heap", oneOf("heap"), false},
-	{"default_tablespace", "", oneOf("", "pg_default"), false},
+	{"default_tablespace", "", oneOf("", "pg_default", "pg_global"), false},
 	{"default_with_oids", "off", checkOff, false},
 	{"default_transaction_deferrable", "off", CheckBool, false},
 	{"enable_bitmapscan", "on", CheckBool, false},
@@ -88,8 +88,8 @@ func Find(name string) (Parameter, *sqlerr.Error) {
 		}
 	}
 	switch {
-	case strings.HasPrefix(strings.ToLower(name), "plpgsql."):
-		return Parameter{}, sqlerr.Unsupported("the parameters of procedural code")
+	case strings.HasPrefix(name, "plpgsql.") && !plpgsqlName().MatchString(name): // the prefix is reserved
+		return Parameter{}, sqlerr.Unsupported("the parameter " + name)
 	case customName().MatchString(name):
 		return Parameter{Name: strings.ToLower(name), Check: anyValue}, nil
 	case strings.Contains(name, "."):
@@ -105,6 +105,8 @@ func TakesOneValue(name string) bool {
 	p, err := Find(name)
 	return err == nil && p.Name != "search_path" && p.Name != "DateStyle"
 }
+
+var plpgsqlName = lazy.Regexp(`^plpgsql\.(check_asserts|extra_errors|extra_warnings|print_strict_params|variable_conflict)$`)
 
 var customName = lazy.Regexp(`^[\pL_][\pL\d_$]*(\.[\pL_][\pL\d_$]*)+$`)
 

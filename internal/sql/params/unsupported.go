@@ -20,7 +20,6 @@ var unsupportedValues = map[string]func() *regexp.Regexp{
 	"extra_float_digits":          lazy.Regexp(`^(0|-\d|-1[0-5])$`),
 	"IntervalStyle":               lazy.Regexp(`^(postgres_verbose|sql_standard)$`),
 	"search_path":                 lazy.Regexp(`information_schema|pg_temp`),
-	"default_tablespace":          lazy.Regexp(`^pg_global$`),
 	"standard_conforming_strings": lazy.Regexp(`^(off|false|no|0)$`),
 	"TimeZone":                    lazy.Regexp(`^[a-z]{3,}[-+]?[\d:]+[a-z]{3,}|^[-+]?(\d\d|1[0-5]\d|16[0-7])(\.\d*)?$`), // summer time, far offsets
 }

@@ -22,6 +22,14 @@ func (c *Catalog) defineAliases(all functions) {
 		func(name string) int { return c.find(c.relations(), schema.ParseName(name)) }, c.relationName)
 	all.defineAlias("regtype", sqlerr.UndefinedObject, "type", c.findType,
 		func(oid int) string { return strings.Replace(c.formatType(oid, -1), "bpchar", "character", 1) })
+	findType := all["regtype"][0].Call
+	all["regtype"][0].Call = func(ctx *builtin.Context, args values) (types.Value, *sqlerr.Error) {
+		v, err := findType(ctx, args)
+		if err != nil && c.find(c.relations(), schema.ParseName(strings.TrimSuffix(args[0].S, "[]"))) != 0 {
+			err = sqlerr.Unsupported("the row type of a table")
+		}
+		return v, err
+	}
 	all.defineAlias("regnamespace", sqlerr.InvalidSchemaName, "schema", c.findSchema, c.schemaName)
 	all.defineAlias("regrole", sqlerr.UndefinedObject, "role",
 		func(string) int { return ownerOID }, func(int) string { return parse.QuoteName(c.role()) })
