@@ -17,6 +17,7 @@ import (
 type meter struct {
 	counts map[string]int
 	held   int
+	only   string // the prefix of the keys whose operations count
 }
 
 func (m *meter) Poll() error { m.counts["polls"]++; return nil }
@@ -29,6 +30,9 @@ func (m *meter) Hold(bytes int) *sqlerr.Error {
 }
 
 func (m *meter) count(op *engine.Op, got *engine.Result) {
+	if !strings.HasPrefix(op.Key, m.only) {
+		return
+	}
 	kind, _, _ := strings.Cut(describeOp(op), " ")
 	if op.NoLock {
 		kind += " without lock"

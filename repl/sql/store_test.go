@@ -26,8 +26,9 @@ type mapStore struct {
 	fail func(*engine.Op) error
 	// uncommitted hides a key from the reads outside the transaction.
 	uncommitted string
-	meter       *meter // may be nil
-	isDryRun    bool   // no transaction commits, so the catalog does not change
+	meter       *meter   // may be nil
+	sortedKeys  []string // if set, all keys; it makes scans fast while nothing is written
+	isDryRun    bool     // no transaction commits, so the catalog does not change
 }
 
 func newMapStore(t *testing.T, isLockless bool, options engine.TxnOptions) *mapStore {
@@ -51,6 +52,16 @@ func (s *mapStore) apply(op *engine.Op, isAside bool) (r engine.Result) {
 			r.Value, r.Found = s.values[op.Key]
 		}
 	case engine.OpScan:
+		if s.sortedKeys != nil {
+			i, _ := slices.BinarySearch(s.sortedKeys, op.Key)
+			for _, key := range s.sortedKeys[i:] {
+				if key >= op.To || op.Limit > 0 && len(r.Pairs) == op.Limit {
+					break
+				}
+				r.Pairs = append(r.Pairs, engine.Pair{Key: key, Value: s.values[key]})
+			}
+			break
+		}
 		for key, value := range s.values {
 			if op.Key <= key && (op.To == "" || key < op.To) {
 				r.Pairs = append(r.Pairs, engine.Pair{Key: key, Value: value})

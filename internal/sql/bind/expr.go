@@ -301,6 +301,7 @@ func (b *binder) subqueryValue(e *parse.Expr, s *scope) *Expr {
 	switch columns := value.Query.Columns; {
 	case e.Op == parse.Exists:
 		b.dropOutputs(value.Query, e)
+		value.Query.IsExistence = true
 	case e.Fields > 0 && len(columns) != e.Fields:
 		fail(sqlerr.SyntaxError, e.Pos, "the subquery must return %d column(s), not %d", e.Fields,
 			len(columns))

@@ -92,6 +92,7 @@ func (b *binder) namedRelation(item *parse.Source, r *Relation, s *scope) []sche
 				schema.FormatName(name.Is))
 		}
 		r.CTE = s.ctes[0].query
+		r.CTE.References++
 		for _, slot := range r.CTE.Outer {
 			b.recordRead(slot)
 		}

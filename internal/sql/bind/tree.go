@@ -66,6 +66,9 @@ type Query struct {
 	Order      []SortKey
 	Limit      *Expr
 	Offset     *Expr
+	// IsExistence is set for the query of an EXISTS, which needs only one row, and any will do.
+	IsExistence bool
+	References  int // how often FROM names it, if it is an element of WITH
 
 	isVolatile bool   // it has a volatile expression
 	text       string // of a subquery in an expression

@@ -291,7 +291,7 @@ func (r *Run) createTableAs() {
 		return
 	}
 	t := r.ddl.edits[0].after
-	r.plan, r.slots, r.Tag = plan.Build(bound), make([]types.Value, bound.Slots), "SELECT"
+	r.plan, r.slots, r.Tag = plan.Build(bound, r.Env.IsClient()), make([]types.Value, bound.Slots), "SELECT"
 	r.insertRows(t, t.Visible(), nil, true)
 	in := r.root.(*insert)
 	in.Source, in.input = bound.Query, r.open(r.plan.Root)

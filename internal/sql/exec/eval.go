@@ -33,6 +33,8 @@ type evalState struct {
 	// sides of IN and ANY.
 	copies map[*plan.Scan]*tableCopy
 	sets   map[*bind.Expr]*valueSet
+	// relocked has the tables on the right side of a join whose rows are read again under a lock.
+	relocked []*bind.Relation
 	// working has the working table of each recursive UNION.
 	working map[*bind.Relation][]types.Row
 

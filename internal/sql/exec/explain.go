@@ -111,6 +111,10 @@ func (x *explainer) walk(n plan.Node, lockNode *plan.Lock) {
 	case *plan.Sort:
 		x.walk(n.Input, lockNode)
 		x.addClientWork("sorts")
+	case *plan.Append:
+		for _, input := range n.Inputs {
+			x.walk(input, lockNode)
+		}
 	case *plan.Distinct:
 		x.walk(n.Input, lockNode)
 		x.addClientWork("deduplicates")

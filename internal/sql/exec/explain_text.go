@@ -85,7 +85,7 @@ func (x *explainer) describeScan(s *explainedScan) {
 	switch {
 	case len(in.spans) == 0:
 		x.addSentence("No row can match, so nothing is read.")
-	case s.Order != nil:
+	case s.Order != nil && !s.Order.IsAny:
 		x.addSentence("The rows are read in the order of %s, so the first ones are enough.", by)
 	case s.Index.Name != "":
 		x.addSentence("WHERE narrows %s. Its entries are adjacent, and each points to a row.", by)

@@ -22,6 +22,9 @@ type group struct {
 	current     *groupState // that of the current row, once it is known
 	added       int         // the number of aggregates that have taken the current row
 	isInputDone bool
+	// If isStreaming is set, a group is returned at the first row of the next, which is then pending.
+	isStreaming bool
+	pending     types.Row
 }
 
 // groupState is one group: its values of GROUP BY, its first row, and the state of each aggregate.
@@ -32,7 +35,16 @@ type groupState struct {
 }
 
 func (g *group) next(r *Run) bool {
+	if g.pending != nil {
+		copy(r.row(g.Range), g.pending)
+		g.pending = nil
+	}
 	for !g.isInputDone && g.input.peek(r) {
+		if g.isStreaming && len(g.groups) > 0 && g.groups[0].key[0].Compare(r.slots[g.GroupBy[0].Slot]) != 0 {
+			g.pending = r.save(r.row(g.Range))
+			clear(g.byKey)
+			return g.takeGroup(r)
+		}
 		g.add(r)
 		if !g.input.consume(r) {
 			return false
@@ -51,9 +63,11 @@ func (g *group) next(r *Run) bool {
 			return slices.CompareFunc(a.key, b.key, types.Value.Compare)
 		})
 	}
-	if len(g.groups) == 0 {
-		return false
-	}
+	return len(g.groups) > 0 && g.takeGroup(r)
+}
+
+// takeGroup puts the first group into the slots.
+func (g *group) takeGroup(r *Run) bool {
 	s := g.groups[0]
 	g.groups = g.groups[1:]
 	copy(r.row(g.Range), s.first)

@@ -1,8 +1,6 @@
 package exec
 
 import (
-	"slices"
-
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/plan"
 	"conclave/internal/sql/sqlerr"
@@ -34,12 +32,13 @@ func (r *Run) open(n plan.Node) operator {
 	case *plan.Lock:
 		return r.openLock(n)
 	case *plan.Group:
-		return &group{Query: n.Query, input: input{operator: r.open(n.Input)}}
+		return &group{Query: n.Query, isStreaming: n.IsStreaming, input: input{operator: r.open(n.Input)}}
 	case *plan.Expand:
 		return &expand{calls: n.Calls, input: input{operator: r.open(n.Input)}}
 	case *plan.Sort:
-		return &buffer{input: r.open(n.Input), rowList: rowList{slots: n.Query.Range},
-			sortBy: n.Query}
+		return &sorter{Sort: n, input: r.open(n.Input)}
+	case *plan.Append:
+		return &appended{rest: n.Inputs}
 	case *plan.Distinct:
 		return &distinct{input: r.open(n.Input), slots: n.Slots, seen: map[string]bool{}}
 	case *plan.Limit:
@@ -155,59 +154,20 @@ func (p *project) next(r *Run) bool {
 	return p.input.consume(r)
 }
 
-// buffer reads all of its input before it returns the first row, and optionally sorts it.
-type buffer struct {
-	rowList
-	input  operator // nil once it is exhausted
-	sortBy *bind.Query
+// appended returns the rows of its inputs, one input after the other.
+type appended struct {
+	rest    []plan.Node
+	current operator
 }
 
-func (b *buffer) next(r *Run) bool {
-	for b.input != nil && b.input.next(r) {
-		b.rows = append(b.rows, r.save(r.row(b.slots)))
-	}
-	if r.halted {
-		return false
-	}
-	if q := b.sortBy; b.input != nil && q != nil {
-		keys := slices.Clone(q.Order)
-		for i := range keys {
-			// Convert the number of an output to its position in a saved row.
-			keys[i].Index = q.Out[keys[i].Index] - q.Lo
+func (a *appended) next(r *Run) bool {
+	for a.current == nil || !a.current.next(r) {
+		if r.halted || len(a.rest) == 0 {
+			return false
 		}
-		b.rows = sortRows(b.rows, keys)
+		a.current, a.rest = r.open(a.rest[0]), a.rest[1:]
 	}
-	b.input = nil
-	return b.rowList.next(r)
-}
-
-// sortRows returns rows in the order of the keys. Equal rows keep their order.
-func sortRows(rows []types.Row, keys []bind.SortKey) []types.Row {
-	positions := make([]int32, len(rows))
-	for i := range positions {
-		positions[i] = int32(i)
-	}
-	slices.SortFunc(positions, func(i, j int32) int {
-		for _, k := range keys {
-			a, b := &rows[i][k.Index], &rows[j][k.Index]
-			order, reverse := a.Compare(*b), k.Desc
-			// Compare sorts NULL last. NULLS FIRST reverses that, whatever the direction.
-			if a.IsNull() || b.IsNull() {
-				reverse = k.NullsFirst
-			}
-			if order != 0 && reverse {
-				return -order
-			} else if order != 0 {
-				return order
-			}
-		}
-		return int(i - j)
-	})
-	sorted := make([]types.Row, len(rows))
-	for i, from := range positions {
-		sorted[i] = rows[from]
-	}
-	return sorted
+	return true
 }
 
 // hashSlots returns a map key for some slots. It is valid until the next hashSlots or hashKey.

@@ -41,11 +41,14 @@ type cachedPlan struct {
 // envKey is the part of a builtin.Env on which the binding of a cached plan depends.
 type envKey struct {
 	isPostgres   bool
+	isClient     bool
 	hasFunctions bool // it can hide built-in functions
 	zone         *time.Location
 }
 
-func (r *Run) envKey() envKey { return envKey{r.Env.Postgres, r.Env.Functions != nil, r.Env.Zone} }
+func (r *Run) envKey() envKey {
+	return envKey{r.Env.Postgres, r.Env.IsClient(), r.Env.Functions != nil, r.Env.Zone}
+}
 
 // planCache returns the cache in which the statement's plan can be kept, or nil.
 func (r *Run) planCache() *plans {
@@ -95,7 +98,7 @@ func (c *plans) add(r *Run, bound *bind.Statement) bool {
 	}
 	e := &cachedPlan{shape: shape, env: r.envKey()}
 	e.literals, r.args = bind.Parameterize(bound, r.Statement, &e.shape)
-	e.plan, r.cached = plan.Build(bound), e
+	e.plan, r.cached = plan.Build(bound, r.Env.IsClient()), e
 	i := c.find(r) // an entry for an earlier schema is replaced
 	if i < 0 {
 		i = c.added % len(c.entries)

@@ -456,7 +456,7 @@ func (r *Run) buildPlan() plan.Plan {
 	if cache != nil && cache.add(r, bound) {
 		return r.cached.plan
 	}
-	planned := plan.Build(bound)
+	planned := plan.Build(bound, r.Env.IsClient())
 	if p != nil {
 		p.plan, p.zone, p.Params, p.Columns = planned, r.Env.Zone, bound.Params, bound.Query.Columns
 	}

@@ -25,6 +25,7 @@ type scan struct {
 	inline      [1]schema.Span
 
 	alternative int // the element of Alternatives that the reader reads
+	dive        dive
 
 	copy      *tableCopy // if set, the rows are taken from memory
 	fromCopy  rowList
@@ -55,8 +56,12 @@ func (r *Run) openScan(n *plan.Scan) *scan {
 	s.Scan, s.reader.table, s.reader.index = n, n.Table, n.Index
 	if st := r.Statement; st != nil && st.Kind == parse.Select && !st.HasLocks && !st.Writes() {
 		s.reader.skipped = r.plan.Unused(n.Range)
+		for _, c := range n.Table.Key.Columns { // rows may be sorted by them
+			s.reader.skipped &^= 1 << c
+		}
 	}
-	if r.root == nil || n.Order != nil {
+	s.isRelocked = slices.Contains(r.relocked, n.Relation)
+	if r.root == nil || n.Order != nil && !n.Order.IsAny {
 		return s
 	}
 	c := r.copies[n]
@@ -105,6 +110,14 @@ func opensBeforeCopy(n *plan.Scan, isShared bool) int {
 // start evaluates the spans, and decides how they are read.
 func (s *scan) start(r *Run) {
 	t, in := s.Table, &s.reader
+	if s.Candidates != nil && !s.dive.isDone && s.copy == nil && !in.takesLocks && !r.Catalog.Shared &&
+		!r.Inspects() {
+		chosen := s.dive.choose(r, s)
+		if chosen == nil {
+			return
+		}
+		s.Scan, in.index, s.dive.isDone = chosen, chosen.Index, true
+	}
 	s.needsFilter = !s.IsPlain() || s.copy != nil
 	if s.copy != nil {
 		in.index, s.isStarted = &t.Key, true
@@ -162,13 +175,17 @@ func (s *scan) startAlternative(r *Run) {
 // startWalk hands the spans to a walker.
 func (s *scan) startWalk(r *Run) {
 	in := &s.reader
-	nulls := r.spansOf(nil, s.Table, &plan.Access{Index: s.Index, Equal: s.Equal,
-		Bounds: []plan.Bound{{Op: parse.IsNull}}})
+	var nulls []schema.Span
+	if !s.Order.IsAny {
+		nulls = r.spansOf(nil, s.Table, &plan.Access{Index: s.Index, Equal: s.Equal,
+			Bounds: []plan.Bound{{Op: parse.IsNull}}})
+	}
 	s.isStarted = !r.halted
-	if r.halted || len(nulls) == 0 || r.Inspects() {
+	if r.halted || r.Inspects() {
 		return
 	}
-	in.walker, in.spans, in.page = newWalker(s.Scan, in.spans, nulls[0]), nil, firstWalkPage
+	in.walker, in.spans = newWalker(s.Scan, in.spans, nulls), nil
+	in.page = in.walker.page
 	if s.needsFilter || s.isRelocked {
 		in.filter = r.rowFilter(s)
 	}
@@ -330,7 +347,7 @@ func (r *Run) openLock(n *plan.Lock) operator {
 		// The input is a join, which keeps its current rows in the slots. Locking reads newer
 		// versions into the same slots, so let the join finish first.
 		in = &buffer{input: in, rowList: rowList{slots: n.Slots}}
-		markRelocked(in, n)
+		r.markRelocked(in, n)
 	} else if s.reader.locking, s.reader.takesLocks, s.isRelocked = locking, isDirect,
 		!isDirect; isDirect {
 		return in
@@ -345,23 +362,28 @@ func scanBelow(o operator) *scan {
 		return o
 	case *project:
 		return scanBelow(o.input.operator)
-	case *buffer:
+	case *sorter:
 		return scanBelow(o.input)
 	}
 	return nil
 }
 
-// markRelocked marks the leftmost scan of a join, if n locks its table.
-func markRelocked(o operator, n *plan.Lock) {
+// markRelocked marks the scan of the first table of a join, if n locks that.
+func (r *Run) markRelocked(o operator, n *plan.Lock) {
 	switch o := o.(type) {
 	case *scan:
 		o.isRelocked = slices.Contains(n.Tables, o.Relation)
 	case *project:
-		markRelocked(o.input.operator, n)
+		r.markRelocked(o.input.operator, n)
 	case *buffer:
-		markRelocked(o.input, n)
+		r.markRelocked(o.input, n)
+	case *sorter:
+		if slices.Contains(n.Tables, o.First) && !slices.Contains(r.relocked, o.First) {
+			r.relocked = append(r.relocked, o.First)
+		}
+		r.markRelocked(o.input, n)
 	case *join:
-		markRelocked(o.left, n)
+		r.markRelocked(o.left, n)
 	}
 }
 

@@ -107,10 +107,9 @@ func (b *boundedSpan) narrow(op parse.Op, v types.Value) {
 	if !b.last {
 		same = schema.PrefixSpan(at)
 	}
-	// "a b/" sorts before "a/", although "a b" sorts after "a". So a string in the middle of a key
-	// is a valid bound only up to its first byte that is not greater than '/'. '0' follows '/'.
+	// Of a string in the middle of a key only a prefix is a valid bound. '0' follows '/'.
 	if !b.last && v.Type.IsString() {
-		at = b.prefix + v.S[:strings.IndexFunc(v.S+"/", func(r rune) bool { return r <= '/' })]
+		at = b.prefix + schema.OrderedPrefix(v.S)
 		same = schema.Span{From: at, To: at + "0"}
 	} else if op == parse.Gt || op == parse.Lt {
 		// A strict bound excludes the keys that have this value.

@@ -32,13 +32,27 @@ type walkPart struct {
 // the span are never returned, so pages stay that small until many keys have been.
 const firstWalkPage, firstReversePage = 32, 2
 
-// newWalker returns a walker of the spans of an access, of which there is at most one.
-func newWalker(n *plan.Scan, spans []schema.Span, nulls schema.Span) *walker {
+// newWalker returns a walker of the spans of an access, of which there is at most one. nulls has the
+// span in which its first open column is NULL, if that matters.
+func newWalker(n *plan.Scan, spans, nulls []schema.Span) *walker {
 	w := &walker{Order: n.Order, page: firstWalkPage}
+	if w.IsAny {
+		w.page = 1
+	}
 	for _, span := range spans {
 		list := []schema.Span{span}
-		if w.NullsLast && span.From < nulls.To {
-			list = []schema.Span{{From: nulls.To, To: span.To}, {From: span.From, To: min(span.To, nulls.To)}}
+		// The key of NULL sorts before those of all values, except for some strings.
+		if isString := w.ByPrefix && len(w.Presorted) == 1; len(nulls) > 0 && (w.NullsLast || isString) {
+			null := schema.Span{From: max(span.From, nulls[0].From), To: min(span.To, nulls[0].To)}
+			list = []schema.Span{{From: max(span.From, nulls[0].To), To: span.To}}
+			if isString {
+				list = slices.Insert(list, 0, schema.Span{From: span.From, To: min(span.To, nulls[0].From)})
+			}
+			if w.NullsLast {
+				list = append(list, null)
+			} else {
+				list = slices.Insert(list, 0, null)
+			}
 		}
 		for _, part := range list {
 			w.push(part)
@@ -68,6 +82,7 @@ func (w *walker) fill(r *Run, rd *reader) bool {
 	if next.pairs != nil {
 		w.parts = w.parts[:len(w.parts)-1]
 		w.returned += len(next.pairs)
+		rd.page = max(rd.page, min(w.returned/2, firstWalkPage))
 		return w.give(rd, next.pairs) || w.fill(r, rd)
 	}
 	op := rd.readOp(r, next.span)

@@ -34,11 +34,76 @@ func partition(terms []*bind.Expr, test func(*bind.Expr) bool) (yes, no []*bind.
 	return yes, no
 }
 
-// innerJoins joins two relations in the order in which they are written. Of more, it starts with one
-// that a term filters, and prefers to go on with one that adds no rows. It always postpones a relation
-// that no term connects to those joined so far. Each term is tested as soon as all its relations are
-// joined.
-func innerJoins(rest []*bind.Relation, terms []*bind.Expr) (n Node) {
+// innerJoins plans an inner join. The rows of two relations come in the order of the one written
+// first, even if the other is read first.
+func (p planner) innerJoins(list []*bind.Relation, terms []*bind.Expr) Node {
+	if len(list) != 2 || list[1] != p.first && !p.shouldSwap(list[0], list[1], terms) {
+		return p.joinAll(list, terms)
+	}
+	a, b := list[0], list[1]
+	n := p.joinAll([]*bind.Relation{b, a}, terms)
+	if b == p.first || p.ignoresOrder {
+		return n
+	}
+	slots := bind.Range{Lo: min(a.Lo, b.Lo), Hi: max(a.Hi, b.Hi)}
+	return &Sort{Input: n, Slots: slots, Keys: keyOrder(a), First: a}
+}
+
+// shouldSwap reports whether to read b first and look up the matches in a, in place of reading all of a.
+func (p planner) shouldSwap(a, b *bind.Relation, terms []*bind.Expr) bool {
+	if !p.isForServer || a.Table == nil || slices.ContainsFunc(b.Outer, a.Has) ||
+		slices.ContainsFunc(terms, (*bind.Expr).IsVolatile) || b.Query != nil && b.Query.IsVolatile() {
+		return false
+	}
+	onB, ownA := partition(terms, func(e *bind.Expr) bool { return e.Reads(b.Range) })
+	_, ownB := partition(onB, func(e *bind.Expr) bool { return e.Reads(a.Range) })
+	alone := p.scan(a, ownA)
+	switch {
+	case p.scan(a, terms).Score() <= alone.Score():
+		return false
+	case b.Table == nil:
+		return alone.Score() == 0
+	case p.scan(b, ownB).IsPointLookup():
+		return !alone.IsPointLookup()
+	}
+	// Without an equality, a join that cannot look up b would test all pairs, and one whose lookup is
+	// open at one end half of them.
+	j := p.join("INNER", nil, a.Range, b, onB).(*Join)
+	if lookup, _ := j.Lookup.(*Scan); j.LeftKeys == nil &&
+		(lookup == nil || lookup.isOpenEnded() && !p.scan(a, terms).isOpenEnded()) {
+		return true
+	}
+	return alone.Score() == 0 && (p.scan(b, ownB).Score() > 0 || len(ownB) > 0 && len(ownA) == 0)
+}
+
+// isOpenEnded reports whether all that narrows the scan is one bound.
+func (s *Scan) isOpenEnded() bool { return len(s.Equal) == 0 && len(s.Bounds) == 1 }
+
+// swappedForOrder returns the second of two joined tables, if ORDER BY starts with a column of it and
+// no index narrows the first.
+func (p planner) swappedForOrder(q *bind.Query, n Node) *bind.Relation {
+	j, _ := n.(*Join)
+	if j == nil || !p.isForServer || p.first != nil || q.Order == nil || q.From.Join != "INNER" {
+		return nil
+	}
+	left, _ := j.Left.(*Scan)
+	right, e := q.From.Right, q.Outputs[q.Order[0].Index]
+	if left == nil || left.Score() > 0 || right.Table == nil || e.Op != bind.Slot || !right.Has(e.Slot) {
+		return nil
+	}
+	return right
+}
+
+// isOrderedLookupJoin reports whether n reads a table in the order of an index, and looks up the matches.
+func isOrderedLookupJoin(n Node, table *bind.Relation) bool {
+	first := leftmostScan(n)
+	return first != nil && first.Relation == table && first.Order != nil && n.(*Join).Lookup != nil
+}
+
+// joinAll joins two relations in the given order. Of more, it starts with one that a term filters, and
+// prefers to go on with one that adds no rows. It always postpones a relation that no term connects to
+// those joined so far. Each term is tested as soon as all its relations are joined.
+func (p planner) joinAll(rest []*bind.Relation, terms []*bind.Expr) (n Node) {
 	var joined bind.Range // it covers all relations so far, and perhaps others between them
 	mayReorder := len(rest) > 2
 	for len(rest) > 0 {
@@ -63,9 +128,9 @@ func innerJoins(rest []*bind.Relation, terms []*bind.Expr) (n Node) {
 			return len(rest) == 0 || !readsAny(e, rest) && !e.IsVolatile()
 		})
 		if n == nil {
-			n, joined = relation(r, ready), r.Range
+			n, joined = p.relation(r, ready), r.Range
 		} else {
-			n = join("INNER", n, joined, r, ready)
+			n = p.join("INNER", n, joined, r, ready)
 			joined = bind.Range{Lo: min(joined.Lo, r.Lo), Hi: max(joined.Hi, r.Hi)}
 		}
 	}
@@ -117,10 +182,10 @@ func readsBeside(e *bind.Expr, within, except bind.Range) bool {
 }
 
 // join plans the join of left, which fills slots, with r.
-func join(kind string, left Node, slots bind.Range, r *bind.Relation, terms []*bind.Expr) Node {
+func (p planner) join(kind string, left Node, slots bind.Range, r *bind.Relation, terms []*bind.Expr) Node {
 	j := &Join{Kind: kind, Left: left, LeftSlots: slots, RightSlots: r.Range}
 	if slices.ContainsFunc(r.Outer, slots.Has) { // LATERAL
-		j.Lookup = relation(r, terms)
+		j.Lookup = p.relation(r, terms)
 		return j
 	}
 	readsLeft := func(e *bind.Expr) bool { return readsBeside(e, slots, r.Range) || e.IsVolatile() }
@@ -141,11 +206,11 @@ func join(kind string, left Node, slots bind.Range, r *bind.Relation, terms []*b
 		}
 		j.Terms = append(j.Terms, e)
 	}
-	j.Right = relation(r, own)
+	j.Right = p.relation(r, own)
 	// Use lookups if the left row narrows an index further. Without an equality a hash table is of
 	// no use, so then there are only lookups.
 	if whole, is := j.Right.(*Scan); is && r.Table != nil && kind != "FULL" {
-		if lookup := relation(r, terms).(*Scan); lookup.Score() > whole.Score() {
+		if lookup := p.relation(r, terms).(*Scan); lookup.Score() > whole.Score() {
 			j.Lookup = lookup
 			if j.LeftKeys == nil {
 				j.Right = nil

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"conclave/internal/sql/bind"
+	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
 )
@@ -17,108 +18,318 @@ type Order struct {
 	// KeepsTies is set if rows with equal values come in the order of their primary key even in
 	// reverse, as they do from a stable sort.
 	KeepsTies bool
+	// Presorted is set if the index gives only a part of the order: that of these slots. The rows that
+	// agree in them have yet to be sorted (incremental sort).
+	Presorted []int
+	// ByPrefix is set if the last of those slots is a string, and only its schema.OrderedPrefix counts.
+	ByPrefix bool
+	IsAny    bool // the query needs no order
 }
 
-// sortColumn is an element of ORDER BY that is a column of the scanned table.
+// sortColumn is an element of ORDER BY. column is -1 unless it is a column of the scanned table.
 type sortColumn struct {
 	column int
 	bind.SortKey
 }
 
-// sortColumns returns the ORDER BY of q, or nil unless it has only columns of the scan.
 func sortColumns(q *bind.Query, scan *Scan) (list []sortColumn) {
 	for _, key := range q.Order {
-		e := q.Outputs[key.Index]
-		if e.Op != bind.Slot || !scan.Has(e.Slot) {
-			return nil
+		c := sortColumn{-1, key}
+		if e := q.Outputs[key.Index]; e.Op == bind.Slot && scan.Has(e.Slot) {
+			c.column = e.Slot - scan.Lo
 		}
-		list = append(list, sortColumn{e.Slot - scan.Lo, key})
+		list = append(list, c)
 	}
 	return list
 }
 
-// readInOrder makes a scan return its rows in the given order, and reports whether it can. It keeps
-// an index that the conditions have narrowed.
-func (s *Scan) readInOrder(order []sortColumn) bool {
-	if len(order) == 0 || s.Table.ByColumn || s.Alternatives != nil {
-		return false
-	}
-	candidates := []Access{s.Access}
-	for i := 0; i < len(s.Table.Indexes) && s.Score() == 0; i++ {
-		candidates = append(candidates, AccessThrough(&s.Table.Indexes[i], s.Relation, s.Filter))
-	}
-	for _, a := range candidates {
-		if o := a.orderOf(s.Table, order); o != nil {
-			s.Access, s.Order = a, o
-			return true
-		}
-	}
-	return false
-}
-
-// orderOf returns how to read the access in an order, or nil if that is impossible.
-func (a *Access) orderOf(t *schema.Table, order []sortColumn) *Order {
-	if !a.IsOneSpan() || a.IsPointLookup() || a.Index.HasExpression() {
-		return nil
-	}
-	own := len(a.Index.Columns) - len(a.Equal)
-	columns, isKey := a.Index.Columns[len(a.Equal):], a.Index == &t.Key
-	if !isKey {
-		columns = slices.Concat(columns, t.Key.Columns)
-	}
-	if len(order) > len(columns) || len(order) < own {
-		return nil
-	}
-	o := &Order{IsReverse: order[0].Desc, KeepsTies: !isKey && len(order) == own}
-	for n, c := range columns {
-		isOrdered := n >= len(order) || order[n].column == c && order[n].Desc == o.IsReverse
-		if !isOrdered || !sortsAsKey(t.Columns[c].Type, n == len(columns)-1 && (isKey || n >= own)) {
-			return nil
-		}
-		if n < len(order) && !t.Columns[c].NotNull && order[n].NullsFirst == o.IsReverse {
-			if n > 0 {
-				return nil
-			}
-			o.NullsLast = true
-		}
-	}
-	return o
-}
-
-// extremeOf returns the order in which the first row decides a query that computes only the min or
-// the max of a column, or nil.
-func extremeOf(q *bind.Query, scan *Scan) []sortColumn {
-	if scan == nil || len(q.Aggregates) != 1 || q.GroupBy != nil || q.Lock != nil || q.SetCalls != nil {
-		return nil
-	}
-	a := q.Aggregates[0]
-	if a.Name != "min" && a.Name != "max" || a.Filter != nil || a.Args[0].Op != bind.Slot ||
-		!scan.Has(a.Args[0].Slot) || a.Type.Kind == types.Numeric { // of 1.0 and 1.00 the last one wins
-		return nil
-	}
-	return []sortColumn{{a.Args[0].Slot - scan.Lo, bind.SortKey{Desc: a.Name == "max"}}}
-}
-
-var one = &bind.Expr{Op: bind.Const, Value: types.OfInt(1)}
-
-// alternatives returns an access for each operand of an OR among the terms, if all of them narrow an
-// index.
-func alternatives(r *bind.Relation, terms []*bind.Expr) []Access {
-	for _, term := range terms {
-		var list []Access
-		for _, operand := range disjuncts(nil, term) {
-			list = append(list, chooseAccess(r, bind.Terms(nil, operand)))
-		}
-		if len(list) > 1 && !slices.ContainsFunc(list, func(a Access) bool { return a.Score() == 0 }) {
-			return list
+// leftmostScan returns the scan whose order n keeps, or nil.
+func leftmostScan(n Node) *Scan {
+	switch n := n.(type) {
+	case *Scan:
+		return n
+	case *Join:
+		if n.Kind != "FULL" {
+			return leftmostScan(n.Left)
 		}
 	}
 	return nil
 }
 
-func disjuncts(list []*bind.Expr, e *bind.Expr) []*bind.Expr {
-	if e.Op == bind.Or {
-		return disjuncts(disjuncts(list, e.Args[0]), e.Args[1])
+// readInOrder makes a scan return its rows in the given order, or in a part of it, if an index can do
+// that and reads no more rows than the scan's own. Otherwise it returns the best access that has the
+// order, or nil.
+func (s *Scan) readInOrder(order []sortColumn) (best *Scan) {
+	if len(order) == 0 || s.Table.ByColumn {
+		return nil
 	}
-	return append(list, e)
+	rank := func(c *Scan) int {
+		switch {
+		case c == nil:
+			return -1
+		case c.Order.Presorted == nil:
+			return 2*c.Score() + 1
+		}
+		return 2 * c.Score()
+	}
+	for _, index := range slices.Concat([]*schema.Index{s.Index}, indexesOf(s.Table)) {
+		a := AccessThrough(index, s.Relation, s.Filter)
+		a.addImpliedBounds(s.Relation, s.Filter)
+		if c := s.through(a); a.IsOneSpan() {
+			if c.Order = c.orderOf(order); c.Order != nil && rank(c) > rank(best) {
+				best = c
+			}
+		}
+	}
+	if best != nil && s.Alternatives == nil && best.isWithin(&s.Access) {
+		s.Access, s.Order = best.Access, best.Order
+		return nil
+	}
+	return best
+}
+
+// isWithin reports whether a uses all the conditions that other does.
+func (a *Access) isWithin(other *Access) bool {
+	fixed := a.Index.Columns[:len(a.Equal)]
+	for _, c := range other.Index.Columns[:len(other.Equal)] {
+		if !slices.Contains(fixed, c) {
+			return false
+		}
+	}
+	return len(other.Bounds) == 0 ||
+		len(a.Bounds) > 0 && a.Index.Columns[len(a.Equal)] == other.Index.Columns[len(other.Equal)]
+}
+
+// orderOf returns how to read the scan's one span in an order, or nil if that is impossible.
+func (s *Scan) orderOf(order []sortColumn) *Order {
+	if s.IsPointLookup() || s.Index.HasExpression() {
+		return nil
+	}
+	t, own := s.Table, len(s.Index.Columns)-len(s.Equal)
+	columns, isKey := s.Index.Columns[len(s.Equal):], s.Index == &t.Key
+	if !isKey {
+		columns = slices.Concat(columns, t.Key.Columns)
+	}
+	order = slices.DeleteFunc(slices.Clone(order), func(c sortColumn) bool {
+		return slices.Contains(s.Index.Columns[:len(s.Equal)], c.column)
+	})
+	if len(order) == 0 {
+		return nil
+	}
+	o := &Order{IsReverse: order[0].Desc, KeepsTies: !isKey && len(order) == own}
+	isComplete := own <= len(order) && len(order) <= len(columns)
+	for n, c := range columns {
+		isExact := sortsAsKey(t.Columns[c].Type, n == len(columns)-1 && (isKey || n >= own))
+		if n >= len(order) { // the remaining columns break ties
+			isComplete = isComplete && isExact
+			continue
+		}
+		movesNulls := !t.Columns[c].NotNull && order[n].NullsFirst == o.IsReverse
+		if order[n].column != c || order[n].Desc != o.IsReverse || t.Columns[c].Type >= types.JSON ||
+			n > 0 && (movesNulls || !isExact && !t.Columns[c].NotNull) {
+			isComplete = false
+			break
+		}
+		o.NullsLast, o.Presorted = o.NullsLast || movesNulls, append(o.Presorted, s.Lo+c)
+		if !isExact {
+			o.ByPrefix, isComplete = true, false
+			break
+		}
+	}
+	switch {
+	case isComplete:
+		o.Presorted = nil
+	case o.Presorted == nil:
+		return nil
+	default:
+		o.KeepsTies = false
+	}
+	return o
+}
+
+// addImpliedBounds bounds the next column by the terms like "c > 5 OR c = 5 AND d > 7", with which
+// applications page through a table.
+func (a *Access) addImpliedBounds(r *bind.Relation, terms []*bind.Expr) {
+	if len(a.Equal) == len(a.Index.Columns) {
+		return
+	}
+	c := a.Index.Columns[len(a.Equal)]
+	for _, term := range terms {
+		for _, ops := range [...][2]parse.Op{{parse.Gt, parse.Ge}, {parse.Lt, parse.Le}} {
+			if term.Op != bind.Or || r.Table.Columns[c].Type >= types.JSON {
+				continue
+			}
+			if value := (column{r, r.Lo + c}).impliedBound(term, ops[0], ops[1]); value != nil {
+				a.Bounds = append(a.Bounds, Bound{ops[1], value})
+			}
+		}
+	}
+}
+
+// impliedBound returns a value v such that e implies "column weak v", or nil. strict is > or <, and
+// weak is that with equality.
+func (c column) impliedBound(e *bind.Expr, strict, weak parse.Op) *bind.Expr {
+	switch e.Op {
+	case bind.And, bind.Or:
+		left, right := c.impliedBound(e.Args[0], strict, weak), c.impliedBound(e.Args[1], strict, weak)
+		switch {
+		case e.Op == bind.And && left == nil:
+			return right
+		case e.Op == bind.And:
+			return left
+		case left != nil && right != nil && left.Type.Kind == right.Type.Kind:
+			return &bind.Expr{Op: bind.Extreme, Cmp: mirrored[strict], Type: left.Type,
+				Args: []*bind.Expr{left, right}}
+		}
+	case bind.Compare:
+		if values := c.equalValues(e); values != nil {
+			return values[0]
+		}
+		if b, ok := c.bound(e); ok && (b.Op == strict || b.Op == weak) {
+			return b.Value
+		}
+	}
+	return nil
+}
+
+// extremes returns the rows that decide a query whose only aggregates are the min and max of columns,
+// or nil unless indexes give them all.
+func (p planner) extremes(q *bind.Query, scan *Scan) Node {
+	if len(q.Aggregates) == 0 || q.GroupBy != nil || q.Lock != nil || q.SetCalls != nil ||
+		len(q.Aggregates) > 1 && slices.ContainsFunc(scan.Filter, (*bind.Expr).IsVolatile) {
+		return nil
+	}
+	var rows []Node
+	for _, a := range q.Aggregates {
+		if a.Name != "min" && a.Name != "max" || a.Filter != nil || a.Args[0].Op != bind.Slot ||
+			!scan.Has(a.Args[0].Slot) || a.Type.Kind == types.Numeric { // of 1.0 and 1.00 the last one wins
+			return nil
+		}
+		own, key := *scan, bind.SortKey{Index: a.Args[0].Slot, Desc: a.Name == "max"}
+		if p.preferOrder(&own, []sortColumn{{key.Index - scan.Lo, key}}); own.Ordered() == nil {
+			return nil
+		}
+		var n Node = &own
+		if !own.isSorted() {
+			n = &Sort{Input: n, Slots: scan.Range, Keys: []bind.SortKey{key}, FollowsScan: true}
+		}
+		rows = append(rows, &Limit{Input: n, Count: one})
+	}
+	if len(rows) == 1 {
+		return rows[0]
+	}
+	return &Append{rows}
+}
+
+var one = &bind.Expr{Op: bind.Const, Value: types.OfInt(1)}
+
+// keyOrder returns the sort keys of the primary key of a table.
+func keyOrder(r *bind.Relation) (keys []bind.SortKey) {
+	for _, c := range r.Table.Key.Columns {
+		keys = append(keys, bind.SortKey{Index: r.Lo + c})
+	}
+	return keys
+}
+
+// sort returns the node for ORDER BY. If a scan may deliver its rows in part of that order, ties are
+// broken by its primary key, as they are in any other case.
+func sort(input Node, q *bind.Query, first *Scan) *Sort {
+	s := &Sort{Input: input, Slots: q.Range, Keys: slices.Clone(q.Order)}
+	for i := range s.Keys {
+		s.Keys[i].Index = q.Out[s.Keys[i].Index]
+	}
+	if first != nil && first.Ordered() != nil {
+		s.Keys, s.FollowsScan = append(s.Keys, keyOrder(first.Relation)...), true
+	}
+	return s
+}
+
+// isKeyOrder reports whether the order of a table's primary key satisfies ORDER BY.
+func isKeyOrder(q *bind.Query, scan *Scan) bool {
+	key := scan.Table.Key.Columns
+	for n, o := range q.Order {
+		if e := q.Outputs[o.Index]; n < len(key) && (o.Desc || e.Op != bind.Slot ||
+			e.Slot != scan.Lo+key[n]) {
+			return false
+		}
+	}
+	return true
+}
+
+// Ordered returns the scan itself or a candidate that has an Order, or nil.
+func (s *Scan) Ordered() *Scan {
+	if s.Order != nil {
+		return s
+	}
+	if i := slices.IndexFunc(s.Candidates, func(c *Scan) bool { return c.Order != nil }); i >= 0 {
+		return s.Candidates[i]
+	}
+	return nil
+}
+
+// isSorted reports whether the scan is certain to return its rows in all of its Order.
+func (s *Scan) isSorted() bool {
+	return s.Order != nil && s.Order.Presorted == nil && s.Candidates == nil
+}
+
+// preferOrder is readInOrder. For a server it adds an access that may read more rows to the candidates.
+func (p planner) preferOrder(s *Scan, order []sortColumn) {
+	if ordered := s.readInOrder(order); ordered != nil && p.isForServer && !s.IsPointLookup() {
+		s.Candidates = append(slices.Clip(s.Candidates), ordered)
+	}
+}
+
+// readFirstRows prepares the first scan of a query with LIMIT to stop early. inKeyOrder says that
+// the order of the primary key satisfies the query. It reports whether no sort is needed now.
+func (p planner) readFirstRows(q *bind.Query, s *Scan, inKeyOrder bool) (isSorted bool) {
+	switch {
+	case q.Order == nil && p.isForServer && s.canReadInAnyOrder() && isInFrom(q.From, s.Relation):
+		unsorted := s.through(s.Access)
+		unsorted.Order = &Order{IsAny: true}
+		s.Candidates = append(s.Candidates, unsorted)
+	// A queue's finished rows pile up, so all its pending ones are fewer than a walk would pass.
+	case q.Lock != nil && !s.IsOneSpan():
+	default:
+		p.preferOrder(s, sortColumns(q, s))
+	}
+	ordered := s.Ordered()
+	return s.isSorted() || inKeyOrder && (ordered == nil || ordered.Order.Presorted == nil)
+}
+
+// readsGroupsInOrder makes the first scan of a query with LIMIT read in the order of ORDER BY, if that
+// is the one column of GROUP BY. It reports whether it did.
+func readsGroupsInOrder(q *bind.Query, s *Scan) bool {
+	if q.Limit == nil || len(q.GroupBy) != 1 || len(q.Order) != 1 || q.Lock != nil || s.Order != nil {
+		return false
+	}
+	own, order := *s, sortColumns(q, s)
+	if order[0].column < 0 || !(column{s.Relation, s.Lo + order[0].column}).is(q.GroupBy[0]) {
+		return false
+	}
+	if own.readInOrder(order); !own.isSorted() {
+		return false
+	}
+	*s = own
+	return true
+}
+
+// isInFrom reports whether from has a table outside its subqueries, whose order may matter.
+func isInFrom(from, table *bind.Relation) bool {
+	return from == table || from.Join != "" && (isInFrom(from.Left, table) || isInFrom(from.Right, table))
+}
+
+// canReadInAnyOrder reports whether the scan's first rows come sooner if it need not sort its index's
+// entries by the primary key.
+func (s *Scan) canReadInAnyOrder() bool {
+	return s.Index != &s.Table.Key && s.Alternatives == nil && s.Order == nil && s.IsOneSpan() &&
+		!s.IsPointLookup() && !s.Table.ByColumn
+}
+
+// readAnyRow prepares the first scan of an EXISTS to stop early.
+func (s *Scan) readAnyRow() {
+	for _, c := range append(slices.Clip(s.Candidates), s) {
+		if c.canReadInAnyOrder() {
+			c.Order = &Order{IsAny: true}
+		}
+	}
 }

@@ -1,7 +1,7 @@
 // Package plan turns a bound statement into a tree of operators. It moves each condition down to
 // the first relation at which it can be tested, and there uses it to narrow an index or to match
 // the rows of a join. A plan depends only on the statement and the indexes: there are no
-// statistics.
+// statistics, but a scan can have candidates among which the executor chooses.
 //
 //	SELECT name FROM a JOIN b ON b.id = a.b WHERE a.id < 9 ORDER BY 1
 //
@@ -12,6 +12,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"conclave/internal/sql/bind"
@@ -40,6 +41,8 @@ type Scan struct {
 	Order      *Order
 	// Alternatives, if set, together contain all matching rows, and are read in place of Access.
 	Alternatives []Access
+	// Candidates are other scans of the same rows. The executor runs the one that reads the fewest.
+	Candidates []*Scan
 }
 
 // Score is Access.Score, and 1 for alternatives.
@@ -123,6 +126,8 @@ type Lock struct {
 type Group struct {
 	Input Node
 	Query *bind.Query
+	// IsStreaming is set if the rows of each group are adjacent. The groups then keep their order.
+	IsStreaming bool
 }
 
 // Expand repeats each row for the values of set-returning functions. Input may be nil.
@@ -138,11 +143,19 @@ type Project struct {
 	Outputs []int
 }
 
-// Sort applies ORDER BY. It is stable.
+// Sort sorts the rows in some slots. It is stable.
 type Sort struct {
 	Input Node
-	Query *bind.Query
+	Slots bind.Range
+	Keys  []bind.SortKey // each Index is a slot
+	// FollowsScan is set if the Order of the leftmost scan below, if it has one, is that of Keys.
+	FollowsScan bool
+	// First is the table that is written first in a join, if the sort only restores its order.
+	First *bind.Relation
 }
+
+// Append passes the rows of each input in turn.
+type Append struct{ Inputs []Node }
 
 // Distinct passes the first of the rows that are equal in some slots.
 type Distinct struct {
@@ -168,11 +181,13 @@ type Write struct {
 	Input Node
 }
 
-// Build plans a statement.
-func Build(st *bind.Statement) Plan {
-	p := Plan{Statement: st, Root: query(st.Query)}
-	for _, q := range st.Subqueries {
-		p.Subplans = append(p.Subplans, query(q))
+// Build plans a statement. isForServer says that a client of the server has sent it.
+func Build(st *bind.Statement, isForServer bool) Plan {
+	pl := planner{isForServer: isForServer, pushed: make([][]*bind.Expr, len(st.Subqueries))}
+	p := Plan{Statement: st, Root: pl.query(st.Query)}
+	p.Subplans = make([]Node, len(st.Subqueries))
+	for id, q := range slices.Backward(st.Subqueries) { // a query is after the elements of WITH that it reads
+		p.Subplans[id] = pl.query(q, pl.pushed[id]...)
 	}
 	return p
 }
@@ -202,29 +217,64 @@ func (p *Plan) ReadsOnly(l *Lock) bool {
 	}
 }
 
-func query(q *bind.Query) Node {
-	n := relation(q.From, bind.Terms(nil, q.Where))
+// planner has the options of the query that is being planned.
+type planner struct {
+	// isForServer allows plans that suit large tables, but have more key operations for small ones.
+	isForServer bool
+	// ignoresOrder is set if the order of the rows of FROM has no effect.
+	ignoresOrder bool
+	// first, if not nil, is the relation with which a join of two should start.
+	first *bind.Relation
+	// pushed has further terms for the elements of WITH, by their ID.
+	pushed [][]*bind.Expr
+}
+
+// from plans the FROM and WHERE of a query. It reports whether the rows satisfy ORDER BY.
+func (p planner) from(q *bind.Query, terms []*bind.Expr, limit *Limit) (n Node, inOrder bool) {
+	n = p.relation(q.From, terms)
 	scan, _ := n.(*Scan)
-	inOrder := scan != nil && !q.IsGrouped && q.SetCalls == nil && scan.IsKeyOrdered(scan.Table) &&
+	first := leftmostScan(n)
+	inOrder = scan != nil && !q.IsGrouped && q.SetCalls == nil && scan.IsKeyOrdered(scan.Table) &&
 		isKeyOrder(q, scan)
+	switch {
+	case first == nil || q.SetCalls != nil:
+	case q.IsGrouped && q.GroupBy == nil && scan != nil:
+		n = cmp.Or(p.extremes(q, scan), n)
+	case q.IsGrouped:
+		inOrder = readsGroupsInOrder(q, first)
+	case q.Distinct != nil:
+		inOrder = inOrder || q.Limit != nil && q.Order != nil && p.readFirstRows(q, first, false)
+	case q.Limit != nil && inOrder && scan.Index == &scan.Table.Key:
+		scan.Limit = limit
+	case q.Limit != nil && (scan != nil || q.Lock == nil):
+		inOrder = p.readFirstRows(q, first, inOrder)
+		if other := p.swappedForOrder(q, n); other != nil {
+			p.first = other
+			if swapped, ok := p.from(q, terms, limit); isOrderedLookupJoin(swapped, other) {
+				return swapped, ok
+			}
+		}
+	case q.IsExistence && p.isForServer && q.Order == nil && q.Lock == nil && q.Offset == nil:
+		first.readAnyRow()
+	}
+	if q.Limit != nil && (inOrder || q.Order == nil && !q.IsGrouped) {
+		stopEarly(n)
+	}
+	return n, inOrder
+}
+
+// query plans q, with further terms for its WHERE.
+func (p planner) query(q *bind.Query, terms ...*bind.Expr) Node {
+	p.first, p.ignoresOrder = nil, q.IsGrouped && q.Lock == nil && !slices.ContainsFunc(q.Aggregates, dependsOnOrder)
 	limit := (*Limit)(nil)
 	if q.Limit != nil || q.Offset != nil {
 		limit = &Limit{Count: q.Limit, Offset: q.Offset}
 	}
-	switch {
-	case scan == nil || q.Distinct != nil:
-	case q.Limit != nil && inOrder && scan.Index == &scan.Table.Key:
-		scan.Limit = limit
-	case q.Limit != nil && !q.IsGrouped && q.SetCalls == nil:
-		inOrder = scan.readInOrder(sortColumns(q, scan)) || inOrder
-	case scan.readInOrder(extremeOf(q, scan)):
-		n = &Limit{Input: n, Count: one}
-	}
-	if q.Limit != nil && (inOrder || q.Order == nil && !q.IsGrouped) {
-		StopEarly(n)
-	}
+	n, inOrder := p.from(q, append(bind.Terms(nil, q.Where), terms...), limit)
+	scan, _ := n.(*Scan)
+	first := leftmostScan(n)
 	if q.IsGrouped {
-		n = filter(&Group{expand(lock(n, q, scan), q, true), q}, bind.Terms(nil, q.Having))
+		n = filter(&Group{expand(lock(n, q, scan), q, true), q, inOrder}, bind.Terms(nil, q.Having))
 	}
 	n = expand(n, q, false)
 	// Outputs are computed as late as possible: after LIMIT, and after rows are locked and read
@@ -236,7 +286,7 @@ func query(q *bind.Query) Node {
 	if n = project(n, q, func(i int) bool {
 		return slices.Contains(early, i)
 	}); q.Order != nil && !inOrder {
-		n = &Sort{n, q}
+		n = sort(n, q, first)
 	}
 	if q.Distinct != nil {
 		d := &Distinct{Input: n}
@@ -264,6 +314,11 @@ func query(q *bind.Query) Node {
 	})
 }
 
+// dependsOnOrder reports whether the result of an aggregate can depend on the order of its rows.
+func dependsOnOrder(a *bind.Aggregate) bool {
+	return a.Name != "count" && (a.Name != "sum" && a.Name != "min" && a.Name != "max" || a.Type.Kind.IsFloat())
+}
+
 // expand adds the set-returning calls that run before grouping, or else the others.
 func expand(n Node, q *bind.Query, isKey bool) Node {
 	deepest := -1
@@ -281,30 +336,18 @@ func expand(n Node, q *bind.Query, isKey bool) Node {
 	return n
 }
 
-// StopEarly marks the scan that feeds n as one whose last rows may not be needed.
-func StopEarly(n Node) {
+// stopEarly marks the scan that feeds n as one whose last rows may not be needed.
+func stopEarly(n Node) {
 	switch n := n.(type) {
 	case *Scan:
 		n.StopsEarly = true
 	case *Filter:
-		StopEarly(n.Input)
+		stopEarly(n.Input)
 	case *Project:
-		StopEarly(n.Input)
+		stopEarly(n.Input)
 	case *Join:
-		StopEarly(n.Left)
+		stopEarly(n.Left)
 	}
-}
-
-// isKeyOrder reports whether the order of a table's primary key satisfies ORDER BY.
-func isKeyOrder(q *bind.Query, scan *Scan) bool {
-	key := scan.Table.Key.Columns
-	for n, o := range q.Order {
-		if e := q.Outputs[o.Index]; n < len(key) && (o.Desc || e.Op != bind.Slot ||
-			e.Slot != scan.Lo+key[n]) {
-			return false
-		}
-	}
-	return true
 }
 
 // project computes the selected outputs that are not already in their slots.
@@ -347,37 +390,38 @@ func filter(input Node, terms []*bind.Expr) Node {
 }
 
 // relation plans the rows of r, which may be nil, for which all terms are true.
-func relation(r *bind.Relation, terms []*bind.Expr) Node {
+func (p planner) relation(r *bind.Relation, terms []*bind.Expr) Node {
 	switch {
 	case r == nil:
 		return filter(nil, terms)
 	case r.Table != nil:
-		s := &Scan{Relation: r, Access: chooseAccess(r, terms), Filter: terms}
-		if s.Score() == 0 {
-			s.Alternatives = alternatives(r, terms)
-		}
-		return s
+		return p.scan(r, terms)
 	case r.Join == "INNER":
-		return innerJoins(flatten(r, nil, slices.Clip(terms)))
+		return p.innerJoins(flatten(r, nil, slices.Clip(terms)))
+	case r.Join == "LEFT" && p.isForServer && r.Left.Table != nil && r.Right.Table != nil &&
+		rejectsNulls(terms, r.Right):
+		return p.innerJoins([]*bind.Relation{r.Left, r.Right}, append(bind.Terms(nil, r.On), terms...))
 	case r.Join == "LEFT":
 		// Terms that read only the left side can be tested before the join. The others must see the
 		// NULLs of unmatched rows.
 		below, above := partition(terms, func(e *bind.Expr) bool {
 			return !e.Reads(r.Right.Range) && !e.IsVolatile()
 		})
-		return filter(join(r.Join, relation(r.Left, below), r.Left.Range, r.Right,
+		return filter(p.join(r.Join, p.relation(r.Left, below), r.Left.Range, r.Right,
 			bind.Terms(nil, r.On)), above)
 	case r.Join == "FULL":
-		return filter(join(r.Join, relation(r.Left, nil), r.Left.Range, r.Right,
+		return filter(p.join(r.Join, p.relation(r.Left, nil), r.Left.Range, r.Right,
 			bind.Terms(nil, r.On)), terms)
 	case r.Query != nil:
-		return filter(query(r.Query), terms)
+		return filter(p.query(r.Query, pushable(r.Query, terms)...), terms)
+	case r.CTE != nil:
+		p.pushIntoCTE(r, terms)
 	case r.Calls != nil:
 		return filter(&Expand{Calls: r.Calls}, terms)
 	case r.SetOp != nil:
-		return filter(&SetOp{r, [2]Node{query(r.Operands[0]), query(r.Operands[1])}}, terms)
+		return filter(&SetOp{r, [2]Node{p.query(r.Operands[0]), p.query(r.Operands[1])}}, terms)
 	case r.Write != nil:
-		return &Write{r.Write, query(r.Write.Source)}
+		return &Write{r.Write, p.query(r.Write.Source)}
 	}
 	return filter(r, terms)
 }

@@ -133,6 +133,18 @@ func (i *Index) Prefix() string { return i.prefix }
 // Escape returns a string as it appears in a part of a key that is not the last.
 func Escape(s string) string { return escaper.Replace(s) }
 
+// OrderedPrefix returns the part of a string that decides its place among keys in which it is not the
+// last part: up to its first byte that is not greater than '/'. "a b/" sorts before "a/", although
+// "a b" sorts after "a".
+func OrderedPrefix(s string) string {
+	for i := range len(s) {
+		if s[i] <= '/' {
+			return s[:i]
+		}
+	}
+	return s
+}
+
 // WithPart returns prefix followed by one more key part.
 func WithPart(prefix string, v types.Value, last bool) string {
 	return string(appendPart(append(make([]byte, 0, 64), prefix...), v, last))

@@ -1,0 +1,123 @@
+package sql_test
+
+import (
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"conclave/engine"
+	"conclave/internal/testsize"
+)
+
+const plannedTables = `CREATE TABLE a (id int PRIMARY KEY, n int, k int NOT NULL, s text, w text NOT NULL);
+	INSERT INTO a SELECT g, nullif(g * 7 % 41, 3), (g % 19 > 0)::int,
+		(ARRAY['a', 'a b', 'a/', 'a%', 'a.b', 'a0', ' a', '', '%null', '&', 'b', NULL, 'é', 'a b c'])[1 + g % 14] ||
+		repeat((g % 11)::text, g % 2), chr(44 + g * 5 % 7) || g % 9 FROM generate_series(1, 1200) g;
+	CREATE TABLE b (name text, id int, a int, PRIMARY KEY (name, id));
+	INSERT INTO b SELECT (ARRAY['x', 'x y', 'x0', 'x/'])[1 + g % 4], g, nullif(g * g % 53, 4)
+		FROM generate_series(1, 70) g;
+	CREATE INDEX ON a (n); CREATE INDEX ON a (k, n); CREATE INDEX ON a (s);
+	CREATE INDEX ON a (k, w); CREATE INDEX ON b (a)`
+
+// newPlannedStore returns a store with those tables, and the settings of a server's connection.
+func newPlannedStore(t *testing.T) *mapStore {
+	s := newMapStore(t, false, engine.TxnOptions{Isolation: engine.ReadCommitted, Pessimistic: true})
+	s.catalog.Shared, s.env.Postgres, s.env.Poll = false, true, func() error { return nil }
+	s.meter = &meter{counts: map[string]int{}}
+	s.run(plannedTables)
+	s.sortedKeys = slices.Sorted(maps.Keys(s.values))
+	return s
+}
+
+// {a} and {b} stand for the tables, {c} for a condition, {k} for a sort key, and [x|y] for a random choice.
+var (
+	plannedConditions = "[true|a.k = 1|a.k = 0|a.k IN (0, 1)|a.n > 1|a.n = 5|a.n IS NULL|a.id > 30|a.id < 9|" +
+		"a.s > 'a b'|a.s <= 'a/'|a.s LIKE 'a%'|(a.id = 5 OR a.n = 7)|(a.n, a.id) > (38, 600)|" +
+		"(a.n < 2 OR a.n = 3 AND a.id > 9)|(a.s, a.id) < ('a.b', 70)|a.n BETWEEN 4 AND 5]"
+	plannedKey     = "[a.id|a.n|a.n|a.k|a.s|a.s|a.w] [|DESC] [||NULLS FIRST|NULLS LAST]"
+	plannedQueries = []string{
+		"SELECT id FROM {a} a WHERE {c} AND {c} ORDER BY {k} LIMIT [1|7|90]",
+		"SELECT id FROM {a} a WHERE {c} ORDER BY {k}, {k} LIMIT [1|7|90] [|OFFSET 30] [|FOR UPDATE SKIP LOCKED]",
+		"SELECT count(*), sum(id) FROM {a} a WHERE {c} AND {c} AND {c}",
+		"SELECT [min|max]([id|n|s|w]), [min|max]([id|n|s]) FROM {a} a WHERE {c}",
+		"SELECT count(*) FROM (SELECT 1 FROM {a} a WHERE {c} AND {c} LIMIT 50) l",
+		"SELECT * FROM (SELECT * FROM {a} a WHERE {c} ORDER BY id) l LIMIT 3",
+		"SELECT DISTINCT ON (n) n, id FROM {a} a WHERE {c} ORDER BY n [|DESC] [|, s] LIMIT 4",
+		"SELECT a.[id|n] AS x, count(b.id) FROM {a} a LEFT JOIN {b} b ON b.a = a.id WHERE {c} GROUP BY x " +
+			"[|HAVING count(b.id) > 0] ORDER BY x [|DESC] LIMIT 6",
+		"SELECT a.id, b.id FROM {a} a [|LEFT] JOIN {b} b ON b.a = a.[id|n] WHERE {c} ORDER BY {k}, a.id, b.id LIMIT 9",
+		"SELECT a.id, b.id FROM {a} a JOIN {b} b ON b.a = a.id ORDER BY b.[a|name] [|DESC], b.id LIMIT 9",
+		"SELECT a.id, b.id FROM {a} a [|LEFT] JOIN {b} b ON [b.a = a.id|b.a = a.n|a.id BETWEEN b.a AND b.a + 1|" +
+			"b.a IN (a.id, a.n)] WHERE b.[a = 9|a < 7|id = 5|name = 'x' AND b.id = 8] [|AND {c}] [|FOR UPDATE OF a]",
+		"SELECT a.id, v FROM {a} a, (VALUES (9), (2), (NULL), (9)) v (v) WHERE a.[id|n] = v",
+		"SELECT id FROM {b} b WHERE [|NOT] EXISTS (SELECT FROM {a} a WHERE a.n [=|>] b.a AND {c}) AND id < 9",
+		"SELECT id FROM {b} b [|WHERE name = 'x'] ORDER BY name [|DESC], id [|DESC] LIMIT 20",
+		"SELECT * FROM (SELECT n, count(*) c FROM {a} a WHERE {c} GROUP BY n [|LIMIT 9]) g WHERE [n = 11|c = 29|n < 2]",
+		"WITH w AS (SELECT n + 1 m, n, id FROM {a} a) SELECT w.id FROM w [|, w x] WHERE w.[n|m] = 8 AND w.id < 50 LIMIT 9",
+	}
+)
+
+// chooseAmong replaces each [x|y] by one of its alternatives, from the inside out.
+func chooseAmong(text string, random *rand.Rand) string {
+	for {
+		end := strings.IndexByte(text, ']')
+		if end < 0 {
+			return text
+		}
+		start := strings.LastIndexByte(text[:end], '[')
+		options := strings.Split(text[start+1:end], "|")
+		text = text[:start] + options[random.IntN(len(options))] + text[end+1:]
+	}
+}
+
+// Whichever indexes a plan uses, and in whichever order it joins, a query returns the rows that it does
+// if it reads whole tables in the order of FROM. OFFSET 0 hides a table's keys from the planner.
+func TestPlansAgreeWithFullScans(t *testing.T) {
+	s := newPlannedStore(t)
+	direct := strings.NewReplacer("{a}", "a", "{b}", "b")
+	hidden := strings.NewReplacer("{a}", "(SELECT * FROM a OFFSET 0)", "{b}", "(SELECT * FROM b OFFSET 0)",
+		"FOR UPDATE SKIP LOCKED", "", "FOR UPDATE OF a", "")
+	random := rand.New(rand.NewPCG(1, 2))
+	for i := range testsize.Pick(10, 100) * len(plannedQueries) {
+		template := plannedQueries[i%len(plannedQueries)]
+		template = chooseAmong(strings.NewReplacer("{c}", plannedConditions, "{k}", plannedKey).Replace(template), random)
+		query, poll := direct.Replace(template), s.env.Poll
+		got := s.run(query)
+		s.env.Poll = nil
+		inScript, want := s.run(query), s.run(hidden.Replace(template))
+		if s.env.Poll = poll; got != want || inScript != want || strings.HasPrefix(want, "error") {
+			t.Errorf("%s\non a server: %.200s\nin a script: %.200s\nwant:        %.200s", query, got, inScript, want)
+		}
+	}
+}
+
+// None of these reads all 1,200 rows of a, or all rows with k = 1. A dive reads only index entries.
+func TestPlansReadFewRows(t *testing.T) {
+	s := newPlannedStore(t)
+	for _, query := range []string{
+		"SELECT id FROM a ORDER BY s DESC NULLS LAST LIMIT 3", "SELECT max(s) FROM a",
+		"SELECT id FROM a ORDER BY n DESC, s LIMIT 3", "SELECT min(id), max(n) FROM a",
+		"SELECT id FROM a WHERE k = 1 AND id BETWEEN 5 AND 9", "SELECT id FROM a WHERE k = 1 AND (id = 5 OR s = 'b')",
+		"SELECT id FROM a WHERE n > 0 LIMIT 3", "SELECT id FROM a WHERE n > 0 ORDER BY id DESC LIMIT 3",
+		"SELECT max(id) FROM a WHERE n > 0", "SELECT EXISTS (SELECT FROM a WHERE n > 0)",
+		"SELECT id FROM a WHERE (n, id) > (39, 7) ORDER BY n, id LIMIT 3",
+		"SELECT id FROM a WHERE k = 1 ORDER BY k, n LIMIT 1 FOR UPDATE SKIP LOCKED",
+		"SELECT DISTINCT n FROM a ORDER BY n LIMIT 2", "SELECT n, count(*) FROM a GROUP BY n ORDER BY n LIMIT 2",
+		"SELECT a.id FROM a JOIN b ON b.a = a.id ORDER BY a.id LIMIT 3",
+		"SELECT a.id FROM a JOIN b ON b.a = a.id ORDER BY b.a LIMIT 3",
+		"SELECT a.id FROM a LEFT JOIN b ON b.a = a.id WHERE b.id = 7",
+		"SELECT count(*) FROM a JOIN b ON a.id BETWEEN b.a AND b.a + 1",
+		"SELECT count(*) FROM b JOIN a ON b.a IN (a.id, a.n) WHERE b.id = 1",
+		"UPDATE a SET w = w FROM (VALUES (5), (7)) v (id) WHERE a.id = v.id",
+		"SELECT * FROM (SELECT n, count(*) FROM a GROUP BY n) g WHERE n = 7",
+		"WITH w AS (SELECT n + 1, id FROM a) SELECT * FROM w WHERE id = 7",
+	} {
+		s.meter = &meter{counts: map[string]int{}, only: "a/"}
+		result := s.run(query)
+		if n := s.meter.counts["GET"] + s.meter.counts["scanned keys"]; n > 300 || strings.HasPrefix(result, "error") {
+			t.Errorf("%s => %s reads %d rows", query, result, n)
+		}
+	}
+}
