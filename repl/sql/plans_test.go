@@ -108,6 +108,7 @@ func TestPlansReadFewRows(t *testing.T) {
 		"SELECT a.id FROM a JOIN b ON b.a = a.id ORDER BY a.id LIMIT 3",
 		"SELECT a.id FROM a JOIN b ON b.a = a.id ORDER BY b.a LIMIT 3",
 		"SELECT a.id FROM a LEFT JOIN b ON b.a = a.id WHERE b.id = 7",
+		"SELECT a.id FROM b JOIN a ON a.id = b.a WHERE a.k = 1 LIMIT 3",
 		"SELECT count(*) FROM a JOIN b ON a.id BETWEEN b.a AND b.a + 1",
 		"SELECT count(*) FROM b JOIN a ON b.a IN (a.id, a.n) WHERE b.id = 1",
 		"UPDATE a SET w = w FROM (VALUES (5), (7)) v (id) WHERE a.id = v.id",

@@ -42,7 +42,7 @@ func (p planner) innerJoins(list []*bind.Relation, terms []*bind.Expr) Node {
 	}
 	a, b := list[0], list[1]
 	n := p.joinAll([]*bind.Relation{b, a}, terms)
-	if b == p.first || p.ignoresOrder {
+	if b == p.first || ignoresOrder(p.of) {
 		return n
 	}
 	slots := bind.Range{Lo: min(a.Lo, b.Lo), Hi: max(a.Hi, b.Hi)}
@@ -73,7 +73,12 @@ func (p planner) shouldSwap(a, b *bind.Relation, terms []*bind.Expr) bool {
 		(lookup == nil || lookup.isOpenEnded() && !p.scan(a, terms).isOpenEnded()) {
 		return true
 	}
-	return alone.Score() == 0 && (p.scan(b, ownB).Score() > 0 || len(ownB) > 0 && len(ownA) == 0)
+	// A swapped join must be read to its end, to restore the order. With a LIMIT that can cost more.
+	isNarrowed := p.scan(b, ownB).Score() > 0
+	if q := p.of; q.Limit != nil && !q.IsGrouped || q.IsExistence {
+		return alone.Score() == 0 && isNarrowed && q.Order != nil
+	}
+	return alone.Score() == 0 && (isNarrowed || len(ownB) > 0 && len(ownA) == 0)
 }
 
 // isOpenEnded reports whether all that narrows the scan is one bound.

@@ -217,12 +217,11 @@ func (p *Plan) ReadsOnly(l *Lock) bool {
 	}
 }
 
-// planner has the options of the query that is being planned.
+// planner has the state of the planning of one query.
 type planner struct {
 	// isForServer allows plans that suit large tables, but have more key operations for small ones.
 	isForServer bool
-	// ignoresOrder is set if the order of the rows of FROM has no effect.
-	ignoresOrder bool
+	of          *bind.Query // the query that is being planned
 	// first, if not nil, is the relation with which a join of two should start.
 	first *bind.Relation
 	// pushed has further terms for the elements of WITH, by their ID.
@@ -265,7 +264,7 @@ func (p planner) from(q *bind.Query, terms []*bind.Expr, limit *Limit) (n Node, 
 
 // query plans q, with further terms for its WHERE.
 func (p planner) query(q *bind.Query, terms ...*bind.Expr) Node {
-	p.first, p.ignoresOrder = nil, q.IsGrouped && q.Lock == nil && !slices.ContainsFunc(q.Aggregates, dependsOnOrder)
+	p.of, p.first = q, nil
 	limit := (*Limit)(nil)
 	if q.Limit != nil || q.Offset != nil {
 		limit = &Limit{Count: q.Limit, Offset: q.Offset}
@@ -314,9 +313,12 @@ func (p planner) query(q *bind.Query, terms ...*bind.Expr) Node {
 	})
 }
 
-// dependsOnOrder reports whether the result of an aggregate can depend on the order of its rows.
-func dependsOnOrder(a *bind.Aggregate) bool {
-	return a.Name != "count" && (a.Name != "sum" && a.Name != "min" && a.Name != "max" || a.Type.Kind.IsFloat())
+// ignoresOrder reports whether the order of the rows of FROM has no effect on q.
+func ignoresOrder(q *bind.Query) bool {
+	dependsOnOrder := func(a *bind.Aggregate) bool {
+		return !slices.Contains([]string{"count", "sum", "min", "max"}, a.Name) || a.Type.Kind.IsFloat()
+	}
+	return q.Lock == nil && (q.IsExistence || q.IsGrouped) && !slices.ContainsFunc(q.Aggregates, dependsOnOrder)
 }
 
 // expand adds the set-returning calls that run before grouping, or else the others.
