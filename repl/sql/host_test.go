@@ -156,7 +156,6 @@ func TestDeprecatedMethodsOfRun(t *testing.T) {
 		Txn: new(sql.Txn)}}
 	s.catalog.Begin(r.Txn)
 	r.Start()
-	//lint:ignore SA1019 The deprecated methods are under test.
 	if op, _ := r.Next(nil); op.Kind != engine.OpIncr || !r.IsAside() || r.IsYield() || r.Looks() {
 		t.Errorf("%+v", op)
 	}
@@ -329,5 +328,21 @@ func TestSplitsOfNewTables(t *testing.T) {
 		if got := fmt.Sprint(test.got); got != test.want {
 			t.Errorf("case %d: got %s, want %s", i+1, got, test.want)
 		}
+	}
+}
+
+// An autocommit statement is not restarted after a row has changed. Its transaction is.
+func TestFailedConditionOfAutocommitIsAConflict(t *testing.T) {
+	m := modeNamed("autocommit")
+	s := m.newStore(t, "CREATE TABLE t (id int PRIMARY KEY)")
+	s.fail = func(op *engine.Op) error {
+		if op.Kind == engine.OpCPut {
+			return engine.ErrConditionFailed
+		}
+		return nil
+	}
+	if got := s.trace(m, "INSERT INTO t VALUES (1)"); !strings.Contains(got, "a row changed after") ||
+		strings.Count(got, "CPUT") != 1 {
+		t.Error(got)
 	}
 }

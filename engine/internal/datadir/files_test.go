@@ -186,8 +186,10 @@ func TestSyncWithoutClientIsPutOffOnce(t *testing.T) {
 		var calls atomic.Int32
 		d := &Dir{OnSync: func() { calls.Add(1) }}
 		start := time.Now()
-		if !d.Linger() || !d.Linger() {
-			t.Error("the sync is not put off")
+		for range 2 {
+			if !d.Linger() {
+				t.Error("the sync is not put off")
+			}
 		}
 		if d.CloseDisks(); time.Since(start) != lingerTime || calls.Load() != 1 || d.Linger() {
 			t.Errorf("%d calls after %v", calls.Load(), time.Since(start))

@@ -341,3 +341,12 @@ func TestIdleConnectionKeepsLittleMemory(t *testing.T) {
 		t.Errorf("a message leaves %d bytes: %v", inUse()-before, err)
 	}
 }
+
+// Two requests that read the same and insert other values are no retries of each other.
+func TestInsertsOfOtherValuesAreNoDuplicates(t *testing.T) {
+	c := startServer(t, Config{}).connect()
+	const request = "SELECT balance FROM accounts WHERE id = 1; INSERT INTO accounts VALUES (%d, 0) => %s"
+	c.script("FAULT unknown-committed => ~armed\n" + fmt.Sprintf(request, 2, "40003"))
+	c.script(fmt.Sprintf(request, 3, "INSERT 0 1"))
+	wantParts(t, c.run("CHECK"), "!duplicate")
+}
