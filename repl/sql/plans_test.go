@@ -53,6 +53,8 @@ var (
 			"b.a IN (a.id, a.n)] WHERE b.[a = 9|a < 7|id = 5|name = 'x' AND b.id = 8] [|AND {c}] [|FOR UPDATE OF a]",
 		"SELECT a.id, v FROM {a} a, (VALUES (9), (2), (NULL), (9)) v (v) WHERE a.[id|n] = v",
 		"SELECT id FROM {b} b WHERE [|NOT] EXISTS (SELECT FROM {a} a WHERE a.n [=|>] b.a AND {c}) AND id < 9",
+		"SELECT id FROM {a} a WHERE id < [90|9999] + 0 * k AND [|NOT] EXISTS (SELECT FROM {b} b WHERE " +
+			"[b.id = a.n|a.id = b.id|b.a = a.id AND b.id > a.n] AND b.[a = 9|name = 'x' AND b.id = 8]) [|ORDER BY {k} LIMIT 2]",
 		"SELECT id FROM {b} b [|WHERE name = 'x'] ORDER BY name [|DESC], id [|DESC] LIMIT 20",
 		"SELECT * FROM (SELECT n, count(*) c FROM {a} a WHERE {c} GROUP BY n [|LIMIT 9]) g WHERE [n = 11|c = 29|n < 2]",
 		"WITH w AS (SELECT n + 1 m, n, id FROM {a} a) SELECT w.id FROM w [|, w x] WHERE w.[n|m] = 8 AND w.id < 50 LIMIT 9",
@@ -109,6 +111,7 @@ func TestPlansReadFewRows(t *testing.T) {
 		"SELECT a.id FROM a JOIN b ON b.a = a.id ORDER BY b.a LIMIT 3",
 		"SELECT a.id FROM a LEFT JOIN b ON b.a = a.id WHERE b.id = 7",
 		"SELECT a.id FROM b JOIN a ON a.id = b.a WHERE a.k = 1 LIMIT 3",
+		"SELECT id FROM a WHERE EXISTS (SELECT FROM b WHERE a.id = b.id AND b.a = 9)",
 		"SELECT count(*) FROM a JOIN b ON a.id BETWEEN b.a AND b.a + 1",
 		"SELECT count(*) FROM b JOIN a ON b.a IN (a.id, a.n) WHERE b.id = 1",
 		"UPDATE a SET w = w FROM (VALUES (5), (7)) v (id) WHERE a.id = v.id",

@@ -24,7 +24,7 @@ import (
 type Plan struct {
 	*bind.Statement
 	Root     Node
-	Subplans []Node // by Query.ID
+	Subplans []Node // by Query.ID; those of the planner's own subqueries follow
 }
 
 // Node is an operator: a pointer to one of the types below, or a *bind.Relation without inputs.
@@ -183,11 +183,12 @@ type Write struct {
 
 // Build plans a statement. isForServer says that a client of the server has sent it.
 func Build(st *bind.Statement, isForServer bool) Plan {
-	pl := planner{isForServer: isForServer, pushed: make([][]*bind.Expr, len(st.Subqueries))}
-	p := Plan{Statement: st, Root: pl.query(st.Query)}
-	p.Subplans = make([]Node, len(st.Subqueries))
+	p := Plan{Statement: st, Subplans: make([]Node, len(st.Subqueries))}
+	pl := planner{plan: &p, isForServer: isForServer, pushed: make([][]*bind.Expr, len(st.Subqueries))}
+	p.Root = pl.query(st.Query)
 	for id, q := range slices.Backward(st.Subqueries) { // a query is after the elements of WITH that it reads
-		p.Subplans[id] = pl.query(q, pl.pushed[id]...)
+		n := pl.query(q, pl.pushed[id]...) // it can append to Subplans
+		p.Subplans[id] = n
 	}
 	return p
 }
@@ -219,6 +220,7 @@ func (p *Plan) ReadsOnly(l *Lock) bool {
 
 // planner has the state of the planning of one query.
 type planner struct {
+	plan *Plan
 	// isForServer allows plans that suit large tables, but have more key operations for small ones.
 	isForServer bool
 	of          *bind.Query // the query that is being planned
@@ -397,7 +399,13 @@ func (p planner) relation(r *bind.Relation, terms []*bind.Expr) Node {
 	case r == nil:
 		return filter(nil, terms)
 	case r.Table != nil:
-		return p.scan(r, terms)
+		s := p.scan(r, terms)
+		for i := 0; i < len(terms) && p.isForServer && s.Score() == 0; i++ {
+			if a, ok := p.accessByExists(r, terms[i]); ok {
+				s.Access = a
+			}
+		}
+		return s
 	case r.Join == "INNER":
 		return p.innerJoins(flatten(r, nil, slices.Clip(terms)))
 	case r.Join == "LEFT" && p.isForServer && r.Left.Table != nil && r.Right.Table != nil &&
