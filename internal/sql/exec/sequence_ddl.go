@@ -28,7 +28,7 @@ func (d definer) changeSequence(n parse.Name, o *parse.Object) {
 		d.missing(parse.ClassSequence, sqlerr.UndefinedTable, n)
 		return
 	}
-	if e.after == nil { // the statement names it twice
+	if e.after == nil || e.after.Columns[c].Sequence == nil { // the statement names it twice
 		return
 	}
 	switch col := &e.after.Columns[c]; {
