@@ -61,7 +61,8 @@ func editSequence(col *schema.Column, change func(*schema.Sequence)) {
 
 // nameRelations settles the names and counters that the edits add. A shared store is not searched.
 func (d definer) nameRelations() {
-	if d.Catalog.Shared || d.halted || len(d.ddl.edits) == 0 {
+	addsNoName := d.Statement != nil && (d.Statement.Kind == parse.Truncate || d.Statement.Kind == parse.DropTable)
+	if d.Catalog.Shared || d.halted || len(d.ddl.edits) == 0 || addsNoName {
 		return
 	}
 	others := namespace{map[string]bool{}, map[string]bool{}}
