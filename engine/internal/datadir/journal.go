@@ -72,7 +72,9 @@ func (j *journal) appendHeader(b []byte) []byte {
 }
 
 // hasSpace reports whether an entry with n bytes fits.
-func (j *journal) hasSpace(n int64) bool { return n <= int64(j.size-len(j.contents)-entryHeaderSize) }
+func (j *journal) hasSpace(n int64) bool {
+	return n <= int64(j.size-len(j.contents)-entryHeaderSize)
+}
 
 // add appends an entry, for which there must be space.
 func (j *journal) add(e journalEntry) {
@@ -117,14 +119,15 @@ func (j *journal) entries() iter.Seq[journalEntry] {
 	}
 }
 
-// decode takes the state from b, the whole file. If that is damaged, problem says why. Nothing counts
-// as synced, because b may come from the operating system's cache.
+// decode takes the state from b, the whole file. If that is damaged, problem says why. Nothing
+// counts as synced, because b may come from the operating system's cache.
 func (j *journal) decode(b []byte) (offset int, problem string) {
 	le := binary.LittleEndian
 	if len(b) < headerSize {
 		return 0, "the file is shorter than its header"
 	}
-	j.run, j.epoch, j.size = randomID(le.Uint64(b[8:])), randomID(le.Uint64(b[16:])), int(le.Uint32(b[24:]))
+	j.run, j.epoch = randomID(le.Uint64(b[8:])), randomID(le.Uint64(b[16:]))
+	j.size = int(le.Uint32(b[24:]))
 	switch {
 	case !bytes.HasPrefix(b, j.appendHeader(nil)):
 		return 0, "the header is invalid"

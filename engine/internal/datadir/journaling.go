@@ -34,7 +34,7 @@ func (d *Dir) newJournal() *journal {
 	}
 }
 
-// MaybeCreateJournal implements node.Store. If the file cannot be created, the logs are synced directly.
+// MaybeCreateJournal implements node.Store. After a failure the logs are synced directly.
 func (d *Dir) MaybeCreateJournal() bool {
 	if d.journal != nil || d.directSyncs < d.Journal.After || d.checkNotReplaced() != nil {
 		return false
@@ -115,7 +115,8 @@ func (d *Dir) makeJournalSpace(n int64) bool {
 	}
 	for _, disk := range d.disks {
 		// A disk with directory operations is about to flush anyway, or has failed to recover.
-		if disk.lagsJournal() && disk.files[wal.LogFile].durable < disk.inJournal && len(disk.dirOps) == 0 {
+		isPlanned := disk.files[wal.LogFile].durable >= disk.inJournal
+		if disk.lagsJournal() && !isPlanned && len(disk.dirOps) == 0 {
 			disk.start(disk.plan(nil))
 		}
 	}
@@ -145,8 +146,10 @@ func (d *Disk) Journal() bool {
 		return false
 	}
 	if n > 0 {
-		added := log.View(from, int(n), new([]byte))
-		dir.journal.add(journalEntry{node: d.id, generation: dir.manifest.Generation, position: from, bytes: added})
+		dir.journal.add(journalEntry{
+			node: d.id, generation: dir.manifest.Generation,
+			position: from, bytes: log.View(from, int(n), new([]byte)),
+		})
 		d.inJournal = log.Size()
 	}
 	return true
