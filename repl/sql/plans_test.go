@@ -43,7 +43,7 @@ var (
 		"SELECT count(*), sum(id) FROM {a} a WHERE {c} AND {c} AND {c}",
 		"SELECT [min|max]([id|n|s|w]), [min|max]([id|n|s]) FROM {a} a WHERE {c}",
 		"SELECT count(*) FROM (SELECT 1 FROM {a} a WHERE {c} AND {c} LIMIT 50) l",
-		"SELECT * FROM (SELECT * FROM {a} a WHERE {c} ORDER BY id) l LIMIT 3",
+		"SELECT * FROM (SELECT * FROM {a} a WHERE {c} ORDER BY [id|{k}]) l [|WHERE id % 7 = 0] LIMIT 3",
 		"SELECT DISTINCT ON (n) n, id FROM {a} a WHERE {c} ORDER BY n [|DESC] [|, s] LIMIT 4",
 		"SELECT a.[id|n] AS x, count(b.id) FROM {a} a LEFT JOIN {b} b ON b.a = a.id WHERE {c} GROUP BY x " +
 			"[|HAVING count(b.id) > 0] ORDER BY x [|DESC] LIMIT 6",
@@ -112,6 +112,7 @@ func TestPlansReadFewRows(t *testing.T) {
 		"SELECT a.id FROM a LEFT JOIN b ON b.a = a.id WHERE b.id = 7",
 		"SELECT a.id FROM b JOIN a ON a.id = b.a WHERE a.k = 1 LIMIT 3",
 		"SELECT id FROM a WHERE EXISTS (SELECT FROM b WHERE a.id = b.id AND b.a = 9)",
+		"SELECT * FROM (SELECT id FROM a ORDER BY id DESC) s LIMIT 3",
 		"SELECT count(*) FROM a JOIN b ON a.id BETWEEN b.a AND b.a + 1",
 		"SELECT count(*) FROM b JOIN a ON b.a IN (a.id, a.n) WHERE b.id = 1",
 		"UPDATE a SET w = w FROM (VALUES (5), (7)) v (id) WHERE a.id = v.id",

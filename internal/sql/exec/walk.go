@@ -19,6 +19,7 @@ type walker struct {
 	page      int
 	returned  int // the number of pairs so far
 	isWaiting bool
+	hasRead   bool          // a scan has found keys
 	ties      []engine.Pair // in reverse, the entries with the latest values, which may be incomplete
 }
 
@@ -28,9 +29,9 @@ type walkPart struct {
 	pairs []engine.Pair
 }
 
-// The number of keys in a walker's first page. In reverse, most of the pages that lead to the end of
-// the span are never returned, so pages stay that small until many keys have been.
-const firstWalkPage, firstReversePage = 32, 2
+// firstWalkPage is the number of keys in a walker's first page. In reverse, most of the later pages only
+// lead to the end of the span, so they have minReversePage keys until many have been returned.
+const firstWalkPage, minReversePage = 32, 2
 
 // newWalker returns a walker of the spans of an access, of which there is at most one. nulls has the
 // span in which its first open column is NULL, if that matters.
@@ -86,8 +87,8 @@ func (w *walker) fill(r *Run, rd *reader) bool {
 		return w.give(rd, next.pairs) || w.fill(r, rd)
 	}
 	op := rd.readOp(r, next.span)
-	if w.IsReverse && !r.Catalog.Shared {
-		w.page = min(firstReversePage+2*w.returned, maxPageSize)
+	if w.IsReverse && !r.Catalog.Shared && w.hasRead {
+		w.page = min(minReversePage+2*w.returned, maxPageSize)
 	}
 	if !r.Catalog.Shared || !r.Txn.IsReadCommitted() { // there each page would have its own snapshot
 		op.Limit = w.page
@@ -107,6 +108,7 @@ func (w *walker) receive(r *Run) {
 	if len(pairs) == 0 {
 		return
 	}
+	w.hasRead = true
 	rest := schema.Span{}
 	if len(pairs) >= w.page {
 		rest = schema.Span{From: pairs[len(pairs)-1].Key + "\x00", To: span.To}

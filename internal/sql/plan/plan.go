@@ -224,6 +224,8 @@ type planner struct {
 	// isForServer allows plans that suit large tables, but have more key operations for small ones.
 	isForServer bool
 	of          *bind.Query // the query that is being planned
+	// isLimited is set for a subquery in FROM of which the enclosing query takes only the first rows.
+	isLimited bool
 	// first, if not nil, is the relation with which a join of two should start.
 	first *bind.Relation
 	// pushed has further terms for the elements of WITH, by their ID.
@@ -247,7 +249,7 @@ func (p planner) from(q *bind.Query, terms []*bind.Expr, limit *Limit) (n Node, 
 		inOrder = inOrder || q.Limit != nil && q.Order != nil && p.readFirstRows(q, first, false)
 	case q.Limit != nil && inOrder && scan.Index == &scan.Table.Key:
 		scan.Limit = limit
-	case q.Limit != nil && (scan != nil || q.Lock == nil):
+	case (q.Limit != nil || p.isLimited && q.Order != nil && q.Lock == nil) && (scan != nil || q.Lock == nil):
 		inOrder = p.readFirstRows(q, first, inOrder)
 		if other := p.swappedForOrder(q, n); other != nil {
 			p.first = other
@@ -266,6 +268,8 @@ func (p planner) from(q *bind.Query, terms []*bind.Expr, limit *Limit) (n Node, 
 
 // query plans q, with further terms for its WHERE.
 func (p planner) query(q *bind.Query, terms ...*bind.Expr) Node {
+	outer := p.of
+	p.isLimited = outer != nil && outer.From.Query == q && outer.Limit != nil && outer.Order == nil && !outer.IsGrouped
 	p.of, p.first = q, nil
 	limit := (*Limit)(nil)
 	if q.Limit != nil || q.Offset != nil {
