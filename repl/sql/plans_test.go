@@ -126,3 +126,13 @@ func TestPlansReadFewRows(t *testing.T) {
 		}
 	}
 }
+
+// On a shared store, two scans could find a minimum above the maximum.
+func TestMinAndMaxComeFromOneSnapshot(t *testing.T) {
+	s := newMapStore(t, false, engine.TxnOptions{Isolation: engine.ReadCommitted})
+	s.run("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2)")
+	got := s.run("SELECT min(id), max(id) FROM t")
+	if log := strings.Join(s.log, ", "); got != "[[1 2]]" || strings.Count(log, "SCAN") != 1 {
+		t.Errorf("got %s by %s", got, log)
+	}
+}

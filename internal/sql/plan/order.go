@@ -193,10 +193,11 @@ func (c column) impliedBound(e *bind.Expr, strict, weak parse.Op) *bind.Expr {
 }
 
 // extremes returns the rows that decide a query whose only aggregates are the min and max of columns,
-// or nil unless indexes give them all.
+// or nil unless indexes give them all. Only a server scans more than once for that: on PostgreSQL and
+// etcd, each scan under READ COMMITTED has its own snapshot.
 func (p planner) extremes(q *bind.Query, scan *Scan) Node {
 	if len(q.Aggregates) == 0 || q.GroupBy != nil || q.Lock != nil || q.SetCalls != nil ||
-		len(q.Aggregates) > 1 && slices.ContainsFunc(scan.Filter, (*bind.Expr).IsVolatile) {
+		len(q.Aggregates) > 1 && (!p.isForServer || slices.ContainsFunc(scan.Filter, (*bind.Expr).IsVolatile)) {
 		return nil
 	}
 	var rows []Node
