@@ -40,6 +40,7 @@ var (
 	plannedQueries = []string{
 		"SELECT id FROM {a} a WHERE {c} AND {c} ORDER BY {k} LIMIT [1|7|90]",
 		"SELECT id FROM {a} a WHERE {c} ORDER BY {k}, {k} LIMIT [1|7|90] [|OFFSET 30] [|FOR UPDATE SKIP LOCKED]",
+		"SELECT id FROM {a} a WHERE k = 1 AND id < [30|900] ORDER BY [n|w] [|DESC] LIMIT 3",
 		"SELECT count(*), sum(id) FROM {a} a WHERE {c} AND {c} AND {c}",
 		"SELECT [min|max]([id|n|s|w]), [min|max]([id|n|s]) FROM {a} a WHERE {c}",
 		"SELECT count(*) FROM (SELECT 1 FROM {a} a WHERE {c} AND {c} LIMIT 50) l",
