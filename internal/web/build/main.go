@@ -12,7 +12,6 @@
 package main
 
 import (
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -33,8 +32,8 @@ import (
 	"conclave/scripts"
 )
 
-// programFile is the WebAssembly module, compressed with Brotli. Its name does not end in .br,
-// because some hosts would then make the browser decompress it, and others would not.
+// programFile is the WebAssembly module, compressed with gzip, which browsers decode natively.
+// With the suffix .gz, some hosts would have it decompressed on arrival, and others would not.
 const programFile = "conclave.bin"
 
 var pageFiles = []string{
@@ -46,7 +45,6 @@ var npmFiles = map[string][]string{
 	"@xterm/xterm":           {"lib/xterm.mjs", "css/xterm.css"},
 	"@xterm/addon-fit":       {"lib/addon-fit.mjs"},
 	"@xterm/addon-unicode11": {"lib/addon-unicode11.mjs"},
-	"brotli-dec-wasm":        {"pkg/brotli_dec_wasm.js", "pkg/brotli_dec_wasm_bg.wasm"},
 }
 
 // site holds the contents of the site's files by name.
@@ -151,10 +149,7 @@ func (s site) addIndex() {
 		courses = append(courses, map[string]any{"name": c.Name, "lessons": lessons})
 	}
 	s["site.json"], _ = json.Marshal(map[string]any{ // cannot fail on strings and numbers
-		// The query keeps a browser from using its copy of an earlier build.
-		"program": fmt.Sprintf("%s?%.8x", programFile, sha256.Sum256(s[programFile])),
-		"size":    len(s[programFile]),
-		"courses": courses,
+		"size": len(s[programFile]), "courses": courses,
 	})
 }
 

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bytes"
+	"compress/gzip"
 	"errors"
 	"os"
 	"os/exec"
@@ -22,11 +24,6 @@ var patches = map[string]string{
 
 const mainPackage = "conclave/internal/web/wasm"
 
-// compress is a script for Node, which has Brotli. Its result is a fifth smaller than gzip's.
-const compress = `const { BROTLI_PARAM_QUALITY, BROTLI_PARAM_LGWIN } = zlib.constants;
-const params = { [BROTLI_PARAM_QUALITY]: 7, [BROTLI_PARAM_LGWIN]: 24 };
-fs.writeFileSync(process.argv[2], zlib.brotliCompressSync(fs.readFileSync(process.argv[1]), { params }));`
-
 // addProgram adds the WebAssembly module, Go's loader for it, and the notices of its libraries.
 func (s site) addProgram(root, temp string) error {
 	modfile, err := patchModules(root, temp)
@@ -40,16 +37,19 @@ func (s site) addProgram(root, temp string) error {
 	if _, err := run(compile); err != nil {
 		return err
 	}
-	packed := filepath.Join(temp, programFile)
-	_, packErr := run(exec.Command("node", "-e", compress, wasm, packed))
+	module, readErr := os.ReadFile(wasm)
 	libraries, noticeErr := notices.OfProgram(mainPackage, target)
 	goroot, envErr := run(exec.Command("go", "env", "GOROOT"))
-	if err := errors.Join(packErr, noticeErr, envErr); err != nil {
+	if err := errors.Join(readErr, noticeErr, envErr); err != nil {
 		return err
 	}
 	s[notices.File] = append(s[notices.File], libraries...)
-	return errors.Join(s.copy(temp, programFile),
-		s.copy(filepath.Join(goroot, "lib", "wasm"), "wasm_exec.js"))
+	var packed bytes.Buffer // writing to memory cannot fail
+	w, _ := gzip.NewWriterLevel(&packed, 8)
+	_, _ = w.Write(module)
+	_ = w.Close()
+	s[programFile] = packed.Bytes()
+	return s.copy(filepath.Join(goroot, "lib", "wasm"), "wasm_exec.js")
 }
 
 // patchModules writes the patched libraries to temp, and returns a go.mod file that uses them.

@@ -1,43 +1,38 @@
-// A worker that downloads, decompresses and compiles the program, all at the same time.
-
-import init, { BrotliStreamResultCode, DecompressStream } from "./brotli_dec_wasm.js";
+// A worker that downloads, decompresses and compiles the program, all at the same time. The page's
+// own thread starts xterm.js meanwhile.
 
 /** @type {(message: FromLoader) => void} */
 const post = (message) => postMessage(message);
 
-/** @type {(url: string, cache?: RequestCache) => Promise<Response>} */
-async function get(url, cache) {
-  const response = await fetch(url, { cache });
+/** The size of the download. Content-Length will not do, since a host may compress it again. */
+let size = 0;
+
+/** Asks the host whether a cached copy is current, so that both files are of one build. */
+async function get(/** @type {string} */ url) {
+  const response = await fetch(url, { cache: "no-cache" });
   if (!response.ok) throw new Error(`${url}: HTTP status ${response.status}`);
   return response;
 }
 
-/** @param {number} size of the compressed program */
-async function decompressor(size) {
-  await init({ module_or_path: await (await get("brotli_dec_wasm_bg.wasm")).arrayBuffer() });
-  const brotli = new DecompressStream();
+async function loadIndex() {
+  /** @type {Site} */
+  const site = await (await get("site.json")).json();
+  size = site.size;
+  post({ type: "site", site });
+}
+
+async function loadProgram() {
   let received = 0;
-  return new TransformStream({
+  const progress = new TransformStream({
     transform(/** @type {Uint8Array} */ chunk, out) {
-      for (let code, at = 0; at < chunk.length || code === BrotliStreamResultCode.NeedsMoreOutput; ) {
-        const result = brotli.decompress(chunk.subarray(at, at + (64 << 10)), 512 << 10);
-        out.enqueue(result.buf);
-        [code, at] = [result.code, at + result.input_offset];
-        result.free();
-        if (code === BrotliStreamResultCode.ResultSuccess) break;
-      }
-      post({ type: "progress", fraction: (received += chunk.length) / size });
+      out.enqueue(chunk);
+      received += chunk.length;
+      if (size > 0) post({ type: "progress", fraction: received / size });
     },
   });
+  const { body } = await get("conclave.bin");
+  const wasm = body?.pipeThrough(progress).pipeThrough(new DecompressionStream("gzip"));
+  return WebAssembly.compileStreaming(new Response(wasm, { headers: { "Content-Type": "application/wasm" } }));
 }
 
-async function load() {
-  /** @type {Site} */
-  const site = await (await get("site.json", "no-cache")).json();
-  post({ type: "site", site });
-  const [{ body }, decompress] = await Promise.all([get(site.program), decompressor(site.size)]);
-  const wasm = new Response(body?.pipeThrough(decompress), { headers: { "Content-Type": "application/wasm" } });
-  post({ type: "program", program: await WebAssembly.compileStreaming(wasm) });
-}
-
-load().catch(reportError);
+Promise.all([loadProgram(), loadIndex()]).then(([program]) => post({ type: "program", program }), reportError);

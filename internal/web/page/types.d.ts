@@ -9,7 +9,6 @@ interface Size { columns: number; rows: number }
 
 /** site.json, which the builder writes. */
 interface Site {
-  program: string;
   size: number;
   courses: { name: string; lessons: { number: number; name: string; title: string }[] }[];
 }
