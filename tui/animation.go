@@ -69,22 +69,23 @@ func timersRunDown(before, after *scene.Scene) bool {
 }
 
 // arrivingMessages returns the messages that are in flight in before and have been delivered or
-// lost in after (Network.Last), and reports whether any message moves.
+// lost in after (Network.Last), and reports whether any message moves. One that a node sends
+// to itself does not.
 func arrivingMessages(before, after *scene.Scene) (ids []uint64, moves bool) {
 	if after.Now < before.Now { // the user went back
 		return nil, false
 	}
-	for i := range before.Network.Messages {
-		id := before.Network.Messages[i].ID
-		sameID := func(m scene.Message) bool { return m.ID == id }
+	for _, sent := range before.Network.Messages {
+		sameID := func(m scene.Message) bool { return m.ID == sent.ID }
 		switch {
 		case slices.ContainsFunc(after.Network.Last, sameID):
-			ids = append(ids, id)
+			ids = append(ids, sent.ID)
+			moves = moves || after.Now > before.Now || sent.From != sent.To
 		case after.Now > before.Now && slices.ContainsFunc(after.Network.Messages, sameID):
 			moves = true
 		}
 	}
-	return ids, moves || len(ids) > 0
+	return ids, moves
 }
 
 // handleFrame advances the animation, and finishes it after the last frame.

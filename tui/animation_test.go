@@ -6,6 +6,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"conclave/tui/scene"
 	"conclave/tui/style"
 )
 
@@ -65,5 +66,17 @@ func TestNoAnimationWithoutColour(t *testing.T) {
 	}
 	if strings.Contains(m.View(), "\x1b") {
 		t.Error("the plain theme has escape sequences")
+	}
+}
+
+// Such a message is drawn in one place, so an animation would only delay the key.
+func TestNoAnimationOfMessageToSelf(t *testing.T) {
+	for to, want := range map[string]bool{"n1": false, "n2": true} {
+		var before, after scene.Scene
+		before.Network.Messages = []scene.Message{{ID: 1, From: "n1", To: to}}
+		after.Network.Last = before.Network.Messages
+		if _, moves := arrivingMessages(&before, &after); moves != want {
+			t.Errorf("from n1 to %s: moves is %v", to, moves)
+		}
 	}
 }
