@@ -46,6 +46,8 @@ const fit = new FitAddon();
 let worker;
 /** @type {Files} dropped and saved files, which a new start keeps */
 const userFiles = new Map();
+/** @type {Run | undefined} the running exercise, with the files that its rubric may need */
+let exercise;
 /** The number of downloads that may still start. A key allows as many as one statement needs. */
 let downloadsAllowed = 0;
 
@@ -104,6 +106,8 @@ async function start() {
     lessonMenu.value = /^(?:dash|lesson) (.*)/.exec(run.args.join(" "))?.[1] ?? "";
     lessonMenu.selectedIndex = Math.max(lessonMenu.selectedIndex, 0);
     started.onmessage = ({ data }) => worker === started && receive(data);
+    const command = run.args.slice(run.args[0] === "resume" ? run.args.indexOf("--") + 1 : 0);
+    exercise = command.includes("--start") ? { args: command, files: run.files } : undefined;
     run.files = new Map([...userFiles, ...run.files]);
     const state = Object.fromEntries(["history", "history.lessons"].map((name) => [name, storage.get(name)]));
     fit.fit();
@@ -180,10 +184,11 @@ async function copyLink({ files, error }) {
   if (error) return notify(`There is no link: ${error}`);
   const url = new URL(location.href); // serves for a session without statements
   if (Object.keys(files).length > 0) {
-    url.hash = await encodeLink({
-      args: ["resume", "session.kv", ...(isDashboard() ? ["--dash"] : [])],
-      files: new Map(Object.entries(files).map(([name, text]) => [name, new TextEncoder().encode(text)])),
-    });
+    const run = { args: ["resume", "session.kv"], files: new Map(exercise?.files) };
+    if (isDashboard()) run.args.push("--dash");
+    if (exercise) run.args.push("--", ...exercise.args);
+    for (const [name, text] of Object.entries(files)) run.files.set(name, new TextEncoder().encode(text));
+    url.hash = await encodeLink(run);
   }
   // A page that is not served over HTTPS has no clipboard.
   const isCopied = await navigator.clipboard?.writeText(url.href).then(() => true, () => false);

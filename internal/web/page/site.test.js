@@ -69,6 +69,12 @@ async function enter(line, result) {
   await shows(result);
 }
 
+async function followCopiedLink() {
+  await page.click("#copy");
+  await notifies("link to");
+  await open(new URL(await page.inputValue("#link")).hash);
+}
+
 const dashboard = () => page.locator("#back:enabled").waitFor();
 
 test("the download is at most 9 MB", () => {
@@ -141,13 +147,22 @@ test("the dashboard follows the menu, the buttons and the window", async () => {
   await shows("n1");
 });
 
-test("exercises have a SCORE", async () => {
+test("exercises have a SCORE, also in a copied link", async () => {
   await open("#run=exercise+in-doubt+--start");
   await shows("kv>");
   await enter("SCORE", /0\s+10\s+total/);
-  await open(nativeLink("rubric.kv", "# submission\n# task (7 points): a is 1\nGET a => 1\n"));
+  await followCopiedLink();
   await shows("kv>");
-  await enter("PUT a 1; SCORE", /7\s+7\s+total/);
+  await enter("SCORE", /0\s+10\s+total/);
+  await open(nativeLink("rubric.kv", "INCR a 1\n# submission\n# task (7 points): a is 3\nGET a => 3\n"));
+  await shows("kv>");
+  await enter("INCR a 1; SCORE", /0\s+7\s+total/);
+  await followCopiedLink();
+  await shows("SOURCE session.kv");
+  await enter("INCR a 1; SELECT 6 * 7000;", "42000");
+  await followCopiedLink();
+  await shows("42000");
+  await enter("SCORE", /7\s+7\s+total/);
 });
 
 test("files are dropped and downloaded", async () => {
@@ -174,9 +189,7 @@ test("Copy link carries the session, with its open transaction and its crash poi
   await open("");
   await shows("kv>");
   await enter("BEGIN ON n3; MSET a 1 k 2; KILL n3 AT decision.logged; SELECT 6 * 7000;", "42000");
-  await page.click("#copy");
-  await notifies("link to");
-  await open(new URL(await page.inputValue("#link")).hash);
+  await followCopiedLink();
   await shows("42000");
   await enter("COMMIT", "UNKNOWN");
 });
@@ -185,9 +198,7 @@ test("the link to a lesson in progress does not stop at its questions", async ()
   await open(`#run=lesson+quiz-of-mine.kv&file=quiz-of-mine.kv:${packed("PUT a 1\nASK CHOICES x | y ANSWER x\nSELECT 6 * 7000;\n")}`);
   await shows("type your answer");
   await enter("x", "42000");
-  await page.click("#copy");
-  await notifies("link to");
-  await open(new URL(await page.inputValue("#link")).hash);
+  await followCopiedLink();
   await shows("42000");
 });
 

@@ -84,19 +84,19 @@ func resume() *command.Command {
 	return &command.Command{
 		Name:    "resume",
 		Summary: "run a saved session, and continue it",
-		Usage:   []string{"resume FILE"},
+		Usage:   []string{"resume FILE [--dash] [-- exercise NAME --start]"},
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
 			f.BoolVar(&opensDashboard, "dash", false, "continue on the dashboard")
 		},
 		Run: func(o *repl.Options, args []string) int {
-			if len(args) != 1 {
-				return command.Usage(o, "resume", "resume takes one file")
+			if len(args) == 0 {
+				return command.Usage(o, "resume", "resume takes a file")
 			}
-			line := "SOURCE " + lang.Quote(args[0])
+			o.First = "SOURCE " + lang.Quote(args[0])
 			if opensDashboard {
-				line += "; DASHBOARD"
+				o.First += "; DASHBOARD"
 			}
-			return repl.Begin(o, line)
+			return command.Of("", command.Scripts(), command.Exercise()).Run(o, args[1:])
 		},
 	}
 }

@@ -10,10 +10,17 @@ import (
 )
 
 // Open returns sessions for solving the exercise at the prompt: the set-up has run, and SCORE
-// grades the run so far as `conclave grade` would grade its SAVE.
-func (r *Rubric) Open(config session.Config) (*session.Sessions, error) {
-	sess, err := r.runSetup(config, nil)
-	if err != nil {
+// grades the run so far as `conclave grade` would grade its SAVE. SOURCE of such a file continues it.
+func (r *Rubric) Open(config session.Config) (sess *session.Sessions, err error) {
+	practice := config
+	practice.ReadFile = func(path string) ([]byte, error) {
+		src, err := session.ReadScript(path)
+		if sess != nil { // the set-up has run
+			src = r.withoutSetup(config, src)
+		}
+		return src, err
+	}
+	if sess, err = r.runSetup(practice, nil); err != nil {
 		return nil, err
 	}
 	sess.SetPolicy(session.Prompt)

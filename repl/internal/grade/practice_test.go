@@ -57,6 +57,17 @@ func TestSolveAtPrompt(t *testing.T) {
 		if got := gradeText(t, e.Rubric, t.TempDir(), saved); got.Score != 10 || got.NumErrors > 0 {
 			t.Errorf("%s: %+v\n%s", e.Name, got, saved)
 		}
+		first := saved
+		sess, _ = e.Rubric.Open(saving(&saved))
+		file := writeFile(t, filepath.Join(t.TempDir(), "mine.kv"), first)
+		for _, line := range []string{"SOURCE " + lang.Quote(file), "SCORE => score=10 task=total", "SAVE b.kv"} {
+			if err := typeAtPrompt(t, sess, line).Error; err != nil {
+				t.Errorf("%s, continued from its SAVE: %s: %v", e.Name, line, err)
+			}
+		}
+		if got := gradeText(t, e.Rubric, t.TempDir(), saved); got.Score != 10 || got.NumErrors > 0 {
+			t.Errorf("%s, continued from its SAVE: %+v\n%s", e.Name, got, saved)
+		}
 	}
 }
 

@@ -145,8 +145,8 @@ func TestRepeatedSetup(t *testing.T) {
 		"GET a\n" + cluster + "INCR a 1\nx: INCR b 1":                        0,
 	} {
 		got := 0
-		for _, isSkipped := range r.repeatedSetup(session.Config{}, []byte(text)) {
-			if isSkipped {
+		for _, line := range splitLines(r.withoutSetup(session.Config{}, []byte(text))) {
+			if line == "" {
 				got++
 			}
 		}

@@ -147,12 +147,7 @@ func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, 
 
 // runSubmission runs the lines of src as the prompt would.
 func (a *attempt) runSubmission(src []byte) {
-	lines := splitLines(src)
-	for number, isSkipped := range a.rubric.repeatedSetup(a.config, src) {
-		if isSkipped {
-			lines[number-1] = ""
-		}
-	}
+	lines := splitLines(a.rubric.withoutSetup(a.config, src))
 	var parser lang.Parser
 	for first := 0; first < len(lines) && !a.sess.Quit(); {
 		stmts, errs := parser.Line(nil, lines[first], first+1)

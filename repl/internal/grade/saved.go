@@ -2,6 +2,7 @@ package grade
 
 import (
 	"slices"
+	"strings"
 
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
@@ -11,28 +12,34 @@ import (
 // SAVE writes a script that runs on its own: it starts with CLUSTER, and repeats the set-up. The
 // grader has already run the set-up, so it skips those lines of a submission.
 
-// repeatedSetup returns the numbers of the lines of src that repeat the set-up. It returns none
+// withoutSetup returns src with an empty line for each that repeats the set-up. It changes nothing
 // unless src starts with CLUSTER and has the whole set-up, as SAVE writes it or as the rubric does.
-func (r *Rubric) repeatedSetup(config session.Config, src []byte) map[int]bool {
+func (r *Rubric) withoutSetup(config session.Config, src []byte) []byte {
 	var lines [][]lang.Statement // the statements of each line
 	var parser lang.Parser
-	started := false
-	for i, line := range splitLines(src) {
+	started, text := false, splitLines(src)
+	for i, line := range text {
 		stmts, _ := parser.Line(nil, line, i+1)
 		if len(stmts) > 0 && !started {
 			if _, started = stmts[0].Node.(lang.Cluster); !started {
-				return nil
+				return src
 			}
 		}
 		lines = append(lines, stmts)
 	}
 	if !started {
-		return nil
+		return src
 	}
-	if skipped := matchSetup(lines, r.savedSetup(config)); skipped != nil {
-		return skipped
+	skipped := matchSetup(lines, r.savedSetup(config))
+	if skipped == nil {
+		skipped = matchSetup(lines, r.setup)
 	}
-	return matchSetup(lines, r.setup)
+	for number, isSkipped := range skipped {
+		if isSkipped {
+			text[number-1] = ""
+		}
+	}
+	return []byte(strings.Join(text, "\n"))
 }
 
 // savedSetup returns the script that SAVE writes right after the set-up, or nil if it cannot.
