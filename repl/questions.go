@@ -62,7 +62,7 @@ func (r *runner) followUp(res *session.Result) {
 		if res.Text != "" { // a list of lessons
 			return
 		}
-		if l, err := lesson.Find(lesson.Course(r.opts.Lessons), st.Name); err == nil {
+		if l, err := lesson.Open(r.opts.Lessons, st.Name, session.ReadScript); err == nil {
 			r.endScript(l.File(), l.Source)
 		} else {
 			r.endScript(st.Name, nil)

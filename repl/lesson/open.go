@@ -9,30 +9,21 @@ import (
 	"conclave/internal/osfile/paths"
 )
 
-// Open returns the script that LESSON runs for name. In order of precedence, that is a built-in
-// example with exactly this name, a lesson of the course (see Find), or a .kv file, which read
-// reads. A name with a directory is tried as a file first.
+// Open returns the script that LESSON runs for name. In order of precedence, that is a .kv file,
+// which read reads, a built-in example with exactly this name, or a lesson of the course (see
+// Find).
 func Open(files fs.FS, name string, read func(path string) ([]byte, error)) (*Lesson, error) {
-	var fileErr error
-	if strings.Contains(name, "/") {
-		l, err := openFile(name, read)
-		if fileErr = err; err == nil {
-			return l, nil
-		}
+	own, fileErr := openFile(name, read)
+	if fileErr == nil {
+		return own, nil
 	}
 	if l := example(files, name); l != nil {
 		return l, nil
 	}
-	if fileErr != nil {
+	if strings.Contains(name, "/") {
 		return nil, fileErr
 	}
-	l, err := Find(Course(files), name)
-	if err != nil && strings.HasSuffix(name, ".kv") {
-		if own, err := openFile(name, read); err == nil {
-			return own, nil
-		}
-	}
-	return l, err
+	return Find(Course(files), name)
 }
 
 func openFile(name string, read func(path string) ([]byte, error)) (*Lesson, error) {

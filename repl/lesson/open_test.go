@@ -22,3 +22,16 @@ func TestOpen(t *testing.T) {
 		}
 	}
 }
+
+func TestFileHidesLesson(t *testing.T) {
+	builtIn := fstest.MapFS{"alpha.kv": {Data: []byte("# Lesson 1: A")}, "business/beta.kv": {}}
+	for _, name := range []string{"a.kv", "1.kv", "alpha.kv", "beta.kv"} {
+		disk := fstest.MapFS{name: {Data: []byte("own")}}
+		if l, err := Open(builtIn, name, disk.ReadFile); err != nil || string(l.Source) != "own" {
+			t.Errorf("%s with the file: %v, %v", name, l, err)
+		}
+		if _, err := Open(builtIn, name, fstest.MapFS{}.ReadFile); err != nil {
+			t.Errorf("%s without the file: %v", name, err)
+		}
+	}
+}
