@@ -342,7 +342,7 @@ func TestReportWithPostgres(t *testing.T) {
 	// The second command has the same warning as the first.
 	_, out, _ := runCommand(t, Options{Commands: programs("add 1 5 && add 2 5", "add 1 7 && add 2 7"), Only: "faults"})
 	if strings.Count(out, "partial (warning)") != 1 || !strings.Contains(out, "No findings") ||
-		!strings.Contains(out, "2 warnings: 2 partial.") || !strings.Contains(out, "changes  accounts") {
+		!strings.Contains(out, "2 warnings: 2 partial failures.") || !strings.Contains(out, "changes  accounts") {
 		t.Errorf("want one warning in full, and what the commands do:\n%s", out)
 	}
 }

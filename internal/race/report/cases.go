@@ -89,7 +89,7 @@ func (r *Result) verdictOn(c testCase) (verdict, reason string) {
 	return verdict, cmp.Or(strings.Join(parts, "; "), "ok")
 }
 
-// countText counts findings by kind, as in "1 race, 2 partial".
+// countText counts findings by kind, as in "1 race, 2 partial failures".
 func (r *Result) countText(all []located) string {
 	var parts []string
 	for _, isAccepted := range []bool{false, true} {
@@ -100,7 +100,7 @@ func (r *Result) countText(all []located) string {
 					n++
 				}
 			}
-			switch text := phrase.Number(n) + " " + string(kind); {
+			switch text := phrase.Count(n, kind.noun()); {
 			case n > 0 && isAccepted:
 				parts = append(parts, text+" (accepted)")
 			case n > 0:

@@ -40,6 +40,19 @@ const firstWarning = 3
 // IsWarning reports whether the kind fails only with --strict or --fail-on.
 func (k Kind) IsWarning() bool { return slices.Index(kinds, k) >= firstWarning }
 
+// noun returns what one finding of the kind is called.
+func (k Kind) noun() string {
+	switch k {
+	case Invariant:
+		return "invariant violation"
+	case Partial:
+		return "partial failure"
+	case Answer:
+		return "answer difference"
+	}
+	return string(k)
+}
+
 // EventKind says what has happened to a request.
 type EventKind uint8
 
