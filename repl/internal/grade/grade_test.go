@@ -56,6 +56,18 @@ func TestExercises(t *testing.T) {
 	}
 }
 
+// A reader without LOCKING commits in spite of the phantom, so the task must ask for LOCKING.
+func TestLockingExerciseAsksForLockingReader(t *testing.T) {
+	e, _ := FindExercise("locking")
+	plain := strings.NewReplacer("LOCKING SERIALIZABLE", "SERIALIZABLE", " => ERROR CONFLICT", "")
+	if got := gradeText(t, e.Rubric, t.TempDir(), plain.Replace(e.Solution)); got.Score != 7 {
+		t.Errorf("without LOCKING: %+v", got)
+	}
+	if _, last, _ := strings.Cut(e.Text(), "Finally"); !strings.Contains(last, "with LOCKING") {
+		t.Errorf("the last part of the task: %s", last)
+	}
+}
+
 // testdata/NAME.txt has other submissions for the exercise NAME, each after a line such as
 // "## 3: what it does" that gives its score: right answers with detours, mistakes, and cheats.
 func TestOtherSubmissions(t *testing.T) {
