@@ -7,7 +7,7 @@ import (
 	"conclave/repl/session/internal/journal"
 )
 
-// recording is the script that SAVE writes for a run on an external store . SAVE normally
+// recording is the script that SAVE writes for a run on an external store. SAVE normally
 // obtains the results by replaying the journal, the list of statements run. A run on an external
 // store cannot be replayed, so its results are recorded as they arrive.
 type recording struct {
