@@ -116,3 +116,16 @@ func TestInDoubtAlarm(t *testing.T) {
 		t.Errorf("the waiting session shows %q", got)
 	}
 }
+
+func TestNodeShowsWhyRecoveryFailed(t *testing.T) {
+	d := New(newSessions(t), nil)
+	for _, c := range []struct{ line, reason string }{
+		{"PUT a 1; PUT a 2; KILL n1; CORRUPT n1 1", "killed"},
+		{"RECOVER n1", "damaged on disk"},
+	} {
+		enter(t, d, c.line)
+		if got := d.Scene(Room{}).Nodes[0].Reason; got != c.reason {
+			t.Errorf("after %s: %q, want %q", c.line, got, c.reason)
+		}
+	}
+}

@@ -102,7 +102,8 @@ func (n *Node) Log() *wal.Log { return n.log }
 // Disk returns the node's disk.
 func (n *Node) Disk() *sim.Disk { return n.disk }
 
-// DownReason returns the cause of the node's last crash, such as "killed" or "at decision.logged".
+// DownReason returns the cause of the node's last crash, such as "killed" or "at decision.logged",
+// or of a failed recovery since then.
 func (n *Node) DownReason() string { return n.downReason }
 
 // DiskFull reports whether the disk accepts only decision records (rule W3).

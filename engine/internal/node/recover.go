@@ -12,6 +12,7 @@ import (
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/replication"
 	"conclave/engine/internal/wal"
+	"conclave/engine/view"
 )
 
 // maxRestarts is the number of START records in the WAL at which recovery takes a checkpoint (rule
@@ -104,6 +105,10 @@ func (n *Node) Recover() error {
 		err = n.repairFiles()
 	}
 	if err != nil {
+		n.downReason = "recovery failed"
+		if errors.As(err, new(*wal.CorruptError)) || errors.Is(err, view.ErrCorrupt) {
+			n.downReason = "damaged on disk"
+		}
 		return err
 	}
 	n.install(found)
