@@ -101,14 +101,14 @@ func Records(sched *scheduler.Scheduler, name string, n int) ([]view.Record, err
 	}
 	var views []view.Record
 	for _, node := range nodes {
-		for _, e := range logTail(sched, node, n) {
+		for _, e := range logTail(node, n) {
 			views = append(views, recordView(sched, node.ID, e))
 		}
 	}
 	return views, nil
 }
 
-func logTail(sched *scheduler.Scheduler, n *node.Node, count int) []wal.Entry {
+func logTail(n *node.Node, count int) []wal.Entry {
 	log := scheduler.LogOf(n)
 	if count == 0 {
 		count = int(log.LastLSN())

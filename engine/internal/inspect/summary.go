@@ -145,7 +145,7 @@ func fillKeys(
 		v.MoreBusy += more
 		for _, k := range busy {
 			seen[k.Name] = true
-			v.Keys = append(v.Keys, keyView(sched, n, &k))
+			v.Keys = append(v.Keys, keyView(n, &k))
 			for _, h := range k.Holds {
 				v.Locks = append(v.Locks, lockView(n, &h))
 			}
@@ -155,7 +155,7 @@ func fillKeys(
 		if !seen[key] && len(v.Keys) < limits.Keys {
 			seen[key] = true
 			if k, found := r.ViewKey(key, limits.Versions); found {
-				v.Keys = append(v.Keys, keyView(sched, n, &k))
+				v.Keys = append(v.Keys, keyView(n, &k))
 			}
 		}
 		return len(v.Keys) < limits.Keys
@@ -194,7 +194,7 @@ func recentKeys(tail []wal.Entry) (keys []string) {
 	return keys
 }
 
-func keyView(sched *scheduler.Scheduler, n *node.Node, k *participant.KeyView) view.Key {
+func keyView(n *node.Node, k *participant.KeyView) view.Key {
 	v := view.Key{
 		Key: k.Name, Node: n.ID.String(), Older: k.Older, Intent: uint64(k.Intent),
 		Value: k.IntentValue.Data, Deleted: k.IntentValue.Tombstone,

@@ -14,9 +14,6 @@ type Waiter[W any] struct {
 	prev, next *Waiter[W]
 }
 
-// Queued reports whether the waiter is in a queue.
-func (w *Waiter[W]) Queued() bool { return w.queue != nil }
-
 // Next returns the waiter after w, or nil.
 func (w *Waiter[W]) Next() *Waiter[W] { return w.next }
 

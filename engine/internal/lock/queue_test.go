@@ -115,3 +115,6 @@ func TestVictimHasLowestPriority(t *testing.T) {
 		cycle = cycle[1:].Extend(cycle[0])
 	}
 }
+
+// Queued reports whether the waiter is in a queue.
+func (w *Waiter[W]) Queued() bool { return w.queue != nil }

@@ -70,7 +70,7 @@ type ChangeFunc = func(key string, v base.Version, old base.Value)
 
 // visit passes a version of r to fn.
 func (r *Record[S]) visit(v base.Version, fn ChangeFunc) {
-	old := r.at(v.TS - 1)
+	old := r.PackedAt(v.TS - 1)
 	fn(r.Key, v, base.Value{Data: old.Data(), Tombstone: old.IsAbsent()})
 }
 
@@ -90,7 +90,7 @@ func (s *Store[S]) First(span base.Span, after, upTo, last base.TS, limit int, f
 		if limit == 0 || w.ts > upTo {
 			return
 		}
-		if v := w.r.at(w.ts); v.ts == w.ts {
+		if v := w.r.PackedAt(w.ts); v.ts == w.ts {
 			w.r.visit(v.unpack(), fn)
 			limit--
 		}
@@ -141,7 +141,7 @@ func (s *Store[S]) Between(span base.Span, after, upTo, last base.TS, fn ChangeF
 		return
 	}
 	for _, w := range s.recent.list[s.recent.firstAfter(after):] {
-		if v := w.r.at(w.ts); v.ts == w.ts && span.Contains(w.r.Key) {
+		if v := w.r.PackedAt(w.ts); v.ts == w.ts && span.Contains(w.r.Key) {
 			visit(w.r, v.unpack())
 		}
 	}

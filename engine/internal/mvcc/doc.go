@@ -10,7 +10,7 @@
 //	               |             a snapshot at @9 reads alice=7 and carol=10, and no bob
 //	               a snapshot at @5 reads alice=10 and bob=2, and no carol
 //
-// A snapshot reads the newest version of each key at or before its timestamp (Record.At; rule R3 in
+// A snapshot reads the newest version of each key at or before its timestamp (PackedAt; rule R3 in
 // protocol.md). A tombstone is a version that marks a deletion.
 //
 // # Garbage collection

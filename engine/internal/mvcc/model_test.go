@@ -353,3 +353,15 @@ func TestLongHistoryMatchesModel(t *testing.T) {
 		}
 	})
 }
+
+// At unpacks the version that a GET at ts reads.
+func (r *Record[S]) At(ts base.TS) (v base.Version, found bool) {
+	found = r.PackedAt(ts).UnpackInto(&v)
+	return v, found
+}
+
+// Visible returns the value that a SCAN at ts reads; ok is false for no version or a tombstone.
+func (r *Record[S]) Visible(ts base.TS) (data string, ok bool) {
+	v := r.PackedAt(ts)
+	return v.Data(), !v.IsAbsent()
+}

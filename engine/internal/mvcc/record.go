@@ -115,16 +115,6 @@ func (r *Record[S]) Newest() (base.Version, bool) { return r.newest.unpack(), r.
 // conflict check needs only this (rule P2.3 in protocol.md).
 func (r *Record[S]) NewestTS() base.TS { return r.newest.ts }
 
-// At returns the newest version with a timestamp at or below ts, which may be a tombstone (rule
-// R3).
-func (r *Record[S]) At(ts base.TS) (v base.Version, found bool) {
-	found = r.at(ts).UnpackInto(&v)
-	return v, found
-}
-
-// PackedAt is like At, but avoids a copy. The result is valid until the record changes.
-func (r *Record[S]) PackedAt(ts base.TS) *Packed { return r.at(ts) }
-
 // UnpackInto stores the version in *to, and reports whether there is a version. Returning it by
 // value would copy it twice.
 func (v *Packed) UnpackInto(to *base.Version) (found bool) {
@@ -145,15 +135,9 @@ func (v *Packed) TS() base.TS { return v.ts }
 // Txn returns the transaction that wrote the version.
 func (v *Packed) Txn() base.TxnID { return base.TxnID(v.txnFlags >> flagBits) }
 
-// Visible returns the value that a snapshot at ts reads; ok is false for no version or a tombstone.
-// It is twice as fast as At in a scan, because the result fits in registers.
-func (r *Record[S]) Visible(ts base.TS) (data string, ok bool) {
-	v := r.at(ts)
-	return v.data, v.txnFlags&(present|tombstone) == present
-}
-
-// at returns the newest version at or below ts, or the zero version.
-func (r *Record[S]) at(ts base.TS) *Packed {
+// PackedAt returns the newest version at or below ts, which may be a tombstone (rule R3), or the
+// zero version. The result is valid until the record changes.
+func (r *Record[S]) PackedAt(ts base.TS) *Packed {
 	if r.newest.ts <= ts {
 		return &r.newest
 	}

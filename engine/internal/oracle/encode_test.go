@@ -133,3 +133,6 @@ func FuzzDecodeState(tf *testing.F) {
 		}
 	})
 }
+
+// LowWatermark returns the oldest open snapshot, or the last timestamp if none is open.
+func (o *Oracle) LowWatermark() base.TS { return o.lowWatermarkOr(o.Last()) }

@@ -97,9 +97,6 @@ func (o *Oracle) stamp(ts base.TS) Stamp {
 	return Stamp{TS: ts, LowWatermark: o.lowWatermarkOr(ts), TxnWatermark: o.unfinished.minOr(ts)}
 }
 
-// LowWatermark returns the oldest open snapshot, or the last timestamp if none is open.
-func (o *Oracle) LowWatermark() base.TS { return o.lowWatermarkOr(o.Last()) }
-
 func (o *Oracle) lowWatermarkOr(fallback base.TS) base.TS {
 	return min(o.snapshots.minOr(fallback), o.pinned.minOr(fallback))
 }

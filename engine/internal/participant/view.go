@@ -88,7 +88,6 @@ type InDoubtTxn struct {
 	Txn         base.TxnID
 	Start       base.TS
 	Coordinator base.NodeID
-	Blocked     bool         // no reachable node knows the outcome (D5)
 	Stage       string       // the stage of the inquiry
 	Others      []base.Addr  // the other participants
 	Anchor      base.RangeID // the range with the transaction record (Q7), or 0
@@ -100,9 +99,8 @@ type InDoubtTxn struct {
 
 	// Under Percolator the transaction stays in doubt until a request meets its locks (E2).
 	IsPercolator bool
-	Expired      bool // its locks are older than lock-ttl
 	FirstKey     string
-	TTLTimer     uint64 // the handle of the timer that runs until they are, or 0
+	TTLTimer     uint64 // the handle of the timer that runs until they are older than lock-ttl, or 0
 }
 
 // InDoubt returns the transactions that are in doubt here, in order of their IDs.
@@ -123,9 +121,7 @@ func (p *Participant) FindInDoubt(id base.TxnID) (d InDoubtTxn, inDoubt bool) {
 }
 
 func (p *Participant) describeInDoubt(t *txn) InDoubtTxn {
-	d := InDoubtTxn{
-		Txn: t.id, Start: t.start, Coordinator: t.coordinator, Blocked: t.inquiry.stage == blocked,
-	}
+	d := InDoubtTxn{Txn: t.id, Start: t.start, Coordinator: t.coordinator}
 	d.Stage = t.inquiry.stage.String()
 	if t.isBackup() {
 		d.Stage = view.StageLeading
@@ -133,7 +129,7 @@ func (p *Participant) describeInDoubt(t *txn) InDoubtTxn {
 	d.InquiryPending = t.inquiry.inFlight()
 	d.CanTerminate, d.Precommit = t.protocol.Describe().CanTerminate, t.precommitTS
 	d.WasDown = t.termination.wasDown
-	d.IsPercolator, d.Expired = t.protocol.Describe().ResolvesLazily, t.age.expired
+	d.IsPercolator = t.protocol.Describe().ResolvesLazily
 	d.FirstKey, d.TTLTimer = t.firstKey(), t.age.timer.Handle
 	if t.protocol.Describe().UsesAnchor {
 		d.Anchor = t.anchor()

@@ -116,21 +116,6 @@ func (c *Checkpoint) Advance() (done bool) {
 	return false
 }
 
-// Checkpoint writes a whole checkpoint synchronously, in no virtual time.
-func (l *Log) Checkpoint(payload []byte) error {
-	c, err := l.BeginCheckpoint()
-	if err != nil {
-		return err
-	}
-	if err := c.Write(payload); err != nil {
-		return err
-	}
-	if err := c.Finish(); err != nil {
-		return err
-	}
-	return l.Complete(c)
-}
-
 // Complete performs all steps after Finish synchronously, in no virtual time.
 func (l *Log) Complete(c *Checkpoint) error {
 	if err := l.Sync(); err != nil {

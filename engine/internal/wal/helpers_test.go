@@ -196,3 +196,18 @@ func makeFrame(lsn base.LSN, rec Record) []byte {
 	seal(frame, lsn, rec.Type())
 	return frame
 }
+
+// Checkpoint writes a whole checkpoint synchronously, in no virtual time.
+func (l *Log) Checkpoint(payload []byte) error {
+	c, err := l.BeginCheckpoint()
+	if err != nil {
+		return err
+	}
+	if err := c.Write(payload); err != nil {
+		return err
+	}
+	if err := c.Finish(); err != nil {
+		return err
+	}
+	return l.Complete(c)
+}
