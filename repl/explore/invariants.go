@@ -27,7 +27,6 @@ func (w *worker) checkState() string {
 // terminal is a terminal state: one in which only a fault could cause another transition.
 type terminal struct {
 	state   int32
-	outcome int // index in search.outcomes
 	blocked bool
 }
 
@@ -91,14 +90,12 @@ func (run *runner) outcome() (o outcome) {
 // addTerminal records a terminal state and its outcome.
 func (s *search) addTerminal(i int32, exp *expansion) {
 	key := fmt.Sprintf("%q", exp.terminal.outcome)
-	n, known := s.outcomeIndex[key]
-	if !known {
-		n = len(s.outcomes)
-		s.outcomeIndex[key] = n
+	if !s.hasOutcome[key] {
+		s.hasOutcome[key] = true
 		s.outcomes = append(s.outcomes, exp.terminal.outcome)
 		s.answers.addUnanswered(exp.terminal.outcome)
 	}
-	s.terminals = append(s.terminals, terminal{i, n, exp.terminal.blocked})
+	s.terminals = append(s.terminals, terminal{i, exp.terminal.blocked})
 	if exp.terminal.violation != "" {
 		s.violation, s.violatingState = exp.terminal.violation, i
 	}

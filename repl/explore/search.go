@@ -74,9 +74,9 @@ type search struct {
 	lookahead   bool // workers look ahead in this round (lookahead.go)
 	noLookahead bool // lookahead is disabled
 
-	outcomeIndex map[string]int // index into outcomes, by text
-	outcomes     []outcome
-	answers      answerSets
+	hasOutcome map[string]bool // the texts of outcomes
+	outcomes   []outcome
+	answers    answerSets
 
 	allPoints       bool // for tests: also crash at redundant points
 	exact           bool // distinguish the start order of read-only transactions
@@ -125,7 +125,7 @@ func (s *search) complete() *search {
 // search returns a new search. It fails if the program's setup does.
 func (p *Program) search(o Options) (*search, error) {
 	s := &search{
-		program: p, options: o, seen: map[engine.Fingerprint]int32{}, outcomeIndex: map[string]int{},
+		program: p, options: o, seen: map[engine.Fingerprint]int32{}, hasOutcome: map[string]bool{},
 		findIndependent: (*runner).findIndependent, answers: newAnswerSets(p),
 	}
 	s.limits, s.expect, s.reduce = faultCounts{o.Crashes, o.Drops, o.Dups}, o.Expect, p.isReducible()

@@ -32,7 +32,6 @@ type ledger struct {
 // txnEntry is one transaction as its client sees it.
 type txnEntry struct {
 	txn      string
-	session  string
 	reported outcome
 	startTS  uint64 // 0 for an autocommit statement
 	commitTS uint64
@@ -60,10 +59,10 @@ func newLedger() ledger {
 
 func (l *ledger) usedPercolator() bool { return l.settingsUsed["protocol percolator"] }
 
-func (l *ledger) entry(txn, session string) *txnEntry {
+func (l *ledger) entry(txn string) *txnEntry {
 	t := l.byTxn[txn]
 	if t == nil {
-		t = &txnEntry{txn: txn, session: session, reported: reportedNothing, wrote: map[string]bool{}}
+		t = &txnEntry{txn: txn, reported: reportedNothing, wrote: map[string]bool{}}
 		l.byTxn[txn] = t
 		l.all = append(l.all, t)
 	}
@@ -98,7 +97,7 @@ func (l *ledger) onResult(sim *simulation, r *session.Result) {
 	switch r.Stmt.(type) {
 	case lang.Begin:
 		if r.Error == nil {
-			l.open[r.Session] = l.entry(r.Txn, r.Session)
+			l.open[r.Session] = l.entry(r.Txn)
 			l.open[r.Session].startTS = r.Begun.StartTS
 			l.open[r.Session].balance.begin(l, r.Stmt.(lang.Begin))
 		}
@@ -175,7 +174,7 @@ func (l *ledger) recordData(r *session.Result) {
 		if r.Txn == "" {
 			return
 		}
-		t, autocommit = l.entry(r.Txn, r.Session), true
+		t, autocommit = l.entry(r.Txn), true
 	}
 	key, writes := writtenKey(r.Stmt)
 	if writes && (r.Error == nil || autocommit) {

@@ -33,7 +33,6 @@ const maxEvents = 2 * traceKept
 type violation struct {
 	kind    string // "durability", "liveness", "CHECK G1c", ...
 	message string
-	line    int // zero-based index of the line after which it was detected
 }
 
 // simulation is one run: it executes statements on its own cluster and passes every result and
@@ -114,8 +113,7 @@ func (sim *simulation) fail(kind, format string, args ...any) {
 	}
 	known := slices.ContainsFunc(sim.violations, func(f violation) bool { return f.kind == kind })
 	if !known && (!sim.voided || kind == "panic") {
-		sim.violations = append(sim.violations,
-			violation{kind, fmt.Sprintf(format, args...), len(sim.lines) - 1})
+		sim.violations = append(sim.violations, violation{kind, fmt.Sprintf(format, args...)})
 	}
 }
 

@@ -106,10 +106,7 @@ type MsgID uint64
 // String returns the name of the message, such as "m12".
 func (m MsgID) String() string { return "m" + strconv.FormatUint(uint64(m), 10) }
 
-const (
-	maxNode = NodeID(math.MaxInt)
-	maxID   = math.MaxUint64
-)
+const maxNode = NodeID(math.MaxInt)
 
 // Isolation is an isolation level as spelled in BEGIN, SET and SHOW; "" if unspecified.
 type Isolation string

@@ -43,14 +43,13 @@ var (
 
 // stepScanner reads the steps of a schedule from text without markup.
 type stepScanner struct {
-	source  string
-	text    string // the unread part of source, without markup
-	offsets []int  // the offset in source of each byte of text, and of its end
+	text    string // the unread part of the source, without markup
+	offsets []int  // the offset in the source of each byte of text, and of its end
 	txn     string // the number in the latest prefix such as T1:, or ""
 }
 
 func newStepScanner(source string) *stepScanner {
-	s := &stepScanner{source: source}
+	s := new(stepScanner)
 	var plain []byte
 	for i := 0; i < len(source); {
 		r, size := utf8.DecodeRuneInString(source[i:])

@@ -83,7 +83,7 @@ func (p *painter) drawRun(run canvas.Run, y int) {
 	x, text := run.X, run.Text
 	word, from := "", x
 	flush := func() {
-		p.drawText(word, from, x, y, run.Ink)
+		p.drawText(word, from, y, run.Ink)
 		word = ""
 	}
 	for text != "" {
@@ -106,7 +106,7 @@ func (p *painter) drawRun(run canvas.Run, y int) {
 }
 
 // drawText writes a text element that is stretched to the width of its cells.
-func (p *painter) drawText(word string, from, to, y int, ink style.Ink) {
+func (p *painter) drawText(word string, from, y int, ink style.Ink) {
 	trimmed := strings.TrimRight(word, " ")
 	if trimmed == "" {
 		return

@@ -62,12 +62,10 @@ func (p *painter) clusterSummaries() []string {
 // progressBarWidth is the width of a progress bar, in cells.
 const progressBarWidth = 12
 
-// drawProgressBar draws a bar in the first row of a that ends before column right, and returns its
-// first column.
-func drawProgressBar(a canvas.Area, right int, fraction float64) int {
+// drawProgressBar draws a bar in the first row of a that ends before column right.
+func drawProgressBar(a canvas.Area, right int, fraction float64) {
 	x := right - progressBarWidth
 	spansOf(widget.ProgressBar(fraction, progressBarWidth)).draw(a, x, 0, progressBarWidth)
-	return x
 }
 
 // modeLabel returns the symbol and name of the playback mode.
