@@ -141,10 +141,7 @@ func (col *collector) handleOwn(v *engine.TraceView) {
 		if v.Event == view.PointPrepareSend && !col.committing {
 			col.committing = true
 			col.coordinator = v.Node
-			col.add(&event{
-				seq: v.Seq, time: v.Time, at: Client, with: v.Node, shape: shapeArrow, kind: Arrow,
-				labels: []string{"COMMIT"},
-			})
+			col.addRequest(v, "COMMIT")
 		}
 	default:
 		col.onNote(v)

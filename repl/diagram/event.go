@@ -90,17 +90,6 @@ type nodeLog struct {
 	lastPoint     *engine.TraceView
 }
 
-// filter keeps only the records for which the function returns true.
-func (l *nodeLog) filter(which func(*record) bool) {
-	kept := l.records[:0]
-	for _, r := range l.records {
-		if which(r) {
-			kept = append(kept, r)
-		}
-	}
-	l.records = kept
-}
-
 // has reports whether the log has a record of this type.
 func (l *nodeLog) has(typ string) bool { return l.last(typ) != nil }
 

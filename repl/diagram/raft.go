@@ -179,7 +179,7 @@ func (col *collector) onEntriesSync(v *engine.TraceView) {
 			}
 			switch c.synced = true; {
 			case c.event == nil:
-			case contains(col.log(v.Node).fresh, &c.record) && c.event.time == v.Time:
+			case slices.Contains(col.log(v.Node).fresh, &c.record) && c.event.time == v.Time:
 				c.event.kind = Synced
 			default:
 				e.marks = append(e.marks, col.mark(v, Synced, Plain, c.event.labels...))

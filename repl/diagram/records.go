@@ -1,6 +1,8 @@
 package diagram
 
 import (
+	"slices"
+
 	"conclave/engine"
 	"conclave/engine/view"
 )
@@ -34,7 +36,7 @@ func (col *collector) onSync(v *engine.TraceView) {
 		}
 		r.synced = true
 		e := r.event
-		if !contains(l.fresh, r) || e.time != v.Time {
+		if !slices.Contains(l.fresh, r) || e.time != v.Time {
 			e = col.mark(v, Synced, Plain, r.event.labels...)
 		}
 		e.kind = Synced
@@ -118,7 +120,7 @@ func (col *collector) onStart(v *engine.TraceView) {
 			e.life = lifeOf(l)
 		}
 	}
-	l.filter(func(r *record) bool { return r.lsn < v.LSN })
+	l.records = slices.DeleteFunc(l.records, func(r *record) bool { return r.lsn >= v.LSN })
 	if col.down != nil {
 		col.markReplayed(v, l)
 	}
@@ -166,13 +168,4 @@ func (col *collector) restoreInDoubt(node string) {
 	l.inDoubt = l.unresolved()
 	l.recovery.life = lifeOf(l)
 	l.recovery = nil
-}
-
-func contains(list []*record, r *record) bool {
-	for _, x := range list {
-		if x == r {
-			return true
-		}
-	}
-	return false
 }

@@ -8,6 +8,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/keyrange"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -224,10 +225,8 @@ func nodesOf(c *engine.Cluster, st lang.Stmt) []string {
 		op.Kind == engine.OpScan {
 		return c.NodeNames()
 	}
-	for _, r := range c.RangeViews() {
-		if onData && r.From <= op.Key && (r.To == "" || op.Key < r.To) {
-			return []string{r.Node}
-		}
+	if !onData {
+		return nil
 	}
-	return nil
+	return []string{keyrange.Of(c.RangeViews(), op.Key).Node}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"conclave/internal/engineapi/keyrange"
 	"conclave/repl/session"
 )
 
@@ -286,12 +287,7 @@ func (c *client) planMultiRangeWrite() {
 
 // nodeOf returns the node that hosts a key.
 func (c *client) nodeOf(key string) string {
-	for _, r := range c.Cluster().RangeViews() {
-		if r.From <= key && (r.To == "" || key < r.To) {
-			return r.Node
-		}
-	}
-	return c.anyNode()
+	return keyrange.Of(c.Cluster().RangeViews(), key).Node
 }
 
 // lastNumber returns the result of the client's last statement, if it was this statement and

@@ -85,7 +85,6 @@ func newPlan(seed uint64) plan {
 // INVARIANT.
 func (p *plan) setup() []string {
 	r := rand.New(rand.NewPCG(p.seed, 2))
-	oneOf := func(choices ...string) string { return choices[r.IntN(len(choices))] }
 	lines := []string{fmt.Sprintf("CLUSTER NODES %d SEED %d%s", p.nodes, p.seed, p.splitKeys(r))}
 	set := func(name, value string) {
 		if value != "" {
@@ -95,16 +94,16 @@ func (p *plan) setup() []string {
 	if p.gc {
 		set("gc", "on")
 	}
-	set("sync", oneOf("", "", "1ms", "5ms", "20ms"))
-	set("one-phase", oneOf("", "", "off"))
-	set("prepare", oneOf("", "", "ordered"))
-	set("vote-timeout", oneOf("", "", "200ms", "3s"))
-	set("inquiry", oneOf("", "", "40ms"))
-	set("lock-lease", oneOf("", "", "100ms", "500ms"))
+	set("sync", pick(r, "", "", "1ms", "5ms", "20ms"))
+	set("one-phase", pick(r, "", "", "off"))
+	set("prepare", pick(r, "", "", "ordered"))
+	set("vote-timeout", pick(r, "", "", "200ms", "3s"))
+	set("inquiry", pick(r, "", "", "40ms"))
+	set("lock-lease", pick(r, "", "", "100ms", "500ms"))
 	if p.level != "" {
 		set("isolation", strings.ToLower(p.level))
 	}
-	if l := oneOf("", "", "1ms 1ms", "1ms 20ms", "0s 50ms"); l != "" {
+	if l := pick(r, "", "", "1ms 1ms", "1ms 20ms", "0s 50ms"); l != "" {
 		lines = append(lines, "LATENCY "+l)
 	}
 	lines = append(lines, "main: BEGIN")

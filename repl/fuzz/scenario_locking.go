@@ -105,7 +105,7 @@ var preventionScenario = &scenario{
 	},
 	begin: func(c *client) string {
 		for range 2 + c.IntN(2) {
-			key := c.letters[c.IntN(len(c.letters))] + "1"
+			key := c.letter() + "1"
 			c.remaining = append(c.remaining, func() string {
 				put := "PUT " + key + " " + c.freshValue()
 				return c.oneOf("GET "+key, put, put)

@@ -30,7 +30,7 @@ var priorityScenario = &scenario{
 	setup: maybeReplicate,
 	begin: func(c *client) string {
 		for range 2 + c.IntN(3) {
-			key := c.letters[c.IntN(len(c.letters))] + "1"
+			key := c.letter() + "1"
 			c.remaining = append(c.remaining, func() string {
 				return c.oneOf("LOCK "+key+" SHARED", "LOCK "+key, "PUT "+key+" "+c.freshValue())
 			})

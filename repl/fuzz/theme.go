@@ -66,18 +66,17 @@ func (p *plan) chooseTheme(r *rand.Rand) (keys int) {
 
 // themeSettings returns the theme's statements, which run after the accounts are created.
 func (p *plan) themeSettings(r *rand.Rand) (lines []string) {
-	oneOf := func(choices ...string) string { return choices[r.IntN(len(choices))] }
 	switch p.theme {
 	case themeLeaseExpiry:
-		lines = []string{"SET lock-lease " + oneOf("10ms", "40ms")}
-		return append(lines, p.delays(oneOf("10ms", "40ms"))...)
+		lines = []string{"SET lock-lease " + pick(r, "10ms", "40ms")}
+		return append(lines, p.delays(pick(r, "10ms", "40ms"))...)
 	case themeEarlyInquiry:
 		lines = []string{
-			"SET prepare ordered", "SET inquiry " + oneOf("10ms", "40ms"), "SET vote-timeout 3s",
-			"LATENCY " + oneOf("1ms 2ms", "1ms 10ms", "1ms 10ms"),
+			"SET prepare ordered", "SET inquiry " + pick(r, "10ms", "40ms"), "SET vote-timeout 3s",
+			"LATENCY " + pick(r, "1ms 2ms", "1ms 10ms", "1ms 10ms"),
 		}
 		for range 2 + r.IntN(3) {
-			lines = append(lines, p.randomLink(r, "DELAY n%d n%d "+oneOf("40ms", "100ms", "300ms")))
+			lines = append(lines, p.randomLink(r, "DELAY n%d n%d "+pick(r, "40ms", "100ms", "300ms")))
 		}
 	case themeDuplicates:
 		for range 1 + r.IntN(3) {

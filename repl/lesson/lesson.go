@@ -12,12 +12,14 @@ package lesson
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"fmt"
 	"io/fs"
 	"slices"
 	"strconv"
 	"strings"
 
+	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
 
@@ -48,13 +50,7 @@ func Course(files fs.FS) []Lesson {
 	}
 	slices.SortStableFunc(course, func(a, b Lesson) int {
 		const last = 1 << 30
-		position := func(l Lesson) int {
-			if l.Number == 0 {
-				return last
-			}
-			return l.Number
-		}
-		return position(a) - position(b)
+		return cmp.Or(a.Number, last) - cmp.Or(b.Number, last)
 	})
 	return course
 }
@@ -112,14 +108,13 @@ type NotFound struct {
 
 // Error returns a message that suggests what may have been meant.
 func (e *NotFound) Error() string {
-	switch last := len(e.Begin) - 1; {
-	case last > 0:
-		names := make([]string, last)
-		for i := range names {
-			names[i] = e.Begin[i].Name
+	switch {
+	case len(e.Begin) > 1:
+		var names []string
+		for _, l := range e.Begin {
+			names = append(names, l.Name)
 		}
-		return fmt.Sprintf("%s is ambiguous: it matches %s and %s", e.Name,
-			strings.Join(names, ", "), e.Begin[last].Name)
+		return fmt.Sprintf("%s is ambiguous: it matches %s", e.Name, phrase.And(names))
 	case e.Near != "":
 		return fmt.Sprintf("there is no lesson %s: did you mean %s?", e.Name, e.Near)
 	}

@@ -1,11 +1,11 @@
 package drive
 
 import (
+	"conclave/internal/engineapi/keyrange"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/saga"
 	"conclave/repl/session"
-	"conclave/tui/internal/focus"
 	"conclave/tui/scene"
 )
 
@@ -46,7 +46,7 @@ func (b *sceneBuilder) sagaView() *scene.Saga {
 	ranges := b.c.RangeViews()
 	add := func(key, state, undo string, tone diagram.Tone) {
 		s.Steps = append(s.Steps, scene.SagaStep{
-			Number: len(s.Steps) + 1, Key: sanitize(key), Node: focus.RangeOf(ranges, key).Node,
+			Number: len(s.Steps) + 1, Key: sanitize(key), Node: keyrange.Of(ranges, key).Node,
 			State: state, Compensation: sanitize(undo), Tone: tone,
 		})
 	}

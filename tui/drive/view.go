@@ -7,10 +7,10 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/draw/rafttable"
+	"conclave/internal/engineapi/keyrange"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/internal/focus"
 	"conclave/tui/scene"
 )
 
@@ -55,7 +55,7 @@ func (d *Driver) currentView() string {
 		return ranges[0].Range
 	}
 	if first, last := d.script.firstKey, d.script.lastKey; first != "" {
-		if r := focus.RangeOf(ranges, first); r == focus.RangeOf(ranges, last) {
+		if r := keyrange.Of(ranges, first); r == keyrange.Of(ranges, last) {
 			return r.Range
 		}
 	}

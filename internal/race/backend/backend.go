@@ -22,6 +22,7 @@ import (
 	"conclave/internal/race/search"
 	"conclave/internal/server/child"
 	"conclave/internal/server/fault"
+	"conclave/internal/server/proxy"
 	"conclave/repl/session"
 )
 
@@ -75,20 +76,11 @@ func (b *Backend) query(ctx context.Context, sql string) ([][]outcome.Row, error
 		_, _ = result.Close() // results.Close returns the error too
 		all = append(all, rows)
 	}
-	return all, explain(results.Close())
+	return all, proxy.Explain(results.Close())
 }
 
 func (b *Backend) exec(ctx context.Context, statements ...string) error {
 	_, err := b.query(ctx, strings.Join(statements, ";\n"))
-	return err
-}
-
-// explain shortens an error of the server to its message and SQLSTATE.
-func explain(err error) error {
-	var failure *pgconn.PgError
-	if errors.As(err, &failure) {
-		return fmt.Errorf("%s (SQLSTATE %s)", failure.Message, failure.Code)
-	}
 	return err
 }
 
@@ -232,7 +224,7 @@ func (b *Backend) Holds(ctx context.Context, sql string) (bool, error) {
 	result := reader.Read()
 	switch err := b.exec(ctx, "ROLLBACK"); {
 	case result.Err != nil:
-		return false, explain(result.Err)
+		return false, proxy.Explain(result.Err)
 	case err != nil:
 		return false, err
 	case !isBoolean:

@@ -81,7 +81,7 @@ func (u *upstream) maintain(f func(context.Context, *Backend) error) error {
 		conn, err = pgconn.ConnectConfig(ctx, config)
 	}
 	if err != nil {
-		return explain(err)
+		return proxy.Explain(err)
 	}
 	defer conn.Close(ctx)
 	return f(ctx, &Backend{admin: conn})
@@ -118,7 +118,7 @@ func (u *upstream) initialize(ctx context.Context, b *Backend, files []string) (
 	}
 	u.admin, err = pgconn.ConnectConfig(ctx, config)
 	if err != nil {
-		return explain(err)
+		return proxy.Explain(err)
 	}
 	b.admin = u.admin
 	return b.exec(ctx, "SET lock_timeout = '10s'", "SET jit = off")

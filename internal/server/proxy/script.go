@@ -16,7 +16,7 @@ func RunScript(config *pgconn.Config, name, text string) error {
 	ctx := context.Background()
 	conn, err := pgconn.ConnectConfig(ctx, config)
 	if err != nil {
-		return fmt.Errorf("%s: %w", name, explain(err))
+		return fmt.Errorf("%s: %w", name, Explain(err))
 	}
 	defer conn.Close(ctx)
 	script := statement.NewScript(name, text)
@@ -35,14 +35,14 @@ func (s scriptSession) HasEscapes() bool {
 
 func (s scriptSession) Exec(st statement.Statement, data string) error {
 	if st.Kind != statement.CopyIn {
-		return explain(s.conn.Exec(context.Background(), st.Text).Close())
+		return Explain(s.conn.Exec(context.Background(), st.Text).Close())
 	}
 	_, err := s.conn.CopyFrom(context.Background(), strings.NewReader(data), st.Text)
-	return explain(err)
+	return Explain(err)
 }
 
-// explain shortens an error of the upstream to its message and SQLSTATE.
-func explain(err error) error {
+// Explain shortens an error of the upstream to its message and SQLSTATE.
+func Explain(err error) error {
 	var failure *pgconn.PgError
 	if errors.As(err, &failure) {
 		return fmt.Errorf("%s (SQLSTATE %s)", failure.Message, failure.Code)

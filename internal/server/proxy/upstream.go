@@ -83,7 +83,7 @@ func (u *Upstream) chooseByAttrs() error {
 		if len(u.hosts) == 1 && errors.As(err, &refusal) && refusal.Code != stateCannotConnect {
 			return nil // there is no choice, and the clients may be other users
 		} else if err != nil {
-			failures = append(failures, "\n  "+h.address+": "+explain(err).Error())
+			failures = append(failures, "\n  "+h.address+": "+Explain(err).Error())
 		} else if chosen == nil || isPreferred {
 			chosen = h
 		}

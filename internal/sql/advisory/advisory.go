@@ -15,6 +15,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/sql/sqlerr"
 )
 
@@ -109,7 +110,7 @@ func (s *Locks) Holder(key string, cluster *engine.Cluster, fallback string) (*e
 	if l := s.held[key]; l != nil {
 		return l.holder, nil
 	}
-	o := engine.TxnOptions{Node: nodeOf(key, cluster.RangeViews()),
+	o := engine.TxnOptions{Node: keyrange.Of(cluster.RangeViews(), key).Node,
 		Isolation: engine.ReadCommitted, Pessimistic: true}
 	holder, err := cluster.Begin(o)
 	if err != nil { // that node is down, and another may take its range over
@@ -124,12 +125,6 @@ func (s *Locks) Holder(key string, cluster *engine.Cluster, fallback string) (*e
 	}
 	s.held[key] = &lock{holder: holder}
 	return holder, nil
-}
-
-func nodeOf(key string, ranges []engine.RangeView) string {
-	return ranges[slices.IndexFunc(ranges, func(r engine.RangeView) bool {
-		return r.To == "" || key < r.To
-	})].Node
 }
 
 // Granted records a request that has succeeded.
@@ -236,7 +231,8 @@ func (s *Locks) Verify(cluster *engine.Cluster) *sqlerr.Error {
 	for _, key := range s.keys() {
 		l := s.held[key]
 		if !IsKey(key) || // see Share
-			l.holder.State() == view.TxnActive && granted[grant{nodeOf(key, ranges), key, l.holder.ID()}] {
+			l.holder.State() == view.TxnActive &&
+				granted[grant{keyrange.Of(ranges, key).Node, key, l.holder.ID()}] {
 			continue
 		}
 		s.UnlockAll()

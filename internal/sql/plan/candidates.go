@@ -5,7 +5,6 @@ import (
 
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/parse"
-	"conclave/internal/sql/schema"
 )
 
 // scan plans the rows of a table for which all terms are true.
@@ -22,7 +21,7 @@ func (p planner) scan(r *bind.Relation, terms []*bind.Expr) *Scan {
 
 // otherAccesses returns a scan for each access that uses a condition which the scan's own does not.
 func (s *Scan) otherAccesses() (list []*Scan) {
-	for _, index := range indexesOf(s.Table) {
+	for _, index := range s.Table.AllIndexes() {
 		if a := AccessThrough(index, s.Relation, s.Filter); !index.HasExpression() && !s.isWithin(&a) {
 			list = append(list, s.through(a))
 		}
@@ -38,15 +37,6 @@ func (s *Scan) otherAccesses() (list []*Scan) {
 // through returns a scan of the same rows that uses another access.
 func (s *Scan) through(a Access) *Scan {
 	return &Scan{Relation: s.Relation, Access: a, Filter: s.Filter, IsRepeated: s.IsRepeated}
-}
-
-// indexesOf returns the primary key and the indexes of a table.
-func indexesOf(t *schema.Table) []*schema.Index {
-	list := []*schema.Index{&t.Key}
-	for i := range t.Indexes {
-		list = append(list, &t.Indexes[i])
-	}
-	return list
 }
 
 // alternatives returns an access for each operand of an OR among the terms, if all of them narrow an

@@ -75,7 +75,7 @@ func (s *Scan) readInOrder(order []sortColumn, maxMerged int) (best *Scan) {
 		}
 		return 2 * c.Score()
 	}
-	for _, index := range slices.Concat([]*schema.Index{s.Index}, indexesOf(s.Table)) {
+	for _, index := range slices.Concat([]*schema.Index{s.Index}, s.Table.AllIndexes()) {
 		a := AccessThrough(index, s.Relation, s.Filter)
 		a.addImpliedBounds(s.Relation, s.Filter)
 		c := s.through(a)

@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -143,7 +144,7 @@ func (f *Focus) addNames(s *Step, text string) {
 
 func (f *Focus) addKey(s *Step, key string) {
 	if key != "" && len(f.Keys) < maxKeys {
-		r := RangeOf(s.Ranges, key)
+		r := keyrange.Of(s.Ranges, key)
 		add(&f.Keys, key)
 		add(&f.Ranges, r.Range)
 		add(&f.Nodes, r.Node)
@@ -156,13 +157,6 @@ func add[T comparable](list *[]T, item T) {
 	if item != zero && !slices.Contains(*list, item) {
 		*list = append(*list, item)
 	}
-}
-
-// RangeOf returns the range that contains key.
-func RangeOf(ranges []engine.RangeView, key string) engine.RangeView {
-	return ranges[slices.IndexFunc(ranges, func(r engine.RangeView) bool {
-		return r.To == "" || key < r.To
-	})]
 }
 
 // ParseTxn returns the ID in a name such as "T4", and 0 for any other word, such as "4".
