@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/charmbracelet/bubbles/key"
@@ -141,9 +142,7 @@ func (m *model) displayedScene() *scene.Scene {
 		}
 	}
 	s.Now += m.playback.timeOffset
-	if m.notice != "" {
-		s.Notice = m.notice
-	}
+	s.Notice = cmp.Or(m.notice, s.Notice)
 	m.showQuestion(&s)
 	return &s
 }

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -225,10 +226,7 @@ func (m *model) continueAnswer(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
 // enterAnswer handles the command line at a question. It reports false if line is a statement.
 func (m *model) enterAnswer(line string) bool {
 	s := &m.questions
-	q := s.open()
-	if s.typedAt != nil { // the driver may still be on its way back to the question
-		q = s.typedAt
-	}
+	q := cmp.Or(s.typedAt, s.open()) // the driver may still be on its way back to the question
 	if q == nil {
 		return false
 	}

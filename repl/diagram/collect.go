@@ -287,9 +287,7 @@ func (col *collector) onNote(v *engine.TraceView) {
 	detail := lang.Escape(v.Detail)
 	switch v.What {
 	case engine.TraceTimestamp:
-		if col.coordinator == "" {
-			col.coordinator = v.Node
-		}
+		col.coordinator = cmp.Or(col.coordinator, v.Node)
 		if v.Says.Status != view.TimestampSnapshot {
 			col.mark(v, kindNote, Dim, detail)
 		}

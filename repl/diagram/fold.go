@@ -1,6 +1,7 @@
 package diagram
 
 import (
+	"cmp"
 	"fmt"
 
 	"conclave/engine"
@@ -67,9 +68,7 @@ func (r *repeats) count(e *event) {
 	if e.msg != nil && e == e.msg.sent {
 		r.messages++
 	}
-	if r.first == nil {
-		r.first = e
-	}
+	r.first = cmp.Or(r.first, e)
 	r.last = e
 }
 

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -35,9 +36,7 @@ func (e *explanation) explainRange(g *engine.GroupView, from string) bool {
 			leader = r
 		}
 	}
-	if from == "" {
-		from = g.Leader
-	}
+	from = cmp.Or(from, g.Leader)
 	switch {
 	case g.Majority == nil:
 		e.addf("%s has replicas on %s, and no quorum; %s.", g.Range, phrase.And(nodes),

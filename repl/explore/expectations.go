@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,10 +30,7 @@ func readExpectations(stmts, run []lang.Statement) expectations {
 	e := expectations{of: map[lang.Pos][]lang.Expect{}}
 	current, last := mainSession, map[string]lang.Statement{}
 	for _, st := range stmts {
-		name := st.Session
-		if name == "" {
-			name = current
-		}
+		name := cmp.Or(st.Session, current)
 		switch node := st.Node.(type) {
 		case lang.Quit:
 			return e

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -88,9 +89,7 @@ func read(name string, src []byte, actions hooks) (*Program, []error) {
 func (p *Program) filter(stmts []lang.Statement) (kept []lang.Statement, err error) {
 	current := mainSession
 	for _, st := range stmts {
-		if st.Session == "" {
-			st.Session = current
-		}
+		st.Session = cmp.Or(st.Session, current)
 		if why := unexplorable.Reason(st.Node); why != "" {
 			return nil, p.errorAt(st, "UNSUPPORTED: %s", why)
 		}

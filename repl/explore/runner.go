@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -281,9 +282,7 @@ func (run *runner) onResult(r *session.Result) {
 // cancelPending marks the statements that were still waiting as cancelled. They get no result.
 func (t *progress) cancelPending() {
 	for i := range t.results {
-		if t.results[i] == "" {
-			t.results[i] = cancelled
-		}
+		t.results[i] = cmp.Or(t.results[i], cancelled)
 	}
 }
 

@@ -1,6 +1,7 @@
 package fuzz
 
 import (
+	"cmp"
 	"strconv"
 
 	"conclave/internal/engineapi/errcode"
@@ -20,11 +21,7 @@ type balanceChange struct {
 }
 
 func (bc *balanceChange) begin(l *ledger, st lang.Begin) {
-	level := st.Isolation
-	if level == "" {
-		level = l.defaultLevel
-	}
-	bc.readCommitted = level == lang.ReadCommitted
+	bc.readCommitted = cmp.Or(st.Isolation, l.defaultLevel) == lang.ReadCommitted
 	bc.locked, bc.read = map[string]bool{}, map[string]int64{}
 }
 

@@ -1,6 +1,7 @@
 package fuzz
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -129,10 +130,7 @@ func (f *fuzzCommand) reportFailure(o *repl.Options, res *seedResult) {
 		return // no terminating script reproduces these
 	}
 	lines, runs := shrink(res.sim, found.kind)
-	name := f.out
-	if name == "" {
-		name = fmt.Sprintf("fuzz-%d.kv", res.seed)
-	}
+	name := cmp.Or(f.out, fmt.Sprintf("fuzz-%d.kv", res.seed))
 	text, isVisible := formatFailure(res.sim.scenario, lines, found.kind, repeat)
 	if err := atomicfile.Write(name, []byte(text), 0o644); err != nil {
 		fmt.Fprintf(o.Stderr, "conclave: %s\n", lang.Escape(err.Error()))

@@ -104,9 +104,7 @@ func (sim *simulation) commitOpen() {
 
 // sessionNames returns the names of all sessions, sorted.
 func (sim *simulation) sessionNames() []string {
-	list := slices.Clone(sim.Names())
-	slices.Sort(list)
-	return list
+	return slices.Sorted(slices.Values(sim.Names()))
 }
 
 func (sim *simulation) waitingSessions() []string {

@@ -153,10 +153,7 @@ func (l *ledger) recordRollback(r *session.Result) {
 			t.reported = reportedAborted
 		}
 	case r.Error.Code == errcode.OutcomeUnknown:
-		if t == nil {
-			t = l.byTxn[r.Txn]
-		}
-		if t != nil {
+		if t = cmp.Or(t, l.byTxn[r.Txn]); t != nil {
 			t.reported = reportedUnknown
 		}
 	default:

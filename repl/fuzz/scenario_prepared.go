@@ -119,10 +119,7 @@ func (c preparedChecker) onHealed(sim *simulation) {
 	}
 	for range maxFinishRounds {
 		sim.commitOpen()
-		if sim.engineFailed {
-			return
-		}
-		if len(sim.ledger.waiting)+len(sim.Cluster().Prepared()) == 0 {
+		if sim.engineFailed || len(sim.ledger.waiting)+len(sim.Cluster().Prepared()) == 0 {
 			return
 		}
 		for _, v := range sim.Cluster().Prepared() {

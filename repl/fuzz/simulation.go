@@ -339,12 +339,9 @@ func (sim *simulation) addToHash(words ...string) {
 // isSettled reports whether every node is up and nothing is in doubt, so that a missing version is
 // known to be lost.
 func (sim *simulation) isSettled() bool {
-	for _, n := range sim.Cluster().NodeViews() {
-		if isAbsent(n) || n.InDoubt > 0 {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(sim.Cluster().NodeViews(), func(n engine.NodeView) bool {
+		return isAbsent(n) || n.InDoubt > 0
+	})
 }
 
 // isAbsent reports whether a node belongs to the cluster, but is not running.

@@ -132,14 +132,14 @@ type ednWriter struct {
 
 // writeEntry writes a transaction's completion, or its invocation, in which reads have no values.
 func (w *ednWriter) writeEntry(t *engine.HistoryTxn, ends bool) {
-	word := "invoke"
-	if ends {
-		word = map[engine.HistoryOutcome]string{
-			engine.HistoryCommitted: "ok", engine.HistoryAborted: "fail",
-		}[t.Answer]
-		if word == "" {
-			word = "info"
-		}
+	word := "info"
+	switch {
+	case !ends:
+		word = "invoke"
+	case t.Answer == engine.HistoryCommitted:
+		word = "ok"
+	case t.Answer == engine.HistoryAborted:
+		word = "fail"
 	}
 	w.dst = fmt.Appendf(w.dst, "{:index %d, :type :%s, :process %d, :f :txn, :value [", w.index, word,
 		t.ID)

@@ -1,6 +1,7 @@
 package lang
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -47,8 +48,6 @@ func (cs *commentSessions) assign(stmts []Statement, line, comment string) {
 		if _, begins := st.Node.(Begin); begins && opens {
 			st.Node = Begin{Mode: Pessimistic, Order: []BeginOption{BeginMode}}
 		}
-		if st.Session == "" {
-			st.Session = words[0]
-		}
+		st.Session = cmp.Or(st.Session, words[0])
 	}
 }

@@ -356,10 +356,7 @@ func (h *pendingLines) mayEndIn(line string) bool {
 // lacksSemicolon reports whether the user forgot the semicolon: line starts another statement, and
 // the buffered SQL could end here. SQL never continues with a session prefix or a psql command.
 func (h *pendingLines) lacksSemicolon(line string) bool {
-	if h.end.Quoted() {
-		return false
-	}
-	if strings.HasPrefix(strings.TrimSpace(line), "(") {
+	if h.end.Quoted() || strings.HasPrefix(strings.TrimSpace(line), "(") {
 		return false
 	}
 	l, t := lexer{src: line, atStmtStart: true}, token{}

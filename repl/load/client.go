@@ -157,9 +157,7 @@ func (c *client) Retry(_ retry.Stage, err error) bool {
 		c.recordCommit()
 	case errors.Is(err, engine.ErrInvariant): // it has committed all the same
 		// Broken keeps the first violation of an invariant, for the report.
-		if c.run.Broken == nil {
-			c.run.Broken = err
-		}
+		c.run.Broken = cmp.Or(c.run.Broken, err)
 		c.recordCommit()
 	case !c.isLoader:
 		c.handleError(err)

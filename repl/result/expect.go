@@ -94,15 +94,7 @@ func matchesPairs(want lang.ExpectPairs, r *Result) bool {
 	if len(want) == 1 && r.HasValue && !r.Value.Null {
 		return r.Value.S == want[0].Key+"="+want[0].Value
 	}
-	if len(want) != len(r.Pairs) {
-		return false
-	}
-	for i, p := range want {
-		if Pair(p) != r.Pairs[i] {
-			return false
-		}
-	}
-	return true
+	return slices.EqualFunc(want, r.Pairs, func(w lang.Pair, got Pair) bool { return Pair(w) == got })
 }
 
 // Mismatch returns the error message for an EXPECT that the result does not match.

@@ -1,6 +1,7 @@
 package schedule
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -51,10 +52,7 @@ func (s *Schedule) conflictSerializable() Verdict {
 func explainCycle(cycle []edge) string {
 	var b strings.Builder
 	for _, e := range cycle {
-		if e.why == "" {
-			e.why = "%v comes before %v"
-		}
-		fmt.Fprintf(&b, e.why, e.from, e.to)
+		fmt.Fprintf(&b, cmp.Or(e.why, "%v comes before %v"), e.from, e.to)
 		fmt.Fprintf(&b, ", so T%d must precede T%d. ", e.from.Txn, e.to.Txn)
 	}
 	if len(cycle) == 2 {

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"io/fs"
 
 	"conclave/internal/engineapi/enginehook"
@@ -80,15 +81,9 @@ type Config struct {
 
 // defaultTopology returns the topology of a CLUSTER without arguments.
 func (c *Config) defaultTopology() settings.Topology {
-	initial := settings.Topology{Nodes: c.Nodes, Seed: c.Seed, Splits: c.Splits}
-	initial.Replicas = c.Replicas
-	if initial.Nodes == 0 {
-		initial.Nodes = 3
+	return settings.Topology{
+		Nodes: cmp.Or(c.Nodes, 3), Seed: cmp.Or(c.Seed, 1), Splits: c.Splits, Replicas: c.Replicas,
 	}
-	if initial.Seed == 0 {
-		initial.Seed = 1
-	}
-	return initial
 }
 
 // defaultSettings returns the settings at start-up.

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"sync/atomic"
 
 	"conclave/engine"
@@ -104,9 +105,7 @@ func New(config Config) (*Sessions, error) {
 func newSessions(config Config) (*Sessions, error) {
 	s := &Sessions{config: config, writesToDisk: config.WriteFile == nil}
 	s.plans = sqlexec.NewPlanCache()
-	if s.config.Trace == 0 {
-		s.config.Trace = settings.DefaultTrace
-	}
+	s.config.Trace = cmp.Or(config.Trace, settings.DefaultTrace)
 	s.settings = s.config.defaultSettings()
 	if s.config.ReadFile == nil {
 		s.config.ReadFile = ReadScript

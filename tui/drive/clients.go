@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -154,9 +155,7 @@ func (b *sceneBuilder) session(c *session.ClientView) scene.Session {
 	for _, w := range c.Waits {
 		s.Statement, s.Answer, s.Tone = sanitize(w.Statement), formatWait(&w.For), diagram.Doubt
 		s.More = ""
-		if w.Txn != "" {
-			s.Txn = w.Txn
-		}
+		s.Txn = cmp.Or(w.Txn, s.Txn)
 		if w.For.Reason == view.WaitStep {
 			s.Tone = diagram.Plain
 		}

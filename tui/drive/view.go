@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -156,10 +157,7 @@ func (d *Driver) shownGroup() *engine.RaftView {
 	}
 	ranges := c.RangeViews()
 	r := ranges[slices.IndexFunc(ranges, func(r engine.RangeView) bool { return r.Range == name })]
-	key := r.From
-	if key == "" {
-		key = "\x00" // the smallest key; "" would select all ranges
-	}
+	key := cmp.Or(r.From, "\x00") // the smallest key; "" would select all ranges
 	if groups := c.RaftViews(key, maxRaftEntries); len(groups) > 0 && groups[0].Range == name {
 		return &groups[0]
 	}

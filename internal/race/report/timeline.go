@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -118,9 +119,7 @@ func rowsOf(e Event, actor int, d decisive) (rows []timeline.Row) {
 			continue
 		case e.Kind == Resumes:
 			row.Text = ""
-			if row.Result == "" {
-				row.Result = "ok"
-			}
+			row.Result = cmp.Or(row.Result, "ok")
 		case e.Kind == Waits && isLast:
 			row.Kind, row.Result = timeline.Wait, "waits for "+names(e.Blockers, "a lock")
 		}

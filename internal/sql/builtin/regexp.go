@@ -2,6 +2,7 @@ package builtin
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -94,12 +95,7 @@ func (t *translation) copy(n int) {
 }
 
 func (t *translation) startsWith(prefixes ...string) bool {
-	for _, prefix := range prefixes {
-		if strings.HasPrefix(t.rest, prefix) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(t.rest, p) })
 }
 
 // next translates one element of the pattern.

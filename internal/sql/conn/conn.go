@@ -16,6 +16,7 @@ package conn
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"conclave/engine"
@@ -147,12 +148,9 @@ func (c *Conn) Reset() {
 func (c *Conn) IsOpen() bool { return c.Env.Functions != nil }
 
 func hasTable(source pgcatalog.Source, name string) bool {
-	for _, t := range source.Tables() {
-		if t.Name == name && t.IsTable() {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(source.Tables(), func(t *schema.Table) bool {
+		return t.Name == name && t.IsTable()
+	})
 }
 
 // Attach makes a job run on this connection, in its transaction.

@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -24,9 +25,7 @@ func (t *Table) Seal(text string) {
 		t.descriptor = t.renderObject()
 		return
 	}
-	if text == "" {
-		text = t.create
-	}
+	text = cmp.Or(text, t.create)
 	t.create = t.render()
 	if typed := Described(t.Name, text); typed != nil && typed.render() == t.create {
 		t.create = text

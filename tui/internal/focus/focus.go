@@ -4,6 +4,7 @@
 package focus
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode"
@@ -66,9 +67,7 @@ func Of(s *Step) (f Focus) {
 		}
 	}
 	for _, r := range slices.Backward(s.Results) {
-		if f.Session == "" {
-			f.Session = r.Session
-		}
+		f.Session = cmp.Or(f.Session, r.Session)
 		f.addNames(s, r.Statement)
 		for _, p := range r.Pairs[:min(len(r.Pairs), maxKeys)] {
 			f.addKey(s, p.Key)
