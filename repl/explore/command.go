@@ -136,14 +136,9 @@ func (p *Program) runInteractive(opts Options, stderr *os.File) (*Report, error)
 	stop := make(chan os.Signal, 1)
 	signals.NotifyInterrupt(stop)
 	defer signals.Stop(stop)
-	interrupted := false
 	opts.Stop = func() bool {
-		select {
-		case <-stop:
-			interrupted = true
-		default:
-		}
-		return interrupted
+		signals.Poll()
+		return len(stop) > 0
 	}
 	if !term.IsTerminal(stderr.Fd()) {
 		return p.Run(opts)

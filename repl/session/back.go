@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -24,6 +25,7 @@ func handleBack(s *Sessions, call *callState, st lang.Back) *Error {
 		return err
 	}
 	first, n := s.journal.FindUndo(st, call.Place.File)
+	setup := cmp.Or(s.config.exercise, &exercise{}).setupEntries
 	switch {
 	case first < 0 && st.Commit:
 		return errs.New(errcode.Limit, "there is no COMMIT to go back to.").
@@ -31,7 +33,7 @@ func handleBack(s *Sessions, call *callState, st lang.Back) *Error {
 	case first < 0:
 		return errs.New(errcode.Limit, "BACK %s goes too far: the run has %s to undo.", st.N,
 			phrase.Count(n, "statement"))
-	case s.config.exercise != nil && first < s.config.exercise.setupEntries:
+	case first < setup:
 		return errs.New(errcode.Limit, "BACK cannot undo the set-up of the exercise.")
 	}
 	undone := s.journal.Entry(first)
@@ -53,7 +55,7 @@ func handleBack(s *Sessions, call *callState, st lang.Back) *Error {
 	if n > 1 {
 		what = fmt.Sprintf("%s, starting with %s", phrase.Count(n, "statement"), what)
 	}
-	call.Tell("undone: "+what, s.journal.DescribeNextUndo())
+	call.Tell("undone: "+what, s.journal.DescribeNextUndo(setup))
 	return nil
 }
 

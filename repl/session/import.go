@@ -105,6 +105,11 @@ func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 			errs.Reason(err))
 		return got
 	}
+	defer func() {
+		if s.cancelled() { // a large file takes a while to parse
+			got.Err = errs.New(errcode.Unavailable, "interrupted: nothing is imported.")
+		}
+	}()
 	if st.Table != "" {
 		readGrid(got, st, src)
 		return got

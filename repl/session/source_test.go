@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/internal/engineapi/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 )
@@ -112,6 +113,19 @@ func TestFailureInSourcedFile(t *testing.T) {
 	if len(s.Failures()) != 0 {
 		t.Errorf("failures = %q", failures(s))
 	}
+}
+
+func TestInterruptEndsAnImport(t *testing.T) {
+	var s *Sessions
+	s = newOnEngine(t, Config{ReadFile: func(string) ([]byte, error) {
+		s.Interrupt()
+		return []byte("a,1\nb,2\n"), nil
+	}})
+	if r := exec(t, s, "BEGIN; IMPORT f.csv")[1]; r.Error == nil || r.Error.Code != errcode.Unavailable {
+		t.Errorf("got %+v", r)
+	}
+	exec(t, s, "PUT c 1; BACK")
+	wantResults(t, exec(t, s, "GET b"), "main T1 GET b: ok NIL")
 }
 
 func TestInterruptEndsASource(t *testing.T) {

@@ -77,7 +77,7 @@ function listLessons({ courses }) {
   for (const course of courses) {
     const group = Object.assign(document.createElement("optgroup"), { label: course.name });
     for (const { number, name, title } of course.lessons) {
-      group.append(new Option(`${number} ${name}: ${title}`, name));
+      group.appendChild(new Option(`${number} ${name}: ${title}`, name)).dataset.number = `${number}`;
     }
     lessonMenu.append(group);
   }
@@ -99,12 +99,15 @@ async function start() {
   downloadsAllowed = 0;
   notify("");
   terminal.write("\x1bc"); // a reset, after the output that is still queued
+  let offer = offers.prompt;
   try {
     const run = await decodeLink(location.hash.slice(1));
+    offer = offers.reload;
     const compiled = await program;
     if (worker !== started) return;
-    lessonMenu.value = /^(?:dash|lesson) (.*)/.exec(run.args.join(" "))?.[1] ?? "";
-    lessonMenu.selectedIndex = Math.max(lessonMenu.selectedIndex, 0);
+    const lesson = /^(?:dash|lesson) (.*)/.exec(run.args.join(" "))?.[1];
+    const option = [...lessonMenu.options].find((o) => o.value === lesson || o.dataset.number === `${lesson}`);
+    lessonMenu.value = option?.value ?? "";
     started.onmessage = ({ data }) => worker === started && receive(data);
     const command = run.args.slice(run.args[0] === "resume" ? run.args.indexOf("--") + 1 : 0);
     exercise = command.includes("--start") ? { args: command, files: run.files } : undefined;
@@ -115,21 +118,25 @@ async function start() {
     // A tablet would cover the dashboard with its keyboard.
     if (!matchMedia("(pointer: coarse)").matches) terminal.focus();
   } catch (error) {
-    if (worker === started) end(messageOf(error), true);
+    if (worker === started) end(messageOf(error), offer);
   }
 }
+
+const offers = {
+  restart: { label: "Start again", run: () => void start() },
+  reload: { label: "Reload", run: () => location.reload() },
+  prompt: { label: "Open the prompt", run: () => location.assign(location.pathname + location.search) },
+};
 
 /**
  * Offers a new start after the program has ended, or could not start.
  * @param {string} reason
  */
-function end(reason, isLinkUseless = false) {
+function end(reason, offer = offers.restart) {
   worker?.terminate();
   worker = undefined;
   element("loading", HTMLElement).hidden = true;
-  notify(reason, isLinkUseless
-    ? { label: "Open the prompt", run: () => location.assign(location.pathname + location.search) }
-    : { label: "Start again", run: start });
+  notify(reason, offer);
   button("action").focus();
 }
 
@@ -160,6 +167,7 @@ function receive(message) {
     case "saved":
       return copyLink(message).catch((error) => notify(messageOf(error)));
     case "exit":
+      if (message.code === 2) return end("conclave has ended: it could not run this link.", offers.prompt);
       return end(message.code === 0 ? "conclave has ended." : `conclave has ended with exit code ${message.code}.`);
   }
 }

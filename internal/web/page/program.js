@@ -14,5 +14,5 @@ export const site = new Promise((resolve) => listen((m) => m.type === "site" && 
 export const program = new Promise((resolve, reject) => {
   listen((m) => m.type === "program" && resolve(m.program));
   loader.addEventListener("error", ({ message = "loader.js is missing" }) =>
-    reject(new Error(`conclave could not be loaded (${message.replace(/^.*Error: /, "")}). Reload the page to try again.`)));
+    reject(new Error(`conclave could not be loaded (${message.replace(/^.*Error: /, "")}).`)));
 }).finally(() => loader.terminate());

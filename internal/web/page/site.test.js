@@ -117,11 +117,16 @@ test("Ctrl-C stops long statements", async () => {
     await shows(/interrupted|cancel/i);
     await enter("SELECT 6 * 7000;", "42000");
   }
+  await open("#run=explore+explore+--crashes+3+--drops+3");
+  await shows("states");
+  await page.keyboard.press("Control+c");
+  await notifies("exit code 130");
 });
 
 test("a lesson runs to its end, and is marked as finished", async () => {
   await open("#run=lesson+1");
   await shows("kv>");
+  assert.equal(await page.inputValue("#lessons"), "hello");
   const finished = page.locator("option[value=hello]", { hasText: "✓" });
   for (const limit = Date.now() + 120_000; !(await finished.count()); await page.click("#next")) {
     assert.ok(Date.now() < limit, "the lesson does not end");
@@ -215,6 +220,7 @@ test("a link cannot download, write HTML or control the terminal", async () => {
     [`#run=exercise+a.kv+--rubric&file=a.kv:${packed("# \u009b2J")}`]: "control characters",
     [`#run=dash+a.kv&file=a.kv:${packed("PUT a 1\nGET a\n").slice(0, -4)}`]: "damaged",
     "#run=%E0%A4": "damaged",
+    "#run=dash+no-such-lesson": "could not run this link",
     [`#run=dash+a.kv&file=a.kv:${packed("#".repeat(1_000_001))}`]: "more than 1 MB",
   })) {
     await open(fragment);

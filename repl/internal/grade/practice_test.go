@@ -42,6 +42,9 @@ func TestSolveAtPrompt(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		if told := typeAtPrompt(t, sess, "PUT zz 1; BACK").Told; !slices.Contains(told, "nothing is left to undo") {
+			t.Errorf("%s: BACK offers to undo the set-up: %q", e.Name, told)
+		}
 		for _, c := range []struct{ script, want string }{
 			{"SCORE => score=0 task=total", ""},
 			{"BACK", "BACK"},

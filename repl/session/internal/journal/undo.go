@@ -37,15 +37,16 @@ func (j *Journal) mutations() iter.Seq[int] {
 	}
 }
 
-// DescribeNextUndo lists the next few statements that BACK would undo.
-func (j *Journal) DescribeNextUndo() string {
+// DescribeNextUndo lists the next few statements that BACK would undo, back to entry first.
+func (j *Journal) DescribeNextUndo(first int) string {
 	const most, widest = 3, 40
 	var next []string
 	for i := range j.mutations() {
-		e := j.Entry(i)
-		if next = append(next, phrase.Cut(e.Text(), widest)); len(next) == most {
+		if i < first || len(next) == most {
 			break
 		}
+		e := j.Entry(i)
+		next = append(next, phrase.Cut(e.Text(), widest))
 	}
 	if next == nil {
 		return "nothing is left to undo"
