@@ -94,7 +94,8 @@ func build(dir string) error {
 	if err := s.write(dir); err != nil {
 		return err
 	}
-	fmt.Printf("wrote %d files to %s, %.2f MB\n", len(s), dir, float64(s.size())/1e6)
+	fmt.Printf("wrote %d files to %s; the program has %.2f MB\n",
+		len(s), dir, float64(len(s[programFile]))/1e6)
 	return nil
 }
 
@@ -170,13 +171,6 @@ func (s site) write(dir string) error {
 		}
 	}
 	return nil
-}
-
-func (s site) size() (bytes int) {
-	for _, data := range s {
-		bytes += len(data)
-	}
-	return bytes
 }
 
 func serve(dir string) error {

@@ -123,7 +123,7 @@ async function start() {
 }
 
 const offers = {
-  restart: { label: "Start again", run: () => void start() },
+  restart: { label: "Start again", run: () => { void start(); } },
   reload: { label: "Reload", run: () => location.reload() },
   prompt: { label: "Open the prompt", run: () => location.assign(location.pathname + location.search) },
 };

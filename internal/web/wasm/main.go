@@ -43,7 +43,10 @@ func main() {
 		command.Changes(),
 	}
 	for _, name := range []string{"serve", "race", "grade", "inspect", "link", "fuzz", "bench"} {
-		commands = append(commands, unavailable(name))
+		commands = append(commands, &command.Command{
+			Name: name, Summary: "not available in a browser",
+			Run: func(*repl.Options, []string) int { return refuse(name) },
+		})
 	}
 	if slices.ContainsFunc(os.Args, func(arg string) bool { return strings.HasPrefix(arg, "--data") }) {
 		os.Exit(refuse("--data"))
@@ -98,14 +101,6 @@ func resume() *command.Command {
 			}
 			return command.Of("", command.Scripts(), command.Exercise()).Run(o, args[1:])
 		},
-	}
-}
-
-func unavailable(name string) *command.Command {
-	return &command.Command{
-		Name:    name,
-		Summary: "not available in a browser",
-		Run:     func(*repl.Options, []string) int { return refuse(name) },
 	}
 }
 
