@@ -15,7 +15,7 @@ import (
 )
 
 // These tests run the Windows program under Wine; step_windows in .ci/run prepares both. Wine's
-// console garbles escape sequences, so they check what keys do, and not how the screen looks.
+// console does not interpret escape sequences, so they check what keys do, and not the layout.
 
 // windowsProgram returns the path of conclave.exe, and changes to an empty directory.
 func windowsProgram(t *testing.T) string {
@@ -84,7 +84,10 @@ func TestWindowsPrompt(t *testing.T) {
 		{"PUT é 7\r", "T1 committed"},
 		{"\x1b[A7\r", "T2 committed"}, // Up recalls the line
 		{"ROLLB\t", "ROLLBACK"},
-		{"\x15LESSON hello\r", "-- "},
+		{"\x03", "^C"},                                        // discards the line
+		{"BEGIN\rPUT a 1\rPUT z 2\rCOMMIT\r", "committed @6"}, // a paste
+		{"", "HELP explains"},                                 // editing has not moved the cursor up
+		{"LESSON hello\r", "-- "},
 		{"\x03", "interrupted"}, // a signal, while the program waits for a key
 		{"SELECT 6 * 7000;\r", "42000"},
 		{"\x04", "exit code 0"},
@@ -95,6 +98,13 @@ func TestWindowsPrompt(t *testing.T) {
 	if history, err := os.ReadFile("history"); !strings.Contains(string(history), "PUT é 77\n") {
 		t.Errorf("the history is %q, %v", history, err)
 	}
+}
+
+func TestWindowsExercise(t *testing.T) {
+	x := windowsConsole(t, "exercise in-doubt --start")
+	x.Shows("kv>")
+	x.Type("KILL n3 AT decision.logged\ralice: COMMIT\rSCORE\r")
+	x.Shows("10   10  total")
 }
 
 func TestWindowsDashboard(t *testing.T) {

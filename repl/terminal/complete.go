@@ -42,7 +42,8 @@ func (e *editor) complete() {
 	for _, word := range words {
 		e.buf.candidates = append(e.buf.candidates, e.buf.glyphs.encode(word[len(typed):]+suffix))
 	}
-	e.buf.press(readline.CharTab, keyNoOp)
+	e.buf.press(readline.CharTab)
+	e.buf.sync()
 }
 
 // Shared returns the longest common prefix of words, in whole grapheme clusters.

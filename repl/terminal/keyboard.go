@@ -141,9 +141,10 @@ func (k *keyboard) isPasting() bool {
 	return k.scan.pasting
 }
 
-// wake makes a blocked consume call its ready function again.
-func (k *keyboard) wake() {
+// wake adds input, and makes a blocked consume call its ready function again.
+func (k *keyboard) wake(input ...byte) {
 	k.mu.Lock()
+	k.raw = append(k.raw, input...)
 	k.changed.Broadcast()
 	k.mu.Unlock()
 }

@@ -65,19 +65,15 @@ func (ms *modes) input() io.Reader {
 	if ms.plain {
 		return ms.in
 	}
-	return readerFunc(ms.readKeys)
+	return ms
 }
-
-type readerFunc func([]byte) (int, error)
-
-func (f readerFunc) Read(p []byte) (int, error) { return f(p) }
 
 // maxEvents is the number of input records that are read at a time.
 const maxEvents = 4096
 
-// readKeys reads input records, because os.File reports the end of the file after Ctrl-Z, and when
+// Read reads input records, because os.File reports the end of the file after Ctrl-Z, and when
 // Ctrl-C interrupts a read.
-func (ms *modes) readKeys(p []byte) (int, error) {
+func (ms *modes) Read(p []byte) (int, error) {
 	ms.mu.Lock()
 	defer ms.mu.Unlock()
 	for ms.unread.Len() == 0 {

@@ -11,10 +11,6 @@ import (
 	"conclave/internal/text/phrase"
 )
 
-// keyNoOp is a key that leaves readline's buffer unchanged but ends a search and calls the
-// listener. It is Ctrl-L, whose only other effect is output, and that is discarded.
-const keyNoOp = readline.CharCtrlL
-
 // buffer is a synchronous interface to a readline instance.
 //
 // readline processes keys on its own goroutine, which calls the input filter before each key. The
@@ -83,6 +79,13 @@ func (b *buffer) press(keys ...rune) {
 	}
 }
 
+// sync ends a search or a completion, and makes readline call the listener. Outside a search, Ctrl-G
+// does nothing else. Ctrl-L will not do: on Windows, readline then moves the console's cursor.
+func (b *buffer) sync() {
+	b.rl.Operation.ExitSearchMode(false)
+	b.press(readline.CharBell)
+}
+
 // pressVi runs one command of vi's command mode and returns readline to insert mode. operand is
 // the second key of a two-key command, or empty.
 func (b *buffer) pressVi(command rune, operand string) {
@@ -90,7 +93,7 @@ func (b *buffer) pressVi(command rune, operand string) {
 	b.keys <- command
 	b.waitIdle(operand)
 	b.rl.SetVimMode(true) // resets to insert mode
-	b.press(keyNoOp)      // vi commands do not call the listener
+	b.sync()              // vi commands do not call the listener
 }
 
 // finish presses a key that ends the line, and returns what readline returns for it.
@@ -122,7 +125,7 @@ func (b *buffer) Do([]rune, int) ([][]rune, int) { return b.candidates, 0 }
 // set replaces the line and the cursor.
 func (b *buffer) set(line []rune, cursor int) {
 	b.line, b.cursor, b.replacing = line, cursor, true
-	b.press(keyNoOp)
+	b.sync()
 }
 
 // text returns the text before and after the cursor.
@@ -155,11 +158,11 @@ func (b *buffer) kill(from, to int) {
 // loadHistory replaces readline's history, and makes the current line its newest entry.
 func (b *buffer) loadHistory(lines []string) {
 	b.rl.ResetHistory()
-	b.press(keyNoOp) // creates the current entry; a search dereferences nil without it
+	b.sync() // creates the current entry; a search dereferences nil without it
 	for _, line := range lines {
 		_ = b.rl.SaveHistory(string(b.glyphs.encode(line))) // fails only with a history file
 	}
-	b.press(keyNoOp) // stores the line in the current entry
+	b.sync() // stores the line in the current entry
 }
 
 // firstAlias is the start of Unicode plane 4. It and the planes up to 13 are unassigned.

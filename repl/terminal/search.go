@@ -41,7 +41,7 @@ func (e *editor) handleSearchKey(key string) bool {
 		e.revertSearch()
 		e.search = nil
 	default:
-		e.buf.press(keyNoOp)
+		e.buf.sync()
 		e.search = nil
 		return false
 	}

@@ -118,10 +118,12 @@ func (t *Terminal) promptForKey(format string) string {
 func (t *Terminal) Stop(on bool) { t.keys.setStopping(on) }
 
 // Dropped tells the Terminal that Ctrl-C arrived as a signal. A terminal in canonical mode has then
-// discarded the line, so the prompt is printed again.
+// discarded the line, so the prompt is printed again. The editor gets it as a key.
 func (t *Terminal) Dropped() {
 	if t.plain {
 		t.editor.refresh(false)
+	} else {
+		t.keys.wake('\x03')
 	}
 }
 
