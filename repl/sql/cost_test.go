@@ -33,7 +33,7 @@ func (m *meter) count(op *engine.Op, got *engine.Result) {
 	if !strings.HasPrefix(op.Key, m.only) {
 		return
 	}
-	kind, _, _ := strings.Cut(describeOp(op), " ")
+	kind, _, _ := strings.Cut(opNames[op.Kind], " ")
 	if op.NoLock {
 		kind += " without lock"
 	} else if op.Lock != 0 && op.Kind != engine.OpLock {

@@ -85,14 +85,18 @@ func (c tablesOf) Table(name parse.Name) (*schema.Table, *sqlerr.Error) {
 	return c.store.catalog.Look(&c.store.txn, name.Is), nil
 }
 
-// features returns the optional steps in the plan of a query.
-func (s *mapStore) features(query string, isForServer bool) map[string]bool {
+func (s *mapStore) plan(query string, isForServer bool) plan.Plan {
 	bound, err := bind.Bind(mustParse(s.t, query), tablesOf{store: s}, &s.env, nil)
 	if err != nil {
 		s.t.Fatal(query, err)
 	}
-	p := plan.Build(bound, isForServer)
-	has := map[string]bool{"EXISTS read first": len(p.Subplans) > len(bound.Subqueries)}
+	return plan.Build(bound, isForServer)
+}
+
+// features returns the optional steps in the plan of a query.
+func (s *mapStore) features(query string, isForServer bool) map[string]bool {
+	p := s.plan(query, isForServer)
+	has := map[string]bool{"EXISTS read first": len(p.Subplans) > len(p.Subqueries)}
 	note := func(name string, is bool) { has[name] = has[name] || is }
 	var visit func(n plan.Node)
 	visit = func(n plan.Node) {
@@ -132,9 +136,9 @@ func TestGeneratedQueries(t *testing.T) {
 	random, reached := rand.New(rand.NewPCG(3, 4)), map[string]int{}
 	for range testsize.Pick(700, 30_000) {
 		template := chooseAmong(expand("{query}", random), random)
-		s.compareWithFullScans(template, false)
-		inScript := s.features(asPlanned.Replace(template), false)
-		for name, has := range s.features(asPlanned.Replace(template), true) {
+		s.compareWithFullScans(template)
+		inScript := s.features(asPlanned(template), false)
+		for name, has := range s.features(asPlanned(template), true) {
 			if has && !inScript[name] {
 				reached[name]++
 			}

@@ -1,14 +1,20 @@
 package sql_test
 
 import (
+	"fmt"
+	"hash/crc32"
 	"maps"
 	"math/rand/v2"
+	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"conclave/engine"
+	"conclave/internal/sql/plan"
 	"conclave/internal/testutil/testsize"
+	"conclave/repl/golden"
 )
 
 const plannedTables = `CREATE TABLE a (id int PRIMARY KEY, n int, k int NOT NULL, s text, w text NOT NULL);
@@ -19,7 +25,19 @@ const plannedTables = `CREATE TABLE a (id int PRIMARY KEY, n int, k int NOT NULL
 	INSERT INTO b SELECT (ARRAY['x', 'x y', 'x0', 'x/'])[1 + g % 4], g, nullif(g * g % 53, 4)
 		FROM generate_series(1, 70) g;
 	CREATE INDEX ON a (n); CREATE INDEX ON a (k, n); CREATE INDEX ON a (s);
-	CREATE INDEX ON a (k, w); CREATE INDEX ON b (a)`
+	CREATE INDEX ON a (k, w); CREATE INDEX ON b (a);
+	CREATE TABLE c (id int PRIMARY KEY, f bool, u int UNIQUE, x int, y int NOT NULL, h char(2), m numeric,
+		t text, r int[], j jsonb);
+	INSERT INTO c SELECT g, nullif(g % 5, 0) > 1, nullif(g * 7 % 97, 14), nullif(g % 6, 2), g % 4,
+		g % 9 * 3, g % 7 * 0.5, (ARRAY['p', 'p q', 'p/', 'p_q', 'P', NULL, 'q'])[1 + g % 7],
+		ARRAY[g % 12], to_jsonb(g % 12) FROM generate_series(1, 80) g;
+	CREATE INDEX ON c (f); CREATE INDEX ON c ((x + 1)); CREATE INDEX ON c (x, y); CREATE INDEX ON c (y, t);
+	CREATE INDEX ON c (t); CREATE INDEX ON c (h); CREATE INDEX ON c (m); CREATE INDEX ON c (r);
+	CREATE INDEX ON c (j);
+	CREATE TABLE d (p int, q int, v int, PRIMARY KEY (p, q)); CREATE INDEX ON d (v);
+	INSERT INTO d SELECT g % 4, g / 4, nullif(g % 7, 1) FROM generate_series(0, 39) g;
+	CREATE TABLE e (id int PRIMARY KEY, v int, z int) LAYOUT COLUMNS; CREATE INDEX ON e (v);
+	INSERT INTO e SELECT g, g % 5, nullif(g % 3, 0) FROM generate_series(1, 20) g`
 
 // newPlannedStore returns a store with those tables, and the settings of a server's connection.
 func newPlannedStore(t *testing.T) *mapStore {
@@ -31,7 +49,7 @@ func newPlannedStore(t *testing.T) *mapStore {
 	return s
 }
 
-// {a} and {b} stand for the tables, {c} for a condition, {k} for a sort key, and [x|y] for a random choice.
+// {a} to {e} stand for the tables, {if} for a condition, {k} for a sort key, and [x|y] for a random choice.
 var (
 	plannedConditions = "[true|a.k = 1|a.k = 0|a.k IN (0, 1)|a.n > 1|a.n = 5|a.n IS NULL|a.id > 30|a.id < 9|" +
 		"a.s > 'a b'|a.s <= 'a/'|a.s LIKE 'a%'|(a.id = 5 OR a.n = 7)|(a.n, a.id) > (38, 600)|" +
@@ -40,29 +58,29 @@ var (
 	plannedCorrelation = "[a.id % 90 = b.id|a.w = concat(0, b.id)|a.w = concat(0, b.id) AND a.n < b.a|a.n = b.a|" +
 		"a.k = 1 AND a.w = concat('-', b.id % 9)|a.k = 1 AND a.id + 0 = b.a|a.n < b.a]"
 	plannedQueries = []string{
-		"SELECT id FROM {a} a WHERE {c} AND {c} ORDER BY {k} LIMIT [1|7|90]",
-		"SELECT id FROM {a} a WHERE {c} ORDER BY {k}, {k} LIMIT [1|7|90] [|OFFSET 30] [|FOR UPDATE SKIP LOCKED]",
+		"SELECT id FROM {a} a WHERE {if} AND {if} ORDER BY {k} LIMIT [1|7|90]",
+		"SELECT id FROM {a} a WHERE {if} ORDER BY {k}, {k} LIMIT [1|7|90] [|OFFSET 30] [|FOR UPDATE SKIP LOCKED]",
 		"SELECT id FROM {a} a WHERE k = 1 AND id < [30|900] ORDER BY [n|w] [|DESC] LIMIT 3",
-		"SELECT count(*), sum(id) FROM {a} a WHERE {c} AND {c} AND {c}",
-		"SELECT [min|max]([id|n|s|w]), [min|max]([id|n|s]) FROM {a} a WHERE {c}",
-		"SELECT count(*) FROM (SELECT 1 FROM {a} a WHERE {c} AND {c} LIMIT 50) l",
-		"SELECT * FROM (SELECT * FROM {a} a WHERE {c} ORDER BY [id|{k}]) l [|WHERE id % 7 = 0] LIMIT 3",
-		"SELECT DISTINCT ON (n) n, id FROM {a} a WHERE {c} ORDER BY n [|DESC] [|, s] LIMIT 4",
-		"SELECT a.[id|n] AS x, count(b.id) FROM {a} a LEFT JOIN {b} b ON b.a = a.id WHERE {c} GROUP BY x " +
+		"SELECT count(*), sum(id) FROM {a} a WHERE {if} AND {if} AND {if}",
+		"SELECT [min|max]([id|n|s|w]), [min|max]([id|n|s]) FROM {a} a WHERE {if}",
+		"SELECT count(*) FROM (SELECT 1 FROM {a} a WHERE {if} AND {if} LIMIT 50) l",
+		"SELECT * FROM (SELECT * FROM {a} a WHERE {if} ORDER BY [id|{k}]) l [|WHERE id % 7 = 0] LIMIT 3",
+		"SELECT DISTINCT ON (n) n, id FROM {a} a WHERE {if} ORDER BY n [|DESC] [|, s] LIMIT 4",
+		"SELECT a.[id|n] AS x, count(b.id) FROM {a} a LEFT JOIN {b} b ON b.a = a.id WHERE {if} GROUP BY x " +
 			"[|HAVING count(b.id) > 0] ORDER BY x [|DESC] LIMIT 6",
-		"SELECT a.id, b.id FROM {a} a [|LEFT] JOIN {b} b ON b.a = a.[id|n] WHERE {c} ORDER BY {k}, a.id, b.id LIMIT 9",
+		"SELECT a.id, b.id FROM {a} a [|LEFT] JOIN {b} b ON b.a = a.[id|n] WHERE {if} ORDER BY {k}, a.id, b.id LIMIT 9",
 		"SELECT a.id, b.id FROM {a} a JOIN {b} b ON b.a = a.id ORDER BY b.[a|name] [|DESC], b.id LIMIT 9",
 		"SELECT a.id, b.id FROM {a} a [|LEFT] JOIN {b} b ON [b.a = a.id|b.a = a.n|a.id BETWEEN b.a AND b.a + 1|" +
-			"b.a IN (a.id, a.n)] WHERE b.[a = 9|a < 7|id = 5|name = 'x' AND b.id = 8] [|AND {c}] [|FOR UPDATE OF a]",
+			"b.a IN (a.id, a.n)] WHERE b.[a = 9|a < 7|id = 5|name = 'x' AND b.id = 8] [|AND {if}] [|FOR UPDATE OF a]",
 		"SELECT a.id, v FROM {a} a, (VALUES (9), (2), (NULL), (9)) v (v) WHERE a.[id|n] = v",
-		"SELECT id FROM {b} b WHERE [|NOT] EXISTS (SELECT FROM {a} a WHERE a.n [=|>] b.a AND {c}) AND id < 9",
+		"SELECT id FROM {b} b WHERE [|NOT] EXISTS (SELECT FROM {a} a WHERE a.n [=|>] b.a AND {if}) AND id < 9",
 		"SELECT id FROM {a} a WHERE id < [90|9999] + 0 * k AND [|NOT] EXISTS (SELECT FROM {b} b WHERE " +
 			"[b.id = a.n|a.id = b.id|b.a = a.id AND b.id > a.n] AND b.[a = 9|name = 'x' AND b.id = 8]) [|ORDER BY {k} LIMIT 2]",
 		"SELECT id FROM {b} b [|WHERE name = 'x'] ORDER BY name [|DESC], id [|DESC] LIMIT 20",
-		"SELECT * FROM (SELECT n, count(*) c FROM {a} a WHERE {c} GROUP BY n [|LIMIT 9]) g WHERE [n = 11|c = 29|n < 2]",
+		"SELECT * FROM (SELECT n, count(*) c FROM {a} a WHERE {if} GROUP BY n [|LIMIT 9]) g WHERE [n = 11|c = 29|n < 2]",
 		"WITH w AS (SELECT n + 1 m, n, id FROM {a} a) SELECT w.id FROM w [|, w x] WHERE w.[n|m] = 8 AND w.id < 50 LIMIT 9",
 		"SELECT id FROM {a} a WHERE [k IN (0, 1)|n IN (5, 7, 3, 99)|n = ANY ('{1,2}')|k IN (1, 0) AND n IN (4, 2)] " +
-			"AND {c} ORDER BY [id|id DESC|k, id|{k}|{k}, {k}] LIMIT [1|40] [|FOR UPDATE SKIP LOCKED]",
+			"AND {if} ORDER BY [id|id DESC|k, id|{k}|{k}, {k}] LIMIT [1|40] [|FOR UPDATE SKIP LOCKED]",
 		"SELECT id FROM {a} a WHERE k IN (1, 2) AND id + 0 > 1150 ORDER BY [s|n|id DESC] LIMIT 2 FOR UPDATE SKIP LOCKED",
 		"SELECT sum((SELECT [max(n)|min(id)|max(id)|count(*)] FROM {a} a WHERE " + plannedCorrelation + ")) FROM {b} b",
 		"SELECT b.id, x FROM {b} b, LATERAL (SELECT id x FROM {a} a WHERE " + plannedCorrelation +
@@ -85,51 +103,141 @@ func chooseAmong(text string, random *rand.Rand) string {
 
 // {o} ends a subquery. OFFSET 0 hides from the planner what is inside one, and the keys of a table.
 var (
-	asPlanned = strings.NewReplacer("{a}", "a", "{b}", "b", "{o}", "")
-	asScanned = strings.NewReplacer("{a}", "(SELECT * FROM a OFFSET 0)", "{b}", "(SELECT * FROM b OFFSET 0)",
-		"{o}", "OFFSET 0", "FOR UPDATE SKIP LOCKED", "", "FOR UPDATE OF a", "")
+	tableName = regexp.MustCompile(`\{([a-e])\}`)
+	locking   = regexp.MustCompile(`FOR (UPDATE|SHARE)( OF \w| SKIP LOCKED| NOWAIT)?`)
 )
 
-// work runs a query, and returns its result and its cost in keys scanned. An operation counts as 16.
-func (s *mapStore) work(query string, isClient bool) (result string, cost int) {
+func asPlanned(template string) string {
+	return strings.ReplaceAll(tableName.ReplaceAllString(template, "$1"), "{o}", "")
+}
+
+func asScanned(template string) string {
+	query := tableName.ReplaceAllString(template, "(SELECT * FROM $1 OFFSET 0)")
+	return strings.ReplaceAll(locking.ReplaceAllString(query, ""), "{o}", "OFFSET 0")
+}
+
+// work is what a query has done. It polls after some operations, and after 4,096 rows that it tests.
+type work struct{ operations, locks, keys, polls int }
+
+// cost returns the work in keys scanned. An operation counts as 16.
+func (w work) cost() int { return 16*w.operations + w.keys }
+
+func (w work) plus(v work) work {
+	return work{w.operations + v.operations, w.locks + v.locks, w.keys + v.keys, w.polls + v.polls}
+}
+
+// work runs a query, and returns its result and its work.
+func (s *mapStore) work(query string, isClient bool) (result string, w work) {
 	s.env.IsClient, s.meter = isClient, &meter{counts: map[string]int{}}
 	result = s.run(query)
-	return result, 16*len(s.log) + s.meter.counts["scanned keys"]
+	n := s.meter.counts
+	return result, work{len(s.log), n["GET with lock"] + n["SCAN with lock"], n["scanned keys"], n["polls"]}
 }
 
 // compareWithFullScans checks that a query returns the rows that it does if it reads whole tables in the
-// order of FROM. It may cost as much more as it does to read and lock each row through an index.
-func (s *mapStore) compareWithFullScans(template string, comparesWork bool) {
-	query := asPlanned.Replace(template)
-	want, full := s.work(asScanned.Replace(template), false)
-	for _, isClient := range []bool{false, true} {
-		got, cost := s.work(query, isClient)
-		if got != want || strings.HasPrefix(want, "error") {
+// order of FROM. It returns the work of that, and of the plans for a script and for a client.
+func (s *mapStore) compareWithFullScans(template string) (full work, planned [2]work) {
+	query := asPlanned(template)
+	want, full := s.work(asScanned(template), false)
+	for i, isClient := range []bool{false, true} {
+		var got string
+		if got, planned[i] = s.work(query, isClient); got != want || strings.HasPrefix(want, "error") {
 			s.t.Errorf("%s\nclient: %t\n got %.200s\nwant %.200s", query, isClient, got, want)
-		} else if comparesWork && cost > 60*full {
-			s.t.Errorf("%s\nclient: %t\ncosts %d, and with full scans %d", query, isClient, cost, full)
 		}
 	}
+	return full, planned
 }
 
+// The golden file has the work of the first queries of each template, which -v lists. A count that grows
+// is a regression.
 func TestPlansAgreeWithFullScans(t *testing.T) {
-	s, random := newPlannedStore(t), rand.New(rand.NewPCG(1, 2))
-	parts := strings.NewReplacer("{c}", plannedConditions, "{k}", plannedKey)
-	for i := range testsize.Pick(10, 100) * len(plannedQueries) {
-		s.compareWithFullScans(chooseAmong(parts.Replace(plannedQueries[i%len(plannedQueries)]), random), true)
+	s := newPlannedStore(t)
+	parts := strings.NewReplacer("{if}", plannedConditions, "{k}", plannedKey, "{ifc}", typedConditions,
+		"{kc}", typedKey)
+	steps := [2]map[string]int{{}, {}}
+	var b strings.Builder
+	b.WriteString("# {operations locks keys polls} for a script, and for a client of the server\n")
+	for n, template := range slices.Concat(plannedQueries, typedQueries) {
+		random := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE([]byte(template))), 2))
+		isLarge, counted := n < len(plannedQueries), 40
+		if isLarge {
+			counted = 10
+		}
+		sums, isKnown := [2]work{}, map[string]bool{}
+		for i := range testsize.Pick(counted, 10*counted) {
+			query := chooseAmong(parts.Replace(template), random)
+			if isKnown[query] {
+				continue
+			}
+			isKnown[query] = true
+			full, planned := s.compareWithFullScans(query)
+			if testing.Verbose() {
+				t.Log(query, planned)
+			}
+			for k, w := range planned {
+				// Without its locks, a plan may at worst get each row through an index, for two aggregates.
+				if isLarge && w.cost()-16*w.locks > 2*18*full.cost()+4096*full.polls {
+					t.Errorf("%s\ndoes %+v, and with full scans %+v", query, w, full)
+				}
+				if i < counted {
+					sums[k] = sums[k].plus(w)
+					countSteps(reflect.ValueOf(s.plan(asPlanned(query), k == 1)), "", steps[k])
+				}
+			}
+		}
+		fmt.Fprintf(&b, "%.90s\n    %v %v\n", template, sums[0], sums[1])
+	}
+	b.WriteString("\n# How often the plans have each part\n")
+	for _, name := range slices.Sorted(maps.Keys(steps[1])) {
+		fmt.Fprintln(&b, name, steps[0][name], steps[1][name])
+	}
+	golden.Hold(t, "testdata/plans.golden", b.String())
+}
+
+// countSteps counts the fields that are set in the parts of a plan, and the elements of their lists. Some
+// make no difference to the work on a small table.
+func countSteps(v reflect.Value, name string, counts map[string]int) {
+	switch v.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		countSteps(v.Elem(), name, counts)
+	case reflect.Slice, reflect.Array:
+		for i := range v.Len() {
+			counts[name+" elements"]++
+			countSteps(v.Index(i), name, counts)
+		}
+	case reflect.Struct:
+		if v.Type().PkgPath() != reflect.TypeFor[plan.Plan]().PkgPath() {
+			return
+		}
+		for field, value := range v.Fields() {
+			if name := v.Type().Name() + "." + field.Name; !value.IsZero() {
+				if counts[name]++; name != "Scan.Limit" { // it points up the tree
+					countSteps(value, name, counts)
+				}
+			}
+		}
 	}
 }
 
 // A join without an equality stops its lookups for a small right side, and keeps them for a large one.
 func TestJoinsWithoutEquality(t *testing.T) {
 	s := newPlannedStore(t)
-	const small = "SELECT count(*), sum(b.id) FROM {a} a LEFT JOIN {b} b ON b.a IN (a.id, a.n)"
-	s.compareWithFullScans(small, true)
-	if s.work(asPlanned.Replace(small), true); len(s.log) > 1200 {
-		t.Errorf("%d operations for a right side of 70 rows", len(s.log))
+	// The first 200 of the 250 left rows always look up their matches.
+	for size, lookups := range map[int]int{100: 200, 101: 250, 1200: 250} {
+		query := fmt.Sprintf("SELECT count(*), sum(a.id) FROM generate_series(1, 250) g LEFT JOIN {a} a "+
+			"ON a.id BETWEEN g AND g + 1 AND a.id + 0 <= %d", size)
+		_, planned := s.compareWithFullScans(query)
+		for _, w := range planned {
+			if w.operations != lookups+1 { // and one scan of the right side
+				t.Errorf("%d operations for a right side of %d rows", w.operations, size)
+			}
+		}
 	}
-	s.compareWithFullScans("SELECT count(*), sum(a.id) FROM generate_series(1, 250) g "+
-		"LEFT JOIN {a} a ON a.id BETWEEN 5 * g AND 5 * g + 1", true)
+	_, planned := s.compareWithFullScans(
+		"SELECT count(*), sum(b.id) FROM {a} a LEFT JOIN {b} b ON b.a IN (a.id, a.n)")
+	if n := planned[1].operations; n > 1200 {
+		t.Errorf("%d operations for a right side of 70 rows", n)
+	}
 }
 
 // A correlated subquery does not walk an index that ignores its condition, row after row.

@@ -89,12 +89,17 @@ func (s *mapStore) apply(op *engine.Op, isAside bool) (r engine.Result) {
 	return r
 }
 
-func describeOp(op *engine.Op) string {
-	text := map[engine.OpKind]string{
+var (
+	opNames = map[engine.OpKind]string{
 		engine.OpGet: "GET", engine.OpScan: "SCAN", engine.OpPut: "PUT", engine.OpCPut: "CPUT",
 		engine.OpDelete: "DELETE", engine.OpIncr: "INCR", engine.OpLock: "LOCK",
 		engine.OpSavepoint: "SAVEPOINT", engine.OpRelease: "RELEASE", engine.OpRollbackTo: "ROLLBACK TO",
-	}[op.Kind] + " " + op.Key
+	}
+	lockNames = map[engine.LockMode]string{engine.Shared: " (S)", engine.Exclusive: " (X)"}
+)
+
+func describeOp(op *engine.Op) string {
+	text := opNames[op.Kind] + " " + op.Key
 	if op.Kind == engine.OpScan {
 		text += ".." + strings.ReplaceAll(op.To, "\x00", "+")
 	}
@@ -104,7 +109,7 @@ func describeOp(op *engine.Op) string {
 	if op.IfLocked != 0 {
 		text += " NOWAIT"
 	}
-	return text + map[engine.LockMode]string{engine.Shared: " (S)", engine.Exclusive: " (X)"}[op.Lock]
+	return text + lockNames[op.Lock]
 }
 
 // run runs statements, each as a transaction. It returns the rows of the last, or its error, and
