@@ -1,0 +1,331 @@
+//go:build unix
+
+package race
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"conclave/internal/race/gate"
+	"conclave/internal/race/outcome"
+	"conclave/internal/race/report"
+	"conclave/internal/race/search"
+	"conclave/internal/server/statement"
+	"conclave/internal/sql/types"
+)
+
+// These tests judge runs that are written out, so they need neither a database nor psql.
+
+var counter = &outcome.Table{Name: "t", Columns: []outcome.Column{{Name: "n"}}}
+
+// stateOf returns the changes that leave n in the table's only row, which starts as 0.
+func stateOf(n string) outcome.Changes {
+	if n == "0" {
+		return nil
+	}
+	return outcome.Changes{{Table: counter, Added: []outcome.Row{{n}}, Removed: []outcome.Row{{"0"}}}}
+}
+
+// parseRun reads the steps of a run, which | separates, and after => its outcome: the value of n, and
+// each command's output. An output that ends in ! has the exit code 1, and - is no answer.
+//
+// A step is a command's name, a statement, and after -> its tag, its SQLSTATE, or its values in
+// brackets. A name in lower case leaves the transaction open. Each step uses the table of its statement.
+func parseRun(text string) *run {
+	steps, result, _ := strings.Cut(text, "=> ")
+	r := &run{activity: make([]gate.Activity, 3), footprints: map[*gate.Request]search.Footprint{}}
+	for i, word := range strings.Fields(result) {
+		if i == 0 {
+			r.outcome.Changes = stateOf(word)
+		} else if word == "-" {
+			r.outcome.Answers = append(r.outcome.Answers, nil)
+		} else {
+			answer := &outcome.Answer{Code: strings.Count(word, "!"), Stdout: strings.TrimSuffix(word, "!")}
+			r.outcome.Answers = append(r.outcome.Answers, answer)
+		}
+	}
+	for line := range strings.SplitSeq(steps, "|") {
+		if line = strings.TrimSpace(line); line == "" {
+			continue
+		}
+		st := parseStatement(line[2:])
+		step := &gate.Request{
+			Command: int(strings.ToUpper(line)[0] - 'A'), InTxn: line[0] >= 'a', Txn: len(r.steps),
+			Statements: []*gate.Statement{st},
+		}
+		var footprint search.Footprint
+		if table := (search.Span{From: fmt.Sprint(st.HasName("t"))}); st.IsRead() {
+			footprint.Read(table)
+		} else {
+			footprint.Write(table)
+		}
+		if st.Err != nil {
+			r.activity[step.Command].Failed = append(r.activity[step.Command].Failed, st)
+		}
+		r.steps, r.events = append(r.steps, step), append(r.events, report.Event{Request: step})
+		r.footprints[step] = footprint
+	}
+	return r
+}
+
+func parseStatement(text string) *gate.Statement {
+	sql, result, _ := strings.Cut(text, " -> ")
+	st := &gate.Statement{Statement: statement.Split(sql, false)[0], Tag: result}
+	switch {
+	case strings.HasPrefix(result, "["):
+		st.Tag, st.Rows, st.RowCount = "SELECT 1", [][]types.Value{nil}, 1
+		for value := range strings.FieldsSeq(strings.Trim(result, "[]")) {
+			known := map[string]types.Value{"t": types.OfBool(true), "f": types.OfBool(false), "NULL": {}}
+			v, isKnown := known[value]
+			if !isKnown {
+				v = types.OfText(value)
+			}
+			st.Rows[0] = append(st.Rows[0], v)
+		}
+	case len(result) == 5:
+		st.Tag, st.Err = "", &gate.Error{Code: result}
+	}
+	return st
+}
+
+// newBaselines returns baselines in which the serial runs are known, by the name of their order.
+func newBaselines(commands []string, serial map[string]string) *baselines {
+	b := &baselines{runner: &runner{commands: commands}, byOrder: map[string]*baseline{}}
+	for _, line := range commands {
+		b.classes = append(b.classes, slices.Index(commands, line))
+	}
+	b.comparer = outcome.NewComparer(outcome.State{"t": {Table: counter}}, b.classes)
+	for name, text := range serial {
+		base := &baseline{samples: []*run{parseRun(text)}}
+		if base.order, _ = search.Parse(name); strings.HasPrefix(name, "claims") {
+			base.order, base.claims = search.Serial(0, 1), []int{0, 1}
+		}
+		b.byOrder[name] = base
+	}
+	return b
+}
+
+func describeVerdict(v *verdict, err error) string {
+	if v == nil || err != nil {
+		return strings.TrimSuffix(fmt.Sprint(err), "<nil>")
+	}
+	text := fmt.Sprintf("%s of %s near %v: %s", v.Kind, search.Name(v.Command), v.Nearest,
+		strings.Join(v.cause, "/"))
+	for i, isSet := range []bool{v.IsByClaims, v.IsLost, v.IsSilent} {
+		if isSet {
+			text += []string{", by claims", ", lost", ", silent"}[i]
+		}
+	}
+	return strings.Join(strings.Fields(text), " ")
+}
+
+const (
+	writes   = "UPDATE t SET n = 1 -> UPDATE 1"
+	misses   = "UPDATE t SET n = 1 WHERE n = 0 -> UPDATE 0"
+	reads    = "SELECT n FROM t -> "
+	claimJob = "SELECT id FROM jobs FOR UPDATE SKIP LOCKED -> "
+	claims   = "a " + claimJob + "[1] | b " + claimJob + "[2] | "
+)
+
+func TestVerdictsOnRaces(t *testing.T) {
+	b := newBaselines([]string{"x", "y"}, map[string]string{
+		"A,B": "=> 12 first late!", "B,A": "=> 21 second first", "A": "=> 1 first -", "B": "=> 2 - first",
+		"claims[0 1]": "=> 7 one two",
+	})
+	const race, rejectedWrite = "race of B near A,B: t.n/answer of y", "UPDATE t SET n = WHERE n ="
+	const conflict = "conflict of B near A,B: "
+	for text, want := range map[string]string{
+		"=> 12 first late!": "", "=> 21 second first": "",
+		"=> 1 first late!": "race of A near A,B: t.n", "=> 1 second first": "race of A near B,A: t.n",
+		"=> 1 first first": race, "=> 21 first first": "race of A near B,A: answer of x",
+		"=> 1 first late": race,
+
+		// B meets a conflict. That is harmless only if the rest is what A alone leaves.
+		"B " + misses + " => 1 first no":                        conflict + rejectedWrite,
+		"A " + misses + " => 2 no first":                        "conflict of A near B,A: " + rejectedWrite,
+		"A " + misses + " | B " + misses + " => 0 no no":        conflict + rejectedWrite,
+		"A " + misses + " | B " + misses + " => 1 no no":        "race of B near A,B: t.n/answer of x/answer of y",
+		"B " + misses + " => 2 first no":                        race,
+		"A " + misses + " => 1 first no":                        race,
+		"B " + writes + " => 1 first no":                        race,
+		"B " + misses + " => 1 first first":                     race, // it claims to have succeeded
+		"B " + misses + " => 1 first second":                    conflict + rejectedWrite,
+		"B SELECT pg_try_advisory_lock(1) -> [f] => 1 first no": conflict + "SELECT pg_try_advisory_lock ( )",
+		"B SELECT pg_try_advisory_lock(1) -> [t] => 1 first no": race,
+		"B SELECT pg_try_advisory_lock(1) -> [] => 1 first no":  race,
+		"B SELECT pg_try_advisory_lock(1) FROM t => 1 first no": race,
+		"B " + reads + "[f] => 1 first no":                      race,
+		"B " + claimJob + "SELECT 0 => 1 first no":              conflict + strings.TrimSuffix(claimJob, " -> "),
+		"B " + claimJob + "[1] => 1 first no":                   race,
+
+		"B COMMIT -> 40001 => 1 first late!":                   "error of B near A,B: COMMIT /40001",
+		"B COMMIT -> 40001 => 1 first first":                   race,
+		"B COMMIT -> 23505 => 1 first late!":                   "race of A near A,B: t.n",
+		"B " + misses + " => 1 first late!":                    "race of A near A,B: t.n",
+		"B END -> 23505 | B COMMIT -> 40P01 => 1 first no!":    "error of B near A,B: COMMIT /40P01",
+		"B COMMIT -> 23505 | B SELECT -> 25P02 => 1 first no!": "error of B near A,B: COMMIT /23505",
+
+		// Workers may share jobs in any way, unless they claim one twice or read what another writes.
+		claims + "A " + reads + "[1] | B " + writes + " => 7 one two":         "",
+		claims + "A " + reads + "[1] | B " + writes + " => 8 one two":         "race of A near A,B: t.n, by claims",
+		claims + "A " + writes + " | B " + writes + " => 8 one two":           "",
+		claims + "A " + reads + "[1] | A " + writes + " => 8 one two":         "",
+		claims + "A " + reads + "[1] | B " + reads + "[1] => 8 one two":       "",
+		claims + "a " + reads + "[1] | B " + writes + " => 8 one two":         "race of A near A,B: t.n, by claims",
+		claims + "a SELECT FROM t FOR UPDATE | B " + writes + " => 8 one two": "",
+		claims + "A SELECT FROM t FOR UPDATE | B " + writes + " => 8 one two": "race of A near A,B: t.n, by claims",
+		claims + "B UPDATE t SET n = 1 -> 23505 => 8 one two":                 "race of A near A,B: t.n, by claims",
+		"a " + claimJob + "[1] | b " + claimJob + "[1] => 8 one two":          "race of A near A,B: t.n, by claims",
+		"a " + claimJob + "[NULL] | b " + claimJob + "[NULL] => 8 one two":    "",
+		"a " + claimJob + "[] | b " + claimJob + "[] => 8 one two":            "",
+		"a " + claimJob + "[1] | a " + claimJob + "[2] => 1 first late!":      "race of A near A,B: t.n",
+	} {
+		r := parseRun(text)
+		r.schedule = search.Serial(1, 0)
+		v, err := b.judge(t.Context(), r)
+		if got := describeVerdict(v, err); got != want {
+			t.Errorf("%s\n got %s\nwant %s", text, got, want)
+		} else if v != nil && (v.Schedule.String() != "B,A" || len(v.Events) != len(r.events)) {
+			t.Errorf("%s: the finding is %+v", text, v.Finding)
+		}
+	}
+	if !onlyDividesJobs(parseRun("a " + claimJob + "[1] | a " + claimJob + "[1]")) {
+		t.Error("a worker may claim its own job again")
+	}
+	if got := describeVerdict(b.judge(t.Context(), &run{stall: new(stallError)})); got != "" {
+		t.Errorf("a run without an outcome: %s", got)
+	}
+}
+
+// Identical commands have one name in a finding, and an answer of either is serial for both.
+func TestVerdictsOnTwins(t *testing.T) {
+	b := newBaselines([]string{"x", "x"}, map[string]string{"A,B": "=> 2 one two", "A": "=> 1 one -"})
+	for text, want := range map[string]string{
+		"=> 2 two one": "", "=> 2 no no": "race of B near A,B: answer of x",
+		"B " + misses + " => 1 one one": "race of B near A,B: t.n/answer of x",
+	} {
+		if got := describeVerdict(b.judge(t.Context(), parseRun(text))); got != want {
+			t.Errorf("%s\n got %s\nwant %s", text, got, want)
+		}
+	}
+}
+
+// A wrong answer is only a warning if a reference run shows that a read after the last write is its reason.
+func TestVerdictsOnLateReads(t *testing.T) {
+	b := newBaselines([]string{"x", "y"}, map[string]string{"A,B": "=> 2 1 2", "B,A": "=> 2 2 1"})
+	like := func(first, last string) string {
+		return "A " + reads + first + " | A " + writes + " | A " + reads + last + " | B " + reads + "[0] "
+	}
+	token := strings.Repeat("x", 11)
+	for _, c := range []struct {
+		run, reference string
+		want           report.Kind
+	}{
+		{like("[0]", "[2]") + "=> 2 2 2", like("[0]", "[1]") + "=> 2 1 2", report.Answer},
+		{like("[0]", "[2]") + "=> 3 2 2", like("[0]", "[1]") + "=> 2 1 2", report.Race},
+		{like("[0]", "[2]") + "=> 2 2 2", like("[0]", "[1]") + "=> 2 1 1", report.Race},
+		{like("[0]", "[2]") + "=> 2 2 2", like("[1]", "[1]") + "=> 2 1 2", report.Race},
+		{like("[0]", "[2]") + "=> 2 2 2", like("[0]", "[1]") + "| B SELECT => 2 1 2", report.Race},
+		{like("[0]", "[2]") + "=> 2 2 2", "A " + reads + "[0] => 2 1 2", report.Race},
+		{like("[0]", "[2]") + "=> 2 2 2", "stalls", report.Race},
+		{like("[a"+token+"]", "[2]") + "=> 2 2 2", like("[b"+token+"]", "[1]") + "=> 2 1 2", report.Answer},
+		{like("[a"+token+"]", "[2]") + "=> 2 2 2", like("["+token+"]", "[1]") + "=> 2 1 2", report.Race},
+		{"A " + reads + "[0] | A " + writes + " => 2 2 2",
+			"A " + reads + "[0] | A " + writes + " => 2 1 2", report.Race},
+	} {
+		r := parseRun(c.run)
+		if c.reference == "stalls" {
+			r.reference = parseRun(like("[0]", "[1]") + "=> 2 1 2")
+			r.reference.stall = new(stallError)
+		} else {
+			r.reference = parseRun(c.reference)
+		}
+		if v, err := b.judge(t.Context(), r); err != nil || v == nil || v.Kind != c.want {
+			t.Errorf("%+v: got %s", c, describeVerdict(v, err))
+		}
+	}
+	for text, want := range map[string]lateRead{
+		"A " + reads + "[1] | A " + reads + "[1]":                               {},
+		"A " + writes + " | A COMMIT | A " + reads + "[1] | A " + reads + "[1]": {1, 2},
+		"A " + writes + " | A " + reads + "[1] | A " + writes:                   {3, 0},
+	} {
+		if got := findLateRead(parseRun(text).steps); got != want {
+			t.Errorf("%s: got %+v", text, got)
+		}
+	}
+	for pair, want := range map[[2]string]bool{
+		{writes, misses}: false, {writes, "UPDATE u SET n = 1 -> UPDATE 1"}: false,
+		{writes, "UPDATE t SET n = 1 -> UPDATE 2"}:                               false,
+		{"DELETE FROM t RETURNING n -> [1]", "DELETE FROM t RETURNING n -> [2]"}: true,
+	} {
+		if sameResult(parseStatement(pair[0]), parseStatement(pair[1])) != want {
+			t.Errorf("%q: want %t", pair, want)
+		}
+	}
+}
+
+// The command B reads, and then commits n = 1 and n = 2. A fault hits one of its steps.
+func TestVerdictsOnFaults(t *testing.T) {
+	const steps = "B " + reads + "[0] | B " + writes + " | B DELETE FROM t -> DELETE 1 "
+	b := newBaselines([]string{"x", "y"}, map[string]string{"B": steps + "=> 2 - ok"})
+	normal := b.byOrder["B"].samples[0]
+	normal.states, normal.commits = []outcome.Changes{stateOf("1"), stateOf("2")}, []int{1, 2}
+	_ = b.comparer.Ignore("stdout")
+	for _, c := range []struct {
+		hit           int
+		outcome, want string
+	}{
+		{1, "2 - error!", ""}, {1, "0 - error!", ""}, {1, "0 - error", ""}, {1, "0 - ok!", ""}, {-1, "3 - ok", ""},
+		{1, "0 - ok", "fault of B near B: t.n/UPDATE t SET n = ;, lost, silent"},
+		{2, "1 - ok", "fault of B near B: t.n/DELETE FROM t ;, lost, silent"},
+		{2, "1 - error!", "partial of B near B: t.n, lost"},
+		{2, "3 - error!", "fault of B near B: t.n/DELETE FROM t ;"},
+		{0, "3 - ok", "fault of B near B: t.n, silent"},
+	} {
+		r := parseRun(steps + "=> " + c.outcome)
+		if r.schedule = *schedule("B:conflict@1"); c.hit >= 0 {
+			r.hit = r.steps[c.hit]
+		}
+		v, err := b.judge(t.Context(), r)
+		if got := describeVerdict(v, err); got != c.want || v != nil && v.Commits != 2 {
+			t.Errorf("%+v: got %s", c, got)
+		}
+	}
+	normal.steps[0].Txn = 1 // now the read is in the transaction of the first write
+	r := parseRun(steps + "=> 3 - ok")
+	r.schedule, r.hit = *schedule("B:conflict@1"), r.steps[0]
+	if got := describeVerdict(b.judge(t.Context(), r)); !strings.Contains(got, "t.n/UPDATE") {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestSteeringOfReferenceRuns(t *testing.T) {
+	// A writes in its second step, and reads in its fourth. B's second step is a write too.
+	late, claimed := runMode{lateReads: []lateRead{{2, 3}, {2, 0}, {}}}, runMode{claims: []int{0, 1, 0}}
+	for _, c := range []struct {
+		mode          runMode
+		steps         string // the commands of those so far; the last is the current one
+		enabled       search.Set
+		planned, want int // -1 leaves the turn to the schedule
+	}{
+		{runMode{}, "00", 0b11, 1, -1}, {late, "", 0b11, 0, -1},
+		{late, "000", 0b11, 1, 0}, {late, "000", 0b10, 1, -1}, {late, "00", 0b11, 1, -1},
+		{late, "111", 0b11, 0, -1},
+		{late, "001", 0b11, 1, 0}, {late, "001", 0b10, 1, -1}, {late, "01", 0b11, 1, -1},
+		{late, "0011", 0b11, 1, -1}, {late, "110", 0b11, 0, -1}, {late, "0001", 0b11, 1, 0},
+		{claimed, "", 0b11, 1, 0}, {claimed, "0", 0b11, 1, 0}, {claimed, "0", 0b110, 2, 1},
+		{claimed, "01", 0b101, 2, 0}, {claimed, "0101", 0b101, 2, -1},
+	} {
+		s := &scheduler{runner: &runner{environment: &environment{gate: gate.New("")}}, mode: c.mode, current: -1}
+		for _, digit := range c.steps {
+			s.current, _ = strconv.Atoi(string(digit))
+			s.steps = append(s.steps, parseRun(search.Name(s.current)+" "+claimJob+"[1]").steps...)
+		}
+		if got, ok := s.steer(c.planned, c.enabled); ok != (c.want >= 0) || ok && got != c.want {
+			t.Errorf("%+v: got %d, %t", c, got, ok)
+		}
+	}
+}
