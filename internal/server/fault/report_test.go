@@ -42,6 +42,7 @@ func TestCommands(t *testing.T) {
 		"HELP FAULT 'x'": "other", "FAULT": "42601", "FAULT flood": "42601", "FAULTS x": "42601",
 		"FAULTS 'x'": "42601", "FAULTS x 'x'": "42601", "FAULT CLEAR 'x'": "42601",
 		"FAULT 'conflict' 'x'": "42601", "FAULT 'conflict": "42601", "FAULT crash 101%": "42601",
+		"FAULT MATCHING 'x'":                     "42601",
 		"FAULT crash EVERY 99999999999999999999": "42601", "FAULT crash MATCHING x 'x'": "42601",
 	} {
 		wantParts(t, h.command(text), want)
@@ -256,6 +257,7 @@ func TestWhatLooksLikeARetry(t *testing.T) {
 }
 
 func TestRetryWithNewSerials(t *testing.T) {
+	many := "INSERT (" + strings.Repeat("0, ", maxNumbers-1)
 	for _, test := range []struct {
 		source, first, second string // source returns 1, and in the second transaction 2
 		warns                 bool
@@ -267,6 +269,11 @@ func TestRetryWithNewSerials(t *testing.T) {
 		{"INSERT", "INSERT (2)", "INSERT (1)", false},
 		{"INSERT", "INSERT (1.05)", "INSERT (2.5)", false},
 		{"INSERT", "INSERT t1", "INSERT t2", false},
+		{"INSERT", "INSERT (1, 0)", "INSERT (2, 0)", true},
+		{"INSERT", "INSERT (01)", "INSERT (02)", false},
+		{"INSERT", "INSERT (99999999999999999998)", "INSERT (99999999999999999999)", false},
+		{"INSERT", many + "1)", many + "2)", true},
+		{"INSERT", many + "0, 1)", many + "0, 2)", false},
 		{"SELECT value FROM jobs", "INSERT (1)", "INSERT (2)", false},
 	} {
 		h := newHarness(t, "unknown-committed")

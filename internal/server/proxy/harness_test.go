@@ -38,7 +38,7 @@ func serveUpstream(t testing.TB, upstream *Upstream, faults ...string) (*Server,
 }
 
 func newInjector(t testing.TB, faults ...string) *fault.Injector {
-	config := fault.Config{Seed: 1, HasNoCluster: true}
+	config := fault.Config{Seed: 1, HasNoCluster: true, History: 100}
 	for _, text := range faults {
 		f, err := fault.Parse(text)
 		if err != nil {
@@ -56,7 +56,11 @@ func newInjector(t testing.TB, faults ...string) *fault.Injector {
 //	B sql       Parse, Bind and Execute, with a binary result
 //	P name sql  Parse
 //	C name      Close
-//	X name      Bind and Execute
+//	D name      Describe
+//	X name      Bind and Execute; A also sends the binary parameter 7
+//	T sql       Parse of the statement t, whose parameter is an int4
+//	K           Close of the unnamed portal
+//	F           FunctionCall of pg_backend_pid
 //	L sql       Parse, Bind and Execute with a limit of one row; M continues it
 //	S, H        Sync, Flush
 //	d row, c, f CopyData, CopyDone, CopyFail
@@ -81,6 +85,17 @@ func encode(script string) (b []byte) {
 			add(&pgproto3.Close{ObjectType: 'S', Name: rest})
 		case "X":
 			add(&pgproto3.Bind{PreparedStatement: rest}, &pgproto3.Execute{})
+		case "A":
+			add(&pgproto3.Bind{PreparedStatement: rest, ParameterFormatCodes: []int16{1},
+				Parameters: [][]byte{{0, 0, 0, 7}}}, &pgproto3.Execute{})
+		case "T":
+			add(&pgproto3.Parse{Name: "t", Query: rest, ParameterOIDs: []uint32{23}})
+		case "D":
+			add(&pgproto3.Describe{ObjectType: 'S', Name: rest})
+		case "K":
+			add(&pgproto3.Close{ObjectType: 'P'})
+		case "F":
+			add(&pgproto3.FunctionCall{Function: 2026})
 		case "L":
 			add(&pgproto3.Parse{Query: rest}, &pgproto3.Bind{}, &pgproto3.Execute{MaxRows: 1})
 		case "M":
@@ -178,7 +193,7 @@ func summarize(m frame.Message) string {
 func (c *client) run(script string) string {
 	b, n := encode(script), 0
 	for rest := b; len(rest) > 0; rest = rest[1+binary.BigEndian.Uint32(rest[1:]):] {
-		n += strings.Count("QS", string(rest[0]))
+		n += strings.Count("QSF", string(rest[0]))
 	}
 	_, _ = c.socket.Write(b) // reading fails too
 	return c.read("Z", n)

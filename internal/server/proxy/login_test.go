@@ -6,11 +6,14 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
 	"fmt"
 	"net"
+	"os"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -68,6 +71,34 @@ func tlsFiles(t *testing.T) map[string]string {
 	return map[string]string{
 		"server.crt": encode("CERTIFICATE", certificate), "server.key": encode("PRIVATE KEY", private),
 		"postgresql.auto.conf": "ssl = on\nssl_max_protocol_version = 'TLSv1.2'",
+	}
+}
+
+// It opens no connection.
+func TestTLSOfClients(t *testing.T) {
+	dir := t.TempDir()
+	for name, text := range tlsFiles(t) {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	u, err := ParseUpstream("host=h hostaddr=::1 sslmode=verify-full requiressl=1 " +
+		"ssl_min_protocol_version=tlsv1.1 ssl_max_protocol_version=TLSv1.2 " +
+		fmt.Sprintf("sslrootcert=%[1]s/server.crt sslcert=%[1]s/server.crt sslkey=%[1]s/server.key", dir))
+	if err != nil {
+		t.Fatal(err)
+	}
+	own, clients := u.Config(), u.hosts[0].routes[0]
+	if clients.Certificates != nil || clients.GetClientCertificate != nil {
+		t.Error("the certificate would authenticate every client")
+	}
+	if clients.InsecureSkipVerify || clients.MinVersion != tls.VersionTLS11 ||
+		clients.MaxVersion != tls.VersionTLS12 {
+		t.Errorf("got %+v", clients)
+	}
+	if addresses, _ := own.LookupFunc(t.Context(), "::2"); fmt.Sprint(addresses) != "[[::1]:5432]" ||
+		own.ConnectTimeout != connectTimeout {
+		t.Errorf("conclave's own connections go to %v, and wait for %v", addresses, own.ConnectTimeout)
 	}
 }
 
@@ -168,5 +199,17 @@ func TestPostgresHosts(t *testing.T) {
 		}
 		_, address := serveUpstream(t, u)
 		connect(t, address).expect("SHOW cluster_name", "["+want+"], SHOW, I")
+	}
+	// The database need not exist yet. Nor need the user, if there is only one host to choose.
+	one := fmt.Sprintf("host=127.0.0.1 port=%d target_session_attrs=read-write dbname=postgres ", a.Port)
+	for url, wantPort := range map[string]int{
+		both + "target_session_attrs=read-write&dbname=missing": b.Port,
+		both + "target_session_attrs=read-write&user=missing":   0,
+		one + "user=missing": a.Port, one + "user=test": 0,
+	} {
+		u, _ := ParseUpstream(url)
+		if err := u.Check(); (err != nil) != (wantPort == 0) || err == nil && int(u.Config().Port) != wantPort {
+			t.Errorf("%s: got %v, and the port %d", url, err, u.Config().Port)
+		}
 	}
 }

@@ -37,7 +37,8 @@ func TestPostgres(t *testing.T) {
 		"Faults": testFaults, "Spared": testSpared, "FailedState": testFailedState,
 		"Commands": testCommands, "Transparency": testTransparency, "Report": testReport,
 		"Streams": testStreams, "Retries": testRetries, "PrepareTransaction": testPrepareTransaction,
-		"FailedCopy": testFailedCopy, "Replication": testReplication,
+		"FailedCopy": testFailedCopy, "Replication": testReplication, "Transcripts": testTranscripts,
+		"OpenTransactions": testOpenTransactions,
 	} {
 		t.Run(name, func(t *testing.T) {
 			connect(t, direct).expect("TRUNCATE t, once", "I")
@@ -183,16 +184,25 @@ func testTransparency(t *testing.T, url, direct string) {
 		}
 		return parts + prefix + pick(statements...)
 	}
+	named := func() (parts string) {
+		for range 1 + random.IntN(4) {
+			parts += pick("P a "+pick(statements...), "P a "+insert, "X a", "X a", "D a", "C a", "E DEALLOCATE a",
+				"E EXECUTE a", "K", "M", "H", "S") + " | "
+		}
+		return parts + "S"
+	}
 	clients := []*client{connect(t, direct), connect(t, idle), connect(t, armed)}
 	for range 600 {
 		script := ""
 		for range 1 + random.IntN(5) {
 			script += pick(some("", "; "), pick(statements...), some("E ", pick(" | ", " | H | "))+" | S",
+				named(),
 				some("", "; "), "L "+pick(statements...)+" | M | S",
 				"E COPY t FROM STDIN | d "+pick("1", "1", "x")+pick(" | c | S", " | f | S"),
 				"COPY t FROM STDIN; "+pick(statements...)+" | d "+pick("1", "1", "x")+" | c") + " | "
 		}
-		script += "ROLLBACK | RESET ALL | WITH d AS (DELETE FROM t RETURNING n) SELECT count(*) FROM d"
+		script += "ROLLBACK | RESET ALL | DEALLOCATE ALL | " +
+			"WITH d AS (DELETE FROM t RETURNING n) SELECT count(*) FROM d"
 		want := clients[0].run(script)
 		for i, c := range clients[1:] {
 			if got := c.run(script); got != want {

@@ -1,0 +1,270 @@
+package proxy
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"conclave/internal/server/frame"
+)
+
+// listen serves each connection to a new port on loopback, and then closes it.
+func listen(t *testing.T, serve func(net.Conn)) (address string) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { listener.Close() })
+	go func() {
+		for socket, err := listener.Accept(); err == nil; socket, err = listener.Accept() {
+			go func() {
+				defer socket.Close()
+				serve(socket)
+			}()
+		}
+	}()
+	return listener.Addr().String()
+}
+
+// The messages of a login, by name.
+var loginMessages = map[string]pgproto3.Message{
+	"ok": &pgproto3.AuthenticationOk{}, "password": &pgproto3.AuthenticationCleartextPassword{},
+	"md5": &pgproto3.AuthenticationMD5Password{}, "gss": &pgproto3.AuthenticationGSS{},
+	"scram":    &pgproto3.AuthenticationSASL{AuthMechanisms: []string{"SCRAM-SHA-256"}},
+	"plus":     &pgproto3.AuthenticationSASL{AuthMechanisms: []string{"SCRAM-SHA-256-PLUS", "SCRAM-SHA-256"}},
+	"oauth":    &pgproto3.AuthenticationSASL{AuthMechanisms: []string{"OAUTHBEARER"}},
+	"both":     &pgproto3.AuthenticationSASL{AuthMechanisms: []string{"OAUTHBEARER", "SCRAM-SHA-256"}},
+	"continue": &pgproto3.AuthenticationSASLContinue{}, "final": &pgproto3.AuthenticationSASLFinal{},
+	"ready":    &pgproto3.ReadyForQuery{TxStatus: 'I'},
+	"starting": &pgproto3.ErrorResponse{Code: stateCannotConnect, Message: "starting up"},
+	"rejected": &pgproto3.ErrorResponse{Code: stateNotAuthorized, Message: "no entry"},
+	"escapes":  &pgproto3.ParameterStatus{Name: "standard_conforming_strings", Value: "off"},
+}
+
+// encodeLogin returns the messages that some words name. Any other word is sent as it is.
+func encodeLogin(words string) (b []byte) {
+	for word := range strings.FieldsSeq(words) {
+		if m := loginMessages[word]; m != nil {
+			b = append(b, frame.Encode(m)...)
+		} else {
+			b = append(b, word...)
+		}
+	}
+	return b
+}
+
+func describeLogin(t *testing.T, messages []byte) string {
+	var words []string
+	forEachMessage(t, messages, func(m frame.Message) {
+		word := summarize(m)
+		for name, known := range loginMessages {
+			if slices.Equal(m, frame.Encode(known)) {
+				word = name
+			}
+		}
+		words = append(words, word)
+	})
+	return strings.Join(words, " ")
+}
+
+// A challenge that require_auth forbids never reaches the client. The client has two answers to give.
+func TestLoginRelaysWhatThePolicyAllows(t *testing.T) {
+	for _, test := range []struct {
+		policy         authPolicy
+		upstream, want string
+		answers        int
+	}{
+		{"", "escapes ok ready", "escapes ok ready", 0},
+		{"", "md5 rejected ready", "md5 rejected", 1},
+		{"", "plus continue final ok ready", "scram continue final ok ready", 2},
+		{"", "scram continue continue ok ready", "scram continue continue", 2},
+		{"", "ok", "ok 08006", 0},
+		{"", "R\x00\x00\x00\x04 ready", "<R> ready", 0},
+		{"md5", "md5 ok ready", "md5 ok ready", 1},
+		{"md5,gss", "gss ok ready", "gss ok ready", 1},
+		{"md5", "password ok ready", "28000", 0},
+		{"md5", "scram", "28000", 0},
+		{"md5", "ok ready", "28000", 0},
+		{"md5", "R\x00\x00\x00\x08\x00\x00\x00\x63", "28000", 0},
+		{"!password", "password", "28000", 0},
+		{"!password", "ok ready", "ok ready", 0},
+		{"scram-sha-256", "both continue final ok ready", "scram continue final ok ready", 2},
+		{"scram-sha-256", "scram continue ok ready", "scram continue 28000", 2}, // the server has proved nothing
+		{"oauth", "both ok ready", "oauth ok ready", 1},
+		{"oauth,scram-sha-256", "both ok ready", "both 28000", 1},
+	} {
+		var toClient []byte
+		answers := 0
+		client := newMemorySocket(func(p []byte) { toClient = append(toClient, p...) })
+		upstream := newMemorySocket(func(p []byte) { forEachMessage(t, p, func(frame.Message) { answers++ }) })
+		client.push(slices.Repeat(frame.Encode(&pgproto3.PasswordMessage{}), 2), true)
+		upstream.push(encodeLogin(test.upstream), true)
+		c := newConn(nil, client)
+		c.attach(upstream)
+		first, _ := c.fromUpstream.Next()
+		isIn := c.logIn(first, test.policy)
+		if got := describeLogin(t, toClient); got != test.want || isIn != strings.HasSuffix(got, "ready") ||
+			answers != test.answers || c.hasEscapes != strings.Contains(got, "escapes") {
+			t.Errorf("%+v: got %q, %t, and %d answers", test, got, isIn, answers)
+		}
+	}
+}
+
+// fakeHost answers a startup packet with some words, and a request for TLS with N. closed gets a value
+// whenever the client closes a connection.
+func fakeHost(t *testing.T, words string, closed chan<- bool) (address string) {
+	return listen(t, func(socket net.Conn) {
+		packet := make([]byte, 1000)
+		answer := encodeLogin(words)
+		if n, _ := socket.Read(packet); n == 8 && !strings.HasPrefix(words, "?") {
+			answer = []byte("N")
+		}
+		_, _ = socket.Write(answer)
+		_ = socket.(*net.TCPConn).CloseWrite()
+		_, _ = io.Copy(io.Discard, socket)
+		closed <- true
+	})
+}
+
+func TestChoiceOfAHost(t *testing.T) {
+	const notPostgres, noTLS = "host 0: it does not answer as PostgreSQL", "host 0: it does not accept TLS"
+	for _, test := range []struct {
+		hosts, sslmode, want string
+		connections          int
+	}{
+		{"ok,ok", "disable", "0 1", 1}, {"ok", "prefer", "0", 2}, {"ok", "allow", "0", 1},
+		{"rejected,ok", "disable", "0 1", 1}, {"rejected", "allow", "0", 2},
+		{"starting,?,ok", "disable", "2 0 1", 3}, {"starting", "disable", "host 0: starting up", 1},
+		{"starting,?", "disable", "host 0: starting up", 2}, {"?,starting", "disable", "host 1: starting up", 2},
+		{"ok", "require", noTLS, 1}, {"?", "require", notPostgres, 1},
+		{"", "disable", notPostgres, 1}, {"", "prefer", notPostgres, 2}, {"", "allow", notPostgres, 2},
+		{"ready", "disable", notPostgres, 1}, {"v\x00\x00\x00\x04", "disable", "0", 1},
+		{"R\x00\x00\x00\x03", "disable", notPostgres, 1}, {"R\x00\x01\x00\x04", "disable", notPostgres, 1},
+		{"R\x00\x00\x00\x08\x00", "disable", "host 0: unexpected EOF", 1},
+		{"R\x00", "disable", "host 0: unexpected EOF", 1},
+	} {
+		var addresses, names []string
+		closed := make(chan bool, 10)
+		for words := range strings.SplitSeq(test.hosts, ",") {
+			address := fakeHost(t, words, closed)
+			names, addresses = append(names, address, fmt.Sprint(len(addresses))), append(addresses, address)
+		}
+		u, err := ParseUpstream("postgres://u@" + strings.Join(addresses, ",") + "/d?sslmode=" + test.sslmode)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := ""
+		if err := u.Check(); err != nil {
+			got = strings.Replace(err.Error(), "cannot connect to the upstream server at", "host", 1)
+		} else {
+			for _, h := range u.hosts {
+				got = strings.TrimSpace(got + " " + h.address)
+			}
+		}
+		if got = strings.NewReplacer(names...).Replace(got); !strings.HasPrefix(got, test.want) {
+			t.Errorf("%+v: got %q", test, got)
+		}
+		for range test.connections {
+			<-closed // a socket that is left open makes the test hang
+		}
+		if len(closed) > 0 {
+			t.Errorf("%+v: there were more connections", test)
+		}
+	}
+}
+
+// A client that cannot be served gets the reason, and leaves nothing behind.
+func TestRefusedClients(t *testing.T) {
+	long := frame.Encode(&pgproto3.PasswordMessage{Password: strings.Repeat("x", maxLoginSize)})
+	for _, test := range []struct{ upstream, request, want string }{
+		{"?", string(startup), "08006, closed"},
+		{"rejected", string(startup), "28000, closed"},
+		{"ok", "\x00\x00\x00\x01", "08P01, closed"},
+		{"md5 ok ready", string(startup) + string(long[:5]), "<R>, closed"},
+		{"ok ready", string(startup), "<R>, I, closed"},
+		{"ok", string(frame.Encode(&pgproto3.CancelRequest{SecretKey: []byte("1234")})), "closed"},
+	} {
+		closed := make(chan bool, 1)
+		s, address := startProxy(t, "postgres://u@"+fakeHost(t, test.upstream, closed)+"/d?sslmode=disable")
+		socket, err := net.Dial("tcp", address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := &client{t, socket, frame.NewReader(socket)}
+		_, _ = socket.Write([]byte(test.request))
+		if got := c.read("", 1); got != test.want {
+			t.Errorf("%s: got %s, want %s", test.upstream, got, test.want)
+		}
+		if c.close(); test.want != "08P01, closed" {
+			<-closed
+		}
+		if s.handlers.Wait(); len(s.sockets) > 0 {
+			t.Errorf("%s: %d sockets are left", test.upstream, len(s.sockets))
+		}
+		s.Close()
+		late, other := net.Pipe()
+		if s.track(late) || other.SetDeadline(time.Time{}) == nil {
+			t.Error("a closed server keeps a new socket open")
+		}
+	}
+}
+
+func TestStartupParameters(t *testing.T) {
+	for parameters, want := range map[[2]string]string{
+		{"database", "shop"}: "shop false", {"database", ""}: "ann false",
+		{"replication", "OFF"}: "ann false", {"replication", "database"}: "ann true",
+	} {
+		client := newMemorySocket(nil)
+		client.push(frame.Encode(&pgproto3.StartupMessage{
+			ProtocolVersion: pgproto3.ProtocolVersion30,
+			Parameters:      map[string]string{"user": "ann", parameters[0]: parameters[1]},
+		}), true)
+		c := newConn(nil, client)
+		if c.readStartup(); fmt.Sprint(c.database, " ", c.isReplication) != want {
+			t.Errorf("%q: got %s, %t", parameters, c.database, c.isReplication)
+		}
+	}
+}
+
+func TestOwnerOfASocket(t *testing.T) {
+	own, other := fmt.Sprint(os.Geteuid()), fmt.Sprint(os.Geteuid()+1)
+	for table, want := range map[string]bool{
+		"0: a b 01 - - - " + own: true, "0: a b 01 - - - " + other: false, "0: a b 01 - - -": false,
+		"0: x b 01 - - - " + own: false, "0: a x 01 - - - " + own: false, "0: a b 06 - - - " + own: false,
+	} {
+		file := filepath.Join(t.TempDir(), "tcp")
+		if err := os.WriteFile(file, []byte("heading\n"+table), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if ownsSocket(file, "a", "b") != want {
+			t.Errorf("%s: want %t", table, want)
+		}
+	}
+	if pipe, _ := net.Pipe(); isSameUser(pipe) {
+		t.Error("a pipe has no user")
+	}
+	for _, address := range []string{"127.0.0.1:0", "[::1]:0"} {
+		listener, err := net.Listen("tcp", address)
+		if err != nil {
+			continue // there is no IPv6
+		}
+		defer listener.Close()
+		socket, err := net.Dial("tcp", listener.Addr().String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer socket.Close()
+		if accepted, _ := listener.Accept(); isSameUser(accepted) != (runtime.GOOS == "linux") {
+			t.Errorf("%s: the client is not recognized", address)
+		}
+	}
+}
