@@ -387,6 +387,9 @@ func TestDirClosesItsFiles(t *testing.T) {
 	_, err = c.RemoveNode("n2")
 	noError(t, err)
 	counts.wantClosed(filepath.Join("n2", "log"))
+	if manifest, _ := files.ReadFile("data/manifest"); strings.Count(string(manifest), `"position"`) != 3 {
+		t.Errorf("the manifest must list the logs of the remaining nodes: %s", manifest)
+	}
 	noError(t, c.Close(), openIn(t, files, Options{}).Close(), c.backup("copy", files))
 	for path := range counts.count {
 		counts.wantClosed(path)
