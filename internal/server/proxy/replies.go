@@ -63,7 +63,7 @@ func (c *conn) handleReply(m frame.Message) {
 		c.keepConcealed(m)
 	case kind == 'n' && r.prepared != nil && r.prepared.command != nil:
 		c.out.forward(describeCommand(r.prepared.command))
-	case kind == 'E' && r.shift != 0:
+	case (kind == 'E' || kind == 'N') && r.shift != 0:
 		c.out.forward(shiftPosition(m, r.shift))
 	default:
 		c.out.forward(m)
@@ -153,14 +153,16 @@ func (c *conn) keepReturned(m frame.Message) {
 	c.returned = append(c.returned, row)
 }
 
-// shiftPosition makes the position in an error refer to the client's whole query.
+// shiftPosition makes the position in an error or a notice refer to the client's whole query.
 func shiftPosition(m frame.Message, characters int) frame.Message {
-	failure := decodeError(m)
-	if failure == nil || failure.Position == 0 {
+	var fields pgproto3.ErrorResponse
+	if fields.Decode(m.Body()) != nil || fields.Position == 0 {
 		return m
 	}
-	failure.Position += int32(characters)
-	return frame.Encode(failure)
+	fields.Position += int32(characters)
+	shifted := frame.Encode(&fields)
+	shifted[0] = m.Type()
+	return shifted
 }
 
 func (c *conn) noteParameter(m frame.Message) {
