@@ -17,7 +17,7 @@ const (
 	typedKey = "[c.id|c.u|c.x|c.x|c.y|c.y|c.t|c.h|c.m|c.r|c.j|c.f|-c.id] [||DESC] [|||NULLS FIRST|" +
 		"NULLS LAST]"
 
-	// A volatile condition must be tested once for each row that it would be without a plan.
+	// This condition is always true, but the planner may not move it.
 	volatile = "random() < 2"
 )
 
