@@ -209,10 +209,10 @@ func countSteps(v reflect.Value, name string, counts map[string]int) {
 		if v.Type().PkgPath() != reflect.TypeFor[plan.Plan]().PkgPath() {
 			return
 		}
-		for field, value := range v.Fields() {
-			if name := v.Type().Name() + "." + field.Name; !value.IsZero() {
+		for i := range v.NumField() {
+			if name := v.Type().Name() + "." + v.Type().Field(i).Name; !v.Field(i).IsZero() {
 				if counts[name]++; name != "Scan.Limit" { // it points up the tree
-					countSteps(value, name, counts)
+					countSteps(v.Field(i), name, counts)
 				}
 			}
 		}

@@ -74,7 +74,10 @@ func TestJournalThatFillsUp(t *testing.T) {
 		t.Fatal("neither a long append nor an empty one may get an entry")
 	}
 	rest := j.journal.size - headerSize - 3*quarter - 4*entryHeaderSize
-	if !j.add(quarter) || !j.add(quarter) || !j.add(quarter) || j.journal.hasSpace(int64(rest+1)) || !j.add(rest) {
+	for range 3 {
+		j.add(quarter)
+	}
+	if j.journal.hasSpace(int64(rest+1)) || !j.add(rest) || j.countEntries() != 4 {
 		t.Fatal("the entries do not fill the journal exactly")
 	}
 	if j.DropJournal(); j.journal == nil || j.PrepareJournal() {
