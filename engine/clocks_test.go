@@ -2,8 +2,11 @@ package engine
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
+
+	"conclave/engine/internal/effect"
 )
 
 func TestLimitsOfClocks(t *testing.T) {
@@ -39,7 +42,7 @@ func TestLimitsOfClocks(t *testing.T) {
 // The views show how much is left of a lease, and of a new leader's wait (rules Q14 and Q15).
 func TestViewOfLeases(t *testing.T) {
 	const ms = time.Millisecond
-	c := newHarness(t, Options{Replicas: 3, Settings: Settings{LeaderLease: 100 * ms}})
+	c := newHarness(t, Options{Replicas: 3, Trace: 100, Settings: Settings{LeaderLease: 100 * ms}})
 	want := func(step string, lease, wait time.Duration) {
 		t.Helper()
 		var got [2]time.Duration
@@ -52,6 +55,10 @@ func TestViewOfLeases(t *testing.T) {
 	}
 	c.advance(time.Second)
 	c.value("bob")
+	isLease := func(e TraceView) bool { return e.What == effect.LeaseAcquired && e.Says.Count == uint64(90*ms) }
+	if !slices.ContainsFunc(c.Trace(100), isLease) {
+		t.Error("the trace does not say that the lease lasts for 90 ms")
+	}
 	c.advance(30 * ms)
 	want("after a read", 60*ms, 0)
 	c.SubmitLead("bob", "n2")

@@ -259,6 +259,13 @@ func TestIgnoreFindsNames(t *testing.T) {
 			t.Errorf("%s: got %s and %v, want %s", name, got, err, want)
 		}
 	}
+	for range 20 { // of two names that differ only in case, the choice does not depend on the order of a map
+		f := newFixture()
+		f.AddTables([]*Table{{Name: "Plain"}})
+		if _ = f.Ignore("PLAIN"); !f.named["Plain"] {
+			t.Fatalf("got %v", f.named)
+		}
+	}
 	if got := schema()["s.Mixed"].BareName() + schema()["plain"].BareName(); got != "Mixedplain" {
 		t.Errorf("the bare names are %s", got)
 	}

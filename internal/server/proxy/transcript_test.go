@@ -102,7 +102,7 @@ func testOpenTransactions(t *testing.T, url, direct string) {
 	connect(t, address).run("BEGIN; " + insert)
 	running := connect(t, address)
 	_, _ = running.socket.Write(encode(insert + "; DO $$ BEGIN RAISE NOTICE 'waits'; " +
-		"PERFORM pg_advisory_xact_lock(2), 1/0; END $$"))
+		"PERFORM pg_advisory_xact_lock(2); END $$"))
 	running.read("N", 1)
 	s.Close()
 	if got := s.faults.Report().Totals; got != "0 commits, 1 abort, 0 faults\n" || len(s.faults.History()) != 2 {
