@@ -38,7 +38,7 @@ func TestPostgres(t *testing.T) {
 		"Commands": testCommands, "Transparency": testTransparency, "Report": testReport,
 		"Streams": testStreams, "Retries": testRetries, "PrepareTransaction": testPrepareTransaction,
 		"FailedCopy": testFailedCopy, "Replication": testReplication, "Transcripts": testTranscripts,
-		"OpenTransactions": testOpenTransactions,
+		"OpenTransactions": testOpenTransactions, "HalfClose": testHalfClose,
 	} {
 		t.Run(name, func(t *testing.T) {
 			connect(t, direct).expect("TRUNCATE t, once", "I")

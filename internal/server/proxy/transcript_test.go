@@ -109,3 +109,14 @@ func testOpenTransactions(t *testing.T, url, direct string) {
 		t.Errorf("got %s", got)
 	}
 }
+
+// A client that has closed its side of the socket still gets the answers to what it has sent.
+func testHalfClose(t *testing.T, url, _ string) {
+	_, address := startProxy(t, url)
+	c := connect(t, address)
+	_, _ = c.socket.Write(encode("SELECT count(*) FROM generate_series(1, 100000)"))
+	_ = c.socket.(*net.TCPConn).CloseWrite()
+	if got := c.read("Z", 2); got != "<T>, [100000], SELECT 1, I, closed" {
+		t.Errorf("got %s", got)
+	}
+}
