@@ -263,7 +263,12 @@ func TestOwnerOfASocket(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer socket.Close()
-		if accepted, _ := listener.Accept(); isSameUser(accepted) != (runtime.GOOS == "linux") {
+		accepted, err := listener.Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer accepted.Close()
+		if isSameUser(accepted) != (runtime.GOOS == "linux") {
 			t.Errorf("%s: the client is not recognized", address)
 		}
 	}
