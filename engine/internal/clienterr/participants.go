@@ -38,8 +38,8 @@ func (p *ParticipantCache) ForVotes(votes []txn.Vote, d *ranges.Directory) []vie
 		}
 		ids[i], hash = votes[i].Range, 7*hash+uint(votes[i].Range)
 	}
-	// Every split adds a range, so this sum grows with every change of the directory.
-	if version := len(d.All()) + d.LeaderChanges; p.version != version {
+	// Every split takes an ID, so this sum grows with every change of the directory.
+	if version := int(d.NextID()) + d.LeaderChanges; p.version != version {
 		*p = ParticipantCache{version: version}
 	}
 	// The cache is direct-mapped by a hash of the range IDs; a collision replaces the entry.
