@@ -185,7 +185,7 @@ func (c *Conn) finish(o fault.Outcome) {
 	c.SQL.Advisory.EndTxn()
 	c.SQL.Memory.Free(&c.txnCharge)
 	c.txn, c.log, c.discarded = nil, nil, false
-	c.SQL.Txn = catalog.Txn{Options: c.SQL.Txn.Options}
+	c.SQL.Txn = catalog.Ended(&c.SQL.Txn)
 }
 
 // preparedBy records who ran PREPARE TRANSACTION, and when.

@@ -154,6 +154,16 @@ func (c *Catalog) Begin(t *Txn) {
 	t.lockedParents, t.removed, t.counters, t.hasRolledBackCounters = nil, nil, nil, false
 }
 
+// Ended returns the state of a session whose transaction t has ended. It keeps t's options, and the
+// memory of its short lists.
+func Ended(t *Txn) Txn {
+	const maxKept = 16
+	if cap(t.accesses) > maxKept || cap(t.locks) > maxKept {
+		return Txn{Options: t.Options}
+	}
+	return Txn{Options: t.Options, accesses: t.accesses[:0], locks: t.locks[:0]}
+}
+
 // resolvePending asks the store for the outcomes that clients did not learn.
 func (c *Catalog) resolvePending() {
 	for i := 0; i < len(c.pending); i++ {
@@ -305,6 +315,9 @@ func (c *Catalog) committing(kind accessKind, name string) *access {
 func (c *Catalog) End(t *Txn, outcome Outcome) {
 	i := slices.Index(c.pending, t)
 	t.outcomeUnknown = outcome == Undecided
+	if t.outcomeUnknown { // the session reuses the list; see Ended
+		t.accesses = slices.Clone(t.accesses)
+	}
 	if i < 0 || t.outcomeUnknown {
 		return
 	}

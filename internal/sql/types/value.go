@@ -161,7 +161,9 @@ func (v Value) String() string {
 }
 
 // Text returns the result of AppendText as a string.
-func (v Value) Text(zone *time.Location) string { return string(v.AppendText(nil, zone)) }
+func (v Value) Text(zone *time.Location) string {
+	return string(v.AppendText(make([]byte, 0, 40), zone))
+}
 
 // AppendText appends PostgreSQL's text form of a value that is not NULL. A nil zone is UTC.
 func (v Value) AppendText(b []byte, zone *time.Location) []byte {
