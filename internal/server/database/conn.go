@@ -2,6 +2,7 @@ package database
 
 import (
 	"cmp"
+	"runtime"
 	"slices"
 	"strconv"
 	"time"
@@ -48,6 +49,8 @@ type Conn struct {
 	client  Client
 	session Session
 
+	hasOneThread bool // GOMAXPROCS is 1
+
 	txn        *engine.Txn   // the open transaction, or nil
 	log        *fault.Txn    // its log
 	discarded  bool          // RESET has discarded it
@@ -59,6 +62,7 @@ type Conn struct {
 	runCharge  memory.Charge     // for its working memory
 	hasRun     bool              // run is not zero
 	isUnlocked bool              // it computes without the mutex
+	isLong     bool              // it has used up a time slice
 	op         engine.Op         // the latest operation
 	completion engine.Completion // its result, if it has waited
 	query      string            // the text of the latest statement
@@ -80,6 +84,7 @@ func (db *DB) Connect(identity Identity, client Client, functions conn.Functions
 	db.lastID++
 	c := &Conn{Identity: identity, ID: db.lastID, db: db, client: client, done: make(chan struct{}, 1)}
 	c.session = db.console.NewSession(c.Application)
+	c.hasOneThread = runtime.GOMAXPROCS(0) == 1
 	c.SQL.Identity = conn.Identity{ID: c.ID, User: c.User, Database: c.Database}
 	c.SQL.Env.Postgres, c.SQL.Env.IsClient = true, true
 	c.SQL.Env.Clock, c.SQL.Env.Poll = time.Now, c.Poll

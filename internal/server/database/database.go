@@ -56,6 +56,8 @@ type DB struct {
 	closed    chan struct{} // closed by Close
 	hasClosed atomic.Bool   // says the same, and is quicker to read
 
+	longStatements atomic.Int32 // the connections with isLong
+
 	checking  sync.Mutex    // serializes CHECK, which bounds its memory
 	backingUp sync.Mutex    // likewise for BACKUP
 	resetting sync.Mutex    // serializes RESET, and guards the next two fields

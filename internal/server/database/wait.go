@@ -1,6 +1,7 @@
 package database
 
 import (
+	"runtime"
 	"time"
 
 	"conclave/engine"
@@ -145,6 +146,10 @@ func (c *Conn) Poll() error {
 		return nil
 	}
 	hasOthers := len(c.db.conns) > 1
+	if !c.isLong {
+		c.isLong = true
+		c.db.longStatements.Add(1)
+	}
 	c.db.unlock()
 	if hasOthers {
 		// Go looks for readable sockets only when a thread has nothing to run, or every 10 ms. So
@@ -156,6 +161,15 @@ func (c *Conn) Poll() error {
 		return err
 	}
 	return nil
+}
+
+// YieldBeforeReply lets the other connections that are ready on the only thread compute first. Their
+// replies then leave together, which is cheaper for the kernel, and wakes a client less often. No reply
+// waits for another time slice of a long statement.
+func (c *Conn) YieldBeforeReply() {
+	if c.hasOneThread && c.db.longStatements.Load() == 0 {
+		runtime.Gosched()
+	}
 }
 
 // Unlock implements exec.Host.
@@ -177,6 +191,10 @@ func (c *Conn) Lock() {
 func (c *Conn) unlockAndDelay() {
 	if !c.db.isClosed() {
 		c.delay += time.Duration(enginehook.Engine.SettleAll(c.db.cluster()))
+	}
+	if c.isLong {
+		c.isLong = false
+		c.db.longStatements.Add(-1)
 	}
 	delay := min(c.delay, maxDelay)
 	c.delay, c.isActive = 0, false

@@ -280,6 +280,7 @@ func (c *connection) sendReady() {
 		status = 'T'
 	}
 	c.out = append(c.out, 'Z', 0, 0, 0, 5, status) // the type and the length come first
+	c.db.YieldBeforeReply()
 	c.flush()
 	c.tagEnd = 0 // the buffer holds no CommandComplete now
 }
