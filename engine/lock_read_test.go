@@ -4,9 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
+
+	"conclave/engine/view"
 )
 
 // These tests cover the locking scan of one key that takes a single request (rule L9).
@@ -14,8 +17,10 @@ import (
 var locksRows = TxnOptions{Isolation: ReadCommitted, Pessimistic: true, Node: "n1"}
 
 // doAsServer starts an operation as the server does. The function that it returns reports the result.
-func doAsServer(t *Txn, op Op) func() (Result, bool) {
-	done, ticket, _ := hooks{}.Do(t, &op)
+func doAsServer(t *Txn, op Op) func() (Result, bool) { return doWithParent(t, op, "") }
+
+func doWithParent(t *Txn, op Op, parent string) func() (Result, bool) {
+	done, ticket, _ := hooks{}.Do(t, &op, parent)
 	if ticket == nil {
 		result := *done
 		return func() (Result, bool) { return result, true }
@@ -62,6 +67,61 @@ func TestLockReadsRow(t *testing.T) {
 	}
 }
 
+// isLocked reports whether another transaction holds a key in any mode.
+func (h *harness) isLocked(key string) bool {
+	locks, _ := h.LockViews("")
+	return slices.ContainsFunc(locks, func(l view.Lock) bool { return l.Key == key })
+}
+
+func TestLockTakesParent(t *testing.T) {
+	nothing, update := Op{Kind: OpGet, Key: "ann"}, Op{Kind: OpPut, Key: "zoe", Value: "2"}
+	for _, test := range []struct {
+		name, parent, key string
+		other             Op // of a transaction that commits after the scan has started
+		interrupts        bool
+		want              string // the pairs, or the key that is locked
+	}{
+		{"free", "z", "zoe", nothing, false, "[{zoe 1}]"},
+		{"absent", "z", "zed", nothing, false, "[]"},
+		{"shared", "z", "zoe", Op{Kind: OpLock, Key: "z", Lock: Shared}, false, "[{zoe 1}]"},
+		{"exclusive", "z", "zoe", Op{Kind: OpLock, Key: "z"}, false, "z"},
+		{"in another range", "a", "zoe", nothing, false, "a"},
+		{"waiting", "z", "zoe", update, false, "[{zoe 2}]"},
+		{"interrupted", "z", "zoe", update, true, "zoe"},
+	} {
+		for _, end := range []OpKind{OpCommit, OpRollback, OpRollbackTo} {
+			h := newHarness(t, Options{})
+			h.store("zoe", "1")
+			other, x := h.begin(locksRows), h.begin(locksRows)
+			doAsServer(other, test.other)
+			doAsServer(x, Op{Kind: OpSavepoint, Key: "s", NoLock: true})
+			op := lockRow(test.key)
+			got, ticket, _ := hooks{}.Do(x, &op, test.parent)
+			if ticket == nil {
+				got = &Result{Pairs: got.Pairs, Err: got.Err}
+			} else if test.interrupts {
+				hooks{}.InterruptWait(ticket)
+			}
+			doAsServer(other, Op{Kind: OpCommit})
+			if ticket != nil {
+				result := ticket.Result()
+				got = &result
+			}
+			text := fmt.Sprint(got.Pairs)
+			if e, is := got.Err.(*Error); is && e.Kind == ErrLocked {
+				text = e.Key
+			}
+			if text != test.want || h.isLocked(test.parent) != (got.Err == nil) {
+				t.Errorf("%s: got %s and %v; the parent is locked: %v", test.name, text, got.Err,
+					h.isLocked(test.parent))
+			}
+			if doAsServer(x, Op{Kind: end, Key: "s"}); h.isLocked(test.parent) || h.isLocked(test.key) {
+				t.Errorf("%s: a lock is left after the operation of kind %d", test.name, end)
+			}
+		}
+	}
+}
+
 func TestLockReadsOwnWrite(t *testing.T) {
 	h := newHarness(t, Options{})
 	h.store("zoe", "1")
@@ -73,10 +133,11 @@ func TestLockReadsOwnWrite(t *testing.T) {
 
 // incrementer adds 1 to two counters in each transaction, one operation at a time.
 type incrementer struct {
-	txn  *Txn
-	keys []string // still to be incremented
-	op   Op
-	poll func() (Result, bool)
+	txn    *Txn
+	keys   []string // still to be incremented
+	op     Op
+	parent string // what op locks too
+	poll   func() (Result, bool)
 }
 
 // step starts the next operation if the last is done. It returns the result of a COMMIT.
@@ -103,6 +164,7 @@ func (c *incrementer) step(h *harness, random *rand.Rand) (commit *Result) {
 	case c.op.Kind == OpRollback:
 		c.txn = nil
 		return nil
+	case c.parent != "" && errors.Is(last.Err, ErrLocked): // the parent is in another range
 	case last.Err != nil:
 		c.op = Op{Kind: OpRollback}
 	case c.op.Kind == OpScan:
@@ -114,7 +176,10 @@ func (c *incrementer) step(h *harness, random *rand.Rand) (commit *Result) {
 	default:
 		c.op = Op{Kind: OpCommit}
 	}
-	c.poll = doAsServer(c.txn, c.op)
+	if c.parent = ""; c.op.Kind == OpScan && last.Err == nil {
+		c.parent = c.op.Key[:1]
+	}
+	c.poll = doWithParent(c.txn, c.op, c.parent)
 	return nil
 }
 

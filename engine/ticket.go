@@ -34,13 +34,17 @@ func (t *Txn) Submit(op Op) *Ticket {
 // Do is Submit followed by Settle, with one acquisition of the mutex. If the operation has ended,
 // it returns the result, which is valid until the next call, and otherwise the ticket.
 // elapsed is the virtual time that has passed.
-func (hooks) Do(t *Txn, op *Op) (result *Result, pending *Ticket, elapsed int64) {
+//
+// If parent is not empty, op must take a shared lock on that key in the request for its own lock.
+// If it cannot, or would have to wait for the parent, it fails with ErrLocked for that key, and has
+// no effect.
+func (hooks) Do(t *Txn, op *Op, parent string) (result *Result, pending *Ticket, elapsed int64) {
 	mu := txnMutex(t)
 	mu.LockToRun()
 	defer mu.Unlock()
 	mu.FinishSyncs()
 	before := txnOf(t).Clients().Now()
-	result, tk := txnOf(t).SubmitAndSettle(op)
+	result, tk := txnOf(t).SubmitAndSettle(op, parent)
 	if tk != nil {
 		pending = (*Ticket)(tk.Handle())
 	}

@@ -86,10 +86,16 @@ func (t *Txn) Submit(op *view.Op) *Ticket {
 
 // SubmitAndSettle is Submit followed by the events that are due. If the operation ends, it returns
 // the result, which is valid until the next call, and otherwise the ticket. It is for the
-// server, so it also turns on txn.Options.ReadsWithLock.
-func (t *Txn) SubmitAndSettle(op *view.Op) (*view.Result, *Ticket) {
+// server, so it also turns on txn.Options.ReadsWithLock. parent is described at the hook Do.
+func (t *Txn) SubmitAndSettle(op *view.Op, parent string) (*view.Result, *Ticket) {
 	c := t.clients
 	t.needsMutex = true
+	if t.coord != nil {
+		t.coord.ReadsWithLock = true
+	}
+	if parent != "" && !t.lockWithParent(op, parent) {
+		return &view.Result{Err: &view.Error{Kind: view.ErrLocked, Key: parent}}, nil
+	}
 	tk := c.settledTicket
 	c.settledTicket = nil // an event may lead to another call
 	if tk == nil || base.Poison {
@@ -98,9 +104,6 @@ func (t *Txn) SubmitAndSettle(op *view.Op) (*view.Result, *Ticket) {
 		*tk = Ticket{}
 	}
 	tk.listener = silentListener{}
-	if t.coord != nil {
-		t.coord.ReadsWithLock = true
-	}
 	t.submit(tk, op)
 	c.sched.Settle(tk)
 	if tk.listener = nil; tk.state != done {
@@ -111,6 +114,12 @@ func (t *Txn) SubmitAndSettle(op *view.Op) (*view.Result, *Ticket) {
 	}
 	c.settledTicket = tk
 	return &tk.result, nil
+}
+
+// lockWithParent calls LockWithParent, if op is certain to reach the coordinator next.
+func (t *Txn) lockWithParent(op *view.Op, parent string) bool {
+	return t.isUsable() && t.ticket.state == done && clienterr.CheckOp(op, t.options.isReadOnly()) == nil &&
+		t.coord.LockWithParent((*txn.Op)(op), parent, &t.clients.sched.World.Shared)
 }
 
 // silentListener keeps Finished from reporting a ticket.

@@ -240,13 +240,13 @@ func (m *ScanReply) decode(d *codec.Decoder) {
 
 func (m *Lock) append(b []byte) []byte {
 	b = codec.AppendUint(b, m.Seq)
-	b = codec.AppendString(b, m.Key)
+	b = codec.AppendString(codec.AppendString(b, m.Key), m.Parent)
 	b = appendTS(appendTS(appendTS(b, m.Start), m.CheckTS), m.FoundTS)
 	return codec.AppendBool(codec.AppendBool(codec.AppendBool(b, m.Shared), m.NoWait), m.Reads)
 }
 
 func (m *Lock) decode(d *codec.Decoder) {
-	m.Seq, m.Key, m.Start, m.CheckTS = d.Uint(), d.String(), d.TS(), d.TS()
+	m.Seq, m.Key, m.Parent, m.Start, m.CheckTS = d.Uint(), d.String(), d.String(), d.TS(), d.TS()
 	m.FoundTS, m.Shared, m.NoWait, m.Reads = d.TS(), d.Bool(), d.Bool(), d.Bool()
 }
 
@@ -255,13 +255,21 @@ func (m *LockReply) append(b []byte) []byte {
 	b = codec.AppendString(b, m.Key)
 	b = codec.AppendGrant(b, m.Grant)
 	b = codec.AppendBool(AppendReason(b, m.Failure), m.Overtook)
-	return codec.AppendVersion(codec.AppendBool(b, m.IsUnchanged), m.Version)
+	return appendHeldLock(codec.AppendVersion(codec.AppendBool(b, m.IsUnchanged), m.Version), m.Parent)
 }
 
 func (m *LockReply) decode(d *codec.Decoder) {
 	m.Seq, m.Key, m.Grant = d.Uint(), d.String(), codec.Grant(d)
 	m.Failure, m.Overtook, m.IsUnchanged = DecodeReason(d), d.Bool(), d.Bool()
-	m.Version = codec.Version(d)
+	m.Version, m.Parent = codec.Version(d), decodeHeldLock(d)
+}
+
+func appendHeldLock(b []byte, l base.HeldLock) []byte {
+	return codec.AppendGrant(codec.AppendString(b, l.Key), l.Grant)
+}
+
+func decodeHeldLock(d *codec.Decoder) base.HeldLock {
+	return base.HeldLock{Key: d.String(), Grant: codec.Grant(d)}
 }
 
 func (m *Waiting) append(b []byte) []byte {
@@ -448,17 +456,13 @@ func AppendBatch(b []byte, m *Batch) []byte {
 	b = appendTS(b, m.Start)
 	b = codec.AppendWrites(b, m.Writes)
 	b = codec.AppendReadSet(b, m.Reads)
-	return codec.AppendList(b, m.Locks, func(b []byte, l base.HeldLock) []byte {
-		return codec.AppendGrant(codec.AppendString(b, l.Key), l.Grant)
-	})
+	return codec.AppendList(b, m.Locks, appendHeldLock)
 }
 
 // DecodeBatch reads what AppendBatch wrote.
 func DecodeBatch(d *codec.Decoder) Batch {
 	return Batch{
 		Start: d.TS(), Writes: codec.Writes(d), Reads: codec.ReadSet(d),
-		Locks: codec.List(d, func(d *codec.Decoder) base.HeldLock {
-			return base.HeldLock{Key: d.String(), Grant: codec.Grant(d)}
-		}),
+		Locks: codec.List(d, decodeHeldLock),
 	}
 }

@@ -63,6 +63,9 @@ type Lock struct {
 	Shared  bool    // request a shared lock (L7)
 	NoWait  bool    // the request is cancelled on a confirmed WAITING (L8)
 	Reads   bool    // lock the key only if it has a value, and return that (L9)
+	// Parent, if not empty, is another key of the range, which is locked first, in shared mode. The
+	// request fails with Locked if it would have to wait for that key (L9).
+	Parent string
 }
 
 // LockReply (GRANTED) answers Lock with the grant, or with the conflict that prevented it.
@@ -78,6 +81,7 @@ type LockReply struct {
 	IsUnchanged bool
 	// Version answers Lock.Reads. If its TS is 0, the key has no value, and nothing is granted.
 	Version base.Version
+	Parent  base.HeldLock // answers Lock.Parent
 }
 
 // Waiting reports that a request is queued at a key, and which transactions hold the key. Confirmed
@@ -125,6 +129,9 @@ func (m *Read) Facts() base.Facts { return base.Facts{Key: m.Key, TS: uint64(m.R
 func (m *Lock) Facts() base.Facts {
 	if m.Shared {
 		return base.Facts{Key: m.Key, Value: view.LockShared}
+	}
+	if m.Parent != "" {
+		return base.Facts{Key: m.Key, Value: "and " + m.Parent + " " + view.LockShared}
 	}
 	return base.Facts{Key: m.Key}
 }

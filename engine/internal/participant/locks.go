@@ -16,6 +16,10 @@ func (p *Participant) tryLock(m *msg.Lock, out *effect.List) *record {
 	rec := p.keys.Find(m.Key)
 	reply := out.LockReplies.New()
 	reply.Header, reply.Seq, reply.Key = m.Header, m.Seq, m.Key
+	if m.Parent != "" && !p.locks.grantParent(m, &p.Span, p.incarnation, reply, out) {
+		out.Send(reply)
+		return nil
+	}
 	switch h := holdOf(rec, m.Txn); {
 	case m.Reads && (rec == nil || rec.PackedAt(base.MaxTS).IsAbsent()):
 		out.Send(reply)

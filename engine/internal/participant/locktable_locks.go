@@ -93,6 +93,28 @@ func (lt *lockTable) grant(m *msg.Lock, rec *record, i base.Incarnation) base.Gr
 	return g
 }
 
+// grantParent grants the shared lock on m.Parent if that is in span and free, and reports whether it
+// is. Either answer goes into reply.
+func (lt *lockTable) grantParent(
+	m *msg.Lock, span *base.Span, i base.Incarnation, reply *msg.LockReply, out *effect.List,
+) bool {
+	rec := lt.keys.Find(m.Parent)
+	switch h := holdOf(rec, m.Txn); {
+	case h != nil: // m has waited for its own key, or is a duplicate
+		reply.Parent.Grant, h.seq = h.grant, max(h.seq, m.Seq)
+	case !span.Contains(m.Parent), rec != nil && lt.mustWait(rec, &m.Header, true):
+		reply.Failure = msg.Reason{Code: msg.Locked, Key: m.Parent}
+		return false
+	default:
+		shared := msg.Lock{Seq: m.Seq, Key: m.Parent, Shared: true}
+		shared.Header = m.Header
+		reply.Parent.Grant = lt.grant(&shared, rec, i)
+		out.Trace(effect.LockGranted, m.Txn, base.Facts{Key: m.Parent})
+	}
+	reply.Parent.Key = m.Parent
+	return true
+}
+
 // stillHolds reports whether the transaction still has the lock that it was granted (P2.2).
 func (lt *lockTable) stillHolds(id base.TxnID, l base.HeldLock) bool {
 	h := holdOf(lt.keys.Find(l.Key), id)

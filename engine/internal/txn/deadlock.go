@@ -31,7 +31,7 @@ func (t *Txn) handleWaiting(m *msg.Waiting, out *effect.List) {
 	r.HasWaited = true
 	t.wasProbed = t.wasProbed || m.Overtook // the overtaken requests now wait for this one (L10)
 	r.restartTimers(arg, out)
-	if s := &t.statement; r == &s.Request && s.noWait() {
+	if s := &t.statement; r == &s.Request && s.op.noWait() {
 		// Confirmed means that the participant has finished inquiring whether the holders have
 		// ended.
 		if m.Confirmed && len(m.Holders) > 0 {
@@ -96,7 +96,7 @@ func (t *Txn) IsWaiting() (waits bool) {
 
 // eachWait calls fn for each blocked request, except a NOWAIT or SKIP LOCKED one.
 func (t *Txn) eachWait(fn func(*Request)) {
-	if t.statement.IsWaiting() && !t.statement.noWait() {
+	if t.statement.IsWaiting() && !t.statement.op.noWait() {
 		fn(&t.statement.Request)
 	}
 	for i := range t.Parts {

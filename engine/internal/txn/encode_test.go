@@ -51,6 +51,7 @@ func TestEveryFieldIsAccountedFor(t *testing.T) {
 		{lockState{}, []string{
 			"held", "index", "acquired", "acquiredByParts", "rangesBefore", "timer", "expired",
 			"waited", "timesCommit", "defersSnapshot", "unusedSeq", "cancelledSeq", "wound",
+			"parent", // only with ReadsWithLock
 		}},
 		{Request{}, []string{
 			"Addr", "Pending", "HasWaited", "voteTimer", "resendTimer", "waitID", "reported",

@@ -29,6 +29,7 @@ type lockState struct {
 
 	acquired        map[string]view.LockMode // keys locked by this read, with their prior modes
 	acquiredByParts []heldLock               // the same for all operations of the statement
+	parent          string                   // see LockWithParent; cleared once it is granted
 	rangesBefore    int                      // len(Txn.lockRanges) before the operation
 	timer           effect.Timer             // the lock-timeout
 	expired         bool                     // the lock-timeout has expired
@@ -163,7 +164,8 @@ func (s *statement) sendLock(key string, out *effect.List) {
 	m := out.Locks.New()
 	m.Seq, m.Key, m.Start, m.CheckTS = t.seq, key, t.Start, t.lockCheckTS()
 	m.FoundTS, m.Reads = s.foundTS(out), s.scanState != nil && s.locksFirst
-	m.Header, m.Shared, m.NoWait = t.Head(s.Addr), s.wantedMode(key) == view.Shared, s.noWait()
+	m.Header, m.Shared, m.NoWait = t.Head(s.Addr), s.wantedMode(key) == view.Shared, s.op.noWait()
+	m.Parent = t.lockState.parent
 	t.addLockRange(s.Addr)
 	out.Send(m)
 }
@@ -172,12 +174,16 @@ func (s *statement) handleLockReply(m *msg.LockReply, out *effect.List) {
 	t := s.txn
 	if t.isCancelledGrant(m) {
 		t.unlock(m.Key, m.Seq, out)
+		t.unlockParent(m.Parent.Key, m.Seq, out)
 	}
 	if !s.isCurrent(m.Seq) || s.locked || m.Key != s.key() {
 		return
 	}
 	s.Close(out)
 	t.wasProbed = t.wasProbed || m.Overtook // the overtaken requests now wait for this one (L10)
+	if t.lockState.parent != "" && !s.takeParent(m, out) {
+		return
+	}
 	if m.Failure.Code != msg.None {
 		t.AbortActive(m.Failure, out)
 		return
@@ -194,15 +200,7 @@ func (s *statement) handleLockReply(m *msg.LockReply, out *effect.List) {
 		}
 		l.acquired[m.Key] = l.mode(m.Key)
 	}
-	// An operation of a SQL statement does too, in case a later operation fails the statement.
-	if l := t.locks(); s.op.Part != 0 {
-		l.acquiredByParts = append(l.acquiredByParts, heldLock{key: m.Key, mode: l.mode(m.Key)})
-	}
-	if t.undo != nil {
-		t.undo.recordLock(m.Key, t.locks().mode(m.Key))
-	}
-	if !t.addLock(m.Key, m.Grant, s.wantedMode(m.Key)) {
-		t.AbortActive(msg.Reason{Code: msg.LockLost, Key: m.Key}, out)
+	if !s.recordGrant(m.Key, m.Grant, s.wantedMode(m.Key), out) {
 		return
 	}
 	if t.lockState.defersSnapshot {
@@ -225,6 +223,23 @@ func (s *statement) handleLockReply(m *msg.LockReply, out *effect.List) {
 		return
 	}
 	s.perform(out)
+}
+
+// recordGrant adds a lock, and keeps its prior mode for a later operation that fails the SQL statement,
+// and for ROLLBACK TO. It returns false if it has aborted the transaction.
+func (s *statement) recordGrant(key string, g base.Grant, mode view.LockMode, out *effect.List) bool {
+	t, l := s.txn, s.txn.lockState
+	if s.op.Part != 0 {
+		l.acquiredByParts = append(l.acquiredByParts, heldLock{key: key, mode: l.mode(key)})
+	}
+	if t.undo != nil {
+		t.undo.recordLock(key, l.mode(key))
+	}
+	if !t.addLock(key, g, mode) {
+		t.AbortActive(msg.Reason{Code: msg.LockLost, Key: key}, out)
+		return false
+	}
+	return true
 }
 
 // isCancelledGrant reports whether m may grant a request that was cancelled. That happens if the

@@ -14,10 +14,8 @@ import (
 // not ended. Such a statement sends no deadlock probe, because it cannot be part of a lasting
 // cycle. With a lock-timeout, a statement stops when that time has passed since it first waited.
 
-// noWait reports whether the statement has NOWAIT or SKIP LOCKED.
-func (s *statement) noWait() bool {
-	return s.op.IfLocked == view.NoWait || s.op.IfLocked == view.SkipLocked
-}
+// noWait reports whether the operation has NOWAIT or SKIP LOCKED.
+func (o *Op) noWait() bool { return o.IfLocked == view.NoWait || o.IfLocked == view.SkipLocked }
 
 // EnableLockTimeout makes the lock-timeout apply to the following COMMIT.
 func (t *Txn) EnableLockTimeout() { t.locks().timesCommit = true }
@@ -85,7 +83,7 @@ func (t *Txn) endOperation(out *effect.List) {
 		l.defersSnapshot, l.unusedSeq = false, t.seq
 	}
 	// A small map is kept for the next statement.
-	l.rangesBefore = 0
+	l.rangesBefore, l.parent = 0, ""
 	if len(l.acquired) > maxUnindexed {
 		l.acquired = nil
 	}
@@ -104,6 +102,7 @@ func (l *lockState) endStatement(out *effect.List) {
 func (s *statement) cancelRequest(out *effect.List) {
 	t := s.txn
 	s.Close(out)
+	t.unlockParent(t.locks().parent, t.seq, out)
 	if key := s.key(); !s.locked && t.locks().mode(key) != view.Exclusive {
 		t.unlock(key, t.seq, out)
 		return

@@ -25,14 +25,10 @@ import (
 // Options.ReadsWithLock it needs no first pass either, because the grant brings the value.
 
 func (s *statement) beginLockingScan(out *effect.List) {
-	// A read waits for an intent where a lock request might fail, or abort a transaction.
-	mayWait := !s.noWait() && out.Settings.Deadlock == base.DetectDeadlocks
-	if t := s.txn; t.ReadsWithLock && mayWait && s.mayTrustGrant(out) {
-		if _, isOwn := t.writes.get(s.op.Key); !isOwn {
-			s.found, s.locksFirst = []msg.Pair{{Key: s.op.Key}}, true
-			s.startRequest(out)
-			return
-		}
+	if s.txn.mayLockFirst(s.op, &out.Shared) {
+		s.found, s.locksFirst = []msg.Pair{{Key: s.op.Key}}, true
+		s.startRequest(out)
+		return
 	}
 	// The first pass only finds keys, so it reads at the latest timestamp without allocating one.
 	// Only a placed oracle would have to be asked for that.
@@ -45,18 +41,29 @@ func (s *statement) beginLockingScan(out *effect.List) {
 	s.continueLockingScan(out)
 }
 
+// mayLockFirst reports whether a locking scan can do without its first pass.
+func (t *Txn) mayLockFirst(op *Op, shared *effect.Shared) bool {
+	// A read waits for an intent where a lock request might fail, or abort a transaction.
+	if !t.ReadsWithLock || op.noWait() || shared.Settings.Deadlock != base.DetectDeadlocks ||
+		!t.mayTrustGrant(op, shared) {
+		return false
+	}
+	_, isOwn := t.writes.get(op.Key)
+	return !isOwn
+}
+
 // mayTrustGrant reports whether the version that a grant finds can be the scan's result. The scan
 // must have a single key and a snapshot of its own, which is the oracle's latest timestamp, and the
 // grant must come from the only replica.
-func (s *statement) mayTrustGrant(out *effect.List) bool {
-	return s.txn.Isolation == base.ReadCommitted && !s.txn.Locking && s.op.span().IsKey() &&
-		out.Oracle.Source == nil && out.Oracle.Node == 0 && !out.Settings.Replicated
+func (t *Txn) mayTrustGrant(op *Op, shared *effect.Shared) bool {
+	return t.Isolation == base.ReadCommitted && !t.Locking && op.span().IsKey() &&
+		shared.Oracle.Source == nil && shared.Oracle.Node == 0 && !shared.Settings.Replicated
 }
 
 // foundTS returns the timestamp of the version that a scan has found, if an unchanged key spares it
 // the second pass, and otherwise 0.
 func (s *statement) foundTS(out *effect.List) base.TS {
-	if s.scanState == nil || !s.needsRescan || !s.mayTrustGrant(out) {
+	if s.scanState == nil || !s.needsRescan || !s.txn.mayTrustGrant(s.op, &out.Shared) {
 		return 0
 	}
 	return s.found[0].TS

@@ -33,7 +33,7 @@ type Hooks interface {
 	PrepareCheck(c *engine.Cluster, l engine.Level, filterLock sync.Locker) func() []engine.Anomaly
 
 	// The speed of the server.
-	Do(t *engine.Txn, op *engine.Op) (result *engine.Result, pending *engine.Ticket, elapsed int64)
+	Do(t *engine.Txn, op *engine.Op, parent string) (_ *engine.Result, pending *engine.Ticket, elapsed int64)
 	AdvanceIfIdle(c *engine.Cluster, d time.Duration) bool
 	SettleAll(c *engine.Cluster) (elapsed int64)
 	PauseTrace(c *engine.Cluster, pause bool)

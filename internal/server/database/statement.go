@@ -125,7 +125,11 @@ func (c *Conn) runJob(r *exec.Run) error {
 			last, abandoned = c.runAside(op, r)
 		} else {
 			c.db.sequences.giveBackFor(op)
-			last, abandoned = c.do(op, true)
+			parent := exec.ExecutorOf(r).Parent()
+			last, abandoned = c.do(op, parent, true)
+			if parent != "" && abandoned == nil && last.Err != nil {
+				router.HasBegun = false // the run may start again
+			}
 		}
 		if abandoned != nil {
 			c.rollback()

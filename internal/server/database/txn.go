@@ -79,7 +79,7 @@ func (c *Conn) Savepoint(kind engine.OpKind, name string) *sqlerr.Error {
 // control runs an operation that controls the transaction. Its result is nil if it was abandoned.
 func (c *Conn) control(op engine.Op) (*engine.Result, *sqlerr.Error) {
 	c.op = op
-	return c.withClientError(c.do(&c.op, false))
+	return c.withClientError(c.do(&c.op, "", false))
 }
 
 // withClientError returns the error of an operation, or the reason for which it was abandoned.

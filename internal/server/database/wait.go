@@ -24,9 +24,10 @@ const (
 	maxDelay = 2 * time.Second
 )
 
-// do runs an operation of the connection's transaction, and returns what await does.
-func (c *Conn) do(op *engine.Op, isStatement bool) (*engine.Result, *sqlerr.Error) {
-	result, pending, elapsed := enginehook.Engine.Do(c.txn, op)
+// do runs an operation of the connection's transaction, and returns what await does. parent is a
+// key that it must lock too, or "".
+func (c *Conn) do(op *engine.Op, parent string, isStatement bool) (*engine.Result, *sqlerr.Error) {
+	result, pending, elapsed := enginehook.Engine.Do(c.txn, op, parent)
 	c.delay += time.Duration(elapsed)
 	if pending != nil {
 		return c.await(pending, isStatement)

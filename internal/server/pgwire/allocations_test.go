@@ -103,6 +103,9 @@ func TestAllocations(t *testing.T) {
 	withFakeClock(t, func(t *testing.T, s *fakeClockServer) {
 		c, socket := connectScripted(t, s, allocationTables)
 		defer c.db.Close()
+		for range 4 { // the trace reaches its full size
+			measureAllocations(c, socket, "SELECT id FROM t ORDER BY a LIMIT 40", false)
+		}
 
 		var b strings.Builder
 		for i, list := range []string{frequentStatements, frequentStatements + "\n" + otherStatements} {
@@ -141,8 +144,8 @@ const pgbenchTransaction = "BEGIN; " +
 
 func TestPgbenchCounts(t *testing.T) {
 	skipIfInstrumented(t)
-	// Two of the tables share a range here. With a fourth participant, the counts are 30 and 10.
-	const maxMessages, maxRecords = 26, 8
+	// Two of the tables share a range here. With a fourth participant, the counts are 24 and 10.
+	const maxMessages, maxRecords = 20, 8
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	withFakeClock(t, func(t *testing.T, s *fakeClockServer) {
@@ -153,7 +156,7 @@ func TestPgbenchCounts(t *testing.T) {
 			return s.db.LockForDashboard().Cluster().Counters()
 		}
 		measureAllocations(c, socket, pgbenchTransaction, false) // reserves row numbers
-		for isPrepared, maxObjects := range map[bool]uint64{true: 106, false: 133} {
+		for isPrepared, maxObjects := range map[bool]uint64{true: 103, false: 131} {
 			before := counters()
 			objects, _ := measureAllocations(c, socket, pgbenchTransaction, isPrepared)
 			after := counters()

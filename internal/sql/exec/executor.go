@@ -36,6 +36,7 @@ type Executor struct {
 	restarts     int
 
 	tableState
+	parentLock
 	evalState
 	writeState
 	plan        plan.Plan
@@ -122,6 +123,9 @@ func (r *Executor) nextOp(last *engine.Result) (*engine.Op, error) {
 		if r.err != nil && !failed {
 			r.abort(r.err)
 		}
+		if r.parent != nil {
+			r.checkFirstOp()
+		}
 		r.pairs = r.inline.pairs[:0]
 	}
 	if r.next == len(r.ops) {
@@ -207,6 +211,7 @@ func (r *Executor) handleResult(op *engine.Op, got *engine.Result) {
 	r.hasYielded = false
 	switch {
 	case r.err != nil: // rolling back to the savepoint
+	case r.parent != nil && !r.takeParentLock(got.Err):
 	case got.Err != nil:
 		r.handleError(op, got.Err, hasYielded)
 	case op.Kind == engine.OpSavepoint:
@@ -308,14 +313,18 @@ func (r *Executor) prepare() {
 		if i > 0 {
 			target = st.With[i-1].Query
 		}
-		if target.Kind != parse.Select && !r.lockTable(r.names().locate(target.Table), engine.Shared) {
+		if target.Kind == parse.Select {
+			continue
+		}
+		name := r.names().locate(target.Table)
+		if !r.deferTableLock(name) && !r.lockTable(name, engine.Shared) {
 			return
 		}
 	}
 	r.isBinding = true
 	r.plan = r.buildPlan()
 	r.isBinding = false
-	if r.halted {
+	if r.halted = r.halted || r.parent != nil && !r.locksOneRow(r.plan.Root); r.halted {
 		return
 	}
 	if r.Call != nil && r.Call.OnlyPlans {

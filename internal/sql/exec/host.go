@@ -6,7 +6,8 @@ import (
 	"conclave/internal/sql/types"
 )
 
-// Host is the Poller of a statement that shares a server with others.
+// Host is the Poller of a statement that shares a server with others. It must pass
+// Executor.Parent to the engine with each operation.
 type Host interface {
 	Poller
 	// Hold sets the memory that the statement uses, or fails if the server lacks it.

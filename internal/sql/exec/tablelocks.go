@@ -94,7 +94,7 @@ func (r *Executor) lockShared(name string) {
 func (r *Executor) lockForReading(name string) {
 	switch o := &r.Txn.Options; {
 	case !r.usesTableLocks() || r.halted || o.ReadOnly && !r.Env.LocksTablesWhenReadOnly() ||
-		o.AsOf != 0 || r.Txn.LockOf(name) != 0:
+		o.AsOf != 0 || r.Txn.LockOf(name) != 0 || name == r.Parent():
 	case r.Locks():
 		r.lockShared(name)
 	case !r.Txn.HasRead(name):
