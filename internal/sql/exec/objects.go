@@ -261,12 +261,13 @@ func (d *definer) move(e *edit, to parse.Name) *schema.Table {
 
 // followDependencies completes an edit with those of the objects that depend on it.
 func (d *definer) followDependencies(e *edit) {
+	d.followSequences(e)
 	switch t := e.before; {
 	case t == nil || d.isMoved(e):
 	case t.Class == parse.ClassType && e.after == nil:
 		d.dropColumnsOfType(t)
 	case t.Class == parse.ClassSequence && e.after == nil:
-		d.dropDefaults(t, t.LocalName())
+		d.dropUses(t, t.LocalName())
 	case t.IsTable():
 		d.dropOwned(e)
 	}

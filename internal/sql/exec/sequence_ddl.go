@@ -55,7 +55,7 @@ func (d *definer) dropSequence(e *edit, col *schema.Column) {
 			schema.FormatName(col.Name), schema.FormatName(e.name), schema.FormatName(name)))
 	}
 	col.Sequence = nil
-	d.dropDefaults(e.before, name)
+	d.dropUses(e.before, name)
 }
 
 func (d *definer) renameSequence(e *edit, col *schema.Column, to parse.Name) {
@@ -77,7 +77,7 @@ func (d *definer) renameSequence(e *edit, col *schema.Column, to parse.Name) {
 		return
 	}
 	name := t.Qualified(t.SequenceName(col))
-	d.editDefaults(t, old, func(_ *edit, user *schema.Column) { user.ReplaceInDefault(old, name) })
+	d.editSequenceUsers(t, old, func(user *edit) { schema.RenameSequence(user.after, old, name) })
 }
 
 // alterSequence applies options to the sequence of a column. The next value stays what it was,
@@ -182,29 +182,60 @@ func (d *definer) dropOwned(e *edit) {
 	}
 }
 
-// editDefaults calls change for each column in the database of t whose default names a sequence.
-func (d *definer) editDefaults(t *schema.Table, qualified string, change func(*edit, *schema.Column)) {
-	names := func(c schema.Column) bool {
-		return slices.ContainsFunc(schema.SequencesIn(c.DefaultExpr),
-			func(l *parse.Expr) bool { return l.Value.S == qualified })
-	}
+// editSequenceUsers calls change for each table in the database of t that has a default or a check
+// which names a sequence.
+func (d *definer) editSequenceUsers(t *schema.Table, qualified string, change func(*edit)) {
 	d.editUsers(func(user *schema.Table) bool {
-		return user.Database() == t.Database() && slices.ContainsFunc(user.Columns, names)
-	}, func(e *edit) {
+		inDefault := func(c schema.Column) bool { return namesSequence(c.DefaultExpr, qualified) }
+		inCheck := func(c schema.Check) bool { return namesSequence(c.Expr, qualified) }
+		return user.Database() == t.Database() &&
+			(slices.ContainsFunc(user.Columns, inDefault) || slices.ContainsFunc(user.Checks, inCheck))
+	}, change)
+}
+
+func namesSequence(e *parse.Expr, qualified string) bool {
+	return slices.ContainsFunc(schema.SequencesIn(e), func(l *parse.Expr) bool { return l.Value.S == qualified })
+}
+
+// dropUses drops the defaults and checks that use a sequence in the schema of t.
+func (d *definer) dropUses(t *schema.Table, sequence string) {
+	qualified := t.Qualified(sequence)
+	d.editSequenceUsers(t, qualified, func(e *edit) {
+		before := len(e.after.Checks)
+		e.after.Checks = slices.DeleteFunc(e.after.Checks, func(c schema.Check) bool {
+			return namesSequence(c.Expr, qualified)
+		})
+		isUser := len(e.after.Checks) < before
 		for i := range e.after.Columns {
-			if names(e.after.Columns[i]) {
-				change(e, &e.after.Columns[i])
+			if col := &e.after.Columns[i]; namesSequence(col.DefaultExpr, qualified) {
+				col.DefaultExpr, col.DefaultText, isUser = nil, "", true
 			}
+		}
+		if isUser { // the statement may have dropped the column itself
+			d.requireCascade(&schema.Table{Name: sequence, Class: parse.ClassSequence}, e.after.LocalName())
 		}
 	})
 }
 
-// dropDefaults drops the defaults that use a sequence in the schema of t.
-func (d *definer) dropDefaults(t *schema.Table, sequence string) {
-	d.editDefaults(t, t.Qualified(sequence), func(e *edit, col *schema.Column) {
-		d.requireCascade(&schema.Table{Name: sequence, Class: parse.ClassSequence}, e.after.LocalName())
-		col.DefaultExpr, col.DefaultText = nil, ""
-	})
+// followSequences edits what names the sequence of a column that an edit drops, or moves to another
+// schema.
+func (d *definer) followSequences(e *edit) {
+	old := e.source()
+	if !d.Env.KeepsSequenceIdentity() || !old.IsTable() || d.isMoved(e) {
+		return
+	}
+	for c := range old.Columns {
+		if old.Columns[c].Sequence == nil {
+			continue
+		}
+		name, t := old.SequenceName(&old.Columns[c]), e.after
+		if t == nil || !slices.ContainsFunc(t.Columns, func(col schema.Column) bool { return e.sourceOf(&col) == c }) {
+			d.dropUses(old, name)
+		} else if from, to := old.Qualified(name), t.Qualified(name); from != to {
+			schema.RenameSequence(t, from, to)
+			d.editSequenceUsers(old, from, func(user *edit) { schema.RenameSequence(user.after, from, to) })
+		}
+	}
 }
 
 func noSequence(n parse.Name) *sqlerr.Error {

@@ -120,14 +120,24 @@ func (t *Table) RenameType(old, name string) {
 	}
 }
 
+// RenameSequence replaces the name of a sequence in the expressions of t.
+func RenameSequence(t *Table, old, name string) {
+	for _, s := range StoredExprs(t) {
+		s.renameSequence(old, name)
+	}
+}
+
 // ReplaceInDefault replaces the name of a sequence in the default of c.
 func (c *Column) ReplaceInDefault(old, value string) {
-	Stored{Text: &c.DefaultText, Expr: &c.DefaultExpr}.Respell(
-		func(tree *parse.Expr, spellings map[parse.Pos]string) {
-			for _, l := range SequencesIn(tree) {
-				if l.Value.S == old {
-					spellings[l.Pos] = literal(value)
-				}
+	Stored{Text: &c.DefaultText, Expr: &c.DefaultExpr}.renameSequence(old, value)
+}
+
+func (s Stored) renameSequence(old, name string) {
+	s.Respell(func(tree *parse.Expr, spellings map[parse.Pos]string) {
+		for _, l := range SequencesIn(tree) {
+			if l.Value.S == old {
+				spellings[l.Pos] = literal(name)
 			}
-		})
+		}
+	})
 }

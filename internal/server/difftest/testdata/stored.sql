@@ -233,3 +233,37 @@ SELECT lower(mail) FROM t GROUP BY lower(mail::text);
 INSERT INTO t SELECT * FROM t ON CONFLICT ON CONSTRAINT i DO NOTHING;
 ALTER TABLE t ADD CONSTRAINT c CHECK (k > 0);
 INSERT INTO t SELECT * FROM t ON CONFLICT ON CONSTRAINT c DO NOTHING;
+
+-- A check follows the sequence that it names.
+CREATE SEQUENCE numbers;
+CREATE TABLE checked (a int CHECK (a < nextval('numbers') + 100), b int CHECK (b > 0));
+ALTER SEQUENCE numbers RENAME TO renamed;
+CREATE SEQUENCE numbers START 1000;
+INSERT INTO checked VALUES (1, 1);
+INSERT INTO checked VALUES (500, 1);
+DROP SEQUENCE numbers;
+DROP SEQUENCE renamed;
+DROP SEQUENCE renamed CASCADE;
+INSERT INTO checked VALUES (500, 1);
+INSERT INTO checked VALUES (500, 0);
+
+-- So does an expression that names the sequence of another column.
+CREATE SCHEMA elsewhere;
+CREATE TABLE elsewhere.owner (id serial, other serial, copy int);
+ALTER TABLE elsewhere.owner ALTER copy SET DEFAULT nextval('elsewhere.owner_id_seq');
+CREATE TABLE sharer (a int DEFAULT nextval('elsewhere.owner_id_seq'), b int DEFAULT nextval('elsewhere.owner_other_seq'), c int);
+ALTER TABLE elsewhere.owner SET SCHEMA public;
+INSERT INTO sharer (c) VALUES (1) RETURNING a, b;
+INSERT INTO owner DEFAULT VALUES RETURNING id, copy;
+ALTER TABLE owner RENAME other TO second;
+ALTER TABLE owner RENAME TO holder;
+INSERT INTO sharer (c) VALUES (2) RETURNING a, b;
+ALTER TABLE holder DROP second;
+ALTER TABLE holder DROP second CASCADE;
+INSERT INTO sharer (c) VALUES (3) RETURNING a, b;
+DROP TABLE holder;
+DROP TABLE holder CASCADE;
+INSERT INTO sharer (c) VALUES (4) RETURNING a, b;
+CREATE TABLE holder (id serial);
+ALTER TABLE sharer ALTER a SET DEFAULT nextval('holder_id_seq');
+DROP TABLE holder, sharer;
