@@ -96,6 +96,7 @@ func (c *Conn) runJob(r *exec.Run) error {
 	}
 	router := conn.Router{SharesLockTimeout: exec.SharesLockTimeout(&r.Job)}
 	r.Start()
+	exec.ExecutorOf(r).AllowParent()
 	for last := (*engine.Result)(nil); ; {
 		next, err := r.Next(last)
 		if err := c.checkUsable(); err != nil { // the mutex may have been released

@@ -6,8 +6,7 @@ import (
 	"conclave/internal/sql/types"
 )
 
-// Host is the Poller of a statement that shares a server with others. It must pass
-// Executor.Parent to the engine with each operation.
+// Host is the Poller of a statement that shares a server with others.
 type Host interface {
 	Poller
 	// Hold sets the memory that the statement uses, or fails if the server lacks it.

@@ -16,13 +16,16 @@ import (
 // parentLock is the state of that attempt.
 type parentLock struct {
 	parent       *schema.Table // the schema that the plan assumes; nil once the table is locked
-	hasAttempted bool
+	mayDeferLock bool          // false once the run has started again
 }
+
+// AllowParent may follow Run.Start, if the caller passes Parent to the engine with each operation.
+func (r *Executor) AllowParent() { r.mayDeferLock = true }
 
 // deferTableLock reports whether the statement leaves the lock on its table to its first operation.
 func (r *Executor) deferTableLock(name string) bool {
 	st := r.Statement
-	if r.host == nil || r.hasAttempted || r.halted || !r.usesTableLocks() ||
+	if !r.mayDeferLock || r.halted || !r.usesTableLocks() ||
 		r.Txn.Options.Isolation != engine.ReadCommitted || r.Txn.LockOf(name) != 0 || r.Advisory.Has(name) {
 		return false
 	}
@@ -62,7 +65,7 @@ func (r *Executor) Parent() string {
 func (r *Executor) checkFirstOp() {
 	locksRow := r.err == nil && len(r.ops) == 1 && r.ops[0].Kind == engine.OpScan && r.ops[0].Lock != 0
 	if (r.halted || r.step == nil) && !locksRow {
-		r.lockTableFirst()
+		r.start()
 	}
 }
 
@@ -78,12 +81,6 @@ func (r *Executor) takeParentLock(err error) bool {
 	} else if r.Txn.Locked(t.Name, engine.Shared); r.Catalog.Cached(r.Txn, r.since, t.Name) == t {
 		return true
 	}
-	r.lockTableFirst() // the table was not free, or has changed while the request was in flight
+	r.start() // the table was not free, or has changed while the request was in flight
 	return false
-}
-
-func (r *Executor) lockTableFirst() {
-	restarts := r.restarts
-	r.start()
-	r.restarts, r.hasAttempted = restarts, true
 }
