@@ -74,8 +74,8 @@ func (r *Executor) takeParentLock(err error) bool {
 	t := r.parent
 	r.parent = nil
 	if err != nil {
-		e, is := errors.AsType[*engine.Error](err)
-		if !is || e.Kind != engine.ErrLocked || e.Key != t.Name {
+		var e *engine.Error
+		if !errors.As(err, &e) || e.Kind != engine.ErrLocked || e.Key != t.Name {
 			return true
 		}
 	} else if r.Txn.Locked(t.Name, engine.Shared); r.Catalog.Cached(r.Txn, r.since, t.Name) == t {
