@@ -118,7 +118,8 @@ func (t *Txn) SubmitAndSettle(op *view.Op, parent string) (*view.Result, *Ticket
 
 // lockWithParent calls LockWithParent, if op is certain to reach the coordinator next.
 func (t *Txn) lockWithParent(op *view.Op, parent string) bool {
-	return t.isUsable() && t.ticket.state == done && clienterr.CheckOp(op, t.options.isReadOnly()) == nil &&
+	return t.isUsable() && t.ticket.state == done &&
+		clienterr.CheckOp(op, t.options.isReadOnly()) == nil &&
 		t.coord.LockWithParent((*txn.Op)(op), parent, &t.clients.sched.World.Shared)
 }
 

@@ -93,8 +93,8 @@ func (lt *lockTable) grant(m *msg.Lock, rec *record, i base.Incarnation) base.Gr
 	return g
 }
 
-// grantParent grants the shared lock on m.Parent if that is in span and free, and reports whether it
-// is. Either answer goes into reply.
+// grantParent grants the shared lock on m.Parent if that is in span and free, and reports whether
+// it is. Either answer goes into reply.
 func (lt *lockTable) grantParent(
 	m *msg.Lock, span *base.Span, i base.Incarnation, reply *msg.LockReply, out *effect.List,
 ) bool {

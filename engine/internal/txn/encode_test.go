@@ -49,9 +49,10 @@ func TestEveryFieldIsAccountedFor(t *testing.T) {
 		{Wait{}, []string{"Key", "Holder", "InDoubt", "UntilTTL"}},
 		{heldLock{}, []string{"key", "grant", "mode", "protectsRead"}},
 		{lockState{}, []string{
-			"held", "index", "acquired", "acquiredByParts", "rangesBefore", "timer", "expired",
-			"waited", "timesCommit", "defersSnapshot", "unusedSeq", "cancelledSeq", "wound",
+			"held", "index", "acquired", "acquiredByParts",
 			"parent", // only with ReadsWithLock
+			"rangesBefore", "timer", "expired",
+			"waited", "timesCommit", "defersSnapshot", "unusedSeq", "cancelledSeq", "wound",
 		}},
 		{Request{}, []string{
 			"Addr", "Pending", "HasWaited", "voteTimer", "resendTimer", "waitID", "reported",

@@ -225,9 +225,11 @@ func (s *statement) handleLockReply(m *msg.LockReply, out *effect.List) {
 	s.perform(out)
 }
 
-// recordGrant adds a lock, and keeps its prior mode for a later operation that fails the SQL statement,
-// and for ROLLBACK TO. It returns false if it has aborted the transaction.
-func (s *statement) recordGrant(key string, g base.Grant, mode view.LockMode, out *effect.List) bool {
+// recordGrant adds a lock, and keeps its prior mode for a later operation that fails the SQL
+// statement, and for ROLLBACK TO. It returns false if it has aborted the transaction.
+func (s *statement) recordGrant(
+	key string, g base.Grant, mode view.LockMode, out *effect.List,
+) bool {
 	t, l := s.txn, s.txn.lockState
 	if s.op.Part != 0 {
 		l.acquiredByParts = append(l.acquiredByParts, heldLock{key: key, mode: l.mode(key)})

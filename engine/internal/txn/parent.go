@@ -20,8 +20,8 @@ func (t *Txn) LockWithParent(op *Op, parent string, shared *effect.Shared) bool 
 	return true
 }
 
-// takeParent records the lock on the parent. It returns false if the operation has ended, as it does
-// when the parent is not free.
+// takeParent records the lock on the parent. It returns false if the operation has ended, as it
+// does when the parent is not free.
 func (s *statement) takeParent(m *msg.LockReply, out *effect.List) bool {
 	t, l := s.txn, s.txn.lockState
 	if m.Parent.Key == "" {
