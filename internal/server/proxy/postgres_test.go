@@ -41,7 +41,8 @@ func TestPostgres(t *testing.T) {
 		"OpenTransactions": testOpenTransactions, "HalfClose": testHalfClose,
 	} {
 		t.Run(name, func(t *testing.T) {
-			connect(t, direct).expect("TRUNCATE t, once", "I")
+			// nextval assigns a transaction ID only when it writes to the WAL, as its first call does.
+			connect(t, direct).expect("TRUNCATE t, once; ALTER SEQUENCE ids RESTART", "I")
 			test(t, server.URL(), direct)
 		})
 	}
