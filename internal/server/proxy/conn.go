@@ -194,11 +194,11 @@ func (c *conn) send(m frame.Message, r request) {
 	}
 	r.kind, r.sentAt = m.Type(), c.now
 	c.mu.Lock()
-	if r.kind == 'P' || r.kind == 'C' && r.prepared != nil {
+	if r.defines() {
 		c.define(&r)
 	}
 	if c.isSkipping && r.kind != 'S' {
-		c.undo(&r)
+		c.undo(&r, nil)
 	} else {
 		c.isSkipping = false
 		c.queue.push(r)

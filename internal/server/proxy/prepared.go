@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
@@ -39,26 +40,33 @@ type portal struct {
 	isLogged bool   // guarded by conn.mu
 }
 
-// define applies a Parse or the Close of a statement to c.statements. That happens when the message
-// is sent, since the next one can refer to the name. If it fails or is skipped, undo is called.
+// defines reports whether a request is the client's Parse, or its Close of a known statement.
+func (r *request) defines() bool { return r.prepared != nil && (r.kind == 'P' || r.kind == 'C') }
+
+// define applies such a request to c.statements. That happens when the message is sent, since the
+// next one can refer to the name. If it fails or is skipped, undo is called.
 func (c *conn) define(r *request) {
-	switch {
-	case r.prepared == nil: // it is the proxy's own
-	case r.kind == 'P':
+	if r.kind == 'P' {
 		r.replaced, c.statements[r.name] = c.statements[r.name], r.prepared
-	default:
+	} else {
 		r.replaced = r.prepared
 		delete(c.statements, r.name)
 	}
 }
 
-func (c *conn) undo(r *request) {
+// undo reverts define. later has the requests that were sent after r, and may still succeed.
+func (c *conn) undo(r *request, later []request) {
 	switch current := c.statements[r.name]; {
-	case r.prepared == nil:
+	case !r.defines():
 	case r.kind == 'P' && current == r.prepared, r.kind == 'C' && current == nil:
 		c.statements[r.name] = r.replaced
 		if r.replaced == nil {
 			delete(c.statements, r.name)
+		}
+	default:
+		isNext := func(l request) bool { return l.defines() && l.name == r.name }
+		if i := slices.IndexFunc(later, isNext); i >= 0 {
+			later[i].replaced = r.replaced
 		}
 	}
 }

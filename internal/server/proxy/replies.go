@@ -319,7 +319,7 @@ func (c *conn) handleError(r *request) {
 		n, c.isSkipping = len(pending), true
 	}
 	for i := n - 1; i >= 0; i-- {
-		c.undo(&pending[i])
+		c.undo(&pending[i], pending[n:])
 	}
 	for range n {
 		c.queue.pop()
