@@ -2,8 +2,11 @@ package database_test
 
 import (
 	"errors"
+	"runtime"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"conclave/internal/server/database"
@@ -142,6 +145,31 @@ func TestLongStatementGivesOthersATurn(t *testing.T) {
 		c.takes(4*time.Millisecond, "SELECT work(4) => t")
 		c.takes(5*time.Millisecond+turn, "SELECT work(5) => t")
 		c.takes(5*time.Millisecond+turn, "SELECT md5(repeat('x', 5000)) IS NULL, work(5) => f|t")
+	})
+}
+
+func TestReplyDoesNotYieldToALongStatement(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	withDB(t, "", database.Config{}, func(db *testDB) {
+		c, long := db.connect(), db.connect()
+		yields := func() bool { // by a majority, since the scheduler now and then chooses otherwise
+			var others atomic.Int32
+			times := 0
+			for i := range int32(9) {
+				go others.Add(1)
+				if c.YieldBeforeReply(); others.Load() > i {
+					times++
+				}
+				synctest.Wait()
+			}
+			return times > 4
+		}
+		before, result := yields(), long.background("SELECT work(5), work(5)")
+		sleep(7 * time.Millisecond)
+		during := yields()
+		if <-result; !before || during || !yields() {
+			t.Errorf("it yields before: %t, during: %t, after: %t", before, during, yields())
+		}
 	})
 }
 
