@@ -62,116 +62,118 @@ func doStep() *saga.Call {
 }
 
 // Each dialogue has a record that changes between two attempts, or an attempt that fails.
+var dialogues = map[string]struct {
+	call     func() *saga.Call
+	dialogue string
+}{
+	"a new saga": {take, `read done NONE => "open owner=bob turn=2 steps=0"
+		commit => over
+		result => <nil> saga s begins mine=true`},
+	"a takeover": {take, `read open ONE => "open owner=bob turn=2 steps=1|0.1 a UNDO PUT a 0"
+		commit => over
+		result => saga s is taken over from ann: 1 step done mine=true`},
+	"a takeover without a reply has committed": {take, `read open NONE => turn=2
+		unknown => retry
+		read open owner=bob turn=2 steps=0 => nothing
+		result => mine=true`},
+	"another client has taken the same turn": {take, `read open NONE => turn=2
+		unknown => retry
+		read open owner=eve turn=2 steps=0 => owner=bob turn=3`},
+	"the same client had an earlier turn": {take, `read open owner=bob turn=1 steps=0 => turn=2
+		unknown => retry
+		read open owner=bob turn=1 steps=0 => owner=bob turn=2`},
+	"a namesake has taken the same turn": {take, `read open NONE => turn=2
+		conflict => again
+		read open owner=bob turn=2 steps=0 => owner=bob turn=3`},
+	"a compensation is taken over without its client": {take, `read stuck ONE => "undoing owner=bob turn=2
+		orphan
+		conflict => again
+		read stuck ONE => "undoing owner=bob turn=2
+		unknown => retry
+		read undoing ONE => "undoing owner=bob turn=2
+		commit => again
+		result => mine=false`},
+	"the saga has begun again before a takeover of its compensation": {take, `read undoing ONE => turn=2
+		conflict => again
+		read open owner=eve turn=2 steps=0 => nothing
+		result => eve has taken over saga s`},
+	"a damaged record": {take, `read nonsense => nothing
+		result => is not a saga record`},
+
+	"a step without a reply has committed": {doStep, `read open ONE => steps=2
+		unknown => retry
+		read open owner=ann turn=1 steps=2|0.1 a UNDO PUT a 0|1.1 b UNDO PUT b 0 => nothing
+		result => <nil> step 2 of saga s is done mine=true`},
+	"another turn has a step in its place": {doStep, `read open NONE => steps=1
+		unknown => retry
+		read open owner=eve turn=2 steps=1|2.1 b UNDO PUT b 0 => nothing
+		result => so ann has no saga now.  mine=false`},
+	"the record is deleted": {doStep, `read => nothing
+		result => saga/s was deleted`},
+	"the saga has ended": {doStep, `read done NONE => nothing
+		result => saga s has ended`},
+	"an open saga has a compensated step": {doStep, `read open owner=ann turn=1 steps=0|0.1 a => nothing
+		result => is not a saga record`},
+	"a step without its client is not repeated": {doStep, `read open NONE => PUT b 1
+		orphan
+		unknown => over
+		result => No reply.`},
+	"an unread record aborts a step that cannot have committed": {doStep, `down => again`},
+	"the first step fails": {doStep, `read open NONE => PUT b 1
+		failed => again
+		read open NONE => "undone
+		commit => over
+		result => A condition fails. The saga s is undone: it had no step yet.  mine=false`},
+	"a step fails after the pivot": {doStep, `read PIVOT => PUT b 1
+		failed => again
+		down => over
+		result => A condition fails. Step 1 has no UNDO, so saga s stays open: try this step again.  mine=true`},
+	"the abort itself is refused": {doStep, `read open ONE => PUT b 1
+		failed => again
+		read open ONE => "undoing
+		failed => over
+		result => A condition fails.`},
+	"a compensation fails for good": {cancel, `read open ONE => "undoing
+		commit => again
+		result => mine=false
+		read undoing ONE => PUT a 0
+		failed => again
+		read undoing ONE => "stuck
+		commit => over
+		result => Step 1 of saga s cannot be compensated: A condition fails.`},
+	"an abort without a reply has committed": {cancel, `read open ONE => "undoing
+		unknown => retry
+		read undoing ONE => PUT a 0
+		unknown => retry
+		read undone owner=ann turn=1 steps=0|0.1 a UNDO PUT a 0 => nothing
+		result => <nil> saga s is undone: step 1 (a) mine=false`},
+	"a compensation is fenced off": {cancel, `read open ONE => "undoing
+		commit => again
+		read undoing owner=eve turn=2 steps=1|0.1 a UNDO PUT a 0 => nothing
+		result => eve has taken over`},
+	"a compensation pauses after ten conflicts": {cancel, `read open ONE => "undoing` +
+		strings.Repeat("\nconflict => again", once.MaxAttempts) + "\nconflict => retry"},
+	"a compensation cannot be parsed": {cancel, `read undoing owner=ann turn=1 steps=1|0.1 a UNDO FROB => nothing
+		result => is not a saga record`},
+	"an archived step is missing": {cancel, `read undoing owner=ann turn=1 steps=1 archived=1 pivot=0|0.2 a UNDO PUT a 0 => nothing
+		result => saga/s/steps/1 no longer holds a step`},
+	"CANCEL after the pivot": {cancel, `read PIVOT => nothing
+		result => step 1 of saga s has no UNDO, so nothing is undone`},
+	"END without a reply has committed": {end, `read open ONE => "done
+		unknown => retry
+		read done ONE => nothing
+		result => <nil> saga s is done: 1 step mine=false`},
+	"END without a reply fails for good": {end, `read open ONE => "done
+		unknown => retry
+		read open ONE => "done
+		failed => over
+		result => A condition fails.`},
+}
+
 func TestAttemptsOfACall(t *testing.T) {
 	records := strings.NewReplacer("ONE", "owner=ann turn=1 steps=1|0.1 a UNDO PUT a 0", "NONE",
 		"owner=ann turn=1 steps=0", "PIVOT", pivotRecord)
-	for name, test := range map[string]struct {
-		call     func() *saga.Call
-		dialogue string
-	}{
-		"a new saga": {take, `read done NONE => "open owner=bob turn=2 steps=0"
-			commit => over
-			result => <nil> saga s begins mine=true`},
-		"a takeover": {take, `read open ONE => "open owner=bob turn=2 steps=1|0.1 a UNDO PUT a 0"
-			commit => over
-			result => saga s is taken over from ann: 1 step done mine=true`},
-		"a takeover without a reply has committed": {take, `read open NONE => turn=2
-			unknown => retry
-			read open owner=bob turn=2 steps=0 => nothing
-			result => mine=true`},
-		"another client has taken the same turn": {take, `read open NONE => turn=2
-			unknown => retry
-			read open owner=eve turn=2 steps=0 => owner=bob turn=3`},
-		"the same client had an earlier turn": {take, `read open owner=bob turn=1 steps=0 => turn=2
-			unknown => retry
-			read open owner=bob turn=1 steps=0 => owner=bob turn=2`},
-		"a namesake has taken the same turn": {take, `read open NONE => turn=2
-			conflict => again
-			read open owner=bob turn=2 steps=0 => owner=bob turn=3`},
-		"a compensation is taken over without its client": {take, `read stuck ONE => "undoing owner=bob turn=2
-			orphan
-			conflict => again
-			read stuck ONE => "undoing owner=bob turn=2
-			unknown => retry
-			read undoing ONE => "undoing owner=bob turn=2
-			commit => again
-			result => mine=false`},
-		"the saga has begun again before a takeover of its compensation": {take, `read undoing ONE => turn=2
-			conflict => again
-			read open owner=eve turn=2 steps=0 => nothing
-			result => eve has taken over saga s`},
-		"a damaged record": {take, `read nonsense => nothing
-			result => is not a saga record`},
-
-		"a step without a reply has committed": {doStep, `read open ONE => steps=2
-			unknown => retry
-			read open owner=ann turn=1 steps=2|0.1 a UNDO PUT a 0|1.1 b UNDO PUT b 0 => nothing
-			result => <nil> step 2 of saga s is done mine=true`},
-		"another turn has a step in its place": {doStep, `read open NONE => steps=1
-			unknown => retry
-			read open owner=eve turn=2 steps=1|2.1 b UNDO PUT b 0 => nothing
-			result => so ann has no saga now.  mine=false`},
-		"the record is deleted": {doStep, `read => nothing
-			result => saga/s was deleted`},
-		"the saga has ended": {doStep, `read done NONE => nothing
-			result => saga s has ended`},
-		"an open saga has a compensated step": {doStep, `read open owner=ann turn=1 steps=0|0.1 a => nothing
-			result => is not a saga record`},
-		"a step without its client is not repeated": {doStep, `read open NONE => PUT b 1
-			orphan
-			unknown => over
-			result => No reply.`},
-		"an unread record aborts a step that cannot have committed": {doStep, `down => again`},
-		"the first step fails": {doStep, `read open NONE => PUT b 1
-			failed => again
-			read open NONE => "undone
-			commit => over
-			result => A condition fails. The saga s is undone: it had no step yet.  mine=false`},
-		"a step fails after the pivot": {doStep, `read PIVOT => PUT b 1
-			failed => again
-			down => over
-			result => A condition fails. Step 1 has no UNDO, so saga s stays open: try this step again.  mine=true`},
-		"the abort itself is refused": {doStep, `read open ONE => PUT b 1
-			failed => again
-			read open ONE => "undoing
-			failed => over
-			result => A condition fails.`},
-		"a compensation fails for good": {cancel, `read open ONE => "undoing
-			commit => again
-			result => mine=false
-			read undoing ONE => PUT a 0
-			failed => again
-			read undoing ONE => "stuck
-			commit => over
-			result => Step 1 of saga s cannot be compensated: A condition fails.`},
-		"an abort without a reply has committed": {cancel, `read open ONE => "undoing
-			unknown => retry
-			read undoing ONE => PUT a 0
-			unknown => retry
-			read undone owner=ann turn=1 steps=0|0.1 a UNDO PUT a 0 => nothing
-			result => <nil> saga s is undone: step 1 (a) mine=false`},
-		"a compensation is fenced off": {cancel, `read open ONE => "undoing
-			commit => again
-			read undoing owner=eve turn=2 steps=1|0.1 a UNDO PUT a 0 => nothing
-			result => eve has taken over`},
-		"a compensation pauses after ten conflicts": {cancel, `read open ONE => "undoing` +
-			strings.Repeat("\nconflict => again", once.MaxAttempts) + "\nconflict => retry"},
-		"a compensation cannot be parsed": {cancel, `read undoing owner=ann turn=1 steps=1|0.1 a UNDO FROB => nothing
-			result => is not a saga record`},
-		"an archived step is missing": {cancel, `read undoing owner=ann turn=1 steps=1 archived=1 pivot=0|0.2 a UNDO PUT a 0 => nothing
-			result => saga/s/steps/1 no longer holds a step`},
-		"CANCEL after the pivot": {cancel, `read PIVOT => nothing
-			result => step 1 of saga s has no UNDO, so nothing is undone`},
-		"END without a reply has committed": {end, `read open ONE => "done
-			unknown => retry
-			read done ONE => nothing
-			result => <nil> saga s is done: 1 step mine=false`},
-		"END without a reply fails for good": {end, `read open ONE => "done
-			unknown => retry
-			read open ONE => "done
-			failed => over
-			result => A condition fails.`},
-	} {
+	for name, test := range dialogues {
 		t.Run(name, func(t *testing.T) {
 			play(t, test.call(), strings.ReplaceAll(records.Replace(test.dialogue), "\n0.1", "|0.1"))
 		})

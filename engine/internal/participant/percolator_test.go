@@ -146,71 +146,74 @@ func describeLock(p *Participant) string {
 	return text
 }
 
+// percolatorTransitions has the arguments and the results of run.
+var percolatorTransitions = [][2]string{
+	// A prewrite starts the time to live. Nothing is asked until a request meets the lock.
+	{"primary", "prewrite k primary, log PREPARED, VOTE true; quiet, young"},
+	{"secondary", "prewrite k secondary, log PREPARED, VOTE true; quiet, young"},
+	{"reader", "prewrite k secondary, log PREPARED, VOTE true; quiet, young"},
+	{"empty", "log PREPARED, VOTE true; quiet, young"},
+	{"secondary secondary", "VOTE true; quiet, young"},
+	{"secondary ttl", "ttl over k; quiet, expired"},
+	{"reader ttl", "ttl over k; quiet, expired"},
+	{"empty ttl", "ASK r2 expired; asking the others, expired, timer, resolving"},
+	{"empty timeout", "; quiet, young"},
+
+	// A request makes the participant ask the primary.
+	{"secondary read", "ASK r2, WAITING; asking the others, young, timer, resolving"},
+	{"primary read", "ASK r1, WAITING; asking the others, young, timer, resolving"},
+	{"secondary ttl read", "ASK r2 expired, WAITING; asking the others, expired, timer, resolving"},
+	{"secondary read pending", "WAITING for ttl; pending, young"},
+	{"secondary read pending pending", "; pending, young"},
+	{"secondary read timeout pending", "; blocked, young, timer"},
+	{"secondary read ttl", "ttl over k; asking the others, expired, timer, resolving"},
+	{"secondary read ttl pending", "ASK r2 expired; asking the others, expired, timer, resolving"},
+	{"secondary read pending ttl", "ttl over k, ASK r2 expired; asking the others, expired, timer, resolving"},
+	{"secondary read committed", "roll-forward k r2, log COMMITTED, ACK T1 to r2, VALUE; gone"},
+	{"secondary read aborted", "roll-back k r2, VALUE; gone"},
+	{"secondary read coordinator-aborted", "; asking the others, young, timer, resolving"},
+
+	// The primary does not answer.
+	{"secondary read timeout", "WAITING; blocked, young, timer"},
+	{"secondary read timeout timeout", "ASK r2; asking the others, young, timer, resolving"},
+	{"secondary read timeout timeout pending", "WAITING for ttl; pending, young"},
+	{"secondary read timeout timeout pending ttl timeout", "WAITING; blocked, expired, timer"},
+	{"secondary read timeout leave ttl", "ttl over k; quiet, expired"},
+	{"secondary read timeout ttl", "ttl over k, ASK r2 expired; asking the others, expired, timer, resolving"},
+	{"secondary start timeout timeout", "; quiet, expired"},
+	{"replicated secondary read timeout", "ASK r2; asking the others, young, timer, resolving"},
+	{"replicated secondary read timeout timeout", "WAITING; blocked, young, timer"},
+	{"replicated secondary read timeout timeout timeout timeout",
+		"ASK r2; asking the others, young, timer, resolving"},
+
+	// The primary answers.
+	{"primary ask", "pending to r2 at @0; quiet, young"},
+	{"primary ask-expired", "roll-back k r1, log ABORTED, aborted to r2 at @0; gone"},
+	{"ask", "pending to r2 at @0; gone"},
+	{"ask-expired", "log ABORTED, aborted to r2 at @0; gone"},
+	{"ask-expired primary", "VOTE false; gone"},
+	{"ask-expired ask", "aborted to r2 at @0; gone"},
+	{"primary abort ask", "log ABORTED, aborted to r2 at @0; gone"},
+	{"primary abort ask-expired", "log ABORTED, aborted to r2 at @0; gone"},
+	{"primary overrule ask", "pending to r2 at @0; gone"},
+	{"primary overrule ask-expired", "log ABORTED, aborted to r2 at @0; gone"},
+	{"forget ask", "aborted to r2 at @0; gone"},
+	{"forget ask-expired", "aborted to r2 at @0; gone"},
+	{"primary decide", "log COMMIT, DECIDED; gone"},
+	{"primary decide ask-expired", "committed to r2 at @7; gone"},
+
+	// A cluster starts from its data folder.
+	{"secondary start", "ASK r2 expired; asking the others, expired, timer, resolving"},
+	{"secondary read start", "; asking the others, young, timer, resolving"},
+	{"two-phase start", "; quiet, timer"},
+	{"two-phase read", "INQUIRE, WAITING; asking the coordinator, timer"},
+	{"two-phase read pending", "WAITING; pending, timer"},
+	{"primary decide start", "COMMIT T1 to r2; gone"},
+}
+
 // Rules E2 to E5 of protocol.md, one transition at a time.
 func TestPercolatorTransitions(t *testing.T) {
-	for _, c := range [][2]string{
-		// A prewrite starts the time to live. Nothing is asked until a request meets the lock.
-		{"primary", "prewrite k primary, log PREPARED, VOTE true; quiet, young"},
-		{"secondary", "prewrite k secondary, log PREPARED, VOTE true; quiet, young"},
-		{"reader", "prewrite k secondary, log PREPARED, VOTE true; quiet, young"},
-		{"empty", "log PREPARED, VOTE true; quiet, young"},
-		{"secondary secondary", "VOTE true; quiet, young"},
-		{"secondary ttl", "ttl over k; quiet, expired"},
-		{"reader ttl", "ttl over k; quiet, expired"},
-		{"empty ttl", "ASK r2 expired; asking the others, expired, timer, resolving"},
-		{"empty timeout", "; quiet, young"},
-
-		// A request makes the participant ask the primary.
-		{"secondary read", "ASK r2, WAITING; asking the others, young, timer, resolving"},
-		{"primary read", "ASK r1, WAITING; asking the others, young, timer, resolving"},
-		{"secondary ttl read", "ASK r2 expired, WAITING; asking the others, expired, timer, resolving"},
-		{"secondary read pending", "WAITING for ttl; pending, young"},
-		{"secondary read pending pending", "; pending, young"},
-		{"secondary read timeout pending", "; blocked, young, timer"},
-		{"secondary read ttl", "ttl over k; asking the others, expired, timer, resolving"},
-		{"secondary read ttl pending", "ASK r2 expired; asking the others, expired, timer, resolving"},
-		{"secondary read pending ttl", "ttl over k, ASK r2 expired; asking the others, expired, timer, resolving"},
-		{"secondary read committed", "roll-forward k r2, log COMMITTED, ACK T1 to r2, VALUE; gone"},
-		{"secondary read aborted", "roll-back k r2, VALUE; gone"},
-		{"secondary read coordinator-aborted", "; asking the others, young, timer, resolving"},
-
-		// The primary does not answer.
-		{"secondary read timeout", "WAITING; blocked, young, timer"},
-		{"secondary read timeout timeout", "ASK r2; asking the others, young, timer, resolving"},
-		{"secondary read timeout timeout pending", "WAITING for ttl; pending, young"},
-		{"secondary read timeout timeout pending ttl timeout", "WAITING; blocked, expired, timer"},
-		{"secondary read timeout leave ttl", "ttl over k; quiet, expired"},
-		{"secondary read timeout ttl", "ttl over k, ASK r2 expired; asking the others, expired, timer, resolving"},
-		{"secondary start timeout timeout", "; quiet, expired"},
-		{"replicated secondary read timeout", "ASK r2; asking the others, young, timer, resolving"},
-		{"replicated secondary read timeout timeout", "WAITING; blocked, young, timer"},
-		{"replicated secondary read timeout timeout timeout timeout",
-			"ASK r2; asking the others, young, timer, resolving"},
-
-		// The primary answers.
-		{"primary ask", "pending to r2 at @0; quiet, young"},
-		{"primary ask-expired", "roll-back k r1, log ABORTED, aborted to r2 at @0; gone"},
-		{"ask", "pending to r2 at @0; gone"},
-		{"ask-expired", "log ABORTED, aborted to r2 at @0; gone"},
-		{"ask-expired primary", "VOTE false; gone"},
-		{"ask-expired ask", "aborted to r2 at @0; gone"},
-		{"primary abort ask", "log ABORTED, aborted to r2 at @0; gone"},
-		{"primary abort ask-expired", "log ABORTED, aborted to r2 at @0; gone"},
-		{"primary overrule ask", "pending to r2 at @0; gone"},
-		{"primary overrule ask-expired", "log ABORTED, aborted to r2 at @0; gone"},
-		{"forget ask", "aborted to r2 at @0; gone"},
-		{"forget ask-expired", "aborted to r2 at @0; gone"},
-		{"primary decide", "log COMMIT, DECIDED; gone"},
-		{"primary decide ask-expired", "committed to r2 at @7; gone"},
-
-		// A cluster starts from its data folder.
-		{"secondary start", "ASK r2 expired; asking the others, expired, timer, resolving"},
-		{"secondary read start", "; asking the others, young, timer, resolving"},
-		{"two-phase start", "; quiet, timer"},
-		{"two-phase read", "INQUIRE, WAITING; asking the coordinator, timer"},
-		{"two-phase read pending", "WAITING; pending, timer"},
-		{"primary decide start", "COMMIT T1 to r2; gone"},
-	} {
+	for _, c := range percolatorTransitions {
 		r := newPercolatorRange()
 		if got := r.run(c[0]); got != c[1] {
 			t.Errorf("%s\n got %s\nwant %s", c[0], got, c[1])

@@ -105,70 +105,72 @@ func describe(i Ignored) (text string) {
 	return text
 }
 
+var comparisons = []struct {
+	name, ignore, serial, ignored string
+	differences                   map[string]string // the names that differ, by the changes of a run
+}{
+	{"nothing varies", "", "plain +1|a -1|b", "", map[string]string{
+		"plain +1|a -1|b": "", "plain +1|c -1|b": "plain.value", "plain +2|c -1|b": "plain.id plain.value",
+		"plain +1|a": "plain", "": "plain.value", "plain +1|a -1|b; heap +1|a +1|a": "heap",
+	}},
+	{"a random value", "", "plain +1|r#", "varying[plain.value]", map[string]string{
+		"plain +1|x": "", "plain +1|NULL": "plain.value", "plain +2|x": "plain.id",
+	}},
+	{"a random value without a key", "", "heap +r#|a", "varying[heap.n]", map[string]string{
+		"heap +x|a": "", "heap +x|a +y|a": "heap",
+	}},
+	{"a sequence", "", "serials +#|a", "sequences[serials.id]", map[string]string{
+		"serials +5|a": "", "serials +1|a": "serials.id", "serials +5|b": "serials.value",
+	}},
+	{"a sequence outside the key", "", "tickets +1|#", "sequences[tickets.number]", map[string]string{
+		"tickets +1|0": "", "tickets +1|NULL": "tickets.number",
+	}},
+	{"a chain of foreign keys", "", "notes +1|#; details +#|a +1#|b; serials +#|a +1#|b",
+		"sequences[details.id notes.detail serials.id]", map[string]string{
+			"notes +1|4; details +4|a +3|b; serials +3|b +4|a": "",
+			"notes +1|3; details +4|a +3|b; serials +3|b +4|a": "details notes serials",
+			"notes +1|1; details +4|a +3|b; serials +3|b +4|a": "notes.detail",
+		}},
+	{"a random key", "", "sessions +1|r#; tokens +r#|a +s#|b", "varying[tokens.id]", map[string]string{
+		"sessions +1|x; tokens +x|a +y|b": "", "sessions +1|y; tokens +x|a +y|b": "sessions tokens",
+		"sessions +1|old; tokens +x|a +y|b": "sessions.token", "sessions +1|x; tokens +x|a +old|b": "tokens.id",
+	}},
+	{"a random unique column", "", "uses +1|r#; codes +1|r# +2|s#", "varying[codes.code]", map[string]string{
+		"uses +1|x; codes +1|x +2|y": "", "uses +1|y; codes +1|x +2|y": "codes uses",
+	}},
+	{"a time as the key", "", "plain +NOW|a", "varying[plain.id]", map[string]string{"plain +LATER|a": ""}},
+	{"a parent that is unknown", "", "orphans +1|a|b; loop +1", "", map[string]string{
+		"orphans +1|x|y; loop +2": "loop.id orphans.table orphans.column",
+	}},
+	{"a time", "", "plain +1|LATER", "times[plain.value]", map[string]string{
+		"plain +1|LATER": "", "plain +1|NOW": "plain.value", "plain +1|soon": "plain.value",
+	}},
+	{"JSON", "", `plain +1|{"at":"NOW","id":#,"n":1,"ok":true}; heap +1|[{"id":"r#","n":1}]`,
+		"varying[heap.value[].id plain.value.id]times[plain.value.at]", map[string]string{
+			`plain +1|{"ok":true,"n":1,"id":3,"at":"NOW"}; heap +1|[{"id":"x","n":1}]`:   "",
+			`plain +1|{"at":"LATER","id":3,"n":1,"ok":true}; heap +1|[{"id":"x","n":1}]`: "plain.value",
+			`plain +1|{"at":"NOW","id":3,"n":2,"ok":true}; heap +1|[{"id":"x","n":1}]`:   "plain.value",
+			`plain +1|{"at":"NOW","id":3,"n":1,"ok":true}; heap +1|[{"id":"x","n":"1"}]`: "heap.value",
+		}},
+	{"JSON whose names vary", "", `plain +1|{"r#":1}`, "varying[plain.value]", map[string]string{
+		`plain +1|{"x":2}`: "",
+	}},
+	{"a column by name", "plain.value", "plain +1|r#", "named[plain.value]", map[string]string{
+		"plain +1|NULL": "", "plain +2|x": "plain.id",
+	}},
+	{"a table by name", "children", "children +#|3; serials +3|a +4|b",
+		"named[children]sequences[serials.id]", map[string]string{
+			"serials +3|a +4|b": "", "children +1|4; serials +3|a +4|b": "", "serials +3|a": "serials",
+		}},
+	{"a time that another table refers to", "", "uses +1|NOW; codes +1|NOW", "varying[codes.code]",
+		map[string]string{"uses +1|LATER; codes +1|LATER": ""}},
+	{"a column that a command drops", "", "plain +1", "", map[string]string{"plain +2": "plain.id"}},
+	{"a column that a command adds", "", "plain +1|a|#", "", map[string]string{"plain +1|a|x": ""}},
+}
+
 // The Comparer must leave out what two serial runs show to vary, and nothing else.
 func TestWhatIsCompared(t *testing.T) {
-	for _, c := range []struct {
-		name, ignore, serial, ignored string
-		differences                   map[string]string // the names that differ, by the changes of a run
-	}{
-		{"nothing varies", "", "plain +1|a -1|b", "", map[string]string{
-			"plain +1|a -1|b": "", "plain +1|c -1|b": "plain.value", "plain +2|c -1|b": "plain.id plain.value",
-			"plain +1|a": "plain", "": "plain.value", "plain +1|a -1|b; heap +1|a +1|a": "heap",
-		}},
-		{"a random value", "", "plain +1|r#", "varying[plain.value]", map[string]string{
-			"plain +1|x": "", "plain +1|NULL": "plain.value", "plain +2|x": "plain.id",
-		}},
-		{"a random value without a key", "", "heap +r#|a", "varying[heap.n]", map[string]string{
-			"heap +x|a": "", "heap +x|a +y|a": "heap",
-		}},
-		{"a sequence", "", "serials +#|a", "sequences[serials.id]", map[string]string{
-			"serials +5|a": "", "serials +1|a": "serials.id", "serials +5|b": "serials.value",
-		}},
-		{"a sequence outside the key", "", "tickets +1|#", "sequences[tickets.number]", map[string]string{
-			"tickets +1|0": "", "tickets +1|NULL": "tickets.number",
-		}},
-		{"a chain of foreign keys", "", "notes +1|#; details +#|a +1#|b; serials +#|a +1#|b",
-			"sequences[details.id notes.detail serials.id]", map[string]string{
-				"notes +1|4; details +4|a +3|b; serials +3|b +4|a": "",
-				"notes +1|3; details +4|a +3|b; serials +3|b +4|a": "details notes serials",
-				"notes +1|1; details +4|a +3|b; serials +3|b +4|a": "notes.detail",
-			}},
-		{"a random key", "", "sessions +1|r#; tokens +r#|a +s#|b", "varying[tokens.id]", map[string]string{
-			"sessions +1|x; tokens +x|a +y|b": "", "sessions +1|y; tokens +x|a +y|b": "sessions tokens",
-			"sessions +1|old; tokens +x|a +y|b": "sessions.token", "sessions +1|x; tokens +x|a +old|b": "tokens.id",
-		}},
-		{"a random unique column", "", "uses +1|r#; codes +1|r# +2|s#", "varying[codes.code]", map[string]string{
-			"uses +1|x; codes +1|x +2|y": "", "uses +1|y; codes +1|x +2|y": "codes uses",
-		}},
-		{"a time as the key", "", "plain +NOW|a", "varying[plain.id]", map[string]string{"plain +LATER|a": ""}},
-		{"a parent that is unknown", "", "orphans +1|a|b; loop +1", "", map[string]string{
-			"orphans +1|x|y; loop +2": "loop.id orphans.table orphans.column",
-		}},
-		{"a time", "", "plain +1|LATER", "times[plain.value]", map[string]string{
-			"plain +1|LATER": "", "plain +1|NOW": "plain.value", "plain +1|soon": "plain.value",
-		}},
-		{"JSON", "", `plain +1|{"at":"NOW","id":#,"n":1,"ok":true}; heap +1|[{"id":"r#","n":1}]`,
-			"varying[heap.value[].id plain.value.id]times[plain.value.at]", map[string]string{
-				`plain +1|{"ok":true,"n":1,"id":3,"at":"NOW"}; heap +1|[{"id":"x","n":1}]`:   "",
-				`plain +1|{"at":"LATER","id":3,"n":1,"ok":true}; heap +1|[{"id":"x","n":1}]`: "plain.value",
-				`plain +1|{"at":"NOW","id":3,"n":2,"ok":true}; heap +1|[{"id":"x","n":1}]`:   "plain.value",
-				`plain +1|{"at":"NOW","id":3,"n":1,"ok":true}; heap +1|[{"id":"x","n":"1"}]`: "heap.value",
-			}},
-		{"JSON whose names vary", "", `plain +1|{"r#":1}`, "varying[plain.value]", map[string]string{
-			`plain +1|{"x":2}`: "",
-		}},
-		{"a column by name", "plain.value", "plain +1|r#", "named[plain.value]", map[string]string{
-			"plain +1|NULL": "", "plain +2|x": "plain.id",
-		}},
-		{"a table by name", "children", "children +#|3; serials +3|a +4|b",
-			"named[children]sequences[serials.id]", map[string]string{
-				"serials +3|a +4|b": "", "children +1|4; serials +3|a +4|b": "", "serials +3|a": "serials",
-			}},
-		{"a time that another table refers to", "", "uses +1|NOW; codes +1|NOW", "varying[codes.code]",
-			map[string]string{"uses +1|LATER; codes +1|LATER": ""}},
-		{"a column that a command drops", "", "plain +1", "", map[string]string{"plain +2": "plain.id"}},
-		{"a column that a command adds", "", "plain +1|a|#", "", map[string]string{"plain +1|a|x": ""}},
-	} {
+	for _, c := range comparisons {
 		t.Run(c.name, func(t *testing.T) {
 			f := newFixture()
 			if c.ignore != "" {
