@@ -22,11 +22,12 @@ type scheduler struct {
 	result   *run
 	clients  []client // by command
 
-	current    int             // the command of the latest turn, or -1
-	shapes     map[string]int  // how often it has run each statement since it got its turn
-	requests   []*gate.Request // of each turn; nil if the command has sent nothing
-	steps      []*gate.Request // in the order of their release
-	waiting    []*gate.Request // steps that wait for a lock
+	current    int                 // the command of the latest turn, or -1
+	shapes     map[string]int      // how often it has run each statement since it got its turn
+	requests   []*gate.Request     // of each turn; nil if the command has sent nothing
+	steps      []*gate.Request     // in the order of their release
+	waiting    []*gate.Request     // steps that wait for a lock
+	blockers   map[uint32][]uint32 // of those, by process ID
 	footprints map[*gate.Request]search.Footprint
 	owners     map[uint32]int  // by process ID: the command that has last used the connection
 	writers    map[int]bool    // the transactions that may have changed rows

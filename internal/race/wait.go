@@ -3,6 +3,7 @@ package race
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -35,6 +36,10 @@ const (
 	firstPoll = time.Millisecond
 	lastPoll  = 20 * time.Millisecond
 )
+
+// deadlockCheck is the time in which PostgreSQL checks a new lock wait for a deadlock. If the next
+// step closed a cycle before then, the victim would be the older waiter.
+const deadlockCheck = 3 * time.Millisecond
 
 // stallError says that a run cannot follow its schedule, because of something other than the database.
 type stallError struct {
@@ -207,7 +212,7 @@ func (s *scheduler) settle(ctx context.Context, released *gate.Request) error {
 		steps = slices.Insert(steps, 0, released)
 	}
 	var blockers map[uint32][]uint32
-	for poll, start := firstPoll, time.Now(); ; poll = min(2*poll, lastPoll) {
+	for poll := firstPoll; ; poll = min(2*poll, lastPoll) {
 		var running []uint32
 		for _, r := range steps {
 			if s.gate.State(r) == gate.Running {
@@ -218,8 +223,8 @@ func (s *scheduler) settle(ctx context.Context, released *gate.Request) error {
 		if len(running) == 0 {
 			break
 		}
-		// A new step gets a moment. Most are answered then, and PostgreSQL has checked for a deadlock.
-		if released == nil || running[0] != released.PID || time.Since(start) > 3*firstPoll {
+		// A new step gets a moment, in which most are answered.
+		if released == nil || running[0] != released.PID || poll > firstPoll {
 			var err error
 			blockers, err = s.db.Blockers(ctx, running)
 			if err != nil {
@@ -233,6 +238,10 @@ func (s *scheduler) settle(ctx context.Context, released *gate.Request) error {
 			return err
 		}
 	}
+	if blockers != nil && !maps.EqualFunc(blockers, s.blockers, slices.Equal) {
+		time.Sleep(deadlockCheck)
+	}
+	s.blockers = blockers
 	for _, r := range steps {
 		if r == released || blockers[r.PID] == nil {
 			s.record(r, blockers[r.PID])
