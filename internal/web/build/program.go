@@ -22,6 +22,10 @@ var patches = map[string]string{
 	"github.com/chzyer/readline":         "term_js.go",
 }
 
+// inlined has the packages in which long statements spend their time. The others are compiled
+// without inlining, which makes the download an eighth smaller, and the start quicker.
+var inlined = []string{"runtime", "internal/...", "conclave/engine/...", "github.com/tidwall/..."}
+
 const mainPackage = "conclave/internal/web/wasm"
 
 // addProgram adds the WebAssembly module, Go's loader for it, and the notices of its libraries.
@@ -32,7 +36,11 @@ func (s site) addProgram(root, temp string) error {
 	}
 	target, wasm := []string{"GOOS=js", "GOARCH=wasm"}, filepath.Join(temp, "conclave.wasm")
 	compile := exec.Command("go", "build", "-modfile", modfile, "-trimpath", "-buildvcs=false",
-		"-ldflags=-s -w", "-o", wasm, mainPackage)
+		"-ldflags=-s -w", "-o", wasm, "-gcflags=all=-l")
+	for _, pattern := range inlined {
+		compile.Args = append(compile.Args, "-gcflags="+pattern+"=")
+	}
+	compile.Args = append(compile.Args, mainPackage)
 	compile.Env = append(os.Environ(), target...)
 	if _, err := run(compile); err != nil {
 		return err

@@ -1,5 +1,7 @@
 // Prints the time from opening the site to the first prompt, and from a key on the dashboard to the
 // changed screen. Each run has a new browser profile, so nothing is cached. The download is local.
+// Chromium itself computes for about a second to open a profile, so the start is measured twice: during
+// that work, and after it.
 //
 //   CONCLAVE_TEST_SITE=DIR node latency.js
 
@@ -26,19 +28,21 @@ function report(name, times) {
 }
 
 const { browser, base, stop } = await launch();
-const [starts, presses] = /** @type {[number[], number[]]} */ ([[], []]);
-for (let run = 0; run < runs; run++) {
+const [starts, idleStarts, presses] = /** @type {[number[], number[], number[]]} */ ([[], [], []]);
+for (let run = 0; run < 2 * runs; run++) {
+  const isIdle = run >= runs;
   const page = await browser.newPage({ viewport: { width: 1280, height: 720 } });
   const first = async (/** @type {string} */ mark) => {
     const found = await page.waitForFunction((m) => performance.getEntriesByName(m)[0]?.startTime, mark, { polling: 100 });
     return Number(await found.jsonValue());
   };
   await page.addInitScript(observe);
+  if (isIdle) await page.waitForTimeout(2000);
   await page.goto(base);
-  starts.push(await first("prompt"));
+  (isIdle ? idleStarts : starts).push(await first("prompt"));
   await page.goto(base + "#run=dash+in-doubt");
   await page.locator("#back:enabled").waitFor();
-  for (let key = 0; key < keys; key++) {
+  for (let key = 0; key < keys && !isIdle; key++) {
     await page.waitForTimeout(700); // for the animation to end
     await page.evaluate(() => performance.clearMarks());
     await page.keyboard.press("n");
@@ -47,5 +51,6 @@ for (let run = 0; run < runs; run++) {
   await page.close();
 }
 await stop();
-report("first prompt", starts);
+report("first prompt, while the browser opens its profile", starts);
+report("first prompt, in an idle browser", idleStarts);
 report("key n on the dashboard", presses);
