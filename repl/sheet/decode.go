@@ -23,7 +23,6 @@ var (
 	// unlikely matches text that suggests that Windows-1252 is the wrong guess: three non-ASCII
 	// characters in a row, or a C1 control character.
 	unlikely = lazy.Regexp(`[^\x00-\x7f]{3}|[\x80-\x9f]`)
-	broken   = lazy.Regexp("[\x00\ufffd]")
 	newlines = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 )
 
@@ -56,12 +55,14 @@ func decode(src []byte, name string) (text, note string, err *Error) {
 	// invalid input becomes U+FFFD
 	out, _, _ := transform.Bytes(unicode.BOMOverride(from.NewDecoder()), src)
 	text = newlines.Replace(string(out))
-	bad := broken().FindStringIndex(text)
-	if bad == nil && guess {
-		bad = unlikely().FindStringIndex(text)
+	bad := strings.IndexFunc(text, func(r rune) bool { return r == 0 || r == utf8.RuneError })
+	if bad < 0 && guess {
+		if at := unlikely().FindStringIndex(text); at != nil {
+			bad = at[0]
+		}
 	}
-	if bad != nil {
-		line := 1 + strings.Count(text[:bad[0]], "\n")
+	if bad >= 0 {
+		line := 1 + strings.Count(text[:bad], "\n")
 		return "", "", &Error{line, "this line has characters in an unknown encoding.", encodingAdvice}
 	}
 	if guess {

@@ -106,7 +106,7 @@ func (t *Table) warnAboutValues(last row) {
 		t.Notes = append(t.Notes, fmt.Sprintf(format, args...))
 	}
 	for _, p := range t.Pairs {
-		if formattedNumber().MatchString(p.Value) {
+		if !isDigits(p.Value) && formattedNumber().MatchString(p.Value) {
 			note("%s on line %d is not a number for INCR and INVARIANT: write digits only",
 				p.Value, p.Line)
 			break
@@ -125,7 +125,7 @@ var keyName = lazy.Regexp(`(?i)(?:^|[ _])(?:key|id|no|nr|number|code|year|date)\
 func (t *Table) warnAboutColumnOrder(rows []row, names []string) {
 	numbers := func(c int) bool {
 		return !slices.ContainsFunc(rows, func(r row) bool {
-			return c < len(r.cells) && !number().MatchString(r.cells[c])
+			return c < len(r.cells) && !isNumber(r.cells[c])
 		})
 	}
 	named := slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, "key") })
@@ -142,7 +142,8 @@ func (t *Table) Sample() string {
 
 // addPairs adds a pair for each cell after the first of its row.
 func (t *Table) addPairs(rows []row, names []string, prefix string) *Error {
-	seen := map[string]int{}
+	seen := make(map[string]int, len(rows))
+	t.Pairs = make([]Pair, 0, len(rows))
 	for _, r := range rows {
 		switch {
 		case len(r.cells) > len(names):
@@ -189,24 +190,28 @@ var (
 		`(?i)\p{Nd}|^(?:n/?a|nan|nil|null|none|[-+]?inf(?:inity)?|#.*|\PL*)$`)
 )
 
+// isDigits is for the usual number, which need not be matched with a pattern.
+func isDigits(cell string) bool { return cell != "" && strings.Trim(cell, "0123456789") == "" }
+
+func isNumber(cell string) bool { return isDigits(cell) || number().MatchString(cell) }
+
 // hasHeader reports whether the first row is a header. Unless option decides, it is one if it has a
 // word in a column that is otherwise numeric, and is not if it has a number there.
 func hasHeader(rows []row, option string) (is bool, err *Error) {
 	first, wide := rows[0], len(rows[0].cells) > 2
 	word, digits := false, false
 	for c, top := range first.cells {
-		numbers, others := 0, 0
+		hasNumbers, hasText := false, false
 		for _, r := range rows[min(1, len(rows)-1):] {
-			switch {
-			case c < len(r.cells) && number().MatchString(r.cells[c]):
-				numbers++
-			case c < len(r.cells) && !missing().MatchString(r.cells[c]):
-				others++
+			if c < len(r.cells) && isNumber(r.cells[c]) {
+				hasNumbers = true
+			} else if hasText = c < len(r.cells) && !missing().MatchString(r.cells[c]); hasText {
+				break
 			}
 		}
-		if others == 0 {
-			word = word || numbers > 0 && !missing().MatchString(top)
-			digits = digits || number().MatchString(top) && !(wide && year().MatchString(top))
+		if !hasText {
+			word = word || hasNumbers && !missing().MatchString(top)
+			digits = digits || isNumber(top) && !(wide && year().MatchString(top))
 		}
 	}
 	switch {
