@@ -16,6 +16,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/engineapi/keyrange"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/sqlerr"
 )
 
@@ -120,20 +121,14 @@ func (s *Locks) Holder(key string, cluster *engine.Cluster, fallback string) (*e
 	if err != nil {
 		return nil, err
 	}
-	if s.held == nil {
-		s.held = map[string]*lock{}
-	}
-	s.held[key] = &lock{holder: holder}
+	lazymap.Set(&s.held, key, &lock{holder: holder})
 	return holder, nil
 }
 
 // Granted records a request that has succeeded.
 func (s *Locks) Granted(r *Request) {
 	if !r.Session {
-		if s.inTxn == nil {
-			s.inTxn = map[string]engine.LockMode{}
-		}
-		s.inTxn[r.Key] = max(s.inTxn[r.Key], r.Mode)
+		lazymap.Set(&s.inTxn, r.Key, max(s.inTxn[r.Key], r.Mode))
 		return
 	}
 	l := s.held[r.Key]

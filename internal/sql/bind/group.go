@@ -3,6 +3,7 @@ package bind
 import (
 	"slices"
 
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
@@ -103,10 +104,7 @@ func (b *binder) storeVolatileKeys(q *Query) {
 		if !key.IsVolatile() {
 			continue
 		}
-		if q.KeySlots == nil {
-			q.KeySlots = map[int]int{}
-		}
-		q.KeySlots[i] = b.allocate(1).Lo
+		lazymap.Set(&q.KeySlots, i, b.allocate(1).Lo)
 		stored := b.slot(q.KeySlots[i], key.Type, key.Source)
 		for k, e := range q.Outputs {
 			q.Outputs[k] = replace(e, key, stored)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/schema"
 )
 
@@ -100,10 +101,7 @@ func (c *Catalog) Knows(name string) bool { return c.tables[name] != nil }
 
 // LockedParent records that t holds the exclusive lock on a row of a referenced table.
 func (t *Txn) LockedParent(key string) {
-	if t.lockedParents == nil {
-		t.lockedParents = map[string]bool{}
-	}
-	t.lockedParents[key] = true
+	lazymap.Set(&t.lockedParents, key, true)
 }
 
 // HasLockedParent reports whether LockedParent was called with key.
@@ -116,10 +114,7 @@ func (t *Txn) HasSavepoint() bool {
 
 // ChangedRow records that t updated or deleted the row with the given key.
 func (t *Txn) ChangedRow(key string) {
-	if t.changedRows == nil {
-		t.changedRows = map[string]bool{}
-	}
-	t.changedRows[key] = true
+	lazymap.Set(&t.changedRows, key, true)
 }
 
 // HasChangedRow reports whether ChangedRow was called with key.
@@ -131,10 +126,7 @@ type Block struct{ Next, Last int64 }
 // RowIDs returns the unused row numbers that this process has reserved from a counter.
 func (c *Catalog) RowIDs(key string) *Block {
 	if c.rowIDs[key] == nil {
-		if c.rowIDs == nil {
-			c.rowIDs = map[string]*Block{}
-		}
-		c.rowIDs[key] = &Block{Next: 1}
+		lazymap.Set(&c.rowIDs, key, &Block{Next: 1})
 	}
 	return c.rowIDs[key]
 }

@@ -13,6 +13,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
 )
@@ -241,10 +242,8 @@ func (c *Catalog) add(t *Txn, a access) {
 func (c *Catalog) entry(name string) *cacheEntry {
 	cached := c.tables[name]
 	if cached == nil {
-		if cached = (&cacheEntry{stale: true}); c.tables == nil {
-			c.tables = map[string]*cacheEntry{}
-		}
-		c.tables[name] = cached
+		cached = &cacheEntry{stale: true}
+		lazymap.Set(&c.tables, name, cached)
 	}
 	return cached
 }

@@ -1,6 +1,10 @@
 package catalog
 
-import "slices"
+import (
+	"slices"
+
+	"conclave/internal/sql/lazymap"
+)
 
 // A row that is deleted and inserted again has its old key, but is another row: a statement that has
 // waited for the old one must skip it. The catalog remembers the latest such rows.
@@ -19,11 +23,8 @@ type replacement struct {
 
 // Removed records that t has deleted the key of a row, or a uniqueness key.
 func (t *Txn) Removed(key string) {
-	if t.removed == nil {
-		t.removed = map[string]bool{}
-	}
 	if len(t.removed) < maxRemoved {
-		t.removed[key] = true
+		lazymap.Set(&t.removed, key, true)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"conclave/internal/sql/exec"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/memory"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
@@ -49,11 +50,8 @@ func (c *Conn) checkPortalName(name string) *sqlerr.Error {
 }
 
 func (c *Conn) addPortal(name string, p *Portal) {
-	if c.portals == nil {
-		c.portals = map[string]*Portal{}
-	}
 	p.savepoints = len(c.block.savepoints)
-	c.portals[name] = p
+	lazymap.Set(&c.portals, name, p)
 }
 
 // Bind opens a portal.

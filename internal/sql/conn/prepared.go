@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"conclave/internal/sql/exec"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
@@ -34,10 +35,7 @@ func (s *statementSet) checkCapacity(name, text string) *sqlerr.Error {
 // addPrepared stores a statement, whose memory the query that brought it has been charged for.
 func (c *Conn) addPrepared(name string, st *Statement) {
 	s := &c.statements
-	if s.byName == nil {
-		s.byName = map[string]*Statement{}
-	}
-	s.byName[name] = st
+	lazymap.Set(&s.byName, name, st)
 	s.size += len(name) + len(st.Text)
 	c.Memory.Force(&st.charge, parse.EstimateMemory(st.Text))
 }

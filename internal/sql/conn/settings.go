@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"conclave/internal/sql/exec"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/params"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
@@ -203,14 +204,11 @@ func (c *Conn) Set(name, value string, isLocal bool) *sqlerr.Error {
 	s.lastVersion++
 	v := values{maps.Clone(s.session), maps.Clone(s.local), s.lastVersion}
 	delete(v.local, p.Name)
-	target := &v.session
 	if isLocal {
-		target = &v.local
+		lazymap.Set(&v.local, p.Name, canonical)
+	} else {
+		lazymap.Set(&v.session, p.Name, canonical)
 	}
-	if *target == nil {
-		*target = map[string]string{}
-	}
-	(*target)[p.Name] = canonical
 	c.restoreSettings(v)
 	return nil
 }

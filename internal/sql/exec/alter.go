@@ -6,6 +6,7 @@ import (
 
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sql/bind"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -263,11 +264,9 @@ func (d *definer) changeType(e *edit, col *schema.Column, a *parse.Action) (err 
 }
 
 // convertColumn gives a column of each existing row the value of an expression over the old row.
-func (d *definer) convertColumn(e *edit, col *schema.Column, value *parse.Expr) (err *sqlerr.Error) {
-	if e.converted == nil {
-		e.converted = map[string]*bind.Expr{}
-	}
-	e.converted[col.Name], err = bind.Conversion(value, e.before, col, d.Env, d.names())
+func (d *definer) convertColumn(e *edit, col *schema.Column, value *parse.Expr) *sqlerr.Error {
+	bound, err := bind.Conversion(value, e.before, col, d.Env, d.names())
+	lazymap.Set(&e.converted, col.Name, bound)
 	return err
 }
 

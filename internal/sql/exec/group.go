@@ -5,6 +5,7 @@ import (
 
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/builtin"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
 )
@@ -85,12 +86,10 @@ func (g *group) find(r *Executor, key types.Row) *groupState {
 	}
 	s := g.byKey[string(r.hashKey(key))]
 	if s == nil {
-		if g.byKey == nil {
-			g.byKey = map[string]*groupState{}
-		}
 		s = &groupState{key: slices.Clone(key), first: r.save(r.row(g.Range))}
 		s.accumulators = make([]builtin.Accumulator, len(g.Aggregates))
-		g.byKey[string(r.hashBuf)], g.groups = s, append(g.groups, s)
+		lazymap.Set(&g.byKey, string(r.hashBuf), s)
+		g.groups = append(g.groups, s)
 		// The numbers estimate the bytes of a group and of an accumulator.
 		r.hold(0, 200+len(r.hashBuf)+64*len(g.Aggregates))
 	}

@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/sql/bind"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/plan"
 	"conclave/internal/sql/schema"
@@ -71,11 +72,8 @@ func (w *writer) assign(r *Executor, row types.Row, columns []int, values []*bin
 // markWritten records that the statement writes a row or a unique key, and reports whether this is
 // the first time.
 func (r *Executor) markWritten(key string) bool {
-	if r.rowsWritten == nil {
-		r.rowsWritten = map[string]bool{}
-	}
 	first := !r.rowsWritten[key]
-	r.rowsWritten[key] = true
+	lazymap.Set(&r.rowsWritten, key, true)
 	return first
 }
 
@@ -290,10 +288,7 @@ func (in *insert) writeRow(r *Executor, c rowChange, columns []int) {
 		key := ownedKey(r, in.Table, i, c.after)
 		r.markWritten(key)
 		if c.before != nil && ownedKey(r, in.Table, i, c.before) != key {
-			if in.freed == nil {
-				in.freed = map[string]bool{}
-			}
-			in.freed[ownedKey(r, in.Table, i, c.before)] = true
+			lazymap.Set(&in.freed, ownedKey(r, in.Table, i, c.before), true)
 		}
 	}
 	r.addChange(c, columns)

@@ -3,6 +3,7 @@ package exec
 import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sql/bind"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/plan"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
@@ -319,10 +320,8 @@ func (u *recursiveUnion) next(r *Executor) bool {
 		if r.halted || u.added == nil {
 			return false
 		}
-		if r.working == nil {
-			r.working = map[*bind.Relation][]types.Row{}
-		}
-		r.working[u.Relation], u.added = u.added, nil
+		lazymap.Set(&r.working, u.Relation, u.added)
+		u.added = nil
 		// rowsExamined differs in each iteration, also if the whole UNION runs again.
 		r.slots[u.Iteration] = types.OfInt(int64(r.rowsExamined))
 		u.input, u.side = r.open(u.Inputs[1]), 1

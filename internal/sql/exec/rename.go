@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"conclave/engine"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -106,10 +107,8 @@ func (d *definer) latestCount(key string) int64 {
 		if len(d.pairs) > 0 {
 			n, _ = strconv.ParseInt(d.pairs[0].Value, 10, 64) // like INCR, it holds an integer
 		}
-		if s.read == nil {
-			s.read = map[string]int64{}
-		}
-		s.read[key], d.pairs = n, nil
+		lazymap.Set(&s.read, key, n)
+		d.pairs = nil
 	}
 	return n
 }

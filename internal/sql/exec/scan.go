@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/sql/bind"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/plan"
 	"conclave/internal/sql/schema"
@@ -61,10 +62,7 @@ func (r *Executor) openScan(n *plan.Scan) *scan {
 	c := r.copies[n]
 	if c == nil {
 		c = &tableCopy{opensBefore: opensBeforeCopy(n, r.Catalog.Shared)}
-		if r.copies == nil {
-			r.copies = map[*plan.Scan]*tableCopy{}
-		}
-		r.copies[n] = c
+		lazymap.Set(&r.copies, n, c)
 	}
 	c.opens++
 	if c.opensBefore > 0 && c.opens > c.opensBefore && !isOrdered {

@@ -8,6 +8,7 @@ import (
 	"conclave/engine"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/catalog"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -173,10 +174,7 @@ func (r *Executor) setValue(t *schema.Table, c int, v, isDrawn types.Value) type
 			r.Drawn.record(drawnValue{t.Name, col.Name, v.N, false})
 		}
 	}
-	if s.assigned == nil {
-		s.assigned = map[string]int64{}
-	}
-	s.assigned[t.SequenceKey(col)] = n
+	lazymap.Set(&s.assigned, t.SequenceKey(col), n)
 	return v
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -272,10 +273,7 @@ func (d *definer) setIdentity(e *edit, col *schema.Column, a *parse.Action) *sql
 
 // setCount gives the counter of a column's sequence a new value.
 func (e *edit) setCount(col *schema.Column, count int64) {
-	if e.counts == nil {
-		e.counts = map[string]int64{}
-	}
-	e.counts[col.Name] = count
+	lazymap.Set(&e.counts, col.Name, count)
 }
 
 // restartAt makes next, or else the start, the next value of a column's sequence.

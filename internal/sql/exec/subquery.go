@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"conclave/internal/sql/bind"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
@@ -188,10 +189,7 @@ func (s *valueSet) hash(r *Executor) {
 }
 
 func (r *Executor) keepSet(e *bind.Expr, s *valueSet) *valueSet {
-	if r.sets == nil {
-		r.sets = map[*bind.Expr]*valueSet{}
-	}
-	r.sets[e] = s
+	lazymap.Set(&r.sets, e, s)
 	return s
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -28,10 +29,7 @@ type tableState struct {
 }
 
 func (r *Executor) setTable(name string, t *schema.Table) {
-	if r.loaded == nil {
-		r.loaded = map[string]*schema.Table{}
-	}
-	r.loaded[name] = t
+	lazymap.Set(&r.loaded, name, t)
 }
 
 // table is object for a table.

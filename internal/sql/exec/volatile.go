@@ -2,6 +2,7 @@ package exec
 
 import (
 	"conclave/internal/sql/bind"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/types"
 )
 
@@ -38,10 +39,7 @@ func (r *Executor) beginEvaluation(list ...*bind.Expr) bool {
 func (r *Executor) endEvaluation() {
 	s := &r.volatile
 	for i := 0; r.halted && i < len(s.results); i++ {
-		if s.halted == nil {
-			s.halted = map[*bind.Expr]types.Value{}
-		}
-		s.halted[s.results[i].call] = s.results[i].value
+		lazymap.Set(&s.halted, s.results[i].call, s.results[i].value)
 	}
 	s.isOpen, s.results = false, s.results[:0]
 }
