@@ -105,9 +105,6 @@ func (p *parser) alter(st *Statement) {
 // alterColumn parses ALTER COLUMN. DROP DEFAULT becomes SET DEFAULT without an expression, and DROP
 // NOT NULL becomes SET NOT NULL with NotNull false. The USING of TYPE goes in Field.Default.
 func (p *parser) alterColumn(a *Action) {
-	if p.peekIs("CONSTRAINT") {
-		p.rejectUnsupported("ALTER CONSTRAINT")
-	}
 	p.accept("COLUMN")
 	a.Name, a.Field = p.name(AColumn), new(Field)
 	switch {
@@ -130,9 +127,7 @@ func (p *parser) alterColumn(a *Action) {
 		a.Kind, a.Field.Sequence = ActionAddIdentity, p.identity()
 	case p.acceptPhrase("SET", "GENERATED"):
 		a.Kind, a.Field.Sequence = ActionSetIdentity, &Sequence{Identity: p.generatedWhen()}
-		if p.peekAny("SET", "RESTART") {
-			p.rejectUnsupported("several options in one ALTER COLUMN")
-		}
+		p.rejectAny("several options in one ALTER COLUMN", "SET", "RESTART")
 	case p.acceptPhrase("DROP", "IDENTITY"):
 		a.Kind, a.If = ActionSetIdentity, p.acceptPhrase("IF", "EXISTS")
 	case p.peekIs("RESET"), p.peekIs("SET") && p.peekOption():

@@ -261,9 +261,7 @@ func (p *parser) arraySuffix() bool {
 		p.integer("a length")
 	}
 	p.require("]")
-	if p.peekIs("[") {
-		p.rejectUnsupported("arrays of several dimensions")
-	}
+	p.rejectAny("arrays of several dimensions", "[")
 	return true
 }
 

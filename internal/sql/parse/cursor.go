@@ -203,6 +203,13 @@ func (p *parser) rejectUnsupported(feature string) {
 	}
 }
 
+// rejectAny is rejectUnsupported if the next token is one of the words.
+func (p *parser) rejectAny(feature string, words ...string) {
+	if p.peekAny(words...) {
+		p.rejectUnsupported(feature)
+	}
+}
+
 // rejectOnWire is fail for syntax that PostgreSQL rejects, but that scripts and stored schemas may
 // use.
 func (p *parser) rejectOnWire(format string, args ...any) {

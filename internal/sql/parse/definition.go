@@ -167,9 +167,7 @@ func (p *parser) newName() Name {
 // table parses what follows the name in CREATE TABLE.
 func (p *parser) table(st *Statement) {
 	if p.acceptSilently("AS") {
-		if p.peekIs("EXECUTE") {
-			p.rejectUnsupported("CREATE TABLE ... AS EXECUTE")
-		}
+		p.rejectAny("CREATE TABLE ... AS EXECUTE", "EXECUTE")
 		st.Query = p.nested((*parser).fullQuery)
 		st.NoData = !p.acceptPhrase("WITH", "DATA") && p.acceptPhrase("WITH", "NO", "DATA")
 		return
@@ -181,9 +179,7 @@ func (p *parser) table(st *Statement) {
 	var names []Name
 	p.require("(")
 	for more := true; more; more = p.accept(",") {
-		if p.peekIs("LIKE") {
-			p.rejectUnsupported("CREATE TABLE ... LIKE")
-		}
+		p.rejectAny("CREATE TABLE ... LIKE", "LIKE")
 		if !p.constraint(&st.Constraints, nil) {
 			f := p.field(&st.Constraints)
 			st.Fields, names = append(st.Fields, f), append(names, f.Name)
@@ -241,9 +237,7 @@ func (p *parser) constraint(list *[]Constraint, column []Name) bool {
 	case column == nil && (p.peekPair("EXCLUDE", "USING") || p.peekPair("EXCLUDE", "(")):
 		p.rejectUnsupported("exclusion constraints")
 	case p.accept("CHECK", "("):
-		from, at := len(p.text), p.tok.pos
-		c.Kind, c.Check.Expr = "CHECK", p.expr()
-		c.Check.Name = Name{Is: string(p.text[from:]), Pos: at}
+		c.Kind, c.Check = "CHECK", p.itemWithText((*parser).expr)
 		p.require(")")
 	case column == nil && p.accept("FOREIGN", "KEY"), column != nil && p.peekIs("REFERENCES"):
 		c.Kind = "FOREIGN"
@@ -304,9 +298,7 @@ func (p *parser) references(c *Constraint) {
 			p.require("SET", "NULL")
 			*action = "SET NULL"
 		}
-		if p.peekIs("(") {
-			p.rejectUnsupported("referential actions on some of the columns")
-		}
+		p.rejectAny("referential actions on some of the columns", "(")
 	}
 }
 
@@ -370,9 +362,7 @@ func (p *parser) defaultValue(f *Field) {
 func (p *parser) identity() *Sequence {
 	when := p.generatedWhen()
 	p.require("AS")
-	if p.peekIs("(") {
-		p.rejectUnsupported("generated columns")
-	}
+	p.rejectAny("generated columns", "(")
 	p.require("IDENTITY")
 	return p.sequence(when)
 }

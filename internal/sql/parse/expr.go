@@ -286,9 +286,7 @@ func (p *parser) postfix(e *Expr) *Expr {
 		if !p.peekIs(":") {
 			e = p.callOf("[]", at, e, p.expr())
 		}
-		if p.peekIs(":") {
-			p.rejectUnsupported("slices of arrays")
-		}
+		p.rejectAny("slices of arrays", ":")
 		p.require("]")
 	case p.acceptPhrase("AT", "TIME", "ZONE"):
 		return p.callOf("timezone", at, p.binary(levelSign), e)
@@ -378,9 +376,7 @@ func (p *parser) keywordOperand() *Expr {
 	case p.peekPair("ARRAY", "["):
 		e := p.node(ArrayOf, t.pos, nil)
 		p.require("ARRAY", "[")
-		if p.peekIs("[") {
-			p.rejectUnsupported("arrays of several dimensions")
-		}
+		p.rejectAny("arrays of several dimensions", "[")
 		if !p.peekIs("]") {
 			p.countOperator()
 			e.List = p.exprs()
@@ -418,9 +414,7 @@ func (p *parser) intervalUnit(literal *Expr) {
 		p.rejectUnsupported(intervalRestrictions)
 	}
 	literal.Value.S += " " + p.acceptAny(intervalFields...)
-	if p.peekIs("(") {
-		p.rejectUnsupported(intervalRestrictions)
-	}
+	p.rejectAny(intervalRestrictions, "(")
 }
 
 // isTypedLiteral reports whether a type and a string are next, as in DATE '2024-01-31'.

@@ -113,9 +113,7 @@ func (p *parser) createObject(o *Object) {
 		if p.acceptSilently("AUTHORIZATION") {
 			p.identifier()
 		}
-		if p.peekAny("CREATE", "GRANT") {
-			p.rejectUnsupported("statements inside CREATE SCHEMA")
-		}
+		p.rejectAny("statements inside CREATE SCHEMA", "CREATE", "GRANT")
 	case ClassType:
 		if !p.acceptPhrase("AS", "ENUM") {
 			p.rejectUnsupported("user-defined types other than enums")

@@ -126,17 +126,14 @@ type Token struct {
 // Tokens splits the text of a PostgreSQL client into tokens. On a lexical error it also returns the
 // tokens before the error.
 func Tokens(src string) (tokens []Token, err *sqlerr.Error) {
-	for l := (lexer{rest: src, isWire: true}); ; {
-		l.skipSpace()
-		offset := len(src) - len(l.rest)
-		switch l.next(); l.tok.class {
-		case tEnd:
-			return tokens, nil
-		case tBad:
-			return tokens, sqlerr.New(sqlerr.SyntaxError, "%s", l.tok.text)
+	s := Scanner{lexer{rest: src, isWire: true}, len(src)}
+	for t, ok := s.Next(); ok; t, ok = s.Next() {
+		if t.Class == tBad {
+			return tokens, sqlerr.New(sqlerr.SyntaxError, "%s", t.Text)
 		}
-		tokens = append(tokens, Token{l.tok.class, l.tok.text, offset})
+		tokens = append(tokens, t)
 	}
+	return tokens, nil
 }
 
 // CutWord returns the first word of a client's statement in upper case, and the text after it. The

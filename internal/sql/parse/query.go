@@ -86,9 +86,7 @@ func (p *parser) with(st *Statement) {
 			p.rejectUnsupported("a WITH that writes below the top level")
 		}
 		p.require(")")
-		if p.peekAny("SEARCH", "CYCLE") {
-			p.rejectUnsupported("SEARCH and CYCLE")
-		}
+		p.rejectAny("SEARCH and CYCLE", "SEARCH", "CYCLE")
 		st.With = append(st.With, c)
 	}
 }
@@ -351,9 +349,7 @@ func (p *parser) limit(st *Statement) {
 				st.LimitBy = p.expr()
 			}
 			p.acceptAny("ROW", "ROWS")
-			if p.peekIs("WITH") {
-				p.rejectUnsupported("FETCH WITH TIES")
-			}
+			p.rejectAny("FETCH WITH TIES", "WITH")
 			p.require("ONLY")
 		default:
 			if e := st.LimitBy; e != nil && e.Op == Literal && e.Value.Type == types.Int {
@@ -419,9 +415,7 @@ func (p *parser) joins(count *int) *Source {
 		j.Right = p.joins(count)
 		if p.accept("USING") {
 			j.Using = p.columnList()
-			if p.peekIs("AS") {
-				p.rejectUnsupported("an alias for a join")
-			}
+			p.rejectAny("an alias for a join", "AS")
 		} else {
 			p.require("ON")
 			j.On = p.expr()
@@ -535,9 +529,7 @@ func (p *parser) qualifiedName(what string) (system string, name Name) {
 	} else {
 		name = p.name(what)
 	}
-	if p.peekIs(".") {
-		p.rejectUnsupported("the name of a database before that of a schema")
-	}
+	p.rejectAny("the name of a database before that of a schema", ".")
 	if schema == "pg_catalog" || schema == "information_schema" {
 		return schema, name
 	}

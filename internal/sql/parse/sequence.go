@@ -88,9 +88,7 @@ func (p *parser) sequenceOptions(o *SequenceOptions) {
 		p.failAs(sqlerr.InvalidParameter, p.tok.pos, "START %d is outside the bounds of the sequence",
 			s.Start)
 	}
-	if p.peekIs("SET") {
-		p.rejectUnsupported("this form of ALTER SEQUENCE")
-	}
+	p.rejectAny("this form of ALTER SEQUENCE", "SET")
 }
 
 // sequenceOption parses one option, and reports whether one was next.

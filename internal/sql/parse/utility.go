@@ -3,6 +3,7 @@ package parse
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -93,18 +94,16 @@ func (p *parser) utility(st *Statement) bool {
 // describes it in errors.
 func (p *parser) word(what string, classes ...Class) string {
 	t := p.tok
-	for _, class := range classes {
-		if t.class == class {
-			p.takeAny()
-			if class == Word {
-				return strings.ToLower(t.text)
-			}
-			return t.text
-		}
+	if !slices.Contains(classes, t.class) {
+		p.want(what)
+		p.unexpected()
+		return ""
 	}
-	p.want(what)
-	p.unexpected()
-	return ""
+	p.takeAny()
+	if t.class == Word {
+		return strings.ToLower(t.text)
+	}
+	return t.text
 }
 
 // identifier is name for a place where even a reserved word is one.
@@ -229,9 +228,7 @@ func (p *parser) set(u *Utility) Kind {
 	u.IsLocal = p.acceptAny("SESSION", "LOCAL") == "LOCAL"
 	switch {
 	case p.acceptSilently("TRANSACTION"):
-		if p.peekIs("SNAPSHOT") {
-			p.rejectUnsupported("exported snapshots")
-		}
+		p.rejectAny("exported snapshots", "SNAPSHOT")
 		u.Modes = p.modes()
 		return SetTransaction
 	case p.acceptSilently("CONSTRAINTS"):
@@ -323,9 +320,7 @@ func (p *parser) discard(u *Utility) Kind {
 func (p *parser) declare(u *Utility) Kind {
 	u.Tag, u.Name = "DECLARE CURSOR", p.identifier()
 	p.acceptPhrase("NO", "SCROLL")
-	if p.peekAny("BINARY", "ASENSITIVE", "INSENSITIVE", "SCROLL") {
-		p.rejectUnsupported("cursors with options")
-	}
+	p.rejectAny("cursors with options", "BINARY", "ASENSITIVE", "INSENSITIVE", "SCROLL")
 	p.require("CURSOR")
 	u.HasHold = p.accept("WITH", "HOLD")
 	if !u.HasHold {
@@ -344,9 +339,8 @@ func (p *parser) declare(u *Utility) Kind {
 func (p *parser) fetch(u *Utility) Kind {
 	u.Count = 1
 	if p.peekSecond().class != tEnd { // the last word is the cursor's name
-		if p.peekAny("PRIOR", "FIRST", "LAST", "ABSOLUTE", "RELATIVE", "BACKWARD", "-") {
-			p.rejectUnsupported("scrolling a cursor")
-		}
+		p.rejectAny("scrolling a cursor",
+			"PRIOR", "FIRST", "LAST", "ABSOLUTE", "RELATIVE", "BACKWARD", "-")
 		switch {
 		case p.acceptAny("NEXT", "FORWARD") == "NEXT":
 		case p.accept("ALL"):
