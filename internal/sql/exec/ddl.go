@@ -220,9 +220,7 @@ func (d *definer) resetSequences(e *edit) {
 		// Values are drawn in separate transactions. If this one has drawn some, its own write of
 		// the counter would conflict with them, so the sequence moves to a new key: the next epoch.
 		for !d.Txn.CanWriteCounter(t.SequenceKey(col)) && !col.Hidden {
-			next := *col.Sequence
-			next.Epoch++
-			col.Sequence = &next
+			editSequence(col, func(s *schema.Sequence) { s.Epoch++ })
 			t.Seal("")
 		}
 		if key := t.SequenceKey(col); d.Txn.CanWriteCounter(key) {

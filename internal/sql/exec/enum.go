@@ -54,7 +54,7 @@ func (d *definer) changeEnum(n parse.Name, o *parse.Object) {
 }
 
 // CheckLabel implements bind.Catalog.
-func (c *resolver) CheckLabel(enum types.Type, label string) *sqlerr.Error {
+func (c resolver) CheckLabel(enum types.Type, label string) *sqlerr.Error {
 	if !c.Txn.HasAddedLabel(enum.Name(), label) {
 		return nil
 	}

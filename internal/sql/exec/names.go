@@ -13,15 +13,15 @@ import (
 
 // resolver is an Executor that turns the names of a statement into stored names (see package schema), by
 // the session's database and search path. It is also the binder's catalog.
-type resolver Executor
+type resolver struct{ *Executor }
 
-func (r *Executor) names() *resolver { return (*resolver)(r) }
+func (r *Executor) names() resolver { return resolver{r} }
 
 // stored returns a stored name as a Name.
 func stored(name string) parse.Name { return parse.Name{Is: name, Schema: parse.StoredName} }
 
 // searchPath returns the schemas in which a name is looked up. Some may not exist.
-func (c *resolver) searchPath() []string {
+func (c resolver) searchPath() []string {
 	if c.Env.SearchPath == nil && (!c.Catalog.HasObjects() || c.Catalog.Shared) {
 		return onlyPublic
 	}
@@ -31,10 +31,10 @@ func (c *resolver) searchPath() []string {
 var onlyPublic = []string{schema.Public}
 
 // peek returns the object with a stored name, or nil. Only on a shared store can it halt the run.
-func (c *resolver) peek(name string) *schema.Table {
+func (c resolver) peek(name string) *schema.Table {
 	switch {
 	case c.Catalog.Shared:
-		return (*Executor)(c).object(name)
+		return c.object(name)
 	case c.Catalog.Knows(name):
 		return c.Catalog.Look(c.Txn, name)
 	}
@@ -42,7 +42,7 @@ func (c *resolver) peek(name string) *schema.Table {
 }
 
 // prefixes returns the prefixes of the schemas in which to look for a name.
-func (c *resolver) prefixes(n parse.Name) (list []string) {
+func (c resolver) prefixes(n parse.Name) (list []string) {
 	if n.Schema != "" {
 		return []string{schema.PrefixOf(c.Env.Database, n.Schema)}
 	}
@@ -53,7 +53,7 @@ func (c *resolver) prefixes(n parse.Name) (list []string) {
 }
 
 // locate returns the stored name of the object that n stands for, which need not exist.
-func (c *resolver) locate(n parse.Name) string {
+func (c resolver) locate(n parse.Name) string {
 	path := c.searchPath()
 	switch {
 	case n.Schema == parse.StoredName:
@@ -72,7 +72,7 @@ func (c *resolver) locate(n parse.Name) string {
 }
 
 // wouldFind reports whether n will stand for the object that is being created with a prefix.
-func (c *resolver) wouldFind(n parse.Name, prefix string) bool {
+func (c resolver) wouldFind(n parse.Name, prefix string) bool {
 	for _, p := range c.prefixes(n) {
 		if p == prefix || c.peek(p+n.Is) != nil {
 			return p == prefix
@@ -82,12 +82,12 @@ func (c *resolver) wouldFind(n parse.Name, prefix string) bool {
 }
 
 // located returns n as a stored name.
-func (c *resolver) located(n parse.Name) parse.Name {
+func (c resolver) located(n parse.Name) parse.Name {
 	return parse.Name{Is: c.locate(n), Pos: n.Pos, Schema: parse.StoredName}
 }
 
 // hasSchema reports whether the session's database has a schema.
-func (c *resolver) hasSchema(name string) bool {
+func (c resolver) hasSchema(name string) bool {
 	key := schema.SchemaKey(c.Env.Database, name)
 	if name == schema.Public { // it has a descriptor only once it is dropped
 		return !c.Catalog.Knows(key) || c.Catalog.Look(c.Txn, key) == nil
@@ -96,7 +96,7 @@ func (c *resolver) hasSchema(name string) bool {
 }
 
 // creationSchema returns the schema in which an object named n is created.
-func (c *resolver) creationSchema(n parse.Name) (string, *sqlerr.Error) {
+func (c resolver) creationSchema(n parse.Name) (string, *sqlerr.Error) {
 	if db := c.Env.Database; db != "" && !c.peek(db).Is(parse.ClassDatabase) {
 		return "", sqlerr.New(sqlerr.InvalidCatalogName, "the database of this session has been dropped")
 	}
@@ -134,33 +134,32 @@ func StoredNameOfNew(j Job, n parse.Name) string {
 }
 
 // Table implements bind.Catalog.
-func (c *resolver) Table(name parse.Name) (*schema.Table, *sqlerr.Error) {
-	r := (*Executor)(c)
-	switch t := r.object(c.locate(name)); {
+func (c resolver) Table(name parse.Name) (*schema.Table, *sqlerr.Error) {
+	switch t := c.object(c.locate(name)); {
 	case t.IsTable():
 		return t, nil
-	case r.halted: // a placeholder error: binding is retried after the descriptor is read
+	case c.halted: // a placeholder error: binding is retried after the descriptor is read
 		return nil, new(sqlerr.Error)
 	case t.Is(parse.ClassSequence):
 		return nil, sqlerr.Unsupported("a sequence as a table").At(name.Pos).
 			Advise("pg_sequences lists the sequences.")
 	}
-	if r.Env.NamesUnsupportedFeatures() && strings.HasPrefix(name.Is, "pg_") {
+	if c.Env.NamesUnsupportedFeatures() && strings.HasPrefix(name.Is, "pg_") {
 		return nil, sqlerr.Unsupported("this use of the catalog table " + name.Is).At(name.Pos)
 	}
-	return nil, r.noTable(name)
+	return nil, c.noTable(name)
 }
 
 // Type implements bind.Catalog.
-func (c *resolver) Type(name parse.Name) (*schema.Table, *sqlerr.Error) {
-	if t := (*Executor)(c).object(c.locate(name)); t.Is(parse.ClassType) {
+func (c resolver) Type(name parse.Name) (*schema.Table, *sqlerr.Error) {
+	if t := c.object(c.locate(name)); t.Is(parse.ClassType) {
 		return t, nil
 	}
 	return nil, c.noType(name)
 }
 
 // noType returns the error for a name that is not that of an enum.
-func (c *resolver) noType(name parse.Name) *sqlerr.Error {
+func (c resolver) noType(name parse.Name) *sqlerr.Error {
 	if c.Env.NamesUnsupportedFeatures() && c.peek(c.locate(name)).IsTable() {
 		return sqlerr.Unsupported("the row type of a table").At(name.Pos)
 	}
@@ -171,17 +170,16 @@ func (c *resolver) noType(name parse.Name) *sqlerr.Error {
 }
 
 // SequenceOwner implements bind.Catalog. A sequence that is not a column's is its own owner.
-func (c *resolver) SequenceOwner(name parse.Name) (renamed *schema.Table, column int) {
-	r := (*Executor)(c)
+func (c resolver) SequenceOwner(name parse.Name) (renamed *schema.Table, column int) {
 	if t := c.peek(c.locate(name)); t.Is(parse.ClassSequence) {
 		return t, 0
 	}
-	if used := r.sequences.used; used == c.locate(name) && c.Catalog.RenamedTo(used) != "" {
+	if used := c.sequences.used; used == c.locate(name) && c.Catalog.RenamedTo(used) != "" {
 		if t := c.peek(c.Catalog.RenamedTo(used)); t.Is(parse.ClassSequence) {
 			return t, 0
 		}
 	}
-	tables := r.allTables()
+	tables := c.allTables()
 	for _, prefix := range c.prefixes(name) {
 		for _, t := range tables {
 			for i := 0; i < len(t.Columns) && t.Prefix == prefix; i++ {
@@ -196,7 +194,7 @@ func (c *resolver) SequenceOwner(name parse.Name) (renamed *schema.Table, column
 		}
 	}
 	if renamed == nil && !c.Catalog.Knows(c.locate(name)) { // a key-value statement may have written it
-		if t := r.object(c.locate(name)); t.Is(parse.ClassSequence) {
+		if t := c.object(c.locate(name)); t.Is(parse.ClassSequence) {
 			return t, 0
 		}
 	}
@@ -204,8 +202,8 @@ func (c *resolver) SequenceOwner(name parse.Name) (renamed *schema.Table, column
 }
 
 // indexOwner returns the stored name of the table that has the named index, or "".
-func (c *resolver) indexOwner(index parse.Name) string {
-	tables := (*Executor)(c).allTables()
+func (c resolver) indexOwner(index parse.Name) string {
+	tables := c.allTables()
 	for _, prefix := range c.prefixes(index) {
 		for _, t := range tables {
 			if t.Prefix == prefix && (t.Index(index.Is) != nil ||
@@ -226,13 +224,13 @@ func beside(t *schema.Table, n parse.Name) parse.Name {
 // sees reports whether the names of a bound statement still stand for its objects. With isExact the
 // descriptors must be the same in memory, and otherwise equal. It asks for them in the order of the
 // binder, and so can halt the run.
-func (c *resolver) sees(bound *bind.Statement, isExact bool) bool {
+func (c resolver) sees(bound *bind.Statement, isExact bool) bool {
 	for i, t := range bound.Tables {
 		var now *schema.Table
 		if name := bound.Names[i]; name.Schema == parse.StoredName && c.Env.KeepsSequenceIdentity() {
 			now = c.peek(name.Is) // the table of a sequence is not read
 		} else {
-			now = (*Executor)(c).object(c.locate(name))
+			now = c.object(c.locate(name))
 		}
 		if now != t && (isExact || now == nil || now.Descriptor() != t.Descriptor()) {
 			return false

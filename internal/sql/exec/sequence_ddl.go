@@ -71,8 +71,7 @@ func (d *definer) renameSequence(e *edit, col *schema.Column, to parse.Name) {
 	case other != nil:
 		d.exists("relation", sqlerr.DuplicateTable, to)
 	default:
-		renamed := *col.Sequence
-		renamed.Name, col.Sequence = to.Is, &renamed
+		editSequence(col, func(s *schema.Sequence) { s.Name = to.Is })
 	}
 	if d.halted {
 		return
@@ -265,8 +264,7 @@ func (d *definer) setIdentity(e *edit, col *schema.Column, a *parse.Action) *sql
 	case a.Field.Sequence == nil:
 		col.Sequence = nil
 	default:
-		changed := *col.Sequence
-		changed.Identity, col.Sequence = a.Field.Sequence.Identity, &changed
+		editSequence(col, func(s *schema.Sequence) { s.Identity = a.Field.Sequence.Identity })
 	}
 	return nil
 }
@@ -283,9 +281,8 @@ func (e *edit) restartAt(col *schema.Column, next *int64) *sqlerr.Error {
 	}
 	value := *cmp.Or(next, &col.Sequence.Start)
 	count, err := col.CountBefore(value)
-	if s := *col.Sequence; err != nil && err.State == sqlerr.FeatureNotSupported || !e.after.IsTable() {
-		s.Offset = value - s.Start
-		col.Sequence = &s
+	if err != nil && err.State == sqlerr.FeatureNotSupported || !e.after.IsTable() {
+		editSequence(col, func(s *schema.Sequence) { s.Offset = value - s.Start })
 		count, err = col.CountBefore(value)
 	}
 	if err != nil && err.State == sqlerr.OutOfRange { // the SQLSTATE of setval, not of RESTART
