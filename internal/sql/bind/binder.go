@@ -178,7 +178,7 @@ func (b *binder) uses(name parse.Name, t *schema.Table) {
 type scope struct {
 	parent  *scope
 	sources []source
-	ctes    []cte
+	cte     *cte // each element of WITH has a scope of its own
 	// collects the aggregates and set-returning calls; nil where they are not allowed
 	query  *Query
 	clause string // for errors
@@ -186,7 +186,7 @@ type scope struct {
 
 // forClause returns a scope with the same names, for a clause that allows no aggregate.
 func (s *scope) forClause(clause string) *scope {
-	return &scope{parent: s.parent, sources: s.sources, ctes: s.ctes, clause: clause}
+	return &scope{parent: s.parent, sources: s.sources, cte: s.cte, clause: clause}
 }
 
 // cte is a common table expression: an element of WITH.

@@ -363,10 +363,8 @@ func (b *binder) operator(e *parse.Expr, left, right *Expr) *Expr {
 	l, r := left.Type.Kind, right.Type.Kind
 	switch t, ok := operandType(left.Type, right.Type); {
 	// LIKE is PostgreSQL's operator ~~. For ILIKE, the parser has put ~~* in e.Name.
-	case e.Op == parse.Like && e.Name == "":
-		return b.call("~~", e, []*Expr{left, right})
 	case e.Op == parse.Like:
-		return b.call(e.Name, e, []*Expr{left, right})
+		return b.call(cmp.Or(e.Name, "~~"), e, []*Expr{left, right})
 	case e.Op == parse.Concat:
 		// If one operand is a string, the other is cast to text. bytea, jsonb and arrays are not.
 		if t.Kind != types.Bytea && t.Kind != types.JSONB && l != types.Array && r != types.Array &&

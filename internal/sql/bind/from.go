@@ -93,23 +93,22 @@ func (s *scope) add(added source, at parse.Pos) {
 // namedRelation binds an element of WITH, a virtual table or a table, and returns its columns.
 func (b *binder) namedRelation(item *parse.Source, r *Relation, s *scope) []schema.Column {
 	name := item.Table
-	// A scope holds at most one element of WITH.
 	for ; s != nil && item.Schema == "" && name.Schema == ""; s = s.parent {
 		switch {
-		case len(s.ctes) == 0 || s.ctes[0].name != name.Is:
+		case s.cte == nil || s.cte.name != name.Is:
 			continue
-		case s.ctes[0].query == nil:
-			return b.workingTable(&s.ctes[0], r, name.Pos)
-		case s.ctes[0].columns == nil:
+		case s.cte.query == nil:
+			return b.workingTable(s.cte, r, name.Pos)
+		case s.cte.columns == nil:
 			fail(sqlerr.FeatureNotSupported, name.Pos, "%s has no RETURNING",
 				schema.FormatName(name.Is))
 		}
-		r.CTE = s.ctes[0].query
+		r.CTE = s.cte.query
 		r.CTE.References++
 		for _, slot := range r.CTE.Outer {
 			b.recordRead(slot)
 		}
-		return s.ctes[0].columns
+		return s.cte.columns
 	}
 	if b.env.Virtual != nil && (item.Schema != "" || name.Schema == "" && strings.HasPrefix(name.Is,
 		"pg_")) {

@@ -277,7 +277,7 @@ func columnName(e *parse.Expr) (name string, strong bool) {
 		if name, strong = columnName(e.L); strong {
 			return name, true
 		}
-		return cmp.Or(e.To.Named.Is, typeColumnName(e.To.Type)), false
+		return cmp.Or(e.To.Named.Is, e.To.Type.Scalar().Kind.ShortName()), false
 	case parse.Case:
 		if e.R != nil {
 			if name, strong = columnName(e.R); strong {
@@ -287,11 +287,4 @@ func columnName(e *parse.Expr) (name string, strong bool) {
 		return "case", false
 	}
 	return "?column?", false
-}
-
-func typeColumnName(t types.Type) string {
-	if t.Kind == types.Array {
-		return t.Elem.ShortName()
-	}
-	return t.Kind.ShortName()
 }

@@ -59,16 +59,16 @@ func (b *binder) with(list []parse.CTE, s *scope) *scope {
 		inner := s
 		if c.Recursive {
 			for k := i + 1; k < len(list) && b.env.Postgres; k++ {
-				inner = &scope{parent: inner, ctes: []cte{{name: list[k].Name.Is}}}
+				inner = &scope{parent: inner, cte: &cte{name: list[k].Name.Is}}
 			}
-			inner = &scope{parent: inner, ctes: []cte{{name: c.Name.Is, definition: &list[i]}}}
+			inner = &scope{parent: inner, cte: &cte{name: c.Name.Is, definition: &list[i]}}
 		}
 		q := b.register(b.resolveAsText(b.statement(c.Query, inner)))
 		if c.Query.Writes() {
 			b.Effects = append(b.Effects, q)
 		}
 		s = &scope{parent: s,
-			ctes: []cte{{name: c.Name.Is, query: q, columns: renamed(q.Columns, c.Columns)}}}
+			cte: &cte{name: c.Name.Is, query: q, columns: renamed(q.Columns, c.Columns)}}
 	}
 	return s
 }

@@ -14,8 +14,8 @@ import (
 // element of WITH RECURSIVE.
 func (b *binder) allowRecursion(st *parse.Statement, s *scope, union *Relation, left *Query) {
 	for ; s != nil && st.Set.Op == "UNION"; s = s.parent {
-		if len(s.ctes) > 0 && s.ctes[0].definition != nil && s.ctes[0].definition.Query == st {
-			s.ctes[0].union, s.ctes[0].initial = union, left
+		if s.cte != nil && s.cte.definition != nil && s.cte.definition.Query == st {
+			s.cte.union, s.cte.initial = union, left
 			union.Iteration = b.allocate(1).Lo
 			return
 		}

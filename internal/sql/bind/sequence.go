@@ -22,7 +22,6 @@ type sequenceUse struct {
 }
 
 func (b *binder) setval(e *parse.Expr, s *scope) *Expr {
-	boolean := types.Of(types.Bool)
 	args := append(b.exprs(e.List[1:], s), b.constant(types.OfBool(true), boolean, e))
 	result := b.sequenceCall(e, s)
 	result.Op, result.Args = SetValue, append([]*Expr{b.require(args[0], bigint, types.Implicit,
