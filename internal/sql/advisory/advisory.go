@@ -70,16 +70,12 @@ type Locks struct {
 type lock struct {
 	holder *engine.Txn
 	mode   engine.LockMode // in which the holder has the key; 0 while it asks for it
-	counts [2]int          // of the shared and the exclusive locks of session scope
+	counts counts          // of the locks of session scope
 	forTxn bool            // it is also needed until the open transaction ends
 }
 
-func (l *lock) count(mode engine.LockMode) *int {
-	if mode == engine.Exclusive {
-		return &l.counts[1]
-	}
-	return &l.counts[0]
-}
+// counts has a number for each lock mode.
+type counts [engine.Exclusive + 1]int
 
 // maxLocks bounds the holders of a session.
 const maxLocks = 10_000
@@ -134,7 +130,7 @@ func (s *Locks) Granted(r *Request) {
 	l := s.held[r.Key]
 	l.mode, l.forTxn = max(l.mode, r.Mode), l.forTxn || r.ForTxn
 	if !r.ForTxn {
-		*l.count(r.Mode)++
+		l.counts[r.Mode]++
 	}
 }
 
@@ -168,10 +164,10 @@ func (s *Locks) Unshare(key string) {
 // Unlock gives up one lock of session scope, and reports whether the session had it.
 func (s *Locks) Unlock(key string, mode engine.LockMode) bool {
 	l := s.held[key]
-	if l == nil || *l.count(mode) == 0 {
+	if l == nil || l.counts[mode] == 0 {
 		return false
 	}
-	*l.count(mode)--
+	l.counts[mode]--
 	s.Tidy(key)
 	return true
 }
@@ -179,7 +175,7 @@ func (s *Locks) Unlock(key string, mode engine.LockMode) bool {
 // UnlockAll gives up all locks of session scope.
 func (s *Locks) UnlockAll() {
 	for _, key := range s.keys() {
-		s.held[key].counts = [2]int{}
+		s.held[key].counts = counts{}
 		s.Tidy(key)
 	}
 }
@@ -195,7 +191,7 @@ func (s *Locks) EndTxn() {
 
 // Tidy ends the holder of a key, unless the session needs it. That takes effect when events run.
 func (s *Locks) Tidy(key string) {
-	if l := s.held[key]; l != nil && l.counts == [2]int{} && !l.forTxn {
+	if l := s.held[key]; l != nil && l.counts == (counts{}) && !l.forTxn {
 		l.holder.Submit(engine.Op{Kind: engine.OpRollback})
 		delete(s.held, key)
 	}
@@ -256,8 +252,8 @@ func grantedLocks(cluster *engine.Cluster) map[grant]bool {
 // Fingerprint encodes the counts of the locks, for the model checker.
 func (s *Locks) Fingerprint() (text string) {
 	for _, key := range s.keys() {
-		counts := s.held[key].counts
-		text += key + " " + strconv.Itoa(counts[0]) + " " + strconv.Itoa(counts[1]) + " "
+		n := s.held[key].counts
+		text += key + " " + strconv.Itoa(n[engine.Shared]) + " " + strconv.Itoa(n[engine.Exclusive]) + " "
 	}
 	return text
 }

@@ -35,12 +35,8 @@ func (r registry) defineJSON() {
 			return text(names[1+strings.IndexByte(`{["tfn`, strings.TrimSpace(a[0].S)[0])])
 		})
 		r.def(name+"_array_length", name+" > int4", func(_ *Context, a []value) (value, *sqlerr.Error) {
-			list, is := types.DecodeJSON(a[0].S).([]any)
-			if !is {
-				return value{},
-					sqlerr.New(sqlerr.InvalidParameter, "this JSON value is not an array")
-			}
-			return types.OfInt(int64(len(list))), nil
+			list, err := jsonElements(a[0])
+			return types.OfInt(int64(len(list))), err
 		})
 		r.def("to_"+name, "any > "+name, func(c *Context, a []value) (value, *sqlerr.Error) {
 			return types.Parse(toJSON(c, a[0]), types.Of(k), nil)

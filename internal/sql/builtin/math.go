@@ -66,9 +66,7 @@ func (r registry) defineMath() {
 	r.defineReal("ln", math.Log, (*apd.Context).Ln, sqlerr.InvalidLogarithm)
 	r.defineReal("log log10", math.Log10, (*apd.Context).Log10, sqlerr.InvalidLogarithm)
 	r.def("log", "numeric numeric > numeric", logarithm)
-	r.def("power pow ^", "float8 float8 > float8", func(_ *Context, a []value) (value, *sqlerr.Error) {
-		return power(a)
-	})
+	r.def("power pow ^", "float8 float8 > float8", power)
 	r.def("power pow ^", "numeric numeric > numeric", decimalPower)
 	r.def("div", "numeric numeric > numeric", func(_ *Context, a []value) (value, *sqlerr.Error) {
 		rest, err := types.DecimalOp('%', a[0], a[1])
@@ -253,7 +251,7 @@ func errBeyondFloat() *sqlerr.Error {
 	return sqlerr.Unsupported("roots, powers and logarithms beyond 1e308").WithCode(errcode.Type)
 }
 
-func power(a []value) (value, *sqlerr.Error) {
+func power(_ *Context, a []value) (value, *sqlerr.Error) {
 	x, y := a[0].Float(), a[1].Float()
 	switch v := types.OfReal(math.Pow(x, y)); {
 	case x == 0 && y < 0, x < 0 && y != math.Floor(y) && !math.IsNaN(y):
@@ -269,8 +267,8 @@ func power(a []value) (value, *sqlerr.Error) {
 
 // decimalPower is power for numerics. The floating-point result checks the domain, and estimates
 // how many digits are needed.
-func decimalPower(_ *Context, a []value) (value, *sqlerr.Error) {
-	v, err := power(a)
+func decimalPower(c *Context, a []value) (value, *sqlerr.Error) {
+	v, err := power(c, a)
 	if err != nil {
 		return v, err
 	}

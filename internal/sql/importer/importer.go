@@ -144,7 +144,7 @@ func inferType(body []Line, c int) types.Kind {
 func isKey(body []Line, kind types.Kind) bool {
 	seen := make(map[types.Value]bool, len(body))
 	for _, line := range body {
-		v, _ := parseCell(cellOf(line, 0), types.Of(kind))
+		v, _ := types.Parse(cellOf(line, 0), types.Of(kind), nil)
 		if v = v.Canonical(); seen[v] || cellOf(line, 0) == "" {
 			return false
 		}
@@ -295,7 +295,7 @@ func (f *File) Rows(t *schema.Table) (columns []int, rows []types.Row, notes []s
 			}
 			var err *sqlerr.Error
 			col := &t.Columns[f.columns[i]]
-			rows[n][f.columns[i]], err = parseCell(cell, col.Decl)
+			rows[n][f.columns[i]], err = types.Parse(cell, col.Decl, nil)
 			if err != nil {
 				return nil, nil, nil, f.errorAt(sqlerr.New(err.State, "%s is %s, and %s is not",
 					schema.FormatName(col.Name),
@@ -310,10 +310,6 @@ func (f *File) Rows(t *schema.Table) (columns []int, rows []types.Row, notes []s
 var cellHints = map[types.Kind]string{
 	types.Int:  "Write an integer, or nothing for NULL.",
 	types.Bool: "Write true or false, or nothing for NULL.",
-}
-
-func parseCell(cell string, t types.Type) (types.Value, *sqlerr.Error) {
-	return types.Parse(cell, t, nil)
 }
 
 // Statements returns SQL statements that are equivalent to the import and do not need the file. t

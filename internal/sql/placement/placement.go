@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/sql/exec"
 	"conclave/internal/sql/parse"
 	"conclave/internal/text/kvtext"
@@ -81,15 +82,12 @@ func (p *Placer) Split(job *exec.Job, answer *exec.Answer) error {
 	keys, err := exec.SplitKeys(*job)
 	nodes := p.Cluster.ActiveNodes()
 	for i := 0; i < len(keys) && err == nil; i++ {
-		ranges := p.Cluster.RangeViews()
-		at := slices.IndexFunc(ranges, func(r engine.RangeView) bool {
-			return r.To == "" || keys[i] < r.To // the last range has no upper bound
-		})
-		if ranges[at].From == keys[i] {
+		current := keyrange.Of(p.Cluster.RangeViews(), keys[i])
+		if current.From == keys[i] {
 			answer.Told = append(answer.Told, "a range already starts at "+kvtext.Quote(keys[i]))
 			continue
 		}
-		to := nodes[(slices.Index(nodes, ranges[at].Node)+1)%len(nodes)]
+		to := nodes[(slices.Index(nodes, current.Node)+1)%len(nodes)]
 		cut := exec.Cut{Key: keys[i], Node: to}
 		// splitOnto fails if the new range holds data. Without replication the data can be moved.
 		if err = p.splitOnto(cut); err != nil && p.Cluster.Replicas() == 1 {

@@ -136,7 +136,7 @@ func (c *Column) render() string {
 	text := parse.QuoteName(c.Name) + " " + c.TypeText()
 	if t := c.Decl; t.IsEnum() {
 		text = fmt.Sprintf("%s ENUM %s %s %s%s", parse.QuoteName(c.Name), literal(t.Name()),
-			literal(t.LocalName()), labelList(t), strings.TrimPrefix(t.String(), t.LocalName()))
+			literal(t.LocalName()), literalList(t.Labels()), strings.TrimPrefix(t.String(), t.LocalName()))
 	}
 	if c.NotNull {
 		text += " NOT NULL"

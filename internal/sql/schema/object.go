@@ -64,8 +64,6 @@ func (c *Column) UsesEnum(name string) bool { return c.Decl.IsEnum() && c.Decl.N
 
 func literal(s string) string { return types.OfText(s).Literal() }
 
-func labelList(enum types.Type) string { return literalList(enum.Labels()) }
-
 func literalList(texts []string) string {
 	literals := make([]string, len(texts))
 	for i, text := range texts {
@@ -88,7 +86,7 @@ func (t *Table) renderObject() string {
 	case t.IsDropped:
 		text += " DROPPED"
 	case t.Class == parse.ClassType:
-		text += " AS ENUM " + labelList(t.EnumType())
+		text += " AS ENUM " + literalList(t.EnumType().Labels())
 	case t.Class == parse.ClassSequence:
 		text += " AS " + t.Columns[0].TypeText() + " " + renderOptions(t.Columns[0].Sequence)
 		if t.Owner.Table != "" {

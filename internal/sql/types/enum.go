@@ -47,11 +47,7 @@ func (t Type) LocalName() string {
 }
 
 // Labels returns the labels of an enum, in order.
-func (t Type) Labels() []string {
-	return strings.Split(t.detail+"\x00", "\x00")[2:][:t.countLabels()]
-}
-
-func (t Type) countLabels() int { return strings.Count(t.detail, "\x00") - 1 }
+func (t Type) Labels() []string { return strings.Split(t.detail, "\x00")[2:] }
 
 // WithEnum returns t, which is an enum or an array of one, with another enum in its place.
 func (t Type) WithEnum(enum Type) Type {

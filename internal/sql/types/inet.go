@@ -47,10 +47,8 @@ func parseInet(s string) (Value, *sqlerr.Error) {
 }
 
 // compareInet orders by the family, the common part of the networks, the mask, and the address.
+// Addr.Compare puts IPv4 before IPv6.
 func compareInet(a, b netip.Prefix) int {
-	if order := cmp.Compare(a.Addr().BitLen(), b.Addr().BitLen()); order != 0 {
-		return order
-	}
 	bits := min(a.Bits(), b.Bits())
 	network := func(p netip.Prefix) netip.Addr {
 		return netip.PrefixFrom(p.Addr(),

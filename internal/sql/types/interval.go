@@ -100,11 +100,10 @@ func (v Value) WithISOIntervals() Value {
 		}
 		return strconv.FormatFloat(n, 'f', -1, 64) + unit
 	}
-	const minute, hour = 60_000_000, 3_600_000_000
 	months, days, micros := v.Interval()
 	date := part(float64(months/12), "Y") + part(float64(months%12), "M") + part(float64(days), "D")
-	clock := part(float64(micros/hour), "H") + part(float64(micros%hour/minute), "M") +
-		part(float64(micros%minute)/1e6, "S")
+	clock := part(float64(micros/Hour), "H") + part(float64(micros%Hour/Minute), "M") +
+		part(float64(micros%Minute)/1e6, "S")
 	if clock == "" && date != "" {
 		return OfText("P" + date)
 	}

@@ -198,12 +198,10 @@ func (t Type) String() string {
 	switch name := kinds[t.Kind].name; {
 	case t.Kind == Enum && t.detail != "":
 		return t.LocalName()
-	case t.Elem == Enum:
+	case t.Elem == Enum, t.Kind == Array && t.Len > 0:
 		return t.Scalar().String() + "[]"
 	case t.Kind == OID && t.detail != "":
 		return t.detail
-	case t.Kind == Array && t.Len > 0:
-		return t.Scalar().String() + "[]"
 	case t.Kind == Array:
 		return kinds[t.Elem].name + "[]"
 	case t.Len == 0 && t.Kind == Char:

@@ -80,9 +80,6 @@ func LoadZone(name string) *time.Location {
 		}
 		return time.FixedZone(strings.ToUpper(name), -int(west.Seconds()))
 	}
-	if zone, err := time.LoadLocation(name); err == nil && name != "" && name != "Local" {
-		return zone
-	}
 	// Names are case-insensitive. Most have capitalized words, or only capitals.
 	capitalized := zoneWord().ReplaceAllStringFunc(strings.ToLower(name), func(word string) string {
 		if word == "of" || word == "au" || word == "es" { // as in Port_of_Spain
@@ -92,7 +89,7 @@ func LoadZone(name string) *time.Location {
 		}
 		return strings.ToUpper(word[:1]) + word[1:]
 	})
-	for _, spelling := range []string{capitalized, strings.ToUpper(name)} {
+	for _, spelling := range []string{name, capitalized, strings.ToUpper(name)} {
 		if zone, err := time.LoadLocation(spelling); err == nil && name != "" && spelling != "Local" {
 			return zone
 		}
