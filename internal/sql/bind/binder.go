@@ -11,9 +11,6 @@ import (
 	"conclave/internal/sql/types"
 )
 
-// Binding resolves names and assigns types. A statement runs on one array of values, and a slot is
-// an index into that array; each column of each source of rows gets one (see tree.go).
-
 // Catalog finds the tables of a statement.
 type Catalog interface {
 	// Table returns the named table, or an error.

@@ -11,9 +11,7 @@ import (
 )
 
 // This file binds FROM. Each element becomes a Relation, which produces rows, and a source in the
-// scope, which names their columns. A column's value is in a slot, an index into the statement's
-// array of values. A relation fills the slots [Lo, Hi), and Outer lists those of others that it
-// reads.
+// scope, which names their columns.
 
 // from joins left, which may be nil, with the elements of FROM, and adds their columns to s.
 func (b *binder) from(left *Relation, list []*parse.Source, s *scope) *Relation {

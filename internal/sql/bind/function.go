@@ -12,9 +12,8 @@ import (
 	"conclave/internal/sql/types"
 )
 
-// This file binds calls of functions, operators and aggregates. A set-returning function produces
-// several rows. Its value, like that of an aggregate, is computed into a slot (an index into the
-// statement's array of values), and the bound expression reads that slot.
+// This file binds calls of functions, operators and aggregates. The value of a set-returning
+// function, like that of an aggregate, is computed into a slot, which the bound expression reads.
 
 // function binds a call, including the constructs that only look like one, such as COALESCE.
 func (b *binder) function(e *parse.Expr, s *scope) *Expr {

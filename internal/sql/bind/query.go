@@ -10,9 +10,8 @@ import (
 	"conclave/internal/sql/types"
 )
 
-// This file binds queries. A slot is an index into the statement's array of values. The outputs of
-// a query are the expressions that it computes for each row: first the select list, which q.Columns
-// describes, then those that only ORDER BY and DISTINCT ON need.
+// This file binds queries. The outputs of a query are the expressions that it computes for each
+// row: first the select list, then those that only ORDER BY and DISTINCT ON need.
 
 // statement binds a query or a write. Columns of quoted literals are left without a type.
 func (b *binder) statement(st *parse.Statement, parent *scope) *Query {

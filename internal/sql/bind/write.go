@@ -12,8 +12,7 @@ import (
 )
 
 // This file binds INSERT, UPDATE and DELETE. Each becomes a Write, whose Source query produces the
-// rows to insert or change. w.Row is the slots (indexes into the statement's array of values) that
-// hold a row of the table being written.
+// rows to insert or change.
 
 // write binds an INSERT, UPDATE or DELETE as the query q, whose select list is RETURNING.
 func (b *binder) write(st *parse.Statement, q *Query, s *scope) {

@@ -7,8 +7,7 @@ import (
 	"conclave/internal/sql/types"
 )
 
-// This file has the array functions. r.def takes names, a signature "arguments > result" in which
-// _int8 means bigint[] and "array" is any array, and a body that gets the arguments as a.
+// This file has the array functions.
 
 func (r registry) defineArrays() {
 	for _, k := range append(types.Scalars(), types.Enum) {

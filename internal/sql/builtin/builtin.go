@@ -103,8 +103,8 @@ type registry map[string][]*Func
 
 // def defines an overload for each of the space-separated names. The signature is "arguments >
 // result" in PostgreSQL's short type names, such as "text int8 > text". Arguments in brackets are
-// optional; "any" accepts every type; "..." repeats the last one. def returns the overload with all
-// the arguments.
+// optional; "any" accepts every type, and "array" every array; _int8 is bigint[]; "..." repeats the
+// last one. def returns the overload with all the arguments.
 func (r registry) def(names, signature string, call body) (f *Func) {
 	args, result, _ := strings.Cut(signature, "> ")
 	f = &Func{Result: typeNamed(result), Call: call}

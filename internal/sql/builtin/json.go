@@ -11,9 +11,7 @@ import (
 	"conclave/internal/sql/types"
 )
 
-// This file has the JSON functions and operators. r.def takes names, a signature "arguments >
-// result" in which _text means text[], and a body that gets the arguments as a. A JSON value keeps
-// its text in the field S.
+// This file has the JSON functions and operators. A JSON value keeps its text in the field S.
 
 func (r registry) defineJSON() {
 	for _, k := range []types.Kind{types.JSON, types.JSONB} {

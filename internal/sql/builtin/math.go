@@ -12,10 +12,8 @@ import (
 	"conclave/internal/sql/types"
 )
 
-// This file has the mathematical functions. r.def takes names, a signature "arguments > result"
-// with optional arguments in brackets, and a body that gets the arguments as a. The scale of a
-// numeric is its number of fractional digits, and is capped at 1000 for a computed result, as in
-// PostgreSQL.
+// This file has the mathematical functions. The scale of a numeric is its number of fractional
+// digits, and is capped at 1000 for a computed result, as in PostgreSQL.
 
 // Arithmetic applies one of + - * / % to two numbers of a kind.
 func Arithmetic(op byte, a, b types.Value, kind types.Kind) (types.Value, *sqlerr.Error) {

@@ -18,9 +18,7 @@ import (
 	"conclave/internal/text/kvtext"
 )
 
-// This file has the string functions. r.def takes names, a signature "arguments > result" with
-// optional arguments in brackets, and a body that gets the arguments as a. A value keeps a string
-// in its field S, and an integer in N.
+// This file has the string functions. A value keeps a string in its field S, and an integer in N.
 
 // TooLong returns the error for a computed string that no row could hold.
 func TooLong() *sqlerr.Error {

@@ -14,9 +14,8 @@ import (
 	"conclave/internal/sql/types"
 )
 
-// This file has the date and time functions. r.def takes names, a signature "arguments > result"
-// with optional arguments in brackets, and a body that gets the arguments as a. A value's field N
-// counts days for a date, and microseconds for the other types.
+// This file has the date and time functions. A value's field N counts days for a date, and
+// microseconds for the other types.
 
 func scaleInterval(v value, by float64) (value, *sqlerr.Error) {
 	months, days, micros := v.Interval()

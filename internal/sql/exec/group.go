@@ -10,9 +10,7 @@ import (
 	"conclave/internal/sql/types"
 )
 
-// The operators for aggregates and for set-returning functions. They pass rows in r.slots. Any
-// evaluation can halt the run to wait for a read; next is then called again, so each operator keeps
-// its position in its fields.
+// The operators for aggregates and for set-returning functions. operators.go has their contract.
 
 // group computes GROUP BY and the aggregates.
 type group struct {

@@ -15,9 +15,8 @@ const maxLookups = 200
 // time of one lookup. If the right side has more, the lookups go on.
 const maxPairedRows = 100
 
-// join runs a lookup join or a hash join. It passes rows in r.slots, the statement's array of
-// current column values. Whenever the run halts to wait for a read, next returns false, and the
-// next call continues from the position that these fields record.
+// join runs a lookup join or a hash join. After the run has halted, it continues from the position
+// that these fields record.
 type join struct {
 	*plan.Join
 	left    operator // nil once it is exhausted

@@ -14,8 +14,7 @@ import (
 )
 
 // The operators of INSERT, UPDATE and DELETE, and COPY. They only collect row changes, which
-// write.go applies afterwards. Any evaluation can halt the run to wait for a read; next is then
-// called again, so each operator keeps its position in its fields.
+// write.go applies afterwards. operators.go has their contract.
 
 var verbs = [...]string{parse.Insert: "inserted", parse.Update: "updated", parse.Delete: "deleted"}
 

@@ -11,7 +11,8 @@ import (
 
 // operator produces the rows of a node of a plan, as in the iterator model. Rows are passed in
 // r.slots, the statement's array of current column values, where each node has its own positions.
-// An operator that needs keys queues their reads and halts the run until the results arrive.
+// An operator that needs keys queues their reads and halts the run until the results arrive. Any
+// evaluation can halt it too, so each operator keeps its position in its fields.
 type operator interface {
 	// next puts the next row into the node's slots. It returns false at the end, and if the run is
 	// halted. In the second case it is called again later, and continues where it stopped.

@@ -11,8 +11,7 @@ import (
 	"conclave/internal/sql/schema"
 )
 
-// The operators that scan a table and lock its rows. They pass rows in r.slots. When they queue a
-// read, the run halts and next returns false; it is called again when the results are there.
+// The operators that scan a table and lock its rows. operators.go has their contract.
 
 // scan returns the rows of a table that match a filter.
 type scan struct {
