@@ -238,7 +238,8 @@ func (b *binder) readsOnlyOuter(args []*Expr) bool {
 }
 
 // columnName returns PostgreSQL's name for a result column without an alias. strong is false for a
-// fallback name, which an enclosing cast or CASE replaces with its own.
+// fallback name, which an enclosing cast or CASE replaces with its own. The name is "" if it comes
+// from a SELECT *; see starName.
 func columnName(e *parse.Expr) (name string, strong bool) {
 	switch e.Op {
 	case parse.Column:
@@ -286,4 +287,16 @@ func columnName(e *parse.Expr) (name string, strong bool) {
 		return "case", false
 	}
 	return "?column?", false
+}
+
+// starName returns the name of the column of the (SELECT * ...) that gives e its name. That subquery
+// can be inside casts and subscripts, or be the ELSE of a CASE.
+func starName(e *Expr) string {
+	switch {
+	case e.Query != nil:
+		return e.Query.Columns[0].Name
+	case e.Op == Case:
+		return starName(e.Args[len(e.Args)-1])
+	}
+	return starName(e.Args[0])
 }

@@ -129,7 +129,7 @@ func (b *binder) selectList(items []parse.Item, q *Query, s *scope) {
 		e, name := b.expr(item.Expr, s), item.Name.Is
 		if b.env.Postgres && !item.HasAlias {
 			if name, _ = columnName(item.Expr); name == "" {
-				name = e.Query.Columns[0].Name
+				name = starName(e)
 			}
 		}
 		if len(b.open) == 1 { // the outermost query, whose rows go to the client
