@@ -268,7 +268,9 @@ func columnName(e *parse.Expr) (name string, strong bool) {
 			return e.Name, true
 		case len(q.Items) == 0:
 			return "column1", true
-		case q.Items[0].HasAlias || q.Items[0].Expr == nil:
+		case q.Items[0].Expr == nil:
+			return "", true
+		case q.Items[0].HasAlias:
 			return q.Items[0].Name.Is, true
 		}
 		name, _ = columnName(q.Items[0].Expr)
