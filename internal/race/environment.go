@@ -43,8 +43,7 @@ func openEnvironment(ctx context.Context, opts *Options, config session.Config, 
 	if err != nil {
 		return nil, err
 	}
-	e.gate = gate.New(e.db.Endpoint("").Database)
-	go e.db.Serve(e.gate)
+	e.gate = gate.New(e.db.Endpoint.Database, e.db.Handle)
 	return e, nil
 }
 
@@ -55,7 +54,7 @@ func (e *environment) prepare(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		e.endpoints = append(e.endpoints, e.db.Endpoint(port))
+		e.endpoints = append(e.endpoints, e.db.Endpoint.At("127.0.0.1", port))
 	}
 	e.shared, e.endpoints = e.endpoints[0], e.endpoints[1:]
 	for _, line := range e.opts.Setup {

@@ -177,7 +177,7 @@ func (r *runner) collect(ctx context.Context, result *run) error {
 
 func (r *runner) faultCommand(text string) [][]string {
 	cmd, _ := fault.ParseCommand(text)
-	rows, _ := r.db.Faults().Run(cmd) // the commands are valid
+	rows, _ := r.db.Faults.Run(cmd) // the commands are valid
 	return rows
 }
 

@@ -319,7 +319,7 @@ func TestSteeringOfReferenceRuns(t *testing.T) {
 		{claimed, "", 0b11, 1, 0}, {claimed, "0", 0b11, 1, 0}, {claimed, "0", 0b110, 2, 1},
 		{claimed, "01", 0b101, 2, 0}, {claimed, "0101", 0b101, 2, -1},
 	} {
-		s := &scheduler{runner: &runner{environment: &environment{gate: gate.New("")}}, mode: c.mode, current: -1}
+		s := &scheduler{runner: &runner{environment: &environment{gate: gate.New("", nil)}}, mode: c.mode, current: -1}
 		for _, digit := range c.steps {
 			s.current, _ = strconv.Atoi(string(digit))
 			s.steps = append(s.steps, parseRun(search.Name(s.current)+" "+claimJob+"[1]").steps...)

@@ -17,7 +17,7 @@ func (in *instance) showDashboard(o *repl.Options, signals <-chan os.Signal) int
 		err = o.Dashboard(&repl.Screen{
 			Out: o.Stdout, Colour: o.Colour, LookupEnv: o.LookupEnv,
 			Served: &live.Server{
-				Cluster: console.Live(in.backend.(*embedded).db), URL: in.endpoint.URL(), Stdin: o.Stdin,
+				Cluster: console.Live(in.db), URL: in.endpoint.URL(), Stdin: o.Stdin,
 				Signals: signals,
 			},
 		})

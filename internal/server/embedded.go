@@ -8,10 +8,8 @@ import (
 	"io"
 	"net"
 
-	"conclave/internal/server/child"
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
-	"conclave/internal/server/fault"
 	"conclave/internal/server/pgwire"
 	"conclave/repl"
 	"conclave/repl/lang"
@@ -24,15 +22,8 @@ const (
 	adminPasswordVariable = "CONCLAVE_ADMIN_PASSWORD"
 )
 
-// embedded is the back end with a simulated cluster.
-type embedded struct {
-	config pgwire.Config
-	db     *database.DB
-	server *pgwire.Server
-}
-
 // openEmbedded starts the cluster, and runs the --init files on it.
-func openEmbedded(o *repl.Options, opts Options, address *net.TCPAddr) (*embedded, error) {
+func openEmbedded(o *repl.Options, opts Options, address *net.TCPAddr) (*instance, error) {
 	config, err := securityConfig(o, opts)
 	if err != nil {
 		return nil, err
@@ -62,7 +53,8 @@ func openEmbedded(o *repl.Options, opts Options, address *net.TCPAddr) (*embedde
 	if !opts.Dash { // the dashboard owns the screen
 		db.OnDiskError(func(message string) { printError(o, errors.New(message)) })
 	}
-	return &embedded{config, db, pgwire.New(db, config)}, nil
+	server := pgwire.New(db, config)
+	return &instance{server: server, db: db, faults: db.Faults(), endpoint: server.Endpoint()}, nil
 }
 
 // securityConfig returns the passwords and the TLS configuration.
@@ -101,24 +93,4 @@ func initializer(files []string, notes io.Writer) (func(*database.DB) error, err
 		}
 		return err
 	}, nil
-}
-
-func (e *embedded) serve(listener net.Listener) { e.server.Serve(listener) }
-
-func (e *embedded) faults() *fault.Injector { return e.db.Faults() }
-
-func (e *embedded) endpoint(host, port string) child.Endpoint {
-	endpoint := child.Endpoint{
-		Host: host, Port: port, User: "conclave", Password: e.config.Password, Database: "conclave",
-		SSLMode: "disable",
-	}
-	if e.config.TLS != nil {
-		endpoint.SSLMode = "require"
-	}
-	return endpoint
-}
-
-func (e *embedded) close() (report string, failed bool) {
-	e.server.Close()
-	return e.db.Close()
 }

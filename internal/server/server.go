@@ -57,17 +57,6 @@ type Options struct {
 	Command         []string // the program to run against the server, with its arguments
 }
 
-// backend is what answers the clients.
-type backend interface {
-	// serve accepts connections until the listener is closed.
-	serve(net.Listener)
-	faults() *fault.Injector
-	// endpoint returns what a client needs, if the server has the given address.
-	endpoint(host, port string) child.Endpoint
-	// close ends all connections, and returns the report.
-	close() (report string, failed bool)
-}
-
 // Run serves until the command (the program after --) ends, the dashboard is closed or a signal
 // arrives. It returns the exit code.
 func Run(o *repl.Options, opts Options) int {
@@ -104,7 +93,7 @@ func Run(o *repl.Options, opts Options) int {
 	signal.Stop(signals) // a second signal ends the process at once
 	report, failed := in.stop()
 	fmt.Fprint(o.Stderr, "conclave: "+report)
-	failed = failed || opts.Strict && in.backend.faults().Report().Warnings != ""
+	failed = failed || opts.Strict && in.faults.Report().Warnings != ""
 	if failed && code == 0 {
 		return exitFailed
 	}
@@ -115,9 +104,14 @@ func printError(o *repl.Options, err error) {
 	fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(err.Error()))
 }
 
-// instance is a running server.
+// instance is a running server, with the embedded cluster or as a proxy.
 type instance struct {
-	backend  backend
+	server interface {
+		Serve(net.Listener)
+		Close()
+	}
+	db       *database.DB // nil in a proxy
+	faults   *fault.Injector
 	listener net.Listener
 	endpoint child.Endpoint // for a client on this machine
 }
@@ -133,35 +127,44 @@ func start(o *repl.Options, opts Options) (in *instance, err error) {
 	if err != nil {
 		return nil, err
 	}
-	in = new(instance)
 	if opts.Upstream != nil {
-		in.backend, err = openProxy(o, opts, tcp)
+		in, err = openProxy(o, opts, tcp)
 	} else {
-		in.backend, err = openEmbedded(o, opts, tcp)
+		in, err = openEmbedded(o, opts, tcp)
 	}
 	if err != nil {
 		return nil, err
 	}
 	in.listener, err = net.ListenTCP("tcp", tcp)
 	if err != nil {
-		in.backend.close()
+		in.close()
 		return nil, fmt.Errorf("%w; choose another address with --listen", err)
 	}
 	host, port, _ := net.SplitHostPort(in.listener.Addr().String())
 	if net.ParseIP(host).IsUnspecified() {
 		host = "127.0.0.1"
 	}
-	in.endpoint = in.backend.endpoint(host, port)
+	in.endpoint = in.endpoint.At(host, port)
 	if len(opts.Setup) > 0 {
-		in.backend.faults().Suspend()
+		in.faults.Suspend()
 	}
-	go in.backend.serve(in.listener)
+	go in.server.Serve(in.listener)
 	return in, nil
 }
 
 func (in *instance) stop() (report string, failed bool) {
 	in.listener.Close()
-	return in.backend.close()
+	return in.close()
+}
+
+// close ends all connections, and returns the report.
+func (in *instance) close() (report string, failed bool) {
+	in.server.Close()
+	if in.db != nil {
+		return in.db.Close()
+	}
+	r := in.faults.Report()
+	return r.Totals + r.Warnings, false
 }
 
 // listenAddress resolves the value of --listen.
@@ -210,7 +213,7 @@ func (in *instance) runSetup(o *repl.Options, lines []string, signals <-chan os.
 		}
 	}
 	if len(lines) > 0 {
-		in.backend.faults().Resume()
+		in.faults.Resume()
 	}
 	return nil
 }

@@ -7,18 +7,10 @@ import (
 	"net"
 	"slices"
 
-	"conclave/internal/server/child"
 	"conclave/internal/server/fault"
 	"conclave/internal/server/proxy"
 	"conclave/repl"
 )
-
-// proxied is the back end of --upstream.
-type proxied struct {
-	upstream *proxy.Upstream
-	injector *fault.Injector
-	server   *proxy.Server
-}
 
 // checkUpstreamFlags returns why the command line cannot be served by a proxy, or nil.
 func checkUpstreamFlags(o *repl.Options, opts Options) error {
@@ -48,7 +40,7 @@ func checkUpstreamFlags(o *repl.Options, opts Options) error {
 }
 
 // openProxy checks that the upstream server answers, and runs the --init files on it.
-func openProxy(o *repl.Options, opts Options, address *net.TCPAddr) (*proxied, error) {
+func openProxy(o *repl.Options, opts Options, address *net.TCPAddr) (*instance, error) {
 	if err := checkUpstreamFlags(o, opts); err != nil {
 		return nil, err
 	}
@@ -80,19 +72,5 @@ func openProxy(o *repl.Options, opts Options, address *net.TCPAddr) (*proxied, e
 	injector := fault.NewInjector(fault.Config{
 		Faults: opts.Faults, Seed: cmp.Or(o.Seed, 1), HasNoCluster: true,
 	})
-	return &proxied{upstream, injector, proxy.New(upstream, injector)}, nil
-}
-
-func (p *proxied) serve(listener net.Listener) { p.server.Serve(listener) }
-
-func (p *proxied) faults() *fault.Injector { return p.injector }
-
-func (p *proxied) endpoint(host, port string) child.Endpoint {
-	return p.upstream.Endpoint(host, port)
-}
-
-func (p *proxied) close() (report string, failed bool) {
-	p.server.Close()
-	r := p.injector.Report()
-	return r.Totals + r.Warnings, false
+	return &instance{server: proxy.New(upstream, injector), faults: injector, endpoint: upstream.Endpoint()}, nil
 }

@@ -28,11 +28,6 @@ import (
 
 // server is what differs between the back ends.
 type server interface {
-	// Serve answers the connections of a listener until that is closed.
-	Serve(net.Listener)
-	// Endpoint returns what a client needs, if the gate listens at the given port.
-	Endpoint(port string) child.Endpoint
-	Faults() *fault.Injector
 	// Close ends all connections, and discards the data.
 	Close() error
 
@@ -46,6 +41,10 @@ type server interface {
 // Backend is an open database. Its methods must be called from one goroutine.
 type Backend struct {
 	server
+	Handle   func(net.Conn) // serves a connection in a new goroutine
+	Endpoint child.Endpoint // what a client needs, except for the gate's address
+	Faults   *fault.Injector
+
 	admin   *pgconn.PgConn // conclave's own connection, which bypasses the gate
 	schema  *schema        // as of the latest Changes
 	initial *schema

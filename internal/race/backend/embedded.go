@@ -13,10 +13,8 @@ import (
 	"conclave/internal/race/gate"
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/search"
-	"conclave/internal/server/child"
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
-	"conclave/internal/server/fault"
 	"conclave/internal/server/pgwire"
 	sqlschema "conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
@@ -53,7 +51,8 @@ func OpenEmbedded(ctx context.Context, config session.Config, files []string) (*
 		_ = e.Close() // it cannot fail
 		return nil, fmt.Errorf("cannot connect to the embedded cluster: %w", err)
 	}
-	return &Backend{server: e, admin: admin}, nil
+	return &Backend{server: e, Handle: e.wire.Handle, Endpoint: e.wire.Endpoint(), Faults: db.Faults(),
+		admin: admin}, nil
 }
 
 func runFile(db *database.DB, file string) error {
@@ -83,16 +82,6 @@ func (e *embedded) connect(ctx context.Context) (*pgconn.PgConn, error) {
 		return own, nil
 	}
 	return pgconn.ConnectConfig(ctx, config)
-}
-
-func (e *embedded) Serve(listener net.Listener) { e.wire.Serve(listener) }
-
-func (e *embedded) Faults() *fault.Injector { return e.db.Faults() }
-
-func (e *embedded) Endpoint(port string) child.Endpoint {
-	return child.Endpoint{
-		Host: "127.0.0.1", Port: port, User: "conclave", Database: "conclave", SSLMode: "disable",
-	}
 }
 
 func (e *embedded) Close() error {

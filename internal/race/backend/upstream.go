@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +14,6 @@ import (
 	"conclave/internal/race/gate"
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/search"
-	"conclave/internal/server/child"
 	"conclave/internal/server/fault"
 	"conclave/internal/server/proxy"
 	"conclave/internal/server/statement"
@@ -30,7 +28,6 @@ const maintenanceTimeout = time.Minute
 type upstream struct {
 	address *proxy.Upstream
 	name    string // of the scratch database
-	faults  *fault.Injector
 	proxy   *proxy.Server
 	admin   *pgconn.PgConn // or nil
 
@@ -57,13 +54,14 @@ func OpenUpstream(ctx context.Context, url string, files []string) (*Backend, er
 		return nil, err
 	}
 	u := &upstream{address: address, name: "conclave_race_" + strings.ToLower(rand.Text()[:12])}
-	u.faults = fault.NewInjector(fault.Config{HasNoCluster: true})
-	u.faults.IncludeDDL()
-	u.proxy = proxy.New(address, u.faults)
+	faults := fault.NewInjector(fault.Config{HasNoCluster: true})
+	faults.IncludeDDL()
+	u.proxy = proxy.New(address, faults)
 	if err := u.maintain(u.create); err != nil {
 		return nil, fmt.Errorf("cannot create a scratch database on the upstream server: %w", err)
 	}
-	b := &Backend{server: u}
+	b := &Backend{server: u, Handle: u.proxy.Handle, Endpoint: address.Endpoint(), Faults: faults}
+	b.Endpoint.Database = u.name
 	if err := u.initialize(ctx, b, files); err != nil {
 		return nil, errors.Join(err, u.Close())
 	}
@@ -122,16 +120,6 @@ func (u *upstream) initialize(ctx context.Context, b *Backend, files []string) (
 	}
 	b.admin = u.admin
 	return b.exec(ctx, "SET lock_timeout = '10s'", "SET jit = off")
-}
-
-func (u *upstream) Serve(listener net.Listener) { u.proxy.Serve(listener) }
-
-func (u *upstream) Faults() *fault.Injector { return u.faults }
-
-func (u *upstream) Endpoint(port string) child.Endpoint {
-	endpoint := u.address.Endpoint("127.0.0.1", port)
-	endpoint.Database = u.name
-	return endpoint
 }
 
 func (u *upstream) Close() error {

@@ -108,11 +108,7 @@ func (g *Gate) serve(client net.Conn, owner int) {
 	g.mu.Lock()
 	g.conns, g.lastSeen = append(g.conns, c), time.Now()
 	g.mu.Unlock()
-	select {
-	case g.accepted <- pipeEnd{other, client}:
-	case <-g.closed:
-		c.abort()
-	}
+	g.server(pipeEnd{other, client})
 	c.server.send(withDatabase(startup, g.database), false)
 	go c.read(frame.NewReader(own), c.handleReply, c.handleServerEnd)
 	c.read(fromClient, c.handleRequest, c.handleClientEnd)

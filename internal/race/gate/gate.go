@@ -18,11 +18,12 @@
 package gate
 
 import (
-	"errors"
 	"net"
 	"slices"
 	"sync"
 	"time"
+
+	"conclave/internal/server/frame"
 )
 
 // Shared is the owner of a port whose requests belong to the current command, as an application
@@ -75,11 +76,10 @@ type Activity struct {
 	HasDDL     bool
 }
 
-// Gate relays connections to a server. It is the net.Listener from which that server accepts them.
+// Gate relays connections to a server.
 type Gate struct {
 	database string
-	accepted chan net.Conn
-	closed   chan struct{}
+	server   func(net.Conn) // starts to serve a connection
 	changed  chan struct{}
 
 	mu        sync.Mutex
@@ -96,11 +96,10 @@ type Gate struct {
 
 // New returns a gate that holds nothing. It sends every client to the given database, whatever name
 // the client asks for.
-func New(database string) *Gate {
+func New(database string, server func(net.Conn)) *Gate {
 	return &Gate{
-		database: database, accepted: make(chan net.Conn), closed: make(chan struct{}),
-		changed: make(chan struct{}, 1), activity: map[int]*Activity{},
-		background: background{polls: map[string]bool{}},
+		database: database, server: server, changed: make(chan struct{}, 1),
+		activity: map[int]*Activity{}, background: background{polls: map[string]bool{}},
 	}
 }
 
@@ -113,47 +112,21 @@ func (g *Gate) Listen(owner int) (port string, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.listeners = append(g.listeners, listener)
-	go func() {
-		for {
-			switch client, err := listener.Accept(); {
-			case errors.Is(err, net.ErrClosed):
-				return
-			case err != nil: // probably out of file descriptors
-				time.Sleep(50 * time.Millisecond)
-			default:
-				go g.serve(client, owner)
-			}
-		}
-	}()
+	go frame.Serve(listener, func(client net.Conn) { go g.serve(client, owner) })
 	_, port, err = net.SplitHostPort(listener.Addr().String())
 	return port, err
 }
 
-// Accept returns the server's end of the next connection.
-func (g *Gate) Accept() (net.Conn, error) {
-	select {
-	case socket := <-g.accepted:
-		return socket, nil
-	case <-g.closed:
-		return nil, net.ErrClosed
-	}
-}
-
-// Addr implements net.Listener. The gate has no single address.
-func (g *Gate) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)} }
-
-// Close closes all ports and connections. It must be called only once.
-func (g *Gate) Close() error {
+// Close closes all ports and connections.
+func (g *Gate) Close() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	close(g.closed)
 	for _, listener := range g.listeners {
 		listener.Close()
 	}
 	for _, c := range g.conns {
 		c.abort()
 	}
-	return nil
 }
 
 // Changed receives a value after a request has changed its state, or a connection has ended.

@@ -28,6 +28,12 @@ type Endpoint struct {
 	HasPasswordInURL bool
 }
 
+// At returns the endpoint with the given address.
+func (e Endpoint) At(host, port string) Endpoint {
+	e.Host, e.Port = host, port
+	return e
+}
+
 // URL returns the connection URL without the password.
 func (e Endpoint) URL() string { return e.url(url.User(e.User)) }
 

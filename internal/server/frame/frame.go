@@ -5,10 +5,12 @@ package frame
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 )
@@ -19,6 +21,20 @@ const (
 	headerSize = 5
 	bufferSize = 32 << 10
 )
+
+// Serve calls handle with each connection of a listener, until that is closed.
+func Serve(listener net.Listener, handle func(net.Conn)) {
+	for {
+		switch conn, err := listener.Accept(); {
+		case errors.Is(err, net.ErrClosed):
+			return
+		case err != nil: // probably out of file descriptors
+			time.Sleep(50 * time.Millisecond)
+		default:
+			handle(conn)
+		}
+	}
+}
 
 // Message is a whole message: its type, its length and its body.
 type Message []byte

@@ -18,13 +18,16 @@ package pgwire
 import (
 	"crypto/subtle"
 	"crypto/tls"
-	"errors"
 	"net"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/xdg-go/scram"
+
+	"conclave/internal/server/child"
 	"conclave/internal/server/database"
+	"conclave/internal/server/frame"
 	"conclave/internal/sql/params"
 )
 
@@ -49,10 +52,11 @@ type Config struct {
 // Server serves a database to PostgreSQL clients.
 type Server struct {
 	db     *database.DB
-	tls    *tls.Config
-	auth   *authenticator // nil if no password is needed
+	config Config
 	closed chan struct{}
 	wg     sync.WaitGroup
+	// The SCRAM verifiers of the two passwords. Each is nil if its password is not set.
+	verifier, adminVerifier *scram.Server
 
 	mu        sync.Mutex
 	loggingIn []net.Conn        // oldest first
@@ -62,27 +66,23 @@ type Server struct {
 
 // New returns a server for db.
 func New(db *database.DB, config Config) *Server {
-	s := &Server{db: db, tls: config.TLS, closed: make(chan struct{}), sockets: map[net.Conn]bool{}}
-	if config.Password != "" {
-		s.auth = newAuthenticator(config.Password, config.AdminPassword)
+	return &Server{
+		db: db, config: config, closed: make(chan struct{}), sockets: map[net.Conn]bool{},
+		verifier: newVerifier(config.Password), adminVerifier: newVerifier(config.AdminPassword),
 	}
-	return s
+}
+
+// Endpoint returns what a client needs to connect, except for the address.
+func (s *Server) Endpoint() child.Endpoint {
+	e := child.Endpoint{User: "conclave", Password: s.config.Password, Database: "conclave", SSLMode: "disable"}
+	if s.config.TLS != nil {
+		e.SSLMode = "require"
+	}
+	return e
 }
 
 // Serve accepts connections until l is closed.
-func (s *Server) Serve(l net.Listener) {
-	for {
-		socket, err := l.Accept()
-		switch {
-		case errors.Is(err, net.ErrClosed):
-			return
-		case err != nil: // for example, no file descriptor is left
-			time.Sleep(50 * time.Millisecond)
-		default:
-			s.Handle(socket)
-		}
-	}
-}
+func (s *Server) Serve(l net.Listener) { frame.Serve(l, s.Handle) }
 
 // Handle serves one connection in a new goroutine. If too many are still logging in, the oldest of
 // them is closed, so that silent sockets cannot lock others out.

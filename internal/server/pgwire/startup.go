@@ -22,20 +22,11 @@ const (
 	scramIterations = 4096
 )
 
-// authenticator holds the SCRAM verifiers of the two passwords.
-type authenticator struct {
-	user, admin *scram.Server // admin is nil without an administrator's password
-}
-
-func newAuthenticator(password, adminPassword string) *authenticator {
-	a := &authenticator{user: newVerifier(password)}
-	if adminPassword != "" {
-		a.admin = newVerifier(adminPassword)
-	}
-	return a
-}
-
+// newVerifier returns the SCRAM verifier of a password, or nil for "".
 func newVerifier(password string) *scram.Server {
+	if password == "" {
+		return nil
+	}
 	client, err := scram.SHA256.NewClient("", password, "")
 	if err != nil { // as in PostgreSQL, a password that SASLprep rejects is used as it is
 		client, _ = scram.SHA256.NewClientUnprepped("", password, "")
@@ -109,11 +100,11 @@ func (c *connection) negotiate() (*pgproto3.StartupMessage, *sqlerr.Error) {
 			c.server.cancel(m.ProcessID, m.SecretKey)
 			return nil, errDisconnect
 		case *pgproto3.SSLRequest:
-			if _, encrypted := c.Conn.(*tls.Conn); c.server.tls != nil && !encrypted {
+			if _, encrypted := c.Conn.(*tls.Conn); c.server.config.TLS != nil && !encrypted {
 				c.out = append(c.out, 'S') // TLS is accepted
 				c.flush()
 				// The new socket has a new buffer, so no plain text is taken for encrypted input.
-				c.socket = newSocket(tls.Server(c.Conn, c.server.tls))
+				c.socket = newSocket(tls.Server(c.Conn, c.server.config.TLS))
 				continue
 			}
 		}
@@ -125,13 +116,12 @@ func (c *connection) negotiate() (*pgproto3.StartupMessage, *sqlerr.Error) {
 
 // authenticate runs the SCRAM exchange, if the server has a password.
 func (c *connection) authenticate(user string) (isAdmin bool, err *sqlerr.Error) {
-	auth := c.server.auth
-	if auth == nil {
+	verifier := c.server.verifier
+	if verifier == nil {
 		return true, nil // without a password, every user is an administrator
 	}
-	verifier := auth.user
-	if isAdmin = user == adminUser && auth.admin != nil; isAdmin {
-		verifier = auth.admin
+	if isAdmin = user == adminUser && c.server.adminVerifier != nil; isAdmin {
+		verifier = c.server.adminVerifier
 	}
 	failed := sqlerr.New(sqlerr.InvalidPassword, "password authentication failed for user %q", user)
 	exchange := verifier.NewConversation()

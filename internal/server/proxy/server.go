@@ -21,13 +21,13 @@
 package proxy
 
 import (
-	"errors"
 	"net"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"conclave/internal/server/fault"
+	"conclave/internal/server/frame"
 )
 
 // Server relays connections to an upstream.
@@ -47,17 +47,12 @@ func New(upstream *Upstream, faults *fault.Injector) *Server {
 }
 
 // Serve accepts connections until the listener is closed.
-func (s *Server) Serve(listener net.Listener) {
-	for {
-		client, err := listener.Accept()
-		if errors.Is(err, net.ErrClosed) {
-			return
-		}
-		if err != nil { // probably out of file descriptors
-			time.Sleep(50 * time.Millisecond)
-		} else if s.track(client) {
-			go s.handle(client)
-		}
+func (s *Server) Serve(listener net.Listener) { frame.Serve(listener, s.Handle) }
+
+// Handle serves one client in a new goroutine.
+func (s *Server) Handle(client net.Conn) {
+	if s.track(client) {
+		go s.handle(client)
 	}
 }
 

@@ -39,12 +39,11 @@ type host struct {
 // Config returns a copy of the configuration, with which pgconn connects as the URL's user.
 func (u *Upstream) Config() *pgconn.Config { return u.hosts[0].config.Copy() }
 
-// Endpoint returns what a program needs to connect as the URL's user, through a proxy at the given
-// address.
-func (u *Upstream) Endpoint(host, port string) child.Endpoint {
+// Endpoint returns what a program needs to connect as the URL's user, except for the proxy's address.
+func (u *Upstream) Endpoint() child.Endpoint {
 	config := u.hosts[0].config
 	return child.Endpoint{
-		Host: host, Port: port, User: config.User, Password: config.Password, SSLMode: "disable",
+		User: config.User, Password: config.Password, SSLMode: "disable",
 		Database: cmp.Or(config.Database, config.User), Params: u.params, HasPasswordInURL: true,
 	}
 }
