@@ -288,10 +288,9 @@ func (c *connection) sendReady() {
 func (c *connection) sendError(severity string, err *sqlerr.Error) {
 	response := &pgproto3.ErrorResponse{
 		Severity: severity, SeverityUnlocalized: severity, Code: err.State,
-		Message: database.Sanitize(strings.TrimSuffix(err.What,
-			".")), Detail: database.Sanitize(err.Detail),
-		Hint: database.Sanitize(hintOf(err)), TableName: err.Table, ColumnName: err.Column,
-		ConstraintName: err.Constraint,
+		Message: database.Sanitize(strings.TrimSuffix(err.What, ".")),
+		Detail:  database.Sanitize(err.Detail), Hint: database.Sanitize(hintOf(err)),
+		TableName: err.Table, ColumnName: err.Column, ConstraintName: err.Constraint,
 	}
 	if err.Table != "" {
 		response.SchemaName = "public"

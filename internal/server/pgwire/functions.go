@@ -1,10 +1,10 @@
 package pgwire
 
 import (
-	"conclave/internal/sql/conn"
 	"time"
 
 	"conclave/internal/sql/builtin"
+	"conclave/internal/sql/conn"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
 )

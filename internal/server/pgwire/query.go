@@ -1,10 +1,9 @@
 package pgwire
 
 import (
-	"strings"
-
 	"encoding/binary"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 

@@ -2,7 +2,6 @@ package pgwire
 
 import (
 	"bufio"
-	"cmp"
 	"encoding/binary"
 	"errors"
 	"io"
@@ -26,7 +25,7 @@ const (
 // each is known before pgproto3 allocates it.
 type socket struct {
 	net.Conn
-	// source and sink stand in for Conn's Read and Write after the login; until then they are nil.
+	// source and sink stand in for Conn's Read and Write. After the login they make fewer system calls.
 	source  io.ReadCloser
 	sink    io.Writer
 	backend *pgproto3.Backend // decodes the messages that it gets from message
@@ -46,7 +45,7 @@ type socket struct {
 }
 
 func newSocket(conn net.Conn) *socket {
-	s := &socket{Conn: conn}
+	s := &socket{Conn: conn, source: io.NopCloser(conn), sink: conn}
 	s.in = bufio.NewReaderSize(s, 8<<10)
 	s.message.R = s.in
 	s.backend = pgproto3.NewBackend(&s.message, nil)
@@ -61,23 +60,12 @@ func (s *socket) endLogin() {
 }
 
 // release must be called before Conn is closed.
-func (s *socket) release() {
-	if s.source != nil {
-		s.source.Close()
-	}
-}
-
-func (s *socket) readConn(p []byte) (int, error) {
-	if s.source == nil {
-		return s.Conn.Read(p)
-	}
-	return s.source.Read(p)
-}
+func (s *socket) release() { s.source.Close() }
 
 // Read returns first the input that watch has read ahead.
 func (s *socket) Read(p []byte) (int, error) {
 	if len(s.ahead) == 0 {
-		return s.readConn(p)
+		return s.source.Read(p)
 	}
 	n := copy(p, s.ahead)
 	s.ahead = s.ahead[n:]
@@ -101,7 +89,7 @@ const executeAll = "E\x00\x00\x00\x09\x00\x00\x00\x00\x00"
 // decodeBuffered decodes the next message without copying it, if it is of a frequent kind and whole
 // in the buffer. Otherwise it returns nil and consumes nothing.
 func (s *socket) decodeBuffered(kind byte, length int) (m pgproto3.FrontendMessage) {
-	if length > s.in.Buffered() || s.source == nil {
+	if length > s.in.Buffered() {
 		return nil
 	}
 	switch f := &s.frequent; kind {
@@ -157,7 +145,7 @@ func (s *socket) send(m pgproto3.BackendMessage) {
 // flush writes the output buffer. It frees a buffer that a large message has grown.
 func (s *socket) flush() {
 	if s.err == nil && len(s.out) > 0 {
-		_, s.err = cmp.Or[io.Writer](s.sink, s.Conn).Write(s.out)
+		_, s.err = s.sink.Write(s.out)
 	}
 	s.out = s.out[:0]
 	if cap(s.out) > 4*flushSize {
@@ -179,7 +167,7 @@ func (s *socket) watch() (gone <-chan struct{}, stop func()) {
 		defer close(stopped)
 		buf := make([]byte, 4<<10)
 		for len(s.ahead) < maxReadAhead {
-			n, err := s.readConn(buf)
+			n, err := s.source.Read(buf)
 			s.ahead = append(s.ahead, buf[:n]...)
 			if err != nil {
 				if !errors.Is(err, os.ErrDeadlineExceeded) {
