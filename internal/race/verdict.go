@@ -8,6 +8,7 @@ import (
 	"conclave/internal/race/gate"
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/report"
+	"conclave/internal/sql/sqlerr"
 )
 
 // verdict is a finding that is not yet confirmed.
@@ -146,7 +147,7 @@ func (b *baselines) causeOfFailure(r *run, command int, all []*baseline) (cause 
 		}
 	}
 	for _, st := range slices.Backward(r.activity[command].Failed) {
-		if st.Err.Code != stateInFailedTxn {
+		if st.Err.Code != sqlerr.InFailedTransaction {
 			cause = st
 			break
 		}
@@ -167,9 +168,6 @@ func (b *baselines) causeOfFailure(r *run, command int, all []*baseline) (cause 
 	}
 	return cause
 }
-
-// stateInFailedTxn is the SQLSTATE of a statement that follows an error in its transaction.
-const stateInFailedTxn = "25P02"
 
 // isRejected reports whether a statement has met a conflict without an error: a conditional write has
 // changed no row, as in optimistic locking, or a lock that was only tried is taken.

@@ -351,8 +351,7 @@ func (u *upstream) analyze(s *schema, st *gate.Statement) (tables []*table, isWr
 	}
 	isOpaque = isOpaque || slices.ContainsFunc(s.others, func(r relation) bool { return names[r.bare] }) ||
 		st.Kind == statement.DDL || st.Kind == statement.Procedure || st.Kind == statement.Execute
-	isQuery := st.Kind == statement.Query || st.Kind == statement.Call
-	isWrite = !isQuery || st.HasLockingClause() ||
+	isWrite = !st.IsRead() || st.HasLockingClause() ||
 		names["insert"] || names["update"] || names["delete"] || names["merge"]
 	return tables, isWrite, isOpaque
 }

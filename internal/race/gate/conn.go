@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
+	"conclave/internal/server/fault"
 	"conclave/internal/server/frame"
 )
 
@@ -165,11 +166,11 @@ func (c *conn) handleServerEnd() {
 	r := c.head()
 	switch {
 	case r != nil && r.state == Running:
-		if !r.hasFailed { // a server that has crashed does not send what it has buffered
+		if r.Err == nil { // a server that has crashed does not send what it has buffered
 			c.replies = nil
 		}
 		r.isPartial = false
-		c.recordError(r, &Error{Code: StateDisconnect, Message: "the connection is lost"})
+		c.recordError(r, &Error{Code: fault.StateDisconnect, Message: "the connection is lost"})
 		c.endTxn()
 		c.complete(r)
 	case r == nil || r.state != Answered:

@@ -63,10 +63,9 @@ type Request struct {
 	describes []*prepared // the subjects of its unanswered Describe messages
 	parsed    *prepared   // of its latest Parse
 	completed int         // statements that have succeeded
-	hasFailed bool
-	isPartial bool   // the client expects no reply before the next request has run
-	isOwn     bool   // the gate's BEGIN, COMMIT or ROLLBACK, of which the client sees only an error
-	query     *query // set for a simple query
+	isPartial bool        // the client expects no reply before the next request has run
+	isOwn     bool        // the gate's BEGIN, COMMIT or ROLLBACK, of which the client sees only an error
+	query     *query      // set for a simple query
 }
 
 // Activity is what a command has done since Begin.

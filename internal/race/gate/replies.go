@@ -48,7 +48,7 @@ func (c *conn) handleReply(m frame.Message) {
 	if !r.endsReady && strings.IndexByte("123TnCsI", kind) >= 0 {
 		r.expected--
 	}
-	if !r.endsReady && (r.expected == 0 || r.hasFailed) {
+	if !r.endsReady && (r.expected == 0 || r.Err != nil) {
 		c.complete(r)
 	}
 }
@@ -124,10 +124,9 @@ func (c *conn) handleError(r *Request, m frame.Message) {
 // recordError attributes an error to the running statement. After the last one, it is the error of
 // the implicit commit.
 func (c *conn) recordError(r *Request, err *Error) {
-	if r.hasFailed {
+	if r.Err != nil {
 		return
 	}
-	r.hasFailed = true
 	st := &Statement{prepared: new(prepared)}
 	switch n := len(r.Statements); {
 	case n > 0:
@@ -147,7 +146,7 @@ func (c *conn) handleReady(r *Request, m frame.Message) {
 	if !c.inBlock {
 		c.endTxn()
 	}
-	if r.isPartial && r.hasFailed && r.query != nil {
+	if r.isPartial && r.Err != nil && r.query != nil {
 		c.abandonQuery(r)
 	}
 	if !r.isPartial {

@@ -7,15 +7,11 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"conclave/internal/server/fault"
 	"conclave/internal/server/pgvalue"
 	"conclave/internal/server/statement"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/types"
 )
-
-// StateDisconnect is the SQLSTATE of a statement whose connection the server has closed.
-const StateDisconnect = fault.StateDisconnect
 
 // maxKeptRows is the number of rows that are kept of a result.
 const maxKeptRows = 3
@@ -130,14 +126,13 @@ func IsAdvisory(name string) bool {
 
 // usesData reports whether the statement can read, write or lock anything but the system catalog.
 func (st *Statement) usesData(routines map[string]bool) bool {
-	isQuery := st.Kind == statement.Query || st.Kind == statement.Call
-	if !isQuery && st.Kind != statement.Other {
+	if !st.IsRead() && st.Kind != statement.Other {
 		return st.MayWrite() || st.Kind == statement.DDL
 	}
 	readsTable, readsCatalog, previous := false, false, ""
 	for name := range st.Names() {
 		switch {
-		case !isQuery:
+		case !st.IsRead():
 			return name == "lock" || name == "commit" || name == "rollback" || name == "refresh"
 		case routines[name], IsAdvisory(name), name == "nextval", name == "setval", name == "fetch",
 			name == "pg_temp", name == "insert", name == "update", name == "delete":

@@ -9,6 +9,7 @@ import (
 	"conclave/internal/draw/timeline"
 	"conclave/internal/race/gate"
 	"conclave/internal/race/search"
+	"conclave/internal/server/fault"
 	"conclave/internal/server/statement"
 	"conclave/internal/sql/types"
 	"conclave/internal/text/lazy"
@@ -165,7 +166,7 @@ func names(set search.Set, otherwise string) string {
 
 func kindOf(st *gate.Statement) timeline.Kind {
 	switch {
-	case st.Err != nil && (st.EndsTxn() || st.Err.Code == gate.StateDisconnect):
+	case st.Err != nil && (st.EndsTxn() || st.Err.Code == fault.StateDisconnect):
 		return timeline.Abort
 	case st.Err != nil:
 		return timeline.Failure
@@ -229,7 +230,7 @@ func errorText(err *gate.Error) string {
 func resultText(st *gate.Statement, d decisive) string {
 	rows, isWrite := st.Changed()
 	switch {
-	case st.Err != nil && st.Err.Code == gate.StateDisconnect:
+	case st.Err != nil && st.Err.Code == fault.StateDisconnect:
 		return st.Err.Message
 	case st.Err != nil:
 		return "ERROR " + st.Err.Code + ": " + errorText(st.Err)

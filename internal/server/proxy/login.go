@@ -13,7 +13,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
+	"conclave/internal/server/fault"
 	"conclave/internal/server/frame"
+	"conclave/internal/sql/sqlerr"
 )
 
 // The proxy knows no credentials of its own: it relays the exchange by which the upstream
@@ -38,7 +40,7 @@ func (s *Server) handle(client net.Conn) {
 	}
 	h, upstream, first, err := s.upstream.connect(startup)
 	if err != nil {
-		c.refuse(stateConnectionFailure, "conclave "+err.Error())
+		c.refuse(fault.StateDisconnect, "conclave "+err.Error())
 		return
 	}
 	if !s.track(upstream) {
@@ -60,7 +62,7 @@ func (c *conn) readStartup() []byte {
 	packet := c.fromClient.Startup(c.client)
 	switch {
 	case packet == nil:
-		c.refuse(stateProtocolViolation, "invalid startup packet")
+		c.refuse(sqlerr.ProtocolViolation, "invalid startup packet")
 		return nil
 	case frame.IsCancelRequest(packet):
 		c.server.upstream.cancel(packet)
@@ -120,7 +122,7 @@ func (c *conn) logIn(m frame.Message, policy authPolicy) bool {
 			c.noteParameter(m)
 		}
 		if refusal != nil {
-			c.refuse(stateNotAuthorized, refusal.Error())
+			c.refuse(sqlerr.InvalidAuthorization, refusal.Error())
 			return false
 		}
 		c.out.writer.Send(m)
@@ -134,7 +136,7 @@ func (c *conn) logIn(m frame.Message, policy authPolicy) bool {
 			}
 		}
 	}
-	c.refuse(stateConnectionFailure, "conclave lost its connection to the upstream server")
+	c.refuse(fault.StateDisconnect, "conclave lost its connection to the upstream server")
 	return false
 }
 

@@ -18,6 +18,7 @@ import (
 
 	"conclave/internal/server/child"
 	"conclave/internal/server/frame"
+	"conclave/internal/sql/sqlerr"
 )
 
 // connectTimeout bounds a connection attempt, unless the URL has connect_timeout.
@@ -108,7 +109,7 @@ func (h *host) checkAttrs() (isPreferred bool, err error) {
 		return mismatch
 	}
 	conn, err := pgconn.ConnectConfig(ctx, config)
-	if failure := new(pgconn.PgError); errors.As(err, &failure) && failure.Code == stateNoDatabase {
+	if failure := new(pgconn.PgError); errors.As(err, &failure) && failure.Code == sqlerr.InvalidCatalogName {
 		config.Database = "postgres"
 		conn, err = pgconn.ConnectConfig(ctx, config)
 	}
@@ -131,14 +132,8 @@ func (h *host) unreachable(err error) error {
 	return fmt.Errorf("cannot connect to the upstream server at %s: %w", h.address, err)
 }
 
-// The SQLSTATEs of a connection that fails.
-const (
-	stateConnectionFailure = "08006"
-	stateProtocolViolation = "08P01"
-	stateNotAuthorized     = "28000"
-	stateNoDatabase        = "3D000"
-	stateCannotConnect     = "57P03"
-)
+// stateCannotConnect is the SQLSTATE of a server that is starting or stopping.
+const stateCannotConnect = "57P03"
 
 // connect sends a startup packet, and returns the socket and the server's first message. As libpq
 // does, it tries the next host only if one is unreachable or is not accepting connections yet.
@@ -171,7 +166,7 @@ func (h *host) connect(startup []byte) (socket net.Conn, first frame.Message, er
 			socket.Close()
 		}
 		socket, first = next, answer
-		if !hasState(first, stateNotAuthorized) {
+		if !hasState(first, sqlerr.InvalidAuthorization) {
 			break
 		}
 	}

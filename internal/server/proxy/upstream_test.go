@@ -46,7 +46,7 @@ var loginMessages = map[string]pgproto3.Message{
 	"continue": &pgproto3.AuthenticationSASLContinue{}, "final": &pgproto3.AuthenticationSASLFinal{},
 	"ready":    &pgproto3.ReadyForQuery{TxStatus: 'I'},
 	"starting": &pgproto3.ErrorResponse{Code: stateCannotConnect, Message: "starting up"},
-	"rejected": &pgproto3.ErrorResponse{Code: stateNotAuthorized, Message: "no entry"},
+	"rejected": &pgproto3.ErrorResponse{Code: "28000", Message: "no entry"},
 	"escapes":  &pgproto3.ParameterStatus{Name: "standard_conforming_strings", Value: "off"},
 }
 
