@@ -216,12 +216,10 @@ func shapesOf(r *run) (shapes []string) {
 
 // resultsOf returns the command tags and the SQLSTATEs of a run, sorted.
 func resultsOf(r *run) (results []string) {
-	for _, event := range r.events {
-		for _, st := range event.Request.Statements {
-			results = append(results, st.Tag)
-			if st.Err != nil {
-				results = append(results, st.Err.Code)
-			}
+	for _, st := range report.Statements(r.events) {
+		results = append(results, st.Tag)
+		if st.Err != nil {
+			results = append(results, st.Err.Code)
 		}
 	}
 	slices.Sort(results)
@@ -286,15 +284,13 @@ func (b *baselines) problemOf(r *run, command int) error {
 // hasRecovered reports whether a command has gone on to use data after an error, and has ended well.
 func hasRecovered(r *run, command int, failed *gate.Statement) bool {
 	hasRecovered := false
-	for _, event := range r.events {
-		for _, st := range event.Request.Statements {
-			switch {
-			case event.Request.Command != command || st.EndsTxn():
-			case st.Text == failed.Text:
-				hasRecovered = false
-			case st.Err == nil:
-				hasRecovered = true
-			}
+	for event, st := range report.Statements(r.events) {
+		switch {
+		case event.Request.Command != command || st.EndsTxn():
+		case st.Text == failed.Text:
+			hasRecovered = false
+		case st.Err == nil:
+			hasRecovered = true
 		}
 	}
 	return hasRecovered && r.outcome.Answers[command].Code == 0

@@ -9,6 +9,7 @@ import (
 
 	"conclave/internal/race/gate"
 	"conclave/internal/race/outcome"
+	"conclave/internal/race/report"
 	"conclave/internal/server/statement"
 )
 
@@ -67,7 +68,7 @@ func (e *environment) checkPolls(r *run) error {
 			if !poll.HasName(t.BareName()) {
 				continue
 			}
-			for st := range r.statements() {
+			for _, st := range report.Statements(r.events) {
 				if st.HasName(t.BareName()) && (st.MayLock() || poll.MayLock()) {
 					return fmt.Errorf("the application polls the table %s in the background, and a command "+
 						"uses it, so runs cannot be repeated. Turn the poll off, or make its work one of the "+

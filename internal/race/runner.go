@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"slices"
 	"time"
 
@@ -39,19 +38,6 @@ type run struct {
 	reference *run            // that isDueToLateReads has made of this one, or nil
 	// stall is set if the run has left its schedule. It then has no outcome.
 	stall *stallError
-}
-
-// statements yields the statements of all steps.
-func (r *run) statements() iter.Seq[*gate.Statement] {
-	return func(yield func(*gate.Statement) bool) {
-		for _, step := range r.steps {
-			for _, st := range step.Statements {
-				if !yield(st) {
-					return
-				}
-			}
-		}
-	}
 }
 
 // txnNumber returns how many transactions of the run have begun before that of a step.

@@ -139,11 +139,9 @@ func (b *baselines) judgeRejection(ctx context.Context, r *run, v *verdict, all 
 // causeOfFailure returns the statement in which a command has met a conflict, if the command has then
 // given an answer that it never gives serially. Otherwise it returns nil.
 func (b *baselines) causeOfFailure(r *run, command int, all []*baseline) (cause *gate.Statement) {
-	for _, event := range r.events {
-		for _, st := range event.Request.Statements {
-			if event.Request.Command == command && isRejected(st) {
-				cause = st
-			}
+	for event, st := range report.Statements(r.events) {
+		if event.Request.Command == command && isRejected(st) {
+			cause = st
 		}
 	}
 	for _, st := range slices.Backward(r.activity[command].Failed) {

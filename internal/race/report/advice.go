@@ -67,18 +67,16 @@ func (f *Finding) adviseOnInvariant() (fix string) {
 // adviseOnLateRead has advice if the command reads the table of its last write, an UPDATE, row by row.
 func (f *Finding) adviseOnLateRead() (fix string) {
 	var write *gate.Statement
-	for _, e := range f.Events {
-		for _, st := range e.Request.Statements {
-			switch rows, _ := st.Changed(); {
-			case e.Request.Command != f.Command:
-			case rows > 0:
-				write, fix = st, ""
-			case write != nil && write.HasName("update") && !slices.ContainsFunc(aggregates, st.HasName) &&
-				slices.ContainsFunc(f.Changes, func(c outcome.Change) bool {
-					return st.HasName(c.BareName()) && write.HasName(c.BareName())
-				}):
-				fix = "If the answer must be the value that the UPDATE has made, take it from RETURNING."
-			}
+	for e, st := range Statements(f.Events) {
+		switch rows, _ := st.Changed(); {
+		case e.Request.Command != f.Command:
+		case rows > 0:
+			write, fix = st, ""
+		case write != nil && write.HasName("update") && !slices.ContainsFunc(aggregates, st.HasName) &&
+			slices.ContainsFunc(f.Changes, func(c outcome.Change) bool {
+				return st.HasName(c.BareName()) && write.HasName(c.BareName())
+			}):
+			fix = "If the answer must be the value that the UPDATE has made, take it from RETURNING."
 		}
 	}
 	return fix

@@ -75,7 +75,7 @@ func (r *Result) verdictOn(c testCase) (verdict, reason string) {
 	}
 	verdict = passed
 	switch {
-	case slices.ContainsFunc(c.findings, func(f located) bool { return r.fails(f.Finding) }):
+	case slices.ContainsFunc(c.findings, r.fails):
 		verdict = failed
 	case c.in.Failure != "", r.Failure != "" && !r.IsSuite:
 		return noVerdict, "no verdict"
@@ -96,7 +96,7 @@ func (r *Result) countText(all []located) string {
 		for _, kind := range kinds {
 			n := 0
 			for _, f := range all {
-				if f.Kind == kind && r.accepts(f.Finding) == isAccepted {
+				if f.Kind == kind && r.accepts(f) == isAccepted {
 					n++
 				}
 			}
@@ -124,7 +124,7 @@ func (r *Result) JUnit() []byte {
 		switch verdict, reason := r.verdictOn(c); verdict {
 		case failed:
 			test.Failure = &junit.Problem{Type: incomplete, Message: reason, Text: w.String()}
-			if i := slices.IndexFunc(c.findings, func(f located) bool { return r.fails(f.Finding) }); i >= 0 {
+			if i := slices.IndexFunc(c.findings, r.fails); i >= 0 {
 				summary, _ := c.findings[i].explain()
 				test.Failure.Type, test.Failure.Message = string(c.findings[i].Kind), oneLine(summary)
 			}
@@ -189,7 +189,7 @@ func (r *Result) JSON() string {
 		summary, fix := f.explain()
 		object.Findings = append(object.Findings, jsonFinding{
 			f.Kind, f.Schedule.String(), f.Run, summary, fix, strings.Join(f.replayWords(), " "),
-			f.ID, f.titles(), r.isWarning(f.Finding), r.accepts(f.Finding),
+			f.ID, f.titles(), r.isWarning(f), r.accepts(f),
 		})
 	}
 	for _, group := range r.ignoredGroups() {

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -70,6 +71,19 @@ type Event struct {
 	Blockers  search.Set // the commands that it waits for
 	Fault     string     // the kind of the fault that has hit it, or ""
 	Footprint search.Footprint
+}
+
+// Statements yields each statement of some events, with its event. One that waits comes twice.
+func Statements(events []Event) iter.Seq2[Event, *gate.Statement] {
+	return func(yield func(Event, *gate.Statement) bool) {
+		for _, e := range events {
+			for _, st := range e.Request.Statements {
+				if !yield(e, st) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // Finding is a run that has gone wrong.

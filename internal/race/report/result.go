@@ -34,14 +34,14 @@ func (p *Policy) AddFailOn(list string) error {
 	return nil
 }
 
-func (p *Policy) accepts(f *Finding) bool { return slices.Contains(p.Accept, f.ID) }
+func (p *Policy) accepts(f located) bool { return slices.Contains(p.Accept, f.ID) }
 
 // isWarning reports whether a finding does not fail, even if it is not accepted.
-func (p *Policy) isWarning(f *Finding) bool {
+func (p *Policy) isWarning(f located) bool {
 	return f.Kind.IsWarning() && !p.Strict && !slices.Contains(p.FailOn, string(f.Kind))
 }
 
-func (p *Policy) fails(f *Finding) bool { return !p.accepts(f) && !p.isWarning(f) }
+func (p *Policy) fails(f located) bool { return !p.accepts(f) && !p.isWarning(f) }
 
 // Result is all that `conclave race` has found: one report, or those of a suite.
 type Result struct {
@@ -67,7 +67,7 @@ func (r *Result) findings() (all []located) {
 		}
 	}
 	rank := func(f located) int {
-		return slices.Index([]bool{r.fails(f.Finding) && !f.Kind.IsWarning(), !r.accepts(f.Finding), true}, true)
+		return slices.Index([]bool{r.fails(f) && !f.Kind.IsWarning(), !r.accepts(f), true}, true)
 	}
 	slices.SortStableFunc(all, func(a, b located) int { return rank(a) - rank(b) })
 	return all
@@ -83,7 +83,7 @@ func (r *Result) First() *Finding {
 
 // Fails reports whether a finding fails, or an incomplete search.
 func (r *Result) Fails() bool {
-	return slices.ContainsFunc(r.findings(), func(f located) bool { return r.fails(f.Finding) }) ||
+	return slices.ContainsFunc(r.findings(), r.fails) ||
 		slices.Contains(r.FailOn, incomplete) && !r.isComplete()
 }
 

@@ -44,7 +44,7 @@ func (f *Finding) Save(file string, config session.Config, keys map[string]strin
 	}
 	summary, fix := f.explain()
 	s.say("The tables are ready. Each command now has a session: " +
-		strings.ToLower(names(f.Schedule.Commands(), "")) + ".")
+		strings.ToLower(names(f.Schedule.Commands())) + ".")
 	s.play(f.Events)
 	s.say(string(f.Kind) + ": " + summary)
 	for _, t := range tables {
@@ -90,11 +90,9 @@ func (s *script) run(name, text string) error {
 // usedTables returns the tables that the statements name or have changed, and the parents of those.
 func (f *Finding) usedTables(keys map[string]string) (tables []*schema.Table) {
 	used := map[string]bool{}
-	for _, e := range f.Events {
-		for _, st := range e.Request.Statements {
-			for name := range st.Names() {
-				used[name] = true
-			}
+	for _, st := range Statements(f.Events) {
+		for name := range st.Names() {
+			used[name] = true
 		}
 	}
 	for _, change := range f.Changes {

@@ -12,8 +12,7 @@ import (
 // summary writes what follows the findings.
 func (w *writer) summary(r *Result) {
 	all := r.findings()
-	isFailing := func(f located) bool { return r.fails(f.Finding) }
-	if r.IsSuite || !slices.ContainsFunc(all, isFailing) {
+	if r.IsSuite || !slices.ContainsFunc(all, r.fails) {
 		w.behaviours(r)
 	}
 	if r.IsSuite {
@@ -92,9 +91,9 @@ func (w *writer) totals(r *Result, all []located) {
 	var failing, warnings, accepted []located
 	for _, f := range all {
 		switch {
-		case r.accepts(f.Finding):
+		case r.accepts(f):
 			accepted = append(accepted, f)
-		case r.isWarning(f.Finding):
+		case r.isWarning(f):
 			warnings = append(warnings, f)
 		default:
 			failing = append(failing, f)

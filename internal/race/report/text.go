@@ -76,7 +76,7 @@ func (r *Result) Text(width int, hasColour bool) string {
 
 // findings writes those that are not accepted. Of equal ones, only the first is written in full.
 func (w *writer) findings(r *Result, all []located) {
-	all = slices.DeleteFunc(slices.Clone(all), func(f located) bool { return r.accepts(f.Finding) })
+	all = slices.DeleteFunc(slices.Clone(all), r.accepts)
 	var previous located
 	for len(all) > 0 {
 		first, equal := all[0], []located(nil)
@@ -133,7 +133,7 @@ func (f located) distinction(first located) string {
 // finding writes a finding. hasSameRun says that the previous one has shown its run.
 func (w *writer) finding(r *Result, f located, hasSameRun bool) {
 	summary, fix := f.explain()
-	if r.isWarning(f.Finding) {
+	if r.isWarning(f) {
 		w.labelled(cells.Doubt, string(f.Kind)+" (warning): ", summary)
 	} else {
 		w.labelled(cells.Bad, string(f.Kind)+": ", summary)

@@ -122,7 +122,7 @@ func rowsOf(e Event, actor int, d decisive) (rows []timeline.Row) {
 			row.Text = ""
 			row.Result = cmp.Or(row.Result, "ok")
 		case e.Kind == Waits && isLast:
-			row.Kind, row.Result = timeline.Wait, "waits for "+names(e.Blockers, "a lock")
+			row.Kind, row.Result = timeline.Wait, "waits for "+cmp.Or(names(e.Blockers), "a lock")
 		}
 		rows = append(rows, row)
 		if isLast {
@@ -151,15 +151,12 @@ func (e Event) statements() []*gate.Statement {
 	return []*gate.Statement{st}
 }
 
-func names(set search.Set, otherwise string) string {
+func names(set search.Set) string {
 	var all []string
 	for command := range search.MaxCommands {
 		if set.Has(command) {
 			all = append(all, search.Name(command))
 		}
-	}
-	if all == nil {
-		return otherwise
 	}
 	return phrase.And(all)
 }

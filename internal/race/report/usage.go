@@ -23,35 +23,33 @@ var aggregates = []string{"count", "sum", "min", "max", "avg", "exists"}
 func (f *Finding) usageOf(t *outcome.Table) (u usage) {
 	var readIn, lockedIn [search.MaxCommands]int // the transactions
 	hadRows := func(c outcome.Change) bool { return c.Name == t.Name && len(c.Removed) > 0 }
-	for _, e := range f.Events {
+	for e, st := range Statements(f.Events) {
 		command, txn := e.Request.Command, e.Request.Txn
-		for _, st := range e.Request.Statements {
-			rows, _ := st.Changed()
-			isFirstWrite := !(u.inserters | u.updaters).Has(command)
-			switch {
-			case e.Kind == Waits || !st.HasName(t.BareName()):
-				continue
-			case rows > 0 && strings.HasPrefix(st.Tag, "INSERT"):
-				u.inserters = u.inserters.With(command)
-			case rows > 0:
-				u.updaters = u.updaters.With(command)
-			case st.IsRead() && isFirstWrite:
-				u.readers, readIn[command] = u.readers.With(command), txn
-				// An aggregate has a result even if the table is empty.
-				if st.RowCount > 0 &&
-					(!slices.ContainsFunc(aggregates, st.HasName) || slices.ContainsFunc(f.Changes, hadRows)) {
-					u.finders = u.finders.With(command)
-				}
-				if st.HasLockingClause() {
-					lockedIn[command] = txn
-				}
+		rows, _ := st.Changed()
+		isFirstWrite := !(u.inserters | u.updaters).Has(command)
+		switch {
+		case e.Kind == Waits || !st.HasName(t.BareName()):
+			continue
+		case rows > 0 && strings.HasPrefix(st.Tag, "INSERT"):
+			u.inserters = u.inserters.With(command)
+		case rows > 0:
+			u.updaters = u.updaters.With(command)
+		case st.IsRead() && isFirstWrite:
+			u.readers, readIn[command] = u.readers.With(command), txn
+			// An aggregate has a result even if the table is empty.
+			if st.RowCount > 0 &&
+				(!slices.ContainsFunc(aggregates, st.HasName) || slices.ContainsFunc(f.Changes, hadRows)) {
+				u.finders = u.finders.With(command)
 			}
-			if rows > 0 && isFirstWrite && u.readers.Has(command) {
-				u.isSplit = u.isSplit || readIn[command] != txn
-				u.hasEarlyUnlock = u.hasEarlyUnlock || lockedIn[command] != 0 && lockedIn[command] != txn
-				if lockedIn[command] == txn {
-					u.lockers = u.lockers.With(command)
-				}
+			if st.HasLockingClause() {
+				lockedIn[command] = txn
+			}
+		}
+		if rows > 0 && isFirstWrite && u.readers.Has(command) {
+			u.isSplit = u.isSplit || readIn[command] != txn
+			u.hasEarlyUnlock = u.hasEarlyUnlock || lockedIn[command] != 0 && lockedIn[command] != txn
+			if lockedIn[command] == txn {
+				u.lockers = u.lockers.With(command)
 			}
 		}
 	}

@@ -55,14 +55,12 @@ func (f *Finding) decisiveColumns() (all decisive) {
 
 // checkedColumns returns the columns of a table that are in the conditions of the run's queries.
 func (f *Finding) checkedColumns(t *outcome.Table) (all []string) {
-	for _, e := range f.Events {
-		for _, st := range e.Request.Statements {
-			names := slices.Collect(st.Names())
-			if where := slices.Index(names, "where"); st.IsRead() && where >= 0 && st.HasName(t.BareName()) {
-				for _, c := range t.Columns {
-					if slices.Contains(names[where:], c.Name) {
-						all = append(all, c.Name)
-					}
+	for _, st := range Statements(f.Events) {
+		names := slices.Collect(st.Names())
+		if where := slices.Index(names, "where"); st.IsRead() && where >= 0 && st.HasName(t.BareName()) {
+			for _, c := range t.Columns {
+				if slices.Contains(names[where:], c.Name) {
+					all = append(all, c.Name)
 				}
 			}
 		}
