@@ -39,14 +39,13 @@ func (x *explorer) examine(ctx context.Context, r *run, part *report.Search) err
 func (x *explorer) isKnown(v *verdict) bool {
 	v.Identify(x.report.Commands, v.cause)
 	i := slices.IndexFunc(x.report.Findings, func(f report.Finding) bool { return f.ID == v.ID })
-	isKnown := i >= 0
-	if isKnown && v.Schedule.Fault != "" {
+	if i >= 0 && v.Schedule.Fault != "" {
 		known := &x.report.Findings[i]
 		if v.Schedule.Fault != known.Schedule.Fault && !slices.Contains(known.OtherFaults, v.Schedule.Fault) {
 			known.OtherFaults = append(known.OtherFaults, v.Schedule.Fault)
 		}
 	}
-	return isKnown
+	return i >= 0
 }
 
 func (x *explorer) add(v *verdict) {

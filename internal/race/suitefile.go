@@ -88,16 +88,18 @@ func readSuite(path string) (*suiteFile, error) {
 	}
 	file := &suiteFile{flags: flag.NewFlagSet("", flag.ContinueOnError)}
 	declareFlags(&file.opts, file.flags)
+	decode := func(p toml.Primitive, key string, set func(key string, value any) error) error {
+		s := setter(func(value any) error { return set(key, value) })
+		return meta.PrimitiveDecode(p, &s)
+	}
 	var commands map[string]toml.Primitive
 	for _, key := range meta.Keys() {
 		switch {
-		case key[0] != "commands":
-			err = meta.PrimitiveDecode(values[key[0]], file.flagSetter(key[0]))
-		case len(key) == 1 && meta.Type("commands") != "Hash":
-			err = meta.PrimitiveDecode(values[key[0]], file.flagSetter(key[0]))
+		case key[0] != "commands", len(key) == 1 && meta.Type("commands") != "Hash":
+			err = decode(values[key[0]], key[0], file.setFlag)
 		case len(key) > 1:
 			if err = meta.PrimitiveDecode(values["commands"], &commands); err == nil {
-				err = meta.PrimitiveDecode(commands[key[1]], file.commandSetter(key[1]))
+				err = decode(commands[key[1]], key[1], file.addCommand)
 			}
 		}
 		if err != nil {
@@ -110,36 +112,33 @@ func readSuite(path string) (*suiteFile, error) {
 // repeatable lists the flags that take a list in a suite.
 var repeatable = []string{"init", "setup", "invariant", "ignore", "accept", "fail-on"}
 
-func (f *suiteFile) flagSetter(key string) *setter {
-	s := setter(func(value any) error {
-		list, isList := value.([]any)
+func (f *suiteFile) setFlag(key string, value any) error {
+	list, isList := value.([]any)
+	switch {
+	case key == "commands":
+		return errors.New("commands must be a table: write [commands] on a line of its own")
+	case f.flags.Lookup(key) == nil || key == "suite":
+		return f.unknownKey(key)
+	case isList && !slices.Contains(repeatable, key):
+		return fmt.Errorf("%s takes one value, not a list", key)
+	case !isList:
+		list = []any{value}
+	}
+	for _, v := range list {
+		_, isText := v.(string)
+		_, isBool := v.(bool)
+		_, wantsBool := f.flags.Lookup(key).Value.(interface{ IsBoolFlag() bool })
 		switch {
-		case key == "commands":
-			return errors.New("commands must be a table: write [commands] on a line of its own")
-		case f.flags.Lookup(key) == nil || key == "suite":
-			return f.unknownKey(key)
-		case isList && !slices.Contains(repeatable, key):
-			return fmt.Errorf("%s takes one value, not a list", key)
-		case !isList:
-			list = []any{value}
+		case wantsBool && !isBool:
+			return fmt.Errorf("%s takes true or false", key)
+		case !wantsBool && !isText && key != "preemptions":
+			return fmt.Errorf(`%s takes a text in quotes, such as "%s"`, key, exampleOf(key))
 		}
-		for _, v := range list {
-			_, isText := v.(string)
-			_, isBool := v.(bool)
-			_, wantsBool := f.flags.Lookup(key).Value.(interface{ IsBoolFlag() bool })
-			switch {
-			case wantsBool && !isBool:
-				return fmt.Errorf("%s takes true or false", key)
-			case !wantsBool && !isText && key != "preemptions":
-				return fmt.Errorf(`%s takes a text in quotes, such as "%s"`, key, exampleOf(key))
-			}
-			if err := f.flags.Set(key, fmt.Sprint(v)); err != nil {
-				return fmt.Errorf("%s %w, not %v", key, err, v)
-			}
+		if err := f.flags.Set(key, fmt.Sprint(v)); err != nil {
+			return fmt.Errorf("%s %w, not %v", key, err, v)
 		}
-		return nil
-	})
-	return &s
+	}
+	return nil
 }
 
 func exampleOf(key string) string {
@@ -157,21 +156,18 @@ func (f *suiteFile) unknownKey(key string) error {
 		"below [commands]", key)
 }
 
-func (f *suiteFile) commandSetter(name string) *setter {
-	s := setter(func(value any) error {
-		line, _ := value.(string)
-		switch {
-		// TOML puts a key that is written at the end of the file into the last table.
-		case slices.Contains(repeatable, name) && line == "", name == "app", name == "ready",
-			name == "upstream", name == "invariant", name == "timeout", name == "time-limit":
-			return fmt.Errorf("%s is a setting: move it above [commands]", name)
-		case strings.TrimSpace(line) == "":
-			return fmt.Errorf(`the command %s must be a text in quotes, such as "curl -fs localhost:3000"`, name)
-		}
-		f.names, f.lines = append(f.names, name), append(f.lines, line)
-		return nil
-	})
-	return &s
+func (f *suiteFile) addCommand(name string, value any) error {
+	line, _ := value.(string)
+	switch {
+	// TOML puts a key that is written at the end of the file into the last table.
+	case slices.Contains(repeatable, name) && line == "", name == "app", name == "ready",
+		name == "upstream", name == "invariant", name == "timeout", name == "time-limit":
+		return fmt.Errorf("%s is a setting: move it above [commands]", name)
+	case strings.TrimSpace(line) == "":
+		return fmt.Errorf(`the command %s must be a text in quotes, such as "curl -fs localhost:3000"`, name)
+	}
+	f.names, f.lines = append(f.names, name), append(f.lines, line)
+	return nil
 }
 
 // merge adds the options of a suite. Its paths are relative to Dir.

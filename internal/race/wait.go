@@ -72,14 +72,12 @@ func (s *scheduler) timeoutError(command int) error {
 // current command.
 func (s *scheduler) pause(ctx context.Context, d time.Duration, done <-chan struct{}) error {
 	c, start := &s.clients[s.current], time.Now()
-	timer := time.NewTimer(d)
-	defer timer.Stop()
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-s.gate.Changed():
 	case <-done:
-	case <-timer.C:
+	case <-time.After(d):
 	}
 	c.spent += time.Since(start)
 	if c.spent > s.opts.Timeout {
@@ -281,8 +279,7 @@ func (s *scheduler) awaitTimeout(ctx context.Context) error {
 
 // drain lets the commands of a stalled run end, now that the gate is open.
 func (s *scheduler) drain(ctx context.Context) error {
-	timer := time.NewTimer(s.opts.Timeout)
-	defer timer.Stop()
+	timeout := time.After(s.opts.Timeout)
 	for command, c := range s.clients {
 		if c.process == nil {
 			continue
@@ -291,7 +288,7 @@ func (s *scheduler) drain(ctx context.Context) error {
 		case <-c.process.done:
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-timer.C:
+		case <-timeout:
 			return s.timeoutError(command)
 		}
 	}

@@ -13,10 +13,9 @@ import (
 // run. That restores the physical order of its rows too, which a query without ORDER BY shows.
 const maxReloadedRows = 1000
 
-// changeLog records the row changes of the larger tables with triggers, so that reading and undoing
-// them costs in proportion to their number. It also covers the tables that those refer to, since
-// these could not be truncated.
-type changeLog struct{ tables []*table }
+// The change log records the row changes of the larger tables with triggers, so that reading and
+// undoing them costs in proportion to their number. It also covers the tables that those refer to,
+// since these could not be truncated.
 
 // createLog makes the log. An entry with the sign 1 is a new row version, one with -1 an old version,
 // and one with 0 a TRUNCATE. There is no sequence, which would change the client's lastval(). The
@@ -46,19 +45,19 @@ CREATE TRIGGER conclave_truncate AFTER TRUNCATE ON %[1]s EXECUTE FUNCTION concla
 ALTER TABLE %[1]s ENABLE ALWAYS TRIGGER conclave_rows, ENABLE ALWAYS TRIGGER conclave_truncate;
 ANALYZE %[1]s`
 
-// start chooses the tables, and creates the log and the triggers.
-func (l *changeLog) start(ctx context.Context, b *Backend) error {
+// startLog chooses the tables, and creates the log and the triggers.
+func (u *upstream) startLog(ctx context.Context, b *Backend) error {
 	for _, t := range b.initial.tables {
 		if len(b.Initial[t.Name].Rows) > maxReloadedRows {
-			l.tables = append(l.tables, t)
+			u.logged = append(u.logged, t)
 		}
 	}
-	if l.tables == nil {
+	if u.logged == nil {
 		return nil
 	}
-	l.tables = closure(l.tables, func(t *table) []*table { return t.parents })
+	u.logged = closure(u.logged, func(t *table) []*table { return t.parents })
 	statements := []string{createLog}
-	for _, t := range l.tables {
+	for _, t := range u.logged {
 		statements = append(statements, fmt.Sprintf(createTriggers, t.quoted))
 	}
 	return b.exec(ctx, statements...)
@@ -70,9 +69,9 @@ func netQuery(t *table) string {
 WHERE relation = %s GROUP BY location, content HAVING sum(sign) <> 0 OFFSET 0`, t.quoted, t.oid)
 }
 
-// read returns the changes of the logged tables, by name. It leaves out those that were truncated.
-func (l *changeLog) read(ctx context.Context, b *Backend) (map[string]outcome.Change, error) {
-	if l.tables == nil {
+// changes returns the changes of the logged tables, by name. It leaves out those that were truncated.
+func (u *upstream) changes(ctx context.Context, b *Backend) (map[string]outcome.Change, error) {
+	if u.logged == nil {
 		return nil, nil
 	}
 	results, err := b.query(ctx, "SELECT relation, bool_or(sign = 0) FROM conclave_race.log GROUP BY 1")
@@ -80,7 +79,7 @@ func (l *changeLog) read(ctx context.Context, b *Backend) (map[string]outcome.Ch
 		return nil, err
 	}
 	changes := map[string]outcome.Change{}
-	for _, t := range l.tables {
+	for _, t := range u.logged {
 		i := slices.IndexFunc(results[0], func(row outcome.Row) bool { return row[0] == t.oid })
 		switch {
 		case i < 0:

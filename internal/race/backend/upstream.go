@@ -12,7 +12,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"conclave/internal/race/gate"
-	"conclave/internal/race/outcome"
 	"conclave/internal/race/search"
 	"conclave/internal/server/fault"
 	"conclave/internal/server/proxy"
@@ -31,9 +30,9 @@ type upstream struct {
 	proxy   *proxy.Server
 	admin   *pgconn.PgConn // or nil
 
-	log          changeLog
-	setSequences string // the statement that restores them
-	fingerprint  string // of the initial schema
+	logged       []*table // those that the change log covers
+	setSequences string   // the statement that restores them
+	fingerprint  string   // of the initial schema
 	triggers     []trigger
 	hasRules     map[string]bool // by OID: the tables with triggers, rules or policies
 }
@@ -151,7 +150,7 @@ SELECT oid FROM pg_catalog.pg_class
 WHERE relhasrules OR relrowsecurity OR relhassubclass OR relispartition`
 
 func (u *upstream) save(ctx context.Context, b *Backend) error {
-	u.setSequences, u.triggers, u.log = "", nil, changeLog{}
+	u.setSequences, u.triggers, u.logged = "", nil, nil
 	if err := b.exec(ctx, "DISCARD TEMP", "DROP SCHEMA IF EXISTS conclave_race CASCADE"); err != nil {
 		return fmt.Errorf("cannot drop the state that was saved before: %w", err)
 	}
@@ -180,14 +179,10 @@ func (u *upstream) save(ctx context.Context, b *Backend) error {
 		row := results[3+i][0]
 		u.setSequences += fmt.Sprintf("SELECT setval(%s, %s, '%s');", s.oid, row[0], row[1])
 	}
-	if err := u.log.start(ctx, b); err != nil {
+	if err := u.startLog(ctx, b); err != nil {
 		return fmt.Errorf("cannot create the triggers that log changed rows: %w", err)
 	}
 	return nil
-}
-
-func (u *upstream) changes(ctx context.Context, b *Backend) (map[string]outcome.Change, error) {
-	return u.log.read(ctx, b)
 }
 
 func (u *upstream) restore(ctx context.Context, b *Backend, hasOpenTxn bool) error {
@@ -207,7 +202,7 @@ func (u *upstream) restore(ctx context.Context, b *Backend, hasOpenTxn bool) err
 		}
 	}
 	// Undoing fails if rows have exchanged their unique values, and cannot undo TRUNCATE.
-	isLogged := func(t *table) bool { return slices.Contains(u.log.tables, t) }
+	isLogged := func(t *table) bool { return slices.Contains(u.logged, t) }
 	if undone != nil && !slices.ContainsFunc(reloaded, isLogged) &&
 		u.rewrite(ctx, b, withDescendants(reloaded), undone, hasOpenTxn) == nil {
 		return nil
@@ -228,7 +223,7 @@ func (u *upstream) rewrite(ctx context.Context, b *Backend, reloaded, undone []*
 			}
 		}
 	}
-	if u.log.tables != nil {
+	if u.logged != nil {
 		after = append(after, "TRUNCATE conclave_race.log")
 	}
 	empty, fill := reload(b, reloaded, hasOpenTxn)

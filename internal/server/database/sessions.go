@@ -92,8 +92,7 @@ func (c *Conn) lockForReaders(r *exec.Run, key string) {
 // session scope, if there is one.
 func (db *DB) breakSessionDeadlock() {
 	blocked := slices.DeleteFunc(slices.Clone(db.conns), func(c *Conn) bool {
-		return !c.isWaiting ||
-			c.ticket == nil
+		return !c.isWaiting || c.ticket == nil
 	})
 	if !slices.ContainsFunc(blocked, func(c *Conn) bool { return c.SQL.Advisory.Holders() != nil }) {
 		return
