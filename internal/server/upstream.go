@@ -72,5 +72,6 @@ func openProxy(o *repl.Options, opts Options, address *net.TCPAddr) (*instance, 
 	injector := fault.NewInjector(fault.Config{
 		Faults: opts.Faults, Seed: cmp.Or(o.Seed, 1), HasNoCluster: true,
 	})
-	return &instance{server: proxy.New(upstream, injector), faults: injector, endpoint: upstream.Endpoint()}, nil
+	server := proxy.New(upstream, injector)
+	return &instance{server: server, faults: injector, endpoint: upstream.Endpoint()}, nil
 }

@@ -51,8 +51,9 @@ func OpenEmbedded(ctx context.Context, config session.Config, files []string) (*
 		_ = e.Close() // it cannot fail
 		return nil, fmt.Errorf("cannot connect to the embedded cluster: %w", err)
 	}
-	return &Backend{server: e, Handle: e.wire.Handle, Endpoint: e.wire.Endpoint(), Faults: db.Faults(),
-		admin: admin}, nil
+	return &Backend{
+		server: e, admin: admin, Handle: e.wire.Handle, Endpoint: e.wire.Endpoint(), Faults: db.Faults(),
+	}, nil
 }
 
 func runFile(db *database.DB, file string) error {

@@ -30,7 +30,7 @@ type upstream struct {
 	proxy   *proxy.Server
 	admin   *pgconn.PgConn // or nil
 
-	logged       []*table // those that the change log covers
+	logged       []*table // the tables that the change log covers
 	setSequences string   // the statement that restores them
 	fingerprint  string   // of the initial schema
 	triggers     []trigger

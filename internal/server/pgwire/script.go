@@ -10,7 +10,6 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"conclave/internal/server/database"
-	"conclave/internal/server/frame"
 	"conclave/internal/server/statement"
 	"conclave/internal/sql/conn"
 )
@@ -43,7 +42,7 @@ func (s scriptSession) Exec(st statement.Statement, data string) error {
 				return fmt.Errorf("%s cannot run in an --init file", command.Keyword())
 			}
 		}
-		s.input.messages.Reset(append(frame.Encode(&pgproto3.CopyData{Data: []byte(data)}), copyDone...))
+		s.input.load(data)
 		if err := s.c.handleQuery(text); err != nil {
 			return fmt.Errorf("%s (SQLSTATE %s)", strings.TrimSpace(err.What+" "+hintOf(err)), err.State)
 		}
@@ -59,7 +58,12 @@ type scriptInput struct {
 	messages bytes.Reader
 }
 
-var copyDone = frame.Encode(&pgproto3.CopyDone{})
+// load makes data the next input, as the messages CopyData and CopyDone.
+func (in *scriptInput) load(data string) {
+	b, _ := (&pgproto3.CopyData{Data: []byte(data)}).Encode(nil) // fails only beyond 1 GB
+	b, _ = (&pgproto3.CopyDone{}).Encode(b)
+	in.messages.Reset(b)
+}
 
 func (in *scriptInput) Read(p []byte) (int, error)   { return in.messages.Read(p) }
 func (*scriptInput) Write(p []byte) (int, error)     { return len(p), nil }

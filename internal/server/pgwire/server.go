@@ -74,7 +74,9 @@ func New(db *database.DB, config Config) *Server {
 
 // Endpoint returns what a client needs to connect, except for the address.
 func (s *Server) Endpoint() child.Endpoint {
-	e := child.Endpoint{User: "conclave", Password: s.config.Password, Database: "conclave", SSLMode: "disable"}
+	e := child.Endpoint{
+		User: "conclave", Password: s.config.Password, Database: "conclave", SSLMode: "disable",
+	}
 	if s.config.TLS != nil {
 		e.SSLMode = "require"
 	}

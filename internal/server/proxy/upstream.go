@@ -109,7 +109,8 @@ func (h *host) checkAttrs() (isPreferred bool, err error) {
 		return mismatch
 	}
 	conn, err := pgconn.ConnectConfig(ctx, config)
-	if failure := new(pgconn.PgError); errors.As(err, &failure) && failure.Code == sqlerr.InvalidCatalogName {
+	var failure *pgconn.PgError
+	if errors.As(err, &failure) && failure.Code == sqlerr.InvalidCatalogName {
 		config.Database = "postgres"
 		conn, err = pgconn.ConnectConfig(ctx, config)
 	}
