@@ -1,6 +1,10 @@
 package lock
 
-import "conclave/engine/internal/base"
+import (
+	"slices"
+
+	"conclave/engine/internal/base"
+)
 
 // Step is one edge of a probe's path: a transaction and the wait that leads to the next step.
 type Step struct {
@@ -14,12 +18,7 @@ type Step struct {
 type Path []Step
 
 // Extend returns a copy of the path with one more step.
-func (p Path) Extend(s Step) Path {
-	longer := make(Path, len(p)+1)
-	copy(longer, p)
-	longer[len(p)] = s
-	return longer
-}
+func (p Path) Extend(s Step) Path { return slices.Concat(p, Path{s}) }
 
 // Cycle returns the suffix of the path that starts at txn, and whether txn is on the path. If the
 // last step waits for txn, that suffix is a wait-for cycle (rule L3 in protocol.md).

@@ -102,11 +102,7 @@ func (p *Participant) abortConflicting(t *txn) {
 		}
 	}
 	for _, read := range t.prepare.Reads {
-		span := read.Span
-		if read.Point {
-			span.Hi = span.Lo + "\x00"
-		}
-		p.keys.Ascend(span, func(rec *record) bool {
+		p.keys.Ascend(read.AsSpan(), func(rec *record) bool {
 			if rec.State.entry != nil {
 				add(rec.State.entry.intent)
 			}

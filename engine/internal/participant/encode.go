@@ -48,20 +48,13 @@ func (p *Participant) AppendTxnTable(b []byte) []byte { return p.appendTable(b, 
 func (p *Participant) appendTable(b []byte, omitFinished bool) []byte {
 	b = codec.AppendUint(b, uint64(p.txnWatermark))
 	b = codec.AppendUint(b, uint64(p.gcThreshold))
-	return appendTxns(b, slices.DeleteFunc(p.allTxns(), func(t *txn) bool {
+	remembered := slices.DeleteFunc(p.txns.All(), func(t *txn) bool {
 		return t.phase != prepared && (t.start < p.txnWatermark || omitFinished)
-	}))
+	})
+	return codec.AppendList(b, remembered, appendTxn)
 }
 
-func appendTxns(b []byte, txns []*txn) []byte {
-	b = codec.AppendUint(b, uint64(len(txns)))
-	for _, t := range txns {
-		b = t.append(b)
-	}
-	return b
-}
-
-func (t *txn) append(b []byte) []byte {
+func appendTxn(b []byte, t *txn) []byte {
 	b = codec.AppendUint(b, uint64(t.id))
 	b = codec.AppendUint(b, uint64(t.start))
 	b = codec.AppendCoordinator(b, t.coordinator, t.protocol)

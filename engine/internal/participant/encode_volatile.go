@@ -36,14 +36,14 @@ func (p *Participant) AppendState(b []byte) []byte {
 	b = codec.AppendUint(b, uint64(p.txnWatermark))
 	b = codec.AppendUint(b, uint64(p.gcThreshold))
 	table := p.txns.AllInto(make([]*txn, base.SmallTable))
-	b = p.keys.AppendVersions(appendTxns(b, table))
+	b = p.keys.AppendVersions(codec.AppendList(b, table, appendTxn))
 	for _, t := range table {
 		if t.phase == prepared {
 			b = t.appendLockAge(t.appendTermination(t.inquiry.append(b)))
 		}
 	}
 	b = codec.AppendUint(b, p.locks.grants)
-	b = codec.AppendList(b, p.locks.allHolders(), appendLockHolder)
+	b = codec.AppendList(b, p.locks.holders.All(), appendLockHolder)
 	b = p.appendQueues(b)
 	b = p.appendTxnRecords(b)
 	b = codec.AppendUint(b, p.appended)
@@ -105,7 +105,7 @@ func (p *Participant) Timers(fn func(kind uint8, arg uint64, t *effect.Timer)) {
 	for _, d := range p.txnRecords.All() {
 		visit(TimerNotify, d.txn, &d.timer)
 	}
-	for _, l := range p.locks.allHolders() {
+	for _, l := range p.locks.holders.All() {
 		visit(timerHolder, l.id, &l.inquiryTimer)
 		visit(timerLease, l.id, &l.lease)
 	}
@@ -278,7 +278,7 @@ func (p *Participant) Normalize() {
 	for _, t := range p.preparedTxns() {
 		t.inquiry.backoff = 0
 	}
-	for _, l := range p.locks.allHolders() {
+	for _, l := range p.locks.holders.All() {
 		l.backoff = 0
 	}
 }

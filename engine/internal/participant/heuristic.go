@@ -14,8 +14,8 @@ import (
 // record as heuristic (rule D7 in protocol.md). It returns false if the transaction is not in
 // doubt here. The node performs the effects appended to out, such as the log write.
 func (p *Participant) Resolve(id base.TxnID, commit bool, out *effect.List) bool {
-	t := p.txns.Get(id)
-	if t == nil || t.phase != prepared {
+	t := p.findPrepared(id)
+	if t == nil {
 		return false
 	}
 	t.stopTimers(out)

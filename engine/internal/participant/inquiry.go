@@ -1,6 +1,7 @@
 package participant
 
 import (
+	"cmp"
 	"slices"
 
 	"conclave/engine/internal/base"
@@ -115,15 +116,12 @@ func (p *Participant) setInquiryTimer(t *txn, d base.Time, out *effect.List) {
 // handleInquiryTimer handles the timeout of an inquiry, or the end of the pause between two
 // inquiries.
 func (p *Participant) handleInquiryTimer(t *txn, out *effect.List) {
-	if t.phase != prepared {
-		return
-	}
 	t.inquiry.timer.Running = false
-	switch {
-	case t.inquiry.stage == askingCoordinator:
+	switch t.inquiry.stage {
+	case askingCoordinator:
 		out.TraceTimeout(t.id, t.coordinator)
 		p.coordinatorUnreachable(t.id, out)
-	case t.inquiry.stage == askingPeers:
+	case askingPeers:
 		for _, peer := range t.inquiry.unanswered {
 			out.TraceTimeout(t.id, out.Directory.NodeOf(peer))
 		}
@@ -136,8 +134,8 @@ func (p *Participant) handleInquiryTimer(t *txn, out *effect.List) {
 
 // coordinatorUnreachable turns to the peers after an inquiry was refused or timed out.
 func (p *Participant) coordinatorUnreachable(id base.TxnID, out *effect.List) {
-	t := p.txns.Get(id)
-	if t == nil || t.phase != prepared || t.inquiry.stage != askingCoordinator {
+	t := p.findPrepared(id)
+	if t == nil || t.inquiry.stage != askingCoordinator {
 		return
 	}
 	t.inquiry.stage = askingPeers
@@ -175,8 +173,8 @@ func (p *Participant) sendRound(
 
 // stopAwaitingPeer stops waiting for a peer that is unreachable or does not know the outcome.
 func (p *Participant) stopAwaitingPeer(id base.TxnID, peer base.RangeID, out *effect.List) {
-	t := p.txns.Get(id)
-	if t == nil || t.phase != prepared || t.inquiry.stage != askingPeers {
+	t := p.findPrepared(id)
+	if t == nil || t.inquiry.stage != askingPeers {
 		return
 	}
 	same := func(o base.RangeID) bool { return o == peer }
@@ -195,11 +193,7 @@ func (p *Participant) block(t *txn, out *effect.List) {
 	}
 	d := &t.inquiry
 	d.stage = blocked
-	if d.backoff == 0 {
-		d.backoff = out.Settings.Inquiry
-	} else {
-		d.backoff = base.Backoff(d.backoff)
-	}
+	d.backoff = cmp.Or(base.Backoff(d.backoff), out.Settings.Inquiry)
 	out.Trace(effect.Blocked, t.id, base.Facts{})
 	p.setInquiryTimer(t, d.backoff, out)
 	p.notifyWaiters(t, out)

@@ -22,32 +22,22 @@ type KeyView struct {
 // number of further such keys. Its cost does not depend on the total number of keys.
 func (p *Participant) KeysInUse(limit, versions int) (keys []KeyView, more int) {
 	var records []*record
-	seen := map[*record]bool{}
-	add := func(rec *record) {
-		if rec != nil && !seen[rec] {
-			seen[rec] = true
-			records = append(records, rec)
-		}
-	}
 	for _, t := range p.preparedTxns() {
-		for _, rec := range t.records {
-			add(rec)
-		}
+		records = append(records, t.records...)
 		for _, read := range t.prepare.Reads {
-			if read.Point {
-				add(p.keys.Find(read.Span.Lo))
+			if rec := p.keys.Find(read.Span.Lo); read.Point && rec != nil {
+				records = append(records, rec)
 			}
 		}
 	}
-	for _, l := range p.locks.allHolders() {
-		for _, rec := range l.records {
-			add(rec)
-		}
+	for _, l := range p.locks.holders.All() {
+		records = append(records, l.records...)
 	}
-	for _, w := range p.locks.allWaiters() {
-		add(w.at)
+	for _, w := range p.locks.waiters.All() {
+		records = append(records, w.at)
 	}
 	slices.SortFunc(records, func(a, b *record) int { return cmp.Compare(a.Key, b.Key) })
+	records = slices.Compact(records)
 	for _, rec := range records[:min(limit, len(records))] {
 		keys = append(keys, p.viewOf(rec, versions))
 	}
@@ -111,7 +101,7 @@ type LockHolder struct {
 
 // LockHolders returns the transactions that hold locks here, in order of their IDs.
 func (p *Participant) LockHolders() (list []LockHolder) {
-	for _, l := range p.locks.allHolders() {
+	for _, l := range p.locks.holders.All() {
 		list = append(list, LockHolder{l.id, l.coordinator, len(l.records)})
 	}
 	return list

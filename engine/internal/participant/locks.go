@@ -75,9 +75,6 @@ func (p *Participant) tryValidate(m *msg.Validate, out *effect.List) {
 // is still alive, for as long as there are waiters. If no inquiry is answered for the duration of
 // lock-lease, the locks are released.
 func (p *Participant) checkHolder(l *lockHolder, out *effect.List) {
-	if l.inquiryTimer.Running {
-		return
-	}
 	l.backoff = out.Settings.Inquiry
 	p.sendHolderInquiry(l, out)
 }
@@ -170,7 +167,7 @@ func (p *Participant) confirmWaits(l *lockHolder, out *effect.List) {
 	}
 	// Iterate over the shorter list; either may have thousands.
 	if p.locks.waiters.Len() < len(l.records) {
-		for _, w := range p.locks.allWaiters() {
+		for _, w := range p.locks.waiters.All() {
 			confirm(w)
 		}
 		return

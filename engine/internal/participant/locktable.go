@@ -118,12 +118,7 @@ func (b *blocker) holder() msg.Holder {
 // blockers returns the transactions that block a request. A read is blocked only by an intent (a
 // prepared write), any other request also by locks and read intents (prepared reads).
 func (lt *lockTable) blockers(w *waiter) []*blocker {
-	return lt.blockersOf(w.at, w.m.Head().Txn, w.IsReader)
-}
-
-// blockersOf returns the transactions other than id that hold rec. For a reader, only an intent
-// counts.
-func (lt *lockTable) blockersOf(rec *record, id base.TxnID, reader bool) []*blocker {
+	rec, id := w.at, w.m.Head().Txn
 	entry := rec.State.entry
 	if entry == nil {
 		return nil
@@ -138,7 +133,7 @@ func (lt *lockTable) blockersOf(rec *record, id base.TxnID, reader bool) []*bloc
 	if entry.intent != nil {
 		add(entry.intent)
 	}
-	if reader {
+	if w.IsReader {
 		return list
 	}
 	for _, t := range entry.readers {

@@ -170,11 +170,6 @@ func (lt *lockTable) release(id base.TxnID, out *effect.List) {
 	lt.releaseLocks(id, out)
 }
 
-// allHolders returns the lock holders in order of transaction ID.
-func (lt *lockTable) allHolders() []*lockHolder {
-	return lt.holders.All()
-}
-
 // unlock cancels a statement's request for a key, and releases or downgrades its lock (L8).
 func (lt *lockTable) unlock(m *msg.Unlock, out *effect.List) {
 	if w := lt.waiters.Get(m.Txn); w != nil && seqOf(w.m) != 0 && seqOf(w.m) <= m.Seq {

@@ -45,11 +45,6 @@ func (lt *lockTable) dequeue(w *waiter) {
 	}
 }
 
-// allWaiters returns all waiting requests in order of transaction ID.
-func (lt *lockTable) allWaiters() []*waiter {
-	return lt.waiters.All()
-}
-
 // requeue moves a waiting request to the queue of another key, or out of the table if at is nil.
 // Unlike dequeue it wakes no request, because the caller is serving the queue that w leaves.
 func (lt *lockTable) requeue(w *waiter, at *record) {

@@ -23,10 +23,10 @@ const (
 
 // TimeoutOf returns the setting that determines the duration of a kind of timer.
 func TimeoutOf(kind uint8) effect.Timeout {
-	if kind == timerLease {
+	switch kind {
+	case timerLease:
 		return effect.LockLease
-	}
-	if kind == timerTTL {
+	case timerTTL:
 		return effect.LockTTL
 	}
 	return effect.Inquiry
@@ -234,10 +234,10 @@ func (p *Participant) HandleRefused(m msg.Message, out *effect.List) {
 // HandleTimer handles an expired timer.
 func (p *Participant) HandleTimer(kind uint8, arg uint64, out *effect.List) {
 	id := base.TxnID(arg)
-	switch t, l := p.txns.Get(id), p.locks.holders.Get(id); {
+	switch t, l := p.findPrepared(id), p.locks.holders.Get(id); {
 	case kind == timerInquiry && t != nil:
 		p.handleInquiryTimer(t, out)
-	case kind == timerTTL && t != nil && t.phase == prepared:
+	case kind == timerTTL && t != nil:
 		percolator{}.handleTimer(p, t, out)
 	case kind == TimerNotify && p.txnRecords.Get(id) != nil:
 		p.notifyParticipants(p.txnRecords.Get(id), out)
@@ -263,9 +263,9 @@ func (p *Participant) Resend(out *effect.List) {
 			p.notifyParticipants(d, out)
 		}
 	}
-	for _, l := range p.locks.allHolders() { // even without waiters: a stale LOCK may have left a lock
-		l.backoff = out.Settings.Inquiry
-		p.sendHolderInquiry(l, out)
+	// This includes holders without waiters, because a stale LOCK may have left a lock.
+	for _, l := range p.locks.holders.All() {
+		p.checkHolder(l, out)
 	}
 }
 

@@ -180,8 +180,8 @@ func (t *txn) waitsForTTL() bool {
 
 // isResolving reports whether id holds Percolator locks here, and its primary is being asked.
 func (p *Participant) isResolving(id base.TxnID) bool {
-	t := p.txns.Get(id)
-	return t != nil && t.phase == prepared && t.protocol == protocol.Percolator && t.inquiry.inFlight()
+	t := p.findPrepared(id)
+	return t != nil && t.protocol == protocol.Percolator && t.inquiry.inFlight()
 }
 
 func (t *txn) traceResolution(what effect.What, ts base.TS, out *effect.List) {

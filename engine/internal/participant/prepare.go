@@ -2,6 +2,7 @@ package participant
 
 import (
 	"slices"
+	"strings"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
@@ -301,13 +302,7 @@ func (p *Participant) forceAborted(
 // writesKey reports whether the sorted writes include key.
 func writesKey(writes []base.Write, key string) bool {
 	_, found := slices.BinarySearchFunc(writes, key, func(w base.Write, key string) int {
-		switch {
-		case w.Key < key:
-			return -1
-		case w.Key > key:
-			return 1
-		}
-		return 0
+		return strings.Compare(w.Key, key)
 	})
 	return found
 }

@@ -138,13 +138,12 @@ func (p *Participant) newWaiting(w *waiter) *msg.Waiting {
 // or holds a lock (L4).
 func (p *Participant) inquireAboutBlockers(w *waiter, out *effect.List) {
 	for _, h := range p.locks.blockers(w) {
-		if h.txn != nil {
+		switch l := h.lock; {
+		case h.txn != nil:
 			p.inquire(h.txn, out)
-		} else if w.noWait() && (!h.lock.inquiring || h.lock.backoff > out.Settings.Inquiry) {
-			h.lock.backoff = out.Settings.Inquiry
-			p.sendHolderInquiry(h.lock, out)
-		} else {
-			p.checkHolder(h.lock, out)
+		// Only a noWait request restarts an inquiry that is running.
+		case !l.inquiryTimer.Running, w.noWait() && (!l.inquiring || l.backoff > out.Settings.Inquiry):
+			p.checkHolder(l, out)
 		}
 	}
 }

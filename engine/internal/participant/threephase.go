@@ -121,8 +121,8 @@ func (t *txn) awaits(peer base.RangeID) bool {
 
 // handleState handles the reply of a peer that is also in doubt.
 func (p *Participant) handleState(m *msg.State, out *effect.List) {
-	t := p.txns.Get(m.Txn)
-	if t == nil || t.phase != prepared || !t.awaits(m.From.Range) {
+	t := p.findPrepared(m.Txn)
+	if t == nil || !t.awaits(m.From.Range) {
 		return
 	}
 	switch e := &t.termination; {
@@ -278,7 +278,7 @@ func (p *Participant) forcePrecommitted(t *txn, ts base.TS, out *effect.List) {
 }
 
 func (p *Participant) applyPrecommitted(rec *wal.Precommitted) {
-	if t := p.txns.Get(rec.Txn); t != nil && t.phase == prepared {
+	if t := p.findPrepared(rec.Txn); t != nil {
 		t.precommitTS = rec.CommitTS
 	}
 }
@@ -295,8 +295,8 @@ func (threePhase) handleInquiry(p *Participant, t *txn, by base.Addr, out *effec
 
 // handlePoll reports the state to a backup coordinator, and follows it from now on (H4).
 func (p *Participant) handlePoll(m *msg.Poll, out *effect.List) {
-	t := p.txns.Get(m.Txn)
-	if t == nil || t.phase != prepared {
+	t := p.findPrepared(m.Txn)
+	if t == nil {
 		p.sendOutcome(m.Header, m.From, m.Start, out)
 		return
 	}
@@ -338,7 +338,4 @@ func (p *Participant) abortDurably(t *txn, out *effect.List) {
 }
 
 // IsInDoubt reports whether a transaction is in doubt here.
-func (p *Participant) IsInDoubt(id base.TxnID) bool {
-	t := p.txns.Get(id)
-	return t != nil && t.phase == prepared
-}
+func (p *Participant) IsInDoubt(id base.TxnID) bool { return p.findPrepared(id) != nil }

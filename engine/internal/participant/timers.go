@@ -20,13 +20,13 @@ type ClusterView struct {
 // has failed, and another inquiry could reveal something new. The model checker fires only such
 // timers, to keep the state space finite. In a timed run a needless inquiry is harmless.
 func (p *Participant) TimerIsUseful(kind uint8, id base.TxnID, cluster ClusterView) bool {
-	t, l := p.txns.Get(id), p.locks.holders.Get(id)
+	t, l := p.findPrepared(id), p.locks.holders.Get(id)
 	switch {
 	case cluster.InquiryInFlight:
 		return false
-	case t != nil && t.phase == prepared && t.protocol.Describe().ResolvesLazily:
+	case t != nil && t.protocol.Describe().ResolvesLazily:
 		return percolator{}.timerIsUseful(p, t, kind, cluster)
-	case kind == timerInquiry && t != nil && t.phase == prepared:
+	case kind == timerInquiry && t != nil:
 		switch t.inquiry.stage {
 		case askingCoordinator, askingPeers:
 			return true // the inquiry or its reply was lost

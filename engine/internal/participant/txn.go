@@ -58,15 +58,20 @@ func (t *txn) stopTimers(out *effect.List) {
 	out.StopTimer(&t.age.timer)
 }
 
-// allTxns returns the transactions in order of their IDs.
-func (p *Participant) allTxns() []*txn { return p.txns.All() }
+// findPrepared returns the transaction if it is in doubt here, and otherwise nil.
+func (p *Participant) findPrepared(id base.TxnID) *txn {
+	if t := p.txns.Get(id); t != nil && t.phase == prepared {
+		return t
+	}
+	return nil
+}
 
 // preparedTxns returns the in-doubt transactions in order of their IDs.
 func (p *Participant) preparedTxns() []*txn {
 	if p.inDoubt == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(p.allTxns(), func(t *txn) bool { return t.phase != prepared })
+	return slices.DeleteFunc(p.txns.All(), func(t *txn) bool { return t.phase != prepared })
 }
 
 // finish records a transaction's outcome, which is kept until the transaction watermark, the start

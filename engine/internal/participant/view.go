@@ -2,6 +2,7 @@ package participant
 
 import (
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/msg"
 	"conclave/engine/view"
 )
 
@@ -28,7 +29,7 @@ func (p *Participant) Holds() []Hold {
 	for _, h := range p.locks.spanIntents {
 		span := "[" + h.span.Lo + ", " + h.span.Hi + ")"
 		hold := Hold{Key: span, Txn: h.owner.id, Mode: view.LockReadIntent}
-		for _, w := range p.locks.allWaiters() {
+		for _, w := range p.locks.waiters.All() {
 			if !w.IsReader && w.m.Head().Txn != h.owner.id && h.span.Contains(w.at.Key) {
 				hold.Waiters = append(hold.Waiters, w.m.Head().Txn)
 			}
@@ -114,7 +115,7 @@ func (p *Participant) InDoubt() []InDoubtTxn {
 
 // FindInDoubt describes one transaction, and reports whether it is in doubt here.
 func (p *Participant) FindInDoubt(id base.TxnID) (d InDoubtTxn, inDoubt bool) {
-	if t := p.txns.Get(id); t != nil && t.phase == prepared {
+	if t := p.findPrepared(id); t != nil {
 		return p.describeInDoubt(t), true
 	}
 	return d, false
@@ -173,29 +174,21 @@ type QueuedRequest struct {
 	Coordinator  base.NodeID
 	Key          string
 	Kind         string // of the queued message: READ, SCAN, LOCK, PREPARE, ONEPHASE
-	Holders      []Holder
+	Holders      []msg.Holder
 	QueuedBehind base.TxnID // the exclusive request that blocks a shared one (L7), or 0
-}
-
-// Holder is a transaction that blocks a request, by a lock or, if Prepared, by an intent.
-type Holder struct {
-	Txn         base.TxnID
-	Coordinator base.NodeID
-	Prepared    bool
 }
 
 // QueuedRequests returns the waiting requests in order of transaction ID.
 func (p *Participant) QueuedRequests() []QueuedRequest {
 	var list []QueuedRequest
-	for _, w := range p.locks.allWaiters() {
+	for _, w := range p.locks.waiters.All() {
 		head := w.m.Head()
 		v := QueuedRequest{Txn: head.Txn, Coordinator: head.Node, Key: w.at.Key, Kind: w.m.Kind()}
 		if before := w.queuedBehind(1); len(before) > 0 {
 			v.QueuedBehind = before[0].m.Head().Txn
 		}
 		for _, h := range p.locks.blockers(w) {
-			m := h.holder()
-			v.Holders = append(v.Holders, Holder{m.Txn, m.Coordinator, m.Prepared})
+			v.Holders = append(v.Holders, h.holder())
 		}
 		list = append(list, v)
 	}
