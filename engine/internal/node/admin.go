@@ -118,10 +118,7 @@ func (a *adminOps) advance(op *AdminOp) {
 	case op.Kind == AdminLead && serving && w.Nodes[op.To].DiskFull() && !h.node.DiskFull():
 		a.finish(op, AdminTargetFull)
 	case serving:
-		l := w.newList(h.node)
-		a.submit(op, h, l)
-		h.replica.Flush(l)
-		h.node.pushEffects(h, l)
+		h.runStep(func(l *effect.List) { a.submit(op, h, l) })
 	}
 }
 

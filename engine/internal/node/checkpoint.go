@@ -214,24 +214,15 @@ func (s *durableState) encode(b []byte, flush codec.Flusher) []byte {
 	})
 }
 
-// decode decodes a state, which must use up all of d.
-func (s *durableState) decode(d *codec.Decoder) error {
-	s.decodeFrom(d)
-	return d.Done()
-}
-
-func (s *durableState) decodeFrom(d *codec.Decoder) {
+// decode reads what encode wrote.
+func (s *durableState) decode(d *codec.Decoder) {
 	head := s.prepared.decode(d)
 	s.incarnation = base.Incarnation(head)
 	for n := head &^ hasTxnRecords >> 32; n > 0 && d.Err() == nil; n-- {
 		s.replicas = append(s.replicas, replication.DecodeDurable(d, s.node.ID))
 	}
 	for range d.Count() {
-		rec := &wal.Commit{
-			Txn: d.Txn(), StartTS: d.TS(), CommitTS: d.TS(),
-			Participants: codec.Addrs(d),
-		}
-		s.decisions = append(s.decisions, rec)
+		s.decisions = append(s.decisions, wal.ReadRecord(d, wal.TypeCommit).(*wal.Commit))
 	}
 	for range d.Count() {
 		if d.Err() != nil {

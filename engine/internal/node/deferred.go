@@ -19,20 +19,23 @@ func (x *executor) deferTask(do func()) {
 	x.deferred = append(x.deferred, deferredTask{do, x.priority.Background})
 }
 
-// deferStep schedules a step of h as a deferred task. A step is one call of a state machine, which
-// emits effects such as sends and log appends. The step is skipped if h is gone by then.
+// runStep takes a step of h, unless h is gone, and schedules its effects. A step is one call of a
+// state machine, which emits effects such as sends and log appends.
+func (h *host) runStep(step func(*effect.List)) {
+	if h.gone {
+		return
+	}
+	l := h.node.world.newList(h.node)
+	step(l)
+	if h.replica != nil {
+		h.replica.Flush(l)
+	}
+	h.node.pushEffects(h, l)
+}
+
+// deferStep is runStep as a deferred task.
 func (h *host) deferStep(step func(*effect.List)) {
-	h.node.world.exec.deferTask(func() {
-		if h.gone {
-			return
-		}
-		l := h.node.world.newList(h.node)
-		step(l)
-		if h.replica != nil {
-			h.replica.Flush(l)
-		}
-		h.node.pushEffects(h, l)
-	})
+	h.node.world.exec.deferTask(func() { h.runStep(step) })
 }
 
 // deferParticipantStep is deferStep for the participant that serves on h's Raft replica.

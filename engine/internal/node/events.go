@@ -206,21 +206,7 @@ func (n *Node) resend() {
 	for _, h := range n.replicas {
 		h.deferStep(h.replica.Resend)
 	}
-	hosts := n.coordinatorHosts()
-	for i := len(hosts) - 1; i >= 0; i-- {
-		n.world.exec.push(callFrame, n).fn = func() { n.resendHost(hosts[i]) }
+	for _, h := range slices.Backward(slices.Concat(n.participants, n.coordinatorHosts())) {
+		n.world.exec.push(callFrame, n).fn = func() { h.runStep(h.machine.Resend) }
 	}
-	for i := len(n.participants) - 1; i >= 0; i-- {
-		h := n.participants[i]
-		n.world.exec.push(callFrame, n).fn = func() { n.resendHost(h) }
-	}
-}
-
-func (n *Node) resendHost(h *host) {
-	if h.gone {
-		return
-	}
-	l := n.world.newList(n)
-	h.machine.Resend(l)
-	n.pushEffects(h, l)
 }

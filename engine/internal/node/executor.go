@@ -127,14 +127,6 @@ func (x *executor) leave(depth int, paused bool) {
 	}
 }
 
-// resume continues after a breakpoint.
-func (x *executor) resume() {
-	x.paused = false
-	x.run(0)
-	x.runDeferred()
-	x.priority.Background = false
-}
-
 // runLast schedules fn to run on n, in the foreground, after all paused frames.
 func (x *executor) runLast(n *Node, fn func()) {
 	last := frame{kind: callFrame, node: n, incarnation: n.incarnation, fn: fn}

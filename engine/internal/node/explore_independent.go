@@ -184,7 +184,6 @@ func (v worldView) Ranges(fn func(independent.Range)) {
 }
 
 func (v worldView) eachHost(fn func(*host)) {
-	// Nodes is indexed by node ID, and IDs start at 1.
 	for _, n := range v.w.Nodes[1:] {
 		n.eachHost(fn)
 	}

@@ -87,12 +87,10 @@ func (w *World) mayInquire(h *host, id base.TxnID) bool {
 // mayRequest reports whether h may still receive a request of a transaction: one is in flight, or
 // the coordinator is active or waiting for h's reply.
 func (w *World) mayRequest(h *host, id base.TxnID) bool {
-	// Nodes is indexed by node ID, and IDs start at 1.
 	for _, n := range w.Nodes[1:] {
 		t := w.coordinator(n.ID, id)
 		if t != nil && !t.IsDecided() &&
-			// Phase 0 is txn.Active.
-			(t.Phase == 0 || slices.Contains(t.Unanswered(), h.participant.ID)) {
+			(t.Phase == txn.Active || slices.Contains(t.Unanswered(), h.participant.ID)) {
 			return true
 		}
 	}

@@ -103,7 +103,7 @@ var (
 		b = codec.AppendBool(b, whole)
 		if whole {
 			state := &durableState{node: new(Node)}
-			state.decodeFrom(d)
+			state.decode(d)
 			state.abstract(d)
 			b = state.encode(b, nil)
 		}
@@ -247,7 +247,7 @@ func (n *Node) appendRecovered(b []byte) []byte {
 	if err != nil {
 		return codec.AppendBool(b, false)
 	}
-	state, err := n.readState(found, func(*wal.Split) {})
+	state, err := n.readState(found)
 	if err != nil {
 		return codec.AppendBool(b, false)
 	}

@@ -147,14 +147,8 @@ func (w *World) exchanges(list []exchange) []exchange {
 		for _, h := range n.replicas {
 			h.replica.EachHeld(add)
 		}
-		n.eachHost(func(h *host) {
-			for _, held := range h.HeldItems() {
-				if held.Item.Kind == effect.Send {
-					add(held.Item.Msg)
-				}
-			}
-		})
 	}
+	worldView{w}.eachHeld(add)
 	return list
 }
 
@@ -242,28 +236,23 @@ func (w *World) replyLost(t *Txn, e *sim.Event, inFlight []exchange) bool {
 
 // inWaitCycle reports whether a transaction is on a cycle of the wait-for graph.
 func (rs *routes) inWaitCycle(id base.TxnID) bool {
-	reached := []base.TxnID{id}
+	var requests []participant.QueuedRequest
+	for _, h := range rs.byRange {
+		if h != nil {
+			requests = append(requests, h.participant.QueuedRequests()...)
+		}
+	}
+	reached := []base.TxnID{id} // followed by the transactions that it waits for, directly or not
 	for i := 0; i < len(reached); i++ {
-		for _, h := range rs.byRange {
-			if h == nil {
-				continue
-			}
-			for _, x := range h.participant.QueuedRequests() {
-				if x.Txn != reached[i] {
-					continue
-				}
-				for _, holder := range x.Holders {
-					if holder.Txn == id {
-						return true
-					}
-					if !slices.Contains(reached, holder.Txn) {
-						reached = append(reached, holder.Txn)
-					}
+		for _, r := range requests {
+			for _, holder := range r.Holders {
+				if r.Txn == reached[i] && !slices.Contains(reached[1:], holder.Txn) {
+					reached = append(reached, holder.Txn)
 				}
 			}
 		}
 	}
-	return false
+	return slices.Contains(reached[1:], id)
 }
 
 // Idle reports whether nothing on the node is waiting for a record to become durable.

@@ -114,9 +114,7 @@ func (n *Node) DiskFull() bool { return n.disk.Mode() == sim.DiskFull }
 func (n *Node) Resolve(id base.TxnID, commit bool) (found bool) {
 	n.world.runExternal(func() {
 		for _, h := range slices.Backward(n.participants) {
-			l := n.world.newList(n)
-			found = h.participant.Resolve(id, commit, l) || found
-			n.pushEffects(h, l)
+			h.runStep(func(l *effect.List) { found = h.participant.Resolve(id, commit, l) || found })
 		}
 		for _, h := range n.replicas {
 			if h.participant != nil && h.participant.IsInDoubt(id) {

@@ -19,13 +19,6 @@ func (w *World) PlaceOracle(n *Node) {
 	n.Trace(effect.Placed, base.Facts{Status: "oracle"})
 }
 
-// restartOracle restarts the oracle if it has crashed with the node.
-func (n *Node) restartOracle() {
-	if o := n.world.Shared.Oracle; o.IsRemote() && o.Node == n.ID {
-		o.Restart()
-	}
-}
-
 // serveTimestamp answers GET_TS (O2), or forwards it if the oracle has moved on.
 func (n *Node) serveTimestamp(m *msg.GetTimestamp) {
 	l := n.world.newList(n)

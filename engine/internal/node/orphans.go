@@ -55,7 +55,6 @@ func (w *World) endTerminatedOrphans() {
 		return // a paused step may have records that are not in the WAL yet
 	}
 	w.terminating = false
-	// Nodes is indexed by node ID, and IDs start at 1.
 	for _, n := range w.Nodes[1:] {
 		n.orphans = slices.DeleteFunc(n.orphans, func(o orphan) bool {
 			undecided := slices.ContainsFunc(o.peers, func(a base.Addr) bool {

@@ -26,22 +26,6 @@ func (ps *points) isActive() bool {
 	return len(ps.armed) > 0 || len(ps.breakpoints) > 0 || ps.OnPoint != nil
 }
 
-// reach is called when node n reaches crash point p. It reports whether the node must crash or,
-// failing that, whether the cluster must pause.
-func (ps *points) reach(n base.NodeID, p effect.Point, txn base.TxnID) (crash, pause bool) {
-	if ps.OnPoint != nil {
-		ps.OnPoint(n, p)
-	}
-	switch {
-	case len(ps.armed) > 0 && ps.hitCrashPoint(n, p):
-		return true, false
-	case ps.hitBreakpoint(n, p):
-		ps.pausedAt = effect.Event{Node: n, Point: p, Txn: txn}
-		return false, true
-	}
-	return false, false
-}
-
 // applyTrace applies a Trace effect. It is the only place where a crash point takes effect: the
 // point is traced, and then an armed crash point crashes the node or a breakpoint pauses the
 // cluster.
@@ -52,10 +36,14 @@ func (n *Node) applyTrace(e *effect.Effect) {
 		return
 	}
 	n.tracePoint(e.Point, e.Txn)
-	switch crash, pause := w.points.reach(n.ID, e.Point, e.Txn); {
-	case crash:
+	if w.OnPoint != nil {
+		w.OnPoint(n.ID, e.Point)
+	}
+	switch {
+	case w.points.hitCrashPoint(n.ID, e.Point):
 		n.Crash(protocol.CrashPointPrefix + e.Point.String())
-	case pause:
+	case w.points.hitBreakpoint(n.ID, e.Point):
+		w.points.pausedAt = effect.Event{Node: n.ID, Point: e.Point, Txn: e.Txn}
 		w.exec.paused = true
 	}
 }
@@ -120,12 +108,8 @@ func (ps *points) Breakpoints() []Breakpoint { return ps.breakpoints }
 func (ps *points) SetBreakpoints(b []Breakpoint) { ps.breakpoints = b }
 
 func (ps *points) hitBreakpoint(n base.NodeID, p effect.Point) bool {
-	for _, b := range ps.breakpoints {
-		if b.Point == p && (b.Node == 0 || b.Node == n) {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(ps.breakpoints, Breakpoint{n, p}) ||
+		slices.Contains(ps.breakpoints, Breakpoint{0, p})
 }
 
 // PausedAt returns the node, crash point and transaction of the last breakpoint hit.

@@ -35,15 +35,6 @@ func (p *preparedTxns) apply(rec wal.Record) (done bool) {
 	return !ok || len(commit.Participants) == 0
 }
 
-// restorePrepared creates a coordinator for each prepared transaction.
-func (n *Node) restorePrepared(list preparedTxns) {
-	for _, rec := range list {
-		t := &Txn{}
-		t.RecoverPrepared(rec, n.ID)
-		n.addCoordinator(t, rec.Txn)
-	}
-}
-
 // encode appends the records at the start of a checkpoint. Each is prefixed with 0, which
 // distinguishes it from the header that follows, since incarnations start at 1.
 func (p preparedTxns) encode(b []byte) []byte {

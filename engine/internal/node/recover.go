@@ -23,14 +23,14 @@ var errInvalidState = errors.New("node: invalid encoding of a node's state")
 
 // durableState is the state of a node that a checkpoint stores and that recovery rebuilds.
 type durableState struct {
-	onSplit      func(*wal.Split) // called for each split record replayed
 	node         *Node
 	incarnation  base.Incarnation
 	participants []*participant.Participant // sorted by range
 	replicas     []*replication.Replica
 	decisions    []*wal.Commit // commit decisions without an END record
 	prepared     preparedTxns
-	restarts     int // the number of START records replayed
+	restarts     int          // the number of START records replayed
+	splits       []*wal.Split // the splits replayed, which the range directory may lack
 }
 
 // format initializes the disk of a new node with a checkpoint of its empty ranges and an empty WAL.
@@ -120,9 +120,8 @@ func (n *Node) Recover() error {
 // recovery is what a node has read from its disk.
 type recovery struct {
 	*wal.Recovered
-	log    *wal.Log
-	state  *durableState
-	splits []*wal.Split // the splits in the WAL, which the range directory may lack
+	log   *wal.Log
+	state *durableState
 }
 
 // openLog reads and verifies the node's WAL. It changes neither the cluster nor any real file.
@@ -136,10 +135,9 @@ func (n *Node) openLog() (*recovery, error) {
 	return &recovery{Recovered: found, log: log}, n.explain(err)
 }
 
-// replay fills in the state and the splits of r. It changes nothing else, so several nodes may
-// replay at once.
+// replay fills in the state of r. It changes nothing else, so several nodes may replay at once.
 func (n *Node) replay(r *recovery) (err error) {
-	r.state, err = n.readState(r.Recovered, func(s *wal.Split) { r.splits = append(r.splits, s) })
+	r.state, err = n.readState(r.Recovered)
 	r.Checkpoint = nil // it is large
 	return n.explain(err)
 }
@@ -162,7 +160,7 @@ func (n *Node) explain(err error) error {
 
 // install gives the node its recovered state, as a new incarnation. restart must follow.
 func (n *Node) install(found *recovery) {
-	for _, split := range found.splits {
+	for _, split := range found.state.splits {
 		n.publishSplit(split)
 	}
 	n.splitTarget = 0
@@ -173,7 +171,9 @@ func (n *Node) install(found *recovery) {
 	n.world.Counters.Recoveries++
 	n.world.Sim.SetUp(n.ID, n.incarnation)
 	n.Trace(effect.Recovered, base.Facts{})
-	n.restartOracle()
+	if o := n.world.Shared.Oracle; o.IsRemote() && o.Node == n.ID { // it has crashed with the node
+		o.Restart()
+	}
 	n.reportTornTail(found.Torn)
 	n.checkpointSize = max(n.world.minCheckpointSize(), n.log.CheckpointSize())
 	n.restore(found.state)
@@ -227,10 +227,12 @@ func (n *Node) restart() {
 }
 
 // readState rebuilds the node's state from its checkpoint and the later records (rule D2).
-func (n *Node) readState(found *wal.Recovered, onSplit func(*wal.Split)) (*durableState, error) {
-	state := &durableState{node: n, onSplit: onSplit}
+func (n *Node) readState(found *wal.Recovered) (*durableState, error) {
+	state := &durableState{node: n}
 	if found.Checkpoint != nil {
-		if err := state.decode(codec.NewDecoder(found.Checkpoint)); err != nil {
+		d := codec.NewDecoder(found.Checkpoint)
+		state.decode(d)
+		if err := d.Done(); err != nil {
 			return nil, err
 		}
 	}
@@ -267,7 +269,7 @@ func (s *durableState) apply(rec wal.Record) error {
 			if right := p.Split(split); split.To == s.node.ID {
 				s.addParticipant(right)
 			}
-			s.onSplit(split)
+			s.splits = append(s.splits, split)
 			return nil
 		}
 		p.Replay(rec)
@@ -296,8 +298,8 @@ func (s *durableState) addParticipant(p *participant.Participant) {
 }
 
 // restore installs the recovered state on the node: the participants with their in-doubt intents,
-// the Raft replicas, and a coordinator for each decision without an END record (rule D6). It
-// reports the transactions that were never decided to the oracle as finished (rule G2).
+// the Raft replicas, and a coordinator for each decision without an END record (rule D6) and each
+// prepared transaction. It reports the other transactions to the oracle as finished (rule G2).
 func (n *Node) restore(state *durableState) {
 	for _, p := range state.participants {
 		p.SetIncarnation(n.incarnation)
@@ -309,7 +311,11 @@ func (n *Node) restore(state *durableState) {
 		n.addCoordinator(t, rec.Txn)
 	}
 	n.restoreReplicas(state)
-	n.restorePrepared(state.prepared)
+	for _, rec := range state.prepared {
+		t := &Txn{}
+		t.RecoverPrepared(rec, n.ID)
+		n.addCoordinator(t, rec.Txn)
+	}
 	n.endOrphans()
 	n.wakeDrain()
 }

@@ -28,21 +28,18 @@ func (n *Node) split(id base.RangeID, key string, to *Node) {
 		Range: id, Epoch: h.participant.Epoch + 1, At: key,
 		Right: w.Shared.Directory.Reserve(), RightEpoch: 1, To: to.ID,
 	}
-	span := base.Span{Lo: key, Hi: h.participant.Span.Hi}
-	table := ""
 	if to != n {
 		// If the split ends after the adoption, the ID must stay used, also across a restart.
 		if !w.metadataChanged() {
 			return
 		}
 		n.passClock(to)
-		table = string(h.participant.AppendTxnTable(nil))
+		span := base.Span{Lo: key, Hi: h.participant.Span.Hi}
+		table := string(h.participant.AppendTxnTable(nil))
 		to.adoptRange(&wal.AdoptRange{Range: rec.Right, Epoch: rec.RightEpoch, Span: span, Table: table})
 		if to.State == Down { // its real disk has failed
 			return
 		}
-	}
-	if to != n {
 		n.splitTarget = to.ID
 	}
 	l := w.newList(n)

@@ -141,7 +141,12 @@ func (w *World) runExternal(fn func()) {
 func (w *World) Paused() bool { return w.exec.paused }
 
 // Resume continues the paused work until it is finished or hits another breakpoint.
-func (w *World) Resume() { w.exec.resume() }
+func (w *World) Resume() {
+	w.exec.paused = false
+	w.exec.run(0)
+	w.exec.runDeferred()
+	w.exec.priority.Background = false
+}
 
 // HasOpenInquiries reports whether a participant is waiting for the reply to an inquiry about an
 // in-doubt transaction, or whether such an inquiry is waiting for an election.
