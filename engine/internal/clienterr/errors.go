@@ -103,8 +103,7 @@ func (b Builder) describeWait(w view.Wait) string {
 		return "at a BREAK, for STEP or RUN"
 	case w.Txn == 0:
 		return "for a reply"
-	}
-	if w.Reason == view.WaitTTL {
+	case w.Reason == view.WaitTTL:
 		return fmt.Sprintf("for %s on %s, until T%d commits or its lock expires", w.Key,
 			b.nodeOf(w.Key), w.Txn)
 	}
@@ -151,11 +150,8 @@ func (b Builder) nodeOf(key string) string {
 	return b.World.Shared.Directory.Locate(key).Node.String()
 }
 
-// FromReason converts a protocol failure into a client error. It returns nil for msg.None.
+// FromReason converts a protocol failure into a client error.
 func (b Builder) FromReason(reason msg.Reason) error {
-	if reason.Code == msg.None {
-		return nil
-	}
 	e := b.errorf(KindOf(reason.Code), "%s", describeReason(b.Txn, reason))
 	// For this code, reason.Key is the name of a savepoint and belongs to no node.
 	if reason.Code == msg.NoSavepoint {

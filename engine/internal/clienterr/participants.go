@@ -33,7 +33,7 @@ func (p *ParticipantCache) ForVotes(votes []txn.Vote, d *ranges.Directory) []vie
 	var ids [maxCachedRanges]base.RangeID
 	hash := uint(0)
 	for i := range votes {
-		if !votes[i].Yes() {
+		if votes[i].Value != txn.VoteYes {
 			return buildParticipants(votes, d)
 		}
 		ids[i], hash = votes[i].Range, 7*hash+uint(votes[i].Range)

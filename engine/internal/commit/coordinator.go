@@ -21,13 +21,12 @@ const timerCommitWait = timerRetransmit + 1
 
 // TimeoutOf returns the setting that determines the duration of a kind of timer.
 func TimeoutOf(kind uint8) effect.Timeout {
-	if kind == txn.TimerVote {
+	switch kind {
+	case txn.TimerVote:
 		return effect.VoteTimeout
-	}
-	if kind == txn.TimerLock {
+	case txn.TimerLock:
 		return effect.LockTimeout
-	}
-	if kind == timerCommitWait {
+	case timerCommitWait:
 		return effect.MaxOffset
 	}
 	return effect.Inquiry
@@ -85,16 +84,15 @@ func (c *Coordinator) IsRetransmitting() bool {
 
 // PhaseName returns the name of the current phase as it is shown to users.
 func (c *Coordinator) PhaseName() string {
-	if c.InCommitWait() {
+	switch {
+	case c.Phase != txn.Preparing:
+		return c.Phase.String()
+	case c.inCommitWait:
 		return view.PhaseCommitWait
-	}
-	if c.Phase == txn.Preparing && c.AwaitsTimestamp() {
+	case c.AwaitsTimestamp():
 		return view.PhaseAwaitingOracle
 	}
-	if c.Phase == txn.Preparing {
-		return c.protocol.PhaseName()
-	}
-	return c.Phase.String()
+	return c.protocol.PhaseName()
 }
 
 // Phases returns the number of phases of the transaction's protocol. It is 0 before COMMIT, and for
@@ -422,14 +420,9 @@ func (c *Coordinator) finish(out *effect.List) {
 // HandleCrash closes the transaction's snapshot when its node crashes (G1). A request still in
 // flight may then be too old to validate, and gets a no vote.
 func (c *Coordinator) HandleCrash(shared *effect.Shared) {
-	// The snapshot must be closed exactly once, and an irrevocable transaction has done so already.
-	if c.variant == namedVariant && c.Irrevocable() {
-		return // the last vote closed the snapshot
-	}
-	switch c.Phase {
-	case txn.Active, txn.Preparing, txn.Resolving:
-		if !c.Irrevocable() { // otherwise the last vote closed the snapshot
-			c.EndSnapshot(shared)
-		}
+	// The snapshot must be closed exactly once. In an irrevocable or decided transaction, the last
+	// vote has closed it.
+	if c.Phase != txn.Ended && !c.IsDecided() && !c.Irrevocable() {
+		c.EndSnapshot(shared)
 	}
 }

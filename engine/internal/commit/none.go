@@ -32,8 +32,7 @@ func (n *none) HandleReply(p *txn.Participant, m msg.Message, out *effect.List) 
 		}
 	case *msg.WrongRange: // the range was split or moved (X1)
 		if n.withdraw.Code == msg.None {
-			p.Close(out)
-			n.Replan(p.Addr.Range, out.RoutingTable())
+			n.Replan(p, out)
 			n.SendRequests(out)
 		}
 	}

@@ -100,8 +100,7 @@ func (o *onePhase) handleResult(p *txn.Participant, m *msg.OnePhaseReply, out *e
 // handleSplit resends the request after WRONG_RANGE, the reply of a range that was split or moved
 // (X1). If the transaction now spans several ranges, it switches to the configured protocol.
 func (o *onePhase) handleSplit(p *txn.Participant, out *effect.List) {
-	p.Close(out)
-	o.Replan(p.Addr.Range, out.RoutingTable())
+	o.Replan(p, out)
 	if len(o.Parts) > 1 {
 		o.setVariant(o.Protocol)
 		o.protocol.SendRequests(out)

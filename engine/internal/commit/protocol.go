@@ -22,14 +22,14 @@ type Protocol interface {
 	Send(p *txn.Participant, out *effect.List)
 	// HandleReply handles a message from p.
 	HandleReply(p *txn.Participant, m msg.Message, out *effect.List)
-	// HandleFailure is called when p will not reply: m was refused because the node is down, or, if
-	// m is nil, the request timed out.
-	HandleFailure(p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List)
 	// Abort handles a ROLLBACK, deadlock or lock-timeout while the transaction is undecided.
 	Abort(reason msg.Reason, out *effect.List)
 
 	// The remaining methods have default implementations in type defaults.
 
+	// HandleFailure is called when p will not reply: m was refused because the node is down, or, if
+	// m is nil, the request timed out.
+	HandleFailure(p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List)
 	// Irrevocable reports whether it is too late to abort although the coordinator has not decided,
 	// because the transaction may commit without the coordinator.
 	Irrevocable() bool
@@ -56,6 +56,14 @@ func (defaults) Advance(*effect.List)                        {}
 func (defaults) Footprint(msg.Message) independent.Footprint { return independent.Footprint{} }
 func (defaults) AppendProtocolState(b []byte) []byte         { return b }
 func (defaults) DecodeProtocolState(*codec.Decoder)          {}
+
+// HandleFailure aborts an undecided transaction (C1). After the decision, a failed COMMIT is simply
+// retransmitted.
+func (d defaults) HandleFailure(_ *txn.Participant, _ msg.Message, r msg.Reason, out *effect.List) {
+	if d.Phase == txn.Preparing {
+		d.protocol.Abort(r, out)
+	}
+}
 
 // variant is one way in which a coordinator can commit: a protocol of the shared table, or one of
 // the special cases below.

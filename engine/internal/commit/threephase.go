@@ -92,8 +92,7 @@ func (t *threePhase) HandleReply(p *txn.Participant, m msg.Message, out *effect.
 func (t *threePhase) handleFirstPhase(p *txn.Participant, m msg.Message, out *effect.List) {
 	if _, wrong := m.(*msg.WrongRange); wrong && len(t.Parts) > 1 {
 		rangeID, numParts := p.Addr.Range, len(t.Parts)
-		p.Close(out)
-		t.Replan(rangeID, out.RoutingTable())
+		t.Replan(p, out)
 		if len(t.Parts) == numParts && t.FindPart(rangeID) != nil {
 			t.SendRequests(out)
 		} else {

@@ -70,8 +70,7 @@ func (t *twoPhase) HandleReply(p *txn.Participant, m msg.Message, out *effect.Li
 	case *msg.Ack:
 		t.handleAck(p, out)
 	case *msg.WrongRange: // the range was split or moved (X1)
-		p.Close(out)
-		t.Replan(p.Addr.Range, out.RoutingTable())
+		t.Replan(p, out)
 		t.protocol.SendRequests(out)
 	}
 }
@@ -98,16 +97,6 @@ func (t *twoPhase) handleVote(p *txn.Participant, m *msg.Vote, out *effect.List)
 	}
 	t.SendRequests(out) // if prepares are ordered, the next one
 	t.ResendProbes(out)
-}
-
-// HandleFailure aborts an undecided transaction (C1). After the decision, a failed COMMIT is simply
-// retransmitted.
-func (t *twoPhase) HandleFailure(
-	_ *txn.Participant, _ msg.Message, reason msg.Reason, out *effect.List,
-) {
-	if t.Phase == txn.Preparing {
-		t.Abort(reason, out)
-	}
 }
 
 // Abort replies to the client and sends ABORT to every participant. With presumed abort nothing is

@@ -50,17 +50,8 @@ func (v *validation) HandleReply(p *txn.Participant, m msg.Message, out *effect.
 			v.end(txn.Reply{Committed: true}, out)
 		}
 	case *msg.WrongRange: // the range was split or moved (X1)
-		p.Close(out)
-		v.Replan(p.Addr.Range, out.RoutingTable())
+		v.Replan(p, out)
 		v.SendRequests(out)
-	}
-}
-
-func (v *validation) HandleFailure(
-	_ *txn.Participant, _ msg.Message, reason msg.Reason, out *effect.List,
-) {
-	if v.Phase == txn.Preparing {
-		v.Abort(reason, out)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/ranges"
 )
@@ -89,12 +90,9 @@ func (p *planner) batch(d *ranges.Descriptor) *msg.Batch {
 		i--
 	}
 	p.startKeys = slices.Insert(p.startKeys, i, d.Span.Lo)
-	p.parts = slices.Insert(p.parts, i, p.newParticipant(d))
+	part := Participant{Request: Request{Addr: d.Addr()}, Batch: msg.Batch{Start: p.start}}
+	p.parts = slices.Insert(p.parts, i, part)
 	return &p.parts[i].Batch
-}
-
-func (p *planner) newParticipant(d *ranges.Descriptor) Participant {
-	return Participant{Request: Request{Addr: d.Addr()}, Batch: msg.Batch{Start: p.start}}
 }
 
 // sortReads sorts reads and removes duplicates.
@@ -170,26 +168,24 @@ func (t *Txn) setParts(parts []Participant) {
 	t.Addrs = addrs
 }
 
-// Replan divides a participant's batch again after its range was split (rule X1 in
+// Replan closes p's request and divides its batch again, after its range was split (rule X1 in
 // protocol.md). Keys that moved to other ranges get new participants. The original remains a
 // participant even if its batch becomes empty, because other participants may have its address and
 // ask it when they are in doubt (D4).
-func (t *Txn) Replan(r base.RangeID, d *ranges.Directory) {
-	i := slices.IndexFunc(t.Parts, func(p Participant) bool { return p.Addr.Range == r })
-	pieces := plan(d, &t.Parts[i].Batch, nil)
-	original := Participant{Request: t.Parts[i].Request, Batch: msg.Batch{Start: t.Start}}
-	original.Addr.Epoch = d.ByID(r).Epoch
-	parts := append([]Participant(nil), t.Parts[:i]...)
-	originalIndex := len(parts)
-	parts = append(parts, original)
-	for _, piece := range pieces {
+func (t *Txn) Replan(p *Participant, out *effect.List) {
+	p.Close(out)
+	r, d := p.Addr.Range, out.RoutingTable()
+	parts := []Participant{{Request: p.Request, Batch: msg.Batch{Start: t.Start}}}
+	parts[0].Addr.Epoch = d.ByID(r).Epoch
+	for _, piece := range plan(d, &p.Batch, nil) {
 		if piece.Addr.Range == r {
-			parts[originalIndex].Batch = piece.Batch
+			parts[0].Batch = piece.Batch
 		} else {
 			parts = append(parts, piece)
 		}
 	}
-	t.setParts(append(parts, t.Parts[i+1:]...))
+	i := slices.IndexFunc(t.Parts, func(p Participant) bool { return p.Addr.Range == r })
+	t.setParts(slices.Concat(t.Parts[:i], parts, t.Parts[i+1:]))
 }
 
 // HasLeftRange reports whether splits have moved all keys of p's batch to other ranges.

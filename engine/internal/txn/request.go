@@ -61,9 +61,6 @@ type Vote struct {
 	Value VoteValue
 }
 
-// Yes reports whether the participant voted yes.
-func (v *Vote) Yes() bool { return v.Value == VoteYes }
-
 // Votes returns the participants' votes in key order.
 func (t *Txn) Votes() []Vote {
 	votes := t.voteStorage()

@@ -150,10 +150,10 @@ func (s *statement) perform(out *effect.List) {
 	t := s.txn
 	switch s.op.Kind {
 	case view.OpPut:
-		s.write(base.Value{Data: s.op.Value}, t.blindWriteCheckTS())
+		t.Write(s.op.Key, base.Value{Data: s.op.Value})
 		t.NewReply(out)
 	case view.OpDelete:
-		s.write(base.Value{Tombstone: true}, t.blindWriteCheckTS())
+		t.Write(s.op.Key, base.Value{Tombstone: true})
 		t.NewReply(out)
 	case view.OpLock:
 		t.NewReply(out)
@@ -179,12 +179,8 @@ func (t *Txn) blindWriteCheckTS() base.TS {
 	return t.Start
 }
 
-func (s *statement) write(v base.Value, check base.TS) {
-	s.txn.write(s.op.Key, v, check)
-}
-
-// Write buffers a PUT or DELETE. It is a fast path for Do, valid if the transaction is optimistic
-// and has a fixed snapshot, and it touches only the buffer.
+// Write buffers a PUT or DELETE, and touches only the buffer. A client may call it in place of Do
+// if the transaction is optimistic and has a fixed snapshot.
 func (t *Txn) Write(key string, v base.Value) { t.write(key, v, t.blindWriteCheckTS()) }
 
 func (t *Txn) write(key string, v base.Value, check base.TS) {
@@ -240,7 +236,9 @@ func (s *statement) isCurrent(seq uint64) bool {
 	return s.txn.Phase == Active && s.Pending && seq == s.txn.seq
 }
 
-func (s *statement) handleReadReply(m *msg.ReadReply, out *effect.List) {
+// HandleReadReply is the fast path of Receive for a ReadReply.
+func (t *Txn) HandleReadReply(m *msg.ReadReply, out *effect.List) {
+	s := &t.statement
 	if !s.isCurrent(m.Seq) || s.op.Kind == view.OpScan {
 		return
 	}
@@ -249,8 +247,8 @@ func (s *statement) handleReadReply(m *msg.ReadReply, out *effect.List) {
 		s.handleReadFailure(&m.Failure, out)
 		return
 	}
-	s.txn.uncertainty.hasRead = true
-	if t := s.txn; t.Locking {
+	t.uncertainty.hasRead = true
+	if t.Locking {
 		t.keepRead(s.op.Key)
 	} else if t.tracksReads() {
 		t.reads = append(t.reads, base.Read{Point: true, Span: base.Span{Lo: s.op.Key}})
@@ -280,7 +278,7 @@ func (s *statement) finishRead(v *base.Version, found bool, out *effect.List) {
 		if s.op.New != nil {
 			value = base.Value{Data: *s.op.New}
 		}
-		s.write(value, s.readTS)
+		t.write(s.op.Key, value, s.readTS)
 		reply.Found, reply.Version = s.op.New != nil, base.Version{Txn: t.ID, Value: value}
 		reply.Previous = *v
 	case view.OpIncr:
@@ -290,7 +288,7 @@ func (s *statement) finishRead(v *base.Version, found bool, out *effect.List) {
 			break
 		}
 		value := base.Value{Data: strconv.FormatInt(sum, 10)}
-		s.write(value, s.readTS)
+		t.write(s.op.Key, value, s.readTS)
 		reply.Found, reply.Version = true, base.Version{Txn: t.ID, Value: value}
 		reply.Previous = *v
 	}

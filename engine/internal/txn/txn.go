@@ -248,10 +248,6 @@ func (t *Txn) Receive(m msg.Message, out *effect.List) {
 	}
 }
 
-// HandleReadReply is the fast path of Receive for a ReadReply.
-func (t *Txn) HandleReadReply(m *msg.ReadReply, out *effect.List) {
-	t.statement.handleReadReply(m, out)
-}
 
 // HandleRefused fails the statement if its request was returned because the node is down. The
 // request had no effect there (D1).
