@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/client"
 	"conclave/engine/internal/clienterr"
 	"conclave/engine/internal/fault"
 	"conclave/engine/internal/sim"
@@ -57,12 +58,9 @@ func (c *Cluster) BreakClear() {
 // If a log is damaged, the ticket ends at once with ErrCorrupt. That node stays down with its disk
 // unchanged, and the others start.
 func (c *Cluster) SubmitRecover(names ...string) *Ticket {
-	defer lock(c).Unlock()
-	ticket := clientsOf(c).NewAdminTicket()
-	if err := fault.Recover(schedOf(c), names, ticket.Succeed); err != nil {
-		ticket.End(err)
-	}
-	return (*Ticket)(ticket.Handle())
+	return submitAdmin(c, func(tk *client.Ticket) error {
+		return fault.Recover(schedOf(c), names, tk.Succeed)
+	})
 }
 
 // Recover is the blocking form of SubmitRecover.

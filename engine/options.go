@@ -231,25 +231,19 @@ func (s *Settings) check(replicas int) error {
 
 // base converts the settings to the form that the internal packages use.
 func (s *Settings) base(keepVersions bool, replicas int) base.Settings {
-	orDefault := func(d, fallback base.Time) base.Time {
-		if d == 0 {
-			return fallback
-		}
-		return d
-	}
 	b := base.Settings{
 		OnePhase: !s.TwoPhaseAlways, OrderedPrepare: s.OrderedPrepare, Checkpoint: !s.NoCheckpoint,
 		KeepVersions: keepVersions, Protocol: protocol.ID(s.Protocol),
 		Sync:       base.Time(s.Sync),
 		LatencyMin: base.Time(s.LatencyMin), LatencyMax: base.Time(max(s.LatencyMin, s.LatencyMax)),
-		VoteTimeout:     orDefault(base.Time(s.VoteTimeout), base.Second),
-		Inquiry:         orDefault(base.Time(s.Inquiry), 100*base.Millisecond),
-		LockLease:       orDefault(base.Time(s.LockLease), 10*base.Second),
+		VoteTimeout:     cmp.Or(base.Time(s.VoteTimeout), base.Second),
+		Inquiry:         cmp.Or(base.Time(s.Inquiry), 100*base.Millisecond),
+		LockLease:       cmp.Or(base.Time(s.LockLease), 10*base.Second),
 		LockTimeout:     base.Time(s.LockTimeout),
 		Deadlock:        s.Deadlock,
-		ElectionTimeout: orDefault(base.Time(s.Election), 150*base.Millisecond),
-		LockTTL:         orDefault(base.Time(s.LockTTL), 3*base.Second),
-		MaxOffset:       orDefault(base.Time(s.MaxOffset), 10*base.Millisecond),
+		ElectionTimeout: cmp.Or(base.Time(s.Election), 150*base.Millisecond),
+		LockTTL:         cmp.Or(base.Time(s.LockTTL), 3*base.Second),
+		MaxOffset:       cmp.Or(base.Time(s.MaxOffset), 10*base.Millisecond),
 		LeaderLease:     base.Time(s.LeaderLease),
 		Timestamps:      timestamp.Source(s.Timestamps),
 	}

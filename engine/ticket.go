@@ -58,6 +58,17 @@ func (c *Cluster) SubmitAuto(o TxnOptions, op Op) *Ticket {
 	return (*Ticket)(clientsOf(c).SubmitAuto(client.Options(o), &op).Handle())
 }
 
+// submitAdmin starts an operation that has no transaction, such as RECOVER or MOVE. If start
+// returns an error, the ticket ends with it.
+func submitAdmin(c *Cluster, start func(*client.Ticket) error) *Ticket {
+	defer lock(c).Unlock()
+	tk := clientsOf(c).NewAdminTicket()
+	if err := start(tk); err != nil {
+		tk.End(err)
+	}
+	return (*Ticket)(tk.Handle())
+}
+
 // Done reports whether the operation has ended.
 func (tk *Ticket) Done() bool {
 	defer lockTicket(tk).Unlock()

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"conclave/engine/internal/client"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/inspect"
 	"conclave/engine/internal/topology"
@@ -31,7 +32,7 @@ func (c *Cluster) AddNode() (string, error) {
 // a time and while transactions continue. It stops at the first error; calling it again continues
 // the work. Ticket.Steps lists the steps.
 func (c *Cluster) SubmitRebalance() *Ticket {
-	return submitRun(c, func(r topology.Reporter) error { return topology.Rebalance(schedOf(c), r) })
+	return submitAdmin(c, func(tk *client.Ticket) error { return topology.Rebalance(schedOf(c), tk) })
 }
 
 // SubmitRemoveNode moves all replicas off a node, waits for the transactions that it coordinates,
@@ -42,18 +43,9 @@ func (c *Cluster) SubmitRebalance() *Ticket {
 // error leaves the node draining: it gets no new replica or transaction, and calling
 // SubmitRemoveNode again continues the work.
 func (c *Cluster) SubmitRemoveNode(name string) *Ticket {
-	return submitRun(c, func(r topology.Reporter) error {
-		return topology.RemoveNode(schedOf(c), name, r)
+	return submitAdmin(c, func(tk *client.Ticket) error {
+		return topology.RemoveNode(schedOf(c), name, tk)
 	})
-}
-
-func submitRun(c *Cluster, start func(topology.Reporter) error) *Ticket {
-	defer lock(c).Unlock()
-	ticket := clientsOf(c).NewAdminTicket()
-	if err := start(ticket); err != nil {
-		ticket.End(err)
-	}
-	return (*Ticket)(ticket.Handle())
 }
 
 // Steps returns the steps that a rebalance or a node removal has completed so far.

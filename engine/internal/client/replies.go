@@ -71,10 +71,9 @@ func (c *Clients) recordOutcome(t *Txn, reply *txn.Reply) {
 	c.History.End(&t.log, t.id, outcome, reply.CommitTS, reply.Phases)
 }
 
-// recordAbort records that t is reported to its client as aborted.
-func (c *Clients) recordAbort(t *Txn, cause msg.Code) {
-	c.outcomes.addFailure(cause)
-	c.History.End(&t.log, t.id, check.Aborted, 0, 0)
+// recordFailure is recordOutcome for a failure that no coordinator has reported.
+func (c *Clients) recordFailure(t *Txn, cause msg.Code) {
+	c.recordOutcome(t, &txn.Reply{Failure: msg.Reason{Code: cause}})
 }
 
 // HandleWait handles the coordinator's report that an operation is blocked.
@@ -118,8 +117,7 @@ func (c *Clients) HandleCoordinatorCrash(coord *node.Txn) {
 	if committing && coord.Phase != txn.Active && !coord.IsValidating() &&
 		!mutant.Active(mutant.UnknownReportedAsAborted) {
 		c.end(t)
-		c.outcomes.addFailure(msg.OutcomeUnknown)
-		c.History.End(&t.log, t.id, check.Unknown, 0, 0)
+		c.recordFailure(t, msg.OutcomeUnknown)
 		c.sched.World.TraceAnswer(t.id, view.ReplyUnknown, msg.OutcomeUnknown)
 		tk.finish(view.Result{
 			Err: t.errors().OutcomeUnknown(), Commit: view.Commit{Phases: coord.Phases()},
@@ -132,7 +130,7 @@ func (c *Clients) HandleCoordinatorCrash(coord *node.Txn) {
 		t.state = failed
 	}
 	c.sched.World.TraceAnswer(t.id, view.ReplyAborted, msg.CoordinatorLost)
-	c.recordAbort(t, msg.CoordinatorLost)
+	c.recordFailure(t, msg.CoordinatorLost)
 	if tk.auto == nil && tk.op.Kind == view.OpRollback {
 		tk.finish(view.Result{}) // the rollback has effectively succeeded
 		return

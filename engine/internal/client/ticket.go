@@ -186,12 +186,12 @@ func (t *Txn) rejectClosed(op *view.Op) error {
 	case t.state == failed:
 	case t.coord.WasWoundedIdle():
 		err, t.state = t.errors().FromReason(t.coord.WoundReason()), failed
-		t.clients.recordAbort(t, msg.Deadlock)
+		t.clients.recordFailure(t, msg.Deadlock)
 	case op.Kind == view.OpRollback:
 		t.clients.outcomes.addFailure(msg.CoordinatorLost)
 	default:
 		err, t.state = t.errors().CoordinatorLost(), failed
-		t.clients.recordAbort(t, msg.CoordinatorLost)
+		t.clients.recordFailure(t, msg.CoordinatorLost)
 	}
 	if op.Kind == view.OpRollback {
 		t.clients.end(t)

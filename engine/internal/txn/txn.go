@@ -248,7 +248,6 @@ func (t *Txn) Receive(m msg.Message, out *effect.List) {
 	}
 }
 
-
 // HandleRefused fails the statement if its request was returned because the node is down. The
 // request had no effect there (D1).
 func (t *Txn) HandleRefused(m msg.Message, reason msg.Reason, out *effect.List) {
