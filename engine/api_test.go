@@ -163,3 +163,10 @@ func TestStatusPresumesAbort(t *testing.T) {
 		kit.Must(t, c.Checkpoint(""))
 	}
 }
+
+func TestEffectiveSettingsHaveAllDefaults(t *testing.T) {
+	s := engine.Settings{}.Effective()
+	if s.LockTTL != 3*time.Second || s.MaxOffset != 10*time.Millisecond {
+		t.Errorf("LockTTL is %v and MaxOffset is %v, want 3s and 10ms", s.LockTTL, s.MaxOffset)
+	}
+}

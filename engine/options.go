@@ -207,6 +207,7 @@ func (s Settings) EffectiveWith(replicas int) Settings {
 	s.LatencyMax = time.Duration(b.LatencyMax)
 	s.VoteTimeout, s.Inquiry = time.Duration(b.VoteTimeout), time.Duration(b.Inquiry)
 	s.LockLease = time.Duration(b.LockLease)
+	s.LockTTL, s.MaxOffset = time.Duration(b.LockTTL), time.Duration(b.MaxOffset)
 	return s
 }
 
