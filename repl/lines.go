@@ -1,8 +1,10 @@
 package repl
 
 import (
+	"bufio"
 	"bytes"
 	"io"
+	"slices"
 
 	"conclave/repl/lang"
 )
@@ -10,76 +12,54 @@ import (
 // lineReader splits standard input into lines as it arrives. Of a line longer than lang.MaxLine it
 // keeps only enough for the parser to reject it, so memory use is bounded.
 type lineReader struct {
-	r io.Reader
+	source io.Reader
 	// beforeRead is called before each read. The read may block on a user or a program that is
 	// itself waiting for buffered results.
 	beforeRead func()
+	pending    *pendingRead // a read that readAhead has started, or nil
+	err        error        // of the last read; once it is set, source is not read again
 
-	buf        []byte
-	start, end int  // buf[start:end] has been read but not returned
-	skipping   bool // discarding the rest of an overlong line
-	err        error
+	in       *bufio.Reader // buffers Read
+	skipping bool          // the rest of an overlong line is still to be discarded
 }
 
-func newLineReader(r io.Reader, beforeRead func()) *lineReader {
-	return &lineReader{r: r, beforeRead: beforeRead, buf: make([]byte, 64<<10)}
+func newLineReader(source io.Reader, beforeRead func()) *lineReader {
+	l := &lineReader{source: source, beforeRead: beforeRead}
+	l.in = bufio.NewReaderSize(l, 64<<10)
+	return l
+}
+
+// Read fills the buffer of l.in.
+func (l *lineReader) Read(b []byte) (n int, err error) {
+	if l.err != nil {
+		return 0, l.err
+	}
+	l.beforeRead()
+	if p := l.pending; p != nil {
+		<-p.done
+		n, l.err, l.pending = copy(b, p.data), p.err, nil
+	} else {
+		n, l.err = l.source.Read(b)
+	}
+	return n, l.err
 }
 
 // next returns the next line without its newline. The slice is valid until the next call. It
 // returns false at the end of the input or after a read error; l.err tells which.
 func (l *lineReader) next() ([]byte, bool) {
-	from := l.start // where to resume the search for a newline
-	for {
-		if i := bytes.IndexByte(l.buf[from:l.end], '\n'); i >= 0 {
-			line := l.buf[l.start : from+i]
-			l.start = from + i + 1
-			if l.skipping {
-				l.skipping, from = false, l.start
-				continue
-			}
-			return line, true
-		}
-		from = l.end
-		switch {
-		case l.skipping:
-			l.start, l.end, from = 0, 0, 0
-		case l.end-l.start > lang.MaxLine:
-			line := l.buf[l.start:l.end]
-			l.start, l.skipping = l.end, true
-			return line, true
-		}
-		if l.err != nil {
-			return l.last()
-		}
-		from -= l.makeSpace()
-		l.beforeRead()
-		var n int
-		n, l.err = l.r.Read(l.buf[l.end:])
-		l.end += n
+	for l.skipping {
+		_, err := l.in.ReadSlice('\n')
+		l.skipping = err == bufio.ErrBufferFull
 	}
-}
-
-// last returns the final line if it has no newline.
-func (l *lineReader) last() ([]byte, bool) {
-	line := l.buf[l.start:l.end]
-	l.start = l.end
-	return line, len(line) > 0 && !l.skipping
-}
-
-// makeSpace frees space in a full buffer, by moving the unread bytes to the front or by growing it.
-// It returns how far the bytes moved.
-func (l *lineReader) makeSpace() int {
-	if l.end < len(l.buf) {
-		return 0
+	line, err := l.in.ReadSlice('\n')
+	if err == bufio.ErrBufferFull {
+		line = slices.Clone(line)
+		for err == bufio.ErrBufferFull && len(line) <= lang.MaxLine {
+			var more []byte
+			more, err = l.in.ReadSlice('\n')
+			line = append(line, more...)
+		}
+		l.skipping = err == bufio.ErrBufferFull
 	}
-	moved := l.start
-	if moved > 0 {
-		copy(l.buf, l.buf[l.start:l.end])
-		l.start, l.end = 0, l.end-moved
-		return moved
-	}
-	grown := make([]byte, 2*len(l.buf))
-	copy(grown, l.buf)
-	l.buf = grown
-	return 0
+	return bytes.TrimSuffix(line, []byte("\n")), len(line) > 0
 }

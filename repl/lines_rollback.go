@@ -30,9 +30,9 @@ func (l *lineReader) completeRollback(line string) (string, int) {
 	if m == nil {
 		return line, 0
 	}
-	for len(bytes.TrimSpace(l.buf[l.start:l.end])) < len("TO s") && l.readAhead() {
+	for len(bytes.TrimSpace(l.buffered())) < len("TO s") && l.readAhead() {
 	}
-	next := startsWithTo().FindSubmatch(l.buf[l.start:l.end])
+	next := startsWithTo().FindSubmatch(l.buffered())
 	if next == nil {
 		return line, 0
 	}
@@ -44,62 +44,45 @@ func (l *lineReader) completeRollback(line string) (string, int) {
 	return m[1] + " " + string(last), count
 }
 
+// buffered returns the input that has been read, but that next has not returned yet.
+func (l *lineReader) buffered() []byte {
+	b, _ := l.in.Peek(l.in.Buffered())
+	return b
+}
+
 // readAhead adds input to the buffer, and reports whether any has arrived in time. If none has, the
 // next read waits for it.
 func (l *lineReader) readAhead() bool {
-	if l.err != nil || l.end-l.start > 1<<10 {
+	if l.err != nil || l.in.Buffered() > 1<<10 {
 		return false
 	}
-	p, isPending := l.r.(*pendingRead)
-	if !isPending || p.isTaken {
-		p = startRead(l.r)
-		l.r = p
+	if l.pending == nil {
+		l.pending = startRead(l.source)
 	}
 	l.beforeRead()
 	select {
-	case <-p.done:
+	case <-l.pending.done:
 	case <-time.After(lookAheadTime):
 		return false
 	}
-	l.makeSpace()
-	var n int
-	n, l.err = p.Read(l.buf[l.end:])
-	l.end += n
-	return n > 0
+	_, err := l.in.Peek(l.in.Buffered() + 1) // takes the pending read
+	return err == nil
 }
 
-// pendingRead is a reader whose first read runs in the background.
+// pendingRead is a read that runs in the background. Its data always fits in the buffer, which is
+// nearly empty when readAhead starts it.
 type pendingRead struct {
-	r       io.Reader
-	done    chan struct{} // closed once data and err are set
-	data    []byte
-	err     error
-	isTaken bool // Read has returned all of data
+	done chan struct{} // closed once data and err are set
+	data []byte
+	err  error
 }
 
 func startRead(r io.Reader) *pendingRead {
-	if earlier, is := r.(*pendingRead); is {
-		r = earlier.r
-	}
-	p := &pendingRead{r: r, done: make(chan struct{}), data: make([]byte, 4<<10)}
+	p := &pendingRead{done: make(chan struct{}), data: make([]byte, 4<<10)}
 	go func() {
 		n, err := r.Read(p.data)
 		p.data, p.err = p.data[:n], err
 		close(p.done)
 	}()
 	return p
-}
-
-func (p *pendingRead) Read(b []byte) (int, error) {
-	if p.isTaken {
-		return p.r.Read(b)
-	}
-	<-p.done
-	n := copy(b, p.data)
-	p.data = p.data[n:]
-	if len(p.data) > 0 {
-		return n, nil
-	}
-	p.isTaken = true
-	return n, p.err
 }

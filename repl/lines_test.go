@@ -70,8 +70,8 @@ func TestOverlongLineUsesBoundedMemory(t *testing.T) {
 			t.Errorf("line %d: %v", i, errs)
 		}
 	}
-	if len(l.buf) > 4*lang.MaxLine {
-		t.Errorf("the buffer has grown to %d bytes", len(l.buf))
+	if size := l.in.Size() + max(len(lines[1]), len(lines[3])); size > 2*lang.MaxLine {
+		t.Errorf("the reader has held %d bytes", size)
 	}
 }
 
