@@ -1,6 +1,7 @@
 package repl
 
 import (
+	"slices"
 	"strings"
 
 	"conclave/internal/text/phrase"
@@ -14,13 +15,10 @@ const maxCandidates = 100
 
 // catalog lists the names that can be completed. Each list is in the order in which it is offered.
 type catalog interface {
-	Keys(prefix string, limit int) []string
-	Nodes(up, down bool) []string
-	Sessions() []string
-	Txns() []string
-	Lessons() []string
+	// Names lists a class of names, such as lang.OfferNode. Of keys and files, it lists only those
+	// that start with prefix. A directory ends in a slash.
+	Names(class lang.Offer, prefix string) []string
 	Tables() []*sql.Table
-	Files(prefix string) []string // directories end in a slash
 }
 
 // newCompleter returns a Completer for statements, which takes names from cat.
@@ -34,35 +32,29 @@ func newCompleter(cat catalog) terminal.Completer {
 		}
 		// Synonyms are offered only as a last resort, so that they do not clutter the usual list.
 		c.collect()
-		if len(c.candidates) == 0 && (c.typed.raw != "" || len(c.words) == 1) {
+		if len(c.candidates) == 0 && (c.typed != "" || len(c.words) == 1) {
 			c.addSynonyms()
 		}
 		return c.result(widest)
 	}
 }
 
-// completion computes the candidates for one press of Tab.
+// completion computes the candidates for one press of Tab. Its words include their quotes.
 type completion struct {
 	catalog
-	words      []fragment // the words of the statement before the one at the cursor
-	typed      fragment   // the word at the cursor; may be empty
-	candidates []string   // spelled as they would appear in the line
-	noSpace    bool       // add no space after the completed word
-}
-
-// fragment is a word as it was typed.
-type fragment struct {
-	raw   string // including quotes
-	value string // without quotes
+	words      []string // the words of the statement before the one at the cursor
+	typed      string   // the word at the cursor; may be empty
+	candidates []string // spelled as they would appear in the line
+	noSpace    bool     // add no space after the completed word
 }
 
 // lastStatement splits the statement that contains the cursor into words, up to the cursor. The
 // last word is the one being typed, and may be empty.
-func lastStatement(before string) []fragment {
-	words, start, quote := []fragment(nil), -1, byte(0)
+func lastStatement(before string) []string {
+	words, start, quote := []string(nil), -1, byte(0)
 	end := func(i int) {
 		if start >= 0 {
-			words = append(words, newFragment(before[start:i]))
+			words = append(words, before[start:i])
 		}
 		start = -1
 	}
@@ -88,30 +80,24 @@ func lastStatement(before string) []fragment {
 		}
 	}
 	if start < 0 {
-		return append(words, fragment{})
+		return append(words, "")
 	}
-	return append(words, newFragment(before[start:]))
+	return append(words, before[start:])
 }
 
-func newFragment(raw string) fragment {
-	value := strings.Trim(raw, `"'`)
-	return fragment{raw: raw, value: value}
-}
+func unquoted(word string) string { return strings.Trim(word, `"'`) }
 
 // collect gathers the candidates for the word at the cursor.
 func (c *completion) collect() {
 	c.dropSessionPrefix()
-	for i, w := range c.words {
-		// The words after => are completed like those after EXPECT.
-		if w.raw == "=>" {
-			c.words = append([]fragment{newFragment("EXPECT")}, c.words[i+1:]...)
-			break
-		}
+	// The words after => are completed like those after EXPECT.
+	if i := slices.Index(c.words, "=>"); i >= 0 {
+		c.words = append([]string{"EXPECT"}, c.words[i+1:]...)
 	}
 	if len(c.words) == 0 {
 		c.addKeywords(lang.Keywords()...)
-		if c.typed.raw != "" {
-			for _, s := range c.Sessions() {
+		if c.typed != "" {
+			for _, s := range c.Names(lang.OfferSession, "") {
 				c.addQuoted(s + ":")
 			}
 		}
@@ -120,14 +106,13 @@ func (c *completion) collect() {
 	c.addArguments()
 }
 
+// preceding returns the statement up to the word at the cursor.
+func (c *completion) preceding() string { return strings.Join(c.words, " ") + " " }
+
 // addSynonyms adds the commands of other databases that the language accepts.
 func (c *completion) addSynonyms() {
-	line := ""
-	for _, w := range c.words {
-		line += w.raw + " "
-	}
-	// NextElsewhere returns the words that can follow line in such a command.
-	for _, word := range lang.NextElsewhere(line) {
+	// NextElsewhere returns the words that can come next in such a command.
+	for _, word := range lang.NextElsewhere(c.preceding()) {
 		c.addKeywords(string(word))
 	}
 }
@@ -135,27 +120,27 @@ func (c *completion) addSynonyms() {
 // dropSessionPrefix removes a prefix such as `alice:`, even if no space follows it.
 func (c *completion) dropSessionPrefix() {
 	if len(c.words) == 0 {
-		name, rest, cut := strings.Cut(c.typed.raw, ":")
+		name, rest, cut := strings.Cut(c.typed, ":")
 		if cut && lang.ValidName(name) {
-			c.typed = newFragment(rest)
+			c.typed = rest
 		}
 		return
 	}
-	name, rest, cut := strings.Cut(c.words[0].raw, ":")
+	name, rest, cut := strings.Cut(c.words[0], ":")
 	switch {
 	case !cut || !lang.ValidName(name):
 	case rest == "":
 		c.words = c.words[1:]
 	default:
-		c.words[0] = newFragment(rest)
+		c.words[0] = rest
 	}
 }
 
 // addKeywords adds keywords, in the case that the user is typing in.
 func (c *completion) addKeywords(words ...string) {
-	hint := c.typed.raw
+	hint := c.typed
 	if hint == "" && len(c.words) > 0 {
-		hint = c.words[0].value
+		hint = unquoted(c.words[0])
 	}
 	lower := hint != "" && hint == strings.ToLower(hint)
 	for _, w := range words {
@@ -168,11 +153,11 @@ func (c *completion) addKeywords(words ...string) {
 
 // add adds word if the typed text is a prefix of it, ignoring case.
 func (c *completion) add(word string) {
-	if !hasPrefixFold(word, c.typed.raw) {
+	if !hasPrefixFold(word, c.typed) {
 		return
 	}
 	// Keep the case of what was typed.
-	c.candidates = append(c.candidates, c.typed.raw+word[len(c.typed.raw):])
+	c.candidates = append(c.candidates, c.typed+word[len(c.typed):])
 }
 
 // addQuoted adds keys, values or file names. They are quoted if they need it, or if the typed text
@@ -180,13 +165,13 @@ func (c *completion) add(word string) {
 func (c *completion) addQuoted(words ...string) {
 	for _, w := range words {
 		text := lang.Quote(w)
-		if strings.HasPrefix(c.typed.raw, `'`) && text == w {
+		if strings.HasPrefix(c.typed, `'`) && text == w {
 			text = `'` + w + `'`
 		}
-		if strings.HasPrefix(c.typed.raw, `"`) && text == w {
+		if strings.HasPrefix(c.typed, `"`) && text == w {
 			text = `"` + strings.ReplaceAll(w, `\`, `\\`) + `"`
 		}
-		if strings.HasPrefix(text, c.typed.raw) || strings.HasPrefix(w, c.typed.raw) {
+		if strings.HasPrefix(text, c.typed) || strings.HasPrefix(w, c.typed) {
 			c.candidates = append(c.candidates, text)
 		}
 	}
@@ -203,9 +188,9 @@ func (c *completion) result(widest int) (typed string, words []string, after str
 		}
 	}
 	if c.noSpace && len(words) == 1 && !strings.HasSuffix(words[0], `"`) {
-		return c.typed.raw, words, ""
+		return c.typed, words, ""
 	}
-	return c.typed.raw, words, " "
+	return c.typed, words, " "
 }
 
 // hasPrefixFold reports whether s starts with prefix, ignoring case.

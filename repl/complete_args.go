@@ -10,39 +10,27 @@ import (
 // addArguments adds what the grammar allows after the preceding words: names from the catalog
 // first, then keywords.
 func (c *completion) addArguments() {
-	var line strings.Builder
-	for _, w := range c.words {
-		line.WriteString(w.raw + " ")
-	}
 	var words []string
 	// An offer is what the grammar allows next: a keyword, or a class of names such as OfferKey.
 	// OfferLive and OfferDead stand for the nodes that are up and down.
-	offers := lang.Next(line.String())
+	offers := lang.Next(c.preceding())
 	if i := slices.Index(offers, lang.OfferLive); i > 0 { // KILL is usually followed by a node
 		offers = slices.Concat(offers[i:i+1], offers[:i], offers[i+1:])
 	}
 	for _, offer := range offers {
 		switch offer {
-		case lang.OfferKey:
-			c.addQuoted(c.Keys(keyPrefix(c.typed), maxCandidates)...)
-		case lang.OfferNode:
-			c.addNames(c.Nodes(true, true)...)
-		case lang.OfferLive:
-			c.addNames(c.Nodes(true, false)...)
-		case lang.OfferDead:
-			c.addNames(c.Nodes(false, true)...)
-		case lang.OfferSession:
-			c.addQuoted(c.Sessions()...)
-		case lang.OfferService, lang.OfferSaga:
-			if w, ok := c.catalog.(sessionCatalog); ok {
-				c.addQuoted(w.servicesOrSagas(offer)...)
-			}
-		case lang.OfferTxn:
-			c.addNames(c.Txns()...)
+		case lang.OfferKey, lang.OfferSession, lang.OfferService, lang.OfferSaga:
+			// The prefix stops at a backslash, because the escape may be incomplete.
+			prefix, _, _ := strings.Cut(unquoted(c.typed), `\`)
+			c.addQuoted(c.Names(offer, prefix)...)
+		case lang.OfferNode, lang.OfferLive, lang.OfferDead, lang.OfferTxn, lang.OfferLesson:
+			c.addNames(c.Names(offer, "")...)
 		case lang.OfferPoint:
 			c.addNames(lang.Points()...)
 		case lang.OfferTable:
-			c.addTables()
+			for _, t := range c.Tables() {
+				c.addQuoted(t.Name)
+			}
 		case lang.OfferFile:
 			c.addFiles()
 		case lang.OfferSetting:
@@ -54,8 +42,6 @@ func (c *completion) addArguments() {
 		// The configurations that COMPARE can run a script under.
 		case lang.OfferUnder:
 			c.addNames(lang.UnderNames()...)
-		case lang.OfferLesson:
-			c.addNames(c.Lessons()...)
 		case lang.OfferTopic:
 			c.addNames(lang.Topics()...)
 		case lang.OfferExpect:
@@ -67,13 +53,6 @@ func (c *completion) addArguments() {
 	c.addKeywords(words...)
 }
 
-// keyPrefix returns the prefix of the keys to look up. It stops at a backslash, because the escape
-// may be incomplete.
-func keyPrefix(typed fragment) string {
-	prefix, _, _ := strings.Cut(typed.value, `\`)
-	return prefix
-}
-
 // addNames adds names without adapting their case.
 func (c *completion) addNames(words ...string) {
 	for _, w := range words {
@@ -82,7 +61,7 @@ func (c *completion) addNames(words ...string) {
 }
 
 func (c *completion) addFiles() {
-	found := c.Files(c.typed.value)
+	found := c.Names(lang.OfferFile, unquoted(c.typed))
 	for _, f := range found {
 		c.noSpace = c.noSpace || strings.HasSuffix(f, "/")
 	}

@@ -22,18 +22,9 @@ func (c *completion) collectSQL(before string) bool {
 		return false
 	}
 	// addKeywords needs only the first letter, to match the case in which the user types.
-	c.words, c.typed = []fragment{newFragment(statement[:1])}, newFragment(typed)
+	c.words, c.typed = []string{statement[:1]}, typed
 	keywords, names := sql.Complete(statement, c.Tables())
 	c.addNames(names...)
 	c.addKeywords(keywords...)
 	return true
 }
-
-func (c *completion) addTables() {
-	for _, t := range c.Tables() {
-		c.addQuoted(t.Name)
-	}
-}
-
-// Tables returns the SQL tables.
-func (c sessionCatalog) Tables() []*sql.Table { return c.sess().Tables() }

@@ -13,38 +13,25 @@ import (
 // fakeCatalog is a catalog with a few fixed names.
 type fakeCatalog struct{ keys []string }
 
-func (s fakeCatalog) Keys(prefix string, limit int) (found []string) {
-	for _, k := range s.keys {
-		if strings.HasPrefix(k, prefix) && len(found) < limit {
-			found = append(found, k)
+func (s fakeCatalog) Names(class lang.Offer, prefix string) (found []string) {
+	for _, name := range map[lang.Offer][]string{
+		lang.OfferKey:     s.keys,
+		lang.OfferNode:    {"n1", "n2", "n3"},
+		lang.OfferLive:    {"n1", "n3"},
+		lang.OfferDead:    {"n2"},
+		lang.OfferSession: {"main", "alice"},
+		lang.OfferTxn:     {"T3", "T12"},
+		lang.OfferLesson:  {"hello", "transfer"},
+		lang.OfferFile:    {"a b.kv", "evil\x1b[2J.kv", "scripts/"},
+	}[class] {
+		if strings.HasPrefix(name, prefix) {
+			found = append(found, name)
 		}
 	}
 	return found
 }
 
-func (fakeCatalog) Nodes(up, down bool) []string {
-	switch {
-	case up && down:
-		return []string{"n1", "n2", "n3"}
-	case up:
-		return []string{"n1", "n3"}
-	}
-	return []string{"n2"}
-}
-
-func (fakeCatalog) Sessions() []string   { return []string{"main", "alice"} }
-func (fakeCatalog) Txns() []string       { return []string{"T3", "T12"} }
 func (fakeCatalog) Tables() []*sql.Table { return nil }
-func (fakeCatalog) Lessons() []string    { return []string{"hello", "transfer"} }
-
-func (fakeCatalog) Files(prefix string) (found []string) {
-	for _, f := range []string{"a b.kv", "evil\x1b[2J.kv", "scripts/"} {
-		if strings.HasPrefix(f, prefix) {
-			found = append(found, f)
-		}
-	}
-	return found
-}
 
 func candidatesFor(cat catalog, before string) []string {
 	_, words, _ := newCompleter(cat)(before, 78)
