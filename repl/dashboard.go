@@ -51,8 +51,8 @@ func (r *runner) runDashboard() {
 	if show := r.opts.Dashboard; show != nil {
 		err = show(&Screen{
 			Sessions: sess, Terminal: r.tty, Out: r.opts.Stdout, Lessons: r.opts.Lessons,
-			Colour: r.opts.Colour, LookupEnv: r.opts.LookupEnv, Running: r.setRestore,
-			Lesson: r.lastLesson,
+			Colour: r.opts.Colour, LookupEnv: r.opts.LookupEnv, Lesson: r.lastLesson,
+			Running: func(restore func()) { r.restore.Store(&restore) },
 		})
 	}
 	sess.SetPolicy(policy)
@@ -61,13 +61,4 @@ func (r *runner) runDashboard() {
 	if err != nil {
 		r.printError("conclave: " + lang.Escape(err.Error()))
 	}
-}
-
-// setRestore implements Screen.Running.
-func (r *runner) setRestore(restore func()) {
-	if restore == nil {
-		r.restore.Store(nil)
-		return
-	}
-	r.restore.Store(&restore)
 }

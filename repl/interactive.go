@@ -3,13 +3,10 @@ package repl
 import (
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"sync/atomic"
-	"syscall"
 
 	"conclave/internal/osfile/paths"
-	"conclave/internal/osfile/signals"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -32,7 +29,7 @@ func runPrompt(o *Options) int {
 		return usageError(o, err)
 	}
 	p := &promptLoop{runner: r, parser: lang.Parser{Typed: true}}
-	defer p.catchSignals()()
+	defer p.handleSignals(p.interruptLine)()
 	p.welcome()
 	var warning string
 	r.tty.History, warning = terminal.OpenHistory(o.LookupEnv)
@@ -140,30 +137,14 @@ func (p *promptLoop) run(stmts []lang.Statement) bool {
 	return !p.sess.Load().Quit() && !p.out.failed()
 }
 
-// catchSignals makes Ctrl-C interrupt only the running statement, and restores the terminal before
-// the process exits on any other signal.
-func (p *promptLoop) catchSignals() (stop func()) {
-	received := make(chan os.Signal, 4)
-	signals.NotifyFatal(received)
-	go func() {
-		for s := range received {
-			if s != os.Interrupt {
-				p.restoreTerminal()
-				p.closeBeforeExit()
-				Exit(128 + int(s.(syscall.Signal)))
-			}
-			if p.running.Load() {
-				p.interrupted.Store(true)
-				p.out.stopped.Store(true)
-				p.interrupt()
-			} else {
-				// The terminal has discarded the typed line, so the prompt must be printed again.
-				p.tty.Dropped()
-			}
-		}
-	}()
-	return func() {
-		signals.Stop(received)
-		close(received)
+// interruptLine handles Ctrl-C at the prompt: it interrupts only the running line.
+func (p *promptLoop) interruptLine() {
+	if !p.running.Load() {
+		// The terminal has discarded the typed line, so the prompt must be printed again.
+		p.tty.Dropped()
+		return
 	}
+	p.interrupted.Store(true)
+	p.out.stopped.Store(true)
+	p.interrupt()
 }

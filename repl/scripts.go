@@ -120,7 +120,7 @@ func runScripts(o *Options) int {
 			defer r.tty.Close()
 		}
 	}
-	stop := catchSignals(r)
+	stop := r.handleSignals(r.interruptScript)
 	defer stop()
 	for i, s := range scripts {
 		if i == 0 || len(o.Exprs) == 0 {
@@ -164,7 +164,7 @@ func isSavepoint(st lang.Statement) bool {
 func runStdin(o *Options) int {
 	r := newRunner(o)
 	r.echo = o.Echo || r.out.isTerminal && !term.IsTerminal(o.Stdin.Fd())
-	stop := catchSignals(r)
+	stop := r.handleSignals(r.interruptScript)
 	defer stop()
 	if err := r.startCluster(o.Config()); err != nil {
 		return usageError(o, err)

@@ -27,9 +27,9 @@ func Exit(code int) {
 	os.Exit(code)
 }
 
-// catchSignals makes Ctrl-C interrupt the running statement and end the script. If the script is
-// blocked elsewhere, for example on an idle pipe, the process exits after interruptGrace.
-func catchSignals(r *runner) (stop func()) {
+// handleSignals calls onInterrupt at each Ctrl-C. On any other fatal signal, it restores the
+// terminal and exits.
+func (r *runner) handleSignals(onInterrupt func()) (stop func()) {
 	received := make(chan os.Signal, 4)
 	signals.NotifyFatal(received)
 	go func() {
@@ -41,20 +41,27 @@ func catchSignals(r *runner) (stop func()) {
 				// number.
 				Exit(128 + int(s.(syscall.Signal)))
 			}
-			r.interrupted.Store(true)
-			r.interrupt()
-			time.AfterFunc(interruptGrace, func() {
-				r.restoreTerminal()
-				r.reportInterrupt()
-				r.closeBeforeExit()
-				Exit(exitInterrupted)
-			})
+			onInterrupt()
 		}
 	}()
 	return func() {
 		signals.Stop(received)
 		close(received)
 	}
+}
+
+// interruptScript handles Ctrl-C in a script: it interrupts the running statement and ends the
+// script. If that is blocked elsewhere, for example on an idle pipe, the process exits after
+// interruptGrace.
+func (r *runner) interruptScript() {
+	r.interrupted.Store(true)
+	r.interrupt()
+	time.AfterFunc(interruptGrace, func() {
+		r.restoreTerminal()
+		r.reportInterrupt()
+		r.closeBeforeExit()
+		Exit(exitInterrupted)
+	})
 }
 
 // interrupt stops the running statement or PAUSE.
@@ -69,7 +76,7 @@ func (r *runner) interrupt() {
 
 // restoreTerminal restores the terminal before the process exits on a signal.
 func (r *runner) restoreTerminal() {
-	if restore := r.restore.Load(); restore != nil {
+	if restore := r.restore.Load(); restore != nil && *restore != nil {
 		(*restore)()
 	}
 	if r.tty != nil {

@@ -39,7 +39,7 @@ func fileFailure(code, message string) *testFailure {
 func Test(o *Options) int {
 	ignoreClosedPipes()
 	r := newRunner(o)
-	stop := catchSignals(r)
+	stop := r.handleSignals(r.interruptScript)
 	defer stop()
 	names := o.Names
 	if len(names) == 0 {
