@@ -1,8 +1,6 @@
 package repl
 
 import (
-	"strings"
-
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -23,13 +21,4 @@ func (p *promptLoop) showAssignment() {
 	p.out.line("")
 	p.out.line(p.text.Style.painted(bold,
 		"SCORE shows your points, BACK undoes, and SAVE mine.kv writes your submission."))
-}
-
-// appendScore appends the points of each task, and why the failed ones failed.
-func (t *Text) appendScore(dst []byte, r *session.Result) []byte {
-	dst = t.appendTable(dst, r.Rows)
-	for remark := range strings.Lines(r.Text) {
-		dst = t.appendParagraph(dst, strings.TrimSpace(remark))
-	}
-	return dst
 }

@@ -9,11 +9,6 @@ import (
 	"conclave/repl/terminal"
 )
 
-// pager is the paging state of a lesson on a terminal.
-type pager struct {
-	inCaption bool // the previous statement was a non-empty SAY
-}
-
 // maybeTurnPage waits for a key if the next statement of a lesson would scroll unread output off
 // the screen. It never splits a caption (consecutive SAY lines), a question and its PAUSE, or a
 // statement and its `=>` expectation (Arrow).
@@ -21,11 +16,11 @@ func (r *runner) maybeTurnPage(rest []lang.Statement) {
 	if pauseRows(rest[0]) > 0 || r.tty == nil || rest[0].Arrow {
 		return
 	}
-	inside := r.pager.inCaption
+	inside := r.inCaption
 	say, ok := rest[0].Node.(lang.Say)
-	r.pager.inCaption = ok && say.Text != ""
+	r.inCaption = ok && say.Text != ""
 	_, height := terminal.Size(r.opts.Stdout)
-	if !(inside && r.pager.inCaption) && r.out.rows > maxUsedRows(rest, height) {
+	if !(inside && r.inCaption) && r.out.rows > maxUsedRows(rest, height) {
 		r.pause()
 	}
 }

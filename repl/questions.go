@@ -73,9 +73,6 @@ func (r *runner) followUp(res *session.Result) {
 // recordAnswer asks the question at a line of a file, and says whether the answer is right.
 func (r *runner) recordAnswer(file string, line int, q lang.Ask) {
 	answer, name := r.readAnswer(q), filepath.Base(file)
-	if r.answers == nil {
-		r.answers = map[string]answerSheet{}
-	}
 	if r.answers[name] == nil {
 		r.answers[name] = answerSheet{}
 	}

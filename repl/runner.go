@@ -20,7 +20,6 @@ type runner struct {
 	out     *output
 	printer Printer
 	text    *Text // printer, if it is a *Text; otherwise nil
-	pager   pager // used by lessons
 	echoState
 
 	answers map[string]answerSheet // of the running scripts, by base name of the file
@@ -32,6 +31,7 @@ type runner struct {
 	reported      int                   // how many failures of sess have been reported
 	onResult      func(*session.Result) // emit, bound once to save an allocation per statement
 	failed        bool
+	inCaption     bool                   // the previous statement of a paged lesson was a non-empty SAY
 	diskError     string                 // the message of the disk failure that has been reported
 	sqlHintShown  bool                   // the hint about multi-line SQL has been shown
 	tty           *terminal.Terminal     // nil unless the run is interactive
@@ -50,7 +50,7 @@ type echoState struct {
 }
 
 func newRunner(o *Options) *runner {
-	r := &runner{opts: o, out: newOutput(o.Stdout)}
+	r := &runner{opts: o, out: newOutput(o.Stdout), answers: map[string]answerSheet{}}
 	r.onResult = r.emit
 	if o.JSON || o.Changes != nil {
 		r.printer = JSON{}
@@ -90,7 +90,7 @@ func (r *runner) startCluster(config session.Config) error {
 			if r.sess.Load().Left() {
 				return
 			}
-			r.echoStatement(r.sess.Load(), rest, rest[0])
+			r.echoStatement(rest)
 		}
 	}
 	sess, err := r.opts.newSessions(config)
@@ -139,7 +139,7 @@ func (r *runner) step(stmts []lang.Statement, at session.Place) bool {
 		return false
 	}
 	if r.echo && r.text != nil {
-		r.echoStatement(sess, stmts, stmts[0])
+		r.echoStatement(stmts)
 	}
 	r.trackLesson(stmts[0].Node)
 	r.yieldToSignal()
@@ -261,9 +261,7 @@ func (r *runner) note(s string) {
 		r.printError("conclave: " + lang.Escape(s))
 		return
 	}
-	r.out.lines(func(dst []byte) []byte {
-		return r.text.appendLine(dst, label{amber, "note"}, lang.Escape(s), nil)
-	})
+	r.announce(label{amber, "note"}, lang.Escape(s))
 }
 
 // exitCode flushes the output and returns the run's exit code.
@@ -290,10 +288,12 @@ func (r *runner) reportInterrupt() {
 	r.interruptOnce.Do(func() { r.printError("conclave: interrupted") })
 }
 
-// echoStatement prints st after a prompt, as if it had been typed. An expectation such as `=> 3` is
-// a statement of its own, with Arrow set. It is printed with the statement before it, except in a
-// lesson on a terminal, where it would give away the answer. SAY, PAUSE and ASK are not echoed.
-func (r *runner) echoStatement(sess *session.Sessions, rest []lang.Statement, st lang.Statement) {
+// echoStatement prints rest[0] after a prompt, as if it had been typed. An expectation such as
+// `=> 3` is a statement of its own, with Arrow set. It is printed with the statement before it,
+// except in a lesson on a terminal, where it would give away the answer. SAY, PAUSE and ASK are not
+// echoed.
+func (r *runner) echoStatement(rest []lang.Statement) {
+	st := rest[0]
 	switch st.Node.(type) {
 	case lang.Say, lang.Pause, lang.Ask, lang.Invalid:
 		return
@@ -308,13 +308,10 @@ func (r *runner) echoStatement(sess *session.Sessions, rest []lang.Statement, st
 	}
 	if len(rest) > 1 && rest[1].Arrow && !(r.inLesson && r.out.isTerminal) {
 		line += " " + describeStatement(rest[1].Node)
-	} else if lang.OpenSQL(line) != "" {
-		line += ";"
+	} else {
+		line = lang.Ended(line)
 	}
-	prompt := promptText(sess.Standing())
-	r.out.lines(func(dst []byte) []byte {
-		return append(r.text.Style.paint(dst, dim, prompt+line), '\n')
-	})
+	r.out.line(r.text.Style.painted(dim, promptText(r.sess.Load().Standing())+line))
 }
 
 // openTerminal opens the terminal for interactive input.

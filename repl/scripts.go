@@ -131,7 +131,7 @@ func runScripts(o *Options) int {
 		if i == 0 {
 			r.reportRecovery()
 		}
-		if slices.ContainsFunc(s.stmts, isBack) {
+		if slices.ContainsFunc(s.stmts, isA[lang.Back]) {
 			r.sess.Load().ExpectBack()
 		}
 		r.isLesson = s.isLesson
@@ -150,13 +150,9 @@ func runScripts(o *Options) int {
 	return r.exitCode()
 }
 
-func isBack(st lang.Statement) bool {
-	_, ok := st.Node.(lang.Back)
-	return ok
-}
-
-func isSavepoint(st lang.Statement) bool {
-	_, ok := st.Node.(lang.Savepoint)
+// isA reports whether st is a statement of type T.
+func isA[T lang.Stmt](st lang.Statement) bool {
+	_, ok := st.Node.(T)
 	return ok
 }
 
@@ -191,7 +187,7 @@ func runStdin(o *Options) int {
 		}
 		stmts, _ = parser.Line(stmts[:0], text, lineNo)
 		lineNo += skipped
-		hasSavepoints = hasSavepoints || slices.ContainsFunc(stmts, isSavepoint)
+		hasSavepoints = hasSavepoints || slices.ContainsFunc(stmts, isA[lang.Savepoint])
 		if !r.runLine(stmts) {
 			break
 		}

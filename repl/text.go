@@ -84,7 +84,7 @@ func (t *Text) appendSuccess(dst []byte, r *session.Result) []byte {
 	case lang.Changes:
 		return t.appendBlock(t.appendTable(t.appendNotes(dst, notes), r.Rows), r.Text)
 	case lang.Score:
-		return t.appendScore(t.appendNotes(dst, notes), r)
+		return t.appendParagraphs(t.appendTable(t.appendNotes(dst, notes), r.Rows), r.Text)
 	case lang.SagaEnd:
 		return t.appendSummaryLine(dst, label{green, "committed"}, r, notes)
 	case lang.Rebalance, lang.RemoveNode:
@@ -96,11 +96,7 @@ func (t *Text) appendSuccess(dst []byte, r *session.Result) []byte {
 	case lang.Compare:
 		return t.appendComparison(t.appendNotes(dst, notes), r)
 	case lang.Why:
-		dst = t.appendNotes(dst, notes)
-		for paragraph := range strings.SplitSeq(r.Text, "\n") {
-			dst = t.appendParagraph(dst, paragraph)
-		}
-		return dst
+		return t.appendParagraphs(t.appendNotes(dst, notes), r.Text)
 	}
 	switch {
 	case r.Text != "":
@@ -133,8 +129,8 @@ func (t *Text) appendSuccess(dst []byte, r *session.Result) []byte {
 	return dst
 }
 
-// appendDetail appends a line about a side effect, in the sentence column. Leading spaces in detail
-// indent it further.
+// appendDetail appends a sentence below the previous one, in the sentence column. Leading spaces in
+// detail indent it further.
 func (t *Text) appendDetail(dst []byte, detail string) []byte {
 	trimmed := strings.TrimLeft(detail, " ")
 	start := sentenceColumn + len(detail) - len(trimmed)
@@ -148,10 +144,12 @@ func (t *Text) appendDetail(dst []byte, detail string) []byte {
 	return dst
 }
 
-// appendParagraph appends text, wrapped to the screen.
-func (t *Text) appendParagraph(dst []byte, text string) []byte {
-	for _, line := range phrase.Wrap(lang.Escape(text), t.width()) {
-		dst = append(append(dst, line...), '\n')
+// appendParagraphs appends each line of text, wrapped to the screen.
+func (t *Text) appendParagraphs(dst []byte, text string) []byte {
+	for paragraph := range strings.SplitSeq(text, "\n") {
+		for _, line := range phrase.Wrap(lang.Escape(paragraph), t.width()) {
+			dst = append(append(dst, line...), '\n')
+		}
 	}
 	return dst
 }
@@ -169,13 +167,13 @@ func (t *Text) appendError(dst []byte, r *session.Result) []byte {
 	message := strings.TrimSpace(strings.TrimSuffix(e.Message, e.Advice))
 	dst = t.appendLine(dst, label{red, e.Code}, lang.Escape(message), t.notesFor(r))
 	if e.Advice != "" {
-		dst = t.appendContinuation(dst, lang.Escape(e.Advice))
+		dst = t.appendDetail(dst, lang.Escape(e.Advice))
 	}
 	if r.Outcome == "committed" {
-		return t.appendContinuation(dst, commitSummary(r.CommitTS, r.Phases, r.Participants))
+		return t.appendDetail(dst, commitSummary(r.CommitTS, r.Phases, r.Participants))
 	}
 	if len(r.Participants) > 0 {
-		dst = t.appendContinuation(dst, "Votes: "+formatVotes(r.Participants)+".")
+		dst = t.appendDetail(dst, "Votes: "+formatVotes(r.Participants)+".")
 	}
 	if r.Text != "" {
 		dst = t.appendBlock(dst, r.Text)
@@ -192,7 +190,6 @@ func (t *Text) appendStatus(dst []byte, r *session.Result, notes []string) []byt
 	switch r.Outcome {
 	case "committed":
 		style = green
-		head = "committed"
 		if r.CommitTS != 0 {
 			head += " " + timestamp.Format(r.CommitTS)
 		}

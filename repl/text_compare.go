@@ -29,7 +29,7 @@ func (t *Text) appendComparison(dst []byte, r *session.Result) []byte {
 		dst = (&Text{Style: t.Style, tight: !t.fits(table, false)}).appendTable(dst, table)
 	}
 	for sentence := range strings.Lines(r.Text) {
-		dst = t.appendParagraph(append(dst, '\n'), strings.TrimSpace(sentence))
+		dst = t.appendParagraphs(append(dst, '\n'), strings.TrimSpace(sentence))
 	}
 	return dst
 }

@@ -75,17 +75,6 @@ func (t *Text) appendSentence(dst []byte, style textStyle, s string, notes []str
 	return t.endLine(dst, used, notes)
 }
 
-// appendContinuation appends a sentence below the previous one.
-func (t *Text) appendContinuation(dst []byte, s string) []byte {
-	if strings.HasPrefix(s, "  ") {
-		return append(append(pad(dst, "", sentenceColumn), s...), '\n')
-	}
-	for _, part := range t.wrap(s, sentenceColumn) {
-		dst = append(append(pad(dst, "", sentenceColumn), part...), '\n')
-	}
-	return dst
-}
-
 // appendNotes appends the notes of a result that has no line to attach them to.
 func (t *Text) appendNotes(dst []byte, notes []string) []byte {
 	if len(notes) == 0 {
@@ -97,9 +86,6 @@ func (t *Text) appendNotes(dst []byte, notes []string) []byte {
 // endLine ends a line that has used cells so far. The notes are right-aligned on it if they fit,
 // and otherwise go on their own lines.
 func (t *Text) endLine(dst []byte, used int, notes []string) []byte {
-	if len(notes) == 0 {
-		return append(dst, '\n')
-	}
 	text := strings.Join(notes, "; ")
 	if text == "" {
 		return append(dst, '\n')
