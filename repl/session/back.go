@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"slices"
 
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/text/phrase"
@@ -39,18 +38,25 @@ func handleBack(s *Sessions, call *callState, st lang.Back) *Error {
 	undone := s.journal.Entry(first)
 	// If an undone error halts the script, BACK does not take place, and the state must stay as it
 	// is. Restoring a snapshot would overwrite that state, so the snapshots are dropped first.
-	if s.clients.hasFailureFrom(first) {
+	stillOpen, failures := s.clients.splitOpenErrors(first)
+	if len(failures) > 0 {
 		s.snapshots = snapshots{}
 	}
 	rebuilt, err := s.rebuild(s.journal.Prefix(first))
 	if err != nil {
 		return err
 	}
-	if !s.failUndoneErrors(first) {
+	takesPlace := s.addFailures(failures...)
+	if takesPlace {
+		s.replaceState(rebuilt)
+	}
+	for _, c := range s.clients.all {
+		c.openErrors = stillOpen[c.Name]
+	}
+	if !takesPlace {
 		call.silent = true
 		return nil
 	}
-	s.restoreState(rebuilt)
 	what := undone.Text()
 	if n > 1 {
 		what = fmt.Sprintf("%s, starting with %s", phrase.Count(n, "statement"), what)
@@ -143,39 +149,19 @@ func (s *Sessions) replaceState(rebuilt *Sessions) {
 	s.stateReplaced()
 }
 
-// restoreState is replaceState for BACK: the open errors of statements that were not undone stay
-// open.
-func (s *Sessions) restoreState(rebuilt *Sessions) {
-	before := s.clients.byName
-	s.replaceState(rebuilt)
-	for _, c := range s.clients.all {
-		c.openErrors = nil
-		if saved := before[c.Name]; saved != nil {
-			c.openErrors = saved.openErrors
+// splitOpenErrors divides the open errors for a BACK to entry cut. Those of earlier entries stay
+// open. The others become failures, because no EXPECT can match them once they are undone; one
+// without canFailScript is only dropped. The results are copies, which no snapshot covers.
+func (cs *clientSet) splitOpenErrors(cut int) (stillOpen map[string][]Failure, failures []Failure) {
+	stillOpen = map[string][]Failure{}
+	for _, c := range cs.all {
+		for _, f := range c.openErrors {
+			if f.entry < cut {
+				stillOpen[c.Name] = append(stillOpen[c.Name], f)
+			} else if f.canFailScript {
+				failures = append(failures, f)
+			}
 		}
 	}
-}
-
-// hasFailureFrom reports whether failUndoneErrors would record a failure.
-func (cs *clientSet) hasFailureFrom(cut int) bool {
-	return slices.ContainsFunc(cs.all, func(c *client) bool {
-		return slices.ContainsFunc(c.openErrors,
-			func(f Failure) bool { return f.entry >= cut && f.canFailScript })
-	})
-}
-
-// failUndoneErrors turns the open errors of the entries from cut on into failures, because no
-// EXPECT can match them once they are undone. An error without canFailScript is only dropped. It
-// returns false if the script has halted.
-func (s *Sessions) failUndoneErrors(cut int) bool {
-	var undone []Failure
-	for _, c := range s.clients.all {
-		c.openErrors = slices.DeleteFunc(c.openErrors, func(f Failure) bool {
-			if f.entry >= cut && f.canFailScript {
-				undone = append(undone, f)
-			}
-			return f.entry >= cut
-		})
-	}
-	return s.addFailures(inOrder(undone)...)
+	return stillOpen, inOrder(failures)
 }

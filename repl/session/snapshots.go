@@ -6,7 +6,6 @@ import (
 
 	"conclave/repl/rewind"
 	"conclave/repl/session/internal/journal"
-	"conclave/repl/session/internal/stmt"
 )
 
 // snapshots speeds up BACK in a long run. BACK normally replays the journal, the list of all
@@ -144,7 +143,7 @@ func (ss *snapshots) latestFor(log *journal.Journal) int {
 
 // rebuild returns sessions that have run exactly the statements of log. It starts from a snapshot
 // if there is one, and otherwise calls replayFromStart. Restoring a snapshot overwrites memory in
-// place, so after a success only the open errors of s remain valid. On failure nothing has changed.
+// place, so after a success the state of s is no longer valid. On failure nothing has changed.
 func (s *Sessions) rebuild(log journal.Journal) (*Sessions, *Error) {
 	if err := s.enlisted.checkReplay(); err != nil {
 		return nil, err
@@ -153,7 +152,6 @@ func (s *Sessions) rebuild(log journal.Journal) (*Sessions, *Error) {
 	if i < 0 {
 		return s.replayFromStart(log)
 	}
-	kept := s.clients.copyOpenErrors()
 	undone := append(slices.Clone(ss.taken[i+1:]), snapshot{step: ss.capture(s)})
 	ss.undo(undone)
 	rebuilt := &Sessions{config: s.config.forReplay(), state: *ss.root, snapshots: *ss}
@@ -169,10 +167,6 @@ func (s *Sessions) rebuild(log journal.Journal) (*Sessions, *Error) {
 		s.snapshots = snapshots{} // the last capture was in the middle of a statement
 		return nil, err
 	}
-	s.clients.all, s.clients.byName = kept, map[string]*client{}
-	for _, c := range kept {
-		s.clients.byName[c.Name] = c
-	}
 	return rebuilt, nil
 }
 
@@ -181,14 +175,4 @@ func (ss *snapshots) undo(snaps []snapshot) {
 	for _, snap := range slices.Backward(snaps) {
 		ss.tape.Undo(snap.step)
 	}
-}
-
-// copyOpenErrors returns new clients that hold only their names and open errors, in memory that no
-// snapshot covers.
-func (cs *clientSet) copyOpenErrors() (list []*client) {
-	for _, c := range cs.all {
-		list = append(list, &client{Client: stmt.Client{Name: c.Name},
-			openErrors: slices.Clone(c.openErrors)})
-	}
-	return list
 }
