@@ -112,6 +112,13 @@ func (s *Sessions) deliverInOrder(call *callState, emit func(*Result)) {
 	}
 }
 
+// deliverResumed delivers the results of the waiting statements that have finished.
+func (s *Sessions) deliverResumed(emit func(*Result)) {
+	for _, w := range s.takeResumed() {
+		s.deliver(w.client, &w.result, w.entry, emit)
+	}
+}
+
 // callPool recycles calls.
 type callPool struct{ spare *callState }
 

@@ -99,9 +99,7 @@ func handleBackup(s *Sessions, call *callState, st lang.Backup) *Error {
 func (hooks) Settle(s *Sessions, emit func(*Result)) {
 	s.runningEntry = -1
 	s.settle(nil)
-	for _, w := range s.takeResumed() {
-		s.deliver(w.client, &w.result, w.entry, emit)
-	}
+	s.deliverResumed(emit)
 }
 
 // openDir starts the cluster of Config.Dir. It takes the folder out of the configuration, so that

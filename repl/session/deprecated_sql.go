@@ -56,9 +56,7 @@ func (s *Sessions) DescribeSQL(session string, p *sqlexec.Prepared) *Error {
 //
 // Deprecated: a statement never pauses its computation.
 func (s *Sessions) ResumeSQL(_ string, emit func(*Result)) {
-	for _, w := range s.takeResumed() {
-		s.deliver(w.client, &w.result, w.entry, emit)
-	}
+	s.deliverResumed(emit)
 }
 
 // InterruptSQL fails the session's SQL statement with LOCKED if it waits for another transaction,

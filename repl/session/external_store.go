@@ -63,12 +63,6 @@ type prefixScanner interface {
 	ScanPrefix(prefix string) ([]engine.Pair, error)
 }
 
-// newExternalStore returns the state for running the sessions s on store.
-func newExternalStore(s *Sessions, store Server) *externalStore {
-	waits := externalWaits{sessions: s, expected: map[*wait]bool{}}
-	return &externalStore{Server: store, waits: waits}
-}
-
 // Server returns the real database behind the sessions, or nil.
 func (s *Sessions) Server() Server {
 	if s.external == nil {

@@ -28,9 +28,7 @@ func (rec *recording) begin(
 	}
 	// An EXPECT that does not need the blocked statement's result must see the last result as it is.
 	if s.external.waits.awaitBefore(st) || !journal.TraitsOf(st.Node).Has(journal.Expect) {
-		for _, w := range s.takeResumed() {
-			s.deliver(w.client, &w.result, w.entry, capture)
-		}
+		s.deliverResumed(capture)
 		rec.script.writeResumed(results, true)
 		results = nil
 	}
@@ -97,7 +95,7 @@ func (w *scriptWriter) writeResumed(results []Result, await bool) {
 
 // writeRecording writes the script of a run on an external store.
 func (w *scriptWriter) writeRecording(storeName string, rec *recording) *Error {
-	if rec.script.lines < 0 { // see scriptWriter.line
+	if rec.script.hasLongLine {
 		return errs.New(errcode.Limit, "a statement is too long for a line of a script.")
 	}
 	w.line("# A saved conclave run on " + storeName + ": each statement with its result.")

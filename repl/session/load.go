@@ -143,9 +143,7 @@ func (l *loadRun) run() {
 			l.call.Note("a breakpoint ended the load")
 			return
 		}
-		for _, w := range s.takeResumed() {
-			s.deliver(w.client, &w.result, w.entry, l.call.emit)
-		}
+		s.deliverResumed(l.call.emit)
 		l.limitMemory()
 		if s.cancelled() && next < end {
 			l.input.InterruptedAt = next

@@ -116,17 +116,22 @@ func (s *Sessions) dropJournal() {
 		return
 	}
 	s.journal, s.snapshots = journal.Journal{Dropped: true}, snapshots{}
+	s.renumberEntries(func(int) int { return -1 })
+}
+
+// renumberEntries replaces every stored index into the journal by newIndex of it.
+func (s *Sessions) renumberEntries(newIndex func(entry int) int) {
 	for _, c := range s.clients.all {
-		c.lastEntry = -1
-		for i := range c.openErrors {
-			c.openErrors[i].entry = -1
+		c.lastEntry = newIndex(c.lastEntry)
+		for i, f := range c.openErrors {
+			c.openErrors[i].entry = newIndex(f.entry)
 		}
 		for _, w := range c.waits {
-			w.entry = -1
+			w.entry = newIndex(w.entry)
 		}
 	}
-	for i := range s.script.failures {
-		s.script.failures[i].entry = -1
+	for i, f := range s.script.failures {
+		s.script.failures[i].entry = newIndex(f.entry)
 	}
 }
 

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"path/filepath"
@@ -82,13 +83,13 @@ type scriptWriter struct {
 	source     *Sessions // the run being saved
 	scratch    *Sessions // runs the script to obtain its results
 	text       strings.Builder
-	lines      int
 	statements int
 	notes      []string
 
 	attachments    []attachment
 	hasExpanded    bool // an IMPORT was written as other statements
 	prefersData    bool // use IMPORT ... DATA, because expanding changed the run
+	hasLongLine    bool // a line was too long to be parsed, and is omitted
 	wasInterrupted bool // the script can only approximate the run
 }
 
@@ -126,7 +127,7 @@ func (w *scriptWriter) writeScript() *Error {
 		if !e.Steered {
 			w.ensureSession(e.Statement.Session)
 		}
-		if w.lines < 0 { // see line
+		if w.hasLongLine {
 			return errs.New(errcode.Limit, "%s is too long for a line of a script.",
 				lang.Keyword(e.Statement.Node))
 		}
@@ -146,13 +147,12 @@ func (w *scriptWriter) ensureSession(name string) {
 	}
 }
 
-// line appends a line. A line too long to be parsed makes w.lines negative.
+// line appends a line, or sets hasLongLine.
 func (w *scriptWriter) line(s string) {
 	if len(s) > lang.MaxLine {
-		w.lines = math.MinInt32
+		w.hasLongLine = true
 		return
 	}
-	w.lines++
 	w.text.WriteString(s)
 	w.text.WriteByte('\n')
 }
@@ -274,15 +274,11 @@ func (w *scriptWriter) failingEquivalent(e *journal.Entry) []lang.Statement {
 // the statements that it resumed. It omits a statement that was rejected because its session was
 // waiting. Any other BUSY is written, since the statement may have run events before it failed.
 func (w *scriptWriter) runAndWrite(st lang.Statement) {
-	var results []Result
 	s := w.scratch
-	c, before := s.clients.current, progressOf(s.cluster)
-	if st.Session != "" {
-		c = s.clients.find(st.Session)
-	}
+	c, before := s.clients.find(cmp.Or(st.Session, s.clients.current.Name)), progressOf(s.cluster)
 	isWaiting := c != nil && c.waiting() != nil &&
 		needsUnblockedSession(st.Node)
-	s.Stream(st, Place{File: "-"}, func(r *Result) { results = append(results, *r) })
+	results := s.Execute(st, Place{File: "-"})
 	if !isWaiting || !isOnlyBusy(results) || progressOf(s.cluster) != before {
 		w.write(st, results)
 	}
@@ -307,20 +303,15 @@ func (w *scriptWriter) write(st lang.Statement, results []Result) {
 		if r.Error == nil && (journal.KeepsLastResult(r.Stmt) || isSuperseded(results[i+1:], r.Session)) {
 			continue
 		}
-		if r.Resumed {
-			expects = append(expects, r.Session+": "+r.Expectation("EXPECT"))
-		} else if _, later := r.Stmt.(lang.After); later && strings.Contains(text, " SAY") {
-			// SAY consumes the rest of its line
+		// A SAY in an AFTER consumes the rest of its line.
+		if _, later := r.Stmt.(lang.After); r.Resumed || later && strings.Contains(text, " SAY") {
 			expects = append(expects, r.Session+": "+r.Expectation("EXPECT"))
 		} else {
 			text += " " + r.Expectation("=>")
 		}
 	}
-	if lang.OpenSQL(text) != "" {
-		text += ";"
-	}
 	w.statements++
-	w.line(text)
+	w.line(lang.Ended(text))
 	for _, s := range expects {
 		w.line(s)
 	}

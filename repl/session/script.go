@@ -78,7 +78,7 @@ func (s *Sessions) Left() bool { return s.quit || s.script.abandoned }
 func (s *Sessions) Changed() bool { return s.script.changed }
 
 // trackResult makes r the result that the session's next EXPECT compares, and records its error as
-// an open error or a failure.
+// an open error or a failure. r must not be changed afterwards.
 func (s *Sessions) trackResult(c *client, r *Result, entry int) {
 	_, expects := r.Stmt.(lang.Expect)
 	if !r.Resumed {
@@ -89,32 +89,31 @@ func (s *Sessions) trackResult(c *client, r *Result, entry int) {
 	}
 	if expects {
 		if r.Error != nil && s.tracksFailures() {
-			s.addFailures(s.script.newFailure(r, entry, s.tracksFailures()))
+			s.addFailures(s.newFailure(r, entry))
 		}
 		return
 	}
 	// USE, SAY, PAUSE and AWAIT replace the last result only if they fail, so that an EXPECT can
 	// match the error.
-	kept := r // immutable from here on
 	if journal.KeepsLastResult(r.Stmt) && r.Error == nil {
 		if _, is := r.Stmt.(lang.Use); is && s.clients.current.last == nil {
 			// there is no earlier result to preserve
-			s.clients.current.last, s.clients.current.lastEntry = kept, entry
+			s.clients.current.last, s.clients.current.lastEntry = r, entry
 		}
 		return
 	}
-	entry = s.recordResult(kept, entry)
-	c.last, c.lastEntry = kept, entry
+	entry = s.recordResult(r, entry)
+	c.last, c.lastEntry = r, entry
 	if r.Error != nil {
-		c.openErrors = append(c.openErrors, s.script.newFailure(r, entry, s.tracksFailures()))
+		c.openErrors = append(c.openErrors, s.newFailure(r, entry))
 	}
 }
 
-func (sc *script) newFailure(r *Result, entry int, canFailScript bool) Failure {
-	sc.lastOrder++
+func (s *Sessions) newFailure(r *Result, entry int) Failure {
+	s.script.lastOrder++
 	return Failure{
 		File: r.File, Line: r.Line, Code: r.Error.Code, Message: r.Error.Message,
-		order: sc.lastOrder, entry: entry, canFailScript: canFailScript,
+		order: s.script.lastOrder, entry: entry, canFailScript: s.tracksFailures(),
 	}
 }
 
@@ -154,9 +153,6 @@ func (s *Sessions) Pending() []Failure {
 func (s *Sessions) closeErrors(clients ...*client) bool {
 	var open []Failure
 	for _, c := range clients {
-		if len(c.openErrors) == 0 {
-			continue
-		}
 		for _, f := range c.openErrors {
 			if f.canFailScript {
 				open = append(open, f)
@@ -164,7 +160,7 @@ func (s *Sessions) closeErrors(clients ...*client) bool {
 		}
 		c.openErrors = nil
 	}
-	return len(open) == 0 || s.addFailures(inOrder(open)...)
+	return s.addFailures(inOrder(open)...)
 }
 
 // inOrder sorts failures by when they occurred.

@@ -145,8 +145,7 @@ func (s *Sessions) rollbackAtEnd(c *client) string {
 		return ""
 	}
 	id, failed := c.TxnName(), c.conn.HasFailed()
-	ticket := c.Txn.Submit(engine.Op{Kind: engine.OpRollback})
-	s.settle(ticket)
+	s.rollBackQuietly(c)
 	c.clearTxn()
 	if failed {
 		return ""

@@ -120,7 +120,8 @@ func newSessions(config Config) (*Sessions, error) {
 		if err != nil {
 			return s, err
 		}
-		s.external = newExternalStore(s, store)
+		s.external = &externalStore{Server: store}
+		s.external.waits = externalWaits{sessions: s, expected: map[*wait]bool{}}
 		s.origin.Base = journal.Base{Settings: s.settings, Topology: s.config.defaultTopology()}
 		s.open(store)
 		return s, nil

@@ -92,9 +92,7 @@ func (s *Sessions) steer(st lang.Stmt, emit func(*Result)) {
 	s.runningEntry, s.startCounters, s.interrupted = call.entry, call.before, false
 	_ = s.perform(call, st) // AUTO, STEP and RUN cannot fail
 	s.finishBackground(call)
-	for _, w := range s.takeResumed() {
-		s.deliver(w.client, &w.result, w.entry, emit)
-	}
+	s.deliverResumed(emit)
 }
 
 // Look runs an inspection statement on behalf of a user interface. It is not journaled.
@@ -142,24 +140,15 @@ func (s *Sessions) Unsteer(m Mark) {
 		}
 	}
 	s.journal = kept
-	move := func(entry *int) {
-		if *entry >= from && *entry < from+len(moved) {
-			*entry = moved[*entry-from]
-		}
-	}
 	for _, c := range s.clients.all {
 		s.refreshWaiting(c)
-		move(&c.lastEntry)
-		for i := range c.openErrors {
-			move(&c.openErrors[i].entry)
-		}
-		for _, w := range c.waits {
-			move(&w.entry)
-		}
 	}
-	for i := range s.script.failures {
-		move(&s.script.failures[i].entry)
-	}
+	s.renumberEntries(func(entry int) int {
+		if entry >= from && entry < from+len(moved) {
+			return moved[entry-from]
+		}
+		return entry
+	})
 }
 
 // refreshWaiting updates a session's last result, which may still say that it waits for STEP, with

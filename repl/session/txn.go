@@ -155,7 +155,7 @@ func handleCommit(s *Sessions, call *callState, _ lang.Commit) *Error {
 			Advise("BEGIN one; a statement outside a transaction autocommits.")
 	case c.conn.HasFailed():
 		id := c.TxnName()
-		s.rollbackFailed(c)
+		s.rollBackQuietly(c)
 		c.clearTxn()
 		return errs.New(errcode.TxnAborted, "%s had failed, and has changed nothing.", id).
 			Advise("BEGIN again and retry.")
@@ -177,7 +177,7 @@ func handleRollback(s *Sessions, call *callState, st lang.Rollback) *Error {
 	case c.Txn == nil:
 		return errs.New(errcode.NoTxn, "%s has no open transaction to roll back.", c.Name)
 	case c.conn.HasFailed():
-		s.rollbackFailed(c)
+		s.rollBackQuietly(c)
 		c.endAndChain(s, &call.Result, false, st.Chain)
 		call.Result.Outcome = stmt.RolledBack
 		return nil
@@ -185,11 +185,10 @@ func handleRollback(s *Sessions, call *callState, st lang.Rollback) *Error {
 	return s.submit(call, c.Txn.Submit(engine.Op{Kind: engine.OpRollback}))
 }
 
-// rollbackFailed acknowledges a failed transaction to the engine. The result is ignored: the locks were
-// released at the error.
-func (s *Sessions) rollbackFailed(c *client) {
-	ticket := c.Txn.Submit(engine.Op{Kind: engine.OpRollback})
-	s.settle(ticket)
+// rollBackQuietly rolls back the session's transaction, and ignores the result. A failed
+// transaction is only acknowledged by that: its locks were released at the error.
+func (s *Sessions) rollBackQuietly(c *client) {
+	s.settle(c.Txn.Submit(engine.Op{Kind: engine.OpRollback}))
 }
 
 // recordOwner records that c began t.
