@@ -94,7 +94,7 @@ func handleEnlist(s *Sessions, call *callState, st lang.Enlist) *Error {
 }
 
 // hasNoProtocol reports whether new transactions commit with the protocol none.
-func (s *Sessions) hasNoProtocol() bool { return s.settings.Protocol() == engine.NoProtocol }
+func (s *Sessions) hasNoProtocol() bool { return s.settings.Protocol == engine.NoProtocol }
 
 func handleUnacknowledged(s *Sessions, call *callState, st lang.Unacknowledged) *Error {
 	if s.enlisted.coordinator == nil {

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/internal/text/phrase"
+	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/backend"
 	"conclave/repl/session/internal/errs"
@@ -45,7 +47,19 @@ func New(cluster *engine.Cluster, replicas int) Admin {
 
 // Describe completes the result of a statement that has waited for ticket, and whose error is err.
 func (a *Admin) Describe(r *result.Result, ticket backend.Ticket, err *result.Error) {
-	if !describeSteps(r, ticket, err) && !a.describePlacement(r, err) {
+	switch st := r.Stmt.(type) {
+	case lang.Rebalance, lang.RemoveNode:
+		describeSteps(r, ticket.(interface{ Steps() []engine.RebalanceStep }).Steps(), err)
+	case lang.Lead:
+		if err == nil {
+			r.Told = []string{a.describeElection(st.Key, st.Node.String())}
+		}
+	case lang.Move:
+		if err == nil {
+			replicas := a.cluster.ReplicaViews(st.Key)
+			r.Told = []string{replicas[0].Range + " is on " + phrase.And(stmt.NodesOf(replicas))}
+		}
+	default:
 		a.describeRecovery(r)
 	}
 }

@@ -66,14 +66,9 @@ func (a *Admin) explainMissedPoint(coordinator string, phases int) string {
 	return ""
 }
 
-// maxCountedKeys bounds the keys counted by explainOnePhase, which looks at a node's most recently
+// maxCountedKeys bounds the keys counted by writtenKeys, which looks at a node's most recently
 // written keys.
 const maxCountedKeys = 32
-
-// explainOnePhase explains why a COMMIT took one phase.
-func (a *Admin) explainOnePhase(r *result.Result) string {
-	return "one phase: " + describeKeys(a.writtenKeys(r), r) + "; HELP placement"
-}
 
 // writtenKeys returns the keys that a one-phase COMMIT has written.
 func (a *Admin) writtenKeys(r *result.Result) (keys []string) {
@@ -145,7 +140,7 @@ func describeBounds(r engine.RangeView) string {
 func (a *Admin) CommitHints(r *result.Result, coordinator string) []string {
 	switch onePhase := r.Phases == 1 && len(r.Participants) == 1; {
 	case onePhase && a.expectsTwoPhases():
-		return []string{a.explainOnePhase(r)}
+		return []string{"one phase: " + describeKeys(a.writtenKeys(r), r) + "; HELP placement"}
 	case onePhase && a.cluster != nil && r.CommitTS != 0:
 		return a.placementHint(r)
 	case r.Phases >= 2:

@@ -6,7 +6,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
@@ -30,25 +29,6 @@ func (a *Admin) KillLeader(call *stmt.Call, st lang.KillLeader) *result.Error {
 		return errs.From(err)
 	}
 	return a.killNode(call, node, st.Point, st.N)
-}
-
-// describePlacement adds the outcome of a LEAD or MOVE to its result. It returns false for any
-// other statement.
-func (a *Admin) describePlacement(r *result.Result, err *result.Error) bool {
-	text := ""
-	switch st := r.Stmt.(type) {
-	case lang.Lead:
-		text = a.describeElection(st.Key, st.Node.String())
-	case lang.Move:
-		replicas := a.cluster.ReplicaViews(st.Key)
-		text = replicas[0].Range + " is on " + phrase.And(stmt.NodesOf(replicas))
-	default:
-		return false
-	}
-	if err == nil {
-		r.Told = []string{text}
-	}
-	return true
 }
 
 // describeElection reports in a sentence whether node leads the range of key.

@@ -5,7 +5,6 @@ import (
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
-	"conclave/repl/session/internal/backend"
 	"conclave/repl/session/internal/stmt"
 )
 
@@ -46,22 +45,16 @@ func (a *Admin) Place(call *stmt.Call, st lang.Place) *result.Error {
 	return err
 }
 
-// describeSteps adds the steps of a REBALANCE or REMOVE NODE to its result. It returns false for
-// any other statement.
-func describeSteps(r *result.Result, ticket backend.Ticket, err *result.Error) bool {
-	source, hasSteps := ticket.(interface{ Steps() []engine.RebalanceStep })
+// describeSteps adds the steps of a REBALANCE or REMOVE NODE to its result.
+func describeSteps(r *result.Result, steps []engine.RebalanceStep, err *result.Error) {
 	st, removes := r.Stmt.(lang.RemoveNode)
-	if _, rebalances := r.Stmt.(lang.Rebalance); !hasSteps || !removes && !rebalances {
-		return false
-	}
-	steps := source.Steps()
 	count := phrase.Count(len(steps), "step")
 	switch {
 	case err != nil:
 		if len(steps) > 0 {
 			r.Notes = append(r.Notes, "stopped after "+count)
 		}
-		return true
+		return
 	case removes && len(steps) == 0:
 		r.Told = []string{st.Node.String() + " is removed"}
 	case removes:
@@ -75,5 +68,4 @@ func describeSteps(r *result.Result, ticket backend.Ticket, err *result.Error) b
 	for _, s := range steps {
 		r.Rows.Add(s.Range, s.Action, s.Source, s.Target)
 	}
-	return true
 }

@@ -16,17 +16,23 @@ type Entry struct {
 	Statement lang.Statement // Session is always set, even if there was no prefix
 	Named     bool           // the statement had a session prefix
 	At        stmt.Place
-	Sourced   bool // run by a SOURCE, which has its own earlier entry
-	Steered   bool // run by Control, in no session
+	Sourced   bool   // run by a SOURCE, which has its own earlier entry
+	Steered   bool   // run by Control, in no session
+	ID        uint64 // unique, and not reused after BACK
+	Extra
+}
+
+// Extra holds the fields that few entries use.
+type Extra struct {
 	// Stops lists where the user interrupted the statement, as the cluster's event count at each
 	// interruption.
 	Stops []uint64
 
 	Elapsed Elapsed        // until the first interruption
-	ID      uint64         // unique, and not reused after BACK
 	Import  *Import        // the file that an IMPORT read
 	Load    *LoadInput     // the user's input during a LOAD
 	Result  *result.Result // of a statement that is not replayed: SOURCE, SAVE, DIAGRAM TO, ...
+	node    lang.Stmt      // the statement, if it has no text that can be parsed
 }
 
 // Original returns the statement as it was written: without a session, unless it had a prefix.

@@ -11,7 +11,6 @@ import (
 
 	"conclave/engine/blobs"
 	"conclave/repl/lang"
-	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
 )
 
@@ -43,16 +42,6 @@ type template struct {
 type shared struct {
 	interner
 	extras map[uint64]*Extra // by entry ID
-}
-
-// Extra holds the fields of Entry that few entries use.
-type Extra struct {
-	node    lang.Stmt // the statement, if it has no text that can be parsed
-	Stops   []uint64
-	Elapsed Elapsed
-	Import  *Import
-	Load    *LoadInput
-	Result  *result.Result
 }
 
 // interner numbers the strings that repeat: session names and paths.
@@ -240,9 +229,7 @@ func (j *Journal) decodeHeader(i int) (e Entry, text []byte) {
 // withExtra returns e with its rarely used fields filled in.
 func (j *Journal) withExtra(e Entry) Entry {
 	if extra := j.shared.extras[e.ID]; extra != nil {
-		e.Statement.Node, e.Stops, e.Elapsed, e.Import, e.Result =
-			extra.node, extra.Stops, extra.Elapsed, extra.Import, extra.Result
-		e.Load = extra.Load
+		e.Statement.Node, e.Extra = extra.node, *extra
 	}
 	return e
 }

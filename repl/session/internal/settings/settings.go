@@ -21,7 +21,7 @@ type Settings struct {
 	Dialect   Dialect
 
 	onePhase, parallel, GC, checkpoint bool
-	protocol                           engine.Protocol
+	Protocol                           engine.Protocol
 	deadlock                           engine.DeadlockPolicy
 
 	History Limit // transactions kept for CHECK
@@ -118,7 +118,7 @@ func Default() Settings {
 func (s Settings) Engine() engine.Settings {
 	return engine.Settings{
 		TwoPhaseAlways: !s.onePhase, OrderedPrepare: !s.parallel, NoCheckpoint: !s.checkpoint,
-		Protocol: s.protocol, Election: s.election,
+		Protocol: s.Protocol, Election: s.election,
 		Sync: s.Sync, LatencyMin: s.EffectiveLatency().Min, LatencyMax: s.EffectiveLatency().Max,
 		VoteTimeout: s.VoteTimeout, Inquiry: s.Inquiry, LockLease: s.LockLease,
 		LockTimeout: s.LockTimeout, Deadlock: s.deadlock,
@@ -127,9 +127,6 @@ func (s Settings) Engine() engine.Settings {
 		MaxOffset: cmp.Or(s.MaxOffset, time.Nanosecond),
 	}
 }
-
-// Protocol returns the commit protocol of new transactions.
-func (s *Settings) Protocol() engine.Protocol { return s.protocol }
 
 // Apply runs a SET statement. The parser has validated its name and value.
 func (s *Settings) Apply(st lang.Set) {
@@ -171,7 +168,7 @@ func (s *Settings) field(name string) any {
 	return map[string]any{
 		"dialect":   &s.Dialect,
 		"isolation": &s.Isolation, "mode": &s.Mode, "one-phase": &s.onePhase,
-		"protocol": &s.protocol, "prepare": &s.parallel, "gc": &s.GC, "checkpoint": &s.checkpoint,
+		"protocol": &s.Protocol, "prepare": &s.parallel, "gc": &s.GC, "checkpoint": &s.checkpoint,
 		"history": &s.History, "journal": &s.Journal, "trace": &s.Trace,
 		"sync": &s.Sync, "latency": &s.latency, "keepalive": &s.Keepalive, "election": &s.election,
 		"vote-timeout": &s.VoteTimeout, "inquiry": &s.Inquiry, "lock-lease": &s.LockLease,
@@ -216,9 +213,6 @@ func (s Settings) Value(name string) string {
 // Configured is like Value, but ignores the override by CLUSTER LATENCY.
 func (s Settings) Configured(name string) string {
 	s.ClusterLatency = nil
-	if name != "latency" {
-		s.latency = Latency{}
-	}
 	return s.Value(name)
 }
 
