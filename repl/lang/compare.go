@@ -40,10 +40,7 @@ func protocolConfigs() (configs [][2]string) {
 
 // UnderNames returns the names that COMPARE accepts after UNDER.
 func UnderNames() (names []string) {
-	for _, u := range compareConfigs {
-		names = append(names, u[0])
-	}
-	return names
+	return namesOf(compareConfigs, func(u [2]string) string { return u[0] })
 }
 
 // Under returns the SET statement that a COMPARE name stands for, or "" if it is not a setting.

@@ -249,13 +249,8 @@ func (c *cursor) nilOr() NilOr {
 
 // parseID parses a word that consists of letter, in any case, followed by digits.
 func parseID(letter byte, word string) (n uint64, ok bool) {
-	if len(word) < 2 || lower(word[0]) != lower(letter) {
+	if len(word) < 2 || lower(word[0]) != lower(letter) || strings.Trim(word[1:], "0123456789") != "" {
 		return 0, false
-	}
-	for _, d := range []byte(word[1:]) {
-		if d < '0' || d > '9' {
-			return 0, false
-		}
 	}
 	n, _ = strconv.ParseUint(word[1:], 10, 64) // saturates
 	return n, true
@@ -317,12 +312,8 @@ func (c *cursor) describe(t *token) string {
 		return "the end of the line"
 	case kSemi:
 		return "the end of the statement"
-	case kArrow:
-		return "=>"
-	case kPipe:
-		return "|"
-	case kEqual:
-		return "="
+	case kArrow, kPipe, kEqual:
+		return t.text
 	}
 	return clip(t.text)
 }

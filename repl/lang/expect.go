@@ -27,10 +27,7 @@ var expectOptions = append(ExpectWords(), "PASS", "ANOMALY")
 
 // ExpectWords returns the keywords that can start an expectation.
 func ExpectWords() []string {
-	var words []string
-	for _, w := range expectWords {
-		words = append(words, string(w))
-	}
+	words := namesOf(expectWords, func(w ExpectWord) string { return string(w) })
 	return append(words, "PHASES", "ROWS", "ERROR", "CHECK")
 }
 

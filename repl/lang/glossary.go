@@ -15,12 +15,7 @@ func Terms() (terms []Term) {
 	return terms
 }
 
-func termWords() (words []string) {
-	for _, t := range Terms() {
-		words = append(words, t.Word)
-	}
-	return words
-}
+func termWords() []string { return namesOf(Terms(), func(t Term) string { return t.Word }) }
 
 func helpTerm(word string) string {
 	for _, t := range Terms() {

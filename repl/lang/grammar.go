@@ -104,10 +104,13 @@ func (b *binder) next(word string) bool {
 }
 
 // alternatives parses up to the closing bracket or the end of the form.
-func (b *binder) alternatives() *element {
+func (b *binder) alternatives() *element { return b.choice(" | ", b.sequence) }
+
+// choice parses one part, or a choice between several that are joined by separator.
+func (b *binder) choice(separator string, part func() *element) *element {
 	e := &element{isChoice: true}
-	for again := true; again; again = b.next(" | ") {
-		e.parts = append(e.parts, b.sequence())
+	for again := true; again; again = b.next(separator) {
+		e.parts = append(e.parts, part())
 	}
 	if len(e.parts) == 1 {
 		return e.parts[0]
@@ -129,27 +132,13 @@ func (b *binder) sequence() *element {
 		case b.next("..."):
 			s.parts[len(s.parts)-1].repeated = true
 		default:
-			s.parts = append(s.parts, b.words())
+			s.parts = append(s.parts, b.choice("|", b.leaf))
 		}
 	}
 	if len(s.parts) == 1 && !s.parts[0].optional {
 		return s.parts[0]
 	}
 	return s
-}
-
-// words parses a word, or a choice between words.
-func (b *binder) words() *element {
-	e := &element{isChoice: true}
-	for again := true; again; again = b.next("|") {
-		e.parts = append(e.parts, b.leaf(b.rest[0]))
-		b.rest = b.rest[1:]
-	}
-	if len(e.parts) == 1 {
-		return e.parts[0]
-	}
-	b.finishChoice(e)
-	return e
 }
 
 // finishChoice orders the alternatives so that free text, which matches anything, is tried last. If
@@ -187,8 +176,10 @@ func (e *element) leading() *element {
 	return e
 }
 
-// leaf returns the leaf for word, bound to its fields.
-func (b *binder) leaf(word string) *element {
+// leaf parses one word, and binds it to its fields.
+func (b *binder) leaf() *element {
+	word := b.rest[0]
+	b.rest = b.rest[1:]
 	e := &element{word: word}
 	if word == upper(word) {
 		if f := b.flag(word); f != nil {
@@ -294,9 +285,7 @@ func (e *element) computeFollow(after []*element) {
 
 func (e *element) isText() bool { return e.kind != nil && e.kind.matches == nil }
 
-func hasText(words []*element) bool {
-	return slices.ContainsFunc(words, func(l *element) bool { return l.isText() })
-}
+func hasText(words []*element) bool { return slices.ContainsFunc(words, (*element).isText) }
 
 // leaves appends the leaves of e to list.
 func (e *element) leaves(list []*element) []*element {

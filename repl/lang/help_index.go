@@ -2,6 +2,7 @@ package lang
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -109,12 +110,7 @@ func helpLesson(word string) string {
 }
 
 // synonyms returns the keys of statementSynonyms, sorted.
-func synonyms() (words []string) {
-	for word := range statementSynonyms {
-		words = append(words, word)
-	}
-	return sorted(words)
-}
+func synonyms() []string { return sorted(slices.Collect(maps.Keys(statementSynonyms))) }
 
 func helpSynonyms() string {
 	lines := []string{"Words from other systems, and their equivalents:", ""}

@@ -38,12 +38,7 @@ func init() { // avoids an initialization cycle: helpIndex lists the pages
 	}
 }
 
-func pageWords() (words []string) {
-	for _, t := range helpPages {
-		words = append(words, t.word)
-	}
-	return words
-}
+func pageWords() []string { return namesOf(helpPages, func(p page) string { return p.word }) }
 
 func helpPage(word string) string {
 	for _, t := range helpPages {

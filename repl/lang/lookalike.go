@@ -166,9 +166,6 @@ func assignmentHint(toks []token) string {
 	}
 	var args []string
 	for _, t := range toks[1 : len(toks)-1] {
-		if t.kind == kEqual {
-			t.text = "="
-		}
 		args = append(args, toASCII(t.text))
 	}
 	words := strings.Fields(strings.Replace(strings.Join(args, " "), "=", " ", 1))

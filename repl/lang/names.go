@@ -116,13 +116,7 @@ func protocolSummary() string {
 func Settings() []Setting { return append([]Setting(nil), settings...) }
 
 // SettingNames returns the names of the settings.
-func SettingNames() []string {
-	var names []string
-	for _, s := range settings {
-		names = append(names, s.Name)
-	}
-	return names
-}
+func SettingNames() []string { return namesOf(settings, func(s Setting) string { return s.Name }) }
 
 // SettingValues returns a setting's keyword values, or nil for a duration.
 func SettingValues(name string) []string {
@@ -186,13 +180,7 @@ var points = []Point{
 }
 
 // Points returns the names of the crash points.
-func Points() []string {
-	var names []string
-	for _, p := range points {
-		names = append(names, p.Name)
-	}
-	return names
-}
+func Points() []string { return namesOf(points, func(p Point) string { return p.Name }) }
 
 // ErrorCode is an error code that a statement can return.
 type ErrorCode struct{ Code, Summary string }
@@ -252,13 +240,7 @@ var codes = []ErrorCode{
 }
 
 // Codes returns the error codes in HELP order.
-func Codes() []string {
-	var out []string
-	for _, c := range codes {
-		out = append(out, c.Code)
-	}
-	return out
-}
+func Codes() []string { return namesOf(codes, func(c ErrorCode) string { return c.Code }) }
 
 // Anomaly is a kind of anomaly that CHECK reports, and its description.
 type Anomaly struct{ Name, Summary string }
@@ -268,8 +250,14 @@ func AnomalySummary(name string) string { return anomaly.Lookup(name).Summary() 
 
 // Anomalies returns the names of the anomalies.
 func Anomalies() (names []string) {
-	for _, a := range anomaly.Kinds {
-		names = append(names, a.Name)
+	return namesOf(anomaly.Kinds, func(a anomaly.Kind) string { return a.Name })
+}
+
+// namesOf returns the name of each item of a table.
+func namesOf[T any](table []T, name func(T) string) []string {
+	names := make([]string, len(table))
+	for i, item := range table {
+		names[i] = name(item)
 	}
 	return names
 }

@@ -1,6 +1,8 @@
 package lang
 
 import (
+	"slices"
+
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 )
@@ -24,12 +26,7 @@ func Nearest(s string, words []string) string { return phrase.Nearest(s, words) 
 
 // foldIn reports whether words contains s, ignoring ASCII case.
 func foldIn(s string, words []string) bool {
-	for _, w := range words {
-		if fold(s, w) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(words, func(w string) bool { return fold(s, w) })
 }
 
 // fold reports whether a and b are equal, ignoring ASCII case. strings.EqualFold would also match
