@@ -61,14 +61,7 @@ func Tail(s string, w int) string {
 }
 
 // Pad returns the spaces needed to extend s to w cells.
-func Pad(s string, w int) string {
-	const blanks = "                                "
-	n := max(w-Width(s), 0)
-	if n > len(blanks) {
-		return strings.Repeat(" ", n)
-	}
-	return blanks[:n]
-}
+func Pad(s string, w int) string { return strings.Repeat(" ", max(w-Width(s), 0)) }
 
 // Wrap word-wraps text into lines of at most w cells. A wider word gets its own line and is not
 // split, so that a key can be copied in one piece.
