@@ -65,7 +65,7 @@ func (k *keyboard) readLoop() {
 
 // consume calls parse on the buffered input until parse is done, reading more as needed. parse
 // returns the number of bytes that it used. consume waits while ready returns false, and fails if
-// ready returns an error.
+// ready returns an error. It calls both under the lock.
 func (k *keyboard) consume(ready func() (bool, error),
 	parse func(raw []byte) (n int, done bool)) error {
 	k.mu.Lock()
@@ -141,12 +141,13 @@ func (k *keyboard) isPasting() bool {
 	return k.scan.pasting
 }
 
-// wake adds input, and makes a blocked consume call its ready function again.
-func (k *keyboard) wake(input ...byte) {
+// update runs change under the lock, and makes a blocked consume look at its ready function and
+// the input again.
+func (k *keyboard) update(change func()) {
 	k.mu.Lock()
-	k.raw = append(k.raw, input...)
+	defer k.mu.Unlock()
+	change()
 	k.changed.Broadcast()
-	k.mu.Unlock()
 }
 
 // waitForKey waits for a key during PAUSE and returns its name, or "" if the wait was stopped. If
@@ -190,9 +191,4 @@ func (k *keyboard) unlessStopped() (bool, error) {
 
 // setStopping makes waitForKey return without a key. The flag stays set until the next line runs,
 // so that it also ends a PAUSE that is about to start.
-func (k *keyboard) setStopping(on bool) {
-	k.mu.Lock()
-	k.stopping = on
-	k.changed.Broadcast()
-	k.mu.Unlock()
-}
+func (k *keyboard) setStopping(on bool) { k.update(func() { k.stopping = on }) }

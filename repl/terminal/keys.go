@@ -4,8 +4,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"sync"
-	"unicode/utf8"
 
 	"conclave/repl/lang"
 )
@@ -14,21 +12,19 @@ import (
 // only after the previous one was acknowledged with Next, so input that follows the key that quits
 // the program is left for the prompt.
 type Keys struct {
-	t    *Terminal
-	rest []byte // unread bytes of the current key
+	keyboard *keyboard
+	rest     []byte // unread bytes of the current key
 
-	mu     sync.Mutex
-	ready  bool
-	closed bool
+	ready, closed bool // guarded by keyboard.mu
 }
 
 // Keys hands the keyboard to a full-screen program until release is called.
 func (t *Terminal) Keys() (keys *Keys, release func()) {
-	keys = &Keys{t: t, ready: true}
+	keys = &Keys{keyboard: t.keys, ready: true}
 	previous := t.current()
 	t.set(modeEdit)
 	return keys, func() {
-		keys.update(func() { keys.closed = true }) // unblocks Read without consuming input
+		t.keys.update(func() { keys.closed = true }) // unblocks Read without consuming input
 		t.set(previous)
 		if previous != modeOriginal {
 			t.setBracketedPaste(true) // Bubble Tea turns it off on exit
@@ -39,14 +35,12 @@ func (t *Terminal) Keys() (keys *Keys, release func()) {
 // Read reads the bytes of one key or one paste, which may take several calls.
 func (k *Keys) Read(p []byte) (int, error) {
 	if len(k.rest) == 0 {
-		b, err := k.t.keys.readRawKey(k.isReady)
+		b, err := k.keyboard.readRawKey(k.isReady)
 		if err != nil {
 			return 0, err
 		}
 		k.rest = b
-		k.mu.Lock()
-		k.ready = false // until Next is called
-		k.mu.Unlock()
+		k.keyboard.update(func() { k.ready = false }) // until Next is called
 	}
 	n := copy(p, k.rest)
 	k.rest = k.rest[n:]
@@ -55,8 +49,6 @@ func (k *Keys) Read(p []byte) (int, error) {
 
 // isReady reports whether the next key may be read. It returns io.EOF after release.
 func (k *Keys) isReady() (bool, error) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
 	if k.closed {
 		return false, io.EOF
 	}
@@ -64,15 +56,7 @@ func (k *Keys) isReady() (bool, error) {
 }
 
 // Next acknowledges the last key and allows the next one to be read.
-func (k *Keys) Next() { k.update(func() { k.ready = true }) }
-
-// update runs change under the lock and wakes a blocked Read.
-func (k *Keys) update(change func()) {
-	k.mu.Lock()
-	change()
-	k.mu.Unlock()
-	k.t.keys.wake()
-}
+func (k *Keys) Next() { k.keyboard.update(func() { k.ready = true }) }
 
 const pasteBegin = "\x1b[200~"
 
@@ -115,13 +99,9 @@ const minKeywordLength = 3
 // starts with individual keys. Statements arrive in one piece from a fast typist or over a slow
 // link.
 func statementLength(b []byte) int {
-	n, word := 0, 0 // lengths of the printable text and of its leading letters
-	for n < len(b) && b[n] >= ' ' && b[n] != 0x7f && utf8.FullRune(b[n:]) {
-		_, size := utf8.DecodeRune(b[n:])
-		if word == n && isLetter(b[n]) {
-			word++
-		}
-		n += size
+	n, word := printableLength(b), 0 // word is the length of the leading letters
+	for word < n && isLetter(b[word]) {
+		word++
 	}
 	if word < minKeywordLength || !startsStatement(string(b[:word]), string(b[word:n])) {
 		return 0

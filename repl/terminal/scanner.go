@@ -42,7 +42,8 @@ func (s *scanner) next(b []byte) (token, int) {
 	case b[0] < ' ' || b[0] == 0x7f:
 		return scanControl(b)
 	}
-	return scanText(b)
+	n := printableLength(b)
+	return token{text: printable(string(b[:n]))}, n
 }
 
 // scanControl scans one control character.
@@ -62,17 +63,14 @@ func scanControl(b []byte) (token, int) {
 	return token{}, 1
 }
 
-// scanText scans a run of printable characters.
-func scanText(b []byte) (token, int) {
-	n := 0
-	for n < len(b) && b[n] >= ' ' && b[n] != 0x7f {
-		if !utf8.FullRune(b[n:]) {
-			break // incomplete UTF-8 sequence
-		}
+// printableLength returns the length of the run of printable characters at the start of b. An
+// incomplete UTF-8 sequence ends it.
+func printableLength(b []byte) (n int) {
+	for n < len(b) && b[n] >= ' ' && b[n] != 0x7f && utf8.FullRune(b[n:]) {
 		_, size := utf8.DecodeRune(b[n:])
 		n += size
 	}
-	return token{text: printable(string(b[:n]))}, n
+	return n
 }
 
 // printable makes s safe to display. An unsafe character becomes the escape that would denote it in

@@ -123,7 +123,7 @@ func (t *Terminal) Dropped() {
 	if t.plain {
 		t.editor.refresh(false)
 	} else {
-		t.keys.wake('\x03')
+		t.keys.update(func() { t.keys.raw = append(t.keys.raw, '\x03') })
 	}
 }
 
