@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/osfile/atomicfile"
 	"conclave/repl"
 	"conclave/repl/compare"
 	"conclave/repl/lang"
@@ -92,21 +91,22 @@ func (c *compareCmd) crashTable(o *repl.Options) int {
 		rows, text := crashes.Rows()
 		return printComparison(o, "COMPARE", rows, text)
 	}
-	if err := atomicfile.Write(c.file, []byte(crashes.SVG()), 0o666); err != nil {
-		fmt.Fprintf(o.Stderr, "conclave: %s\n", lang.Escape(err.Error()))
-		return 1
-	}
-	return 0
+	return writeFile(o, c.file, crashes.SVG())
 }
 
 // printComparison prints the table in the format of the COMPARE statement.
 func printComparison(o *repl.Options, statement string, rows *result.Table, text string) int {
-	var printer repl.Printer = &repl.Text{}
-	if o.JSON {
-		printer = &repl.JSON{}
-	}
-	return o.Print(string(printer.Append(nil, &session.Result{
+	return printResult(o, &session.Result{
 		File: "-", Line: 1, Session: "main", Statement: statement, Stmt: lang.Compare{},
 		Status: session.OK, Rows: rows, Text: text,
-	})))
+	})
+}
+
+// printResult prints a result as the prompt would, and returns the exit code.
+func printResult(o *repl.Options, r *session.Result) int {
+	var printer repl.Printer = &repl.Text{}
+	if o.JSON {
+		printer = repl.JSON{}
+	}
+	return o.Print(string(printer.Append(nil, r)))
 }

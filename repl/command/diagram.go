@@ -100,11 +100,16 @@ func (d *diagramFlags) run(o *repl.Options, args []string) int {
 	if file == "" {
 		return max(o.Print(text), min(len(failures), 1))
 	}
+	return max(writeFile(o, file, text), min(len(failures), 1))
+}
+
+// writeFile writes the file of a flag -o, and returns the exit code.
+func writeFile(o *repl.Options, file, text string) int {
 	if err := atomicfile.Write(file, []byte(text), 0o666); err != nil {
 		fmt.Fprintf(o.Stderr, "conclave: %s\n", lang.Escape(err.Error()))
 		return 1
 	}
-	return min(len(failures), 1)
+	return 0
 }
 
 // draw runs a script and returns its handout, or "" if there is nothing to draw.

@@ -20,15 +20,16 @@ func (c *Command) flags(o *repl.Options) *flag.FlagSet {
 	if c.Name == "" {
 		f.Bool("version", false, "print the version")
 	}
-	f.Func("color", "`WHEN` to use colour: auto (default), always or never", setColour(o))
+	common := commonFlags{o}
+	f.Func("color", "`WHEN` to use colour: auto (default), always or never", common.setColour)
 	if c.Cluster {
-		f.Func("nodes", "`N` nodes, from 1 to 99 (default 3)", setNodes(o))
-		f.Func("replicas", "`N` replicas of each range: 1, 3, 5, ... (default 1)", setReplicas(o))
-		f.Func("seed", "random seed `N` (default 1)", setSeed(o))
-		f.Func("split", "split ranges at the keys `K,K...`, one fewer than nodes", addSplits(o))
+		f.Func("nodes", "`N` nodes, from 1 to 99 (default 3)", common.setNodes)
+		f.Func("replicas", "`N` replicas of each range: 1, 3, 5, ... (default 1)", common.setReplicas)
+		f.Func("seed", "random seed `N` (default 1)", common.setSeed)
+		f.Func("split", "split ranges at the keys `K,K...`, one fewer than nodes", common.addSplits)
 	}
 	if c.Data {
-		f.Func("data", "keep the cluster in the folder `DIR` (default: in memory)", setData(o))
+		f.Func("data", "keep the cluster in the folder `DIR` (default: in memory)", common.setData)
 	}
 	if c.Flags != nil {
 		c.Flags(o, f)
@@ -36,62 +37,53 @@ func (c *Command) flags(o *repl.Options) *flag.FlagSet {
 	return f
 }
 
-func setColour(o *repl.Options) func(string) error {
-	return func(v string) error {
-		o.Colour = repl.Colour(v)
-		switch o.Colour {
-		case repl.ColourAuto, repl.ColourAlways, repl.ColourNever:
-			return nil
-		}
-		return errors.New("takes auto, always or never")
-	}
-}
+// commonFlags parses the flags that several commands have into the Options.
+type commonFlags struct{ *repl.Options }
 
-func setNodes(o *repl.Options) func(string) error {
-	return func(v string) (err error) {
-		o.Nodes, err = strconv.Atoi(v)
-		if err != nil || o.Nodes < 1 || o.Nodes > 99 {
-			return errors.New("takes a number from 1 to 99")
-		}
+func (o commonFlags) setColour(v string) error {
+	o.Colour = repl.Colour(v)
+	switch o.Colour {
+	case repl.ColourAuto, repl.ColourAlways, repl.ColourNever:
 		return nil
 	}
+	return errors.New("takes auto, always or never")
 }
 
-func setReplicas(o *repl.Options) func(string) error {
-	return func(v string) (err error) {
-		o.Replicas, err = strconv.Atoi(v)
-		if err != nil || o.Replicas%2 != 1 {
-			return errors.New("takes an odd number, such as 1, 3 or 5")
-		}
-		return nil
+func (o commonFlags) setNodes(v string) (err error) {
+	o.Nodes, err = strconv.Atoi(v)
+	if err != nil || o.Nodes < 1 || o.Nodes > 99 {
+		return errors.New("takes a number from 1 to 99")
 	}
+	return nil
 }
 
-func setSeed(o *repl.Options) func(string) error {
-	return func(v string) (err error) {
-		o.Seed, err = strconv.ParseUint(v, 10, 64)
-		if err != nil {
-			return errors.New("takes a whole number")
-		}
-		return nil
+func (o commonFlags) setReplicas(v string) (err error) {
+	o.Replicas, err = strconv.Atoi(v)
+	if err != nil || o.Replicas%2 != 1 {
+		return errors.New("takes an odd number, such as 1, 3 or 5")
 	}
+	return nil
 }
 
-func setData(o *repl.Options) func(string) error {
-	return func(v string) error {
-		o.Data = v
-		if v == "" {
-			return errors.New("takes the name of a folder")
-		}
-		return nil
+func (o commonFlags) setSeed(v string) (err error) {
+	o.Seed, err = strconv.ParseUint(v, 10, 64)
+	if err != nil {
+		return errors.New("takes a whole number")
 	}
+	return nil
 }
 
-func addSplits(o *repl.Options) func(string) error {
-	return func(v string) error {
-		o.Splits = append(o.Splits, strings.Split(v, ",")...)
-		return nil
+func (o commonFlags) setData(v string) error {
+	o.Data = v
+	if v == "" {
+		return errors.New("takes the name of a folder")
 	}
+	return nil
+}
+
+func (o commonFlags) addSplits(v string) error {
+	o.Splits = append(o.Splits, strings.Split(v, ",")...)
+	return nil
 }
 
 // isBoolFlag reports whether f takes no value.

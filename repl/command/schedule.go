@@ -66,9 +66,5 @@ func printLast(o *repl.Options, stmts []lang.Statement) int {
 			return 1
 		}
 	}
-	var printer repl.Printer = &repl.Text{}
-	if o.JSON {
-		printer = repl.JSON{}
-	}
-	return o.Print(string(printer.Append(nil, &r)))
+	return printResult(o, &r)
 }

@@ -55,11 +55,7 @@ func (r *Result) Fits(want lang.Expectation) bool {
 	case lang.ExpectPass:
 		return r.Error == nil && r.Anomalies != nil && len(r.Anomalies) == 0
 	case lang.ExpectAnomaly:
-		for _, a := range r.Anomalies {
-			if a.Name == string(want) {
-				return true
-			}
-		}
+		return slices.ContainsFunc(r.Anomalies, func(a Anomaly) bool { return a.Name == string(want) })
 	}
 	return false
 }
@@ -159,12 +155,10 @@ func (r *Result) Expectation(word string) string {
 	for _, p := range r.Pairs {
 		size += len(p.Key) + len(p.Value)
 	}
-	answer := expectationFor(r)
 	if size > MostExpected {
-		answer = lang.WordOK
+		return word + " " + string(lang.WordOK)
 	}
-	text := lang.Canonical(lang.Expect{Alternatives: []lang.Expectation{answer}})
-	return word + strings.TrimPrefix(text, "EXPECT")
+	return word + " " + r.Answer()
 }
 
 // Answer returns the result in the syntax of an expectation, such as ERROR CONFLICT or a=1 b=2.

@@ -55,27 +55,16 @@ type Cell struct {
 	L     []string
 }
 
+var kindOfSuffix = map[string]Kind{"n": Number, "b": Bool, "l": List, "nl": Numbers}
+
 // NewTable returns an empty table with the given columns. A column holds strings unless its name
 // has a suffix: ":n" for numbers, ":b" for booleans, ":l" for lists, ":nl" for lists of numbers,
 // ":d" for user data.
 func NewTable(names ...string) *Table {
 	list := make([]Column, len(names))
 	for i, name := range names {
-		name, kind, _ := strings.Cut(name, ":")
-		c := Column{Name: name}
-		switch kind {
-		case "n":
-			c.Kind = Number
-		case "b":
-			c.Kind = Bool
-		case "l":
-			c.Kind = List
-		case "nl":
-			c.Kind = Numbers
-		case "d":
-			c.Data = true
-		}
-		list[i] = c
+		name, suffix, _ := strings.Cut(name, ":")
+		list[i] = Column{Name: name, Kind: kindOfSuffix[suffix], Data: suffix == "d"}
 	}
 	return &Table{Columns: list}
 }

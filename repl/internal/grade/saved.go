@@ -88,13 +88,8 @@ func isIncidental(st lang.Statement) bool {
 	switch st.Node.(type) {
 	case lang.Set, lang.Get, lang.MGet, lang.Scan, lang.KillClear:
 		return true
-	case lang.Source, lang.Invalid:
+	case lang.Source, lang.Invalid, lang.Use:
 		return false
 	}
-	return lang.RowOf(st.Node).Does.Has(trait.Inspects) && !isUse(st)
-}
-
-func isUse(st lang.Statement) bool {
-	_, is := st.Node.(lang.Use)
-	return is
+	return lang.RowOf(st.Node).Does.Has(trait.Inspects)
 }
