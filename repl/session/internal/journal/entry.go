@@ -32,7 +32,6 @@ type Extra struct {
 	Import  *Import        // the file that an IMPORT read
 	Load    *LoadInput     // the user's input during a LOAD
 	Result  *result.Result // of a statement that is not replayed: SOURCE, SAVE, DIAGRAM TO, ...
-	node    lang.Stmt      // the statement, if it has no text that can be parsed
 }
 
 // Original returns the statement as it was written: without a session, unless it had a prefix.

@@ -41,7 +41,8 @@ type template struct {
 // shared is the data common to all copies of a journal.
 type shared struct {
 	interner
-	extras map[uint64]*Extra // by entry ID
+	extras map[uint64]*Extra    // by entry ID
+	nodes  map[uint64]lang.Stmt // by entry ID: the statements that have no text that can be parsed
 }
 
 // interner numbers the strings that repeat: session names and paths.
@@ -79,7 +80,9 @@ func (j *Journal) Len() int { return j.count }
 // Append adds an entry whose statement has the given canonical text.
 func (j *Journal) Append(e *Entry, text string) {
 	if j.shared == nil {
-		j.shared = &shared{interner{index: map[string]uint64{}}, map[uint64]*Extra{}}
+		j.shared = &shared{
+			interner{index: map[string]uint64{}}, map[uint64]*Extra{}, map[uint64]lang.Stmt{},
+		}
 	}
 	kind := TraitsOf(e.Statement.Node)
 	if e.Steered {
@@ -95,7 +98,7 @@ func (j *Journal) Append(e *Entry, text string) {
 	}
 	if text == "" || len(text) > lang.MaxLine {
 		text = ""
-		j.extraByID(e.ID).node = e.Statement.Node
+		j.shared.nodes[e.ID] = e.Statement.Node
 	}
 	if e.Stops != nil || e.Result != nil {
 		r := j.extraByID(e.ID)
@@ -229,8 +232,9 @@ func (j *Journal) decodeHeader(i int) (e Entry, text []byte) {
 // withExtra returns e with its rarely used fields filled in.
 func (j *Journal) withExtra(e Entry) Entry {
 	if extra := j.shared.extras[e.ID]; extra != nil {
-		e.Statement.Node, e.Extra = extra.node, *extra
+		e.Extra = *extra
 	}
+	e.Statement.Node = j.shared.nodes[e.ID]
 	return e
 }
 
