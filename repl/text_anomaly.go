@@ -37,9 +37,7 @@ func anomalyLines(a *result.Anomaly, summary string, w int) []string {
 		}
 		lines = append(lines, "  "+step)
 		for _, part := range phrase.Wrap(words, max(w-4, 20)) {
-			if part != "" {
-				lines = append(lines, "    "+part)
-			}
+			lines = append(lines, "    "+part)
 		}
 	}
 	return lines

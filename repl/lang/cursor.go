@@ -249,7 +249,8 @@ func (c *cursor) nilOr() NilOr {
 
 // parseID parses a word that consists of letter, in any case, followed by digits.
 func parseID(letter byte, word string) (n uint64, ok bool) {
-	if len(word) < 2 || lower(word[0]) != lower(letter) || strings.Trim(word[1:], "0123456789") != "" {
+	if len(word) < 2 || lower(word[0]) != lower(letter) ||
+		strings.Trim(word[1:], "0123456789") != "" {
 		return 0, false
 	}
 	n, _ = strconv.ParseUint(word[1:], 10, 64) // saturates

@@ -73,7 +73,7 @@ type Runner struct {
 
 // NewRunner returns an idle Runner. The caller must set Host.
 func NewRunner(store backend.Store, cluster *engine.Cluster, catalog *sql.Catalog) *Runner {
-	return &Runner{store: store, cluster: cluster, catalog: catalog}
+	return &Runner{store: store, cluster: cluster, catalog: catalog, sagas: map[string]saga.Record{}}
 }
 
 // IsActive reports whether there are jobs or services, which need a turn after every event.

@@ -35,9 +35,6 @@ type ServiceView struct {
 // rememberSaga caches the record that a client has seen, so that SAGAS can show it while the saga's
 // key is unreachable.
 func (r *Runner) rememberSaga(h *saga.Handle) {
-	if r.sagas == nil {
-		r.sagas = map[string]saga.Record{}
-	}
 	if h.Known.Turn >= r.sagas[h.Name].Turn {
 		r.sagas[h.Name] = h.Known
 	}
