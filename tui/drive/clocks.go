@@ -8,10 +8,10 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/draw/rafttable"
 	"conclave/internal/draw/timeaxis"
 	"conclave/internal/protocol"
 	"conclave/internal/protocol/timestamp"
-	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
@@ -50,7 +50,7 @@ func (b *sceneBuilder) addClocks(nodes []scene.Node) {
 func describeTiming(r *scene.Role, p *engine.TxnRoleView) {
 	switch {
 	case p.Phase == view.PhaseCommitWait:
-		r.Detail, r.Tone = formatLeft(p.CommitWait), diagram.Doubt
+		r.Detail, r.Tone = rafttable.FormatLeft(p.CommitWait), diagram.Doubt
 	case p.UncertaintyLimit != 0:
 		r.Detail = "uncertain to " + timestamp.Format(p.UncertaintyLimit)
 	}
@@ -62,7 +62,7 @@ func (b *sceneBuilder) describePercolatorLock(r *scene.Role, node string) {
 		if l.Txn != r.Txn || l.Node != node {
 			continue
 		}
-		r.Phase, r.Detail, r.InDoubt = "secondary lock", "ttl "+formatLeft(l.TTL), false
+		r.Phase, r.Detail, r.InDoubt = "secondary lock", "ttl "+rafttable.FormatLeft(l.TTL), false
 		if l.IsPrimary {
 			r.Phase = "primary lock"
 		}
@@ -100,13 +100,6 @@ func renameForPercolator(d *diagram.Diagram) {
 			}
 		}
 	}
-}
-
-func formatLeft(d time.Duration) string {
-	if d > time.Millisecond {
-		d = d.Truncate(time.Millisecond)
-	}
-	return phrase.Duration(d)
 }
 
 // addClockAlarms announces what clocks and Percolator's readers did in the latest step, and the

@@ -248,11 +248,8 @@ func (t *Table) addTimer(l *Line, g grid, r *view.RaftReplica) {
 	case r.Deadline != 0:
 		left := max(time.Duration(r.Deadline)-t.Now, 0)
 		filled := int(math.Ceil(float64(g.bar) * float64(left) / float64(2*t.Election)))
-		if left > time.Millisecond {
-			left = left.Truncate(time.Millisecond)
-		}
 		l.add(cells.Doubt, bar(min(filled, g.bar)))
-		l.add(cells.Plain, phrase.Duration(left)+" ")
+		l.add(cells.Plain, FormatLeft(left)+" ")
 	case r.HasLeader:
 		l.add(cells.Dim, bar(g.bar)+"heartbeats ")
 	case r.Role == view.RoleFollower: // it has given up until a quorum is reachable again
@@ -274,10 +271,15 @@ func (t *Table) addLease(l *Line, g grid, r *view.RaftReplica) {
 		filled := min(int(math.Ceil(float64(width)*float64(left)/float64(t.LeaderLease))), width)
 		l.add(tone, strings.Repeat("█", filled)+strings.Repeat("░", width-filled)+" ")
 	}
-	if left > time.Millisecond {
-		left = left.Truncate(time.Millisecond)
+	l.add(tone, word+FormatLeft(left)+" ")
+}
+
+// FormatLeft formats the time that is left on a timer, in whole milliseconds until the last one.
+func FormatLeft(d time.Duration) string {
+	if d > time.Millisecond {
+		d = d.Truncate(time.Millisecond)
 	}
-	l.add(tone, word+phrase.Duration(left)+" ")
+	return phrase.Duration(d)
 }
 
 // legend explains the entries, or names those that were overwritten since Before.
