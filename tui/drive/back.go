@@ -109,15 +109,14 @@ func (d *Driver) Undo(p *Place) error {
 
 // restartStepwise starts a statement again that ran in a single action, this time event by event.
 func (d *Driver) restartStepwise(stmt *activeStmt) {
+	d.pushUndo(true)
 	if stmt.fromScript {
-		d.pushUndo(true)
 		for d.next < stmt.beat.from && d.failed == nil { // the earlier beats of its step
 			d.runOneBeat(false)
 		}
 		d.runOneBeat(true)
 		return
 	}
-	d.pushUndo(true)
 	fresh := *stmt
 	d.startStepwise(&fresh)
 }

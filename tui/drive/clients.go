@@ -30,11 +30,8 @@ const (
 // network returns the messages, partitions and link faults.
 func (b *sceneBuilder) network() (n scene.Network) {
 	inFlight := b.c.Messages()
-	for i := range inFlight {
-		if i == maxMessages {
-			n.Hidden = len(inFlight) - i
-			break
-		}
+	n.Hidden = max(len(inFlight)-maxMessages, 0)
+	for i := range min(len(inFlight), maxMessages) {
 		n.Messages = append(n.Messages, b.message(&inFlight[i]))
 	}
 	groups, links := b.c.Network()
@@ -104,12 +101,9 @@ func finishedMessages(trace []engine.TraceView) (list []scene.Message) {
 		if m.Fate != detail.Arrived {
 			m.Tone = diagram.Bad
 		}
-		if len(list) == maxMessages {
-			list = list[1:]
-		}
 		list = append(list, m)
 	}
-	return list
+	return list[max(len(list)-maxMessages, 0):]
 }
 
 func describeFaults(l *engine.LinkView) (text []string) {

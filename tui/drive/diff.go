@@ -74,9 +74,6 @@ func markNode(n, before *scene.Node) {
 }
 
 func sameKey(a, b *scene.Key) bool {
-	if len(a.Versions) != len(b.Versions) || (a.Intent == nil) != (b.Intent == nil) ||
-		a.Intent != nil && *a.Intent != *b.Intent {
-		return false
-	}
-	return slices.Equal(a.Versions, b.Versions)
+	sameIntent := a.Intent == b.Intent || a.Intent != nil && b.Intent != nil && *a.Intent == *b.Intent
+	return sameIntent && slices.Equal(a.Versions, b.Versions)
 }

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/scene"
@@ -54,12 +54,11 @@ type state struct {
 
 // activeStmt is a statement that has started and is being run event by event.
 type activeStmt struct {
-	st           lang.Statement
-	place        session.Place
-	fromScript   bool // false if the user typed it
-	beat         beat
-	autoDisabled bool // the driver ran AUTO OFF for it
-	isRun        bool // it is RUN, which is executed only after its events have been stepped
+	st         lang.Statement
+	place      session.Place
+	fromScript bool // false if the user typed it
+	beat       beat
+	isRun      bool // it is RUN, which is executed only after its events have been stepped
 
 	mark        session.Mark // journal position before it
 	interleaved bool         // the user has entered another statement since it started
@@ -88,7 +87,7 @@ func New(sess *session.Sessions, script *Script) *Driver {
 	}
 	sess.ExpectBack()
 	d := &Driver{sess: sess, state: state{script: script}}
-	d.cache.reset()
+	d.cache.downCards = map[string]engine.NodeSummary{}
 	return d
 }
 
@@ -246,8 +245,7 @@ func (d *Driver) handleResult(r *session.Result) {
 	if r.File != d.script.Name || r.File == "" || stepped || r.By != "" {
 		return
 	}
-	text, tone := Answer(r)
-	d.recordAnswer(r.Line, text, tone)
+	d.recordAnswer(r)
 }
 
 // maxRecentSessions limits state.recentSessions.
@@ -268,9 +266,10 @@ func (d *Driver) recordActivity(r *session.Result) {
 	d.recentSessions = recent
 }
 
-// recordAnswer records a result for a script line.
-func (d *Driver) recordAnswer(line int, text string, tone diagram.Tone) {
+// recordAnswer records a result for its script line.
+func (d *Driver) recordAnswer(r *session.Result) {
+	text, tone := Answer(r)
 	a := scene.Answer{Words: text, Tone: tone}
-	d.answers = append(d.answers[:d.state.numAnswers], lineResult{line, a})
+	d.answers = append(d.answers[:d.state.numAnswers], lineResult{r.Line, a})
 	d.state.numAnswers++
 }

@@ -77,11 +77,8 @@ func (b *sceneBuilder) node(card *engine.NodeSummary) scene.Node {
 		n.Keys = append(n.Keys, b.key(&card.Keys[i], card))
 	}
 	b.addKeysInFocus(&n, card)
-	for _, l := range card.Locks {
-		if len(n.Locks) == maxLocks {
-			n.LocksHidden = len(card.Locks) - maxLocks
-			break
-		}
+	n.LocksHidden = max(len(card.Locks)-maxLocks, 0)
+	for _, l := range card.Locks[:min(len(card.Locks), maxLocks)] {
 		n.Locks = append(n.Locks, lockOf(&l))
 	}
 	log := slices.Clone(card.Log)
@@ -237,7 +234,8 @@ func (b *sceneBuilder) key(v *engine.KeyView, card *engine.NodeSummary) scene.Ke
 func (b *sceneBuilder) inDoubt(card *engine.NodeSummary, txn uint64) bool {
 	for _, p := range card.Parts {
 		if p.Txn == txn && p.Phase == view.PhasePrepared {
-			return b.coordinatorUnreachable(card.Node, p.Home) || p.Stage == view.StageBlocked
+			isCutOff := card.Node != p.Home && !b.c.Reaches(card.Node, p.Home)
+			return isCutOff || p.Stage == view.StageBlocked
 		}
 	}
 	return false
@@ -272,13 +270,6 @@ func shownType(typ string, isUncommittedEntry bool) string {
 
 // addRoles lists the transactions for which the node is coordinator or participant.
 func (b *sceneBuilder) addRoles(n *scene.Node, card *engine.NodeSummary) {
-	add := func(r scene.Role) {
-		if len(n.Roles) < maxRoles {
-			n.Roles = append(n.Roles, r)
-		} else {
-			n.RolesHidden++
-		}
-	}
 	var roles []scene.Role
 	for _, p := range card.Parts {
 		if p.Coordinator {
@@ -294,14 +285,13 @@ func (b *sceneBuilder) addRoles(n *scene.Node, card *engine.NodeSummary) {
 		return urgency(r.Tone)
 	}
 	slices.SortStableFunc(roles, func(a, b scene.Role) int { return rank(a) - rank(b) })
-	for _, r := range roles {
-		add(r)
-	}
 	if card.State == view.NodeDown {
 		for _, txn := range b.preparedTxnsOf(card.Node) {
-			add(scene.Role{Txn: txn, Part: "coordinator", Tone: diagram.Bad})
+			roles = append(roles, scene.Role{Txn: txn, Part: "coordinator", Tone: diagram.Bad})
 		}
 	}
+	shown := min(len(roles), maxRoles)
+	n.Roles, n.RolesHidden = roles[:shown], len(roles)-shown
 }
 
 // isShownByLocks reports whether a participant only holds locks, or waits for one on its card.
@@ -325,11 +315,9 @@ func urgency(t diagram.Tone) int {
 
 // preparedTxnsOf returns the transactions with the given coordinator that are prepared on any node.
 func (b *sceneBuilder) preparedTxnsOf(coordinator string) (txns []uint64) {
-	seen := map[uint64]bool{}
 	for _, card := range b.cards {
 		for _, p := range card.Parts {
-			if p.Phase == view.PhasePrepared && p.Home == coordinator && !seen[p.Txn] {
-				seen[p.Txn] = true
+			if p.Phase == view.PhasePrepared && p.Home == coordinator && !slices.Contains(txns, p.Txn) {
 				txns = append(txns, p.Txn)
 			}
 		}

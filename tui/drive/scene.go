@@ -59,8 +59,6 @@ type sceneCache struct {
 	}
 }
 
-func (sc *sceneCache) reset() { *sc = sceneCache{downCards: map[string]engine.NodeSummary{}} }
-
 // beforeAction records the baseline against which changes are marked.
 func (sc *sceneCache) beforeAction(c *engine.Cluster) {
 	sc.before, sc.actionSeq, sc.notice = sc.last, c.TraceTotal(), ""
@@ -230,11 +228,10 @@ func (b *sceneBuilder) traceFrom(seq uint64) []engine.TraceView {
 
 // mode returns the mode for the header. Held means at a breakpoint, and Free without a script.
 func (d *Driver) mode() scene.Mode {
-	breakpoint, ok := d.sess.Cluster().PausedAt()
 	switch {
 	case d.failed != nil:
 		return scene.Failed
-	case ok && breakpoint.Now:
+	case d.atBreakpoint():
 		return scene.Held
 	case len(d.script.stmts) == 0:
 		return scene.Free
@@ -246,11 +243,6 @@ func (d *Driver) mode() scene.Mode {
 
 // Choose puts a transaction in focus. 0 restores the focus of the step.
 func (d *Driver) Choose(txn uint64) { d.cache.pinned = txn }
-
-// coordinatorUnreachable reports whether node cannot reach a transaction's coordinator.
-func (b *sceneBuilder) coordinatorUnreachable(node, coordinator string) bool {
-	return node != coordinator && !b.c.Reaches(node, coordinator)
-}
 
 // diagram returns the sequence diagram of a transaction, or nil if the trace has none of its events.
 func (b *sceneBuilder) diagram(txn uint64) *diagram.Diagram {

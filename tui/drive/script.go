@@ -64,10 +64,9 @@ func (s *Script) beatAt(from int) beat {
 		b.stmt = b.to
 		return b
 	}
-	for b.to = b.stmt + 1; b.to < end; b.to++ {
-		if _, is := s.stmts[b.to].Node.(lang.Expect); !is {
-			break
-		}
+	b.to = b.stmt + 1
+	for b.to < end && isA[lang.Expect](s.stmts[b.to].Node) {
+		b.to++
 	}
 	b.to = s.skipPauses(b.to, end)
 	return b

@@ -4,12 +4,12 @@ package drive
 // sessions, as the connections of a server do. What they have changed is marked like an action.
 func (d *Driver) Refresh() {
 	c, cache := d.sess.Cluster(), &d.cache
-	if n := len(cache.trace); n > 0 && cache.trace[n-1].Seq == c.TraceTotal() {
-		return // nothing has happened, so the marks of the last action stay
-	}
 	seen := uint64(0)
 	if n := len(cache.trace); n > 0 {
 		seen = cache.trace[n-1].Seq
+	}
+	if seen > 0 && seen == c.TraceTotal() {
+		return // nothing has happened, so the marks of the last action stay
 	}
 	cache.beforeAction(c)
 	cache.actionSeq = seen

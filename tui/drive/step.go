@@ -13,7 +13,9 @@ func (d *Driver) Next() bool {
 	case d.active != nil:
 		d.pushUndo(false)
 		stmt := d.active
-		d.stepToEnd()
+		for d.active != nil && !d.stopped.Load() {
+			d.stepEvent()
+		}
 		if stmt.fromScript && d.script.byParagraph && d.continuesAfter(stmt.beat) {
 			d.runBeats(new(undoEntry), false)
 		}
@@ -21,7 +23,7 @@ func (d *Driver) Next() bool {
 	case d.failed != nil:
 		return false
 	case d.next < len(d.script.stmts):
-		d.runBeat(false)
+		d.runBeats(d.pushUndo(true), false)
 		return true
 	}
 	return d.runPendingEvents() || d.advanceElection(false)
@@ -41,7 +43,7 @@ func (d *Driver) Step() bool {
 	case d.failed != nil:
 		return false
 	case d.next < len(d.script.stmts):
-		d.runBeat(true)
+		d.runBeats(d.pushUndo(true), true)
 		return true
 	case d.hasPendingEvents():
 		d.pushUndo(false)
@@ -125,13 +127,8 @@ func (d *Driver) runPendingEvents() bool {
 	return true
 }
 
-// runBeat runs the next beat, and those that join it. If stepped is set and a beat's statement is
-// steppable, it only starts that statement.
-func (d *Driver) runBeat(stepped bool) {
-	d.runBeats(d.pushUndo(true), stepped)
-}
-
-// runBeats is runBeat for an action that has already pushed entry.
+// runBeats runs the next beat, and those that join it, for the action that has pushed entry. If
+// stepped is set and a beat's statement is steppable, it only starts that statement.
 func (d *Driver) runBeats(entry *undoEntry, stepped bool) {
 	for more := true; more; {
 		b, steppable := d.runOneBeat(stepped)
@@ -265,7 +262,6 @@ func (d *Driver) startStepwise(stmt *activeStmt) {
 		d.stepEvent() // move past the breakpoint
 		return
 	}
-	stmt.autoDisabled = true
 	d.executeControl(lang.Auto{})
 	d.execute(stmt.st, stmt.place, stmt.fromScript)
 	d.completeIfIdle()
@@ -281,13 +277,6 @@ func (d *Driver) stepEvent() {
 		return
 	}
 	d.completeIfIdle()
-}
-
-// stepToEnd runs the remaining events of the active statement.
-func (d *Driver) stepToEnd() {
-	for d.active != nil && !d.stopped.Load() {
-		d.stepEvent()
-	}
 }
 
 // completeIfIdle completes the active statement if the cluster is at a breakpoint, or if no
@@ -314,7 +303,7 @@ func (d *Driver) complete() {
 	if u.isRun && !hitBreakpoint {
 		d.execute(u.st, u.place, u.fromScript)
 	}
-	if u.autoDisabled {
+	if !u.isRun {
 		d.executeControl(lang.Auto{On: true})
 	}
 	d.active = nil
@@ -338,8 +327,7 @@ func (d *Driver) recordWaiting(u *activeStmt) {
 		last := c.Last
 		if last != nil && last.File == u.place.File && last.Line == u.st.Pos.Line &&
 			last.Status == session.Waiting {
-			text, tone := Answer(last)
-			d.recordAnswer(last.Line, text, tone)
+			d.recordAnswer(last)
 		}
 	}
 }

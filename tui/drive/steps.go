@@ -89,13 +89,10 @@ func (s *Script) joinsNext(b beat) bool {
 	if b.stmt == b.to || b.to == len(s.stmts) || isPause(s.stmts[b.to-1]) {
 		return false
 	}
-	switch next := s.stmts[b.to]; s.stmts[b.stmt].Node.(type) {
-	case lang.Raft: // the Raft view already shows the result, so its caption needs no further key
-		say, is := next.Node.(lang.Say)
-		return is && say.Text != ""
-	default:
-		return s.isDirection(b.stmt) || s.hasCaptions && isTable(s.stmts[b.stmt]) && isTable(next)
-	}
+	st, next := s.stmts[b.stmt], s.stmts[b.to]
+	// The Raft view already shows the result, so its caption needs no further key.
+	return isA[lang.Raft](st.Node) && s.hasText(b.to, b.to+1) ||
+		s.isDirection(b.stmt) || s.hasCaptions && isTable(st) && isTable(next)
 }
 
 // isTable reports whether st shows a table that is usually short.

@@ -70,16 +70,9 @@ func keySpan(stmts []lang.Statement) (first, last string) {
 	var keys []string
 	for _, st := range stmts {
 		switch st := st.Node.(type) {
-		case lang.Get:
-			keys = append(keys, st.Key)
-		case lang.Put:
-			keys = append(keys, st.Key)
-		case lang.CPut:
-			keys = append(keys, st.Key)
-		case lang.Incr:
-			keys = append(keys, st.Key)
-		case lang.Delete:
-			keys = append(keys, st.Key)
+		case lang.Get, lang.Put, lang.CPut, lang.Incr, lang.Delete:
+			op, _ := session.OpOf(st)
+			keys = append(keys, op.Key)
 		case lang.Lead:
 			keys = append(keys, st.Key)
 		case lang.Move:
