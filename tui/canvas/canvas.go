@@ -82,13 +82,11 @@ func (c *Canvas) Render(st *style.Styles) string {
 func (c *Canvas) renderLine(b *strings.Builder, y int, st *style.Styles) {
 	for _, run := range c.Runs(y, st) {
 		open := st.Open(run.Ink)
-		if open == "" {
-			b.WriteString(run.Text)
-			continue
-		}
 		b.WriteString(open)
 		b.WriteString(run.Text)
-		b.WriteString(style.Close)
+		if open != "" {
+			b.WriteString(style.Close)
+		}
 	}
 }
 

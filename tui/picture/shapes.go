@@ -1,6 +1,10 @@
 package picture
 
-import "conclave/tui/style"
+import (
+	"cmp"
+
+	"conclave/tui/style"
+)
 
 // arms describes a box-drawing character by the lines from the centre of its cell to each edge.
 type arms struct{ left, right, up, down stroke }
@@ -119,20 +123,10 @@ func (p *painter) drawArm(s stroke, x, y, dx, dy, inner int, ink style.Ink) {
 		if dx == 0 {
 			ox, oy = doubleGap, 0
 		}
-		bx, by := sign(dx)*inner, sign(dy)*inner
+		bx, by := cmp.Compare(dx, 0)*inner, cmp.Compare(dy, 0)*inner
 		p.draw(ink, thin, "M%s %sL%s %s", x+ox-bx, y+oy-by, x+ox+dx, y+oy+dy)
 		p.draw(ink, thin, "M%s %sL%s %s", x-ox-bx, y-oy-by, x-ox+dx, y-oy+dy)
 	}
-}
-
-func sign(n int) int {
-	switch {
-	case n > 0:
-		return 1
-	case n < 0:
-		return -1
-	}
-	return 0
 }
 
 // drawCorner joins two edges of a cell with an arc.

@@ -67,7 +67,6 @@ const (
 // drawRow draws the backgrounds, shapes and text of row y.
 func (p *painter) drawRow(c *canvas.Canvas, y int) {
 	for _, run := range c.Runs(y, p.st) {
-		// The style has a background colour.
 		if p.st.Ground(run.Ink) {
 			fmt.Fprintf(&p.backgrounds, `<rect x="%s" y="%s" width="%s" height="%s"`+
 				` fill="%s" shape-rendering="crispEdges"/>`+"\n",

@@ -2,6 +2,7 @@ package style
 
 import (
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/charmbracelet/lipgloss"
@@ -59,14 +60,7 @@ func (p Profile) renderer() *lipgloss.Renderer {
 var Themes = []string{"dark", "light", "plain", "large"}
 
 // Next returns the name of the theme after name.
-func Next(name string) string {
-	for i, t := range Themes {
-		if t == name {
-			return Themes[(i+1)%len(Themes)]
-		}
-	}
-	return Themes[0]
-}
+func Next(name string) string { return Themes[(slices.Index(Themes, name)+1)%len(Themes)] }
 
 // Styles is a theme prepared for one colour profile. It is immutable.
 type Styles struct {

@@ -3,7 +3,6 @@ package screen
 import (
 	"strings"
 
-	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
 	"conclave/tui/style"
 )
@@ -19,13 +18,11 @@ func (p *painter) drawLoad(a canvas.Area) {
 	a = a.In(canvas.Rect{X: 1, W: a.W - 2, H: a.H})
 	chart := rowSpan(a, 1, a.H-3)
 	for y, l := range p.s.Load.Chart(chart.W, chart.H) {
-		if y < chart.H {
-			chart.Put(chart.Put(0, y, l.Axis, style.Dim), y, l.Plot, inkOf(l.Tone))
-		}
+		chart.Put(chart.Put(0, y, l.Axis, style.Dim), y, l.Plot, inkOf(l.Tone))
 	}
 	headings, values := p.s.Load.Table()
-	a.Put(0, a.H-2, phrase.Cut(headings, a.W), style.Dim)
-	a.Put(0, a.H-1, phrase.Cut(values, a.W), style.Strong)
+	a.Put(0, a.H-2, headings, style.Dim)
+	a.Put(0, a.H-1, values, style.Strong)
 }
 
 // rowSpan returns up to n rows of a, starting at row y.

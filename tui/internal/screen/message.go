@@ -43,10 +43,8 @@ func (p *painter) messagesInFlight() (all []message) {
 
 func (m *message) isSelected() bool { return m != nil && m.focused }
 
-// isDelivered reports whether the message was delivered in the last step.
-func (m message) isDelivered() bool {
-	return m.finished && m.Fate != detail.Lost && m.Fate != detail.Refused
-}
+// hasFailed reports whether the message was lost or refused.
+func (m message) hasFailed() bool { return m.Fate == detail.Lost || m.Fate == detail.Refused }
 
 // drawMessage draws a message from column x1 to x2. The distance travelled is solid, the rest is
 // dashed, and the label moves with the arrowhead.
@@ -58,38 +56,30 @@ func drawMessage(a canvas.Area, y, x1, x2 int, m message) {
 		drawSelfMessage(a, y, x1, m)
 		return
 	}
-	rightward := x1 < x2
 	from, to := min(x1, x2)+1, max(x1, x2)
 	ink := m.ink()
 	available := to - from
 	text := m.label(available - 4)
 	labelWidth := phrase.Width(text) + 4 // including the arrowhead and padding
 	travelled := (available - labelWidth) * m.permille() / 1000
-	begin := from + travelled // first column of the label and arrowhead
-	if !rightward {
-		begin = to - labelWidth - travelled
+	if m.Fate == detail.Lost { // its line ends at the cross
+		a.Across(from, to, y, " ", style.Text)
+	} else {
+		a.Across(from, to, y, "╌", style.Line)
 	}
-	a.Across(from, to, y, "╌", style.Line)
-	end := begin + labelWidth
-	if rightward {
+	if x1 < x2 {
+		begin := from + travelled
 		a.Across(from, begin, y, "─", style.Dim)
 		a.Put(begin, y, " "+text+" ", ink)
-		a.Put(end-2, y, "─"+m.arrowhead("▸"), ink)
+		a.Put(begin+labelWidth-2, y, "─"+m.arrowhead("▸"), ink)
+		a.Put(x1, y, "├", style.Line)
 	} else {
+		end := to - travelled
 		a.Across(end, to, y, "─", style.Dim)
-		a.Put(begin, y, m.arrowhead("◂")+"─", ink)
-		a.Put(begin+2, y, " "+text+" ", ink)
+		a.Put(end-labelWidth, y, m.arrowhead("◂")+"─", ink)
+		a.Put(end-labelWidth+2, y, " "+text+" ", ink)
+		a.Put(x1, y, "┤", style.Line)
 	}
-	if m.Fate == detail.Lost && rightward {
-		a.Across(end, to, y, " ", style.Text)
-	} else if m.Fate == detail.Lost {
-		a.Across(from, begin, y, " ", style.Text)
-	}
-	joint := "├"
-	if !rightward {
-		joint = "┤"
-	}
-	a.Put(x1, y, joint, style.Line)
 }
 
 // drawSelfMessage draws a message from a node to itself.
@@ -104,8 +94,7 @@ func drawSelfMessage(a canvas.Area, y, x int, m message) {
 
 // arrowhead returns symbol, or a cross if the message was lost or refused.
 func (m message) arrowhead(symbol string) string {
-	switch m.Fate {
-	case detail.Lost, detail.Refused:
+	if m.hasFailed() {
 		return "✗"
 	}
 	return symbol
@@ -163,7 +152,7 @@ func (m message) ink() style.Ink {
 	switch {
 	case m.focused || m.marked:
 		return style.BandAccent
-	case m.Fate == detail.Lost || m.Fate == detail.Refused:
+	case m.hasFailed():
 		return style.Bad
 	case m.Tone == diagram.Dim:
 		return style.Dim

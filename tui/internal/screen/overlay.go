@@ -2,7 +2,6 @@ package screen
 
 import (
 	"fmt"
-	"slices"
 
 	"conclave/tui/canvas"
 	"conclave/tui/internal/widget"
@@ -12,11 +11,6 @@ import (
 // isFullScreen reports whether an overlay covers the screen. The key help and text overlays (Words)
 // are boxes instead.
 func isFullScreen(o *Overlay) bool { return o.Kind != HelpKeys && o.Kind != Words }
-
-// hasFullScreenOverlay reports whether any open overlay covers the screen.
-func (p *painter) hasFullScreenOverlay() bool {
-	return slices.ContainsFunc(p.ui.Overlays, func(o Overlay) bool { return isFullScreen(&o) })
-}
 
 // maxOverlayLines limits the content of an overlay, because a viewport measures every line of it.
 const maxOverlayLines = 10_000
@@ -30,7 +24,11 @@ type overlayBox struct {
 
 // layOutOverlay positions an overlay, and gives its viewport the content, height and offset.
 func (p *painter) layOutOverlay(o *Overlay) overlayBox {
-	lines := p.overlayLines(o, p.overlayWidth(o))
+	w := p.c.W - 8
+	if o.Kind == Words {
+		w = WordsWidth(p.c.W)
+	}
+	lines := p.overlayLines(o, w)
 	if extra := len(lines) - maxOverlayLines; extra > 0 {
 		lines = append(lines[:maxOverlayLines], newLine(span{moreLabel(extra, "line", p.c.W), style.Dim}))
 	}
@@ -112,14 +110,6 @@ func (p *painter) placeBox(o *Overlay, lines int) (y, h, blank int) {
 		return min(1, bottom-h), h, blank
 	}
 	return (bottom - h + 1) / 2, h, blank
-}
-
-// overlayWidth returns the maximum line width of an overlay.
-func (p *painter) overlayWidth(o *Overlay) int {
-	if o.Kind == Words {
-		return WordsWidth(p.c.W)
-	}
-	return p.c.W - 8
 }
 
 // WordsWidth returns the width of a text overlay on a screen of the given width. It is capped,

@@ -148,12 +148,11 @@ func ResultLines(r *result.Result, width int) []string {
 func (p *painter) timeline() picture {
 	page := p.s.Timeline.Page(p.c.W - 3)
 	pic := picture{title: "timeline", first: Bottom}
-	for i, l := range slices.Concat(page.Header, page.Body, page.Footer) {
-		if i < len(page.Header) {
-			pic.head = append(pic.head, newLine(tonedSpans(l)...))
-		} else {
-			pic.lines = append(pic.lines, newLine(tonedSpans(l)...))
-		}
+	for _, l := range page.Header {
+		pic.head = append(pic.head, newLine(tonedSpans(l)...))
+	}
+	for _, l := range slices.Concat(page.Body, page.Footer) {
+		pic.lines = append(pic.lines, newLine(tonedSpans(l)...))
 	}
 	if len(page.Body) == 0 {
 		pic.lines = []overlayLine{newLine(span{"No transaction has begun yet.", style.Dim})}

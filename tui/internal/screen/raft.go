@@ -153,7 +153,7 @@ func (r *rpc) importance() int {
 		return 4
 	case r.RPC == "" || strings.HasPrefix(r.RPC, protocol.MessageName(view.MsgHeartbeat)):
 		return 0
-	case !r.isDelivered():
+	case r.hasFailed():
 		return 1
 	case r.Tone == diagram.Bad: // a rejection explains the retry that follows it
 		return 3

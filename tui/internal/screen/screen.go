@@ -2,6 +2,7 @@ package screen
 
 import (
 	"fmt"
+	"slices"
 
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
@@ -23,7 +24,7 @@ func Paint(s *scene.Scene, ui *UI, w, h int, st *style.Styles) *canvas.Canvas {
 		p.drawTooSmall()
 		return p.c
 	}
-	if !p.hasFullScreenOverlay() {
+	if !slices.ContainsFunc(ui.Overlays, func(o Overlay) bool { return isFullScreen(&o) }) {
 		p.drawHeader()
 		p.drawNodeStrip()
 		p.drawCards()

@@ -83,14 +83,7 @@ func (ss spans) wrap(w, indent, limit int) []spans {
 // headOf returns the words at the start of text that fit in w cells. If there is none and mayBreak
 // is set, it returns a part of the first word.
 func headOf(text string, w int, mayBreak bool) string {
-	end := 0
-	for x := 0; end < len(text); {
-		g, rest := phrase.First(text[end:])
-		if x += g.Width; x > w {
-			break
-		}
-		end = len(text) - len(rest)
-	}
+	end := len(phrase.Head(text, w))
 	if space := strings.LastIndexByte(text[:min(end+1, len(text))], ' '); space > 0 || !mayBreak {
 		end = max(space, 0)
 	}
