@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"slices"
 	"time"
 
 	tea "github.com/charmbracelet/bubbletea"
@@ -39,10 +40,7 @@ func (m *model) togglePlayback() tea.Cmd {
 
 // changeSpeed selects the entry of speeds that is by places from the current one.
 func (m *model) changeSpeed(by int) {
-	at := 0
-	for at < len(speeds)-1 && speeds[at] < m.playback.speed {
-		at++
-	}
+	at, _ := slices.BinarySearch(speeds[:len(speeds)-1], m.playback.speed)
 	m.playback.speed = speeds[min(max(at+by, 0), len(speeds)-1)]
 }
 

@@ -39,6 +39,16 @@ type typedLetter struct {
 	paused bool
 }
 
+// newLetter returns r with the current state.
+func (m *model) newLetter(r rune) typedLetter {
+	l := typedLetter{r: r, at: m.clock(), saved: len(m.saved), ui: m.ui, styles: m.styles,
+		playing: m.playback.playing, paused: m.playback.paused}
+	if !m.playback.busy {
+		l.place = m.playback.place
+	}
+	return l
+}
+
 // detectStatement records a key. If the recent letters must be the start of a statement, it returns
 // the index of the statement's first letter, and otherwise -1.
 func (m *model) detectStatement(msg tea.KeyMsg) int {
@@ -51,19 +61,14 @@ func (m *model) detectStatement(msg tea.KeyMsg) int {
 		in.letters = nil
 		return -1
 	}
-	now := m.clock()
+	letter := m.newLetter(msg.Runes[0])
 	n, confirming := len(in.letters), m.killTarget != ""
-	isRecent := n > 0 && (confirming || now.Sub(in.letters[n-1].at) <= slowTypingGap)
-	if n == 0 || !confirming && now.Sub(in.letters[n-1].at) > fastTypingGap {
+	isRecent := n > 0 && (confirming || letter.at.Sub(in.letters[n-1].at) <= slowTypingGap)
+	if n == 0 || !confirming && letter.at.Sub(in.letters[n-1].at) > fastTypingGap {
 		in.letters = in.letters[max(n-maxRecentLetters, 0):]
 		in.fastFrom = len(in.letters)
 	}
-	place := m.playback.place
-	if m.playback.busy {
-		place = nil
-	}
-	in.letters = append(in.letters, typedLetter{r: msg.Runes[0], at: now, place: place, ui: m.ui,
-		saved: len(m.saved), styles: m.styles, playing: m.playback.playing, paused: m.playback.paused})
+	in.letters = append(in.letters, letter)
 	unbound := !key.Matches(msg, keys.all()...)
 	for i := range in.letters {
 		n := len(in.letters) - i

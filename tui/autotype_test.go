@@ -33,7 +33,7 @@ func TestTypedStatementOpensCommandLine(t *testing.T) {
 			s.m.clock = func() time.Time { now = now.Add(700 * time.Millisecond); return now }
 		}
 		s.press(line)
-		if got := s.m.ui.Command.Text; s.m.mode != modeCommand || got != line {
+		if got := s.m.ui.Command.Text; !s.m.ui.Command.Open || got != line {
 			t.Errorf("%q gives %q", line, got)
 		}
 		s.press("esc").hides("is down", "partition", "WHY", "playing")
@@ -52,7 +52,7 @@ func TestSlowLettersAreShortcuts(t *testing.T) {
 	now := time.Now()
 	s.m.clock = func() time.Time { now = now.Add(2 * time.Second); return now }
 	s.press("PRe")
-	if s.m.mode != modeKeys || !strings.Contains(s.screen(), "partition") {
+	if s.m.isEditing() || !strings.Contains(s.screen(), "partition") {
 		t.Errorf("P, R and e did not act as shortcuts:\n%s", s.screen())
 	}
 	s.press("1", "K", "i")

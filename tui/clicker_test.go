@@ -47,7 +47,7 @@ func TestSlowlyTypedStatementIsUndone(t *testing.T) {
 		s := newHarness(t, "CLUSTER REPLICAS 3\nPUT zoe 1\n"+threePuts, 80, 24).press("space", "space")
 		now, before := time.Now(), s.screen()
 		s.m.clock = func() time.Time { now = now.Add(10 * time.Second); return now }
-		if s.press(word); s.m.mode != modeCommand || s.m.ui.Command.Text != word {
+		if s.press(word); !s.m.ui.Command.Open || s.m.ui.Command.Text != word {
 			t.Errorf("%q gives %q", word, s.m.ui.Command.Text)
 		}
 		s.press("esc").hasRun(2).hides("election timer")

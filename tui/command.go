@@ -99,7 +99,9 @@ func (a *dashFlags) run(o *repl.Options, args []string) int {
 		return exitUsage
 	}
 	defer closeTerminal()
-	w.Sessions, err = session.New(w.sessionConfig(o))
+	config := o.Config()
+	config.Policy, config.Screen = session.Prompt, true
+	w.Sessions, err = session.New(config)
 	if err != nil {
 		return command.Usage(o, "dash", "%v", err)
 	}
@@ -140,13 +142,6 @@ var errDumbTerminal = errors.New(
 
 // exitUsage is the exit code for a usage error or a missing terminal.
 const exitUsage = 2
-
-// sessionConfig returns the configuration of the dashboard's sessions.
-func (w *World) sessionConfig(o *repl.Options) session.Config {
-	config := o.Config()
-	config.Policy, config.Screen = session.Prompt, true
-	return config
-}
 
 // runUntilExit runs the dashboard and returns the exit code: 128 plus the signal number after a
 // signal, 1 after an error or a failed script, and otherwise 0.

@@ -23,8 +23,7 @@ import (
 type inputState struct {
 	draft        string        // the line as it was before browsing the history
 	historyIndex int           // equal to the history's length while on the draft
-	completions  []string      // candidates for the word at the cursor
-	wordStart    int           // byte offset of that word
+	wordStart    int           // byte offset of the word that is being completed
 	letters      []typedLetter // recent letters that were handled as shortcuts
 	beforeColon  []typedLetter // the letters typed quickly before the : that opened the line
 	fastFrom     int           // index from which letters were typed quickly
@@ -33,7 +32,7 @@ type inputState struct {
 // openCommand opens the command line with text, and pauses playback.
 func (m *model) openCommand(text string) {
 	m.pause()
-	m.mode, m.killTarget, m.input.letters = modeCommand, "", nil
+	m.killTarget, m.input.letters = "", nil
 	m.ui.Overlays = slices.DeleteFunc(m.ui.Overlays, func(o screen.Overlay) bool {
 		return o.Kind == screen.Words || o.Kind == screen.TxnDiagram // it would cover the next result
 	})
@@ -42,10 +41,7 @@ func (m *model) openCommand(text string) {
 	m.setLine(text)
 }
 
-func (m *model) closeCommand() {
-	m.mode = modeKeys
-	m.ui.Command = screen.Command{Chosen: -1}
-}
+func (m *model) closeCommand() { m.ui.Command = screen.Command{Chosen: -1} }
 
 // setLine replaces the text of the command line and moves the cursor to its end.
 func (m *model) setLine(text string) {
@@ -194,7 +190,7 @@ func (m *model) complete(by int) {
 		if c.Chosen < 0 {
 			c.Chosen = n - 1
 		}
-		m.replaceWord(m.input.completions[c.Chosen])
+		m.replaceWord(c.Candidates[c.Chosen])
 		return
 	}
 	prefix, words, after := m.world.Complete(c.Text[:c.Cursor], maxCandidateWidth)
@@ -208,7 +204,7 @@ func (m *model) complete(by int) {
 			m.replaceWord(shared)
 			return
 		}
-		m.input.completions, c.Candidates, c.Chosen = words, words, -1
+		c.Candidates, c.Chosen = words, -1
 	}
 }
 
@@ -229,11 +225,11 @@ func (m *model) handlePaste(text string) tea.Cmd {
 	if m.isTooSmall() {
 		return nil
 	}
-	if m.mode == modeFilter {
+	if m.ui.Filter.Open {
 		insertText(&m.ui.Filter, singleLine(text))
 		return nil
 	}
-	if m.mode != modeCommand {
+	if !m.ui.Command.Open {
 		m.openCommand("")
 	}
 	current := "main"
@@ -272,10 +268,8 @@ func (m *model) handleFilterKey(msg tea.KeyMsg) {
 	switch msg.String() {
 	case "esc":
 		m.ui.Filter = screen.Input{}
-		m.mode = modeKeys
 	case "enter", "tab":
 		m.ui.Filter.Open = false
-		m.mode = modeKeys
 	default:
 		edit(&m.ui.Filter, msg)
 	}
@@ -283,7 +277,6 @@ func (m *model) handleFilterKey(msg tea.KeyMsg) {
 
 // openFilter opens the event filter for editing.
 func (m *model) openFilter() {
-	m.mode = modeFilter
 	m.ui.Filter.Open = true
 	m.ui.Filter.Cursor = len(m.ui.Filter.Text)
 	if len(m.ui.Overlays) == 0 {

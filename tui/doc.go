@@ -10,8 +10,8 @@
 //
 // # Model and jobs
 //
-// There is one tea.Model. Depending on its mode, a key edits the command line, edits the event
-// filter, or is a shortcut. Overlays form a stack, and esc closes the top one.
+// There is one tea.Model. A key edits the command line or the event filter if one is open, and is
+// otherwise a shortcut. Overlays form a stack, and esc closes the top one.
 //
 // Every operation on the cluster is a job (playback.go). Jobs run one at a time in their own
 // goroutine, and only the running job may use the driver or the cluster. Meanwhile the screen shows

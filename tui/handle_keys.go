@@ -30,10 +30,10 @@ func (m *model) handleShortcut(msg tea.KeyMsg) tea.Cmd {
 		return m.step()
 	case matches(keys.Back):
 		m.closeOverlays()
-		return m.back()
+		return m.goBack((*drive.Driver).Back)
 	case matches(keys.BackStatement):
 		m.closeOverlays()
-		return m.backStatement()
+		return m.goBack((*drive.Driver).BackBeat)
 	case matches(keys.Return):
 		m.closeOverlays()
 		return m.returnToScript()
@@ -79,12 +79,10 @@ func (m *model) handleFocusAction(msg tea.KeyMsg) tea.Cmd {
 	switch {
 	case matches(keys.Kill):
 		m.confirmKill()
-		return nil
 	case matches(keys.Recover):
 		if node := m.focusedNode(); node != "" {
 			return m.runText("RECOVER " + node)
 		}
-		return nil
 	case matches(keys.Partition):
 		return m.togglePartition()
 	case matches(keys.Drop):
@@ -94,9 +92,10 @@ func (m *model) handleFocusAction(msg tea.KeyMsg) tea.Cmd {
 	case matches(keys.Open):
 		return m.openFocused()
 	case matches(keys.Follow):
-		return m.selectTxn(msg.String() == "]")
+		m.selectTxn(msg.String() == "]")
+	default:
+		m.handleNavigation(msg)
 	}
-	m.handleNavigation(msg)
 	return nil
 }
 
@@ -106,12 +105,11 @@ func (m *model) handleNavigation(msg tea.KeyMsg) {
 	hasOverlay := len(m.ui.Overlays) > 0
 	step := func(dx, dy int) {
 		if hasOverlay {
-			screen.ScrollBy(m.scene, &m.ui, m.w, m.h, dy, m.styles)
+			m.scroll(dy)
 			return
 		}
 		screen.Move(m.scene, &m.ui, m.w, m.h, dx, dy, m.styles)
 	}
-	scroll := func(lines int) { screen.ScrollBy(m.scene, &m.ui, m.w, m.h, lines, m.styles) }
 	if !hasOverlay && key.Matches(msg, keys.Tab, keys.ShiftTab, keys.Node) {
 		m.selectCard(true)
 	}
@@ -136,11 +134,23 @@ func (m *model) handleNavigation(msg tea.KeyMsg) {
 	case matches(keys.PageUp), matches(keys.PageDown):
 		screen.ScrollPage(m.scene, &m.ui, m.w, m.h, matches(keys.PageDown), m.styles)
 	case matches(keys.Top):
-		scroll(-screen.Bottom)
+		m.scroll(-screen.Bottom)
 	case matches(keys.Bottom):
-		scroll(screen.Bottom)
+		m.scroll(screen.Bottom)
 	}
 }
+
+// handleMouse scrolls on wheel events. Clicks are ignored.
+func (m *model) handleMouse(msg tea.MouseMsg) {
+	switch msg.Button {
+	case tea.MouseButtonWheelUp:
+		m.scroll(-3)
+	case tea.MouseButtonWheelDown:
+		m.scroll(3)
+	}
+}
+
+func (m *model) scroll(lines int) { screen.ScrollBy(m.scene, &m.ui, m.w, m.h, lines, m.styles) }
 
 // selectCard sets whether a card is selected, so that the arrow keys move the selection.
 func (m *model) selectCard(isSelected bool) {

@@ -11,10 +11,10 @@ import (
 // hints returns the keys for the bottom row, most useful first.
 func (m *model) hints() []screen.Hint {
 	switch {
-	case m.mode == modeCommand:
+	case m.ui.Command.Open:
 		return []screen.Hint{{Key: "enter", Words: "run"}, {Key: "tab", Words: "complete"},
 			{Key: "↑↓", Words: "history"}, {Key: "esc", Words: "close"}}
-	case m.mode == modeFilter:
+	case m.ui.Filter.Open:
 		return []screen.Hint{{Key: "enter", Words: "apply"}, {Key: "esc", Words: "clear"}}
 	case m.killTarget != "":
 		return []screen.Hint{{Key: "y", Words: "kill " + m.killTarget}, {Key: "esc", Words: "cancel"}}
@@ -59,32 +59,29 @@ func hint(b key.Binding, words string) screen.Hint {
 func (m *model) playbackHints() []screen.Hint {
 	space := func(words string) screen.Hint { return screen.Hint{Key: "space", Words: words} }
 	n, b := hint(keys.Step, "step"), hint(keys.Back, "back")
-	var h []screen.Hint
 	switch {
 	case m.playback.toEnd || m.playback.busy:
 		return []screen.Hint{{Key: "esc", Words: "stop"}}
 	case m.playback.playing && !m.playback.paused:
-		h = []screen.Hint{space("pause"), {Key: "+ -", Words: "speed"}, hint(keys.Play, "manual")}
+		return []screen.Hint{space("pause"), {Key: "+ -", Words: "speed"}, hint(keys.Play, "manual")}
 	case m.playback.playing:
-		h = []screen.Hint{space("continue"), n, b, hint(keys.Play, "manual")}
+		return []screen.Hint{space("continue"), n, b, hint(keys.Play, "manual")}
 	case m.scene.Offered != "":
-		h = []screen.Hint{space("play the lesson")}
+		return []screen.Hint{space("play the lesson")}
 	case m.scene.Mode == scene.Failed:
-		h = []screen.Hint{hint(keys.BackStatement, "back")}
+		return []screen.Hint{hint(keys.BackStatement, "back")}
 	case m.driver.Ended() && m.driver.Electing():
-		h = []screen.Hint{hint(keys.Step, "next event"), space("continue"), b}
+		return []screen.Hint{hint(keys.Step, "next event"), space("continue"), b}
 	case m.scene.Mode == scene.Ended:
-		h = []screen.Hint{b, hint(keys.BackStatement, "step back")}
+		return []screen.Hint{b, hint(keys.BackStatement, "step back")}
 	case m.scene.Mode == scene.Free:
-		h = []screen.Hint{}
+		return nil
 	case m.driver.UnderWay():
-		h = []screen.Hint{n, space("finish"), b}
+		return []screen.Hint{n, space("finish"), b}
 	case m.scene.Waits:
-		h = []screen.Hint{space("continue"), n, b}
-	default:
-		h = []screen.Hint{space("next"), n, b}
+		return []screen.Hint{space("continue"), n, b}
 	}
-	return h
+	return []screen.Hint{space("next"), n, b}
 }
 
 // focusHints returns the hints for the focused item.

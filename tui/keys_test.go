@@ -90,7 +90,7 @@ func TestCommandLineRunsStatements(t *testing.T) {
 	s.press(":PUT bob 10", "enter").shows("committed @2  in one phase")
 	s.press(":alice: BEGIN; PUT bob 3; COMMIT", "enter").shows("new session alice", "committed @4")
 	s.press("esc", ":GET", "enter").shows("expected a key") // a line that does not parse stays open
-	if s.m.mode != modeCommand {
+	if !s.m.ui.Command.Open {
 		t.Fatal("the command line closed after a syntax error")
 	}
 	s.press(" bob", "enter").shows("3")
@@ -143,7 +143,7 @@ func TestFaultKeysEnterStatements(t *testing.T) {
 
 func TestTooSmallAcceptsOnlyQuit(t *testing.T) {
 	s := newHarness(t, transferScript, 59, 20).press("space", "n", ":")
-	if len(s.m.driver.Sessions().Journal()) > 0 || s.m.mode != modeKeys {
+	if len(s.m.driver.Sessions().Journal()) > 0 || s.m.isEditing() {
 		t.Error("a key acted on a screen that is too small")
 	}
 	s.shows("needs 60 columns and 16 rows").press("q")

@@ -101,7 +101,7 @@ var loadTick = tick{generation: -1}
 // isLoadPaused reports whether the LOAD is paused, either explicitly or because the user is typing,
 // confirming a kill or reading an overlay.
 func (m *model) isLoadPaused() bool {
-	return m.playback.load.paused || m.mode == modeCommand || m.killTarget != "" ||
+	return m.playback.load.paused || m.ui.Command.Open || m.killTarget != "" ||
 		len(m.ui.Overlays) > 0
 }
 

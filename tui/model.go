@@ -26,7 +26,6 @@ type model struct {
 	styles  *style.Styles
 	profile style.Profile
 
-	mode         mode
 	playback     playback
 	input        inputState
 	questions    questionState
@@ -40,14 +39,8 @@ type model struct {
 	clock func() time.Time
 }
 
-// mode selects what receives the keys.
-type mode uint8
-
-const (
-	modeKeys    mode = iota // keys are shortcuts
-	modeCommand             // keys edit the command line
-	modeFilter              // keys edit the event filter
-)
+// isEditing reports whether keys edit the command line or the filter, and so are not shortcuts.
+func (m *model) isEditing() bool { return m.ui.Command.Open || m.ui.Filter.Open }
 
 // newModel returns the model for w. The screen size is unknown until the first WindowSizeMsg.
 func newModel(w *World) *model {
@@ -88,7 +81,8 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		cmd = m.finishAnimation()
-		m.resize(msg.Width, msg.Height)
+		m.w, m.h = msg.Width, msg.Height
+		m.refreshScene()
 	case jobResult:
 		cmd = m.handleResult(msg)
 	case loadUpdate:
@@ -103,7 +97,7 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		cmd = tea.Batch(m.finishAnimation(), m.handleKeyMsg(msg))
 		m.requestNextKey()
 	case tea.MouseMsg:
-		cmd = m.handleMouse(msg)
+		m.handleMouse(msg)
 		m.requestNextKey()
 	default: // unrecognised terminal input must not block the next key
 		m.requestNextKey()
@@ -145,11 +139,6 @@ func (m *model) displayedScene() *scene.Scene {
 	s.Notice = cmp.Or(m.notice, s.Notice)
 	m.showQuestion(&s)
 	return &s
-}
-
-func (m *model) resize(w, h int) {
-	m.w, m.h = w, h
-	m.refreshScene()
 }
 
 // refreshScene takes a new scene from the driver, unless the driver is busy.
@@ -210,10 +199,10 @@ func (m *model) handleKey(msg tea.KeyMsg) tea.Cmd {
 		return m.world.suspend()
 	}
 	m.notice = ""
-	switch m.mode {
-	case modeCommand:
+	switch {
+	case m.ui.Command.Open:
 		return m.handleCommandKey(msg)
-	case modeFilter:
+	case m.ui.Filter.Open:
 		m.handleFilterKey(msg)
 		return nil
 	}

@@ -63,19 +63,13 @@ func (m *model) pushOverlay(o screen.Overlay) {
 
 // openNode opens the log or the keys of a node, as kind selects.
 func (m *model) openNode(name string, kind screen.Kind) {
-	o := screen.Overlay{Kind: screen.NodeLog, Scroll: screen.Bottom}
-	hidden := 0
-	title := "log of " + name
+	o, hidden := screen.Overlay{Kind: kind}, 0
 	if kind == screen.KeyHistory {
-		o.Kind, o.Scroll = screen.KeyHistory, 0
-		title = "keys of " + name
+		o.Title = "keys of " + name + "   enter: log"
 		o.Keys, hidden = m.driver.Keys(name)
 	} else {
+		o.Title, o.Scroll = "log of "+name+"   enter: keys", screen.Bottom
 		o.Records, hidden = m.driver.Log(name)
-	}
-	o.Title = title + "   enter: keys"
-	if kind == screen.KeyHistory {
-		o.Title = title + "   enter: log"
 	}
 	if hidden > 0 {
 		o.Title += fmt.Sprintf("   (%d more not shown)", hidden)
@@ -98,16 +92,16 @@ func (m *model) openMessage(at int) {
 
 // selectTxn shows the next or the previous transaction in the diagram. After the last one, the
 // selection becomes automatic again.
-func (m *model) selectTxn(later bool) tea.Cmd {
+func (m *model) selectTxn(later bool) {
 	if m.playback.busy {
-		return nil
+		return
 	}
 	txns := m.driver.Txns()
 	at := slices.Index(txns, m.scene.Txn)
 	switch {
 	case len(txns) == 0:
 		m.notice = "there is no transaction to draw yet"
-		return nil
+		return
 	case later && at == len(txns)-1:
 		m.driver.Choose(0)
 		m.notice = "the picture follows the last statement again"
@@ -118,7 +112,6 @@ func (m *model) selectTxn(later bool) tea.Cmd {
 	}
 	m.driver.CloseChart()
 	m.refreshScene()
-	return nil
 }
 
 // toggleHelp opens or closes the key help.

@@ -123,22 +123,27 @@ func (m *model) next() tea.Cmd {
 		m.pause()
 		return nil
 	}
-	return m.submit(func(d *drive.Driver) error {
-		if !d.Next() {
-			return noStepNotice(d)
-		}
-		return nil
-	})
+	return m.goForward((*drive.Driver).Next)
 }
 
 // step runs the next event.
 func (m *model) step() tea.Cmd {
 	m.pause()
+	return m.goForward((*drive.Driver).Step)
+}
+
+// goForward submits a move, and explains why if it had nothing to run.
+func (m *model) goForward(move func(*drive.Driver) bool) tea.Cmd {
 	return m.submit(func(d *drive.Driver) error {
-		if !d.Step() {
-			return noStepNotice(d)
+		switch {
+		case move(d):
+			return nil
+		case d.Failed() != nil:
+			return noticeError("the script failed: press B to go back")
+		case !d.Scripted():
+			return noticeError("nothing to step: type :AUTO OFF and a statement")
 		}
-		return nil
+		return noticeError("nothing left to run: press b to go back")
 	})
 }
 
@@ -149,10 +154,7 @@ func (m *model) pause() {
 	}
 }
 
-// back goes back one event, and backStatement one statement.
-func (m *model) back() tea.Cmd          { return m.goBack((*drive.Driver).Back) }
-func (m *model) backStatement() tea.Cmd { return m.goBack((*drive.Driver).BackBeat) }
-
+// goBack submits a move back, by one event or by one statement.
 func (m *model) goBack(move func(*drive.Driver) (bool, error)) tea.Cmd {
 	m.pause()
 	return m.submit(func(d *drive.Driver) error {
@@ -197,17 +199,6 @@ func (m *model) returnToScript() tea.Cmd {
 type noticeError string
 
 func (n noticeError) Error() string { return string(n) }
-
-// noStepNotice explains why there was no next step.
-func noStepNotice(d *drive.Driver) error {
-	switch {
-	case d.Failed() != nil:
-		return noticeError("the script failed: press B to go back")
-	case !d.Scripted():
-		return noticeError("nothing to step: type :AUTO OFF and a statement")
-	}
-	return noticeError("nothing left to run: press b to go back")
-}
 
 // beatsPerFrame is how many beats (see package drive) run between frames during a run to the end.
 const beatsPerFrame = 20

@@ -191,9 +191,7 @@ func (m *model) startAnswer(q *question, r rune) bool {
 		s.picked = slices.Index(q.Choices, answer)
 	}
 	if !m.playback.busy {
-		s.typedAt = q
-		s.firstKey = typedLetter{r: r, at: m.clock(), place: m.playback.place, ui: m.ui,
-			saved: len(m.saved), styles: m.styles, playing: m.playback.playing, paused: m.playback.paused}
+		s.typedAt, s.firstKey = q, m.newLetter(r)
 	}
 	return false
 }

@@ -3,9 +3,6 @@ package tui
 import (
 	"fmt"
 	"os"
-	"strings"
-
-	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/internal/osfile/atomicfile"
 	"conclave/repl/lang"
@@ -18,7 +15,7 @@ func (m *model) saveScreenshot() {
 	c := screen.Paint(m.displayedScene(), &m.ui, m.w, m.h, m.styles)
 	base, err := unusedFileName()
 	if err == nil {
-		err = atomicfile.Write(base+".txt", []byte(trimLines(c.Text())), 0o644)
+		err = atomicfile.Write(base+".txt", []byte(c.Text()+"\n"), 0o644)
 	}
 	if err == nil {
 		svg := picture.SVG(c, m.styles, "conclave "+m.scene.Script.Name)
@@ -52,23 +49,4 @@ func unusedFileName() (string, error) {
 		}
 	}
 	return "", fmt.Errorf("this directory has too many screenshots")
-}
-
-func trimLines(text string) string {
-	lines := strings.Split(text, "\n")
-	for i := range lines {
-		lines[i] = strings.TrimRight(lines[i], " ")
-	}
-	return strings.Join(lines, "\n") + "\n"
-}
-
-// handleMouse scrolls on wheel events. Clicks are ignored.
-func (m *model) handleMouse(msg tea.MouseMsg) tea.Cmd {
-	switch msg.Button {
-	case tea.MouseButtonWheelUp:
-		screen.ScrollBy(m.scene, &m.ui, m.w, m.h, -3, m.styles)
-	case tea.MouseButtonWheelDown:
-		screen.ScrollBy(m.scene, &m.ui, m.w, m.h, 3, m.styles)
-	}
-	return nil
 }

@@ -88,6 +88,7 @@ func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 		s.world.Sessions, s.driver = sess, drive.New(sess, nil)
 	}
 	pressed, isKey := msg.(tea.KeyMsg)
+	isShortcut := isKey && !pressed.Paste && !s.isEditing() && s.killTarget == ""
 	switch _, isRefresh := msg.(refreshTick); {
 	case isRefresh:
 		if s.playback.animation == nil && !s.playback.busy {
@@ -96,10 +97,11 @@ func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 		}
 		s.traffic.report = s.server.Traffic()
 		cmd = tea.Tick(refreshInterval, func(time.Time) tea.Msg { return refreshTick{} })
-	case isKey && s.isTimeKey(pressed):
+	case isShortcut && key.Matches(pressed, keys.Next, keys.Play, keys.Step, keys.End, keys.Back,
+		keys.BackStatement, keys.Faster, keys.Slower):
 		cmd = tea.Batch(s.finishAnimation(), s.handleTimeKey(pressed))
 		s.requestNextKey()
-	case isKey && s.isViewKey(pressed) && s.switchTraffic(pressed.String() == "v"):
+	case isShortcut && key.Matches(pressed, keys.View) && s.switchTraffic(pressed.String() == "v"):
 		s.requestNextKey()
 	default:
 		_, cmd = s.model.Update(msg)
@@ -112,11 +114,6 @@ func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 // isHeld reports whether the cluster runs events only on STEP or RUN.
 func isHeld(sess *session.Sessions) bool {
 	return !sess.Cluster().Auto() || sess.Cluster().Paused()
-}
-
-func (s *servedModel) isTimeKey(msg tea.KeyMsg) bool {
-	return s.mode == modeKeys && s.killTarget == "" && !msg.Paste && key.Matches(msg, keys.Next,
-		keys.Play, keys.Step, keys.End, keys.Back, keys.BackStatement, keys.Faster, keys.Slower)
 }
 
 func (s *servedModel) handleTimeKey(msg tea.KeyMsg) tea.Cmd {
@@ -215,7 +212,7 @@ func (s *servedModel) connectionRows(sessions []scene.Session) (rows []scene.Ses
 }
 
 func (s *servedModel) servedHints() []screen.Hint {
-	if s.mode != modeKeys || s.killTarget != "" || len(s.ui.Overlays) > 0 {
+	if s.isEditing() || !s.isCaptionInFront() {
 		return s.hints()
 	}
 	h := []screen.Hint{{Key: "space", Words: "pause"}}

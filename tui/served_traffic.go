@@ -4,9 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
-
 	"conclave/internal/sessionapi/traffic"
 	"conclave/internal/text/phrase"
 )
@@ -49,10 +46,6 @@ func (t *trafficView) summary(isPaused bool) string {
 	return fmt.Sprintf("%s commits/s   %s aborts/s   latency p50 %s, p99 %s",
 		phrase.Number(s.Commits), phrase.Number(s.Aborts), phrase.Duration(s.Median),
 		phrase.Duration(s.Tail))
-}
-
-func (s *servedModel) isViewKey(msg tea.KeyMsg) bool {
-	return s.mode == modeKeys && s.killTarget == "" && !msg.Paste && key.Matches(msg, keys.View)
 }
 
 // switchTraffic handles a view key that enters the traffic view, or leaves it for the view that it
