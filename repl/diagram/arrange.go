@@ -50,10 +50,7 @@ func (a *arranger) placeInstant(events []*event) {
 			a.queues[e.with] = append(a.queues[e.with], e)
 		}
 	}
-	for range events {
-		if len(a.pending) == 0 {
-			return
-		}
+	for len(a.pending) > 0 {
 		e := a.next()
 		if e == nil {
 			a.splitOne(events)

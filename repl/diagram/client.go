@@ -64,15 +64,15 @@ func (col *collector) onReply(v *engine.TraceView) {
 // already shows the reason.
 func (col *collector) onAborted(v *engine.TraceView) {
 	col.replied = true
-	if !col.onePhase && v.Node != "" {
+	if v.Node == "" {
+		col.addReply(v, Bad, "aborted: "+v.Detail, v.Detail, "aborted")
+		return
+	}
+	if !col.onePhase {
 		e := col.mark(v, kindNote, Bad, "aborts: "+v.Detail, "aborts")
 		l := col.log(v.Node)
 		l.inDoubt = 0
 		e.life = lifeOf(l)
-	}
-	if v.Node == "" {
-		col.addReply(v, Bad, "aborted: "+v.Detail, v.Detail, "aborted")
-		return
 	}
 	col.addReply(v, Bad, "aborted")
 }

@@ -1,14 +1,12 @@
 package diagram
 
 import (
-	"slices"
 	"time"
 
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/draw/timeaxis"
 	"conclave/internal/protocol/timestamp"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
 
@@ -52,21 +50,5 @@ func (col *collector) onClockEvent(v *engine.TraceView) bool {
 	if axis := timeaxis.Of(v); axis != "" {
 		col.axes = append(col.axes[max(0, len(col.axes)+1-maxAxes):], axis)
 	}
-	return true
-}
-
-// onHolderResolved draws how the transaction's request has resolved another's Percolator lock, and
-// reports whether v says that.
-func (col *collector) onHolderResolved(v *engine.TraceView) bool {
-	name := phrase.Txn(v.Txn)
-	switch v.What {
-	case engine.TraceRollForward:
-		col.mark(v, kindNote, Good, "primary committed: rolls "+name+" forward", "rolls "+name+" forward")
-	case engine.TraceRollBack:
-		col.mark(v, kindNote, Bad, "primary aborted: rolls "+name+" back", "rolls "+name+" back")
-	default:
-		return false
-	}
-	col.waits[v.Node] = slices.DeleteFunc(col.waits[v.Node], func(s string) bool { return s == name })
 	return true
 }

@@ -66,8 +66,8 @@ func collect(trace []engine.TraceView, txn uint64) *collector {
 		}
 	}
 	for _, m := range col.messages {
-		if col.wasLostInCrash(m) {
-			m.lostInCrash = true
+		if m.fate() == kindInFlight {
+			m.lost = col.wasLostInCrash(m)
 		}
 	}
 	return col
@@ -161,7 +161,7 @@ func (col *collector) onFirstEvent(v *engine.TraceView) {
 func (col *collector) log(node string) *nodeLog {
 	l := col.logs[node]
 	if l == nil {
-		l = &nodeLog{node: node}
+		l = &nodeLog{}
 		col.logs[node] = l
 	}
 	return l
@@ -182,9 +182,7 @@ func (col *collector) add(e *event) *event {
 
 // mark appends a mark on the node of a trace event.
 func (col *collector) mark(v *engine.TraceView, kind Kind, tone Tone, labels ...string) *event {
-	return col.add(&event{
-		seq: v.Seq, time: v.Time, at: v.Node, shape: shapeMark, kind: kind, tone: tone, labels: labels,
-	})
+	return col.add(newMark(v, kind, tone, labels...))
 }
 
 func (col *collector) onSend(v *engine.TraceView) {
@@ -243,7 +241,7 @@ func (col *collector) onDeliver(v *engine.TraceView) {
 		col.received = true
 		col.noValue = m.facts.Status == view.StatusNoValue
 	}
-	if m.isToSelf() { // a self-message is drawn where it is delivered and takes effect
+	if m.from == m.to { // a self-message is drawn where it is delivered and takes effect
 		e.shape, e.kind = shapeMark, kindSelfMessage
 		m.sent.shape = shapeHidden
 	}
@@ -271,9 +269,6 @@ func (col *collector) onOutcome(m *message, l *nodeLog) {
 
 // wasLostInCrash reports whether the receiver of an undelivered message crashed after it was sent.
 func (col *collector) wasLostInCrash(m *message) bool {
-	if len(m.arrivals) > 0 || m.refused || m.lost {
-		return false
-	}
 	return slices.ContainsFunc(col.events, func(e *event) bool {
 		return e.kind == Crash && e.at == m.to && e.seq > m.sent.seq
 	})
@@ -323,10 +318,14 @@ func (col *collector) onHolderEvent(v *engine.TraceView) {
 		return
 	}
 	name := phrase.Txn(v.Txn)
-	if !slices.Contains(col.waits[v.Node], name) || col.onHolderResolved(v) {
+	if !slices.Contains(col.waits[v.Node], name) {
 		return
 	}
 	switch {
+	case v.What == engine.TraceRollForward: // the request has resolved a Percolator lock
+		col.mark(v, kindNote, Good, "primary committed: rolls "+name+" forward", "rolls "+name+" forward")
+	case v.What == engine.TraceRollBack:
+		col.mark(v, kindNote, Bad, "primary aborted: rolls "+name+" back", "rolls "+name+" back")
 	case v.Kind == engine.TraceAppend && v.Word == view.RecordCommitted:
 		col.mark(v, kindNote, Dim, name+" committed"+timestampSuffix(v.Says.TS),
 			name+" committed", name+" ends")
@@ -348,14 +347,6 @@ func (col *collector) participants(nodes []string) (names []string) {
 		}
 	}
 	return names
-}
-
-// initialLife returns a node's state when the transaction began.
-func (col *collector) initialLife(node string) Life {
-	if col.down[node] {
-		return Down
-	}
-	return Up
 }
 
 func lifeOf(l *nodeLog) *Life {

@@ -150,32 +150,38 @@ const notInTrace = "The trace has no events of this transaction."
 func Of(trace []engine.TraceView, nodes []string, txn uint64) *Diagram {
 	g := collect(trace, txn)
 	events := g.visibleEvents()
-	nodes = withRemovedNodes(nodes, events)
+	involved := columnsOf(events)
+	nodes = withRemovedNodes(nodes, involved)
 	d := &Diagram{Txn: txn, Coordinator: g.coordinator, Participants: g.participants(nodes)}
 	if len(events) == 0 {
 		return d
 	}
-	d.addColumns(g, events, nodes)
+	d.Columns = []Column{{Name: Client}}
+	others := d.addColumns(nodes, involved, g.down)
 	d.Rows = arrange(events, d.Columns)
-	d.addNotes(g, nodes)
+	d.addNotes(g, others)
 	return d
 }
 
-// withRemovedNodes adds the nodes that the events mention and that have left the cluster since.
-func withRemovedNodes(nodes []string, events []*event) []string {
-	add := func(name string) {
+// columnsOf returns the columns that the events mention.
+func columnsOf(events []*event) map[string]bool {
+	columns := map[string]bool{}
+	for _, e := range events {
+		for _, name := range e.columns() {
+			columns[name] = true
+		}
+	}
+	return columns
+}
+
+// withRemovedNodes adds the involved nodes that have left the cluster since.
+func withRemovedNodes(nodes []string, involved map[string]bool) []string {
+	for name := range involved {
 		at, found := slices.BinarySearchFunc(nodes, name, func(a, b string) int {
 			return cmp.Or(len(a)-len(b), strings.Compare(a, b))
 		})
 		if !found && name != "" && name != Client {
 			nodes = slices.Insert(slices.Clip(nodes), at, name)
-		}
-	}
-	for _, e := range events {
-		add(e.at)
-		add(e.with)
-		if e.msg != nil {
-			add(e.msg.to)
 		}
 	}
 	return nodes
@@ -217,7 +223,16 @@ func (d *Diagram) roles() string {
 }
 
 // Render returns the diagram in the format "txt" (80 columns), "svg" or "mmd" (Mermaid).
-func (d *Diagram) Render(format string) (text string, known bool) {
+func (d *Diagram) Render(format string) (text string, known bool) { return render(d, format) }
+
+// drawing is a Diagram or a Handout.
+type drawing interface {
+	Text(width int) string
+	SVG() string
+	Mermaid() string
+}
+
+func render(d drawing, format string) (text string, known bool) {
 	switch format {
 	case "txt":
 		return d.Text(80), true
@@ -229,37 +244,31 @@ func (d *Diagram) Render(format string) (text string, known bool) {
 	return "", false
 }
 
-// addColumns adds a column for the client and for each node that the events mention.
-func (d *Diagram) addColumns(col *collector, events []*event, nodes []string) {
-	in := map[string]bool{}
-	for _, e := range events {
-		in[e.at], in[e.with] = true, true
-		if e.msg != nil { // the message may never have arrived
-			in[e.msg.to] = true
-		}
-	}
-	d.Columns = []Column{{Name: Client}}
-	for _, name := range nodes {
-		if in[name] {
-			d.Columns = append(d.Columns, Column{Name: name, Start: col.initialLife(name)})
-		}
-	}
-}
-
-// addNotes adds the time axes, and describes what is not drawn.
-func (d *Diagram) addNotes(col *collector, nodes []string) {
-	d.Notes = append(d.Notes, col.axes...)
-	shown := map[string]bool{}
-	for _, c := range d.Columns {
-		shown[c.Name] = true
-	}
-	var idle, followers []string
+// addColumns adds a column for each involved node, and returns the other nodes. down says which
+// nodes were down before the first row.
+func (d *Diagram) addColumns(nodes []string, involved, down map[string]bool) (others []string) {
 	for _, name := range nodes {
 		switch {
-		case shown[name]:
-		case col.followers[name]:
-			followers = append(followers, name)
+		case !involved[name]:
+			others = append(others, name)
+		case down[name]:
+			d.Columns = append(d.Columns, Column{name, Down})
 		default:
+			d.Columns = append(d.Columns, Column{name, Up})
+		}
+	}
+	return others
+}
+
+// addNotes adds the time axes, and describes what is not drawn. others are the nodes without a
+// column.
+func (d *Diagram) addNotes(col *collector, others []string) {
+	d.Notes = append(d.Notes, col.axes...)
+	var idle, followers []string
+	for _, name := range others {
+		if col.followers[name] {
+			followers = append(followers, name)
+		} else {
 			idle = append(idle, name)
 		}
 	}
@@ -272,23 +281,20 @@ func (d *Diagram) addNotes(col *collector, nodes []string) {
 	if len(idle) > 0 && !col.replicated { // the trace does not show every replica of a range
 		d.addNote("%s not involved in T%d.", phrase.Who(idle, "is", "are"), d.Txn)
 	}
-	for _, omitted := range []struct {
-		n         int
-		one, many string
-	}{
-		{col.probes, "probe that found no deadlock", "probes that found no deadlock"},
-		{col.redundant, "inquiry answered after the outcome was known",
-			"inquiries answered after the outcome was known"},
-		{col.hidden, "Raft message", "Raft messages"},
-		{col.repeated, "retransmitted message",
-			"retransmitted messages"},
-	} {
-		if omitted.n > 0 {
-			d.addNote("Not drawn: %s.", phrase.Count(omitted.n, omitted.one, omitted.many))
-		}
-	}
+	d.addOmitted(col.probes, "probe that found no deadlock", "probes that found no deadlock")
+	d.addOmitted(col.redundant, "inquiry answered after the outcome was known",
+		"inquiries answered after the outcome was known")
+	d.addOmitted(col.hidden, "Raft message")
+	d.addOmitted(col.repeated, "retransmitted message")
 	if col.truncated {
 		d.addNote("The trace does not go back to the beginning of T%d.", d.Txn)
+	}
+}
+
+// addOmitted notes that n items are not drawn, unless n is 0. many is an irregular plural.
+func (d *Diagram) addOmitted(n int, one string, many ...string) {
+	if n > 0 {
+		d.addNote("Not drawn: %s.", phrase.Count(n, one, many...))
 	}
 }
 

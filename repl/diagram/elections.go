@@ -51,6 +51,8 @@ type rangeCollector struct {
 // loggedEntry is a Raft entry in the WAL of one node.
 type loggedEntry struct{ index, term, lsn uint64 }
 
+func (e loggedEntry) name() string { return fmt.Sprintf("#%d/%d", e.index, e.term) }
+
 // rangePage is the diagram that is being collected.
 type rangePage struct {
 	events     []*event
@@ -73,9 +75,9 @@ func (c *rangeCollector) startPage() {
 func (c *rangeCollector) handle(v *engine.TraceView) {
 	switch {
 	case v.Kind == engine.TraceCrash:
-		c.onFault(v, Crash, Bad, Down, "crash")
+		c.onFault(newMark(v, Crash, Bad, "crash"), Down)
 	case v.Kind == engine.TraceRecover:
-		c.onFault(v, Recovery, Plain, Up, "recovers")
+		c.onFault(newMark(v, Recovery, Plain, "recovers"), Up)
 	// at restart, unsynced entries are gone
 	case v.Kind == engine.TraceAppend && v.Word == view.RecordStart:
 		c.logs[v.Node] = slices.DeleteFunc(c.logs[v.Node], func(e loggedEntry) bool {
@@ -91,13 +93,9 @@ func (c *rangeCollector) handle(v *engine.TraceView) {
 }
 
 // onFault holds a crash or a recovery back, so that it is drawn with the election that it causes.
-func (c *rangeCollector) onFault(
-	v *engine.TraceView, kind Kind, tone Tone, life Life, text string,
-) {
-	c.page.faults = append(c.page.faults, &event{
-		seq: v.Seq, time: v.Time, at: v.Node, shape: shapeMark, kind: kind, tone: tone,
-		labels: []string{text}, life: &life, barrier: true,
-	})
+func (c *rangeCollector) onFault(e *event, life Life) {
+	e.life, e.barrier = &life, true
+	c.page.faults = append(c.page.faults, e)
 }
 
 func (p *rangePage) isFull() bool {
@@ -123,9 +121,7 @@ func (c *rangeCollector) add(e *event) bool {
 }
 
 func (c *rangeCollector) mark(v *engine.TraceView, kind Kind, tone Tone, labels ...string) {
-	c.add(&event{
-		seq: v.Seq, time: v.Time, at: v.Node, shape: shapeMark, kind: kind, tone: tone, labels: labels,
-	})
+	c.add(newMark(v, kind, tone, labels...))
 }
 
 // beginElection starts a new page, unless the current one has an election with no winner yet. The
@@ -170,16 +166,14 @@ func (c *rangeCollector) onRecord(v *engine.TraceView) {
 func (c *rangeCollector) onEntry(v *engine.TraceView) {
 	log, e := c.logs[v.Node], loggedEntry{v.Says.Index, v.Says.Count, v.LSN}
 	for i := len(log) - 1; i >= 0 && log[i].index >= e.index; i-- {
-		name := fmt.Sprintf("#%d/%d", log[i].index, log[i].term)
-		c.mark(v, kindRecordLost, Bad, name+" overwritten", name)
+		c.mark(v, kindRecordLost, Bad, log[i].name()+" overwritten", log[i].name())
 		log, c.page.notable = log[:i], true
 	}
 	c.logs[v.Node] = append(log, e)
 	if v.Word != recordMembers {
 		c.page.entries[loggedEntry{e.index, e.term, 0}] = true
 	}
-	name := fmt.Sprintf("#%d/%d", e.index, e.term)
-	c.mark(v, kindNote, Plain, "+ "+name+" "+phrase.Cut(lang.Escape(v.Raft), 36), "+ "+name)
+	c.mark(v, kindNote, Plain, "+ "+e.name()+" "+phrase.Cut(lang.Escape(v.Raft), 36), "+ "+e.name())
 }
 
 func (c *rangeCollector) onMessage(v *engine.TraceView) {
@@ -266,14 +260,7 @@ func (c *rangeCollector) finishPage() {
 			isReplica[e.msg.to] = true
 		}
 	}
-	for _, name := range withRemovedNodes(c.nodes, p.events) {
-		if column := (Column{Name: name}); isReplica[name] {
-			if p.downBefore[name] {
-				column.Start = Down
-			}
-			d.Columns = append(d.Columns, column)
-		}
-	}
+	d.addColumns(withRemovedNodes(c.nodes, isReplica), isReplica, p.downBefore)
 	events := slices.DeleteFunc(p.events, func(e *event) bool { return !isReplica[e.at] })
 	d.Rows = arrange(events, d.Columns)
 	c.addNotes(d)
@@ -288,13 +275,11 @@ func (c *rangeCollector) addNotes(d *Diagram) {
 		log := c.logs[column.Name]
 		var names []string
 		for _, e := range log[max(len(log)-maxListed, 0):] {
-			names = append(names, fmt.Sprintf("#%d/%d", e.index, e.term))
+			names = append(names, e.name())
 		}
 		if names != nil {
 			d.addNote("The log of %s ends with %s.", column.Name, strings.Join(names, " "))
 		}
 	}
-	if c.page.omitted > 0 {
-		d.addNote("Not drawn: %s.", phrase.Count(c.page.omitted, "later event"))
-	}
+	d.addOmitted(c.page.omitted, "later event")
 }

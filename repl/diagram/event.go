@@ -26,6 +26,22 @@ type event struct {
 	redundant bool // hidden because it has no effect
 }
 
+// newMark returns a mark on the node of a trace event.
+func newMark(v *engine.TraceView, kind Kind, tone Tone, labels ...string) *event {
+	return &event{
+		seq: v.Seq, time: v.Time, at: v.Node, shape: shapeMark, kind: kind, tone: tone, labels: labels,
+	}
+}
+
+// columns returns the columns that an event mentions, and possibly "". They include the receiver
+// of a message that has never arrived.
+func (e *event) columns() []string {
+	if e.msg != nil {
+		return []string{e.at, e.with, e.msg.to}
+	}
+	return []string{e.at, e.with}
+}
+
 // shape is how an event is laid out.
 type shape uint8
 
@@ -39,18 +55,14 @@ const (
 
 // message is one message and its fate.
 type message struct {
-	typ         string
-	facts       *engine.Facts
-	from, to    string
-	sent        *event
-	arrivals    []*event
-	refused     bool
-	lost        bool
-	lostInCrash bool // its receiver crashed while it was in flight
+	typ      string
+	facts    *engine.Facts
+	from, to string
+	sent     *event
+	arrivals []*event
+	refused  bool
+	lost     bool // by the network, or because its receiver crashed while it was in flight
 }
-
-// isToSelf reports whether the sender and the receiver are the same node.
-func (m *message) isToSelf() bool { return m.from == m.to }
 
 // fate returns the kind of item that draws the send, if the message does not arrive in the same
 // row: Refused if the receiver is down, Leaves if it arrives later, Lost, or kindInFlight if it is
@@ -61,7 +73,7 @@ func (m *message) fate() Kind {
 		return Refused
 	case len(m.arrivals) > 0:
 		return Leaves
-	case m.lost || m.lostInCrash:
+	case m.lost:
 		return Lost
 	}
 	return kindInFlight
@@ -80,7 +92,6 @@ type record struct {
 
 // nodeLog holds a node's log records for the transaction, and the node's state.
 type nodeLog struct {
-	node          string
 	down          bool
 	records       []*record
 	fresh         []*record // records written since the node's last drawn event

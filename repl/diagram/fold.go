@@ -17,9 +17,8 @@ func (col *collector) visibleEvents() []*event {
 	last := uint64(0)
 	for _, e := range col.events {
 		if e.kind != Crash && e.kind != Recovery && !e.repeated && !e.redundant {
-			involved[e.at], involved[e.with] = true, true
-			if e.msg != nil {
-				involved[e.msg.to] = true
+			for _, name := range e.columns() {
+				involved[name] = true
 			}
 			last = e.seq
 		}
@@ -83,7 +82,7 @@ func (col *collector) flushRepeats(events []*event, r *repeats) []*event {
 	what := fmt.Sprintf("%d repeated messages", n)
 	labels := []string{what}
 	if first.time < last.time {
-		labels = []string{what + ", until " + formatTime(last.time, 3), what}
+		labels = []string{what + ", until " + formatTime(last.time), what}
 	}
 	return append(events, &event{
 		seq: last.seq, time: last.time, at: Client, shape: shapeMark, kind: kindRepeats, tone: Dim,

@@ -2,6 +2,7 @@ package diagram
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"conclave/internal/draw/svg"
@@ -22,17 +23,7 @@ type Page struct {
 }
 
 // Render returns the handout in the format "txt", "svg" or "mmd", like Diagram.Render.
-func (h *Handout) Render(format string) (text string, known bool) {
-	switch format {
-	case "txt":
-		return h.Text(80), true
-	case "svg":
-		return h.SVG(), true
-	case "mmd":
-		return h.Mermaid(), true
-	}
-	return "", false
-}
+func (h *Handout) Render(format string) (text string, known bool) { return render(h, format) }
 
 // Text returns the handout as plain text, at most width columns wide.
 func (h *Handout) Text(width int) string {
@@ -53,9 +44,6 @@ func (h *Handout) Text(width int) string {
 	}
 	return b.String()
 }
-
-// statements returns the page's statements on one line.
-func (p *Page) statements() string { return strings.Join(p.Said, "; ") }
 
 // Sizes of a handout in SVG, in pixels.
 const (
@@ -161,31 +149,19 @@ func (s *sheet) embed(other *sheet, x, y int) {
 // Mermaid returns the handout as a single sequenceDiagram, since a Mermaid file holds only one.
 // Each transaction begins with a note that names it.
 func (h *Handout) Mermaid() string {
-	m := mermaid{Diagram: &Diagram{}}
-	m.line("---")
-	m.line("title: %s", mermaidTitle(h.Title))
-	m.line("---")
-	m.line("sequenceDiagram")
-	ids := map[string]int{Client: 0}
-	names := []string{Client}
+	columns := []Column{{Name: Client}}
 	for _, p := range h.Pages {
 		for _, c := range p.Columns {
-			if _, known := ids[c.Name]; !known {
-				ids[c.Name] = len(names)
-				names = append(names, c.Name)
+			if !slices.Contains(columns, Column{Name: c.Name}) {
+				columns = append(columns, Column{Name: c.Name})
 			}
 		}
 	}
-	for i, name := range names {
-		m.line("    participant c%d as %s", i, mermaidText(name))
-	}
+	m := newMermaid(h.Title, columns)
 	for _, p := range h.Pages {
-		m.Diagram, m.times, m.columns = p.Diagram, p.rowTimes(), nil
-		for _, c := range p.Columns {
-			m.columns = append(m.columns, ids[c.Name])
-		}
-		m.line("    Note over c0,c%d: %s", len(names)-1, mermaidText(p.Title()+"   "+p.statements()))
-		m.body()
+		title := p.Title() + "   " + strings.Join(p.Said, "; ")
+		m.line("    Note over c0,c%d: %s", len(columns)-1, mermaidText(title))
+		m.body(p.Diagram)
 	}
 	for _, n := range h.Notes {
 		m.line("    Note over c0: %s", mermaidText(n))

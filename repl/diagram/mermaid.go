@@ -8,28 +8,33 @@ import (
 // Mermaid returns the diagram as a Mermaid sequenceDiagram. Mermaid cannot draw a delayed message,
 // so one is drawn where it arrives and labelled with the time it was sent.
 func (d *Diagram) Mermaid() string {
-	m := mermaid{Diagram: d, times: d.rowTimes()}
-	m.line("---")
-	m.line("title: %s", mermaidTitle(d.Title()))
-	m.line("---")
-	m.line("sequenceDiagram")
-	for i, c := range d.Columns {
-		m.line("    participant %s as %s", m.id(i), mermaidText(c.Name))
-	}
-	m.body()
-	notes := d.Notes
+	columns, notes := d.Columns, d.Notes
 	if d.Empty() {
-		m.line("    participant c0 as " + Client)
-		notes = []string{notInTrace}
+		columns, notes = []Column{{Name: Client}}, []string{notInTrace}
 	}
+	m := newMermaid(d.Title(), columns)
+	m.body(d)
 	for _, n := range notes {
-		m.noteOver(0, n)
+		m.line("    Note over c0: %s", mermaidText(n))
 	}
 	return m.String()
 }
 
-// body writes all arrows and notes.
-func (m *mermaid) body() {
+// newMermaid writes the header, with a participant for each column. Their identifiers are c0, c1
+// and so on, which cannot collide with a Mermaid keyword.
+func newMermaid(title string, columns []Column) *mermaid {
+	m := &mermaid{ids: map[string]string{}}
+	m.line("---\ntitle: \"%s\"\n---\nsequenceDiagram", title)
+	for i, c := range columns {
+		m.ids[c.Name] = fmt.Sprint("c", i)
+		m.line("    participant c%d as %s", i, mermaidText(c.Name))
+	}
+	return m
+}
+
+// body writes all arrows and notes of a diagram.
+func (m *mermaid) body(d *Diagram) {
+	m.Diagram, m.times = d, d.rowTimes()
 	shown := ""
 	for i := range m.Rows {
 		if m.times != nil && m.times[i] != shown {
@@ -45,19 +50,13 @@ func (m *mermaid) body() {
 type mermaid struct {
 	*Diagram
 	strings.Builder
-	times   []string
-	columns []int // the Mermaid participant of each column; nil if the numbers are the same
+	times []string
+	ids   map[string]string // the participant of each column, by name
 }
 
 func (m *mermaid) line(format string, args ...any) { fmt.Fprintf(m, format+"\n", args...) }
 
-// id returns a column's identifier, which cannot collide with a Mermaid keyword.
-func (m *mermaid) id(column int) string {
-	if m.columns != nil {
-		column = m.columns[column]
-	}
-	return fmt.Sprintf("c%d", column)
-}
+func (m *mermaid) id(column int) string { return m.ids[m.Columns[column].Name] }
 
 func (m *mermaid) noteOver(column int, text string) {
 	m.line("    Note over %s: %s", m.id(column), mermaidText(text))
@@ -89,27 +88,15 @@ func (m *mermaid) item(row int, item *Item) {
 	case kindCommitPoint:
 		m.line("    Note over %s,%s: %s", m.id(0), m.id(len(m.Columns)-1), mermaidText("★ "+label))
 	default:
-		m.noteOver(item.From, markPrefix(item.Kind)+label)
+		if symbol := markSymbols[item.Kind]; symbol != "" {
+			label = symbol + " " + label
+		}
+		m.noteOver(item.From, label)
 	}
 }
 
 func (m *mermaid) arrow(item *Item, arrow, label string) {
 	m.line("    %s%s%s: %s", m.id(item.From), arrow, m.id(item.To), mermaidText(label))
-}
-
-// markPrefix returns a mark's symbol followed by a space, or "".
-func markPrefix(k Kind) string {
-	switch k {
-	case Written:
-		return "○ "
-	case Synced:
-		return "● "
-	case Crash, kindRecordLost:
-		return "✗ "
-	case Blocked:
-		return "⋮ "
-	}
-	return ""
 }
 
 // mermaidText escapes the characters that Mermaid or HTML would interpret.
@@ -124,6 +111,3 @@ func mermaidText(s string) string {
 	}
 	return b.String()
 }
-
-// mermaidTitle quotes the title as a YAML string.
-func mermaidTitle(s string) string { return `"` + s + `"` }

@@ -1,6 +1,11 @@
 package diagram
 
-import "conclave/internal/draw/svg"
+import (
+	"slices"
+	"strings"
+
+	"conclave/internal/draw/svg"
+)
 
 // Dimensions of an SVG diagram, in pixels unless noted.
 const (
@@ -189,18 +194,14 @@ func (p *painter) boxWidth(i int) int {
 }
 
 func (p *painter) role(name string) string {
-	for _, n := range p.Participants {
-		if n == name && n == p.Coordinator {
-			return "coordinator, participant"
-		}
-		if n == name {
-			return "participant"
-		}
-	}
+	var roles []string
 	if name == p.Coordinator {
-		return "coordinator"
+		roles = append(roles, "coordinator")
 	}
-	return ""
+	if slices.Contains(p.Participants, name) {
+		roles = append(roles, "participant")
+	}
+	return strings.Join(roles, ", ")
 }
 
 // drawTimes writes the time in the left margin wherever it changes.

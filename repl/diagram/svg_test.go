@@ -43,7 +43,7 @@ func TestFormatTime(t *testing.T) {
 		0: "0", 1: "1ns", 999: "999ns", 1500: "1.5µs", 12_400_000: "12.4ms", 1_755_912: "1.76ms",
 		100e6: "100ms", 1e9: "1s", 61.25e9: "61.3s", 3600e9: "3600s", 999_999: "1000µs",
 	} {
-		if got := formatTime(ns, 3); got != want {
+		if got := formatTime(ns); got != want {
 			t.Errorf("%d is %s, want %s", ns, got, want)
 		}
 	}

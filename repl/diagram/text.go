@@ -1,6 +1,7 @@
 package diagram
 
 import (
+	"slices"
 	"strings"
 
 	"conclave/internal/draw/cells"
@@ -21,28 +22,18 @@ func (l Line) String() string { return cells.Line(l.Spans).String() }
 
 // Text returns the diagram as plain text, at most width columns wide.
 func (d *Diagram) Text(width int) string {
-	var b strings.Builder
 	title := phrase.Cut(d.Title(), width)
-	b.WriteString(title)
-	b.WriteString("\n")
 	if d.Empty() {
-		b.WriteString(phrase.Cut(notInTrace, width))
-		b.WriteString("\n")
-		return b.String()
+		return title + "\n" + phrase.Cut(notInTrace, width) + "\n"
 	}
-	b.WriteString("\n")
+	lines := []string{title, ""}
 	for _, l := range d.Lines(width) {
-		b.WriteString(l.String())
-		b.WriteString("\n")
+		lines = append(lines, l.String())
 	}
 	if foot := d.Foot(width); len(foot) > 0 {
-		b.WriteString("\n")
-		for _, l := range foot {
-			b.WriteString(l)
-			b.WriteString("\n")
-		}
+		lines = append(append(lines, ""), foot...)
 	}
-	return b.String()
+	return strings.Join(lines, "\n") + "\n"
 }
 
 // Lines returns the column names and the rows, without title or footer, for a front end that adds
@@ -56,7 +47,8 @@ func (d *Diagram) Lines(width int) []Line {
 	for i := range d.Rows {
 		lines = append(lines, t.row(i)...)
 	}
-	return append(lines, t.trailer())
+	// A last line of lifelines shows their final state.
+	return append(lines, Line{t.lifelines(&d.Rows[len(d.Rows)-1]).Line(t.limit), -1})
 }
 
 // Foot returns the footer: the legend, and the notes on what is not drawn.
@@ -83,34 +75,27 @@ func (d *Diagram) Foot(width int) []string {
 }
 
 // legend returns the legend entries for the symbols that the diagram uses.
-func (d *Diagram) legend() []string {
-	var written, synced, bad, doubt bool
-	for i := range d.Rows {
-		for _, item := range d.Rows[i].Items {
-			written = written || item.Kind == Written
-			synced = synced || item.Kind == Synced
-			switch item.Kind {
-			case kindRecordLost, Crash, Lost, Refused:
-				bad = true
-			}
+func (d *Diagram) legend() (entries []string) {
+	has, hasDoubt := map[Kind]bool{}, false
+	for _, row := range d.Rows {
+		for _, item := range row.Items {
+			has[item.Kind] = true
 		}
-		for _, l := range d.Rows[i].Lives {
-			doubt = doubt || l == InDoubt
-		}
+		hasDoubt = hasDoubt || slices.Contains(row.Lives, InDoubt)
 	}
-	var words []string
-	for _, w := range []struct {
-		is   bool
-		text string
-	}{
-		{synced, "● synced"}, {written, "○ written, not yet synced"},
-		{bad, "✗ lost, or node down"}, {doubt, "║ in doubt"},
-	} {
-		if w.is {
-			words = append(words, w.text)
-		}
+	if has[Synced] {
+		entries = append(entries, "● synced")
 	}
-	return words
+	if has[Written] {
+		entries = append(entries, "○ written, not yet synced")
+	}
+	if has[kindRecordLost] || has[Crash] || has[Lost] || has[Refused] {
+		entries = append(entries, "✗ lost, or node down")
+	}
+	if hasDoubt {
+		entries = append(entries, "║ in doubt")
+	}
+	return entries
 }
 
 // fillTruncated is like phrase.Fill, but truncates an item that is wider than a line.
@@ -290,11 +275,6 @@ func (t *textLayout) lifelines(row *Row) cells.Buffer {
 		}
 	}
 	return c
-}
-
-// trailer returns a line of lifelines that follows the last row and shows their final state.
-func (t *textLayout) trailer() Line {
-	return Line{t.lifelines(&t.Rows[len(t.Rows)-1]).Line(t.limit), -1}
 }
 
 // row draws row i, using several lines if its marks do not fit on one.

@@ -23,21 +23,18 @@ func (t *textLayout) draw(c cells.Buffer, item *Item, row *Row, level int) {
 	}
 }
 
+var markSymbols = map[Kind]string{
+	Written: "○", Synced: "●", kindRecordLost: "✗", Crash: "✗", Blocked: "⋮",
+}
+
 // symbol returns the character that represents a mark on its lifeline.
 func (t *textLayout) symbol(item *Item, row *Row) string {
-	switch item.Kind {
-	case kindSelfMessage:
-		return joint(t.life(item.From, row), true)
-	case Written:
-		return "○"
-	case Synced:
-		return "●"
-	case kindRecordLost, Crash:
-		return "✗"
-	case Blocked:
-		return "⋮"
-	}
-	if t.life(item.From, row) == InDoubt {
+	switch life := t.life(item.From, row); {
+	case item.Kind == kindSelfMessage:
+		return joint(life, true)
+	case markSymbols[item.Kind] != "":
+		return markSymbols[item.Kind]
+	case life == InDoubt:
 		return "║"
 	}
 	return "│"
@@ -117,26 +114,22 @@ func (t *textLayout) arrow(c cells.Buffer, item *Item, row *Row) {
 	from, to := t.at(item.From), t.at(item.To)
 	right := from < to
 	lo, hi := min(from, to), max(from, to)
-	line := "─"
-	switch item.Kind {
-	case Leaves, Arrives, kindInFlight:
-		line = "╌"
-	case LocalResult:
-		line = " "
-	}
 	begin, end := lo+1, hi // the cells of the line
-	switch {
-	case item.Kind == LocalResult:
+	switch item.Kind {
+	case LocalResult:
 		end = min(t.x[1], lo+4+phrase.Width(item.Labels[0]))
-	case item.Kind == Leaves || item.Kind == kindInFlight || item.Kind == Lost:
+	case Leaves, kindInFlight, Lost:
 		begin, end = shorten(begin, end, right)
-	case item.Kind == Arrives:
+	case Arrives:
 		begin, end = shorten(begin, end, !right)
 	}
-	if line == "─" || item.Kind == LocalResult {
-		c.Put(begin, strings.Repeat(line, end-begin), item.Tone)
-	} else {
+	switch item.Kind {
+	case Leaves, Arrives, kindInFlight:
 		t.dash(c, begin, end, item.Tone)
+	case LocalResult:
+		c.Put(begin, strings.Repeat(" ", end-begin), item.Tone)
+	default:
+		c.Put(begin, strings.Repeat("─", end-begin), item.Tone)
 	}
 	if item.Kind != Arrives && item.Kind != LocalResult {
 		c.Put(from, joint(t.life(item.From, row), right), item.Tone)
@@ -173,17 +166,14 @@ func (t *textLayout) arrowhead(c cells.Buffer, item *Item, begin, end int, right
 	}
 	switch item.Kind {
 	case Leaves, kindInFlight:
-		return
 	case Lost:
-		symbol = "✗"
+		c.Put(x, "✗", Bad)
 	case Refused:
 		c.Put(t.at(item.To), "✗", Bad)
+		c.Put(x, symbol, item.Tone)
+	default:
+		c.Put(x, symbol, item.Tone)
 	}
-	tone := item.Tone
-	if item.Kind == Lost {
-		tone = Bad
-	}
-	c.Put(x, symbol, tone)
 }
 
 // placeLabel writes an arrow's label into its line. The label goes next to the sender, or next to

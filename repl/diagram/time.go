@@ -12,8 +12,8 @@ var units = []struct {
 	ns   int64
 }{{"s", 1e9}, {"ms", 1e6}, {"µs", 1e3}, {"ns", 1}}
 
-// formatTime formats a time with the given number of significant digits: 12.4ms, 1.76s, 100ms.
-func formatTime(ns int64, digits int) string {
+// formatTime formats a time with three significant digits: 12.4ms, 1.76s, 100ms.
+func formatTime(ns int64) string {
 	if ns == 0 {
 		return "0"
 	}
@@ -22,7 +22,7 @@ func formatTime(ns int64, digits int) string {
 			continue
 		}
 		whole := strconv.FormatInt(ns/u.ns, 10)
-		decimals := max(digits-len(whole), 0)
+		decimals := max(3-len(whole), 0)
 		text := big.NewRat(ns, u.ns).FloatString(decimals)
 		if decimals > 0 {
 			text = strings.TrimRight(strings.TrimRight(text, "0"), ".")
@@ -43,9 +43,9 @@ func (d *Diagram) rowTimes() []string {
 	texts := make([]string, len(d.Rows))
 	for i := range d.Rows {
 		if relative {
-			texts[i] = "+" + formatTime(d.Rows[i].Time-first, 3)
+			texts[i] = "+" + formatTime(d.Rows[i].Time-first)
 		} else {
-			texts[i] = formatTime(d.Rows[i].Time, 3)
+			texts[i] = formatTime(d.Rows[i].Time)
 		}
 	}
 	return texts
