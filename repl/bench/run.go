@@ -117,7 +117,8 @@ func (r *run) measure(wait func()) (*outcome, error) {
 	all.Wait()
 	o := &outcome{config: r.config, elapsed: time.Since(r.start), conflicts: r.conflicts.Load()}
 	after := r.counters()
-	o.messages, o.records, o.syncs = after[0]-before[0], after[1]-before[1], after[2]-before[2]
+	spent := func(name string) int64 { return after[name] - before[name] }
+	o.messages, o.records, o.syncs = spent("messages"), spent("records"), spent("syncs")
 	for _, c := range clients {
 		if c.err != nil {
 			return nil, c.err
@@ -130,19 +131,13 @@ func (r *run) measure(wait func()) (*outcome, error) {
 	return o, r.audit()
 }
 
-// counters returns the cluster's totals of messages, log records and syncs.
-func (r *run) counters() (n [3]int64) {
+// counters returns the cluster's statistics by name.
+func (r *run) counters() map[string]int64 {
+	values := map[string]int64{}
 	for _, s := range r.cluster.Stats() {
-		switch s.Name {
-		case "messages":
-			n[0] = s.Value
-		case "records":
-			n[1] = s.Value
-		case "syncs":
-			n[2] = s.Value
-		}
+		values[s.Name] = s.Value
 	}
-	return n
+	return values
 }
 
 // loop runs transactions until the run is stopped or one fails with an error that cannot be
@@ -151,15 +146,14 @@ func (c *client) loop() {
 	for !c.stop.Load() {
 		c.pickKeys()
 		began := time.Now()
-		info, err := c.workload.attempt(c)
-		for ; autocommit.IsRetryable(err) && !c.stop.Load(); info, err = c.workload.attempt(c) {
+		info, err := c.attempt()
+		for ; autocommit.IsRetryable(err); info, err = c.attempt() {
 			c.conflicts.Add(1)
+			if c.stop.Load() {
+				return
+			}
 		}
-		switch {
-		case autocommit.IsRetryable(err):
-			c.conflicts.Add(1)
-			return
-		case err != nil:
+		if err != nil {
 			c.err = err
 			c.stop.Store(true)
 			return

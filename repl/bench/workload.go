@@ -12,18 +12,19 @@ import (
 // workload is one kind of transaction.
 type workload struct {
 	name, description string
-	// attempt runs the transaction once. Its keys were chosen by pickKeys, so a retry uses the same
+	// body runs between BEGIN and COMMIT. Its keys were chosen by pickKeys, so a retry uses the same
 	// ones.
-	attempt func(c *client) (engine.CommitInfo, error)
+	body       func(c *client, t Txn) error
+	isReadOnly bool
 }
 
 var workloads = []workload{
-	{"transfer", "read two balances on two nodes, move money from one to the other", transfer},
-	{"update", "read a value and write it", update},
-	{"read", "read ten values", readTen},
-	{"mix", "half single reads, half updates, on Zipf-distributed keys", mix},
-	{"scan", "read a hundred pairs in order", scan},
-	{"hot", "transfers among ten keys", transfer},
+	{"transfer", "read two balances on two nodes, move money from one to the other", transfer, false},
+	{"update", "read a value and write it", update, false},
+	{"read", "read ten values", readTen, true},
+	{"mix", "half single reads, half updates, on Zipf-distributed keys", mix, false},
+	{"scan", "read a hundred pairs in order", scan, true},
+	{"hot", "transfers among ten keys", transfer, false},
 }
 
 // findWorkload returns the workload with the given name.
@@ -90,20 +91,21 @@ func (c *client) pickKeys() {
 
 func (c *client) nodeOf(key int) int { return key * c.nodes / len(c.keys) }
 
-func transfer(c *client) (engine.CommitInfo, error) {
-	t, err := c.begin(c.number, engine.TxnOptions{})
+// attempt runs the transaction once.
+func (c *client) attempt() (engine.CommitInfo, error) {
+	t, err := c.begin(c.number, engine.TxnOptions{ReadOnly: c.workload.isReadOnly || c.readOnly})
 	if err != nil {
 		return engine.CommitInfo{}, err
 	}
-	if err := c.move(t); err != nil {
+	if err := c.workload.body(c, t); err != nil {
 		t.Rollback()
 		return engine.CommitInfo{}, err
 	}
 	return t.Commit()
 }
 
-// move moves one unit from the first key to the second.
-func (c *client) move(t Txn) error {
+// transfer moves one unit from the first key to the second.
+func transfer(c *client, t Txn) error {
 	for i, delta := range [...]int64{-1, 1} {
 		key := c.keys[[...]int{c.first, c.second}[i]]
 		value, _, err := t.Get(key)
@@ -121,64 +123,43 @@ func (c *client) move(t Txn) error {
 	return nil
 }
 
-func update(c *client) (engine.CommitInfo, error) {
-	t, err := c.begin(c.number, engine.TxnOptions{})
-	if err != nil {
-		return engine.CommitInfo{}, err
-	}
+func update(c *client, t Txn) error {
 	value, _, err := t.Get(c.keys[c.first])
-	if err == nil {
-		err = t.Put(c.keys[c.first], strings.Clone(value))
-	}
 	if err != nil {
-		t.Rollback()
-		return engine.CommitInfo{}, err
+		return err
 	}
-	return t.Commit()
+	return t.Put(c.keys[c.first], strings.Clone(value))
 }
 
-func readTen(c *client) (engine.CommitInfo, error) { return c.read(10) }
+func readTen(c *client, t Txn) error { return c.read(t, 10) }
 
 // read reads n widely spaced keys, starting at the first key.
-func (c *client) read(n int) (engine.CommitInfo, error) {
-	t, err := c.begin(c.number, engine.TxnOptions{ReadOnly: true})
-	if err != nil {
-		return engine.CommitInfo{}, err
-	}
+func (c *client) read(t Txn, n int) error {
 	for i := range n {
 		if _, _, err := t.Get(c.keys[(c.first+i*7919)%len(c.keys)]); err != nil { // a prime stride
-			t.Rollback()
-			return engine.CommitInfo{}, err
+			return err
 		}
 	}
-	return t.Commit()
+	return nil
 }
 
-func mix(c *client) (engine.CommitInfo, error) {
+func mix(c *client, t Txn) error {
 	if c.readOnly {
-		return c.read(1)
+		return c.read(t, 1)
 	}
-	return update(c)
+	return update(c, t)
 }
 
-func scan(c *client) (engine.CommitInfo, error) {
-	t, err := c.begin(c.number, engine.TxnOptions{ReadOnly: true})
-	if err != nil {
-		return engine.CommitInfo{}, err
-	}
+func scan(c *client, t Txn) error {
 	n := 0
-	err = t.Scan(c.keys[c.first], "", scanLength, func(string, string) bool {
+	err := t.Scan(c.keys[c.first], "", scanLength, func(string, string) bool {
 		n++
 		return true
 	})
 	if want := min(scanLength, len(c.keys)-c.first); err == nil && n != want {
-		err = fmt.Errorf("a scan saw %d pairs of %d", n, want)
+		return fmt.Errorf("a scan saw %d pairs of %d", n, want)
 	}
-	if err != nil {
-		t.Rollback()
-		return engine.CommitInfo{}, err
-	}
-	return t.Commit()
+	return err
 }
 
 // newZipf returns a Zipf distribution over the numbers below n. rand.Zipf requires an exponent
