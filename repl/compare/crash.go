@@ -147,19 +147,17 @@ func Crashes(names []string, seed uint64) *CrashTable {
 }
 
 // legend explains the table.
-var legend = []string{
-	"n1 coordinates a write to kim on n2 and zoe on n3, and crashes at the point. " +
-		"Each cell is what the next GETs of the two keys observe.",
-	"Blocked: the readers wait until n1 recovers. " +
-		"Half done: only one key gets its new value, which violates atomicity.",
-}
-
 func (t *CrashTable) legend() []string {
-	if !slices.Contains(t.names, protocol.Percolator.String()) {
-		return legend
+	lines := []string{
+		"n1 coordinates a write to kim on n2 and zoe on n3, and crashes at the point. " +
+			"Each cell is what the next GETs of the two keys observe.",
+		"Blocked: the readers wait until n1 recovers. " +
+			"Half done: only one key gets its new value, which violates atomicity.",
 	}
-	return append(slices.Clip(legend),
-		"After ttl: the readers wait until a lock is older than lock-ttl.")
+	if slices.Contains(t.names, protocol.Percolator.String()) {
+		lines = append(lines, "After ttl: the readers wait until a lock is older than lock-ttl.")
+	}
+	return lines
 }
 
 // Rows returns the table with one short value per cell, and its legend.

@@ -13,8 +13,10 @@ import (
 // decision differs, the participant logs it but keeps its data as the heuristic decision left it
 // (rule D7). So neither the outcome nor the log records alone say where the writes took effect.
 
-// heuristicPlaces returns where a transaction was heuristically committed, and where aborted.
-func heuristicPlaces(status *engine.StatusView) (committed, aborted []string) {
+// describeHeuristics returns a clause on a transaction's heuristic decisions, or "" if it has none.
+// isWrong reports whether they contradict the real decision.
+func describeHeuristics(status *engine.StatusView) (clause string, isWrong bool) {
+	var committed, aborted []string
 	for _, h := range status.Heuristics {
 		if h.Commit {
 			committed = append(committed, h.Participant)
@@ -22,13 +24,6 @@ func heuristicPlaces(status *engine.StatusView) (committed, aborted []string) {
 			aborted = append(aborted, h.Participant)
 		}
 	}
-	return committed, aborted
-}
-
-// describeHeuristics returns a clause on a transaction's heuristic decisions, or "" if it has none.
-// isWrong reports whether they contradict the real decision.
-func describeHeuristics(status *engine.StatusView) (clause string, isWrong bool) {
-	committed, aborted := heuristicPlaces(status)
 	switch {
 	case status.Outcome == view.OutcomeCommitted && aborted != nil:
 		return fmt.Sprintf("a heuristic decision aborted it on %s, where its writes are lost",

@@ -38,22 +38,19 @@ func (e *explanation) explainInDoubt(d *engine.InDoubtView) {
 	if d.Precommit != 0 {
 		prepared += ", and knows that all participants voted yes (PRECOMMITTED)"
 	}
-	if d.Reachable && d.Verdict == view.DecisionUndecided {
+	switch {
+	case d.Reachable && d.Verdict == view.DecisionUndecided:
 		e.explainUndecided(d, prepared)
-		return
-	}
 	// Under three-phase commit the participants decide among themselves, unless the coordinator can
 	// tell them that it has committed.
-	if d.Terminates && !(d.Reachable && d.Verdict == view.DecisionCommit) {
+	case d.Terminates && !(d.Reachable && d.Verdict == view.DecisionCommit):
 		e.explainTermination(d, prepared)
-		return
-	}
-	if d.Anchor != "" { // replicated: a range stores the decision
+	case d.Anchor != "": // replicated: a range stores the decision
 		e.explainAnchored(d, prepared)
-		return
+	default:
+		e.addf("%s; %s.", prepared, e.describeInquiries(d))
+		e.explainDecision(d)
 	}
-	e.addf("%s; %s.", prepared, e.describeInquiries(d))
-	e.explainDecision(d)
 }
 
 // describeInquiries says what the participant's inquiries have found so far.
@@ -119,24 +116,21 @@ func (e *explanation) explainDecision(d *engine.InDoubtView) {
 // explainUndecided explains a prepared transaction whose coordinator is up and has not decided.
 func (e *explanation) explainUndecided(d *engine.InDoubtView, prepared string) {
 	progress, _ := e.commitProgress(d.Txn) // the coordinator's state; zero if it has none
-	if progress.Phase == view.PhasePrecommitting {
+	switch {
+	case progress.Phase == view.PhasePrecommitting:
 		e.addf("%s. Its coordinator %s %s.", prepared, d.Coordinator, describePrecommit(&progress))
-		e.suggestNext()
-		return
-	}
-	if progress.Phase != view.PhaseVoting || len(progress.Missing) == 0 {
+	case progress.Phase != view.PhaseVoting || len(progress.Missing) == 0:
 		e.addf("%s, and its coordinator %s is about to decide.", prepared, d.Coordinator)
 		e.explainRanges(d.Txn)
-		e.suggestNext()
-		return
+	default:
+		e.addf("T%d is undecided: its coordinator %s is waiting for the vote of %s.", d.Txn,
+			d.Coordinator, phrase.And(progress.Missing))
+		if wait := e.findWait(d.Txn); wait != nil {
+			e.addf("There its PREPARE waits for %s, %s.", quoteKey(wait.Key), e.describeHolder(wait))
+			e.explainHolderOpen(wait)
+			return
+		}
+		e.explainRanges(d.Txn)
 	}
-	e.addf("T%d is undecided: its coordinator %s is waiting for the vote of %s.", d.Txn, d.Coordinator,
-		phrase.And(progress.Missing))
-	if wait := e.findWait(d.Txn); wait != nil {
-		e.addf("There its PREPARE waits for %s, %s.", quoteKey(wait.Key), e.describeHolder(wait))
-		e.explainHolderOpen(wait)
-		return
-	}
-	e.explainRanges(d.Txn)
 	e.suggestNext()
 }

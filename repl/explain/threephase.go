@@ -110,12 +110,13 @@ func (e *explanation) explainSplit(txn uint64) bool {
 		return false
 	}
 	status, _ := e.Cluster.Status(txn)
+	part := describeSplit(&status)
 	if status.Split {
-		e.addf("T%d has ended, and %s.", txn, describeSplit(&status))
+		e.addf("T%d has ended, and %s.", txn, part)
 		e.addf("Three-phase commit assumes that a silent node has crashed, but it may be partitioned.")
 		e.addf("Both decisions are final, so the data must be fixed manually. CHECK shows the keys.")
-	} else if part := describeSplit(&status); part != "" {
+	} else if part != "" {
 		e.addf("T%d has failed, but %s. Those writes are not rolled back.", txn, part)
 	}
-	return describeSplit(&status) != ""
+	return part != ""
 }
