@@ -43,7 +43,7 @@ func (p *Program) appendAfter(
 
 // placeGate records the position of an AFTER within its session.
 func (p *Program) placeGate(name string) {
-	if g, is := p.gates[name]; is && p.has(g.session) {
+	if g, is := p.gates[name]; is && p.threadIndex(g.session) >= 0 {
 		for _, st := range p.thread(g.session).stmts {
 			if st.Node != nil {
 				g.position++
@@ -59,24 +59,16 @@ func (run *runner) isGated(i int) bool {
 	if g.position == 0 {
 		return false
 	}
-	t := run.progressOf(g.session)
+	t := &run.threads[run.program.threadIndex(g.session)]
 	return t.next < g.position || t.next == g.position && t.busy
-}
-
-// progressOf returns the state of a session's thread, or nil if it has none.
-func (run *runner) progressOf(name string) *progress {
-	i := slices.IndexFunc(run.program.threads, func(t *thread) bool { return t.session == name })
-	if i < 0 {
-		return nil
-	}
-	return &run.threads[i]
 }
 
 // onBackgroundResult applies a result's consequences for other sessions. It reports whether the
 // result came from background work, which has no thread to update.
 func (run *runner) onBackgroundResult(r *session.Result) bool {
 	if kill, is := r.Stmt.(lang.KillClient); is {
-		if t := run.progressOf(kill.Session); t != nil {
+		if i := run.program.threadIndex(kill.Session); i >= 0 {
+			t := &run.threads[i]
 			t.busy, t.open = false, false
 			t.cancelPending()
 		}

@@ -23,24 +23,20 @@ func (s *search) script(path []transition) string {
 		w.eventPrefix = w.operator + ": "
 	}
 	for i, tr := range path {
-		killAt := ""
 		if tr.crashAt != 0 {
 			at := tr.crashAt.point()
-			killAt = fmt.Sprintf("%s: KILL %s AT %s", w.operator, at.node, at.name)
+			killAt := fmt.Sprintf("%s: KILL %s AT %s", w.operator, at.node, at.name)
 			if at.nth > 1 {
 				killAt += fmt.Sprintf(" %d", at.nth)
 			}
+			w.lines = append(w.lines, killAt)
 		}
-		text := w.statementFor(run, tr)
+		w.lines = append(w.lines, w.statementFor(run, tr))
 		// If the last transition fails or panics, that is the violation, and the script ends with
-		// it.
-		if i == len(path)-1 && run.tryApply(tr) != "" {
-			w.lines = append(w.lines, nonempty(killAt, text)...)
+		// it. The search has applied the earlier ones without error.
+		if run.tryApply(tr) != "" && i == len(path)-1 {
 			return w.render(run, s.violation)
-		} else if i < len(path)-1 {
-			_ = run.tryApply(tr) // the search has already applied it without error
 		}
-		w.lines = append(w.lines, nonempty(killAt, text)...)
 		w.expectRecoverError(run, tr)
 		for _, m := range run.immediate {
 			w.lines = append(w.lines, w.eventPrefix+statement(m))
@@ -57,15 +53,6 @@ type scriptWriter struct {
 	operator    string // the session that issues the fault statements
 	eventPrefix string // the session prefix of DELIVER, STEP and their like
 	lines       []string
-}
-
-func nonempty(lines ...string) (list []string) {
-	for _, l := range lines {
-		if l != "" {
-			list = append(list, strings.Split(l, "\n")...)
-		}
-	}
-	return list
 }
 
 // statementFor returns the statement that performs a transition.
@@ -129,13 +116,9 @@ func (s *search) finalChecks(run *runner) []string {
 		return []string{s.program.check}
 	case run.inDoubt() != "":
 		return []string{"AUTO ON", "ADVANCE 1m", "LOCKS => ROWS 0"}
-	}
-	for i := range run.threads {
-		if run.threads[i].busy {
-			name := s.program.threads[i].session
-			// fails with BUSY while the session waits
-			return []string{"AUTO ON", "ADVANCE 1m", name + ": BEGIN => OK"}
-		}
+	case run.firstBusy() >= 0: // BEGIN fails with BUSY while the session waits
+		name := s.program.threads[run.firstBusy()].session
+		return []string{"AUTO ON", "ADVANCE 1m", name + ": BEGIN => OK"}
 	}
 	return []string{"CHECK"}
 }
@@ -161,12 +144,12 @@ func (w *scriptWriter) render(run *runner, violation string) string {
 func (p *Program) setupLines(run *runner) (lines []string) {
 	cfg, setup := p.clusterConfig()
 	var cluster lang.Cluster
-	if cfg.splits != nil || cfg.nodes != 0 {
-		nodes := max(cfg.nodes, len(cfg.splits)+1)
-		cluster = lang.Cluster{HasNodes: true, Nodes: lang.N(int64(nodes)), Split: cfg.splits}
+	if cfg.Splits != nil || cfg.Nodes != 0 {
+		nodes := max(cfg.Nodes, len(cfg.Splits)+1)
+		cluster = lang.Cluster{HasNodes: true, Nodes: lang.N(int64(nodes)), Split: cfg.Splits}
 	}
-	if cfg.replicas > 1 {
-		cluster.HasReplicas, cluster.Replicas = true, lang.N(int64(cfg.replicas))
+	if cfg.Replicas > 1 {
+		cluster.HasReplicas, cluster.Replicas = true, lang.N(int64(cfg.Replicas))
 	}
 	seed, err := run.cluster.Explorer().SeedForTails()
 	switch {
@@ -174,8 +157,8 @@ func (p *Program) setupLines(run *runner) (lines []string) {
 		lines = append(lines, "# "+err.Error())
 	case run.cluster.Explorer().HadUnsyncedTail():
 		cluster.HasSeed, cluster.Seed = true, lang.N(int64(seed))
-	case cfg.seed != 0:
-		cluster.HasSeed, cluster.Seed = true, lang.N(int64(cfg.seed))
+	case cfg.Seed != 0:
+		cluster.HasSeed, cluster.Seed = true, lang.N(int64(cfg.Seed))
 	}
 	if text := lang.Canonical(cluster); text != "CLUSTER" {
 		lines = append(lines, text)

@@ -91,9 +91,8 @@ func (run *runner) outcome() (o outcome) {
 // addTerminal records a terminal state and its outcome.
 func (s *search) addTerminal(i int32, exp *expansion) {
 	key := fmt.Sprintf("%q", exp.terminal.outcome)
-	if !s.hasOutcome[key] {
-		s.hasOutcome[key] = true
-		s.outcomes = append(s.outcomes, exp.terminal.outcome)
+	if _, known := s.outcomes[key]; !known {
+		s.outcomes[key] = exp.terminal.outcome
 		s.answers.addUnanswered(exp.terminal.outcome)
 	}
 	s.terminals = append(s.terminals, terminal{i, exp.terminal.blocked})
@@ -104,17 +103,13 @@ func (s *search) addTerminal(i int32, exp *expansion) {
 
 // hasOwnFaults reports whether the program itself partitions the network or damages a disk.
 func (p *Program) hasOwnFaults() bool {
-	isFault := func(st lang.Statement) bool {
-		switch st.Node.(type) {
+	return p.contains(func(st lang.Stmt) bool {
+		switch st.(type) {
 		case lang.Partition, lang.Disk, lang.Corrupt:
 			return true
 		}
 		return false
-	}
-	return slices.ContainsFunc(p.setup, isFault) ||
-		slices.ContainsFunc(p.threads, func(t *thread) bool {
-			return slices.ContainsFunc(t.stmts, func(st step) bool { return isFault(st.Statement) })
-		})
+	})
 }
 
 // inDoubt describes one in-doubt transaction, or returns "" if there is none. A Percolator lock
@@ -140,15 +135,19 @@ func (run *runner) inDoubt() string {
 	return ""
 }
 
+// firstBusy returns the index of the first thread whose statement has not completed, or -1.
+func (run *runner) firstBusy() int {
+	return slices.IndexFunc(run.threads, func(t progress) bool { return t.busy })
+}
+
 // waiting names a statement that has not completed, or returns "" if all have.
 func (run *runner) waiting() string {
-	for i := range run.threads {
-		if t := &run.threads[i]; t.busy {
-			th := run.program.threads[i]
-			return th.session + "'s " + th.stmts[t.next-1].Canonical()
-		}
+	i := run.firstBusy()
+	if i < 0 {
+		return ""
 	}
-	return ""
+	t := run.program.threads[i]
+	return t.session + "'s " + t.stmts[run.threads[i].next-1].Canonical()
 }
 
 // hasIdleOpenTxn reports whether a session that is not waiting has an open transaction.
@@ -157,19 +156,13 @@ func (run *runner) hasIdleOpenTxn() bool {
 }
 
 // explainWait returns the output of the WHY statement for the first waiting session.
-func (run *runner) explainWait() string {
-	for i := range run.threads {
-		if run.threads[i].busy {
-			name := run.program.threads[i].session
-			return run.textOf(lang.Statement{Node: lang.Why{Session: name}})
-		}
+func (run *runner) explainWait() (text string) {
+	i := run.firstBusy()
+	if i < 0 {
+		return run.inDoubt()
 	}
-	return run.inDoubt()
-}
-
-func (run *runner) textOf(st lang.Statement) string {
-	text := ""
-	for _, r := range run.sessions.Execute(st, session.Place{File: run.program.Name}) {
+	why := lang.Statement{Node: lang.Why{Session: run.program.threads[i].session}}
+	for _, r := range run.sessions.Execute(why, session.Place{File: run.program.Name}) {
 		text += r.Text
 	}
 	return text

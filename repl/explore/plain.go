@@ -17,30 +17,23 @@ import (
 // reductions returns the engine's reductions for the program, which are off unless it is plain.
 // mayAllCrash says whether the search can have all nodes down at once.
 func (p *Program) reductions(mayAllCrash bool) enginehook.Reductions {
-	if !p.isReducible() || p.stopOnError {
+	if !p.isReducible() || p.stopOnError || p.contains(func(st lang.Stmt) bool { return !isPlain(st) }) {
 		return enginehook.Reductions{}
 	}
 	r := enginehook.Reductions{On: true, SkipProbes: true, OneWriter: !mayAllCrash && p.hasOneWriter()}
 	// A CHECK may demand more than a transaction's own level, and then any read can be on a cycle.
-	r.ForgetReads = p.level == engine.CheckOwn
-	stmts := slices.Clone(p.setup)
-	for _, t := range p.threads {
-		for i := range t.stmts {
-			stmts = append(stmts, t.stmts[i].Statement)
-		}
-	}
-	for _, st := range stmts {
-		if !isPlain(st.Node) {
-			return enginehook.Reductions{}
-		}
-		switch node := st.Node.(type) {
-		case lang.Set:
-			r.ForgetReads = r.ForgetReads && node.Word != string(lang.Serializable)
-		case lang.Begin:
-			r.ForgetReads = r.ForgetReads && node.Isolation != lang.Serializable
-		}
-	}
+	r.ForgetReads = p.level == engine.CheckOwn && !p.contains(selectsSerializable)
 	return r
+}
+
+func selectsSerializable(st lang.Stmt) bool {
+	switch st := st.(type) {
+	case lang.Set:
+		return st.Word == string(lang.Serializable)
+	case lang.Begin:
+		return st.Isolation == lang.Serializable
+	}
+	return false
 }
 
 // hasOneWriter reports whether at most one transaction after the setup writes or locks. It assumes

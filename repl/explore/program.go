@@ -20,7 +20,7 @@ type Program struct {
 	threads      []*thread
 	ignored      []lang.Statement // ignored statements, such as those that order events
 	kills        bool             // the script itself crashes nodes
-	base         clusterConfig    // the default cluster configuration
+	base         session.Config   // the default cluster configuration
 	level        engine.Level     // the level that every state is checked against, set by CHECK
 	check        string           // the text of that CHECK
 	gates        map[string]gate  // for the sessions that model an AFTER
@@ -227,53 +227,44 @@ func setupEnd(stmts []lang.Statement) (end int) {
 
 // thread returns the thread of a session, creating it if necessary.
 func (p *Program) thread(session string) *thread {
-	for _, t := range p.threads {
-		if t.session == session {
-			return t
-		}
+	if i := p.threadIndex(session); i >= 0 {
+		return p.threads[i]
 	}
 	t := &thread{session: session}
 	p.threads = append(p.threads, t)
 	return t
 }
 
-// prepares reports whether the program contains PREPARE name.
-func (p *Program) prepares() bool {
-	is := func(st lang.Statement) bool { return lang.Keyword(st.Node) == "PREPARE" }
-	return slices.ContainsFunc(p.setup, is) || slices.ContainsFunc(p.threads, func(t *thread) bool {
-		return slices.ContainsFunc(t.stmts, func(st step) bool { return is(st.Statement) })
-	})
+// contains reports whether a statement of the setup or of a thread matches.
+func (p *Program) contains(matches func(lang.Stmt) bool) bool {
+	return slices.ContainsFunc(p.setup, func(st lang.Statement) bool { return matches(st.Node) }) ||
+		slices.ContainsFunc(p.threads, func(t *thread) bool {
+			return slices.ContainsFunc(t.stmts, func(st step) bool { return matches(st.Node) })
+		})
 }
 
 // operator returns an unused session name, for the fault statements of a counterexample.
 func (p *Program) operator() string {
 	name := "op"
-	for p.has(name) {
+	for p.threadIndex(name) >= 0 {
 		name += "-"
 	}
 	return name
 }
 
-func (p *Program) has(session string) bool {
-	return slices.ContainsFunc(p.threads, func(t *thread) bool { return t.session == session })
-}
-
-// clusterConfig describes a new cluster. Zero values mean the defaults.
-type clusterConfig struct {
-	nodes    int
-	seed     uint64
-	splits   []string
-	replicas int
+// threadIndex returns the index of a session's thread, or -1.
+func (p *Program) threadIndex(session string) int {
+	return slices.IndexFunc(p.threads, func(t *thread) bool { return t.session == session })
 }
 
 // On sets the cluster configuration to use where the script does not give one.
 func (p *Program) On(c session.Config) {
-	p.base = clusterConfig{c.Nodes, c.Seed, c.Splits, c.Replicas}
+	p.base = session.Config{Nodes: c.Nodes, Seed: c.Seed, Splits: c.Splits, Replicas: c.Replicas}
 }
 
 // clusterConfig returns the configuration of the initial cluster, and the setup without its leading
 // CLUSTER statement.
-func (p *Program) clusterConfig() (cfg clusterConfig, rest []lang.Statement) {
+func (p *Program) clusterConfig() (cfg session.Config, rest []lang.Statement) {
 	cfg, rest = p.base, p.setup
 	if len(rest) == 0 {
 		return cfg, rest
@@ -283,16 +274,16 @@ func (p *Program) clusterConfig() (cfg clusterConfig, rest []lang.Statement) {
 		return cfg, rest
 	}
 	if c.HasNodes {
-		cfg.nodes, cfg.splits = int(c.Nodes.V), nil
+		cfg.Nodes, cfg.Splits = int(c.Nodes.V), nil
 	}
 	if c.HasReplicas {
-		cfg.replicas = int(c.Replicas.V)
+		cfg.Replicas = int(c.Replicas.V)
 	}
 	if c.HasSeed {
-		cfg.seed = uint64(c.Seed.V)
+		cfg.Seed = uint64(c.Seed.V)
 	}
 	if c.Split != nil {
-		cfg.splits = c.Split
+		cfg.Splits = c.Split
 	}
 	return cfg, rest[1:]
 }

@@ -140,15 +140,9 @@ func (p *Program) isReducible() bool {
 		if set, is := st.Node.(lang.Set); is && set.Name == "lock-timeout" {
 			return false // a wait can time out at any moment
 		}
-		if locksReadsOrPreventsDeadlocks(st.Node) {
-			return false
-		}
 	}
 	for _, t := range p.threads {
 		for i := range t.stmts {
-			if locksReadsOrPreventsDeadlocks(t.stmts[i].Node) {
-				return false
-			}
 			switch t.stmts[i].Node.(type) {
 			case lang.Begin, lang.Commit, lang.Rollback:
 				continue
@@ -158,7 +152,8 @@ func (p *Program) isReducible() bool {
 			}
 		}
 	}
-	return !p.hasOwnFaults() && !p.kills && !p.hasBackgroundWork()
+	return !p.contains(locksReadsOrPreventsDeadlocks) && !p.hasOwnFaults() && !p.kills &&
+		!p.hasBackgroundWork()
 }
 
 // locksReadsOrPreventsDeadlocks reports whether st selects two-phase locking, wait-die or

@@ -30,7 +30,7 @@ type Report struct {
 	limits    faultCounts
 	expect    bool
 	answers   answerSets
-	outcomes  []outcome
+	outcomes  map[string]outcome
 	blocked   int
 	example   string // the WHY text of one blocked terminal state
 	exampleAt int    // transitions to that state
@@ -129,7 +129,7 @@ func (r *Report) Text() string {
 	}
 	line("%s: %s, in every interleaving, with %s.",
 		lang.Escape(r.program.Name), r.program.sessions(), r.limits)
-	if cfg, _ := r.program.clusterConfig(); cfg.replicas > 1 {
+	if cfg, _ := r.program.clusterConfig(); cfg.Replicas > 1 {
 		line("Syncs and Raft messages are not reordered or lost, but a " +
 			"crash may come between them, and any replica may be the first candidate.")
 	}
@@ -247,7 +247,7 @@ func (r *Report) writeVerdict(b *strings.Builder, line func(string, ...any)) {
 		}
 	case r.Whole:
 		unless := "a node is down"
-		if r.program.prepares() {
+		if r.program.contains(func(st lang.Stmt) bool { return lang.Keyword(st) == "PREPARE" }) {
 			unless += " or a transaction prepared by name is undecided"
 		}
 		line("Exhaustive. In every state each transaction is atomic, the results reported to "+
@@ -269,13 +269,10 @@ func (r *Report) writeVerdict(b *strings.Builder, line func(string, ...any)) {
 // String describes the fault budget.
 func (f faultCounts) String() string {
 	some := func(n int, one, many string) string {
-		switch n {
-		case 0:
+		if n == 0 {
 			return "no " + one
-		case 1:
-			return "up to 1 " + one
 		}
-		return fmt.Sprintf("up to %d %s", n, many)
+		return fmt.Sprintf("up to %d %s", n, phrase.Form(n, one, many))
 	}
 	list := []string{some(f.crashes, "crash", "crashes")}
 	if f.drops > 0 {

@@ -77,12 +77,8 @@ var errSetup = errors.New("setup failed")
 
 // start runs the program's setup on a new cluster.
 func (p *Program) start(o runOptions) (*runner, error) {
-	cfg, setup := p.clusterConfig()
-	config := session.Config{
-		// A negative Trace disables tracing.
-		Nodes: cfg.nodes, Seed: cfg.seed, Splits: cfg.splits, Trace: -1, ReadFile: noFile,
-		Replicas: cfg.replicas,
-	}
+	config, setup := p.clusterConfig()
+	config.Trace, config.ReadFile = -1, noFile // a negative Trace disables tracing
 	s, err := session.New(config)
 	if err != nil {
 		return nil, err
@@ -246,9 +242,7 @@ func (run *runner) submitWithoutWaiting(st lang.Stmt) (text string) {
 // onResult records a statement result.
 func (run *runner) onResult(r *session.Result) {
 	run.results = append(run.results, *r)
-	k := slices.IndexFunc(run.program.threads, func(t *thread) bool {
-		return t.session == r.Session
-	})
+	k := run.program.threadIndex(r.Session)
 	if run.onBackgroundResult(r) || k < 0 {
 		return
 	}

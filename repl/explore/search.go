@@ -74,9 +74,8 @@ type search struct {
 	lookahead   bool // workers look ahead in this round (lookahead.go)
 	noLookahead bool // lookahead is disabled
 
-	hasOutcome map[string]bool // the texts of outcomes
-	outcomes   []outcome
-	answers    answerSets
+	outcomes map[string]outcome // the distinct ones, by their text
+	answers  answerSets
 
 	allPoints       bool // for tests: also crash at redundant points
 	exact           bool // distinguish the start order of read-only transactions
@@ -125,7 +124,7 @@ func (s *search) complete() *search {
 // search returns a new search. It fails if the program's setup does.
 func (p *Program) search(o Options) (*search, error) {
 	s := &search{
-		program: p, options: o, seen: map[engine.Fingerprint]int32{}, hasOutcome: map[string]bool{},
+		program: p, options: o, seen: map[engine.Fingerprint]int32{}, outcomes: map[string]outcome{},
 		findIndependent: (*runner).findIndependent, answers: newAnswerSets(p),
 	}
 	s.limits, s.expect, s.reduce = faultCounts{o.Crashes, o.Drops, o.Dups}, o.Expect, p.isReducible()
@@ -229,9 +228,8 @@ func (s *search) release(i int32) {
 func (s *search) path(i int32) []transition {
 	var path []transition
 	for ; i >= 0; i = s.states[i].parent {
-		then := s.then(i)
-		for k := range then {
-			path = append(path, then[len(then)-1-k])
+		for _, tr := range slices.Backward(s.then(i)) {
+			path = append(path, tr)
 		}
 		path = append(path, s.states[i].by)
 	}

@@ -41,15 +41,12 @@ var (
 type crashSite uint32
 
 func crashSiteOf(p point) crashSite {
-	return crashSite(nodeNumber(p.node))<<16 | crashSite(pointNumber(p.name))<<8 | crashSite(p.nth)
+	number := slices.Index(pointNames, p.name)
+	return crashSite(nodeNumber(p.node))<<16 | crashSite(number)<<8 | crashSite(p.nth)
 }
 
 func (s crashSite) point() point {
 	return point{nodeName(uint8(s >> 16)), pointNames[uint8(s>>8)], int(uint8(s)), 0}
-}
-
-func pointNumber(name string) int {
-	return slices.Index(pointNames, name)
 }
 
 func nodeNumber(name string) uint8 {
@@ -70,11 +67,7 @@ func pack(m engine.Transition) transition {
 	if m.Node != "" {
 		tr.node = nodeNumber(m.Node)
 	}
-	for i, t := range timers {
-		if t == m.Timer {
-			tr.timer = uint8(i + 1)
-		}
-	}
+	tr.timer = uint8(slices.Index(timers, m.Timer) + 1)
 	return tr
 }
 
