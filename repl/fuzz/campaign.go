@@ -73,7 +73,7 @@ func (c *campaign) simulate(seed uint64) *seedResult {
 		next := s.simulateTwice(seed)
 		next.sim.stats.add(&result.sim.stats)
 		next.sim.stats.Seeds = 1
-		next.sim.covered.add(result.sim.covered)
+		addCounts(next.sim.covered, result.sim.covered)
 		if next.sim.pairs == nil {
 			next.sim.pairs = result.sim.pairs
 		}
@@ -91,9 +91,6 @@ func scenariosOf(seed uint64) []*scenario {
 		} else {
 			roundRobin = append(roundRobin, s)
 		}
-	}
-	if len(roundRobin) == 0 {
-		return extra
 	}
 	if i := seed % uint64(len(roundRobin)); i > 0 {
 		return roundRobin[i : i+1]
@@ -175,10 +172,8 @@ func (c *campaign) record(res *seedResult) {
 		delete(c.early, c.nextToCount)
 		c.nextToCount++
 		c.stats.add(&res.sim.stats)
-		c.covered.add(res.sim.covered)
-		for pair, runs := range res.sim.pairs {
-			c.pairs[pair] += runs
-		}
+		addCounts(c.covered, res.sim.covered)
+		addCounts(c.pairs, res.sim.pairs)
 		if res.sim.bestViolation() != nil {
 			c.failure = res
 		}

@@ -9,8 +9,7 @@ import (
 )
 
 // Keys are a letter, which selects the range, and a suffix: m is an account of the INVARIANT, c a
-// counter, and 1 and 2 are scratch keys. chance takes a probability in permille, and oneOf picks
-// uniformly, so a repeated argument is more likely.
+// counter, and 1 and 2 are scratch keys.
 
 // client generates the statements of one session. It begins transactions of several kinds and
 // continues the one that it has open.
@@ -18,17 +17,22 @@ type client struct {
 	*generator
 	name       string
 	remaining  []func() string // the statements still to run; "" means roll back
-	isTransfer bool            // the transaction moves money, so it must roll back after any error
+	isTransfer bool            // the transaction moves money, so next rolls it back after any error
 	txn        string          // the transaction that remaining belongs to
+}
+
+// fixed returns an entry of client.remaining for a statement that is known in advance.
+func fixed(format string, args ...any) func() string {
+	return func() string { return fmt.Sprintf(format, args...) }
 }
 
 // next returns the client's next statement.
 func (c *client) next() string {
 	open := c.ledger.open[c.name]
 	switch {
-	case open == nil && c.chance(150):
+	case open == nil && c.chance(150): // an autocommit statement
 		c.remaining = nil
-		return c.autocommit()
+		return c.readOrWrite()
 	case open == nil:
 		return c.begin()
 	case open.txn != c.txn: // its BEGIN has just completed
@@ -68,8 +72,7 @@ func (c *client) lastResult() *session.Result {
 	return nil
 }
 
-// autocommit returns a statement to run outside a transaction.
-func (c *client) autocommit() string {
+func (c *client) readOrWrite() string {
 	if c.chance(500) {
 		return c.read()
 	}
@@ -115,10 +118,8 @@ func (c *client) begin() string {
 	case c.theme == themeWriteSkew && n < 90:
 		c.planWriteSkew()
 	case n < 40:
-		c.isTransfer = true
 		c.planTransfer(level == "READ COMMITTED")
 	case n < 50:
-		c.isTransfer = true
 		c.planIncrTransfer()
 	case n < 75:
 		c.planWriteSkew()
@@ -132,13 +133,10 @@ func (c *client) begin() string {
 
 // anyStatement returns a random read, write or LOCK.
 func (c *client) anyStatement() string {
-	switch {
-	case c.locks && c.chance(200):
+	if c.locks && c.chance(200) {
 		return "LOCK " + c.oneOf(c.scratchKey(), c.letter()+"m", c.letter()+"c")
-	case c.chance(500):
-		return c.read()
 	}
-	return c.write()
+	return c.readOrWrite()
 }
 
 func (c *client) read() string {
@@ -184,65 +182,29 @@ func (c *client) planTransfer(locked bool) {
 		return
 	}
 	amount := 1 + c.IntN(9)
-	fixed := func(line string) func() string { return func() string { return line } }
+	c.isTransfer = true
 	if locked {
-		c.remaining = append(c.remaining, fixed("LOCK "+from), fixed("LOCK "+to))
+		c.remaining = append(c.remaining, fixed("LOCK %s", from), fixed("LOCK %s", to))
 	}
-	got := map[string]int{}
-	readBalance := func(key string) (ok bool) { // stores the result of the preceding GET
-		got[key], ok = c.lastNumber("GET " + key)
-		return ok
-	}
-	c.remaining = append(c.remaining, c.requireLock(locked, fixed("GET "+from)), func() string {
-		if !readBalance(from) {
-			return ""
-		}
-		return "GET " + to
-	}, func() string {
-		if !readBalance(to) {
-			return ""
-		}
-		return fmt.Sprintf("PUT %s %d", from, got[from]-amount)
-	}, func() string {
-		if c.failedLast() {
-			return ""
-		}
-		return fmt.Sprintf("PUT %s %d", to, got[to]+amount)
-	}, func() string {
-		if c.failedLast() {
-			return ""
-		}
-		return "COMMIT"
-	})
-}
-
-// requireLock wraps fn so that, if locked is set, the transaction rolls back when the previous
-// statement failed.
-func (c *client) requireLock(locked bool, fn func() string) func() string {
-	return func() string {
-		if locked && c.failedLast() {
-			return ""
-		}
-		return fn()
-	}
+	var fromBalance, toBalance int
+	c.remaining = append(c.remaining, fixed("GET %s", from),
+		c.afterGet(from, func(balance int) string {
+			fromBalance = balance
+			return "GET " + to
+		}),
+		c.afterGet(to, func(balance int) string {
+			toBalance = balance
+			return fmt.Sprintf("PUT %s %d", from, fromBalance-amount)
+		}),
+		func() string { return fmt.Sprintf("PUT %s %d", to, toBalance+amount) }, fixed("COMMIT"))
 }
 
 // planIncrTransfer moves money between two accounts with INCR, which is correct at every level.
 func (c *client) planIncrTransfer() {
 	from, to, amount := c.letter()+"m", c.letter()+"m", 1+c.IntN(9)
+	c.isTransfer = true
 	c.remaining = append(c.remaining,
-		func() string { return fmt.Sprintf("INCR %s -%d", from, amount) },
-		func() string {
-			if c.failedLast() {
-				return ""
-			}
-			return fmt.Sprintf("INCR %s %d", to, amount)
-		}, func() string {
-			if c.failedLast() {
-				return ""
-			}
-			return "COMMIT"
-		})
+		fixed("INCR %s -%d", from, amount), fixed("INCR %s %d", to, amount), fixed("COMMIT"))
 }
 
 // planLeaseRace plans one of two transactions and returns the ON clause of its BEGIN. The first
@@ -252,24 +214,14 @@ func (c *client) planIncrTransfer() {
 func (c *client) planLeaseRace() (on string) {
 	from, to, amount := c.letters[0], c.letter(), 1+c.IntN(9)
 	if from == to {
-		c.remaining = append(c.remaining,
-			func() string { return "LOCK " + from + "1" }, c.read, c.read)
+		c.remaining = append(c.remaining, fixed("LOCK %s1", from), c.read, c.read)
 		return " ON " + c.nodeOf(from)
 	}
 	c.isTransfer = true
-	guarded := func(format string, args ...any) func() string {
-		return c.requireLock(true, func() string { return fmt.Sprintf(format, args...) })
-	}
-	c.remaining = append(c.remaining, func() string { return "LOCK " + from + "m" },
-		guarded("GET %sm", from),
-		func() string {
-			has, read := c.lastNumber("GET " + from + "m")
-			if !read {
-				return ""
-			}
-			return fmt.Sprintf("PUT %sm %d", from, has-amount)
-		}, guarded("INCR %sm %d", to, amount), guarded("PUT %s1 %s", from, c.freshValue()),
-		guarded("COMMIT"))
+	withdraw := func(balance int) string { return fmt.Sprintf("PUT %sm %d", from, balance-amount) }
+	c.remaining = append(c.remaining, fixed("LOCK %sm", from), fixed("GET %sm", from),
+		c.afterGet(from+"m", withdraw), fixed("INCR %sm %d", to, amount),
+		fixed("PUT %s1 %s", from, c.freshValue()), fixed("COMMIT"))
 	return " ON " + c.nodeOf(to)
 }
 
@@ -282,7 +234,7 @@ func (c *client) planMultiRangeWrite() {
 				c.freshValue()
 		})
 	}
-	c.remaining = append(c.remaining, func() string { return "COMMIT" })
+	c.remaining = append(c.remaining, fixed("COMMIT"))
 }
 
 // nodeOf returns the node that hosts a key.
@@ -290,15 +242,20 @@ func (c *client) nodeOf(key string) string {
 	return keyrange.Of(c.Cluster().RangeViews(), key).Node
 }
 
-// lastNumber returns the result of the client's last statement, if it was this statement and
-// returned a number.
-func (c *client) lastNumber(statement string) (n int, ok bool) {
-	r := c.lastResult()
-	if r == nil || r.Status != session.OK || !r.HasValue || r.Statement != statement {
-		return 0, false
+// afterGet returns an entry of client.remaining that passes the number that the preceding GET of
+// key has read to next. If there is no such number, the transaction rolls back.
+func (c *client) afterGet(key string, next func(n int) string) func() string {
+	return func() string {
+		r := c.lastResult()
+		if r == nil || r.Status != session.OK || !r.HasValue || r.Statement != "GET "+key {
+			return ""
+		}
+		n, err := strconv.Atoi(r.Value.S)
+		if err != nil {
+			return ""
+		}
+		return next(n)
 	}
-	n, err := strconv.Atoi(r.Value.S)
-	return n, err == nil
 }
 
 // planWriteSkew reads two keys or a range and writes one key. Clients usually pick the same two
@@ -312,14 +269,12 @@ func (c *client) planWriteSkew() {
 		}
 	}
 	if c.scans || c.chance(250) {
-		letter := c.letter()
-		c.remaining = append(c.remaining, func() string { return "SCAN PREFIX " + letter })
+		c.remaining = append(c.remaining, fixed("SCAN PREFIX %s", c.letter()))
 		if c.chance(500) {
 			c.remaining = append(c.remaining, func() string { return "SCAN PREFIX " + c.letter() })
 		}
 	} else {
-		c.remaining = append(c.remaining, func() string { return "GET " + one },
-			func() string { return "GET " + other })
+		c.remaining = append(c.remaining, fixed("GET %s", one), fixed("GET %s", other))
 	}
 	c.remaining = append(c.remaining, func() string {
 		if c.chance(200) {

@@ -88,7 +88,7 @@ func TestReportIsIndependentOfJobs(t *testing.T) {
 	summary := func(jobs int, arrivals ...uint64) string {
 		c := newCampaign(1, 9, jobs)
 		for _, seed := range arrivals {
-			res := &seedResult{seed: seed, sim: newSimulation()}
+			res := &seedResult{seed: seed, sim: general.newSimulation()}
 			res.sim.stats.Statements = int(seed)
 			if seed == 3 || seed == 5 {
 				res.sim.fail("durability", "seed %d", seed)

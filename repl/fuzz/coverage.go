@@ -9,6 +9,13 @@ import (
 // should reach; it is recognized from one or more trace events.
 type coverage map[string]int
 
+// countIf counts the named event if it has happened.
+func (c coverage) countIf(name string, hasHappened bool) {
+	if hasHappened {
+		c[name]++
+	}
+}
+
 // crashEvents names the coverage event for a crash at each crash point.
 var crashEvents = []struct{ point, name string }{
 	{"prepare.send", "coordinator crash before the first PREPARE"},
@@ -138,9 +145,7 @@ func (c coverage) observe(m *traceMemory, e *engine.TraceView) {
 		if e.What == engine.TraceBlocked && m.mark("blocked "+e.Node, e.Txn) {
 			counts = false // a blocked participant repeats its inquiries
 		}
-		if counts {
-			c[name]++
-		}
+		c.countIf(name, counts)
 		switch {
 		case e.What == engine.TraceWait && e.Says.Request != "LOCK":
 			m.mark("waits "+e.Node, e.Txn)
@@ -164,13 +169,9 @@ func (c coverage) observeCrash(before, e *engine.TraceView) {
 		return
 	}
 	for _, at := range crashEvents {
-		if at.point == before.Event {
-			c[at.name]++
-		}
+		c.countIf(at.name, at.point == before.Event)
 	}
-	if before.Event == view.PointDecisionAppended {
-		c[covDecisionLost]++
-	}
+	c.countIf(covDecisionLost, before.Event == view.PointDecisionAppended)
 }
 
 func (c coverage) observeAppend(m *traceMemory, e *engine.TraceView) {
@@ -180,7 +181,7 @@ func (c coverage) observeAppend(m *traceMemory, e *engine.TraceView) {
 	case view.RecordCommitted:
 		m.mark("committed "+e.Node, e.Txn)
 	case view.RecordAborted:
-		if m.previous.Node == e.Node && m.has("ASK "+e.Node, e.Txn) {
+		if m.has("ASK "+e.Node, e.Txn) {
 			c[covForcedAbort]++
 			m.mark("forced "+e.Node, e.Txn)
 		}
@@ -190,44 +191,26 @@ func (c coverage) observeAppend(m *traceMemory, e *engine.TraceView) {
 func (c coverage) observeDeliver(m *traceMemory, e *engine.TraceView) {
 	switch e.Word {
 	case view.MsgPrepare, view.MsgOnePhase, view.MsgAskPeer, view.MsgWithdraw:
-		if m.has("restored "+e.Node, e.Txn) {
-			c[covRestoredOutcome]++
-		}
+		c.countIf(covRestoredOutcome, m.has("restored "+e.Node, e.Txn))
 	}
 	switch e.Word {
 	case view.MsgOnePhase:
-		if m.has("rejected "+e.Node, e.Txn) {
-			c[covOnePhaseRepeated]++
-		}
+		c.countIf(covOnePhaseRepeated, m.has("rejected "+e.Node, e.Txn))
 	case view.MsgPrepare:
-		if m.has("forced "+e.Node, e.Txn) {
-			c[covPrepareAfterReply]++
-		}
-		if m.has("forced, crashed "+e.Node, e.Txn) {
-			c[covPrepareAfterCrash]++
-		}
-		if m.mark("PREPARE", e.Message) {
-			c[covPrepareTwice]++
-		}
-		if m.has("ABORT "+e.Node, e.Txn) {
-			c[covPrepareAfterAbort]++
-		}
+		c.countIf(covPrepareAfterReply, m.has("forced "+e.Node, e.Txn))
+		c.countIf(covPrepareAfterCrash, m.has("forced, crashed "+e.Node, e.Txn))
+		c.countIf(covPrepareTwice, m.mark("PREPARE", e.Message))
+		c.countIf(covPrepareAfterAbort, m.has("ABORT "+e.Node, e.Txn))
 	case view.MsgCommit:
-		if m.mark("COMMIT", e.Message) {
-			c[covCommitTwice]++
-		}
+		c.countIf(covCommitTwice, m.mark("COMMIT", e.Message))
 	case view.MsgAbort:
 		m.mark("ABORT "+e.Node, e.Txn)
 	case view.MsgAskPeer:
 		m.mark("ASK "+e.Node, e.Txn)
 	case view.MsgOutcome:
 		fromPeer := m.has("asks "+e.Node, e.Txn) && !m.has("inquired "+e.Peer, e.Txn)
-		if fromPeer && e.Says.Status == view.StatusCommitted {
-			c[covPeerCommitted]++
-		}
-		if e.Says.Status == view.StatusPending {
-			c[covPending]++
-		}
+		c.countIf(covPeerCommitted, fromPeer && e.Says.Status == view.StatusCommitted)
+		c.countIf(covPending, e.Says.Status == view.StatusPending)
 	case view.MsgInquire:
 		m.mark("inquired "+e.Node, e.Txn)
 	case view.MsgWithdraw:
@@ -241,14 +224,11 @@ func (c coverage) observeDeliver(m *traceMemory, e *engine.TraceView) {
 	case view.MsgWrongRange:
 		c[covWrongEpoch]++
 	case view.MsgValue, view.MsgPairs:
-		if e.Says.Status == view.StatusRefused {
-			c[covSnapshotTooOld]++
-		}
+		c.countIf(covSnapshotTooOld, e.Says.Status == view.StatusRefused)
 	}
 	if e.Word == view.MsgVote || e.Word == view.MsgOnePhaseReply {
-		if name, counts := eventsByAbortReason[e.Says.Why]; counts {
-			c[name]++
-		}
+		name, counts := eventsByAbortReason[e.Says.Why]
+		c.countIf(name, counts)
 	}
 }
 
@@ -263,9 +243,7 @@ var eventsByAbortReason = map[string]string{
 
 func (c coverage) observeSend(m *traceMemory, before, e *engine.TraceView) {
 	if e.Word == view.MsgVote || e.Word == view.MsgOnePhaseReply {
-		if e.Says.Why == view.ReasonLockLost && m.has("waits "+e.Node, e.Txn) {
-			c[covLockLostWaiting]++
-		}
+		c.countIf(covLockLostWaiting, e.Says.Why == view.ReasonLockLost && m.has("waits "+e.Node, e.Txn))
 		if e.Word == view.MsgOnePhaseReply &&
 			(e.Says.Why == view.ReasonDiskFull || e.Says.Why == view.ReasonReadConflict) {
 			m.mark("rejected "+e.Node, e.Txn)
@@ -276,19 +254,8 @@ func (c coverage) observeSend(m *traceMemory, before, e *engine.TraceView) {
 		m.mark("asks "+e.Node, e.Txn)
 	case view.MsgAbort:
 		late := before.Kind == engine.TraceDeliver && before.Word == view.MsgVote && before.Node == e.Node
-		if late && before.Says.Status == view.VoteYes {
-			c[covLateVote]++
-		}
+		c.countIf(covLateVote, late && before.Says.Status == view.VoteYes)
 	case view.MsgCommit:
-		if m.mark("COMMIT sent to "+e.Peer, e.Txn) {
-			c[covCommitResent]++
-		}
-	}
-}
-
-// add adds the counts of another run.
-func (c coverage) add(o coverage) {
-	for name, n := range o {
-		c[name] += n
+		c.countIf(covCommitResent, m.mark("COMMIT sent to "+e.Peer, e.Txn))
 	}
 }

@@ -26,7 +26,7 @@ const (
 
 // faults lists the faults and operator actions. share is the relative frequency of each, seeds is
 // how many seeds in a thousand enable it, and favourite says whether a seed may make it dominant.
-// line returns the statement. Throughout this file, the argument of chance is in thousandths.
+// line returns the statement.
 var faults = []struct {
 	share, seeds int
 	favourite    bool
@@ -189,15 +189,14 @@ func (gen *generator) networkFault() string {
 }
 
 func (gen *generator) partition() string {
-	groups := map[bool]string{}
+	var sides [2]string
 	for _, node := range gen.Cluster().NodeNames() {
-		left := gen.IntN(2) == 0
-		groups[left] += " " + node
+		sides[gen.IntN(2)] += " " + node
 	}
-	if groups[true] == "" || groups[false] == "" {
+	if sides[0] == "" || sides[1] == "" {
 		return "HEAL"
 	}
-	return "PARTITION" + groups[true] + " |" + groups[false]
+	return "PARTITION" + sides[0] + " |" + sides[1]
 }
 
 // corruptLog flips a bit in the log of a node that is down, attempts a recovery that must fail, and

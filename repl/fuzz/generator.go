@@ -50,9 +50,7 @@ func (p plan) simulate() *simulation {
 		gen.rollBackUnfinished()
 		gen.finish()
 	}
-	if !gen.engineFailed {
-		gen.stats.countOutcomes(gen.simulation)
-	}
+	gen.countOutcomes()
 	return gen.simulation
 }
 
@@ -71,7 +69,8 @@ var clientNames = []string{"alice", "bob", "carol", "dave", "erin", "frank"}
 // chance returns true with the given probability, in thousandths.
 func (gen *generator) chance(permille int) bool { return gen.IntN(1000) < permille }
 
-func (gen *generator) oneOf(words ...string) string { return words[gen.IntN(len(words))] }
+// oneOf picks uniformly, so a repeated word is more likely.
+func (gen *generator) oneOf(words ...string) string { return pick(gen.Rand, words...) }
 
 // next returns the next line of the run.
 func (gen *generator) next() string {

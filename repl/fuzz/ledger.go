@@ -195,15 +195,10 @@ func (l *ledger) recordData(r *session.Result) {
 
 // writtenKey returns the key that a statement writes.
 func writtenKey(st lang.Stmt) (key string, writes bool) {
-	switch st := st.(type) {
-	case lang.Put:
-		return st.Key, true
-	case lang.Delete:
-		return st.Key, true
-	case lang.CPut:
-		return st.Key, true
-	case lang.Incr:
-		return st.Key, true
+	switch st.(type) {
+	case lang.Put, lang.Delete, lang.CPut, lang.Incr:
+		op, _ := session.OpOf(st)
+		return op.Key, true
 	}
 	return "", false
 }

@@ -45,7 +45,7 @@ func TestResultsAreIndependentOfCluster(t *testing.T) {
 // interleavedScript returns random statements of a few clients. It takes no locks, because the
 // results would then depend on which waiter is woken first.
 func interleavedScript(seed uint64) []string {
-	gen := &generator{simulation: newSimulation(), plan: newPlan(seed),
+	gen := &generator{simulation: general.newSimulation(), plan: newPlan(seed),
 		Rand: rand.New(rand.NewPCG(seed, 5))}
 	gen.plan.letters, gen.plan.locks, gen.plan.nodes, gen.plan.theme = []string{"a", "i", "v"}, false,
 		1, noTheme
@@ -64,7 +64,7 @@ func interleavedScript(seed uint64) []string {
 }
 
 // resultsOf runs lines on a new cluster and returns their values, outcomes and error codes.
-func resultsOf(lines []string) string { return resultsOn(newSimulation(), lines) }
+func resultsOf(lines []string) string { return resultsOn(general.newSimulation(), lines) }
 
 func resultsOn(sim *simulation, lines []string) string {
 	var b strings.Builder

@@ -260,7 +260,7 @@ func TestResultsMatchModel(t *testing.T) {
 			Rand: rand.New(rand.NewPCG(seed, 6)), versions: map[string][]version{},
 			open: map[string]*modelTxn{},
 		}
-		sim := newSimulationWithPolicy(session.Prompt)
+		sim := general.newSimulation()
 		var lines []string
 		for range 80 {
 			name := m.oneOf("a", "b", "c")

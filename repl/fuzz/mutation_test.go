@@ -118,7 +118,7 @@ func killsMutant(t *testing.T, m enginetest.Mutant, text string) bool {
 // LOCKS, and after each full SCAN. CHECK ignores versions that can no longer be read.
 func withRowCounts(text string) string {
 	var b strings.Builder
-	sim := newSimulation()
+	sim := general.newSimulation()
 	for line := range strings.Lines(text) {
 		results := sim.exec(strings.TrimSpace(line))
 		if line == "VERSIONS\n" || line == "LOCKS\n" {
@@ -160,7 +160,7 @@ func countStatements(text string) (n int) {
 // runScript runs a script to its end, and returns its failures and the checkers' violations.
 func runScript(t *testing.T, text string) (failures []session.Failure, found []violation) {
 	t.Helper()
-	sim := newSimulationWithPolicy(session.KeepGoing)
+	sim := general.newSimulationWith(session.Config{Policy: session.KeepGoing, Trace: traceKept})
 	for _, line := range strings.Split(text, "\n") {
 		sim.exec(line)
 	}
@@ -267,7 +267,7 @@ func TestTry(t *testing.T) {
 			defer enginetest.Activate(m)()
 		}
 	}
-	p := newSimulationWithPolicy(session.KeepGoing)
+	p := general.newSimulationWith(session.Config{Policy: session.KeepGoing, Trace: traceKept})
 	for _, line := range strings.Split(string(src), "\n") {
 		p.exec(line)
 	}

@@ -1,6 +1,8 @@
 package fuzz
 
 import (
+	"maps"
+
 	"conclave/engine"
 	"conclave/engine/view"
 )
@@ -52,10 +54,8 @@ func (c *protocolChecker) observe(sim *simulation, e *engine.TraceView) {
 		switch e.Word {
 		case view.MsgAbort:
 			c.knownAborted[key("")] = true
-		case view.MsgAskPeer:
-			c.asked[key(view.MsgAskPeer)] = true
-		case view.MsgInquire:
-			c.asked[key(view.MsgInquire)] = true
+		case view.MsgAskPeer, view.MsgInquire:
+			c.asked[key(e.Word)] = true
 		}
 	case engine.TraceSend:
 		c.checkSend(sim, e)
@@ -65,16 +65,10 @@ func (c *protocolChecker) observe(sim *simulation, e *engine.TraceView) {
 // onCrash forgets the state that a node held only in memory. Unsynced records may or may not have
 // survived, so they are not checked further.
 func (c *protocolChecker) onCrash(node string) {
-	for key, lsn := range c.records {
-		if key.node == node && lsn > c.synced[node] {
-			delete(c.records, key)
-		}
-	}
-	for key := range c.knownAborted {
-		if key.node == node {
-			delete(c.knownAborted, key)
-		}
-	}
+	maps.DeleteFunc(c.records, func(key txnEvent, lsn uint64) bool {
+		return key.node == node && lsn > c.synced[node]
+	})
+	maps.DeleteFunc(c.knownAborted, func(key txnEvent, _ bool) bool { return key.node == node })
 }
 
 // checkSend checks that the record behind a message is durable before the message is sent (W4), and

@@ -2,6 +2,7 @@ package fuzz
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"time"
 
@@ -39,7 +40,6 @@ type replicaTerm struct {
 const longWait = "ADVANCE 40s"
 
 const (
-	// The coverage events: rare situations that runs should reach, counted in the report.
 	covElection          = "a replica won an election"
 	covDeposed           = "a leader stepped down"
 	covVoteTaken         = "a vote was denied because it was already cast"
@@ -97,11 +97,7 @@ func (c *raftChecker) checkElection(sim *simulation, e *engine.TraceView) {
 	case e.Kind == engine.TraceAppend && e.Word == view.RecordTerm:
 		c.termLSN[replicaTerm{e.Node, e.Range, 0}] = e.LSN
 	case e.Kind == engine.TraceCrash:
-		for key := range c.termLSN {
-			if key.node == e.Node {
-				delete(c.termLSN, key)
-			}
-		}
+		maps.DeleteFunc(c.termLSN, func(key replicaTerm, _ uint64) bool { return key.node == e.Node })
 	case e.What == engine.TraceElected:
 		if other := c.leaders[replicaTerm{"", group, term}]; other != "" {
 			sim.fail("Q1", "%s and %s both lead %s in term %d", other, e.Node, group, term)
@@ -204,9 +200,7 @@ func (c *raftChecker) checkProgress(sim *simulation) {
 				d.Txn, d.Node, d.Stage)
 		}
 	}
-	if c.down > 0 {
-		sim.covered[covProgressWhileDown]++
-	}
+	sim.covered.countIf(covProgressWhileDown, c.down > 0)
 }
 
 func (c *raftChecker) onEnd(sim *simulation) {

@@ -44,7 +44,6 @@ func (c *replayChecker) execute(sim *simulation, st lang.Statement) (results []s
 	sim.bounded(st, func() {
 		sim.Stream(st, session.Place{File: "-"}, func(r *session.Result) {
 			results = append(results, *r)
-			// trait.ReplacesCluster marks a statement that replaces the cluster.
 			renews := r.Error == nil && lang.RowOf(r.Stmt).Does.Has(trait.ReplacesCluster)
 			c.answers = append(c.answers, answer{entries, describeAnswer(r), renews})
 		})
@@ -57,9 +56,7 @@ func (c *replayChecker) execute(sim *simulation, st lang.Statement) (results []s
 		}
 		switch node := r.Stmt.(type) {
 		case lang.Import:
-			if r.Status == session.Waiting {
-				sim.covered[covImportWaited]++
-			}
+			sim.covered.countIf(covImportWaited, r.Status == session.Waiting)
 		case lang.Back:
 			c.checkBack(sim, cmp.Or(st.Session, "main"))
 		case lang.Save:
@@ -96,9 +93,8 @@ func (c *replayChecker) checkBack(sim *simulation, name string) {
 // checkSave runs the script that SAVE has just written.
 func (c *replayChecker) checkSave(sim *simulation) {
 	sim.covered[covSaveReplayed]++
-	if isWaiting(sim.Sessions) {
-		sim.covered[covSaveWhileWaiting]++
-	}
+	isWaiting := func(c session.ClientView) bool { return c.Waits != nil }
+	sim.covered.countIf(covSaveWhileWaiting, slices.ContainsFunc(sim.Clients(), isWaiting))
 	stmts, syntaxErrs := lang.ParseFile("run.kv", sim.written)
 	if len(syntaxErrs) > 0 {
 		sim.fail(saveDiffers, "the saved script does not parse: %v", syntaxErrs[0])

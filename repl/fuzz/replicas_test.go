@@ -36,7 +36,7 @@ func TestResultsAreIndependentOfReplication(t *testing.T) {
 		"KILL n5 AT entry.committed", "SPLIT i2", "KILL CLEAR; RECOVER ALL", "MOVE a FROM n1 TO n4",
 	}
 	for seed := *from; seed < *from+uint64(*seeds/5); seed++ {
-		script, p, got := interleavedScript(seed), newSimulation(), ""
+		script, p, got := interleavedScript(seed), general.newSimulation(), ""
 		p.exec("CLUSTER NODES 5 REPLICAS 3" + []string{"", " LATENCY 1ms 20ms"}[seed%2])
 		for i, line := range script {
 			if got += resultsOn(p, []string{line}); i%10 == 9 {

@@ -34,7 +34,7 @@ func TestMemoryReuseIsInvisible(t *testing.T) {
 
 // replay runs lines, and returns their results and the final state of the cluster.
 func replay(t *testing.T, lines []string, trace int) string {
-	p := newSimulation()
+	p := general.newSimulation()
 	s, err := session.New(session.Config{Trace: trace})
 	if err != nil {
 		t.Fatal(err)

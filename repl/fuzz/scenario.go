@@ -175,9 +175,7 @@ func (s *scenario) simulate(seed uint64) *simulation {
 	if s.generate != nil {
 		sim := s.newSimulation()
 		s.generate(sim, seed)
-		if !sim.engineFailed {
-			sim.stats.countOutcomes(sim)
-		}
+		sim.countOutcomes()
 		return sim
 	}
 	p := newPlan(seed)
@@ -191,11 +189,5 @@ func (s *scenario) simulate(seed uint64) *simulation {
 // newSimulation returns an empty simulation that includes the scenario's checkers.
 func (s *scenario) newSimulation() *simulation {
 	config := session.Config{Policy: session.Prompt, Trace: traceKept}
-	return newSimulationWithConfig(sessionhook.Sessions.WithTuning(config, s.tuning)).withScenario(s)
-}
-
-func (sim *simulation) withScenario(s *scenario) *simulation {
-	sim.scenario = s
-	sim.resetCheckers()
-	return sim
+	return s.newSimulationWith(sessionhook.Sessions.WithTuning(config, s.tuning))
 }

@@ -16,8 +16,7 @@ const checkpointInSync = "a checkpoint began while a decision was not yet synced
 var checkpointScenario = &scenario{
 	name:   "checkpoints",
 	events: []string{checkpointInSync},
-	// Use three nodes and few faults.
-	plan: func(p *plan, _ *rand.Rand) { p.makeSmall(3) },
+	plan:   func(p *plan, _ *rand.Rand) { p.makeSmall(3) },
 	setup: func(_ *plan, r *rand.Rand, lines []string) []string {
 		return append(lines, "SET sync "+millis(2+r.IntN(20)))
 	},

@@ -108,37 +108,27 @@ func onAnyOf(top *scenario, bases ...*scenario) *scenario {
 func newClockChecker() checker {
 	return checker{
 		onTrace: func(sim *simulation, e *engine.TraceView) {
-			if name := clockEventOf(e); name != "" {
+			switch name := clockEvents[e.What]; {
+			case name != "":
 				sim.covered[name]++
+			case e.What == engine.TraceUncertainRead && e.Says.Status == "restart":
+				sim.covered[covUncertainRestart]++
+			case e.What == engine.TraceUncertainRead:
+				sim.covered[covUncertainAbort]++
+			case e.What == engine.TraceReply && e.Says.Why == "lock expired":
+				sim.covered[covLiveWriterAborted]++
 			}
 		},
 		onEnd: func(sim *simulation) { sim.clocks.checkRealTime(sim) },
 	}
 }
 
-func clockEventOf(e *engine.TraceView) string {
-	switch e.What {
-	case engine.TraceUncertainRead:
-		if e.Says.Status == "restart" {
-			return covUncertainRestart
-		}
-		return covUncertainAbort
-	case engine.TraceCommitWait:
-		return covCommitWait
-	case engine.TraceLeaseRead:
-		return covLeaseRead
-	case engine.TraceLeaseWait:
-		return covLeaseWait
-	case engine.TraceRollForward:
-		return covRollForward
-	case engine.TraceRollBack:
-		return covRollBack
-	case engine.TraceReply:
-		if e.Says.Why == "lock expired" {
-			return covLiveWriterAborted
-		}
-	}
-	return ""
+var clockEvents = map[engine.TraceKind]string{
+	engine.TraceCommitWait:  covCommitWait,
+	engine.TraceLeaseRead:   covLeaseRead,
+	engine.TraceLeaseWait:   covLeaseWait,
+	engine.TraceRollForward: covRollForward,
+	engine.TraceRollBack:    covRollBack,
 }
 
 // clockScenario returns the scenario of a timestamp source.

@@ -9,7 +9,6 @@ import (
 )
 
 const (
-	// A coverage event: a rare situation that runs should reach, counted in the report.
 	covLateVictim = "a VICTIM message arrived after the wait had ended"
 	falseVictim   = "victim" // a violation kind
 )
@@ -21,7 +20,6 @@ var deadlockScenario = &scenario{
 	name:   "deadlocks",
 	events: []string{covLateVictim},
 	plan: func(p *plan, r *rand.Rand) {
-		// Use three nodes and few faults.
 		p.makeSmall(3)
 		// The client is picked anew for each statement, so that transactions interleave.
 		p.numClients, p.sameClientRate, p.faultRate, p.length =

@@ -10,7 +10,6 @@ import (
 	"conclave/repl/session"
 )
 
-// covResolverQueried is a coverage event: a rare situation that runs should reach.
 const covResolverQueried = "a peer queried a node that had made a heuristic decision"
 
 // In this scenario coordinators crash, an operator makes a heuristic decision (RESOLVE) at one
@@ -81,10 +80,8 @@ func (h heuristicChecker) onTrace(sim *simulation, e *engine.TraceView) {
 		sim.covered[covResolverQueried]++
 	case resolved != nil && !resolved[e.Node] &&
 		e.Kind == engine.TraceAppend && e.Word == view.RecordCommitted:
-		for _, node := range nodes(sim.Cluster(), "") {
-			if sim.protocol.written[txnEvent{node, view.RecordCommit, e.Txn}] {
-				return
-			}
+		if sim.protocol.written[txnEvent{"", view.RecordCommit, e.Txn}] { // on any node
+			return
 		}
 		sim.fail(heuristicSpread,
 			"%s commits T%d without a commit decision or a RESOLVE on that node (D7)",

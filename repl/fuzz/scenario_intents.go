@@ -11,7 +11,6 @@ import (
 )
 
 const (
-	// A coverage event: a rare situation that runs should reach, counted in the report.
 	covAbortForgotten = "a node recovered after aborting a prepared transaction in memory only"
 	intentConflict    = "intents" // a violation kind
 )
@@ -25,7 +24,6 @@ var intentScenario = &scenario{
 	name:   "intents",
 	events: []string{covAbortForgotten},
 	plan: func(p *plan, _ *rand.Rand) {
-		// Use two nodes and few faults.
 		p.makeSmall(2)
 		// The write-skew theme makes clients read and write the same two keys. The client is
 		// picked anew for each statement, so that transactions interleave.

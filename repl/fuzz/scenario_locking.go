@@ -11,7 +11,6 @@ import (
 	"conclave/repl/session"
 )
 
-// The coverage events of these scenarios: rare situations that runs should reach.
 const (
 	covLostReadLock = "a transaction without writes had lost a lock"
 	covPhantom      = "a locking transaction without writes met a phantom"
@@ -41,14 +40,12 @@ var lockingScenario = &scenario{
 		level := c.oneOf("", " SERIALIZABLE")
 		switch c.IntN(8) {
 		case 0, 1: // it reads the same keys twice
-			read := c.read()
-			c.remaining = append(c.remaining, func() string { return read }, c.read, c.read,
-				func() string { return read })
+			read := fixed("%s", c.read())
+			c.remaining = append(c.remaining, read, c.read, c.read, read)
 		case 2:
 			c.remaining = append(c.remaining, c.read, c.write)
 			return "BEGIN " + c.oneOf("OPTIMISTIC", "PESSIMISTIC") + level
 		case 3:
-			c.isTransfer = true
 			c.planTransfer(false) // no LOCK is needed at any level
 			level = c.oneOf(level, " READ COMMITTED")
 		default:

@@ -14,8 +14,6 @@ import (
 	"conclave/repl/session"
 )
 
-// The coverage events of this scenario: rare situations that runs should reach. The report counts
-// how often each was met.
 const (
 	covShared = "a lock had several holders"
 	covLocked = "a statement returned LOCKED"

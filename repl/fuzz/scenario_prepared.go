@@ -12,8 +12,6 @@ import (
 	"conclave/repl/session"
 )
 
-// The coverage events of this scenario: rare situations that runs should reach. The report counts
-// how often each was met.
 const (
 	covDecided        = "a prepared transaction was decided"
 	covPrepareUnknown = "PREPARE name or its decision had an unknown outcome"
@@ -83,9 +81,7 @@ func (c preparedChecker) onResult(sim *simulation, r *session.Result) {
 	} else if r.Resumed {
 		delete(l.waiting, r.Session)
 	}
-	if code == errcode.OutcomeUnknown {
-		sim.covered[covPrepareUnknown]++
-	}
+	sim.covered.countIf(covPrepareUnknown, code == errcode.OutcomeUnknown)
 	t := l.byTxn[r.Txn]
 	switch st, prepares := r.Stmt.(lang.Prepare); {
 	// The statement was refused, and changed nothing.

@@ -12,7 +12,6 @@ import (
 	"conclave/repl/session"
 )
 
-// The coverage events of this scenario: rare situations that runs should reach.
 const (
 	covMixedQueue = "a queue had waiters of different priorities"
 	covMixedCycle = "a deadlock had transactions of different priorities"
@@ -62,9 +61,7 @@ func (c priorityChecker) onResult(sim *simulation, r *session.Result) {
 		if !slices.IsSortedFunc(l.Waiters, func(a, b string) int { return c[b] - c[a] }) {
 			sim.fail("priority", "the queue of %s is %v, not in order of priority", l.Key, l.Waiters)
 		}
-		if c[l.Waiters[0]] != c[l.Waiters[len(l.Waiters)-1]] {
-			sim.covered[covMixedQueue]++
-		}
+		sim.covered.countIf(covMixedQueue, c[l.Waiters[0]] != c[l.Waiters[len(l.Waiters)-1]])
 	}
 }
 

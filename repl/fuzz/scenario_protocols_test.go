@@ -18,7 +18,7 @@ func TestHasSplitOutcome(t *testing.T) {
 		{[]string{"SET protocol three-phase", begin, "BREAK precommit.send", "a: COMMIT",
 			"PARTITION n1 n2 | n3", "BREAK CLEAR", "RUN", "ADVANCE 1m", "HEAL"}, true},
 	} {
-		sim := newSimulation()
+		sim := general.newSimulation()
 		for _, line := range append(c.lines, "RECOVER ALL", "ADVANCE 1m", "CHECK") {
 			sim.exec(line)
 		}

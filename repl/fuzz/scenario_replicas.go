@@ -30,7 +30,6 @@ var replicaScenario = &scenario{
 	},
 	next: func(gen *generator) string {
 		switch {
-		// The argument of chance is a probability in thousandths.
 		case gen.chance(6):
 			return gen.quietPeriod()
 		case gen.isMild() && gen.chance(60):

@@ -37,7 +37,7 @@ var orchestrators = []string{"sam", "sue"}
 const undoneSuffix = "-undone"
 
 // nextSagaStatement returns a line that drives or kills an orchestrator, or "" to let the generator
-// choose. The argument of chance is a probability in thousandths.
+// choose.
 func nextSagaStatement(gen *generator) string {
 	if !gen.chance(450) {
 		return ""
@@ -112,9 +112,7 @@ func (c *sagaChecker) onResult(sim *simulation, r *session.Result) {
 	for name, owner := range c.abandoned {
 		if v := sagaNamed(sim, name); v.State.Over() {
 			delete(c.abandoned, name)
-			if v.State == saga.Undone && v.Owner == owner {
-				sim.covered[covBackgroundCompensation]++
-			}
+			sim.covered.countIf(covBackgroundCompensation, v.State == saga.Undone && v.Owner == owner)
 		}
 	}
 	switch st := r.Stmt.(type) {
@@ -140,16 +138,12 @@ func (c *sagaChecker) recordStep(sim *simulation, r *session.Result, key string)
 	if r.Error == nil {
 		if r.Status == session.OK {
 			c.done = append(c.done, key)
-			if len(r.Told) > 1 { // a second sentence reports a lost reply
-				sim.covered[covStepReplyLost]++
-			}
+			sim.covered.countIf(covStepReplyLost, len(r.Told) > 1) // a second sentence reports that
 		}
 		return
 	}
 	v := sagaNamed(sim, c.current[r.Session])
-	if r.Error.Code == errcode.Conflict && v.Owner != r.Session {
-		sim.covered[covSagaTakenOver]++
-	}
+	sim.covered.countIf(covSagaTakenOver, r.Error.Code == errcode.Conflict && v.Owner != r.Session)
 	ambiguous := r.Error.Code == errcode.OutcomeUnknown || r.Error.Code == errcode.Invariant ||
 		isOverdue(r) && !stepRuledOut(&v, key)
 	if !ambiguous {

@@ -40,8 +40,7 @@ var sqlScenario = &scenario{
 		}
 		c.remaining = slices.Repeat([]func() string{next}, 1+c.IntN(3))
 		if c.chance(300) {
-			c.remaining = []func() string{func() string { return deletePlayers },
-				func() string { return deleteTeam }}
+			c.remaining = []func() string{fixed(deletePlayers), fixed(deleteTeam)}
 		}
 		return "BEGIN " + c.oneOf("READ COMMITTED", "READ COMMITTED", "SNAPSHOT", "SERIALIZABLE") +
 			c.oneOf("", " PESSIMISTIC")
@@ -124,18 +123,18 @@ func (c *client) sql() string {
 // transaction may see its own write of one row together with a newer version of another, so only
 // autocommit statements are checked.
 func checkSQLResult(sim *simulation, r *session.Result) {
+	if sim.ledger.heuristicUsed {
+		return
+	}
 	checkWaitResult(sim, r)
-	if r.Statement == selectSum && r.HasAuto && !sim.ledger.heuristicUsed &&
-		r.Rows.Rows[0][0].N != 0 {
+	if r.Statement == selectSum && r.HasAuto && r.Rows.Rows[0][0].N != 0 {
 		sim.fail("table", "the sum of the money is %d, want 0", r.Rows.Rows[0][0].N)
 	}
 	// A later statement can remove an orphan or give it a parent, so the end is too late to look.
-	if r.Statement == countOrphans && r.HasAuto && !sim.ledger.heuristicUsed &&
-		r.Rows.Rows[0][0].N != 0 {
+	if r.Statement == countOrphans && r.HasAuto && r.Rows.Rows[0][0].N != 0 {
 		sim.fail("table", "%d remarks reference a row that does not exist", r.Rows.Rows[0][0].N)
 	}
-	if lang.TreeOf(r.Stmt) != nil && r.Error != nil && r.Error.Code == errcode.Type &&
-		!sim.ledger.heuristicUsed {
+	if lang.TreeOf(r.Stmt) != nil && r.Error != nil && r.Error.Code == errcode.Type {
 		sim.fail("table", "%s", r.Error.Message)
 	}
 }

@@ -80,7 +80,7 @@ func (c *client) waitingStatement() string {
 
 func checkWaitResult(sim *simulation, r *session.Result) {
 	switch {
-	case r.Rows == nil || sim.ledger.heuristicUsed:
+	case r.Rows == nil:
 	case r.Statement == auditShelves && r.HasAuto:
 		for i, cell := range r.Rows.Rows[0] {
 			if cell.N != 0 {

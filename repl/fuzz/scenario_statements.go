@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"conclave/repl/lang"
-	"conclave/repl/session"
 )
 
 // This scenario mixes all statements of the language, whether they succeed, fail or wait. Its runs
@@ -171,8 +170,7 @@ func generateStatements(sim *simulation, seed uint64) {
 
 // choose returns one of the choices that " | " separates.
 func (gen statementGenerator) choose(choices string) string {
-	list := strings.Split(choices, " | ")
-	return list[gen.IntN(len(list))]
+	return pick(gen.Rand, strings.Split(choices, " | ")...)
 }
 
 // expand replaces the placeholders of a template.
@@ -182,8 +180,7 @@ func (gen statementGenerator) expand(template string) string {
 		case "$example":
 			return gen.example()
 		case "$txn":
-			clients := gen.Clients()
-			return fmt.Sprint("T", max(1, clients[gen.IntN(len(clients))].LastTxn))
+			return fmt.Sprint("T", max(1, pick(gen.Rand, gen.Clients()...).LastTxn))
 		case "$message":
 			if all := gen.Cluster().Messages(); len(all) > 0 {
 				return all[gen.IntN(len(all))].Message
@@ -196,16 +193,14 @@ func (gen statementGenerator) expand(template string) string {
 
 // example returns a statement of a random row of the statement table, taken from the row's example.
 func (gen statementGenerator) example() string {
-	rows := lang.Rows()
-	row := rows[gen.IntN(len(rows))]
+	row := pick(gen.Rand, lang.Rows()...)
 	switch row.Stmt.(type) {
 	case lang.Quit: // it ends every run
 		return gen.example()
 	case lang.Load: // its example is slow
 		return gen.expand("LOAD $workload CLIENTS 2 FOR 50ms")
 	}
-	choices := examplesOf(row)
-	return choices[gen.IntN(len(choices))]
+	return pick(gen.Rand, examplesOf(row)...)
 }
 
 // examplesOf returns the statements of a row's example that belong to that row, or else the row's
@@ -226,9 +221,4 @@ func examplesOf(row *lang.Row) (list []string) {
 		return []string{row.Word}
 	}
 	return list
-}
-
-// isWaiting reports whether any session has a blocked statement.
-func isWaiting(s *session.Sessions) bool {
-	return slices.ContainsFunc(s.Clients(), func(c session.ClientView) bool { return c.Waits != nil })
 }

@@ -188,7 +188,6 @@ func (gen *generator) readInSavepoint() string {
 	}
 	c := pick(gen.Rand, gen.txnClients...)
 	if len(c.remaining) > 0 && !c.isTransfer && gen.ledger.open[c.name] != nil && gen.chance(300) {
-		fixed := func(line string) func() string { return func() string { return line } }
 		c.remaining = slices.Insert(c.remaining, 1+gen.IntN(len(c.remaining)), fixed("ROLLBACK TO s"))
 		c.remaining = slices.Insert(c.remaining, 0, fixed("SAVEPOINT s"))
 	}

@@ -179,15 +179,11 @@ func newTopologyChecker() checker {
 func checkTopologyResult(sim *simulation, r *session.Result) {
 	switch r.Stmt.(type) {
 	case lang.Rebalance:
-		if r.Rows != nil && len(r.Rows.Rows) > 0 {
-			sim.covered[covRebalanced]++
-		}
+		sim.covered.countIf(covRebalanced, r.Rows != nil && len(r.Rows.Rows) > 0)
 	case lang.RemoveNode:
-		if r.Status == session.OK {
-			sim.covered[covRemoved]++
-		} else if r.Error != nil && r.Error.Code == errcode.Busy && r.Error.Other != 0 {
-			sim.covered[covRemovalWaited]++
-		}
+		isBusy := r.Error != nil && r.Error.Code == errcode.Busy
+		sim.covered.countIf(covRemoved, r.Status == session.OK)
+		sim.covered.countIf(covRemovalWaited, isBusy && r.Error.Other != 0)
 	case lang.Check:
 	default:
 		return

@@ -123,7 +123,7 @@ type expectedErrors []map[string][]string
 // collectErrors runs lines and returns their errors. It omits INVARIANT and ANOMALY, which are the
 // failures that the script is meant to show.
 func collectErrors(lines []string) expectedErrors {
-	sim := newSimulation()
+	sim := general.newSimulation()
 	defer sim.removeFolder()
 	list := make(expectedErrors, len(lines))
 	for i, line := range lines {

@@ -36,7 +36,7 @@ func FuzzScript(tf *testing.F) {
 				lines = append(lines, prefix+st.Canonical())
 			}
 		}
-		first, second := scenarioFor(lines).newSimulation(), newSimulation()
+		first, second := scenarioFor(lines).newSimulation(), general.newSimulation()
 		for _, line := range lines {
 			first.exec(line)
 			second.exec(line)

@@ -74,7 +74,7 @@ func showsInResults(kind string) bool {
 
 func (s *shrinker) newSimulation() *simulation {
 	if s.untraced {
-		return newSimulationWithConfig(session.Config{Trace: -1}).withScenario(s.scenario)
+		return s.scenario.newSimulationWith(session.Config{Trace: -1})
 	}
 	return s.scenario.newSimulation()
 }
@@ -87,7 +87,7 @@ func (s *shrinker) run(lines []string) *simulation {
 	defer sim.removeFolder()
 	for _, line := range lines {
 		sim.execSymbolic(line)
-		if sim.violations != nil && sim.hasViolation(s.kind) {
+		if sim.hasViolation(s.kind) {
 			return sim
 		}
 	}

@@ -70,18 +70,9 @@ type simulation struct {
 	beforeSourced func() // called before each statement of a sourced file; may be nil
 }
 
-func newSimulation() *simulation { return newSimulationWithPolicy(session.Prompt) }
-
-func newSimulationWithPolicy(policy session.Policy) *simulation {
-	return newSimulationWithConfig(session.Config{Policy: policy, Trace: traceKept})
-}
-
-func newSimulationWithConfig(config session.Config) *simulation {
-	sim := &simulation{
-		ledger: newLedger(), protocol: newProtocolChecker(), flips: corruptionChecker{},
-		covered: coverage{},
-		memory:  newTraceMemory(), stats: newStats(), hash: fnvOffset, scenario: general,
-	}
+func (s *scenario) newSimulationWith(config session.Config) *simulation {
+	sim := &simulation{covered: coverage{}, stats: newStats(), hash: fnvOffset, scenario: s}
+	sim.resetCheckers()
 	config.WriteFile = func(_ string, text []byte) error {
 		sim.written = text
 		return nil
@@ -111,8 +102,7 @@ func (sim *simulation) fail(kind, format string, args ...any) {
 	if sim.scenario.allows != nil && sim.scenario.allows(sim, kind) {
 		return
 	}
-	known := slices.ContainsFunc(sim.violations, func(f violation) bool { return f.kind == kind })
-	if !known && (!sim.voided || kind == "panic") {
+	if !sim.hasViolation(kind) && (!sim.voided || kind == "panic") {
 		sim.violations = append(sim.violations, violation{kind, fmt.Sprintf(format, args...)})
 	}
 }
@@ -180,7 +170,8 @@ func (sim *simulation) exec(line string) (results []session.Result) {
 		})
 		sim.stats.countStatement(st.Node, sim.finalPhase > 0)
 		sim.applyDirective(st.Node)
-		if sim.replacesCluster(st.Node) {
+		switch st.Node.(type) {
+		case lang.Cluster, lang.Reset: // the cluster is a new one
 			sim.resetCheckers()
 		}
 	}
@@ -225,15 +216,6 @@ func (sim *simulation) applyDirective(st lang.Stmt) {
 	}
 }
 
-// replacesCluster reports whether a statement replaces the cluster with a new one.
-func (sim *simulation) replacesCluster(st lang.Stmt) bool {
-	switch st.(type) {
-	case lang.Cluster, lang.Reset:
-		return true
-	}
-	return false
-}
-
 func (sim *simulation) resetCheckers() {
 	sim.seen, sim.clocks = 0, clockAssumptions{usedLeases: sim.clocks.usedLeases} // settings stay
 	sim.ledger, sim.protocol, sim.flips, sim.memory = newLedger(), newProtocolChecker(),
@@ -256,14 +238,13 @@ func (sim *simulation) onResult(r *session.Result) {
 			c.onResult(sim, r)
 		}
 	}
-	if r.Error != nil && r.Error.Code == errcode.Corrupt {
-		sim.covered[covCorruptLog]++
-	}
 	if r.Error == nil {
 		return
 	}
 	sim.addToHash(r.Error.Code, r.Error.Message)
 	switch {
+	case r.Error.Code == errcode.Corrupt:
+		sim.covered[covCorruptLog]++
 	case sim.ledger.heuristicUsed: // a heuristic decision is allowed to damage data (D7)
 	case r.Error.Code == errcode.Invariant && sim.ledger.preservesSum():
 		sim.fail("INVARIANT", "%s", r.Error.Message)

@@ -80,8 +80,12 @@ func (s *stats) countCrash(before, e *engine.TraceView) {
 	}
 }
 
-// countOutcomes counts the transactions of a finished run.
-func (s *stats) countOutcomes(sim *simulation) {
+// countOutcomes counts the transactions of a run that has ended normally.
+func (sim *simulation) countOutcomes() {
+	if sim.engineFailed {
+		return
+	}
+	s := &sim.stats
 	s.Seeds++
 	s.Virtual = time.Duration(sim.Cluster().Now())
 	for _, a := range sim.ledger.all {
@@ -106,7 +110,11 @@ func (s *stats) add(o *stats) {
 	s.Aborted += o.Aborted
 	s.Unknown += o.Unknown
 	s.Virtual += o.Virtual
-	for kind, n := range o.Faults {
-		s.Faults[kind] += n
+	addCounts(s.Faults, o.Faults)
+}
+
+func addCounts[K comparable](sum, counts map[K]int) {
+	for key, n := range counts {
+		sum[key] += n
 	}
 }
