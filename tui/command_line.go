@@ -186,10 +186,11 @@ func (m *model) complete(by int) {
 		return
 	}
 	if n := len(c.Candidates); n > 0 {
-		c.Chosen = (c.Chosen + by + n) % n
+		c.Chosen += by
 		if c.Chosen < 0 {
 			c.Chosen = n - 1
 		}
+		c.Chosen %= n
 		m.replaceWord(c.Candidates[c.Chosen])
 		return
 	}

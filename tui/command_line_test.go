@@ -47,3 +47,10 @@ func TestOverlayContentIsBounded(t *testing.T) {
 	s.m.pushOverlay(panel.Overlay{Kind: panel.Words, Text: make([]string, 100_000)})
 	s.press("end").shows("… 90000 more lines")
 }
+
+func TestShiftTabStartsAtLastCandidate(t *testing.T) {
+	s := newHarness(t, "", 80, 24).press(":RE", "tab", "shift+tab")
+	if c := s.m.ui.Command; len(c.Candidates) < 2 || c.Text != c.Candidates[len(c.Candidates)-1] {
+		t.Errorf("shift+tab chooses %q of %q", c.Text, c.Candidates)
+	}
+}
