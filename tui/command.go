@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math"
 	"os"
 	"slices"
 	"strconv"
@@ -227,7 +228,7 @@ func parseSpeed(text string) (float64, error) {
 		return 1, nil
 	}
 	v, err := strconv.ParseFloat(strings.TrimSuffix(text, "x"), 64)
-	if err != nil || v < speeds[0] || v > speeds[len(speeds)-1] {
+	if err != nil || math.IsNaN(v) || v < speeds[0] || v > speeds[len(speeds)-1] {
 		return 0, fmt.Errorf("--speed takes a number from %gx to %gx, not %s", speeds[0],
 			speeds[len(speeds)-1], text)
 	}
