@@ -102,56 +102,76 @@ func handleSource(s *Sessions, call *callState, st lang.Source) *Error {
 	if len(syntaxErrs) > 0 {
 		return parseError(syntaxErrs)
 	}
-	return s.runFile(call, path, statements)
+	return sourcedFile{s, call, path}.run(statements)
 }
 
-// runFile runs the statements of the file of a SOURCE or LESSON, and returns the error of that call.
-func (s *Sessions) runFile(call *callState, path string, statements []lang.Statement) *Error {
+// sourcedFile is a file that a SOURCE or LESSON statement is running.
+type sourcedFile struct {
+	sessions *Sessions
+	caller   *callState // the SOURCE or LESSON
+	path     string
+}
+
+// run runs the file's statements, and returns the error of the SOURCE or LESSON itself.
+func (f sourcedFile) run(statements []lang.Statement) *Error {
+	s := f.sessions
 	s.script.depth++
 	for i, inner := range statements {
 		if s.Left() || s.script.halted || s.cancelled() {
 			break
 		}
 		if s.config.Sourced != nil {
-			_, isLesson := call.Result.Stmt.(lang.Lesson)
+			_, isLesson := f.caller.Result.Stmt.(lang.Lesson)
 			s.config.Sourced(statements[i:], isLesson)
 			if s.Left() { // the user quit at a pause
 				break
 			}
 		}
-		s.run(inner, Place{File: path}, call.emit)
+		s.run(inner, Place{File: f.path}, f.caller.emit)
 	}
-	return s.finishFile(call, path)
+	return f.finish()
 }
 
-// finishFile ends a sourced file. An open error, one that no EXPECT has matched yet, of the
+// finish ends a sourced file. An open error, one that no EXPECT has matched yet, of the
 // sourcing session becomes a failure, because the result of SOURCE replaces that session's last
 // result. If the user has abandoned the file for another lesson, SOURCE has no result (silent).
-func (s *Sessions) finishFile(call *callState, path string) *Error {
+func (f sourcedFile) finish() *Error {
+	s := f.sessions
 	if !s.script.halted && !s.cancelled() {
-		s.closeErrors(call.client)
+		s.closeErrors(f.caller.client)
 	}
 	s.script.depth--
 	atPrompt := s.script.depth == 0 && s.config.Policy == Prompt
 	s.script.changed = s.script.changed && !atPrompt
 	if s.script.abandoned {
-		call.silent, s.script.abandoned = true, !atPrompt
+		f.caller.silent, s.script.abandoned = true, !atPrompt
 		return nil
 	}
-	if atPrompt { // the failure that stopped the file is the error of SOURCE, and the user continues
-		failures := s.script.failures
-		s.script.failures, s.script.halted = nil, false
-		for _, c := range s.clients.all {
-			c.openErrors = nil
-		}
-		if len(failures) > 0 {
-			first := failures[0]
-			return errs.New(first.Code, "stopped at %s:%d: %s", first.File, first.Line, first.Message)
-		}
+	if atPrompt {
+		return f.finishAtPrompt()
 	}
-	call.silent = s.script.halted
+	f.caller.silent = s.script.halted
 	if s.cancelled() {
-		return interruptedFile(path)
+		return interruptedFile(f.path)
+	}
+	return nil
+}
+
+// finishAtPrompt turns the failure that stopped a file into the error of SOURCE, and lets the
+// user continue.
+func (f sourcedFile) finishAtPrompt() *Error {
+	s := f.sessions
+	failures := s.script.failures
+	s.script.failures, s.script.halted = nil, false
+	for _, c := range s.clients.all {
+		c.openErrors = nil
+	}
+	if len(failures) > 0 {
+		first := failures[0]
+		return errs.New(first.Code, "stopped at %s:%d: %s", first.File, first.Line, first.Message)
+	}
+	if s.cancelled() {
+		return interruptedFile(f.path)
 	}
 	return nil
 }
@@ -197,7 +217,7 @@ func handleLesson(s *Sessions, call *callState, st lang.Lesson) *Error {
 		name = fmt.Sprintf("lesson %d, %s", l.Number, l.Name)
 	}
 	call.Tell("end of " + name + ": you can continue on its cluster")
-	return s.runFile(call, l.File(), statements)
+	return sourcedFile{s, call, l.File()}.run(statements)
 }
 
 // Clean returns the statements that set up the cluster and settings that a lesson assumes.
