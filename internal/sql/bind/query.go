@@ -106,7 +106,7 @@ func (b *binder) selectClauses(st *parse.Statement, q *Query, s *scope) {
 		q.Having, s.clause = b.condition(st.Having, s, "HAVING"), ""
 	}
 	for i := 0; st.Distinct && i < len(q.Outputs); i++ {
-		requireOrder(q.Outputs[i])
+		b.compareBy(q, i)
 		q.Distinct = append(q.Distinct, i)
 	}
 	for _, e := range st.DistinctOn {
@@ -236,8 +236,17 @@ func (b *binder) outputFor(e *parse.Expr, q *Query, s *scope) int {
 			i = b.addOutput(q, bound)
 		}
 	}
-	requireOrder(q.Outputs[i])
+	b.compareBy(q, i)
 	return i
+}
+
+// compareBy checks an output by which rows are sorted or made distinct. As in PostgreSQL, that makes
+// a NULL or a quoted literal a text.
+func (b *binder) compareBy(q *Query, i int) {
+	if i < len(q.Columns) && isUnknown(q.Outputs[i]) && b.env.ChecksStrictly() {
+		b.resolveColumn(q, i, text)
+	}
+	requireOrder(q.Outputs[i])
 }
 
 // UniqueName returns the name by which scripts refer to column c of a result. A name that an
@@ -320,17 +329,27 @@ func (b *binder) lock(st *parse.Statement, q *Query, s *scope) {
 	}
 }
 
+// withoutParentheses returns the query inside parentheses that have no clauses of their own. Its
+// NULLs and quoted literals can then take their types from outside.
+func withoutParentheses(st *parse.Statement) *parse.Statement {
+	for st.Set != nil && st.Set.Right == nil && st.With == nil && st.Order == nil &&
+		st.LimitBy == nil && st.Offset == nil && !st.For {
+		st = st.Set.Left
+	}
+	return st
+}
+
 // setOp binds UNION, INTERSECT, EXCEPT or a query in parentheses, and adds its result to s.
 func (b *binder) setOp(st *parse.Statement, s *scope) *Relation {
 	r := &Relation{Range: b.allocate(0)}
-	left := b.statement(st.Set.Left, s.parent)
+	left := b.statement(withoutParentheses(st.Set.Left), s.parent)
 	if st.Set.Right == nil {
 		r.Query, r.Hi = b.resolveAsText(left), b.Slots
 		s.sources = append(s.sources, source{columns: left.Columns, slots: left.Out})
 		return r
 	}
 	b.allowRecursion(st, s, r, left)
-	right := b.statement(st.Set.Right, s.parent)
+	right := b.statement(withoutParentheses(st.Set.Right), s.parent)
 	if len(left.Columns) != len(right.Columns) {
 		fail(sqlerr.SyntaxError, parse.Pos{}, "both sides of %s need the same number of columns",
 			st.Set.Op)

@@ -325,7 +325,7 @@ func (p *parser) insert(st *Statement) {
 		st.Alias = p.alias()
 	}
 	p.want("(")
-	if p.peekIs("(") && !p.startsQuery() {
+	if p.peekIs("(") && !p.startsQuery() && !p.peekPair("(", "(") {
 		st.Columns = p.columnList()
 	}
 	if p.peekPair("OVERRIDING", "USER") {
