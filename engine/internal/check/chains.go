@@ -76,17 +76,16 @@ func (c *Checker) addWrites(t int32) {
 		}
 		return cmp.Compare(b.op, a.op) // the last write first
 	})
-	writes = slices.CompactFunc(writes, func(a, b write) bool {
-		last, other := &c.ops[a.op], &c.ops[b.op]
-		if last.key != other.key {
-			return false
+	kept := writes[:1]
+	for _, w := range writes[1:] {
+		switch last, earlier := &c.ops[kept[len(kept)-1].op], &c.ops[w.op]; {
+		case earlier.key != last.key:
+			kept = append(kept, w)
+		case earlier.At != 0 && (last.At == 0 || earlier.At < last.At):
+			last.At = earlier.At
 		}
-		if other.At != 0 && (last.At == 0 || other.At < last.At) {
-			last.At = other.At
-		}
-		return true
-	})
-	c.writes = c.writes[:from+len(writes)]
+	}
+	c.writes = c.writes[:from+len(kept)]
 }
 
 // buildChains builds the version chain of each key: its committed versions in order of

@@ -65,6 +65,14 @@ func TestReadModifyWriteCheckedAtEveryLevel(t *testing.T) {
 	if got := formatAnomalies(Anomalies(h, OwnLevel)); got != "G-single: T2 -ts-> T1 T1 -ww x-> T2" {
 		t.Errorf("write that depends on its read: %q", got)
 	}
+	for _, at := range []uint64{0, 3} {
+		later := h.Txns[1].Ops[1]
+		later.At = at
+		h.Txns[1].Ops = append(h.Txns[1].Ops, later)
+		if got := formatAnomalies(Anomalies(h, OwnLevel)); got != "G-single: T2 -ts-> T1 T1 -ww x-> T2" {
+			t.Errorf("followed by a write at %d: %q", at, got)
+		}
+	}
 }
 
 // READ COMMITTED has a snapshot per read; SNAPSHOT has one per transaction.
