@@ -174,9 +174,9 @@ func (an *analysis) checkHeuristics(
 	switch {
 	case contradicts && !reported:
 		an.reportTxn(Heuristic, tx, wrong.fact(), decided.fact())
-	case contradicts:
-		an.reportTxn(Heuristic, tx, append([]fact{wrong.fact()}, status.facts(tx)...)...)
-	case partial:
+	case partial && wrong == nil: // all heuristic decisions match the outcome, which is abort
+		an.reportTxn(Atomicity, tx, status.facts(tx)...)
+	case contradicts, partial:
 		an.reportTxn(Heuristic, tx, append([]fact{wrong.fact()}, status.facts(tx)...)...)
 	}
 }

@@ -91,6 +91,10 @@ var finalStateCases = []struct {
 		h.Txns[0].Commit = 0
 		h.Decisions = []Decision{heuristicDecision("n2", false)}
 	}, ""},
+	{"correct heuristic abort, installed on the other", Aborted, func(h *History) {
+		removeInstalls(h, "n2")
+		h.Decisions = []Decision{heuristicDecision("n2", false)}
+	}, "atomicity: T1 -at x-> n1 T1 -not at y-> n2 T1 -told-> aborted"},
 	{"conflicting heuristic decisions", Unknown, func(h *History) {
 		removeInstalls(h, "n2")
 		h.Txns[0].Commit = 0
