@@ -49,6 +49,9 @@ func Read(in io.Reader) (*History, error) {
 			return nil, errors.New("the history has no transactions: expected lines like " + example)
 		case t.Kind == edn.End:
 			r.h.isLists = r.workload.appends || r.workload.lists
+			if r.h.isLists && r.h.versioned {
+				return nil, errors.New("only an rw-register history can have :versions")
+			}
 			return r.h, nil
 		case t.Kind == edn.Tag, t.Kind == edn.Close, t.Kind == edn.Open && t.Text[0] != '{':
 			continue // the entries may be wrapped in a vector

@@ -77,6 +77,7 @@ func TestReadErrors(t *testing.T) {
 			"line 1: unexpected end of file: the bracket on line 1 has no closing ]"},
 		{begins + "{:value [[:w 1 2] [:r 1 [2]]] :type :ok :process 1}",
 			"line 2: the history mixes rw-register"},
+		{"{:type :ok :value [[:r 1 [2]]] :versions [5]}", "only an rw-register history can have"},
 	} {
 		text, want := c[0], c[1]
 		if _, err := Read(strings.NewReader(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
