@@ -128,6 +128,55 @@ type ednWriter struct {
 	index       int
 	numbers     map[version]int
 	deletions   map[string][]deletion
+	ops         []microOp // the buffer of microOps
+}
+
+// microOp is a read or a write of one key, the only operations that Elle has.
+type microOp struct {
+	version // its txn is 0 for a read that found no value
+	isRead  bool
+	value   *string // nil for a delete, and for a read that found no value
+	readTS  uint64
+}
+
+// microOps converts the operations of a transaction. The result is valid until the next call.
+func (w *ednWriter) microOps(t *engine.HistoryTxn) []microOp {
+	w.ops = w.ops[:0]
+	for i := range t.Ops {
+		op := &t.Ops[i]
+		m := microOp{version: version{op.Key, t.ID}, value: &op.Value}
+		switch op.Kind {
+		case engine.HistoryScan:
+			w.addScan(op)
+			continue
+		case engine.HistoryRead:
+			m.isRead, m.txn, m.readTS = true, op.From.Txn, op.At
+		}
+		if op.Kind == engine.HistoryDelete || m.isRead && op.None {
+			m.value = nil
+		}
+		w.ops = append(w.ops, m)
+	}
+	return w.ops
+}
+
+// addScan adds a read of each known key in a scan's range to w.ops.
+func (w *ednWriter) addScan(op *engine.HistoryOp) {
+	from, _ := slices.BinarySearch(w.keys, op.Range.Lo)
+	rest := op.Found
+	for _, key := range w.keys[from:] {
+		if !op.Range.Contains(key) {
+			return
+		}
+		for len(rest) > 0 && rest[0].Key < key {
+			rest = rest[1:]
+		}
+		m := microOp{version: version{key: key}, isRead: true, readTS: op.At}
+		if len(rest) > 0 && rest[0].Key == key {
+			m.txn, m.value = rest[0].Txn, &rest[0].Value
+		}
+		w.ops = append(w.ops, m)
+	}
 }
 
 // writeEntry writes a transaction's completion, or its invocation, in which reads have no values.
@@ -144,113 +193,49 @@ func (w *ednWriter) writeEntry(t *engine.HistoryTxn, ends bool) {
 	w.dst = fmt.Appendf(w.dst, "{:index %d, :type :%s, :process %d, :f :txn, :value [", w.index, word,
 		t.ID)
 	w.index++
-	first := true
-	add := func(f, key string, value *string) {
-		if !first {
-			w.dst = append(w.dst, ' ')
+	ops := w.microOps(t)
+	for _, op := range ops {
+		if op.isRead {
+			w.writeElement("[:r ")
+		} else {
+			w.writeElement("[:w ")
 		}
-		first = false
-		w.dst = append(append(append(w.dst, "[:"...), f...), ' ')
-		w.writeAtom(key, w.quoteKeys)
+		w.writeAtom(op.key, w.quoteKeys)
 		w.dst = append(w.dst, ' ')
-		if value == nil {
+		if op.value == nil || op.isRead && !ends {
 			w.dst = append(w.dst, "nil"...)
 		} else {
-			w.writeAtom(*value, w.quoteValues)
+			w.writeAtom(*op.value, w.quoteValues)
 		}
 		w.dst = append(w.dst, ']')
 	}
-	for i := range t.Ops {
-		w.convertOp(&t.Ops[i], ends, add)
-	}
-	w.dst = append(w.dst, ']')
 	if ends && len(w.numbers) > 0 {
-		w.writeVersions(t)
+		w.dst = append(w.dst, "], :versions ["...)
+		for _, op := range ops {
+			w.writeElement(w.versionOf(op))
+		}
 	}
-	w.dst = append(w.dst, "}\n"...)
+	w.dst = append(w.dst, "]}\n"...)
 }
 
-// writeVersions writes the :versions of a transaction's operations.
-func (w *ednWriter) writeVersions(t *engine.HistoryTxn) {
-	w.dst = append(w.dst, ", :versions ["...)
-	add := func(key string, txn, readTS uint64) {
-		if last := w.dst[len(w.dst)-1]; last != '[' {
-			w.dst = append(w.dst, ' ')
-		}
-		n := w.numbers[version{key, txn}]
-		// A txn of 0 stands for a read that found no value. For any other txn, an n of 0 means that
-		// the version was never installed, which is written as nil.
-		if txn == 0 {
-			n = w.absentVersion(key, readTS)
-		}
-		if n > 0 || txn == 0 {
-			w.dst = strconv.AppendInt(w.dst, int64(n), 10)
-		} else {
-			w.dst = append(w.dst, "nil"...)
-		}
+// versionOf returns the number of the version that op read or wrote, or "nil" if that version was
+// never installed.
+func (w *ednWriter) versionOf(op microOp) string {
+	if op.txn == 0 {
+		return strconv.Itoa(w.absentVersion(op.key, op.readTS))
 	}
-	for i := range t.Ops {
-		switch op := &t.Ops[i]; op.Kind {
-		case engine.HistoryRead:
-			add(op.Key, op.From.Txn, op.At)
-		case engine.HistoryScan:
-			w.eachScanned(op, func(key string, f *engine.HistoryItem) {
-				if f == nil {
-					f = new(engine.HistoryItem)
-				}
-				add(key, f.Txn, op.At)
-			})
-		default:
-			add(op.Key, t.ID, 0)
-		}
+	if n := w.numbers[op.version]; n > 0 {
+		return strconv.Itoa(n)
 	}
-	w.dst = append(w.dst, ']')
+	return "nil"
 }
 
-// eachScanned calls fn for each known key in a scan's range, with the version found there or nil.
-func (w *ednWriter) eachScanned(op *engine.HistoryOp, fn func(string, *engine.HistoryItem)) {
-	from, _ := slices.BinarySearch(w.keys, op.Range.Lo)
-	rest := op.Found
-	for _, key := range w.keys[from:] {
-		if !op.Range.Contains(key) {
-			return
-		}
-		for len(rest) > 0 && rest[0].Key < key {
-			rest = rest[1:]
-		}
-		if len(rest) > 0 && rest[0].Key == key {
-			fn(key, &rest[0])
-		} else {
-			fn(key, nil)
-		}
+// writeElement starts the next element of a vector with text.
+func (w *ednWriter) writeElement(text string) {
+	if w.dst[len(w.dst)-1] != '[' {
+		w.dst = append(w.dst, ' ')
 	}
-}
-
-// convertOp converts one operation to Elle's reads and writes. In an invocation, when ends is
-// false, reads have no values yet.
-func (w *ednWriter) convertOp(
-	op *engine.HistoryOp, ends bool, add func(f, key string, value *string),
-) {
-	switch op.Kind {
-	case engine.HistoryWrite:
-		add("w", op.Key, &op.Value)
-	case engine.HistoryDelete:
-		add("w", op.Key, nil)
-	case engine.HistoryRead:
-		if op.None || !ends {
-			add("r", op.Key, nil)
-		} else {
-			add("r", op.Key, &op.Value)
-		}
-	case engine.HistoryScan:
-		w.eachScanned(op, func(key string, f *engine.HistoryItem) {
-			if f == nil || !ends {
-				add("r", key, nil)
-			} else {
-				add("r", key, &f.Value)
-			}
-		})
-	}
+	w.dst = append(w.dst, text...)
 }
 
 // writeAtom appends a key or value, as a string if quoted is set and otherwise as a number.

@@ -48,24 +48,32 @@ func (o *object) raw(s string) *object {
 	return o
 }
 
-func (o *object) key(key string) *object {
+// next appends a comma, unless an object or an array has just begun.
+func (o *object) next() *object {
 	if last := o.dst[len(o.dst)-1]; last != '{' && last != '[' {
 		o.dst = append(o.dst, ',')
 	}
+	return o
+}
+
+func (o *object) key(key string) *object {
+	o.next()
 	o.dst = append(append(append(o.dst, '"'), key...), `":`...)
 	return o
 }
 
-func (o *object) text(key, s string) *object {
-	o.key(key)
+func (o *object) quoted(s string) *object {
 	o.dst = lang.AppendJSON(o.dst, s, false)
 	return o
 }
 
-// data appends a user's key or value, with this format's escapes.
-func (o *object) data(key, s string) *object {
-	return o.text(key, strings.ReplaceAll(s, `\`, `\\`))
-}
+func (o *object) text(key, s string) *object { return o.key(key).quoted(s) }
+
+// data appends a user's key or value.
+func (o *object) data(key, s string) *object { return o.text(key, escape(s)) }
+
+// escape doubles each backslash. lang.AppendJSON adds the format's other escape, \xff.
+func escape(s string) string { return strings.ReplaceAll(s, `\`, `\\`) }
 
 func (o *object) value(s string, none bool) *object {
 	if none {
@@ -108,10 +116,7 @@ func (o *object) txn(t *engine.HistoryTxn) {
 	o.number("began", t.Began).number("ended", t.Ended).flag("asof", t.AsOf)
 	o.key("ops").raw("[")
 	for i := range t.Ops {
-		if i > 0 {
-			o.raw(",")
-		}
-		o.op(&t.Ops[i])
+		o.next().op(&t.Ops[i])
 	}
 	o.raw("]").end()
 }
@@ -131,10 +136,7 @@ func (o *object) op(op *engine.HistoryOp) {
 	if op.Kind == engine.HistoryScan {
 		o.key("found").raw("[")
 		for i := range op.Found {
-			if i > 0 {
-				o.raw(",")
-			}
-			o.begin().data("key", op.Found[i].Key).item(&op.Found[i], "from").raw("}")
+			o.next().begin().data("key", op.Found[i].Key).item(&op.Found[i], "from").raw("}")
 		}
 		o.raw("]")
 	}
@@ -142,23 +144,15 @@ func (o *object) op(op *engine.HistoryOp) {
 }
 
 func (o *object) bounds(key string, r *engine.HistoryRange) *object {
-	bound := func(s string) { o.dst = lang.AppendJSON(o.dst, strings.ReplaceAll(s, `\`, `\\`), false) }
-	o.key(key).raw("[")
-	bound(r.Lo)
-	o.raw(",")
-	bound(r.Hi)
-	return o.raw("]")
+	return o.key(key).raw("[").quoted(escape(r.Lo)).next().quoted(escape(r.Hi)).raw("]")
 }
 
 func (o *object) state(r *engine.HistoryRange) {
 	o.begin().bounds("range", r).text("node", r.Node).flag("down", r.Down).number("cut", r.Cut)
 	if len(r.InDoubt) > 0 {
 		o.key("indoubt").raw("[")
-		for i, id := range r.InDoubt {
-			if i > 0 {
-				o.raw(",")
-			}
-			o.dst = lang.AppendJSON(o.dst, phrase.Txn(id), false)
+		for _, id := range r.InDoubt {
+			o.next().quoted(phrase.Txn(id))
 		}
 		o.raw("]")
 	}
