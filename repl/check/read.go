@@ -90,8 +90,7 @@ func checkFile(o *repl.Options, name, level string) (*report, error) {
 	}
 	rep := &report{Level: checkLevel.String(), Count: len(h.Txns)}
 	for _, a := range anomalies {
-		found := anomaly{Name: a.Name, summary: lang.AnomalySummary(a.Name)}
-		found.Cycle, found.Words = texts(a.Cycle), texts(a.Words)
+		found := newAnomaly(a.Name, lang.AnomalySummary(a.Name), a.Cycle, a.Words)
 		for _, t := range a.Txns {
 			found.Txns = append(found.Txns, phrase.Txn(t))
 		}
@@ -116,9 +115,7 @@ func checkJepsen(in io.Reader, f format, level string) (*report, error) {
 		undecidable: found.Blind, isJepsen: true,
 	}
 	for _, a := range found.Found {
-		converted := anomaly{
-			Name: a.Name, Cycle: texts(a.Cycle), Words: texts(a.Words), summary: jepsen.Summary(a.Name),
-		}
+		converted := newAnomaly(a.Name, jepsen.Summary(a.Name), a.Cycle, a.Words)
 		for _, t := range a.Txns {
 			converted.Txns = append(converted.Txns, t.Name)
 			converted.Where = append(converted.Where, location{t.Name, t.Line, text(t.Process), text(t.Ops)})

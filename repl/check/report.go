@@ -32,7 +32,14 @@ type anomaly struct {
 	Words []text     `json:"words"`
 	Where []location `json:"where,omitempty"`
 
-	summary string
+	description string // for the text output
+}
+
+func newAnomaly(name, summary string, cycle, words []string) anomaly {
+	return anomaly{
+		Name: name, Cycle: texts(cycle), Words: texts(words),
+		description: repl.AnomalyText(&result.Anomaly{Name: name, Cycle: cycle, Words: words}, summary),
+	}
 }
 
 // location identifies a transaction in its file.
@@ -95,11 +102,8 @@ func (r *report) text() string {
 	default:
 		fmt.Fprintf(&b, "UNKNOWN %s: in %s, no read shows an order\n", name, txns)
 	}
-	for i := range r.Anomalies {
-		a := &r.Anomalies[i]
-		b.WriteString(repl.AnomalyText(&result.Anomaly{
-			Name: a.Name, Cycle: plainTexts(a.Cycle), Words: plainTexts(a.Words),
-		}, a.summary))
+	for _, a := range r.Anomalies {
+		b.WriteString(a.description)
 		for _, w := range a.Where {
 			line := fmt.Sprintf("%s is line %d, process %s: %s", w.Txn, w.Line, w.Process, w.Ops)
 			// 73 columns and an indent of 6 make the 79 of the other lines.
@@ -110,11 +114,4 @@ func (r *report) text() string {
 		b.WriteString(strings.Join(phrase.Wrap("unknown: "+u, 79), "\n         ") + "\n")
 	}
 	return b.String()
-}
-
-func plainTexts(list []text) (all []string) {
-	for _, t := range list {
-		all = append(all, string(t))
-	}
-	return all
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strconv"
 
 	"conclave/repl/edn"
 )
@@ -79,7 +80,7 @@ func (r *reader) readEntry(line int) error {
 		if err != nil || t.Kind == edn.Close {
 			return err
 		}
-		name := knownKey(t)
+		name := string(t.Text)
 		if err := r.Skip(t); err != nil {
 			return err
 		}
@@ -89,40 +90,28 @@ func (r *reader) readEntry(line int) error {
 		if err != nil {
 			return err
 		}
-		switch name {
-		case ":type":
-			r.typ = string(t.Text)
-		case ":process":
-			r.nemesis = t.Kind == edn.Keyword
-			if t.Kind == edn.Number || t.Kind == edn.String {
-				r.process = r.h.processes.intern(t.Text)
-			}
-		case ":value":
-			err = r.readValue(t)
-			name = ""
-		case ":versions":
-			err = r.readVersions(t)
-			name = ""
-		}
-		// An empty name means that the value has been consumed above.
-		if name != "" {
-			err = r.Skip(t)
-		}
-		if err != nil {
+		if err := r.readField(name, t); err != nil {
 			return err
 		}
 	}
 }
 
-// knownKey returns the text of t if it is a map key that the reader uses, and otherwise "-". It
-// does not return "", because readEntry uses that to mean that the value has been consumed.
-func knownKey(t edn.Token) string {
-	for _, name := range []string{":type", ":process", ":value", ":versions"} {
-		if string(t.Text) == name {
-			return name
+// readField parses the value, which begins with t, of the entry's key with the given name.
+func (r *reader) readField(name string, t edn.Token) error {
+	switch name {
+	case ":value":
+		return r.readValue(t)
+	case ":versions":
+		return r.readVersions(t)
+	case ":type":
+		r.typ = string(t.Text)
+	case ":process":
+		r.nemesis = t.Kind == edn.Keyword
+		if t.Kind == edn.Number || t.Kind == edn.String {
+			r.process = r.h.processes.intern(t.Text)
 		}
 	}
-	return "-"
+	return r.Skip(t)
 }
 
 // readValue parses a transaction. If the value is not one, the error is deferred, because the entry
@@ -263,16 +252,10 @@ const firstInterned = 1 << 30
 
 // internValue returns the number that represents a value.
 func (r *reader) internValue(t edn.Token) (n int32, err error) {
-	if t.Kind == edn.Number && len(t.Text) < 10 && (t.Text[0] != '0' || len(t.Text) == 1) {
-		for _, c := range t.Text {
-			if c < '0' || c > '9' {
-				n = -1
-				break
-			}
-			n = 10*n + int32(c-'0')
-		}
-		if n >= 0 {
-			return n, nil
+	isPlain := t.Kind == edn.Number && (t.Text[0] > '0' || len(t.Text) == 1) // no sign or leading 0
+	if isPlain && len(t.Text) < 10 {
+		if n, err := strconv.Atoi(string(t.Text)); err == nil {
+			return int32(n), nil
 		}
 	}
 	if string(t.Text) == "nil" {

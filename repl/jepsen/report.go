@@ -184,18 +184,16 @@ func (ck *checker) listText(list []int32) string {
 
 // caveats describes what could not be checked.
 func (ck *checker) caveats() (sentences []string) {
-	add := func(n int, one, many, rest string) {
+	add := func(n int, what, rest string) {
 		if n > 0 {
-			sentences = append(sentences, phrase.Count(n, one, many)+rest)
+			sentences = append(sentences, phrase.Count(n, what)+rest)
 		}
 	}
-	add(ck.duplicateWrites, "write", "writes",
-		" of a value that the key already had: its readers are ambiguous")
-	add(ck.unwrittenReads, "read", "reads", " of a value that no transaction in the history wrote")
-	add(ck.unorderedKeys, "key", "keys", " whose write order cannot be inferred from the reads")
-	add(ck.truncatedKeys, "key", "keys",
-		" with so many unordered reads and writes that not all pairs of "+
-			"them were compared")
+	add(ck.duplicateWrites, "write", " of a value that the key already had: its readers are ambiguous")
+	add(ck.unwrittenReads, "read", " of a value that no transaction in the history wrote")
+	add(ck.unorderedKeys, "key", " whose write order cannot be inferred from the reads")
+	add(ck.truncatedKeys, "key",
+		" with so many unordered reads and writes that not all pairs of them were compared")
 	return slices.Clip(sentences)
 }
 
