@@ -1,9 +1,9 @@
 package cycles
 
 // The search runs on states, two for each transaction. State 2t+1 is transaction t reached by an
-// anti-dependency (a read-write edge), and state 2t is t reached
-// by any other edge. The distinction is needed for snapshot isolation (the rule Apart), which
-// allows a cycle that has two consecutive anti-dependencies.
+// anti-dependency (a read-write edge), and state 2t is t reached by any other edge. The distinction
+// is needed for snapshot isolation (the rule Apart), which allows a cycle that has two consecutive
+// anti-dependencies.
 
 // canFollow reports whether a cycle that has reached state may continue along an edge of kind k,
 // according to the Rule of the state's transaction.

@@ -154,16 +154,10 @@ func (s *search) searchRealTime(next family, t, began int32, ended []int32) {
 				continue
 			}
 			s.visit(to, k, state)
-			if ended[to/2] >= began {
-				continue
+			if ended[to/2] < began {
+				s.best = append(s.pathTo(to), Edge{From: to / 2, To: t, Kind: Before})
+				return
 			}
-			cycle := []Edge{{From: to / 2, To: t, Kind: Before}}
-			for ; s.from[to] >= 0; to = s.from[to] {
-				cycle = append(cycle, s.edges[s.viaEdge[to]])
-			}
-			slices.Reverse(cycle)
-			s.best = cycle
-			return
 		}
 	}
 }

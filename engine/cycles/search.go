@@ -1,8 +1,9 @@
 package cycles
 
-// This file finds the shortest cycle for each of Adya's anomaly names.
-// A state is twice a transaction's index, plus one if it
-// was reached by an anti-dependency; see components.go.
+import "slices"
+
+// This file finds the shortest cycle for each of Adya's anomaly names. It runs on the states that
+// components.go defines.
 
 // The anomaly names of cycles.
 const (
@@ -117,11 +118,10 @@ func (s *search) shortest(p *pattern) []Edge {
 			if !p.first(e.Kind) || p.adjacent && !e.Kind.isAnti() || s.skip[s.comp[e.target()]] {
 				continue
 			}
-			switch {
-			case p.adjacent:
-				s.fromPair(p, i)
-			default:
-				s.fromEdge(p, i)
+			if p.adjacent {
+				s.fromPair(p, e)
+			} else {
+				s.fromEdge(p, e)
 			}
 			// No cycle is shorter than two edges.
 			if len(s.best) == 2 || s.effort <= 0 {
@@ -133,21 +133,19 @@ func (s *search) shortest(p *pattern) []Edge {
 }
 
 // fromEdge looks for a cycle that begins with an edge.
-func (s *search) fromEdge(p *pattern, firstEdge int32) {
-	e := &s.edges[firstEdge]
+func (s *search) fromEdge(p *pattern, e *Edge) {
 	// Try both states of the edge's source.
 	for viaAnti := range int32(2) {
 		start := 2*e.From + viaAnti
 		if s.comp[start] != 0 && s.comp[start] == s.comp[e.target()] && s.canFollow(start, e.Kind) {
-			s.extend(p, []int32{firstEdge}, false)
+			s.extend(p, []Edge{*e}, false)
 			return
 		}
 	}
 }
 
 // fromPair looks for a cycle that begins with two consecutive anti-dependencies.
-func (s *search) fromPair(p *pattern, firstEdge int32) {
-	e := &s.edges[firstEdge]
+func (s *search) fromPair(p *pattern, e *Edge) {
 	if s.comp[e.target()] == 0 {
 		return
 	}
@@ -158,18 +156,18 @@ func (s *search) fromPair(p *pattern, firstEdge int32) {
 			continue
 		}
 		hasRequired := p.required != nil && (p.required(e.Kind) || p.required(next.Kind))
-		s.extend(p, []int32{firstEdge, i}, hasRequired)
+		s.extend(p, []Edge{*e, *next}, hasRequired)
 	}
 }
 
 // extend looks for the shortest path that closes the edges in prefix into a cycle shorter than the
 // best so far.
-func (s *search) extend(p *pattern, prefix []int32, hasRequired bool) {
-	start, last := &s.edges[prefix[0]], &s.edges[prefix[len(prefix)-1]]
+func (s *search) extend(p *pattern, prefix []Edge, hasRequired bool) {
+	start, last := &prefix[0], &prefix[len(prefix)-1]
 	origin, component := start.From, s.comp[last.target()]
 	if last.To == origin {
 		if s.closes(p, start, last.target(), hasRequired) {
-			s.record(prefix, -1)
+			s.record(slices.Clone(prefix))
 		}
 		return
 	}
@@ -195,7 +193,8 @@ func (s *search) extend(p *pattern, prefix []int32, hasRequired bool) {
 			}
 			hasRequired := hasRequired || p.required != nil && p.required(e.Kind)
 			if e.To == origin {
-				if s.closes(p, start, e.target(), hasRequired) && s.record(append(prefix, k), node) {
+				if s.closes(p, start, e.target(), hasRequired) &&
+					s.record(slices.Concat(prefix, s.pathTo(node), []Edge{*e})) {
 					return
 				}
 				continue
@@ -228,28 +227,18 @@ func (s *search) visit(node, edge, from int32) {
 	}
 }
 
-// record builds a cycle and keeps it if it is the shortest so far. It returns false if the cycle
-// visits a transaction twice. If at is negative, ends is the whole cycle. Otherwise ends is the
-// prefix followed by the closing edge, and the path between them ends at node at.
-func (s *search) record(ends []int32, at int32) bool {
-	var cycle []Edge
-	if at < 0 {
-		for _, i := range ends {
-			cycle = append(cycle, s.edges[i])
-		}
-	} else {
-		var back []Edge
-		back = append(back, s.edges[ends[len(ends)-1]])
-		for ; s.from[at] >= 0; at = s.from[at] {
-			back = append(back, s.edges[s.viaEdge[at]])
-		}
-		for _, i := range ends[:len(ends)-1] {
-			cycle = append(cycle, s.edges[i])
-		}
-		for i := len(back) - 1; i >= 0; i-- {
-			cycle = append(cycle, back[i])
-		}
+// pathTo returns the edges by which the current round has reached a node.
+func (s *search) pathTo(node int32) (path []Edge) {
+	for ; s.from[node] >= 0; node = s.from[node] {
+		path = append(path, s.edges[s.viaEdge[node]])
 	}
+	slices.Reverse(path)
+	return path
+}
+
+// record keeps a cycle if it is the shortest so far. It returns false if the cycle visits a
+// transaction twice.
+func (s *search) record(cycle []Edge) bool {
 	visited := map[int32]bool{}
 	for _, e := range cycle {
 		if visited[e.From] {
