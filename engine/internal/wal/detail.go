@@ -68,52 +68,31 @@ func (r *Start) Detail() string {
 
 // Detail lists the writes and the read intents: `bob=3, joe deleted; read ann`.
 func (r *Prepared) Detail() string {
-	var b strings.Builder
-	detailWrites(&b, r.Writes)
-	if len(r.Reads) > 0 {
-		if b.Len() > 0 {
-			b.WriteString("; ")
-		}
-		b.WriteString("read ")
-		detailList(&b, r.Reads, func(b *strings.Builder, read base.Read) {
-			if read.Point {
-				b.WriteString(shorten(read.Span.Lo))
-			} else {
-				b.WriteString(spanText(read.Span))
-			}
-		})
+	writes := detailList(r.Writes, writeText)
+	switch {
+	case len(r.Reads) == 0:
+		return writes
+	case writes != "":
+		writes += "; "
 	}
-	return b.String()
+	return writes + "read " + detailList(r.Reads, readText)
 }
 
 // Detail returns the commit timestamp and the participants: `@7 r1, r3`.
 func (r *Commit) Detail() string {
-	var b strings.Builder
-	b.WriteString(r.CommitTS.String())
-	if len(r.Participants) > 0 {
-		b.WriteByte(' ')
-		detailList(&b, r.Participants, func(b *strings.Builder, a base.Addr) {
-			b.WriteString(a.Range.String())
-		})
-	}
-	return b.String()
+	return base.JoinWords(r.CommitTS.String(), detailList(r.Participants, rangeText))
 }
 
 // Detail returns the commit timestamp, and the writes of a one-phase commit: `@7 one phase bob=3`.
 func (r *Committed) Detail() string {
-	var b strings.Builder
-	b.WriteString(r.CommitTS.String())
+	text := r.CommitTS.String()
 	if r.Heuristic {
-		b.WriteString(" by an operator")
+		text += " by an operator"
 	}
 	if r.OnePhase {
-		b.WriteString(" one phase")
+		text += " one phase"
 	}
-	if len(r.Writes) > 0 {
-		b.WriteByte(' ')
-		detailWrites(&b, r.Writes)
-	}
-	return b.String()
+	return base.JoinWords(text, detailList(r.Writes, writeText))
 }
 
 // Detail returns `by an operator` for a heuristic decision, and is otherwise empty.
@@ -140,30 +119,33 @@ func epochText(e base.Epoch) string { return "epoch " + strconv.FormatUint(uint6
 
 func spanText(s base.Span) string { return "[" + shorten(s.Lo) + ", " + shorten(s.Hi) + ")" }
 
-func detailWrites(b *strings.Builder, writes []base.Write) {
-	detailList(b, writes, func(b *strings.Builder, w base.Write) {
-		b.WriteString(shorten(w.Key))
-		if w.Value.Tombstone {
-			b.WriteString(" deleted")
-			return
-		}
-		b.WriteByte('=')
-		b.WriteString(shorten(w.Value.Data))
-	})
+func rangeText(a base.Addr) string { return a.Range.String() }
+
+func readText(r base.Read) string {
+	if r.Point {
+		return shorten(r.Span.Lo)
+	}
+	return spanText(r.Span)
 }
 
-// detailList writes the first items of list, and a count of the rest.
-func detailList[T any](b *strings.Builder, list []T, item func(*strings.Builder, T)) {
-	for i, x := range list {
-		if i > 0 {
-			b.WriteString(", ")
-		}
-		if i == detailItems && len(list) > detailItems+1 {
-			b.WriteString("… " + strconv.Itoa(len(list)-i) + " more")
-			return
-		}
-		item(b, x)
+func writeText(w base.Write) string {
+	if w.Value.Tombstone {
+		return shorten(w.Key) + " deleted"
 	}
+	return shorten(w.Key) + "=" + shorten(w.Value.Data)
+}
+
+// detailList lists the first items of list, and a count of the rest.
+func detailList[T any](list []T, text func(T) string) string {
+	var items []string
+	for i, x := range list {
+		if i == detailItems && len(list) > detailItems+1 {
+			items = append(items, "… "+strconv.Itoa(len(list)-i)+" more")
+			break
+		}
+		items = append(items, text(x))
+	}
+	return strings.Join(items, ", ")
 }
 
 // shorten truncates a long key or value at a rune boundary and adds an ellipsis. An invalid UTF-8

@@ -31,20 +31,36 @@ const (
 	typeLimit
 )
 
+// recordTypes holds the name of each Type, and a function that returns an empty record of it.
+var recordTypes = [typeLimit]struct {
+	name  string
+	empty func() Record
+}{
+	TypeStart:        {view.RecordStart, func() Record { return new(Start) }},
+	TypePrepared:     {view.RecordPrepared, func() Record { return new(Prepared) }},
+	TypeCommit:       {view.RecordCommit, func() Record { return new(Commit) }},
+	TypeCommitted:    {view.RecordCommitted, func() Record { return new(Committed) }},
+	TypeAborted:      {view.RecordAborted, func() Record { return new(Aborted) }},
+	TypeEnd:          {view.RecordEnd, func() Record { return new(End) }},
+	TypeSplit:        {view.RecordSplit, func() Record { return new(Split) }},
+	TypeAdoptRange:   {"RANGE", func() Record { return new(AdoptRange) }},
+	TypePrecommitted: {view.RecordPrecommitted, func() Record { return new(Precommitted) }},
+	TypeRaftEntry:    {"ENTRY", func() Record { return new(RaftEntry) }},
+	TypeTerm:         {view.RecordTerm, func() Record { return new(Term) }},
+	TypeSnapshot:     {"SNAPSHOT", func() Record { return new(Snapshot) }},
+	TypeNoOp:         {view.RecordNoOp, func() Record { return new(NoOp) }},
+	TypeMembers:      {"MEMBERS", func() Record { return new(Members) }},
+	TypeAnchorCommit: {view.RecordCommit, func() Record { return new(AnchorCommit) }},
+	TypeAnchorEnd:    {view.RecordEnd, func() Record { return new(AnchorEnd) }},
+	TypePreparedTxn:  {view.RecordPreparedTxn, func() Record { return new(PreparedTxn) }},
+}
+
 // String returns the name that tables and JSON show. These names are released and must not change.
 func (t Type) String() string {
 	if t == 0 || t >= typeLimit {
 		return "?"
 	}
-	return [...]string{
-		TypeStart: view.RecordStart, TypePrepared: view.RecordPrepared, TypeCommit: view.RecordCommit,
-		TypeCommitted: view.RecordCommitted, TypeAborted: view.RecordAborted, TypeEnd: view.RecordEnd,
-		TypeSplit: view.RecordSplit, TypeAdoptRange: "RANGE", TypePrecommitted: view.RecordPrecommitted,
-		TypeRaftEntry: "ENTRY", TypeTerm: view.RecordTerm, TypeSnapshot: "SNAPSHOT",
-		TypeNoOp:    view.RecordNoOp,
-		TypeMembers: "MEMBERS", TypeAnchorCommit: view.RecordCommit, TypeAnchorEnd: view.RecordEnd,
-		TypePreparedTxn: view.RecordPreparedTxn,
-	}[t]
+	return recordTypes[t].name
 }
 
 // Record is one entry of the log: a pointer to one of this package's record structs. Appending a
@@ -101,41 +117,8 @@ func ReadRecord(d *codec.Decoder, t Type) Record {
 const sharedLimit = 256
 
 func newRecord(t Type) Record {
-	switch t {
-	case TypeStart:
-		return new(Start)
-	case TypePrepared:
-		return new(Prepared)
-	case TypeCommit:
-		return new(Commit)
-	case TypeCommitted:
-		return new(Committed)
-	case TypeAborted:
-		return new(Aborted)
-	case TypeEnd:
-		return new(End)
-	case TypeSplit:
-		return new(Split)
-	case TypeRaftEntry:
-		return new(RaftEntry)
-	case TypeTerm:
-		return new(Term)
-	case TypeSnapshot:
-		return new(Snapshot)
-	case TypeNoOp:
-		return new(NoOp)
-	case TypeMembers:
-		return new(Members)
-	case TypeAnchorCommit:
-		return new(AnchorCommit)
-	case TypeAnchorEnd:
-		return new(AnchorEnd)
-	case TypePreparedTxn:
-		return new(PreparedTxn)
-	case TypeAdoptRange:
-		return new(AdoptRange)
-	case TypePrecommitted:
-		return new(Precommitted)
+	if t == 0 || t >= typeLimit {
+		return nil
 	}
-	return nil
+	return recordTypes[t].empty()
 }

@@ -1,8 +1,6 @@
 package wal
 
 import (
-	"strings"
-
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 )
@@ -25,11 +23,7 @@ func (*PreparedTxn) RangeID() base.RangeID { return 0 }
 
 // Detail returns the name and the participants: `order-7 r1, r3`.
 func (r *PreparedTxn) Detail() string {
-	var b strings.Builder
-	detailList(&b, r.Participants, func(b *strings.Builder, a base.Addr) {
-		b.WriteString(a.Range.String())
-	})
-	return base.JoinWords(shorten(r.Name), b.String())
+	return base.JoinWords(shorten(r.Name), detailList(r.Participants, rangeText))
 }
 
 func (r *PreparedTxn) appendTo(b []byte) []byte {
