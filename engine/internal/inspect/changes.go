@@ -130,12 +130,10 @@ func newChange(key string, w base.Version, old base.Value) view.Change {
 
 // NewestVersion returns the last element of Versions(key), without visiting the others.
 func NewestVersion(sched *scheduler.Scheduler, key string) (view.Version, bool) {
-	for _, d := range sched.World.Shared.Directory.Overlapping(base.Span{Lo: key, Hi: key + "\x00"}) {
-		for _, r := range sched.World.Nodes[d.Node].Participants() {
-			if r.ID == d.ID {
-				v, found := r.NewestVersion(key)
-				return versionView(d.Node, key, v), found
-			}
+	for _, d := range sched.World.Shared.Directory.Overlapping(base.KeySpan(key)) {
+		if r := participantOf(sched, d); r != nil {
+			v, found := r.NewestVersion(key)
+			return versionView(d.Node, key, v), found
 		}
 	}
 	return view.Version{}, false

@@ -1,9 +1,12 @@
 package inspect
 
 import (
+	"cmp"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/participant"
+	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
@@ -46,18 +49,30 @@ func selectNodes(sched *scheduler.Scheduler, name string) ([]*node.Node, error) 
 	return []*node.Node{n}, nil
 }
 
-// Versions returns the versions of a key, or of all keys for "".
-func Versions(sched *scheduler.Scheduler, key string) []view.Version {
-	span := base.Span{}
-	if key != "" {
-		span = base.Span{Lo: key, Hi: key + "\x00"}
+// spanOf returns the span of a key, or of all keys for "".
+func spanOf(key string) base.Span {
+	if key == "" {
+		return base.Span{}
 	}
-	var views []view.Version
+	return base.KeySpan(key)
+}
+
+// participantOf returns the participant that serves a range on the node that the directory names,
+// or nil.
+func participantOf(sched *scheduler.Scheduler, d ranges.Descriptor) *participant.Participant {
+	for _, r := range sched.World.Nodes[d.Node].Participants() {
+		if r.ID == d.ID {
+			return r
+		}
+	}
+	return nil
+}
+
+// Versions returns the versions of a key, or of all keys for "".
+func Versions(sched *scheduler.Scheduler, key string) (views []view.Version) {
+	span := spanOf(key)
 	for _, d := range sched.World.Shared.Directory.Overlapping(span) {
-		for _, r := range sched.World.Nodes[d.Node].Participants() {
-			if r.ID != d.ID {
-				continue
-			}
+		if r := participantOf(sched, d); r != nil {
 			r.Versions(span, func(key string, v base.Version) {
 				views = append(views, versionView(d.Node, key, v))
 			})
@@ -78,16 +93,14 @@ func Keys(sched *scheduler.Scheduler, prefix string, limit int) []string {
 	var keys []string
 	span := base.PrefixSpan(prefix)
 	for _, d := range sched.World.Shared.Directory.Overlapping(span) {
-		for _, r := range sched.World.Nodes[d.Node].Participants() {
-			if r.ID == d.ID {
-				r.KeysFrom(max(span.Lo, d.Span.Lo), func(key string) bool {
-					if len(keys) < limit && span.Contains(key) {
-						keys = append(keys, key)
-						return true
-					}
-					return false
-				})
-			}
+		if r := participantOf(sched, d); r != nil {
+			r.KeysFrom(max(span.Lo, d.Span.Lo), func(key string) bool {
+				if len(keys) < limit && span.Contains(key) {
+					keys = append(keys, key)
+					return true
+				}
+				return false
+			})
 		}
 	}
 	return keys
@@ -101,19 +114,12 @@ func Records(sched *scheduler.Scheduler, name string, n int) ([]view.Record, err
 	}
 	var views []view.Record
 	for _, node := range nodes {
-		for _, e := range logTail(node, n) {
+		log := scheduler.LogOf(node)
+		for _, e := range log.Tail(cmp.Or(n, log.Len())) {
 			views = append(views, recordView(sched, node.ID, e))
 		}
 	}
 	return views, nil
-}
-
-func logTail(n *node.Node, count int) []wal.Entry {
-	log := scheduler.LogOf(n)
-	if count == 0 {
-		count = int(log.LastLSN())
-	}
-	return log.Tail(count)
 }
 
 // recordView is Record for a running cluster, which knows whether a Raft entry is committed.

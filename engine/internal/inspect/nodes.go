@@ -3,6 +3,7 @@ package inspect
 import (
 	"fmt"
 
+	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/ranges"
@@ -25,11 +26,7 @@ func Nodes(sched *scheduler.Scheduler) []view.Node {
 		for _, r := range n.Participants() {
 			v.InDoubt += len(r.InDoubt())
 		}
-		for _, a := range sched.World.ArmedCrashPoints() {
-			if a.Node == n.ID {
-				v.Armed = append(v.Armed, crashPointText(a))
-			}
-		}
+		v.Armed = armedOn(sched, n)
 		views = append(views, v)
 	}
 	return views
@@ -46,15 +43,17 @@ func stateOf(n *node.Node) string {
 	return n.State.String()
 }
 
+// nameOf returns the name of a node, or "" for 0.
+func nameOf(n base.NodeID) string {
+	if n == 0 {
+		return ""
+	}
+	return n.String()
+}
+
 // Services returns the nodes of the oracle and the directory, or "" for one that is not placed.
 func Services(sched *scheduler.Scheduler) (oracle, directory string) {
-	if n := sched.World.Services.OracleNode; n != 0 {
-		oracle = n.String()
-	}
-	if n := sched.World.Services.DirectoryNode; n != 0 {
-		directory = n.String()
-	}
-	return oracle, directory
+	return nameOf(sched.World.Services.OracleNode), nameOf(sched.World.Services.DirectoryNode)
 }
 
 // ArmedCrashPoints returns the injected crashes that have not fired yet, in the order in which they
@@ -80,11 +79,18 @@ func Breakpoint(sched *scheduler.Scheduler) (v view.Breakpoint, paused bool) {
 	}, true
 }
 
-func crashPointText(a node.ArmedCrashPoint) string {
-	if a.Count > 1 {
-		return fmt.Sprintf("%v %d", a.Point, a.Count)
+// armedOn describes the armed crash points of a node.
+func armedOn(sched *scheduler.Scheduler, n *node.Node) (points []string) {
+	for _, a := range sched.World.ArmedCrashPoints() {
+		switch {
+		case a.Node != n.ID:
+		case a.Count > 1:
+			points = append(points, fmt.Sprintf("%v %d", a.Point, a.Count))
+		default:
+			points = append(points, a.Point.String())
+		}
 	}
-	return a.Point.String()
+	return points
 }
 
 // Ranges returns the ranges in key order.

@@ -19,13 +19,9 @@ import (
 // Raft returns the Raft group of the range that contains key, or all groups for "", in key order.
 // Each log is limited to its last entries.
 func Raft(sched *scheduler.Scheduler, key string, entries int) (views []view.Raft) {
-	span := base.Span{}
-	if key != "" {
-		span = base.KeySpan(key)
-	}
 	w := sched.World
 	b := raftViewer{sched: sched, limit: uint64(max(entries, 1)), deadlines: electionDeadlines(w)}
-	for _, d := range w.Shared.Directory.Overlapping(span) {
+	for _, d := range w.Shared.Directory.Overlapping(spanOf(key)) {
 		b.group = w.Group(d.ID)
 		if b.group != nil {
 			views = append(views, b.view(&d))
@@ -72,9 +68,7 @@ func (b *raftViewer) view(d *ranges.Descriptor) view.Raft {
 	}
 	v.LeaderLease = view.Duration(w.Shared.Settings.LeaderLease)
 	b.leader = w.Leader(d.ID)
-	if b.leader != 0 {
-		v.Leader = b.leader.String()
-	}
+	v.Leader = nameOf(b.leader)
 	members := slices.Sorted(slices.Values(b.group.Members.All()))
 	b.readRecords(members)
 	for _, n := range members {
@@ -124,9 +118,7 @@ func (b *raftViewer) replica(n base.NodeID) view.RaftReplica {
 	v.Lease, v.LeaseWait = view.Duration(lease), view.Duration(wait)
 	votes, votedFor := r.Raft.Votes()
 	v.Votes, v.HasLeader = votes, r.Raft.GetsHeartbeats()
-	if votedFor != 0 {
-		v.VotedFor = votedFor.String()
-	}
+	v.VotedFor = nameOf(votedFor)
 	if status.Role == raft.PreCandidate {
 		v.Role = view.RolePreCandidate
 	}

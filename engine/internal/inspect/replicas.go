@@ -11,11 +11,7 @@ import (
 // Replicas returns the replicas of the range that contains key, or of all ranges for "", in key
 // order.
 func Replicas(sched *scheduler.Scheduler, key string) (views []view.Replica) {
-	span := base.Span{}
-	if key != "" {
-		span = base.KeySpan(key)
-	}
-	for _, d := range sched.World.Shared.Directory.Overlapping(span) {
+	for _, d := range sched.World.Shared.Directory.Overlapping(spanOf(key)) {
 		for _, n := range replicaNodes(sched, &d) {
 			views = append(views, replicaView(sched, d.ID, n))
 		}

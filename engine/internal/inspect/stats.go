@@ -22,31 +22,25 @@ func Stats(sched *scheduler.Scheduler, hist *history.Store, lastTxn base.TxnID) 
 		events, traced = int64(r.Len()), r.Bytes()
 	}
 	count, kept := sched.World.Counters, hist.Sizes(lastTxn)
-	var views []view.Stat
-	for _, s := range [...]struct {
-		name  string
-		value int64
-	}{
-		{"transactions", int64(lastTxn)},
-		{"timestamps", int64(sched.World.Shared.Oracle.Count())},
-		{view.StatMessages, int64(sched.World.Sim.MessageCount())},
-		{view.StatRecords, count.Records},
-		{view.StatSyncs, count.Syncs},
-		{"checkpoints", count.Checkpoints},
-		{"crashes", count.Crashes},
-		{"recoveries", count.Recoveries},
-		{"keys", keys},
-		{view.StatTxnTableSize, table},
-		{"history-transactions", kept.Txns},
-		{"history-records", kept.Records},
-		{"disk-bytes", disk},
-		{"history-bytes", kept.HistoryBytes},
-		{"outcomes", kept.Outcomes},
-		{"outcomes-bytes", kept.OutcomesBytes},
-		{"trace-events", events},
-		{"trace-bytes", traced},
-	} {
-		views = append(views, view.Stat{Name: s.name, Value: s.value})
+	views := []view.Stat{
+		{Name: "transactions", Value: int64(lastTxn)},
+		{Name: "timestamps", Value: int64(sched.World.Shared.Oracle.Count())},
+		{Name: view.StatMessages, Value: int64(sched.World.Sim.MessageCount())},
+		{Name: view.StatRecords, Value: count.Records},
+		{Name: view.StatSyncs, Value: count.Syncs},
+		{Name: "checkpoints", Value: count.Checkpoints},
+		{Name: "crashes", Value: count.Crashes},
+		{Name: "recoveries", Value: count.Recoveries},
+		{Name: "keys", Value: keys},
+		{Name: view.StatTxnTableSize, Value: table},
+		{Name: "history-transactions", Value: kept.Txns},
+		{Name: "history-records", Value: kept.Records},
+		{Name: "disk-bytes", Value: disk},
+		{Name: "history-bytes", Value: kept.HistoryBytes},
+		{Name: "outcomes", Value: kept.Outcomes},
+		{Name: "outcomes-bytes", Value: kept.OutcomesBytes},
+		{Name: "trace-events", Value: events},
+		{Name: "trace-bytes", Value: traced},
 	}
 	if sched.World.Services.DirectoryNode != 0 {
 		views = append(views, view.Stat{Name: "redirects", Value: count.Redirects},

@@ -1,6 +1,8 @@
 package inspect
 
 import (
+	"slices"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/participant"
@@ -33,11 +35,7 @@ func NodeSummary(
 			v.Ranges = append(v.Ranges, Range(&d))
 		}
 	}
-	for _, a := range sched.World.ArmedCrashPoints() {
-		if a.Node == n.ID {
-			v.Armed = append(v.Armed, crashPointText(a))
-		}
-	}
+	v.Armed = armedOn(sched, n)
 	v.Parts = append(coordinatorRoles(sched, n), participantRoles(sched, n)...)
 	if limits.Records+limits.Keys > 0 {
 		tail := fillLog(sched, &v, n, limits)
@@ -179,14 +177,8 @@ const recentRecords = 32
 // duplicates.
 func recentKeys(tail []wal.Entry) (keys []string) {
 	tail = tail[max(len(tail)-recentRecords, 0):]
-	for i := len(tail) - 1; i >= 0; i-- {
-		var writes []base.Write
-		switch rec := wal.Inner(tail[i].Record).(type) {
-		case *wal.Prepared:
-			writes = rec.Writes
-		case *wal.Committed:
-			writes = rec.Writes
-		}
+	for _, e := range slices.Backward(tail) {
+		writes := wal.WritesOf(wal.Inner(e.Record))
 		for _, w := range writes[:min(len(writes), recentRecords)] {
 			keys = append(keys, w.Key)
 		}

@@ -1,6 +1,8 @@
 package inspect
 
 import (
+	"slices"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/scheduler"
@@ -36,7 +38,7 @@ func traceView(e *effect.Event) view.Trace {
 	v := view.Trace{
 		Time: int64(e.Time), Event: e.Name(), Txn: uint64(e.Txn), Detail: e.Text(&f),
 		Message: e.ID, LSN: uint64(e.LSN), Kind: e.What, What: e.What, Says: f,
-		Raft: raftDetail(e.Msg, e.Record),
+		Node: nameOf(e.Node), Raft: raftDetail(e.Msg, e.Record),
 	}
 	if entry, is := e.Record.(*wal.RaftEntry); is && e.IsAbridged { // f.Value has its keys
 		v.Raft = f.Value
@@ -46,9 +48,6 @@ func traceView(e *effect.Event) view.Trace {
 	}
 	if e.What > effect.Submitted {
 		v.Kind = effect.Other
-	}
-	if e.Node != 0 {
-		v.Node = e.Node.String()
 	}
 	if r := e.Range(); r != 0 {
 		v.Range = r.String()
@@ -89,9 +88,7 @@ func TraceOf(sched *scheduler.Scheduler, txn uint64) []view.Trace {
 		seq--
 		return true
 	})
-	for i, j := 0, len(views)-1; i < j; i, j = i+1, j-1 {
-		views[i], views[j] = views[j], views[i]
-	}
+	slices.Reverse(views)
 	return views
 }
 
