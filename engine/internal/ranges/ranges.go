@@ -52,48 +52,30 @@ type cachedLookup struct {
 
 // New returns a directory with the key space divided at splits, one range per node from n1 on.
 func New(splits []string) *Directory {
-	d := &Directory{Replicas: 1, byID: []base.NodeID{0}}
-	var ordered []Descriptor
-	lo := ""
-	for i := 0; i <= len(splits); i++ {
-		hi := ""
-		if i < len(splits) {
-			hi = splits[i]
-		}
-		id := base.RangeID(i + 1)
-		node := base.NodeID(i + 1)
-		span := base.Span{Lo: lo, Hi: hi}
-		ordered = append(ordered, Descriptor{ID: id, Epoch: 1, Span: span, Node: node})
-		d.byID = append(d.byID, node)
-		lo = hi
-	}
-	d.perNode = make([]int, len(splits)+2)
+	bounds := slices.Concat([]string{""}, splits, []string{""})
+	ordered := make([]Descriptor, len(splits)+1)
 	for i := range ordered {
-		d.perNode[ordered[i].Node]++
+		span := base.Span{Lo: bounds[i], Hi: bounds[i+1]}
+		ordered[i] = Descriptor{ID: base.RangeID(i + 1), Epoch: 1, Span: span, Node: base.NodeID(i + 1)}
 	}
-	d.setRanges(ordered)
-	return d
+	return Restore(ordered, base.RangeID(len(ordered)+1))
 }
 
 // Restore returns a directory of the given ranges, which are in key order and have IDs below next.
 func Restore(ordered []Descriptor, next base.RangeID) *Directory {
-	d := &Directory{Replicas: 1, byID: make([]base.NodeID, next)}
+	d := &Directory{Replicas: 1, byID: make([]base.NodeID, next), startKeys: make([]string, next)}
+	d.blocks = slices.Collect(slices.Chunk(ordered, maxBlock))
 	for _, r := range ordered {
-		d.AddNodes(int(r.Node))
-		d.byID[r.ID] = r.Node
-		d.perNode[r.Node]++
+		d.register(r.ID, r.Span.Lo, r.Node)
 	}
-	d.setRanges(ordered)
 	return d
 }
 
-// setRanges stores the initial ranges, which are in key order and listed in byID.
-func (d *Directory) setRanges(ordered []Descriptor) {
-	d.blocks = slices.Collect(slices.Chunk(ordered, maxBlock))
-	d.startKeys = make([]string, len(d.byID))
-	for _, r := range ordered {
-		d.startKeys[r.ID] = r.Span.Lo
-	}
+// register adds a new range, whose ID has been reserved, to the indexes by range and by node.
+func (d *Directory) register(id base.RangeID, startKey string, node base.NodeID) {
+	d.byID[id], d.startKeys[id] = node, startKey
+	d.AddNodes(int(node))
+	d.perNode[node]++
 }
 
 // AddNodes adds nodes without a range, until there are n.
@@ -230,9 +212,7 @@ func (d *Directory) Split(
 	for int(right) >= len(d.byID) {
 		d.Reserve()
 	}
-	d.byID[right], d.startKeys[right] = node, at
-	d.AddNodes(int(node))
-	d.perNode[node]++
+	d.register(right, at, node)
 }
 
 // Reserve allocates the ID for the range that a proposed split creates if it commits.
@@ -271,13 +251,12 @@ func EvenSplits(nodes int) []string {
 
 // ValidSplits reports whether splits has nodes-1 non-empty keys in strictly ascending order.
 func ValidSplits(splits []string, nodes int) bool {
-	if len(splits) != nodes-1 || len(splits) > 0 && splits[0] == "" {
-		return false
-	}
-	return slices.IsSortedFunc(splits, func(a, b string) int {
-		if a == b {
-			return -1 // treat equal neighbors as out of order
+	last := ""
+	for _, key := range splits {
+		if key <= last {
+			return false
 		}
-		return strings.Compare(a, b)
-	})
+		last = key
+	}
+	return len(splits) == nodes-1
 }
