@@ -71,9 +71,6 @@ func checkerFor(h *History) *Checker {
 	}
 	for i := range h.State {
 		c.AddRange(&h.State[i])
-		for k := range h.State[i].Versions {
-			c.AddVersion(&h.State[i].Versions[k])
-		}
 	}
 	return c
 }

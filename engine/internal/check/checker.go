@@ -105,7 +105,8 @@ func NewChecker(txns int, partial bool) *Checker {
 		partial: partial, txns: make([]txn, 0, txns), ops: make([]op, 0, txns),
 		sparseIndex: map[uint64]int32{}, keyIndex: map[string]int32{},
 		uncommitted: map[versionID]*chainEntry{}, uncommittedTS: map[int32][]uint64{},
-		unmatched: map[versionID]int32{},
+		unmatched: map[versionID]int32{}, sortedChains: map[int32][]chainEntry{},
+		values: map[installID]string{},
 	}
 }
 
@@ -235,12 +236,15 @@ func (c *Checker) AddDecision(d Decision) {
 	c.decisions = append(c.decisions, decision{t, int32(node), d.Commit, d.Guess})
 }
 
-// AddRange adds a range of the final state, without its versions.
+// AddRange adds a range of the final state, with any versions that it lists.
 func (c *Checker) AddRange(r *Range) {
 	c.buildIndex()
 	here := *r
 	here.Versions, here.InDoubt = nil, slices.Sorted(slices.Values(r.InDoubt))
 	c.state = append(c.state, here)
+	for i := range r.Versions {
+		c.AddVersion(&r.Versions[i])
+	}
 }
 
 // AddVersion adds a version of the final state.

@@ -66,11 +66,7 @@ type installID struct {
 
 // keepValue records the value of a version, if a filter may need it.
 func (c *Checker) keepValue(key string, ts uint64, value string) {
-	if c.filters == nil {
-		return
+	if c.filters != nil {
+		c.values[installID{key, ts}] = value
 	}
-	if c.values == nil {
-		c.values = map[installID]string{}
-	}
-	c.values[installID{key, ts}] = value
 }

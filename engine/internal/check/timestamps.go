@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"conclave/engine/cycles"
 )
@@ -15,9 +16,6 @@ import (
 func (c *Checker) sortByTimestamp() {
 	for key := range int32(len(c.keys)) {
 		if chain := c.chain(key); !slices.IsSortedFunc(chain, compareTS) {
-			if c.sortedChains == nil {
-				c.sortedChains = map[int32][]chainEntry{}
-			}
 			c.sortedChains[key] = slices.Clone(chain)
 			slices.SortStableFunc(c.sortedChains[key], compareTS)
 		}
@@ -43,13 +41,7 @@ func compareTS(a, b chainEntry) int {
 
 // newestAt returns the index of the newest version at or below ts, or -1.
 func newestAt(versions []chainEntry, ts uint64) int {
-	i, _ := slices.BinarySearchFunc(versions, ts, func(v chainEntry, ts uint64) int {
-		if v.ts <= ts {
-			return -1
-		}
-		return 1
-	})
-	return i - 1
+	return sort.Search(len(versions), func(i int) bool { return versions[i].ts > ts }) - 1
 }
 
 // checkTimestamps checks all reads and writes against the timestamp rules.

@@ -134,20 +134,20 @@ func (st *Store) exportRange(out sink, d ranges.Descriptor) {
 	if diverged := st.World.DivergedState(d.ID); diverged != nil {
 		r, v.Node = diverged, diverged.Node.String()
 	}
-	if r != nil {
-		v.Down, v.Cut = false, uint64(r.GCThreshold()) // older versions may be missing
-		for _, t := range r.InDoubt() {
-			v.InDoubt = append(v.InDoubt, uint64(t.Txn))
-		}
+	if r == nil {
 		out.AddRange(&v)
-		var item check.Item
-		r.Versions(r.Span, func(key string, version base.Version) {
-			item = itemOf(key, version)
-			out.AddVersion(&item)
-		})
 		return
 	}
+	v.Down, v.Cut = false, uint64(r.GCThreshold()) // older versions may be missing
+	for _, t := range r.InDoubt() {
+		v.InDoubt = append(v.InDoubt, uint64(t.Txn))
+	}
 	out.AddRange(&v)
+	var item check.Item
+	r.Versions(r.Span, func(key string, version base.Version) {
+		item = itemOf(key, version)
+		out.AddVersion(&item)
+	})
 }
 
 func itemOf(key string, v base.Version) check.Item {

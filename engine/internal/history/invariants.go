@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"slices"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/check"
@@ -33,16 +34,14 @@ func (st *Store) SetInvariant(v check.Invariant) error {
 	if err := st.checkRecoveredReadable(); err != nil {
 		return err
 	}
-	var oldList, newList []check.Invariant
-	index := -1
+	var oldList []check.Invariant
 	if st.invariants != nil {
-		for i, m := range st.invariants.monitors {
-			if oldList = append(oldList, m.Invariant); m.Name == v.Name {
-				index = i
-			}
+		for _, m := range st.invariants.monitors {
+			oldList = append(oldList, m.Invariant)
 		}
 	}
-	newList = append(newList, oldList...)
+	newList := slices.Clone(oldList)
+	index := slices.IndexFunc(oldList, func(old check.Invariant) bool { return old.Name == v.Name })
 	if index >= 0 {
 		newList[index] = v
 	} else {
@@ -59,10 +58,8 @@ func (st *Store) SetInvariant(v check.Invariant) error {
 			Message: fmt.Sprintf("the value of %s is not an integer: %s is not set.", badKey, v.Name),
 		}
 	case !holds:
-		return &view.Error{
-			Kind:    view.ErrInvariant,
-			Message: fmt.Sprintf("%s is set, but does not hold: the sum is %s, not %d.", v.Name, sum, v.Sum),
-		}
+		return view.Errorf(view.ErrInvariant,
+			"%s is set, but does not hold: the sum is %s, not %d.", v.Name, sum, v.Sum)
 	}
 	return nil
 }

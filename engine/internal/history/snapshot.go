@@ -77,9 +77,6 @@ func (s *Snapshot) NewChecker(filterLock Locker) *check.Checker {
 	exportLog(s.log, checker)
 	for i := range s.state {
 		checker.AddRange(&s.state[i])
-		for k := range s.state[i].Versions {
-			checker.AddVersion(&s.state[i].Versions[k])
-		}
 	}
 	return checker
 }

@@ -43,15 +43,8 @@ func (ev *evidence) addHeuristic(n base.NodeID, r base.RangeID, commit bool) {
 
 // addHeuristicRecord adds rec, from the log of n, if it is a heuristic decision.
 func (ev *evidence) addHeuristicRecord(n base.NodeID, rec wal.Record) {
-	switch rec := rec.(type) {
-	case *wal.Committed:
-		if rec.Heuristic {
-			ev.addHeuristic(n, rec.Range, true)
-		}
-	case *wal.Aborted:
-		if rec.Heuristic {
-			ev.addHeuristic(n, rec.Range, false)
-		}
+	if wal.IsHeuristic(rec) {
+		ev.addHeuristic(n, rec.RangeID(), rec.Type() == wal.TypeCommitted)
 	}
 }
 
