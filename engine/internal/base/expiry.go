@@ -1,6 +1,9 @@
 package base
 
-import "slices"
+import (
+	"slices"
+	"sort"
+)
 
 // ExpiryQueue is a queue ordered by timestamp, whose items are removed once a watermark has passed
 // them. Adding items in timestamp order, the usual case, is a plain append. The zero value is
@@ -25,16 +28,8 @@ func (q *ExpiryQueue[T]) Add(ts TS, value T) {
 		q.items = append(q.items, item)
 		return
 	}
-	at, _ := slices.BinarySearchFunc(q.items[q.head:], ts+1, expiryItem[T].compare)
+	at := sort.Search(q.Len(), func(i int) bool { return q.items[q.head+i].ts > ts })
 	q.items = slices.Insert(q.items, q.head+at, item)
-}
-
-// compare never reports equality, so a binary search finds the first item at or above ts.
-func (item expiryItem[T]) compare(ts TS) int {
-	if item.ts < ts {
-		return -1
-	}
-	return 1
 }
 
 // HasExpired reports whether the first item's timestamp is below the watermark.

@@ -1,6 +1,9 @@
 package base
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Facts is the content of a message, log record or trace line as structured data. Fields that do
 // not apply are zero. The struct is comparable, so a list is a string of space-separated names.
@@ -37,13 +40,7 @@ func (f *Facts) String() string {
 
 // JoinWords joins the non-empty words with spaces.
 func JoinWords(words ...string) string {
-	kept := words[:0]
-	for _, w := range words {
-		if w != "" {
-			kept = append(kept, w)
-		}
-	}
-	return strings.Join(kept, " ")
+	return strings.Join(slices.DeleteFunc(words, func(w string) bool { return w == "" }), " ")
 }
 
 // ArrowChain turns a space-separated list of names into "T1 → T2 → T3".

@@ -199,9 +199,6 @@ func (c *Canonicalizer) reencode(cached *cachedPart) {
 	d.MapTimestamps(func(ts base.TS) base.TS {
 		return base.TS(c.replace(number{uint64(ts), timestamp}))
 	})
-	d.MapTxnIDs(func(id base.TxnID) base.TxnID {
-		return base.TxnID(c.replace(number{uint64(id), txnID}))
-	})
 	c.reencoded = cached.format.reencode(d, c.reencoded[:0])
 	if err := d.Done(); err != nil {
 		panic("codec: cannot decode a freshly encoded part: " + err.Error())

@@ -76,7 +76,6 @@ type Decoder struct {
 	shared    bool
 	text      string // if shared: a copy of the input from the first string to the end
 	mapTS     func(base.TS) base.TS
-	mapTxn    func(base.TxnID) base.TxnID
 	canon     *Canonicalizer // set if it decodes a part of a state
 	lastAddrs *cachedAddrs   // the last long list that SharedAddrs decoded
 }
@@ -155,16 +154,13 @@ func (d *Decoder) TS() base.TS {
 	return ts
 }
 
-// MapTxnIDs makes Txn return fn of each transaction ID.
-func (d *Decoder) MapTxnIDs(fn func(base.TxnID) base.TxnID) { d.mapTxn = fn }
-
-// Txn reads a transaction ID.
+// Txn reads a transaction ID, which is renumbered if d decodes a part of a state.
 func (d *Decoder) Txn() base.TxnID {
-	id := base.TxnID(d.Uint())
-	if d.mapTxn != nil {
-		return d.mapTxn(id)
+	id := d.Uint()
+	if d.canon != nil {
+		id = d.canon.replace(number{id, txnID})
 	}
-	return id
+	return base.TxnID(id)
 }
 
 // Bool reads one byte, which must be 0 or 1.
@@ -210,11 +206,7 @@ func (d *Decoder) String() string {
 
 // StringBytes is String without a copy: the result is part of the input.
 func (d *Decoder) StringBytes() []byte {
-	n := d.Uint()
-	if n > uint64(len(d.b)) {
-		d.Fail(ErrTruncated)
-		return nil
-	}
+	n := d.Count()
 	b := d.b[:n]
 	d.b = d.b[n:]
 	return b

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
+	"slices"
 
 	"conclave/engine/internal/vfs"
 	"conclave/engine/internal/wal"
@@ -106,14 +107,7 @@ func (d *Dir) readJournal() error {
 }
 
 // logsHoldJournal reports whether all entries of the journal are durable in the logs' files.
-func (d *Dir) logsHoldJournal() bool {
-	for _, disk := range d.disks {
-		if disk.lagsJournal() {
-			return false
-		}
-	}
-	return true
-}
+func (d *Dir) logsHoldJournal() bool { return !slices.ContainsFunc(d.disks, (*Disk).lagsJournal) }
 
 func (d *Disk) lagsJournal() bool { return d.inFile.Load() < d.inJournal }
 

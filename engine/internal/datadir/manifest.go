@@ -150,21 +150,16 @@ func decodeManifest(b []byte) (*manifest, error) {
 // isConsistent reports whether the ranges are in key order, and every ID that is used as an index
 // is within bounds.
 func (m *manifest) isConsistent() bool {
-	isNode := func(n base.NodeID) bool { return n >= 1 && int(n) <= m.Nodes+m.AddedNodes }
+	isUnknown := func(n base.NodeID) bool { return n < 1 || int(n) > m.Nodes+m.AddedNodes }
 	if m.AddedNodes < 0 || m.AddedNodes > base.MaxNodes-m.Nodes ||
-		len(m.RemovedNodes) >= m.Nodes+m.AddedNodes ||
-		slices.ContainsFunc(m.RemovedNodes, func(n base.NodeID) bool { return !isNode(n) }) {
+		len(m.RemovedNodes) >= m.Nodes+m.AddedNodes || slices.ContainsFunc(m.RemovedNodes, isUnknown) {
 		return false
 	}
 	for i, r := range m.Ranges {
 		inOrder := i == 0 && len(r.From) == 0 || i > 0 && bytes.Compare(m.Ranges[i-1].From, r.From) < 0
-		if !inOrder || r.ID == 0 || r.ID >= m.NextRange || !isNode(r.Node) {
+		if !inOrder || r.ID == 0 || r.ID >= m.NextRange || isUnknown(r.Node) ||
+			slices.ContainsFunc(r.Voters, isUnknown) {
 			return false
-		}
-		for _, voter := range r.Voters {
-			if !isNode(voter) {
-				return false
-			}
 		}
 	}
 	return len(m.Ranges) > 0

@@ -78,10 +78,8 @@ func parseLocation(
 	}
 	p, ok := effect.ParsePoint(point)
 	if !ok {
-		return 0, 0, &view.Error{
-			Kind:    view.ErrNoSuchPoint,
-			Message: "there is no crash point " + point + ". HELP POINTS lists them.",
-		}
+		return 0, 0, view.Errorf(view.ErrNoSuchPoint,
+			"there is no crash point %s. HELP POINTS lists them.", point)
 	}
 	return id, p, nil
 }

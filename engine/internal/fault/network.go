@@ -1,7 +1,6 @@
 package fault
 
 import (
-	"fmt"
 	"strings"
 
 	"conclave/engine/internal/base"
@@ -162,8 +161,6 @@ func findMessage(s *scheduler.Scheduler, id uint64) (sim.Event, error) {
 	if e != nil {
 		return *e, nil
 	}
-	return sim.Event{}, &view.Error{
-		Kind:    view.ErrNoSuchMessage,
-		Message: fmt.Sprintf("no message m%d is in flight. MESSAGES lists those that are.", id),
-	}
+	return sim.Event{}, view.Errorf(view.ErrNoSuchMessage,
+		"no message m%d is in flight. MESSAGES lists those that are.", id)
 }

@@ -207,11 +207,7 @@ func (m *Scan) append(b []byte) []byte {
 	b = codec.AppendSpan(b, m.Span)
 	b = appendTS(appendTS(b, m.ReadTS), m.UncertaintyLimit)
 	b = codec.AppendUint(b, uint64(m.Limit))
-	b = codec.AppendUint(b, uint64(len(m.OwnWrites)))
-	for _, key := range m.OwnWrites {
-		b = codec.AppendString(b, key)
-	}
-	return b
+	return codec.AppendList(b, m.OwnWrites, codec.AppendString)
 }
 
 func (m *Scan) decode(d *codec.Decoder) {
@@ -221,9 +217,7 @@ func (m *Scan) decode(d *codec.Decoder) {
 		d.Fail(errMessage)
 	}
 	m.Limit = int(limit)
-	for range d.Count() {
-		m.OwnWrites = append(m.OwnWrites, d.String())
-	}
+	m.OwnWrites = codec.List(d, (*codec.Decoder).String)
 }
 
 func (m *ScanReply) append(b []byte) []byte {

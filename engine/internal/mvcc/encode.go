@@ -78,7 +78,7 @@ func (s *Store[S]) DecodeVersions(d *codec.Decoder) {
 		}
 		var r *Record[S]
 		if isNew { // the keys ascend, so neither the index nor the tree has to be searched
-			r = newRecordOfBytes[S](key)
+			r = newRecord[S](key)
 			s.tree.Load(r)
 			if batch[n], n = r, n+1; n == len(batch) {
 				s.addAll(batch[:])

@@ -46,16 +46,7 @@ type history struct {
 // newRecord returns an empty record for key. A short key is copied into the record, so that
 // comparing it needs no further cache line and the caller's string is not retained. The use of
 // unsafe.String is sound because keyBuf is never written again.
-func newRecord[S any](key string) *Record[S] {
-	r := &Record[S]{Key: key}
-	if len(key) <= len(r.keyBuf) {
-		r.Key = unsafe.String(&r.keyBuf[0], copy(r.keyBuf[:], key))
-	}
-	return r
-}
-
-// newRecordOfBytes is newRecord for a key that the caller may change afterwards.
-func newRecordOfBytes[S any](key []byte) *Record[S] {
+func newRecord[S any, K string | []byte](key K) *Record[S] {
 	r := new(Record[S])
 	if len(key) <= len(r.keyBuf) {
 		r.Key = unsafe.String(&r.keyBuf[0], copy(r.keyBuf[:], key))

@@ -103,9 +103,7 @@ func (d *Disk) Create(name string) *File {
 	d.Remove(name)
 	f := &File{name: name, disk: d}
 	i, _ := d.find(name)
-	d.files = append(d.files, nil)
-	copy(d.files[i+1:], d.files[i:])
-	d.files[i] = f
+	d.files = slices.Insert(d.files, i, f)
 	return f
 }
 
@@ -133,7 +131,7 @@ func (d *Disk) Remove(name string) {
 		return
 	}
 	f := d.files[i]
-	d.files = append(d.files[:i], d.files[i+1:]...)
+	d.files = slices.Delete(d.files, i, i+1)
 	d.chunks.put(f.chunks)
 	*f = File{name: f.name}
 }
@@ -151,11 +149,9 @@ func (d *Disk) Rename(from, to string) {
 	}
 	d.Remove(to)
 	i, _ := d.find(from)
-	d.files = append(d.files[:i], d.files[i+1:]...)
+	d.files = slices.Delete(d.files, i, i+1)
 	i, _ = d.find(to)
-	d.files = append(d.files, nil)
-	copy(d.files[i+1:], d.files[i:])
-	d.files[i] = f
+	d.files = slices.Insert(d.files, i, f)
 	f.name = to
 }
 
