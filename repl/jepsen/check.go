@@ -2,7 +2,6 @@ package jepsen
 
 import (
 	"slices"
-	"strings"
 
 	"conclave/engine/cycles"
 )
@@ -44,19 +43,14 @@ var rules = []rule{
 
 // Summary describes the anomaly with this name, or returns "" if the name is unknown.
 func Summary(name string) string {
-	base, timed := strings.CutSuffix(name, "-realtime")
-	suffix := ", closed by real-time order"
-	if !timed {
-		if base, timed = strings.CutSuffix(name, "-process"); timed {
-			suffix = ", closed by the order within a process"
-		}
-	}
 	for _, r := range rules {
-		switch {
-		case r.name == base && timed:
-			return r.summary + suffix
-		case r.name == base:
+		switch name {
+		case r.name:
 			return r.summary
+		case r.name + "-realtime":
+			return r.summary + ", closed by real-time order"
+		case r.name + "-process":
+			return r.summary + ", closed by the order within a process"
 		}
 	}
 	return ""

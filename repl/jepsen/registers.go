@@ -39,16 +39,20 @@ func (ck *checker) inferRegister(k int32, ops []int32) {
 		for to < len(writes) && writes[to].value == value {
 			to++
 		}
-		readers, updaters := firstReaders(reads[:n])
+		group := reads[:n]
+		reads = reads[n:]
+		if value == nilValue && nilWritten || to > from+1 && !sameTxn(writes[from:to]) {
+			continue // the value has several possible writers, so its reads imply no dependency
+		}
+		readers, updaters := firstReaders(group)
+		if len(updaters) > 1 {
+			ck.reportLostUpdate(updaters[0], updaters[1], k)
+		}
 		switch {
-		case value == nilValue && nilWritten, to > from+1 && !sameTxn(writes[from:to]):
-			// The value has several possible writers, so its reads imply no dependency.
 		case value == nilValue:
 			initialReaders = readers
-			ck.checkLostUpdate(updaters, k)
 		case from == to:
 			ck.unwrittenReads += n
-			ck.checkLostUpdate(updaters, k)
 			ck.addAntiDependencies(readers, updaters, k)
 		default:
 			w := &writes[to-1]
@@ -57,14 +61,12 @@ func (ck *checker) inferRegister(k int32, ops []int32) {
 					hasPredecessor[t] = true
 				}
 			}
-			ck.addReadEdges(k, w, reads[:n])
-			ck.checkLostUpdate(updaters, k)
+			ck.addReadEdges(k, w, group)
 			ck.addAntiDependencies(readers, updaters, k)
 			if ck.txns[w.txn].outcome == committed {
 				ck.addAntiDependencies(readers, writersAfter(ck.txns[w.txn].ended), k)
 			}
 		}
-		reads = reads[n:]
 	}
 	for i := range writes {
 		w := &writes[i]
@@ -158,13 +160,6 @@ func (ck *checker) addReadEdges(k int32, w *access, reads []access) {
 				"earlier one in %s")
 		}
 		ck.addEdge(w.txn, r.txn, k, cycles.WR)
-	}
-}
-
-// checkLostUpdate reports a lost update if several transactions read one version and wrote the key.
-func (ck *checker) checkLostUpdate(txns []int32, k int32) {
-	if len(txns) > 1 {
-		ck.reportLostUpdate(txns[0], txns[1], k)
 	}
 }
 
