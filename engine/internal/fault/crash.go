@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -92,9 +93,7 @@ func Recover(s *scheduler.Scheduler, names []string, done func()) error {
 	var last *node.Node
 	for _, name := range names {
 		n, err := restart(s, name)
-		if failed == nil {
-			failed = err
-		}
+		failed = cmp.Or(failed, err)
 		last = n
 	}
 	if failed != nil {

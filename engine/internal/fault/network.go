@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"strings"
 
 	"conclave/engine/internal/base"
@@ -134,10 +135,7 @@ func Deliver(s *scheduler.Scheduler, id uint64) error {
 	// message, so the message is looked up again.
 	pausedErr := s.FinishPausedEvent()
 	e, err := findMessage(s, id)
-	if err == nil {
-		err = pausedErr
-	}
-	if err != nil {
+	if err := cmp.Or(err, pausedErr); err != nil {
 		return err
 	}
 	e, _ = s.World.Sim.Take(e.Seq)

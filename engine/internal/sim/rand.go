@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"hash/fnv"
 	"math/bits"
 
 	"conclave/engine/internal/base"
@@ -20,7 +21,9 @@ type Rand struct {
 
 // NewRand returns the named stream for seed.
 func NewRand(seed uint64, stream string) *Rand {
-	name := hashName(stream)
+	hash := fnv.New64a()
+	hash.Write([]byte(stream))
+	name := hash.Sum64()
 	return &Rand{state: mix(seed ^ mix(name)), step: mixStep(name)}
 }
 
@@ -80,13 +83,4 @@ func mixStep(z uint64) uint64 {
 		z ^= 0xaaaaaaaaaaaaaaaa
 	}
 	return z
-}
-
-// hashName returns the FNV-1a hash of s.
-func hashName(s string) uint64 {
-	h := uint64(0xcbf29ce484222325)
-	for i := range len(s) {
-		h = (h ^ uint64(s[i])) * 0x100000001b3
-	}
-	return h
 }

@@ -88,12 +88,8 @@ func AppendRecord(b []byte, rec Record) []byte { return rec.appendTo(b) }
 // a record or an error, and allocates at most a small multiple of the input's length. The record
 // does not alias payload.
 func DecodeRecord(d *codec.Decoder, t Type, payload []byte) (Record, error) {
-	rec := newRecord(t)
-	if rec == nil {
-		return nil, ErrUnknownType
-	}
 	d.Reset(payload, len(payload) <= sharedLimit)
-	rec.decode(d)
+	rec := ReadRecord(d, t)
 	if err := d.Done(); err != nil {
 		return nil, err
 	}
@@ -102,12 +98,12 @@ func DecodeRecord(d *codec.Decoder, t Type, payload []byte) (Record, error) {
 
 // ReadRecord decodes a record from the current position of d.
 func ReadRecord(d *codec.Decoder, t Type) Record {
-	rec := newRecord(t)
-	if rec == nil {
+	if t == 0 || t >= typeLimit {
 		d.Fail(ErrUnknownType)
 		// The caller finds the error in d. Any non-nil record spares it a check.
 		return new(Start)
 	}
+	rec := recordTypes[t].empty()
 	rec.decode(d)
 	return rec
 }
@@ -115,10 +111,3 @@ func ReadRecord(d *codec.Decoder, t Type) Record {
 // sharedLimit is the largest payload whose decoded strings share one allocation. It bounds the
 // memory that one surviving version can keep alive.
 const sharedLimit = 256
-
-func newRecord(t Type) Record {
-	if t == 0 || t >= typeLimit {
-		return nil
-	}
-	return recordTypes[t].empty()
-}
