@@ -50,6 +50,11 @@ func (p *parser) startsQuery() bool {
 	}
 	ahead := p.lexer
 	ahead.next()
+	return isAtQuery(ahead)
+}
+
+// isAtQuery reports whether a lexer is at the first word of a query.
+func isAtQuery(ahead lexer) bool {
 	first := ahead.tok
 	switch ahead.next(); {
 	case first.is("VALUES"):
@@ -495,7 +500,7 @@ func (p *parser) parenthesesHoldQuery() bool {
 	for ahead.next(); ahead.tok.is("(") && inner <= maxQueryDepth; ahead.next() {
 		inner++
 	}
-	if !ahead.tok.is("SELECT") {
+	if !isAtQuery(ahead) {
 		return false
 	}
 	// Leave the inner parentheses one by one. After each, the query must end or continue.
