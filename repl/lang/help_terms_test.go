@@ -83,8 +83,8 @@ func TestHelpExplainsOutputValues(t *testing.T) {
 		find   func(ast.Node) []string
 	}{
 		{"engine/internal", "MESSAGE-KINDS", "CHASE", literalsOfMethod("", "Kind")},
-		{"engine/internal/wal", "RECORD-TYPES", "EMPTY", literalsOfMethod("Type", "String")},
-		{"engine/internal/effect", "EVENTS", "steps down", eventWords},
+		{"engine/internal/wal", "RECORD-TYPES", "EMPTY", tableWords},
+		{"engine/internal/effect", "EVENTS", "steps down", tableWords},
 		{"engine/internal/msg", "", "below the mark", literalsOfMethod("Code", "String")},
 		{"engine/internal/inspect", "COUNTERS", "disk-bytes", counterNames},
 		{"engine/view", "", "written aside", stringConstants},
@@ -167,8 +167,8 @@ func literalsOfMethod(receiver, name string) func(ast.Node) []string {
 	}
 }
 
-// eventWords finds the first field of each `Kind: {"word", ...}` entry in the table of events.
-func eventWords(n ast.Node) []string {
+// tableWords finds the first field of each `Kind: {"word", ...}` entry of a table.
+func tableWords(n ast.Node) []string {
 	entry, ok := n.(*ast.KeyValueExpr)
 	if !ok {
 		return nil
@@ -177,10 +177,14 @@ func eventWords(n ast.Node) []string {
 	if !ok || row.Type != nil || len(row.Elts) == 0 {
 		return nil
 	}
+	return []string{firstField(row)}
+}
+
+func firstField(row *ast.CompositeLit) string {
 	if field, ok := row.Elts[0].(*ast.KeyValueExpr); ok {
-		return []string{literal(field.Value)}
+		return literal(field.Value)
 	}
-	return []string{literal(row.Elts[0])}
+	return literal(row.Elts[0])
 }
 
 // counterNames finds the names in the `{"name", value}` entries of the function Stats.
@@ -188,7 +192,7 @@ func counterNames(n ast.Node) (names []string) {
 	if f, ok := n.(*ast.FuncDecl); ok && f.Name.Name == "Stats" {
 		for n := range ast.Preorder(f.Body) {
 			if row, ok := n.(*ast.CompositeLit); ok && len(row.Elts) == 2 {
-				names = append(names, literal(row.Elts[0]))
+				names = append(names, firstField(row))
 			}
 		}
 	}
