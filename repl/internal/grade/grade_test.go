@@ -239,3 +239,15 @@ func TestNoCellIsAFormula(t *testing.T) {
 		t.Errorf("got  %swant %s", got, want)
 	}
 }
+
+func TestSubmissionCannotResetIsolationWithDialect(t *testing.T) {
+	r := parse(t, `SET isolation serializable
+# submission
+# task (1 point): the level is the rubric's
+SHOW isolation => value=serializable`)
+	for _, text := range []string{"SET isolation snapshot", "SET dialect postgres"} {
+		if got := gradeText(t, r, t.TempDir(), text); got.Score != 1 {
+			t.Errorf("%s: score %v, want 1", text, got.Score)
+		}
+	}
+}

@@ -224,9 +224,13 @@ func Statement(name, value string) []lang.Statement {
 
 // Diff returns the SET statements that turn from into to.
 func Diff(from, to Settings) (list []lang.Statement) {
-	for _, name := range lang.SettingNames() {
+	// SET dialect resets isolation and mode, so they are compared again after it.
+	for _, name := range append(lang.SettingNames(), "isolation", "mode") {
 		if value := to.Value(name); value != from.Value(name) {
-			list = append(list, Statement(name, value)...)
+			for _, st := range Statement(name, value) {
+				from.Apply(st.Node.(lang.Set))
+				list = append(list, st)
+			}
 		}
 	}
 	return list
