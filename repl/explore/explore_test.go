@@ -225,3 +225,20 @@ func TestStatement(t *testing.T) {
 		t.Errorf("too wide: %s", wide)
 	}
 }
+
+// As in a session, CLUSTER keeps the keys of --split unless it changes the number of nodes.
+func TestClusterKeepsSplits(t *testing.T) {
+	splits := []string{"b", "c"}
+	for cluster, want := range map[string][]string{"CLUSTER NODES 3": splits, "CLUSTER NODES 2": nil} {
+		for _, nodes := range []int{0, 3} {
+			p, errs := Read("test.kv", []byte(cluster+"\nalice: PUT bob 1"))
+			if errs != nil {
+				t.Fatal(errs)
+			}
+			p.On(session.Config{Nodes: nodes, Splits: splits})
+			if got, _ := p.clusterConfig(); !slices.Equal(got.Splits, want) {
+				t.Errorf("%s with Nodes %d: splits %q, want %q", cluster, nodes, got.Splits, want)
+			}
+		}
+	}
+}

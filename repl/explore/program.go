@@ -273,7 +273,7 @@ func (p *Program) clusterConfig() (cfg session.Config, rest []lang.Statement) {
 	if !is || c.HasLatency || c.HasRanges || lang.CheckLimits(c) != "" {
 		return cfg, rest
 	}
-	if c.HasNodes {
+	if c.HasNodes && int(c.Nodes.V) != cmp.Or(cfg.Nodes, 3) { // as in a session, where 0 means 3
 		cfg.Nodes, cfg.Splits = int(c.Nodes.V), nil
 	}
 	if c.HasReplicas {
