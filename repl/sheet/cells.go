@@ -13,15 +13,9 @@ import (
 	"conclave/internal/text/phrase"
 )
 
-// row is a non-empty row, without its trailing empty cells.
-type row struct {
-	line  int
-	cells []string
-}
-
 // filled returns the number of non-empty cells.
-func (r *row) filled() (n int) {
-	for _, c := range r.cells {
+func filled(r Line) (n int) {
+	for _, c := range r.Cells {
 		if c != "" {
 			n++
 		}
@@ -38,7 +32,7 @@ var sepLine = lazy.Regexp(`^"?(?i:sep)=(.)"?[,;\t]*(\n|$)`)
 // parseRows splits text into rows, and also returns the numbers of the empty lines between them.
 // The separator is the one given, else the one in a sep= line, else the one that yields the most
 // rows with several cells.
-func parseRows(text, separator string) (rows []row, empty []int, err *Error) {
+func parseRows(text, separator string) (rows []Line, empty []int, err *Error) {
 	if declared := sepLine().FindStringSubmatch(text); declared != nil {
 		text = "\n" + text[len(declared[0]):] // keep the line numbers
 		separator = cmp.Or(separator, declared[1])
@@ -54,7 +48,7 @@ func parseRows(text, separator string) (rows []row, empty []int, err *Error) {
 		n := 0
 		rows, _, _ := parseWith(s.sign, text, true)
 		for i := range rows {
-			if rows[i].filled() > 1 {
+			if filled(rows[i]) > 1 {
 				n++
 			}
 		}
@@ -65,15 +59,15 @@ func parseRows(text, separator string) (rows []row, empty []int, err *Error) {
 	}
 	rows, empty, err = parseWith(cmp.Or(separator, best), text, false)
 	if tie && err == nil {
-		line := strings.Split(text, "\n")[rows[0].line-1]
-		return nil, nil, &Error{rows[0].line, "more than one separator fits: " + phrase.Cut(line, 60),
+		line := strings.Split(text, "\n")[rows[0].Number-1]
+		return nil, nil, &Error{rows[0].Number, "more than one separator fits: " + phrase.Cut(line, 60),
 			"Use SEPARATOR comma, semicolon or tab."}
 	}
 	return rows, empty, err
 }
 
 // parseWith splits text at one separator. lazy tolerates bad quoting, for separator detection.
-func parseWith(separator, text string, lazy bool) (rows []row, empty []int, err *Error) {
+func parseWith(separator, text string, lazy bool) (rows []Line, empty []int, err *Error) {
 	r := csv.NewReader(strings.NewReader(text))
 	r.FieldsPerRecord, r.LazyQuotes = -1, lazy
 	r.TrimLeadingSpace = separator != "\t" // with tabs it would swallow empty cells
@@ -105,7 +99,7 @@ func parseWith(separator, text string, lazy bool) (rows []row, empty []int, err 
 		for ; len(rows) > 0 && next < line; next++ {
 			empty = append(empty, next)
 		}
-		rows, next = append(rows, row{line, cells}), end
+		rows, next = append(rows, Line{Number: line, Cells: cells}), end
 	}
 }
 

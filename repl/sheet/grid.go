@@ -31,10 +31,10 @@ func ReadGrid(src []byte, o Options) (g Grid, err *Error) {
 	if err != nil {
 		return g, err
 	}
-	rows = slices.DeleteFunc(rows, func(r row) bool {
-		fence := len(r.cells) == 1 && strings.HasPrefix(r.cells[0], "```")
+	rows = slices.DeleteFunc(rows, func(r Line) bool {
+		fence := len(r.Cells) == 1 && strings.HasPrefix(r.Cells[0], "```")
 		if fence {
-			g.Left = append(g.Left, Skipped{Line: r.line, Why: "fence of Markdown"})
+			g.Left = append(g.Left, Skipped{Line: r.Number, Why: "fence of Markdown"})
 		}
 		return fence
 	})
@@ -44,23 +44,20 @@ func ReadGrid(src []byte, o Options) (g Grid, err *Error) {
 	if note != "" {
 		g.Notes = []string{note}
 	}
-	if last := rows[len(rows)-1]; totalLabel().MatchString(last.cells[0]) {
+	if last := rows[len(rows)-1]; totalLabel().MatchString(last.Cells[0]) {
 		g.Notes = append(g.Notes, fmt.Sprintf("%s on line %d is imported as an ordinary row: "+
 			"is it a total?",
-			last.cells[0], last.line))
+			last.Cells[0], last.Number))
 	}
 	for _, line := range empty {
 		g.Left = append(g.Left, Skipped{Line: line, Why: "empty"})
 	}
-	g.Lines = make([]Line, len(rows))
-	for i, r := range rows {
-		g.Lines[i] = Line{Number: r.line, Cells: r.cells}
-	}
+	g.Lines = rows
 	// Only a few lines can be titles: a one-column list may contain a comma far down.
 	const maxTitles = 4
 	head := rows[:min(len(rows)-1, maxTitles+1)]
-	if i := slices.IndexFunc(head, func(r row) bool { return r.filled() > 1 }); i > 0 {
-		if slices.ContainsFunc(rows[i+1:], func(r row) bool { return r.filled() > 1 }) {
+	if i := slices.IndexFunc(head, func(r Line) bool { return filled(r) > 1 }); i > 0 {
+		if slices.ContainsFunc(rows[i+1:], func(r Line) bool { return filled(r) > 1 }) {
 			g.Titles = i
 		}
 	}

@@ -54,22 +54,22 @@ func Read(src []byte, o Options) (*Table, *Error) {
 		t.Notes = []string{note}
 	}
 	t.skip("empty", empty...)
-	for len(rows) > 1 && rows[0].filled() == 1 {
-		t.skip("title", rows[0].line)
+	for len(rows) > 1 && filled(rows[0]) == 1 {
+		t.skip("title", rows[0].Number)
 		rows = rows[1:]
 	}
-	if len(rows) == 0 || len(rows[0].cells) < 2 {
+	if len(rows) == 0 || len(rows[0].Cells) < 2 {
 		return nil, &Error{0, "the file has fewer than two columns.",
 			"Write each key and its value on one line, separated by a comma, a semicolon or a tab."}
 	}
-	names := make([]string, len(rows[0].cells))
+	names := make([]string, len(rows[0].Cells))
 	headed, err := hasHeader(rows, o.Header)
 	if err != nil {
 		return nil, err
 	}
 	if headed {
-		names = rows[0].cells
-		t.skip("header", rows[0].line)
+		names = rows[0].Cells
+		t.skip("header", rows[0].Number)
 		rows = rows[1:]
 	}
 	if o.Prefix != "" {
@@ -101,7 +101,7 @@ var totalLabel = lazy.Regexp(
 
 // warnAboutValues adds notes about likely mistakes: a formatted number, which INCR and INVARIANT
 // treat as text, and a totals row at the end.
-func (t *Table) warnAboutValues(last row) {
+func (t *Table) warnAboutValues(last Line) {
 	note := func(format string, args ...any) {
 		t.Notes = append(t.Notes, fmt.Sprintf(format, args...))
 	}
@@ -112,8 +112,8 @@ func (t *Table) warnAboutValues(last row) {
 			break
 		}
 	}
-	if totalLabel().MatchString(last.cells[0]) {
-		note("%s on line %d is imported as an ordinary key: is it a total?", last.cells[0], last.line)
+	if totalLabel().MatchString(last.Cells[0]) {
+		note("%s on line %d is imported as an ordinary key: is it a total?", last.Cells[0], last.Number)
 	}
 }
 
@@ -122,10 +122,10 @@ var keyName = lazy.Regexp(`(?i)(?:^|[ _])(?:key|id|no|nr|number|code|year|date)\
 
 // warnAboutColumnOrder adds a note if another column looks more like the keys than the first: it is
 // named "key", or it has words where the first has numbers.
-func (t *Table) warnAboutColumnOrder(rows []row, names []string) {
+func (t *Table) warnAboutColumnOrder(rows []Line, names []string) {
 	numbers := func(c int) bool {
-		return !slices.ContainsFunc(rows, func(r row) bool {
-			return c < len(r.cells) && !isNumber(r.cells[c])
+		return !slices.ContainsFunc(rows, func(r Line) bool {
+			return c < len(r.Cells) && !isNumber(r.Cells[c])
 		})
 	}
 	named := slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, "key") })
@@ -141,23 +141,23 @@ func (t *Table) Sample() string {
 }
 
 // addPairs adds a pair for each cell after the first of its row.
-func (t *Table) addPairs(rows []row, names []string, prefix string) *Error {
+func (t *Table) addPairs(rows []Line, names []string, prefix string) *Error {
 	seen := make(map[string]int, len(rows))
 	t.Pairs = make([]Pair, 0, len(rows))
 	for _, r := range rows {
 		switch {
-		case len(r.cells) > len(names):
-			return &Error{r.line, fmt.Sprintf("%s here, and %d in the first row: %s.",
-				phrase.Count(len(r.cells), "cell"), len(names), formatCells(r.cells)),
+		case len(r.Cells) > len(names):
+			return &Error{r.Number, fmt.Sprintf("%s here, and %d in the first row: %s.",
+				phrase.Count(len(r.Cells), "cell"), len(names), formatCells(r.Cells)),
 				"Quote a value that contains a separator."}
-		case r.cells[0] == "":
-			return &Error{r.line, "there is no key before " + formatCells(r.cells[1:]) + ".",
+		case r.Cells[0] == "":
+			return &Error{r.Number, "there is no key before " + formatCells(r.Cells[1:]) + ".",
 				"Add one in the first column, or delete the row."}
-		case len(r.cells) == 1:
-			t.skip("no value", r.line)
+		case len(r.Cells) == 1:
+			t.skip("no value", r.Number)
 		}
-		for i, value := range r.cells[1:] {
-			key := prefix + r.cells[0]
+		for i, value := range r.Cells[1:] {
+			key := prefix + r.Cells[0]
 			if len(names) > 2 {
 				key += "/" + names[i+1]
 			}
@@ -165,14 +165,14 @@ func (t *Table) addPairs(rows []row, names []string, prefix string) *Error {
 			case value == "":
 				continue
 			case len(names) > 2 && names[i+1] == "":
-				return &Error{r.line, "the column of " + formatCells([]string{value}) + " has no name.",
+				return &Error{r.Number, "the column of " + formatCells([]string{value}) + " has no name.",
 					"Add one to the header."}
 			case seen[key] > 0:
-				return &Error{r.line, fmt.Sprintf("%s is also on line %d.", formatCells([]string{key}),
+				return &Error{r.Number, fmt.Sprintf("%s is also on line %d.", formatCells([]string{key}),
 					seen[key]), "Delete or rename one of them."}
 			}
-			seen[key] = r.line
-			t.Pairs = append(t.Pairs, Pair{key, value, r.line})
+			seen[key] = r.Number
+			t.Pairs = append(t.Pairs, Pair{key, value, r.Number})
 		}
 	}
 	if len(t.Pairs) == 0 {
@@ -197,15 +197,15 @@ func isNumber(cell string) bool { return isDigits(cell) || number().MatchString(
 
 // hasHeader reports whether the first row is a header. Unless option decides, it is one if it has a
 // word in a column that is otherwise numeric, and is not if it has a number there.
-func hasHeader(rows []row, option string) (is bool, err *Error) {
-	first, wide := rows[0], len(rows[0].cells) > 2
+func hasHeader(rows []Line, option string) (is bool, err *Error) {
+	first, wide := rows[0], len(rows[0].Cells) > 2
 	word, digits := false, false
-	for c, top := range first.cells {
+	for c, top := range first.Cells {
 		hasNumbers, hasText := false, false
 		for _, r := range rows[min(1, len(rows)-1):] {
-			if c < len(r.cells) && isNumber(r.cells[c]) {
+			if c < len(r.Cells) && isNumber(r.Cells[c]) {
 				hasNumbers = true
-			} else if hasText = c < len(r.cells) && !missing().MatchString(r.cells[c]); hasText {
+			} else if hasText = c < len(r.Cells) && !missing().MatchString(r.Cells[c]); hasText {
 				break
 			}
 		}
@@ -218,19 +218,19 @@ func hasHeader(rows []row, option string) (is bool, err *Error) {
 	case option == "on", option == "" && !digits && (word || wide):
 		return true, nil
 	case option == "" && wide:
-		return false, &Error{first.line, "more than two columns need names, and this looks like " +
-			"data: " + formatCells(first.cells) + ".",
+		return false, &Error{first.Number, "more than two columns need names, and this looks like " +
+			"data: " + formatCells(first.Cells) + ".",
 			"Add a header line above it; if it is the header, use HEADER ON."}
 	case wide:
-		return false, &Error{first.line, "more than two columns need names.",
+		return false, &Error{first.Number, "more than two columns need names.",
 			"Add a header line, and use HEADER ON."}
 	case option == "off", digits && !word:
 		return false, nil
-	case strings.EqualFold(first.cells[0], "key") && strings.EqualFold(first.cells[1], "value"):
+	case strings.EqualFold(first.Cells[0], "key") && strings.EqualFold(first.Cells[1], "value"):
 		return true, nil
 	}
-	return false, &Error{first.line, "these may be column names, or a key and its value: " +
-		formatCells(first.cells) + ".", "Use HEADER ON or HEADER OFF."}
+	return false, &Error{first.Number, "these may be column names, or a key and its value: " +
+		formatCells(first.Cells) + ".", "Use HEADER ON or HEADER OFF."}
 }
 
 // formatCells quotes and truncates cells for a message.
