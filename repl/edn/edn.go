@@ -65,11 +65,10 @@ func NewReader(in io.Reader) *Reader {
 // Depth returns the number of open brackets.
 func (r *Reader) Depth() int { return len(r.brackets) }
 
-// peek returns the byte n positions after the next one, or 0 at the end of input. *from is the
-// start of the current token, which must stay in the buffer; peek updates it when it moves the
-// buffer's contents.
-func (r *Reader) peek(from *int, n int) byte {
-	for r.at+n >= len(r.buf) {
+// peek returns the next byte, or 0 at the end of input. *from is the start of the current token,
+// which must stay in the buffer; peek updates it when it moves the buffer's contents.
+func (r *Reader) peek(from *int) byte {
+	for r.at >= len(r.buf) {
 		if r.err != nil {
 			return 0
 		}
@@ -84,7 +83,7 @@ func (r *Reader) peek(from *int, n int) byte {
 		more, r.err = r.in.Read(r.buf[len(r.buf):cap(r.buf)])
 		r.buf = r.buf[:len(r.buf)+more]
 	}
-	return r.buf[r.at+n]
+	return r.buf[r.at]
 }
 
 // atEOF reports whether the input is exhausted.
@@ -199,14 +198,14 @@ func (r *Reader) token() (Token, error) {
 		}
 	case '\\':
 		t.Kind = Char
-		if r.peek(&from, 0) <= ' ' {
+		if r.peek(&from) <= ' ' {
 			return t, fmt.Errorf(`line %d: a \ is not followed by a character`, t.Line)
 		}
 		r.at++
 		r.scanWord(&from)
 	case '#':
 		t.Kind = Tag
-		switch r.peek(&from, 0) {
+		switch r.peek(&from) {
 		case '{':
 			t.Kind = Open
 			r.open('{')
@@ -239,7 +238,7 @@ func (r *Reader) open(c byte) {
 func (r *Reader) skipSpace(from *int) byte {
 	for comment := false; ; r.at++ {
 		*from = r.at
-		switch c := r.peek(from, 0); {
+		switch c := r.peek(from); {
 		case c == '\n':
 			r.line++
 			comment = false
@@ -257,7 +256,7 @@ func (r *Reader) skipSpace(from *int) byte {
 // scanWord advances to the end of a keyword, symbol or number.
 func (r *Reader) scanWord(from *int) {
 	for {
-		switch c := r.peek(from, 0); c {
+		switch c := r.peek(from); c {
 		case 0, ' ', ',', '\t', '\r', '\n', '\f', '\v', '(', ')', '[', ']', '{', '}', '"', ';':
 			if c != 0 || r.atEOF() {
 				return
@@ -270,7 +269,7 @@ func (r *Reader) scanWord(from *int) {
 // scanString advances past the closing quote of a string.
 func (r *Reader) scanString(from *int) error {
 	for first := r.line; ; r.at++ {
-		switch r.peek(from, 0) {
+		switch r.peek(from) {
 		case '"':
 			r.at++
 			return nil
@@ -278,7 +277,7 @@ func (r *Reader) scanString(from *int) error {
 			r.line++
 		case '\\':
 			r.at++
-			if r.peek(from, 0) == '\n' {
+			if r.peek(from) == '\n' {
 				r.line++
 			}
 		}

@@ -88,7 +88,7 @@ func (p *pieces) appendChanges(list []change, regions []region) []change {
 	for _, t := range p.tails {
 		saved := *(*uintptr)(t.saved)
 		now, n := saved, regions[t.region].size%wordSize
-		copy(bytesAt(unsafe.Pointer(&now), 0, n), bytesAt(t.live, 0, n))
+		copy(bytesAt(unsafe.Pointer(&now), n), bytesAt(t.live, n))
 		if now != saved {
 			list = append(list, change{t.region, t.offset, now ^ saved})
 		}

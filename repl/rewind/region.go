@@ -15,9 +15,9 @@ type span struct {
 	size   uintptr
 }
 
-// bytesAt returns the n bytes at offset from of p, without copying them.
-func bytesAt(p unsafe.Pointer, from, n uintptr) []byte {
-	return (*[1<<31 - 1]byte)(unsafe.Add(p, from))[:n:n]
+// bytesAt returns the n bytes at p, without copying them.
+func bytesAt(p unsafe.Pointer, n uintptr) []byte {
+	return (*[1<<31 - 1]byte)(p)[:n:n]
 }
 
 // offsetInValue converts an offset in the region to an offset in the value that contains it.
@@ -36,7 +36,7 @@ func (r *region) restore(o uintptr) {
 	live, saved := unsafe.Add(r.live, o), unsafe.Add(r.saved, o)
 	switch {
 	case r.size-o < wordSize:
-		copy(bytesAt(live, 0, r.size-o), bytesAt(saved, 0, r.size-o))
+		copy(bytesAt(live, r.size-o), bytesAt(saved, r.size-o))
 	case len(r.layout.links) > 0 && r.layout.isPointer[r.offsetInValue(o)/wordSize]:
 		*(*unsafe.Pointer)(live) = *(*unsafe.Pointer)(saved)
 	default:

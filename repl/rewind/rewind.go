@@ -151,7 +151,7 @@ func (t *Tape) toggle(s *Step) {
 // add saves the contents of p as a new region.
 func (t *Tape) add(p span) {
 	saved := t.saved.push(p.size)
-	copy(bytesAt(saved, 0, p.size), bytesAt(p.live, 0, p.size))
+	copy(bytesAt(saved, p.size), bytesAt(p.live, p.size))
 	if len(t.regions) == cap(t.regions) {
 		t.regions = slices.Grow(t.regions, len(t.regions))
 	}
