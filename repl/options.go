@@ -5,6 +5,7 @@ import (
 	"os"
 	"time"
 
+	"conclave/internal/osfile/signals"
 	"conclave/internal/osfile/tty"
 	"conclave/repl/compare"
 	"conclave/repl/internal/grade"
@@ -106,7 +107,7 @@ const interruptGrace = 150 * time.Millisecond
 
 // Print writes text such as help to standard output, and returns the exit code.
 func (o *Options) Print(text string) int {
-	ignoreClosedPipes()
+	signals.IgnoreClosedPipes() // the exit code is still 141, but the terminal is restored first
 	out := newOutput(o.Stdout)
 	out.lines(func(dst []byte) []byte { return append(dst, text...) })
 	return (&runner{opts: o, out: out}).exitCode()

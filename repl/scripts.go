@@ -13,6 +13,7 @@ import (
 	"github.com/charmbracelet/x/term"
 
 	"conclave/internal/osfile/paths"
+	"conclave/internal/osfile/signals"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
 	"conclave/repl/session"
@@ -208,7 +209,7 @@ func usageError(o *Options, err error) int {
 
 // Run runs the scripts, the prompt or standard input, and returns the exit code.
 func Run(o *Options) int {
-	ignoreClosedPipes()
+	signals.IgnoreClosedPipes()
 	switch {
 	case len(o.Names)+len(o.Exprs) > 0:
 		return runScripts(o)

@@ -10,10 +10,6 @@ import (
 	"conclave/internal/osfile/tty"
 )
 
-// ignoreClosedPipes turns SIGPIPE into an ordinary write error. The exit code is still 141, but the
-// terminal is restored first.
-func ignoreClosedPipes() { signals.IgnoreClosedPipes() }
-
 // Exit ends the process. After Ctrl-C it dies from SIGINT instead of exiting, because only then
 // does a calling shell stop its loop.
 func Exit(code int) {

@@ -12,6 +12,7 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/atomicfile"
 	"conclave/internal/osfile/paths"
+	"conclave/internal/osfile/signals"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -37,7 +38,7 @@ func fileFailure(code, message string) *testFailure {
 // Test implements `conclave test`. It runs each script silently on a fresh cluster, prints one line
 // per script, and returns the exit code.
 func Test(o *Options) int {
-	ignoreClosedPipes()
+	signals.IgnoreClosedPipes()
 	r := newRunner(o)
 	stop := r.handleSignals(r.interruptScript)
 	defer stop()
