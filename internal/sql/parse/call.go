@@ -182,9 +182,7 @@ func (p *parser) endCall(e *Expr) *Expr {
 		e.Filter = p.expr()
 		p.require(")")
 	}
-	if p.peekIs("OVER") {
-		p.rejectUnsupported("window functions")
-	}
+	p.rejectAny("window functions", "OVER")
 	return e
 }
 

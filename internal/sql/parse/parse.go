@@ -335,9 +335,8 @@ func (p *parser) insert(st *Statement) {
 	switch {
 	case p.accept("VALUES"):
 		st.Rows = p.rows(len(st.Columns), true)
-		if p.peekAny("UNION", "ORDER", "LIMIT") {
-			p.rejectUnsupported("clauses after the VALUES of an INSERT (put them in parentheses)")
-		}
+		p.rejectAny("clauses after the VALUES of an INSERT (put them in parentheses)",
+			"UNION", "ORDER", "LIMIT")
 	case p.acceptPhrase("DEFAULT", "VALUES"):
 		st.Rows = [][]*Expr{nil}
 	default:

@@ -174,9 +174,7 @@ func (p *parser) selectClauses(st *Statement) {
 	if !p.peekIs("FROM") || p.depth == 0 { // EXISTS (SELECT FROM t) has no columns
 		st.Items = p.items(st.Items)
 	}
-	if p.peekIs("INTO") {
-		p.rejectUnsupported("SELECT INTO")
-	}
+	p.rejectAny("SELECT INTO", "INTO")
 	if p.accept("FROM") {
 		p.from(st)
 	} else if n := len(st.Items); n > 0 && st.Items[n-1].Expr == nil && st.Items[n-1].Name.Is == "" {
@@ -313,9 +311,7 @@ func (p *parser) where() *Expr {
 func (p *parser) orderList() (order []Order) {
 	for more := true; more; more = p.accept(",") {
 		o := Order{Expr: p.expr()}
-		if p.peekIs("USING") {
-			p.rejectUnsupported("ORDER BY ... USING")
-		}
+		p.rejectAny("ORDER BY ... USING", "USING")
 		o.Desc, o.NullsFirst = p.direction()
 		order = append(order, o)
 	}
@@ -384,9 +380,7 @@ func (p *parser) locking(st *Statement) {
 	st.NoWait = p.accept("NOWAIT")
 	st.Skip = !st.NoWait && p.accept("SKIP", "LOCKED")
 	p.st.SkipsLocked = p.st.SkipsLocked || st.Skip
-	if p.peekIs("FOR") {
-		p.rejectUnsupported("several locking clauses in one query")
-	}
+	p.rejectAny("several locking clauses in one query", "FOR")
 }
 
 func (p *parser) from(st *Statement) {
