@@ -120,7 +120,9 @@ func (ext *externalStore) intercept(
 	case lang.Set:
 		setting = st.Name
 	case lang.Show:
-		setting = st.Name
+		if st.Name != lang.TransactionIsolation {
+			setting = st.Name
+		}
 	case lang.Begin:
 		node = st.HasNode
 	case lang.Use:
