@@ -18,6 +18,7 @@ func tuneRuntime(o *repl.Options, opts Options) (restore func()) {
 	gcPercent := 0
 	if _, isSet := o.LookupEnv("GOGC"); !isSet && opts.Upstream == nil {
 		ballast, gcPercent = make([]byte, 32<<20), debug.SetGCPercent(100)
+		useHugePages()
 	}
 	procs := 0
 	switch _, isSet := o.LookupEnv("GOMAXPROCS"); {
