@@ -27,11 +27,17 @@ func Text(m Message) string {
 
 // Header identifies the transaction, participant and coordinator that a message concerns.
 type Header struct {
-	Txn      base.TxnID
-	Range    base.Addr     // the participant
-	Node     base.NodeID   // the coordinator's node
-	Protocol base.Protocol // the transaction's commit protocol
-	Priority base.Priority // the transaction's priority, in a request from its coordinator
+	Txn   base.TxnID
+	Range base.Addr   // the participant
+	Node  base.NodeID // the coordinator's node
+	TxnMeta
+}
+
+// TxnMeta has the attributes of a transaction that its messages carry. They are not fields of
+// Header because the compiler keeps only structs of up to four fields in registers.
+type TxnMeta struct {
+	Protocol base.Protocol
+	Priority base.Priority // only in a request from the coordinator
 }
 
 // Head implements Message for every struct that embeds a Header.

@@ -149,9 +149,10 @@ func (h *host) finishStep(l *effect.List) {
 func (h *host) syncNow() {
 	n := h.node
 	w := n.world
-	if err := n.log.Sync(); err != nil {
+	if err := n.disk.Sync(); err != nil { // unlike Log.Sync, this is inlined
 		panic(err) // canUseFastPath has checked the disk
 	}
+	n.log.MarkSynced()
 	w.Counters.Syncs++
 	h.Durable = h.Appended
 	if n.checkpointDue() {
@@ -183,7 +184,7 @@ func (h *host) Append(rec wal.Record, decision bool) {
 // spot; a coordinator takes the general path.
 func (h *host) Send(m msg.Message) {
 	// A Raft replica holds its own output (rules Q1, Q2).
-	if h.replica == nil && !h.CanSend() && (h.node.files == nil || !h.mayReplyEarly(m)) {
+	if !h.CanSend() && h.replica == nil && (h.node.files == nil || !h.mayReplyEarly(m)) {
 		if h.node.files != nil || h.participant == nil && h.awaitsDurable() {
 			h.node.world.fast.leave(h).Send(m)
 			return

@@ -113,7 +113,7 @@ func (p *Participant) anchorStatus(id base.TxnID, start base.TS) (msg.Status, ba
 // ABORTED before it answers abort (Q8).
 func (p *Participant) handleAnchorInquiry(m *msg.PeerInquire, out *effect.List) {
 	reply := &msg.Outcome{From: p.Addr(), Status: msg.Aborted}
-	reply.Header = msg.Header{Txn: m.Txn, Range: m.From, Node: m.Node, Protocol: m.Protocol}
+	reply.Header, reply.Protocol = msg.Header{Txn: m.Txn, Range: m.From, Node: m.Node}, m.Protocol
 	switch status, ts := p.anchorStatus(m.Txn, m.Start); {
 	case status == msg.Committed:
 		reply.Status, reply.CommitTS = status, ts
@@ -215,7 +215,7 @@ func (p *Participant) notifyParticipants(txnRec *txnRecord, out *effect.List) {
 	}
 	for _, a := range txnRec.unacked {
 		m := &msg.AnchorCommit{From: p.Addr(), CommitTS: txnRec.commitTS}
-		m.Header = msg.Header{Txn: txnRec.txn, Range: a, Node: p.Node, Protocol: protocol.Anchored}
+		m.Header, m.Protocol = msg.Header{Txn: txnRec.txn, Range: a, Node: p.Node}, protocol.Anchored
 		out.Send(m)
 	}
 	txnRec.backoff = max(out.Settings.Inquiry, base.Backoff(txnRec.backoff))

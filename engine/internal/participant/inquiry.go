@@ -258,7 +258,7 @@ func (p *Participant) handlePeerInquire(m *msg.PeerInquire, out *effect.List) {
 		return
 	}
 	reply := &msg.Outcome{From: p.Addr(), Status: msg.InDoubt}
-	reply.Header = msg.Header{Txn: m.Txn, Range: m.From, Node: m.Node, Protocol: m.Protocol}
+	reply.Header, reply.Protocol = msg.Header{Txn: m.Txn, Range: m.From, Node: m.Node}, m.Protocol
 	if w := p.locks.waiters.Get(m.Txn); w != nil {
 		p.locks.dequeue(w)
 		if prepare, waited := w.m.(*msg.Prepare); waited { // a waiting PREPARE gets a no vote (P2)

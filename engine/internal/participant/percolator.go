@@ -94,7 +94,7 @@ func (pc percolator) handleTimer(p *Participant, t *txn, out *effect.List) {
 // expired lock, even if its own prewrite has not arrived: the ABORTED record then rejects that.
 func (percolator) answerInquiry(p *Participant, m *msg.PeerInquire, out *effect.List) {
 	reply := &msg.Outcome{From: p.Addr(), Status: msg.Aborted}
-	reply.Header = msg.Header{Txn: m.Txn, Range: m.From, Node: m.Node, Protocol: m.Protocol}
+	reply.Header, reply.Protocol = msg.Header{Txn: m.Txn, Range: m.From, Node: m.Node}, m.Protocol
 	t := p.txns.Get(m.Txn)
 	switch status, ts := p.anchorStatus(m.Txn, m.Start); {
 	case status == msg.Committed:

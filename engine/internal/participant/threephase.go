@@ -241,7 +241,8 @@ func (t *txn) rank(id base.RangeID) int {
 
 // peerHeader returns the header for a message to another participant.
 func (t *txn) peerHeader(peer base.Addr) msg.Header {
-	return msg.Header{Txn: t.id, Range: peer, Node: t.coordinator, Protocol: t.protocol}
+	meta := msg.TxnMeta{Protocol: t.protocol}
+	return msg.Header{Txn: t.id, Range: peer, Node: t.coordinator, TxnMeta: meta}
 }
 
 // handlePrecommit forces PRECOMMITTED and acknowledges (H2). The intents stay, so the writes are

@@ -158,7 +158,8 @@ func (t *Txn) BufferedWrites(limit int) (writes []base.Write, more int) {
 
 // Head returns the header for a message to a participant.
 func (t *Txn) Head(addr base.Addr) msg.Header {
-	return msg.Header{Txn: t.ID, Range: addr, Node: t.Node, Protocol: t.Protocol, Priority: t.Priority}
+	meta := msg.TxnMeta{Protocol: t.Protocol, Priority: t.Priority}
+	return msg.Header{Txn: t.ID, Range: addr, Node: t.Node, TxnMeta: meta}
 }
 
 // SetReply finishes the current operation with the reply r.

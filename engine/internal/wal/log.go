@@ -105,9 +105,12 @@ func (l *Log) Sync() error {
 	if err := l.disk.Sync(); err != nil {
 		return err
 	}
-	l.synced = l.LastLSN()
+	l.MarkSynced()
 	return nil
 }
+
+// MarkSynced records that the caller has synced the log's disk.
+func (l *Log) MarkSynced() { l.synced = l.LastLSN() }
 
 // dropBefore removes the records before lsn, which starts at offset.
 func (l *Log) dropBefore(lsn base.LSN, offset int64) {
