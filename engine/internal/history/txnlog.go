@@ -43,9 +43,10 @@ type chunk struct {
 	packed  int         // its index in recorder.packed
 	filters []opFilter  // those of its operations, which cannot be packed
 	budget  *budget     // the recorder's
-	// spentBefore is budget.spent when the chunk was started.
-	spentBefore int64
-	oversize    int // number of transactions whose operations were too large to keep
+	// These are budget.spent and recorder.packed.End() when the chunk was started.
+	spentBefore  int64
+	packedBefore int
+	oversize     int // number of transactions whose operations were too large to keep
 }
 
 // opFilter is the filter of an operation of a packed transaction.
@@ -136,6 +137,7 @@ func (r *recorder) startChunk(first uint64) {
 		r.spare = make([]check.Txn, chunkSize)
 	}
 	c := &chunk{live: r.spare[:0], first: first, began: r.clock, budget: r.budget}
+	c.packedBefore = r.packed.End()
 	if r.budget != nil {
 		c.spentBefore = r.budget.spent
 	}
@@ -200,6 +202,9 @@ func (r *recorder) dropOldest() bool {
 	r.first = r.chunks[0].first
 	oldest := r.packed.End()
 	for _, c := range r.chunks {
+		if c.packedBefore >= oldest { // so c and the later chunks have higher indexes
+			break
+		}
 		if c.live == nil {
 			oldest = min(oldest, c.packed)
 		}

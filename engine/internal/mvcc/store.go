@@ -19,6 +19,7 @@ type Store[S any] struct {
 	recent       *recentWrites[S] // nil until the first call of Between
 	garbage      garbage[S]
 	tree         *btree.BTreeG[*Record[S]]
+	insertHint   btree.PathHint // new keys are often consecutive
 	scan         *scanBuffer[S] // nil until the first scan
 	prefetchSink int            // keeps the compiler from removing the loads of prefetch
 }
@@ -57,7 +58,7 @@ func (s *Store[S]) Ensure(key string) *Record[S] {
 	}
 	r := newRecord[S](key)
 	s.index.add(h, r)
-	s.tree.Set(r)
+	s.tree.SetHint(r, &s.insertHint)
 	return r
 }
 

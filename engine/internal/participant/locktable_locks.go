@@ -1,8 +1,8 @@
 package participant
 
 import (
-	"cmp"
 	"slices"
+	"sort"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
@@ -35,9 +35,8 @@ type hold struct {
 // findHold returns the index where a transaction's hold is or would be inserted, and whether it is
 // present.
 func (e *lockEntry) findHold(id base.TxnID) (int, bool) {
-	return slices.BinarySearchFunc(e.holds, id, func(h hold, id base.TxnID) int {
-		return cmp.Compare(h.owner.id, id)
-	})
+	i := sort.Search(len(e.holds), func(i int) bool { return e.holds[i].owner.id >= id }) // is inlined
+	return i, i < len(e.holds) && e.holds[i].owner.id == id
 }
 
 // holdOf returns a transaction's lock on a key, in either mode, or nil.

@@ -92,9 +92,15 @@ func (d *Directory) All() []Descriptor { return d.Overlapping(base.Span{}) }
 // NextID returns the ID of the next new range.
 func (d *Directory) NextID() base.RangeID { return base.RangeID(len(d.byID)) }
 
+// maxUncached is the number of ranges up to which a search compares no more keys than the cache.
+const maxUncached = 8
+
 // Locate returns the range that holds key. It caches two results, because a transfer looks up each
 // of its two keys twice: to read and to prepare.
 func (d *Directory) Locate(key string) *Descriptor {
+	if all := d.blocks[0]; len(d.blocks) == 1 && len(all) <= maxUncached {
+		return &all[index(all, key)]
+	}
 	last, other := &d.recent[0], &d.recent[1]
 	switch {
 	case last.key == key && last.at != nil:

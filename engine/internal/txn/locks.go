@@ -65,7 +65,7 @@ func (l *lockState) all() []heldLock {
 // find returns the lock of a key, or nil.
 func (l *lockState) find(key string) *heldLock {
 	if len(l.held) <= maxUnindexed {
-		for i := range l.held {
+		for i := len(l.held) - 1; i >= 0; i-- { // a write usually follows the lock of its key
 			if l.held[i].key == key {
 				return &l.held[i]
 			}
