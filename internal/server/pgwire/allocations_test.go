@@ -156,7 +156,7 @@ func TestPgbenchCounts(t *testing.T) {
 			return s.db.LockForDashboard().Cluster().Counters()
 		}
 		measureAllocations(c, socket, pgbenchTransaction, false) // reserves row numbers
-		for isPrepared, maxObjects := range map[bool]uint64{true: 103, false: 131} {
+		for isPrepared, maxObjects := range map[bool]uint64{true: 88, false: 112} {
 			before := counters()
 			objects, _ := measureAllocations(c, socket, pgbenchTransaction, isPrepared)
 			after := counters()

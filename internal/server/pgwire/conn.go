@@ -78,6 +78,7 @@ func errTerminated() *sqlerr.Error {
 // checkAlive returns an error if the server is closed or the connection has been terminated.
 func (c *connection) checkAlive() *sqlerr.Error {
 	switch {
+	case !c.server.hasEndedConns.Load():
 	case isClosed(c.server.closed):
 		return errShutdown()
 	case isClosed(c.terminated):

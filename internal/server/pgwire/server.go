@@ -21,6 +21,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/xdg-go/scram"
@@ -53,8 +54,10 @@ type Config struct {
 type Server struct {
 	db     *database.DB
 	config Config
-	closed chan struct{}
-	wg     sync.WaitGroup
+	// hasEndedConns is set by Close and terminate. Until then, no message needs to test their channels.
+	hasEndedConns atomic.Bool
+	closed        chan struct{}
+	wg            sync.WaitGroup
 	// The SCRAM verifiers of the two passwords. Each is nil if its password is not set.
 	verifier, adminVerifier *scram.Server
 
@@ -162,6 +165,7 @@ func (c *connection) cancel() {
 // terminate ends the connection. The server's mutex must be held.
 func (c *connection) terminate() {
 	if !isClosed(c.terminated) {
+		c.server.hasEndedConns.Store(true)
 		close(c.terminated)
 		interruptIO(c.Conn)
 	}
@@ -179,6 +183,7 @@ const shutdownGrace = 500 * time.Millisecond
 // Close ends all connections, which rolls back their transactions.
 func (s *Server) Close() {
 	s.mu.Lock()
+	s.hasEndedConns.Store(true)
 	close(s.closed)
 	for socket := range s.sockets {
 		interruptIO(socket)

@@ -149,7 +149,7 @@ const (
 // Begin records the start of a transaction.
 func (c *Catalog) Begin(t *Txn) {
 	c.resolvePending()
-	t.tablesRead, t.deferrals, t.hasForgottenLocks = nil, deferrals{}, false
+	t.tablesRead, t.deferrals, t.hasForgottenLocks = t.tablesRead[:0], deferrals{}, false
 	t.beganAt, t.accesses, t.locks, t.drawn, t.changedRows = c.clock, t.accesses[:0], t.locks[:0],
 		nil, nil
 	t.lockedParents, t.removed, t.counters, t.hasRolledBackCounters = nil, nil, nil, false
@@ -159,10 +159,10 @@ func (c *Catalog) Begin(t *Txn) {
 // memory of its short lists.
 func Ended(t *Txn) Txn {
 	const maxKept = 16
-	if cap(t.accesses) > maxKept || cap(t.locks) > maxKept {
+	if max(cap(t.accesses), cap(t.locks), cap(t.tablesRead)) > maxKept {
 		return Txn{Options: t.Options}
 	}
-	return Txn{Options: t.Options, accesses: t.accesses[:0], locks: t.locks[:0]}
+	return Txn{Options: t.Options, accesses: t.accesses[:0], locks: t.locks[:0], tablesRead: t.tablesRead[:0]}
 }
 
 // resolvePending asks the store for the outcomes that clients did not learn.

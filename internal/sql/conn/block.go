@@ -81,7 +81,11 @@ func (c *Conn) End(committed bool) {
 	} else if b.isOpen {
 		c.restoreSettings(b.settings)
 	}
-	c.block, c.Txn = block{isImplicitBlock: c.block.isImplicitBlock}, catalog.Txn{}
+	c.block = block{isImplicitBlock: c.block.isImplicitBlock}
+	if c.backend == nil { // a backend has reset it, and has kept the memory of its lists
+		c.Txn = catalog.Txn{}
+	}
+	c.Txn.Options = engine.TxnOptions{}
 	c.closePortals(committed)
 }
 

@@ -205,7 +205,9 @@ func (c *Conn) boundPortals() (names []string) {
 			names = append(names, name)
 		}
 	}
-	slices.Sort(names)
+	if len(names) > 1 {
+		slices.Sort(names)
+	}
 	return names
 }
 

@@ -1,11 +1,11 @@
 package conn
 
 import (
-	"conclave/internal/sql/memory"
 	"slices"
 	"strings"
 
 	"conclave/internal/sql/exec"
+	"conclave/internal/sql/memory"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/pgcatalog"
 	"conclave/internal/sql/schema"

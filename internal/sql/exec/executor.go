@@ -58,7 +58,8 @@ type Executor struct {
 		args   [2]types.Value
 		stack  [3]types.Value
 		tables [1]*schema.Table
-		scan   scan // unused while its plan is nil
+		scan   scan   // unused while its plan is nil
+		update update // likewise
 	}
 }
 

@@ -38,7 +38,13 @@ func (r *Executor) openWrite(n *plan.Write) operator {
 		return &insert{writer: w, input: r.open(n.Input)}
 	}
 	w.returned.slots = n.Source.Range
-	return &update{writer: w, input: input{operator: r.open(n.Input)}, isBlind: r.isBlind(n.Write)}
+	u := &r.inline.update
+	if u.Write != nil {
+		u = new(update)
+	}
+	u.writer, u.isBlind = w, r.isBlind(n.Write)
+	u.input.operator = r.open(n.Input)
+	return u
 }
 
 // recordRow counts a row that was written, and keeps it for RETURNING.

@@ -20,14 +20,18 @@ import (
 func (r *Executor) spansOf(spans []schema.Span, t *schema.Table, a *plan.Access) []schema.Span {
 	spans = append(spans, schema.Span{From: a.Index.Prefix()})
 	for n, list := range a.Equal {
-		var buf [1]types.Value
-		values, last := r.appendValues(buf[:0], list), t.IsLastPart(a.Index, n)
-		if len(values) == 1 {
+		last := t.IsLastPart(a.Index, n)
+		if len(list) == 1 && list[0].Op != bind.Any {
+			v := r.eval(list[0])
+			if v.IsNull() {
+				spans = spans[:0]
+			}
 			for i := range spans {
-				spans[i].From = schema.WithPart(spans[i].From, values[0], last)
+				spans[i].From = schema.WithPart(spans[i].From, v, last)
 			}
 			continue
 		}
+		values := r.valuesOf(list)
 		product := make([]schema.Span, 0, len(spans)*len(values))
 		for _, before := range spans {
 			for _, v := range values {
@@ -60,8 +64,8 @@ func sortSpans(spans []schema.Span) []schema.Span {
 	return slices.Compact(spans)
 }
 
-// appendValues appends the values of an element of Access.Equal, except NULL.
-func (r *Executor) appendValues(values []types.Value, list []*bind.Expr) []types.Value {
+// valuesOf returns the values of an element of Access.Equal, except NULL.
+func (r *Executor) valuesOf(list []*bind.Expr) (values []types.Value) {
 	for _, e := range list {
 		if e.Op != bind.Any {
 			values = append(values, r.eval(e))

@@ -78,7 +78,11 @@ func (a *Account) Move(to, from *Charge) {
 func (a *Account) Force(c *Charge, size int) { a.resize(c, int64(size), true) }
 
 // Free sets a charge to zero.
-func (a *Account) Free(c *Charge) { a.resize(c, 0, true) }
+func (a *Account) Free(c *Charge) {
+	if c.size != 0 {
+		a.resize(c, 0, true)
+	}
+}
 
 // Close frees all charges. They must not be used afterwards.
 func (a *Account) Close() { a.Free(&Charge{a.used}) }

@@ -33,8 +33,20 @@ func Descriptor(src string) (*Statement, *Error) {
 	return run(lexer{rest: src}, true)
 }
 
+// transactionControl has the trees of the statements with which drivers begin and end a transaction.
+var transactionControl = sync.OnceValue(func() map[string]*Statement {
+	trees := map[string]*Statement{}
+	for _, src := range []string{"BEGIN", "COMMIT", "END", "ROLLBACK", "begin", "commit", "rollback"} {
+		trees[src], _ = run(lexer{rest: src, at: Pos{Line: 1, Col: 1}, isWire: true}, false)
+	}
+	return trees
+})
+
 // Postgres parses one statement that a PostgreSQL client has sent.
 func Postgres(src string) (*Statement, *sqlerr.Error) {
+	if st := transactionControl()[src]; st != nil {
+		return st, nil
+	}
 	st, err := run(lexer{rest: src, at: Pos{Line: 1, Col: 1}, isWire: true}, false)
 	switch {
 	case err == nil:

@@ -275,10 +275,33 @@ func isPlainDecimal(s string) bool {
 
 // appendQuoted appends s as it appears in an encoded row: in quotes, if it needs them.
 func appendQuoted(b []byte, s string) []byte {
-	if s == "" || strings.ContainsAny(s, " \"=\n") {
-		return strconv.AppendQuote(b, s)
+	switch {
+	case s != "" && !strings.ContainsAny(s, " \"=\n"):
+		return append(b, s...)
+	case unescapedLength(s) == len(s):
+		return append(append(append(b, '"'), s...), '"')
 	}
-	return append(b, s...)
+	return strconv.AppendQuote(b, s)
+}
+
+// unescapedLength returns the number of leading bytes of s that are ASCII and need no escape in quotes.
+// Such text bypasses package strconv, which works rune by rune.
+func unescapedLength(s string) (n int) {
+	for n < len(s) && ' ' <= s[n] && s[n] <= '~' && s[n] != '"' && s[n] != '\\' {
+		n++
+	}
+	return n
+}
+
+// cutQuoted returns the text in the quotes at the start of s, and the rest. An unclosed quote stays in
+// the rest.
+func cutQuoted(s string) (text, rest string) {
+	if end := 1 + unescapedLength(s[1:]); end < len(s) && s[end] == '"' {
+		return s[1:end], s[end+1:]
+	}
+	quoted, _ := strconv.QuotedPrefix(s)
+	text, _ = strconv.Unquote(quoted)
+	return text, s[len(quoted):]
 }
 
 // isPadded reports whether the column's type is char(n), whose values are padded with spaces.
@@ -324,10 +347,8 @@ func (t *Table) decodeValue(value string, row types.Row, skipped uint64) bool {
 			row[c], value = types.OfInt(n), rest[min(length+1, len(rest)):]
 			continue
 		} else if strings.HasPrefix(rest, `"`) {
-			// an unclosed quote stays in value, which fails below
-			quoted, _ := strconv.QuotedPrefix(rest)
-			text, _ = strconv.Unquote(quoted)
-			value = strings.TrimPrefix(rest[len(quoted):], " ")
+			text, value = cutQuoted(rest)
+			value = strings.TrimPrefix(value, " ")
 		} else if n := strings.IndexByte(rest, ' '); n >= 0 {
 			text, value = rest[:n], rest[n+1:]
 		} else {
