@@ -75,17 +75,18 @@ func (s *Sessions) replayFromStart(log journal.Journal) (*Sessions, *Error) {
 	if err := rebuilt.startFrom(log.Base); err != nil {
 		return nil, errs.From(err)
 	}
-	return rebuilt, rebuilt.replayAfter(snapshot{}, log, s.cancelled)
+	return rebuilt, rebuilt.replayAfter(snapshot{}, log, s)
 }
 
 // replayAfter replays the entries of log that follow a memory snapshot, and takes further snapshots
 // as it goes. A replay skips most read-only statements, which leaves their sessions with an
-// outdated last result. Each snapshot records these sessions.
-func (s *Sessions) replayAfter(from snapshot, log journal.Journal, cancelled func() bool) *Error {
+// outdated last result. Each snapshot records these sessions. An interrupt of caller ends it.
+func (s *Sessions) replayAfter(from snapshot, log journal.Journal, caller *Sessions) *Error {
+	defer caller.interrupt.forwardTo(&s.interrupt)()
 	s.journal, s.replaying = log, true
 	isLast, outdated := log.LastPerSession(from.entries), map[string]bool{}
 	maps.Copy(outdated, from.outdatedSessions)
-	for i := from.entries; i < log.Len() && !cancelled(); i++ {
+	for i := from.entries; i < log.Len() && !caller.cancelled(); i++ {
 		traits, before := log.Traits(i), s.counters().Events
 		s.replayEntry(i, isLast[i])
 		switch {
@@ -104,7 +105,7 @@ func (s *Sessions) replayAfter(from snapshot, log journal.Journal, cancelled fun
 		}
 	}
 	s.replaying = false
-	if cancelled() {
+	if caller.cancelled() {
 		return errs.New(errcode.Unavailable, "interrupted: nothing is undone.")
 	}
 	return nil
@@ -115,11 +116,11 @@ func (s *Sessions) replayAfter(from snapshot, log journal.Journal, cancelled fun
 func (s *Sessions) replayEntry(i int, last bool) {
 	traits := s.journal.Traits(i)
 	e := s.journal.Entry(i)
-	s.runningEntry = i
+	s.runningEntry, s.interrupt.stopPoll = i, e.StopPoll
 	switch {
 	// A user interface ran this AUTO, STEP or RUN. StopAt repeats the user's interruptions.
 	case traits.Has(journal.Steered):
-		s.cluster.StopAt(e.Stops...)
+		s.cluster.StopAt(e.EventStops()...)
 		s.steer(e.Statement.Node, func(*Result) {})
 		return
 	case traits.Has(journal.External):
@@ -137,7 +138,7 @@ func (s *Sessions) replayEntry(i int, last bool) {
 		return
 	}
 	if s.cluster != nil {
-		s.cluster.StopAt(e.Stops...)
+		s.cluster.StopAt(e.EventStops()...)
 	}
 	s.run(e.Original(), e.At, func(*Result) {})
 }

@@ -70,7 +70,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	if s.journal.Dropped && !wasDropped {
 		call.Note(journal.DropNote(s.settings.Journal))
 	}
-	s.runningEntry, s.startCounters = call.entry, call.before
+	s.runningEntry, s.startCounters, s.interrupt.polls = call.entry, call.before, 0
 	s.active, s.interrupted, s.timers.Fired = call, false, nil
 	err := s.perform(call, st.Node)
 	s.active = nil

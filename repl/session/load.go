@@ -146,7 +146,9 @@ func (l *loadRun) run() {
 		s.deliverResumed(l.call.emit)
 		l.limitMemory()
 		if s.cancelled() && next < end {
-			l.input.InterruptedAt = next
+			if !s.replaying { // a replay shares the input with the journal
+				l.input.InterruptedAt = next
+			}
 			l.call.Note("interrupted")
 			return
 		}

@@ -116,10 +116,8 @@ func (w *scriptWriter) writeScript() *Error {
 	if first > 0 && log.Entry(first-1).Named { // the prefix of the CLUSTER or RESET
 		w.ensureSession(log.Session(first - 1))
 	}
-	for i := first; i < log.Len(); i++ {
-		if w.source.cancelled() {
-			return errs.New(errcode.Unavailable, "interrupted: nothing is written.")
-		}
+	defer w.source.interrupt.forwardTo(&w.scratch.interrupt)()
+	for i := first; i < log.Len() && !w.source.cancelled(); i++ {
 		e := log.Entry(i)
 		for _, st := range w.equivalent(&e) {
 			w.runAndWrite(st)
@@ -131,6 +129,9 @@ func (w *scriptWriter) writeScript() *Error {
 			return errs.New(errcode.Limit, "%s is too long for a line of a script.",
 				lang.Keyword(e.Statement.Node))
 		}
+	}
+	if w.source.cancelled() {
+		return errs.New(errcode.Unavailable, "interrupted: nothing is written.")
 	}
 	if len(w.scratch.cluster.ArmedCrashPoints()) > 0 {
 		w.line(disarmComment)

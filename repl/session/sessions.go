@@ -2,11 +2,9 @@ package session
 
 import (
 	"cmp"
-	"sync/atomic"
 
 	"conclave/engine"
 	"conclave/internal/osfile/atomicfile"
-	"conclave/internal/osfile/signals"
 	sqlexec "conclave/internal/sql/exec"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -83,13 +81,6 @@ type state struct {
 	runningEntry  int             // journal index of the current statement, or -1
 	startCounters engine.Counters // the cluster's counters when that statement started
 	replaying     bool            // no journaling, file output or PAUSE during a replay
-}
-
-// interruptState is the state that Interrupt accesses from another goroutine.
-type interruptState struct {
-	store     atomic.Pointer[Store] // a copy of Sessions.store
-	running   atomic.Bool           // a statement is running
-	cancelled atomic.Bool           // Interrupt was called during this statement
 }
 
 // New starts a cluster with one session, main.
@@ -183,28 +174,6 @@ func (s *Sessions) Stream(st lang.Statement, at Place, emit func(*Result)) {
 	s.interrupt.setRunning(true)
 	defer s.interrupt.setRunning(false)
 	s.run(st, at, emit)
-}
-
-// setRunning records whether a statement is running that Interrupt can stop.
-func (i *interruptState) setRunning(running bool) {
-	if running && i.cancelled.Load() {
-		i.cancelled.Store(false)
-	}
-	i.running.Store(running)
-}
-
-// Interrupt stops the running statement, if any. It may be called from any goroutine.
-func (s *Sessions) Interrupt() {
-	if s.interrupt.running.Load() {
-		s.interrupt.cancelled.Store(true)
-		(*s.interrupt.store.Load()).Interrupt()
-	}
-}
-
-// cancelled reports whether Interrupt was called during this statement.
-func (s *Sessions) cancelled() bool {
-	signals.Poll()
-	return s.interrupt.cancelled.Load()
 }
 
 // SetPolicy changes the policy and returns the previous one. A halted script resumes unless p is

@@ -157,7 +157,7 @@ func (s *Sessions) rebuild(log journal.Journal) (*Sessions, *Error) {
 	rebuilt := &Sessions{config: s.config.forReplay(), state: *ss.root, snapshots: *ss}
 	rebuilt.snapshots.taken = slices.Clip(ss.taken[:i+1])
 	rebuilt.stateReplaced()
-	if err := rebuilt.replayAfter(ss.taken[i], log, s.cancelled); err != nil {
+	if err := rebuilt.replayAfter(ss.taken[i], log, s); err != nil {
 		// The replay was interrupted. Return to the snapshot, and from there to the present state.
 		ss.tape.Back()
 		ss.undo(rebuilt.snapshots.taken[i+1:])

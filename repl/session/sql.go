@@ -162,8 +162,7 @@ func (q *query) Next(last *engine.Result) (*engine.Op, error) {
 
 // Poll implements exec.Poller: it ends a long computation after Interrupt.
 func (q *query) Poll() error {
-	if s := q.chain.sessions; s.cancelled() {
-		s.recordStop(false)
+	if pollInterrupt(q.chain.sessions) {
 		q.isInterrupted = true
 		return sqlerr.New(sqlerr.QueryCanceled,
 			"interrupted: the transaction is rolled back, and has changed nothing")

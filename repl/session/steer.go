@@ -90,6 +90,7 @@ func (s *Sessions) steer(st lang.Stmt, emit func(*Result)) {
 	e := journal.Entry{Statement: lang.Statement{Node: st}, At: Place{File: "-"}, Steered: true}
 	call.entry, _ = s.record(&e, lang.Canonical(st), call.client)
 	s.runningEntry, s.startCounters, s.interrupted = call.entry, call.before, false
+	s.interrupt.polls = 0
 	_ = s.perform(call, st) // AUTO, STEP and RUN cannot fail
 	s.finishBackground(call)
 	s.deliverResumed(emit)

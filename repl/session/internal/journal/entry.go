@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"slices"
 	"time"
 
 	"conclave/repl/lang"
@@ -27,11 +28,25 @@ type Extra struct {
 	// Stops lists where the user interrupted the statement, as the cluster's event count at each
 	// interruption.
 	Stops []uint64
+	// SQL computes between events, so it counts its checks for an interrupt. StopPoll is the first
+	// that saw one, or 0, and PollStops has the indexes of the Stops that such checks have added.
+	StopPoll  int
+	PollStops []int
 
 	Elapsed Elapsed        // until the first interruption
 	Import  *Import        // the file that an IMPORT read
 	Load    *LoadInput     // the user's input during a LOAD
 	Result  *result.Result // of a statement that is not replayed: SOURCE, SAVE, DIAGRAM TO, ...
+}
+
+// EventStops returns the Stops at which a replay must stop running events.
+func (e *Extra) EventStops() (stops []uint64) {
+	for i, stop := range e.Stops {
+		if !slices.Contains(e.PollStops, i) {
+			stops = append(stops, stop)
+		}
+	}
+	return stops
 }
 
 // Original returns the statement as it was written: without a session, unless it had a prefix.

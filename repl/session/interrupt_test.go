@@ -1,0 +1,74 @@
+package session
+
+import (
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"conclave/repl/lang"
+	"conclave/repl/load"
+)
+
+// A replay stops a computation where the user did: neither at its end, nor at the next event.
+func TestReplayOfAnInterruptedComputation(t *testing.T) {
+	const count = "SELECT count(random()) FROM generate_series(1, 200) a, generate_series(1, 200) b"
+	for _, begin := range []string{
+		"", "BEGIN; PUT bob 1", "SET dialect postgres; BEGIN; PUT bob 1", "BEGIN; LOCK zoe; alice: PUT zoe 2",
+	} {
+		for _, statement := range []string{count, count + ", t", "INSERT INTO t " + count} {
+			s := newOnEngine(t, Config{})
+			exec(t, s, "CREATE TABLE t (n INT PRIMARY KEY); INSERT INTO t "+count+";\n"+begin)
+			env, polls := &s.clients.current.conn.Env, 0
+			env.Poll = func() error {
+				if polls++; polls == 2 {
+					s.Interrupt()
+				}
+				return nil
+			}
+			if r := exec(t, s, statement)[0]; r.Error == nil || !strings.Contains(r.Error.Message, "interrupted") {
+				t.Fatalf("%s; %s: got %s", begin, statement, formatResult(r))
+			}
+			env.Poll = nil
+			for _, next := range []string{"NODES", "COMMIT; " + count + "; NODES"} {
+				exec(t, s, next)
+				want, random := dumpState(t, s), s.catalog.Random
+				exec(t, s, "PUT ann 1; BACK; NODES")
+				if got := dumpState(t, s); got != want {
+					t.Errorf("%s; %s: %s", begin, statement, firstDiff(got, want))
+				} else if s.catalog.Random != random {
+					t.Errorf("%s; %s: the replay has computed other rows", begin, statement)
+				}
+			}
+		}
+	}
+}
+
+// BACK and SAVE run earlier statements again. An interrupt stops them within one, and leaves the
+// journal as it is.
+func TestInterruptReachesAReplay(t *testing.T) {
+	const duration = 50 * time.Minute
+	for _, statement := range []string{"BACK", "SAVE f.kv"} {
+		s := newOnEngine(t, Config{WriteFile: func(string, []byte) error { return nil }})
+		s.watcher = func(*load.Report) []lang.After { s.Interrupt(); return nil }
+		exec(t, s, "LOAD transfer FOR 1h; PUT bob 1")
+		s.journal.Extra(0).Load.InterruptedAt = duration // as if the user had waited
+		replayed := make(chan Store)
+		go func() {
+			for ; ; runtime.Gosched() {
+				if i := s.interrupt.replay.Load(); i != nil && (*i.store.Load()).Now() > 0 {
+					s.Interrupt()
+					replayed <- *i.store.Load()
+					return
+				}
+			}
+		}()
+		if r := exec(t, s, statement)[0]; r.Error == nil || !strings.Contains(r.Error.Message, "interrupted") {
+			t.Fatalf("got %s", formatResult(r))
+		}
+		reached := time.Duration((<-replayed).Now())
+		if recorded := s.journal.Extra(0).Load.InterruptedAt; reached >= duration || recorded != duration {
+			t.Errorf("%s has run to %v, and the journal has %v", statement, reached, recorded)
+		}
+	}
+}
