@@ -379,5 +379,8 @@ func (p *painter) drawNote(a canvas.Area, y int, e *event, ink style.Ink, isShar
 		label.draw(a, max(x-label.width(), 0), y, x)
 		return
 	}
+	if x+label.width() == a.W { // only its padding is beyond the edge
+		label[0].text = strings.TrimSuffix(label[0].text, " ")
+	}
 	label.draw(a, x+1, y, right)
 }
