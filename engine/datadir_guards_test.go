@@ -90,9 +90,10 @@ func TestDirRefusesMissingAndShortFiles(t *testing.T) {
 	}
 	cut := func(n int) func([]byte) []byte { return func(b []byte) []byte { return b[:n] } }
 	for _, path := range []string{"data/manifest", "data/n2/log", "data/n2/checkpoint"} {
-		refuses("the file is missing", func(files *memfs.FS) { files.Remove(path) })
+		refuses("at offset 0: the file is missing", func(files *memfs.FS) { files.Remove(path) })
 	}
-	refuses("too short", edit("data/manifest", cut(40)))
+	refuses("at offset 0: the file is too short", edit("data/manifest", cut(40)))
+	refuses("the CRC does not match", edit("data/manifest", func(b []byte) []byte { return append(b, '\n') }))
 	for _, n := range []int{0, 31, headerSize - 1} {
 		refuses("shorter than its header", edit("data/n2/log", cut(n)))
 	}
@@ -105,7 +106,7 @@ func TestDirRefusesMissingAndShortFiles(t *testing.T) {
 	}))
 	// The positions start, synced and written must ascend from 0.
 	for _, field := range [][2]int64{{12, -1}, {12, 1 << 40}, {20, 1 << 40}} {
-		refuses("the header is invalid", edit("data/n1/log", func(b []byte) []byte {
+		refuses("at offset 0: the header is invalid", edit("data/n1/log", func(b []byte) []byte {
 			binary.LittleEndian.PutUint64(b[field[0]:], uint64(field[1]))
 			binary.LittleEndian.PutUint32(b[headerSize-4:], crc32c(b[:headerSize-4]))
 			return b
@@ -201,6 +202,11 @@ func TestBackupOverwritesNothing(t *testing.T) {
 	files := closedFolder(t, Options{})
 	wantError(t, c.backup("data", files), ErrLimit, "not empty: it contains manifest")
 	wantError(t, c.backup("data/n1", files), ErrLimit, "not empty: it contains checkpoint")
+	noError(t, files.Mkdir("data/a"), files.Mkdir("data/a/one"), files.Mkdir("data/read"))
+	wantError(t, c.backup("data/a", files), ErrLimit, "not empty: it contains one")
+	_, err = files.Lock("data/read", true)
+	noError(t, err)
+	wantError(t, c.backup("data/read", files), ErrBusy, "in use")
 
 	// Another process creates its cluster between the check and the lock.
 	raced := memfs.New()
