@@ -72,3 +72,33 @@ func TestViewOfLeases(t *testing.T) {
 		t.Errorf("without leases, the new leader still waits for %v", c.Now()-now)
 	}
 }
+
+func TestSourceIsFixedByTheFirstTimestamp(t *testing.T) {
+	c := newHarness(t, Options{})
+	noError(t, c.SetSettings(Settings{Timestamps: HybridClocks}))
+	c.begin(TxnOptions{})
+	noError(t, c.SetSettings(Settings{Timestamps: HybridClocks}))
+	if err := c.SetSettings(Settings{}); !errors.Is(err, ErrLimit) {
+		t.Errorf("got %v", err)
+	}
+}
+
+// A read that meets an uncertain version restarts once (rule K6). That gives the transaction a new start
+// only if all its statements share one snapshot.
+func TestRestartOfAnUncertainRead(t *testing.T) {
+	for _, isolation := range []Isolation{ReadCommitted, Snapshot, Serializable} {
+		c := newHarness(t, Options{Settings: Settings{Timestamps: HybridClocks, MaxOffset: time.Second}})
+		noError(t, c.SetClock("n2", time.Second/2, 100))
+		noError(t, c.await(c.put(c.begin(TxnOptions{Node: "n2"}), "kim", "1").Submit(Op{Kind: OpCommit})))
+		x := c.begin(TxnOptions{Node: "n1", Isolation: isolation})
+		coordinator := c.world.Nodes[1].Coordinators()[0]
+		start, limit := coordinator.Start, coordinator.UncertaintyLimit()
+		if value, _, err := x.Get("kim"); value != "1" || c.world.Shared.Clocks.Counters.UncertaintyRestarts != 1 {
+			t.Errorf("%v: got %q, %v", isolation, value, err)
+		}
+		if (coordinator.Start == start) != (isolation == ReadCommitted) ||
+			isolation != ReadCommitted && coordinator.UncertaintyLimit() != limit {
+			t.Errorf("%v: the start %v has become %v", isolation, start, coordinator.Start)
+		}
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/oracle"
 	"conclave/engine/internal/ranges"
+	"conclave/engine/internal/wal"
 	"conclave/internal/protocol"
 )
 
@@ -120,6 +121,13 @@ func (r *percolatorRange) run(inputs string) string {
 		case nil:
 		default:
 			words = append(words, m.Kind())
+		}
+		// No statement waits for a lock's timer, and a lock's resolution knows no watermark.
+		if e.Kind == effect.SetTimer && e.TimerKind == timerTTL && !e.Background {
+			words = append(words, "foreground timer")
+		}
+		if c, is := e.Record.(*wal.Committed); is && c.LowWatermark+c.TxnWatermark != 0 {
+			words = append(words, "watermark")
 		}
 		if e.Record != nil {
 			words = append(words, fmt.Sprint("log ", e.Record.Type()))
@@ -248,6 +256,18 @@ func TestUsefulTimersOfPercolator(t *testing.T) {
 		}
 		if strings.Join(got, " ") != want {
 			t.Errorf("%s: got %v, want %s", inputs, got, want)
+		}
+	}
+}
+
+// The pause between inquiries doubles while the primary is silent, and starts again after an answer.
+func TestBackoffOfPercolator(t *testing.T) {
+	for inputs, want := range map[string]base.Time{
+		"timeout": 1, "timeout timeout timeout": 2, "timeout timeout pending ttl timeout": 1,
+	} {
+		r := newPercolatorRange()
+		if r.run("secondary read " + inputs); r.txns.Get(1).inquiry.backoff != want {
+			t.Errorf("%s: got %v", inputs, r.txns.Get(1).inquiry.backoff)
 		}
 	}
 }

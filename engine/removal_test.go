@@ -1,0 +1,83 @@
+package engine
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+// REMOVE NODE says which transaction is in its way, and how to end that (rule N4).
+func TestReasonsOfABlockedRemoval(t *testing.T) {
+	for want, block := range map[string]func(c *harness, x *Txn){
+		"which is still open": func(*harness, *Txn) {},
+		"whose decision may be in its log. RECOVER n4": func(c *harness, x *Txn) {
+			noError(t, c.KillAt("n4", "votes.in", 1))
+			c.Await(x.Submit(Op{Kind: OpCommit}))
+		},
+		"whose participants have not all answered": func(c *harness, x *Txn) {
+			noError(t, c.KillAt("n3", "vote.sent", 1))
+			c.Await(x.Submit(Op{Kind: OpCommit}))
+		},
+	} {
+		c := newHarness(t, Options{})
+		name, _ := c.AddNode()
+		block(c, c.put(c.begin(TxnOptions{Node: name}), "bob", "1", "zoe", "1"))
+		var e *Error
+		if _, err := c.RemoveNode(name); !errors.As(err, &e) || e.Node != name || e.Other != 1 ||
+			!strings.Contains(e.Error(), want) {
+			t.Errorf("got %#v, want %s", err, want)
+		}
+	}
+}
+
+// Whenever REMOVE NODE starts during a MOVE to its node, no replica stays on a removed node.
+func TestRemovalAtEachStepOfAMove(t *testing.T) {
+	for _, replicas := range []int{1, 3} {
+		for steps, isMoved := 0, false; !isMoved; steps++ {
+			c := newHarness(t, Options{Replicas: replicas})
+			c.store("bob", "1")
+			name, _ := c.AddNode()
+			x := c.put(c.begin(TxnOptions{Node: name}), "zoe", "1") // the removal waits for it
+			move := c.SubmitMove("bob", "n1", name)
+			for range steps {
+				c.step()
+			}
+			isMoved = move.Done()
+			removal := c.SubmitRemoveNode(name)
+			c.advance(100 * time.Millisecond)
+			noError(t, x.Rollback())
+			err := c.await(removal)
+			if holders := fmt.Sprint(c.ReplicaViews("bob")); err != nil || strings.Contains(holders, name) ||
+				c.value("bob") != "1" {
+				t.Fatalf("%d replicas, after %d steps: got %v and %s", replicas, steps, err, holders)
+			}
+		}
+	}
+}
+
+// A node that is down can be removed if its ranges have a quorum without it (rule N3).
+func TestRemovalOfADeadNode(t *testing.T) {
+	for replicas, want := range map[int]error{1: ErrUnavailable, 3: nil} {
+		c := newHarness(t, Options{Nodes: 4, Replicas: replicas})
+		c.kill("n2")
+		if _, err := c.RemoveNode("n2"); !errors.Is(err, want) {
+			t.Errorf("%d replicas: got %v", replicas, err)
+		}
+	}
+}
+
+// The recovery of a node may complete its split, so the target of that must stay.
+func TestRemovalOfTheTargetOfASplit(t *testing.T) {
+	c := newHarness(t, Options{})
+	name, _ := c.AddNode()
+	noError(t, c.KillAtEffect("n1", 1))
+	_ = c.Split("c", name) // n1 crashes
+	if _, err := c.RemoveNode(name); !strings.Contains(fmt.Sprint(err), "n1 crashed while it split") {
+		t.Fatalf("got %v", err)
+	}
+	c.recover("n1")
+	_, err := c.RemoveNode(name)
+	noError(t, err)
+}
