@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -245,6 +246,12 @@ func TestOverwrites(t *testing.T) {
 		opaque := outcome.Opaque{Table: counter, Column: "s", Rows: 1}
 		if command, found := overwriter(r, opaque); found {
 			got = search.Name(command)
+		}
+		for _, event := range slices.Backward(r.events) { // a step that waits has no effect yet
+			r.events = append(r.events, report.Event{Kind: report.Waits, Request: event.Request})
+		}
+		if command, found := overwriter(r, opaque); found != (want != "") || found && search.Name(command) != want {
+			t.Errorf("%s: the waits change the result", script)
 		}
 		opaque.Rows = 2 // each command has written a row of its own
 		if _, found := overwriter(r, opaque); got != want || found {

@@ -37,6 +37,7 @@ func stateOf(n string) outcome.Changes {
 func parseRun(text string) *run {
 	steps, result, _ := strings.Cut(text, "=> ")
 	r := &run{activity: make([]gate.Activity, 3), footprints: map[*gate.Request]search.Footprint{}}
+	r.stderr = make([]string, len(r.activity))
 	for i, word := range strings.Fields(result) {
 		if i == 0 {
 			r.outcome.Changes = stateOf(word)
@@ -64,7 +65,10 @@ func parseRun(text string) *run {
 		}
 		if st.Err != nil {
 			r.activity[step.Command].Failed = append(r.activity[step.Command].Failed, st)
+		} else {
+			r.activity[step.Command].Statements++
 		}
+		r.turns = append(r.turns, search.Turn{Command: step.Command, Shape: shapeOf(step)})
 		r.steps, r.events = append(r.steps, step), append(r.events, report.Event{Request: step})
 		r.footprints[step] = footprint
 	}
@@ -233,6 +237,7 @@ func TestVerdictsOnLateReads(t *testing.T) {
 		{like("[0]", "[2]") + "=> 2 2 2", "stalls", report.Race},
 		{like("[a"+token+"]", "[2]") + "=> 2 2 2", like("[b"+token+"]", "[1]") + "=> 2 1 2", report.Answer},
 		{like("[a"+token+"]", "[2]") + "=> 2 2 2", like("["+token+"]", "[1]") + "=> 2 1 2", report.Race},
+		{"A " + writes + " | A " + reads + "[2] => 2 2 2", "A " + writes + " | A " + reads + "[1] => 2 1 2", report.Answer},
 		{"A " + reads + "[0] | A " + writes + " => 2 2 2",
 			"A " + reads + "[0] | A " + writes + " => 2 1 2", report.Race},
 	} {
@@ -300,11 +305,16 @@ func TestVerdictsOnFaults(t *testing.T) {
 	if got := describeVerdict(b.judge(t.Context(), r)); !strings.Contains(got, "t.n/UPDATE") {
 		t.Errorf("got %s", got)
 	}
+	normal.steps = normal.steps[1:] // now that write is the first step
+	if got := describeVerdict(b.judge(t.Context(), r)); !strings.Contains(got, "t.n/UPDATE") {
+		t.Errorf("got %s", got)
+	}
 }
 
 func TestSteeringOfReferenceRuns(t *testing.T) {
 	// A writes in its second step, and reads in its fourth. B's second step is a write too.
 	late, claimed := runMode{lateReads: []lateRead{{2, 3}, {2, 0}, {}}}, runMode{claims: []int{0, 1, 0}}
+	early := runMode{lateReads: []lateRead{{1, 1}, {1, 0}, {}}} // both write at once, and A then reads
 	for _, c := range []struct {
 		mode          runMode
 		steps         string // the commands of those so far; the last is the current one
@@ -316,6 +326,7 @@ func TestSteeringOfReferenceRuns(t *testing.T) {
 		{late, "111", 0b11, 0, -1},
 		{late, "001", 0b11, 1, 0}, {late, "001", 0b10, 1, -1}, {late, "01", 0b11, 1, -1},
 		{late, "0011", 0b11, 1, -1}, {late, "110", 0b11, 0, -1}, {late, "0001", 0b11, 1, 0},
+		{early, "0", 0b11, 1, 0}, {early, "02", 0b111, 1, 0}, {early, "2", 0b111, 1, -1},
 		{claimed, "", 0b11, 1, 0}, {claimed, "0", 0b11, 1, 0}, {claimed, "0", 0b110, 2, 1},
 		{claimed, "01", 0b101, 2, 0}, {claimed, "0101", 0b101, 2, -1},
 	} {

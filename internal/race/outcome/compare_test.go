@@ -388,3 +388,48 @@ func TestBestMatchOfAnswers(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+// The rows form linked lists with generated keys. Two states are equal exactly if their lists are,
+// whatever the keys and the order of the rows.
+func TestListsWithGeneratedKeys(t *testing.T) {
+	table := &Table{Name: "l", Key: []int{0}, Columns: []Column{
+		{Name: "id", IsSequence: true, IsReferenced: true}, {Name: "next", Parent: "l.id"}, {Name: "value"},
+	}}
+	random := rand.New(rand.NewPCG(1, 2))
+	link := func(lists ...string) Changes {
+		c, keys := Change{Table: table}, random.Perm(20)
+		for _, list := range lists {
+			next := Null
+			for _, value := range list {
+				id := fmt.Sprint(keys[len(c.Added)])
+				c.Added, next = append(c.Added, Row{id, next, string(value)}), id
+			}
+		}
+		random.Shuffle(len(c.Added), reflect.Swapper(c.Added))
+		return Changes{c}
+	}
+	c := NewComparer(State{"l": {Table: table}}, nil)
+	for n := range 6 {
+		middle := strings.Repeat("-", n)
+		want := link("a"+middle+"b", "c"+middle+"d")
+		if c.CompareRows(link("c"+middle+"d", "a"+middle+"b"), want) != nil ||
+			c.CompareRows(link("a"+middle+"d", "c"+middle+"b"), want) == nil {
+			t.Errorf("wrong with %d rows between the ends", n)
+		}
+	}
+}
+
+// A difference has each row as often as one state exceeds the other in it.
+func TestSurplusOfEqualRows(t *testing.T) {
+	f := newFixture()
+	for i := range 16 {
+		got, want, surplus := i/4, i%4, 0
+		for _, d := range f.CompareRows(f.parse("heap"+strings.Repeat(" +1|a", got)),
+			f.parse("heap"+strings.Repeat(" +1|a", want))) {
+			surplus += len(d.Got) - len(d.Want)
+		}
+		if surplus != got-want {
+			t.Errorf("%d rows against %d: got %d", got, want, surplus)
+		}
+	}
+}
