@@ -75,8 +75,20 @@ var typedQueries = []string{
 	"SELECT id, count(*) FROM c GROUP BY id ORDER BY [id|u|u DESC] LIMIT 1",
 	"SELECT count(*) FROM {c} c WHERE [x|u] IN (SELECT generate_series(1, [63|64|70])) " +
 		"AND [y = 1|id < 70|t = 'p']",
+	"SELECT id FROM {c} c WHERE [x > 3 OR x = 3::bigint|m > 2 OR m = 2.0|r > '{9}' OR r = '{9}'|" +
+		"j > '3' OR j = '3'|x > 3 AND f OR x >= 5|x < 1 OR x > 4] ORDER BY [x|m|r|j], id LIMIT 3",
+	"SELECT [1|max(id)|max(x) + 1] FROM {c} c [|WHERE starts_with(t, 'p')|WHERE f = (1 = ANY ('{1}'))|" +
+		"WHERE f = (1 = ANY ('{2}'))|WHERE t ~ 'q'] HAVING true",
+	"SELECT generate_series(1, generate_series(1, y)) FROM {c} c WHERE id < 4 [|LIMIT 4]",
 
-	// Joins.
+	// Joins. A subquery in a condition halts the run at any point of a join.
+	"SELECT count(*), sum(e.id), sum(d.q) FROM {e} e [|LEFT|FULL] JOIN {d} d ON " +
+		"[e.v + 0|(SELECT x FROM c WHERE id = e.id)] = [d.v + 0|(SELECT y FROM c WHERE id = d.q)] " +
+		"[|AND (SELECT f FROM c WHERE id = e.id + d.p)]",
+	"SELECT count(*), sum(d.q) FROM (SELECT * FROM {e} e WHERE id < [0|3]) e FULL JOIN {d} d " +
+		"ON e.v = [d.v|(SELECT y FROM c WHERE id = d.q)]",
+	"SELECT count(*) FROM (SELECT FROM [{e} e, {d} d, {c} c|{e} e, {d} d, (SELECT * FROM {c} c) c|" +
+		"(SELECT * FROM {c} c WHERE x > 0) c, {d} d, {e} e] WHERE c.x > 0 AND d.v = c.id AND e.id = d.q LIMIT 2) l",
 	"SELECT c.id, q FROM {c} c [|LEFT|FULL] JOIN {d} d ON [c.id = d.v|d.v = c.u|c.x = d.p AND c.y = d.q|" +
 		"c.id + 0 = d.v|c.id < d.v|c.id BETWEEN d.v AND d.q|c.id > d.p + 70|c.id + d.q = 9|c.id = d.v + " +
 		"c.y|d.p + c.x = d.q|d.v = c.id + floor(random())] [|WHERE [d.p = 1|d.q = 1|d.p = 1 AND d.q = 2]]",
@@ -106,6 +118,14 @@ var typedQueries = []string{
 		"AND d.q = 2|c.x = 1] [|FOR UPDATE])",
 
 	// Subqueries.
+	"SELECT id FROM {c} c WHERE x = [1|(SELECT v FROM d WHERE p = 0 AND q = 1)] AND u > [9|(SELECT max(v) FROM e)]",
+	"SELECT id FROM {c} c WHERE EXISTS (SELECT FROM {d} d WHERE p = 1 AND [c.f|c.id IN (d.v, d.q)|" +
+		"c.id = ANY (c.r)|c.id + 0 = d.v|c.y = c.x|c.id <> d.v] [|AND d.v = c.id])",
+	"SELECT id FROM {e} e WHERE EXISTS (SELECT FROM {d} d WHERE p = 1 AND d.v = e.[z|v|id])",
+	"SELECT [EXISTS (SELECT|(SELECT count(*)] FROM {c} c WHERE EXISTS (SELECT FROM {d} d WHERE p = 1 " +
+		"[|AND d.q = e.id] AND d.v = c.id)) FROM {e} e WHERE id < 4",
+	"SELECT sum((SELECT id FROM {c} c WHERE [m + 0 = 1|h = '3'|t = 'p'] AND [x|u] = d.v [|AND y = d.p] " +
+		"ORDER BY [id|u DESC] LIMIT 1)) FROM {d} d",
 	"SELECT * FROM (SELECT id, x, count(*) n FROM c GROUP BY id [|, x] {o}) g WHERE [x = 1|id = 7|n = 1 " +
 		"AND id < 3]",
 	"SELECT (WITH w AS (SELECT id, x FROM {c} c {o}) SELECT count(*) FROM w WHERE [w.x = d.v|w.id = 3 " +

@@ -88,6 +88,9 @@ var (
 	}
 )
 
+var templateParts = strings.NewReplacer("{if}", plannedConditions, "{k}", plannedKey,
+	"{ifc}", typedConditions, "{kc}", typedKey)
+
 // chooseAmong replaces each [x|y] by one of its alternatives, from the inside out.
 func chooseAmong(text string, random *rand.Rand) string {
 	for {
@@ -103,7 +106,7 @@ func chooseAmong(text string, random *rand.Rand) string {
 
 // {o} ends a subquery. OFFSET 0 hides from the planner what is inside one, and the keys of a table.
 var (
-	tableName = regexp.MustCompile(`\{([a-e])\}`)
+	tableName = regexp.MustCompile(`\{([a-eyz])\}`)
 	locking   = regexp.MustCompile(`FOR (UPDATE|SHARE)( OF \w| SKIP LOCKED| NOWAIT)?`)
 )
 
@@ -152,8 +155,6 @@ func (s *mapStore) compareWithFullScans(template string) (full work, planned [2]
 // is a regression.
 func TestPlansAgreeWithFullScans(t *testing.T) {
 	s := newPlannedStore(t)
-	parts := strings.NewReplacer("{if}", plannedConditions, "{k}", plannedKey, "{ifc}", typedConditions,
-		"{kc}", typedKey)
 	steps := [2]map[string]int{{}, {}}
 	var b strings.Builder
 	b.WriteString("# {operations locks keys polls} for a script, and for a client of the server\n")
@@ -165,7 +166,7 @@ func TestPlansAgreeWithFullScans(t *testing.T) {
 		}
 		sums, isKnown := [2]work{}, map[string]bool{}
 		for i := range testsize.Pick(counted, 10*counted) {
-			query := chooseAmong(parts.Replace(template), random)
+			query := chooseAmong(templateParts.Replace(template), random)
 			if isKnown[query] {
 				continue
 			}
@@ -192,6 +193,26 @@ func TestPlansAgreeWithFullScans(t *testing.T) {
 		fmt.Fprintln(&b, name, steps[0][name], steps[1][name])
 	}
 	golden.Hold(t, "testdata/plans.golden", b.String())
+}
+
+// The same queries run on a store that other processes share, where the executor reads in other ways.
+func TestPlansOnASharedStore(t *testing.T) {
+	testsize.NeedFull(t)
+	s := newPlannedStore(t)
+	s.catalog.Shared = true
+	var b strings.Builder
+	b.WriteString("# {operations locks keys polls} under READ COMMITTED, and under SNAPSHOT\n")
+	for _, template := range slices.Concat(plannedQueries, typedQueries) {
+		random := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE([]byte(template))), 3))
+		var sums [2]work
+		for i := range 12 {
+			s.txn.Options.Isolation = []engine.Isolation{engine.ReadCommitted, engine.Snapshot}[i%2]
+			_, planned := s.compareWithFullScans(chooseAmong(templateParts.Replace(template), random))
+			sums[i%2] = sums[i%2].plus(planned[0])
+		}
+		fmt.Fprintf(&b, "%-60.60s %v %v\n", template, sums[0], sums[1])
+	}
+	golden.Hold(t, "testdata/plans_shared.golden", b.String())
 }
 
 // countSteps counts the fields that are set in the parts of a plan, and the elements of their lists. Some
