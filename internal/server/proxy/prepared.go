@@ -40,7 +40,7 @@ type portal struct {
 	isLogged bool   // guarded by conn.mu
 }
 
-// defines reports whether a request is the client's Parse, or its Close of a known statement.
+// defines reports whether a request is the client's Parse, or its Close of a statement.
 func (r *request) defines() bool { return r.prepared != nil && (r.kind == 'P' || r.kind == 'C') }
 
 // define applies such a request to c.statements. That happens when the message is sent, since the
@@ -49,24 +49,24 @@ func (c *conn) define(r *request) {
 	if r.kind == 'P' {
 		r.replaced, c.statements[r.name] = c.statements[r.name], r.prepared
 	} else {
-		r.replaced = r.prepared
+		r.replaced = c.statements[r.name]
 		delete(c.statements, r.name)
 	}
 }
 
 // undo reverts define. later has the requests that were sent after r, and may still succeed.
 func (c *conn) undo(r *request, later []request) {
-	switch current := c.statements[r.name]; {
-	case !r.defines():
+	if !r.defines() {
+		return
+	}
+	isNext := func(l request) bool { return l.defines() && l.name == r.name }
+	switch i, current := slices.IndexFunc(later, isNext), c.statements[r.name]; {
+	case i >= 0:
+		later[i].replaced = r.replaced
 	case r.kind == 'P' && current == r.prepared, r.kind == 'C' && current == nil:
 		c.statements[r.name] = r.replaced
 		if r.replaced == nil {
 			delete(c.statements, r.name)
-		}
-	default:
-		isNext := func(l request) bool { return l.defines() && l.name == r.name }
-		if i := slices.IndexFunc(later, isNext); i >= 0 {
-			later[i].replaced = r.replaced
 		}
 	}
 }

@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -119,7 +120,7 @@ func (c *conn) handleDescribeOrClose(m frame.Message) {
 		name, _ := cutString(body[1:])
 		switch {
 		case body[0] == 'S':
-			r.name, r.prepared = string(name), c.lookUp(name)
+			r.name, r.prepared = string(name), cmp.Or(c.lookUp(name), unknownStatement())
 		case m.Type() == 'C':
 			delete(c.portals, string(name))
 		case c.portals[string(name)] != nil:
