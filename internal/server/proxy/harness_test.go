@@ -62,6 +62,7 @@ func newInjector(t testing.TB, faults ...string) *fault.Injector {
 //	K           Close of the unnamed portal
 //	F           FunctionCall of pg_backend_pid
 //	L sql       Parse, Bind and Execute with a limit of one row; M continues it
+//	R bytes     a message of any type and body
 //	S, H        Sync, Flush
 //	d row, c, f CopyData, CopyDone, CopyFail
 func encode(script string) (b []byte) {
@@ -100,6 +101,8 @@ func encode(script string) (b []byte) {
 			add(&pgproto3.Parse{Query: rest}, &pgproto3.Bind{}, &pgproto3.Execute{MaxRows: 1})
 		case "M":
 			add(&pgproto3.Execute{})
+		case "R":
+			b = append(binary.BigEndian.AppendUint32(append(b, rest[0]), uint32(len(rest)+3)), rest[1:]...)
 		case "S":
 			add(&pgproto3.Sync{})
 		case "H":

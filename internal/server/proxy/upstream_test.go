@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -45,16 +46,20 @@ var loginMessages = map[string]pgproto3.Message{
 	"both":     &pgproto3.AuthenticationSASL{AuthMechanisms: []string{"OAUTHBEARER", "SCRAM-SHA-256"}},
 	"continue": &pgproto3.AuthenticationSASLContinue{}, "final": &pgproto3.AuthenticationSASLFinal{},
 	"ready":    &pgproto3.ReadyForQuery{TxStatus: 'I'},
+	"open":     &pgproto3.ReadyForQuery{TxStatus: 'T'},
 	"starting": &pgproto3.ErrorResponse{Code: stateCannotConnect, Message: "starting up"},
 	"rejected": &pgproto3.ErrorResponse{Code: "28000", Message: "no entry"},
 	"escapes":  &pgproto3.ParameterStatus{Name: "standard_conforming_strings", Value: "off"},
 }
 
-// encodeLogin returns the messages that some words name. Any other word is sent as it is.
+// encodeLogin returns the messages that some words name. A letter or a digit is an empty message of
+// that type, and any other word is sent as it is.
 func encodeLogin(words string) (b []byte) {
 	for word := range strings.FieldsSeq(words) {
 		if m := loginMessages[word]; m != nil {
 			b = append(b, frame.Encode(m)...)
+		} else if len(word) == 1 && word != "?" {
+			b = append(b, word[0], 0, 0, 0, 4)
 		} else {
 			b = append(b, word...)
 		}
@@ -270,6 +275,85 @@ func TestOwnerOfASocket(t *testing.T) {
 		defer accepted.Close()
 		if isSameUser(accepted) != (runtime.GOOS == "linux") {
 			t.Errorf("%s: the client is not recognized", address)
+		}
+	}
+}
+
+// answerAs returns a host that lets anyone in, and answers each query with one value. Each connection
+// is counted in open until it is closed.
+func answerAs(t *testing.T, value string, open *sync.WaitGroup) (address string) {
+	return listen(t, func(socket net.Conn) {
+		open.Add(1)
+		defer open.Done()
+		b := pgproto3.NewBackend(socket, socket)
+		_, _ = b.ReceiveStartupMessage()
+		if loginMessages[value] != nil {
+			_, _ = socket.Write(encodeLogin(value))
+			return
+		}
+		_, _ = socket.Write(encodeLogin("ok ready"))
+		for _, err := b.Receive(); err == nil; _, err = b.Receive() {
+			b.Send(&pgproto3.RowDescription{Fields: make([]pgproto3.FieldDescription, 1)})
+			b.Send(&pgproto3.DataRow{Values: [][]byte{[]byte(value)}})
+			b.Send(&pgproto3.CommandComplete{})
+			b.Send(&pgproto3.ReadyForQuery{TxStatus: 'I'})
+			_ = b.Flush()
+		}
+	})
+}
+
+// Each host says whether it is a standby, or refuses the login.
+func TestChoiceByAttributes(t *testing.T) {
+	for _, test := range []struct {
+		hosts, attrs string
+		want         int // -1 if no host fits
+	}{
+		{"f t t", "prefer-standby", 1}, {"f f", "prefer-standby", 0}, {"t f f", "primary", 1},
+		{"starting rejected t", "standby", 2}, {"f f", "standby", -1},
+		{"rejected", "standby", 0}, {"starting", "standby", -1}, {"rejected rejected", "standby", -1},
+	} {
+		var addresses []string
+		var open sync.WaitGroup
+		for value := range strings.FieldsSeq(test.hosts) {
+			addresses = append(addresses, answerAs(t, value, &open))
+		}
+		u, _ := ParseUpstream("postgres://u:p@" + strings.Join(addresses, ",") +
+			"?sslmode=disable&target_session_attrs=" + test.attrs)
+		switch err := u.Check(); {
+		case test.want < 0:
+			if strings.Count(fmt.Sprint(err), "\n  127.0.0.1:") != len(addresses) {
+				t.Errorf("%+v: got %v", test, err)
+			}
+		case err != nil || len(u.hosts) != 1 || u.hosts[0].address != addresses[test.want]:
+			t.Errorf("%+v: got %v, and the host %s of %v", test, err, u.hosts[0].address, addresses)
+		case len(addresses) > 1: // conclave's own connections now go there, whatever its role
+			pinned, _ := u.Config().LookupFunc(t.Context(), "127.0.0.1")
+			if err := RunScript(u.Config(), "x.sql", "SELECT"); err != nil || u.Config().ValidateConnect != nil ||
+				pinned[0] != addresses[test.want] {
+				t.Errorf("%+v: got %v, and the addresses %v", test, err, pinned)
+			}
+		}
+		if e := u.Endpoint(); e.User != "u" || e.Password != "p" || !e.HasPasswordInURL {
+			t.Errorf("got %+v", e)
+		}
+		open.Wait()
+	}
+}
+
+// The upstream may trust the proxy's user on a Unix socket. Another user then needs a password.
+func TestLoginOverAUnixSocket(t *testing.T) {
+	for words, want := range map[string]string{"ok ready": "28000", "md5 ok ready": "md5 ok ready"} {
+		var got []byte
+		client, upstream := newMemorySocket(func(p []byte) { got = append(got, p...) }), newMemorySocket(func([]byte) {})
+		client.Conn, _ = net.Pipe() // its address has no user
+		client.push(frame.Encode(&pgproto3.PasswordMessage{}), true)
+		upstream.push(encodeLogin(words), true)
+		c := newConn(nil, client)
+		c.attach(upstream)
+		c.upstream = new(net.UnixConn)
+		first, _ := c.fromUpstream.Next()
+		if c.logIn(first, ""); describeLogin(t, got) != want {
+			t.Errorf("%s: got %s", words, describeLogin(t, got))
 		}
 	}
 }
