@@ -116,8 +116,16 @@ var typedQueries = []string{
 		"LEFT JOIN] {d} d ON d.v = c.id WHERE [c.x > 0|c.x > 0 AND d.p = 1|d.v > 1] LIMIT 2) l",
 	"SELECT EXISTS (SELECT FROM {c} c JOIN {d} d ON d.v = c.id WHERE [d.p = 1|d.q = 1|d.p = 1 " +
 		"AND d.q = 2|c.x = 1] [|FOR UPDATE])",
+	"SELECT count(*) FROM {c} c JOIN {d} d ON [c.id = d.q|c.id > d.q|c.u < d.v|c.id BETWEEN d.p AND d.q|" +
+		"c.id = d.q AND c.x < d.v|c.x = 1 AND c.y > d.v|c.id = ANY (ARRAY(SELECT d.q))|d.v = ANY (c.r)|" +
+		"c.id + floor(random()) = d.q] [|AND d.p = 1|AND d.v + 0 = 2] [|AND c.id + 0 > 1]",
+	"SELECT b.id FROM {b} b [|WHERE a > 0] ORDER BY a [|DESC] [|NULLS FIRST] LIMIT 9",
 
 	// Subqueries.
+	"SELECT id FROM {c} c WHERE EXISTS (SELECT FROM {d} d WHERE p = 1 AND [|c.x = c.y AND] d.v = c.id " +
+		"[|AND q < (SELECT 9)|AND EXISTS (SELECT 1)|AND " + volatile + "])",
+	"SELECT id FROM (SELECT id, x FROM {c} c [|WHERE id > 3] [|ORDER BY [u|id]] [|FOR UPDATE]) s " +
+		"[|WHERE x = id + 0|WHERE x IN (1, id - 3)] [|ORDER BY x, id] [|LIMIT 2]",
 	"SELECT id FROM {c} c WHERE x = [1|(SELECT v FROM d WHERE p = 0 AND q = 1)] AND u > [9|(SELECT max(v) FROM e)]",
 	"SELECT id FROM {c} c WHERE EXISTS (SELECT FROM {d} d WHERE p = 1 AND [c.f|c.id IN (d.v, d.q)|" +
 		"c.id = ANY (c.r)|c.id + 0 = d.v|c.y = c.x|c.id <> d.v] [|AND d.v = c.id])",

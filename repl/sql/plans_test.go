@@ -13,6 +13,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/sql/plan"
+	"conclave/internal/sql/schema"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/golden"
 )
@@ -188,11 +189,7 @@ func TestPlansAgreeWithFullScans(t *testing.T) {
 		}
 		fmt.Fprintf(&b, "%.90s\n    %v %v\n", template, sums[0], sums[1])
 	}
-	b.WriteString("\n# How often the plans have each part\n")
-	for _, name := range slices.Sorted(maps.Keys(steps[1])) {
-		fmt.Fprintln(&b, name, steps[0][name], steps[1][name])
-	}
-	golden.Hold(t, "testdata/plans.golden", b.String())
+	golden.Hold(t, "testdata/plans.golden", b.String()+"\n"+listSteps(steps))
 }
 
 // The same queries run on a store that other processes share, where the executor reads in other ways.
@@ -215,6 +212,34 @@ func TestPlansOnASharedStore(t *testing.T) {
 	golden.Hold(t, "testdata/plans_shared.golden", b.String())
 }
 
+// Planning costs little, so this test takes many more queries of each template than can be run. The golden
+// file counts the parts of their plans, and the indexes that those use.
+func TestPartsOfManyPlans(t *testing.T) {
+	testsize.NeedFull(t)
+	s, steps := newPlannedStore(t), [2]map[string]int{{}, {}}
+	for _, template := range slices.Concat(plannedQueries, typedQueries) {
+		random := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE([]byte(template))), 2))
+		queries, expanded := map[string]bool{}, asPlanned(templateParts.Replace(template))
+		for range 400 {
+			queries[chooseAmong(expanded, random)] = true
+		}
+		for query := range queries {
+			for k := range steps {
+				countSteps(reflect.ValueOf(s.plan(query, k == 1)), "", steps[k])
+			}
+		}
+	}
+	golden.Hold(t, "testdata/plan_parts.golden", listSteps(steps))
+}
+
+func listSteps(steps [2]map[string]int) string {
+	text := "# How often the plans have each part\n"
+	for _, name := range slices.Sorted(maps.Keys(steps[1])) {
+		text += fmt.Sprintln(name, steps[0][name], steps[1][name])
+	}
+	return text
+}
+
 // countSteps counts the fields that are set in the parts of a plan, and the elements of their lists. Some
 // make no difference to the work on a small table.
 func countSteps(v reflect.Value, name string, counts map[string]int) {
@@ -227,6 +252,9 @@ func countSteps(v reflect.Value, name string, counts map[string]int) {
 			countSteps(v.Index(i), name, counts)
 		}
 	case reflect.Struct:
+		if v.Type() == reflect.TypeFor[schema.Index]() {
+			counts["Index "+v.FieldByName("Name").String()]++
+		}
 		if v.Type().PkgPath() != reflect.TypeFor[plan.Plan]().PkgPath() {
 			return
 		}

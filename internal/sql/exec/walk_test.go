@@ -13,6 +13,7 @@ func TestMidpoint(t *testing.T) {
 		{"t/1", "t/9"}: "t/5", {"t/1", "t0"}: "t/5", {"t/0", "t/z"}: "t/5", {"t/a", "t/e"}: "t/c",
 		{"t/", "t0"}: "t/O", {"t/1", "t/2"}: "t/1O", {"t/19", "t/2"}: "t/19O", {"t/:", "t/z"}: "t/Z",
 		{"t/", "t/!"}: "t/!", {"t/\x00", "t/#"}: "t/!", {"t/é", "t/ü"}: "t/éO", {"t/~", "t0"}: "t/~O",
+		{"t/1a", "t/2c"}: "t/1p", {"t/1~a", "t/2~c"}: "t/1~p",
 	} {
 		if got := midpoint(schema.Span{From: span[0], To: span[1]}); got != want {
 			t.Errorf("%q: got %q, want %q", span, got, want)
