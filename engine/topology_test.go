@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"conclave/engine/internal/vfs/memfs"
 )
 
 // REMOVE NODE says which transaction is in its way, and how to end that (rule N4).
@@ -80,4 +82,21 @@ func TestRemovalOfTheTargetOfASplit(t *testing.T) {
 	c.recover("n1")
 	_, err := c.RemoveNode(name)
 	noError(t, err)
+}
+
+// Rule K8 holds whichever of the two comes first.
+func TestPlacedOracleExcludesProtocolNone(t *testing.T) {
+	none := Settings{Protocol: NoProtocol}
+	wantError(t, newHarness(t, Options{Settings: none}).PlaceOracle("n1"), ErrLimit, "protocol none")
+	c := newHarness(t, Options{})
+	noError(t, c.PlaceOracle("n1"))
+	wantError(t, c.SetSettings(none), ErrLimit, "protocol none")
+}
+
+func TestAddNodeLeavesSyncsInTheBackground(t *testing.T) {
+	c := openIn(t, memfs.New(), Options{})
+	_, err := c.AddNode()
+	if worldOf(c).SetBackgroundSyncs(true); err != nil || !worldOf(c).SyncsInBackground() {
+		t.Errorf("syncs now run inline, or it has failed: %v", err)
+	}
 }
