@@ -140,8 +140,7 @@ func (b *baselines) resample(ctx context.Context, base *baseline) (agrees bool, 
 
 // resampleTwice is for after a run that has differed. One that agrees could then be chance.
 func (b *baselines) resampleTwice(ctx context.Context, base *baseline) (agrees bool, err error) {
-	agrees, err = b.resample(ctx, base)
-	if !agrees || err != nil {
+	if agrees, err = b.resample(ctx, base); !agrees {
 		return false, err
 	}
 	return b.resample(ctx, base)

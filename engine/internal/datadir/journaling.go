@@ -127,7 +127,7 @@ func (d *Dir) makeJournalSpace(n int64) bool {
 	for _, disk := range d.disks {
 		// A disk with directory operations is about to flush anyway, or has failed to recover.
 		isPlanned := disk.files[wal.LogFile].durable >= disk.inJournal
-		if disk.lagsJournal() && !isPlanned && len(disk.dirOps) == 0 {
+		if !isPlanned && len(disk.dirOps) == 0 {
 			disk.start(disk.plan(nil))
 		}
 	}

@@ -40,7 +40,7 @@ func (s stamper) StampMessage(from base.NodeID, m msg.Message) uint64 {
 
 // receiveClock advances the node's clock to the one that a delivered message carries (rule K4).
 func (n *Node) receiveClock(e *sim.Event) {
-	if source := n.world.Shared.Oracle.Source; source != nil && e.From != n.ID {
+	if source := n.world.Shared.Oracle.Source; source != nil {
 		source.Receive(n.ID, clock.Reading(e.Arg))
 	}
 }

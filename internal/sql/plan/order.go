@@ -214,7 +214,7 @@ func (c column) impliedBound(e *bind.Expr, strict, weak parse.Op) *bind.Expr {
 // or nil unless indexes give them all. Only a server scans more than once for that: on PostgreSQL and
 // etcd, each scan under READ COMMITTED has its own snapshot.
 func (p planner) extremes(q *bind.Query, scan *Scan) Node {
-	if len(q.Aggregates) == 0 || q.GroupBy != nil || q.Lock != nil || q.SetCalls != nil ||
+	if len(q.Aggregates) == 0 || q.Lock != nil ||
 		len(q.Aggregates) > 1 && (!p.isForServer || slices.ContainsFunc(scan.Filter, (*bind.Expr).IsVolatile)) {
 		return nil
 	}
