@@ -102,3 +102,16 @@ func TestRestartOfAnUncertainRead(t *testing.T) {
 		}
 	}
 }
+
+// The later reads of a statement use the snapshot at which its first one has restarted.
+func TestRestartMovesTheSnapshotOfAStatement(t *testing.T) {
+	c := newHarness(t, Options{Settings: Settings{Timestamps: HybridClocks, MaxOffset: time.Second}})
+	noError(t, c.SetClock("n2", time.Second/2, 100))
+	noError(t, c.await(c.put(c.begin(TxnOptions{Node: "n2"}), "kim", "1", "lea", "1").Submit(Op{Kind: OpCommit})))
+	x := c.begin(TxnOptions{Node: "n1", Isolation: ReadCommitted})
+	for _, op := range []Op{{Kind: OpGet, Key: "kim", SetsSnapshot: true}, {Kind: OpGet, Key: "lea", SameSnapshot: true}} {
+		if r := x.do(&op); r.Value != "1" {
+			t.Errorf("%s: got %+v", op.Key, r)
+		}
+	}
+}

@@ -290,3 +290,15 @@ func TestInterruptedVerdicts(t *testing.T) {
 		}
 	}
 }
+
+func TestProgressOfAConfirmation(t *testing.T) {
+	x, r := newScriptedExplorer(t, newEnvironment(t), "ok ok")
+	out, err := os.Create(filepath.Join(t.TempDir(), "progress"))
+	check(t, err)
+	defer out.Close()
+	x.runner.progress = &progress{out: out}
+	check(t, x.examine(t.Context(), r, x.report.Races))
+	if got, _ := os.ReadFile(out.Name()); string(got) != "conclave: confirming A; 3 runs, 0 findings\n" {
+		t.Errorf("got %q", got)
+	}
+}

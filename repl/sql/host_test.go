@@ -39,6 +39,7 @@ const chargedStatements = `
 	SELECT sum((SELECT count(*) FROM s WHERE id IN (g, g + 1))) FROM generate_series(1, 2010) g;
 	SELECT count(DISTINCT (SELECT count(*) FROM t WHERE n + 0 = g) || lpad(g::text, 9000)) FROM generate_series(1, 20) g;
 	SELECT sum((SELECT count(*) FROM t WHERE id < 400 + g OR id > 900)) FROM generate_series(1, 5) g;
+	SELECT count(*) FROM t WHERE (id < 900 OR id > 900) AND n = 1;
 	SELECT count(*) FROM t WHERE id = (SELECT max(s) FROM c); SELECT count(*) FROM t, s WHERE t.id < 100;
 	SELECT count(*) FROM generate_series(1, 3) g WHERE g IN (SELECT -generate_series(1, 9000));
 	SELECT id FROM t WHERE n = 11 LIMIT 1; SELECT count(*) FROM (SELECT id FROM t FOR SHARE SKIP LOCKED) l;

@@ -122,6 +122,8 @@ var typedQueries = []string{
 	"SELECT b.id FROM {b} b [|WHERE a > 0] ORDER BY a [|DESC] [|NULLS FIRST] LIMIT 9",
 
 	// Subqueries.
+	"WITH w AS (SELECT id FROM {c} c FOR UPDATE) SELECT (SELECT [min(id) FROM w|id FROM w LIMIT 1]) " +
+		"[|WHERE false] UNION ALL SELECT (SELECT [min(id) FROM w|id FROM w LIMIT 1]) [|WHERE false]",
 	"SELECT id FROM {c} c WHERE EXISTS (SELECT FROM {d} d WHERE p = 1 AND [|c.x = c.y AND] d.v = c.id " +
 		"[|AND q < (SELECT 9)|AND EXISTS (SELECT 1)|AND " + volatile + "])",
 	"SELECT id FROM (SELECT id, x FROM {c} c [|WHERE id > 3] [|ORDER BY [u|id]] [|FOR UPDATE]) s " +

@@ -129,6 +129,9 @@ func (r *percolatorRange) run(inputs string) string {
 		if c, is := e.Record.(*wal.Committed); is && c.LowWatermark+c.TxnWatermark != 0 {
 			words = append(words, "watermark")
 		}
+		if e.Kind == effect.Trace && e.What == effect.RolledBack && e.Facts.TS != 0 {
+			words = append(words, "commit timestamp")
+		}
 		if e.Record != nil {
 			words = append(words, fmt.Sprint("log ", e.Record.Type()))
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
+	"conclave/internal/server/fault"
 	"conclave/internal/server/frame"
 )
 
@@ -138,6 +139,7 @@ var socketCases = [][2]string{
 	// The answers to a Flush are not held back for a later request.
 	{loggedIn + "> FAULT conflict, > E INSERT a | H | S, < 1 2", "<1> <2>/"},
 	{loggedIn + "> FAULT conflict, > P a SELECT | H, < 1, > E INSERT a | S, < 1 2", "/"},
+	{loggedIn + "> FAULT conflict, > E INSERT a | H | S | E INSERT a | S, < rejected, < ready, < 1 2", "/"},
 
 	// A commit waits for the earlier answers only if a fault could hit it.
 	{loggedIn + "> E COMMIT | S", "/PBDES"}, {loggedIn + "> FAULT conflict, > E COMMIT | S", "/PBDH"},
@@ -175,4 +177,18 @@ func TestSockets(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The upstream could have skipped a command that it has not answered, so that must have no effect.
+func TestCommandOfALostConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPipedProxy(t)
+		for step := range strings.SplitSeq(loggedIn+"> E FAULT conflict, crash", ", ") {
+			p.play(step)
+		}
+		var exposure fault.Exposure
+		if p.faults.Expose(&exposure, "INSERT a"); exposure.AtCommit {
+			t.Error("the fault is armed")
+		}
+	})
 }
