@@ -16,7 +16,9 @@ func TestReplayOfAnInterruptedComputation(t *testing.T) {
 	for _, begin := range []string{
 		"", "BEGIN; PUT bob 1", "SET dialect postgres; BEGIN; PUT bob 1", "BEGIN; LOCK zoe; alice: PUT zoe 2",
 	} {
-		for _, statement := range []string{count, count + ", t", "INSERT INTO t " + count} {
+		for _, statement := range []string{
+			count, count + ", t", "INSERT INTO t " + count, "INSERT INTO t SELECT generate_series(1, 500)",
+		} {
 			s := newOnEngine(t, Config{})
 			exec(t, s, "CREATE TABLE t (n INT PRIMARY KEY); INSERT INTO t "+count+";\n"+begin)
 			env, polls := &s.clients.current.conn.Env, 0

@@ -135,7 +135,7 @@ func (r *Executor) nextOp(last *engine.Result) (*engine.Op, error) {
 		}
 		return nil, r.err
 	}
-	if r.Env.Poll != nil && r.pollBeforeOp() {
+	if r.Poller != nil && r.pollBeforeOp() {
 		return r.nextOp(nil) // the statement was cancelled
 	}
 	r.next++
