@@ -141,7 +141,7 @@ func (t *Txn) writesNeedMutex() bool {
 	o := &t.options
 	// Each statement gets a new snapshot, or the first one asks a placed oracle for start_ts.
 	takesTimestamp := o.Isolation == base.ReadCommitted || t.start == 0
-	return takesTimestamp || o.isReadOnly() || o.Pessimistic || o.Locking || o.NoWait ||
+	return takesTimestamp || o.ReadOnly || o.Pessimistic || o.Locking || o.NoWait ||
 		t.clients.sched.World.Recorder != nil || t.log.IsRecorded()
 }
 

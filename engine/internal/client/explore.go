@@ -24,7 +24,7 @@ func (c *Clients) IsIndependent(id uint64, op view.Op, p *view.PendingInput) boo
 	case op.Kind == view.OpCommit:
 		return transition.OpIndependent(c.sched, t.coord, nil, p)
 	}
-	return clienterr.CheckOp(&op, t.options.isReadOnly()) == nil &&
+	return clienterr.CheckOp(&op, t.options.ReadOnly) == nil &&
 		transition.OpIndependent(c.sched, t.coord, (*txn.Op)(&op), p)
 }
 

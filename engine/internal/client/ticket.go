@@ -119,7 +119,7 @@ func (t *Txn) SubmitAndSettle(op *view.Op, parent string) (*view.Result, *Ticket
 // lockWithParent calls LockWithParent, if op is certain to reach the coordinator next.
 func (t *Txn) lockWithParent(op *view.Op, parent string) bool {
 	return t.isUsable() && t.ticket.state == done &&
-		clienterr.CheckOp(op, t.options.isReadOnly()) == nil &&
+		clienterr.CheckOp(op, t.options.ReadOnly) == nil &&
 		t.coord.LockWithParent((*txn.Op)(op), parent, &t.clients.sched.World.Shared)
 }
 
@@ -150,7 +150,7 @@ func (t *Txn) submit(tk *Ticket, op *view.Op) {
 	case op.Kind == view.OpRollback:
 		t.coord.Rollback() // replies immediately
 	default:
-		if err := clienterr.CheckOp(op, t.options.isReadOnly()); err != nil {
+		if err := clienterr.CheckOp(op, t.options.ReadOnly); err != nil {
 			tk.End(err)
 			return
 		}

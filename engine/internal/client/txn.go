@@ -29,6 +29,19 @@ func (o *Options) isReadOnly() bool { return o.ReadOnly || o.AsOf != 0 }
 // isLocking reports whether the transaction uses two-phase locking. The past needs no locks.
 func (o *Options) isLocking() bool { return o.Locking && o.AsOf == 0 }
 
+// txnOptions is the part of Options that a Txn keeps. Each transaction allocates a new Txn, so its
+// size matters.
+type txnOptions struct {
+	Isolation   base.Isolation
+	Priority    base.Priority
+	ReadOnly    bool // also with AsOf
+	HasAsOf     bool
+	Pessimistic bool
+	NoWait      bool
+	Locking     bool
+	RetryOf     uint64
+}
+
 // txnState is the state of a transaction as its client sees it.
 type txnState uint8
 
@@ -46,7 +59,7 @@ const (
 type Txn struct {
 	handle     Handle
 	clients    *Clients
-	options    Options
+	options    txnOptions
 	id         base.TxnID
 	start      base.TS
 	node       base.NodeID
@@ -106,7 +119,11 @@ func (t *Txn) begin(o *Options, auto bool) error {
 		c.sched.World.Shared.Ages[c.lastID] = base.TxnID(o.RetryOf)
 	}
 	t.handle.target = t
-	t.options, t.id, t.node = *o, c.lastID, coordNode.ID
+	t.id, t.node = c.lastID, coordNode.ID
+	t.options = txnOptions{
+		Isolation: o.Isolation, Priority: o.Priority, ReadOnly: o.isReadOnly(), HasAsOf: o.AsOf != 0,
+		Pessimistic: o.Pessimistic, NoWait: o.NoWait, Locking: o.Locking, RetryOf: o.RetryOf,
+	}
 	t.coord, t.ticket = c.allocTxn(), idleTicket
 	t.coord.Owner = t
 	coordNode.Begin(t.coord, t.id, protocolOptions(o, auto))
@@ -218,7 +235,7 @@ func (t *Txn) SetReadOnly() error {
 // RenewSnapshot moves the snapshot to the present, under the same condition as SetIsolation. It
 // reports whether the snapshot is then at the present.
 func (t *Txn) RenewSnapshot() bool {
-	if t.options.AsOf != 0 || t.options.Locking {
+	if t.options.HasAsOf || t.options.Locking {
 		return false
 	}
 	if t.start == t.clients.sched.World.Shared.Oracle.Now(t.node) {

@@ -67,7 +67,7 @@ func (t *Txn) txnView() view.Txn {
 	v := view.Txn{
 		Txn: uint64(t.id), State: view.TxnActive, Isolation: t.options.Isolation.String(),
 		Mode: view.ModeOptimistic, Coordinator: t.node.String(), StartTS: uint64(t.start),
-		ReadOnly: t.options.isReadOnly(),
+		ReadOnly: t.options.ReadOnly,
 	}
 	if t.options.Priority != base.PriorityNormal {
 		v.Priority = t.options.Priority.String()
