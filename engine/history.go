@@ -120,6 +120,13 @@ func (hooks) PrepareCheck(c *Cluster, level Level, filterLock sync.Locker) func(
 	}
 }
 
+// CancelHistoryWhen makes Check and History poll cancelled, and return nil once that is true. The
+// caller must then not take nil for the absence of anomalies. A nil function ends the polling.
+func (hooks) CancelHistoryWhen(c *Cluster, cancelled func() bool) {
+	defer lock(c).Unlock()
+	clientsOf(c).History.Cancelled = cancelled
+}
+
 func newChecker(c *Cluster) *check.Checker {
 	defer lock(c).Unlock()
 	return clientsOf(c).History.NewChecker()

@@ -149,7 +149,8 @@ func (call *callState) shared() *stmt.Call {
 // inspector returns the receiver for the inspection statements, such as NODES and CHECK.
 func (s *Sessions) inspector() *inspect.Inspector {
 	return &inspect.Inspector{
-		Cluster: s.cluster, Store: s.store, Records: s.records(), Journal: &s.journal,
+		Cancelled: func() bool { return s.cancelled() && s.interrupt.running.Load() }, // not for Look
+		Cluster:   s.cluster, Store: s.store, Records: s.records(), Journal: &s.journal,
 		Owner: s.Owner, WriteFile: s.config.writeFile, HiddenPrefix: s.enlisted.keyPrefix(),
 	}
 }

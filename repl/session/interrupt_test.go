@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"conclave/internal/engineapi/enginehook"
 	"conclave/repl/lang"
 	"conclave/repl/load"
 )
@@ -72,5 +73,27 @@ func TestInterruptReachesAReplay(t *testing.T) {
 		if recorded := s.journal.Extra(0).Load.InterruptedAt; reached >= duration || recorded != duration {
 			t.Errorf("%s has run to %v, and the journal has %v", statement, reached, recorded)
 		}
+	}
+}
+
+// An interrupted CHECK gives no verdict, and does not affect the next one.
+func TestInterruptedCheck(t *testing.T) {
+	s := newOnEngine(t, Config{WriteFile: func(string, []byte) error { return nil }})
+	exec(t, s, "a: BEGIN; GET x; PUT y 1; b: BEGIN; GET y; PUT x 1; COMMIT; a: COMMIT")
+	statements := parse(t, "CHECK SERIALIZABLE; SAVE HISTORY h.json")
+	for _, st := range statements {
+		s.interrupt.setRunning(true)
+		s.Interrupt()
+		if r := s.Look(st.Node); r.Error == nil || !strings.Contains(r.Error.Message, "interrupted") {
+			t.Errorf("got %s", formatResult(r))
+		}
+		s.interrupt.setRunning(false)
+		if r := s.Look(statements[0].Node); len(r.Anomalies) != 1 {
+			t.Errorf("afterwards, got %s", formatResult(r))
+		}
+	}
+	enginehook.Engine.CancelHistoryWhen(s.cluster, func() bool { return true })
+	if s.cluster.History() != nil {
+		t.Error("the whole history was read")
 	}
 }

@@ -33,7 +33,9 @@ func (st *Store) Export() *check.History {
 	}
 	h := &check.History{Partial: st.hasPriorVersions(), Txns: make([]check.Txn, 0, st.recorder.count)}
 	st.recorder.each(func(t *check.Txn) { h.Txns = append(h.Txns, *t) }, nil)
-	st.exportNodes(historyBuilder{h})
+	if !st.exportNodes(historyBuilder{h}) {
+		return nil
+	}
 	return h
 }
 
@@ -45,7 +47,9 @@ func (st *Store) NewChecker() *check.Checker {
 	}
 	checker := check.NewChecker(st.recorder.count, st.hasPriorVersions())
 	st.recorder.each(checker.AddTxn, make([]check.Op, 0, 8))
-	st.exportNodes(checker)
+	if !st.exportNodes(checker) {
+		return nil
+	}
 	return checker
 }
 
@@ -77,22 +81,31 @@ func (b historyBuilder) AddVersion(v *check.Item) {
 	last.Versions = append(last.Versions, *v)
 }
 
-func (st *Store) exportNodes(out sink) {
-	exportLog(st.World.DecisionLog, out)
+func (st *Store) exportNodes(out sink) (isComplete bool) {
+	if !exportLog(st.World.DecisionLog, out, st.Cancelled) {
+		return false
+	}
 	for _, d := range st.World.Shared.Directory.All() {
 		st.exportRange(out, d)
 	}
+	return true
 }
 
 // exportLog sends the decisions and the installed versions of a decision log to out.
-func exportLog(log *trace.DecisionLog, out sink) {
+// cancelled may be nil.
+func exportLog(log *trace.DecisionLog, out sink, cancelled func() bool) (isComplete bool) {
+	const pollEvery = 1024
 	logs := logReader{
 		out: out, prepared: map[txnRange]*wal.Prepared{}, heuristic: map[txnRange]bool{},
 		sinceHeuristic: map[string][]installRef{}, awaitingTS: map[base.TxnID]bool{},
 	}
 	for i := log.First(); i < log.End(); i++ {
+		if i%pollEvery == 0 && cancelled != nil && cancelled() {
+			return false
+		}
 		logs.read(log.At(i))
 	}
+	return true
 }
 
 // AppendState appends an encoding of everything that Export depends on. Equal encodings imply equal

@@ -74,7 +74,7 @@ func (s *Snapshot) NewChecker(filterLock Locker) *check.Checker {
 		}
 		checker.AddTxn(t)
 	}, make([]check.Op, 0, 8))
-	exportLog(s.log, checker)
+	exportLog(s.log, checker, nil)
 	for i := range s.state {
 		checker.AddRange(&s.state[i])
 	}

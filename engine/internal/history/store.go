@@ -14,6 +14,8 @@ import (
 type Store struct {
 	World         *node.World
 	OldestStartTS func() base.TS // returns the start timestamp of the oldest open transaction
+	// Cancelled, if not nil, is polled by Export and NewChecker, which return nil once it is true.
+	Cancelled func() bool
 
 	outcomes   *outcomeTable // nil unless outcomes are recorded
 	recorder   *recorder     // nil unless the history is recorded

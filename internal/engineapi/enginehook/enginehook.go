@@ -29,6 +29,7 @@ type Hooks interface {
 
 	// The history of a long-running cluster.
 	LimitHistoryBytes(c *engine.Cluster, n int)
+	CancelHistoryWhen(c *engine.Cluster, cancelled func() bool)
 	OversizeTxns(c *engine.Cluster) int
 	PrepareCheck(c *engine.Cluster, l engine.Level, filterLock sync.Locker) func() []engine.Anomaly
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/text/phrase"
 	"conclave/repl/history"
@@ -48,8 +49,13 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 		// The check allocates a lot, once: collect more often to limit the peak.
 		defer debug.SetGCPercent(debug.SetGCPercent(checkGCPercent))
 	}
+	defer in.allowCancel()()
+	anomalies := in.Records.Check(LevelOf(st))
+	if in.Cancelled() {
+		return errs.New(errcode.Unavailable, "interrupted: the history is not checked.")
+	}
 	x.Result.Anomalies = []result.Anomaly{}
-	for _, a := range in.Records.Check(LevelOf(st)) {
+	for _, a := range anomalies {
 		found := result.Anomaly{Name: a.Name, Cycle: a.Cycle, Words: a.Words, CommonName: a.CommonName}
 		for _, id := range a.Txns {
 			found.Txns = append(found.Txns, phrase.Txn(id))
@@ -66,10 +72,22 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 	return errs.New(errcode.Anomaly, "%s", anomaliesText(x.Result.Anomalies))
 }
 
+// allowCancel lets an interrupt stop the reading of the cluster's history, until end is called.
+func (in *Inspector) allowCancel() (end func()) {
+	if in.Cluster == nil {
+		return func() {}
+	}
+	enginehook.Engine.CancelHistoryWhen(in.Cluster, in.Cancelled)
+	return func() { enginehook.Engine.CancelHistoryWhen(in.Cluster, nil) }
+}
+
 // history returns the retained part of the history.
 func (in *Inspector) history() (*engine.History, *result.Error) {
+	defer in.allowCancel()()
 	h := in.Records.History()
-	if h == nil {
+	if in.Cancelled() {
+		return nil, errs.New(errcode.Unavailable, "interrupted while the history was read.")
+	} else if h == nil {
 		return nil, noHistory()
 	}
 	return h, nil

@@ -22,6 +22,7 @@ type Inspector struct {
 	HiddenPrefix string
 
 	Owner     func(txn uint64) string // returns the session that began txn, or ""
+	Cancelled func() bool             // reports whether the user has interrupted the statement
 	WriteFile func(name string, text []byte) *result.Error
 }
 
