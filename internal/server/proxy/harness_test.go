@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"net"
@@ -102,6 +103,7 @@ func encode(script string) (b []byte) {
 		case "M":
 			add(&pgproto3.Execute{})
 		case "R":
+			rest = cmp.Or(rest, "?") // a fuzzed script may lack the type
 			b = append(binary.BigEndian.AppendUint32(append(b, rest[0]), uint32(len(rest)+3)), rest[1:]...)
 		case "S":
 			add(&pgproto3.Sync{})
