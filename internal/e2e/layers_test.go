@@ -11,7 +11,8 @@ import (
 // layers lists the folders of each layer, from the lowest to the highest. A package may import
 // those of its own layer and of lower ones. docs/internals/architecture.md has the picture.
 var layers = [][]string{
-	{"internal/text", "internal/osfile", "internal/protocol", "internal/testutil", "scripts"},
+	{"internal/text", "internal/osfile", "internal/proctree", "internal/protocol",
+		"internal/testutil", "scripts"},
 	{"engine", "internal/engineapi"},
 	{"internal/sql"},
 	{"repl", "internal/draw", "internal/course", "internal/sessionapi"},

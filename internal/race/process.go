@@ -1,11 +1,11 @@
 package race
 
 import (
-	"os/exec"
 	"strings"
 	"sync"
 	"time"
 
+	"conclave/internal/proctree"
 	"conclave/internal/server/child"
 )
 
@@ -17,7 +17,7 @@ const (
 
 // process is a shell command that has been started, with its children.
 type process struct {
-	cmd            *exec.Cmd
+	tree           *proctree.Tree
 	stdout, stderr output
 	done           chan struct{} // closed when it has ended; then the next two fields are set
 	code           int
@@ -26,21 +26,23 @@ type process struct {
 
 // start starts a command. If mergesOutput is set, its standard output is kept with stderr.
 func (e *environment) start(line string, endpoint child.Endpoint, mergesOutput bool) (*process, error) {
-	p := &process{cmd: endpoint.Command(child.Shell(line)), done: make(chan struct{})}
-	p.cmd.Dir = e.opts.Dir
+	p := &process{done: make(chan struct{})}
+	cmd := endpoint.Command(child.Shell(line))
+	cmd.Dir = e.opts.Dir
 	p.stdout.limit, p.stderr.limit = maxStdout, maxStderr
-	p.cmd.Stdout, p.cmd.Stderr = &p.stdout, &p.stderr
+	cmd.Stdout, cmd.Stderr = &p.stdout, &p.stderr
 	if mergesOutput {
-		p.cmd.Stdout = &p.stderr
+		cmd.Stdout = &p.stderr
 	}
-	p.cmd.WaitDelay = time.Second // a child in the background can keep the pipes open
-	setProcessGroup(p.cmd)
-	if err := p.cmd.Start(); err != nil {
+	cmd.WaitDelay = time.Second // a child in the background can keep the pipes open
+	tree, err := proctree.Start(cmd)
+	if err != nil {
 		return nil, err
 	}
+	p.tree = tree
 	go func() {
-		_ = p.cmd.Wait() // ProcessState has the outcome
-		p.code, p.endedAt = child.ExitCode(p.cmd.ProcessState), time.Now()
+		_ = tree.Wait() // ProcessState has the outcome
+		p.code, p.endedAt = child.ExitCode(cmd.ProcessState), time.Now()
 		close(p.done)
 	}()
 	return p, nil
@@ -57,13 +59,13 @@ func (p *process) hasEnded() bool {
 
 // kill ends the process and its children at once.
 func (p *process) kill() {
-	killProcessGroup(p.cmd.Process, false)
+	p.tree.Kill()
 	<-p.done
 }
 
 // stop is like kill, but gives a server a moment to shut down, and to remove its PID file.
 func (p *process) stop() {
-	killProcessGroup(p.cmd.Process, true)
+	p.tree.Terminate()
 	select {
 	case <-p.done:
 	case <-time.After(2 * time.Second):

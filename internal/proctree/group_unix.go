@@ -1,0 +1,92 @@
+//go:build unix
+
+package proctree
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"sync"
+	"syscall"
+)
+
+// group is a process group. Its ID is that of its leader.
+type group struct{ leader *os.Process }
+
+// startGroup gives the command a session of its own. Without a terminal, a command that asks for a
+// password fails instead of being stopped.
+func startGroup(cmd *exec.Cmd) (*group, error) {
+	if cmd.SysProcAttr == nil {
+		cmd.SysProcAttr = &syscall.SysProcAttr{}
+	}
+	cmd.SysProcAttr.Setsid = true
+	if err := cmd.Start(); err != nil {
+		return nil, err
+	}
+	watchdog.watch(cmd.Process.Pid, true)
+	return &group{leader: cmd.Process}, nil
+}
+
+func (g *group) terminate()    { g.signal(syscall.SIGTERM) }
+func (g *group) kill()         { g.signal(syscall.SIGKILL) }
+func (g *group) isEmpty() bool { return !g.signal(0) }
+func (g *group) release()      { watchdog.watch(g.leader.Pid, false) }
+
+// signal sends a signal to the group, and reports whether any process received it.
+func (g *group) signal(s syscall.Signal) bool {
+	// An ID is not reused while its group has members. So if a new process has the leader's ID, our
+	// group is empty, and a group with that ID belongs to another program.
+	hasLeaderEnded := errors.Is(g.leader.Signal(syscall.Signal(0)), os.ErrProcessDone)
+	if hasLeaderEnded && syscall.Kill(g.leader.Pid, 0) != syscall.ESRCH {
+		return false
+	}
+	return syscall.Kill(-g.leader.Pid, s) == nil
+}
+
+// watchdogScript reads lines that each list all live groups. The end of its input means that this
+// process has ended, and it then kills the groups of the last line.
+const watchdogScript = `while read -r line; do groups=$line; done
+for id in $groups; do kill -s KILL -- "-$id"; done`
+
+// watchdog is a shell that kills the remaining groups when this process ends.
+var watchdog = watchdogProcess{groups: map[int]bool{}}
+
+type watchdogProcess struct {
+	mu     sync.Mutex
+	input  io.Writer // nil until the shell has been started
+	groups map[int]bool
+}
+
+// watch adds a group to the watchdog's list, or removes it. It ignores errors, because Kill works
+// without the watchdog.
+func (w *watchdogProcess) watch(id int, isLive bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.input == nil {
+		w.input = startWatchdog()
+	}
+	if isLive {
+		w.groups[id] = true
+	} else {
+		delete(w.groups, id)
+	}
+	var line []byte
+	for id := range w.groups {
+		line = fmt.Append(line, id, " ")
+	}
+	_, _ = w.input.Write(append(line, '\n'))
+}
+
+// startWatchdog starts the shell, and returns its input.
+func startWatchdog() io.Writer {
+	shell := exec.Command("/bin/sh", "-c", watchdogScript)
+	shell.Dir, shell.Env = "/", []string{}
+	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // so that Ctrl-C does not end it
+	input, err := shell.StdinPipe()
+	if err != nil || shell.Start() != nil {
+		return io.Discard
+	}
+	return input
+}

@@ -1,0 +1,115 @@
+package proctree
+
+import (
+	"bufio"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+)
+
+// The test program also plays the processes of a tree. This variable lists their roles, from the
+// root to the leaf. The leaf connects to the test, which sees its end as the end of the connection.
+const rolesVariable = "PROCTREE_TEST_ROLES"
+
+func command(roles, address string) *exec.Cmd {
+	program, _ := os.Executable()
+	cmd := exec.Command(program, address)
+	cmd.Env = append(os.Environ(), rolesVariable+"="+roles)
+	return cmd
+}
+
+func TestMain(m *testing.M) {
+	switch role, rest, _ := strings.Cut(os.Getenv(rolesVariable), " "); role {
+	case "":
+		m.Run()
+	case "waits":
+		_ = command(rest, os.Args[1]).Run()
+	case "leaves":
+		_ = command(rest, os.Args[1]).Start()
+	case "owns":
+		if tree, err := Start(command(rest, os.Args[1])); err == nil {
+			_ = tree.Wait()
+		}
+	case "echoes":
+		if conn, err := net.Dial("tcp", os.Args[1]); err == nil {
+			_, _ = io.Copy(conn, conn)
+		}
+	}
+}
+
+// start starts a tree, and returns it with the connection to its leaf.
+func start(t *testing.T, roles string) (*Tree, net.Conn) {
+	t.Parallel()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	tree, err := Start(command(roles, listener.Addr().String()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(tree.Kill)
+	leaf, err := listener.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { leaf.Close() })
+	_ = leaf.SetDeadline(time.Now().Add(time.Minute)) // only a failing test gets there
+	return tree, leaf
+}
+
+func mustAnswer(t *testing.T, leaf net.Conn) {
+	t.Helper()
+	_, _ = io.WriteString(leaf, "ping\n")
+	if _, err := bufio.NewReader(leaf).ReadString('\n'); err != nil {
+		t.Fatalf("the leaf has ended: %v", err)
+	}
+}
+
+func mustEnd(t *testing.T, leaf net.Conn) {
+	t.Helper()
+	if _, err := leaf.Read(make([]byte, 1)); os.IsTimeout(err) {
+		t.Fatal("the leaf still runs")
+	}
+}
+
+func TestKillEndsDescendants(t *testing.T) {
+	tree, leaf := start(t, "waits waits echoes")
+	tree.Kill()
+	mustEnd(t, leaf)
+	if err := tree.Wait(); err == nil {
+		t.Error("the killed command succeeded")
+	}
+}
+
+func TestBackgroundProcessRunsUntilTerminate(t *testing.T) {
+	tree, leaf := start(t, "leaves echoes")
+	if err := tree.Wait(); err != nil {
+		t.Fatal(err)
+	}
+	mustAnswer(t, leaf)
+	tree.Terminate()
+	mustEnd(t, leaf)
+}
+
+func TestTreeEndsWithItsOwner(t *testing.T) {
+	owner, leaf := start(t, "owns waits echoes")
+	// A process is registered just after it starts. By now, two more have started.
+	mustAnswer(t, leaf)
+	if err := owner.cmd.Process.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	mustEnd(t, leaf)
+	_ = owner.Wait()
+}
+
+func TestStartFails(t *testing.T) {
+	if tree, err := Start(exec.Command("./missing")); tree != nil || err == nil {
+		t.Errorf("got %v, %v", tree, err)
+	}
+}
