@@ -20,6 +20,7 @@ import (
 type gradeFlags struct {
 	rubric, verify       string
 	csv, details, events bool
+	gradescope           bool
 	timeout              time.Duration
 	memory               int
 }
@@ -31,8 +32,9 @@ func Grade() *Command {
 		Name:    "grade",
 		Summary: "grade students' scripts against a rubric",
 		Usage:   []string{"grade --rubric FILE FILE|FOLDER ...", "grade --rubric FILE --verify DIR"},
-		Help: `Grades the given files, and all .kv and .kv.txt files under the given folders.
-Each runs on a fresh cluster, at the marker in the rubric:
+		Help: `Grades the given files, and those in the given folders and zip archives, with one
+row for each student. A .txt file is graded if there is no .kv file. Each script
+runs on a fresh cluster, at the marker in the rubric:
 
   PUT alice on; PUT bob on
   # submission
@@ -53,7 +55,8 @@ and each in DIR/wrong must lose some.`,
 			g.timeout, g.memory = grade.DefaultTimeout, grade.DefaultMemory
 			f.StringVar(&g.rubric, "rubric", "", "the rubric's `FILE`, or the name of an exercise")
 			f.BoolVar(&g.csv, "csv", false, "print a gradebook for a spreadsheet")
-			f.BoolVar(&o.JSON, "json", false, "print one line of JSON each, in Gradescope's format")
+			f.BoolVar(&o.JSON, "json", false, "print one line of JSON for each student")
+			f.BoolVar(&g.gradescope, "gradescope", false, "print results.json for one student's folder")
 			f.BoolVar(&g.details, "details", false, "list errors and failed tasks (default for one file)")
 			f.BoolVar(&g.events, "events", false, "list the events that a rubric's EVENT can match")
 			f.StringVar(&g.verify, "verify", "", "test the rubric on `DIR`/right and DIR/wrong")
@@ -96,6 +99,10 @@ func (g *gradeFlags) run(o *repl.Options, args []string) int {
 	switch {
 	case g.rubric == "":
 		return Usage(o, "grade", "grade needs --rubric, with a file or the name of an exercise")
+	case g.gradescope && (len(args) != 1 || g.csv || g.events || g.verify != ""):
+		return Usage(o, "grade", "--gradescope takes one folder, without --csv, --events or --verify")
+	case g.gradescope:
+		return g.gradeForGradescope(o, args[0])
 	case g.csv && o.JSON:
 		return Usage(o, "grade", "give --csv or --json, not both")
 	case (g.csv || o.JSON) && (g.events || g.verify != ""), g.events && g.verify != "":
@@ -114,21 +121,39 @@ func (g *gradeFlags) run(o *repl.Options, args []string) int {
 	if len(args) == 0 {
 		return Usage(o, "grade", "grade needs submissions: files or folders")
 	}
-	files, skipped, err := grade.Find(args, rubric.File)
+	submissions, skipped, err := grade.Find(args, rubric.File)
 	if err != nil {
 		return fail(o, err)
 	}
 	reportSkipped(o, skipped)
-	if len(files) == 0 {
+	if len(submissions) == 0 {
 		return fail(o, errors.New("no submissions in "+strings.Join(args, ", ")))
 	}
-	format := grade.Table(rubric, files, g.details || len(files) == 1)
+	format := grade.Table(rubric, submissions, g.details || len(submissions) == 1)
 	if g.csv {
 		format = grade.CSV(rubric)
 	} else if o.JSON {
 		format = grade.JSON(rubric)
 	}
-	return g.grade(o, rubric, files, format)
+	return g.grade(o, rubric, submissions, format)
+}
+
+// gradeForGradescope prints one JSON object, even if grading fails, and returns the exit code.
+func (g *gradeFlags) gradeForGradescope(o *repl.Options, folder string) (code int) {
+	var submission grade.Submission
+	rubric, err := loadRubric(g.rubric)
+	if err == nil {
+		submission, err = grade.FindOne(folder, rubric.File)
+	}
+	if err != nil {
+		code = fail(o, err)
+	} else {
+		code = g.grade(o, rubric, []grade.Submission{submission}, grade.JSON(rubric))
+	}
+	if code == exitUsage { // nothing has been printed
+		o.Print(grade.JSONFailure())
+	}
+	return code
 }
 
 func reportSkipped(o *repl.Options, files []string) {
@@ -145,14 +170,14 @@ func (g *gradeFlags) verifyRubric(o *repl.Options, rubric *grade.Rubric) int {
 		return fail(o, err)
 	}
 	reportSkipped(o, v.Skipped)
-	if code := g.grade(o, rubric, v.Files, v); code != 0 {
+	if code := g.grade(o, rubric, v.Samples, v); code != 0 {
 		return code
 	}
 	return max(o.Print(v.Summary()), min(v.Failures, 1))
 }
 
-// grade grades the files, prints each result as it arrives, and returns the exit code.
-func (g *gradeFlags) grade(o *repl.Options, rubric *grade.Rubric, files []string,
+// grade grades the submissions, prints each result as it arrives, and returns the exit code.
+func (g *gradeFlags) grade(o *repl.Options, rubric *grade.Rubric, submissions []grade.Submission,
 	format grade.Format) (code int) {
 	grader := grade.Grader{
 		Rubric: rubric, Cluster: o.Config(), Timeout: g.timeout, Memory: g.memory, Events: g.events,
@@ -160,7 +185,7 @@ func (g *gradeFlags) grade(o *repl.Options, rubric *grade.Rubric, files []string
 		Args: []string{"grade", "--rubric="},
 	}
 	header := format.Header()
-	err := grader.Run(files, func(r grade.Result) bool {
+	err := grader.Run(submissions, func(r grade.Result) bool {
 		if printed := o.Print(header + format.Row(r)); printed != 0 {
 			code = printed
 			return false

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -11,64 +12,44 @@ import (
 	"conclave/repl/session"
 )
 
-// Find returns the submissions that args name: each file, and the scripts under each folder in
-// lexical order. It leaves out hidden folders, repeated paths and the rubric. skipped lists the other
-// files of those folders, except for hidden ones and the data files that a submission may import.
-func Find(args []string, rubricFile string) (files, skipped []string, err error) {
-	rubric, _ := os.Stat(rubricFile) // nil for a built-in exercise
-	seen := map[string]bool{}
-	add := func(list *[]string, path string) {
-		info, _ := os.Lstat(path)
-		absolute, _ := filepath.Abs(path)
-		if !seen[absolute] && !os.SameFile(info, rubric) {
-			*list = append(*list, path)
-			seen[absolute] = list == &files
-		}
-	}
-	for _, arg := range args {
-		if _, err := os.Lstat(arg); err != nil {
-			return nil, nil, err
-		}
-		if info, err := os.Stat(arg); err != nil || !info.IsDir() {
-			add(&files, arg)
-			continue
-		}
-		root := arg + string(filepath.Separator) // follows arg if it is a symbolic link
-		_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-			switch {
-			case err != nil: // grading reports the unreadable folder
-				add(&files, path)
-			case d.IsDir() && path != root && strings.HasPrefix(d.Name(), "."):
-				return fs.SkipDir
-			case d.IsDir(), strings.HasPrefix(d.Name(), "._"): // macOS keeps attributes in ._NAME
-			case isScript(path):
-				add(&files, path)
-			case !strings.HasPrefix(d.Name(), ".") && !strings.EqualFold(filepath.Ext(path), ".csv"):
-				add(&skipped, path)
-			}
-			return nil
-		}) // the function returns no error
-	}
-	return files, slices.DeleteFunc(skipped, func(path string) bool {
-		absolute, _ := filepath.Abs(path)
-		return seen[absolute] // a later argument has named it
-	}), nil
-}
-
 // isScript reports whether path ends in .kv, or in .kv.txt, as Notepad and TextEdit save it.
 func isScript(path string) bool {
 	return filepath.Ext(strings.TrimSuffix(strings.ToLower(path), ".txt")) == ".kv"
 }
 
-// readSubmission reads a submission. A symbolic link is refused, since it could point to a solution
-// or to any file of the teacher.
+var errSymlink = errors.New("it is a symbolic link")
+
+// submissionReader reads the submissions of one run of the grader.
+type submissionReader struct {
+	private  []string // see readPolicy
+	archives archiveCache
+}
+
+// read returns a submission, and the policy for the files that it reads.
+func (r *submissionReader) read(file string) ([]byte, readPolicy, error) {
+	members, name, err := r.archives.locate(file)
+	policy := readPolicy{folder: filepath.Dir(file), private: r.private}
+	var src []byte
+	switch {
+	case err != nil:
+	case members == nil:
+		src, err = readSubmission(file)
+	default:
+		policy.members, policy.memberFolder = members, path.Dir(name)
+		src, err = members.read(name)
+	}
+	return src, policy, err
+}
+
+// readSubmission reads a submission on disk. A symbolic link is refused, since it could point to a
+// solution or to any file of the teacher.
 func readSubmission(file string) ([]byte, error) {
 	info, err := os.Lstat(file)
 	switch {
 	case err != nil:
 		return nil, err
 	case info.Mode()&fs.ModeSymlink != 0:
-		return nil, errors.New("it is a symbolic link")
+		return nil, errSymlink
 	case info.IsDir():
 		return nil, fs.ErrPermission // Find lists only folders that it cannot read
 	}
@@ -84,6 +65,10 @@ func readSubmission(file string) ([]byte, error) {
 type readPolicy struct {
 	folder  string
 	private []string // the rubric and all submissions, even if not named *.kv
+
+	// If the submission is in a zip archive: that archive, and the name of folder in it.
+	members      archive
+	memberFolder string
 }
 
 var (
@@ -95,10 +80,14 @@ var (
 // readFile implements session.Config.ReadFile.
 func (p readPolicy) readFile(path string) ([]byte, error) {
 	// The first check is lexical, so that the error does not reveal whether an outside file exists.
-	if _, err := relativePath(p.folder, path, filepath.Abs); err != nil {
+	inside, err := relativePath(p.folder, path, filepath.Abs)
+	if err != nil {
 		return nil, errOutside
 	}
-	inside, err := relativePath(p.folder, path, realPath)
+	if p.members != nil {
+		return p.readMember(inside)
+	}
+	inside, err = relativePath(p.folder, path, realPath)
 	if err != nil {
 		return nil, err
 	}
@@ -122,6 +111,22 @@ func (p readPolicy) readFile(path string) ([]byte, error) {
 		}
 	}
 	return session.ReadScript(path)
+}
+
+// readMember is readFile in a zip archive. inside is relative to the submission's folder.
+func (p readPolicy) readMember(inside string) ([]byte, error) {
+	if isScript(inside) || slices.Contains(p.private, filepath.Join(p.folder, inside)) {
+		return nil, errPrivate
+	}
+	name := path.Join(p.memberFolder, filepath.ToSlash(inside))
+	for other := range p.members {
+		folder := path.Dir(other)
+		isSubfolder := folder != "." && len(folder) > len(strings.TrimPrefix(p.memberFolder, "."))
+		if isSubfolder && isScript(other) && strings.HasPrefix(name, folder+"/") {
+			return nil, errForeign
+		}
+	}
+	return p.members.read(name)
 }
 
 // realPath returns the absolute form of path without symbolic links. It resolves the links before

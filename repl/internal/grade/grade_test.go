@@ -36,7 +36,7 @@ func parse(t *testing.T, src string) *Rubric {
 func gradeText(t *testing.T, r *Rubric, dir, text string, private ...string) Result {
 	t.Helper()
 	config := session.Config{Compare: compare.Scripts}
-	return r.gradeFile(config, writeFile(t, filepath.Join(dir, "me.kv"), text), private)
+	return r.gradeFile(config, writeFile(t, filepath.Join(dir, "me.kv"), text), &submissionReader{private: private})
 }
 
 func TestExercises(t *testing.T) {
@@ -228,7 +228,7 @@ func TestSubmissionFiles(t *testing.T) {
 	if _, err := os.Stat(written); err == nil {
 		t.Error("a submission has written a file")
 	}
-	if got := r.gradeFile(session.Config{}, filepath.Join(dir, "link.kv"), nil); got.Score != 0 {
+	if got := r.gradeFile(session.Config{}, filepath.Join(dir, "link.kv"), &submissionReader{}); got.Score != 0 {
 		t.Errorf("a symbolic link: %+v", got)
 	}
 }

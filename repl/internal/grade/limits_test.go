@@ -62,7 +62,7 @@ func TestRelativeFolderIsConfined(t *testing.T) {
 func TestSetupThatCannotRun(t *testing.T) {
 	data := writeFile(t, filepath.Join(t.TempDir(), "data.kv"), "PUT a 1")
 	g := newGrader(t, `SOURCE "`+filepath.ToSlash(data)+"\"\n# submission\n# task (1 point): x\nGET a => 1")
-	g.Args = []string{"worker", "exits", "at once"}
+	g.Args = []string{"exit-at-once"}
 	if err := g.Run(nil, nil); err == nil || !strings.Contains(err.Error(), "set-up fails: crashed") {
 		t.Errorf("got %v", err)
 	}

@@ -39,15 +39,19 @@ type Grader struct {
 	Args    []string // the arguments that make this program call Work if IsWorker
 }
 
-// Run grades the files in parallel, and calls report for each result in the order of files. It
-// stops early if report returns false. If the rubric's set-up fails, it grades nothing and returns
-// that error.
-func (g *Grader) Run(files []string, report func(Result) bool) error {
+// Run grades the submissions in parallel, and calls report for each result in their order. It stops
+// early if report returns false. If the rubric's set-up fails, it grades nothing and returns that
+// error.
+func (g *Grader) Run(submissions []Submission, report func(Result) bool) error {
+	var files []string
+	for _, s := range submissions {
+		files = append(files, s.Scripts...)
+	}
 	first, err := g.startWorker(files)
 	if err != nil {
 		return err
 	}
-	results := make([]chan Result, len(files))
+	results := make([]chan Result, len(submissions))
 	for i := range results {
 		results[i] = make(chan Result, 1)
 	}
@@ -58,9 +62,9 @@ func (g *Grader) Run(files []string, report func(Result) bool) error {
 		w := first
 		first = nil
 		running.Go(func() {
-			for i := next.Add(1) - 1; i < int64(len(files)); i = next.Add(1) - 1 {
+			for i := next.Add(1) - 1; i < int64(len(submissions)); i = next.Add(1) - 1 {
 				var result Result
-				result, w = g.gradeOn(w, files, files[i])
+				result, w = g.gradeBest(w, files, submissions[i])
 				results[i] <- result
 			}
 			w.stop()
@@ -68,12 +72,29 @@ func (g *Grader) Run(files []string, report func(Result) bool) error {
 	}
 	for _, result := range results {
 		if !report(<-result) {
-			next.Store(int64(len(files))) // no further file is started
+			next.Store(int64(len(submissions))) // no further submission is started
 			break
 		}
 	}
 	running.Wait()
 	return nil
+}
+
+// gradeBest grades each script of a submission like gradeOn, and returns the best result.
+func (g *Grader) gradeBest(w *worker, files []string, s Submission) (best Result, _ *worker) {
+	best = g.Rubric.zeroScore(s.Path, s.Problem)
+	for i, file := range s.Scripts {
+		var result Result
+		result, w = g.gradeOn(w, files, file)
+		if result.Ungraded { // it might have been the best
+			return result, w
+		}
+		if i == 0 || result.Score > best.Score {
+			best = result
+		}
+	}
+	best.NumScripts = len(s.Scripts)
+	return best, w
 }
 
 // gradeOn grades a file on w, or on a new worker if w is nil. It also returns the worker for the

@@ -12,26 +12,41 @@ import (
 	"conclave/repl/session"
 )
 
-// TestMain makes the test binary a worker if its first argument is "worker". With a second
-// argument, that worker prints it and exits at its first submission. With a third it exits at once.
-// The first argument "logger" makes it a loggingWorker.
+// workerKinds holds what the test binary can be in place of the tests, by its first argument.
+var workerKinds = map[string]func(args []string){
+	"worker": func([]string) {
+		if IsWorker(os.LookupEnv) {
+			_ = Work(session.Config{}, os.Stdin, os.Stdout)
+		}
+	},
+	"exit-at-once":        func([]string) {},
+	"crash-at-submission": func(args []string) { crashingWorker(args[0]) },
+	"logger":              func(args []string) { loggingWorker(args[0]) },
+}
+
 func TestMain(m *testing.M) {
-	switch {
-	case len(os.Args) == 3 && os.Args[1] == "logger":
-		loggingWorker(os.Args[2])
-	case len(os.Args) < 2 || os.Args[1] != "worker":
-		os.Exit(m.Run())
-	case !IsWorker(os.LookupEnv), len(os.Args) > 3:
-	case len(os.Args) == 2:
-		_ = Work(session.Config{}, os.Stdin, os.Stdout)
-	default:
-		in := gob.NewDecoder(os.Stdin)
-		_ = in.Decode(new(assignment))
-		_ = gob.NewEncoder(os.Stdout).Encode("")
-		_ = in.Decode(new(string))
-		fmt.Fprint(os.Stderr, os.Args[2])
+	if len(os.Args) > 1 && workerKinds[os.Args[1]] != nil {
+		workerKinds[os.Args[1]](os.Args[2:])
+		os.Exit(2)
 	}
-	os.Exit(2)
+	os.Exit(m.Run())
+}
+
+// crashingWorker accepts the rubric, and prints a message in place of its first result.
+func crashingWorker(message string) {
+	in := gob.NewDecoder(os.Stdin)
+	_ = in.Decode(new(assignment))
+	_ = gob.NewEncoder(os.Stdout).Encode("")
+	_ = in.Decode(new(string))
+	fmt.Fprint(os.Stderr, message)
+}
+
+// oneEach returns a submission for each file.
+func oneEach(files ...string) (list []Submission) {
+	for _, file := range files {
+		list = append(list, Submission{Path: file, Scripts: []string{file}})
+	}
+	return list
 }
 
 func newGrader(t *testing.T, rubric string) *Grader {
@@ -52,7 +67,7 @@ func TestWorkersGradeInOrder(t *testing.T) {
 	}
 	for count, want := range map[int]string{len(files): "[3 2 2 3 2 3]", 2: "[3 2]"} {
 		var scores []float64
-		err := g.Run(files, func(res Result) bool {
+		err := g.Run(oneEach(files...), func(res Result) bool {
 			scores = append(scores, res.Score)
 			return len(scores) < count
 		})
@@ -69,7 +84,7 @@ func TestWorkersThatFail(t *testing.T) {
 		"":                           "crashed (exit status 2)",
 		"fatal error: out of memory": "memory limit: the system has no more",
 	} {
-		g.Args = []string{"worker", stderr}
+		g.Args = []string{"crash-at-submission", stderr}
 		if got, next := g.gradeOn(nil, nil, "a.kv"); got.Reason != want || got.Ungraded ||
 			next != nil {
 			t.Errorf("%q: %+v", stderr, got)

@@ -142,20 +142,6 @@ func TestEncodings(t *testing.T) {
 	}
 }
 
-func TestFindSubmissions(t *testing.T) {
-	dir := t.TempDir()
-	t.Chdir(dir)
-	for _, name := range strings.Fields("a.kv b.KV.txt c.txt d.docx e.csv named rubric .hidden ._a.kv " +
-		".git/f.kv g/h.kv") {
-		writeFile(t, filepath.Join("class", name), "")
-	}
-	files, skipped, err := Find([]string{"class", "class/a.kv", "class/named"}, "class/rubric")
-	if err != nil || !slices.Equal(files, strings.Fields("class/a.kv class/b.KV.txt class/g/h.kv class/named")) ||
-		!slices.Equal(skipped, strings.Fields("class/c.txt class/d.docx")) {
-		t.Errorf("files %v, skipped %v: %v", files, skipped, err)
-	}
-}
-
 // Results are cut at these limits, so that a submission cannot flood the report.
 func TestReportLimits(t *testing.T) {
 	r := parse(t, "# submission\n# task (1 point): x\nGET a => 1")
@@ -181,7 +167,7 @@ func TestUnreadableSubmissions(t *testing.T) {
 		t.Fatal(err)
 	}
 	for file, isUngraded := range map[string]bool{large: false, filepath.Join(dir, "none.kv"): true} {
-		got := r.gradeFile(session.Config{}, file, nil)
+		got := r.gradeFile(session.Config{}, file, &submissionReader{})
 		if got.Score != 0 || got.Reason == "" || got.Ungraded != isUngraded {
 			t.Errorf("%s: %+v", file, got)
 		}

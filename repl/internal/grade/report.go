@@ -30,11 +30,19 @@ func (r *Rubric) earned(res Result, i int) float64 {
 
 // note summarizes what went wrong outside the tasks.
 func (res Result) note() string {
-	if res.NumErrors > 0 {
-		return phrase.Count(res.NumErrors, "error")
+	var notes []string
+	if res.NumScripts > 1 {
+		notes = append(notes, res.bestOf())
 	}
-	return res.Reason
+	if res.NumErrors > 0 {
+		notes = append(notes, phrase.Count(res.NumErrors, "error"))
+	} else if res.Reason != "" {
+		notes = append(notes, res.Reason)
+	}
+	return strings.Join(notes, ", ")
 }
+
+func (res Result) bestOf() string { return fmt.Sprintf("the best of %d scripts", res.NumScripts) }
 
 // errorLines lists the errors of the submission.
 func (res Result) errorLines() []string {
@@ -53,11 +61,13 @@ type table struct {
 
 // Table returns a Format with a column for each task. With details, each row is followed by the
 // errors of the submission and the reasons for its failed tasks.
-func Table(r *Rubric, files []string, details bool) Format {
+func Table(r *Rubric, submissions []Submission, details bool) Format {
 	t := &table{rubric: r, details: details, widths: []int{len("submission")}}
-	for _, file := range files {
-		const widest = 60 // a longer name shifts only its own row
-		t.widths[0] = max(t.widths[0], min(phrase.Width(lang.Escape(file)), widest))
+	for _, s := range submissions {
+		for _, file := range append([]string{s.Path}, s.Scripts...) {
+			const widest = 60 // a longer name shifts only its own row
+			t.widths[0] = max(t.widths[0], min(phrase.Width(lang.Escape(file)), widest))
+		}
 	}
 	for i, task := range r.Tasks {
 		t.widths = append(t.widths, max(len(formatPoints(task.Points)), len(strconv.Itoa(i+1))+1))
@@ -153,6 +163,13 @@ type gradescope struct{ rubric *Rubric }
 // JSON returns a Format with one object on each line.
 func JSON(r *Rubric) Format { return gradescope{r} }
 
+// JSONFailure returns the object that tells a student of Gradescope that grading has failed. It
+// leaves out the cause, which may quote a hidden rubric.
+func JSONFailure() string {
+	return `{"score":0,"output":"The autograder has failed, and your work was not graded. ` +
+		`Please tell your instructor."}` + "\n"
+}
+
 func (gradescope) Header() string { return "" }
 
 func (g gradescope) Row(res Result) string {
@@ -172,6 +189,9 @@ func (g gradescope) Row(res Result) string {
 	}{
 		File: lang.Escape(res.File), Score: res.Score, MaxScore: g.rubric.MaxScore(),
 		Output: res.Reason + strings.Join(res.errorLines(), "\n"),
+	}
+	if res.NumScripts > 1 {
+		object.Output = strings.TrimSpace(res.bestOf() + "\n" + object.Output)
 	}
 	for i, task := range g.rubric.Tasks {
 		status := "failed"

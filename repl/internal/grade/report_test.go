@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -52,7 +53,7 @@ bob          1    0    1/1.5  3 errors
 	if got := render(JSON(r)); !strings.Contains(got, failed) || !results[2].Ungraded {
 		t.Errorf("got %s", got)
 	}
-	if row := Table(r, []string{long}, false).Row(results[0]); row != "ann"+strings.Repeat(" ", 57)+
+	if row := Table(r, oneEach(long), false).Row(results[0]); row != "ann"+strings.Repeat(" ", 57)+
 		"   1  0.5  1.5/1.5\n" {
 		t.Errorf("beside a long name, the row is %q", row)
 	}
@@ -177,7 +178,7 @@ func TestReasonsForRefusingFiles(t *testing.T) {
 	for path, want := range map[string]string{
 		"me/link": "it is a symbolic link", "me": "permission denied", "none": "no such file",
 	} {
-		got := r.gradeFile(session.Config{}, path, nil)
+		got := r.gradeFile(session.Config{}, path, &submissionReader{})
 		if !strings.HasPrefix(got.Reason, "cannot read it: "+want) ||
 			got.Ungraded == (path == "me/link") {
 			t.Errorf("%s: %+v", path, got)
@@ -187,8 +188,8 @@ func TestReasonsForRefusingFiles(t *testing.T) {
 	if err := os.Symlink("gone", "dangling.kv"); err != nil {
 		t.Fatal(err)
 	}
-	want := []string{".class/a.kv", "dangling.kv"}
-	if files, _, err := Find([]string{".class", "dangling.kv"}, ""); !slices.Equal(files, want) {
+	want := append([]Submission{{Path: ".class", Scripts: []string{".class/a.kv"}}}, oneEach("dangling.kv")...)
+	if files, _, err := Find([]string{".class", "dangling.kv"}, ""); !reflect.DeepEqual(files, want) {
 		t.Errorf("got %v and %v", files, err)
 	}
 }

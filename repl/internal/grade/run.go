@@ -29,6 +29,8 @@ type Result struct {
 	Errors []string     // the first errors of the submission's lines
 	// NumErrors counts all such errors.
 	NumErrors int
+	// NumScripts counts the scripts that the student has handed in, of which File is the best.
+	NumScripts int
 	// Reason says why the submission scores 0 without its tasks having run, or is "".
 	Reason string
 	// Ungraded reports that Reason is not the submission's fault.

@@ -10,8 +10,8 @@ import (
 
 // Verification tests a rubric against sample submissions. It is a Format.
 type Verification struct {
-	// Files lists the samples, the right answers first.
-	Files []string
+	// Samples lists the samples, the right answers first.
+	Samples []Submission
 	// Skipped lists the other files in their folders.
 	Skipped []string
 	// Failures counts the rows so far that show a fault of the rubric.
@@ -26,17 +26,24 @@ type Verification struct {
 // details, every row explains the points that were lost.
 func NewVerification(r *Rubric, dir string, details bool) (*Verification, error) {
 	v := &Verification{rubric: r, isRight: map[string]bool{}, details: details}
+	var f finder
 	for _, kind := range []string{"right", "wrong"} {
 		folder := filepath.Join(dir, kind)
-		files, skipped, err := Find([]string{folder}, r.File)
-		if err != nil || len(files) == 0 {
+		var all []*entry
+		if root, _ := listArgument(folder, r.File); root != nil {
+			all = root.leaves()
+		}
+		files := scriptsAmong(all)
+		if len(files) == 0 {
 			return nil, fmt.Errorf("%s: no .kv file: put at least one %s answer there", folder, kind)
 		}
 		for _, file := range files {
 			v.isRight[file] = kind == "right"
+			f.found = append(f.found, Submission{Path: file, Scripts: []string{file}})
 		}
-		v.Files, v.Skipped = append(v.Files, files...), append(v.Skipped, skipped...)
+		f.skip(all)
 	}
+	v.Samples, v.Skipped = f.withoutRepeats()
 	return v, nil
 }
 
@@ -76,7 +83,7 @@ func (v *Verification) Row(res Result) string {
 // Summary returns the last line of the report.
 func (v *Verification) Summary() string {
 	if v.Failures > 0 {
-		return fmt.Sprintf("The rubric fails on %d of %d answers.\n", v.Failures, len(v.Files))
+		return fmt.Sprintf("The rubric fails on %d of %d answers.\n", v.Failures, len(v.Samples))
 	}
-	return fmt.Sprintf("The rubric passes on all %d answers.\n", len(v.Files))
+	return fmt.Sprintf("The rubric passes on all %d answers.\n", len(v.Samples))
 }

@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
@@ -72,10 +71,10 @@ func Work(config session.Config, in io.Reader, out io.Writer) error {
 	if err != nil {
 		return encoder.Encode(err.Error())
 	}
-	private := append(job.Submissions, job.RubricFile)
+	reader := &submissionReader{private: append(job.Submissions, job.RubricFile)}
 	// The empty string tells the parent that the set-up has succeeded.
 	for err = encoder.Encode(""); err == nil; {
-		result := rubric.gradeFile(config, <-files, private)
+		result := rubric.gradeFile(config, <-files, reader)
 		if memoryInUse() > job.Memory/8 { // the next submission must not pay for this one's garbage
 			debug.FreeOSMemory()
 		}
@@ -84,9 +83,9 @@ func Work(config session.Config, in io.Reader, out io.Writer) error {
 	return err
 }
 
-// gradeFile grades one submission in this process. It may not read the files in private.
-func (r *Rubric) gradeFile(config session.Config, file string, private []string) Result {
-	src, err := readSubmission(file)
+// gradeFile grades one submission in this process.
+func (r *Rubric) gradeFile(config session.Config, file string, reader *submissionReader) Result {
+	src, policy, err := reader.read(file)
 	if err != nil {
 		ungraded := errors.Is(err, fs.ErrPermission) || errors.Is(err, fs.ErrNotExist)
 		result := r.zeroScore(file, fmt.Sprintf("cannot read it: %v", paths.Cause(err)))
@@ -97,7 +96,7 @@ func (r *Rubric) gradeFile(config session.Config, file string, private []string)
 	if err != nil {
 		return r.ungraded(file, err)
 	}
-	return a.grade(file, src, readPolicy{filepath.Dir(file), private}.readFile)
+	return a.grade(file, src, policy.readFile)
 }
 
 // ungraded returns the result of a submission that could not be run.

@@ -25,7 +25,11 @@ func loggingWorker(dir string) {
 	in, out := gob.NewDecoder(os.Stdin), gob.NewEncoder(os.Stdout)
 	var job assignment
 	_ = in.Decode(&job)
-	_ = out.Encode(map[string]string{"bad": "the set-up fails"}[job.RubricFile])
+	setupError := ""
+	if job.RubricFile == "bad" {
+		setupError = "the set-up fails"
+	}
+	_ = out.Encode(setupError)
 	for file := ""; in.Decode(&file) == nil; {
 		if file != "hangs" {
 			_ = out.Encode(Result{File: os.Args[0], Score: 1})
@@ -37,7 +41,7 @@ func loggingWorker(dir string) {
 func runLogged(t *testing.T, g *Grader, files []string, report func(Result) bool) (int, error) {
 	dir := t.TempDir()
 	g.Args = []string{"logger", dir}
-	err := g.Run(files, report)
+	err := g.Run(oneEach(files...), report)
 	workers, _ := os.ReadDir(dir)
 	for _, w := range workers {
 		pid, _ := strconv.Atoi(w.Name())
@@ -103,7 +107,7 @@ func TestGarbageDoesNotCountAsMemory(t *testing.T) {
 	g.Memory = 192
 	file := writeFile(t, filepath.Join(t.TempDir(), "me.kv"),
 		strings.Repeat("SELECT repeat('xxxxxxxxxx', 50000) IS NULL;\n", 500))
-	if err := g.Run([]string{file}, func(res Result) bool {
+	if err := g.Run(oneEach(file), func(res Result) bool {
 		if res.Score != 1 || res.NumErrors > 0 {
 			t.Errorf("%+v", res)
 		}

@@ -1,0 +1,164 @@
+package grade
+
+import (
+	"archive/zip"
+	"bytes"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"conclave/repl/session"
+)
+
+// zipped returns an archive of the given names and contents, which alternate.
+func zipped(t *testing.T, pairs ...string) string {
+	t.Helper()
+	var b bytes.Buffer
+	w := zip.NewWriter(&b)
+	for pair := range slices.Chunk(pairs, 2) {
+		f, err := w.Create(pair[0])
+		if err == nil {
+			_, err = f.Write([]byte(pair[1]))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := w.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+// rows describes the submissions, and then the skipped files, without the first part of their paths.
+func rows(t *testing.T, args ...string) string {
+	t.Helper()
+	found, skipped, err := Find(args, "class/rubric")
+	if err != nil {
+		return err.Error()
+	}
+	var lines []string
+	for _, s := range found {
+		if s.Problem != "" {
+			lines = append(lines, s.Path+": "+s.Problem)
+		} else {
+			lines = append(lines, strings.Join(s.Scripts, " + "))
+		}
+	}
+	for _, file := range skipped {
+		lines = append(lines, "skipped "+file)
+	}
+	return strings.ReplaceAll(filepath.ToSlash(strings.Join(lines, "\n")), args[0]+"/", "")
+}
+
+// Each class must give the same rows as a folder and as an archive.
+func TestEachStudentHasOneRow(t *testing.T) {
+	const moodle = "_1_assignsubmission_"
+	hw := zipped(t, "hw/a.kv", "", "__MACOSX/hw/._a.kv", "", "hw/.DS_Store", "")
+	for name, c := range map[string]struct {
+		files []string
+		want  string
+	}{
+		"Moodle": {[]string{
+			"Ann" + moodle + "file/answer.txt", "", "Ann" + moodle + "onlinetext/onlinetext.html", "",
+			"Bob" + moodle + "file/hw.zip", hw,
+			"Cy" + moodle + "file/a.kv", "", "Cy" + moodle + "file/b.kv", "", "Cy" + moodle + "file/c.txt", "",
+			"Di" + moodle + "file/essay.docx", "", "Ed" + moodle + "file/hw.zip", "cut off",
+			"Flo" + moodle + "file_flat.txt", "",
+		}, `Ann…file/answer.txt
+Bob…file/hw.zip/hw/a.kv
+Cy…file/a.kv + Cy…file/b.kv
+Di…file: there is no .kv or .txt file, only essay.docx
+Ed…file: cannot read hw.zip: it is damaged, or is not a zip archive
+Flo…file_flat.txt
+skipped Ann…onlinetext/onlinetext.html
+skipped Cy…file/c.txt`},
+		"folders": {[]string{
+			"all/ann/a.kv", "", "all/bob/a.kv", "", "all/bob/old/a.kv", "", "all/cy/.DS_Store", "",
+			"all/README.txt", "Read all of this first.",
+		}, "all/ann/a.kv\nall/bob/a.kv + all/bob/old/a.kv\nall/cy: there is no file\nskipped all/README.txt"},
+		"sections": {[]string{"x/a.kv", "", "x/b.kv", "", "y/c.kv", ""}, "x/a.kv\nx/b.kv\ny/c.kv"},
+		"files": {[]string{
+			"a.kv", "", "b.KV.txt", "", "c.txt", "PUT a 1", "d.docx", "", "data/e.csv", "", "f.zip", hw,
+			".hidden", "", "._a.kv", "", ".git/g.kv", "",
+		}, "a.kv\nb.KV.txt\nc.txt\nf.zip/hw/a.kv\nskipped d.docx"},
+		"one student": {[]string{"hw/a.kv", "", "hw/b.txt", "PUT a 1", "hw/pictures/c.png", ""},
+			"hw/a.kv\nskipped hw/b.txt\nskipped hw/pictures/c.png"},
+	} {
+		t.Chdir(t.TempDir())
+		for pair := range slices.Chunk(c.files, 2) {
+			writeFile(t, filepath.Join("class", pair[0]), pair[1])
+		}
+		writeFile(t, "class/rubric", "")
+		writeFile(t, "class.zip", zipped(t, c.files...))
+		for _, arg := range []string{"class", "class.zip"} {
+			if got := strings.ReplaceAll(rows(t, arg), moodle, "…"); got != c.want {
+				t.Errorf("%s in %s:\n%s\nwant:\n%s", name, arg, got, c.want)
+			}
+		}
+	}
+}
+
+func TestArgumentsThatOverlap(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, name := range []string{"class/a.kv", "class/b.kv", "class/named", "other/essay.pdf"} {
+		writeFile(t, name, "")
+	}
+	got := rows(t, "class", "class/a.kv", "class/named", "other", "other")
+	if got != "a.kv\nb.kv\nnamed\nother: there is no .kv or .txt file, only essay.pdf" {
+		t.Error(got)
+	}
+}
+
+func TestLimitsOfArchives(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var many, scripts []string
+	for i := range studentAllowance(nil).files + 1 {
+		many = append(many, fmt.Sprint(i, "/"), "")
+	}
+	for i := range maxScripts + 1 {
+		scripts = append(scripts, fmt.Sprint(i, ".kv"), "")
+	}
+	var large bytes.Buffer
+	w := zip.NewWriter(&large)
+	_, _ = w.CreateRaw(&zip.FileHeader{Name: "large.zip", UncompressedSize64: maxMemberBytes + 1})
+	_ = w.Close()
+	inner := zipped(t, "3.zip", zipped(t, "a.kv", ""))
+	writeFile(t, "c.zip", zipped(t, "a/2.zip", inner, "b/2.zip", zipped(t, "3.zip", inner),
+		"c/many.zip", zipped(t, many...), "d/2.zip", large.String(), "e/2.zip", zipped(t, scripts...),
+		`..\f\M`+"\x81ller.kv", ""))
+	const want = `a/2.zip/3.zip/a.kv
+b: cannot read 3.zip: zip archives nest at most 3 deep
+c: cannot read many.zip: it has too many files
+d: cannot read large.zip: it is too large when unpacked
+e: there are 21 scripts, and the limit is 20
+f/Müller.kv`
+	if got := rows(t, "c.zip"); got != want {
+		t.Error(got)
+	}
+}
+
+func TestSubmissionInArchiveReadsOnlyItsOwnFiles(t *testing.T) {
+	t.Parallel()
+	r := parse(t, "# submission\n# task (1 point): x\nGET a => 1")
+	for line, want := range map[string]string{
+		"IMPORT data/own.csv":    "",
+		"IMPORT ../bob/data.csv": errOutside.Error(),
+		"SOURCE other.kv":        errPrivate.Error(),
+		"SOURCE other.txt":       errPrivate.Error(),
+		"IMPORT cy/data.csv":     errForeign.Error(),
+		"IMPORT none.csv":        "not exist",
+	} {
+		file := writeFile(t, filepath.Join(t.TempDir(), "class.zip"), zipped(t, "hw.zip", zipped(t,
+			"ann/me.kv", line, "ann/data/own.csv", "a,1", "bob/data.csv", "a,1", "ann/other.kv", "PUT a 1",
+			"ann/other.txt", "PUT a 1", "ann/cy/cy.kv", "", "ann/cy/data.csv", "a,1")))
+		reader := &submissionReader{private: []string{filepath.Join(file, "hw.zip/ann/other.txt")}}
+		got := r.gradeFile(session.Config{}, filepath.Join(file, "hw.zip/ann/me.kv"), reader)
+		reader.archives.close()
+		if (got.Score == 1) != (want == "") || !strings.Contains(strings.Join(got.Errors, ""), want) {
+			t.Errorf("%s: %+v", line, got)
+		}
+	}
+}
