@@ -41,6 +41,7 @@ func (sim *simulation) aliases(keyword string) (list []alias) {
 // symbolize returns the script with numbers replaced by symbolic names.
 func (s *shrinker) symbolize(lines []string) []string {
 	sim, symbolic := s.newSimulation(), slices.Clone(lines)
+	defer sim.removeFolder()
 	for i, line := range lines {
 		if words := strings.Fields(line); len(words) > 1 {
 			for _, a := range sim.aliases(words[0]) {

@@ -129,9 +129,9 @@ func (f *fuzzCommand) reportFailure(o *repl.Options, res *seedResult) {
 	if res.nondeterministic || found.kind == "livelock" {
 		return // no terminating script reproduces these
 	}
-	lines, runs := shrink(res.sim, found.kind)
+	lines, runs := shrink(res.sim, found.symptom)
 	name := cmp.Or(f.out, fmt.Sprintf("fuzz-%d.kv", res.seed))
-	text, isVisible := formatFailure(res.sim.scenario, lines, found.kind, repeat)
+	text, isVisible := formatFailure(res.sim.scenario, lines, found.symptom, repeat)
 	if err := atomicfile.Write(name, []byte(text), 0o644); err != nil {
 		fmt.Fprintf(o.Stderr, "conclave: %s\n", lang.Escape(err.Error()))
 		return

@@ -49,7 +49,7 @@
 //
 // # Shrinking
 //
-// Lines are removed from a failing run for as long as it shows the same kind of violation (delta
+// Lines are removed from a failing run for as long as it still fails the same check (delta
 // debugging), and the remaining lines are simplified. A failed INVARIANT counts only while every
 // transaction in the shrunk script still preserves the sum (balance.go). During shrinking, messages
 // have symbolic names instead of numbers (alias.go).

@@ -84,6 +84,11 @@ func (sim *simulation) endClients() {
 			sim.exec("AWAIT " + name)
 		}
 	}
+	sim.checkNoneWaits()
+}
+
+// checkNoneWaits checks that every statement has its result.
+func (sim *simulation) checkNoneWaits() {
 	if waiting := sim.waitingSessions(); len(waiting) > 0 {
 		sim.fail("liveness", "%s is still waiting for a result after healing", waiting[0])
 	}

@@ -70,7 +70,7 @@ func huntMutant(t *testing.T, m enginetest.Mutant) {
 			first = seed - *from + 1
 		}
 		tries++
-		lines, runs := shrink(sim, f.kind)
+		lines, runs := shrink(sim, f.symptom)
 		t.Logf("seed %d: %s: %d lines of %d in %d runs",
 			seed, f.message, len(lines), len(sim.lines), runs)
 		expected := collectErrors(lines)

@@ -8,6 +8,8 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/text/phrase"
+	"conclave/repl/lang"
 	"conclave/repl/session"
 )
 
@@ -29,6 +31,7 @@ type raftChecker struct {
 	lastCrash          int64            // time of the last crash
 	splitVoteUntil     int64            // until this time, a split vote explains a timeout
 	timedOut           map[uint64]int64 // time of each transaction's last timeout
+	isNamed            map[string]bool  // transactions, such as T7, that have run PREPARE name
 }
 
 type replicaTerm struct {
@@ -56,7 +59,7 @@ var raftEvents = []string{
 func newRaftChecker() checker {
 	c := &raftChecker{
 		votedFor: map[replicaTerm]string{}, leaders: map[replicaTerm]string{},
-		termLSN: map[replicaTerm]uint64{}, timedOut: map[uint64]int64{},
+		termLSN: map[replicaTerm]uint64{}, timedOut: map[uint64]int64{}, isNamed: map[string]bool{},
 	}
 	return checker{onResult: c.onResult, onEnd: c.onEnd,
 		onTrace: func(sim *simulation, e *engine.TraceView) {
@@ -164,7 +167,10 @@ func (c *raftChecker) trackFaults(sim *simulation, e *engine.TraceView) {
 }
 
 func (c *raftChecker) onResult(sim *simulation, r *session.Result) {
+	_, prepares := r.Stmt.(lang.Prepare)
 	switch {
+	case prepares:
+		c.isNamed[r.Txn] = true
 	case strings.HasPrefix(r.Statement, "CHECK"): // also matches CHECKPOINT
 		if err := sim.Cluster().CheckReplicas(); err != nil {
 			sim.fail("Q3", "%v", err)
@@ -194,6 +200,10 @@ func (c *raftChecker) checkProgress(sim *simulation) {
 		return
 	}
 	for _, d := range sim.Cluster().InDoubt() {
+		// PREPARE name keeps the decision in the coordinator's log, which is not replicated (C7).
+		if c.isNamed[phrase.Txn(d.Txn)] && d.Anchor == "" && !d.Reachable {
+			continue
+		}
 		// A Percolator lock outlives its coordinator (E2).
 		if d.Stage == view.StageBlocked || !d.Reachable && !sim.ledger.usedPercolator() {
 			sim.fail("blocked", "every range has a quorum, but T%d is in doubt on %s: %s",

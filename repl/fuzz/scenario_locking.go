@@ -1,12 +1,13 @@
 package fuzz
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -16,6 +17,7 @@ const (
 	covPhantom      = "a locking transaction without writes met a phantom"
 	covDied         = "a transaction died under wait-die"
 	covWounded      = "a transaction was wounded"
+	covRetryWon     = "a retry aborted a transaction with a smaller ID"
 	covSpared       = "a committing transaction was spared a wound"
 )
 
@@ -86,7 +88,7 @@ func (gen *generator) splitDuringValidation() string {
 // or wound-wait (L14 to L16). Half of the runs have no faults, so that no retransmission is needed
 // to end a wait-for cycle.
 var preventionScenario = &scenario{
-	name: "prevention", events: []string{covDied, covWounded, covSpared}, isExtra: true,
+	name: "prevention", events: []string{covDied, covWounded, covRetryWon, covSpared}, isExtra: true,
 	plan: func(p *plan, r *rand.Rand) {
 		p.makeSmall(3)
 		p.numClients, p.sameClientRate, p.length = 3+r.IntN(3), 0, p.length+100
@@ -113,7 +115,7 @@ var preventionScenario = &scenario{
 			c.oneOf("", "", "", " PRIORITY HIGH")
 	},
 	checkers: checkers{func() checker {
-		c := &preventionChecker{committing: map[uint64]bool{}}
+		c := &preventionChecker{committing: map[uint64]bool{}, firstAttempt: map[uint64]uint64{}}
 		return checker{onTrace: c.onTrace, onResult: c.onResult}
 	}},
 }
@@ -123,11 +125,21 @@ var preventionScenario = &scenario{
 type preventionChecker struct {
 	committing map[uint64]bool // has submitted COMMIT, and none of its requests has waited since
 	hadFault   bool            // a message may have been lost
+
+	firstAttempt map[uint64]uint64 // of each transaction that is a retry
+	newest       uint64            // the highest transaction ID in the trace
+	lastReplied  uint64            // the transaction that last got a reply in this line, or 0
+}
+
+// losesMessages reports whether a message may be lost at e.
+func losesMessages(e *engine.TraceView) bool {
+	return e.Kind == engine.TraceLost || e.Kind == engine.TraceRefused || e.Kind == engine.TraceCrash
 }
 
 func (c *preventionChecker) onTrace(sim *simulation, e *engine.TraceView) {
+	c.trackRetries(e)
 	switch {
-	case e.Kind == engine.TraceLost, e.Kind == engine.TraceRefused, e.Kind == engine.TraceCrash:
+	case losesMessages(e):
 		c.hadFault = true
 	case e.Kind == engine.TraceSubmit:
 		c.committing[e.Txn] = e.Word == "COMMIT"
@@ -136,26 +148,58 @@ func (c *preventionChecker) onTrace(sim *simulation, e *engine.TraceView) {
 	case e.Kind == engine.TraceDeliver && e.Word == view.MsgWound && c.committing[e.Txn]:
 		sim.covered[covSpared]++
 	case e.Kind == engine.TraceSend && e.Word == view.MsgProbe:
-		sim.fail(wrongPolicy, "T%d sends a deadlock probe", e.Txn)
-	case e.What == engine.TraceDied, e.What == engine.TraceWounded:
-		sim.covered[map[bool]string{true: covDied, false: covWounded}[e.What == engine.TraceDied]]++
-		if other, _ := strconv.ParseUint(e.Says.Who[1:], 10, 64); other >= e.Txn {
-			sim.fail(wrongPolicy, "T%d is aborted for T%d, which is not older", e.Txn, other)
+		if sim.Setting("deadlock") != "detect" { // the shrinker may have removed the SET
+			sim.fail(wrongPolicy, "T%d sends a deadlock probe", e.Txn)
 		}
-		if c.committing[e.Txn] {
-			sim.fail(woundedPrepared, "T%d is aborted although its COMMIT has not waited", e.Txn)
-		}
+	case e.What == engine.TraceDied:
+		sim.covered[covDied]++
+		c.checkAbort(sim, e)
+	case e.What == engine.TraceWounded:
+		sim.covered[covWounded]++
+		c.checkAbort(sim, e)
+	}
+}
+
+// trackRetries derives the ages from the trace, without asking the engine. A line of this scenario
+// has at most one client statement, which begins its transaction before any event runs. A
+// transaction that begins after a reply in its line is therefore the autocommit retry of the
+// transaction that got that reply.
+func (c *preventionChecker) trackRetries(e *engine.TraceView) {
+	if e.Txn > c.newest && c.lastReplied != 0 {
+		c.firstAttempt[e.Txn] = c.age(c.lastReplied)
+	}
+	c.newest = max(c.newest, e.Txn)
+	if e.Kind == engine.TraceReply {
+		c.lastReplied = e.Txn
+	}
+}
+
+// age returns the ID of a transaction's first attempt (L17).
+func (c *preventionChecker) age(txn uint64) uint64 { return cmp.Or(c.firstAttempt[txn], txn) }
+
+// checkAbort checks the event e, in which a transaction dies or is wounded.
+func (c *preventionChecker) checkAbort(sim *simulation, e *engine.TraceView) {
+	victim := e.Txn
+	winner, _ := phrase.ParseTxn(e.Says.Who)
+	isLaterAttempt := c.age(winner) == c.age(victim) && winner > victim
+	if isOlder := c.age(winner) < c.age(victim) || isLaterAttempt; !isOlder {
+		sim.fail(wrongPolicy, "T%d is aborted for T%d, which is not older", victim, winner)
+	}
+	sim.covered.countIf(covRetryWon, winner > victim)
+	if c.committing[victim] {
+		sim.fail(woundedPrepared, "T%d is aborted although its COMMIT has not waited", victim)
 	}
 }
 
 // onResult checks that the wait-for graph has no cycle once all messages have been delivered.
 func (c *preventionChecker) onResult(sim *simulation, _ *session.Result) {
+	c.lastReplied = 0 // the results of a line are observed before its trace
 	cluster := sim.Cluster()
 	if c.hadFault || cluster.Replicas() > 1 || !cluster.IsQuiescent() || len(cluster.Messages()) > 0 {
 		return
 	}
 	for _, e := range cluster.Trace(int(cluster.TraceTotal() - sim.seen + 1)) { // not yet observed
-		if e.Kind == engine.TraceLost || e.Kind == engine.TraceRefused || e.Kind == engine.TraceCrash {
+		if losesMessages(&e) {
 			return
 		}
 	}

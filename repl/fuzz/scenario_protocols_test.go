@@ -61,12 +61,12 @@ func TestPartOfUnprotectedCommitMayBeCollected(t *testing.T) {
 
 // The scenario allows the anomaly that CHECK finds, so the script must not fail for it.
 func TestScriptFailsOnlyForItsViolation(t *testing.T) {
-	text, isVisible := formatFailure(scenarioNamed("no-protocol"), collectedPart, "durability", "")
+	text, isVisible := formatFailure(scenarioNamed("no-protocol"), collectedPart, symptom{kind: "durability"}, "")
 	if isVisible || failsStandalone(text) {
 		t.Errorf("the script fails:\n%s", text)
 	}
 	lines := append(slices.Clone(collectedPart), "CHECK")
-	text, isVisible = formatFailure(general, lines, "CHECK G-single", "")
+	text, isVisible = formatFailure(general, lines, symptom{"CHECK G-single", "CHECK finds %s: %s"}, "")
 	if !isVisible || !strings.HasPrefix(text, "# CHECK G-single: CHECK finds G-single: T3") {
 		t.Errorf("the script passes, or has another header:\n%s", text)
 	}

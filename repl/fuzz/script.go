@@ -67,17 +67,17 @@ func finalChecks(kind string) []string {
 	return []string{passingCheck}
 }
 
-// formatFailure formats a shrunk run of a scenario, which shows a violation of the given kind. The
+// formatFailure formats a shrunk run of a scenario, which shows the given symptom. The
 // script fails at the prompt only for that violation; isVisible is false if it passes there.
-func formatFailure(s *scenario, lines []string, kind, command string) (text string, isVisible bool) {
-	sim := (&shrinker{scenario: s, kind: kind}).run(lines)
-	head := []string{kind, command}
+func formatFailure(s *scenario, lines []string, target symptom, command string) (text string, isVisible bool) {
+	sim := (&shrinker{scenario: s, symptom: target}).run(lines)
+	head := []string{target.kind, command}
 	for _, v := range sim.violations { // shrinking changes the transactions and keys that it names
-		if v.kind == kind {
+		if v.symptom == target {
 			head[0] += ": " + lang.Escape(v.message)
 		}
 	}
-	checks := finalChecks(kind)
+	checks := finalChecks(target.kind)
 	if slices.Contains(checks, passingCheck) && sim.allowsAnomaly() {
 		checks = []string{"VERSIONS"}
 	}

@@ -8,7 +8,7 @@ import (
 	"conclave/repl/session"
 )
 
-// A failing run is shrunk for as long as it shows the same kind of violation. The first pass
+// A failing run is shrunk for as long as it fails the same check (symptom). The first pass
 // removes lines before the final phase and regenerates that phase for each attempt. The second pass
 // writes the final phase out and removes lines from it too. Both passes also simplify the remaining
 // statements.
@@ -18,8 +18,8 @@ import (
 
 // shrinker holds the state of shrinking one script.
 type shrinker struct {
-	scenario     *scenario
-	kind         string
+	scenario *scenario
+	symptom
 	work         int  // lines and events simulated so far
 	appendFinish bool // append a generated final phase to each attempt
 	// the violation is detectable without the trace, which halves the cost of a run
@@ -32,25 +32,24 @@ type shrinker struct {
 // not a time limit, so a seed gives the same script on every machine.
 const maxShrinkWork = 5_000_000
 
-// shrink returns a minimal script that shows the same kind of violation as sim, and the number of
-// runs that it took.
-func shrink(sim *simulation, kind string) (lines []string, runs int) {
-	s := &shrinker{scenario: sim.scenario, kind: kind}
+// shrink returns a minimal script that shows a symptom of sim, and the number of runs that it took.
+func shrink(sim *simulation, target symptom) (lines []string, runs int) {
+	s := &shrinker{scenario: sim.scenario, symptom: target}
 	lines = slices.Clone(sim.lines)
 	s.appendFinish = sim.finalPhase > 0
 	if s.appendFinish {
 		lines = lines[:sim.finalPhase]
 	}
-	s.untraced = showsInResults(kind) && s.scenario.allows == nil
+	s.untraced = showsInResults(s.kind) && s.scenario.allows == nil
 	if s.untraced {
-		s.untraced = s.run(lines).hasViolation(kind)
+		s.untraced = s.run(lines).shows(target)
 	}
 	lines = s.simplify(s.removeLines(s.symbolize(lines)))
 
 	// Write out the final phase, and see whether the script still fails.
 	full := s.run(lines).lines
 	s.appendFinish, s.passed = false, nil
-	if isAboutIdleCluster(kind) {
+	if isAboutIdleCluster(s.kind) {
 		return s.removeIdleHealing(full), s.runs
 	}
 	if !s.fails(full) {
@@ -87,7 +86,7 @@ func (s *shrinker) run(lines []string) *simulation {
 	defer sim.removeFolder()
 	for _, line := range lines {
 		sim.execSymbolic(line)
-		if sim.hasViolation(s.kind) {
+		if sim.shows(s.symptom) {
 			return sim
 		}
 	}
@@ -95,15 +94,12 @@ func (s *shrinker) run(lines []string) *simulation {
 	case s.appendFinish:
 		sim.finish()
 	case isAboutIdleCluster(s.kind):
+		sim.checkNoneWaits()
 		sim.checkQuiescent("at the end")
 	case !sim.engineFailed:
 		sim.ledger.verify(sim)
 	}
 	return sim
-}
-
-func (sim *simulation) hasViolation(kind string) bool {
-	return slices.ContainsFunc(sim.violations, func(f violation) bool { return f.kind == kind })
 }
 
 func (s *shrinker) fails(lines []string) bool {
@@ -119,7 +115,7 @@ func (s *shrinker) fails(lines []string) bool {
 	if !sim.engineFailed {
 		s.work += int(sim.Cluster().Counters().Events)
 	}
-	s.passed[text] = !sim.hasViolation(s.kind)
+	s.passed[text] = !sim.shows(s.symptom)
 	return !s.passed[text]
 }
 

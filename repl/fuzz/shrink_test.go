@@ -2,10 +2,12 @@ package fuzz
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"conclave/engine/enginetest"
+	"conclave/repl/session"
 )
 
 // A shrunk script still shows the same kind of violation, and no line can be removed from it.
@@ -18,12 +20,12 @@ func TestShrunkMutantScriptIsMinimal(t *testing.T) {
 		if f == nil || !strings.HasPrefix(f.kind, "CHECK ") {
 			continue
 		}
-		lines, _ := shrink(p, f.kind)
-		s := &shrinker{scenario: general, kind: f.kind}
+		lines, _ := shrink(p, f.symptom)
+		s := &shrinker{scenario: general, symptom: f.symptom}
 		if !s.fails(lines) {
 			t.Fatalf("the shrunk script no longer shows %s:\n%s", f.kind, strings.Join(lines, "\n"))
 		}
-		exhausted := &shrinker{scenario: general, kind: f.kind, work: maxShrinkWork - 1}
+		exhausted := &shrinker{scenario: general, symptom: f.symptom, work: maxShrinkWork - 1}
 		if exhausted.removeLines(p.lines); exhausted.runs != 1 {
 			t.Errorf("%d runs with a budget for one", exhausted.runs)
 		}
@@ -69,5 +71,36 @@ func TestIsIdleHealing(t *testing.T) {
 	}
 	if want := []string{"DISK n2 OK", "HEAL", "AUTO ON"}; !slices.Equal(idles, want) {
 		t.Errorf("idle lines are %q, want %q", idles, want)
+	}
+}
+
+func (sim *simulation) hasViolation(kind string) bool {
+	return slices.ContainsFunc(sim.violations, func(f violation) bool { return f.kind == kind })
+}
+
+// Removing a line may expose another check of the same kind, which needs fewer lines to fail.
+func TestShrinkerKeepsItsViolation(t *testing.T) {
+	for _, c := range []struct{ kind, format string }{{"rule", ""}, {"rule", "%s"}, {"panic", "panics: %v"}} {
+		fail := func(sim *simulation, message string) {
+			if c.format == "" {
+				sim.fail(c.kind, message+" at line %d", len(sim.lines))
+			} else {
+				sim.fail(c.kind, c.format, message+" at line "+strconv.Itoa(len(sim.lines)))
+			}
+		}
+		s := &scenario{checkers: checkers{func() checker {
+			return checker{onResult: func(sim *simulation, r *session.Result) {
+				if r.Statement == "GET a" && r.Value.Null {
+					fail(sim, "a is missing")
+				} else if r.Statement == "GET a" {
+					fail(sim, "a exists")
+				}
+			}}
+		}}}
+		sim := (&shrinker{scenario: s}).run([]string{"PUT b 1", "PUT a 1", "GET b", "GET a"})
+		lines, _ := shrink(sim, sim.bestViolation().symptom)
+		if want := []string{"PUT a 1", "GET a"}; !slices.Equal(lines, want) {
+			t.Errorf("%+v: got %q, want %q", c, lines, want)
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+	"unicode"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -29,10 +30,19 @@ const traceKept = 1 << 18
 // maxEvents is the maximum number of simulated events per statement.
 const maxEvents = 2 * traceKept
 
-// violation is an invariant violation. Shrinking preserves its kind.
+// violation is an invariant violation.
 type violation struct {
-	kind    string // "durability", "liveness", "CHECK G1c", ...
+	symptom
 	message string
+}
+
+// symptom identifies the check that has failed, whatever transactions, keys and nodes it failed for.
+// Shrinking preserves it.
+type symptom struct {
+	kind string // "durability", "liveness", "CHECK G1c", ...
+	// pattern tells the checks of one kind apart. It is the format of the message, or the message
+	// without its digits if another package has worded it.
+	pattern string
 }
 
 // simulation is one run: it executes statements on its own cluster and passes every result and
@@ -97,14 +107,23 @@ const (
 	fnvPrime  = 1099511628211
 )
 
-// fail records a violation, unless the scenario allows it or one of its kind is already recorded.
+// fail records a violation, unless the scenario allows it or its symptom is already recorded.
 func (sim *simulation) fail(kind, format string, args ...any) {
 	if sim.scenario.allows != nil && sim.scenario.allows(sim, kind) {
 		return
 	}
-	if !sim.hasViolation(kind) && (!sim.voided || kind == "panic") {
-		sim.violations = append(sim.violations, violation{kind, fmt.Sprintf(format, args...)})
+	v := violation{symptom{kind, format}, fmt.Sprintf(format, args...)}
+	if format == "%s" || format == "%v" || kind == "panic" {
+		v.pattern = strings.Join(strings.FieldsFunc(v.message, unicode.IsDigit), "")
 	}
+	if !sim.shows(v.symptom) && (!sim.voided || kind == "panic") {
+		sim.violations = append(sim.violations, v)
+	}
+}
+
+// shows reports whether the run has a violation with this symptom.
+func (sim *simulation) shows(s symptom) bool {
+	return slices.ContainsFunc(sim.violations, func(v violation) bool { return v.symptom == s })
 }
 
 // failed reports whether the run should stop. It continues after a trace-only violation, because

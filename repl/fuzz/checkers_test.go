@@ -1,0 +1,60 @@
+package fuzz
+
+import (
+	"strings"
+	"testing"
+
+	"conclave/engine"
+	"conclave/internal/text/phrase"
+)
+
+func runLines(s *scenario, script string) *simulation {
+	sim := s.newSimulation()
+	for line := range strings.SplitSeq(script, "\n") {
+		sim.exec(line)
+	}
+	return sim
+}
+
+// T4 retries T2, so it is older than T3 and may wound it. The reverse is a violation.
+func TestPreventionCheckerComparesAges(t *testing.T) {
+	sim := runLines(preventionScenario, `SET deadlock wound-wait
+a: BEGIN PESSIMISTIC
+a: PUT x 1
+b: INCR x
+c: BEGIN READ COMMITTED PESSIMISTIC
+c: PUT x 5
+a: COMMIT`)
+	if len(sim.violations) > 0 || sim.covered[covRetryWon] != 1 {
+		t.Fatalf("violations %v, events %v", sim.violations, sim.covered)
+	}
+	for _, c := range []struct {
+		victim, winner uint64
+		isAllowed      bool
+	}{{3, 4, true}, {4, 3, false}, {2, 4, true}, {4, 2, false}, {1, 4, false}, {3, 2, true}, {2, 3, false}} {
+		e := engine.TraceView{What: engine.TraceWounded, Txn: c.victim}
+		e.Says.Who, sim.violations = phrase.Txn(c.winner), nil
+		if sim.checkers[0].onTrace(sim, &e); sim.hasViolation(wrongPolicy) == c.isAllowed {
+			t.Errorf("%+v: violations %v", c, sim.violations)
+		}
+	}
+}
+
+// The decision of PREPARE name is in the log of its coordinator, so a quorum cannot replace that node.
+func TestNamedTransactionMayBlockOnItsCoordinator(t *testing.T) {
+	const script = `CLUSTER NODES 4 REPLICAS 3
+a: BEGIN ON n1
+a: PUT ann 1
+a: PUT zoe 1
+a: PREPARE z
+KILL n1`
+	sim := runLines(replicaScenario, script+"\n"+longWait)
+	if len(sim.violations) > 0 || len(sim.Cluster().InDoubt()) == 0 {
+		t.Fatalf("violations %v, in doubt %v", sim.violations, sim.Cluster().InDoubt())
+	}
+	// A checker that has not seen the PREPARE reports the same state.
+	sim.checkers[0] = newRaftChecker()
+	if sim.exec(longWait); !sim.hasViolation("blocked") {
+		t.Errorf("violations %v", sim.violations)
+	}
+}
