@@ -6,6 +6,7 @@ import (
 	"os"
 	"runtime"
 
+	"conclave/internal/lab"
 	"conclave/internal/race"
 	"conclave/internal/web/link"
 	"conclave/repl"
@@ -41,6 +42,7 @@ func Commands() command.Table {
 		command.Test(),
 		command.Exercise(),
 		command.Grade(),
+		lab.Command(),
 		command.Diagram(),
 		command.Compare(),
 		link.Command(),

@@ -17,7 +17,8 @@ var layers = [][]string{
 	{"internal/sql"},
 	{"repl", "internal/draw", "internal/course", "internal/sessionapi"},
 	{"internal/server"},
-	{"repl/command", "repl/bench", "repl/check", "repl/explore", "repl/fuzz", "tui", "internal/race"},
+	{"repl/command", "repl/bench", "repl/check", "repl/explore", "repl/fuzz", "tui", "internal/race",
+		"internal/lab"},
 	{"internal/cli", "internal/web", "internal/release", "internal/e2e", "examples"},
 }
 

@@ -22,12 +22,14 @@ func (t Table) Help(c *Command) string {
 	b.WriteString(strings.Trim(c.Help, "\n") + "\n")
 	if c.Name == "" {
 		b.WriteString(t.commandList())
+	} else {
+		b.WriteString("\n")
 	}
 	also := ""
 	if c.Name == "" { // the list of commands already has help and version
 		also = " (also --help and --version)"
 	}
-	b.WriteString("\nFlags, before or after the arguments" + also + ":\n")
+	b.WriteString("Flags, before or after the arguments" + also + ":\n")
 	c.flags(&repl.Options{}).VisitAll(func(f *flag.Flag) {
 		if also != "" && (f.Name == "help" || f.Name == "version") {
 			return
@@ -46,7 +48,7 @@ func (t Table) Help(c *Command) string {
 
 // audiences groups conclave's commands by who needs them.
 var audiences = []struct{ heading, commands string }{
-	{"For students and teachers:", "lesson dash exercise grade schedule diagram compare link"},
+	{"For students and teachers:", "lesson dash exercise grade lab schedule diagram compare link"},
 	{"For application developers:", "race serve test check changes inspect"},
 	{"For testing and measuring protocols:", "fuzz explore load bench"},
 }

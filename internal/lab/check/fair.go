@@ -1,0 +1,150 @@
+package check
+
+import (
+	"slices"
+
+	"conclave/internal/lab/wire"
+	"conclave/internal/text/phrase"
+)
+
+// maxDeliveries bounds the deliveries between two timeouts of a fair run. Nodes may answer each
+// other without end, and time must pass even then.
+const maxDeliveries = 2 * maxInFlight
+
+// fairRun continues a run without further faults, on one schedule: messages arrive in the order in
+// which they were sent, and when none is left, the next node times out.
+type fairRun struct {
+	*model
+	w      world
+	faults int
+	moves  []move     // so far
+	broken *violation // if not nil, the run has ended
+}
+
+func (r *fairRun) reset(w *world, faults int) {
+	r.w, r.faults, r.moves, r.broken = *w, faults, r.moves[:0], nil
+}
+
+func (r *fairRun) do(mv move) {
+	if r.broken == nil {
+		r.moves = append(r.moves, mv)
+		r.broken = r.apply(&r.w, mv, r.faults)
+	}
+}
+
+// resume completes the setup, restarts the nodes that are down, and delivers the requests.
+func (r *fairRun) resume() {
+	for _, mv := range r.setup[r.w.setUp:] {
+		r.do(mv)
+	}
+	for n := range r.Nodes() {
+		if r.w.nodes[n].isDown {
+			r.do(move{event: Restart, node: uint8(n)})
+		}
+	}
+	for txn := range r.Txns {
+		if r.w.requests&(1<<txn) != 0 {
+			r.do(move{event: Request, arg: id(txn)})
+		}
+	}
+}
+
+// deliver delivers messages until none is left. Those to a node that is down are lost.
+func (r *fairRun) deliver() {
+	for i := 0; i < maxDeliveries && r.w.numInFlight > 0 && r.broken == nil; i++ {
+		oldest := r.w.inFlight[0]
+		mv := move{event: Deliver, node: r.messages.values[oldest].to, arg: oldest}
+		if r.w.nodes[mv.node].isDown {
+			mv.event = Lose
+		}
+		r.do(mv)
+	}
+}
+
+// round lets each node that is up time out once, and reports whether the world has changed.
+func (r *fairRun) round(stopsWhenDecided bool) bool {
+	before := r.w
+	for n := range r.Nodes() {
+		if stopsWhenDecided && r.countOwed(&r.w) == 0 {
+			break
+		}
+		if !r.w.nodes[n].isDown {
+			r.do(move{event: Timeout, node: uint8(n)})
+			r.deliver()
+		}
+	}
+	return r.w != before
+}
+
+// checkTermination runs until all nodes have decided. If they do not, r.moves ends with the first
+// round after the last decision, since the later rounds show nothing new.
+func (r *fairRun) checkTermination() *violation {
+	r.resume()
+	r.deliver()
+	owed, shown := r.countOwed(&r.w), 0
+	for range maxRounds {
+		if owed == 0 || r.broken != nil {
+			break
+		}
+		hasChanged := r.round(true)
+		if now := r.countOwed(&r.w); now < owed {
+			owed, shown = now, 0
+		} else if shown == 0 {
+			shown = len(r.moves)
+		}
+		if !hasChanged {
+			break
+		}
+	}
+	if owed == 0 || r.broken != nil {
+		return r.broken
+	}
+	if shown > 0 {
+		r.moves = r.moves[:shown]
+	}
+	return r.blameUndecided()
+}
+
+func (r *fairRun) blameUndecided() *violation {
+	for txn := range r.Txns {
+		var names []string
+		for n, name := range r.Nodes() {
+			if r.w.owesDecision(n, txn) {
+				names = append(names, name)
+			}
+		}
+		if len(names) > 0 {
+			return violate(Termination, txn, "%s not decided %s after %d rounds of timeouts without a fault",
+				phrase.Who(names, "has", "have"), txnNames[txn], maxRounds)
+		}
+	}
+	return nil
+}
+
+// checkOutage lets time pass while some nodes stay down, and checks only the decisions. Without it,
+// a participant in doubt could give up unnoticed after more timeouts than the search tries.
+func (r *fairRun) checkOutage() *violation {
+	for range maxRounds {
+		if !r.round(false) || r.broken != nil || r.w.numInFlight > 0 {
+			break
+		}
+	}
+	if r.broken != nil && slices.Contains([]Rule{Agreement, Finality, Consent}, r.broken.rule) {
+		return r.broken
+	}
+	return nil
+}
+
+// cost counts the effects of a fair run from an initial world, until all nodes have decided and
+// the last messages have arrived.
+func (m *model) cost(w world) (c Cost) {
+	r := fairRun{model: m, w: w}
+	r.checkTermination()
+	for _, s := range m.replay(w, r.moves, 0).Run {
+		for _, e := range s.Effects {
+			c.Messages += int(bit(e.Kind == wire.Send))
+			c.Records += int(bit(e.Kind == wire.Log))
+		}
+	}
+	return c
+}

@@ -1,0 +1,261 @@
+package check
+
+import "slices"
+
+// maxMoveCost is the most faults in one move: a duplicate or an early timeout, with a crash.
+const maxMoveCost = 2
+
+// vertex is a world with the shortest run that reaches it.
+type vertex struct {
+	key      string
+	move     move  // from the parent
+	parent   int32 // -1 for an initial world
+	depth    int32
+	timeouts uint8 // the free timeouts of the run
+}
+
+// counterexample is a failing run: that of a vertex, followed by some moves.
+type counterexample struct {
+	vertex int32
+	moves  []move
+	length int32
+	broken *violation
+}
+
+// search visits the worlds of a model by the number of faults, and then by the number of steps.
+type search struct {
+	*model
+	maxStates int
+	poll      func(states int) (goOn bool)
+
+	vertices []vertex
+	// levels[f] is the index of the first vertex with f faults. Within a level, the vertices are in
+	// order of depth.
+	levels []int
+	// seen has the fewest free timeouts with which each world has been reached. A later run to that
+	// world has no fewer faults, so it can lead to something new only if it has used fewer timeouts.
+	seen  map[string]uint8
+	fair  fairRun
+	key   []byte
+	found *counterexample // the shortest so far
+}
+
+// faults returns the number of faults of the runs that are being searched.
+func (s *search) faults() int { return len(s.levels) - 1 }
+
+// run searches until a level has a counterexample, or a limit is reached. It returns the highest
+// level that is complete, or -1.
+func (s *search) run() (covered int) {
+	s.seen, s.fair.model = map[string]uint8{}, s.model
+	for faults := 0; faults <= s.MaxFaults; faults++ {
+		s.levels = append(s.levels, len(s.vertices))
+		if faults == 0 {
+			for _, w := range s.initialWorlds() {
+				s.visit(&w, vertex{parent: -1})
+			}
+		}
+		s.searchLevel()
+		if s.found != nil || s.isFull {
+			return faults - 1
+		}
+	}
+	return s.MaxFaults
+}
+
+// searchLevel adds all vertices with s.faults() faults. Each follows from a vertex with cost fewer
+// faults by a move of that cost, so the search merges those levels by depth.
+func (s *search) searchLevel() {
+	var next [maxMoveCost + 1]int // for each cost, the vertex to expand
+	costs := min(s.faults(), maxMoveCost) + 1
+	for cost := range costs {
+		next[cost] = s.levels[s.faults()-cost]
+	}
+	for count := 0; !s.isFull; count++ {
+		best := -1
+		for cost := range costs {
+			end := len(s.vertices)
+			if cost > 0 {
+				end = s.levels[s.faults()-cost+1]
+			}
+			if next[cost] < end && (best < 0 || s.vertices[next[cost]].depth < s.vertices[next[best]].depth) {
+				best = cost
+			}
+		}
+		if best < 0 || s.found != nil && s.vertices[next[best]].depth >= s.found.length {
+			return
+		}
+		if count%1024 == 0 && !s.poll(len(s.seen)) {
+			s.isFull = true
+		}
+		s.expand(int32(next[best]), best)
+		next[best]++
+	}
+}
+
+// expand makes the moves from a vertex that cost exactly the given number of faults.
+func (s *search) expand(from int32, cost int) {
+	w := worldOf([]byte(s.vertices[from].key), len(s.Nodes()))
+	// offer takes a move of the given cost, with the crashes in the middle of it that cost one more.
+	offer := func(mv move, moveCost int) {
+		if moveCost == cost {
+			s.try(from, w, mv)
+		} else if moveCost+1 == cost && s.mayCrash(mv.node) {
+			s.tryCrashesWithin(from, &w, mv)
+		}
+	}
+	if int(w.setUp) < len(s.setup) {
+		offer(s.setup[w.setUp], 0)
+		return
+	}
+	for txn := range s.Txns {
+		if w.requests&(1<<txn) != 0 && !w.nodes[coordinator].isDown {
+			offer(move{event: Request, arg: id(txn)}, 0)
+		}
+	}
+	for _, message := range slices.Compact(slices.Clone(w.messages())) {
+		to := s.messages.values[message].to
+		if w.nodes[to].isDown {
+			offer(move{event: Lose, node: to, arg: message}, 0)
+			continue
+		}
+		offer(move{event: Deliver, node: to, arg: message}, 0)
+		if s.Faults&Loss != 0 {
+			offer(move{event: Lose, node: to, arg: message}, 1)
+		}
+		if s.Faults&Duplication != 0 {
+			offer(move{event: Deliver, node: to, arg: message, isDuplicated: true}, 1)
+		}
+	}
+	for n := range uint8(len(s.Nodes())) {
+		switch {
+		case w.nodes[n].isDown:
+			offer(move{event: Restart, node: n}, 0)
+			continue
+		case w.isQuiet() && s.vertices[from].timeouts < maxFreeTimeouts:
+			offer(move{event: Timeout, node: n}, 0)
+		case !w.isQuiet() && s.Faults&EarlyTimeout != 0:
+			offer(move{event: Timeout, node: n}, 1)
+		}
+		if s.mayCrash(n) {
+			offer(move{event: Crash, node: n}, 1)
+		}
+	}
+}
+
+func (s *search) mayCrash(node uint8) bool {
+	if node == coordinator {
+		return s.Faults&CoordinatorCrash != 0
+	}
+	return s.Faults&ParticipantCrash != 0
+}
+
+// tryCrashesWithin crashes the node after each effect of a move but the last. A crash before the
+// first effect or after the last is a Crash move.
+func (s *search) tryCrashesWithin(from int32, w *world, mv move) {
+	if mv.event == Boot || mv.event == Lose || mv.event == Crash {
+		return
+	}
+	step := s.stepOf(w, mv)
+	for i := 1; step != nil && i < len(step.effects); i++ {
+		mv.crashAfter = uint8(i)
+		s.try(from, *w, mv)
+	}
+}
+
+// try makes a move from the world of a vertex.
+func (s *search) try(from int32, w world, mv move) {
+	if s.isFull {
+		return
+	}
+	parent := &s.vertices[from]
+	v := vertex{move: mv, parent: from, depth: parent.depth + 1, timeouts: parent.timeouts}
+	if mv.event == Timeout && w.isQuiet() {
+		v.timeouts++
+	}
+	if broken := s.apply(&w, mv, s.faults()); broken != nil {
+		s.report(from, []move{mv}, broken)
+		return
+	}
+	s.visit(&w, v)
+}
+
+// visit adds a vertex unless an earlier one covers it, and checks the fair runs from a new world.
+func (s *search) visit(w *world, v vertex) {
+	s.normalize(w)
+	s.key = w.appendKey(s.key[:0], len(s.Nodes()))
+	timeouts, isRepeat := s.seen[string(s.key)]
+	if isRepeat && timeouts <= v.timeouts {
+		return
+	}
+	if !isRepeat && len(s.seen) == s.maxStates {
+		s.isFull = true
+		return
+	}
+	v.key = string(s.key)
+	s.seen[v.key] = v.timeouts
+	s.vertices = append(s.vertices, v)
+	if isRepeat || s.countOwed(w) == 0 {
+		return
+	}
+	index := int32(len(s.vertices) - 1)
+	s.fair.reset(w, s.faults())
+	if broken := s.fair.checkTermination(); broken != nil {
+		s.report(index, s.fair.moves, broken)
+	}
+	isOutage := w.isQuiet() && slices.ContainsFunc(w.nodes[:], func(n node) bool { return n.isDown })
+	if isOutage {
+		s.fair.reset(w, s.faults())
+		if broken := s.fair.checkOutage(); broken != nil {
+			s.report(index, s.fair.moves, broken)
+		}
+	}
+}
+
+// normalize erases what cannot affect the rest of a run, so that more worlds merge: the log of a
+// node that never crashes, which participant has refused, and a crash of a coordinator that has
+// answered.
+func (s *search) normalize(w *world) {
+	for n := range uint8(len(s.Nodes())) {
+		if !s.mayCrash(n) {
+			w.nodes[n].log = 0
+		}
+	}
+	if int(w.setUp) < len(s.setup) {
+		return
+	}
+	refusals, hasAnswered := uint8(0), true
+	for txn := range s.Txns {
+		if w.refuser(txn) != 0 {
+			refusals |= refusalBit(1, txn)
+		}
+		hasAnswered = hasAnswered && w.nodes[coordinator].decisions[txn] != undecided
+	}
+	w.refusals, w.owesAnswer = refusals, w.owesAnswer && !hasAnswered
+}
+
+// report keeps a counterexample if it is the shortest so far. Termination loses a tie, because its
+// run only begins to show the failure.
+func (s *search) report(from int32, moves []move, broken *violation) {
+	if broken == modelFull {
+		return
+	}
+	length := s.vertices[from].depth + int32(len(moves))
+	if broken.rule == Termination {
+		length++
+	}
+	if s.found == nil || length < s.found.length {
+		s.found = &counterexample{from, slices.Clone(moves), length, broken}
+	}
+}
+
+// failure replays the counterexample from its initial world.
+func (s *search) failure() (*Failure, []*step) {
+	var moves []move
+	v := s.vertices[s.found.vertex]
+	for ; v.parent >= 0; v = s.vertices[v.parent] {
+		moves = append(moves, v.move)
+	}
+	slices.Reverse(moves)
+	t := s.replay(worldOf([]byte(v.key), len(s.Nodes())), append(moves, s.found.moves...), s.faults())
+	return t.failure(s.found.broken), t.steps
+}

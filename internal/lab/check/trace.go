@@ -1,0 +1,84 @@
+package check
+
+import (
+	"cmp"
+
+	"conclave/internal/lab/wire"
+)
+
+// trace is a run, with all that a report shows of it.
+type trace struct {
+	Run    []Step
+	steps  []*step // those that the program ran
+	nodes  []Node
+	faults int
+	broken *violation // by the last move
+}
+
+// replay repeats moves that have been made before, and records what happens.
+func (m *model) replay(w world, moves []move, faults int) *trace {
+	t := &trace{faults: faults}
+	for _, mv := range moves {
+		shown := m.describeMove(&w, mv)
+		if mv.event != Lose && mv.event != Crash {
+			s := m.stepOf(&w, mv)
+			if s == nil {
+				break
+			}
+			t.steps = append(t.steps, s)
+			if s.failure == nil {
+				done := cmp.Or(int(mv.crashAfter), len(s.effects))
+				shown.Prints, shown.Effects, shown.CutOff = s.answer.Prints, s.answer.Effects[:done], s.answer.Effects[done:]
+			}
+		}
+		before := w.nodes[mv.node].decisions
+		t.broken = m.apply(&w, mv, faults)
+		for txn, d := range w.nodes[mv.node].decisions {
+			if d == abortedByCrash && before[txn] != d {
+				shown.Aborts = append(shown.Aborts, txnNames[txn])
+			}
+		}
+		t.Run = append(t.Run, shown)
+	}
+	for i, name := range m.Nodes() {
+		n := w.nodes[i]
+		shown := Node{Name: name, IsDown: n.isDown, State: m.states.values[n.state], Log: m.recordsOf(n.log)}
+		for txn := range m.Txns {
+			shown.Decisions = append(shown.Decisions, decisionNames[n.decisions[txn]]+" "+txnNames[txn])
+		}
+		t.nodes = append(t.nodes, shown)
+	}
+	return t
+}
+
+func (m *model) describeMove(w *world, mv move) Step {
+	s := Step{
+		Event: mv.event, Node: int(mv.node), IsDuplicated: mv.isDuplicated,
+		Crashes: mv.event == Crash || mv.crashAfter > 0,
+	}
+	switch mv.event {
+	case Work, Request:
+		s.Txn, s.OK = txnNames[mv.arg], mv.isOK(w)
+	case Deliver, Lose:
+		msg := m.messages.values[mv.arg]
+		s.From, s.Body = int(msg.from), msg.body
+	}
+	return s
+}
+
+// failure describes the trace of a counterexample. The trace's own violation is preferred to the
+// one that the search found, because the search forgets who has refused, and which aborts were crashes.
+func (t *trace) failure(found *violation) *Failure {
+	v, last := cmp.Or(t.broken, found), t.steps[len(t.steps)-1]
+	f := &Failure{
+		Rule: v.rule, Summary: v.summary, Txn: v.txn,
+		Run: t.Run, Faults: t.faults, Nodes: t.nodes, Input: last.input,
+	}
+	if v.failure != nil {
+		f.Advice, f.Output = v.failure.Advice, last.answer.Prints
+		if f.CannotRun = v.failure.Kind == wire.CannotRun; f.CannotRun {
+			f.Summary, f.Run, f.Nodes, f.Input = "the program "+v.failure.What, nil, nil, ""
+		}
+	}
+	return f
+}

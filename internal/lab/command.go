@@ -1,0 +1,126 @@
+// Package lab is the command `conclave lab`, in which students write two-phase commit in any
+// language, and get the shortest run that breaks it.
+//
+//	wire     the protocol between the lab and a student's program
+//	process  runs the program, and explains its misbehaviour
+//	check    the model checker: stages, rules and search
+//	report   the results as text, SVG, JSON and JUnit
+//	starter  the programs that students begin with
+package lab
+
+import (
+	_ "embed"
+	"errors"
+	"flag"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"conclave/internal/lab/check"
+	"conclave/internal/lab/starter"
+	"conclave/internal/text/kvtext"
+	"conclave/internal/text/phrase"
+	"conclave/repl"
+	"conclave/repl/command"
+)
+
+const labName = "2pc"
+
+const labList = `2pc   write two-phase commit in any language, and see the shortest run that
+      breaks it
+
+conclave lab 2pc prints the task.
+`
+
+//go:embed task.txt
+var task string
+
+// The exit codes.
+const (
+	exitFailed    = 1
+	exitCannotRun = 2
+)
+
+type options struct {
+	language   string
+	stage      int // 0 for all
+	svg, junit string
+	isJSON     bool
+}
+
+// Command returns the command `conclave lab`.
+func Command() *command.Command {
+	opts := new(options)
+	return &command.Command{
+		Name:    "lab",
+		Summary: "write two-phase commit, and see the run that breaks it",
+		Usage:   []string{"lab [2pc]", "lab 2pc --start LANGUAGE [FOLDER]", "lab 2pc -- PROGRAM [ARGUMENT ...]"},
+		Help: `Lists the labs, prints the task of one, writes a starter, or checks a solution.
+A solution is a program in any language. The lab searches its runs in nine
+stages, up to the first that fails, and draws the shortest failing run.
+
+  conclave lab 2pc --start python
+  conclave lab 2pc -- python3 mine.py`,
+		Tail: `The exit code is 1 if a stage fails, and 2 if the program cannot be run.
+The program runs with your rights: check the code of others in a container.`,
+		YieldsToFile: true,
+		Flags:        func(_ *repl.Options, f *flag.FlagSet) { opts.declare(f) },
+		Run:          opts.run,
+	}
+}
+
+func (opts *options) declare(f *flag.FlagSet) {
+	*opts = options{}
+	languages := phrase.Or(starter.Languages())
+	f.Func("start", "write a starter in `LANGUAGE`: "+languages, func(v string) error {
+		if opts.language = v; !slices.Contains(starter.Languages(), v) {
+			return errors.New("takes " + languages)
+		}
+		return nil
+	})
+	f.Func("stage", "run only stage `N`", func(v string) (err error) {
+		opts.stage, err = strconv.Atoi(v)
+		if err != nil || opts.stage < 1 || opts.stage > len(check.Stages) {
+			return fmt.Errorf("takes a number from 1 to %d", len(check.Stages))
+		}
+		return nil
+	})
+	f.StringVar(&opts.svg, "svg", "", "draw the failing run into `FILE`")
+	f.BoolVar(&opts.isJSON, "json", false, "run all stages, and print Gradescope's results.json")
+	f.StringVar(&opts.junit, "junit", "", "run all stages, and write a JUnit XML report to `FILE`")
+}
+
+func (opts *options) run(o *repl.Options, args []string) int {
+	hasCheckFlag := *opts != options{language: opts.language}
+	switch {
+	case len(args) == 0 && *opts == options{}:
+		return o.Print(labList)
+	case len(args) == 0:
+		return command.Usage(o, "lab", "name the lab: conclave lab %s", labName)
+	case args[0] != labName:
+		return command.Usage(o, "lab", "there is no lab %s. The only one is %s", args[0], labName)
+	case opts.language != "" && (hasCheckFlag || len(args) > 2):
+		return command.Usage(o, "lab", "--start takes a language and a folder, and no program or other flag")
+	case opts.language != "":
+		return opts.writeStarter(o, append(args, ".")[1])
+	case len(args) > 1:
+		return opts.check(o, args[1:])
+	case hasCheckFlag:
+		return command.Usage(o, "lab", "name your program: conclave lab %s -- python3 mine.py", labName)
+	}
+	return o.Print(task)
+}
+
+func (opts *options) writeStarter(o *repl.Options, folder string) int {
+	path, commandLine, err := starter.Write(opts.language, folder)
+	if err != nil {
+		return printError(o, err)
+	}
+	return o.Print(fmt.Sprintf("Wrote %s. Read the task, fill in the handlers, and check them:\n\n"+
+		"  conclave lab %s\n  conclave lab %[2]s -- %s\n", kvtext.Escape(path), labName, kvtext.Escape(commandLine)))
+}
+
+func printError(o *repl.Options, err error) int {
+	fmt.Fprintf(o.Stderr, "conclave: %s\n", kvtext.Escape(err.Error()))
+	return exitCannotRun
+}

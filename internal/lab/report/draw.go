@@ -1,0 +1,246 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"conclave/internal/lab/check"
+	"conclave/internal/lab/wire"
+	"conclave/internal/text/kvtext"
+	"conclave/internal/text/phrase"
+	"conclave/repl/diagram"
+)
+
+// maxRows is the number of rows of a diagram beyond which its middle is left out.
+const maxRows = 150
+
+// row is a row of a diagram whose position may still change. Column 0 is the client's, and column
+// n+1 that of node n.
+type row struct {
+	diagram.Item
+	body  string // of a message
+	other *row   // see diagram.Item.Other
+	print string // debug output, in full
+}
+
+// touches reports whether the row is an event on a column's lifeline.
+func (r *row) touches(column int) bool {
+	switch r.Kind {
+	case diagram.Arrow, diagram.Refused:
+		return column == r.From || column == r.To
+	case diagram.Arrives:
+		return column == r.To
+	}
+	return column == r.From
+}
+
+// drawing turns a run into rows.
+type drawing struct {
+	stage    check.Stage
+	rows     []*row
+	inFlight []*row // the rows in which they were sent
+	isDown   [5]bool
+}
+
+func draw(stage check.Stage, run []check.Step) *drawing {
+	d := &drawing{stage: stage}
+	for _, s := range run {
+		d.addEvent(s)
+		column := s.Node + 1
+		for _, line := range s.Prints {
+			line = clean(line)
+			d.mark(diagram.Word, column, diagram.Dim, "» "+line).print = line
+		}
+		for _, e := range s.Effects {
+			d.addEffect(column, e)
+		}
+		if s.Crashes {
+			text := "crashes"
+			if len(s.Aborts) > 0 {
+				text = "crashes with no record: aborts"
+			}
+			d.mark(diagram.Crash, column, diagram.Bad, text)
+			d.isDown[column] = true
+		}
+	}
+	if extra := len(d.rows) - maxRows; extra > 1 {
+		gap := &row{Item: diagram.Item{Kind: diagram.Again, Labels: []string{fmt.Sprintf("%d rows are left out", extra)}}}
+		d.rows = slices.Replace(d.rows, maxRows*2/3, maxRows*2/3+extra, gap)
+	}
+	return d
+}
+
+func (d *drawing) add(kind diagram.Kind, from, to int, tone diagram.Tone, label string) *row {
+	r := &row{Item: diagram.Item{Kind: kind, From: from, To: to, Tone: tone, Labels: []string{label}}}
+	d.rows = append(d.rows, r)
+	return r
+}
+
+func (d *drawing) mark(kind diagram.Kind, column int, tone diagram.Tone, label string) *row {
+	return d.add(kind, column, column, tone, label)
+}
+
+// withTxn adds the name of a transaction to a label, if the stage has several.
+func withTxn(stage check.Stage, label, txn string) string {
+	if stage.Txns == 1 || txn == "" {
+		return label
+	}
+	return label + " " + phrase.Cut(clean(txn), 8)
+}
+
+// labelOf returns the label of a body or a record: its type, or else its JSON.
+func labelOf(stage check.Stage, value string) string {
+	label := cmp.Or(strings.ToUpper(wire.Field(value, "type")), value)
+	return withTxn(stage, phrase.Cut(clean(label), 30), wire.Field(value, "txn"))
+}
+
+// clean makes a program's text safe for a terminal.
+func clean(text string) string { return kvtext.Escape(strings.ReplaceAll(text, "\t", "    ")) }
+
+func (d *drawing) addEvent(s check.Step) {
+	column := s.Node + 1
+	switch s.Event {
+	case check.Restart:
+		d.mark(diagram.Recovery, column, diagram.Plain, "restarts")
+		d.isDown[column] = false
+	case check.Work:
+		text, tone := withTxn(d.stage, "work", s.Txn)+": ok", diagram.Dim
+		if !s.OK {
+			text, tone = withTxn(d.stage, "work", s.Txn)+": not ok", diagram.Bad
+		}
+		d.mark(diagram.Word, column, tone, text)
+	case check.Request:
+		d.add(diagram.Arrow, 0, column, diagram.Plain, withTxn(d.stage, "request", s.Txn))
+	case check.Timeout:
+		d.mark(diagram.Word, column, diagram.Doubt, "timeout")
+	case check.Deliver, check.Lose:
+		i := slices.IndexFunc(d.inFlight, func(r *row) bool {
+			return r.From == s.From+1 && r.To == column && r.body == s.Body
+		})
+		sent := d.inFlight[i]
+		if !s.IsDuplicated {
+			d.inFlight = slices.Delete(d.inFlight, i, i+1)
+		}
+		if s.Event == check.Deliver {
+			d.deliver(sent)
+		} else {
+			d.lose(sent)
+		}
+	}
+}
+
+// isIdleAfter reports whether nothing has happened on a column since a row.
+func (d *drawing) isIdleAfter(r *row, column int) bool {
+	later := d.rows[slices.Index(d.rows, r)+1:]
+	return !slices.ContainsFunc(later, func(r *row) bool { return r.touches(column) })
+}
+
+// deliver draws the arrival of a message. The message takes one row if that keeps the order of the
+// events on both lifelines, and otherwise two.
+func (d *drawing) deliver(sent *row) {
+	label := sent.Labels[0]
+	switch {
+	case sent.From == sent.To:
+		d.mark(diagram.Word, sent.To, diagram.Plain, "receives "+label)
+	case sent.Kind != diagram.UnderWay:
+		again := d.add(diagram.Arrives, sent.From, sent.To, diagram.Doubt, label+" again")
+		again.Labels, again.other = append(again.Labels, label), sent
+	case d.isIdleAfter(sent, sent.To):
+		sent.Kind = diagram.Arrow
+	case d.isIdleAfter(sent, sent.From):
+		sent.Kind = diagram.Arrow
+		d.rows = append(slices.DeleteFunc(d.rows, func(r *row) bool { return r == sent }), sent)
+	default:
+		sent.Kind, sent.other = diagram.Leaves, d.add(diagram.Arrives, sent.From, sent.To, sent.Tone, label)
+		sent.other.other = sent
+	}
+}
+
+func (d *drawing) lose(sent *row) {
+	switch {
+	case sent.Kind != diagram.UnderWay && sent.From != sent.To: // only its duplicate is lost
+	case d.isDown[sent.To] && d.isIdleAfter(sent, sent.To) && sent.From != sent.To:
+		sent.Kind, sent.Tone = diagram.Refused, diagram.Bad
+	default:
+		sent.Kind, sent.Tone = diagram.Lost, diagram.Bad
+	}
+}
+
+func (d *drawing) addEffect(column int, e wire.Effect) {
+	switch e.Kind {
+	case wire.Log:
+		d.mark(diagram.Synced, column, diagram.Plain, labelOf(d.stage, e.Value))
+	case wire.Send:
+		kind, to := diagram.UnderWay, slices.Index(d.stage.Nodes(), e.To)+1
+		if to == column {
+			kind = diagram.Itself
+		}
+		sent := d.add(kind, column, to, diagram.Plain, labelOf(d.stage, e.Value))
+		sent.body, d.inFlight = e.Value, append(d.inFlight, sent)
+	case wire.Decide:
+		verb, outcome, tone := "commits", "committed", diagram.Good
+		if e.Value == "abort" {
+			verb, outcome, tone = "aborts", "aborted", diagram.Bad
+		}
+		if column == 1 {
+			d.add(diagram.Arrow, column, 0, tone, withTxn(d.stage, outcome, e.Txn))
+		} else {
+			d.mark(diagram.Word, column, tone, withTxn(d.stage, verb, e.Txn))
+		}
+	}
+}
+
+// diagram returns the rows as a diagram about a transaction.
+func (d *drawing) diagram(txn string) *diagram.Diagram {
+	nodes := d.stage.Nodes()
+	out := &diagram.Diagram{Coordinator: nodes[0], Participants: nodes[1:]}
+	out.Txn, _ = phrase.ParseTxn(cmp.Or(txn, "T1"))
+	for _, name := range append([]string{diagram.Client}, nodes...) {
+		out.Columns = append(out.Columns, diagram.Column{Name: name})
+	}
+	lives := make([]diagram.Life, len(out.Columns))
+	for i, r := range d.rows {
+		item := r.Item
+		if item.Other = slices.Index(d.rows, r.other); r.other != nil && item.Other < 0 {
+			item.Other = i // the other row is left out
+		}
+		switch item.Kind {
+		case diagram.Crash:
+			lives[item.From] = diagram.Down
+		case diagram.Recovery:
+			lives[item.From] = diagram.Up
+		}
+		out.Rows = append(out.Rows, diagram.Row{Items: []diagram.Item{item}, Lives: slices.Clone(lives)})
+	}
+	return out
+}
+
+// lines returns the diagram as text, with its legend. Debug output that is too long for a label
+// gets lines of its own.
+func (d *drawing) lines() (lines []string) {
+	const longestLabel = 32
+	for _, line := range d.diagram("").Lines(width) {
+		if line.Row < 0 || phrase.Width(d.rows[line.Row].print) <= longestLabel {
+			lines = append(lines, line.String())
+			continue
+		}
+		r := d.rows[line.Row]
+		lines = append(lines, split("   │ "+d.stage.Nodes()[r.From-1]+" » ", "   │      ", r.print)...)
+	}
+	var legend []string
+	for _, entry := range []struct {
+		text  string
+		shows func(*row) bool
+	}{
+		{"● log record", func(r *row) bool { return r.Kind == diagram.Synced }},
+		{"╌ message in flight", func(r *row) bool { return r.Kind == diagram.UnderWay || r.Kind == diagram.Arrives }},
+		{"» your output", func(r *row) bool { return r.print != "" }},
+	} {
+		if slices.ContainsFunc(d.rows, entry.shows) {
+			legend = append(legend, entry.text)
+		}
+	}
+	return append(lines, phrase.Fill(legend, "   ", width)...)
+}

@@ -1,0 +1,306 @@
+// Package report describes the results of the lab's stages: as text of 80 columns, as a picture,
+// and for graders. All that a student's program has written passes through clean.
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"conclave/internal/lab/check"
+	"conclave/internal/lab/wire"
+	"conclave/internal/text/lazy"
+	"conclave/internal/text/phrase"
+)
+
+const width = 80
+
+var ruleTexts = map[check.Rule]string{
+	check.Agreement:       "All decisions on a transaction are equal.",
+	check.Finality:        "No node changes its decision.",
+	check.Consent:         "A commit needs ok at every participant.",
+	check.NoNeedlessAbort: "With every ok and no fault, the transaction commits.",
+	check.Termination:     "Once faults stop and all nodes are up, all decide.",
+	check.Program:         "No exception, no malformed effect, no limit exceeded.",
+	check.Determinism:     "The same input gets the same answer.",
+	check.FiniteState:     "A stage counts only if the search finishes all runs with at most one fault.",
+}
+
+// text builds a report from paragraphs.
+type text struct{ strings.Builder }
+
+func (t *text) lines(lines ...string) {
+	for _, line := range lines {
+		t.WriteString(strings.TrimRight(line, " ") + "\n")
+	}
+}
+
+func (t *text) wrap(format string, args ...any) {
+	t.lines(phrase.Break(clean(fmt.Sprintf(format, args...)), width)...)
+}
+
+func (t *text) paragraph(format string, args ...any) {
+	t.lines("")
+	t.wrap(format, args...)
+}
+
+// split breaks text anywhere, so that its spaces are kept. The first line begins with head, and the
+// others with indent.
+func split(head, indent, text string) (lines []string) {
+	for text = clean(text); ; head = indent {
+		part := phrase.Head(text, width-phrase.Width(head))
+		lines = append(lines, head+part)
+		if text = text[len(part):]; text == "" {
+			return lines
+		}
+	}
+}
+
+// Headline returns the line that says whether a stage has passed, and what was searched.
+func Headline(r check.Result) string {
+	verdict, detail := "FAIL", ""
+	switch f := r.Failure; {
+	case f == nil && r.Covered < r.Stage.MaxFaults:
+		verdict = "PASS"
+		detail = fmt.Sprintf("state limit: all runs with %d of %d faults", r.Covered, r.Stage.MaxFaults)
+	case f == nil:
+		verdict = "PASS"
+		detail = fmt.Sprintf("%7s states, %s", phrase.Number(r.States), faultsText("up to ", r.Covered))
+	case f.Run != nil:
+		detail = "the shortest failing run has " + faultsText("", f.Faults)
+	}
+	line := fmt.Sprintf("%s  %d %-31s %s", verdict, r.Stage.Number, r.Stage.Name, detail)
+	return strings.TrimRight(line, " ") + "\n"
+}
+
+func faultsText(prefix string, faults int) string {
+	if faults == 0 {
+		return "no fault"
+	}
+	return prefix + phrase.Count(faults, "fault")
+}
+
+// Stage returns the headline of a stage, and the details of its failure.
+func Stage(r check.Result) string {
+	f := r.Failure
+	if f == nil {
+		return Headline(r)
+	}
+	t := new(text)
+	if f.CannotRun {
+		t.wrap("The lab cannot run: %s.", f.Summary)
+	} else {
+		t.WriteString(Headline(r))
+		t.paragraph("%s", ruleLine(f))
+		t.wrap("Here %s.", f.Summary)
+	}
+	if drawn := draw(r.Stage, f.Run); len(drawn.rows) > 0 {
+		t.lines("")
+		t.lines(drawn.lines()...)
+		for _, note := range notes(r) {
+			t.paragraph("%s", note)
+		}
+		t.nodes(f.Nodes)
+	}
+	t.output(f)
+	if f.Advice != "" {
+		t.paragraph("%s", f.Advice)
+	}
+	if f.Input != "" {
+		t.paragraph("To repeat the step in a debugger, give your program this line:")
+		t.lines(f.Input) // not broken, so that it can be copied
+	}
+	if lesson := lessonFor(f); lesson != "" {
+		t.paragraph("This lesson explains the matter: conclave lesson %s", lesson)
+	}
+	return t.String()
+}
+
+func ruleLine(f *check.Failure) string {
+	if f.Rule == check.FiniteState {
+		return "Too many states. " + ruleTexts[f.Rule]
+	}
+	return fmt.Sprintf("Broken rule: %s. %s", f.Rule, ruleTexts[f.Rule])
+}
+
+// mentionsEffect matches debug output that may be meant as an effect.
+var mentionsEffect = lazy.Regexp(`\{\s*["']?(log|send|decide)["']?\s*:`)
+
+// notes returns what the diagram cannot show.
+func notes(r check.Result) (notes []string) {
+	f := r.Failure
+	for _, s := range f.Run {
+		name := r.Stage.Nodes()[s.Node]
+		if len(s.CutOff) > 0 {
+			notes = append(notes, fmt.Sprintf("The crash came before %s could %s.", name, effectsText(r.Stage, s.CutOff)))
+		}
+		if len(s.Aborts) > 0 {
+			notes = append(notes, fmt.Sprintf(`When %s crashed, it had not decided, and no record in its log `+
+				`had "txn":%q. So its work was lost, which counts as an abort.`, name, s.Aborts[0]))
+		}
+		if slices.ContainsFunc(s.Prints, mentionsEffect().MatchString) {
+			notes = append(notes, "Some of your output looks like an effect, but is none. An effect is JSON "+
+				"on standard output, on a line of its own.")
+		}
+	}
+	if f.Rule == check.Termination {
+		notes = append(notes, `The diagram ends after the first round of timeouts that brought no decision. `+
+			`A node has decided when it has printed "decide"; a log record is not enough.`)
+	}
+	var distinct []string
+	for _, note := range notes {
+		if !slices.Contains(distinct, note) {
+			distinct = append(distinct, note)
+		}
+	}
+	return distinct
+}
+
+func effectsText(stage check.Stage, effects []wire.Effect) string {
+	var texts []string
+	for _, e := range effects {
+		switch e.Kind {
+		case wire.Log:
+			texts = append(texts, "log "+labelOf(stage, e.Value))
+		case wire.Send:
+			texts = append(texts, "send "+labelOf(stage, e.Value)+" to "+e.To)
+		case wire.Decide:
+			texts = append(texts, withTxn(stage, "decide "+e.Value, e.Txn))
+		}
+	}
+	return phrase.And(texts)
+}
+
+// nodes writes each node's decisions, state and log.
+func (t *text) nodes(nodes []check.Node) {
+	const indent, longest, mostRecords = "           ", 600, 12
+	t.paragraph("At the end of the run:")
+	for _, n := range nodes {
+		state := phrase.Cut(n.State, longest)
+		if n.IsDown {
+			state = "none, as the node is down"
+		}
+		t.lines(fmt.Sprintf("%-3s %s", n.Name, phrase.And(n.Decisions)))
+		t.lines(split("    state: ", indent, state)...)
+		records := n.Log
+		if extra := len(records) - mostRecords; extra > 1 {
+			records = append(records[:mostRecords:mostRecords], fmt.Sprintf("and %d more records", extra))
+		} else if len(records) == 0 {
+			records = []string{"empty"}
+		}
+		head := "    log:   "
+		for _, record := range records {
+			t.lines(split(head, indent, phrase.Cut(record, longest))...)
+			head = indent
+		}
+	}
+}
+
+// address matches what differs between two traces of the same exception.
+var address = lazy.Regexp(`0x[0-9a-f]{8,}`)
+
+// output writes the output of a step that did not end, or the two answers to one input.
+func (t *text) output(f *check.Failure) {
+	blocks := []struct {
+		title string
+		lines []string
+	}{{"The program printed:", f.Output}, {"One answer:", f.Answers[0]}, {"Another answer:", f.Answers[1]}}
+	for _, block := range blocks {
+		if len(block.lines) > 0 {
+			t.paragraph("%s", block.title)
+		}
+		for _, line := range block.lines {
+			t.lines(split("  ", "    ", address().ReplaceAllString(phrase.Cut(line, 1000), "0x…"))...)
+		}
+	}
+}
+
+// lessonFor returns the name of the lesson that explains a failure, or "".
+func lessonFor(f *check.Failure) string {
+	if len(f.Run) == 0 {
+		return ""
+	}
+	last := f.Run[len(f.Run)-1]
+	switch {
+	case f.Rule == check.Program && last.Event == check.Boot:
+		return ""
+	case f.Rule == check.Agreement && slices.ContainsFunc(f.Run, isUnilateralAbort) && !hasCrash(f.Run, true):
+		return "in-doubt"
+	case hasCrash(f.Run, false):
+		return "crash-table"
+	case f.Faults > 0:
+		return "lost-messages"
+	}
+	return "two-phase"
+}
+
+func hasCrash(run []check.Step, ofParticipant bool) bool {
+	return slices.ContainsFunc(run, func(s check.Step) bool { return s.Crashes && (s.Node > 0 || !ofParticipant) })
+}
+
+func isUnilateralAbort(s check.Step) bool {
+	isAbort := func(e wire.Effect) bool { return e.Kind == wire.Decide && e.Value == "abort" }
+	return s.Event == check.Timeout && s.Node > 0 && slices.ContainsFunc(s.Effects, isAbort)
+}
+
+// SVG returns the failing run of a stage as a picture, or "" if the stage has none.
+func SVG(r check.Result) string {
+	f := r.Failure
+	if f == nil {
+		return ""
+	}
+	d := draw(r.Stage, f.Run).diagram(f.Txn)
+	if d.Empty() {
+		return ""
+	}
+	title := fmt.Sprintf("Stage %d, %s. %s", r.Stage.Number, r.Stage.Name, ruleLine(f))
+	for _, note := range append([]string{title, "Here " + f.Summary + "."}, notes(r)...) {
+		d.Notes = append(d.Notes, phrase.Break(clean(note), 100)...)
+	}
+	return d.SVG()
+}
+
+// The costs of presumed abort with two participants, of which one refuses in the abort. A commit
+// has PREPARE, a vote, COMMIT and an acknowledgement for each participant, and two records at each
+// node. An abort has no acknowledgement, and only the record of the participant that voted yes.
+var (
+	presumedAbortCommit = check.Cost{Messages: 8, Records: 6}
+	presumedAbortAbort  = check.Cost{Messages: 5, Records: 1}
+)
+
+// Summary returns the text that follows the stages if all of them have passed.
+func Summary(results []check.Result) string {
+	t := new(text)
+	states, subject := 0, "All "+phrase.Count(len(results), "stage")+" pass"
+	if len(results) == 1 {
+		subject = fmt.Sprintf("Stage %d passes", results[0].Stage.Number)
+	}
+	var measured *check.Result
+	var limited []string
+	for _, r := range results {
+		states += r.States
+		if r.Stage.HasRefusals && r.Stage.Participants == 2 && r.Stage.Txns == 1 {
+			measured = cmp.Or(measured, &r)
+		}
+		if r.Covered < r.Stage.MaxFaults {
+			limited = append(limited, fmt.Sprintf("Stage %d reached its limit at %s states, so it covered only the "+
+				"runs with %s completely.", r.Stage.Number, phrase.Number(r.States), faultsText("up to ", r.Covered)))
+		}
+	}
+	t.paragraph("%s. No rule is broken in %s states, which cover every order of delivery with the faults shown. %s",
+		subject, phrase.Number(states), strings.Join(limited, " "))
+	if measured != nil {
+		t.lines("", fmt.Sprintf("%-24s%-28s%s", "Without faults", "your protocol", "presumed abort"))
+		t.costs("a commit", measured.Commit, presumedAbortCommit)
+		t.costs("an abort (p2 refuses)", measured.Abort, presumedAbortAbort)
+	}
+	return t.String()
+}
+
+func (t *text) costs(name string, own, reference check.Cost) {
+	format := func(c check.Cost) string {
+		return phrase.Count(c.Messages, "message") + ", " + phrase.Count(c.Records, "log write")
+	}
+	t.lines(fmt.Sprintf("%-24s%-27s %s", name, format(own), format(reference)))
+}
