@@ -118,7 +118,7 @@ func (m *model) View() string {
 	if m.w == 0 || m.h == 0 {
 		return ""
 	}
-	m.ui.Hints = m.hints()
+	m.ui.Hints, m.ui.Opening = m.hints(), m.opening()
 	return screen.Screen(m.displayedScene(), &m.ui, m.w, m.h, m.styles)
 }
 

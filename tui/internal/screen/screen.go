@@ -29,6 +29,7 @@ func Paint(s *scene.Scene, ui *UI, w, h int, st *style.Styles) *canvas.Canvas {
 		p.drawNodeStrip()
 		p.drawCards()
 		p.drawPicture()
+		p.drawOpening()
 		p.drawDivider()
 		p.drawResults()
 		p.drawCaption()

@@ -1,0 +1,34 @@
+package screen
+
+import (
+	"conclave/internal/text/phrase"
+	"conclave/tui/canvas"
+	"conclave/tui/style"
+)
+
+// Opening is the title page of a lesson.
+type Opening struct{ Heading, Title, Summary string }
+
+// drawOpening draws the title page, if there is one, over the empty cards and the picture.
+func (p *painter) drawOpening() {
+	o := p.ui.Opening
+	if o == nil {
+		return
+	}
+	const widest = 66
+	top, width := p.at.strip.Y, min(p.c.W-4, widest)
+	a := p.c.At(canvas.Rect{Y: top, W: p.c.W, H: p.at.picture.Bottom() - top})
+	a.Fill(style.Text)
+	lines := []span{{o.Heading, style.Dim}, {}}
+	for _, line := range phrase.Break(o.Title, width) {
+		lines = append(lines, span{line, style.Accent})
+	}
+	lines = append(lines, span{})
+	for _, line := range phrase.Break(o.Summary, width) {
+		lines = append(lines, span{line, style.Speech})
+	}
+	x, y := (a.W-width)/2, max((a.H-len(lines))/2, 0)
+	for i, line := range lines {
+		a.Put(x, y+i, line.text, line.ink)
+	}
+}

@@ -1,0 +1,41 @@
+package tui
+
+import (
+	"fmt"
+
+	"conclave/internal/course/syllabus"
+	"conclave/internal/text/phrase"
+	"conclave/repl/lang"
+	"conclave/repl/lesson"
+	"conclave/tui/internal/screen"
+)
+
+// opening returns the title page of a lesson in which nothing has happened yet, and otherwise nil.
+func (m *model) opening() *screen.Opening {
+	isUntouched := m.scene.Script.Done == 0 && len(m.scene.Events) == 0 && !m.scene.OffScript
+	isInspecting := m.cardSelected || m.ui.Focus != screen.Focus{} || m.scene.Step.Tables != nil
+	script := m.questions.script
+	if script == nil {
+		script = m.world.Script
+	}
+	if !isUntouched || isInspecting || script == nil {
+		return nil
+	}
+	l := lesson.Of(script.Name, script.Source())
+	if l.Number == 0 {
+		return nil
+	}
+	size, questions := phrase.Count(m.scene.Step.Count, "step"), 0
+	for _, st := range script.Statements() {
+		if _, is := st.Node.(lang.Ask); is {
+			questions++
+		}
+	}
+	if questions > 0 {
+		size += ", " + phrase.Count(questions, "question")
+	}
+	return &screen.Opening{
+		Heading: fmt.Sprintf("Lesson %d · %s", l.Number, size),
+		Title:   lang.Escape(l.Title), Summary: syllabus.Summary(l.Name),
+	}
+}
