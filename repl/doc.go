@@ -35,13 +35,14 @@
 //
 // # Subpackages
 //
-//	the language    lang, sql, sheet, session, result, phrase
+//	the language    lang, sql, sheet, session, result
 //	the program     command, terminal, lesson, tape, stores
 //	workloads       load, bench, saga, service, once
 //	checkers        check, history, jepsen, edn, schedule, fuzz, explore
 //	explanations    explain, diagram, handout, compare
 //	snapshots       rewind
 //	test helpers    repltest, golden
+//	deprecated      phrase, sql/syntax
 //
 // Source: no-color.org.
 package repl

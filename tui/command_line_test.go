@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/tui/panel"
+	"conclave/tui/internal/screen"
 )
 
 func (s *harness) paste(text string) *harness {
@@ -44,7 +44,7 @@ func TestLongTableScrolls(t *testing.T) {
 
 func TestOverlayContentIsBounded(t *testing.T) {
 	s := newHarness(t, "", 80, 24)
-	s.m.pushOverlay(panel.Overlay{Kind: panel.Words, Text: make([]string, 100_000)})
+	s.m.pushOverlay(screen.Overlay{Kind: screen.Words, Text: make([]string, 100_000)})
 	s.press("end").shows("… 90000 more lines")
 }
 

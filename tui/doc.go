@@ -34,7 +34,7 @@
 //	picture          exports a canvas as SVG
 //	quiet            keeps Bubble Tea from querying the terminal at startup
 //	layout           computes the usual position of each part of the screen
-//	panel            forwards its released names to internal/screen
+//	panel            is deprecated, and forwards to internal/screen
 //
 // # Sharing the terminal with the prompt
 //

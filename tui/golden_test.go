@@ -12,7 +12,7 @@ import (
 
 	"conclave/internal/testutil/testsize"
 	"conclave/internal/text/phrase"
-	"conclave/tui/panel"
+	"conclave/tui/internal/screen"
 )
 
 // update reports whether -update, which teatest defines, was given.
@@ -105,7 +105,7 @@ var goldenScreens = []struct {
 	}},
 	{"diagram", latencyScript, func(s *harness) {
 		s.press("g")
-		s.m.ui.Focus.Panel = panel.Diagram
+		s.m.ui.Focus.Panel = screen.Diagram
 		s.press("enter")
 	}},
 	{"command", inDoubtScript, func(s *harness) { s.press("space", "space", ":KILL ", "tab") }},

@@ -16,7 +16,7 @@ import (
 	"conclave/repl/session"
 	"conclave/repl/terminal"
 	"conclave/tui/drive"
-	"conclave/tui/panel"
+	"conclave/tui/internal/screen"
 	"conclave/tui/picture"
 	"conclave/tui/style"
 )
@@ -158,7 +158,7 @@ func (s *harness) screen() string { return s.m.View() }
 // svg returns the screen in colour.
 func (s *harness) svg(title string) string {
 	st := style.New(s.m.styles.Name, style.True)
-	return picture.SVG(panel.Paint(s.m.displayedScene(), &s.m.ui, s.m.w, s.m.h, st), st, title)
+	return picture.SVG(screen.Paint(s.m.displayedScene(), &s.m.ui, s.m.w, s.m.h, st), st, title)
 }
 
 // shows checks that the screen contains each of texts.

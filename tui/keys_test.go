@@ -6,7 +6,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/tui/panel"
+	"conclave/tui/internal/screen"
 )
 
 func burstOf(runes string) tea.KeyMsg {
@@ -158,7 +158,7 @@ func TestFilterThemeAndFocus(t *testing.T) {
 	if s.m.ui.Filter.Text != "" {
 		t.Error("esc did not clear the filter")
 	}
-	for range panel.Panels {
+	for range screen.Panels {
 		s.press("tab", "tab", "tab")
 	}
 	s.press("1", "l").shows("[n2]").press("h").shows("[n1]").press("3", "enter")

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/tui/panel"
+	"conclave/tui/internal/screen"
 	"conclave/tui/picture"
 	"conclave/tui/style"
 )
@@ -28,9 +28,9 @@ func TestTablesAppearTogether(t *testing.T) {
 }
 
 // inColour returns the screen with its colours.
-func (s *harness) inColour() (screen string, st *style.Styles) {
+func (s *harness) inColour() (text string, st *style.Styles) {
 	st = style.New("dark", style.True)
-	return panel.Screen(s.m.displayedScene(), &s.m.ui, s.m.w, s.m.h, st), st
+	return screen.Screen(s.m.displayedScene(), &s.m.ui, s.m.w, s.m.h, st), st
 }
 
 func TestRaftEntriesAreColouredByTerm(t *testing.T) {
@@ -89,7 +89,7 @@ func TestSplitHint(t *testing.T) {
 func TestReadmePicture(t *testing.T) {
 	s := newHarness(t, "in-doubt", 120, 40).pressUntil("space", "She must wait")
 	st := style.New("dark", style.True)
-	c := panel.Paint(s.m.displayedScene(), &s.m.ui, s.m.w, s.m.h, st)
+	c := screen.Paint(s.m.displayedScene(), &s.m.ui, s.m.w, s.m.h, st)
 	const path = "pictures/in-doubt.svg"
 	svg := picture.SVG(c, st,
 		"coordinator n3 crashed after deciding: n1 and n2 are in doubt, and Carol waits")

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/tui/panel"
+	"conclave/tui/internal/screen"
 )
 
 // rowOf returns the first row of the screen that contains text.
@@ -61,14 +61,14 @@ func TestMessageOverlayKeepsArrowVisible(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 40}} {
 		s := newHarness(t, latencyScript, size[0], size[1]).pressUntil("space", "joe 9").
 			press("space").pressUntil("n", "PREPARE joe")
-		s.m.ui.Focus = panel.Focus{Panel: panel.Wire}
+		s.m.ui.Focus = screen.Focus{Panel: screen.Wire}
 		s.press("enter").shows("D drops it.", "PREPARE")
 	}
 }
 
 func TestExpectationsAreHiddenUntilRun(t *testing.T) {
 	s := newHarness(t, "PUT bob 1 => OK\nGET bob => 1; GET joe => NIL\nEXPECT NIL\nGET ann\n", 120, 40)
-	s.m.ui.Focus = panel.Focus{Panel: panel.Script}
+	s.m.ui.Focus = screen.Focus{Panel: screen.Script}
 	s.hides("=>", "NIL").shows("GET bob; GET joe")
 	s.press("enter").hides("=>", "NIL").press("esc", "space", "space", "space")
 	s.press("enter").shows("GET bob => 1")

@@ -11,7 +11,6 @@ import (
 	_ "conclave/engine/enginetest/steady"
 	"conclave/internal/sql/parse"
 	"conclave/internal/text/kvtext"
-	"conclave/repl/sql/syntax"
 )
 
 var canonicalCases = []struct{ line, want string }{
@@ -334,7 +333,7 @@ func clearPositions(v reflect.Value) {
 			clearPositions(v.Index(i))
 		}
 	case reflect.Struct:
-		if v.Type() == reflect.TypeFor[syntax.Pos]() {
+		if v.Type() == reflect.TypeFor[parse.Pos]() {
 			v.SetZero()
 		}
 		for i := range v.NumField() {
@@ -342,7 +341,7 @@ func clearPositions(v reflect.Value) {
 				clearPositions(v.Field(i))
 			}
 		}
-		if st, is := v.Interface().(syntax.Statement); is {
+		if st, is := v.Interface().(parse.Statement); is {
 			clearPositions(reflect.ValueOf(parse.UtilityOf(&st)))
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"conclave/internal/sql/parse"
 	"conclave/internal/text/kvtext"
-	"conclave/repl/sql/syntax"
 )
 
 // kind is the type of a token.
@@ -116,7 +116,7 @@ func (l *lexer) next(t *token) {
 		(l.atStmtStart || l.postgres && strings.Contains(l.src[l.i+len("/*"):], "*/")):
 		l.skipComment()
 		l.next(t)
-	case l.atStmtStart && syntax.Begins(l.src[l.i:]):
+	case l.atStmtStart && parse.Begins(l.src[l.i:]):
 		l.sql(t)
 	case l.atStmtStart && l.mayContinue && isSQLPrefix(l.src[l.i:], l.postgres):
 		l.sql(t)

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
-	"conclave/repl/sql/syntax"
 )
 
 // This file parses a statement by walking its form, the syntax in its row of the statement table,
@@ -33,7 +33,7 @@ func (c *cursor) statement() Stmt {
 		rows := byWord[upper(t.text)]
 		if rows == nil {
 			c.failf(t.pos, "%s", unknownWord(t.text))
-			if syntax.Instead(t.text) != "" && t.text[0] != '\\' { // not a command of psql
+			if parse.Instead(t.text) != "" && t.text[0] != '\\' { // not a command of psql
 				c.err.State = sqlerr.FeatureNotSupported
 			}
 			return nil
@@ -265,7 +265,7 @@ func unknownWord(word string) string {
 		return shown + " is not a session prefix: the name must be a letter, then letters, " +
 			"digits, _ or -, not " + clip(name)
 	}
-	if instead := syntax.Instead(word); instead != "" {
+	if instead := parse.Instead(word); instead != "" {
 		return "there is no " + word + ": " + instead
 	}
 	if near := statementSynonyms[upper(word)]; near != "" {

@@ -6,7 +6,6 @@ import (
 	"unicode/utf8"
 
 	"conclave/internal/sql/parse"
-	"conclave/repl/sql/syntax"
 )
 
 // The lexer treats a whole SQL statement as one token, which package syntax parses. Only SQL
@@ -14,20 +13,20 @@ import (
 // statement ends.
 
 // TreeOf returns the syntax tree of a SQL statement, or nil for any other statement.
-func TreeOf(s Stmt) *syntax.Statement {
-	if q, is := s.(interface{ tree() *syntax.Statement }); is {
+func TreeOf(s Stmt) *parse.Statement {
+	if q, is := s.(interface{ tree() *parse.Statement }); is {
 		return q.tree()
 	}
 	return nil
 }
 
-func (q SQL) tree() *syntax.Statement { return q.Tree }
+func (q SQL) tree() *parse.Statement { return q.Tree }
 
 func (SQL) write(*writer) {} // Canonical uses Tree.Text
 
 func (SQL) read(c *cursor) Stmt {
 	t := c.take()
-	tree, err := syntax.Parse(t.text, syntax.Pos(t.pos))
+	tree, err := parse.Parse(t.text, parse.Pos(t.pos))
 	if err != nil {
 		c.failf(Pos(err.Pos), "%s", sqlMessage(err))
 		c.err.State = err.State
@@ -37,7 +36,7 @@ func (SQL) read(c *cursor) Stmt {
 }
 
 // SQLStatement returns the statement for a syntax tree.
-func SQLStatement(tree *syntax.Statement) Stmt {
+func SQLStatement(tree *parse.Statement) Stmt {
 	switch q := (SQL{tree}); {
 	case tree.Explain:
 		return Explain{q}
@@ -76,7 +75,7 @@ func SQLStatement(tree *syntax.Statement) Stmt {
 	}
 }
 
-func sqlMessage(err *syntax.Error) string {
+func sqlMessage(err *parse.Error) string {
 	if err.Message != "" {
 		return Escape(err.Message)
 	}
@@ -119,7 +118,7 @@ func unsupportedSQLHint(toks []token) string {
 type unterminatedSQL struct {
 	from int // its offset in the text
 	pos  Pos
-	end  syntax.End
+	end  parse.End
 	kind openKind
 }
 
@@ -342,7 +341,7 @@ func (h *pendingLines) isContinuedBy(line string) bool {
 // becomesSQLWith reports whether the buffered words, followed by line, can still be SQL.
 func (h *pendingLines) becomesSQLWith(line string) bool {
 	text := h.text.String()[h.from:] + " " + line
-	return strings.TrimSpace(line) == "" || syntax.Begins(text) || isSQLPrefix(text, true)
+	return strings.TrimSpace(line) == "" || parse.Begins(text) || isSQLPrefix(text, true)
 }
 
 // mayEndIn reports whether the statement or comment may end in line, and advances h.end over it.
@@ -368,7 +367,7 @@ func (h *pendingLines) lacksSemicolon(line string) bool {
 	if h.end.Nested() || t.kind != kSQL && (t.kind != kWord || !beginsStatement(t.text)) {
 		return false
 	}
-	_, err := syntax.Parse(h.text.String()[h.from:], syntax.Pos{})
+	_, err := parse.Parse(h.text.String()[h.from:], parse.Pos{})
 	return err == nil
 }
 
@@ -421,7 +420,7 @@ func OneLine(text string) string {
 	var p Parser
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		var end syntax.End
+		var end parse.End
 		if p.pending != nil {
 			end = p.pending.end
 		}

@@ -1,9 +1,9 @@
 package lang
 
-import "conclave/repl/sql/syntax"
+import "conclave/internal/sql/parse"
 
-// SQL is a statement parsed by package syntax.
-type SQL struct{ Tree *syntax.Statement }
+// SQL is a statement in SQL, with its syntax tree.
+type SQL struct{ Tree *parse.Statement }
 
 // The SQL statements, one type per leading keyword.
 type (

@@ -1,5 +1,8 @@
 // Package phrase formats counts, lists and durations for people, and measures text in the cells of
 // a terminal.
+//
+// Deprecated: this package only forwards its released names to internal/text/phrase, and gets no new
+// ones. Use a general library, such as github.com/charmbracelet/x/ansi for widths.
 package phrase
 
 import (
@@ -7,8 +10,6 @@ import (
 
 	"conclave/internal/text/phrase"
 )
-
-// The implementation is in internal/text/phrase, where SQL and the server can import it.
 
 // Number formats an integer with thousands separators: "1,234,567".
 func Number[N ~int | ~int64](n N) string { return phrase.Number(n) }

@@ -3,33 +3,33 @@ package sql
 import (
 	"strings"
 
-	"conclave/repl/sql/syntax"
+	"conclave/internal/sql/parse"
 )
 
 // Complete returns the keywords and names that can follow before, the start of a statement. Until
 // the statement names a table, it offers the columns of all tables.
 func Complete(before string, tables []*Table) (keywords, names []string) {
-	wanted, table := syntax.Next(before)
+	wanted, table := parse.Next(before)
 	for _, want := range wanted {
-		// want is a keyword, a punctuation mark, or a placeholder such as syntax.ATable.
+		// want is a keyword, a punctuation mark, or a placeholder such as parse.ATable.
 		if want == strings.ToUpper(want) && len(want) > 1 {
 			keywords = append(keywords, want)
 		}
 		for _, t := range tables {
 			switch {
-			case want == syntax.ATable:
+			case want == parse.ATable:
 				names = append(names, t.Name)
-			case want == syntax.AnIndex:
+			case want == parse.AnIndex:
 				for _, i := range t.Indexes {
 					names = append(names, i.Name)
 				}
-			case want == syntax.AColumn && (table == "" || table == t.Name):
+			case want == parse.AColumn && (table == "" || table == t.Name):
 				names = append(names, t.ColumnNames()...)
 			}
 		}
 	}
 	for i, name := range names {
-		names[i] = syntax.QuoteName(name)
+		names[i] = parse.QuoteName(name)
 	}
 	return keywords, names
 }

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"conclave/internal/sql/builtin"
+	"conclave/internal/sql/parse"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/repl/sql/syntax"
 )
 
 func TestLimits(t *testing.T) {
@@ -23,7 +23,7 @@ func TestLimits(t *testing.T) {
 		}
 	}
 	deep := strings.Repeat("SELECT (", 200) + "SELECT 1" + strings.Repeat(")", 200)
-	if _, err := syntax.Parse(deep, syntax.Pos{}); err == nil || err.State != "54001" {
+	if _, err := parse.Parse(deep, parse.Pos{}); err == nil || err.State != "54001" {
 		t.Errorf("deep nesting: %v", err)
 	}
 }

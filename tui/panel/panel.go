@@ -2,8 +2,8 @@
 //
 //	fmt.Print(panel.Screen(&scene, &ui, w, h, style.New("dark", style.True)))
 //
-// It forwards to the internal package screen, which documents each name. Its released names stay,
-// but new programs should not import it.
+// Deprecated: use package tui to show the dashboard. This package only forwards its released names to
+// the internal package screen, and gets no new ones.
 package panel
 
 import (

@@ -1,7 +1,6 @@
 // Package picture exports a canvas as a self-contained SVG image in the colours of a theme.
 //
-//	c := panel.Paint(&scene, &ui, 120, 40, st)
-//	os.WriteFile("screen.svg", []byte(picture.SVG(c, st, "in doubt")), 0o644)
+//	os.WriteFile("screen.svg", []byte(picture.SVG(canvas, styles, "in doubt")), 0o644)
 //
 // The image works with any monospace font. Each text element has a fixed length, so columns stay
 // aligned, and borders, arrowheads and dots are drawn as paths, so they join at cell boundaries.

@@ -13,7 +13,7 @@ import (
 	"conclave/repl/session"
 	"conclave/tui/canvas"
 	"conclave/tui/drive"
-	"conclave/tui/panel"
+	"conclave/tui/internal/screen"
 	"conclave/tui/picture"
 	"conclave/tui/style"
 )
@@ -94,10 +94,10 @@ func TestPictures(t *testing.T) {
 		d := drive.New(sess, script)
 		p.to(d)
 		st := style.New("dark", style.True)
-		ui := &panel.UI{Hints: []panel.Hint{{Key: "space", Words: "next"}, {Key: "n", Words: "step"},
+		ui := &screen.UI{Hints: []screen.Hint{{Key: "space", Words: "next"}, {Key: "n", Words: "step"},
 			{Key: "b", Words: "back"}, {Key: "K", Words: "kill"}, {Key: "R", Words: "recover"},
 			{Key: "e", Words: "why"}, {Key: ":", Words: "command"}, {Key: "?", Words: "help"}}}
-		c := panel.Paint(d.Scene(limits), ui, p.w, p.h, st)
+		c := screen.Paint(d.Scene(limits), ui, p.w, p.h, st)
 		svg := picture.SVG(c, st, p.title)
 		parseText(t, svg)
 		path := filepath.Join("..", "pictures", p.name+".svg")

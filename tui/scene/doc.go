@@ -1,8 +1,8 @@
 // Package scene defines the data that the dashboard shows: a snapshot of the cluster, its sessions
 // and the script, already formatted as text. Package drive builds a scene without knowing widths or
-// colours, and package panel paints it without access to the engine.
+// colours, and package screen paints it without access to the engine.
 //
-//	drive ──▶ Scene ──▶ panel ──▶ lines of text
+//	drive ──▶ Scene ──▶ screen ──▶ lines of text
 //
 // Every list is bounded, and a field beside it (Hidden, Before) counts the omitted items. Changed
 // marks what the last step changed. All user text is escaped and safe to print.

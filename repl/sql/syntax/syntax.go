@@ -1,7 +1,9 @@
 // Package syntax parses SQL. It knows nothing about tables; package sql executes the statements.
 //
-// It is the public face of the parser and of the values, which live in internal packages. A tree is
-// immutable once built, so goroutines can share a statement.
+// A tree is immutable once built, so goroutines can share a statement.
+//
+// Deprecated: use package lang, which parses SQL too. This package only forwards its released names
+// to internal/sql/parse and internal/sql/types, and gets no new ones.
 package syntax
 
 import (

@@ -15,13 +15,13 @@ import (
 
 	"conclave-stores/driver"
 	"conclave-stores/etcd"
+	"conclave-stores/internal/phrase"
 	"conclave-stores/postgres"
 	"conclave-stores/remote"
 	"conclave/engine"
 	"conclave/repl"
 	"conclave/repl/command"
 	"conclave/repl/lang"
-	"conclave/repl/phrase"
 	"conclave/repl/session"
 )
 

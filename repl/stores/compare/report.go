@@ -7,7 +7,8 @@ import (
 	"strings"
 
 	"conclave/repl/lang"
-	"conclave/repl/phrase"
+
+	"conclave-stores/internal/phrase"
 )
 
 // Report is the result of running one script on the built-in engine and on a store (PostgreSQL or

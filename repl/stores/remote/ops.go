@@ -6,9 +6,9 @@ import (
 	"strconv"
 
 	"conclave-stores/driver"
+	"conclave-stores/internal/phrase"
 	"conclave/engine"
 	"conclave/repl/lang"
-	"conclave/repl/phrase"
 	"conclave/repl/session"
 )
 

@@ -14,7 +14,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	pb "conclave-stores/internal/transactionpb"
-	"conclave/repl/phrase"
+
+	"conclave-stores/internal/phrase"
 )
 
 // Method is a method of TransactionService.

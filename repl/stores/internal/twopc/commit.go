@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"conclave-stores/driver"
+	"conclave-stores/internal/phrase"
 	"conclave-stores/internal/rpc"
 	"conclave/engine"
 	"conclave/repl/lang"
-	"conclave/repl/phrase"
 	"conclave/repl/session"
 )
 

@@ -10,11 +10,11 @@ import (
 	"unicode/utf8"
 
 	"conclave-stores/driver"
+	"conclave-stores/internal/phrase"
 	"conclave-stores/internal/rpc"
 	"conclave-stores/remote"
 	"conclave/engine"
 	"conclave/repl/lang"
-	"conclave/repl/phrase"
 	"conclave/repl/result"
 	"conclave/repl/session"
 )
@@ -122,7 +122,7 @@ func (c *Coordinator) KeyPrefix() string { return c.prefix }
 func (c *Coordinator) Check(st lang.Enlist) error {
 	if c.config.Participants[st.Participant] == nil {
 		err := &session.Error{Code: "NO_SUCH_PARTICIPANT",
-			Message: "there is no participant " + phrase.Clip(lang.Quote(st.Participant)) + "."}
+			Message: "there is no participant " + phrase.Cut(lang.Quote(st.Participant), 200) + "."}
 		names := slices.Sorted(maps.Keys(c.config.Participants))
 		return err.Advise("--participant has named %s.", phrase.And(names))
 	}
