@@ -42,7 +42,7 @@ func handleBack(s *Sessions, call *callState, st lang.Back) *Error {
 	if len(failures) > 0 {
 		s.snapshots = snapshots{}
 	}
-	rebuilt, err := s.rebuild(s.journal.Prefix(first))
+	rebuilt, err := s.rebuild(s.journal.Before(first))
 	if err != nil {
 		return err
 	}

@@ -26,6 +26,15 @@ func (j *Journal) FindUndo(st lang.Back, file string) (cut, found int) {
 	return -1, found
 }
 
+// Before returns the journal as it was before entry i. If a user interface has run that entry event
+// by event, the AUTO OFF with which it began is removed too.
+func (j *Journal) Before(i int) Journal {
+	if i > 0 && j.Traits(i-1).Has(Steered) && j.startsWith(i-1, "AUTO OFF") {
+		i--
+	}
+	return j.Prefix(i)
+}
+
 // mutations yields the indexes of the entries that may have changed state, newest first.
 func (j *Journal) mutations() iter.Seq[int] {
 	return func(yield func(int) bool) {
