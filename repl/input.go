@@ -1,10 +1,9 @@
 package repl
 
 import (
-	"strings"
-
 	"github.com/charmbracelet/x/ansi"
 
+	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/terminal"
@@ -13,20 +12,20 @@ import (
 // readStatements reads a line from the terminal, and continuation lines until an SQL statement is
 // complete. It returns them joined into one line for the history, and adds their number to *count.
 func (r *runner) readStatements(p *lang.Parser, count *int) (string, []lang.Statement, error) {
-	prompt, complete := promptText(r.sess.Load().Standing()), r.tty.Complete
+	label, complete := prompt.Text(r.sess.Load().Standing()), r.tty.Complete
 	defer func() { r.tty.Complete = complete }()
 	r.tty.Complete = func(before string, widest int) (string, []string, string) {
 		return complete(p.Held()+before, widest)
 	}
 	for {
-		line, err := r.tty.ReadLine(prompt)
+		line, err := r.tty.ReadLine(label)
 		all := p.Held() + line
 		*count++
 		if err != nil {
 			p.Abandon()
 			return all, nil, err
 		}
-		if !p.Open() && isClear(line) {
+		if !p.Open() && prompt.IsClear(line) {
 			r.clearScreen()
 			return line, nil, nil
 		}
@@ -41,13 +40,8 @@ func (r *runner) readStatements(p *lang.Parser, count *int) (string, []lang.Stat
 			r.note("SQL continues until a ; ends it. Ctrl-C discards it.")
 			r.out.flush()
 		}
-		prompt = strings.Repeat(" ", phrase.Width(prompt)-len("-> ")) + "-> "
+		label = prompt.Continuation(label)
 	}
-}
-
-// isClear reports whether line is the prompt's own command `clear`, which is not a statement.
-func isClear(line string) bool {
-	return strings.EqualFold(strings.TrimRight(strings.TrimSpace(line), "; "), "clear")
 }
 
 // clearScreen clears the screen, unless the terminal has no control sequences.

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"conclave/internal/osfile/paths"
+	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -93,8 +94,8 @@ func (p *promptLoop) runFirst() bool {
 	}
 	p.lines++
 	if p.text != nil {
-		prompt := promptText(p.sess.Load().Standing())
-		p.out.line(p.text.Style.painted(dim, prompt+lang.Escape(p.opts.First)))
+		label := prompt.Text(p.sess.Load().Standing())
+		p.out.line(p.text.Style.painted(dim, label+lang.Escape(p.opts.First)))
 	}
 	stmts, _ := lang.ParseLine(p.opts.First, p.lines)
 	return p.run(stmts)

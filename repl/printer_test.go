@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"conclave/engine"
+	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/testutil/fuzzseed"
 	"conclave/repl/golden"
 	"conclave/repl/lang"
@@ -341,7 +342,7 @@ func TestPromptText(t *testing.T) {
 		{session.Standing{Session: "main", Up: 2, All: 3}, "kv(2/3)> "},
 		{session.Standing{Session: "bob", Txn: "T9", Up: 0, All: 5}, "kv bob[T9](0/5)> "},
 	} {
-		if got := promptText(c.at); got != c.want {
+		if got := prompt.Text(c.at); got != c.want {
 			t.Errorf("%+v: %q, want %q", c.at, got, c.want)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"conclave/internal/course/quiz"
+	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
@@ -101,7 +102,7 @@ func (r *runner) readAnswer(q lang.Ask) string {
 			return ""
 		}
 		line, stmts, err := r.readStatements(&lang.Parser{Typed: true}, new(int))
-		if errors.Is(err, terminal.ErrInterrupted) || err == nil && isClear(line) {
+		if errors.Is(err, terminal.ErrInterrupted) || err == nil && prompt.IsClear(line) {
 			continue
 		} else if err != nil {
 			return ""

@@ -8,6 +8,7 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
+	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -311,7 +312,7 @@ func (r *runner) echoStatement(rest []lang.Statement) {
 	} else {
 		line = lang.Ended(line)
 	}
-	r.out.line(r.text.Style.painted(dim, promptText(r.sess.Load().Standing())+line))
+	r.out.line(r.text.Style.painted(dim, prompt.Text(r.sess.Load().Standing())+line))
 }
 
 // openTerminal opens the terminal for interactive input.

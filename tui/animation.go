@@ -34,13 +34,16 @@ func nextFrame() tea.Cmd {
 	return tea.Tick(animationFrame, func(time.Time) tea.Msg { return frameTick{} })
 }
 
+// isAnimated reports whether messages move across the screen. Turning colours off also turns
+// animation off.
+func (m *model) isAnimated() bool { return m.profile != style.NoColour && m.styles.Name != "plain" }
+
 // startAnimation starts moving the messages to their positions in msg. It returns nil if there is
-// nothing to animate. Turning colours off also turns animation off.
+// nothing to animate. A line that is playing has moved its messages already.
 func (m *model) startAnimation(msg jobResult) tea.Cmd {
-	noColour := m.profile == style.NoColour || m.styles.Name == "plain"
-	skip := m.playback.quitting || m.playback.toEnd || len(m.playback.queue) > 0
+	skip := m.playback.quitting || m.playback.toEnd || len(m.playback.queue) > 0 || m.play.isPlaying
 	hidden := m.isTooSmall() || len(m.ui.Overlays) > 0 || m.scene.Load != nil
-	if noColour || skip || hidden || msg.err != nil || m.driver.Sessions().Quit() {
+	if !m.isAnimated() || skip || hidden || msg.err != nil || m.driver.Sessions().Quit() {
 		return nil
 	}
 	arriving, moves := arrivingMessages(m.scene, msg.scene)

@@ -118,10 +118,14 @@ func (m *model) handleTick(t tick) tea.Cmd {
 		return m.resumeLoad()
 	}
 	p := &m.playback
-	if t.generation != p.generation || !p.playing || p.paused || p.busy {
+	switch {
+	case t.generation != p.generation || p.busy:
 		return nil
-	}
-	if t.frame >= p.frames {
+	case m.play.isPlaying:
+		return m.handlePlayTick(t)
+	case !p.playing || p.paused:
+		return nil
+	case t.frame >= p.frames:
 		return m.advance()
 	}
 	p.timeOffset = p.targetOffset * time.Duration(t.frame) / time.Duration(p.frames)

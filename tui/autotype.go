@@ -123,12 +123,12 @@ func (in *inputState) lettersFrom(from int) string {
 	return string(text)
 }
 
-// convertToCommand opens the command line with the letters starting at index from, and undoes what
+// convertToCommand opens the prompt with the letters starting at index from, and undoes what
 // they did as shortcuts.
 func (m *model) convertToCommand(from int) tea.Cmd {
 	text, first := m.input.lettersFrom(from), m.input.letters[from]
 	if from == len(m.input.letters)-1 { // no letter has acted as a shortcut
-		m.openCommand(text)
+		m.openPrompt(text)
 		return nil
 	}
 	if run := m.playback.load; run != nil {
@@ -139,7 +139,7 @@ func (m *model) convertToCommand(from int) tea.Cmd {
 	m.ui.Focus, m.ui.Overlays, m.ui.Filter = first.ui.Focus, first.ui.Overlays, first.ui.Filter
 	m.styles, m.playback.playing, m.playback.paused = first.styles, first.playing, first.paused
 	m.removeScreenshots(first.saved)
-	m.openCommand(text)
+	m.openPrompt(text)
 	if first.place == nil {
 		return nil
 	}

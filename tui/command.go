@@ -42,12 +42,13 @@ func Command() *command.Command {
 	a := &dashFlags{}
 	return &command.Command{
 		Name:    "dash",
-		Summary: "open the dashboard and step through a script key by key",
+		Summary: "open the dashboard: type statements, or step through a script",
 		Usage:   []string{"dash [FILE | LESSON | lesson N]"},
-		Help: `Shows the cluster full screen: the nodes with their MVCC versions, locks and
-logs, a picture of the step, the last results, and the script's caption.
-Space runs the next step, n the next event, b goes back, # goes to a step, and
-? lists all keys. Without a script, press : and type statements.`,
+		Help: `Shows the cluster full screen: the nodes with their MVCC versions, locks,
+transactions and logs, the messages between them, and the last results.
+Without a script, type statements at its prompt. A commit plays message by
+message; space pauses it, and KILL n1 then crashes a node. In a script, space
+runs the next step, n the next event, and b goes back. ? lists the keys.`,
 		Cluster: true,
 		Data:    true,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
@@ -55,7 +56,7 @@ Space runs the next step, n the next event, b goes back, # goes to a step, and
 			f.StringVar(&a.speed, "speed", "", "playback speed, such as `2x` or 0.5")
 			f.StringVar(&a.theme, "theme", "", "`NAME` is one of "+strings.Join(style.Themes, ", "))
 			f.IntVar(&a.step, "step", 0, "start at step `N` of the script")
-			f.BoolVar(&a.mouse, "mouse", false, "scroll with the mouse wheel")
+			f.BoolVar(&a.mouse, "mouse", false, "select a card with a click, and scroll with the wheel")
 		},
 		Run: a.run,
 	}
@@ -211,7 +212,7 @@ func Dashboard(s *repl.Screen) error {
 		Sessions: s.Sessions, Lessons: s.Lessons, History: s.Terminal.History,
 		Out: s.Out, Terminal: s.Terminal,
 		Theme: defaultTheme(s.LookupEnv), Profile: colourProfile(s.Colour, s.LookupEnv),
-		Running: s.Running,
+		Running: s.Running, returnsToREPL: true,
 	}
 	w.Complete = repl.Completion(func() *session.Sessions { return w.Sessions }, s.Lessons)
 	w.progress = quiz.OpenProgress(s.LookupEnv)

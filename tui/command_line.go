@@ -9,12 +9,12 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/internal/course/syllabus"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
 	"conclave/repl/session"
 	"conclave/repl/terminal"
 	"conclave/tui/drive"
+	"conclave/tui/internal/player"
 	"conclave/tui/internal/screen"
 	"conclave/tui/internal/widget"
 )
@@ -41,7 +41,7 @@ func (m *model) openCommand(text string) {
 	m.setLine(text)
 }
 
-func (m *model) closeCommand() { m.ui.Command = screen.Command{Chosen: -1} }
+func (m *model) closeCommand() { m.ui.Command, m.prompt.isOpen = screen.Command{Chosen: -1}, false }
 
 // setLine replaces the text of the command line and moves the cursor to its end.
 func (m *model) setLine(text string) {
@@ -76,6 +76,8 @@ func (m *model) handleCommandKey(msg tea.KeyMsg) tea.Cmd {
 		m.recallHistory(-1)
 	case "down", "ctrl+n":
 		m.recallHistory(1)
+	case "ctrl+r":
+		m.searchHistory()
 	default:
 		if edit(&m.ui.Command.Input, msg) {
 			m.clearCompletions()
@@ -88,12 +90,8 @@ func (m *model) handleCommandKey(msg tea.KeyMsg) tea.Cmd {
 // not parse stays open, with the cursor at the error.
 func (m *model) enterLine() tea.Cmd {
 	line := m.ui.Command.Text
-	if !strings.HasPrefix(line, "#") && m.enterAnswer(line) {
-		return nil
-	}
-	if step, err := strconv.Atoi(strings.TrimSpace(strings.TrimPrefix(line, "#"))); err == nil {
-		m.closeCommand()
-		return m.seek(step)
+	if cmd, handled := m.enterScriptInput(line); handled {
+		return cmd
 	}
 	stmts, errs := m.parser.Alone(line)
 	if len(stmts)+len(errs) == 0 { // empty, or only a comment
@@ -105,17 +103,39 @@ func (m *model) enterLine() tea.Cmd {
 		m.ui.Command.Cursor = columnOffset(line, errs[0].Pos.Col)
 		return nil
 	}
+	m.addToHistory(line)
+	m.closeCommand()
+	if name, ok := m.lessonNamed(stmts); ok {
+		return m.startLesson(name)
+	}
+	return m.enter(stmts)
+}
+
+// enterScriptInput handles a line that answers the script's question, or is the number of a step.
+func (m *model) enterScriptInput(line string) (cmd tea.Cmd, handled bool) {
+	if !strings.HasPrefix(line, "#") && m.enterAnswer(line) {
+		return nil, true
+	}
+	step, err := strconv.Atoi(strings.TrimSpace(strings.TrimPrefix(line, "#")))
+	if err != nil {
+		return nil, false
+	}
+	m.closeCommand()
+	return m.seek(step), true
+}
+
+func (m *model) addToHistory(line string) {
 	if err := m.world.History.Add(line); err != nil {
 		m.notice = lang.Escape("cannot save the history: " + err.Error())
 	}
-	m.closeCommand()
-	// With a data folder, LESSON goes to the sessions, which refuse it.
+	m.input.historyIndex = len(m.world.History.Lines)
+}
+
+// lessonNamed returns the lesson that a line starts. With a data folder, LESSON goes to the sessions,
+// which refuse it.
+func (m *model) lessonNamed(stmts []lang.Statement) (name string, ok bool) {
 	l, isLesson := stmts[0].Node.(lang.Lesson)
-	if isLesson && len(stmts) == 1 && !syllabus.IsList(l.Name) &&
-		sessionhook.Sessions.DataDir(m.world.Sessions) == "" {
-		return m.startLesson(l.Name)
-	}
-	return m.enter(stmts)
+	return l.Name, isLesson && len(stmts) == 1 && !syllabus.IsList(l.Name) && !m.world.hasDataDir
 }
 
 // startLesson implements LESSON by making the lesson the dashboard's script.
@@ -126,7 +146,10 @@ func (m *model) startLesson(name string) tea.Cmd {
 		return nil
 	}
 	m.closeOverlays()
+	m.closeCommand()
+	m.prompt.isInUse = false // a lesson is played with the single keys
 	return m.submit(func(d *drive.Driver) error {
+		player.Of(d).Finish()
 		d.Load(script)
 		return nil
 	})
@@ -175,6 +198,21 @@ func (m *model) recallHistory(by int) {
 	m.setLine(lines[index])
 }
 
+// searchHistory shows the next older history entry that contains what the user has typed.
+func (m *model) searchHistory() {
+	lines, in := m.world.History.Lines, &m.input
+	if in.historyIndex >= len(lines) || lines[in.historyIndex] != m.ui.Command.Text {
+		in.draft, in.historyIndex = m.ui.Command.Text, len(lines)
+	}
+	for i, line := range slices.Backward(lines[:in.historyIndex]) {
+		if strings.Contains(strings.ToLower(line), strings.ToLower(in.draft)) {
+			in.historyIndex = i
+			m.setLine(line)
+			return
+		}
+	}
+}
+
 // maxCandidateWidth limits the width of a completion candidate.
 const maxCandidateWidth = 50
 
@@ -220,8 +258,8 @@ func (m *model) replaceWord(word string) {
 // maxLineLen limits the command line and the filter, in bytes.
 const maxLineLen = 64 << 10
 
-// handlePaste inserts pasted text into the filter if that is open, and otherwise into the command
-// line.
+// handlePaste gives pasted text to the filter, the prompt or the command line, whichever is open. If
+// none is, it opens the prompt with the text as one line.
 func (m *model) handlePaste(text string) tea.Cmd {
 	if m.isTooSmall() {
 		return nil
@@ -230,8 +268,12 @@ func (m *model) handlePaste(text string) tea.Cmd {
 		insertText(&m.ui.Filter, singleLine(text))
 		return nil
 	}
+	if m.prompt.isOpen {
+		return m.pasteAtPrompt(text)
+	}
 	if !m.ui.Command.Open {
-		m.openCommand("")
+		m.openPrompt("")
+		m.prompt.isPasted = strings.ContainsAny(text, "\r\n")
 	}
 	current := "main"
 	for _, s := range m.scene.Sessions {
@@ -248,20 +290,21 @@ func (m *model) handlePaste(text string) tea.Cmd {
 // SQL.
 func singleLine(text string) string { return lang.Escape(lang.OneLine(normalizeLines(text))) }
 
-// normalizeLines converts line endings to "\n" and tabs to spaces, and drops trailing newlines.
-func normalizeLines(text string) string {
-	text = strings.TrimRight(text, "\r\n")
-	return strings.NewReplacer("\r\n", "\n", "\r", "\n", "\t", " ").Replace(text)
-}
+// lineEndings converts line endings to "\n", and tabs to spaces.
+var lineEndings = strings.NewReplacer("\r\n", "\n", "\r", "\n", "\t", " ")
 
-// insertText inserts text at the cursor. Text that would exceed maxLineLen is rejected as a whole,
-// because a truncated statement might still parse.
-func insertText(in *screen.Input, text string) {
+// normalizeLines applies lineEndings, and drops trailing newlines.
+func normalizeLines(text string) string { return lineEndings.Replace(strings.TrimRight(text, "\r\n")) }
+
+// insertText inserts text at the cursor, and reports whether it did. Text that would exceed
+// maxLineLen is rejected as a whole, because a truncated statement might still parse.
+func insertText(in *screen.Input, text string) bool {
 	if len(in.Text)+len(text) > maxLineLen {
-		return
+		return false
 	}
 	line := widget.Line{Text: in.Text, Cursor: in.Cursor}.Insert(text)
 	in.Text, in.Cursor = line.Text, line.Cursor
+	return true
 }
 
 // handleFilterKey handles a key while the filter is open. Edits apply at once.

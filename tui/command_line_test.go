@@ -43,7 +43,7 @@ func TestLongTableScrolls(t *testing.T) {
 }
 
 func TestOverlayContentIsBounded(t *testing.T) {
-	s := newHarness(t, "", 80, 24)
+	s := newHarness(t, "", 80, 24).press("esc")
 	s.m.pushOverlay(screen.Overlay{Kind: screen.Words, Text: make([]string, 100_000)})
 	s.press("end").shows("… 90000 more lines")
 }

@@ -22,6 +22,9 @@ func (m *model) handleShortcut(msg tea.KeyMsg) tea.Cmd {
 	switch {
 	// During a LOAD, handleLoadKey takes the keys that have another meaning then.
 	case m.handleLoadKey(msg):
+	case matches(keys.Next) && m.hasLineInFlight():
+		m.closeOverlays()
+		return m.togglePause()
 	case matches(keys.Next):
 		m.closeOverlays()
 		return m.next()
@@ -49,7 +52,7 @@ func (m *model) handleShortcut(msg tea.KeyMsg) tea.Cmd {
 	case matches(keys.Slower):
 		m.changeSpeed(-1)
 	case matches(keys.Quit):
-		return m.quit()
+		return m.confirmQuit()
 	case matches(keys.Close):
 		m.handleEscape()
 	case matches(keys.Command):
@@ -253,14 +256,16 @@ func (m *model) explain() tea.Cmd {
 	})
 }
 
-// handleEscape does the first of these that applies: close the top overlay, stop running, close a
-// table or the LOAD chart, clear the filter, reset the selection.
+// handleEscape does the first of these that applies: close the top overlay, stop running, return to
+// the prompt, close a table or the LOAD chart, clear the filter, reset the selection.
 func (m *model) handleEscape() {
 	switch n := len(m.ui.Overlays); {
 	case n > 0:
 		m.ui.Overlays = m.ui.Overlays[:n-1]
-	case m.playback.busy || m.playback.toEnd || m.playback.playing && !m.playback.paused:
+	case m.isRunning():
 		m.stop()
+	case m.prompt.isInUse:
+		m.returnToPrompt()
 	case m.scene.Load != nil || m.scene.Step.Tables != nil:
 		m.driver.CloseChart()
 		m.refreshScene()

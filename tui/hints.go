@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"slices"
+
 	"github.com/charmbracelet/bubbles/key"
 
 	"conclave/engine/view"
@@ -11,6 +13,10 @@ import (
 // hints returns the keys for the bottom row, most useful first.
 func (m *model) hints() []screen.Hint {
 	switch {
+	case m.isQuitPending:
+		return []screen.Hint{{Key: "y", Words: "quit"}, {Key: "esc", Words: "stay"}}
+	case m.prompt.isOpen:
+		return m.promptHints()
 	case m.ui.Command.Open:
 		return []screen.Hint{{Key: "enter", Words: "run"}, {Key: "tab", Words: "complete"},
 			{Key: "↑↓", Words: "history"}, {Key: "esc", Words: "close"}}
@@ -32,6 +38,10 @@ func (m *model) hints() []screen.Hint {
 		return m.ui.Hints
 	}
 	h := m.playbackHints()
+	returnsToPrompt := m.prompt.isInUse && !m.isRunning()
+	if returnsToPrompt {
+		h = append(h, hint(keys.Close, "prompt"))
+	}
 	if m.scene.OffScript && !m.playback.busy {
 		h = append(h, hint(keys.Return, "return to script"))
 	}
@@ -39,15 +49,62 @@ func (m *model) hints() []screen.Hint {
 		h = append(h, hint(keys.View, "view"))
 	}
 	hasTable := m.scene.Step.Tables != nil && m.scene.Step.Marks == nil
-	if (m.scene.Load != nil || hasTable) && !m.playback.busy {
+	if (m.scene.Load != nil || hasTable) && !m.playback.busy && !returnsToPrompt {
 		h = append(h, hint(keys.Close, "close"))
 	}
 	if len(m.scene.Alarms)+len(m.scene.Step.Waiting) > 0 && !m.playback.busy {
 		h = append(h, hint(keys.Why, "why"))
 	}
-	h = append(h, hint(keys.Command, "command"), hint(keys.Help, "keys"))
+	if !returnsToPrompt {
+		h = append(h, hint(keys.Command, "command"))
+	}
+	h = append(h, hint(keys.Help, "keys"))
 	h = append(h, m.focusHints()...)
 	return append(h, hint(keys.Quit, "quit"))
+}
+
+// promptHints returns the keys that work at the prompt now.
+func (m *model) promptHints() []screen.Hint {
+	run := m.playback.load
+	isEmpty, inFlight := m.isLineEmpty(), m.hasLineInFlight() && m.play.inFlight
+	var pairs []string
+	switch {
+	case len(m.ui.Overlays) > 0:
+		pairs = []string{"↑↓", "scroll", "esc", "close"}
+	case m.prompt.parser.Open():
+		pairs = []string{";", "ends the SQL statement", "enter", "next line", "ctrl-c", "discard"}
+	case isEmpty && run != nil && run.paused:
+		pairs = []string{"space", "resume", "esc", "single keys", "ctrl-c", "stop"}
+	case isEmpty && run != nil:
+		pairs = []string{"space", "pause", "+ -", "speed", "esc", "single keys", "ctrl-c", "stop"}
+	case isEmpty && m.playback.isSlow():
+		pairs = []string{"ctrl-c", "stop"}
+	case isEmpty && inFlight && m.play.isPlaying:
+		pairs = []string{"space", "pause", "enter", "finish", "+ -", "speed", "esc", "single keys"}
+	case isEmpty && inFlight:
+		pairs = []string{"space", "resume", "← →", "one message", "enter", "finish", "esc", "single keys"}
+	case inFlight && m.play.isPlaying:
+		pairs = []string{"ctrl-s", "pause", "enter", "finish, then run", "tab", "complete", "ctrl-c", "discard"}
+	case !isEmpty:
+		pairs = []string{"enter", "run", "tab", "complete", "↑↓", "history", "esc", "single keys",
+			"ctrl-c", "discard"}
+	case m.hasScript():
+		pairs = []string{"space", "next step", "↑↓", "history", "?", "help", "esc", "single keys"}
+	default:
+		pairs = []string{"↑↓", "history", "?", "help", "esc", "single keys", "ctrl-d", "quit"}
+		if m.scene.Step.Tables != nil && screen.CanScroll(m.scene, &m.ui, m.w, m.h, true, m.styles) {
+			pairs = append([]string{"pgdn", "scroll"}, pairs...)
+		}
+	}
+	return hintsOf(pairs...)
+}
+
+// hintsOf returns the hints for a list in which keys alternate with their descriptions.
+func hintsOf(pairs ...string) (hints []screen.Hint) {
+	for pair := range slices.Chunk(pairs, 2) {
+		hints = append(hints, screen.Hint{Key: pair[0], Words: pair[1]})
+	}
+	return hints
 }
 
 // hint returns a hint for b with a shorter description than the full help has.
@@ -60,8 +117,12 @@ func (m *model) playbackHints() []screen.Hint {
 	space := func(words string) screen.Hint { return screen.Hint{Key: "space", Words: words} }
 	n, b := hint(keys.Step, "step"), hint(keys.Back, "back")
 	switch {
+	case m.play.isPlaying && !m.isRunning():
+		return []screen.Hint{space("pause"), {Key: "+ -", Words: "speed"}}
 	case m.playback.toEnd || m.playback.busy:
 		return []screen.Hint{{Key: "esc", Words: "stop"}}
+	case m.hasLineInFlight():
+		return []screen.Hint{space("resume"), n, b}
 	case m.playback.playing && !m.playback.paused:
 		return []screen.Hint{space("pause"), {Key: "+ -", Words: "speed"}, hint(keys.Play, "manual")}
 	case m.playback.playing:
@@ -74,6 +135,8 @@ func (m *model) playbackHints() []screen.Hint {
 		return []screen.Hint{hint(keys.Step, "next event"), space("continue"), b}
 	case m.scene.Mode == scene.Ended:
 		return []screen.Hint{b, hint(keys.BackStatement, "step back")}
+	case m.scene.Mode == scene.Free && m.prompt.hasRun:
+		return []screen.Hint{b}
 	case m.scene.Mode == scene.Free:
 		return nil
 	case m.driver.UnderWay():

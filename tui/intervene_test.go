@@ -43,6 +43,7 @@ func TestScriptBackCountsOwnStatements(t *testing.T) {
 func TestTypingAtAPauseSkipsNothing(t *testing.T) {
 	s := newHarness(t, narratedScript, 80, 24).pressUntil("space", "Now look.")
 	done := s.m.scene.Script.Done
+	s.ticks = 1000
 	s.shows("‖ press space").press("PUT ann 5", "enter").shows("‖ press space", "Now look.")
 	if got := s.m.scene.Script.Done; got != done {
 		t.Errorf("%d statements have run, want %d", got, done)

@@ -79,6 +79,7 @@ func runJob(d *drive.Driver, limits drive.Room, j job) tea.Cmd {
 func (m *model) handleLoadUpdate(update loadUpdate) tea.Cmd {
 	if m.playback.load == nil {
 		m.playback.load, m.ui.Focus = new(runningLoad), screen.Focus{}
+		m.play = linePlay{}
 		m.closeOverlays()
 	}
 	m.scene, m.playback.load.update = update.scene, &update
@@ -101,8 +102,8 @@ var loadTick = tick{generation: -1}
 // isLoadPaused reports whether the LOAD is paused, either explicitly or because the user is typing,
 // confirming a kill or reading an overlay.
 func (m *model) isLoadPaused() bool {
-	return m.playback.load.paused || m.ui.Command.Open || m.killTarget != "" ||
-		len(m.ui.Overlays) > 0
+	isTyping := m.ui.Command.Open && !(m.prompt.isOpen && m.isLineEmpty())
+	return m.playback.load.paused || isTyping || m.killTarget != "" || len(m.ui.Overlays) > 0
 }
 
 // resumeLoad continues the suspended LOAD. While it is paused, it only schedules another tick.

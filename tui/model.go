@@ -7,6 +7,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/terminal"
 	"conclave/tui/drive"
@@ -26,14 +27,17 @@ type model struct {
 	styles  *style.Styles
 	profile style.Profile
 
-	playback     playback
-	input        inputState
-	questions    questionState
-	parser       lang.Parser // parses the command line
-	notice       string      // overrides the scene's notice
-	cardSelected bool        // see selectCard
-	killTarget   string      // the node to kill if the user confirms
-	saved        []string    // saved screenshots, as file names without extension
+	playback      playback
+	play          linePlay
+	input         inputState
+	prompt        promptState
+	questions     questionState
+	parser        lang.Parser // parses the command line
+	notice        string      // overrides the scene's notice
+	cardSelected  bool        // see selectCard
+	killTarget    string      // the node to kill if the user confirms
+	isQuitPending bool        // the user is asked whether to quit
+	saved         []string    // saved screenshots, as file names without extension
 
 	after func(time.Duration, tick) tea.Cmd // schedules a tick; replaced in tests
 	clock func() time.Time
@@ -59,6 +63,11 @@ func newModel(w *World) *model {
 		m.playback.speed = w.Speed
 	}
 	m.refreshScene()
+	w.hasDataDir = sessionhook.Sessions.DataDir(w.Sessions) != ""
+	if w.Script == nil && !w.returnsToREPL && w.served == nil {
+		m.prompt.isInUse = true
+		m.openPrompt("")
+	}
 	return m
 }
 
@@ -102,6 +111,7 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	default: // unrecognised terminal input must not block the next key
 		m.requestNextKey()
 	}
+	m.showPrompt()
 	return m, cmd
 }
 
@@ -129,6 +139,12 @@ func (m *model) displayedScene() *scene.Scene {
 	if m.playback.playing && !m.playback.paused && (s.Mode == scene.Paused || s.Mode == scene.Held) {
 		s.Mode = scene.Playing
 	}
+	if m.play.inFlight && m.prompt.isInUse && s.Mode != scene.Held {
+		s.Mode, s.Waits = scene.Paused, false
+		if m.play.isPlaying {
+			s.Mode = scene.Playing
+		}
+	}
 	if m.playback.load != nil {
 		s.Mode = scene.Playing
 		if m.isLoadPaused() {
@@ -147,6 +163,7 @@ func (m *model) refreshScene() {
 		return
 	}
 	m.scene = m.driver.Scene(m.sceneLimits())
+	m.updatePrompt(nil)
 	if f := &m.ui.Focus; f.Panel == screen.Cards { // its node may have been removed
 		f.Item = min(f.Item, len(m.scene.Nodes)-1)
 	}
@@ -187,19 +204,25 @@ func (m *model) handleKeyMsg(msg tea.KeyMsg) tea.Cmd {
 }
 
 func (m *model) handleKey(msg tea.KeyMsg) tea.Cmd {
-	switch {
-	case m.isTooSmall() && msg.String() != "ctrl+z":
+	wasQuitPending := m.isQuitPending
+	m.isQuitPending, m.notice = false, ""
+	switch name := msg.String(); {
+	case name == "ctrl+z":
+		return m.world.suspend()
+	case wasQuitPending && (name == "y" || name == "Y" || name == "ctrl+c"):
+		return m.quit()
+	case wasQuitPending && (name == "n" || name == "esc"):
+		m.input.letters = nil
+		return nil
+	case m.isTooSmall():
 		if key.Matches(msg, keys.Quit) {
-			return m.quit()
+			return m.confirmQuit()
 		}
 		return nil
-	case msg.String() == "ctrl+c":
-		return m.quit()
-	case msg.String() == "ctrl+z":
-		return m.world.suspend()
-	}
-	m.notice = ""
-	switch {
+	case m.prompt.isOpen:
+		return m.handlePromptKey(msg)
+	case name == "ctrl+c":
+		return m.confirmQuit()
 	case m.ui.Command.Open:
 		return m.handleCommandKey(msg)
 	case m.ui.Filter.Open:
@@ -216,6 +239,9 @@ func (m *model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	}
 	from := m.detectStatement(msg)
 	m.killTarget = ""
+	if n := len(m.input.letters); from < 0 && wasQuitPending && n > 1 && !key.Matches(msg, keys.Quit) {
+		from = n - 2 // the q has begun a word
+	}
 	if from >= 0 {
 		return m.convertToCommand(from)
 	}

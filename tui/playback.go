@@ -8,6 +8,7 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/drive"
+	"conclave/tui/internal/player"
 	"conclave/tui/internal/screen"
 	"conclave/tui/scene"
 )
@@ -34,7 +35,7 @@ type playback struct {
 // job is an operation on the driver. Jobs run one at a time, outside Update.
 type job func(*drive.Driver) error
 
-// maxQueuedJobs limits the jobs that queue up while the driver is busy. Later ones are dropped.
+// maxQueuedJobs limits the key presses that queue up while the driver is busy.
 const maxQueuedJobs = 64
 
 // jobResult reports a finished job, with the new scene and the results of its statements.
@@ -45,12 +46,18 @@ type jobResult struct {
 	err     error
 }
 
-// submit starts j, or queues it if the driver is busy.
+// submit starts j, or queues it if the driver is busy and the queue is not full.
 func (m *model) submit(j job) tea.Cmd {
+	if m.playback.busy && len(m.playback.queue) >= maxQueuedJobs {
+		return nil
+	}
+	return m.enqueue(j)
+}
+
+// enqueue is like submit, but never drops j.
+func (m *model) enqueue(j job) tea.Cmd {
 	if m.playback.busy {
-		if len(m.playback.queue) < maxQueuedJobs {
-			m.playback.queue = append(m.playback.queue, j)
-		}
+		m.playback.queue = append(m.playback.queue, j)
 		return nil
 	}
 	m.playback.busy, m.playback.since = true, time.Now()
@@ -63,7 +70,7 @@ func (m *model) submit(j job) tea.Cmd {
 
 // handleResult animates the messages if any have moved, and otherwise applies the result at once.
 func (m *model) handleResult(msg jobResult) tea.Cmd {
-	m.playback.busy, m.playback.load = false, nil
+	m.playback.busy, m.playback.load, m.ui.Ahead = false, nil, nil
 	if cmd := m.startAnimation(msg); cmd != nil {
 		return cmd
 	}
@@ -80,6 +87,8 @@ func (m *model) applyResult(msg jobResult) tea.Cmd {
 		return tea.Quit
 	}
 	m.ui.Scroll[screen.Diagram] = 0
+	m.play.inFlight = player.Of(m.driver).InFlight()
+	m.updatePrompt(msg.results)
 	m.updateQuestion()
 	m.playback.stopIfBlocked(m.driver)
 	if len(m.playback.queue) > 0 {
@@ -89,6 +98,9 @@ func (m *model) applyResult(msg jobResult) tea.Cmd {
 	}
 	if m.playback.toEnd {
 		return m.runBatch()
+	}
+	if m.play.isPlaying {
+		return m.scheduleEvent()
 	}
 	if m.playback.playing && !m.playback.paused {
 		return m.scheduleTick()
@@ -141,14 +153,24 @@ func (m *model) goForward(move func(*drive.Driver) bool) tea.Cmd {
 		case d.Failed() != nil:
 			return noticeError("the script failed: press B to go back")
 		case !d.Scripted():
-			return noticeError("nothing to step: type :AUTO OFF and a statement")
+			return noticeError("nothing to step: type a statement, and pause it with space")
 		}
 		return noticeError("nothing left to run: press b to go back")
 	})
 }
 
-// pause pauses automatic playback, if it is on.
+// isRunning reports whether a job or the script is running, which esc would stop.
+func (m *model) isRunning() bool {
+	p := &m.playback
+	isBusy := p.busy && (!m.play.isPlaying || p.isSlow())
+	return isBusy || p.toEnd || p.playing && !p.paused
+}
+
+// pause pauses automatic playback, and the line that is playing.
 func (m *model) pause() {
+	if m.play.isPlaying {
+		m.play.isPlaying, m.ui.Ahead = false, nil
+	}
 	if m.playback.playing {
 		m.playback.paused, m.playback.timeOffset = true, 0
 	}
@@ -234,13 +256,22 @@ func (m *model) enter(stmts []lang.Statement) tea.Cmd {
 	if !m.permits(stmts) {
 		return nil
 	}
+	m.closeLists()
+	m.play.isPlaying = m.hasLineInFlight() && resumesPlay(stmts)
+	return m.submit(func(d *drive.Driver) error { return noticeOf(d.Enter(stmts)) })
+}
+
+// closeLists closes the list of the script or of the sessions, which would take the place of a table.
+func (m *model) closeLists() {
 	if f := m.ui.Focus.Panel; f == screen.Script || f == screen.Sessions {
-		m.ui.Focus = screen.Focus{} // the list would take the place of a table
+		m.ui.Focus = screen.Focus{}
 	}
-	return m.submit(func(d *drive.Driver) error {
-		if skipped := d.Enter(stmts); skipped != "" {
-			return noticeError(lang.Escape(skipped))
-		}
+}
+
+// noticeOf returns text as a notice, or nil if it is empty.
+func noticeOf(text string) error {
+	if text == "" {
 		return nil
-	})
+	}
+	return noticeError(lang.Escape(text))
 }

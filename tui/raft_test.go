@@ -96,7 +96,7 @@ func TestViewsAndRanges(t *testing.T) {
 	s.press("V", "V").hides("election timer").press(":RAFT zoe", "enter").shows("r3   term 1")
 
 	newHarness(t, "CLUSTER REPLICAS 3\nPUT sue 1; PUT zoe 1\n", 80, 24).press("g").shows("r3   term 1")
-	newHarness(t, "", 80, 24).press("v").shows("─ timeline ", "No transaction has begun")
+	newHarness(t, "", 80, 24).press("esc", "v").shows("─ timeline ", "No transaction has begun")
 }
 
 func TestAllReplicasFit(t *testing.T) {

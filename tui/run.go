@@ -14,6 +14,7 @@ import (
 	"conclave/repl/session"
 	"conclave/repl/terminal"
 	"conclave/tui/drive"
+	"conclave/tui/internal/player"
 	_ "conclave/tui/quiet" // must be initialised before Bubble Tea
 	"conclave/tui/style"
 )
@@ -51,6 +52,9 @@ type World struct {
 	progress quiz.Progress
 	lesson   *drive.Script // the lesson that the prompt has just run, which space plays again
 	served   *live.Server  // set if clients share the sessions; see served.go
+
+	returnsToREPL bool // DASHBOARD has opened it, so quitting loses nothing
+	hasDataDir    bool
 }
 
 // Run shows the dashboard until the user quits. It returns the script's failure if the script is in
@@ -92,6 +96,9 @@ func Run(w *World) (*session.Failure, error) {
 		defer w.Quit(nil)
 	}
 	_, err := p.Run()
+	if m.hasLineInFlight() && !m.playback.busy && w.served == nil {
+		player.Of(m.driver).Finish() // the REPL must not inherit half a statement
+	}
 	return m.driver.Failed(), err
 }
 

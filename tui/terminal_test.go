@@ -61,7 +61,7 @@ func TestPipedStdinUsesDevTTY(t *testing.T) {
 		c.SysProcAttr.Ctty = 1
 	}, "dash")
 	s.Expect(repltest.AltOn).Expect("interactive").Typed("?").Expect("next event")
-	s.Typed("\x1b").Expect("interactive").Typed("q").Ends(0)
+	s.Typed("\x1b").Expect("enter plays it").Typed("\x04").Ends(0)
 }
 
 // Without package quiet, Bubble Tea would query the background colour before main runs.
@@ -70,7 +70,7 @@ func TestNoTerminalQueries(t *testing.T) {
 	if bytes.ContainsRune(s.Wrote(), '\x1b') {
 		t.Errorf("output = %q", s.Wrote())
 	}
-	s = startOnPty(t, nil, "dash").Expect("interactive").Typed("q").Ends(0)
+	s = startOnPty(t, nil, "dash").Expect("interactive").Typed("\x04").Ends(0)
 	for _, query := range []string{"\x1b]1", "\x1b[6n", "\x1b[c", "\x1b[>"} {
 		if bytes.Contains(s.Wrote(), []byte(query)) {
 			t.Errorf("the output contains the query %q", query)
@@ -126,10 +126,10 @@ func TestDashboardSurvivesNonKeyInput(t *testing.T) {
 		s.Typed(":SAY here\r").Expect("here").Typed("\x1b[200~GET bob\x1b[201~\x1b[O\r").Expect("7")
 	}
 	exercise()
-	s.Typed("q").Ends(0)
+	s.Typed("\x04").Ends(0)
 	s = startOnPty(t, nil).Expect("kv> ").Typed("DASHBOARD\r").Expect("interactive")
 	exercise()
-	s.Typed("qGET bob\r").Expect("kv> ").Expect("7").Typed("\x04").Ends(0)
+	s.Typed("\x04GET bob\r").Expect("kv> ").Expect("7").Typed("\x04").Ends(0)
 }
 
 // Ctrl-Z returns the terminal to the shell, and fg restores the screen.

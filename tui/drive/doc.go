@@ -26,6 +26,10 @@
 // middle of a script statement. After such an intervention the script can no longer fail: an
 // expectation that does not hold is shown as a notice.
 //
+// A line from the dashboard's prompt runs event by event too (typed.go). If the user does not
+// intervene, the driver then goes back and runs the statement normally, so that its results are
+// those of the REPL. Otherwise the control statements stay in the journal, and SAVE writes them.
+//
 // # Going back
 //
 // Before each action the driver pushes an undo entry with the journal position and its own state.

@@ -62,12 +62,17 @@ type activeStmt struct {
 
 	mark        session.Mark // journal position before it
 	interleaved bool         // the user has entered another statement since it started
+
+	// If it plays at the prompt, line starts with it, and baseline is the cache's when it started.
+	line     typedLine
+	baseline baseline
 }
 
 // undoEntry is the driver's state and journal position before an action.
 type undoEntry struct {
 	state
 	mark       session.Mark
+	journalLen int
 	startsBeat bool // the action started a statement or a caption
 	// steppable is the statement that the action ran to completion, if it could also have run event
 	// by event. Otherwise it is nil.
@@ -177,7 +182,9 @@ func (d *Driver) pushUndo(startsBeat bool) *undoEntry {
 		d.undo, d.firstUndo = slices.Clone(d.undo[maxUndo/2:]), max(d.firstUndo-maxUndo/2, 0)
 	}
 	d.moves++
-	d.undo = append(d.undo, undoEntry{state: d.state, mark: d.sess.Mark(), startsBeat: startsBeat})
+	d.undo = append(d.undo, undoEntry{
+		state: d.state, mark: d.sess.Mark(), journalLen: d.sess.Entered(), startsBeat: startsBeat,
+	})
 	d.cache.beforeAction(d.sess.Cluster())
 	d.atPause, d.isFresh = false, d.active == nil
 	return &d.undo[len(d.undo)-1]

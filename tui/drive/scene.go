@@ -20,11 +20,9 @@ import (
 // sceneCache is the state kept between scenes: the previous scene, for marking changes, and data
 // that is expensive to compute.
 type sceneCache struct {
-	before    *scene.Scene // the scene before the last action; nil after going back
-	last      *scene.Scene
-	actionSeq uint64 // trace events after this one belong to the last action
-	notice    string
-	load      *load.Report // shown until the next statement that is not an inspection
+	baseline
+	last *scene.Scene
+	load *load.Report // shown until the next statement that is not an inspection
 
 	// The Raft view marks the changes of the last action that had any event.
 	raftSeq    uint64           // trace events after this one belong to that action
@@ -57,6 +55,13 @@ type sceneCache struct {
 		total   uint64
 		picture *diagram.Diagram
 	}
+}
+
+// baseline is the start of the last action, against which its changes are marked.
+type baseline struct {
+	before    *scene.Scene // the scene before it; nil after going back
+	actionSeq uint64       // trace events after this one belong to it
+	notice    string       // the note that it has produced
 }
 
 // beforeAction records the baseline against which changes are marked.

@@ -65,48 +65,6 @@ func (d *Driver) Go(maxBeats int) bool {
 	return !d.Ended() && d.failed == nil
 }
 
-// Enter runs a line that the user typed, at once, even in the middle of a script statement. It
-// returns a note about any statements that it skipped; see session.Sessions.Line.
-func (d *Driver) Enter(stmts []lang.Statement) (skipped string) {
-	if d.active != nil {
-		stmt := *d.active
-		stmt.interleaved = true
-		d.active = &stmt
-	}
-	atPause := d.atPause // typing does not end a PAUSE
-	d.setPolicy(false)
-	skipped = d.sess.Line(stmts, func(rest []lang.Statement) bool {
-		d.runTyped(rest[0], atPause, len(rest) == len(stmts))
-		return !d.sess.Quit() && !d.stopped.Load()
-	})
-	if d.active != nil && !d.active.isRun {
-		d.completeIfIdle()
-	}
-	return skipped
-}
-
-// runTyped runs one statement that the user typed. The statements of a line form one step.
-func (d *Driver) runTyped(st lang.Statement, atPause, isFirst bool) {
-	stmt := &activeStmt{st: st, place: session.Place{File: typedFile}}
-	cache := d.cache
-	entry := d.pushUndo(true)
-	d.atPause, d.isFresh = atPause, isFirst
-	if !isFirst {
-		d.cache = cache // mark the changes of the whole line
-	}
-	// Any statement but an inspection (lang.Inspects) is an intervention.
-	if !lang.RowOf(st.Node).Does.Has(lang.Inspects) {
-		d.intervened, d.offered = true, nil
-	}
-	if say, is := st.Node.(lang.Say); is {
-		d.cache = cache // SAY changes nothing, so keep the current change marks
-		d.caption = nil
-		d.appendCaption(say)
-	}
-	entry.steppable = d.ifSteppable(stmt)
-	d.execute(st, stmt.place, false)
-}
-
 var oneStep = lang.Step{N: lang.N(1)}
 
 // hasPendingEvents reports whether events are waiting for STEP or RUN because of AUTO OFF or a
@@ -299,6 +257,10 @@ func (d *Driver) atBreakpoint() bool {
 // interleaved with them.
 func (d *Driver) complete() {
 	u := d.active
+	isPlayed := u.line.stmts != nil
+	if isPlayed && !u.interleaved && (linePlayer{d}).rerun(u) {
+		return
+	}
 	hitBreakpoint := u.isRun && d.atBreakpoint() // executing RUN now would run past the new breakpoint
 	if u.isRun && !hitBreakpoint {
 		d.execute(u.st, u.place, u.fromScript)
@@ -312,6 +274,9 @@ func (d *Driver) complete() {
 	}
 	if hitBreakpoint && !u.interleaved {
 		d.sess.Done(u.st, u.place, d.handleResult)
+	}
+	if isPlayed {
+		linePlayer{d}.runRest(u)
 	}
 	if !u.fromScript {
 		return

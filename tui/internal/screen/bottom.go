@@ -6,15 +6,28 @@ import (
 	"conclave/tui/style"
 )
 
-// drawBottomRow draws the command line or the filter if one is open, and otherwise the key hints.
-func (p *painter) drawBottomRow() {
-	a := p.c.At(canvas.Rect{Y: p.c.H - 1, W: p.c.W, H: 1})
-	a.Fill(style.Text)
+// footerRows returns the rows of the footer: the key hints, and below them the prompt if it is shown.
+func (p *painter) footerRows() int {
+	if p.ui.prompt.IsShown {
+		return 2
+	}
+	return 1
+}
+
+// drawFooter draws the key hints and the input line. Without a prompt they share one row.
+func (p *painter) drawFooter() {
+	p.c.At(canvas.Rect{Y: p.c.H - p.footerRows(), W: p.c.W, H: p.footerRows()}).Fill(style.Text)
+	a, prompt := p.c.At(canvas.Rect{Y: p.c.H - 1, W: p.c.W, H: 1}), &p.ui.prompt
+	if prompt.IsShown {
+		drawHints(p.c.At(canvas.Rect{Y: p.c.H - 2, W: p.c.W, H: 1}), p.ui.Hints)
+	}
 	switch {
 	case p.ui.Command.Open:
 		p.drawCommandLine(a)
 	case p.ui.Filter.Open:
-		p.drawInput(a, "/", p.ui.Filter)
+		p.drawInput(a, "/ ", p.ui.Filter)
+	case prompt.IsShown:
+		a.Put(1, 0, prompt.Label+prompt.Draft, style.Line)
 	default:
 		drawHints(a, p.ui.Hints)
 	}
@@ -33,9 +46,9 @@ func drawHints(a canvas.Area, hints []Hint) {
 	last.draw(a, x, 0, a.W-x)
 }
 
-// drawInput draws a prompt and a text field.
-func (p *painter) drawInput(a canvas.Area, prompt string, in Input) {
-	x := a.Put(1, 0, prompt+" ", style.Accent)
+// drawInput draws a label and a text field, and returns the column after them.
+func (p *painter) drawInput(a canvas.Area, label string, in Input) int {
+	x := a.PutIn(1, 0, a.W/2, label, style.Accent)
 	line, w := widget.Line{Text: in.Text, Cursor: in.Cursor}, a.W-x
-	spansOf(line.View(w, p.st.Ground(style.BandAccent))).draw(a, x, 0, w)
+	return spansOf(line.View(w, p.st.Ground(style.BandAccent))).draw(a, x, 0, w)
 }

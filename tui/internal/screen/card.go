@@ -9,6 +9,7 @@ import (
 	"conclave/repl/diagram"
 	"conclave/tui/canvas"
 	"conclave/tui/internal/detail"
+	"conclave/tui/internal/grid"
 	"conclave/tui/scene"
 	"conclave/tui/style"
 )
@@ -35,15 +36,16 @@ func (c *card) textColumns() (x, w int) {
 }
 
 // chooseCards gives a card to every node or, if they do not all fit, to those in focus.
-func (p *painter) chooseCards(places []canvas.Rect) {
+func (p *painter) chooseCards(n int) {
 	nodes := p.s.Nodes
 	order := make([]int, len(nodes))
 	for i := range order {
 		order[i] = i
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return p.nodeRank(a) - p.nodeRank(b) })
-	for k, i := range slices.Sorted(slices.Values(order[:len(places)])) {
-		c := &card{node: &nodes[i], x: places[k].X, w: places[k].W, isWide: places[0].W >= 32}
+	for k, i := range slices.Sorted(slices.Values(order[:n])) {
+		c := &card{node: &nodes[i], isWide: p.c.W/n >= 32}
+		c.x, c.w = grid.Column(p.c.W, k, n)
 		p.addEntries(c)
 		p.cards = append(p.cards, c)
 	}

@@ -6,14 +6,46 @@ import (
 	"conclave/tui/style"
 )
 
-// drawCommandLine draws the command line, and above it a syntax error or the completions.
+// FirstCommit is the line that the empty screen suggests.
+const FirstCommit = "BEGIN; PUT bob 1; PUT joe 2; PUT zoe 3; COMMIT"
+
+// invitation returns the lines that tell a new user how to begin.
+func (p *painter) invitation() (lines []overlayLine) {
+	if !p.ui.prompt.IsOpen {
+		return []overlayLine{newLine(span{"type  ", style.Dim}, span{"PUT bob 10", style.Accent},
+			span{"  to start, or ? for help", style.Dim})}
+	}
+	for _, step := range []struct{ key, text, statement string }{
+		{"tab", " types this, enter plays it: ", FirstCommit},
+		{"space", " pauses it between two messages. Crash its coordinator with ", "KILL n1"},
+		{"", "The other nodes are then in doubt, until you type ", "RECOVER n1"},
+	} {
+		lines = append(lines, newLine(span{step.key, style.Strong}, span{step.text, style.Text},
+			span{step.statement, style.Accent}))
+	}
+	return lines
+}
+
+// drawCommandLine draws the command line or the prompt, and above it a syntax error, the earlier
+// lines of a SQL statement, or the completions.
 func (p *painter) drawCommandLine(a canvas.Area) {
-	cmd := &p.ui.Command
-	p.drawInput(a, ":", cmd.Input)
-	n := p.c.At(canvas.Rect{Y: p.c.H - 2, W: p.c.W, H: 1})
-	if cmd.Note != "" {
+	cmd, prompt := &p.ui.Command, &p.ui.prompt
+	label, note := ": ", span{cmd.Note, style.Doubt}
+	if prompt.IsOpen {
+		label = prompt.Label
+		if prompt.Held != "" {
+			note = span{phrase.Tail(prompt.Held, p.c.W-2), style.Text}
+		}
+	}
+	x := p.drawInput(a, label, cmd.Input)
+	if prompt.Purpose != "" {
+		spans{{"  tab types ", style.Dim}, {prompt.Suggestion, style.Accent},
+			{", which " + prompt.Purpose, style.Dim}}.draw(a, x, 0, a.W-x)
+	}
+	n := p.c.At(canvas.Rect{Y: p.c.H - p.footerRows() - 1, W: p.c.W, H: 1})
+	if note.text != "" {
 		n.Fill(style.Text)
-		n.PutIn(1, 0, n.W-2, cmd.Note, style.Doubt)
+		n.PutIn(1, 0, n.W-2, note.text, note.ink)
 	}
 	if len(cmd.Candidates) > 0 {
 		n.Fill(style.Text) // otherwise the ends of this row would show beside the box
@@ -34,7 +66,7 @@ func (p *painter) drawCompletions(cmd *Command) {
 		w = max(w, phrase.Width(c)+4)
 	}
 	w = min(w, p.c.W-4)
-	y := p.c.H - n - 3
+	y := p.c.H - p.footerRows() - n - 2
 	a := p.c.At(canvas.Rect{X: 2, Y: y, W: w + 2, H: n + 2})
 	a.Fill(style.Text)
 	inside := a.Box(canvas.Round, style.Line)

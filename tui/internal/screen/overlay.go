@@ -32,7 +32,7 @@ func (p *painter) layOutOverlay(o *Overlay) overlayBox {
 	if extra := len(lines) - maxOverlayLines; extra > 0 {
 		lines = append(lines[:maxOverlayLines], newLine(span{moreLabel(extra, "line", p.c.W), style.Dim}))
 	}
-	box := overlayBox{frame: canvas.Rect{W: p.c.W, H: p.c.H - 1}, padding: 1}
+	box := overlayBox{frame: canvas.Rect{W: p.c.W, H: p.c.H - p.footerRows()}, padding: 1}
 	bottomPadding := 0
 	if r := &box.frame; !isFullScreen(o) {
 		r.W = min(maxWidth(lines, o.Title)+6, p.c.W-2)
@@ -100,7 +100,7 @@ func (p *painter) scrollOverlay(scroll func(*widget.Viewport)) {
 func (p *painter) placeBox(o *Overlay, lines int) (y, h, blank int) {
 	bottom := p.at.divider.Y
 	if lines+2 >= bottom && (o.MayCoverCaption || o.Kind == HelpKeys) {
-		bottom = p.c.H - 1
+		bottom = p.c.H - p.footerRows()
 	}
 	if lines+4 < bottom {
 		blank = 1

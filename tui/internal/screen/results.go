@@ -162,8 +162,7 @@ func (p *painter) noticeLines(isEmpty bool) (lines []overlayLine) {
 	case len(s.Script.Lines) > 0:
 		lines = append(lines, newLine(span{"press space to start", style.Dim}))
 	default:
-		lines = append(lines, newLine(span{"type  ", style.Dim},
-			span{": PUT bob 10; PUT joe 2", style.Accent}, span{"  to start, or ? for help", style.Dim}))
+		lines = append(lines, p.invitation()...)
 	}
 	return lines
 }

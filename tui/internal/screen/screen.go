@@ -6,6 +6,7 @@ import (
 
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
+	"conclave/tui/internal/grid"
 	"conclave/tui/layout"
 	"conclave/tui/scene"
 	"conclave/tui/style"
@@ -40,7 +41,7 @@ func Paint(s *scene.Scene, ui *UI, w, h int, st *style.Styles) *canvas.Canvas {
 		}
 		p.drawOverlay(&ui.Overlays[i])
 	}
-	p.drawBottomRow()
+	p.drawFooter()
 	return p.c
 }
 
@@ -73,21 +74,23 @@ func (p *painter) isTooSmall() bool {
 }
 
 // minRows is the least height of the cards, and of the picture.
-const minRows = 3
+const minRows = grid.MinRows
 
 // layOut chooses the cards and the picture, and divides the rows. Each part has its usual height,
 // and grows only if it could not show the focus otherwise.
 func (p *painter) layOut() {
 	w, h := p.c.W, p.c.H
-	need := layout.Need{Nodes: len(p.s.Nodes), Speech: len(p.s.Script.Lines)+len(p.s.Caption) > 0}
-	p.caption = wrapCaption(p.s.Caption, layout.SpeechWidth(w, need), layout.SpeechLines(h, need), h/2-2)
-	need.People, need.Lines = p.minResultRows(), len(p.caption)
-	usual := layout.For(w, h, need)
-	strip, cards, body := usual.Fold.H, usual.Part[Cards].H, usual.Alarm.Y-1
-	text := usual.Caption.Bottom() - usual.Alarm.Bottom()
-	minText := min(need.People+need.Lines, text)
+	p.caption = wrapCaption(p.s.Caption, grid.CaptionWidth(w), grid.CaptionLines(h), h/2-2)
+	content := grid.Content{
+		Nodes: len(p.s.Nodes), TextRows: p.minResultRows() + len(p.caption),
+		HasCaptions: len(p.s.Script.Lines)+len(p.s.Caption) > 0, HasPrompt: p.ui.prompt.IsShown,
+	}
+	usual := grid.For(w, h, content)
+	strip, cards, text := usual.Strip, usual.Cards, usual.Text
+	body := strip + cards + usual.Picture
+	minText := min(content.TextRows, text)
 
-	p.chooseCards(usual.Cards)
+	p.chooseCards(usual.NumCards)
 	limit := body - strip - minRows
 	p.picture = p.choosePicture(p.canShowMarks(limit))
 	if p.s.Step.Marks == nil { // however much is in focus, the picture must stay readable
@@ -131,6 +134,9 @@ func (p *painter) drawTooSmall() {
 	text := fmt.Sprintf(
 		"The dashboard needs %d columns and %d rows; this terminal has %d and %d. Press q to quit.",
 		layout.LeastWidth, layout.LeastHeight, p.c.W, p.c.H)
+	if p.s.Notice != "" {
+		text += " " + p.s.Notice
+	}
 	a := p.c.All()
 	lines := phrase.Break(text, a.W)
 	for y, l := range lines {

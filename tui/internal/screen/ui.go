@@ -24,6 +24,7 @@ type UI struct {
 	Opening *Opening // the title page that replaces the cards, or nil
 
 	isCardSelected bool // distinguishes a selection of the first card from the zero Focus
+	prompt         Prompt
 	diagram        diagramCache
 	tables         tableCache
 }
@@ -73,6 +74,19 @@ type Command struct {
 	Chosen     int      // index of the selected candidate, or -1
 	Note       string   // shown above the line, such as a syntax error
 }
+
+// Prompt is what the screen shows of the prompt. While it is open, Command holds its line.
+type Prompt struct {
+	IsShown, IsOpen bool
+	Label           string // such as "kv[T1*]> "
+	Draft           string // the line while the prompt is closed
+	Held            string // the earlier lines of an unfinished SQL statement
+
+	Suggestion, Purpose string // the statement that tab types, and what it does
+}
+
+// PromptOf returns the prompt of ui, for update.
+func PromptOf(ui *UI) *Prompt { return &ui.prompt }
 
 // Hint is a key and a short description of it.
 type Hint struct{ Key, Words string }

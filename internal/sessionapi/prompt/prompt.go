@@ -1,20 +1,22 @@
-package repl
+// Package prompt formats the prompt of the REPL and of the dashboard.
+package prompt
 
 import (
 	"fmt"
 	"strings"
 
+	"conclave/internal/text/phrase"
 	"conclave/repl/session"
 )
 
-// promptText returns the prompt, which shows the current state without relying on colour:
+// Text returns the prompt, which shows the current state without relying on colour:
 //
 //	kv>             no open transaction, all nodes up
 //	kv alice[T7]>   session alice, in transaction T7
 //	kv[T7*]>        T7 has written
 //	kv[T7!]>        T7 has failed and needs a ROLLBACK
 //	kv(2/3)>        two of three nodes are up
-func promptText(state session.Standing) string {
+func Text(state session.Standing) string {
 	var b strings.Builder
 	b.WriteString("kv")
 	if state.Session != "main" {
@@ -35,4 +37,14 @@ func promptText(state session.Standing) string {
 	}
 	b.WriteString("> ")
 	return b.String()
+}
+
+// Continuation returns the prompt for the further lines of a SQL statement. It is as wide as first.
+func Continuation(first string) string {
+	return strings.Repeat(" ", phrase.Width(first)-len("-> ")) + "-> "
+}
+
+// IsClear reports whether line is the prompt's own command `clear`, which is not a statement.
+func IsClear(line string) bool {
+	return strings.EqualFold(strings.TrimRight(strings.TrimSpace(line), "; "), "clear")
 }

@@ -1,0 +1,81 @@
+// Package grid divides the dashboard's screen among its regions. From top to bottom:
+//
+//	header      the script and its step, the configuration, the virtual time
+//	strip       the nodes that get no card
+//	cards       one per node
+//	picture     a diagram with the messages in flight, or the part that the user has selected
+//	divider     an alarm, and the statement that runs next
+//	text        the last results, who waits, and the caption
+//	footer      the keys that apply now, and the prompt
+//
+// The heights depend on the screen size, and as little as possible on the content, so that the
+// regions stay still from step to step.
+package grid
+
+// Content describes what the screen shows, as far as it affects the layout.
+type Content struct {
+	Nodes       int
+	TextRows    int  // rows that the results and the caption need
+	HasCaptions bool // reserve rows for a caption, even while there is none
+	HasPrompt   bool // the prompt has a row of its own
+}
+
+// Grid holds the usual height of each region, and the number of cards.
+type Grid struct {
+	Strip, Cards, Picture, Text int
+	NumCards                    int
+}
+
+// MinRows is the least height of the cards, and of the picture.
+const MinRows = 3
+
+// MinCardWidth is the least width of a card.
+const MinCardWidth = 20
+
+const (
+	preferredCardWidth = 24 // if some nodes get no card anyway
+	preferredCardRows  = 8
+	maxCardRows        = 18
+	cardPercent        = 43 // the cards' share of the rows that they divide with the picture
+	tallScreen         = 30 // from this height on, the footer always has two rows
+)
+
+// For returns the grid of a screen of w columns and h rows.
+func For(w, h int, c Content) Grid {
+	g := Grid{NumCards: c.Nodes}
+	if c.Nodes*MinCardWidth > w {
+		g.NumCards, g.Strip = max(w/preferredCardWidth, 3), 1
+	}
+	const header, divider = 1, 1
+	footer := 1
+	if c.HasPrompt || h >= tallScreen {
+		footer = 2
+	}
+	free := h - header - divider - footer
+
+	usualText := textRows(h)
+	if !c.HasCaptions {
+		usualText = usualText * 2 / 3
+	}
+	shared := free - usualText
+	atLeast := min(preferredCardRows, shared-MinRows)
+	usualCards := min(max(shared*cardPercent/100, atLeast), maxCardRows)
+
+	free -= g.Strip
+	g.Text = min(max(usualText, c.TextRows), free-2*MinRows)
+	g.Cards = min(usualCards, free-g.Text-MinRows)
+	g.Picture = free - g.Text - g.Cards
+	return g
+}
+
+// Column returns the first column and the width of the i-th of n equal cards on a screen of width w.
+func Column(w, i, n int) (x, width int) { return w * i / n, w*(i+1)/n - w*i/n }
+
+// textRows returns the rows that the results and the caption usually share.
+func textRows(h int) int { return min(h*3/16+2, 11) }
+
+// CaptionLines returns the number of lines that a caption usually gets.
+func CaptionLines(h int) int { return textRows(h) / 2 }
+
+// CaptionWidth returns the maximum width of a caption line.
+func CaptionWidth(w int) int { return w - 3 }
