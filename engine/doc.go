@@ -86,7 +86,7 @@
 // docs/reference/performance.md has the figures, which bench_test.go and scale_bench_test.go
 // reproduce. Three optimizations keep a transfer fast:
 //
-//   - memory is recycled (base.Slab, base.Pool, sim.ChunkPool);
+//   - memory is recycled (package slab, base.Pool, sim.ChunkPool);
 //   - effects are applied as they are emitted (the fast path of package node);
 //   - a PUT does not take the mutex (package mutex).
 //

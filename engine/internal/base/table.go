@@ -1,9 +1,6 @@
 package base
 
-import (
-	"cmp"
-	"slices"
-)
+import "slices"
 
 // Table maps transaction IDs to pointers. It is a hash table with open addressing and linear
 // probing. A Go map costs two to three times as much for a lookup, and four times as much for an
@@ -119,22 +116,28 @@ func (t *Table[V]) AllInto(buf []*V) []*V {
 }
 
 func (t *Table[V]) sorted(all []*V) []*V {
-	all = slices.Grow(all[:0], t.used)
-	used := make([]slot[V], 0, SmallTable)
-	for i := 0; len(used) < t.used; i++ {
+	ids := make([]TxnID, 0, SmallTable)
+	for i := 0; len(ids) < t.used; i++ {
 		if t.slots[i].value != nil {
-			used = append(used, t.slots[i])
+			ids = append(ids, t.slots[i].id)
 		}
 	}
-	if len(used) > 2 {
-		slices.SortFunc(used, func(a, b slot[V]) int { return cmp.Compare(a.id, b.id) })
-	} else if len(used) == 2 && used[0].id > used[1].id {
-		used[0], used[1] = used[1], used[0]
-	}
-	for i := range used {
-		all = append(all, used[i].value)
+	sortIDs(ids)
+	all = slices.Grow(all[:0], len(ids))
+	for _, id := range ids {
+		all = append(all, t.Get(id))
 	}
 	return all
+}
+
+// sortIDs is neither generic nor inlined, so that the sort is compiled once, and not for each kind
+// of table in each package that can reach one.
+//
+//go:noinline
+func sortIDs(ids []TxnID) {
+	if len(ids) > 1 {
+		slices.Sort(ids)
+	}
 }
 
 func (t *Table[V]) resize(size int) {

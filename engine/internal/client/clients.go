@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/history"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/scheduler"
+	"conclave/engine/internal/slab"
 	"conclave/engine/internal/transition"
 )
 
@@ -29,7 +30,7 @@ type Clients struct {
 	freeAuto       *autoStatement // released by Take, for reuse; may be nil
 	outcomes       outcomeCounts
 
-	handles      base.Slab[Txn]             // never reused, because clients may keep them
+	handles      slab.Slab[Txn]             // never reused, because clients may keep them
 	freeTxns     []*node.Txn                // coordinator state, for reuse
 	participants clienterr.ParticipantCache // participant lists that commit results share
 }

@@ -5,6 +5,7 @@ import (
 	"conclave/engine/internal/clienterr"
 	"conclave/engine/internal/history"
 	"conclave/engine/internal/node"
+	"conclave/engine/internal/slab"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
 	"conclave/internal/protocol/timestamp"
@@ -80,7 +81,7 @@ type Txn struct {
 
 // Begin starts a transaction. It runs no events.
 func (c *Clients) Begin(o *Options) (*Txn, error) {
-	t := c.handles.New()
+	t := slab.New(&c.handles)
 	t.clients = c
 	if err := t.begin(o, false); err != nil {
 		return nil, err

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/independent"
 	"conclave/engine/internal/msg"
+	"conclave/engine/internal/slab"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
 )
@@ -69,7 +70,7 @@ func (a *anchored) Send(p *txn.Participant, out *effect.List) {
 		a.twoPhase.Send(p, out)
 		return
 	}
-	m := out.Decides.New()
+	m := slab.New(&out.Decides)
 	m.Start, m.CommitTS = a.Start, a.record.CommitTS
 	m.LowWatermark, m.TxnWatermark = a.LowWatermark, a.TxnWatermark
 	m.Header, m.Participants = a.Head(p.Addr), a.Addrs
@@ -176,7 +177,7 @@ func (a *anchored) reportUnknown(p *txn.Participant, out *effect.List) {
 // sendEnd runs when all participants have acknowledged the commit (C4).
 func (a *anchored) sendEnd(out *effect.List) {
 	out.Point(effect.AcksIn, a.ID)
-	m := out.Ends.New()
+	m := slab.New(&out.Ends)
 	m.Header = a.Head(a.FindPart(a.anchor).Addr)
 	out.Send(m)
 	a.detach(out)

@@ -5,6 +5,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
+	"conclave/engine/internal/slab"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
 )
@@ -42,7 +43,7 @@ func (o *onePhase) Send(p *txn.Participant, out *effect.List) {
 		out.Send(m)
 		return
 	}
-	m := out.OnePhases.New()
+	m := slab.New(&out.OnePhases)
 	m.Header = o.Head(p.Addr)
 	m.Batch = p.Batch
 	// A participant normally closes the snapshot when it commits. It must not if further parts

@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/independent"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
+	"conclave/engine/internal/slab"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
@@ -50,13 +51,13 @@ func (t *twoPhase) SendRequests(out *effect.List) {
 // which a participant may discard old versions (LowWatermark) and outcomes (TxnWatermark).
 func (t *twoPhase) Send(p *txn.Participant, out *effect.List) {
 	if t.Phase != txn.Preparing {
-		m := out.Commits.New()
+		m := slab.New(&out.Commits)
 		m.Header, m.CommitTS = t.Head(p.Addr), t.record.CommitTS
 		m.LowWatermark, m.TxnWatermark = t.LowWatermark, t.TxnWatermark
 		out.Send(m)
 		return
 	}
-	m := out.Prepares.New()
+	m := slab.New(&out.Prepares)
 	m.Header = t.Head(p.Addr)
 	m.Batch = p.Batch
 	m.Participants, m.LowWatermark, m.TxnWatermark = t.Addrs, t.LowWatermark, t.TxnWatermark

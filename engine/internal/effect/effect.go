@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/oracle"
 	"conclave/engine/internal/ranges"
+	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
 )
 
@@ -133,20 +134,20 @@ func (l *List) traceTimestamp(s oracle.Stamp, txn base.TxnID, purpose string) or
 // Arena allocates the messages and records that steps emit. All nodes share one.
 type Arena struct {
 	msg.Arena
-	Committeds base.Slab[wal.Committed]
+	Committeds slab.Slab[wal.Committed]
 	Resets     uint64 // the number of calls to Reset
 
 	// In a replicated cluster, the range that stores a transaction's decision (its anchor) keeps
 	// these records as Raft entries, so these slabs are never reset.
-	AnchorCommits base.Slab[wal.AnchorCommit]
-	AnchorEnds    base.Slab[wal.AnchorEnd]
-	Addrs         base.Slab[base.Addr]
+	AnchorCommits slab.Slab[wal.AnchorCommit]
+	AnchorEnds    slab.Slab[wal.AnchorEnd]
+	Addrs         slab.Slab[base.Addr]
 }
 
 // Reset frees everything allocated so far. No reference to it may remain.
 func (a *Arena) Reset() {
 	a.Arena.Reset()
-	a.Committeds.Reset()
+	slab.Reset(&a.Committeds)
 	a.Resets++
 }
 

@@ -1,6 +1,6 @@
 package msg
 
-import "conclave/engine/internal/base"
+import "conclave/engine/internal/slab"
 
 // Arena allocates the messages that every transaction sends. They are valid until Reset, which may
 // be called only when no message is in flight or referenced. Code that keeps a request, such as a
@@ -8,41 +8,41 @@ import "conclave/engine/internal/base"
 // prevent Reset. Until Reset a message is never modified, so a delayed or duplicated one keeps its
 // content. The zero value is ready to use.
 type Arena struct {
-	Reads           base.Slab[Read]
-	ReadReplies     base.Slab[ReadReply]
-	Scans           base.Slab[Scan]
-	ScanReplies     base.Slab[ScanReply]
-	Locks           base.Slab[Lock]
-	LockReplies     base.Slab[LockReply]
-	Prepares        base.Slab[Prepare]
-	Votes           base.Slab[Vote]
-	Commits         base.Slab[Commit]
-	Acks            base.Slab[Ack]
-	OnePhases       base.Slab[OnePhase]
-	OnePhaseReplies base.Slab[OnePhaseReply]
-	Decides         base.Slab[Decide]
-	DecideReplies   base.Slab[DecideReply]
-	Ends            base.Slab[End]
+	Reads           slab.Slab[Read]
+	ReadReplies     slab.Slab[ReadReply]
+	Scans           slab.Slab[Scan]
+	ScanReplies     slab.Slab[ScanReply]
+	Locks           slab.Slab[Lock]
+	LockReplies     slab.Slab[LockReply]
+	Prepares        slab.Slab[Prepare]
+	Votes           slab.Slab[Vote]
+	Commits         slab.Slab[Commit]
+	Acks            slab.Slab[Ack]
+	OnePhases       slab.Slab[OnePhase]
+	OnePhaseReplies slab.Slab[OnePhaseReply]
+	Decides         slab.Slab[Decide]
+	DecideReplies   slab.Slab[DecideReply]
+	Ends            slab.Slab[End]
 	PairPool        PairPool
 }
 
 // Reset frees all messages for reuse.
 func (a *Arena) Reset() {
-	a.Reads.Reset()
-	a.ReadReplies.Reset()
-	a.Scans.Reset()
-	a.ScanReplies.Reset()
-	a.Locks.Reset()
-	a.LockReplies.Reset()
-	a.Prepares.Reset()
-	a.Votes.Reset()
-	a.Commits.Reset()
-	a.Acks.Reset()
-	a.OnePhases.Reset()
-	a.OnePhaseReplies.Reset()
-	a.Decides.Reset()
-	a.DecideReplies.Reset()
-	a.Ends.Reset()
+	slab.Reset(&a.Reads)
+	slab.Reset(&a.ReadReplies)
+	slab.Reset(&a.Scans)
+	slab.Reset(&a.ScanReplies)
+	slab.Reset(&a.Locks)
+	slab.Reset(&a.LockReplies)
+	slab.Reset(&a.Prepares)
+	slab.Reset(&a.Votes)
+	slab.Reset(&a.Commits)
+	slab.Reset(&a.Acks)
+	slab.Reset(&a.OnePhases)
+	slab.Reset(&a.OnePhaseReplies)
+	slab.Reset(&a.Decides)
+	slab.Reset(&a.DecideReplies)
+	slab.Reset(&a.Ends)
 	a.PairPool.reset()
 }
 

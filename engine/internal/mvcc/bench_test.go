@@ -25,10 +25,10 @@ var benchValue = string(make([]byte, 100))
 
 // loadedStore returns a store of n keys with one version each, inserted in key order or shuffled,
 // and the last timestamp used.
-func loadedStore(n int, shuffled bool) (*Store[*int], base.TS) {
+func loadedStore(n int, shuffled bool) (*Store, base.TS) {
 	order := rand.New(rand.NewPCG(1, 2)).Perm(n)
 	benchKey(n)
-	s, ts := New[*int](), base.TS(0)
+	s, ts := New(), base.TS(0)
 	for i := range n {
 		if shuffled {
 			i = order[i]
@@ -41,7 +41,7 @@ func loadedStore(n int, shuffled bool) (*Store[*int], base.TS) {
 
 // forEachSize runs fn on a store of each size, with random keys to look up.
 func forEachSize(b *testing.B, shuffled bool,
-	fn func(b *testing.B, s *Store[*int], ts base.TS, probes []string)) {
+	fn func(b *testing.B, s *Store, ts base.TS, probes []string)) {
 	for _, n := range benchSizes {
 		s, ts := loadedStore(n, shuffled)
 		random, probes := rand.New(rand.NewPCG(3, 4)), make([]string, 1<<16)
@@ -56,7 +56,7 @@ func forEachSize(b *testing.B, shuffled bool,
 }
 
 func BenchmarkFind(b *testing.B) {
-	forEachSize(b, true, func(b *testing.B, s *Store[*int], _ base.TS, probes []string) {
+	forEachSize(b, true, func(b *testing.B, s *Store, _ base.TS, probes []string) {
 		sum := base.TS(0)
 		for i := range b.N {
 			sum += s.Find(probes[i%len(probes)]).newest.ts
@@ -72,7 +72,7 @@ func BenchmarkEnsure(b *testing.B) {
 				benchKey(n)
 				order := rand.New(rand.NewPCG(1, 2)).Perm(n)
 				for b.Loop() {
-					s := New[*int]()
+					s := New()
 					for i := range n {
 						if shuffled {
 							i = order[i]
@@ -87,7 +87,7 @@ func BenchmarkEnsure(b *testing.B) {
 }
 
 func BenchmarkInstall(b *testing.B) {
-	forEachSize(b, true, func(b *testing.B, s *Store[*int], ts base.TS, probes []string) {
+	forEachSize(b, true, func(b *testing.B, s *Store, ts base.TS, probes []string) {
 		for i := range b.N {
 			ts++
 			s.Install(s.Find(probes[i%len(probes)]), put(ts, benchValue), ts)
@@ -99,7 +99,7 @@ func BenchmarkInstall(b *testing.B) {
 // growing, and reads the key at that snapshot.
 func BenchmarkInstallHot(b *testing.B) {
 	b.ReportAllocs()
-	s := New[*int]()
+	s := New()
 	r := s.Ensure("k")
 	install(r, put(1, benchValue))
 	for i := range b.N {
@@ -111,7 +111,7 @@ func BenchmarkInstallHot(b *testing.B) {
 }
 
 func BenchmarkRemoveEnsure(b *testing.B) {
-	forEachSize(b, true, func(b *testing.B, s *Store[*int], ts base.TS, probes []string) {
+	forEachSize(b, true, func(b *testing.B, s *Store, ts base.TS, probes []string) {
 		for i := range b.N {
 			ts += 2
 			r := s.Find(probes[i%len(probes)])
@@ -125,7 +125,7 @@ func BenchmarkRemoveEnsure(b *testing.B) {
 
 func BenchmarkAscend100(b *testing.B) {
 	for _, shuffled := range []bool{false, true} {
-		forEachSize(b, shuffled, func(b *testing.B, s *Store[*int], ts base.TS, probes []string) {
+		forEachSize(b, shuffled, func(b *testing.B, s *Store, ts base.TS, probes []string) {
 			benchAscend(b, s, ts, probes, "")
 		})
 	}
@@ -133,16 +133,16 @@ func BenchmarkAscend100(b *testing.B) {
 
 // BenchmarkAscend100Bound scans with an upper bound.
 func BenchmarkAscend100Bound(b *testing.B) {
-	forEachSize(b, true, func(b *testing.B, s *Store[*int], ts base.TS, probes []string) {
+	forEachSize(b, true, func(b *testing.B, s *Store, ts base.TS, probes []string) {
 		benchAscend(b, s, ts, probes, benchKey(s.Len()-1))
 	})
 }
 
-func benchAscend(b *testing.B, s *Store[*int], ts base.TS, probes []string, hi string) {
+func benchAscend(b *testing.B, s *Store, ts base.TS, probes []string, hi string) {
 	sum := 0
 	for i := range b.N {
 		n := 0
-		s.Ascend(base.Span{Lo: probes[i%len(probes)], Hi: hi}, func(r *Record[*int]) bool {
+		s.Ascend(base.Span{Lo: probes[i%len(probes)], Hi: hi}, func(r *Record) bool {
 			if data, ok := r.Visible(ts); ok {
 				sum += len(data)
 				n++
@@ -154,11 +154,11 @@ func benchAscend(b *testing.B, s *Store[*int], ts base.TS, probes []string, hi s
 
 // BenchmarkAscend100At scans with At instead of Visible.
 func BenchmarkAscend100At(b *testing.B) {
-	forEachSize(b, true, func(b *testing.B, s *Store[*int], ts base.TS, probes []string) {
+	forEachSize(b, true, func(b *testing.B, s *Store, ts base.TS, probes []string) {
 		sum := 0
 		for i := range b.N {
 			n := 0
-			s.Ascend(base.Span{Lo: probes[i%len(probes)]}, func(r *Record[*int]) bool {
+			s.Ascend(base.Span{Lo: probes[i%len(probes)]}, func(r *Record) bool {
 				if v, ok := r.At(ts); ok && !v.Value.Tombstone {
 					sum += len(v.Value.Data)
 					n++
@@ -174,9 +174,9 @@ func BenchmarkAscend100At(b *testing.B) {
 func BenchmarkAscend100Used(b *testing.B) {
 	for _, prefetch := range []bool{false, true} {
 		b.Run(fmt.Sprintf("prefetch=%v", prefetch), func(b *testing.B) {
-			forEachSize(b, true, func(b *testing.B, s *Store[*int], ts base.TS, probes []string) {
+			forEachSize(b, true, func(b *testing.B, s *Store, ts base.TS, probes []string) {
 				sum, n := 0, 0
-				use := func(r *Record[*int]) bool {
+				use := func(r *Record) bool {
 					if v := r.PackedAt(ts); !v.IsAbsent() {
 						sum += int(r.Key[len(r.Key)-1]) + int(v.Data()[0])
 						n++
@@ -186,7 +186,7 @@ func BenchmarkAscend100Used(b *testing.B) {
 				for i := range b.N {
 					n = 0
 					if span := (base.Span{Lo: probes[i%len(probes)]}); prefetch {
-						s.AscendBatches(span, 100, func(records []*Record[*int]) bool {
+						s.AscendBatches(span, 100, func(records []*Record) bool {
 							for _, r := range records {
 								if !use(r) {
 									return false
@@ -223,7 +223,7 @@ func BenchmarkEncodeDecode(b *testing.B) {
 	})
 	b.Run("decode", func(b *testing.B) {
 		for b.Loop() {
-			New[*int]().DecodeVersions(codec.NewDecoder(encoded))
+			New().DecodeVersions(codec.NewDecoder(encoded))
 		}
 		b.SetBytes(int64(len(encoded)))
 	})

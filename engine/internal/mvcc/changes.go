@@ -10,25 +10,25 @@ import (
 
 // recentWrites lists versions in commit order, so that a change feed need not visit every key. It
 // is a cache: the first call of Between or First creates it, and it may be dropped at any time.
-type recentWrites[S any] struct {
-	writeList[S]                 // the latest versions of all keys, for Between
-	spans        []*writeList[S] // for First, least recently built first
+type recentWrites struct {
+	writeList              // the latest versions of all keys, for Between
+	spans     []*writeList // for First, least recently built first
 }
 
 // writeList lists the versions in a span, ordered by timestamp and key. Some may have been pruned.
-type writeList[S any] struct {
+type writeList struct {
 	span     base.Span
 	above    base.TS // every version with a later timestamp is listed
 	capacity int     // at this length the older half is dropped
-	list     []recentWrite[S]
+	list     []recentWrite
 }
 
-type recentWrite[S any] struct {
+type recentWrite struct {
 	ts base.TS
-	r  *Record[S]
+	r  *Record
 }
 
-func (w recentWrite[S]) compare(o recentWrite[S]) int {
+func (w recentWrite) compare(o recentWrite) int {
 	if w.ts != o.ts {
 		return cmp.Compare(w.ts, o.ts)
 	}
@@ -43,25 +43,25 @@ const (
 )
 
 // firstAfter returns the index of the first version with a timestamp above ts.
-func (l *writeList[S]) firstAfter(ts base.TS) int {
+func (l *writeList) firstAfter(ts base.TS) int {
 	return sort.Search(len(l.list), func(i int) bool { return l.list[i].ts > ts })
 }
 
-func (l *writeList[S]) add(w recentWrite[S]) {
+func (l *writeList) add(w recentWrite) {
 	if len(l.list) == l.capacity {
 		l.above = l.list[l.capacity/2].ts
 		l.list = slices.Delete(l.list, 0, l.firstAfter(l.above))
 	}
 	if w.ts > l.above && l.span.Contains(w.r.Key) {
-		i, _ := slices.BinarySearchFunc(l.list, w, recentWrite[S].compare)
+		i, _ := slices.BinarySearchFunc(l.list, w, recentWrite.compare)
 		l.list = slices.Insert(l.list, i, w)
 	}
 }
 
-func (c *recentWrites[S]) add(ts base.TS, r *Record[S]) {
-	c.writeList.add(recentWrite[S]{ts, r})
+func (c *recentWrites) add(ts base.TS, r *Record) {
+	c.writeList.add(recentWrite{ts, r})
 	for _, l := range c.spans {
-		l.add(recentWrite[S]{ts, r})
+		l.add(recentWrite{ts, r})
 	}
 }
 
@@ -69,21 +69,21 @@ func (c *recentWrites[S]) add(ts base.TS, r *Record[S]) {
 type ChangeFunc = func(key string, v base.Version, old base.Value)
 
 // visit passes a version of r to fn.
-func (r *Record[S]) visit(v base.Version, fn ChangeFunc) {
+func (r *Record) visit(v base.Version, fn ChangeFunc) {
 	old := r.PackedAt(v.TS - 1)
 	fn(r.Key, v, base.Value{Data: old.Data(), Tombstone: old.IsAbsent()})
 }
 
 // trackWrites creates the cache if necessary. last is the latest allocated timestamp.
-func (s *Store[S]) trackWrites(last base.TS) {
+func (s *Store) trackWrites(last base.TS) {
 	if s.recent == nil {
-		s.recent = &recentWrites[S]{writeList: writeList[S]{above: last, capacity: maxRecentWrites}}
+		s.recent = &recentWrites{writeList: writeList{above: last, capacity: maxRecentWrites}}
 	}
 }
 
 // First is like Between, but visits only the first limit versions, by timestamp and key. The first
 // call for a span sorts its versions. Later ones take amortized time proportional to limit.
-func (s *Store[S]) First(span base.Span, after, upTo, last base.TS, limit int, fn ChangeFunc) {
+func (s *Store) First(span base.Span, after, upTo, last base.TS, limit int, fn ChangeFunc) {
 	s.trackWrites(last)
 	l := s.listFor(span, after)
 	for _, w := range l.list[l.firstAfter(after):] {
@@ -99,9 +99,9 @@ func (s *Store[S]) First(span base.Span, after, upTo, last base.TS, limit int, f
 
 // listFor returns a list that has every version in span with a timestamp above after. A new list
 // has capacity for as many further writes as it has versions, which pays for building it again.
-func (s *Store[S]) listFor(span base.Span, after base.TS) *writeList[S] {
+func (s *Store) listFor(span base.Span, after base.TS) *writeList {
 	lists := s.recent.spans
-	if i := slices.IndexFunc(lists, func(l *writeList[S]) bool { return l.span == span }); i >= 0 {
+	if i := slices.IndexFunc(lists, func(l *writeList) bool { return l.span == span }); i >= 0 {
 		if lists[i].above <= after {
 			return lists[i]
 		}
@@ -109,15 +109,15 @@ func (s *Store[S]) listFor(span base.Span, after base.TS) *writeList[S] {
 	} else if len(lists) == maxSpanLists {
 		lists = slices.Delete(lists, 0, 1)
 	}
-	l := &writeList[S]{span: span}
-	s.Ascend(span, func(r *Record[S]) bool {
+	l := &writeList{span: span}
+	s.Ascend(span, func(r *Record) bool {
 		r.Versions(func(v base.Version) bool {
-			l.list = append(l.list, recentWrite[S]{v.TS, r})
+			l.list = append(l.list, recentWrite{v.TS, r})
 			return true
 		})
 		return true
 	})
-	slices.SortFunc(l.list, recentWrite[S].compare)
+	slices.SortFunc(l.list, recentWrite.compare)
 	l.capacity = max(maxRecentWrites, 2*len(l.list))
 	s.recent.spans = append(lists, l)
 	return l
@@ -126,15 +126,15 @@ func (s *Store[S]) listFor(span base.Span, after base.TS) *writeList[S] {
 // Between calls fn, in no particular order, for each version in span with after < ts <= upTo, and
 // passes the value that the version replaced. last is the latest timestamp that the oracle has
 // allocated.
-func (s *Store[S]) Between(span base.Span, after, upTo, last base.TS, fn ChangeFunc) {
-	visit := func(r *Record[S], v base.Version) {
+func (s *Store) Between(span base.Span, after, upTo, last base.TS, fn ChangeFunc) {
+	visit := func(r *Record, v base.Version) {
 		if after < v.TS && v.TS <= upTo {
 			r.visit(v, fn)
 		}
 	}
 	s.trackWrites(last)
 	if after < s.recent.above {
-		s.Ascend(span, func(r *Record[S]) bool {
+		s.Ascend(span, func(r *Record) bool {
 			r.Versions(func(v base.Version) bool { visit(r, v); return true })
 			return true
 		})

@@ -9,7 +9,7 @@ import (
 
 // First must stay correct while its list fills up, drops its older half and is built again.
 func TestFirstAcrossTrimming(t *testing.T) {
-	s := New[int]()
+	s := New()
 	first := func(after, last base.TS) (got string) {
 		s.First(base.Span{}, after, last, last, 3, func(key string, v base.Version, _ base.Value) {
 			got += fmt.Sprintf("%s@%d ", key, uint64(v.TS))

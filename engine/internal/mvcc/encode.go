@@ -14,13 +14,13 @@ var ErrNotCanonical = errors.New("mvcc: versions are not in canonical form")
 // AppendVersions appends the canonical encoding of all versions: keys in ascending order, and the
 // versions of each key in ascending order. Keys without a version are omitted. The caller encodes
 // each record's State.
-func (s *Store[S]) AppendVersions(b []byte) []byte { return s.StreamVersions(b, nil) }
+func (s *Store) AppendVersions(b []byte) []byte { return s.StreamVersions(b, nil) }
 
 // StreamVersions is like AppendVersions, but passes the buffer to spill after each batch of keys,
 // so that a large store need not be encoded in one piece.
-func (s *Store[S]) StreamVersions(b []byte, spill codec.Flusher) []byte {
+func (s *Store) StreamVersions(b []byte, spill codec.Flusher) []byte {
 	keys := uint64(0)
-	s.tree.Walk(func(records []*Record[S]) bool {
+	treeOf(s).Walk(func(records []*Record) bool {
 		for _, r := range records {
 			if r.HasVersion() {
 				keys++
@@ -29,7 +29,7 @@ func (s *Store[S]) StreamVersions(b []byte, spill codec.Flusher) []byte {
 		return true
 	})
 	b = codec.AppendUint(b, keys)
-	s.tree.Walk(func(records []*Record[S]) bool {
+	treeOf(s).Walk(func(records []*Record) bool {
 		s.prefetchValues(records)
 		b = spill.MaybeFlush(appendRecords(b, records))
 		return true
@@ -38,7 +38,7 @@ func (s *Store[S]) StreamVersions(b []byte, spill codec.Flusher) []byte {
 }
 
 // appendRecords appends the encoding of each record that has a version.
-func appendRecords[S any](b []byte, records []*Record[S]) []byte {
+func appendRecords(b []byte, records []*Record) []byte {
 	for _, r := range records {
 		if !r.HasVersion() {
 			continue
@@ -63,12 +63,12 @@ func (v *Packed) append(b []byte) []byte {
 // DecodeVersions reads the output of AppendVersions into a store that has no versions. Existing
 // records keep their State. On malformed input it sets the decoder's error, and the store holds the
 // versions read so far.
-func (s *Store[S]) DecodeVersions(d *codec.Decoder) {
+func (s *Store) DecodeVersions(d *codec.Decoder) {
 	keys, isNew := d.Count(), s.Len() == 0
 	if isNew && keys > slots {
 		s.index.resize(keys)
 	}
-	var batch [maxBatch]*Record[S] // the new records that are not yet in the index
+	var batch [maxBatch]*Record // the new records that are not yet in the index
 	last, n := "", 0
 	for i := 0; i < keys && d.Err() == nil; i++ {
 		key, count := d.StringBytes(), d.Count()
@@ -76,10 +76,10 @@ func (s *Store[S]) DecodeVersions(d *codec.Decoder) {
 			d.Fail(ErrNotCanonical)
 			break
 		}
-		var r *Record[S]
+		var r *Record
 		if isNew { // the keys ascend, so neither the index nor the tree has to be searched
-			r = newRecord[S](key)
-			s.tree.Load(r)
+			r = newRecord(key)
+			treeOf(s).Load(r)
 			if batch[n], n = r, n+1; n == len(batch) {
 				s.addAll(batch[:])
 				n = 0
@@ -95,7 +95,7 @@ func (s *Store[S]) DecodeVersions(d *codec.Decoder) {
 
 // addAll adds up to maxBatch records to the index. It first loads their buckets in a tight loop, so
 // that the CPU overlaps the cache misses.
-func (s *Store[S]) addAll(records []*Record[S]) {
+func (s *Store) addAll(records []*Record) {
 	var hashes [maxBatch]uint64
 	for i, r := range records {
 		hashes[i] = hash(r.Key)
@@ -110,7 +110,7 @@ func (s *Store[S]) addAll(records []*Record[S]) {
 	}
 }
 
-func (r *Record[S]) decode(d *codec.Decoder, count int, g *garbage[S]) {
+func (r *Record) decode(d *codec.Decoder, count int, g *garbage) {
 	g.needsScan = g.needsScan || count > 1
 	for ; count > 0; count-- {
 		v := base.Version{TS: d.TS(), Txn: d.Txn()}

@@ -13,8 +13,8 @@ import (
 // freed soon after their last reader ends, while they are still in the CPU cache. Waiting for the
 // next write of the key would not do: with several clients some snapshot is always open, so almost
 // every key would keep a history.
-type garbage[S any] struct {
-	queue     base.ExpiryQueue[*Record[S]]
+type garbage struct {
+	queue     base.ExpiryQueue[*Record]
 	needsScan bool // the queue may lack records; NextGarbage must scan the store
 	histories base.Pool[history]
 }
@@ -22,7 +22,7 @@ type garbage[S any] struct {
 // Install adds version v to r, and prunes the versions of r that no snapshot at or above the low
 // watermark can read. A low of 0 prunes nothing. It reports whether any version was pruned. If r
 // has no version left, the caller may remove it.
-func (s *Store[S]) Install(r *Record[S], v base.Version, low base.TS) (pruned bool) {
+func (s *Store) Install(r *Record, v base.Version, low base.TS) (pruned bool) {
 	p := pack(v)
 	if s.recent != nil {
 		s.recent.add(v.TS, r)
@@ -49,11 +49,11 @@ func (s *Store[S]) Install(r *Record[S], v base.Version, low base.TS) (pruned bo
 }
 
 // HasGarbage reports whether NextGarbage may find anything.
-func (s *Store[S]) HasGarbage() bool { return s.garbage.needsScan || s.garbage.queue.Len() > 0 }
+func (s *Store) HasGarbage() bool { return s.garbage.needsScan || s.garbage.queue.Len() > 0 }
 
 // NextGarbage prunes the next record that has versions which no snapshot at or above the low
 // watermark can read, and returns it. It returns nil if there is no such record.
-func (s *Store[S]) NextGarbage(low base.TS) *Record[S] {
+func (s *Store) NextGarbage(low base.TS) *Record {
 	g := &s.garbage
 	if g.needsScan && low > 0 {
 		s.rebuildGarbageQueue()
@@ -68,13 +68,13 @@ func (s *Store[S]) NextGarbage(low base.TS) *Record[S] {
 
 // rebuildGarbageQueue scans the store for prunable versions. It is needed after recovery, after a
 // split, and when garbage collection is switched on (SET gc).
-func (s *Store[S]) rebuildGarbageQueue() {
+func (s *Store) rebuildGarbageQueue() {
 	type candidate struct {
 		ts base.TS
-		r  *Record[S]
+		r  *Record
 	}
 	var all []candidate
-	s.Ascend(base.Span{}, func(r *Record[S]) bool {
+	s.Ascend(base.Span{}, func(r *Record) bool {
 		older := r.older.live()
 		for i := range older {
 			if i > 0 || older[i].txnFlags&tombstone != 0 {
@@ -87,7 +87,7 @@ func (s *Store[S]) rebuildGarbageQueue() {
 		return true
 	})
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(a.ts, b.ts) })
-	s.garbage.queue, s.garbage.needsScan = base.ExpiryQueue[*Record[S]]{}, false
+	s.garbage.queue, s.garbage.needsScan = base.ExpiryQueue[*Record]{}, false
 	for _, d := range all {
 		s.garbage.queue.Add(d.ts, d.r)
 	}

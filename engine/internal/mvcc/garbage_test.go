@@ -12,16 +12,16 @@ import (
 // However a version entered the store, it is pruned when the low watermark reaches its successor.
 func TestNextGarbageFindsAllVersions(t *testing.T) {
 	three := []base.Version{put(1, "a"), put(3, "b"), put(6, "c")}
-	build := func(low base.TS, versions ...base.Version) *Store[int] {
-		s := New[int]()
+	build := func(low base.TS, versions ...base.Version) *Store {
+		s := New()
 		for _, v := range versions {
 			s.Install(s.Ensure("key"), v, low)
 		}
 		s.Install(s.Ensure("one"), put(2, "a"), low)
 		return s
 	}
-	reread := func(s *Store[int]) *Store[int] {
-		again := New[int]()
+	reread := func(s *Store) *Store {
+		again := New()
 		again.DecodeVersions(codec.NewDecoder(s.AppendVersions(nil)))
 		return again
 	}
@@ -30,7 +30,7 @@ func TestNextGarbageFindsAllVersions(t *testing.T) {
 	lower.Split("one")
 	for _, c := range []struct {
 		from string
-		s    *Store[int]
+		s    *Store
 		want string
 	}{
 		{"with a snapshot open", build(1, three...), "@3 key, @6 key"},

@@ -11,15 +11,15 @@ import (
 // without loading them. The key is stored in the record, which the caller loads anyway, so a lookup
 // costs one cache line. A Swiss table (Kulukundis 2017) stores tags and entries apart, and would
 // cost two.
-type index[S any] struct {
-	buckets []bucket[S] // the length is a power of two
-	count   int         // number of records
+type index struct {
+	buckets []bucket // the length is a power of two
+	count   int      // number of records
 }
 
 // bucket holds the records whose hash maps to it. Overflow goes to the next bucket.
-type bucket[S any] struct {
+type bucket struct {
 	tags [8]uint8 // one per slot, or emptyTag; the last byte counts overflowed records
-	recs [slots]*Record[S]
+	recs [slots]*Record
 }
 
 const (
@@ -39,7 +39,7 @@ func hash(key string) uint64 { return maphash.String(seed, key) }
 // emptyTag. The low bits of the hash select the bucket.
 func tagOf(h uint64) uint8 { return uint8(h>>56) | 1<<7 }
 
-func newIndex[S any]() index[S] { return index[S]{buckets: make([]bucket[S], 1)} }
+func newIndex() index { return index{buckets: make([]bucket, 1)} }
 
 // byteOnes has a 1 in each byte.
 const byteOnes = 0x0101010101010101
@@ -47,13 +47,13 @@ const byteOnes = 0x0101010101010101
 // match compares all tags at once, and returns a mask with the top bit of byte i set if slot i has
 // the tag. It may also flag a higher slot whose tag differs in the lowest bit, so the caller must
 // compare keys.
-func (b *bucket[S]) match(tag uint8) uint64 {
+func (b *bucket) match(tag uint8) uint64 {
 	x := binary.LittleEndian.Uint64(b.tags[:]) ^ uint64(tag)*byteOnes
 	// A matching byte of x is zero. This is the usual test for zero bytes in a word.
 	return (x - byteOnes) &^ x & (byteOnes << 7) &^ (1 << 63) // ignore the overflow count
 }
 
-func (x *index[S]) find(h uint64, key string) *Record[S] {
+func (x *index) find(h uint64, key string) *Record {
 	tag, mask := tagOf(h), uint64(len(x.buckets)-1)
 	for i := range x.buckets {
 		b := &x.buckets[(h+uint64(i))&mask]
@@ -70,7 +70,7 @@ func (x *index[S]) find(h uint64, key string) *Record[S] {
 }
 
 // add inserts a record whose key is not in the index.
-func (x *index[S]) add(h uint64, r *Record[S]) {
+func (x *index) add(h uint64, r *Record) {
 	if x.count >= len(x.buckets)*slots/4*3 {
 		x.rebuild()
 	}
@@ -90,7 +90,7 @@ func (x *index[S]) add(h uint64, r *Record[S]) {
 }
 
 // remove deletes r and reports whether it was in the index.
-func (x *index[S]) remove(h uint64, r *Record[S]) bool {
+func (x *index) remove(h uint64, r *Record) bool {
 	mask := uint64(len(x.buckets) - 1)
 	if x.find(h, r.Key) != r {
 		return false
@@ -111,16 +111,16 @@ func (x *index[S]) remove(h uint64, r *Record[S]) bool {
 }
 
 // rebuild resizes the table so that at most half of the slots are used.
-func (x *index[S]) rebuild() { x.resize(x.count) }
+func (x *index) rebuild() { x.resize(x.count) }
 
 // resize resizes the table so that count records use at most half of the slots.
-func (x *index[S]) resize(count int) {
+func (x *index) resize(count int) {
 	old := x.buckets
 	size := 1
 	for size*slots < 2*count {
 		size *= 2
 	}
-	*x = index[S]{buckets: make([]bucket[S], size)}
+	*x = index{buckets: make([]bucket, size)}
 	for i := range old {
 		for _, r := range old[i].recs {
 			if r != nil {
@@ -135,7 +135,7 @@ const MaxPrefetch = 64
 
 // Prefetch loads the buckets and records of keys into the CPU cache, ahead of their lookup. Each
 // pass is a tight loop, so that the CPU overlaps the cache misses.
-func (s *Store[S]) Prefetch(keys []string) {
+func (s *Store) Prefetch(keys []string) {
 	var buf [MaxPrefetch]uint64
 	hashes, sum := buf[:min(len(keys), MaxPrefetch)], 0
 	buckets, mask := s.index.buckets, uint64(len(s.index.buckets)-1)

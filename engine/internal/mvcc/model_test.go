@@ -72,9 +72,9 @@ func (m model) keys(span base.Span) []string {
 
 // harness holds a store, its model, and the record that Ensure first returned for each key.
 type harness struct {
-	store   *Store[int]
+	store   *Store
 	model   model
-	records map[string]*Record[int]
+	records map[string]*Record
 }
 
 var (
@@ -98,7 +98,7 @@ var (
 	})
 )
 
-func (h *harness) ensure(t *rapid.T, key string) *Record[int] {
+func (h *harness) ensure(t *rapid.T, key string) *Record {
 	r := h.store.Ensure(key)
 	if old := h.records[key]; old != nil && old != r || r.Key != key {
 		t.Fatalf("Ensure(%q) returned a different record", key)
@@ -149,8 +149,8 @@ func (h *harness) compare(t *rapid.T) {
 }
 
 // checkHistories checks that no history retains a pruned version.
-func checkHistories(t *rapid.T, s *Store[int]) {
-	s.Ascend(base.Span{}, func(r *Record[int]) bool {
+func checkHistories(t *rapid.T, s *Store) {
+	s.Ascend(base.Span{}, func(r *Record) bool {
 		h := r.older
 		if h == nil {
 			return true
@@ -173,7 +173,7 @@ func (h *harness) ascend(t *rapid.T, span base.Span, limit int) {
 	want = want[:min(limit, len(want))]
 	var got []string
 	if limit > 0 {
-		h.store.Ascend(span, func(r *Record[int]) bool {
+		h.store.Ascend(span, func(r *Record) bool {
 			if r != h.records[r.Key] {
 				t.Fatalf("Ascend returned a different record for %q", r.Key)
 			}
@@ -186,7 +186,7 @@ func (h *harness) ascend(t *rapid.T, span base.Span, limit int) {
 	}
 	got = nil
 	expected := rapid.IntRange(0, 20).Draw(t, "expected")
-	h.store.AscendBatches(span, expected, func(batch []*Record[int]) bool {
+	h.store.AscendBatches(span, expected, func(batch []*Record) bool {
 		if len(got) >= limit {
 			t.Fatal("AscendBatches continued after fn returned false")
 		}
@@ -203,7 +203,7 @@ func (h *harness) ascend(t *rapid.T, span base.Span, limit int) {
 // checkEncoding checks that the encoding round-trips, and does not depend on insertion order.
 func (h *harness) checkEncoding(t *rapid.T) {
 	b := h.store.AppendVersions([]byte("before"))[len("before"):]
-	d, loaded := codec.NewDecoder(b), New[int]()
+	d, loaded := codec.NewDecoder(b), New()
 	loaded.DecodeVersions(d)
 	if err := d.Done(); err != nil {
 		t.Fatalf("decode: %v", err)
@@ -211,7 +211,7 @@ func (h *harness) checkEncoding(t *rapid.T) {
 	if again := loaded.AppendVersions(nil); !bytes.Equal(again, b) {
 		t.Fatalf("decoded and encoded again:\n%q, was\n%q", again, b)
 	}
-	built := New[int]()
+	built := New()
 	keys := h.model.keys(base.Span{})
 	for _, key := range rapid.Permutation(keys).Draw(t, "order") {
 		r := built.Ensure(key)
@@ -226,7 +226,7 @@ func (h *harness) checkEncoding(t *rapid.T) {
 
 // split splits the store, checks both halves, and continues with one of them.
 func (h *harness) split(t *rapid.T, at string, low bool) {
-	high := &harness{store: h.store.Split(at), model: model{}, records: map[string]*Record[int]{}}
+	high := &harness{store: h.store.Split(at), model: model{}, records: map[string]*Record{}}
 	for _, key := range h.model.keys(base.Span{Lo: at}) {
 		high.model[key], high.records[key] = h.model[key], h.records[key]
 		delete(h.model, key)
@@ -265,7 +265,7 @@ func (h *harness) removable() []string {
 
 func TestStoreMatchesModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		h := &harness{store: New[int](), model: model{}, records: map[string]*Record[int]{}}
+		h := &harness{store: New(), model: model{}, records: map[string]*Record{}}
 		checkPrune := func(name string, cut func(key string, low base.TS) (got, want bool)) {
 			key, low := anyKey.Draw(t, "key"), anyTS.Draw(t, "low")
 			if got, want := cut(key, low); got != want {
@@ -320,7 +320,7 @@ func TestStoreMatchesModel(t *testing.T) {
 // One key gets enough versions for its history to be compacted and shrunk.
 func TestLongHistoryMatchesModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		h := &harness{store: New[int](), model: model{}, records: map[string]*Record[int]{}}
+		h := &harness{store: New(), model: model{}, records: map[string]*Record{}}
 		r, now, low := h.ensure(t, "k"), base.TS(0), base.TS(0)
 		for range rapid.IntRange(1, 12).Draw(t, "rounds") {
 			for range rapid.IntRange(0, 60).Draw(t, "installs") {
@@ -355,13 +355,13 @@ func TestLongHistoryMatchesModel(t *testing.T) {
 }
 
 // At unpacks the version that a GET at ts reads.
-func (r *Record[S]) At(ts base.TS) (v base.Version, found bool) {
+func (r *Record) At(ts base.TS) (v base.Version, found bool) {
 	found = r.PackedAt(ts).UnpackInto(&v)
 	return v, found
 }
 
 // Visible returns the value that a SCAN at ts reads; ok is false for no version or a tombstone.
-func (r *Record[S]) Visible(ts base.TS) (data string, ok bool) {
+func (r *Record) Visible(ts base.TS) (data string, ok bool) {
 	v := r.PackedAt(ts)
 	return v.Data(), !v.IsAbsent()
 }

@@ -6,12 +6,15 @@ import (
 	"conclave/engine/internal/base"
 )
 
-// Record holds one key and its versions. State belongs to the participant. It should be one word,
-// such as a pointer that is nil unless the key is locked or has an intent.
-type Record[S any] struct {
+// Record holds one key and its versions.
+//
+// State belongs to the participant, which points it at the key's lock table entry. It is untyped
+// because an interface would make each record 16 bytes larger, and a type parameter would have every
+// importer of the participant compile this package and the B-tree again.
+type Record struct {
 	Key    string   // immutable
 	keyBuf [16]byte // backing bytes of a short Key
-	State  S
+	State  unsafe.Pointer
 	newest Packed   // zero if the key has no version; older is then nil
 	older  *history // nil unless the key has several versions
 }
@@ -46,8 +49,8 @@ type history struct {
 // newRecord returns an empty record for key. A short key is copied into the record, so that
 // comparing it needs no further cache line and the caller's string is not retained. The use of
 // unsafe.String is sound because keyBuf is never written again.
-func newRecord[S any, K string | []byte](key K) *Record[S] {
-	r := new(Record[S])
+func newRecord[K string | []byte](key K) *Record {
+	r := new(Record)
 	if len(key) <= len(r.keyBuf) {
 		r.Key = unsafe.String(&r.keyBuf[0], copy(r.keyBuf[:], key))
 	} else {
@@ -97,14 +100,14 @@ func (h *history) live() []Packed {
 }
 
 // HasVersion reports whether the key has any version.
-func (r *Record[S]) HasVersion() bool { return r.newest.txnFlags != 0 }
+func (r *Record) HasVersion() bool { return r.newest.txnFlags != 0 }
 
 // Newest returns the latest version, which may be a tombstone.
-func (r *Record[S]) Newest() (base.Version, bool) { return r.newest.unpack(), r.HasVersion() }
+func (r *Record) Newest() (base.Version, bool) { return r.newest.unpack(), r.HasVersion() }
 
 // NewestTS returns the timestamp of the latest version, or 0 if there is none. The write-write
 // conflict check needs only this (rule P2.3 in protocol.md).
-func (r *Record[S]) NewestTS() base.TS { return r.newest.ts }
+func (r *Record) NewestTS() base.TS { return r.newest.ts }
 
 // UnpackInto stores the version in *to, and reports whether there is a version. Returning it by
 // value would copy it twice.
@@ -128,7 +131,7 @@ func (v *Packed) Txn() base.TxnID { return base.TxnID(v.txnFlags >> flagBits) }
 
 // PackedAt returns the newest version at or below ts, which may be a tombstone (rule R3), or the
 // zero version. The result is valid until the record changes.
-func (r *Record[S]) PackedAt(ts base.TS) *Packed {
+func (r *Record) PackedAt(ts base.TS) *Packed {
 	if r.newest.ts <= ts {
 		return &r.newest
 	}
@@ -136,7 +139,7 @@ func (r *Record[S]) PackedAt(ts base.TS) *Packed {
 }
 
 // Versions calls fn for the versions, oldest first, until it returns false.
-func (r *Record[S]) Versions(fn func(base.Version) bool) {
+func (r *Record) Versions(fn func(base.Version) bool) {
 	older := r.older.live()
 	for i := range older {
 		if !fn(older[i].unpack()) {
@@ -149,7 +152,7 @@ func (r *Record[S]) Versions(fn func(base.Version) bool) {
 }
 
 // Last returns the last n versions, newest first, and the number of older ones.
-func (r *Record[S]) Last(n int) (last []base.Version, before int) {
+func (r *Record) Last(n int) (last []base.Version, before int) {
 	if !r.HasVersion() {
 		return nil, 0
 	}
@@ -165,7 +168,7 @@ func (r *Record[S]) Last(n int) (last []base.Version, before int) {
 // install adds a version, which is normally the newest. A duplicate is ignored. An older version is
 // inserted in order; that happens if an operator resolves an in-doubt transaction late. A new
 // history comes from pool.
-func (r *Record[S]) install(v Packed, pool *base.Pool[history]) {
+func (r *Record) install(v Packed, pool *base.Pool[history]) {
 	if !r.HasVersion() {
 		r.newest = v
 		return
@@ -180,7 +183,7 @@ func (r *Record[S]) install(v Packed, pool *base.Pool[history]) {
 }
 
 // retimestamp implements Store.Retimestamp for one key.
-func (r *Record[S]) retimestamp(txn base.TxnID, from, to base.TS) {
+func (r *Record) retimestamp(txn base.TxnID, from, to base.TS) {
 	older := r.older.live()
 	for v := &r.newest; v.ts >= min(from, to); {
 		switch {
@@ -196,7 +199,7 @@ func (r *Record[S]) retimestamp(txn base.TxnID, from, to base.TS) {
 
 // prune drops the versions older than the newest one at or below the low watermark, and then a
 // tombstone if it is the only version left (rule G1). It reports whether it dropped anything.
-func (r *Record[S]) prune(low base.TS, pool *base.Pool[history]) bool {
+func (r *Record) prune(low base.TS, pool *base.Pool[history]) bool {
 	if r.older == nil {
 		return r.dropTombstone(low)
 	}
@@ -210,7 +213,7 @@ func (r *Record[S]) prune(low base.TS, pool *base.Pool[history]) bool {
 }
 
 // dropTombstone drops the only version, if it is a tombstone at or below low.
-func (r *Record[S]) dropTombstone(low base.TS) bool {
+func (r *Record) dropTombstone(low base.TS) bool {
 	if r.newest.ts > low || r.newest.txnFlags&tombstone == 0 {
 		return false
 	}
@@ -219,7 +222,7 @@ func (r *Record[S]) dropTombstone(low base.TS) bool {
 }
 
 // push appends v, the previous newest version, to the history.
-func (r *Record[S]) push(v Packed, pool *base.Pool[history]) {
+func (r *Record) push(v Packed, pool *base.Pool[history]) {
 	if r.older == nil {
 		r.older = pool.New()
 		r.older.all = r.older.inline[:0]
@@ -228,7 +231,7 @@ func (r *Record[S]) push(v Packed, pool *base.Pool[history]) {
 }
 
 // insert puts v, which is older than the newest, into the history.
-func (r *Record[S]) insert(v Packed, pool *base.Pool[history]) {
+func (r *Record) insert(v Packed, pool *base.Pool[history]) {
 	older := r.older.live()
 	at := len(older)
 	for at > 0 && v.compare(&older[at-1]) < 0 {

@@ -20,7 +20,7 @@ func TestRetimestamp(t *testing.T) {
 		{[]base.TS{3, 12}, 15, "[T1@3 T2@10 T1@12]"},
 		{[]base.TS{12, 20}, 15, "[T2@10 T1@12 T1@20]"},
 	} {
-		s := New[int]()
+		s := New()
 		r := s.Ensure("x")
 		s.Install(r, base.Version{TS: 10, Txn: 2}, 0)
 		for _, ts := range c.others {

@@ -3,34 +3,34 @@ package mvcc
 import "conclave/engine/internal/base"
 
 // scanBuffer is scratch space that keeps scans from allocating.
-type scanBuffer[S any] struct {
-	pivot Record[S] // carries the start key, because the tree compares records
-	batch []*Record[S]
+type scanBuffer struct {
+	pivot Record // carries the start key, because the tree compares records
+	batch []*Record
 }
 
 // seek calls fn for the records from key lo on, in key order, until it returns false.
-func (s *Store[S]) seek(lo string, fn func(*Record[S]) bool) {
+func (s *Store) seek(lo string, fn func(*Record) bool) {
 	if lo == "" {
-		s.tree.Scan(fn)
+		treeOf(s).Scan(fn)
 		return
 	}
 	// The tree reads the pivot only before the first call of fn, so fn may seek again.
 	pivot := &s.scanBuffer().pivot
 	pivot.Key = lo
-	s.tree.Ascend(pivot, fn)
+	treeOf(s).Ascend(pivot, fn)
 }
 
-func (s *Store[S]) scanBuffer() *scanBuffer[S] {
+func (s *Store) scanBuffer() *scanBuffer {
 	if s.scan == nil {
-		s.scan = new(scanBuffer[S])
+		s.scan = new(scanBuffer)
 	}
 	return s.scan
 }
 
 // Ascend calls fn for the records of span in key order until it returns false. fn may modify
 // records and call Ascend, but must not add or remove records.
-func (s *Store[S]) Ascend(span base.Span, fn func(*Record[S]) bool) {
-	s.seek(span.Lo, func(r *Record[S]) bool {
+func (s *Store) Ascend(span base.Span, fn func(*Record) bool) {
+	s.seek(span.Lo, func(r *Record) bool {
 		return (span.Hi == "" || r.Key < span.Hi) && fn(r)
 	})
 }
@@ -41,7 +41,7 @@ const firstBatch, maxBatch = 4, 64
 // AscendBatches is like Ascend, but passes the records in batches whose keys and values are
 // prefetched, which doubles the speed when they are not in the CPU cache. expected is the number of
 // records that the caller expects to read. fn must not retain a batch or call AscendBatches.
-func (s *Store[S]) AscendBatches(span base.Span, expected int, fn func([]*Record[S]) bool) {
+func (s *Store) AscendBatches(span base.Span, expected int, fn func([]*Record) bool) {
 	buf := s.scanBuffer()
 	if span.IsKey() { // the hash index is faster than the tree
 		if r := s.Find(span.Lo); r != nil {
@@ -69,7 +69,7 @@ func (s *Store[S]) AscendBatches(span base.Span, expected int, fn func([]*Record
 		batch, size = batch[:0], max(1, min(expected, 4*size, maxBatch))
 		return more
 	}
-	s.seek(span.Lo, func(r *Record[S]) bool {
+	s.seek(span.Lo, func(r *Record) bool {
 		batch = append(batch, r)
 		return len(batch) < size || flush()
 	})
@@ -81,7 +81,7 @@ func (s *Store[S]) AscendBatches(span base.Span, expected int, fn func([]*Record
 
 // prefetch loads the key and value of each record into the CPU cache. In a tight loop the CPU
 // overlaps the cache misses, which takes a third of the time of one miss per record.
-func (s *Store[S]) prefetch(records []*Record[S]) {
+func (s *Store) prefetch(records []*Record) {
 	sum := 0
 	for _, r := range records {
 		sum += len(r.Key) + len(r.newest.data)
@@ -99,7 +99,7 @@ func (s *Store[S]) prefetch(records []*Record[S]) {
 
 // prefetchValues is like prefetch, but also loads the middle of each value: a value of 100 bytes
 // can span three cache lines.
-func (s *Store[S]) prefetchValues(records []*Record[S]) {
+func (s *Store) prefetchValues(records []*Record) {
 	s.prefetch(records)
 	for _, r := range records {
 		if data := r.newest.data; data != "" {

@@ -13,32 +13,39 @@ import (
 //
 // A *Record remains valid until it is removed, even across Split, so callers may keep it. A Store
 // is not safe for concurrent use, even for reads.
-type Store[S any] struct {
-	index        index[S]
-	last         *Record[S]       // last result of Find; a write usually follows a read
-	recent       *recentWrites[S] // nil until the first call of Between
-	garbage      garbage[S]
-	tree         *btree.BTreeG[*Record[S]]
+type Store struct {
+	index        index
+	last         *Record       // last result of Find; a write usually follows a read
+	recent       *recentWrites // nil until the first call of Between
+	garbage      garbage
+	tree         *recordTree
 	insertHint   btree.PathHint // new keys are often consecutive
-	scan         *scanBuffer[S] // nil until the first scan
+	scan         *scanBuffer    // nil until the first scan
 	prefetchSink int            // keeps the compiler from removing the loads of prefetch
 }
+
+// recordTree is a B-tree without its methods; treeOf restores them. Go compiles the methods of a
+// generic type again in each package that can reach the type through a field, which here would be
+// most of the engine.
+type recordTree btree.BTreeG[*Record]
+
+func treeOf(s *Store) *btree.BTreeG[*Record] { return (*btree.BTreeG[*Record])(s.tree) }
 
 // treeDegree gives the B-tree nodes of up to 127 records, so a scan of 100 visits few nodes.
 const treeDegree = 64
 
 // New returns an empty store.
-func New[S any]() *Store[S] {
-	less := func(a, b *Record[S]) bool { return a.Key < b.Key }
+func New() *Store {
+	less := func(a, b *Record) bool { return a.Key < b.Key }
 	tree := btree.NewBTreeGOptions(less, btree.Options{Degree: treeDegree, NoLocks: true})
-	return &Store[S]{index: newIndex[S](), tree: tree}
+	return &Store{index: newIndex(), tree: (*recordTree)(tree)}
 }
 
 // Len returns the number of records, including those without a version.
-func (s *Store[S]) Len() int { return s.index.count }
+func (s *Store) Len() int { return s.index.count }
 
 // Find returns the record of key, or nil.
-func (s *Store[S]) Find(key string) *Record[S] {
+func (s *Store) Find(key string) *Record {
 	if r := s.last; r != nil && r.Key == key {
 		return r
 	}
@@ -51,25 +58,25 @@ func (s *Store[S]) Find(key string) *Record[S] {
 
 // Ensure returns the record of key, creating an empty one if needed. A new record retains the bytes
 // of a long key.
-func (s *Store[S]) Ensure(key string) *Record[S] {
+func (s *Store) Ensure(key string) *Record {
 	h := hash(key)
 	if r := s.index.find(h, key); r != nil {
 		return r
 	}
-	r := newRecord[S](key)
+	r := newRecord(key)
 	s.index.add(h, r)
-	s.tree.SetHint(r, &s.insertHint)
+	treeOf(s).SetHint(r, &s.insertHint)
 	return r
 }
 
 // Remove deletes a record, which must be in the store and have no version. It ignores the record's
 // State.
-func (s *Store[S]) Remove(r *Record[S]) {
+func (s *Store) Remove(r *Record) {
 	if r.HasVersion() || !s.index.remove(hash(r.Key), r) {
 		panic(fmt.Sprintf("mvcc: Remove(%q), has versions: %v, found: %v",
 			r.Key, r.HasVersion(), s.Find(r.Key) == r))
 	}
-	s.tree.Delete(r)
+	treeOf(s).Delete(r)
 	if s.last == r {
 		s.last = nil
 	}
@@ -77,24 +84,24 @@ func (s *Store[S]) Remove(r *Record[S]) {
 
 // Split moves the records with keys from at upward into a new store, and returns it. It takes time
 // in proportion to the smaller half, so that splitting off one small range after another is cheap.
-func (s *Store[S]) Split(at string) *Store[S] {
-	middle, _ := s.tree.GetAt(s.Len() / 2)
+func (s *Store) Split(at string) *Store {
+	middle, _ := treeOf(s).GetAt(s.Len() / 2)
 	lowIsSmaller, span := middle != nil && middle.Key >= at, base.Span{Lo: at}
 	if lowIsSmaller {
 		span = base.Span{}
 	}
-	small, large := New[S](), &Store[S]{index: s.index, tree: s.tree}
-	s.Ascend(span, func(r *Record[S]) bool {
+	small, large := New(), &Store{index: s.index, tree: s.tree}
+	s.Ascend(span, func(r *Record) bool {
 		if lowIsSmaller && r.Key >= at {
 			return false
 		}
 		small.index.add(hash(r.Key), r)
-		small.tree.Load(r)
+		treeOf(small).Load(r)
 		return true
 	})
-	small.tree.Scan(func(r *Record[S]) bool {
+	treeOf(small).Scan(func(r *Record) bool {
 		large.index.remove(hash(r.Key), r)
-		large.tree.Delete(r)
+		treeOf(large).Delete(r)
 		return true
 	})
 	if large.Len() < len(large.index.buckets) { // release unused memory
@@ -111,8 +118,8 @@ func (s *Store[S]) Split(at string) *Store[S] {
 
 // Retimestamp moves the versions that txn wrote at timestamp from to timestamp to. A version stays
 // if another transaction wrote the key between the two, because that write depends on it.
-func (s *Store[S]) Retimestamp(txn base.TxnID, from, to base.TS) {
-	s.Ascend(base.Span{}, func(r *Record[S]) bool {
+func (s *Store) Retimestamp(txn base.TxnID, from, to base.TS) {
+	s.Ascend(base.Span{}, func(r *Record) bool {
 		r.retimestamp(txn, from, to)
 		return true
 	})

@@ -23,7 +23,7 @@ func del(ts base.TS) base.Version {
 }
 
 // historyOf formats a record's versions, as in "@3=a @7x"; x marks a tombstone.
-func historyOf(r *Record[int]) string {
+func historyOf(r *Record) string {
 	var parts []string
 	r.Versions(func(v base.Version) bool {
 		text := v.TS.String() + "=" + v.Value.Data
@@ -37,20 +37,20 @@ func historyOf(r *Record[int]) string {
 }
 
 // install adds versions without pruning.
-func install[S any](r *Record[S], versions ...base.Version) {
+func install(r *Record, versions ...base.Version) {
 	for _, v := range versions {
-		New[S]().Install(r, v, 0)
+		New().Install(r, v, 0)
 	}
 }
 
 // prune prunes one record.
-func prune[S any](r *Record[S], low base.TS) bool { return r.prune(low, new(base.Pool[history])) }
+func prune(r *Record, low base.TS) bool { return r.prune(low, new(base.Pool[history])) }
 
 func TestPackageDocExample(t *testing.T) {
-	s := New[int]()
+	s := New()
 	alice, bob, carol := s.Ensure("alice"), s.Ensure("bob"), s.Ensure("carol")
 	for _, step := range []struct {
-		r *Record[int]
+		r *Record
 		v base.Version
 	}{
 		{alice, put(3, "10")}, {bob, put(5, "2")}, {bob, del(7)}, {alice, put(9, "7")},
@@ -60,7 +60,7 @@ func TestPackageDocExample(t *testing.T) {
 	}
 	seen := func(ts base.TS) string {
 		var parts []string
-		s.Ascend(base.Span{}, func(r *Record[int]) bool {
+		s.Ascend(base.Span{}, func(r *Record) bool {
 			if v, ok := r.At(ts); ok && !v.Value.Tombstone {
 				parts = append(parts, r.Key+"="+v.Value.Data)
 			}
@@ -84,7 +84,7 @@ func TestPackageDocExample(t *testing.T) {
 }
 
 func TestPruneShrinksLongHistory(t *testing.T) {
-	r := New[int]().Ensure("k")
+	r := New().Ensure("k")
 	for ts := base.TS(1); ts <= 1000; ts++ {
 		install(r, put(ts, "v"))
 	}
@@ -95,7 +95,7 @@ func TestPruneShrinksLongHistory(t *testing.T) {
 }
 
 func TestVersionsStopsEarly(t *testing.T) {
-	r := New[int]().Ensure("k")
+	r := New().Ensure("k")
 	install(r, put(1, "a"), put(2, "b"))
 	for _, stop := range []int{1, 2} {
 		n := 0
@@ -107,13 +107,13 @@ func TestVersionsStopsEarly(t *testing.T) {
 }
 
 func TestRemovePanicsOnMisuse(t *testing.T) {
-	s, other := New[int](), New[int]()
+	s, other := New(), New()
 	full := s.Ensure("full")
 	install(full, put(1, "a"))
 	gone := s.Ensure("gone")
 	s.Remove(gone)
 	s.Ensure("gone")
-	for name, r := range map[string]*Record[int]{
+	for name, r := range map[string]*Record{
 		"with versions": full, "removed before": gone, "of another store": other.Ensure("full"),
 	} {
 		func() {
@@ -128,7 +128,7 @@ func TestRemovePanicsOnMisuse(t *testing.T) {
 }
 
 func TestOversizedTxnIDPanics(t *testing.T) {
-	r := New[int]().Ensure("k")
+	r := New().Ensure("k")
 	install(r, base.Version{TS: 1, Txn: maxTxn})
 	if v, _ := r.Newest(); v.Txn != maxTxn || v.Value.Tombstone {
 		t.Errorf("got %+v back", v)
@@ -142,12 +142,12 @@ func TestOversizedTxnIDPanics(t *testing.T) {
 }
 
 func TestRemoveClearsBuckets(t *testing.T) {
-	s := New[int]()
+	s := New()
 	for n := range 100 {
 		s.Remove(s.Ensure(fmt.Sprintf("k%d", n)))
 	}
 	for _, b := range s.index.buckets {
-		if b != (bucket[int]{}) {
+		if b != (bucket{}) {
 			t.Errorf("a bucket still holds %v", b)
 		}
 	}
@@ -160,8 +160,8 @@ func TestRemoveClearsBuckets(t *testing.T) {
 // removed.
 func TestIndexUnderChurn(t *testing.T) {
 	const held, rounds = 300, 30_000
-	s, random := New[int](), rand.New(rand.NewPCG(1, 2))
-	present := map[string]*Record[int]{}
+	s, random := New(), rand.New(rand.NewPCG(1, 2))
+	present := map[string]*Record{}
 	keys := make([]string, 0, held)
 	for n := range rounds {
 		key := fmt.Sprintf("k%d", n)
@@ -197,7 +197,7 @@ func TestIndexUnderChurn(t *testing.T) {
 }
 
 // checkOverflowCounts recomputes the overflow count of every bucket.
-func checkOverflowCounts(t *testing.T, x *index[int]) {
+func checkOverflowCounts(t *testing.T, x *index) {
 	mask, want, sum := len(x.buckets)-1, make([]int, len(x.buckets)), 0
 	for i := range x.buckets {
 		for _, r := range x.buckets[i].recs {
@@ -223,7 +223,7 @@ func checkOverflowCounts(t *testing.T, x *index[int]) {
 func TestBucketMatch(t *testing.T) {
 	random := rand.New(rand.NewPCG(7, 8))
 	for range 100_000 {
-		var b bucket[int]
+		var b bucket
 		for i := range b.tags {
 			if random.IntN(3) > 0 {
 				b.tags[i] = tagOf(uint64(random.IntN(3)) << 56)
@@ -293,7 +293,7 @@ func TestDecodeRejectsNonCanonical(t *testing.T) {
 
 func decodeErr(b []byte) error {
 	d := codec.NewDecoder(b)
-	New[int]().DecodeVersions(d)
+	New().DecodeVersions(d)
 	return d.Done()
 }
 
@@ -303,13 +303,13 @@ func FuzzDecodeVersions(tf *testing.F) {
 	f.Add(encodeRaw(2, "a", 2, 1, 1, false, "x", 2, 2, true, "b", 1, 3, 3, false, ""))
 	f.Add(encodeRaw(1, "", 1, 0, uint64(maxTxn), true))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		d, s := codec.NewDecoder(b), New[int]()
+		d, s := codec.NewDecoder(b), New()
 		s.DecodeVersions(d)
 		if d.Done() != nil {
 			return
 		}
 		once := s.AppendVersions(nil)
-		d, s = codec.NewDecoder(once), New[int]()
+		d, s = codec.NewDecoder(once), New()
 		s.DecodeVersions(d)
 		if err := d.Done(); err != nil {
 			t.Fatalf("decoding the encoded store: %v", err)
@@ -321,23 +321,24 @@ func FuzzDecodeVersions(tf *testing.F) {
 }
 
 func TestDecodeKeepsState(t *testing.T) {
-	from := New[int]()
+	from := New()
 	install(from.Ensure("k"), put(1, "a"))
 	from.Ensure("no version") // a record without versions is not encoded
-	s := New[int]()
+	s := New()
 	r := s.Ensure("k")
-	r.State = 7
+	state := unsafe.Pointer(new(int))
+	r.State = state
 	s.DecodeVersions(codec.NewDecoder(from.AppendVersions(nil)))
-	if s.Len() != 1 || s.Find("k") != r || r.State != 7 || historyOf(r) != "@1=a" {
-		t.Errorf("%d records, k: State %d, %s", s.Len(), r.State, historyOf(r))
+	if s.Len() != 1 || s.Find("k") != r || r.State != state || historyOf(r) != "@1=a" {
+		t.Errorf("%d records, k: State %p, %s", s.Len(), r.State, historyOf(r))
 	}
 }
 
 func TestShortKeyIsInline(t *testing.T) {
-	if size := unsafe.Sizeof(Record[*int]{}); size != 80 {
+	if size := unsafe.Sizeof(Record{}); size != 80 {
 		t.Errorf("a record takes %d bytes", size)
 	}
-	s := New[*int]()
+	s := New()
 	for _, key := range []string{"", "k", "sixteen bytes ok", "one more than that"} {
 		r := s.Ensure(key)
 		at, from := uintptr(unsafe.Pointer(unsafe.StringData(r.Key))), uintptr(unsafe.Pointer(r))
@@ -360,12 +361,12 @@ func TestCommonPathsDoNotAllocate(t *testing.T) {
 		"two versions kept": func() { ts++; s.Install(open, put(ts, "v"), ts-1) },
 		"Ascend": func() {
 			n := 0
-			s.Ascend(base.Span{Lo: r.Key}, func(*Record[*int]) bool { n++; return n < 100 })
+			s.Ascend(base.Span{Lo: r.Key}, func(*Record) bool { n++; return n < 100 })
 		},
 		"Ascend with a bound": func() {
 			n := 0
 			span := base.Span{Lo: r.Key, Hi: benchKey(1100)}
-			s.Ascend(span, func(*Record[*int]) bool { n++; return true })
+			s.Ascend(span, func(*Record) bool { n++; return true })
 		},
 	} {
 		if allocs := testing.AllocsPerRun(100, fn); allocs != 0 {
@@ -391,7 +392,7 @@ func overheadPerKey(n int, shuffled bool) int {
 	before := heapBytes()
 	s, ts := loadedStore(n, shuffled)
 	for range 3 {
-		s.Ascend(base.Span{}, func(r *Record[*int]) bool {
+		s.Ascend(base.Span{}, func(r *Record) bool {
 			ts++
 			s.Install(r, put(ts, benchValue), ts)
 			return true

@@ -7,6 +7,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
+	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
 	"conclave/internal/protocol"
@@ -146,7 +147,7 @@ func (p *Participant) abortAsAnchor(
 // handleDecide appends COMMIT unless the transaction has already been aborted (Q7). The record also
 // installs the anchor's own writes.
 func (p *Participant) handleDecide(m *msg.Decide, out *effect.List) {
-	reply := out.DecideReplies.New()
+	reply := slab.New(&out.DecideReplies)
 	reply.Header = m.Header
 	reply.Status, _ = p.anchorStatus(m.Txn, m.Start)
 	t := p.txns.Get(m.Txn)
@@ -176,8 +177,8 @@ func (p *Participant) commitAsAnchor(t *txn, m *msg.Decide, out *effect.List) {
 	if t.phase == prepared {
 		t.stopTimers(out)
 	}
-	rec := out.AnchorCommits.New()
-	rec.Participants = out.Addrs.Clone(m.Participants)
+	rec := slab.New(&out.AnchorCommits)
+	rec.Participants = slab.Clone(&out.Addrs, m.Participants)
 	rec.Committed = wal.Committed{
 		Range: p.ID, Txn: t.id, StartTS: t.start, CommitTS: m.CommitTS,
 		LowWatermark: m.LowWatermark, TxnWatermark: m.TxnWatermark, Coordinator: t.coordinator,
@@ -257,7 +258,7 @@ func (p *Participant) handleAnchorAck(m *msg.AnchorAck, out *effect.List) {
 func (p *Participant) endTxnRecord(id base.TxnID, out *effect.List) {
 	if txnRec := p.txnRecords.Get(id); txnRec != nil {
 		out.StopTimer(&txnRec.timer)
-		rec := out.AnchorEnds.New()
+		rec := slab.New(&out.AnchorEnds)
 		rec.Range, rec.Txn, rec.StartTS = p.ID, id, txnRec.start
 		out.AppendDecision(rec)
 		p.noteAppended(out, effect.NoPoint, id)

@@ -87,9 +87,9 @@ func (p *Participant) abortConflicting(t *txn) {
 	}
 	for i := range t.prepare.Writes {
 		key := t.prepare.Writes[i].Key
-		if rec := p.keys.Find(key); rec != nil && rec.State.entry != nil {
-			add(rec.State.entry.intent)
-			for _, other := range rec.State.entry.readers {
+		if rec := p.keys.Find(key); rec != nil && entryOf(rec) != nil {
+			add(entryOf(rec).intent)
+			for _, other := range entryOf(rec).readers {
 				if !mutant.Active(mutant.AbortedReadIntentsRestored) {
 					add(other)
 				}
@@ -103,8 +103,8 @@ func (p *Participant) abortConflicting(t *txn) {
 	}
 	for _, read := range t.prepare.Reads {
 		p.keys.Ascend(read.AsSpan(), func(rec *record) bool {
-			if rec.State.entry != nil {
-				add(rec.State.entry.intent)
+			if entryOf(rec) != nil {
+				add(entryOf(rec).intent)
 			}
 			return true
 		})
@@ -152,7 +152,7 @@ func (p *Participant) collectGarbage(low base.TS) {
 			return
 		}
 		p.gcThreshold = max(p.gcThreshold, low)
-		if !key.HasVersion() && key.State.entry == nil {
+		if !key.HasVersion() && entryOf(key) == nil {
 			p.keys.Remove(key)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
+	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
 )
 
@@ -33,7 +34,7 @@ func (p *Participant) handleCommit(m *msg.Commit, out *effect.List) {
 }
 
 func (p *Participant) sendAck(head msg.Header, out *effect.List) {
-	m := out.Acks.New()
+	m := slab.New(&out.Acks)
 	m.Header = head
 	out.Send(m)
 	out.Point(effect.AckSent, head.Txn)
@@ -44,7 +45,7 @@ func (p *Participant) sendAck(head msg.Header, out *effect.List) {
 // below txnWatermark may be forgotten (G2). A watermark of 0 has no effect.
 func (p *Participant) commitPrepared(t *txn, ts, low, txnWatermark base.TS, out *effect.List) {
 	t.stopTimers(out)
-	rec := out.Committeds.New()
+	rec := slab.New(&out.Committeds)
 	rec.Range, rec.Txn, rec.StartTS, rec.CommitTS = p.ID, t.id, t.start, ts
 	rec.LowWatermark, rec.TxnWatermark, rec.Coordinator = low, txnWatermark, t.coordinator
 	out.AppendDecision(rec)

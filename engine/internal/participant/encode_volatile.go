@@ -164,7 +164,7 @@ func appendLockHolder(b []byte, l *lockHolder) []byte {
 	b = codec.AppendList(b, l.records, func(b []byte, rec *record) []byte {
 		h := holdOf(rec, l.id)
 		b = codec.AppendUint(codec.AppendString(b, rec.Key), h.grant.Number)
-		return codec.AppendBool(codec.AppendUint(b, h.seq), rec.State.entry.exclusive)
+		return codec.AppendBool(codec.AppendUint(b, h.seq), entryOf(rec).exclusive)
 	})
 	b = codec.AppendBool(b, l.lease.Running)
 	b = codec.AppendBool(b, l.inquiryTimer.Running)
@@ -183,7 +183,7 @@ func (p *Participant) decodeLockHolder(d *codec.Decoder) *lockHolder {
 	for i, n := 0, d.Count(); i < n && d.Err() == nil; i++ {
 		rec := p.keys.Ensure(d.String())
 		number, seq, exclusive := d.Uint(), d.Uint(), d.Bool()
-		entry := p.locks.entryOf(rec)
+		entry := p.locks.ensureEntry(rec)
 		// The lock conflicts with one that was decoded earlier, or repeats it.
 		taken := entry.exclusive || exclusive && len(entry.holds) > 0 || holdOf(rec, l.id) != nil
 		if number <= last || number > p.locks.grants || taken {
@@ -215,7 +215,7 @@ func (p *Participant) appendQueues(b []byte) []byte {
 		return b
 	}
 	p.eachQueue(func(rec *record) {
-		queue := &rec.State.entry.queue
+		queue := &entryOf(rec).queue
 		b = codec.AppendString(b, rec.Key)
 		b = codec.AppendUint(b, uint64(queue.Len()))
 		for w := queue.Front(); w != nil; w = w.Next() {
@@ -229,7 +229,7 @@ func (p *Participant) appendQueues(b []byte) []byte {
 
 func (p *Participant) eachQueue(fn func(*record)) {
 	p.keys.Ascend(base.Span{}, func(rec *record) bool {
-		if entry := rec.State.entry; entry != nil && entry.queue.Len() > 0 {
+		if entry := entryOf(rec); entry != nil && entry.queue.Len() > 0 {
 			fn(rec)
 		}
 		return true

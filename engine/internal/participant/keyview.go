@@ -57,7 +57,7 @@ func (p *Participant) ViewKey(key string, versions int) (k KeyView, found bool) 
 func (p *Participant) viewOf(rec *record, versions int) KeyView {
 	k := KeyView{Name: rec.Key}
 	k.Versions, k.Older = rec.Last(versions)
-	entry := rec.State.entry
+	entry := entryOf(rec)
 	if entry == nil {
 		return k
 	}
@@ -75,7 +75,7 @@ func (p *Participant) viewOf(rec *record, versions int) KeyView {
 
 // holdsOf lists the locks, the intent and the read intents on one key.
 func holdsOf(rec *record) (list []Hold) {
-	entry := rec.State.entry
+	entry := entryOf(rec)
 	var waiters []base.TxnID
 	for w := entry.queue.Front(); w != nil; w = w.Next() {
 		waiters = append(waiters, w.Value.m.Head().Txn)

@@ -4,6 +4,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
+	"conclave/engine/internal/slab"
 )
 
 // tryLock grants the lock of a key, or returns the record to wait at (rules L1, L7 in
@@ -14,7 +15,7 @@ func (p *Participant) tryLock(m *msg.Lock, out *effect.List) *record {
 		return nil // a stale duplicate: the transaction is already prepared or finished
 	}
 	rec := p.keys.Find(m.Key)
-	reply := out.LockReplies.New()
+	reply := slab.New(&out.LockReplies)
 	reply.Header, reply.Seq, reply.Key = m.Header, m.Seq, m.Key
 	if m.Parent != "" && !p.locks.grantParent(m, &p.Span, p.incarnation, reply, out) {
 		out.Send(reply)
@@ -24,7 +25,7 @@ func (p *Participant) tryLock(m *msg.Lock, out *effect.List) *record {
 	case m.Reads && (rec == nil || rec.PackedAt(base.MaxTS).IsAbsent()):
 		out.Send(reply)
 		return nil
-	case h != nil && (m.Shared || rec.State.entry.exclusive): // already held
+	case h != nil && (m.Shared || entryOf(rec).exclusive): // already held
 		reply.Grant, h.seq = h.grant, max(h.seq, m.Seq)
 	case rec != nil && p.locks.mustWait(rec, &m.Header, m.Shared):
 		return rec
@@ -33,7 +34,7 @@ func (p *Participant) tryLock(m *msg.Lock, out *effect.List) *record {
 	case rec == nil && !m.Shared && p.locks.inOthersSpan(m.Key, m.Txn):
 		return p.keys.Ensure(m.Key)
 	case h != nil: // an upgrade; the shared lock has kept writers out
-		reply.Grant, h.seq, rec.State.entry.exclusive = h.grant, max(h.seq, m.Seq), true
+		reply.Grant, h.seq, entryOf(rec).exclusive = h.grant, max(h.seq, m.Seq), true
 		out.Trace(effect.LockGranted, m.Txn, base.Facts{Key: m.Key})
 	default:
 		if rec != nil {
@@ -50,8 +51,8 @@ func (p *Participant) tryLock(m *msg.Lock, out *effect.List) *record {
 	if m.Reads {
 		rec.PackedAt(base.MaxTS).UnpackInto(&reply.Version)
 	}
-	if rec != nil && rec.State.entry != nil {
-		reply.Overtook = rec.State.entry.queue.HasLowerPriority(m.Priority)
+	if rec != nil && entryOf(rec) != nil {
+		reply.Overtook = entryOf(rec).queue.HasLowerPriority(m.Priority)
 	}
 	out.Send(reply)
 	if out.Settings.Deadlock != base.DetectDeadlocks && p.locks.waiters.Get(m.Txn) == nil {
@@ -173,7 +174,7 @@ func (p *Participant) confirmWaits(l *lockHolder, out *effect.List) {
 		return
 	}
 	for _, rec := range l.records {
-		for w := rec.State.entry.queue.Front(); w != nil; w = w.Next() {
+		for w := entryOf(rec).queue.Front(); w != nil; w = w.Next() {
 			confirm(w.Value)
 		}
 	}

@@ -2,6 +2,7 @@ package participant
 
 import (
 	"slices"
+	"unsafe"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/lock"
@@ -36,7 +37,7 @@ type lockTable struct {
 	grants      uint64 // the number of locks granted in this incarnation
 	// keys is the participant's store. The table adds an empty record for a key that has none, and
 	// removes it when the key is no longer in use.
-	keys *mvcc.Store[keyState]
+	keys *mvcc.Store
 }
 
 // lockPool is the lock table's part of a Pool.
@@ -45,9 +46,6 @@ type lockPool struct {
 	spareEntries  []*lockEntry
 	holderPool    base.Pool[lockHolder]
 }
-
-// keyState is what a key has besides its versions. The entry is nil unless the key is in use.
-type keyState struct{ entry *lockEntry }
 
 // lockEntry is the lock table entry of a key: the transactions that hold it and those that wait for
 // it. A prepared transaction holds an intent on each key that it writes. It holds a read intent,
@@ -65,17 +63,22 @@ func (e *lockEntry) isUnused() bool {
 	return e.intent == nil && len(e.holds) == 0 && len(e.readers) == 0 && e.queue.Len() == 0
 }
 
-// entryOf returns the lock table entry of a record, creating it if necessary.
-func (lt *lockTable) entryOf(rec *record) *lockEntry {
-	if rec.State.entry == nil {
-		if n := len(lt.spareEntries); n > 0 {
-			rec.State.entry = lt.spareEntries[n-1]
-			lt.spareEntries = lt.spareEntries[:n-1]
-		} else {
-			rec.State.entry = new(lockEntry)
-		}
+// entryOf returns the lock table entry of a record. It is nil unless the key is in use.
+func entryOf(rec *record) *lockEntry { return (*lockEntry)(rec.State) }
+
+// ensureEntry returns the lock table entry of a record, creating it if necessary.
+func (lt *lockTable) ensureEntry(rec *record) *lockEntry {
+	entry := entryOf(rec)
+	if entry != nil {
+		return entry
 	}
-	return rec.State.entry
+	if n := len(lt.spareEntries); n > 0 {
+		entry, lt.spareEntries = lt.spareEntries[n-1], lt.spareEntries[:n-1]
+	} else {
+		entry = new(lockEntry)
+	}
+	rec.State = unsafe.Pointer(entry)
+	return entry
 }
 
 // maxSpareEntries bounds the free list, which a bulk load would fill with an entry for each key.
@@ -85,11 +88,11 @@ const maxSpareEntries = 1 << 12
 // waiters, it marks the queue to be served. If the key is no longer in use, it drops the lock table
 // entry, and the record too if that has no versions.
 func (lt *lockTable) keyReleased(rec *record) {
-	entry := rec.State.entry
+	entry := entryOf(rec)
 	switch {
 	case entry == nil:
 	case entry.isUnused():
-		rec.State.entry = nil
+		rec.State = nil
 		if len(lt.spareEntries) < maxSpareEntries {
 			lt.spareEntries = append(lt.spareEntries, entry)
 		}
@@ -119,7 +122,7 @@ func (b *blocker) holder() msg.Holder {
 // prepared write), any other request also by locks and read intents (prepared reads).
 func (lt *lockTable) blockers(w *waiter) []*blocker {
 	rec, id := w.at, w.m.Head().Txn
-	entry := rec.State.entry
+	entry := entryOf(rec)
 	if entry == nil {
 		return nil
 	}
@@ -155,7 +158,7 @@ func (lt *lockTable) blockers(w *waiter) []*blocker {
 // heldByOther reports whether a transaction other than id holds the key, so that id may not write
 // it or lock it exclusively (P2.4).
 func (lt *lockTable) heldByOther(rec *record, id base.TxnID) bool {
-	if entry := rec.State.entry; entry != nil {
+	if entry := entryOf(rec); entry != nil {
 		if entry.intent != nil && entry.intent.id != id {
 			return true
 		}
@@ -186,7 +189,7 @@ func (lt *lockTable) inOthersSpan(key string, id base.TxnID) bool {
 
 // mustWait reports whether a transaction must wait for a shared or an exclusive lock on a key.
 func (lt *lockTable) mustWait(rec *record, from *msg.Header, shared bool) bool {
-	entry := rec.State.entry
+	entry := entryOf(rec)
 	switch {
 	case !shared:
 		return lt.heldByOther(rec, from.Txn)

@@ -22,12 +22,12 @@ func (lt *lockTable) placeIntents(t *txn, found []*record) {
 		if rec == nil {
 			rec = lt.keys.Ensure(t.prepare.Writes[i].Key)
 		}
-		lt.entryOf(rec).intent = t
+		lt.ensureEntry(rec).intent = t
 		t.records = append(t.records, rec)
 	}
 	for _, read := range t.prepare.Reads {
 		if read.Point {
-			entry := lt.entryOf(lt.keys.Ensure(read.Span.Lo))
+			entry := lt.ensureEntry(lt.keys.Ensure(read.Span.Lo))
 			entry.readers = slices.Insert(entry.readers, insertionIndex(entry.readers, t, pointOwner), t)
 		} else {
 			i := insertionIndex(lt.spanIntents, t, spanOwner)
@@ -52,7 +52,7 @@ func spanOwner(h spanIntent) *txn { return h.owner }
 // removeIntents removes t's intents and read intents, and marks the affected queues to be served.
 func (lt *lockTable) removeIntents(t *txn) {
 	for _, rec := range t.records {
-		rec.State.entry.intent = nil
+		entryOf(rec).intent = nil
 		lt.keyReleased(rec)
 	}
 	spans := false
@@ -62,7 +62,7 @@ func (lt *lockTable) removeIntents(t *txn) {
 			continue
 		}
 		rec := lt.keys.Find(read.Span.Lo)
-		entry := rec.State.entry
+		entry := entryOf(rec)
 		entry.readers = slices.DeleteFunc(entry.readers, func(o *txn) bool { return o == t })
 		lt.keyReleased(rec)
 	}
@@ -77,10 +77,10 @@ func (lt *lockTable) removeIntents(t *txn) {
 func (lt *lockTable) contendedKeys(t *txn) []*record {
 	var list []*record
 	add := func(rec *record) {
-		if rec == nil || rec.State.entry == nil || slices.Contains(list, rec) {
+		if rec == nil || entryOf(rec) == nil || slices.Contains(list, rec) {
 			return
 		}
-		if rec.State.entry.queue.Len() > 0 {
+		if entryOf(rec).queue.Len() > 0 {
 			list = append(list, rec)
 		}
 	}

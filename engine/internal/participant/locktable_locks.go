@@ -41,11 +41,11 @@ func (e *lockEntry) findHold(id base.TxnID) (int, bool) {
 
 // holdOf returns a transaction's lock on a key, in either mode, or nil.
 func holdOf(rec *record, id base.TxnID) *hold {
-	if rec == nil || rec.State.entry == nil {
+	if rec == nil || entryOf(rec) == nil {
 		return nil
 	}
-	if i, has := rec.State.entry.findHold(id); has {
-		return &rec.State.entry.holds[i]
+	if i, has := entryOf(rec).findHold(id); has {
+		return &entryOf(rec).holds[i]
 	}
 	return nil
 }
@@ -88,7 +88,7 @@ func (lt *lockTable) grant(m *msg.Lock, rec *record, i base.Incarnation) base.Gr
 		rec = lt.keys.Ensure(m.Key)
 	}
 	l.records = append(l.records, rec)
-	lt.entryOf(rec).addHold(hold{l, g, m.Seq}, !m.Shared)
+	lt.ensureEntry(rec).addHold(hold{l, g, m.Seq}, !m.Shared)
 	return g
 }
 
@@ -130,7 +130,7 @@ func (lt *lockTable) convertLocks(t *txn, out *effect.List) {
 	lt.removeHolder(l, out)
 	reads := append([]base.Read(nil), t.prepare.Reads...)
 	for _, rec := range l.records {
-		rec.State.entry.removeHold(t.id)
+		entryOf(rec).removeHold(t.id)
 		lt.wakeShared(rec)
 		read := base.Read{Point: true, Span: base.Span{Lo: rec.Key}}
 		if !writesKey(t.prepare.Writes, rec.Key) && !slices.Contains(t.prepare.Reads, read) {
@@ -148,7 +148,7 @@ func (lt *lockTable) releaseLocks(id base.TxnID, out *effect.List) {
 	}
 	lt.removeHolder(l, out)
 	for _, rec := range l.records {
-		rec.State.entry.removeHold(id)
+		entryOf(rec).removeHold(id)
 		out.Trace(effect.LockReleased, id, base.Facts{Key: rec.Key})
 		lt.keyReleased(rec)
 	}
@@ -182,10 +182,10 @@ func (lt *lockTable) unlock(m *msg.Unlock, out *effect.List) {
 		return
 	// A downgrade: the transaction keeps a shared lock.
 	case m.Shared:
-		rec.State.entry.exclusive = false
+		entryOf(rec).exclusive = false
 	default:
 		l := h.owner
-		rec.State.entry.removeHold(m.Txn)
+		entryOf(rec).removeHold(m.Txn)
 		i := len(l.records) - 1 // locks are usually released in reverse order
 		for l.records[i] != rec {
 			i--
@@ -201,6 +201,6 @@ func (lt *lockTable) unlock(m *msg.Unlock, out *effect.List) {
 
 func (l *lockHolder) hasWaiters() bool {
 	return slices.ContainsFunc(l.records, func(rec *record) bool {
-		return rec.State.entry.queue.Len() > 0
+		return entryOf(rec).queue.Len() > 0
 	})
 }

@@ -31,7 +31,7 @@ func (lt *lockTable) enqueue(at *record, m msg.Message) *waiter {
 		w.IsShared = req.Shared
 	}
 	lt.waiters.Put(m.Head().Txn, w)
-	lt.entryOf(at).queue.Push(&w.Waiter)
+	lt.ensureEntry(at).queue.Push(&w.Waiter)
 	return w
 }
 
@@ -40,7 +40,7 @@ func (lt *lockTable) dequeue(w *waiter) {
 	w.Remove()
 	lt.waiters.Delete(w.m.Head().Txn)
 	lt.wakeShared(w.at)
-	if w.at.State.entry.isUnused() {
+	if entryOf(w.at).isUnused() {
 		lt.keyReleased(w.at)
 	}
 }
@@ -54,7 +54,7 @@ func (lt *lockTable) requeue(w *waiter, at *record) {
 		return
 	}
 	w.at = at
-	lt.entryOf(at).queue.Push(&w.Waiter)
+	lt.ensureEntry(at).queue.Push(&w.Waiter)
 }
 
 // exclusiveAhead returns up to limit exclusive requests that are queued before the transaction's
@@ -74,7 +74,7 @@ func (e *lockEntry) exclusiveAhead(from *msg.Header, limit int) (list []*waiter)
 // queuedBehind returns up to limit exclusive requests that block w, if w is a shared request that
 // no holder blocks.
 func (w *waiter) queuedBehind(limit int) []*waiter {
-	if entry := w.at.State.entry; w.IsShared && !entry.hasWriter() {
+	if entry := entryOf(w.at); w.IsShared && !entry.hasWriter() {
 		return entry.exclusiveAhead(w.m.Head(), limit)
 	}
 	return nil
@@ -83,7 +83,7 @@ func (w *waiter) queuedBehind(limit int) []*waiter {
 // prioritizeUpgrade moves w ahead of the other waiters of its priority if its transaction holds a
 // shared lock on the key.
 func (w *waiter) prioritizeUpgrade() {
-	if !w.IsReader && !w.at.State.entry.exclusive && holdOf(w.at, w.m.Head().Txn) != nil {
+	if !w.IsReader && !entryOf(w.at).exclusive && holdOf(w.at, w.m.Head().Txn) != nil {
 		w.MoveToFront()
 	}
 }
@@ -100,7 +100,7 @@ func (lt *lockTable) edges(w *waiter, fn func(id base.TxnID, coordinator base.No
 	}
 	for _, h := range lt.blockers(w) {
 		// A read intent does not block a shared request.
-		if holder := h.holder(); !w.IsShared || h.lock != nil || h.txn == w.at.State.entry.intent {
+		if holder := h.holder(); !w.IsShared || h.lock != nil || h.txn == entryOf(w.at).intent {
 			fn(holder.Txn, holder.Coordinator)
 		}
 	}
@@ -109,7 +109,7 @@ func (lt *lockTable) edges(w *waiter, fn func(id base.TxnID, coordinator base.No
 // wakeShared marks a key's queue to be served if it has shared requests, which may no longer be
 // blocked.
 func (lt *lockTable) wakeShared(rec *record) {
-	if rec.State.entry.queue.NumShared() > 0 {
+	if entryOf(rec).queue.NumShared() > 0 {
 		lt.queuesToServe = append(lt.queuesToServe, rec)
 	}
 }
@@ -134,7 +134,7 @@ func (lt *lockTable) nextQueue() *record {
 
 // frontPriority returns the priority of a key's first waiter, or normal if it has none.
 func frontPriority(rec *record) base.Priority {
-	if entry := rec.State.entry; entry != nil && entry.queue.Len() > 0 {
+	if entry := entryOf(rec); entry != nil && entry.queue.Len() > 0 {
 		return entry.queue.Front().Priority
 	}
 	return base.PriorityNormal

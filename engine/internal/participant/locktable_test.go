@@ -18,7 +18,7 @@ type testTable struct {
 
 func newTestTable() *testTable {
 	_, out := newParticipant()
-	return &testTable{lockTable{keys: mvcc.New[keyState](), lockPool: new(lockPool)}, out}
+	return &testTable{lockTable{keys: mvcc.New(), lockPool: new(lockPool)}, out}
 }
 
 func newLock(id base.TxnID, key string, shared bool) *msg.Lock {

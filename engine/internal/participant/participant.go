@@ -7,10 +7,10 @@ import (
 	"conclave/engine/internal/mvcc"
 )
 
-// record is the MVCC record of one key: its versions and its keyState. It is neither a log record
+// record is the MVCC record of one key: its versions and its lockEntry. It is neither a log record
 // (wal.Record) nor a transaction record (txnRecord), which is a commit decision. The range that
 // holds a transaction's record is called its anchor.
-type record = mvcc.Record[keyState]
+type record = mvcc.Record
 
 // The kinds of timers. The argument of each is a transaction ID.
 const (
@@ -39,7 +39,7 @@ func TimeoutOf(kind uint8) effect.Timeout {
 // The fields that every step uses come first, because with thousands of ranges each transaction
 // starts with a cache miss here.
 type Participant struct {
-	keys mvcc.Store[keyState]
+	keys mvcc.Store
 	txns base.Table[txn]
 	// txnWatermark is the transaction watermark: the outcome of a transaction that began below it
 	// may have been forgotten, so its PREPARE is rejected (G2).
@@ -87,7 +87,7 @@ func New(
 ) *Participant {
 	p := &Participant{
 		ID: id, Epoch: epoch, Span: span, Node: n, incarnation: i,
-		keys: *mvcc.New[keyState](),
+		keys: *mvcc.New(),
 	}
 	p.locks.keys = &p.keys
 	p.UsePool(new(Pool))

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
+	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
 )
 
@@ -105,14 +106,14 @@ func (p *Participant) reject(id base.TxnID, start base.TS, reason msg.Code, out 
 
 // voteYes sends a yes vote. The outbox holds it back until the PREPARED record is durable (W4).
 func (p *Participant) voteYes(head msg.Header, out *effect.List) {
-	v := out.Votes.New()
+	v := slab.New(&out.Votes)
 	v.Header, v.Yes = head, true
 	out.Send(v)
 	out.Point(effect.VoteSent, head.Txn)
 }
 
 func (p *Participant) voteNo(head msg.Header, reason msg.Reason, out *effect.List) {
-	v := out.Votes.New()
+	v := slab.New(&out.Votes)
 	v.Header, v.Reason = head, reason
 	out.Send(v)
 }
@@ -182,7 +183,7 @@ func (p *Participant) validateRead(
 		if conflict = newerThan(rec, start); conflict != nil {
 			return false
 		}
-		if entry := rec.State.entry; entry != nil && entry.intent != nil && entry.intent.id != id {
+		if entry := entryOf(rec); entry != nil && entry.intent != nil && entry.intent.id != id {
 			conflict = &msg.Reason{Code: msg.ReadConflict, Key: rec.Key, Txn: entry.intent.id}
 		}
 		return conflict == nil
@@ -231,7 +232,7 @@ func (p *Participant) tryOnePhase(m *msg.OnePhase, out *effect.List) *record {
 	if m.CommitTS != 0 {
 		stamp.TS = m.CommitTS
 	}
-	rec := out.Committeds.New()
+	rec := slab.New(&out.Committeds)
 	*rec = wal.Committed{
 		Range: p.ID, Txn: t.id, StartTS: t.start, CommitTS: stamp.TS,
 		LowWatermark: stamp.LowWatermark, TxnWatermark: stamp.TxnWatermark,
@@ -248,7 +249,7 @@ func (p *Participant) tryOnePhase(m *msg.OnePhase, out *effect.List) *record {
 
 // sendOnePhaseResult reports the recorded outcome of a one-phase transaction.
 func (p *Participant) sendOnePhaseResult(head msg.Header, t *txn, out *effect.List) {
-	m := out.OnePhaseReplies.New()
+	m := slab.New(&out.OnePhaseReplies)
 	m.Header, m.CommitTS = head, t.commitTS
 	if t.phase != committed {
 		m.Reason = msg.Reason{Code: t.reason}
@@ -257,7 +258,7 @@ func (p *Participant) sendOnePhaseResult(head msg.Header, t *txn, out *effect.Li
 }
 
 func (p *Participant) sendOnePhaseAbort(head msg.Header, conflict msg.Reason, out *effect.List) {
-	m := out.OnePhaseReplies.New()
+	m := slab.New(&out.OnePhaseReplies)
 	m.Header, m.Reason = head, conflict
 	out.Send(m)
 }

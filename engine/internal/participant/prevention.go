@@ -43,11 +43,11 @@ func (w *waiter) compareAges(p *Participant, out *effect.List) (older base.TxnID
 // compareQueue applies the policy again to the waiters of a key, except that of transaction skip,
 // after the key got a new holder or its queue was reordered (L16).
 func compareQueue(p *Participant, rec *record, skip base.TxnID, out *effect.List) {
-	if out.Settings.Deadlock == base.DetectDeadlocks || rec == nil || rec.State.entry == nil ||
+	if out.Settings.Deadlock == base.DetectDeadlocks || rec == nil || entryOf(rec) == nil ||
 		mutant.Active(mutant.NewHolderNotCompared) {
 		return
 	}
-	for e := rec.State.entry.queue.Front(); e != nil; e = e.Next() {
+	for e := entryOf(rec).queue.Front(); e != nil; e = e.Next() {
 		w, head := e.Value, e.Value.m.Head()
 		if head.Txn == skip || !w.IsReader && !p.locks.mustWait(rec, head, w.IsShared) {
 			continue // it is about to be served

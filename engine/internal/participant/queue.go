@@ -120,7 +120,7 @@ func (p *Participant) newWaiting(w *waiter) *msg.Waiting {
 	head := w.m.Head()
 	m := &msg.Waiting{Seq: seqOf(w.m), Key: w.at.Key, Confirmed: true}
 	m.Header = msg.Header{Txn: head.Txn, Range: p.Addr(), Node: head.Node}
-	m.Overtook = w.at.State.entry.queue.HasLowerPriority(w.Priority)
+	m.Overtook = entryOf(w.at).queue.HasLowerPriority(w.Priority)
 	for _, h := range p.locks.blockers(w) {
 		m.Holders = append(m.Holders, h.holder())
 		if h.txn != nil {
@@ -158,7 +158,7 @@ const notifyAlways = 16
 func (p *Participant) notifyWaiters(t *txn, out *effect.List) {
 	result := inquiryResult{t.id, t.inquiry.stage}
 	for _, rec := range p.locks.contendedKeys(t) {
-		for pos, w := 0, rec.State.entry.queue.Front(); w != nil; pos, w = pos+1, w.Next() {
+		for pos, w := 0, entryOf(rec).queue.Front(); w != nil; pos, w = pos+1, w.Next() {
 			// lastResult is maintained only for the waiters further back.
 			if pos < notifyAlways {
 				p.sendWaiting(w.Value, out)
@@ -181,11 +181,11 @@ func (p *Participant) servePendingQueues(out *effect.List) {
 // requests are retried only if the key is available to them, and a request that is still blocked
 // keeps its position.
 func (p *Participant) serveQueue(rec *record, out *effect.List) {
-	if rec.State.entry == nil {
+	if entryOf(rec) == nil {
 		return
 	}
 	p.serveUpgrade(rec, out)
-	queue := &rec.State.entry.queue
+	queue := &entryOf(rec).queue
 	for w := queue.Front(); w != nil; {
 		next := w.Next()
 		if !w.IsReader && p.locks.mustWait(rec, w.Value.m.Head(), w.IsShared) {
@@ -198,7 +198,7 @@ func (p *Participant) serveQueue(rec *record, out *effect.List) {
 		p.retry(w.Value, out)
 		w = next
 	}
-	if entry := rec.State.entry; entry != nil && entry.isUnused() {
+	if entry := entryOf(rec); entry != nil && entry.isUnused() {
 		p.locks.keyReleased(rec)
 	} else if entry != nil && queue.Len() > 0 {
 		for _, h := range entry.holds {
@@ -223,7 +223,7 @@ func (p *Participant) retry(w *waiter, out *effect.List) {
 // exclusive request ahead of it waits for that holder, whatever its priority. Only shared requests
 // of a higher priority, which the holder does not block, are served before it.
 func (p *Participant) serveUpgrade(rec *record, out *effect.List) {
-	entry := rec.State.entry
+	entry := entryOf(rec)
 	if len(entry.holds) != 1 {
 		return
 	}

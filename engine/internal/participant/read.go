@@ -7,12 +7,13 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
+	"conclave/engine/internal/slab"
 )
 
 // blocksRead reports whether the key has an intent of another transaction that began before the
 // snapshot, and so may commit at a timestamp within it (rule R2 in protocol.md).
 func blocksRead(rec *record, id base.TxnID, readTS base.TS) bool {
-	entry := rec.State.entry
+	entry := entryOf(rec)
 	return entry != nil && entry.intent != nil && entry.intent.id != id &&
 		entry.intent.start < readTS && !mutant.Active(mutant.ReadIgnoresIntents)
 }
@@ -33,7 +34,7 @@ func (p *Participant) tryRead(m *msg.Read, out *effect.List) *record {
 	if rec != nil && !tooOld && blocksRead(rec, m.Txn, intentBound(m.ReadTS, m.UncertaintyLimit)) {
 		return rec
 	}
-	reply := out.ReadReplies.New()
+	reply := slab.New(&out.ReadReplies)
 	reply.Header, reply.Seq = m.Header, m.Seq
 	switch {
 	case tooOld:
@@ -55,7 +56,7 @@ const maxArenaPairs = 256
 func (p *Participant) tryScan(m *msg.Scan, out *effect.List) (waitAt *record) {
 	var reply *msg.ScanReply
 	if m.Span.IsKey() || m.Limit > 0 && m.Limit <= maxArenaPairs {
-		reply = out.ScanReplies.New()
+		reply = slab.New(&out.ScanReplies)
 	} else {
 		reply = new(msg.ScanReply)
 	}
@@ -97,7 +98,7 @@ func (p *Participant) scanPairs(
 				}
 				list = growPairs(list, m.Limit)
 			}
-			if rec.State.entry != nil && blocksRead(rec, m.Txn, bound) && !isOwnWrite(m, rec.Key) {
+			if entryOf(rec) != nil && blocksRead(rec, m.Txn, bound) && !isOwnWrite(m, rec.Key) {
 				waitAt = rec
 				break
 			}

@@ -21,7 +21,7 @@ type Hold struct {
 func (p *Participant) Holds() []Hold {
 	var list []Hold
 	p.keys.Ascend(p.Span, func(rec *record) bool {
-		if rec.State.entry != nil {
+		if entryOf(rec) != nil {
 			list = append(list, holdsOf(rec)...)
 		}
 		return true

@@ -4,6 +4,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mutant"
+	"conclave/engine/internal/slab"
 )
 
 // followerState is the volatile state of a follower. It is reset when the term changes.
@@ -125,7 +126,7 @@ func (r *Raft) acknowledge(txn base.TxnID, out *effect.List) {
 }
 
 func (r *Raft) newAppendReply(to base.NodeID) *AppendEntriesReply {
-	m := r.arena.replies.New()
+	m := slab.New(&r.arena.replies)
 	r.address(&m.Envelope, to)
 	m.ReadRound = r.followerState.readRound
 	return m

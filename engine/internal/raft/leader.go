@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mutant"
+	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
 )
 
@@ -67,7 +68,7 @@ func (r *Raft) rebuildProgress() {
 // Propose appends rec to the leader's log and returns its index. The caller must not modify rec
 // afterwards. The WAL write and the messages go to out as effects, for the caller to perform.
 func (r *Raft) Propose(rec wal.Record, out *effect.List) uint64 {
-	e := r.entrySlab.New()
+	e := slab.New(&r.entrySlab)
 	e.Range, e.Term, e.Index, e.Commit, e.Record = r.Range, r.term, r.lastIndex()+1, r.commit, rec
 	r.appendEntry(e)
 	r.Persist(e, out)
@@ -129,7 +130,7 @@ func (r *Raft) sendAppend(p *progress, needsReply bool, out *effect.List) {
 		r.sendSnapshot(p, out)
 		return
 	}
-	m := r.arena.appends.New()
+	m := slab.New(&r.arena.appends)
 	r.address(&m.Envelope, p.node)
 	m.PrevLog = r.entryID(p.sent)
 	m.LeaderCommit, m.Compacted = r.commit, r.compacted.Index

@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/msg"
+	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
 )
@@ -80,14 +81,14 @@ type TimeoutNow struct{ Envelope }
 
 // Arena allocates the messages that are sent for every entry, as msg.Arena does for transactions.
 type Arena struct {
-	appends base.Slab[AppendEntries]
-	replies base.Slab[AppendEntriesReply]
+	appends slab.Slab[AppendEntries]
+	replies slab.Slab[AppendEntriesReply]
 }
 
 // Reset frees all messages. None may be in flight.
 func (a *Arena) Reset() {
-	a.appends.Reset()
-	a.replies.Reset()
+	slab.Reset(&a.appends)
+	slab.Reset(&a.replies)
 }
 
 // Kind returns the name under which the trace and scripts know a message.

@@ -4,6 +4,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mutant"
+	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
 )
@@ -42,7 +43,7 @@ type Raft struct {
 	machine   StateMachine
 	net       Network
 	arena     *Arena
-	entrySlab base.Slab[wal.RaftEntry] // allocates entries; never reset
+	entrySlab slab.Slab[wal.RaftEntry] // allocates entries; never reset
 
 	term     uint64
 	votedFor base.NodeID // in the current term; 0 for none

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/outbox"
 	"conclave/engine/internal/participant"
+	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
 )
 
@@ -27,8 +28,8 @@ type service struct {
 	arenaResets uint64
 
 	// These slabs back Raft entries, and are never reset.
-	preparedRecords base.Slab[wal.Prepared]
-	writes          base.Slab[base.Write]
+	preparedRecords slab.Slab[wal.Prepared]
+	writes          slab.Slab[base.Write]
 }
 
 // heldOutput is a message in the outbox, or a crash point (a named place where KILL ... AT and
@@ -75,11 +76,11 @@ func (s *service) beginStep(out *effect.List) *effect.List {
 // entries.
 func (s *service) reclaimMessages(out *effect.List) {
 	if s.arenaResets != out.Resets && !s.box.HasHeld() {
-		s.list.ReadReplies.Reset()
-		s.list.Prepares.Reset()
-		s.list.Votes.Reset()
-		s.list.Acks.Reset()
-		s.list.DecideReplies.Reset()
+		slab.Reset(&s.list.ReadReplies)
+		slab.Reset(&s.list.Prepares)
+		slab.Reset(&s.list.Votes)
+		slab.Reset(&s.list.Acks)
+		slab.Reset(&s.list.DecideReplies)
 	}
 }
 
@@ -218,13 +219,14 @@ func (r *Replica) AllCommitted() bool {
 func (s *service) cloneRequest(m msg.Message) msg.Message {
 	switch m := m.(type) {
 	case *msg.Prepare:
-		clone := s.list.Prepares.New()
+		clone := slab.New(&s.list.Prepares)
 		*clone = *m
-		clone.Writes, clone.Participants = s.writes.Clone(m.Writes), s.list.Addrs.Clone(m.Participants)
+		clone.Writes = slab.Clone(&s.writes, m.Writes)
+		clone.Participants = slab.Clone(&s.list.Addrs, m.Participants)
 		return clone
 	case *msg.OnePhase:
 		clone := *m
-		clone.Writes = s.writes.Clone(m.Writes)
+		clone.Writes = slab.Clone(&s.writes, m.Writes)
 		return &clone
 	}
 	return m
@@ -234,7 +236,7 @@ func (s *service) cloneRequest(m msg.Message) msg.Message {
 // PREPARED records.
 func (s *service) cloneRecord(rec wal.Record) wal.Record {
 	if p, ok := rec.(*wal.Prepared); ok {
-		clone := s.preparedRecords.New()
+		clone := slab.New(&s.preparedRecords)
 		*clone = *p
 		return clone
 	}

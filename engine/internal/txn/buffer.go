@@ -14,12 +14,20 @@ const smallBuffer = 64
 // protocol.md).
 type buffer struct {
 	small []base.Write
-	tree  *btree.Map[string, base.Write]
+	tree  *writeTree
+}
+
+// writeTree is a B-tree without its methods; treeOf restores them. This keeps the packages that can
+// reach a buffer from compiling the methods again, as with the tree of mvcc.Store.
+type writeTree btree.Map[string, base.Write]
+
+func treeOf(b *buffer) *btree.Map[string, base.Write] {
+	return (*btree.Map[string, base.Write])(b.tree)
 }
 
 func (b *buffer) len() int {
 	if b.tree != nil {
-		return b.tree.Len()
+		return treeOf(b).Len()
 	}
 	return len(b.small)
 }
@@ -41,7 +49,7 @@ func (b *buffer) find(key string) (int, bool) {
 // get returns the buffered write of key, if there is one (R1).
 func (b *buffer) get(key string) (base.Write, bool) {
 	if b.tree != nil {
-		return b.tree.Get(key)
+		return treeOf(b).Get(key)
 	}
 	if i, found := b.find(key); found {
 		return b.small[i], true
@@ -79,25 +87,25 @@ func (b *buffer) put(key string, v base.Value, check base.TS) {
 // putTree implements put for the B-tree. Load has a fast path for a key after the last one, the
 // usual case in a large transaction. Only an existing key is looked up twice.
 func (b *buffer) putTree(w base.Write) {
-	if old, found := b.tree.Load(w.Key, w); found {
+	if old, found := treeOf(b).Load(w.Key, w); found {
 		w.CheckTS = min(w.CheckTS, old.CheckTS)
-		b.tree.Set(w.Key, w)
+		treeOf(b).Set(w.Key, w)
 	}
 }
 
 // remove deletes the buffered write of key.
 func (b *buffer) remove(key string) {
 	if b.tree != nil {
-		b.tree.Delete(key)
+		treeOf(b).Delete(key)
 	} else if i, found := b.find(key); found {
 		b.small = append(b.small[:i], b.small[i+1:]...)
 	}
 }
 
 func (b *buffer) convertToTree() {
-	b.tree = new(btree.Map[string, base.Write])
+	b.tree = new(writeTree)
 	for _, w := range b.small {
-		b.tree.Load(w.Key, w)
+		treeOf(b).Load(w.Key, w)
 	}
 	b.small = nil
 }
@@ -105,7 +113,7 @@ func (b *buffer) convertToTree() {
 // ascend calls fn for the writes within the span, in key order, until it returns false.
 func (b *buffer) ascend(s base.Span, fn func(base.Write) bool) {
 	if b.tree != nil {
-		b.tree.Ascend(s.Lo, func(key string, w base.Write) bool { return s.Contains(key) && fn(w) })
+		treeOf(b).Ascend(s.Lo, func(key string, w base.Write) bool { return s.Contains(key) && fn(w) })
 		return
 	}
 	for i, _ := b.find(s.Lo); i < len(b.small); i++ {
@@ -129,8 +137,8 @@ func (b *buffer) all() []base.Write {
 	if b.tree == nil {
 		return b.small
 	}
-	writes := make([]base.Write, 0, b.tree.Len())
-	b.tree.Scan(func(_ string, w base.Write) bool {
+	writes := make([]base.Write, 0, treeOf(b).Len())
+	treeOf(b).Scan(func(_ string, w base.Write) bool {
 		writes = append(writes, w)
 		return true
 	})

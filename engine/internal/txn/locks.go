@@ -7,6 +7,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
+	"conclave/engine/internal/slab"
 	"conclave/engine/view"
 )
 
@@ -161,7 +162,7 @@ func (s *statement) wantedMode(key string) view.LockMode {
 
 func (s *statement) sendLock(key string, out *effect.List) {
 	t := s.txn
-	m := out.Locks.New()
+	m := slab.New(&out.Locks)
 	m.Seq, m.Key, m.Start, m.CheckTS = t.seq, key, t.Start, t.lockCheckTS()
 	m.FoundTS, m.Reads = s.foundTS(out), s.scanState != nil && s.locksFirst
 	m.Header, m.Shared, m.NoWait = t.Head(s.Addr), s.wantedMode(key) == view.Shared, s.op.noWait()

@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
+	"conclave/engine/internal/slab"
 	"conclave/engine/view"
 	"conclave/internal/protocol"
 )
@@ -215,7 +216,7 @@ func (s *statement) send(out *effect.List) {
 		s.piece = s.rest.Intersect(desc.Span)
 		remaining := max(0, s.op.Limit-len(s.results))
 		own, deleted := t.writes.keysIn(&s.piece, remaining)
-		m := out.Scans.New()
+		m := slab.New(&out.Scans)
 		m.Seq, m.Span, m.ReadTS, m.OwnWrites = t.seq, s.piece, s.readTS, s.noWaitKeys(own)
 		if remaining > 0 {
 			// Each buffered deletion may hide one of the pairs that the range returns.
@@ -224,7 +225,7 @@ func (s *statement) send(out *effect.List) {
 		m.Header, m.UncertaintyLimit = head, t.uncertainty.limit
 		out.Send(m)
 	default:
-		m := out.Reads.New()
+		m := slab.New(&out.Reads)
 		m.Header, m.Seq, m.Key, m.ReadTS = head, t.seq, key, s.readTS
 		m.UncertaintyLimit = t.uncertainty.limit
 		out.Send(m)
