@@ -4,14 +4,28 @@
 // the protocols that run on them are real.
 //
 //	c, err := engine.New(engine.Options{}) // three nodes; n1 has the keys below "j"
-//	t, err := c.Begin(engine.TxnOptions{})
-//	err = t.Put("bob", "3")
-//	err = t.Put("zoe", "9") // on another node
-//	info, err := t.Commit() // info.Phases is 2
+//	if err != nil {
+//		return err
+//	}
+//	defer c.Close()
+//	return c.Update(ctx, func(t *engine.Txn) error {
+//		if _, err := t.Increment("bob", -5); err != nil {
+//			return err
+//		}
+//		_, err := t.Increment("zoe", 5) // on another node, so the commit has two phases
+//		return err
+//	})
+//
+// Most programs need only these:
+//
+//   - [New] starts a cluster, and [Cluster.Close] stops it.
+//   - [Cluster.Update] and [Cluster.View] run a function in a transaction, and retry it.
+//   - [Txn.Get], [Txn.Put], [Txn.Delete] and [Txn.Scan] read and write.
+//   - [Cluster.BeginContext], [Txn.Commit] and [Txn.Rollback] control a transaction by hand.
+//   - [Cluster.Kill] and [Cluster.Recover] crash and restart a node.
 //
 // Every error is an *Error that wraps one of the sentinel errors and identifies the key, the node
-// and the transactions. After ErrConflict, ErrDeadlock or ErrUnavailable, the transaction can be
-// retried from Begin.
+// and the transactions.
 //
 // # Concurrency
 //
@@ -26,8 +40,8 @@
 //
 // # Time
 //
-// All time is virtual, so a latency, a sync or a timeout takes no real time. The package never
-// reads a clock. With one caller, the same options, seed and operations produce the same trace,
+// All time is virtual, so a latency, a sync or a timeout takes no real time. No result depends
+// on a clock. With one caller, the same options, seed and operations produce the same trace,
 // byte for byte.
 //
 // # Data folder
@@ -79,7 +93,7 @@
 //	wal, outbox           the log, and the messages that wait for its sync
 //
 // The rest is support: sim (network, disks, random source), trace, check (anomalies), independent
-// (which transitions commute), mutant (deliberate bugs), base, codec and vfs.
+// (which transitions commute), mutant (deliberate bugs), base, slab, codec and vfs.
 //
 // # Performance
 //

@@ -43,7 +43,7 @@ func TestMethodsTakeTheMutex(t *testing.T) {
 	// These need no state that changes, or refuse a zero argument before they look at any.
 	exempt := []string{
 		"Chooser", "Crowd", "Dir", "Explorer", "InitialSplits", "Interrupt", "NewMultiplexer", "Replicas",
-		"Backup", "BeginContext", "Recreate", "Split",
+		"Backup", "BeginContext", "Recreate", "Split", "Update", "View",
 	}
 	for i := range reflect.TypeFor[*Cluster]().NumMethod() {
 		c, name := newHarness(t, Options{}).Cluster, reflect.TypeFor[*Cluster]().Method(i).Name

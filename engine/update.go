@@ -1,0 +1,108 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"conclave/engine/view"
+)
+
+// Update runs fn in a read-write transaction, and commits it if fn returns nil. If fn returns an
+// error or panics, Update rolls the transaction back and passes the error or the panic on. fn must
+// not commit or roll back itself. The isolation level is Snapshot, unless fn begins by calling
+// [Txn.SetIsolation].
+//
+// Update calls fn again, in a new transaction, when that is safe. So fn should return the errors of
+// the transaction's methods, and have no other effect that it cannot repeat.
+//
+//   - After ErrConflict or ErrDeadlock, it retries until ctx ends. A retry keeps the age of the
+//     first attempt, so newer transactions cannot make it the victim of a deadlock.
+//   - After ErrUnavailable it retries three times. That outlasts the crash of a coordinator or a
+//     leader, but not a node that stays down.
+//   - It never retries if the transaction may have committed: after ErrOutcomeUnknown or
+//     ErrInvariant, or if one node has committed its part under NoProtocol.
+//
+// ctx bounds the transaction's waits, as in [Cluster.BeginContext].
+func (c *Cluster) Update(ctx context.Context, fn func(*Txn) error) error {
+	return runWithRetries(ctx, c, TxnOptions{}, fn)
+}
+
+// View is like [Cluster.Update], but runs fn in a read-only transaction. All its reads see one
+// snapshot.
+func (c *Cluster) View(ctx context.Context, fn func(*Txn) error) error {
+	return runWithRetries(ctx, c, TxnOptions{ReadOnly: true}, fn)
+}
+
+// maxUnavailableRetries is how often Update and View retry after ErrUnavailable.
+const maxUnavailableRetries = 3
+
+func runWithRetries(ctx context.Context, c *Cluster, o TxnOptions, fn func(*Txn) error) error {
+	for retries, unavailable := 0, 0; ; retries++ {
+		t, err := c.BeginContext(ctx, o)
+		if err != nil {
+			return err
+		}
+		o.RetryOf = cmp.Or(o.RetryOf, t.ID())
+		hadNoEffect, err := runAttempt(t, fn)
+		switch {
+		case !hadNoEffect || errors.Is(err, ErrOutcomeUnknown):
+			return err
+		case errors.Is(err, ErrConflict) || errors.Is(err, ErrDeadlock):
+			backOff(ctx, retries)
+		case errors.Is(err, ErrUnavailable) && unavailable < maxUnavailableRetries:
+			unavailable++
+		default:
+			return err
+		}
+	}
+}
+
+// runAttempt runs fn in t and ends t. hadNoEffect is false if a write is known to have committed,
+// or if fn has ended t itself.
+func runAttempt(t *Txn, fn func(*Txn) error) (hadNoEffect bool, err error) {
+	hasEnded := false
+	defer func() {
+		if !hasEnded { // fn has panicked, or COMMIT is still waiting
+			_ = t.Rollback() // the panic or the error of COMMIT says more
+		}
+	}()
+	if err := fn(t); err != nil {
+		hasEnded = true
+		return !errors.Is(t.Rollback(), ErrNoTxn), err
+	}
+	info, err := t.Commit()
+	hasEnded = !errors.Is(err, ErrWaiting)
+	return err != nil && !hasCommittedPart(info), err
+}
+
+// hasCommittedPart reports whether a participant has committed without waiting for the others.
+func hasCommittedPart(info CommitInfo) bool {
+	votedYes := func(p view.Participant) bool { return p.Vote == view.VoteYes }
+	return info.Phases == 1 && slices.ContainsFunc(info.Participants, votedYes)
+}
+
+// The pauses between retries double from minBackoff to maxBackoff, after a few retries without one.
+const (
+	immediateRetries = 3
+	minBackoff       = 10 * time.Microsecond
+	maxBackoff       = 10 * time.Millisecond
+)
+
+// backOff pauses before a retry, or until ctx ends. The pause is in real time, because the
+// transaction that is in the way belongs to another goroutine. Without it, a transaction that dies
+// under wait-die would spin for as long as the older one holds its lock.
+func backOff(ctx context.Context, retries int) {
+	if retries < immediateRetries {
+		return
+	}
+	const maxDoublings = 10
+	limit := min(minBackoff<<min(retries-immediateRetries, maxDoublings), maxBackoff)
+	select {
+	case <-time.After(rand.N(limit)):
+	case <-ctx.Done():
+	}
+}
