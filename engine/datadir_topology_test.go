@@ -77,9 +77,9 @@ func TestDirKeepsItsShapeAtEveryStep(t *testing.T) {
 			ops++
 			if ops%sample(stride) == 0 {
 				at := fmt.Sprintf("operation %d, %s %s", ops, op, path)
-				steps, told := int(done.Load()), l.clone()
-				images = append(images, image{at, steps, told, fs.AfterPowerFailure(torn)},
-					image{at, steps, told, fs.AfterPowerFailure(nil)})
+				steps, acknowledged := int(done.Load()), l.clone()
+				images = append(images, image{at, steps, acknowledged, fs.AfterPowerFailure(torn)},
+					image{at, steps, acknowledged, fs.AfterPowerFailure(nil)})
 			}
 			return nil
 		}
@@ -90,6 +90,9 @@ func TestDirKeepsItsShapeAtEveryStep(t *testing.T) {
 			noError(t, err)
 		}
 		noError(t, c.Close())
+		if len(images) == 0 || images[len(images)-1].done < len(reshapeSteps)-1 {
+			t.Fatalf("%d replicas: the %d crash images do not reach the last step", replicas, len(images))
+		}
 		for _, im := range images {
 			if err := im.ledger.finishReshape(im.fs, o, im.done); err != nil {
 				t.Fatalf("%d replicas, power failure before %s: %v", replicas, im.at, err)
