@@ -6,7 +6,6 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
-	"conclave/engine/internal/independent"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/txn"
@@ -194,8 +193,6 @@ func (a *anchored) detach(out *effect.List) {
 	a.Phase = txn.Ended
 	out.Forget(a.ID)
 }
-
-func (*anchored) Footprint(msg.Message) independent.Footprint { return independent.Footprint{} }
 
 func (a *anchored) AppendProtocolState(b []byte) []byte {
 	return codec.AppendBool(codec.AppendUint(b, uint64(a.anchor)), a.decideSent)

@@ -3,41 +3,8 @@ package commit
 import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
-	"conclave/engine/internal/msg"
-	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/txn"
-	"conclave/internal/protocol/timestamp"
 )
-
-// plan divides the transaction among its participants, at COMMIT or PREPARE name.
-func (c *Coordinator) plan(out *effect.List) {
-	c.Plan(out.RoutingTable())
-	if out.Settings.Timestamps == timestamp.Local {
-		c.CheckBlindWrites(out)
-	}
-}
-
-// awaitCommitTS allocates the commit timestamp if there is none yet, and reports whether it may be
-// logged and sent. Otherwise the protocol's Advance is called again when it may.
-func (c *Coordinator) awaitCommitTS(out *effect.List) (ready bool) {
-	if c.record.CommitTS == 0 {
-		if out.Oracle.IsRemote() {
-			if !c.AwaitsTimestamp() {
-				c.RequestTimestamp(msg.ForCommit, out)
-			}
-			return false
-		}
-		c.allocateCommitTS(out)
-	}
-	return out.Oracle.Source == nil || mutant.Active(mutant.NoCommitWait) ||
-		mutant.Active(mutant.CommitWaitDelaysOnlyReply) || c.commitWait(out)
-}
-
-func (c *Coordinator) allocateCommitTS(out *effect.List) {
-	stamp := out.NextCommitTS(c.ID, c.Node)
-	c.record.CommitTS = stamp.TS
-	c.LowWatermark, c.TxnWatermark = stamp.LowWatermark, stamp.TxnWatermark
-}
 
 // commitWait reports whether the commit timestamp has passed on every clock, and sets a timer if it
 // has not (rule K7 in protocol.md; Corbett et al. 2012, §4.1.2). Nothing is retransmitted
@@ -66,14 +33,3 @@ func (c *Coordinator) commitWait(out *effect.List) (isOver bool) {
 
 // InCommitWait reports whether the coordinator is waiting for its commit timestamp to pass.
 func (c *Coordinator) InCommitWait() bool { return c.inCommitWait && c.Phase == txn.Preparing }
-
-// mutantDelaysReply implements a mutant in which the participants learn of a commit at once, and
-// only the client waits.
-func (t *twoPhase) mutantDelaysReply(out *effect.List) bool {
-	if !mutant.Active(mutant.CommitWaitDelaysOnlyReply) || out.Oracle.Source == nil ||
-		t.commitWait(out) {
-		return false
-	}
-	t.sendCommits(out)
-	return true
-}

@@ -38,6 +38,12 @@
 // record, Recover rebuilds the coordinator, which resends COMMIT. Otherwise the transaction is
 // presumed aborted, and HandleUnknownTxn answers inquiries with ABORT (D3).
 //
+// To follow a commit, read Commit in coordinator.go, then twophase.go from top to bottom, then
+// recovery.go. timestamp.go allocates commit_ts, and timers.go resends what has no answer.
+//
+// A mutant is a deliberate bug that tests activate, to show that the checkers find it. In a normal
+// build every call whose name has "mutant" in it does nothing, and a reader can skip it.
+//
 // Package participant implements the other side of the protocols, and package node delivers the
 // messages. Rule numbers such as C2 refer to protocol.md.
 //

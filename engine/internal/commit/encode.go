@@ -5,7 +5,6 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
-	"conclave/engine/internal/effect"
 	"conclave/engine/internal/txn"
 	"conclave/internal/protocol"
 )
@@ -51,19 +50,4 @@ func (c *Coordinator) DecodeState(d *codec.Decoder) {
 	}
 	c.setVariant(v)
 	c.protocol.DecodeProtocolState(d)
-}
-
-// Timers calls fn for each running timer: those of txn.Txn.Timers, and the retransmission timer.
-func (c *Coordinator) Timers(fn func(kind uint8, arg uint64, t *effect.Timer)) {
-	c.Txn.Timers(fn)
-	if c.retransmitTimer.Running {
-		fn(timerRetransmit, 0, &c.retransmitTimer)
-	}
-}
-
-// Normalize clears the state that is irrelevant to the model checker: the backoff interval, and the
-// wait that was reported to the client.
-func (c *Coordinator) Normalize() {
-	c.backoff = 0
-	c.Txn.Normalize()
 }

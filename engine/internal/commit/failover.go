@@ -95,3 +95,18 @@ func (c *Coordinator) HandleNoRoute(reason msg.Reason, out *effect.List) {
 		c.HandleTimeout(reason, out)
 	}
 }
+
+// handleWrongRange looks a range up again after a split or move (X1). If the directory still has
+// the rejected epoch, the range has lost a durable SPLIT record (a known limit, W2). Retrying at
+// once would then loop forever, so the reply is ignored and the request times out.
+func (c *Coordinator) handleWrongRange(m *msg.WrongRange, out *effect.List) {
+	if d := out.RoutingTable().ByID(m.Range.Range); d == nil || d.Epoch == m.Range.Epoch {
+		return
+	}
+	// Only the request of a statement has a sequence number; those of COMMIT have 0.
+	if m.Seq != 0 {
+		c.Txn.Receive(m, out)
+	} else if p := c.FindPart(m.Range.Range); p != nil && p.Pending && p.Addr == m.Range {
+		c.protocol.HandleReply(p, m, out)
+	}
+}

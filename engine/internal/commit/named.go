@@ -4,7 +4,6 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
-	"conclave/engine/internal/independent"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
@@ -174,10 +173,6 @@ func (n *named) HandleFailure(
 		n.twoPhase.HandleFailure(p, m, reason, out)
 	}
 }
-
-// Footprint tells the model checker that the consequences of every message are unknown, because any
-// client may be about to decide.
-func (n *named) Footprint(msg.Message) independent.Footprint { return independent.Footprint{} }
 
 func (n *named) AppendProtocolState(b []byte) []byte {
 	return append(codec.AppendString(b, n.name), byte(n.stage))

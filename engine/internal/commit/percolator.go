@@ -1,9 +1,7 @@
 package commit
 
 import (
-	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
-	"conclave/engine/internal/mutant"
 	"conclave/internal/protocol"
 )
 
@@ -29,18 +27,4 @@ func (a *anchored) abortedByAnchor() msg.Reason {
 		reason.Key = writes[0].Key
 	}
 	return reason
-}
-
-// mutantCommitsSecondaries implements a mutant that sends COMMIT before the primary has committed.
-func (a *anchored) mutantCommitsSecondaries(out *effect.List) {
-	if !mutant.Active(mutant.SecondariesFirst) || a.Protocol != protocol.Percolator {
-		return
-	}
-	for i := range a.Parts {
-		if p := &a.Parts[i]; p.Addr.Range != a.anchor {
-			m := &msg.Commit{CommitTS: a.record.CommitTS}
-			m.Header = a.Head(p.Addr)
-			out.Send(m)
-		}
-	}
 }

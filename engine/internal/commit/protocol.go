@@ -113,16 +113,3 @@ func (c *Coordinator) TerminationPeers() []base.Addr {
 	}
 	return c.Addrs
 }
-
-// HandleUnknownTxn answers a message for a transaction that has no coordinator on this node. A late
-// lock grant is released (rule L6 in protocol.md), and other messages are answered as the
-// protocol requires.
-func HandleUnknownTxn(m msg.Message, out *effect.List) {
-	if granted, ok := m.(*msg.LockReply); !ok {
-		variants[m.Head().Protocol].handleUnknown(m, out)
-	} else if granted.Failure.Code == msg.None {
-		reply := &msg.Release{}
-		reply.Header = granted.Header
-		out.Send(reply)
-	}
-}

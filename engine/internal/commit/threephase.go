@@ -3,9 +3,7 @@ package commit
 import (
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
-	"conclave/engine/internal/independent"
 	"conclave/engine/internal/msg"
-	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
 )
@@ -100,12 +98,7 @@ func (t *threePhase) handleFirstPhase(p *txn.Participant, m msg.Message, out *ef
 		}
 		return
 	}
-	if v, ok := m.(*msg.Vote); ok && v.Yes && mutant.Active(mutant.PrecommitBeforeVotes) {
-		if t.record.CommitTS == 0 {
-			t.allocateCommitTS(out)
-		}
-		t.sendPrecommit(p, out)
-	}
+	t.mutantPrecommitsEarly(p, m, out)
 	t.twoPhase.HandleReply(p, m, out)
 }
 
@@ -134,21 +127,7 @@ func (t *threePhase) precommitDone(p *txn.Participant, out *effect.List) {
 	}
 }
 
-// Footprint tells the model checker that the consequences of every message are unknown, because
-// each may race with the termination protocol.
-func (t *threePhase) Footprint(msg.Message) independent.Footprint { return independent.Footprint{} }
-
 func (t *threePhase) AppendProtocolState(b []byte) []byte {
 	return codec.AppendBool(b, t.precommitSent)
 }
 func (t *threePhase) DecodeProtocolState(d *codec.Decoder) { t.precommitSent = d.Bool() }
-
-// presumeNothing answers an inquiry with NoRecord. The lack of a COMMIT record does not imply an
-// abort, because the participants may have committed without the coordinator (H6).
-func presumeNothing(m msg.Message, out *effect.List) {
-	if m, ok := m.(*msg.Inquire); ok {
-		reply := &msg.Outcome{Status: msg.NoRecord}
-		reply.Header = m.Header
-		out.Send(reply)
-	}
-}

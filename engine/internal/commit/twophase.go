@@ -1,19 +1,16 @@
 package commit
 
 import (
-	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
-	"conclave/engine/internal/independent"
 	"conclave/engine/internal/msg"
-	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/txn"
-	"conclave/engine/internal/wal"
 	"conclave/engine/view"
 )
 
 // twoPhase is two-phase commit with presumed abort. Every participant votes, and the coordinator's
-// log holds the decision.
+// log holds the decision. The methods follow the order of a commit: PREPARE, the votes, the
+// decision, COMMIT and the acknowledgements. The abort comes last.
 type twoPhase struct{ defaults }
 
 func newTwoPhase(c *Coordinator) Protocol {
@@ -27,9 +24,7 @@ func (t *twoPhase) PhaseName() string { return view.PhaseVoting }
 // are ordered (rule P3 in protocol.md). Here and below, out collects effects: the sends, log
 // appends and timers that the node is to perform.
 func (t *twoPhase) SendRequests(out *effect.List) {
-	if mutant.Active(mutant.CommitTSBeforeVotes) && t.record.CommitTS == 0 {
-		t.allocateCommitTS(out)
-	}
+	t.mutantAllocatesEarly(out)
 	parts := t.Parts
 	for i := range parts {
 		p := &parts[i]
@@ -76,6 +71,7 @@ func (t *twoPhase) HandleReply(p *txn.Participant, m msg.Message, out *effect.Li
 	}
 }
 
+// handleVote aborts at the first no, and advances to the decision at the last yes (C1, C2).
 func (t *twoPhase) handleVote(p *txn.Participant, m *msg.Vote, out *effect.List) {
 	switch {
 	case !p.Pending:
@@ -98,30 +94,6 @@ func (t *twoPhase) handleVote(p *txn.Participant, m *msg.Vote, out *effect.List)
 	}
 	t.SendRequests(out) // if prepares are ordered, the next one
 	t.ResendProbes(out)
-}
-
-// Abort replies to the client and sends ABORT to every participant. With presumed abort nothing is
-// logged (C1).
-func (t *twoPhase) Abort(reason msg.Reason, out *effect.List) {
-	for i := range t.Parts {
-		t.Parts[i].Close(out)
-	}
-	if !t.protocol.Irrevocable() { // otherwise the last vote closed the snapshot
-		t.EndSnapshot(&out.Shared)
-	}
-	t.announceAbort(reason, out)
-}
-
-func (t *twoPhase) announceAbort(reason msg.Reason, out *effect.List) {
-	t.SetReply(txn.Reply{Failure: reason, Aborted: true, Phases: t.Phases(), Votes: t.Votes()}, out)
-	t.StartRound()
-	for i := range t.Parts {
-		m := &msg.Abort{Start: t.Start}
-		m.Header = t.Head(t.Parts[i].Addr)
-		out.Send(m)
-	}
-	t.ReleaseLocks(out)
-	t.finish(out)
 }
 
 // Advance runs when all participants have voted yes, and again when the commit record is durable
@@ -149,9 +121,7 @@ func (t *twoPhase) appendCommit(out *effect.List) {
 	t.Phase = txn.Deciding
 	t.record.Txn, t.record.StartTS = t.ID, t.Start
 	t.record.Participants = t.Addrs
-	if mutant.Active(mutant.CommitSentBeforeSync) {
-		t.sendCommits(out)
-	}
+	t.mutantSendsCommitsEarly(out)
 	out.AppendDecision(&t.record)
 	out.Point(effect.DecisionAppended, t.ID)
 }
@@ -198,58 +168,26 @@ func (t *twoPhase) handleAck(p *txn.Participant, out *effect.List) {
 	t.finish(out)
 }
 
-// Footprint tells the model checker how delivering m can affect other transactions. There are three
-// special cases: the last vote allocates the commit timestamp, a vote triggers the next PREPARE if
-// prepares are ordered, and the last ACK ends the transaction.
-func (t *twoPhase) Footprint(m msg.Message) (fp independent.Footprint) {
-	switch m := m.(type) {
-	case *msg.Prepare: // the decision can overtake a duplicate of one that has been answered
-		p := t.FindPart(m.Range.Range)
-		fp.Known, fp.Logs, fp.Touches = p != nil && p.Pending, true, independent.AllKeys
-	case *msg.Commit:
-		return independent.Footprint{Known: true, Logs: true, Touches: independent.HeldKeys}
-	case *msg.Abort:
-		return independent.Footprint{Known: true, Touches: independent.HeldKeys}
-	case *msg.Ack:
-		return independent.Footprint{Known: t.Phase == txn.Notifying, Ends: t.NumUnanswered() == 1}
-	case *msg.Vote:
-		p := t.FindPart(m.Range.Range)
-		fp.Known = p != nil && p.Pending && m.Yes && !t.IsWaiting()
-		fp.TakesTimestamp = t.NumUnanswered() == 1
-		for i := range t.Parts {
-			if next := &t.Parts[i]; !next.Pending && !next.Answered {
-				next.Batch.EachAccess(func(span base.Span, _ bool) {
-					fp.Requests = append(fp.Requests, independent.Request{Span: span, MustBeRemote: true})
-				})
-				break
-			}
-		}
+// Abort replies to the client and sends ABORT to every participant. With presumed abort nothing is
+// logged (C1).
+func (t *twoPhase) Abort(reason msg.Reason, out *effect.List) {
+	for i := range t.Parts {
+		t.Parts[i].Close(out)
 	}
-	return fp
+	if !t.protocol.Irrevocable() { // otherwise the last vote closed the snapshot
+		t.EndSnapshot(&out.Shared)
+	}
+	t.announceAbort(reason, out)
 }
 
-// Recover initializes c, which must be zero, from a commit record that no END follows in the log.
-// The coordinator then retransmits COMMIT (D6), with watermarks of 0, which discard nothing.
-func (c *Coordinator) Recover(rec *wal.Commit, node base.NodeID) {
-	c.Txn.Recover(rec.Txn, node, rec.StartTS, rec.Participants)
-	c.record = *rec
-	c.setVariant(c.Protocol)
-	c.Reply = txn.Reply{Committed: true, CommitTS: rec.CommitTS, Phases: c.Phases()}
-}
-
-// presumeAbort answers an inquiry or a late yes vote with abort, because a transaction without a
-// commit record has aborted (D3, D6). Other messages are dropped.
-func presumeAbort(m msg.Message, out *effect.List) {
-	switch m := m.(type) {
-	case *msg.Inquire:
-		reply := &msg.Outcome{Status: msg.Aborted}
-		reply.Header = m.Header
-		out.Send(reply)
-	case *msg.Vote:
-		if m.Yes {
-			reply := &msg.Abort{} // Start is not needed: the participant is prepared and knows it
-			reply.Header = m.Header
-			out.Send(reply)
-		}
+func (t *twoPhase) announceAbort(reason msg.Reason, out *effect.List) {
+	t.SetReply(txn.Reply{Failure: reason, Aborted: true, Phases: t.Phases(), Votes: t.Votes()}, out)
+	t.StartRound()
+	for i := range t.Parts {
+		m := &msg.Abort{Start: t.Start}
+		m.Header = t.Head(t.Parts[i].Addr)
+		out.Send(m)
 	}
+	t.ReleaseLocks(out)
+	t.finish(out)
 }

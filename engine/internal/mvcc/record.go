@@ -9,8 +9,8 @@ import (
 // Record holds one key and its versions.
 //
 // State belongs to the participant, which points it at the key's lock table entry. It is untyped
-// because an interface would make each record 16 bytes larger, and a type parameter would have every
-// importer of the participant compile this package and the B-tree again.
+// because an interface would make each record 16 bytes larger, and a type parameter would have
+// every importer of the participant compile this package and the B-tree again.
 type Record struct {
 	Key    string   // immutable
 	keyBuf [16]byte // backing bytes of a short Key

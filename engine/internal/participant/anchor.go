@@ -19,7 +19,7 @@ import (
 //
 //	DECIDE from the coordinator ───────────────▸ COMMIT ── all have acknowledged ──▸ END
 //	an inquiry, after the coordinator failed ──▸ ABORTED
-type anchored struct{ twoPhase }
+type anchored struct{ cooperative }
 
 // txnRecord is a commit decision that this anchor keeps until it logs END.
 type txnRecord struct {
@@ -164,13 +164,6 @@ func (p *Participant) handleDecide(m *msg.Decide, out *effect.List) {
 	if reply.Status == msg.Committed {
 		out.Point(effect.AckSent, m.Txn)
 	}
-}
-
-func mutantAcceptsLateDecide(m *msg.Decide) bool {
-	if m.Protocol == protocol.Percolator {
-		return mutant.Active(mutant.DecideWithoutLock)
-	}
-	return mutant.Active(mutant.LateDecideAccepted)
 }
 
 func (p *Participant) commitAsAnchor(t *txn, m *msg.Decide, out *effect.List) {

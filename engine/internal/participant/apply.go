@@ -1,118 +1,13 @@
 package participant
 
 import (
-	"slices"
-
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
-	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/wal"
 )
 
-// This file implements the effect of each log record on the state. The step that appends a record
-// and recovery call the same functions. They differ in one respect: a live step has placed the
-// transaction's intents (its prepared writes) already, whereas recovery must place them first.
-
-// Apply replays a log record of this range (rule D2 in protocol.md).
-func (p *Participant) Apply(rec wal.Record) {
-	if t := p.txns.Get(rec.TxnID()); t != nil && t.heuristic {
-		p.applyRealDecision(t, rec) // only the real decision can follow a heuristic one
-		return
-	}
-	switch rec := rec.(type) {
-	case *wal.Prepared:
-		p.applyPrepared(rec)
-	case *wal.Precommitted:
-		p.applyPrecommitted(rec)
-	case *wal.Committed:
-		if p.txns.Get(rec.Txn) == nil && rec.OnePhase {
-			t := p.addPrepared(rec.Txn, rec.StartTS, rec.Coordinator, p.scratchState(rec.Writes))
-			p.restoreIntents(t)
-		}
-		p.applyCommitted(rec)
-	case *wal.Aborted:
-		p.applyAborted(rec)
-	}
-	p.locks.queuesToServe = p.locks.queuesToServe[:0] // there are no waiters during recovery
-}
-
-// applyPrepared restores an in-doubt transaction and its intents.
-func (p *Participant) applyPrepared(rec *wal.Prepared) {
-	t := p.addPrepared(rec.Txn, rec.StartTS, rec.Coordinator, p.preparedPool.New())
-	t.protocol = rec.Protocol
-	t.prepare.Writes, t.prepare.Reads = rec.Writes, rec.Reads
-	t.prepare.Participants = rec.Participants
-	p.restoreIntents(t)
-}
-
-// restoreIntents places the intents of a transaction that was read from the log or a checkpoint.
-// This must happen before the first read is served.
-func (p *Participant) restoreIntents(t *txn) {
-	if !mutant.Active(mutant.IntentsNotRestored) {
-		p.placeLoggedIntents(t)
-	}
-}
-
-// restoreIntentsLate is part of mutant IntentsNotRestored, which places the intents only when the
-// decision arrives.
-func (p *Participant) restoreIntentsLate(t *txn) {
-	if t.records == nil && mutant.Active(mutant.IntentsNotRestored) {
-		p.placeLoggedIntents(t)
-	}
-}
-
-// placeLoggedIntents looks up the keys of a logged transaction and places its intents.
-func (p *Participant) placeLoggedIntents(t *txn) {
-	p.abortConflicting(t)
-	p.writeRecords = p.writeRecords[:0]
-	for i := range t.prepare.Writes {
-		p.writeRecords = append(p.writeRecords, p.keys.Find(t.prepare.Writes[i].Key))
-	}
-	p.locks.placeIntents(t, p.writeRecords)
-}
-
-// abortConflicting is part of recovery. An ordinary abort is not logged (C5), so an aborted
-// transaction still looks prepared when the log is replayed. If it conflicts with t, which comes
-// later in the log, it must have been aborted, or t would have waited for it. abortConflicting
-// aborts such transactions again.
-func (p *Participant) abortConflicting(t *txn) {
-	if p.inDoubt < 2 { // only t is prepared
-		return
-	}
-	var conflicting []*txn
-	add := func(other *txn) {
-		if other != nil && other != t && !slices.Contains(conflicting, other) {
-			conflicting = append(conflicting, other)
-		}
-	}
-	for i := range t.prepare.Writes {
-		key := t.prepare.Writes[i].Key
-		if rec := p.keys.Find(key); rec != nil && entryOf(rec) != nil {
-			add(entryOf(rec).intent)
-			for _, other := range entryOf(rec).readers {
-				if !mutant.Active(mutant.AbortedReadIntentsRestored) {
-					add(other)
-				}
-			}
-		}
-		for _, h := range p.locks.spanIntents {
-			if h.span.Contains(key) && !mutant.Active(mutant.AbortedReadIntentsRestored) {
-				add(h.owner)
-			}
-		}
-	}
-	for _, read := range t.prepare.Reads {
-		p.keys.Ascend(read.AsSpan(), func(rec *record) bool {
-			if entryOf(rec) != nil {
-				add(entryOf(rec).intent)
-			}
-			return true
-		})
-	}
-	for _, other := range conflicting {
-		p.abortInMemory(other, msg.AbortedByPeer)
-	}
-}
+// This file has the effect of a COMMITTED or ABORTED record on the state. The step that appends the
+// record and recovery call the same functions.
 
 // applyCommitted commits a prepared transaction. A second COMMITTED record has no effect.
 func (p *Participant) applyCommitted(rec *wal.Committed) {
@@ -124,7 +19,7 @@ func (p *Participant) applyCommitted(rec *wal.Committed) {
 // applyCommittedTo installs the versions of a prepared transaction, garbage collects those that no
 // snapshot can see (G1), and removes the intents (C3).
 func (p *Participant) applyCommittedTo(t *txn, rec *wal.Committed) {
-	p.restoreIntentsLate(t)
+	p.mutantRestoresIntentsLate(t)
 	t.commitTS, t.heuristic = rec.CommitTS, rec.Heuristic
 	for i, key := range t.records {
 		v := base.Version{TS: rec.CommitTS, Txn: t.id, Value: t.prepare.Writes[i].Value}
@@ -165,7 +60,7 @@ func (p *Participant) applyAborted(rec *wal.Aborted) *txn {
 	case t == nil:
 		t = p.rememberAborted(rec.Txn, rec.StartTS, msg.AbortedByPeer)
 	case t.phase == prepared:
-		p.restoreIntentsLate(t)
+		p.mutantRestoresIntentsLate(t)
 		p.locks.removeIntents(t)
 		p.finish(t, aborted)
 	}

@@ -9,35 +9,24 @@ import (
 	"conclave/engine/internal/wal"
 )
 
+// This file has the participant's second phase: it applies COMMIT or ABORT.
+
 // handleCommit forces (appends and syncs) COMMITTED, installs the versions, removes the intents,
 // wakes the waiters and acknowledges (rule C3 in protocol.md). For an unknown or already
 // committed transaction it only acknowledges. The log append and the reply go to out as effects,
 // for the node to perform.
 func (p *Participant) handleCommit(m *msg.Commit, out *effect.List) {
+	if mutant.Enabled && p.mutantHandlesCommit(m, out) {
+		return
+	}
 	switch t := p.txns.Get(m.Txn); {
 	case t == nil:
-	case t.phase == prepared && mutant.Active(mutant.AckBeforeSync):
-		p.sendAck(m.Header, out)
-		p.commitPrepared(t, m.CommitTS, m.LowWatermark, m.TxnWatermark, out)
-		return
 	case t.phase == prepared:
 		p.commitPrepared(t, m.CommitTS, m.LowWatermark, m.TxnWatermark, out)
-	case t.phase == committed && t.preparedState != nil && mutant.Active(mutant.CommitAppliedTwice):
-		for _, w := range t.prepare.Writes {
-			v := base.Version{TS: m.CommitTS, Txn: t.id, Value: w.Value}
-			p.keys.Install(p.keys.Ensure(w.Key), v, 0)
-		}
 	case t.heuristic:
 		t.logRealCommit(p, m.CommitTS, out)
 	}
 	p.sendAck(m.Header, out)
-}
-
-func (p *Participant) sendAck(head msg.Header, out *effect.List) {
-	m := slab.New(&out.Acks)
-	m.Header = head
-	out.Send(m)
-	out.Point(effect.AckSent, head.Txn)
 }
 
 // commitPrepared appends and applies the COMMITTED record of a prepared transaction, at timestamp
@@ -51,6 +40,14 @@ func (p *Participant) commitPrepared(t *txn, ts, low, txnWatermark base.TS, out 
 	out.AppendDecision(rec)
 	p.noteAppended(out, effect.DecisionApplied, t.id)
 	p.applyCommittedTo(t, rec)
+}
+
+// sendAck acknowledges a COMMIT. The outbox holds the ACK back until COMMITTED is durable (W4).
+func (p *Participant) sendAck(head msg.Header, out *effect.List) {
+	m := slab.New(&out.Acks)
+	m.Header = head
+	out.Send(m)
+	out.Point(effect.AckSent, head.Txn)
 }
 
 // handleAbort removes the transaction's intents and locks, wakes the waiters and records the
@@ -89,8 +86,27 @@ func (p *Participant) abortPrepared(t *txn, reason msg.Code, out *effect.List) {
 
 // abortInMemory removes a transaction's intents and records the outcome, without logging it.
 func (p *Participant) abortInMemory(t *txn, reason msg.Code) {
-	p.restoreIntentsLate(t)
+	p.mutantRestoresIntentsLate(t)
 	p.locks.removeIntents(t)
 	t.reason = reason
 	p.finish(t, aborted)
+}
+
+// forceAborted appends and applies an ABORTED record (D4, C6). To force a record is to sync it
+// before any later message is sent.
+func (p *Participant) forceAborted(
+	id base.TxnID, start base.TS, reason msg.Code, out *effect.List,
+) *txn {
+	rec := &wal.Aborted{Range: p.ID, Txn: id, StartTS: start}
+	if p.isReplicated() {
+		rec.Reason = uint8(reason)
+	}
+	if mutant.Active(mutant.RefusalNotSynced) && reason != msg.Withdrawn {
+		return p.applyAborted(rec)
+	}
+	out.AppendDecision(rec)
+	p.noteAppended(out, effect.NoPoint, id)
+	t := p.applyAborted(rec)
+	t.reason = reason
+	return t
 }

@@ -24,28 +24,35 @@
 //	    └─ABORT, ASK──────▸ waiting ───────────────────────────▸ aborted
 //
 // A waiting PREPARE acquires nothing. A prepared transaction is in doubt: the participant may not
-// decide it alone, and inquires about the outcome (inquiry.go). The outcome is remembered until no
-// message about the transaction can matter any more (G2).
+// decide it alone, and inquires about the outcome (termination.go). The outcome is remembered
+// until no message about the transaction can matter any more (G2).
 //
-// The effect of each log record is implemented once, in apply.go, and used both by the step that
-// appends the record and by recovery. After a crash, the participant is rebuilt from a checkpoint
-// and the later records before it receives a message, so all in-doubt intents are in place before
-// the first read (D2).
+// After a crash, the participant is rebuilt from a checkpoint and the later log records before it
+// receives a message, so all in-doubt intents are in place before the first read (D2).
 //
-// Start reading at Receive in participant.go, which dispatches each message. The files are:
+// Receive, in participant.go, dispatches each message. These files have two-phase commit:
 //
-//	read.go, prepare.go, decision.go      reads, voting, commit and abort (R2, P2, C3)
-//	txn.go, apply.go                      the transaction table; the effects of log records
-//	locktable*.go                         the lock table: locks, intents and wait queues
-//	locks.go, queue.go, prevention.go     requests for locks; waiting and retrying; deadlocks
-//	inquiry.go, heuristic.go              resolving in-doubt transactions
-//	twophase.go, threephase.go, anchor.go the protocol-specific parts of that
-//	percolator.go                         and those of Percolator
-//	uncertainty.go                        reads under hybrid logical clocks (K5)
-//	replication.go                        support for replicated ranges
-//	split.go, encode.go                   SPLIT; checkpoints
-//	view.go, keyview.go                   read-only views for inspection
-//	access.go, timers.go, encode_volatile.go   support for the model checker
+//	vote.go, conflicts.go             PREPARE: the checks, the PREPARED record and the vote (P2)
+//	decision.go, apply.go             COMMIT and ABORT (C3, C5)
+//	recovery.go                       replaying the log after a crash (D2)
+//	termination*.go                   asking the coordinator and the peers for an outcome (D3, D4)
+//
+// The other files are:
+//
+//	onephase.go, threephase.go        one-phase and three-phase commit
+//	anchor.go, percolator.go          those with a transaction record on a range
+//	read.go, uncertainty.go           reads (R2), also under hybrid logical clocks (K5)
+//	txn.go, locktable*.go             the transaction table; locks, intents and wait queues
+//	locks.go, queue.go                requests for locks; waiting and retrying
+//	prevention.go, heuristic.go       wait-die and wound-wait; an operator's decision
+//	replication.go, split.go          replicated ranges; SPLIT
+//	encode.go, crashpoints.go         checkpoints; KILL ... AT and BREAK
+//	view.go, keyview.go, changes.go   read-only views
+//	explore_*.go, encode_volatile.go  the model checker
+//	mutants.go                        deliberate bugs
+//
+// A mutant is a deliberate bug that tests activate, to show that the checkers find it. In a normal
+// build every call whose name has "mutant" in it does nothing, and a reader can skip it.
 //
 // Package commit implements the coordinator. Package outbox holds a message back until the records
 // appended before it are durable (W4). Rule numbers such as W4 refer to protocol.md.

@@ -3,6 +3,7 @@ package participant
 import (
 	"slices"
 	"sort"
+	"strings"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
@@ -154,6 +155,8 @@ func (lt *lockTable) releaseLocks(id base.TxnID, out *effect.List) {
 	}
 }
 
+// removeHolder forgets a holder. l stays valid until the step ends: the pool reuses it only after
+// Participant.recycle, at the start of a later step.
 func (lt *lockTable) removeHolder(l *lockHolder, out *effect.List) {
 	lt.holders.Delete(l.id)
 	out.StopTimer(&l.inquiryTimer)
@@ -203,4 +206,12 @@ func (l *lockHolder) hasWaiters() bool {
 	return slices.ContainsFunc(l.records, func(rec *record) bool {
 		return entryOf(rec).queue.Len() > 0
 	})
+}
+
+// writesKey reports whether the sorted writes include key.
+func writesKey(writes []base.Write, key string) bool {
+	_, found := slices.BinarySearchFunc(writes, key, func(w base.Write, key string) int {
+		return strings.Compare(w.Key, key)
+	})
+	return found
 }

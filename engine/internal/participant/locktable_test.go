@@ -125,7 +125,7 @@ func TestLockTableQueueOrder(t *testing.T) {
 		t.Error("a shared request must overtake an exclusive one of a lower priority")
 	}
 	lt.request(newLock(2, "k", false))
-	if first := lt.keys.Find("k").State.entry.queue.Front(); first.Value.m.Head().Txn != 2 {
+	if first := entryOf(lt.keys.Find("k")).queue.Front(); first.Value.m.Head().Txn != 2 {
 		t.Error("an upgrade must go to the front of the queue")
 	}
 	if got := lt.waitsFor(2); !slices.Equal(got, []base.TxnID{1, 5}) {
@@ -148,6 +148,26 @@ func TestLockTableServesHighestPriorityFirst(t *testing.T) {
 	lt.release(1, lt.out)
 	if got := lt.released(); !slices.Equal(got, []string{"b", "a"}) {
 		t.Errorf("the queues are served in the order %v", got)
+	}
+}
+
+// releaseLocks and convertLocks read a holder's keys after they have returned it to the pool. That is
+// safe because the pool neither clears nor reuses a holder before Recycle.
+func TestFreedHolderIsIntactUntilRecycle(t *testing.T) {
+	lt := newTestTable()
+	for _, key := range []string{"a", "b"} {
+		lt.request(newLock(1, key, false))
+	}
+	freed := lt.holders.Get(1)
+	lt.removeHolder(freed, lt.out)
+	lt.request(newLock(2, "c", false))
+	if len(freed.records) != 2 || freed.records[0].Key != "a" || freed.records[1].Key != "b" {
+		t.Fatal("a freed holder has changed within its step")
+	}
+	lt.holderPool.Recycle()
+	lt.request(newLock(3, "d", false))
+	if lt.holders.Get(3) != freed {
+		t.Error("the holder is not reused after Recycle")
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 //	                                              └── otherwise ─────────▸ wait for lock-ttl
 //
 // The primary asks itself in the same way.
-type percolator struct{ twoPhase }
+type percolator struct{ cooperative }
 
 // lockAge is what a participant knows of the age of a transaction's locks. It is volatile, so the
 // age starts again after a restart and under a new leader (E4).

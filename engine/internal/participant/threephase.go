@@ -25,7 +25,7 @@ import (
 // A peer that knows the outcome reports it in any round, which ends the protocol. A peer that does
 // not reply is assumed to have crashed. If it is only partitioned away, it runs the same protocol
 // on its side and may decide differently.
-type threePhase struct{ twoPhase }
+type threePhase struct{ cooperative }
 
 // termination is a participant's volatile state in the termination protocol of one transaction.
 type termination struct {

@@ -124,11 +124,13 @@ func (p *Participant) advanceWatermark(ts base.TS) {
 	}
 }
 
-// appendPrepared appends the PREPARED record, which must be durable before the vote is sent (P2.7).
-func (p *Participant) appendPrepared(t *txn, out *effect.List) {
-	rec := &t.prepare
-	rec.Range, rec.Epoch, rec.Txn, rec.StartTS = p.ID, p.Epoch, t.id, t.start
-	rec.Coordinator, rec.Protocol = t.coordinator, t.protocol
-	out.Append(rec)
-	p.noteAppended(out, effect.PrepareLogged, t.id)
+// addPrepared adds a transaction to the table as prepared. The caller fills in state.
+func (p *Participant) addPrepared(
+	id base.TxnID, start base.TS, coordinator base.NodeID, state *preparedState,
+) *txn {
+	t := p.txnPool.New()
+	t.id, t.start, t.coordinator, t.phase, t.preparedState = id, start, coordinator, prepared, state
+	p.txns.Put(id, t)
+	p.inDoubt++
+	return t
 }

@@ -6,10 +6,33 @@ import (
 	"conclave/engine/internal/txn"
 )
 
-// This file handles the replies of a placed oracle (rules O2 and O3 in protocol.md).
+// This file allocates the commit timestamp, from a local oracle or from one on another node.
 
-// handleTimestamp continues the statement or the commit that waits for m. It ignores a duplicate of
-// an earlier reply: as commit_ts, that timestamp would precede the votes (C2).
+// awaitCommitTS allocates the commit timestamp if there is none yet, and reports whether it may be
+// logged and sent. Otherwise the protocol's Advance is called again when it may.
+func (c *Coordinator) awaitCommitTS(out *effect.List) (ready bool) {
+	if c.record.CommitTS == 0 {
+		if out.Oracle.IsRemote() {
+			if !c.AwaitsTimestamp() {
+				c.RequestTimestamp(msg.ForCommit, out)
+			}
+			return false
+		}
+		c.allocateCommitTS(out)
+	}
+	usesClocks := out.Oracle.Source != nil
+	return !usesClocks || mutantSkipsCommitWait() || c.commitWait(out)
+}
+
+func (c *Coordinator) allocateCommitTS(out *effect.List) {
+	stamp := out.NextCommitTS(c.ID, c.Node)
+	c.record.CommitTS = stamp.TS
+	c.LowWatermark, c.TxnWatermark = stamp.LowWatermark, stamp.TxnWatermark
+}
+
+// handleTimestamp continues the statement or the commit that waits for m, the reply of an oracle on
+// another node (rules O2 and O3 in protocol.md). It ignores a duplicate of an earlier reply: as
+// commit_ts, that timestamp would precede the votes (C2).
 func (c *Coordinator) handleTimestamp(m *msg.Timestamp, out *effect.List) {
 	if !c.IsCurrentGetTimestamp(m.Seq, m.Purpose) {
 		return

@@ -37,7 +37,7 @@ type terminator interface {
 	// the outcome.
 	roundEnded(r *Participant, t *txn, out *effect.List)
 
-	// An implementation can inherit the remaining methods by embedding twoPhase.
+	// An implementation can inherit the remaining methods by embedding cooperative.
 
 	// awaitDecision is called when t has been prepared, and inquire starts an inquiry about it.
 	awaitDecision(r *Participant, t *txn, out *effect.List)
@@ -56,8 +56,8 @@ type terminator interface {
 // terminators holds the terminator of each protocol. Under protocol.None no transaction is ever in
 // doubt.
 var terminators = [protocol.Count]terminator{
-	protocol.TwoPhase:   twoPhase{},
-	protocol.None:       twoPhase{},
+	protocol.TwoPhase:   cooperative{},
+	protocol.None:       cooperative{},
 	protocol.ThreePhase: threePhase{},
 	protocol.Anchored:   anchored{},
 	protocol.Percolator: percolator{},
@@ -243,48 +243,6 @@ func (p *Participant) markPending(t *txn, out *effect.List) {
 	t.inquiry.stage, t.inquiry.backoff = pending, 0
 	p.setInquiryTimer(t, out.Settings.Inquiry, out)
 	p.notifyWaiters(t, out)
-}
-
-// handlePeerInquire answers another participant's inquiry (D4). If the transaction has committed,
-// it says so. If it has aborted or is unknown, it forces ABORTED unless that is already logged, and
-// answers abort; after that it can only vote no. A heuristic decision is never revealed (D7).
-func (p *Participant) handlePeerInquire(m *msg.PeerInquire, out *effect.List) {
-	if m.Protocol == protocol.Percolator {
-		percolator{}.answerInquiry(p, m, out)
-		return
-	}
-	if m.Protocol.Describe().UsesAnchor {
-		p.handleAnchorInquiry(m, out)
-		return
-	}
-	reply := &msg.Outcome{From: p.Addr(), Status: msg.InDoubt}
-	reply.Header, reply.Protocol = msg.Header{Txn: m.Txn, Range: m.From, Node: m.Node}, m.Protocol
-	if w := p.locks.waiters.Get(m.Txn); w != nil {
-		p.locks.dequeue(w)
-		if prepare, waited := w.m.(*msg.Prepare); waited { // a waiting PREPARE gets a no vote (P2)
-			p.forceAborted(m.Txn, m.Start, msg.AbortedByPeer, out)
-			p.voteNo(prepare.Header, msg.Reason{Code: msg.AbortedByPeer}, out)
-		}
-	}
-	t := p.txns.Get(m.Txn)
-	switch {
-	case t == nil && m.Start < p.txnWatermark: // it may have been forgotten (G2)
-		reply.Status = msg.NoRecord
-	case t == nil:
-		p.forceAborted(m.Txn, m.Start, msg.AbortedByPeer, out)
-		p.locks.releaseLocks(m.Txn, out)
-		reply.Status = msg.Aborted
-	case t.phase == prepared && terminators[t.protocol].handleInquiry(p, t, m.From, out):
-		return
-	case t.phase == aborted && (!t.heuristic || mutant.Active(mutant.HeuristicToldToPeer)):
-		if !t.forced {
-			p.forceAborted(m.Txn, m.Start, t.reason, out)
-		}
-		reply.Status = msg.Aborted
-	case t.phase == committed && (!t.heuristic || mutant.Active(mutant.HeuristicToldToPeer)):
-		reply.Status, reply.CommitTS, reply.TxnWatermark = msg.Committed, t.commitTS, p.txnWatermark
-	}
-	out.Send(reply)
 }
 
 // HasPendingInquiry reports whether any inquiry of this participant is waiting for its reply.

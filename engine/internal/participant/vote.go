@@ -1,0 +1,101 @@
+package participant
+
+import (
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/effect"
+	"conclave/engine/internal/msg"
+	"conclave/engine/internal/mutant"
+	"conclave/engine/internal/slab"
+)
+
+// This file has the participant's first phase: it answers PREPARE with a vote.
+
+// tryPrepare runs the checks of a PREPARE (rule P2 in protocol.md) and votes, all in one
+// event. If another transaction holds a key, it returns that key's record instead, for the request
+// to wait at. A waiting PREPARE acquires nothing, and its retry starts again from the first check.
+// The log append and the vote go to out as effects, for the node to perform.
+func (p *Participant) tryPrepare(m *msg.Prepare, out *effect.List) *record {
+	if t := p.txns.Get(m.Txn); t != nil { // already known (P2.1)
+		p.repeatVote(t, m, out)
+		return nil
+	}
+	if p.isTooOld(m.Start) {
+		p.voteNo(m.Header, msg.Reason{Code: msg.BelowWatermark}, out)
+		return nil
+	}
+	conflict, waitAt := p.checkBatch(m.Txn, &m.Batch)
+	if waitAt != nil {
+		return waitAt
+	}
+	if conflict == nil && out.DiskFull { // a full disk votes no (W3)
+		conflict = &msg.Reason{Code: msg.DiskFull, Node: p.Node}
+	}
+	if conflict != nil {
+		p.reject(m.Txn, m.Start, conflict.Code, out)
+		p.voteNo(m.Header, *conflict, out)
+		return nil
+	}
+	if mutant.Enabled && p.mutantVotesWithoutPreparing(m, out) {
+		return nil
+	}
+	t := p.addPrepared(m.Txn, m.Start, m.Node, p.preparedPool.New())
+	t.protocol = m.Protocol
+	t.prepare.Writes, t.prepare.Reads, t.prepare.Participants = m.Writes, m.Reads, m.Participants
+	mutantDropsReadIntents(t)
+	p.locks.convertLocks(t, out)
+	p.locks.placeIntents(t, p.writeRecords)
+	terminators[t.protocol].awaitDecision(p, t, out)
+	p.appendPrepared(t, out)
+	out.Point(effect.PrepareAppended, t.id)
+	p.voteYes(m.Header, out)
+	p.advanceWatermark(m.TxnWatermark)
+	if out.Settings.Deadlock != base.DetectDeadlocks { // the waiters of t's keys now wait for t
+		for _, rec := range p.locks.contendedKeys(t) {
+			compareQueue(p, rec, t.id, out)
+		}
+	}
+	return nil
+}
+
+// appendPrepared appends the PREPARED record, which must be durable before the vote is sent (P2.7).
+func (p *Participant) appendPrepared(t *txn, out *effect.List) {
+	rec := &t.prepare
+	rec.Range, rec.Epoch, rec.Txn, rec.StartTS = p.ID, p.Epoch, t.id, t.start
+	rec.Coordinator, rec.Protocol = t.coordinator, t.protocol
+	out.Append(rec)
+	p.noteAppended(out, effect.PrepareLogged, t.id)
+}
+
+// voteYes sends a yes vote. The outbox holds it back until the PREPARED record is durable (W4).
+func (p *Participant) voteYes(head msg.Header, out *effect.List) {
+	v := slab.New(&out.Votes)
+	v.Header, v.Yes = head, true
+	out.Send(v)
+	out.Point(effect.VoteSent, head.Txn)
+}
+
+func (p *Participant) voteNo(head msg.Header, reason msg.Reason, out *effect.List) {
+	v := slab.New(&out.Votes)
+	v.Header, v.Reason = head, reason
+	out.Send(v)
+}
+
+// reject records the abort in memory after a no vote (P5), and releases the transaction's locks.
+func (p *Participant) reject(id base.TxnID, start base.TS, reason msg.Code, out *effect.List) {
+	if !mutant.Active(mutant.AbortForgotten) {
+		p.rememberAborted(id, start, reason)
+	}
+	p.locks.releaseLocks(id, out)
+}
+
+// repeatVote answers a PREPARE for a known transaction in the same way as before (P2.1).
+func (p *Participant) repeatVote(t *txn, m *msg.Prepare, out *effect.List) {
+	switch t.phase {
+	case prepared:
+		p.voteYes(m.Header, out)
+	case committed:
+		p.sendAck(m.Header, out)
+	case aborted:
+		p.voteNo(m.Header, msg.Reason{Code: t.reason}, out)
+	}
+}
