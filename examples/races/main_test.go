@@ -17,6 +17,7 @@ import (
 
 	"conclave/internal/race"
 	"conclave/internal/testutil/pgtest"
+	"conclave/internal/testutil/testsize"
 	"conclave/repl"
 	"conclave/repl/command"
 )
@@ -133,6 +134,7 @@ func (e example) check(t *testing.T, flags ...string) string {
 }
 
 func TestBugsAndFixes(t *testing.T) {
+	testsize.NeedFull(t)
 	enterFolder(t)
 	for _, e := range examples[1:] {
 		t.Run(e.name, func(t *testing.T) { e.check(t, "--only", e.only, "--preemptions", "1") })
@@ -149,7 +151,7 @@ func TestWithPostgres(t *testing.T) {
 	}
 }
 
-// TestManualShowsReport covers the first example.
+// TestManualShowsReport covers the first example. It is the sample that always runs.
 func TestManualShowsReport(t *testing.T) {
 	enterFolder(t)
 	report := examples[0].check(t)
@@ -161,6 +163,7 @@ func TestManualShowsReport(t *testing.T) {
 
 // TestReplayAndSave replays a finding as JSON, and runs the script that is saved of it.
 func TestReplayAndSave(t *testing.T) {
+	testsize.NeedFull(t)
 	enterFolder(t)
 	for _, c := range []struct {
 		example                example

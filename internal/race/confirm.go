@@ -22,17 +22,32 @@ func (x *explorer) examine(ctx context.Context, r *run, part *report.Search) err
 	if x.opts.InvariantsOnly {
 		return x.checkInvariants(ctx, r, runMode{})
 	}
-	v, err := x.judge(ctx, r)
-	if err == nil && v != nil && !x.isKnown(v) {
-		v, err = x.confirm(ctx, r, v, part)
-		if err == nil && v != nil && !x.isKnown(v) {
-			x.add(v)
-		}
+	v, err := x.examineWith(ctx, x.judge, r, part)
+	// A finding that does not fail must not hide a lost update in another value.
+	if err == nil && v != nil && v.Kind != report.Overwrite && x.opts.MayPass(&v.Finding) {
+		_, err = x.examineWith(ctx, x.judgeOpaqueColumns, r, part)
 	}
 	if err != nil {
 		return err
 	}
 	return x.checkInvariants(ctx, r, runMode{})
+}
+
+// judgeFunc returns what is wrong with a run, or nil.
+type judgeFunc func(context.Context, *run) (*verdict, error)
+
+// examineWith returns the verdict of one judgeFunc, if it is known or can be confirmed.
+func (x *explorer) examineWith(ctx context.Context, judge judgeFunc, r *run, part *report.Search) (
+	*verdict, error) {
+	v, err := judge(ctx, r)
+	if err != nil || v == nil || x.isKnown(v) {
+		return v, err
+	}
+	v, err = x.confirm(ctx, judge, r, v, part)
+	if err == nil && v != nil && !x.isKnown(v) {
+		x.add(v)
+	}
+	return v, err
 }
 
 // isKnown reports whether a finding has been reported. It adds a further fault to that finding.
@@ -53,7 +68,7 @@ func (x *explorer) add(v *verdict) {
 }
 
 // confirm returns the verdict on a run after more runs of the serial orders, if it can be replayed.
-func (x *explorer) confirm(ctx context.Context, r *run, v *verdict, part *report.Search) (
+func (x *explorer) confirm(ctx context.Context, judge judgeFunc, r *run, v *verdict, part *report.Search) (
 	*verdict, error) {
 	foundAt := x.runner.count
 	x.showProgress("confirming %s", phrase.Cut(r.schedule.String(), 30))
@@ -71,7 +86,7 @@ func (x *explorer) confirm(ctx context.Context, r *run, v *verdict, part *report
 			}
 		}
 		var err error
-		v, err = x.judge(ctx, r)
+		v, err = judge(ctx, r)
 		if err != nil || v == nil {
 			return nil, err
 		}
@@ -82,7 +97,7 @@ func (x *explorer) confirm(ctx context.Context, r *run, v *verdict, part *report
 		if again.stall == nil && !slices.Equal(shapesOf(r), shapesOf(again)) {
 			return nil, x.noteNondeterminism(ctx, part, firstDifference(r, again))
 		}
-		replayed, err := x.judge(ctx, again)
+		replayed, err := judge(ctx, again)
 		if err != nil {
 			return nil, err
 		}
@@ -109,10 +124,10 @@ func (x *explorer) resampleList(v *verdict, round int) (all []*baseline) {
 	return all
 }
 
-// noteNondeterminism makes the search incomplete, or returns errNewPoll if a poll is the reason.
+// noteNondeterminism makes the search incomplete, or returns errRestart if a new search may do better.
 func (x *explorer) noteNondeterminism(ctx context.Context, part *report.Search, difference string) error {
-	if x.runner.findsNewPoll(ctx) {
-		return errNewPoll
+	if x.runner.findsDisturbance(ctx) {
+		return errRestart
 	}
 	x.noteOnce(part, "The statements differed between two runs of one schedule, so some schedules have no "+
 		"verdict. Make the commands deterministic, and turn off background jobs. ", difference)

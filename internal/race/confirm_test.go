@@ -37,6 +37,7 @@ func newEnvironment(t *testing.T) *environment {
 	check(t, err)
 	t.Cleanup(func() { check(t, e.close()) })
 	check(t, e.prepare(t.Context()))
+	e.isCautious = true // otherwise runs that differ restart the search
 	return e
 }
 
@@ -184,7 +185,7 @@ func send(conn *pgconn.PgConn, sql string) error {
 // record sends statements through the gate, in order. Each follows the name of its command.
 func record(t *testing.T, e *environment, script string) *run {
 	r, conns := new(run), map[int]*pgconn.PgConn{}
-	e.gate.Begin(nil)
+	e.gate.Begin(e.db.Catalog(), false)
 	for line := range strings.SplitSeq(script, " | ") {
 		command, done := int(line[0]-'A'), make(chan error)
 		if conns[command] == nil {
@@ -194,20 +195,7 @@ func record(t *testing.T, e *environment, script string) *run {
 			conns[command] = conn
 		}
 		go func() { done <- send(conns[command], line[2:]) }()
-		for isDone := false; !isDone; {
-			select {
-			case err := <-done:
-				check(t, err)
-				isDone = true
-			case <-e.gate.Changed():
-			}
-			if p := e.gate.Pending(command); len(p.Held) > 0 {
-				e.gate.Release(p.Held[0])
-			} else if len(p.Answered) > 0 {
-				r.events = append(r.events, report.Event{Request: p.Answered[0]})
-				e.gate.Deliver(p.Answered[0])
-			}
-		}
+		r.events = append(r.events, passSteps(t, e, command, done)...)
 	}
 	return r
 }
@@ -217,30 +205,34 @@ func TestOverwrites(t *testing.T) {
 	e := newEnvironment(t)
 	words := strings.NewReplacer("reads", "SELECT s FROM t", "writes", "UPDATE t SET s = 'x' WHERE id = 1")
 	for script, want := range map[string]string{
-		"A reads | B reads | A writes | B writes":                                  "B",
-		"A reads | B reads | B writes | A writes":                                  "A",
-		"A reads | B SELECT s AS t_s FROM t | A writes | B writes":                 "B",
-		"A reads | B SELECT s AS other FROM t | A writes | B writes":               "",
-		"A reads | B SELECT n FROM t | A writes | B writes":                        "",
-		"A reads | B SELECT s FROM u | A writes | B writes":                        "",
-		"A reads | B UPDATE t SET n = 1 RETURNING s | A writes | B writes":         "",
-		"A reads | B UPDATE t SET n = length(s) | A writes | B writes":             "",
-		"A reads | A writes | B reads | B writes":                                  "",
-		"A reads | B blindly reads | A writes | B writes":                          "B",
-		"A reads | B blindly SELECT * FROM t | A writes | B writes":                "B",
-		"A reads | B blindly SELECT n FROM t | A writes | B writes":                "",
-		"A reads | B blindly UPDATE t SET n = length(s) | A writes | B writes":     "",
-		"A reads | A writes | A writes":                                            "",
-		"B reads | A writes | B writes":                                            "",
-		"A reads | B reads | A writes | B reads | B writes":                        "",
-		"A reads | A writes | B reads | A reads | B writes":                        "",
-		"A reads | B reads | A writes | B UPDATE t SET s = s || 'x'":               "",
-		"A reads | B reads | A writes | B UPDATE t SET n = 1":                      "",
-		"A reads | B reads | A writes AND false | B UPDATE t SET s = 'x'":          "",
-		"A reads | A BEGIN | A writes | B reads | A COMMIT | B writes":             "B",
-		"A reads | B reads | A writes | B BEGIN | B writes | B COMMIT":             "B",
-		"A reads | B reads | A writes | B BEGIN | B writes | B ROLLBACK | B reads": "",
-		"A reads | B reads | A BEGIN | A writes | A ROLLBACK | B writes":           "",
+		"A reads | B reads | A writes | B writes":                                    "B",
+		"A reads | B reads | B writes | A writes":                                    "A",
+		"A reads | B SELECT s AS t_s FROM t | A writes | B writes":                   "B",
+		"A reads | B SELECT s AS other FROM t | A writes | B writes":                 "B",
+		"A reads | B SELECT n FROM t | A writes | B writes":                          "",
+		"A reads | B SELECT s FROM u | A writes | B writes":                          "",
+		"A reads | B UPDATE t SET n = 1 RETURNING s | A writes | B writes":           "B",
+		"A reads | B UPDATE t SET n = length(s) | A writes | B writes":               "",
+		"A reads | A writes | B reads | B writes":                                    "",
+		"A reads | B blindly reads | A writes | B writes":                            "B",
+		"A reads | B blindly SELECT * FROM t | A writes | B writes":                  "B",
+		"A reads | B blindly SELECT n FROM t | A writes | B writes":                  "",
+		"A reads | B blindly UPDATE t SET n = length(s) | A writes | B writes":       "",
+		"A reads | A writes | A writes":                                              "",
+		"B reads | A writes | B writes":                                              "B",
+		"B reads | A UPDATE t SET s = s || 'x' | B writes":                           "B",
+		"B reads | A writes | B DELETE FROM t WHERE id = 2":                          "B",
+		"B BEGIN | B reads WHERE id = 2 FOR UPDATE | A writes | B writes | B COMMIT": "",
+		"B SELECT n FROM t WHERE s = '' | A writes | B writes":                       "",
+		"A reads | B reads | A writes | B reads | B writes":                          "",
+		"A reads | A writes | B reads | A reads | B writes":                          "",
+		"A reads | B reads | A writes | B UPDATE t SET s = s || 'x'":                 "",
+		"A reads | B reads | A writes | B UPDATE t SET n = 1":                        "",
+		"A reads | B reads | A writes AND false | B UPDATE t SET s = 'x'":            "",
+		"A reads | A BEGIN | A writes | B reads | A COMMIT | B writes":               "B",
+		"A reads | B reads | A writes | B BEGIN | B writes | B COMMIT":               "B",
+		"A reads | B reads | A writes | B BEGIN | B writes | B ROLLBACK | B reads":   "",
+		"A reads | B reads | A BEGIN | A writes | A ROLLBACK | B writes":             "",
 	} {
 		r, got := record(t, e, words.Replace(script)), ""
 		opaque := outcome.Opaque{Table: counter, Column: "s", Rows: 1}
@@ -253,8 +245,9 @@ func TestOverwrites(t *testing.T) {
 		if command, found := overwriter(r, opaque); found != (want != "") || found && search.Name(command) != want {
 			t.Errorf("%s: the waits change the result", script)
 		}
-		opaque.Rows = 2 // each command has written a row of its own
-		if _, found := overwriter(r, opaque); got != want || found {
+		opaque.Rows = 9 // only equal conditions now show that the commands have written one row
+		isOneRow := want != "" && strings.Contains(script, "A writes") && strings.Contains(script, "B writes")
+		if _, found := overwriter(r, opaque); got != want || found != isOneRow {
 			t.Errorf("%s: got %q, and with two rows %t", script, got, found)
 		}
 	}
@@ -300,5 +293,68 @@ func TestProgressOfAConfirmation(t *testing.T) {
 	check(t, x.examine(t.Context(), r, x.report.Races))
 	if got, _ := os.ReadFile(out.Name()); string(got) != "conclave: confirming A; 3 runs, 0 findings\n" {
 		t.Errorf("got %q", got)
+	}
+}
+
+// A client gets the same messages whether or not the commit of its statement is held.
+func TestHeldCommitsAreInvisible(t *testing.T) {
+	e := newEnvironment(t)
+	const insert = "/* comment */ INSERT INTO t SELECT max(id) + %s FROM t RETURNING id"
+	for _, sql := range []string{fmt.Sprintf(insert, "1"), fmt.Sprintf(insert, "0"), fmt.Sprintf(insert, "missing")} {
+		for _, messages := range [][]pgproto3.FrontendMessage{
+			{&pgproto3.Query{String: sql}},
+			{&pgproto3.Parse{Query: sql}, &pgproto3.Bind{}, &pgproto3.Execute{}, &pgproto3.Sync{}},
+		} {
+			want, _ := exchange(t, e, messages, false)
+			got, steps := exchange(t, e, messages, true)
+			if wantSteps := 2 - strings.Count(want, "ErrorResponse"); got != want || steps != wantSteps {
+				t.Errorf("%s in %d steps:\n got %s\nwant %s", sql, steps, got, want)
+			}
+		}
+	}
+}
+
+// exchange sends messages through the gate. It returns the replies up to ReadyForQuery, and the number of steps.
+func exchange(t *testing.T, e *environment, messages []pgproto3.FrontendMessage, holdsCommits bool) (
+	replies string, steps int) {
+	e.gate.Begin(e.db.Catalog(), holdsCommits)
+	conn, err := pgconn.Connect(t.Context(), e.endpoints[0].URL())
+	check(t, err)
+	done := make(chan error)
+	go func() {
+		wire := conn.Frontend()
+		for _, m := range messages {
+			wire.Send(m)
+		}
+		err := wire.Flush()
+		for err == nil && !strings.Contains(replies, "ReadyForQuery") {
+			var m pgproto3.BackendMessage
+			m, err = wire.Receive()
+			replies += fmt.Sprintf("%T %+[1]v\n", m)
+		}
+		done <- err
+	}()
+	steps = len(passSteps(t, e, 0, done))
+	check(t, conn.Close(t.Context()))
+	e.gate.Open()
+	check(t, e.restore(t.Context()))
+	return replies, steps
+}
+
+// passSteps lets the steps of a command run until done has a result, and returns them.
+func passSteps(t *testing.T, e *environment, command int, done <-chan error) (steps []report.Event) {
+	for {
+		select {
+		case err := <-done:
+			check(t, err)
+			return steps
+		case <-e.gate.Changed():
+		}
+		if p := e.gate.Pending(command); len(p.Held) > 0 {
+			e.gate.Release(p.Held[0])
+		} else if len(p.Answered) > 0 {
+			steps = append(steps, report.Event{Request: p.Answered[0]})
+			e.gate.Deliver(p.Answered[0])
+		}
 	}
 }

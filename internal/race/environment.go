@@ -25,16 +25,18 @@ type environment struct {
 	endpoints []child.Endpoint // for each command
 	app       *process         // or nil
 	progress  *progress
-	pace
+	timing
 
 	polls       []*gate.Statement // that the application server runs by itself
 	hasAllPolls bool              // a long watch has found no more
+
+	keepsStatementsWhole bool // no single statement is held before its commit
 }
 
 // openEnvironment opens the database, runs --init, and starts the gate.
 func openEnvironment(ctx context.Context, opts *Options, config session.Config, progress *progress) (
 	e *environment, err error) {
-	e = &environment{opts: opts, progress: progress, pace: newPace()}
+	e = &environment{opts: opts, progress: progress, timing: newTiming()}
 	if opts.Upstream != nil {
 		e.db, err = backend.OpenUpstream(ctx, *opts.Upstream, opts.Init)
 	} else {
@@ -230,6 +232,18 @@ func (e *environment) restore(ctx context.Context) error {
 		return err
 	}
 	return e.db.Restore(ctx, hasOpenTxn)
+}
+
+// verifyRestored returns an error if the next run would not start from the initial state. readsAll makes
+// it read even the large tables, whose changes are otherwise known from a log.
+func (e *environment) verifyRestored(ctx context.Context, readsAll bool) error {
+	changes, err := e.db.Unrestored(ctx, readsAll)
+	if changes = e.withoutPolled(changes); err != nil || len(changes) == 0 {
+		return err
+	}
+	return unrepeatableError{fmt.Errorf("cannot restore the initial rows of %s, so runs do not start from the "+
+		"same state. If that is a materialized view, refresh it at the end of --setup. Otherwise turn off "+
+		"background jobs", phrase.And(changes.TablesChangedSince(nil)))}
 }
 
 // close stops the application server, and discards the database.

@@ -39,13 +39,26 @@ type explorer struct {
 	parallelChanges int // runner.parallelChanges, as of the runs that search knows
 }
 
-// search fills in a report. It starts again whenever it finds that a poll has disturbed it.
+// searchOrReplay is like search. A schedule may be from a report in which single statements did not
+// overlap, and the commit of one was no turn. If its replay has no finding, it is therefore replayed in that way too.
+func (e *environment) searchOrReplay(ctx context.Context, r *report.Report) error {
+	x, err := e.search(ctx, r)
+	if err == nil && r.Replay != nil && r.Findings == nil && x.runner.hasHeldCommit {
+		e.keepsStatementsWhole = true
+		r.Clear()
+		_, err = e.search(ctx, r)
+	}
+	return err
+}
+
+// search fills in a report. It starts again whenever it finds what has disturbed it.
 func (e *environment) search(ctx context.Context, r *report.Report) (*explorer, error) {
 	for start := time.Now(); ; r.Clear() {
 		x := newExplorer(e, r)
 		err := x.explore(ctx)
 		r.Runs, r.Ignored, r.Elapsed = x.runner.count, x.comparer.Ignored(), time.Since(start)
-		if err != errNewPoll && !(errors.As(err, new(unrepeatableError)) && e.findsNewPoll(ctx)) {
+		mustRestart := err == errRestart || errors.As(err, new(unrepeatableError)) && e.findsDisturbance(ctx)
+		if !mustRestart {
 			return x, err
 		}
 		if err := e.reset(ctx); err != nil {

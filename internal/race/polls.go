@@ -25,8 +25,8 @@ const (
 	followUpWatch = 3 * time.Second
 )
 
-// errNewPoll ends a search that must start again, because a poll has been found.
-var errNewPoll = errors.New("the application polls the database")
+// errRestart ends a search that must start again, because a poll or a late step has disturbed it.
+var errRestart = errors.New("the application uses the database in the background")
 
 // watchPolls watches the idle application server, and reports whether it has found new polls.
 func (e *environment) watchPolls(ctx context.Context, limit time.Duration) bool {
@@ -51,8 +51,12 @@ func (e *environment) watchPolls(ctx context.Context, limit time.Duration) bool 
 	return len(seen) > 0
 }
 
-// findsNewPoll looks for a poll as the reason why runs differ, until one look has been in vain.
-func (e *environment) findsNewPoll(ctx context.Context) bool {
+// findsDisturbance reports whether runs that differ may agree in a new search. At first the reason may be
+// that the scheduler has not waited enough. After that it looks for a poll, until one look has been in vain.
+func (e *environment) findsDisturbance(ctx context.Context) bool {
+	if e.becomeCautious() {
+		return true
+	}
 	if e.app == nil || e.hasAllPolls {
 		return false
 	}
@@ -69,9 +73,10 @@ func (e *environment) checkPolls(r *run) error {
 				continue
 			}
 			for _, st := range report.Statements(r.events) {
-				if st.HasName(t.BareName()) && (st.MayLock() || poll.MayLock()) {
+				mayUse := st.HasName(t.BareName()) || st.IsIndirect && st.MayWrite() && e.isPolled(t)
+				if mayUse && (st.MayLock() || poll.MayLock()) {
 					return fmt.Errorf("the application polls the table %s in the background, and a command "+
-						"uses it, so runs cannot be repeated. Turn the poll off, or make its work one of the "+
+						"may use it, so runs cannot be repeated. Turn the poll off, or make its work one of the "+
 						"commands. It runs:\n  %s", t.Name, excerpt(poll.Text, 200))
 				}
 			}
@@ -82,9 +87,11 @@ func (e *environment) checkPolls(r *run) error {
 
 // withoutPolled leaves out the tables that polls write, such as one of heartbeats.
 func (e *environment) withoutPolled(changes outcome.Changes) outcome.Changes {
-	return slices.DeleteFunc(changes, func(c outcome.Change) bool {
-		return slices.ContainsFunc(e.polls, func(poll *gate.Statement) bool {
-			return poll.Kind == statement.Write && poll.HasName(c.BareName())
-		})
+	return slices.DeleteFunc(changes, func(c outcome.Change) bool { return e.isPolled(c.Table) })
+}
+
+func (e *environment) isPolled(t *outcome.Table) bool {
+	return slices.ContainsFunc(e.polls, func(poll *gate.Statement) bool {
+		return poll.Kind == statement.Write && poll.HasName(t.BareName())
 	})
 }

@@ -61,7 +61,7 @@ func Run(o *repl.Options, opts Options) int {
 	if ctx.Err() != nil {
 		result.IsInterrupted, result.Notes = true, append(result.Notes, "The search was interrupted.")
 	}
-	result.NoteUnusedIDs()
+	result.MatchAcceptedIDs()
 	if opts.JUnit != "" {
 		if err := atomicfile.Write(session.AtHome(opts.JUnit), result.JUnit(), 0o666); err != nil {
 			result.Failure = strings.TrimSpace(result.Failure + "\n--junit: " + err.Error())
@@ -98,7 +98,10 @@ func explore(ctx context.Context, o *repl.Options, opts *Options, progress *prog
 		}
 		r := opts.newReport(commands, append([]string(nil), names...))
 		r.NeedsWrite, result.Reports = true, []*report.Report{r}
-		_, err = e.search(ctx, r)
+		err = e.searchOrReplay(ctx, r)
+	}
+	if err == nil {
+		err = e.verifyRestored(ctx, true)
 	}
 	if opts.Save != "" && ctx.Err() == nil && result.Reports != nil {
 		err = errors.Join(err, save(o, e, result))

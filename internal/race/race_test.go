@@ -95,6 +95,19 @@ func schedule(text string) *search.Schedule {
 
 var one = 1
 
+func races(calls ...string) Options { return Options{Commands: programs(calls...), Only: "races"} }
+
+func quickly(opts Options) Options {
+	opts.Preemptions = &one
+	return opts
+}
+
+// with adds a file of testdata to the initial state.
+func with(file string, opts Options) Options {
+	opts.Init = []string{"testdata/" + file + ".sql"}
+	return opts
+}
+
 // verdicts lists programs with the kinds of their findings.
 var verdicts = []struct {
 	name          string
@@ -176,6 +189,38 @@ var verdicts = []struct {
 		App: programs("poll 'UPDATE profiles SET updated_at = now()'")[0],
 	}},
 
+	{name: "write skew in single statements", kinds: "race", opts: races("spend_if_funded 1", "spend_if_funded 2")},
+	{name: "INSERT WHERE NOT EXISTS", kinds: "race", opts: races("log_once")},
+	{name: "a lock on an absent row", kinds: "race", opts: races("log_once 'FOR UPDATE'")},
+	{name: "updates that change their condition", kinds: "race", opts: races("recolour black white", "recolour white black")},
+	{name: "a check in a function", kinds: "race", needsUpstream: true, opts: with("views", races("sql 'SELECT log_once()'"))},
+	{name: "a check in a trigger", kinds: "race", needsUpstream: true,
+		opts: with("views", races("sql 'INSERT INTO jobs VALUES (3)'", "sql 'INSERT INTO jobs VALUES (4)'"))},
+	{name: "a serializable single statement", kinds: "error", needsUpstream: true,
+		opts: races(`PGOPTIONS='-c default_transaction_isolation=serializable' log_once`)},
+	{name: "a limit of one running job", kinds: "queue", opts: races("run_one a", "run_one b")},
+	{name: "a limit under a lock", opts: races("run_one a 'LOCK TABLE mutex;'", "run_one b 'LOCK TABLE mutex;'")},
+	{name: "a read before the first claim", kinds: "queue race", opts: quickly(races("drain_and_total a"))},
+	{name: "workers number their results", kinds: "queue", opts: quickly(races("drain_and_number a"))},
+	{name: "a skipped deposit", kinds: "queue", opts: races("add_unless_locked")},
+	{name: "a varying balance", kinds: "overwrite", opts: races("deposit")},
+	{name: "a varying balance under a lock", opts: races("deposit 'FOR UPDATE'")},
+	{name: "a varying field", kinds: "overwrite", opts: races("deposit_in_json")},
+	{name: "a time that grows a little", kinds: "overwrite", opts: races("throttle")},
+	{name: "an old token is written back", kinds: "race", opts: races("save_profile", "rotate_session")},
+	{name: "a blind retry of a varying amount", kinds: "overwrite",
+		opts: Options{Commands: programs("add 1 $$ || add 1 $$"), Only: "faults"}},
+	{name: "a lost token", kinds: "fault", opts: Options{Commands: programs("rotate_session; true"), Only: "faults"}},
+	{name: "a wrong ID without a foreign key", kinds: "race", opts: quickly(races("remember_order 1", "remember_order 2"))},
+	{name: "a right ID without a foreign key", opts: quickly(races("remember_own_order 1", "remember_own_order 2"))},
+	{name: "a wrong ID in the answer", kinds: "answer", opts: races("show_order")},
+	{name: "materialized views", needsUpstream: true, opts: with("views", quickly(races("refresh_total")))},
+	{name: "writes with triggers disabled", kinds: "race", needsUpstream: true,
+		opts: with("large", quickly(races("lose_without_triggers")))},
+
+	{name: "a replay in which no commit is a turn", kinds: "race", opts: Options{
+		Commands: programs("spend_if_funded 3; lost_update"), Replay: schedule("A2,B,A"),
+	}},
 	{name: "replay", kinds: "race", opts: Options{Commands: programs("lost_update"), Replay: schedule("A1,B,A")}},
 	{name: "replay after the fix", opts: Options{Commands: programs("lock_row"), Replay: schedule("A1,B,A")}},
 }
@@ -236,6 +281,9 @@ func TestNoVerdictWithPostgres(t *testing.T) {
 		"It runs:\n  SELECT max(balance) FROM accounts": {
 			Commands: programs("add 1 1"), App: programs("poll 'SELECT max(balance) FROM accounts'")[0], Ready: "true",
 		},
+		"cannot restore the initial rows of totals": {
+			Commands: programs("refresh_total"), Init: []string{"testdata/views.sql"}, Setup: programs("add 1 1"),
+		},
 		"--setup failed with exit co": {Commands: programs("add 1 1"), Setup: programs("sql 'SELECT 1/0'")},
 	} {
 		opts.Upstream = &url
@@ -258,6 +306,20 @@ func TestNoVerdictWithPostgres(t *testing.T) {
 		t.Errorf("after Ctrl-C: %+v", r)
 	}
 	checkNoScratchDatabase(t, url)
+}
+
+// Row security applies only to a user who is no superuser.
+func TestRowSecurityWithPostgres(t *testing.T) {
+	url := startPostgres(t)
+	check(t, exec.Command("psql", url, "-Xc", "CREATE ROLE app LOGIN CREATEDB").Run())
+	url = strings.Replace(url, "test@", "app@", 1)
+	for program, kinds := range map[string]string{"lost_update >/dev/null": "race", "lock_row": ""} {
+		opts := with("tenants", races("PGOPTIONS='-c app.account=1'; export PGOPTIONS; "+program))
+		opts.Upstream, opts.Invariants = &url, []string{"SELECT count(*) = 2 FROM accounts"}
+		if r := race(t, opts); strings.Join(r.kinds(), " ") != kinds || !r.Complete {
+			t.Errorf("%s: %+v", program, r)
+		}
+	}
 }
 
 // Each run of reorganize prints a checksum of the rows. If one were not restored, that would vary.
@@ -305,6 +367,27 @@ func TestAcceptWithPostgres(t *testing.T) {
 	}
 }
 
+func TestSecondBugBesideAnAcceptedOneWithPostgres(t *testing.T) {
+	startPostgres(t)
+	t.Setenv("LOSES", "views")
+	opts := races("count_fields")
+	opts.Accept = []string{race(t, opts).Findings[0].ID}
+	opts.Commands = programs(" count_fields")
+	for loses, code := range map[string]int{"views": 0, "views credits": 1} {
+		t.Setenv("LOSES", loses)
+		if r := race(t, opts); r.Code != code {
+			t.Errorf("%s: %+v", loses, r)
+		}
+	}
+	// The accepted race and the overwrite are in the same run.
+	opts = races(`echo 'SELECT balance, version FROM accounts WHERE id = 1 \gset
+		UPDATE accounts SET balance = :balance + 1, version = :version + '$$' WHERE id = 1' | script`)
+	opts.Accept, opts.Strict = []string{race(t, opts).Findings[0].ID}, true
+	if r := race(t, opts); r.Code != 1 || fmt.Sprint(r.kinds()) != "[overwrite race]" {
+		t.Errorf("%+v", r)
+	}
+}
+
 // The application ends after a fault. The login of --ready must outlast its restart.
 func TestRestartWithPostgres(t *testing.T) {
 	url := startPostgres(t)
@@ -338,6 +421,19 @@ func TestReportWithPostgres(t *testing.T) {
 			strings.Contains(strings.Split(text, "Replay:")[0], c.lacks) {
 			t.Errorf("want %q and no %q in\n%s", c.has, c.lacks, out)
 		}
+	}
+	path := writeSuite(t, `only = "races"
+[commands]
+balance = "RUN set_and_show balance"
+version = "RUN set_and_show version"
+save = "RUN save_whole"
+delete = "RUN sql 'DELETE FROM jobs WHERE id = 1'"`)
+	const causes = `1. race: deleted row inserted again: jobs; save + delete
+2. race: stale answer; balance (+1)
+3. race: stale answer; version
+`
+	if _, out, _ := runCommand(t, Options{Suite: path}); !strings.HasPrefix(out, causes) {
+		t.Errorf("want the causes first:\n%s", out)
 	}
 	// The second command has the same warning as the first.
 	_, out, _ := runCommand(t, Options{Commands: programs("add 1 5 && add 2 5", "add 1 7 && add 2 7"), Only: "faults"})

@@ -13,7 +13,7 @@ import (
 // reference run that differs from the run in question in only one respect:
 //
 //   - Workers share a queue through SKIP LOCKED. In the reference run they claim in the same order,
-//     but each job is done before the next is claimed. Its outcome is right too.
+//     but each job is done before the next is claimed; see queue.go.
 //   - A command reads after its last write. In the reference run that read follows at once. If the
 //     outcome is then serial, the read is the only reason.
 
@@ -23,17 +23,21 @@ type lateRead struct {
 	beforeRead   int // before the first read after that; 0 if there is none
 }
 
+// isReached reports whether a command with that many steps has come to its late read.
+func (l lateRead) isReached(steps int) bool { return l.beforeRead > 0 && steps >= l.beforeRead }
+
 // steer returns the command that takes the next turn of a reference run instead of the planned one.
 func (s *scheduler) steer(planned int, enabled search.Set) (command int, ok bool) {
 	canGoOn := s.current >= 0 && enabled.Has(s.current)
 	if reads := s.mode.lateReads; reads != nil {
-		if canGoOn && reads[s.current].beforeRead > 0 && s.countSteps(s.current) >= reads[s.current].beforeRead {
+		if canGoOn && reads[s.current].isReached(s.countSteps(s.current)) {
 			return s.current, true
 		}
 		// A write that waited for a commit would go through before the read that follows that commit.
+		isAtLastWrite := s.countSteps(planned) == reads[planned].throughWrite-1
 		for other, read := range reads {
-			if other != planned && enabled.Has(other) && read.beforeRead > 0 &&
-				s.countSteps(other) >= read.throughWrite && s.countSteps(planned) == reads[planned].throughWrite-1 {
+			isAboutToRead := read.beforeRead > 0 && s.countSteps(other) >= read.throughWrite
+			if isAtLastWrite && isAboutToRead && other != planned && enabled.Has(other) {
 				return other, true
 			}
 		}
@@ -55,65 +59,6 @@ func (s *scheduler) countSteps(command int) int { return len(stepsOf(s.steps, co
 
 func stepsOf(steps []*gate.Request, command int) []*gate.Request {
 	return slices.DeleteFunc(slices.Clone(steps), func(r *gate.Request) bool { return r.Command != command })
-}
-
-func isClaim(r *gate.Request) bool {
-	return r != nil && slices.ContainsFunc(r.Statements, (*gate.Statement).SkipsLocked)
-}
-
-// claimers returns the command of each step with SKIP LOCKED.
-func claimers(steps []*gate.Request) (commands []int) {
-	for _, r := range steps {
-		if isClaim(r) {
-			commands = append(commands, r.Command)
-		}
-	}
-	return commands
-}
-
-// byClaims returns the baseline in which workers claim jobs in the order of a run, or nil if the run
-// has fewer than two workers.
-func (b *baselines) byClaims(ctx context.Context, r *run) (*baseline, error) {
-	claims := claimers(r.steps)
-	if len(slices.Compact(slices.Clone(claims))) < 2 {
-		return nil, nil
-	}
-	return b.get(ctx, &baseline{order: b.orders(b.everyone())[0], claims: claims}, false)
-}
-
-// onlyDividesJobs reports whether workers have claimed no row twice, and have otherwise read nothing
-// that another writes. They may then have finished their jobs in any order.
-func onlyDividesJobs(r *run) bool {
-	owners := map[string]int{}
-	for _, step := range r.steps {
-		for _, st := range step.Statements {
-			if st.Err != nil {
-				return false
-			}
-			if st.SkipsLocked() {
-				for _, row := range st.Rows {
-					if len(row) == 0 || row[0].IsNull() {
-						continue
-					}
-					job := row[0].String()
-					if owner, isClaimed := owners[job]; isClaimed && owner != step.Command {
-						return false
-					}
-					owners[job] = step.Command
-				}
-			} else if st.HasName("select") && !(st.HasLockingClause() && step.InTxn) && r.isContended(step) {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-// isContended reports whether a step conflicts with a step of another command.
-func (r *run) isContended(step *gate.Request) bool {
-	return slices.ContainsFunc(r.steps, func(other *gate.Request) bool {
-		return other.Command != step.Command && r.footprints[other].Conflicts(r.footprints[step])
-	})
 }
 
 func findLateRead(steps []*gate.Request) (l lateRead) {

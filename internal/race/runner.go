@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"conclave/internal/race/gate"
@@ -43,21 +44,26 @@ type run struct {
 // txnNumber returns how many transactions of the run have begun before that of a step.
 func (r *run) txnNumber(step *gate.Request) int { return step.Txn - r.steps[0].Txn }
 
-// hasWritten reports whether the run has committed a write, even one that has changed no value.
-func (r *run) hasWritten() bool {
-	hasChanged := map[int]bool{}
+// committed returns the statements of the transactions that have committed.
+func (r *run) committed() (all []*gate.Statement) {
+	open := map[int][]*gate.Statement{}
 	for _, step := range r.steps {
-		hasChanged[step.Txn] = hasChanged[step.Txn] || slices.ContainsFunc(step.Statements, hasChangedRows)
-		if hasChanged[step.Txn] && step.Commits() {
-			return true
+		open[step.Txn] = append(open[step.Txn], step.Statements...)
+		if step.Commits() || step == r.hit && strings.HasSuffix(r.schedule.Fault, "-committed") {
+			all = append(all, open[step.Txn]...)
 		}
 	}
-	return len(r.outcome.Changes) > 0
+	return all
+}
+
+// hasWritten reports whether the run has committed a write, even one that has changed no value.
+func (r *run) hasWritten() bool {
+	return len(r.outcome.Changes) > 0 || slices.ContainsFunc(r.committed(), hasChangedRows)
 }
 
 // runMode holds the options of a run.
 type runMode struct {
-	isSerial       bool // it teaches the runner the commands' pace
+	isSerial       bool // the commands run one after another, and their timing is recorded
 	skipsSequences bool // sequences start at other values
 
 	// These steer a reference run; see reference.go.
@@ -71,53 +77,33 @@ type runner struct {
 	commands []string
 	comparer *outcome.Comparer
 	count    int // of runs
-}
 
-// pace is what the runs teach about the timing of the commands. The searches of a suite share it.
-type pace struct {
-	longestPause time.Duration      // between two statements of a command
-	repeats      map[string]int     // how often a command runs a statement of each shape, at most
-	habits       map[string]*habits // by command
-
-	// parallel has the places at which a command has had several steps held at once, with their number.
-	// parallelChanges counts its updates.
-	parallel        map[place]int
-	parallelChanges int
-}
-
-// habits is the part of pace that concerns one command.
-type habits struct {
-	starts       int
-	hasLateSteps bool // the application server works on after it has answered
-	isParallel   bool // it uses several connections at once
-}
-
-func newPace() pace {
-	return pace{repeats: map[string]int{}, habits: map[string]*habits{}, parallel: map[place]int{}}
-}
-
-// place is a point in the execution of a command: how many turns it has had, and its latest statement.
-type place struct {
-	command string
-	turns   int
-	shape   string
+	hasHeldCommit bool     // a run has held a single statement before its commit
+	watched       []string // the commands of the previous run, if the gate is watching for their late steps
 }
 
 // run runs a schedule, and then restores the initial state.
 func (r *runner) run(ctx context.Context, schedule search.Schedule, mode runMode) (*run, error) {
+	if r.hasMissedSteps() {
+		return nil, errRestart
+	}
 	r.count++
 	if mode.skipsSequences {
-		r.db.SkipSequenceValues(ctx)
+		r.comparer.Skipped = r.db.SkipSequenceValues(ctx)
 	}
 	s, start := newScheduler(r, schedule, mode), time.Now()
 	if schedule.Fault != "" {
 		s.oldFault = r.lastFault()
 		r.faultCommand(fmt.Sprintf("FAULT %s EVERY %d", schedule.Fault, schedule.Nth))
 	}
-	r.gate.Begin(r.db.Routines())
+	r.gate.Begin(r.db.Catalog(), schedule.Fault == "" && !r.keepsStatementsWhole)
 	err := s.play(ctx)
 	r.faultCommand("FAULT CLEAR")
 	r.gate.Open()
+	if r.app != nil && schedule.Fault == "" && err == nil {
+		r.gate.Watch()
+		r.watched = r.commands
+	}
 	result := s.result
 	if errors.As(err, &result.stall) {
 		err = s.drain(ctx)
@@ -139,10 +125,34 @@ func (r *runner) run(ctx context.Context, schedule search.Schedule, mode runMode
 	return result, err
 }
 
+// hasMissedSteps reports whether the application server has used data since the previous run. The first time
+// that it has, the runs so far have ended too early.
+func (r *runner) hasMissedSteps() bool {
+	watched := r.watched
+	r.watched = nil
+	if late, _ := r.gate.Sightings(); watched == nil || late == nil || !r.becomeCautious() {
+		return false
+	}
+	for _, line := range watched {
+		if timing := r.byCommand[line]; timing != nil {
+			timing.hasLateSteps = true
+		}
+	}
+	return true
+}
+
 // collect reads the rows that a run has left, checks the invariants, and restores the initial state.
 func (r *runner) collect(ctx context.Context, result *run) error {
 	hasOpenTxn := r.gate.Cleanup()
-	hasDDL := slices.ContainsFunc(result.activity, func(a gate.Activity) bool { return a.HasDDL })
+	hasDDL := false
+	for _, a := range result.activity {
+		hasDDL, r.hasHeldCommit = hasDDL || a.HasDDL, r.hasHeldCommit || a.HasHeldCommit
+	}
+	for _, st := range result.committed() {
+		if name := r.db.ForeignTableOf(st); name != "" {
+			return fmt.Errorf("a command writes the foreign table %s, whose rows cannot be restored", name)
+		}
+	}
 	changes, err := r.db.Changes(ctx, hasDDL)
 	if err != nil {
 		return err
@@ -158,7 +168,10 @@ func (r *runner) collect(ctx context.Context, result *run) error {
 			result.violated = append(result.violated, sql)
 		}
 	}
-	return r.db.Restore(ctx, hasOpenTxn)
+	if err := r.db.Restore(ctx, hasOpenTxn); err != nil {
+		return err
+	}
+	return r.verifyRestored(ctx, false)
 }
 
 func (r *runner) faultCommand(text string) [][]string {
@@ -187,9 +200,13 @@ func hasWritten(r *gate.Request) bool {
 
 // hasChangedRows reports whether a statement is known to have changed rows.
 func hasChangedRows(st *gate.Statement) bool {
-	rows, _ := st.Changed()
-	return rows > 0 || st.Kind == statement.CopyIn && st.Err == nil || st.Err == nil && st.RowCount > 0 &&
-		st.Kind == statement.Call && st.HasName("returning")
+	switch rows, _ := st.Changed(); {
+	case st.Err != nil:
+		return false
+	case rows > 0, st.Kind == statement.CopyIn:
+		return true
+	}
+	return st.Kind == statement.Call && st.RowCount > 0 && st.HasName("returning") // a write inside WITH
 }
 
 // widenFootprints accounts for transactions. The step that ends one publishes its writes and releases

@@ -41,7 +41,7 @@ type client struct {
 	spent   time.Duration // of --timeout; the time for which it is held does not count
 	leftAt  time.Time     // when its latest turn ended
 	place   place
-	*habits
+	*commandTiming
 	isDone bool
 }
 
@@ -69,8 +69,9 @@ func (s *scheduler) status() (enabled, unfinished search.Set) {
 			continue
 		}
 		unfinished = unfinished.With(command)
-		if p := s.gate.Pending(command); c.process == nil || len(p.Held)+len(p.Answered) > 0 ||
-			len(p.Running) == 0 {
+		p := s.gate.Pending(command)
+		isBlocked := len(p.Running) > 0 && len(p.Held)+len(p.Answered) == 0
+		if c.process == nil || !isBlocked {
 			enabled = enabled.With(command)
 		}
 	}
@@ -91,8 +92,10 @@ func (s *scheduler) play(ctx context.Context) error {
 			}
 			continue
 		}
-		for len(segments) > 0 &&
-			(!enabled.Has(segments[0].Command) || taken > 0 && taken == segments[0].Turns) {
+		isOver := func(segment search.Segment) bool {
+			return !enabled.Has(segment.Command) || taken > 0 && taken == segment.Turns
+		}
+		for len(segments) > 0 && isOver(segments[0]) {
 			segments, taken = segments[1:], 0
 		}
 		turn := search.Turn{Command: s.current, Enabled: enabled}
@@ -107,7 +110,8 @@ func (s *scheduler) play(ctx context.Context) error {
 		} else if len(segments) > 0 {
 			taken++
 		}
-		if (len(segments) == 0 || segments[0].Turns == 0) && turn.Command == s.current && s.isPolling() {
+		isOpenEnded := len(segments) == 0 || segments[0].Turns == 0
+		if isOpenEnded && turn.Command == s.current && s.isPolling() {
 			turn.Command = nextAfter(s.current, enabled)
 			turn.IsForced = turn.Command != s.current
 			segments, taken = segments[min(1, len(segments)):], 0
@@ -145,8 +149,8 @@ func (s *scheduler) take(ctx context.Context, turn search.Turn) (err error) {
 	}
 	if c.process == nil {
 		line := s.commands[turn.Command]
-		s.habits[line] = cmp.Or(s.habits[line], new(habits))
-		c.place.command, c.habits = line, s.habits[line]
+		s.byCommand[line] = cmp.Or(s.byCommand[line], new(commandTiming))
+		c.place.command, c.commandTiming = line, s.byCommand[line]
 		c.starts++
 		c.process, err = s.start(line, s.endpoints[turn.Command], false)
 		if err == nil {
@@ -175,12 +179,13 @@ func (s *scheduler) take(ctx context.Context, turn search.Turn) (err error) {
 
 // switchTo makes a command the current one.
 func (s *scheduler) switchTo(ctx context.Context, command int) error {
-	if s.app != nil && s.current >= 0 && !s.clients[s.current].isDone {
+	isPreemption := s.current >= 0 && !s.clients[s.current].isDone
+	if s.app != nil && s.isCautious && isPreemption {
 		s.awaitSilence(shortSilence) // what is still on its way belongs to the previous command
 	}
 	// A command that has ended long after its turn has given up waiting for its reply.
-	if c := s.clients[command]; c.process != nil && c.process.hasEnded() &&
-		c.process.endedAt.Sub(c.leftAt) > time.Second/2 {
+	c := s.clients[command]
+	if c.process != nil && c.process.hasEnded() && c.process.endedAt.Sub(c.leftAt) > time.Second/2 {
 		return &stallError{command: command, hasGivenUp: true}
 	}
 	if s.mode.isSerial && s.mode.claims == nil && s.current >= 0 {
@@ -251,7 +256,8 @@ func (s *scheduler) advance(ctx context.Context, r *gate.Request) error {
 	if hasWritten(r) {
 		s.writers[r.Txn] = true
 	}
-	if s.mode.isSerial && len(s.schedule.Segments) == 1 && !r.InTxn && s.writers[r.Txn] {
+	isAlone := s.mode.isSerial && len(s.schedule.Segments) == 1
+	if isAlone && !r.InTxn && s.writers[r.Txn] {
 		changes, err := s.changes(ctx)
 		if err != nil {
 			return err

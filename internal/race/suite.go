@@ -96,8 +96,8 @@ func racePair(ctx context.Context, e *environment, result *report.Result, a, b *
 	case !a.footprint.Conflicts(b.footprint):
 		r.Skipped = "no data in common"
 	}
-	// Two writers can still break an invariant together.
-	if r.Skipped != "" && (e.opts.Invariants == nil || !a.hasWritten || !b.hasWritten) {
+	mayBreakInvariant := e.opts.Invariants != nil && a.hasWritten && b.hasWritten
+	if r.Skipped != "" && !mayBreakInvariant {
 		r.Races.IsFinished, result.Reports = true, append(result.Reports, r)
 		return nil
 	}
@@ -115,7 +115,8 @@ func noteUselessCommands(result *report.Result, members []*member) {
 		isUseless := !m.hasFailed && !m.hasWritten
 		for _, r := range result.Reports {
 			for _, s := range r.Serial {
-				isUseless = isUseless && (r.Names[s.Command] != m.name || s.Answer.Code != 0 && s.Tables == nil)
+				hasWorked := s.Answer.Code == 0 || s.Tables != nil
+				isUseless = isUseless && !(r.Names[s.Command] == m.name && hasWorked)
 			}
 		}
 		if alone := result.Reports[i]; isUseless {

@@ -28,11 +28,36 @@ func (b *baselines) judge(ctx context.Context, r *run) (v *verdict, err error) {
 	default:
 		v, err = b.judgeRace(ctx, r)
 	}
-	if v != nil {
-		v.Schedule, v.Events, v.Changes, v.Nearest = r.schedule, r.events, r.outcome.Changes, v.nearest.order
-		v.IsByClaims = v.nearest.claims != nil
+	return b.complete(v, r), err
+}
+
+// judgeOpaqueColumns looks only for what judge reports as an overwrite, whatever else is wrong.
+func (b *baselines) judgeOpaqueColumns(ctx context.Context, r *run) (*verdict, error) {
+	if r.stall != nil || r.schedule.Fault != "" {
+		return nil, nil
 	}
-	return v, err
+	all, err := b.of(ctx, b.everyone())
+	if err != nil {
+		return nil, err
+	}
+	return b.complete(b.judgeOverwrite(r, &verdict{nearest: all[0]}), r), nil
+}
+
+// complete adds to a verdict, which may be nil, what the report needs of its run.
+func (b *baselines) complete(v *verdict, r *run) *verdict {
+	if v == nil {
+		return nil
+	}
+	v.Schedule, v.Events, v.Changes, v.Nearest = r.schedule, r.events, r.outcome.Changes, v.nearest.order
+	v.IsByClaims = v.nearest.claims != nil
+	serialWork := v.nearest.samples[0].work()
+	for kind, rows := range r.work() {
+		v.HasExtraWrites = v.HasExtraWrites || rows > serialWork[kind]
+	}
+	if v.Kind != report.Error && v.Kind != report.Conflict {
+		v.Details, v.IsCompound = b.comparer.Details(v.Difference)
+	}
+	return v
 }
 
 // nearest returns the order whose outcome differs least from got.
@@ -61,7 +86,12 @@ func (b *baselines) judgeRace(ctx context.Context, r *run) (*verdict, error) {
 	if err != nil {
 		return nil, err
 	}
+	isSound, fromWorkers := false, outcome.Difference{}
 	if workers != nil {
+		isSound = b.isSound(workers.samples[0], all)
+		_, fromWorkers = b.nearest(r.outcome, []*baseline{workers})
+	}
+	if isSound {
 		all = append([]*baseline{workers}, all...)
 		if v.nearest, v.Difference = b.nearest(r.outcome, all); v.Difference.Size() == 0 {
 			return b.judgeOverwrite(r, v), nil
@@ -70,15 +100,19 @@ func (b *baselines) judgeRace(ctx context.Context, r *run) (*verdict, error) {
 	if isRejected, err := b.judgeRejection(ctx, r, v, all); isRejected || err != nil {
 		return v, err
 	}
-	if workers != nil && onlyDividesJobs(r) {
-		return nil, nil
+	if isSound && onlyReordersJobs(r, workers.samples[0], fromWorkers) {
+		return b.judgeOverwrite(r, &verdict{nearest: workers}), nil
 	}
 	v.Kind, v.cause = report.Race, v.Difference.Names()
 	for _, a := range v.Difference.Answers {
 		v.Command = a.Command
-		if name := "answer of " + b.runner.commands[a.Command]; !slices.Contains(v.cause, name) {
+		if name := report.AnswerOf(b.runner.commands[a.Command]); !slices.Contains(v.cause, name) {
 			v.cause = append(v.cause, name)
 		}
+	}
+	if workers != nil && (fromWorkers.Size() == 0 || claimsExclusively(r)) {
+		v.Kind = report.Queue
+		return v, nil
 	}
 	hasSerialRows := slices.ContainsFunc(all, func(base *baseline) bool {
 		return b.comparer.CompareRows(r.outcome.Changes, base.samples[0].outcome.Changes) == nil
@@ -93,7 +127,7 @@ func (b *baselines) judgeRace(ctx context.Context, r *run) (*verdict, error) {
 	return v, err
 }
 
-// judgeOverwrite looks at a run with a serial outcome for an update that may be lost in an opaque column.
+// judgeOverwrite looks for an update that may be lost in an opaque column.
 func (b *baselines) judgeOverwrite(r *run, v *verdict) *verdict {
 	for _, o := range b.comparer.OpaqueWrites(r.outcome.Changes) {
 		if command, found := overwriter(r, o); found {
@@ -152,7 +186,8 @@ func (b *baselines) causeOfFailure(r *run, command int, all []*baseline) (cause 
 	}
 	answer := r.outcome.Answers[command]
 	// A command that the database has aborted may fail just as it does serially for another reason.
-	if cause == nil || answer.Code != 0 && cause.Err != nil && strings.HasPrefix(cause.Err.Code, "40") {
+	isAborted := cause != nil && cause.Err != nil && strings.HasPrefix(cause.Err.Code, "40")
+	if cause == nil || isAborted && answer.Code != 0 {
 		return cause
 	}
 	for _, base := range all {
@@ -173,13 +208,25 @@ func isRejected(st *gate.Statement) bool {
 	if rows, ok := st.Changed(); ok {
 		return rows == 0
 	}
+	returnsFalse := len(st.Rows) > 0 && len(st.Rows[0]) > 0 && !st.Rows[0][0].IsTrue()
 	for name := range st.Names() {
-		if strings.HasPrefix(name, "pg_try_advisory") && len(st.Rows) > 0 && len(st.Rows[0]) > 0 &&
-			!st.Rows[0][0].IsTrue() {
+		if returnsFalse && strings.HasPrefix(name, "pg_try_advisory") {
 			return true
 		}
 	}
 	return st.SkipsLocked() && st.RowCount == 0
+}
+
+// judgeRepeatedUpdate looks at a run with a fault for an update of an opaque column that has committed twice.
+func (b *baselines) judgeRepeatedUpdate(r *run, v *verdict) *verdict {
+	for _, o := range b.comparer.OpaqueWrites(r.outcome.Changes) {
+		if countUpdates(r, o) > countUpdates(v.nearest.samples[0], o) {
+			v.Kind, v.Opaque, v.cause = report.Overwrite, o, []string{o.Name, o.Column}
+			v.Difference = outcome.Difference{}
+			return v
+		}
+	}
+	return nil
 }
 
 func (b *baselines) judgeFault(ctx context.Context, r *run) (*verdict, error) {
@@ -192,7 +239,7 @@ func (b *baselines) judgeFault(ctx context.Context, r *run) (*verdict, error) {
 	v.Command = command
 	_, v.Difference = b.nearest(r.outcome, all)
 	if v.Difference.Tables == nil {
-		return nil, nil
+		return b.judgeRepeatedUpdate(r, v), nil
 	}
 	isAt := func(state outcome.Changes) bool {
 		return b.comparer.CompareRows(r.outcome.Changes, state) == nil

@@ -137,7 +137,6 @@ const (
 func TestVerdictsOnRaces(t *testing.T) {
 	b := newBaselines([]string{"x", "y"}, map[string]string{
 		"A,B": "=> 12 first late!", "B,A": "=> 21 second first", "A": "=> 1 first -", "B": "=> 2 - first",
-		"claims[0 1]": "=> 7 one two",
 	})
 	const race, rejectedWrite = "race of B near A,B: t.n/answer of y", "UPDATE t SET n = WHERE n ="
 	const conflict = "conflict of B near A,B: "
@@ -171,21 +170,6 @@ func TestVerdictsOnRaces(t *testing.T) {
 		"B " + misses + " => 1 first late!":                    "race of A near A,B: t.n",
 		"B END -> 23505 | B COMMIT -> 40P01 => 1 first no!":    "error of B near A,B: COMMIT /40P01",
 		"B COMMIT -> 23505 | B SELECT -> 25P02 => 1 first no!": "error of B near A,B: COMMIT /23505",
-
-		// Workers may share jobs in any way, unless they claim one twice or read what another writes.
-		claims + "A " + reads + "[1] | B " + writes + " => 7 one two":         "",
-		claims + "A " + reads + "[1] | B " + writes + " => 8 one two":         "race of A near A,B: t.n, by claims",
-		claims + "A " + writes + " | B " + writes + " => 8 one two":           "",
-		claims + "A " + reads + "[1] | A " + writes + " => 8 one two":         "",
-		claims + "A " + reads + "[1] | B " + reads + "[1] => 8 one two":       "",
-		claims + "a " + reads + "[1] | B " + writes + " => 8 one two":         "race of A near A,B: t.n, by claims",
-		claims + "a SELECT FROM t FOR UPDATE | B " + writes + " => 8 one two": "",
-		claims + "A SELECT FROM t FOR UPDATE | B " + writes + " => 8 one two": "race of A near A,B: t.n, by claims",
-		claims + "B UPDATE t SET n = 1 -> 23505 => 8 one two":                 "race of A near A,B: t.n, by claims",
-		"a " + claimJob + "[1] | b " + claimJob + "[1] => 8 one two":          "race of A near A,B: t.n, by claims",
-		"a " + claimJob + "[NULL] | b " + claimJob + "[NULL] => 8 one two":    "",
-		"a " + claimJob + "[] | b " + claimJob + "[] => 8 one two":            "",
-		"a " + claimJob + "[1] | a " + claimJob + "[2] => 1 first late!":      "race of A near A,B: t.n",
 	} {
 		r := parseRun(text)
 		r.schedule = search.Serial(1, 0)
@@ -196,11 +180,48 @@ func TestVerdictsOnRaces(t *testing.T) {
 			t.Errorf("%s: the finding is %+v", text, v.Finding)
 		}
 	}
-	if !onlyDividesJobs(parseRun("a " + claimJob + "[1] | a " + claimJob + "[1]")) {
-		t.Error("a worker may claim its own job again")
-	}
 	if got := describeVerdict(b.judge(t.Context(), &run{stall: new(stallError)})); got != "" {
 		t.Errorf("a run without an outcome: %s", got)
+	}
+}
+
+// Workers pass only if they have done the work of a serial run, and no race can have changed its result.
+func TestVerdictsOnWorkers(t *testing.T) {
+	const jobs, read = "A " + writes + " | B " + writes, "A " + reads + "[1] | "
+	const locks, inserts = "SELECT n FROM t FOR UPDATE -> ", " | B INSERT INTO t VALUES (1) -> INSERT 0 1"
+	for _, c := range []struct {
+		name, run, reference string
+		want                 report.Kind
+	}{
+		{"as the reference", claims + read + jobs + " => 7", jobs, ""},
+		{"in another order", claims + jobs + " => 8", jobs, ""},
+		{"a locked read", claims + "a " + locks + "[1] | " + jobs + " => 8", jobs, ""},
+		{"no job", "a " + claimJob + "[NULL] | b " + claimJob + "[NULL] | " + jobs + " => 8", jobs, ""},
+		{"a job is claimed again", claims + "a " + claimJob + "[1] | " + jobs + " => 8", jobs, ""},
+		{"more work without a read", claims + jobs + inserts + " => 7", jobs + inserts, ""},
+
+		{"an unlocked read", claims + read + jobs + " => 8", jobs, report.Race},
+		{"a lock that has ended", claims + "A " + locks + "[1] | " + jobs + " => 8", jobs, report.Race},
+		{"an error", claims + jobs + " | B UPDATE t SET n = 1 -> 23505 => 8", jobs, report.Race},
+		{"a job is claimed twice", "a " + claimJob + "[1] | b " + claimJob + "[1] | " + jobs + " => 8", jobs, report.Race},
+		{"one worker", "a " + claimJob + "[1] | a " + claimJob + "[2] | " + jobs + " => 8", jobs, report.Race},
+
+		{"less work", claims + "A " + writes + " => 8", jobs, report.Queue},
+		{"other rows", claims + jobs + " => 0", jobs, report.Queue},
+		{"a lock on no row", claims + "a " + locks + "SELECT 0 | " + jobs + " => 8", jobs, report.Queue},
+		{"a phantom", claims + "a " + locks + "[1] | " + jobs + inserts + " => 8", jobs + inserts, report.Queue},
+		{"a job in two transactions", claims + jobs + " | A " + writes + " => 8", jobs + " | A " + writes, report.Queue},
+		{"the reference does more after a read", claims + " => 7", read + jobs + inserts, report.Queue},
+		{"the reference loses an update", claims + " => 7", read + "B " + writes + " | A " + writes, report.Queue},
+	} {
+		b := newBaselines([]string{"x", "y"}, map[string]string{
+			"A,B": jobs + " => 1 ok ok", "B,A": jobs + " => 2 ok ok", "claims[0 1]": c.reference + " => 7 ok ok",
+		})
+		b.byOrder["claims[0 1 0]"] = b.byOrder["claims[0 1]"]
+		v, err := b.judge(t.Context(), parseRun(c.run+" ok ok"))
+		if got := describeVerdict(v, err); strings.Split(got, " ")[0] != string(c.want) {
+			t.Errorf("%s: got %s", c.name, got)
+		}
 	}
 }
 

@@ -24,10 +24,7 @@ const (
 // maxParallelWait bounds the wait for a step that has come along with another in an earlier run.
 const maxParallelWait = time.Second / 2
 
-// learningRuns is the number of times that each command is watched more closely.
-const learningRuns = 3
-
-// maxWatchedSteps is the number of steps of the first runs before which parallelSilence applies anyway,
+// maxWatchedSteps is the number of steps of a watched run before which parallelSilence applies anyway,
 // to find out whether it is needed.
 const maxWatchedSteps = 40
 
@@ -64,6 +61,7 @@ func (s *scheduler) timeoutError(command int) error {
 	if len(schedule.Segments) > 0 {
 		where = " in the schedule " + schedule.String()
 	}
+	s.becomeCautious() // a new search that only waits longer would time out again
 	return unrepeatableError{fmt.Errorf("%s timed out after %v%s. --timeout allows more%s",
 		shellQuote(s.commands[command]), s.opts.Timeout, where, s.clients[command].process.lastLines())}
 }
@@ -106,7 +104,7 @@ func (s *scheduler) awaitClient(ctx context.Context) error {
 		p := s.gate.Pending(s.current)
 		switch {
 		case len(p.Held)+len(p.Answered) > 0:
-			s.notePace(time.Since(start), hasEnded)
+			s.notePause(time.Since(start), hasEnded)
 			if len(p.Answered) == 0 && len(p.Running) == 0 {
 				s.awaitParallel()
 			}
@@ -117,16 +115,22 @@ func (s *scheduler) awaitClient(ctx context.Context) error {
 			if err := s.checkUnheld(ctx, p.Running[0]); err != nil {
 				return err
 			}
-		case hasEnded && len(p.Running) == 0 && s.hasFinished(p, start):
-			s.notePace(time.Since(start), false)
-			s.gate.Finish(s.current)
-			c.isDone = true
-			return nil
+		case hasEnded && len(p.Running) == 0:
+			silence := min(time.Since(c.process.endedAt), time.Since(start))
+			if poll = s.finalSilence(p) - silence; poll <= 0 {
+				s.notePause(time.Since(start), false)
+				s.gate.Finish(s.current)
+				c.isDone = true
+				if s.app != nil {
+					s.endings[s.trace()] = true
+				}
+				return nil
+			}
 		case !hasEnded && time.Since(start) > patience && s.holdsOthers():
 			return &stallError{command: s.current}
 		}
 		if hasEnded {
-			done, poll = nil, min(poll, lastPoll/2)
+			done = nil
 		}
 		if err := s.pause(ctx, poll, done); err != nil {
 			return err
@@ -137,12 +141,8 @@ func (s *scheduler) awaitClient(ctx context.Context) error {
 
 func (s *scheduler) isWaiting(r *gate.Request) bool { return slices.Contains(s.waiting, r) }
 
-// isLearning reports whether the current command has one of its first runs, which are watched more
-// closely.
-func (s *scheduler) isLearning() bool { return s.clients[s.current].starts <= learningRuns }
-
-// notePace is called when the current command has paused for d, and has then sent a step or ended.
-func (s *scheduler) notePace(d time.Duration, isLate bool) {
+// notePause is called when the current command has paused for d, and has then sent a step or ended.
+func (s *scheduler) notePause(d time.Duration, isLate bool) {
 	c := &s.clients[s.current]
 	if s.mode.isSerial && c.starts > 1 { // the first run may compile the program
 		s.longestPause = max(s.longestPause, d)
@@ -159,7 +159,8 @@ func (s *scheduler) awaitParallel() {
 	for start := time.Now(); held() < s.parallel[at] && time.Since(start) < maxParallelWait; {
 		time.Sleep(firstPoll)
 	}
-	if held() > 1 || c.isParallel || s.isLearning() && len(s.steps) < maxWatchedSteps {
+	isWatched := s.isWatched(runForParallelSteps) && len(s.steps) < maxWatchedSteps
+	if held() > 1 || c.isParallel || isWatched {
 		s.awaitSilence(parallelSilence)
 	}
 	if n := held(); n > max(s.parallel[at], 1) {
@@ -168,19 +169,20 @@ func (s *scheduler) awaitParallel() {
 	}
 }
 
-// hasFinished reports whether nothing more is expected of the current command, whose process has ended.
-// since is the time of its latest reply.
-func (s *scheduler) hasFinished(p gate.Pending, since time.Time) bool {
-	silence := min(time.Since(s.clients[s.current].process.endedAt), time.Since(since))
+// finalSilence returns the time without a step after which nothing more is expected of the current
+// command, whose process has ended.
+func (s *scheduler) finalSilence(p gate.Pending) time.Duration {
 	switch {
 	case p.HasConns: // the server is still ending the session, or a child in the background has it
-		return silence > time.Second
+		return time.Second
 	case s.app == nil:
-		return true
-	case p.InTxn || s.clients[s.current].hasLateSteps || s.isLearning():
-		return silence > longSilence
+		return 0
+	case p.InTxn || s.clients[s.current].hasLateSteps || s.isWatched(runForLateSteps):
+		return longSilence
+	case s.endings[s.trace()] && !s.isCautious:
+		return 0
 	}
-	return silence > shortSilence
+	return shortSilence
 }
 
 // holdsOthers reports whether a command other than the current one has started and not ended.
@@ -236,7 +238,7 @@ func (s *scheduler) settle(ctx context.Context, released *gate.Request) error {
 			return err
 		}
 	}
-	if blockers != nil && !maps.EqualFunc(blockers, s.blockers, slices.Equal) {
+	if s.opts.Upstream != nil && blockers != nil && !maps.EqualFunc(blockers, s.blockers, slices.Equal) {
 		time.Sleep(deadlockCheck)
 	}
 	s.blockers = blockers

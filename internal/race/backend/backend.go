@@ -23,6 +23,7 @@ import (
 	"conclave/internal/server/child"
 	"conclave/internal/server/fault"
 	"conclave/internal/server/proxy"
+	"conclave/internal/server/statement"
 	"conclave/repl/session"
 )
 
@@ -53,6 +54,9 @@ type Backend struct {
 	// As of the latest Changes: the rows of the tables that were read whole, and the changes of the others.
 	latest outcome.State
 	logged map[string]outcome.Change
+
+	obeysPolicies bool     // row security applies to admin
+	reloaded      []*table // those that the latest Restore has written whole
 }
 
 // query runs one or more statements, and returns the rows of each.
@@ -83,6 +87,28 @@ func (b *Backend) exec(ctx context.Context, statements ...string) error {
 	return err
 }
 
+// unforce returns the statements that exempt the owner from all row security, and those that undo them.
+// They belong in one transaction, so that no other connection notices.
+func (b *Backend) unforce() (before, after []string) {
+	for _, name := range b.schema.forced {
+		if b.obeysPolicies {
+			before = append(before, "ALTER TABLE "+name+" NO FORCE ROW LEVEL SECURITY")
+			after = append(after, "ALTER TABLE "+name+" FORCE ROW LEVEL SECURITY")
+		}
+	}
+	return before, after
+}
+
+// queryAllRows is like query, but no policy hides a row from the statements.
+func (b *Backend) queryAllRows(ctx context.Context, statements ...string) ([][]outcome.Row, error) {
+	before, after := b.unforce()
+	results, err := b.query(ctx, strings.Join(slices.Concat(before, statements, after), ";\n"))
+	if err != nil && len(results) < len(before) {
+		err = fmt.Errorf("cannot see past the row security of %s: %w", b.schema.forced[len(results)], err)
+	}
+	return results[min(len(before), len(results)):], err
+}
+
 func readScript(file string) (string, error) {
 	text, err := os.ReadFile(session.AtHome(file))
 	return string(text), err
@@ -110,6 +136,23 @@ func (b *Backend) Restore(ctx context.Context, hasOpenTxn bool) error {
 	}
 	b.schema = b.initial
 	return nil
+}
+
+// Unrestored returns how the rows differ from the initial state after a Restore. Unless readsAll is set,
+// it reads only the tables that Restore has written whole.
+func (b *Backend) Unrestored(ctx context.Context, readsAll bool) (all outcome.Changes, err error) {
+	tables := b.reloaded
+	if readsAll {
+		tables = b.initial.tables
+	}
+	state, err := b.readRows(ctx, tables)
+	for _, t := range tables {
+		change := outcome.Diff(&t.Table, b.Initial[t.Name].Rows, state[t.Name].Rows)
+		if len(change.Added)+len(change.Removed) > 0 {
+			all = append(all, change)
+		}
+	}
+	return all, err
 }
 
 // Changes returns how the committed rows differ from the initial state. hasDDL says that the schema
@@ -142,12 +185,23 @@ func (b *Backend) Changes(ctx context.Context, hasDDL bool) (all outcome.Changes
 	return all, nil
 }
 
+// readRows reads whole tables. A materialized view that is not populated gets one row without columns.
 func (b *Backend) readRows(ctx context.Context, tables []*table) (outcome.State, error) {
-	var sql strings.Builder
-	for _, t := range tables {
-		fmt.Fprintf(&sql, "SELECT * FROM %s;", t.only())
+	if len(tables) == 0 {
+		return outcome.State{}, nil
 	}
-	results, err := b.query(ctx, sql.String())
+	var queries []string
+	for _, t := range tables {
+		query := "SELECT * FROM " + t.only()
+		if t.isMaterialized() {
+			results, err := b.query(ctx, "SELECT FROM pg_catalog.pg_class WHERE relispopulated AND oid = "+t.oid)
+			if err == nil && results[0] == nil {
+				query = "SELECT"
+			}
+		}
+		queries = append(queries, query)
+	}
+	results, err := b.queryAllRows(ctx, queries...)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the tables: %w", err)
 	}
@@ -166,20 +220,36 @@ func (b *Backend) Tables() (all []*outcome.Table) {
 	return all
 }
 
-// Routines returns the names of the database's own functions and procedures.
-func (b *Backend) Routines() map[string]bool { return b.initial.routines }
+// Catalog returns what the gate needs to know of the initial schema.
+func (b *Backend) Catalog() gate.Catalog { return b.initial.catalog }
+
+// ForeignTableOf returns a foreign table that a statement may have changed, or "".
+func (b *Backend) ForeignTableOf(st *gate.Statement) string {
+	for _, r := range b.initial.others {
+		if r.kind == "f" && st.Kind == statement.Write && st.Target() == r.bare {
+			return r.bare
+		}
+	}
+	return ""
+}
 
 // Footprint returns what an answered request has read and written. It must be called once, before
 // the connection's next request runs.
 func (b *Backend) Footprint(r *gate.Request) search.Footprint { return b.footprint(b, r) }
 
-// SkipSequenceValues advances every sequence, so that the next run draws other values than usual.
-func (b *Backend) SkipSequenceValues(ctx context.Context) {
-	for _, s := range b.schema.sequences {
-		// A sequence that is too near its limit stays as it is.
-		_ = b.exec(ctx, fmt.Sprintf("SELECT setval(%[1]s, nextval(%[1]s) + 1000 * (%[2]s))",
-			quoteText(s.quoted), s.increment))
+// SkipSequenceValues advances every sequence, so that the next run draws other values than usual. Each
+// skips another number of values, by which its values can be recognized.
+func (b *Backend) SkipSequenceValues(ctx context.Context) (all []outcome.Sequence) {
+	for i, s := range b.schema.sequences {
+		count, increment := 1000+100*i, parseNumbers(s.increment)[0]
+		results, err := b.query(ctx, fmt.Sprintf("SELECT setval(%[1]s, nextval(%[1]s) + %[2]d)",
+			quoteText(s.quoted), count*increment))
+		if err == nil { // a sequence that is too near its limit is not advanced
+			last := parseNumbers(results[0][0][0])[0]
+			all = append(all, outcome.Sequence{First: last - count*increment, Offset: (count + 1) * increment})
+		}
 	}
+	return all
 }
 
 // Blockers returns, for each process ID, those of the connections whose locks it waits for.
@@ -213,7 +283,9 @@ func parseNumbers(array string) (all []int) {
 
 // Holds runs a query in a read-only transaction. It reports whether there is a row, and all are true.
 func (b *Backend) Holds(ctx context.Context, sql string) (bool, error) {
-	if err := b.exec(ctx, "BEGIN READ ONLY"); err != nil {
+	unforce, _ := b.unforce() // ROLLBACK undoes it
+	begin := slices.Concat([]string{"BEGIN"}, unforce, []string{"SET TRANSACTION READ ONLY"})
+	if err := b.exec(ctx, begin...); err != nil {
 		return false, err
 	}
 	reader := b.admin.ExecParams(ctx, sql, nil, nil, nil, nil)

@@ -45,10 +45,14 @@ CREATE TRIGGER conclave_truncate AFTER TRUNCATE ON %[1]s EXECUTE FUNCTION concla
 ALTER TABLE %[1]s ENABLE ALWAYS TRIGGER conclave_rows, ENABLE ALWAYS TRIGGER conclave_truncate;
 ANALYZE %[1]s`
 
+// intactQuery returns the tables whose triggers are as the transaction of createLog has left them.
+const intactQuery = `SELECT tgrelid FROM pg_catalog.pg_trigger t JOIN pg_catalog.pg_proc p ON p.oid = tgfoid
+WHERE p.oid = 'conclave_race.record'::regproc AND t.xmin = p.xmin GROUP BY 1 HAVING count(*) = 2`
+
 // startLog chooses the tables, and creates the log and the triggers.
 func (u *upstream) startLog(ctx context.Context, b *Backend) error {
 	for _, t := range b.initial.tables {
-		if len(b.Initial[t.Name].Rows) > maxReloadedRows {
+		if len(b.Initial[t.Name].Rows) > maxReloadedRows && !t.isMaterialized() {
 			u.logged = append(u.logged, t)
 		}
 	}
@@ -69,19 +73,21 @@ func netQuery(t *table) string {
 WHERE relation = %s GROUP BY location, content HAVING sum(sign) <> 0 OFFSET 0`, t.quoted, t.oid)
 }
 
-// changes returns the changes of the logged tables, by name. It leaves out those that were truncated.
+// changes returns the changes of the logged tables, by name. It leaves out those that were truncated,
+// and those whose triggers a command has ever disabled or dropped.
 func (u *upstream) changes(ctx context.Context, b *Backend) (map[string]outcome.Change, error) {
 	if u.logged == nil {
 		return nil, nil
 	}
-	results, err := b.query(ctx, "SELECT relation, bool_or(sign = 0) FROM conclave_race.log GROUP BY 1")
+	results, err := b.query(ctx, "SELECT relation, bool_or(sign = 0) FROM conclave_race.log GROUP BY 1;"+intactQuery)
 	if err != nil {
 		return nil, err
 	}
 	changes := map[string]outcome.Change{}
 	for _, t := range u.logged {
-		i := slices.IndexFunc(results[0], func(row outcome.Row) bool { return row[0] == t.oid })
-		switch {
+		isOfTable := func(row outcome.Row) bool { return row[0] == t.oid }
+		switch i := slices.IndexFunc(results[0], isOfTable); {
+		case !slices.ContainsFunc(results[1], isOfTable):
 		case i < 0:
 			changes[t.Name] = outcome.Change{Table: &t.Table}
 		case results[0][i][1] != "t":

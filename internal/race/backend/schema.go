@@ -6,15 +6,17 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/race/gate"
 	"conclave/internal/race/outcome"
 )
 
 // schema describes the user's part of a database.
 type schema struct {
-	tables    []*table
+	tables    []*table // with the materialized views
 	sequences []sequence
 	others    []relation // views, and partitioned and foreign tables
-	routines  map[string]bool
+	forced    []string   // the quoted names of the tables whose row security applies to their owner
+	catalog   gate.Catalog
 }
 
 // relation is an entry of pg_class.
@@ -54,16 +56,16 @@ const isOwn = `n.nspname NOT IN ('information_schema', 'conclave_race') AND left
 AND o.oid NOT IN (SELECT objid FROM pg_catalog.pg_depend WHERE deptype = 'e')`
 
 const schemaQuery = `
-SELECT o.oid, o.relkind, n.nspname, o.relname, o.relhassubclass
+SELECT o.oid, o.relkind, n.nspname, o.relname, o.relhassubclass, o.relforcerowsecurity
 FROM pg_catalog.pg_class o JOIN pg_catalog.pg_namespace n ON n.oid = o.relnamespace
 WHERE o.relkind IN ('r', 'S', 'v', 'm', 'p', 'f') AND ` + isOwn + ` ORDER BY 3, 4;
 SELECT attrelid, attnum, attname, attidentity, attgenerated FROM pg_catalog.pg_attribute
 WHERE attnum > 0 AND NOT attisdropped ORDER BY 1, 2;
 SELECT adrelid, adnum FROM pg_catalog.pg_attrdef WHERE pg_get_expr(adbin, adrelid) LIKE '%nextval(%';
 SELECT conrelid, conkey, contype, confrelid, confkey FROM pg_catalog.pg_constraint
-WHERE contype IN ('p', 'f') ORDER BY conname;
+WHERE contype IN ('p', 'u', 'f') ORDER BY conname;
 SELECT seqrelid, seqincrement FROM pg_catalog.pg_sequence;
-SELECT o.proname FROM pg_catalog.pg_proc o JOIN pg_catalog.pg_namespace n ON n.oid = o.pronamespace
+SELECT o.proname, o.provolatile FROM pg_catalog.pg_proc o JOIN pg_catalog.pg_namespace n ON n.oid = o.pronamespace
 WHERE ` + isOwn
 
 func (b *Backend) readSchema(ctx context.Context) (*schema, error) {
@@ -73,21 +75,20 @@ func (b *Backend) readSchema(ctx context.Context) (*schema, error) {
 	}
 	relations, columns, defaults, constraints, sequences, routines :=
 		results[0], results[1], results[2], results[3], results[4], results[5]
-	s, byOID, increments := &schema{routines: map[string]bool{}}, map[string]*table{}, map[string]string{}
+	s, byOID, increments := new(schema), map[string]*table{}, map[string]string{}
+	s.catalog = gate.Catalog{
+		Keys: map[string][][]string{}, Indirect: map[string]bool{}, Writers: map[string]bool{},
+		Triggered: map[string]bool{},
+	}
 	for _, row := range sequences {
 		increments[row[0]] = row[1]
 	}
 	for _, row := range relations {
 		r := relation{row[0], row[1], row[3], quoteName(row[2]) + "." + quoteName(row[3])}
-		switch r.kind {
-		case "r":
-			t := &table{relation: r, isInherited: row[4] == "t"}
-			t.Name = strings.TrimPrefix(row[2]+"."+row[3], "public.")
-			s.tables, byOID[r.oid] = append(s.tables, t), t
-		case "S":
+		if r.kind == "S" {
 			s.sequences = append(s.sequences, sequence{r, increments[r.oid]})
-		default:
-			s.others = append(s.others, r)
+		} else {
+			byOID[r.oid] = s.addRelation(r, row)
 		}
 	}
 	for _, row := range columns {
@@ -104,15 +105,40 @@ func (b *Backend) readSchema(ctx context.Context) (*schema, error) {
 		switch t, parent := byOID[row[0]], byOID[row[3]]; {
 		case t != nil && row[2] == "p":
 			t.Key = t.columnsAt(row[1])
+			fallthrough
+		case t != nil && row[2] == "u":
+			s.catalog.Keys[t.bare] = append(s.catalog.Keys[t.bare], t.namesAt(row[1]))
 		case t != nil && parent != nil:
 			t.addForeignKey(t.columnsAt(row[1]), parent, parent.columnsAt(row[4]))
 		}
 	}
 	for _, row := range routines {
-		s.routines[row[0]] = true
+		s.catalog.Indirect[row[0]] = true
+		s.catalog.Writers[row[0]] = s.catalog.Writers[row[0]] || row[1] == "v"
 	}
 	return s, nil
 }
+
+// addRelation takes a row of pg_class. It returns nil if the relation has no rows of its own.
+func (s *schema) addRelation(r relation, row outcome.Row) *table {
+	s.catalog.Keys[r.bare] = nil
+	s.catalog.Indirect[r.bare] = s.catalog.Indirect[r.bare] || r.kind == "v"
+	if row[5] == "t" {
+		s.forced = append(s.forced, r.quoted)
+	}
+	if r.kind != "r" {
+		s.others = append(s.others, r)
+	}
+	if r.kind != "r" && r.kind != "m" {
+		return nil
+	}
+	t := &table{relation: r, isInherited: row[4] == "t"}
+	t.Name = strings.TrimPrefix(row[2]+"."+row[3], "public.")
+	s.tables = append(s.tables, t)
+	return t
+}
+
+func (t *table) isMaterialized() bool { return t.kind == "m" }
 
 // addColumn takes a row of pg_attribute.
 func (t *table) addColumn(row outcome.Row) {
@@ -133,6 +159,15 @@ func (t *table) columnsAt(numbers string) (indexes []int) {
 		indexes = append(indexes, slices.Index(t.numbers, n))
 	}
 	return indexes
+}
+
+func (t *table) namesAt(numbers string) (names []string) {
+	for _, i := range t.columnsAt(numbers) {
+		if i >= 0 { // otherwise it is an expression
+			names = append(names, t.Columns[i].Name)
+		}
+	}
+	return names
 }
 
 func (t *table) addForeignKey(columns []int, parent *table, referenced []int) {

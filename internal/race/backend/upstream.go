@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"conclave/internal/race/gate"
+	"conclave/internal/race/outcome"
 	"conclave/internal/race/search"
 	"conclave/internal/server/fault"
 	"conclave/internal/server/proxy"
@@ -30,9 +31,9 @@ type upstream struct {
 	proxy   *proxy.Server
 	admin   *pgconn.PgConn // or nil
 
-	logged       []*table // the tables that the change log covers
-	setSequences string   // the statement that restores them
-	fingerprint  string   // of the initial schema
+	logged       []*table      // the tables that the change log covers
+	setSequences string        // the statement that restores them
+	fingerprints []outcome.Row // of the initial schema
 	triggers     []trigger
 	hasRules     map[string]bool // by OID: the tables with triggers, rules or policies
 }
@@ -118,7 +119,11 @@ func (u *upstream) initialize(ctx context.Context, b *Backend, files []string) (
 		return proxy.Explain(err)
 	}
 	b.admin = u.admin
-	return b.exec(ctx, "SET lock_timeout = '10s'", "SET jit = off")
+	// Without row_security, a query fails if a policy could hide a row from it.
+	results, err := b.query(ctx, `SELECT FROM pg_catalog.pg_roles WHERE rolname = current_user
+AND NOT rolsuper AND NOT rolbypassrls; SET lock_timeout = '10s'; SET jit = off; SET row_security = off`)
+	b.obeysPolicies = err == nil && results[0] != nil
+	return err
 }
 
 func (u *upstream) Close() error {
@@ -135,11 +140,12 @@ func (u *upstream) Close() error {
 	return nil
 }
 
-// fingerprintQuery returns a hash of the relations, their columns and their constraints.
-const fingerprintQuery = `SELECT md5(string_agg(concat(o.oid, o.relname,
+// fingerprintQuery returns each relation with its columns, its constraints, and what is enabled on it.
+const fingerprintQuery = `SELECT o.relname, o.oid, o.relrowsecurity, o.relforcerowsecurity,
   (SELECT string_agg(concat(attname, atttypid, attnotnull), ',' ORDER BY attnum)
    FROM pg_catalog.pg_attribute WHERE attrelid = o.oid AND NOT attisdropped),
-  (SELECT count(*) FROM pg_catalog.pg_constraint WHERE conrelid = o.oid)), ';' ORDER BY o.oid))
+  (SELECT count(*) FROM pg_catalog.pg_constraint WHERE conrelid = o.oid),
+  (SELECT count(*) FROM pg_catalog.pg_trigger WHERE tgrelid = o.oid AND tgenabled = 'D')
 FROM pg_catalog.pg_class o JOIN pg_catalog.pg_namespace n ON n.oid = o.relnamespace
 WHERE ` + isOwn
 
@@ -147,7 +153,9 @@ const rulesQuery = `
 SELECT tgrelid, tgname, tgenabled FROM pg_catalog.pg_trigger
 WHERE NOT tgisinternal AND tgenabled <> 'D';
 SELECT oid FROM pg_catalog.pg_class
-WHERE relhasrules OR relrowsecurity OR relhassubclass OR relispartition`
+WHERE relhasrules OR relrowsecurity OR relhassubclass OR relispartition;
+SELECT relname FROM pg_catalog.pg_trigger t JOIN pg_catalog.pg_proc p ON p.oid = tgfoid
+JOIN pg_catalog.pg_class c ON c.oid = tgrelid WHERE NOT tgisinternal AND prosrc ~* '[[:<:]](select|perform)[[:>:]]'`
 
 func (u *upstream) save(ctx context.Context, b *Backend) error {
 	u.setSequences, u.triggers, u.logged = "", nil, nil
@@ -159,24 +167,27 @@ func (u *upstream) save(ctx context.Context, b *Backend) error {
 		queries = append(queries, "SELECT last_value, is_called FROM "+s.quoted)
 	}
 	for _, t := range b.schema.tables {
-		if len(b.Initial[t.Name].Rows) > 0 {
+		if len(b.Initial[t.Name].Rows) > 0 && !t.isMaterialized() {
 			queries = append(queries, fmt.Sprintf("CREATE TEMP TABLE conclave_%s AS SELECT %s FROM %s",
 				t.oid, strings.Join(t.stored, ", "), t.only()))
 		}
 	}
-	results, err := b.query(ctx, strings.Join(queries, ";"))
+	results, err := b.queryAllRows(ctx, queries...)
 	if err != nil {
 		return fmt.Errorf("cannot save the initial state: %w", err)
 	}
-	u.fingerprint, u.hasRules = results[0][0][0], map[string]bool{}
+	u.fingerprints, u.hasRules = results[0], map[string]bool{}
 	for _, row := range results[1] {
 		u.triggers, u.hasRules[row[0]] = append(u.triggers, trigger{row[0], row[1], row[2]}), true
 	}
 	for _, row := range results[2] {
 		u.hasRules[row[0]] = true
 	}
+	for _, row := range results[3] {
+		b.initial.catalog.Triggered[row[0]] = true
+	}
 	for i, s := range b.schema.sequences {
-		row := results[3+i][0]
+		row := results[4+i][0]
 		u.setSequences += fmt.Sprintf("SELECT setval(%s, %s, '%s');", s.oid, row[0], row[1])
 	}
 	if err := u.startLog(ctx, b); err != nil {
@@ -190,24 +201,48 @@ func (u *upstream) restore(ctx context.Context, b *Backend, hasOpenTxn bool) err
 		if err := u.dropNewRelations(ctx, b); err != nil {
 			return err
 		}
+		b.schema = b.initial
 	}
-	var undone, reloaded []*table
+	var undone, reloaded, views []*table
 	for _, t := range b.initial.tables {
 		switch change := b.logged[t.Name]; {
 		case len(change.Added)+len(change.Removed) > 0:
 			undone = append(undone, t)
 		// A table counts as changed even if only the order of its rows is, since a query can show that.
-		case change.Table == nil && !slices.EqualFunc(b.Initial[t.Name].Rows, b.latest[t.Name].Rows, slices.Equal):
+		case change.Table != nil, slices.EqualFunc(b.Initial[t.Name].Rows, b.latest[t.Name].Rows, slices.Equal):
+		case t.isMaterialized():
+			views = append(views, t)
+		default:
 			reloaded = append(reloaded, t)
 		}
 	}
 	// Undoing fails if rows have exchanged their unique values, and cannot undo TRUNCATE.
 	isLogged := func(t *table) bool { return slices.Contains(u.logged, t) }
-	if undone != nil && !slices.ContainsFunc(reloaded, isLogged) &&
-		u.rewrite(ctx, b, withDescendants(reloaded), undone, hasOpenTxn) == nil {
-		return nil
+	canUndo := undone != nil && !slices.ContainsFunc(reloaded, isLogged)
+	b.reloaded = withDescendants(reloaded)
+	if !canUndo || u.rewrite(ctx, b, b.reloaded, undone, hasOpenTxn) != nil {
+		b.reloaded = withDescendants(slices.Concat(reloaded, undone))
+		if err := u.rewrite(ctx, b, b.reloaded, nil, hasOpenTxn); err != nil {
+			return err
+		}
 	}
-	return u.rewrite(ctx, b, withDescendants(slices.Concat(reloaded, undone)), nil, hasOpenTxn)
+	b.reloaded = append(b.reloaded, views...)
+	return refresh(ctx, b, views)
+}
+
+// refresh computes materialized views from the restored tables. A view can depend only on older ones.
+func refresh(ctx context.Context, b *Backend, views []*table) error {
+	slices.SortFunc(views, func(x, y *table) int { return parseNumbers(x.oid)[0] - parseNumbers(y.oid)[0] })
+	for _, t := range views {
+		sql := "REFRESH MATERIALIZED VIEW " + t.quoted
+		if rows := b.Initial[t.Name].Rows; len(rows) == 1 && len(rows[0]) == 0 {
+			sql += " WITH NO DATA"
+		}
+		if _, err := b.queryAllRows(ctx, sql); err != nil {
+			return fmt.Errorf("%s: %w", t.Name, err)
+		}
+	}
+	return nil
 }
 
 // rewrite reloads some tables and undoes the logged changes of others, in one transaction and without
@@ -230,7 +265,8 @@ func (u *upstream) rewrite(ctx context.Context, b *Backend, reloaded, undone []*
 	if undone != nil {
 		empty += ";" + undoLogged(undone)
 	}
-	return b.exec(ctx, slices.Concat(before, []string{empty, fill}, after)...)
+	_, err := b.queryAllRows(ctx, slices.Concat(before, []string{empty, fill}, after)...)
+	return err
 }
 
 // reload returns the statements that empty tables and give them their initial rows. Foreign keys are
@@ -276,10 +312,15 @@ func (u *upstream) dropNewRelations(ctx context.Context, b *Backend) error {
 		}
 	}
 	results, err := b.query(ctx, strings.Join(statements, "")+fingerprintQuery)
-	if err == nil && results[len(results)-1][0][0] != u.fingerprint {
-		return errors.New("a command has altered or dropped a table. Move that into --setup")
+	if err != nil {
+		return err
 	}
-	return err
+	change := outcome.Diff(nil, u.fingerprints, results[len(results)-1])
+	if rows := append(change.Removed, change.Added...); rows != nil {
+		return fmt.Errorf("a command has altered or dropped a table or an index, %s. Move that into --setup",
+			rows[0][0])
+	}
+	return nil
 }
 
 func (s *schema) relations() []relation {
@@ -337,7 +378,7 @@ func (u *upstream) analyze(s *schema, st *gate.Statement) (tables []*table, isWr
 	names := map[string]bool{}
 	for name := range st.Names() {
 		names[name] = true
-		isOpaque = isOpaque || s.routines[name] || gate.IsAdvisory(name)
+		isOpaque = isOpaque || s.catalog.Indirect[name] || gate.IsAdvisory(name)
 	}
 	for _, t := range s.tables {
 		if names[t.bare] {

@@ -51,12 +51,13 @@ func (g *Gate) AddPoll(st *Statement) {
 // isPoll reports whether a request is a known poll. If the gate is watching, it records any other.
 func (c *conn) isPoll(r *Request) bool {
 	g := c.gate
-	if c.owner != Shared || c.txnOwner != Shared || g.sightings == nil && len(g.polls) == 0 {
+	hasOwner := c.owner != Shared || c.txnOwner != Shared
+	if hasOwner || g.sightings == nil && len(g.polls) == 0 {
 		return false
 	}
 	isPoll := false
 	for _, st := range r.Statements {
-		if !st.usesData(g.routines) {
+		if !st.usesData(g.catalog) {
 			continue
 		}
 		shape, now := st.Shape(), time.Now()

@@ -1,7 +1,7 @@
 package gate
 
 import (
-	"strings"
+	"slices"
 
 	"conclave/internal/server/statement"
 	"conclave/internal/sql/parse"
@@ -17,6 +17,13 @@ func (st *Statement) HasName(name string) bool {
 	return false
 }
 
+func (st *Statement) namesAny(set map[string]bool) bool {
+	return slices.ContainsFunc(slices.Collect(st.Names()), func(name string) bool { return set[name] })
+}
+
+// Aggregates lists the functions whose result depends on rows that are absent.
+var Aggregates = []string{"count", "sum", "min", "max", "avg", "exists"}
+
 // IsRead reports whether the statement is a query.
 func (st *Statement) IsRead() bool { return st.Kind == statement.Query || st.Kind == statement.Call }
 
@@ -26,7 +33,12 @@ func (st *Statement) SkipsLocked() bool {
 }
 
 // Columns returns the names of the result's columns, if the client has asked for them.
-func (st *Statement) Columns() []string { return st.prepared.columnNames }
+func (st *Statement) Columns() []string {
+	if st.prepared == nil {
+		return nil
+	}
+	return st.prepared.columnNames
+}
 
 // Assignment is an element of the SET clause of an UPDATE, or of INSERT ... ON CONFLICT.
 type Assignment struct {
@@ -40,10 +52,7 @@ func Assignments(sql string) (all []Assignment) {
 	st := &Statement{Statement: statement.Statement{Text: sql}}
 	depth, isInside, startsElement, isExcluded := 0, false, true, false
 	for t, source := range st.tokens() {
-		name := t.Text
-		if t.Class == parse.Word {
-			name = strings.ToLower(name)
-		}
+		name := nameOf(t)
 		switch {
 		case !isInside:
 			isInside = t.IsWord("SET")
@@ -74,4 +83,14 @@ func Assignments(sql string) (all []Assignment) {
 func (r *Request) Commits() bool {
 	n := len(r.Statements)
 	return !r.InTxn && r.Err == nil && (n == 0 || r.Statements[n-1].Tag != "ROLLBACK")
+}
+
+// Target returns the table of an INSERT, UPDATE, DELETE or MERGE, or its schema if that is not public.
+func (st *Statement) Target() string {
+	for name := range st.Names() {
+		if !slices.Contains([]string{"insert", "update", "delete", "merge", "into", "from", "only", "public"}, name) {
+			return name
+		}
+	}
+	return ""
 }

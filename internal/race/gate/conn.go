@@ -24,6 +24,7 @@ type conn struct {
 	building *Request   // the extended-protocol messages since the latest request
 	requests []*Request // the first is being handled, and the others are queued
 	replies  []byte     // held back from the client
+	tagStart int        // where the latest CommandComplete starts in replies
 
 	pid        uint32
 	isReady    bool // the login has succeeded

@@ -12,6 +12,7 @@
 //	gate.go       the API, and which command a request belongs to
 //	conn.go       sockets and the login
 //	requests.go   the client's messages; query.go divides a simple query
+//	autocommit.go single statements that are held before their commit
 //	replies.go    the server's messages
 //	statement.go  what is recorded of a statement; clauses.go looks into its text
 //	background.go the statements that belong to no command
@@ -49,6 +50,7 @@ type Request struct {
 	PID        uint32 // the server's process ID of the connection
 	Txn        int    // equal for the steps of one transaction
 	Statements []*Statement
+	ArrivedAt  time.Time
 	Before     []*Statement // BEGIN, SAVEPOINT and the like, since the connection's previous step
 
 	Err   *Error // or nil
@@ -73,6 +75,8 @@ type Activity struct {
 	Statements int          // all, including those that are not steps
 	Failed     []*Statement // those that have got an error
 	HasDDL     bool
+	// HasHeldCommit says that the commit of a single statement has been a step.
+	HasHeldCommit bool
 }
 
 // Gate relays connections to a server.
@@ -86,11 +90,13 @@ type Gate struct {
 	conns     []*conn
 	isHolding bool
 	current   int
-	routines  map[string]bool
 	activity  map[int]*Activity
 	lastTxn   int
 	lastSeen  time.Time // when a client last sent a message, other than for a poll
 	background
+
+	catalog      Catalog
+	holdsCommits bool // see autocommit.go
 }
 
 // New returns a gate that holds nothing. It sends every client to the given database, whatever name
@@ -138,12 +144,13 @@ func (g *Gate) signal() {
 	}
 }
 
-// Begin starts a run, in which steps are held. routines has the names of the database's own
-// functions: a call of one is a step.
-func (g *Gate) Begin(routines map[string]bool) {
+// Begin starts a run, in which steps are held. holdsCommits says that single statements may
+// overlap.
+func (g *Gate) Begin(catalog Catalog, holdsCommits bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.isHolding, g.routines, g.activity = true, routines, map[int]*Activity{}
+	g.isHolding, g.activity = true, map[int]*Activity{}
+	g.catalog, g.holdsCommits = catalog, holdsCommits
 	g.sightings = nil
 	for _, c := range g.conns {
 		c.txnOwner, c.before = Shared, nil
@@ -274,7 +281,8 @@ func (g *Gate) Cleanup() (hasOpenTxn bool) {
 	g.mu.Lock()
 	var ending []*conn
 	for _, c := range g.conns {
-		if r := c.head(); c.owner != Shared || c.hasLocks || r != nil && r.isStep {
+		runsStep := c.head() != nil && c.head().isStep
+		if c.owner != Shared || c.hasLocks || runsStep {
 			c.terminate()
 			ending = append(ending, c)
 		} else {

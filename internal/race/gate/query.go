@@ -30,13 +30,16 @@ func (c *conn) divide(r *Request) *Request {
 	q.isDivided = true
 	steps, hasControl := 0, false
 	for _, st := range r.Statements {
-		if st.usesData(c.gate.routines) {
+		if st.usesData(c.gate.catalog) {
 			steps++
 		}
-		hasControl = hasControl || st.Kind >= statement.Begin && st.Kind <= statement.RollbackTo ||
-			st.Kind == statement.Own
+		controlsTxn := st.Kind == statement.Begin || st.EndsTxn() || st.UsesSavepoint()
+		hasControl = hasControl || controlsTxn || st.Kind == statement.Own
 	}
 	q.isWrapped = steps > 1 && !hasControl && !c.inBlock
+	if steps == 1 && !hasControl && c.holdsCommitOf(r) {
+		q.isWrapped, c.gate.activityOf(c.command()).HasHeldCommit = true, true
+	}
 	var parts []*Request
 	if q.isWrapped {
 		parts = append(parts, c.ownRequest(q, "BEGIN"))
@@ -53,6 +56,9 @@ func (c *conn) divide(r *Request) *Request {
 	}
 	if len(parts) <= 1 {
 		return r
+	}
+	if len(r.Statements) == 1 { // its comments count in the position of an error
+		parts[1].messages = r.messages
 	}
 	parts[len(parts)-1].isPartial = false
 	c.requests = slices.Replace(c.requests, 0, 1, parts...)

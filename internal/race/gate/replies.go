@@ -27,9 +27,7 @@ func (c *conn) handleReply(m frame.Message) {
 		c.handleReady(r, m)
 		return
 	}
-	if !r.isOwn || kind != 'C' {
-		c.replies = append(c.replies, m...)
-	}
+	c.keep(r, m)
 	switch kind {
 	case 'G': // CopyInResponse
 		c.isCopying = true
@@ -51,6 +49,20 @@ func (c *conn) handleReply(m frame.Message) {
 	if !r.endsReady && (r.expected == 0 || r.Err != nil) {
 		c.complete(r)
 	}
+}
+
+// keep adds a message to the client's reply. The server commits a query before it sends the last
+// CommandComplete, so an error of the gate's COMMIT replaces that message.
+func (c *conn) keep(r *Request, m frame.Message) {
+	switch {
+	case m.Type() == 'C' && r.isOwn:
+		return
+	case m.Type() == 'C':
+		c.tagStart = len(c.replies)
+	case m.Type() == 'E' && r.isOwn && r.Statements[0].Kind == statement.Commit:
+		c.replies = c.replies[:min(c.tagStart, len(c.replies))]
+	}
+	c.replies = append(c.replies, m...)
 }
 
 // current returns the statement that the server is running, or nil.
@@ -102,7 +114,8 @@ func (c *conn) handleCompletion(r *Request, m frame.Message) {
 	case st.Kind == statement.Begin:
 		c.inBlock = true
 	}
-	if !r.isStep && c.inBlock && c.gate.isHolding && st.affectsTxn() {
+	isSent := !r.isStep && !r.isOwn // by the client, but not as a step
+	if isSent && c.inBlock && c.gate.isHolding && st.affectsTxn() {
 		c.before = append(c.before, st)
 	}
 }

@@ -45,7 +45,8 @@ func (c *conn) handleRequest(m frame.Message) {
 // handleExtended adds a message of the extended protocol to the request that is being built.
 func (c *conn) handleExtended(m frame.Message) {
 	kind := m.Type()
-	if c.building != nil && len(c.building.Statements) > 0 && kind != 'S' && kind != 'H' && kind != 'C' {
+	startsStatement := kind != 'S' && kind != 'H' && kind != 'C' // not Sync, Flush or Close
+	if startsStatement && c.building != nil && len(c.building.Statements) > 0 {
 		c.endPart()
 	}
 	if c.building == nil {
@@ -152,11 +153,14 @@ func (c *conn) advance() {
 		} else if g.isHolding && r.query != nil && !r.query.isDivided {
 			r = c.divide(r)
 		}
-		r.PID, r.Command = c.pid, c.command()
+		r.PID, r.Command, r.ArrivedAt = c.pid, c.command(), time.Now()
 		if c.isPoll(r) {
 			r.Command = Shared
 		}
 		r.isStep = g.isHolding && r.Command != Shared && c.isStep(r)
+		if r.isStep && r.query == nil && c.holdsCommitOf(r) {
+			c.detachSync(r)
+		}
 		if r.isStep {
 			r.state = Held
 			g.signal()
@@ -179,14 +183,15 @@ func (c *conn) command() int {
 
 // isStep reports whether a request reads, writes, locks or unlocks data.
 func (c *conn) isStep(r *Request) bool {
-	if c.txn != 0 && !c.inBlock && r.endsReady && len(r.Statements) == 0 {
-		return true // the Sync that commits a pipeline
+	isInPipeline, isLoneSync := c.txn != 0 && !c.inBlock, r.endsReady && len(r.Statements) == 0
+	if isInPipeline && isLoneSync {
+		return true // it commits
 	}
 	return slices.ContainsFunc(r.Statements, func(st *Statement) bool {
 		if st.EndsTxn() || st.Kind == statement.RollbackTo {
 			return c.txn != 0 && !(r.isOwn && st.Kind == statement.Rollback)
 		}
-		return st.usesData(c.gate.routines)
+		return st.usesData(c.gate.catalog)
 	})
 }
 
@@ -199,6 +204,12 @@ func (c *conn) release(r *Request) {
 			activity.Statements++
 		}
 		activity.HasDDL = activity.HasDDL || st.Kind == statement.DDL || st.Kind == statement.Procedure
+		if r.isStep {
+			st.ReadsUnlocked, st.IsIndirect = st.readsUnlocked(g.catalog), st.namesAny(g.catalog.Indirect)
+		}
+		if r.isStep && st.Kind == statement.DDL {
+			st.noteNewTable(g.catalog)
+		}
 		c.hasLocks = c.hasLocks || r.isStep && st.MayLock()
 	}
 	if r.isStep {

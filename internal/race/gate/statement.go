@@ -27,6 +27,9 @@ type Statement struct {
 	RowCount int
 	Err      *Error // or nil
 
+	ReadsUnlocked bool // it may write, and read more than the rows that it locks
+	IsIndirect    bool // it names a view or a function of the database
+
 	prepared *prepared
 	bind     *pgproto3.Bind // nil in a simple query
 }
@@ -65,12 +68,19 @@ func (st *Statement) tokens() iter.Seq2[parse.Token, string] {
 func (st *Statement) Names() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for t := range st.tokens() {
-			if t.Class == parse.QuotedName && !yield(t.Text) ||
-				t.Class == parse.Word && !yield(strings.ToLower(t.Text)) {
+			if (t.Class == parse.QuotedName || t.Class == parse.Word) && !yield(nameOf(t)) {
 				return
 			}
 		}
 	}
+}
+
+// nameOf returns the text of a token, in lower case if it is a word.
+func nameOf(t parse.Token) string {
+	if t.Class == parse.Word {
+		return strings.ToLower(t.Text)
+	}
+	return t.Text
 }
 
 // SQL returns the statement with its parameters written in. literal formats each.
@@ -125,7 +135,7 @@ func IsAdvisory(name string) bool {
 }
 
 // usesData reports whether the statement can read, write or lock anything but the system catalog.
-func (st *Statement) usesData(routines map[string]bool) bool {
+func (st *Statement) usesData(catalog Catalog) bool {
 	if !st.IsRead() && st.Kind != statement.Other {
 		return st.MayWrite() || st.Kind == statement.DDL
 	}
@@ -134,7 +144,7 @@ func (st *Statement) usesData(routines map[string]bool) bool {
 		switch {
 		case !st.IsRead():
 			return name == "lock" || name == "commit" || name == "rollback" || name == "refresh"
-		case routines[name], IsAdvisory(name), name == "nextval", name == "setval", name == "fetch",
+		case catalog.Indirect[name], IsAdvisory(name), name == "nextval", name == "setval", name == "fetch",
 			name == "pg_temp", name == "insert", name == "update", name == "delete":
 			return true
 		case previous == "from", previous == "join", previous == "table", previous == "copy":
@@ -143,7 +153,7 @@ func (st *Statement) usesData(routines map[string]bool) bool {
 		}
 		previous = name
 	}
-	return readsTable && !readsCatalog
+	return readsTable && (!readsCatalog || st.countSources(catalog) > 0)
 }
 
 // affectsTxn reports whether a statement that is no step still belongs on a timeline.
@@ -153,15 +163,17 @@ func (st *Statement) affectsTxn() bool {
 }
 
 // HasLockingClause reports whether the statement has FOR UPDATE, FOR SHARE or one of their variants.
-func (st *Statement) HasLockingClause() bool {
+func (st *Statement) HasLockingClause() bool { return st.countLockingClauses() > 0 }
+
+func (st *Statement) countLockingClauses() (n int) {
 	previous := ""
 	for name := range st.Names() {
 		if (previous == "for" || previous == "key") && (name == "update" || name == "share") {
-			return true
+			n++
 		}
 		previous = name
 	}
-	return false
+	return n
 }
 
 // MayLock reports whether the statement can take a lock that makes a writer wait.

@@ -16,11 +16,14 @@ const generated = "\x00*"
 
 // Comparer compares outcomes.
 type Comparer struct {
+	Skipped []Sequence // those that are advanced when a serial run is repeated
+
 	classes []int // of each command; the answers of identical commands can be exchanged
 	initial State
 	tables  map[string]*Table // all that any run has had
-	// initialValues caches the values that a column has in the initial state.
-	initialValues map[string]map[string]bool
+	// initialValues caches the values that a column has in the initial state, and keptValues each
+	// after the key of its row.
+	initialValues, keptValues map[string]map[string]bool
 
 	named     map[string]bool  // by Ignore: stdout, tables and columns
 	learned   map[string]level // by column
@@ -28,6 +31,9 @@ type Comparer struct {
 	times     distances
 	sequences map[string]bool // the columns in which a value of a sequence has been replaced
 	patterns  map[string]pattern
+
+	references map[string]Sequence // by the columns that hold their values
+	answers    map[int]answerParts // by class
 }
 
 // NewComparer returns a Comparer of runs that start from the initial state. classes has, for each
@@ -38,6 +44,10 @@ func NewComparer(initial State, classes []int) *Comparer {
 		initialValues: map[string]map[string]bool{}, named: map[string]bool{},
 		learned: map[string]level{}, sequences: map[string]bool{}, patterns: map[string]pattern{},
 		fields: map[string]level{}, times: distances{labels: map[string]string{}},
+		keptValues: map[string]map[string]bool{}, references: map[string]Sequence{}, answers: map[int]answerParts{},
+	}
+	for _, class := range classes {
+		c.answers[class] = answerParts{map[string]bool{}, map[string]Sequence{}}
 	}
 	for name, contents := range initial {
 		c.tables[name] = contents.Table
@@ -152,7 +162,19 @@ func (c *Comparer) isInitial(t *Table, column int, value string) bool {
 	return c.initialValues[name][value]
 }
 
-// mask returns a value as it is compared. For a generated key that foreign keys can refer to, it also
+// isKept reports whether a row has the value in a column that it has in the initial state.
+func (c *Comparer) isKept(t *Table, row Row, column int) bool {
+	name := t.nameOf(column)
+	if c.keptValues[name] == nil {
+		c.keptValues[name] = map[string]bool{}
+		for _, old := range c.initial[t.Name].Rows {
+			c.keptValues[name][t.keyOf(old)+old.at(column)] = true
+		}
+	}
+	return c.keptValues[name][t.keyOf(row)+row.at(column)]
+}
+
+// mask returns a value as it is compared. For a generated key it also
 // returns an identity, which is equal wherever that key occurs.
 func (c *Comparer) mask(t *Table, row Row, column int) (value, identity string) {
 	if column >= len(row) || column >= len(t.Columns) || c.levelOf(t, column) == ignored {
@@ -160,19 +182,24 @@ func (c *Comparer) mask(t *Table, row Row, column int) (value, identity string) 
 	}
 	value = row[column]
 	from, i := c.origin(t, column)
-	source, isRandom := from.Columns[i], c.levelOf(from, i) >= volatile
+	source, own, isRandom := from.Columns[i], c.levelOf(t, column), c.levelOf(from, i) >= unique
+	sequence, isReference := c.references[from.nameOf(i)]
 	isKey := source.IsSequence || source.IsReferenced || slices.Equal(from.Key, []int{i})
 	switch {
 	case value == Null:
-	case c.levelOf(t, column) == structured && !isKey && !isRandom:
+	case own == structured && !isKey && !isRandom:
 		return c.maskStructured(t.nameOf(column), value), ""
-	case c.levelOf(t, column) == volatile && (!isKey || from != t):
+	case own == unique && c.isKept(t, row, column):
+	case own >= unique && (!isKey || from != t):
 		return generated, ""
+	case isReference && sequence.identify(value) != "" && !c.isInitial(from, i, value):
+		c.sequences[t.nameOf(column)] = true
+		return generated, sequence.identify(value)
 	case (source.IsSequence || isRandom) && !c.isInitial(from, i, value):
 		if source.IsSequence {
 			c.sequences[t.nameOf(column)] = true
 		}
-		if source.IsReferenced {
+		if source.IsReferenced || source.IsSequence {
 			identity = from.nameOf(i) + "=" + value
 		}
 		return generated, identity
@@ -261,20 +288,26 @@ func (c *Comparer) describeColumns(d *TableDifference) {
 		}
 	}
 	for i := range d.Columns {
-		var masked [2][]string
-		for side, rows := range [][]Row{d.Got, d.Want} {
-			for _, row := range rows {
-				value, _ := c.mask(d.Table, row, i)
-				masked[side] = append(masked[side], value)
-				if c.levelOf(d.Table, i) == structured && strings.IndexAny(value, "{[") == 0 {
-					row[i] = value
-				}
-			}
-			slices.Sort(masked[side])
-		}
+		isEqual := slices.Equal(c.maskedColumn(d.Table, d.Got, i), c.maskedColumn(d.Table, d.Want, i))
+		d.Differs = append(d.Differs, len(d.Got) == len(d.Want) && !isEqual)
 		d.IsCompared = append(d.IsCompared, c.levelOf(d.Table, i) == exact)
-		d.Differs = append(d.Differs, len(d.Got) == len(d.Want) && !slices.Equal(masked[0], masked[1]))
+		for _, row := range slices.Concat(d.Got, d.Want) {
+			value, _ := c.mask(d.Table, row, i)
+			if c.levelOf(d.Table, i) == structured && strings.IndexAny(value, "{[") == 0 {
+				row[i] = value
+			}
+		}
 	}
+}
+
+// maskedColumn returns the values of a column as they are compared, sorted.
+func (c *Comparer) maskedColumn(t *Table, rows []Row, column int) (values []string) {
+	for _, row := range rows {
+		value, _ := c.mask(t, row, column)
+		values = append(values, value)
+	}
+	slices.Sort(values)
+	return values
 }
 
 // balance holds, for each canonical row of a table, the rows by which either of two states exceeds
@@ -331,13 +364,18 @@ func (c *Comparer) SameOutput(a, b string) bool {
 // Compare returns how got differs from want. Identical commands may have each other's answers.
 func (c *Comparer) Compare(got, want Outcome) Difference {
 	d := Difference{Tables: c.CompareRows(got.Changes, want.Changes)}
+	gotKeys, wantKeys := make([]string, len(got.Answers)), make([]string, len(want.Answers))
+	if d.Tables == nil { // otherwise the rows of a key differ anyway
+		gotKeys, wantKeys = c.referencesOf(got), c.referencesOf(want)
+	}
 	isFirst := true
 	for _, order := range Permutations(len(got.Answers)) {
 		var answers []AnswerDifference
 		isAllowed := true
 		for command, other := range order {
 			isAllowed = isAllowed && c.classes[command] == c.classes[other]
-			if isAllowed && !c.SameAnswer(got.Answers[command], want.Answers[other]) {
+			isSame := c.SameAnswer(got.Answers[command], want.Answers[other]) && gotKeys[command] == wantKeys[other]
+			if isAllowed && !isSame {
 				answers = append(answers, AnswerDifference{command, got.Answers[command], want.Answers[other]})
 			}
 		}

@@ -276,13 +276,14 @@ func TestIgnoreFindsNames(t *testing.T) {
 func TestOpaqueWrites(t *testing.T) {
 	for _, c := range []struct{ ignore, serial, run, want string }{
 		{"", "plain +1|r#", "plain +1|a +2|b +3|c -3|c", "plain.value 2"},
-		{"", "plain +1|r#", "plain +1|1.5 +2|NOW", ""},
+		{"", "plain +1|r#", "plain +1|1.5 +2|NOW", "plain.value 2"},
 		{"", "plain +1|r#", "plain +1|a -1", "plain.value 1"},
 		{"", "plain +1|a", "plain +1|b", ""},
-		{"", `plain +1|{"id":#}`, `plain +1|{"id":1}`, ""},
+		{"", `plain +1|{"id":#}`, `plain +1|{"id":1}`, "plain.value 1"},
+		{"", `plain +1|{"at":"NOW"}`, `plain +1|{"at":"NOW"}`, ""},
 		{"", "plain +r#|a", "plain +x|a", ""},
-		{"", "orphans +1|r#|a", "orphans +1|x|a", ""},
-		{"", "s.Mixed +1|r#|r#", "s.Mixed +1|x|x", ""},
+		{"", "orphans +1|r#|a", "orphans +1|x|a", "orphans.table 1"},
+		{"", "s.Mixed +1|r#|r#", "s.Mixed +1|x|x -1|x|x +2|y|x", "s.Mixed.Updated_at 1"},
 		{"plain", "plain +1|r#", "plain +1|a", ""},
 		{"plain.value", "plain +1|r#", "plain +1|a", ""},
 	} {

@@ -2,12 +2,13 @@ package outcome
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 )
 
 // mapFields returns a JSON object or array in a canonical form, with each string and number replaced
-// by the result of f. A path such as .items[].price stands for all elements of an array. ok is false
-// for any other text.
+// by the result of f, which sees the other values too. A path such as .items[].price stands for all elements
+// of an array. ok is false for any other text.
 func mapFields(text string, f func(path, value string) string) (mapped string, ok bool) {
 	text = strings.TrimSpace(text)
 	if text == "" || text[0] != '{' && text[0] != '[' || !json.Valid([]byte(text)) {
@@ -40,6 +41,8 @@ func mapNode(node any, path string, f func(path, value string) string) any {
 		if text := f(path, node.String()); text != node.String() {
 			return text
 		}
+	default: // a Boolean or null
+		f(path, fmt.Sprint(node))
 	}
 	return node
 }

@@ -14,9 +14,13 @@ type level uint8
 const (
 	exact      level = iota
 	structured       // a timestamp counts by its distance from the run, and JSON field by field
+	unique           // as volatile, but it also counts whether a row has kept its initial value
 	volatile         // only whether it is NULL counts, and a key that the initial state has
 	ignored
 )
+
+// minUniqueLength is the length from which a varying value does not equal the initial one by chance.
+const minUniqueLength = 8
 
 // Observe takes the changes of a run that has lasted from start to end, before they are compared.
 func (c *Comparer) Observe(changes Changes, start, end time.Time) {
@@ -51,11 +55,15 @@ func (c *Comparer) Learn(name string, samples []Outcome) {
 		for _, sample := range samples {
 			outputs = append(outputs, sample.Answers[command].Stdout)
 		}
+		c.learnParts(command, outputs)
 		if p := learnPattern(outputs, 0); p.kind != literal {
 			c.patterns[name+"/"+strconv.Itoa(command)] = p
 		}
 	}
 	for _, sample := range samples[1:] {
+		for _, change := range sample.Changes {
+			c.learnColumnReferences(change.Table, samples[0].Changes, sample.Changes)
+		}
 		// A foreign key varies whenever its parent does, so the parents come first.
 		for _, hasParent := range []bool{false, true} {
 			for _, change := range slices.Concat(samples[0].Changes, sample.Changes) {
@@ -75,9 +83,20 @@ func (c *Comparer) learnColumns(t *Table, hasParent bool, a, b Changes) {
 			value, _ := c.mask(t, row, i)
 			return []string{value}
 		}
-		for c.levelOf(t, i) < ignored && len(disagreements(a, b, t.Name, masked)) > 0 {
-			if c.levelOf(t, i) != structured || !c.learnFields(t, i, a, b) {
+		for c.levelOf(t, i) < ignored {
+			values := disagreements(a, b, t.Name, masked)
+			if len(values) == 0 {
+				break
+			}
+			isShort := func(value string) bool { return len(value) < minUniqueLength }
+			switch {
+			case c.levelOf(t, i) != structured:
 				c.learned[t.nameOf(i)]++
+			case c.learnFields(t, i, a, b):
+			case slices.ContainsFunc(values, isShort):
+				c.learned[t.nameOf(i)] = volatile
+			default:
+				c.learned[t.nameOf(i)] = unique
 			}
 		}
 	}
@@ -142,22 +161,20 @@ func (c *Comparer) maskField(name, value string) string {
 }
 
 // Opaque is a column that varies between serial runs in a way that cannot be compared, such as signed
-// session data. An update of it can be lost unseen.
+// session data, or a balance with interest. An update of it can be lost unseen.
 type Opaque struct {
 	*Table
 	Column string
-	Rows   int // that have got a new value in the run
+	Rows   int  // that have got a new value in the run
+	IsTime bool // it is a timestamp, which is compared, but not exactly
 }
 
-// OpaqueWrites returns the opaque columns that a run has written. Keys, numbers and times of
-// modification carry nothing that a second writer could lose, and do not count.
+// OpaqueWrites returns the opaque columns that a run has written.
 func (c *Comparer) OpaqueWrites(changes Changes) (all []Opaque) {
 	for _, change := range changes {
 		for i, column := range change.Columns {
-			name := strings.ToLower(column.Name)
-			if c.learned[change.nameOf(i)] < volatile || c.named[change.nameOf(i)] || c.named[change.Name] ||
-				column.Parent != "" || slices.Contains(change.Key, i) ||
-				strings.Contains(name, "updated") || strings.Contains(name, "modified") {
+			name := change.nameOf(i)
+			if c.learned[name] == exact || c.named[name] || c.named[change.Name] || slices.Contains(change.Key, i) {
 				continue
 			}
 			o, isOld := Opaque{Table: change.Table, Column: column.Name}, map[string]bool{}
@@ -165,8 +182,10 @@ func (c *Comparer) OpaqueWrites(changes Changes) (all []Opaque) {
 				isOld[row.at(i)] = true
 			}
 			for _, row := range change.Added {
-				_, isTime := parseTime(row.at(i))
-				if _, err := strconv.ParseFloat(row.at(i), 64); err != nil && !isTime && !isOld[row.at(i)] {
+				value := row.at(i)
+				_, isTime := parseTime(value)
+				o.IsTime = o.IsTime || isTime && c.learned[name] == structured
+				if !isOld[value] && (isTime || c.learned[name] > structured || c.hasOpaqueField(name, value)) {
 					o.Rows++
 				}
 			}
@@ -176,4 +195,13 @@ func (c *Comparer) OpaqueWrites(changes Changes) (all []Opaque) {
 		}
 	}
 	return all
+}
+
+func (c *Comparer) hasOpaqueField(column, document string) bool {
+	for path := range fieldsOf(document) {
+		if c.fields[column+path] > structured {
+			return true
+		}
+	}
+	return false
 }

@@ -36,6 +36,14 @@ func (t *Table) BareName() string { return t.Name[strings.LastIndexByte(t.Name, 
 
 func (t *Table) nameOf(column int) string { return t.Name + "." + t.Columns[column].Name }
 
+// keyOf returns the primary key of a row, which is "" if the table has none.
+func (t *Table) keyOf(row Row) (key string) {
+	for _, i := range t.Key {
+		key += row.at(i) + Null
+	}
+	return key
+}
+
 // Row holds the values of a row as text.
 type Row []string
 
@@ -103,13 +111,22 @@ func (all Changes) of(table string) Change {
 func (all Changes) TablesChangedSince(earlier Changes) (names []string) {
 	for _, c := range slices.Concat(all, earlier) {
 		now, then := all.of(c.Name), earlier.of(c.Name)
-		if len(now.Added) != len(then.Added) || len(now.Removed) != len(then.Removed) ||
-			subtract(now.Added, then.Added) != nil || subtract(now.Removed, then.Removed) != nil {
+		if !areSameRows(now.Added, then.Added) || !areSameRows(now.Removed, then.Removed) {
 			names = append(names, c.Name)
 		}
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+func areSameRows(a, b []Row) bool { return len(a) == len(b) && subtract(a, b) == nil }
+
+// TouchSameRows reports whether two runs have changed the same initial rows, and added equally many.
+func (all Changes) TouchSameRows(other Changes) bool {
+	return !slices.ContainsFunc(slices.Concat(all, other), func(c Change) bool {
+		a, b := all.of(c.Name), other.of(c.Name)
+		return len(a.Added) != len(b.Added) || !areSameRows(a.Removed, b.Removed)
+	})
 }
 
 // each calls f with 1 for each added row, and with -1 for each removed one.
@@ -180,6 +197,19 @@ func (d Difference) Names() (names []string) {
 		}
 	}
 	return names
+}
+
+// Columns returns the columns of the tables that differ, as far as they are the reason. changes are those
+// of the outcome.
+func (d Difference) Columns(changes Changes) (all []Opaque) {
+	for _, t := range d.Tables {
+		for i, differs := range t.Differs {
+			if differs {
+				all = append(all, Opaque{Table: t.Table, Column: t.Columns[i].Name, Rows: len(changes.of(t.Name).Added)})
+			}
+		}
+	}
+	return all
 }
 
 // TableNames returns the names of the tables that differ.

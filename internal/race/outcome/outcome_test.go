@@ -91,7 +91,7 @@ func TestTimestampsAndJSON(t *testing.T) {
 		}
 		serial := run(60 * day)
 		c.Learn("A", []Outcome{{Changes: serial}, {Changes: run(60 * day)}})
-		if d := c.CompareRows(run(60*day), serial); d != nil || c.OpaqueWrites(serial) != nil {
+		if d := c.CompareRows(run(60*day), serial); d != nil || c.OpaqueWrites(serial)[0].IsTime == (name == "JSON") {
 			t.Errorf("%s: equal distances differ in %v", name, d)
 		}
 		for _, distance := range []time.Duration{0, 30 * day, 60*day + time.Minute} {

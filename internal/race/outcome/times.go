@@ -53,6 +53,21 @@ func (d *distances) of(value string) string {
 	return value
 }
 
+// maxUnseenExtension bounds the time that can be added to a timestamp without a change of its class.
+const maxUnseenExtension = 5 * time.Second
+
+// MayExtendTime reports whether an assignment, which a client has sent at the given time, may add a little
+// to a timestamp that the client has read: it adds to a literal time, or that time is in the near future.
+func MayExtendTime(assignment string, sentAt time.Time) bool {
+	_, value, _ := strings.Cut(assignment, "=")
+	literal, rest := strings.Trim(value, " ()"), ""
+	if pieces := strings.SplitN(value, "'", 3); len(pieces) == 3 {
+		literal, rest = pieces[1], pieces[2]
+	}
+	t, isTime := parseTime(literal)
+	return isTime && (strings.Contains(rest, "+") || t.After(sentAt) && t.Sub(sentAt) < maxUnseenExtension)
+}
+
 // timeLayouts has the forms of PostgreSQL, ISO 8601 and HTTP. A fraction of a second may follow.
 var timeLayouts = []string{
 	"2006-01-02 15:04:05Z07", "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05Z0700",

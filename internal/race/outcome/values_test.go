@@ -137,3 +137,15 @@ func TestMapFields(t *testing.T) {
 		}
 	}
 }
+
+func TestAssignmentsThatMayExtendATime(t *testing.T) {
+	for assignment, want := range map[string]bool{
+		"t = now()": false, "t = '2026-05-01 12:00:00+00'": false, "t = '2026-05-15 12:00:00+00'::timestamptz": false,
+		"t = '2026-05-01 12:00:00.3+00'": true, "t = 1777636800300": true, "t = now() + '1 s'": false,
+		"t = '2026-05-01 11:00:00+00'::timestamptz + '1 s'": true,
+	} {
+		if MayExtendTime(assignment, time.Unix(1777636800, 0)) != want {
+			t.Errorf("%s: want %t", assignment, want)
+		}
+	}
+}

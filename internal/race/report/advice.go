@@ -37,8 +37,11 @@ func (f *Finding) explain() (summary, fix string) {
 		return "the rows are right, but " + name + " reads after its last write, and its answer depends on " +
 			"another command's write.", f.adviseOnLateRead()
 	case Overwrite:
-		return fmt.Sprintf("both commands read %s.%s and overwrite it. Its value varies between runs, so a "+
-			"lost update cannot be seen.", f.Opaque.Name, f.Opaque.Column), f.usageOf(f.Opaque.Table).adviseOnRow()
+		return f.explainOverwrite()
+	case Queue:
+		return "no serial order has this outcome, and the workers may have done more than divide their jobs.",
+			"SKIP LOCKED protects only the rows that it claims. If a worker also depends on other rows, as for " +
+				"a limit on running jobs, take a common lock first, such as pg_advisory_xact_lock."
 	case Partial:
 		return name + " fails after a fault, and leaves only some of its commits.",
 			"Make the writes one transaction, or make it safe to run the command again."
@@ -46,7 +49,20 @@ func (f *Finding) explain() (summary, fix string) {
 		return f.explainFault()
 	}
 	pattern, fix := f.racePattern()
+	if pattern != "" {
+		pattern += "; "
+	}
 	return pattern + "no serial order has this outcome.", fix
+}
+
+func (f *Finding) explainOverwrite() (summary, fix string) {
+	name, column := search.Name(f.Command), f.Opaque.Name+"."+f.Opaque.Column
+	if f.Schedule.Fault != "" {
+		return "after a fault, " + name + " updates " + column + " again. Its value varies between runs, so a " +
+			"doubled update cannot be seen.", fixIdempotency
+	}
+	return name + " reads " + column + " and overwrites it, although another command has written it in between. " +
+		"Its value varies between runs, so a lost update cannot be seen.", f.usageOf(f.Opaque.Table).adviseOnRow()
 }
 
 func (f *Finding) adviseOnInvariant() (fix string) {
@@ -72,10 +88,10 @@ func (f *Finding) adviseOnLateRead() (fix string) {
 		case e.Request.Command != f.Command:
 		case rows > 0:
 			write, fix = st, ""
-		case write != nil && write.HasName("update") && !slices.ContainsFunc(aggregates, st.HasName) &&
-			slices.ContainsFunc(f.Changes, func(c outcome.Change) bool {
-				return st.HasName(c.BareName()) && write.HasName(c.BareName())
-			}):
+		case write == nil || !write.HasName("update") || slices.ContainsFunc(gate.Aggregates, st.HasName):
+		case slices.ContainsFunc(f.Changes, func(c outcome.Change) bool {
+			return st.HasName(c.BareName()) && write.HasName(c.BareName())
+		}):
 			fix = "If the answer must be the value that the UPDATE has made, take it from RETURNING."
 		}
 	}
@@ -146,28 +162,38 @@ func (f *Finding) explainError() (summary, fix string) {
 		search.Name(f.Command), err.Code, phrase.Cut(errorText(err), 100)), fix
 }
 
-// racePattern guesses the textbook name of a race, followed by a semicolon. The tables that differ
-// come first, but the cause can be in one that ends up right.
+// racePattern guesses the textbook name of a race. The tables that differ come first, but the cause can be
+// in one that ends up right.
 func (f *Finding) racePattern() (name, fix string) {
 	for _, t := range f.Difference.Tables {
 		u := f.usageOf(t.Table)
+		changesOtherRows := t.HasMoreChanges || u.isInOneStatement && len(t.Got) > 1
+		if f.Kind == Invariant { // Want has the initial rows
+			changesOtherRows = len(t.Want) > 1
+		}
 		switch {
-		case u.isReadThenUpdated() && t.HasMoreChanges && f.Kind != Invariant,
-			u.isReadThenUpdated() && f.Kind == Invariant && len(t.Want) > 1:
-			return "write skew; ", u.adviseOnSkew()
+		case u.insertsDeletedRow() && len(t.Got) >= len(t.Want):
+			return "deleted row inserted again", "Let the save only update, and take an UPDATE of no rows for a " +
+				"deletion. Or read the row with SELECT ... FOR UPDATE, in the transaction that saves it."
+		case u.isReadThenUpdated() && changesOtherRows:
+			return "write skew", u.adviseOnSkew()
 		case u.isReadThenUpdated():
-			return "lost update; ", u.adviseOnRow()
+			return "lost update", u.adviseOnRow()
 		case u.readers&u.inserters != 0 && len(t.Got) > len(t.Want):
-			name, fix = "check, then insert; ", u.adviseOnInsert(t.Table)
+			name, fix = "check, then insert", u.adviseOnInsert(t.Table)
 		}
 	}
 	for _, c := range f.Changes {
-		if u := f.usageOf(c.Table); name == "" && u.isReadThenUpdated() {
-			return "lost update; ", u.adviseOnRow()
+		if u := f.usageOf(c.Table); name == "" && f.damagesRows() && u.isReadThenUpdated() {
+			return "lost update", u.adviseOnRow()
 		}
 	}
-	if f.Difference.Tables != nil || f.Difference.Answers == nil || f.countTxns(f.Command) > 0 {
+	switch {
+	case f.damagesRows() || f.Difference.Answers == nil:
 		return name, fix
+	case f.countTxns(f.Command) > 0:
+		return "stale answer", "The rows are right. If the answer must be current, take it from RETURNING, or " +
+			"read with SELECT ... FOR UPDATE in the transaction that writes."
 	}
 	var advice []string
 	if f.countReads(f.Command) > 1 {
@@ -178,7 +204,7 @@ func (f *Finding) racePattern() (name, fix string) {
 			advice = append(advice, fixOneTxn)
 		}
 	}
-	return "inconsistent read; ", strings.Join(advice, " ")
+	return "inconsistent read", strings.Join(advice, " ")
 }
 
 // countTxns returns how many transactions of a command write.

@@ -15,7 +15,7 @@ import (
 const (
 	maxTables     = 6
 	maxRows       = 4 // of a table
-	maxColumns    = 8 // of a row
+	maxColumns    = 8 // of a row that is missing or extra
 	maxValueWidth = 40
 )
 
@@ -30,21 +30,21 @@ func (w *writer) differences(f *Finding) {
 	case f.Kind == Invariant:
 		w.paragraph("The run has changed these rows:")
 		wantLabel = "    before    "
+	case f.Kind == Overwrite:
+		w.paragraph("The values of " + f.Opaque.Name + "." + f.Opaque.Column + " cannot be compared exactly.")
 	case f.Schedule.Fault != "":
 		w.paragraph("Compared with the run without a fault:")
 		wantLabel = "    normal    "
 	case f.Kind == Error, f.Kind == Conflict:
 		w.paragraph("The rows are right for a run without " + search.Name(f.Command) + ".")
 		d.Tables = nil
-	case f.Kind == Overwrite:
-		w.paragraph("What can be compared is as in a serial run.")
 	case f.IsByClaims:
 		w.paragraph("Compared with a run in which the workers take one job after another:")
 	default:
 		w.paragraph("Compared with the nearest serial order (" + orderText(f.Nearest) + "):")
 	}
 	for _, t := range d.Tables[:min(len(d.Tables), maxTables)] {
-		w.tableDifference(t, wantLabel)
+		w.tableDifference(t, wantLabel, f.decisiveValues())
 	}
 	if len(d.Tables) > maxTables {
 		w.labelled(cells.Plain, "  ", "and rows of "+phrase.And(d.TableNames()[maxTables:]))
@@ -105,10 +105,14 @@ func hasComparedKey(t outcome.TableDifference) bool {
 
 func keyText(t outcome.TableDifference, row outcome.Row) string { return rowText(t, row, t.Key, nil) }
 
-func (w *writer) tableDifference(t outcome.TableDifference, wantLabel string) {
+func (w *writer) tableDifference(t outcome.TableDifference, wantLabel string, d decisive) {
 	pairs := pairRows(t)
 	for _, p := range pairs[:min(len(pairs), maxRows)] {
 		heading, columns := t.Name, shownColumns(t, p)
+		if (p.got == nil || p.want == nil) && len(columns) > maxColumns {
+			isMinor := func(i int) bool { return i >= maxColumns/2 && !d.has(t.Columns[i].Name) }
+			columns = append(slices.DeleteFunc(columns, isMinor), len(t.Columns))
+		}
 		if p.got != nil && p.want != nil && t.Key != nil && keyText(t, p.got) == keyText(t, p.want) {
 			heading += " (" + keyText(t, p.got) + ")"
 		}
@@ -143,47 +147,69 @@ func rowText(t outcome.TableDifference, row outcome.Row, columns []int, other ou
 		return "no such row"
 	}
 	var parts []string
-	for n, i := range columns {
-		if n == maxColumns || i >= len(row) {
+	for _, i := range columns {
+		if i >= len(row) {
 			parts = append(parts, "…")
 			break
 		}
-		value := row[i]
+		value := phrase.Cut(row[i], maxValueWidth)
 		if i < len(other) {
-			value = fromDifference(value, other[i], maxValueWidth)
+			value = abridge(row[i], maxValueWidth, other[i])
 		}
 		switch {
 		case row[i] == outcome.Null:
 			value = "NULL"
 		case value == "" || strings.ContainsAny(value, " ,") || value == "NULL":
-			value = "'" + phrase.Cut(value, maxValueWidth) + "'"
-		default:
-			value = phrase.Cut(value, maxValueWidth)
+			value = "'" + value + "'"
 		}
 		parts = append(parts, t.Columns[i].Name+" = "+value)
 	}
 	return strings.Join(parts, ", ")
 }
 
-// fromDifference drops the start of a text that is longer than width, up to just before its first
-// difference from other.
-func fromDifference(text, other string, width int) string {
-	const context = 12
-	n := 0
-	for n < min(len(text), len(other)) && text[n] == other[n] {
-		n++
+// abridge shortens a text that is wider than width. It keeps each word that one of the other versions
+// lacks after the same word, with its neighbours, and the last word.
+func abridge(text string, width int, versions ...string) string {
+	const neighbours, maxWidth = 2, 1000
+	if phrase.Width(text) <= width || len(versions) == 0 {
+		return cutMiddle(text, maxWidth)
 	}
-	if max(len(text), len(other)) <= width || n <= width/2 || text == other {
-		return text
+	words := outcome.Words(text)
+	isKept := make([]bool, len(words))
+	for _, version := range versions {
+		pairs, previous := map[[2]string]int{}, ""
+		for _, word := range outcome.Words(version) {
+			pairs[[2]string{previous, word}]++
+			previous = word
+		}
+		previous = ""
+		for i, word := range words {
+			pairs[[2]string{previous, word}]--
+			if pairs[[2]string{previous, word}] < 0 || i == len(words)-1 {
+				for k := max(i-neighbours, 0); k < min(i+neighbours, len(words)); k++ {
+					isKept[k] = true
+				}
+			}
+			previous = word
+		}
 	}
-	return "…" + strings.ToValidUTF8(text[max(n-context, 0):], "")
+	var b strings.Builder
+	for i, word := range words {
+		end := strings.Index(text, word) + len(word)
+		if isKept[i] {
+			b.WriteString(text[:end])
+		} else if i == 0 || isKept[i-1] {
+			b.WriteString("…")
+		}
+		text = text[end:]
+	}
+	return cutMiddle(b.String()+text, maxWidth)
 }
 
-// answerTexts shows two answers, in about width cells each.
+// answerTexts shows two answers, abridged if they are wider than width.
 func answerTexts(a, b *outcome.Answer, width int) (string, string) {
 	show := func(own, other *outcome.Answer) string {
-		text := strings.Join(strings.Fields(own.Stdout), " ")
-		text = phrase.Cut(fromDifference(text, strings.Join(strings.Fields(other.Stdout), " "), width), width)
+		text := abridge(strings.Join(strings.Fields(own.Stdout), " "), width, other.Stdout)
 		switch {
 		case text == "":
 			return fmt.Sprint("no output, exit code ", own.Code)

@@ -4,7 +4,6 @@ package report
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"fmt"
 	"iter"
 	"slices"
@@ -14,7 +13,6 @@ import (
 	"conclave/internal/race/gate"
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/search"
-	"conclave/internal/text/lazy"
 	"conclave/internal/text/phrase"
 )
 
@@ -31,10 +29,11 @@ const (
 	Partial   Kind = "partial"
 	Answer    Kind = "answer"
 	Overwrite Kind = "overwrite"
+	Queue     Kind = "queue"
 )
 
 // kinds lists all kinds. Those from the index firstWarning on are warnings.
-var kinds = []Kind{Race, Fault, Invariant, Error, Conflict, Partial, Answer, Overwrite}
+var kinds = []Kind{Race, Fault, Invariant, Error, Conflict, Partial, Answer, Overwrite, Queue}
 
 const firstWarning = 3
 
@@ -50,6 +49,8 @@ func (k Kind) noun() string {
 		return "partial failure"
 	case Answer:
 		return "answer difference"
+	case Queue:
+		return "queue difference"
 	}
 	return string(k)
 }
@@ -88,8 +89,7 @@ func Statements(events []Event) iter.Seq2[Event, *gate.Statement] {
 
 // Finding is a run that has gone wrong.
 type Finding struct {
-	ID       string // see Identify
-	cause    string
+	identity
 	Kind     Kind
 	Schedule search.Schedule
 	Run      int // the number of the run that has found it
@@ -97,9 +97,10 @@ type Finding struct {
 	Changes  outcome.Changes
 	// Difference compares the outcome with that of the serial order Nearest. For an invariant it
 	// compares the rows with the initial state.
-	Difference outcome.Difference
-	Nearest    search.Schedule
-	IsByClaims bool // instead, with the run in which workers take one job after another
+	Difference     outcome.Difference
+	Nearest        search.Schedule
+	IsByClaims     bool // instead, with the run in which workers take one job after another
+	HasExtraWrites bool // the run has written more rows than that one
 
 	Command     int             // the command that has got an error or a fault, or whose answer differs
 	Cause       *gate.Statement // for an error or a conflict, the statement that has failed
@@ -109,24 +110,6 @@ type Finding struct {
 	OtherFaults []string        // the other kinds of fault that have the same effect
 	Invariant   string
 	Opaque      outcome.Opaque // for an overwrite
-}
-
-var port = lazy.Regexp(`:\d{2,5}\b`)
-
-// Identify sets the ID, from the kind, the commands that take part, and what tells the finding from
-// others of those. It depends neither on the schedule nor on the order of the commands or their ports.
-func (f *Finding) Identify(commands, cause []string) {
-	var present []string
-	for command, line := range commands {
-		if f.Schedule.Commands().Has(command) {
-			present = append(present, line)
-		}
-	}
-	normalize := func(list []string) string {
-		return port().ReplaceAllString(strings.Join(slices.Sorted(slices.Values(list)), "\x00"), "")
-	}
-	f.cause = normalize(cause)
-	f.ID = fmt.Sprintf("%s-%.4x", f.Kind, sha256.Sum256([]byte(normalize(present)+"\x01"+f.cause)))
 }
 
 // Serial is what a command has done in a serial run.

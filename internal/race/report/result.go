@@ -36,6 +36,11 @@ func (p *Policy) AddFailOn(list string) error {
 
 func (p *Policy) accepts(f located) bool { return slices.Contains(p.Accept, f.ID) }
 
+// MayPass reports whether a finding is a warning, or may be accepted.
+func (p *Policy) MayPass(f *Finding) bool {
+	return !p.fails(located{Finding: f}) || slices.ContainsFunc(p.Accept, f.hasCoarseID)
+}
+
 // isWarning reports whether a finding does not fail, even if it is not accepted.
 func (p *Policy) isWarning(f located) bool {
 	return f.Kind.IsWarning() && !p.Strict && !slices.Contains(p.FailOn, string(f.Kind))
@@ -60,6 +65,7 @@ type located struct {
 }
 
 // findings returns those of all reports: first the failing ones, then warnings, then accepted ones.
+// Within each of those groups, damaged rows come before wrong answers.
 func (r *Result) findings() (all []located) {
 	for _, report := range r.Reports {
 		for i := range report.Findings {
@@ -67,7 +73,17 @@ func (r *Result) findings() (all []located) {
 		}
 	}
 	rank := func(f located) int {
-		return slices.Index([]bool{r.fails(f) && !f.Kind.IsWarning(), !r.accepts(f), true}, true)
+		switch {
+		case r.accepts(f):
+			return 4
+		case f.Kind.IsWarning() && f.damagesRows():
+			return 2
+		case f.Kind.IsWarning():
+			return 3
+		case f.damagesRows():
+			return 0
+		}
+		return 1
 	}
 	slices.SortStableFunc(all, func(a, b located) int { return rank(a) - rank(b) })
 	return all
@@ -101,15 +117,6 @@ func (r *Result) Failures() string {
 		}
 	}
 	return strings.TrimSpace(strings.Join(append(texts, r.Failure), "\n"))
-}
-
-// NoteUnusedIDs adds a note for each accepted ID that no finding has.
-func (r *Result) NoteUnusedIDs() {
-	for _, id := range r.Accept {
-		if !slices.ContainsFunc(r.findings(), func(f located) bool { return f.ID == id }) {
-			r.Notes = append(r.Notes, "The accepted ID "+id+" matches no finding of this search.")
-		}
-	}
 }
 
 // notes returns those of all reports, each once.

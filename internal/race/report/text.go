@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"io"
 	"runtime"
 	"slices"
@@ -74,48 +75,49 @@ func (r *Result) Text(width int, hasColour bool) string {
 	return w.String()
 }
 
-// findings writes those that are not accepted. Of equal ones, only the first is written in full.
+// findings writes those that are not accepted: a line for each cause, and then each cause in full.
 func (w *writer) findings(r *Result, all []located) {
-	all = slices.DeleteFunc(slices.Clone(all), r.accepts)
+	causes := groupByCause(slices.DeleteFunc(slices.Clone(all), r.accepts))
+	labels := make([]string, len(causes))
+	rule := func() { w.line("\n" + w.paint(cells.Dim, strings.Repeat("─", w.width))) }
+	if len(causes) > 1 {
+		for i, c := range causes {
+			labels[i] = fmt.Sprintf("%d. ", i+1)
+			w.headline(r, labels[i], c)
+		}
+		rule()
+	}
 	var previous located
-	for len(all) > 0 {
-		first, equal := all[0], []located(nil)
-		all = slices.DeleteFunc(all[1:], func(f located) bool {
-			if f.isLike(first) {
-				equal = append(equal, f)
-			}
-			return f.isLike(first)
-		})
-		w.finding(r, first, previous.in == first.in && previous.Schedule.String() == first.Schedule.String())
-		for _, f := range equal {
+	for i, c := range causes {
+		first := c[0]
+		w.finding(r, labels[i], first, previous.in == first.in && previous.Schedule.String() == first.Schedule.String())
+		for _, f := range c[1:] {
 			w.labelled(cells.Heading, "Also: ", f.ID+", "+f.distinction(first)+".")
 		}
-		w.line("")
-		w.line(w.paint(cells.Dim, strings.Repeat("─", w.width)))
+		rule()
 		previous = first
 	}
 }
 
-// isLike reports whether two findings probably have one cause.
-func (f located) isLike(other located) bool {
-	switch {
-	case f.Kind != other.Kind:
-		return false
-	case f.Kind == Error:
-		return f.Cause.Err.Code == other.Cause.Err.Code && (f.in == other.in || f.Cause.Shape() == other.Cause.Shape())
-	case f.Kind == Conflict:
-		return f.in == other.in || f.Cause.Shape() == other.Cause.Shape()
-	case f.Kind == Partial: // the same command, or the same first commits, as of a login
-		return slices.Equal(f.titles(), other.titles()) ||
-			slices.Equal(f.Changes.TablesChangedSince(nil), other.Changes.TablesChangedSince(nil))
-	case f.Kind == Answer:
-		return f.in == other.in || f.in.Title(f.Command) == other.in.Title(other.Command)
-	case f.Kind == Race && f.in == other.in:
-		own, others := f.Difference.TableNames(), other.Difference.TableNames()
-		return own == nil && others == nil ||
-			slices.ContainsFunc(own, func(name string) bool { return slices.Contains(others, name) })
+// heading returns the kind of a finding as it is written, and its colour.
+func (r *Result) heading(f located) (cells.Tone, string) {
+	if r.isWarning(f) {
+		return cells.Doubt, string(f.Kind) + " (warning): "
 	}
-	return f.Kind != Race && f.cause == other.cause
+	return cells.Bad, string(f.Kind) + ": "
+}
+
+// headline writes one line about the findings of a cause.
+func (w *writer) headline(r *Result, label string, findings []located) {
+	first, more := findings[0], ""
+	if len(findings) > 1 {
+		more = fmt.Sprintf(" (+%d)", len(findings)-1)
+	}
+	tone, kind := r.heading(first)
+	width := w.width - len(label+kind+more)
+	subject := phrase.Cut(oneLine(first.subject()), width*2/3)
+	commands := cutMiddle(oneLine(strings.Join(slices.Compact(first.titles()), " + ")), width-phrase.Width(subject)-2)
+	w.line(w.paint(tone, label+kind) + subject + "; " + commands + more)
 }
 
 // distinction says how a finding differs from one that it is like.
@@ -124,25 +126,22 @@ func (f located) distinction(first located) string {
 	if !slices.Equal(f.titles(), first.titles()) {
 		text += " of " + cutMiddle(strings.Join(f.titles(), " + "), 50)
 	}
-	if names := f.Difference.Names(); names != nil && !slices.Equal(names, first.Difference.Names()) {
+	if names := f.valueNames(); names != nil && !slices.Equal(names, first.valueNames()) {
 		text += ", with other values of " + phrase.And(names)
 	}
 	return text
 }
 
 // finding writes a finding. hasSameRun says that the previous one has shown its run.
-func (w *writer) finding(r *Result, f located, hasSameRun bool) {
+func (w *writer) finding(r *Result, label string, f located, hasSameRun bool) {
 	summary, fix := f.explain()
-	if r.isWarning(f) {
-		w.labelled(cells.Doubt, string(f.Kind)+" (warning): ", summary)
-	} else {
-		w.labelled(cells.Bad, string(f.Kind)+": ", summary)
-	}
+	tone, kind := r.heading(f)
+	w.labelled(tone, label+kind, summary)
 	w.line("")
 	if hasSameRun {
 		w.paragraph("The schedule is the one above.")
 	} else {
-		w.timeline(f.in.titles(), f.Events, f.decisiveColumns())
+		w.timeline(f.in.titles(), f.Events, f.decisiveValues())
 		w.differences(f.Finding)
 	}
 	w.line("")

@@ -77,8 +77,8 @@ func omission(actor, count int, noun string) timeline.Row {
 // command. If a command runs alone, its writes matter too.
 func matters(e Event, all []Event) bool {
 	r := e.Request
-	if e.Kind != Runs || r.Err != nil || r.Before != nil || len(r.Statements) != 1 ||
-		r.Statements[0].EndsTxn() {
+	controlsTxn := r.Before != nil || len(r.Statements) != 1 || r.Statements[0].EndsTxn()
+	if controlsTxn || e.Kind != Runs || r.Err != nil {
 		return true
 	}
 	isOther := func(other Event) bool { return other.Request.Command != r.Command }
@@ -115,6 +115,9 @@ func rowsOf(e Event, actor int, d decisive) (rows []timeline.Row) {
 	for i, st := range statements {
 		row := timeline.Row{Actor: actor, Kind: kindOf(st), Text: displaySQL(st, d), Result: resultText(st, d)}
 		isLast := i == len(statements)-1 || st.Err != nil
+		if e.Request.IsImplicitCommit() {
+			row.Text = "(commits)"
+		}
 		switch {
 		case e.Kind == Resumes && !isLast:
 			continue
@@ -200,10 +203,16 @@ var (
 		`^(?:(\d{4}-\d\d-\d\d)[ T][\d:]{8}\.\d.*|([\da-f]{8})(?:-[\da-f]{4}){4}[\da-f]{8})$`)
 )
 
-// shortenLiterals cuts long strings, timestamps and UUIDs, and lets a line break after each comma.
-func shortenLiterals(text string) string {
+// shortenLiterals cuts long strings, timestamps and UUIDs, unless they are decisive values. It lets a line
+// break after each comma.
+func (d decisive) shortenLiterals(text string) string {
 	return literalOrComma().ReplaceAllStringFunc(text, func(match string) string {
 		value := literalOrComma().FindStringSubmatch(match)[1]
+		for _, values := range d {
+			if match[0] != ',' && slices.Contains(values, value) {
+				return "'" + abridge(value, maxDecisiveWidth, values...) + "'"
+			}
+		}
 		switch start := generatedValue().FindStringSubmatch(value); {
 		case match[0] == ',':
 			return ", "

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/race/gate"
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/search"
 )
@@ -12,13 +13,13 @@ import (
 // its own.
 type usage struct {
 	readers, inserters, updaters search.Set
+	deleters                     search.Set // they count as updaters too
 	// Of the readers, these have found a row there, and these have locked it until their write.
 	finders, lockers search.Set
 	hasEarlyUnlock   bool // the transaction of a FOR UPDATE has ended before the write
 	isSplit          bool // a command's latest read and its write are in different transactions
+	isInOneStatement bool // the read is a part of the write
 }
-
-var aggregates = []string{"count", "sum", "min", "max", "avg", "exists"}
 
 func (f *Finding) usageOf(t *outcome.Table) (u usage) {
 	var readIn, lockedIn [search.MaxCommands]int // the transactions
@@ -27,18 +28,26 @@ func (f *Finding) usageOf(t *outcome.Table) (u usage) {
 		command, txn := e.Request.Command, e.Request.Txn
 		rows, _ := st.Changed()
 		isFirstWrite := !(u.inserters | u.updaters).Has(command)
-		switch {
-		case e.Kind == Waits || !st.HasName(t.BareName()):
+		if e.Kind == Waits || !st.HasName(t.BareName()) {
 			continue
+		}
+		if st.ReadsUnlocked && isFirstWrite && !u.readers.Has(command) {
+			u.readers, u.finders, readIn[command] = u.readers.With(command), u.finders.With(command), txn
+			u.isInOneStatement = true
+		}
+		switch {
 		case rows > 0 && strings.HasPrefix(st.Tag, "INSERT"):
 			u.inserters = u.inserters.With(command)
+		case rows > 0 && strings.HasPrefix(st.Tag, "DELETE"):
+			u.deleters = u.deleters.With(command)
+			fallthrough
 		case rows > 0:
 			u.updaters = u.updaters.With(command)
 		case st.IsRead() && isFirstWrite:
 			u.readers, readIn[command] = u.readers.With(command), txn
 			// An aggregate has a result even if the table is empty.
 			if st.RowCount > 0 &&
-				(!slices.ContainsFunc(aggregates, st.HasName) || slices.ContainsFunc(f.Changes, hadRows)) {
+				(!slices.ContainsFunc(gate.Aggregates, st.HasName) || slices.ContainsFunc(f.Changes, hadRows)) {
 				u.finders = u.finders.With(command)
 			}
 			if st.HasLockingClause() {
@@ -61,11 +70,26 @@ func (u usage) isReadThenUpdated() bool {
 	return u.finders&u.updaters != 0 && u.updaters&(u.updaters-1) != 0
 }
 
+// insertsDeletedRow reports whether a command has found a row, and has inserted after another's DELETE.
+func (u usage) insertsDeletedRow() bool {
+	return u.deleters != 0 && u.finders&u.inserters&^u.deleters != 0
+}
+
+// caveat returns what must be said first if the check and the write are one statement.
+func (u usage) caveat() string {
+	if u.isInOneStatement {
+		return "One statement is not enough, since it does not see a write that has yet to commit. "
+	}
+	return ""
+}
+
 func (u usage) adviseOnRow() string {
 	const orAtomic = " Or check and change it in one UPDATE ... WHERE, and test the number of rows."
 	switch {
 	case u.finders&u.updaters&^u.lockers == 0:
 		return ""
+	case u.isInOneStatement:
+		return u.adviseOnSkew()
 	case u.hasEarlyUnlock:
 		return "The lock of FOR UPDATE ends with its transaction. Read and update the row between one BEGIN " +
 			"and its COMMIT."
@@ -88,7 +112,7 @@ func (u usage) adviseOnSkew() string {
 	if u.isSplit {
 		where = ", in the transaction that writes"
 	}
-	return "Lock all the rows that the decision rests on with SELECT ... FOR UPDATE" + where + ". Or " +
+	return u.caveat() + "Lock all the rows that the decision rests on with SELECT ... FOR UPDATE" + where + ". Or " +
 		u.orSerializable()
 }
 
@@ -98,6 +122,7 @@ func (u usage) adviseOnInsert(t *outcome.Table) string {
 	if u.lockers != 0 || u.hasEarlyUnlock {
 		fix = "FOR UPDATE cannot lock a row that does not exist yet. " + fix
 	}
+	fix = u.caveat() + fix
 	for _, c := range t.Columns {
 		if c.Parent != "" && !u.isSplit {
 			return fix + "first lock the row of " + c.Parent[:strings.LastIndexByte(c.Parent, '.')] +

@@ -9,22 +9,47 @@ import (
 	"conclave/internal/race/outcome"
 	"conclave/internal/sql/types"
 	"conclave/internal/text/lazy"
-	"conclave/internal/text/phrase"
 )
 
 const (
 	// maxListed is the length from which a row, or a SET clause, shows only its decisive columns.
 	maxListed = 4
-	// maxDecisiveWidth is the width from which a value of such a column is cut.
+	// maxDecisiveWidth is the width from which a value of such a column is abridged.
 	maxDecisiveWidth = 60
+	// maxVersions is the number of other values with which such a value is compared.
+	maxVersions = 16
 )
 
-// decisive lists the columns whose values a timeline must show, however long the statement is.
-type decisive []string
+// decisive has the columns whose values a timeline must show, however long the statement is. With each
+// are its values before and after the run, and in the serial run.
+type decisive map[string][]string
+
+func (f *Finding) decisiveValues() decisive {
+	d := decisive{}
+	for _, column := range f.decisiveColumns() {
+		d[column] = nil
+	}
+	add := func(t *outcome.Table, rows ...[]outcome.Row) {
+		for _, row := range slices.Concat(rows...) {
+			for i, c := range t.Columns[:min(len(t.Columns), len(row))] {
+				if values, ok := d[c.Name]; ok && len(values) < maxVersions && row[i] != outcome.Null {
+					d[c.Name] = append(values, row[i])
+				}
+			}
+		}
+	}
+	for _, t := range f.Difference.Tables {
+		add(t.Table, t.Got, t.Want)
+	}
+	for _, c := range f.Changes {
+		add(c.Table, c.Added, c.Removed)
+	}
+	return d
+}
 
 // decisiveColumns returns the columns in which the outcome differs, those by which a surplus row was
 // looked for, and those that the run has updated, other than with a timestamp or a UUID.
-func (f *Finding) decisiveColumns() (all decisive) {
+func (f *Finding) decisiveColumns() (all []string) {
 	for _, t := range f.Difference.Tables {
 		for i, differs := range t.Differs {
 			if differs && (f.Kind != Invariant || t.IsCompared[i]) {
@@ -49,8 +74,7 @@ func (f *Finding) decisiveColumns() (all decisive) {
 	if f.Kind == Overwrite {
 		all = append(all, f.Opaque.Column)
 	}
-	slices.Sort(all)
-	return slices.Compact(all)
+	return all
 }
 
 // checkedColumns returns the columns of a table that are in the conditions of the run's queries.
@@ -76,9 +100,17 @@ func IsAliasOf(column string) func(name string) bool {
 	}
 }
 
-func (d decisive) has(name string) bool {
-	return slices.ContainsFunc(d, func(column string) bool { return IsAliasOf(column)(name) })
+// columnOf returns the decisive column that a name stands for, or "".
+func (d decisive) columnOf(name string) (longest string) {
+	for column := range d {
+		if IsAliasOf(column)(name) && len(column) > len(longest) {
+			longest = column
+		}
+	}
+	return longest
 }
+
+func (d decisive) has(name string) bool { return d.columnOf(name) != "" }
 
 var (
 	// insertion matches an INSERT of one row whose values have no parentheses outside strings.
@@ -87,60 +119,72 @@ var (
 )
 
 // shortenInsert keeps the decisive columns of a long INSERT or, without any, the first that have a value.
+// It returns "" if it cannot tell the values apart.
 func (d decisive) shortenInsert(sql string) string {
 	parts := insertion().FindStringSubmatch(sql)
 	if parts == nil {
-		return sql
+		return ""
 	}
 	columns, values := listItem().FindAllString(parts[2], -1), listItem().FindAllString(parts[4], -1)
-	if len(columns) <= maxListed || len(columns) != len(values) {
-		return sql
+	if len(columns) != len(values) {
+		return ""
 	}
-	var keptColumns, keptValues string
-	hasDecisive, kept := slices.ContainsFunc(columns, d.has), 0
+	var keptColumns, keptValues []string
+	hasDecisive := slices.ContainsFunc(columns, d.has)
 	for i, column := range columns {
-		if d.has(column) || !hasDecisive && kept < maxListed-1 && values[i] != "DEFAULT" && values[i] != "NULL" {
-			keptColumns, keptValues, kept = keptColumns+column+", ", keptValues+values[i]+", ", kept+1
+		hasValue := values[i] != "DEFAULT" && values[i] != "NULL"
+		isSample := !hasDecisive && hasValue && len(keptColumns) < maxListed-1
+		if d.has(column) || isSample || len(columns) <= maxListed {
+			keptColumns, keptValues = append(keptColumns, column), append(keptValues, d.shortenValue(column, values[i]))
 		}
 	}
-	return parts[1] + keptColumns + "…" + parts[3] + keptValues + "…" + parts[5]
+	if len(keptColumns) < len(columns) {
+		keptColumns, keptValues = append(keptColumns, "…"), append(keptValues, "…")
+	}
+	return parts[1] + strings.Join(keptColumns, ", ") + parts[3] + strings.Join(keptValues, ", ") +
+		d.shortenAssignments(parts[5])
 }
 
-// shorten abbreviates a statement. Of a long SET clause it keeps only the decisive assignments.
+// shorten abbreviates a statement.
 func (d decisive) shorten(sql string) string {
-	sql = d.shortenInsert(timeline.ShortenSQL(sql))
+	sql = timeline.ShortenSQL(sql)
+	if short := d.shortenInsert(sql); short != "" {
+		return short
+	}
+	return d.shortenAssignments(sql)
+}
+
+// shortenAssignments keeps only the decisive assignments of a long SET clause.
+func (d decisive) shortenAssignments(sql string) string {
 	all := gate.Assignments(sql)
 	if !slices.ContainsFunc(all, func(a gate.Assignment) bool { return d.has(a.Column) }) {
-		return shortenLiterals(sql)
+		return d.shortenLiterals(sql)
 	}
 	var parts []string
 	for _, a := range all {
-		if text := sql[a.Start:a.End]; d.has(a.Column) {
-			parts = append(parts, shortenDecisive(text))
-		} else if len(all) <= maxListed {
-			parts = append(parts, shortenLiterals(text))
+		if d.has(a.Column) || len(all) <= maxListed {
+			parts = append(parts, d.shortenValue(a.Column, sql[a.Start:a.End]))
 		}
 	}
 	if len(parts) < len(all) {
 		parts = append(parts, "…")
 	}
-	return shortenLiterals(sql[:all[0].Start]) + strings.Join(parts, ", ") +
-		shortenLiterals(sql[all[len(all)-1].End:])
+	return d.shortenLiterals(sql[:all[0].Start]) + strings.Join(parts, ", ") +
+		d.shortenLiterals(sql[all[len(all)-1].End:])
 }
 
-// shortenDecisive cuts the strings in a text only if they are very long, and timestamps to seconds.
-func shortenDecisive(text string) string {
+// shortenValue shortens the strings in the text for a column. Of a decisive one it keeps all in which the
+// values of that column differ.
+func (d decisive) shortenValue(column, text string) string {
+	if !d.has(column) {
+		return d.shortenLiterals(text)
+	}
 	return literalOrComma().ReplaceAllStringFunc(text, func(match string) string {
 		value := literalOrComma().FindStringSubmatch(match)[1]
-		switch start := generatedValue().FindStringSubmatch(value); {
-		case match[0] == ',':
+		if match[0] == ',' {
 			return match
-		case start != nil && start[1] != "":
-			return "'" + value[:len("2006-01-02 15:04:05")] + "'"
-		case phrase.Width(value) > maxDecisiveWidth:
-			return "'" + cutMiddle(value, maxDecisiveWidth) + "'"
 		}
-		return "'" + value + "'"
+		return "'" + abridge(value, maxDecisiveWidth, d[d.columnOf(column)]...) + "'"
 	})
 }
 
@@ -151,11 +195,11 @@ func (d decisive) rowText(row []types.Value, columns []string) string {
 	for i, v := range row {
 		switch isDecisive := i < len(columns) && d.has(columns[i]); {
 		case isDecisive && isLong:
-			values = append(values, columns[i]+" = "+shortenDecisive(displayValue(v)))
+			values = append(values, columns[i]+" = "+d.shortenValue(columns[i], displayValue(v)))
 		case isDecisive:
-			values = append(values, shortenDecisive(displayValue(v)))
+			values = append(values, d.shortenValue(columns[i], displayValue(v)))
 		case !isLong && i < maxShownValues:
-			values = append(values, shortenLiterals(displayValue(v)))
+			values = append(values, d.shortenLiterals(displayValue(v)))
 		}
 	}
 	if len(row) == 1 {

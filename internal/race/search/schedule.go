@@ -71,7 +71,9 @@ func Parse(text string) (s Schedule, err error) {
 		kind, nth, _ := strings.Cut(fault, "@")
 		s.Fault = kind
 		s.Nth, err = strconv.Atoi(nth)
-		if err != nil || s.Nth < 1 || kind == "" || len(s.Segments) > 1 || s.Segments[0].Turns > 0 {
+		isValidFault := err == nil && s.Nth > 0 && kind != ""
+		runsAlone := len(s.Segments) == 1 && s.Segments[0].Turns == 0
+		if !isValidFault || !runsAlone {
 			return s, errSyntax
 		}
 	}

@@ -100,7 +100,8 @@ func (s *Search) Disagreement() string { return s.disagreement }
 func (n *node) newChild(command int, t *Turn) *node {
 	child := &node{parent: n, command: command, preemptions: n.preemptions}
 	child.started = n.started.With(command)
-	if n.parent != nil && command != n.command && t.Enabled.Has(n.command) && !t.IsForced {
+	isSwitch := n.parent != nil && command != n.command
+	if isSwitch && t.Enabled.Has(n.command) && !t.IsForced {
 		child.preemptions++
 	}
 	n.children[command] = child
@@ -110,8 +111,9 @@ func (n *node) newChild(command int, t *Turn) *node {
 // addCandidates adds the alternatives to taken, which is a child of n.
 func (s *Search) addCandidates(n, taken *node) {
 	for command := range s.classes {
-		if n.children[command] != nil || !taken.turn.Enabled.Has(command) || s.hasIdleTwin(n, command) ||
-			taken.turn.IsForced && command == n.command {
+		mustGiveWay := taken.turn.IsForced && command == n.command
+		canRun := taken.turn.Enabled.Has(command) && !mustGiveWay
+		if n.children[command] != nil || !canRun || s.hasIdleTwin(n, command) {
 			continue
 		}
 		c := n.newChild(command, taken.turn)

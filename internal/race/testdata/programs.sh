@@ -207,3 +207,84 @@ crash_app() {
 }
 log_in() { [ -s "$SCRATCH/pid" ] && sql "INSERT INTO mutex VALUES ('$$')" && echo $$ >"$SCRATCH/cookie"; }
 as_user() { sql "UPDATE accounts SET version = 1 WHERE '$(cat "$SCRATCH/cookie")' IN (SELECT name FROM mutex)"; }
+
+# The writes below are single statements, whose commit the gate holds.
+spend_if_funded() {
+    sql "UPDATE accounts SET balance = 0 WHERE id = $1 AND (SELECT sum(balance) FROM accounts) > 100 RETURNING id"
+}
+log_once() { sql "INSERT INTO log SELECT 'once' WHERE NOT EXISTS (SELECT FROM log WHERE entry = 'once' $1)"; }
+recolour() { sql "UPDATE marbles SET colour = '$2' WHERE colour = '$1'"; }
+
+# run_one starts a job unless one is running. $2 comes first in its transaction.
+run_one() {
+    sql "$2 UPDATE jobs SET worker = '$1' WHERE id IN (SELECT id FROM jobs WHERE worker IS NULL ORDER BY id
+        LIMIT greatest(0, 1 - (SELECT count(worker) FROM jobs)) FOR UPDATE SKIP LOCKED)"
+}
+
+# drain_and_total writes a total that is based on a read from before its first claim.
+drain_and_total() {
+    total=$(sql 'SELECT balance FROM accounts WHERE id = 1')
+    n=$(drain "$1" '' | wc -l)
+    sql "UPDATE accounts SET balance = $total + $n WHERE id = 1"
+}
+
+# drain_and_number takes the next number from the last row, whose lock does not cover a newer one.
+drain_and_number() {
+    drain "$1" 'SELECT entry AS last FROM log ORDER BY entry DESC LIMIT 1 FOR UPDATE \gset
+        INSERT INTO log VALUES (:'"'last'"' || 1);'
+}
+
+# add_unless_locked drops a deposit if the account is locked.
+add_unless_locked() {
+    printf '%s\n' 'BEGIN;' \
+        'SELECT max(id) AS id FROM (SELECT id FROM accounts WHERE id = 1 FOR UPDATE SKIP LOCKED) a \gset' \
+        '\if :{?id}' 'UPDATE accounts SET balance = balance + 1 WHERE id = 1;' '\endif' 'COMMIT;' | script
+}
+
+# The balance and the JSON field vary from run to run, as with interest.
+deposit() {
+    printf '%s\n' 'BEGIN;' "SELECT balance AS old FROM accounts WHERE id = 1 $1 \\gset" \
+        "UPDATE accounts SET balance = :old + 50 + $$ WHERE id = 1;" 'COMMIT;' | script
+}
+deposit_in_json() { edit 1 "coalesce(cart->>'sum', '0') AS old" "cart = jsonb_build_object('sum', :old + $$)"; }
+throttle() { edit 1 'greatest(paid_until, now()) AS until' "paid_until = :'until'::timestamptz + interval '0.2 s'"; }
+rotate_session() { sql "UPDATE profiles SET session = 'signed:$$:token' WHERE id = 1"; }
+save_profile() { edit 1 session "session = :'session', paid_until = '2030-01-01'"; }
+
+# These take the largest ID for that of their own order.
+remember_order() {
+    sql "INSERT INTO orders (account) VALUES ($1)"
+    sql "UPDATE accounts SET version = ${2-(SELECT max(id) FROM orders)} WHERE id = $1"
+}
+remember_own_order() { remember_order "$1" "(SELECT max(id) FROM orders WHERE account = $1)"; }
+show_order() { sql 'INSERT INTO orders (account) VALUES (1)' && sql "SELECT 'order #' || max(id) FROM orders"; }
+
+# count_fields loses updates of the fields that $LOSES names.
+count_fields() {
+    for field in $LOSES; do
+        n=$(sql "SELECT coalesce(cart->>'$field', '0') FROM profiles WHERE id = 1")
+        sql "UPDATE profiles SET cart = cart || '{\"$field\": $((n + 1))}' WHERE id = 1"
+    done
+}
+
+# save_whole writes as an ORM does that inserts a row if it cannot update it.
+save_whole() {
+    [ -n "$(sql 'SELECT id FROM jobs WHERE id = 1')" ] || exit
+    [ -n "$(sql "UPDATE jobs SET worker = 'w' WHERE id = 1 RETURNING id")" ] || sql "INSERT INTO jobs VALUES (1, 'w')"
+}
+
+# set_and_show sets the column $1, and prints the row as it believes it to be.
+set_and_show() {
+    old=$(sql 'SELECT balance + version FROM accounts WHERE id = 1')
+    sql "UPDATE accounts SET $1 = 7 WHERE id = 1" && echo "$old"
+}
+
+# refresh_total is correct, and prints a value that would vary if the view were not restored.
+refresh_total() {
+    sql 'SELECT pg_advisory_xact_lock(1); SELECT * FROM totals; UPDATE accounts SET balance = balance + 1;
+        REFRESH MATERIALIZED VIEW totals; REFRESH MATERIALIZED VIEW later'
+}
+without_triggers() { sql "ALTER TABLE members DISABLE TRIGGER USER; $1; ALTER TABLE members ENABLE TRIGGER USER"; }
+lose_without_triggers() {
+    without_triggers "UPDATE members SET score = $(sql 'SELECT score FROM members WHERE id = 3') + 1 WHERE id = 3"
+}

@@ -20,3 +20,6 @@ INSERT INTO jobs VALUES (1), (2);
 
 CREATE TABLE profiles (id int PRIMARY KEY, paid_until timestamptz, cart jsonb, session text, updated_at timestamptz);
 INSERT INTO profiles VALUES (1, NULL, '{"items": []}', 'start', '2020-01-01'), (2, NULL, NULL, 'start', NULL);
+
+CREATE TABLE marbles (id int PRIMARY KEY, colour text);
+INSERT INTO marbles VALUES (1, 'black'), (2, 'white');

@@ -1,0 +1,51 @@
+package report
+
+import (
+	"strings"
+	"testing"
+
+	"conclave/internal/race/search"
+)
+
+const withdraw = "./races withdraw 60"
+
+func newFinding(command string, cause []string, details ...string) Finding {
+	f := Finding{Kind: Race, Schedule: search.Serial(0, 1)}
+	f.Details, f.IsCompound = details, len(details) > 1
+	f.Identify([]string{command, command}, cause)
+	return f
+}
+
+// Users keep IDs in race.toml. This one is from the first release that had them.
+func TestStoredIDs(t *testing.T) {
+	const stored = "race-eed5b774"
+	spaced := strings.ReplaceAll(withdraw, " ", "  ")
+	cause := []string{AnswerOf(withdraw)}
+	views, credits := newFinding(withdraw, cause, "views"), newFinding(withdraw, cause, "credits")
+	both, more := newFinding(withdraw, cause, "credits", "views"), newFinding(withdraw, append(cause, "t.n"))
+	withSpaces := newFinding(spaced, []string{AnswerOf(spaced)})
+	for _, c := range []struct {
+		name, accepted string
+		findings       []Finding
+		fails          bool
+		note           string
+	}{
+		{"no details", stored, []Finding{newFinding(withdraw, cause)}, false, ""},
+		{"more spaces", stored, []Finding{withSpaces}, false, ""},
+		{"stored with spaces", "race-" + hash([]string{spaced, spaced}, []string{AnswerOf(spaced)}),
+			[]Finding{withSpaces}, false, "Replace it with " + stored},
+		{"one field", stored, []Finding{views}, false, "Replace it with " + views.ID},
+		{"two findings", stored, []Finding{views, credits}, true, "accept " + views.ID + ", " + credits.ID},
+		{"two fields", stored, []Finding{both}, true, "accept " + both.ID},
+		{"a further column", stored, []Finding{more}, true, "accept " + more.ID},
+		{"a second bug", views.ID, []Finding{views, credits}, true, ""},
+		{"a second field", views.ID, []Finding{both}, true, "matches no finding"},
+	} {
+		r := Result{Policy: Policy{Accept: []string{c.accepted}}, Reports: []*Report{{Findings: c.findings}}}
+		r.MatchAcceptedIDs()
+		notes := strings.Join(r.Notes, " ")
+		if r.Fails() != c.fails || !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") {
+			t.Errorf("%s: fails is %t, with the notes %q", c.name, r.Fails(), notes)
+		}
+	}
+}
