@@ -69,6 +69,19 @@ func TestWindowsCommands(t *testing.T) {
 	}
 }
 
+// The empty Go starter is checked in a folder with a space. The flags are those of crossbuild in
+// .ci/run, whose packages are in the build cache.
+func TestWindowsLab(t *testing.T) {
+	exe := windowsProgram(t)
+	outputOf(t, "wine", exe, "lab", "2pc", "--start", "go", "my lab")
+	outputOf(t, "env", "GOOS=windows", "GOARCH=amd64", "go", "build", "-gcflags=all=-N -l -dwarf=false",
+		"-o", "my lab/mine.exe", "my lab/mine.go")
+	out, _ := exec.Command("wine", exe, "lab", "2pc", "--", `my lab\mine.exe`).CombinedOutput()
+	if !regexp.MustCompile(`Broken rule: termination`).Match(out) {
+		t.Errorf("the lab prints %s", out)
+	}
+}
+
 // windowsConsole starts the program without TERM, as Windows does.
 func windowsConsole(t *testing.T, args string) *repltest.Tmux {
 	exe := windowsProgram(t)

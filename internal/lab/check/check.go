@@ -25,6 +25,7 @@ package check
 import (
 	"cmp"
 	"context"
+	"sync/atomic"
 
 	"conclave/internal/lab/wire"
 )
@@ -40,15 +41,16 @@ type Checker struct {
 	// MaxStates replaces the constant MaxStates if it is not 0.
 	MaxStates int
 
-	process  wire.Process            // answers the search; nil before the first step and after a failure
-	answers  map[string]*wire.Answer // by input
-	bytes    int                     // of the inputs in answers
-	repeated map[string]bool         // the inputs that repeats has returned
+	process    wire.Process            // answers the search; nil before the first step and after a failure
+	answers    map[string]*wire.Answer // by input
+	bytes      int                     // of the inputs in answers
+	repeated   map[string]bool         // the inputs that repeats has returned
+	isLockstep atomic.Bool             // replays are not pipelined
 }
 
 // Run runs a stage. It fails only if the context is cancelled.
 func (c *Checker) Run(ctx context.Context, stage Stage) (Result, error) {
-	if c.answers == nil || c.bytes > maxStepBytes/4 {
+	if c.answers == nil || c.bytes > maxStepBytes/8 {
 		c.answers, c.bytes, c.repeated = map[string]*wire.Answer{}, 0, map[string]bool{}
 	}
 	m := newModel(stage, c.ask)

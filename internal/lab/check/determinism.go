@@ -76,21 +76,41 @@ func (c *Checker) repeats(steps []*step) []*step {
 	return slices.Repeat(ordered, min(maxRepeats, repeatBudget/max(len(ordered), 1)))
 }
 
-// replay asks a new process for the steps, and returns the answers that differ. It stops before a
-// step that failed without an exception, because that can have taken seconds.
-func (c *Checker) replay(seed int, steps []*step) (found []mismatch) {
+// replay asks a new process for the steps, and returns the answers that differ. It leaves out a
+// last step that failed without an exception, because that can have taken seconds.
+//
+// The inputs are pipelined, until that makes a process fail: a program may take whatever it can
+// read for one line, and is right as long as it gets one line at a time.
+func (c *Checker) replay(seed int, steps []*step) []mismatch {
 	if len(steps) == 0 {
 		return nil
 	}
+	if f := steps[len(steps)-1].answer.Failure; f != nil && f.Kind != wire.Exception {
+		return c.replay(seed, steps[:len(steps)-1])
+	}
+	if !c.isLockstep.Load() {
+		found := c.replayOnce(seed, steps, true)
+		if len(found) == 0 || found[len(found)-1].other.Failure == nil {
+			return found
+		}
+		c.isLockstep.Store(true)
+	}
+	return c.replayOnce(seed, steps, false)
+}
+
+func (c *Checker) replayOnce(seed int, steps []*step, isPipelined bool) (found []mismatch) {
 	p := c.Start(seed)
 	defer p.Stop()
-	for _, s := range steps {
-		first := s.answer
-		if first.Failure != nil && first.Failure.Kind != wire.Exception {
-			break
+	if isPipelined {
+		var inputs []string
+		for _, s := range steps {
+			inputs = append(inputs, s.input)
 		}
+		p.Pipeline(inputs)
+	}
+	for _, s := range steps {
 		second := p.Ask(s.input)
-		if !isSameAnswer(first, &second) {
+		if !isSameAnswer(s.answer, &second) {
 			found = append(found, mismatch{s, second})
 		}
 		if second.Failure != nil {

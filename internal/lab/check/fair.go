@@ -9,7 +9,7 @@ import (
 
 // maxDeliveries bounds the deliveries between two timeouts of a fair run. Nodes may answer each
 // other without end, and time must pass even then.
-const maxDeliveries = 2 * maxInFlight
+const maxDeliveries = 4 * maxInFlight
 
 // fairRun continues a run without further faults, on one schedule: messages arrive in the order in
 // which they were sent, and when none is left, the next node times out.

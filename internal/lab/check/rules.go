@@ -49,7 +49,7 @@ func (m *model) apply(w *world, mv move, faults int) (v *violation) {
 	}
 	m.consume(w, mv)
 	if s.failure != nil {
-		summary := fmt.Sprintf("the program %s, in a step of %s", s.failure.What, nodeNames[mv.node])
+		summary := fmt.Sprintf("a step of %s failed: the program %s", nodeNames[mv.node], s.failure.What)
 		return &violation{rule: Program, summary: summary, failure: s.failure}
 	}
 	w.nodes[mv.node].state = s.state

@@ -60,8 +60,8 @@ const (
 // The limits of a stage. None is a time, so that a grade does not depend on the machine.
 const (
 	MaxStates    = 500_000
-	maxSteps     = 50_000   // distinct inputs
-	maxStepBytes = 32 << 20 // of those inputs and their answers
+	maxSteps     = 20_000   // distinct inputs
+	maxStepBytes = 64 << 20 // of those inputs and their answers
 )
 
 // Rule is the name of a rule.
@@ -103,7 +103,7 @@ type Failure struct {
 	Txn     string // the transaction concerned, or ""
 
 	// The shortest failing run, with the nodes after it. It is empty for Determinism and
-	// FiniteState.
+	// FiniteState, and if a node fails to boot.
 	Run    []Step
 	Faults int
 	Nodes  []Node
@@ -111,6 +111,7 @@ type Failure struct {
 	Input     string      // of the last step that the program ran
 	Output    []string    // what the program printed in a step that it did not end
 	Answers   [2][]string // for Determinism, two answers to Input
+	IsMisuse  bool        // the program has broken the wire protocol or a limit
 	CannotRun bool        // the program does not start
 }
 

@@ -76,8 +76,12 @@ func (t *trace) failure(found *violation) *Failure {
 	}
 	if v.failure != nil {
 		f.Advice, f.Output = v.failure.Advice, last.answer.Prints
-		if f.CannotRun = v.failure.Kind == wire.CannotRun; f.CannotRun {
-			f.Summary, f.Run, f.Nodes, f.Input = "the program "+v.failure.What, nil, nil, ""
+		f.IsMisuse, f.CannotRun = v.failure.Kind == wire.Misuse, v.failure.Kind == wire.CannotRun
+		if t.Run[len(t.Run)-1].Event == Boot {
+			f.Run, f.Nodes = nil, nil
+		}
+		if f.CannotRun {
+			f.Summary, f.Input = "the program "+v.failure.What, ""
 		}
 	}
 	return f

@@ -96,6 +96,9 @@ func (s *Solution) Ask(line string) (a wire.Answer) {
 	return a
 }
 
+// Pipeline implements wire.Process.
+func (s *Solution) Pipeline([]string) {}
+
 // Finish implements wire.Process.
 func (s *Solution) Finish() string { return "" }
 

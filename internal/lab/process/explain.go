@@ -50,8 +50,6 @@ func (s *stepReader) explainExit() *wire.Failure {
 // nil if the probe shows nothing.
 func (s *stepReader) explainSilence(probe *stepReader) *wire.Failure {
 	switch {
-	case probe == nil:
-		return nil
 	case probe.answer.Failure == nil:
 		return misuse("Its output is not flushed, or it reads all input before it answers. Read one line "+
 			"at a time, and flush after the state: print(..., flush=True) in Python, Flush of a "+
@@ -73,10 +71,7 @@ func (s *stepReader) explainMissingState() *wire.Failure {
 		"not changed.", "printed no state")
 }
 
-func (s *stepReader) explainTimeout(limit time.Duration, probe *stepReader) *wire.Failure {
-	if probe != nil && probe.isClean {
-		return s.explainSilence(probe)
-	}
+func (s *stepReader) explainTimeout(limit time.Duration) *wire.Failure {
 	s.prints[0].keepStart()
 	s.prints[1].keepStart()
 	advice := "Look for an endless loop. A handler must not wait or sleep: it returns, and the next " +

@@ -69,8 +69,9 @@ type process struct {
 	stdout, stderr chan string   // of lines; stdout is closed at its end
 	stderrWriter   *os.File      // for writing endOfStep
 	exited         chan struct{} // closed when cmd.ProcessState is set
-	memoryTicker   *time.Ticker
+	ticker         *time.Ticker
 	steps          int // that have been answered
+	isPipelined    bool
 }
 
 // endOfStep is written to the standard error of a process after each step. All that precedes it in
@@ -97,7 +98,7 @@ func (p *Program) start(ctx context.Context, seed int) *process {
 	}
 	proc.stdin, proc.stderrWriter = stdinWriter, stderrWriter
 	proc.stdout, proc.stderr = proc.readLines(stdout), proc.readLines(stderr)
-	proc.memoryTicker = time.NewTicker(100 * time.Millisecond)
+	proc.ticker = time.NewTicker(tickTime)
 	go func() {
 		_ = proc.tree.Wait() // ProcessState has the outcome
 		proc.tree.Kill()     // a child in the background would keep the output open
@@ -139,7 +140,9 @@ func (p *process) Ask(input string) wire.Answer {
 	if p.err != nil {
 		return wire.Answer{Failure: p.explainStartError()}
 	}
-	go io.WriteString(p.stdin, input+"\n") // it blocks if the program does not read
+	if !p.isPipelined {
+		go io.WriteString(p.stdin, input+"\n") // it blocks if the program does not read
+	}
 	s := &stepReader{process: p, input: input, mayProbe: true}
 	answer := s.read()
 	if answer.Failure == nil {
@@ -147,6 +150,12 @@ func (p *process) Ask(input string) wire.Answer {
 		p.hasAnswered.Store(true)
 	}
 	return answer
+}
+
+// Pipeline implements wire.Process.
+func (p *process) Pipeline(inputs []string) {
+	p.isPipelined = true
+	go io.WriteString(p.stdin, strings.Join(inputs, "\n")+"\n")
 }
 
 // askLast writes the last input, closes the input, and returns the reader of the next answer.
@@ -178,7 +187,7 @@ func (p *process) Stop() {
 	if p.err == nil {
 		p.tree.Kill()
 		<-p.exited
-		p.memoryTicker.Stop()
+		p.ticker.Stop()
 		closeAll(p.stdin, p.stderrWriter)
 	}
 }

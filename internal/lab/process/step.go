@@ -17,30 +17,19 @@ type stepReader struct {
 	*process
 	input    string
 	mayProbe bool
+	probe    *probe
+	waited   time.Duration
 
 	answer   wire.Answer
 	prints   [2]excerpt // of standard output and standard error
 	bytes    int
+	lines    int
 	badState bool // a line looked like a state, but was not one
 	isClean  bool // the process has exited with code 0
 }
 
 // read reads until the step has ended or failed.
-//
-// A silent program may be slow, in a loop, or waiting for input because it believes that it has
-// answered. To tell the last case from the others, a probe runs the same step in a new process whose
-// input then ends. If the probe exits, and this process stays silent for longer than the probe took,
-// it is waiting.
 func (s *stepReader) read() wire.Answer {
-	limit := s.StepTime
-	if s.steps == 0 {
-		limit = s.StartTime
-	}
-	deadline, patience := time.After(limit), time.After(limit/10)
-	var probed chan *stepReader
-	var probe *stepReader
-	var probeStart time.Time
-	var graceEnd <-chan time.Time
 	var exited chan struct{}
 	for stdout := s.stdout; s.answer.State == "" && s.answer.Failure == nil; {
 		select {
@@ -54,39 +43,70 @@ func (s *stepReader) read() wire.Answer {
 			s.addPrint(1, line)
 		case <-exited:
 			s.answer.Failure = s.explainExit()
-		case <-patience:
-			if s.mayProbe {
-				p := s.start(s.ctx, s.seed)
-				defer p.Stop()
-				probed, probeStart = make(chan *stepReader, 1), time.Now()
-				go func() { probed <- p.askLast(s.input + "\n") }()
-			}
-		case probe = <-probed:
-			graceEnd = time.After(max(limit/5, 2*time.Since(probeStart)))
-		case <-graceEnd:
-			s.answer.Failure = s.explainSilence(probe)
-		case <-deadline:
-			s.answer.Failure = s.explainTimeout(limit, probe)
-		case <-s.memoryTicker.C:
-			if residentBytes(s.cmd.Process.Pid) > s.MaxMemory {
-				s.fail("Look for a loop that adds to a list without end.", "used more than %d MB of memory", s.MaxMemory>>20)
-			}
+		case <-s.ticker.C:
+			s.tick()
 		case <-s.ctx.Done():
 			s.fail("", "was interrupted")
 		}
 	}
-	s.drainStderr(deadline)
+	if s.probe != nil {
+		s.probe.Stop()
+	}
+	if !s.isPipelined {
+		s.drainStderr()
+	}
 	s.answer.Prints = append(s.prints[0].lines(), s.prints[1].lines()...)
 	return s.answer
 }
 
+// tickTime is the unit in which a step is timed. Ticks are counted instead of reading the clock, so
+// that the time during which the lab itself is suspended or starved does not count.
+const tickTime = 50 * time.Millisecond
+
+// probe runs the step of a silent process in a new process, whose input then ends.
+//
+// A silent process may be slow, in a loop, or waiting for input because it believes that it has
+// answered. If the probe exits, and the first process stays silent for much longer than the probe
+// took, then it is waiting.
+type probe struct {
+	*process
+	done    chan *stepReader
+	result  *stepReader   // nil until the probe has ended
+	verdict time.Duration // the waiting time at which the result is believed
+}
+
+// tick enforces the limits of time and memory.
+func (s *stepReader) tick() {
+	limit := s.StepTime
+	if s.steps == 0 {
+		limit = s.StartTime
+	}
+	patience := limit / 20
+	s.waited += tickTime
+	switch p := s.probe; {
+	case residentBytes(s.cmd.Process.Pid) > s.MaxMemory:
+		s.fail("Look for a loop that adds to a list without end.", "used more than %d MB of memory", s.MaxMemory>>20)
+	case s.waited > limit:
+		s.answer.Failure = s.explainTimeout(limit)
+	case p == nil && s.mayProbe && s.waited > patience:
+		p = &probe{process: s.start(s.ctx, s.seed), done: make(chan *stepReader, 1)}
+		go func() { p.done <- p.askLast(s.input + "\n") }()
+		s.probe = p
+	case p != nil && len(p.done) > 0:
+		probeTime := s.waited - patience
+		p.result, p.verdict = <-p.done, s.waited+max(2*probeTime, s.StepTime/8)
+	case p != nil && p.result != nil && s.waited > p.verdict:
+		s.answer.Failure = s.explainSilence(p.result)
+	}
+}
+
 // drainStderr reads what the process has written to its standard error so far.
-func (s *stepReader) drainStderr(deadline <-chan time.Time) {
+func (s *stepReader) drainStderr() {
 	if f := s.answer.Failure; f != nil && f.Kind == wire.Misuse {
 		s.tree.Kill()
 	}
-	go io.WriteString(s.stderrWriter, endOfStep+"\n")
-	for s.bytes <= wire.MaxOutput {
+	go io.WriteString(s.stderrWriter, endOfStep+"\n") // it blocks while the pipe is full
+	for !s.isEndless() {
 		select {
 		case line := <-s.stderr:
 			text, isLast := strings.CutSuffix(line, endOfStep)
@@ -96,8 +116,6 @@ func (s *stepReader) drainStderr(deadline <-chan time.Time) {
 			if isLast {
 				return
 			}
-		case <-deadline:
-			return
 		case <-s.ctx.Done():
 			return
 		}
@@ -123,8 +141,7 @@ func (s *stepReader) addOutput(line string) {
 		s.addPrint(0, line)
 	case err != nil:
 		s.addPrint(0, line)
-		s.fail("The line "+phrase.Cut(line[:min(len(line), maxLineBytes)], 60)+" is wrong: "+err.Error()+".",
-			"printed a malformed effect or state")
+		s.fail("conclave lab 2pc prints the forms of the effects, and the limits.", "printed a malformed line: %v", err)
 	case e.Kind == wire.State:
 		s.answer.State = e.Value
 	case len(s.answer.Effects) == wire.MaxEffects:
@@ -142,9 +159,12 @@ func (s *stepReader) addPrint(stream int, line string) {
 
 const endlessAdvice = "Look for an endless loop that prints."
 
+func (s *stepReader) isEndless() bool { return s.bytes > wire.MaxOutput || s.lines > wire.MaxLines }
+
 func (s *stepReader) count(line string) {
-	if s.bytes += len(line) + 1; s.bytes > wire.MaxOutput {
-		s.fail(endlessAdvice, "printed more than %d MB", wire.MaxOutput>>20)
+	s.bytes, s.lines = s.bytes+len(line), s.lines+1
+	if s.isEndless() {
+		s.fail(endlessAdvice, "printed more than %s lines or %d MB", phrase.Number(wire.MaxLines), wire.MaxOutput>>20)
 		s.prints[0].keepStart()
 		s.prints[1].keepStart()
 	}
@@ -153,7 +173,7 @@ func (s *stepReader) count(line string) {
 // The size of an excerpt.
 const (
 	keptLines    = 15 // at each end
-	maxLineBytes = 1000
+	maxLineBytes = 400
 )
 
 // excerpt keeps the start and the end of some output, since languages differ in where a trace has

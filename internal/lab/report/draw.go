@@ -51,7 +51,7 @@ func draw(stage check.Stage, run []check.Step) *drawing {
 		column := s.Node + 1
 		for _, line := range s.Prints {
 			line = clean(line)
-			d.mark(diagram.Word, column, diagram.Dim, "» "+line).print = line
+			d.mark(diagram.Word, column, diagram.Dim, d.stage.Nodes()[s.Node]+" » "+line).print = line
 		}
 		for _, e := range s.Effects {
 			d.addEffect(column, e)
@@ -220,7 +220,7 @@ func (d *drawing) diagram(txn string) *diagram.Diagram {
 // lines returns the diagram as text, with its legend. Debug output that is too long for a label
 // gets lines of its own.
 func (d *drawing) lines() (lines []string) {
-	const longestLabel = 32
+	const longestLabel = 30
 	for _, line := range d.diagram("").Lines(width) {
 		if line.Row < 0 || phrase.Width(d.rows[line.Row].print) <= longestLabel {
 			lines = append(lines, line.String())

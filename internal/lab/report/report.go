@@ -14,7 +14,10 @@ import (
 	"conclave/internal/text/phrase"
 )
 
-const width = 80
+const (
+	width        = 80
+	longestInput = 8 << 10 // bytes
+)
 
 var ruleTexts = map[check.Rule]string{
 	check.Agreement:       "All decisions on a transaction are equal.",
@@ -107,8 +110,10 @@ func Stage(r check.Result) string {
 	if f.Advice != "" {
 		t.paragraph("%s", f.Advice)
 	}
-	if f.Input != "" {
-		t.paragraph("To repeat the step in a debugger, give your program this line:")
+	if len(f.Input) > longestInput {
+		t.paragraph("The input of that step has %s bytes, and is not shown.", phrase.Number(len(f.Input)))
+	} else if f.Input != "" {
+		t.paragraph("To repeat the last step in a debugger, give your program this line:")
 		t.lines(f.Input) // not broken, so that it can be copied
 	}
 	if lesson := lessonFor(f); lesson != "" {
@@ -218,12 +223,8 @@ func (t *text) output(f *check.Failure) {
 
 // lessonFor returns the name of the lesson that explains a failure, or "".
 func lessonFor(f *check.Failure) string {
-	if len(f.Run) == 0 {
-		return ""
-	}
-	last := f.Run[len(f.Run)-1]
 	switch {
-	case f.Rule == check.Program && last.Event == check.Boot:
+	case len(f.Run) == 0 || f.IsMisuse:
 		return ""
 	case f.Rule == check.Agreement && slices.ContainsFunc(f.Run, isUnilateralAbort) && !hasCrash(f.Run, true):
 		return "in-doubt"

@@ -20,7 +20,8 @@ import (
 
 // The limits on the answer to one step.
 const (
-	MaxOutput  = 1 << 20  // bytes, with debug output
+	MaxOutput  = 1 << 20 // bytes, with debug output
+	MaxLines   = 10_000
 	MaxValue   = 64 << 10 // bytes of a state, a body or a record
 	MaxEffects = 100
 )
@@ -29,6 +30,9 @@ const (
 type Process interface {
 	// Ask runs one step. After an answer with a Failure, only Stop may be called.
 	Ask(input string) Answer
+	// Pipeline writes the inputs of all remaining calls of Ask ahead, which saves a round trip for
+	// each. Their answers may then have the Prints of other steps.
+	Pipeline(inputs []string)
 	// Finish closes the input, and returns the first effect or state that followed the last
 	// answer, or "".
 	Finish() string

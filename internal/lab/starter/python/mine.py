@@ -23,11 +23,11 @@ class Node:
         # Memory, which a crash erases. It must be JSON: use sorted lists, not sets.
         self.state: dict[str, Any] = event["state"] or {}
 
-    def log(self, kind: str, txn: str, **more: Any) -> None:
+    def log(self, kind: str, txn: str, **more: object) -> None:
         """Append {"type": kind, "txn": txn, ...} to this node's log, durably."""
         print(json.dumps({"log": {"type": kind, "txn": txn, **more}}))
 
-    def send(self, to: str, kind: str, txn: str, **more: Any) -> None:
+    def send(self, to: str, kind: str, txn: str, **more: object) -> None:
         """Send {"type": kind, "txn": txn, ...} to a node: "c", or a participant."""
         print(json.dumps({"send": to, "body": {"type": kind, "txn": txn, **more}}))
 
@@ -40,7 +40,7 @@ class Coordinator(Node):
     """Node c."""
 
     def on_start(self, log: list[dict[str, Any]]) -> None:
-        """c boots, or restarts after a crash. self.state is empty, and log has its records."""
+        """c boots, or restarts after a crash. self.state is empty; log has its records."""
 
     def on_request(self, txn: str) -> None:
         """The client asks to commit txn. Every participant has done its work."""
@@ -56,7 +56,7 @@ class Participant(Node):
     """Nodes p1, p2, ..."""
 
     def on_start(self, log: list[dict[str, Any]]) -> None:
-        """The node boots, or restarts after a crash. self.state is empty, and log has its records."""
+        """The node boots, or restarts after a crash. self.state is empty; log has its records."""
 
     def on_work(self, txn: str, ok: bool) -> None:
         """The node has done its part of txn, in memory. ok says whether it can commit."""

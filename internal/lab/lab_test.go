@@ -1,0 +1,201 @@
+package lab
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"conclave/internal/lab/check"
+	"conclave/internal/lab/labtest"
+	"conclave/repl"
+	"conclave/repl/command"
+)
+
+func TestMain(m *testing.M) {
+	labtest.ServeIfAsked()
+	m.Run()
+}
+
+// conclave runs `conclave lab`, and returns its exit code and all its output.
+func conclave(t testing.TB, args ...string) (int, string) {
+	t.Helper()
+	out, err := os.Create(filepath.Join(t.TempDir(), "out"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer out.Close()
+	o := &repl.Options{Stdout: out, Stderr: out, LookupEnv: os.LookupEnv}
+	code := command.New(command.Scripts(), Command()).Run(o, append([]string{"lab"}, args...))
+	return code, read(t, out.Name())
+}
+
+func read(t testing.TB, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func solve(options string, flags ...string) []string {
+	return append(append(append([]string{"2pc"}, flags...), "--"), labtest.Command(options)...)
+}
+
+func TestCommandLine(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		args []string
+		code int
+		want string
+	}{
+		{nil, 0, "2pc   write two-phase commit"},
+		{[]string{"2pc"}, 0, "RULES"},
+		{[]string{"raft"}, 2, "there is no lab raft"},
+		{[]string{"2pc", "--json"}, 2, "name your program"},
+		{[]string{"2pc", "--start", "cobol"}, 2, "python, go or javascript"},
+		{solve("", "--stage", "10"), 2, "from 1 to 9"},
+		{solve("", "--stage", "2"), 0, "Stage 2 passes"},
+		{solve("reads-in-chunks", "--stage", "1"), 0, "Stage 1 passes"},
+		{solve("last-vote-decides"), 1, "no fault\nFAIL  2 abort"},
+		{solve("state-first"), 1, "after its state"},
+		{solve("throws"), 1, `panic: \x1b[2J<b>no such key`},
+		{solve("syntax-error"), 2, "SyntaxError: line 3"},
+	} {
+		if code, out := conclave(t, c.args...); code != c.code || !strings.Contains(out, c.want) {
+			t.Errorf("%q: exit code %d, and\n%s", c.args, code, out)
+		}
+	}
+}
+
+func TestTaskFitsAndNamesTheStages(t *testing.T) {
+	for line := range strings.SplitSeq(task, "\n") {
+		if len(line) > 80 {
+			t.Errorf("too long: %s", line)
+		}
+	}
+	for _, s := range check.Stages {
+		if !strings.Contains(task, "\n  "+string(rune('0'+s.Number))+" "+s.Name+"  ") {
+			t.Errorf("the task lacks stage %d", s.Number)
+		}
+	}
+}
+
+func TestGrading(t *testing.T) {
+	t.Parallel()
+	junit, svg := filepath.Join(t.TempDir(), "junit.xml"), filepath.Join(t.TempDir(), "run.svg")
+	code, out := conclave(t, solve("always-commits", "--json", "--junit", junit, "--svg", svg)...)
+	var grade struct {
+		Score    int
+		MaxScore int `json:"max_score"`
+		Tests    []struct{ Name, Status, Rule, Output string }
+	}
+	if err := json.Unmarshal([]byte(out), &grade); err != nil || code != 1 {
+		t.Fatalf("exit code %d, %v\n%s", code, err, out)
+	}
+	if grade.Score != 1 || grade.MaxScore != 9 || grade.Tests[0].Status != "passed" || grade.Tests[8].Rule != "consent" {
+		t.Errorf("the grade is %+v", grade)
+	}
+	if !strings.Contains(read(t, junit), `tests="9" failures="8"`) || !strings.Contains(read(t, svg), "Stage 2, abort.") {
+		t.Error(read(t, junit), read(t, svg))
+	}
+	code, out = conclave(t, "2pc", "--json", "--", "no-such-program")
+	if err := json.Unmarshal([]byte(out), &grade); err != nil || code != 2 || grade.Score != 0 || grade.MaxScore != 9 {
+		t.Errorf("exit code %d, %v\n%s", code, err, out)
+	}
+}
+
+func TestStartOverwritesNothing(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(t.TempDir(), "my lab")
+	path := filepath.Join(dir, "mine.py")
+	if code, out := conclave(t, "2pc", "--start", "python", dir); code != 0 || !strings.Contains(out, `"`+path+`"`) {
+		t.Fatalf("exit code %d, and\n%s", code, out)
+	}
+	if err := os.WriteFile(path, []byte("mine"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	if code, out := conclave(t, "2pc", "--start", "python", dir); code != 2 || read(t, path) != "mine" {
+		t.Errorf("exit code %d, and\n%s", code, out)
+	}
+}
+
+// languages has, for each starter, the texts between which its handlers are.
+var languages = []struct{ name, file, begin, end, command string }{
+	{"python", "mine.py", "class Coordinator", "def main", "python3"},
+	{"javascript", "mine.js", "/** Node c. */", "/**\n * Prints a line", "node"},
+	{"go", "mine.go", "// Txn is what", "// Node is the helper", "go run"},
+}
+
+// writeSolution writes a starter with the handlers from testdata, and with one text replaced. It
+// returns the arguments that check it.
+func writeSolution(t testing.TB, language int, dir, old, new string) []string {
+	l := languages[language]
+	conclave(t, "2pc", "--start", l.name, dir)
+	path := filepath.Join(dir, l.file)
+	source, handlers := read(t, path), read(t, "testdata/handlers/"+l.name+".txt")
+	source = source[:strings.Index(source, l.begin)] + handlers + source[strings.Index(source, l.end):]
+	if err := os.WriteFile(path, []byte(strings.Replace(source, old, new, 1)), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	return append(append([]string{"2pc", "--"}, strings.Fields(l.command)...), path)
+}
+
+// TestLanguages runs each starter as it is, solved, and with mistakes that are typical of its
+// language. It leaves the solutions in the folder CONCLAVE_TEST_LAB, for the linters.
+func TestLanguages(t *testing.T) {
+	kept := os.Getenv("CONCLAVE_TEST_LAB")
+	if kept == "" {
+		t.Skip("set CONCLAVE_TEST_LAB to an empty folder; needs python3, node and go")
+	}
+	t.Setenv("PYTHONUNBUFFERED", "")
+	expect := func(args []string, wantCode int, want string) {
+		t.Helper()
+		if code, out := conclave(t, args...); code != wantCode || !strings.Contains(out, want) {
+			t.Errorf("%q: want exit code %d and %q, got %d and\n%s", args, wantCode, want, code, out)
+		}
+	}
+	for i, l := range languages {
+		args, dir := writeSolution(t, i, kept, "", ""), t.TempDir()
+		expect(args, 0, "All 9 stages pass")
+		conclave(t, "2pc", "--start", l.name, dir)
+		args[len(args)-1] = filepath.Join(dir, l.file)
+		expect(args, 1, "Broken rule: termination")
+	}
+	const python, javascript, golang = 0, 1, 2
+	for _, c := range []struct {
+		language int
+		old, new string
+		code     int
+		want     string
+	}{
+		{python, "def main()", "def main(", 2, "SyntaxError"},
+		{python, `.get(txn, {"phase": "abort"})`, "[txn]", 1, "KeyError: 'T1'"},
+		{python, ", flush=True", "", 1, "not flushed"},
+		{python, "for p in self.participants:", "for p in set(self.participants):", 1, "only in their order"},
+		{python, `= "working"`, `= {"working"}`, 1, "not JSON serializable"},
+		{javascript, "onWork(txn, ok) {", "onWork(txn, ok) {{", 2, "SyntaxError"},
+		{javascript, `= "working"`, "= new Set()", 1, "not a Set or a Map"},
+		{golang, "func emit(", "func emit((", 2, "syntax error"},
+		{golang, "for _, p := range c.Participants {", `for p := range map[string]bool{"p1": true, "p2": true} {`, 1, "only in their order"},
+	} {
+		expect(writeSolution(t, c.language, t.TempDir(), c.old, c.new), c.code, c.want)
+	}
+}
+
+// BenchmarkPython measures the check of a right solution, and of one that fails in stage 6.
+func BenchmarkPython(b *testing.B) {
+	const logs, decides = `self.log("commit", txn)`, `self.decide("commit", txn)`
+	for name, replacement := range map[string]string{"pass": logs, "fail": decides + "; " + logs} {
+		b.Run(name, func(b *testing.B) {
+			args := writeSolution(b, 0, b.TempDir(), logs, replacement)
+			for b.Loop() {
+				if code, out := conclave(b, args...); (code == 0) != (name == "pass") || code > 1 {
+					b.Fatal(out)
+				}
+			}
+		})
+	}
+}

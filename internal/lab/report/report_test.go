@@ -1,0 +1,101 @@
+package report
+
+import (
+	"encoding/xml"
+	"io"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"conclave/internal/lab/check"
+	"conclave/internal/lab/labtest"
+	"conclave/internal/lab/wire"
+	"conclave/internal/testutil/testsize"
+	"conclave/internal/text/phrase"
+	"conclave/repl/golden"
+)
+
+func run(t *testing.T, options string, stage int) check.Result {
+	t.Helper()
+	c := &check.Checker{Start: func(seed int) wire.Process { return labtest.New(options, seed) }}
+	result, err := c.Run(t.Context(), check.Stages[stage-1])
+	if err != nil {
+		t.Fatal(err)
+	}
+	return result
+}
+
+// checkSafe checks the width and the characters of a result's text, and the syntax of its XML.
+func checkSafe(t *testing.T, r check.Result) {
+	t.Helper()
+	for line := range strings.SplitSeq(Stage(r), "\n") {
+		isInput := r.Failure != nil && line == r.Failure.Input
+		if phrase.Width(line) > width && !isInput || clean(line) != line {
+			t.Errorf("the line %q is too long or unsafe", line)
+		}
+	}
+	for _, document := range []string{SVG(r), string(JUnit([]check.Result{r}))} {
+		for d := xml.NewDecoder(strings.NewReader(document)); ; {
+			token, err := d.Token()
+			if element, ok := token.(xml.StartElement); ok && element.Name.Local == "script" || err != nil && err != io.EOF {
+				t.Fatalf("%v %v in\n%s", token, err, document)
+			} else if err != nil {
+				break
+			}
+		}
+	}
+}
+
+func TestReports(t *testing.T) {
+	for options, stage := range map[string]int{
+		"answers-before-log prints": 6, "counts-votes": 4, "does-not-log-yes": 5, "no-resend no-polling": 3,
+		"aborts-in-doubt": 3, "throws-on-late-vote": 2, "set-order": 1, "needs-two-votes": 8, "mixes-votes": 9,
+	} {
+		t.Run(options, func(t *testing.T) {
+			t.Parallel()
+			r := run(t, options, stage)
+			checkSafe(t, r)
+			golden.Hold(t, filepath.Join("testdata", strings.Fields(options)[0]+".txt"), Stage(r))
+		})
+	}
+}
+
+// These runs have messages of a node to itself, duplicates, losses at a node that is down, and too
+// many rows.
+func TestUnusualRunsAreDrawn(t *testing.T) {
+	t.Parallel()
+	for _, options := range testsize.Pick([]string{"stalls-in-chatter prints", "floods"}, []string{
+		"stalls-in-chatter prints", "floods", "gives-up-late", "aborts-on-any-no", "obeys-late-abort",
+		"does-not-log-commit", "silent-recovery", "ignores-own-log", "cooperative peer-in-doubt-says-abort",
+	}) {
+		for _, stage := range []int{7, 8} {
+			checkSafe(t, run(t, options, stage))
+		}
+	}
+}
+
+func TestProgramTextIsData(t *testing.T) {
+	t.Parallel()
+	const hostile = "\x1b[2J\u009b\u202e<script>&</script>\r\t日本語"
+	long := strings.Repeat(hostile, 20)
+	value := wire.Encode(map[string]any{"type": long, "txn": long})
+	r := run(t, "answers-before-log", 6)
+	r.Stage.Txns = 2
+	f := r.Failure
+	f.Summary, f.Advice, f.Output, f.Answers[0] = long, long, []string{long}, []string{long}
+	f.Nodes[1].State, f.Nodes[1].Log = value, []string{value}
+	effects := []wire.Effect{{Kind: wire.Log, Value: value}, {Kind: wire.Send, To: "p1", Value: value}}
+	f.Run = append(f.Run, check.Step{Event: check.Timeout, Node: 2, Prints: []string{hostile, long}, Effects: effects, CutOff: effects})
+	checkSafe(t, r)
+}
+
+func TestCostsOfPresumedAbort(t *testing.T) {
+	t.Parallel()
+	if r := run(t, "", 2); r.Commit != presumedAbortCommit || r.Abort != presumedAbortAbort {
+		t.Errorf("presumed abort costs %+v and %+v", r.Commit, r.Abort)
+	}
+	limited := run(t, "presumed-nothing", 2)
+	limited.Stage, limited.Covered = check.Stages[6], 2
+	checkSafe(t, limited)
+	golden.Hold(t, "testdata/pass.txt", Stage(limited)+Summary([]check.Result{limited}))
+}
