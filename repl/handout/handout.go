@@ -169,9 +169,10 @@ func (w *recorder) drawAll() {
 		page := diagram.Page{Diagram: diagram.Of(trace, w.cluster.NodeNames(), id), Said: t.statements}
 		key := page.Text(200) + strings.Join(page.Said, "\n")
 		page.Notes = slices.Concat(anomalies[id], page.Notes)
+		isTrivial := !t.writes && !t.isConcurrent && anomalies[id] == nil
 		switch {
 		case w.seen[key] || page.Empty():
-		case t.writes || t.isConcurrent || anomalies[id] != nil || isEventful(page.Diagram) || w.only != 0:
+		case w.only != 0 || !isTrivial || isEventful(page.Diagram):
 			w.pages = append(w.pages, page)
 		default:
 			w.readOnly++

@@ -65,7 +65,11 @@ func (l *layout) routeEdges(minGutter int, inMargin bool) {
 			g.width = columnGap
 		}
 		if len(g.lanes) > 0 {
-			g.width = max(g.width+g.leftLabel+min(g.leftLabel, 1)+len(g.lanes)+g.rightWidth(), minGutter)
+			leftWidth := g.leftLabel
+			if leftWidth > 0 {
+				leftWidth++ // a cell between the labels and the lanes
+			}
+			g.width = max(g.width+leftWidth+len(g.lanes)+g.rightWidth(), minGutter)
 		}
 	}
 	l.left = l.numbers + 1 + l.gutters[0].width

@@ -178,12 +178,14 @@ func (p *painter) drawEdge(i int) {
 	toX, leave, toSide := ends(e.To)
 	fromY, toY := p.y[e.From]+p.spread(e.From), p.y[e.To]-p.spread(e.To)
 	labelY, bend := fromY-5, (right-left)*2/3
-	if p.spread(e.From) > 0 || p.spread(e.From) == 0 && e.To < e.From {
-		labelY = fromY + fontSize
+	leavesLow, turnsUp := p.spread(e.From) > 0, p.spread(e.From) == 0 && e.To < e.From
+	if leavesLow || turnsUp {
+		labelY = fromY + fontSize // below the edge
 	}
-	p.edges.Path(fmt.Sprintf("M%d %dH%dC%d %[2]d %[5]d %d %d %[6]dH%[8]d", fromX, fromY, enter,
-		enter+fromSide*bend, leave+toSide*bend, toY, leave, toX+toSide*6),
-		svg.Fill("none")+svg.Stroke(colour, 1.5))
+	toGutter := fmt.Sprintf("M%d %dH%d", fromX, fromY, enter)
+	curve := fmt.Sprintf("C%d %d %d %d %d %d", enter+fromSide*bend, fromY, leave+toSide*bend, toY, leave, toY)
+	toArrowhead := fmt.Sprintf("H%d", toX+toSide*6)
+	p.edges.Path(toGutter+curve+toArrowhead, svg.Fill("none")+svg.Stroke(colour, 1.5))
 	p.edges.Arrowhead(toX, toY, toX+toSide, toY, 10, colour)
 	p.text.Text(enter, labelY, e.label(), svg.Fill(colour)+svg.AnchorMiddle+svg.Halo)
 }

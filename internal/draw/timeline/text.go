@@ -128,7 +128,8 @@ func (l *layout) drawEdges(g cells.Buffer, row int, isFirstLine bool, textEnd in
 	for i, e := range l.Edges {
 		r := l.routes[i]
 		first, last := e.rows()
-		if !r.isDrawn || row < first || row > last || row == last && !isFirstLine {
+		hasEnded := row > last || row == last && !isFirstLine
+		if !r.isDrawn || row < first || hasEnded {
 			continue
 		}
 		lane := l.laneX(r)

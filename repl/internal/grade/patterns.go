@@ -45,7 +45,10 @@ func (t term) holds(cell, value string) bool {
 	if t.relation == "after" || t.relation == "before" {
 		at, _ := strconv.Atoi(cell)
 		other, err := strconv.Atoi(value)
-		return err == nil && at != other && at > other == (t.relation == "after")
+		if t.relation == "after" {
+			return err == nil && at > other
+		}
+		return err == nil && at < other
 	}
 	isEqual := cell == value
 	if prefix, isPrefix := strings.CutSuffix(t.value, "*"); isPrefix {
@@ -53,7 +56,10 @@ func (t term) holds(cell, value string) bool {
 	} else if strings.Contains(t.value, "=") {
 		isEqual = isEqual || slices.Contains(strings.Fields(cell), value)
 	}
-	return isEqual == (t.relation == "=")
+	if t.relation == "!=" {
+		return !isEqual
+	}
+	return isEqual
 }
 
 // pattern is an EVENT or NO EVENT. An event matches if it satisfies all terms of one alternative.
@@ -80,6 +86,9 @@ func parsePattern(kind string, expect lang.Expect, bound map[string]bool) (patte
 			} else if name == "after" || name == "before" {
 				t.column, t.relation = colAt, name
 			}
+			// Only = can give a variable its value, and after and before take no constant.
+			comparesUnbound := t.relation != "=" && t.isVariable() && !before[t.value]
+			ordersByConstant := t.relation == name && !t.isVariable()
 			switch {
 			case kind == kindNoRow && t.isVariable():
 				return p, fmt.Errorf("%s takes no variable", kind)
@@ -87,8 +96,7 @@ func parsePattern(kind string, expect lang.Expect, bound map[string]bool) (patte
 			case t.column < 0:
 				return p, fmt.Errorf("an event has no column %s: use %s, after or before",
 					lang.Quote(pair.Key), strings.Join(columnNames[:], ", "))
-			case t.relation != "=" && t.isVariable() && !before[t.value],
-				t.relation == name && !t.isVariable():
+			case comparesUnbound, ordersByConstant:
 				return p, fmt.Errorf("%s=%s needs a variable that an earlier EVENT of the task has set",
 					lang.Escape(pair.Key), lang.Quote(t.value))
 			case t.isVariable() && !p.isNegated:
@@ -127,9 +135,9 @@ func (q *query) add(p pattern) (failure string) {
 	g := goal{isNegated: p.isNegated}
 	for _, terms := range p.alternatives {
 		for i := range q.events {
-			if e := &q.events[i]; !slices.ContainsFunc(terms, func(t term) bool {
-				return !t.isVariable() && !t.holds(e.cells[t.column], t.value)
-			}) {
+			e := &q.events[i]
+			fails := func(t term) bool { return !t.isVariable() && !t.holds(e.cells[t.column], t.value) }
+			if !slices.ContainsFunc(terms, fails) {
 				g.matches = append(g.matches, match{e, terms})
 			}
 		}
@@ -153,24 +161,29 @@ func (q *query) solve(goals []goal) bool {
 	if len(goals) == 0 {
 		return true
 	}
-	hasTriedBound := false
-	for _, m := range goals[0].matches {
+	first, rest := goals[0], goals[1:]
+	hasTriedUnchanged := false // rest was searched after a match that binds no variable
+	for _, m := range first.matches {
 		if q.steps++; q.steps > maxSteps {
 			return false
 		}
 		added, fits := q.bind(m)
-		// A second match that binds no variable would only repeat the search of the first.
-		isRepeat := fits && len(added) == 0 && hasTriedBound
-		hasTriedBound = hasTriedBound || fits && len(added) == 0
-		isSolved := fits && !isRepeat && !goals[0].isNegated && q.solve(goals[1:])
+		isSolved := false
+		if fits && !first.isNegated && (len(added) > 0 || !hasTriedUnchanged) {
+			hasTriedUnchanged = hasTriedUnchanged || len(added) == 0
+			isSolved = q.solve(rest)
+		}
 		for _, name := range added {
 			delete(q.values, name)
 		}
-		if isSolved || fits && goals[0].isNegated {
-			return isSolved
+		if isSolved {
+			return true
+		}
+		if fits && first.isNegated {
+			return false
 		}
 	}
-	return goals[0].isNegated && q.solve(goals[1:])
+	return first.isNegated && q.solve(rest)
 }
 
 // bind gives the unbound variables of m their values in its event, and returns their names. fits
@@ -179,17 +192,28 @@ func (q *query) bind(m match) (added []string, fits bool) {
 	for _, t := range m.terms {
 		cell := m.event.cells[t.column]
 		value, isBound := q.values[t.value]
-		switch allowed, isLimited := q.candidates[t.value]; {
+		switch {
 		case !t.isVariable():
 		case isBound && t.holds(cell, value):
-		case isBound, t.relation != "=", cell == "", isLimited && !slices.Contains(allowed, cell),
-			(t.column == colTxn || t.column == colBy) && q.isTaken(cell):
-			return added, false
-		default:
+		case !isBound && q.canBind(t, cell):
 			q.values[t.value], added = cell, append(added, t.value)
+		default:
+			return added, false
 		}
 	}
 	return added, true
+}
+
+// canBind reports whether the unbound variable of t may take the value cell.
+func (q *query) canBind(t term, cell string) bool {
+	if t.relation != "=" || cell == "" {
+		return false
+	}
+	if allowed, isLimited := q.candidates[t.value]; isLimited && !slices.Contains(allowed, cell) {
+		return false
+	}
+	namesTxn := t.column == colTxn || t.column == colBy
+	return !namesTxn || !q.isTaken(cell)
 }
 
 func (q *query) isTaken(value string) bool {
