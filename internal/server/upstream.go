@@ -2,6 +2,7 @@ package server
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -61,7 +62,7 @@ func openProxy(o *repl.Options, opts Options, address *net.TCPAddr) (*instance, 
 			return nil, fmt.Errorf("with --upstream, --init takes only .sql files, not %s", file)
 		}
 	}
-	if err := upstream.Check(); err != nil {
+	if err := upstream.Check(context.Background()); err != nil {
 		return nil, err
 	}
 	for _, file := range opts.Init {

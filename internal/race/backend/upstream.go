@@ -50,7 +50,7 @@ func OpenUpstream(ctx context.Context, url string, files []string) (*Backend, er
 	if i := slices.IndexFunc(files, isKV); i >= 0 {
 		return nil, fmt.Errorf("with --upstream, --init takes only .sql files, not %s", files[i])
 	}
-	if err := address.Check(); err != nil {
+	if err := address.Check(ctx); err != nil {
 		return nil, err
 	}
 	u := &upstream{address: address, name: "conclave_race_" + strings.ToLower(rand.Text()[:12])}

@@ -38,7 +38,7 @@ func (s *Server) handle(client net.Conn) {
 	if startup == nil {
 		return
 	}
-	h, upstream, first, err := s.upstream.connect(startup)
+	h, upstream, first, err := s.upstream.connect(s.ctx, startup)
 	if err != nil {
 		c.refuse(fault.StateDisconnect, "conclave "+err.Error())
 		return
@@ -65,7 +65,7 @@ func (c *conn) readStartup() []byte {
 		c.refuse(sqlerr.ProtocolViolation, "invalid startup packet")
 		return nil
 	case frame.IsCancelRequest(packet):
-		c.server.upstream.cancel(packet)
+		c.server.upstream.cancel(c.server.ctx, packet)
 		return nil
 	}
 	params := map[string]string{}

@@ -48,7 +48,7 @@ func TestUpstreamErrorsOmitPassword(t *testing.T) {
 	} {
 		u, err := ParseUpstream(url)
 		if err == nil {
-			err = u.Check()
+			err = u.Check(t.Context())
 		}
 		if text := fmt.Sprint(err); !strings.Contains(text, want) || strings.Contains(text, "sesame") {
 			t.Errorf("%s: %v", url, err)
@@ -92,12 +92,12 @@ func TestTLSOfClients(t *testing.T) {
 	if clients.Certificates != nil || clients.GetClientCertificate != nil {
 		t.Error("the certificate would authenticate every client")
 	}
-	if clients.InsecureSkipVerify || clients.MinVersion != tls.VersionTLS11 ||
+	if clients.VerifyConnection == nil || clients.MinVersion != tls.VersionTLS11 ||
 		clients.MaxVersion != tls.VersionTLS12 {
 		t.Errorf("got %+v", clients)
 	}
 	if addresses, _ := own.LookupFunc(t.Context(), "::2"); fmt.Sprint(addresses) != "[[::1]:5432]" ||
-		own.ConnectTimeout != connectTimeout {
+		own.ConnectTimeout != 10*time.Second {
 		t.Errorf("conclave's own connections go to %v, and wait for %v", addresses, own.ConnectTimeout)
 	}
 }
@@ -185,7 +185,7 @@ func TestPostgresHosts(t *testing.T) {
 	} {
 		u, err := ParseUpstream(url)
 		if err == nil {
-			err = u.Check()
+			err = u.Check(t.Context())
 		}
 		if err != nil {
 			if len(want) == 1 || !strings.HasPrefix(err.Error(), want) {
@@ -208,7 +208,7 @@ func TestPostgresHosts(t *testing.T) {
 		one + "user=missing": a.Port, one + "user=test": 0,
 	} {
 		u, _ := ParseUpstream(url)
-		if err := u.Check(); (err != nil) != (wantPort == 0) || err == nil && int(u.Config().Port) != wantPort {
+		if err := u.Check(t.Context()); (err != nil) != (wantPort == 0) || err == nil && int(u.Config().Port) != wantPort {
 			t.Errorf("%s: got %v, and the port %d", url, err, u.Config().Port)
 		}
 	}

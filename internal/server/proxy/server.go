@@ -10,7 +10,8 @@
 // it sends statements of its own, whose answers the client does not get. An error is always raised
 // in the upstream too, so both agree on the state of the transaction.
 //
-//	url.go       libpq's parameters; upstream.go for how a connection to the upstream is made
+//	url.go       libpq's parameters; params.go for where they come from, tls.go for certificates
+//	upstream.go  how a connection to the upstream is made
 //	login.go     the start of a connection, authentication and cancel requests
 //	conn.go      the state of a connection, and its queue
 //	requests.go  the client's messages; query.go for a simple query that a fault could hit
@@ -21,6 +22,7 @@
 package proxy
 
 import (
+	"context"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -35,6 +37,8 @@ type Server struct {
 	upstream *Upstream
 	faults   *fault.Injector
 	lastTxn  atomic.Uint64
+	ctx      context.Context // ends at Close, and with it the attempts to connect
+	cancel   context.CancelFunc
 
 	mu       sync.Mutex
 	sockets  map[net.Conn]bool // to clients and to the upstream; nil after Close
@@ -43,7 +47,8 @@ type Server struct {
 
 // New returns a server that injects the faults of the injector.
 func New(upstream *Upstream, faults *fault.Injector) *Server {
-	return &Server{upstream: upstream, faults: faults, sockets: map[net.Conn]bool{}}
+	ctx, cancel := context.WithCancel(context.Background())
+	return &Server{upstream: upstream, faults: faults, ctx: ctx, cancel: cancel, sockets: map[net.Conn]bool{}}
 }
 
 // Serve accepts connections until the listener is closed.
@@ -91,6 +96,7 @@ func (s *Server) setDeadline(t time.Time, sockets ...net.Conn) {
 
 // Close ends all connections, and waits until their transactions are counted.
 func (s *Server) Close() {
+	s.cancel()
 	s.mu.Lock()
 	for socket := range s.sockets {
 		interrupt(socket)

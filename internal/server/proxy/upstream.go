@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -21,8 +22,8 @@ import (
 	"conclave/internal/sql/sqlerr"
 )
 
-// connectTimeout bounds a connection attempt, unless the URL has connect_timeout.
-const connectTimeout = 10 * time.Second
+// defaultConnectTimeout is in seconds. libpq has no limit by default.
+const defaultConnectTimeout = "10"
 
 // Upstream is a PostgreSQL server. After Check, it is safe for concurrent use.
 type Upstream struct {
@@ -51,12 +52,12 @@ func (u *Upstream) Endpoint() child.Endpoint {
 
 // Check chooses the host, and returns an error if no PostgreSQL server answers. It logs in only for
 // target_session_attrs: otherwise the user or the database need not exist yet.
-func (u *Upstream) Check() error {
+func (u *Upstream) Check(ctx context.Context) error {
 	if u.hosts[0].config.ValidateConnect != nil {
-		return u.chooseByAttrs()
+		return u.chooseByAttrs(ctx)
 	}
 	config := u.hosts[0].config
-	h, socket, first, err := u.connect(frame.Encode(&pgproto3.StartupMessage{
+	h, socket, first, err := u.connect(ctx, frame.Encode(&pgproto3.StartupMessage{
 		ProtocolVersion: pgproto3.ProtocolVersion30,
 		Parameters:      map[string]string{"user": config.User, "database": config.Database},
 	}))
@@ -74,11 +75,11 @@ func (u *Upstream) Check() error {
 
 // chooseByAttrs keeps only the first host that has the target_session_attrs. The proxy cannot ask
 // for each client, since that would have to log in to each host.
-func (u *Upstream) chooseByAttrs() error {
+func (u *Upstream) chooseByAttrs(ctx context.Context) error {
 	var chosen *host
 	var failures []string
 	for _, h := range u.hosts {
-		isPreferred, err := h.checkAttrs()
+		isPreferred, err := h.checkAttrs(ctx)
 		var refusal *pgconn.PgError
 		if len(u.hosts) == 1 && errors.As(err, &refusal) && refusal.Code != stateCannotConnect {
 			return nil // there is no choice, and the clients may be other users
@@ -101,8 +102,8 @@ func (u *Upstream) chooseByAttrs() error {
 
 // checkAttrs logs in, and keeps the address that has the target_session_attrs. isPreferred is false
 // for a primary under prefer-standby.
-func (h *host) checkAttrs() (isPreferred bool, err error) {
-	ctx, config := context.Background(), h.config.Copy()
+func (h *host) checkAttrs(ctx context.Context) (isPreferred bool, err error) {
+	config := h.config.Copy()
 	var mismatch error
 	config.ValidateConnect = func(ctx context.Context, conn *pgconn.PgConn) error {
 		mismatch = h.config.ValidateConnect(ctx, conn)
@@ -138,10 +139,10 @@ const stateCannotConnect = "57P03"
 
 // connect sends a startup packet, and returns the socket and the server's first message. As libpq
 // does, it tries the next host only if one is unreachable or is not accepting connections yet.
-func (u *Upstream) connect(startup []byte) (*host, net.Conn, frame.Message, error) {
+func (u *Upstream) connect(ctx context.Context, startup []byte) (*host, net.Conn, frame.Message, error) {
 	var failure error
 	for i, h := range u.hosts {
-		socket, first, err := h.connect(startup)
+		socket, first, err := h.connect(ctx, startup)
 		if err == nil && (i == len(u.hosts)-1 || !hasState(first, stateCannotConnect)) {
 			return h, socket, first, nil
 		} else if err == nil {
@@ -154,9 +155,9 @@ func (u *Upstream) connect(startup []byte) (*host, net.Conn, frame.Message, erro
 }
 
 // connect is Upstream.connect for one host. If pg_hba.conf rejects a route, it tries the next.
-func (h *host) connect(startup []byte) (socket net.Conn, first frame.Message, err error) {
+func (h *host) connect(ctx context.Context, startup []byte) (socket net.Conn, first frame.Message, err error) {
 	for _, route := range h.routes {
-		next, answer, nextErr := h.start(route, startup)
+		next, answer, nextErr := h.start(ctx, route, startup)
 		if nextErr != nil {
 			if err == nil || errors.Is(err, errNoTLS) {
 				err = nextErr
@@ -183,25 +184,15 @@ var (
 )
 
 // start sends a startup packet over one route, and reads exactly one message.
-func (h *host) start(route *tls.Config, startup []byte) (net.Conn, frame.Message, error) {
-	socket, err := h.dial(route)
+func (h *host) start(ctx context.Context, route *tls.Config, startup []byte) (net.Conn, frame.Message, error) {
+	socket, err := h.dial(ctx, route)
 	if err != nil {
 		return nil, nil, err
 	}
-	first := make(frame.Message, 5)
-	_, err = socket.Write(startup)
-	if err == nil {
-		_, err = io.ReadFull(socket, first)
-	}
-	// It is a short request for authentication, an error, or the negotiation of the version.
-	size := int(first[3])<<8 | int(first[4])
-	if errors.Is(err, io.EOF) || err == nil &&
-		(!strings.ContainsRune("REv", rune(first.Type())) || first[1]|first[2] != 0 || size < 4) {
-		err = errNotPostgres
-	}
-	if err == nil {
-		first = append(first, make([]byte, size-4)...)
-		_, err = io.ReadFull(socket, first.Body())
+	defer interruptOnCancel(ctx, socket)()
+	var first frame.Message
+	if _, err = socket.Write(startup); err == nil {
+		first, err = readFirstMessage(socket)
 	}
 	if err != nil {
 		socket.Close()
@@ -210,16 +201,42 @@ func (h *host) start(route *tls.Config, startup []byte) (net.Conn, frame.Message
 	return socket, first, nil
 }
 
-// dial opens a socket, with TLS if the route has it. The socket has a deadline.
-func (h *host) dial(route *tls.Config) (net.Conn, error) {
-	deadline := time.Now().Add(h.config.ConnectTimeout)
-	ctx, cancel := context.WithDeadline(context.Background(), deadline)
-	defer cancel()
-	socket, err := h.config.DialFunc(ctx, h.network, h.address)
+// readFirstMessage reads the answer to a startup packet. From PostgreSQL, that is a short request for
+// authentication (R), an error (E), or the negotiation of the version (v).
+func readFirstMessage(socket net.Conn) (frame.Message, error) {
+	const lengthSize, maxLength = 4, 65535
+	first := make(frame.Message, 1+lengthSize)
+	if _, err := io.ReadFull(socket, first); errors.Is(err, io.EOF) {
+		return nil, errNotPostgres
+	} else if err != nil {
+		return nil, err
+	}
+	length := binary.BigEndian.Uint32(first[1:]) // it counts itself
+	if !strings.ContainsRune("REv", rune(first.Type())) || length < lengthSize || length > maxLength {
+		return nil, errNotPostgres
+	}
+	first = append(first, make([]byte, length-lengthSize)...)
+	_, err := io.ReadFull(socket, first.Body())
+	return first, err
+}
+
+// interruptOnCancel interrupts a socket if ctx ends before stop is called.
+func interruptOnCancel(ctx context.Context, socket net.Conn) (stop func() bool) {
+	return context.AfterFunc(ctx, func() { interrupt(socket) })
+}
+
+// dial opens a socket, with TLS if the route has it. The socket has the deadline of connect_timeout.
+func (h *host) dial(ctx context.Context, route *tls.Config) (net.Conn, error) {
+	var deadline time.Time
+	if h.config.ConnectTimeout > 0 {
+		deadline = time.Now().Add(h.config.ConnectTimeout)
+	}
+	socket, err := h.config.DialFunc(ctx, h.network, h.address) // it has the timeout too
 	if err != nil {
 		return nil, err
 	}
 	_ = socket.SetDeadline(deadline) // the socket is open
+	defer interruptOnCancel(ctx, socket)()
 	if route == nil {
 		return socket, nil
 	}
@@ -255,10 +272,11 @@ func requestTLS(socket net.Conn) error {
 
 // cancel forwards a cancel request. It returns when the server has acted on it, since a client may
 // wait for that before it sends its next statement.
-func (u *Upstream) cancel(request []byte) {
+func (u *Upstream) cancel(ctx context.Context, request []byte) {
 	for _, h := range u.hosts {
 		for _, route := range h.routes {
-			if socket, err := h.dial(route); err == nil {
+			if socket, err := h.dial(ctx, route); err == nil {
+				defer interruptOnCancel(ctx, socket)()
 				if _, err := socket.Write(request); err == nil {
 					_, _ = socket.Read(make([]byte, 1)) // the server answers by closing
 				}

@@ -20,7 +20,11 @@ import (
 
 // listen serves each connection to a new port on loopback, and then closes it.
 func listen(t *testing.T, serve func(net.Conn)) (address string) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	return listenAt(t, "tcp", "127.0.0.1:0", serve)
+}
+
+func listenAt(t *testing.T, network, address string, serve func(net.Conn)) string {
+	listener, err := net.Listen(network, address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -168,7 +172,7 @@ func TestChoiceOfAHost(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := ""
-		if err := u.Check(); err != nil {
+		if err := u.Check(t.Context()); err != nil {
 			got = strings.Replace(err.Error(), "cannot connect to the upstream server at", "host", 1)
 		} else {
 			for _, h := range u.hosts {
@@ -319,7 +323,7 @@ func TestChoiceByAttributes(t *testing.T) {
 		}
 		u, _ := ParseUpstream("postgres://u:p@" + strings.Join(addresses, ",") +
 			"?sslmode=disable&target_session_attrs=" + test.attrs)
-		switch err := u.Check(); {
+		switch err := u.Check(t.Context()); {
 		case test.want < 0:
 			if strings.Count(fmt.Sprint(err), "\n  127.0.0.1:") != len(addresses) {
 				t.Errorf("%+v: got %v", test, err)

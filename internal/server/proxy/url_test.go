@@ -26,7 +26,7 @@ var upstreamURLs = []struct{ variable, url, want string }{
 	{"", "postgres://u:p?q@h?keepalives=0&search_path=x&", "<p?q>, map[search_path:x] search_path=x"},
 	{"", "host=h sslmode=allow password=", "h at h:5432 plain TLS <>, map[] "},
 	{"", "service=shop", "s at s:5432 plain <>, map[options:-cgeqo=off] options=-cgeqo%3Doff"},
-	{"", "host=a hostaddr=::1 sslmode=verify-full", "a at [::1]:5432 TLS <first>, map[] "},
+	{"", "host=a hostaddr=::1 sslrootcert=system", "a at [::1]:5432 TLS <first>, map[] "},
 	{"PGHOSTADDR=127.0.0.1", "sslmode=require", " at 127.0.0.1:5432 TLS <>, map[] "},
 	{"PGHOSTADDR=127.0.0.1", "host=h hostaddr=''", "h at h:5432"},
 	{"PGREQUIRESSL=1", "host=h", "h:5432 TLS <>"},
@@ -34,7 +34,6 @@ var upstreamURLs = []struct{ variable, url, want string }{
 	{"PGDATESTYLE=German", "host=h", "map[datestyle:German] "},
 	{"PGAPPNAME=x", "host=h fallback_application_name=y", "map[application_name:x] "},
 	{"PGSSLCRL=list", "host=h sslmode=disable requirepeer=x oauth_client_secret=sesame", "map[] "},
-	{"PGSSLCRL=list", "host=h", "cannot obey sslcrl"},
 	{"PGGSSENCMODE=require", "host=h", "cannot obey this gssencmode"},
 	{"PGGSSENCMODE=require", "host=h gssencmode=disable", "map[] "},
 	{"PGREQUIREAUTH=sesame", "host=h", "invalid require_auth"},
@@ -42,12 +41,12 @@ var upstreamURLs = []struct{ variable, url, want string }{
 	{"", "host=h replication=database", "cannot obey replication"},
 	{"", "host=/tmp requirepeer=postgres", "cannot obey requirepeer"},
 	{"", "host=h sslcertmode=require", "cannot obey sslcertmode"},
-	{"", "host=h ssl_max_protocol_version=1", "cannot obey this ssl_max_protocol_version"},
+	{"", "host=h ssl_max_protocol_version=1", "invalid ssl_max_protocol_version"},
 	{"", "host=a,b hostaddr=::1", "as many addresses in hostaddr"},
 	{"", "host=a hostaddr=b", "only numeric addresses"},
 	{"", "", "takes a URL"},
 	{"", "postgres://u:ses@me@h", "takes a URL"},
-	{"", "host=h sslmode=verify-ca sslrootcert=missing", "a file that cannot be read"},
+	{"", "host=h sslmode=verify-ca sslrootcert=missing", "needs root certificates"},
 	{"", "postgresql://h?", "h at h:5432 TLS plain"},
 	{"", "postgres://h/d?search_path=a@b", "h at h:5432 TLS plain <>, map[search_path:a@b]"},
 	{"", "postgres://u:p?@h/d", "<p?>"},
@@ -62,10 +61,33 @@ var upstreamURLs = []struct{ variable, url, want string }{
 	{"", "host=h sslmode=disable requiressl=1", "h:5432 TLS <>"},
 	{"", "host=h sslmode=allow requiressl=1", "h:5432 TLS <>"},
 	{"PGREQUIRESSL=1", "host=h requiressl=0", "h:5432 TLS plain <>"},
-	{"PGSSLCRLDIR=list", "host=h sslmode=require", "cannot obey sslcrldir"},
 	{"", "host=h sslmode=allow sslkeylogfile=keys", "cannot obey sslkeylogfile"},
 	{"PGSSLCRLDIR=list", "host=h sslmode=disable sslkeylogfile=keys", "map[] "},
+	{"PGTZ=Default", "host=h", "map[] "},
+	{"PGGEQO=default", "host=h", "map[] "},
+	{"PGAPPNAME=default", "host=h", "map[application_name:default] "},
+	{"", "host=h connect_timeout=soon", "invalid connect_timeout"},
+	{"", "host=/tmp sslmode=sesame", "invalid sslmode"},
+	{"", "host=h sslrootcert=missing password=", "h:5432 TLS plain <>"},
+	{"", "postgres://h?sslmode=disable&ssl=true", "h:5432 TLS <>"},
+	{"", "postgres://h?ssl%6Dode= verify%2Dca", "needs root certificates"},
+	{"", `host=h options='a\' sslmode=disable' sslmode = 'verify-ca'`, "needs root certificates"},
+	{"", `host=h sslmode=verify-ca options=a\ sslmode=disable`, "needs root certificates"},
+	{"", "service=other", "invalid service"},
 	{"", "host=/tmp", "/tmp at /tmp/.s.PGSQL.5432 plain"},
+}
+
+// clearEnvironment removes the PG* variables, and returns a new home directory.
+func clearEnvironment(t *testing.T) (home string) {
+	for _, variable := range os.Environ() {
+		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "PG") {
+			t.Setenv(name, "")
+			os.Unsetenv(name)
+		}
+	}
+	home = t.TempDir()
+	t.Setenv("HOME", home)
+	return home
 }
 
 // No case opens a connection.
@@ -79,12 +101,7 @@ func TestParseUpstream(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, variable := range os.Environ() {
-		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "PG") {
-			t.Setenv(name, "")
-			os.Unsetenv(name)
-		}
-	}
+	clearEnvironment(t)
 	t.Setenv("PGPASSFILE", filepath.Join(dir, "passwords"))
 	t.Setenv("PGSERVICEFILE", filepath.Join(dir, "services"))
 	for _, test := range upstreamURLs {
