@@ -1,7 +1,9 @@
 package server
 
 import (
+	"os"
 	"runtime"
+	"strings"
 	"sync"
 
 	"golang.org/x/sys/unix"
@@ -12,6 +14,9 @@ import (
 // outlives the allocation, because the runtime reuses address space and never unmaps it. Memory that is
 // not touched takes no pages.
 var useHugePages = sync.OnceFunc(func() {
+	if disablesHugePages(os.Getenv("GODEBUG")) {
+		return
+	}
 	const size = 256 << 20
 	// A failed allocation is fatal, so first make sure that no limit such as ulimit -v is near.
 	probe, err := unix.Mmap(-1, 0, 4*size, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_PRIVATE|unix.MAP_ANON)
@@ -21,3 +26,13 @@ var useHugePages = sync.OnceFunc(func() {
 	_ = unix.Madvise(make([]byte, size), unix.MADV_HUGEPAGE) // fails if the kernel has none
 	runtime.GC()
 })
+
+// disablesHugePages reports whether a value of GODEBUG sets disablethp. The last setting counts.
+func disablesHugePages(godebug string) (isDisabled bool) {
+	for setting := range strings.SplitSeq(godebug, ",") {
+		if value, isFound := strings.CutPrefix(setting, "disablethp="); isFound {
+			isDisabled = value != "0"
+		}
+	}
+	return isDisabled
+}
