@@ -72,6 +72,9 @@ func configure(a driver.Address, database string) (*pgx.ConnConfig, error) {
 		_, why, _ := strings.Cut(err.Error(), "`: ") // drop the URL, which precedes the reason
 		return nil, fmt.Errorf("the URL cannot be used: %s", strings.ReplaceAll(why, text, "URL"))
 	}
+	if err := checkTLS(&config.Config); err != nil {
+		return nil, err
+	}
 	config.Password = cmp.Or(a.Password, config.Password)
 	config.ConnectTimeout = cmp.Or(config.ConnectTimeout, a.Timeout)
 	config.RuntimeParams["client_encoding"] = "UTF8"
