@@ -47,11 +47,11 @@ func New(words []string) *Program {
 // command returns the command. Python orders its sets by the seed, so that a program which depends
 // on that order gets the same report in every run.
 func (p *Program) command(seed int) *exec.Cmd {
-	cmd := exec.Command(p.Words[0], p.Words[1:]...)
+	env := append(os.Environ(), fmt.Sprint("PYTHONHASHSEED=", seed))
+	cmd := child.Command(p.Words, env)
 	if _, err := os.Stat(cmd.Path); err != nil && len(p.Words) == 1 && strings.Contains(p.Words[0], " ") {
-		cmd = child.Endpoint{}.Command(child.Shell(p.Words[0]))
+		cmd = child.Command(child.Shell(p.Words[0]), env)
 	}
-	cmd.Env = append(os.Environ(), fmt.Sprint("PYTHONHASHSEED=", seed))
 	return cmd
 }
 

@@ -8,6 +8,8 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -58,6 +60,9 @@ var overriding = []string{
 func (e Endpoint) Environment() []string {
 	env := slices.DeleteFunc(os.Environ(), func(v string) bool {
 		name, _, _ := strings.Cut(v, "=")
+		if runtime.GOOS == "windows" { // it ignores the case of names
+			name = strings.ToUpper(name)
+		}
 		return slices.Contains(overriding, name)
 	})
 	address := e.URL()
@@ -74,12 +79,18 @@ func (e Endpoint) Environment() []string {
 		"PGDATABASE="+e.Database, "PGSSLMODE="+e.SSLMode)
 }
 
-// Command returns a command with the endpoint's environment. words is the program and its
-// arguments.
-func (e Endpoint) Command(words []string) *exec.Cmd {
+// Command is the function Command with the endpoint's environment.
+func (e Endpoint) Command(words []string) *exec.Cmd { return Command(words, e.Environment()) }
+
+// Command returns the command that a shell would run for words, a program and its arguments. Each
+// argument reaches the program as data, also if that is a batch file. env is its whole environment.
+func Command(words, env []string) *exec.Cmd {
 	cmd := exec.Command(words[0], words[1:]...)
-	cmd.Env = e.Environment()
-	keepShellLine(cmd)
+	if errors.Is(cmd.Err, exec.ErrDot) { // the user's shell would find it in this directory too
+		cmd.Path, cmd.Err = filepath.Abs(cmd.Path)
+	}
+	cmd.Env = env
+	setCommandLine(cmd)
 	return cmd
 }
 

@@ -7,4 +7,4 @@ import "os/exec"
 // Shell returns the words that run a line in the system's shell.
 func Shell(line string) []string { return []string{"sh", "-c", line} }
 
-func keepShellLine(*exec.Cmd) {}
+func setCommandLine(*exec.Cmd) {}
