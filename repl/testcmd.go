@@ -89,7 +89,7 @@ func findScripts(name string) (files []string, err error) {
 			return err
 		case d.IsDir() && path != name && strings.HasPrefix(d.Name(), "."):
 			return fs.SkipDir
-		case !d.IsDir() && strings.HasSuffix(path, ".kv"):
+		case !d.IsDir() && strings.EqualFold(filepath.Ext(path), ".kv"):
 			files = append(files, path)
 		}
 		return nil

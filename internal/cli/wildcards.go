@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // expandWildcards replaces each pattern that matches files with their names, as a Unix shell does
@@ -15,8 +16,7 @@ func expandWildcards(args []string) (expanded []string) {
 		}
 		var names []string
 		if strings.ContainsAny(arg, "*?") {
-			// A bracket is an ordinary character in a Windows pattern.
-			names, _ = filepath.Glob(strings.ReplaceAll(arg, "[", "[[]"))
+			names, _ = filepath.Glob(globPattern(arg))
 		}
 		names = slices.DeleteFunc(names, func(name string) bool {
 			return filepath.Base(name)[0] == '.' && filepath.Base(arg)[0] != '.'
@@ -27,4 +27,21 @@ func expandWildcards(args []string) (expanded []string) {
 		expanded = append(expanded, names...)
 	}
 	return expanded
+}
+
+// globPattern translates a Windows pattern, in which case is ignored and a bracket is an ordinary
+// character. The folders before the first wildcard are left to the file system.
+func globPattern(arg string) string {
+	volume := filepath.VolumeName(arg)
+	path := arg[len(volume):]
+	folders, _ := filepath.Split(path[:max(strings.IndexAny(path, "*?"), 0)])
+	pattern := volume + strings.ReplaceAll(folders, "[", "[[]")
+	for _, r := range path[len(folders):] {
+		if lower, upper := unicode.ToLower(r), unicode.ToUpper(r); lower != upper || r == '[' {
+			pattern += string([]rune{'[', lower, upper, ']'})
+		} else {
+			pattern += string(r)
+		}
+	}
+	return pattern
 }

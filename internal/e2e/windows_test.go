@@ -49,7 +49,7 @@ func TestWindowsLessons(t *testing.T) {
 func TestWindowsCommands(t *testing.T) {
 	exe := windowsProgram(t)
 	solution := outputOf(t, "conclave", "exercise", "write-skew", "--solution")
-	if err := os.WriteFile("ann.kv", []byte(solution), 0o644); err != nil {
+	if err := os.WriteFile("ANN.KV", []byte(solution), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
@@ -58,7 +58,7 @@ func TestWindowsCommands(t *testing.T) {
 	}{
 		{[]string{"--data", "d", "-e", "PUT a kept"}, "committed"},
 		{[]string{"--data", "d", "-e", "GET a"}, "kept"},
-		{[]string{"grade", "--rubric", "write-skew", "*.kv"}, `ann.kv.* 10/10`},
+		{[]string{"grade", "--rubric", "write-skew", "*.kv"}, `ANN.KV.* 10/10`},
 		{[]string{"serve", "--setup", `echo "a b" %PGUSER%> "c d.txt"`, "--", "cmd", "/c", "type", "c d.txt"},
 			`"a b" conclave`},
 	} {

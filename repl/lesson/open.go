@@ -27,7 +27,7 @@ func Open(files fs.FS, name string, read func(path string) ([]byte, error)) (*Le
 }
 
 func openFile(name string, read func(path string) ([]byte, error)) (*Lesson, error) {
-	if read == nil || !strings.HasSuffix(name, ".kv") {
+	if read == nil || !strings.EqualFold(path.Ext(name), ".kv") {
 		return nil, fmt.Errorf("there is no lesson %s: the name of a lesson file ends in .kv", name)
 	}
 	src, err := read(name)
