@@ -84,13 +84,16 @@ func initializer(files []string, notes io.Writer) (func(*database.DB) error, err
 		return nil, err
 	}
 	return func(db *database.DB) (err error) {
-		for i := 0; i < len(files) && err == nil; i++ {
-			if script, isSQL := scripts[files[i]]; isSQL {
-				err = pgwire.RunScript(db, files[i], script)
+		for _, file := range files {
+			if script, isSQL := scripts[file]; isSQL {
+				err = pgwire.RunScript(db, file, script)
 			} else {
-				err = db.Source(files[i])
+				err = db.Source(file)
+			}
+			if err != nil {
+				return err
 			}
 		}
-		return err
+		return nil
 	}, nil
 }

@@ -25,7 +25,8 @@ func ParseSize(text string) (int64, error) {
 	shift, isUnit := unitShifts[unit]
 	n, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
 	n = math.Ldexp(n, shift)
-	if err != nil || !isUnit || !(n >= 1<<20 && n < 1<<60) {
+	isInRange := n >= 1<<20 && n < 1<<60
+	if err != nil || !isUnit || !isInRange {
 		return 0, errors.New("takes a size of at least 1MB, such as 512MB or 2GB")
 	}
 	return int64(n), nil

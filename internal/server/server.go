@@ -93,8 +93,8 @@ func Run(o *repl.Options, opts Options) int {
 	signal.Stop(signals) // a second signal ends the process at once
 	report, failed := in.stop()
 	fmt.Fprint(o.Stderr, "conclave: "+report)
-	failed = failed || opts.Strict && in.faults.Report().Warnings != ""
-	if failed && code == 0 {
+	failsStrict := opts.Strict && in.faults.Report().Warnings != ""
+	if code == 0 && (failed || failsStrict) {
 		return exitFailed
 	}
 	return code

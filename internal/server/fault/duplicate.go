@@ -105,7 +105,10 @@ func (d *duplicates) observe(t *Txn) {
 	// Only a transaction whose changes may have committed can be part of a duplicate. If it is not
 	// ambiguous itself, it matters only if it is like one that is.
 	isWatched := t.start.isWatched() || !d.watchUntil.IsZero()
-	if t.outcome == Aborted || !t.hasChanges() || t.hasDDL || !t.ambiguous && !isWatched {
+	if t.outcome == Aborted || !t.hasChanges() || t.hasDDL {
+		return
+	}
+	if !t.ambiguous && !isWatched {
 		return
 	}
 	fingerprints, isRepeat := t.fingerprints(), false

@@ -104,7 +104,8 @@ func Parse(text string) (f Fault, err error) {
 	}
 	f.kind = Kind(words[0])
 	if i := slices.Index(words, "matching"); i >= 0 {
-		if i != len(words)-1 || len(rest) != 1 || rest[0].Class != parse.String || rest[0].Text == "" {
+		isOneText := len(rest) == 1 && rest[0].Class == parse.String && rest[0].Text != ""
+		if i != len(words)-1 || !isOneText {
 			return f, errors.New("takes a text in single quotes after MATCHING, and nothing after that")
 		}
 		f.text, words, rest = rest[0].Text, words[:i], nil

@@ -195,8 +195,10 @@ func (in *Injector) draw(t *Txn, atCommit, canCrash bool) (hit *armed) {
 		}
 		f.seen++
 		f.usage.chances++
-		due := f.isOnce() || f.every > 0 && f.seen >= f.every ||
-			f.percent > 0 && in.random.Float64()*100 < f.percent
+		due := f.isOnce() || f.every > 0 && f.seen >= f.every
+		if !due && f.percent > 0 {
+			due = in.random.Float64()*100 < f.percent
+		}
 		if due && hit == nil {
 			hit, f.seen = f, 0
 		}

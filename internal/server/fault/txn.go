@@ -144,8 +144,10 @@ func (t *Txn) isAimedAt(f *armed) bool { return f.folded == "" || slices.Contain
 
 // isTarget reports whether f can hit the transaction, provided that it has changed rows.
 func (t *Txn) isTarget(f *armed, atCommit bool) bool {
-	return f.kind.isAtCommit() == atCommit && (!t.hasDDL || t.injector.includesDDL) &&
-		t.isAimedAt(f) && !slices.Contains(t.drawn, f)
+	if isSpared := t.hasDDL && !t.injector.includesDDL; isSpared {
+		return false
+	}
+	return f.kind.isAtCommit() == atCommit && t.isAimedAt(f) && !slices.Contains(t.drawn, f)
 }
 
 // NeedsWriteCheck reports whether no statement is known to have changed rows, and it matters to

@@ -20,6 +20,8 @@ const (
 	MaxSize    = 1<<30 + headerSize
 	headerSize = 5
 	bufferSize = 32 << 10
+	// maxIdleBufferSize is the most that a Reader keeps after a large message.
+	maxIdleBufferSize = 1 << 20
 )
 
 // Serve calls handle with each connection of a listener, until that is closed.
@@ -111,6 +113,7 @@ func IsCancelRequest(packet []byte) bool { return binary.BigEndian.Uint32(packet
 // Unread makes Next return the latest message again.
 func (r *Reader) Unread() { r.start, r.last = r.start-r.last, 0 }
 
+// next reads a message whose length follows typeSize bytes: 1, or 0 in a startup packet.
 func (r *Reader) next(typeSize int) ([]byte, error) {
 	r.last = 0
 	if err := r.fill(typeSize + 4); err != nil {
@@ -139,9 +142,10 @@ func (r *Reader) fill(n int) error {
 		}
 		unread := r.buf[r.start:r.end]
 		switch {
-		case len(unread) == len(r.buf):
-			r.buf = slices.Concat(unread, make([]byte, min(len(unread), n-len(unread))))
-		case len(unread) == 0 && len(r.buf) > 32*bufferSize:
+		case len(unread) == len(r.buf): // the buffer is full, and at most doubles
+			growth := min(len(r.buf), n-len(unread))
+			r.buf = slices.Concat(unread, make([]byte, growth))
+		case len(unread) == 0 && len(r.buf) > maxIdleBufferSize:
 			r.buf = make([]byte, bufferSize)
 		case r.start > 0:
 			copy(r.buf, unread)

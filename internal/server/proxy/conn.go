@@ -102,7 +102,8 @@ type request struct {
 	replaced   *prepared             // what had that name before
 }
 
-// The values of request.conceals.
+// The values of request.conceals. Each character is the type of a message; see "Message Formats" in
+// PostgreSQL's manual.
 const (
 	allResults = "123tTnDCIsZ" // all but notices and errors
 	allAnswers = allResults + "E"
@@ -117,7 +118,8 @@ type queue struct {
 func (q *queue) isEmpty() bool { return q.head == len(q.requests) }
 
 func (q *queue) push(r request) {
-	if q.head > len(q.requests)/2 && len(q.requests) == cap(q.requests) {
+	isFull, isMostlyPopped := len(q.requests) == cap(q.requests), q.head > len(q.requests)/2
+	if isFull && isMostlyPopped { // reuse the front instead of growing
 		n := copy(q.requests, q.requests[q.head:])
 		clear(q.requests[n:])
 		q.requests, q.head = q.requests[:n], 0
@@ -168,8 +170,7 @@ func (c *conn) relay() {
 	})
 	c.relayRequests()
 	// The upstream runs what it has got and then closes, as it would for the client itself.
-	half, canHalfClose := c.upstream.(interface{ CloseWrite() error })
-	if c.toUpstream.Flush() == nil && (!canHalfClose || half.CloseWrite() != nil) {
+	if c.toUpstream.Flush() == nil && !closeWrite(c.upstream) {
 		interrupt(c.upstream)
 	}
 	replies.Wait()
@@ -178,6 +179,12 @@ func (c *conn) relay() {
 	} else {
 		c.endTxn(fault.Unknown)
 	}
+}
+
+// closeWrite closes the sending half of a socket, and reports whether that was possible.
+func closeWrite(socket net.Conn) bool {
+	half, canHalfClose := socket.(interface{ CloseWrite() error })
+	return canHalfClose && half.CloseWrite() == nil
 }
 
 // state returns a copy of the session.
@@ -232,7 +239,7 @@ func (c *conn) wait() (isCopying bool) {
 	}
 	last := c.queue.requests[len(c.queue.requests)-1].kind
 	c.mu.Unlock()
-	if last != 'Q' && last != 'S' {
+	if last != 'Q' && last != 'S' { // only Query and Sync make the upstream flush its answers
 		c.toUpstream.Send(flushMessage)
 	}
 	c.err = c.toUpstream.Flush()

@@ -14,7 +14,7 @@ func (c *conn) relayCopy() {
 		c.mu.Unlock()
 		m, err := c.fromClient.Next()
 		c.mu.Lock()
-		if !c.isCopying {
+		if !c.isCopying { // the COPY failed during the read, so m is not a part of it
 			if err == nil {
 				c.fromClient.Unread()
 			} else if !errors.Is(err, os.ErrDeadlineExceeded) {
@@ -22,12 +22,13 @@ func (c *conn) relayCopy() {
 			}
 			break
 		}
-		if c.err = err; err != nil {
+		if err != nil {
+			c.err = err
 			break
 		}
 		switch m.Type() {
-		case 'd', 'H':
-		case 'S':
+		case 'd', 'H': // CopyData, Flush
+		case 'S': // Sync
 			c.hasSyncInCopy = true
 		default: // CopyDone, CopyFail, or a message that makes the COPY fail
 			c.isCopying = false
@@ -36,7 +37,7 @@ func (c *conn) relayCopy() {
 		c.toUpstream.Send(m)
 		c.mu.Lock()
 	}
-	if !c.awaitsCopyData && !c.isClosed {
+	if wasInterrupted := !c.awaitsCopyData; wasInterrupted && !c.isClosed {
 		c.server.setDeadline(time.Time{}, c.client)
 	}
 	c.awaitsCopyData = false
@@ -66,7 +67,8 @@ func (c *conn) isExtraReady() bool {
 func (c *conn) settleSyncs() {
 	c.mu.Lock()
 	before := c.session
-	if c.hasSyncInCopy = c.hasSyncInCopy && c.hasError; !c.hasSyncInCopy {
+	if !c.hasSyncInCopy || !c.hasError {
+		c.hasSyncInCopy = false
 		c.mu.Unlock()
 		return
 	}
@@ -77,8 +79,10 @@ func (c *conn) settleSyncs() {
 	c.wait()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.unreadSyncs, c.extraReady, c.hasSyncInCopy = max(c.extraReady-1, 0), 0, false
+	c.unreadSyncs = max(c.extraReady-1, 0) // one ReadyForQuery answers the proxy's own Sync
+	c.extraReady, c.hasSyncInCopy = 0, false
 	// The upstream has stopped skipping, so the proxy must do that in its place.
 	c.isDiscarding = c.isDiscarding || before.isSkipping
-	c.hasError, c.isSynced, c.status = true, before.isSynced, before.status
+	c.hasError = true
+	c.isSynced, c.status = before.isSynced, before.status
 }

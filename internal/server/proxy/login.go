@@ -69,7 +69,8 @@ func (c *conn) readStartup() []byte {
 		return nil
 	}
 	params := map[string]string{}
-	for rest := packet[8:]; len(rest) > 0; {
+	const headerSize = 8 // the length and the protocol version
+	for rest := packet[headerSize:]; len(rest) > 0; {
 		var name, value []byte
 		name, rest = cutString(rest)
 		value, rest = cutString(rest)
@@ -98,10 +99,7 @@ func (c *conn) logIn(m frame.Message, policy authPolicy) bool {
 	// proved that it knows the password too.
 	method, isChallenged := "none", false
 	for ; err == nil; m, err = c.fromUpstream.Next() {
-		code := -1
-		if m.Type() == 'R' && len(m.Body()) >= 4 {
-			code = int(binary.BigEndian.Uint32(m.Body()))
-		}
+		code := authCode(m)
 		var refusal error
 		switch {
 		case code == pgproto3.AuthTypeOk && !isChallenged && !c.mayUsePeerIdentity():
@@ -126,10 +124,12 @@ func (c *conn) logIn(m frame.Message, policy authPolicy) bool {
 			return false
 		}
 		c.out.writer.Send(m)
+		isReady, isError := m.Type() == 'Z', m.Type() == 'E'
+		needsAnswer := code > pgproto3.AuthTypeOk && code != pgproto3.AuthTypeSASLFinal
 		switch {
-		case m.Type() == 'Z', m.Type() == 'E':
-			return c.out.writer.Flush() == nil && m.Type() == 'Z'
-		case code > pgproto3.AuthTypeOk && code != pgproto3.AuthTypeSASLFinal:
+		case isReady, isError:
+			return c.out.writer.Flush() == nil && isReady
+		case needsAnswer:
 			isChallenged = true
 			if !c.relayAnswer() {
 				return false
@@ -138,6 +138,14 @@ func (c *conn) logIn(m frame.Message, policy authPolicy) bool {
 	}
 	c.refuse(fault.StateDisconnect, "conclave lost its connection to the upstream server")
 	return false
+}
+
+// authCode returns the kind of an authentication request, or -1 for any other message.
+func authCode(m frame.Message) int {
+	if m.Type() != 'R' || len(m.Body()) < 4 {
+		return -1
+	}
+	return int(binary.BigEndian.Uint32(m.Body()))
 }
 
 // relayAnswer sends a challenge to the client, and its answer to the upstream.
@@ -165,7 +173,12 @@ var authMethods = map[int]string{
 
 func (p authPolicy) check(method string) error {
 	list := strings.FieldsFunc(string(p), func(r rune) bool { return strings.ContainsRune(", !", r) })
-	if p == "" || slices.Contains(list, method) != strings.Contains(string(p), "!") {
+	isListed, listsForbidden := slices.Contains(list, method), strings.Contains(string(p), "!")
+	isAllowed := isListed
+	if listsForbidden {
+		isAllowed = !isListed
+	}
+	if p == "" || isAllowed {
 		return nil
 	}
 	return fmt.Errorf("the upstream server's authentication method is %q, "+
@@ -179,7 +192,11 @@ func (p authPolicy) filterMechanisms(m frame.Message) (frame.Message, error) {
 	var offer pgproto3.AuthenticationSASL
 	refusal := offer.Decode(m.Body())
 	offer.AuthMechanisms = slices.DeleteFunc(offer.AuthMechanisms, func(name string) bool {
-		err := p.check(strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(name), "-plus"), "bearer"))
+		method := strings.TrimSuffix(strings.ToLower(name), "-plus")
+		if method == "oauthbearer" {
+			method = "oauth"
+		}
+		err := p.check(method)
 		refusal = cmp.Or(refusal, err)
 		return err != nil || name == "SCRAM-SHA-256-PLUS"
 	})

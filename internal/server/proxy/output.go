@@ -13,7 +13,11 @@ import (
 // maxHeld bounds the messages that are held back. A larger result is streamed.
 const maxHeld = 64 << 10
 
-// output is the way to the client.
+// flushedTypes lists the messages that PostgreSQL sends at once: ErrorResponse, NoticeResponse,
+// NotificationResponse, ReadyForQuery, CopyInResponse and CopyBothResponse.
+const flushedTypes = "ENAZGW"
+
+// output buffers the messages to the client.
 //
 // PostgreSQL buffers its answers until Sync, so a client whose commit is lost learns nothing of the
 // statements before it. To look at the transaction, the proxy makes the upstream send them early,
@@ -37,21 +41,24 @@ type output struct {
 
 // forward passes a message on, or holds it back.
 func (o *output) forward(m frame.Message) {
-	if o.isCut || m.Type() == 'S' && o.changed != nil {
+	kind := m.Type()
+	isDeferredParameter := kind == 'S' && o.changed != nil // releaseParameters reports it
+	if o.isCut || isDeferredParameter {
 		return
 	}
 	if !o.isHolding {
 		o.writer.Send(m)
 		return
 	}
-	switch kind := m.Type(); {
-	case strings.IndexByte("ENAZGW", kind) >= 0, // PostgreSQL flushes these
-		kind != 'C' && len(o.held)+len(o.result)+len(m) > maxHeld:
+	// A CommandComplete is held even beyond the limit, since an error may have to replace it.
+	overflows := kind != 'C' && len(o.held)+len(o.result)+len(m) > maxHeld
+	switch {
+	case strings.IndexByte(flushedTypes, kind) >= 0, overflows:
 		o.sendHeld()
 		o.writer.Send(m)
-	case kind == 'S':
+	case kind == 'S': // ParameterStatus
 		o.parameters = append(o.parameters, m...)
-	case kind == 'D', kind == 'C', kind == 's':
+	case kind == 'D', kind == 'C', kind == 's': // DataRow, CommandComplete, PortalSuspended
 		if o.tagSize > 0 {
 			o.keepResult()
 		}
@@ -154,9 +161,9 @@ func (c *conn) takeResult() result {
 // takeTag is takeResult for only the CommandComplete.
 func (c *conn) takeTag() result {
 	r := c.takeResult()
-	rows := len(r.messages) - r.tagSize
-	c.putResult(result{messages: r.messages[:rows:rows]})
-	return result{r.messages[rows:], r.tagSize}
+	tagStart := len(r.messages) - r.tagSize
+	c.putResult(result{messages: slices.Clip(r.messages[:tagStart])})
+	return result{r.messages[tagStart:], r.tagSize}
 }
 
 func (c *conn) putResult(r result) {

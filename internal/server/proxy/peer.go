@@ -28,11 +28,15 @@ func isSameUser(client net.Conn) bool {
 // given addresses.
 func ownsSocket(file, local, remote string) bool {
 	const established = "01"
+	const localColumn, remoteColumn, stateColumn, uidColumn = 1, 2, 3, 7
 	table, _ := os.ReadFile(file) // a missing table has no sockets
 	for line := range strings.Lines(string(table)) {
 		f := strings.Fields(line)
-		if len(f) > 7 && f[1] == local && f[2] == remote && f[3] == established {
-			return f[7] == strconv.Itoa(os.Geteuid())
+		if len(f) <= uidColumn || f[stateColumn] != established {
+			continue
+		}
+		if f[localColumn] == local && f[remoteColumn] == remote {
+			return f[uidColumn] == strconv.Itoa(os.Geteuid())
 		}
 	}
 	return false

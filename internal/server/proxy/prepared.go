@@ -46,10 +46,10 @@ func (r *request) defines() bool { return r.prepared != nil && (r.kind == 'P' ||
 // define applies such a request to c.statements. That happens when the message is sent, since the
 // next one can refer to the name. If it fails or is skipped, undo is called.
 func (c *conn) define(r *request) {
+	r.replaced = c.statements[r.name]
 	if r.kind == 'P' {
-		r.replaced, c.statements[r.name] = c.statements[r.name], r.prepared
+		c.statements[r.name] = r.prepared
 	} else {
-		r.replaced = c.statements[r.name]
 		delete(c.statements, r.name)
 	}
 }
@@ -59,11 +59,16 @@ func (c *conn) undo(r *request, later []request) {
 	if !r.defines() {
 		return
 	}
-	isNext := func(l request) bool { return l.defines() && l.name == r.name }
-	switch i, current := slices.IndexFunc(later, isNext), c.statements[r.name]; {
-	case i >= 0:
-		later[i].replaced = r.replaced
-	case r.kind == 'P' && current == r.prepared, r.kind == 'C' && current == nil:
+	redefines := func(l request) bool { return l.defines() && l.name == r.name }
+	if i := slices.IndexFunc(later, redefines); i >= 0 {
+		later[i].replaced = r.replaced // which it must restore if it fails too
+		return
+	}
+	defined := r.prepared
+	if r.kind == 'C' {
+		defined = nil
+	}
+	if c.statements[r.name] == defined { // nothing else, such as DEALLOCATE, has changed it since
 		c.statements[r.name] = r.replaced
 		if r.replaced == nil {
 			delete(c.statements, r.name)
@@ -98,7 +103,8 @@ func (p *portal) arguments() []types.Value {
 
 // decodeOIDs decodes the counted list of types with which Parse and ParameterDescription end.
 func decodeOIDs(fields []byte) (oids []uint32) {
-	for i := 2; i+4 <= len(fields); i += 4 {
+	const countSize, oidSize = 2, 4
+	for i := countSize; i+oidSize <= len(fields); i += oidSize {
 		oids = append(oids, binary.BigEndian.Uint32(fields[i:]))
 	}
 	return oids

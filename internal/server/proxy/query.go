@@ -78,10 +78,12 @@ func (q *query) runSteps() {
 	for i := 0; ok && i < len(q.statements); i++ {
 		ok = q.step(i)
 	}
-	switch s := c.state(); {
+	after := c.state()
+	hasImplicitTxn := !after.inBlock && after.txn != nil
+	switch {
 	case !ok && q.isWrapped:
 		c.rollback()
-	case ok && (q.isWrapped || !s.inBlock && s.txn != nil):
+	case ok && (q.isWrapped || hasImplicitTxn):
 		q.commitImplicit()
 	}
 	c.releaseParameters()
@@ -157,7 +159,9 @@ func (q *query) step(i int) bool {
 	if len(q.statements) == 1 { // with its comments, for pg_stat_activity and the server's log
 		text, r.shift = q.text, 0
 	} else if prefix := q.restoreLexing(st); prefix != "" {
-		text, r.shift, r.ownTags = prefix+text, r.shift-len(prefix), strings.Count(prefix, ";")
+		text = prefix + text
+		r.shift -= len(prefix)
+		r.ownTags = strings.Count(prefix, ";")
 	}
 	return c.run(frame.Encode(&pgproto3.Query{String: text}), r) &&
 		(!c.mayWrite(st) || !c.injectAtStatement())
@@ -169,7 +173,8 @@ func (q *query) step(i int) bool {
 func (q *query) restoreLexing(st *statement.Statement) (prefix string) {
 	s := q.conn.state()
 	isPlain := !strings.ContainsFunc(st.Text, func(r rune) bool { return r == '\\' || r > 0x7f })
-	if s.lexing == q.lexing || isPlain || !s.inBlock && !q.isWrapped {
+	canSetLocal := s.inBlock || q.isWrapped
+	if s.lexing == q.lexing || isPlain || !canSetLocal {
 		return ""
 	}
 	q.conn.run(frame.Encode(&pgproto3.Query{String: q.lexing.setLocal()}),

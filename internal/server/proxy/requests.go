@@ -212,7 +212,8 @@ func (c *conn) handleQuery(m frame.Message) {
 		hasCopy = hasCopy || q.statements[i].Kind == statement.CopyIn
 	}
 	if q.needsSteps() {
-		if q.lexing = c.state().lexing; q.lexing.hasEscapes != hasEscapes { // a SET was in flight
+		q.lexing = c.state().lexing
+		if q.lexing.hasEscapes != hasEscapes { // a SET was in flight
 			q.statements = statement.Split(q.text, q.lexing.hasEscapes)
 		}
 		q.runSteps()

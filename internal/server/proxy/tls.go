@@ -194,7 +194,8 @@ func isIssuedFor(cert *x509.Certificate, host string) bool {
 		names = append(names, cert.Subject.CommonName)
 	}
 	_, domain, hasDomain := strings.Cut(host, ".")
-	return slices.ContainsFunc(cert.IPAddresses, address.Equal) || slices.ContainsFunc(names, func(name string) bool {
+	matches := func(name string) bool {
 		return strings.EqualFold(name, host) || hasDomain && strings.EqualFold(name, "*."+domain)
-	})
+	}
+	return slices.ContainsFunc(names, matches) || slices.ContainsFunc(cert.IPAddresses, address.Equal)
 }

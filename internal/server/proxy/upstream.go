@@ -69,7 +69,7 @@ func (u *Upstream) Check(ctx context.Context) error {
 		return h.unreachable(errors.New(decodeError(first).Message))
 	}
 	i := slices.Index(u.hosts, h)
-	u.hosts = slices.Concat(u.hosts[i:], u.hosts[:i])
+	u.hosts = slices.Concat(u.hosts[i:], u.hosts[:i]) // the host that answered comes first
 	return nil
 }
 
@@ -81,11 +81,13 @@ func (u *Upstream) chooseByAttrs(ctx context.Context) error {
 	for _, h := range u.hosts {
 		isPreferred, err := h.checkAttrs(ctx)
 		var refusal *pgconn.PgError
-		if len(u.hosts) == 1 && errors.As(err, &refusal) && refusal.Code != stateCannotConnect {
+		refusesLogin := errors.As(err, &refusal) && refusal.Code != stateCannotConnect
+		switch {
+		case refusesLogin && len(u.hosts) == 1:
 			return nil // there is no choice, and the clients may be other users
-		} else if err != nil {
+		case err != nil:
 			failures = append(failures, "\n  "+h.address+": "+Explain(err).Error())
-		} else if chosen == nil || isPreferred {
+		case chosen == nil || isPreferred:
 			chosen = h
 		}
 		if isPreferred {
@@ -143,11 +145,13 @@ func (u *Upstream) connect(ctx context.Context, startup []byte) (*host, net.Conn
 	var failure error
 	for i, h := range u.hosts {
 		socket, first, err := h.connect(ctx, startup)
-		if err == nil && (i == len(u.hosts)-1 || !hasState(first, stateCannotConnect)) {
-			return h, socket, first, nil
-		} else if err == nil {
+		isLast := i == len(u.hosts)-1
+		if err == nil && !isLast && hasState(first, stateCannotConnect) {
 			socket.Close()
 			err = errors.New(decodeError(first).Message)
+		}
+		if err == nil {
+			return h, socket, first, nil
 		}
 		failure = cmp.Or(failure, h.unreachable(err))
 	}
@@ -159,7 +163,7 @@ func (h *host) connect(ctx context.Context, startup []byte) (socket net.Conn, fi
 	for _, route := range h.routes {
 		next, answer, nextErr := h.start(ctx, route, startup)
 		if nextErr != nil {
-			if err == nil || errors.Is(err, errNoTLS) {
+			if err == nil || errors.Is(err, errNoTLS) { // keep the first error, unless a later one says more
 				err = nextErr
 			}
 			continue

@@ -63,8 +63,8 @@ func (st *Statement) classify(first parse.Token, scanner parse.Scanner) {
 		return
 	}
 	st.Kind = firstWords[strings.ToUpper(first.Text)]
-	if st.Kind == Write || st.Kind == Query && first.IsWord("SELECT") &&
-		!strings.Contains(st.Text, "(") {
+	isPlainSelect := st.Kind == Query && first.IsWord("SELECT") && !strings.Contains(st.Text, "(")
+	if st.Kind == Write || isPlainSelect {
 		return
 	}
 	w := words{scanner: scanner}

@@ -35,7 +35,8 @@ type Script struct {
 // PowerShell writes for `pg_dump > file`.
 func NewScript(name, text string) *Script {
 	text, _, _ = transform.String(unicode.BOMOverride(transform.Nop), text) // never fails
-	if !strings.Contains(text, "\n") {                                      // or a command of psql would take the rest of the file
+	// With the line ends of the old Mac OS, a command of psql would take the rest of the file.
+	if !strings.Contains(text, "\n") {
 		text = strings.ReplaceAll(text, "\r", "\n")
 	}
 	return &Script{name: name, text: text, dataStart: len(text), dataEnd: len(text)}
@@ -92,8 +93,9 @@ func (s *Script) Notes() []string {
 func (s *Script) next(hasEscapes bool) (Statement, bool, error) {
 	for s.at < len(s.text) {
 		st, end, ok := Next(s.text[:s.dataStart], s.at, hasEscapes)
-		if !ok {
-			s.at, s.dataStart, s.dataEnd = s.dataEnd, len(s.text), len(s.text)
+		if !ok { // continue after the data of a COPY, if there is any
+			s.at = s.dataEnd
+			s.dataStart, s.dataEnd = len(s.text), len(s.text)
 			continue
 		}
 		i := commandOffset(st.Text, hasEscapes)
@@ -131,9 +133,9 @@ func commandOffset(text string, hasEscapes bool) int {
 
 // skipCommand returns an error unless a command of psql can be skipped.
 func (s *Script) skipCommand(command string, offset int) error {
+	isConnect := command == `\c` || command == `\connect`
 	switch {
-	case !slices.Contains(harmlessCommands, command),
-		s.RefusesConnect && (command == `\c` || command == `\connect`):
+	case !slices.Contains(harmlessCommands, command), isConnect && s.RefusesConnect:
 		return fmt.Errorf("%s: %.40s is a command of psql: run the file with psql -f",
 			s.place(offset), command)
 	case !strings.HasSuffix(command, "restrict"): // pg_dump writes those, not the user
@@ -164,6 +166,7 @@ func (s *Script) place(offset int) string {
 	if offset < s.counted {
 		s.counted, s.breaks = 0, 0
 	}
-	s.counted, s.breaks = offset, s.breaks+strings.Count(s.text[s.counted:offset], "\n")
+	s.breaks += strings.Count(s.text[s.counted:offset], "\n")
+	s.counted = offset
 	return fmt.Sprintf("%s:%d", s.name, s.breaks+1)
 }
