@@ -38,7 +38,7 @@ archives:
 checksum:
   name_template: checksums.txt
 
-# Nothing is published: the project has no licence and no public address yet.
+# GoReleaser only builds, and needs no address or token. .github/workflows/release.yml publishes.
 release:
   disable: true
 changelog:

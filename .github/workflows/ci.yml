@@ -1,0 +1,32 @@
+name: CI
+on:
+  push:
+    branches: ["**"]
+  pull_request:
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    # .ci/run installs packages of Debian 12, as root. The tests kill processes, which init must reap.
+    container:
+      image: golang:1.26-bookworm
+      options: --init
+    env:
+      LANG: C.UTF-8
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the steps api and released read the commits of the releases
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20 # Debian's is too old for the linter
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
+      - run: git config --system safe.directory "$GITHUB_WORKSPACE" # the runner's user owns it
+      - run: .ci/run
