@@ -290,7 +290,7 @@ func TestNoConnectTimeout(t *testing.T) {
 		if err != nil || u.Config().ConnectTimeout != 0 {
 			t.Fatalf("%s: %v, or there is a timeout", params, err)
 		}
-		if err := u.Check(ctx); !strings.Contains(fmt.Sprint(err), "timeout") || ctx.Err() == nil {
+		if err := u.Check(ctx); err != context.Canceled {
 			t.Errorf("%s: got %v", params, err)
 		}
 	}

@@ -62,7 +62,7 @@ func (u *Upstream) Check(ctx context.Context) error {
 		Parameters:      map[string]string{"user": config.User, "database": config.Database},
 	}))
 	if err != nil {
-		return err
+		return cmp.Or(ctx.Err(), err)
 	}
 	defer socket.Close()
 	if hasState(first, stateCannotConnect) {
