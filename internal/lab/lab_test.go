@@ -9,6 +9,7 @@ import (
 
 	"conclave/internal/lab/check"
 	"conclave/internal/lab/labtest"
+	"conclave/internal/testutil/testsize"
 	"conclave/repl"
 	"conclave/repl/command"
 )
@@ -29,6 +30,13 @@ func conclave(t testing.TB, args ...string) (int, string) {
 	o := &repl.Options{Stdout: out, Stderr: out, LookupEnv: os.LookupEnv}
 	code := command.New(command.Scripts(), Command()).Run(o, append([]string{"lab"}, args...))
 	return code, read(t, out.Name())
+}
+
+func expect(t *testing.T, args []string, wantCode int, want string) {
+	t.Helper()
+	if code, out := conclave(t, args...); code != wantCode || !strings.Contains(out, want) {
+		t.Errorf("%q: want exit code %d and %q, got %d and\n%s", args, wantCode, want, code, out)
+	}
 }
 
 func read(t testing.TB, path string) string {
@@ -57,17 +65,22 @@ func TestCommandLine(t *testing.T) {
 		{[]string{"2pc", "--json"}, 2, "name your program"},
 		{[]string{"2pc", "--start", "cobol"}, 2, "python, go or javascript"},
 		{solve("", "--stage", "10"), 2, "from 1 to 9"},
-		{solve("", "--stage", "2"), 0, "Stage 2 passes"},
-		{solve("reads-in-chunks", "--stage", "1"), 0, "Stage 1 passes"},
-		{solve("last-vote-decides"), 1, "no fault\nFAIL  2 abort"},
-		{solve("state-first"), 1, "after its state"},
-		{solve("throws"), 1, `panic: \x1b[2J<b>no such key`},
+		{solve("", "--stage", "1"), 0, "Stage 1 passes"},
 		{solve("syntax-error"), 2, "SyntaxError: line 3"},
 	} {
-		if code, out := conclave(t, c.args...); code != c.code || !strings.Contains(out, c.want) {
-			t.Errorf("%q: exit code %d, and\n%s", c.args, code, out)
-		}
+		expect(t, c.args, c.code, c.want)
 	}
+}
+
+func TestPrograms(t *testing.T) {
+	testsize.NeedFull(t)
+	t.Parallel()
+	expect(t, solve(""), 0, "All 9 stages pass")
+	expect(t, solve("reads-in-chunks", "--stage", "1"), 0, "Stage 1 passes")
+	expect(t, solve("last-vote-decides"), 1, "no fault\nFAIL  2 abort")
+	expect(t, solve("always-commits", "--json"), 1, `{"score":1,"max_score":9,`)
+	expect(t, solve("state-first"), 1, "after its state")
+	expect(t, solve("throws"), 1, `panic: \x1b[2J<b>no such key`)
 }
 
 func TestTaskFitsAndNamesTheStages(t *testing.T) {
@@ -86,7 +99,7 @@ func TestTaskFitsAndNamesTheStages(t *testing.T) {
 func TestGrading(t *testing.T) {
 	t.Parallel()
 	junit, svg := filepath.Join(t.TempDir(), "junit.xml"), filepath.Join(t.TempDir(), "run.svg")
-	code, out := conclave(t, solve("always-commits", "--json", "--junit", junit, "--svg", svg)...)
+	code, out := conclave(t, solve("always-commits", "--stage", "2", "--json", "--junit", junit, "--svg", svg)...)
 	var grade struct {
 		Score    int
 		MaxScore int `json:"max_score"`
@@ -95,10 +108,10 @@ func TestGrading(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &grade); err != nil || code != 1 {
 		t.Fatalf("exit code %d, %v\n%s", code, err, out)
 	}
-	if grade.Score != 1 || grade.MaxScore != 9 || grade.Tests[0].Status != "passed" || grade.Tests[8].Rule != "consent" {
+	if grade.Score != 0 || grade.MaxScore != 1 || grade.Tests[0].Status != "failed" || grade.Tests[0].Rule != "consent" {
 		t.Errorf("the grade is %+v", grade)
 	}
-	if !strings.Contains(read(t, junit), `tests="9" failures="8"`) || !strings.Contains(read(t, svg), "Stage 2, abort.") {
+	if !strings.Contains(read(t, junit), `tests="1" failures="1"`) || !strings.Contains(read(t, svg), "Stage 2, abort.") {
 		t.Error(read(t, junit), read(t, svg))
 	}
 	code, out = conclave(t, "2pc", "--json", "--", "no-such-program")
@@ -151,18 +164,12 @@ func TestLanguages(t *testing.T) {
 		t.Skip("set CONCLAVE_TEST_LAB to an empty folder; needs python3, node and go")
 	}
 	t.Setenv("PYTHONUNBUFFERED", "")
-	expect := func(args []string, wantCode int, want string) {
-		t.Helper()
-		if code, out := conclave(t, args...); code != wantCode || !strings.Contains(out, want) {
-			t.Errorf("%q: want exit code %d and %q, got %d and\n%s", args, wantCode, want, code, out)
-		}
-	}
 	for i, l := range languages {
 		args, dir := writeSolution(t, i, kept, "", ""), t.TempDir()
-		expect(args, 0, "All 9 stages pass")
+		expect(t, args, 0, "All 9 stages pass")
 		conclave(t, "2pc", "--start", l.name, dir)
 		args[len(args)-1] = filepath.Join(dir, l.file)
-		expect(args, 1, "Broken rule: termination")
+		expect(t, args, 1, "Broken rule: termination")
 	}
 	const python, javascript, golang = 0, 1, 2
 	for _, c := range []struct {
@@ -181,7 +188,7 @@ func TestLanguages(t *testing.T) {
 		{golang, "func emit(", "func emit((", 2, "syntax error"},
 		{golang, "for _, p := range c.Participants {", `for p := range map[string]bool{"p1": true, "p2": true} {`, 1, "only in their order"},
 	} {
-		expect(writeSolution(t, c.language, t.TempDir(), c.old, c.new), c.code, c.want)
+		expect(t, writeSolution(t, c.language, t.TempDir(), c.old, c.new), c.code, c.want)
 	}
 }
 

@@ -2,6 +2,7 @@ package check
 
 import (
 	"context"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -36,7 +37,8 @@ var rightSolutions = map[string]string{
 }
 
 func TestRightSolutionsPass(t *testing.T) {
-	for name, options := range rightSolutions {
+	for _, name := range testsize.Sample(t, slices.Sorted(maps.Keys(rightSolutions)), 2) {
+		options := rightSolutions[name]
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := checkerOf(options)
@@ -67,12 +69,15 @@ var bugs = []struct {
 	{"unknown-node", 1, Program, 0},
 	{"unknown-txn", 1, Program, 0},
 	{"set-order", 1, Determinism, 0},
+	{"rare-order", 1, Determinism, 0},     // shows only if a step is repeated
+	{"global-request", 1, Determinism, 0}, // shows only backwards
 	{"always-commits", 2, Consent, 0},
 	{"last-vote-decides", 2, Consent, 0},
 	{"throws-on-late-vote", 2, Program, 0},
 	{"waits-for-ever", 3, Termination, 1},
 	{"too-slow no-unilateral-abort presumed-nothing", 3, Termination, 1},
 	{"no-resend no-polling", 3, Termination, 1},
+	{"presumed-nothing no-polling resends-once", 3, Termination, 2},
 	{"aborts-in-doubt", 3, Agreement, 1},
 	{"global-variable", 3, Determinism, 0},
 	{"commits-at-timeout", 3, Consent, 1},
@@ -144,11 +149,39 @@ func TestEachFaultIsNeeded(t *testing.T) {
 				t.Errorf("stage %d misses %s", number, c.options)
 			}
 		}
+		if !testsize.IsFull() {
+			continue
+		}
 		without := Stages[6]
 		without.Faults, without.MaxFaults = c.others&^c.fault, 1
 		if f := runStage(t, checker, without).Failure; f != nil {
 			t.Errorf("%s fails without its fault: %s", c.options, f.Summary)
 		}
+	}
+}
+
+func TestMessageToNodeThatIsDownMayBeLost(t *testing.T) {
+	t.Parallel()
+	if f := runStage(t, checkerOf("no-resend no-polling"), Stages[4]).Failure; f == nil || f.Faults != 1 {
+		t.Errorf("got %+v", f)
+	}
+}
+
+func TestStageSevenHasThreeFaults(t *testing.T) {
+	t.Parallel()
+	stage := Stages[6]
+	stage.Faults &= Loss
+	if f := runStage(t, checkerOf("presumed-nothing no-polling resends-twice"), stage).Failure; f == nil || f.Faults != 3 {
+		t.Errorf("got %+v", f)
+	}
+}
+
+// The node has not changed a decision of its own, so the rule is not finality.
+func TestCommitAfterAbortByCrash(t *testing.T) {
+	m, w := newModel(Stages[4], nil), world{}
+	m.crash(&w, 1)
+	if v := m.decide(&w, 1, 0, committed, 1); v == nil || v.rule != Agreement {
+		t.Errorf("got %+v", v)
 	}
 }
 

@@ -36,6 +36,7 @@ func (s *Solution) recoverCoordinator() {
 }
 
 func (s *Solution) handleRequest(txn string) {
+	s.requests++
 	switch {
 	case s.has("does-nothing"):
 	case s.has("always-commits"):
@@ -64,7 +65,7 @@ func (s *Solution) handleRequest(txn string) {
 // broadcast sends a message to each participant that has not yet replied to it.
 func (s *Solution) broadcast(txn, kind string) {
 	participants := slices.Clone(s.in.Nodes[1:])
-	if s.has("set-order") && s.seed%2 == 1 {
+	if s.has("set-order") && s.seed%2 == 1 || s.has("rare-order") && s.requests == 8 {
 		slices.Reverse(participants)
 	}
 	for _, p := range participants {
@@ -77,6 +78,7 @@ func (s *Solution) broadcast(txn, kind string) {
 func (s *Solution) handleReply(from, kind, txn string) {
 	t, status := s.in.State.Txns[txn], s.status(txn)
 	switch {
+	case s.has("global-request") && s.requests == 0:
 	case kind == "ping":
 		s.send("c", "ping", txn)
 	case kind == "ack" && (status == "commit" || status == "abort"):
@@ -177,7 +179,8 @@ func (s *Solution) handleCoordinatorTimeout(txn string) {
 	switch status := s.status(txn); {
 	case status == "end":
 	case status != "voting":
-		if !s.has("no-resend") {
+		hasGivenUp := s.has("resends-once") && s.hasWaited(txn, 2) || s.has("resends-twice") && s.hasWaited(txn, 3)
+		if !s.has("no-resend") && !hasGivenUp {
 			s.broadcast(txn, status)
 		}
 	case s.has("waits-for-ever"):

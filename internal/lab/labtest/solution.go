@@ -16,7 +16,10 @@ import (
 type Solution struct {
 	options []string
 	seed    int
-	global  string // only the buggy solutions use it
+
+	// Only buggy solutions use these, as their global variables.
+	global   string
+	requests int
 
 	in    input
 	lines []string
@@ -129,7 +132,7 @@ func (s *Solution) set(txn, status string) { s.in.State.Txns[txn] = &txnState{St
 // hasWaited counts a timeout, and reports whether it is the nth.
 func (s *Solution) hasWaited(txn string, n int) bool {
 	t := s.in.State.Txns[txn]
-	t.Waited++
+	t.Waited = min(t.Waited+1, n)
 	return t.Waited >= n
 }
 

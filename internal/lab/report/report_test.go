@@ -64,11 +64,11 @@ func TestReports(t *testing.T) {
 // many rows.
 func TestUnusualRunsAreDrawn(t *testing.T) {
 	t.Parallel()
-	for _, options := range testsize.Pick([]string{"stalls-in-chatter prints", "floods"}, []string{
+	for _, options := range testsize.Pick([]string{"stalls-in-chatter prints"}, []string{
 		"stalls-in-chatter prints", "floods", "gives-up-late", "aborts-on-any-no", "obeys-late-abort",
 		"does-not-log-commit", "silent-recovery", "ignores-own-log", "cooperative peer-in-doubt-says-abort",
 	}) {
-		for _, stage := range []int{7, 8} {
+		for _, stage := range testsize.Pick([]int{7}, []int{7, 8}) {
 			checkSafe(t, run(t, options, stage))
 		}
 	}
