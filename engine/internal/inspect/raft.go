@@ -198,15 +198,20 @@ func raftDetail(m msg.Message, rec wal.Record) string {
 }
 
 // visibleStates returns the participants that serve on n, followed by the committed state of its
-// replicas of ranges that have no serving leader.
+// replicas of ranges that have no serving leader, or that n still leads in an earlier term.
 func visibleStates(sched *scheduler.Scheduler, n *node.Node) []*participant.Participant {
 	list := n.Participants()
 	w := sched.World
 	for _, d := range w.Shared.Directory.All() {
-		if w.Group(d.ID) == nil || w.Serving(d.ID) != nil {
+		if w.Group(d.ID) == nil {
 			continue
 		}
-		if r, _ := w.Replica(d.ID, n.ID); r != nil && r.State() != nil {
+		r, _ := w.Replica(d.ID, n.ID)
+		if r == nil {
+			continue
+		}
+		isDeposedLeader := r.Raft.IsLeader() && d.Node != n.ID
+		if (w.Serving(d.ID) == nil || isDeposedLeader) && r.State() != nil {
 			list = append(list, r.State())
 		}
 	}
