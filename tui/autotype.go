@@ -35,6 +35,7 @@ type typedLetter struct {
 	saved  int          // number of screenshots saved before it
 	ui     screen.UI
 	styles *style.Styles
+	cardSelected,
 	playing,
 	paused bool
 }
@@ -42,7 +43,7 @@ type typedLetter struct {
 // newLetter returns r with the current state.
 func (m *model) newLetter(r rune) typedLetter {
 	l := typedLetter{r: r, at: m.clock(), saved: len(m.saved), ui: m.ui, styles: m.styles,
-		playing: m.playback.playing, paused: m.playback.paused}
+		cardSelected: m.cardSelected, playing: m.playback.playing, paused: m.playback.paused}
 	if !m.playback.busy {
 		l.place = m.playback.place
 	}
@@ -136,7 +137,8 @@ func (m *model) convertToCommand(from int) tea.Cmd {
 	} else if m.playback.busy || m.playback.toEnd {
 		m.stop()
 	}
-	m.ui.Focus, m.ui.Overlays, m.ui.Filter = first.ui.Focus, first.ui.Overlays, first.ui.Filter
+	m.ui, m.cardSelected = first.ui, first.cardSelected
+	m.ui.Ahead = nil
 	m.styles, m.playback.playing, m.playback.paused = first.styles, first.playing, first.paused
 	m.removeScreenshots(first.saved)
 	m.openPrompt(text)

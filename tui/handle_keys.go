@@ -94,6 +94,8 @@ func (m *model) handleFocusAction(msg tea.KeyMsg) tea.Cmd {
 		return m.explain()
 	case matches(keys.Open):
 		return m.openFocused()
+	case matches(keys.Enlarge):
+		m.enlargeCard()
 	case matches(keys.Follow):
 		m.selectTxn(msg.String() == "]")
 	default:
@@ -143,23 +145,7 @@ func (m *model) handleNavigation(msg tea.KeyMsg) {
 	}
 }
 
-// handleMouse scrolls on wheel events. Clicks are ignored.
-func (m *model) handleMouse(msg tea.MouseMsg) {
-	switch msg.Button {
-	case tea.MouseButtonWheelUp:
-		m.scroll(-3)
-	case tea.MouseButtonWheelDown:
-		m.scroll(3)
-	}
-}
-
 func (m *model) scroll(lines int) { screen.ScrollBy(m.scene, &m.ui, m.w, m.h, lines, m.styles) }
-
-// selectCard sets whether a card is selected, so that the arrow keys move the selection.
-func (m *model) selectCard(isSelected bool) {
-	m.cardSelected = isSelected
-	screen.SelectCard(&m.ui, isSelected)
-}
 
 // toggleEvents shows the event list in the picture's place, or removes it.
 func (m *model) toggleEvents() {

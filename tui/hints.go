@@ -70,7 +70,7 @@ func (m *model) promptHints() []screen.Hint {
 	var pairs []string
 	switch {
 	case len(m.ui.Overlays) > 0:
-		pairs = []string{"↑↓", "scroll", "esc", "close"}
+		pairs = []string{"esc", "close"}
 	case m.prompt.parser.Open():
 		pairs = []string{";", "ends the SQL statement", "enter", "next line", "ctrl-c", "discard"}
 	case isEmpty && run != nil && run.paused:
@@ -135,7 +135,7 @@ func (m *model) playbackHints() []screen.Hint {
 		return []screen.Hint{hint(keys.Step, "next event"), space("continue"), b}
 	case m.scene.Mode == scene.Ended:
 		return []screen.Hint{b, hint(keys.BackStatement, "step back")}
-	case m.scene.Mode == scene.Free && m.prompt.hasRun:
+	case m.scene.Mode == scene.Free && m.prompt.hasRun && m.selectedCard() < 0:
 		return []screen.Hint{b}
 	case m.scene.Mode == scene.Free:
 		return nil
@@ -160,7 +160,8 @@ func (m *model) focusHints() []screen.Hint {
 		if m.scene.Nodes[f.Item].State == view.NodeDown {
 			first = hint(keys.Recover, "recover")
 		}
-		return []screen.Hint{first, hint(keys.Partition, "isolate"), enter}
+		return []screen.Hint{first, hint(keys.Enlarge, "enlarge"), {Key: "↑↓", Words: "scroll"},
+			hint(keys.Partition, "isolate"), enter}
 	case screen.Wire:
 		return []screen.Hint{hint(keys.Drop, "drop"), enter}
 	case screen.Sessions:

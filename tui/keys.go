@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"strings"
+
 	"github.com/charmbracelet/bubbles/key"
 
 	"conclave/tui/internal/screen"
@@ -12,7 +14,7 @@ type keyMap struct {
 	Command, Kill, Recover, Partition, Drop, Why               key.Binding
 	Tab, ShiftTab, Node, Left, Right, Up, Down                 key.Binding
 	PageUp, PageDown, Top, Bottom, Open, Filter, Follow        key.Binding
-	Return, View, Seek, Events                                 key.Binding
+	Return, View, Seek, Events, Enlarge                        key.Binding
 	Theme, Save, Help, Close, Quit                             key.Binding
 }
 
@@ -22,80 +24,119 @@ func bind(label, description string, keys ...string) key.Binding {
 }
 
 var keys = keyMap{
-	Next:          bind("space .", "next step; pause or resume playback", " ", "."),
-	Step:          bind("n", "next event: a message or a log sync", "n"),
-	Back:          bind("b", "back one event", "b"),
-	BackStatement: bind("B", "back one step", "B"),
-	Seek:          bind("#", "go to a step by its number", "#"),
-	Return:        bind("u", "undo your changes: return to the script", "u"),
+	Next:          bind("space", "next step", " ", "."),
+	BackStatement: bind("B", "back", "B"),
+	Step:          bind("n", "next event", "n"),
+	Back:          bind("b", "back", "b"),
+	Play:          bind("p", "play", "p"),
 	End:           bind("g", "run to the end", "g"),
-	Play:          bind("p", "start or stop playback", "p"),
 	Faster:        bind("+", "faster", "+", "="),
 	Slower:        bind("-", "slower", "-", "_"),
+	Seek:          bind("#", "go to a step", "#"),
+	Return:        bind("u", "return to the script", "u"),
 
-	Command:   bind(":", "command line; tab completes", ":"),
-	Kill:      bind("K", "kill the focused node (asks first)", "K"),
-	Recover:   bind("R", "recover the focused node", "R"),
-	Partition: bind("P", "isolate the focused node, or heal the network", "P"),
-	Drop:      bind("D", "drop the focused message", "D"),
-	Why:       bind("e", "explain: WHY", "e"),
+	Node:      bind("1…9", "select a node", "1", "2", "3", "4", "5", "6", "7", "8", "9"),
+	Tab:       bind("tab", "select the next part", "tab"),
+	ShiftTab:  key.NewBinding(key.WithKeys("shift+tab")),
+	Up:        bind("↑ ↓", "scroll; also k j", "k", "up"),
+	Down:      key.NewBinding(key.WithKeys("j", "down")),
+	Left:      bind("← →", "move; also h l", "h", "left"),
+	Right:     key.NewBinding(key.WithKeys("l", "right")),
+	Enlarge:   bind("z", "enlarge", "z"),
+	Open:      bind("enter", "open", "enter"),
+	Kill:      bind("K", "kill", "K"),
+	Recover:   bind("R", "recover", "R"),
+	Partition: bind("P", "isolate, or heal", "P"),
+	Drop:      bind("D", "drop a message", "D"),
 
-	Tab:      bind("tab", "focus the next item", "tab"),
-	ShiftTab: bind("shift+tab", "focus the previous item", "shift+tab"),
-	Node:     bind("1 … 9", "focus a node", "1", "2", "3", "4", "5", "6", "7", "8", "9"),
-	Left:     bind("h ←", "left; ← is B until a card is selected", "h", "left"),
-	Down:     bind("j ↓", "down", "j", "down"),
-	Up:       bind("k ↑", "up", "k", "up"),
-	Right:    bind("l →", "right; → is space until then", "l", "right"),
-	PageUp:   bind("pgup", "like B, or scroll up a page", "pgup", "ctrl+u"),
-	PageDown: bind("pgdn", "like space, or scroll down a page", "pgdown", "ctrl+d"),
-	Top:      bind("home", "to the top", "home"),
-	Bottom:   bind("end", "to the bottom", "end"),
-	Open:     bind("enter", "open the focused item", "enter"),
-	Events:   bind("E", "show or hide the events", "E"),
-	Filter:   bind("f /", "filter the events", "f", "/"),
-	Follow:   bind("[ ]", "previous or next transaction", "[", "]"),
-
-	View:  bind("v V", "views: nodes, saga, Raft, timeline", "v", "V"),
-	Theme: bind("t", "theme: dark, light, plain, large", "t"),
-	Save:  bind("s", "save the screen as text and SVG", "s"),
-	Help:  bind("?", "all keys", "?"),
-	Close: bind("esc", "close a window or table, or stop running", "esc"),
-	Quit:  bind("q ctrl-c", "quit", "q", "ctrl+c"),
+	Command:  bind(":", "type one statement", ":"),
+	Close:    bind("esc", "close, stop, or prompt", "esc"),
+	Why:      bind("e", "explain a wait", "e"),
+	View:     bind("v V", "next, previous picture", "v", "V"),
+	Follow:   bind("[ ]", "other transactions", "[", "]"),
+	Events:   bind("E", "events", "E"),
+	Filter:   bind("f", "filter them", "f", "/"),
+	PageUp:   bind("pgup", "page up", "pgup", "ctrl+u"),
+	PageDown: bind("pgdn", "page down", "pgdown", "ctrl+d"),
+	Top:      bind("home", "top", "home"),
+	Bottom:   bind("end", "bottom", "end"),
+	Theme:    bind("t", "theme", "t"),
+	Save:     bind("s", "save the screen", "s"),
+	Help:     bind("?", "keys", "?"),
+	Quit:     bind("q", "quit", "q", "ctrl+c"),
 }
 
-// groups returns the sections of the help overlay.
-func (k *keyMap) groups() []screen.Group {
-	group := func(title string, bindings ...key.Binding) screen.Group {
-		g := screen.Group{Title: title}
-		for _, b := range bindings {
-			g.Keys = append(g.Keys, screen.Hint{Key: b.Help().Key, Words: b.Help().Desc})
+// row returns a row of the help for one binding, or for two that belong together.
+func row(bindings ...key.Binding) screen.Hint {
+	var labels, descriptions []string
+	for _, b := range bindings {
+		labels, descriptions = append(labels, b.Help().Key), append(descriptions, b.Help().Desc)
+	}
+	return screen.Hint{Key: strings.Join(labels, " "), Words: strings.Join(descriptions, ", ")}
+}
+
+// helpGroups returns the sections of the help, starting with the one that applies now. They fit a
+// screen of 80x24.
+func (m *model) helpGroups() []screen.Group {
+	k := &keys
+	if m.prompt.isOpen {
+		if m.hasLineInFlight() {
+			return []screen.Group{playingHelp, promptHelp, legend}
 		}
-		return g
+		return []screen.Group{promptHelp, playingHelp, legend}
 	}
-	return []screen.Group{
-		group("playback", k.Next, k.Step, k.Back, k.BackStatement, k.Seek, k.Return,
-			k.End, k.Play, k.Faster, k.Slower),
-		group("statements and faults", k.Command, k.Kill, k.Recover, k.Partition, k.Drop, k.Why),
-		legend,
-		group("navigation", k.Tab, k.ShiftTab, k.Node, k.Left, k.Down, k.Up, k.Right, k.PageUp,
-			k.PageDown, k.Top, k.Bottom, k.Open, k.Events, k.Filter, k.Follow),
-		group("general", k.View, k.Theme, k.Save, k.Help, k.Close, k.Quit),
+	playback := screen.Group{Title: "playback", Keys: []screen.Hint{
+		row(k.Next, k.BackStatement), row(k.Step, k.Back), row(k.Play, k.End), row(k.Faster, k.Slower),
+		row(k.Seek), row(k.Return),
+	}}
+	if m.world.served != nil {
+		playback.Keys = hintsOf("space p", "pause or resume", "n", "pause, then next event")
 	}
+	nodes := screen.Group{Title: "nodes and faults", Keys: []screen.Hint{
+		row(k.Node), row(k.Tab), row(k.Left), row(k.Up), row(k.Enlarge, k.Open), row(k.Kill, k.Recover),
+		row(k.Partition), row(k.Drop), row(k.Why), row(k.Top, k.Bottom),
+	}}
+	general := screen.Group{Title: "general", Keys: []screen.Hint{
+		row(k.Command), row(k.Close), row(k.View), row(k.Follow), row(k.Events, k.Filter),
+		row(k.PageUp, k.PageDown), row(k.Theme, k.Save), row(k.Help, k.Quit),
+	}}
+	if m.selectedCard() >= 0 || !m.hasScript() && !m.hasLineInFlight() && m.world.served == nil {
+		return []screen.Group{nodes, playback, general, legend}
+	}
+	return []screen.Group{playback, nodes, general, legend}
 }
+
+var promptHelp = screen.Group{Title: "at the prompt", Keys: hintsOf(
+	"enter", "run the line",
+	"tab", "complete, or suggest",
+	"↑ ↓", "history",
+	"ctrl-r", "search the history",
+	"pgup pgdn", "scroll a table",
+	"ctrl-c", "discard the line",
+	"esc", "single keys, and back",
+	"ctrl-d", "quit",
+)}
+
+var playingHelp = screen.Group{Title: "while a statement plays", Keys: hintsOf(
+	"space", "pause or resume",
+	"ctrl-s", "pause while typing",
+	"KILL n1", "in a pause: crash n1",
+	"← →", "one message back, on",
+	"+ -", "faster, slower",
+	"enter", "finish at once",
+)}
 
 // legend explains the symbols on the screen.
-var legend = screen.Group{Title: "symbols", Keys: []screen.Hint{
-	{Key: "▸", Words: "changed by the last step"},
-	{Key: "▶", Words: "listed by WAL, LOCKS, VERSIONS or MESSAGES"},
-	{Key: "●", Words: "log record, synced to disk"},
-	{Key: "○", Words: "log record, not synced: a crash loses it"},
-	{Key: "✗", Words: "lost, down or damaged"},
-	{Key: "@7", Words: "commit timestamp; ← points to an older version"},
-	{Key: "┆", Words: "intent: a prepared, uncommitted write"},
-	{Key: "◂", Words: "transactions waiting for the lock"},
-	{Key: "║", Words: "in doubt; a dashed border is down or isolated"},
-}}
+var legend = screen.Group{Title: "symbols", Keys: hintsOf(
+	"▸ ▶", "changed, listed",
+	"● ○", "synced, not synced",
+	"✗", "lost, down or damaged",
+	"3@7", "3, committed at 7",
+	"←", "an older version",
+	"┆", "an uncommitted write",
+	"◂", "waiters for a lock",
+	"║", "in doubt",
+)}
 
 // all returns every binding.
 func (k *keyMap) all() []key.Binding {
@@ -103,6 +144,6 @@ func (k *keyMap) all() []key.Binding {
 		k.Next, k.Step, k.Back, k.BackStatement, k.End, k.Play, k.Faster, k.Slower, k.Command, k.Kill,
 		k.Recover, k.Partition, k.Drop, k.Why, k.Tab, k.ShiftTab, k.Node, k.Left, k.Right, k.Up, k.Down,
 		k.PageUp, k.PageDown, k.Top, k.Bottom, k.Open, k.Filter, k.Follow, k.Theme, k.Save, k.Help,
-		k.Close, k.Quit, k.Return, k.View, k.Seek, k.Events,
+		k.Close, k.Quit, k.Return, k.View, k.Seek, k.Events, k.Enlarge,
 	}
 }

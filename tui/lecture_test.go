@@ -47,7 +47,7 @@ func TestRaftEntriesAreColouredByTerm(t *testing.T) {
 
 func TestWrongHeuristicDecision(t *testing.T) {
 	s := newHarness(t, "in-doubt", 80, 24).pressUntil("space", "Now they have 19")
-	s.shows("T4 is committed on n2 and aborted on n1: not atomic", "NOT APPLIED T4")
+	s.shows("T4 is committed on n2 and aborted on n1: not atomic", "5 ● COMMITTED T4", "not applied")
 
 	const undecided = "BEGIN ON n3; MSET bob 3 joe 9; KILL n3 AT votes.in\n" +
 		"COMMIT => ERROR OUTCOME_UNKNOWN; RESOLVE T1 COMMIT ON n1; RECOVER n3\n"

@@ -35,9 +35,10 @@ type model struct {
 	parser        lang.Parser // parses the command line
 	notice        string      // overrides the scene's notice
 	cardSelected  bool        // see selectCard
-	killTarget    string      // the node to kill if the user confirms
-	isQuitPending bool        // the user is asked whether to quit
-	saved         []string    // saved screenshots, as file names without extension
+	extended      extendedCard
+	killTarget    string   // the node to kill if the user confirms
+	isQuitPending bool     // the user is asked whether to quit
+	saved         []string // saved screenshots, as file names without extension
 
 	after func(time.Duration, tick) tea.Cmd // schedules a tick; replaced in tests
 	clock func() time.Time
@@ -56,7 +57,6 @@ func newModel(w *World) *model {
 		styles: style.New(w.Theme, w.Profile), after: after, clock: time.Now,
 	}
 	m.driver.Offer(w.lesson)
-	m.ui.Help = keys.groups()
 	m.ui.Command.Chosen = -1
 	m.playback.speed, m.playback.place = 1, m.driver.Place()
 	if w.Speed > 0 {
@@ -111,6 +111,7 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	default: // unrecognised terminal input must not block the next key
 		m.requestNextKey()
 	}
+	m.updateSelectedCard()
 	m.showPrompt()
 	return m, cmd
 }
@@ -167,11 +168,12 @@ func (m *model) refreshScene() {
 	if f := &m.ui.Focus; f.Panel == screen.Cards { // its node may have been removed
 		f.Item = min(f.Item, len(m.scene.Nodes)-1)
 	}
+	m.updateSelectedCard()
 }
 
 // sceneLimits returns how much a scene needs to hold for the current screen size.
 func (m *model) sceneLimits() drive.Room {
-	return drive.Room{Rows: min(max(m.h/2, 12), 40), Script: 100}
+	return drive.Room{Rows: min(max(m.h*2/3, 12), 40), Script: 100}
 }
 
 // isTooSmall reports whether the screen is too small for the dashboard. Only quitting and

@@ -121,9 +121,8 @@ func (m *model) toggleHelp() {
 		m.ui.Overlays = m.ui.Overlays[:n-1]
 		return
 	}
-	m.pushOverlay(screen.Overlay{Kind: screen.HelpKeys, Title: "keys", Text: []string{
-		"", "Type :HELP for the statements.",
-	}})
+	m.ui.Help = m.helpGroups()
+	m.pushOverlay(screen.Overlay{Kind: screen.HelpKeys, Title: "keys; HELP explains the statements"})
 }
 
 // closeOverlays closes all overlays.

@@ -43,7 +43,7 @@ func (m *model) openPrompt(text string) {
 // returnToPrompt opens the prompt again after esc has closed it. The events and an enlarged card stay
 // on the screen, so that the user can watch them while typing.
 func (m *model) returnToPrompt() {
-	if m.ui.Focus.Panel != screen.Events {
+	if m.ui.Focus.Panel != screen.Events && !screen.IsCardEnlarged(&m.ui) {
 		m.ui.Focus = screen.Focus{}
 		m.selectCard(false)
 	}
@@ -121,6 +121,9 @@ func (m *model) handleEmptyLineKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
 	case name == " " && m.hasScript():
 		m.closeCommand()
 		cmd = m.next()
+	case (name == "pgup" || name == "pgdown") && m.hasScript(): // a presenter's remote control
+		m.closeCommand()
+		cmd = m.handleShortcut(msg)
 	case name == "enter" && m.hasLineInFlight():
 		cmd = m.finishLine()
 	case name == "right" && m.hasLineInFlight():

@@ -24,7 +24,7 @@ func TestElectionStepByStep(t *testing.T) {
 
 func TestReplicasOfManyNodes(t *testing.T) {
 	s := newHarness(t, "", 80, 24).press(":CLUSTER NODES 9 REPLICAS 3", "enter", "9", "K", "enter")
-	s.mustShow("[n9] y – …", "DOWN")
+	s.mustShow("[n9]", "from y", "DOWN")
 	s.press("space", ":PUT zoe 1", "enter").mustShow("r9 LEADER term 2", "zoe  1@")
 	for _, nodes := range []string{"3", "5", "99"} {
 		s.press(":CLUSTER REPLICAS 3 NODES "+nodes, "enter")

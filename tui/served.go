@@ -72,10 +72,6 @@ func newProgramModel(w *World) (*model, tea.Model) {
 	w.Sessions = w.served.Lock()
 	defer w.served.Unlock()
 	m := newModel(w)
-	m.ui.Help[0] = screen.Group{Title: "time", Keys: []screen.Hint{
-		{Key: "space p", Words: "pause or resume the cluster"},
-		{Key: "n", Words: "pause; then run the next event"},
-	}}
 	return m, &servedModel{model: m, server: w.served}
 }
 

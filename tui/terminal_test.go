@@ -60,7 +60,7 @@ func TestPipedStdinUsesDevTTY(t *testing.T) {
 		c.Stdin = strings.NewReader("PUT bob 1\n")
 		c.SysProcAttr.Ctty = 1
 	}, "dash")
-	s.Expect(repltest.AltOn).Expect("interactive").Typed("?").Expect("next event")
+	s.Expect(repltest.AltOn).Expect("interactive").Typed("?").Expect("symbols")
 	s.Typed("\x1b").Expect("enter plays it").Typed("\x04").Ends(0)
 }
 

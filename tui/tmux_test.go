@@ -21,7 +21,7 @@ func TestInTmux(t *testing.T) {
 	x.Key("Enter")
 	x.Shows("n2 is down: killed")
 	x.Resize(120, 40)
-	if screen := x.Shows("log ╌╌"); strings.Count(screen, "\n") > 40 {
+	if screen := x.Shows("WAL ╌╌"); strings.Count(screen, "\n") > 40 {
 		t.Errorf("the output is taller than the screen:\n%s", screen)
 	}
 	x.Resize(40, 10)
@@ -29,7 +29,7 @@ func TestInTmux(t *testing.T) {
 	x.Resize(80, 24)
 	x.Shows("n2 is down: killed")
 	x.Type("B")
-	screen := x.Shows("j – r ──────── up")
+	screen := x.Shows("j to r ─────── up")
 	if strings.Contains(screen, "n2 is down") {
 		t.Errorf("B did not undo KILL:\n%s", screen)
 	}

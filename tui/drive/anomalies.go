@@ -12,6 +12,7 @@ import (
 	"conclave/repl/explain"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/tui/internal/detail"
 )
 
 // trackViolation sets the banner for a failed CHECK, a broken invariant or a partial commit.
@@ -90,7 +91,7 @@ func (b *sceneBuilder) splitRecords() (list []string, txns []uint64) {
 	return list, txns
 }
 
-// markUnapplied relabels each real decision that contradicts an earlier heuristic one in the log.
+// markUnapplied labels each real decision that contradicts an earlier heuristic one in the log.
 // Such a record leaves the data as it is (rule D7).
 func markUnapplied(log []engine.RecordView) {
 	heuristic := map[uint64]string{} // the type of its record
@@ -100,7 +101,7 @@ func markUnapplied(log []engine.RecordView) {
 		case r.Heuristic:
 			heuristic[r.Txn] = r.Type
 		case heuristic[r.Txn] != "" && heuristic[r.Txn] != r.Type:
-			r.Type, r.Detail = "NOT APPLIED", r.Type+" "+r.Detail
+			r.Detail = strings.TrimSpace(detail.NotApplied + " " + r.Detail)
 		}
 	}
 }

@@ -19,7 +19,7 @@ import (
 
 // Limits on the lists of one node.
 const (
-	maxVersions = 4
+	maxVersions = 12
 	maxRoles    = 6
 	maxLocks    = 12
 	maxWaiters  = 6
@@ -168,45 +168,55 @@ func (b *sceneBuilder) nodesOutside(group []string) string {
 	return strings.Join(others, ", ")
 }
 
-// formatRanges formats a node's first range, such as "… – i" or "j – r", and counts the others.
+// formatRanges formats a node's first range, such as "keys j to r", and counts the others.
 func formatRanges(ranges []engine.RangeView) string {
 	if len(ranges) == 0 {
 		return "no range"
 	}
 	text := formatSpan(ranges[0].From, ranges[0].To)
 	if more := len(ranges) - 1; more > 0 {
-		text += fmt.Sprintf(", %d more", more)
+		text += ", +" + phrase.Count(more, "range")
 	}
 	return text
 }
 
+// formatSpan describes the keys from from up to, but not including, to.
 func formatSpan(from, to string) string {
-	if from == "" && to == "" {
+	isLetter := len(to) == 1 && to > "a" && to <= "z"
+	switch {
+	case from == "" && to == "":
 		return "all keys"
+	case from == "":
+		return "keys before " + formatData(to)
+	case to == "":
+		return "keys from " + formatData(from)
+	case isLetter && len(from) == 1:
+		return "keys " + formatData(from) + " to " + string(to[0]-1)
 	}
-	return formatBound(from, false) + " – " + formatBound(to, true)
+	return "keys from " + formatData(from) + ", before " + formatData(to)
 }
 
-// formatBound formats a range bound. An exclusive upper bound of one letter is shown as the letter
-// before it.
-func formatBound(key string, upper bool) string {
-	switch {
-	case key == "":
-		return "…"
-	case upper && len(key) == 1 && key > "a" && key <= "z":
-		return string(key[0] - 1)
-	case upper:
-		return "before " + formatData(key)
+// isPending reports whether a transaction whose writes are already in the node's store can still be
+// lost. A node applies them when it appends the commit record, before that is synced or Raft has
+// committed it. Only for a prepared transaction is the decision durable elsewhere.
+func isPending(log []engine.RecordView, txn uint64) bool {
+	isPrepared := false
+	for i := range log {
+		switch r := &log[i]; {
+		case r.Txn != txn:
+		case r.Type == view.RecordPrepared:
+			isPrepared = true
+		case commits(r.Type) && (r.Uncommitted || !r.Synced && !isPrepared):
+			return true
+		}
 	}
-	return formatData(key)
+	return false
 }
 
 func (b *sceneBuilder) key(v *engine.KeyView, card *engine.NodeSummary) scene.Key {
 	k := scene.Key{Name: formatData(v.Key), Older: v.Older}
 	for _, ver := range v.Versions {
-		if slices.ContainsFunc(card.Log, func(r engine.RecordView) bool {
-			return r.Uncommitted && r.Txn == ver.Txn && commits(r.Type)
-		}) { // a leader applies a write before its entry is committed
+		if isPending(card.Log, ver.Txn) {
 			k.Intent = &scene.Intent{Txn: ver.Txn, Value: formatData(ver.Value), Deleted: ver.Deleted}
 			continue
 		}

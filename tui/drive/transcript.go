@@ -227,10 +227,7 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) detail.Result {
 		row.Detail = strings.TrimPrefix(row.Detail, row.Answer+" ")
 	}
 	if row.Answer == "ok" && row.Detail == "" && r.File == typedFile && !isTableResult(r) {
-		plain := *r // the prompt's sentence says what a typed statement has done
-		plain.Notes, plain.Resumed, plain.By = nil, false, ""
-		words := strings.Fields(string(new(repl.Text).Append(nil, &plain)))
-		row.Detail = sanitizeTo(strings.Join(words[min(len(words), 1):], " "), maxDetailLen)
+		row.Detail = sanitizeTo(summaryOf(r), maxDetailLen)
 	}
 	if row.IsTrivial && r.Text != "" {
 		row.Answer, row.Detail = "shown above", ""
@@ -243,6 +240,15 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) detail.Result {
 		row.Answer, row.Detail = sanitize("anomaly: "+strings.Join(slices.Compact(names), ", ")), ""
 	}
 	return row
+}
+
+// summaryOf returns the sentence that the REPL prints after "ok", which says what a statement has done.
+func summaryOf(r *session.Result) string {
+	bare := *r
+	bare.Notes, bare.Resumed, bare.By = nil, false, ""
+	printed := strings.Join(strings.Fields(string(new(repl.Text).Append(nil, &bare))), " ")
+	_, sentence, _ := strings.Cut(printed, " ") // the first word is the label
+	return sentence
 }
 
 // txnView returns an unfinished transaction, or the zero value.

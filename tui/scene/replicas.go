@@ -5,7 +5,7 @@ import "conclave/repl/diagram"
 // Group is the Raft group of one range.
 type Group struct {
 	Name   string // "r1"
-	Keys   string // "j – r"
+	Keys   string // "keys j to r"
 	Term   uint64 // the highest term of its replicas
 	Tone   diagram.Tone
 	Copies []Copy

@@ -65,7 +65,7 @@ const (
 // Node is the content of a node's card.
 type Node struct {
 	Name   string
-	Range  string // "… – i", "j – r"; for several ranges, the first and a count
+	Range  string // "keys before j", "keys j to r"; for several ranges, the first and a count
 	State  string // "up", "down", "recovering", or "cut off" (in a network partition)
 	Tone   diagram.Tone
 	Reason string // explains the state: "crashed at decision.logged", "cannot reach n1, n2"

@@ -12,6 +12,9 @@ import (
 // Isolated is the scene.Node.State of a node that a network partition separates from other nodes.
 const Isolated = "cut off"
 
+// NotApplied starts the scene.Record.Detail of a decision that has come after a contrary heuristic one.
+const NotApplied = "not applied"
+
 // StaleLeader is the scene.Copy.Role of a leader whose term is lower than its group's.
 const StaleLeader = "stale leader"
 

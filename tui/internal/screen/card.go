@@ -9,18 +9,20 @@ import (
 	"conclave/repl/diagram"
 	"conclave/tui/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/internal/grid"
 	"conclave/tui/scene"
 	"conclave/tui/style"
 )
 
 // card is the box that shows one node.
 type card struct {
-	node    *scene.Node
-	x, w    int
-	isWide  bool          // the same for all cards, although their widths may differ by one
-	entries []entry       // in the order in which they are drawn
-	found   []detail.Mark // the marks that its entries show
+	node       *scene.Node
+	x, w       int
+	isWide     bool          // the same for all cards, although their widths may differ by one
+	isDataOnly bool          // it omits the transactions and the log
+	isComplete bool          // it omits no part, as the card of a down node or of a Raft follower does
+	part       part          // the part to which add adds
+	entries    []entry       // in the order in which they are drawn
+	found      []detail.Mark // the marks that its entries show
 }
 
 // lifeline returns the column of the line that runs down from the card.
@@ -43,11 +45,14 @@ func (p *painter) chooseCards(n int) {
 		order[i] = i
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return p.nodeRank(a) - p.nodeRank(b) })
-	for k, i := range slices.Sorted(slices.Values(order[:n])) {
-		c := &card{node: &nodes[i], isWide: p.c.W/n >= 32}
-		c.x, c.w = grid.Column(p.c.W, k, n)
-		p.addEntries(c)
+	for _, i := range slices.Sorted(slices.Values(order[:n])) {
+		c := &card{node: &nodes[i], isDataOnly: p.s.Saga != nil}
+		c.isComplete = !c.isDataOnly && p.s.Groups == nil && c.node.State != view.NodeDown
 		p.cards = append(p.cards, c)
+	}
+	p.placeCards()
+	for _, c := range p.cards {
+		p.addEntries(c)
 	}
 }
 
@@ -56,7 +61,11 @@ func (p *painter) nodeRank(i int) int {
 	n, inFocus := &p.s.Nodes[i], p.s.Step.Focus.Nodes
 	switch at := slices.Index(inFocus, n.Name); {
 	case i == p.selectedNode():
+		return -2
+	case p.isCoordinating(*n):
 		return -1
+	case at >= 0 && slices.ContainsFunc(p.s.Nodes, p.isCoordinating):
+		return 0 // the cards must not change with each message
 	case at >= 0:
 		return at
 	case n.State != view.NodeUp || len(n.Roles) > 0:
@@ -67,16 +76,20 @@ func (p *painter) nodeRank(i int) int {
 	return len(inFocus) + 2
 }
 
-// cardRowsForFocus returns the height at which every card shows all that is in focus.
+// isCoordinating reports whether n is committing a transaction in focus, or has crashed while it was
+// committing any.
+func (p *painter) isCoordinating(n scene.Node) bool {
+	return slices.ContainsFunc(n.Roles, func(r scene.Role) bool {
+		isCommitting := r.Part == "coordinator" && r.Tone != diagram.Dim
+		return isCommitting && (n.State == view.NodeDown || slices.Contains(p.s.Step.Focus.Txns, r.Txn))
+	})
+}
+
+// cardRowsForFocus returns the height at which every card shows all that is in focus. At the prompt,
+// where each message is a step, a card shortens its rows rather than grow.
 func (p *painter) cardRowsForFocus() (rows int) {
 	for _, c := range p.cards {
-		n := 2
-		for _, e := range c.entries {
-			if e.rank <= inFocus {
-				n += len(e.lines)
-			}
-		}
-		rows = max(rows, n)
+		rows = max(rows, c.rowsFor(inFocus, p.ui.prompt.IsShown))
 	}
 	return rows
 }
@@ -86,15 +99,11 @@ func (p *painter) cardRowsForFocus() (rows int) {
 func (p *painter) canShowMarks(height int) bool {
 	var found []detail.Mark
 	for _, c := range p.cards {
-		rows := 2
-		for _, e := range c.entries {
-			if _, w := c.textColumns(); e.rank == isMarked && e.lines[len(e.lines)-1].width() > w {
-				rows += height
-			} else if e.rank == isMarked {
-				rows += len(e.lines)
-			}
-		}
-		if rows <= height && p.s.Raft == nil {
+		_, w := c.textColumns()
+		isCut := slices.ContainsFunc(c.entries, func(e entry) bool {
+			return e.rank == isMarked && e.lines[len(e.lines)-1].width() > w
+		})
+		if !isCut && c.rowsFor(isMarked, false) <= height && p.s.Raft == nil {
 			found = append(found, c.found...)
 		}
 	}
@@ -111,10 +120,10 @@ func (p *painter) drawCards() {
 	for i, c := range p.cards {
 		a := p.c.At(canvas.Rect{X: c.x, Y: p.at.cards.Y, W: c.w, H: p.at.cards.H})
 		frame, ink := p.borderOf(c.node)
-		hidden := c.drawEntries(a.Box(frame, ink), p.st.Large)
-		p.drawCardTitle(a, c.node)
-		if hidden > 0 {
-			a.PutRight(a.W-1, a.H-1, " "+moreLabel(hidden, "row", 0), style.Dim)
+		note := p.drawContent(c, a.Box(frame, ink))
+		p.drawCardTitle(a, c)
+		if note != "" {
+			a.PutRight(a.W-1, a.H-1, " "+note, style.Dim)
 		}
 		if p.picture.needsCards && a.Sign(c.w/2, a.H-1) == frame[4] {
 			joint := "┬"
@@ -127,58 +136,6 @@ func (p *painter) drawCards() {
 			p.c.At(p.at.cards).Column(c.x-1, 0, a.H, "╱╱", style.Bad)
 		}
 	}
-}
-
-// drawEntries draws the entries of the best ranks that fit, and returns how many it has omitted.
-// The log is at the bottom, so that it does not move when a row above it comes or goes.
-func (c *card) drawEntries(a canvas.Area, isLarge bool) (hidden int) {
-	rows, free := make([]int, len(c.entries)), a.H
-	logTitle := 0
-	if a.H >= 9 && len(c.node.Log) > 0 && c.entries[len(c.entries)-1].isLog {
-		logTitle, free = 1, free-1
-	}
-	order := make([]int, len(c.entries))
-	for i := range order {
-		order[i] = i
-	}
-	slices.SortStableFunc(order, func(i, k int) int {
-		a, b := &c.entries[i], &c.entries[k]
-		if a.rank == b.rank && a.isLog && b.isLog {
-			return k - i // the newest first
-		}
-		return int(a.rank - b.rank)
-	})
-	for r := isMarked; r <= background && (!isLarge || r < background); r++ {
-		for pass := range 2 { // one row each, and then the further rows
-			for _, i := range order {
-				if more := 1 + pass*(len(c.entries[i].lines)-2); c.entries[i].rank == r && more <= free {
-					rows[i], free = rows[i]+more, free-more
-				}
-			}
-		}
-	}
-	n := c.node
-	hidden = n.KeysHidden + n.LocksHidden + n.RolesHidden + n.LogBefore
-	x, w := c.textColumns()
-	y := 0
-	for i, e := range c.entries {
-		if e.isLog && rows[i] > 0 && free >= 0 {
-			if y, free = y+free+logTitle, -1; logTitle > 0 {
-				a.Across(x, x+w, y-1, "╌", style.Line)
-				a.Put(x, y-1, "log ", style.Dim)
-			}
-		}
-		switch rows[i] {
-		case 0:
-			hidden++
-		case len(e.lines):
-			e.draw(a, x, y, w, e.lines)
-		default:
-			e.draw(a, x, y, w, []spans{e.short})
-		}
-		y += rows[i]
-	}
-	return hidden
 }
 
 // borderOf returns the border of a node's card, which shows the state even without colour. A double
@@ -243,22 +200,27 @@ func isInDoubt(n *scene.Node) bool {
 
 // nameOf returns a node's name with a space on each side, or with brackets if it is selected.
 func (p *painter) nameOf(n *scene.Node) span {
-	if i := p.selectedNode(); i >= 0 && i < len(p.s.Nodes) && n == &p.s.Nodes[i] {
+	if p.isSelected(n) {
 		return span{"[" + n.Name + "]", style.Accent}
 	}
 	return span{" " + n.Name + " ", style.Strong}
 }
 
 // drawCardTitle draws the node's name, range and state on the top border.
-func (p *painter) drawCardTitle(a canvas.Area, n *scene.Node) {
-	state, name := p.stateLabel(n), p.nameOf(n)
-	x := a.PutRight(a.W-2, 0, " "+state.text+" ", state.ink)
-	next := a.PutIn(2, 0, x-2, name.text, name.ink)
-	for _, r := range []string{n.Range, strings.ReplaceAll(n.Range, " – ", "–")} {
-		if r = " " + r + " "; next+phrase.Width(r)+1 <= x && n.Range != "" {
-			a.Put(next, 0, r, style.Dim)
-			break
-		}
+func (p *painter) drawCardTitle(a canvas.Area, c *card) {
+	state, name := p.stateLabel(c.node), p.nameOf(c.node)
+	end := a.PutRight(a.W-2, 0, " "+state.text+" ", state.ink)
+	x := a.PutIn(2, 0, end-2, name.text, name.ink)
+	keys, w := c.node.Range, end-x
+	if !c.isWide || phrase.Width(keys) > w {
+		keys = strings.TrimPrefix(keys, "keys ")
+	}
+	if phrase.Width(keys)+3 < w {
+		keys = " " + keys
+	}
+	if c.node.Range != "" && w > 0 {
+		x = spans{{keys, style.Dim}}.cutAtWord(w).draw(a, x, 0, w)
+		a.Put(x, 0, " ", style.Dim)
 	}
 }
 
@@ -266,7 +228,7 @@ func (p *painter) drawCardTitle(a canvas.Area, n *scene.Node) {
 func (p *painter) drawNodeStrip() {
 	a := p.c.At(p.at.strip)
 	var items []spans
-	for level := 3; level >= 0; level-- {
+	for level := withAllKeys; level >= 0; level-- {
 		items = nil
 		for i := range p.s.Nodes {
 			n := &p.s.Nodes[i]
@@ -285,27 +247,52 @@ func (p *painter) drawNodeStrip() {
 			a.Put(x, 0, rest, style.Dim)
 			return
 		}
-		x = item.draw(a, x, 0, a.W-x)
+		x = item.cut(a.W-x).draw(a, x, 0, a.W-x)
 	}
 }
 
-// stripItem describes a node. Level 0 gives its name and any fault, 1 adds its keys in focus, 2
-// their values, and 3 its services.
-func (p *painter) stripItem(n *scene.Node, level int) spans {
+// stripLevel is how much the strip says about a node. Each level includes those before it.
+type stripLevel int
+
+const (
+	withFault stripLevel = iota
+	withKeysInFocus
+	withValues
+	withServices
+	withAllKeys
+)
+
+// stripItem describes a node. An ellipsis stands for the keys that it omits.
+func (p *painter) stripItem(n *scene.Node, level stripLevel) spans {
+	space := span{" ", style.Text}
 	item := spans{p.nameOf(n)}
-	if state := p.stateLabel(n); state.text != view.NodeUp || level > 1 {
-		item = append(item, state, span{" ", style.Text})
+	if state := p.stateLabel(n); state.text != view.NodeUp || level >= withValues {
+		item = append(item, state, space)
 	}
+	omitted := n.KeysHidden
 	for i := range n.Keys {
-		if k := &n.Keys[i]; level > 0 && slices.Contains(p.s.Step.Focus.Keys, k.Name) {
-			item = append(item, span{k.Name + " ", highlight(style.Text, k.Changed)})
-			if level > 1 && len(k.Versions) > 0 {
-				item = append(append(item, versionChain(k, 1)[:2]...), span{" ", style.Text})
-			}
+		k := &n.Keys[i]
+		isInFocus := slices.Contains(p.s.Step.Focus.Keys, k.Name)
+		if level < withKeysInFocus || level < withAllKeys && !isInFocus {
+			omitted++
+			continue
 		}
+		item = append(item, span{k.Name, highlight(style.Text, k.Changed)})
+		if level >= withValues && len(k.Versions) > 0 {
+			item = append(append(item, space), versionChain(k, 1)...)
+		}
+		if level >= withValues {
+			item = append(item, intentSpans(k.Intent)...)
+		}
+		item = append(item, space)
 	}
-	if level > 2 && len(n.Services) > 0 {
+	if omitted > 0 && level >= withValues {
+		item = append(item, span{moreLabel(omitted, "key", 0) + " ", style.Dim})
+	} else if omitted > 0 {
+		item = append(item, span{"… ", style.Dim})
+	}
+	if level >= withServices && len(n.Services) > 0 {
 		item = append(item, span{"(" + strings.Join(n.Services, ", ") + ") ", style.Text})
 	}
-	return append(item, span{strings.Repeat(" ", min(level, 2)), style.Text})
+	return append(item, span{strings.Repeat(" ", int(min(level, withValues))), style.Text})
 }

@@ -3,6 +3,7 @@ package screen
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 
 	"conclave/engine/view"
@@ -28,11 +29,14 @@ const (
 
 // entry is one item of a card: a key, a lock, a role in a transaction, a log record, and so on.
 type entry struct {
-	lines     []spans
-	short     spans // replaces lines if there is only one row for it
-	rank      rank
-	isChanged bool
-	isLog     bool
+	lines      []spans
+	short      spans // replaces lines if there is only one row for it
+	part       part
+	rank       rank
+	wrapRank   rank // if it is above rank, the rank at which the entry gets its further rows
+	age        int  // 0 for the newest of its part
+	isChanged  bool
+	isRepeated bool // another entry implies it
 }
 
 func (e *entry) draw(a canvas.Area, x, y, w int, lines []spans) {
@@ -45,17 +49,21 @@ func (e *entry) draw(a canvas.Area, x, y, w int, lines []spans) {
 		} else if e.rank == background {
 			line = line.in(style.Dim)
 		}
-		line.draw(a, x, y+i, w)
+		line.cut(w).draw(a, x, y+i, w)
 	}
 }
+
+// maxRows limits the rows of an entry.
+const maxRows = 3
 
 // add adds an entry with the first of its variants that fits on a row. If none does, it wraps the
 // last.
 func (c *card) add(r rank, isChanged bool, variants ...spans) *entry {
-	const maxRows = 3
 	_, w := c.textColumns()
 	text := firstFit(w, variants...)
-	c.entries = append(c.entries, entry{text.wrap(w, 1, maxRows), text, r, isChanged, false})
+	c.entries = append(c.entries, entry{
+		lines: text.wrap(w, 1, maxRows), short: text, part: c.part, rank: r, isChanged: isChanged,
+	})
 	return &c.entries[len(c.entries)-1]
 }
 
@@ -82,22 +90,23 @@ func (p *painter) hasMark(c *card, kind detail.MarkKind, name string) bool {
 	return true
 }
 
-// addEntries lists all that a card could show. What rarely changes comes first, so that it stays in
-// place.
+// addEntries lists all that a card could show, part by part.
 func (p *painter) addEntries(c *card) {
+	for i, add := range [numParts]func(*card){p.addStatus, p.addKeys, p.addLocks, p.addRoles, p.addLog} {
+		c.part = part(i)
+		add(c)
+	}
+}
+
+// addStatus adds the node's clock, services, replicas and faults. What rarely changes comes first, so
+// that it stays in place.
+func (p *painter) addStatus(c *card) {
 	n := c.node
 	addClock(c)
 	if len(n.Services) > 0 {
 		c.add(inFocus, false, spans{{strings.ToUpper(strings.Join(n.Services, ", ")), style.Strong}})
 	}
 	p.addReplicas(c)
-	p.addKeys(c)
-	p.addLocks(c)
-	for i := range n.Roles {
-		if p.s.Saga == nil || n.Roles[i].InDoubt { // a saga is about the data, not the commit protocol
-			p.addRole(c, &n.Roles[i])
-		}
-	}
 	if n.Reason != "" {
 		c.add(inFocus, false, spans{{n.Reason, inkOf(n.Tone)}})
 	}
@@ -110,7 +119,6 @@ func (p *painter) addEntries(c *card) {
 	if n.StaleRoutes > 0 {
 		c.add(inFocus, false, spans{{phrase.Count(n.StaleRoutes, "stale route"), style.Doubt}})
 	}
-	p.addLog(c)
 }
 
 // addClock adds the reading of a node's clock and its faults, and then TrueTime's interval or the
@@ -184,39 +192,53 @@ func (p *painter) addReplicas(c *card) {
 	}
 }
 
-// addKeys adds the keys in name order, each with its versions and its intent. A key in focus shows
-// at least two versions, because a snapshot may read the older one.
+// addKeys adds the keys in name order.
 func (p *painter) addKeys(c *card) {
-	keys := slices.Clone(c.node.Keys)
-	slices.SortStableFunc(keys, func(a, b scene.Key) int { return strings.Compare(a.Name, b.Name) })
-	for i := range keys {
-		k, f := &keys[i], &p.s.Step.Focus
-		isInFocus := slices.Contains(f.Keys, k.Name) ||
-			k.Intent != nil && (k.Intent.InDoubt || slices.Contains(f.Txns, k.Intent.Txn))
-		least, hasMark := 1, k.Older == 0 && p.hasMark(c, detail.MarkKey, k.Name)
-		if hasMark {
-			least = len(k.Versions)
-		} else if isInFocus && k.Intent == nil {
-			least = 2
-		}
-		hasMark = k.Intent != nil && p.hasMark(c, detail.MarkLock, k.Name) || hasMark
-		name := spans{{k.Name + "  ", highlight(style.Text, k.Changed)}}
-		if c.node.State == view.NodeDown && len(k.Versions) == 0 {
-			name = spans{{k.Name + "  unavailable", style.Dim}}
-		}
-		var variants []spans
-		for n := len(k.Versions); n >= min(least, len(k.Versions)); n-- {
-			variants = append(variants, slices.Concat(name, versionChain(k, n), intentSpans(k.Intent)))
-		}
-		order := rankOf(isData, hasMark, isInFocus, k.Changed || k.Intent != nil)
-		e := c.add(order, k.Changed, variants...)
-		isRow := func(key string) bool { return strings.HasPrefix(key, k.Name+"/") }
-		if !hasMark && slices.ContainsFunc(f.Keys, isRow) { // a table's descriptor matters less
-			e.lines = []spans{e.short}
-		} else if len(e.lines) > 1 {
-			e.short = slices.Concat(spans{{shortKey(k.Name) + " ", name[0].ink}}, e.short[1:])
-		}
+	keys := c.node.Keys // newest first
+	byName := make([]int, len(keys))
+	for i := range byName {
+		byName[i] = i
 	}
+	slices.SortStableFunc(byName, func(a, b int) int { return strings.Compare(keys[a].Name, keys[b].Name) })
+	for _, i := range byName {
+		p.addKey(c, &keys[i]).age = i
+	}
+}
+
+// addKey adds a key with its intent, and as many versions as fit on a row. A key in focus shows at
+// least two, because a snapshot may read the older one. A wide card wraps the others, if it has room.
+func (p *painter) addKey(c *card, k *scene.Key) *entry {
+	const wrappingWidth = 50
+	f := &p.s.Step.Focus
+	isInFocus := slices.Contains(f.Keys, k.Name) ||
+		k.Intent != nil && (k.Intent.InDoubt || slices.Contains(f.Txns, k.Intent.Txn))
+	least, hasMark := 1, k.Older == 0 && p.hasMark(c, detail.MarkKey, k.Name)
+	if hasMark {
+		least = len(k.Versions)
+	} else if isInFocus && k.Intent == nil {
+		least = 2
+	}
+	hasMark = k.Intent != nil && p.hasMark(c, detail.MarkLock, k.Name) || hasMark
+	name := spans{{k.Name + "  ", highlight(style.Text, k.Changed)}}
+	if c.node.State == view.NodeDown && len(k.Versions) == 0 {
+		name = spans{{k.Name + "  unavailable", style.Dim}}
+	}
+	text := func(n int) spans { return slices.Concat(name, versionChain(k, n), intentSpans(k.Intent)) }
+	_, w := c.textColumns()
+	least = min(least, len(k.Versions))
+	shown := least + sort.Search(len(k.Versions)-least, func(i int) bool { return text(least+i+1).width() > w })
+
+	e := c.add(rankOf(isData, hasMark, isInFocus, k.Changed || k.Intent != nil), k.Changed, text(shown))
+	isRow := func(key string) bool { return strings.HasPrefix(key, k.Name+"/") }
+	switch {
+	case !hasMark && slices.ContainsFunc(f.Keys, isRow): // a table's descriptor matters less
+		e.lines = []spans{e.short}
+	case len(e.lines) > 1:
+		e.short = slices.Concat(spans{{shortKey(k.Name) + " ", name[0].ink}}, e.short[1:])
+	case shown < len(k.Versions) && (w >= wrappingWidth || p.isSelected(c.node)):
+		e.lines, e.wrapRank = text(len(k.Versions)).wrap(w, 1, maxRows), isActive
+	}
+	return e
 }
 
 // shortKey cuts the start of a long key with a path, because the keys of SQL rows differ at their end.
@@ -263,7 +285,7 @@ func intentSpans(in *scene.Intent) spans {
 }
 
 // addLocks adds a row for each locked key, with all its holders and waiters. An intent without
-// waiters needs none, because its key shows it.
+// waiters matters least, because its key shows it too.
 func (p *painter) addLocks(c *card) {
 	for locks := c.node.Locks; len(locks) > 0; {
 		first, isChanged := locks[0], false
@@ -276,8 +298,10 @@ func (p *painter) addLocks(c *card) {
 		label := "lock "
 		if first.Mode == view.LockShared {
 			label = "shared "
-		} else if first.Mode != view.LockExclusive && waiters == nil {
-			continue
+		}
+		isRepeated := label == "lock " && first.Mode != view.LockExclusive && waiters == nil
+		if isRepeated {
+			label = "intent "
 		}
 		text := spans{
 			{label, style.Dim}, {first.Key, highlight(style.Text, isChanged)},
@@ -291,9 +315,26 @@ func (p *painter) addLocks(c *card) {
 			variants = []spans{append(text, verb), text}
 		}
 		isInFocus := waiters != nil || slices.Contains(p.s.Step.Focus.Keys, first.Key)
-		order := rankOf(isActive, p.hasMark(c, detail.MarkLock, first.Key), isInFocus, false)
-		if e := c.add(order, isChanged, variants...); len(e.lines) > 1 {
+		order := isData
+		if !isRepeated {
+			order = rankOf(isActive, p.hasMark(c, detail.MarkLock, first.Key), isInFocus, false)
+		}
+		e := c.add(order, isChanged, variants...)
+		if e.isRepeated = isRepeated; !isChanged {
+			e.age = 1
+		}
+		if len(e.lines) > 1 {
 			e.short[1].text = shortKey(first.Key)
+		}
+	}
+}
+
+// addRoles adds the node's transactions. A saga is about the data, so it omits those that are not in
+// doubt.
+func (p *painter) addRoles(c *card) {
+	for i := range c.node.Roles {
+		if r := &c.node.Roles[i]; !c.isDataOnly || r.InDoubt {
+			p.addRole(c, r)
 		}
 	}
 }
@@ -319,13 +360,17 @@ func (p *painter) addRole(c *card, r *scene.Role) {
 	isInFocus := slices.Contains(p.s.Step.Focus.Txns, r.Txn) || r.InDoubt ||
 		r.Tone == diagram.Dim && len(c.node.Roles) < 4
 	order := rankOf(isActive, false, isInFocus, false)
-	c.add(order, r.Changed, variants...).short = spans{txn, phase, more}
+	e := c.add(order, r.Changed, variants...)
+	e.short = spans{txn, phase, more}
+	if slices.ContainsFunc(c.node.Roles, func(o scene.Role) bool { return o.Txn > r.Txn }) {
+		e.age = 1
+	}
 	if r.Unsent != "" {
-		c.add(order, false, spans{{" buffered ", style.Dim}, {r.Unsent, highlight(style.Text, r.Changed)}})
+		c.add(order, false, spans{{" buffered ", style.Dim}, {r.Unsent, highlight(style.Text, r.Changed)}}).age = 2
 	}
 }
 
-// addLog adds the tail of the log. Only a marked record is wrapped.
+// addLog adds the tail of the log. A record is wrapped only if it is marked, or has not been applied.
 func (p *painter) addLog(c *card) {
 	log, f := c.node.Log, &p.s.Step.Focus
 	_, w := c.textColumns()
@@ -333,7 +378,7 @@ func (p *painter) addLog(c *card) {
 	for i := range log {
 		r := &log[i]
 		hasMark := !r.Lost && p.hasMark(c, detail.MarkRecord, fmt.Sprint(r.LSN))
-		if p.s.Saga != nil && !hasMark {
+		if c.isDataOnly && !hasMark {
 			continue
 		}
 		isRecent := len(log)-i <= 4
@@ -345,7 +390,7 @@ func (p *painter) addLog(c *card) {
 		order = rankOf(order, hasMark, r.Lost && isRecent || isOwn && i == len(log)-1,
 			isRecent && (r.Changed || isOwn || !r.Synced))
 		e := c.add(order, r.Changed, cols.spans(r))
-		if e.isLog = true; !hasMark {
+		if e.age = len(log) - 1 - i; !hasMark && !strings.HasPrefix(r.Detail, detail.NotApplied) {
 			e.lines = []spans{e.short.cutAtWord(w)}
 		}
 	}

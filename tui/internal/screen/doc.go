@@ -4,7 +4,7 @@
 // The screen has four parts, in this order at every size and in every theme. Each follows the focus
 // of the step (package focus):
 //
-//	╔═ n1  … – i ═ IN DOUBT ═╗┌╌ n3  s – … ╌╌╌╌ DOWN ╌┐  1. cards: the nodes in focus first,
+//	╔═ n1 before… ═ IN DOUBT ╗┌╌ n3  from s ╌╌╌ DOWN ╌┐  1. cards: the nodes in focus first,
 //	║ bob  10@2 ┆ 3 by T4    ║┊ T4 alice coordinator  ┊     and on each the rows in focus
 //	║ 3 ● PREPARED  T4 bob=3 ║┊ 1 ● COMMIT T4 @8      ┊
 //	╚════════════╤══ … 2 more╝└╌╌╌╌╌╌╌╌╌╌╌┬╌╌╌╌╌╌╌╌╌╌╌┘

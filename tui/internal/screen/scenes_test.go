@@ -74,9 +74,9 @@ func idle(testing.TB) *scene.Scene {
 	return &scene.Scene{
 		Protocol: "two-phase commit", Isolation: "snapshot", Seed: 7, Mode: scene.Paused,
 		Nodes: []scene.Node{
-			{Name: "n1", Range: "… – i", State: "up"},
-			{Name: "n2", Range: "j – r", State: "up"},
-			{Name: "n3", Range: "s – …", State: "up"},
+			{Name: "n1", Range: "keys before j", State: "up"},
+			{Name: "n2", Range: "keys j to r", State: "up"},
+			{Name: "n3", Range: "keys from s", State: "up"},
 		},
 		Script:   sampleScript(0),
 		Sessions: []scene.Session{{Name: "main", Current: true}},
@@ -91,7 +91,7 @@ func prepared(t testing.TB) *scene.Scene {
 	s.Caption = []string{"n1 and n2 are prepared. Only n3 may decide now."}
 	s.Nodes = []scene.Node{
 		{
-			Name: "n1", Range: "… – i", State: "up",
+			Name: "n1", Range: "keys before j", State: "up",
 			Roles: []scene.Role{{Txn: 4, Part: "participant", Phase: "PREPARED", Detail: "voted yes"}},
 			Keys: []scene.Key{
 				{Name: "bob", Versions: []scene.Version{version("10", 3), version("7", 1)},
@@ -105,7 +105,7 @@ func prepared(t testing.TB) *scene.Scene {
 			},
 		},
 		{
-			Name: "n2", Range: "j – r", State: "up", Changed: true,
+			Name: "n2", Range: "keys j to r", State: "up", Changed: true,
 			Roles: []scene.Role{
 				{Txn: 4, Part: "participant", Phase: "PREPARED", Detail: "votes yes", Changed: true}},
 			Keys: []scene.Key{
@@ -120,7 +120,7 @@ func prepared(t testing.TB) *scene.Scene {
 			},
 		},
 		{
-			Name: "n3", Range: "s – …", State: "up", Armed: []string{"decision.logged"},
+			Name: "n3", Range: "keys from s", State: "up", Armed: []string{"decision.logged"},
 			Roles: []scene.Role{{Txn: 4, Part: "coordinator", Phase: "votes 1/2", Changed: true}},
 			Log: []scene.Record{
 				{LSN: 6, Type: "COMMIT", Txn: 3, Detail: "@3", Synced: true},
@@ -186,7 +186,7 @@ func inDoubt(t testing.TB) *scene.Scene {
 		Changed: true}}
 	s.Nodes[1].Locks = []scene.Lock{{Key: "joe", Holder: 4, Mode: "intent"}}
 	s.Nodes[2] = scene.Node{
-		Name: "n3", Range: "s – …", State: "down", Tone: diagram.Bad,
+		Name: "n3", Range: "keys from s", State: "down", Tone: diagram.Bad,
 		Reason: "crashed at decision.logged",
 		Story:  []string{"Its memory is lost; its log is not."},
 		Log: []scene.Record{

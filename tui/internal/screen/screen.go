@@ -76,6 +76,9 @@ func (p *painter) isTooSmall() bool {
 // minRows is the least height of the cards, and of the picture.
 const minRows = grid.MinRows
 
+// minPartRows is the height at which a card has a row for each of its four parts.
+const minPartRows = 6
+
 // layOut chooses the cards and the picture, and divides the rows. Each part has its usual height,
 // and grows only if it could not show the focus otherwise.
 func (p *painter) layOut() {
@@ -90,11 +93,14 @@ func (p *painter) layOut() {
 	body := strip + cards + usual.Picture
 	minText := min(content.TextRows, text)
 
-	p.chooseCards(usual.NumCards)
+	if p.chooseCards(p.numCards(usual.NumCards)); len(p.cards) < len(p.s.Nodes) {
+		strip = 1
+	}
+	cards += p.spareRows(usual, content.HasCaptions)
 	limit := body - strip - minRows
 	p.picture = p.choosePicture(p.canShowMarks(limit))
 	if p.s.Step.Marks == nil { // however much is in focus, the picture must stay readable
-		limit = max(limit-2, min(cards, limit))
+		limit = max(limit-2, min(max(cards, minPartRows), limit))
 	}
 	minCards := min(max(p.cardRowsForFocus(), p.picture.minCards, minRows), limit)
 	cards = min(max(cards, minCards), limit)
@@ -106,8 +112,12 @@ func (p *painter) layOut() {
 		fromText = 0
 	}
 	cards, text, body = cards-fromCards, text-fromText, body+fromText
-	if missing > fromCards+fromText && !p.picture.needsCards || cards < minRows {
+	pictureNeedsAll := missing > fromCards+fromText && !p.picture.needsCards
+	if (pictureNeedsAll || cards < minRows) && p.selectedCardSize() == usualSize {
 		p.cards, cards, strip = nil, 0, 1
+	}
+	if p.selectedCardSize() == fullScreen {
+		p.picture, cards = picture{}, body-strip
 	}
 
 	y := 1
@@ -127,6 +137,12 @@ func (p *painter) selectedNode() int {
 		return f.Item
 	}
 	return -1
+}
+
+// isSelected reports whether n is the node that the user has selected.
+func (p *painter) isSelected(n *scene.Node) bool {
+	i := p.selectedNode()
+	return i >= 0 && i < len(p.s.Nodes) && n == &p.s.Nodes[i]
 }
 
 // drawTooSmall draws the message for a screen below the minimum size.

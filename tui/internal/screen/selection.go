@@ -60,8 +60,8 @@ func Move(s *scene.Scene, ui *UI, w, h int, dx, dy int, st *style.Styles) {
 	}
 }
 
-// ScrollBy scrolls the top overlay, or else the picture, down by the given number of lines. It stops
-// at either end of the content.
+// ScrollBy scrolls the top overlay, or else the selected card, or else the picture, down by the given
+// number of lines. It stops at either end of the content.
 func ScrollBy(s *scene.Scene, ui *UI, w, h int, lines int, st *style.Styles) {
 	newPainter(s, ui, w, h, st).scrollBy(lines)
 }
@@ -71,12 +71,15 @@ func (p *painter) scrollBy(lines int) {
 	case p.isTooSmall():
 	case len(p.ui.Overlays) > 0:
 		p.scrollOverlay(func(v *widget.Viewport) { v.SetYOffset(v.YOffset + lines) })
+	case p.scrollCard(lines):
 	case p.picture.needsCards:
 		rows := p.fitRows(p.sequenceEvents(), p.at.picture.H)
 		*p.scroll() = max(min(*p.scroll()-lines, len(rows)-p.at.picture.H), 0)
 	default:
 		first, last, _ := p.scrollRange()
-		*p.scroll() = min(p.picture.first, last) - min(max(first+lines, 0), last)
+		unscrolled := min(p.picture.first, last)
+		target := min(max(first+lines, 0), last)
+		*p.scroll() = unscrolled - target
 	}
 }
 

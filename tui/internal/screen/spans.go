@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -85,9 +86,36 @@ func (ss spans) wrap(w, indent, limit int) []spans {
 func headOf(text string, w int, mayBreak bool) string {
 	end := len(phrase.Head(text, w))
 	if space := strings.LastIndexByte(text[:min(end+1, len(text))], ' '); space > 0 || !mayBreak {
-		end = max(space, 0)
+		return text[:max(space, 0)]
 	}
-	return text[:end]
+	return text[:cmp.Or(beforeNumber(text, end), end)]
+}
+
+// beforeNumber returns the start of the number that a cut at byte end of text would break, or else
+// end.
+func beforeNumber(text string, end int) int {
+	const digits = "0123456789"
+	if end == len(text) || strings.IndexByte(digits, text[end]) < 0 {
+		return end
+	}
+	return len(strings.TrimRight(text[:end], digits))
+}
+
+// cut shortens the text to w cells and marks the cut. It drops a number rather than leave a part of
+// it, which would read as another number.
+func (ss spans) cut(w int) spans {
+	if ss.width() <= w {
+		return ss
+	}
+	var line spans
+	for _, s := range ss {
+		head := phrase.Head(s.text, max(w-1-line.width(), 0))
+		line = append(line, span{head[:beforeNumber(s.text, len(head))], s.ink})
+		if head != s.text {
+			break
+		}
+	}
+	return append(line, span{"…", style.Dim})
 }
 
 // cutAtWord shortens the text to w cells by whole words, and marks the cut.

@@ -24,13 +24,21 @@ type UI struct {
 	Opening *Opening // the title page that replaces the cards, or nil
 
 	isCardSelected bool // distinguishes a selection of the first card from the zero Focus
+	cards          cardView
 	prompt         Prompt
 	diagram        diagramCache
 	tables         tableCache
 }
 
 // SelectCard sets whether the first card counts as selected while Focus is zero.
-func SelectCard(ui *UI, isSelected bool) { ui.isCardSelected = isSelected }
+func SelectCard(ui *UI, isSelected bool) {
+	if ui.isCardSelected = isSelected; !isSelected {
+		ui.cards.size = usualSize
+	}
+}
+
+// UnscrollCard makes the selected card show its most important rows again.
+func UnscrollCard(ui *UI) { ui.cards.scroll = 0 }
 
 // Ahead is the state of an animation, which moves the messages of a scene to their positions in the
 // next scene before that scene is shown.

@@ -48,9 +48,12 @@ func FullHelp(sections []Section, width, height int) [][]Span {
 		return nil
 	}
 	view := helpColumn(sections)
-	if rows := lipgloss.Height(view); rows > height && len(sections) > 1 {
+	if lipgloss.Height(view) > height && len(sections) > 1 {
+		taller := func(split int) int {
+			return max(columnHeight(sections[:split]), columnHeight(sections[split:]))
+		}
 		half := 1
-		for half < len(sections)-1 && columnHeight(sections[:half]) < (rows+1)/2 {
+		for half < len(sections)-1 && taller(half+1) <= taller(half) {
 			half++
 		}
 		const gap = "    "

@@ -1,0 +1,100 @@
+package tui
+
+import (
+	"slices"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"conclave/tui/internal/screen"
+	"conclave/tui/scene"
+)
+
+// selectCard sets whether a card is selected, so that the arrow keys move the selection.
+func (m *model) selectCard(isSelected bool) {
+	m.cardSelected = isSelected
+	screen.SelectCard(&m.ui, isSelected)
+}
+
+// selectedCard returns the index of the node whose card is selected, or -1.
+func (m *model) selectedCard() int {
+	if f := m.ui.Focus; m.cardSelected && f.Panel == screen.Cards && f.Item < len(m.scene.Nodes) {
+		return f.Item
+	}
+	return -1
+}
+
+func (m *model) selectNode(i int) {
+	m.ui.Focus = screen.Focus{Panel: screen.Cards, Item: i}
+	m.selectCard(true)
+}
+
+// enlargeCard gives the selected card, or else the first, its next size.
+func (m *model) enlargeCard() {
+	m.selectNode(max(m.selectedCard(), 0))
+	screen.EnlargeCard(&m.ui)
+}
+
+// handleMouse selects the card under a click, and scrolls what is under the wheel.
+func (m *model) handleMouse(msg tea.MouseMsg) {
+	const wheelLines = 3
+	isWheel := msg.Button == tea.MouseButtonWheelUp || msg.Button == tea.MouseButtonWheelDown
+	if !isWheel && (msg.Button != tea.MouseButtonLeft || msg.Action != tea.MouseActionPress) {
+		return
+	}
+	if len(m.ui.Overlays) == 0 {
+		if i := screen.CardAt(m.scene, &m.ui, m.w, m.h, msg.X, msg.Y, m.styles); i >= 0 {
+			m.selectNode(i)
+			m.updateSelectedCard()
+		} else if m.selectedCard() >= 0 {
+			m.ui.Focus = screen.Focus{}
+			m.selectCard(false)
+		}
+	}
+	switch msg.Button {
+	case tea.MouseButtonWheelUp:
+		m.scroll(-wheelLines)
+	case tea.MouseButtonWheelDown:
+		m.scroll(wheelLines)
+	}
+}
+
+// extendedCard identifies the card that updateSelectedCard has last extended.
+type extendedCard struct {
+	scene *scene.Scene
+	node  int
+}
+
+// updateSelectedCard adds to the selected card the keys, versions and log records that a scene omits,
+// so that the user can scroll to them.
+func (m *model) updateSelectedCard() {
+	i := m.selectedCard()
+	if i != m.extended.node {
+		m.extended = extendedCard{node: i}
+		screen.UnscrollCard(&m.ui)
+	}
+	isCurrent := !m.playback.busy && m.playback.animation == nil // the scene is the driver's state
+	if i < 0 || !isCurrent || m.extended.scene == m.scene {
+		return
+	}
+	s := *m.scene
+	s.Nodes = slices.Clone(s.Nodes)
+	n := &s.Nodes[i]
+	keys, hidden := m.driver.Keys(n.Name)
+	n.Keys, n.KeysHidden = slices.Clone(n.Keys), hidden
+	shown := len(n.Keys)
+	for _, k := range keys {
+		if at := slices.IndexFunc(n.Keys[:shown], func(o scene.Key) bool { return o.Name == k.Name }); at >= 0 {
+			n.Keys[at].Versions, n.Keys[at].Older = k.Versions, k.Older
+		} else {
+			n.Keys = append(n.Keys, k)
+		}
+	}
+	if n.LogBefore > 0 && len(n.Log) > 0 {
+		const maxRecords = 200 // enter opens the whole log
+		log, _ := m.driver.Log(n.Name)
+		earlier := slices.DeleteFunc(log, func(r scene.Record) bool { return r.LSN >= n.Log[0].LSN })
+		earlier = earlier[max(len(earlier)-maxRecords, 0):]
+		n.Log, n.LogBefore = append(earlier, n.Log...), n.LogBefore-len(earlier)
+	}
+	m.scene, m.extended.scene = &s, &s
+}

@@ -1,0 +1,258 @@
+package tui
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/protocol/timestamp"
+	"conclave/internal/testutil/testsize"
+	"conclave/repl/lesson"
+	"conclave/repl/session"
+	"conclave/tui/style"
+)
+
+// withNodes replaces the harness's cluster by one of n nodes, as --nodes does.
+func (s *harness) withNodes(n int) *harness {
+	w := *s.m.world
+	var err error
+	if w.Sessions, err = session.New(session.Config{Nodes: n}); err != nil {
+		s.t.Fatal(err)
+	}
+	m := newModel(&w)
+	m.after, m.clock, s.m = s.m.after, s.m.clock, m
+	s.send(tea.WindowSizeMsg{Width: 80, Height: 24})
+	return s
+}
+
+// TestCardsAreTrue compares the cards and the strip with the cluster, at every step of the lessons.
+func TestCardsAreTrue(t *testing.T) {
+	t.Parallel()
+	type run struct {
+		lesson string
+		nodes  int
+	}
+	runs := []run{{"torn-log", 3}, {"stale-read", 3}, {"in-doubt", 3}, {"in-doubt", 9}, {"transfer", 5}}
+	for _, l := range lesson.Course(os.DirFS("../scripts")) {
+		runs = append(runs, run{l.Name, 3}, run{l.Name, 5}, run{l.Name, 9})
+	}
+	for _, r := range runs[:testsize.Pick(5, len(runs))] {
+		s := newHarness(t, r.lesson, 80, 24).withNodes(r.nodes)
+		s.ticks = 5000
+		s.press(":AFTER 1000s SAY", "enter") // other node counts give other results, which must not stop it
+		for step := 1; !s.m.driver.Ended() && s.m.driver.Failed() == nil; step++ {
+			s.press("space")
+			for _, size := range [][2]int{{80, 24}, {120, 40}} {
+				s.m.w, s.m.h = size[0], size[1]
+				if faults := s.cardFaults(); faults != nil {
+					t.Fatalf("%v, step %d: %s\n%s", r, step, strings.Join(faults, "; "), s.screen())
+				}
+			}
+		}
+	}
+}
+
+// cardFaults describes what the cards and the strip omit without a mark, or misstate.
+func (s *harness) cardFaults() (faults []string) {
+	c, screen := s.m.driver.Sessions().Cluster(), s.screen()
+	// The line of a partition replaces the corners of two cards.
+	screen = regexp.MustCompile(`╱╱(.[ \[]n\d)`).ReplaceAllString(screen, "╮╭$1")
+	screen = regexp.MustCompile(`╱╱([─═╌]{2})`).ReplaceAllString(screen, "╯╰$1")
+	hasCards := slices.ContainsFunc(c.NodeNames(), func(n string) bool { return cardOf(screen, n) != "" })
+	for _, name := range c.NodeNames() {
+		node, _ := c.NodeSummary(name, engine.SummaryLimits{Keys: 500, Versions: 20, Records: 40})
+		var own []string
+		if card := cardOf(screen, name); card != "" {
+			own = slices.Concat(versionFaults(card, &node), s.logFaults(card, &node), leaderFaults(card, c, name))
+		} else {
+			own = stripFaults(strings.Split(screen, "\n")[1], &node)
+			isAwaited := slices.ContainsFunc(c.InDoubt(), func(d engine.InDoubtView) bool { return d.Coordinator == name })
+			if hasCards && isAwaited && node.State == view.NodeDown {
+				own = append(own, "the crashed coordinator has no card")
+			}
+		}
+		for _, fault := range own {
+			faults = append(faults, name+": "+fault)
+		}
+	}
+	return faults
+}
+
+var (
+	recordPattern = regexp.MustCompile(`(\d+) [●○] ([A-Z]+)`)
+	numberPattern = regexp.MustCompile(`[^\d ]\d+`) // with the character before it
+	rowEndPattern = regexp.MustCompile(`([^\d ]\d+)…? *.$`)
+)
+
+func versionFaults(card string, node *engine.NodeSummary) (faults []string) {
+	var numbers []string
+	for _, k := range node.Keys {
+		for _, v := range k.Versions {
+			at := timestamp.Format(v.CommitTS)
+			numbers = append(numbers, numberPattern.FindAllString(v.Value+at, -1)...)
+			isUnsynced := slices.ContainsFunc(node.Log, func(r engine.RecordView) bool {
+				return r.Txn == v.Txn && !r.Synced && strings.Contains(r.Detail, "one phase")
+			})
+			if isUnsynced && strings.Contains(card, v.Value+at) {
+				faults = append(faults, "the unsynced write of "+k.Key+" looks committed")
+			}
+		}
+	}
+	for row := range strings.SplitSeq(card, "\n") {
+		end := rowEndPattern.FindStringSubmatch(row)
+		if end == nil || slices.Contains(numbers, end[1]) || strings.ContainsAny(row, "●○✗T#") {
+			continue
+		}
+		if slices.ContainsFunc(numbers, func(n string) bool { return strings.HasPrefix(n, end[1]) }) {
+			faults = append(faults, "a number is broken after "+end[1])
+		}
+	}
+	isShown := func(k engine.KeyView) bool { return strings.Contains(card, k.Key[max(len(k.Key)-4, 0):]) }
+	if len(node.Keys) > 0 && !slices.ContainsFunc(node.Keys, isShown) && !strings.Contains(card, "/") {
+		faults = append(faults, "no key is shown")
+	}
+	return faults
+}
+
+// logFaults checks that the card has a log record, and names each one as WAL does.
+func (s *harness) logFaults(card string, node *engine.NodeSummary) (faults []string) {
+	shown := recordPattern.FindAllStringSubmatch(card, -1)
+	if log, _ := s.m.driver.Log(node.Node); len(log) > 0 && s.m.scene.Saga == nil &&
+		!strings.ContainsAny(card, "●○✗") {
+		faults = append(faults, "no log record is shown")
+	}
+	for _, r := range node.Log {
+		isRenamed := r.Uncommitted || r.Type == view.RecordPrepared // ENTRY, and Percolator's term
+		for _, m := range shown {
+			if m[1] == fmt.Sprint(r.LSN) && !strings.HasPrefix(r.Type, m[2]) && !isRenamed {
+				faults = append(faults, fmt.Sprintf("record %d is %s, not %s", r.LSN, r.Type, m[2]))
+			}
+		}
+	}
+	return faults
+}
+
+// leaderFaults checks that a node which believes that it leads bob's range shows bob.
+func leaderFaults(card string, c *engine.Cluster, node string) []string {
+	for _, g := range c.RaftViews("bob", 1) {
+		isLeader := slices.ContainsFunc(g.Replicas, func(r view.RaftReplica) bool {
+			return r.Node == node && r.Role == view.RoleLeader
+		})
+		if isLeader && strings.Contains(card, "ISOLATED") && len(c.VersionViews("bob")) > 0 &&
+			!strings.Contains(card, " bob ") {
+			return []string{"the isolated leader does not show its keys"}
+		}
+	}
+	return nil
+}
+
+func stripFaults(strip string, node *engine.NodeSummary) (faults []string) {
+	item := regexp.MustCompile(`\b` + node.Node + `\b(.*?)( n\d+ |$)`).FindStringSubmatch(strip)
+	if item == nil {
+		if !strings.Contains(strip, " more") {
+			faults = append(faults, "it has neither a card nor a place in the strip")
+		}
+		return faults
+	}
+	for _, k := range node.Keys {
+		if !strings.Contains(item[1], k.Key) && !strings.Contains(item[1], "…") {
+			faults = append(faults, "the strip omits "+k.Key+" without a mark")
+		}
+	}
+	return faults
+}
+
+func TestCardBreaksNoNumber(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24).enter(strings.Repeat("PUT bob 0; ", 13),
+		"PUT bob a=1234,b=5678,c=9012,d=3456,e=7890,f=1357,g=2468,h=9753,i=8642,j=1470,k=2581")
+	for s.m.w = 60; s.m.w < 110; s.m.w++ {
+		if faults := s.cardFaults(); faults != nil {
+			t.Fatalf("%s\n%s", faults, s.screen())
+		}
+	}
+}
+
+// busyNode gives n1 thirty keys, ten versions of one of them, a lock and a transaction.
+func busyNode(t *testing.T, w, h int) *harness {
+	var lines strings.Builder
+	for i := range 30 {
+		fmt.Fprintf(&lines, "PUT a%02d %d\n", i, i)
+	}
+	lines.WriteString(strings.Repeat("INCR bob\n", 10) + "BEGIN PESSIMISTIC; PUT bob 0\n")
+	return newHarness(t, "", w, h).paste(lines.String())
+}
+
+func TestCardKeepsEveryPart(t *testing.T) {
+	t.Parallel()
+	s := busyNode(t, 80, 24)
+	for _, theme := range []string{"dark", "large"} {
+		s.m.styles = style.New(theme, style.NoColour)
+		for _, size := range [][2]int{{60, 16}, {80, 24}, {120, 40}, {200, 50}} {
+			s.send(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
+			want := []string{" 10@80", "lock bob", "T41 ", "40 ● COMMIT"}
+			if size[1] >= 40 {
+				want = append(want, "keys before j", "versions ╌", "locks ╌", "transactions ╌", "WAL ╌")
+			}
+			for _, text := range want {
+				if !strings.Contains(cardOf(s.screen(), "n1"), text) {
+					t.Errorf("n1 lacks %q:\n%s", text, s.screen())
+				}
+			}
+		}
+	}
+	if card := cardOf(s.screen(), "n1"); strings.Count(card, "\n") < 28 || !strings.Contains(card, "← 1@") {
+		t.Errorf("n1 does not use the room that it has:\n%s", s.screen())
+	}
+}
+
+func TestRegionsStayWhileACommitPlays(t *testing.T) {
+	t.Parallel()
+	for _, size := range [][2]int{{80, 24}, {120, 40}, {200, 50}} {
+		s := busyNode(t, size[0], size[1]).enter("PUT joe 1; PUT zoe 1").start("COMMIT", 0).press("space")
+		rows := func() int { return strings.Count(cardOf(s.screen(), "n1"), "\n") }
+		for want := rows(); s.m.play.inFlight; s.press("right") {
+			if rows() != want {
+				t.Fatalf("the cards had %d rows:\n%s", want, s.screen())
+			}
+		}
+	}
+}
+
+func TestSelectedCardScrollsAndEnlarges(t *testing.T) {
+	t.Parallel()
+	s := busyNode(t, 80, 24).press("esc", "1", "down").shows("↑0 ↓", "a00  0@2")
+	seen := ""
+	for range 90 {
+		seen += cardOf(s.press("down").screen(), "n1")
+	}
+	for _, text := range []string{"a17  17@", "lock bob", " 1 ● COMMITTED T1", "40 ● COMMIT", "↓0"} {
+		if !strings.Contains(seen, text) {
+			t.Errorf("scrolling never shows %q", text)
+		}
+	}
+	width := func() int { return len([]rune(strings.Split(cardOf(s.screen(), "n1"), "\n")[0])) }
+	s.press("home")
+	for _, want := range []int{40, 80, 26} {
+		if s.press("z"); width() != want {
+			t.Errorf("n1 is not %d wide:\n%s", want, s.screen())
+		}
+	}
+	s.press("z", "z", "esc").enter("COMMIT").shows("[n1]", "← 1@").hasPrompt("kv> ▏")
+}
+
+func TestMouseSelectsAndScrollsCards(t *testing.T) {
+	t.Parallel()
+	s := busyNode(t, 80, 24)
+	s.send(tea.MouseMsg{X: 30, Y: 3, Button: tea.MouseButtonLeft})
+	s.shows("[n2]").send(tea.MouseMsg{X: 5, Y: 3, Button: tea.MouseButtonWheelDown})
+	s.shows("[n1]", "↑2 ↓").send(tea.MouseMsg{X: 5, Y: 15, Button: tea.MouseButtonLeft})
+	s.hides("[n1]", "↑2 ↓").hasPrompt("kv[T41*]> ")
+}
