@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgconn"
+
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
@@ -194,5 +196,24 @@ func TestBaselineOfClaims(t *testing.T) {
 		if check(t, err); base.name() != "claims[0 1]" || x.runner.count != 1 {
 			t.Errorf("got %s after %d runs", base.name(), x.runner.count)
 		}
+	}
+}
+
+// If the application server uses data between two runs, the search starts again, and waits longer.
+func TestLateStepRestartsTheSearch(t *testing.T) {
+	e := newEnvironment(t)
+	e.isCautious, e.app = false, &process{done: make(chan struct{})}
+	defer func() { e.app = nil }()
+	r := newExplorer(e, &report.Report{Commands: []string{"true"}}).runner
+	for range 2 {
+		_, err := r.run(t.Context(), search.Serial(0), runMode{isSerial: true})
+		check(t, err)
+	}
+	conn, err := pgconn.Connect(t.Context(), e.shared.URL())
+	check(t, err)
+	check(t, send(conn, "SELECT * FROM t"))
+	_, err = r.run(t.Context(), search.Serial(0), runMode{isSerial: true})
+	if err != errRestart || !e.isCautious || !e.byCommand["true"].hasLateSteps {
+		t.Errorf("got %v with %+v", err, e.timing)
 	}
 }

@@ -149,7 +149,7 @@ func (e *environment) startApp(ctx context.Context) (err error) {
 	defer cancel()
 	startedAt, lastOutput := time.Now(), ""
 	e.gate.Watch()
-	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 250*time.Millisecond) {
+	for pause := 10 * time.Millisecond; ; pause = min(pause*5/4, 250*time.Millisecond) {
 		// Without --ready, the server gets a second, and then as long as it is sending new SQL.
 		_, lastNew := e.gate.Sightings()
 		isReady := time.Since(startedAt) > time.Second && time.Since(lastNew) > time.Second/2

@@ -99,7 +99,8 @@ func claimsExclusively(r *run) bool {
 func (r *run) hasUnprotectedRead() bool {
 	for _, step := range r.steps {
 		for _, st := range step.Statements {
-			isLocking := st.HasLockingClause() && (step.InTxn || hasChangedRows(st) || !st.IsRead())
+			keepsRows := step.InTxn || st.HasName("set") || st.HasName("delete") // by a lock, or by a write
+			isLocking := st.HasLockingClause() && keepsRows
 			isProtected := !st.IsRead() || isLocking && (st.SkipsLocked() || !r.mayMissRows(step, st))
 			if (st.ReadsUnlocked || !isProtected) && r.isContended(step) {
 				return true
@@ -127,24 +128,27 @@ func (r *run) isContended(step *gate.Request) bool {
 	})
 }
 
-// writesAtomically reports whether each job, apart from its claim, writes some tables in one transaction.
-// The locks of those transactions then put the jobs in an order.
+// writesAtomically reports whether each job updates the shared rows of some tables in one transaction. The
+// locks of those transactions then put the jobs in an order. Claimed rows and new ones are not shared.
 func writesAtomically(r *run, tables []outcome.TableDifference) bool {
-	writers := map[int]int{} // by command: that transaction of its present job
+	claims, txns := map[int]*gate.Statement{}, map[int]int{} // of each command's present job
 	for _, step := range r.steps {
-		writes := func(t outcome.TableDifference) bool {
-			return slices.ContainsFunc(step.Statements, func(st *gate.Statement) bool {
-				return hasChangedRows(st) && st.HasName(t.BareName())
-			})
-		}
-		switch txn, hasWritten := writers[step.Command]; {
-		case isClaim(step):
-			delete(writers, step.Command)
-		case !slices.ContainsFunc(tables, writes):
-		case hasWritten && txn != step.Txn:
-			return false
-		default:
-			writers[step.Command] = step.Txn
+		for _, st := range step.Statements {
+			if st.SkipsLocked() {
+				claims[step.Command] = st
+				delete(txns, step.Command)
+			}
+			isShared := func(t outcome.TableDifference) bool {
+				claim := claims[step.Command]
+				return st.HasName(t.BareName()) && (claim == nil || !claim.HasName(t.BareName()))
+			}
+			if !hasChangedRows(st) || !st.HasName("set") || !slices.ContainsFunc(tables, isShared) {
+				continue
+			}
+			if txn, hasWritten := txns[step.Command]; hasWritten && txn != step.Txn {
+				return false
+			}
+			txns[step.Command] = step.Txn
 		}
 	}
 	return true

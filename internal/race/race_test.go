@@ -202,6 +202,7 @@ var verdicts = []struct {
 	{name: "a limit under a lock", opts: races("run_one a 'LOCK TABLE mutex;'", "run_one b 'LOCK TABLE mutex;'")},
 	{name: "a read before the first claim", kinds: "queue race", opts: quickly(races("drain_and_total a"))},
 	{name: "workers number their results", kinds: "queue", opts: quickly(races("drain_and_number a"))},
+	{name: "workers in autocommit", opts: quickly(races("drain_in_autocommit a", "drain_in_autocommit b"))},
 	{name: "a skipped deposit", kinds: "queue", opts: races("add_unless_locked")},
 	{name: "a varying balance", kinds: "overwrite", opts: races("deposit")},
 	{name: "a varying balance under a lock", opts: races("deposit 'FOR UPDATE'")},
@@ -429,8 +430,8 @@ version = "RUN set_and_show version"
 save = "RUN save_whole"
 delete = "RUN sql 'DELETE FROM jobs WHERE id = 1'"`)
 	const causes = `1. race: deleted row inserted again: jobs; save + delete
-2. race: stale answer; balance (+1)
-3. race: stale answer; version
+2. race: stale answer; balance
+3. race: stale answer; balance + version (+1)
 `
 	if _, out, _ := runCommand(t, Options{Suite: path}); !strings.HasPrefix(out, causes) {
 		t.Errorf("want the causes first:\n%s", out)

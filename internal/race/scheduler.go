@@ -28,6 +28,7 @@ type scheduler struct {
 	steps      []*gate.Request     // in the order of their release
 	waiting    []*gate.Request     // steps that wait for a lock
 	blockers   map[uint32][]uint32 // of those, by process ID
+	checkedAt  time.Time           // when PostgreSQL will have checked those for a deadlock
 	footprints map[*gate.Request]search.Footprint
 	owners     map[uint32]int  // by process ID: the command that has last used the connection
 	writers    map[int]bool    // the transactions that may have changed rows
@@ -241,6 +242,9 @@ func shapeOf(r *gate.Request) (shape string) {
 // advance releases a request if it is held, and delivers its reply unless it waits.
 func (s *scheduler) advance(ctx context.Context, r *gate.Request) error {
 	if s.gate.State(r) == gate.Held {
+		if len(r.Statements) != 1 || !r.Statements[0].EndsTxn() { // it may close a cycle
+			time.Sleep(time.Until(s.checkedAt))
+		}
 		s.gate.Release(r)
 		if err := s.settle(ctx, r); err != nil {
 			return err

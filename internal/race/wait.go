@@ -238,8 +238,9 @@ func (s *scheduler) settle(ctx context.Context, released *gate.Request) error {
 			return err
 		}
 	}
-	if s.opts.Upstream != nil && blockers != nil && !maps.EqualFunc(blockers, s.blockers, slices.Equal) {
-		time.Sleep(deadlockCheck)
+	hasNewWait := blockers != nil && !maps.EqualFunc(blockers, s.blockers, slices.Equal)
+	if hasNewWait && s.opts.Upstream != nil {
+		s.checkedAt = time.Now().Add(deadlockCheck)
 	}
 	s.blockers = blockers
 	for _, r := range steps {

@@ -114,9 +114,9 @@ func (l *layout) overlapColumns(need int) {
 func (l *layout) cell(i int) (x int, lines []cells.Line) {
 	r := l.Rows[i]
 	if !l.isDrawn(i) {
-		return l.left + markWidth, r.lines(l.width - l.left - markWidth)
+		return l.left + markWidth, r.lines(l.width-l.left-markWidth, l.whole[r])
 	}
-	return l.x[r.Actor] + markWidth, r.lines(l.textWidth[r.Actor])
+	return l.x[r.Actor] + markWidth, r.lines(l.textWidth[r.Actor], l.whole[r])
 }
 
 // after returns the state of a lifeline after a row of its actor.

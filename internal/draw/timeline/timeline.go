@@ -28,6 +28,16 @@ type Timeline struct {
 	Rows   []Row    // in order of time; they are numbered from 1
 	Edges  []Edge
 	Notes  []string // paragraphs between the picture and the list of edges
+
+	whole map[Row]bool // see KeepWhole
+}
+
+// KeepWhole makes a timeline show all lines of a row, however many those are.
+func KeepWhole(t *Timeline, r Row) {
+	if t.whole == nil {
+		t.whole = map[Row]bool{}
+	}
+	t.whole[r] = true
 }
 
 // Row is one step of one actor.

@@ -52,10 +52,14 @@ func (r Row) naturalWidth() int {
 
 // lines wraps the row to width. The result follows the statement on its last line if it fits there.
 // There is always at least one line.
-func (r Row) lines(width int) (lines []cells.Line) {
+func (r Row) lines(width int, isWhole bool) (lines []cells.Line) {
+	textLimit, resultLimit := maxTextLines, maxResultLines
+	if isWhole {
+		textLimit, resultLimit = maxTextBytes, maxTextBytes
+	}
 	textTone, resultTone := r.Kind.tones()
 	text, result := r.texts()
-	for _, s := range wrap(text, width, maxTextLines) {
+	for _, s := range wrap(text, width, textLimit) {
 		lines = append(lines, cells.Line{textTone.Span(s)})
 	}
 	indent := ""
@@ -72,7 +76,7 @@ func (r Row) lines(width int) (lines []cells.Line) {
 			lines[n], result = append(lines[n], resultTone.Span(" "+result[:cut])), result[cut+1:]
 		}
 	}
-	for _, s := range wrap(result, width-len(indent), maxResultLines) {
+	for _, s := range wrap(result, width-len(indent), resultLimit) {
 		lines = append(lines, cells.Line{resultTone.Span(indent + s)})
 	}
 	if len(lines) == 0 {

@@ -31,7 +31,8 @@ func fieldsOf(documents ...string) parts {
 
 // Words returns the words of a text.
 func Words(text string) []string {
-	return strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(separators, r) })
+	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(separators, r) })
+	return slices.DeleteFunc(words, func(word string) bool { return word == ":" })
 }
 
 func partsOf(output string) parts {

@@ -53,8 +53,9 @@ func (d *distances) of(value string) string {
 	return value
 }
 
-// maxUnseenExtension bounds the time that can be added to a timestamp without a change of its class.
-const maxUnseenExtension = 5 * time.Second
+// maxUnseenExtension bounds the time that can be added to a timestamp without a change of its class,
+// even if runs are slow.
+const maxUnseenExtension = 20 * time.Second
 
 // MayExtendTime reports whether an assignment, which a client has sent at the given time, may add a little
 // to a timestamp that the client has read: it adds to a literal time, or that time is in the near future.

@@ -210,6 +210,9 @@ func abridge(text string, width int, versions ...string) string {
 func answerTexts(a, b *outcome.Answer, width int) (string, string) {
 	show := func(own, other *outcome.Answer) string {
 		text := abridge(strings.Join(strings.Fields(own.Stdout), " "), width, other.Stdout)
+		if own.Code != other.Code || other.Stdout == "" { // all of it differs
+			text = phrase.Cut(strings.Join(strings.Fields(own.Stdout), " "), width)
+		}
 		switch {
 		case text == "":
 			return fmt.Sprint("no output, exit code ", own.Code)

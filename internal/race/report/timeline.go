@@ -23,6 +23,8 @@ const (
 	maxStretch = 16
 	// maxShownValues is the number of values that are shown of a result's row.
 	maxShownValues = 6
+	// maxQueryWidth is the width from which a query with a decisive result is cut.
+	maxQueryWidth = 200
 	// maxLiteralWidth is the width from which a string in a statement or a result is cut.
 	maxLiteralWidth = 28
 )
@@ -48,7 +50,7 @@ func timelineOf(commands []string, events []Event, d decisive, width int) *timel
 	for i, e := range events {
 		actor := actors[e.Request.Command]
 		if len(events) <= maxEvents || matters(e, events) {
-			t.Rows = append(t.Rows, rowsOf(e, actor, d)...)
+			t.Rows = append(t.Rows, rowsOf(t, e, actor, d)...)
 			continue
 		}
 		omitted++
@@ -110,7 +112,7 @@ func shortenStretches(rows []timeline.Row) (kept []timeline.Row) {
 	return kept
 }
 
-func rowsOf(e Event, actor int, d decisive) (rows []timeline.Row) {
+func rowsOf(t *timeline.Timeline, e Event, actor int, d decisive) (rows []timeline.Row) {
 	statements := e.statements()
 	for i, st := range statements {
 		row := timeline.Row{Actor: actor, Kind: kindOf(st), Text: displaySQL(st, d), Result: resultText(st, d)}
@@ -126,6 +128,12 @@ func rowsOf(e Event, actor int, d decisive) (rows []timeline.Row) {
 			row.Result = cmp.Or(row.Result, "ok")
 		case e.Kind == Waits && isLast:
 			row.Kind, row.Result = timeline.Wait, "waits for "+cmp.Or(names(e.Blockers), "a lock")
+		}
+		if d.isShownIn(st) {
+			if st.Kind == statement.Query {
+				row.Text = cutMiddle(row.Text, maxQueryWidth)
+			}
+			timeline.KeepWhole(t, row)
 		}
 		rows = append(rows, row)
 		if isLast {

@@ -71,6 +71,11 @@ func (f *Finding) decisiveColumns() (all []string) {
 			}
 		}
 	}
+	for _, detail := range f.Details {
+		if path, ok := strings.CutPrefix(detail, "answer ."); ok { // a field of JSON may be named after its column
+			all = append(all, path[strings.LastIndexByte(path, '.')+1:])
+		}
+	}
 	if f.Kind == Overwrite {
 		all = append(all, f.Opaque.Column)
 	}
@@ -111,6 +116,13 @@ func (d decisive) columnOf(name string) (longest string) {
 }
 
 func (d decisive) has(name string) bool { return d.columnOf(name) != "" }
+
+// isShownIn reports whether a statement writes or returns a decisive column.
+func (d decisive) isShownIn(st *gate.Statement) bool {
+	rows, _ := st.Changed()
+	return rows > 0 && slices.ContainsFunc(slices.Collect(st.Names()), d.has) ||
+		st.RowCount > 0 && slices.ContainsFunc(st.Columns(), d.has)
+}
 
 var (
 	// insertion matches an INSERT of one row whose values have no parentheses outside strings.

@@ -24,7 +24,7 @@ func TestLongStatementsKeepDecisiveValues(t *testing.T) {
 			`UPDATE "t" SET "a" = 1, "b" = f(1, 2), "stock" = 4, "c" = 'x', "until" = '2026-01-02 03:04:05.678' WHERE "t"."id" = 1`,
 			"UPDATE t SET stock = 4, until = '2026-01-02 03:04:05.678', … WHERE id = 1"},
 		{decisive{"doc": {doc("1"), doc("2")}}, "UPDATE t SET doc = '" + doc("1") + "'",
-			`UPDATE t SET doc = '…","x"],"n":1,"last":…","pad","pad","end"}'`},
+			`UPDATE t SET doc = '…","x"],"n":1,"last":["pad…","pad","pad","end"}'`},
 		{decisive{"a": {long}}, "SELECT 1 FROM t WHERE a = '" + long + "'", "SELECT 1 FROM t WHERE a = '" + long + "'"},
 		{decisive{"a": nil}, "INSERT INTO t (a) VALUES ('" + long + "')", "INSERT INTO t (a) VALUES ('" + long + "')"},
 	} {

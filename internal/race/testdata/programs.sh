@@ -234,6 +234,15 @@ drain_and_number() {
         INSERT INTO log VALUES (:'"'last'"' || 1);'
 }
 
+# drain_in_autocommit is correct. It stores with each job how many have ended.
+drain_in_autocommit() {
+    while job=$(sql "WITH j AS (SELECT id FROM jobs WHERE worker IS NULL ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED)
+        UPDATE jobs SET worker = '$1' FROM j WHERE jobs.id = j.id RETURNING jobs.id") && [ -n "$job" ]; do
+        n=$(sql 'UPDATE accounts SET version = version + 1 WHERE id = 1 RETURNING version')
+        sql "UPDATE jobs SET worker = worker || $n WHERE id = $job"
+    done
+}
+
 # add_unless_locked drops a deposit if the account is locked.
 add_unless_locked() {
     printf '%s\n' 'BEGIN;' \
