@@ -32,9 +32,9 @@ func Grade() *Command {
 		Name:    "grade",
 		Summary: "grade students' scripts against a rubric",
 		Usage:   []string{"grade --rubric FILE FILE|FOLDER ...", "grade --rubric FILE --verify DIR"},
-		Help: `Grades the given files, and those in the given folders and zip archives, with one
-row for each student. A .txt file is graded if there is no .kv file. Each script
-runs on a fresh cluster, at the marker in the rubric:
+		Help: `Grades the given files, and those in the given folders and zip archives, with
+one row for each student. A .txt file is graded if there is no .kv file. Each
+script runs on a fresh cluster, at the marker in the rubric:
 
   PUT alice on; PUT bob on
   # submission
