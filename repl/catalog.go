@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"io/fs"
 
+	"conclave/internal/course/exercise"
 	"conclave/internal/osfile/paths"
+	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
 	"conclave/repl/session"
@@ -39,6 +41,10 @@ func (c sessionCatalog) Names(class lang.Offer, prefix string) (names []string) 
 		return sess.Names()
 	case lang.OfferLesson:
 		return lesson.Names(lesson.Course(c.lessons))
+	case extension.OfferExercise:
+		for _, e := range exercise.List() {
+			names = append(names, e.Name)
+		}
 	case lang.OfferFile:
 		return paths.Complete(prefix, session.AtHome)
 	case lang.OfferService:

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 )
 
@@ -23,7 +24,8 @@ func (c *completion) addArguments() {
 			// The prefix stops at a backslash, because the escape may be incomplete.
 			prefix, _, _ := strings.Cut(unquoted(c.typed), `\`)
 			c.addQuoted(c.Names(offer, prefix)...)
-		case lang.OfferNode, lang.OfferLive, lang.OfferDead, lang.OfferTxn, lang.OfferLesson:
+		case lang.OfferNode, lang.OfferLive, lang.OfferDead, lang.OfferTxn, lang.OfferLesson,
+			extension.OfferExercise:
 			c.addNames(c.Names(offer, "")...)
 		case lang.OfferPoint:
 			c.addNames(lang.Points()...)

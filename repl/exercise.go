@@ -1,6 +1,7 @@
 package repl
 
 import (
+	"conclave/repl/internal/grade"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -19,6 +20,5 @@ func (p *promptLoop) showAssignment() {
 		p.out.line(lang.Escape(line))
 	}
 	p.out.line("")
-	p.out.line(p.text.Style.painted(bold,
-		"SCORE shows your points, BACK undoes, and SAVE mine.kv writes your submission."))
+	p.out.line(p.text.Style.painted(bold, grade.Instructions))
 }

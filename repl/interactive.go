@@ -37,7 +37,7 @@ func runPrompt(o *Options) int {
 	if warning != "" {
 		p.note(warning)
 	}
-	if p.runFirst() {
+	if p.restoreWork() && p.runFirst() {
 		p.loop()
 	}
 	p.interrupted.Store(false) // interrupting a line does not affect the exit code
@@ -85,6 +85,19 @@ func (p *promptLoop) welcome() {
 		p.out.line("HELP explains, LESSON teaches, DASHBOARD shows.  Try:  PUT bob 10")
 	}
 	p.out.line("")
+}
+
+// restoreWork runs and shows the statements of an earlier visit to the web page, and reports whether
+// to continue.
+func (p *promptLoop) restoreWork() bool {
+	p.echo = true
+	defer func() { p.echo = false }()
+	for _, st := range sessionhook.TakeStoredWork() {
+		if !p.run([]lang.Statement{st}) {
+			return false
+		}
+	}
+	return true
 }
 
 // runFirst runs Options.First as if it had been typed, and reports whether to continue.

@@ -96,7 +96,9 @@ func (r *runner) recordAnswer(file string, line int, q lang.Ask) {
 func (r *runner) readAnswer(q lang.Ask) string {
 	for {
 		r.out.flush()
+		quiz.ShowChoices(q.Choices)
 		typed := r.tty.Ask()
+		quiz.ShowChoices(nil)
 		r.out.rows = 0
 		if !typed {
 			return ""

@@ -2,10 +2,9 @@ package command
 
 import (
 	"flag"
-	"fmt"
 	"os"
-	"strings"
 
+	"conclave/internal/course/exercise"
 	"conclave/repl"
 	"conclave/repl/internal/grade"
 )
@@ -48,16 +47,12 @@ func (e *exerciseFlags) run(o *repl.Options, args []string) int {
 	case o.JSON && !e.start:
 		return Usage(o, "exercise", "exercise takes --json only with --start")
 	case len(args) == 0 && *e == exerciseFlags{}:
-		var list strings.Builder
-		for _, each := range grade.Exercises() {
-			fmt.Fprintf(&list, "%4d  %-10s  %s\n", each.Number, each.Name, each.Title)
-		}
-		return o.Print(list.String())
+		return o.Print(exercise.Table())
 	case len(args) != 1 || e.solution && (e.rubric || e.start):
 		return Usage(o, "exercise", "give one exercise, and at most one of --start, --rubric and "+
 			"--solution")
 	}
-	exercise, isBuiltIn := grade.FindExercise(args[0])
+	chosen, isBuiltIn := grade.FindExercise(args[0])
 	if !isBuiltIn {
 		if _, err := os.Stat(args[0]); err != nil {
 			return Usage(o, "exercise", "there is no exercise %s%s", args[0], nearExercise(args[0]))
@@ -66,18 +61,18 @@ func (e *exerciseFlags) run(o *repl.Options, args []string) int {
 		if err != nil {
 			return fail(o, err)
 		}
-		exercise = grade.Exercise{Name: args[0], Rubric: rubric}
+		chosen = grade.Exercise{Name: args[0], Rubric: rubric}
 	}
 	switch {
 	case e.start: // `--start --rubric FILE`, as for grade, also gets here
-		o.Exercise = exercise.Rubric
+		o.Exercise = chosen.Rubric
 		return repl.Run(o)
 	case e.rubric:
-		return o.Print(string(exercise.Rubric.Source))
+		return o.Print(string(chosen.Rubric.Source))
 	case e.solution && !isBuiltIn:
 		return Usage(o, "exercise", "only the built-in exercises have a solution")
 	case e.solution:
-		return o.Print(exercise.Solution)
+		return o.Print(chosen.Solution)
 	}
-	return o.Print(exercise.Text())
+	return o.Print(chosen.Text())
 }

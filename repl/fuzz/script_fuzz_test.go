@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"conclave/internal/testutil/fuzzseed"
+	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 )
 
@@ -77,7 +78,7 @@ func shouldSkip(st lang.Stmt) bool {
 	case lang.Set:
 		return st.Name == "inquiry" && !st.Min.In(10*time.Millisecond, time.Hour)
 	case lang.Await, lang.Explore, lang.Compare, lang.Lesson, lang.Source, lang.Import, lang.Save,
-		lang.Diagram, lang.Dashboard:
+		lang.Diagram, lang.Dashboard, extension.Exercise:
 		return true
 	case lang.Load: // the checkers do not track its clients
 		return true

@@ -21,7 +21,7 @@ var unschedulable = []struct {
 	words []string
 }{
 	{"advances time itself", []string{"ADVANCE", "RUN", "STEP", "AWAIT", "AUTO", "LOAD"}},
-	{"replaces the cluster", []string{"CLUSTER", "RESET", "BACK", "LESSON"}},
+	{"replaces the cluster", []string{"CLUSTER", "RESET", "BACK", "LESSON", "EXERCISE"}},
 	{"uses a file", []string{"SOURCE", "IMPORT", "SAVE", "BACKUP", "EXPLORE", "COMPARE"}},
 	{"depends on its position in the script",
 		[]string{"EXPECT", "PAUSE", "ASK", "DASHBOARD", "QUIT", "SCORE"}},

@@ -1,6 +1,10 @@
 package lang
 
-import "reflect"
+import (
+	"reflect"
+
+	"conclave/repl/internal/extension"
+)
 
 // arg describes a kind of statement argument, such as a key or a duration. A form is a statement's
 // syntax as HELP shows it (see grammar.go), and its lower-case words are the arguments.
@@ -82,6 +86,8 @@ var kindOfName = map[string]*arg{
 		read: (*cursor).name},
 	"lesson":  {description: "the name of a lesson", offer: OfferLesson, read: (*cursor).name},
 	"session": {description: "a session", offer: OfferSession, read: (*cursor).session},
+	"exercise": {description: "the name of an exercise", offer: extension.OfferExercise,
+		read: (*cursor).name},
 	"point": {description: "a crash point (HELP POINTS lists them)", offer: OfferPoint,
 		read: (*cursor).point},
 	"range": {description: "a range (r1, r2, ...)", read: (*cursor).rangeName},

@@ -214,7 +214,7 @@ var codes = []ErrorCode{
 	{errcode.NoSuchParticipant, "ENLIST of a name that no --participant flag has given"},
 	{errcode.NoSuchPoint, "no crash point of that name; HELP POINTS lists them"},
 	{errcode.NoSuchMessage, "no such message is in flight; MESSAGES lists them"},
-	{errcode.NoSuchLesson, "no lesson of that name; LESSON lists them"},
+	{errcode.NoSuchLesson, "no such lesson or exercise; LESSON and EXERCISE list them"},
 	{errcode.NodeUp, "RECOVER of a node or service that is running"},
 	{errcode.NodeDown, "KILL, BEGIN ON, CHECKPOINT or RESOLVE on a node that is down"},
 	{errcode.Corrupt, "RECOVER of a node whose log is corrupt before its last record"},

@@ -1,6 +1,9 @@
 package lang
 
-import "conclave/repl/internal/trait"
+import (
+	"conclave/repl/internal/extension"
+	"conclave/repl/internal/trait"
+)
 
 // timeRows are the statements that control virtual time and the order of events.
 var timeRows = []Row{
@@ -281,10 +284,20 @@ var clusterRows = []Row{
 			"on a fresh three-node cluster, which you can keep using afterwards. The name of a .kv file " +
 			"runs that file as a lesson. The name of a course, or all, lists the lessons' titles.",
 		Example: "LESSON transfer"},
+	{Form: "EXERCISE", Stmt: extension.ExerciseList{}, Does: Inspects | Unsaved,
+		Text:    "Lists the exercises.",
+		Example: "EXERCISE"},
+	{Form: "EXERCISE OFF", Stmt: extension.ExerciseOff{}, Does: trait.External | Unsaved,
+		Text:    "Leaves the exercise, so that RESET, CLUSTER and LESSON work again.",
+		Example: "EXERCISE transfer; EXERCISE OFF; RESET"},
+	{Form: "EXERCISE name", Stmt: extension.Exercise{},
+		Does: trait.ReplacesCluster | trait.External | Unsaved,
+		Text: "Starts an exercise, selected by name or number, on a fresh cluster, and shows its " +
+			"task. SCORE then shows your points, and SAVE writes the file to hand in.",
+		Example: "EXERCISE write-skew; SCORE => score=0 task=total"},
 	{Form: "SCORE", Stmt: Score{}, Does: Inspects | trait.External | Unsaved,
 		Text: "In an exercise, shows the points that the run has earned so far, and why a task " +
-			"fails. It changes nothing. `conclave exercise NAME --start` opens an exercise, and SAVE " +
-			"writes the file to hand in.",
+			"fails. It changes nothing. EXERCISE starts an exercise, and SAVE writes the file to hand in.",
 		Example: "SCORE => ERROR UNSUPPORTED     # outside an exercise"},
 	{Form: "TIMING ON|OFF", Stmt: Timing{}, Does: Inspects | Portable,
 		Text:    "With ON the prompt shows the virtual time of each result.",

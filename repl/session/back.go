@@ -1,7 +1,6 @@
 package session
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 
@@ -24,7 +23,6 @@ func handleBack(s *Sessions, call *callState, st lang.Back) *Error {
 		return err
 	}
 	first, n := s.journal.FindUndo(st, call.Place.File)
-	setup := cmp.Or(s.config.exercise, &exercise{}).setupEntries
 	switch {
 	case first < 0 && st.Commit:
 		return errs.New(errcode.Limit, "there is no COMMIT to go back to.").
@@ -32,8 +30,10 @@ func handleBack(s *Sessions, call *callState, st lang.Back) *Error {
 	case first < 0:
 		return errs.New(errcode.Limit, "BACK %s goes too far: the run has %s to undo.", st.N,
 			phrase.Count(n, "statement"))
-	case first < setup:
-		return errs.New(errcode.Limit, "BACK cannot undo the set-up of the exercise.")
+	}
+	first, err := s.undoPoint(first)
+	if err != nil {
+		return err
 	}
 	undone := s.journal.Entry(first)
 	// If an undone error halts the script, BACK does not take place, and the state must stay as it
@@ -61,7 +61,7 @@ func handleBack(s *Sessions, call *callState, st lang.Back) *Error {
 	if n > 1 {
 		what = fmt.Sprintf("%s, starting with %s", phrase.Count(n, "statement"), what)
 	}
-	call.Tell("undone: "+what, s.journal.DescribeNextUndo(setup))
+	call.Tell("undone: "+what, s.journal.DescribeNextUndo(s.setupEntries()))
 	return nil
 }
 

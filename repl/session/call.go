@@ -176,8 +176,8 @@ func (s *Sessions) perform(call *callState, st lang.Stmt) *Error {
 			return err
 		}
 	}
-	if e := s.config.exercise; e != nil {
-		if err := e.check(st, call.entry); err != nil {
+	if s.config.practice != nil {
+		if err := s.checkPractice(st, call.entry); err != nil {
 			return err
 		}
 	}

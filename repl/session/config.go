@@ -75,7 +75,7 @@ type Config struct {
 	// Connect, if not nil, connects to a real database that replaces the simulated cluster.
 	Connect func() (Server, error)
 
-	exercise *exercise         // set by StartExercise
+	practice *practice         // the latest start or end of an exercise, or nil
 	tuning   enginehook.Tuning // of each cluster; only tests set it
 }
 

@@ -11,6 +11,7 @@ import (
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/text/phrase"
+	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 	"conclave/repl/saga"
 	"conclave/repl/session/internal/errs"
@@ -219,6 +220,8 @@ func (d *dataDir) refusal(parsed lang.Stmt) *Error {
 		what = "RESET would discard the data in"
 	case lang.Corrupt:
 		what = "CORRUPT would damage the data in"
+	case extension.Exercise:
+		what = "an exercise needs a cluster of its own, and would write to"
 	case lang.Lesson:
 		if syllabus.IsList(st.Name) {
 			return nil

@@ -1,46 +1,174 @@
 package session
 
 import (
+	"conclave/internal/course/exercise"
 	"conclave/internal/engineapi/errcode"
+	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
-	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
+	"conclave/repl/session/internal/journal"
+	"conclave/repl/session/internal/settings"
 )
 
-// exercise is the state of an exercise that the user is solving at the prompt. It is part of the
-// Config, so that a replay refuses the same statements as the run did.
-type exercise struct {
-	setupEntries int // the number of journal entries that the set-up has made
-	grade        func(script []byte) (tasks *result.Table, remarks string, err error)
+// practice records that the statements after a point of the journal solve an exercise, or that they
+// no longer do. It applies only while the journal has that point, so going back needs no change
+// here. It is part of the Config, so that a replay refuses the same statements as the run did.
+type practice struct {
+	*exercise.Exercise // nil for the end of an exercise
+
+	entries  int           // the length of the journal at that point, which is after the set-up
+	lastID   uint64        // the ID of its last entry
+	base     *journal.Base // tells the journal from one that has replaced it
+	start    int           // the entry of the EXERCISE statement, or -1 if BACK cannot undo that
+	previous *practice
 }
 
-// StartExercise declares the statements so far to be the set-up of an exercise. From now on, SCORE
-// calls grade with the script that SAVE would write. BACK cannot undo the set-up, and the other
-// statements that Sandbox refuses are refused here too.
-func (hooks) StartExercise(s *Sessions,
-	grade func(script []byte) (tasks *result.Table, remarks string, err error),
-) {
-	s.config.exercise = &exercise{s.journal.Len(), grade}
+// markPractice declares that the statements from now on solve e or, if e is nil, no exercise.
+func (s *Sessions) markPractice(e *exercise.Exercise, start int) {
+	n := s.journal.Len()
+	s.config.practice = &practice{e, n, s.journal.ID(n - 1), s.journal.Base, start, s.config.practice}
 }
 
-// check returns an error for a statement that a submission cannot contain. entry is the statement's
-// index in the journal, or -1.
-func (e *exercise) check(st lang.Stmt, entry int) *Error {
-	_, isBack := st.(lang.Back) // SAVE leaves out what BACK has undone
-	if isBack || entry >= 0 && entry < e.setupEntries {
+// practiceAt returns the exercise to which a journal entry belongs, or nil. -1 means the present.
+func (s *Sessions) practiceAt(entry int) *practice {
+	for p := s.config.practice; p != nil; p = p.previous {
+		isInJournal := p.base == s.journal.Base && p.lastID == s.journal.ID(p.entries-1)
+		if s.journal.Dropped || isInJournal && (entry < 0 || entry >= p.entries) {
+			if p.Exercise == nil {
+				return nil
+			}
+			return p
+		}
+	}
+	return nil
+}
+
+// setupEntries returns the number of journal entries up to the end of the exercise's set-up, or 0.
+func (s *Sessions) setupEntries() int {
+	if p := s.practiceAt(-1); p != nil {
+		return p.entries
+	}
+	return 0
+}
+
+// StartExercise declares the statements so far to be the set-up of e. From now on, SCORE grades the
+// script that SAVE would write. BACK cannot undo the set-up, and the other statements that Sandbox
+// refuses are refused here too.
+func (hooks) StartExercise(s *Sessions, e *exercise.Exercise) { s.markPractice(e, -1) }
+
+// findExercise returns the built-in exercise with a name or number, or nil. Its Grade runs on
+// clusters with the given configuration.
+var findExercise = func(name string, config Config) *exercise.Exercise { return nil }
+
+// SetExercises sets findExercise. Package grade calls it when it is initialized.
+func (hooks) SetExercises(find func(name string, config Config) *exercise.Exercise) {
+	findExercise = find
+}
+
+// checkPractice returns an error for a statement that the submission to an exercise cannot contain.
+// entry is the statement's index in the journal, or -1.
+func (s *Sessions) checkPractice(st lang.Stmt, entry int) *Error {
+	if s.practiceAt(entry) == nil {
+		return nil
+	}
+	switch st.(type) {
+	case lang.Back, extension.Exercise, extension.ExerciseOff: // SAVE leaves out what these undo
 		return nil
 	}
 	if err := checkSandbox(st); err != nil {
-		return err.Advise("BACK undoes a statement. To start again, QUIT and open the exercise anew.")
+		return err.Advise("BACK undoes a statement, and EXERCISE OFF leaves the exercise.")
 	}
+	return nil
+}
+
+// undoPoint returns where a BACK to journal entry first must stop. It never undoes only a part of a
+// set-up, but all of its EXERCISE statement, and only if that has replaced earlier work.
+func (s *Sessions) undoPoint(first int) (int, *Error) {
+	switch p := s.practiceAt(-1); {
+	case p == nil || first >= p.entries:
+		return first, nil
+	case p.start < 0:
+		return 0, errs.New(errcode.Limit, "BACK cannot undo the set-up of the exercise.")
+	default:
+		return min(first, p.start), nil
+	}
+}
+
+func handleExerciseList(_ *Sessions, call *callState, _ extension.ExerciseList) *Error {
+	call.Result.Text = exercise.Table() + "\nEXERCISE 1 starts the first. SCORE then shows your points."
+	return nil
+}
+
+// handleExercise runs the set-up of an exercise on a new cluster, like `conclave exercise --start`.
+func handleExercise(s *Sessions, call *callState, st extension.Exercise) *Error {
+	config := s.config
+	config.practice = nil
+	e := findExercise(st.Name, config)
+	if e == nil {
+		return unknownExercise(st.Name)
+	}
+	if exercise.Switch != nil {
+		exercise.Switch(e.Name)
+	}
+	start := -1
+	if _, changes := s.journal.FindUndo(lang.Back{N: lang.N(2)}, "-"); changes == 2 { // this is one
+		start = call.entry
+		call.Note("BACK undoes this, and returns to your earlier work")
+	}
+	s.markPractice(nil, -1) // an earlier exercise would refuse the CLUSTER
+	var failure *Error
+	run := func(stmts ...lang.Statement) {
+		for _, inner := range stmts {
+			s.run(inner, Place{File: e.Name}, func(r *Result) {
+				if failure == nil && r.Error != nil {
+					failure = errs.New(r.Error.Code, "the set-up fails: %s", r.Error.Message)
+				}
+			})
+		}
+	}
+	newCluster := lang.Statement{Node: lang.Cluster{}}
+	run(newCluster) // the source of timestamps can change only on an unused cluster
+	run(settings.Diff(s.settings, s.config.defaultSettings())...)
+	run(newCluster) // SAVE starts here, with the default settings
+	if run(e.Setup...); failure != nil {
+		return failure
+	}
+	s.markPractice(e, start)
+	call.Result.Text = e.Assignment
+	return nil
+}
+
+func unknownExercise(name string) *Error {
+	var names []string
+	for _, e := range exercise.List() {
+		names = append(names, e.Name)
+	}
+	err := errs.New(errcode.NoSuchLesson, "there is no exercise %s.", lang.Quote(name))
+	if near := lang.Nearest(name, names); near != "" {
+		return err.Advise("Did you mean %s?", near)
+	}
+	return err.Advise("EXERCISE lists them.")
+}
+
+func handleExerciseOff(s *Sessions, call *callState, _ extension.ExerciseOff) *Error {
+	if s.practiceAt(-1) == nil {
+		call.Tell("no exercise is open")
+		return nil
+	}
+	if exercise.Switch != nil {
+		exercise.Switch("")
+	}
+	s.markPractice(nil, -1)
+	call.Tell("the exercise is closed: you can continue on its cluster")
 	return nil
 }
 
 // handleScore grades the run so far. The tasks run on another cluster, so they change nothing here.
 func handleScore(s *Sessions, call *callState, _ lang.Score) *Error {
-	if s.config.exercise == nil {
+	p := s.practiceAt(-1)
+	if p == nil {
 		return errs.New(CodeUnsupported, "SCORE needs an exercise.").
-			Advise("Open one with: conclave exercise NAME --start")
+			Advise("EXERCISE lists them, and EXERCISE 1 starts the first.")
 	}
 	w, err := s.savedScript()
 	if err != nil {
@@ -50,7 +178,7 @@ func handleScore(s *Sessions, call *callState, _ lang.Score) *Error {
 		return errs.New(errcode.Limit, "the run has imported a file that is too large for SCORE.").
 			Advise("SAVE the run, and use conclave grade.")
 	}
-	tasks, remarks, gradeErr := s.config.exercise.grade([]byte(w.text.String()))
+	tasks, remarks, gradeErr := p.Grade([]byte(w.text.String()))
 	if gradeErr != nil {
 		return errs.New(errcode.IO, "%s", withFullStop(gradeErr))
 	}

@@ -58,6 +58,7 @@ func bindings() []binding {
 		on(handleLesson), on(handleBack), on(handleSave), on(handleSay), on(handlePause),
 		on(handleBackup),
 		on(handleTiming), on(handleHelpOn), on(handleDashboard), on(handleQuit), on(handleAsk),
+		on(handleExerciseList), on(handleExercise), on(handleExerciseOff),
 		on(handleScore), onInspect((*ins).History),
 
 		// Background work.

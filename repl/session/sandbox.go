@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
+	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
@@ -82,7 +83,7 @@ func (cs *clientSet) unusedName(name string) string {
 func checkSandbox(st lang.Stmt) *Error {
 	what := lang.Keyword(st)
 	switch st := st.(type) {
-	case lang.Reset, lang.Cluster, lang.Back, lang.Lesson:
+	case lang.Reset, lang.Cluster, lang.Back, lang.Lesson, extension.Exercise, extension.ExerciseOff:
 	case lang.Set:
 		what = "SET history"
 		if st.Name != "history" {

@@ -85,6 +85,7 @@ type scriptWriter struct {
 	text       strings.Builder
 	statements int
 	notes      []string
+	workStart  int // the offset in text after the preamble and an exercise's set-up, or 0
 
 	attachments    []attachment
 	hasExpanded    bool // an IMPORT was written as other statements
@@ -117,7 +118,11 @@ func (w *scriptWriter) writeScript() *Error {
 		w.ensureSession(log.Session(first - 1))
 	}
 	defer w.source.interrupt.forwardTo(&w.scratch.interrupt)()
+	firstOwn := max(first, w.source.setupEntries())
 	for i := first; i < log.Len() && !w.source.cancelled(); i++ {
+		if i == firstOwn {
+			w.workStart = w.text.Len()
+		}
 		e := log.Entry(i)
 		for _, st := range w.equivalent(&e) {
 			w.runAndWrite(st)

@@ -9,18 +9,51 @@ func (hooks) SavedFiles(s *Sessions, name string) (map[string]string, error) {
 	if s.journal.Len() == 0 {
 		return nil, nil
 	}
+	w, err := s.scriptToContinue()
+	if err != nil {
+		return nil, err
+	}
+	return w.files(name, 0), nil
+}
+
+// SavedWork is like SavedFiles, but leaves out the set-up of an exercise, which a later version of
+// the exercise may change. It returns no files if the user has changed nothing.
+func (hooks) SavedWork(s *Sessions, name string) (map[string]string, error) {
+	w, err := s.scriptToContinue()
+	if err != nil {
+		return nil, err
+	}
+	isExercise := s.practiceAt(-1) != nil
+	switch hasStatements := w.text.Len() > w.workStart && w.workStart > 0; {
+	case isExercise && hasStatements:
+		return w.files(name, w.workStart), nil
+	case !isExercise && (hasStatements || s.origin.entryID != 0):
+		return w.files(name, 0), nil
+	}
+	return nil, nil
+}
+
+// Revision returns a value that changes with the journal, and whether a statement is running.
+func (hooks) Revision(s *Sessions) (revision [3]uint64, isRunning bool) {
+	return [3]uint64{s.lastEntryID, uint64(s.generation), uint64(s.journal.Len())},
+		s.interrupt.running.Load()
+}
+
+// scriptToContinue returns the script of the run. Interrupt stops it.
+func (s *Sessions) scriptToContinue() (*scriptWriter, *Error) {
 	if !s.interrupt.running.Load() { // it is true at a PAUSE
 		s.interrupt.setRunning(true)
 		defer s.interrupt.setRunning(false)
 	}
-	w, err := s.savedScript()
-	if err != nil {
-		return nil, err
-	}
-	script := strings.TrimSuffix(w.text.String(), disarmComment+"\nKILL CLEAR\n")
+	return s.savedScript()
+}
+
+// files returns the script from an offset on, under the given name, and the files that it imports.
+func (w *scriptWriter) files(name string, from int) map[string]string {
+	script := strings.TrimSuffix(w.text.String()[from:], disarmComment+"\nKILL CLEAR\n")
 	files := map[string]string{name: script}
 	for _, a := range w.attachments {
 		files[a.name] = a.content
 	}
-	return files, nil
+	return files
 }

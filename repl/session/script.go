@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/internal/engineapi/errcode"
+	"conclave/repl/internal/extension"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
@@ -64,7 +65,7 @@ func (s *Sessions) TakePart(stmts []lang.Statement, run func()) {
 	for _, st := range stmts {
 		s.script.changed = s.script.changed || !lang.RowOf(st.Node).Does.Has(trait.Inspects)
 		switch st.Node.(type) {
-		case lang.Lesson, lang.Dashboard: // the dashboard can restart the lesson
+		case lang.Lesson, extension.Exercise, lang.Dashboard: // the dashboard can restart the lesson
 			s.script.abandoned = s.script.abandoned || s.generation != before
 		}
 	}

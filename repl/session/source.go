@@ -98,6 +98,9 @@ func handleSource(s *Sessions, call *callState, st lang.Source) *Error {
 	if err != nil {
 		return errs.New(errcode.IO, "cannot read %s: %s.", path, errs.Reason(err))
 	}
+	if p := s.practiceAt(-1); p != nil { // a saved file continues the exercise
+		src = p.WithoutSetup(src)
+	}
 	statements, syntaxErrs := lang.ParseFile(path, src)
 	if len(syntaxErrs) > 0 {
 		return parseError(syntaxErrs)

@@ -6,17 +6,17 @@ import (
 	"sync/atomic"
 
 	"conclave/engine"
+	"conclave/internal/course/exercise"
 	"conclave/internal/engineapi/hookregistry"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/placement"
-	"conclave/repl/result"
 	"conclave/repl/session"
 )
 
 // Sessions is the implementation in package session, where each method is documented.
 var Sessions = hookregistry.Sessions.(Hooks)
 
-// Foreground holds the sessions that the terminal shows, for the "Copy link" of the web page.
+// Foreground holds the sessions that the terminal shows, for the web page to store and to link to.
 var Foreground atomic.Pointer[session.Sessions]
 
 // Hooks lists the operations.
@@ -41,11 +41,13 @@ type Hooks interface {
 
 	// Grading.
 	Sandbox(s *session.Sessions, run func())
-	StartExercise(s *session.Sessions,
-		grade func(script []byte) (tasks *result.Table, remarks string, err error))
+	StartExercise(s *session.Sessions, e *exercise.Exercise)
+	SetExercises(find func(name string, config session.Config) *exercise.Exercise)
 
 	// The web page.
 	SavedFiles(s *session.Sessions, name string) (map[string]string, error)
+	SavedWork(s *session.Sessions, name string) (map[string]string, error)
+	Revision(s *session.Sessions) (revision [3]uint64, isRunning bool)
 
 	// Tests.
 	WithTuning(config session.Config, t hookregistry.Tuning) session.Config

@@ -4,37 +4,58 @@ import (
 	"fmt"
 	"strings"
 
+	"conclave/internal/course/exercise"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/result"
 	"conclave/repl/session"
 )
 
+func init() {
+	exercise.List = func() (list []exercise.Entry) {
+		for _, e := range Exercises() {
+			list = append(list, exercise.Entry{Number: e.Number, Name: e.Name, Title: e.Title})
+		}
+		return list
+	}
+	sessionhook.Sessions.SetExercises(func(name string, config session.Config) *exercise.Exercise {
+		if e, found := FindExercise(name); found {
+			return e.Rubric.forPrompt(config)
+		}
+		return nil
+	})
+}
+
+// Instructions follows the Assignment at the prompt.
+const Instructions = "SCORE shows your points, BACK undoes, and SAVE mine.kv writes your submission."
+
 // Open returns sessions for solving the exercise at the prompt: the set-up has run, and SCORE
 // grades the run so far as `conclave grade` would grade its SAVE. SOURCE of such a file continues it.
 func (r *Rubric) Open(config session.Config) (sess *session.Sessions, err error) {
-	practice := config
-	practice.ReadFile = func(path string) ([]byte, error) {
-		src, err := session.ReadScript(path)
-		if sess != nil { // the set-up has run
-			src = r.withoutSetup(config, src)
-		}
-		return src, err
-	}
-	if sess, err = r.runSetup(practice, nil); err != nil {
+	if sess, err = r.runSetup(config, nil); err != nil {
 		return nil, err
 	}
 	sess.SetPolicy(session.Prompt)
+	sessionhook.Sessions.StartExercise(sess, r.forPrompt(config))
+	return sess, nil
+}
+
+// forPrompt returns the exercise for sessions with the given configuration.
+func (r *Rubric) forPrompt(config session.Config) *exercise.Exercise {
 	// The tasks run on a cluster that has no terminal.
 	config.Screen, config.Pause, config.Sourced, config.Progress = false, nil, nil, nil
-	sessionhook.Sessions.StartExercise(sess, func(script []byte) (*result.Table, string, error) {
-		a, err := r.start(config)
-		if err != nil {
-			return nil, "", err
-		}
-		tasks, remarks := r.scoreSheet(a.grade("SCORE", script, session.ReadScript))
-		return tasks, remarks, nil
-	})
-	return sess, nil
+	return &exercise.Exercise{
+		Name: r.File, Setup: r.setup,
+		Assignment:   strings.Join(append(r.Assignment(), "", Instructions), "\n"),
+		WithoutSetup: func(script []byte) []byte { return r.withoutSetup(config, script) },
+		Grade: func(script []byte) (*result.Table, string, error) {
+			a, err := r.start(config)
+			if err != nil {
+				return nil, "", err
+			}
+			tasks, remarks := r.scoreSheet(a.grade("SCORE", script, session.ReadScript))
+			return tasks, remarks, nil
+		},
+	}
 }
 
 // scoreSheet returns a row for each task and one for the total, and why each failed task failed.

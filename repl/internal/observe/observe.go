@@ -5,6 +5,7 @@ package observe
 
 import (
 	"conclave/internal/course/syllabus"
+	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -64,7 +65,7 @@ func (r *Runner) before(st lang.Stmt) {
 
 func discardsCluster(st lang.Stmt) bool {
 	switch st := st.(type) {
-	case lang.Cluster, lang.Reset, lang.Back:
+	case lang.Cluster, lang.Reset, lang.Back, extension.Exercise:
 		return true
 	case lang.Lesson:
 		return !syllabus.IsList(st.Name)
