@@ -96,3 +96,14 @@ func TestLessonList(t *testing.T) {
 		t.Errorf("LESSON: got\n%s", r.Text)
 	}
 }
+
+func TestLessonAfterAnotherSourceOfTimestamps(t *testing.T) {
+	s, err := New(Config{Lessons: course})
+	if err != nil {
+		t.Fatal(err)
+	}
+	exec(t, s, "SET timestamps hlc; PUT a 9; LESSON 2")
+	if got := s.Setting("timestamps"); got != "oracle" {
+		t.Errorf("the lesson ran with timestamps %s", got)
+	}
+}

@@ -229,7 +229,11 @@ func (s *Sessions) Clean() []lang.Statement {
 		return settings.Diff(s.settings, s.config.defaultSettings())
 	}
 	line, _ := lang.ParseLine("CLUSTER NODES 3 SEED 1 SPLIT j s", 0)
-	return append(settings.Diff(s.settings, s.config.defaultSettings()), line...)
+	clean := append(settings.Diff(s.settings, s.config.defaultSettings()), line...)
+	if s.settings.Timestamps != s.config.defaultSettings().Timestamps {
+		return append(line, clean...) // the source of timestamps can change only on an unused cluster
+	}
+	return clean
 }
 
 // withFullStop returns the text of err with a full stop, unless it is a question.
