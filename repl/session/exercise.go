@@ -108,7 +108,7 @@ func handleExercise(s *Sessions, call *callState, st extension.Exercise) *Error 
 		return unknownExercise(st.Name)
 	}
 	if exercise.Switch != nil {
-		exercise.Switch(e.Name)
+		return switchInPage(e.Name)
 	}
 	start := -1
 	if _, changes := s.journal.FindUndo(lang.Back{N: lang.N(2)}, "-"); changes == 2 { // this is one
@@ -138,6 +138,12 @@ func handleExercise(s *Sessions, call *callState, st extension.Exercise) *Error 
 	return nil
 }
 
+// switchInPage hands over to the web page, and returns only if the user prefers to stay.
+func switchInPage(name string) *Error {
+	exercise.Switch(name)
+	return errs.New(errcode.IO, "your work here is not stored.").Advise("SAVE it first.")
+}
+
 func unknownExercise(name string) *Error {
 	var names []string
 	for _, e := range exercise.List() {
@@ -156,7 +162,7 @@ func handleExerciseOff(s *Sessions, call *callState, _ extension.ExerciseOff) *E
 		return nil
 	}
 	if exercise.Switch != nil {
-		exercise.Switch("")
+		return switchInPage("")
 	}
 	s.markPractice(nil, -1)
 	call.Tell("the exercise is closed: you can continue on its cluster")

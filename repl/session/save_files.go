@@ -1,6 +1,10 @@
 package session
 
-import "strings"
+import (
+	"strings"
+
+	"conclave/repl/lang"
+)
 
 // SavedFiles returns the files that `SAVE name` would write, by name, or none if the run has no
 // statements. The run is to be continued, so crash points stay armed. It must not be called
@@ -23,14 +27,29 @@ func (hooks) SavedWork(s *Sessions, name string) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
+	var files map[string]string
 	isExercise := s.practiceAt(-1) != nil
 	switch hasStatements := w.text.Len() > w.workStart && w.workStart > 0; {
 	case isExercise && hasStatements:
-		return w.files(name, w.workStart), nil
+		files = w.files(name, w.workStart)
 	case !isExercise && (hasStatements || s.origin.entryID != 0):
-		return w.files(name, 0), nil
+		files = w.files(name, 0)
 	}
-	return nil, nil
+	if files != nil && s.isPlaying() {
+		files[name] += "AUTO ON; RUN\n" // nothing would go on stepping after a restore
+	}
+	return files, nil
+}
+
+// isPlaying reports whether a user interface has turned AUTO off, to step through a statement.
+func (s *Sessions) isPlaying() bool {
+	for i := s.journal.Len() - 1; i >= 0 && !s.cluster.Auto(); i-- {
+		e := s.journal.Entry(i)
+		if _, isAuto := e.Statement.Node.(lang.Auto); isAuto {
+			return e.Steered
+		}
+	}
+	return false
 }
 
 // Revision returns a value that changes with the journal, and whether a statement is running.
