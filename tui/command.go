@@ -107,6 +107,9 @@ func (a *dashFlags) run(o *repl.Options, args []string) int {
 	if err != nil {
 		return command.Usage(o, "dash", "%v", err)
 	}
+	for _, st := range sessionhook.TakeStoredWork() {
+		w.Sessions.Execute(st, session.Place{File: "-"})
+	}
 	if found := sessionhook.Sessions.Recovered(w.Sessions); found != "" {
 		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(found))
 	}

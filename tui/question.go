@@ -145,6 +145,15 @@ func (m *model) isAsking() bool {
 	return m.questions.open() != nil && m.isCaptionInFront()
 }
 
+// offerChoices tells the web page which choices a tap can answer with.
+func (m *model) offerChoices() {
+	if m.isAsking() && !m.isEditing() && !m.isTooSmall() {
+		quiz.ShowChoices(m.questions.current.Choices)
+	} else {
+		quiz.ShowChoices(nil)
+	}
+}
+
 // isCaptionInFront reports whether neither an overlay nor a kill confirmation takes the keys from
 // the caption.
 func (m *model) isCaptionInFront() bool {

@@ -96,6 +96,7 @@ func Run(w *World) (*session.Failure, error) {
 		defer w.Quit(nil)
 	}
 	_, err := p.Run()
+	quiz.ShowChoices(nil)
 	if m.hasLineInFlight() && !m.playback.busy && w.served == nil {
 		player.Of(m.driver).Finish() // the REPL must not inherit half a statement
 	}
