@@ -67,3 +67,6 @@ func Poll() {
 
 // IsPolling reports whether a computation is paused in Poll, so that its data must not be read.
 func IsPolling() bool { return resumed != nil }
+
+// StartSlice begins a new time slice, so that a short computation that follows runs without a pause.
+func StartSlice() { resumedAt = time.Now() }

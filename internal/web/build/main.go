@@ -4,11 +4,16 @@
 //
 // The site consists of the files in ../page, the program in ../wasm, and xterm.js:
 //
-//	page.js    the terminal and the bar; gets the program (loader.js), and reads the link (link.js)
+//	boot.js    is copied into index.html, and explains why the page does not load
+//	page.js    the terminal and the bar; gets the program (loader.js), reads the link (link.js), and
+//	           keeps the student's work (storage.js)
 //	   ▴▾      messages; types.d.ts lists them
 //	worker.js  runs the program in a Web Worker, on files in memory (files.js)
 //	   ▴▾      the global objects fs and conclave
 //	../wasm    with the *_js.go files of repl/terminal and internal/osfile/signals
+//
+// The name of each file that the page loads has a hash of the whole build, as in page.1f3a9c07d2.js.
+// So no cache can mix the files of two builds.
 package main
 
 import (
@@ -16,6 +21,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io/fs"
 	"maps"
 	"net"
 	"net/http"
@@ -26,8 +32,10 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/course/exercise"
 	"conclave/internal/course/syllabus"
 	"conclave/internal/release/notices"
+	_ "conclave/repl" // provides exercise.List
 	"conclave/repl/lesson"
 	"conclave/scripts"
 )
@@ -37,8 +45,12 @@ import (
 const programFile = "conclave.bin"
 
 var pageFiles = []string{
-	"index.html", "style.css", "page.js", "link.js", "program.js", "loader.js", "worker.js", "files.js",
+	"index.html", "style.css", "boot.js", "page.js", "dom.js", "link.js", "menu.js", "notices.js",
+	"storage.js", "touch.js", "program.js", "loader.js", "worker.js", "files.js", demoFile,
 }
+
+// demoFile is the script that the first page offers to play.
+const demoFile = "coordinator-crash.kv"
 
 // npmFiles lists what the site takes from each package in ../page/package.json.
 var npmFiles = map[string][]string{
@@ -91,18 +103,20 @@ func build(dir string) error {
 		return err
 	}
 	s.addIndex()
-	if err := s.write(dir); err != nil {
+	size := len(s[programFile])
+	s = s.withHashedNames()
+	if err := s.replace(dir); err != nil {
 		return err
 	}
 	fmt.Printf("wrote %d files to %s; the program has %.2f MB\n",
-		len(s), dir, float64(len(s[programFile]))/1e6)
+		len(s), dir, float64(size)/1e6)
 	return nil
 }
 
 // checkOutput creates dir, and refuses to overwrite the page of another site.
 func checkOutput(dir string) error {
 	_, pageErr := os.Stat(filepath.Join(dir, "index.html"))
-	if _, err := os.Stat(filepath.Join(dir, programFile)); err != nil && pageErr == nil {
+	if programs, _ := fs.Glob(os.DirFS(dir), "conclave*.bin"); programs == nil && pageErr == nil {
 		return fmt.Errorf("%s has another site's index.html: choose a new folder", dir)
 	}
 	return os.MkdirAll(dir, 0o777)
@@ -139,7 +153,7 @@ func (s site) addPage(page, temp string) error {
 	return nil
 }
 
-// addIndex adds site.json, which describes the program and lists the lessons.
+// addIndex adds site.json, which describes the program and lists the lessons and exercises.
 func (s site) addIndex() {
 	courses := []any{}
 	for _, c := range syllabus.Courses(lesson.Course(scripts.Lessons)) {
@@ -150,8 +164,10 @@ func (s site) addIndex() {
 		courses = append(courses, map[string]any{"name": c.Name, "lessons": lessons})
 	}
 	s["site.json"], _ = json.Marshal(map[string]any{ // cannot fail on strings and numbers
-		"size": len(s[programFile]), "courses": courses,
+		"size": len(s[programFile]), "courses": courses, "exercises": exercise.List(),
+		"files": map[string]string{demoFile: string(s[demoFile])},
 	})
+	delete(s, demoFile)
 }
 
 // copy adds the named files of a directory.

@@ -1,5 +1,6 @@
-// Drives a built site in Chromium, for site.test.js and latency.js. CONCLAVE_TEST_SITE names its folder.
+// Drives a built site in Chromium, for the tests and latency.js. CONCLAVE_TEST_SITE names its folder.
 
+import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
@@ -14,15 +15,25 @@ export function setting(name) {
   return value;
 }
 
-/** Serves the site below a path, as a host that knows few file types would, and starts a browser. */
+/** @typedef {{ status: number, headers: Record<string, string>, body: Buffer | string | null }} Reply */
+
+/**
+ * Serves the site below a path, as a host that knows few file types would, and starts a browser. A test
+ * can set host.alter, which may change or delay the reply for a file.
+ */
 export async function launch() {
   const folder = setting("CONCLAVE_TEST_SITE");
   const types = new Map([[".html", "text/html"], [".js", "text/javascript"], [".css", "text/css"]]);
+  /** @type {{ alter?: (name: string, reply: Reply) => unknown }} */
+  const host = {};
   const server = createServer(async (request, response) => {
     const path = new URL(request.url ?? "", "http://host").pathname.replace(/\/$/, "/index.html");
-    const data = await readFile(join(folder, basename(path))).catch(() => null);
-    const status = data && path.startsWith("/course/") ? 200 : 404;
-    response.writeHead(status, { "Content-Type": types.get(extname(path)) ?? "text/plain" }).end(data);
+    const body = await readFile(join(folder, basename(path))).catch(() => null);
+    const status = body && path.startsWith("/course/") ? 200 : 404;
+    /** @type {Reply} */
+    const reply = { status, headers: { "Content-Type": types.get(extname(path)) ?? "text/plain" }, body };
+    await host.alter?.(basename(path), reply);
+    response.writeHead(reply.status, reply.headers).end(reply.body);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const { port } = /** @type {import("node:net").AddressInfo} */ (server.address());
@@ -31,5 +42,31 @@ export async function launch() {
     args: ["--disable-gpu", "--disable-quic"],
   });
   const stop = () => browser.close().finally(() => server.close());
-  return { browser, base: `http://127.0.0.1:${port}/course/`, stop };
+  return { browser, base: `http://127.0.0.1:${port}/course/`, host, stop };
+}
+
+/**
+ * Returns the means to use the terminal of a page, or of a frame in it.
+ * @param {import("playwright-core").Page} page
+ * @param {import("playwright-core").Page | import("playwright-core").FrameLocator} frame
+ */
+export function drive(page, frame = page) {
+  page.setDefaultTimeout(120_000); // only a failure waits this long
+  const screen = () => frame.locator(".xterm-rows > div");
+  /** @param {string | RegExp} text */
+  async function shows(text) {
+    await screen().filter({ hasText: text }).first().waitFor({ state: "attached" }).catch(async () => {
+      assert.fail(`no ${text} in:\n${(await screen().allTextContents()).join("\n")}`);
+    });
+  }
+  /** @type {(line: string, result: string | RegExp) => Promise<void>} */
+  async function enter(line, result) {
+    await page.keyboard.type(line + "\n");
+    await shows(result);
+  }
+  /** @param {string | RegExp} text */
+  const notifies = (text) => frame.locator("#message", { hasText: text }).waitFor();
+  /** @param {string} name */
+  const press = (name) => frame.getByRole("button", { name }).click();
+  return { screen, shows, enter, notifies, press };
 }

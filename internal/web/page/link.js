@@ -8,6 +8,12 @@ const maxCommandBytes = 2000;
 const damaged = "This link is damaged. It may have been cut off: ask for it again.";
 const tooLarge = "This link contains more than 1 MB, which is the limit.";
 
+// What mail and Markdown do to a link: they escape its ampersands, break its line, and take the
+// punctuation after it for a part of it.
+const separator = /&(?:amp(?:;|%3B))*/i;
+const gaps = /(?:%0[9AD]|%20|%C2%A0|%E2%80%8B)+(?:(?:%3E|>)(?:%20)*)*/gi;
+const trailingPunctuation = /[\s.,;:!?)\]}>*_"'`’”»。]+$/;
+
 /**
  * Returns what a fragment asks to run. The message of an error is meant for the user.
  * @param {string} fragment without the #
@@ -17,13 +23,14 @@ export async function decodeLink(fragment) {
   /** @type {Run} */
   const run = { args: [], files: new Map() };
   let budget = maxBytes;
-  for (const field of fragment.split("&").filter(Boolean)) {
-    const [, command, name, packed] = /^(?:run=(.*)|file=([^:]+):([\w-]+))$/.exec(field) ?? [];
-    if (command !== undefined) {
-      // An address bar turns the spaces of a typed link into %20.
-      run.args = command.split(command.includes("+") ? "+" : "%20").filter(Boolean).map(decodeWord);
-    } else if (name && packed) {
-      const data = await inflate(packed, budget);
+  let command = "";
+  for (const field of fragment.split(separator).filter(Boolean)) {
+    const [, key = "", value = ""] = /^(.*?)(?:=|%3D)(.*)$/i.exec(field) ?? [];
+    const [, name, packed] = /^([^:]+):(.+)$/.exec(value) ?? /^(.+)%3A(.+)$/i.exec(value) ?? [];
+    if (key.replace(gaps, "") === "run") {
+      command = value;
+    } else if (key.replace(gaps, "") === "file" && name && packed) {
+      const data = await repairAndInflate(packed, budget);
       budget -= data.length;
       checkText(new TextDecoder().decode(data));
       run.files.set(decodeWord(name), data);
@@ -31,6 +38,7 @@ export async function decodeLink(fragment) {
       throw new Error(damaged);
     }
   }
+  run.args = decodeCommand(command, [...run.files.keys()]);
   if (new Blob(run.args).size + 16 * run.args.length > maxCommandBytes) {
     throw new Error("The command in this link is too long. Put the statements into a file, and use conclave link.");
   }
@@ -56,6 +64,37 @@ export async function encodeLink({ args, files }) {
   return fragment;
 }
 
+/** @type {(command: string, fileNames: string[]) => string[]} */
+function decodeCommand(command, fileNames) {
+  // Mail may have escaped each +. An address bar turns the spaces of a typed link into %20.
+  const isFileName = fileNames.includes(decodeWord(command.replace(gaps, "%20")));
+  const plus = command.includes("+") || isFileName ? "+" : /%2B/i.test(command) ? /%2B/i : "%20";
+  const words = command.split(plus).filter(Boolean);
+  const repaired = words.map((word) => decodeWord(word.replace(gaps, "")));
+  repaired.push(repaired.pop()?.replace(trailingPunctuation, "") ?? "");
+  // The arguments of other commands are free text, in which a space or a bracket may be meant.
+  if (!["dash", "lesson", "exercise", "resume"].includes(repaired[0] ?? "")) return words.map(decodeWord);
+  const bare = (/** @type {string} */ name) => name.replace(/\s/g, "").replace(trailingPunctuation, "");
+  return repaired.filter(Boolean).map((word) => {
+    const folder = word.startsWith("./") ? "./" : "";
+    const file = fileNames.find((name) => bare(folder + name) === bare(word));
+    return file ? folder + file : word;
+  });
+}
+
+/**
+ * Decodes a file. A Markdown link may gain or lose a final "_", and the checksum tells which is right.
+ * @type {(packed: string, limit: number) => Promise<Uint8Array<ArrayBuffer>>}
+ */
+async function repairAndInflate(packed, limit) {
+  const data = /^[\w-]*/.exec(packed.replace(gaps, "").replace(/\\|%5C/gi, ""))?.[0] ?? "";
+  for (const candidate of [data, data.replace(/_$/, ""), data.replace(/__$/, ""), data + "_", data + "-"]) {
+    const file = await inflate(candidate, limit);
+    if (file) return file;
+  }
+  throw new Error(damaged);
+}
+
 /** @param {string} encoded */
 function decodeWord(encoded) {
   try {
@@ -79,7 +118,7 @@ function checkText(text) {
 }
 
 /**
- * Decodes a file, and stops as soon as it exceeds the limit.
+ * Decodes a file, or returns undefined if it is damaged. It stops as soon as it exceeds the limit.
  * @param {string} packed
  * @param {number} limit in bytes
  */
@@ -103,6 +142,7 @@ async function inflate(packed, limit) {
     const stream = chunks.pipeThrough(new DecompressionStream("deflate")).pipeThrough(limiter);
     return new Uint8Array(await new Response(stream).arrayBuffer());
   } catch {
-    throw new Error(size > limit ? tooLarge : damaged);
+    if (size > limit) throw new Error(tooLarge);
+    return undefined;
   }
 }

@@ -7,9 +7,8 @@ const post = (message) => postMessage(message);
 /** The size of the download. Content-Length will not do, since a host may compress it again. */
 let size = 0;
 
-/** Asks the host whether a cached copy is current, so that both files are of one build. */
 async function get(/** @type {string} */ url) {
-  const response = await fetch(url, { cache: "no-cache" });
+  const response = await fetch(url);
   if (!response.ok) throw new Error(`${url}: HTTP status ${response.status}`);
   return response;
 }
@@ -31,7 +30,12 @@ async function loadProgram() {
     },
   });
   const { body } = await get("conclave.bin");
-  const wasm = body?.pipeThrough(progress).pipeThrough(new DecompressionStream("gzip"));
+  const [head, whole] = (body ?? new ReadableStream()).pipeThrough(progress).tee();
+  const reader = head.getReader();
+  const isPacked = (await reader.read()).value?.[0] !== 0; // a module starts with 0, and gzip does not
+  void reader.cancel();
+  // If the host says Content-Encoding: gzip, the browser has already decompressed the file.
+  const wasm = isPacked ? whole.pipeThrough(new DecompressionStream("gzip")) : whole;
   return WebAssembly.compileStreaming(new Response(wasm, { headers: { "Content-Type": "application/wasm" } }));
 }
 

@@ -13,6 +13,6 @@ export const site = new Promise((resolve) => listen((m) => m.type === "site" && 
 /** @type {Promise<WebAssembly.Module>} */
 export const program = new Promise((resolve, reject) => {
   listen((m) => m.type === "program" && resolve(m.program));
-  loader.addEventListener("error", ({ message = "loader.js is missing" }) =>
+  loader.addEventListener("error", ({ message = "a script is missing" }) =>
     reject(new Error(`conclave could not be loaded (${message.replace(/^.*Error: /, "")}).`)));
 }).finally(() => loader.terminate());

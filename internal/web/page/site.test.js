@@ -8,13 +8,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, test } from "node:test";
 import { deflateSync } from "node:zlib";
-import { launch, setting } from "./harness.js";
+import { drive, launch, setting } from "./harness.js";
 
 const { browser, base, stop } = await launch();
 const scratch = mkdtempSync(join(tmpdir(), "site-test"));
 const viewport = { width: 1280, height: 720 };
 const page = await browser.newPage({ viewport, permissions: ["clipboard-read"] });
-page.setDefaultTimeout(120_000); // only a failure waits this long
+const { screen, shows, enter, notifies } = drive(page);
+page.on("dialog", (dialog) => dialog.accept());
 
 /** @type {string[]} */
 const problems = [];
@@ -42,36 +43,21 @@ function nativeLink(name, text) {
 /** @param {string} text */
 const packed = (text) => deflateSync(text).toString("base64url");
 
-const screen = () => page.locator(".xterm-rows > div");
-
-/** @param {string | RegExp} text */
-async function shows(text) {
-  await screen().filter({ hasText: text }).first().waitFor({ state: "attached" }).catch(async () => {
-    assert.fail(`no ${text} in:\n${(await screen().allTextContents()).join("\n")}`);
-  });
-}
-
-/** @param {string | RegExp} text */
-const notifies = (text) => page.locator("#message", { hasText: text }).waitFor();
-
-/** Follows a link, and waits until the previous screen is gone. */
+/** Follows a link, without the previous screen and without stored work. */
 async function open(/** @type {string} */ fragment) {
   if (page.url() === "about:blank") await page.goto(base);
   await page.evaluate(() => (location.hash = "#run=version"));
   await notifies("has ended");
   await shows(/^conclave [\d.]+\s*$/);
+  await page.evaluate(() => {
+    for (const key of Object.keys(localStorage)) if (key.startsWith("conclave.work.")) localStorage.removeItem(key);
+  });
   await page.evaluate((hash) => (location.hash = hash), fragment);
-}
-
-/** @type {(line: string, result: string | RegExp) => Promise<void>} */
-async function enter(line, result) {
-  await page.keyboard.type(line + "\n");
-  await shows(result);
 }
 
 async function followCopiedLink() {
   await page.click("#copy");
-  await notifies("link to");
+  await notifies("link to this session");
   await open(new URL(await page.inputValue("#link")).hash);
 }
 
@@ -228,12 +214,56 @@ test("a link cannot download, write HTML or control the terminal", async () => {
   }
 });
 
+test("a link survives mail and Markdown", async () => {
+  const link = nativeLink("my talk.kv", "SAY The script has arrived.\n").slice(1);
+  /** @type {(fragment: string) => Promise<unknown>} */
+  const decode = (fragment) => page.evaluate(async (text) => {
+    /** @type {typeof import("./link.js")} */
+    const { decodeLink } = await import(`./link.${document.documentElement.dataset.build}.js`);
+    const { args, files } = await decodeLink(text);
+    const contents = args.map((arg) => files.get(arg)).map((data) => data && new TextDecoder().decode(data));
+    return args.map((arg, i) => contents[i] ?? arg);
+  }, fragment);
+  for (const whole of [link, "run=exercise+in-doubt+--start", "run=dash"]) {
+    const variants = [".", ")", ").", "]", "%3E", ",", "**", "_", "%22"].map((mark) => whole + mark);
+    variants.push(whole.replaceAll(":", "%3A"), whole.replaceAll("+", "%2B"), whole.replaceAll("&", "&amp;"),
+      whole.replaceAll("&", "&amp;amp;").replaceAll(":", "%3a").replaceAll("+", "%2b") + "%20.");
+    for (let at = 1; at < whole.length; at++) {
+      const isInEscape = whole.slice(Math.max(at - 2, 0), at).includes("%");
+      if (!isInEscape) variants.push(...["%20", "%0D%0A%3E%20"].map((gap) => whole.slice(0, at) + gap + whole.slice(at)));
+    }
+    const want = await decode(whole);
+    for (const variant of variants) assert.deepEqual(await decode(variant).catch(String), want, variant);
+  }
+  assert.deepEqual(await decode("run=dash%20in-doubt"), ["dash", "in-doubt"]);
+  assert.deepEqual(await decode("run=-e+SELECT%20(1%2B1);"), ["-e", "SELECT (1+1);"]);
+  await assert.rejects(decode(link.replace(/.(.{8})$/, "$1")), /damaged/);
+  await open("#" + link.replace("&", "&amp;").replace(/.{9}$/, "%20$&") + ").");
+  await dashboard();
+  await page.click("#next");
+  await shows("The script has arrived.");
+});
+
+test("copy and paste work with Caps Lock and on a Russian layout", async () => {
+  await open("");
+  await shows("kv>");
+  await screen().first().dblclick({ position: { x: 10, y: 5 }, force: true });
+  /** @type {(key: { key: string, code: string, keyCode: number }) => Promise<boolean | undefined>} */
+  const isLeftToBrowser = (key) => page.evaluate((init) =>
+    document.activeElement?.dispatchEvent(new KeyboardEvent("keydown", { ...init, ctrlKey: true, cancelable: true })), key);
+  assert.ok(await isLeftToBrowser({ key: "C", code: "KeyC", keyCode: 67 }));
+  assert.ok(await isLeftToBrowser({ key: "м", code: "KeyV", keyCode: 86 }));
+  assert.ok(!(await isLeftToBrowser({ key: "k", code: "KeyV", keyCode: 75 })), "Ctrl-K of the Dvorak layout");
+  await enter("HELP KEYBOARD", "A browser keeps");
+});
+
 test("the lessons print the same bytes as in the native program", async () => {
-  const names = await page.locator("optgroup option").evaluateAll((all) => all.map((o) => o.getAttribute("value") ?? ""));
+  const names = await page.locator("optgroup:not([label=Exercises]) option").evaluateAll((all) => all.map((o) => o.getAttribute("value") ?? ""));
   assert.ok(names.length > 30);
   const output = await page.evaluate(async (args) => {
-    const program = await (await import("./program.js")).program;
-    const worker = new Worker("worker.js", { type: "module" });
+    const { build } = document.documentElement.dataset;
+    const program = await (await import(`./program.${build}.js`)).program;
+    const worker = new Worker(`worker.${build}.js`, { type: "module" });
     const run = { args, files: new Map() };
     worker.postMessage({ type: "start", program, run, size: { columns: 0, rows: 0 }, state: {} });
     /** @type {Uint8Array<ArrayBuffer>[]} */

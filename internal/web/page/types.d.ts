@@ -7,11 +7,25 @@ interface Run { args: string[]; files: Files }
 /** The size of the terminal. With 0 columns, the program's output is not a terminal. */
 interface Size { columns: number; rows: number }
 
-/** site.json, which the builder writes. */
+/** A lesson or an exercise. */
+interface Entry { number: number; name: string; title: string }
+
+/** site.json, which the builder writes. files holds scripts that any link can name. */
 interface Site {
   size: number;
-  courses: { name: string; lessons: { number: number; name: string; title: string }[] }[];
+  courses: { name: string; lessons: Entry[] }[];
+  exercises: Entry[];
+  files: Record<string, string>;
 }
+
+/** A button of a notice. */
+interface Action { label: string; run: () => void }
+
+/**
+ * Work in local storage. files has the script session.kv, as SAVE writes it but without the set-up of an
+ * exercise, and the files that it imports. score is like "7/10" in an exercise, and otherwise "".
+ */
+interface StoredWork { version: 1; files: Record<string, string>; score: string }
 
 type FromLoader =
   | { type: "site"; site: Site }
@@ -19,11 +33,14 @@ type FromLoader =
   | { type: "program"; program: WebAssembly.Module };
 
 type ToWorker =
-  | { type: "start"; program: WebAssembly.Module; run: Run; size: Size; state: Record<string, string> }
+  | { type: "start"; program: WebAssembly.Module; run: Run; size: Size; state: Record<string, string>; work?: string }
   | { type: "input"; text: string }
   | { type: "shown"; bytes: number }
   | { type: "resize"; size: Size }
   | { type: "file"; name: string; data: Uint8Array<ArrayBuffer> }
+  | { type: "theme"; isLight: boolean }
+  | { type: "store" } // report the work now
+  | { type: "stay" } // the user has declined to leave for an exercise
   | { type: "save" };
 
 type FromWorker =
@@ -31,6 +48,10 @@ type FromWorker =
   | { type: "file"; name: string; data: Uint8Array<ArrayBuffer> }
   | { type: "state"; name: string; text: string }
   | { type: "saved"; files: Record<string, string>; error: string }
+  | { type: "work"; files: Record<string, string>; score: string; error: string }
+  | { type: "stored" } // all work is reported
+  | { type: "choices"; choices: string[] }
+  | { type: "exercise"; name: string }
   | { type: "exit"; code: number };
 
 /** The callback of a function of Node's fs module. */

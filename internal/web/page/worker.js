@@ -20,7 +20,18 @@ const files = new FileSystem((name, data) => {
 let typeahead = "";
 /** @type {(() => void) | undefined} completes a read that waits for input */
 let finishRead;
-let isSaving = false; // input waits, so that the session does not change meanwhile
+/** @type {"" | "link" | "work" | "cancelled"} what is being saved. Input waits, so that the session stays as it is. */
+let saving = "";
+
+// Storing the work replays the session, so it waits for a pause in the input and output. After Enter
+// it starts at once, and a result then appears only when its statement is stored.
+const pauseBeforeStoring = 300; // in milliseconds
+let keepsWork = false;
+let hasEntered = false;
+/** @type {ReturnType<typeof setTimeout> | undefined} */
+let storeTimer;
+/** @type {Uint8Array[]} */
+const heldOutput = [];
 
 // Writes block while the page is this far behind, so that it stays responsive.
 const maxUnshownBytes = 64 << 10;
@@ -28,12 +39,22 @@ let unshownBytes = 0;
 /** @type {(() => void)[]} */
 const blockedWrites = [];
 
-/** The global object that the Go code uses. Go replaces the last three functions. */
+/** The global object that the Go code uses. Go replaces the functions after send. */
 const conclave = {
   columns: 0,
   rows: 0,
   isRaw: false, // Ctrl-C is input, not a signal
+  isLight: false,
+  /** @type {string | undefined} the stored script, if the page keeps the work */
+  work: undefined,
   pending: () => typeahead.length,
+  hasInput: false, // until then there is nothing new to store
+  isCancelled: () => saving === "cancelled",
+  send: post,
+  stay() {},
+  /** @param {(isDone: boolean) => void} done */
+  store: (done) => done(false),
+  cancelStore() {},
   interrupt() {},
   resized() {},
   /** @param {(files: Record<string, string> | null, error: string) => void} done */
@@ -42,7 +63,7 @@ const conclave = {
 
 /** @type {(into: Uint8Array, done: Done) => void} */
 function readInput(into, done) {
-  if (typeahead === "" || isSaving) {
+  if (typeahead === "" || saving) {
     finishRead = () => readInput(into, done);
     return;
   }
@@ -55,7 +76,43 @@ function readInput(into, done) {
 /** @param {Uint8Array} data */
 function writeOutput(data) {
   unshownBytes += data.length;
-  post({ type: "output", data: data.slice() }); // data may be a view of all of Go's memory
+  heldOutput.push(data.slice()); // data may be a view of all of Go's memory
+  if (!hasEntered) showOutput();
+  else if (heldOutput.length === 1) setTimeout(storeAndShow); // runs when the program waits
+  scheduleStore();
+}
+
+function showOutput() {
+  for (const data of heldOutput.splice(0)) post({ type: "output", data });
+}
+
+function storeAndShow() {
+  store(); // it returns early if it takes long
+  showOutput();
+}
+
+function scheduleStore() {
+  clearTimeout(storeTimer);
+  if (keepsWork && conclave.hasInput) storeTimer = setTimeout(store, pauseBeforeStoring);
+}
+
+/** Has the program report its work, unless a statement is running or more input waits. */
+function store() {
+  if (saving || blockedWrites.length > 0) return scheduleStore();
+  saving = "work";
+  conclave.store((isDone) => {
+    if (isDone && typeahead === "") {
+      hasEntered = false;
+      post({ type: "stored" });
+    }
+    if (!isDone) scheduleStore();
+    resumeInput();
+  });
+}
+
+function resumeInput() {
+  saving = "";
+  setTimeout(() => finishRead?.());
 }
 
 /** Replaces the functions of Go's default fs object, which all fail. */
@@ -87,11 +144,12 @@ function installFileSystem() {
 }
 
 /** @param {ToWorker & { type: "start" }} message */
-function start({ program, run, size, state }) {
+function start({ program, run, size, state, work }) {
   for (const [name, data] of run.files) files.add(name, data);
   for (const [name, text] of Object.entries(state)) files.add(stateFolder + name, encoder.encode(text));
   installFileSystem();
-  Object.assign(globalThis, { conclave: Object.assign(conclave, size) });
+  keepsWork = work !== undefined;
+  Object.assign(globalThis, { conclave: Object.assign(conclave, size, { work }) });
   const go = new Go();
   go.argv = ["conclave", ...run.args];
   go.env = {
@@ -99,6 +157,7 @@ function start({ program, run, size, state }) {
     CONCLAVE_HISTORY: `/${stateFolder}history`,
   };
   go.exit = (code) => {
+    showOutput();
     post({ type: "exit", code });
     close();
   };
@@ -107,6 +166,13 @@ function start({ program, run, size, state }) {
 
 /** @param {string} text */
 function receiveInput(text) {
+  conclave.hasInput = true;
+  hasEntered ||= keepsWork && text.includes("\r");
+  scheduleStore();
+  if (saving === "work") { // the user must not wait for it
+    saving = "cancelled";
+    conclave.cancelStore();
+  }
   if (text === "\x03" && !conclave.isRaw) {
     typeahead = "";
     conclave.interrupt();
@@ -117,11 +183,11 @@ function receiveInput(text) {
 }
 
 function save() {
-  isSaving = true;
+  if (saving) return void setTimeout(save, pauseBeforeStoring);
+  saving = "link";
   conclave.save((saved, error) => {
     post({ type: "saved", files: saved ?? {}, error });
-    isSaving = false;
-    setTimeout(() => finishRead?.());
+    resumeInput();
   });
 }
 
@@ -140,5 +206,11 @@ addEventListener("message", (/** @type {MessageEvent<ToWorker>} */ { data: messa
       return files.add(message.name, message.data);
     case "save":
       return save();
+    case "store":
+      return store();
+    case "stay":
+      return conclave.stay();
+    case "theme":
+      return (conclave.isLight = message.isLight);
   }
 });

@@ -5,17 +5,13 @@
 package main
 
 import (
-	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
-	"syscall/js"
 
-	"conclave/internal/osfile/signals"
 	"conclave/internal/sessionapi/sessionhook"
-	"conclave/internal/text/lazy"
 	"conclave/repl"
 	"conclave/repl/check"
 	"conclave/repl/command"
@@ -26,17 +22,7 @@ import (
 )
 
 func main() {
-	js.Global().Get("conclave").Set("save", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		done := args[0]
-		go func() { // a callback must not block
-			if files, err := saveSession(); err != nil {
-				done.Invoke(nil, err.Error())
-			} else {
-				done.Invoke(files, "")
-			}
-		}()
-		return nil
-	}))
+	connectPage()
 	commands := []*command.Command{
 		command.Lesson(), tui.Command(), resume(), command.Test(), command.Exercise(), command.Diagram(),
 		command.Compare(), check.Command(), command.Schedule(), explore.Command(), command.Load(),
@@ -53,32 +39,10 @@ func main() {
 	}
 	o := repl.Process(scripts.Lessons)
 	o.Dashboard, o.Explore = tui.Dashboard, explore.Statement
-	os.Exit(command.Of("", command.Scripts(), commands...).Run(o, os.Args[1:]))
-}
-
-const sessionFile = "session.kv" // page.js uses the same name
-
-// waitsForKey matches the lines of a lesson that would keep resume from reaching the end.
-var waitsForKey = lazy.Regexp(`(?m)^(ASK|PAUSE)( .*)?\n`)
-
-// saveSession returns the files that SAVE would write, by name.
-func saveSession() (map[string]any, error) {
-	s := sessionhook.Foreground.Load()
-	switch {
-	case s == nil:
-		return nil, nil
-	case signals.IsPolling():
-		return nil, errors.New("a statement is running. Wait for it, or press Ctrl-C.")
-	}
-	saved, err := sessionhook.Sessions.SavedFiles(s, sessionFile)
-	files := map[string]any{}
-	for name, text := range saved {
-		if name == sessionFile {
-			text = waitsForKey().ReplaceAllString(text, "")
-		}
-		files[name] = text
-	}
-	return files, err
+	o.LookupEnv = withTheme(o.LookupEnv)
+	code := command.Of("", command.Scripts(), commands...).Run(o, os.Args[1:])
+	reportWork() // for the statements on the line of a QUIT
+	os.Exit(code)
 }
 
 // resume returns the command that the page's "Copy link" puts into a link.
@@ -95,10 +59,14 @@ func resume() *command.Command {
 			if len(args) == 0 {
 				return command.Usage(o, "resume", "resume takes a file")
 			}
-			o.First = "SOURCE " + lang.Quote(args[0])
-			if opensDashboard {
-				o.First += "; DASHBOARD"
+			var first []string
+			if sessionhook.StoredWork == "" { // stored work includes the statements of the file
+				first = append(first, "SOURCE "+lang.Quote(args[0]))
 			}
+			if opensDashboard {
+				first = append(first, "DASHBOARD")
+			}
+			o.First = strings.Join(first, "; ")
 			return command.Of("", command.Scripts(), command.Exercise()).Run(o, args[1:])
 		},
 	}

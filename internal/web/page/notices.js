@@ -1,0 +1,43 @@
+// The notice below the terminal. There is at most one on each topic, and the latest is shown.
+
+import { button, element, newButton, onPress } from "./dom.js";
+
+/**
+ * A hint is obsolete after the user's next statement. The others end with the state that they describe.
+ * @typedef {"hint" | "storage" | "end"} Topic
+ */
+
+/** @type {Map<Topic, { text: string, actions: Action[], toCopy: string }>} in the order of their arrival */
+const notices = new Map();
+
+function render() {
+  const notice = [...notices.values()].at(-1);
+  element("notice", HTMLElement).hidden = !notice;
+  element("message", HTMLElement).textContent = notice?.text ?? "";
+  element("actions", HTMLElement).replaceChildren(...(notice?.actions ?? []).map(newButton));
+  Object.assign(element("link", HTMLTextAreaElement), { hidden: !notice?.toCopy, value: notice?.toCopy ?? "" });
+}
+
+/** @type {(topic: Topic, text: string, actions?: Action[], toCopy?: string) => void} */
+export function notify(topic, text, actions = [], toCopy = "") {
+  notices.delete(topic);
+  notices.set(topic, { text, actions, toCopy });
+  render();
+}
+
+/** @param {Topic[]} topics */
+export function dismiss(...topics) {
+  if (topics.filter((topic) => notices.delete(topic)).length > 0) render();
+}
+
+/**
+ * Copies text, or shows it for the user to copy. There is no clipboard without HTTPS, or in some frames.
+ * @type {(text: string, what: string) => Promise<void>}
+ */
+export async function copy(text, what) {
+  const isCopied = await navigator.clipboard?.writeText(text).then(() => true, () => false);
+  notify("hint", isCopied ? `The ${what} is copied.` : `Copy the ${what}:`, [], text);
+  if (!isCopied) element("link", HTMLTextAreaElement).select();
+}
+
+onPress(button("close"), () => dismiss(...[...notices.keys()].slice(-1)));

@@ -1,0 +1,127 @@
+// What the page keeps in the browser's local storage. Each key starts with "conclave.".
+//
+// The key "conclave.work.SLOT" holds the work on one exercise or session, as the JSON of a StoredWork
+// (types.d.ts). Every later build must open it: testdata/storage-1.json is a sample.
+
+import { dismiss, notify } from "./notices.js";
+
+/** The settings and the history. If storage is disabled or full, the page forgets them at a reload. */
+export const storage = {
+  get(/** @type {string} */ name) {
+    try { return localStorage.getItem("conclave." + name) ?? ""; } catch { return ""; }
+  },
+  set(/** @type {string} */ name, /** @type {string} */ text) {
+    try { localStorage.setItem("conclave." + name, text); } catch { /* see above */ }
+  },
+};
+
+/**
+ * Returns the work in a slot, unless there is none, or a later build has written it in another format.
+ * @param {string} slot
+ * @returns {StoredWork | undefined}
+ */
+export function readWork(slot) {
+  try {
+    const work = JSON.parse(storage.get("work." + slot));
+    return work.version === 1 && typeof work.files["session.kv"] === "string" ? work : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Returns the slot for the work on what a link runs, or "" for a lesson or a command, which have none.
+ * @type {(run: Run, site: Site) => string}
+ */
+export function slotOf({ args, files }, site) {
+  const line = args.join(" ");
+  if (line === "" || line === "dash") return "session";
+  const exercise = files.size === 0 ? exerciseOf(args, site) : undefined;
+  if (exercise) return "exercise." + exercise.name;
+  const hasOnlyFlags = /^(dash)?( ?--[a-z-]+([= ][^-\s]\S*)?)+$/.test(line);
+  if (!hasOnlyFlags && args[0] !== "resume" && !args.includes("--start")) return "";
+  let hash = 0x811c9dc5; // FNV-1a
+  for (const bytes of [new TextEncoder().encode(line), ...files.values()]) {
+    for (const byte of bytes) hash = Math.imul(hash ^ byte, 0x01000193);
+  }
+  return "link." + (hash >>> 0).toString(16);
+}
+
+/** @type {(args: string[], site: Site) => Entry | undefined} */
+export function exerciseOf(args, { exercises }) {
+  const name = /^exercise (\S+)$/.exec(args.filter((arg) => arg !== "--start").join(" "))?.[1]?.toLowerCase();
+  return args.includes("--start") ? exercises.find((e) => e.name === name || `${e.number}` === name) : undefined;
+}
+
+/** The work of this tab in one slot. It never replaces what another tab has stored, without asking. */
+export class Work {
+  /** The user has typed something that the program has not reported yet. */
+  isPending = false;
+  /** @type {StoredWork | undefined} the latest state */
+  latest;
+  /** @type {string} what the slot held when this tab last read or wrote it */
+  #known;
+  #hasFailed = false;
+  #slot;
+  #reopen;
+
+  /**
+   * @param {string} slot
+   * @param {() => void} reopen starts the program again on what is stored
+   */
+  constructor(slot, reopen) {
+    this.#slot = slot;
+    this.#reopen = reopen;
+    this.latest = readWork(slot);
+    this.#known = this.latest ? this.#read() : "";
+  }
+
+  #read() { return storage.get("work." + this.#slot); }
+
+  /** Reports whether leaving would lose something. */
+  get isAtRisk() { return this.isPending || this.#hasFailed; }
+
+  /** @param {StoredWork | undefined} work undefined for none */
+  update(work) {
+    const isChanged = JSON.stringify(work) !== JSON.stringify(this.latest);
+    this.latest = work;
+    if (!isChanged && !this.#hasFailed) return;
+    if (this.checkOtherTabs()) this.#hasFailed = true;
+    else this.overwrite();
+  }
+
+  /** Stores the latest state, whatever the slot holds. */
+  overwrite() {
+    const key = "conclave.work." + this.#slot;
+    const text = this.latest ? JSON.stringify(this.latest) : "";
+    try {
+      if (text) localStorage.setItem(key, text);
+      else localStorage.removeItem(key);
+    } catch (error) {
+      const isFull = error instanceof DOMException && error.name === "QuotaExceededError";
+      return this.fail(`its storage is ${isFull ? "full" : "blocked"}.`);
+    }
+    this.#known = text;
+    this.#hasFailed = false;
+    dismiss("storage");
+  }
+
+  /** @param {string} reason */
+  fail(reason) {
+    if (!this.#hasFailed) notify("storage", `This browser cannot keep your work: ${reason} Before you leave, type SAVE mine.kv.`);
+    this.#hasFailed = true;
+  }
+
+  /** Reports whether another tab has changed the slot, and if so lets the user choose a version. */
+  checkOtherTabs() {
+    if (this.#read() === this.#known) return false;
+    notify("storage", "This work has changed in another tab. Until you choose, nothing from this tab is kept.", [
+      { label: "Open the other tab's work", run: () => { this.abandon(); this.#reopen(); } },
+      { label: "Keep this tab's work", run: () => this.overwrite() },
+    ]);
+    return true;
+  }
+
+  /** Gives up what is not stored. */
+  abandon() { this.isPending = this.#hasFailed = false; }
+}

@@ -1,0 +1,273 @@
+// Tests a student's visits: the first page, stored work, small screens, and hosts that are at fault.
+// Each test has a browser profile of its own.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, afterEach, test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { drive, launch, setting } from "./harness.js";
+
+const { browser, base, host, stop } = await launch();
+const folder = setting("CONCLAVE_TEST_SITE");
+const phone = { viewport: { width: 360, height: 700 }, hasTouch: true, isMobile: true };
+const writeSkew = "#run=exercise+write-skew+--start";
+/** @type {string[]} */
+const errors = [];
+
+afterEach(async () => {
+  host.alter = undefined;
+  await Promise.all(browser.contexts().map((context) => context.close()));
+  assert.deepEqual(errors.splice(0), []);
+});
+after(stop);
+
+/** @param {import("playwright-core").BrowserContext} context */
+async function newTab(context) {
+  const page = await context.newPage();
+  page.on("pageerror", (error) => errors.push(error.message));
+  return { page, context, ...drive(page) };
+}
+
+/** @param {import("playwright-core").BrowserContextOptions} options */
+const newProfile = async (options = {}) => newTab(await browser.newContext(options));
+
+/** Has the host serve a page of a learning platform, with the site in a frame. */
+function embed(/** @type {string} */ sandbox) {
+  host.alter = (name, reply) => name === "platform.html" && Object.assign(reply, {
+    status: 200, body: `<input autofocus><iframe src="./" width="900" height="600" sandbox="${sandbox}"></iframe>`,
+  });
+  return base + "platform.html";
+}
+
+test("the first page offers three starts, above a live prompt", async () => {
+  const { page, shows, enter } = await newProfile();
+  await page.goto(base);
+  await page.getByRole("link", { name: "Watch a coordinator crash" }).click();
+  await shows("Both nodes have committed");
+  await page.goBack();
+  await page.getByRole("link", { name: "Begin the course" }).click();
+  await shows("Three nodes share the keys");
+  await shows("You will write and read keys");
+  await page.goBack();
+  await page.getByRole("link", { name: "Try it yourself" }).click();
+  await page.locator("#back:enabled").waitFor();
+  await enter("MSET bob 1 zoe 42000", "committed");
+  await page.reload();
+  await shows("42000");
+  await page.click("#home");
+  await shows("HELP explains");
+  assert.ok(await page.locator("#welcome").isVisible());
+  await enter("INCR zoe", "42001");
+  assert.ok(await page.locator("#welcome").isHidden());
+});
+
+test("work returns after a reload, Back and a closed tab, and can be started again", async () => {
+  const { page, context, shows, enter, notifies } = await newProfile();
+  await page.goto(base);
+  await shows("kv>");
+  await enter("PUT own 42000; EXERCISE", "Cause write skew");
+  await enter("EXERCISE 2", "At least one doctor");
+  assert.equal(new URL(page.url()).hash, writeSkew);
+  await enter("alice: BEGIN; SCAN; bob: BEGIN; SCAN; PUT bob off; COMMIT", "committed");
+  await page.reload();
+  await notifies("restored");
+  await shows("bob: COMMIT");
+  await enter("alice: PUT alice off; COMMIT; SCORE", /10\s+10\s+total/);
+  assert.ok(await page.locator("#notice").isHidden(), "the note is obsolete");
+  await page.locator("option", { hasText: "[10/10] Exercise 2" }).waitFor({ state: "attached" });
+  await page.selectOption("#lessons", "write-skew");
+  await shows("Lesson 15");
+  await page.goBack();
+  await shows("alice: COMMIT");
+  await page.close();
+
+  const tab = await newTab(context);
+  await tab.page.goto(base + "#run=exercise+2+--start");
+  await tab.shows("alice: COMMIT");
+  await tab.press("Start again");
+  await tab.notifies("started again");
+  await tab.press("Undo");
+  await tab.notifies("restored");
+  await tab.press("Start again");
+  await tab.notifies("started again");
+  await tab.shows("kv>");
+  await tab.enter("SCORE", /\b0\s+10\s+total/);
+  await tab.enter("EXERCISE OFF", "PUT own 42000");
+});
+
+test("work of the first format opens, and the next lesson is offered", async () => {
+  const stored = JSON.parse(readFileSync("testdata/storage-1.json", "utf8"));
+  const localStorage = Object.entries(stored).map(([name, value]) => ({ name, value }));
+  const origins = [{ origin: new URL(base).origin, localStorage }];
+  const { page, shows, enter } = await newProfile({ storageState: { cookies: [], origins } });
+  await page.goto(base);
+  await shows("42010");
+  await page.getByRole("link", { name: /Continue the course.*Lesson 3/ }).waitFor();
+  await enter("COMMIT", "committed @5");
+  await page.selectOption("#lessons", { label: "[10/10] Exercise 2: Cause write skew under snapshot isolation." });
+  await shows("bob: COMMIT");
+  await enter("SCORE", /10\s+10\s+total/);
+});
+
+test("two tabs do not overwrite each other", async () => {
+  const first = await newProfile();
+  const second = await newTab(first.context);
+  const stored = () => first.page.evaluate(() => localStorage["conclave.work.session"]);
+  for (const tab of [first, second]) {
+    await tab.page.goto(base);
+    await tab.shows("kv>");
+  }
+  await first.enter("PUT first 1", "committed");
+  await second.notifies("another tab");
+  await second.enter("PUT second 2", "committed");
+  assert.doesNotMatch(await stored(), /second/);
+  await second.press("Keep this tab's work");
+  await first.press("Open the other tab's work");
+  await first.shows("PUT second 2");
+  assert.ok(await second.page.locator("#notice").isHidden());
+});
+
+test("if the work cannot be stored, the page says so and asks before it is left", async () => {
+  const { page, shows, enter, notifies } = await newProfile();
+  await page.goto(base + writeSkew);
+  await shows("kv>");
+  await page.evaluate(() => {
+    for (let size = 1 << 22; size > 0; size >>= 1) {
+      try { localStorage.setItem(`filler${size}`, "x".repeat(size)); } catch { /* it is nearly full */ }
+    }
+  });
+  await enter("MSET alice off bob off", "committed");
+  await notifies("storage is full");
+  for (const leave of [
+    () => page.selectOption("#lessons", "hello"),
+    () => page.evaluate(() => (location.hash = "run=dash")),
+    () => page.keyboard.type("EXERCISE sql\n"),
+    () => page.evaluate(() => location.reload()),
+  ]) {
+    await Promise.all([page.waitForEvent("dialog").then((dialog) => dialog.dismiss()), leave()]);
+    await page.waitForURL(base + writeSkew);
+  }
+  await page.evaluate(() => localStorage.clear());
+  await enter("SCORE", /3\s+10\s+total/);
+  await page.locator("#notice").waitFor({ state: "hidden" });
+});
+
+test("a key is not kept waiting while long work is stored", async () => {
+  const { page, shows, enter } = await newProfile();
+  await page.goto(base);
+  await shows("kv>");
+  await enter("CREATE TABLE t (n INT PRIMARY KEY); INSERT INTO t SELECT * FROM generate_series(1, 5000);", "5000 rows");
+  await enter("SELECT sum(n) FROM t;", "12502500");
+  await enter("PUT last 42000; GET last", /^\s*42000/);
+  await page.waitForFunction(() => localStorage["conclave.work.session"]?.includes("GET last"));
+  assert.ok(await page.locator("#notice").isHidden());
+});
+
+test("on a phone the bar fits, and choices can be tapped", async () => {
+  const { page, screen, shows } = await newProfile(phone);
+  await page.goto(base + "#run=dash+in-doubt+--step+3");
+  await shows("What answer will Alice get?");
+  for (const viewport of [phone.viewport, { width: 740, height: 340 }]) {
+    await page.setViewportSize(viewport);
+    assert.equal(await page.locator("#turn").isVisible(), viewport.width < viewport.height);
+    assert.match(await page.innerText("#title"), /two-phase commit blocks/);
+    for (const part of await page.locator("nav button:not(#announce), #menu").all()) {
+      const fits = (/** @type {Element} */ e) => e.getBoundingClientRect().right <= innerWidth && e.scrollWidth <= e.clientWidth;
+      assert.ok(await part.evaluate(fits), await part.innerText());
+    }
+  }
+  await page.getByRole("button", { name: "outcome unknown" }).tap();
+  await shows("✓ right");
+  await page.goto(base + "#run=lesson+in-doubt");
+  await shows("Bob has 10 coins");
+  while (await page.locator("#choices").isHidden()) {
+    if (await screen().filter({ hasText: "to continue" }).count()) await page.tap("#next");
+  }
+  const choices = screen().filter({ hasText: "a) outcome unknown" });
+  await choices.waitFor();
+  const box = await choices.boundingBox();
+  await page.touchscreen.tap((box?.x ?? 0) + 70, (box?.y ?? 0) + (box?.height ?? 0) / 2);
+  await shows(/^right/);
+});
+
+test("the page and the dashboard follow a light preference", async () => {
+  const { page, screen, shows } = await newProfile({ colorScheme: "light" });
+  /** Returns the brightness of the page, and of the brightest letters of the header. */
+  const brightness = () => screen().first().evaluate((row) => {
+    const of = (/** @type {string} */ colour) => (colour.match(/\d+/g) ?? []).slice(0, 3).reduce((sum, n) => sum + +n, 0);
+    const letters = [...row.children].filter((e) => e.textContent?.trim()).map((e) => of(getComputedStyle(e).color));
+    return { page: of(getComputedStyle(document.documentElement).backgroundColor), text: Math.max(...letters) };
+  });
+  await page.goto(base + "#run=dash+hello");
+  await shows("hello.kv");
+  const light = await brightness();
+  assert.ok(light.page > 700 && light.text < 400, JSON.stringify(light));
+  await page.emulateMedia({ colorScheme: "dark" });
+  await page.click("#home");
+  await shows("kv>");
+  const dark = await brightness();
+  assert.ok(dark.page < 100 && dark.text > 600, JSON.stringify(dark));
+});
+
+test("a site that is deployed again loads no file of the old build", async () => {
+  const { page, shows } = await newProfile();
+  const build = /data-build="(\w+)"/.exec(readFileSync(join(folder, "index.html"), "utf8"))?.[1] ?? "";
+  const old = "0".repeat(build.length);
+  host.alter = (name, reply) => {
+    const body = readFileSync(join(folder, name.replace(old, build)));
+    Object.assign(reply, { status: 200, body: name.endsWith(".bin") ? body : `${body}`.replaceAll(build, old) });
+    reply.headers["Cache-Control"] = "max-age=3600";
+  };
+  await page.goto(base);
+  await shows("kv>");
+  await page.goto("about:blank");
+  host.alter = undefined;
+  await page.goto(base, { waitUntil: "commit" }); // from the cache
+  await page.locator(`html[data-build="${build}"]`).waitFor();
+  await shows("kv>");
+  const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+  assert.deepEqual(loaded.filter((url) => url !== base && !url.includes(build)), []);
+});
+
+test("the page says why it does not load", async () => {
+  const { page, shows } = await newProfile();
+  const explains = (/** @type {RegExp} */ text) => page.getByText(text).filter({ visible: true }).waitFor();
+  await page.goto(pathToFileURL(join(folder, "index.html")).href);
+  await explains(/web server/);
+  for (const file of ["xterm", "program", "loader", "wasm_exec", "site", "conclave"]) {
+    host.alter = (name, reply) => name.startsWith(file + ".") && (reply.status = 404);
+    await page.goto(base);
+    await explains(/missing|404/);
+    assert.ok(await page.getByText("Loading conclave").isHidden(), file);
+  }
+  host.alter = (name, reply) => name.endsWith(".js") && (reply.headers["Content-Type"] = "text/plain");
+  await page.goto(base);
+  await explains(/text\/javascript/);
+  await page.goto(embed("allow-scripts"));
+  await page.frameLocator("iframe").getByText("lacks allow-same-origin").waitFor();
+
+  host.alter = (name, reply) => name.endsWith(".bin") && (reply.headers["Content-Encoding"] = "gzip");
+  await page.goto(base);
+  await shows("kv>");
+
+  await page.clock.install();
+  host.alter = (name) => name.endsWith(".bin") && new Promise(() => {});
+  await page.goto(base, { waitUntil: "domcontentloaded" });
+  await page.clock.runFor(20_000);
+  await explains(/takes long/);
+});
+
+test("in a frame the page leaves the focus alone, and offers a file that cannot be downloaded", async () => {
+  const { page } = await newProfile();
+  await page.goto(embed("allow-scripts allow-same-origin"));
+  const frame = page.frameLocator("iframe");
+  const { shows, enter, press } = drive(page, frame);
+  await shows("kv>");
+  assert.equal(await page.evaluate(() => document.activeElement?.tagName), "INPUT");
+  await frame.locator("#terminal").click();
+  await enter("PUT a 42000; SAVE mine.kv", "in mine.kv");
+  await press("Copy its text");
+  await frame.locator("#link").waitFor();
+  assert.match(await frame.locator("#link").inputValue(), /\nPUT a 42000/);
+});

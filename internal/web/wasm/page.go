@@ -1,0 +1,160 @@
+//go:build js
+
+package main
+
+import (
+	"errors"
+	"slices"
+	"syscall/js"
+
+	"conclave/internal/course/exercise"
+	"conclave/internal/course/quiz"
+	"conclave/internal/osfile/signals"
+	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/text/lazy"
+	"conclave/repl/lang"
+	"conclave/repl/session"
+)
+
+// worker is the global object of ../page/worker.js.
+var worker = js.Global().Get("conclave")
+
+// message is a FromWorker of ../page/types.d.ts.
+type message = map[string]any
+
+const sessionFile = "session.kv" // the page uses the same name
+
+// connectPage gives the worker its functions, and has the program report to the page.
+func connectPage() {
+	if stored := worker.Get("work"); !stored.IsUndefined() {
+		sessionhook.StoredWork = stored.String()
+	}
+	provide("save", func(args []js.Value) {
+		if files, err := saveSession(); err != nil {
+			args[0].Invoke(nil, err.Error())
+		} else {
+			args[0].Invoke(files, "")
+		}
+	})
+	provide("store", func(args []js.Value) { args[0].Invoke(reportWorkIfIdle()) })
+	provide("cancelStore", func([]js.Value) {
+		if storing != nil {
+			storing.Interrupt()
+		}
+	})
+	stay := make(chan struct{})
+	provide("stay", func([]js.Value) { stay <- struct{}{} })
+	exercise.Switch = func(name string) {
+		reportWork()
+		worker.Call("send", message{"type": "exercise", "name": name})
+		<-stay
+	}
+	var shown []string
+	quiz.ShowChoices = func(choices []string) {
+		if slices.Equal(choices, shown) {
+			return
+		}
+		shown = choices
+		var list []any
+		for _, choice := range choices {
+			list = append(list, choice)
+		}
+		worker.Call("send", message{"type": "choices", "choices": list})
+	}
+}
+
+// provide sets a function of the worker. It runs in a goroutine, since a callback must not block.
+func provide(name string, f func(args []js.Value)) {
+	worker.Set(name, js.FuncOf(func(_ js.Value, args []js.Value) any {
+		go f(args)
+		return nil
+	}))
+}
+
+// withTheme adds the variable from which the dashboard learns of a light background.
+func withTheme(lookupEnv func(string) (string, bool)) func(string) (string, bool) {
+	return func(name string) (string, bool) {
+		if name == "COLORFGBG" && worker.Get("isLight").Bool() {
+			return "0;15", true
+		}
+		return lookupEnv(name)
+	}
+}
+
+// waitsForKey matches the lines of a lesson that would keep resume from reaching the end.
+var waitsForKey = lazy.Regexp(`(?m)^(ASK|PAUSE)( .*)?\n`)
+
+// saveSession returns the files that SAVE would write, by name.
+func saveSession() (map[string]any, error) {
+	s := sessionhook.Foreground.Load()
+	switch {
+	case s == nil:
+		return nil, nil
+	case signals.IsPolling():
+		return nil, errors.New("a statement is running. Wait for it, or press Ctrl-C.")
+	}
+	saved, err := sessionhook.Sessions.SavedFiles(s, sessionFile)
+	return toPage(saved), err
+}
+
+func toPage(saved map[string]string) map[string]any {
+	files := map[string]any{}
+	for name, text := range saved {
+		if name == sessionFile {
+			text = waitsForKey().ReplaceAllString(text, "")
+		}
+		files[name] = text
+	}
+	return files
+}
+
+// WebAssembly has one thread and no preemption, so these variables need no lock.
+var (
+	reported [3]uint64         // the revision of the work that the page has
+	storing  *session.Sessions // the sessions that reportWorkIfIdle is replaying, or nil
+)
+
+// reportWorkIfIdle is reportWork for a moment that the worker has chosen. It returns false if the
+// worker should try again.
+func reportWorkIfIdle() bool {
+	s := sessionhook.Foreground.Load()
+	if s == nil || signals.IsPolling() {
+		return false
+	}
+	if _, isRunning := sessionhook.Sessions.Revision(s); isRunning {
+		return true // a lesson or a pager waits for a key, after which there is output again
+	}
+	signals.StartSlice()
+	storing = s
+	defer func() { storing = nil }()
+	return reportWork()
+}
+
+// reportWork sends the page the work, if it has changed, and then its score. It returns false if a
+// key has interrupted it.
+func reportWork() bool {
+	s := sessionhook.Foreground.Load()
+	if s == nil || worker.Get("work").IsUndefined() || !worker.Get("hasInput").Bool() {
+		return true
+	}
+	revision, _ := sessionhook.Sessions.Revision(s)
+	if revision == reported {
+		return true
+	}
+	saved, err := sessionhook.Sessions.SavedWork(s, sessionFile)
+	if err != nil && worker.Call("isCancelled").Bool() {
+		return false
+	}
+	reported = revision
+	work := message{"type": "work", "files": toPage(saved), "score": "", "error": ""}
+	if err != nil {
+		work["error"] = err.Error()
+	}
+	worker.Call("send", work)
+	if table := s.Look(lang.Score{}).Rows; table != nil {
+		total := table.Rows[len(table.Rows)-1]
+		work["score"] = total[0].S + "/" + total[1].S
+		worker.Call("send", work)
+	}
+	return true
+}
