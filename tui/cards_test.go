@@ -70,7 +70,8 @@ func (s *harness) cardFaults() (faults []string) {
 		node, _ := c.NodeSummary(name, engine.SummaryLimits{Keys: 500, Versions: 20, Records: 40})
 		var own []string
 		if card := cardOf(screen, name); card != "" {
-			own = slices.Concat(versionFaults(card, &node), s.logFaults(card, &node), leaderFaults(card, c, name))
+			own = slices.Concat(versionFaults(card, &node), s.logFaults(card, &node), leaderFaults(card, c, name),
+				headingFaults(card))
 		} else {
 			own = stripFaults(strings.Split(screen, "\n")[1], &node)
 			isAwaited := slices.ContainsFunc(c.InDoubt(), func(d engine.InDoubtView) bool { return d.Coordinator == name })
@@ -86,9 +87,11 @@ func (s *harness) cardFaults() (faults []string) {
 }
 
 var (
-	recordPattern = regexp.MustCompile(`(\d+) [●○] ([A-Z]+)`)
-	numberPattern = regexp.MustCompile(`[^\d ]\d+`) // with the character before it
-	rowEndPattern = regexp.MustCompile(`([^\d ]\d+)…? *.$`)
+	recordPattern  = regexp.MustCompile(`(\d+) [●○] ([A-Z]+)`)
+	headingPattern = regexp.MustCompile(`(versions|locks|transactions|WAL) ╌`)
+	lockPattern    = regexp.MustCompile(`^.[ ▸▶]+(lock|intent|shared) `)
+	numberPattern  = regexp.MustCompile(`[^\d ]\d+`) // with the character before it
+	rowEndPattern  = regexp.MustCompile(`([^\d ]\d+)…? *.$`)
 )
 
 func versionFaults(card string, node *engine.NodeSummary) (faults []string) {
@@ -134,6 +137,22 @@ func (s *harness) logFaults(card string, node *engine.NodeSummary) (faults []str
 			if m[1] == fmt.Sprint(r.LSN) && !strings.HasPrefix(r.Type, m[2]) && !isRenamed {
 				faults = append(faults, fmt.Sprintf("record %d is %s, not %s", r.LSN, r.Type, m[2]))
 			}
+		}
+	}
+	return faults
+}
+
+// headingFaults checks that no lock and no log record stands under the heading of another part.
+func headingFaults(card string) (faults []string) {
+	heading := ""
+	for row := range strings.SplitSeq(card, "\n") {
+		if m := headingPattern.FindStringSubmatch(row); m != nil {
+			heading = m[1]
+		}
+		isMisplaced := lockPattern.MatchString(row) && heading != "locks" ||
+			recordPattern.MatchString(row) && heading != "WAL"
+		if heading != "" && isMisplaced {
+			faults = append(faults, row+" is under "+heading)
 		}
 	}
 	return faults
@@ -219,8 +238,8 @@ func TestRegionsStayWhileACommitPlays(t *testing.T) {
 		s := busyNode(t, size[0], size[1]).enter("PUT joe 1; PUT zoe 1").start("COMMIT", 0).press("space")
 		rows := func() int { return strings.Count(cardOf(s.screen(), "n1"), "\n") }
 		for want := rows(); s.m.play.inFlight; s.press("right") {
-			if rows() != want {
-				t.Fatalf("the cards had %d rows:\n%s", want, s.screen())
+			if faults := s.cardFaults(); rows() != want || faults != nil {
+				t.Fatalf("the cards had %d rows; %s:\n%s", want, faults, s.screen())
 			}
 		}
 	}

@@ -27,6 +27,8 @@ type inputState struct {
 	letters      []typedLetter // recent letters that were handled as shortcuts
 	beforeColon  []typedLetter // the letters typed quickly before the : that opened the line
 	fastFrom     int           // index from which letters were typed quickly
+
+	awaitsCompletion bool // the last key was a tab, and the driver was busy
 }
 
 // openCommand opens the command line with text, and pauses playback.
@@ -220,6 +222,9 @@ const maxCandidateWidth = 50
 // and then cycles through them.
 func (m *model) complete(by int) {
 	c := &m.ui.Command
+	if m.playback.busy { // completion reads the cluster, so applyResult tries again
+		m.input.awaitsCompletion = true
+	}
 	if m.world.Complete == nil || m.playback.busy {
 		return
 	}

@@ -10,8 +10,8 @@
 //
 // # Model and jobs
 //
-// There is one tea.Model. A key edits the command line or the event filter if one is open, and is
-// otherwise a shortcut. Overlays form a stack, and esc closes the top one.
+// There is one tea.Model. A key edits the prompt, the command line or the event filter if one is
+// open, and is otherwise a shortcut. Overlays form a stack, and esc closes the top one.
 //
 // Every operation on the cluster is a job (playback.go). Jobs run one at a time in their own
 // goroutine, and only the running job may use the driver or the cluster. Meanwhile the screen shows
@@ -19,7 +19,8 @@
 // immutable data, and a slow statement never blocks the keyboard. LOAD is the only job that updates
 // the screen while it runs (load.go).
 //
-// Automatic playback (autoplay.go) repeats single steps, with a delay that depends on the scene.
+// Automatic playback (autoplay.go) repeats single steps, with a delay that depends on the scene. A
+// line from the prompt (prompt.go) plays in the same way, one job per event (play.go).
 //
 // # Packages
 //
@@ -27,13 +28,15 @@
 //	drive            steps a script forward and back, and builds scenes
 //	internal/focus   decides what a step is about
 //	internal/screen  lays a scene out around its focus, and paints it
+//	internal/grid    computes the usual height of each region
+//	internal/player  reaches the operations of drive that are not released
 //	internal/widget  adapts the bubbles components to the canvas
 //	internal/detail  holds the parts of a scene that are not released
 //	style            defines the themes as lipgloss styles
 //	canvas           is the grid of cells that the screen is painted on
 //	picture          exports a canvas as SVG
 //	quiet            keeps Bubble Tea from querying the terminal at startup
-//	layout           computes the usual position of each part of the screen
+//	layout           names the parts of the screen
 //	panel            is deprecated, and forwards to internal/screen
 //
 // # Sharing the terminal with the prompt
@@ -42,11 +45,12 @@
 // is read only after the previous one has been handled (World.Gate), so input typed after q is left
 // for the prompt. `conclave dash` reads keys the same way.
 //
-// # Statements typed without the command line
+// # Statements typed while the prompt is closed
 //
-// Letters are shortcuts until the command line is open, but users will type KILL n3 without opening
-// it. A burst of input that starts a statement is treated as a paste (terminal.Keys), and
-// autotype.go detects a statement typed letter by letter.
+// Letters are shortcuts in a script and after DASHBOARD, but users will type KILL n3 there too.
+// A burst of input that starts a statement is treated as a paste (terminal.Keys), and
+// autotype.go detects a statement typed letter by letter. Either opens the prompt, which then stays
+// open, so only the first statement is guessed.
 //
 // # Determinism
 //

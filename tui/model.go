@@ -208,7 +208,7 @@ func (m *model) handleKeyMsg(msg tea.KeyMsg) tea.Cmd {
 
 func (m *model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	wasQuitPending := m.isQuitPending
-	m.isQuitPending, m.notice = false, ""
+	m.isQuitPending, m.notice, m.input.awaitsCompletion = false, "", false
 	switch name := msg.String(); {
 	case name == "ctrl+z":
 		return m.world.suspend()

@@ -42,7 +42,7 @@ func (m *model) hasLineInFlight() bool {
 // playLine runs a line from the prompt, and plays it if animate is set. A line that is still playing
 // is finished first. One that is paused stays where it is, so the new line intervenes in it.
 func (m *model) playLine(stmts []lang.Statement, animate bool) tea.Cmd {
-	if m.playback.load != nil || m.world.served != nil {
+	if m.playback.load != nil {
 		return m.enter(stmts)
 	}
 	finishesFirst := m.play.isPlaying

@@ -90,6 +90,10 @@ func (m *model) applyResult(msg jobResult) tea.Cmd {
 	m.play.inFlight = player.Of(m.driver).InFlight()
 	m.updatePrompt(msg.results)
 	m.updateQuestion()
+	if m.input.awaitsCompletion {
+		m.input.awaitsCompletion = false
+		m.complete(1)
+	}
 	m.playback.stopIfBlocked(m.driver)
 	if len(m.playback.queue) > 0 {
 		next := m.playback.queue[0]

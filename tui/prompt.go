@@ -33,11 +33,12 @@ type promptState struct {
 	lines  int
 }
 
-// openPrompt opens the prompt with text on its line.
+// openPrompt opens the prompt with text on its line. On a server, where clients run the transactions,
+// it opens the command line instead.
 func (m *model) openPrompt(text string) {
 	isPlaying := m.play.isPlaying
 	m.openCommand(text)
-	m.prompt.isOpen, m.prompt.draft, m.play.isPlaying = true, "", isPlaying
+	m.prompt.isOpen, m.prompt.draft, m.play.isPlaying = m.world.served == nil, "", isPlaying
 }
 
 // returnToPrompt opens the prompt again after esc has closed it. The events and an enlarged card stay
@@ -184,7 +185,7 @@ func (m *model) enterPromptLine() tea.Cmd {
 	if name, ok := m.lessonNamed(stmts); ok {
 		return m.startLesson(name)
 	}
-	p.hasUnsaved = p.hasUnsaved || slices.ContainsFunc(stmts, changesCluster)
+	p.hasUnsaved = p.hasUnsaved || slices.ContainsFunc(stmts, changesCluster) // before its results
 	return m.playLine(stmts, animate)
 }
 
@@ -265,9 +266,7 @@ func (m *model) updatePrompt(results []session.Result) {
 
 // confirmQuit quits, unless that would lose work done at the prompt. It asks first then.
 func (m *model) confirmQuit() tea.Cmd {
-	w := m.world
-	isKept := w.returnsToREPL || w.served != nil || w.hasDataDir
-	if isKept || !m.prompt.hasUnsaved {
+	if m.world.returnsToREPL || m.world.hasDataDir || !m.prompt.hasUnsaved {
 		return m.quit()
 	}
 	m.pause()

@@ -185,6 +185,14 @@ func TestKeysWhileALinePlays(t *testing.T) {
 	s.start("MSET bob 6 zoe 7; GET bob", 2).press("space").enter("KILL n1").shows("skipped: GET bob")
 }
 
+func TestCompletionWaitsForTheEventThatIsRunning(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24).start("MSET bob 1 zoe 2", 0).press("RECOV")
+	_, event := s.m.Update(tick{s.m.playback.generation, 1})
+	s.press("tab").runCmd(event)
+	s.hasPrompt("kv> RECOVER ▏")
+}
+
 func TestBackAfterPause(t *testing.T) {
 	t.Parallel()
 	s := newHarness(t, "", 80, 24).enter("BEGIN; PUT bob 1; PUT zoe 2").start("COMMIT", 3).press("space")

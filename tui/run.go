@@ -97,7 +97,7 @@ func Run(w *World) (*session.Failure, error) {
 	}
 	_, err := p.Run()
 	quiz.ShowChoices(nil)
-	if m.hasLineInFlight() && !m.playback.busy && w.served == nil {
+	if m.hasLineInFlight() && !m.playback.busy {
 		player.Of(m.driver).Finish() // the REPL must not inherit half a statement
 	}
 	return m.driver.Failed(), err

@@ -59,12 +59,13 @@ func (p *painter) chooseCards(n int) {
 // nodeRank orders the nodes by their claim to a card, lowest first.
 func (p *painter) nodeRank(i int) int {
 	n, inFocus := &p.s.Nodes[i], p.s.Step.Focus.Nodes
+	isCommitting := func(n scene.Node) bool { return n.State != view.NodeDown && p.isCoordinating(n) }
 	switch at := slices.Index(inFocus, n.Name); {
 	case i == p.selectedNode():
 		return -2
 	case p.isCoordinating(*n):
 		return -1
-	case at >= 0 && slices.ContainsFunc(p.s.Nodes, p.isCoordinating):
+	case at >= 0 && slices.ContainsFunc(p.s.Nodes, isCommitting):
 		return 0 // the cards must not change with each message
 	case at >= 0:
 		return at
@@ -218,7 +219,8 @@ func (p *painter) drawCardTitle(a canvas.Area, c *card) {
 	if phrase.Width(keys)+3 < w {
 		keys = " " + keys
 	}
-	if c.node.Range != "" && w > 0 {
+	const readable = 12 // a range that is cut to fewer cells says nothing
+	if c.node.Range != "" && w >= min(phrase.Width(keys), readable) {
 		x = spans{{keys, style.Dim}}.cutAtWord(w).draw(a, x, 0, w)
 		a.Put(x, 0, " ", style.Dim)
 	}

@@ -77,10 +77,19 @@ func (c *card) isEmpty(p part) bool {
 // addRows gives one row to each of the selected entries that has none.
 func (a *allotment) addRows(selects func(*entry) bool) {
 	for _, i := range a.order {
-		if e := &a.entries[i]; a.rows[i] == 0 && a.free > 0 && selects(e) {
-			a.rows[i], a.hasRows[e.part] = 1, true
+		e := &a.entries[i]
+		if a.rows[i] > 0 || a.free == 0 || !selects(e) {
+			continue
+		}
+		if e.isRepeated && !a.hasRows[e.part] { // it comes after the headings, so it brings its own
+			if a.free < 2 {
+				continue
+			}
+			a.hasHeading[e.part] = true
 			a.free--
 		}
+		a.rows[i], a.hasRows[e.part] = 1, true
+		a.free--
 	}
 }
 
