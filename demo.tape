@@ -8,137 +8,107 @@ Require conclave
 Set Shell "bash"
 Set Width 1200
 Set Height 700
-Set Padding 15
-Set FontSize 20
+Set Padding 10
+Set FontSize 16
 Set LetterSpacing 0
 Set CursorBlink false
-Set TypingSpeed 40ms
-Set Framerate 8
+Set TypingSpeed 45ms
+Set Framerate 12
 Set Theme "Catppuccin Mocha"
 Env CONCLAVE_HISTORY ""
 
-# Scene 1: a first transaction at the prompt. It spans two nodes.
-Type "conclave --seed 7"
-Enter
-Wait+Screen@10s /Try: +PUT bob 10/
-Sleep 500ms
-Type "PUT bob 10; PUT joe 2    # n1 has bob, n2 has joe"
-Enter
-Wait+Screen@10s /T2 committed @4/
-Sleep 1s
-Type "BEGIN; PUT bob 3; PUT joe 9; COMMIT    # atomic on two nodes"
-Enter
-Wait+Screen@10s /committed @6 in two phases: n1 yes, n2 yes/
-
-# Scene 2: the dashboard, and a two-phase commit message by message. n3 coordinates.
-Sleep 2s
-Type "BEGIN ON n3; PUT bob 1; PUT joe 11; DASHBOARD"
-Sleep 500ms
+# Scene 1: a transaction over three nodes, typed at the prompt of the dashboard.
 Hide
-Sleep 300ms
+Type "conclave dash --seed 7"
 Enter
-Wait+Screen@10s /T4 main .*snapshot @7/
-Type ":AUTO OFF"
+Wait+Screen@10s /enter plays it/
+Type "SAY Three nodes, and a prompt. Type a transaction, and watch its two-phase commit."
 Enter
-Wait+Screen@10s /nothing happens without STEP/
-Type ":SAY Two-phase commit, message by message: n3 sends PREPARE to n1 and n2."
-Enter
-Wait+Screen@10s /┃.*n1 and n2\./
+Wait+Screen@10s /┃.*commit\./
 Sleep 300ms
 Show
 Sleep 1500ms
-Type ":COMMIT"
+Type "BEGIN"
 Enter
-Wait+Screen@10s /PREPARE joe T4/
-Sleep 1500ms
-Type "n"
-Wait+Screen@10s /1 by T4/
-Sleep 1s
-Type "n"
-Wait+Screen@10s /11 by T4/
-Sleep 1s
-Type "n"
-Wait+Screen@10s /votes 1.2/
+Wait+Screen@10s /kv\[T1\]>/
+Type "PUT bob 10; PUT joe 2; PUT zoe 5"
+Enter
+Wait+Screen@10s /kv\[T1\*\]>/
 Sleep 800ms
-Hide
-Sleep 300ms
-Type ":SAY Both vote yes. n3 writes COMMIT to its log: that is the commit point."
+Type "COMMIT"
+Sleep 400ms
 Enter
-Wait+Screen@10s /┃.*the commit point\./
-Sleep 300ms
-Show
-Sleep 1s
-Type "n"
-Wait+Screen@10s /acks 0.2/
+Wait+Screen@10s /12 messages, 8 log records/
+
+# Scene 2: a second commit is paused, and its coordinator crashes.
 Sleep 2s
-Type "nnnn"
-Wait+Screen@10s /END +T4/
-
-# Scene 3: a second transfer. The coordinator crashes between logging and sending its decision.
-Sleep 1s
 Hide
 Sleep 300ms
-Type ":AUTO ON"
+Type "SAY Again, but space pauses the commit between two messages."
 Enter
-Wait+Screen@10s /until it ends or waits/
-Type ":BEGIN ON n3; PUT bob 5; PUT joe 7"
-Enter
-Wait+Screen@10s /buffered bob=5 joe=7/
-Type ":SAY Joe pays 4 back. This time n3 will log its decision and crash before sending it."
-Enter
-Wait+Screen@10s /┃.*sending it\./
+Wait+Screen@10s /┃.*two messages\./
 Sleep 300ms
 Show
-Sleep 1500ms
-Type ":KILL n3 AT decision.logged"
-Enter
-Wait+Screen@10s /n3 will crash/
 Sleep 1s
-Type ":COMMIT"
+Type "BEGIN; PUT bob 3; PUT joe 9; COMMIT"
+Sleep 400ms
 Enter
-Wait+Screen@10s /outcome unknown/
-
-# Scene 4: the participants are in doubt. A read of bob blocks, and WHY explains it.
-Sleep 2500ms
+Sleep 500ms
+Space
+Wait+Screen@10s /space resume/
+Sleep 1500ms
 Hide
 Sleep 300ms
-Type ":SAY n1 and n2 are prepared and in doubt. They keep their locks, and wait."
+Type "SAY The coordinator is still collecting votes. Crash it."
 Enter
-Wait+Screen@10s /┃.*and wait\./
+Wait+Screen@10s /┃.*Crash it\./
+Sleep 300ms
+Show
+Sleep 2s
+Type "KILL n1"
+Sleep 600ms
+Enter
+Wait+Screen@10s /T2 is in doubt on n2/
+
+# Scene 3: the participant is in doubt. A read of joe blocks, and WHY explains it.
+Sleep 2s
+Hide
+Sleep 300ms
+Type "SAY n2 has voted yes, so it may neither commit nor abort. It keeps its lock, and waits."
+Enter
+Wait+Screen@10s /┃.*and waits\./
 Sleep 300ms
 Show
 Sleep 3s
-Type ":carol: GET bob"
+Type "carol: GET joe"
 Enter
-Wait+Screen@10s /carol +T6 +GET bob +→ waits/
-Sleep 1500ms
-Type "e"
-Wait+Screen@10s /WHY carol/
-Wait+Screen@10s /esc close/
+Wait+Screen@10s /carol +T3 +GET joe +→ waits/
+Sleep 2s
+Type "WHY carol"
+Enter
+Wait+Screen@10s /─ WHY carol/
 
-# Scene 5: recovery. n3 replays its log and resends the decision.
-Sleep 6500ms
+# Scene 4: recovery. n1 finds no decision in its log, so the transaction aborts.
+Sleep 6s
 Hide
 Sleep 300ms
-Escape
-Wait+Screen@10s /ASK T5/
-Type ":SAY n3 restarts, replays its log and resends the decision."
+Type "SAY n1 restarts, and finds no decision in its log. T2 aborts, and Carol reads the old value."
 Enter
-Wait+Screen@10s /┃.*the decision\./
+Wait+Screen@10s /┃.*old value\./
 Sleep 300ms
 Show
-Sleep 1500ms
-Type ":RECOVER n3"
+Sleep 1s
+Type "RECOVER n1"
+Sleep 400ms
 Enter
-Wait+Screen@10s /GET bob +→ 5/
+Wait+Screen@10s /GET joe +→ 2/
+Wait+Screen@10s /interactive/
 
-# Scene 6: back at the prompt. CHECK looks for anomalies in the history.
-Sleep 4500ms
-Type "q"
-Wait+Screen@10s /kv>\s*$/
-Type "CHECK    # any anomalies?"
+# Scene 5: CHECK looks for anomalies in the history.
+Sleep 4s
+Type "CHECK"
 Enter
-Wait+Screen@10s /no anomaly in 6 transactions/
+Wait+Screen@10s /no anomaly/
 
 # The end: leave time to read the result.
 Sleep 3s

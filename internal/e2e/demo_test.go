@@ -15,16 +15,22 @@ import (
 )
 
 // TestReplayDemo types the keys of demo.tape into the real program in tmux and waits for the same
-// screens as vhs, so that the tape cannot go stale.
+// screens as vhs, so that the tape cannot go stale. It also replays a tape of an earlier release.
 func TestReplayDemo(t *testing.T) {
 	testsize.NeedFull(t)
-	text, err := os.ReadFile("demo.tape")
+	for _, path := range []string{"demo.tape", "internal/e2e/testdata/single-keys.tape"} {
+		t.Run(filepath.Base(path), func(t *testing.T) { replayTape(t, path) })
+	}
+}
+
+func replayTape(t *testing.T, path string) {
+	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	script, err := tape.Parse(string(text))
 	if err != nil {
-		t.Fatal("demo.tape: ", err)
+		t.Fatal(err)
 	}
 	x := startShell(t, script)
 	for _, step := range script.Steps {
@@ -35,7 +41,7 @@ func TestReplayDemo(t *testing.T) {
 			x.Key(tmuxKey(step.Key))
 		case step.Wait != nil:
 			if screen, matched := x.Await(step.Wait, max(step.Limit, repltest.Patience)); !matched {
-				t.Fatalf("demo.tape:%d: /%v/ did not match the screen:\n%s", step.Line, step.Wait, screen)
+				t.Fatalf("%s:%d: /%v/ did not match the screen:\n%s", path, step.Line, step.Wait, screen)
 			}
 		} // Sleep is only for viewers
 	}

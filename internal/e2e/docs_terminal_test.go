@@ -9,7 +9,7 @@ import (
 	"conclave/repl/repltest"
 )
 
-// TestReadmeOnTerminal runs the README's two commands that need a terminal.
+// TestReadmeOnTerminal runs the README's commands that need a terminal.
 func TestReadmeOnTerminal(t *testing.T) {
 	start := func(command string) *repltest.Screen {
 		if !strings.Contains(pages(t)["README.md"], "\n"+command+"  ") {
@@ -21,5 +21,7 @@ func TestReadmeOnTerminal(t *testing.T) {
 	}
 	start("go run .").TypedAt("kv> ", "LESSON 1").Expect("Three machines").Typed("\x03").
 		TypedAt("kv> ", "QUIT").Ends(0)
+	start("go run . dash").Expect("enter plays it").Typed("\t\r ").Expect("resume").Typed("KILL n1\r").
+		Expect("T1 is in doubt").Typed("\x04").Ends(0)
 	start("go run . dash in-doubt").Expect("n3").Typed(" ").Expect("coordinator").Typed("q").Ends(0)
 }
