@@ -23,5 +23,5 @@ func TestReadmeOnTerminal(t *testing.T) {
 		TypedAt("kv> ", "QUIT").Ends(0)
 	start("go run . dash").Expect("enter plays it").Typed("\t\r ").Expect("resume").Typed("KILL n1\r").
 		Expect("T1 is in doubt").Typed("\x04").Ends(0)
-	start("go run . dash in-doubt").Expect("n3").Typed(" ").Expect("coordinator").Typed("q").Ends(0)
+	start("go run . dash in-doubt").Expect("step 0 of").Typed(" ").Expect("coordinator").Typed("q").Ends(0)
 }
