@@ -9,6 +9,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/protocol/timestamp"
 	"conclave/internal/sql/advisory"
+	"conclave/internal/sql/tablelock"
 	"conclave/internal/text/phrase"
 )
 
@@ -173,6 +174,9 @@ func (e *explanation) explainHolderOpen(wait *engine.WaitView) bool {
 		e.addf("%s is running %s of %s, which waits %s.", name, c.On.Text, c.Name, Wait(c.On.For))
 	case c.Txn == txn:
 		e.addf("%s is open and idle: COMMIT or ROLLBACK in %s ends it.", name, c.Name)
+	case c.Name != "" && tablelock.TableOfWaitKey(wait.Key) != "":
+		e.addf("That key stands for the table %s, which %s has locked or has asked for first: "+
+			"COMMIT or ROLLBACK in %[2]s releases it.", tablelock.TableOfWaitKey(wait.Key), c.Name)
 	case c.Name != "" && advisory.IsKey(wait.Key):
 		e.addf("That is an advisory lock: %s keeps it until it calls pg_advisory_unlock, or disconnects.",
 			c.Name)

@@ -46,7 +46,7 @@ func (s *Sessions) DescribeSQL(session string, p *sqlexec.Prepared) *Error {
 	c, _ := s.clients.resolve(session)
 	job := sql.Job{Statement: p.Statement, Call: &sqlexec.Call{Prepared: p}, Catalog: s.catalog}
 	c.openConn(s).Attach(&job)
-	if err := sqlexec.Describe(job); err != nil {
+	if err := sqlexec.Describe(job, nil); err != nil {
 		return errs.From(err)
 	}
 	return nil

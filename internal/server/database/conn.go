@@ -70,6 +70,7 @@ type Conn struct {
 	isActive   bool              // it has not ended
 
 	ticket    *engine.Ticket // the operation that it is blocked on, or nil
+	waitKey   string         // set while that is a wait for a table lock
 	isVictim  bool           // its wait must end, to break a deadlock
 	isWaiting bool           // the goroutine waits for done
 	done      chan struct{}  // receives one value when isWaiting is cleared

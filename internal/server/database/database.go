@@ -12,6 +12,7 @@
 //	conn.go       one connection, and what the system catalog reads of it
 //	statement.go  running a SQL statement on the engine; txn.go has its transaction
 //	wait.go       blocking, cancelling, and sharing the mutex
+//	tablelocks.go waiting for the table locks of other connections
 //	command.go    conclave's own statements; console.go has the interfaces to their language
 //	inject.go     how a fault is injected
 //	report.go     the anomalies that CHECK and --check report
@@ -29,6 +30,7 @@ import (
 	"conclave/internal/sql/exec"
 	"conclave/internal/sql/memory"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/tablelock"
 )
 
 // HistoryLimit is the number of transactions that CHECK and the statement log cover.
@@ -70,6 +72,7 @@ type DB struct {
 	conns        []*Conn // by ID
 	lastID       uint32  // the latest Conn.ID
 	blocked      int     // connections whose statement is waiting
+	tableLocks   tablelock.Manager
 	sequences    reservations
 	commands     int // statements of the language that are in progress
 	hasDashboard bool
@@ -209,6 +212,7 @@ func (db *DB) reset() *sqlerr.Error {
 		db.forgetPrepared(gid)
 	}
 	db.faults.Reset()
+	db.tableLocks.Reset()
 	for _, c := range db.conns {
 		c.reattach()
 	}

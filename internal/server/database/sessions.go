@@ -2,7 +2,6 @@ package database
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"conclave/engine"
@@ -69,27 +68,9 @@ func (c *Conn) awaitDisconnects(key string, isForced bool) *sqlerr.Error {
 	}
 }
 
-// lockForReaders precedes a request for an exclusive lock. A plain read takes no table lock, so if the
-// request must wait for the connections that have read a table, they get their shared locks now.
-func (c *Conn) lockForReaders(r *exec.Run, key string) {
-	if !strings.HasSuffix(key, "#") {
-		return
-	}
-	c.SQL.Advisory.Unshare(key)
-	for _, o := range c.db.conns {
-		if o == c || o.txn == nil || o.discarded || o.SQL.Advisory.Has(key) ||
-			!exec.ExecutorOf(r).ExcludesReader(key, &o.SQL.Txn) {
-			continue
-		}
-		// If no node can begin the holder, the request itself fails.
-		if ticket, err := o.SQL.Advisory.Share(key, c.db.cluster(), c.txn.Node()); err == nil {
-			c.settle(ticket)
-		}
-	}
-}
-
-// breakSessionDeadlock interrupts the statement that has closed a cycle through an advisory lock of
-// session scope, if there is one.
+// breakSessionDeadlock interrupts the statement that has closed a cycle through a table lock or an
+// advisory lock of session scope, if there is one. As in PostgreSQL, it first reorders the queue of the
+// table locks, which may be enough.
 func (db *DB) breakSessionDeadlock() {
 	blocked := slices.DeleteFunc(slices.Clone(db.conns), func(c *Conn) bool {
 		return !c.isWaiting || c.ticket == nil
@@ -102,6 +83,13 @@ func (db *DB) breakSessionDeadlock() {
 	for i, c := range blocked {
 		waiters[i] = advisory.Waiter{Locks: &c.SQL.Advisory, Txn: c.SQL.Txn.ID}
 		waiters[i].Wait, _ = c.ticket.Waits()
+	}
+	for i, c := range blocked {
+		if c.waitKey != "" && advisory.IsDeadlocked(waiters, i) {
+			db.tableLocks.Overtake(&c.SQL.TableLocks)
+			db.releaseWaitKeys()
+			defer db.cluster().Settle(nil)
+		}
 	}
 	if i := advisory.FindVictim(waiters); i >= 0 {
 		blocked[i].isVictim = true

@@ -26,13 +26,35 @@ func (c *Conn) initJob(job *exec.Job, call *exec.Call) {
 	job.Simulated = c.db.cluster()
 }
 
-// Describe implements conn.Backend.
-func (c *Conn) Describe(p *exec.Prepared) *sqlerr.Error {
+// Describe implements conn.Backend. It locks the statement's tables, but begins no transaction in the
+// engine.
+func (c *Conn) Describe(p *exec.Prepared) (err *sqlerr.Error) {
 	c.db.lock()
-	defer c.db.unlock()
-	var job exec.Job
+	defer c.unlockAndDelay()
+	c.setQuery(p.Statement.Text)
+	job := exec.Job{Poller: c}
 	c.initJob(&job, &exec.Call{Prepared: p})
-	return c.clientError(exec.Describe(job))
+	var read func(engine.Op) string
+	if c.txn != nil && !c.discarded && c.SQL.HasFixedSnapshot() {
+		read = func(op engine.Op) string {
+			result, failure := c.control(op)
+			if failure != nil {
+				err = failure
+				return ""
+			}
+			return result.Value
+		}
+	}
+	failure := c.clientError(exec.Describe(job, read))
+	return cmp.Or(err, failure)
+}
+
+// setQuery records the statement that the connection starts to work on.
+func (c *Conn) setQuery(text string) {
+	c.query, c.activeAt, c.isActive = text, c.db.clock.lockedAt, true
+	if len(text) > maxQueryText {
+		c.query = strings.Clone(fault.Abbreviate(text, maxQueryText))
+	}
 }
 
 // Run implements conn.Backend.
@@ -44,10 +66,7 @@ func (c *Conn) Run(call *exec.Call, text string) (*exec.Answer, *sqlerr.Error) {
 	}
 	c.db.lock()
 	defer c.unlockAndDelay()
-	c.query, c.activeAt, c.isActive = text, c.db.clock.lockedAt, true
-	if len(text) > maxQueryText {
-		c.query = strings.Clone(fault.Abbreviate(text, maxQueryText))
-	}
+	c.setQuery(text)
 	if call.Prepared.Statement.Definition != nil { // before its snapshot
 		c.db.sequences.giveBackAll()
 	}
@@ -110,9 +129,6 @@ func (c *Conn) runJob(r *exec.Run) error {
 		c.measureOp(op)
 		if c.db.accesses != nil {
 			c.recordAccess(next, r.InSideTxn())
-		}
-		if op.Kind == engine.OpLock && op.Lock == engine.Exclusive {
-			c.lockForReaders(r, op.Key)
 		}
 		holder, inSideTxn, err := router.Route(r, op, c.txn)
 		if err != nil {

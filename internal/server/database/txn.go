@@ -60,6 +60,9 @@ func (c *Conn) Savepoint(kind engine.OpKind, name string) *sqlerr.Error {
 	if err := c.ensureTxn(); err != nil {
 		return err
 	}
+	if kind == engine.OpRollbackTo {
+		c.releaseTableLocks(c.SQL.TableLocksBefore(name))
+	}
 	op := engine.Op{Kind: kind, Key: name, NoLock: true} // ROLLBACK TO releases locks
 	if _, err := c.control(op); err != nil {
 		return err
@@ -95,6 +98,7 @@ func (c *Conn) withClientError(
 // Commit implements conn.Backend.
 func (c *Conn) Commit() *sqlerr.Error {
 	if c.txn == nil {
+		c.Rollback()
 		return nil
 	}
 	c.db.lock()
@@ -150,7 +154,7 @@ func outcomeOf(err *sqlerr.Error) fault.Outcome {
 
 // Rollback implements conn.Backend.
 func (c *Conn) Rollback() {
-	if c.txn == nil {
+	if c.txn == nil && len(c.SQL.TableLocks.Held) == 0 {
 		return
 	}
 	c.db.lock()
@@ -160,6 +164,7 @@ func (c *Conn) Rollback() {
 
 func (c *Conn) rollback() {
 	if c.txn == nil {
+		c.releaseTableLocks(0) // those of Describe
 		return
 	}
 	if c.checkUsable() == nil {
@@ -182,6 +187,7 @@ func (c *Conn) finish(o fault.Outcome) {
 	if o == fault.Aborted && !c.discarded {
 		c.SQL.RecordAbort(c.SQL.Txn.ID, c.SQL.Txn.Options)
 	}
+	c.releaseTableLocks(0)
 	c.SQL.Advisory.EndTxn()
 	c.SQL.Memory.Free(&c.txnCharge)
 	c.txn, c.log, c.discarded = nil, nil, false

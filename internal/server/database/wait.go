@@ -119,6 +119,9 @@ func (c *Conn) wake() {
 func (c *Conn) block(mayInterrupt bool) (reason *sqlerr.Error) {
 	c.isWaiting = true
 	c.db.blocked++
+	if c.db.tableLocks.HasWaiters() { // other cycles are left to the next tick
+		c.db.breakSessionDeadlock()
+	}
 	c.db.unlock()
 	if mayInterrupt {
 		reason = c.client.Wait(c.done, true)

@@ -22,6 +22,7 @@ const (
 	waits    = "waits"
 	deadlock = "error 40P01"
 	conflict = "error 40001"
+	canceled = "57014"
 )
 
 const (
@@ -230,18 +231,7 @@ func (in *interleaving) checkConstraints(t *testing.T, s *sessions) {
 
 // reset ends the transactions of the previous interleaving, and creates new tables.
 func (s *sessions) reset(setup []string) {
-	if i := slices.Index(s.status, waits); i >= 0 && s.status[1-i] == waits {
-		query(s.monitor, fmt.Sprintf("SELECT pg_cancel_backend(%d)", s.conns[i].PID()))
-	} else if i >= 0 {
-		query(s.conns[1-i], "ROLLBACK")
-	}
-	for i, c := range s.conns {
-		if s.status[i] == waits {
-			<-s.results[i]
-		}
-		query(c, "ROLLBACK")
-	}
-	clear(s.status)
+	s.rollBackAll()
 	mustRun(s.t, s.monitor, "DROP TABLE IF EXISTS c, p")
 	mustRun(s.t, s.monitor, strings.Join(setup, "; "))
 }

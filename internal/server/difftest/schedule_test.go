@@ -19,6 +19,7 @@ import (
 //	a: BEGIN; UPDATE t SET v = 1     runs until it ends or waits
 //	b! SELECT ...                    runs until it ends
 //
+// A statement with $1 is sent as an unnamed statement of the extended protocol, with the value 1.
 // The lines before the first name set up each schedule. NAME.answers has, for each line, the results
 // that it has brought on PostgreSQL, also those of statements that were waiting.
 
@@ -62,12 +63,7 @@ func (sc schedule) run(s *sessions, empty string, want []string) []string {
 		if s.run(i, step[2:])[i] == waits && step[1] == '!' {
 			s.status[i] = <-s.results[i]
 		}
-		line := fmt.Sprintf("%c: %s", step[0], s.status[i])
-		for k := range before {
-			if before[k] == waits && s.status[k] != waits {
-				line += fmt.Sprintf(", %c: %s", 'a'+k, s.status[k])
-			}
-		}
+		line := s.describeStep(i, before)
 		lines = append(lines, line)
 		if n := len(lines) - 1; want != nil && line != want[n] {
 			s.t.Errorf("%s, step %d: %s\n got %s\nwant %s", sc.name, n, step, line, want[n])

@@ -82,27 +82,18 @@ type answer struct {
 	tag     pgconn.CommandTag
 }
 
+// query runs statements. One with $1 gets the value 1 through the extended protocol.
 func query(c *pgconn.PgConn, text string) (a answer) {
-	results := c.Exec(context.Background(), text)
-	for results.NextResult() {
-		r := results.ResultReader()
-		a = answer{}
-		for _, f := range r.FieldDescriptions() {
-			a.columns = append(a.columns, fmt.Sprintf("%s:%d", f.Name, f.DataTypeOID))
+	var err error
+	if strings.Contains(text, " $1") && !strings.Contains(text, "PREPARE") {
+		a, err = readAnswer(c.ExecParams(context.Background(), text, [][]byte{[]byte("1")}, nil, nil, nil))
+	} else {
+		results := c.Exec(context.Background(), text)
+		for results.NextResult() {
+			a, _ = readAnswer(results.ResultReader()) // results.Close returns the error too
 		}
-		for r.NextRow() {
-			cells := make([]string, len(r.Values()))
-			for i, cell := range r.Values() {
-				cells[i] = string(cell)
-				if cell == nil {
-					cells[i] = "NULL"
-				}
-			}
-			a.rows = append(a.rows, strings.Join(cells, "|"))
-		}
-		a.tag, _ = r.Close() // results.Close returns the error too
+		err = results.Close()
 	}
-	err := results.Close()
 	if pgErr := (*pgconn.PgError)(nil); errors.As(err, &pgErr) {
 		return answer{state: pgErr.Code}
 	} else if err != nil {
@@ -114,6 +105,24 @@ func query(c *pgconn.PgConn, text string) (a answer) {
 		slices.Sort(a.rows)
 	}
 	return a
+}
+
+func readAnswer(r *pgconn.ResultReader) (a answer, err error) {
+	for _, f := range r.FieldDescriptions() {
+		a.columns = append(a.columns, fmt.Sprintf("%s:%d", f.Name, f.DataTypeOID))
+	}
+	for r.NextRow() {
+		cells := make([]string, len(r.Values()))
+		for i, cell := range r.Values() {
+			cells[i] = string(cell)
+			if cell == nil {
+				cells[i] = "NULL"
+			}
+		}
+		a.rows = append(a.rows, strings.Join(cells, "|"))
+	}
+	a.tag, err = r.Close()
+	return a, err
 }
 
 func mustRun(t *testing.T, c *pgconn.PgConn, text string) {

@@ -4,6 +4,7 @@ package difftest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -66,4 +67,49 @@ func (s *sessions) run(i int, text string) []string {
 			return s.status
 		}
 	}
+}
+
+// describeStep returns the status of the session that has run last, and of those whose wait has ended.
+func (s *sessions) describeStep(i int, before []string) string {
+	line := fmt.Sprintf("%c: %s", 'a'+i, s.status[i])
+	for k := range before {
+		if before[k] == waits && s.status[k] != waits {
+			line += fmt.Sprintf(", %c: %s", 'a'+k, s.status[k])
+		}
+	}
+	return line
+}
+
+// hasCycle reports whether some sessions wait for each other.
+func (s *sessions) hasCycle() bool {
+	blockers := map[string][]string{}
+	for i, c := range s.conns {
+		if pid := fmt.Sprint(c.PID()); s.status[i] == waits {
+			blockers[pid] = query(s.monitor, "SELECT unnest(pg_blocking_pids("+pid+"))").rows
+		}
+	}
+	for range s.conns { // drop those that wait for none of the others
+		for pid, list := range blockers {
+			if !slices.ContainsFunc(list, func(other string) bool { return blockers[other] != nil }) {
+				delete(blockers, pid)
+			}
+		}
+	}
+	return len(blockers) > 0
+}
+
+// rollBackAll cancels the statements that wait, and ends all transactions.
+func (s *sessions) rollBackAll() {
+	for i, c := range s.conns {
+		for s.status[i] == waits {
+			query(s.monitor, fmt.Sprintf("SELECT pg_cancel_backend(%d)", c.PID()))
+			select {
+			case s.status[i] = <-s.results[i]:
+			default:
+			}
+		}
+		for query(c, "ROLLBACK").state == canceled { // PostgreSQL can get the signal late
+		}
+	}
+	clear(s.status)
 }

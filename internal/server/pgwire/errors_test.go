@@ -49,19 +49,14 @@ func TestErrorsInsideAPipeline(t *testing.T) {
 		&wire.CopyData{Data: []byte("7\t0\n")}, &wire.CopyDone{})
 }
 
-// The rows of a COPY must fit the schema that their table has when they arrive.
+// A table keeps its schema while a COPY waits for its rows.
 func TestSchemaChangesDuringCopy(t *testing.T) {
-	for change, want := range map[string]string{
-		"DROP TABLE accounts": "42P01", "ALTER TABLE accounts DROP balance": "42703",
-		"ALTER TABLE accounts ALTER balance TYPE smallint": "22003",
-	} {
-		s := startServer(t, Config{})
-		c := s.connect()
-		c.wantReplies("G[0 0]", "COPY accounts FROM STDIN")
-		s.connect().script(change + " => ~TABLE")
-		c.wantReplies("ERROR["+want+"] Z[I]", &wire.CopyData{Data: []byte("7\t99999\n")},
-			&wire.CopyDone{})
-	}
+	s := startServer(t, Config{})
+	c, other := s.connect(), s.connect()
+	c.wantReplies("G[0 0]", "COPY accounts FROM STDIN")
+	result := other.start(s.connect(), "ALTER TABLE accounts ALTER balance TYPE smallint")
+	c.wantReplies("C[COPY 1] Z[I]", &wire.CopyData{Data: []byte("7\t99999\n")}, &wire.CopyDone{})
+	expect(t, result, "22003")
 }
 
 func TestTemplateIsIndependentOfItsCopy(t *testing.T) {

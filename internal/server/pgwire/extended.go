@@ -41,6 +41,7 @@ func (c *connection) handleParse(m *pgproto3.Parse) *sqlerr.Error {
 		t, _ := types.FromOID(oid) // a type that conclave lacks is inferred like an undeclared one
 		st.Params = append(st.Params, t)
 	}
+	c.startStatement() // it can wait for a table lock
 	if err := c.sql.Prepare(m.Name, st); err != nil {
 		return err
 	}

@@ -69,8 +69,8 @@ func TestRestartedWriteHasItsOwnLockTimeout(t *testing.T) {
 	})
 }
 
-// The table's lock is lost in a crash while the row's request waits, and DDL uses the gap.
-func TestWriteSeesDDLAfterLostTableLock(t *testing.T) {
+// The engine loses the table's lock in a crash while the row's request waits. DDL still waits for the writer.
+func TestDDLWaitsAfterLostTableLock(t *testing.T) {
 	withFakeClock(t, func(t *testing.T, s *fakeClockServer) {
 		a, b, c := s.connect(), s.connect(), s.connect()
 		a.script(counters + "\nBEGIN; UPDATE t SET n = 1 WHERE id = 1 => UPDATE 1")
@@ -79,8 +79,34 @@ func TestWriteSeesDDLAfterLostTableLock(t *testing.T) {
 			CONCLAVE KILL n2 => ~
 			CONCLAVE DROP n1 n2 => ~
 			CONCLAVE RECOVER n2 => ~
-			CONCLAVE LOCKS => SELECT 0
-			ALTER TABLE t ADD CHECK (n >= 0) => ALTER TABLE`)
-		expect(t, result, "23514")
+			CONCLAVE LOCKS => SELECT 0`)
+		altered := c.start(a, "ALTER TABLE t ADD CHECK (n >= 0)")
+		a.script("ROLLBACK => ROLLBACK")
+		expect(t, result, "UPDATE 1")
+		expect(t, altered, "23514")
+	})
+}
+
+func TestWhyNamesTheTableOfAWait(t *testing.T) {
+	withFakeClock(t, func(t *testing.T, s *fakeClockServer) {
+		a, b := s.connect(), s.connect()
+		a.script(counters + "\nSET application_name = ann => SET\nBEGIN; SELECT count(*) FROM t => 2")
+		b.script("SET application_name = bob => SET")
+		result := b.start(a, "TRUNCATE t")
+		a.script("WHY bob => ~stands for the table t\nCOMMIT => COMMIT")
+		expect(t, result, "TRUNCATE TABLE")
+	})
+}
+
+// RESET discards a transaction with its table locks, although its client has not noticed yet.
+func TestResetReleasesTableLocks(t *testing.T) {
+	withFakeClock(t, func(t *testing.T, s *fakeClockServer) {
+		a, b, c := s.connect(), s.connect(), s.connect()
+		a.script(counters + "\nBEGIN; LOCK t => LOCK TABLE")
+		result := b.start(c, "SELECT * FROM t")
+		c.script("CONCLAVE RESET => ok" + counters)
+		expect(t, result, "40001")
+		a.script("ROLLBACK; BEGIN; LOCK t => LOCK TABLE")
+		b.script("BEGIN; LOCK t NOWAIT => 55P03")
 	})
 }

@@ -18,15 +18,15 @@ type Waiter struct {
 // scope, or -1. The engine breaks all other cycles.
 func FindVictim(waiters []Waiter) int {
 	for i := len(waiters) - 1; i >= 0; i-- {
-		if isDeadlocked(waiters, i) {
+		if IsDeadlocked(waiters, i) {
 			return i
 		}
 	}
 	return -1
 }
 
-// isDeadlocked searches the wait-for graph for a path from start to itself that involves a holder.
-func isDeadlocked(waiters []Waiter, start int) bool {
+// IsDeadlocked searches the wait-for graph for a path from start to itself that involves a holder.
+func IsDeadlocked(waiters []Waiter, start int) bool {
 	type step struct {
 		waiter    int
 		hasHolder bool

@@ -9,6 +9,7 @@ package catalog
 import (
 	"errors"
 	"maps"
+	"math"
 	"slices"
 
 	"conclave/engine"
@@ -129,6 +130,7 @@ type access struct {
 	since      uint64        // the catalog clock of the snapshot that it read
 	isLocked   bool          // a table lock excludes conflicts
 	tablesRead int32         // of a savepoint: how many there were
+	exclusive  int32         // of a savepoint: how many of Catalog.exclusive the transaction had
 	deferrals  *deferrals    // of a savepoint
 	keys       *[]string     // of rowsReplaced
 }
@@ -189,12 +191,13 @@ func (c *Catalog) Sees(t *Txn, op *engine.Op) {
 	case engine.OpSavepoint:
 		saved := t.deferrals
 		t.accesses = append(t.accesses, access{kind: savepointMark, name: op.Key, deferrals: &saved,
-			tablesRead: int32(len(t.tablesRead))})
+			tablesRead: int32(len(t.tablesRead)), exclusive: c.keepExclusive(t, math.MaxInt32)})
 	case engine.OpRollbackTo:
 		t.ForgetLocks()
 		if i := t.last(savepointMark, op.Key); i >= 0 {
 			t.accesses, t.deferrals = t.accesses[:i+1], *t.accesses[i].deferrals
 			t.tablesRead = t.tablesRead[:t.accesses[i].tablesRead]
+			c.keepExclusive(t, t.accesses[i].exclusive)
 			t.rollBackCounters()
 		}
 	case engine.OpRelease:

@@ -66,6 +66,18 @@ func (c *Catalog) WantsExclusive(t *Txn, table string, blocksReads bool) {
 	c.exclusive = append(c.exclusive, l)
 }
 
+// keepExclusive forgets all but the first n exclusive locks of t, and returns how many remain.
+func (c *Catalog) keepExclusive(t *Txn, n int32) (kept int32) {
+	c.exclusive = slices.DeleteFunc(c.exclusive, func(l exclusiveLock) bool {
+		if l.txn == t.ID && kept < n {
+			kept++
+			return false
+		}
+		return l.txn == t.ID
+	})
+	return kept
+}
+
 // HasExclusiveLocks reports whether an open transaction has called WantsExclusive.
 func (c *Catalog) HasExclusiveLocks() bool {
 	c.dropEndedLocks()

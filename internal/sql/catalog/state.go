@@ -37,7 +37,7 @@ func (c *Catalog) State(t *Txn) string {
 		fmt.Fprintln(&b, r.keys, r.number)
 	}
 	for _, a := range t.accesses {
-		fmt.Fprintln(&b, a.kind, a.name, a.isLocked, a.tablesRead, a.deferrals, a.keys)
+		fmt.Fprintln(&b, a.kind, a.name, a.isLocked, a.tablesRead, a.exclusive, a.deferrals, a.keys)
 		if a.kind != savepointMark {
 			fmt.Fprintln(&b, c.conflicts(a))
 		}

@@ -28,9 +28,10 @@ type block struct {
 
 // savepoint holds what ROLLBACK TO restores besides the writes.
 type savepoint struct {
-	name     string
-	settings values
-	readOnly bool
+	name       string
+	settings   values
+	readOnly   bool
+	tableLocks int // how many were held
 }
 
 var isolationLevels = map[string]engine.Isolation{
@@ -113,10 +114,19 @@ func (c *Conn) takeSnapshot(txn *engine.Txn, job *exec.Job) {
 	}
 }
 
+// HasFixedSnapshot reports whether the transaction has taken the snapshot of all its statements.
+func (c *Conn) HasFixedSnapshot() bool { return c.block.hasSnapshot }
+
 // AddSavepoint records a savepoint that the store has set.
 func (c *Conn) AddSavepoint(name string) {
 	c.block.savepoints = append(c.block.savepoints,
-		savepoint{name, c.settings.values, c.Txn.Options.ReadOnly})
+		savepoint{name, c.settings.values, c.Txn.Options.ReadOnly, len(c.TableLocks.Held)})
+}
+
+// TableLocksBefore returns the number of table locks that were held when a savepoint was set. The
+// savepoint must exist.
+func (c *Conn) TableLocksBefore(name string) int {
+	return min(c.block.savepoints[c.findSavepoint(name)].tableLocks, len(c.TableLocks.Held))
 }
 
 // findSavepoint returns the index of the latest savepoint with a name, or -1.

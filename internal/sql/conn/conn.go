@@ -28,6 +28,7 @@ import (
 	"conclave/internal/sql/pgcatalog"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/tablelock"
 	"conclave/internal/sql/types"
 )
 
@@ -51,8 +52,10 @@ type Conn struct {
 	Txn      catalog.Txn
 	Aborted  AbortedTxn // for BEGIN RETRY
 	Advisory advisory.Locks
-	Notices  []Notice // for the caller to send and clear
-	Memory   memory.Account
+	// TableLocks has the locks of a socket, which its Backend takes and releases.
+	TableLocks tablelock.Owner
+	Notices    []Notice // for the caller to send and clear
+	Memory     memory.Account
 
 	backend        Backend // nil in a script
 	beginStatement func()  // tells the catalog
@@ -89,12 +92,13 @@ type Backend interface {
 	// Run runs a call in the connection's transaction, which it begins if necessary. text is what
 	// the client sent. The answer is valid until the next call.
 	Run(call *exec.Call, text string) (*exec.Answer, *sqlerr.Error)
-	// Describe determines the types of a statement's parameters and result columns.
+	// Describe determines the types of a statement's parameters and result columns. It locks the
+	// statement's tables until the transaction ends, so the types stay valid.
 	Describe(*exec.Prepared) *sqlerr.Error
 	// Savepoint runs OpSavepoint, OpRelease or OpRollbackTo.
 	Savepoint(op engine.OpKind, name string) *sqlerr.Error
 	// Commit, Rollback and PrepareTxn end the transaction in the store, and set Conn.Txn.ID to 0.
-	// The first two do nothing if it has not begun.
+	// If it has not begun, the first two only release the table locks of Describe.
 	Commit() *sqlerr.Error
 	Rollback()
 	PrepareTxn(gid string) *sqlerr.Error

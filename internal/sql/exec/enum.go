@@ -7,6 +7,7 @@ import (
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/tablelock"
 	"conclave/internal/sql/types"
 )
 
@@ -124,6 +125,7 @@ func (l *relabeling) apply(v types.Value) types.Value {
 func (d *definer) dropColumnsOfType(enum *schema.Table) {
 	d.editUsers(usesEnum(enum.Name), func(e *edit) {
 		d.requireCascade(enum, e.after.LocalName())
+		d.lockAmongClients(e.name, tablelock.AccessExclusive)
 		for c := len(e.after.Columns) - 1; c >= 0; c-- {
 			if e.after.Columns[c].UsesEnum(enum.Name) {
 				e.after.DropColumn(c)

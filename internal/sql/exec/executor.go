@@ -130,7 +130,7 @@ func (r *Executor) nextOp(last *engine.Result) (*engine.Op, error) {
 		r.pairs = r.inline.pairs[:0]
 	}
 	if r.next == len(r.ops) {
-		if r.Txn.Own && r.Advisory != nil {
+		if r.isAutocommit() && r.Advisory != nil {
 			r.Advisory.EndTxn()
 		}
 		return nil, r.err
@@ -139,6 +139,7 @@ func (r *Executor) nextOp(last *engine.Result) (*engine.Op, error) {
 		return r.nextOp(nil) // the statement was cancelled
 	}
 	r.next++
+	// Became, a released name, is the summary of the operations that a result shows.
 	r.Became.add(&r.ops[r.next-1])
 	return &r.ops[r.next-1], nil
 }
@@ -177,6 +178,9 @@ func SharesLockTimeout(j *Job) bool {
 // hasStatementSnapshots reports whether each statement of the transaction takes a new snapshot: under
 // READ COMMITTED, and at any level under two-phase locking.
 func (r *Executor) hasStatementSnapshots() bool { return r.Txn.IsReadCommitted() }
+
+// isAutocommit reports whether the statement is the only one of its transaction.
+func (r *Executor) isAutocommit() bool { return r.Txn.Own }
 
 // enqueue queues an operation, and halts the run until it is done.
 func (r *Executor) enqueue(op engine.Op) { r.ops, r.halted = append(r.ops, op), true }
@@ -219,8 +223,7 @@ func (r *Executor) handleResult(op *engine.Op, got *engine.Result) {
 		r.hasSavepoint = !op.NoLock // that of awaitRemoval ends with its batch
 	case r.locksTable:
 		r.Txn.Locked(op.Key, op.Lock)
-		// The schemas may have changed during the wait for the lock.
-		r.since, r.replacements, r.loaded = r.Catalog.Since(r.Txn), r.Catalog.Replacements(), nil
+		r.forgetSchemas()
 		if r.locksAdvisory {
 			r.advisory.granted(r)
 		}
@@ -262,7 +265,7 @@ func (r *Executor) handleError(op *engine.Op, err error, hasYielded bool) {
 func (r *Executor) restart() {
 	const limit = 10
 	switch n := r.restarts + 1; {
-	case r.Txn.Own:
+	case r.isAutocommit():
 		r.step, r.err = nil, view.Errorf(engine.ErrConflict,
 			"a row changed after the statement read it.")
 	case n == limit:
@@ -281,15 +284,16 @@ func (r *Executor) begin() {
 	if r.Advisory != nil && !r.Inspects() {
 		r.fail(r.Advisory.Verify(r.Simulated))
 	}
+	isLockingRead := r.Locks() && r.Reads()
+	needsWrites := (r.Locks() || !r.Reads()) && !(r.IsLockTable() && r.Env.LocksTablesWhenReadOnly())
 	switch {
 	case r.halted:
 	case r.restoreCounters():
-	case r.Locks() && r.Reads() && r.Txn.Own && !r.Env.Postgres:
+	case isLockingRead && r.isAutocommit() && !r.Env.Postgres:
 		r.fail(sqlerr.New(sqlerr.NoActiveTransaction,
 			"FOR UPDATE and FOR SHARE need an open transaction").
 			Advise("BEGIN one first."))
-	case (r.Locks() || !r.Reads()) && (o.ReadOnly || o.AsOf != 0) &&
-		!(r.IsLockTable() && r.Env.LocksTablesWhenReadOnly()):
+	case needsWrites && (o.ReadOnly || o.AsOf != 0):
 		r.fail(sqlerr.New(sqlerr.ReadOnlyTransaction, "T%d is read-only", r.Txn.ID).
 			Advise("End it, and BEGIN a read-write transaction."))
 	case r.File != nil:
@@ -308,24 +312,11 @@ func (r *Executor) begin() {
 // prepare binds and plans the statement, unless its earlier plan is still valid.
 func (r *Executor) prepare() {
 	st := r.Statement
-	// Lock the tables that the statement and the elements of its WITH write.
-	for i := 0; i <= len(st.With); i++ {
-		target := st
-		if i > 0 {
-			target = st.With[i-1].Query
-		}
-		if target.Kind == parse.Select {
-			continue
-		}
-		name := r.names().locate(target.Table)
-		if !r.deferTableLock(name) && !r.lockTable(name, engine.Shared) {
-			return
-		}
+	r.lockAndPlan()
+	if r.parent != nil && !r.halted && !r.locksOneRow(r.plan.Root) {
+		r.halted = true // checkFirstOp starts the run again, and that locks the table first
 	}
-	r.isBinding = true
-	r.plan = r.buildPlan()
-	r.isBinding = false
-	if r.halted = r.halted || r.parent != nil && !r.locksOneRow(r.plan.Root); r.halted {
+	if r.halted {
 		return
 	}
 	if r.Call != nil && r.Call.OnlyPlans {
@@ -351,13 +342,34 @@ func (r *Executor) prepare() {
 	r.root, r.step = r.open(r.plan.Root), (*Executor).pull
 }
 
+// lockAndPlan sets r.plan, unless it halts the run. It locks the tables that the statement and the
+// elements of its WITH write. The binder locks those that they read.
+func (r *Executor) lockAndPlan() {
+	st := r.Statement
+	if st.Kind != parse.Select {
+		r.target = r.names().locate(st.Table)
+		r.lockForWriting(r.target)
+	}
+	for _, element := range st.With {
+		if element.Query.Kind != parse.Select {
+			r.lockForWriting(r.names().locate(element.Query.Table))
+		}
+	}
+	if !r.halted {
+		r.isBinding = true
+		r.plan = r.buildPlan()
+		r.isBinding = false
+	}
+}
+
 // buildPlan returns the statement's plan. The plan cache, or else a prepared statement, keeps it
 // for later runs.
 func (r *Executor) buildPlan() plan.Plan {
 	var p *Prepared
 	var declared []types.Type
 	if r.Call != nil {
-		if p = r.Call.Prepared; p.isCurrent(r) || r.halted {
+		p = r.Call.Prepared
+		if p.isCurrent(r) || r.halted {
 			return p.plan
 		}
 		declared = p.Params
@@ -403,7 +415,8 @@ func (r *Executor) pull() {
 			return
 		}
 	}
-	if err, is := r.err.(*sqlerr.Error); is && r.Call != nil && r.Call.DefersError && IsErrorOfRow(err) {
+	defersErrors := r.Call != nil && r.Call.DefersError
+	if err, isSQL := r.err.(*sqlerr.Error); defersErrors && isSQL && IsErrorOfRow(err) {
 		r.RowError, r.err, r.halted = err, nil, false
 	}
 	if !r.halted {

@@ -224,7 +224,7 @@ func (x *explainer) describeLocking() (text string) {
 	default:
 		text = "None before COMMIT (optimistic). CPUT causes a CONFLICT if the key has changed."
 	}
-	if o.Isolation == engine.Serializable && (x.writesKeys() || !x.Txn.Own) {
+	if o.Isolation == engine.Serializable && (x.writesKeys() || !x.isAutocommit()) {
 		text += " SERIALIZABLE: a COMMIT that writes also validates the read set, including gaps."
 	}
 	return text
@@ -262,7 +262,7 @@ func (x *explainer) describeCommit() (text, rounds string) {
 		text += fmt.Sprintf(" Each log record needs %d of its range's %d replicas.",
 			c.Replicas/2+1, c.Replicas)
 	}
-	if !x.Txn.Own {
+	if !x.isAutocommit() {
 		text += " This happens at COMMIT, " +
 			"together with the ranges of the transaction's other statements."
 	}

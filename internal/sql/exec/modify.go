@@ -376,7 +376,7 @@ func (r *Executor) copyRows() {
 
 func (r *Executor) startCopy() {
 	st := r.Statement
-	if !r.lockTable(r.names().locate(st.Table), engine.Shared) {
+	if !r.lockForWriting(r.names().locate(st.Table)) {
 		return
 	}
 	t, err := r.names().Table(st.Table)

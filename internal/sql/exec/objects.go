@@ -9,6 +9,7 @@ import (
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/tablelock"
 )
 
 // This file has the statements on databases, schemas, enum types and sequences.
@@ -153,6 +154,11 @@ func (d *definer) members(test func(*schema.Table) bool) (list []*schema.Table) 
 
 // dropAll drops the objects that a test selects.
 func (d *definer) dropAll(test func(*schema.Table) bool) {
+	for _, t := range d.allObjects() {
+		if test(t) {
+			d.lockAmongClients(t.Name, tablelock.AccessExclusive)
+		}
+	}
 	for _, t := range d.members(test) {
 		if e := d.editObject(t.Name); e != nil {
 			e.after = nil

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"conclave/engine"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/plan"
@@ -62,23 +63,42 @@ func (r *Executor) setArguments() {
 	}
 }
 
-// Describe sets the types of the parameters and the result of the job's prepared statement. It runs
-// no operation.
-func Describe(j Job) error {
+// Describe sets the types of the parameters and the result of the job's prepared statement. read is nil
+// unless the transaction has a fixed snapshot. It then runs a GET, and returns the value.
+func Describe(j Job, read func(engine.Op) string) error {
 	p := j.Call.Prepared
+	j.Call = &Call{Prepared: p, OnlyPlans: true}
 	r := &Executor{Job: &j, Answer: new(Answer)}
+	r.isCatalogOnly = true
+	if p.Statement.Explain {
+		defer func() { p.Columns = PlanColumns }()
+	}
 	// A schema change, which has a Definition, has no parameters or result. For other statements,
 	// planning stores the types in p.
-	r.isCatalogOnly = true
-	if p.Statement.Definition == nil {
-		if planned := r.buildPlan(); planned.Statement != nil {
-			p.HasEffects = p.Statement.HasLocks || planned.Query.IsVolatile()
-		}
+	if p.Statement.Definition != nil {
+		return nil
 	}
-	if p.Statement.Explain {
-		p.Columns = PlanColumns
+	for r.lockAndPlan(); r.halted && r.err == nil; r.lockAndPlan() { // it has waited for a lock
+		r.halted = false
+	}
+	if r.err == nil && read != nil {
+		r.planAtSnapshot(read)
+	}
+	if r.err == nil {
+		p.HasEffects = p.Statement.HasLocks || r.plan.Query.IsVolatile()
 	}
 	return r.err
+}
+
+// planAtSnapshot plans the statement again, if its tables have changed since the snapshot.
+func (r *Executor) planAtSnapshot(read func(engine.Op) string) {
+	for _, t := range r.plan.Tables {
+		if r.Catalog.Cached(r.Txn, r.Catalog.Since(r.Txn), t.Name) == nil {
+			descriptor := read(engine.Op{Kind: engine.OpGet, Key: t.Name, Filter: irrelevant{}})
+			r.setTable(t.Name, r.Catalog.ParseSchema(t.Name, descriptor))
+		}
+	}
+	r.plan = r.buildPlan()
 }
 
 // PlanColumns is the result of EXPLAIN.

@@ -9,6 +9,7 @@ import (
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/tablelock"
 	"conclave/internal/sql/types"
 )
 
@@ -234,8 +235,10 @@ func (task *referenceTask) lockChildTable(r *Executor) {
 	switch {
 	case !task.removesParent:
 	case task.restricts():
+		r.lockAmongClients(task.child.Name, tablelock.RowShare)
 		r.lockShared(task.child.Name)
 	default:
+		r.lockAmongClients(task.child.Name, tablelock.RowExclusive)
 		r.lockTable(task.child.Name, engine.Shared)
 	}
 }
@@ -250,6 +253,7 @@ func (r *Executor) isTakenOver(t *schema.Table, columns []int, row types.Row) bo
 // reads, and the second checks their results.
 func (task *referenceTask) checkParents(r *Executor) {
 	if task.parent == nil {
+		r.lockAmongClients(task.fk.Parent, tablelock.RowShare)
 		parent, err := r.names().Table(stored(task.fk.Parent))
 		r.fail(err)
 		if r.halted {

@@ -4,6 +4,8 @@ import (
 	"conclave/engine"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
+	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/tablelock"
 	"conclave/internal/sql/types"
 )
 
@@ -98,6 +100,10 @@ func (r *Executor) Yield() { r.hasYielded = true }
 type Peers interface {
 	// IsRemoving reports whether one of them has called catalog.Txn.Removed with a key.
 	IsRemoving(key string) bool
+	// LockTable takes a lock that excludes them, and blocks until it is granted.
+	LockTable(l tablelock.Lock, noWait bool) (hasWaited bool, err *sqlerr.Error)
+	// AwaitLock blocks until a key could be locked, and keeps no lock.
+	AwaitLock(key string, mode engine.LockMode) *sqlerr.Error
 }
 
 // awaitRemoval queues a wait for the transaction that is removing a unique key, if there is one, and a

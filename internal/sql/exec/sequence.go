@@ -143,7 +143,7 @@ func (r *Executor) restartIfMoved(t *schema.Table, c int) {
 // mayChangeSequence fails the statement in a read-only transaction, and reports whether the run
 // continues. An autocommit SELECT is read-only only because it writes no row, so it may.
 func (r *Executor) mayChangeSequence() bool {
-	if o := &r.Txn.Options; !r.Txn.Own && (o.ReadOnly || o.AsOf != 0) {
+	if o := &r.Txn.Options; !r.isAutocommit() && (o.ReadOnly || o.AsOf != 0) {
 		r.fail(sqlerr.New(sqlerr.ReadOnlyTransaction,
 			"T%d is read-only, so it cannot change a sequence", r.Txn.ID).
 			Advise("End it, and BEGIN a read-write transaction."))

@@ -2,13 +2,12 @@ package exec
 
 import (
 	"slices"
-	"strings"
 
 	"conclave/engine"
 	"conclave/internal/sql/advisory"
-	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/tablelock"
 )
 
 // The postgres dialect builds PostgreSQL's table locks from two keys: that of the descriptor, t,
@@ -22,10 +21,10 @@ import (
 //
 // t# is locked first, so a transaction that holds it can still write while DDL waits. A plain read
 // locks t# only if the catalog knows of a request for an exclusive lock, and so waits for that one.
-// In the other order, the server takes t# on behalf of the clients that have read; see ExcludesReader.
 // To lock a key the run halts, and the current step is called again afterwards.
-
-func readLockKey(table string) string { return table + "#" }
+//
+// A client of the server first gets the lock in its exact mode from its Peers. It still locks the keys,
+// because a prepared transaction keeps only those.
 
 // usesTableLocks reports whether statements lock their tables. conclave's dialect detects conflicts
 // at COMMIT instead.
@@ -36,13 +35,15 @@ func (r *Executor) usesTableLocks() bool {
 // IsLockTable reports whether the job is LOCK TABLE.
 func (j *Job) IsLockTable() bool { return j.Statement != nil && j.Statement.Kind == parse.LockTable }
 
+func (r *Executor) isNoWait() bool { return r.IsLockTable() && r.Statement.NoWait }
+
 // lockKey queues the request for a table lock, unless the transaction has it.
 func (r *Executor) lockKey(key string, mode engine.LockMode) {
 	if r.halted || r.Inspects() || r.Txn.LockOf(key) >= mode ||
 		mode == engine.Shared && r.Advisory.Has(key) {
 		return
 	}
-	noWait := r.IsLockTable() && r.Statement.NoWait
+	noWait := r.isNoWait()
 	if r.Txn.Options.ReadOnly { // the engine gives it no locks, so a holder takes them
 		r.advisory.lock(r, advisory.Request{Key: key, Mode: mode, ForTxn: true, NoWait: noWait})
 		r.locksTable = r.halted
@@ -56,45 +57,77 @@ func (r *Executor) lockKey(key string, mode engine.LockMode) {
 	r.locksTable = true
 }
 
-// lockTable locks the key of a descriptor. It returns false if the run is halted.
-func (r *Executor) lockTable(name string, mode engine.LockMode) bool {
-	if !r.usesTableLocks() {
+// lockAmongClients takes a client's table lock, and halts the run if it has had to wait. It reports
+// whether the keys must be locked next. As in PostgreSQL, a table that is not committed has no locks.
+func (r *Executor) lockAmongClients(name string, mode tablelock.Mode) (locksKeys bool) {
+	peers, isClient := r.Poller.(Peers)
+	if !isClient || r.halted {
 		return !r.halted
 	}
-	// A new writer queues behind DDL that is still waiting for readers. An old one would deadlock.
-	if isWanted, _ := r.Catalog.OtherExclusive(r.Txn, name); isWanted && mode == engine.Shared &&
-		r.Env.QueuesBehindDDL() && !r.Txn.HasForgottenLocks() {
-		r.lockShared(name)
+	if r.Catalog.Look(r.Txn, name) == nil {
+		return !r.hasStatementSnapshots() // a fixed snapshot may still have the table
 	}
-	r.lockKey(name, mode)
+	hasWaited, err := peers.LockTable(tablelock.Lock{Table: name, Mode: mode}, r.isNoWait())
+	if err == nil && r.Inspects() && r.wouldWaitForKeys(name) { // it runs no operation of its own
+		err = peers.AwaitLock(tablelock.ReadKey(name), engine.Shared)
+	}
+	r.fail(err)
+	if hasWaited {
+		r.forgetSchemas()
+		r.halted = true
+	}
 	return !r.halted
 }
 
-// ExcludesReader reports whether the exclusive lock on a key, for which the run asks, must wait for
-// another transaction that has read a table without a lock.
-func (r *Executor) ExcludesReader(key string, reader *catalog.Txn) bool {
-	table, isReadLock := strings.CutSuffix(key, "#")
-	if !r.locksTable || !isReadLock || !reader.HasRead(table) || reader.LockOf(key) != 0 {
-		return false
+// wouldWaitForKeys reports whether the first use of a table has to wait for the DDL of a prepared
+// transaction.
+func (r *Executor) wouldWaitForKeys(name string) bool {
+	_, blocksReads := r.Catalog.OtherExclusive(r.Txn, name)
+	mayHoldKey := r.Txn.HasForgottenLocks() || r.Txn.LockOf(name) != 0 || r.Txn.LockOf(tablelock.ReadKey(name)) != 0
+	return blocksReads && !mayHoldKey && !r.Txn.HasRead(name)
+}
+
+// forgetSchemas follows a wait for a table lock, during which the schemas may have changed.
+func (r *Executor) forgetSchemas() {
+	r.since, r.replacements, r.loaded = r.Catalog.Since(r.Txn), r.Catalog.Replacements(), nil
+}
+
+// lockForWriting locks a table whose rows the statement writes. It returns false if the run is halted.
+func (r *Executor) lockForWriting(name string) bool {
+	if r.lockAmongClients(name, tablelock.RowExclusive) && !r.deferTableLock(name) {
+		r.lockTable(name, engine.Shared)
 	}
-	_, blocksReads := r.Catalog.OtherExclusive(reader, table)
-	return blocksReads
+	return !r.halted
+}
+
+// lockTable locks the key of a descriptor. It returns false if the run is halted.
+func (r *Executor) lockTable(name string, mode engine.LockMode) bool {
+	if r.usesTableLocks() {
+		r.lockKey(name, mode)
+	}
+	return !r.halted
 }
 
 // lockShared keeps a table from being rewritten. A transaction that writes the table must not ask
 // for more, because DDL may hold the read lock while it waits for that transaction.
 func (r *Executor) lockShared(name string) {
 	if r.usesTableLocks() && r.Txn.LockOf(name) == 0 {
-		r.lockKey(readLockKey(name), engine.Shared)
+		r.lockKey(tablelock.ReadKey(name), engine.Shared)
 	}
 }
 
 // lockForReading locks a table that the statement reads, if necessary. In PostgreSQL DDL would wait
 // for a transaction that has read the table before, so that one does not wait for DDL.
 func (r *Executor) lockForReading(name string) {
-	switch o := &r.Txn.Options; {
-	case !r.usesTableLocks() || r.halted || o.ReadOnly && !r.Env.LocksTablesWhenReadOnly() ||
-		o.AsOf != 0 || r.Txn.LockOf(name) != 0 || name == r.Parent():
+	mode := tablelock.AccessShare
+	if r.File == nil && r.Statement != nil && r.Statement.HasLocks {
+		mode = tablelock.RowShare
+	}
+	o := &r.Txn.Options
+	takesNoLocks := o.AsOf != 0 || o.ReadOnly && !r.Env.LocksTablesWhenReadOnly()
+	switch {
+	case name == r.target || !r.lockAmongClients(name, mode):
+	case !r.usesTableLocks() || takesNoLocks || r.Txn.LockOf(name) != 0:
 	case r.Locks():
 		r.lockShared(name)
 	case !r.Txn.HasRead(name):
@@ -108,26 +141,51 @@ func (r *Executor) lockForReading(name string) {
 
 // lockExclusive excludes writers and locking reads, and with blocksReads also plain reads.
 func (r *Executor) lockExclusive(name string, blocksReads bool) {
-	if !r.usesTableLocks() || r.halted {
+	mode := tablelock.Exclusive
+	if blocksReads {
+		mode = tablelock.AccessExclusive
+	}
+	if !r.usesTableLocks() || !r.lockAmongClients(name, mode) {
 		return
 	}
 	r.Catalog.WantsExclusive(r.Txn, name, blocksReads)
 	// Another request for both keys is waiting for this transaction, and may have the first.
 	if isWanted, _ := r.Catalog.OtherExclusive(r.Txn, name); !isWanted || r.Txn.LockOf(name) == 0 {
-		r.lockKey(readLockKey(name), engine.Exclusive)
+		r.lockKey(tablelock.ReadKey(name), engine.Exclusive)
 	}
 	r.lockKey(name, engine.Exclusive)
 }
 
 // lockForEdit locks a table whose schema or rows the statement changes.
 func (d *definer) lockForEdit(name string) {
-	if st := d.Statement; st == nil || st.Kind == parse.CreateTable || st.Kind == parse.CreateIndex ||
-		st.Kind == parse.AlterTable && st.Actions != nil && !slices.ContainsFunc(st.Actions,
-			excludesReads) {
-		d.lockTable(name, engine.Exclusive)
-	} else {
+	switch mode := d.editMode(); {
+	case mode == tablelock.AccessExclusive:
 		d.lockExclusive(name, true)
+	case d.lockAmongClients(name, mode):
+		d.lockTable(name, engine.Exclusive)
 	}
+}
+
+// editMode returns the mode in which the statement locks the next table that it edits.
+func (d *definer) editMode() tablelock.Mode {
+	st, needsAll := d.Statement, excludesReads
+	if len(d.edits) > 0 { // the table is the other side of a foreign key
+		needsAll = dropsForeignKeys
+	}
+	switch {
+	case st == nil || st.Kind == parse.CreateTable:
+		return tablelock.ShareRowExclusive
+	case st.Kind == parse.CreateIndex:
+		return tablelock.Share
+	case st.Kind == parse.AlterTable && st.Actions != nil && !slices.ContainsFunc(st.Actions, needsAll):
+		return tablelock.ShareRowExclusive
+	}
+	return tablelock.AccessExclusive
+}
+
+// dropsForeignKeys reports whether an action of ALTER TABLE can drop or rebuild a foreign key.
+func dropsForeignKeys(a parse.Action) bool {
+	return a.Kind == parse.ActionDropColumn || a.Kind == parse.ActionDropConstraint || a.Kind == parse.ActionSetType
 }
 
 // excludesReads reports whether an action of ALTER TABLE needs the mode ACCESS EXCLUSIVE.
@@ -137,20 +195,24 @@ func excludesReads(a parse.Action) bool {
 		a.Kind != parse.ActionEnableTriggers
 }
 
-// lockTables runs LOCK TABLE. Txn.Own means autocommit.
+// lockTables runs LOCK TABLE.
 func (d *definer) lockTables() {
 	st := d.Statement
-	if d.Txn.Own {
+	if d.isAutocommit() {
 		d.fail(sqlerr.New(sqlerr.NoActiveTransaction, "LOCK TABLE needs an open transaction").
 			Advise("BEGIN one first."))
 	}
+	_, isClient := d.Poller.(Peers)
 	for _, typed := range st.Names {
 		name := d.names().located(typed)
-		switch mode := st.LockMode; {
-		case d.usesTableLocks() && (mode == "ACCESS SHARE" || mode == "ROW SHARE"):
+		switch mode := tablelock.Modes[st.LockMode]; {
+		case !d.lockAmongClients(name.Is, mode):
+		case isClient && mode == tablelock.AccessShare: // a lock on t# would exclude the mode EXCLUSIVE
+			d.lockForReading(name.Is)
+		case d.usesTableLocks() && mode <= tablelock.RowShare:
 			d.lockShared(name.Is)
-		case d.usesTableLocks() && (mode == "EXCLUSIVE" || mode == "ACCESS EXCLUSIVE"):
-			d.lockExclusive(name.Is, mode != "EXCLUSIVE")
+		case d.usesTableLocks() && mode >= tablelock.Exclusive:
+			d.lockExclusive(name.Is, mode == tablelock.AccessExclusive)
 		case st.Share:
 			d.lockKey(name.Is, engine.Shared)
 		default:

@@ -19,9 +19,10 @@ import (
 type tableState struct {
 	// by name, as read or written; nil if there is no such table
 	loaded        map[string]*schema.Table
-	isKeyTaken    bool // the key Job.Name exists, as a table or other data
-	isCatalogOnly bool // it must not run operations, and uses only the catalog
-	isBinding     bool // it is looking up the tables that it reads
+	isKeyTaken    bool   // the key Job.Name exists, as a table or other data
+	isCatalogOnly bool   // it must not run operations, and uses only the catalog
+	isBinding     bool   // it is looking up the tables that it reads
+	target        string // the table that it writes, and has locked for that
 
 	listed   []*schema.Table // the tables found so far on a shared store
 	listing  bool

@@ -410,7 +410,7 @@ func (r *Executor) apply() {
 		// anyway.
 		canFail := r.Txn.Options.Pessimistic || r.hasStatementSnapshots() || r.Catalog.Shared
 		if canFail = canFail && len(r.writes) > 1 || r.changes != nil; canFail && !r.hasSavepoint &&
-			!r.Txn.Own && !r.Env.Postgres {
+			!r.isAutocommit() && !r.Env.Postgres {
 			r.enqueue(engine.Op{Kind: engine.OpSavepoint, Key: savepoint})
 		}
 		r.guardRemovedKeys()

@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/internal/sql/advisory"
+	"conclave/internal/sql/tablelock"
 	"conclave/internal/sql/types"
 )
 
@@ -82,7 +83,11 @@ func (c *Catalog) lockRows(add func(...any)) {
 			lockType, table = "tuple", l.Key[:i]
 		}
 		mode := lockModes[lockType][0]
-		if l.Key == table+"#" { // the lock of a locking read
+		isWait := tablelock.TableOfWaitKey(l.Key) != ""
+		if isWait && l.IsGranted {
+			continue
+		}
+		if isWait || l.Key == tablelock.ReadKey(table) {
 			lockType, mode = "relation", "RowShareLock"
 		}
 		if l.Mode == view.LockExclusive || l.Mode == view.LockIntent {

@@ -1,0 +1,222 @@
+//go:build unix
+
+package difftest
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// This file runs random schedules of two or three sessions, with savepoints, DDL and table locks, on
+// conclave and on PostgreSQL. After each statement all sessions must have the same status: the same rows,
+// the same error, or a wait. No difference is accepted.
+//
+// The schedules avoid the differences that docs/reference/sql.md lists: they use READ COMMITTED, and only
+// session a takes the mode SHARE. They also avoid races between statements that stop waiting together: a
+// session writes only in a transaction block, and at most one waits for the row that all of them share.
+
+const (
+	recordedLockSchedules = 50
+	lockSchedulesFile     = "locks.answers"
+	lockScheduleSteps     = 30
+	sharedRow             = "k = 9"
+)
+
+var lockSetup = []string{
+	"CREATE TABLE t (k int PRIMARY KEY, v int)", "CREATE TABLE p (k int PRIMARY KEY, v int)",
+	"CREATE TABLE c (k int PRIMARY KEY, v int, ref int DEFAULT 9 REFERENCES p)",
+	"INSERT INTO t VALUES (1, 0), (2, 0), (3, 0), (9, 0)", "INSERT INTO p TABLE t", "INSERT INTO c TABLE t",
+}
+
+// In these forms @ stands for a table, and # for the number of the session's own row. A statement with $1
+// is sent as an unnamed statement of the extended protocol.
+var (
+	readForms = []string{
+		"SELECT * FROM @", "SELECT * FROM @ WHERE k >= $1", "SELECT w FROM @ WHERE k = $1",
+		"SELECT count(*) FROM t, p",
+	}
+	writeForms = []string{
+		"UPDATE t SET v = v + 1 WHERE k = #", "UPDATE p SET v = v + $1 WHERE k = # RETURNING *",
+		"INSERT INTO @ VALUES (1#, $1) RETURNING *", "DELETE FROM @ WHERE k = #",
+		"SELECT * FROM @ WHERE k = # FOR UPDATE", "UPDATE t SET v = v + 1 WHERE " + sharedRow,
+	}
+	ddlForms = []string{
+		"ALTER TABLE @ ADD w int DEFAULT #", "ALTER TABLE @ ADD IF NOT EXISTS w int", "ALTER TABLE @ DROP w",
+		"ALTER TABLE t ALTER v TYPE bigint", "ALTER TABLE @ DISABLE TRIGGER ALL, ENABLE TRIGGER ALL",
+		"ALTER TABLE t ADD CHECK (v < 3)", "TRUNCATE t", "TRUNCATE c",
+	}
+	rareForms = []string{
+		"DROP TABLE t", "DROP TABLE IF EXISTS c", "ALTER TABLE t RENAME TO old", "SELECT * FROM old",
+		"ALTER TABLE t ADD r int REFERENCES p", "ALTER TABLE c DROP CONSTRAINT c_ref_fkey",
+	}
+	lockModes = []string{
+		"ACCESS SHARE", "ROW SHARE", "ROW EXCLUSIVE", "SHARE UPDATE EXCLUSIVE", "SHARE ROW EXCLUSIVE",
+		"EXCLUSIVE", "ACCESS EXCLUSIVE", "ACCESS EXCLUSIVE", "SHARE",
+	}
+)
+
+// lockSchedule is one random schedule. It chooses each statement by the statuses so far.
+type lockSchedule struct {
+	generator
+	*sessions
+	begun      []string // the BEGIN of each session's open block, or ""
+	savepoints []int    // how many it has, all with the name s
+	latest     []string // the latest statement of each session
+	trace      []string
+}
+
+func newLockSchedule(s *sessions, seed uint64) *lockSchedule {
+	g := generator{Rand: rand.New(rand.NewPCG(seed, 2))}
+	n := min(2+g.IntN(3), 3)
+	s.rollBackAll()
+	mustRun(s.t, s.monitor, "DROP TABLE IF EXISTS t, old, c, p; "+strings.Join(lockSetup, "; "))
+	return &lockSchedule{generator: g, sessions: s, begun: make([]string, n), latest: make([]string, n),
+		savepoints: make([]int, n)}
+}
+
+// statement returns the next statement of a session.
+func (ls *lockSchedule) statement(i int) string {
+	modes := lockModes
+	if i > 0 {
+		modes = modes[:len(modes)-1]
+	}
+	lock := "LOCK @ IN " + ls.oneOf(modes...) + " MODE" + ls.oneOf("", "", "", " NOWAIT")
+	hasFailed := strings.HasPrefix(ls.status[i], "error")
+	switch n := ls.IntN(100); {
+	case ls.begun[i] == "" && n < 80:
+		return ls.oneOf("BEGIN", "BEGIN; SAVEPOINT s", "BEGIN; SAVEPOINT s", "BEGIN READ ONLY; SAVEPOINT s")
+	case ls.begun[i] == "":
+		return ls.oneOf(slices.Concat(readForms, ddlForms)...)
+	case hasFailed && ls.savepoints[i] == 0:
+		return "ROLLBACK"
+	case hasFailed, n < 10 && ls.savepoints[i] > 0:
+		return "ROLLBACK TO s"
+	case n < 12 && ls.savepoints[i] > 0:
+		return "RELEASE s"
+	case n < 20:
+		return ls.oneOf("SAVEPOINT s", "SAVEPOINT s", "SAVEPOINT s", "SELECT 1 / 0")
+	case n < 26:
+		return ls.oneOf("COMMIT", "COMMIT", "ROLLBACK")
+	case n < 48:
+		return lock
+	case n < 66 || strings.Contains(ls.begun[i], "READ ONLY"):
+		return ls.oneOf(readForms...)
+	case n < 82:
+		return ls.oneOf(writeForms...)
+	case n < 85 && i == 0:
+		return "CREATE INDEX ON @ (v)"
+	case n < 97:
+		return ls.oneOf(ddlForms...)
+	}
+	return ls.oneOf(rareForms...)
+}
+
+// next returns a session that does not wait, and its statement. After lockScheduleSteps it ends the open
+// blocks and reads the tables. The text is "" at the end.
+func (ls *lockSchedule) next() (i int, text string) {
+	for len(ls.trace) < lockScheduleSteps {
+		if i = ls.IntN(len(ls.begun)); ls.status[i] == waits {
+			continue
+		}
+		text = strings.NewReplacer("@", ls.oneOf("t", "t", "t", "p", "c"), "#", fmt.Sprint(i+1)).Replace(ls.statement(i))
+		if !strings.HasSuffix(text, sharedRow) || !ls.isWaitingIn(text) {
+			return i, text
+		}
+	}
+	for i, begin := range ls.begun {
+		if begin != "" && ls.status[i] != waits {
+			return i, "COMMIT"
+		}
+	}
+	reads := []string{"TABLE t", "TABLE p", "TABLE c", ""}
+	return 0, reads[1+slices.Index(reads[:3], ls.latest[0])]
+}
+
+func (ls *lockSchedule) isWaitingIn(text string) bool {
+	for i := range ls.latest {
+		if ls.latest[i] == text && ls.status[i] == waits {
+			return true
+		}
+	}
+	return false
+}
+
+// step runs the next statement, and returns the status of all sessions, or "" at the end.
+func (ls *lockSchedule) step() string {
+	i, text := ls.next()
+	switch {
+	case text == "":
+		return ""
+	case strings.HasPrefix(text, "BEGIN"):
+		ls.begun[i] = text
+	case text == "COMMIT" || text == "ROLLBACK":
+		ls.begun[i], ls.savepoints[i] = "", 0
+	}
+	ls.savepoints[i] += strings.Count(text, "SAVEPOINT") - strings.Count(text, "RELEASE")
+	ls.latest[i] = text
+	before := slices.Clone(ls.status)
+	ls.run(i, text)
+	line := ls.describeStep(i, before)
+	ls.trace = append(ls.trace, fmt.Sprintf("%c: %-50s -- %s", 'a'+i, text, line))
+	return line
+}
+
+// record runs the schedule on PostgreSQL, up to a deadlock, and returns the steps separated by tabs.
+func (ls *lockSchedule) record() string {
+	var lines []string
+	for line := ls.step(); line != ""; line = ls.step() {
+		if ls.hasCycle() {
+			return strings.Join(append(lines, deadlock), "\t")
+		}
+		lines = append(lines, line)
+	}
+	return strings.Join(lines, "\t")
+}
+
+// compare runs the schedule on conclave, and returns its first difference from the recorded steps, or "".
+func (ls *lockSchedule) compare(recorded string) string {
+	for want := range strings.SplitSeq(recorded, "\t") {
+		got := ls.step()
+		// Any session of a cycle can be its victim, or pass another in the queue, but one wait must end.
+		isResolved := want == deadlock && (!strings.HasSuffix(got, waits) || strings.Contains(got, ","))
+		if got != want && !isResolved {
+			return strings.Join(ls.trace, "\n") + "\nwant " + want
+		}
+	}
+	return ""
+}
+
+func compareLockSchedules(t *testing.T, firstSeed uint64, recorded []string) {
+	ours, failures := connectSessions(t, startConclave(t), 3), 0
+	for i := 0; i < len(recorded) && failures < *maxFailures; i++ {
+		seed := firstSeed + uint64(i)
+		if difference := newLockSchedule(ours, seed).compare(recorded[i]); difference != "" {
+			t.Errorf("seed %d:\n%s", seed, difference)
+			failures++
+		}
+	}
+	ours.rollBackAll()
+}
+
+// TestLockSchedulesOfPostgres checks the recording, and compares one more schedule for every ten of
+// -statements.
+func TestLockSchedulesOfPostgres(t *testing.T) {
+	pg := connectSessions(t, startPostgres(t), 3)
+	record := func(from uint64, count int) (lines []string) {
+		for seed := from; seed < from+uint64(count); seed++ {
+			lines = append(lines, newLockSchedule(pg, seed).record())
+		}
+		return lines
+	}
+	checkRecording(t, lockSchedulesFile, record(1, recordedLockSchedules))
+	compareLockSchedules(t, *firstSeed, record(*firstSeed, *statementCount/10))
+	pg.rollBackAll()
+}
+
+func TestRecordedLockSchedules(t *testing.T) {
+	t.Parallel()
+	compareLockSchedules(t, 1, readRecording(t, lockSchedulesFile))
+}
