@@ -329,27 +329,17 @@ func (b *binder) lock(st *parse.Statement, q *Query, s *scope) {
 	}
 }
 
-// withoutParentheses returns the query inside parentheses that have no clauses of their own. Its
-// NULLs and quoted literals can then take their types from outside.
-func withoutParentheses(st *parse.Statement) *parse.Statement {
-	for st.Set != nil && st.Set.Right == nil && st.With == nil && st.Order == nil &&
-		st.LimitBy == nil && st.Offset == nil && !st.For {
-		st = st.Set.Left
-	}
-	return st
-}
-
 // setOp binds UNION, INTERSECT, EXCEPT or a query in parentheses, and adds its result to s.
 func (b *binder) setOp(st *parse.Statement, s *scope) *Relation {
 	r := &Relation{Range: b.allocate(0)}
-	left := b.statement(withoutParentheses(st.Set.Left), s.parent)
+	left := b.statement(parse.WithoutParentheses(st.Set.Left), s.parent)
 	if st.Set.Right == nil {
 		r.Query, r.Hi = b.resolveAsText(left), b.Slots
 		s.sources = append(s.sources, source{columns: left.Columns, slots: left.Out})
 		return r
 	}
 	b.allowRecursion(st, s, r, left)
-	right := b.statement(withoutParentheses(st.Set.Right), s.parent)
+	right := b.statement(parse.WithoutParentheses(st.Set.Right), s.parent)
 	if len(left.Columns) != len(right.Columns) {
 		fail(sqlerr.SyntaxError, parse.Pos{}, "both sides of %s need the same number of columns",
 			st.Set.Op)

@@ -83,15 +83,65 @@ func Literals(e *parse.Expr, s schema.Stored, t *schema.Table, env *builtin.Env,
 	defer catch(&err)
 	b := newRuleBinder(t, env.Postgres)
 	b.env.Zone, b.enums = env.Zone, enums
+	b.stored(e, s, t)
+	return b.literals, nil
+}
+
+// stored binds e in the place of s, an expression of t.
+func (b *binder) stored(e *parse.Expr, s schema.Stored, t *schema.Table) *Expr {
 	switch {
 	case s.IsElement:
-		b.expr(e, rowScope(t, "an index"))
+		return b.expr(e, rowScope(t, "an index"))
 	case s.Index != nil:
-		b.condition(e, rowScope(t, "an index"), "WHERE")
-	default:
-		b.rule(e, t, s.Column)
+		return b.condition(e, rowScope(t, "an index"), "WHERE")
 	}
-	return b.literals, nil
+	return b.rule(e, t, s.Column)
+}
+
+// ImplicitTypes binds e as Literals does. It returns the literals and columns to which their context
+// gives a type, with that type. The conversion of a default to its column counts only if the default is
+// a quoted literal.
+func ImplicitTypes(e *parse.Expr, s schema.Stored, t *schema.Table,
+	postgres bool) (found map[*parse.Expr]types.Type, err *sqlerr.Error) {
+	defer catch(&err)
+	b, found := newRuleBinder(t, postgres), map[*parse.Expr]types.Type{}
+	if s.Column == nil || e.Op == parse.Literal && e.Value.Type == types.Text {
+		addImplicitTypes(found, b.stored(e, s, t), &Expr{})
+	} else {
+		addImplicitTypes(found, b.expr(e, &scope{clause: "DEFAULT"}), &Expr{})
+	}
+	for _, cast := range schema.FindAll(e, func(e *parse.Expr) bool { return e.Op == parse.Cast }) {
+		delete(found, cast.L)
+	}
+	return found, nil
+}
+
+func addImplicitTypes(found map[*parse.Expr]types.Type, e, parent *Expr) {
+	from, t := e.Source, e.Type.Base()
+	switch {
+	case from == nil || t.Kind == types.Null:
+	case from.Op == parse.Literal:
+		isQuoted := from.Value.Type == types.Text
+		isConverted := from.Value.Type != t.Kind.Class() && !from.Value.IsNull()
+		if (isQuoted || isConverted) && !mayBeAddedByParser(e, parent) {
+			found[from] = t
+		}
+		return
+	case from.IsColumn() && e.Op == Cast:
+		found[from] = t
+	case from.IsColumn() && t.Kind == types.Varchar: // PostgreSQL has its operators only for text
+		found[from] = text
+	}
+	for _, arg := range e.Args {
+		addImplicitTypes(found, arg, e)
+	}
+}
+
+// mayBeAddedByParser reports whether a literal may have no token of its own, as the field of extract and the
+// zero that stands for the sign +.
+func mayBeAddedByParser(literal, parent *Expr) bool {
+	isAtParent := parent.Source != nil && parent.Source != literal.Source && parent.Pos() == literal.Pos()
+	return parent.Op == Call && literal.Type == text || isAtParent && literal.Source.Value == types.OfInt(0)
 }
 
 // Conversion binds e as a value for the column to, or for a parameter. If t is not nil, e can use

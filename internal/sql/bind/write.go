@@ -124,7 +124,7 @@ func (b *binder) insert(st *parse.Statement, w *Write, s *scope) {
 	}
 	earlier := b.sequences
 	if st.Query != nil {
-		w.Source = b.statement(withoutParentheses(st.Query), s.parent)
+		w.Source = b.statement(parse.WithoutParentheses(st.Query), s.parent)
 		fit(len(w.Source.Columns))
 		columns := make([]schema.Column, len(w.Columns))
 		for i, c := range w.Columns {

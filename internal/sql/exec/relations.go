@@ -180,20 +180,26 @@ func (d *definer) fitGeneratedNames(e *edit, others namespace) {
 	t, source := e.after, e.source()
 	fit := func(name string) string {
 		rest, hasTable := strings.CutPrefix(name, t.LocalName()+"_")
-		if !hasTable || d.isGiven(name) || source != nil && source.HasConstraint(name) {
+		if !hasTable || d.isGiven(name) {
 			return name
 		}
 		at := strings.LastIndexByte(rest, '_')
 		columns, label := rest[:max(at, 0)], strings.TrimRight(rest[at+1:], "0123456789")
 		for n := 0; ; n++ {
 			fitted := shortName(t.LocalName(), columns, label+strings.TrimPrefix(strconv.Itoa(n), "0"))
-			isOwn := t.HasConstraint(fitted) || slices.Contains(relationsOf(t), fitted)
-			if !others.relations[t.Prefix+fitted] && (fitted == name || !isOwn) {
+			uses := countOf(relationsOf(t), fitted)
+			isFreeInTable := fitted == name && uses <= 1 || uses == 0 && !t.HasConstraint(fitted)
+			if isFreeInTable && !others.relations[t.Prefix+fitted] {
 				return fitted
 			}
 		}
 	}
-	t.MapNames(fit)
+	t.MapNames(func(name string) string {
+		if source != nil && source.HasConstraint(name) {
+			return name
+		}
+		return fit(name)
+	})
 	for i := range t.Columns {
 		col := &t.Columns[i]
 		if col.Sequence == nil || col.Hidden || col.Sequence.Name != "" {

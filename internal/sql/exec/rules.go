@@ -3,7 +3,6 @@ package exec
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/builtin"
@@ -34,8 +33,8 @@ func (d *definer) resolveRules(e *edit) {
 			continue // conclave's dialect never evaluates the predicate
 		case !slices.ContainsFunc(old, func(o schema.Stored) bool { return *o.Expr == *s.Expr }):
 			d.resolveNew(s, t)
-		case slices.ContainsFunc(columns, e.changesKindOfTime):
-			d.keepTimeTypes(s, e)
+		case slices.ContainsFunc(columns, e.changesKind):
+			d.keepTypes(s, e)
 		case !slices.ContainsFunc(columns, e.converts):
 			continue
 		}
@@ -51,16 +50,14 @@ func (d *definer) resolveRules(e *edit) {
 // converts reports whether the edit gives a column new values.
 func (e *edit) converts(c int) bool { return e.converted[e.after.Columns[c].Name] != nil }
 
-func isTime(t types.Type) bool {
-	return t.Kind == types.Date || t.Kind == types.Timestamp || t.Kind == types.TimestampTZ
-}
-
-// changesKindOfTime reports whether the edit gives a column another type of date or timestamp.
-func (e *edit) changesKindOfTime(c int) bool {
+// changesKind reports whether the edit gives a column a type in which a literal can have another value.
+func (e *edit) changesKind(c int) bool {
 	col := &e.after.Columns[c]
-	old := e.sourceOf(col)
-	return old >= 0 && isTime(col.Decl) && isTime(e.before.Columns[old].Decl) &&
-		col.Type != e.before.Columns[old].Type
+	if e.sourceOf(col) < 0 {
+		return false
+	}
+	was, is := e.before.Columns[e.sourceOf(col)].Decl, col.Decl
+	return was.Kind.Class() != is.Kind.Class() || was.Elem.Class() != is.Elem.Class() || was.Name() != is.Name()
 }
 
 // resolveNew binds a new expression in the session, and stores what its names and times stand for.
@@ -118,15 +115,34 @@ func respellLiterals(s schema.Stored, t *schema.Table, spell func(*parse.Expr, *
 	})
 }
 
-// keepTimeTypes casts the times in an expression to the types that they had before the edit.
-func (d *definer) keepTimeTypes(s schema.Stored, e *edit) {
-	respellLiterals(s, e.before, func(tree *parse.Expr, l *bind.Expr) string {
-		hasCast := tree.Find(func(c *parse.Expr) bool { return c.Op == parse.Cast && c.L == l.Source }) != nil
-		if hasCast || !isTime(l.Type) {
-			return ""
+// keepTypes writes out the conversions that an expression implied before the edit, so that its literals
+// keep their values, and its operators their meaning. If it no longer binds then, a client's statement
+// fails, as in PostgreSQL. A script gets the expression as it was written.
+func (d *definer) keepTypes(s schema.Stored, e *edit) {
+	text, tree, old := *s.Text, *s.Expr, s
+	if s.Column != nil {
+		old.Column = &e.before.Columns[e.sourceOf(s.Column)]
+	}
+	s.Respell(func(tree *parse.Expr, spellings map[parse.Pos]string) {
+		found, err := bind.ImplicitTypes(tree, old, e.before, d.Env.Postgres)
+		if err != nil { // as in bind.RulesOf
+			found, _ = bind.ImplicitTypes(tree, old, e.before, false)
 		}
-		return l.Source.Value.Literal() + "::" + strings.ToUpper(l.Type.Kind.ShortName())
+		for _, operand := range schema.FindAll(tree, func(e *parse.Expr) bool { return found[e].Kind != types.Null }) {
+			switch t := found[operand]; {
+			case operand.IsColumn() && (operand == tree || !e.changesKind(e.after.Column(operand.Value.S))):
+			case t.IsEnum() && s.Column != nil: // the table may lose the enum, whose label is its text
+			default:
+				spellings[operand.Pos] = "::" + schema.SpellType(t)
+			}
+		}
 	})
+	_, err := bind.Literals(*s.Expr, s, e.after, d.Env, nil)
+	if err != nil && d.Env.ChecksStrictly() {
+		d.fail(err)
+	} else if err != nil {
+		*s.Text, *s.Expr = text, tree
+	}
 }
 
 // checkIndex fails if an index depends on more than its row, or a constant part of it fails.

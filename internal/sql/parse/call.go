@@ -14,6 +14,12 @@ import (
 // call.
 func (p *parser) function() *Expr {
 	p.countOperator()
+	if p.tok.class == QuotedName {
+		if QuoteName(p.tok.text) != p.tok.text || slices.Contains(withOwnSyntax, p.tok.text) {
+			return p.quotedCall()
+		}
+		p.tok.class = Word
+	}
 	name := Name{Is: strings.ToLower(p.tok.text), Pos: p.tok.pos}
 	for op := Count; op <= Avg; op++ {
 		if p.acceptSilently(op.String()) {
@@ -59,6 +65,20 @@ func (p *parser) function() *Expr {
 		return e
 	}
 	return p.call(p.name(aValue))
+}
+
+// withOwnSyntax lists the words after which a parenthesis does not start a plain list of arguments.
+var withOwnSyntax = []string{"array", "cast", "exists", "extract", "position", "row", "trim"}
+
+// quotedCall parses a call whose name needs its quotes, such as "position"(s, 'a'). Its arguments have
+// no keywords.
+func (p *parser) quotedCall() *Expr {
+	e := p.callOf(p.tok.text, p.tok.pos)
+	p.take(`"` + strings.ReplaceAll(p.tok.text, `"`, `""`) + `"`)
+	if p.openParen(); !p.peekIs(")") {
+		e.List = p.arguments()
+	}
+	return p.endCall(e)
 }
 
 // call parses the arguments of a function, with the keywords that some of them take.

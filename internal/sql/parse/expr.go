@@ -500,7 +500,8 @@ func (p *parser) signed() *Expr {
 
 // reference parses a column or a call. For t.*, the column's name is "".
 func (p *parser) reference() *Expr {
-	if p.tok.class == Word && strings.HasPrefix(strings.TrimLeft(p.rest, " \t\r\n"), "(") {
+	isName := p.tok.class == Word || p.tok.class == QuotedName
+	if isName && strings.HasPrefix(strings.TrimLeft(p.rest, " \t\r\n"), "(") {
 		return p.function()
 	}
 	p.want(aValue)

@@ -353,6 +353,9 @@ func (p *parser) insert(st *Statement) {
 		st.Rows = [][]*Expr{nil}
 	default:
 		st.Query = p.nested((*parser).fullQuery)
+		if q := WithoutParentheses(st.Query); q.Rows != nil && !q.hasOuterClauses() {
+			st.Rows, st.Query = q.Rows, nil
+		}
 	}
 	if p.accept("ON") {
 		p.require("CONFLICT")

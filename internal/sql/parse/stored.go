@@ -19,7 +19,8 @@ func StoredExpr(text string) *Expr {
 }
 
 // Respell returns text with new spellings for some literals and names. Each is given by the position
-// of one of its tokens in StoredExpr. A name with dots is replaced as a whole.
+// of one of its tokens in StoredExpr. A name with dots is replaced as a whole. A spelling that starts
+// with :: is a cast, which is added after the literal or the name.
 func Respell(text string, spellings map[Pos]string) string {
 	var b strings.Builder
 	for l := (lexer{rest: text}); l.rest != ""; {
@@ -29,12 +30,19 @@ func Respell(text string, spellings map[Pos]string) string {
 		from = l.rest
 		l.next()
 		spelling := spellings[l.tok.pos]
+		if l.tok.is("-") && strings.HasPrefix(spelling, "::") { // the sign of a number
+			l.next()
+		}
 		for strings.HasPrefix(l.rest, ".") {
 			l.next()
 			l.next()
 			spelling = cmp.Or(spelling, spellings[l.tok.pos])
 		}
-		b.WriteString(cmp.Or(spelling, from[:len(from)-len(l.rest)]))
+		original := from[:len(from)-len(l.rest)]
+		if strings.HasPrefix(spelling, "::") {
+			spelling = original + spelling
+		}
+		b.WriteString(cmp.Or(spelling, original))
 	}
 	return b.String()
 }

@@ -95,6 +95,17 @@ func SpellEnum(enum types.Type) string {
 		parse.QuoteName(enum.LocalName())
 }
 
+// SpellType returns a name of a type without modifiers that means the same in both dialects.
+func SpellType(t types.Type) string {
+	switch {
+	case t.Kind == types.Array:
+		return SpellType(t.Scalar()) + "[]"
+	case t.IsEnum():
+		return SpellEnum(t)
+	}
+	return strings.ToUpper(t.Kind.ShortName())
+}
+
 // EnumNamed returns the type of the column whose enum a stored expression names, or zero. Earlier
 // releases stored the name as it was typed, so another schema will do.
 func EnumNamed(columns []Column, name parse.Name) (enum types.Type) {
