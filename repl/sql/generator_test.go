@@ -61,8 +61,8 @@ var grammar = map[string][]string{
 	},
 }
 
-// expand replaces the parts of the grammar in a text by random forms.
-func expand(text string, random *rand.Rand) string {
+// expand replaces the parts of a grammar in a text by random forms.
+func expand(grammar map[string][]string, text string, random *rand.Rand) string {
 	before, rest, found := strings.Cut(text, "{")
 	if !found {
 		return text
@@ -70,9 +70,9 @@ func expand(text string, random *rand.Rand) string {
 	name, after, _ := strings.Cut(rest, "}")
 	part := "{" + name + "}"
 	if forms := grammar[name]; forms != nil {
-		part = expand(forms[random.IntN(len(forms))], random)
+		part = expand(grammar, forms[random.IntN(len(forms))], random)
 	}
-	return before + part + expand(after, random)
+	return before + part + expand(grammar, after, random)
 }
 
 // tablesOf is a bind.Catalog of the tables of a store.
@@ -135,7 +135,7 @@ func TestGeneratedQueries(t *testing.T) {
 	s.sortedKeys = slices.Sorted(maps.Keys(s.values))
 	random, reached := rand.New(rand.NewPCG(3, 4)), map[string]int{}
 	for range testsize.Pick(700, 30_000) {
-		template := chooseAmong(expand("{query}", random), random)
+		template := chooseAmong(expand(grammar, "{query}", random), random)
 		s.compareWithFullScans(template)
 		inScript := s.features(asPlanned(template), false)
 		for name, has := range s.features(asPlanned(template), true) {

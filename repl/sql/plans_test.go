@@ -152,6 +152,18 @@ func (s *mapStore) compareWithFullScans(template string) (full work, planned [2]
 	return full, planned
 }
 
+// maxCost returns how many times the work of full scans a query may do, apart from its locks. At worst a
+// plan gets each row through an index. A client's plan does that only to read in the order of the index, for
+// the parts of an OR, and for the lookups of a join or a subquery.
+func (s *mapStore) maxCost(template string, isClient bool) int {
+	parts := map[string]int{}
+	countSteps(reflect.ValueOf(s.plan(asPlanned(template), isClient)), "", parts)
+	if isClient && parts["Scan.Order"]+parts["Scan.Alternatives"]+parts["Join.Lookup"]+parts["Scan.IsRepeated"] == 0 {
+		return 5
+	}
+	return 24
+}
+
 // The golden file has the work of the first queries of each template, which -v lists. A count that grows
 // is a regression.
 func TestPlansAgreeWithFullScans(t *testing.T) {
@@ -177,8 +189,7 @@ func TestPlansAgreeWithFullScans(t *testing.T) {
 				t.Log(query, planned)
 			}
 			for k, w := range planned {
-				// Without its locks, a plan may at worst get each row through an index, for two aggregates.
-				if isLarge && w.cost()-16*w.locks > 2*18*full.cost()+4096*full.polls {
+				if isLarge && w.cost()-16*w.locks > s.maxCost(query, k == 1)*full.cost()+4096*full.polls {
 					t.Errorf("%s\ndoes %+v, and with full scans %+v", query, w, full)
 				}
 				if i < counted {

@@ -6,6 +6,7 @@ import (
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/builtin"
 	"conclave/internal/sql/lazymap"
+	"conclave/internal/sql/plan"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
 )
@@ -22,9 +23,15 @@ type group struct {
 	added       int         // the number of aggregates that have taken the current row
 	isInputDone bool
 	// If isStreaming is set, a group is returned at the first row of the next, which is then pending.
-	isStreaming bool
-	pending     types.Row
+	isStreaming    bool
+	pending        types.Row
+	fallback       plan.Node // see plan.Group
+	hasFallenBack  bool
+	rows, returned int // the numbers of rows and groups that have been streamed
 }
+
+// maxStreamedRows is the number of rows after which a group operator turns to its fallback.
+const maxStreamedRows = 1024
 
 // groupState is one group: its values of GROUP BY, its first row, and the state of each aggregate.
 type groupState struct {
@@ -39,15 +46,22 @@ func (g *group) next(r *Executor) bool {
 		g.pending = nil
 	}
 	for !g.isInputDone && g.input.peek(r) {
+		if g.fallback != nil && g.rows > maxStreamedRows {
+			*g = group{Query: g.Query, input: input{operator: r.open(g.fallback)}, returned: g.returned,
+				hasFallenBack: true}
+			continue
+		}
 		if g.isStreaming && len(g.groups) > 0 && g.groups[0].key[0].Compare(r.slots[g.GroupBy[0].Slot]) != 0 {
 			g.pending = r.save(r.row(g.Range))
 			clear(g.byKey)
+			g.returned++
 			return g.takeGroup(r)
 		}
 		g.add(r)
 		if !g.input.consume(r) {
 			return false
 		}
+		g.rows++
 	}
 	if r.halted {
 		return false
@@ -58,11 +72,23 @@ func (g *group) next(r *Executor) bool {
 		if g.GroupBy == nil {
 			g.find(r, nil)
 		}
+		g.sortGroups()
+	}
+	return len(g.groups) > 0 && g.takeGroup(r)
+}
+
+// sortGroups orders the groups by their keys. After a fallback they must have the order of ORDER BY, and
+// those that were streamed are dropped.
+func (g *group) sortGroups() {
+	if !g.hasFallenBack {
 		slices.SortFunc(g.groups, func(a, b *groupState) int {
 			return slices.CompareFunc(a.key, b.key, types.Value.Compare)
 		})
+		return
 	}
-	return len(g.groups) > 0 && g.takeGroup(r)
+	keys := []bind.SortKey{{Desc: g.Order[0].Desc, NullsFirst: g.Order[0].NullsFirst}}
+	slices.SortFunc(g.groups, func(a, b *groupState) int { return compareByKeys(a.key, b.key, keys) })
+	g.groups = g.groups[g.returned:]
 }
 
 // takeGroup puts the first group into the slots.

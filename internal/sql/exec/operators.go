@@ -35,7 +35,7 @@ func (r *Executor) open(n plan.Node) operator {
 	case *plan.Lock:
 		return r.openLock(n)
 	case *plan.Group:
-		return &group{Query: n.Query, isStreaming: n.IsStreaming, input: input{operator: r.open(n.Input)}}
+		return &group{Query: n.Query, isStreaming: n.IsStreaming, fallback: n.Fallback, input: input{operator: r.open(n.Input)}}
 	case *plan.Expand:
 		return &expand{calls: n.Calls, input: input{operator: r.open(n.Input)}}
 	case *plan.Sort:

@@ -51,6 +51,7 @@ type reader struct {
 	last      engine.Pair // the first pair of the latest row
 	repeats   *tableCopy  // if set, it counts the work of a repeated scan
 	walker    *walker     // if set, it supplies pairs or rowKeys in place of spans
+	sweep     *sweep      // likewise
 }
 
 // pageForServer makes a reader use pages if a server runs the statement, so that a large scan does
@@ -71,6 +72,9 @@ func (rd *reader) next(r *Executor, row types.Row) bool {
 		rd.receive(r)
 	}
 	if rd.walker != nil && len(rd.pairs)+len(rd.rowKeys) == 0 && !rd.walker.fill(r, rd) {
+		return false
+	}
+	if rd.sweep != nil && len(rd.pairs) == 0 && !rd.sweep.fill(r, rd) {
 		return false
 	}
 	if len(rd.pairs) == 0 {
@@ -167,20 +171,11 @@ func (rd *reader) readOp(r *Executor, span schema.Span) engine.Op {
 // receive takes the results of the queued reads. Entries of a secondary index give the keys of the
 // rows to read next. After a full page, the span continues with a larger one.
 func (rd *reader) receive(r *Executor) {
-	// A single pair may be in the run's inline buffer, which the next read overwrites, so copy it.
-	rd.isWaiting, rd.pairs = false, r.pairs
-	if len(rd.pairs) == 1 {
-		rd.inline[0] = rd.pairs[0]
-		rd.pairs = rd.inline[:]
-	}
-	r.pairs = r.inline.pairs[:0]
+	rd.isWaiting, rd.pairs = false, rd.takePairs(r)
 	switch {
 	case rd.index != &rd.table.Key && len(rd.spans) > 0:
-		for _, p := range rd.pairs {
-			rd.rowKeys = append(rd.rowKeys, rd.table.RowKeyOf(rd.index, p.Key))
-		}
-		slices.Sort(rd.rowKeys)
-		rd.rowKeys, rd.pairs, rd.spans, rd.merged = slices.Compact(rd.rowKeys), nil, nil, nil
+		rd.addRowKeys(rd.pairs)
+		rd.pairs, rd.spans, rd.merged = nil, nil, nil
 	case rd.isPaged() && len(rd.pairs) == rd.page:
 		rd.spans[0].From = rd.pairs[rd.page-1].Key + "\x00"
 		if !rd.takesLocks {
@@ -189,6 +184,26 @@ func (rd *reader) receive(r *Executor) {
 	default:
 		rd.spans = nil
 	}
+}
+
+// takePairs returns what the latest batch has read.
+func (rd *reader) takePairs(r *Executor) []engine.Pair {
+	pairs := r.pairs
+	r.pairs = r.inline.pairs[:0]
+	if len(pairs) == 1 { // it may be in the run's inline buffer, which the next read overwrites
+		rd.inline[0] = pairs[0]
+		return rd.inline[:]
+	}
+	return pairs
+}
+
+// addRowKeys notes the rows of some entries of a secondary index, to be read in the order of their keys.
+func (rd *reader) addRowKeys(entries []engine.Pair) {
+	for _, p := range entries {
+		rd.rowKeys = append(rd.rowKeys, rd.table.RowKeyOf(rd.index, p.Key))
+	}
+	slices.Sort(rd.rowKeys)
+	rd.rowKeys = slices.Compact(rd.rowKeys)
 }
 
 // skipLocked implements SKIP LOCKED after op has failed on a locked row. A locking read gives up

@@ -66,7 +66,7 @@ func (r *Executor) openScan(n *plan.Scan) *scan {
 	c.opens++
 	if c.opensBefore > 0 && c.opens > c.opensBefore && !isOrdered {
 		s.copy = c
-	} else if n.IsRepeated && !n.IsPointLookup() && (n.Score() > 0 || n.Ordered() != nil) {
+	} else if usesIndex := n.Score() > 0 || n.Ordered() != nil; usesIndex && n.IsRepeated && !n.IsPointLookup() {
 		s.reader.repeats = c
 	}
 	return s
@@ -102,7 +102,8 @@ func (s *scan) choose(r *Executor) {
 		if chosen == nil {
 			return
 		}
-		if chosen.Order != nil && s.Order == nil && in.locking.For && !s.IsOneSpan() {
+		isQueue := in.locking.For && !s.IsOneSpan()
+		if isQueue && chosen.Order != nil && s.Order == nil {
 			s.fallback = s.Scan // a queue's finished rows pile up at the start of the order
 		}
 		s.Scan, in.index = chosen, chosen.Index
@@ -137,22 +138,24 @@ func (s *scan) start(r *Executor) {
 		s.startWalk(r)
 		return
 	}
-	if n := len(in.spans); n > 1 && r.Catalog.Shared && r.hasStatementSnapshots() && r.Reads() &&
-		!in.locking.For {
+	isPlainRead := r.Reads() && !in.locking.For
+	if n := len(in.spans); n > 1 && isPlainRead && r.Catalog.Shared && r.hasStatementSnapshots() {
 		// On PostgreSQL and etcd each read would get its own snapshot, but a statement must use
 		// one. Read all spans with a single scan.
 		last := in.spans[n-1]
 		in.merged, s.needsFilter = in.spans, true
 		in.spans = []schema.Span{{From: in.spans[0].From, To: max(last.To, last.From+"\x00")}}
 	}
-	// Pass LIMIT to the store if every row that is read is returned. 1<<30 prevents overflow.
+	// Pass LIMIT to the store if every row that is read is returned.
 	if s.Limit != nil && !s.needsFilter && (in.takesLocks || !in.locking.For) {
 		if r.Inspects() && (needsRows(s.Limit.Count) || needsRows(s.Limit.Offset)) {
 			in.limit = unknownLimit
 		} else if count, offset := r.evalLimit(s.Limit); count == 0 {
 			in.spans = nil
 		} else if count > 0 {
-			in.limit = int(min(min(count, 1<<30)+min(offset, 1<<30), 1<<30))
+			const maxLimit = 1 << 30 // the sum must not overflow
+			rows := min(count, maxLimit) + min(offset, maxLimit)
+			in.limit = int(min(rows, maxLimit))
 		}
 	}
 	// Rows must come in primary key order. If the keys sort differently, sort a private copy.
@@ -162,6 +165,7 @@ func (s *scan) start(r *Executor) {
 		in.page = pageSize
 	}
 	in.pageForServer(r)
+	s.trySweep(r)
 	s.isStarted = !r.halted
 	if !in.takesLocks && (s.needsFilter || s.isRelocked) {
 		in.filter = r.rowFilter(s)
@@ -209,9 +213,13 @@ func (s *scan) next(r *Executor) bool {
 		s.hasRow = r.halted
 		if matches || r.halted {
 			s.fallback = nil
+			if w := s.reader.sweep; w != nil && !r.halted {
+				w.matched++
+			}
 			return matches
 		}
-		if s.rejected++; s.rejected > orderedDiveLimit && s.fallback != nil {
+		s.rejected++
+		if s.rejected > orderedDiveLimit && s.fallback != nil {
 			in := reader{table: s.Table, index: s.fallback.Index, locking: s.reader.locking}
 			*s = scan{Scan: s.fallback, reader: in, isRelocked: s.isRelocked, dive: s.dive}
 			return s.next(r)
@@ -341,7 +349,8 @@ func (l *lock) next(r *Executor) bool {
 	for l.input.peek(r) {
 		exists := true
 		for ; exists && l.locked < len(l.Tables); l.locked++ {
-			if exists = l.lockCurrentRow(r, l.Tables[l.locked]); r.halted {
+			exists = l.lockCurrentRow(r, l.Tables[l.locked])
+			if r.halted {
 				return false
 			}
 		}
@@ -361,8 +370,9 @@ func (l *lock) next(r *Executor) bool {
 // and halts the run, and the second reports whether the row still exists.
 func (l *lock) lockCurrentRow(r *Executor, rel *bind.Relation) bool {
 	t, row := rel.Table, r.row(rel.Range)
-	l.isWaiting = !l.isWaiting || l.mustSwap(r)
-	if !l.isWaiting {
+	isGranted := l.isWaiting && !l.mustSwap(r)
+	l.isWaiting = !isGranted
+	if isGranted {
 		// Copy the row into the spare capacity of the stack, to avoid an allocation.
 		before := append(r.stack, row...)[len(r.stack):]
 		exists := r.takeRow(t, row) && !r.wasReplaced(t, row)

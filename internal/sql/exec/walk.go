@@ -22,6 +22,7 @@ type walker struct {
 	returned  int // the number of pairs so far
 	isWaiting bool
 	hasRead   bool          // a scan has found keys
+	stringAt  int           // with SortsStrings, the offset of the string in the keys
 	ties      []engine.Pair // in reverse, the entries with the latest values, which may be incomplete
 }
 
@@ -29,6 +30,9 @@ type walker struct {
 type walkPart struct {
 	span  schema.Span
 	pairs []engine.Pair
+	// unsortedFrom is 0 if the keys of the span sort as their values do. Otherwise it is the offset in
+	// the keys from which on their strings may be out of order; see walk_strings.go.
+	unsortedFrom int
 }
 
 // firstWalkPage is the number of keys in a walker's first page. In reverse, most of the later pages only
@@ -43,22 +47,11 @@ func (rd *reader) walk(n *plan.Scan, spans, nulls []schema.Span) {
 		w.page = 1
 	}
 	for _, span := range spans {
-		list := []schema.Span{span}
 		// The key of NULL sorts before those of all values, except for some strings.
-		if isString := w.ByPrefix && len(w.Presorted) == 1; len(nulls) > 0 && (w.NullsLast || isString) {
-			null := schema.Span{From: max(span.From, nulls[0].From), To: min(span.To, nulls[0].To)}
-			list = []schema.Span{{From: max(span.From, nulls[0].To), To: span.To}}
-			if isString {
-				list = slices.Insert(list, 0, schema.Span{From: span.From, To: min(span.To, nulls[0].From)})
-			}
-			if w.NullsLast {
-				list = append(list, null)
-			} else {
-				list = slices.Insert(list, 0, null)
-			}
-		}
-		for _, part := range list {
-			w.push(part)
+		if len(nulls) > 0 && (w.NullsLast || w.SortsStrings || w.ByPrefix && len(w.Presorted) == 1) {
+			w.push(w.splitAtNulls(span, nulls[0])...)
+		} else {
+			w.push(walkPart{span: span})
 		}
 	}
 	if !w.IsReverse {
@@ -67,9 +60,30 @@ func (rd *reader) walk(n *plan.Scan, spans, nulls []schema.Span) {
 	rd.walker, rd.spans, rd.page = w, nil, w.page
 }
 
-func (w *walker) push(span schema.Span) {
-	if span.From < span.To {
-		w.parts = append(w.parts, walkPart{span: span})
+// splitAtNulls divides a span into parts in ascending order, with the NULLs first or last.
+func (w *walker) splitAtNulls(span, nulls schema.Span) []walkPart {
+	before := walkPart{span: schema.Span{From: span.From, To: min(span.To, nulls.From)}}
+	inside := walkPart{span: schema.Span{From: max(span.From, nulls.From), To: min(span.To, nulls.To)}}
+	after := walkPart{span: schema.Span{From: max(span.From, nulls.To), To: span.To}}
+	values := []walkPart{after}
+	if w.SortsStrings {
+		w.stringAt = len(nulls.From) - len(schema.WithPart("", null, false))
+		values = walkPart{span: span, unsortedFrom: w.stringAt}.splitAt(nulls.From[:w.stringAt])
+	} else if w.ByPrefix && len(w.Presorted) == 1 {
+		values = []walkPart{before, after}
+	}
+	if w.NullsLast {
+		return append(values, inside)
+	}
+	return append([]walkPart{inside}, values...)
+}
+
+// push adds the parts that are not empty.
+func (w *walker) push(parts ...walkPart) {
+	for _, part := range parts {
+		if len(part.pairs) > 0 || part.span.From < part.span.To {
+			w.parts = append(w.parts, part)
+		}
 	}
 }
 
@@ -105,32 +119,53 @@ func (w *walker) fill(r *Executor, rd *reader) bool {
 
 // receive replaces the span that has been scanned by its page and by what remains of it.
 func (w *walker) receive(r *Executor) {
-	span, pairs := w.parts[len(w.parts)-1].span, slices.Clone(r.pairs)
+	part, pairs := w.parts[len(w.parts)-1], slices.Clone(r.pairs)
 	w.parts, w.isWaiting, r.pairs = w.parts[:len(w.parts)-1], false, r.inline.pairs[:0]
 	if len(pairs) == 0 {
 		return
 	}
 	w.hasRead = true
-	rest := schema.Span{}
-	if len(pairs) >= w.page {
-		rest = schema.Span{From: pairs[len(pairs)-1].Key + "\x00", To: span.To}
+	var rest []walkPart // in ascending order
+	switch {
+	case len(pairs) < w.page:
+	case part.unsortedFrom > 0:
+		pairs, rest = part.splitPage(pairs)
+	default:
+		rest = []walkPart{{span: schema.Span{From: pairs[len(pairs)-1].Key + "\x00", To: part.span.To}}}
 	}
-	if !w.IsReverse {
-		w.push(rest)
-		w.parts, w.page = append(w.parts, walkPart{pairs: pairs}), min(4*w.page, maxPageSize)
+	if part.unsortedFrom > 0 {
+		sortByString(pairs, w.stringAt)
+	}
+	if w.IsReverse {
+		slices.Reverse(pairs)
+		w.push(walkPart{pairs: pairs})
+		w.push(w.halveLast(r, rest)...)
 		return
 	}
-	slices.Reverse(pairs)
-	w.parts = append(w.parts, walkPart{pairs: pairs})
-	if rest.From >= rest.To {
-		return
+	slices.Reverse(rest)
+	w.push(append(rest, walkPart{pairs: pairs})...)
+	w.page = min(4*w.page, maxPageSize)
+	if w.SortsStrings { // it scans many parts that have few keys
+		w.page = min(w.page, firstWalkPage+3*(w.returned+len(pairs)))
 	}
-	middle := min(midpoint(rest), rest.To)
-	if r.Catalog.Shared { // a round trip costs more than many keys
-		middle, w.page = rest.To, maxPageSize
+}
+
+// halveLast splits the last of some parts in two.
+func (w *walker) halveLast(r *Executor, parts []walkPart) []walkPart {
+	if len(parts) == 0 {
+		return nil
 	}
-	w.push(schema.Span{From: rest.From, To: middle})
-	w.push(schema.Span{From: middle, To: rest.To})
+	lower := &parts[len(parts)-1]
+	switch {
+	case lower.span.From >= lower.span.To:
+		return parts
+	case r.Catalog.Shared: // a round trip costs more than many keys
+		w.page = maxPageSize
+		return parts
+	}
+	upper, middle := *lower, min(lower.orderedPrefix(midpoint(lower.span)), lower.span.To)
+	lower.span.To, upper.span.From = middle, middle
+	return append(parts, upper)
 }
 
 // midpoint returns a short key near the middle of a span, or its end if there is none in ASCII.

@@ -15,8 +15,25 @@ func (p planner) scan(r *bind.Relation, terms []*bind.Expr) *Scan {
 		s.Alternatives = alternatives(r, terms)
 	case p.isForServer && !s.IsPointLookup() && !s.Exact:
 		s.Candidates = s.otherAccesses()
+		for _, c := range append(slices.Clip(s.Candidates), s) {
+			c.testIndexTermsFirst()
+		}
 	}
 	return s
+}
+
+// testIndexTermsFirst moves the terms that narrow the index to the start of the filter. The executor may
+// scan the table instead, and the other terms must not fail on a row that the index would have left out.
+func (s *Scan) testIndexTermsFirst() {
+	used := s.Index.Columns[:min(len(s.Equal)+1, len(s.Index.Columns))]
+	first, others := partition(s.Filter, func(term *bind.Expr) bool {
+		return s.Index != &s.Table.Key && slices.ContainsFunc(used, func(i int) bool {
+			c := column{s.Relation, s.Lo + i}
+			_, isBound := c.bound(term)
+			return isBound || c.equalValues(term) != nil
+		})
+	})
+	s.Filter = append(first, others...)
 }
 
 // otherAccesses returns a scan for each access that uses a condition which the scan's own does not.

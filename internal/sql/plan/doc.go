@@ -19,8 +19,8 @@
 //
 // A LIMIT stops a scan early if ORDER BY starts with the columns of an index, forward or in reverse.
 // That includes the first table of a join, DISTINCT, a GROUP BY of that column, and a min or max.
-// Rows that the index leaves tied are sorted in groups; it orders a string only up to its first
-// space or punctuation mark. A query that locks rows, under a LIMIT or an EXISTS, locks them one by
+// Rows that the index leaves tied are sorted in groups. In a script, it orders a string only up to its
+// first space or punctuation mark. A query that locks rows, under a LIMIT or an EXISTS, locks them one by
 // one as they are read.
 //
 // # Joins and subqueries
@@ -37,6 +37,9 @@
 //
 //   - If several indexes fit, it counts their entries in growing steps, and uses the one with the
 //     fewest. With a LIMIT and over 1,024 entries in each, it uses one that gives the order.
+//   - If 128 rows or more match in a secondary index, it also scans the table, and takes the rows from
+//     whichever of the two ends first (exec/sweep.go).
+//   - It reads an index on a string in the exact order of the strings (exec/walk_strings.go).
 //   - It merges the spans of an IN in the order of their index.
 //   - Of two tables it reads the second first, if the matches in the first can then be looked up.
 //     The same holds for the table of an EXISTS.

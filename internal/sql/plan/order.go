@@ -23,7 +23,10 @@ type Order struct {
 	Presorted []int
 	// ByPrefix is set if the last of those slots is a string, and only its schema.OrderedPrefix counts.
 	ByPrefix bool
-	IsAny    bool // the query needs no order
+	// SortsStrings is set if the first open column is a string whose keys sort otherwise, and the
+	// executor must restore its order.
+	SortsStrings bool
+	IsAny        bool // the query needs no order
 	// MergeKeys is set if the access has several spans, as for IN. Each is read in order, and their rows
 	// are merged by these keys, of which each Index is a column.
 	MergeKeys []bind.SortKey
@@ -61,8 +64,8 @@ func leftmostScan(n Node) *Scan {
 
 // readInOrder makes a scan return its rows in the given order, or in a part of it, if an index can do
 // that and reads no more rows than the scan's own. Otherwise it returns the best access that has the
-// order, or nil. It merges at most maxMerged spans.
-func (s *Scan) readInOrder(order []sortColumn, maxMerged int) (best *Scan) {
+// order, or nil. It merges at most maxMerged spans. sortsStrings allows Order.SortsStrings.
+func (s *Scan) readInOrder(order []sortColumn, maxMerged int, sortsStrings bool) (best *Scan) {
 	if len(order) == 0 || s.Table.ByColumn {
 		return nil
 	}
@@ -79,7 +82,7 @@ func (s *Scan) readInOrder(order []sortColumn, maxMerged int) (best *Scan) {
 		a := AccessThrough(index, s.Relation, s.Filter)
 		a.addImpliedBounds(s.Relation, s.Filter)
 		c := s.through(a)
-		if c.Order = c.orderOf(order); c.Order == nil || rank(c) <= rank(best) {
+		if c.Order = c.orderOf(order, sortsStrings); c.Order == nil || rank(c) <= rank(best) {
 			continue
 		}
 		if a.IsOneSpan() {
@@ -119,7 +122,7 @@ func (a *Access) isWithin(other *Access) bool {
 }
 
 // orderOf returns how to read a span of the scan in an order, or nil if that is impossible.
-func (s *Scan) orderOf(order []sortColumn) *Order {
+func (s *Scan) orderOf(order []sortColumn, sortsStrings bool) *Order {
 	if s.IsPointLookup() || s.Index.HasExpression() {
 		return nil
 	}
@@ -137,14 +140,19 @@ func (s *Scan) orderOf(order []sortColumn) *Order {
 	o := &Order{IsReverse: order[0].Desc, KeepsTies: !isKey && len(order) == own}
 	isComplete := own <= len(order) && len(order) <= len(columns)
 	for n, c := range columns {
-		isExact := sortsAsKey(t.Columns[c].Type, n == len(columns)-1 && (isKey || n >= own))
+		col, isLastPart := &t.Columns[c], n == len(columns)-1 && (isKey || n >= own)
+		isExact := sortsAsKey(col.Type, isLastPart)
+		if n == 0 && own > 0 && !isExact && col.Type.IsString() && sortsStrings {
+			isExact, o.SortsStrings = true, true
+		}
 		if n >= len(order) { // the remaining columns break ties
 			isComplete = isComplete && isExact
 			continue
 		}
-		movesNulls := !t.Columns[c].NotNull && order[n].NullsFirst == o.IsReverse
-		if order[n].column != c || order[n].Desc != o.IsReverse || t.Columns[c].Type >= types.JSON ||
-			n > 0 && (movesNulls || !isExact && !t.Columns[c].NotNull) {
+		movesNulls := !col.NotNull && order[n].NullsFirst == o.IsReverse
+		isNextKey := order[n].column == c && order[n].Desc == o.IsReverse && col.Type < types.JSON
+		misplacesNulls := movesNulls || !isExact && !col.NotNull // a walk moves only those of its first column
+		if !isNextKey || n > 0 && misplacesNulls {
 			isComplete = false
 			break
 		}
@@ -299,7 +307,7 @@ func (p planner) preferOrder(s *Scan, order []sortColumn) {
 	} else if p.isForServer {
 		maxMerged = 16
 	}
-	if ordered := s.readInOrder(order, maxMerged); ordered != nil && p.isForServer && !s.IsPointLookup() {
+	if ordered := s.readInOrder(order, maxMerged, p.isForServer); ordered != nil && p.isForServer && !s.IsPointLookup() {
 		s.Candidates = append(slices.Clip(s.Candidates), ordered)
 	}
 }
@@ -323,7 +331,7 @@ func (p planner) readFirstRows(q *bind.Query, s *Scan, inKeyOrder bool) (isSorte
 
 // readsGroupsInOrder makes the first scan of a query with LIMIT read in the order of ORDER BY, if that
 // is the one column of GROUP BY. It reports whether it did.
-func readsGroupsInOrder(q *bind.Query, s *Scan) bool {
+func (p planner) readsGroupsInOrder(q *bind.Query, s *Scan, hasJoin bool) bool {
 	if q.Limit == nil || len(q.GroupBy) != 1 || len(q.Order) != 1 || q.Lock != nil || s.Order != nil {
 		return false
 	}
@@ -331,7 +339,8 @@ func readsGroupsInOrder(q *bind.Query, s *Scan) bool {
 	if order[0].column < 0 || !(column{s.Relation, s.Lo + order[0].column}).is(q.GroupBy[0]) {
 		return false
 	}
-	if own.readInOrder(order, 0); !own.isSorted() {
+	mayRestart := p.isForServer && !hasJoin && !q.IsVolatile() // see Group.Fallback
+	if own.readInOrder(order, 0, mayRestart); !own.isSorted() {
 		return false
 	}
 	*s = own

@@ -120,6 +120,9 @@ type Group struct {
 	Query *bind.Query
 	// IsStreaming is set if the rows of each group are adjacent. The groups then keep their order.
 	IsStreaming bool
+	// Fallback, if set, has the rows of Input in any order. It takes the place of an input that is read
+	// row by row through an index, once the groups have turned out to be large or many.
+	Fallback Node
 }
 
 // Expand repeats each row for the values of set-returning functions. Input may be nil.
@@ -251,7 +254,7 @@ func (p planner) from(q *bind.Query, terms []*bind.Expr, limit *Limit) (n Node, 
 	case q.IsGrouped && q.GroupBy == nil && scan != nil:
 		n = cmp.Or(p.extremes(q, scan), n)
 	case q.IsGrouped:
-		inOrder = readsGroupsInOrder(q, first)
+		inOrder = p.readsGroupsInOrder(q, first, scan == nil)
 	case q.Distinct != nil:
 		inOrder = inOrder || q.Limit != nil && q.Order != nil && p.readFirstRows(q, first, false)
 	case q.Limit != nil && inOrder && scan.Index == &scan.Table.Key:
@@ -287,11 +290,16 @@ func (p planner) query(q *bind.Query, terms ...*bind.Expr) Node {
 	if q.Limit != nil || q.Offset != nil {
 		limit = &Limit{Count: q.Limit, Offset: q.Offset}
 	}
-	n, inOrder := p.from(q, append(bind.Terms(nil, q.Where), terms...), limit)
+	terms = append(bind.Terms(nil, q.Where), terms...)
+	n, inOrder := p.from(q, terms, limit)
 	scan, _ := n.(*Scan)
 	first := leftmostScan(n)
 	if q.IsGrouped {
-		n = filter(&Group{expand(p.lock(n, q, scan), q, true), q, inOrder}, bind.Terms(nil, q.Having))
+		g := &Group{Input: expand(p.lock(n, q, scan), q, true), Query: q, IsStreaming: inOrder}
+		if inOrder && first.Order.SortsStrings && first.Index != &first.Table.Key {
+			g.Fallback = p.relation(q.From, terms)
+		}
+		n = filter(g, bind.Terms(nil, q.Having))
 	}
 	n = expand(n, q, false)
 	// Outputs are computed as late as possible: after LIMIT, and after rows are locked and read

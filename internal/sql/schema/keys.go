@@ -133,6 +133,15 @@ func (i *Index) Prefix() string { return i.prefix }
 // Escape returns a string as it appears in a part of a key that is not the last.
 func Escape(s string) string { return escaper.Replace(s) }
 
+// FirstPart returns the string with which the rest of a key starts, if that is not its last part.
+func FirstPart(rest string) string {
+	part, _, _ := strings.Cut(rest, "/")
+	if !strings.Contains(part, "%") {
+		return part
+	}
+	return unescaper.Replace(part)
+}
+
 // OrderedPrefix returns the part of a string that decides its place among keys in which it is not the
 // last part: up to its first byte that is not greater than '/'. "a b/" sorts before "a/", although
 // "a b" sorts after "a".
