@@ -65,9 +65,11 @@ func (e *Expr) has(test func(*Expr) bool) bool {
 
 // isMutable reports whether a node depends on the clock, the time zone or chance.
 func isMutable(e *Expr) bool {
-	zones := 0
+	zones := 0 // the number of arguments with a time zone
 	for _, arg := range e.Args {
-		zones += int(types.OfBool(hasZone(arg.Type)).N)
+		if hasZone(arg.Type) {
+			zones++
+		}
 	}
 	if e.Op != Call {
 		return e.IsVolatile() || e.Op == Cast && (zones > 0) != hasZone(e.Type)
@@ -123,11 +125,13 @@ func (b *binder) arbiters(clause *parse.OnConflict, t *schema.Table, table *sour
 		want.Where = typed.condition(target.Where.Expr, s, "WHERE")
 	}
 	matching := slices.DeleteFunc(t.AllIndexes(), func(i *schema.Index) bool {
+		allowsDuplicates := !i.Unique && i.Deferral == parse.NotDeferrable
+		isRowNumber, isConstraint := i == &t.Key && !t.HasKey(), i == &t.Key || i.Constraint
 		switch {
-		case !i.Unique && i.Deferral == parse.NotDeferrable || i == &t.Key && !t.HasKey():
+		case allowsDuplicates, isRowNumber:
 			return true
 		case clause.Constraint.Is != "":
-			return t.NameOf(i) != clause.Constraint.Is || i != &t.Key && !i.Constraint && b.env.ChecksStrictly()
+			return t.NameOf(i) != clause.Constraint.Is || !isConstraint && b.env.ChecksStrictly()
 		}
 		return target != nil && !want.infers(rules.indexRule(t, i))
 	})

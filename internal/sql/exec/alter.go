@@ -254,9 +254,10 @@ func (d *definer) changeType(e *edit, col *schema.Column, a *parse.Action) (err 
 	}
 	col.Decl = decl.In(d.Env.Postgres)
 	col.Type = col.Decl.Kind.Class()
-	if col.Sequence != nil && col.Type != types.Int && !isIdentity(col) && d.Env.NamesUnsupportedFeatures() {
+	cannotHoldSequence := col.Sequence != nil && col.Type != types.Int
+	if cannotHoldSequence && !isIdentity(col) && d.Env.NamesUnsupportedFeatures() {
 		return sqlerr.Unsupported("a SERIAL column that is no integer").Advise("DROP its DEFAULT first.")
-	} else if col.Sequence != nil && col.Type != types.Int {
+	} else if cannotHoldSequence {
 		return sqlerr.New(sqlerr.InvalidParameter, "an identity column must have an integer type")
 	}
 	e.rewrites = true
@@ -284,7 +285,8 @@ func (d *definer) linkParents(e *edit) {
 			!slices.ContainsFunc(e.before.ForeignKeys, func(old schema.ForeignKey) bool {
 				return old.Name == fk.Name && old.References() == fk.References()
 			})
-		if after = append(after, fk.Parent); !isNew && e.converted == nil {
+		after = append(after, fk.Parent)
+		if !isNew && e.converted == nil {
 			continue
 		}
 		if parent := d.editExisting(stored(fk.Parent), false); parent != nil {
@@ -342,6 +344,7 @@ func validateReference(child *schema.Table, fk *schema.ForeignKey,
 		}
 	}
 	columns, key := parent.Referenced(fk), parent.Key.Columns
+	isPrimaryKey := len(key) == len(columns) && len(schema.Union(key, columns)) == len(key)
 	switch missing := slices.Index(columns, -1); {
 	case missing >= 0:
 		return sqlerr.New(sqlerr.UndefinedColumn, "%s has no column %s", name,
@@ -349,8 +352,7 @@ func validateReference(child *schema.Table, fk *schema.ForeignKey,
 	case len(columns) != len(fk.Columns):
 		return sqlerr.New(sqlerr.InvalidForeignKey,
 			"a foreign key needs as many columns as it references")
-	case parent.UniqueOn(columns) == nil && (len(key) != len(columns) ||
-		len(schema.Union(key, columns)) != len(key)):
+	case parent.UniqueOn(columns) == nil && !isPrimaryKey:
 		return sqlerr.New(sqlerr.InvalidForeignKey, "%s has no unique constraint on (%s)", name,
 			parent.ColumnList(columns))
 	}

@@ -15,7 +15,10 @@ func newHashTable[V any](integers int) hashTable[V] {
 // canonical returns a value that is the same for two values exactly if appendHash is.
 func canonical(v types.Value) (_ types.Value, isInt bool) {
 	v = v.Canonical()
-	return types.Value{Type: min(v.Type, 1), N: v.N, S: v.S}, !v.IsNull() && v.S == ""
+	if v.IsNull() {
+		return types.Value{}, false
+	}
+	return types.Value{Type: types.Int, N: v.N, S: v.S}, v.S == "" // the kind must not tell two values apart
 }
 
 // get returns the value of a key, or zero.

@@ -27,7 +27,7 @@ type tableCopy struct {
 // opensBeforeCopy returns how often a scan reads its index before a copy of the table is cheaper, or 0
 // if it never is. A copy is searched by a hash table if there is an equality, and else row by row.
 func opensBeforeCopy(n *plan.Scan, isShared bool) int {
-	const opensBeforeHashing = 2000
+	const opensBeforeHashing, opensWithBound = 2000, 21
 	switch {
 	case len(n.Equal) > 0:
 		if _, value := n.Probe(); value != nil && len(n.Equal) == 1 && n.IsOneSpan() {
@@ -39,7 +39,10 @@ func opensBeforeCopy(n *plan.Scan, isShared bool) int {
 	case !isShared && (len(n.Bounds) > 1 || n.Alternatives != nil):
 		return 0
 	}
-	return 1 + 20*n.Score()
+	if n.Score() > 0 {
+		return opensWithBound
+	}
+	return 1
 }
 
 // fillCopy reads all rows into the copy, and sorts them by their primary key.
@@ -52,7 +55,8 @@ func (s *scan) fillCopy(r *Executor) {
 		for s.reader.next(r, row) {
 			c.rows = appendDoubling(c.rows, r.save(row))
 		}
-		if r.halted || c.opens > 0 || r.Catalog.Shared || s.alternative+1 >= len(s.Alternatives) {
+		hasReadWholeTable := c.opens > 0 || r.Catalog.Shared
+		if r.halted || hasReadWholeTable || s.alternative+1 >= len(s.Alternatives) {
 			break
 		}
 		s.alternative++
@@ -129,11 +133,13 @@ func (s *scan) prefersCopy(r *Executor, c *tableCopy) bool {
 	}
 	if !c.isFull && limit >= max(4*c.tried, firstCopyRows) {
 		whole := reader{table: s.Table, index: &s.Table.Key, skipped: s.reader.skipped, limit: limit}
-		if s.isCopying = !s.isCopying; s.isCopying {
+		if !s.isCopying {
+			s.isCopying = true
 			r.enqueue(whole.readOp(r, schema.PrefixSpan(s.Table.Key.Prefix())))
 			return false
 		}
-		whole.pairs, r.pairs, c.tried = r.pairs, r.inline.pairs[:0], limit
+		s.isCopying, c.tried = false, limit
+		whole.pairs, r.pairs = r.pairs, r.inline.pairs[:0]
 		if len(whole.pairs) < limit {
 			loader := scan{Scan: s.Scan, reader: whole, copy: c}
 			loader.fillCopy(r)

@@ -201,7 +201,8 @@ func (d *definer) resetSequences(e *edit) {
 		// An existing column keeps its counter, except with RESTART. The hidden row number never
 		// restarts.
 		count, restarts := e.counts[col.Name]
-		if old := e.sourceOf(col); old >= 0 && !restarts && (!e.restarts || col.Hidden) {
+		restarts = restarts || e.restarts && !col.Hidden
+		if old := e.sourceOf(col); old >= 0 && !restarts {
 			key := e.source().SequenceKey(&e.source().Columns[old])
 			if key == t.SequenceKey(col) {
 				continue
@@ -210,8 +211,8 @@ func (d *definer) resetSequences(e *edit) {
 				d.lockTable(key, engine.Exclusive)
 			}
 			count = d.latestCount(key)
-			if s := *col.Sequence; s.FirstName == "" && d.Env.Postgres && !col.Hidden && t.IsTable() &&
-				t.Prefix == e.source().Prefix {
+			isRenamedInSchema := t.IsTable() && !col.Hidden && t.Prefix == e.source().Prefix
+			if s := *col.Sequence; d.Env.Postgres && isRenamedInSchema && s.FirstName == "" {
 				s.FirstName = e.source().SequenceName(&e.source().Columns[old])
 				col.Sequence = &s
 				t.Seal("")
@@ -394,16 +395,17 @@ func (d *definer) checkNamedObjects() {
 // record reports the finished statement to the catalog.
 func (d *definer) record() {
 	catalog.FollowConstraints(d.Txn, d.follow)
+	followsSequences := d.Drawn != nil && d.Env.KeepsSequenceIdentity()
 	for _, e := range d.edits {
 		if e.changesDescriptor() {
 			d.Catalog.WroteSchema(d.Txn, e.name, e.after, d.since)
 		}
 		if e.source() == nil && d.Drawn != nil { // an earlier table may have had the name
 			d.Drawn.forget(e.name)
-		} else if e.after == nil && d.Drawn != nil && d.Env.KeepsSequenceIdentity() && !d.isMoved(e) {
+		} else if followsSequences && e.after == nil && !d.isMoved(e) {
 			d.Drawn.drop(e.name)
 		}
-		if d.Drawn != nil && d.Env.KeepsSequenceIdentity() {
+		if followsSequences {
 			d.Drawn.follow(e)
 		}
 		if e.addedLabel != nil {
@@ -419,7 +421,7 @@ func (d *definer) record() {
 	for _, key := range d.migrator.resetKeys {
 		d.Catalog.ResetCounterTo(d.Txn, key, *d.counters[key])
 	}
-	if st := d.Statement; st != nil && st.Kind == parse.LockTable && !st.Share && !d.Env.Postgres {
+	if st := d.Statement; d.IsLockTable() && !st.Share && !d.Env.Postgres {
 		for _, name := range st.Names {
 			d.Catalog.Claimed(d.Txn, d.names().locate(name), d.since)
 		}

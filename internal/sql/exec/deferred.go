@@ -158,7 +158,8 @@ func (d deferrer) namedConstraints() (ids []string) {
 
 func (d deferrer) requireDeferrable(t *schema.Table, name string) {
 	fk, index := t.ForeignKey(name), t.Index(name)
-	isDeferrable := fk != nil && fk.Deferral != 0 || index != nil && index.Deferral != 0
+	isDeferrable := fk != nil && fk.Deferral != parse.NotDeferrable ||
+		index != nil && index.Deferral != parse.NotDeferrable
 	if !isDeferrable && parse.ConstraintModeOf(d.Statement) == parse.InitiallyDeferred {
 		d.fail(sqlerr.New(sqlerr.WrongObjectType, "constraint %q is not deferrable", name))
 	}
@@ -181,8 +182,9 @@ func (d *definer) rejectPending(pending []catalog.Deferred, e *edit) {
 		isNamed := d.Statement != nil && d.Statement.Kind != parse.CreateTable &&
 			d.names().locate(d.Statement.Table) == e.name
 		isRewritten := e.after == nil || e.rewrites || e.truncates
-		losesCheck := e.after != nil && d.follow(check).Constraint == ""
-		if e.name == check.Changed && (isNamed || isRewritten) || e.name == check.Table && losesCheck {
+		changesRows := e.name == check.Changed && (isNamed || isRewritten)
+		losesCheck := e.name == check.Table && e.after != nil && d.follow(check).Constraint == ""
+		if changesRows || losesCheck {
 			d.fail(sqlerr.New(sqlerr.ObjectInUse, "cannot change %s because it has pending trigger events",
 				schema.FormatName(e.name)).Advise("SET CONSTRAINTS ALL IMMEDIATE runs its deferred checks."))
 		}

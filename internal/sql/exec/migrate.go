@@ -98,8 +98,8 @@ func (e *edit) replacesRows() bool {
 
 // visitsRows reports whether the edit must read the table's rows.
 func (e *edit) visitsRows() bool {
-	return e.source() != nil && e.after.IsTable() && (e.rewrites || e.validates ||
-		len(e.newIndexes()) > 0)
+	keepsRows := e.source() != nil && e.after.IsTable()
+	return keepsRows && (e.rewrites || e.validates || len(e.newIndexes()) > 0)
 }
 
 // migrate is the step that adds the writes of each edit.
@@ -153,7 +153,8 @@ func (m *migrator) migrateStage(e *edit) {
 			m.failOccupied(m.pairs[0].Key, e.name)
 			return
 		}
-		if ops = e.listings(); e.replacesRows() {
+		ops = e.listings()
+		if e.replacesRows() {
 			ops = ops[:len(ops)-1] // the last listing is that of the rows
 		}
 	case deletingKeys:
@@ -194,8 +195,8 @@ func (m *migrator) visitRows(e *edit) {
 		m.tables = append(m.tables, e.after)
 	}
 	indexes := e.newIndexes()
-	for row := make(types.Row, len(old.Columns)); m.oldRow != nil ||
-		m.reader.next(m.Executor, row); m.visited, m.oldRow = m.visited+1, nil {
+	row := make(types.Row, len(old.Columns))
+	for m.oldRow != nil || m.reader.next(m.Executor, row) { // a conversion can halt the run
 		if m.oldRow == nil {
 			m.oldRow = row
 		}
@@ -203,9 +204,11 @@ func (m *migrator) visitRows(e *edit) {
 		if m.halted {
 			return
 		}
+		m.visited, m.oldRow = m.visited+1, nil
 		// The limit on a statement's memory would bar any change of a large table. So only what a row
 		// needs beyond its present size counts.
-		m.chargeMemory(0, -writesSize(old)-len(old.Columns)*valueSize-len(m.reader.last.Value))
+		presentSize := writesSize(old) + len(old.Columns)*valueSize + len(m.reader.last.Value)
+		m.chargeMemory(0, -presentSize)
 		if e.rewrites {
 			m.rewriteRow(e, c)
 			continue

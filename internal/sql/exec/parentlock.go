@@ -25,13 +25,16 @@ func (r *Executor) AllowParent() { r.mayDeferLock = true }
 // deferTableLock reports whether the statement leaves the lock on its table to its first operation.
 func (r *Executor) deferTableLock(name string) bool {
 	st := r.Statement
-	if !r.mayDeferLock || r.halted || !r.usesTableLocks() ||
-		r.Txn.Options.Isolation != engine.ReadCommitted || r.Txn.LockOf(name) != 0 || r.Advisory.Has(name) {
+	if !r.mayDeferLock || r.halted || !r.usesTableLocks() {
+		return false
+	}
+	hasLock := r.Txn.LockOf(name) != 0 || r.Advisory.Has(name)
+	if hasLock || r.Txn.Options.Isolation != engine.ReadCommitted {
 		return false
 	}
 	// A large statement, which has no Nodes, is too expensive to plan twice.
-	if st.Kind != parse.Update || len(st.With) > 0 || st.Nodes == nil ||
-		r.Call != nil && r.Call.Exprs != nil {
+	isSmallUpdate := st.Kind == parse.Update && len(st.With) == 0 && st.Nodes != nil
+	if isExecute := r.Call != nil && r.Call.Exprs != nil; !isSmallUpdate || isExecute {
 		return false
 	}
 	if isWanted, _ := r.Catalog.OtherExclusive(r.Txn, name); !isWanted {
@@ -78,8 +81,11 @@ func (r *Executor) takeParentLock(err error) bool {
 		if !errors.As(err, &e) || e.Kind != engine.ErrLocked || e.Key != t.Name {
 			return true
 		}
-	} else if r.Txn.Locked(t.Name, engine.Shared); r.Catalog.Cached(r.Txn, r.since, t.Name) == t {
-		return true
+	} else {
+		r.Txn.Locked(t.Name, engine.Shared)
+		if r.Catalog.Cached(r.Txn, r.since, t.Name) == t {
+			return true
+		}
 	}
 	r.start() // the table was not free, or has changed while the request was in flight
 	return false

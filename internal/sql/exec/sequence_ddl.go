@@ -63,7 +63,8 @@ func (d *definer) renameSequence(e *edit, col *schema.Column, to parse.Name) {
 	t, old := e.after, e.before.Qualified(e.after.SequenceName(col))
 	switch other, _ := d.names().SequenceOwner(beside(t, to)); {
 	case !t.IsTable():
-		if t = d.move(e, to); !d.halted {
+		t = d.move(e, to)
+		if !d.halted {
 			d.Catalog.NoteRename(e.name, t.Name)
 		}
 	case to.Is == "":
@@ -102,12 +103,12 @@ func (d *definer) alterSequence(e *edit, col *schema.Column, o *parse.SequenceOp
 	s.Offset += old.Sequence.Start - s.Start
 	d.fail(col.ValidateSequence())
 	d.setOwner(e, o)
+	onlySetsOwner := *o == parse.SequenceOptions{SetsOwner: true, Owner: o.Owner, OwnerColumn: o.OwnerColumn}
 	switch {
 	case d.halted:
 	case o.Restarts:
 		d.fail(e.restartAt(col, o.RestartAt))
-	case d.Env.OwnsAlteredSequences() &&
-		*o != parse.SequenceOptions{SetsOwner: true, Owner: o.Owner, OwnerColumn: o.OwnerColumn}:
+	case d.Env.OwnsAlteredSequences() && !onlySetsOwner:
 		d.resumeSequence(e, &old, col)
 	case s.Step != old.Sequence.Step || old.Sequence.Cycles:
 		count := d.latestCount(e.before.SequenceKey(&old))
@@ -126,8 +127,9 @@ func (d *definer) resumeSequence(e *edit, old, col *schema.Column) {
 		d.lockTable(key, engine.Exclusive)
 	}
 	count := d.latestCount(key)
-	last, isDrawn := old.NthValue(count)
-	if isDrawn = isDrawn && count != 0; !isDrawn {
+	last, isInBounds := old.NthValue(count)
+	isDrawn := isInBounds && count != 0
+	if !isDrawn {
 		last, _ = old.NthValue(count + 1)
 	}
 	if lowest, highest := col.Bounds(); last < lowest || last > highest {

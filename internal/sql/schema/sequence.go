@@ -15,8 +15,12 @@ import (
 // A sequence is stored as a counter of the values that it has given. The nth value is
 // Start + Offset + (n-1)*Step.
 
-// setval can move a sequence by a remainder that is less than its step. The counter is then
-// withRemainder + remainder<<countBits + n, which no sequence with a step above 1 reaches by counting.
+// setval can move a sequence by a remainder that is less than its step. The counter then holds that
+// remainder too, above its n, so that INCR can still advance it:
+//
+//	counter = withRemainder + remainder<<countBits + n
+//
+// No sequence with a step above 1 reaches withRemainder by counting.
 const (
 	withRemainder = 3 << 61
 	countBits     = 40
@@ -28,8 +32,12 @@ func splitCounter(counter, step int64) (n, remainder int64) {
 	if counter < withRemainder || step == 1 || step == -1 {
 		return counter, 0
 	}
-	remainder = (counter - withRemainder + 1<<(countBits-1)) >> countBits
-	return counter - withRemainder - remainder<<countBits, remainder
+	// n is negative if setval has moved the sequence before its start. It has then borrowed from the
+	// remainder, so the low bits are read as a signed number, and subtracted first.
+	const otherBits = 64 - countBits
+	packed := counter - withRemainder
+	n = packed << otherBits >> otherBits
+	return n, (packed - n) >> countBits
 }
 
 // SequenceKey returns the key of the counter of a column's sequence.
@@ -136,10 +144,11 @@ func (c *Column) CountBefore(v int64) (int64, *sqlerr.Error) {
 		remainder += max(s.Step, -s.Step)
 		n = (distance.N - remainder) / s.Step
 	}
+	const maxCount = 1 << (countBits - 2) // half of the signed range, so that n can still grow
 	switch {
 	case remainder == 0:
 		return n, nil
-	case remainder >= maxRemainder || max(n, -n) >= 1<<(countBits-2):
+	case remainder >= maxRemainder || max(n, -n) >= maxCount:
 		return 0, sqlerr.Unsupported("moving a sequence this far by other than a multiple of its INCREMENT").
 			Advise("ALTER SEQUENCE ... RESTART WITH moves it anywhere.")
 	}
