@@ -25,13 +25,20 @@ func typeNames(m *apidiff.Module) (names []string) {
 // it, wherever it is defined.
 type lister struct {
 	names map[*types.TypeName]string // the first released name of each defined type
-	facts map[string]string
+	facts map[string]fact            // by the name that they are about
+
+	met         []mention // the module's types that describe has met since the last add
+	isParameter bool      // describe is inside a value that the caller would have to supply
 }
 
-// declarations returns the facts about m that a caller can depend on, by the name that they are
-// about. A compatible version has all the facts of the version whose type names are released.
-func declarations(m *apidiff.Module, released []string) map[string]string {
-	l := lister{names: map[*types.TypeName]string{}, facts: map[string]string{}}
+func (l *lister) add(name, text string) {
+	l.facts[name], l.met = fact{text, l.met}, nil
+}
+
+// declarations lists the facts about the exported names of m. A compatible version has all the facts
+// of the version whose type names are released.
+func declarations(m *apidiff.Module, released []string) *lister {
+	l := &lister{names: map[*types.TypeName]string{}, facts: map[string]fact{}}
 	objects := exported(m)
 	for _, name := range slices.Backward(released) {
 		if o, isType := objects[name].(*types.TypeName); isType {
@@ -43,18 +50,19 @@ func declarations(m *apidiff.Module, released []string) map[string]string {
 	for name, o := range objects {
 		switch o := o.(type) {
 		case *types.TypeName:
-			l.facts[name] = "type " + l.describe(o.Type())
+			l.add(name, "type "+l.describe(o.Type()))
 			l.addMembers(name, types.Unalias(o.Type()))
+			l.addConstraints(name, o.Type())
 		case *types.Const:
-			l.facts[name] = "const " + l.describe(o.Type())
-			l.facts[name+" (constant)"] = "of value " + o.Val().ExactString()
+			l.add(name, "const "+l.describe(o.Type()))
+			l.add(name+" (constant)", "of value "+o.Val().ExactString())
 		case *types.Var:
-			l.facts[name] = "var " + l.describe(o.Type())
+			l.add(name, "var "+l.describe(o.Type()))
 		default:
-			l.facts[name] = l.describe(o.Type())
+			l.add(name, l.describe(o.Type()))
 		}
 	}
-	return l.facts
+	return l
 }
 
 // isOwn reports whether t is defined in this repository.
@@ -62,23 +70,29 @@ func isOwn(t *types.Named) bool {
 	return t.Obj().Pkg() != nil && strings.HasPrefix(t.Obj().Pkg().Path(), "conclave/")
 }
 
-// addMembers adds the fields and methods of t, and whether t is comparable.
-func (l *lister) addMembers(name string, t types.Type) {
+// addConstraints adds whether t is comparable, and how many methods an implementation of it needs.
+func (l *lister) addConstraints(name string, t types.Type) {
 	if types.Comparable(t) {
-		l.facts[name+" (==)"] = "comparable"
+		l.add(name+" (==)", "comparable")
 	}
+	if u, ok := t.Underlying().(*types.Interface); ok {
+		l.add(name+" (interface)", fmt.Sprintf("of %d methods", u.NumMethods()))
+	}
+}
+
+// addMembers adds the fields and methods of t.
+func (l *lister) addMembers(name string, t types.Type) {
 	switch u := t.Underlying().(type) {
 	case *types.Struct:
 		l.addFields(name, t, u)
-	case *types.Interface: // a new method breaks implementations
-		l.facts[name+" (interface)"] = fmt.Sprintf("of %d methods", u.NumMethods())
+	case *types.Interface: // it has only methods
 	default:
-		l.facts[name+" (underlying type)"] = l.describe(u)
+		l.add(name+" (underlying type)", l.describe(u))
 	}
 	for prefix, receiver := range map[string]types.Type{"": t, "*": types.NewPointer(t)} {
 		for m := range types.NewMethodSet(receiver).Methods() {
 			if m.Obj().Exported() {
-				l.facts[prefix+name+"."+m.Obj().Name()] = "method " + l.describe(m.Type())
+				l.add(prefix+name+"."+m.Obj().Name(), "method "+l.describe(m.Type()))
 			}
 		}
 	}
@@ -89,9 +103,9 @@ func (l *lister) addMembers(name string, t types.Type) {
 func (l *lister) addFields(name string, t types.Type, s *types.Struct) {
 	for field := range s.Fields() {
 		if found, path, _ := types.LookupFieldOrMethod(t, true, nil, field.Name()); found == field {
-			l.facts[name+"."+field.Name()] = "field " + l.describeField(field.Type())
+			l.add(name+"."+field.Name(), "field "+l.describeField(field.Type()))
 			if len(path) == 1 {
-				l.facts[name+"{"+field.Name()+"}"] = "a key of literals"
+				l.add(name+"{"+field.Name()+"}", "a key of literals")
 			}
 		}
 		if inner, ok := field.Type().Underlying().(*types.Struct); ok && field.Embedded() {
@@ -115,6 +129,9 @@ func (l *lister) describe(t types.Type) string {
 	switch t := types.Unalias(t).(type) {
 	case *types.Named:
 		name, isReleased := l.names[t.Obj()]
+		if isOwn(t) {
+			l.met = append(l.met, mention{t, !isReleased && !l.isParameter})
+		}
 		if !isOwn(t) {
 			name = types.TypeString(t.Origin(), nil)
 		} else if !isReleased {
@@ -135,7 +152,9 @@ func (l *lister) describe(t types.Type) string {
 	case *types.Chan:
 		return fmt.Sprintf("chan(%d) %s", t.Dir(), l.describe(t.Elem()))
 	case *types.Signature:
+		l.isParameter = !l.isParameter // the caller receives the parameters of its own callback
 		params := l.describeAll(slices.Collect(t.Params().Variables()))
+		l.isParameter = !l.isParameter
 		if t.Variadic() {
 			params += "..."
 		}

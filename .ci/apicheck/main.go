@@ -6,6 +6,7 @@
 // It runs apidiff, which has two faults when a type moves behind an alias of its old name: it
 // reports every use of the type as changed, and it no longer compares the type's members. Types are
 // therefore compared by their declarations (declarations.go), and apidiff checks all the rest.
+// That includes the fields and methods of internal types that an exported name leads to.
 package main
 
 import (
@@ -22,6 +23,15 @@ import (
 
 // growing lists the constants whose value is documented to change between versions.
 var growing = []string{"engine/enginetest.Last"}
+
+// superseded lists the members that 7c0c2eb3 changed. To restore one would break programs written
+// against that release, so only the earlier releases are excused.
+var superseded = []string{
+	"repl/sql.Job.Env.Functions: was field map",                       // now a function
+	"repl/sql.Job.Env.IsClient: no longer method",                     // now a field
+	"tui/scene.Scene.Timeline.Page.Lines (underlying type).Style: no", // the spans are now diagram.Span
+	"tui/scene.Scene.Timeline.Page.Lines (underlying type){Style}: no",
+}
 
 func main() {
 	if len(os.Args) < 3 {
@@ -54,18 +64,13 @@ func breakingChanges(old, current *apidiff.Module) (changes []string) {
 	}
 	names := typeNames(old)
 	before, after := declarations(old, names), declarations(current, names)
-	for name, was := range before {
-		if is, exists := after[name]; !exists {
-			changes = append(changes, fmt.Sprintf("%s: no longer %s", name, was))
-		} else if is != was {
-			changes = append(changes, fmt.Sprintf("%s: was %s, is %s", name, was, is))
-		}
-	}
+	changes = append(changes, differences(before, after)...)
 	slices.Sort(changes)
 	return slices.DeleteFunc(changes, func(change string) bool {
 		name, rest, _ := strings.Cut(change, ": ")
-		return strings.Contains(rest, "value") &&
-			slices.ContainsFunc(growing, func(g string) bool { return strings.Contains(name, g) })
+		isGrowing := slices.ContainsFunc(growing, func(g string) bool { return strings.Contains(name, g) })
+		isSuperseded := slices.ContainsFunc(superseded, func(s string) bool { return strings.Contains(change, s) })
+		return isGrowing && strings.Contains(rest, "value") || isSuperseded
 	})
 }
 

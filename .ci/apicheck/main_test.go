@@ -65,3 +65,37 @@ func TestChangesBehindAliases(t *testing.T) {
 		}
 	}
 }
+
+func TestChangesOfInternalTypesThatCallersReach(t *testing.T) {
+	const public = `
+import "conclave/internal/q"
+type Node struct{ Clock q.Clock }
+func Watch(func([]*q.Event)) {}
+func Take(*q.Input) {}
+`
+	const internal = `
+type Clock struct{ Logical int; Next *Clock; Zones map[string]Zone; hidden bool }
+type Zone struct{ Name string }
+func (Zone) Offset() int { return 0 }
+type Event struct{ At uint }
+type Input struct{ Size int8 }
+`
+	old := loadSources(t, public, internal)
+	for _, test := range []struct{ from, to, want string }{
+		{"Zone", "Area", "p.Node.Clock.Zones: no longer field"},
+		{"Event", "Renamed", ""},
+		{"hidden bool", "Added bool", ""},
+		{"Size int8", "", ""},
+		{"Logical int;", "", "p.Node.Clock.Logical: no longer field int"},
+		{"Name string", "Name []byte", "p.Node.Clock.Zones.Name: was field string"},
+		{"Offset()", "Offset(bool)", "p.Node.Clock.Zones.Offset: was method"},
+		{"Next *Clock", "Next *Zone", "p.Node.Clock.Next.Logical: no longer field int"},
+		{"At uint", "", "p.Watch.At: no longer field uint"},
+	} {
+		change := strings.NewReplacer(test.from, test.to).Replace
+		got := strings.Join(breakingChanges(old, loadSources(t, change(public), change(internal))), "\n")
+		if !strings.Contains(got, test.want) || test.want == "" && got != "" {
+			t.Errorf("%q to %q: got %q, want %q", test.from, test.to, got, test.want)
+		}
+	}
+}

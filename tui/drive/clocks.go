@@ -32,7 +32,7 @@ func (b *sceneBuilder) addClocks(nodes []scene.Node) {
 		}
 		shown := detail.Clock{Shown: true, Rate: c.Rate}
 		if source != engine.Oracle {
-			shown.Physical, shown.Offset = c.Physical, c.Offset
+			shown.Physical, shown.Offset, shown.Logical = c.Physical, c.Offset, c.Logical
 		}
 		// A clock's own timestamps advance it by microseconds.
 		if source == engine.HybridClocks && c.Logical-c.Physical > 100*time.Microsecond {

@@ -80,6 +80,7 @@ const (
 type Clock struct {
 	Shown            bool
 	Physical, Offset time.Duration
+	Logical          time.Duration // the reading to which timestamps and messages have advanced it
 	Jumped           time.Duration // the reading to which a message has advanced a hybrid clock, or 0
 	Error            time.Duration // TrueTime's bound on the distance to true time, or 0
 	Rate             int           // in percent
