@@ -148,27 +148,23 @@ func (st *Store) gatherEvidence(id base.TxnID, start base.TS, v *view.Status) ev
 			// start is 0 if outcomes are not recorded.
 			ev.truncated = ev.truncated || n.LastCheckpointTS() >= max(start, 1)
 		}
-		log := scheduler.LogOf(n)
-		log.Entries(1, func(e wal.Entry) bool {
-			if e.Record != nil && e.Record.TxnID() == id {
-				v.Records = append(v.Records, view.NodeRecord{
-					Node: n.ID.String(), Record: wal.Inner(e.Record).Type().String(),
-				})
-				if entry, ok := e.Record.(*wal.RaftEntry); ok {
-					g := st.World.Group(entry.Range)
-					ev.addRaftEntry(entry, g, up)
-					if g.IsCommitted(entry) {
-						ev.addHeuristicRecord(n.ID, entry.Record)
-					}
-				} else {
-					ev.addHeuristicRecord(n.ID, e.Record)
-					allLogs.addRecord(e.Record)
-					if up {
-						ev.addRecord(e.Record)
-					}
+		scheduler.LogOf(n).EntriesOf(id, func(e wal.Entry) {
+			v.Records = append(v.Records, view.NodeRecord{
+				Node: n.ID.String(), Record: wal.Inner(e.Record).Type().String(),
+			})
+			if entry, ok := e.Record.(*wal.RaftEntry); ok {
+				g := st.World.Group(entry.Range)
+				ev.addRaftEntry(entry, g, up)
+				if g.IsCommitted(entry) {
+					ev.addHeuristicRecord(n.ID, entry.Record)
+				}
+			} else {
+				ev.addHeuristicRecord(n.ID, e.Record)
+				allLogs.addRecord(e.Record)
+				if up {
+					ev.addRecord(e.Record)
 				}
 			}
-			return true
 		})
 	}
 	// The versions of a heuristic commit prove nothing.

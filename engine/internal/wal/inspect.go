@@ -1,6 +1,8 @@
 package wal
 
 import (
+	"bytes"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 )
@@ -21,6 +23,25 @@ func (l *Log) Entries(from base.LSN, fn func(Entry) bool) {
 	for lsn := max(from, l.first); lsn < l.next(); lsn++ {
 		if !fn(l.entry(&r, d, lsn)) {
 			return
+		}
+	}
+}
+
+// EntriesOf calls fn for each undamaged record of a transaction. It decodes only the frames that
+// contain the encoding of id, which every such record does.
+func (l *Log) EntriesOf(id base.TxnID, fn func(Entry)) {
+	r, d, encoded := reader{file: l.file}, new(codec.Decoder), codec.AppendUint(nil, uint64(id))
+	for lsn := l.first; lsn < l.next(); lsn++ {
+		offset, ok := l.offsetOf(lsn)
+		if !ok {
+			continue
+		}
+		h, ok := r.header(offset)
+		if !ok || !bytes.Contains(l.file.View(offset, int(h.size()), &r.scratch)[headerSize:], encoded) {
+			continue
+		}
+		if e := l.entry(&r, d, lsn); e.Record != nil && e.Record.TxnID() == id {
+			fn(e)
 		}
 	}
 }
