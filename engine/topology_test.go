@@ -100,3 +100,26 @@ func TestAddNodeLeavesSyncsInTheBackground(t *testing.T) {
 		t.Errorf("syncs now run inline, or it has failed: %v", err)
 	}
 }
+
+// REBALANCE gives up if its leadership transfers are undone as fast as it makes them.
+func TestRebalanceLimitsItsTransfers(t *testing.T) {
+	c := newHarness(t, Options{Nodes: 5, Replicas: 5})
+	keys := []string{"a", "h", "m", "s", "y"} // one of each range
+	for _, key := range keys {
+		noError(t, c.Lead(key, "n1"))
+	}
+	limit := 4 * (len(keys) + 1) // range IDs start at 1
+	rebalance, undo := c.SubmitRebalance(), map[string]*Ticket{}
+	for !rebalance.Done() && len(rebalance.Steps()) <= limit && c.step() {
+		for _, key := range keys {
+			leader, _ := c.Leader(key)
+			if leader != "n1" && leader != "" && (undo[key] == nil || undo[key].Done()) {
+				undo[key] = c.SubmitLead(key, "n1")
+			}
+		}
+	}
+	err, steps := rebalance.Result().Err, len(rebalance.Steps())
+	if !errors.Is(err, ErrUnavailable) || !strings.Contains(err.Error(), "keep undoing") || steps != limit {
+		t.Errorf("got %v after %d steps", err, steps)
+	}
+}
