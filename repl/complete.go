@@ -13,6 +13,10 @@ import (
 // maxCandidates is the most completions that Tab offers.
 const maxCandidates = 100
 
+// commonKeywords are what Tab offers before the first letter of a statement.
+var commonKeywords = strings.Fields("BACK BEGIN CHECK COMMIT DASHBOARD DELETE DIAGRAM GET HELP KILL " +
+	"LESSON NODES PUT QUIT RECOVER ROLLBACK SAVE SCAN SELECT WHY")
+
 // catalog lists the names that can be completed. Each list is in the order in which it is offered.
 type catalog interface {
 	// Names lists a class of names, such as lang.OfferNode. Of keys and files, it lists only those
@@ -94,16 +98,17 @@ func (c *completion) collect() {
 	if i := slices.Index(c.words, "=>"); i >= 0 {
 		c.words = append([]string{"EXPECT"}, c.words[i+1:]...)
 	}
-	if len(c.words) == 0 {
-		c.addKeywords(lang.Keywords()...)
-		if c.typed != "" {
-			for _, s := range c.Names(lang.OfferSession, "") {
-				c.addQuoted(s + ":")
-			}
+	switch {
+	case len(c.words) > 0:
+		c.addArguments()
+	case c.typed == "":
+		c.addKeywords(commonKeywords...)
+	default:
+		c.addKeywords(slices.Sorted(slices.Values(lang.Keywords()))...)
+		for _, s := range c.Names(lang.OfferSession, "") {
+			c.addQuoted(s + ":")
 		}
-		return
 	}
-	c.addArguments()
 }
 
 // preceding returns the statement up to the word at the cursor.

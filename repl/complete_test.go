@@ -2,6 +2,7 @@ package repl
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -110,7 +111,14 @@ func TestCompletionLimits(t *testing.T) {
 }
 
 func TestCompletedKeywordsParse(t *testing.T) {
-	for _, word := range candidatesFor(fakeCatalog{}, "") {
+	common := candidatesFor(fakeCatalog{}, "")
+	if len(common) > 24 || !slices.IsSorted(common) || !slices.Contains(common, "HELP") {
+		t.Errorf("an empty line offers %q", common)
+	}
+	if words := candidatesFor(fakeCatalog{}, "S"); !slices.IsSorted(words) || !slices.Contains(words, "SAGA") {
+		t.Errorf("S offers %q", words)
+	}
+	for _, word := range common {
 		_, errs := lang.ParseLine(word, 1)
 		for _, e := range errs {
 			if strings.Contains(e.Message, "unknown") {

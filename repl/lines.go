@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"conclave/internal/text/textfile"
 	"conclave/repl/lang"
 )
 
@@ -24,7 +25,7 @@ type lineReader struct {
 }
 
 func newLineReader(source io.Reader, beforeRead func()) *lineReader {
-	l := &lineReader{source: source, beforeRead: beforeRead}
+	l := &lineReader{source: textfile.NewReader(source), beforeRead: beforeRead}
 	l.in = bufio.NewReaderSize(l, 64<<10)
 	return l
 }

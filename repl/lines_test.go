@@ -20,6 +20,14 @@ func readAllLines(r io.Reader) (lines []string, l *lineReader) {
 	}
 }
 
+func TestLinesInOtherEncodings(t *testing.T) {
+	for _, in := range []string{"a\rb\r", "\xff\xfea\x00\n\x00b\x00"} {
+		if lines, _ := readAllLines(strings.NewReader(in)); strings.Join(lines, "|") != "a|b" {
+			t.Errorf("%q: %q", in, lines)
+		}
+	}
+}
+
 func TestLines(t *testing.T) {
 	for _, c := range []struct{ in, want string }{
 		{"", ""},

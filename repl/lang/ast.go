@@ -150,7 +150,7 @@ type (
 	BeginOption int
 
 	// Begin is BEGIN with its options. Order lists them in source order; it may be empty in a
-	// statement built in code.
+	// statement built in code. For RETRY READ WRITE, Order has BeginReadOnly and ReadOnly is false.
 	Begin struct {
 		Mode          Mode
 		ReadOnly      bool

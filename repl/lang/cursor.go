@@ -22,6 +22,10 @@ type cursor struct {
 	wanted     []want  // what would have been valid at this position, for errors and completion
 	err        *Error
 	afterDepth int // the number of enclosing AFTERs
+
+	// The translation of other dialects has removed these words from toks.
+	hadAssignment bool // the = or TO of a SET
+	hadReadWrite  bool // the option READ WRITE
 }
 
 // want is something that is valid at a position: its description for an error message, and its
@@ -327,6 +331,9 @@ func (c *cursor) hint(t *token) string {
 	case t.kind == kPipe || t.kind == kEqual || t.kind == kArrow && c.more():
 		return fmt.Sprintf(" (to use it as data, quote it: %s)", kvtext.Quoted(c.describe(t)))
 	case c.row != nil && c.row.Word == "NODES" && integerPattern().MatchString(t.text):
+		if len(c.toks) > 2 { // more words follow the number
+			return ": CLUSTER sets the number of nodes"
+		}
 		return ": CLUSTER NODES " + clipNum(t.text) + " sets the number of nodes"
 	case t.kind == kWord && toASCII(t.text) != t.text:
 		return ": in ASCII that is " + toASCII(t.text)

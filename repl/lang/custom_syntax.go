@@ -19,6 +19,10 @@ func (b Begin) read(c *cursor) Stmt {
 		at := c.peek()
 		option, ok := b.option(c)
 		if !ok {
+			// READ WRITE is the default, except in a retry.
+			if b.Retry && c.hadReadWrite {
+				b.Order = append(b.Order, BeginReadOnly)
+			}
 			return b
 		}
 		if slices.Contains(b.Order, option) {
@@ -103,7 +107,8 @@ func (b Begin) write(w *writer) {
 		case BeginMode:
 			w.emit(upper(string(b.Mode)))
 		case BeginReadOnly:
-			w.emit("READ", "ONLY")
+			w.emitIf(b.ReadOnly, kw("READ ONLY"))
+			w.emitIf(!b.ReadOnly, kw("READ WRITE"))
 		case BeginOn:
 			w.emit("ON", b.Node.String())
 		case BeginAsOf:

@@ -139,7 +139,8 @@ func wordsAt(at Pos, words string) (toks []token) {
 func (c *cursor) translate() (st Stmt, done bool) {
 	at := c.peek().pos
 	if fold(c.peek().text, "SET") {
-		c.toks = stripAssignment(c.toks)
+		stripped := stripAssignment(c.toks)
+		c.toks, c.hadAssignment = stripped, !slices.Equal(stripped, c.toks)
 	}
 	// A BEGIN at the end of a line runs at once, so its options on the next line change it.
 	if len(c.toks) > 3 && fold(c.peek().text, "ISOLATION") && fold(c.toks[1].text, "LEVEL") {

@@ -54,7 +54,9 @@ func (c *cursor) normalizeOptions() {
 	indexOf := func(word string) int {
 		return slices.IndexFunc(toks, func(t token) bool { return fold(t.text, word) })
 	}
-	if only, write := indexOf("ONLY"), indexOf("WRITE"); only >= 0 && write >= 0 {
+	only, write := indexOf("ONLY"), indexOf("WRITE")
+	c.hadReadWrite = write >= 0
+	if only >= 0 && write >= 0 {
 		c.failf(toks[max(only, write)].pos, "a transaction is READ ONLY or READ WRITE, not both")
 		return
 	}
@@ -155,16 +157,28 @@ func (s Setting) normalizeValue(name, value string) string {
 	return ""
 }
 
+// redisSetOptions can follow the value of Redis's SET.
+var redisSetOptions = []string{"NX", "XX", "GET", "EX", "PX", "EXAT", "PXAT", "KEEPTTL"}
+
 // redisSetHint suggests PUT if an unknown setting name is followed by a word, as in Redis's SET key
-// value. Otherwise it returns "".
+// value. Otherwise it returns "". It spells the PUT out only if that has every word that was typed.
 func (c *cursor) redisSetHint(name string) string {
 	if c.row == nil || c.row.Word != "SET" || !c.isWord() {
 		return ""
 	}
-	if value := c.peek().text; len(name)+len(value) <= 40 {
+	const general = "PUT writes a key"
+	var words []string
+	for i, t := range c.toks[:len(c.toks)-1] {
+		mayNotBeValue := i > 0 && (c.hadAssignment || foldIn(t.text, redisSetOptions))
+		if !t.isWord() || mayNotBeValue {
+			return general
+		}
+		words = append(words, t.text)
+	}
+	if value := strings.Join(words, " "); len(name)+len(value) <= 40 {
 		return "PUT " + Quote(name) + " " + Quote(value) + " writes a key"
 	}
-	return "PUT writes a key"
+	return general
 }
 
 // showsIsolation reports whether the statement is PostgreSQL's SHOW for the transaction's level.

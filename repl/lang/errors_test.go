@@ -30,6 +30,16 @@ var syntaxCases = []struct {
 		"# or --); usage: GET key" + lockingForm},
 	{"GET; GET a", 4, "expected a key, found the end of the statement; usage: GET key" + lockingForm},
 	{"PUT a => 3", 7, "expected a value, found =>; usage: PUT key value"},
+	{"nodes 5 replicas 3", 7, `expected the end of the statement, found "5": CLUSTER sets the number ` +
+		"of nodes; usage: NODES"},
+	{"set name John Smith", 5, `unknown setting "name": PUT name "John Smith" writes a key, and HELP ` +
+		"SETTINGS lists the settings"},
+	{"set name = John", 5, `unknown setting "name": PUT name John writes a key, and HELP SETTINGS ` +
+		"lists the settings"},
+	{"set name John EX 10", 5, `unknown setting "name": PUT writes a key, and HELP SETTINGS lists the settings`},
+	{"set name to be set", 5, `unknown setting "name": PUT writes a key, and HELP SETTINGS lists the settings`},
+	{"set name a | b", 5, `unknown setting "name": PUT writes a key, and HELP SETTINGS lists the settings`},
+	{"SAVE my v1.2 run.kv", 9, `quote a file name that contains a space: "my v1.2 run.kv"`},
 	{"SAVE my run.kv", 9, `quote a file name that contains a space: "my run.kv"`},
 	{"IMPORT my coins 2.csv PREFIX a",
 		11, `quote a file name that contains a space: "my coins 2.csv"`},

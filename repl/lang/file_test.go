@@ -37,7 +37,8 @@ func TestParseFileReportsEveryError(t *testing.T) {
 	}
 }
 
-// TestNonTextFiles checks that UTF-16 and binary files produce one error, not thousands.
+// TestNonTextFiles checks that a binary file produces one error, not thousands, and that UTF-16 and
+// the line ends of classic Mac OS are text.
 func TestNonTextFiles(t *testing.T) {
 	utf16 := func(s string) (out []byte) {
 		for _, c := range []byte(s) {
@@ -51,9 +52,7 @@ func TestNonTextFiles(t *testing.T) {
 		src  []byte
 		want string
 	}{
-		{append([]byte("\xff\xfe"), utf16(script)...), "UTF-16"},
-		{append([]byte("\xfe\xff\x00"), utf16(script)...), "UTF-16"},
-		{utf16(script), "UTF-16"},
+		{utf16(string(utf16(script))), "binary"}, // UTF-32
 		{elf, "binary"},
 		{[]byte(strings.Repeat("\x8f\xe2\x01\n", 1000)), "binary"},
 	} {
@@ -66,9 +65,12 @@ func TestNonTextFiles(t *testing.T) {
 			t.Errorf("%q...: %d errors on a line", c.src[:8], len(errs))
 		}
 	}
-	if _, errs := ParseLine(string(utf16("PUT a 1; GET b")), 1); len(errs) != 1 ||
-		!strings.Contains(errs[0].Message, "UTF-16") {
-		t.Errorf("%v", errs)
+	for _, src := range []string{
+		"\xff\xfe" + string(utf16(script)), string(utf16(script)), strings.ReplaceAll(script, "\n", "\r"),
+	} {
+		if stmts, errs := ParseFile("x", []byte(src)); len(stmts) != 150 || stmts[149].Pos.Line != 100 {
+			t.Errorf("%q...: %d statements, errors %v", src[:8], len(stmts), errs)
+		}
 	}
 }
 

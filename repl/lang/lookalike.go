@@ -120,6 +120,33 @@ func remark(st Stmt, toks []token) string {
 	return ""
 }
 
+// flagPattern matches a comment that looks like a command-line flag, or a number with two signs.
+var flagPattern = lazy.Regexp(`^--[a-z0-9][^ \t]*`)
+
+// flagAdvice has the equivalents of etcdctl's flags.
+var flagAdvice = map[string]string{
+	"--prefix": "SCAN PREFIX lists the keys with a prefix",
+	"--rev":    "BEGIN AS OF reads past values",
+}
+
+// flagRemark returns a warning if the statement ends in such a comment, as in DEL a --prefix, or "".
+func flagRemark(toks []token) string {
+	end := &toks[len(toks)-1]
+	if end.kind != kEnd || end.text == "" || toks[0].kind == kSQL {
+		return ""
+	}
+	flag := flagPattern().FindString(end.text)
+	if flag == "" {
+		return ""
+	}
+	warning := clip(flag) + " is ignored, because -- starts a comment"
+	name, _, _ := strings.Cut(flag, "=")
+	if advice := flagAdvice[name]; advice != "" {
+		return warning + ": " + advice
+	}
+	return warning
+}
+
 // isKey reports whether toks[i] is a key of the data statement st.
 func isKey(st Stmt, toks []token, i int) bool {
 	switch st.(type) {
@@ -146,14 +173,18 @@ func fileNameHint(toks []token, errPos Pos) string {
 	if len(rows) == 0 || !strings.Contains(rows[0].Form, " file") || i < 2 {
 		return ""
 	}
-	name := toks[i-1].text
+	name, hasExtension := toks[i-1].text, false
 	for _, t := range toks[i : len(toks)-1] {
-		name += " " + t.text
-		if strings.Contains(t.text, ".") {
-			return "quote a file name that contains a space: " + kvtext.Quoted(name)
+		if hasExtension && foldIn(t.text, rows[0].Options()) {
+			break
 		}
+		name += " " + t.text
+		hasExtension = hasExtension || strings.Contains(t.text, ".")
 	}
-	return ""
+	if !hasExtension {
+		return ""
+	}
+	return "quote a file name that contains a space: " + kvtext.Quoted(name)
 }
 
 // assignmentHint returns a better error message for PUT alice=100, or "".

@@ -53,6 +53,15 @@ func TestRemarks(t *testing.T) {
 		{"PUT bob x=5", ""},
 		{"PUT l’eau é", ""},
 		{"GET a => x=1", ""},
+		{"get foo --rev=2", `"--rev=2" is ignored, because -- starts a comment: BEGIN AS OF reads past values`},
+		{"del foo --prefix", `"--prefix" is ignored, because -- starts a comment: ` +
+			"SCAN PREFIX lists the keys with a prefix"},
+		{"GET foo --keys-only now", `"--keys-only" is ignored, because -- starts a comment`},
+		{"INCR a --5", `"--5" is ignored, because -- starts a comment`},
+		{"GET a -- a comment", ""},
+		{"GET a; --comment", ""},
+		{"BEGIN --T1", ""},
+		{"SELECT 1 --comment", ""},
 	} {
 		if stmts, _ := ParseLine(c.line, 1); stmts[0].Remark != c.want {
 			t.Errorf("%s: %q, want %q", c.line, stmts[0].Remark, c.want)

@@ -234,9 +234,9 @@ var codes = []ErrorCode{
 	{errcode.Unique, "two rows would have the same primary key, or the same value in a unique index"},
 	{errcode.CheckFailed, "a row would violate a CHECK constraint"},
 	{errcode.Reserved, "the keys under saga/ and when/ are reserved for sagas and services"},
-	{errcode.Unsupported, "the statement works on the built-in engine, but not on PostgreSQL or etcd " +
-		"(--store), or it would discard or damage the data in a folder (--data); ENLIST without " +
-		"--participant, or with BACK, EXPLORE, COMPARE, PREPARE or the protocol none"},
+	{errcode.Unsupported, "conclave lacks this SQL feature, or cannot run the statement here: on " +
+		"PostgreSQL or etcd (--store), in a data folder (--data), under the current settings, with " +
+		"or without ENLIST's participants, or outside an exercise. The message says which"},
 }
 
 // Codes returns the error codes in HELP order.

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"conclave/internal/text/kvtext"
+	"conclave/internal/text/textfile"
 )
 
 // MaxLine is the maximum length of a line in bytes, without its newline.
@@ -17,9 +18,9 @@ const MaxLine = 4 << 20
 const maxErrors = 1000
 
 // ParseFile parses a whole script. If any statement is invalid, it returns no statements and one
-// error per invalid statement. name is used only in errors.
+// error per invalid statement. name is used only in errors. src is UTF-8 or UTF-16.
 func ParseFile(name string, src []byte) ([]Statement, []*Error) {
-	src = bytes.TrimPrefix(src, []byte(bom))
+	src = bytes.TrimPrefix(textfile.Decode(src), []byte(bom))
 	var all []Statement
 	var errs []*Error
 	if why := detectNonText(src); why != "" {
@@ -149,32 +150,23 @@ const bom = "\ufeff"
 // headSize is the number of bytes that detectNonText examines.
 const headSize = 8 << 10
 
-// detectNonText returns an error message if src looks like UTF-16 or binary data, or "". Such a
+// detectNonText returns an error message if src looks like binary data, or "". Such a
 // file would otherwise produce thousands of errors, none of which names the cause.
 func detectNonText(src []byte) string {
-	if bytes.HasPrefix(src, []byte("\xff\xfe")) || bytes.HasPrefix(src, []byte("\xfe\xff")) {
-		return "this looks like UTF-16: save the script as UTF-8"
-	}
 	head := src[:min(len(src), headSize)]
-	bad, nul := 0, [2]int{}
+	bad := 0
 	for i := 0; i < len(head); {
 		r, size := utf8.DecodeRune(head[i:])
-		if r == 0 {
-			nul[i%2]++
-		}
 		if kvtext.IsUnsafe(r, size) && !kvtext.IsBidi(r) && r != '\n' && r != '\r' && r != '\t' {
 			bad++
 		}
 		i += size
 	}
 	const few = 8 // this many may be typing mistakes, which are better reported individually
-	switch most, least := max(nul[0], nul[1]), min(nul[0], nul[1]); {
-	case bad <= few || bad < len(head)/10:
+	if bad <= few || bad < len(head)/10 {
 		return ""
-	case most > len(head)/4 && least < most/8:
-		return "this looks like UTF-16: save the script as UTF-8"
 	}
-	return "this looks like a binary file: a script must be UTF-8 text"
+	return "this looks like a binary file: a script must be text, in UTF-8 or UTF-16"
 }
 
 // statement parses up to the next ; or the end of the line, and reports whether more follows.
@@ -243,7 +235,7 @@ func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 		st.canonical = canonicalSource(p.lex.src[p.lex.stmtStart:], toks)
 		st.Node = parseFast(toks)
 		if st.Node != nil {
-			st.Remark = remark(st.Node, toks)
+			st.Remark = cmp.Or(flagRemark(toks), remark(st.Node, toks))
 			p.out = append(p.out, st)
 			return
 		}
@@ -268,7 +260,7 @@ func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 		p.errs[len(p.errs)-1].State = c.err.State
 		return
 	}
-	st.Remark = remark(st.Node, toks)
+	st.Remark = cmp.Or(flagRemark(toks), remark(st.Node, toks))
 	p.out = append(p.out, st)
 }
 

@@ -19,8 +19,9 @@ var timeRows = []Row{
 			"that range.",
 		Example: "AUTO OFF; PUT bob 10; STEP 2"},
 	{Form: "STEP TIMER", Stmt: StepTimer{}, Does: trait.OrdersEvents,
-		Text: "Runs the next event. If nothing is in flight, it advances time to the next timer " +
-			"even if no statement is waiting for it, for example to start an election.",
+		Text: "Runs the next event or, if nothing is in flight, advances time to the next timer and " +
+			"fires it. Unlike STEP, it does so even if no statement is waiting, for example to start " +
+			"an election.",
 		Example: "CLUSTER REPLICAS 3; KILL n1; AUTO OFF; STEP TIMER; MESSAGES"},
 	{Form: "RUN [duration]", Stmt: Run{}, Does: trait.OrdersEvents | Steps,
 		Text: "Runs the cluster until every statement that is waiting for STEP or at a breakpoint " +
@@ -137,7 +138,9 @@ var inspectRows = []Row{
 			".svg file.",
 		Example: "alice: BEGIN; GET bob; carol: PUT bob 1; TIMELINE"},
 	{Form: "WHY [session|txn]", Stmt: Why{}, Does: Inspects,
-		Text:    "Explains what a session or transaction is waiting for, and what would end the wait.",
+		Text: "Explains the outcome of a transaction, or what it waits for and what would end the " +
+			"wait. Without an argument or a session prefix, it explains another session that has " +
+			"just failed or blocked, or else this one.",
 		Example: "alice: BEGIN; LOCK bob; carol: PUT bob 1; WHY carol"},
 	{Form: "SHOW [setting]", Stmt: Show{}, Does: Inspects | Portable,
 		Text:    "Shows all settings, or one. HELP SETTINGS explains them.",

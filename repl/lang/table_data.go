@@ -11,7 +11,7 @@ var dataRows = []Row{
 			"choose the coordinator; AS OF ts, to read at a past timestamp; [ISOLATION] READ " +
 			"COMMITTED, SNAPSHOT or SERIALIZABLE; PRIORITY HIGH, NORMAL or LOW, for lock queues and " +
 			"deadlocks; RETRY, to keep the options and the age of this session's last aborted " +
-			"transaction. SET isolation and SET mode change the defaults.",
+			"transaction; other options, such as READ WRITE, override the kept ones. SET isolation and SET mode change the defaults.",
 		Example: "BEGIN SERIALIZABLE ON n2; GET bob; COMMIT"},
 	{Form: "GET key" + lockingForm, Stmt: Get{}, Does: Transactional | Steps | Portable,
 		Text: "Returns the value of a key, or reports that it has none. Outside a transaction it " +

@@ -20,6 +20,7 @@ import (
 	"strings"
 
 	"conclave/internal/text/phrase"
+	"conclave/internal/text/textfile"
 	"conclave/repl/lang"
 )
 
@@ -64,7 +65,7 @@ func Of(file string, src []byte) Lesson {
 
 // parseHeading finds `# Lesson 5: Title` among the comments at the start of a script.
 func parseHeading(src []byte) (number int, title string) {
-	lines := bufio.NewScanner(bytes.NewReader(src))
+	lines := bufio.NewScanner(bytes.NewReader(textfile.Decode(src)))
 	for lines.Scan() {
 		line := strings.TrimPrefix(lines.Text(), "\ufeff")
 		if !strings.HasPrefix(line, "#") {

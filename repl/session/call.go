@@ -235,6 +235,7 @@ func (call *callState) finish(s *Sessions, err *Error) {
 // deliver records a result as the last of its session, and emits it.
 func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) {
 	c.applyToBlock(r, &s.settings)
+	s.clients.trackStopped(c, r)
 	switch {
 	case r.By != "": // a result of background work, which no EXPECT compares
 	// The session disconnected during this statement, so an error does not fail the script.

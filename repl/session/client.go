@@ -40,6 +40,9 @@ type clientSet struct {
 	all     []*client // in order of creation
 	byName  map[string]*client
 	current *client // runs the statements that have no session prefix
+	// lastStopped names the latest other session whose statement has failed or blocked. It is "" once
+	// that session or the current one has run another statement of a transaction.
+	lastStopped string
 }
 
 // wait is a blocked statement. Its ticket is the future for the result.

@@ -97,3 +97,20 @@ func TestInterruptedCheck(t *testing.T) {
 		t.Error("the whole history was read")
 	}
 }
+
+// The script cannot draw the SERIAL values that an interrupted INSERT drew, so SAVE warns.
+func TestSaveWarnsOfAnInterruptedStatement(t *testing.T) {
+	s := newOnEngine(t, Config{WriteFile: func(string, []byte) error { return nil }})
+	exec(t, s, "CREATE TABLE t (id SERIAL PRIMARY KEY, n INT);")
+	if notes := exec(t, s, "SAVE f.kv")[0].Notes; notes != nil {
+		t.Errorf("without an interrupt, the notes are %q", notes)
+	}
+	env := &s.clients.current.conn.Env
+	env.Poll = func() error { s.Interrupt(); return nil }
+	exec(t, s, "INSERT INTO t (n) SELECT generate_series(1, 5000);")
+	env.Poll = nil
+	notes := exec(t, s, "SAVE f.kv")[0].Notes
+	if len(notes) != 1 || !strings.Contains(notes[0], "only approximates the interrupted INSERT") {
+		t.Errorf("the notes are %q", notes)
+	}
+}

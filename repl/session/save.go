@@ -56,8 +56,8 @@ func (s *Sessions) savedScript() (*scriptWriter, *Error) {
 	err := w.writeScript()
 	// Expanding an IMPORT into other statements can change the run. If it has, write the script
 	// again with the imported data inline.
-	if err == nil && w.hasExpanded && !w.wasInterrupted &&
-		progressOf(w.scratch.cluster) != progressOf(s.cluster) {
+	mustMatch := err == nil && w.hasExpanded && !w.wasInterrupted
+	if mustMatch && progressOf(w.scratch.cluster) != progressOf(s.cluster) {
 		w = &scriptWriter{source: s, prefersData: true}
 		err = w.writeScript()
 	}
@@ -208,7 +208,7 @@ func (w *scriptWriter) preamble() []lang.Statement {
 }
 
 // equivalent returns the statements to write for a journal entry. Usually that is the entry's own
-// statement. If the user interrupted it (e.Stops), they approximate the part that ran.
+// statement.
 func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 	st := e.Original()
 	traits := lang.RowOf(st.Node).Does
@@ -235,6 +235,16 @@ func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 	if len(e.Stops) == 0 {
 		return []lang.Statement{st}
 	}
+	return w.interruptedEquivalent(e)
+}
+
+// interruptedEquivalent returns statements that approximate the part of an entry that ran.
+func (w *scriptWriter) interruptedEquivalent(e *journal.Entry) []lang.Statement {
+	st := e.Original()
+	if !w.wasInterrupted {
+		w.notes = append(w.notes, "the script only approximates the interrupted "+lang.Keyword(st.Node)+
+			": later results in it, such as SERIAL values and timestamps, can differ from those you saw")
+	}
 	w.wasInterrupted = true
 	w.line("# " + lang.Canonical(st.Node) + ", which was interrupted:")
 	elapsed := lang.D(e.Elapsed.Time)
@@ -250,7 +260,7 @@ func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 	default:
 		c := w.scratch.clients.find(e.Statement.Session)
 		switch {
-		case !traits.Has(lang.Transactional):
+		case !lang.RowOf(st.Node).Does.Has(lang.Transactional):
 		case c != nil && c.Txn != nil:
 			st.Node = lang.Rollback{}
 		default: // an autocommit statement, which had no effect

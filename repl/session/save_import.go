@@ -26,8 +26,10 @@ func (w *scriptWriter) importEquivalent(e *journal.Entry, st lang.Statement) []l
 		return []lang.Statement{st}
 	}
 	list := w.expandImport(e, st)
-	needsData := got.Failed || original.Table != "" && !got.Inserted ||
-		got.Waited && (len(list) != 1 || got.Created)
+	insertedNothing := original.Table != "" && !got.Inserted
+	isOneStatement := len(list) == 1 && !got.Created // only that blocks where the IMPORT did
+	blocksElsewhere := got.Waited && !isOneStatement
+	needsData := got.Failed || insertedNothing || blocksElsewhere
 	if needsData || w.prefersData {
 		original.HasData, original.Data = true, string(got.Source)
 		st.Node = original

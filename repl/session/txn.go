@@ -44,7 +44,11 @@ func handleBegin(s *Sessions, call *callState, st lang.Begin) *Error {
 	if st.Priority != "" {
 		o.Priority = priorities[st.Priority]
 	}
-	o.ReadOnly = o.ReadOnly || st.ReadOnly
+	if st.ReadOnly {
+		o.ReadOnly = true
+	} else if slices.Contains(st.Order, lang.BeginReadOnly) { // READ WRITE
+		o.ReadOnly, o.AsOf = false, 0
+	}
 	if st.HasAsOf {
 		if !st.AsOf.In(1, math.MaxInt64) {
 			return errs.New(errcode.Limit, "AS OF takes a timestamp of 1 or more, not %s.", st.AsOf)
@@ -322,8 +326,9 @@ func fillValues(r *Result, outcome *engine.Result) {
 			r.Pairs = []Pair{}
 		}
 		if prefix, star := strings.CutSuffix(st.From, "*"); star && prefix != "" && !st.HasTo {
+			st.Span = lang.Span{IsPrefix: true, Prefix: prefix}
 			r.Notes = append(r.Notes, "* is not a wildcard. For all keys that start with "+
-				lang.Quote(prefix)+": SCAN PREFIX "+lang.Quote(prefix))
+				lang.Quote(prefix)+": "+lang.Canonical(st))
 		}
 	}
 }
@@ -363,6 +368,9 @@ func handleSetTransaction(s *Sessions, call *callState, st lang.SetTransaction) 
 	c.conn.SetFailed(c.Txn.State() == view.TxnFailed)
 	if err != nil {
 		return errs.From(err)
+	}
+	if c.conn.Txn.Options.ReadOnly && !st.ReadOnly {
+		call.Note(c.TxnName() + " stays read-only: only a new transaction can be READ WRITE")
 	}
 	return nil
 }

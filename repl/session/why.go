@@ -11,8 +11,12 @@ import (
 )
 
 // handleWhy explains a session, a saga, a service or a transaction; by default the session's last
-// transaction.
+// transaction. Without a session prefix, the default is the session that has just failed or blocked.
 func handleWhy(s *Sessions, call *callState, st lang.Why) *Error {
+	isBare := st == lang.Why{} && call.prefix == ""
+	if isBare && call.client.waiting() == nil && s.clients.find(s.clients.lastStopped) != nil {
+		st.Session = s.clients.lastStopped
+	}
 	if !st.HasTxn {
 		call.Result.Text = s.jobs.Why(cmp.Or(st.Session, call.client.Name))
 		if call.Result.Text != "" {
@@ -55,6 +59,23 @@ func handleWhy(s *Sessions, call *callState, st lang.Why) *Error {
 		}
 	}
 	return nil
+}
+
+// trackStopped updates lastStopped with a result of the session c.
+func (cs *clientSet) trackStopped(c *client, r *Result) {
+	if r.Status == OK && cs.lastStopped == "" || r.By != "" {
+		return
+	}
+	_, isRollback := r.Stmt.(lang.Rollback) // it only acknowledges the failure
+	if isRollback || !lang.RowOf(r.Stmt).Does.Has(lang.Begins|lang.Transactional|lang.Ends) || isReadOnly(r.Stmt) {
+		return
+	}
+	switch {
+	case r.Status != OK && r.Txn != "" && c != cs.current:
+		cs.lastStopped = c.Name
+	case c == cs.current || c.Name == cs.lastStopped:
+		cs.lastStopped = ""
+	}
 }
 
 // explainView returns the session in the form that package explain reads. Its On is the blocked

@@ -3,6 +3,7 @@ package drive
 import (
 	"strings"
 
+	"conclave/internal/text/textfile"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -24,6 +25,7 @@ type Script struct {
 
 // Parse parses a script. If there are syntax errors, it returns all of them and no script.
 func Parse(name string, src []byte) (*Script, []*lang.Error) {
+	src = textfile.Decode(src)
 	stmts, errs := lang.ParseFile(name, src)
 	if len(errs) > 0 {
 		return nil, errs

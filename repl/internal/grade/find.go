@@ -9,6 +9,7 @@ import (
 
 	"conclave/internal/osfile/paths"
 	"conclave/internal/text/lazy"
+	"conclave/internal/text/textfile"
 	"conclave/repl/lang"
 )
 
@@ -182,7 +183,7 @@ func (f *finder) readsAsScript(file string) bool {
 	src, _, _ := f.reader.read(file)
 	var parser lang.Parser
 	valid, invalid := 0, 0
-	for i, line := range splitLines(decode(src[:min(len(src), headSize)])) {
+	for i, line := range splitLines(textfile.Decode(src[:min(len(src), headSize)])) {
 		stmts, errs := parser.Line(nil, line, i+1)
 		valid, invalid = valid+len(stmts)-len(errs), invalid+len(errs)
 	}

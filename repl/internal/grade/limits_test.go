@@ -108,19 +108,6 @@ func TestDeletedFolderGivesNoAccess(t *testing.T) {
 	}
 }
 
-// UTF-16 without a byte order mark has a zero in more than a quarter of its bytes.
-func TestDetectionOfEncodings(t *testing.T) {
-	for src, want := range map[string]string{
-		"a\x00b\x00c\x00-N": "abc中", "\x00a\x00b\x00cN-": "abc中",
-		"a\x00b\x00cdef": "a\x00b\x00cdef", "\x00a\x00bcdef": "\x00a\x00bcdef",
-		"\ufeffa\xff": "\ufeffa\xff", // the parser reports the invalid byte
-	} {
-		if got := string(decode([]byte(src))); got != want {
-			t.Errorf("%q: got %q, want %q", src, got, want)
-		}
-	}
-}
-
 // SCORE runs the tasks again on another cluster, which must not touch the terminal.
 func TestScoreDoesNotPause(t *testing.T) {
 	r := parse(t, "# submission\n# task (1 point): x\nPAUSE; GET a => NIL")

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"conclave/internal/text/lazy"
+	"conclave/internal/text/textfile"
 	"conclave/repl/lang"
 )
 
@@ -61,7 +62,7 @@ var (
 
 // ParseRubric parses and checks a rubric. Each error starts with a position in the file.
 func ParseRubric(file string, src []byte) (*Rubric, error) {
-	src = decode(src)
+	src = textfile.Decode(src)
 	r := &Rubric{File: file, Source: src, hints: map[int]string{}, kinds: map[int]string{},
 		patterns: map[int]pattern{}}
 	stmts, syntaxErrs := lang.ParseFile(file, r.script())

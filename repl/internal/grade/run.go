@@ -12,6 +12,7 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
+	"conclave/internal/text/textfile"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -119,7 +120,7 @@ func (r *Rubric) runSetup(config session.Config, log *eventLog) (*session.Sessio
 func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, error)) Result {
 	a.result.File, a.readFile = file, readFile
 	sessionhook.Sessions.Sandbox(a.sess, func() {
-		a.runSubmission(decode(src))
+		a.runSubmission(textfile.Decode(src))
 		if a.log != nil {
 			a.log.finish(a.sess)
 		}

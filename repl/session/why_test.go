@@ -1,0 +1,39 @@
+package session
+
+import "testing"
+
+// WHY alone explains the failure or wait that the user has just seen, in whichever session.
+func TestSubjectOfWhy(t *testing.T) {
+	const conflict = "a: BEGIN; GET x; PUT x 2\nPUT x 3\na: COMMIT\n" // T1 of a loses to T2 of main
+	for script, want := range map[string]string{
+		conflict + "WHY":                           "T1",
+		conflict + "NODES; GTE x; KILL n9; WHY":    "T1",
+		conflict + "a: ROLLBACK\nb: GET x\nWHY":    "T1",
+		conflict + "GET x; BACK; WHY":              "T1",
+		conflict + "main: WHY":                     "T2",
+		conflict + "WHY main":                      "T2",
+		conflict + "GET x; WHY":                    "T3",
+		conflict + "a: BEGIN\nWHY":                 "T2",
+		"BEGIN; LOCK x\na: PUT x 1\nWHY":           "T2",
+		"a: BEGIN; LOCK x\nPUT x 1\nb: DEL x\nWHY": "T2",
+		"BEGIN; LOCK x\na: PUT x 1\nROLLBACK\nWHY": "T1",
+	} {
+		results := exec(t, newOnEngine(t, Config{}), script)
+		if r := results[len(results)-1]; r.Subject != want {
+			t.Errorf("%s\nexplains %s, want %s", script, r.Subject, want)
+		}
+	}
+}
+
+// The hint for a wildcard keeps the rest of the statement, and READ WRITE does not pass for done.
+func TestNotes(t *testing.T) {
+	for script, want := range map[string]string{
+		"SCAN a* LIMIT 3": "* is not a wildcard. For all keys that start with a: SCAN PREFIX a LIMIT 3",
+		"BEGIN READ ONLY; SET TRANSACTION READ WRITE": "T1 stays read-only: only a new transaction can be READ WRITE",
+	} {
+		results := exec(t, newOnEngine(t, Config{}), script)
+		if notes := results[len(results)-1].Notes; len(notes) != 1 || notes[0] != want {
+			t.Errorf("%s: the notes are %q", script, notes)
+		}
+	}
+}
