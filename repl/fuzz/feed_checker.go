@@ -38,10 +38,11 @@ func newFeedChecker() checker {
 		},
 		onEnd: func(sim *simulation) {
 			final := read(sim).List
-			isWrong := func(list []engine.Change) bool {
+			isNoPrefix := func(list []engine.Change) bool {
 				return len(list) > len(final) || len(list) > 0 && !reflect.DeepEqual(list, final[:len(list)])
 			}
-			if !sim.ledger.gcUsed && !sim.ledger.heuristicUsed && slices.ContainsFunc(lists, isWrong) {
+			mayRewriteFeed := sim.ledger.gcUsed || sim.ledger.heuristicUsed
+			if !mayRewriteFeed && slices.ContainsFunc(lists, isNoPrefix) {
 				sim.fail("CHANGES", "an earlier list of changes is not a prefix of the final one")
 			}
 		},

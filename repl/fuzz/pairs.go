@@ -15,19 +15,23 @@ type featurePairs map[[2]string]int
 
 // pairsOf returns the pairs of a run whose setup has been executed.
 func pairsOf(sim *simulation, drawn []*feature) featurePairs {
+	wasRefused := func(line string) bool {
+		results := sim.results[slices.Index(sim.lines, line)]
+		return results[0].Error != nil
+	}
 	isInEffect := func(f *feature) bool {
 		name, value, _ := strings.Cut(f.name, " ")
 		isOverridden := len(lang.SettingValues(name)) > 0 && sim.Setting(name) != value
-		return !isOverridden && !slices.ContainsFunc(f.lines, func(line string) bool {
-			return sim.results[slices.Index(sim.lines, line)][0].Error != nil
-		})
+		return !isOverridden && !slices.ContainsFunc(f.lines, wasRefused)
 	}
 	pairs := featurePairs{}
 	for _, a := range drawn {
 		for _, b := range drawn {
-			if pairs[[2]string{a.name, b.name}] = 0; isInEffect(a) && isInEffect(b) {
-				pairs[[2]string{a.name, b.name}] = 1
+			runs := 0
+			if isInEffect(a) && isInEffect(b) {
+				runs = 1
 			}
+			pairs[[2]string{a.name, b.name}] = runs
 		}
 	}
 	return pairs
@@ -41,11 +45,12 @@ func (pairs featurePairs) summary(details bool) string {
 		groups = append(groups, features[i:i+1])
 	}
 	var list strings.Builder
-	covered, all := 0, 0
+	covered, all := 0, 0 // each pair is counted in both orders
 	for i, group := range groups {
+		others := slices.Concat(slices.Concat(groups[:i], groups[i+1:])...)
 		for _, f := range group {
 			var missing []string
-			for _, other := range slices.Concat(slices.Delete(slices.Clone(groups), i, i+1)...) {
+			for _, other := range others {
 				all++
 				switch runs, wasDrawn := pairs[[2]string{f.name, other.name}]; {
 				case runs > 0:

@@ -85,16 +85,17 @@ func (c *protocolChecker) checkSend(sim *simulation, e *engine.TraceView) {
 		c.requireDurable(sim, e, view.RecordCommitted)
 	case e.Word == view.MsgCommit:
 		c.requireDurable(sim, e, view.RecordCommit)
-		// otherwise the anchor range has the record
-		if !c.written[key(view.RecordCommit)] && sim.Cluster().Replicas() == 1 &&
-			!(sim.ledger.usedPercolator() && c.written[txnEvent{"", view.RecordCommit, e.Txn}]) {
+		isLoggedAtPrimary := sim.ledger.usedPercolator() && c.written[txnEvent{"", view.RecordCommit, e.Txn}]
+		isLogged := c.written[key(view.RecordCommit)] || isLoggedAtPrimary
+		if !isLogged && sim.Cluster().Replicas() == 1 { // otherwise the anchor range has the record
 			sim.fail("C2", "%s sends COMMIT for T%d without a COMMIT record", e.Node, e.Txn)
 		}
-	case e.Word == view.MsgOutcome && e.Says.Status == view.StatusAborted &&
-		c.asked[key(view.MsgAskPeer)] && !sim.ledger.usedPercolator() && // see rule E5
-		!c.asked[key(view.MsgInquire)] && !c.written[key(view.RecordAborted)] &&
-		hasSingleRange(sim, e.Node):
-		sim.fail("D4", "%s tells a peer that T%d aborted without an ABORTED record", e.Node, e.Txn)
+	case e.Word == view.MsgOutcome && e.Says.Status == view.StatusAborted:
+		answersPeer := c.asked[key(view.MsgAskPeer)] && !c.asked[key(view.MsgInquire)]
+		needsRecord := answersPeer && !sim.ledger.usedPercolator() // see rule E5
+		if needsRecord && !c.written[key(view.RecordAborted)] && hasSingleRange(sim, e.Node) {
+			sim.fail("D4", "%s tells a peer that T%d aborted without an ABORTED record", e.Node, e.Txn)
+		}
 	}
 }
 

@@ -159,8 +159,9 @@ func (c *raftChecker) trackFaults(sim *simulation, e *engine.TraceView) {
 	case engine.TraceTimeout:
 		c.timedOut[e.Txn] = e.Time
 	case engine.TraceReply:
-		at, late := c.timedOut[e.Txn]
-		if late && at == e.Time && e.Says.Why != "" && !c.severe && e.Time > c.splitVoteUntil {
+		at, hasTimedOut := c.timedOut[e.Txn]
+		failsByTimeout := hasTimedOut && at == e.Time && e.Says.Why != ""
+		if failsByTimeout && !c.severe && e.Time > c.splitVoteUntil {
 			sim.fail("availability", "every range has a quorum, but T%d fails: %s", e.Txn, e.Detail)
 		}
 	}

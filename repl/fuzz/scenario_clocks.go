@@ -136,7 +136,7 @@ func clockScenario(source string, events ...string) *scenario {
 	return onAnyOf(&scenario{
 		name: source, events: events,
 		plan: func(p *plan, r *rand.Rand) {
-			p.points = append(p.points[:len(p.points):len(p.points)], "commit.wait")
+			p.points = append(slices.Clip(p.points), "commit.wait")
 			p.level = pick(r, p.level, "SNAPSHOT", "SERIALIZABLE", "SERIALIZABLE")
 			if r.IntN(2) == 0 { // many transactions within max-offset
 				p.faultRate, p.restartRate = p.faultRate/4, 0
@@ -169,7 +169,8 @@ func nextClockFault(gen *generator) string {
 // the last of lines. Most runs stay within max-offset, which for local means no skew.
 func withSource(source string, p *plan, r *rand.Rand, lines []string) []string {
 	bound := pick(r, 10*time.Millisecond, 100*time.Millisecond, 400*time.Millisecond)
-	switch p.maxSkew = bound / 2; {
+	p.maxSkew = bound / 2 // two clocks then differ by at most bound
+	switch {
 	case r.IntN(3) == 0:
 		p.maxSkew = pick(r, bound, 900*time.Millisecond)
 	case source == "local":
@@ -185,7 +186,8 @@ func withSource(source string, p *plan, r *rand.Rand, lines []string) []string {
 
 // setOffset returns a CLOCK statement with an offset of at most maxSkew, usually an extreme one.
 func (p *plan) setOffset(r *rand.Rand, node string) string {
-	offset := pick(r, -p.maxSkew, p.maxSkew, p.maxSkew*time.Duration(r.IntN(21)-10)/10)
+	tenths := time.Duration(r.IntN(21) - 10) // from -10 to 10
+	offset := pick(r, -p.maxSkew, p.maxSkew, p.maxSkew*tenths/10)
 	return fmt.Sprintf("CLOCK %s OFFSET %v", node, offset)
 }
 
@@ -215,18 +217,19 @@ func (gen *generator) skewedSchedule() string {
 	others := slices.DeleteFunc(nodes(gen.Cluster(), ""), func(n string) bool {
 		return n == slow || n == fast
 	})
-	if slow == "" || fast == "" || slow == fast || len(others) == 0 {
+	hasTwoLeaders := slow != "" && fast != "" && slow != fast
+	if !hasTwoLeaders || len(others) == 0 {
 		return ""
 	}
 	third := pick(gen.Rand, others...)
-	say := func(session string, statements ...string) {
+	queue := func(session string, statements ...string) {
 		for _, statement := range statements {
 			gen.queue = append(gen.queue, session+": "+statement)
 		}
 	}
 	begin := func(session, node string, statements ...string) {
-		say(session, "ROLLBACK", "BEGIN "+gen.level+" ON "+node)
-		say(session, statements...)
+		queue(session, "ROLLBACK", "BEGIN "+gen.level+" ON "+node)
+		queue(session, statements...)
 	}
 	put := func(key string) string { return "PUT " + key + " " + gen.freshValue() }
 	gen.queue = append(gen.queue, "HEAL", "RECOVER ALL")
@@ -240,12 +243,12 @@ func (gen *generator) skewedSchedule() string {
 		begin("otto", fast, "GET "+b)
 		begin("olga", fast, put(b), "COMMIT")
 		begin("owen", slow, put(a), "COMMIT")
-		say("otto", "GET "+a, "COMMIT")
+		queue("otto", "GET "+a, "COMMIT")
 	case 1: // an acknowledged write is still an intent, above the reader's snapshot
 		begin("olga", fast, put(a), put(b), "KILL "+fast+" AT client.told", "COMMIT")
 		begin("otto", third, "GET "+a)
-		say("olga", "RECOVER "+fast)
-		say("otto", "COMMIT")
+		queue("olga", "RECOVER "+fast)
+		queue("otto", "COMMIT")
 	default: // only the decision tells node slow how late the commit timestamp is
 		begin("olga", third, "GET "+a, put(b), "COMMIT")
 		begin("owen", slow, put(a), "COMMIT")

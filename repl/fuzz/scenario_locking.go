@@ -195,7 +195,8 @@ func (c *preventionChecker) checkAbort(sim *simulation, e *engine.TraceView) {
 func (c *preventionChecker) onResult(sim *simulation, _ *session.Result) {
 	c.lastReplied = 0 // the results of a line are observed before its trace
 	cluster := sim.Cluster()
-	if c.hadFault || cluster.Replicas() > 1 || !cluster.IsQuiescent() || len(cluster.Messages()) > 0 {
+	mayRetransmit := c.hadFault || cluster.Replicas() > 1
+	if mayRetransmit || !cluster.IsQuiescent() || len(cluster.Messages()) > 0 {
 		return
 	}
 	for _, e := range cluster.Trace(int(cluster.TraceTotal() - sim.seen + 1)) { // not yet observed

@@ -29,10 +29,13 @@ var swarmScenario = &scenario{
 		serviceScenario.checkers, checkers{newFeedChecker, newClockChecker}),
 	allows: func(sim *simulation, kind string) bool {
 		used := sim.ledger.settingsUsed
-		return sim.clocks.allows(sim, kind) || placeServices.allows(sim, kind) ||
-			resolveOften.allows(sim, kind) ||
-			used["protocol none"] && noProtocolScenario.allows(sim, kind) ||
-			used["protocol three-phase"] && threePhaseCutScenario.allows(sim, kind)
+		switch {
+		case used["protocol none"] && noProtocolScenario.allows(sim, kind):
+			return true
+		case used["protocol three-phase"] && threePhaseCutScenario.allows(sim, kind):
+			return true
+		}
+		return sim.clocks.allows(sim, kind) || placeServices.allows(sim, kind) || resolveOften.allows(sim, kind)
 	},
 }
 
@@ -47,7 +50,7 @@ type feature struct {
 var features = []feature{
 	{name: "data folder", lines: []string{folderLine}, layer: scenario{
 		plan: func(p *plan, _ *rand.Rand) { p.shares[faultCorruption] = 0 }, // CORRUPT is refused
-		next: now(20, reopenLine),
+		next: sometimes(20, reopenLine),
 	}},
 	{name: "replicas", layer: *replicaScenario},
 	{name: "moves", layer: *moveScenario},
@@ -64,9 +67,11 @@ var features = []feature{
 	{name: "services", lines: []string{mirrorService("first", "a")}, layer: scenario{
 		next: serviceScenario.next,
 	}},
-	{name: "CHANGES", layer: scenario{next: now(100, "CHANGES")}},
+	{name: "CHANGES", layer: scenario{next: sometimes(100, "CHANGES")}},
 	{name: "later SET", layer: scenario{next: func(gen *generator) string {
-		return now(30, pick(gen.Rand, pick(gen.Rand, settingFeatures...)...).lines[0])(gen)
+		values := pick(gen.Rand, settingFeatures...)
+		set := pick(gen.Rand, values...).lines[0]
+		return sometimes(30, set)(gen)
 	}}},
 	{name: "clock skew", layer: scenario{
 		plan: func(p *plan, _ *rand.Rand) { p.maxSkew = 5 * time.Millisecond }, next: nextClockFault,
@@ -111,8 +116,8 @@ func faultFeature(name string, fault int) feature {
 	return feature{name: name, layer: scenario{plan: enable}}
 }
 
-// now returns a scenario's next function that returns line with the given chance in thousandths.
-func now(permille int, line string) func(*generator) string {
+// sometimes returns a scenario's next function that returns line with the given chance in thousandths.
+func sometimes(permille int, line string) func(*generator) string {
 	return func(gen *generator) string {
 		if gen.chance(permille) {
 			return line
@@ -187,7 +192,8 @@ func (gen *generator) readInSavepoint() string {
 		return "BREAK CLEAR; AUTO ON; RUN"
 	}
 	c := pick(gen.Rand, gen.txnClients...)
-	if len(c.remaining) > 0 && !c.isTransfer && gen.ledger.open[c.name] != nil && gen.chance(300) {
+	isInTxn := len(c.remaining) > 0 && gen.ledger.open[c.name] != nil
+	if isInTxn && !c.isTransfer && gen.chance(300) {
 		c.remaining = slices.Insert(c.remaining, 1+gen.IntN(len(c.remaining)), fixed("ROLLBACK TO s"))
 		c.remaining = slices.Insert(c.remaining, 0, fixed("SAVEPOINT s"))
 	}

@@ -69,7 +69,9 @@ func changeTopology(templates bool) *scenario {
 // directory in half.
 var placeServices = &scenario{
 	plan: func(p *plan, r *rand.Rand) {
-		p.nodes, p.changesNodes = min(max(p.nodes, 2+r.IntN(3)), 5), true
+		const most = 5 // leaves room for ADD NODE
+		p.nodes = max(p.nodes, 2+r.IntN(3))
+		p.nodes, p.changesNodes = min(p.nodes, most), true
 		p.addRaftCrashPoints(r)
 	},
 	setup: func(p *plan, r *rand.Rand, lines []string) []string {

@@ -55,14 +55,14 @@ func Of(s Script, config session.Config, txn uint64) (*diagram.Handout, []sessio
 // recorder collects the diagrams of a running script.
 type recorder struct {
 	sess     *session.Sessions
-	only     uint64
+	only     uint64          // the transaction to draw, or 0 for all
 	cluster  *engine.Cluster // the cluster of the latest statement
 	entry    int             // that statement's position in the journal
 	traced   uint64          // the number of trace events before it
 	stmts    []txnStatement  // those that BACK has not undone
-	seen     map[string]bool
+	seen     map[string]bool // the texts of the diagrams so far
 	pages    []diagram.Page
-	readOnly int
+	readOnly int // the number of read-only transactions that are not drawn
 }
 
 // txnStatement is a statement that ran in a transaction, or else the start of a new cluster.
@@ -103,14 +103,16 @@ func (w *recorder) record(r *session.Result) {
 			entry: w.entry, txn: txn, session: r.Session, text: lang.Escape(r.Statement), writes: writes,
 		})
 	}
-	switch id, isTxn := phrase.ParseTxn(r.Txn); {
+	id, isTxn := phrase.ParseTxn(r.Txn)
+	switch {
 	case !isTxn:
 	// A saga's step or compensation is a transaction of its own, and one statement may run several.
 	case row.Group == lang.GroupSaga && row.Does.Has(trait.Ends):
 		c := w.sess.Cluster()
 		for _, e := range c.Trace(int(c.TraceTotal() - w.traced)) {
-			if e.Seq > w.traced && e.What == engine.TraceSubmit && w.sess.Owner(e.Txn) == r.Session &&
-				(e.Word == "COMMIT" || e.Word == "ROLLBACK") {
+			isNew := e.Seq > w.traced
+			endsTxn := e.What == engine.TraceSubmit && (e.Word == "COMMIT" || e.Word == "ROLLBACK")
+			if isNew && endsTxn && w.sess.Owner(e.Txn) == r.Session {
 				add(e.Txn, e.Word == "COMMIT")
 			}
 		}

@@ -111,8 +111,8 @@ func (w *ednWriter) numberVersions(h *engine.History) {
 func (w *ednWriter) absentVersion(key string, readTS uint64) int {
 	deletions := w.deletions[key]
 	if readTS != 0 {
-		deletions = deletions[:sort.Search(len(deletions),
-			func(i int) bool { return deletions[i].ts > readTS })]
+		firstLater := sort.Search(len(deletions), func(i int) bool { return deletions[i].ts > readTS })
+		deletions = deletions[:firstLater]
 	}
 	if len(deletions) == 0 {
 		return 0
@@ -124,7 +124,7 @@ type ednWriter struct {
 	dst         []byte
 	keys        []string
 	quoteKeys   bool // some key is not a number; Elle sorts keys, so all must have one type
-	quoteValues bool // the same for values
+	quoteValues bool // some value is not a number
 	index       int
 	numbers     map[version]int
 	deletions   map[string][]deletion
@@ -257,9 +257,9 @@ func hasNonNumericValue(h *engine.History) bool {
 	for i := range h.Txns {
 		for k := range h.Txns[i].Ops {
 			op := &h.Txns[i].Ops[k]
-			value := op.Kind == engine.HistoryWrite || op.Kind == engine.HistoryRead && !op.None
+			hasValue := op.Kind == engine.HistoryWrite || op.Kind == engine.HistoryRead && !op.None
 			nonNumeric := func(v engine.HistoryItem) bool { return !isNumber(v.Value) }
-			if value && !isNumber(op.Value) || slices.ContainsFunc(op.Found, nonNumeric) {
+			if hasValue && !isNumber(op.Value) || slices.ContainsFunc(op.Found, nonNumeric) {
 				return true
 			}
 		}

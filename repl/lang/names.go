@@ -98,8 +98,7 @@ var settings = []Setting{
 		Summary: "how long a coordinator keeps the open transaction of a crashed client"},
 	{Name: "journal", Default: "on", Values: onOff, Count: true, Bound: true,
 		Summary: "whether statements are recorded for BACK and SAVE; n discards the journal " +
-			"after n " +
-			"statements, until the next CLUSTER or RESET"},
+			"after n statements, until the next CLUSTER or RESET"},
 	{Name: "trace", Default: "10000", Count: true, Bound: true,
 		Summary: "how many events TRACE keeps; at least 1000"},
 }

@@ -139,7 +139,8 @@ func (l *lexer) skipComment() {
 	n := parse.CommentLen(rest)
 	// In the postgres dialect, a comment of several lines waits for the end of its nested ones.
 	_, open := parse.SkipComment(rest, 0)
-	if n == 0 || open > 0 && l.postgres && strings.Contains(rest[:n], "\n") {
+	awaitsNested := open > 0 && l.postgres && strings.Contains(rest[:n], "\n")
+	if n == 0 || awaitsNested {
 		l.openSQL, n = unterminatedSQL{from: l.i, pos: l.pos, kind: openComment}, len(rest)
 	}
 	end := l.i + n
@@ -200,8 +201,9 @@ func (p *Parser) holdForContinuation(line string, lineNo int) bool {
 	if next == nil && p.isFile {
 		next = fileContinuations[last]
 	}
-	if next == nil || strings.ContainsAny(line, `#'"`) || strings.Contains(line, "--") ||
-		strings.Contains(upper(line), "SAY") {
+	mayEndInText := strings.ContainsAny(line, `#'"`) || strings.Contains(line, "--") ||
+		strings.Contains(upper(line), "SAY") // a comment, a quoted word or a caption
+	if next == nil || mayEndInText {
 		return false
 	}
 	p.pending = &pendingLines{first: lineNo, continuations: next}
@@ -360,11 +362,13 @@ func (h *pendingLines) lacksSemicolon(line string) bool {
 	}
 	l, t := lexer{src: line, atStmtStart: true}, token{}
 	l.next(&t)
-	if t.kind == kPrefix && !strings.HasPrefix(line[l.i:], ":") ||
-		t.kind == kWord && t.text[0] == '\\' {
+	hasPrefix := t.kind == kPrefix && !strings.HasPrefix(line[l.i:], ":") // :: is a cast
+	isPsqlCommand := t.kind == kWord && t.text[0] == '\\'
+	if hasPrefix || isPsqlCommand {
 		return true
 	}
-	if h.end.Nested() || t.kind != kSQL && (t.kind != kWord || !beginsStatement(t.text)) {
+	startsStatement := t.kind == kSQL || t.kind == kWord && beginsStatement(t.text)
+	if h.end.Nested() || !startsStatement {
 		return false
 	}
 	_, err := parse.Parse(h.text.String()[h.from:], parse.Pos{})

@@ -127,7 +127,8 @@ func (ch *chain) Submit(op engine.Op) {
 	if q, isSQL := ch.program.(*query); isSQL && isWorking {
 		run = &q.Run
 	}
-	if ch.inSideTxn = ch.isRecording(); isWorking && !ch.inSideTxn {
+	ch.inSideTxn = ch.isRecording()
+	if isWorking && !ch.inSideTxn {
 		// After an error the statement's own node is down, so its operation fails there.
 		holder, ch.inSideTxn, _ = ch.router.Route(run, &op, ch.txn)
 	}
@@ -190,16 +191,16 @@ func (ch *chain) Retry(stage retry.Stage, err error) bool {
 		ch.sessions.catalog.End(ch.sqlTxn, catalog.OutcomeOf(err, &ch.loop.Commit, ch.prepares))
 	}
 	ch.loop.Err = ch.endEnlisted(err)
-	return once.IsConflict(err) && ch.sqlTxn.Own && !ch.noRetry &&
-		ch.attempts < autocommit.MaxAttempts && !ch.isPartlyCommitted()
+	hasAttemptsLeft := ch.sqlTxn.Own && !ch.noRetry && ch.attempts < autocommit.MaxAttempts
+	return hasAttemptsLeft && once.IsConflict(err) && !ch.isPartlyCommitted()
 }
 
 // DisableRetry disables retries, after the client has disconnected. Inside an open transaction,
 // which will be rolled back, the chain also submits nothing more. A COMMIT runs to its end.
 func (ch *chain) DisableRetry() {
 	ch.noRetry = true
-	ch.stopped = ch.loop.Stage == retry.Working && !ch.Done() && !ch.sqlTxn.Own &&
-		!ch.isEnlistedCommit()
+	isWorking := ch.loop.Stage == retry.Working && !ch.Done()
+	ch.stopped = isWorking && !ch.sqlTxn.Own && !ch.isEnlistedCommit()
 }
 
 // advance continues for as long as operations are done. The simulated cluster calls Follow when the
@@ -207,7 +208,10 @@ func (ch *chain) DisableRetry() {
 func (ch *chain) advance() {
 	for got := &ch.sessions.chainCompletion; !ch.Done(); ch.steps++ {
 		// Then returns true if the operation is still running, and has the engine call Follow later.
-		if t, ok := ch.ticket.(clusterTicket); ok && t.Then(ch) || !ch.ticket.Take(got) {
+		if t, isSimulated := ch.ticket.(clusterTicket); isSimulated && t.Then(ch) {
+			return
+		}
+		if !ch.ticket.Take(got) {
 			return
 		}
 		// Only the model checker needs the digest.

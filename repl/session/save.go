@@ -276,8 +276,8 @@ func (w *scriptWriter) interruptedEquivalent(e *journal.Entry) []lang.Statement 
 // repeat. That is nothing, unless its error has aborted a transaction of the postgres dialect.
 func (w *scriptWriter) failingEquivalent(e *journal.Entry) []lang.Statement {
 	st, c := e.Original(), w.scratch.clients.find(e.Statement.Session)
-	if c == nil || c.Txn == nil || c.waiting() != nil || !isSQLOrData(st.Node) ||
-		!c.isPostgres(&w.scratch.settings) {
+	isInTxn := c != nil && c.Txn != nil && c.waiting() == nil
+	if !isInTxn || !isSQLOrData(st.Node) || !c.isPostgres(&w.scratch.settings) {
 		return nil
 	}
 	w.line("# In place of a statement that aborted the transaction:")

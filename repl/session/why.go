@@ -67,7 +67,8 @@ func (cs *clientSet) trackStopped(c *client, r *Result) {
 		return
 	}
 	_, isRollback := r.Stmt.(lang.Rollback) // it only acknowledges the failure
-	if isRollback || !lang.RowOf(r.Stmt).Does.Has(lang.Begins|lang.Transactional|lang.Ends) || isReadOnly(r.Stmt) {
+	isOfTxn := lang.RowOf(r.Stmt).Does.Has(lang.Begins | lang.Transactional | lang.Ends)
+	if isRollback || !isOfTxn || isReadOnly(r.Stmt) { // BACK does not replay a read-only statement
 		return
 	}
 	switch {

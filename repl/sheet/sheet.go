@@ -129,7 +129,8 @@ func (t *Table) warnAboutColumnOrder(rows []Line, names []string) {
 		})
 	}
 	named := slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, "key") })
-	if !keyName().MatchString(names[0]) && (named || numbers(0) && !numbers(1)) {
+	hasBetterColumn := named || numbers(0) && !numbers(1)
+	if hasBetterColumn && !keyName().MatchString(names[0]) {
 		t.Notes = append(t.Notes, "the first column has the keys: are the columns swapped?")
 	}
 }
@@ -199,23 +200,23 @@ func isNumber(cell string) bool { return isDigits(cell) || number().MatchString(
 // word in a column that is otherwise numeric, and is not if it has a number there.
 func hasHeader(rows []Line, option string) (is bool, err *Error) {
 	first, wide := rows[0], len(rows[0].Cells) > 2
-	word, digits := false, false
+	body := rows[min(1, len(rows)-1):]               // a single row is compared with itself
+	startsWithWord, startsWithNumber := false, false // some numeric column does
 	for c, top := range first.Cells {
-		hasNumbers, hasText := false, false
-		for _, r := range rows[min(1, len(rows)-1):] {
-			if c < len(r.Cells) && isNumber(r.Cells[c]) {
-				hasNumbers = true
-			} else if hasText = c < len(r.Cells) && !missing().MatchString(r.Cells[c]); hasText {
-				break
-			}
+		hasNumbers, hasText := classifyColumn(body, c)
+		if hasText {
+			continue
 		}
-		if !hasText {
-			word = word || hasNumbers && !missing().MatchString(top)
-			digits = digits || isNumber(top) && !(wide && year().MatchString(top))
+		if hasNumbers && !missing().MatchString(top) {
+			startsWithWord = true
+		}
+		if mayBeName := wide && year().MatchString(top); isNumber(top) && !mayBeName {
+			startsWithNumber = true
 		}
 	}
+	looksLikeHeader := !startsWithNumber && (startsWithWord || wide)
 	switch {
-	case option == "on", option == "" && !digits && (word || wide):
+	case option == "on", option == "" && looksLikeHeader:
 		return true, nil
 	case option == "" && wide:
 		return false, &Error{first.Number, "more than two columns need names, and this looks like " +
@@ -224,13 +225,27 @@ func hasHeader(rows []Line, option string) (is bool, err *Error) {
 	case wide:
 		return false, &Error{first.Number, "more than two columns need names.",
 			"Add a header line, and use HEADER ON."}
-	case option == "off", digits && !word:
+	case option == "off", startsWithNumber && !startsWithWord:
 		return false, nil
 	case strings.EqualFold(first.Cells[0], "key") && strings.EqualFold(first.Cells[1], "value"):
 		return true, nil
 	}
 	return false, &Error{first.Number, "these may be column names, or a key and its value: " +
 		formatCells(first.Cells) + ".", "Use HEADER ON or HEADER OFF."}
+}
+
+// classifyColumn reports whether column c has text, or else numbers. A placeholder is neither.
+func classifyColumn(rows []Line, c int) (hasNumbers, hasText bool) {
+	for _, r := range rows {
+		switch {
+		case c >= len(r.Cells):
+		case isNumber(r.Cells[c]):
+			hasNumbers = true
+		case !missing().MatchString(r.Cells[c]):
+			return false, true
+		}
+	}
+	return hasNumbers, false
 }
 
 // formatCells quotes and truncates cells for a message.

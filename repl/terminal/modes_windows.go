@@ -38,7 +38,7 @@ func (ms *modes) set(m mode) {
 	if ms.plain || ms.mode == m {
 		return
 	}
-	if (m == modeOriginal) != (ms.mode == modeOriginal) {
+	if m == modeOriginal || ms.mode == modeOriginal { // the terminal is released or taken
 		ms.setBracketedPaste(m != modeOriginal)
 	}
 	ms.mode = m
