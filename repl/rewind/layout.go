@@ -3,6 +3,8 @@ package rewind
 import (
 	"reflect"
 	"unsafe"
+
+	"conclave/internal/engineapi/hookregistry"
 )
 
 const wordSize = unsafe.Sizeof(uintptr(0))
@@ -47,7 +49,11 @@ func (ls *layouts) add(lay *layout, t reflect.Type, offset uintptr) {
 	switch t.Kind() {
 	case reflect.Struct:
 		for i := range t.NumField() {
-			ls.add(lay, t.Field(i).Type, offset+t.Field(i).Offset)
+			field := t.Field(i)
+			if field.Type.Kind() == reflect.UnsafePointer && hookregistry.Pointees[t] != nil {
+				field.Type = reflect.PointerTo(hookregistry.Pointees[t])
+			}
+			ls.add(lay, field.Type, offset+field.Offset)
 		}
 		return
 	case reflect.Array:

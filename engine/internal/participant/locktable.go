@@ -1,6 +1,7 @@
 package participant
 
 import (
+	"reflect"
 	"slices"
 	"unsafe"
 
@@ -8,6 +9,7 @@ import (
 	"conclave/engine/internal/lock"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mvcc"
+	"conclave/internal/engineapi/hookregistry"
 )
 
 // lockTable records which transactions hold the keys of a range, and which wait for them. It
@@ -65,6 +67,9 @@ func (e *lockEntry) isUnused() bool {
 
 // entryOf returns the lock table entry of a record. It is nil unless the key is in use.
 func entryOf(rec *record) *lockEntry { return (*lockEntry)(rec.State) }
+
+// BACK and EXPLORE restore memory by reflection, which cannot see the type behind record.State.
+func init() { hookregistry.Pointees[reflect.TypeFor[record]()] = reflect.TypeFor[lockEntry]() }
 
 // ensureEntry returns the lock table entry of a record, creating it if necessary.
 func (lt *lockTable) ensureEntry(rec *record) *lockEntry {
