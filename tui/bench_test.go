@@ -94,6 +94,14 @@ func BenchmarkStep(b *testing.B) {
 	}
 }
 
+// BenchmarkSelectedCard measures rendering with a selected card, which holds all its keys.
+func BenchmarkSelectedCard(b *testing.B) {
+	s := largeCluster(b).press("esc", "2", "down")
+	for b.Loop() {
+		s.m.View()
+	}
+}
+
 // BenchmarkIdle measures rendering an unchanged scene.
 func BenchmarkIdle(b *testing.B) {
 	s := largeCluster(b)

@@ -79,10 +79,16 @@ func (m *model) updateSelectedCard() {
 	s := *m.scene
 	s.Nodes = slices.Clone(s.Nodes)
 	n := &s.Nodes[i]
+	const maxKeys, maxVersions, maxRecords = 200, 60, 100 // enter opens the whole log, and then the keys
 	keys, hidden := m.driver.Keys(n.Name)
+	hidden += max(len(keys)-maxKeys, 0)
+	keys = keys[:min(len(keys), maxKeys)]
 	n.Keys, n.KeysHidden = slices.Clone(n.Keys), hidden
 	shown := len(n.Keys)
 	for _, k := range keys {
+		if older := len(k.Versions) - maxVersions; older > 0 {
+			k.Versions, k.Older = k.Versions[:maxVersions], k.Older+older
+		}
 		if at := slices.IndexFunc(n.Keys[:shown], func(o scene.Key) bool { return o.Name == k.Name }); at >= 0 {
 			n.Keys[at].Versions, n.Keys[at].Older = k.Versions, k.Older
 		} else {
@@ -90,7 +96,6 @@ func (m *model) updateSelectedCard() {
 		}
 	}
 	if n.LogBefore > 0 && len(n.Log) > 0 {
-		const maxRecords = 200 // enter opens the whole log
 		log, _ := m.driver.Log(n.Name)
 		earlier := slices.DeleteFunc(log, func(r scene.Record) bool { return r.LSN >= n.Log[0].LSN })
 		earlier = earlier[max(len(earlier)-maxRecords, 0):]

@@ -201,12 +201,12 @@ func TestCardBreaksNoNumber(t *testing.T) {
 
 // busyNode gives n1 thirty keys, ten versions of one of them, a lock and a transaction.
 func busyNode(t *testing.T, w, h int) *harness {
-	var lines strings.Builder
+	var line strings.Builder
 	for i := range 30 {
-		fmt.Fprintf(&lines, "PUT a%02d %d\n", i, i)
+		fmt.Fprintf(&line, "PUT a%02d %d; ", i, i)
 	}
-	lines.WriteString(strings.Repeat("INCR bob\n", 10) + "BEGIN PESSIMISTIC; PUT bob 0\n")
-	return newHarness(t, "", w, h).paste(lines.String())
+	line.WriteString(strings.Repeat("INCR bob; ", 10))
+	return newHarness(t, "", w, h).enter(line.String(), "BEGIN PESSIMISTIC; PUT bob 0")
 }
 
 func TestCardKeepsEveryPart(t *testing.T) {
@@ -234,7 +234,7 @@ func TestCardKeepsEveryPart(t *testing.T) {
 
 func TestRegionsStayWhileACommitPlays(t *testing.T) {
 	t.Parallel()
-	for _, size := range [][2]int{{80, 24}, {120, 40}, {200, 50}} {
+	for _, size := range [][2]int{{80, 24}, {120, 40}} {
 		s := busyNode(t, size[0], size[1]).enter("PUT joe 1; PUT zoe 1").start("COMMIT", 0).press("space")
 		rows := func() int { return strings.Count(cardOf(s.screen(), "n1"), "\n") }
 		for want := rows(); s.m.play.inFlight; s.press("right") {

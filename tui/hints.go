@@ -137,6 +137,8 @@ func (m *model) playbackHints() []screen.Hint {
 		return []screen.Hint{b, hint(keys.BackStatement, "step back")}
 	case m.scene.Mode == scene.Free && m.prompt.hasRun && m.selectedCard() < 0:
 		return []screen.Hint{b}
+	case m.scene.Mode == scene.Free && !m.prompt.isInUse:
+		return []screen.Hint{{Key: "type", Words: "a statement"}}
 	case m.scene.Mode == scene.Free:
 		return nil
 	case m.driver.UnderWay():

@@ -174,7 +174,7 @@ func (m *model) refreshScene() {
 
 // sceneLimits returns how much a scene needs to hold for the current screen size.
 func (m *model) sceneLimits() drive.Room {
-	return drive.Room{Rows: min(max(m.h*2/3, 12), 40), Script: 100}
+	return drive.Room{Rows: min(max(m.h/2, 12), 40), Script: 100}
 }
 
 // isTooSmall reports whether the screen is too small for the dashboard. Only quitting and

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"time"
 
 	tea "github.com/charmbracelet/bubbletea"
@@ -96,9 +97,7 @@ func (m *model) applyResult(msg jobResult) tea.Cmd {
 	}
 	m.playback.stopIfBlocked(m.driver)
 	if len(m.playback.queue) > 0 {
-		next := m.playback.queue[0]
-		m.playback.queue = m.playback.queue[1:]
-		return m.submit(next)
+		return m.submit(m.playback.dequeue())
 	}
 	if m.playback.toEnd {
 		return m.runBatch()
@@ -110,6 +109,23 @@ func (m *model) applyResult(msg jobResult) tea.Cmd {
 		return m.scheduleTick()
 	}
 	return nil
+}
+
+// dequeue removes the next job from the queue. The lines of a long paste are joined into larger
+// jobs, because a scene after each would take longer than the statements.
+func (s *playback) dequeue() job {
+	n := 1
+	if len(s.queue) > maxQueuedJobs {
+		n = maxQueuedJobs
+	}
+	jobs := s.queue[:n]
+	s.queue = s.queue[n:]
+	return func(d *drive.Driver) (notice error) {
+		for i := 0; i < n && (i == 0 || !d.Stopped()); i++ {
+			notice = cmp.Or(jobs[i](d), notice)
+		}
+		return notice
+	}
 }
 
 // stopIfBlocked stops playback at a failure or at the end of the script, and pauses it at a PAUSE.

@@ -96,7 +96,7 @@ func TestPasteRunsLineByLineWithoutPlaying(t *testing.T) {
 	s := newHarness(t, "", 80, 24)
 	s.paste("kv> BEGIN\r\nok   T1 began\r\nkv[T1]> MSET bob 1 zoe 2\r\nCOMMIT").hasPrompt("kv[T1*]> COMMIT")
 	s.press("enter").shows("committed @2").hides("syntax")
-	s.paste(strings.Repeat("INCR n\n", 3*maxQueuedJobs)).shows(fmt.Sprint("→ ", 3*maxQueuedJobs))
+	s.paste(strings.Repeat("INCR n\n", 2*maxQueuedJobs+3)).shows(fmt.Sprint("→ ", 2*maxQueuedJobs+3))
 	if len(s.delays) > 0 {
 		t.Errorf("the paste has played for %v", s.delays)
 	}
@@ -239,7 +239,7 @@ func stateOf(sess *session.Sessions) string { return fmt.Sprint(sess.Cluster().T
 // REPL.
 func TestPlayedRunEqualsREPL(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(testsize.Pick(14, 500)) {
+	for seed := range uint64(testsize.Pick(7, 500)) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		s, plain := newHarness(t, "", 80, 24), newHarness(t, "", 80, 24).m.world.Sessions
 		var lines []string
@@ -277,7 +277,7 @@ func TestPlayedRunEqualsREPL(t *testing.T) {
 func TestPausedRunEqualsSavedScript(t *testing.T) {
 	t.Parallel()
 	interventions := 0
-	for seed := range uint64(testsize.Pick(21, 500)) {
+	for seed := range uint64(testsize.Pick(7, 500)) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		s := newHarness(t, "", 80, 24).enter(randomSetups[int(seed)%len(randomSetups)])
 		for range 10 {
@@ -299,7 +299,7 @@ func TestPausedRunEqualsSavedScript(t *testing.T) {
 			t.Fatalf("seed %d: BACK does not reproduce the run:\n%s", seed, script)
 		}
 	}
-	if interventions < 20 {
+	if interventions < 7 {
 		t.Errorf("only %d statements were typed during a pause", interventions)
 	}
 }

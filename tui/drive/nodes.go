@@ -19,11 +19,14 @@ import (
 
 // Limits on the lists of one node.
 const (
-	maxVersions = 12
-	maxRoles    = 6
-	maxLocks    = 12
-	maxWaiters  = 6
+	maxRoles   = 6
+	maxLocks   = 12
+	maxWaiters = 6
 )
+
+// maxVersions returns how many versions of a key a card can show. The fewer the nodes, the wider
+// their cards.
+func (b *sceneBuilder) maxVersions() int { return min(max(36/len(b.c.NodeNames()), 4), 12) }
 
 // readCards reads the state of the nodes. A card is the box that shows one node.
 func (b *sceneBuilder) readCards() {
@@ -46,7 +49,7 @@ func (b *sceneBuilder) nodes() (list []scene.Node) {
 // card returns the engine's summary of a node. The summary of a down node comes from its disk and
 // cannot change, so it is cached.
 func (b *sceneBuilder) card(name string) engine.NodeSummary {
-	limits := engine.SummaryLimits{Keys: b.limits.Rows, Versions: maxVersions, Records: b.limits.Rows}
+	limits := engine.SummaryLimits{Keys: b.limits.Rows, Versions: b.maxVersions(), Records: b.limits.Rows}
 	summary, err := b.c.NodeSummary(name, engine.SummaryLimits{})
 	if err != nil {
 		return engine.NodeSummary{Node: name}
@@ -113,7 +116,7 @@ func (b *sceneBuilder) addKeysInFocus(n *scene.Node, card *engine.NodeSummary) {
 		}
 		versions := b.c.VersionViews(key)
 		slices.Reverse(versions)
-		v := engine.KeyView{Key: key, Older: max(len(versions)-maxVersions, 0)}
+		v := engine.KeyView{Key: key, Older: max(len(versions)-b.maxVersions(), 0)}
 		if v.Versions = versions[:len(versions)-v.Older]; len(versions) > 0 {
 			n.KeysHidden = max(n.KeysHidden-1, 0)
 		}

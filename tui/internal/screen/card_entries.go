@@ -3,7 +3,6 @@ package screen
 import (
 	"fmt"
 	"slices"
-	"sort"
 	"strings"
 
 	"conclave/engine/view"
@@ -61,8 +60,12 @@ const maxRows = 3
 func (c *card) add(r rank, isChanged bool, variants ...spans) *entry {
 	_, w := c.textColumns()
 	text := firstFit(w, variants...)
+	lines := []spans{text}
+	if text.width() > w {
+		lines = text.wrap(w, 1, maxRows)
+	}
 	c.entries = append(c.entries, entry{
-		lines: text.wrap(w, 1, maxRows), short: text, part: c.part, rank: r, isChanged: isChanged,
+		lines: lines, short: text, part: c.part, rank: r, isChanged: isChanged,
 	})
 	return &c.entries[len(c.entries)-1]
 }
@@ -92,6 +95,8 @@ func (p *painter) hasMark(c *card, kind detail.MarkKind, name string) bool {
 
 // addEntries lists all that a card could show, part by part.
 func (p *painter) addEntries(c *card) {
+	const others = 8
+	c.entries = make([]entry, 0, len(c.node.Keys)+len(c.node.Log)+others)
 	for i, add := range [numParts]func(*card){p.addStatus, p.addKeys, p.addLocks, p.addRoles, p.addLog} {
 		c.part = part(i)
 		add(c)
@@ -225,9 +230,13 @@ func (p *painter) addKey(c *card, k *scene.Key) *entry {
 	}
 	text := func(n int) spans { return slices.Concat(name, versionChain(k, n), intentSpans(k.Intent)) }
 	_, w := c.textColumns()
-	least = min(least, len(k.Versions))
-	shown := least + sort.Search(len(k.Versions)-least, func(i int) bool { return text(least+i+1).width() > w })
-
+	shown := min(least, len(k.Versions))
+	free := w - text(shown).width()
+	for ; shown < len(k.Versions); shown++ {
+		if free -= olderVersion(k.Versions[shown]).width(); free < 0 {
+			break
+		}
+	}
 	e := c.add(rankOf(isData, hasMark, isInFocus, k.Changed || k.Intent != nil), k.Changed, text(shown))
 	isRow := func(key string) bool { return strings.HasPrefix(key, k.Name+"/") }
 	switch {
@@ -252,20 +261,30 @@ func shortKey(key string) string {
 
 // versionChain formats the newest n versions of a key, and a mark if there are more.
 func versionChain(k *scene.Key, n int) (chain spans) {
+	chain = make(spans, 0, n+2)
 	for i, v := range k.Versions[:n] {
-		if v.Deleted {
-			v.Value = "deleted"
-		}
-		if at := timestamp.Format(v.TS); i == 0 {
-			chain = spans{{v.Value, highlight(style.Text, k.Changed)}, {at, style.Dim}}
+		if i == 0 {
+			value := span{valueOf(v), highlight(style.Text, k.Changed)}
+			chain = append(chain, value, span{timestamp.Format(v.TS), style.Dim})
 		} else {
-			chain = append(chain, span{" ← " + v.Value + at, style.Dim})
+			chain = append(chain, olderVersion(v)...)
 		}
 	}
 	if n < len(k.Versions)+k.Older {
 		chain = append(chain, span{"…", style.Dim})
 	}
 	return chain
+}
+
+func olderVersion(v scene.Version) spans {
+	return spans{{" ← " + valueOf(v) + timestamp.Format(v.TS), style.Dim}}
+}
+
+func valueOf(v scene.Version) string {
+	if v.Deleted {
+		return "deleted"
+	}
+	return v.Value
 }
 
 func intentSpans(in *scene.Intent) spans {
@@ -389,9 +408,10 @@ func (p *painter) addLog(c *card) {
 		}
 		order = rankOf(order, hasMark, r.Lost && isRecent || isOwn && i == len(log)-1,
 			isRecent && (r.Changed || isOwn || !r.Synced))
-		e := c.add(order, r.Changed, cols.spans(r))
-		if e.age = len(log) - 1 - i; !hasMark && !strings.HasPrefix(r.Detail, detail.NotApplied) {
-			e.lines = []spans{e.short.cutAtWord(w)}
+		text := cols.spans(r)
+		if !hasMark && !strings.HasPrefix(r.Detail, detail.NotApplied) {
+			text = text.cutAtWord(w)
 		}
+		c.add(order, r.Changed, text).age = len(log) - 1 - i
 	}
 }
