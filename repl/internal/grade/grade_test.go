@@ -49,7 +49,8 @@ func TestExercises(t *testing.T) {
 			t.Errorf("the solution of %s: %+v", e.Name, got)
 		}
 		for _, empty := range []string{"", e.Text()} {
-			if got := gradeText(t, e.Rubric, t.TempDir(), empty); got.Score != 0 || got.Reason != "" {
+			if got := gradeText(t, e.Rubric, t.TempDir(), empty); got.Score != 0 ||
+				got.note() != "it has no statement" {
 				t.Errorf("an empty submission for %s: %+v", e.Name, got)
 			}
 		}

@@ -38,6 +38,8 @@ func (res Result) note() string {
 		notes = append(notes, phrase.Count(res.NumErrors, "error"))
 	} else if res.Reason != "" {
 		notes = append(notes, res.Reason)
+	} else if res.IsEmpty {
+		notes = append(notes, "it has no statement")
 	}
 	return strings.Join(notes, ", ")
 }

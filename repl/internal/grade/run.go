@@ -32,6 +32,7 @@ type Result struct {
 	NumErrors int
 	// NumScripts counts the scripts that the student has handed in, of which File is the best.
 	NumScripts int
+	IsEmpty    bool // the script has no statement of the student
 	// Reason says why the submission scores 0 without its tasks having run, or is "".
 	Reason string
 	// Ungraded reports that Reason is not the submission's fault.
@@ -152,6 +153,7 @@ func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, 
 func (a *attempt) runSubmission(src []byte) {
 	lines := splitLines(a.rubric.withoutSetup(a.config, src))
 	var parser lang.Parser
+	a.result.IsEmpty = true
 	for first := 0; first < len(lines) && !a.sess.Quit(); {
 		stmts, errs := parser.Line(nil, lines[first], first+1)
 		next := first + 1
@@ -169,6 +171,7 @@ func (a *attempt) runSubmission(src []byte) {
 			first++
 			continue
 		}
+		a.result.IsEmpty = a.result.IsEmpty && len(stmts) == 0
 		a.runLine(stmts)
 		first = next
 	}
