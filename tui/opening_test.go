@@ -46,3 +46,10 @@ func TestDemonstrationOfWebSiteIsShort(t *testing.T) {
 		t.Errorf("it takes %v, and fails with %v", total, s.m.driver.Failed())
 	}
 }
+
+func TestExerciseAtPromptOfDashboard(t *testing.T) {
+	s := newHarness(t, "", 80, 24)
+	s.press("EXERCISE write-skew", "enter").shows("At least one doctor")
+	s.press("LESSON hello", "enter").shows("EXERCISE OFF").hides("Lesson 1")
+	s.press(":", "EXERCISE OFF", "enter", ":", "LESSON hello", "enter").shows("Lesson 1")
+}

@@ -147,7 +147,7 @@ func (m *model) isAsking() bool {
 
 // offerChoices tells the web page which choices a tap can answer with.
 func (m *model) offerChoices() {
-	if m.isAsking() && !m.isEditing() && !m.isTooSmall() {
+	if m.isAsking() && !m.isEditing() {
 		quiz.ShowChoices(m.questions.current.Choices)
 	} else {
 		quiz.ShowChoices(nil)

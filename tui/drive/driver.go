@@ -98,6 +98,10 @@ func New(sess *session.Sessions, script *Script) *Driver {
 
 // Load replaces the script, and resets the cluster to the initial state that scripts assume.
 func (d *Driver) Load(script *Script) {
+	if d.sess.Look(lang.Lesson{}).Error != nil { // an exercise must keep its cluster
+		d.offered, d.cache.notice = nil, "EXERCISE OFF must come before a lesson"
+		return
+	}
 	d.pushUndo(true)
 	d.view = viewAuto
 	for _, st := range d.sess.Clean() {
