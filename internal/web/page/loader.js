@@ -21,21 +21,23 @@ async function loadIndex() {
 }
 
 async function loadProgram() {
+  const response = await get("conclave.bin");
+  const reader = (response.body ?? new ReadableStream()).getReader();
+  let next = await reader.read();
+  const isPacked = next.value?.[0] !== 0; // a module starts with 0, and gzip does not
   let received = 0;
-  const progress = new TransformStream({
-    transform(/** @type {Uint8Array} */ chunk, out) {
-      out.enqueue(chunk);
-      received += chunk.length;
+  // With a pipe from response.body, Chromium may crash if the page is left during the download.
+  const download = new ReadableStream({
+    async pull(out) {
+      if (next.done) return out.close();
+      out.enqueue(next.value);
+      received += next.value.length;
       if (size > 0) post({ type: "progress", fraction: received / size });
+      next = await reader.read();
     },
   });
-  const { body } = await get("conclave.bin");
-  const [head, whole] = (body ?? new ReadableStream()).pipeThrough(progress).tee();
-  const reader = head.getReader();
-  const isPacked = (await reader.read()).value?.[0] !== 0; // a module starts with 0, and gzip does not
-  void reader.cancel();
   // If the host says Content-Encoding: gzip, the browser has already decompressed the file.
-  const wasm = isPacked ? whole.pipeThrough(new DecompressionStream("gzip")) : whole;
+  const wasm = isPacked ? download.pipeThrough(new DecompressionStream("gzip")) : download;
   return WebAssembly.compileStreaming(new Response(wasm, { headers: { "Content-Type": "application/wasm" } }));
 }
 

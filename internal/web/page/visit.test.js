@@ -196,7 +196,7 @@ test("the page and the dashboard follow a light preference", async () => {
   /** Returns the brightness of the page, and of the brightest letters of the header. */
   const brightness = () => screen().first().evaluate((row) => {
     const of = (/** @type {string} */ colour) => (colour.match(/\d+/g) ?? []).slice(0, 3).reduce((sum, n) => sum + +n, 0);
-    const letters = [...row.children].filter((e) => e.textContent?.trim()).map((e) => of(getComputedStyle(e).color));
+    const letters = [...row.children].filter((e) => /\w/.test(e.textContent ?? "")).map((e) => of(getComputedStyle(e).color));
     return { page: of(getComputedStyle(document.documentElement).backgroundColor), text: Math.max(...letters) };
   });
   await page.goto(base + "#run=dash+hello");

@@ -24,8 +24,9 @@ let finishRead;
 let saving = "";
 
 // Storing the work replays the session, so it waits for a pause in the input and output. After Enter
-// it starts at once, and a result then appears only when its statement is stored.
+// it starts at once, and a result then appears only when its statement is stored, or after longestHold.
 const pauseBeforeStoring = 300; // in milliseconds
+let longestHold = 100;
 let keepsWork = false;
 let hasEntered = false;
 /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -88,7 +89,8 @@ function showOutput() {
 
 function storeAndShow() {
   store(); // it returns early if it takes long
-  showOutput();
+  if (saving) setTimeout(showOutput, longestHold);
+  else showOutput();
 }
 
 function scheduleStore() {
@@ -106,6 +108,7 @@ function store() {
       post({ type: "stored" });
     }
     if (!isDone) scheduleStore();
+    showOutput();
     resumeInput();
   });
 }
@@ -149,6 +152,7 @@ function start({ program, run, size, state, work }) {
   for (const [name, text] of Object.entries(state)) files.add(stateFolder + name, encoder.encode(text));
   installFileSystem();
   keepsWork = work !== undefined;
+  if (run.args.includes("--start")) longestHold = 2000; // an exercise is short, unless the device is slow
   Object.assign(globalThis, { conclave: Object.assign(conclave, size, { work }) });
   const go = new Go();
   go.argv = ["conclave", ...run.args];
