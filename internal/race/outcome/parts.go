@@ -16,7 +16,11 @@ type parts map[string][]string
 // lengthPart is the name of the number of words of a text.
 const lengthPart = "(length)"
 
-var keyPrefix = lazy.Regexp(`^[A-Za-z_-]+[=:]`)
+var (
+	keyPrefix = lazy.Regexp(`^[A-Za-z_-]+[=:]`)
+	// generatedKey matches a field's name that may be a UUID, a token or a time, and so cannot be in an ID.
+	generatedKey = lazy.Regexp(`[^.]*\d[^.]{4,}\d[^.]*`)
+)
 
 // fieldsOf returns the parts of some JSON documents, or nil if one is no JSON.
 func fieldsOf(documents ...string) parts {
@@ -61,7 +65,7 @@ func (p parts) differing(other parts) (names []string) {
 	for _, name := range slices.Concat(slices.Collect(maps.Keys(p)), slices.Collect(maps.Keys(other))) {
 		a, b := slices.Sorted(slices.Values(p[name])), slices.Sorted(slices.Values(other[name]))
 		if !slices.Equal(a, b) && (isJSON || a != nil && b != nil) {
-			names = append(names, name)
+			names = append(names, generatedKey().ReplaceAllString(name, "*"))
 		}
 	}
 	slices.Sort(names)

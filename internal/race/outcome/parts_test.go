@@ -14,6 +14,7 @@ func TestDetailsOfAnswers(t *testing.T) {
 		{"1 1", "1 2", "[answer +1] false"}, {"1 1", "2 2", "[answer +0 answer +1] true"},
 		{"ok", "ok again", "[answer (length)] false"},
 		{`{"a":{"n":1},"ok":true,"at":#}`, `{"a":{"n":2},"ok":true,"at":7}`, "[answer .a.n] false"},
+		{`{"n":1,"#bcdef0":1}`, `{"n":2,"7bcdef0":1}`, "[answer .n] false"},
 		{`{"ok":true}`, `{"ok":false,"new":null}`, "[answer .new answer .ok] true"},
 	} {
 		f := newFixture()
