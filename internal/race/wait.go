@@ -160,7 +160,12 @@ func (s *scheduler) awaitParallel() {
 		time.Sleep(firstPoll)
 	}
 	isWatched := s.isWatched(runForParallelSteps) && len(s.steps) < maxWatchedSteps
-	if held() > 1 || c.isParallel || isWatched {
+	switch {
+	case held() > 1 || c.isParallel:
+		s.awaitSilence(parallelSilence)
+	case isWatched && !s.isCautious && s.gate.Pending(s.current).InTxn: // few programs fan out from there
+		s.awaitSilence(shortSilence)
+	case isWatched:
 		s.awaitSilence(parallelSilence)
 	}
 	if n := held(); n > max(s.parallel[at], 1) {
