@@ -39,8 +39,8 @@ type explorer struct {
 	parallelChanges int // runner.parallelChanges, as of the runs that search knows
 }
 
-// searchOrReplay is like search. A schedule may be from a report in which single statements did not
-// overlap, and the commit of one was no turn. If its replay has no finding, it is therefore replayed in that way too.
+// searchOrReplay is like search. A stored schedule may be from a version that did not count the commit of
+// a single statement as a turn. If its replay has no finding, it is therefore replayed in that way too.
 func (e *environment) searchOrReplay(ctx context.Context, r *report.Report) error {
 	x, err := e.search(ctx, r)
 	if err == nil && r.Replay != nil && r.Findings == nil && x.runner.hasHeldCommit {

@@ -174,8 +174,8 @@ func (c *Comparer) isKept(t *Table, row Row, column int) bool {
 	return c.keptValues[name][t.keyOf(row)+row.at(column)]
 }
 
-// mask returns a value as it is compared. For a generated key it also
-// returns an identity, which is equal wherever that key occurs.
+// mask returns a value as it is compared. For a generated key it also returns an identity, which is equal
+// wherever that key occurs.
 func (c *Comparer) mask(t *Table, row Row, column int) (value, identity string) {
 	if column >= len(row) || column >= len(t.Columns) || c.levelOf(t, column) == ignored {
 		return generated, ""

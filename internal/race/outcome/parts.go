@@ -125,7 +125,7 @@ func (c *Comparer) Details(d Difference) (details []string, isCompound bool) {
 		varies := c.answers[c.classes[a.Command]].varies
 		names := partsOf(a.Got.Stdout).differing(partsOf(a.Want.Stdout))
 		names = slices.DeleteFunc(names, func(name string) bool { return varies[name] })
-		if !slices.Equal(names, []string{"+0"}) { // so it does if only the first word counts
+		if !slices.Equal(names, []string{"+0"}) { // that stands for another message, and so for all of it
 			add("answer ", names)
 		}
 	}
