@@ -193,7 +193,7 @@ func (b *baselines) causeOfFailure(r *run, command int, all []*baseline) (cause 
 	for _, base := range all {
 		for _, sample := range base.samples {
 			for twin, serial := range sample.outcome.Answers {
-				if b.classes[twin] == b.classes[command] && b.comparer.SameAnswer(answer, serial) {
+				if b.classes[twin] == b.classes[command] && b.comparer.SameAnswer(command, answer, serial) {
 					return nil
 				}
 			}
@@ -252,7 +252,7 @@ func (b *baselines) judgeFault(ctx context.Context, r *run) (*verdict, error) {
 	got := r.outcome.Answers[command]
 	v.IsSilent = slices.ContainsFunc(all[0].samples, func(s *run) bool {
 		normal := s.outcome.Answers[command]
-		return got.Code == normal.Code && b.comparer.SameOutput(got.Stdout, normal.Stdout)
+		return got.Code == normal.Code && b.comparer.SameOutput(command, got.Stdout, normal.Stdout)
 	})
 	switch {
 	case v.IsSilent, !v.IsLost:

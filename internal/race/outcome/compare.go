@@ -30,7 +30,6 @@ type Comparer struct {
 	fields    map[string]level // by column and path, as in carts.doc.changed
 	times     distances
 	sequences map[string]bool // the columns in which a value of a sequence has been replaced
-	patterns  map[string]pattern
 
 	references map[string]Sequence // by the columns that hold their values
 	answers    map[int]answerParts // by class
@@ -42,12 +41,12 @@ func NewComparer(initial State, classes []int) *Comparer {
 	c := &Comparer{
 		classes: classes, initial: initial, tables: map[string]*Table{},
 		initialValues: map[string]map[string]bool{}, named: map[string]bool{},
-		learned: map[string]level{}, sequences: map[string]bool{}, patterns: map[string]pattern{},
+		learned: map[string]level{}, sequences: map[string]bool{},
 		fields: map[string]level{}, times: distances{labels: map[string]string{}},
 		keptValues: map[string]map[string]bool{}, references: map[string]Sequence{}, answers: map[int]answerParts{},
 	}
 	for _, class := range classes {
-		c.answers[class] = answerParts{map[string]bool{}, map[string]Sequence{}}
+		c.answers[class] = answerParts{map[string]pattern{}, map[string]bool{}, map[string]Sequence{}}
 	}
 	for name, contents := range initial {
 		c.tables[name] = contents.Table
@@ -100,7 +99,9 @@ type Ignored struct {
 func (c *Comparer) Ignored() Ignored {
 	all := Ignored{
 		Named: slices.Sorted(maps.Keys(c.named)), Sequences: slices.Sorted(maps.Keys(c.sequences)),
-		HasOutput: len(c.patterns) > 0 && !c.named["stdout"],
+	}
+	for _, known := range c.answers {
+		all.HasOutput = all.HasOutput || len(known.patterns) > 0 && !c.named["stdout"]
 	}
 	add := func(name string, l level) {
 		if l == structured {
@@ -343,17 +344,18 @@ func (b *balance) surplus() (first, second []Row) {
 	return first, second
 }
 
-// SameAnswer reports whether two answers, which may be nil, differ only in what is left out.
-func (c *Comparer) SameAnswer(a, b *Answer) bool {
+// SameAnswer reports whether two answers of a command, which may be nil, differ only in what is left out.
+func (c *Comparer) SameAnswer(command int, a, b *Answer) bool {
 	if a == nil || b == nil || a.Code != b.Code {
 		return a == b
 	}
-	return c.named["stdout"] || c.SameOutput(a.Stdout, b.Stdout)
+	return c.named["stdout"] || c.SameOutput(command, a.Stdout, b.Stdout)
 }
 
-// SameOutput reports whether two outputs differ only in what varies by itself, whatever Ignore says.
-func (c *Comparer) SameOutput(a, b string) bool {
-	for _, p := range c.patterns {
+// SameOutput reports whether two outputs of a command differ only in what varies by itself, whatever
+// Ignore says.
+func (c *Comparer) SameOutput(command int, a, b string) bool {
+	for _, p := range c.answers[c.classes[command]].patterns {
 		if p.matches(a, 0) && p.matches(b, 0) {
 			return true
 		}
@@ -374,7 +376,8 @@ func (c *Comparer) Compare(got, want Outcome) Difference {
 		isAllowed := true
 		for command, other := range order {
 			isAllowed = isAllowed && c.classes[command] == c.classes[other]
-			isSame := c.SameAnswer(got.Answers[command], want.Answers[other]) && gotKeys[command] == wantKeys[other]
+			isSame := c.SameAnswer(command, got.Answers[command], want.Answers[other]) &&
+				gotKeys[command] == wantKeys[other]
 			if isAllowed && !isSame {
 				answers = append(answers, AnswerDifference{command, got.Answers[command], want.Answers[other]})
 			}

@@ -345,6 +345,9 @@ func TestAnswers(t *testing.T) {
 		t.Error("an output that does not vary is left out")
 	}
 	c.Learn("B", []Outcome{answers("order 1"), answers("order 22")})
+	if c.SameOutput(0, "order 1", "order 2") {
+		t.Error("what varies in one command's output is left out of another's")
+	}
 	all := []*Answer{nil, {0, "order 1"}, {0, "order 333"}, {0, "none"}, {0, "none"}, {1, "none"}}
 	for _, classes := range []string{"abbccd", "abbbbd"} { // the second is with stdout left out
 		if c.Ignored().HasOutput != (classes == "abbccd") {
@@ -352,7 +355,7 @@ func TestAnswers(t *testing.T) {
 		}
 		for i, a := range all {
 			for k, b := range all {
-				if c.SameAnswer(a, b) != (classes[i] == classes[k]) {
+				if c.SameAnswer(1, a, b) != (classes[i] == classes[k]) {
 					t.Errorf("%s: %v and %v", classes, a, b)
 				}
 			}

@@ -57,7 +57,7 @@ func (c *Comparer) Learn(name string, samples []Outcome) {
 		}
 		c.learnParts(command, outputs)
 		if p := learnPattern(outputs, 0); p.kind != literal {
-			c.patterns[name+"/"+strconv.Itoa(command)] = p
+			c.answers[c.classes[command]].patterns[name+"/"+strconv.Itoa(command)] = p
 		}
 	}
 	for _, sample := range samples[1:] {

@@ -72,8 +72,9 @@ func (p parts) differing(other parts) (names []string) {
 	return slices.Compact(names)
 }
 
-// answerParts is what the serial runs have shown of the parts of a command's output.
+// answerParts is what the serial runs have shown of a command's output.
 type answerParts struct {
+	patterns   map[string]pattern // by order and command
 	varies     map[string]bool
 	references map[string]Sequence
 }
