@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+	"slices"
+	"strings"
 
 	"conclave/repl"
 	"conclave/repl/lang"
@@ -71,7 +73,7 @@ func (t Table) Run(o *repl.Options, args []string) int {
 		return t.complete(o, args[1:])
 	}
 	c, rest := t.Find(args)
-	if c.YieldsToFile && t.runsFile(c.Name, args) {
+	if c.YieldsToFile && t.runsFile(c.Name, args) && !c.hasSubcommand(rest) {
 		c, rest = t[0], args
 	}
 	o.Commands, o.Program = t.names(), t[0].program
@@ -95,6 +97,17 @@ func (t Table) runsFile(name string, args []string) bool {
 	}
 	p, err := t.parse(t[0], &repl.Options{}, args)
 	return err == nil && !p.help
+}
+
+// hasSubcommand reports whether args begin with a word that follows the command's name in a
+// synopsis, and that names no file. Then `conclave lab 2pc -- ./lab` does not run lab as a script.
+func (c *Command) hasSubcommand(args []string) bool {
+	if len(args) == 0 {
+		return false
+	}
+	_, err := os.Stat(args[0])
+	isSynopsis := func(usage string) bool { return strings.HasPrefix(usage, c.Name+" "+args[0]+" ") }
+	return err != nil && slices.ContainsFunc(c.Usage, isSynopsis)
 }
 
 // tuneGC makes garbage collection half as frequent unless GOGC is set. This trades memory for
