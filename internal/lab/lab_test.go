@@ -137,7 +137,7 @@ func TestStartOverwritesNothing(t *testing.T) {
 
 // languages has, for each starter, the texts between which its handlers are.
 var languages = []struct{ name, file, begin, end, command string }{
-	{"python", "mine.py", "class Coordinator", "def main", "python3"},
+	{"python", "mine.py", "class Coordinator", "def emit", "python3"},
 	{"javascript", "mine.js", "/** Node c. */", "/**\n * Prints a line", "node"},
 	{"go", "mine.go", "// Txn is what", "// Node is the helper", "go run"},
 }
@@ -182,7 +182,7 @@ func TestLanguages(t *testing.T) {
 		{python, `.get(txn, {"phase": "abort"})`, "[txn]", 1, "KeyError: 'T1'"},
 		{python, ", flush=True", "", 1, "not flushed"},
 		{python, "for p in self.participants:", "for p in set(self.participants):", 1, "only in their order"},
-		{python, `= "working"`, `= {"working"}`, 1, "not JSON serializable"},
+		{python, `= "working"`, `= {"working"}`, 1, "Use a sorted list"},
 		{javascript, "onWork(txn, ok) {", "onWork(txn, ok) {{", 2, "SyntaxError"},
 		{javascript, `= "working"`, "= new Set()", 1, "not a Set or a Map"},
 		{golang, "func emit(", "func emit((", 2, "syntax error"},

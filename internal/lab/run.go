@@ -66,7 +66,8 @@ func (opts *options) check(o *repl.Options, words []string) int {
 
 // runStages runs the chosen stages, and shows their headlines. It stops at the first failure unless
 // a grade is wanted.
-func (opts *options) runStages(ctx context.Context, o *repl.Options, words []string, show func(string)) (results []check.Result) {
+func (opts *options) runStages(ctx context.Context, o *repl.Options, words []string, show func(string)) []check.Result {
+	var results []check.Result
 	program := process.New(words)
 	checker := &check.Checker{Start: func(seed int) wire.Process { return program.Start(ctx, seed) }}
 	defer checker.Close()
@@ -75,7 +76,7 @@ func (opts *options) runStages(ctx context.Context, o *repl.Options, words []str
 		setStatus = func(text string) { fmt.Fprintf(o.Stderr, "\r%-60s\r", text) }
 	}
 	checker.Progress = func(s check.Stage, states int) {
-		setStatus(fmt.Sprintf("      %d %-31s %7s states", s.Number, s.Name, phrase.Number(states)))
+		setStatus(fmt.Sprintf("      %d %-31s  %7s states", s.Number, s.Name, phrase.Number(states)))
 	}
 	for _, stage := range check.Stages {
 		if stage.Number != cmp.Or(opts.stage, stage.Number) {

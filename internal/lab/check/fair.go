@@ -114,8 +114,10 @@ func (r *fairRun) blameUndecided() *violation {
 			}
 		}
 		if len(names) > 0 {
-			return violate(Termination, txn, "%s not decided %s after %d rounds of timeouts without a fault",
+			v := violate(Termination, txn, "%s not decided %s, even after %d more rounds of timeouts",
 				phrase.Who(names, "has", "have"), txnNames[txn], maxRounds)
+			v.node = slices.Index(r.Nodes(), names[0])
+			return v
 		}
 	}
 	return nil

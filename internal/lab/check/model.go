@@ -41,6 +41,7 @@ type logEntry struct {
 
 // step is an input of the program with its answer, in the ids of a model.
 type step struct {
+	node    uint8
 	input   string
 	answer  *wire.Answer
 	effects []effect
@@ -167,7 +168,7 @@ func (m *model) recordsOf(log id) (records []string) {
 // newStep asks the program, and translates its answer into ids.
 func (m *model) newStep(node uint8, input string) *step {
 	answer := m.ask(input)
-	s := &step{input: input, answer: answer, failure: answer.Failure}
+	s := &step{node: node, input: input, answer: answer, failure: answer.Failure}
 	if s.failure != nil {
 		return s
 	}

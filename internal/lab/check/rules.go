@@ -23,6 +23,7 @@ type violation struct {
 	rule    Rule
 	txn     string
 	summary string
+	node    int           // for Termination, the first that has not decided
 	failure *wire.Failure // of a step that did not end
 }
 

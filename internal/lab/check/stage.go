@@ -108,7 +108,10 @@ type Failure struct {
 	Faults int
 	Nodes  []Node
 
-	Input     string      // of the last step that the program ran
+	// Input is that of the last step of node InputNode. That is the last step of the run, or for
+	// Termination the last step of a node that has not decided.
+	Input, InputNode string
+
 	Output    []string    // what the program printed in a step that it did not end
 	Answers   [2][]string // for Determinism, two answers to Input
 	IsMisuse  bool        // the program has broken the wire protocol or a limit
@@ -141,15 +144,19 @@ const (
 
 // Step is a step of a run.
 type Step struct {
-	Event Event
-	Node  int    // index into Stage.Nodes; for Lose, the receiver
-	Txn   string // of Work and Request
-	OK    bool   // of Work
+	Event   Event
+	Node    int    // index into Stage.Nodes; for Lose, the receiver
+	Txn     string // of Work and Request
+	OK      bool   // of Work
+	IsEarly bool   // of Timeout
+	Records int    // of Restart: the length of the log
 
 	From         int    // of Deliver and Lose
 	Body         string // of Deliver and Lose
 	IsDuplicated bool   // a duplicate of the delivered message stays in flight
 
+	Fails   bool // the program did not end the step
+	IsNoOp  bool // the step has no effects, and leaves the state as it was
 	Prints  []string
 	Effects []wire.Effect // those that happened
 	CutOff  []wire.Effect // those that the crash prevented

@@ -26,9 +26,10 @@ func (m *model) replay(w world, moves []move, faults int) *trace {
 				break
 			}
 			t.steps = append(t.steps, s)
-			if s.failure == nil {
+			if shown.Fails = s.failure != nil; !shown.Fails {
 				done := cmp.Or(int(mv.crashAfter), len(s.effects))
-				shown.Prints, shown.Effects, shown.CutOff = s.answer.Prints, s.answer.Effects[:done], s.answer.Effects[done:]
+				shown.Effects, shown.CutOff = s.answer.Effects[:done], s.answer.Effects[done:]
+				shown.Prints, shown.IsNoOp = s.answer.Prints, done == 0 && s.state == w.nodes[mv.node].state
 			}
 		}
 		before := w.nodes[mv.node].decisions
@@ -57,6 +58,10 @@ func (m *model) describeMove(w *world, mv move) Step {
 		Crashes: mv.event == Crash || mv.crashAfter > 0,
 	}
 	switch mv.event {
+	case Restart:
+		s.Records = len(m.recordsOf(w.nodes[mv.node].log))
+	case Timeout:
+		s.IsEarly = !w.isQuiet()
 	case Work, Request:
 		s.Txn, s.OK = txnNames[mv.arg], mv.isOK(w)
 	case Deliver, Lose:
@@ -70,9 +75,14 @@ func (m *model) describeMove(w *world, mv move) Step {
 // one that the search found, because the search forgets who has refused, and which aborts were crashes.
 func (t *trace) failure(found *violation) *Failure {
 	v, last := cmp.Or(t.broken, found), t.steps[len(t.steps)-1]
+	for _, s := range t.steps {
+		if v.rule == Termination && int(s.node) == v.node {
+			last = s
+		}
+	}
 	f := &Failure{
 		Rule: v.rule, Summary: v.summary, Txn: v.txn,
-		Run: t.Run, Faults: t.faults, Nodes: t.nodes, Input: last.input,
+		Run: t.Run, Faults: t.faults, Nodes: t.nodes, Input: last.input, InputNode: nodeNames[last.node],
 	}
 	if v.failure != nil {
 		f.Advice, f.Output = v.failure.Advice, last.answer.Prints

@@ -33,7 +33,7 @@ func (s *stepReader) explainExit() *wire.Failure {
 	}
 	f := &wire.Failure{
 		Kind: wire.Exception, What: fmt.Sprintf("ended with exit code %d", code),
-		Advice: "A node must handle every event in every state, without an exception.",
+		Advice: "Find the cause in the program's trace. No input that a run can produce may end the program.",
 	}
 	if s.mayProbe && !s.hasAnswered.Load() {
 		p := s.start(s.ctx, s.seed)

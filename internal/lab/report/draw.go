@@ -56,6 +56,11 @@ func draw(stage check.Stage, run []check.Step) *drawing {
 		for _, e := range s.Effects {
 			d.addEffect(column, e)
 		}
+		if s.Fails {
+			d.mark(diagram.Word, column, diagram.Bad, "step fails")
+		} else if s.IsNoOp && s.Event != check.Timeout && s.Event != check.Boot && s.Event != check.Restart {
+			d.mark(diagram.Word, column, diagram.Dim, "state unchanged")
+		}
 		if s.Crashes {
 			text := "crashes"
 			if len(s.Aborts) > 0 {
@@ -103,7 +108,7 @@ func (d *drawing) addEvent(s check.Step) {
 	column := s.Node + 1
 	switch s.Event {
 	case check.Restart:
-		d.mark(diagram.Recovery, column, diagram.Plain, "restarts")
+		d.mark(diagram.Recovery, column, diagram.Plain, "restarts with "+phrase.Count(s.Records, "record"))
 		d.isDown[column] = false
 	case check.Work:
 		text, tone := withTxn(d.stage, "work", s.Txn)+": ok", diagram.Dim
@@ -114,7 +119,11 @@ func (d *drawing) addEvent(s check.Step) {
 	case check.Request:
 		d.add(diagram.Arrow, 0, column, diagram.Plain, withTxn(d.stage, "request", s.Txn))
 	case check.Timeout:
-		d.mark(diagram.Word, column, diagram.Doubt, "timeout")
+		text := "timeout"
+		if s.IsEarly {
+			text = "early timeout"
+		}
+		d.mark(diagram.Word, column, diagram.Doubt, text)
 	case check.Deliver, check.Lose:
 		i := slices.IndexFunc(d.inFlight, func(r *row) bool {
 			return r.From == s.From+1 && r.To == column && r.body == s.Body
@@ -147,24 +156,30 @@ func (d *drawing) deliver(sent *row) {
 	case sent.Kind != diagram.UnderWay:
 		again := d.add(diagram.Arrives, sent.From, sent.To, diagram.Doubt, label+" again")
 		again.Labels, again.other = append(again.Labels, label), sent
-	case d.isIdleAfter(sent, sent.To):
-		sent.Kind = diagram.Arrow
 	case d.isIdleAfter(sent, sent.From):
 		sent.Kind = diagram.Arrow
 		d.rows = append(slices.DeleteFunc(d.rows, func(r *row) bool { return r == sent }), sent)
+	case d.isIdleAfter(sent, sent.To):
+		sent.Kind = diagram.Arrow
 	default:
 		sent.Kind, sent.other = diagram.Leaves, d.add(diagram.Arrives, sent.From, sent.To, sent.Tone, label)
 		sent.other.other = sent
 	}
 }
 
+// lose draws the loss of a message. One that is lost because its receiver has crashed since it was
+// sent is no fault, so it is lost below the crash.
 func (d *drawing) lose(sent *row) {
+	isOnItsWay, text := sent.Kind == diagram.UnderWay, sent.Labels[0]+" lost"
 	switch {
-	case sent.Kind != diagram.UnderWay && sent.From != sent.To: // only its duplicate is lost
-	case d.isDown[sent.To] && d.isIdleAfter(sent, sent.To) && sent.From != sent.To:
-		sent.Kind, sent.Tone = diagram.Refused, diagram.Bad
-	default:
+	case isOnItsWay && !d.isDown[sent.To]:
 		sent.Kind, sent.Tone = diagram.Lost, diagram.Bad
+	case isOnItsWay && d.isIdleAfter(sent, sent.To):
+		sent.Kind, sent.Tone = diagram.Refused, diagram.Bad
+	case isOnItsWay:
+		sent.Kind, sent.other = diagram.Leaves, d.mark(diagram.Gone, sent.To, diagram.Bad, text+": node down")
+	default: // a duplicate, or a message of a node to itself
+		d.mark(diagram.Gone, sent.To, diagram.Bad, text)
 	}
 }
 
@@ -221,7 +236,15 @@ func (d *drawing) diagram(txn string) *diagram.Diagram {
 // gets lines of its own.
 func (d *drawing) lines() (lines []string) {
 	const longestLabel = 30
-	for _, line := range d.diagram("").Lines(width) {
+	drawn, isDashed := d.diagram(""), false
+	for _, r := range drawn.Rows {
+		item := &r.Items[0]
+		if item.Kind == diagram.UnderWay {
+			item.Kind = diagram.Leaves // which is the same, without a suffix that only sometimes fits
+		}
+		isDashed = isDashed || item.Kind == diagram.Leaves || item.Kind == diagram.Arrives
+	}
+	for _, line := range drawn.Lines(width) {
 		if line.Row < 0 || phrase.Width(d.rows[line.Row].print) <= longestLabel {
 			lines = append(lines, line.String())
 			continue
@@ -230,17 +253,14 @@ func (d *drawing) lines() (lines []string) {
 		lines = append(lines, split("   │ "+d.stage.Nodes()[r.From-1]+" » ", "   │      ", r.print)...)
 	}
 	var legend []string
-	for _, entry := range []struct {
-		text  string
-		shows func(*row) bool
-	}{
-		{"● log record", func(r *row) bool { return r.Kind == diagram.Synced }},
-		{"╌ message in flight", func(r *row) bool { return r.Kind == diagram.UnderWay || r.Kind == diagram.Arrives }},
-		{"» your output", func(r *row) bool { return r.print != "" }},
-	} {
-		if slices.ContainsFunc(d.rows, entry.shows) {
-			legend = append(legend, entry.text)
-		}
+	if slices.ContainsFunc(d.rows, func(r *row) bool { return r.Kind == diagram.Synced }) {
+		legend = append(legend, "● log record")
+	}
+	if isDashed {
+		legend = append(legend, "├╌ sent, and in flight", "╌▸ arrives")
+	}
+	if slices.ContainsFunc(d.rows, func(r *row) bool { return r.print != "" }) {
+		legend = append(legend, "» your output")
 	}
 	return append(lines, phrase.Fill(legend, "   ", width)...)
 }

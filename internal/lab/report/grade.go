@@ -59,12 +59,13 @@ func JUnit(results []check.Result) []byte {
 	var cases []junit.Case
 	for _, r := range results {
 		c := junit.Case{Class: "lab.2pc", Name: testName(r.Stage)}
-		if f := r.Failure; f == nil {
+		switch f := r.Failure; {
+		case f == nil:
 			c.Output = Stage(r)
-		} else if problem := (&junit.Problem{Type: string(f.Rule), Message: clean(f.Summary), Text: Stage(r)}); f.CannotRun {
-			c.Error = problem
-		} else {
-			c.Failure = problem
+		case f.CannotRun:
+			c.Error = &junit.Problem{Message: clean(f.Summary), Text: Stage(r)}
+		default:
+			c.Failure = &junit.Problem{Type: string(f.Rule), Message: clean(f.Summary), Text: Stage(r)}
 		}
 		cases = append(cases, c)
 	}

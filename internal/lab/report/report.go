@@ -48,11 +48,14 @@ func (t *text) paragraph(format string, args ...any) {
 	t.wrap(format, args...)
 }
 
-// split breaks text anywhere, so that its spaces are kept. The first line begins with head, and the
+// split breaks text without losing a space, after one if it can. The first line begins with head, and the
 // others with indent.
 func split(head, indent, text string) (lines []string) {
 	for text = clean(text); ; head = indent {
 		part := phrase.Head(text, width-phrase.Width(head))
+		if space := strings.LastIndex(part, " "); len(part) < len(text) && space > len(part)/3 {
+			part = part[:space+1]
+		}
 		lines = append(lines, head+part)
 		if text = text[len(part):]; text == "" {
 			return lines
@@ -66,14 +69,14 @@ func Headline(r check.Result) string {
 	switch f := r.Failure; {
 	case f == nil && r.Covered < r.Stage.MaxFaults:
 		verdict = "PASS"
-		detail = fmt.Sprintf("state limit: all runs with %d of %d faults", r.Covered, r.Stage.MaxFaults)
+		detail = "at the limit, only " + faultsText("up to ", r.Covered)
 	case f == nil:
 		verdict = "PASS"
 		detail = fmt.Sprintf("%7s states, %s", phrase.Number(r.States), faultsText("up to ", r.Covered))
 	case f.Run != nil:
 		detail = "the shortest failing run has " + faultsText("", f.Faults)
 	}
-	line := fmt.Sprintf("%s  %d %-31s %s", verdict, r.Stage.Number, r.Stage.Name, detail)
+	line := fmt.Sprintf("%s  %d %-31s  %s", verdict, r.Stage.Number, r.Stage.Name, detail)
 	return strings.TrimRight(line, " ") + "\n"
 }
 
@@ -113,7 +116,11 @@ func Stage(r check.Result) string {
 	if len(f.Input) > longestInput {
 		t.paragraph("The input of that step has %s bytes, and is not shown.", phrase.Number(len(f.Input)))
 	} else if f.Input != "" {
-		t.paragraph("To repeat the last step in a debugger, give your program this line:")
+		step := "the last step"
+		if f.Rule == check.Termination {
+			step += " of " + f.InputNode
+		}
+		t.paragraph("To repeat %s in a debugger, give your program this line:", step)
 		t.lines(f.Input) // not broken, so that it can be copied
 	}
 	if lesson := lessonFor(f); lesson != "" {
@@ -226,6 +233,8 @@ func lessonFor(f *check.Failure) string {
 	switch {
 	case len(f.Run) == 0 || f.IsMisuse:
 		return ""
+	case f.Rule == check.Program && slices.Contains([]check.Event{check.Work, check.Request}, f.Run[len(f.Run)-1].Event):
+		return ""
 	case f.Rule == check.Agreement && slices.ContainsFunc(f.Run, isUnilateralAbort) && !hasCrash(f.Run, true):
 		return "in-doubt"
 	case hasCrash(f.Run, false):
@@ -295,6 +304,11 @@ func Summary(results []check.Result) string {
 		t.lines("", fmt.Sprintf("%-24s%-28s%s", "Without faults", "your protocol", "presumed abort"))
 		t.costs("a commit", measured.Commit, presumedAbortCommit)
 		t.costs("an abort (p2 refuses)", measured.Abort, presumedAbortAbort)
+		t.paragraph("Presumed abort needs no record and no acknowledgement for an abort. " +
+			"It spends two acknowledgements and an END record on a commit, so that c can forget the transaction.")
+		if len(results) == 1 {
+			t.wrap("Your figures count only once all stages pass.")
+		}
 	}
 	return t.String()
 }

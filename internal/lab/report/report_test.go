@@ -49,6 +49,7 @@ func checkSafe(t *testing.T, r check.Result) {
 func TestReports(t *testing.T) {
 	for options, stage := range map[string]int{
 		"answers-before-log prints": 6, "counts-votes": 4, "does-not-log-yes": 5, "no-resend no-polling": 3,
+		"no-polling no-resend": 5, "presumes-abort-while-voting": 4,
 		"aborts-in-doubt": 3, "throws-on-late-vote": 2, "set-order": 1, "needs-two-votes": 8, "mixes-votes": 9,
 	} {
 		t.Run(options, func(t *testing.T) {
@@ -87,6 +88,21 @@ func TestProgramTextIsData(t *testing.T) {
 	effects := []wire.Effect{{Kind: wire.Log, Value: value}, {Kind: wire.Send, To: "p1", Value: value}}
 	f.Run = append(f.Run, check.Step{Event: check.Timeout, Node: 2, Prints: []string{hostile, long}, Effects: effects, CutOff: effects})
 	checkSafe(t, r)
+}
+
+// The loss is no fault, so it must not look like one.
+func TestLossIsDrawnAfterTheCrashThatCausesIt(t *testing.T) {
+	const body = `{"type":"prepare"}`
+	d := draw(check.Stages[4], []check.Step{
+		{Event: check.Timeout, Effects: []wire.Effect{{Kind: wire.Send, To: "p1", Value: body}}},
+		{Event: check.Crash, Node: 1, Crashes: true},
+		{Event: check.Lose, Node: 1, Body: body},
+	})
+	before, after, _ := strings.Cut(strings.Join(d.lines(), "\n"), "crashes")
+	if strings.Contains(before, "lost") || !strings.Contains(after, "PREPARE lost: node down") ||
+		!strings.Contains(d.diagram("").SVG(), "PREPARE lost") {
+		t.Error(before, after)
+	}
 }
 
 func TestCostsOfPresumedAbort(t *testing.T) {

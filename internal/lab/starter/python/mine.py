@@ -3,8 +3,8 @@
 The task:   conclave lab 2pc
 Check it:   conclave lab 2pc -- python3 mine.py
 
-Each event gets a new object, so a node remembers only self.state and its log.
-print() is for debugging: the report shows its output with the step.
+Each event gets a new object, so a node remembers only self.state and its log,
+and no other attribute. The report shows the output of print() with its step.
 """
 
 from __future__ import annotations
@@ -25,15 +25,15 @@ class Node:
 
     def log(self, kind: str, txn: str, **more: object) -> None:
         """Append {"type": kind, "txn": txn, ...} to this node's log, durably."""
-        print(json.dumps({"log": {"type": kind, "txn": txn, **more}}))
+        emit({"log": {"type": kind, "txn": txn, **more}})
 
     def send(self, to: str, kind: str, txn: str, **more: object) -> None:
         """Send {"type": kind, "txn": txn, ...} to a node: "c", or a participant."""
-        print(json.dumps({"send": to, "body": {"type": kind, "txn": txn, **more}}))
+        emit({"send": to, "body": {"type": kind, "txn": txn, **more}})
 
     def decide(self, outcome: str, txn: str) -> None:
         """Decide "commit" or "abort" at this node. At c, this answers the client."""
-        print(json.dumps({"decide": outcome, "txn": txn}))
+        emit({"decide": outcome, "txn": txn})
 
 
 class Coordinator(Node):
@@ -68,6 +68,14 @@ class Participant(Node):
         """Time has passed. What is this node still waiting for?"""
 
 
+def emit(line: dict[str, Any]) -> None:
+    """Print a line of JSON."""
+    try:
+        print(json.dumps(line), flush=True)
+    except TypeError as error:
+        raise TypeError(f"{error}. Use a sorted list or a dict, in {line}") from None
+
+
 def main() -> None:
     """Answer each line of input with the handler's effects, and then with the new state."""
     for line in sys.stdin:
@@ -83,7 +91,7 @@ def main() -> None:
             node.on_request(event["txn"])
         else:
             node.on_work(event["txn"], event["ok"])
-        print(json.dumps({"state": node.state}), flush=True)
+        emit({"state": node.state})
 
 
 if __name__ == "__main__":
