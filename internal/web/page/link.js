@@ -12,6 +12,7 @@ const tooLarge = "This link contains more than 1 MB, which is the limit.";
 // punctuation after it for a part of it.
 const separator = /&(?:amp(?:;|%3B))*/i;
 const gaps = /(?:%0[9AD]|%20|%C2%A0|%E2%80%8B)+(?:(?:%3E|>)(?:%20)*)*/gi;
+const lineBreaks = /(?:%0[AD])+(?:(?:%3E|>)(?:%20)?)*/gi;
 const trailingPunctuation = /[\s.,;:!?)\]}>*_"'`’”»。]+$/;
 
 /**
@@ -33,7 +34,7 @@ export async function decodeLink(fragment) {
       const data = await repairAndInflate(packed, budget);
       budget -= data.length;
       checkText(new TextDecoder().decode(data));
-      run.files.set(decodeWord(name), data);
+      run.files.set(decodeWord(name.replace(lineBreaks, "")), data);
     } else {
       throw new Error(damaged);
     }
@@ -64,16 +65,28 @@ export async function encodeLink({ args, files }) {
   return fragment;
 }
 
+/** The commands that are repaired. In the arguments of another, a space or a bracket may be meant. */
+const linkCommands = ["dash", "lesson", "exercise", "resume"];
+
+/**
+ * Returns what separates the words of a command.
+ * @type {(command: string, fileNames: string[]) => string | RegExp}
+ */
+function plusOf(command, fileNames) {
+  if (command.includes("+") || fileNames.includes(decodeWord(command))) return "+";
+  // Mail may have escaped each +. An address bar turns the spaces of a typed link into %20.
+  return /%2B/i.test(command) ? /%2B/i : "%20";
+}
+
 /** @type {(command: string, fileNames: string[]) => string[]} */
 function decodeCommand(command, fileNames) {
-  // Mail may have escaped each +. An address bar turns the spaces of a typed link into %20.
-  const isFileName = fileNames.includes(decodeWord(command.replace(gaps, "%20")));
-  const plus = command.includes("+") || isFileName ? "+" : /%2B/i.test(command) ? /%2B/i : "%20";
-  const words = command.split(plus).filter(Boolean);
-  const repaired = words.map((word) => decodeWord(word.replace(gaps, "")));
+  const repair = (/** @type {string} */ word) => decodeWord(word.replace(gaps, ""));
+  const whole = repair(command).replace(trailingPunctuation, "");
+  if (linkCommands.includes(whole)) return [whole];
+  const words = command.split(plusOf(command, fileNames)).filter(Boolean);
+  const repaired = words.map(repair);
   repaired.push(repaired.pop()?.replace(trailingPunctuation, "") ?? "");
-  // The arguments of other commands are free text, in which a space or a bracket may be meant.
-  if (!["dash", "lesson", "exercise", "resume"].includes(repaired[0] ?? "")) return words.map(decodeWord);
+  if (!linkCommands.includes(repaired[0] ?? "")) return words.map(decodeWord);
   const bare = (/** @type {string} */ name) => name.replace(/\s/g, "").replace(trailingPunctuation, "");
   return repaired.filter(Boolean).map((word) => {
     const folder = word.startsWith("./") ? "./" : "";

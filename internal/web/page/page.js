@@ -61,8 +61,11 @@ const size = () => ({ columns: terminal.cols, rows: terminal.rows });
 const isDashboard = () => terminal.buffer.active.type === "alternate";
 const updateMenu = () => site.then((index) => showMenu(index, running.args));
 
-/** Reports whether the running program may be stopped. It asks if that would lose work. */
-async function mayLeave() {
+/**
+ * Reports whether the running program may be stopped. It asks if that would lose work.
+ * @param {string} fragment where the user wants to go
+ */
+async function mayLeave(fragment) {
   if (work?.isPending && worker) {
     send({ type: "store" });
     await new Promise((resolve) => {
@@ -70,12 +73,19 @@ async function mayLeave() {
       setTimeout(resolve, 2000);
     });
   }
-  return !work?.isAtRisk || confirm("Your latest work here is not stored. Leave it anyway?");
+  if (!work?.isAtRisk || confirm("Your latest work here is not stored. Leave it anyway?")) return true;
+  // In a sandbox without allow-modals, the user has seen no dialog.
+  const leave = () => {
+    work?.abandon();
+    void open(fragment);
+  };
+  notify("hint", "Your latest work is not stored. SAVE mine.kv downloads it.", [{ label: "Leave anyway", run: leave }]);
+  return false;
 }
 
 /** Starts what the page's address asks for, unless the user prefers to stay. */
 async function followAddress() {
-  if (await mayLeave()) await start();
+  if (await mayLeave(location.hash.slice(1))) await start();
   else history.pushState(null, "", "#" + running.fragment);
 }
 
@@ -166,7 +176,7 @@ function end(reason, offer) {
 
 /** @param {string} fragment */
 async function open(fragment) {
-  if (!(await mayLeave())) return updateMenu();
+  if (!(await mayLeave(fragment))) return updateMenu();
   if (location.hash.slice(1) !== fragment) history.pushState(null, "", "#" + fragment);
   return start();
 }

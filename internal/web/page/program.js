@@ -16,3 +16,4 @@ export const program = new Promise((resolve, reject) => {
   loader.addEventListener("error", ({ message = "a script is missing" }) =>
     reject(new Error(`conclave could not be loaded (${message.replace(/^.*Error: /, "")}).`)));
 }).finally(() => loader.terminate());
+program.catch(() => {}); // page.js reports it, but may not have started yet

@@ -132,7 +132,7 @@ test("the dashboard follows the menu, the buttons and the window", async () => {
   await page.click("#next");
   await page.keyboard.press("g");
   assert.equal((await download).suggestedFilename(), "first.kv");
-  await page.setViewportSize({ width: 300, height: 200 });
+  await page.setViewportSize({ width: 200, height: 200 });
   await shows("columns");
   await page.setViewportSize(viewport);
   await shows("n1");

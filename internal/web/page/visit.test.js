@@ -44,6 +44,8 @@ test("the first page offers three starts, above a live prompt", async () => {
   const { page, shows, enter } = await newProfile();
   await page.goto(base);
   await page.getByRole("link", { name: "Watch a coordinator crash" }).click();
+  await shows("Bob's coins");
+  await page.keyboard.type("+++++"); // a test of package tui checks its time at the normal speed
   await shows("Both nodes have committed");
   await page.goBack();
   await page.getByRole("link", { name: "Begin the course" }).click();
@@ -148,6 +150,7 @@ test("if the work cannot be stored, the page says so and asks before it is left"
     await Promise.all([page.waitForEvent("dialog").then((dialog) => dialog.dismiss()), leave()]);
     await page.waitForURL(base + writeSkew);
   }
+  await page.getByRole("button", { name: "Leave anyway" }).waitFor();
   await page.evaluate(() => localStorage.clear());
   await enter("SCORE", /3\s+10\s+total/);
   await page.locator("#notice").waitFor({ state: "hidden" });
