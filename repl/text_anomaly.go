@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"conclave/internal/protocol/anomaly"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -13,11 +14,15 @@ import (
 // anomalyLines formats an anomaly in lines of at most w cells: its name and summary, then each edge
 // of its cycle as an arrow and in words.
 //
-//	G2-item: write skew
+//	write skew (G2-item): a cycle with read-write anti-dependencies on keys
 //	  T3 -rw y-> T4  T3 read y before T4 wrote it
 //	  T4 -rw x-> T3  T4 read x before T3 wrote it
 func anomalyLines(a *result.Anomaly, summary string, w int) []string {
-	lines := phrase.Wrap(a.Name+": "+cmp.Or(a.CommonName, summary), w)
+	textbook := cmp.Or(a.CommonName, anomaly.TextbookName(a.Name, a.Cycle, a.Words))
+	if _, definition, hasName := strings.Cut(summary, ": "); hasName && textbook != "" {
+		summary = definition
+	}
+	lines := phrase.Wrap(anomaly.Label(a.Name, textbook)+": "+summary, w)
 	arrowWidth := 0
 	for _, step := range a.Cycle {
 		if n := phrase.Width(lang.Escape(step)); n <= w/2 {
@@ -52,10 +57,9 @@ func AnomalyText(a *result.Anomaly, summary string) string {
 func (t *Text) appendAnomalies(dst []byte, r *session.Result) []byte {
 	notes := t.notesFor(r)
 	head := label{red, r.Error.Code}
-	for i := range r.Anomalies {
-		a := &r.Anomalies[i]
+	for i, a := range anomaly.CausesFirst(r.Anomalies, func(a result.Anomaly) string { return a.Name }) {
 		width := max(t.width()-sentenceColumn, 20)
-		for k, line := range anomalyLines(a, lang.AnomalySummary(a.Name), width) {
+		for k, line := range anomalyLines(&a, lang.AnomalySummary(a.Name), width) {
 			if i+k > 0 {
 				dst = append(append(pad(dst, "", sentenceColumn), line...), '\n')
 				continue

@@ -20,6 +20,7 @@ import (
 	"conclave/repl/history"
 	"conclave/repl/jepsen"
 	"conclave/repl/lang"
+	"conclave/repl/result"
 )
 
 // levels maps the values of --level to levels for conclave's own history format.
@@ -90,7 +91,9 @@ func checkFile(o *repl.Options, name, level string) (*report, error) {
 	}
 	rep := &report{Level: checkLevel.String(), Count: len(h.Txns)}
 	for _, a := range anomalies {
-		found := newAnomaly(a.Name, lang.AnomalySummary(a.Name), a.Cycle, a.Words)
+		found := newAnomaly(
+			&result.Anomaly{Name: a.Name, Cycle: a.Cycle, Words: a.Words, CommonName: a.CommonName},
+			lang.AnomalySummary(a.Name))
 		for _, t := range a.Txns {
 			found.Txns = append(found.Txns, phrase.Txn(t))
 		}
@@ -115,7 +118,8 @@ func checkJepsen(in io.Reader, f format, level string) (*report, error) {
 		undecidable: found.Blind, isJepsen: true,
 	}
 	for _, a := range found.Found {
-		converted := newAnomaly(a.Name, jepsen.Summary(a.Name), a.Cycle, a.Words)
+		converted := newAnomaly(
+			&result.Anomaly{Name: a.Name, Cycle: a.Cycle, Words: a.Words}, jepsen.Summary(a.Name))
 		for _, t := range a.Txns {
 			converted.Txns = append(converted.Txns, t.Name)
 			converted.Where = append(converted.Where, location{t.Name, t.Line, text(t.Process), text(t.Ops)})

@@ -35,10 +35,10 @@ type anomaly struct {
 	description string // for the text output
 }
 
-func newAnomaly(name, summary string, cycle, words []string) anomaly {
+func newAnomaly(a *result.Anomaly, summary string) anomaly {
 	return anomaly{
-		Name: name, Cycle: texts(cycle), Words: texts(words),
-		description: repl.AnomalyText(&result.Anomaly{Name: name, Cycle: cycle, Words: words}, summary),
+		Name: a.Name, Cycle: texts(a.Cycle), Words: texts(a.Words),
+		description: repl.AnomalyText(a, summary),
 	}
 }
 

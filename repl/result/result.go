@@ -115,7 +115,7 @@ type Anomaly struct {
 	Cycle []string // "T1 -rw x-> T2"
 	Words []string // the edges of Cycle as sentences
 
-	CommonName string // "stale read" or "causal reverse" for such a cycle, or ""
+	CommonName string // "stale read", "causal reverse" or "lost update" if Cycle does not show it, or ""
 }
 
 // Begun describes the transaction that a BEGIN started.

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -120,7 +121,8 @@ func (sr scheduleRunner) Check(st lang.Check) string {
 		if arrows == nil { // an anomaly of one transaction
 			arrows = []string{sr.s.Owner(a.Txns[0])}
 		}
-		kind := anomaly.Lookup(a.Name).Title()
+		kind := cmp.Or(a.CommonName, anomaly.TextbookName(a.Name, a.Cycle, a.Words),
+			anomaly.Lookup(a.Name).Definition)
 		found = append(found, fmt.Sprintf("%s (%s): %s", a.Name, kind, strings.Join(arrows, ", ")))
 	}
 	if found == nil {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"conclave/engine/cycles"
+	"conclave/internal/protocol/keyspan"
 	"conclave/internal/protocol/timestamp"
 )
 
@@ -69,6 +70,8 @@ func (an *analysis) describeScan(s *step) string {
 			continue
 		}
 		switch r := &an.scans[ops[i].key]; {
+		case keyspan.IsPrefix(r.Lo, r.Hi):
+			return keyspan.Describe(r.Lo, r.Hi)
 		case r.Lo != "" && r.Hi != "":
 			return r.Lo + " to " + r.Hi
 		case r.Lo != "":

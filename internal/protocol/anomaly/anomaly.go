@@ -1,7 +1,11 @@
 // Package anomaly is the table of the anomalies that CHECK reports, with their common names.
 package anomaly
 
-import "cmp"
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
 
 // Kind describes one kind of anomaly.
 type Kind struct {
@@ -53,4 +57,71 @@ func (k Kind) Summary() string {
 		return k.Definition
 	}
 	return k.Common + ": " + k.Definition
+}
+
+// TextbookName returns the one name that a textbook gives an anomaly that was found, or "". cycle has
+// its edges, such as "T1 -rw x-> T2", and words has a sentence for each.
+func TextbookName(name string, cycle, words []string) string {
+	switch name {
+	case "G-single":
+		return nameOfGSingle(cycle, words)
+	case "G-single-realtime":
+		if len(cycle) > 2 {
+			return ""
+		}
+		return "stale read"
+	case "G2":
+		return "phantom"
+	case "atomicity", "durability":
+		return name + " violation"
+	case "heuristic":
+		return "heuristic damage"
+	}
+	return Lookup(name).Common
+}
+
+// nameOfGSingle tells the anomalies with one anti-dependency apart by the other edges of their cycle.
+func nameOfGSingle(cycle, words []string) string {
+	var labels []string // such as "rw x"
+	key, isScan := "", false
+	for i, edge := range cycle {
+		_, label, _ := strings.Cut(edge[:max(strings.LastIndex(edge, "-> "), 0)], " -")
+		labels = append(labels, label)
+		if missed, isAntiDependency := strings.CutPrefix(label, "rw "); isAntiDependency {
+			key, isScan = missed, i < len(words) && strings.Contains(words[i], " scanned ")
+		}
+	}
+	switch isReadAgain := slices.Contains(labels, "wr "+key); {
+	case slices.Contains(labels, "ww "+key):
+		return "lost update"
+	case isReadAgain && isScan:
+		return "phantom"
+	case isReadAgain:
+		return "non-repeatable read"
+	case slices.Contains(labels, "ts"): // the write had committed before the reader's snapshot
+		return "stale read"
+	}
+	return "read skew"
+}
+
+// Label returns the name of an anomaly after its textbook name, if it has one: "stale read (G-single)".
+func Label(name, textbook string) string {
+	if textbook == "" || strings.HasPrefix(textbook, name) {
+		return cmp.Or(textbook, name)
+	}
+	return textbook + " (" + name + ")"
+}
+
+// CausesFirst returns anomalies in the order in which a person should read them. A partial commit or a
+// lost write comes before the cycles, because its readers form cycles too.
+func CausesFirst[A any](found []A, nameOf func(A) string) []A {
+	var causes, cycles []A
+	for _, a := range found {
+		if strings.HasPrefix(nameOf(a), "G") {
+			cycles = append(cycles, a)
+		} else {
+			causes = append(causes, a)
+		}
+	}
+	return append(causes, cycles...)
 }

@@ -97,6 +97,8 @@ func (r *Run) dependencyCycle(group []*txn) (title string, edges []edge) {
 				from, to = from.txn.source(realTime, ""), to.txn.target(realTime, "")
 			case kind == "rw" && from.hasMissed(key):
 				name = a.Name + " (a phantom)"
+			case kind == "rw" && a.Name == "G-single" && from.txn.hasWrittenKey(key):
+				name = a.Name + " (lost update)"
 			}
 			edges = append(edges, edge{from, to, kind, lang.Escape(a.Words[i])})
 		}
@@ -110,25 +112,18 @@ func (r *Run) dependencyCycle(group []*txn) (title string, edges []edge) {
 // AnomalyName returns the name of an anomaly with the common name that fits its cycle, such as
 // "G-single (lost update)".
 func AnomalyName(a engine.Anomaly) string {
-	common := cmp.Or(a.CommonName, anomaly.Lookup(a.Name).Common)
-	has := map[string]bool{}
-	for _, e := range a.Edges {
-		kind, _, _ := strings.Cut(e.Label, " ")
-		has[kind] = true
-	}
-	switch {
-	case a.Name != "G-single":
-	case has["ww"]:
-		common = "lost update"
-	case has["wr"]:
-		common = "read skew"
-	default:
-		common = "a write missing from a snapshot"
-	}
+	common := cmp.Or(a.CommonName, anomaly.TextbookName(a.Name, a.Cycle, a.Words))
 	if common == "" {
 		return a.Name
 	}
 	return a.Name + " (" + common + ")"
+}
+
+// hasWrittenKey reports whether t has written a key.
+func (t *txn) hasWrittenKey(key string) bool {
+	return slices.ContainsFunc(t.steps, func(s *step) bool {
+		return s.request != nil && s.request.writes() && s.request.key == key
+	})
 }
 
 // isInSnapshotOf reports whether t committed at or below the snapshot of other.

@@ -107,6 +107,7 @@ func (r *Run) observe(e *engine.TraceView) {
 		}
 	case e.What == engine.TraceWounded:
 		t.cause = "DEADLOCK: wounded by " + e.Says.Who
+		r.observeWound(t, e.Says.Who)
 		if t.request == nil {
 			r.end(t, e, timeline.Abort, t.cause)
 		}
@@ -208,6 +209,19 @@ func (r *Run) observeWait(t *txn, e *engine.TraceView) {
 	t.wait.seq, t.wait.waitsAt, t.wait.blockers = e.Seq, e.Says.Key, blockers
 }
 
+// observeWound says that the older transaction has aborted a holder instead of waiting for it.
+func (r *Run) observeWound(victim *txn, older string) {
+	id, _ := phrase.ParseTxn(older)
+	t := r.byID[id]
+	switch {
+	case t == nil || t.wait == nil:
+	case len(t.wait.blockers) == 1:
+		t.wait.Result = "wounds " + victim.name()
+	default:
+		t.wait.Result += ", wounds " + victim.name()
+	}
+}
+
 func (r *Run) observeReply(t *txn, e *engine.TraceView) {
 	q := cmp.Or(t.request, &request{})
 	switch e.Word {
@@ -290,7 +304,7 @@ func (t *txn) describeResult(q *request, e *engine.TraceView) string {
 	case q.word == "GET":
 		return cmp.Or(read, value)
 	case q.word == "SCAN":
-		return cmp.Or(read, e.Says.Value)
+		return cmp.Or(read, strings.Replace(e.Says.Value, " pair", " key", 1))
 	case q.reads() && read != "":
 		return value + " (read " + read + ")"
 	case q.reads():

@@ -10,8 +10,10 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/cycles"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/protocol/anomaly"
 	"conclave/internal/text/phrase"
 	"conclave/repl/history"
 	"conclave/repl/lang"
@@ -69,7 +71,35 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 		x.Tell("no anomaly in " + phrase.Count(txns, "transaction"))
 		return nil
 	}
-	return errs.New(errcode.Anomaly, "%s", anomaliesText(x.Result.Anomalies))
+	err := errs.New(errcode.Anomaly, "%s", anomaliesText(x.Result.Anomalies))
+	for i := range anomalies {
+		if in.isLostUpdate(&anomalies[i]) {
+			x.Result.Anomalies[i].CommonName = "lost update"
+		}
+	}
+	return err
+}
+
+// isLostUpdate reports whether the reader of a stale read has overwritten the write that it missed. The
+// cycle does not show that, because the order of the timestamps already closes it.
+func (in *Inspector) isLostUpdate(a *engine.Anomaly) bool {
+	if a.Name != "G-single" || anomaly.TextbookName(a.Name, a.Cycle, a.Words) != "stale read" {
+		return false
+	}
+	h, err := in.history()
+	if err != nil {
+		return false
+	}
+	for _, e := range a.Edges {
+		reader := slices.IndexFunc(h.Txns, func(t engine.HistoryTxn) bool { return t.ID == e.From })
+		overwrites := func(op engine.HistoryOp) bool {
+			return op.Kind == engine.HistoryWrite && op.Key == e.Key
+		}
+		if e.Kind == cycles.RW && reader >= 0 && slices.ContainsFunc(h.Txns[reader].Ops, overwrites) {
+			return true
+		}
+	}
+	return false
 }
 
 // allowCancel lets an interrupt stop the reading of the cluster's history, until end is called.
