@@ -2,6 +2,7 @@ package session
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"conclave/internal/engineapi/errcode"
@@ -112,8 +113,13 @@ func (s *Sessions) trackResult(c *client, r *Result, entry int) {
 
 func (s *Sessions) newFailure(r *Result, entry int) Failure {
 	s.script.lastOrder++
+	message := r.Error.Message
+	if r.Resumed {
+		message += fmt.Sprintf(" If this end of the wait is intended, add `%s: EXPECT ERROR %s` after the "+
+			"statement that causes it.", r.Session, r.Error.Code)
+	}
 	return Failure{
-		File: r.File, Line: r.Line, Code: r.Error.Code, Message: r.Error.Message,
+		File: r.File, Line: r.Line, Code: r.Error.Code, Message: message,
 		order: s.script.lastOrder, entry: entry, canFailScript: s.tracksFailures(),
 	}
 }
