@@ -36,10 +36,15 @@ func TestEveryStep(t *testing.T) {
 			s := newHarness(t, l.Name, 80, 24)
 			s.ticks = 5000 // a LOAD advances on ticks
 			seen := map[string]bool{}
+			source, _ := os.ReadFile("../scripts/" + l.File())
+			lines := strings.Split(string(source), "\n")
 			for step := 1; !s.m.driver.Ended(); step++ {
 				s.press("space")
 				if f := s.m.driver.Failed(); f != nil || step > 500 {
 					t.Fatalf("the lesson does not reach its end: %+v\n%s", f, s.screen())
+				}
+				if s.last != nil && s.last.Line > 0 && strings.HasSuffix(lines[s.last.Line-1], "# hidden") {
+					s.last = nil
 				}
 				for _, key := range s.m.driver.Sessions().Cluster().Keys("", 200) {
 					seen[key] = true
@@ -218,7 +223,7 @@ func (s *harness) unmarkedOmissions(body string) (faults []string) {
 
 // cardOf returns the text of a node's card with its border, or "" if the node has none.
 func cardOf(screen, node string) string {
-	title := regexp.MustCompile(`[╭╔┌][─═╌][ \[]` + node + `[ \]][^╮╗┐]*.`)
+	title := regexp.MustCompile(`[╭╔┌╱][─═╌][ \[]` + node + `[ \]][^╮╗┐╱]*.`)
 	var card []string
 	from, to := 0, 0
 	for line := range strings.Lines(screen) {
@@ -226,7 +231,7 @@ func cardOf(screen, node string) string {
 			from, to = phrase.Width(line[:at[0]]), phrase.Width(line[:at[1]])
 		}
 		if cells := []rune(line); to > 0 && to <= len(cells) {
-			if card = append(card, string(cells[from:to])); strings.ContainsRune("╰╚└", cells[from]) {
+			if card = append(card, string(cells[from:to])); strings.ContainsRune("╰╚└", cells[0]) {
 				break
 			}
 		}

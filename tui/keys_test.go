@@ -141,7 +141,8 @@ func TestHistoryAndCompletion(t *testing.T) {
 func TestFaultKeysEnterStatements(t *testing.T) {
 	s := newHarness(t, transferScript, 120, 40)
 	s.press("2", "KK").shows("n2 is down: killed").press("R").hides("n2 is down")
-	s.press("3", "P").shows("network partition: n1, n2 | n3").press("P").hides("network partition")
+	s.press("3", "P").shows("network partition: side A is n1, n2; side B is n3")
+	s.press("P").hides("network partition")
 	s.press("D").shows("no message is in flight")
 	s.pressUntil("space", "Now she commits").press("n", "D")
 	var text []string
@@ -198,7 +199,7 @@ func TestStartAndUndoLesson(t *testing.T) {
 // SAY, and going back restores it.
 func TestTypedSayIsCaption(t *testing.T) {
 	s := newHarness(t, "", 80, 24).press(":PUT bob 10", "enter", ":SAY n1 has bob.", "enter")
-	s.shows("┃ n1 has bob.", "│▸bob  10@2", "↺ ONEPHASE bob")
+	s.shows("┃ n1 has bob.", "│▸bob  10@2", "↺ one-phase COMMIT bob")
 	s.press(":PUT joe 2", "enter").shows("┃ n1 has bob.", "│▸joe  2@4")
 	s.press("B").shows("┃ n1 has bob.").hides("joe")
 	s.press(":SAY Who has joe?", "enter").shows("┃ Who has joe?").hides("n1 has bob.")

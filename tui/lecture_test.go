@@ -102,3 +102,23 @@ func TestReadmePicture(t *testing.T) {
 		t.Errorf("%s is stale (-update rewrites it): %v", path, err)
 	}
 }
+
+func TestHiddenLinesOnlyStageAScene(t *testing.T) {
+	const script = "# steps: paragraphs\nSAY Zoe has 7.\nPUT zoe 7  # hidden\n\n" +
+		"SAY Next.\nBEGIN; PUT zoe 8; ROLLBACK; SCAN\n"
+	s := newHarness(t, script, 80, 24).hides("PUT zoe 7").press("space")
+	s.shows("zoe  7@2", "default: ").hides("PUT zoe 7", "one-phase COMMIT")
+	s.press("space").shows("rolls back").hides("key found") // the SCAN only checks the result
+	s.press("B").hides("PUT zoe 7")
+}
+
+func TestOffScriptSaysWhatNoLongerHolds(t *testing.T) {
+	s := newHarness(t, "SAY One.\nAUTO OFF\nPUT a 1 => WAITING\nSAY Two.\n", 80, 24).press("space", "space")
+	s.hides("RUN finishes it").press(":carol: GET zoe", "enter").shows("AUTO is OFF: RUN finishes it")
+	s.pressUntil("space", "Two.").shows("Without your change")
+}
+
+func TestCardsExplainSagaRecords(t *testing.T) {
+	s := newHarness(t, "SAGA trip; DO PUT a 1 UNDO PUT a 0\n", 120, 40).press("g")
+	s.shows("(open, 1 step").hides("owner=")
+}

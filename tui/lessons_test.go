@@ -23,11 +23,11 @@ func TestLongKeysUseEmptyRows(t *testing.T) {
 func TestViolationsHaveABanner(t *testing.T) {
 	s := newHarness(t, "three-phase", 80, 24)
 	s.pressUntil("space", " is committed on n2 and aborted on n3").pressUntil("space", "CHECK failed")
-	s.shows("! CHECK failed: ", "atomicity in T")
+	s.shows("! CHECK failed: ", "atomicity violation in T")
 
 	s = newHarness(t, "PUT a 1; PUT b 1\nx: BEGIN; GET a; PUT b 0\ny: BEGIN; GET b; PUT a 0\n"+
 		"x: COMMIT\ny: COMMIT\n", 80, 24).press("g").hides(" ! ")
-	s.press(":CHECK SERIALIZABLE", "enter", "esc").shows("! CHECK failed: G2-item in T3 and T4")
+	s.press(":CHECK SERIALIZABLE", "enter", "esc").shows("! CHECK failed: write skew (G2-item) in T3 and T4")
 	s.press(":CHECK", "enter", "esc").hides(" ! ")
 }
 

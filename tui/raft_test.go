@@ -39,7 +39,7 @@ func TestReplicasOfManyNodes(t *testing.T) {
 func TestFigure8(t *testing.T) {
 	for _, size := range lectureSizes {
 		s := newHarness(t, "figure-8", size[0], size[1])
-		s.pressUntil("space", "r1's leader n5 is isolated").pressUntil("space", "step (c)")
+		s.pressUntil("space", "r1's leader n5 cannot reach a quorum").pressUntil("space", "step (c)")
 		s.shows("r1   term 4   leader n1   commit index 1", "quorum: 3 of 5",
 			"leader        term 4 [1] (2) (4)", "n2  follower      term 4 [1] (2)  ",
 			"n5  down          term 3 [1] (3)", "cut off",

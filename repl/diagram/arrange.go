@@ -1,13 +1,19 @@
 package diagram
 
+import (
+	"math"
+
+	"conclave/internal/draw/diagramhook"
+)
+
 // arrange assigns the events to rows.
 //
 // Each node's events stay in their order, and all events stay in time order. Within those limits a
 // message is drawn as one arrow in one row, unless something must happen between its send and its
 // arrival; then it leaves in one row and arrives in another. Arrows are placed before marks that
 // could share a row, so that the two PREPARED records of a commit share one row, followed by one
-// row for each vote.
-func arrange(events []*event, columns []Column) []Row {
+// row for each vote. The commit point divides the whole diagram: nothing that followed it is above it.
+func arrange(events []*event, columns []Column) ([]Row, [][]diagramhook.Origin) {
 	a := arranger{column: map[string]int{}, sendRow: map[*message]int{}}
 	for i, c := range columns {
 		a.column[c.Name] = i
@@ -21,7 +27,7 @@ func arrange(events []*event, columns []Column) []Row {
 		a.placeInstant(events[:n])
 		events = events[n:]
 	}
-	return a.rows
+	return a.rows, a.origins
 }
 
 // arranger places the events of a sequence diagram in rows. A column is the client or a node, a
@@ -32,6 +38,8 @@ type arranger struct {
 	column    map[string]int
 	lifelines []Life
 	rows      []Row
+	origins   [][]diagramhook.Origin
+	limit     uint64           // the seq of the commit point while it is pending; later events wait for it
 	sendRow   map[*message]int // the row in which each message was sent
 	queues    map[string][]*event
 	split     map[*message]bool
@@ -42,8 +50,11 @@ type arranger struct {
 // placeInstant places events that have the same virtual time.
 func (a *arranger) placeInstant(events []*event) {
 	a.queues, a.pending, a.split = map[string][]*event{}, map[*event]bool{}, map[*message]bool{}
-	a.canJoin = false
+	a.canJoin, a.limit = false, math.MaxUint64
 	for _, e := range events {
+		if e.kind == kindCommitPoint {
+			a.limit = e.seq
+		}
 		a.pending[e] = true
 		a.queues[e.at] = append(a.queues[e.at], e)
 		if e.with != "" {
@@ -52,7 +63,7 @@ func (a *arranger) placeInstant(events []*event) {
 	}
 	for len(a.pending) > 0 {
 		e := a.next()
-		if e == nil {
+		for e == nil {
 			a.splitOne(events)
 			e = a.next()
 		}
@@ -96,7 +107,7 @@ func (a *arranger) priority(e *event) int {
 
 // isReady reports whether an event is the next one on all of its columns.
 func (a *arranger) isReady(e *event) bool {
-	if !a.isHead(e, e.at) || e.with != "" && !a.isHead(e, e.with) {
+	if e.seq > a.limit || !a.isHead(e, e.at) || e.with != "" && !a.isHead(e, e.with) {
 		return false
 	}
 	switch e.shape {
@@ -130,7 +141,8 @@ func (a *arranger) sameRowArrival(e *event) *event {
 func (a *arranger) splitOne(events []*event) {
 	var best *event
 	for _, e := range events {
-		if !a.pending[e] || e.shape != shapeSend || !a.isHead(e, e.at) || a.sameRowArrival(e) == nil {
+		isNextSend := a.pending[e] && e.shape == shapeSend && a.isHead(e, e.at)
+		if !isNextSend || e.seq > a.limit || a.sameRowArrival(e) == nil {
 			continue
 		}
 		if best == nil || best.tone != Doubt && e.tone == Doubt {
@@ -146,6 +158,9 @@ func (a *arranger) splitOne(events []*event) {
 // place adds a row for an event, or adds the event to the last row.
 func (a *arranger) place(e *event) {
 	a.dequeue(e)
+	if e.kind == kindCommitPoint {
+		a.limit = math.MaxUint64
+	}
 	a.canJoin = e.shape == shapeMark && canShareRow(e.kind)
 	switch e.shape {
 	case shapeSend:
@@ -205,6 +220,7 @@ func (a *arranger) addRow(e *event, item Item) {
 	a.rows = append(a.rows, Row{
 		Time: e.time, Seq: e.seq, Items: []Item{item}, Lives: append([]Life(nil), a.lifelines...),
 	})
+	a.origins = append(a.origins, []diagramhook.Origin{e.origin()})
 }
 
 // tryJoin adds a mark to the last row if that row has only marks on other columns, and reports
@@ -224,6 +240,7 @@ func (a *arranger) tryJoin(e *event, item Item) bool {
 	}
 	last.Items = append(last.Items, item)
 	last.Seq = max(last.Seq, e.seq)
+	a.origins[len(a.rows)-1] = append(a.origins[len(a.rows)-1], e.origin())
 	return true
 }
 

@@ -19,8 +19,11 @@ func (col *collector) onClockEvent(v *engine.TraceView) bool {
 	key, duration := lang.Escape(f.Key), time.Duration(f.Count).String()
 	switch v.What {
 	case engine.TraceUncertainty:
-		limit := timestamp.Format(f.Count)
-		col.mark(v, kindNote, Dim, "uncertain until "+limit, "limit "+limit, "uncertain")
+		// With a max-offset of 0, the interval holds only the clock's own next tick.
+		if timestamp.Reading(f.Count)-timestamp.Reading(f.TS) > time.Microsecond {
+			limit := timestamp.Format(f.Count)
+			col.mark(v, kindNote, Dim, "uncertain until "+limit, "limit "+limit, "uncertain")
+		}
 		return true
 	case engine.TraceUncertainRead:
 		tone := Bad

@@ -7,15 +7,12 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/protocol"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
 
 // collector reads a trace once, in order, and extracts the events of one transaction.
 type collector struct {
 	txn      uint64
-	name     string // "T4"
 	events   []*event
 	messages map[uint64]*message
 	logs     map[string]*nodeLog
@@ -26,17 +23,20 @@ type collector struct {
 	coordinator        string
 	requested          map[string]bool // the nodes that were sent PREPARE or ONEPHASE
 	onePhase           bool
-	canTerminate       bool // the participants can decide without the coordinator
-	committing         bool // the client has requested COMMIT
-	named              bool // the client has requested PREPARE name
-	replied            bool // the client has received the outcome
-	coordinatorCrashed bool // the coordinator has crashed
+	onePhaseRange      string // the range of the latest one-phase request
+	canTerminate       bool   // the participants can decide without the coordinator
+	committing         bool   // the client has requested COMMIT
+	named              bool   // the client has requested PREPARE name
+	replied            bool   // the client has received the outcome
+	coordinatorCrashed bool   // the coordinator has crashed
 	// the coordinator has received a message since its last reply to the client
 	received    bool
 	noValue     bool // that message reported a missing key
 	commitPoint bool
 	waits       map[string][]string    // the lock holders that it waits for on each node
 	inquiries   map[[2]string]*message // the last unanswered inquiry, by sender and receiver
+	lastWait    *engine.TraceView      // the previous event, if the transaction began to wait in it
+	resolution  *message               // the unanswered inquiry that such a wait has caused
 	probes      int                    // number of probes that are not drawn
 	redundant   int                    // number of inquiries hidden as redundant
 	repeated    int                    // number of repeated messages with no summary row
@@ -46,7 +46,7 @@ type collector struct {
 
 func collect(trace []engine.TraceView, txn uint64) *collector {
 	col := &collector{
-		txn: txn, name: phrase.Txn(txn),
+		txn:      txn,
 		messages: map[uint64]*message{}, logs: map[string]*nodeLog{},
 		requested: map[string]bool{}, waits: map[string][]string{}, inquiries: map[[2]string]*message{},
 	}
@@ -101,6 +101,14 @@ func (col *collector) handle(v *engine.TraceView) {
 		col.onDeadlock(v)
 		return
 	}
+	isResolution := v.Txn != col.txn && col.resolvesWait(v)
+	if col.lastWait = nil; v.Txn == col.txn && v.What == engine.TraceWait {
+		col.lastWait = v
+	}
+	if isResolution {
+		col.onResolution(v)
+		return
+	}
 	if v.Txn != col.txn {
 		col.onHolderEvent(v)
 		return
@@ -123,13 +131,7 @@ func (col *collector) handleOwn(v *engine.TraceView) {
 	case engine.TraceDeliver:
 		col.onDeliver(v)
 	case engine.TraceRefused, engine.TraceLost:
-		if m := col.messages[v.Message]; m != nil {
-			m.refused = m.refused || v.Kind == engine.TraceRefused
-			m.lost = m.lost || v.Kind == engine.TraceLost
-			if m.refused {
-				m.sent.with = m.to
-			}
-		}
+		col.onFailure(v)
 	case engine.TraceAppend:
 		col.onAppend(v)
 	case engine.TraceReply:
@@ -186,14 +188,14 @@ func (col *collector) mark(v *engine.TraceView, kind Kind, tone Tone, labels ...
 }
 
 func (col *collector) onSend(v *engine.TraceView) {
-	m := &message{typ: v.Word, facts: &v.Says, from: v.Node, to: v.Peer}
-	col.messages[v.Message] = m
 	switch v.Word {
 	case view.MsgGetTimestamp:
 		col.coordinator = cmp.Or(col.coordinator, v.Node)
 	case view.MsgPrepare, view.MsgOnePhase:
 		col.requested[v.Peer] = true
-		col.onePhase = col.onePhase || v.Word == view.MsgOnePhase
+		if v.Word == view.MsgOnePhase {
+			col.onOnePhase(v)
+		}
 	case view.MsgWaiting:
 		col.waits[v.Node] = strings.Fields(v.Says.Who)
 	case view.MsgVote, view.MsgValue, view.MsgPairs, view.MsgGranted, view.MsgOnePhaseReply:
@@ -201,13 +203,33 @@ func (col *collector) onSend(v *engine.TraceView) {
 	case view.MsgInquire:
 		col.restoreInDoubt(v.Node)
 	}
+	m := col.addSend(v)
 	if v.Word == view.MsgInquire || v.Word == view.MsgAskPeer {
 		col.inquiries[[2]string{m.from, m.to}] = m
 	}
+}
+
+// onOnePhase handles a one-phase request. Without a commit protocol each range gets one, and the
+// transaction as a whole has no commit point.
+func (col *collector) onOnePhase(v *engine.TraceView) {
+	if col.onePhase && v.Range != col.onePhaseRange {
+		col.commitPoint = true
+		col.events = slices.DeleteFunc(col.events, func(e *event) bool { return e.kind == kindCommitPoint })
+	}
+	col.onePhase, col.onePhaseRange = true, v.Range
+}
+
+// addSend appends the send of a message.
+func (col *collector) addSend(v *engine.TraceView) *message {
+	m := &message{
+		txn: v.Txn, typ: v.Word, facts: &v.Says, from: v.Node, to: v.Peer, isToDown: col.log(v.Peer).down,
+	}
+	labels, tone := MessageWords(v.Txn, v.Word, m.facts)
 	m.sent = col.add(&event{
-		seq: v.Seq, time: v.Time, at: v.Node, shape: shapeSend, msg: m,
-		labels: messageLabels(col.name, v.Word, m.facts), tone: messageTone(v.Word, m.facts),
+		seq: v.Seq, time: v.Time, at: v.Node, shape: shapeSend, msg: m, labels: labels, tone: tone,
 	})
+	col.messages[v.Message] = m
+	return m
 }
 
 func (col *collector) onDeliver(v *engine.TraceView) {
@@ -215,14 +237,7 @@ func (col *collector) onDeliver(v *engine.TraceView) {
 	if m == nil {
 		return // it was sent before the trace begins
 	}
-	e := &event{
-		seq: v.Seq, time: v.Time, at: v.Node, shape: shapeArrival, msg: m,
-		labels: m.sent.labels, tone: m.sent.tone,
-	}
-	if len(m.arrivals) > 0 { // a duplicate
-		e.labels = []string{e.labels[0] + ", again", protocol.MessageName(m.typ) + " again", "again"}
-	}
-	m.arrivals = append(m.arrivals, e)
+	e := m.arrive(v)
 	l := col.log(v.Node)
 	switch m.typ {
 	case view.MsgRelease, view.MsgAbort, view.MsgWithdraw:
@@ -241,12 +256,20 @@ func (col *collector) onDeliver(v *engine.TraceView) {
 		col.received = true
 		col.noValue = m.facts.Status == view.StatusNoValue
 	}
-	if m.from == m.to { // a self-message is drawn where it is delivered and takes effect
-		e.shape, e.kind = shapeMark, kindSelfMessage
-		m.sent.shape = shapeHidden
-	}
 	col.add(e)
 	e.redundant = m.sent.redundant
+}
+
+// onFailure records that a message was refused or lost.
+func (col *collector) onFailure(v *engine.TraceView) {
+	m := col.messages[v.Message]
+	if m == nil {
+		return
+	}
+	m.failedAt, m.lost = v.Seq, m.lost || v.Kind == engine.TraceLost
+	if v.Kind == engine.TraceRefused {
+		m.refused, m.sent.with = true, m.to
+	}
 }
 
 // onOutcome handles the reply to an inquiry. If the decision reached the node first, the inquiry
@@ -267,10 +290,11 @@ func (col *collector) onOutcome(m *message, l *nodeLog) {
 	}
 }
 
-// wasLostInCrash reports whether the receiver of an undelivered message crashed after it was sent.
+// wasLostInCrash reports whether the receiver of an undelivered message crashed after it was sent, or
+// its sender before the refusal came back.
 func (col *collector) wasLostInCrash(m *message) bool {
 	return slices.ContainsFunc(col.events, func(e *event) bool {
-		return e.kind == Crash && e.at == m.to && e.seq > m.sent.seq
+		return e.kind == Crash && e.seq > m.sent.seq && (e.at == m.to || e.at == m.from && m.isToDown)
 	})
 }
 
@@ -310,34 +334,6 @@ func (col *collector) onNote(v *engine.TraceView) {
 	default:
 		col.mark(v, kindNote, Plain, strings.TrimSpace(v.Event+" "+detail), v.Event)
 	}
-}
-
-// onHolderEvent marks the end of a lock holder that the transaction is waiting for.
-func (col *collector) onHolderEvent(v *engine.TraceView) {
-	if len(col.waits) == 0 || v.Txn == 0 {
-		return
-	}
-	name := phrase.Txn(v.Txn)
-	if !slices.Contains(col.waits[v.Node], name) {
-		return
-	}
-	switch {
-	case v.What == engine.TraceRollForward: // the request has resolved a Percolator lock
-		col.mark(v, kindNote, Good, "primary committed: rolls "+name+" forward", "rolls "+name+" forward")
-	case v.What == engine.TraceRollBack:
-		col.mark(v, kindNote, Bad, "primary aborted: rolls "+name+" back", "rolls "+name+" back")
-	case v.Kind == engine.TraceAppend && v.Word == view.RecordCommitted:
-		col.mark(v, kindNote, Dim, name+" committed"+timestampSuffix(v.Says.TS),
-			name+" committed", name+" ends")
-	case v.Kind == engine.TraceAppend && v.Word == view.RecordAborted,
-		v.Kind == engine.TraceDeliver && v.Word == view.MsgAbort:
-		col.mark(v, kindNote, Dim, name+" aborted", name+" ends")
-	case v.Kind == engine.TraceDeliver && v.Word == view.MsgRelease:
-		col.mark(v, kindNote, Dim, name+" releases its locks", name+" ends")
-	default:
-		return
-	}
-	col.waits[v.Node] = slices.DeleteFunc(col.waits[v.Node], func(s string) bool { return s == name })
 }
 
 func (col *collector) participants(nodes []string) (names []string) {

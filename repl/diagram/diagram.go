@@ -8,6 +8,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/draw/cells"
+	"conclave/internal/draw/diagramhook"
 	"conclave/internal/text/phrase"
 )
 
@@ -25,6 +26,18 @@ type Diagram struct {
 	Notes        []string // sentences that say what is not drawn
 
 	group, summary string // in the diagram of a Raft group: its name, and what happens in it
+
+	origins [][]diagramhook.Origin // of each item of each row, if the rows come from a trace
+}
+
+func init() {
+	diagramhook.OriginOf = func(diagram any, row, item int) diagramhook.Origin {
+		d := diagram.(*Diagram)
+		if row >= len(d.origins) || item >= len(d.origins[row]) {
+			return diagramhook.Origin{Seq: d.Rows[row].Seq, EndSeq: d.Rows[row].Seq}
+		}
+		return d.origins[row][item]
+	}
 }
 
 // Column is the lifeline of the client or of a node.
@@ -158,7 +171,7 @@ func Of(trace []engine.TraceView, nodes []string, txn uint64) *Diagram {
 	}
 	d.Columns = []Column{{Name: Client}}
 	others := d.addColumns(nodes, involved, g.down)
-	d.Rows = arrange(events, d.Columns)
+	d.Rows, d.origins = arrange(events, d.Columns)
 	d.addNotes(g, others)
 	return d
 }

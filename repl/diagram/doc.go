@@ -48,7 +48,8 @@
 //
 // visibleEvents (fold.go) hides and counts repetitions, such as unanswered inquiries and decisions
 // that are retransmitted to a node that is down. It also hides an inquiry that the decision
-// overtook. Only the deadlock probes that detected the cycle are drawn (deadlock.go).
+// overtook. Only the deadlock probes that detected the cycle are drawn (deadlock.go). If the
+// transaction meets an intent, the inquiry about its holder is drawn too (holders.go).
 //
 // arrange (arrange.go) assigns events to rows. A message is one arrow in one row if that preserves
 // the order on every lifeline. Messages that cross or take time need two rows.

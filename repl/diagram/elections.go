@@ -262,7 +262,7 @@ func (c *rangeCollector) finishPage() {
 	}
 	d.addColumns(withRemovedNodes(c.nodes, isReplica), isReplica, p.downBefore)
 	events := slices.DeleteFunc(p.events, func(e *event) bool { return !isReplica[e.at] })
-	d.Rows = arrange(events, d.Columns)
+	d.Rows, d.origins = arrange(events, d.Columns)
 	c.addNotes(d)
 	c.diagrams = append(c.diagrams, d)
 }

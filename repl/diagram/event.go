@@ -3,6 +3,7 @@ package diagram
 import (
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/draw/diagramhook"
 )
 
 // event is something that happens on one column of the diagram, or between two. A column is the
@@ -42,6 +43,19 @@ func (e *event) columns() []string {
 	return []string{e.at, e.with}
 }
 
+// origin returns the trace events of the item that draws e.
+func (e *event) origin() diagramhook.Origin {
+	switch m := e.msg; {
+	case m == nil:
+		return diagramhook.Origin{Seq: e.seq}
+	case e != m.sent:
+		return diagramhook.Origin{Seq: m.sent.seq, EndSeq: e.seq}
+	case len(m.arrivals) > 0:
+		return diagramhook.Origin{Seq: e.seq, EndSeq: m.arrivals[0].seq}
+	}
+	return diagramhook.Origin{Seq: e.seq, EndSeq: e.msg.failedAt}
+}
+
 // shape is how an event is laid out.
 type shape uint8
 
@@ -55,13 +69,33 @@ const (
 
 // message is one message and its fate.
 type message struct {
+	txn      uint64
 	typ      string
 	facts    *engine.Facts
 	from, to string
 	sent     *event
 	arrivals []*event
 	refused  bool
-	lost     bool // by the network, or because its receiver crashed while it was in flight
+	lost     bool   // by the network, or because its receiver crashed while it was in flight
+	failedAt uint64 // the trace event of its loss or refusal, or 0
+	isToDown bool   // its receiver was down when it was sent
+}
+
+// arrive records a delivery of the message, and returns its event.
+func (m *message) arrive(v *engine.TraceView) *event {
+	e := &event{
+		seq: v.Seq, time: v.Time, at: v.Node, shape: shapeArrival, msg: m,
+		labels: m.sent.labels, tone: m.sent.tone,
+	}
+	if len(m.arrivals) > 0 { // a duplicate
+		e.labels = []string{e.labels[0] + ", again", e.labels[len(e.labels)-1] + " again", "again"}
+	}
+	if m.from == m.to { // a self-message is drawn where it is delivered and takes effect
+		e.shape, e.kind = shapeMark, kindSelfMessage
+		m.sent.shape = shapeHidden
+	}
+	m.arrivals = append(m.arrivals, e)
+	return e
 }
 
 // fate returns the kind of item that draws the send, if the message does not arrive in the same

@@ -2,10 +2,14 @@ package diagram
 
 import (
 	"cmp"
+	"slices"
+	"strconv"
 	"strings"
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/protocol"
+	"conclave/internal/protocol/keyspan"
 	"conclave/internal/protocol/timestamp"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -36,7 +40,18 @@ func messageLabels(txn, typ string, f *engine.Facts) []string {
 	case view.MsgWaiting:
 		return waitingLabels(f)
 	case view.MsgOnePhaseReply:
-		return []string{"ENDED " + detail, detail, f.Status, "ENDED"}
+		return slices.Compact([]string{detail, f.Status})
+	case view.MsgOnePhase:
+		return []string{"one-phase COMMIT " + detail, "one-phase COMMIT", "COMMIT"}
+	case view.MsgScan:
+		from, to, rest, _ := protocol.CutSpan(f.Text)
+		scan := "SCAN " + lang.Escape(keyspan.Describe(from, to))
+		return []string{scan + rest, scan, "SCAN"}
+	case view.MsgPairs:
+		if n, err := strconv.Atoi(f.Value); err == nil {
+			return []string{phrase.Count(n, "key") + " found", phrase.Count(n, "key")}
+		}
+		return []string{"SCAN failed: " + detail, "SCAN failed", "failed"}
 	case view.MsgWrongRange:
 		if detail != "" {
 			return []string{"WRONG_RANGE: " + detail, "WRONG_RANGE", "WRONG"}
@@ -91,7 +106,11 @@ func messageTone(typ string, f *engine.Facts) Tone {
 // recordLabels returns the labels for a log record, longest first. The writes are dropped before
 // the timestamp.
 func recordLabels(r *record) []string {
-	detail, ts := lang.Escape(r.facts.String()), r.typ+timestampSuffix(r.facts.TS)
+	detail, ts := r.facts.String(), r.typ+timestampSuffix(r.facts.TS)
+	if before, reads, hasReads := strings.Cut(detail, "read ["); hasReads {
+		detail = before + keyspan.Rewrite("read ["+reads)
+	}
+	detail = lang.Escape(detail)
 	switch {
 	case detail == "":
 		return []string{r.typ}

@@ -6,7 +6,7 @@ import (
 )
 
 // Mermaid returns the diagram as a Mermaid sequenceDiagram. Mermaid cannot draw a delayed message,
-// so one is drawn where it arrives and labelled with the time it was sent.
+// so its send is a note, and its arrival a dotted arrow that is labelled with the time it was sent.
 func (d *Diagram) Mermaid() string {
 	columns, notes := d.Columns, d.Notes
 	if d.Empty() {
@@ -65,16 +65,25 @@ func (m *mermaid) noteOver(column int, text string) {
 // item writes one arrow or note.
 func (m *mermaid) item(row int, item *Item) {
 	label := item.Labels[0] + fateOf(item.Kind)
+	isTraced := m.origins != nil // in rows that a caller has built, a message is only its arrival
 	switch item.Kind {
 	case Leaves:
 		if item.Other < 0 {
 			m.arrow(item, "--)", label)
+		} else if isTraced {
+			m.noteOver(item.From, "sends "+label+" to "+m.Columns[item.To].Name)
 		}
 	case Arrives:
+		arrow := "->>"
+		if isTraced {
+			arrow = "-->>"
+		}
 		if m.times != nil && m.times[item.Other] != m.times[row] {
 			label += ", sent at " + m.times[item.Other]
+		} else if isTraced {
+			label += ", sent above"
 		}
-		m.arrow(item, "->>", label)
+		m.arrow(item, arrow, label)
 	case Arrow, kindSelfMessage:
 		m.arrow(item, "->>", label)
 	case LocalResult:

@@ -64,7 +64,7 @@ func TestLabels(t *testing.T) {
 		{"WAITING", facts{Key: "a T1 key", Who: "T9 T2", Status: "in doubt"}, "WAITING, T9, T2 in doubt",
 			Doubt},
 		{"WAITING", facts{Key: "bob", Who: "T1 T2"}, "WAITING for T1, T2", Doubt},
-		{"ENDED", facts{Status: "aborted", Why: "newer version"}, "ENDED aborted: newer version", Bad},
+		{"ENDED", facts{Status: "aborted", Why: "newer version"}, "aborted: newer version", Bad},
 		{"PREPARE", facts{Text: "bob\njoe"}, `PREPARE bob\njoe`, Plain},
 		{"ACK", facts{}, "ACK", Plain},
 		{"APPEND", facts{Who: "r1", Index: 3}, "AppendEntries r1 #3", Plain},

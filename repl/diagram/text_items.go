@@ -181,16 +181,22 @@ func (t *textLayout) arrowhead(c cells.Buffer, item *Item, begin, end int, right
 // to the client.
 func (t *textLayout) placeLabel(c cells.Buffer, item *Item, begin, end int, right bool) {
 	labels := item.labelsWithFate()
-	atLeft := right != (item.Kind == Arrives) || item.From == 0 || item.To == 0
+	const client = 0 // its column
+	isWithClient := item.From == client || item.To == client
+	atLeft := right // where the sender is
+	if item.Kind == Arrives {
+		atLeft = !right
+	}
+	atLeft = atLeft || isWithClient
 	// These are the cells kept free at the label's end of the line, and at the other end.
 	near, far := 1, 1
 	switch {
-	case item.To == 0:
+	case item.To == client:
 		far = 0
 	case atLeft != right: // the arrowhead is on this side
 		near = 2
 	}
-	if t.onSharedLifeline(item) && item.To != 0 && item.From != 0 {
+	if t.onSharedLifeline(item) && !isWithClient {
 		other := item.From
 		if t.slot[item.To] == t.shared {
 			other = item.To
@@ -207,7 +213,7 @@ func (t *textLayout) placeLabel(c cells.Buffer, item *Item, begin, end int, righ
 	if !fits {
 		label, fits = fit(item.Labels, reach-near-far)
 	}
-	if l := " " + labels[0]; item.To == 0 && phrase.Width(l) == reach-near {
+	if l := " " + labels[0]; item.To == client && phrase.Width(l) == reach-near {
 		label, fits = l, true // keep the timestamp in the client's result if at all possible
 	}
 	if !fits && far > 0 && item.Kind != Arrow {

@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,9 +9,11 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/protocol/anomaly"
 	"conclave/internal/text/phrase"
 	"conclave/repl/explain"
 	"conclave/repl/lang"
+	"conclave/repl/result"
 	"conclave/repl/session"
 	"conclave/tui/internal/detail"
 )
@@ -22,8 +25,9 @@ func (d *Driver) trackViolation(r *session.Result) {
 	switch {
 	case len(r.Anomalies) > 0:
 		var found []string
-		for _, a := range r.Anomalies {
-			found = append(found, strings.TrimSuffix(a.Name+" in "+phrase.And(a.Txns), " in "))
+		for _, a := range causesFirst(r) {
+			name := anomaly.Label(a.Name, textbookName(&a))
+			found = append(found, strings.TrimSuffix(name+" in "+phrase.And(a.Txns), " in "))
 		}
 		d.violation = "CHECK failed: " + strings.Join(found, "; ")
 	case r.Error != nil && r.Torn():
@@ -33,6 +37,14 @@ func (d *Driver) trackViolation(r *session.Result) {
 	case isCheck || !lang.RowOf(r.Stmt).Does.Has(lang.Inspects):
 		d.violation = ""
 	}
+}
+
+func causesFirst(r *session.Result) []result.Anomaly {
+	return anomaly.CausesFirst(r.Anomalies, func(a result.Anomaly) string { return a.Name })
+}
+
+func textbookName(a *result.Anomaly) string {
+	return cmp.Or(a.CommonName, anomaly.TextbookName(a.Name, a.Cycle, a.Words))
 }
 
 // splitOutcomes describes the transactions that are not atomic, among those in the tails of the

@@ -54,7 +54,7 @@ func (b *sceneBuilder) network() (n scene.Network) {
 func (b *sceneBuilder) message(v *engine.MessageView) scene.Message {
 	m := scene.Message{From: v.From, To: v.To, At: time.Duration(v.At), Sent: time.Duration(b.now)}
 	m.Words, m.Tone = messageLabel(v.Txn, v.Kind, &v.Says)
-	if b.isPercolator() {
+	if b.isPercolator(v.Txn) {
 		m.Words = percolatorTerms.Replace(m.Words)
 	}
 	setRPC(&m, v.Range, v.Kind, v.Raft, &v.Says)
@@ -66,6 +66,7 @@ func (b *sceneBuilder) message(v *engine.MessageView) scene.Message {
 			break
 		}
 	}
+	nameReadIndex(&m, b.trace)
 	return m
 }
 
@@ -77,6 +78,20 @@ func setRPC(m *scene.Message, group, kind, arguments string, facts *engine.Facts
 	}
 	if kind == view.MsgAppendEntriesReply && facts.Status == view.VoteNo {
 		m.Tone = diagram.Bad
+	}
+}
+
+// nameReadIndex names a heartbeat that a leader sent on receiving a read, to confirm that it still leads.
+func nameReadIndex(m *scene.Message, trace []engine.TraceView) {
+	i := slices.IndexFunc(trace, func(v engine.TraceView) bool { return v.Message == m.ID })
+	if i < 0 || trace[i].Word != view.MsgHeartbeat {
+		return
+	}
+	for i > 0 && trace[i].Word == view.MsgHeartbeat {
+		i--
+	}
+	if cause := &trace[i]; cause.Kind == engine.TraceDeliver && cause.Node == m.From && cause.Raft == "" {
+		m.RPC = detail.ReadIndexRound
 	}
 }
 
@@ -98,6 +113,7 @@ func finishedMessages(trace []engine.TraceView) (list []scene.Message) {
 		}
 		m.Words, m.Tone = messageLabel(v.Txn, v.Word, &v.Says)
 		setRPC(&m, v.Range, v.Word, v.Raft, &v.Says)
+		nameReadIndex(&m, trace)
 		if m.Fate != detail.Arrived {
 			m.Tone = diagram.Bad
 		}
@@ -152,6 +168,9 @@ func (b *sceneBuilder) session(c *session.ClientView) scene.Session {
 		s.Txn = cmp.Or(w.Txn, s.Txn)
 		if w.For.Reason == view.WaitStep {
 			s.Tone = diagram.Plain
+			if b.active == nil && (b.intervened || !b.Scripted()) {
+				s.More = "AUTO is OFF: RUN finishes it"
+			}
 		}
 	}
 	return s
@@ -241,9 +260,9 @@ func (b *sceneBuilder) alarms() (list []scene.Alarm) {
 	if len(b.partitions) > 0 {
 		parts := make([]string, len(b.partitions))
 		for i, g := range b.partitions {
-			parts[i] = strings.Join(g, ", ")
+			parts[i] = detail.SideName(i) + " is " + strings.Join(g, ", ")
 		}
-		add(diagram.Doubt, "network partition: %s", strings.Join(parts, " | "))
+		add(diagram.Doubt, "network partition: %s", strings.Join(parts, "; "))
 	}
 	return list
 }

@@ -77,8 +77,10 @@ func (b *sceneBuilder) usesPercolator(txn uint64) bool {
 		func(l engine.PercolatorLockView) bool { return l.Txn == txn })
 }
 
-func (b *sceneBuilder) isPercolator() bool {
-	return b.sess.Setting("protocol") == protocol.Percolator.String()
+// isPercolator reports whether a transaction commits with Percolator.
+func (b *sceneBuilder) isPercolator(txn uint64) bool {
+	settings, _ := b.settingsOf(txn)
+	return settings.protocol == protocol.Percolator.String()
 }
 
 // percolatorTerms gives Percolator's name for the first phase, which shares its message and its

@@ -61,7 +61,7 @@ func (b *sceneBuilder) isAboutProtocol() bool {
 		case e.Kind == engine.TraceCrash, e.Kind == engine.TraceRecover, e.Kind == engine.TraceLost,
 			e.Word == view.MsgInquire, e.Word == view.MsgWrongRange:
 			return true
-		case e.What == engine.TraceSubmit:
+		case e.What == engine.TraceSubmit && slices.Contains(b.focus.Txns, e.Txn):
 			hasRequest, hasOperation = true, hasOperation || e.Word != "COMMIT"
 		case e.Word == view.MsgPrepare:
 			hasPrepare = true

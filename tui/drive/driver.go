@@ -41,10 +41,11 @@ type state struct {
 	active         *activeStmt
 	steps          int // events that the active statement has run
 	failed         *session.Failure
-	intervened     bool    // the user has changed the run, so expectations may fail
-	offered        *Script // see Offer
-	inSaga         bool    // the latest transactions were the steps of a saga
-	violation      string  // see trackViolation
+	intervened     bool          // the user has changed the run, so expectations may fail
+	offered        *Script       // see Offer
+	inSaga         bool          // the latest transactions were the steps of a saga
+	violation      string        // see trackViolation
+	settings       []txnSettings // see trackSettings
 
 	afterTimeline bool   // a TIMELINE statement has opened the timeline view, until the run goes on
 	timelineTxn   uint64 // the transaction that it named, or 0
@@ -201,7 +202,11 @@ func (d *Driver) execute(st lang.Statement, at session.Place, fromScript bool) {
 	if !isNarration(st.Node) {
 		d.beginStep()
 	}
-	d.sess.Stream(st, at, d.handleResult)
+	if fromScript && d.script.isHidden(st) {
+		d.runHidden(st, at)
+	} else {
+		d.sess.Stream(st, at, d.handleResult)
+	}
 	d.checkFailure()
 }
 
@@ -237,6 +242,7 @@ func (d *Driver) handleResult(r *session.Result) {
 	d.cache.afterResult(r)
 	d.followResult(r)
 	d.trackViolation(r)
+	d.trackSettings(r)
 	d.transcribe(r)
 	switch r.Stmt.(type) {
 	case lang.Say, lang.Pause, lang.Ask, lang.Use:

@@ -95,7 +95,7 @@ func (b *sceneBuilder) node(card *engine.NodeSummary) scene.Node {
 	}
 	markUnapplied(log)
 	for i := range log {
-		if log[i].Type == view.RecordPrepared && b.isPercolator() {
+		if log[i].Type == view.RecordPrepared && b.isPercolator(log[i].Txn) {
 			log[i].Type = percolatorTerms.Replace(log[i].Type)
 		}
 		n.Log = append(n.Log, recordOf(&log[i]))
@@ -139,13 +139,13 @@ func (b *sceneBuilder) setState(n *scene.Node, card *engine.NodeSummary) {
 	case card.Disk != "":
 		n.Tone, n.Reason = diagram.Doubt, "disk is "+card.Disk
 	}
-	for _, g := range b.partitions {
+	for side, g := range b.partitions {
 		if !slices.Contains(g, n.Name) {
 			continue
 		}
 		if others := len(b.cards) - len(g); others > 0 {
 			n.State, n.Tone = detail.Isolated, diagram.Doubt
-			n.Reason = "cannot reach " + b.nodesOutside(g)
+			n.Reason = detail.SideName(side) + ": cannot reach " + b.nodesOutside(g)
 		}
 	}
 }
@@ -224,12 +224,12 @@ func (b *sceneBuilder) key(v *engine.KeyView, card *engine.NodeSummary) scene.Ke
 			continue
 		}
 		k.Versions = append(k.Versions, scene.Version{
-			Value: formatValue(ver.Value), Deleted: ver.Deleted, TS: ver.CommitTS,
+			Value: formatStored(v.Key, ver.Value), Deleted: ver.Deleted, TS: ver.CommitTS,
 		})
 	}
 	if v.Intent != 0 {
 		k.Intent = &scene.Intent{
-			Txn: v.Intent, Value: formatData(v.Value), Deleted: v.Deleted,
+			Txn: v.Intent, Value: formatIntent(v.Key, v.Value), Deleted: v.Deleted,
 			InDoubt: b.inDoubt(card, v.Intent) && !b.usesPercolator(v.Intent),
 		}
 		return k
@@ -264,8 +264,8 @@ func lockOf(v *engine.LockView) scene.Lock {
 
 func recordOf(v *engine.RecordView) scene.Record {
 	return scene.Record{
-		LSN: v.LSN, Type: shownType(v.Type, v.Uncommitted), Txn: v.Txn, Detail: sanitize(v.Detail),
-		Synced: v.Synced,
+		LSN: v.LSN, Type: shownType(v.Type, v.Uncommitted), Txn: v.Txn,
+		Detail: sanitize(recordDetail(v.Detail)), Synced: v.Synced,
 	}
 }
 

@@ -102,7 +102,7 @@ func groupAlarm(g *engine.GroupView) (string, diagram.Tone) {
 // describeElection describes the progress of an election.
 func describeElection(g *engine.GroupView) string {
 	var candidates []string
-	leader, leaderState := g.Leader, "is isolated"
+	leader, leaderState := g.Leader, "cannot reach a quorum"
 	for _, c := range g.Copies { // a successor may have won, and not have served yet
 		if c.Role == view.RoleLeader && c.Term > g.Term {
 			leader = c.Node

@@ -2,17 +2,18 @@ package drive
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/view"
 	"conclave/internal/draw/timeline"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/load"
 	"conclave/repl/session"
+	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
 	"conclave/tui/scene"
 )
@@ -38,12 +39,9 @@ type sceneCache struct {
 	trace     []engine.TraceView            // the tail of the trace
 	events    []scene.Event                 // trace, formatted for display
 	diagrams  struct {
-		total uint64
-		byTxn map[uint64]*diagram.Diagram
-	}
-	isolation struct { // of the transaction that was last in focus while it was open
-		txn   uint64
-		label string
+		total      uint64
+		byTxn      map[uint64]*diagram.Diagram
+		isOnePhase map[uint64]bool // the transaction has tried to commit in one phase
 	}
 	timeline struct {
 		txn, total uint64
@@ -83,7 +81,6 @@ func (sc *sceneCache) setCluster(c *engine.Cluster) {
 // have been rewound in place.
 func (sc *sceneCache) invalidate() {
 	clear(sc.downCards)
-	sc.isolation.txn, sc.isolation.label = 0, ""
 	sc.diagrams.byTxn, sc.timeline.picture, sc.trace, sc.events = nil, nil, nil, nil
 	sc.moves, sc.movesBefore = nil, nil
 	sc.election.group, sc.raftSeq, sc.raftBefore = "", math.MaxUint64, nil
@@ -152,7 +149,6 @@ func (d *Driver) Scene(limits Room) *scene.Scene {
 	d.cache.readTrace(c)
 	b := &sceneBuilder{Driver: d, c: c, limits: limits, trace: d.cache.trace, now: c.Now()}
 	s := &scene.Scene{
-		Protocol: protocolName(d.sess.Setting("protocol")), Isolation: d.sess.Setting("isolation"),
 		Seed: d.sess.Seed(),
 		Now:  time.Duration(b.now), Mode: d.mode(), Notice: d.cache.notice, Speed: 1,
 		Caption: d.caption, Waits: d.atPause, NewFrom: d.cache.actionSeq + 1, Load: d.cache.load,
@@ -163,12 +159,6 @@ func (d *Driver) Scene(limits Room) *scene.Scene {
 	s.Nodes = b.nodes()
 	s.Groups, b.raftAlarms = b.raftGroups()
 	b.addTopology(s)
-	if n := c.Replicas(); n > 1 {
-		s.Protocol += fmt.Sprintf(", %d replicas", n)
-	}
-	if source, _ := c.Clocks(); source != engine.Oracle {
-		s.Protocol += ", " + source.String()
-	}
 	s.Network = b.network()
 	s.Sessions = b.addSagasAndServices(b.sessions())
 	s.Events = d.cache.markNew(slices.Clone(d.cache.events))
@@ -177,7 +167,8 @@ func (d *Driver) Scene(limits Room) *scene.Scene {
 	}
 	s.Script = b.script()
 	s.Step, s.Txn = b.step(s), b.focus.Txn()
-	s.Isolation, s.Diagram = cmp.Or(b.isolationInFocus(), s.Isolation), b.diagram(s.Txn)
+	s.Diagram, detail.SourceOf(&s.Step).Trace = b.diagram(s.Txn), b.trace
+	b.describeSettings(s)
 	s.Raft, s.Saga, s.WaitFor = b.raftView(), b.sagaView(), b.waitForGraph()
 	s.Timeline = b.timelineView(s)
 	if s.Raft != nil && d.cache.pinned == 0 {
@@ -254,10 +245,15 @@ func (b *sceneBuilder) diagram(txn uint64) *diagram.Diagram {
 	total, cached := b.c.TraceTotal(), &b.cache.diagrams
 	if cached.byTxn == nil || cached.total != total {
 		cached.total, cached.byTxn = total, map[uint64]*diagram.Diagram{0: nil}
+		cached.isOnePhase = map[uint64]bool{}
 	}
 	if _, ok := cached.byTxn[txn]; !ok {
-		d := diagram.Of(b.c.TraceOf(txn), b.c.NodeNames(), txn)
-		if b.isPercolator() {
+		trace := b.c.TraceOf(txn)
+		cached.isOnePhase[txn] = slices.ContainsFunc(trace, func(v engine.TraceView) bool {
+			return v.Txn == txn && v.Word == view.MsgOnePhase
+		})
+		d := diagram.Of(trace, b.c.NodeNames(), txn)
+		if b.isPercolator(txn) {
 			renameForPercolator(d)
 		}
 		if cached.byTxn[txn] = d; d.Empty() {

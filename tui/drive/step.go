@@ -131,7 +131,7 @@ func (d *Driver) runCaption(b beat) {
 		switch say := st.Node.(type) {
 		case lang.Say:
 			if d.script.startsCaption(d.next, b) {
-				d.caption = nil
+				d.caption = d.captionHeading()
 			}
 			d.appendCaption(say)
 		case lang.Pause, lang.Ask:
@@ -140,6 +140,14 @@ func (d *Driver) runCaption(b beat) {
 		d.execute(st, d.script.place(), true)
 		d.next++
 	}
+}
+
+// captionHeading returns the start of a script's caption. Off script, what it says may not be true.
+func (d *Driver) captionHeading() []string {
+	if d.intervened {
+		return []string{"Without your change, the script would say:"}
+	}
+	return nil
 }
 
 // appendCaption adds a line to the caption, without modifying the slice that undo entries share.
@@ -182,6 +190,8 @@ func (d *Driver) ifSteppable(u *activeStmt) *activeStmt {
 	c := d.sess.Cluster()
 	_, u.isRun = u.st.Node.(lang.Run)
 	switch {
+	case u.fromScript && d.script.isHidden(u.st):
+		return nil
 	case !isSteppable(u.st.Node), !c.Auto(), c.Paused() && !u.isRun, u.isRun && !c.Paused():
 		return nil
 	case !u.isRun && d.sess.Stepping():

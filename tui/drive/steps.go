@@ -119,7 +119,7 @@ func (s *Script) directionLines() map[int]bool {
 // directions, or "".
 func (s *Script) upcoming(i int) string {
 	for end := s.stepEnd(i); i < end; i++ {
-		if st := s.stmts[i]; !isNarration(st.Node) && (!s.isDirection(i) || i == end-1) {
+		if st := s.stmts[i]; !isNarration(st.Node) && !s.isHidden(st) && (!s.isDirection(i) || i == end-1) {
 			return statementText(st)
 		}
 	}

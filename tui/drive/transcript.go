@@ -28,6 +28,7 @@ type transcript struct {
 	latest       []*session.Result // oldest first
 	numNew       int               // how many results the latest step had
 	from         uint64            // the sequence number of that step's first trace event
+	shownFrom    uint64            // earlier trace events are hidden; see hiddenDirective
 	tables       []*session.Result // see detail.Step
 	marks        []detail.Mark
 	afterDiagram bool // a DIAGRAM statement has asked for the sequence diagram
@@ -42,7 +43,9 @@ func isNarration(st lang.Stmt) bool {
 func (d *Driver) beginStep() {
 	if d.isFresh {
 		d.isFresh = false
-		d.transcript = transcript{latest: d.latest, from: d.sess.Cluster().TraceTotal() + 1}
+		d.transcript = transcript{
+			latest: d.latest, from: d.sess.Cluster().TraceTotal() + 1, shownFrom: d.shownFrom,
+		}
 	}
 }
 
@@ -157,8 +160,9 @@ func (b *sceneBuilder) findFocus() {
 		}
 	}
 	b.focus = focus.Of(&focus.Step{
-		Results: b.latest[max(len(b.latest)-b.numNew, 0):], Caption: b.caption, Trace: b.trace,
-		From: b.from, Nodes: b.c.NodeNames(), Ranges: b.c.RangeViews(), Keys: keys,
+		Results: b.latest[max(len(b.latest)-b.numNew, 0):], Caption: b.caption,
+		Trace: b.traceFrom(b.shownFrom), From: b.from,
+		Nodes: b.c.NodeNames(), Ranges: b.c.RangeViews(), Keys: keys,
 	})
 	if b.cache.pinned != 0 {
 		b.focus.Txns = []uint64{b.cache.pinned}
@@ -191,6 +195,9 @@ func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
 		for _, r := range s.Nodes[i].Roles {
 			step.Owners[r.Txn] = sanitize(b.sess.Owner(r.Txn))
 		}
+	}
+	if b.shownFrom > 0 { // nil would show the sessions' last statements, which may be hidden
+		step.Results = []detail.Result{}
 	}
 	for i, r := range b.latest {
 		if r.Status != session.Waiting { // a wait is shown while it lasts
@@ -234,8 +241,8 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) detail.Result {
 	}
 	if len(r.Anomalies) > 0 {
 		var names []string
-		for _, a := range r.Anomalies {
-			names = append(names, cmp.Or(a.CommonName, a.Name))
+		for _, a := range causesFirst(r) {
+			names = append(names, cmp.Or(textbookName(&a), a.Name))
 		}
 		row.Answer, row.Detail = sanitize("anomaly: "+strings.Join(slices.Compact(names), ", ")), ""
 	}
@@ -262,24 +269,4 @@ func (b *sceneBuilder) txnView(txn uint64) (v engine.TxnView) {
 // readsSnapshot reports whether all reads of a transaction are as of its start.
 func readsSnapshot(t engine.TxnView) bool {
 	return t.Mode != view.ModeLocking && t.Isolation != engine.ReadCommitted.String()
-}
-
-// isolationInFocus returns the isolation level of the transaction in focus, or "" if it is unknown.
-func (b *sceneBuilder) isolationInFocus() string {
-	known := &b.cache.isolation
-	for _, r := range b.latest { // it may have begun and ended within one step
-		if st, is := r.Stmt.(lang.Begin); is && st.Mode == lang.TwoPhaseLocking &&
-			r.Error == nil && focus.ParseTxn(r.Txn) == b.focus.Txn() {
-			return "two-phase locking"
-		}
-	}
-	if t := b.txnView(b.focus.Txn()); t.Mode == view.ModeLocking {
-		known.txn, known.label = t.Txn, "two-phase locking"
-	} else if t.Txn != 0 {
-		known.txn, known.label = t.Txn, t.Isolation
-	}
-	if known.txn != b.focus.Txn() {
-		return ""
-	}
-	return known.label
 }

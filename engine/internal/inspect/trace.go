@@ -93,12 +93,13 @@ func TraceOf(sched *scheduler.Scheduler, txn uint64) []view.Trace {
 }
 
 // mayAffectOthers reports whether an event may matter to transactions other than its own: a crash,
-// a sync, a deadlock, or the end of a transaction that may have blocked others.
+// a sync, a deadlock, or the end of a transaction that may have blocked others, or an inquiry about it.
 func mayAffectOthers(e *effect.Event) bool {
 	switch {
 	case e.Msg != nil:
 		switch e.Msg.Kind() {
-		case view.MsgAbort, view.MsgRelease, view.MsgProbe, view.MsgDeadlockProbe, view.MsgVictim:
+		case view.MsgAbort, view.MsgRelease, view.MsgProbe, view.MsgDeadlockProbe, view.MsgVictim,
+			view.MsgInquire, view.MsgAskPeer, view.MsgOutcome:
 			return true
 		}
 		return false

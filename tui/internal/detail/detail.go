@@ -2,8 +2,10 @@
 package detail
 
 import (
+	"fmt"
 	"time"
 
+	"conclave/engine"
 	"conclave/repl/diagram"
 	"conclave/repl/result"
 	"conclave/tui/internal/focus"
@@ -15,8 +17,22 @@ const Isolated = "cut off"
 // NotApplied starts the scene.Record.Detail of a decision that has come after a contrary heuristic one.
 const NotApplied = "not applied"
 
+// SideName names a side of a network partition, given its index in scene.Network.Cuts.
+func SideName(i int) string {
+	if i >= 26 {
+		return fmt.Sprint("side ", i+1)
+	}
+	return fmt.Sprintf("side %c", 'A'+i)
+}
+
+// OnePhase is the scene.Scene.Protocol of a transaction that commits on one range.
+const OnePhase = "one-phase commit"
+
 // StaleLeader is the scene.Copy.Role of a leader whose term is lower than its group's.
 const StaleLeader = "stale leader"
+
+// ReadIndexRound is the scene.Message.RPC of a heartbeat that confirms a leader before a read.
+const ReadIndexRound = "Heartbeat for ReadIndex"
 
 // Values of scene.Message.Fate.
 const (
@@ -48,7 +64,20 @@ type Step struct {
 	// IsRequested means that a statement or the user has asked for the picture, which may therefore
 	// take rows from the cards.
 	IsRequested bool
+
+	source Source
 }
+
+// Source says where the picture and the header of a step come from.
+type Source struct {
+	Trace []engine.TraceView // the tail of the trace
+	// IsDefault means that the scene's protocol and level are the defaults, and not known to be those
+	// of the transaction in focus.
+	IsDefault bool
+}
+
+// SourceOf returns the source of a step, for update. A field would be part of the API of package scene.
+func SourceOf(s *Step) *Source { return &s.source }
 
 // Result is a statement with its result, formatted for display.
 type Result struct {

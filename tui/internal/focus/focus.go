@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"conclave/engine"
+	"conclave/engine/view"
 	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -92,10 +93,18 @@ func Of(s *Step) (f Focus) {
 }
 
 // addTxns adds the transactions of a step. A step without any, such as a caption, keeps the latest
-// one in focus, unless it has sent messages of its own.
+// one in focus that is not a plain read, unless it has sent messages of its own.
 func (f *Focus) addTxns(s *Step, events []engine.TraceView) {
+	plainReads := findPlainReads(s.Trace)
+	checks := checkingReads(s.Results, plainReads)
 	for _, r := range slices.Backward(s.Results) {
+		if checks[ParseTxn(r.Txn)] {
+			continue
+		}
 		name := r.Subject
+		if _, isRollback := r.Stmt.(lang.Rollback); isRollback {
+			name = lastRolledBack(events)
+		}
 		if name == "" && lang.RowOf(r.Stmt).Does.Has(lang.Begins|lang.Transactional|lang.Ends) {
 			name = r.Txn
 		}
@@ -112,14 +121,62 @@ func (f *Focus) addTxns(s *Step, events []engine.TraceView) {
 	}
 	hasMessages := false
 	for _, e := range slices.Backward(events) {
-		if e.Message != 0 {
+		if e.Message != 0 && !checks[e.Txn] {
 			hasMessages = true
 			add(&f.Txns, e.Txn)
 		}
 	}
 	for i := len(s.Trace) - 1; i >= 0 && f.Txns == nil && !hasMessages; i-- {
-		add(&f.Txns, s.Trace[i].Txn)
+		if txn := s.Trace[i].Txn; !plainReads[txn] {
+			add(&f.Txns, txn)
+		}
 	}
+}
+
+// lastRolledBack returns the name of the transaction that was rolled back last, or "". The result of a
+// ROLLBACK does not have it.
+func lastRolledBack(events []engine.TraceView) string {
+	for i := range slices.Backward(events) {
+		if e := &events[i]; e.Kind == engine.TraceReply && e.Word == view.ReplyRolledBack {
+			return phrase.Txn(e.Txn)
+		}
+	}
+	return ""
+}
+
+// findPlainReads returns the autocommit reads that have succeeded without a wait.
+func findPlainReads(trace []engine.TraceView) map[uint64]bool {
+	reads, others := map[uint64]bool{}, map[uint64]bool{}
+	for i := range trace {
+		switch e := &trace[i]; {
+		case e.What == engine.TraceSubmit && (e.Word == "GET" || e.Word == "SCAN"):
+			reads[e.Txn] = false
+		case e.What == engine.TraceSubmit, e.What == engine.TraceWait:
+			others[e.Txn] = true
+		case e.Kind == engine.TraceReply && e.Word == view.ReplyCommitted:
+			_, isRead := reads[e.Txn]
+			reads[e.Txn] = isRead && !others[e.Txn]
+		}
+	}
+	return reads
+}
+
+// checkingReads returns the plain reads that only show what the step has done before them: it has
+// committed, rolled back, repaired a fault, or let events run.
+func checkingReads(results []*result.Result, plainReads map[uint64]bool) map[uint64]bool {
+	checks, hasResult := map[uint64]bool{}, false
+	for _, r := range results {
+		txn := ParseTxn(r.Txn)
+		switch r.Stmt.(type) {
+		case lang.Commit, lang.Rollback, lang.Recover, lang.RecoverService, lang.Heal, lang.Run,
+			lang.Auto:
+			hasResult = true
+		default:
+			checks[txn] = hasResult && plainReads[txn] && !r.Resumed
+			hasResult = hasResult || r.Auto.CommitTS != 0 && !plainReads[txn]
+		}
+	}
+	return checks
 }
 
 // addNames adds the nodes, transactions and keys that text names. The key bob may be written Bob.

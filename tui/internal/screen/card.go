@@ -166,9 +166,11 @@ func (p *painter) stateLabel(n *scene.Node) span {
 		return span{"ISOLATED", style.Doubt}
 	case isInDoubt(n) && p.s.Load == nil && p.s.Traffic == nil: // it is brief and frequent under load
 		return span{"IN DOUBT", style.Doubt}
-	case n.State != view.NodeUp && n.State != detail.Isolated:
+	case n.State == detail.Isolated && p.sideOf(n.Name) >= 0:
+		return span{detail.SideName(p.sideOf(n.Name)), style.Doubt}
+	case n.State != view.NodeUp:
 		return span{strings.ToUpper(n.State), style.Doubt}
-	case n.Tone == diagram.Doubt && n.State != detail.Isolated:
+	case n.Tone == diagram.Doubt:
 		return span{"DISK FAULT", style.Doubt}
 	case n.Draining:
 		return span{"DRAINING", style.Doubt}
@@ -183,16 +185,10 @@ func (p *painter) sideOf(node string) int {
 	})
 }
 
-// isIsolated reports whether a node is on the minority side of a partition. If no side is strictly
-// the largest, every node is.
+// isIsolated reports whether a node is alone on its side of a partition.
 func (p *painter) isIsolated(n *scene.Node) bool {
-	own, sides := p.sideOf(n.Name), p.s.Network.Cuts
-	for i := range sides {
-		if own >= 0 && i != own && len(sides[i].Nodes) >= len(sides[own].Nodes) {
-			return n.State == detail.Isolated
-		}
-	}
-	return false
+	side := p.sideOf(n.Name)
+	return n.State == detail.Isolated && side >= 0 && len(p.s.Network.Cuts[side].Nodes) == 1
 }
 
 func isInDoubt(n *scene.Node) bool {

@@ -10,6 +10,7 @@ import (
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/tui/canvas"
+	"conclave/tui/internal/detail"
 	"conclave/tui/internal/widget"
 	"conclave/tui/scene"
 	"conclave/tui/style"
@@ -45,14 +46,19 @@ func (p *painter) drawHeader() {
 // clusterSummaries returns descriptions of the cluster's configuration, longest first.
 func (p *painter) clusterSummaries() []string {
 	seed := "seed " + strconv.FormatUint(p.s.Seed, 10)
-	short := p.s.Protocol
+	subject := ""
+	if detail.SourceOf(&p.s.Step).IsDefault {
+		subject = "default: "
+	}
+	short := subject + strings.Replace(p.s.Protocol, detail.OnePhase, "1PC", 1)
 	for _, id := range protocol.Selectable() {
 		if d := id.Describe(); d.Abbrev != "" {
 			short = strings.Replace(short, d.Title, d.Abbrev, 1)
 		}
 	}
 	return []string{
-		p.s.Protocol + " · " + p.s.Isolation + " · " + seed,
+		subject + p.s.Protocol + " · " + p.s.Isolation + " · " + seed,
+		subject + p.s.Protocol + " · " + p.s.Isolation,
 		short + " · " + p.s.Isolation + " · " + seed,
 		short + " · " + p.s.Isolation,
 		short,

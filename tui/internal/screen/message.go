@@ -59,6 +59,9 @@ func drawMessage(a canvas.Area, y, x1, x2 int, m message) {
 	from, to := min(x1, x2)+1, max(x1, x2)
 	ink := m.ink()
 	available := to - from
+	if !m.finished { // one dash always remains, or it would look delivered
+		available--
+	}
 	text := m.label(available - 4)
 	labelWidth := phrase.Width(text) + 4 // including the arrowhead and padding
 	travelled := (available - labelWidth) * m.permille() / 1000

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/draw/cells"
 	"conclave/internal/text/phrase"
 	"conclave/repl"
 	"conclave/repl/lang"
@@ -159,12 +160,15 @@ func (p *painter) timeline() picture {
 	}
 	if p.s.Step.IsRequested {
 		pic.wants = 1 + len(pic.head) + len(page.Body)
-		// The footer only repeats the arrows in words, so it must not push the body out of view.
-		if rows := p.c.H * 6 / 10; pic.wants+len(page.Footer) > rows {
-			pic.lines = pic.lines[:len(pic.lines)-len(page.Footer)]
-		} else {
-			pic.wants += len(page.Footer)
+		// Below its verdict the footer only repeats the arrows, so that must not push the body out of view.
+		notes := slices.IndexFunc(page.Footer, func(l cells.Line) bool { return l[0].Tone == cells.Accent })
+		if isTooLong := pic.wants+len(page.Footer) > p.c.H*6/10; isTooLong && notes > 0 {
+			repeated := len(page.Footer) - notes
+			pic.lines = pic.lines[:len(pic.lines)-repeated]
+			verdict := &pic.lines[len(pic.lines)-1]
+			verdict.spans = append(verdict.spans, span{"  " + moreLabel(repeated, "line", p.c.W), style.Dim})
 		}
+		pic.wants = 1 + len(pic.head) + len(pic.lines)
 	}
 	return pic
 }

@@ -12,6 +12,7 @@ import (
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/tui/canvas"
+	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
 	"conclave/tui/style"
 )
@@ -73,6 +74,7 @@ func fitRaftLines(lines []rafttable.Line, h int, selected string) []rafttable.Li
 type rpc struct {
 	message
 	from, to []string
+	times    int // how often it was sent
 }
 
 // drawRPCs draws the range's messages, oldest first. If there is space, the last row stands for the
@@ -112,19 +114,54 @@ func (p *painter) rpcs() (list []rpc) {
 		all = append(all, message{Message: &p.s.Raft.Finished[i], finished: true})
 	}
 	slices.SortStableFunc(all, func(a, b message) int { return cmp.Compare(a.ID, b.ID) })
-	for _, m := range all {
+	for i, m := range all {
 		named := *m.Message
 		named.Words = cmp.Or(m.RPC, m.Words)
-		m.Message = &named
-		i := len(list) - 1
-		for i >= 0 && !list[i].merge(m) {
-			i--
+		if i > 0 && m.ID != 0 && m.ID == all[i-1].ID {
+			named.Words += ", duplicate"
 		}
-		if i < 0 {
-			list = append(list, rpc{m, []string{m.From}, []string{m.To}})
+		m.Message = &named
+		if !mergeInto(list, m) {
+			list = append(list, rpc{m, []string{m.From}, []string{m.To}, 1})
 		}
 	}
-	return list
+	return foldRepeats(list)
+}
+
+// mergeInto adds m to one of the last arrows, and reports whether it did. It passes only over the rest
+// of its own broadcast, and over the messages of other nodes.
+func mergeInto(list []rpc, m message) bool {
+	for i := range slices.Backward(list) {
+		r := &list[i]
+		if r.merge(m) {
+			return true
+		}
+		if r.Words != m.Words && slices.Contains(slices.Concat(r.from, r.to), m.From) {
+			break
+		}
+	}
+	return false
+}
+
+// foldRepeats draws equal messages once, with their number: those that follow each other, and those
+// that fail again and again.
+func foldRepeats(list []rpc) (folded []rpc) {
+	for _, r := range list {
+		isEqual := func(o rpc) bool {
+			return o.finished && o.Fate == r.Fate && o.Words == r.Words &&
+				slices.Equal(o.from, r.from) && slices.Equal(o.to, r.to)
+		}
+		i := len(folded) - 1
+		if r.hasFailed() {
+			i = slices.IndexFunc(folded, isEqual)
+		}
+		if i >= 0 && isEqual(folded[i]) {
+			folded[i].times++
+		} else {
+			folded = append(folded, r)
+		}
+	}
+	return folded
 }
 
 // merge adds m to the arrow if it differs only in its sender or only in its receiver, and reports
@@ -151,6 +188,8 @@ func (r *rpc) importance() int {
 		return 5
 	case !r.finished:
 		return 4
+	case r.RPC == detail.ReadIndexRound:
+		return 3
 	case r.RPC == "" || strings.HasPrefix(r.RPC, protocol.MessageName(view.MsgHeartbeat)):
 		return 0
 	case r.hasFailed():
@@ -181,7 +220,7 @@ func (r *rpc) draw(a canvas.Area, y int) {
 	if a.W < 80 {
 		namesWidth = len("n1 +3")
 	}
-	left := namesWidth + 3
+	left := len("+99 ") + namesWidth + 1
 	right := min(a.W-namesWidth-3, left+maxArrowWidth)
 	a.PutRight(left-1, y, nodeList(r.from, namesWidth), style.Strong)
 	// If the label does not fit, shorten the message's name, its longest and most predictable part.
@@ -193,6 +232,9 @@ func (r *rpc) draw(a canvas.Area, y int) {
 		} else {
 			r.Words = strings.Replace(r.Words, "AppendEntries ", "Append ", 1)
 		}
+	}
+	if r.times > 1 {
+		r.Words += fmt.Sprint(" ×", r.times)
 	}
 	drawMessage(a, y, left, right, r.message)
 	a.Put(right+1, y, nodeList(r.to, namesWidth), style.Strong)

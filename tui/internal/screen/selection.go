@@ -73,7 +73,7 @@ func (p *painter) scrollBy(lines int) {
 		p.scrollOverlay(func(v *widget.Viewport) { v.SetYOffset(v.YOffset + lines) })
 	case p.scrollCard(lines):
 	case p.picture.needsCards:
-		rows := p.fitRows(p.sequenceEvents(), p.at.picture.H)
+		rows, _ := p.fitRows(p.newSequence(), p.at.picture.H)
 		*p.scroll() = max(min(*p.scroll()-lines, len(rows)-p.at.picture.H), 0)
 	default:
 		first, last, _ := p.scrollRange()

@@ -3,218 +3,66 @@ package screen
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strings"
 	"time"
 
-	"conclave/engine/view"
-	"conclave/internal/protocol"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/tui/canvas"
-	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
 	"conclave/tui/style"
 )
 
 // The sequence diagram hangs below the cards, which head its lifelines. It shows the transactions in
-// focus, and then the messages in flight. The client has no lifeline, because the results show it.
-
-// event is an arrow, or a note on one lifeline.
-type event struct {
-	diagram.Item
-	from, to string // to is "" for a note
-	txn      uint64
-	seq      uint64
-	order    uint64 // merges diagrams: the lowest seq from here on, so that each keeps its own order
-	time     time.Duration
-	lives    map[string]diagram.Life // of its own diagram, after it
-	inFlight *message
-}
-
-// density says how a diagram is shortened.
-type density struct {
-	omitsNotes   bool // including a node's messages to itself
-	omitsRecords bool // and their replication, because the cards show them too
-	joinsArrows  bool // equal messages to or from one node share a row
-}
-
-// densities lists the ways to draw a diagram, longest first.
-var densities = []density{{}, {omitsNotes: true}, {true, false, true}, {true, true, true}}
+// focus, the crashes and the messages in flight. sequence_events.go collects them, sequence_rows.go
+// arranges them, and this file draws them.
 
 func (p *painter) sequencePicture() picture {
-	events := p.sequenceEvents()
+	s := p.newSequence()
 	pic := picture{needsCards: true, first: Bottom, wants: min(len(p.s.Network.Messages), 4)}
 	if p.s.Step.IsRequested {
-		pic.wants = len(arrangeRows(events, densities[2]))
+		d := density{omitsNotes: true}
+		pic.wants = len(p.arrangeRows(slices.DeleteFunc(slices.Clone(s.events), d.omits), d))
 	}
-	pic.draw = func(a canvas.Area) { p.drawSequence(a, events) }
+	pic.draw = func(a canvas.Area) { p.drawSequence(a, s) }
 	return pic
 }
 
-var fates = map[string]diagram.Kind{detail.Lost: diagram.Lost, detail.Refused: diagram.Refused}
-
-// sequenceEvents returns the events of the diagram in order.
-func (p *painter) sequenceEvents() (events []event) {
-	diagrams := p.s.Step.Diagrams
-	if diagrams == nil && p.s.Diagram != nil {
-		diagrams = []*diagram.Diagram{p.s.Diagram}
-	}
-	for _, d := range diagrams {
-		events = append(events, eventsOf(d)...)
-	}
-	slices.SortStableFunc(events, func(a, b event) int { return cmp.Compare(a.order, b.order) })
-	// A crash or a recovery is in the diagram of every transaction that it affects.
-	events = slices.CompactFunc(events, func(a, b event) bool {
-		return a.txn != b.txn && a.Kind == b.Kind && a.from == b.from &&
-			(a.Kind == diagram.Crash || a.Kind == diagram.Recovery)
-	})
-	// Messages that no diagram has, such as those of an election, are drawn if the step had no other.
-	if !slices.ContainsFunc(events, func(e event) bool { return e.seq >= p.s.Step.From }) {
-		for _, m := range p.s.Network.Last {
-			e := event{from: m.From, to: m.To, seq: p.s.Step.From, time: m.At}
-			e.Kind, e.Labels, e.Tone = cmp.Or(fates[m.Fate], diagram.Arrow), []string{m.Words}, m.Tone
-			events = append(events, e)
-		}
-	}
-	for _, m := range p.messagesInFlight() {
-		events = append(events, event{from: m.From, to: m.To, inFlight: &m})
-	}
-	return events
-}
-
-// eventsOf returns the events between the nodes of a diagram. A message is drawn where it ends, and
-// a log record where it is synced, so that each appears once.
-func eventsOf(d *diagram.Diagram) (events []event) {
-	const maxRows = 200
-	for _, row := range d.Rows[max(len(d.Rows)-maxRows, 0):] {
-		lives := map[string]diagram.Life{}
-		for i, life := range row.Lives {
-			lives[d.Columns[i].Name] = life
-		}
-		for _, item := range row.Items {
-			e := event{Item: item, from: d.Columns[item.From].Name, txn: d.Txn, seq: row.Seq}
-			e.time, e.lives = time.Duration(row.Time), lives
-			switch item.Kind {
-			case diagram.Leaves, diagram.UnderWay, diagram.LocalResult, diagram.Again:
-				continue
-			case diagram.Point:
-				if len(d.Participants) < 2 { // its only record says as much
-					continue
-				}
-			case diagram.Arrow, diagram.Arrives, diagram.Lost, diagram.Refused:
-				e.to = d.Columns[item.To].Name
-			case diagram.Synced, diagram.Gone:
-				events = slices.DeleteFunc(events, func(old event) bool {
-					return old.Kind == diagram.Written && old.from == e.from &&
-						(e.Kind == diagram.Gone || shortest(old.Labels) == shortest(e.Labels))
-				})
-			}
-			if e.from != diagram.Client && e.to != diagram.Client {
-				events = append(events, e)
-			}
-		}
-	}
-	lowest := uint64(math.MaxUint64)
-	for i := range slices.Backward(events) {
-		lowest = min(lowest, events[i].seq)
-		events[i].order = lowest
-	}
-	return events
-}
-
-func shortest(labels []string) string { return labels[len(labels)-1] }
-
-// fitRows arranges the events at the lowest density at which h rows show them all, or else at least
-// those of this step.
-func (p *painter) fitRows(events []event, h int) (rows [][]event) {
-	for _, d := range densities[:3] {
-		if rows = arrangeRows(events, d); len(rows) <= h {
-			return rows
-		}
-	}
-	if !p.s.Step.IsRequested && rows[len(rows)-h-1][0].seq < p.s.Step.From {
-		return rows
-	}
-	return arrangeRows(events, densities[3])
-}
-
-func arrangeRows(events []event, d density) (rows [][]event) {
-	for _, e := range events {
-		isNote := e.Kind == diagram.Itself || e.from == e.to ||
-			e.Kind == diagram.Word && (e.Tone == diagram.Dim || e.Tone == diagram.Plain)
-		isRecord := e.Kind == diagram.Written || e.Kind == diagram.Synced ||
-			e.txn != 0 && strings.HasPrefix(e.Labels[0], protocol.MessageName(view.MsgAppendEntries))
-		if e.inFlight == nil && (d.omitsNotes && isNote || d.omitsRecords && isRecord) {
-			continue
-		}
-		n := len(rows) - 1
-		switch {
-		case n >= 0 && e.Kind == diagram.Point && len(rows[n]) == 1 &&
-			rows[n][0].Kind == diagram.Synced && rows[n][0].from == e.from:
-			e.Labels = []string{shortest(rows[n][0].Labels) + ": " + e.Labels[0], e.Labels[0]}
-			rows[n][0] = e
-		case n >= 0 && !slices.ContainsFunc(rows[n], func(o event) bool { return !d.canShareRow(&o, &e) }):
-			rows[n] = append(rows[n], e)
-		default:
-			rows = append(rows, []event{e})
-		}
-	}
-	return rows
-}
-
-func (d density) canShareRow(a, b *event) bool {
-	switch {
-	case a.inFlight != nil || b.inFlight != nil || a.txn != b.txn:
-		return false
-	case a.to == "" || b.to == "":
-		return a.Kind == b.Kind && a.from != b.from &&
-			(a.Kind == diagram.Synced || a.Kind == diagram.Written)
-	}
-	return d.joinsArrows && a.Kind == b.Kind && shortest(a.Labels) == shortest(b.Labels) &&
-		(a.from == b.from) != (a.to == b.to)
-}
-
 // drawSequence draws the last rows that fit, or earlier ones if the user has scrolled.
-func (p *painter) drawSequence(a canvas.Area, events []event) {
-	rows := p.fitRows(events, a.H)
-	omitted := len(slices.Concat(arrangeRows(events, density{})...)) - len(slices.Concat(rows...))
+func (p *painter) drawSequence(a canvas.Area, s *sequence) {
+	rows, omitted := p.fitRows(s, a.H)
+	omitted += s.omitted
 	last := max(len(rows)-a.H, 0)
 	first := min(max(last-*p.scroll(), 0), last)
 	if i := slices.IndexFunc(rows, func(r []event) bool { return r[0].inFlight.isSelected() }); i >= 0 {
 		first = min(first, i)
 	}
-	lives, txn, at := map[uint64]map[string]diagram.Life{}, uint64(0), time.Duration(0)
-	for i := range first + a.H {
-		isPast := i < len(rows) && rows[i][0].inFlight == nil
-		if isPast && rows[i][0].lives != nil {
-			lives[rows[i][0].txn] = rows[i][len(rows[i])-1].lives
-		}
-		y := i - first
-		if y < 0 {
-			continue
-		}
-		p.drawLifelines(a, y, slices.Collect(maps.Values(lives)), isPast)
+	cursors, txn, at := p.cursors(rows), uint64(0), time.Duration(0)
+	for y := range a.H {
 		e, margin := new(event), span{"", style.Dim}
-		if i < len(rows) {
+		if i := first + y; i < len(rows) {
 			e = &rows[i][0]
-			p.drawSequenceRow(a, y, slices.Clone(rows[i]))
+			p.drawLifelines(a, y, s, cursors[i])
+			p.drawSequenceRow(a, y, rows[i])
+		} else {
+			p.drawLifelines(a, y, s, nil)
 		}
-		switch {
+		switch now := max(e.time, e.endTime); {
 		case y == 0 && first > 0:
 			margin.text = fmt.Sprintf("↑ %d above", first)
 		case y == a.H-1 && first < last:
 			margin.text = fmt.Sprintf("↓ %d below", last-first)
+		case y == a.H-1 && s.isLowerBound:
+			margin.text = fmt.Sprintf("… %d+ more", omitted)
 		case y == a.H-1 && omitted > 0:
 			margin.text = moreLabel(omitted, "event", 0)
 		case e.inFlight != nil:
 			margin.text = fmt.Sprint("m", e.inFlight.ID)
 		case e.txn != txn && e.txn != 0:
 			txn, margin = e.txn, span{phrase.Txn(e.txn) + " " + p.s.Step.Owners[e.txn], style.Strong}
-		case isPast && phrase.Duration(e.time) != phrase.Duration(at):
-			at, margin.text = e.time, phrase.Duration(e.time)
+		case e.from != "" && phrase.Duration(now) != phrase.Duration(at):
+			at, margin.text = now, phrase.Duration(now)
 		}
 		if y == 0 && p.ui.Focus.Panel == Diagram {
 			margin = span{"[" + cmp.Or(strings.TrimSpace(margin.text), "diagram") + "]", style.Accent}
@@ -225,18 +73,18 @@ func (p *painter) drawSequence(a canvas.Area, events []event) {
 	}
 }
 
-// drawLifelines draws one row of lifelines: in the state that the diagrams give them in the past,
-// and otherwise in the state of their cards.
-func (p *painter) drawLifelines(a canvas.Area, y int, lives []map[string]diagram.Life, isPast bool) {
-	for _, c := range p.cards {
-		life := diagram.Up
-		for _, of := range lives {
-			life = max(life, of[c.node.Name])
+// drawLifelines draws one row of lifelines, each in its state after the trace event of its cursor.
+// Without cursors they are in their present state.
+func (p *painter) drawLifelines(a canvas.Area, y int, s *sequence, cursors []uint64) {
+	for i, c := range p.cards {
+		seq := uint64(math.MaxUint64)
+		if cursors != nil {
+			seq = cursors[i]
 		}
-		switch isDown := c.node.State == view.NodeDown; {
-		case isPast && life == diagram.Down || !isPast && isDown:
+		switch s.lifeAt(c.node, seq) {
+		case diagram.Down:
 			a.Put(c.lifeline(), y, "┊", style.Line)
-		case life == diagram.InDoubt:
+		case diagram.InDoubt:
 			a.Put(c.lifeline(), y, "║", style.Doubt)
 		default:
 			a.Put(c.lifeline(), y, "│", style.Line)
@@ -244,94 +92,187 @@ func (p *painter) drawLifelines(a canvas.Area, y int, lives []map[string]diagram
 	}
 }
 
-// columnsOf returns the columns at which an event starts and ends. A node without a card is at the
-// edge of the screen, and prefix then names it.
-func (p *painter) columnsOf(e *event) (x1, x2 int, prefix string) {
-	x1, x2 = -1, -1
-	for _, c := range p.cards {
-		if c.node.Name == e.from {
-			x1 = c.lifeline()
-		}
-		if c.node.Name == cmp.Or(e.to, e.from) {
-			x2 = c.lifeline()
+func (p *painter) lacksCard(node string) bool {
+	return !slices.ContainsFunc(p.cards, func(c *card) bool { return c.node.Name == node })
+}
+
+// columnOf returns the column of a node's lifeline. A node without a card is where its card would be:
+// before the first lifeline, between two cards, or at the right edge.
+func (p *painter) columnOf(node string) int {
+	for i, c := range p.cards {
+		switch order := cmp.Or(len(node)-len(c.node.Name), strings.Compare(node, c.node.Name)); {
+		case order == 0:
+			return c.lifeline()
+		case order < 0 && i == 0:
+			return c.lifeline() - 2
+		case order < 0:
+			return c.x
 		}
 	}
+	return p.c.W - 1
+}
+
+// columnsOf returns the columns at which an event starts and ends. prefix names the nodes that have no
+// card.
+func (p *painter) columnsOf(e *event) (x1, x2 int, prefix string) {
+	to := cmp.Or(e.to, e.from)
+	x1, x2 = p.columnOf(e.from), p.columnOf(to)
 	switch right := p.c.W - 1; {
-	case x1 < 0 && (e.to == "" || e.to == e.from):
+	case p.lacksCard(e.from) && to == e.from:
 		return right, right, e.from + ": "
-	case x1 < 0 && x2 < 0:
-		return p.c.W / 3, right, e.from + " to " + e.to + ": "
-	case x1 < 0:
-		return right, min(x2, right), "from " + e.from + ": "
-	case x2 < 0:
-		return x1, right, "to " + e.to + ": "
+	case p.lacksCard(e.from) && p.lacksCard(to):
+		return p.c.W / 3, right, e.from + " to " + to + ": "
+	case p.lacksCard(e.from):
+		return x1, x2, "from " + e.from + ": "
+	case p.lacksCard(to):
+		return x1, x2, "to " + to + ": "
 	}
 	return x1, x2, ""
 }
 
+// inkOfEvent returns the style of an event. Those of earlier steps are dim.
+func (p *painter) inkOfEvent(e *event) style.Ink {
+	switch {
+	case p.isNew(*e) && e.Tone != diagram.Dim:
+		return highlight(inkOf(e.Tone), true)
+	case e.Kind == diagram.Point || e.Kind == diagram.Crash:
+		return inkOf(e.Tone)
+	}
+	return style.Dim
+}
+
 func (p *painter) drawSequenceRow(a canvas.Area, y int, row []event) {
-	// Of two arrows that overlap, the longer is drawn first, and has its label where it is alone.
-	length := func(e event) int { x1, x2, _ := p.columnsOf(&e); return max(x1-x2, x2-x1) }
-	slices.SortStableFunc(row, func(a, b event) int { return length(b) - length(a) })
+	if len(row) > 1 && row[0].Kind == diagram.Arrow {
+		p.drawFan(a, y, row)
+		return
+	}
 	for i := range row {
 		e := &row[i]
-		x1, x2, prefix := p.columnsOf(e)
-		ink := inkOf(e.Tone)
-		if isNew := e.seq >= p.s.Step.From; isNew && e.Tone != diagram.Dim {
-			ink = highlight(ink, true)
-		} else if e.Kind != diagram.Point && e.Kind != diagram.Crash {
-			ink = style.Dim
-		}
-		switch {
+		switch x1, x2, prefix := p.columnsOf(e); {
 		case e.inFlight != nil:
 			m := *e.inFlight
 			m.prefix = prefix
-			if prefix != "" && x1 != x2 && length(*e) < phrase.Width(m.fullLabel())+5 { // no room on the arrow
-				a.PutRight(min(x1, x2), y, m.fullLabel()+" ", m.ink())
-				m.Message, m.prefix, m.focused = &scene.Message{Tone: m.Tone}, "", false
+			if label := (spans{{" " + m.fullLabel() + " ", m.ink()}}); prefix != "" && x1 != x2 &&
+				max(x1-x2, x2-x1) < label.width()+3 { // no room on the arrow
+				p.drawBesideArrow(a, y, x1, x2, label)
+				drawDelivered(a, y, x1, x2, diagram.Leaves, style.Line)
+			} else {
+				drawMessage(a, y, x1, x2, m)
 			}
-			drawMessage(a, y, x1, x2, m)
 		case x1 == x2:
-			p.drawNote(a, y, e, ink, len(row) > 1)
+			p.drawNote(a, y, e, p.inkOfEvent(e), len(row) > 1)
 		default:
-			from, to := min(x1, x2), max(x1, x2)
-			for k := range row[i+1:] {
-				o1, o2, _ := p.columnsOf(&row[i+1+k])
-				if lo, hi := min(o1, o2), max(o1, o2); lo == from && hi < to {
-					from = hi
-				} else if hi == to && lo > from {
-					to = lo
-				}
-			}
-			drawDelivered(a, y, x1, x2, e.Kind, ink)
-			drawArrowLabel(a, y, from, to, e, prefix, ink)
+			drawDelivered(a, y, x1, x2, e.Kind, p.inkOfEvent(e))
+			p.drawArrowLabel(a, y, min(x1, x2), max(x1, x2), e, prefix, p.inkOfEvent(e))
 		}
 	}
 }
 
-// drawDelivered draws the line of a message that has arrived, or has been lost or refused.
+// drawFan draws equal messages from one node or to one node. On each side of that node they are one
+// line, which has one label and branches at the other ends, so that it does not read as a chain:
+//
+//	├─ PREPARE to n2, n3 ─▾─────────▾
+//	│◂─ YES from n2, n3 ──┴─────────┘
+func (p *painter) drawFan(a canvas.Area, y int, row []event) {
+	fansOut, hub := row[0].from == row[1].from, p.columnOf(row[0].to)
+	otherEnd, word := func(e event) string { return e.from }, " from "
+	if fansOut {
+		hub, otherEnd, word = p.columnOf(row[0].from), func(e event) string { return e.to }, " to "
+	}
+	split := slices.IndexFunc(row, func(e event) bool { return p.columnOf(otherEnd(e)) > hub })
+	if split < 0 {
+		split = len(row)
+	}
+	for _, side := range [][]event{row[:split], row[split:]} {
+		if len(side) < 2 {
+			p.drawSequenceRow(a, y, side)
+			continue
+		}
+		var names []string
+		for _, e := range side {
+			names = append(names, otherEnd(e))
+		}
+		e, ink := side[0], p.inkOfEvent(&side[len(side)-1])
+		near, far, corner := p.columnOf(names[0]), p.columnOf(names[len(names)-1]), "┘"
+		if near < hub {
+			near, far, corner = far, near, "└"
+		}
+		branch := "┴"
+		if fansOut {
+			branch, corner = "▾", "▾"
+			drawDelivered(a, y, hub, far, diagram.Arrow, ink)
+			a.Put(far+cmp.Compare(hub, far), y, "─", ink) // the branches are the arrowheads
+		} else {
+			drawDelivered(a, y, far, hub, diagram.Arrow, ink)
+		}
+		for _, name := range names {
+			a.Put(p.columnOf(name), y, branch, ink)
+		}
+		a.Put(far, y, corner, ink)
+		name := shortest(e.Labels)
+		e.Labels = []string{name + word + strings.Join(names, ", "), fmt.Sprint(name, " ×", len(names)), name}
+		p.drawArrowLabel(a, y, min(hub, near), max(hub, near), &e, "", ink)
+	}
+	if fansOut && 0 < split && split < len(row) {
+		a.Put(hub, y, "┼", p.inkOfEvent(&row[0]))
+	}
+}
+
+// drawDelivered draws the line of a message that has arrived, or has been lost or refused. If its send
+// and its arrival have a row each, they are dashed, and each has only its own end.
 func drawDelivered(a canvas.Area, y, x1, x2 int, kind diagram.Kind, ink style.Ink) {
-	a.Across(min(x1, x2)+1, max(x1, x2), y, "─", ink)
-	joint, head, at := "├", "▸", x2-1
+	line, joint, head, at := "─", "├", "▸", x2-1
 	if x2 < x1 {
 		joint, head, at = "┤", "◂", x2+1
 	}
+	switch kind {
+	case diagram.Leaves:
+		line, head = "╌", "╌"
+	case diagram.Arrives:
+		line, joint = "╌", ""
+	}
+	a.Across(min(x1, x2)+1, max(x1, x2), y, line, ink)
 	if kind == diagram.Lost || kind == diagram.Refused {
 		head, ink = "✗", style.Bad
-	}
-	if a.Sign(x2, y) == "─" { // a longer arrow passes
-		a.Put(x2, y, "┼", ink)
 	}
 	a.Put(x1, y, joint, ink)
 	a.Put(at, y, head, ink)
 }
 
-// drawArrowLabel draws the longest label that fits between two columns. A label that does not fit
-// at all extends to the left.
-func drawArrowLabel(a canvas.Area, y, from, to int, e *event, prefix string, ink style.Ink) {
-	fate := map[diagram.Kind]string{diagram.Lost: ", lost", diagram.Refused: ", node down"}[e.Kind]
+// drawBesideArrow draws a label that does not fit between two columns on the side that has more room.
+func (p *painter) drawBesideArrow(a canvas.Area, y, x1, x2 int, variants ...spans) {
+	from, to := min(x1, x2), max(x1, x2)
+	left, right := from-p.c.W/6, a.W-to-1 // the margin has about a sixth of the width
+	if label := firstFit(max(left, right), variants...); left < right {
+		label.draw(a, to+1, y, right)
+	} else {
+		label.draw(a, from-min(label.width(), left), y, left)
+	}
+}
+
+// suffix returns what follows the label of a message that has not simply arrived, or of a record that
+// is not durable.
+func (e *event) suffix() string {
+	switch e.Kind {
+	case diagram.Lost:
+		return ", lost"
+	case diagram.Refused:
+		return ", node down"
+	case diagram.Leaves:
+		return ", sent"
+	case diagram.Written:
+		return ", not synced"
+	}
+	if isSecondHalf := e.Kind == diagram.Arrives && e.seq != e.endSeq; isSecondHalf {
+		return " arrives"
+	}
+	return ""
+}
+
+// drawArrowLabel draws the longest label that fits between two columns.
+func (p *painter) drawArrowLabel(a canvas.Area, y, from, to int, e *event, prefix string, ink style.Ink) {
 	var variants []spans
-	for _, suffix := range []string{fate, ""} {
+	for _, suffix := range []string{e.suffix(), ""} {
 		for _, l := range e.Labels {
 			variants = append(variants, spans{{" " + prefix + l + suffix + " ", ink}})
 		}
@@ -339,7 +280,7 @@ func drawArrowLabel(a canvas.Area, y, from, to int, e *event, prefix string, ink
 	w := to - from - 3
 	label := firstFit(w, variants...)
 	if prefix != "" && label.width() > w {
-		label.draw(a, max(from-label.width(), 0), y, label.width())
+		p.drawBesideArrow(a, y, from, to, variants...)
 		return
 	}
 	label.draw(a, from+2+max(w-label.width(), 0)/2, y, w)
@@ -361,12 +302,12 @@ func (p *painter) drawNote(a canvas.Area, y int, e *event, ink style.Ink, isShar
 	}
 	if symbol := noteSymbols[e.Kind]; symbol != "" {
 		a.Put(x, y, symbol, ink)
-	} else if e.to != "" || e.Kind == diagram.Itself {
+	} else if e.to != "" {
 		prefix += "↺ "
 	}
 	var variants []spans
 	for _, l := range e.Labels {
-		variants = append(variants, spans{{" " + prefix + l + " ", ink}})
+		variants = append(variants, spans{{" " + prefix + l + e.suffix() + " ", ink}})
 	}
 	right := a.W - x
 	if isShared {

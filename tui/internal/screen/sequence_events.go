@@ -1,0 +1,265 @@
+package screen
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/draw/diagramhook"
+	"conclave/repl/diagram"
+	"conclave/tui/internal/detail"
+	"conclave/tui/scene"
+)
+
+// This file collects the events of the sequence diagram. Each has the sequence number that it has in
+// the trace, which alone decides its place: sequence_rows.go keeps that order on every lifeline.
+
+// event is a message, or a note on one lifeline.
+type event struct {
+	diagram.Item
+	from, to string // to is "" for a note
+	txn      uint64
+	// seq and time are those of a note or of a send. endSeq and endTime are those of the message's
+	// arrival, loss or refusal.
+	seq, endSeq   uint64
+	time, endTime time.Duration
+	inFlight      *message
+}
+
+func (e *event) isFault() bool { return e.Kind == diagram.Crash || e.Kind == diagram.Recovery }
+
+// eventKey identifies an event. One sync can make the records of several transactions durable.
+type eventKey struct{ seq, endSeq, txn uint64 }
+
+func (e *event) key() eventKey {
+	if e.isRecord() {
+		return eventKey{e.seq, e.endSeq, e.txn}
+	}
+	return eventKey{e.seq, e.endSeq, 0}
+}
+
+// doubt is a moment at which a node starts or stops being in doubt about a transaction.
+type doubt struct {
+	node      string
+	txn, seq  uint64
+	isInDoubt bool
+}
+
+// sequence is the content of the sequence diagram.
+type sequence struct {
+	events []event // by seq
+	doubts []doubt // in order for each transaction
+
+	omitted      int  // messages of the step or of its transactions that are not among the events
+	isLowerBound bool // the step began before the tail of the trace, so there may be more
+}
+
+// newSequence merges the diagrams of the transactions in focus, the faults, and the messages in flight.
+func (p *painter) newSequence() *sequence {
+	s, step := &sequence{}, &p.s.Step
+	trace := detail.SourceOf(step).Trace
+	diagrams := step.Diagrams
+	if diagrams == nil && p.s.Diagram != nil {
+		diagrams = []*diagram.Diagram{p.s.Diagram}
+	}
+	for _, d := range diagrams {
+		s.addDiagram(d)
+	}
+	// Messages of no transaction, such as those of an election, are drawn if the step had no other.
+	if !slices.ContainsFunc(s.events, p.isNew) {
+		s.addMessages(p.s.Network.Last, trace)
+	}
+	s.addFaults(trace, step.From)
+	s.countOmitted(trace, step.From, step.Focus.Txns)
+	for _, m := range p.messagesInFlight() {
+		e := event{from: m.From, to: m.To, seq: math.MaxUint64, inFlight: &m}
+		if events := eventsOfMessage(trace, m.ID); events != nil && events[0].Kind == engine.TraceSend {
+			e.seq = events[0].Seq
+		} else if trace != nil {
+			e.seq = trace[0].Seq - 1
+		}
+		s.events = append(s.events, e)
+	}
+	slices.SortStableFunc(s.events, func(a, b event) int { return cmp.Compare(a.seq, b.seq) })
+	return s
+}
+
+// isNew reports whether an event began or ended in the latest step.
+func (p *painter) isNew(e event) bool { return max(e.seq, e.endSeq) >= p.s.Step.From }
+
+// addDiagram adds the events between the nodes of a diagram. A log record is drawn where it is synced.
+func (s *sequence) addDiagram(d *diagram.Diagram) {
+	const maxRows = 200
+	known := map[eventKey]*event{} // a crash or a probe may be in several diagrams
+	for i := range s.events {
+		known[s.events[i].key()] = &s.events[i]
+	}
+	var events []event
+	isInDoubt := make([]bool, len(d.Columns))
+	for i := max(len(d.Rows)-maxRows, 0); i < len(d.Rows); i++ {
+		row, latest := &d.Rows[i], map[int]uint64{}
+		for k, item := range row.Items {
+			origin := diagramhook.OriginOf(d, i, k)
+			latest[item.From] = origin.Seq
+			if item.Kind == diagram.Arrow || item.Kind == diagram.Arrives || item.Kind == diagram.Itself {
+				latest[item.To] = max(origin.Seq, origin.EndSeq)
+			}
+			e, isDrawn := eventOf(d, i, item, origin)
+			if e.Kind == diagram.Synced || e.Kind == diagram.Gone {
+				events = slices.DeleteFunc(events, e.supersedes)
+			}
+			if old := known[e.key()]; isDrawn && old == nil {
+				events = append(events, e)
+			} else if e.isFault() && len(e.Labels) > len(old.Labels) { // this one knows the crash point
+				old.Labels = e.Labels
+			}
+		}
+		for c, life := range row.Lives {
+			if now := life == diagram.InDoubt; now != isInDoubt[c] {
+				isInDoubt[c] = now
+				s.doubts = append(s.doubts, doubt{d.Columns[c].Name, d.Txn, cmp.Or(latest[c], row.Seq), now})
+			}
+		}
+	}
+	s.events = append(s.events, events...)
+}
+
+// supersedes reports whether e, a sync or the loss of unsynced records, replaces the mark of a write.
+func (e *event) supersedes(old event) bool {
+	return old.Kind == diagram.Written && old.from == e.from &&
+		(e.Kind == diagram.Gone || shortest(old.Labels) == shortest(e.Labels))
+}
+
+func shortest(labels []string) string { return labels[len(labels)-1] }
+
+// eventOf converts an item of a diagram's row, and reports whether the dashboard draws it. A message
+// that has two rows is one event. The client has no lifeline, because the results show it.
+func eventOf(
+	d *diagram.Diagram, row int, item diagram.Item, origin diagramhook.Origin,
+) (e event, isDrawn bool) {
+	at := time.Duration(d.Rows[row].Time)
+	e = event{item, d.Columns[item.From].Name, "", d.Txn, origin.Seq, origin.EndSeq, at, at, nil}
+	switch item.Kind {
+	case diagram.Leaves, diagram.UnderWay, diagram.LocalResult, diagram.Again:
+		return e, false
+	case diagram.Point:
+		return e, len(d.Participants) > 1 // otherwise its only record says as much
+	case diagram.Crash, diagram.Recovery:
+		e.txn = 0
+	case diagram.Arrow, diagram.Arrives, diagram.Lost, diagram.Refused, diagram.Itself:
+		e.to = d.Columns[item.To].Name
+	}
+	isFirstArrival := item.Kind == diagram.Arrives && item.Other >= 0 &&
+		d.Rows[item.Other].Items[0].Other == row
+	switch {
+	case isFirstArrival:
+		e.Kind, e.time = diagram.Arrow, time.Duration(d.Rows[item.Other].Time)
+	case item.Kind == diagram.Arrives, item.Kind == diagram.Itself: // only the arrival is drawn
+		e.seq = e.endSeq
+	case e.from == diagram.Client && item.Labels[0] == "ROLLBACK": // it may send no message
+		e.Item = diagram.Item{Kind: diagram.Word, Labels: []string{"rolls back"}, Tone: diagram.Bad}
+		e.from, e.to = e.to, ""
+	}
+	return e, e.from != diagram.Client && e.to != diagram.Client
+}
+
+// eventsOfMessage returns the events of a message in a trace: its send, and then its fates.
+func eventsOfMessage(trace []engine.TraceView, id uint64) (events []*engine.TraceView) {
+	for i := range trace {
+		if trace[i].Message == id {
+			events = append(events, &trace[i])
+		}
+	}
+	return events
+}
+
+var fates = map[string]diagram.Kind{detail.Lost: diagram.Lost, detail.Refused: diagram.Refused}
+
+// addMessages adds those of the step's finished messages that belong to no transaction.
+func (s *sequence) addMessages(finished []scene.Message, trace []engine.TraceView) {
+	later := map[uint64]int{} // how many later fates of a message have been added
+	for _, m := range slices.Backward(finished) {
+		e := event{from: m.From, to: m.To, seq: math.MaxUint64, time: m.At, endTime: m.At}
+		e.Kind, e.Labels, e.Tone = cmp.Or(fates[m.Fate], diagram.Arrow), []string{m.Words}, m.Tone
+		if events := eventsOfMessage(trace, m.ID); len(events) > later[m.ID] {
+			last := len(events) - 1 - later[m.ID]
+			send, end := events[0], events[last]
+			if send.Txn != 0 || send.Kind != engine.TraceSend {
+				continue
+			}
+			e.seq, e.time, e.endSeq = send.Seq, time.Duration(send.Time), end.Seq
+			if isDuplicate := last > 1; e.Kind == diagram.Arrow && (isDuplicate || m.From == m.To) {
+				e.Kind, e.seq, e.time = diagram.Arrives, end.Seq, m.At
+			}
+		}
+		later[m.ID]++
+		s.events = slices.Insert(s.events, 0, e)
+	}
+}
+
+// addFaults adds the crashes and recoveries since the first event or the start of the step.
+func (s *sequence) addFaults(trace []engine.TraceView, from uint64) {
+	for _, e := range s.events {
+		from = min(from, e.seq)
+	}
+	for i := range trace {
+		v := &trace[i]
+		e := event{from: v.Node, seq: v.Seq, time: time.Duration(v.Time)}
+		switch v.Kind {
+		case engine.TraceCrash:
+			e.Item = diagram.Item{Kind: diagram.Crash, Labels: []string{"crash"}, Tone: diagram.Bad}
+		case engine.TraceRecover:
+			e.Item = diagram.Item{Kind: diagram.Recovery, Labels: []string{"recovers"}}
+		}
+		isKnown := func(other event) bool { return other.isFault() && other.seq == e.seq }
+		if e.isFault() && e.seq >= from && !slices.ContainsFunc(s.events, isKnown) {
+			s.events = append(s.events, e)
+		}
+	}
+}
+
+// countOmitted counts the finished messages of the step and of txns that have no event.
+func (s *sequence) countOmitted(trace []engine.TraceView, from uint64, txns []uint64) {
+	isDrawn := map[uint64]bool{}
+	for _, e := range s.events {
+		isDrawn[e.endSeq] = true
+	}
+	for i := range trace {
+		v := &trace[i]
+		isFate := v.Message != 0 && v.Kind != engine.TraceSend
+		if isFate && !isDrawn[v.Seq] && (v.Seq >= from || slices.Contains(txns, v.Txn)) {
+			s.omitted++
+		}
+	}
+	s.isLowerBound = trace != nil && trace[0].Seq > max(from, 1)
+}
+
+// lifeAt returns the state of a node just after trace event seq.
+func (s *sequence) lifeAt(n *scene.Node, seq uint64) diagram.Life {
+	isDown := n.State == view.NodeDown
+	if i := slices.IndexFunc(s.events, func(e event) bool {
+		return e.isFault() && e.from == n.Name && e.seq > seq
+	}); i >= 0 {
+		isDown = s.events[i].Kind == diagram.Recovery
+	}
+	if isDown {
+		return diagram.Down
+	}
+	var inDoubt []uint64
+	for _, d := range s.doubts {
+		switch {
+		case d.node != n.Name || d.seq > seq:
+		case d.isInDoubt:
+			inDoubt = append(inDoubt, d.txn)
+		default:
+			inDoubt = slices.DeleteFunc(inDoubt, func(txn uint64) bool { return txn == d.txn })
+		}
+	}
+	if len(inDoubt) > 0 {
+		return diagram.InDoubt
+	}
+	return diagram.Up
+}

@@ -1,0 +1,241 @@
+package screen
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"conclave/engine/view"
+	"conclave/internal/protocol"
+	"conclave/repl/diagram"
+)
+
+// This file puts the events of the sequence diagram in rows, so that each lifeline has its events in
+// the order of the trace.
+
+// density says how a diagram is shortened.
+type density struct {
+	omitsNotes   bool // including a node's messages to itself
+	omitsRecords bool // and their replication, because the cards show them too
+	joinsArrows  bool // equal messages to or from one node share a row
+	omitsWaiting bool // inquiries, probes and their replies, with which nodes spend a wait
+}
+
+// densities lists the ways to draw a diagram, the most explicit first.
+var densities = []density{
+	{},
+	{omitsNotes: true},
+	{omitsNotes: true, omitsRecords: true},
+	{omitsNotes: true, joinsArrows: true},
+	{omitsNotes: true, omitsRecords: true, joinsArrows: true},
+}
+
+func (d density) omits(e event) bool {
+	if e.inFlight != nil {
+		return false
+	}
+	// Only the probes that have found a deadlock are events, and each is a link of its cycle.
+	isProbe := shortest(e.Labels) == view.MsgProbe || shortest(e.Labels) == view.MsgDeadlockProbe
+	isRemark := e.Kind == diagram.Word && (e.Tone == diagram.Dim || e.Tone == diagram.Plain)
+	if isRemark || e.from == e.to && !isProbe {
+		return d.omitsNotes
+	}
+	if d.omitsWaiting && e.to != "" && e.Tone == diagram.Doubt {
+		return true
+	}
+	isReplication := e.txn != 0 && strings.HasPrefix(e.Labels[0], protocol.MessageName(view.MsgAppendEntries))
+	return d.omitsRecords && (e.isRecord() || isReplication)
+}
+
+func (e *event) isRecord() bool { return e.Kind == diagram.Written || e.Kind == diagram.Synced }
+
+// fitRows arranges the events at the first density at which h rows show those of this step and the
+// messages in flight, and returns how many events it omits. Notes must not push any row out of view.
+// If no density fits, the messages of a wait give way to the fault that has caused it.
+func (p *painter) fitRows(s *sequence, h int) (rows [][]event, omitted int) {
+	mustShow := func(e event) bool { return p.s.Step.IsRequested || p.isNew(e) || e.inFlight != nil }
+	isNewFault := func(e event) bool {
+		return p.isNew(e) && (e.Kind == diagram.Crash || e.Kind == diagram.Lost && e.Tone != diagram.Doubt)
+	}
+	var above []event
+	for _, omitsWaiting := range []bool{false, true} {
+		for _, d := range densities {
+			d.omitsWaiting = omitsWaiting
+			kept := slices.DeleteFunc(slices.Clone(s.events), d.omits)
+			if len(kept) == 0 || omitsWaiting && !d.omitsNotes {
+				continue
+			}
+			rows, omitted = p.arrangeRows(kept, d), len(s.events)-len(kept)
+			above = slices.Concat(rows[:max(len(rows)-h, 0)]...)
+			if len(above) == 0 || d.omitsNotes && !slices.ContainsFunc(above, mustShow) {
+				return rows, omitted
+			}
+		}
+		if p.s.Step.IsRequested || !slices.ContainsFunc(above, isNewFault) {
+			break
+		}
+	}
+	return rows, omitted
+}
+
+// placed is an event with its position: the trace event at which it is drawn.
+type placed struct {
+	event
+	at uint64
+}
+
+// orderEvents returns the events from top to bottom. A message is one arrow, at its send or else at its
+// arrival, if that keeps the order on both lifelines. Otherwise it has a row that Leaves and a row that
+// Arrives. An arrow has the time of its arrival, so one that takes time cannot be at its send.
+func orderEvents(events []event) []event {
+	var all []placed
+	for _, e := range events {
+		if e.Kind != diagram.Arrow {
+			all = append(all, placed{e, e.seq})
+			continue
+		}
+		send, arrival := e, e
+		send.Kind, arrival.Kind = diagram.Leaves, diagram.Arrives
+		all = append(all, placed{send, e.seq}, placed{arrival, max(e.seq, e.endSeq)})
+	}
+	byPosition := func(a, b placed) int { return cmp.Compare(a.at, b.at) }
+	slices.SortStableFunc(all, byPosition)
+	all = joinAtArrivals(joinAtSends(all))
+	ordered := make([]event, len(all))
+	for i, e := range all {
+		if ordered[i] = e.event; e.Kind == diagram.Leaves {
+			ordered[i].endSeq, ordered[i].endTime = 0, e.time
+		}
+	}
+	return ordered
+}
+
+// isOtherHalf reports whether e is the send of the message whose arrival is given.
+func (e *event) isOtherHalf(arrival *event) bool {
+	return e.Kind == diagram.Leaves && arrival.Kind == diagram.Arrives && e.seq == arrival.seq &&
+		e.endSeq == arrival.endSeq
+}
+
+// touches reports whether an event happens on the lifeline of a node.
+func (e *event) touches(node string) bool {
+	switch e.Kind {
+	case diagram.Arrow:
+		return node == e.from || node == e.to
+	case diagram.Arrives:
+		return node == e.to
+	}
+	return node == e.from
+}
+
+// joinAtSends moves each arrival up to its send, if nothing happens on the receiver in between.
+func joinAtSends(all []placed) (joined []placed) {
+	for _, e := range all {
+		i := len(joined) - 1
+		for e.Kind == diagram.Arrives && i >= 0 && !joined[i].isOtherHalf(&e.event) &&
+			!joined[i].touches(e.to) {
+			i--
+		}
+		if i >= 0 && joined[i].isOtherHalf(&e.event) && e.time == e.endTime {
+			joined[i].Kind = diagram.Arrow
+		} else {
+			joined = append(joined, e)
+		}
+	}
+	return joined
+}
+
+// joinAtArrivals moves each send down to its arrival, if nothing happens on the sender in between.
+func joinAtArrivals(all []placed) []placed {
+	for i := len(all) - 1; i >= 0; i-- {
+		send := all[i]
+		if send.Kind != diagram.Leaves {
+			continue
+		}
+		k := i + 1 + slices.IndexFunc(all[i+1:], func(e placed) bool {
+			return send.isOtherHalf(&e.event) || e.touches(send.from)
+		})
+		if send.isOtherHalf(&all[k].event) {
+			all[k].Kind = diagram.Arrow
+			all = slices.Delete(all, i, i+1)
+		}
+	}
+	return all
+}
+
+// arrangeRows returns the rows of the events. Log records of different nodes share a row.
+func (p *painter) arrangeRows(events []event, d density) (rows [][]event) {
+	for _, e := range orderEvents(events) {
+		n := len(rows) - 1
+		switch shared := p.rowOfRecord(rows, &e); {
+		case shared >= 0:
+			rows[shared] = append(rows[shared], e)
+		case n >= 0 && e.Kind == diagram.Point && len(rows[n]) == 1 &&
+			rows[n][0].Kind == diagram.Synced && rows[n][0].from == e.from:
+			e.Labels = []string{shortest(rows[n][0].Labels) + ": " + e.Labels[0], e.Labels[0]}
+			rows[n][0] = e
+		case n >= 0 && d.joinsArrows && p.canFan(rows[n], &e):
+			rows[n] = append(rows[n], e)
+		default:
+			rows = append(rows, []event{e})
+		}
+	}
+	return rows
+}
+
+// rowOfRecord returns the row of equal records that a record can join, or -1. It may pass over the
+// messages of other nodes.
+func (p *painter) rowOfRecord(rows [][]event, e *event) int {
+	for i := len(rows) - 1; i >= 0 && e.isRecord() && !p.lacksCard(e.from); i-- {
+		first := &rows[i][0]
+		isOnLifeline := slices.ContainsFunc(rows[i], func(o event) bool { return o.touches(e.from) })
+		switch {
+		case isOnLifeline || first.txn != e.txn && first.inFlight == nil:
+			return -1
+		case p.lacksCard(first.from) && first.to == "": // its label is at the edge
+		case first.Kind == e.Kind && first.time == e.time && shortest(first.Labels) == shortest(e.Labels):
+			return i
+		case first.to == "":
+			return -1
+		}
+	}
+	return -1
+}
+
+// canFan reports whether a message can join a row of equal messages that fan out from its sender, or in
+// to its receiver. The other ends must be in the order in which the row is read: from left to right.
+func (p *painter) canFan(row []event, e *event) bool {
+	return !slices.ContainsFunc(row, func(o event) bool {
+		isEqual := o.Kind == diagram.Arrow && e.Kind == diagram.Arrow && o.txn == e.txn &&
+			o.endTime == e.endTime && shortest(o.Labels) == shortest(e.Labels)
+		if !isEqual || slices.ContainsFunc([]string{o.from, o.to, e.from, e.to}, p.lacksCard) {
+			return true
+		}
+		fansOut := o.from == e.from && p.columnOf(o.to) < p.columnOf(e.to)
+		fansIn := o.to == e.to && p.columnOf(o.from) < p.columnOf(e.from)
+		return !fansOut && !fansIn
+	})
+}
+
+// cursors returns, for each row, the trace event that each card's lifeline has reached in it.
+func (p *painter) cursors(rows [][]event) (all [][]uint64) {
+	reached := make([]uint64, len(p.cards))
+	for _, row := range rows {
+		position := uint64(math.MaxUint64)
+		for _, e := range row {
+			position = min(position, e.seq)
+		}
+		for c, card := range p.cards {
+			reached[c] = max(reached[c], position)
+			for _, e := range row {
+				if e.to == card.node.Name && e.touches(e.to) {
+					reached[c] = max(reached[c], e.endSeq)
+				} else if e.from == card.node.Name {
+					reached[c] = max(reached[c], e.seq)
+				}
+			}
+		}
+		all = append(all, slices.Clone(reached))
+	}
+	return all
+}

@@ -1,0 +1,299 @@
+package tui
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/protocol"
+	"conclave/repl/diagram"
+)
+
+// never is a sequence number after all events.
+const never = math.MaxUint64
+
+// form is what a reader takes an item of a picture for.
+type form string
+
+const (
+	whole     form = "message" // from its send to its arrival
+	leaving   form = "send"
+	arriving  form = "arrival"
+	failed    form = "lost or refused message"
+	flying    form = "message in flight"
+	self      form = "message to itself" // at its arrival
+	crash     form = "crash"
+	recovery  form = "recovery"
+	synced    form = "synced record"
+	committed form = "commit point"
+)
+
+// item is a message or a mark, as read from a picture.
+type item struct {
+	form     form
+	from, to string // to is "" for a mark
+	label    string
+}
+
+// reading is a picture's items from top to bottom, and what it says about the rest.
+type reading struct {
+	items      []item
+	omitted    int  // the events that it counts as left out
+	isScrolled bool // it has a mark for rows that are out of view, or for an unknown number
+}
+
+// fact is a message or another event of the trace. Sequence numbers are 0 for what has not happened.
+type fact struct {
+	*engine.TraceView        // its send, for a message
+	arrival, failure  uint64 // a duplicated message is a fact for each arrival
+	isDuplicate       bool
+	sync              uint64 // of a record
+}
+
+// truth holds the facts that a picture may show: those of some transactions, and those of the step.
+type truth struct {
+	facts []*fact
+	txns  []uint64
+	from  uint64 // the step's first event
+}
+
+func newTruth(trace []engine.TraceView, txns []uint64, from uint64) *truth {
+	t := &truth{txns: txns, from: from}
+	sent, unsynced := map[uint64]*fact{}, map[string][]*fact{}
+	for i := range trace {
+		v := &trace[i]
+		m := sent[v.Message]
+		switch {
+		case v.Kind == engine.TraceSend:
+			sent[v.Message] = &fact{TraceView: v}
+			t.facts = append(t.facts, sent[v.Message])
+		case m != nil && v.Kind == engine.TraceDeliver && m.arrival != 0:
+			t.facts = append(t.facts, &fact{TraceView: m.TraceView, arrival: v.Seq, isDuplicate: true})
+		case m != nil && v.Kind == engine.TraceDeliver:
+			m.arrival = v.Seq
+		case m != nil && (v.Kind == engine.TraceLost || v.Kind == engine.TraceRefused):
+			m.failure = v.Seq
+		case v.Kind == engine.TraceAppend:
+			r := &fact{TraceView: v}
+			t.facts, unsynced[v.Node] = append(t.facts, r), append(unsynced[v.Node], r)
+		case v.Kind == engine.TraceSync:
+			unsynced[v.Node] = slices.DeleteFunc(unsynced[v.Node], func(r *fact) bool {
+				if r.LSN <= v.LSN {
+					r.sync = v.Seq
+				}
+				return r.sync != 0
+			})
+		case v.Kind == engine.TraceCrash, v.Kind == engine.TraceRecover:
+			t.facts = append(t.facts, &fact{TraceView: v})
+			unsynced[v.Node] = nil
+		}
+	}
+	return t
+}
+
+// mayShow reports whether a fact belongs in the picture. Probes and inquiries are also sent on behalf
+// of a transaction that waits.
+func (t *truth) mayShow(f *fact) bool {
+	borrowed := []string{
+		view.MsgProbe, view.MsgDeadlockProbe, view.MsgVictim, view.MsgInquire, view.MsgAskPeer, view.MsgOutcome,
+	}
+	return slices.Contains(t.txns, f.Txn) || t.isNew(f) || f.Txn == 0 || slices.Contains(borrowed, f.Word) ||
+		t.from != never && f.arrival == 0 && f.failure == 0
+}
+
+func (t *truth) isNew(f *fact) bool { return max(f.Seq, f.arrival, f.failure) >= t.from }
+
+// mustShow reports whether a fact is a message that must be drawn or counted.
+func (t *truth) mustShow(f *fact) bool {
+	if t.from == never {
+		return f.Message != 0 && !f.isDuplicate && slices.Contains(t.txns, f.Txn)
+	}
+	return max(f.arrival, f.failure) >= t.from
+}
+
+var firstWord = regexp.MustCompile(`[A-Za-z_]+`)
+
+// isNamed reports whether a label may stand for a message.
+func (f *fact) isNamed(label string) bool {
+	names, _ := diagram.MessageWords(f.Txn, f.Word, &f.Says)
+	name := protocol.MessageName(f.Word)
+	names = append(names, name, strings.Replace(name, "Entries", "", 1), strings.TrimPrefix(name, "Request"))
+	word := strings.Replace(firstWord.FindString(label), "PREWRITE", "PREPARE", 1)
+	return word == "again" || slices.ContainsFunc(names, func(name string) bool {
+		name = firstWord.FindString(name)
+		return name == word || strings.Contains(label, "…") && strings.HasPrefix(name, word)
+	})
+}
+
+// match is one way to explain an item: its events on the lifelines of its two ends, or 0.
+type match struct {
+	*fact
+	atFrom, atTo uint64
+}
+
+// explain returns the ways in which the trace explains an item, the latest first.
+func (t *truth) explain(it item) (list []match) {
+	for _, f := range slices.Backward(t.facts) {
+		if f.Node != it.from && it.from != "" || f.Peer != it.to || !t.mayShow(f) ||
+			f.Message != 0 && !f.isNamed(it.label) {
+			continue
+		}
+		isCommit := f.Word == view.RecordCommit || f.Word == view.RecordCommitted
+		switch hasArrived := f.arrival != 0; {
+		case it.form == whole && hasArrived && !f.isDuplicate:
+			list = append(list, match{f, f.Seq, f.arrival})
+		case (it.form == arriving || it.form == self) && hasArrived:
+			list = append(list, match{f, 0, f.arrival})
+		case it.form == leaving && !f.isDuplicate,
+			it.form == failed && (!hasArrived || f.failure != 0),
+			it.form == flying && !f.isDuplicate, // its duplicate may have arrived
+			it.form == crash && f.Kind == engine.TraceCrash,
+			it.form == recovery && f.Kind == engine.TraceRecover:
+			list = append(list, match{f, f.Seq, 0})
+		case it.form == synced && f.sync != 0 && slices.Contains(t.txns, f.Txn) && f.isRecord(it.label):
+			list = append(list, match{f, f.sync, 0}, match{f, f.Seq, 0})
+		case it.form == committed && isCommit && slices.Contains(t.txns, f.Txn):
+			list = append(list, match{fact: f})
+		}
+	}
+	// What must be shown is tried first, so that it is not taken for an equal message that need not be.
+	isOptional := func(m match) bool { return !t.mustShow(m.fact) }
+	required := slices.DeleteFunc(slices.Clone(list), isOptional)
+	return append(required, slices.DeleteFunc(list, func(m match) bool { return !isOptional(m) })...)
+}
+
+// isRecord reports whether a label may stand for a record. An uncommitted Raft entry has no type yet.
+func (f *fact) isRecord(label string) bool {
+	word := strings.Replace(firstWord.FindString(label), "PREWRITE", "PREPARED", 1)
+	isCut := strings.Contains(label, "…") && strings.HasPrefix(f.Word, word)
+	return word == f.Word || isCut || f.Says.Index != 0 && (word == "entry" || strings.HasPrefix(label, "#"))
+}
+
+// search assigns a fact to each item, by backtracking.
+type search struct {
+	reading
+	options     [][]match
+	chosen      []match
+	furthest    int // the first item that no assignment has explained
+	budget      int
+	showsCopies bool // each copy of a duplicated message that is in flight has a row
+}
+
+// assign explains the items from i on. last holds the latest event drawn on each lifeline.
+func (s *search) assign(i int, last map[string]uint64) bool {
+	if s.furthest = max(s.furthest, i); i == len(s.items) {
+		return true
+	}
+	it := s.items[i]
+	for _, m := range s.options[i] {
+		isInOrder := (m.atFrom == 0 || m.atFrom >= last[it.from]) && (m.atTo == 0 || m.atTo > last[it.to])
+		if s.budget--; s.budget < 0 || !isInOrder || !s.fits(i, m) {
+			continue
+		}
+		next := maps.Clone(last)
+		next[it.from] = max(next[it.from], m.atFrom)
+		next[it.to] = max(next[it.to], m.atTo)
+		if s.chosen = append(s.chosen[:i], m); s.assign(i+1, next) {
+			return true
+		}
+	}
+	return false
+}
+
+// fits reports whether item i can be the fact of m, given the items above it: nothing is drawn twice,
+// a message arrives below its send, and nothing that followed the commit point is above it.
+func (s *search) fits(i int, m match) bool {
+	form := s.items[i].form
+	isSent := s.isScrolled || m.isDuplicate
+	for k, above := range s.chosen[:i] {
+		switch formAbove := s.items[k].form; {
+		case form == committed && m.Says.Index == 0 && above.Message != 0 && above.Seq > m.Seq &&
+			above.Seq > m.sync && m.sync != 0 && above.Txn == m.Txn:
+			return false
+		case above.fact != m.fact || form == committed || formAbove == committed:
+		case form == arriving && formAbove == leaving:
+			isSent = true
+		case !s.showsCopies || form != flying && formAbove != flying:
+			return false
+		}
+	}
+	return form != arriving || isSent
+}
+
+// faults checks the property: each item is one event of the trace, each lifeline has its events in
+// their real order, and each message that is left out is counted or marked.
+func (t *truth) faults(p reading) []string {
+	s := &search{reading: p, budget: 2_000_000, showsCopies: t.from != never}
+	for _, it := range p.items {
+		s.options = append(s.options, t.explain(it))
+	}
+	// No item can be later than those below it. Without this bound, the search would not end.
+	latest := map[string]uint64{}
+	for i, it := range slices.Backward(p.items) {
+		limitFrom, limitTo := cmp.Or(latest[it.from], never), cmp.Or(latest[it.to], never)
+		s.options[i] = slices.DeleteFunc(s.options[i], func(m match) bool {
+			return m.atFrom > limitFrom || m.atTo > limitTo
+		})
+		if len(s.options[i]) == 0 {
+			return []string{fmt.Sprintf("the trace has no %+v before what is drawn below it", it)}
+		}
+		var atFrom, atTo uint64
+		for _, m := range s.options[i] {
+			atFrom, atTo = max(atFrom, m.atFrom), max(atTo, m.atTo)
+		}
+		if it.form != synced && it.form != flying && atFrom != 0 { // those can share their event
+			atFrom--
+		}
+		latest[it.from] = cmp.Or(atFrom, latest[it.from])
+		if atTo != 0 {
+			latest[it.to] = atTo - 1
+		}
+	}
+	if !s.assign(0, map[string]uint64{}) {
+		return []string{fmt.Sprintf("%+v is out of order, or drawn twice", p.items[s.furthest])}
+	}
+	var missing []string
+	for _, f := range t.facts {
+		isDrawn := func(m match) bool { return m.fact == f && (m.atTo != 0 || f.arrival == 0) }
+		if t.mustShow(f) && !slices.ContainsFunc(s.chosen, isDrawn) {
+			missing = append(missing, f.Detail)
+		}
+	}
+	if len(missing) > p.omitted && !p.isScrolled {
+		return []string{fmt.Sprintf("%d messages are counted, but it leaves out %q", p.omitted, missing)}
+	}
+	return nil
+}
+
+// raftFaults checks that each arrow of the Raft view is a message between the nodes that it names, and
+// that no node's messages are out of the order in which it sent them.
+func (t *truth) raftFaults(screen string) []string {
+	last := map[string]uint64{}
+	for _, row := range readRaftArrows(screen) {
+		reached := maps.Clone(last)
+		for _, it := range row {
+			first := uint64(never)
+			for _, f := range t.facts {
+				if f.Message != 0 && f.Node == it.from && f.Peer == it.to && f.Seq >= last[it.from] &&
+					(f.isNamed(it.label) || strings.HasSuffix(protocol.MessageName(f.Word), "Reply") ||
+						strings.HasPrefix(it.label, "Append ") && f.Word == view.MsgAppendEntries) {
+					first = min(first, f.Seq)
+				}
+			}
+			if first == never {
+				return []string{fmt.Sprintf("the trace has no %+v after what is drawn above it", it)}
+			}
+			if reached[it.from] == last[it.from] || first < reached[it.from] {
+				reached[it.from] = first
+			}
+		}
+		last = reached
+	}
+	return nil
+}

@@ -1,0 +1,185 @@
+package tui
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"conclave/engine"
+	"conclave/internal/testutil/testsize"
+	"conclave/repl/diagram"
+	"conclave/repl/lesson"
+)
+
+// These tests read each picture back from its characters, as a person would, and compare it with the
+// engine's trace. truth_read_test.go has the readers, and truth_match_test.go the property.
+
+var truthSizes = [][2]int{{80, 24}, {120, 40}, {200, 50}}
+
+func TestPicturesOfLessonsAreTrue(t *testing.T) {
+	for _, l := range testsize.Sample(t, lesson.Course(os.DirFS("../scripts")), 13) {
+		t.Run(l.Name, func(t *testing.T) {
+			t.Parallel()
+			s := newHarness(t, l.Name, 80, 24)
+			s.ticks = 5000 // a LOAD advances on ticks
+			for step := 1; !s.m.driver.Ended() && !t.Failed(); step++ {
+				s.press("space").checkPictures(fmt.Sprint("step ", step))
+			}
+		})
+	}
+}
+
+func TestPicturesOfRandomRunsAreTrue(t *testing.T) {
+	for seed := range testsize.Pick(3, 100) {
+		t.Run(fmt.Sprint("seed_", seed), func(t *testing.T) {
+			t.Parallel()
+			r := rand.New(rand.NewPCG(uint64(seed), 66))
+			s, nodes := newHarness(t, "", 80, 24), []int{3, 3, 4, 5, 9}[r.IntN(5)]
+			var typed []string
+			for line := randomSetup(r, nodes); len(typed) < 16 && !t.Failed(); line = randomFaultOrTxn(r, nodes) {
+				typed = append(typed, line)
+				s.m.driver.Enter(parseScript(t, line+"\n").Statements())
+				s.m.refreshScene()
+				s.checkPictures(strings.Join(typed, "\n"))
+			}
+		})
+	}
+}
+
+func oneOf(r *rand.Rand, choices ...string) string { return choices[r.IntN(len(choices))] }
+
+func randomSetup(r *rand.Rand, nodes int) string {
+	cluster := fmt.Sprint("CLUSTER NODES ", nodes)
+	return oneOf(r, cluster, cluster, cluster, cluster+" REPLICAS 3") + oneOf(r, "", "",
+		"; SET latency 5ms", "; SET latency 1ms 9ms", "; SET latency 2ms; SET sync 3ms")
+}
+
+// randomFaultOrTxn returns a fault, a repair, a change of the settings, or a part of a transaction.
+func randomFaultOrTxn(r *rand.Rand, nodes int) string {
+	node := func() string { return fmt.Sprint("n", 1+r.IntN(nodes)) }
+	key := func() string { return oneOf(r, "ann", "bob", "fay", "joe", "kim", "pat", "sue", "zoe") }
+	write := fmt.Sprintf("MSET %s 1 %s 2 %s 3", key(), key(), key())
+	client := oneOf(r, "a: ", "b: ", "c: ")
+	level := oneOf(r, "", "READ COMMITTED", "SERIALIZABLE", "PESSIMISTIC")
+	begin := client + "BEGIN " + level + " ON " + node()
+	point := oneOf(r, "prepare.sent", "votes.in", "decision.appended", "decision.logged",
+		"decision.sent.first", "prepare.appended", "prepare.logged", "vote.sent", "decision.applied")
+	return oneOf(r,
+		client+write, begin+"; "+write+"; COMMIT", begin+"; "+write, client+"COMMIT", client+"GET "+key(),
+		"KILL "+node()+" AT "+point+"; "+client+write, "KILL "+node(), "HEAL; RECOVER ALL",
+		"DROP "+node()+" "+node()+"; "+client+write, "DUP "+node()+" "+node()+" 2; "+client+write,
+		"PARTITION "+node(), "PARTITION n1 n2", "ADVANCE 300ms",
+		"AUTO OFF; "+client+write+"; STEP 3", "STEP 2", "AUTO ON",
+		"SET protocol "+oneOf(r, "two-phase", "three-phase", "percolator", "none"),
+	)
+}
+
+// checkPictures checks the dashboard at each size, and DIAGRAM of the transactions in focus in each
+// format. where says how the run got here.
+func (s *harness) checkPictures(where string) {
+	s.t.Helper()
+	c, scene := s.m.driver.Sessions().Cluster(), s.m.displayedScene()
+	trace := c.Trace(maxCheckedEvents)
+	report := func(what, picture string, faults ...string) {
+		s.t.Helper()
+		for _, fault := range faults {
+			s.t.Errorf("%s\n%s: %s\n%s", where, what, fault, picture)
+		}
+	}
+	shown := newTruth(trace, scene.Step.Focus.Txns, scene.Step.From)
+	for _, size := range truthSizes {
+		s.m.w, s.m.h = size[0], size[1]
+		screen := s.screen()
+		report("labels", screen, s.labelFaults(screen)...)
+		if scene.Raft != nil {
+			report("Raft view", screen, shown.raftFaults(screen)...)
+		} else if p, isSequence := readDashboard(screen); isSequence {
+			report("dashboard", screen, shown.faults(p)...)
+		}
+	}
+	for _, txn := range scene.Step.Focus.Txns {
+		d, whole := diagram.Of(trace, c.NodeNames(), txn), newTruth(trace, []uint64{txn}, never)
+		if len(trace) == maxCheckedEvents || d.Empty() {
+			continue
+		}
+		text := d.Text(max(80, 14*len(d.Columns)))
+		report("text", text, whole.faults(readText(text))...)
+		report("Mermaid", d.Mermaid(), whole.faults(readMermaid(d.Mermaid()))...)
+		report("SVG", text, whole.faults(readSVG(d.SVG()))...)
+	}
+}
+
+// maxCheckedEvents is the part of the trace that is compared. Only a LOAD has more events.
+const maxCheckedEvents = 20_000
+
+var (
+	levelPattern   = regexp.MustCompile(`· (read-committed|snapshot|serializable|two-phase locking)`)
+	verdictPattern = regexp.MustCompile(`Not (strictly )?serializable|↓ \d+ below`)
+)
+
+// labelFaults checks the header, the names of a partition's sides, and the verdict of a timeline.
+func (s *harness) labelFaults(screen string) (faults []string) {
+	c, scene := s.m.driver.Sessions().Cluster(), s.m.displayedScene()
+	header, _, _ := strings.Cut(screen, "\n")
+	if scene.Load == nil && !strings.Contains(header, "default") && !strings.Contains(header, "off script") {
+		faults = s.headerFaults(header)
+	}
+	sides, _ := c.Network()
+	for i, side := range sides {
+		for _, node := range side {
+			card := strings.ToLower(cardOf(screen, node))
+			switch {
+			case card == "" || !slices.Contains(c.LiveNodes(), node) || len(sides) == 1:
+			case len(side) > 1 && strings.Contains(card, "isolated"):
+				faults = append(faults, node+" is not alone on its side")
+			case len(side) > 1 && !strings.Contains(card, fmt.Sprintf("side %c", 'a'+i)) &&
+				!morePattern.MatchString(card):
+				faults = append(faults, "the card of "+node+" does not name its side")
+			}
+		}
+	}
+	if t := scene.Timeline; t != nil && scene.Step.Tables == nil && verdictPattern.MatchString(t.Text(200)) &&
+		!verdictPattern.MatchString(screen) {
+		faults = append(faults, "the timeline's verdict is cut without a mark")
+	}
+	return faults
+}
+
+// headerFaults compares the header with what the history and the trace say of the transaction in focus.
+func (s *harness) headerFaults(header string) (faults []string) {
+	c, txn := s.m.driver.Sessions().Cluster(), s.m.displayedScene().Txn
+	if txn == 0 {
+		return []string{"the header does not say that its settings are the defaults"}
+	}
+	if shown, h := levelPattern.FindStringSubmatch(header), c.History(); shown != nil && h != nil {
+		for _, t := range h.Txns {
+			level := t.Level.String()
+			if t.Level == engine.CheckRepeatableRead || t.Level == engine.CheckSerializable && t.Start == 0 {
+				level = "two-phase locking"
+			}
+			if t.ID == txn && level != shown[1] {
+				faults = append(faults, fmt.Sprintf("T%d ran at %s", txn, level))
+			}
+		}
+	}
+	for _, v := range c.TraceOf(txn) {
+		pattern := protocolOf[v.Word+v.Event]
+		if v.Txn == txn && pattern != nil && !pattern.MatchString(header) {
+			return append(faults, "T"+strconv.FormatUint(txn, 10)+" ran another protocol: "+v.Detail)
+		}
+	}
+	return faults
+}
+
+// protocolOf gives what the header must say of a transaction that has an event.
+var protocolOf = map[string]*regexp.Regexp{
+	"PRECOMMITsend": regexp.MustCompile(`three-phase|3PC`),
+	"prewrite":      regexp.MustCompile(`Percolator`),
+	"PREPAREsend":   regexp.MustCompile(`-phase|[23]PC|Percolator`),
+	"ONEPHASEsend":  regexp.MustCompile(`one-phase|1PC|no (commit )?protocol|none`),
+}
