@@ -158,8 +158,9 @@ func describeAnswer(r *session.Result) string {
 			return ""
 		}
 	}
-	if lang.RowOf(r.Stmt).Does.Has(trait.Unsaved|trait.ReplacesCluster) ||
-		r.Error != nil && r.Error.Code == errcode.Busy {
+	isRefused := r.Error != nil &&
+		(r.Error.Code == errcode.Busy || strings.Contains(r.Error.Message, "is refused in a submission"))
+	if isRefused || lang.RowOf(r.Stmt).Does.Has(trait.Unsaved|trait.ReplacesCluster) {
 		return ""
 	}
 	return fmt.Sprintf("%s: %s => %s (%s at %v)", r.Session, r.Statement, r.Answer(), r.Txn, r.Time)

@@ -40,6 +40,8 @@ func TestStatementCombinations(t *testing.T) {
 			"IMPORT twice.csv INTO t",
 		"AFTER during an IMPORT":     "SET sync 5ms; AFTER 1ms PUT a 1; IMPORT more.csv; GET a",
 		"session of an omitted line": "x: HELP\ny: GTE a\nKILL x => OK; KILL y => OK",
+		"session of an EXERCISE":     "x: EXERCISE write-skew\nPUT a 1; KILL x => OK",
+		"refused in an exercise":     "EXERCISE write-skew\nSET history off => ERROR LIMIT\nPUT a 1",
 		"session of a BACK":          "PUT a 1\nx: BACK\nKILL x => OK; PUT a 2; BACK",
 		"session of a RESET":         "USE y\nx: RESET\nKILL x => OK; KILL y => ERROR NO_SUCH_NODE",
 	} {

@@ -82,7 +82,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 		isNewSession = call.prefix != "" && s.clients.find(call.prefix) == nil
 	}
 	s.rebindCall(call)
-	if _, isBack := st.Node.(lang.Back); isBack && isNewSession {
+	if isNewSession {
 		s.recordSession(call)
 	}
 	call.finish(s, err)

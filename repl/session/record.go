@@ -3,6 +3,7 @@ package session
 import (
 	"time"
 
+	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
 )
@@ -58,9 +59,15 @@ func (s *Sessions) record(e *journal.Entry, text string, c *client) (entry int, 
 	return s.journal.Len() - 1, e.ID
 }
 
-// recordSession journals that a BACK, which is not journaled itself, has created its session. The
+// recordSession journals that a statement has created its session, unless the statement's own entry
+// shows that. BACK has no entry, and that of EXERCISE precedes the cluster of its set-up. The new
 // entry is an EXPECT, of which a replay only resolves the session.
 func (s *Sessions) recordSession(call *callState) {
+	_, isBack := call.Result.Stmt.(lang.Back)
+	_, isExercise := call.Result.Stmt.(extension.Exercise)
+	if !isBack && (!isExercise || call.generation == s.generation) {
+		return
+	}
 	expect := lang.Expect{Alternatives: []lang.Expectation{lang.WordOK}}
 	e := journal.Entry{Statement: lang.Statement{Session: call.prefix, Node: expect}, At: call.Place}
 	s.record(&e, lang.Canonical(expect), call.client)

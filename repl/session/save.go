@@ -124,8 +124,11 @@ func (w *scriptWriter) writeScript() *Error {
 			w.workStart = w.text.Len()
 		}
 		e := log.Entry(i)
-		for _, st := range w.equivalent(&e) {
-			w.runAndWrite(st)
+		// On its own, the script would run a statement that an exercise has refused.
+		if w.source.checkPractice(e.Statement.Node, i) == nil {
+			for _, st := range w.equivalent(&e) {
+				w.runAndWrite(st)
+			}
 		}
 		if !e.Steered {
 			w.ensureSession(e.Statement.Session)
