@@ -118,7 +118,7 @@ func TestBackBeatUndoesEveryBeat(t *testing.T) {
 
 // Back after Next reaches the same state as stepping to the last event but one.
 func TestBackIntoCompletedStatement(t *testing.T) {
-	script, _ := loadScript(t, "../../scripts/transfer.kv")
+	script, _ := loadScript(t, "../../scripts/promise.kv")
 	script.lines, script.starts = nil, nil // without its directive, a step is one beat
 	script.findSteps()
 	stepped, byBeat := New(newSessions(t), script), New(newSessions(t), script)

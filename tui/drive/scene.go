@@ -167,7 +167,7 @@ func (d *Driver) Scene(limits Room) *scene.Scene {
 	}
 	s.Script = b.script()
 	s.Step, s.Txn = b.step(s), b.focus.Txn()
-	s.Diagram, detail.SourceOf(&s.Step).Trace = b.diagram(s.Txn), b.trace
+	s.Diagram, detail.SourceOf(&s.Step).Trace = b.diagram(s.Txn), traceEventsOf(b.trace)
 	b.describeSettings(s)
 	s.Raft, s.Saga, s.WaitFor = b.raftView(), b.sagaView(), b.waitForGraph()
 	s.Timeline = b.timelineView(s)
@@ -270,6 +270,17 @@ func eventsOf(trace []engine.TraceView) []scene.Event {
 		v := &trace[i]
 		list[i] = scene.Event{Seq: v.Seq, Time: time.Duration(v.Time), Node: v.Node, Txn: v.Txn}
 		list[i].Words, list[i].Tone = formatEvent(v)
+	}
+	return list
+}
+
+func traceEventsOf(trace []engine.TraceView) []detail.TraceEvent {
+	list := make([]detail.TraceEvent, len(trace))
+	for i := range trace {
+		v := &trace[i]
+		list[i] = detail.TraceEvent{
+			Seq: v.Seq, Txn: v.Txn, Message: v.Message, Time: v.Time, Kind: v.Kind, Node: v.Node,
+		}
 	}
 	return list
 }

@@ -70,10 +70,19 @@ type Step struct {
 
 // Source says where the picture and the header of a step come from.
 type Source struct {
-	Trace []engine.TraceView // the tail of the trace
+	Trace []TraceEvent // the tail of the trace
 	// IsDefault means that the scene's protocol and level are the defaults, and not known to be those
 	// of the transaction in focus.
 	IsDefault bool
+}
+
+// TraceEvent is the part of an engine.TraceView that places an event. It has no user text, which would
+// have to be escaped.
+type TraceEvent struct {
+	Seq, Txn, Message uint64
+	Time              int64
+	Kind              engine.TraceKind
+	Node              string
 }
 
 // SourceOf returns the source of a step, for update. A field would be part of the API of package scene.

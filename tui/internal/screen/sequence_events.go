@@ -78,7 +78,7 @@ func (p *painter) newSequence() *sequence {
 		e := event{from: m.From, to: m.To, seq: math.MaxUint64, inFlight: &m}
 		if events := eventsOfMessage(trace, m.ID); events != nil && events[0].Kind == engine.TraceSend {
 			e.seq = events[0].Seq
-		} else if trace != nil {
+		} else if len(trace) > 0 {
 			e.seq = trace[0].Seq - 1
 		}
 		s.events = append(s.events, e)
@@ -167,7 +167,7 @@ func eventOf(
 }
 
 // eventsOfMessage returns the events of a message in a trace: its send, and then its fates.
-func eventsOfMessage(trace []engine.TraceView, id uint64) (events []*engine.TraceView) {
+func eventsOfMessage(trace []detail.TraceEvent, id uint64) (events []*detail.TraceEvent) {
 	for i := range trace {
 		if trace[i].Message == id {
 			events = append(events, &trace[i])
@@ -179,7 +179,7 @@ func eventsOfMessage(trace []engine.TraceView, id uint64) (events []*engine.Trac
 var fates = map[string]diagram.Kind{detail.Lost: diagram.Lost, detail.Refused: diagram.Refused}
 
 // addMessages adds those of the step's finished messages that belong to no transaction.
-func (s *sequence) addMessages(finished []scene.Message, trace []engine.TraceView) {
+func (s *sequence) addMessages(finished []scene.Message, trace []detail.TraceEvent) {
 	later := map[uint64]int{} // how many later fates of a message have been added
 	for _, m := range slices.Backward(finished) {
 		e := event{from: m.From, to: m.To, seq: math.MaxUint64, time: m.At, endTime: m.At}
@@ -201,7 +201,7 @@ func (s *sequence) addMessages(finished []scene.Message, trace []engine.TraceVie
 }
 
 // addFaults adds the crashes and recoveries since the first event or the start of the step.
-func (s *sequence) addFaults(trace []engine.TraceView, from uint64) {
+func (s *sequence) addFaults(trace []detail.TraceEvent, from uint64) {
 	for _, e := range s.events {
 		from = min(from, e.seq)
 	}
@@ -222,7 +222,7 @@ func (s *sequence) addFaults(trace []engine.TraceView, from uint64) {
 }
 
 // countOmitted counts the finished messages of the step and of txns that have no event.
-func (s *sequence) countOmitted(trace []engine.TraceView, from uint64, txns []uint64) {
+func (s *sequence) countOmitted(trace []detail.TraceEvent, from uint64, txns []uint64) {
 	isDrawn := map[uint64]bool{}
 	for _, e := range s.events {
 		isDrawn[e.endSeq] = true
@@ -234,7 +234,7 @@ func (s *sequence) countOmitted(trace []engine.TraceView, from uint64, txns []ui
 			s.omitted++
 		}
 	}
-	s.isLowerBound = trace != nil && trace[0].Seq > max(from, 1)
+	s.isLowerBound = len(trace) > 0 && trace[0].Seq > max(from, 1)
 }
 
 // lifeAt returns the state of a node just after trace event seq.
