@@ -42,8 +42,11 @@ func TestStatementCombinations(t *testing.T) {
 		"session of an omitted line": "x: HELP\ny: GTE a\nKILL x => OK; KILL y => OK",
 		"session of an EXERCISE":     "x: EXERCISE write-skew\nPUT a 1; KILL x => OK",
 		"refused in an exercise":     "EXERCISE write-skew\nSET history off => ERROR LIMIT\nPUT a 1",
-		"session of a BACK":          "PUT a 1\nx: BACK\nKILL x => OK; PUT a 2; BACK",
-		"session of a RESET":         "USE y\nx: RESET\nKILL x => OK; KILL y => ERROR NO_SUCH_NODE",
+		"LOAD at a breakpoint": "SET leader-lease 50ms; IMPORT accounts.csv INTO t; BREAK n1 move.snapshot\n" +
+			"WHEN copy PREFIX in/ DO PUT out/{key} {value}\nREMOVE NODE n2; PUT in/a 1\n" +
+			"ALTER TABLE t SPLIT AT VALUES ('ann');\nLOAD orders FOR 50ms => ERROR BUSY\nRUN; INCR lea",
+		"session of a BACK":  "PUT a 1\nx: BACK\nKILL x => OK; PUT a 2; BACK",
+		"session of a RESET": "USE y\nx: RESET\nKILL x => OK; KILL y => ERROR NO_SUCH_NODE",
 	} {
 		sim := scenarioNamed("statements").newSimulation()
 		for line := range strings.SplitSeq(run+"\nSAVE run.kv\nPUT b 1\nBACK 2\nSAVE run.kv", "\n") {

@@ -232,7 +232,11 @@ func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 	if _, is := st.Node.(lang.Import); is && len(e.Stops) == 0 {
 		return w.importEquivalent(e, st)
 	}
-	if _, is := st.Node.(lang.Load); is {
+	if load, is := st.Node.(lang.Load); is {
+		// It fails again, and like any statement it lets the services take their next step.
+		if e.Load == nil && load.File == "" && w.scratch.cluster.Paused() {
+			return []lang.Statement{st}
+		}
 		return savedLoad(st, e.Load)
 	}
 	if len(e.Stops) == 0 {
