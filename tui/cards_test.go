@@ -39,11 +39,11 @@ func TestCardsAreTrue(t *testing.T) {
 		lesson string
 		nodes  int
 	}
-	runs := []run{{"torn-log", 3}, {"stale-read", 3}, {"in-doubt", 3}, {"in-doubt", 9}, {"transfer", 5}}
+	runs := []run{{"torn-log", 3}, {"stale-read", 3}, {"in-doubt", 3}, {"transfer", 5}}
 	for _, l := range lesson.Course(os.DirFS("../scripts")) {
 		runs = append(runs, run{l.Name, 3}, run{l.Name, 5}, run{l.Name, 9})
 	}
-	for _, r := range runs[:testsize.Pick(5, len(runs))] {
+	for _, r := range runs[:testsize.Pick(4, len(runs))] {
 		s := newHarness(t, r.lesson, 80, 24).withNodes(r.nodes)
 		s.ticks = 5000
 		s.press(":AFTER 1000s SAY", "enter") // other node counts give other results, which must not stop it
@@ -186,6 +186,21 @@ func stripFaults(strip string, node *engine.NodeSummary) (faults []string) {
 		}
 	}
 	return faults
+}
+
+func TestCardsAndStripOfManyNodes(t *testing.T) {
+	t.Parallel()
+	for _, nodes := range []int{5, 9} {
+		s := newHarness(t, "", 80, 24).withNodes(nodes)
+		for _, line := range []string{
+			"MSET ann 1 fay 2 kim 3 pat 4 sue 5 zoe 6", "BEGIN ON n4; MSET ann 7 hal 8 max 9 zoe 0",
+			"KILL n4 AT decision.logged; COMMIT", "carol: MGET bob ivy zed", "RECOVER n4",
+		} {
+			if faults := s.press(":"+line, "enter").cardFaults(); faults != nil {
+				t.Errorf("%d nodes, after %s: %s\n%s", nodes, line, faults, s.screen())
+			}
+		}
+	}
 }
 
 func TestCardBreaksNoNumber(t *testing.T) {

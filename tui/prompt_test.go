@@ -286,6 +286,7 @@ func TestPausedRunEqualsSavedScript(t *testing.T) {
 				interventions++
 			}
 			if s.m.play.inFlight {
+				s.ticks = 10_000
 				s.press(pick(r, []string{"space", "enter"}))
 			}
 		}
