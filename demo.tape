@@ -13,7 +13,7 @@ Set FontSize 16
 Set LetterSpacing 0
 Set CursorBlink false
 Set TypingSpeed 45ms
-Set Framerate 12
+Set Framerate 8
 Set Theme "Catppuccin Mocha"
 Env CONCLAVE_HISTORY ""
 
