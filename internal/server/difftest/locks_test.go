@@ -117,6 +117,9 @@ func (ls *lockSchedule) statement(i int) string {
 // next returns a session that does not wait, and its statement. After lockScheduleSteps it ends the open
 // blocks and reads the tables. The text is "" at the end.
 func (ls *lockSchedule) next() (i int, text string) {
+	if !slices.ContainsFunc(ls.status[:len(ls.begun)], func(s string) bool { return s != waits }) {
+		ls.t.Fatalf("all sessions wait, without a deadlock:\n%s", strings.Join(ls.trace, "\n"))
+	}
 	for len(ls.trace) < lockScheduleSteps {
 		if i = ls.IntN(len(ls.begun)); ls.status[i] == waits {
 			continue

@@ -53,9 +53,9 @@ func startCluster(t *testing.T, config session.Config) string {
 }
 
 // startPostgres returns the URL of a new PostgreSQL, or skips the test. Deadlocks are left to the
-// tests, so that no result depends on a timer.
+// tests, so that no result depends on a timer. A brief wait for autovacuum would look like one for a session.
 func startPostgres(t *testing.T) string {
-	settings := map[string]string{"postgresql.auto.conf": "max_prepared_transactions = 2"}
+	settings := map[string]string{"postgresql.auto.conf": "max_prepared_transactions = 2\nautovacuum = off"}
 	return pgtest.Start(t, settings).URL() + "&deadlock_timeout=1h"
 }
 
