@@ -180,6 +180,7 @@ func (d *definer) seal() {
 			d.resolveRules(e)
 			t.Seal(e.text)
 			d.resetSequences(e)
+			d.lockImpliedModes(e)
 			_, err := bind.RulesOf(t, d.Env.Postgres)
 			d.fail(err)
 			d.fail(t.ValidateIndexes())

@@ -183,6 +183,17 @@ func (d *definer) editMode() tablelock.Mode {
 	return tablelock.AccessExclusive
 }
 
+// lockImpliedModes takes the weaker modes that PostgreSQL also holds after it has rebuilt the indexes of a
+// table, or added a foreign key. LOCK with NOWAIT gets a mode that is held, even if others are waiting.
+func (d *definer) lockImpliedModes(e *edit) {
+	if e.truncates || e.converted != nil && e.changesDescriptor() {
+		d.lockAmongClients(e.name, tablelock.Share)
+	}
+	if e.before != nil && len(e.after.ForeignKeys) > len(e.before.ForeignKeys) {
+		d.lockAmongClients(e.name, tablelock.ShareRowExclusive)
+	}
+}
+
 // dropsForeignKeys reports whether an action of ALTER TABLE can drop or rebuild a foreign key.
 func dropsForeignKeys(a parse.Action) bool {
 	return a.Kind == parse.ActionDropColumn || a.Kind == parse.ActionDropConstraint || a.Kind == parse.ActionSetType
