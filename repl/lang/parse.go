@@ -166,7 +166,7 @@ func detectNonText(src []byte) string {
 	if bad <= few || bad < len(head)/10 {
 		return ""
 	}
-	return "this looks like a binary file: a script must be text, in UTF-8 or UTF-16"
+	return "this looks like a binary file: a script must be text"
 }
 
 // statement parses up to the next ; or the end of the line, and reports whether more follows.

@@ -93,7 +93,8 @@ func TraceOf(sched *scheduler.Scheduler, txn uint64) []view.Trace {
 }
 
 // mayAffectOthers reports whether an event may matter to transactions other than its own: a crash,
-// a sync, a deadlock, or the end of a transaction that may have blocked others, or an inquiry about it.
+// a sync, a deadlock, or the end of a transaction that may have blocked others, or an inquiry
+// about it.
 func mayAffectOthers(e *effect.Event) bool {
 	switch {
 	case e.Msg != nil:

@@ -18,10 +18,15 @@ type Sequence struct {
 
 // identify returns the identity of a value that a run has drawn from the sequence, or "".
 func (s Sequence) identify(value string) string {
-	if n, err := strconv.Atoi(value); err == nil && (n == s.First || n > s.First == (s.Offset > 0)) {
-		return fmt.Sprint(s.Offset, "=", n)
+	n, err := strconv.Atoi(value)
+	isDrawn := n >= s.First
+	if s.Offset <= 0 { // the sequence descends
+		isDrawn = n <= s.First
 	}
-	return ""
+	if err != nil || !isDrawn {
+		return ""
+	}
+	return fmt.Sprint(s.Offset, "=", n)
 }
 
 // learnReference takes the values that a column or a part has in the usual run and in a repeated one.
