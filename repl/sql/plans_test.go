@@ -154,11 +154,14 @@ func (s *mapStore) compareWithFullScans(template string) (full work, planned [2]
 
 // maxCost returns how many times the work of full scans a query may do, apart from its locks. At worst a
 // plan gets each row through an index. A client's plan does that only to read in the order of the index, for
-// the parts of an OR, and for the lookups of a join or a subquery.
+// the parts of an OR, for the lookups of a join or a subquery, and with SKIP LOCKED or NOWAIT, where the locks
+// of the table's other rows must have no effect.
 func (s *mapStore) maxCost(template string, isClient bool) int {
 	parts := map[string]int{}
 	countSteps(reflect.ValueOf(s.plan(asPlanned(template), isClient)), "", parts)
-	if isClient && parts["Scan.Order"]+parts["Scan.Alternatives"]+parts["Join.Lookup"]+parts["Scan.IsRepeated"] == 0 {
+	indexReads := parts["Scan.Order"] + parts["Scan.Alternatives"] + parts["Join.Lookup"] + parts["Scan.IsRepeated"]
+	avoidsWaits := strings.Contains(template, "SKIP LOCKED") || strings.Contains(template, "NOWAIT")
+	if isClient && indexReads == 0 && !avoidsWaits {
 		return 5
 	}
 	return 24
