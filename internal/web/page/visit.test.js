@@ -54,7 +54,9 @@ test("the first page offers three starts, above a live prompt", async () => {
   await page.goBack();
   await page.getByRole("link", { name: "Try it yourself" }).click();
   await page.locator("#back:enabled").waitFor();
-  await enter("MSET bob 1 zoe 42000", "committed");
+  await enter("MSET bob 1 zoe 42000", "in two phases");
+  // While the commit plays, it is stored as a paused run.
+  await page.waitForFunction(() => /^(?!.*AUTO).*MSET/s.test(localStorage["conclave.work.session"] ?? ""));
   await page.reload();
   await shows("42000");
   await page.click("#home");
