@@ -95,7 +95,7 @@ func encodeTransaction(text string, isPrepared bool, n int) (request []byte) {
 // file has a limit on the objects and bytes that each transaction allocates. -update only raises a
 // limit; to lower the limits, delete the file first.
 func TestAllocations(t *testing.T) {
-	skipIfInstrumented(t)
+	skipIfCountsDiffer(t)
 	const path = "testdata/allocations.golden"
 	recorded, _ := os.ReadFile(path) // golden.Hold reports a missing file
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
@@ -126,10 +126,13 @@ func TestAllocations(t *testing.T) {
 	})
 }
 
-func skipIfInstrumented(t *testing.T) {
+func skipIfCountsDiffer(t *testing.T) {
 	if info, _ := debug.ReadBuildInfo(); testing.CoverMode() != "" ||
 		slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
 		t.Skip("instrumented code allocates more")
+	}
+	if strings.HasPrefix(runtime.Version(), "go1.25") {
+		t.Skip("the counts are those of Go 1.26, which allocates less")
 	}
 }
 
@@ -143,7 +146,7 @@ const pgbenchTransaction = "BEGIN; " +
 	"VALUES (1, 1, $1, 1, CURRENT_TIMESTAMP); END"
 
 func TestPgbenchCounts(t *testing.T) {
-	skipIfInstrumented(t)
+	skipIfCountsDiffer(t)
 	// Two of the tables share a range here. With a fourth participant, the counts are 24 and 10.
 	const maxMessages, maxRecords = 20, 8
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
