@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"conclave/internal/lab/wire"
+	"conclave/internal/osfile/paths"
 	"conclave/internal/server/child"
 )
 
@@ -83,10 +83,7 @@ func (s *stepReader) explainTimeout(limit time.Duration) *wire.Failure {
 }
 
 func (p *process) explainStartError() *wire.Failure {
-	name, cause := p.Words[0], p.err
-	if pathErr := new(fs.PathError); errors.As(cause, &pathErr) {
-		cause = pathErr.Err
-	}
+	name, cause := p.Words[0], paths.Cause(p.err)
 	what, advice := fmt.Sprintf("%s cannot be started: %v", name, cause), "Check the command after --."
 	if info, err := os.Stat(name); err == nil && !info.IsDir() {
 		advice = "Put its interpreter first, as in -- python3 mine.py, or make it executable and give " +

@@ -43,9 +43,4 @@ func (*liveCluster) Permit(st lang.Statement) error {
 
 func (l *liveCluster) Traffic() *traffic.Report { return l.db.Traffic() }
 
-func (l *liveCluster) Connections() (list []live.Connection) {
-	for _, c := range l.db.Connections() {
-		list = append(list, live.Connection(c))
-	}
-	return list
-}
+func (l *liveCluster) Connections() []live.Connection { return l.db.Connections() }

@@ -10,6 +10,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/server/fault"
+	"conclave/internal/sessionapi/live"
 	"conclave/internal/sql/advisory"
 	"conclave/internal/sql/conn"
 	"conclave/internal/sql/exec"
@@ -138,16 +139,13 @@ func (c *Conn) Close() {
 	c.db.conns = slices.DeleteFunc(c.db.conns, func(o *Conn) bool { return o == c })
 }
 
-// Connection is a connection as the dashboard lists it.
-type Connection struct{ Session, Query string }
-
 // Connections returns the connections, the most recently active first. It needs the mutex.
-func (db *DB) Connections() (list []Connection) {
+func (db *DB) Connections() (list []live.Connection) {
 	conns := slices.SortedFunc(slices.Values(db.conns), func(a, b *Conn) int {
 		return cmp.Or(b.activeAt.Compare(a.activeAt), cmp.Compare(a.ID, b.ID))
 	})
 	for _, c := range conns {
-		list = append(list, Connection{c.session.Name(), fault.Abbreviate(c.query, 400)})
+		list = append(list, live.Connection{Session: c.session.Name(), Query: fault.Abbreviate(c.query, 400)})
 	}
 	return list
 }

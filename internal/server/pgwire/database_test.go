@@ -14,6 +14,7 @@ import (
 
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
+	"conclave/internal/sessionapi/live"
 	"conclave/internal/sql/sqlerr"
 	"conclave/repl/session"
 )
@@ -158,7 +159,7 @@ func TestActivityOfConnections(t *testing.T) {
 	s.db.LockForDashboard()
 	got := s.db.Connections()
 	s.db.UnlockForDashboard()
-	if len(got) != 2 || got[0] != (database.Connection{Session: "shop", Query: "SELECT 2"}) {
+	if len(got) != 2 || got[0] != (live.Connection{Session: "shop", Query: "SELECT 2"}) {
 		t.Errorf("the dashboard lists %v", got)
 	}
 	a.script("SET application_name = third => SET")

@@ -210,14 +210,17 @@ func (t *Table) UniqueKey(i *Index, row types.Row) string {
 	return t.UniquePrefix(i) + key[len(i.prefix):len(key)-1]
 }
 
-// PrefixEnd returns the smallest key that is greater than all keys with the prefix.
+// PrefixEnd returns the smallest key that is greater than all keys with the prefix, or "" if there
+// is none.
 func PrefixEnd(prefix string) string {
 	b := []byte(prefix)
-	for b[len(b)-1] == 0xff {
-		b = b[:len(b)-1]
+	for i := len(b) - 1; i >= 0; i-- {
+		if b[i] != 0xff {
+			b[i]++
+			return string(b[:i+1])
+		}
 	}
-	b[len(b)-1]++
-	return string(b)
+	return ""
 }
 
 // decodeKey fills the primary key columns of row from key, and returns the rest of the key.

@@ -13,10 +13,8 @@ import (
 	"bytes"
 	"compress/zlib"
 	"encoding/base64"
-	"errors"
 	"flag"
 	"fmt"
-	"io/fs"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -25,6 +23,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"conclave/internal/osfile/paths"
 	"conclave/internal/text/lazy"
 	"conclave/repl"
 	"conclave/repl/command"
@@ -108,16 +107,13 @@ func run(o *repl.Options, site string, paths []string) int {
 	return o.Print(link + "\n")
 }
 
-func readFiles(paths []string) (files []file, err error) {
-	first, _ := filepath.Abs(paths[0])
+func readFiles(names []string) (files []file, err error) {
+	first, _ := filepath.Abs(names[0])
 	size := 0
-	for _, path := range paths {
+	for _, path := range names {
 		text, err := session.ReadScript(path)
-		if pathErr := new(fs.PathError); errors.As(err, &pathErr) {
-			err = pathErr.Err
-		}
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", path, err)
+			return nil, fmt.Errorf("%s: %w", path, paths.Cause(err))
 		}
 		text, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), text) // accepts UTF-16
 		text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
@@ -127,7 +123,7 @@ func readFiles(paths []string) (files []file, err error) {
 		case size > maxBytes:
 			return nil, fmt.Errorf("%s: a link can contain at most 1 MB", path)
 		case !filepath.IsLocal(name):
-			return nil, fmt.Errorf("%s: move it into the folder of %s", path, paths[0])
+			return nil, fmt.Errorf("%s: move it into the folder of %s", path, names[0])
 		}
 		if at := notText().FindIndex(text); at != nil {
 			return nil, fmt.Errorf("%s:%d: a link can contain only UTF-8 text without control characters",

@@ -115,7 +115,7 @@ func (t *table) Row(res Result) string {
 }
 
 func (t *table) line(file string, numbers []string, note string) string {
-	line := file + strings.Repeat(" ", max(t.widths[0]-phrase.Width(file), 0))
+	line := file + phrase.Pad(file, t.widths[0])
 	for i, number := range numbers {
 		line += fmt.Sprintf("  %*s", t.widths[i+1], number)
 	}

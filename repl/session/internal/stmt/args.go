@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sql/schema"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
@@ -31,21 +32,9 @@ func NodeList(nodes []string) string {
 // Bounds returns a span as the key range [from, to). An empty to is unbounded.
 func Bounds(s lang.Span) (from, to string) {
 	if s.IsPrefix {
-		return s.Prefix, prefixEnd(s.Prefix)
+		return s.Prefix, schema.PrefixEnd(s.Prefix)
 	}
 	return s.From, s.To
-}
-
-// prefixEnd returns the smallest key greater than all keys with prefix p, or "" if there is none.
-func prefixEnd(p string) string {
-	b := []byte(p)
-	for i := len(b) - 1; i >= 0; i-- {
-		if b[i] != 0xff {
-			b[i]++
-			return string(b[:i+1])
-		}
-	}
-	return ""
 }
 
 // OptionalNode returns the name of a node argument, or "" if it was not given.
