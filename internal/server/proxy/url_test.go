@@ -26,6 +26,8 @@ var upstreamURLs = []struct{ variable, url, want string }{
 	{"", "postgres://u:p?q@h?keepalives=0&search_path=x&", "<p?q>, map[search_path:x] search_path=x"},
 	{"", "host=h sslmode=allow password=", "h at h:5432 plain TLS <>, map[] "},
 	{"", "service=shop", "s at s:5432 plain <>, map[options:-cgeqo=off] options=-cgeqo%3Doff"},
+	{"", "host=a hostaddr=::1 sslmode=verify-full", "a at [::1]:5432 TLS <first>, map[] "},
+	{"", "host=a sslmode=verify-full sslrootcert=missing", "needs root certificates"},
 	{"", "host=a hostaddr=::1 sslrootcert=system", "a at [::1]:5432 TLS <first>, map[] "},
 	{"PGHOSTADDR=127.0.0.1", "sslmode=require", " at 127.0.0.1:5432 TLS <>, map[] "},
 	{"PGHOSTADDR=127.0.0.1", "host=h hostaddr=''", "h at h:5432"},
