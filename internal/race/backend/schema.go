@@ -65,7 +65,8 @@ SELECT adrelid, adnum FROM pg_catalog.pg_attrdef WHERE pg_get_expr(adbin, adreli
 SELECT conrelid, conkey, contype, confrelid, confkey FROM pg_catalog.pg_constraint
 WHERE contype IN ('p', 'u', 'f') ORDER BY conname;
 SELECT seqrelid, seqincrement FROM pg_catalog.pg_sequence;
-SELECT o.proname, o.provolatile FROM pg_catalog.pg_proc o JOIN pg_catalog.pg_namespace n ON n.oid = o.pronamespace
+SELECT o.proname, o.provolatile, o.prosrc
+FROM pg_catalog.pg_proc o JOIN pg_catalog.pg_namespace n ON n.oid = o.pronamespace
 WHERE ` + isOwn
 
 func (b *Backend) readSchema(ctx context.Context) (*schema, error) {
@@ -78,7 +79,7 @@ func (b *Backend) readSchema(ctx context.Context) (*schema, error) {
 	s, byOID, increments := new(schema), map[string]*table{}, map[string]string{}
 	s.catalog = gate.Catalog{
 		Keys: map[string][][]string{}, Indirect: map[string]bool{}, Writers: map[string]bool{},
-		Triggered: map[string]bool{},
+		Triggered: map[string]bool{}, Committers: map[string]bool{},
 	}
 	for _, row := range sequences {
 		increments[row[0]] = row[1]
@@ -115,6 +116,7 @@ func (b *Backend) readSchema(ctx context.Context) (*schema, error) {
 	for _, row := range routines {
 		s.catalog.Indirect[row[0]] = true
 		s.catalog.Writers[row[0]] = s.catalog.Writers[row[0]] || row[1] == "v"
+		s.catalog.Committers[row[0]] = s.catalog.Committers[row[0]] || gate.MayCommit(row[2])
 	}
 	return s, nil
 }

@@ -10,6 +10,7 @@ import (
 	"conclave/internal/server/frame"
 	"conclave/internal/server/statement"
 	"conclave/internal/sql/parse"
+	"conclave/internal/text/lazy"
 )
 
 // Two statements in autocommit overlap if one takes its snapshot before the other commits. That matters
@@ -22,7 +23,14 @@ type Catalog struct {
 	Indirect map[string]bool       // views, functions and procedures
 	// Writers has the functions that may write, and Triggered the tables whose triggers run queries.
 	Writers, Triggered map[string]bool
+	Committers         map[string]bool // the routines for whose body MayCommit is true
 }
+
+var transactionControl = lazy.Regexp(`(?i)\b(commit|rollback|call)\b`)
+
+// MayCommit reports whether the body of a procedure or of DO may end its transaction, itself or through
+// another procedure. That fails inside a transaction block, so its commit cannot be held.
+func MayCommit(body string) bool { return transactionControl().MatchString(body) }
 
 // countSources returns how often a statement reads a table, other than as the target of its write.
 func (st *Statement) countSources(catalog Catalog) (n int) {
@@ -51,6 +59,11 @@ func (st *Statement) readsUnlocked(catalog Catalog) bool {
 	names := slices.Collect(st.Names())
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(names, word) })
+	}
+	if st.Kind == statement.Procedure && names[0] == "do" {
+		return !MayCommit(st.Text)
+	} else if st.Kind == statement.Procedure {
+		return st.namesAny(catalog.Indirect) && !st.namesAny(catalog.Committers)
 	}
 	if st.Kind != statement.Write && !(st.Kind == statement.Call && has("insert", "set", "delete")) {
 		return st.Kind == statement.Call && st.namesAny(catalog.Writers)

@@ -8,6 +8,9 @@ BEGIN
     END IF;
 END $$;
 
+CREATE PROCEDURE log_at_most_once() LANGUAGE plpgsql AS 'BEGIN PERFORM log_once(); END';
+CREATE PROCEDURE log_and_commit() LANGUAGE plpgsql AS $$ BEGIN INSERT INTO log VALUES ('each'); COMMIT; END $$;
+
 CREATE FUNCTION allow_three() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
     RETURN CASE WHEN (SELECT count(*) FROM jobs) < 3 THEN NEW END;
