@@ -58,3 +58,24 @@ KILL n1`
 		t.Errorf("violations %v", sim.violations)
 	}
 }
+
+// The coordinator sends no RELEASE to a range to which it has sent UNLOCK, although that may be lost.
+func TestLockOutlivesItsLostUnlock(t *testing.T) {
+	const script = `AUTO OFF
+a: BEGIN READ COMMITTED ON n3
+a: LOCK kim SHARED
+PARTITION n3 | n1 n2
+AUTO ON
+RUN
+HEAL
+a: COMMIT`
+	for _, hasSeenLoss := range []bool{true, false} {
+		sim := runLines(general, script)
+		if !hasSeenLoss {
+			sim.lostUnlocks = nil
+		}
+		if sim.checkQuiescent("at the end"); sim.hasViolation("liveness") == hasSeenLoss {
+			t.Errorf("the checker has seen the loss: %t; violations %v", hasSeenLoss, sim.violations)
+		}
+	}
+}

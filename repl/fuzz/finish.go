@@ -128,6 +128,7 @@ func (sim *simulation) checkQuiescent(when string) {
 		}
 	}
 	sim.meetPercolatorLocks()
+	sim.meetUnreleasedLocks()
 	c := sim.Cluster()
 	var left []string
 	for _, n := range c.NodeViews() {
@@ -146,6 +147,22 @@ func (sim *simulation) checkQuiescent(when string) {
 	}
 	if len(left) > 0 {
 		sim.fail("liveness", "%s: %s", when, strings.Join(left, "; "))
+	}
+}
+
+// meetUnreleasedLocks requests each lock that may have outlived its transaction because an UNLOCK was
+// lost (L8). Such a lock stays until a request meets it (L4), and must not make that request wait.
+func (sim *simulation) meetUnreleasedLocks() {
+	locks, _ := sim.Cluster().LockViews("")
+	for _, l := range locks {
+		if !slices.Contains(sim.lostUnlocks, l.Txn) {
+			continue
+		}
+		for _, r := range sim.exec("main: BEGIN; GET " + lang.Quote(l.Key) + " FOR UPDATE NOWAIT; ROLLBACK") {
+			if r.Error != nil {
+				sim.fail("liveness", "a lock of T%d blocks after its end: %s", l.Txn, r.Error.Message)
+			}
+		}
 	}
 }
 

@@ -70,7 +70,8 @@ type simulation struct {
 	voided       bool               // an undetectable bit flip has voided the invariants
 	// the last line caused a crash, a lost message or a reply to an inquiry
 	disrupted    bool
-	lastInformed string // the node that last committed a transaction or reported an outcome
+	lastInformed string   // the node that last committed a transaction or reported an outcome
+	lostUnlocks  []uint64 // the transactions of which an UNLOCK was lost
 
 	config  session.Config
 	tempDir string // holds the data folder, if there is one
@@ -239,7 +240,7 @@ func (sim *simulation) resetCheckers() {
 	sim.seen, sim.clocks = 0, clockAssumptions{usedLeases: sim.clocks.usedLeases} // settings stay
 	sim.ledger, sim.protocol, sim.flips, sim.memory = newLedger(), newProtocolChecker(),
 		corruptionChecker{}, newTraceMemory()
-	sim.checkers = nil
+	sim.checkers, sim.lostUnlocks = nil, nil
 	for _, newChecker := range sim.scenario.checkers {
 		sim.checkers = append(sim.checkers, newChecker())
 	}
@@ -311,6 +312,9 @@ func (sim *simulation) processTrace() {
 		case e.Kind == engine.TraceSend && e.Word == view.MsgOutcome &&
 			e.Says.Status != view.StatusPending:
 			sim.disrupted, sim.lastInformed = true, e.Node
+		}
+		if e.Kind == engine.TraceLost && e.Word == view.MsgUnlock {
+			sim.lostUnlocks = append(sim.lostUnlocks, e.Txn)
 		}
 		sim.addToHash(e.Node, e.Event, e.Detail)
 		sim.hash = (sim.hash ^ uint64(e.Time)) * fnvPrime
