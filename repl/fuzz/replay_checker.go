@@ -3,6 +3,7 @@ package fuzz
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -73,7 +74,8 @@ func (c *replayChecker) execute(sim *simulation, st lang.Statement) (results []s
 func (c *replayChecker) checkBack(sim *simulation, name string) {
 	sim.covered[covBackCompared]++
 	n := sim.Entered()
-	if n > 0 && !strings.Contains(c.states[n-1], sessionLine(name)) {
+	// No state is known inside the set-up of an exercise.
+	if before, isKnown := c.states[n-1]; isKnown && !strings.Contains(before, sessionLine(name)) {
 		if last := sim.Journal()[n-1].Statement; last.Session == name {
 			if _, is := last.Node.(lang.Expect); is {
 				n-- // this entry may stand for the BACK, which has created its session again
@@ -81,6 +83,7 @@ func (c *replayChecker) checkBack(sim *simulation, name string) {
 		}
 	}
 	c.answers = slices.DeleteFunc(c.answers, func(a answer) bool { return a.entries >= n })
+	maps.DeleteFunc(c.states, func(entries int, _ string) bool { return entries > n })
 	want, got := c.states[n], describeState(sim.Sessions)
 	if !strings.Contains(want, sessionLine(name)) {
 		got = got[:strings.LastIndex(got, sessionLine(name))]

@@ -41,6 +41,7 @@ func TestStatementCombinations(t *testing.T) {
 		"AFTER during an IMPORT":     "SET sync 5ms; AFTER 1ms PUT a 1; IMPORT more.csv; GET a",
 		"session of an omitted line": "x: HELP\ny: GTE a\nKILL x => OK; KILL y => OK",
 		"session of an EXERCISE":     "x: EXERCISE write-skew\nPUT a 1; KILL x => OK",
+		"BACK to an EXERCISE":        "y: EXERCISE write-skew\nx: PUT a 1\ny: BACK\nPUT a 2",
 		"refused in an exercise":     "EXERCISE write-skew\nSET history off => ERROR LIMIT\nPUT a 1",
 		"LOAD at a breakpoint": "SET leader-lease 50ms; IMPORT accounts.csv INTO t; BREAK n1 move.snapshot\n" +
 			"WHEN copy PREFIX in/ DO PUT out/{key} {value}\nREMOVE NODE n2; PUT in/a 1\n" +
