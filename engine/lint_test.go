@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"conclave/internal/testutil/testsize"
 )
 
 // These tests lint the engine's non-test sources: determinism (rule S2 of protocol.md), import
@@ -65,6 +67,7 @@ func TestLintEngine(t *testing.T) {
 
 // Each rule is violated on purpose, to show that the linter detects it.
 func TestLintDetectsViolations(t *testing.T) {
+	testsize.NeedFull(t)
 	const pkg = "engine/internal/participant"
 	l := newLinter("..") // shared, because it caches package types
 	for name, broken := range map[string]struct{ dir, file, source, want string }{

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/bits"
 	"sync"
 	"testing"
 )
@@ -136,6 +137,27 @@ func TestUpdateRetriesOnlyWhatIsSafe(t *testing.T) {
 		recoverAll(h.Cluster)
 		if a := h.value("a"); calls != c.calls || !errors.Is(err, c.err) || a != c.a {
 			t.Errorf("%s: %d calls, a is %q: %v", name, calls, a, err)
+		}
+	}
+}
+
+// In every sequence of errors, Update gives up at the fourth ErrUnavailable, and only then.
+func TestUpdateCountsOnlyUnavailableAttempts(t *testing.T) {
+	const length = 6
+	h := newHarness(t, Options{})
+	for isUnavailable := range uint(1 << length) { // has a bit for each attempt
+		calls, unavailable := 0, 0
+		err := h.Update(t.Context(), func(*Txn) error {
+			if calls++; calls > length {
+				return nil
+			} else if isUnavailable>>(calls-1)&1 == 0 {
+				return ErrConflict
+			}
+			unavailable++
+			return ErrUnavailable
+		})
+		if want := min(bits.OnesCount(isUnavailable), 4); unavailable != want || (err != nil) != (want == 4) {
+			t.Errorf("%06b: %v after %d calls", isUnavailable, err, calls)
 		}
 	}
 }

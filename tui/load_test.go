@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"conclave/internal/testutil/testsize"
 )
 
 func (s *harness) loadFrames(n int) *harness {
@@ -25,6 +27,7 @@ func (s *harness) mustShow(words ...string) {
 
 // Keys pressed during a LOAD are journaled, so BACK and SAVE reproduce the same cluster.
 func TestKeysDuringLoad(t *testing.T) {
+	testsize.NeedFull(t)
 	s := newHarness(t, "", 80, 24)
 	t.Chdir(t.TempDir())
 	s.press(":SET latency 1ms 3ms; LOAD transfer FOR 6s RETRY 2", "enter").loadFrames(20)

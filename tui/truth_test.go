@@ -51,6 +51,18 @@ func TestPicturesOfRandomRunsAreTrue(t *testing.T) {
 	}
 }
 
+// A statement keeps the settings with which it began, even if they change while it waits.
+func TestHeaderAfterAWait(t *testing.T) {
+	t.Parallel()
+	for _, change := range []string{"SET isolation serializable", "SET protocol three-phase"} {
+		s := newHarness(t, "", 80, 24)
+		for _, line := range []string{"a: BEGIN; LOCK bob", "b: MSET bob 2 zoe 3", change, "a: ROLLBACK", "DIAGRAM T2"} {
+			s.press(":"+line, "enter").checkPictures(line)
+		}
+		s.shows("two-phase commit · snapshot")
+	}
+}
+
 func oneOf(r *rand.Rand, choices ...string) string { return choices[r.IntN(len(choices))] }
 
 func randomSetup(r *rand.Rand, nodes int) string {
@@ -75,6 +87,7 @@ func randomFaultOrTxn(r *rand.Rand, nodes int) string {
 		"DROP "+node()+" "+node()+"; "+client+write, "DUP "+node()+" "+node()+" 2; "+client+write,
 		"PARTITION "+node(), "PARTITION n1 n2", "ADVANCE 300ms",
 		"AUTO OFF; "+client+write+"; STEP 3", "STEP 2", "AUTO ON",
+		"SET isolation "+oneOf(r, "read committed", "snapshot", "serializable"), client+"ROLLBACK",
 		"SET protocol "+oneOf(r, "two-phase", "three-phase", "percolator", "none"),
 	)
 }

@@ -7,10 +7,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/text/encoding/unicode"
+
+	"conclave/internal/race/report"
 )
 
 // writeSuite writes a suite into a new folder, beside a copy of the programs.
@@ -132,5 +136,27 @@ func TestSuiteFileErrors(t *testing.T) {
 	opts := Options{Suite: writeSuite(t, commands), Commands: []string{"b"}}
 	if err := opts.Prepare(); err == nil || !strings.Contains(err.Error(), "has no command b. It has a") {
 		t.Error(err)
+	}
+}
+
+// A list of the command line follows the suite's, and any other flag replaces the suite's setting.
+func TestFlagsFollowTheSuite(t *testing.T) {
+	filled := func(text string, n int) Options {
+		path := "/" + text
+		list := func() []string { return []string{path} }
+		return Options{
+			Init: list(), Setup: list(), Invariants: list(), Ignore: list(), App: text, Ready: text, Upstream: &text,
+			Only: text, Save: path, JUnit: path, Timeout: time.Duration(n), TimeLimit: time.Duration(n),
+			Preemptions: &n, Policy: report.Policy{Accept: list(), FailOn: list()},
+		}
+	}
+	suite, onlySuite := filled("suite", 1), Options{}
+	if onlySuite.merge(&suite); !reflect.DeepEqual(onlySuite, suite) {
+		t.Errorf("without flags, got %+v", onlySuite)
+	}
+	got, want, both := filled("flag", 2), filled("flag", 2), []string{"/suite", "/flag"}
+	want.Init, want.Setup, want.Invariants, want.Ignore, want.Accept, want.FailOn = both, both, both, both, both, both
+	if got.merge(&suite); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

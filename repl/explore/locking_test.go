@@ -3,6 +3,8 @@ package explore
 import (
 	"strings"
 	"testing"
+
+	"conclave/internal/testutil/testsize"
 )
 
 // lockingSkew is write skew under two-phase locking, which deadlocks in some interleavings.
@@ -12,6 +14,7 @@ const lockingSkew = "CLUSTER NODES 2\nSET mode locking\n" +
 
 // Under each policy every interleaving ends and is serializable, and one aborts a transaction.
 func TestTwoPhaseLocking(t *testing.T) {
+	testsize.NeedFull(t)
 	for _, policy := range []string{"wait-die", "wound-wait"} {
 		r := mustExplore(t, "SET deadlock "+policy+"\n"+lockingSkew, Options{})
 		if text := r.Text(); r.Wrong != "" || !r.Whole || !strings.Contains(text, "ok, DEADLOCK") {

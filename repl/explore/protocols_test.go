@@ -3,10 +3,13 @@ package explore
 import (
 	"strings"
 	"testing"
+
+	"conclave/internal/testutil/testsize"
 )
 
 // The model checker finds the known weakness of each protocol, and no other.
 func TestProtocolWeaknesses(t *testing.T) {
+	testsize.NeedFull(t)
 	for _, c := range []struct {
 		protocol        string
 		o               Options

@@ -3,11 +3,14 @@ package explore
 import (
 	"strings"
 	"testing"
+
+	"conclave/internal/testutil/testsize"
 )
 
 // The report does not depend on the number of workers, whether the search completes, hits a limit
 // or finds a violation.
 func TestReportIsIndependentOfJobs(t *testing.T) {
+	testsize.NeedFull(t)
 	weak := strings.Replace(skew, "serializable", "snapshot", 1) + "CHECK SERIALIZABLE\n"
 	for _, c := range []struct {
 		script, want string

@@ -12,7 +12,7 @@ var fastPathSeeds = flag.Uint64("fastpath-seeds", testsize.Pick[uint64](3, 20),
 
 // The engine's fast path and its general path produce the same trace and the same results.
 func TestFastPathMatchesGeneralPath(t *testing.T) {
-	for _, s := range append([]*scenario{general}, scenarios...) {
+	for _, s := range append([]*scenario{general}, testsize.Sample(t, scenarios, 6)...) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
 			fast, buffered := shortened(s), shortened(s)

@@ -42,7 +42,7 @@ func TestSeeds(t *testing.T) {
 
 // The same holds for every other scenario.
 func TestScenarios(t *testing.T) {
-	for _, s := range scenarios {
+	for _, s := range testsize.Sample(t, scenarios, 2) {
 		t.Run(s.name, func(t *testing.T) {
 			c := newCampaign(*from, uint64(max(1, *seeds/5)), runtime.GOMAXPROCS(0))
 			c.only = testsize.Pick(shortened(s), s)

@@ -214,3 +214,38 @@ func TestEDNKeysHaveOneType(t *testing.T) {
 		}
 	}
 }
+
+// Elle has no scans, so a scan of one key must be written as the read of that key is.
+func TestEDNOfAScanEqualsThatOfARead(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		h := new(engine.History)
+		read := engine.HistoryOp{Kind: engine.HistoryRead, Key: "a", None: true, At: rapid.Uint64Range(1, 6).Draw(t, "at")}
+		scan := engine.HistoryOp{Kind: engine.HistoryScan, Range: &engine.HistoryRange{Lo: "a", Hi: "b"}, At: read.At}
+		for i, isDelete := range rapid.SliceOfN(rapid.Bool(), 1, 5).Draw(t, "deletes") {
+			v := engine.HistoryItem{Key: "a", None: isDelete}
+			v.Txn, v.TS = uint64(i+1), uint64(i+2)
+			write := engine.HistoryOp{Kind: engine.HistoryDelete, Key: "a"}
+			if !isDelete {
+				write.Kind, write.Value, v.Value = engine.HistoryWrite, "1", "1"
+			}
+			h.Txns = append(h.Txns, engine.HistoryTxn{ID: v.Txn, Ops: []engine.HistoryOp{write}})
+			h.Installs = append(h.Installs, engine.Install{Node: "n1", Item: v})
+			if v.TS <= read.At {
+				read.Value, read.None, read.From, scan.Found = v.Value, v.None, v.Version, nil
+				if !isDelete {
+					scan.Found = []engine.HistoryItem{v}
+				}
+			}
+		}
+		ednWith := func(op engine.HistoryOp) string {
+			with := *h
+			reader := engine.HistoryTxn{ID: 9, Answer: engine.HistoryCommitted, Ops: []engine.HistoryOp{op}}
+			with.Txns = append(slices.Clone(h.Txns), reader)
+			text, _ := AppendEDN(nil, &with)
+			return string(text)
+		}
+		if got, want := ednWith(scan), ednWith(read); got != want {
+			t.Fatalf("a scan gives\n%s\nand a read\n%s", got, want)
+		}
+	})
+}

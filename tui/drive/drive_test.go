@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -152,8 +153,31 @@ func TestSteppingScriptsKeepsTrace(t *testing.T) {
 	}
 }
 
+// The pictures of a scene must not depend on the scenes that were built before it.
+func TestCachedPicturesAreCurrent(t *testing.T) {
+	skew := filepath.Join(t.TempDir(), "skew.kv")
+	const lines = "MSET a 1 b 1\nx: BEGIN\ny: BEGIN\nx: GET a\ny: GET b\ny: PUT a 0\nx: PUT b 0\n" +
+		"y: COMMIT\nx: COMMIT\nTIMELINE T2\nDIAGRAM T3\nTIMELINE\n"
+	if err := os.WriteFile(skew, []byte(lines), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range append(testsize.Sample(t, lessonPaths(t), 10), skew) {
+		script, _ := loadScript(t, path)
+		d := New(newSessions(t), script)
+		for step := 1; !d.Ended() && d.Failed() == nil; step++ {
+			d.Next()
+			cached := d.Scene(testLimits)
+			d.cache.diagrams.byTxn, d.cache.timeline.picture = nil, nil
+			fresh := d.Scene(testLimits)
+			if !reflect.DeepEqual(cached.Timeline, fresh.Timeline) || !reflect.DeepEqual(cached.Diagram, fresh.Diagram) {
+				t.Fatalf("%s, step %d: a picture is stale", path, step)
+			}
+		}
+	}
+}
+
 func TestLessonByBeatsKeepsTrace(t *testing.T) {
-	for _, path := range lessonPaths(t) {
+	for _, path := range testsize.Sample(t, lessonPaths(t), 3) {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			script, _ := loadScript(t, path)
 			d := New(newSessions(t), script)

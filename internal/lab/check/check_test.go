@@ -34,6 +34,7 @@ var rightSolutions = map[string]string{
 	"PREPARE is sent three times":      "patient",
 	"votes come unasked":               "prepares-at-work presumed-nothing",
 	"polling without a pause":          "busy-polling",
+	"other records follow the vote":    "logs-notes",
 }
 
 func TestRightSolutionsPass(t *testing.T) {

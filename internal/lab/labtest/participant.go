@@ -9,7 +9,9 @@ func (s *Solution) participate() {
 	switch txn := s.in.Txn; s.in.Event {
 	case "start":
 		for _, record := range s.in.Log {
-			s.set(record.Txn, record.Type)
+			if record.Type != "note" {
+				s.set(record.Txn, record.Type)
+			}
 		}
 		for _, txn := range s.txns() {
 			if status := s.status(txn); status == "prepared" && s.has("aborts-at-restart") {
@@ -45,6 +47,9 @@ func (s *Solution) vote(txn string) {
 			s.log("prepared", "")
 		} else if !s.has("does-not-log-yes") {
 			s.log("prepared", txn)
+		}
+		if s.has("logs-notes") {
+			s.log("note", "")
 		}
 	}
 	switch status := s.status(txn); {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/session"
 )
 
@@ -93,7 +94,7 @@ func TestSchedulesOfPostgres(t *testing.T) {
 }
 
 func TestRecordedSchedules(t *testing.T) {
-	for _, replicas := range []int{1, 3} {
+	for _, replicas := range testsize.Pick([]int{1}, []int{1, 3}) {
 		t.Run(fmt.Sprint("replicas=", replicas), func(t *testing.T) {
 			url := startCluster(t, session.Config{Replicas: replicas})
 			for name, schedules := range readSchedules(t) {

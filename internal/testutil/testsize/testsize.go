@@ -6,8 +6,16 @@ package testsize
 import (
 	"hash/crc32"
 	"os"
+	"runtime/debug"
 	"testing"
 )
+
+// The slow tests spend much of their time collecting garbage, and have small heaps.
+func init() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(400)
+	}
+}
 
 // IsFull reports whether tests run in full.
 func IsFull() bool { return os.Getenv("CONCLAVE_FULL_TESTS") != "" }
