@@ -43,7 +43,7 @@ func sourceOf(sim *simulation) engine.TimestampSource {
 
 // isWithinBound reports whether the clocks have always agreed as closely as the source assumes.
 func (c *clockAssumptions) isWithinBound(sim *simulation) bool {
-	bound, _ := time.ParseDuration(sim.Setting("max-offset"))
+	bound, _ := time.ParseDuration(sim.sessions.Setting("max-offset"))
 	switch sourceOf(sim) {
 	case engine.Oracle:
 		return true

@@ -109,7 +109,7 @@ func (sim *simulation) commitOpen() {
 
 // sessionNames returns the names of all sessions, sorted.
 func (sim *simulation) sessionNames() []string {
-	return slices.Sorted(slices.Values(sim.Names()))
+	return slices.Sorted(slices.Values(sim.sessions.Names()))
 }
 
 func (sim *simulation) waitingSessions() []string {

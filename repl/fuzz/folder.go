@@ -27,7 +27,7 @@ func (sim *simulation) useFolder() {
 		sim.tempDir, config.Dir = dir, filepath.Join(dir, "data")
 		var inFolder *session.Sessions
 		if inFolder, err = session.New(config); err == nil {
-			sim.Sessions = inFolder
+			sim.sessions = inFolder
 			sim.resetCheckers()
 		}
 	}
@@ -62,7 +62,7 @@ func (sim *simulation) removeFolder() {
 		return
 	}
 	if !sim.engineFailed {
-		_ = sessionhook.Sessions.CloseDir(sim.Sessions) // the folder is discarded
+		_ = sessionhook.Sessions.CloseDir(sim.sessions) // the folder is discarded
 	}
 	_ = os.RemoveAll(sim.tempDir)
 }

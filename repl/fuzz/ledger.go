@@ -77,8 +77,8 @@ func (l *ledger) onResult(sim *simulation, r *session.Result) {
 			l.heuristicUsed = l.heuristicUsed || r.Error == nil
 		case lang.Set:
 			l.gcUsed = l.gcUsed || st.Name == "gc" && st.Word == "on"
-			l.settingsUsed[st.Name+" "+sim.Setting(st.Name)] = true
-			l.defaultLevel = lang.Isolation(sim.Setting("isolation"))
+			l.settingsUsed[st.Name+" "+sim.sessions.Setting(st.Name)] = true
+			l.defaultLevel = lang.Isolation(sim.sessions.Setting("isolation"))
 		case lang.Invariant:
 			l.trackInvariant(st, r.Error == nil)
 		}

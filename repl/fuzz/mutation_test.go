@@ -167,8 +167,8 @@ func runScript(t *testing.T, text string) (failures []session.Failure, found []v
 	if sim.engineFailed {
 		return nil, sim.violations
 	}
-	end := sim.End()
-	return append(sim.Failures()[:len(sim.Failures())-len(end.Failures)], end.Failures...),
+	end := sim.sessions.End()
+	return append(sim.sessions.Failures()[:len(sim.sessions.Failures())-len(end.Failures)], end.Failures...),
 		sim.violations
 }
 
@@ -271,7 +271,7 @@ func TestTry(t *testing.T) {
 	for _, line := range strings.Split(string(src), "\n") {
 		p.exec(line)
 	}
-	t.Logf("\n%s\n%+v\n%+v", transcript(p), p.violations, append(p.Failures(), p.End().Failures...))
+	t.Logf("\n%s\n%+v\n%+v", transcript(p), p.violations, append(p.sessions.Failures(), p.sessions.End().Failures...))
 }
 
 // merge adds the errors of another run of the same lines.

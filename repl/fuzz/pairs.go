@@ -21,7 +21,7 @@ func pairsOf(sim *simulation, drawn []*feature) featurePairs {
 	}
 	isInEffect := func(f *feature) bool {
 		name, value, _ := strings.Cut(f.name, " ")
-		isOverridden := len(lang.SettingValues(name)) > 0 && sim.Setting(name) != value
+		isOverridden := len(lang.SettingValues(name)) > 0 && sim.sessions.Setting(name) != value
 		return !isOverridden && !slices.ContainsFunc(f.lines, wasRefused)
 	}
 	pairs := featurePairs{}

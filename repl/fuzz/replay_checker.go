@@ -38,12 +38,12 @@ type answer struct {
 func (c *replayChecker) execute(sim *simulation, st lang.Statement) (results []session.Result) {
 	entries := 0
 	sim.beforeSourced = func() {
-		entries = sim.Entered()
-		c.states[entries] = describeState(sim.Sessions)
+		entries = sim.sessions.Entered()
+		c.states[entries] = describeState(sim.sessions)
 	}
 	sim.beforeSourced()
 	sim.bounded(st, func() {
-		sim.Stream(st, session.Place{File: "-"}, func(r *session.Result) {
+		sim.sessions.Stream(st, session.Place{File: "-"}, func(r *session.Result) {
 			results = append(results, *r)
 			renews := r.Error == nil && lang.RowOf(r.Stmt).Does.Has(trait.ReplacesCluster)
 			c.answers = append(c.answers, answer{entries, describeAnswer(r), renews})
@@ -73,10 +73,10 @@ func (c *replayChecker) execute(sim *simulation, st lang.Statement) (results []s
 // exists afterwards, even if its creation was undone.
 func (c *replayChecker) checkBack(sim *simulation, name string) {
 	sim.covered[covBackCompared]++
-	n := sim.Entered()
+	n := sim.sessions.Entered()
 	// No state is known inside the set-up of an exercise.
 	if before, isKnown := c.states[n-1]; isKnown && !strings.Contains(before, sessionLine(name)) {
-		if last := sim.Journal()[n-1].Statement; last.Session == name {
+		if last := sim.sessions.Journal()[n-1].Statement; last.Session == name {
 			if _, is := last.Node.(lang.Expect); is {
 				n-- // this entry may stand for the BACK, which has created its session again
 			}
@@ -84,7 +84,7 @@ func (c *replayChecker) checkBack(sim *simulation, name string) {
 	}
 	c.answers = slices.DeleteFunc(c.answers, func(a answer) bool { return a.entries >= n })
 	maps.DeleteFunc(c.states, func(entries int, _ string) bool { return entries > n })
-	want, got := c.states[n], describeState(sim.Sessions)
+	want, got := c.states[n], describeState(sim.sessions)
 	if !strings.Contains(want, sessionLine(name)) {
 		got = got[:strings.LastIndex(got, sessionLine(name))]
 	}
@@ -97,7 +97,7 @@ func (c *replayChecker) checkBack(sim *simulation, name string) {
 func (c *replayChecker) checkSave(sim *simulation) {
 	sim.covered[covSaveReplayed]++
 	isWaiting := func(c session.ClientView) bool { return c.Waits != nil }
-	sim.covered.countIf(covSaveWhileWaiting, slices.ContainsFunc(sim.Clients(), isWaiting))
+	sim.covered.countIf(covSaveWhileWaiting, slices.ContainsFunc(sim.sessions.Clients(), isWaiting))
 	stmts, syntaxErrs := lang.ParseFile("run.kv", sim.written)
 	if len(syntaxErrs) > 0 {
 		sim.fail(saveDiffers, "the saved script does not parse: %v", syntaxErrs[0])
@@ -122,7 +122,7 @@ func (c *replayChecker) checkSave(sim *simulation) {
 		state = describeState(replay)
 	}
 	replay.End()
-	switch original := describeState(sim.Sessions); {
+	switch original := describeState(sim.sessions); {
 	case len(replay.Failures()) > 0:
 		f := replay.Failures()[0]
 		sim.fail(saveDiffers, "the saved script fails on line %d: %s: %s", f.Line, f.Code, f.Message)

@@ -39,7 +39,7 @@ func replay(t *testing.T, lines []string, trace int) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.Sessions = s
+	p.sessions = s
 	results := resultsOn(p, lines)
 	c := p.Cluster()
 	return results + fmt.Sprintln(c.Now(), c.EventCount(), c.VersionViews(""), c.NodeViews(),

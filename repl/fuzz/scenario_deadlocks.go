@@ -85,7 +85,7 @@ func (gen *generator) delayVictimMessage() string {
 	})
 	var victim *client
 	for _, c := range gen.txnClients {
-		if gen.TxnOf(c.name) == late.Txn {
+		if gen.sessions.TxnOf(c.name) == late.Txn {
 			victim = c
 		} else if gen.ledger.waiting[c.name] && gen.chance(700) {
 			return c.name + ": ROLLBACK"

@@ -148,7 +148,7 @@ func (c *preventionChecker) onTrace(sim *simulation, e *engine.TraceView) {
 	case e.Kind == engine.TraceDeliver && e.Word == view.MsgWound && c.committing[e.Txn]:
 		sim.covered[covSpared]++
 	case e.Kind == engine.TraceSend && e.Word == view.MsgProbe:
-		if sim.Setting("deadlock") != "detect" { // the shrinker may have removed the SET
+		if sim.sessions.Setting("deadlock") != "detect" { // the shrinker may have removed the SET
 			sim.fail(wrongPolicy, "T%d sends a deadlock probe", e.Txn)
 		}
 	case e.What == engine.TraceDied:

@@ -43,7 +43,7 @@ func nextSagaStatement(gen *generator) string {
 		return ""
 	}
 	name := gen.oneOf(orchestrators...)
-	waits := slices.ContainsFunc(gen.Clients(), func(c session.ClientView) bool {
+	waits := slices.ContainsFunc(gen.sessions.Clients(), func(c session.ClientView) bool {
 		return c.Name == name && len(c.Waits) > 0
 	})
 	switch {
@@ -69,7 +69,7 @@ func nextSagaStatement(gen *generator) string {
 var noReplyPoints = []string{"prepare.sent", "votes.in", "decision.logged", "decision.logged"}
 
 func sagaStatement(gen *generator, name string) string {
-	open := slices.DeleteFunc(gen.Sagas(), func(v session.SagaView) bool { return v.State.Over() })
+	open := slices.DeleteFunc(gen.sessions.Sagas(), func(v session.SagaView) bool { return v.State.Over() })
 	has := slices.ContainsFunc(open, func(v session.SagaView) bool {
 		// Left means that the saga's client has disconnected.
 		return v.Owner == name && v.State == saga.Open && !v.Left
@@ -171,7 +171,7 @@ func stepRuledOut(v *session.SagaView, label string) bool {
 
 // sagaNamed returns the current view of a saga, or the zero view if there is none.
 func sagaNamed(sim *simulation, name string) session.SagaView {
-	for _, v := range sim.Sagas() {
+	for _, v := range sim.sessions.Sagas() {
 		if v.Name == name {
 			return v
 		}
@@ -193,7 +193,7 @@ func (c *sagaChecker) onEnd(sim *simulation) {
 	for _, key := range c.failed {
 		sim.expectValue("failed step", key, "NIL")
 	}
-	for _, v := range sim.Sagas() {
+	for _, v := range sim.sessions.Sagas() {
 		if v.State == saga.Undoing || v.State == saga.Stuck || v.Running != "" {
 			sim.fail("saga", "after healing, saga %s is %s %s", v.Name, v.State, v.Running)
 		}

@@ -45,7 +45,7 @@ func mirrorService(name, prefix string) string {
 
 func recoverServices(sim *simulation) {
 	sim.exec("AFTER CLEAR")
-	for _, v := range sim.Services() {
+	for _, v := range sim.sessions.Services() {
 		if v.State == "stopped" {
 			sim.exec("RECOVER " + v.Name)
 		}
@@ -53,7 +53,7 @@ func recoverServices(sim *simulation) {
 }
 
 func checkMirrors(sim *simulation) {
-	for _, v := range sim.Services() {
+	for _, v := range sim.sessions.Services() {
 		if v.State != "running" || v.Doing != "" {
 			sim.fail("service", "after healing, %s is %s %s", v.Name, v.State, v.Doing)
 		}

@@ -146,7 +146,7 @@ func checkTable(sim *simulation) {
 		}
 		return nil
 	}
-	tables := sim.Tables()
+	tables := sim.sessions.Tables()
 	if sim.ledger.heuristicUsed || len(tables) == 0 {
 		return
 	}
@@ -178,7 +178,7 @@ func checkTable(sim *simulation) {
 			}
 		}
 	}
-	got = append(sim.Keys("pay#", 100), sim.Keys("pay@", 100)...)
+	got = append(sim.sessions.Keys("pay#", 100), sim.sessions.Keys("pay@", 100)...)
 	slices.Sort(want)
 	if !slices.Equal(got, want) {
 		sim.fail("table", "the indexes have %s; the rows need %s", strings.Join(got, " "),

@@ -180,7 +180,7 @@ func (gen statementGenerator) expand(template string) string {
 		case "$example":
 			return gen.example()
 		case "$txn":
-			return fmt.Sprint("T", max(1, pick(gen.Rand, gen.Clients()...).LastTxn))
+			return fmt.Sprint("T", max(1, pick(gen.Rand, gen.sessions.Clients()...).LastTxn))
 		case "$message":
 			if all := gen.Cluster().Messages(); len(all) > 0 {
 				return all[gen.IntN(len(all))].Message

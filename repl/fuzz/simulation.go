@@ -48,7 +48,7 @@ type symptom struct {
 // simulation is one run: it executes statements on its own cluster and passes every result and
 // trace event to the checkers.
 type simulation struct {
-	*session.Sessions
+	sessions     *session.Sessions
 	lines        []string // the lines executed so far
 	finalPhase   int      // index in lines where the final phase begins, or 0
 	results      [][]session.Result
@@ -81,6 +81,9 @@ type simulation struct {
 	beforeSourced func() // called before each statement of a sourced file; may be nil
 }
 
+// Cluster returns the current cluster, which CLUSTER and RESET replace.
+func (sim *simulation) Cluster() *engine.Cluster { return sim.sessions.Cluster() }
+
 func (s *scenario) newSimulationWith(config session.Config) *simulation {
 	sim := &simulation{covered: coverage{}, stats: newStats(), hash: fnvOffset, scenario: s}
 	sim.resetCheckers()
@@ -96,7 +99,7 @@ func (s *scenario) newSimulationWith(config session.Config) *simulation {
 	}
 	sim.config = config
 	var err error
-	sim.Sessions, err = session.New(config)
+	sim.sessions, err = session.New(config)
 	if err != nil {
 		panic(err) // the default configuration is always valid
 	}
@@ -186,7 +189,7 @@ func (sim *simulation) exec(line string) (results []session.Result) {
 	for _, st := range stmts {
 		sim.flips.beforeStatement(sim, st.Node)
 		sim.bounded(st, func() {
-			results = append(results, sim.Execute(st, session.Place{File: "-"})...)
+			results = append(results, sim.sessions.Execute(st, session.Place{File: "-"})...)
 		})
 		sim.stats.countStatement(st.Node, sim.finalPhase > 0)
 		sim.applyDirective(st.Node)

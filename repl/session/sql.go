@@ -284,8 +284,8 @@ func (c catalogStore) Outcome(txn uint64) sql.Outcome {
 	var v engine.StatusView
 	var err error
 	// The catalog asks before every statement until it learns the outcome, so this must be cheap.
-	if cluster, isSimulated := c.Store.(clusterStore); isSimulated {
-		v.Outcome = cluster.Cluster.Outcome(txn)
+	if store, isSimulated := c.Store.(clusterStore); isSimulated {
+		v.Outcome = store.cluster.Outcome(txn)
 	} else {
 		v, err = c.Status(txn)
 	}
@@ -303,8 +303,8 @@ func (c catalogStore) Outcome(txn uint64) sql.Outcome {
 
 // Newest returns the latest committed value of a key, or "". On a real database it is always "".
 func (c catalogStore) Newest(key string) string {
-	if cluster, isSimulated := c.Store.(clusterStore); isSimulated {
-		if all := cluster.VersionViews(key); len(all) > 0 {
+	if store, isSimulated := c.Store.(clusterStore); isSimulated {
+		if all := store.cluster.VersionViews(key); len(all) > 0 {
 			return all[len(all)-1].Value
 		}
 	}

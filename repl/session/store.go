@@ -18,10 +18,17 @@ type (
 )
 
 // clusterStore adapts the simulated cluster to Store.
-type clusterStore struct{ *engine.Cluster }
+type clusterStore struct{ cluster *engine.Cluster }
+
+func (s clusterStore) Interrupt()          { s.cluster.Interrupt() }
+func (s clusterStore) Now() int64          { return s.cluster.Now() }
+func (s clusterStore) LiveNodes() []string { return s.cluster.LiveNodes() }
+func (s clusterStore) NodeNames() []string { return s.cluster.NodeNames() }
+
+func (s clusterStore) Status(txn uint64) (engine.StatusView, error) { return s.cluster.Status(txn) }
 
 func (s clusterStore) Begin(o engine.TxnOptions) (Txn, error) {
-	t, err := s.Cluster.Begin(o)
+	t, err := s.cluster.Begin(o)
 	if err != nil {
 		return nil, err
 	}
@@ -29,14 +36,14 @@ func (s clusterStore) Begin(o engine.TxnOptions) (Txn, error) {
 }
 
 func (s clusterStore) SubmitAuto(o engine.TxnOptions, op engine.Op) Ticket {
-	return clusterTicket{s.Cluster.SubmitAuto(o, op)}
+	return clusterTicket{s.cluster.SubmitAuto(o, op)}
 }
 
-func (s clusterStore) Settle(ticket Ticket) bool { return s.Cluster.Settle(engineTicket(ticket)) }
-func (s clusterStore) Await(ticket Ticket) bool  { return s.Cluster.Await(engineTicket(ticket)) }
+func (s clusterStore) Settle(ticket Ticket) bool { return s.cluster.Settle(engineTicket(ticket)) }
+func (s clusterStore) Await(ticket Ticket) bool  { return s.cluster.Await(engineTicket(ticket)) }
 
 func (s clusterStore) Finished() []Ticket {
-	ended := s.Cluster.Finished()
+	ended := s.cluster.Finished()
 	if len(ended) == 0 {
 		return nil
 	}
