@@ -81,6 +81,10 @@ func (t *textLayout) mark(c cells.Buffer, item *Item, row *Row, level int, symbo
 	if len(row.Items) == 1 && isSentence(item.Kind) { // it may cover neighbouring lifelines
 		free, left = available, x-t.x[0]-3
 	}
+	putLeft := func(label string) {
+		c.Put(x-indent-phrase.Width(label), " "+label+" ", item.Tone)
+		c.Put(x, symbol, item.Tone)
+	}
 	for i := min(level, len(item.Labels)-1); i < len(item.Labels); i++ {
 		l := t.label(item, i)
 		switch w := phrase.Width(l); {
@@ -88,12 +92,18 @@ func (t *textLayout) mark(c cells.Buffer, item *Item, row *Row, level int, symbo
 			c.Put(x+indent, l, item.Tone)
 			return
 		case w <= left:
-			c.Put(x-indent-w, " "+l+" ", item.Tone)
-			c.Put(x, symbol, item.Tone)
+			putLeft(l)
 			return
 		}
 	}
-	c.Put(x+indent, phrase.Cut(t.label(item, len(item.Labels)-1), available), item.Tone)
+	shortest := t.label(item, len(item.Labels)-1)
+	w := phrase.Width(shortest)
+	// Cutting the label of a self-message would hide that it is in flight or lost.
+	if w > available && item.isSelfMessage() && len(row.Items) == 1 && w <= x-t.x[0]-3 {
+		putLeft(shortest)
+		return
+	}
+	c.Put(x+indent, phrase.Cut(shortest, available), item.Tone)
 }
 
 // indent returns the distance between a mark's lifeline and its label.
