@@ -104,14 +104,14 @@ func TestAllocations(t *testing.T) {
 		c, socket := connectScripted(t, s, allocationTables)
 		defer c.db.Close()
 		for range 4 { // the trace reaches its full size
-			measureAllocations(c, socket, "SELECT id FROM t ORDER BY a LIMIT 40", false)
+			measureAllocations(c, socket, "SELECT id FROM t ORDER BY a LIMIT 40", false, measuredRuns)
 		}
 
 		var b strings.Builder
 		for i, list := range []string{frequentStatements, frequentStatements + "\n" + otherStatements} {
 			for text := range strings.Lines(list) {
 				text = strings.TrimSpace(text)
-				objects, size := measureAllocations(c, socket, text, i == 0)
+				objects, size := measureAllocations(c, socket, text, i == 0, measuredRuns)
 				title := []string{"prepared ", ""}[i] + text + "\n"
 				var maxObjects, maxSize uint64
 				_, limits, _ := strings.Cut("\n"+string(recorded), "\n"+title)
@@ -149,6 +149,7 @@ func TestPgbenchCounts(t *testing.T) {
 	skipIfCountsDiffer(t)
 	// Two of the tables share a range here. With a fourth participant, the counts are 24 and 10.
 	const maxMessages, maxRecords = 20, 8
+	const runs = 60 // only about one run in ten grows no table
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	withFakeClock(t, func(t *testing.T, s *fakeClockServer) {
@@ -158,16 +159,16 @@ func TestPgbenchCounts(t *testing.T) {
 			defer s.db.UnlockForDashboard()
 			return s.db.LockForDashboard().Cluster().Counters()
 		}
-		measureAllocations(c, socket, pgbenchTransaction, false) // reserves row numbers
-		for isPrepared, maxObjects := range map[bool]uint64{true: 88, false: 112} {
-			before := counters()
-			objects, _ := measureAllocations(c, socket, pgbenchTransaction, isPrepared)
+		measureAllocations(c, socket, pgbenchTransaction, false, measuredRuns) // reserves row numbers
+		for _, isPrepared := range []bool{true, false} {
+			maxObjects, before := map[bool]uint64{true: 88, false: 112}[isPrepared], counters()
+			objects, _ := measureAllocations(c, socket, pgbenchTransaction, isPrepared, runs)
 			after := counters()
 			messages, records := after.Messages-before.Messages, after.Records-before.Records
-			if objects > maxObjects || messages/measuredRuns > maxMessages || records/measuredRuns > maxRecords {
+			if objects > maxObjects || messages/runs > maxMessages || records/runs > maxRecords {
 				t.Errorf("prepared: %v: %d allocations, %d messages and %d log records; "+
-					"want at most %d, %d and %d", isPrepared, objects, messages/measuredRuns,
-					records/measuredRuns, maxObjects, maxMessages, maxRecords)
+					"want at most %d, %d and %d", isPrepared, objects, messages/runs,
+					records/runs, maxObjects, maxMessages, maxRecords)
 			}
 		}
 	})
@@ -191,9 +192,10 @@ const measuredRuns = 12
 
 // measureAllocations returns the least that any of several runs of a transaction allocates, which
 // leaves out the growth of long-lived tables.
-func measureAllocations(c *connection, socket *scriptedSocket, text string, isPrepared bool) (objects, size uint64) {
+func measureAllocations(c *connection, socket *scriptedSocket, text string, isPrepared bool,
+	runs int) (objects, size uint64) {
 	objects, size = 1<<60, 1<<60
-	for n := range measuredRuns {
+	for n := range runs {
 		var before, after runtime.MemStats
 		socket.request = encodeTransaction(text, isPrepared, n)
 		runtime.ReadMemStats(&before)
