@@ -42,7 +42,9 @@ func TestStatementCombinations(t *testing.T) {
 		"session of an omitted line": "x: HELP\ny: GTE a\nKILL x => OK; KILL y => OK",
 		"session of an EXERCISE":     "x: EXERCISE write-skew\nPUT a 1; KILL x => OK",
 		"BACK to an EXERCISE":        "y: EXERCISE write-skew\nx: PUT a 1\ny: BACK\nPUT a 2",
-		"refused in an exercise":     "EXERCISE write-skew\nSET history off => ERROR LIMIT\nPUT a 1",
+		"IMPORT that is BUSY": "SET dialect postgres\ny: BEGIN; PUT bob 1; PREPARE g\n" +
+			"x: BEGIN\nx: IMPORT inline.csv DATA \"bob,7\" => ERROR BUSY",
+		"refused in an exercise": "EXERCISE write-skew\nSET history off => ERROR LIMIT\nPUT a 1",
 		"LOAD at a breakpoint": "SET leader-lease 50ms; IMPORT accounts.csv INTO t; BREAK n1 move.snapshot\n" +
 			"WHEN copy PREFIX in/ DO PUT out/{key} {value}\nREMOVE NODE n2; PUT in/a 1\n" +
 			"ALTER TABLE t SPLIT AT VALUES ('ann');\nLOAD orders FOR 50ms => ERROR BUSY\nRUN; INCR lea",

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 
+	"conclave/internal/engineapi/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
 )
@@ -20,6 +21,8 @@ import (
 func (w *scriptWriter) importEquivalent(e *journal.Entry, st lang.Statement) []lang.Statement {
 	got, original := e.Import, st.Node.(lang.Import)
 	switch {
+	case got != nil && got.Err != nil && got.Err.Code == errcode.Busy: // it did not run
+		return nil
 	case got == nil || got.Err != nil:
 		return w.failingEquivalent(e)
 	case original.HasData:
