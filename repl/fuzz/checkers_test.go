@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"conclave/engine"
+	"conclave/engine/view"
 	"conclave/internal/text/phrase"
 )
 
@@ -77,5 +78,39 @@ a: COMMIT`
 		if sim.checkQuiescent("at the end"); sim.hasViolation("liveness") == hasSeenLoss {
 			t.Errorf("the checker has seen the loss: %t; violations %v", hasSeenLoss, sim.violations)
 		}
+	}
+}
+
+// The first configuration of a move is committed after its target has crashed and was removed.
+func TestRemovedLearnerHasNoReplica(t *testing.T) {
+	sim := runLines(general, `SET sync 1ms
+ADD NODE
+AUTO OFF
+a: MOVE bob TO n4
+KILL n4
+b: REMOVE NODE n4`)
+	for range 8 {
+		sim.exec("STEP")
+		if n := sim.Cluster().NodeViews()[3]; n.State != view.NodeRemoved || n.Ranges != 0 {
+			t.Fatalf("%+v", n)
+		}
+	}
+}
+
+// A full disk starts a leadership transfer, during which the leader rejects the RELEASE.
+func TestLockOutlivesItsRejectedRelease(t *testing.T) {
+	sim := runLines(general, `CLUSTER NODES 3 REPLICAS 3
+LATENCY 1ms
+a: BEGIN; GET ac FOR SHARE
+AUTO OFF
+DROP n1 n2
+DISK n1 FULL
+a: ROLLBACK
+STEP 2
+DISK n1 OK
+AUTO ON
+ADVANCE 1m`)
+	if sim.checkQuiescent("at the end"); sim.failed() || len(sim.lostUnlocks) == 0 {
+		t.Errorf("violations %v; rejected for %v", sim.violations, sim.lostUnlocks)
 	}
 }

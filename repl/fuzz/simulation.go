@@ -71,7 +71,7 @@ type simulation struct {
 	// the last line caused a crash, a lost message or a reply to an inquiry
 	disrupted    bool
 	lastInformed string   // the node that last committed a transaction or reported an outcome
-	lostUnlocks  []uint64 // the transactions of which an UNLOCK was lost
+	lostUnlocks  []uint64 // the transactions of which an UNLOCK was lost, or a RELEASE rejected
 
 	config  session.Config
 	tempDir string // holds the data folder, if there is one
@@ -316,7 +316,8 @@ func (sim *simulation) processTrace() {
 			e.Says.Status != view.StatusPending:
 			sim.disrupted, sim.lastInformed = true, e.Node
 		}
-		if e.Kind == engine.TraceLost && e.Word == view.MsgUnlock {
+		isLostUnlock := e.Kind == engine.TraceLost && e.Word == view.MsgUnlock
+		if isLostUnlock || e.What == engine.TraceNotLeader && i > 0 && releasesLocks(&trace[i-1]) {
 			sim.lostUnlocks = append(sim.lostUnlocks, e.Txn)
 		}
 		sim.addToHash(e.Node, e.Event, e.Detail)

@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/node"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/scheduler"
@@ -19,9 +20,13 @@ func Replicas(sched *scheduler.Scheduler, key string) (views []view.Replica) {
 	return views
 }
 
-// replicaNodes returns the nodes that have a replica of a range.
+// replicaNodes returns the nodes that have a replica of a range. A node that was removed has none,
+// although it stays the learner of a move until the leader has rolled that move back.
 func replicaNodes(sched *scheduler.Scheduler, d *ranges.Descriptor) []base.NodeID {
 	if g := sched.World.Group(d.ID); g != nil {
+		if to := g.Members.To; to != 0 && sched.World.Nodes[to].Membership == node.Removed {
+			return g.Members.Voters
+		}
 		return g.Members.All()
 	}
 	return []base.NodeID{d.Node}
