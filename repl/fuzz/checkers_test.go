@@ -97,18 +97,29 @@ b: REMOVE NODE n4`)
 	}
 }
 
-// A full disk starts a leadership transfer, during which the leader rejects the RELEASE.
+// A full disk starts a leadership transfer, during which the leader rejects the RELEASE. The
+// transferee crashes, so the leader keeps its lock table.
 func TestLockOutlivesItsRejectedRelease(t *testing.T) {
 	sim := runLines(general, `CLUSTER NODES 3 REPLICAS 3
+SET sync 5ms
+SET inquiry 10ms
 LATENCY 1ms
-a: BEGIN; GET ac FOR SHARE
+DELAY n1 n2 100ms
 AUTO OFF
-DROP n1 n2
+carol: BEGIN
+carol: GET ac FOR SHARE
+bob: PUT a2 v2
+SAY n2 crashes before its effect 16
+ADVANCE 1s
 DISK n1 FULL
-a: ROLLBACK
-STEP 2
-DISK n1 OK
+KILL n3
+RECOVER n3
+carol: ROLLBACK
 AUTO ON
+RUN
+DISK n1 OK
+HEAL
+RECOVER ALL
 ADVANCE 1m`)
 	if sim.checkQuiescent("at the end"); sim.failed() || len(sim.lostUnlocks) == 0 {
 		t.Errorf("violations %v; rejected for %v", sim.violations, sim.lostUnlocks)
