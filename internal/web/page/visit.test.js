@@ -127,6 +127,7 @@ test("two tabs do not overwrite each other", async () => {
   await second.enter("PUT second 2", "committed");
   assert.doesNotMatch(await stored(), /second/);
   await second.press("Keep this tab's work");
+  await first.page.waitForFunction(() => localStorage["conclave.work.session"]?.includes("second"));
   await first.press("Open the other tab's work");
   await first.shows("PUT second 2");
   assert.ok(await second.page.locator("#notice").isHidden());
@@ -186,12 +187,11 @@ test("on a phone the bar fits, and choices can be tapped", async () => {
   await shows("✓ right");
   await page.goto(base + "#run=lesson+in-doubt");
   await shows("Bob has 10 coins");
-  while (await page.locator("#choices").isHidden()) {
-    if (await screen().filter({ hasText: "to continue" }).count()) await page.tap("#next");
-  }
-  const choices = screen().filter({ hasText: "a) outcome unknown" });
-  await choices.waitFor();
-  const box = await choices.boundingBox();
+  await shows("to continue");
+  await page.tap("#next");
+  await shows("type your answer"); // the last line, after which the screen does not scroll
+  await page.getByRole("button", { name: "aborted" }).waitFor();
+  const box = await screen().filter({ hasText: "a) outcome unknown" }).boundingBox();
   await page.touchscreen.tap((box?.x ?? 0) + 70, (box?.y ?? 0) + (box?.height ?? 0) / 2);
   await shows(/^right/);
 });
