@@ -33,7 +33,7 @@ type anchored struct {
 // newAnchored chooses the range of the smallest written key as the anchor.
 func newAnchored(c *Coordinator) Protocol {
 	a := &c.anchoredState
-	*a = anchored{twoPhase: twoPhase{defaults{c}}}
+	*a = anchored{}
 	for i := range c.Parts {
 		if p := &c.Parts[i]; len(p.Batch.Writes) > 0 {
 			a.anchor = p.Addr.Range
@@ -55,152 +55,156 @@ func (a *anchored) PhaseName() string {
 // SendRequests moves the anchor to the front of the participant list that each PREPARE carries,
 // which is how participants recognize it. The sends are appended to out as effects, actions that
 // the node performs.
-func (a *anchored) SendRequests(out *effect.List) {
-	if i := slices.IndexFunc(a.Addrs, func(x base.Addr) bool { return x.Range == a.anchor }); i > 0 {
-		a.Addrs = slices.Concat(a.Addrs[i:i+1], a.Addrs[:i], a.Addrs[i+1:])
+func (a *anchored) SendRequests(c *Coordinator, out *effect.List) {
+	if i := slices.IndexFunc(c.Addrs, func(x base.Addr) bool { return x.Range == a.anchor }); i > 0 {
+		c.Addrs = slices.Concat(c.Addrs[i:i+1], c.Addrs[:i], c.Addrs[i+1:])
 	}
-	a.twoPhase.SendRequests(out)
+	a.twoPhase.SendRequests(c, out)
 }
 
-func (a *anchored) Send(p *txn.Participant, out *effect.List) {
+func (a *anchored) Send(c *Coordinator, p *txn.Participant, out *effect.List) {
 	// DECIDE is the request only between the last vote and the anchor's reply.
-	// Coordinator.Irrevocable is true exactly then, whereas a.Irrevocable stays true afterwards.
-	if !a.Coordinator.Irrevocable() {
-		a.twoPhase.Send(p, out)
+	// c.Irrevocable is true exactly then, whereas a.Irrevocable stays true afterwards.
+	if !c.Irrevocable() {
+		a.twoPhase.Send(c, p, out)
 		return
 	}
 	m := slab.New(&out.Decides)
-	m.Start, m.CommitTS = a.Start, a.record.CommitTS
-	m.LowWatermark, m.TxnWatermark = a.LowWatermark, a.TxnWatermark
-	m.Header, m.Participants = a.Head(p.Addr), a.Addrs
+	m.Start, m.CommitTS = c.Start, c.record.CommitTS
+	m.LowWatermark, m.TxnWatermark = c.LowWatermark, c.TxnWatermark
+	m.Header, m.Participants = c.Head(p.Addr), c.Addrs
 	out.Send(m)
 }
 
-func (a *anchored) HandleReply(p *txn.Participant, m msg.Message, out *effect.List) {
+func (a *anchored) HandleReply(
+	c *Coordinator, p *txn.Participant, m msg.Message, out *effect.List,
+) {
 	switch m := m.(type) {
 	case *msg.DecideReply:
-		if a.Coordinator.Irrevocable() {
-			a.handleDecideReply(p, m.Status, out)
+		if c.Irrevocable() {
+			a.handleDecideReply(c, p, m.Status, out)
 		}
 	case *msg.Ack:
-		if a.Phase == txn.Notifying && !p.Answered && a.MarkAnswered(p) {
-			a.sendEnd(out)
+		if c.Phase == txn.Notifying && !p.Answered && c.MarkAnswered(p) {
+			a.sendEnd(c, out)
 		}
 	default:
 		if !a.decideSent {
-			a.twoPhase.HandleReply(p, m, out)
+			a.twoPhase.HandleReply(c, p, m, out)
 		}
 	}
 }
 
 // Advance runs when all participants have voted yes. It allocates the commit timestamp and sends
 // DECIDE to the anchor (Q7).
-func (a *anchored) Advance(out *effect.List) {
-	a.EndSnapshot(&out.Shared)
-	if !a.awaitCommitTS(out) {
+func (a *anchored) Advance(c *Coordinator, out *effect.List) {
+	c.EndSnapshot(&out.Shared)
+	if !c.awaitCommitTS(out) {
 		return
 	}
-	a.mutantCommitsSecondaries(out)
+	a.mutantCommitsSecondaries(c, out)
 	a.decideSent = true
-	p := a.FindPart(a.anchor)
-	a.StartRoundWith(p)
-	a.Send(p, out)
+	p := c.FindPart(a.anchor)
+	c.StartRoundWith(p)
+	a.Send(c, p, out)
 	p.MarkSent(out)
-	out.Point(effect.DecisionAppended, a.ID)
+	out.Point(effect.DecisionAppended, c.ID)
 }
 
 // handleDecideReply acts on the anchor's decision.
-func (a *anchored) handleDecideReply(p *txn.Participant, status msg.Status, out *effect.List) {
+func (a *anchored) handleDecideReply(
+	c *Coordinator, p *txn.Participant, status msg.Status, out *effect.List,
+) {
 	switch status {
 	case msg.Committed:
-		a.announceCommit(p, out)
+		a.announceCommit(c, p, out)
 	case msg.Aborted:
-		a.Abort(a.abortedByAnchor(), out)
+		a.Abort(c, a.abortedByAnchor(c), out)
 	default:
 		// The anchor has no record of the transaction any more.
-		a.reportUnknown(p, out)
+		a.reportUnknown(c, p, out)
 	}
 }
 
 // announceCommit replies to the client, and then sends COMMIT to the other participants.
-func (a *anchored) announceCommit(anchor *txn.Participant, out *effect.List) {
+func (a *anchored) announceCommit(c *Coordinator, anchor *txn.Participant, out *effect.List) {
 	anchor.Close(out)
-	a.replyCommitted(out)
+	a.replyCommitted(c, out)
 	// The anchor's reply counts as its acknowledgement. MarkAnswered reports whether all have now
 	// answered.
-	allAcked, first := a.MarkAnswered(anchor), true
-	for i := range a.Parts {
-		if p := &a.Parts[i]; p != anchor {
-			a.Send(p, out)
+	allAcked, first := c.MarkAnswered(anchor), true
+	for i := range c.Parts {
+		if p := &c.Parts[i]; p != anchor {
+			a.Send(c, p, out)
 			if first {
-				out.Point(effect.DecisionSentFirst, a.ID)
+				out.Point(effect.DecisionSentFirst, c.ID)
 			}
 			first = false
 		}
 	}
-	out.Point(effect.DecisionSent, a.ID)
-	a.ReleaseLocks(out)
+	out.Point(effect.DecisionSent, c.ID)
+	c.ReleaseLocks(out)
 	if allAcked {
-		a.sendEnd(out)
+		a.sendEnd(c, out)
 	} else {
-		a.startRetransmitTimer(out)
+		c.startRetransmitTimer(out)
 	}
 }
 
 // HandleFailure aborts (C1) if no replica of the anchor can have received DECIDE. Otherwise the
 // outcome is unknown.
 func (a *anchored) HandleFailure(
-	p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List,
+	c *Coordinator, p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List,
 ) {
 	if _, refused := m.(*msg.Decide); refused { // by the only node of an unreplicated anchor (D1)
 		p.Refusals++
 	}
-	if a.Coordinator.Irrevocable() && !p.AllRefused() {
-		a.reportUnknown(p, out)
+	if c.Irrevocable() && !p.AllRefused() {
+		a.reportUnknown(c, p, out)
 	} else {
-		a.twoPhase.HandleFailure(p, m, reason, out)
+		a.twoPhase.HandleFailure(c, p, m, reason, out)
 	}
 }
 
 // reportUnknown reports an unknown outcome to the client (U1) and forgets the transaction. The
 // participants will ask the anchor (Q8).
-func (a *anchored) reportUnknown(p *txn.Participant, out *effect.List) {
+func (a *anchored) reportUnknown(c *Coordinator, p *txn.Participant, out *effect.List) {
 	p.Close(out)
 	node := out.Directory.NodeOf(a.anchor)
 	reason := msg.Reason{Code: msg.OutcomeUnknown, Node: node, Range: a.anchor}
-	a.SetReply(txn.Reply{Failure: reason, Aborted: true, Phases: a.Phases(), Votes: a.Votes()}, out)
-	a.ReleaseLocks(out)
-	a.detach(out)
+	c.SetReply(txn.Reply{Failure: reason, Aborted: true, Phases: c.Phases(), Votes: c.Votes()}, out)
+	c.ReleaseLocks(out)
+	a.detach(c, out)
 }
 
 // sendEnd runs when all participants have acknowledged the commit (C4).
-func (a *anchored) sendEnd(out *effect.List) {
-	out.Point(effect.AcksIn, a.ID)
+func (a *anchored) sendEnd(c *Coordinator, out *effect.List) {
+	out.Point(effect.AcksIn, c.ID)
 	m := slab.New(&out.Ends)
-	m.Header = a.Head(a.FindPart(a.anchor).Addr)
+	m.Header = c.Head(c.FindPart(a.anchor).Addr)
 	out.Send(m)
-	a.detach(out)
+	a.detach(c, out)
 }
 
 // detach forgets the transaction without telling the timestamp oracle that it has ended. The
 // transaction thus holds back the transaction watermark, below which participants forget outcomes,
 // until the anchor logs END or ABORTED (Q8a).
-func (a *anchored) detach(out *effect.List) {
-	out.StopTimer(&a.retransmitTimer)
-	if !a.HoldsWatermarkAtAnchor() {
-		out.Oracle.EndTxn(a.Start)
+func (a *anchored) detach(c *Coordinator, out *effect.List) {
+	out.StopTimer(&c.retransmitTimer)
+	if !c.HoldsWatermarkAtAnchor() {
+		out.Oracle.EndTxn(c.Start)
 	}
-	a.Phase = txn.Ended
-	out.Forget(a.ID)
+	c.Phase = txn.Ended
+	out.Forget(c.ID)
 }
 
-func (a *anchored) AppendProtocolState(b []byte) []byte {
+func (a *anchored) AppendProtocolState(_ *Coordinator, b []byte) []byte {
 	return codec.AppendBool(codec.AppendUint(b, uint64(a.anchor)), a.decideSent)
 }
 
-func (a *anchored) DecodeProtocolState(d *codec.Decoder) {
+func (a *anchored) DecodeProtocolState(c *Coordinator, d *codec.Decoder) {
 	a.anchor, a.decideSent = base.RangeID(d.Uint32()), d.Bool()
-	if a.FindPart(a.anchor) == nil {
+	if c.FindPart(a.anchor) == nil {
 		d.Fail(errState)
 	}
 }

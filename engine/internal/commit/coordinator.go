@@ -17,7 +17,6 @@ type Coordinator struct {
 	variant       protocol.ID // how it commits: the index in variants; 0 before COMMIT
 	protocol      Protocol    // nil before COMMIT
 	onePhaseState onePhase    // storage for the common protocols, to avoid an allocation
-	twoPhaseState twoPhase
 	anchoredState anchored
 
 	record          wal.Commit // the commit record, once the decision is made
@@ -34,7 +33,7 @@ func (c *Coordinator) Commit(out *effect.List) {
 		c.Plan(out.RoutingTable())
 		c.setVariant(validationVariant)
 		c.Phase = txn.Preparing
-		c.protocol.SendRequests(out)
+		c.protocol.SendRequests(c, out)
 		return
 	}
 	if !c.HasWritten() { // nothing to log or to vote on (P1)
@@ -52,7 +51,7 @@ func (c *Coordinator) Commit(out *effect.List) {
 	}
 	c.Phase = txn.Preparing
 	out.Point(effect.PrepareSend, c.ID)
-	c.protocol.SendRequests(out)
+	c.protocol.SendRequests(c, out)
 }
 
 // plan divides the transaction among its participants, at COMMIT or PREPARE name.
@@ -74,7 +73,7 @@ func (c *Coordinator) abort(reason msg.Reason, out *effect.List) bool {
 	case c.Phase == txn.Active:
 		c.AbortActive(reason, out)
 	case c.Phase == txn.Preparing && !c.Irrevocable():
-		c.protocol.Abort(reason, out)
+		c.protocol.Abort(c, reason, out)
 	default:
 		return false
 	}
@@ -87,7 +86,7 @@ func (c *Coordinator) StopWaiting(out *effect.List) {
 	for i := range c.Parts {
 		if p := &c.Parts[i]; p.Pending && c.Phase == txn.Preparing {
 			node := out.Directory.NodeOf(p.Addr.Range)
-			c.protocol.HandleFailure(p, nil, msg.Reason{Code: msg.Timeout, Node: node}, out)
+			c.protocol.HandleFailure(c, p, nil, msg.Reason{Code: msg.Timeout, Node: node}, out)
 			return
 		}
 	}
@@ -123,7 +122,7 @@ func (c *Coordinator) Receive(m msg.Message, out *effect.List) {
 		c.handleTimestamp(m, out)
 	default:
 		if p := c.FindPart(m.Head().Range.Range); p != nil {
-			c.protocol.HandleReply(p, m, out)
+			c.protocol.HandleReply(c, p, m, out)
 		}
 	}
 }
@@ -143,7 +142,7 @@ func (c *Coordinator) HandleRefused(m msg.Message, out *effect.List) {
 	case *msg.Release, *msg.Unlock, *msg.Probe: // the crash has freed the locks and queues
 	default:
 		if p := c.FindPart(rangeID); p != nil {
-			c.protocol.HandleFailure(p, m, reason, out)
+			c.protocol.HandleFailure(c, p, m, reason, out)
 		}
 	}
 }
@@ -154,7 +153,7 @@ func (c *Coordinator) AwaitsDurable() bool { return c.Phase == txn.Deciding || c
 // HandleDurable is called when the coordinator's log records have become durable.
 func (c *Coordinator) HandleDurable(out *effect.List) {
 	if c.AwaitsDurable() {
-		c.protocol.Advance(out)
+		c.protocol.Advance(c, out)
 	}
 }
 
@@ -162,7 +161,7 @@ func (c *Coordinator) HandleDurable(out *effect.List) {
 // the client has rolled back since.
 func (c *Coordinator) Resume(out *effect.List) {
 	if c.Phase == txn.Preparing {
-		c.protocol.Advance(out)
+		c.protocol.Advance(c, out)
 	}
 }
 

@@ -24,7 +24,7 @@ func (c *Coordinator) AppendState(b []byte) []byte {
 	}
 	b = codec.AppendBool(b, c.retransmitTimer.Running)
 	b = codec.AppendUint(b, uint64(c.backoff))
-	return c.protocol.AppendProtocolState(append(b, byte(c.variant)))
+	return c.protocol.AppendProtocolState(c, append(b, byte(c.variant)))
 }
 
 // DecodeState reads what AppendState wrote into c, which must be zero. It works in place because a
@@ -49,5 +49,5 @@ func (c *Coordinator) DecodeState(d *codec.Decoder) {
 		return
 	}
 	c.setVariant(v)
-	c.protocol.DecodeProtocolState(d)
+	c.protocol.DecodeProtocolState(c, d)
 }

@@ -14,7 +14,7 @@ import (
 // checker's partial-order reduction.
 func (c *Coordinator) Footprint(m msg.Message) (fp independent.Footprint) {
 	if c.protocol != nil {
-		fp = c.protocol.Footprint(m)
+		fp = c.protocol.Footprint(c, m)
 	}
 	if !fp.Known {
 		fp = c.Txn.Footprint(m)
@@ -25,23 +25,23 @@ func (c *Coordinator) Footprint(m msg.Message) (fp independent.Footprint) {
 // Footprint tells the model checker how delivering m can affect other transactions. There are three
 // special cases: the last vote allocates the commit timestamp, a vote triggers the next PREPARE if
 // prepares are ordered, and the last ACK ends the transaction.
-func (t *twoPhase) Footprint(m msg.Message) (fp independent.Footprint) {
+func (t *twoPhase) Footprint(c *Coordinator, m msg.Message) (fp independent.Footprint) {
 	switch m := m.(type) {
 	case *msg.Prepare: // the decision can overtake a duplicate of one that has been answered
-		p := t.FindPart(m.Range.Range)
+		p := c.FindPart(m.Range.Range)
 		fp.Known, fp.Logs, fp.Touches = p != nil && p.Pending, true, independent.AllKeys
 	case *msg.Commit:
 		return independent.Footprint{Known: true, Logs: true, Touches: independent.HeldKeys}
 	case *msg.Abort:
 		return independent.Footprint{Known: true, Touches: independent.HeldKeys}
 	case *msg.Ack:
-		return independent.Footprint{Known: t.Phase == txn.Notifying, Ends: t.NumUnanswered() == 1}
+		return independent.Footprint{Known: c.Phase == txn.Notifying, Ends: c.NumUnanswered() == 1}
 	case *msg.Vote:
-		p := t.FindPart(m.Range.Range)
-		fp.Known = p != nil && p.Pending && m.Yes && !t.IsWaiting()
-		fp.TakesTimestamp = t.NumUnanswered() == 1
-		for i := range t.Parts {
-			if next := &t.Parts[i]; !next.Pending && !next.Answered {
+		p := c.FindPart(m.Range.Range)
+		fp.Known = p != nil && p.Pending && m.Yes && !c.IsWaiting()
+		fp.TakesTimestamp = c.NumUnanswered() == 1
+		for i := range c.Parts {
+			if next := &c.Parts[i]; !next.Pending && !next.Answered {
 				next.Batch.EachAccess(func(span base.Span, _ bool) {
 					fp.Requests = append(fp.Requests, independent.Request{Span: span, MustBeRemote: true})
 				})
@@ -54,13 +54,19 @@ func (t *twoPhase) Footprint(m msg.Message) (fp independent.Footprint) {
 
 // Footprint tells the model checker that the consequences of every message are unknown, because
 // each may race with the termination protocol.
-func (t *threePhase) Footprint(msg.Message) independent.Footprint { return independent.Footprint{} }
+func (t *threePhase) Footprint(*Coordinator, msg.Message) independent.Footprint {
+	return independent.Footprint{}
+}
 
-func (*anchored) Footprint(msg.Message) independent.Footprint { return independent.Footprint{} }
+func (*anchored) Footprint(*Coordinator, msg.Message) independent.Footprint {
+	return independent.Footprint{}
+}
 
 // Footprint tells the model checker that the consequences of every message are unknown, because any
 // client may be about to decide.
-func (n *named) Footprint(msg.Message) independent.Footprint { return independent.Footprint{} }
+func (n *named) Footprint(*Coordinator, msg.Message) independent.Footprint {
+	return independent.Footprint{}
+}
 
 // Timers calls fn for each running timer: those of txn.Txn.Timers, and the retransmission timer.
 func (c *Coordinator) Timers(fn func(kind uint8, arg uint64, t *effect.Timer)) {

@@ -34,9 +34,9 @@ func (c *Coordinator) HandleNewLeader(to base.RangeID, out *effect.List) {
 	case p.Pending:
 		p.HasWaited = p.HasWaited || !p.AllRefused() // the old leader may have applied it
 		p.Resends++
-		c.protocol.Send(p, out)
+		c.protocol.Send(c, p, out)
 	case c.IsRetransmitting() && !p.Answered:
-		c.protocol.Send(p, out)
+		c.protocol.Send(c, p, out)
 	}
 }
 
@@ -76,7 +76,7 @@ func (c *Coordinator) Reroute(id base.RangeID, out *effect.List) bool {
 	if c.variant == c.Protocol || c.variant == onePhaseVariant && len(c.Parts) > 1 {
 		c.setVariant(c.Protocol) // it may have to choose another anchor
 	}
-	c.protocol.SendRequests(out)
+	c.protocol.SendRequests(c, out)
 	return true
 }
 
@@ -90,7 +90,7 @@ func (c *Coordinator) HandleNoRoute(reason msg.Reason, out *effect.List) {
 		if c.HasLeftRange(p, out.RoutingTable()) {
 			reason.Code = msg.RangeSplit
 		}
-		c.protocol.HandleFailure(p, nil, reason, out)
+		c.protocol.HandleFailure(c, p, nil, reason, out)
 	default:
 		c.HandleTimeout(reason, out)
 	}
@@ -107,6 +107,6 @@ func (c *Coordinator) handleWrongRange(m *msg.WrongRange, out *effect.List) {
 	if m.Seq != 0 {
 		c.Txn.Receive(m, out)
 	} else if p := c.FindPart(m.Range.Range); p != nil && p.Pending && p.Addr == m.Range {
-		c.protocol.HandleReply(p, m, out)
+		c.protocol.HandleReply(c, p, m, out)
 	}
 }

@@ -12,16 +12,16 @@ import (
 // tests activate (package mutant). In a normal build, none of this code does anything.
 
 // mutantAllocatesEarly allocates the commit timestamp before the votes are in.
-func (t *twoPhase) mutantAllocatesEarly(out *effect.List) {
-	if mutant.Active(mutant.CommitTSBeforeVotes) && t.record.CommitTS == 0 {
-		t.allocateCommitTS(out)
+func (t *twoPhase) mutantAllocatesEarly(c *Coordinator, out *effect.List) {
+	if mutant.Active(mutant.CommitTSBeforeVotes) && c.record.CommitTS == 0 {
+		c.allocateCommitTS(out)
 	}
 }
 
 // mutantSendsCommitsEarly sends COMMIT before the commit record is durable.
-func (t *twoPhase) mutantSendsCommitsEarly(out *effect.List) {
+func (t *twoPhase) mutantSendsCommitsEarly(c *Coordinator, out *effect.List) {
 	if mutant.Active(mutant.CommitSentBeforeSync) {
-		t.sendCommits(out)
+		t.sendCommits(c, out)
 	}
 }
 
@@ -31,35 +31,37 @@ func mutantSkipsCommitWait() bool {
 }
 
 // mutantDelaysReply lets the participants learn of a commit at once, so that only the client waits.
-func (t *twoPhase) mutantDelaysReply(out *effect.List) bool {
+func (t *twoPhase) mutantDelaysReply(c *Coordinator, out *effect.List) bool {
 	if !mutant.Active(mutant.CommitWaitDelaysOnlyReply) || out.Oracle.Source == nil ||
-		t.commitWait(out) {
+		c.commitWait(out) {
 		return false
 	}
-	t.sendCommits(out)
+	t.sendCommits(c, out)
 	return true
 }
 
 // mutantPrecommitsEarly answers each yes vote with PRECOMMIT, before the other votes are in.
-func (t *threePhase) mutantPrecommitsEarly(p *txn.Participant, m msg.Message, out *effect.List) {
+func (t *threePhase) mutantPrecommitsEarly(
+	c *Coordinator, p *txn.Participant, m msg.Message, out *effect.List,
+) {
 	if v, ok := m.(*msg.Vote); !ok || !v.Yes || !mutant.Active(mutant.PrecommitBeforeVotes) {
 		return
 	}
-	if t.record.CommitTS == 0 {
-		t.allocateCommitTS(out)
+	if c.record.CommitTS == 0 {
+		c.allocateCommitTS(out)
 	}
-	t.sendPrecommit(p, out)
+	t.sendPrecommit(c, p, out)
 }
 
 // mutantCommitsSecondaries sends COMMIT before the primary has committed.
-func (a *anchored) mutantCommitsSecondaries(out *effect.List) {
-	if !mutant.Active(mutant.SecondariesFirst) || a.Protocol != protocol.Percolator {
+func (a *anchored) mutantCommitsSecondaries(c *Coordinator, out *effect.List) {
+	if !mutant.Active(mutant.SecondariesFirst) || c.Protocol != protocol.Percolator {
 		return
 	}
-	for i := range a.Parts {
-		if p := &a.Parts[i]; p.Addr.Range != a.anchor {
-			m := &msg.Commit{CommitTS: a.record.CommitTS}
-			m.Header = a.Head(p.Addr)
+	for i := range c.Parts {
+		if p := &c.Parts[i]; p.Addr.Range != a.anchor {
+			m := &msg.Commit{CommitTS: c.record.CommitTS}
+			m.Header = c.Head(p.Addr)
 			out.Send(m)
 		}
 	}

@@ -40,7 +40,7 @@ const (
 	awaitingCommitTS       // COMMIT PREPARED waits for its commit timestamp (K7)
 )
 
-func newNamed(c *Coordinator) Protocol { return &named{twoPhase: twoPhase{defaults{c}}} }
+func newNamed(*Coordinator) Protocol { return &named{} }
 
 // named returns the protocol of a named transaction, or nil for any other.
 func (c *Coordinator) named() *named {
@@ -58,33 +58,33 @@ func (c *Coordinator) Prepare(name string, out *effect.List) {
 	c.setVariant(namedVariant)
 	c.named().name, c.Phase = name, txn.Preparing
 	if len(c.Parts) == 0 {
-		c.protocol.Advance(out)
+		c.protocol.Advance(c, out)
 		return
 	}
 	out.Point(effect.PrepareSend, c.ID)
-	c.protocol.SendRequests(out)
+	c.protocol.SendRequests(c, out)
 }
 
 // Advance runs after the last vote, and after each record has become durable.
-func (n *named) Advance(out *effect.List) {
+func (n *named) Advance(c *Coordinator, out *effect.List) {
 	switch {
 	case n.stage == voting: // all have voted yes (C8)
 		n.stage = loggingPrepared
-		n.EndSnapshot(&out.Shared)
-		out.AppendDecision(n.PreparedRecord())
+		c.EndSnapshot(&out.Shared)
+		out.AppendDecision(c.PreparedRecord())
 	case n.stage == loggingPrepared:
 		n.stage = awaitingClient
-		n.SetReply(txn.Reply{Phases: n.Phases(), Votes: n.Votes()}, out)
+		c.SetReply(txn.Reply{Phases: c.Phases(), Votes: c.Votes()}, out)
 	case n.stage == awaitingCommitTS:
-		n.commit(out)
+		n.commit(c, out)
 	case n.stage == aborting:
-		n.announceAbort(msg.Reason{Code: msg.RolledBack}, out)
-	case n.stage == committing && len(n.Parts) == 0:
-		n.SetReply(txn.Reply{Committed: true}, out)
-		n.ReleaseLocks(out)
-		n.finish(out)
+		n.announceAbort(c, msg.Reason{Code: msg.RolledBack}, out)
+	case n.stage == committing && len(c.Parts) == 0:
+		c.SetReply(txn.Reply{Committed: true}, out)
+		c.ReleaseLocks(out)
+		c.finish(out)
 	case n.stage == committing:
-		n.announceCommit(out)
+		n.announceCommit(c, out)
 	}
 }
 
@@ -98,16 +98,16 @@ func (c *Coordinator) Decide(commit bool, out *effect.List) {
 	case len(c.Parts) == 0: // no participant will acknowledge, so no END follows
 		out.AppendDecision(&wal.Commit{Txn: c.ID, StartTS: c.Start})
 	default:
-		n.commit(out)
+		n.commit(c, out)
 	}
 }
 
 // commit appends COMMIT as soon as the commit timestamp may be logged.
-func (n *named) commit(out *effect.List) {
+func (n *named) commit(c *Coordinator, out *effect.List) {
 	n.stage = awaitingCommitTS
-	if n.awaitCommitTS(out) {
+	if c.awaitCommitTS(out) {
 		n.stage = committing
-		n.appendCommit(out)
+		n.appendCommit(c, out)
 	}
 }
 
@@ -167,18 +167,18 @@ func (n *named) PhaseName() string {
 }
 
 func (n *named) HandleFailure(
-	p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List,
+	c *Coordinator, p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List,
 ) {
 	if n.stage == voting {
-		n.twoPhase.HandleFailure(p, m, reason, out)
+		n.twoPhase.HandleFailure(c, p, m, reason, out)
 	}
 }
 
-func (n *named) AppendProtocolState(b []byte) []byte {
+func (n *named) AppendProtocolState(_ *Coordinator, b []byte) []byte {
 	return append(codec.AppendString(b, n.name), byte(n.stage))
 }
 
-func (n *named) DecodeProtocolState(d *codec.Decoder) {
+func (n *named) DecodeProtocolState(_ *Coordinator, d *codec.Decoder) {
 	n.name, n.stage = d.String(), stage(d.Byte())
 	if n.stage > awaitingCommitTS {
 		d.Fail(errState)

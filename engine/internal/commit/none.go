@@ -16,45 +16,45 @@ type none struct {
 	firstFailure msg.Reason // the failure that the client is told
 }
 
-func newNone(c *Coordinator) Protocol {
-	return &none{onePhase: onePhase{defaults: defaults{c}}}
-}
+func newNone(*Coordinator) Protocol { return &none{} }
 
 func (n *none) PhaseName() string { return view.PhaseNoProtocol }
 
 // HandleReply handles a participant's reply. out collects the effects, such as sends, that the node
 // is to perform.
-func (n *none) HandleReply(p *txn.Participant, m msg.Message, out *effect.List) {
+func (n *none) HandleReply(c *Coordinator, p *txn.Participant, m msg.Message, out *effect.List) {
 	switch m := m.(type) {
 	case *msg.OnePhaseReply:
-		if n.Phase != txn.Ended && !p.Answered {
-			n.handleResult(p, m, out)
+		if c.Phase != txn.Ended && !p.Answered {
+			n.handleResult(c, p, m, out)
 		}
 	case *msg.WrongRange: // the range was split or moved (X1)
 		if n.withdraw.Code == msg.None {
-			n.Replan(p, out)
-			n.SendRequests(out)
+			c.Replan(p, out)
+			n.SendRequests(c, out)
 		}
 	}
 }
 
 // SendRequests sends the request of the current participant.
-func (n *none) SendRequests(out *effect.List) {
-	p := &n.Parts[n.current]
-	n.Send(p, out)
-	out.Point(effect.PrepareSent, n.ID)
+func (n *none) SendRequests(c *Coordinator, out *effect.List) {
+	p := &c.Parts[n.current]
+	n.Send(c, p, out)
+	out.Point(effect.PrepareSent, c.ID)
 	p.MarkSent(out)
 }
 
 // handleResult handles a reply from the current participant, or a late one from a participant that
 // timed out.
-func (n *none) handleResult(p *txn.Participant, m *msg.OnePhaseReply, out *effect.List) {
+func (n *none) handleResult(
+	c *Coordinator, p *txn.Participant, m *msg.OnePhaseReply, out *effect.List,
+) {
 	isCurrent := p.Pending
 	p.Close(out)
 	p.Vote = txn.VoteYes
 	// A commit timestamp in the reply means that the part has committed.
 	if m.CommitTS != 0 {
-		n.record.CommitTS = m.CommitTS
+		c.record.CommitTS = m.CommitTS
 	} else {
 		p.Vote = txn.VoteNo
 		reason := m.Reason
@@ -63,12 +63,12 @@ func (n *none) handleResult(p *txn.Participant, m *msg.OnePhaseReply, out *effec
 		}
 		n.recordFailure(reason)
 	}
-	last := n.MarkAnswered(p)
+	last := c.MarkAnswered(p)
 	switch {
 	case isCurrent:
-		n.sendNext(out)
-	case last && n.Phase == txn.Resolving:
-		n.forget(out)
+		n.sendNext(c, out)
+	case last && c.Phase == txn.Resolving:
+		n.forget(c, out)
 	}
 }
 
@@ -82,10 +82,10 @@ func (n *none) recordFailure(reason msg.Reason) {
 // HandleFailure moves on to the next participant. A refused request has failed. One that timed out
 // may have committed, and its outcome is queried after the others have been asked.
 func (n *none) HandleFailure(
-	p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List,
+	c *Coordinator, p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List,
 ) {
 	_, withdraw := m.(*msg.Withdraw)
-	if n.Phase != txn.Preparing || withdraw || !p.Pending {
+	if c.Phase != txn.Preparing || withdraw || !p.Pending {
 		return
 	}
 	// A nil m means a timeout. A request that has waited in a queue may have committed before the
@@ -94,87 +94,87 @@ func (n *none) HandleFailure(
 	p.Close(out)
 	if !uncertain {
 		n.recordFailure(reason)
-		n.MarkAnswered(p)
+		c.MarkAnswered(p)
 	}
-	n.sendNext(out)
+	n.sendNext(c, out)
 }
 
 // Abort withdraws the current request. Parts that have committed stay committed. A deadlock does
 // not repeat a withdrawal that is already in flight.
-func (n *none) Abort(reason msg.Reason, out *effect.List) {
+func (n *none) Abort(c *Coordinator, reason msg.Reason, out *effect.List) {
 	if reason.Code == msg.Deadlock && n.withdraw.Code != msg.None {
 		return
 	}
 	n.withdraw = reason
-	p := &n.Parts[n.current]
-	n.Send(p, out)
+	p := &c.Parts[n.current]
+	n.Send(c, p, out)
 	p.MarkSent(out)
 }
 
 // sendNext asks the next participant. After the last one, or after a ROLLBACK, it replies to the
 // client.
-func (n *none) sendNext(out *effect.List) {
+func (n *none) sendNext(c *Coordinator, out *effect.List) {
 	rolledBack := n.withdraw.Code == msg.RolledBack
 	n.withdraw = msg.Reason{}
-	for n.current++; n.current < len(n.Parts); n.current++ {
+	for n.current++; n.current < len(c.Parts); n.current++ {
 		if !rolledBack {
-			n.SendRequests(out)
+			n.SendRequests(c, out)
 			return
 		}
-		p := &n.Parts[n.current] // skipped because of the ROLLBACK
-		n.MarkAnswered(p)
+		p := &c.Parts[n.current] // skipped because of the ROLLBACK
+		c.MarkAnswered(p)
 		if len(p.Batch.Locks) > 0 { // free its locks (L6)
 			m := &msg.Release{}
-			m.Header = n.Head(p.Addr)
+			m.Header = c.Head(p.Addr)
 			out.Send(m)
 		}
 	}
-	n.ReleaseLocks(out)
-	r := n.NewReply(out)
-	r.Phases, r.Votes = n.Phases(), n.Votes()
-	switch unanswered := n.Unanswered(); {
+	c.ReleaseLocks(out)
+	r := c.NewReply(out)
+	r.Phases, r.Votes = c.Phases(), c.Votes()
+	switch unanswered := c.Unanswered(); {
 	case len(unanswered) > 0: // the outcome is unknown (U1)
 		r.Failure = msg.Reason{Code: msg.OutcomeUnknown, Node: out.Directory.NodeOf(unanswered[0])}
 		r.Aborted = true
-		n.Phase = txn.Resolving
-		n.startRetransmitTimer(out)
+		c.Phase = txn.Resolving
+		c.startRetransmitTimer(out)
 		return
 	case n.firstFailure.Code != msg.None:
 		r.Failure, r.Aborted = n.firstFailure, true
 	default:
-		r.Committed, r.CommitTS = true, n.record.CommitTS
-		out.Point(effect.ClientTold, n.ID)
+		r.Committed, r.CommitTS = true, c.record.CommitTS
+		out.Point(effect.ClientTold, c.ID)
 	}
-	n.forget(out)
+	n.forget(c, out)
 }
 
 // forget ends the transaction and closes its snapshot. If the last participant committed its part,
 // that participant has closed the snapshot already.
-func (n *none) forget(out *effect.List) {
-	if n.Parts[len(n.Parts)-1].Vote != txn.VoteYes {
-		n.EndSnapshot(&out.Shared)
+func (n *none) forget(c *Coordinator, out *effect.List) {
+	if c.Parts[len(c.Parts)-1].Vote != txn.VoteYes {
+		c.EndSnapshot(&out.Shared)
 	}
-	n.finish(out)
+	c.finish(out)
 }
 
-func (n *none) AppendProtocolState(b []byte) []byte {
-	if n.Phase != txn.Preparing {
+func (n *none) AppendProtocolState(c *Coordinator, b []byte) []byte {
+	if c.Phase != txn.Preparing {
 		return b
 	}
 	b = msg.AppendReason(msg.AppendReason(b, n.withdraw), n.firstFailure)
-	return codec.AppendBool(codec.AppendUint(b, uint64(n.current)), n.Parts[n.current].HasWaited)
+	return codec.AppendBool(codec.AppendUint(b, uint64(n.current)), c.Parts[n.current].HasWaited)
 }
 
-func (n *none) DecodeProtocolState(d *codec.Decoder) {
-	if n.Phase != txn.Preparing {
+func (n *none) DecodeProtocolState(c *Coordinator, d *codec.Decoder) {
+	if c.Phase != txn.Preparing {
 		return
 	}
 	n.withdraw, n.firstFailure = msg.DecodeReason(d), msg.DecodeReason(d)
 	current, hasWaited := d.Uint(), d.Bool()
-	if current >= uint64(len(n.Parts)) {
+	if current >= uint64(len(c.Parts)) {
 		d.Fail(errState)
 		return
 	}
 	n.current = int(current)
-	n.Parts[n.current].HasWaited = hasWaited
+	c.Parts[n.current].HasWaited = hasWaited
 }

@@ -18,12 +18,12 @@ func (c *Coordinator) HoldsWatermarkAtAnchor() bool {
 }
 
 // abortedByAnchor returns the reason why the anchor has rejected DECIDE.
-func (a *anchored) abortedByAnchor() msg.Reason {
-	if a.Protocol != protocol.Percolator {
+func (a *anchored) abortedByAnchor(c *Coordinator) msg.Reason {
+	if c.Protocol != protocol.Percolator {
 		return msg.Reason{Code: msg.AbortedByPeer}
 	}
 	reason := msg.Reason{Code: msg.LockExpired}
-	if writes := a.FindPart(a.anchor).Batch.Writes; len(writes) > 0 {
+	if writes := c.FindPart(a.anchor).Batch.Writes; len(writes) > 0 {
 		reason.Key = writes[0].Key
 	}
 	return reason

@@ -12,24 +12,25 @@ import (
 
 // Protocol is the coordinator's side of a commit protocol. From COMMIT on it sends the requests,
 // handles the replies, advances the transaction's txn.Phase, and finally ends the transaction. Its
-// methods perform no I/O, but append effects (sends, log appends, timers) to out.
+// methods perform no I/O, but append effects (sends, log appends, timers) to out. The state that all
+// protocols share is in c, the transaction's coordinator.
 type Protocol interface {
 	// PhaseName returns the name of the current step while the transaction is undecided.
 	PhaseName() string
 	// SendRequests sends the first round of requests, to all participants or to the next in order.
-	SendRequests(out *effect.List)
+	SendRequests(c *Coordinator, out *effect.List)
 	// Send sends or resends the request that p has to answer in the current round.
-	Send(p *txn.Participant, out *effect.List)
+	Send(c *Coordinator, p *txn.Participant, out *effect.List)
 	// HandleReply handles a message from p.
-	HandleReply(p *txn.Participant, m msg.Message, out *effect.List)
+	HandleReply(c *Coordinator, p *txn.Participant, m msg.Message, out *effect.List)
 	// Abort handles a ROLLBACK, deadlock or lock-timeout while the transaction is undecided.
-	Abort(reason msg.Reason, out *effect.List)
+	Abort(c *Coordinator, reason msg.Reason, out *effect.List)
 
 	// The remaining methods have default implementations in type defaults.
 
 	// HandleFailure is called when p will not reply: m was refused because the node is down, or, if
 	// m is nil, the request timed out.
-	HandleFailure(p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List)
+	HandleFailure(c *Coordinator, p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List)
 	// Irrevocable reports whether it is too late to abort although the coordinator has not decided,
 	// because the transaction may commit without the coordinator.
 	Irrevocable() bool
@@ -37,31 +38,35 @@ type Protocol interface {
 	MayHaveCommitted(p *txn.Participant) bool
 	// Advance takes the next step, after a log record has become durable or after a possible
 	// breakpoint.
-	Advance(out *effect.List)
+	Advance(c *Coordinator, out *effect.List)
 	// Footprint describes how delivering one of the protocol's messages can affect other
 	// transactions. It lets EXPLORE skip interleavings; the zero value is always correct.
-	Footprint(m msg.Message) independent.Footprint
+	Footprint(c *Coordinator, m msg.Message) independent.Footprint
 	// AppendProtocolState and DecodeProtocolState encode the protocol's own fields.
-	AppendProtocolState(b []byte) []byte
-	DecodeProtocolState(d *codec.Decoder)
+	AppendProtocolState(c *Coordinator, b []byte) []byte
+	DecodeProtocolState(c *Coordinator, d *codec.Decoder)
 }
 
-// defaults is embedded in every protocol. It gives access to the coordinator and implements the
-// optional methods.
-type defaults struct{ *Coordinator }
+// defaults is embedded in every protocol, and implements the optional methods.
+type defaults struct{}
 
-func (defaults) Irrevocable() bool                           { return false }
-func (defaults) MayHaveCommitted(*txn.Participant) bool      { return false }
-func (defaults) Advance(*effect.List)                        {}
-func (defaults) Footprint(msg.Message) independent.Footprint { return independent.Footprint{} }
-func (defaults) AppendProtocolState(b []byte) []byte         { return b }
-func (defaults) DecodeProtocolState(*codec.Decoder)          {}
+func (defaults) Irrevocable() bool                                   { return false }
+func (defaults) MayHaveCommitted(*txn.Participant) bool              { return false }
+func (defaults) Advance(*Coordinator, *effect.List)                  {}
+func (defaults) AppendProtocolState(_ *Coordinator, b []byte) []byte { return b }
+func (defaults) DecodeProtocolState(*Coordinator, *codec.Decoder)    {}
+
+func (defaults) Footprint(*Coordinator, msg.Message) independent.Footprint {
+	return independent.Footprint{}
+}
 
 // HandleFailure aborts an undecided transaction (C1). After the decision, a failed COMMIT is simply
 // retransmitted.
-func (d defaults) HandleFailure(_ *txn.Participant, _ msg.Message, r msg.Reason, out *effect.List) {
-	if d.Phase == txn.Preparing {
-		d.protocol.Abort(r, out)
+func (defaults) HandleFailure(
+	c *Coordinator, _ *txn.Participant, _ msg.Message, reason msg.Reason, out *effect.List,
+) {
+	if c.Phase == txn.Preparing {
+		c.protocol.Abort(c, reason, out)
 	}
 }
 

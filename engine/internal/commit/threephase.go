@@ -19,7 +19,7 @@ type threePhase struct {
 	precommitSent bool // all have voted yes, and PRECOMMIT has been sent
 }
 
-func newThreePhase(c *Coordinator) Protocol { return &threePhase{twoPhase: twoPhase{defaults{c}}} }
+func newThreePhase(*Coordinator) Protocol { return &threePhase{} }
 
 func (t *threePhase) PhaseName() string {
 	if t.precommitSent {
@@ -34,100 +34,106 @@ func (t *threePhase) Irrevocable() bool { return t.precommitSent }
 
 // Advance runs after the last vote, after the last PREACK, and when the commit record is durable.
 // It appends the next effects (sends, log appends) to out.
-func (t *threePhase) Advance(out *effect.List) {
+func (t *threePhase) Advance(c *Coordinator, out *effect.List) {
 	switch {
-	case t.Phase != txn.Preparing:
-		t.announceCommit(out)
+	case c.Phase != txn.Preparing:
+		t.announceCommit(c, out)
 	case t.precommitSent: // all have answered or timed out (H3)
-		t.appendCommit(out)
+		t.appendCommit(c, out)
 	default:
-		t.precommit(out)
+		t.precommit(c, out)
 	}
 }
 
 // precommit allocates the commit timestamp and sends PRECOMMIT to all participants (rule H2 in
 // protocol.md).
-func (t *threePhase) precommit(out *effect.List) {
-	t.EndSnapshot(&out.Shared)
-	if !t.awaitCommitTS(out) {
+func (t *threePhase) precommit(c *Coordinator, out *effect.List) {
+	c.EndSnapshot(&out.Shared)
+	if !c.awaitCommitTS(out) {
 		return
 	}
 	t.precommitSent = true
-	t.StartRound()
-	out.Point(effect.PrecommitSend, t.ID)
-	for i := range t.Parts {
-		p := &t.Parts[i]
-		t.sendPrecommit(p, out)
-		out.Point(effect.PrecommitSent, t.ID)
+	c.StartRound()
+	out.Point(effect.PrecommitSend, c.ID)
+	for i := range c.Parts {
+		p := &c.Parts[i]
+		t.sendPrecommit(c, p, out)
+		out.Point(effect.PrecommitSent, c.ID)
 		p.MarkSent(out)
 	}
 }
 
-func (t *threePhase) sendPrecommit(p *txn.Participant, out *effect.List) {
-	m := &msg.Precommit{CommitTS: t.record.CommitTS}
-	m.Header = t.Head(p.Addr)
+func (t *threePhase) sendPrecommit(c *Coordinator, p *txn.Participant, out *effect.List) {
+	m := &msg.Precommit{CommitTS: c.record.CommitTS}
+	m.Header = c.Head(p.Addr)
 	out.Send(m)
 }
 
-func (t *threePhase) HandleReply(p *txn.Participant, m msg.Message, out *effect.List) {
+func (t *threePhase) HandleReply(
+	c *Coordinator, p *txn.Participant, m msg.Message, out *effect.List,
+) {
 	ack, ok := m.(*msg.PreAck)
 	switch {
-	case t.Phase != txn.Preparing:
-		t.twoPhase.HandleReply(p, m, out)
+	case c.Phase != txn.Preparing:
+		t.twoPhase.HandleReply(c, p, m, out)
 	case !t.precommitSent:
-		t.handleFirstPhase(p, m, out)
+		t.handleFirstPhase(c, p, m, out)
 	case !ok || !p.Pending: // stale or duplicated
 	case ack.Aborted: // the participants terminated it without the coordinator (H3)
-		t.Abort(msg.Reason{Code: msg.AbortedByPeer, Node: out.Directory.NodeOf(p.Addr.Range)}, out)
+		t.Abort(c, msg.Reason{Code: msg.AbortedByPeer, Node: out.Directory.NodeOf(p.Addr.Range)}, out)
 	default:
-		t.precommitDone(p, out)
+		t.precommitDone(c, p, out)
 	}
 }
 
 // handleFirstPhase handles replies as two-phase commit does (H1), except for WRONG_RANGE (X1). If a
 // split adds a participant, the transaction aborts: the PREPAREs already sent do not list the new
 // one, and the termination protocol needs a complete list (H4).
-func (t *threePhase) handleFirstPhase(p *txn.Participant, m msg.Message, out *effect.List) {
-	if _, wrong := m.(*msg.WrongRange); wrong && len(t.Parts) > 1 {
-		rangeID, numParts := p.Addr.Range, len(t.Parts)
-		t.Replan(p, out)
-		if len(t.Parts) == numParts && t.FindPart(rangeID) != nil {
-			t.SendRequests(out)
+func (t *threePhase) handleFirstPhase(
+	c *Coordinator, p *txn.Participant, m msg.Message, out *effect.List,
+) {
+	if _, wrong := m.(*msg.WrongRange); wrong && len(c.Parts) > 1 {
+		rangeID, numParts := p.Addr.Range, len(c.Parts)
+		c.Replan(p, out)
+		if len(c.Parts) == numParts && c.FindPart(rangeID) != nil {
+			t.SendRequests(c, out)
 		} else {
-			t.Abort(msg.Reason{Code: msg.RangeSplit}, out)
+			t.Abort(c, msg.Reason{Code: msg.RangeSplit}, out)
 		}
 		return
 	}
-	t.mutantPrecommitsEarly(p, m, out)
-	t.twoPhase.HandleReply(p, m, out)
+	t.mutantPrecommitsEarly(c, p, m, out)
+	t.twoPhase.HandleReply(c, p, m, out)
 }
 
 // HandleFailure aborts during the vote (C1). After the vote, a participant that refuses PRECOMMIT
 // or times out is assumed to have crashed, and the coordinator proceeds without it (H3).
 func (t *threePhase) HandleFailure(
-	p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List,
+	c *Coordinator, p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List,
 ) {
 	_, wasPrecommit := m.(*msg.Precommit)
 	if !t.precommitSent {
-		t.twoPhase.HandleFailure(p, m, reason, out)
+		t.twoPhase.HandleFailure(c, p, m, reason, out)
 	} else if p.Pending && (wasPrecommit || m == nil) {
-		t.precommitDone(p, out)
+		t.precommitDone(c, p, out)
 	}
 }
 
 // precommitDone stops waiting for p's PREACK, and decides if p was the last.
-func (t *threePhase) precommitDone(p *txn.Participant, out *effect.List) {
+func (t *threePhase) precommitDone(c *Coordinator, p *txn.Participant, out *effect.List) {
 	p.Close(out)
-	if !t.MarkAnswered(p) {
+	if !c.MarkAnswered(p) {
 		return
 	}
-	out.Point(effect.PrecommitsIn, t.ID)
+	out.Point(effect.PrecommitsIn, c.ID)
 	if !out.MaybePause(nil) {
-		t.Advance(out)
+		t.Advance(c, out)
 	}
 }
 
-func (t *threePhase) AppendProtocolState(b []byte) []byte {
+func (t *threePhase) AppendProtocolState(_ *Coordinator, b []byte) []byte {
 	return codec.AppendBool(b, t.precommitSent)
 }
-func (t *threePhase) DecodeProtocolState(d *codec.Decoder) { t.precommitSent = d.Bool() }
+func (t *threePhase) DecodeProtocolState(_ *Coordinator, d *codec.Decoder) {
+	t.precommitSent = d.Bool()
+}

@@ -38,7 +38,7 @@ func (c *Coordinator) HandleTimer(kind uint8, arg uint64, out *effect.List) {
 	}
 	if kind == timerCommitWait {
 		c.retransmitTimer.Running = false
-		c.protocol.Advance(out)
+		c.protocol.Advance(c, out)
 		return
 	}
 	if kind == txn.TimerLock {
@@ -62,7 +62,7 @@ func (c *Coordinator) HandleTimer(kind uint8, arg uint64, out *effect.List) {
 		reason.Range = r.Addr.Range
 		out.TraceTimeout(c.ID, reason.Node)
 		if p != nil {
-			c.protocol.HandleFailure(p, nil, reason, out)
+			c.protocol.HandleFailure(c, p, nil, reason, out)
 		} else {
 			c.HandleTimeout(reason, out)
 		}
@@ -77,7 +77,7 @@ func (c *Coordinator) resendRequest(p *txn.Participant, out *effect.List) {
 		c.ResendStatement(out)
 	} else if p.NeedsResend(out.Settings) {
 		p.Resends++
-		c.protocol.Send(p, out)
+		c.protocol.Send(c, p, out)
 		p.MarkResent(out)
 	}
 }
@@ -104,7 +104,7 @@ func (c *Coordinator) retransmit(out *effect.List, resetBackoff bool) {
 	}
 	for i := range c.Parts {
 		if p := &c.Parts[i]; !p.Answered {
-			c.protocol.Send(p, out)
+			c.protocol.Send(c, p, out)
 		}
 	}
 	if resetBackoff || c.backoff == 0 {

@@ -43,7 +43,7 @@ func (c *Coordinator) handleTimestamp(m *msg.Timestamp, out *effect.List) {
 		return
 	}
 	c.record.CommitTS, c.LowWatermark, c.TxnWatermark = m.TS, m.LowWatermark, m.TxnWatermark
-	c.protocol.Advance(out)
+	c.protocol.Advance(c, out)
 }
 
 // handleNoTimestamp aborts the transaction after its GET_TS was refused or has timed out. A

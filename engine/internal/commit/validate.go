@@ -14,7 +14,7 @@ import (
 //	COMMIT    VALIDATE ▸  ◂ VALIDATED    committed    RELEASE ▸
 type validation struct{ defaults }
 
-func newValidation(c *Coordinator) Protocol { return &validation{defaults{c}} }
+func newValidation(*Coordinator) Protocol { return &validation{} }
 
 // IsValidating reports whether the transaction commits by validation alone, so that it changes no
 // data whatever its outcome.
@@ -22,22 +22,24 @@ func (c *Coordinator) IsValidating() bool { return c.variant == validationVarian
 
 func (v *validation) PhaseName() string { return view.PhaseValidating }
 
-func (v *validation) SendRequests(out *effect.List) {
-	for i := range v.Parts {
-		if p := &v.Parts[i]; !p.Answered && !p.Pending {
-			v.Send(p, out)
+func (v *validation) SendRequests(c *Coordinator, out *effect.List) {
+	for i := range c.Parts {
+		if p := &c.Parts[i]; !p.Answered && !p.Pending {
+			v.Send(c, p, out)
 			p.MarkSent(out)
 		}
 	}
 }
 
-func (v *validation) Send(p *txn.Participant, out *effect.List) {
+func (v *validation) Send(c *Coordinator, p *txn.Participant, out *effect.List) {
 	m := &msg.Validate{Batch: p.Batch}
-	m.Header = v.Head(p.Addr)
+	m.Header = c.Head(p.Addr)
 	out.Send(m)
 }
 
-func (v *validation) HandleReply(p *txn.Participant, m msg.Message, out *effect.List) {
+func (v *validation) HandleReply(
+	c *Coordinator, p *txn.Participant, m msg.Message, out *effect.List,
+) {
 	if !p.Pending {
 		return // stale or duplicated
 	}
@@ -45,31 +47,31 @@ func (v *validation) HandleReply(p *txn.Participant, m msg.Message, out *effect.
 	case *msg.ValidateReply:
 		p.Close(out)
 		if m.Failure.Code != msg.None {
-			v.Abort(m.Failure, out)
-		} else if v.MarkAnswered(p) {
-			v.end(txn.Reply{Committed: true}, out)
+			v.Abort(c, m.Failure, out)
+		} else if c.MarkAnswered(p) {
+			v.end(c, txn.Reply{Committed: true}, out)
 		}
 	case *msg.WrongRange: // the range was split or moved (X1)
-		v.Replan(p, out)
-		v.SendRequests(out)
+		c.Replan(p, out)
+		v.SendRequests(c, out)
 	}
 }
 
-func (v *validation) Abort(reason msg.Reason, out *effect.List) {
-	v.end(txn.Reply{Failure: reason, Aborted: true}, out)
+func (v *validation) Abort(c *Coordinator, reason msg.Reason, out *effect.List) {
+	v.end(c, txn.Reply{Failure: reason, Aborted: true}, out)
 }
 
 // end replies to the client and releases the locks.
-func (v *validation) end(reply txn.Reply, out *effect.List) {
-	v.EndSnapshot(&out.Shared)
-	v.SetReply(reply, out)
-	for i := range v.Parts {
-		p := &v.Parts[i]
+func (v *validation) end(c *Coordinator, reply txn.Reply, out *effect.List) {
+	c.EndSnapshot(&out.Shared)
+	c.SetReply(reply, out)
+	for i := range c.Parts {
+		p := &c.Parts[i]
 		p.Close(out)
 		m := &msg.Release{}
-		m.Header = v.Head(p.Addr)
+		m.Header = c.Head(p.Addr)
 		out.Send(m)
 	}
-	v.ReleaseLocks(out)
-	v.finish(out)
+	c.ReleaseLocks(out)
+	c.finish(out)
 }
