@@ -11,6 +11,7 @@ import (
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 )
 
@@ -209,7 +210,7 @@ func shapesOf(r *run) (shapes []string) {
 	for _, turn := range r.turns {
 		shapes = append(shapes, search.Name(turn.Command)+turn.Shape)
 	}
-	slices.Sort(shapes)
+	sorting.Sort(shapes)
 	return shapes
 }
 
@@ -221,7 +222,7 @@ func resultsOf(r *run) (results []string) {
 			results = append(results, st.Err.Code)
 		}
 	}
-	slices.Sort(results)
+	sorting.Sort(results)
 	return results
 }
 

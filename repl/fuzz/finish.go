@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/sorting"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -109,7 +110,7 @@ func (sim *simulation) commitOpen() {
 
 // sessionNames returns the names of all sessions, sorted.
 func (sim *simulation) sessionNames() []string {
-	return slices.Sorted(slices.Values(sim.sessions.Names()))
+	return sorting.Sorted(sim.sessions.Names())
 }
 
 func (sim *simulation) waitingSessions() []string {

@@ -2,13 +2,13 @@ package fuzz
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
 	"strings"
 
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sorting"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -268,8 +268,8 @@ func (t *txnEntry) verify(
 			lost = append(lost, key)
 		}
 	}
-	slices.Sort(lost)
-	slices.Sort(stored)
+	sorting.Sort(lost)
+	sorting.Sort(stored)
 	switch {
 	case len(stamps) > 1:
 		sim.fail("atomicity", "%s has versions at %d timestamps: %v", t.txn, len(stamps), stored)

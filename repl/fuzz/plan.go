@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"conclave/internal/sorting"
 )
 
 // initialBalance is the starting balance of every account.
@@ -133,7 +135,7 @@ func (p *plan) splitKeys(r *rand.Rand) string {
 			keys = append(keys, key)
 		}
 	}
-	slices.Sort(keys)
+	sorting.Sort(keys)
 	return " SPLIT " + strings.Join(keys, " ")
 }
 

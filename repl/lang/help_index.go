@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"conclave/internal/sorting"
 )
 
 // tasks groups the statements for HELP INDEX.
@@ -80,9 +82,9 @@ func helpIndex() string {
 
 // sorted returns words in case-insensitive order.
 func sorted(words []string) []string {
-	return slices.SortedFunc(slices.Values(words), func(a, b string) int {
-		return strings.Compare(upper(a), upper(b))
-	})
+	sorted := slices.Clone(words)
+	sorting.SortFunc(sorted, func(a, b string) int { return strings.Compare(upper(a), upper(b)) })
+	return sorted
 }
 
 // Lessons returns the names of the lessons that the glossary refers to.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/sorting"
 	"conclave/repl/lang"
 )
 
@@ -40,7 +41,7 @@ func New(steps []lang.Action) *Schedule {
 			s.committed = append(s.committed, step.Txn)
 		}
 	}
-	slices.Sort(s.committed)
+	sorting.Sort(s.committed)
 	s.graph = s.precedence()
 	return s
 }

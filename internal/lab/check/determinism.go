@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"conclave/internal/lab/wire"
+	"conclave/internal/sorting"
 )
 
 // The seeds of the processes. The one that answers the search has searchSeed.
@@ -177,7 +178,7 @@ func (m mismatch) failure() *Failure {
 		Input:   m.step.input,
 		Answers: [2][]string{m.step.answer.Lines(), m.other.Lines()},
 	}
-	slices.SortFunc(f.Answers[:], slices.Compare) // which of them came first can be random
+	sorting.SortFunc(f.Answers[:], slices.Compare) // which of them came first can be random
 	if sortedBytes(f.Answers[0]) == sortedBytes(f.Answers[1]) {
 		f.Advice = "They differ only in their order. Sets and maps have a random order: sort them " +
 			"before you iterate over them or store them in a list."
@@ -187,6 +188,6 @@ func (m mismatch) failure() *Failure {
 
 func sortedBytes(lines []string) string {
 	text := []byte(strings.Join(lines, ""))
-	slices.Sort(text)
+	sorting.Sort(text)
 	return string(text)
 }

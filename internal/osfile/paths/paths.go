@@ -6,8 +6,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
+
+	"conclave/internal/sorting"
 )
 
 // Cause strips the operation and the path from a file system error, for a message that already
@@ -42,6 +43,6 @@ func Complete(typed string, resolve func(dir string) string) (paths []string) {
 		}
 		paths = append(paths, prefix+name)
 	}
-	slices.Sort(paths)
+	sorting.Sort(paths)
 	return paths
 }

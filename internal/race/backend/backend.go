@@ -24,6 +24,7 @@ import (
 	"conclave/internal/server/fault"
 	"conclave/internal/server/proxy"
 	"conclave/internal/server/statement"
+	"conclave/internal/sorting"
 	"conclave/repl/session"
 )
 
@@ -181,7 +182,7 @@ func (b *Backend) Changes(ctx context.Context, hasDDL bool) (all outcome.Changes
 			all = append(all, change)
 		}
 	}
-	slices.SortFunc(all, func(a, b outcome.Change) int { return strings.Compare(a.Name, b.Name) })
+	sorting.SortFunc(all, func(a, b outcome.Change) int { return strings.Compare(a.Name, b.Name) })
 	return all, nil
 }
 

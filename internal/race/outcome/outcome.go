@@ -11,6 +11,8 @@ package outcome
 import (
 	"slices"
 	"strings"
+
+	"conclave/internal/sorting"
 )
 
 // Null stands for NULL in a Row. No text of PostgreSQL contains a NUL.
@@ -115,7 +117,7 @@ func (all Changes) TablesChangedSince(earlier Changes) (names []string) {
 			names = append(names, c.Name)
 		}
 	}
-	slices.Sort(names)
+	sorting.Sort(names)
 	return slices.Compact(names)
 }
 

@@ -11,6 +11,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/server/fault"
 	"conclave/internal/sessionapi/live"
+	"conclave/internal/sorting"
 	"conclave/internal/sql/advisory"
 	"conclave/internal/sql/conn"
 	"conclave/internal/sql/exec"
@@ -141,7 +142,8 @@ func (c *Conn) Close() {
 
 // Connections returns the connections, the most recently active first. It needs the mutex.
 func (db *DB) Connections() (list []live.Connection) {
-	conns := slices.SortedFunc(slices.Values(db.conns), func(a, b *Conn) int {
+	conns := slices.Clone(db.conns)
+	sorting.SortFunc(conns, func(a, b *Conn) int {
 		return cmp.Or(b.activeAt.Compare(a.activeAt), cmp.Compare(a.ID, b.ID))
 	})
 	for _, c := range conns {

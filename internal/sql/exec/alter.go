@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sorting"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
@@ -31,9 +32,8 @@ func (d *definer) alterTable() {
 		return
 	}
 	if d.Env.Postgres {
-		actions = slices.SortedStableFunc(slices.Values(actions), func(a, b parse.Action) int {
-			return alterPass(a) - alterPass(b)
-		})
+		actions = slices.Clone(actions)
+		sorting.SortStableFunc(actions, func(a, b parse.Action) int { return alterPass(a) - alterPass(b) })
 	}
 	e := d.editExisting(table, st.If)
 	for i := 0; e != nil && i < len(actions) && !d.halted; i++ {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"conclave/internal/osfile/paths"
+	"conclave/internal/sorting"
 	"conclave/internal/text/lazy"
 	"conclave/internal/text/textfile"
 	"conclave/repl/lang"
@@ -158,7 +159,7 @@ func (f *finder) addClass(class *entry) {
 			f.addStudent(folder)
 		}
 	}
-	slices.SortFunc(f.found[first:], func(a, b Submission) int {
+	sorting.SortFunc(f.found[first:], func(a, b Submission) int {
 		separator := string(filepath.Separator)
 		return slices.Compare(strings.Split(a.Path, separator), strings.Split(b.Path, separator))
 	})
@@ -291,6 +292,6 @@ func (f *finder) withoutRepeats() (found []Submission, skipped []string) {
 			found = append(found, s)
 		}
 	}
-	slices.Sort(f.skipped)
+	sorting.Sort(f.skipped)
 	return found, slices.DeleteFunc(f.skipped, isRepeat)
 }

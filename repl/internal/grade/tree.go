@@ -3,11 +3,11 @@ package grade
 import (
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
+
+	"conclave/internal/sorting"
 )
 
 // entry is a file, a folder or an archive among the submissions.
@@ -24,7 +24,7 @@ func (e *entry) isFile() bool { return e.children == nil }
 
 // sorted returns the children in lexical order.
 func (e *entry) sorted() (list []*entry) {
-	for _, name := range slices.Sorted(maps.Keys(e.children)) {
+	for _, name := range sorting.Keys(e.children) {
 		list = append(list, e.children[name])
 	}
 	return list
@@ -89,7 +89,7 @@ func (e *entry) addMembers(members archive, depth int, left *allowance) error {
 	if err := left.charge(len(members), 0); err != nil {
 		return err
 	}
-	for _, name := range slices.Sorted(maps.Keys(members)) {
+	for _, name := range sorting.Keys(members) {
 		member := members[name]
 		child := e.add(name, isFolderMember(member))
 		if child == nil || !child.isFile() || !isArchive(name) {

@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/internal/protocol/timestamp"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/tui/canvas"
@@ -204,7 +205,7 @@ func (p *painter) addKeys(c *card) {
 	for i := range byName {
 		byName[i] = i
 	}
-	slices.SortStableFunc(byName, func(a, b int) int { return strings.Compare(keys[a].Name, keys[b].Name) })
+	sorting.SortStableFunc(byName, func(a, b int) int { return strings.Compare(keys[a].Name, keys[b].Name) })
 	for _, i := range byName {
 		p.addKey(c, &keys[i]).age = i
 	}
@@ -327,7 +328,7 @@ func (p *painter) addLocks(c *card) {
 			{"  " + strings.Join(holders, " "), style.Strong},
 		}
 		variants := []spans{text}
-		if slices.Sort(waiters); waiters != nil {
+		if sorting.Sort(waiters); waiters != nil {
 			waiters = slices.Compact(waiters)
 			text = append(text, span{" ◂ " + strings.Join(waiters, " "), style.Doubt})
 			verb := span{phrase.Form(len(waiters), " waits", " wait"), style.Doubt}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"conclave/internal/sorting"
 	"conclave/tui/canvas"
 	"conclave/tui/style"
 )
@@ -40,7 +41,7 @@ func (c *card) allot(h int, isLarge bool) *allotment {
 	for i := range c.entries {
 		a.order = append(a.order, i)
 	}
-	slices.SortStableFunc(a.order, func(i, k int) int {
+	sorting.SortStableFunc(a.order, func(i, k int) int {
 		x, y := &c.entries[i], &c.entries[k]
 		return cmp.Or(cmp.Compare(x.rank, y.rank), cmp.Compare(x.age, y.age))
 	})

@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/draw/diagramhook"
+	"conclave/internal/sorting"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
@@ -83,7 +84,7 @@ func (p *painter) newSequence() *sequence {
 		}
 		s.events = append(s.events, e)
 	}
-	slices.SortStableFunc(s.events, func(a, b event) int { return cmp.Compare(a.seq, b.seq) })
+	sorting.SortStableFunc(s.events, func(a, b event) int { return cmp.Compare(a.seq, b.seq) })
 	return s
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/draw/timeline"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 )
 
@@ -141,13 +142,13 @@ func chooseTxns(group []*txn, focus *txn, edges []edge) []*txn {
 		}
 		return max(t.id, focus.id) - min(t.id, focus.id)
 	}
-	chosen := slices.SortedStableFunc(slices.Values(group), func(a, b *txn) int {
-		return cmp.Compare(distance(a), distance(b))
-	})[:maxColumns]
+	chosen := slices.Clone(group)
+	sorting.SortStableFunc(chosen, func(a, b *txn) int { return cmp.Compare(distance(a), distance(b)) })
+	chosen = chosen[:maxColumns]
 	if !slices.Contains(chosen, focus) {
 		chosen[maxColumns-1] = focus
 	}
-	slices.SortFunc(chosen, func(a, b *txn) int { return cmp.Compare(a.id, b.id) })
+	sorting.SortFunc(chosen, func(a, b *txn) int { return cmp.Compare(a.id, b.id) })
 	return chosen
 }
 
