@@ -31,8 +31,8 @@ func drawTimelines(
 	var all []*timeline.Timeline
 	var texts []string
 	collect := func() {
-		c := runner.Cluster()
-		for _, t := range txns.Read(c.Trace(0), c.History(), runner.Owner).Overlapping() {
+		c := runner.Sessions.Cluster()
+		for _, t := range txns.Read(c.Trace(0), c.History(), runner.Sessions.Owner).Overlapping() {
 			if text := t.Text(80); !slices.Contains(texts, text) {
 				all, texts = append(all, t), append(texts, text)
 			}
@@ -43,7 +43,7 @@ func drawTimelines(
 		return "", nil, err
 	}
 	runner.Run(s.File, s.Stmts)
-	runner.End()
+	runner.Sessions.End()
 	switch {
 	case len(all) == 0:
 	case format == "svg":
@@ -52,5 +52,5 @@ func drawTimelines(
 		rule := "\n" + strings.Repeat("─", 80) + "\n"
 		text = s.Title + "\n" + rule + strings.Join(texts, rule)
 	}
-	return text, runner.Failures(), nil
+	return text, runner.Sessions.Failures(), nil
 }

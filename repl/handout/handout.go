@@ -44,12 +44,12 @@ func Of(s Script, config session.Config, txn uint64) (*diagram.Handout, []sessio
 	}
 	w.sess = runner.Sessions
 	runner.Run(s.File, s.Stmts)
-	runner.End()
+	runner.Sessions.End()
 	h := &diagram.Handout{Title: s.Title, Pages: w.pages}
 	if w.readOnly > 0 {
 		h.Notes = []string{"Not drawn: " + phrase.Count(w.readOnly, "read-only transaction") + "."}
 	}
-	return h, runner.Failures(), nil
+	return h, runner.Sessions.Failures(), nil
 }
 
 // recorder collects the diagrams of a running script.

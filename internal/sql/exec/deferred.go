@@ -29,12 +29,12 @@ func CheckDeferred(t *catalog.Txn) *Call {
 }
 
 // deferrer is an Executor that defers checks, or runs them.
-type deferrer struct{ *Executor }
+type deferrer struct{ exec *Executor }
 
 // defers reports whether the check of a constraint must wait.
 func (d deferrer) defers(t *schema.Table, name string, deferral parse.Deferral) bool {
-	return deferral != parse.NotDeferrable && d.ddl == nil &&
-		d.Txn.Defers(catalog.Deferred{Table: t.Name, Constraint: name}.ID(), deferral == parse.InitiallyDeferred)
+	return deferral != parse.NotDeferrable && d.exec.ddl == nil &&
+		d.exec.Txn.Defers(catalog.Deferred{Table: t.Name, Constraint: name}.ID(), deferral == parse.InitiallyDeferred)
 }
 
 func valuesOf(row types.Row, columns []int) types.Row {
@@ -69,27 +69,27 @@ func (d deferrer) postpones(task referenceTask) bool {
 			check.Keys = append(check.Keys, valuesOf(c.after, task.fk.Columns))
 		}
 	}
-	d.deferred = append(d.deferred, check)
+	d.exec.deferred = append(d.exec.deferred, check)
 	return true
 }
 
 // addUniqueChecks schedules or defers the checks of the deferrable unique constraints.
 func (d deferrer) addUniqueChecks() {
-	for _, t := range d.tables {
+	for _, t := range d.exec.tables {
 		for n := range t.Indexes {
 			i := &t.Indexes[n]
 			check := catalog.Deferred{Table: t.Name, Constraint: i.Name, Changed: t.Name}
-			for k := 0; k < len(d.changes) && i.Deferral != parse.NotDeferrable; k++ {
-				if c := &d.changes[k]; c.table == t && c.addsKey(i.Columns) {
+			for k := 0; k < len(d.exec.changes) && i.Deferral != parse.NotDeferrable; k++ {
+				if c := &d.exec.changes[k]; c.table == t && c.addsKey(i.Columns) {
 					check.Keys = append(check.Keys, valuesOf(c.after, i.Columns))
 				}
 			}
 			switch {
 			case check.Keys == nil:
 			case d.defers(t, i.Name, i.Deferral):
-				d.deferred = append(d.deferred, check)
+				d.exec.deferred = append(d.exec.deferred, check)
 			default:
-				d.uniqueChecks = append(d.uniqueChecks, uniqueCheck{table: t, index: i, keys: check.Keys})
+				d.exec.uniqueChecks = append(d.exec.uniqueChecks, uniqueCheck{table: t, index: i, keys: check.Keys})
 			}
 		}
 	}
@@ -97,36 +97,36 @@ func (d deferrer) addUniqueChecks() {
 
 // setConstraints starts SET CONSTRAINTS. It schedules the checks that become due.
 func (d deferrer) setConstraints() {
-	st := d.Statement
-	d.Tag, d.tasks, d.uniqueChecks = st.Command, nil, nil
+	st := d.exec.Statement
+	d.exec.Tag, d.exec.tasks, d.exec.uniqueChecks = st.Command, nil, nil
 	ids := d.namedConstraints()
-	for _, check := range d.Txn.Pending() {
+	for _, check := range d.exec.Txn.Pending() {
 		isDue := parse.ConstraintModeOf(st) == parse.InitiallyImmediate &&
 			(ids == nil || slices.Contains(ids, check.ID()))
-		if t := d.table(check.Table); isDue && t != nil {
+		if t := d.exec.table(check.Table); isDue && t != nil {
 			d.schedule(t, check)
 		}
 	}
-	if !d.halted {
-		d.step = (*Executor).enforceReferences
+	if !d.exec.halted {
+		d.exec.step = (*Executor).enforceReferences
 	}
 }
 
 // schedule adds a deferred check to the task of its constraint, unless that has been dropped.
 func (d deferrer) schedule(t *schema.Table, check catalog.Deferred) {
 	if i := t.Index(check.Constraint); i != nil && i.Constraint {
-		d.uniqueChecks = append(d.uniqueChecks, uniqueCheck{table: t, index: i, keys: check.Keys})
+		d.exec.uniqueChecks = append(d.exec.uniqueChecks, uniqueCheck{table: t, index: i, keys: check.Keys})
 	}
 	fk := t.ForeignKey(check.Constraint)
 	if fk == nil {
 		return
 	}
-	at := slices.IndexFunc(d.tasks, func(task referenceTask) bool { return task.fk == fk })
+	at := slices.IndexFunc(d.exec.tasks, func(task referenceTask) bool { return task.fk == fk })
 	if at < 0 {
-		at, d.tasks = len(d.tasks), append(d.tasks, referenceTask{child: t, fk: fk, wasDeferred: true})
+		at, d.exec.tasks = len(d.exec.tasks), append(d.exec.tasks, referenceTask{child: t, fk: fk, wasDeferred: true})
 	}
 	for _, key := range check.Keys {
-		d.tasks[at].changes = append(d.tasks[at].changes, rowChange{table: t, after: spread(key, t,
+		d.exec.tasks[at].changes = append(d.exec.tasks[at].changes, rowChange{table: t, after: spread(key, t,
 			fk.Columns)})
 	}
 }
@@ -134,9 +134,9 @@ func (d deferrer) schedule(t *schema.Table, check catalog.Deferred) {
 // namedConstraints returns the IDs of the constraints that SET CONSTRAINTS names, or nil for ALL. A
 // name stands for all that have it in the first schema that has any.
 func (d deferrer) namedConstraints() (ids []string) {
-	for _, name := range d.Statement.Names {
-		tables, before := d.allTables(), len(ids)
-		for _, prefix := range d.names().prefixes(name) {
+	for _, name := range d.exec.Statement.Names {
+		tables, before := d.exec.allTables(), len(ids)
+		for _, prefix := range d.exec.names().prefixes(name) {
 			for _, t := range tables {
 				if t.Prefix == prefix && t.IsConstraint(name.Is) {
 					d.requireDeferrable(t, name.Is)
@@ -147,10 +147,10 @@ func (d deferrer) namedConstraints() (ids []string) {
 				break
 			}
 		}
-		if name.Schema != "" && !d.names().hasSchema(name.Schema) {
-			d.fail(noSchema(name.Schema))
+		if name.Schema != "" && !d.exec.names().hasSchema(name.Schema) {
+			d.exec.fail(noSchema(name.Schema))
 		} else if len(ids) == before {
-			d.fail(sqlerr.New(sqlerr.UndefinedObject, "constraint %q does not exist", name.Is))
+			d.exec.fail(sqlerr.New(sqlerr.UndefinedObject, "constraint %q does not exist", name.Is))
 		}
 	}
 	return ids
@@ -160,16 +160,16 @@ func (d deferrer) requireDeferrable(t *schema.Table, name string) {
 	fk, index := t.ForeignKey(name), t.Index(name)
 	isDeferrable := fk != nil && fk.Deferral != parse.NotDeferrable ||
 		index != nil && index.Deferral != parse.NotDeferrable
-	if !isDeferrable && parse.ConstraintModeOf(d.Statement) == parse.InitiallyDeferred {
-		d.fail(sqlerr.New(sqlerr.WrongObjectType, "constraint %q is not deferrable", name))
+	if !isDeferrable && parse.ConstraintModeOf(d.exec.Statement) == parse.InitiallyDeferred {
+		d.exec.fail(sqlerr.New(sqlerr.WrongObjectType, "constraint %q is not deferrable", name))
 	}
 }
 
 // record reports the finished statement to its transaction.
 func (d deferrer) record() {
-	d.Txn.Defer(d.deferred...)
-	if mode := parse.ConstraintModeOf(d.Statement); mode != parse.NotDeferrable {
-		d.Txn.SetConstraints(d.namedConstraints(), mode == parse.InitiallyDeferred)
+	d.exec.Txn.Defer(d.exec.deferred...)
+	if mode := parse.ConstraintModeOf(d.exec.Statement); mode != parse.NotDeferrable {
+		d.exec.Txn.SetConstraints(d.namedConstraints(), mode == parse.InitiallyDeferred)
 	}
 }
 

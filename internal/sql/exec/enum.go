@@ -56,7 +56,7 @@ func (d *definer) changeEnum(n parse.Name, o *parse.Object) {
 
 // CheckLabel implements bind.Catalog.
 func (c resolver) CheckLabel(enum types.Type, label string) *sqlerr.Error {
-	if !c.Txn.HasAddedLabel(enum.Name(), label) {
+	if !c.exec.Txn.HasAddedLabel(enum.Name(), label) {
 		return nil
 	}
 	return sqlerr.New(sqlerr.UnsafeNewEnumValue, "unsafe use of new value %q of enum type %s", label,

@@ -33,7 +33,7 @@ func (p *plannedOp) writes() bool {
 
 // explainer builds the output of EXPLAIN. It borrows the Executor to evaluate constants and spans.
 type explainer struct {
-	*Executor
+	exec       *Executor
 	planned    []plannedOp
 	sentences  []string
 	clientWork []string // what the client does with the rows
@@ -53,38 +53,38 @@ type explainedScan struct {
 
 // explainPlan ends the run with the output of EXPLAIN for a query or a write.
 func explainPlan(r *Executor) {
-	x := &explainer{Executor: r}
+	x := &explainer{exec: r}
 	x.walkPlan()
 	if len(x.sentences) == 0 {
-		x.ddl = &definer{notices: []string{"the statement names no table"}}
+		x.exec.ddl = &definer{notices: []string{"the statement names no table"}}
 	}
 	x.end()
 }
 
 func (x *explainer) walkPlan() {
 	x.scans = map[*bind.Relation]*explainedScan{}
-	for _, n := range x.plan.Subplans {
+	for _, n := range x.exec.plan.Subplans {
 		x.walk(n, nil)
 	}
-	x.walk(x.plan.Root, nil)
+	x.walk(x.exec.plan.Root, nil)
 }
 
 // end stores the output in the run's Answer. A prepared statement also gets it as rows.
 func (x *explainer) end() {
-	if x.halted {
+	if x.exec.halted {
 		return
 	}
-	if x.ddl != nil && len(x.sentences) == 0 {
+	if x.exec.ddl != nil && len(x.sentences) == 0 {
 		x.text.WriteString("No key is read or written: " +
-			append(x.ddl.notices, "the statement changes none")[0] + ".")
+			append(x.exec.ddl.notices, "the statement changes none")[0] + ".")
 	} else {
 		x.render()
 	}
-	*x.Answer, x.step = Answer{Text: strings.TrimRight(x.text.String(), "\n"), Tag: "EXPLAIN"}, nil
-	if x.Call != nil {
-		x.Columns = PlanColumns
-		for line := range strings.SplitSeq(x.Text, "\n") {
-			x.Rows = append(x.Rows, types.Row{types.OfText(line)})
+	*x.exec.Answer, x.exec.step = Answer{Text: strings.TrimRight(x.text.String(), "\n"), Tag: "EXPLAIN"}, nil
+	if x.exec.Call != nil {
+		x.exec.Columns = PlanColumns
+		for line := range strings.SplitSeq(x.exec.Text, "\n") {
+			x.exec.Rows = append(x.exec.Rows, types.Row{types.OfText(line)})
 		}
 	}
 }
@@ -166,7 +166,7 @@ func (x *explainer) add(op engine.Op, within ...schema.Span) {
 		within = []schema.Span{{From: op.Key, To: op.To}}
 	}
 	for _, s := range within {
-		p.ranges = schema.Union(p.ranges, x.Cluster.rangesOf(s))
+		p.ranges = schema.Union(p.ranges, x.exec.Cluster.rangesOf(s))
 	}
 	x.planned = append(x.planned, p)
 }
@@ -193,7 +193,7 @@ func needsRows(e *bind.Expr) bool {
 }
 
 func (x *explainer) addScan(n *plan.Scan, lockNode *plan.Lock) {
-	if n.Alternatives != nil && !x.Catalog.Shared {
+	if n.Alternatives != nil && !x.exec.Catalog.Shared {
 		for _, a := range n.Alternatives {
 			a.Exact = false
 			x.addScan(&plan.Scan{Relation: n.Relation, Access: a, Filter: n.Filter}, lockNode)
@@ -205,7 +205,7 @@ func (x *explainer) addScan(n *plan.Scan, lockNode *plan.Lock) {
 	in, t := &s.reader, n.Table
 	x.scans[n.Relation] = s
 	if lockNode != nil {
-		in.locking, in.takesLocks = x.lockingOf(lockNode)
+		in.locking, in.takesLocks = x.exec.lockingOf(lockNode)
 	}
 	s.isTemplate = slices.ContainsFunc(slices.Concat(n.Equal...), needsRows) ||
 		slices.ContainsFunc(n.Bounds, func(b plan.Bound) bool { return needsRows(b.Value) })
@@ -216,13 +216,13 @@ func (x *explainer) addScan(n *plan.Scan, lockNode *plan.Lock) {
 		if !t.IsLastPart(n.Index, len(n.Equal)-1) {
 			span = schema.PrefixSpan(span.From + "/")
 		}
-		x.add(in.readOp(x.Executor, span), in.spans...)
+		x.add(in.readOp(x.exec, span), in.spans...)
 	} else {
-		s.start(x.Executor)
+		s.start(x.exec)
 		// Show each span as one read, even if it would be read in pages.
 		in.page = 0
 		for _, span := range in.spans {
-			x.add(in.readOp(x.Executor, span))
+			x.add(in.readOp(x.exec, span))
 		}
 	}
 	if key, all := anyRow(t); n.Index != &t.Key && len(in.spans) > 0 {
@@ -254,7 +254,7 @@ func (x *explainer) rowsOf(rel *bind.Relation) (keys []string, within []schema.S
 }
 
 func (x *explainer) addLocks(n *plan.Lock) {
-	locking, isDirect := x.lockingOf(n)
+	locking, isDirect := x.exec.lockingOf(n)
 	if locking.For {
 		x.locks = locking
 	}
@@ -277,7 +277,7 @@ func (x *explainer) addUpdate(w *bind.Write) {
 	if keys == nil {
 		return
 	}
-	x.writesBlindly = x.isBlind(w)
+	x.writesBlindly = x.exec.isBlind(w)
 	// A row moves if its primary key changes: it is deleted, and inserted under the new key.
 	moves, written := schema.Overlap(w.Columns, t.Key.Columns), writtenColumns(t, w.Columns)
 	for _, key := range keys {
@@ -308,7 +308,7 @@ func (x *explainer) addInsert(n *plan.Write) {
 		"Each key that must be unique is read first, to check that it is unused.")
 	defer x.describeReferences(t, t.Visible(), false)
 	isKnown := from != nil && from.Values != nil && n.Conflict == nil &&
-		x.Statement.Kind == parse.Insert && x.plan.Effects == nil &&
+		x.exec.Statement.Kind == parse.Insert && x.exec.plan.Effects == nil &&
 		!slices.ContainsFunc(slices.Concat(from.Values...), needsRows)
 	for c, col := range t.Columns {
 		isKnown = isKnown && (slices.Contains(n.Columns, c) || col.Sequence == nil &&
@@ -328,16 +328,16 @@ func (x *explainer) addInsert(n *plan.Write) {
 	}
 	// The rows are constants. Run the real INSERT as far as queueing its operations, and list those
 	// without submitting them.
-	x.open(n).next(x.Executor)
-	if !x.halted {
-		x.validate()
+	x.exec.open(n).next(x.exec)
+	if !x.exec.halted {
+		x.exec.validate()
 	}
-	if x.err == nil {
-		x.enqueueWrites()
-		for _, op := range x.ops {
+	if x.exec.err == nil {
+		x.exec.enqueueWrites()
+		for _, op := range x.exec.ops {
 			x.add(op)
 		}
-		x.ops, x.halted = x.ops[:0], false
+		x.exec.ops, x.exec.halted = x.exec.ops[:0], false
 	}
 }
 
@@ -348,7 +348,7 @@ func (x *explainer) addRowWrites(t *schema.Table, w write, written []int, within
 	for _, w.key = range t.KeysOf(prefix) {
 		if !t.ByColumn || w.existed != w.exists ||
 			slices.Contains(written, t.Column(w.key[len(prefix):])) {
-			x.add(x.opFor(&w), within...)
+			x.add(x.exec.opFor(&w), within...)
 		}
 	}
 }
@@ -356,7 +356,7 @@ func (x *explainer) addRowWrites(t *schema.Table, w write, written []int, within
 // addIndexWrites adds the writes that remove a row from an index or add it.
 func (x *explainer) addIndexWrites(t *schema.Table, i *schema.Index, key string, w write) {
 	w.key, w.unchecked = i.Prefix()+keyTemplate(t, i.Columns)+"/"+key, true
-	x.add(x.opFor(&w), schema.PrefixSpan(i.Prefix()))
+	x.add(x.exec.opFor(&w), schema.PrefixSpan(i.Prefix()))
 	if !i.Unique {
 		return
 	}
@@ -364,12 +364,12 @@ func (x *explainer) addIndexWrites(t *schema.Table, i *schema.Index, key string,
 	if w.exists && !w.isFresh {
 		x.add(schema.Span{From: w.key}.Read(), schema.PrefixSpan(t.UniquePrefix(i)))
 	}
-	x.add(x.opFor(&w), schema.PrefixSpan(t.UniquePrefix(i)))
+	x.add(x.exec.opFor(&w), schema.PrefixSpan(t.UniquePrefix(i)))
 }
 
 // explainDefinition ends the run with the output of EXPLAIN for a change of the schema.
 func explainDefinition(r *Executor) {
-	x, fresh := &explainer{Executor: r}, write{exists: true, rowChange: rowChange{isFresh: true}}
+	x, fresh := &explainer{exec: r}, write{exists: true, rowChange: rowChange{isFresh: true}}
 	if r.root != nil { // CREATE TABLE AS
 		x.walkPlan()
 	}
@@ -384,7 +384,7 @@ func explainDefinition(r *Executor) {
 			x.add(schema.PrefixSpan(e.before.Key.Prefix()).Read())
 		}
 		if w := e.descriptorWrite(); e.changesDescriptor() {
-			x.add(x.opFor(&w))
+			x.add(x.exec.opFor(&w))
 		}
 		for _, op := range e.listings() {
 			x.add(engine.Op{Kind: engine.OpDelete, Key: op.Key + "<key>"},
@@ -412,7 +412,7 @@ func explainDefinition(r *Executor) {
 func (x *explainer) participants() (ranges []int, sure bool) {
 	var certain []int
 	for _, p := range x.planned {
-		if p.writes() || p.op.Lock != 0 || x.Txn.Options.Isolation == engine.Serializable {
+		if p.writes() || p.op.Lock != 0 || x.exec.Txn.Options.Isolation == engine.Serializable {
 			// A range is certain unless the operation depends on which rows are found and could go
 			// to another range.
 			if ranges = schema.Union(ranges, p.ranges); !p.perRow && p.op.Lock == 0 ||

@@ -29,7 +29,7 @@ func (x *explainer) render() {
 	x.writeSection("Plan", strings.Join(x.sentences, " ")+x.describeClientWork())
 	x.writeOps()
 	x.writeSection("Locks", x.describeLocking())
-	if x.Cluster.Ranges == nil {
+	if x.exec.Cluster.Ranges == nil {
 		return
 	}
 	words, rounds := x.describeCommit()
@@ -74,7 +74,7 @@ const dropPlan = "Its keys are deleted one by one, in the same transaction as th
 // describeScan explains which keys are read, and why.
 func (x *explainer) describeScan(s *explainedScan) {
 	t, in := s.Table, &s.reader
-	if len(x.plan.Tables) > 1 || len(x.scans) > 1 {
+	if len(x.exec.plan.Tables) > 1 || len(x.scans) > 1 {
 		x.addSentence("%s:", schema.FormatName(s.Relation.Name))
 	}
 	by := "the primary key (" + t.ColumnList(s.Index.Columns) + ")"
@@ -127,7 +127,7 @@ func (x *explainer) describeReferences(t *schema.Table, columns []int, deletes b
 	changesKey := slices.ContainsFunc(t.AllIndexes(), func(i *schema.Index) bool {
 		return i.Unique && schema.Overlap(i.Columns, columns)
 	})
-	if t.Children != nil && (deletes || changesKey && x.Statement.Kind == parse.Update) {
+	if t.Children != nil && (deletes || changesKey && x.exec.Statement.Kind == parse.Update) {
 		x.addSentence("Then %s is searched for rows that reference the removed keys.",
 			phrase.And(t.Children))
 	}
@@ -177,9 +177,9 @@ func (x *explainer) places(ranges []int) []string {
 			names = append(names, fmt.Sprint(len(ranges)-limit, " more"))
 			break
 		}
-		r := x.Cluster.Ranges[i]
+		r := x.exec.Cluster.Ranges[i]
 		name := r.Range + " on " + cmp.Or(r.Node, "no leader")
-		if r.Node != "" && !slices.Contains(x.Cluster.Live, r.Node) {
+		if r.Node != "" && !slices.Contains(x.exec.Cluster.Live, r.Node) {
 			name += " (down)"
 		}
 		names = append(names, name)
@@ -194,7 +194,7 @@ func (x *explainer) writesKeys() bool {
 // describeLocking explains how concurrent writers are excluded.
 func (x *explainer) describeLocking() (text string) {
 	// Below, locks.For means FOR UPDATE or FOR SHARE, and Txn.Own means autocommit.
-	o := x.Txn.Options
+	o := x.exec.Txn.Options
 	switch {
 	case x.locks.For:
 		mode, others := "An exclusive", "It waits for a locked row."
@@ -212,11 +212,11 @@ func (x *explainer) describeLocking() (text string) {
 			"writes, until the transaction ends (two-phase locking)."
 	case !x.writesKeys():
 		text = "None: it reads a snapshot."
-	case x.Cluster.Ranges == nil:
+	case x.exec.Cluster.Ranges == nil:
 		return "Those that the server takes for these writes."
 	case o.Pessimistic:
 		text = "Each write waits for an exclusive lock on its key (pessimistic)."
-	case !x.hasStatementSnapshots():
+	case !x.exec.hasStatementSnapshots():
 		text = "None before COMMIT (optimistic). " +
 			"If another transaction commits one of these keys first, this one fails with CONFLICT."
 	case x.writesBlindly:
@@ -224,7 +224,7 @@ func (x *explainer) describeLocking() (text string) {
 	default:
 		text = "None before COMMIT (optimistic). CPUT causes a CONFLICT if the key has changed."
 	}
-	if o.Isolation == engine.Serializable && (x.writesKeys() || !x.isAutocommit()) {
+	if o.Isolation == engine.Serializable && (x.writesKeys() || !x.exec.isAutocommit()) {
 		text += " SERIALIZABLE: a COMMIT that writes also validates the read set, including gaps."
 	}
 	return text
@@ -235,7 +235,7 @@ func (x *explainer) describeCommit() (text, rounds string) {
 	if !x.writesKeys() {
 		return "The statement writes nothing, so it has nothing to commit.", ""
 	}
-	c := x.Cluster
+	c := x.exec.Cluster
 	id, _ := protocol.Lookup(c.Protocol)
 	proto := id.Describe()
 	// Below, c.Home is the coordinator, and proto.Atomic is false if there is no commit protocol.
@@ -262,7 +262,7 @@ func (x *explainer) describeCommit() (text, rounds string) {
 		text += fmt.Sprintf(" Each log record needs %d of its range's %d replicas.",
 			c.Replicas/2+1, c.Replicas)
 	}
-	if !x.isAutocommit() {
+	if !x.exec.isAutocommit() {
 		text += " This happens at COMMIT, " +
 			"together with the ranges of the transaction's other statements."
 	}
@@ -271,7 +271,7 @@ func (x *explainer) describeCommit() (text, rounds string) {
 
 // writeDiagram draws the coordinator's requests to each range.
 func (x *explainer) writeDiagram(rounds string) {
-	actions := make([][]string, len(x.Cluster.Ranges))
+	actions := make([][]string, len(x.exec.Cluster.Ranges))
 	widest := 0
 	for _, p := range x.planned {
 		for _, i := range p.ranges {
@@ -282,7 +282,7 @@ func (x *explainer) writeDiagram(rounds string) {
 		}
 	}
 	parts, _ := x.participants()
-	lines := []string{x.Cluster.Home + " coordinates"}
+	lines := []string{x.exec.Cluster.Home + " coordinates"}
 	for i, verbs := range actions {
 		if verbs == nil {
 			continue

@@ -19,7 +19,7 @@ import (
 
 // migrator applies the edits of a definer to the stored keys.
 type migrator struct {
-	*definer
+	ddl       *definer
 	current   int // the edit in progress
 	stage     migrationStage
 	reader    *reader
@@ -105,40 +105,40 @@ func (e *edit) visitsRows() bool {
 // migrate is the step that adds the writes of each edit.
 func migrate(r *Executor) {
 	if r.ddl.migrator == nil {
-		r.ddl.migrator = &migrator{definer: r.ddl}
+		r.ddl.migrator = &migrator{ddl: r.ddl}
 	}
 	r.ddl.migrator.run()
 }
 
 func (m *migrator) run() {
-	for ; m.current < len(m.edits); m.current, m.stage = m.current+1, probingKeys {
-		for e := m.edits[m.current]; m.stage <= visitingRows; m.stage++ {
+	for ; m.current < len(m.ddl.edits); m.current, m.stage = m.current+1, probingKeys {
+		for e := m.ddl.edits[m.current]; m.stage <= visitingRows; m.stage++ {
 			m.migrateStage(e)
-			if m.halted {
+			if m.ddl.halted {
 				return
 			}
 		}
 	}
 	// CREATE TABLE AS, and an IMPORT that creates its table, insert the rows now.
-	if m.root != nil && (m.root.next(m.Executor) || m.halted) {
+	if m.ddl.root != nil && (m.ddl.root.next(m.ddl.Executor) || m.ddl.halted) {
 		return
 	}
-	for _, e := range m.edits {
+	for _, e := range m.ddl.edits {
 		m.writeDescriptor(e)
-		m.setTable(e.name, e.after)
+		m.ddl.setTable(e.name, e.after)
 	}
-	for _, key := range sorting.Keys(m.counters) {
-		n := *m.counters[key]
+	for _, key := range sorting.Keys(m.ddl.counters) {
+		n := *m.ddl.counters[key]
 		// Store each counter, or delete it if no value was drawn.
-		m.writes = append(m.writes, write{key: key, new: strconv.FormatInt(n, 10), existed: n == 0,
+		m.ddl.writes = append(m.ddl.writes, write{key: key, new: strconv.FormatInt(n, 10), existed: n == 0,
 			exists: n != 0, unchecked: true})
 		m.resetKeys = append(m.resetKeys, key)
 	}
-	if st := m.Statement; st != nil && st.Kind == parse.CreateIndex && m.edits != nil {
+	if st := m.ddl.Statement; st != nil && st.Kind == parse.CreateIndex && m.ddl.edits != nil {
 		// Told[0] is the summary line "index i created".
-		m.Told[0] += ", over " + phrase.Count(m.visited, "row")
+		m.ddl.Told[0] += ", over " + phrase.Count(m.visited, "row")
 	}
-	m.step = (*Executor).validate
+	m.ddl.step = (*Executor).validate
 }
 
 // migrateStage runs the current stage of an edit. A stage that queues reads ends there, and the
@@ -149,8 +149,8 @@ func (m *migrator) migrateStage(e *edit) {
 	case probingKeys:
 		ops = e.probes()
 	case listingKeys:
-		if len(m.pairs) > 0 {
-			m.failOccupied(m.pairs[0].Key, e.name)
+		if len(m.ddl.pairs) > 0 {
+			m.ddl.failOccupied(m.ddl.pairs[0].Key, e.name)
 			return
 		}
 		ops = e.listings()
@@ -158,16 +158,16 @@ func (m *migrator) migrateStage(e *edit) {
 			ops = ops[:len(ops)-1] // the last listing is that of the rows
 		}
 	case deletingKeys:
-		m.writes = slices.Grow(m.writes, len(m.pairs))
-		for _, p := range m.pairs {
-			m.addWrite(e.deletion(p.Key))
+		m.ddl.writes = slices.Grow(m.ddl.writes, len(m.ddl.pairs))
+		for _, p := range m.ddl.pairs {
+			m.ddl.addWrite(e.deletion(p.Key))
 		}
-		m.pairs, m.reader = nil, nil
+		m.ddl.pairs, m.reader = nil, nil
 	case visitingRows:
 		m.visitRows(e)
 	}
 	for _, op := range ops {
-		m.enqueue(op)
+		m.ddl.enqueue(op)
 	}
 	// The run is halted, so migrate returns without advancing the stage.
 	if len(ops) > 0 {
@@ -189,70 +189,70 @@ func (m *migrator) visitRows(e *edit) {
 	if m.reader == nil {
 		m.reader = &reader{table: old, index: &old.Key,
 			spans: []schema.Span{schema.PrefixSpan(old.Key.Prefix())}}
-		m.reader.pageForServer(m.Executor)
+		m.reader.pageForServer(m.ddl.Executor)
 	}
-	if !slices.Contains(m.tables, e.after) {
-		m.tables = append(m.tables, e.after)
+	if !slices.Contains(m.ddl.tables, e.after) {
+		m.ddl.tables = append(m.ddl.tables, e.after)
 	}
 	indexes := e.newIndexes()
 	row := make(types.Row, len(old.Columns))
-	for m.oldRow != nil || m.reader.next(m.Executor, row) { // a conversion can halt the run
+	for m.oldRow != nil || m.reader.next(m.ddl.Executor, row) { // a conversion can halt the run
 		if m.oldRow == nil {
 			m.oldRow = row
 		}
 		c := rowChange{table: e.after, after: m.convert(e, m.oldRow), n: m.visited, isFresh: true}
-		if m.halted {
+		if m.ddl.halted {
 			return
 		}
 		m.visited, m.oldRow = m.visited+1, nil
 		// The limit on a statement's memory would bar any change of a large table. So only what a row
 		// needs beyond its present size counts.
 		presentSize := writesSize(old) + len(old.Columns)*valueSize + len(m.reader.last.Value)
-		m.chargeMemory(0, -presentSize)
+		m.ddl.chargeMemory(0, -presentSize)
 		if e.rewrites {
 			m.rewriteRow(e, c)
 			continue
 		}
 		if e.validates {
-			m.checkRow(&c)
-			m.changes = append(m.changes, c)
+			m.ddl.checkRow(&c)
+			m.ddl.changes = append(m.ddl.changes, c)
 		}
 		for _, i := range indexes {
-			m.addIndexKeys(e.after.Index(i.Name), c.after, write{exists: true, rowChange: c})
+			m.ddl.addIndexKeys(e.after.Index(i.Name), c.after, write{exists: true, rowChange: c})
 		}
 	}
 }
 
 // rewriteRow adds the writes that replace the latest row of the reader by c.after.
 func (m *migrator) rewriteRow(e *edit, c rowChange) {
-	first, oldKey := len(m.writes), m.reader.last.Key
-	if m.onlyRenames() { // the rows satisfy the constraints as well, or as badly, as before
-		m.addWrites(c, nil)
+	first, oldKey := len(m.ddl.writes), m.reader.last.Key
+	if m.ddl.onlyRenames() { // the rows satisfy the constraints as well, or as badly, as before
+		m.ddl.addWrites(c, nil)
 	} else {
-		m.addChange(c, nil)
+		m.ddl.addChange(c, nil)
 	}
 	switch {
-	case m.halted || !e.replacesRows():
-	case m.writes[first].key == oldKey: // one write will do, and the list stays sorted
-		m.writes[first].existed, m.writes[first].isCovered = true, false
+	case m.ddl.halted || !e.replacesRows():
+	case m.ddl.writes[first].key == oldKey: // one write will do, and the list stays sorted
+		m.ddl.writes[first].existed, m.ddl.writes[first].isCovered = true, false
 	default:
-		m.addWrite(e.deletion(oldKey))
+		m.ddl.addWrite(e.deletion(oldKey))
 	}
 }
 
 // convert returns an old row with the new columns.
 func (m *migrator) convert(e *edit, old types.Row) types.Row {
-	row := m.newRow(len(e.after.Columns))
+	row := m.ddl.newRow(len(e.after.Columns))
 	for c := range row {
 		switch col := &e.after.Columns[c]; {
 		case e.converted[col.Name] != nil:
-			row[c] = m.evalOn(e.converted[col.Name], old)
+			row[c] = m.ddl.evalOn(e.converted[col.Name], old)
 		case e.relabeled != nil && col.UsesEnum(e.relabeled.enum):
 			row[c] = e.relabeled.apply(old[e.sourceOf(col)])
 		case e.sourceOf(col) >= 0:
 			row[c] = old[e.sourceOf(col)]
 		default:
-			row[c] = m.defaultOf(e.after, c, 1)
+			row[c] = m.ddl.defaultOf(e.after, c, 1)
 		}
 	}
 	return row
@@ -275,21 +275,21 @@ func (m *migrator) writeDescriptor(e *edit) {
 	if !e.changesDescriptor() {
 		return
 	}
-	m.writes = append(m.writes, e.descriptorWrite())
+	m.ddl.writes = append(m.ddl.writes, e.descriptorWrite())
 	for c := 0; e.before != nil && c < len(e.before.Columns); c++ {
 		col := &e.before.Columns[c]
 		if col.Sequence == nil {
 			continue
 		}
 		key := e.before.SequenceKey(col)
-		isUsed := slices.ContainsFunc(m.edits, func(e *edit) bool {
+		isUsed := slices.ContainsFunc(m.ddl.edits, func(e *edit) bool {
 			return e.after != nil && slices.ContainsFunc(e.after.Columns, func(c schema.Column) bool {
 				return c.Sequence != nil && e.after.SequenceKey(&c) == key
 			})
 		})
 		// migrate deletes a counter that is zero.
-		if !isUsed && m.Txn.CanWriteCounter(key) {
-			m.counters[key] = new(int64)
+		if !isUsed && m.ddl.Txn.CanWriteCounter(key) {
+			m.ddl.counters[key] = new(int64)
 		}
 	}
 }

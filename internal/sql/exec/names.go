@@ -13,7 +13,7 @@ import (
 
 // resolver is an Executor that turns the names of a statement into stored names (see package schema), by
 // the session's database and search path. It is also the binder's catalog.
-type resolver struct{ *Executor }
+type resolver struct{ exec *Executor }
 
 func (r *Executor) names() resolver { return resolver{r} }
 
@@ -22,10 +22,10 @@ func stored(name string) parse.Name { return parse.Name{Is: name, Schema: parse.
 
 // searchPath returns the schemas in which a name is looked up. Some may not exist.
 func (c resolver) searchPath() []string {
-	if c.Env.SearchPath == nil && (!c.Catalog.HasObjects() || c.Catalog.Shared) {
+	if c.exec.Env.SearchPath == nil && (!c.exec.Catalog.HasObjects() || c.exec.Catalog.Shared) {
 		return onlyPublic
 	}
-	return c.Env.Schemas()
+	return c.exec.Env.Schemas()
 }
 
 var onlyPublic = []string{schema.Public}
@@ -33,10 +33,10 @@ var onlyPublic = []string{schema.Public}
 // peek returns the object with a stored name, or nil. Only on a shared store can it halt the run.
 func (c resolver) peek(name string) *schema.Table {
 	switch {
-	case c.Catalog.Shared:
-		return c.object(name)
-	case c.Catalog.Knows(name):
-		return c.Catalog.Look(c.Txn, name)
+	case c.exec.Catalog.Shared:
+		return c.exec.object(name)
+	case c.exec.Catalog.Knows(name):
+		return c.exec.Catalog.Look(c.exec.Txn, name)
 	}
 	return nil
 }
@@ -44,10 +44,10 @@ func (c resolver) peek(name string) *schema.Table {
 // prefixes returns the prefixes of the schemas in which to look for a name.
 func (c resolver) prefixes(n parse.Name) (list []string) {
 	if n.Schema != "" {
-		return []string{schema.PrefixOf(c.Env.Database, n.Schema)}
+		return []string{schema.PrefixOf(c.exec.Env.Database, n.Schema)}
 	}
 	for _, name := range c.searchPath() {
-		list = append(list, schema.PrefixOf(c.Env.Database, name))
+		list = append(list, schema.PrefixOf(c.exec.Env.Database, name))
 	}
 	return list
 }
@@ -59,16 +59,16 @@ func (c resolver) locate(n parse.Name) string {
 	case n.Schema == parse.StoredName:
 		return n.Is
 	case n.Schema != "":
-		return schema.PrefixOf(c.Env.Database, n.Schema) + n.Is
+		return schema.PrefixOf(c.exec.Env.Database, n.Schema) + n.Is
 	case len(path) == 0:
-		return schema.SchemaKey(c.Env.Database, "pg_catalog") + n.Is
+		return schema.SchemaKey(c.exec.Env.Database, "pg_catalog") + n.Is
 	}
 	for _, name := range path[:len(path)-1] {
-		if key := schema.PrefixOf(c.Env.Database, name) + n.Is; c.peek(key) != nil {
+		if key := schema.PrefixOf(c.exec.Env.Database, name) + n.Is; c.peek(key) != nil {
 			return key
 		}
 	}
-	return schema.PrefixOf(c.Env.Database, path[len(path)-1]) + n.Is
+	return schema.PrefixOf(c.exec.Env.Database, path[len(path)-1]) + n.Is
 }
 
 // wouldFind reports whether n will stand for the object that is being created with a prefix.
@@ -78,7 +78,7 @@ func (c resolver) wouldFind(n parse.Name, prefix string) bool {
 			return p == prefix
 		}
 	}
-	return !c.Env.ChecksStrictly()
+	return !c.exec.Env.ChecksStrictly()
 }
 
 // located returns n as a stored name.
@@ -88,16 +88,16 @@ func (c resolver) located(n parse.Name) parse.Name {
 
 // hasSchema reports whether the session's database has a schema.
 func (c resolver) hasSchema(name string) bool {
-	key := schema.SchemaKey(c.Env.Database, name)
+	key := schema.SchemaKey(c.exec.Env.Database, name)
 	if name == schema.Public { // it has a descriptor only once it is dropped
-		return !c.Catalog.Knows(key) || c.Catalog.Look(c.Txn, key) == nil
+		return !c.exec.Catalog.Knows(key) || c.exec.Catalog.Look(c.exec.Txn, key) == nil
 	}
 	return c.peek(key).Is(parse.ClassSchema)
 }
 
 // creationSchema returns the schema in which an object named n is created.
 func (c resolver) creationSchema(n parse.Name) (string, *sqlerr.Error) {
-	if db := c.Env.Database; db != "" && !c.peek(db).Is(parse.ClassDatabase) {
+	if db := c.exec.Env.Database; db != "" && !c.peek(db).Is(parse.ClassDatabase) {
 		return "", sqlerr.New(sqlerr.InvalidCatalogName, "the database of this session has been dropped")
 	}
 	if n.Schema != "" && !c.hasSchema(n.Schema) {
@@ -106,7 +106,7 @@ func (c resolver) creationSchema(n parse.Name) (string, *sqlerr.Error) {
 		return n.Schema, nil
 	}
 	i := slices.IndexFunc(c.searchPath(), c.hasSchema)
-	if at := c.Env.CatalogPosition; at > 0 && at <= i+1 && c.Env.ChecksStrictly() {
+	if at := c.exec.Env.CatalogPosition; at > 0 && at <= i+1 && c.exec.Env.ChecksStrictly() {
 		return "", noSchema("pg_catalog").Advise("It comes first in search_path.")
 	} else if i >= 0 {
 		return c.searchPath()[i], nil
@@ -135,24 +135,24 @@ func StoredNameOfNew(j Job, n parse.Name) string {
 
 // Table implements bind.Catalog.
 func (c resolver) Table(name parse.Name) (*schema.Table, *sqlerr.Error) {
-	switch t := c.object(c.locate(name)); {
+	switch t := c.exec.object(c.locate(name)); {
 	case t.IsTable():
 		return t, nil
-	case c.halted: // a placeholder error: binding is retried after the descriptor is read
+	case c.exec.halted: // a placeholder error: binding is retried after the descriptor is read
 		return nil, new(sqlerr.Error)
 	case t.Is(parse.ClassSequence):
 		return nil, sqlerr.Unsupported("a sequence as a table").At(name.Pos).
 			Advise("pg_sequences lists the sequences.")
 	}
-	if c.Env.NamesUnsupportedFeatures() && strings.HasPrefix(name.Is, "pg_") {
+	if c.exec.Env.NamesUnsupportedFeatures() && strings.HasPrefix(name.Is, "pg_") {
 		return nil, sqlerr.Unsupported("this use of the catalog table " + name.Is).At(name.Pos)
 	}
-	return nil, c.noTable(name)
+	return nil, c.exec.noTable(name)
 }
 
 // Type implements bind.Catalog.
 func (c resolver) Type(name parse.Name) (*schema.Table, *sqlerr.Error) {
-	if t := c.object(c.locate(name)); t.Is(parse.ClassType) {
+	if t := c.exec.object(c.locate(name)); t.Is(parse.ClassType) {
 		return t, nil
 	}
 	return nil, c.noType(name)
@@ -160,10 +160,10 @@ func (c resolver) Type(name parse.Name) (*schema.Table, *sqlerr.Error) {
 
 // noType returns the error for a name that is not that of an enum.
 func (c resolver) noType(name parse.Name) *sqlerr.Error {
-	if c.Env.NamesUnsupportedFeatures() && c.peek(c.locate(name)).IsTable() {
+	if c.exec.Env.NamesUnsupportedFeatures() && c.peek(c.locate(name)).IsTable() {
 		return sqlerr.Unsupported("the row type of a table").At(name.Pos)
 	}
-	if name.Schema != "" && c.Env.ChecksStrictly() && !c.hasSchema(name.Schema) {
+	if name.Schema != "" && c.exec.Env.ChecksStrictly() && !c.hasSchema(name.Schema) {
 		return noSchema(name.Schema)
 	}
 	return bind.NoType(name)
@@ -174,12 +174,12 @@ func (c resolver) SequenceOwner(name parse.Name) (renamed *schema.Table, column 
 	if t := c.peek(c.locate(name)); t.Is(parse.ClassSequence) {
 		return t, 0
 	}
-	if used := c.sequences.used; used == c.locate(name) && c.Catalog.RenamedTo(used) != "" {
-		if t := c.peek(c.Catalog.RenamedTo(used)); t.Is(parse.ClassSequence) {
+	if used := c.exec.sequences.used; used == c.locate(name) && c.exec.Catalog.RenamedTo(used) != "" {
+		if t := c.peek(c.exec.Catalog.RenamedTo(used)); t.Is(parse.ClassSequence) {
 			return t, 0
 		}
 	}
-	tables := c.allTables()
+	tables := c.exec.allTables()
 	for _, prefix := range c.prefixes(name) {
 		for _, t := range tables {
 			for i := 0; i < len(t.Columns) && t.Prefix == prefix; i++ {
@@ -193,8 +193,8 @@ func (c resolver) SequenceOwner(name parse.Name) (renamed *schema.Table, column 
 			}
 		}
 	}
-	if renamed == nil && !c.Catalog.Knows(c.locate(name)) { // a key-value statement may have written it
-		if t := c.object(c.locate(name)); t.Is(parse.ClassSequence) {
+	if renamed == nil && !c.exec.Catalog.Knows(c.locate(name)) { // a key-value statement may have written it
+		if t := c.exec.object(c.locate(name)); t.Is(parse.ClassSequence) {
 			return t, 0
 		}
 	}
@@ -203,11 +203,11 @@ func (c resolver) SequenceOwner(name parse.Name) (renamed *schema.Table, column 
 
 // indexOwner returns the stored name of the table that has the named index, or "".
 func (c resolver) indexOwner(index parse.Name) string {
-	tables := c.allTables()
+	tables := c.exec.allTables()
 	for _, prefix := range c.prefixes(index) {
 		for _, t := range tables {
 			if t.Prefix == prefix && (t.Index(index.Is) != nil ||
-				t.HasKey() && t.KeyName() == index.Is && c.Env.Postgres) {
+				t.HasKey() && t.KeyName() == index.Is && c.exec.Env.Postgres) {
 				return t.Name
 			}
 		}
@@ -227,10 +227,10 @@ func beside(t *schema.Table, n parse.Name) parse.Name {
 func (c resolver) sees(bound *bind.Statement, isExact bool) bool {
 	for i, t := range bound.Tables {
 		var now *schema.Table
-		if name := bound.Names[i]; name.Schema == parse.StoredName && c.Env.KeepsSequenceIdentity() {
+		if name := bound.Names[i]; name.Schema == parse.StoredName && c.exec.Env.KeepsSequenceIdentity() {
 			now = c.peek(name.Is) // the table of a sequence is not read
 		} else {
-			now = c.object(c.locate(name))
+			now = c.exec.object(c.locate(name))
 		}
 		if now != t && (isExact || now == nil || now.Descriptor() != t.Descriptor()) {
 			return false

@@ -27,8 +27,8 @@ type Hooks struct {
 
 // Runner runs a script in its own sessions.
 type Runner struct {
-	*session.Sessions
-	hooks Hooks
+	Sessions *session.Sessions
+	hooks    Hooks
 }
 
 // New returns a runner on a new cluster. The files that its statements write are discarded.
@@ -46,11 +46,11 @@ func New(config session.Config, hooks Hooks) (r *Runner, err error) {
 // Run runs the statements of the named file, until one quits or halts the script.
 func (r *Runner) Run(file string, stmts []lang.Statement) {
 	for _, st := range stmts {
-		if r.Halted() || r.Quit() || r.hooks.Stop != nil && r.hooks.Stop() {
+		if r.Sessions.Halted() || r.Sessions.Quit() || r.hooks.Stop != nil && r.hooks.Stop() {
 			break
 		}
 		r.before(st.Node)
-		r.Stream(st, session.Place{File: file}, r.hooks.Result)
+		r.Sessions.Stream(st, session.Place{File: file}, r.hooks.Result)
 	}
 	r.hooks.Collect()
 }
