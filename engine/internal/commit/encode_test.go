@@ -35,7 +35,7 @@ func TestEveryFieldIsAccountedFor(t *testing.T) {
 		}
 	}
 	if known := []string{
-		"Txn", "variant", "protocol", "onePhaseState", "twoPhaseState", "anchoredState",
+		"Txn", "variant", "protocol", "onePhaseState", "anchoredState",
 		"record", "end", "retransmitTimer", "backoff",
 		"inCommitWait", // EXPLORE does not support clocks
 		"defaults", "withdraw", "defaults",

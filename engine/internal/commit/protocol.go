@@ -12,8 +12,8 @@ import (
 
 // Protocol is the coordinator's side of a commit protocol. From COMMIT on it sends the requests,
 // handles the replies, advances the transaction's txn.Phase, and finally ends the transaction. Its
-// methods perform no I/O, but append effects (sends, log appends, timers) to out. The state that all
-// protocols share is in c, the transaction's coordinator.
+// methods perform no I/O, but append effects (sends, log appends, timers) to out. The state that
+// all protocols share is in c, the transaction's coordinator.
 type Protocol interface {
 	// PhaseName returns the name of the current step while the transaction is undecided.
 	PhaseName() string
@@ -30,7 +30,9 @@ type Protocol interface {
 
 	// HandleFailure is called when p will not reply: m was refused because the node is down, or, if
 	// m is nil, the request timed out.
-	HandleFailure(c *Coordinator, p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List)
+	HandleFailure(
+		c *Coordinator, p *txn.Participant, m msg.Message, reason msg.Reason, out *effect.List,
+	)
 	// Irrevocable reports whether it is too late to abort although the coordinator has not decided,
 	// because the transaction may commit without the coordinator.
 	Irrevocable() bool
