@@ -25,6 +25,7 @@ import (
 type embedded struct {
 	db    *database.DB
 	wire  *pgwire.Server
+	admin *pgconn.PgConn // or nil
 	saved map[string]string
 	// tables has the descriptors of the initial tables whose rows have one key each, by name.
 	tables map[string]*sqlschema.Table
@@ -46,13 +47,12 @@ func OpenEmbedded(ctx context.Context, config session.Config, files []string) (*
 	}
 	db.Faults().IncludeDDL()
 	e := &embedded{db: db, wire: pgwire.New(db, pgwire.Config{})}
-	admin, err := e.connect(ctx)
-	if err != nil {
+	if e.admin, err = e.connect(ctx); err != nil {
 		_ = e.Close() // it cannot fail
 		return nil, fmt.Errorf("cannot connect to the embedded cluster: %w", err)
 	}
 	return &Backend{
-		server: e, admin: admin, Handle: e.wire.Handle, Endpoint: e.wire.Endpoint(), Faults: db.Faults(),
+		server: e, admin: e.admin, Handle: e.wire.Handle, Endpoint: e.wire.Endpoint(), Faults: db.Faults(),
 	}, nil
 }
 
@@ -86,6 +86,9 @@ func (e *embedded) connect(ctx context.Context) (*pgconn.PgConn, error) {
 }
 
 func (e *embedded) Close() error {
+	if e.admin != nil { // otherwise the server would wait for it to read the shutdown error
+		e.admin.Conn().Close()
+	}
 	e.wire.Close()
 	e.db.Close()
 	return nil
