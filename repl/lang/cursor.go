@@ -178,12 +178,15 @@ func (c *cursor) topic(a *arg) string {
 	for range extra {
 		c.take()
 	}
-	if near := Nearest(word, topics); found == "" && near != "" {
+	if found != "" {
+		return found
+	}
+	if near := Nearest(word, topics); near != "" {
 		c.failf(t.pos, "no help on %s: did you mean %s?", clip(word), near)
-	} else if found == "" {
+	} else {
 		c.failf(t.pos, "no help on %s: HELP INDEX lists the topics", clip(word))
 	}
-	return found
+	return ""
 }
 
 // rawText consumes the unparsed text after SAY or SCHEDULE.
