@@ -89,6 +89,7 @@ func TestDefaultThemeFollowsBackground(t *testing.T) {
 
 // After each return, the prompt has its session, its open transaction and any keys typed ahead.
 func TestDashboardAndBackTenTimes(t *testing.T) {
+	t.Parallel()
 	s := startOnPty(t, nil)
 	s.Expect("kv> ").Typed("alice: BEGIN; PUT bob 3\rUSE alice\r").Expect("kv alice[T1*]> ")
 	for range 10 {
@@ -115,6 +116,7 @@ const nonKeyInput = "\x1b[I\x1b[O\x1b[<0;5;5M\x1b[<0;5;5m\x1b[M !!" +
 	"\x1b]10;rgb:0/b/g\a\x1bP>|tmux 3.4\x1b\\\x1b[12;40R\x1b[?62;4c\x1b[99;99;99~\x1bOz\xff\x00"
 
 func TestDashboardSurvivesNonKeyInput(t *testing.T) {
+	t.Parallel()
 	s := startOnPty(t, nil, "dash").Expect("interactive")
 	const notice = "in one phase" // appears only once on the screen
 	exercise := func() {
@@ -155,6 +157,7 @@ func TestSuspendAndResume(t *testing.T) {
 }
 
 func TestTerminalRestoredOnSIGTERMFromPrompt(t *testing.T) {
+	t.Parallel()
 	s := startOnPty(t, nil)
 	s.Expect("kv> ").Typed("DASHBOARD\r").Expect("interactive")
 	s.Signal(syscall.SIGTERM).Ends(128 + int(syscall.SIGTERM))

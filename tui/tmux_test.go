@@ -12,6 +12,7 @@ import (
 
 // TestInTmux runs the dashboard in a real terminal emulator.
 func TestInTmux(t *testing.T) {
+	t.Parallel()
 	x := repltest.NewTmux(t, 80, 24, []string{"BE_CONCLAVE=1", "CONCLAVE_HISTORY="},
 		"sh", "-c", os.Args[0]+" dash in-doubt; echo exit code $?; exec cat")
 	x.Shows("in-doubt.kv  step 0 of")

@@ -11,6 +11,7 @@ import (
 
 // TestReadmeOnTerminal runs the README's commands that need a terminal.
 func TestReadmeOnTerminal(t *testing.T) {
+	t.Parallel()
 	start := func(command string) *repltest.Screen {
 		if !strings.Contains(pages(t)["README.md"], "\n"+command+"  ") {
 			t.Fatalf("the README does not have the command %q", command)

@@ -17,6 +17,7 @@ import (
 // TestServedDashboard does what a teacher does with `conclave serve --dash`: it holds a student's
 // COMMIT, steps to the votes, and kills the coordinator.
 func TestServedDashboard(t *testing.T) {
+	t.Parallel()
 	program := filepath.Join(t.TempDir(), "conclave") // under this name, the test binary runs main
 	if self, err := os.Executable(); err != nil || os.Symlink(self, program) != nil {
 		t.Fatal("cannot link to the test binary")

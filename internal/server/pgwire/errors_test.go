@@ -102,6 +102,7 @@ func TestReportAfterCrashFault(t *testing.T) {
 }
 
 func TestSessionsFollowTheirConnections(t *testing.T) {
+	t.Parallel()
 	s := startServer(t, Config{})
 	a, b := s.connect(), s.connect()
 	a.script("SET application_name = one => SET\nSET application_name = two => SET")
