@@ -23,6 +23,8 @@ var thresholdQueries = []struct {
 	{"SELECT count(*) FROM {z} z WHERE one = 1 AND id <= {n}", []int{63, 64, 255, 256, 16_383, 16_384}},
 	{"SELECT id FROM {z} z WHERE n <= {n} ORDER BY id DESC LIMIT 1", []int{1023, 1024}},
 	{"SELECT count(*) FROM {y} y WHERE m IN (SELECT generate_series(1, {n})) AND id < 9", []int{0, 1, 63, 64}},
+	// A scan of an index with all the columns that it needs stops getting its rows.
+	{"SELECT sum(id) FROM {z} z WHERE n <= {n}", []int{31, 32}},
 	// A join and a subquery change from lookups to a copy of the table.
 	{"SELECT count(*) FROM generate_series(1, {n}) g LEFT JOIN {y} y ON y.id = g", []int{200, 201}},
 	{"SELECT sum((SELECT m FROM y WHERE id = g)) FROM generate_series(1, {n}) g", []int{2000, 2001}},

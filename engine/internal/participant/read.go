@@ -121,11 +121,17 @@ func isOwnWrite(m *msg.Scan, key string) bool {
 	return own
 }
 
+// longScan is the number of pairs after which a scan is expected to reach its limit.
+const longScan = 512
+
 // growPairs returns a copy of pairs with more capacity, but no more than limit, so that a full
 // slice means that the limit is reached.
 func growPairs(pairs []msg.Pair, limit int) []msg.Pair {
 	capacity := max(8, 2*len(pairs))
 	if limit > 0 {
+		if len(pairs) >= longScan {
+			capacity = 8 * len(pairs)
+		}
 		capacity = min(capacity, limit)
 	}
 	return append(make([]msg.Pair, 0, capacity), pairs...)

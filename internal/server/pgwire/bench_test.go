@@ -62,6 +62,27 @@ func BenchmarkPgbench(b *testing.B) {
 	}
 }
 
+// BenchmarkIndexRanges runs queries that read many entries of a secondary index.
+func BenchmarkIndexRanges(b *testing.B) {
+	db := openDB(b)
+	if err := RunScript(db, "table.sql", `
+		CREATE TABLE t (id int PRIMARY KEY, ts int, name text, state text);
+		CREATE INDEX ON t (ts); CREATE INDEX ON t (name); CREATE INDEX ON t (state);
+		INSERT INTO t SELECT g, g, 'name' || g * 7919 % 5000, 'new' FROM generate_series(1, 100000) g`); err != nil {
+		b.Fatal(err)
+	}
+	for _, query := range []struct{ name, text string }{
+		{"all", "SELECT sum(id) FROM t WHERE ts > 5"},
+		{"last", "SELECT sum(id) FROM t WHERE ts > 95000"},
+		{"groups", "SELECT name, count(*) FROM t GROUP BY name ORDER BY name LIMIT 10"},
+	} {
+		b.Run(query.name, func(b *testing.B) {
+			client := newReplayedClient(b, []benchStatement{{text: query.text}}, false)
+			newConnection(New(db, Config{}), client).serve()
+		})
+	}
+}
+
 // replayedClient is a connection that sends encoded transactions for as long as a benchmark lasts.
 type replayedClient struct {
 	net.Conn // nil

@@ -122,6 +122,10 @@ func (g *group) find(r *Executor, key types.Row) *groupState {
 
 // findCurrent sets g.current.
 func (g *group) findCurrent(r *Executor) {
+	if g.GroupBy == nil {
+		g.current = g.find(r, nil)
+		return
+	}
 	key := r.evalAll(g.GroupBy)
 	if r.halted {
 		return

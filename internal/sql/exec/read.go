@@ -31,6 +31,8 @@ type reader struct {
 	index   *schema.Index
 	spans   []schema.Span // not yet read
 	skipped uint64        // the columns that need not be decoded, as a bit set
+	// mayReadIndexOnly lets it take rows from the entries of an index that has all other columns.
+	mayReadIndexOnly bool
 
 	locking    parse.Locking // NOWAIT and SKIP LOCKED also apply to reads that take no lock
 	takesLocks bool
@@ -46,6 +48,7 @@ type reader struct {
 	// isWaiting is set while the results of queued reads are not yet taken.
 	isWaiting bool
 	rowKeys   []string // from a secondary index; not yet read
+	entries   []string // of an index-only scan; not yet decoded
 	pairs     []engine.Pair
 	inline    [1]engine.Pair
 	last      engine.Pair // the first pair of the latest row
@@ -71,11 +74,14 @@ func (rd *reader) next(r *Executor, row types.Row) bool {
 	if rd.isWaiting {
 		rd.receive(r)
 	}
-	if rd.walker != nil && len(rd.pairs)+len(rd.rowKeys) == 0 && !rd.walker.fill(r, rd) {
+	if rd.walker != nil && len(rd.pairs)+len(rd.rowKeys)+len(rd.entries) == 0 && !rd.walker.fill(r, rd) {
 		return false
 	}
 	if rd.sweep != nil && len(rd.pairs) == 0 && !rd.sweep.fill(r, rd) {
 		return false
+	}
+	if len(rd.entries) > 0 {
+		return rd.decodeEntry(r, row)
 	}
 	if len(rd.pairs) == 0 {
 		rd.queueReads(r)
@@ -104,11 +110,15 @@ func (rd *reader) countWork(n int) {
 func (r *Executor) decode(t *schema.Table, pairs []engine.Pair, row types.Row, skipped uint64) int {
 	n, ok := t.DecodeColumns(pairs, row, skipped)
 	if !ok {
-		r.fail(sqlerr.New(sqlerr.DataCorrupted, "the key %s does not hold a valid row of %s",
-			kvtext.Quote(phrase.Cut(pairs[n].Key, 80)), schema.FormatName(t.Name)).
-			Advise("GET shows it, and DELETE removes it."))
+		r.fail(invalidRow(t, pairs[n].Key))
 	}
 	return n
+}
+
+func invalidRow(t *schema.Table, key string) *sqlerr.Error {
+	return sqlerr.New(sqlerr.DataCorrupted, "the key %s does not hold a valid row of %s",
+		kvtext.Quote(phrase.Cut(key, 80)), schema.FormatName(t.Name)).
+		Advise("GET shows it, and DELETE removes it.")
 }
 
 // queueReads queues the next reads, if any remain.

@@ -52,6 +52,7 @@ func (r *Executor) openScan(n *plan.Scan) *scan {
 		for _, c := range n.Table.Key.Columns { // rows may be sorted by them
 			s.reader.skipped &^= 1 << c
 		}
+		s.reader.mayReadIndexOnly = r.Env.PlansForLargeTables() && !r.Catalog.Shared
 	}
 	s.isRelocked = slices.Contains(r.relocked, n.Relation)
 	isOrdered := n.Order != nil && !n.Order.IsAny

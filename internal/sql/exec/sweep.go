@@ -29,6 +29,8 @@ const (
 	// The table is scanned for rowsPerMatch rows with each match in it, which saves a GET, and for
 	// rowsPerEntry rows with each entry of the index.
 	rowsPerMatch, rowsPerEntry = 8, 4
+	// An index-only scan needs no GET. To read and sort an entry costs as much as to scan two rows.
+	indexOnlyRowsPerMatch, indexOnlyRowsPerEntry = 2, 1
 )
 
 // trySweep gives the reader a sweep, if a client's scan reads a secondary index.
@@ -47,10 +49,18 @@ func (w *sweep) fill(r *Executor, rd *reader) bool {
 	if w.limit > 0 {
 		w.receive(r, rd)
 	}
-	unpaidRows := max(0, w.scanned-rowsPerMatch*w.matched)
-	dueEntries := minSweepEntries + unpaidRows/rowsPerEntry
+	perMatch, perEntry := rowsPerMatch, rowsPerEntry
+	isIndexOnly := len(w.entries) >= minIndexOnlyEntries && rd.isCovered()
+	if isIndexOnly {
+		perMatch, perEntry = indexOnlyRowsPerMatch, indexOnlyRowsPerEntry
+	}
+	unpaidRows := max(0, w.scanned-perMatch*w.matched)
+	dueEntries := minSweepEntries + unpaidRows/perEntry
 	switch {
 	case len(rd.pairs) > 0:
+		return true
+	case len(w.spans) == 0 && isIndexOnly:
+		rd.entries, rd.sweep = rd.inRowOrder(w.entries, w.rest.From), nil
 		return true
 	case len(w.spans) == 0:
 		rd.addRowKeys(w.entries)

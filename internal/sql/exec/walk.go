@@ -198,9 +198,14 @@ func (w *walker) give(rd *reader, pairs []engine.Pair) bool {
 		rd.pairs = pairs
 		return pairs != nil
 	}
+	isIndexOnly := w.returned >= minIndexOnlyEntries && rd.isCovered()
 	flush := func() {
 		for _, p := range slices.Backward(w.ties) {
-			rd.rowKeys = append(rd.rowKeys, rd.table.RowKeyOf(rd.index, p.Key))
+			if isIndexOnly {
+				rd.entries = append(rd.entries, p.Key)
+			} else {
+				rd.rowKeys = append(rd.rowKeys, rd.table.RowKeyOf(rd.index, p.Key))
+			}
 		}
 		w.ties = w.ties[:0]
 	}
@@ -217,7 +222,7 @@ func (w *walker) give(rd *reader, pairs []engine.Pair) bool {
 	if !keepsTies || pairs == nil {
 		flush()
 	}
-	return len(rd.rowKeys) > 0
+	return len(rd.rowKeys)+len(rd.entries) > 0
 }
 
 // merge returns the rows of several spans in one order.

@@ -44,6 +44,9 @@ var (
 	unescaper = strings.NewReplacer("%25", "%", "%2F", "/")
 )
 
+// nullPart stands for NULL in a key. No escaped string is equal to it.
+const nullPart = "%null"
+
 // appendPart appends a value as one part of a key. The last part is written verbatim; any other has
 // its slashes escaped and is followed by a slash.
 func appendPart(b []byte, v types.Value, last bool) []byte {
@@ -51,7 +54,7 @@ func appendPart(b []byte, v types.Value, last bool) []byte {
 	case v.Type == types.Int:
 		b = appendInt(b, v.N)
 	case v.Type == types.Null:
-		b = append(b, "%null"...)
+		b = append(b, nullPart...)
 	case last:
 		b = append(b, keyText(v)...)
 	default:
@@ -185,10 +188,7 @@ func (t *Table) IndexEntry(i *Index, row types.Row) string {
 
 // RowKeyOf returns the key of the row that an index entry points to.
 func (t *Table) RowKeyOf(i *Index, entry string) string {
-	key := entry[len(i.prefix):]
-	for range i.Columns {
-		_, key, _ = strings.Cut(key, "/")
-	}
+	key := KeyOfEntry(i, entry)
 	if t.ByColumn {
 		key += "/"
 	}
@@ -225,9 +225,14 @@ func PrefixEnd(prefix string) string {
 
 // decodeKey fills the primary key columns of row from key, and returns the rest of the key.
 func (t *Table) decodeKey(key string, row types.Row) (rest string, ok bool) {
-	rest = key[len(t.Key.prefix):]
+	return t.decodeKeyParts(key[len(t.Key.prefix):], row)
+}
+
+// decodeKeyParts is decodeKey for a key without its prefix.
+func (t *Table) decodeKeyParts(parts string, row types.Row) (rest string, ok bool) {
+	rest = parts
 	for n, c := range t.Key.Columns {
-		text, kind := rest, t.Columns[c].Type
+		text := rest
 		if t.IsLastPart(&t.Key, n) {
 			rest = ""
 		} else if text, rest, ok = strings.Cut(rest, "/"); !ok {
@@ -235,24 +240,30 @@ func (t *Table) decodeKey(key string, row types.Row) (rest string, ok bool) {
 		} else if strings.Contains(text, "%") {
 			text = unescaper.Replace(text)
 		}
-		switch {
-		case !isInvertible(kind):
-			continue
-		// Only an integer of several characters has a prefix to remove: see appendInt.
-		case kind != types.Int || len(text) < 2:
-		case text[0] == '-':
-			_, text, _ = strings.Cut(text[:len(text)-1], "(")
-		case int(text[0]) == 'A'+len(text)-2 && text[1] > '0':
-			text = text[1:]
-		default:
-			return "", false
-		}
-		row[c], ok = parseValue(text, t.Columns[c].Decl)
-		if !ok {
+		if !t.decodePart(c, text, row) {
 			return "", false
 		}
 	}
 	return rest, true
+}
+
+// decodePart sets column c of row from an unescaped part of a key, if its kind is invertible. It reports
+// whether the part is valid.
+func (t *Table) decodePart(c int, text string, row types.Row) (ok bool) {
+	switch kind := t.Columns[c].Type; {
+	case !isInvertible(kind):
+		return true
+	// Only an integer of several characters has a prefix to remove: see appendInt.
+	case kind != types.Int || len(text) < 2:
+	case text[0] == '-':
+		_, text, _ = strings.Cut(text[:len(text)-1], "(")
+	case int(text[0]) == 'A'+len(text)-2 && text[1] > '0':
+		text = text[1:]
+	default:
+		return false
+	}
+	row[c], ok = parseValue(text, t.Columns[c].Decl)
+	return ok
 }
 
 // parseValue is the inverse of types.Value.String.
