@@ -26,10 +26,10 @@ const (
 	shrinkAbove = 2 << 10
 )
 
-// hash returns the first slot to probe for id. Fibonacci hashing spreads consecutive IDs, the usual
-// case, over the table.
-func (t *Table[V]) hash(id TxnID) uint64 {
-	return uint64(id) * 0x9e3779b97f4a7c15 >> (t.shift & 63)
+// firstSlot returns the slot to probe first for id. Fibonacci hashing spreads consecutive IDs, the
+// usual case, over the table.
+func firstSlot(id TxnID, shift uint8) uint64 {
+	return uint64(id) * 0x9e3779b97f4a7c15 >> (shift & 63)
 }
 
 // Get returns the value of a transaction, or nil.
@@ -38,7 +38,7 @@ func (t *Table[V]) Get(id TxnID) *V {
 		return nil
 	}
 	mask := uint64(len(t.slots) - 1)
-	for i := t.hash(id) & mask; ; i = (i + 1) & mask {
+	for i := firstSlot(id, t.shift) & mask; ; i = (i + 1) & mask {
 		if s := &t.slots[i]; s.id == id || s.value == nil {
 			return s.value
 		}
@@ -48,7 +48,7 @@ func (t *Table[V]) Get(id TxnID) *V {
 // find returns the index of the slot that holds id, or of the free slot where it belongs.
 func (t *Table[V]) find(id TxnID) uint64 {
 	mask := uint64(len(t.slots) - 1)
-	i := t.hash(id) & mask
+	i := firstSlot(id, t.shift) & mask
 	for t.slots[i].value != nil && t.slots[i].id != id {
 		i = (i + 1) & mask
 	}
@@ -79,7 +79,7 @@ func (t *Table[V]) Delete(id TxnID) {
 	}
 	for i := (gap + 1) & mask; t.slots[i].value != nil; i = (i + 1) & mask {
 		// The entry at i may move back only if the gap is not before its first slot.
-		if home := t.hash(t.slots[i].id) & mask; (i-home)&mask >= (i-gap)&mask {
+		if home := firstSlot(t.slots[i].id, t.shift) & mask; (i-home)&mask >= (i-gap)&mask {
 			t.slots[gap] = t.slots[i]
 			gap = i
 		}
@@ -94,28 +94,44 @@ func (t *Table[V]) Delete(id TxnID) {
 // Len returns the number of transactions in the table.
 func (t *Table[V]) Len() int { return t.used }
 
-// Any reports whether some value satisfies the predicate. Unlike All, it does not sort.
-func (t *Table[V]) Any(match func(*V) bool) bool {
+func (t *Table[V]) resize(size int) {
+	old := t.slots
+	t.slots, t.used, t.shift = make([]slot[V], size), 0, 64
+	for ; size > 1; size /= 2 {
+		t.shift--
+	}
+	for _, s := range old {
+		if s.value != nil {
+			t.Put(s.id, s.value)
+		}
+	}
+}
+
+// The operations on all values are functions, because Go compiles the methods of each kind of table
+// again in every package that can reach one.
+
+// AnyValue reports whether some value satisfies the predicate. Unlike Values, it does not sort.
+func AnyValue[V any](t *Table[V], match func(*V) bool) bool {
 	return slices.ContainsFunc(t.slots, func(s slot[V]) bool {
 		return s.value != nil && match(s.value)
 	})
 }
 
-// All returns all values in order of transaction ID.
-func (t *Table[V]) All() []*V { return t.AllInto(nil) }
+// Values returns all values in order of transaction ID.
+func Values[V any](t *Table[V]) []*V { return ValuesInto(t, nil) }
 
 // SmallTable is a buffer size that fits most tables and can be allocated on the stack.
 const SmallTable = 8
 
-// AllInto is like All, but uses buf if it is large enough.
-func (t *Table[V]) AllInto(buf []*V) []*V {
+// ValuesInto is like Values, but uses buf if it is large enough.
+func ValuesInto[V any](t *Table[V], buf []*V) []*V {
 	if t.used == 0 {
 		return nil
 	}
-	return t.sorted(buf)
+	return sortedValues(t, buf)
 }
 
-func (t *Table[V]) sorted(all []*V) []*V {
+func sortedValues[V any](t *Table[V], all []*V) []*V {
 	ids := make([]TxnID, 0, SmallTable)
 	for i := 0; len(ids) < t.used; i++ {
 		if t.slots[i].value != nil {
@@ -131,24 +147,11 @@ func (t *Table[V]) sorted(all []*V) []*V {
 }
 
 // sortIDs is neither generic nor inlined, so that the sort is compiled once, and not for each kind
-// of table in each package that can reach one.
+// of table.
 //
 //go:noinline
 func sortIDs(ids []TxnID) {
 	if len(ids) > 1 {
 		slices.Sort(ids)
-	}
-}
-
-func (t *Table[V]) resize(size int) {
-	old := t.slots
-	t.slots, t.used, t.shift = make([]slot[V], size), 0, 64
-	for ; size > 1; size /= 2 {
-		t.shift--
-	}
-	for _, s := range old {
-		if s.value != nil {
-			t.Put(s.id, s.value)
-		}
 	}
 }

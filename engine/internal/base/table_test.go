@@ -48,9 +48,9 @@ func TestTableMatchesMap(t *testing.T) {
 					}
 				}
 				slices.Sort(want)
-				for i, v := range table.All() {
+				for i, v := range Values(&table) {
 					if model[want[i]] != v {
-						t.Fatalf("All()[%d] is not the value of %v", i, want[i])
+						t.Fatalf("Values[%d] is not the value of %v", i, want[i])
 					}
 				}
 				if id := TxnID(ids.Draw(t, "another")); model[id] == nil && table.Get(id) != nil {

@@ -50,7 +50,7 @@ func (n *Node) Coordinators() []*Txn {
 	return list
 }
 
-func (n *Node) coordinatorHosts() []*host { return n.coordinators.All() }
+func (n *Node) coordinatorHosts() []*host { return base.Values(&n.coordinators) }
 
 // addCoordinator registers t as a coordinator on this node.
 func (n *Node) addCoordinator(t *Txn, id base.TxnID) {

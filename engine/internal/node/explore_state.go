@@ -196,7 +196,7 @@ func (n *Node) encodeState(
 		h.encodeOutbox(c)
 	}
 	c.AddRaw(func(b []byte) []byte { return codec.AppendUint(b, uint64(n.coordinators.Len())) })
-	hosts := n.coordinators.AllInto(make([]*host, base.SmallTable))
+	hosts := base.ValuesInto(&n.coordinators, make([]*host, base.SmallTable))
 	slices.SortFunc(hosts, func(x, y *host) int {
 		return cmp.Compare(name(x.coordinator.ID), name(y.coordinator.ID))
 	})

@@ -161,7 +161,7 @@ func (n *Node) eachHost(fn func(*host)) {
 	for _, h := range n.participants {
 		fn(h)
 	}
-	for _, h := range n.coordinators.AllInto(make([]*host, base.SmallTable)) {
+	for _, h := range base.ValuesInto(&n.coordinators, make([]*host, base.SmallTable)) {
 		fn(h)
 	}
 	fn(&n.self)

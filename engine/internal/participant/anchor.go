@@ -79,7 +79,7 @@ func (p *Participant) HandleNewLeader(to base.RangeID, out *effect.List) {
 			terminators[t.protocol].askPeers(p, t, out)
 		}
 	}
-	for _, d := range p.txnRecords.All() {
+	for _, d := range base.Values(&p.txnRecords) {
 		// A backoff is set once the anchor has begun to send its decision itself.
 		if d.backoff != 0 {
 			p.notifyParticipants(d, out)

@@ -48,7 +48,7 @@ func (p *Participant) AppendTxnTable(b []byte) []byte { return p.appendTable(b, 
 func (p *Participant) appendTable(b []byte, omitFinished bool) []byte {
 	b = codec.AppendUint(b, uint64(p.txnWatermark))
 	b = codec.AppendUint(b, uint64(p.gcThreshold))
-	remembered := slices.DeleteFunc(p.txns.All(), func(t *txn) bool {
+	remembered := slices.DeleteFunc(base.Values(&p.txns), func(t *txn) bool {
 		return t.phase != prepared && (t.start < p.txnWatermark || omitFinished)
 	})
 	return codec.AppendList(b, remembered, appendTxn)

@@ -156,7 +156,7 @@ func TestWatermarkExpiresOutcomes(t *testing.T) {
 	}
 	p.advanceWatermark(6)
 	var left []base.TS
-	for _, t := range p.txns.All() {
+	for _, t := range base.Values(&p.txns) {
 		left = append(left, t.start)
 	}
 	if !slices.Equal(left, []base.TS{7, 9}) || p.finished.Len() != 2 {

@@ -35,7 +35,7 @@ func (p *Participant) AppendState(b []byte) []byte {
 	b = codec.AppendUint(b, uint64(p.incarnation))
 	b = codec.AppendUint(b, uint64(p.txnWatermark))
 	b = codec.AppendUint(b, uint64(p.gcThreshold))
-	table := p.txns.AllInto(make([]*txn, base.SmallTable))
+	table := base.ValuesInto(&p.txns, make([]*txn, base.SmallTable))
 	b = p.keys.AppendVersions(codec.AppendList(b, table, appendTxn))
 	for _, t := range table {
 		if t.phase == prepared {
@@ -43,7 +43,7 @@ func (p *Participant) AppendState(b []byte) []byte {
 		}
 	}
 	b = codec.AppendUint(b, p.locks.grants)
-	b = codec.AppendList(b, p.locks.holders.All(), appendLockHolder)
+	b = codec.AppendList(b, base.Values(&p.locks.holders), appendLockHolder)
 	b = p.appendQueues(b)
 	b = p.appendTxnRecords(b)
 	b = codec.AppendUint(b, p.appended)
@@ -102,10 +102,10 @@ func (p *Participant) Timers(fn func(kind uint8, arg uint64, t *effect.Timer)) {
 		visit(timerInquiry, t.id, &t.inquiry.timer)
 		visit(timerTTL, t.id, &t.age.timer)
 	}
-	for _, d := range p.txnRecords.All() {
+	for _, d := range base.Values(&p.txnRecords) {
 		visit(TimerNotify, d.txn, &d.timer)
 	}
-	for _, l := range p.locks.holders.All() {
+	for _, l := range base.Values(&p.locks.holders) {
 		visit(timerHolder, l.id, &l.inquiryTimer)
 		visit(timerLease, l.id, &l.lease)
 	}
@@ -278,7 +278,7 @@ func (p *Participant) Normalize() {
 	for _, t := range p.preparedTxns() {
 		t.inquiry.backoff = 0
 	}
-	for _, l := range p.locks.holders.All() {
+	for _, l := range base.Values(&p.locks.holders) {
 		l.backoff = 0
 	}
 }

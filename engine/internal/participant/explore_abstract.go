@@ -20,7 +20,7 @@ func (p *Participant) Abstract(d *codec.Decoder) {
 	}
 	p.incarnation = codec.GrantCounter(d, p.incarnation)
 	p.locks.grants = codec.GrantCounter(d, p.locks.grants)
-	for _, t := range p.txns.All() {
+	for _, t := range base.Values(&p.txns) {
 		switch {
 		case t.phase == prepared || t.heuristic:
 		// An outcome is kept to answer messages, and none will name a retired transaction.
@@ -41,7 +41,7 @@ func (p *Participant) EachBlocker(fn func(id base.TxnID, coordinator base.NodeID
 	if p.locks.waiters.Len() == 0 {
 		return
 	}
-	for _, w := range p.locks.waiters.All() {
+	for _, w := range base.Values(&p.locks.waiters) {
 		for _, b := range p.locks.blockers(w) {
 			fn(b.holder().Txn, b.holder().Coordinator)
 		}

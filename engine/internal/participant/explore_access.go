@@ -21,10 +21,10 @@ func (p *Participant) EachHolder(fn func(id base.TxnID)) {
 	for _, t := range p.preparedTxns() {
 		fn(t.id)
 	}
-	for _, l := range p.locks.holders.All() {
+	for _, l := range base.Values(&p.locks.holders) {
 		fn(l.id)
 	}
-	for _, w := range p.locks.waiters.All() {
+	for _, w := range base.Values(&p.locks.waiters) {
 		if !w.IsReader {
 			fn(w.m.Head().Txn)
 		}
@@ -41,12 +41,12 @@ func (p *Participant) EachAccess(fn func(id base.TxnID, s base.Span, writes bool
 		b := msg.Batch{Writes: t.prepare.Writes, Reads: t.prepare.Reads}
 		b.EachAccess(forTxn(t.id))
 	}
-	for _, l := range p.locks.holders.All() {
+	for _, l := range base.Values(&p.locks.holders) {
 		for _, rec := range l.records {
 			fn(l.id, base.KeySpan(rec.Key), true)
 		}
 	}
-	for _, w := range p.locks.waiters.All() {
+	for _, w := range base.Values(&p.locks.waiters) {
 		msg.EachAccess(w.m, forTxn(w.m.Head().Txn))
 	}
 }
@@ -56,7 +56,7 @@ func (p *Participant) IsQueued(id base.TxnID) bool { return p.locks.waiters.Get(
 
 // EachQueued calls fn for each request that waits here.
 func (p *Participant) EachQueued(fn func(m msg.Message)) {
-	for _, w := range p.locks.waiters.All() {
+	for _, w := range base.Values(&p.locks.waiters) {
 		fn(w.m)
 	}
 }

@@ -30,10 +30,10 @@ func (p *Participant) KeysInUse(limit, versions int) (keys []KeyView, more int) 
 			}
 		}
 	}
-	for _, l := range p.locks.holders.All() {
+	for _, l := range base.Values(&p.locks.holders) {
 		records = append(records, l.records...)
 	}
-	for _, w := range p.locks.waiters.All() {
+	for _, w := range base.Values(&p.locks.waiters) {
 		records = append(records, w.at)
 	}
 	slices.SortFunc(records, func(a, b *record) int { return cmp.Compare(a.Key, b.Key) })
@@ -101,7 +101,7 @@ type LockHolder struct {
 
 // LockHolders returns the transactions that hold locks here, in order of their IDs.
 func (p *Participant) LockHolders() (list []LockHolder) {
-	for _, l := range p.locks.holders.All() {
+	for _, l := range base.Values(&p.locks.holders) {
 		list = append(list, LockHolder{l.id, l.coordinator, len(l.records)})
 	}
 	return list

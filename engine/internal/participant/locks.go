@@ -168,7 +168,7 @@ func (p *Participant) confirmWaits(l *lockHolder, out *effect.List) {
 	}
 	// Iterate over the shorter list; either may have thousands.
 	if p.locks.waiters.Len() < len(l.records) {
-		for _, w := range p.locks.waiters.All() {
+		for _, w := range base.Values(&p.locks.waiters) {
 			confirm(w)
 		}
 		return

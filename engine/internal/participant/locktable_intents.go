@@ -92,7 +92,7 @@ func (lt *lockTable) contendedKeys(t *txn) []*record {
 			add(lt.keys.Find(read.Span.Lo))
 			continue
 		}
-		for _, w := range lt.waiters.All() {
+		for _, w := range base.Values(&lt.waiters) {
 			if read.Span.Contains(w.at.Key) {
 				add(w.at)
 			}
@@ -107,7 +107,7 @@ func (lt *lockTable) wakeWaitersIn(reads []base.Read) {
 	if lt.waiters.Len() == 0 {
 		return
 	}
-	for _, w := range lt.waiters.All() {
+	for _, w := range base.Values(&lt.waiters) {
 		covered := slices.ContainsFunc(reads, func(read base.Read) bool { return read.Covers(w.at.Key) })
 		if covered && !slices.Contains(lt.queuesToServe, w.at) {
 			lt.queuesToServe = append(lt.queuesToServe, w.at)

@@ -158,7 +158,7 @@ func (p *Participant) ResolveAll(out *effect.List) {
 			percolator{}.askPeers(p, t, out)
 		}
 	}
-	for _, txnRec := range p.txnRecords.All() {
+	for _, txnRec := range base.Values(&p.txnRecords) {
 		if txnRec.isPercolator() {
 			p.notifyParticipants(txnRec, out)
 		}

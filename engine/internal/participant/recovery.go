@@ -125,14 +125,14 @@ func (p *Participant) Resend(out *effect.List) {
 		t.inquiry.stage = idle // start again with the coordinator, which may be back
 		p.inquire(t, out)
 	}
-	for _, d := range p.txnRecords.All() {
+	for _, d := range base.Values(&p.txnRecords) {
 		if !d.isPercolator() {
 			d.backoff = 0
 			p.notifyParticipants(d, out)
 		}
 	}
 	// This includes holders without waiters, because a stale LOCK may have left a lock.
-	for _, l := range p.locks.holders.All() {
+	for _, l := range base.Values(&p.locks.holders) {
 		p.checkHolder(l, out)
 	}
 }

@@ -119,7 +119,7 @@ func (p *Participant) WithoutTxnTable() *Participant {
 }
 
 func (p *Participant) appendTxnRecords(b []byte) []byte {
-	return codec.AppendList(b, p.txnRecords.All(), func(b []byte, d *txnRecord) []byte {
+	return codec.AppendList(b, base.Values(&p.txnRecords), func(b []byte, d *txnRecord) []byte {
 		return wal.AppendRecord(b, &wal.Commit{
 			Txn: d.txn, StartTS: d.start, CommitTS: d.commitTS, Participants: d.unacked,
 		})

@@ -36,7 +36,7 @@ func (p *Participant) Split(rec *wal.Split) *Participant {
 	right := New(rec.Right, rec.RightEpoch, span, p.Node, p.incarnation)
 	right.keys = *p.keys.Split(rec.At)
 	right.txnWatermark, right.gcThreshold = p.txnWatermark, p.gcThreshold
-	for _, t := range p.txns.All() {
+	for _, t := range base.Values(&p.txns) {
 		copied := *t
 		right.txns.Put(t.id, &copied)
 		right.finished.Add(copied.start, &copied)

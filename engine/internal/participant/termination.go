@@ -250,6 +250,6 @@ func (p *Participant) HasPendingInquiry() bool {
 	inquiring := func(t *txn) bool {
 		return t.phase == prepared && t.inquiry.inFlight()
 	}
-	return p.inDoubt > 0 && p.txns.Any(inquiring) ||
-		p.locks.holders.Any(func(l *lockHolder) bool { return l.inquiring })
+	return p.inDoubt > 0 && base.AnyValue(&p.txns, inquiring) ||
+		base.AnyValue(&p.locks.holders, func(l *lockHolder) bool { return l.inquiring })
 }

@@ -71,7 +71,7 @@ func (p *Participant) preparedTxns() []*txn {
 	if p.inDoubt == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(p.txns.All(), func(t *txn) bool { return t.phase != prepared })
+	return slices.DeleteFunc(base.Values(&p.txns), func(t *txn) bool { return t.phase != prepared })
 }
 
 // finish records a transaction's outcome, which is kept until the transaction watermark, the start

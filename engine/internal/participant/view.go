@@ -29,7 +29,7 @@ func (p *Participant) Holds() []Hold {
 	for _, h := range p.locks.spanIntents {
 		span := "[" + h.span.Lo + ", " + h.span.Hi + ")"
 		hold := Hold{Key: span, Txn: h.owner.id, Mode: view.LockReadIntent}
-		for _, w := range p.locks.waiters.All() {
+		for _, w := range base.Values(&p.locks.waiters) {
 			if !w.IsReader && w.m.Head().Txn != h.owner.id && h.span.Contains(w.at.Key) {
 				hold.Waiters = append(hold.Waiters, w.m.Head().Txn)
 			}
@@ -181,7 +181,7 @@ type QueuedRequest struct {
 // QueuedRequests returns the waiting requests in order of transaction ID.
 func (p *Participant) QueuedRequests() []QueuedRequest {
 	var list []QueuedRequest
-	for _, w := range p.locks.waiters.All() {
+	for _, w := range base.Values(&p.locks.waiters) {
 		head := w.m.Head()
 		v := QueuedRequest{Txn: head.Txn, Coordinator: head.Node, Key: w.at.Key, Kind: w.m.Kind()}
 		if before := w.queuedBehind(1); len(before) > 0 {
