@@ -153,6 +153,7 @@ func TestWithPostgres(t *testing.T) {
 
 // TestManualShowsReport covers the first example. It is the sample that always runs.
 func TestManualShowsReport(t *testing.T) {
+	testsize.NeedFull(t)
 	enterFolder(t)
 	report := examples[0].check(t)
 	report = regexp.MustCompile(`(?m)^conclave: .*\n`).ReplaceAllString(report, "") // progress

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	_ "conclave/engine/enginetest/steady"
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/compare"
 	"conclave/repl/diagram"
 	"conclave/repl/explore"
@@ -43,7 +44,7 @@ func mustDraw(t *testing.T, title, src string, txn uint64) *diagram.Handout {
 // TestEveryLessonIsDrawn checks that the SVG is well-formed, that the text fits in 80 columns, and
 // that Mermaid arrows connect declared participants.
 func TestEveryLessonIsDrawn(t *testing.T) {
-	for _, l := range lesson.Course(os.DirFS("../../scripts")) {
+	for _, l := range testsize.Sample(t, lesson.Course(os.DirFS("../../scripts")), 3) {
 		h := mustDraw(t, l.Name, string(l.Source), 0)
 		if len(h.Pages) == 0 {
 			t.Errorf("%s: nothing is drawn", l.Name)
