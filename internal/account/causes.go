@@ -139,8 +139,8 @@ func (h *history) roundBefore(e *event) (round []*message) {
 	return round
 }
 
-// causesOfFailure returns what made the coordinator abort, or report an error, at an event. reason is
-// what it told the client, or "" if it has not replied yet.
+// causesOfFailure returns what made the coordinator abort, or report an error, at an event. This is the failure
+// of a statement, not of a message. reason is what the client was told, or "" if it has no reply yet.
 func (h *history) causesOfFailure(e *event, reason string) []*event {
 	switch reason {
 	case reasonCoordinatorLost:
@@ -308,7 +308,7 @@ func (h *history) causesOfRecord(r *record) []*event {
 		return []*event{h.lastInquiry(r.Node, view.MsgInquire, r.Seq)}
 	}
 	causes := []*event{r.input}
-	if r.Word == view.RecordAborted && r.input.isQuestion() {
+	if r.Word == view.RecordAborted && r.input.isPeerInquiry() {
 		causes = append(h.whyUnprepared(h.participant(r.by.rng), r.Seq), causes...)
 		causes = append(causes, h.last(r.input.msg.sent.Seq, func(e *event) bool {
 			return e.What == engine.TraceLockExpired && e.Node == r.input.msg.from.node
@@ -332,7 +332,7 @@ func (h *history) whyUnprepared(p *participant, until uint64) []*event {
 
 func (e *event) isArrival() bool { return e.kind == kindDelivery || e.kind == kindDuplicate }
 
-// isQuestion reports whether the event is the arrival of a peer's inquiry. e may be nil.
-func (e *event) isQuestion() bool {
+// isPeerInquiry reports whether the event is the arrival of a peer's inquiry. e may be nil.
+func (e *event) isPeerInquiry() bool {
 	return e != nil && e.isArrival() && e.msg.is(view.MsgAskPeer, view.MsgStateRequest)
 }

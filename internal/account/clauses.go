@@ -18,6 +18,9 @@ import (
 // Its template is a predicate whose subject is who, as in "sent PREPARE to {whom}", or a whole sentence
 // if there is no subject. "{was|were}" chooses by the number of the subject, or else of whom. Names of
 // keys and transactions are in args, which fill the template's verbs, so they are never read as a template.
+//
+//	says(n1, "sent PREPARE to {whom}").to(n2)   n1 sent PREPARE to n2
+//	sentence("{whom} {was|were} down").to(n2)   n2 was down; after merging, n2 and n3 were down
 type clause struct {
 	template  string
 	args      []any
@@ -60,6 +63,7 @@ func says(who actor, template string, args ...any) *clause {
 // sentence returns a clause without a subject, of which template is the whole text.
 func sentence(template string, args ...any) *clause { return &clause{template: template, args: args} }
 
+// to sets the actor that {whom} stands for.
 func (c *clause) to(whom actor) *clause {
 	c.whom = []actor{whom}
 	return c
@@ -116,9 +120,9 @@ func (h *history) linkClauses(events []*event, byEvent map[*event]*clause) {
 	claimed := map[*event]bool{}
 	var claim func(c *clause, e *event)
 	claim = func(c *clause, e *event) {
-		isEarlier := e.kind == kindFault && e.fault.isEarlier
+		precedesTxn := e.kind == kindFault && e.fault.precedesTxn
 		isSilentRepeat := byEvent[e] == nil && e.msg != nil && e.msg.isRepeatedRequest()
-		hasOwnEvent := e.Seq != 0 && !isEarlier && e.kind != kindNoQuorum
+		hasOwnEvent := e.Seq != 0 && !precedesTxn && e.kind != kindNoQuorum
 		if hasOwnEvent && !isSilentRepeat && !claimed[e] {
 			c.events = append(c.events, e.Seq)
 		}
@@ -193,7 +197,7 @@ func (h *history) otherClause(e *event) *clause {
 		return h.timeoutClause(e)
 	case engine.TraceBlocked:
 		return h.blockedClause(e)
-	case engine.TracePoint:
+	case engine.TracePoint: // readPoint keeps only view.PointTerminationStarted
 		return says(node, "{became the|each became a} backup coordinator").as(essential)
 	case engine.TraceLeaseExpired:
 		return says(node, "released the locks of %s, whose coordinator had not replied for lock-lease", txn).
@@ -408,7 +412,7 @@ func (h *history) outcomeClause(r *record, logged string) *clause {
 			as(essential)
 	case r.isAnchorTimeout():
 		return says(r.by, "was the anchor and had no decision, so it "+logged).as(essential)
-	case r.input.isQuestion():
+	case r.input.isPeerInquiry():
 		return says(r.by, h.stateWhenAsked(p, r)+", so {it|they} "+logged).as(essential)
 	case r.input != nil && r.input.msg.is(view.MsgWithdraw):
 		return says(r.by, "had not committed, so it "+logged).as(essential)

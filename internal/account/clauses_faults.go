@@ -7,8 +7,13 @@ import (
 	"conclave/engine/view"
 )
 
-// faultClause returns the clause of a crash during the transaction. Any other fault is named in the
-// clause of the message that it affected.
+// This file words faults, their repairs, and the failures of messages. A function that returns a clause
+// words a step; see the type clause for templates such as "{whom} {was|were} down". A describe function
+// returns text that can follow "because" in the summary.
+
+// faultClause returns the clause of a fault, as in "n1 crashed before it had decided". It returns nil for
+// a fault that failureClause names instead: a drop, a delay, a partition that lost a message, or a crash
+// before the transaction began.
 func (h *history) faultClause(f *fault) *clause {
 	node := actor{node: f.event.Node}
 	switch {
@@ -16,7 +21,7 @@ func (h *history) faultClause(f *fault) *clause {
 		return sentence("the network was partitioned into %s", f.event.Says.Who).as(essential).barrier()
 	case f.kind == faultCorruption:
 		return sentence("the %s record on {whom} was corrupted", f.corrupt.Word).to(node).as(essential).barrier()
-	case f.kind != faultCrash || f.isEarlier:
+	case f.kind != faultCrash || f.precedesTxn:
 		return nil
 	case f.isSyncFailure:
 		return says(node, "crashed when a sync of its disk failed").as(essential).barrier()
@@ -38,10 +43,11 @@ func (h *history) hasFailure(f *fault) bool {
 	return false
 }
 
+// repairClause returns the clause of a restart, as in "n2 restarted in doubt", or of the end of a partition.
 func repairClause(e *event) *clause {
 	f := e.fault
 	switch {
-	case f.kind == faultCrash && f.restart == "":
+	case f.kind == faultCrash && f.restart == "": // its recovery has not finished
 		return says(actor{node: e.Node}, "began to restart").barrier()
 	case f.kind == faultCrash:
 		return says(actor{node: e.Node}, f.restart).as(essential).barrier()
@@ -51,7 +57,8 @@ func repairClause(e *event) *clause {
 	return sentence("the partition changed to %s", e.Says.Who).barrier()
 }
 
-// failureClause returns the clause of a message that did not arrive in time.
+// failureClause returns the clause of a message that did not arrive in time, as in "the vote of n2 was
+// lost", or nil if the message needs no mention.
 func (h *history) failureClause(e *event) *clause {
 	m, f := e.msg, e.fault
 	subject, whom := subjectOf(m)
@@ -65,24 +72,25 @@ func (h *history) failureClause(e *event) *clause {
 	case faultDelay:
 		return sentence(subject+" {was|were} delayed by %s", f.event.Says.Value).to(whom).as(essential)
 	}
-	isNeeded := m.isFromCoordinator() && (m.expectsReply() || m.is(view.MsgAbort))
+	// The fault is a crash of the receiver.
+	isRequest := m.isFromCoordinator() && (m.expectsReply() || m.is(view.MsgAbort))
 	receiver := actor{node: m.to.node}
 	switch {
 	case m.isRaft:
 		return nil
-	case !isNeeded && f.isEarlier:
+	case !isRequest && f.precedesTxn:
 		return sentence("{whom} {was|were} down").to(receiver).as(essential)
-	case !isNeeded, m.from.node == m.to.node: // the clause of the crash implies it
+	case !isRequest, m.from.node == m.to.node: // the clause of the crash implies it
 		return nil
-	case e.Seq == f.event.Seq:
+	case e.Seq == f.event.Seq: // the message was in flight at the crash
 		return sentence(subject + " {was|were} lost in that crash").to(whom).as(detail)
-	case f.isEarlier:
+	case f.precedesTxn:
 		return sentence("{whom} {was|were} down, and did not get %s", nounOf(m).definite()).to(receiver).as(essential)
 	}
 	return sentence("{whom} {was|were} down, and did not get %s", nounOf(m).definite()).to(receiver).as(detail)
 }
 
-// describeNoQuorum says why a range had no quorum.
+// describeNoQuorum words an event of kindNoQuorum: "the range r1 had no quorum with n2 and n3 down".
 func (h *history) describeNoQuorum(e *event) string {
 	var down []actor
 	var reasons []string
@@ -99,7 +107,8 @@ func (h *history) describeNoQuorum(e *event) string {
 	return "the range " + e.Range + " had no quorum " + strings.Join(reasons, ", ")
 }
 
-// describeFailure words the failure of a message for the summary.
+// describeFailure words the failure of a message, together with the messages of its kind that failed in
+// the same way: "the votes of n2 and n3 were lost".
 func (h *history) describeFailure(e *event) string {
 	switch {
 	case e.fault.kind != faultCrash:
@@ -111,7 +120,7 @@ func (h *history) describeFailure(e *event) string {
 		return h.describeCrashAsCause(e.fault)
 	}
 	c := h.failureClause(e)
-	for _, m := range h.messages { // the like messages of other nodes
+	for _, m := range h.messages {
 		if m.kind != e.msg.kind || m.failure == nil || !m.failure.isInLineage {
 			continue
 		}
@@ -127,7 +136,7 @@ func (h *history) describeFailure(e *event) string {
 // foldElections tells a new leader together with the crash that it follows, as in "n1 crashed, and n2
 // became leader of r1", unless the state of another node has changed in between.
 func foldElections(clauses []*clause) (folded []*clause) {
-	var barrier *clause
+	var barrier *clause // the latest clause that changed the state of a node
 	for _, c := range clauses {
 		isAfterItsCause := c.election != "" && barrier != nil && slices.Contains(c.causes, barrier)
 		if isAfterItsCause && barrier.template == "crashed" {
@@ -150,7 +159,7 @@ func (h *history) describeCrashAsCause(f *fault) string {
 	switch {
 	case f.corrupt != nil:
 		return describeCorruptLoss(f.corrupt)
-	case f.isEarlier:
+	case f.precedesTxn:
 		return node + " was down"
 	case f.isSyncFailure:
 		return node + " crashed when a sync of its disk failed"
@@ -160,7 +169,7 @@ func (h *history) describeCrashAsCause(f *fault) string {
 	return node + " crashed " + f.situation
 }
 
-// shortenPartitions removes the groups from each mention of a partition but the first.
+// shortenPartitions replaces "the partition n1 n2 | n3" by "that partition" after its first mention.
 func shortenPartitions(clauses []*clause) {
 	named := map[*fault]bool{}
 	for _, c := range clauses {

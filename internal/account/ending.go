@@ -56,7 +56,7 @@ func (h *history) outcomeOn(p *participant) State {
 		return InDoubt
 	case !h.hasLearned(p):
 		return Unknown
-	case p.learned.rec == nil || !p.learned.rec.isCommit():
+	case p.learned.rec == nil || !p.learned.rec.isCommit(): // only an abort can go unlogged
 		return Aborted
 	case h.protocol == protocol.None && !p.learned.rec.hasWrites():
 		return Unknown
@@ -64,8 +64,8 @@ func (h *history) outcomeOn(p *participant) State {
 	return Committed
 }
 
-// hasLearned reports whether a participant has applied the real outcome, and that stands. A record
-// that is not durable yet may still be lost.
+// hasLearned reports whether a participant has applied the protocol's outcome, and the record of it, if
+// there is one, is durable. A heuristic decision does not count.
 func (h *history) hasLearned(p *participant) bool {
 	return p.learned != nil && (p.learned.rec == nil || p.learned.rec.isDurable)
 }
@@ -79,7 +79,7 @@ func (h *history) commitPoint() *event {
 			return r.event
 		}
 	}
-	if h.hasCommitted() {
+	if h.hasReportedCommit() {
 		return h.coordinator.lastAnswer
 	}
 	return nil
@@ -125,29 +125,30 @@ func (p *participant) isRecordOfRejection(r *record) bool {
 		return true
 	}
 	isRejected := p.hasRejected() && p.vote.msg.request.isCommitRequest()
-	return isRejected && p.vote.Seq > r.Seq && !r.input.isQuestion()
+	return isRejected && p.vote.Seq > r.Seq && !r.input.isPeerInquiry()
 }
 
-// presumedAbort returns the restart or the crash of a coordinator that has left the transaction no way
-// to commit, or nil.
+// presumedAbort returns the event after which a crashed coordinator's transaction can no longer commit, or
+// nil. That is the restart, if only the coordinator may decide and its log has no COMMIT. Otherwise it is
+// the crash, provided that no participant has prepared or may still do so.
 func (h *history) presumedAbort() *event {
 	c := &h.coordinator
 	if c.crash == nil || c.firstRequest == nil || h.commitPoint() != nil {
 		return nil
 	}
-	if c.firstRequest.msg.is(view.MsgValidate) {
+	if c.firstRequest.msg.is(view.MsgValidate) { // it wrote nothing, so no record can commit it
 		return c.crash.event
 	}
+	// RecordPreparedTxn is the record of the client's PREPARE statement, after which a client decides (XA).
 	mayStillCommit := h.lastRecord(view.RecordCommit) != nil || h.lastRecord(view.RecordPreparedTxn) != nil
 	if mayStillCommit || slices.ContainsFunc(h.records, (*record).isPending) {
 		return nil
 	}
 	descriptor := h.protocol.Describe()
 	decidesAlone := c.firstRequest.msg.is(view.MsgPrepare) && !descriptor.UsesAnchor && !descriptor.CanTerminate
-	if decidesAlone && c.crash.end != nil {
-		return c.crash.end
+	if restart := c.crash.end; decidesAlone && restart != nil {
+		return restart
 	}
-	// Otherwise it takes a participant that has prepared, or may still do so.
 	mayPrepare := func(p *participant) bool {
 		return h.mayHandleRequest(p) || p.isInDoubt() || p.heuristic != nil
 	}
@@ -177,9 +178,9 @@ func (h *history) state(end *ending) State {
 		return Aborted
 	}
 	isAbandoned := h.isAbandoned()
-	isPrepared := h.lastRecord(view.RecordPreparedTxn) != nil
+	isPreparedByClient := h.lastRecord(view.RecordPreparedTxn) != nil
 	switch {
-	case len(end.uninformed) > 0 && (isAbandoned || isPrepared):
+	case len(end.uninformed) > 0 && (isAbandoned || isPreparedByClient):
 		return InDoubt
 	case isAbandoned:
 		return Unknown
@@ -206,7 +207,7 @@ func (h *history) isSplit(end *ending) bool {
 }
 
 // hasCommittedAllWrites reports whether, without a commit protocol, only parts that had no writes have
-// failed. The trace does not show what a lost request had.
+// failed. It asks the logs, because the trace does not show whether a lost request had writes.
 func (h *history) hasCommittedAllWrites() bool {
 	if h.protocol != protocol.None || h.commitPoint() == nil {
 		return false
@@ -259,7 +260,7 @@ func (h *history) mayHandleRequest(p *participant) bool {
 // hasCommittedAllParts reports whether a transaction without a commit protocol has committed on every
 // participant.
 func (h *history) hasCommittedAllParts() bool {
-	if h.hasCommitted() {
+	if h.hasReportedCommit() {
 		return true
 	}
 	isMissing := func(p *participant) bool { return !h.hasLearned(p) || !p.learned.rec.isCommit() }
@@ -321,8 +322,8 @@ func (h *history) awaitedNodes(end *ending, events []*event) (nodes []string) {
 	return nodes
 }
 
-// settledAt returns the sequence number of the event after which every participant knew the outcome, or
-// now if some do not.
+// settledAt returns the sequence number of the event after which every participant knew the outcome. Later
+// clauses are the epilogue. It returns the constant now, which follows all events, if there is to be none.
 func (h *history) settledAt(end *ending) (seq uint64) {
 	if !end.isSettled() || h.hasHeuristic() || h.isResumed() {
 		return now

@@ -20,9 +20,9 @@ type fault struct {
 
 	// The remaining fields describe a crash.
 	isSyncFailure    bool
-	isEarlier        bool // it precedes the transaction
-	hasEffect        bool // the node had unfinished work for the transaction
-	isRestartInDoubt bool
+	precedesTxn      bool   // it happened before the transaction began
+	hasEffect        bool   // the node had unfinished work for the transaction
+	isRestartInDoubt bool   // the node restarted with a PREPARED record and no outcome
 	situation        string // how far that work had come, as in "before it had voted"; may be ""
 	restart          string // what the node did and found at its restart, as in "restarted in doubt"
 }
@@ -93,7 +93,7 @@ func (n *network) addReplicas(rng string, nodes ...string) {
 }
 
 func (h *history) addFault(kind faultKind, v *engine.TraceView) *fault {
-	f := &fault{kind: kind, isEarlier: !h.hasBegun || v.Seq == 0}
+	f := &fault{kind: kind, precedesTxn: !h.hasBegun || v.Seq == 0}
 	f.event = &event{TraceView: v, kind: kindFault, fault: f}
 	h.faults = append(h.faults, f)
 	return f
@@ -179,14 +179,14 @@ func (h *history) readCrash(v *engine.TraceView) {
 	if c := &h.coordinator; v.Node == c.node && !c.isFinished {
 		c.crash = f
 		c.isWaiting = false
-		if c.firstRequest == nil && !h.hasCommitted() {
+		if c.firstRequest == nil && !h.hasReportedCommit() {
 			h.noteAbort(f.event)
 		}
 	}
 }
 
-// hasCommitted reports whether the client has been told that the transaction is committed.
-func (h *history) hasCommitted() bool {
+// hasReportedCommit reports whether the client has been told that the transaction is committed.
+func (h *history) hasReportedCommit() bool {
 	answer := h.coordinator.lastAnswer
 	return answer != nil && answer.Word == view.ReplyCommitted
 }
@@ -234,7 +234,7 @@ func (h *history) readNewLeader(v *engine.TraceView) {
 // causeOfElection returns the fault that ended the term of a leader, or nil if there is none.
 func (h *history) causeOfElection(old, successor string) *fault {
 	for _, f := range slices.Backward(h.faults) {
-		isOwnCrash := f.kind == faultCrash && f.event.Node == old && (f.end == nil || !f.isEarlier)
+		isOwnCrash := f.kind == faultCrash && f.event.Node == old && (f.end == nil || !f.precedesTxn)
 		if isOwnCrash || (f.end == nil && f.separates(old, successor)) {
 			return f
 		}

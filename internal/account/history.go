@@ -34,7 +34,7 @@ type history struct {
 	network    network
 	faults     []*fault
 	newLeaders []*event // of the ranges in which the transaction was unfinished
-	hasGroups  bool     // network.replicas has the replicas of the present
+	hasGroups  bool     // replicasOf has added the cluster's current Raft groups to network.replicas
 
 	forcedWrites int
 }
@@ -107,15 +107,15 @@ type participant struct {
 	isVoter  bool     // its vote is needed, or it commits in one phase
 	request  *message // the first PREPARE, one-phase request or VALIDATE
 	pending  *message // the coordinator's latest request, until the reply arrives
-	vote     *event   // the latest
+	vote     *event   // the send of its latest reply to a commit request
 	prepared *record
 	// learned is the event with which the participant ended the transaction: a record, or the arrival
 	// of an abort that it did not log. It is nil again if a crash has undone that.
 	learned   *event
-	learnings []*event // all such events
+	learnings []*event // every event that learned has held, including those that a crash has undone
 	heuristic *record
-	blocked   *event // the first since its latest restart
-	noQuorum  *event // the latest that the lineage has asked for
+	blocked   *event // the end of its first fruitless round of inquiries since its latest restart
+	noQuorum  *event // caches the latest result of history.noQuorum
 	lockLoss  *event // the crash, new leader or expired lease that took the transaction's locks
 }
 

@@ -153,7 +153,7 @@ func (h *history) faultEffects() (events []*event) {
 // on it. A follower that was down before the transaction began is not, nor is a lost heartbeat.
 func (h *history) isFailureRelevant(m *message) bool {
 	if m.isRaft {
-		return !m.failure.fault.isEarlier && m.sent.Txn == h.txn
+		return !m.failure.fault.precedesTxn && m.sent.Txn == h.txn
 	}
 	return !m.is(view.MsgProbe, view.MsgDeadlockProbe, view.MsgWaiting)
 }

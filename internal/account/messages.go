@@ -136,7 +136,8 @@ func (m *message) first() *message {
 	return m
 }
 
-// route identifies the transmissions of one message. It has no nodes, because a leader can change.
+// route identifies the transmissions of one message. It has no nodes, because a leader can change:
+// from and to are ranges, or "" for the coordinator.
 type route struct{ kind, from, to string }
 
 func (m *message) route() route { return route{m.kind, m.from.rng, m.to.rng} }

@@ -16,9 +16,11 @@ const maxNames = 5
 // maxKeyWidth is the width to which a key is cut.
 const maxKeyWidth = 40
 
+// txnName returns the name of the transaction that the account explains.
 func (h *history) txnName() string { return h.name(h.txn) }
 
-// nameOf returns the name of a transaction that the trace calls "T4".
+// nameOf converts the trace's name of a transaction, such as "T4", to the name that the caller of Of
+// gives it. Any other text is returned unchanged.
 func (h *history) nameOf(traceName string) string {
 	if id, ok := phrase.ParseTxn(traceName); ok {
 		return h.name(id)
@@ -26,7 +28,7 @@ func (h *history) nameOf(traceName string) string {
 	return traceName
 }
 
-// namesOf lists the transactions of a trace event's Who.
+// namesOf applies nameOf to a list of transactions in the trace: "T3 T4" becomes "T3 and T4".
 func (h *history) namesOf(list string) string {
 	var names []string
 	for name := range strings.FieldsSeq(list) {
@@ -38,9 +40,10 @@ func (h *history) namesOf(list string) string {
 // names lists actors, as in "n1, n2 and n4".
 func (h *history) names(actors []actor) string { return shortList(h.nodeNames(actors)) }
 
-// nodeNames returns the nodes of some actors, in order. A node that acts for further participants has the
-// ranges after its name: "n2 (r4)".
+// nodeNames returns the sorted names of the nodes of some actors. If the actors are only some of the voters
+// on a node, their ranges follow its name: "n2 (r4)" if n2 also votes for r2.
 func (h *history) nodeNames(actors []actor) (names []string) {
+	const maxRanges = 2 // a longer list is left out
 	rangesOf := map[string][]string{}
 	var nodes []string
 	for _, a := range actors {
@@ -54,10 +57,11 @@ func (h *history) nodeNames(actors []actor) (names []string) {
 	slices.SortFunc(nodes, compareNames)
 	for _, node := range nodes {
 		ranges := rangesOf[node]
+		hasOtherVoters := len(ranges) < h.countVoters(node)
 		switch {
 		case node == "": // a participant that was never addressed
-			names = append(names, h.placeOf(ranges)...)
-		case len(ranges) > 0 && len(ranges) <= 2 && len(ranges) < h.countVoters(node):
+			names = append(names, h.currentNodeNames(ranges)...)
+		case len(ranges) > 0 && len(ranges) <= maxRanges && hasOtherVoters:
 			slices.SortFunc(ranges, compareNames)
 			names = append(names, node+" ("+strings.Join(ranges, ", ")+")")
 		default:
@@ -77,8 +81,9 @@ func (h *history) countVoters(node string) (n int) {
 	return n
 }
 
-// placeOf names ranges by the nodes that have them now, if the cluster is known.
-func (h *history) placeOf(ranges []string) (names []string) {
+// currentNodeNames names ranges by the nodes that serve them now: r4 becomes "n2", or "n2 (r4)" if n2 has
+// acted for a voter. Without a cluster it returns the ranges.
+func (h *history) currentNodeNames(ranges []string) (names []string) {
 	if h.cluster == nil {
 		return ranges
 	}
@@ -100,6 +105,7 @@ func (h *history) placeOf(ranges []string) (names []string) {
 // compareNames orders n2 before n10.
 func compareNames(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }
 
+// shortList joins names, as in "n1 and n2" or, above maxNames, "n1, n2, n3 and 12 more".
 func shortList(names []string) string {
 	if len(names) > maxNames {
 		names = append(slices.Clone(names[:3]), fmt.Sprintf("%d more", len(names)-3))
@@ -117,7 +123,8 @@ func actorsOf(participants []*participant) (actors []actor) {
 // quote formats a key for a sentence.
 func quote(key string) string { return phrase.Cut(kvtext.Quote(key), maxKeyWidth) }
 
-// capitalize begins a sentence, unless its first word is the name of a node or of a session.
+// capitalize capitalizes a sentence that begins with one of a few known words. Any other first word may be
+// the name of a node or of a session, which keeps its case.
 func capitalize(text string) string {
 	for _, word := range []string{"the ", "a ", "an ", "its ", "that "} {
 		if strings.HasPrefix(text, word) {

@@ -7,9 +7,10 @@ import (
 	"conclave/internal/protocol/timestamp"
 )
 
-// The reasons for a failure in the trace, beyond those that package view names.
+// The reasons for a failure in the trace, beyond those that package view names. These values and the keys
+// of plainReasons must match the strings in engine/internal/msg/reason.go.
 const (
-	reasonRefused         = "refused"
+	reasonRefused         = "refused" // the receiver of a request was down
 	reasonTimeout         = "no answer"
 	reasonDeadlock        = "deadlock"
 	reasonCoordinatorLost = "coordinator lost"
@@ -20,7 +21,8 @@ const (
 	reasonUncertain       = "uncertain"
 	reasonLockExpired     = "lock expired"
 	reasonNoTimestamp     = "no timestamp"
-	reasonVotedNo         = "on request"
+	reasonVotedNo         = "on request" // the no vote was injected, as by VOTE n2 NO
+	reasonSnapshotTooOld  = "versions cut"
 )
 
 // plainReasons words the reasons for which the trace has no further cause. Each can follow "because".
@@ -40,13 +42,14 @@ var plainReasons = map[string]string{
 	view.ReasonWithdrawn:      "its request had been withdrawn",
 	"too many participants":   "it had more participants than three-phase commit allows",
 	"range split":             "a range was split or moved during the vote",
-	"versions cut":            "the versions of its snapshot had been garbage-collected",
+	reasonSnapshotTooOld:      "the versions of its snapshot had been garbage-collected",
 	"not a whole number":      "INCR found no 64-bit integer, or the sum would overflow",
 	"condition failed":        "CPUT found another value",
 	"no such savepoint":       "the savepoint does not exist",
 }
 
-// reasonOf words why a participant rejected a request. The result can follow "because".
+// reasonOf words why a participant sent the rejection m, as in "T1 had lost its lock on bob". The result
+// can follow "because".
 func (h *history) reasonOf(m *message) string {
 	p := &m.sent.Payload
 	key, other := quote(p.Key), h.name(p.Other)
@@ -71,8 +74,8 @@ func (h *history) reasonOf(m *message) string {
 		return "its disk was full"
 	case why == reasonVotedNo:
 		return fmt.Sprintf("VOTE %s NO had told it to", m.from.node)
-	case why == "" && m.status() == view.StatusRefused:
-		return plainReasons["versions cut"]
+	case why == "" && m.status() == view.StatusRefused: // the trace gives no reason for a rejected read
+		return plainReasons[reasonSnapshotTooOld]
 	case why == view.ReasonAbortedByPeer || why == reasonRolledBack || why == "":
 		return "it had already aborted"
 	default:

@@ -134,7 +134,7 @@ func (p *participant) noteRecord(r *record) {
 	}
 }
 
-// entryAt returns the Raft entry with the range, term and index of an append, or nil.
+// entryAt returns the Raft entry with the range, term and index of an append, or nil. Says.Count is the term.
 func (h *history) entryAt(v *engine.TraceView) *record {
 	if v.Says.Index == 0 {
 		return nil
@@ -198,7 +198,8 @@ func (h *history) readNodeRecord(v *engine.TraceView) {
 	}
 }
 
-// readSurvivors notes which records of a node have survived its crash: those below the LSN of START.
+// readSurvivors notes which records of a node have survived its crash: those below start, the LSN of the
+// START record that the node appends when it restarts.
 func (h *history) readSurvivors(node string, start uint64) {
 	for _, r := range h.records {
 		switch {

@@ -181,11 +181,11 @@ func (h *history) ruleOfDoubt(end *ending) rule {
 	hasCrashed := func(p *participant) bool {
 		return slices.ContainsFunc(h.faults, func(f *fault) bool { return f.hasEffect && f.event.Node == p.node })
 	}
-	isRunning := func(p *participant) bool { return !hasCrashed(p) }
+	hasNeverCrashed := func(p *participant) bool { return !hasCrashed(p) }
 	switch {
 	case h.lastRecord(view.RecordPreparedTxn) != nil && end.commit == nil && end.abort == nil:
 		return rulePrepared
-	case h.protocol == protocol.ThreePhase && slices.ContainsFunc(end.uninformed, isRunning):
+	case h.protocol == protocol.ThreePhase && slices.ContainsFunc(end.uninformed, hasNeverCrashed):
 		return ruleTermination
 	case h.protocol == protocol.ThreePhase:
 		return ruleRestartedSite
@@ -209,17 +209,17 @@ func (h *history) ruleOfAbort(end *ending) rule {
 		}
 	}
 	c := &h.coordinator
-	isOf := func(kind string) bool { return h.lastRecord(kind) != nil }
+	hasRecord := func(kind string) bool { return h.lastRecord(kind) != nil }
 	switch {
 	case c.abortReason == reasonLockTimeout || h.lastResult().isErrorFor(reasonLockTimeout):
 		return ruleLockTimeout
-	case isOf(view.RecordPreparedTxn):
+	case hasRecord(view.RecordPreparedTxn):
 		return rulePrepared
 	case h.hasUncommittedEntry() && findKind(causes, kindFault) != nil:
 		return ruleNoQuorum
 	case c.firstRequest != nil:
 		return h.ruleOfProtocol()
-	case c.crash != nil && isOf(view.RecordPreparing):
+	case c.crash != nil && hasRecord(view.RecordPreparing):
 		return ruleCoordinatorRecovery
 	case c.crash != nil && end.abort == c.crash.event:
 		return ruleLostCoordinator
@@ -236,12 +236,12 @@ func (h *history) ruleOfAbortAt(e *event) rule {
 		return h.ruleOfRejection(e.msg)
 	case e.kind == kindRecord && e.rec.backup != nil:
 		return ruleTermination
-	case e.kind == kindRecord && e.rec.isOfAnchor && (e.rec.isAnchorTimeout() || e.rec.input.isQuestion()):
+	case e.kind == kindRecord && e.rec.isOfAnchor && (e.rec.isAnchorTimeout() || e.rec.input.isPeerInquiry()):
 		if h.protocol == protocol.Percolator {
 			return rulePrimary
 		}
 		return ruleAnchor
-	case e.kind == kindRecord && e.rec.input.isQuestion():
+	case e.kind == kindRecord && e.rec.input.isPeerInquiry():
 		if vote := h.participant(e.Range).vote; vote != nil && vote.Seq < e.Seq {
 			return ruleInformedPeer
 		}
@@ -316,6 +316,7 @@ func (h *history) ruleOfCommit(end *ending, events []*event) rule {
 	isFromPeer := func(e *event) bool {
 		return e.kind == kindSend && e.msg.carriesOutcome() && !e.msg.isFromCoordinator()
 	}
+	isRestartInDoubt := func(e *event) bool { return e.kind == kindFault && e.fault.isRestartInDoubt }
 	isReplicated := end.commit.rec != nil && end.commit.rec.isEntry()
 	switch {
 	case end.commit.rec == nil:
@@ -326,7 +327,7 @@ func (h *history) ruleOfCommit(end *ending, events []*event) rule {
 		return ruleNoQuorum
 	case !h.protocol.Describe().UsesAnchor && slices.ContainsFunc(end.uninformed, h.isBlocked):
 		return h.ruleOfDoubt(end)
-	case has(func(e *event) bool { return e.kind == kindFault && e.fault.isRestartInDoubt }) && h.protocol != protocol.Percolator:
+	case has(isRestartInDoubt) && h.protocol != protocol.Percolator:
 		return ruleParticipantRecovery
 	case h.ruleOfProtocol() == ruleOnePhase && (!isReplicated || h.coordinator.crash != nil):
 		return ruleOnePhase

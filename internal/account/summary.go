@@ -178,7 +178,7 @@ func (h *history) laggingClause(end *ending) *clause {
 // whyLagging returns the ", because ..." that follows a laggingClause, or "".
 func (h *history) whyLagging(end *ending, lagging *clause) string {
 	cause := because(h.origins(h.whyAllUninformed(end)...))
-	if len(h.nodeNames(lagging.who)) > 1 {
+	if len(h.nodeNames(lagging.who)) > 1 { // the sentence has just listed them
 		cause = strings.Replace(cause, " to "+h.names(lagging.who)+" ", " to them ", 1)
 	}
 	return cause
@@ -223,7 +223,7 @@ func (h *history) briefFaults(events []*event) (first uint64, text string) {
 			continue
 		case e.fault.kind == faultPartition:
 			description = "the network was partitioned"
-		case e.fault.kind == faultCrash && !e.fault.isEarlier:
+		case e.fault.kind == faultCrash && !e.fault.precedesTxn:
 			crashed = append(crashed, actor{node: e.fault.event.Node})
 		case e.kind == kindFailure:
 			description = h.describeFailure(e)
