@@ -22,14 +22,20 @@ const (
 	itemName  = `[\pL\pN_./:'-]+`
 )
 
+// endStep is the kind of a step such as e1 or end1, which is accepted and ignored.
+const endStep = 'e'
+
 var (
 	// markup matches LaTeX. The first group holds the commands that separate steps.
 	markup = lazy.Regexp(`^(?:(\\(?:[lc]?dots|to|(?:long)?rightarrow|q?quad|[lr]angle)\b|` +
 		`\\[\\,;: ()[\]]|[$~&])|\\(?:math|text)[a-z]*|\\(?:left|right|operatorname|rm|it|bf)\b|` +
 		`\\!|\\?[{}])`)
-	stepGap       = lazy.Regexp(`^(?:[\s,;→⟶.…⋯<>⟨⟩]|--?>)*`)
+	stepGap = lazy.Regexp(`^(?:[\s,;→⟶.…⋯<>⟨⟩]|--?>)*`)
+	// scheduleLabel matches the name or number before a schedule: "S1:", "History H =", "(a)", "1. ".
 	scheduleLabel = lazy.Regexp(
 		`^(?i:(?:schedule|history) *)?(?:[\pL\pN_'′]* *(?::=|[:=])|\(?[\pL\pN]\)|[0-9]+\. )`)
+	// The parts of a step: txnPrefix matches the "T1:" of T1:R(X); stepVerb, stepTxn and stepArgs the
+	// "r", "1" and "(X)" of r1(X); and txnArg the "T1," of r(T1, X).
 	txnPrefix = lazy.Regexp(`^[Tt]_?` + txnNumber + ` *[:=]`)
 	stepVerb  = lazy.Regexp(
 		`^(?i:(?:read|write)(?:_item)?|commit|abort|rollback|begin|end|[rwcabe])`)
@@ -63,11 +69,12 @@ func newStepScanner(source string) *stepScanner {
 			m = markup().FindStringSubmatch(source[i:])
 		}
 		switch {
-		case strings.HasPrefix(source[i:], `\_`):
+		case strings.HasPrefix(source[i:], `\_`): // drop the backslash, and keep the underscore
 		case m == nil:
 			plain = utf8.AppendRune(plain, plainRune(r))
 		case m[1] != "":
-			plain, size = append(plain, ' '), len(m[0])
+			plain = append(plain, ' ')
+			size = len(m[0])
 		default:
 			size = len(m[0])
 		}
@@ -76,7 +83,8 @@ func newStepScanner(source string) *stepScanner {
 		}
 		i += size
 	}
-	s.text, s.offsets = string(plain), append(s.offsets, len(source))
+	s.text = string(plain)
+	s.offsets = append(s.offsets, len(source))
 	return s
 }
 
@@ -140,7 +148,9 @@ func parseSchedule(text string, at Pos, isPlay bool) (steps []play.Step, err *Er
 		return &Error{Pos: at, Code: CodeSyntax, Message: fmt.Sprintf("%s at column %d %s",
 			clip(stepWord().FindString(text[offset:])), at.Col, fmt.Sprintf(format, args...))}
 	}
-	for s.accept(stepGap()); !txnPrefix().MatchString(s.text) && s.accept(scheduleLabel()) != nil; {
+	// Skip the labels. "T1:" looks like one, but belongs to the first step.
+	s.accept(stepGap())
+	for !txnPrefix().MatchString(s.text) && s.accept(scheduleLabel()) != nil {
 		s.accept(stepGap())
 	}
 	for s.skipToStep() {
@@ -150,7 +160,7 @@ func parseSchedule(text string, at Pos, isPlay bool) (steps []play.Step, err *Er
 		switch {
 		case problem != "":
 			return nil, errorAt(start, "%s", problem)
-		case step.Kind == 'e', step.Kind == play.Begin && (!isPlay || hasBegun):
+		case step.Kind == endStep, step.Kind == play.Begin && (!isPlay || hasBegun):
 			continue // a transaction begins with its first step
 		case step.Kind == unlock && before.Ends():
 			continue
@@ -206,10 +216,10 @@ func (s *stepScanner) verb() (kind byte, problem string) {
 	case strings.EqualFold(verb[0], "rollback"):
 		return play.Abort, ""
 	}
-	return lower(verb[0][0]), ""
+	return lower(verb[0][0]), "" // a kind is the first letter of its verb
 }
 
-// step consumes a step, whose kind may also be unlock or 'e' (end). If the step is not valid, it
+// step consumes a step, whose kind may also be unlock or endStep. If the step is not valid, it
 // returns the problem as the rest of a sentence that begins with the step.
 func (s *stepScanner) step() (step play.Step, problem string) {
 	step.Kind, problem = s.verb()
@@ -229,7 +239,7 @@ func (s *stepScanner) step() (step play.Step, problem string) {
 	}
 	n, err := strconv.ParseInt(strings.Map(plainDigit, number), 10, 32)
 	step.Txn = int(n)
-	hasItem := !step.Ends() && step.Kind != play.Begin && step.Kind != 'e'
+	hasItem := !step.Ends() && step.Kind != play.Begin && step.Kind != endStep
 	item := itemArg().FindStringSubmatch(args)
 	switch {
 	case err != nil:
@@ -238,7 +248,7 @@ func (s *stepScanner) step() (step play.Step, problem string) {
 	case !hasItem && args != "":
 		return step, notAStep + "this step has no item: write " + step.String()
 	case hasItem && item == nil:
-		step.Item = "A"
+		step.Item = "A" // for the example in the message
 		return step, notAStep + "it needs one item in parentheses, as in " + step.String()
 	case hasItem:
 		step.Item = item[1]

@@ -8,9 +8,14 @@ import (
 	"conclave/internal/text/phrase"
 )
 
-// A subfolder of a plain folder is one student's, or a section that holds students. A roster decides
-// which. Without one, the subfolders that could hold several students are sections if they are at
-// least half of all subfolders. No rule depends on what a folder is called.
+// In an export, a learning platform has labelled each entry with its student. In a plain folder, the
+// entries have no such labels, and a subfolder is either one student's or a section of the class:
+//
+//	hw1/jdoe/answer.kv                       jdoe is a student
+//	hw1/monday/jdoe.kv, hw1/monday/aroe.kv   monday is a section with two students
+//
+// A roster decides which. Without one, the subfolders that could hold several students are sections if
+// they are at least half of all subfolders. No rule looks for a word such as "section" in a name.
 
 // isListed reports whether the roster has a student of the given name.
 func (f *finder) isListed(name string) bool { return f.IsListed != nil && f.IsListed(name) }
@@ -25,7 +30,7 @@ func (f *finder) isListedAfterTitle(name string) bool {
 	return false
 }
 
-// listedBelow adds the names of the roster's students that the entries below e have.
+// listedBelow adds to names each student of the roster after whom an entry below e is named.
 func (f *finder) listedBelow(e *entry, names map[string]bool) {
 	for _, child := range e.children {
 		if name := plainLabel(child).name; f.isListed(name) {
@@ -48,6 +53,7 @@ func (f *finder) askRoster(e *entry) (isSection, isKnown bool) {
 	}
 	below := map[string]bool{}
 	f.listedBelow(e, below)
+	// A folder such as hw1-jdoe is jdoe's, unless it holds several listed students.
 	if len(below) <= 1 && f.isListedAfterTitle(name) {
 		return false, true
 	}
@@ -63,7 +69,7 @@ func (f *finder) mayBeSection(e *entry) bool {
 	if f.Scripts == nil { // the students hand in projects
 		return hasParallelProjects(e)
 	}
-	var preferred, others int // a student's other scripts do not count beside a preferred one
+	var preferred, others int // numbers of scripts; the others count only if none is Scripts.IsPreferred
 	for _, file := range e.leaves() {
 		switch {
 		case !f.hasWork(file):
@@ -95,7 +101,9 @@ func hasParallelProjects(e *entry) bool {
 	return false
 }
 
-// findSections returns those of the entries of a plain folder that hold students, instead of being one.
+// findSections reports which entries of a plain folder are sections, and records the uncertain cases in
+// f.guesses. rules recognise the platforms' labels. hasLooseScripts is true if scripts are directly in the
+// folder, in which case a subfolder without a script may hold data instead of a student's work.
 func (f *finder) findSections(entries []*entry, rules []prefixRule, hasLooseScripts bool) map[*entry]bool {
 	sections := map[*entry]bool{}
 	var folders []*entry

@@ -34,7 +34,11 @@ const (
 
 func (r role) isIdentity() bool { return r >= firstName }
 
-// itemSuffix matches what Canvas, Blackboard and Brightspace append to the title of an assignment.
+// itemSuffix matches what a platform appends to the title of an assignment (a grade item) in a header:
+//
+//	HW1 (1234)                                Canvas
+//	HW1 [Total Pts: 10 Score] |1234           Blackboard
+//	HW1 Points Grade <Numeric MaxPoints:10>   Brightspace
 var itemSuffix = lazy.Regexp(`(?i)\s*(\(\d+\)|(\[[^\[]*\]\s*)?\|\d+|\[Total Pts:.*|Points Grade(\s*<.*)?)$`)
 
 // headerRoles gives a header the role of the first pattern that matches it. Headers are in lower
@@ -76,8 +80,8 @@ func fold(s string) string {
 
 // table is a roster's rows, and the meaning of its columns. A missing column has the index -1.
 type table struct {
-	header   csvfile.Row // zero in a list without one
-	roles    []role
+	header   csvfile.Row // its Number is 0 if the roster has no header
+	roles    []role      // by column
 	students []csvfile.Row
 	maxima   csvfile.Row // Canvas's "Points Possible"
 
@@ -93,12 +97,13 @@ func (t *table) isExport() bool { return t.platform != "" }
 // participant matches Moodle's identifier in any language: "Participant 17", "Teilnehmer/in17".
 var participant = lazy.Regexp(`^\pL\D*(\d+)$`)
 
-// newTable finds the header, which may be below titles, and the students. column is --column.
+// newTable finds the header and the students below it. The header is the row near the top with the most
+// recognised cells; captions, such as the name of the course, may precede it. column is the value of --column.
 func newTable(rows []csvfile.Row, column string) *table {
-	const maxTitles = 8
+	const maxCaptions = 8
 	t := &table{students: rows, idColumn: -1, feedbackColumn: -1}
 	mostKnown, width := 0, 0
-	for i, row := range rows[:min(len(rows), maxTitles+1)] {
+	for i, row := range rows[:min(len(rows), maxCaptions+1)] {
 		known := 0
 		if c, _ := moodleColumns(row); c > 0 {
 			known++
@@ -112,7 +117,7 @@ func newTable(rows []csvfile.Row, column string) *table {
 		if known == 1 && i+1 < len(rows) && isStudentNamedMark(row, rows[i+1]) {
 			known = 0
 		}
-		// A header is wider than the titles above it.
+		// A header is wider than the captions above it, or has several recognised cells.
 		if known > mostKnown && (len(row.Cells) > width || known > 1) {
 			t.header = row
 			t.students = rows[i+1:]
@@ -132,7 +137,8 @@ func newTable(rows []csvfile.Row, column string) *table {
 	return t
 }
 
-// isStudentNamedMark reports whether a row has the cell Mark or Marks, and the cell below is not a grade.
+// isStudentNamedMark reports whether a row has the cell Mark or Marks, and the cell below is neither a
+// number nor a single letter. The cell is then a student's name, although it reads like a header of grades.
 func isStudentNamedMark(row, next csvfile.Row) bool {
 	c := slices.IndexFunc(row.Cells, func(cell string) bool { return strings.TrimSuffix(fold(cell), "s") == "mark" })
 	return len(next.Cell(c)) > 1 && !isNumber(next.Cell(c))
@@ -189,7 +195,8 @@ func (t *table) recogniseMoodle(id int) {
 	}
 }
 
-// moodleColumns finds the headers "Grade" and "Last modified (grade)" in any language.
+// moodleColumns finds the headers "Grade" and "Last modified (grade)" in any language, by looking for a
+// header that repeats an earlier one in parentheses. It returns -1, -1 if there is none.
 func moodleColumns(header csvfile.Row) (gradeColumn, modifiedColumn int) {
 	columns := map[string]int{}
 	for c, cell := range header.Cells {
@@ -213,6 +220,7 @@ func (t *table) columnsWhere(holds func(column int) bool) (columns []int) {
 	return columns
 }
 
+// title returns the header of a column without its itemSuffix: "HW1" for "HW1 (1234)".
 func (t *table) title(column int) string {
 	return itemSuffix().ReplaceAllString(t.header.Cell(column), "")
 }
@@ -284,13 +292,15 @@ func (t *table) choiceError(problem string, columns []int) error {
 }
 
 var (
+	// maximumInHeader captures the 10 of "<Numeric MaxPoints:10>" or "[Total Pts: 10 Score]".
 	maximumInHeader = lazy.Regexp(`(?:MaxPoints|\[[^:]*):\s*(\d+(?:[.,]\d+)?)`)
-	number          = lazy.Regexp(`^\d+(?:([.,])\d+)?$`)
+	// number matches 7, 7.5 and 7,5, and captures the decimal mark.
+	number = lazy.Regexp(`^\d+(?:([.,])\d+)?$`)
 )
 
 func isNumber(cell string) bool { return number().MatchString(cell) }
 
-// maxGrade returns the highest grade as the roster writes it, or "".
+// maxGrade returns the highest possible grade as the roster writes it, or "".
 func (t *table) maxGrade() string {
 	if m := maximumInHeader().FindStringSubmatch(t.header.Cell(t.gradeColumn)); m != nil {
 		return m[1]
@@ -301,7 +311,8 @@ func (t *table) maxGrade() string {
 	return t.students[0].Cell(t.columnOf(maximum))
 }
 
-// findDecimalMark returns the mark that the roster's grades use, or else the usual one for its separator.
+// findDecimalMark returns the "." or "," that the roster's grades use. If none has a fraction, it returns
+// the usual mark for the file's field separator.
 func (t *table) findDecimalMark(separator string) string {
 	cells := []string{t.maxGrade()}
 	for _, c := range t.columnsWhere(func(c int) bool { return t.roles[c] == grade }) {

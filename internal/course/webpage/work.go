@@ -6,9 +6,10 @@ import (
 	"conclave/repl/lang"
 )
 
-// TakeStoredWork returns the statements of p.StoredWork, which the prompt or the dashboard runs before
-// it takes input, as if they were typed. Another version may have written the script, so its
-// expectations are left out, and a line that no longer parses costs only that line. p may be nil.
+// TakeStoredWork clears p.StoredWork, the script of the user's previous visit, and returns its statements.
+// The prompt or the dashboard runs them before it takes input, as if they were typed. Another version of
+// conclave may have written the script, so its expectations are left out, and so is what no longer parses.
+// p may be nil.
 func (p *Page) TakeStoredWork() (stmts []lang.Statement) {
 	if p == nil || p.StoredWork == "" {
 		return nil
@@ -25,16 +26,16 @@ func (p *Page) TakeStoredWork() (stmts []lang.Statement) {
 		}
 	}
 	p.StoredWork = ""
-	return withoutPauses(stmts)
+	return withoutStepping(stmts)
 }
 
-// withoutPauses replaces each statement that was stored while the dashboard played it, and in which the
+// withoutStepping replaces each statement that was stored while the dashboard played it, and in which the
 // user had not intervened, by the statement alone. Stepping does not change what a statement does.
 //
 //	AUTO OFF; COMMIT; STEP POINT; STEP POINT; AUTO ON; RUN   becomes   COMMIT
-func withoutPauses(stmts []lang.Statement) (plain []lang.Statement) {
+func withoutStepping(stmts []lang.Statement) (plain []lang.Statement) {
 	for len(stmts) > 0 {
-		if n := pausedLength(stmts); n > 0 {
+		if n := steppedLength(stmts); n > 0 {
 			plain = append(plain, stmts[1])
 			stmts = stmts[n:]
 		} else {
@@ -45,13 +46,13 @@ func withoutPauses(stmts []lang.Statement) (plain []lang.Statement) {
 	return plain
 }
 
-// pausedLength returns the length of the sequence that withoutPauses replaces at the start of stmts, or 0.
-func pausedLength(stmts []lang.Statement) int {
+// steppedLength returns the length of the sequence that withoutStepping replaces at the start of stmts, or 0.
+func steppedLength(stmts []lang.Statement) int {
 	is := func(i int, want lang.Stmt) bool { return i < len(stmts) && stmts[i].Node == want }
 	if !is(0, lang.Auto{On: false}) {
 		return 0
 	}
-	end := 2
+	end := 2 // after AUTO OFF and the statement itself
 	for is(end, lang.StepPoint{}) {
 		end++
 	}

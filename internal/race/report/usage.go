@@ -9,29 +9,32 @@ import (
 	"conclave/internal/race/search"
 )
 
-// usage is what the commands of a run have done to a table. A reader has read it before any write of
-// its own.
+// usage is what the commands of a run, the programs that race, have done to one table. It selects the
+// advice for a check-then-write race. A command is a reader if it read the table before it first wrote it.
 type usage struct {
 	readers, inserters, updaters search.Set
 	deleters                     search.Set // they count as updaters too
-	// Of the readers, these have found a row there, and these have locked it until their write.
-	finders, lockers search.Set
+	finders                      search.Set // the readers whose read found a row
+	lockers                      search.Set // the readers that locked rows in the transaction of their first write
+
 	hasEarlyUnlock   bool              // the transaction of a FOR UPDATE has ended before the write
-	isSplit          bool              // a command's latest read and its write are in different transactions
+	spansTxns        bool              // a command's latest read and its write are in different transactions
 	changesOldRows   bool              // a row that existed before the run is changed or deleted
 	isInOneStatement bool              // the read is a part of the write
 	hasFixedSnapshot bool              // a statement on the table runs above READ COMMITTED
 	reads            []*gate.Statement // of the readers
 }
 
+// usageOf collects the usage of a table from the statements of the run whose SQL names the table.
 func (f *Finding) usageOf(t *outcome.Table) (u usage) {
-	var readIn, lockedIn [search.MaxCommands]int // the transactions
+	// By command, the transaction of its latest read and of its latest locking read, or 0.
+	var readIn, lockedIn [search.MaxCommands]int
 	hadRows := func(c outcome.Change) bool { return c.Name == t.Name && len(c.Removed) > 0 }
 	u.changesOldRows = slices.ContainsFunc(f.Changes, hadRows)
 	for e, st := range Statements(f.Events) {
 		command, txn := e.Request.Command, e.Request.Txn
 		rows := st.Changed()
-		isFirstWrite := !(u.inserters | u.updaters).Has(command)
+		hasNotWritten := !(u.inserters | u.updaters).Has(command)
 		if e.Kind == Waits || !st.Has(t.BareName()) {
 			continue
 		}
@@ -41,9 +44,11 @@ func (f *Finding) usageOf(t *outcome.Table) (u usage) {
 			u.reads = append(u.reads, st)
 			readIn[command] = txn
 		}
+		// A write is its own check if it selects from the table, as in INSERT ... WHERE NOT EXISTS (SELECT ...),
+		// or changes several rows that it finds by a column that it assigns.
 		alsoReads := func(p gate.Part) bool { return slices.Contains(p.Sources, t.BareName()) || (p.Rechecks() && rows > 1) }
 		checksAndWrites := st.Writes() && !st.SkipsLocked() && slices.ContainsFunc(st.Parts, alsoReads)
-		if checksAndWrites && isFirstWrite && !u.readers.Has(command) {
+		if checksAndWrites && hasNotWritten && !u.readers.Has(command) {
 			addReader()
 			u.finders = u.finders.With(command)
 			u.isInOneStatement = true
@@ -56,7 +61,7 @@ func (f *Finding) usageOf(t *outcome.Table) (u usage) {
 			fallthrough
 		case rows > 0:
 			u.updaters = u.updaters.With(command)
-		case st.IsRead() && isFirstWrite:
+		case st.IsRead() && hasNotWritten:
 			addReader()
 			// An aggregate has a result even if the table is empty.
 			if st.RowCount > 0 && (!st.Has(gate.Aggregates...) || u.changesOldRows) {
@@ -66,8 +71,8 @@ func (f *Finding) usageOf(t *outcome.Table) (u usage) {
 				lockedIn[command] = txn
 			}
 		}
-		if rows > 0 && isFirstWrite && u.readers.Has(command) {
-			u.isSplit = u.isSplit || readIn[command] != txn
+		if rows > 0 && hasNotWritten && u.readers.Has(command) {
+			u.spansTxns = u.spansTxns || readIn[command] != txn
 			u.hasEarlyUnlock = u.hasEarlyUnlock || (lockedIn[command] != 0 && lockedIn[command] != txn)
 			if lockedIn[command] == txn {
 				u.lockers = u.lockers.With(command)
@@ -79,7 +84,8 @@ func (f *Finding) usageOf(t *outcome.Table) (u usage) {
 
 // isReadThenUpdated reports whether several commands update the table, and one has first found a row.
 func (u usage) isReadThenUpdated() bool {
-	return u.finders&u.updaters != 0 && u.updaters&(u.updaters-1) != 0
+	hasSeveralUpdaters := u.updaters&(u.updaters-1) != 0 // more than one bit is set
+	return hasSeveralUpdaters && u.finders&u.updaters != 0
 }
 
 // insertsDeletedRow reports whether a command has found a row, and has inserted after another's DELETE.
@@ -95,6 +101,8 @@ func (u usage) caveat() string {
 	return ""
 }
 
+// adviseOnRow returns the advice for a lost update. It returns "" if every command that found and updated a
+// row had locked it already.
 func (u usage) adviseOnRow() string {
 	const orAtomic = " Or check and change it in one UPDATE ... WHERE, and test the number of rows."
 	switch {
@@ -105,7 +113,7 @@ func (u usage) adviseOnRow() string {
 	case u.hasEarlyUnlock:
 		return "The lock of FOR UPDATE ends with its transaction. Read and update the row between one BEGIN " +
 			"and its COMMIT."
-	case u.isSplit, u.readsAggregate(): // a SELECT with an aggregate cannot have FOR UPDATE
+	case u.spansTxns, u.readsAggregate(): // a SELECT with an aggregate cannot have FOR UPDATE
 		return "Read the row with SELECT ... FOR UPDATE, in the transaction that updates it." + orAtomic
 	}
 	return "Add FOR UPDATE to the SELECT that reads the row." + orAtomic
@@ -124,15 +132,16 @@ func (u usage) adviseOnAppend() string {
 
 // orSerializable returns the advice to use SERIALIZABLE, which needs the check in the write's transaction.
 func (u usage) orSerializable() string {
-	if u.isSplit {
+	if u.spansTxns {
 		return "run the check and the write as one SERIALIZABLE transaction, and retry after SQLSTATE 40001."
 	}
 	return "make each of these transactions SERIALIZABLE, and retry after SQLSTATE 40001."
 }
 
+// adviseOnSkew returns the advice for write skew.
 func (u usage) adviseOnSkew() string {
 	where := ""
-	if u.isSplit {
+	if u.spansTxns {
 		where = ", in the transaction that writes"
 	}
 	return u.caveat() + "Lock all the rows that the decision rests on with SELECT ... FOR UPDATE" + where + ". Or " +
@@ -143,7 +152,7 @@ func (u usage) adviseOnSkew() string {
 // name the foreign key. The lock is no help if the check has a fixed snapshot, since that is taken before the
 // wait, or if the run has failed despite such a lock.
 func (f *Finding) parentToLock(t *outcome.Table, u usage) string {
-	if u.isSplit || u.hasFixedSnapshot {
+	if u.spansTxns || u.hasFixedSnapshot {
 		return ""
 	}
 	for _, c := range t.Columns {
@@ -151,8 +160,9 @@ func (f *Finding) parentToLock(t *outcome.Table, u usage) string {
 		if c.Parent == "" || !slices.ContainsFunc(u.reads, namesColumn) {
 			continue
 		}
-		parent := c.Parent[:strings.LastIndexByte(c.Parent, '.')]
-		if !f.isLockedByAll(parent[strings.LastIndexByte(parent, '.')+1:], u.inserters) {
+		parent := c.Parent[:strings.LastIndexByte(c.Parent, '.')] // "shop.orders" of "shop.orders.id"
+		bareName := parent[strings.LastIndexByte(parent, '.')+1:] // "orders"
+		if !f.isLockedByAll(bareName, u.inserters) {
 			return parent
 		}
 	}
@@ -169,7 +179,7 @@ func (f *Finding) isLockedByAll(table string, commands search.Set) bool {
 	return commands == 0
 }
 
-// adviseOnInsert takes the result of parentToLock.
+// adviseOnInsert returns the advice for a check that is followed by an insert. parent is from parentToLock.
 func (u usage) adviseOnInsert(parent string) string {
 	fix := "Add a unique index on what must not repeat, and insert with ON CONFLICT DO NOTHING. For a limit " +
 		"that no index can state, "

@@ -31,23 +31,25 @@ type referenceTask struct {
 	parent, child *schema.Table
 	fk            *schema.ForeignKey
 	referenced    []int       // the parent's columns
-	changes       []rowChange // of the parent if removes is set, or else of the child
+	changes       []rowChange // of the parent if removesParent is set, or else of the child
 	removesParent bool
 	// wasDeferred is set for a deferred check. Its changes are values that must have a parent or no child.
 	wasDeferred bool
-	missing     []rowChange // those that have no parent, as if it had been removed
+	missing     []rowChange // the parents that a deferred check did not find; a further task seeks their children
 	// action is that of ON DELETE or ON UPDATE, and "" for NO ACTION.
-	action     string
-	keepsPlace bool // see inTriggerOrder
+	action string
+	// keepsPlace is set by inTriggerOrder, so that a NO ACTION check is not moved after the actions.
+	keepsPlace bool
 
 	// isWaiting is set once reads are queued. The run halts, and resumes with the results in
 	// r.pairs.
 	isWaiting bool
-	// On a shared store, found has the parents that exist, and confirmations counts the calls of
-	// confirmParents.
+	// On a store that other processes share, found has the parents that exist, and confirmations counts
+	// the calls of confirmParents.
 	found         []engine.Pair
 	confirmations int
 
+	// The remaining fields are the state of findChildren and handleChildren.
 	byKey    map[string]rowChange // by the hash of the removed values
 	readers  []*reader            // those that are not yet exhausted
 	children []types.Row          // not yet locked
@@ -96,10 +98,14 @@ func (r *Executor) enforceReferences() {
 		})
 	}
 	for len(r.tasks) > 0 {
-		if task := &r.tasks[0]; !task.removesParent {
+		task := &r.tasks[0]
+		if task.removesParent {
+			r.writes = r.writes[:0]
+			if task.findChildren(r) {
+				task.handleChildren(r)
+			}
+		} else {
 			task.checkParents(r)
-		} else if r.writes = r.writes[:0]; task.findChildren(r) {
-			task.handleChildren(r)
 		}
 		if r.halted {
 			return
@@ -142,22 +148,26 @@ const maxOrderedRows = 100
 // of the foreign keys. The order of the rows matters only if different actions share a child table.
 // Updates stay together: one row may take over the key of another, whose children must not move twice.
 func inTriggerOrder(tasks []referenceTask, changes []rowChange) (ordered []referenceTask) {
-	var shared []referenceTask
+	var rowByRow []referenceTask // each becomes one task for each deleted row
 	for _, task := range tasks {
-		isShared := task.removesParent && slices.ContainsFunc(tasks, func(o referenceTask) bool {
+		orderMatters := task.removesParent && slices.ContainsFunc(tasks, func(o referenceTask) bool {
 			return o.removesParent && o.child == task.child && o.action != task.action
 		})
-		task.keepsPlace = !isShared || len(changes) <= maxOrderedRows
-		if isShared && task.keepsPlace && task.changes[0].after == nil {
-			shared = append(shared, task)
+		task.keepsPlace = !orderMatters || len(changes) <= maxOrderedRows
+		if orderMatters && task.keepsPlace && task.changes[0].after == nil {
+			rowByRow = append(rowByRow, task)
 		} else {
 			ordered = append(ordered, task)
 		}
 	}
 	for _, c := range changes {
-		for i, task := range shared {
-			if rest := task.changes; len(rest) > 0 && len(c.before) > 0 && &rest[0].before[0] == &c.before[0] {
-				task.changes, shared[i].changes = rest[:1], rest[1:]
+		for i, task := range rowByRow {
+			// A task has copies of some of the changes, in order. A copy shares the memory of its row.
+			rest := task.changes
+			isNext := len(rest) > 0 && len(c.before) > 0 && &rest[0].before[0] == &c.before[0]
+			if isNext {
+				task.changes = rest[:1]
+				rowByRow[i].changes = rest[1:]
 				ordered = append(ordered, task)
 			}
 		}
@@ -293,8 +303,8 @@ func (task *referenceTask) checkParents(r *Executor) {
 		}
 		task.parent, task.referenced = parent, parent.Referenced(task.fk)
 	}
-	t, seen := task.parent, map[string]bool{}
-	index, row := t.UniqueOn(task.referenced), make(types.Row, len(t.Columns))
+	t := task.parent
+	index := t.UniqueOn(task.referenced)
 	if index == nil {
 		r.fail(sqlerr.New(sqlerr.InvalidForeignKey, "%s has lost the key that %s references",
 			schema.FormatName(t.Name), schema.FormatName(task.fk.Name)))
@@ -304,12 +314,16 @@ func (task *referenceTask) checkParents(r *Executor) {
 		task.confirmParents(r, index)
 		return
 	}
+	row := make(types.Row, len(t.Columns))
+	// In the first call, seen has the keys whose reads are queued. In the second, it has those that exist.
+	seen := map[string]bool{}
 	for i := 0; task.isWaiting && i < len(r.pairs); i++ {
 		seen[r.pairs[i].Key] = true
 	}
 	for _, c := range task.changes {
 		copyColumns(row, task.referenced, c.after, task.fk.Columns)
-		switch key := t.OwnedKey(index, row); {
+		key := t.OwnedKey(index, row)
+		switch {
 		case seen[key]:
 		case task.isWaiting && task.wasDeferred:
 			task.missing = append(task.missing, rowChange{table: t, before: slices.Clone(row)})
@@ -326,7 +340,8 @@ func (task *referenceTask) checkParents(r *Executor) {
 		task.found = slices.Clone(r.pairs)
 		task.confirmParents(r, index)
 	}
-	task.isWaiting, r.pairs = true, nil
+	task.isWaiting = true
+	r.pairs = nil
 }
 
 func copyColumns(to types.Row, toColumns []int, from types.Row, fromColumns []int) {
@@ -335,6 +350,8 @@ func copyColumns(to types.Row, toColumns []int, from types.Row, fromColumns []in
 	}
 }
 
+// violation returns the error of the foreign key. format has three verbs: for the parent table, the
+// referenced values, and the child table.
 func (task *referenceTask) violation(r *Executor, format string, parent types.Row,
 	detail string) *sqlerr.Error {
 	err := sqlerr.New(sqlerr.ForeignKeyViolation, format, schema.FormatName(task.parent.Name),
@@ -344,7 +361,8 @@ func (task *referenceTask) violation(r *Executor, format string, parent types.Ro
 	return err
 }
 
-// failWithoutParent fails for a child that references the values of row.
+// failWithoutParent fails for a child that references the values of row. n is the child's row number in
+// an imported file.
 func (task *referenceTask) failWithoutParent(r *Executor, row types.Row, n int) {
 	child := spread(valuesOf(row, task.referenced), task.child, task.fk.Columns)
 	detail := keyDetail(task.child, task.fk.Columns, child) + ` is not present in table "` +
@@ -353,6 +371,8 @@ func (task *referenceTask) failWithoutParent(r *Executor, row types.Row, n int) 
 	r.fail(r.File.Locate(err.Advise("Insert that row first."), n, task.fk.Columns[0]))
 }
 
+// failStillReferenced fails for a removed parent that has a child. A deferred check reports a missing
+// parent instead: the run keeps only its first error.
 func (task *referenceTask) failStillReferenced(r *Executor, c rowChange) {
 	if task.wasDeferred {
 		task.failWithoutParent(r, c.before, 0)
@@ -413,8 +433,8 @@ func (task *referenceTask) start(r *Executor) {
 	// table itself is committed. It runs in a separate transaction (isAside).
 	latest := in
 	task.readers = []*reader{&in}
-	if !r.hasStatementSnapshots() &&
-		r.Catalog.Look(new(catalog.Txn), t.Name) != nil {
+	// An empty catalog.Txn sees only the committed schema.
+	if !r.hasStatementSnapshots() && r.Catalog.Look(new(catalog.Txn), t.Name) != nil {
 		latest.isAside = true
 		task.readers = append(task.readers, &latest)
 	}
@@ -434,7 +454,8 @@ func (task *referenceTask) findChildren(r *Executor) bool {
 			switch {
 			case !refers:
 			case !in.isAside:
-				task.children, task.seen[t.RowKey(row)] = append(task.children, r.save(row)), true
+				task.children = append(task.children, r.save(row))
+				task.seen[t.RowKey(row)] = true
 			// The first reader has found this child, or this transaction has changed it.
 			case task.seen[t.RowKey(row)] || r.Txn.HasChangedRow(t.RowKey(row)):
 			case task.restricts():
