@@ -27,10 +27,13 @@ func isOfPlay(r *session.Result) bool {
 	return r.By == play.By || (isPlay && r.Status == session.OK)
 }
 
+// appendPlay appends a result for which isOfPlay is true. The result of a step is formatted like that
+// of any statement, in the width that remains beside the step's column.
 func (t *Text) appendPlay(dst []byte, r *session.Result) []byte {
 	if _, isPlay := r.Stmt.(play.Stmt); isPlay {
 		return t.appendOrder(dst, r)
 	}
+	// With By, Append would come back here. With Resumed, it would add a line that names the statement.
 	plain := *r
 	plain.By = ""
 	plain.Resumed = false
@@ -43,7 +46,7 @@ func (t *Text) appendPlay(dst []byte, r *session.Result) []byte {
 	narrow.Width = func() int { return min(t.width(), rightEdge) - indent }
 	for line := range bytes.Lines(narrow.Append(nil, &plain)) {
 		dst = append(pad(t.Style.paint(dst, accent, step), step, indent), line...)
-		step = ""
+		step = "" // only the first line names the step
 	}
 	return dst
 }

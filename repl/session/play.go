@@ -22,6 +22,18 @@ import (
 // PLAY puts its steps into a queue. A step starts whenever the cluster is idle: during PLAY, or after
 // a later statement that has ended a wait. With AUTO OFF, each step needs a STEP. So the steps depend
 // only on journaled statements, and BACK, SAVE and the dashboard treat PLAY like any of them.
+//
+// The result of PLAY is the order: the steps as they took effect (play.Queue.Order). It is reported
+// when the schedule has run as far as it can, and again if a later statement lets more steps run:
+//
+//	statement             result                         isActive  owesResult  isReported
+//	PLAY w1(X) w2(X) c2   order w1(X)                    true      false       true
+//	T1: COMMIT            order w1(X) c1 w2(X) c2        false     false       true
+//	PLAY, with AUTO OFF   Waiting, until the last STEP   true      true        false
+//
+// Transaction 2 of a schedule runs in session T2. Its number is unrelated to its ID in the engine.
+// A transaction has failed (conn.HasFailed) if it is still open but cannot go on, as after an error
+// in PostgreSQL. It has ended once its session no longer has it open.
 
 // noJournalEntry is the journal index of a result that belongs to no journaled statement.
 const noJournalEntry = -1
@@ -35,9 +47,9 @@ type playState struct {
 	isReported bool   // nothing has changed since the order was reported
 	owesResult bool   // PLAY has returned Waiting, and has yet to deliver its final result
 	result     Result // of PLAY, as it was when PLAY started
-	place      Place
-	running    int // the number of the transaction whose step started last, or -1
-	numResends int // the calls of awaitResend since then
+	place      Place  // the source location of PLAY, which its steps report as theirs
+	running    int    // the number of the transaction whose step started last, or -1
+	numResends int    // the calls of awaitResend since then
 }
 
 // playedTxn is a transaction of the schedule.
@@ -111,7 +123,8 @@ func playedTxns(s *Sessions, queue *play.Queue) (txns []*playedTxn) {
 	return txns
 }
 
-// orPlayStep makes a form of STEP start the next step of PLAY, if no event comes before that.
+// orPlayStep wraps a handler of STEP, which runs events. If the cluster is idle and STEP names no node,
+// the wrapper starts the next step of PLAY instead.
 func orPlayStep(step binding) binding {
 	return binding{step.kind, func(s *Sessions, call *callState, st lang.Stmt) *Error {
 		p := player{s, call.emit}
@@ -146,6 +159,7 @@ func (p player) continueAfter(st lang.Stmt) {
 	if p.play.isReported || !p.isOver() {
 		return
 	}
+	// The order is the resumed result of a waiting PLAY, or else an extra result from the background.
 	r := p.play.result
 	r.Notes = nil
 	r.Resumed = p.play.owesResult
@@ -183,10 +197,10 @@ func (p player) mayResolveWait() bool {
 // awaitResend advances time until every queued request has been resent.
 func (p player) awaitResend() {
 	p.play.numResends++
-	p.recordStop(p.cluster.Advance(p.settings.Inquiry))
+	p.recordStop(p.cluster.Advance(p.settings.Inquiry)) // the retransmission interval
 }
 
-// isDue reports whether a step can start now.
+// isDue reports whether PLAY can go on now, with a step or with awaitResend.
 func (p player) isDue() bool { return p.hasNext() && p.isIdle() }
 
 // isOver reports whether the schedule has run as far as it can.
@@ -327,7 +341,7 @@ func (p player) updateQueue(txn *playedTxn, r *Result) {
 	}
 	switch {
 	case r.Status == Waiting:
-	case r.Begun != nil && queue.Started(txn.number).Kind != play.Begin: // the step itself follows
+	case r.Begun != nil && queue.Started(txn.number).Kind != play.Begin: // the implicit BEGIN of startNext
 	case r.Error == nil, r.Outcome == view.OutcomeCommitted: // a commit can violate an INVARIANT
 		queue.Succeed(txn.number)
 	default:
@@ -337,7 +351,7 @@ func (p player) updateQueue(txn *playedTxn, r *Result) {
 		switch {
 		case r.Error.Code == errcode.OutcomeUnknown:
 			txn.unknownID = previousID
-		case txn.needsRollback, c.conn.HasFailed(), hasEnded && !r.Torn():
+		case txn.needsRollback, c.conn.HasFailed(), hasEnded && !r.Torn(): // a partial commit is not an abort
 			queue.RecordEnd(play.Abort, txn.number)
 		}
 	}
@@ -426,7 +440,8 @@ func (p player) recordOutcome(number int, id uint64) bool {
 }
 
 // reportAbort reports why a transaction was aborted between two steps, as a wounded one is. Only its
-// next operation would tell its client, so reportAbort submits a read, which fails at once.
+// next operation would tell its client, so reportAbort submits a read, which fails at once
+// whatever its key is.
 func (p player) reportAbort(txn *playedTxn) {
 	c := txn.client
 	call := p.newBackgroundCall(c, lang.Status{HasTxn: true, Txn: lang.TxnID(txn.id)}, p.play.place, play.By)

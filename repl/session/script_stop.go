@@ -82,6 +82,11 @@ func (cs *clientSet) expectableStatement(r *Result) string {
 
 // stopAdvice returns lines that say how many statements the failure f has kept from running, and
 // the ways to continue. isPartial means that there may be more statements than were counted.
+// keepGoing says how to run the script with --keep-going. For example:
+//
+//	3 statements were not run. To go on,
+//	  in line 7, write COMMIT => ERROR CONFLICT
+//	  or run conclave with --keep-going
 func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []string {
 	count := phrase.Count(notRun, "statement") + " were not run."
 	if notRun == 1 {
@@ -134,7 +139,7 @@ func (f Failure) expectationAdvice() string {
 // takesExpectation reports whether => can follow a statement. Some take the rest of their line.
 func takesExpectation(statement string) bool {
 	stmts, syntaxErrs := lang.ParseLine(statement+" => OK", 1)
-	return len(syntaxErrs) == 0 && len(stmts) == 2
+	return len(syntaxErrs) == 0 && len(stmts) == 2 // the statement and its expectation
 }
 
 // HaltsBefore reports whether the script would halt instead of running st.

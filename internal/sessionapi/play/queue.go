@@ -104,7 +104,7 @@ func (q *Queue) Succeed(txn int) {
 }
 
 // Fail fails the started step of a transaction, if there is one, and skips its later steps. It
-// reports whether these include the transaction's commit or abort.
+// reports whether the transaction's commit or abort is among the failed and skipped steps.
 func (q *Queue) Fail(txn int) (hasEnd bool) {
 	for i := range q.Entries {
 		e := &q.Entries[i]
@@ -132,7 +132,8 @@ func (q *Queue) SkipRest() {
 	}
 }
 
-// RecordEnd adds to Order a commit or an abort that is not the success of a step.
+// RecordEnd adds to Order a commit or an abort that is not the success of a step, such as the abort
+// of a deadlock victim. kind is Commit or Abort.
 func (q *Queue) RecordEnd(kind byte, txn int) {
 	q.Order = append(q.Order, Step{Kind: kind, Txn: txn})
 	if q.cause == none {
@@ -148,6 +149,8 @@ func (q *Queue) RecordEnd(kind byte, txn int) {
 //  2. the transactions that were aborted without another step
 //  3. the transactions that ran a step and were then aborted
 //  4. the steps of the transactions that go on
+//
+// For example, if w2(X) waits for T1 and returns before c1 does, Settle turns w2(X) c1 into c1 w2(X).
 func (q *Queue) Settle() {
 	recent := q.Order[q.settled:]
 	isAborted := map[int]bool{}
@@ -157,11 +160,11 @@ func (q *Queue) Settle() {
 		isAborted[step.Txn] = step.Kind == Abort
 	}
 	rank := func(step Step) int {
-		isAlone := numSteps[step.Txn] == 1
+		isOnlyStep := numSteps[step.Txn] == 1
 		switch {
-		case isAlone && step.Ends() && step.Txn == q.cause:
+		case isOnlyStep && step.Ends() && step.Txn == q.cause:
 			return 1
-		case isAlone && isAborted[step.Txn]:
+		case isOnlyStep && isAborted[step.Txn]:
 			return 2
 		case isAborted[step.Txn]:
 			return 3

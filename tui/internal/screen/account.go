@@ -12,8 +12,16 @@ import (
 	"conclave/tui/style"
 )
 
-// The account of the transaction in focus has its first sentence on the divider. On request its steps take
-// the place of the results and the caption, and the sequence diagram has their numbers in its margin.
+// An account (package account) explains why a transaction has ended as it did, or why it is stuck:
+//
+//	T1 aborted, because n1 crashed before it had asked n4 to vote.   Summary
+//	1. n1 sent PREPARE to n2 and n3, and crashed.                    Steps
+//	2. n2 and n3 logged PREPARED and voted yes. ...
+//	A site that has not voted may abort, ...                         Rule
+//
+// The divider shows the summary. On request the steps take the place of the results and the caption, and
+// the sequence diagram has their numbers in its margin. In this file, "step" means such a numbered
+// sentence, and not the dashboard's latest step, p.s.Step.
 
 // ShowSteps sets whether the screen shows the steps of the account.
 func ShowSteps(ui *UI, shows bool) { ui.showsSteps = shows }
@@ -31,11 +39,14 @@ func (p *painter) isSplit(n *scene.Node) bool {
 	return role != "" && p.account() != nil && p.account().State == account.Split
 }
 
-// headlineLines returns the first sentence of the account, wrapped, or nil if the divider does not show it.
+// headlineLines returns the summary of an account, wrapped, or nil if the divider shows none. Headline is
+// set if the first alarm ends with a summary, which may be that of another transaction. Listed steps
+// always get their own summary.
 func (p *painter) headlineLines() []spans {
 	const maxLines, indent = 3, 3
 	source := detail.SourceOf(&p.s.Step)
-	text, ink := source.Headline, style.BandAccent
+	text := source.Headline
+	ink := style.BandAccent
 	switch {
 	case p.showsSteps() && !strings.HasSuffix(text, source.Account.Summary):
 		text = source.Account.Summary
@@ -78,10 +89,10 @@ func (p *painter) drawSteps() {
 	}
 }
 
-// stepSet is a set of steps of the account: bit n stands for step n.
+// stepSet is a set of steps of the account: bit n stands for step n, counted from 1.
 type stepSet uint16
 
-// stepsOf returns the steps that describe any of the trace events.
+// stepsOf returns the steps that describe any of the trace events with the given sequence numbers.
 func stepsOf(a *account.Account, seqs ...uint64) (set stepSet) {
 	if a == nil {
 		return 0
@@ -112,8 +123,8 @@ func (s stepSet) String() string {
 	return strings.Join(numbers, ",")
 }
 
-// dropRows omits rows, the least important and then the latest first, until h are left. It keeps a row
-// for each step of the account and, unless the steps are listed, the messages in flight.
+// dropRows omits rows of the sequence diagram until h are left, the least important and then the latest
+// first. It keeps a row for each step of the account and, unless the steps are listed, the messages in flight.
 func (p *painter) dropRows(events []event, h int) (rows [][]event, kept []event) {
 	densest := density{joinsArrows: true}
 	for rows = p.arrangeRows(events, densest); len(rows) > h; rows = p.arrangeRows(events, densest) {
@@ -128,6 +139,7 @@ func (p *painter) dropRows(events []event, h int) (rows [][]event, kept []event)
 }
 
 // withoutRows returns the events without those of up to n rows, which all have the lowest rank that can go.
+// A row cannot go if it is the only row of some step.
 func (p *painter) withoutRows(events []event, rows [][]event, n int) []event {
 	ranks := make([]int, len(rows))
 	for i := range rows {
@@ -136,7 +148,8 @@ func (p *painter) withoutRows(events []event, rows [][]event, n int) []event {
 			ranks[i] = rankOther
 		}
 	}
-	steps, dropped := stepsIn(events), 0
+	steps := stepsIn(events)
+	dropped := 0
 	events = slices.Clone(events)
 	for rank := rankIdle; rank < rankInFlight && dropped == 0; rank++ {
 		for i := len(rows) - 1; i >= 0 && dropped < n; i-- {
@@ -147,7 +160,9 @@ func (p *painter) withoutRows(events []event, rows [][]event, n int) []event {
 			if ranks[i] == rank && stepsOutside(events, isInRow) == steps {
 				before := len(events)
 				events = slices.DeleteFunc(events, isInRow)
-				dropped += min(before-len(events), 1)
+				if len(events) < before { // a message with two rows may be gone already
+					dropped++
+				}
 			}
 		}
 	}
@@ -166,28 +181,29 @@ func stepsOutside(events []event, isExcluded func(event) bool) (set stepSet) {
 
 // The ranks of rows, in the order in which dropRows omits them.
 const (
-	rankIdle = iota
-	rankNote
-	rankRepeat
-	rankMinor // a message that has achieved nothing, or takes two rows
-	rankLocal
-	rankOther
-	rankRecovery
-	rankReplay
-	rankMessage
+	rankIdle     = iota // an inquiry or a reply that no step describes, or a reply whose inquiry has no row
+	rankNote            // a remark, or a node's message to itself
+	rankRepeat          // a message like an earlier message of the same steps
+	rankMinor           // a message that has achieved nothing, or takes two rows
+	rankLocal           // a log record, or its replication
+	rankOther           // any other event that no step describes
+	rankRecovery        // a restart, or a new leader that a step describes
+	rankReplay          // what a node has read from its log in recovery
+	rankMessage         // any other event that a step describes
 	rankCommitPoint
-	rankFault
-	rankInFlight
+	rankFault    // a crash, a partition or its end, or another fault that the account lists
+	rankInFlight // never omitted
 )
 
-// rankOfRow returns the rank of row i.
+// rankOfRow returns the rank of row i, judged by its first event. An inconclusive message is an inquiry
+// about a transaction's outcome, whose label ends in "?", or a reply that does not have the outcome.
 func rankOfRow(rows [][]event, i int) int {
 	e := &rows[i][0]
 	above := rows[:i]
 	blocksInStep := func(row []event) bool { return row[0].Kind == diagram.Blocked && row[0].steps&e.steps != 0 }
-	isUnanswered := e.isInconclusive() && slices.ContainsFunc(rows, blocksInStep) // that row says as much
+	isUnanswered := e.isInconclusive() && slices.ContainsFunc(rows, blocksInStep) // the Blocked row implies it
 	isReply := e.isInconclusive() && !strings.HasSuffix(shortest(e.Labels), "?")
-	hasQuestion := func(row []event) bool {
+	hasInquiry := func(row []event) bool {
 		return slices.ContainsFunc(row, func(o event) bool {
 			return o.isInconclusive() && o.from == e.to && o.to == e.from
 		})
@@ -207,7 +223,7 @@ func rankOfRow(rows [][]event, i int) int {
 		return rankRecovery
 	case e.isReplay():
 		return rankReplay
-	case e.isIdle(), isReply && !slices.ContainsFunc(above, hasQuestion):
+	case e.isIdle(), isReply && !slices.ContainsFunc(above, hasInquiry):
 		return rankIdle
 	case e.isNote():
 		return rankNote

@@ -17,17 +17,35 @@ import (
 	"conclave/tui/style"
 )
 
-// This file has what a card says of transactions: the phase, the locks, the roles and the timer.
+// This file has what a node's card says of transactions:
+//
+//	█████ T4 participant PREPARED █████   the phase: the node's role and state in the subject
+//	X-lock bob  T4 ◂ T5:S waits           a lock: its key, holders and waiters
+//	T6 coordinator votes 1/2              a role in a transaction
+//	vote timeout ━━━━━━━━━━────── 600ms   the earliest timer
+//
+// All but the phase are entries (card_entries.go), which compete for the rows of the card. An entry gets
+// one row, for its short form, in the order of rank and then of age. It gets its further lines at its
+// wrapRank. If it gets no row, its count is added to the card's "… 2 more".
 
+// The ages of entries. Of two entries with the same rank, the lower age gets a row first. The default is 0.
+const (
+	ageTimer           = -1
+	ageUncontendedLock = 1
+	ageBufferedWrites  = 2
+)
+
+// subject returns the transaction whose phase the cards show, or 0.
 func (p *painter) subject() uint64 { return detail.SourceOf(&p.s.Step).Subject }
 
-// txnName returns the name of a transaction, with a prefix if a session that is named like a transaction
-// runs one of another name.
+// txnName returns the name of a transaction: "T4", or "txn T4" if it could be taken for a session. That
+// happens in PLAY, whose session T1 may run transaction T4.
 func (p *painter) txnName(txn uint64) string {
 	name := phrase.Txn(txn)
 	isNamesake := func(s scene.Session) bool { return strings.EqualFold(s.Name, name) }
 	owner := p.s.Step.Owners[txn]
-	if strings.HasPrefix(owner, "(") || owner != "" && slices.ContainsFunc(p.s.Sessions, isNamesake) {
+	isOwnerNamedLikeTxn := strings.HasPrefix(owner, "(") // Owners has such a name in parentheses
+	if isOwnerNamedLikeTxn || (owner != "" && slices.ContainsFunc(p.s.Sessions, isNamesake)) {
 		return "txn " + name
 	}
 	return name
@@ -58,7 +76,7 @@ func (p *painter) drawPhase(a canvas.Area, c *card, y int) {
 	if phase.Role == "" {
 		x, w := c.textColumns()
 		if p.subject() != 0 {
-			words := cmp.Or(c.Service, "no role in") + " "
+			words := cmp.Or(c.Service, "no role in") + " " // Service is, for example, "only read by"
 			text := firstFit(w, spans{{words + txn, style.Dim}}, spans{{words + phrase.Txn(p.subject()), style.Dim}})
 			text.cut(w).draw(a, x, y, w)
 		} else if c.node.State != view.NodeDown {
@@ -70,8 +88,10 @@ func (p *painter) drawPhase(a canvas.Area, c *card, y int) {
 	join := func(words ...string) spans { return spans{{strings.Join(words, " "), ink}} }
 	text := firstFit(a.W, join("", txn, phase.Role, phase.State, ""), join(txn, phase.Role, phase.State),
 		join(txn, cmp.Or(shortRoles[phase.Role], phase.Role), phase.State), join(txn, phase.State), join(phase.State))
+	// If the theme has no background colour, blocks draw the band.
 	fill := " "
-	hasRoom := text[0].text[0] == ' ' && text.width()+2 <= a.W
+	isPadded := text[0].text[0] == ' ' // the first variant fits
+	hasRoom := isPadded && text.width()+2 <= a.W
 	if hasRoom && phase.Tone != diagram.Dim && !p.st.Ground(ink) {
 		fill = "█"
 	}
@@ -106,6 +126,7 @@ type lockedKey struct {
 // lockName returns the name that the card shows for a holder or a waiter.
 func (c *card) lockName(txn string) string { return cmp.Or(c.LockNames[txn], txn) }
 
+// lockedKeys groups the node's locks by key. The locks of a key are adjacent in node.Locks.
 func (c *card) lockedKeys() (keys []lockedKey) {
 	locks := c.node.Locks
 	for i, l := range locks {
@@ -138,7 +159,8 @@ func (k *lockedKey) label() span {
 	return span{"lock ", style.Dim}
 }
 
-// spans formats the lock in w cells, if it can. names stands for its key.
+// spans formats the lock in w cells, if it can. names is shown in place of the key: the key itself, a
+// shortened key, or the keys that share the row.
 func (k *lockedKey) spans(names string, w int) spans {
 	text := spans{
 		k.label(), {names, highlight(style.Text, k.isChanged)}, {"  " + strings.Join(k.holders, " "), style.Strong},
@@ -160,7 +182,8 @@ func (k *lockedKey) spans(names string, w int) spans {
 	return text
 }
 
-// counted formats the lock on one row. It counts the holders that do not fit, and then the waiters.
+// counted formats the lock on one row. It counts the holders that do not fit, and then the waiters:
+// "S-lock bob  T1 +2 ◂ T4 +1".
 func (k lockedKey) counted(w int) spans {
 	head := func(txns []string, n int) []string {
 		if n >= len(txns) {
@@ -190,10 +213,15 @@ func (p *painter) addLocks(c *card) {
 	for keys := c.lockedKeys(); len(keys) > 0; {
 		first, names := keys[0], []string{keys[0].key}
 		hasMark := p.hasMark(c, detail.MarkLock, first.key)
-		e := c.add(rankOf(inFocus, hasMark, false, false), first.isChanged, first.spans(first.key, w))
+		lockRank := inFocus
+		if hasMark {
+			lockRank = isMarked
+		}
+		e := c.add(lockRank, first.isChanged, first.spans(first.key, w))
 		e.count = first.numLocks
 		e.mustWrap = len(e.lines) > 1
 		e.short = first.counted(w)
+		// Move the keys that can share a row with first out of keys, and into its entry.
 		keys = slices.DeleteFunc(keys[1:], func(k lockedKey) bool {
 			isAlike := k.label() == first.label() && slices.Equal(k.holders, first.holders)
 			isContended := k.waiters != nil || first.waiters != nil
@@ -210,7 +238,8 @@ func (p *painter) addLocks(c *card) {
 			e.short = firstFit(w, first.spans(strings.Join(names, " "), w), first.spans(counted, w))
 		}
 		if first.waiters == nil && !hasMark {
-			e.age, e.wrapRank = 1, isActive
+			e.age = ageUncontendedLock
+			e.wrapRank = isActive
 		}
 	}
 }
@@ -227,6 +256,8 @@ func (p *painter) addRoles(c *card) {
 		}
 	}
 	p.addTimer(c)
+	// Only the timer and the roles in the subject have a count of 0. The last of them keeps its rank, and
+	// the earlier ones are demoted.
 	seen := 0
 	for i := range slices.Backward(c.parts[txnsPart]) {
 		if e := &c.parts[txnsPart][i]; e.count == 0 {
@@ -255,10 +286,15 @@ func (p *painter) addTimer(c *card) {
 	e := c.add(inFocus, false, spans{
 		label, {strings.Repeat("━", full), style.Doubt}, {strings.Repeat("─", cells-full), style.Line}, value,
 	}.cut(w))
-	e.age, e.count = -1, 0
+	e.age = ageTimer
+	e.count = 0
 }
 
 // addRole adds the node's role in a transaction, and the writes that it has buffered as coordinator.
+// The longest variant has five spans:
+//
+//	T4   alice  coordinator  votes 1/2,  waits for n3
+//	txn  owner  part         phase       more
 func (p *painter) addRole(c *card, r *scene.Role) {
 	ink := highlight(inkOf(r.Tone), r.Changed)
 	txn, owner := span{phrase.Txn(r.Txn), style.Strong}, span{"", style.Text}
@@ -267,43 +303,54 @@ func (p *painter) addRole(c *card, r *scene.Role) {
 	}
 	part, phase, more := span{" " + r.Part, style.Dim}, span{" " + r.Phase, ink}, span{"", ink}
 	if r.Detail != "" {
-		phase.text, more.text = phase.text+",", " "+r.Detail
+		phase.text += ","
+		more.text = " " + r.Detail
 	}
-	isInPhase := r.Txn == p.subject() && p.hasFullCards()
-	if isInPhase && r.Detail == "" && c.Phase.Role == detail.Participant {
-		phase.text = " awaits the decision" // the phase has its state
+	hasPhaseBand := r.Txn == p.subject() && p.hasFullCards()
+	if hasPhaseBand && r.Detail == "" && c.Phase.Role == detail.Participant {
+		phase.text = " awaits the decision" // the band already shows the state
 	}
 	variants := []spans{{txn, owner, part, phase, more}, {txn, part, phase, more}, {txn, phase, more}}
-	switch isOpen := r.Tone == diagram.Dim; {
+	isOpen := r.Tone == diagram.Dim // the transaction has not begun to commit
+	switch {
 	case isOpen:
 		variants = []spans{variants[0], {txn, owner, phase, more}}
 	case r.Part == "coordinator":
 		variants = variants[:2]
 	}
-	isInFocus := slices.Contains(p.s.Step.Focus.Txns, r.Txn) || r.InDoubt ||
-		r.Tone == diagram.Dim && len(c.node.Roles) < 4
-	order := rankOf(isActive, false, isInFocus, false)
-	e := c.add(order, r.Changed, variants...)
+	hasFewRoles := len(c.node.Roles) < 4
+	isInFocus := slices.Contains(p.s.Step.Focus.Txns, r.Txn)
+	roleRank := isActive
+	if isInFocus || r.InDoubt || (isOpen && hasFewRoles) {
+		roleRank = inFocus
+	}
+	e := c.add(roleRank, r.Changed, variants...)
 	e.short = spans{txn, phase, more}
-	if isInPhase {
-		e.count, e.wrapRank = 0, isData
+	if hasPhaseBand {
+		// The short form keeps what the band does not say.
+		e.count = 0
+		e.wrapRank = isData
 		_, w := c.textColumns()
-		if r.Part != c.Phase.Role { // it is the coordinator too
+		if r.Part != c.Phase.Role { // the node is both coordinator and participant
 			e.short = firstFit(w, spans{txn, part, phase, more}, e.short)
-		} else if strings.HasSuffix(r.Phase, " lock") { // the phase does not say which is Percolator's primary
+		} else if strings.HasSuffix(r.Phase, " lock") { // the band does not say which lock is Percolator's primary
 			e.short = firstFit(w, e.short, spans{txn, {" " + r.Phase, ink}})
 		} else if r.Detail != "" {
-			if e.short = firstFit(w, e.short, spans{txn, more}); r.InDoubt && e.short.width() > w {
-				_, stage, _ := strings.Cut(r.Detail, ",")
+			e.short = firstFit(w, e.short, spans{txn, more})
+			if r.InDoubt && e.short.width() > w {
+				_, stage, _ := strings.Cut(r.Detail, ",") // as in "in doubt 40ms, asks n3"
 				e.short = firstFit(w, spans{txn, {" in doubt," + stage, ink}}, spans{txn, {cmp.Or(stage, " in doubt"), ink}})
 			}
 		}
-		if r.Tone == diagram.Dim {
-			e.wrapRank, e.mustWrap = order, true
+		if isOpen {
+			e.wrapRank = roleRank
+			e.mustWrap = true
 		}
 	}
 	if r.Unsent != "" {
-		buffered := c.add(order, false, spans{{" buffered ", style.Dim}, {r.Unsent, highlight(style.Text, r.Changed)}})
-		buffered.age, buffered.mustWrap = 2, true
+		text := spans{{" buffered ", style.Dim}, {r.Unsent, highlight(style.Text, r.Changed)}}
+		buffered := c.add(roleRank, false, text)
+		buffered.age = ageBufferedWrites
+		buffered.mustWrap = true
 	}
 }

@@ -32,7 +32,8 @@ func stepSpan(step detail.ScheduleStep) span {
 	return span{withState, style.Doubt}
 }
 
-// scheduleLines returns the rows of the steps, and those of the order.
+// scheduleLines returns the rows of the steps, and then those of the order in which they have run.
+// Each of the two gets at most a twelfth of the screen, or one row.
 func (p *painter) scheduleLines() []spans {
 	s := detail.SourceOf(&p.s.Step).Schedule
 	maxRows := max(p.c.H/12, 1)
@@ -47,12 +48,14 @@ func (p *painter) scheduleLines() []spans {
 
 // stepLines wraps the steps. If they need more than maxRows, the rows around the current step remain.
 func (p *painter) stepLines(steps []detail.ScheduleStep, maxRows int) (lines []spans) {
-	w := p.c.W - resultIndent - len(scheduleLabel) - 1
-	current, used := -1, w
+	w := p.c.W - resultIndent - len(scheduleLabel) - 1 // one column is for a final "…"
+
+	current := -1 // the row to keep in view
+	used := w     // as if a row were full, so that the first step starts a new row
 	for _, step := range steps {
 		next := spans{stepSpan(step), {" ", style.Text}}
 		if used+next.width() > w {
-			lines = append(lines, spans{{"     ", style.Dim}})
+			lines = append(lines, spans{{"     ", style.Dim}}) // as wide as scheduleLabel
 			used = 0
 		}
 		last := len(lines) - 1

@@ -17,11 +17,24 @@ import (
 
 // The sequence diagram hangs below the cards, which head its lifelines. It shows the transactions in
 // focus, the crashes and the messages in flight. sequence_events.go collects them, sequence_rows.go
-// arranges them, and this file draws them.
+// arranges them, and this file draws them:
+//
+//	margin     n1              n2
+//	T4 alice   ├─── PREPARE ──▸│            a message
+//	           │               ● PREPARED   a note: an event on one lifeline
+//	2ms        ✗ crash         ║            ║ is a node that is in doubt
+//	           ┊               ║            ┊ is a node that is down
+//
+// A row holds one event, or equal events of several nodes. The Labels of an event are alternatives,
+// longest first. The account is the numbered explanation of a transaction's outcome (account.go).
 
+// sequencePicture returns the sequence diagram, with the rows that it asks of the cards. It wants a row
+// for each message in flight, or all its rows if the user has asked for it. If it illustrates an account,
+// it needs a row for each step of the account.
 func (p *painter) sequencePicture() picture {
+	const maxInFlightRows = 4
 	s := p.newSequence()
-	pic := picture{needsCards: true, first: Bottom, wants: min(len(p.s.Network.Messages), 4)}
+	pic := picture{needsCards: true, first: Bottom, wants: min(len(p.s.Network.Messages), maxInFlightRows)}
 	countRows := func(d density) int {
 		return len(p.arrangeRows(slices.DeleteFunc(slices.Clone(s.events), d.omits), d))
 	}
@@ -34,8 +47,9 @@ func (p *painter) sequencePicture() picture {
 		fewest, _ := p.dropRows(slices.DeleteFunc(slices.Clone(s.events), d.omits), len(a.Steps))
 		pic.needs = len(fewest)
 		pic.wants = max(pic.wants, pic.needs)
-		// After a routine commit, the regions stay where they are.
+		// After a routine commit, the diagram asks for no more, so that the layout does not move.
 		if p.showsSteps() || !detail.IsRoutine(a) {
+			// A card that says why its node is stuck keeps its rows, unless the steps are listed.
 			hasReason := slices.ContainsFunc(p.cards, func(c *card) bool { return c.Reason != nil })
 			pic.cutsCards = p.showsSteps() || !hasReason
 			pic.wants = max(pic.wants, all)
@@ -59,14 +73,18 @@ func (p *painter) firstRow(rows [][]event, h int) (first, last int) {
 	return first, last
 }
 
-// drawSequence draws the last rows that fit, or earlier ones if the user has scrolled.
+// drawSequence draws the last rows that fit, or earlier ones if the user has scrolled. The margin
+// names a transaction or a time only where it changes.
 func (p *painter) drawSequence(a canvas.Area, s *sequence) {
 	rows, omitted := p.fitRows(s, a.H)
 	omitted += s.omitted
 	first, last := p.firstRow(rows, a.H)
-	cursors, txn, at := p.cursors(rows), uint64(0), time.Duration(0)
+	cursors := p.cursors(rows)
+	var shownTxn uint64
+	var shownTime time.Duration
 	for y := range a.H {
-		e, margin := new(event), span{"", style.Dim}
+		e := new(event) // stays empty below the last row
+		margin := span{"", style.Dim}
 		var steps stepSet
 		if i := first + y; i < len(rows) {
 			e = &rows[i][0]
@@ -88,11 +106,12 @@ func (p *painter) drawSequence(a canvas.Area, s *sequence) {
 			margin.text = moreLabel(omitted, "event", 0)
 		case e.inFlight != nil:
 			margin.text = fmt.Sprint("m", e.inFlight.ID)
-		case e.txn != txn && e.txn != 0 && e.Kind != diagram.Again:
-			txn = e.txn
-			margin = span{p.marginName(txn), style.Strong}
-		case e.from != "" && phrase.Duration(now) != phrase.Duration(at):
-			at, margin.text = now, phrase.Duration(now)
+		case e.txn != shownTxn && e.txn != 0 && e.Kind != diagram.Again:
+			shownTxn = e.txn
+			margin = span{p.marginName(e.txn), style.Strong}
+		case e.from != "" && phrase.Duration(now) != phrase.Duration(shownTime):
+			shownTime = now
+			margin.text = phrase.Duration(now)
 		}
 		if y == 0 && p.ui.Focus.Panel == Diagram {
 			margin = span{"[" + cmp.Or(strings.TrimSpace(margin.text), "diagram") + "]", style.Accent}
@@ -152,8 +171,8 @@ func shortenMargin(text string, w int) string {
 	return ""
 }
 
-// drawLifelines draws one row of lifelines, each in its state after the trace event of its cursor.
-// Without cursors they are in their present state.
+// drawLifelines draws one row of lifelines. The lifeline of card i shows its node's state just after the
+// trace event with sequence number cursors[i], or its present state if cursors is nil.
 func (p *painter) drawLifelines(a canvas.Area, y int, s *sequence, cursors []uint64) {
 	for i, c := range p.cards {
 		seq := uint64(math.MaxUint64)
@@ -179,7 +198,8 @@ func (p *painter) lacksCard(node string) bool {
 // before the first lifeline, between two cards, or at the right edge.
 func (p *painter) columnOf(node string) int {
 	for i, c := range p.cards {
-		switch order := cmp.Or(len(node)-len(c.node.Name), strings.Compare(node, c.node.Name)); {
+		order := cmp.Or(len(node)-len(c.node.Name), strings.Compare(node, c.node.Name)) // n9 before n10
+		switch {
 		case order == 0:
 			return c.lifeline()
 		case order < 0 && i == 0:
@@ -196,7 +216,8 @@ func (p *painter) columnOf(node string) int {
 func (p *painter) columnsOf(e *event) (x1, x2 int, prefix string) {
 	to := cmp.Or(e.to, e.from)
 	x1, x2 = p.columnOf(e.from), p.columnOf(to)
-	switch right := p.c.W - 1; {
+	right := p.c.W - 1
+	switch {
 	case p.lacksCard(e.from) && to == e.from:
 		return right, right, e.from + ": "
 	case p.lacksCard(e.from) && p.lacksCard(to):
@@ -220,6 +241,10 @@ func (p *painter) inkOfEvent(e *event) style.Ink {
 	return style.Dim
 }
 
+// arrowOverhead is the part of the distance between two lifelines that a label cannot use: one lifeline,
+// and a cell at each end of the arrow.
+const arrowOverhead = 3
+
 func (p *painter) drawSequenceRow(a canvas.Area, y int, row []event) {
 	if len(row) > 1 && row[0].to != "" {
 		p.drawFan(a, y, row)
@@ -227,14 +252,16 @@ func (p *painter) drawSequenceRow(a canvas.Area, y int, row []event) {
 	}
 	for i := range row {
 		e := &row[i]
-		switch x1, x2, prefix := p.columnsOf(e); {
+		x1, x2, prefix := p.columnsOf(e)
+		switch {
 		case e.inFlight != nil:
 			m := *e.inFlight
 			m.prefix = prefix
-			if label := (spans{{" " + m.fullLabel() + " ", m.ink()}}); prefix != "" && x1 != x2 &&
-				max(x1-x2, x2-x1) < label.width()+3 { // no room on the arrow
+			label := spans{{" " + m.fullLabel() + " ", m.ink()}}
+			fitsOnArrow := label.width()+arrowOverhead <= max(x1-x2, x2-x1)
+			if prefix != "" && x1 != x2 && !fitsOnArrow {
 				p.drawBesideArrow(a, y, x1, x2, label)
-				drawDelivered(a, y, x1, x2, diagram.Leaves, style.Line)
+				drawArrowLine(a, y, x1, x2, diagram.Leaves, style.Line)
 			} else {
 				drawMessage(a, y, x1, x2, m)
 			}
@@ -243,7 +270,7 @@ func (p *painter) drawSequenceRow(a canvas.Area, y int, row []event) {
 		case x1 == x2:
 			p.drawNote(a, y, e, p.inkOfEvent(e), len(row) > 1)
 		default:
-			drawDelivered(a, y, x1, x2, e.Kind, p.inkOfEvent(e))
+			drawArrowLine(a, y, x1, x2, e.Kind, p.inkOfEvent(e))
 			if e.isLostInCrash && e.Kind != diagram.Leaves {
 				a.Put(x2+cmp.Compare(x1, x2), y, "✗", style.Bad)
 			}
@@ -252,7 +279,8 @@ func (p *painter) drawSequenceRow(a canvas.Area, y int, row []event) {
 	}
 }
 
-// drawAcross draws a network change as a rule, or else a count of repeated messages.
+// drawAcross draws an event of kind Again, which spans all lifelines: a partition or its end, as a double
+// line, or else a count of repeated messages.
 func (p *painter) drawAcross(a canvas.Area, y int, e *event) {
 	x := 0
 	if len(p.cards) > 0 {
@@ -275,10 +303,14 @@ func (p *painter) drawAcross(a canvas.Area, y int, e *event) {
 //	├─ PREPARE to n2, n3 ─▾─────────▾
 //	│◂─ YES from n2, n3 ──┴─────────┘
 func (p *painter) drawFan(a canvas.Area, y int, row []event) {
-	fansOut, hub := row[0].from == row[1].from, p.columnOf(row[0].to)
-	otherEnd, word := func(e event) string { return e.from }, " from "
+	fansOut := row[0].from == row[1].from
+	hub := p.columnOf(row[0].to) // the column of the node that all the messages share
+	otherEnd := func(e event) string { return e.from }
+	word := " from "
 	if fansOut {
-		hub, otherEnd, word = p.columnOf(row[0].from), func(e event) string { return e.to }, " to "
+		hub = p.columnOf(row[0].from)
+		otherEnd = func(e event) string { return e.to }
+		word = " to "
 	}
 	split := slices.IndexFunc(row, func(e event) bool { return p.columnOf(otherEnd(e)) > hub })
 	if split < 0 {
@@ -294,17 +326,19 @@ func (p *painter) drawFan(a canvas.Area, y int, row []event) {
 			names = append(names, otherEnd(e))
 		}
 		e, ink := side[0], p.inkOfEvent(&side[len(side)-1])
-		near, far, corner := p.columnOf(names[0]), p.columnOf(names[len(names)-1]), "┘"
+		near, far := p.columnOf(names[0]), p.columnOf(names[len(names)-1])
+		corner := "┘"
 		if near < hub {
-			near, far, corner = far, near, "└"
+			near, far = far, near
+			corner = "└"
 		}
 		branch := "┴"
 		if fansOut {
 			branch, corner = "▾", "▾"
-			drawDelivered(a, y, hub, far, diagram.Arrow, ink)
+			drawArrowLine(a, y, hub, far, diagram.Arrow, ink)
 			a.Put(far+cmp.Compare(hub, far), y, "─", ink) // the branches are the arrowheads
 		} else {
-			drawDelivered(a, y, far, hub, e.Kind, ink)
+			drawArrowLine(a, y, far, hub, e.Kind, ink)
 		}
 		for _, name := range names {
 			a.Put(p.columnOf(name), y, branch, ink)
@@ -319,12 +353,19 @@ func (p *painter) drawFan(a canvas.Area, y int, row []event) {
 	}
 }
 
-// drawDelivered draws the line of a message that has arrived, or has been lost or refused. If its send
-// and its arrival have a row each, they are dashed, and each has only its own end.
-func drawDelivered(a canvas.Area, y, x1, x2 int, kind diagram.Kind, ink style.Ink) {
-	line, joint, head, at := "─", "├", "▸", x2-1
+// drawArrowLine draws the line of a message from column x1 to column x2, without a label:
+//
+//	├─────▸│   Arrow
+//	├─────✗│   Lost, Refused
+//	├╌╌╌╌╌╌│   Leaves: a send whose arrival is not in this row
+//	│╌╌╌╌╌▸│   Arrives: an arrival whose send is not in this row
+func drawArrowLine(a canvas.Area, y, x1, x2 int, kind diagram.Kind, ink style.Ink) {
+	line := "─"
+	joint, head := "├", "▸"
+	headX := x2 - 1
 	if x2 < x1 {
-		joint, head, at = "┤", "◂", x2+1
+		joint, head = "┤", "◂"
+		headX = x2 + 1
 	}
 	switch kind {
 	case diagram.Leaves:
@@ -337,7 +378,7 @@ func drawDelivered(a canvas.Area, y, x1, x2 int, kind diagram.Kind, ink style.In
 		head, ink = "✗", style.Bad
 	}
 	putJoint(a, x1, y, joint, ink)
-	a.Put(at, y, head, ink)
+	a.Put(headX, y, head, ink)
 }
 
 var doubleJoints = map[string]string{"├": "╟", "┤": "╢", "┼": "╫"}
@@ -350,7 +391,7 @@ func putJoint(a canvas.Area, x, y int, joint string, ink style.Ink) {
 	a.Put(x, y, joint, ink)
 }
 
-// spanBetweenDoubts returns the columns of the nearest double lifelines on each side of column x, which
+// spanBetweenDoubts returns the columns of the nearest in-doubt lifelines (║) on each side of column x, which
 // a label must not cover. Without one, it returns the column just outside the area.
 func spanBetweenDoubts(a canvas.Area, x, y int) (left, right int) {
 	left, right = x-1, x+1
@@ -407,7 +448,7 @@ func (p *painter) drawArrowLabel(a canvas.Area, y, from, to int, e *event, prefi
 			variants = append(variants, spans{{" " + prefix + l + suffix + " ", ink}})
 		}
 	}
-	w := to - from - 3
+	w := to - from - arrowOverhead
 	label := firstFit(w, variants...)
 	if prefix != "" && label.width() > w {
 		p.drawBesideArrow(a, y, from, to, variants...)
@@ -421,20 +462,23 @@ var noteSymbols = map[diagram.Kind]string{
 	diagram.Crash: "✗", diagram.Recovery: "↻",
 }
 
-// drawNote draws an event on one lifeline, with its label on the right, or else on the left. A rule
+// drawNote draws an event on one lifeline, with its label on the right, or else on the left. A dotted line
 // across the picture marks the commit point: the transaction can abort above it, and not below.
-func (p *painter) drawNote(a canvas.Area, y int, e *event, ink style.Ink, isShared bool) {
+// sharesRow means that other lifelines have notes in this row, so the label stays on the right.
+func (p *painter) drawNote(a canvas.Area, y int, e *event, ink style.Ink, sharesRow bool) {
 	x, _, prefix := p.columnsOf(e)
-	for i := 0; e.Kind == diagram.Point && len(p.cards) > 0 && i < a.W; i++ {
-		if i > p.cards[0].lifeline() && a.Sign(i, y) == " " {
-			a.Put(i, y, "·", style.Good)
+	if e.Kind == diagram.Point && len(p.cards) > 0 {
+		for i := p.cards[0].lifeline() + 1; i < a.W; i++ {
+			if a.Sign(i, y) == " " {
+				a.Put(i, y, "·", style.Good)
+			}
 		}
 	}
 	if e.isUnforced() {
 		a.Put(x, y, "·", ink)
 	} else if symbol := noteSymbols[e.Kind]; symbol != "" {
 		a.Put(x, y, symbol, ink)
-	} else if e.to != "" {
+	} else if e.to != "" { // a node's message to itself
 		prefix += "↺ "
 	}
 	var variants []spans
@@ -447,12 +491,12 @@ func (p *painter) drawNote(a canvas.Area, y int, e *event, ink style.Ink, isShar
 	from, to := spanBetweenDoubts(a, x, y)
 	left := x - max(from, a.W/5) // the margin has about a fifth of the width
 	right := to - x              // the label's padding may be beyond it
-	if isShared {
+	if sharesRow {
 		right = min(right, a.W/max(len(p.cards), 1))
 	}
 	label := firstFit(right, variants...)
 	isTooLong := label.width() > right || (!e.isRecord() && variants[0].width() > right)
-	if !isShared && isTooLong && left > right {
+	if !sharesRow && isTooLong && left > right {
 		label = firstFit(left, variants...)
 		if label.width() == left {
 			label[0].text = strings.TrimPrefix(label[0].text, " ")

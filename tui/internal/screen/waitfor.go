@@ -18,27 +18,37 @@ import (
 //	│ T3 │              │ T1 │───────▸│ T2 │
 //	╰──┬─╯              ╰──▴─╯  at n2 ╰──▴─╯
 //	   ╰──── X(A) at n2 ───┴─────────────╯
+//
+// WaitGraph.Txns lists the most important transactions first. In a deadlock, the first CycleLen of them
+// are the cycle, in which each waits for the next. Below the graph, each of WaitGraph.Rules says which
+// transaction was aborted and why. waitfor_layout.go computes the positions.
 
-// waitForPicture returns the wait-for graph. The cards give it the rows that it needs, except those for
-// their locks: one for a graph that is small enough to be shown whole, and otherwise three.
+// The rows and columns of a picture that drawTitle does not leave to the graph.
+const (
+	graphTitleRows = 1
+	graphMargins   = 3 // left and right together
+)
+
+// waitForPicture returns the wait-for graph. The cards shrink to make room for it. Inside their borders
+// they keep one row if the graph is small enough to be shown whole, and otherwise three.
 func (p *painter) waitForPicture(g *detail.WaitGraph) picture {
-	const title, smallGraph = 1, 5
+	const smallGraph = 5 // transactions
 	minCards := minRows + 2
 	if len(g.Txns) <= smallGraph {
 		minCards = minRows
 	}
 	maxRows := max(p.c.H*2/5, 5)
 	wants := maxRows
-	if l := fitGraph(g, p.c.W-3, maxRows); l != nil {
+	if l := fitGraph(g, p.c.W-graphMargins, maxRows); l != nil {
 		wants = min(l.height()+len(g.Rules), maxRows)
 	}
 	draw := func(a canvas.Area) { drawWaitFor(a, g) }
-	return picture{wants: title + wants, minCards: minCards, cutsCards: true, draw: draw}
+	return picture{wants: graphTitleRows + wants, minCards: minCards, cutsCards: true, draw: draw}
 }
 
 func drawWaitFor(a canvas.Area, g *detail.WaitGraph) {
-	w, h := a.W-3, a.H-1
-	l := fitGraph(g, w, h-min(len(g.Rules), 1))
+	w, h := a.W-graphMargins, a.H-graphTitleRows
+	l := fitGraph(g, w, h-min(len(g.Rules), 1)) // keep a row for the latest rule
 	if l == nil {
 		drawWaitList(a, g)
 		return
@@ -52,6 +62,7 @@ func drawWaitFor(a canvas.Area, g *detail.WaitGraph) {
 	}
 }
 
+// graphNote returns the legend that follows the title.
 func graphNote(g *detail.WaitGraph) string {
 	note := "waiter ─▸ holder; S shared, X exclusive"
 	if g.CycleLen > 0 {
@@ -66,7 +77,7 @@ func graphNote(g *detail.WaitGraph) string {
 	return "a dashed wait has ended"
 }
 
-// omittedTxns counts the transactions that a picture of the given number lacks.
+// omittedTxns returns a label such as "… 2 more" for the transactions that are not shown, or "".
 func omittedTxns(g *detail.WaitGraph, shown int) string {
 	if n := len(g.Txns) + g.Omitted - shown; n > 0 {
 		return fmt.Sprintf("… %d more", n)
@@ -91,7 +102,7 @@ func ruleLines(g *detail.WaitGraph, h int) (lines []string) {
 func drawWaitList(a canvas.Area, g *detail.WaitGraph) {
 	path := g.Txns[:max(g.CycleLen, 2)]
 	body := drawTitle(a, "wait-for graph", graphNote(g), omittedTxns(g, len(path)))
-	format := graphFormats[len(graphFormats)-1]
+	format := graphFormats[len(graphFormats)-1] // the narrowest
 	var text spans
 	for i := range path {
 		t, next := &path[i], &path[(i+1)%len(path)]
@@ -130,25 +141,32 @@ func waitInk(g *detail.WaitGraph, w *detail.Wait) style.Ink {
 	return style.Doubt
 }
 
+// The indexes of the two lines in a canvas.Frame.
+const (
+	frameHorizontal = 4
+	frameVertical   = 5
+)
+
+// horizontal and vertical return the line of a wait, which is dashed if an abort has ended the wait.
 func horizontal(isOver bool) string {
 	if isOver {
-		return canvas.Dashed[4]
+		return canvas.Dashed[frameHorizontal]
 	}
-	return canvas.Round[4]
+	return canvas.Round[frameHorizontal]
 }
 
 func vertical(isOver bool) string {
 	if isOver {
-		return canvas.Dashed[5]
+		return canvas.Dashed[frameVertical]
 	}
-	return canvas.Round[5]
+	return canvas.Round[frameVertical]
 }
 
 func (l *graphLayout) draw(a canvas.Area) {
 	for i := range l.boxes {
 		b := &l.boxes[i]
 		ink := style.Dim
-		if b.txn.Fate != "" {
+		if b.txn.Fate != "" { // it has just been aborted
 			ink = style.Bad
 		}
 		inside := a.In(canvas.Rect{X: b.x, W: b.w, H: boxRows}).Box(canvas.Round, ink)
@@ -180,7 +198,7 @@ func (l *graphLayout) draw(a canvas.Area) {
 	}
 }
 
-// drawArrow draws the arrow in the gap to the right of b, with its request above it and its site below.
+// drawArrow draws the arrow in the gap to the right of b, with its request above it and its node below.
 func (l *graphLayout) drawArrow(gap canvas.Area, b *waitBox) {
 	w, ink := b.arrow, waitInk(l.graph, b.arrow)
 	line := strings.Repeat(horizontal(w.IsOver), gap.W-1)

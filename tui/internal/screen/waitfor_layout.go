@@ -10,10 +10,15 @@ import (
 	"conclave/tui/style"
 )
 
+// This file lays out the wait-for graph, of which waitfor.go has a picture. fitGraph tries ever narrower
+// formats, and then fewer transactions, until these stages succeed:
+//
+//	orderTxns ─▸ connect ─▸ placeBoxes ─▸ placeArcs
+
 // graphFormat says how much room the parts of a wait-for graph take.
 type graphFormat struct {
 	nameWidth, keyWidth int
-	isBrief             bool // a victim has only its mark, and a site no "at"
+	isBrief             bool // "✗" for "✗ victim", and "n2" for "at n2"
 	hasOnlyArcs         bool // arcs need less width than arrows, and more rows
 }
 
@@ -26,6 +31,7 @@ var graphFormats = []graphFormat{
 	{nameWidth: 7, keyWidth: 6, isBrief: true, hasOnlyArcs: true},
 }
 
+// boxText returns the text in the box of a transaction, as in " alice retry ✗ wounded ".
 func (f graphFormat) boxText(t *detail.WaitTxn) spans {
 	text := spans{{" " + phrase.Cut(t.Name, f.nameWidth) + " ", style.Strong}}
 	if t.Attempt != "" {
@@ -51,6 +57,7 @@ func (f graphFormat) request(w *detail.Wait) string {
 	return w.Mode + "(" + key + ")"
 }
 
+// site names the node on which a request waits, as in "at n2".
 func (f graphFormat) site(w *detail.Wait) string {
 	if f.isBrief || w.Node == "" {
 		return w.Node
@@ -252,8 +259,8 @@ func (l *graphLayout) addArc(arc *waitArc) {
 	l.arcs = append(l.arcs, arc)
 }
 
-// placeBoxes sets the columns of the boxes, and reports whether they fit in w. A gap without an arrow
-// widens for the labels of the arcs, as far as there is room.
+// placeBoxes sets the columns of the boxes, and reports whether they fit in w. The gaps between them
+// widen for the labels of the arcs, as far as there is room.
 func (l *graphLayout) placeBoxes(w int) bool {
 	const (
 		minGap   = 2
