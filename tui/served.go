@@ -25,7 +25,7 @@ import (
 // so it wraps the ordinary model: it holds the server's lock during each Update, takes a new scene
 // a few times a second, and replaces the playback keys by pause and step.
 type servedModel struct {
-	*model
+	dash        *model
 	server      *live.Server
 	connections []live.Connection
 	isPaused    bool
@@ -76,7 +76,7 @@ func newProgramModel(w *World) (*model, tea.Model) {
 	w.Sessions = w.served.Lock()
 	defer w.served.Unlock()
 	m := newModel(w)
-	return m, &servedModel{model: m, server: w.served}
+	return m, &servedModel{dash: m, server: w.served}
 }
 
 func (s *servedModel) Init() tea.Cmd { return func() tea.Msg { return refreshTick{} } }
@@ -84,27 +84,27 @@ func (s *servedModel) Init() tea.Cmd { return func() tea.Msg { return refreshTic
 func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 	sess := s.server.Lock()
 	defer s.server.Unlock()
-	if sess != s.world.Sessions { // after RESET
-		s.world.Sessions, s.driver = sess, drive.New(sess, nil)
+	if sess != s.dash.world.Sessions { // after RESET
+		s.dash.world.Sessions, s.dash.driver = sess, drive.New(sess, nil)
 	}
 	pressed, isKey := msg.(tea.KeyMsg)
-	isShortcut := isKey && !pressed.Paste && !s.isEditing() && s.killTarget == ""
+	isShortcut := isKey && !pressed.Paste && !s.dash.isEditing() && s.dash.killTarget == ""
 	switch _, isRefresh := msg.(refreshTick); {
 	case isRefresh:
-		if s.playback.animation == nil && !s.playback.busy {
-			s.driver.Refresh()
-			s.refreshScene()
+		if s.dash.playback.animation == nil && !s.dash.playback.busy {
+			s.dash.driver.Refresh()
+			s.dash.refreshScene()
 		}
 		s.traffic.report = s.server.Traffic()
 		cmd = tea.Tick(refreshInterval, func(time.Time) tea.Msg { return refreshTick{} })
 	case isShortcut && key.Matches(pressed, keys.Next, keys.Play, keys.Step, keys.End, keys.Back,
 		keys.BackStatement, keys.Faster, keys.Slower):
-		cmd = tea.Batch(s.finishAnimation(), s.handleTimeKey(pressed))
-		s.requestNextKey()
+		cmd = tea.Batch(s.dash.finishAnimation(), s.handleTimeKey(pressed))
+		s.dash.requestNextKey()
 	case isShortcut && key.Matches(pressed, keys.View) && s.switchTraffic(pressed.String() == "v"):
-		s.requestNextKey()
+		s.dash.requestNextKey()
 	default:
-		_, cmd = s.model.Update(msg)
+		_, cmd = s.dash.Update(msg)
 	}
 	s.splitHint = splitHint(sess.Cluster())
 	s.connections, s.isPaused = s.server.Connections(), isHeld(sess)
@@ -117,21 +117,21 @@ func isHeld(sess *session.Sessions) bool {
 }
 
 func (s *servedModel) handleTimeKey(msg tea.KeyMsg) tea.Cmd {
-	s.notice = ""
-	s.closeOverlays()
+	s.dash.notice = ""
+	s.dash.closeOverlays()
 	switch {
 	case key.Matches(msg, keys.Back, keys.BackStatement, keys.Faster, keys.Slower):
-		s.notice = "a server follows the wall clock: it can only pause and step"
+		s.dash.notice = "a server follows the wall clock: it can only pause and step"
 		return nil
-	case key.Matches(msg, keys.Step) && isHeld(s.world.Sessions):
-		return s.submit(func(d *drive.Driver) error {
+	case key.Matches(msg, keys.Step) && isHeld(s.dash.world.Sessions):
+		return s.dash.submit(func(d *drive.Driver) error {
 			if !d.Step() {
 				return noticeError("nothing is in flight: waiting for a client")
 			}
 			return nil
 		})
 	}
-	return s.submit(func(d *drive.Driver) error {
+	return s.dash.submit(func(d *drive.Driver) error {
 		sess := d.Sessions()
 		resumes := isHeld(sess)
 		deliver := func(r *session.Result) { s.server.Deliver(r) }
@@ -169,10 +169,10 @@ func (m *model) permits(stmts []lang.Statement) bool {
 
 // View renders the latest scene. It does not hold the lock, so it must not use the driver.
 func (s *servedModel) View() string {
-	if s.w == 0 || s.h == 0 {
+	if s.dash.w == 0 || s.dash.h == 0 {
 		return ""
 	}
-	shown := s.displayedScene()
+	shown := s.dash.displayedScene()
 	shown.Isolation = "per-connection"
 	if shown.Mode != scene.Held {
 		shown.Mode = scene.Playing
@@ -189,8 +189,8 @@ func (s *servedModel) View() string {
 	} else {
 		shown.Notice = cmp.Or(shown.Notice, s.traffic.summary(s.isPaused), s.splitHint)
 	}
-	s.ui.Hints = s.servedHints()
-	return screen.Screen(shown, &s.ui, s.w, s.h, s.styles)
+	s.dash.ui.Hints = s.servedHints()
+	return screen.Screen(shown, &s.dash.ui, s.dash.w, s.dash.h, s.dash.styles)
 }
 
 // connectionRows keeps the sessions that belong to connections, and gives each its latest SQL. The
@@ -214,8 +214,8 @@ func (s *servedModel) connectionRows(sessions []scene.Session) (rows []scene.Ses
 }
 
 func (s *servedModel) servedHints() []screen.Hint {
-	if s.isEditing() || !s.isCaptionInFront() {
-		return s.hints()
+	if s.dash.isEditing() || !s.dash.isCaptionInFront() {
+		return s.dash.hints()
 	}
 	h := []screen.Hint{{Key: "space", Words: "pause"}}
 	if s.isPaused {
@@ -223,5 +223,5 @@ func (s *servedModel) servedHints() []screen.Hint {
 	}
 	h = append(h, hint(keys.Why, "why"), hint(keys.View, "view"), hint(keys.Command, "command"),
 		hint(keys.Help, "keys"))
-	return append(append(h, s.focusHints()...), hint(keys.Quit, "stop the server"))
+	return append(append(h, s.dash.focusHints()...), hint(keys.Quit, "stop the server"))
 }

@@ -20,7 +20,7 @@ import (
 // pageModel is the dashboard in a browser. The page's panel shows the title page, the captions and the
 // questions, so the screen leaves them out.
 type pageModel struct {
-	*model
+	dash    *model
 	page    *webpage.Page
 	welcome *welcome // nil except on the first page
 }
@@ -33,7 +33,7 @@ func newPageModel(m *model, page *webpage.Page) *pageModel {
 		m.world.step = cmp.Or(min(place.Step, m.scene.Step.Count), m.world.step)
 		m.questions = questionState{script: script, answers: place.Answers}
 	}
-	p := &pageModel{model: m, page: page}
+	p := &pageModel{dash: m, page: page}
 	if page.IsWelcome {
 		p.welcome = &welcome{m: m, reducesMotion: page.ReducesMotion}
 	}
@@ -44,7 +44,7 @@ func (p *pageModel) Init() tea.Cmd {
 	if p.welcome != nil {
 		return p.welcome.start()
 	}
-	return p.model.Init()
+	return p.dash.Init()
 }
 
 // forwardActions sends the actions of the web page, if there is one, to program until stop is called.
@@ -72,16 +72,16 @@ func forwardActions(program *tea.Program) (stop func()) {
 func (p *pageModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	var cmd tea.Cmd
 	if action, isAction := msg.(webpage.Action); isAction {
-		cmd = tea.Batch(p.finishAnimation(), p.handleAction(action))
+		cmd = tea.Batch(p.dash.finishAnimation(), p.handleAction(action))
 	} else {
-		_, cmd = p.model.Update(msg)
+		_, cmd = p.dash.Update(msg)
 	}
 	if p.welcome != nil {
 		cmd = tea.Batch(cmd, p.welcome.afterUpdate())
 	}
-	p.showPrompt()
-	prompt := screen.PromptOf(&p.ui)
-	if p.isEditing() {
+	p.dash.showPrompt()
+	prompt := screen.PromptOf(&p.dash.ui)
+	if p.dash.isEditing() {
 		prompt.Offers = nil // they would be statements, and the panel has them in plain words
 	} else if p.welcome != nil {
 		*prompt = screen.Prompt{HasTask: true}
@@ -97,11 +97,11 @@ var actionKeys = map[string]string{
 
 // handleAction handles a button. Unlike a key, it has the same effect whatever is open or selected.
 func (p *pageModel) handleAction(action webpage.Action) tea.Cmd {
-	p.notice = ""
-	p.killTarget = ""
+	p.dash.notice = ""
+	p.dash.killTarget = ""
 	switch action.Name {
 	case "quit":
-		return p.quit()
+		return p.dash.quit()
 	case "choose":
 		if p.welcome == nil {
 			return nil
@@ -112,54 +112,54 @@ func (p *pageModel) handleAction(action webpage.Action) tea.Cmd {
 			return p.welcome.intervene(action.Text)
 		}
 		if action.Text != "" {
-			return p.runText(action.Text)
+			return p.dash.runText(action.Text)
 		}
-		if p.playback.state != linePaused { // a second tap
+		if p.dash.playback.state != linePaused { // a second tap
 			return nil
 		}
-		p.clearSelection()
-		return p.togglePause()
+		p.dash.clearSelection()
+		return p.dash.togglePause()
 	case "answer":
-		if q := p.questions.open(); q != nil {
-			p.questions.answers[q.index] = strings.TrimSpace(action.Text)
+		if q := p.dash.questions.open(); q != nil {
+			p.dash.questions.answers[q.index] = strings.TrimSpace(action.Text)
 		}
 		return nil
 	}
-	if p.playback.state == scriptPaused {
-		p.playback.state = manual // so that next runs one step, and play resumes
+	if p.dash.playback.state == scriptPaused {
+		p.dash.playback.state = manual // so that next runs one step, and play resumes
 	}
-	if p.isLineEmpty() {
-		p.closeCommand()
+	if p.dash.isLineEmpty() {
+		p.dash.closeCommand()
 	}
-	return p.handleShortcut(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(actionKeys[action.Name])})
+	return p.dash.handleShortcut(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(actionKeys[action.Name])})
 }
 
 // View sends the panel its content, and renders the rest.
 func (p *pageModel) View() string {
-	isStarting := p.welcome != nil && p.welcome.account() == nil && p.playback.busy
-	if p.w == 0 || p.h == 0 || isStarting {
+	isStarting := p.welcome != nil && p.welcome.account() == nil && p.dash.playback.busy
+	if p.dash.w == 0 || p.dash.h == 0 || isStarting {
 		return ""
 	}
-	screen.HideCaption(&p.ui, p.questions.script != nil && p.scene.Step.Count > 0)
-	s := p.displayedScene()
+	screen.HideCaption(&p.dash.ui, p.dash.questions.script != nil && p.dash.scene.Step.Count > 0)
+	s := p.dash.displayedScene()
 	view := p.panelView(s)
 	p.page.Show(view)
-	p.ui.Hints = p.hints()
+	p.dash.ui.Hints = p.dash.hints()
 	if view.IsWelcome {
-		p.ui.Hints = hintsOf("click", "a node", "type", "to open a prompt")
+		p.dash.ui.Hints = hintsOf("click", "a node", "type", "to open a prompt")
 	}
-	return screen.Screen(s, &p.ui, p.w, p.h, p.styles)
+	return screen.Screen(s, &p.dash.ui, p.dash.w, p.dash.h, p.dash.styles)
 }
 
 // panelView returns what the panel shows beside a scene.
 func (p *pageModel) panelView(s *scene.Scene) webpage.View {
-	hasSelection := p.selectedCard() >= 0 || p.ui.Focus != screen.Focus{}
+	hasSelection := p.dash.selectedCard() >= 0 || p.dash.ui.Focus != screen.Focus{}
 	view := webpage.View{
-		Results:     describeResults(s, p.playNote()),
+		Results:     describeResults(s, p.dash.playNote()),
 		Nodes:       describeNodes(s),
 		IsDashboard: true,
 		IsPlaying:   s.Mode == scene.Playing,
-		UsesTab:     p.isEditing() || hasSelection || (p.hasLineInFlight() && p.welcome == nil),
+		UsesTab:     p.dash.isEditing() || hasSelection || (p.dash.hasLineInFlight() && p.welcome == nil),
 	}
 	if p.welcome == nil || hasSelection {
 		view.Offers = p.panelOffers()
@@ -167,28 +167,28 @@ func (p *pageModel) panelView(s *scene.Scene) webpage.View {
 	account := detail.SourceOf(&s.Step).Account
 	switch {
 	case p.welcome != nil:
-		view.IsWelcome = !p.isEditing()
+		view.IsWelcome = !p.dash.isEditing()
 		p.welcome.addTo(&view)
-	case screen.HidesCaption(&p.ui):
-		caption := p.scene.Caption
+	case screen.HidesCaption(&p.dash.ui):
+		caption := p.dash.scene.Caption
 		isReplaced := account != nil && len(caption) > 0 && caption[0] == account.Summary
-		if isReplaced || (account != nil && len(caption) == 0 && p.scene.OffScript) {
+		if isReplaced || (account != nil && len(caption) == 0 && p.dash.scene.OffScript) {
 			view.Account = webpage.AccountOf(account)
 			caption = nil
 		}
-		view.Lesson = p.lessonView(p.questions.script, caption)
+		view.Lesson = p.lessonView(p.dash.questions.script, caption)
 	case account != nil:
 		view.Account = webpage.AccountOf(account)
 	}
-	if q := p.questions.current; q != nil {
-		view.Question = quiz.ForPage(q.Ask, p.questions.answers[q.index])
-		view.Question.Picked = p.questions.picked
+	if q := p.dash.questions.current; q != nil {
+		view.Question = quiz.ForPage(q.Ask, p.dash.questions.answers[q.index])
+		view.Question.Picked = p.dash.questions.picked
 	}
 	return view
 }
 
 func (p *pageModel) panelOffers() (offers []webpage.Offer) {
-	for _, group := range p.offers() {
+	for _, group := range p.dash.offers() {
 		for _, offer := range group.Offers {
 			action := webpage.Action{Name: "run", Text: offer.Statement}
 			offers = append(offers, webpage.Offer{Label: offer.Description, Action: action})
@@ -199,11 +199,11 @@ func (p *pageModel) panelOffers() (offers []webpage.Offer) {
 
 func (p *pageModel) lessonView(script *drive.Script, caption []string) *webpage.Lesson {
 	heading := lesson.Of(script.Name, script.Source())
-	step := &p.scene.Step
+	step := &p.dash.scene.Step
 	l := &webpage.Lesson{
-		Place:  webpage.Place{Step: step.Number, Answers: p.questions.answers},
+		Place:  webpage.Place{Step: step.Number, Answers: p.dash.questions.answers},
 		Number: heading.Number, Title: cmp.Or(heading.Title, heading.Name), Steps: step.Count,
-		HasEnded: p.questions.ended && p.questions.open() == nil, IsOffScript: p.scene.OffScript,
+		HasEnded: p.dash.questions.ended && p.dash.questions.open() == nil, IsOffScript: p.dash.scene.OffScript,
 	}
 	l.AddCaption(caption...)
 	if l.HasEnded && l.IsOffScript && webpage.Suggestions(caption) == nil {
@@ -212,7 +212,7 @@ func (p *pageModel) lessonView(script *drive.Script, caption []string) *webpage.
 	if step.Number == 0 && heading.Number > 0 {
 		l.AddCaption(syllabus.Summary(heading.Name))
 	}
-	if score := p.questions.score(); l.HasEnded && score != (quiz.Score{}) {
+	if score := p.dash.questions.score(); l.HasEnded && score != (quiz.Score{}) {
 		l.Score = score.String()
 	}
 	return l

@@ -65,7 +65,7 @@ type playedTxn struct {
 
 // player runs the steps of PLAY.
 type player struct {
-	*Sessions
+	sess *Sessions
 	emit func(*Result)
 }
 
@@ -148,66 +148,66 @@ func orPlayStep(step binding) binding {
 
 // continueAfter runs the steps that st has made possible, and reports the order if it has changed.
 func (p player) continueAfter(st lang.Stmt) {
-	if isReadOnly(st) || p.interrupted {
+	if isReadOnly(st) || p.sess.interrupted {
 		return
 	}
-	if _, isRun := st.(lang.Run); isRun && !p.cluster.Auto() {
-		p.cluster.SetAuto(true)
-		defer p.cluster.SetAuto(false)
+	if _, isRun := st.(lang.Run); isRun && !p.sess.cluster.Auto() {
+		p.sess.cluster.SetAuto(true)
+		defer p.sess.cluster.SetAuto(false)
 	}
 	p.runSteps()
-	if p.play.isReported || !p.isOver() {
+	if p.sess.play.isReported || !p.isOver() {
 		return
 	}
 	// The order is the resumed result of a waiting PLAY, or else an extra result from the background.
-	r := p.play.result
+	r := p.sess.play.result
 	r.Notes = nil
-	r.Resumed = p.play.owesResult
+	r.Resumed = p.sess.play.owesResult
 	if !r.Resumed {
 		r.By = play.By
 	}
 	p.fillOrder(&r)
-	p.deliver(p.clients.find(r.Session), &r, noJournalEntry, p.emit)
+	p.sess.deliver(p.sess.clients.find(r.Session), &r, noJournalEntry, p.emit)
 }
 
 // isIdle reports whether all events of the previous step have run.
 func (p player) isIdle() bool {
-	return !p.cluster.Paused() && p.cluster.IsQuiescent() && !p.clients.hasPaused()
+	return !p.sess.cluster.Paused() && p.sess.cluster.IsQuiescent() && !p.sess.clients.hasPaused()
 }
 
 // hasStep reports whether a step can start, or be deferred, once the cluster is idle.
-func (p player) hasStep() bool { return p.play.queue.Next(p.isWaiting) >= 0 }
+func (p player) hasStep() bool { return p.sess.play.queue.Next(p.isWaiting) >= 0 }
 
 // hasNext reports whether PLAY has more to do once the cluster is idle.
-func (p player) hasNext() bool { return p.play.isActive && (p.hasStep() || p.mayResolveWait()) }
+func (p player) hasNext() bool { return p.sess.play.isActive && (p.hasStep() || p.mayResolveWait()) }
 
 // mayResolveWait reports whether a wait may end without another step. With latency, a probe can miss
 // a cycle that the next resend finds (rule P5 in protocol.md), and a grant can be in flight in the
 // background.
 func (p player) mayResolveWait() bool {
 	const maxResends = 3
-	isExhausted := p.play.isReported || p.play.numResends >= maxResends
-	if isExhausted || p.settings.Engine().LatencyMax == 0 || p.play.queue.In(play.Waiting) == nil {
+	isExhausted := p.sess.play.isReported || p.sess.play.numResends >= maxResends
+	if isExhausted || p.sess.settings.Engine().LatencyMax == 0 || p.sess.play.queue.In(play.Waiting) == nil {
 		return false
 	}
 	isOfTxn := func(m engine.MessageView) bool { return m.Txn != 0 }
-	return slices.ContainsFunc(p.cluster.Messages(), isOfTxn) || waitfor.HasCycle(p.cluster.Waits())
+	return slices.ContainsFunc(p.sess.cluster.Messages(), isOfTxn) || waitfor.HasCycle(p.sess.cluster.Waits())
 }
 
 // awaitResend advances time until every queued request has been resent.
 func (p player) awaitResend() {
-	p.play.numResends++
-	p.recordStop(p.cluster.Advance(p.settings.Inquiry)) // the retransmission interval
+	p.sess.play.numResends++
+	p.sess.recordStop(p.sess.cluster.Advance(p.sess.settings.Inquiry)) // the retransmission interval
 }
 
 // isDue reports whether PLAY can go on now, with a step or with awaitResend.
 func (p player) isDue() bool { return p.hasNext() && p.isIdle() }
 
 // isOver reports whether the schedule has run as far as it can.
-func (p player) isOver() bool { return !p.hasNext() && (p.isIdle() || p.interrupted) }
+func (p player) isOver() bool { return !p.hasNext() && (p.isIdle() || p.sess.interrupted) }
 
 func (p player) isWaiting(txn int) bool {
-	c := p.clients.find(play.Session(txn))
+	c := p.sess.clients.find(play.Session(txn))
 	return c != nil && c.waiting() != nil
 }
 
@@ -220,50 +220,50 @@ func numberOf(session string) int {
 // txnOf returns the transaction whose steps a session runs, or nil.
 func (p player) txnOf(session string) *playedTxn {
 	number := numberOf(session)
-	i := slices.IndexFunc(p.play.txns, func(txn *playedTxn) bool { return txn.number == number })
+	i := slices.IndexFunc(p.sess.play.txns, func(txn *playedTxn) bool { return txn.number == number })
 	if i < 0 {
 		return nil
 	}
-	return p.play.txns[i]
+	return p.sess.play.txns[i]
 }
 
 // runSteps runs steps until none can start. With AUTO OFF it only notes which transactions have ended.
 func (p player) runSteps() {
-	for p.isIdle() && !p.interrupted {
+	for p.isIdle() && !p.sess.interrupted {
 		if p.handleEarlyEnds() {
 			continue
 		}
-		p.play.queue.Settle()
-		if !p.cluster.Auto() || !p.hasNext() {
+		p.sess.play.queue.Settle()
+		if !p.sess.cluster.Auto() || !p.hasNext() {
 			return
 		}
 		if p.hasStep() {
 			p.startNext()
 		} else {
 			p.awaitResend()
-			p.deliverResumed(p.emit)
+			p.sess.deliverResumed(p.emit)
 		}
 	}
-	if p.interrupted {
-		p.play.queue.SkipRest()
+	if p.sess.interrupted {
+		p.sess.play.queue.SkipRest()
 	}
 }
 
 // startNext starts or defers the next step, and returns it.
 func (p player) startNext() play.Entry {
-	next, _ := p.play.queue.Take(p.isWaiting)
-	p.play.isReported = false
+	next, _ := p.sess.play.queue.Take(p.isWaiting)
+	p.sess.play.isReported = false
 	if next.State == play.Deferred {
 		return next
 	}
 	txn := p.txnOf(next.Session())
-	txn.client, _ = p.clients.resolve(next.Session())
-	p.play.running = next.Txn
-	p.play.numResends = 0
+	txn.client, _ = p.sess.clients.resolve(next.Session())
+	p.sess.play.running = next.Txn
+	p.sess.play.numResends = 0
 	if txn.client.Txn == nil && next.Kind != play.Begin {
 		p.runStep(txn, play.Step{Kind: play.Begin, Txn: next.Txn})
 	}
-	if p.play.queue.Started(next.Txn) != nil { // BEGIN has not failed
+	if p.sess.play.queue.Started(next.Txn) != nil { // BEGIN has not failed
 		p.runStep(txn, next.Step)
 	}
 	return next
@@ -272,36 +272,36 @@ func (p player) startNext() play.Entry {
 // runStep runs the statement of a step as Sessions.run would, but without a journal entry.
 func (p player) runStep(txn *playedTxn, step play.Step) {
 	st := playstep.Statement(step)
-	call := p.newBackgroundCall(txn.client, st, p.play.place, play.By)
+	call := p.sess.newBackgroundCall(txn.client, st, p.sess.play.place, play.By)
 	call.Result.Subject = step.String()
 	if step.Kind == play.Begin {
 		call.Note(p.noteOnAge(txn))
 	}
 	// The step runs inside PLAY or a later statement, whose state is restored at the end.
-	outerCall := p.active
-	outerCounters := p.startCounters
-	p.active = call
-	p.startCounters = call.before
-	err := p.perform(call, st)
-	p.active = nil
-	call.finish(p.Sessions, err)
-	p.advanceCoordinator(call)
-	if p.alarmSet || p.jobs.HasNotes() {
-		p.finishBackground(call)
+	outerCall := p.sess.active
+	outerCounters := p.sess.startCounters
+	p.sess.active = call
+	p.sess.startCounters = call.before
+	err := p.sess.perform(call, st)
+	p.sess.active = nil
+	call.finish(p.sess, err)
+	p.sess.advanceCoordinator(call)
+	if p.sess.alarmSet || p.sess.jobs.HasNotes() {
+		p.sess.finishBackground(call)
 	}
-	p.deliverInOrder(call, p.emit)
-	p.active = outerCall
-	p.startCounters = outerCounters
+	p.sess.deliverInOrder(call, p.emit)
+	p.sess.active = outerCall
+	p.sess.startCounters = outerCounters
 }
 
 // noteOnAge returns a note if txn begins after one with a higher number, and a policy compares ages.
 // Most exams take T1 to be the oldest.
 func (p player) noteOnAge(txn *playedTxn) string {
-	i := slices.IndexFunc(p.play.txns, func(o *playedTxn) bool { return o.id != 0 && o.number > txn.number })
-	if i < 0 || p.settings.Engine().Deadlock == engine.DetectDeadlocks {
+	i := slices.IndexFunc(p.sess.play.txns, func(o *playedTxn) bool { return o.id != 0 && o.number > txn.number })
+	if i < 0 || p.sess.settings.Engine().Deadlock == engine.DetectDeadlocks {
 		return ""
 	}
-	older := p.play.txns[i].number
+	older := p.sess.play.txns[i].number
 	return fmt.Sprintf("T%d is younger than T%d; to change that, start the schedule with b%d", txn.number,
 		older, txn.number)
 }
@@ -319,20 +319,20 @@ func isPlayedVictim(r *Result) bool {
 // trackResult records the result of a step in the queue, and for the EXPECTs of its session.
 func (p player) trackResult(c *client, r *Result) {
 	c.last = r
-	c.lastEntry = p.runningEntry
-	if txn := p.txnOf(c.Name); txn != nil && p.play.isActive {
-		p.play.isReported = false
+	c.lastEntry = p.sess.runningEntry
+	if txn := p.txnOf(c.Name); txn != nil && p.sess.play.isActive {
+		p.sess.play.isReported = false
 		p.updateQueue(txn, r)
 		p.adviseAfterFailure(txn, r)
 	}
 	if r.Error != nil && !isPlayedVictim(r) {
-		c.openErrors = append(c.openErrors, p.newFailure(r, p.runningEntry))
+		c.openErrors = append(c.openErrors, p.sess.newFailure(r, p.sess.runningEntry))
 	}
 }
 
 // updateQueue records whether a step has succeeded or failed, and whether that has aborted its transaction.
 func (p player) updateQueue(txn *playedTxn, r *Result) {
-	queue := &p.play.queue
+	queue := &p.sess.play.queue
 	c := txn.client
 	previousID := txn.id
 	txn.id = 0
@@ -366,7 +366,7 @@ func (p player) adviseAfterFailure(txn *playedTxn, r *Result) {
 	c := txn.client
 	if usesSessionNames(r) {
 		name = c.Name
-		renameTxns(p.Sessions, r.Error)
+		renameTxns(p.sess, r.Error)
 	}
 	if !txn.needsRollback && !c.conn.HasFailed() {
 		return
@@ -388,15 +388,15 @@ func adviseRetry(session string) string {
 // or abort step. It reports whether there was one.
 func (p player) handleEarlyEnds() bool {
 	isAborted := map[uint64]bool{}
-	for _, v := range p.cluster.TxnViews() {
+	for _, v := range p.sess.cluster.TxnViews() {
 		isAborted[v.Txn] = v.State == view.TxnFailed
 	}
-	return slices.ContainsFunc(p.play.txns, func(txn *playedTxn) bool { return p.handleEarlyEnd(txn, isAborted) })
+	return slices.ContainsFunc(p.sess.play.txns, func(txn *playedTxn) bool { return p.handleEarlyEnd(txn, isAborted) })
 }
 
 // handleEarlyEnd is handleEarlyEnds for one transaction. isAborted has the IDs that the engine has aborted.
 func (p player) handleEarlyEnd(txn *playedTxn, isAborted map[uint64]bool) bool {
-	queue := &p.play.queue
+	queue := &p.sess.play.queue
 	c := txn.client
 	if txn.unknownID != 0 && p.recordOutcome(txn.number, txn.unknownID) {
 		txn.unknownID = 0
@@ -409,9 +409,9 @@ func (p player) handleEarlyEnd(txn *playedTxn, isAborted map[uint64]bool) bool {
 		p.recordOutcome(txn.number, txn.id)
 	// Fail skips the steps of a failed transaction. It is rolled back only if they include its commit or abort.
 	case txn.needsRollback, c.conn.HasFailed() && queue.Fail(txn.number):
-		p.rollBackQuietly(c)
+		p.sess.rollBackQuietly(c)
 		c.clearTxn()
-		p.deliverResumed(p.emit)
+		p.sess.deliverResumed(p.emit)
 	case isAborted[txn.id] && !c.conn.HasFailed():
 		p.reportAbort(txn)
 		return true
@@ -420,19 +420,19 @@ func (p player) handleEarlyEnd(txn *playedTxn, isAborted map[uint64]bool) bool {
 	}
 	txn.id = 0
 	txn.needsRollback = false
-	p.play.isReported = false
+	p.sess.play.isReported = false
 	return true
 }
 
 // recordOutcome adds to the order the outcome of a transaction that no step has reported. It returns
 // false if STATUS does not know the outcome.
 func (p player) recordOutcome(number int, id uint64) bool {
-	status, _ := p.store.Status(id)
+	status, _ := p.sess.store.Status(id)
 	switch status.Outcome {
 	case view.OutcomeCommitted:
-		p.play.queue.RecordEnd(play.Commit, number)
+		p.sess.play.queue.RecordEnd(play.Commit, number)
 	case view.OutcomeAborted:
-		p.play.queue.RecordEnd(play.Abort, number)
+		p.sess.play.queue.RecordEnd(play.Abort, number)
 	default:
 		return false
 	}
@@ -444,39 +444,39 @@ func (p player) recordOutcome(number int, id uint64) bool {
 // whatever its key is.
 func (p player) reportAbort(txn *playedTxn) {
 	c := txn.client
-	call := p.newBackgroundCall(c, lang.Status{HasTxn: true, Txn: lang.TxnID(txn.id)}, p.play.place, play.By)
+	call := p.sess.newBackgroundCall(c, lang.Status{HasTxn: true, Txn: lang.TxnID(txn.id)}, p.sess.play.place, play.By)
 	call.Result.Subject = play.Step{Kind: play.Abort, Txn: txn.number}.String()
-	_, err := p.takeResult(c, &call.Result, c.Txn.Submit(engine.Op{Kind: engine.OpGet, Key: c.Name}))
-	call.finish(p.Sessions, err)
-	p.deliver(c, &call.Result, noJournalEntry, p.emit)
+	_, err := p.sess.takeResult(c, &call.Result, c.Txn.Submit(engine.Op{Kind: engine.OpGet, Key: c.Name}))
+	call.finish(p.sess, err)
+	p.sess.deliver(c, &call.Result, noJournalEntry, p.emit)
 }
 
 // fillOrder makes r the result of PLAY: the order as its value, and a row for each step.
 func (p player) fillOrder(r *Result) {
-	queue := &p.play.queue
+	queue := &p.sess.play.queue
 	r.HasValue = true
 	r.Value.S = play.Format(queue.Order)
-	r.Time = time.Duration(p.store.Now())
+	r.Time = time.Duration(p.sess.store.Now())
 	r.Rows = result.NewTable("step", "state")
 	for _, e := range queue.Entries {
 		r.Rows.Add(e.String(), string(e.State))
 	}
-	r.Notes = append(r.Notes, describeConcurrencyControl(&p.settings))
+	r.Notes = append(r.Notes, describeConcurrencyControl(&p.sess.settings))
 	r.Notes = append(r.Notes, p.describeUnended()...)
-	if p.interrupted {
+	if p.sess.interrupted {
 		r.Notes = append(r.Notes, "interrupted")
 	}
-	p.play.isReported = true
-	p.play.owesResult = false
-	p.play.isActive = !queue.IsFinished()
+	p.sess.play.isReported = true
+	p.sess.play.owesResult = false
+	p.sess.play.isActive = !queue.IsFinished()
 }
 
 // describeUnended returns notes on the transactions that have no commit or abort in the order.
 func (p player) describeUnended() (notes []string) {
 	var open, unknown []string
-	skipped := p.play.queue.In(play.Skipped)
+	skipped := p.sess.play.queue.In(play.Skipped)
 	byNumber := func(a, b *playedTxn) int { return a.number - b.number }
-	for _, txn := range slices.SortedFunc(slices.Values(p.play.txns), byNumber) {
+	for _, txn := range slices.SortedFunc(slices.Values(p.sess.play.txns), byNumber) {
 		isOfTxn := func(step play.Step) bool { return step.Txn == txn.number }
 		switch {
 		case txn.id == 0:
@@ -509,7 +509,7 @@ func (ps *playState) stop() (notes []string) {
 
 // Playing returns the state of the latest PLAY. Its entries are valid until the next statement.
 func (hooks) Playing(s *Sessions) play.View {
-	p := player{Sessions: s}
+	p := player{sess: s}
 	queue := &s.play.queue
 	v := play.View{Entries: queue.Entries, Next: -1, Running: -1, IsOver: !s.play.isActive}
 	if p.isDue() {

@@ -62,7 +62,7 @@ func (s *Sessions) TxnOf(name string) uint64 {
 
 // Stepping reports whether some statement, or the next step of a PLAY, waits only for STEP or RUN,
 // because of AUTO OFF or a breakpoint.
-func (s *Sessions) Stepping() bool { return s.clients.hasPaused() || player{Sessions: s}.hasNext() }
+func (s *Sessions) Stepping() bool { return s.clients.hasPaused() || player{sess: s}.hasNext() }
 
 // hasPaused reports whether some statement waits only for STEP or RUN.
 func (cs *clientSet) hasPaused() bool {

@@ -86,7 +86,7 @@ func (b *sceneBuilder) stepStarts(a *account.Account) []detail.StepStart {
 // announcement returns the first sentence of a transaction's account, if the transaction has reached an
 // ending that the divider announces. While time passes, that waits until no participant is prepared.
 func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, ok bool) {
-	if txn == 0 || b.cache.load != nil {
+	if txn == 0 || b.driver.cache.load != nil {
 		return alarm, false
 	}
 	a, t := b.account(txn), b.txnTrace(txn)
@@ -101,13 +101,13 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, ok bool) {
 	case account.Unknown:
 		ok = t.reply == view.ReplyUnknown && !isNarrated
 	case account.Committed:
-		hasJustEnded := b.numNew > 0 && t.lastSeq >= b.from && b.active == nil
+		hasJustEnded := b.driver.numNew > 0 && t.lastSeq >= b.driver.from && b.driver.active == nil
 		isWatched := t.hasPrepare && !isNarrated && hasJustEnded
 		ok = (hasFault && (t.hasPrepare || !isNarrated)) || isWatched
 	case account.Aborted:
-		ok = t.hasPrepare || (!isNarrated && t.reply != view.ReplyRolledBack && b.numNew > 0)
+		ok = t.hasPrepare || (!isNarrated && t.reply != view.ReplyRolledBack && b.driver.numNew > 0)
 	}
-	if isPrepared && (b.active != nil || isNarrated) {
+	if isPrepared && (b.driver.active != nil || isNarrated) {
 		return alarm, false
 	}
 	alarm = scene.Alarm{Words: a.Summary, Tone: diagram.Doubt}
@@ -135,7 +135,7 @@ func (b *sceneBuilder) splitAlarm(txn uint64) scene.Alarm {
 func (b *sceneBuilder) explainedTxn() uint64 {
 	state := b.account(b.subject.txn).State
 	isRunning := state == account.Open || state == account.Waiting
-	if isRunning && b.victims != nil && b.cache.pinned == 0 {
+	if isRunning && b.victims != nil && b.driver.cache.pinned == 0 {
 		return b.victims[len(b.victims)-1].event.Txn
 	}
 	return b.subject.txn
@@ -147,7 +147,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	if b.showsAccount {
 		s.Caption = []string{"Your change has taken the run off the script."}
 	}
-	if b.subject.txn == 0 || b.cache.load != nil {
+	if b.subject.txn == 0 || b.driver.cache.load != nil {
 		return
 	}
 	a := b.account(b.explainedTxn())
@@ -156,7 +156,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	source.StepStarts = b.stepStarts(a)
 	alarm, isAnnounced := b.announcement(a.Txn)
 	at := slices.Index(s.Alarms, alarm)
-	hasStopped := b.active == nil && b.c.Auto() && !b.atBreakpoint()
+	hasStopped := b.driver.active == nil && b.c.Auto() && !b.driver.atBreakpoint()
 	isInFocus := b.caption == nil && slices.Contains(b.focus.Txns, a.Txn)
 	source.IsEnding = isAnnounced && at >= 0 && hasStopped && isInFocus
 	source.Diagram = b.diagram(a.Txn)
@@ -164,7 +164,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 		return
 	}
 	s.Caption = []string{a.Summary}
-	if a.Rule != "" && b.active == nil {
+	if a.Rule != "" && b.driver.active == nil {
 		s.Caption = append(s.Caption, a.Rule)
 	}
 	if at >= 0 { // the caption has the sentence
@@ -174,7 +174,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 
 // headline returns the first alarm if it has the first sentence of an account, and otherwise "".
 func (b *sceneBuilder) headline(alarms []scene.Alarm) string {
-	for _, t := range b.cache.diagrams.traces {
+	for _, t := range b.driver.cache.diagrams.traces {
 		if t.account != nil && len(alarms) > 0 && strings.HasSuffix(alarms[0].Words, t.account.Summary) {
 			return alarms[0].Words
 		}
@@ -212,12 +212,12 @@ func (d *Driver) checkCaption() {
 
 // chooseCaption sets the builder's caption. A question keeps its caption, which it needs to be understood.
 func (b *sceneBuilder) chooseCaption() {
-	_, _, isAsking := b.Question()
+	_, _, isAsking := b.driver.Question()
 	switch {
-	case !b.isCaptionStale:
-		b.caption = b.Driver.caption
+	case !b.driver.isCaptionStale:
+		b.caption = b.driver.caption
 	case isAsking:
-		b.caption = slices.Concat([]string{"A question about the script's own run:"}, b.Driver.caption)
+		b.caption = slices.Concat([]string{"A question about the script's own run:"}, b.driver.caption)
 	default:
 		b.showsAccount = true
 	}

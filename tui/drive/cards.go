@@ -66,7 +66,7 @@ func (b *sceneBuilder) waiterModes(node string) map[detail.Waiter]string {
 func (b *sceneBuilder) reads(card *engine.NodeSummary) map[string]detail.Read {
 	readTS, txn := map[string]uint64{}, b.focus.Txn()
 	var request *engine.TraceView
-	events := b.traceFrom(b.from)
+	events := b.traceFrom(b.driver.from)
 	for i := range events {
 		switch v := &events[i]; {
 		case v.Txn != txn || v.Node != card.Node:
@@ -102,7 +102,7 @@ func (b *sceneBuilder) reads(card *engine.NodeSummary) map[string]detail.Read {
 // owner returns the session of a transaction, and its attempt, as they follow the transaction's name. A
 // session that is named like a transaction must not read as one.
 func (b *sceneBuilder) owner(txn uint64) string {
-	name, attempt := sanitize(b.sess.Owner(txn)), b.attemptOf(txn)
+	name, attempt := sanitize(b.driver.sess.Owner(txn)), b.driver.attemptOf(txn)
 	switch {
 	case name == phrase.Txn(txn):
 		return attempt
@@ -116,7 +116,7 @@ func (b *sceneBuilder) owner(txn uint64) string {
 
 // lockName names a transaction in a row about locks, in agreement with its box in the wait-for graph.
 func (b *sceneBuilder) lockName(txn uint64) string {
-	return sanitize(sessionhook.Sessions.DisplayName(b.sess, txn))
+	return sanitize(sessionhook.Sessions.DisplayName(b.driver.sess, txn))
 }
 
 // lockNames returns the lockName of each holder and waiter that a node's card can show, by ID.

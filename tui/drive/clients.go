@@ -68,7 +68,7 @@ func (b *sceneBuilder) message(v *engine.MessageView) scene.Message {
 	for i := len(b.trace) - 1; i >= 0; i-- {
 		if e := &b.trace[i]; e.Kind == engine.TraceSend && e.Message == m.ID {
 			m.Sent = time.Duration(e.Time)
-			m.Changed = e.Seq > b.cache.actionSeq
+			m.Changed = e.Seq > b.driver.cache.actionSeq
 			break
 		}
 	}
@@ -164,7 +164,7 @@ func (b *sceneBuilder) session(c *session.ClientView) scene.Session {
 	if c.Failed && s.Answer == "ok" {
 		s.Answer, s.Tone = c.Txn+" has failed", diagram.Bad
 	}
-	s.Ago = slices.Index(b.recentSessions, c.Name)
+	s.Ago = slices.Index(b.driver.recentSessions, c.Name)
 	if s.Ago < 0 {
 		s.Ago = maxRecentSessions
 	}
@@ -174,7 +174,7 @@ func (b *sceneBuilder) session(c *session.ClientView) scene.Session {
 		s.Tone = diagram.Doubt
 		s.More = ""
 		s.Txn = cmp.Or(w.Txn, s.Txn)
-		if txn := b.sess.TxnOf(c.Name); txn != 0 && w.Txn != "" {
+		if txn := b.driver.sess.TxnOf(c.Name); txn != 0 && w.Txn != "" {
 			s.Txn = phrase.Txn(txn) // an autocommit statement may be in a later attempt
 		}
 		request := waitfor.Find(b.requests, s.Txn, w.For.Key)
@@ -186,7 +186,7 @@ func (b *sceneBuilder) session(c *session.ClientView) scene.Session {
 			s.Answer = "waits for a reply"
 		case w.For.Reason == view.WaitStep:
 			s.Tone = diagram.Plain
-			if b.active == nil && (b.intervened || !b.Scripted()) {
+			if b.driver.active == nil && (b.driver.intervened || !b.driver.Scripted()) {
 				s.More = "AUTO is OFF: RUN finishes it"
 			}
 		}
@@ -202,11 +202,11 @@ func baseName(path string) string {
 
 // script returns the script lines around the next statement.
 func (b *sceneBuilder) script() scene.Script {
-	all := b.Driver.state.script
-	s := scene.Script{Name: baseName(all.Name), Done: b.next, All: len(all.stmts)}
+	all := b.driver.state.script
+	s := scene.Script{Name: baseName(all.Name), Done: b.driver.next, All: len(all.stmts)}
 	next := len(all.lines)
-	if b.next < len(all.stmts) {
-		next = all.stmts[b.next].Pos.Line - 1
+	if b.driver.next < len(all.stmts) {
+		next = all.stmts[b.driver.next].Pos.Line - 1
 	}
 	from := max(0, next-b.limits.Script)
 	to := min(len(all.lines), next+b.limits.Script)
@@ -214,17 +214,17 @@ func (b *sceneBuilder) script() scene.Script {
 	for i := from; i < to; i++ {
 		l := scene.Line{Number: i + 1, Text: sanitize(all.lines[i]), IsDirection: all.directions[i+1]}
 		switch {
-		case b.failed != nil && b.failed.File == all.Name && b.failed.Line == i+1:
+		case b.driver.failed != nil && b.driver.failed.File == all.Name && b.driver.failed.Line == i+1:
 			l.State = scene.Wrong
 		case i < next:
 			l.State = scene.Ran
-		case i == next && b.active != nil:
+		case i == next && b.driver.active != nil:
 			l.State = scene.Running
 		}
 		s.Lines = append(s.Lines, l)
 	}
-	for i := b.numAnswers - 1; i >= b.firstAnswer && b.answers[i].line > from; i-- {
-		a := b.answers[i]
+	for i := b.driver.numAnswers - 1; i >= b.driver.firstAnswer && b.driver.answers[i].line > from; i-- {
+		a := b.driver.answers[i]
 		if a.line <= to {
 			line := &s.Lines[a.line-1-from]
 			line.Answers = append([]scene.Answer{a.Answer}, line.Answers...)
@@ -240,18 +240,18 @@ func (b *sceneBuilder) alarms() (list []scene.Alarm) {
 			list = append(list, scene.Alarm{Words: fmt.Sprintf(format, args...), Tone: tone})
 		}
 	}
-	if f := b.failed; f != nil {
+	if f := b.driver.failed; f != nil {
 		add(diagram.Bad, "the script failed: %s:%d: %s: %s", baseName(f.File), f.Line, f.Code,
 			sanitize(f.Message))
 	}
-	if b.violation != "" {
-		add(diagram.Bad, "%s", sanitizeTo(b.violation, maxDetailLen))
+	if b.driver.violation != "" {
+		add(diagram.Bad, "%s", sanitizeTo(b.driver.violation, maxDetailLen))
 	}
 	outcome, hasOutcome := b.announcement(b.subject.txn)
 	isSplit := hasOutcome && b.account(b.subject.txn).State == account.Split
 	isNotable := hasOutcome && !detail.IsRoutine(b.account(b.subject.txn))
-	isNew := isNotable && (b.subject.lastSeq >= b.from || b.subject.isPrepared)
-	hasDeadlock := slices.ContainsFunc(b.traceFrom(b.from), func(v engine.TraceView) bool {
+	isNew := isNotable && (b.subject.lastSeq >= b.driver.from || b.subject.isPrepared)
+	hasDeadlock := slices.ContainsFunc(b.traceFrom(b.driver.from), func(v engine.TraceView) bool {
 		return v.What == engine.TraceDeadlock
 	})
 	isFirst := isSplit || (isNew && b.caption == nil && !hasDeadlock)
@@ -268,13 +268,13 @@ func (b *sceneBuilder) alarms() (list []scene.Alarm) {
 	}
 	b.addClockAlarms(add)
 	b.addInDoubtAlarms(add)
-	for _, v := range b.traceFrom(b.from) {
+	for _, v := range b.traceFrom(b.driver.from) {
 		if v.What == engine.TraceDeadlock {
 			add(diagram.Bad, "%s", b.describeDeadlock(&victim{event: v}))
 		}
 	}
 	for _, txn := range b.focus.Txns { // the subject may have waited for a doubt that this step has ended
-		if t := b.txnTrace(txn); txn != b.subject.txn && t.hadFault && t.lastSeq >= b.from {
+		if t := b.txnTrace(txn); txn != b.subject.txn && t.hadFault && t.lastSeq >= b.driver.from {
 			if other, ok := b.announcement(txn); ok && !slices.Contains(list, other) {
 				add(other.Tone, "%s", other.Words)
 			}

@@ -40,7 +40,7 @@ func (b *sceneBuilder) addClocks(nodes []scene.Node) {
 			shown.Jumped = c.Logical
 		}
 		if source == engine.TrueTime {
-			bound, _ := time.ParseDuration(b.sess.Setting("max-offset"))
+			bound, _ := time.ParseDuration(b.driver.sess.Setting("max-offset"))
 			shown.Error = bound / 2
 		}
 		nodes[i].Clock = shown
@@ -80,7 +80,7 @@ func (b *sceneBuilder) usesPercolator(txn uint64) bool {
 
 // isPercolator reports whether a transaction commits with Percolator.
 func (b *sceneBuilder) isPercolator(txn uint64) bool {
-	settings, _ := b.settingsOf(txn)
+	settings, _ := b.driver.settingsOf(txn)
 	return settings.protocol == protocol.Percolator.String()
 }
 
@@ -108,7 +108,7 @@ func renameForPercolator(d *diagram.Diagram) {
 // addClockAlarms announces what clocks and Percolator's readers did in the latest step, and the
 // commit waits that are in progress. An uncertainty interval matters only to an open transaction.
 func (b *sceneBuilder) addClockAlarms(add func(diagram.Tone, string, ...any)) {
-	fresh := len(b.trace) - len(b.traceFrom(b.from))
+	fresh := len(b.trace) - len(b.traceFrom(b.driver.from))
 	hasAxis := map[uint64]bool{} // only a transaction's latest is shown
 	for i := len(b.trace) - 1; i >= 0; i-- {
 		v := &b.trace[i]

@@ -20,12 +20,12 @@ const (
 // timelineView returns the timeline, or nil if another picture is shown. Besides being a view, the
 // timeline is the picture of a step in which transactions overlap and no protocol runs.
 func (b *sceneBuilder) timelineView(s *scene.Scene) *timeline.Timeline {
-	switch shown := b.currentView(); {
+	switch shown := b.driver.currentView(); {
 	case shown == viewTimeline:
-		t := b.timeline(b.timelineTxn)
+		t := b.timeline(b.driver.timelineTxn)
 		return cmp.Or(t, b.timeline(0), new(timeline.Timeline))
-	case shown != viewNodes || b.view != viewAuto || s.Step.IsRequested, s.Txn == 0, s.WaitFor != nil,
-		len(s.Network.Messages) > 0, slices.ContainsFunc(b.cards, hasPrepared), b.active != nil,
+	case shown != viewNodes || b.driver.view != viewAuto || s.Step.IsRequested, s.Txn == 0, s.WaitFor != nil,
+		len(s.Network.Messages) > 0, slices.ContainsFunc(b.cards, hasPrepared), b.driver.active != nil,
 		b.isAboutProtocol():
 		return nil
 	}
@@ -44,7 +44,7 @@ func hasPrepared(card engine.NodeSummary) bool {
 // isAboutProtocol reports whether the latest step had a fault or its effects, or did nothing but
 // deliver messages or commit in two phases.
 func (b *sceneBuilder) isAboutProtocol() bool {
-	from := b.from
+	from := b.driver.from
 	for i := len(b.trace) - 1; i >= 0 && b.traceFrom(from) == nil; i-- { // an inspection has no events
 		if b.trace[i].What == engine.TraceSubmit {
 			from = b.trace[i].Seq
@@ -67,8 +67,8 @@ func (b *sceneBuilder) isAboutProtocol() bool {
 
 // timeline returns the timeline around a transaction, or the latest one for 0. It may return nil.
 func (b *sceneBuilder) timeline(txn uint64) *timeline.Timeline {
-	total, cached := b.c.TraceTotal(), &b.cache.timeline
-	isView := b.currentView() == viewTimeline
+	total, cached := b.c.TraceTotal(), &b.driver.cache.timeline
+	isView := b.driver.currentView() == viewTimeline
 	if cached.picture != nil && cached.total == total && cached.txn == txn && cached.isView == isView {
 		return cached.picture
 	}
@@ -78,12 +78,12 @@ func (b *sceneBuilder) timeline(txn uint64) *timeline.Timeline {
 		history = b.c.History()
 	}
 	events := timelineEvents
-	if b.timelineTxn != 0 {
+	if b.driver.timelineTxn != 0 {
 		events = 0 // all, because it may be an early one
 	} else if !isView {
 		events = 2 * traceLines
 	}
-	run := txns.Read(b.c.Trace(events), history, b.sess.Owner)
+	run := txns.Read(b.c.Trace(events), history, b.driver.sess.Owner)
 	cached.total, cached.txn, cached.isView, cached.picture = total, txn, isView, run.Around(txn)
 	if txn == 0 {
 		cached.picture = run.Latest()

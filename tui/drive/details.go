@@ -43,7 +43,7 @@ func (d *Driver) Log(node string) (records []scene.Record, before int) {
 func (d *Driver) Keys(node string) (keys []scene.Key, hidden int) {
 	c := d.sess.Cluster()
 	card, _ := enginehook.Engine.ReplicaSummary(c, node, engine.SummaryLimits{Keys: maxKeys, Versions: maxKeys})
-	b := &sceneBuilder{Driver: d, c: c, now: c.Now()}
+	b := &sceneBuilder{driver: d, c: c, now: c.Now()}
 	for i := range card.Keys {
 		keys = append(keys, b.key(&card.Keys[i], &card))
 	}

@@ -60,13 +60,13 @@ type nodeSummary struct {
 func (b *sceneBuilder) card(name string) nodeSummary {
 	limits := engine.SummaryLimits{Keys: b.limits.Rows, Versions: b.maxVersions(), Records: b.limits.Rows}
 	brief, _ := b.c.NodeSummary(name, engine.SummaryLimits{})
-	isDown, s := brief.State == view.NodeDown, b.cache.downCards[name]
+	isDown, s := brief.State == view.NodeDown, b.driver.cache.downCards[name]
 	if !isDown || s.Incarnation != brief.Incarnation || len(s.Log) < b.limits.Rows {
 		s.NodeSummary, s.checkpoint = enginehook.Engine.ReplicaSummary(b.c, name, limits)
 	}
 	if isDown {
 		s.Armed, s.Ranges = brief.Armed, brief.Ranges
-		b.cache.downCards[name] = s
+		b.driver.cache.downCards[name] = s
 	}
 	return s
 }
@@ -469,7 +469,7 @@ func (b *sceneBuilder) addCrashNotes(n *scene.Node, card *engine.NodeSummary) {
 		}
 		return
 	}
-	for _, v := range b.traceFrom(b.from) {
+	for _, v := range b.traceFrom(b.driver.from) {
 		if v.Node != card.Node {
 			continue
 		}

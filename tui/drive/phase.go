@@ -30,15 +30,15 @@ type subject struct {
 func (b *sceneBuilder) subjectTxn() uint64 {
 	for i, txn := range b.focus.Txns {
 		t := b.txnTrace(txn)
-		isResolvedNow := t.hadFault && t.lastSeq >= b.from
+		isResolvedNow := t.hadFault && t.lastSeq >= b.driver.from
 		isOfInterest := i == 0 || isResolvedNow || b.showsAccount
 		if b.isPrepared(txn) || (t.hasPrepare && isOfInterest) {
 			return txn
 		}
 	}
-	if b.focus.Txns == nil && b.caption == nil && b.cache.load == nil {
+	if b.focus.Txns == nil && b.caption == nil && b.driver.cache.load == nil {
 		for i := range slices.Backward(b.trace) {
-			if txn := b.trace[i].Txn; txn != 0 && b.trace[i].Seq >= b.shownFrom {
+			if txn := b.trace[i].Txn; txn != 0 && b.trace[i].Seq >= b.driver.shownFrom {
 				return txn
 			}
 		}
@@ -62,7 +62,7 @@ func (b *sceneBuilder) subjectOf(txn uint64) *subject {
 	}
 	s.progress = enginehook.Engine.Progress(b.c, txn)
 	s.isAnchored, s.isPercolator = s.hasPrepare && b.c.Replicas() > 1, b.isPercolator(txn)
-	settings, _ := b.settingsOf(txn)
+	settings, _ := b.driver.settingsOf(txn)
 	s.isThreePhase = s.hasPrepare && !s.isAnchored && settings.protocol == protocol.ThreePhase.String()
 	isAtomic := settings.protocol != protocol.None.String()
 	state := b.txnView(txn).State

@@ -39,7 +39,7 @@ func (b *sceneBuilder) raftGroups() (groups []scene.Group, alarms []scene.Alarm)
 
 // isRangeInFocus reports whether the step is about a range, or about none in particular.
 func (b *sceneBuilder) isRangeInFocus(name string) bool {
-	switch shown := b.currentView(); shown {
+	switch shown := b.driver.currentView(); shown {
 	case viewNodes, viewSaga, viewTimeline:
 		return b.focus.Ranges == nil || slices.Contains(b.focus.Ranges, name)
 	default:

@@ -34,10 +34,10 @@ var sagaStates = map[string]string{
 
 // sagaView returns the saga view, or nil if another view is shown.
 func (b *sceneBuilder) sagaView() *scene.Saga {
-	if b.currentView() != viewSaga {
+	if b.driver.currentView() != viewSaga {
 		return nil
 	}
-	v := b.currentSaga()
+	v := b.driver.currentSaga()
 	row := sagaRow(v)
 	s := &scene.Saga{Name: row.Name, Owner: sanitize(v.Owner), State: row.Answer, Tone: row.Tone}
 	if term, ok := sagaStates[s.State]; ok {

@@ -21,12 +21,12 @@ func (b *sceneBuilder) addSagasAndServices(list []scene.Session) []scene.Session
 	indexOf := func(name string) int {
 		return slices.IndexFunc(list, func(s scene.Session) bool { return s.Name == name })
 	}
-	for _, v := range b.sess.Services() {
+	for _, v := range b.driver.sess.Services() {
 		if i := indexOf(v.Name); i >= 0 {
 			fillServiceRow(&list[i], &v)
 		}
 	}
-	for _, v := range b.sess.Sagas() {
+	for _, v := range b.driver.sess.Sagas() {
 		if i := indexOf(v.Owner); i >= 0 && (v.Latest || !v.State.Over()) && len(list) < 2*maxSessions {
 			row := sagaRow(&v)
 			row.Ago = list[i].Ago

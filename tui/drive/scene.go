@@ -152,7 +152,7 @@ func (d *Driver) Scene(limits Room) *scene.Scene {
 	d.cache.setCluster(c)
 	d.cache.actionSeq = min(d.cache.actionSeq, c.TraceTotal())
 	d.cache.readTrace(c)
-	b := &sceneBuilder{Driver: d, c: c, limits: limits, trace: d.cache.trace, now: c.Now()}
+	b := &sceneBuilder{driver: d, c: c, limits: limits, trace: d.cache.trace, now: c.Now()}
 	b.chooseCaption()
 	s := &scene.Scene{
 		Seed: d.sess.Seed(),
@@ -177,7 +177,7 @@ func (d *Driver) Scene(limits Room) *scene.Scene {
 	s.Step, s.Txn = b.step(s), b.focus.Txn()
 	s.Diagram, detail.SourceOf(&s.Step).Trace = b.diagram(s.Txn), traceEventsOf(b.trace, c.Replicas() > 1)
 	source := detail.SourceOf(&s.Step)
-	source.Start, source.Subject, source.Cards = b.from, b.subject.txn, b.describeCards(s)
+	source.Start, source.Subject, source.Cards = b.driver.from, b.subject.txn, b.describeCards(s)
 	source.Timers = d.shownTimers()
 	source.Schedule = d.schedule()
 	b.describeSettings(s)
@@ -202,7 +202,7 @@ func (d *Driver) Scene(limits Room) *scene.Scene {
 
 // sceneBuilder holds the data from which one scene is built.
 type sceneBuilder struct {
-	*Driver
+	driver     *Driver
 	c          *engine.Cluster
 	limits     Room
 	trace      []engine.TraceView // the tail of the trace
@@ -226,15 +226,17 @@ type sceneBuilder struct {
 }
 
 // newTrace returns the trace events of the last action.
-func (b *sceneBuilder) newTrace() []engine.TraceView { return b.traceFrom(b.cache.actionSeq + 1) }
+func (b *sceneBuilder) newTrace() []engine.TraceView {
+	return b.traceFrom(b.driver.cache.actionSeq + 1)
+}
 
 // stepStart returns the sequence number of the first event of the last action or, if that had none,
 // of the latest step that ran a statement.
 func (b *sceneBuilder) stepStart() uint64 {
 	if b.newTrace() != nil {
-		return max(b.cache.actionSeq+1, b.from)
+		return max(b.driver.cache.actionSeq+1, b.driver.from)
 	}
-	return b.from
+	return b.driver.from
 }
 
 func (b *sceneBuilder) traceFrom(seq uint64) []engine.TraceView {
@@ -266,7 +268,7 @@ func (d *Driver) Choose(txn uint64) { d.cache.pinned = txn }
 
 // diagram returns the sequence diagram of a transaction, or nil if the trace has none of its events.
 func (b *sceneBuilder) diagram(txn uint64) *diagram.Diagram {
-	total, cached := b.c.TraceTotal(), &b.cache.diagrams
+	total, cached := b.c.TraceTotal(), &b.driver.cache.diagrams
 	if cached.byTxn == nil || cached.total != total {
 		cached.total, cached.byTxn = total, map[uint64]*diagram.Diagram{0: nil}
 		cached.traces = map[uint64]*txnTrace{0: {}}
@@ -289,7 +291,7 @@ func (b *sceneBuilder) diagram(txn uint64) *diagram.Diagram {
 // txnTrace returns what the trace says of a transaction. It is cached with the diagram.
 func (b *sceneBuilder) txnTrace(txn uint64) *txnTrace {
 	b.diagram(txn)
-	return b.cache.diagrams.traces[txn]
+	return b.driver.cache.diagrams.traces[txn]
 }
 
 // eventsOf formats trace events for display.

@@ -111,8 +111,8 @@ func (d *Driver) levelOfOpen(txn uint64) string {
 // describeSettings sets the protocol and the level of the header: those of the transaction in focus,
 // or else the defaults. It needs the diagram of that transaction.
 func (b *sceneBuilder) describeSettings(s *scene.Scene) {
-	settings, isKnown := b.settingsOf(s.Txn)
-	openLevel := b.levelOfOpen(s.Txn)
+	settings, isKnown := b.driver.settingsOf(s.Txn)
+	openLevel := b.driver.levelOfOpen(s.Txn)
 	s.Protocol, s.Isolation = protocolName(settings.protocol), cmp.Or(openLevel, settings.level)
 	isDefault := !isKnown && openLevel == ""
 	if !isDefault && settings.protocol != protocol.None.String() && b.txnTrace(s.Txn).isOnePhase {

@@ -65,16 +65,16 @@ func (b *sceneBuilder) addMoves() {
 		b.raftAlarms = slices.Insert(b.raftAlarms, 0, scene.Alarm{Words: text, Tone: tone})
 	}
 	groups := b.c.Groups()
-	b.cache.moves = nil
+	b.driver.cache.moves = nil
 	for _, g := range groups {
 		if g.MovesTo != "" {
-			b.cache.moves = append(b.cache.moves, g)
+			b.driver.cache.moves = append(b.driver.cache.moves, g)
 		}
 		if g.MovesTo != "" && b.c.Replicas() == 1 {
 			add(&g, g.MoveStage, diagram.Doubt)
 		}
 	}
-	for _, old := range b.cache.movesBefore {
+	for _, old := range b.driver.cache.movesBefore {
 		isSource := func(r engine.ReplicaView) bool { return r.Node == old.MovesFrom }
 		if slices.ContainsFunc(groups, func(g engine.GroupView) bool {
 			return g.Range == old.Range && g.MovesFrom != old.MovesFrom &&

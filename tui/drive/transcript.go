@@ -168,37 +168,37 @@ func (b *sceneBuilder) findFocus() {
 	for i := range b.trace {
 		keys[b.trace[i].Says.Key] = true
 	}
-	for _, st := range b.state.script.stmts[max(b.next-200, 0):b.next] {
+	for _, st := range b.driver.state.script.stmts[max(b.driver.next-200, 0):b.driver.next] {
 		if put, is := st.Node.(lang.Put); is {
 			keys[put.Key] = true
 		}
 	}
 	b.focus = focus.Of(&focus.Step{
-		Results: b.latest[max(len(b.latest)-b.numNew, 0):], Caption: b.caption,
-		Trace: b.traceFrom(b.shownFrom), From: b.from,
+		Results: b.driver.latest[max(len(b.driver.latest)-b.driver.numNew, 0):], Caption: b.caption,
+		Trace: b.traceFrom(b.driver.shownFrom), From: b.driver.from,
 		Nodes: b.c.NodeNames(), Ranges: b.ranges, Keys: keys,
 		Unfinished: b.txns, IsReplicated: b.c.Replicas() > 1,
 	})
 	if b.showsAccount {
 		b.focusOnLastCommit()
 	}
-	if b.cache.pinned != 0 {
-		b.focus.Txns = []uint64{b.cache.pinned}
+	if b.driver.cache.pinned != 0 {
+		b.focus.Txns = []uint64{b.driver.cache.pinned}
 	}
 }
 
 // step describes the latest step. It needs the nodes and sessions of s.
 func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
-	script := b.state.script
+	script := b.driver.state.script
 	step := detail.Step{
-		Number: script.stepsBefore(b.next), Count: len(script.starts), Next: script.upcoming(b.next),
+		Number: script.stepsBefore(b.driver.next), Count: len(script.starts), Next: script.upcoming(b.driver.next),
 		Focus: b.focus, From: b.stepStart(), Owners: map[uint64]string{},
-		Omitted: max(b.numNew-len(b.latest), 0), Tables: b.tables, Marks: b.marks,
-		IsRequested: b.afterDiagram || b.cache.pinned != 0 || b.currentView() == viewTimeline,
+		Omitted: max(b.driver.numNew-len(b.driver.latest), 0), Tables: b.driver.tables, Marks: b.driver.marks,
+		IsRequested: b.driver.afterDiagram || b.driver.cache.pinned != 0 || b.driver.currentView() == viewTimeline,
 	}
-	if b.active != nil && b.active.fromScript {
-		step.Number, step.IsRunning = script.stepsBefore(b.next+1), true
-		step.Next = statementText(b.active.st)
+	if b.driver.active != nil && b.driver.active.fromScript {
+		step.Number, step.IsRunning = script.stepsBefore(b.driver.next+1), true
+		step.Next = statementText(b.driver.active.st)
 	}
 	step.Focus.Keys = nil
 	for _, key := range b.focus.Keys {
@@ -217,12 +217,12 @@ func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
 			step.Owners[r.Txn] = b.owner(r.Txn)
 		}
 	}
-	if b.shownFrom > 0 { // nil would show the sessions' last statements, which may be hidden
+	if b.driver.shownFrom > 0 { // nil would show the sessions' last statements, which may be hidden
 		step.Results = []detail.Result{}
 	}
-	for i, r := range b.latest {
-		if r.Status != session.Waiting && r != b.lastOrder() { // a wait is shown while it lasts
-			step.Results = append(step.Results, b.resultRow(r, i >= len(b.latest)-b.numNew))
+	for i, r := range b.driver.latest {
+		if r.Status != session.Waiting && r != b.driver.lastOrder() { // a wait is shown while it lasts
+			step.Results = append(step.Results, b.resultRow(r, i >= len(b.driver.latest)-b.driver.numNew))
 		}
 	}
 	b.markWounded(step.Results)
@@ -231,7 +231,7 @@ func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
 			step.Waiting = append(step.Waiting, c.Name)
 		}
 	}
-	for _, v := range b.sess.Services() {
+	for _, v := range b.driver.sess.Services() {
 		if v.State == "stopped" || v.State == "waiting" {
 			step.Waiting = append(step.Waiting, v.Name)
 		}
@@ -255,7 +255,7 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) detail.Result {
 	}
 	row.Answer, row.Tone = Answer(r)
 	row.IsTrivial = r.Begun != nil || row.Answer == "ok" && !r.HasValue
-	if r.Error != nil && r.File != typedFile && b.state.script.hasCaptions { // the caption explains
+	if r.Error != nil && r.File != typedFile && b.driver.state.script.hasCaptions { // the caption explains
 		row.Detail = sanitizeTo(strings.TrimSuffix(r.Error.Message, r.Error.Advice), maxDetailLen)
 	}
 	if r.Anomalies != nil {

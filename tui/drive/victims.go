@@ -47,15 +47,15 @@ type victimLog struct {
 
 // logNewVictims adds the victims among the events that have not been searched yet to the log.
 func (b *sceneBuilder) logNewVictims() {
-	log := &b.cache.victims
+	log := &b.driver.cache.victims
 	total := b.c.TraceTotal()
-	stepStart := min(b.from, total)
+	stepStart := min(b.driver.from, total)
 	unread := total - max(log.upTo, stepStart)
 
 	var events []engine.TraceView
 	switch {
-	case b.cache.load != nil: // the scene shows the report of a LOAD, and none of its victims
-	case unread > traceLines && b.numNew > 0: // the step begins before the scene's tail of the trace
+	case b.driver.cache.load != nil: // the scene shows the report of a LOAD, and none of its victims
+	case unread > traceLines && b.driver.numNew > 0: // the step begins before the scene's tail of the trace
 		events = b.c.Trace(int(min(unread+1, victimEvents)))
 	default:
 		events = b.traceFrom(log.upTo + 1)
@@ -75,14 +75,14 @@ func (b *sceneBuilder) logNewVictims() {
 // another statement.
 func (b *sceneBuilder) readVictims() (victims []*victim) {
 	b.logNewVictims()
-	since := b.from
+	since := b.driver.from
 	for i := range slices.Backward(b.trace) {
 		if e := &b.trace[i]; e.What == engine.TraceSubmit {
 			since = min(since, e.Seq)
 			break
 		}
 	}
-	for _, v := range b.cache.victims.list {
+	for _, v := range b.driver.cache.victims.list {
 		if v.event.Seq >= since {
 			victims = append(victims, v)
 		}

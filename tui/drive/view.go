@@ -160,7 +160,7 @@ func (d *Driver) shownGroup() *engine.RaftView {
 
 // raftView returns the Raft view, or nil if another view is shown.
 func (b *sceneBuilder) raftView() *scene.Raft {
-	g, cache := b.shownGroup(), &b.cache
+	g, cache := b.driver.shownGroup(), &b.driver.cache
 	if g == nil {
 		return nil
 	}
@@ -181,7 +181,7 @@ func (b *sceneBuilder) raftView() *scene.Raft {
 
 // electionDiagram returns the diagram of a range's latest election, or nil.
 func (b *sceneBuilder) electionDiagram(group string) *diagram.Diagram {
-	total, cached := b.c.TraceTotal(), &b.cache.election
+	total, cached := b.c.TraceTotal(), &b.driver.cache.election
 	if cached.group != group || cached.total != total {
 		cached.group, cached.total, cached.picture = group, total, nil
 		if all := diagram.OfRange(b.trace, b.c.NodeNames(), group); len(all) > 0 {

@@ -131,7 +131,7 @@ func fromSmallest(cycle []uint64) []uint64 {
 // waitTxn names a transaction after its session.
 func (b *sceneBuilder) waitTxn(txn uint64) detail.WaitTxn {
 	id := phrase.Txn(txn)
-	t := detail.WaitTxn{ID: txn, Name: sanitize(b.sess.Owner(txn)), Attempt: b.attemptOf(txn)}
+	t := detail.WaitTxn{ID: txn, Name: sanitize(b.driver.sess.Owner(txn)), Attempt: b.driver.attemptOf(txn)}
 	switch {
 	case t.Name == "" || t.Name == id:
 		t.Name = id
