@@ -32,7 +32,7 @@ func (r *runner) readStdin() int {
 	in := &statementReader{lines: newLineReader(r.opts.Stdin, r.out.flush)}
 	for !r.sess.Load().Halted() {
 		stmts, more := in.next()
-		isCutOff := in.hasEnded && r.interrupted.Load() // Ctrl-C has ended the writer too
+		isCutOff := in.hasEnded && r.interrupted.Load() // Ctrl-C has also ended the program that feeds the pipe
 		if !more || isCutOff || !r.runLine(stmts) {
 			break
 		}
@@ -44,6 +44,7 @@ func (r *runner) readStdin() int {
 	hasStopped := r.sess.Load().Halted()
 	r.finish()
 	if hasStopped {
+		// The report says how many statements were not run. A terminal has none left to count.
 		isCounted := isTyped || r.countRest(in)
 		r.reportStop(!isCounted)
 	}
@@ -59,7 +60,8 @@ func (r *runner) countRest(in *statementReader) bool {
 	if info, err := r.opts.Stdin.Stat(); err != nil || !info.Mode().IsRegular() {
 		deadline = time.After(countTime)
 	}
-	lines, done := make(chan []lang.Statement, 256), make(chan struct{})
+	lines := make(chan []lang.Statement, 256)
+	done := make(chan struct{})
 	defer close(done)
 	go func() {
 		defer close(lines)
@@ -90,12 +92,13 @@ type statementReader struct {
 	parser        lang.Parser
 	stmts         []lang.Statement // reused from line to line
 	lineNo        int              // of the last line read
-	hasSavepoints bool
-	hasEnded      bool // the input has no more lines
+	hasSavepoints bool             // a SAVEPOINT has been read
+	hasEnded      bool             // the input has no more lines
 }
 
 // next returns the statements of the next line, or false if the input has ended. The slice is valid
-// until the next call. At the end of the input it returns a SQL statement that is still open.
+// until the next call. At the end of the input it returns a SQL statement that is still open. A syntax
+// error is returned as a lang.Invalid statement, so the parser's list of errors is not needed.
 func (in *statementReader) next() ([]lang.Statement, bool) {
 	if in.hasEnded {
 		return nil, false
@@ -110,12 +113,14 @@ func (in *statementReader) next() ([]lang.Statement, bool) {
 	if in.lineNo == 1 {
 		line = bytes.TrimPrefix(line, []byte("\ufeff"))
 	}
-	text, skipped := string(line), 0
+	text := string(line)
+	joinedLines := 0
 	if in.hasSavepoints && !in.parser.Open() {
-		text, skipped = in.lines.completeRollback(text)
+		// ROLLBACK is a whole statement, but the next line may continue it with TO SAVEPOINT s.
+		text, joinedLines = in.lines.completeRollback(text)
 	}
 	in.stmts, _ = in.parser.Line(in.stmts[:0], text, in.lineNo)
-	in.lineNo += skipped
+	in.lineNo += joinedLines
 	in.hasSavepoints = in.hasSavepoints || slices.ContainsFunc(in.stmts, isA[lang.Savepoint])
 	return in.stmts, true
 }

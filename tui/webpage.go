@@ -17,8 +17,9 @@ import (
 	"conclave/tui/scene"
 )
 
-// pageModel is the dashboard in a browser. The page's panel shows the title page, the captions and the
-// questions, so the screen leaves them out.
+// pageModel is the dashboard in a browser. The web page has a terminal for the screen, and an HTML panel
+// that displays a webpage.View and sends a webpage.Action for each press of a button. The panel shows the
+// title page, the captions and the questions, so the screen leaves them out.
 type pageModel struct {
 	dash    *model
 	page    *webpage.Page
@@ -29,7 +30,7 @@ func newPageModel(m *model, page *webpage.Page) *pageModel {
 	page.SetForeground(m.world.Sessions)
 	m.world.Mouse = true
 	if script := m.world.Script; script != nil {
-		place := page.TakePlace()
+		place := page.TakePlace() // the student's progress before a reload
 		m.world.step = cmp.Or(min(place.Step, m.scene.Step.Count), m.world.step)
 		m.questions = questionState{script: script, answers: place.Answers}
 	}
@@ -84,7 +85,7 @@ func (p *pageModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	if p.dash.isEditing() {
 		prompt.Offers = nil // they would be statements, and the panel has them in plain words
 	} else if p.welcome != nil {
-		*prompt = screen.Prompt{HasTask: true}
+		*prompt = screen.Prompt{HasTask: true} // hides the prompt, and suggests no first statement
 	}
 	return p, cmd
 }
@@ -102,19 +103,19 @@ func (p *pageModel) handleAction(action webpage.Action) tea.Cmd {
 	switch action.Name {
 	case "quit":
 		return p.dash.quit()
-	case "choose":
+	case "choose": // one of welcome.choices
 		if p.welcome == nil {
 			return nil
 		}
 		return p.welcome.choose(action)
-	case "run":
+	case "run": // runs the statement in Text, or resumes the paused line if Text is ""
 		if p.welcome != nil && action.Text != "" {
 			return p.welcome.intervene(action.Text)
 		}
 		if action.Text != "" {
 			return p.dash.runText(action.Text)
 		}
-		if p.dash.playback.state != linePaused { // a second tap
+		if p.dash.playback.state != linePaused { // an earlier tap has already resumed it
 			return nil
 		}
 		p.dash.clearSelection()
@@ -154,12 +155,13 @@ func (p *pageModel) View() string {
 // panelView returns what the panel shows beside a scene.
 func (p *pageModel) panelView(s *scene.Scene) webpage.View {
 	hasSelection := p.dash.selectedCard() >= 0 || p.dash.ui.Focus != screen.Focus{}
+	hasUserLineInFlight := p.dash.hasLineInFlight() && p.welcome == nil
 	view := webpage.View{
 		Results:     describeResults(s, p.dash.playNote()),
 		Nodes:       describeNodes(s),
 		IsDashboard: true,
 		IsPlaying:   s.Mode == scene.Playing,
-		UsesTab:     p.dash.isEditing() || hasSelection || (p.dash.hasLineInFlight() && p.welcome == nil),
+		UsesTab:     p.dash.isEditing() || hasSelection || hasUserLineInFlight,
 	}
 	if p.welcome == nil || hasSelection {
 		view.Offers = p.panelOffers()
@@ -169,10 +171,12 @@ func (p *pageModel) panelView(s *scene.Scene) webpage.View {
 	case p.welcome != nil:
 		view.IsWelcome = !p.dash.isEditing()
 		p.welcome.addTo(&view)
-	case screen.HidesCaption(&p.dash.ui):
+	case screen.HidesCaption(&p.dash.ui): // a script is open; see View
 		caption := p.dash.scene.Caption
+		// The driver replaces a caption that no longer applies with the summary of the transaction's account.
 		isReplaced := account != nil && len(caption) > 0 && caption[0] == account.Summary
-		if isReplaced || (account != nil && len(caption) == 0 && p.dash.scene.OffScript) {
+		isUnexplained := len(caption) == 0 && p.dash.scene.OffScript
+		if isReplaced || (account != nil && isUnexplained) {
 			view.Account = webpage.AccountOf(account)
 			caption = nil
 		}
@@ -187,6 +191,7 @@ func (p *pageModel) panelView(s *scene.Scene) webpage.View {
 	return view
 }
 
+// panelOffers returns a button for each statement that the dashboard offers now, such as KILL n1.
 func (p *pageModel) panelOffers() (offers []webpage.Offer) {
 	for _, group := range p.dash.offers() {
 		for _, offer := range group.Offers {

@@ -119,7 +119,8 @@ func (w *welcome) account() *account.Account { return detail.SourceOf(&w.m.scene
 
 // isUndisturbed reports whether the transfer is undecided, and has met no fault.
 func (w *welcome) isUndisturbed() bool {
-	a, s := w.account(), w.m.scene
+	a := w.account()
+	s := w.m.scene
 	if a == nil {
 		return true
 	}
@@ -133,7 +134,7 @@ func (w *welcome) isAtChoice() bool {
 	return w.m.playback.state == linePaused && w.isUndisturbed() && len(w.votes()) == 2
 }
 
-// choices returns the large buttons of the panel.
+// choices returns the large buttons of the panel. A button without a statement resumes the transfer.
 func (w *welcome) choices() (offers []webpage.Offer) {
 	add := func(label, statement string) {
 		offers = append(offers, webpage.Offer{Label: label, Action: webpage.Action{Name: "choose", Text: statement}})
@@ -200,7 +201,7 @@ func (w *welcome) balances() string {
 	for _, n := range w.m.scene.Nodes {
 		for _, k := range n.Keys {
 			if n.State != view.NodeDown && k.Intent == nil && len(k.Versions) > 0 {
-				coins[k.Name] = k.Versions[0].Value
+				coins[k.Name] = k.Versions[0].Value // the newest
 			}
 		}
 	}

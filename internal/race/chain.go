@@ -15,6 +15,13 @@ import (
 // A chain is a table in which each row builds on the last one, as with hashes. It forks if a command appends
 // to a row that is no longer the last. Only the snapshot of the read decides that. FOR UPDATE does not protect
 // it: the reader waits, but then still gets the last row of its snapshot.
+//
+//	A: SELECT hash FROM log ORDER BY id DESC LIMIT 1    returns 'h1'
+//	B: SELECT hash FROM log ORDER BY id DESC LIMIT 1    returns 'h1'
+//	A: INSERT INTO log (prev, hash) VALUES ('h1', 'h2')
+//	B: INSERT INTO log (prev, hash) VALUES ('h1', 'h3') forks the chain
+//
+// The outcome does not show the fork if the column is opaque: its values differ even between serial runs.
 
 // tailRead is a read of the last row of a chain.
 type tailRead struct {
@@ -67,7 +74,8 @@ func forker(r *run, o outcome.Opaque) (command int, found bool) {
 	return 0, false
 }
 
-// add follows the parts of a statement that is answered in the event with the index now.
+// add records the tail reads and the appends of a statement that is answered in r.events[now]. The parts of
+// a statement are its own SQL, and that of the routines and triggers that it runs.
 func (a *appender) add(r *run, now int, st *gate.Statement) {
 	isAfterWait := false // an earlier part has taken a lock, so a wait was for that one
 	for _, p := range st.Parts {

@@ -17,6 +17,14 @@ import (
 // A careful program that notices a race gives up, and says so. No serial order has that outcome, but no
 // data is damaged. The outcome shows this, however the program has noticed: the command reports a failure,
 // and the rows and the other answers are those of a serial run without it.
+//
+// For example, two commands each read a row's version, and update the row only if it still has that version.
+// Serially, both succeed. Interleaved, one updates no row and exits with 1: a conflict. Had it given up after
+// a SQL error, the verdict would be an error.
+//
+// A command is one of the programs under test, identified by its index. Its answer is its exit code and its
+// standard output. b.classes has an element for each command, which is equal for identical commands. The
+// parameter all holds the runs of the serial orders.
 
 // judgeFailures reports whether the outcome is serial without some commands that have reported a failure. If
 // so, it makes v an error or a conflict.
@@ -50,7 +58,7 @@ func (b *baselines) judgeFailures(ctx context.Context, r *run, v *verdict, all [
 			}
 		}
 		v.Kind = report.Conflict
-		v.cause = []string{v.Cause.Shape()}
+		v.cause = []string{v.Cause.Shape()} // for the finding's ID; a shape is the SQL without its literals
 		if v.Cause.Err != nil {
 			v.Kind = report.Error
 			v.cause = append(v.cause, v.Cause.Err.Code)
@@ -107,7 +115,8 @@ func (b *baselines) causeOfFailure(r *run, command int, all []*baseline) *gate.S
 		hasFailed = isAborted || writes == 0 || hasOtherWrites
 	} else {
 		missesLock := cause.TriesLock() && !hasSerialResult(cause, serial)
-		hasFailed = isUnusual && (cause.Err != nil || skipsWrite || missesLock)
+		hasLeftWorkUndone := cause.Err != nil || skipsWrite || missesLock
+		hasFailed = isUnusual && hasLeftWorkUndone
 	}
 	if !hasFailed {
 		return nil

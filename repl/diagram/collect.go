@@ -149,7 +149,7 @@ func (col *collector) handleOwn(v *engine.TraceView) {
 		col.onSubmit(v)
 		return // for most requests, the reply and the resulting messages show enough
 	}
-	if col.down == nil {
+	if !col.hasBegun() {
 		col.onFirstEvent(v)
 	}
 	switch v.Kind {

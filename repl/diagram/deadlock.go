@@ -78,10 +78,10 @@ func (c *probeChain) findPrevious(
 
 const arrow = " → "
 
-// onProbe draws a probe message if it is part of the chain and the transaction has begun (col.down
-// is set). Otherwise it counts the transaction's own probes.
+// onProbe draws a probe message if it is part of the chain and the transaction has begun.
+// Otherwise it counts the transaction's own probes.
 func (col *collector) onProbe(v *engine.TraceView) {
-	if !col.chain.messages[v.Message] || col.down == nil {
+	if !col.chain.messages[v.Message] || !col.hasBegun() {
 		if v.Txn == col.txn && v.Kind == engine.TraceSend {
 			col.probes++
 		}
@@ -101,7 +101,7 @@ func (col *collector) onProbe(v *engine.TraceView) {
 
 // onDeadlock marks the detection of the cycle, at the victim's coordinator.
 func (col *collector) onDeadlock(v *engine.TraceView) {
-	if col.down == nil {
+	if !col.hasBegun() {
 		return
 	}
 	victim := phrase.Txn(v.Txn)

@@ -11,7 +11,7 @@ import (
 func (col *collector) onNetworkChange(v *engine.TraceView) {
 	var e *event
 	switch {
-	case col.down == nil:
+	case !col.hasBegun():
 		return
 	case v.Event == view.EventPartition:
 		e = col.mark(v, kindNetwork, Bad, "PARTITION "+v.Says.Who, "PARTITION")

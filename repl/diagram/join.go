@@ -6,6 +6,9 @@ import "slices"
 // arrival becomes one arrow in either row, unless the rows in between would then be misread. The other row
 // is left without items, so that the rows keep their indexes. keepsDelays is for SVG, which slants the line
 // of a message that takes time.
+//
+// For example, n1 sends YES and crashes, n3 logs a record, and then YES arrives at n3. The send must stay
+// above the crash and the arrival below the record, so the message keeps both rows.
 func (d *Diagram) joinedRows(keepsDelays bool) []Row {
 	isFromTrace := d.origins != nil
 	isOfRaftGroup := d.group != "" // in an election, the order of any two messages matters
@@ -102,7 +105,8 @@ func (d *Diagram) mustFollowSend(row, sendRow *Row) bool {
 		isSameTime := sentAt == sendRow.Time
 		isInquiry := item.Tone == Doubt && (isSameTime || send.Tone == Doubt)
 		isBroadcast := isSent && isSameTime && item.shortestLabel() == send.shortestLabel()
-		return (isSent || isReceived) && !isInquiry && !isBroadcast
+		touchesSender := isSent || isReceived
+		return touchesSender && !isInquiry && !isBroadcast
 	})
 }
 

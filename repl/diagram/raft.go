@@ -89,6 +89,7 @@ func raftLabels(kind string, f *engine.Facts) []string {
 // handleRaft processes the replication aspects of a trace event, and reports whether that consumed
 // the event.
 func (col *collector) handleRaft(v *engine.TraceView) bool {
+	isSendWithoutTxn := v.Kind == engine.TraceSend && v.Txn == 0
 	switch {
 	case v.Kind == engine.TraceSync:
 		col.onEntriesSync(v)
@@ -102,10 +103,10 @@ func (col *collector) handleRaft(v *engine.TraceView) bool {
 		col.onLeaderChange(v)
 	case v.Event == "read.confirmed": // a quorum has acknowledged a ReadIndex round
 		col.replicated = true
-	case v.Kind == engine.TraceSend && v.Txn == 0 && col.accounted[v.Message] && col.down != nil:
+	case isSendWithoutTxn && col.accounted[v.Message] && col.hasBegun():
 		col.addSend(v)
 		return true
-	case v.Txn != col.txn || col.down == nil:
+	case v.Txn != col.txn || !col.hasBegun():
 	case v.Kind == engine.TraceAppend && v.Says.Count > 0:
 		col.onEntryAppend(v)
 		return true
@@ -243,7 +244,8 @@ func (col *collector) onLeaderChange(v *engine.TraceView) {
 	old, inDoubt := col.inDoubt[group]
 	uncommitted := slices.ContainsFunc(col.entries,
 		func(e *entry) bool { return e.group == group && !e.committed })
-	isNeeded := col.used[group] && (!col.replied || inDoubt || uncommitted)
+	isUnfinished := !col.replied || inDoubt || uncommitted
+	isNeeded := col.used[group] && isUnfinished
 	if !isNeeded && col.account.StepOf(v.Seq) == 0 {
 		return
 	}

@@ -10,7 +10,17 @@ import (
 )
 
 // This file draws a transaction's log records, and the crashes and recoveries of nodes, from trace
-// events. col.down is nil until the transaction's first event, and nothing is drawn before that.
+// events. The trace is read once, so a later event often updates an earlier mark:
+//
+//	append   marks the record as Written
+//	sync     makes it Synced; a synced PREPARED puts the node in doubt
+//	crash    leaves the fate of the unsynced records open
+//	START    the record that a restarted node appends; its LSN shows which were lost
+//
+// Setting the life of an event changes its node's lifeline from there on: up, down or in doubt.
+
+// hasBegun reports whether the transaction's first event has been read. Nothing is drawn before that.
+func (col *collector) hasBegun() bool { return col.down != nil }
 
 // onAppend draws a log record of the transaction as written but not synced.
 func (col *collector) onAppend(v *engine.TraceView) {
@@ -128,11 +138,14 @@ func (col *collector) hasDecided(node string) bool {
 // onCrash marks a node as down. Which unsynced records survive is unknown until it recovers.
 func (col *collector) onCrash(v *engine.TraceView) {
 	l := col.log(v.Node)
-	l.down, l.inDoubt, l.fresh, l.awaitingStart = true, 0, nil, true
+	l.down = true
+	l.inDoubt = 0
+	l.fresh = nil
+	l.awaitingStart = true
 	l.recovery = nil
 	delete(col.waits, v.Node)
 	col.coordinatorCrashed = col.coordinatorCrashed || v.Node == col.coordinator
-	if col.down == nil {
+	if !col.hasBegun() {
 		return
 	}
 	e := col.mark(v, Crash, Bad, "crash")
@@ -157,11 +170,12 @@ func (col *collector) onCheckpoint(v *engine.TraceView) {
 func (col *collector) onRecover(v *engine.TraceView) {
 	l := col.log(v.Node)
 	l.down = false
-	if col.down == nil {
+	if !col.hasBegun() {
 		return
 	}
 	e := col.mark(v, Recovery, Plain, "recovers")
-	e.barrier, e.life = true, lifeOf(l)
+	e.barrier = true
+	e.life = lifeOf(l)
 	l.recovery = e
 }
 
@@ -173,13 +187,13 @@ func (col *collector) onStart(v *engine.TraceView) {
 	}
 	l.awaitingStart = false
 	for _, r := range l.records {
-		if r.lsn >= v.LSN && col.down != nil {
+		if r.lsn >= v.LSN && col.hasBegun() {
 			e := col.mark(v, kindRecordLost, Bad, r.typ+" was lost")
 			e.life = lifeOf(l)
 		}
 	}
 	l.records = slices.DeleteFunc(l.records, func(r *record) bool { return r.lsn >= v.LSN })
-	if col.down != nil {
+	if col.hasBegun() {
 		col.markReplayed(v, l)
 	}
 }
@@ -197,6 +211,7 @@ func (col *collector) markReplayed(v *engine.TraceView, l *nodeLog) {
 		if !isShown || r.lsn <= l.checkpointLSN {
 			continue
 		}
+		// The second shortest label, such as "COMMIT @7". The shortest is the record's type alone.
 		long := r.event.labels[max(len(r.event.labels)-2, 0)]
 		e := col.mark(v, kindNote, Plain, "reads "+long, "reads "+r.typ)
 		if r.typ == view.RecordPrepared && undecided {
@@ -216,8 +231,9 @@ func (col *collector) markReplayed(v *engine.TraceView, l *nodeLog) {
 func (col *collector) markMissingCommit(v *engine.TraceView, l *nodeLog) {
 	needsDecision := col.committing && !col.onePhase && !l.has(view.RecordPreparedTxn)
 	isReplicated := col.hidden > 0 // there were Raft messages, so a range holds the decision (Q7)
+	// markReplayed has moved l.recovery to the note "reads PREPARED" if that record is unresolved.
 	readNoPrepared := l.recovery == nil || l.recovery.kind == Recovery
-	isForgotten := col.isAborted && readNoPrepared
+	isForgotten := col.isAborted && readNoPrepared // the client has the abort, and nothing is left to resolve
 	if !needsDecision || isReplicated {
 		return
 	}

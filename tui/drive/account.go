@@ -19,8 +19,14 @@ import (
 	"conclave/tui/scene"
 )
 
-// This file decides when the screen shows the account of a transaction: its first sentence on the divider,
-// and in place of a script's caption that no longer applies.
+// An account (package account) explains why a transaction is in its state: a summary of one sentence, the
+// steps that led there, and the rule that applied. This file decides when the screen shows the summary:
+//
+//   - as an alarm on the divider (see package screen), when the transaction reaches an ending: it has
+//     committed or aborted, is in doubt, has an unknown outcome, or has committed on some nodes only;
+//   - in place of a script's caption that no longer applies, as after the user has killed a node.
+//
+// The account is usually that of the subject, the transaction whose phase the nodes' cards show.
 
 // account returns the account of a transaction, with its text escaped. It is cached with the diagram.
 func (b *sceneBuilder) account(txn uint64) *account.Account {
@@ -39,8 +45,8 @@ func (b *sceneBuilder) account(txn uint64) *account.Account {
 	return t.account
 }
 
-// addElections adds its election to each step about a new leader. The account cites the later event at which
-// the leader is ready to serve, which the diagram does not draw.
+// addElections adds the event of the election to each step about a new leader. The account cites only the
+// later event at which the leader is ready to serve, which the diagram does not draw.
 func addElections(a *account.Account, trace []engine.TraceView) {
 	elected := map[string]uint64{} // the latest election of each range
 	for i := range trace {
@@ -83,16 +89,20 @@ func (b *sceneBuilder) stepStarts(a *account.Account) []detail.StepStart {
 	return t.stepStarts
 }
 
-// announcement returns the first sentence of a transaction's account, if the transaction has reached an
-// ending that the divider announces. While time passes, that waits until no participant is prepared.
+// announcement returns the summary of a transaction's account as an alarm, and reports whether the divider
+// shows it. While a statement runs or a caption is shown, it does so only once no participant is prepared.
+// A violation of atomicity (account.Split) is announced at once.
 func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, ok bool) {
 	if txn == 0 || b.driver.cache.load != nil {
 		return alarm, false
 	}
-	a, t := b.account(txn), b.txnTrace(txn)
+	a := b.account(txn)
+	t := b.txnTrace(txn)
 	hasFault := len(a.Faults) > 0
 	isPrepared := b.isPrepared(txn)
 	isNarrated := b.caption != nil // the caption may be about to ask for the ending
+	isMidStatement := b.driver.active != nil
+	stepHasResults := b.driver.numNew > 0
 	switch a.State {
 	case account.Split:
 		return b.splitAlarm(txn), true
@@ -101,13 +111,16 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, ok bool) {
 	case account.Unknown:
 		ok = t.reply == view.ReplyUnknown && !isNarrated
 	case account.Committed:
-		hasJustEnded := b.driver.numNew > 0 && t.lastSeq >= b.driver.from && b.driver.active == nil
+		hasEventInStep := t.lastSeq >= b.driver.from
+		hasJustEnded := stepHasResults && hasEventInStep && !isMidStatement
 		isWatched := t.hasPrepare && !isNarrated && hasJustEnded
-		ok = (hasFault && (t.hasPrepare || !isNarrated)) || isWatched
+		hasNotableFault := hasFault && (t.hasPrepare || !isNarrated)
+		ok = hasNotableFault || isWatched
 	case account.Aborted:
-		ok = t.hasPrepare || (!isNarrated && t.reply != view.ReplyRolledBack && b.driver.numNew > 0)
+		isUnexpected := !isNarrated && t.reply != view.ReplyRolledBack
+		ok = t.hasPrepare || (isUnexpected && stepHasResults)
 	}
-	if isPrepared && (b.driver.active != nil || isNarrated) {
+	if isPrepared && (isMidStatement || isNarrated) {
 		return alarm, false
 	}
 	alarm = scene.Alarm{Words: a.Summary, Tone: diagram.Doubt}
@@ -135,7 +148,8 @@ func (b *sceneBuilder) splitAlarm(txn uint64) scene.Alarm {
 func (b *sceneBuilder) explainedTxn() uint64 {
 	state := b.account(b.subject.txn).State
 	isRunning := state == account.Open || state == account.Waiting
-	if isRunning && b.victims != nil && b.driver.cache.pinned == 0 {
+	isChosenByUser := b.driver.cache.pinned != 0
+	if isRunning && b.victims != nil && !isChosenByUser {
 		return b.victims[len(b.victims)-1].event.Txn
 	}
 	return b.subject.txn
@@ -158,7 +172,8 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	at := slices.Index(s.Alarms, alarm)
 	hasStopped := b.driver.active == nil && b.c.Auto() && !b.driver.atBreakpoint()
 	isInFocus := b.caption == nil && slices.Contains(b.focus.Txns, a.Txn)
-	source.IsEnding = isAnnounced && at >= 0 && hasStopped && isInFocus
+	hasAlarm := isAnnounced && at >= 0
+	source.IsEnding = hasAlarm && hasStopped && isInFocus
 	source.Diagram = b.diagram(a.Txn)
 	if !b.showsAccount {
 		return
@@ -167,12 +182,12 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	if a.Rule != "" && b.driver.active == nil {
 		s.Caption = append(s.Caption, a.Rule)
 	}
-	if at >= 0 { // the caption has the sentence
+	if at >= 0 { // the caption has the summary, so the alarm shrinks to "T4 IN DOUBT"
 		s.Alarms[at].Words = phrase.Txn(a.Txn) + " " + endingNames[a.State]
 	}
 }
 
-// headline returns the first alarm if it has the first sentence of an account, and otherwise "".
+// headline returns the first alarm if it ends in the summary of an account, and otherwise "".
 func (b *sceneBuilder) headline(alarms []scene.Alarm) string {
 	for _, t := range b.driver.cache.diagrams.traces {
 		if t.account != nil && len(alarms) > 0 && strings.HasSuffix(alarms[0].Words, t.account.Summary) {
@@ -193,7 +208,7 @@ var citesNumber = regexp.MustCompile(`\bT\d|@\d`)
 // isAffectedBy reports whether a statement of the user may change what the script does. A read cannot, nor
 // can a write of a key that the script never names.
 func (s *Script) isAffectedBy(st lang.Statement) bool {
-	key, _ := keySpan([]lang.Statement{st})
+	key, _ := keySpan([]lang.Statement{st}) // "" if its keys are unknown; every script contains ""
 	isOtherKey := lang.RowOf(st.Node).Does.Has(lang.Transactional) && !bytes.Contains(s.source, []byte(key))
 	return !isRead(st.Node) && !isOtherKey
 }

@@ -15,7 +15,10 @@ import (
 	"conclave/tui/scene"
 )
 
-// describeCards returns what the cards show in addition to the nodes.
+// A card is the box in which the screen shows one node. A cluster of sites (CLUSTER SITES) is laid out like
+// a textbook's example: each item, or key, is on a chosen node, its site, and n1 holds no data.
+
+// describeCards returns, by node, what each card shows in addition to its scene.Node.
 func (b *sceneBuilder) describeCards(s *scene.Scene) map[string]detail.Card {
 	cards := map[string]detail.Card{}
 	for i := range b.cards {
@@ -64,21 +67,24 @@ func (b *sceneBuilder) waiterModes(node string) map[detail.Waiter]string {
 // reads returns the versions that the transaction in focus has read from a node in this step, for the
 // keys in focus that have several versions and that it has not written.
 func (b *sceneBuilder) reads(card *engine.NodeSummary) map[string]detail.Read {
-	readTS, txn := map[string]uint64{}, b.focus.Txn()
-	var request *engine.TraceView
+	txn := b.focus.Txn()
+	readTS := map[string]uint64{} // by key; the read saw the newest version up to this timestamp
+	var request *engine.TraceView // the latest READ or SCAN that the node has received
 	events := b.traceFrom(b.driver.from)
 	for i := range events {
-		switch v := &events[i]; {
+		v := &events[i]
+		switch {
 		case v.Txn != txn || v.Node != card.Node:
 		case v.Kind == engine.TraceDeliver && (v.Word == view.MsgRead || v.Word == view.MsgScan):
 			request = v
-		case v.Kind != engine.TraceSend || request == nil || v.Says.Status != "":
+		case v.Kind != engine.TraceSend || request == nil || v.Says.Status != "": // not a reply with data
 		case v.Word == view.MsgValue:
 			readTS[request.Says.Key] = v.Says.TS
-		case v.Word == view.MsgPairs:
+		case v.Word == view.MsgPairs: // the reply to a SCAN
 			from, to, _, _ := protocol.CutSpan(request.Says.Text)
 			for _, key := range b.focus.Keys {
-				if from <= key && (to == "" || key < to) && keyrange.Of(b.ranges, key).Range == v.Range {
+				isScanned := from <= key && (to == "" || key < to)
+				if isScanned && keyrange.Of(b.ranges, key).Range == v.Range {
 					readTS[key] = request.Says.TS
 				}
 			}
@@ -89,7 +95,7 @@ func (b *sceneBuilder) reads(card *engine.NodeSummary) map[string]detail.Read {
 		if !slices.Contains(b.focus.Keys, key) {
 			continue
 		}
-		versions := b.c.VersionViews(key)
+		versions := b.c.VersionViews(key) // oldest first, so the last match stays
 		for _, v := range versions {
 			if v.CommitTS <= ts && len(versions) > 1 && versions[len(versions)-1].Txn != txn {
 				reads[formatData(key)] = detail.Read{Value: formatStored(key, v.Value), Deleted: v.Deleted, TS: v.CommitTS}
@@ -99,10 +105,11 @@ func (b *sceneBuilder) reads(card *engine.NodeSummary) map[string]detail.Read {
 	return reads
 }
 
-// owner returns the session of a transaction, and its attempt, as they follow the transaction's name. A
-// session that is named like a transaction must not read as one.
+// owner returns the text that follows a transaction's ID: its session and attempt, as in "alice retry". A
+// session that is named like another transaction is in parentheses: "(session T2)", "(T2 retry)".
 func (b *sceneBuilder) owner(txn uint64) string {
-	name, attempt := sanitize(b.driver.sess.Owner(txn)), b.driver.attemptOf(txn)
+	name := sanitize(b.driver.sess.Owner(txn))
+	attempt := b.driver.attemptOf(txn)
 	switch {
 	case name == phrase.Txn(txn):
 		return attempt
@@ -135,8 +142,8 @@ func (b *sceneBuilder) lockNames(card *engine.NodeSummary) map[string]string {
 	return names
 }
 
-// nameSites replaces the ranges in a coordinator's record with their sites. A site without replicas has
-// one range, whose name appears nowhere else on the screen.
+// nameSites returns the detail of a coordinator's record with sites in place of ranges: "n2, n3" for
+// "r1, r2". A site without replicas has one range, whose name appears nowhere else on the screen.
 func (b *sceneBuilder) nameSites(r *engine.RecordView) string {
 	if r.Range != "" || b.c.Replicas() > 1 || enginehook.Engine.SiteKeys(b.c) == nil {
 		return r.Detail
@@ -153,9 +160,9 @@ func (b *sceneBuilder) nameSites(r *engine.RecordView) string {
 
 // title describes what a node holds: its ranges or, in a cluster of sites, its items or its role.
 func (b *sceneBuilder) title(card *engine.NodeSummary) string {
-	all := enginehook.Engine.SiteKeys(b.c)
+	siteKeys := enginehook.Engine.SiteKeys(b.c) // nil unless this is a cluster of sites
 	var items []string
-	for _, key := range all {
+	for _, key := range siteKeys {
 		if keyrange.Of(b.ranges, key).Node == card.Node {
 			items = append(items, formatData(key))
 		}
@@ -163,7 +170,7 @@ func (b *sceneBuilder) title(card *engine.NodeSummary) string {
 	switch {
 	case items != nil:
 		return "holds " + strings.Join(items, ", ")
-	case all != nil && len(card.Ranges) == 0 && card.Node == "n1":
+	case siteKeys != nil && len(card.Ranges) == 0 && card.Node == "n1":
 		return detail.Coordinator
 	case len(card.Ranges) == 0 && b.c.Replicas() > 1:
 		return "" // it leads no range; the card lists its replicas

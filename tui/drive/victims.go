@@ -26,12 +26,13 @@ type victim struct {
 	waits []detail.Wait // for which it was aborted; see victimWaits
 }
 
-// fates has, for each kind of event that makes a victim, the word in its box.
+// fates has, for each kind of event that makes a victim, the word in the victim's box in the wait-for graph.
 var fates = map[engine.TraceKind]string{
 	engine.TraceDeadlock: "victim", engine.TraceDied: "dies", engine.TraceWounded: "wounded",
 }
 
-// others returns the victim's cycle, or the older transaction to which it has lost.
+// others returns the transactions that the event lists, as in "T1 T2": the whole cycle of a deadlock, with
+// the victim, or else the older transaction to which the victim has lost.
 func (v *victim) others() (txns []uint64) {
 	for name := range strings.FieldsSeq(v.event.Says.Who) {
 		txns = append(txns, focus.ParseTxn(name))
@@ -174,8 +175,9 @@ func describeRules(victims []*victim, name func(txn uint64) string) (rules []str
 	return rules
 }
 
-// describeDeadlock names a cycle and its victim. A session that is named like a transaction stands for
-// its own, as in the wait-for graph, where another ID would read as another session.
+// describeDeadlock names a cycle and its victim: "deadlock: T1 → T2 → T1; T2 is the victim". If a session
+// named T2 runs transaction T5, the cycle says "T2", as the wait-for graph does, and the victim is
+// "T2 (txn T5)".
 func (b *sceneBuilder) describeDeadlock(v *victim) string {
 	name := func(txn uint64) string {
 		if t := b.waitTxn(txn); isTxnName(t.Name) {

@@ -26,7 +26,7 @@ func modeOf(request string, isShared bool) string {
 }
 
 // currentWaits returns the edges of the lock table. It returns none if there is no victim and all requests
-// wait only for prepared transactions that do not wait themselves, because the banner has those.
+// wait only for prepared transactions that do not wait themselves, because the alarms report those waits.
 func (b *sceneBuilder) currentWaits() (waits []detail.Wait) {
 	isWaiting := map[uint64]bool{}
 	for i := range b.requests {
@@ -128,7 +128,8 @@ func fromSmallest(cycle []uint64) []uint64 {
 	return slices.Concat(cycle[first:], cycle[:first])
 }
 
-// waitTxn names a transaction after its session.
+// waitTxn names a transaction after its session. T5 has the Name "alice" and the Label "T5" in session
+// alice, the Name "T2" and the Label "txn T5" in a session named T2, and only the Name "T5" without a session.
 func (b *sceneBuilder) waitTxn(txn uint64) detail.WaitTxn {
 	id := phrase.Txn(txn)
 	t := detail.WaitTxn{ID: txn, Name: sanitize(b.driver.sess.Owner(txn)), Attempt: b.driver.attemptOf(txn)}
@@ -148,7 +149,8 @@ func (b *sceneBuilder) waitTxn(txn uint64) detail.WaitTxn {
 	return t
 }
 
-// isTxnName reports whether a session is named like a transaction.
+// isTxnName reports whether a session is named like a transaction, such as T2 or t2. Those are the only
+// names that phrase.Session changes.
 func isTxnName(session string) bool { return phrase.Session(session) != session }
 
 // nameInGraph returns the name of t for a sentence, with its ID if another transaction has the same name.
@@ -161,7 +163,7 @@ func nameInGraph(g *detail.WaitGraph, t detail.WaitTxn) string {
 	return name
 }
 
-// edgesOf returns the graph in the form of scene.Scene.WaitFor.
+// edgesOf returns the graph in the form of the released field scene.Scene.WaitFor. The screen draws g itself.
 func (b *sceneBuilder) edgesOf(g *detail.WaitGraph) (edges []detail.WaitEdge) {
 	if g == nil {
 		return nil

@@ -20,6 +20,9 @@ import (
 //	                                 └  ● ABORT    ABORT ▸   ◂ ACK   END
 //
 // The decision to abort passes through the phases txn.Deciding and txn.Notifying, as a commit does.
+//
+// The methods do no I/O: they add effects to out. out.Point adds a crash point, at which a crash can
+// be injected. C11 to C15 are rules in docs/internals/protocol.md.
 type basic struct {
 	twoPhase
 	stage basicStage
@@ -169,7 +172,8 @@ func (b *basic) HandleReply(c *Coordinator, p *txn.Participant, m msg.Message, o
 		}
 	case *msg.Ack:
 		if b.stage == abortDecided {
-			if c.Phase == txn.Notifying && !p.Answered && c.MarkAnswered(p) {
+			isAwaited := c.Phase == txn.Notifying && !p.Answered
+			if isAwaited && c.MarkAnswered(p) { // it was the last ACK
 				b.endAbort(c, out)
 			}
 			return

@@ -11,6 +11,14 @@ import (
 	"conclave/internal/text/kvtext"
 )
 
+// A layout is the way in which a learning platform names the uploads, and a label is what such a name says
+// about its student. An export is a folder of labelled entries. In a plain folder, an entry is named after
+// its student, or is a section: a subfolder with several students.
+//
+//	hw1/doejo_103_9003_a.kv                  an export of Canvas: student doejo, ID 103, file a.kv
+//	hw1/jdoe.kv, hw1/aroe/answer.kv          a plain folder with the students jdoe and aroe
+//	hw1/monday/jdoe.kv, hw1/monday/aroe.kv   a plain folder with the section monday
+
 // Options configure Find.
 type Options struct {
 	Reader *Reader
@@ -25,7 +33,8 @@ type Options struct {
 type Scripts interface {
 	// Reject returns why a file is not a script, or "".
 	Reject(path string) string
-	// IsPreferred reports whether a script is of the kind beside which a student's others do not count.
+	// IsPreferred reports whether a script takes precedence, as answer.kv does over notes.txt. If a student
+	// has such a script, the scripts that are not preferred do not count.
 	IsPreferred(path string) bool
 }
 
@@ -34,10 +43,10 @@ type finder struct {
 	lister
 	Options
 	students  []*Student
-	byKey     map[string]*Student
-	seen      map[string]bool // by absolute path, since arguments can overlap
-	hasLayout bool
-	guesses   guesses
+	byKey     map[string]*Student // by label.key, or by a path if no platform has labelled the student
+	seen      map[string]bool     // by absolute path, since arguments can overlap
+	hasLayout bool                // false if the command line names each student's file
+	guesses   guesses             // the folders that could be either a section or a student's
 
 	hasSeveralArguments bool
 }
@@ -158,15 +167,17 @@ func (f *finder) addClass(folder *entry) {
 
 // isStudentDocument reports whether a file of a plain folder is an answer in the wrong format: jdoe.pdf.
 func (f *finder) isStudentDocument(e *entry) bool {
-	return e.isFile() && isDocument(e.name) && (f.isListed(stem(e.name)) || !IsHandout(e.name))
+	isDocumentFile := e.isFile() && isDocument(e.name)
+	return isDocumentFile && (f.isListed(stem(e.name)) || !IsHandout(e.name))
 }
 
 // labelOf is parseLabel without the folders that only resemble a student's upload, such as
 // hw_1_2026_all or Blackboard's own gradebook_CS1_Homework_2026-10-01-10-00-00.
 func (f *finder) labelOf(e *entry, rules []prefixRule) (label, bool) {
 	l, isLabelled := parseLabel(rules, e.name)
-	isFlat := l.layout == Canvas || l.layout == Blackboard
-	return l, isLabelled && !(isFlat && !isArchive(e.name) && f.isExport(e))
+	labelsOnlyFiles := l.layout == Canvas || l.layout == Blackboard
+	mayBeLookalike := labelsOnlyFiles && !isArchive(e.name)
+	return l, isLabelled && !(mayBeLookalike && f.isExport(e))
 }
 
 // plainLabel returns the label of an entry that is named after its student.
@@ -184,13 +195,13 @@ func plainLabel(e *entry) label {
 // whyNoStudent returns why an entry of a plain folder is not a student's, or "". A subfolder without a
 // script or a document has data if scripts are directly beside it, or if the roster does not list it.
 func (f *finder) whyNoStudent(e *entry, hasLooseScripts bool) string {
-	mayBeData := hasLooseScripts || f.IsListed != nil
+	mayBeData := !e.isRepository && (hasLooseScripts || f.IsListed != nil)
 	switch {
 	case e.isFile() && f.Scripts == nil:
 		return "it is not in a student's folder"
 	case e.isFile():
 		return f.reject(e)
-	case !mayBeData || e.isRepository || f.hasWork(e) || f.isListed(plainLabel(e).name):
+	case !mayBeData || f.hasWork(e) || f.isListed(plainLabel(e).name):
 		return ""
 	}
 	files := e.leaves()

@@ -19,8 +19,9 @@ const (
 	bytesPerMember = 400 // an estimate
 )
 
-// Reader reads files on disk and in archives. It opens each archive once, and is safe for concurrent
-// use. Call Close at the end.
+// Reader reads files on disk and in zip archives. A path leads through archives as through folders:
+// class.zip/jdoe.zip/answer.kv. A Reader caches the archives that it opens. Its methods are safe for
+// concurrent use, except for Close, which must be called at the end.
 type Reader struct {
 	// Encoding is the WHATWG label for the names in archives that are not in Unicode, or "".
 	Encoding string
@@ -49,7 +50,7 @@ func (d diskFile) ReadAt(p []byte, offset int64) (n int, err error) {
 	return r.file.ReadAt(p, offset)
 }
 
-// Close closes the file that is open.
+// Close closes the file that is open. It does not lock r.mu, because diskFile.ReadAt calls it with r.mu held.
 func (r *Reader) Close() {
 	if r.file != nil {
 		r.file.Close()
@@ -57,7 +58,8 @@ func (r *Reader) Close() {
 	}
 }
 
-// open returns the archive at a path. It is on disk if outer is nil, and else outer's member name.
+// open returns the archive at the path file. If outer is nil, the archive is on disk. Otherwise it is the
+// member of outer with the given name.
 func (r *Reader) open(file string, outer *archive, name string) (*archive, error) {
 	file = filepath.Clean(file)
 	if a := r.archives[file]; a != nil {
@@ -87,7 +89,7 @@ func (r *Reader) open(file string, outer *archive, name string) (*archive, error
 	return a, err
 }
 
-// remember adds an archive to the cache. Of a full cache, only the archives around the new one stay.
+// remember adds an archive to the cache. A full cache keeps only the archives that contain the new one.
 func (r *Reader) remember(file string, a *archive) {
 	if r.archives == nil {
 		r.archives = map[string]*archive{}

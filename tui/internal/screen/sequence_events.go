@@ -16,6 +16,13 @@ import (
 
 // This file collects the events of the sequence diagram. Each has the sequence number that it has in
 // the trace, which alone decides its place: sequence_rows.go keeps that order on every lifeline.
+//
+// "The step" is the dashboard's latest step, which begins at trace event Step.From. A "step of the account"
+// is a numbered part of the explanation of a transaction's state (package account).
+//
+// Some values of diagram.Kind have nonstandard names: Word is a text note, Point the commit point, Itself a
+// node's message to itself, Gone a loss in a crash, and Again a row across all lifelines. Leaves and Arrives
+// are the halves of a message that takes two rows.
 
 // event is a message, or a note on one lifeline.
 type event struct {
@@ -26,8 +33,8 @@ type event struct {
 	// arrival, loss or refusal.
 	seq, endSeq   uint64
 	time, endTime time.Duration
-	inFlight      *message
-	isLostInCrash bool // it is an Arrow that ends at endSeq, the crash of its receiver
+	inFlight      *message // if set, Item is zero, and so has no labels
+	isLostInCrash bool     // it is an Arrow that ends at endSeq, the crash of its receiver
 
 	steps   stepSet // the steps of the account that describe it
 	isCause bool    // the account has it as a fault
@@ -109,20 +116,21 @@ func (p *painter) newSequence() *sequence {
 	return s
 }
 
-// markSteps marks the events that the account describes. Unless all of them are to be kept, only those of a
-// step that consists of local events are, because a density would otherwise omit the whole step.
+// markSteps sets steps, isCause and isKept of each event. If keepsAll, every event that the account describes
+// is kept. Otherwise only the events of a step in which all are local (see isLocal) are kept, because a
+// density could omit that whole step.
 func (s *sequence) markSteps(a *account.Account, keepsAll bool) {
 	if a == nil {
 		return
 	}
-	var visible stepSet
-	var failed stepSet // the steps about a message that was refused; an arrival does not stand for those
+	var visible stepSet // the steps that have an event that is not local
+	var failed stepSet  // the steps about a message that was refused; an arrival does not stand for those
 	for _, e := range s.events {
 		if e.Kind == diagram.Refused {
 			failed |= stepsOf(a, e.seq)
 		}
 	}
-	recoveries := map[string]stepSet{} // the steps of each node's latest
+	recoveries := map[string]stepSet{} // the steps of each node's latest recovery
 	for i := range s.events {
 		e := &s.events[i]
 		e.steps |= stepsOf(a, e.seq)
@@ -179,7 +187,8 @@ func (s *sequence) addDiagram(d *diagram.Diagram) {
 	var events []event
 	isInDoubt := make([]bool, len(d.Columns))
 	for i := max(len(d.Rows)-maxRows, 0); i < len(d.Rows); i++ {
-		row, latest := &d.Rows[i], map[int]uint64{}
+		row := &d.Rows[i]
+		latest := map[int]uint64{} // by column, the sequence number of its last event in this row
 		for k, item := range row.Items {
 			origin := d.Origin(i, k)
 			latest[item.From] = origin.Seq
@@ -220,6 +229,7 @@ func (e *event) supersedes(old event) bool {
 		(e.Kind == diagram.Gone || shortest(old.Labels) == shortest(e.Labels))
 }
 
+// shortest returns the last of an event's alternative labels: "COMMIT" of "COMMIT @7" and "COMMIT".
 func shortest(labels []string) string { return labels[len(labels)-1] }
 
 // eventOf converts an item of a diagram's row, and reports whether the dashboard draws it. A message
@@ -332,7 +342,8 @@ func (s *sequence) addElections(trace []detail.TraceEvent, from uint64) (found b
 	sends := map[uint64]*detail.TraceEvent{}
 	for i := range trace {
 		v := &trace[i]
-		if v.Labels == nil || v.Node == "" {
+		isOfElection := v.Labels != nil && v.Node != "" // a network change has labels too, but no node
+		if !isOfElection {
 			continue
 		}
 		at, send := time.Duration(v.Time), sends[v.Message]
@@ -371,7 +382,8 @@ func (s *sequence) explainCrossings() {
 	for i := range s.events {
 		cut := &s.events[i]
 		crosses := func(e event) bool {
-			return e.from != e.to && (e.inFlight != nil || e.Kind == diagram.Arrow && e.endSeq > cut.seq)
+			arrivesAfterCut := e.Kind == diagram.Arrow && e.endSeq > cut.seq
+			return e.from != e.to && (e.inFlight != nil || arrivesAfterCut)
 		}
 		if cut.isNetworkChange() && cut.Tone == diagram.Bad && slices.ContainsFunc(s.events[:i], crosses) {
 			const note = ": messages already sent still arrive"

@@ -13,7 +13,8 @@ import (
 )
 
 // This file puts the events of the sequence diagram in rows, so that each lifeline has its events in
-// the order of the trace.
+// the order of the trace. If the rows do not fit, fitRows tries ever denser forms of the diagram.
+// sequence_events.go defines the events, their kinds, and the two meanings of "step".
 
 // density says how a diagram is shortened.
 type density struct {
@@ -67,7 +68,8 @@ func (e *event) isNote() bool {
 	}
 	// Only the probes that have found a deadlock are events, and each is a link of its cycle.
 	isProbe := shortest(e.Labels) == view.MsgProbe || shortest(e.Labels) == view.MsgDeadlockProbe
-	isRemark := e.Kind == diagram.Word && !e.isReplay() && (e.Tone == diagram.Dim || e.Tone == diagram.Plain)
+	isNeutral := e.Tone == diagram.Dim || e.Tone == diagram.Plain
+	isRemark := e.Kind == diagram.Word && !e.isReplay() && isNeutral
 	return isRemark || (e.from == e.to && !isProbe)
 }
 
@@ -112,7 +114,8 @@ func (p *painter) fitRows(s *sequence, h int) (rows [][]event, omitted int) {
 	start := detail.SourceOf(step).Start
 	mustShow := func(e event) bool {
 		isFault := e.Kind == diagram.Crash || e.Kind == diagram.Lost || e.isNetworkChange()
-		isCurrent := p.isNew(e) || e.inFlight != nil || (isFault && e.seq >= start)
+		isFaultOfStatement := isFault && e.seq >= start
+		isCurrent := p.isNew(e) || e.inFlight != nil || isFaultOfStatement
 		return step.IsRequested || isCurrent
 	}
 	choices := densities
@@ -130,13 +133,15 @@ func (p *painter) fitRows(s *sequence, h int) (rows [][]event, omitted int) {
 		}
 		kept = next
 		rows = p.arrangeRows(kept, d)
-		above := slices.Concat(rows[:max(len(rows)-h, 0)]...)
-		if len(above) == 0 || (d.omitsNotes && !p.tellsAccount() && !slices.ContainsFunc(above, mustShow)) {
+		scrolledOff := slices.Concat(rows[:max(len(rows)-h, 0)]...)
+		mayScrollOff := d.omitsNotes && !p.tellsAccount()
+		if len(scrolledOff) == 0 || (mayScrollOff && !slices.ContainsFunc(scrolledOff, mustShow)) {
 			return rows, len(s.events) - len(kept)
 		}
 	}
 	isScrollable := p.ui.Focus.Panel == Diagram || p.ui.Focus.Panel == Wire
-	if (p.tellsAccount() || step.IsRequested) && stepsIn(kept) != 0 && !isScrollable {
+	needsEveryStep := p.tellsAccount() || step.IsRequested
+	if needsEveryStep && stepsIn(kept) != 0 && !isScrollable {
 		rows, kept = p.dropRows(kept, h)
 	}
 	return rows, len(s.events) - len(kept)
@@ -180,8 +185,8 @@ func orderEvents(events []event) []event {
 	return ordered
 }
 
-// isOtherHalf reports whether e is the send of the message whose arrival is given.
-func (e *event) isOtherHalf(arrival *event) bool {
+// isSendOf reports whether e is the send of the message whose arrival is given.
+func (e *event) isSendOf(arrival *event) bool {
 	return e.Kind == diagram.Leaves && arrival.Kind == diagram.Arrives && e.seq == arrival.seq &&
 		e.endSeq == arrival.endSeq
 }
@@ -202,12 +207,15 @@ func (e *event) touches(node string) bool {
 // joinAtSends moves each arrival that may move up to its send, if nothing happens on the receiver in between.
 func joinAtSends(all []placed, mayMove func(*event) bool) (joined []placed) {
 	for _, e := range all {
+		if e.Kind != diagram.Arrives {
+			joined = append(joined, e)
+			continue
+		}
 		i := len(joined) - 1
-		for e.Kind == diagram.Arrives && i >= 0 && !joined[i].isOtherHalf(&e.event) &&
-			!joined[i].touches(e.to) {
+		for i >= 0 && !joined[i].isSendOf(&e.event) && !joined[i].touches(e.to) {
 			i--
 		}
-		if i >= 0 && joined[i].isOtherHalf(&e.event) && mayMove(&e.event) {
+		if i >= 0 && joined[i].isSendOf(&e.event) && mayMove(&e.event) {
 			joined[i].Kind = diagram.Arrow
 			joined[i].endTime = e.time
 		} else {
@@ -240,9 +248,9 @@ func joinAtArrivals(all []placed) []placed {
 			continue
 		}
 		k := i + 1 + slices.IndexFunc(all[i+1:], func(e placed) bool {
-			return send.isOtherHalf(&e.event) || e.mustFollow(&send.event)
+			return send.isSendOf(&e.event) || e.mustFollow(&send.event)
 		})
-		if send.isOtherHalf(&all[k].event) {
+		if send.isSendOf(&all[k].event) {
 			all[k].Kind = diagram.Arrow
 			all = slices.Delete(all, i, i+1)
 		}
@@ -258,8 +266,7 @@ func (p *painter) arrangeRows(events []event, d density) (rows [][]event) {
 		switch {
 		case shared >= 0:
 			rows[shared] = append(rows[shared], e)
-		case n >= 0 && e.Kind == diagram.Point && len(rows[n]) == 1 &&
-			rows[n][0].Kind == diagram.Synced && rows[n][0].from == e.from:
+		case n >= 0 && e.isCommitPointOf(rows[n]): // one label for both: "COMMIT: commit point"
 			e.Labels = []string{shortest(rows[n][0].Labels) + ": " + e.Labels[0], e.Labels[0]}
 			e.steps |= rows[n][0].steps
 			rows[n][0] = e
@@ -272,14 +279,24 @@ func (p *painter) arrangeRows(events []event, d density) (rows [][]event) {
 	return rows
 }
 
+// isCommitPointOf reports whether e is the commit point, and row holds only a synced record of the same node.
+func (e *event) isCommitPointOf(row []event) bool {
+	isLoneSync := len(row) == 1 && row[0].Kind == diagram.Synced
+	return e.Kind == diagram.Point && isLoneSync && row[0].from == e.from
+}
+
 // rowOfRecord returns the row of equal records that a record can join, or -1. It may pass over the
 // messages of other nodes.
 func (p *painter) rowOfRecord(rows [][]event, e *event) int {
-	for i := len(rows) - 1; i >= 0 && (e.isRecord() || e.Kind == diagram.Blocked) && !p.lacksCard(e.from); i-- {
+	canShareRow := e.isRecord() || e.Kind == diagram.Blocked
+	if !canShareRow || p.lacksCard(e.from) { // a node without a card on the screen has no lifeline
+		return -1
+	}
+	for i := len(rows) - 1; i >= 0; i-- {
 		first := &rows[i][0]
 		isOnLifeline := slices.ContainsFunc(rows[i], func(o event) bool { return o.touches(e.from) })
 		switch {
-		case isOnLifeline || first.txn != e.txn && first.inFlight == nil:
+		case isOnLifeline || (first.txn != e.txn && first.inFlight == nil):
 			return -1
 		case p.lacksCard(first.from) && first.to == "": // its label is at the edge
 		case first.Kind == e.Kind && first.time == e.time && shortest(first.Labels) == shortest(e.Labels):
@@ -294,9 +311,11 @@ func (p *painter) rowOfRecord(rows [][]event, e *event) int {
 // canFan reports whether a message can join a row of equal messages that fan out from its sender, or in
 // to its receiver. The other ends must be in the order in which the row is read: from left to right.
 func (p *painter) canFan(row []event, e *event) bool {
-	return !slices.ContainsFunc(row, func(o event) bool {
-		hasSameFate := o.Kind == e.Kind && (e.Kind == diagram.Arrow || (e.Kind == diagram.Refused && o.to == e.to))
-		isEqual := hasSameFate && o.txn == e.txn && o.endTime == e.endTime && shortest(o.Labels) == shortest(e.Labels)
+	conflicts := func(o event) bool {
+		isRefusedBySameNode := e.Kind == diagram.Refused && o.to == e.to
+		hasSameFate := o.Kind == e.Kind && (e.Kind == diagram.Arrow || isRefusedBySameNode)
+		isSameRound := o.txn == e.txn && o.endTime == e.endTime
+		isEqual := hasSameFate && isSameRound && shortest(o.Labels) == shortest(e.Labels)
 		isLost := o.isLostInCrash || e.isLostInCrash
 		if !isEqual || isLost || slices.ContainsFunc([]string{o.from, o.to, e.from, e.to}, p.lacksCard) {
 			return true
@@ -308,10 +327,12 @@ func (p *painter) canFan(row []event, e *event) bool {
 			return true
 		}
 		return !fansOut && !fansIn
-	})
+	}
+	return !slices.ContainsFunc(row, conflicts)
 }
 
-// cursors returns, for each row, the trace event that each card's lifeline has reached in it.
+// cursors returns, by row and then by card, the sequence number that the card's lifeline has reached in that
+// row. The lifeline is drawn in the node's state at that trace event: up, down or in doubt.
 func (p *painter) cursors(rows [][]event) (all [][]uint64) {
 	reached := make([]uint64, len(p.cards))
 	for _, row := range rows {
