@@ -143,7 +143,8 @@ func runScripts(o *Options) int {
 
 // runOnCluster runs scripts on the current cluster, until one of them stops.
 func (r *runner) runOnCluster(scripts []script) {
-	sess, more := r.sess.Load(), true
+	sess := r.sess.Load()
+	more := true
 	for _, s := range scripts {
 		if !more {
 			sessionhook.Sessions.LeaveOut(sess, s.stmts)

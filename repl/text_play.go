@@ -57,7 +57,9 @@ func (t *Text) appendOrder(dst []byte, r *session.Result) []byte {
 	for _, state := range []play.State{play.Skipped, play.Waiting, play.Deferred} {
 		var steps []byte
 		for _, row := range r.Rows.Rows {
-			if step, stepState := row[0].S, row[1].S; stepState == string(state) {
+			step := row[0].S
+			stepState := row[1].S
+			if stepState == string(state) {
 				steps = append(append(steps, ' '), step...)
 			}
 		}

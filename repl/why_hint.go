@@ -29,7 +29,8 @@ func (h *whyHint) affectedTxn(res *session.Result, sess *session.Sessions) strin
 	case lang.Commit:
 		isTyped := res.File == "-" && res.By == ""
 		txn, hasTxn := phrase.ParseTxn(res.Txn)
-		if h.isDone || h.checksLeft == 0 || !isTyped || !hasTxn {
+		isChecking := !h.isDone && h.checksLeft != 0
+		if !isChecking || !isTyped || !hasTxn {
 			return ""
 		}
 		if res.Status == session.Waiting || sess.Cluster() == nil {

@@ -85,11 +85,14 @@ func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 	sess := s.server.Lock()
 	defer s.server.Unlock()
 	if sess != s.dash.world.Sessions { // after RESET
-		s.dash.world.Sessions, s.dash.driver = sess, drive.New(sess, nil)
+		s.dash.world.Sessions = sess
+		s.dash.driver = drive.New(sess, nil)
 	}
 	pressed, isKey := msg.(tea.KeyMsg)
-	isShortcut := isKey && !pressed.Paste && !s.dash.isEditing() && s.dash.killTarget == ""
-	switch _, isRefresh := msg.(refreshTick); {
+	isKeystroke := isKey && !pressed.Paste
+	isShortcut := isKeystroke && !s.dash.isEditing() && s.dash.killTarget == ""
+	_, isRefresh := msg.(refreshTick)
+	switch {
 	case isRefresh:
 		if s.dash.playback.animation == nil && !s.dash.playback.busy {
 			s.dash.driver.Refresh()

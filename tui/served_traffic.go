@@ -51,7 +51,8 @@ func (t *trafficView) summary(isPaused bool) string {
 // switchTraffic handles a view key that enters the traffic view, or leaves it for the view that it
 // has covered. It reports false if the driver must switch among its own views.
 func (s *servedModel) switchTraffic(isNext bool) bool {
-	t, inTimeline := &s.traffic, s.dash.scene.Timeline != nil
+	t := &s.traffic
+	inTimeline := s.dash.scene.Timeline != nil
 	wasOn := t.isShown(s.isPaused)
 	t.isChosen, t.isOn = true, !wasOn && inTimeline && isNext
 	if wasOn && inTimeline && isNext {

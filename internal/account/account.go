@@ -89,7 +89,8 @@ func (h *history) account() *Account {
 	a.Down = h.awaitedNodes(end, events)
 	a.Summary = h.summary(end, events)
 	rule := h.rule(end, events)
-	a.Rule, a.Lesson = rule.text, rule.lesson
+	a.Rule = rule.text
+	a.Lesson = rule.lesson
 	a.Steps = h.steps(end, events, maxWords-countWords(a.Text()))
 	return a
 }

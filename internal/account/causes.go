@@ -203,12 +203,14 @@ func (h *history) canCauseFailure(input *event, reason string) bool {
 	case input.kind == kindDelivery:
 		isSameReason := input.Says.Why == reason || input.Says.Why == "" || input.Says.Why == view.ReasonWithdrawn
 		isWithdrawal := input.msg.request.is(view.MsgWithdraw) && input.Says.Why == view.ReasonWithdrawn
-		return input.msg.isRejection() && !isWithdrawal && (matchesAnyInput || isSameReason)
+		isRejected := input.msg.isRejection() && !isWithdrawal
+		return isRejected && (matchesAnyInput || isSameReason)
 	case input.isRollback():
 		return reason == ""
 	case input.kind == kindRefusal:
 		isNeeded := input.msg.expectsReply() || input.msg.is(view.MsgLookup)
-		return input.msg.isFromCoordinator() && isNeeded && (matchesAnyInput || reason == reasonRefused)
+		matchesReason := matchesAnyInput || reason == reasonRefused
+		return input.msg.isFromCoordinator() && isNeeded && matchesReason
 	case input.What == engine.TraceTimeout:
 		return matchesAnyInput || reason == reasonTimeout
 	case input.What == engine.TraceDeadlock, input.What == engine.TraceDied, input.What == engine.TraceWounded:

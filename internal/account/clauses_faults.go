@@ -60,7 +60,8 @@ func repairClause(e *event) *clause {
 // failureClause returns the clause of a message that did not arrive in time, as in "the vote of n2 was
 // lost", or nil if the message needs no mention.
 func (h *history) failureClause(e *event) *clause {
-	m, f := e.msg, e.fault
+	m := e.msg
+	f := e.fault
 	subject, whom := subjectOf(m)
 	switch f.kind {
 	case faultDrop:
@@ -174,7 +175,8 @@ func shortenPartitions(clauses []*clause) {
 	named := map[*fault]bool{}
 	for _, c := range clauses {
 		if c.partition != nil && named[c.partition] {
-			c.template, c.args = strings.Replace(c.template, "the partition %s", "that partition", 1), nil
+			c.template = strings.Replace(c.template, "the partition %s", "that partition", 1)
+			c.args = nil
 		}
 		named[c.partition] = true
 	}

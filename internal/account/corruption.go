@@ -17,7 +17,8 @@ const eventCorrupt = "corrupt"
 func (h *history) readCorruption(v *engine.TraceView) {
 	for _, r := range h.records {
 		isTarget := r.Node == v.Node && r.LSN == v.Says.Count
-		if isTarget && !r.isEntry() && !r.isLost && r.Word != view.RecordEnd {
+		isInNodeLog := !r.isEntry() && !r.isLost
+		if isTarget && isInNodeLog && r.Word != view.RecordEnd {
 			r.corruption = h.addFault(faultCorruption, v)
 			r.corruption.corrupt = r
 		}
@@ -61,7 +62,11 @@ func (h *history) corruptLoss() *record {
 // participant had replied. It returns nil if there is none.
 func (h *history) lostWrites(p *participant) *record {
 	r := h.corruptLoss()
-	if r == nil || r.by != p.actor || p.vote == nil || p.vote.Seq > r.corruption.event.Seq {
+	if r == nil || r.by != p.actor {
+		return nil
+	}
+	hadReplied := p.vote != nil && p.vote.Seq <= r.corruption.event.Seq
+	if !hadReplied {
 		return nil
 	}
 	if r == p.prepared || r.Says.Status == view.StatusOnePhase {

@@ -213,8 +213,10 @@ func (h *history) readNewLeader(v *engine.TraceView) {
 		return
 	}
 	old := won.oldLeader
-	isUnfinished := p.pending != nil || p.isInDoubt() || h.node(old).locks > 0 || p.lockLoss != nil
-	isUnfinished = isUnfinished || (p.learned != nil && p.learned.rec != nil && p.learned.rec.isPending())
+	isMidProtocol := p.pending != nil || p.isInDoubt()
+	hadLocks := h.node(old).locks > 0 || p.lockLoss != nil
+	isLoggingOutcome := p.learned != nil && p.learned.rec != nil && p.learned.rec.isPending()
+	isUnfinished := isMidProtocol || hadLocks || isLoggingOutcome
 	h.settleEntries(p.rng, v.Node)
 	if !isUnfinished && !h.hasParticipantInDoubt() {
 		p.node = v.Node
@@ -234,7 +236,8 @@ func (h *history) readNewLeader(v *engine.TraceView) {
 // causeOfElection returns the fault that ended the term of a leader, or nil if there is none.
 func (h *history) causeOfElection(old, successor string) *fault {
 	for _, f := range slices.Backward(h.faults) {
-		isOwnCrash := f.kind == faultCrash && f.event.Node == old && (f.end == nil || !f.precedesTxn)
+		isRelevant := f.end == nil || !f.precedesTxn
+		isOwnCrash := f.kind == faultCrash && f.event.Node == old && isRelevant
 		if isOwnCrash || (f.end == nil && f.separates(old, successor)) {
 			return f
 		}

@@ -340,7 +340,8 @@ const now = ^uint64(0)
 
 // isInDoubt reports whether the participant has prepared, and knows no outcome.
 func (p *participant) isInDoubt() bool {
-	return p.prepared != nil && !p.prepared.isLost && p.learned == nil && p.heuristic == nil
+	isPrepared := p.prepared != nil && !p.prepared.isLost
+	return isPrepared && p.learned == nil && p.heuristic == nil
 }
 
 // learn notes the event with which the participant ends the transaction.

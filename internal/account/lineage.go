@@ -99,8 +99,8 @@ func (h *history) milestones() (events []*event) {
 	for _, m := range h.messages {
 		isRequest := m.isCommitRequest() || m.is(view.MsgPrecommit, view.MsgDecide, view.MsgCommit, view.MsgAbort)
 		isReply := m.is(view.MsgVote, view.MsgPrecommitAck, view.MsgAck, view.MsgValidateReply)
-		isToCoordinator := m.to.rng == ""
-		isProtocolStep := (isRequest && m.isFromCoordinator()) || (isReply && isToCoordinator)
+		isReplyToCoordinator := isReply && m.to.rng == ""
+		isProtocolStep := (isRequest && m.isFromCoordinator()) || isReplyToCoordinator
 		if isProtocolStep && m.previous == nil {
 			events = append(events, m.sent)
 		}

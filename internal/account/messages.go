@@ -145,7 +145,8 @@ func (m *message) route() route { return route{m.kind, m.from.rng, m.to.rng} }
 func (h *history) readSend(e *event) {
 	m := newMessage(e.TraceView)
 	m.sent = e
-	e.kind, e.msg = kindSend, m
+	e.kind = kindSend
+	e.msg = m
 	h.messages = append(h.messages, m)
 	h.messageByID[e.Message] = m
 	m.delay = h.network.delays[link{m.from.node, m.to.node}]
@@ -235,7 +236,8 @@ func (h *history) readDelivery(e *event) {
 	if m == nil { // the trace has lost its send
 		return
 	}
-	e.kind, e.msg = kindDelivery, m
+	e.kind = kindDelivery
+	e.msg = m
 	if m.delivered == nil {
 		m.delivered = e
 	} else {
@@ -292,7 +294,8 @@ func (h *history) readFailure(e *event) {
 		h.fail(m, m.sent.TraceView, crash)
 	}
 	if !m.isRaft {
-		e.kind, e.msg = kindRefusal, m
+		e.kind = kindRefusal
+		e.msg = m
 		h.events = append(h.events, e)
 		h.node(e.Node).lastInput = e
 	}

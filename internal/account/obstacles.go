@@ -85,7 +85,8 @@ func (h *history) noQuorum(rng string, seq uint64) *event {
 		}
 		for _, f := range faults {
 			if f.event.Seq > v.Seq {
-				v.Seq, v.Time = f.event.Seq, f.event.Time
+				v.Seq = f.event.Seq
+				v.Time = f.event.Time
 			}
 		}
 		p.noQuorum = &event{TraceView: v, kind: kindNoQuorum, quorumFaults: faults, unserved: unserved}
@@ -264,7 +265,8 @@ func (h *history) whyPrecommitUnseen(abort *record) (faults []*event) {
 // isPrecommitted reports whether a participant had logged PRECOMMITTED before a sequence number.
 func (h *history) isPrecommitted(rng string, before uint64) bool {
 	return slices.ContainsFunc(h.records, func(r *record) bool {
-		return r.Word == view.RecordPrecommitted && r.Range == rng && r.Seq < before && !r.isLost
+		wasLogged := r.Seq < before && !r.isLost
+		return r.Word == view.RecordPrecommitted && r.Range == rng && wasLogged
 	})
 }
 

@@ -52,7 +52,8 @@ var plainReasons = map[string]string{
 // can follow "because".
 func (h *history) reasonOf(m *message) string {
 	p := &m.sent.Payload
-	key, other := quote(p.Key), h.name(p.Other)
+	key := quote(p.Key)
+	other := h.name(p.Other)
 	why := m.sent.Says.Why
 	switch {
 	case m.status() == reasonUncertain:

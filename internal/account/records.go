@@ -62,7 +62,8 @@ func (r *record) hasWrites() bool { return r.detail() != view.StatusOnePhase }
 func (r *record) isAnchorTimeout() bool {
 	input := r.input
 	isUnknownAtCoordinator := input != nil && input.msg.is(view.MsgOutcome) && input.msg.isFromCoordinator()
-	return r.isOfAnchor && r.Word == view.RecordAborted && (input == nil || isUnknownAtCoordinator)
+	isAnchorAbort := r.isOfAnchor && r.Word == view.RecordAborted
+	return isAnchorAbort && (input == nil || isUnknownAtCoordinator)
 }
 
 func (h *history) readRecord(e *event) {
@@ -74,7 +75,8 @@ func (h *history) readRecord(e *event) {
 		return
 	}
 	r := &record{event: e, by: actor{e.Node, e.Range}}
-	e.kind, e.rec = kindRecord, r
+	e.kind = kindRecord
+	e.rec = r
 	if r.isEntry() {
 		r.replicas = map[string]uint64{e.Node: e.LSN}
 	}
@@ -114,7 +116,8 @@ func (h *history) findInput(r *record) {
 	}
 	r.isOfAnchor = h.protocol.Describe().UsesAnchor && h.anchor().rng == r.Range
 	isTold := r.input != nil && r.input.msg.carriesOutcome()
-	if r.isOutcome() && !r.isHeuristic && !isTold && h.participant(r.Range).isInDoubt() {
+	isOwnDecision := r.isOutcome() && !r.isHeuristic && !isTold
+	if isOwnDecision && h.participant(r.Range).isInDoubt() {
 		r.backup = h.node(r.Node).backup
 	}
 }
@@ -169,7 +172,8 @@ func (h *history) lastRecordOf(p *participant) (last *record) {
 
 func (h *history) readSync(v *engine.TraceView) {
 	for _, r := range h.records {
-		if r.isPending() && !r.isEntry() && r.Node == v.Node && r.LSN <= v.LSN {
+		isCoveredBySync := r.Node == v.Node && r.LSN <= v.LSN
+		if r.isPending() && !r.isEntry() && isCoveredBySync {
 			r.isDurable = true
 		}
 	}
@@ -178,7 +182,8 @@ func (h *history) readSync(v *engine.TraceView) {
 // commitEntry notes that Raft has committed the oldest pending entry of a leader.
 func (h *history) commitEntry(leader string) {
 	for _, r := range h.records {
-		if r.isPending() && r.isEntry() && r.Node == leader && !r.wasUnsynced {
+		isPendingEntry := r.isPending() && r.isEntry()
+		if isPendingEntry && r.Node == leader && !r.wasUnsynced {
 			r.isDurable = true
 			return
 		}

@@ -115,12 +115,13 @@ var (
 
 // rule returns the rule that explains an ending. events is its lineage.
 func (h *history) rule(end *ending, events []*event) rule {
+	committedWithoutProtocol := h.protocol == protocol.None && len(end.committed) > 0
 	switch {
 	case h.hasHeuristic():
 		return ruleHeuristic
 	case h.corruptLoss() != nil && end.state != Committed:
 		return ruleStableStorage
-	case h.protocol == protocol.None && len(end.committed) > 0 && (len(h.voters()) > 1 || end.state == Split):
+	case committedWithoutProtocol && (len(h.voters()) > 1 || end.state == Split):
 		return ruleNoProtocol
 	case end.state == Split:
 		return ruleSplitBrain
@@ -145,7 +146,8 @@ func (h *history) rule(end *ending, events []*event) rule {
 // hasUncommittedEntry reports whether a one-phase commit has appended an entry that Raft has not committed.
 func (h *history) hasUncommittedEntry() bool {
 	return slices.ContainsFunc(h.records, func(r *record) bool {
-		return r.isEntry() && r.isCommit() && !r.isDurable && h.ruleOfProtocol() == ruleOnePhase
+		isCommitEntry := r.isEntry() && r.isCommit()
+		return isCommitEntry && !r.isDurable && h.ruleOfProtocol() == ruleOnePhase
 	})
 }
 
@@ -231,12 +233,13 @@ func (h *history) ruleOfAbort(end *ending) rule {
 
 func (h *history) ruleOfAbortAt(e *event) rule {
 	isVoting := h.coordinator.firstRequest != nil && h.coordinator.firstRequest.msg.is(view.MsgPrepare)
+	isAnchorRecord := e.kind == kindRecord && e.rec.isOfAnchor
 	switch {
 	case e.kind == kindSend && e.msg.isRejection():
 		return h.ruleOfRejection(e.msg)
 	case e.kind == kindRecord && e.rec.backup != nil:
 		return ruleTermination
-	case e.kind == kindRecord && e.rec.isOfAnchor && (e.rec.isAnchorTimeout() || e.rec.input.isPeerInquiry()):
+	case isAnchorRecord && (e.rec.isAnchorTimeout() || e.rec.input.isPeerInquiry()):
 		if h.protocol == protocol.Percolator {
 			return rulePrimary
 		}
@@ -318,6 +321,8 @@ func (h *history) ruleOfCommit(end *ending, events []*event) rule {
 	}
 	isRestartInDoubt := func(e *event) bool { return e.kind == kindFault && e.fault.isRestartInDoubt }
 	isReplicated := end.commit.rec != nil && end.commit.rec.isEntry()
+	isReplicatedDespiteFaults := isReplicated && hasFaults
+	mayNeedResend := len(end.uninformed) > 0 || h.coordinator.crash != nil
 	switch {
 	case end.commit.rec == nil:
 		return ruleOfReads(events)
@@ -335,13 +340,13 @@ func (h *history) ruleOfCommit(end *ending, events []*event) rule {
 		return ruleAnchor
 	case h.protocol != protocol.Percolator && has(isFromPeer):
 		return ruleInformedPeer
-	case isReplicated && hasFaults && (findKind(events, kindNewLeader) != nil || !h.hasFailedMessage(events)):
+	case isReplicatedDespiteFaults && (findKind(events, kindNewLeader) != nil || !h.hasFailedMessage(events)):
 		return ruleQuorum
 	case h.ruleOfProtocol() == ruleOnePhase || h.protocol == protocol.Percolator:
 		return h.ruleOfProtocol()
 	case h.coordinator.crash != nil && h.coordinator.crash.end != nil && !isReplicated:
 		return ruleCoordinatorRecovery
-	case hasFaults && (len(end.uninformed) > 0 || has(isResentCommit) || h.coordinator.crash != nil):
+	case hasFaults && (mayNeedResend || has(isResentCommit)):
 		return ruleRetransmission
 	case findKind(events, kindDuplicate) != nil:
 		return ruleIdempotence

@@ -170,7 +170,11 @@ func countUpdates(r *run, o outcome.Opaque) (n int) {
 			maySkip := st.Kind != statement.Write && (p.Rechecks() || st.Has("if", "exception", "exists", "do nothing"))
 			hasChanged := (st.Changed() > 0 || st.Err != nil) && !maySkip // a fault hides the result
 			setsColumn := assigns && p.Has(o.BareName()) && hasChanged
-			if setsColumn && (a.IsRelative || (hasRead && !r.writesBack(st, o))) {
+			if !setsColumn {
+				continue
+			}
+			mayUseOldValue := a.IsRelative || (hasRead && !r.writesBack(st, o))
+			if mayUseOldValue {
 				n++
 			}
 		}

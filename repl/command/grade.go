@@ -92,12 +92,13 @@ func (g *gradeFlags) run(o *repl.Options, args []string) int {
 	hasRoster := g.book.Roster != "" || g.book.Column != ""
 	hasFormat := g.book.CSV || o.JSON
 	inspects := g.events || g.verify != ""
+	suitsGradescope := len(args) == 1 && !g.book.CSV && !inspects
 	switch {
 	case g.rubric == "":
 		return Usage(o, "grade", "grade needs --rubric, with a file or the name of an exercise")
 	case hasRoster && (g.gradescope || g.verify != ""):
 		return Usage(o, "grade", "--roster takes the grades of a class, not of --gradescope or --verify")
-	case g.gradescope && (len(args) != 1 || g.book.CSV || inspects):
+	case g.gradescope && !suitsGradescope:
 		return Usage(o, "grade", "--gradescope takes one folder, without --csv, --events or --verify")
 	case g.gradescope:
 		return g.gradeForGradescope(o, args[0])

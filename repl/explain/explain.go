@@ -153,7 +153,8 @@ func (e *explanation) result() Explanation {
 	e.addParagraph("")
 	result := Explanation{Text: strings.Join(e.paragraphs, "\n")}
 	if a := e.account; a != nil {
-		result.Summary, result.Rule = a.Summary, a.Rule
+		result.Summary = a.Summary
+		result.Rule = a.Rule
 		for _, step := range a.Steps {
 			result.Steps = append(result.Steps, step.Text)
 		}

@@ -100,7 +100,8 @@ func (e *explanation) informedPeerThatIsDown(d *engine.InDoubtView) string {
 	for _, r := range status.Records {
 		isDown := e.whyUnreachable(r.Node) == "down"
 		isOtherSite := r.Node != d.Coordinator && !e.isPartitioned(d.Node, r.Node)
-		if r.Record == view.RecordCommitted && status.Heuristics == nil && isDown && isOtherSite {
+		isInformed := r.Record == view.RecordCommitted && status.Heuristics == nil
+		if isInformed && isDown && isOtherSite {
 			return r.Node
 		}
 	}

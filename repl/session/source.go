@@ -169,7 +169,8 @@ func (f sourcedFile) finish() *Error {
 // user continue.
 func (f sourcedFile) finishAtPrompt() *Error {
 	s := f.sessions
-	failures, notRun := s.script.failures, s.script.notRun
+	failures := s.script.failures
+	notRun := s.script.notRun
 	s.script.failures = nil
 	s.script.halted = false
 	s.script.notRun = 0

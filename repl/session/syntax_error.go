@@ -45,7 +45,8 @@ func (s *Sessions) isRunning(name string) bool {
 func (cs *clientSet) explainTxnID(c *client, e *lang.Error) string {
 	const rule = "a statement takes no transaction ID"
 	id := e.Txn.String()
-	holder, namesake := cs.holderOf(id), cs.namesakeOf(id)
+	holder := cs.holderOf(id)
+	namesake := cs.namesakeOf(id)
 	if holder != c && namesake != nil && namesake.Txn != nil {
 		holder = namesake // the user calls the transaction by the name of its session
 	}

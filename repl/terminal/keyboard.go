@@ -137,7 +137,9 @@ func (k *keyboard) readRawKey(ready func() (bool, error)) (key []byte, err error
 		case string(raw) == "\x1b" && !hasTimedOut && k.err == nil:
 			return 0, false
 		case timer != nil && bytes.HasPrefix(raw, []byte("\x1b")) && !startsSequence(raw):
-			n, key = 1, raw[:1:1] // Escape and then another key, which is not an Alt key
+			// Escape and then another key, which is not an Alt key
+			n = 1
+			key = raw[:1:1]
 		case k.wasEscape && bytes.HasPrefix(raw, []byte("[<")): // the rest of a mouse report is late
 			n, key = nextRawKey(append([]byte("\x1b"), raw...))
 			n = max(n-1, 0)

@@ -254,7 +254,8 @@ func (b *sceneBuilder) alarms() (list []scene.Alarm) {
 	hasDeadlock := slices.ContainsFunc(b.traceFrom(b.driver.from), func(v engine.TraceView) bool {
 		return v.What == engine.TraceDeadlock
 	})
-	isFirst := isSplit || (isNew && b.caption == nil && !hasDeadlock)
+	isHeadline := isNew && b.caption == nil && !hasDeadlock
+	isFirst := isSplit || isHeadline
 	if isFirst {
 		add(outcome.Tone, "%s", outcome.Words)
 	}

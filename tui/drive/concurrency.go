@@ -20,7 +20,8 @@ const (
 // timelineView returns the timeline, or nil if another picture is shown. Besides being a view, the
 // timeline is the picture of a step in which transactions overlap and no protocol runs.
 func (b *sceneBuilder) timelineView(s *scene.Scene) *timeline.Timeline {
-	switch shown := b.driver.currentView(); {
+	shown := b.driver.currentView()
+	switch {
 	case shown == viewTimeline:
 		t := b.timeline(b.driver.timelineTxn)
 		return cmp.Or(t, b.timeline(0), new(timeline.Timeline))
@@ -67,7 +68,8 @@ func (b *sceneBuilder) isAboutProtocol() bool {
 
 // timeline returns the timeline around a transaction, or the latest one for 0. It may return nil.
 func (b *sceneBuilder) timeline(txn uint64) *timeline.Timeline {
-	total, cached := b.c.TraceTotal(), &b.driver.cache.timeline
+	total := b.c.TraceTotal()
+	cached := &b.driver.cache.timeline
 	isView := b.driver.currentView() == viewTimeline
 	if cached.picture != nil && cached.total == total && cached.txn == txn && cached.isView == isView {
 		return cached.picture

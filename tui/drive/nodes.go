@@ -60,7 +60,8 @@ type nodeSummary struct {
 func (b *sceneBuilder) card(name string) nodeSummary {
 	limits := engine.SummaryLimits{Keys: b.limits.Rows, Versions: b.maxVersions(), Records: b.limits.Rows}
 	brief, _ := b.c.NodeSummary(name, engine.SummaryLimits{})
-	isDown, s := brief.State == view.NodeDown, b.driver.cache.downCards[name]
+	isDown := brief.State == view.NodeDown
+	s := b.driver.cache.downCards[name]
 	if !isDown || s.Incarnation != brief.Incarnation || len(s.Log) < b.limits.Rows {
 		s.NodeSummary, s.checkpoint = enginehook.Engine.ReplicaSummary(b.c, name, limits)
 	}

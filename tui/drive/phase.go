@@ -274,7 +274,8 @@ func (b *sceneBuilder) unfinishedReason(card *engine.NodeSummary, phase detail.P
 	s := b.subject
 	isUnvoted := phase.Role == detail.Participant && phase.State == stateActive
 	isCutOff := s.coordinator != "" && !b.c.Reaches(card.Node, s.coordinator)
-	isAbandoned := (isCutOff || s.outcome != "" || s.reply != "") && s.outcome != view.OutcomeCommitted
+	hasEnded := s.outcome != "" || s.reply != ""
+	isAbandoned := (isCutOff || hasEnded) && s.outcome != view.OutcomeCommitted
 	isUninformed := s.isThreePhase && phase.Role == detail.Coordinator && phase.State == stateUnknown
 	switch {
 	case isUnvoted && isAbandoned && slices.Contains(lockUsers(card), s.txn):

@@ -39,7 +39,8 @@ func (b *sceneBuilder) raftGroups() (groups []scene.Group, alarms []scene.Alarm)
 
 // isRangeInFocus reports whether the step is about a range, or about none in particular.
 func (b *sceneBuilder) isRangeInFocus(name string) bool {
-	switch shown := b.driver.currentView(); shown {
+	shown := b.driver.currentView()
+	switch shown {
 	case viewNodes, viewSaga, viewTimeline:
 		return b.focus.Ranges == nil || slices.Contains(b.focus.Ranges, name)
 	default:

@@ -161,7 +161,8 @@ func (d *Driver) Scene(limits Room) *scene.Scene {
 	}
 	b.clients = d.sess.Clients()
 	b.readCards()
-	b.requests, b.victims = c.Waits(), b.readVictims()
+	b.requests = c.Waits()
+	b.victims = b.readVictims()
 	b.findFocus()
 	b.subject = b.subjectOf(b.subjectTxn())
 	s.Nodes = b.nodes()
@@ -177,11 +178,14 @@ func (d *Driver) Scene(limits Room) *scene.Scene {
 	s.Step, s.Txn = b.step(s), b.focus.Txn()
 	s.Diagram, detail.SourceOf(&s.Step).Trace = b.diagram(s.Txn), traceEventsOf(b.trace, c.Replicas() > 1)
 	source := detail.SourceOf(&s.Step)
-	source.Start, source.Subject, source.Cards = b.driver.from, b.subject.txn, b.describeCards(s)
+	source.Start = b.driver.from
+	source.Subject = b.subject.txn
+	source.Cards = b.describeCards(s)
 	source.Timers = d.shownTimers()
 	source.Schedule = d.schedule()
 	b.describeSettings(s)
-	s.Raft, s.Saga = b.raftView(), b.sagaView()
+	s.Raft = b.raftView()
+	s.Saga = b.sagaView()
 	source.WaitGraph = b.waitGraph()
 	s.WaitFor = b.edgesOf(source.WaitGraph)
 	s.Timeline = b.timelineView(s)
@@ -268,7 +272,8 @@ func (d *Driver) Choose(txn uint64) { d.cache.pinned = txn }
 
 // diagram returns the sequence diagram of a transaction, or nil if the trace has none of its events.
 func (b *sceneBuilder) diagram(txn uint64) *diagram.Diagram {
-	total, cached := b.c.TraceTotal(), &b.driver.cache.diagrams
+	total := b.c.TraceTotal()
+	cached := &b.driver.cache.diagrams
 	if cached.byTxn == nil || cached.total != total {
 		cached.total, cached.byTxn = total, map[uint64]*diagram.Diagram{0: nil}
 		cached.traces = map[uint64]*txnTrace{0: {}}

@@ -22,7 +22,8 @@ func isOrder(r *session.Result) bool { return isA[play.Stmt](r.Stmt) && r.HasVal
 // schedule returns the latest PLAY. When all its steps are finished, it does so only until another
 // statement changes the cluster.
 func (d *Driver) schedule() (s detail.Schedule) {
-	v, order := sessionhook.Sessions.Playing(d.sess), d.lastOrder()
+	v := sessionhook.Sessions.Playing(d.sess)
+	order := d.lastOrder()
 	if order != nil {
 		s.Order = sanitizeTo(order.Value.S, 2*maxDetailLen)
 	} else if v.IsOver {

@@ -197,7 +197,8 @@ func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
 		IsRequested: b.driver.afterDiagram || b.driver.cache.pinned != 0 || b.driver.currentView() == viewTimeline,
 	}
 	if b.driver.active != nil && b.driver.active.fromScript {
-		step.Number, step.IsRunning = script.stepsBefore(b.driver.next+1), true
+		step.Number = script.stepsBefore(b.driver.next + 1)
+		step.IsRunning = true
 		step.Next = statementText(b.driver.active.st)
 	}
 	step.Focus.Keys = nil

@@ -252,7 +252,8 @@ func (p *playedResult) track(r *session.Result, stmt *activeStmt) {
 	if isFirst {
 		p.session = r.Session
 	}
-	isOwn := isFirst || (r.Resumed && r.Session == p.session && r.Statement == stmt.st.Canonical())
+	resumesSession := r.Resumed && r.Session == p.session
+	isOwn := isFirst || (resumesSession && r.Statement == stmt.st.Canonical())
 	if isOwn && r.Error != nil {
 		p.failedIn = r.Session
 	}

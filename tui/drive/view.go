@@ -160,7 +160,8 @@ func (d *Driver) shownGroup() *engine.RaftView {
 
 // raftView returns the Raft view, or nil if another view is shown.
 func (b *sceneBuilder) raftView() *scene.Raft {
-	g, cache := b.driver.shownGroup(), &b.driver.cache
+	g := b.driver.shownGroup()
+	cache := &b.driver.cache
 	if g == nil {
 		return nil
 	}
@@ -181,7 +182,8 @@ func (b *sceneBuilder) raftView() *scene.Raft {
 
 // electionDiagram returns the diagram of a range's latest election, or nil.
 func (b *sceneBuilder) electionDiagram(group string) *diagram.Diagram {
-	total, cached := b.c.TraceTotal(), &b.driver.cache.election
+	total := b.c.TraceTotal()
+	cached := &b.driver.cache.election
 	if cached.group != group || cached.total != total {
 		cached.group, cached.total, cached.picture = group, total, nil
 		if all := diagram.OfRange(b.trace, b.c.NodeNames(), group); len(all) > 0 {

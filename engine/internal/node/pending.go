@@ -71,7 +71,8 @@ func (w *World) describeTimer(
 		}
 	case h.participant == nil: // a router's request to the directory
 	case e.TimerKind == participant.TimerNotify:
-		t.Purpose, t.IsNeeded = hooktype.Resend, len(inFlight) == 0
+		t.Purpose = hooktype.Resend
+		t.IsNeeded = len(inFlight) == 0
 	default:
 		known := w.clusterView(h, name.Txn, inFlight)
 		doubt, _ := h.participant.FindInDoubt(name.Txn)

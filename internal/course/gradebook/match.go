@@ -87,7 +87,8 @@ func (t *table) names(row csvfile.Row) (names []string) {
 	first, last := t.columnOf(firstName), t.columnOf(lastName)
 	hasKnownColumns := slices.ContainsFunc(t.roles, role.isIdentity)
 	for c, r := range t.roles {
-		isIdentity := r == username || r == nameOrID || (r == other && !hasKnownColumns)
+		isFallback := r == other && !hasKnownColumns
+		isIdentity := r == username || r == nameOrID || isFallback
 		if isIdentity && c != t.idColumn && row.Cell(c) != "" {
 			names = append(names, row.Cell(c))
 		}

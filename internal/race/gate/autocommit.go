@@ -80,7 +80,8 @@ func (c *conn) takesSnapshot(r *Request) bool {
 	isQuery := func(st *Statement) bool { return st.IsRead() || st.Kind == statement.Prepare }
 	isLoneParse := r.parsed != nil && r.Statements == nil
 	isBeforeFirstStep := c.inBlock && c.txn == 0
-	return isBeforeFirstStep && c.hasFixedSnapshot() && (isLoneParse || slices.ContainsFunc(r.Statements, isQuery))
+	awaitsSnapshot := isBeforeFirstStep && c.hasFixedSnapshot()
+	return awaitsSnapshot && (isLoneParse || slices.ContainsFunc(r.Statements, isQuery))
 }
 
 var syncMessage = frame.Encode(&pgproto3.Sync{})

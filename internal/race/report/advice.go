@@ -183,7 +183,8 @@ func (f *Finding) racePattern() (name, fix string) {
 		case u.isReadThenUpdated():
 			return "lost update", u.adviseOnRow()
 		case u.readers&u.inserters != 0 && len(t.Got) > len(t.Want):
-			name, fix = "check, then insert", u.adviseOnInsert(f.parentToLock(t.Table, u))
+			name = "check, then insert"
+			fix = u.adviseOnInsert(f.parentToLock(t.Table, u))
 		case u.readers&u.inserters != 0 && len(t.Got) == len(t.Want) && name == "":
 			fix = u.adviseOnAppend()
 		}

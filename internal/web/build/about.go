@@ -46,7 +46,8 @@ type addresses struct {
 func (a addresses) check() error {
 	for _, address := range []string{a.site, a.program} {
 		parsed, err := url.Parse(address)
-		isWebAddress := err == nil && parsed.Host != "" && (parsed.Scheme == "https" || parsed.Scheme == "http")
+		hasHost := err == nil && parsed.Host != ""
+		isWebAddress := hasHost && (parsed.Scheme == "https" || parsed.Scheme == "http")
 		if address != "" && !isWebAddress {
 			return fmt.Errorf("--url and --program take a URL that starts with https://, not %q", address)
 		}

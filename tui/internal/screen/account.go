@@ -63,7 +63,8 @@ func (p *painter) headlineLines() []spans {
 func (p *painter) accountLines(h int) (lines []spans) {
 	const indent = 3
 	const spare = 2 // rows that the diagram can use better than the rule and the cost
-	a, w := p.account(), p.c.W-2
+	a := p.account()
+	w := p.c.W - 2
 	var paragraph spans
 	for i, step := range a.Steps {
 		item := spans{{fmt.Sprint(i+1, "."), style.Accent}, {" " + step.Text, style.Speech}}

@@ -42,7 +42,8 @@ func (p *painter) choosePicture(showsMarks bool) picture {
 		}
 	}
 	isMessage := func(m detail.Mark) bool { return m.Kind == detail.MarkMessage }
-	selected, graph := p.ui.Focus.Panel, detail.SourceOf(&s.Step).WaitGraph
+	selected := p.ui.Focus.Panel
+	graph := detail.SourceOf(&s.Step).WaitGraph
 	switch {
 	case p.showsSteps():
 	case selected == Events:

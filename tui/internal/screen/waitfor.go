@@ -200,7 +200,8 @@ func (l *graphLayout) draw(a canvas.Area) {
 
 // drawArrow draws the arrow in the gap to the right of b, with its request above it and its node below.
 func (l *graphLayout) drawArrow(gap canvas.Area, b *waitBox) {
-	w, ink := b.arrow, waitInk(l.graph, b.arrow)
+	w := b.arrow
+	ink := waitInk(l.graph, b.arrow)
 	line := strings.Repeat(horizontal(w.IsOver), gap.W-1)
 	if w.From == b.txn.ID {
 		gap.Put(0, 1, line+"▸", ink)

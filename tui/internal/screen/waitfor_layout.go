@@ -129,7 +129,8 @@ func fitGraph(g *detail.WaitGraph, w, h int) *graphLayout {
 		for _, format := range graphFormats {
 			l := &graphLayout{graph: g, format: format}
 			l.connect(order)
-			if len(order) > 1 && l.placeBoxes(w) && l.placeArcs() && l.height() <= h {
+			isPlaced := len(order) > 1 && l.placeBoxes(w) && l.placeArcs()
+			if isPlaced && l.height() <= h {
 				return l
 			}
 		}
@@ -348,7 +349,8 @@ func (l *graphLayout) placeLabel(arc *waitArc) bool {
 		}
 	}
 	slices.Sort(columns)
-	start, room := 0, 0
+	start := 0
+	room := 0
 	for i := range len(columns) - 1 {
 		if n := columns[i+1] - columns[i] - 1; n > room {
 			start = columns[i] + 1
