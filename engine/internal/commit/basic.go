@@ -21,8 +21,8 @@ import (
 //
 // The decision to abort passes through the phases txn.Deciding and txn.Notifying, as a commit does.
 //
-// The methods do no I/O: they add effects to out. out.Point adds a crash point, at which a crash can
-// be injected. C11 to C15 are rules in docs/internals/protocol.md.
+// The methods do no I/O: they add effects to out. out.Point adds a crash point, at which a crash
+// can be injected. C11 to C15 are rules in docs/internals/protocol.md.
 type basic struct {
 	twoPhase
 	stage basicStage
