@@ -45,6 +45,8 @@ var (
 	// itemArg matches an item with an optional value. After a comma that must be a number, so that
 	// a second item is not ignored.
 	itemArg = lazy.Regexp(`^(` + itemName + `?) *(?:(?::=|=|←|<-).+|, *[-+]?[0-9.]+)?$`)
+	// secondAssignment matches the ", y=" of w1(x=1, y=2), which itemArg would take for a part of the value.
+	secondAssignment = lazy.Regexp(`[,;] *` + itemName + ` *(?::=|=|←|<-)`)
 	// numberArg matches what follows the item, if that is a number.
 	numberArg = lazy.Regexp(`^ *(?::=|=|←|<-|,) *\+?(-?[0-9]+(?:\.[0-9]+)?)$`)
 	stepWord  = lazy.Regexp(`^[^\s,;]+`)
@@ -247,7 +249,7 @@ func (s *stepScanner) step() (step play.Step, problem string) {
 	case step.Kind == unlock: // it may name several items
 	case !hasItem && args != "":
 		return step, notAStep + "this step has no item: write " + step.String()
-	case hasItem && item == nil:
+	case hasItem && (item == nil || secondAssignment().MatchString(args)):
 		step.Item = "A" // for the example in the message
 		return step, notAStep + "it needs one item in parentheses, as in " + step.String()
 	case hasItem:

@@ -16,6 +16,7 @@ func TestScheduleNotations(t *testing.T) {
 		"H1: r1[X=50]...w2[X=-40]…c2 ... a1",
 		"b1; r1(X); b2; w2(X, 5); e2; c2; a1",
 		"read(T1, X) write(T2, X := (X + 1) * 2) commit T2 abort(T1)",
+		"r1(X) w2(X := max(X, Y)) c2 a1",
 		"read_item1(X) Write2(X) commit2 rollback1",
 		`$S_{1} = r_{1}(X)\, w_2(X) \rightarrow \mathrm{c}_{2} \ldots a_{T_1}$.`,
 		`\[ S: \langle r_{1}\left(X\right), \text{w}_{2}[X], c_2, a_1 \rangle \]`,
@@ -31,6 +32,7 @@ func TestScheduleNotations(t *testing.T) {
 func TestScheduleErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"r1(X, Y)":            "needs one item",
+		"w1(X=1, Y=2)":        "needs one item",
 		"R(X) W(X)":           "a transaction number",
 		"T1: cat":             "a transaction number",
 		"S1: r1(X) S2: w2(X)": "column 11 is not a step: give one schedule at a time",

@@ -20,7 +20,7 @@ import (
 // schedule classifies a textbook schedule, and runs it on a scratch cluster.
 func (an analyzer) schedule(call *stmt.Call, st lang.Schedule) *Error {
 	steps := schedule.New(st.Steps)
-	call.Note(noteOnCase(st.Steps, func(step lang.Action) string { return step.Item }))
+	call.Note(notesOnItems(stepsOf(st.Steps))...)
 	if st.File != "" {
 		if err := an.drawSchedule(steps, st.File); err != nil {
 			return err
@@ -53,20 +53,6 @@ func describeConcurrencyControl(set *settings.Settings) string {
 		text += ", " + policy.String()
 	}
 	return text
-}
-
-// noteOnCase returns a note about the first two items that are equal except for case, or "".
-func noteOnCase[Step any](steps []Step, itemOf func(Step) string) string {
-	spelling := map[string]string{}
-	for _, step := range steps {
-		item := itemOf(step)
-		folded := strings.ToLower(item)
-		if first, seen := spelling[folded]; seen && first != item {
-			return first + " and " + item + " differ only in case, and are treated as different items"
-		}
-		spelling[folded] = item
-	}
-	return ""
 }
 
 func (an analyzer) drawSchedule(steps *schedule.Schedule, file string) *Error {

@@ -79,7 +79,7 @@ func handlePlay(s *Sessions, call *callState, st play.Stmt) *Error {
 	txns := playedTxns(s, &queue)
 	s.play = playState{queue: queue, txns: txns, isActive: true, result: call.Result, place: call.Place, running: -1}
 	p := player{s, call.emit}
-	call.Note(noteOnCase(st.Steps, func(step play.Step) string { return step.Item }))
+	call.Note(notesOnItems(st.Steps)...)
 	p.runSteps()
 	if p.isOver() {
 		p.fillOrder(&call.Result)

@@ -30,6 +30,28 @@ func randomSchedule(r *rand.Rand) (steps []play.Step) {
 
 func lastValue(results []Result) string { return results[len(results)-1].Value.S }
 
+func TestNotesOnItems(t *testing.T) {
+	for steps, want := range map[string]string{
+		"r1[x0] r2[x0] w1[x1] c1 w2[x2] c2": "x0 and x1 are treated as different items. If they are versions of x,",
+		"r₁(x₀) w₂(x₂) c₁ c₂":               "versions of x,",
+		"R1(Y_0,0) W1(Y_1,20) C1":           "versions of Y,",
+		"r1(x) w2(X) c1 c2":                 "x and X differ only in case",
+		"w1(A1) w1(A2) c1":                  "",
+		"r1(A1) r1(A2) c1":                  "",
+		"w1(1) w2(2) c1 c2":                 "",
+	} {
+		for _, keyword := range []string{"SCHEDULE ", "PLAY "} {
+			results := exec(t, newOnEngine(t, Config{}), keyword+steps)
+			notes := strings.Join(results[len(results)-1].Notes, "\n")
+			hasNote := strings.Contains(notes, "different items")
+			wantsNote := want != ""
+			if hasNote != wantsNote || !strings.Contains(notes, want) {
+				t.Errorf("%s%s: the notes are %q, want %q", keyword, steps, notes, want)
+			}
+		}
+	}
+}
+
 // Under locking, the order that PLAY reports must be one that strict two-phase locking allows without a
 // wait. It must not depend on stepping, and a saved script and BACK must reproduce it.
 func TestPlayRandomSchedules(t *testing.T) {
