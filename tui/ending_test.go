@@ -26,7 +26,8 @@ func (t *truth) stepFacts(step account.Step) (drawn, hidden []*fact) {
 		isLike := func(m match) bool {
 			labels, _ := diagram.MessageWords(m.Txn, m.Word, &m.Says) // two kinds may share a short label
 			isSameKind := m.Word == f.Word || (m.Message != 0 && f.isNamed(labels[len(labels)-1]))
-			return m.Kind == f.Kind && m.Node == f.Node && m.Peer == f.Peer && isSameKind
+			hasSameEnds := m.Node == f.Node && m.Peer == f.Peer
+			return m.Kind == f.Kind && hasSameEnds && isSameKind
 		}
 		if slices.ContainsFunc(t.drawn, isLike) {
 			drawn = append(drawn, f)
@@ -63,7 +64,10 @@ var noteWords = map[string]string{
 // shows no message, fault, record or note.
 func (t *truth) hiddenSteps(a *account.Account, trace []engine.TraceView, screen string) (faults []string) {
 	picture := pictureRows.FindString(screen)
-	isMajor := func(f *fact) bool { return f.Node != f.Peer && f.Raft == "" && (f.Txn == a.Txn || f.Txn == 0) }
+	isMajor := func(f *fact) bool {
+		concernsTxn := f.Txn == a.Txn || f.Txn == 0
+		return concernsTxn && f.Node != f.Peer && f.Raft == ""
+	}
 	for i, step := range a.Steps {
 		isNoted := slices.ContainsFunc(trace, func(v engine.TraceView) bool {
 			word := cmp.Or(v.Word, v.Event)
@@ -110,6 +114,16 @@ func TestAccountReplacesAStaleCaption(t *testing.T) {
 
 	read := newHarness(t, script, 80, 24).press("space", ":GET zoe", "enter").shows("Bob pays")
 	read.pressUntil("space", "Both have committed").press("g").hides("It was T1")
+}
+
+func TestWriteOfAnotherKeyOutdatesOnlyAScan(t *testing.T) {
+	t.Parallel()
+	afterWrite := func(read string) *harness {
+		script := "SAY Bob pays.\nPUT bob 3\n" + read + "\nSAY It has found one key.\n"
+		return newHarness(t, script, 80, 24).press("space", ":PUT zoe 1", "enter", "g")
+	}
+	afterWrite("GET bob").shows("found one key")
+	afterWrite("SCAN").hides("found one key")
 }
 
 func TestHalfCommitIsAnnounced(t *testing.T) {

@@ -206,11 +206,18 @@ var endingNames = map[account.State]string{
 var citesNumber = regexp.MustCompile(`\bT\d|@\d`)
 
 // isAffectedBy reports whether a statement of the user may change what the script does. A read cannot, nor
-// can a write of a key that the script never names.
+// can a write of a key that the script neither names nor may scan.
 func (s *Script) isAffectedBy(st lang.Statement) bool {
 	key, _ := keySpan([]lang.Statement{st}) // "" if its keys are unknown; every script contains ""
 	isOtherKey := lang.RowOf(st.Node).Does.Has(lang.Transactional) && !bytes.Contains(s.source, []byte(key))
-	return !isRead(st.Node) && !isOtherKey
+	isUnseen := isOtherKey && !slices.ContainsFunc(s.stmts, mayScan)
+	return !isRead(st.Node) && !isUnseen
+}
+
+// mayScan reports whether a statement may read keys that it does not name.
+func mayScan(st lang.Statement) bool {
+	row := lang.RowOf(st.Node)
+	return row.Word == "SCAN" || row.Group == lang.GroupSQL
 }
 
 // noteDivergence notes that the run is no longer the one that the script's captions describe.
