@@ -59,10 +59,10 @@ func (p *painter) chooseCards(n int) {
 
 // nodeRank orders the nodes by their claim to a card, lowest first.
 func (p *painter) nodeRank(i int) int {
-	n, inFocus := &p.s.Nodes[i], p.s.Step.Focus.Nodes
+	n, focused := &p.s.Nodes[i], p.s.Step.Focus.Nodes
 	role := detail.SourceOf(&p.s.Step).Cards[n.Name].Phase.Role
 	isCommitting := func(n scene.Node) bool { return n.State != view.NodeDown && p.isCoordinating(n) }
-	switch at := slices.Index(inFocus, n.Name); {
+	switch at := slices.Index(focused, n.Name); {
 	case i == p.selectedNode():
 		return -2
 	case p.isCoordinating(*n), role == detail.Coordinator && p.s.Caption == nil:
@@ -74,11 +74,11 @@ func (p *painter) nodeRank(i int) int {
 	case at >= 0:
 		return at
 	case n.State != view.NodeUp || len(n.Roles) > 0:
-		return len(inFocus)
+		return len(focused)
 	case len(n.Keys) > 0:
-		return len(inFocus) + 1
+		return len(focused) + 1
 	}
-	return len(inFocus) + 2
+	return len(focused) + 2
 }
 
 // isCoordinating reports whether n is committing a transaction in focus, or has crashed while it was
@@ -93,14 +93,14 @@ func (p *painter) isCoordinating(n scene.Node) bool {
 // canShowMarks reports whether cards of the given height and the arrows can show everything that
 // the step's tables list.
 func (p *painter) canShowMarks(height int) bool {
-	if p.s.Step.Marks == nil || p.cardRowsFor(isMarked) > height {
+	if p.s.Step.Marks == nil || p.cardRowsFor(entryMarked) > height {
 		return false
 	}
 	var found []detail.Mark
 	for _, c := range p.cards {
 		_, w := c.textColumns()
 		isCut := slices.ContainsFunc(slices.Concat(c.parts[:]...), func(e entry) bool {
-			return e.rank == isMarked && e.lines[len(e.lines)-1].width() > w
+			return e.rank == entryMarked && e.lines[len(e.lines)-1].width() > w
 		})
 		if !isCut && p.s.Raft == nil {
 			found = append(found, c.found...)

@@ -18,11 +18,11 @@ import (
 type rank int
 
 const (
-	isMarked   rank = iota // a table of this step lists it
-	inFocus                // the card grows to show it
-	isActive               // it has just changed, or belongs to an unfinished transaction
-	isData                 // any other key
-	background             // it is dim
+	entryMarked  rank = iota // a table of this step lists it
+	entryInFocus             // the card grows to show it
+	entryActive              // it has just changed, or belongs to an unfinished transaction
+	entryData                // any other key
+	entryDim                 // it is dim
 )
 
 // entry is one item of a card: a key, a lock, a role in a transaction, a log record, and so on.
@@ -40,11 +40,11 @@ type entry struct {
 func (e *entry) draw(a canvas.Area, x, y, w int, lines []spans) {
 	drawChangeMark(a, y, e.isChanged)
 	for i, line := range lines {
-		if e.rank == isMarked {
+		if e.rank == entryMarked {
 			a.Across(0, a.W, y+i, " ", style.BandAccent)
 			a.Put(0, y, listedMark, style.BandAccent)
 			line = line.in(style.BandAccent)
-		} else if e.rank == background {
+		} else if e.rank == entryDim {
 			line = line.in(style.Dim)
 		}
 		line.cut(w).draw(a, x, y+i, w)
@@ -72,11 +72,11 @@ func (c *card) add(r rank, isChanged bool, variants ...spans) *entry {
 func rankOf(otherwise rank, hasMark, isInFocus, isChanged bool) rank {
 	switch {
 	case hasMark:
-		return isMarked
+		return entryMarked
 	case isInFocus:
-		return inFocus
+		return entryInFocus
 	case isChanged:
-		return min(otherwise, isActive)
+		return min(otherwise, entryActive)
 	}
 	return otherwise
 }
@@ -109,7 +109,7 @@ func (p *painter) addStatus(c *card) {
 	n := c.node
 	addClock(c)
 	if len(n.Services) > 0 {
-		c.add(inFocus, false, spans{{strings.ToUpper(strings.Join(n.Services, ", ")), style.Strong}})
+		c.add(entryInFocus, false, spans{{strings.ToUpper(strings.Join(n.Services, ", ")), style.Strong}})
 	}
 	p.addReplicas(c)
 }
@@ -118,7 +118,7 @@ func (p *painter) addStatus(c *card) {
 // they are below the log, where they move no other part.
 func (p *painter) addNotes(c *card) {
 	n := c.node
-	add := func(text string, ink style.Ink) { c.add(inFocus, false, spans{{text, ink}}).mustWrap = true }
+	add := func(text string, ink style.Ink) { c.add(entryInFocus, false, spans{{text, ink}}).mustWrap = true }
 	if _, rest, hasSide := strings.Cut(n.Reason, ": "); hasSide && p.isIsolated(n) {
 		add(rest, inkOf(n.Tone))
 	} else if n.Reason != "" {
@@ -168,14 +168,14 @@ func addClock(c *card) {
 	} else if text == nil {
 		text = spans{{rate, style.Dim}}
 	}
-	c.add(inFocus, clock.Changed, append(spans{{"clock", style.Dim}}, text...))
+	c.add(entryInFocus, clock.Changed, append(spans{{"clock", style.Dim}}, text...))
 	if clock.Jumped != 0 {
-		c.add(inFocus, false, spans{{" jumped to ", style.Dim}, {timestamp.Millis(clock.Jumped), ink}})
+		c.add(entryInFocus, false, spans{{" jumped to ", style.Dim}, {timestamp.Millis(clock.Jumped), ink}})
 	}
 	if clock.Error != 0 {
 		earliest := span{timestamp.Millis(clock.Physical - clock.Error), ink}
 		latest := span{timestamp.Millis(clock.Physical + clock.Error), ink}
-		c.add(inFocus, false, spans{{"earliest ", style.Dim}, earliest, {", latest ", style.Dim}, latest},
+		c.add(entryInFocus, false, spans{{"earliest ", style.Dim}, earliest, {", latest ", style.Dim}, latest},
 			spans{earliest, {" ≤ t ≤ ", style.Dim}, latest})
 	}
 }
@@ -206,9 +206,9 @@ func (p *painter) addReplicas(c *card) {
 			role = span{r.Role, style.Doubt}
 		}
 		name, ink := span{g.Name + " ", style.Strong}, highlight(style.Dim, r.Changed)
-		order := background
+		order := entryDim
 		if r.Role != view.RoleFollower || slices.Contains(p.s.Step.Focus.Ranges, g.Name) {
-			order = isActive
+			order = entryActive
 		}
 		c.add(rankOf(order, false, r.Role != view.RoleFollower && p.s.Raft == nil, r.Changed), r.Changed,
 			spans{name, role, {fmt.Sprint(" term ", r.Term, log), ink}},
@@ -269,7 +269,7 @@ func (p *painter) addKey(c *card, k *scene.Key) *entry {
 			break
 		}
 	}
-	e := c.add(rankOf(isData, hasMark, isInFocus, k.Changed || k.Intent != nil), k.Changed, text(shown))
+	e := c.add(rankOf(entryData, hasMark, isInFocus, k.Changed || k.Intent != nil), k.Changed, text(shown))
 	isRow := func(key string) bool { return strings.HasPrefix(key, k.Name+"/") }
 	switch {
 	case !hasMark && slices.ContainsFunc(f.Keys, isRow): // a table's descriptor matters less
@@ -285,7 +285,7 @@ func (p *painter) addKey(c *card, k *scene.Key) *entry {
 		}
 		e.mustWrap = e.short.width() > w
 	case shown < len(k.Versions) && (w >= wrappingWidth || p.isSelected(c.node)):
-		e.lines, e.wrapRank = text(len(k.Versions)).wrap(w, 1, maxRows), isActive
+		e.lines, e.wrapRank = text(len(k.Versions)).wrap(w, 1, maxRows), entryActive
 	}
 	return e
 }
@@ -373,11 +373,11 @@ func (p *painter) addLog(c *card) {
 	log, f := c.node.Log, &p.s.Step.Focus
 	_, w := c.textColumns()
 	if c.Checkpoint > 0 && c.node.LogBefore == 0 && !c.isDataOnly {
-		e := c.add(isData, false, spans{{fmt.Sprint("checkpoint up to LSN ", c.Checkpoint), style.Text}},
+		e := c.add(entryData, false, spans{{fmt.Sprint("checkpoint up to LSN ", c.Checkpoint), style.Text}},
 			spans{{fmt.Sprint("checkpoint ≤ ", c.Checkpoint), style.Text}})
 		e.age, e.count = len(log), 0
 		if len(log) > 1 {
-			e.rank = background
+			e.rank = entryDim
 		}
 	}
 	cols := measureLog(log[max(len(log)-6, 0):])
@@ -389,9 +389,9 @@ func (p *painter) addLog(c *card) {
 		}
 		isRecent := len(log)-i <= 4
 		isOwn := r.Txn != 0 && slices.Contains(f.Txns, r.Txn)
-		order := background
+		order := entryDim
 		if len(log)-i <= 2 && p.st.Large {
-			order = isData
+			order = entryData
 		}
 		order = rankOf(order, hasMark, r.Lost && isRecent || i == len(log)-1,
 			isRecent && (r.Changed || isOwn || !r.Synced))

@@ -72,13 +72,13 @@ func (c *card) rowsFor(p part, r rank, isShort bool) (rows int) {
 	for i := range c.parts[p] {
 		switch e := &c.parts[p][i]; {
 		case e.rank > r:
-		case e.wrapRank > r, isShort && e.rank != isMarked && !e.mustWrap:
+		case e.wrapRank > r, isShort && e.rank != entryMarked && !e.mustWrap:
 			rows++
 		default:
 			rows += len(e.lines)
 		}
 	}
-	if r >= inFocus {
+	if r >= entryInFocus {
 		rows += c.reserved[p]
 	}
 	return rows
@@ -106,7 +106,7 @@ func (p *painter) growAll(l *cardLayout, r rank, isShort bool, parts ...part) {
 func (p *painter) essentialLayout(h int, r rank) cardLayout {
 	l := cardLayout{free: h}
 	isLive := p.s.Caption == nil || p.s.Step.IsRunning
-	p.growAll(&l, isMarked, false, versionsPart, locksPart, walPart)
+	p.growAll(&l, entryMarked, false, versionsPart, locksPart, walPart)
 	if p.picture.cutsCards && p.picture.needsCards { // the diagram of an account is about the phases
 		l.grow(phasePart, 1)
 	} else if p.picture.cutsCards { // the wait-for graph is about the locks
@@ -115,7 +115,7 @@ func (p *painter) essentialLayout(h int, r rank) cardLayout {
 		l.grow(locksPart, min(p.mostRows(locksPart, r, true), max(h/2, 2)))
 	}
 	for _, pt := range []part{locksPart, versionsPart, walPart, txnsPart, statusPart} {
-		if p.mostRows(pt, background, true) > 0 {
+		if p.mostRows(pt, entryDim, true) > 0 {
 			l.grow(pt, 1)
 		}
 	}
@@ -128,8 +128,8 @@ func (p *painter) essentialLayout(h int, r rank) cardLayout {
 	for _, isShort := range []bool{true, isLive} {
 		p.growAll(&l, r, isShort, locksPart, statusPart, versionsPart, txnsPart, walPart)
 	}
-	if isLive && p.hasFullCards() && r >= inFocus {
-		l.grow(versionsPart, min(p.mostRows(versionsPart, isData, true), usualKeys-l.rows[statusPart]))
+	if isLive && p.hasFullCards() && r >= entryInFocus {
+		l.grow(versionsPart, min(p.mostRows(versionsPart, entryData, true), usualKeys-l.rows[statusPart]))
 		if l.height() < usualRows {
 			l.grow(walPart, 2)
 		}
@@ -150,34 +150,34 @@ func (p *painter) cardRowsFor(r rank) int {
 
 // layOutCards divides h rows. The order of the steps is the order of importance.
 func (p *painter) layOutCards(h int) cardLayout {
-	l := p.essentialLayout(h, inFocus)
+	l := p.essentialLayout(h, entryInFocus)
 	if p.s.Saga != nil {
 		l.grow(versionsPart, h)
 		return l
 	}
-	l.grow(versionsPart, min(p.mostRows(versionsPart, isData, true), usualKeys))
+	l.grow(versionsPart, min(p.mostRows(versionsPart, entryData, true), usualKeys))
 	if p.hasFullCards() || l.free > numHeadings {
 		for _, pt := range []part{phasePart, versionsPart, locksPart, txnsPart} {
 			l.grow(pt, 1)
 		}
 	}
 	if l.free <= numHeadings { // the row that is left is better spent on data
-		p.growAll(&l, isData, true, versionsPart)
+		p.growAll(&l, entryData, true, versionsPart)
 	}
 	l.grow(walPart, 2)
 	if l.free >= numHeadings {
 		l.hasHeadings, l.free = true, l.free-numHeadings
 	}
-	p.growAll(&l, background, true, statusPart)
-	l.grow(walPart, min(h/5, p.mostRows(walPart, background, true)))
-	p.growAll(&l, isData, true, versionsPart)
+	p.growAll(&l, entryDim, true, statusPart)
+	l.grow(walPart, min(h/5, p.mostRows(walPart, entryDim, true)))
+	p.growAll(&l, entryData, true, versionsPart)
 	l.grow(walPart, h/5)
 	l.grow(txnsPart, 2) // a coordinator may also be a participant
-	p.growAll(&l, isData, false, versionsPart)
+	p.growAll(&l, entryData, false, versionsPart)
 	for _, c := range p.cards {
 		l.grow(locksPart, len(c.KeysInFocus))
 	}
-	p.growAll(&l, isData, true, txnsPart)
+	p.growAll(&l, entryData, true, txnsPart)
 	l.grow(walPart, h)
 	return l
 }
@@ -186,7 +186,7 @@ func (p *painter) layOutCards(h int) cardLayout {
 func (c *card) fullLayout() cardLayout {
 	l := cardLayout{hasHeadings: true}
 	for pt := range numParts {
-		l.rows[pt] = c.rowsFor(pt, background, false)
+		l.rows[pt] = c.rowsFor(pt, entryDim, false)
 	}
 	l.rows[phasePart] = 1
 	return l
@@ -201,7 +201,7 @@ func allot(entries []entry, h int) []int {
 	slices.SortStableFunc(order, func(i, k int) int {
 		return cmp.Or(cmp.Compare(entries[i].rank, entries[k].rank), cmp.Compare(entries[i].age, entries[k].age))
 	})
-	for r := range background + 1 {
+	for r := range entryDim + 1 {
 		for _, i := range order {
 			if entries[i].rank == r && h > 0 {
 				rows[i], h = 1, h-1
@@ -253,7 +253,7 @@ func (p *painter) drawParts(a canvas.Area, c *card, l cardLayout, y int) (omitte
 	}
 	for pt := first; pt < numParts; pt++ {
 		hasHeading := l.hasHeadings && headings[pt] != ""
-		isShortLog := pt == walPart && len(c.node.Log) > 0 && c.rowsFor(pt, background, false) < l.rows[pt]
+		isShortLog := pt == walPart && len(c.node.Log) > 0 && c.rowsFor(pt, entryDim, false) < l.rows[pt]
 		if isShortLog && !hasHeading {
 			hasHeading, l.rows[pt] = true, l.rows[pt]-1
 		}

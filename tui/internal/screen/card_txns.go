@@ -211,21 +211,23 @@ func (k lockedKey) counted(w int) spans {
 func (p *painter) addLocks(c *card) {
 	_, w := c.textColumns()
 	for keys := c.lockedKeys(); len(keys) > 0; {
-		first, names := keys[0], []string{keys[0].key}
+		first := keys[0]
+		names := []string{first.key}
 		hasMark := p.hasMark(c, detail.MarkLock, first.key)
-		lockRank := inFocus
+		lockRank := entryInFocus
 		if hasMark {
-			lockRank = isMarked
+			lockRank = entryMarked
 		}
 		e := c.add(lockRank, first.isChanged, first.spans(first.key, w))
 		e.count = first.numLocks
 		e.mustWrap = len(e.lines) > 1
 		e.short = first.counted(w)
+		needsOwnRow := hasMark || e.mustWrap
 		// Move the keys that can share a row with first out of keys, and into its entry.
 		keys = slices.DeleteFunc(keys[1:], func(k lockedKey) bool {
 			isAlike := k.label() == first.label() && slices.Equal(k.holders, first.holders)
 			isContended := k.waiters != nil || first.waiters != nil
-			if hasMark || e.mustWrap || !isAlike || isContended {
+			if needsOwnRow || !isAlike || isContended {
 				return false
 			}
 			names = append(names, k.key)
@@ -239,7 +241,7 @@ func (p *painter) addLocks(c *card) {
 		}
 		if first.waiters == nil && !hasMark {
 			e.age = ageUncontendedLock
-			e.wrapRank = isActive
+			e.wrapRank = entryActive
 		}
 	}
 }
@@ -261,7 +263,7 @@ func (p *painter) addRoles(c *card) {
 	seen := 0
 	for i := range slices.Backward(c.parts[txnsPart]) {
 		if e := &c.parts[txnsPart][i]; e.count == 0 {
-			e.rank = max(e.rank, []rank{inFocus, isActive, background}[min(seen, 2)])
+			e.rank = max(e.rank, []rank{entryInFocus, entryActive, entryDim}[min(seen, 2)])
 			seen++
 		}
 	}
@@ -283,7 +285,7 @@ func (p *painter) addTimer(c *card) {
 	cells := max(w-spans{label, value}.width(), 0)
 	part := min(float64(left)/float64(max(t.Deadline-t.Started, 1)), 1)
 	full := int(math.Ceil(part * float64(cells)))
-	e := c.add(inFocus, false, spans{
+	e := c.add(entryInFocus, false, spans{
 		label, {strings.Repeat("━", full), style.Doubt}, {strings.Repeat("─", cells-full), style.Line}, value,
 	}.cut(w))
 	e.age = ageTimer
@@ -318,18 +320,18 @@ func (p *painter) addRole(c *card, r *scene.Role) {
 	case r.Part == "coordinator":
 		variants = variants[:2]
 	}
-	hasFewRoles := len(c.node.Roles) < 4
+	isOneOfFewOpen := isOpen && len(c.node.Roles) < 4
 	isInFocus := slices.Contains(p.s.Step.Focus.Txns, r.Txn)
-	roleRank := isActive
-	if isInFocus || r.InDoubt || (isOpen && hasFewRoles) {
-		roleRank = inFocus
+	roleRank := entryActive
+	if isInFocus || r.InDoubt || isOneOfFewOpen {
+		roleRank = entryInFocus
 	}
 	e := c.add(roleRank, r.Changed, variants...)
 	e.short = spans{txn, phase, more}
 	if hasPhaseBand {
 		// The short form keeps what the band does not say.
 		e.count = 0
-		e.wrapRank = isData
+		e.wrapRank = entryData
 		_, w := c.textColumns()
 		if r.Part != c.Phase.Role { // the node is both coordinator and participant
 			e.short = firstFit(w, spans{txn, part, phase, more}, e.short)

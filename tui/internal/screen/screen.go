@@ -124,7 +124,7 @@ func (p *painter) layOut() {
 		limit = max(limit-2, min(max(cards, minPartRows), limit))
 	}
 	limit = max(min(limit, body+text-minText-strip-p.picture.needs), minRows)
-	minCards := min(max(p.cardRowsFor(inFocus), p.picture.minCards, minRows), limit)
+	minCards := min(max(p.cardRowsFor(entryInFocus), p.picture.minCards, minRows), limit)
 	cards = min(max(cards, minCards), limit)
 	if p.picture.cutsCards && p.s.Step.Marks == nil {
 		minCards = min(minCards, p.picture.minCards)

@@ -129,7 +129,8 @@ func (p *painter) marginName(txn uint64) string {
 	if i < 0 || len(p.cards) == 0 {
 		return phrase.Txn(txn)
 	}
-	t, w := names[i], p.cards[0].lifeline()-2
+	t := names[i]
+	w := p.cards[0].lifeline() - 2
 	name := t.Name
 	if t.Attempt != "" {
 		name = phrase.Cut(name, max(w-len(t.Attempt)-1, 2)) + " " + t.Attempt
@@ -155,12 +156,19 @@ func (p *painter) drawMargin(a canvas.Area, y int, margin span, steps stepSet) {
 }
 
 // shortenMargin returns the longest form of a margin's text that fits in w columns, or "". It never cuts a
-// word: "… 42 more" becomes "+42", and "main T1" becomes "T1".
+// word: "… 42 more" becomes "+42", and "main T1" becomes "T1". The brackets of a selected diagram stay.
 func shortenMargin(text string, w int) string {
+	if inner, isSelected := strings.CutPrefix(text, "["); isSelected {
+		inner = shortenMargin(strings.TrimSuffix(inner, "]"), w-len("[]"))
+		if inner == "" {
+			return ""
+		}
+		return "[" + inner + "]"
+	}
 	short := text[strings.LastIndex(text, " ")+1:]
 	if count, isCount := strings.CutSuffix(text, " more"); isCount {
 		short = "+" + strings.TrimPrefix(count, "… ")
-	} else if strings.ContainsAny(text, "↑↓[") {
+	} else if strings.ContainsAny(text, "↑↓") {
 		short, _, _ = strings.Cut(text, " ")
 	}
 	for _, form := range []string{text, short} {
