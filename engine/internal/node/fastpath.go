@@ -184,14 +184,19 @@ func (h *host) Append(rec wal.Record, decision bool) {
 // spot; a coordinator takes the general path.
 func (h *host) Send(m msg.Message) {
 	// A Raft replica holds its own output (rules Q1, Q2).
-	if !h.CanSend() && h.replica == nil && (h.node.files == nil || !h.mayReplyEarly(m)) {
-		if h.node.files != nil || h.participant == nil && h.awaitsDurable() {
-			h.node.world.fast.leave(h).Send(m)
+	if !h.CanSend() && h.replica == nil {
+		hasDataFolder := h.node.files != nil
+		isCoordinator := h.participant == nil
+		switch {
+		case hasDataFolder && h.mayReplyEarly(m):
+		case hasDataFolder, isCoordinator && h.awaitsDurable():
+			h.node.world.fast.leave(h).Send(m) // the general path syncs and sends
 			return
-		}
-		h.syncNow()
-		if h.awaitsDurable() {
-			h.handleDurable(h.node.world.fast.list)
+		default:
+			h.syncNow()
+			if h.awaitsDurable() { // the sender has asked to be notified
+				h.handleDurable(h.node.world.fast.list)
+			}
 		}
 	}
 	n := h.node

@@ -19,7 +19,8 @@ func (p *Participant) handleCommit(m *msg.Commit, out *effect.List) {
 	if mutant.Enabled && p.mutantHandlesCommit(m, out) {
 		return
 	}
-	switch t := p.txns.Get(m.Txn); {
+	t := p.txns.Get(m.Txn)
+	switch {
 	case t == nil:
 	case t.phase == prepared:
 		p.commitPrepared(t, m.CommitTS, m.LowWatermark, m.TxnWatermark, out)
