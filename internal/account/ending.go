@@ -268,7 +268,7 @@ func (h *history) hasCommittedAllParts() bool {
 		return false
 	}
 	if h.coordinator.crash == nil { // it has asked all participants once it has replied
-		return h.coordinator.lastAnswer.Word == view.ReplyUnknown
+		return h.isAbandoned()
 	}
 	// The trace does not show the participants that the coordinator had yet to ask.
 	status, known := h.status()
