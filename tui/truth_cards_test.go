@@ -159,7 +159,9 @@ func (k *cardCheck) checkLocks() {
 	locks, _ := k.c.LockViews(k.node)
 	shown := 0
 	for _, m := range k.lockRows() {
-		mode, keys, waiters := m[1], strings.Fields(m[2]), txnID.FindAllString(m[6], -1)
+		mode := m[1]
+		keys := strings.Fields(m[2])
+		waiters := txnID.FindAllString(m[6], -1)
 		isCut := strings.Contains(m[6], "+") || strings.HasSuffix(m[0], "…")
 		shown += number(m[5])
 		for _, holder := range strings.Fields(m[4]) {
@@ -264,7 +266,8 @@ func (k *cardCheck) checkLog() {
 			isType := strings.Replace(m[3], "PREWRITE", "PREPARED", 1) == r.Type || m[3] == "ENTRY" && r.Uncommitted
 			isMarked := r.Synced == (m[2] != "○") && (!r.Synced || r.Forced == (m[2] == "●"))
 			isOfTxn := m[4] == "" || m[4] == fmt.Sprint(r.Txn)
-			return fmt.Sprint(r.LSN) == m[1] && isMarked && isType && isOfTxn
+			isSameRecord := fmt.Sprint(r.LSN) == m[1] && isType && isOfTxn
+			return isSameRecord && isMarked
 		}) {
 			k.failf("WAL does not have %q", m[0])
 		}

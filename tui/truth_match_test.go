@@ -238,7 +238,9 @@ func (s *search) onlyCrosses(i int, m match) bool {
 	}
 	form := s.items[i].form
 	isSlantedLine := form == leaving && i+1 < len(s.items) && s.items[i+1].form == arriving // in SVG
-	return m.Txn != 0 && (form == whole || isSlantedLine || (form == failed && m.crash != 0))
+	isLostInCrash := form == failed && m.crash != 0
+	hasOneLine := form == whole || isSlantedLine || isLostInCrash
+	return m.Txn != 0 && hasOneLine
 }
 
 // fits reports whether item i can be the fact of m, given the items above it: nothing is drawn twice,

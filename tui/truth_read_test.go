@@ -150,8 +150,12 @@ func (p *reading) readRow(line string, lifelines []lifeline) {
 		}
 		// A line ends at a lifeline that has a joint, or an arrowhead on each side.
 		for _, l := range lifelines {
-			if lo+2 < l.x && l.x < hi-2 && (strings.ContainsRune("├┤┼╟╢╫", cells[l.x]) ||
-				cells[l.x-1] == '▸' && cells[l.x+1] == '◂') {
+			if l.x <= lo+2 || l.x >= hi-2 {
+				continue
+			}
+			hasJoint := strings.ContainsRune("├┤┼╟╢╫", cells[l.x])
+			hasTwoHeads := cells[l.x-1] == '▸' && cells[l.x+1] == '◂'
+			if hasJoint || hasTwoHeads {
 				p.readArrow(cells, lo, l.x, lifelines, false)
 				lo = l.x
 			}
@@ -162,8 +166,8 @@ func (p *reading) readRow(line string, lifelines []lifeline) {
 
 func (p *reading) readSelfMessage(line string, lifelines []lifeline) {
 	at := strings.IndexAny(line, "├╟")
-	isInFlight := at >= 0 && strings.Contains(line, "↺") || strings.Contains(line, ", in") ||
-		strings.Contains(line, "flight")
+	saysInFlight := strings.Contains(line, ", in") || strings.Contains(line, "flight")
+	isInFlight := saysInFlight || (at >= 0 && strings.Contains(line, "↺"))
 	node := nearest(lifelines, column(line, max(at, strings.Index(line, "↺")))).name
 	if at < 0 && !selfOnRight.MatchString(line) { // the label is on the left of its lifeline
 		node = lifelines[len(lifelines)-1].name

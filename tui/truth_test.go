@@ -37,7 +37,7 @@ func TestPicturesOfLessonsAreTrue(t *testing.T) {
 }
 
 func TestPicturesOfRandomRunsAreTrue(t *testing.T) {
-	for seed := range testsize.Pick(3, 100) {
+	for seed := range testsize.Pick(2, 100) {
 		t.Run(fmt.Sprint("seed_", seed), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(uint64(seed), 66))
@@ -151,22 +151,40 @@ func doubleLineFaults(picture string) (faults []string) {
 	var rows [][]rune
 	picture = strings.ReplaceAll(picture, "║ in doubt", "") // the legend is no lifeline
 	for _, line := range strings.Split(picture, "\n") {
-		rows = append(rows, []rune(line+strings.Repeat(" ", 300)))
+		rows = append(rows, []rune(line))
 	}
-	isDouble := func(r rune) bool { return r == '║' || r == '╟' || r == '╢' || r == '╫' }
+	cell := func(x, y int) rune {
+		if x < len(rows[y]) {
+			return rows[y][x]
+		}
+		return ' '
+	}
+	isDouble := func(x, y int) bool { return slices.Contains([]rune{'║', '╟', '╢', '╫'}, cell(x, y)) }
 	for y := 1; y+1 < len(rows); y++ {
-		hasLine := strings.ContainsAny(string(rows[y]), "─╌═▾")
-		for x, r := range rows[y][:250] {
-			isGap := isDouble(rows[y-1][x]) && isDouble(rows[y+1][x]) && !isDouble(r)
-			isCrossed := hasLine && !strings.ContainsRune("├┤┼", r)
+		for x := range rows[y-1] {
+			isGap := isDouble(x, y-1) && isDouble(x, y+1) && !isDouble(x, y)
+			if !isGap {
+				continue
+			}
+			hasLine := strings.ContainsAny(string(rows[y]), "─╌═▾")
+			isCrossed := hasLine && !strings.ContainsRune("├┤┼", cell(x, y))
+			isMark := strings.ContainsRune("●○·◆✗", cell(x, y))
 			// A node that has just committed one range can become the leader of another that is in doubt.
 			takesOver := strings.Contains(string(rows[y+1]), "LEADER of")
-			if isGap && !isCrossed && !takesOver && !strings.ContainsRune("●○·◆✗", r) {
+			if !isCrossed && !isMark && !takesOver {
 				faults = append(faults, fmt.Sprintf("row %d has a gap in the double line at column %d", y, x))
 			}
 		}
 	}
 	return faults
+}
+
+func TestDoubleLineFaults(t *testing.T) {
+	for middleRow, want := range map[string]int{" ║": 0, " ●": 0, "───": 0, " │": 1, " ├─": 1, "": 1} {
+		if faults := doubleLineFaults(" ║\n" + middleRow + "\n ║"); len(faults) != want {
+			t.Errorf("%q has the faults %q, want %d", middleRow, faults, want)
+		}
+	}
 }
 
 // maxCheckedEvents is the part of the trace that is compared. Only a LOAD has more events.

@@ -148,7 +148,8 @@ func collectMessages(t *testing.T, mentions mentionList) (messages []message) {
 	visit := func(n ast.Node) bool {
 		text, isString := foldString(n)
 		isCandidate := isString && strings.Contains(text, " ") && strings.ToLower(text) != text
-		if isCandidate && len(keywordsIn(text)) > 0 && smallWord.MatchString(text) && !mentions.has(oneLine(text)) {
+		isSentenceWithKeyword := isCandidate && len(keywordsIn(text)) > 0 && smallWord.MatchString(text)
+		if isSentenceWithKeyword && !mentions.has(oneLine(text)) {
 			messages = append(messages, message{files.Position(n.Pos()).String(), oneLine(text)})
 		}
 		return !isString
@@ -290,7 +291,8 @@ func execute(s *session.Sessions, st lang.Statement) (printed string, isError bo
 	var text []byte
 	s.Stream(st, session.Place{File: "-"}, func(r *session.Result) {
 		text = new(repl.Text).Append(text, r)
-		isError = isError || (r.Error != nil && !r.Resumed && r.By == "")
+		isOwnResult := !r.Resumed && r.By == ""
+		isError = isError || (isOwnResult && r.Error != nil)
 	})
 	return oneLine(string(text)), isError
 }

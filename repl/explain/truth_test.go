@@ -57,7 +57,8 @@ func problemsOf(o observation, at moment) (problems []string) {
 // statesFor returns the states that an account may have for what STATUS and the participants show. STATUS
 // reads only the logs of running nodes, and ignores heuristic decisions.
 func statesFor(outcome string) []account.State {
-	switch status, _, _ := strings.Cut(outcome, ","); status {
+	status, _, _ := strings.Cut(outcome, ",")
+	switch status {
 	case "split":
 		return []account.State{account.Split}
 	case view.OutcomeCommitted:
@@ -150,7 +151,8 @@ func problemsOfStep(step account.Step, trace []engine.TraceView) (problems []str
 			for _, match := range receivers.FindAllStringSubmatch(sentence, -1) {
 				for _, to := range nodesIn(strings.ReplaceAll(match[2], "itself", node)) {
 					require(match[1]+" from "+node+" to "+to, func(v *engine.TraceView) bool {
-						return v.What == engine.TraceSend && v.Word == match[1] && v.Node == node && v.Peer == to
+						hasSameEnds := v.Node == node && v.Peer == to
+						return v.What == engine.TraceSend && v.Word == match[1] && hasSameEnds
 					})
 				}
 			}
