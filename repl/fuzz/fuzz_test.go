@@ -44,7 +44,7 @@ func TestSeeds(t *testing.T) {
 func TestScenarios(t *testing.T) {
 	for _, s := range testsize.Sample(t, scenarios, 2) {
 		t.Run(s.name, func(t *testing.T) {
-			c := newCampaign(*from, uint64(max(1, *seeds/5)), runtime.GOMAXPROCS(0))
+			c := newCampaign(*from, uint64(max(1, *seeds/testsize.Pick(10, 5))), runtime.GOMAXPROCS(0))
 			c.only = testsize.Pick(shortened(s), s)
 			c.run()
 			if p := c.failure; p != nil {
@@ -78,7 +78,7 @@ func simulate(seed uint64) *simulation { return general.simulate(seed) }
 // hash seeds and map iteration order must not affect the trace.
 func TestDeterministicAcrossProcesses(t *testing.T) {
 	const mark = "CONCLAVE_TRACES"
-	var hashes [24]uint64
+	hashes := make([]uint64, testsize.Pick(6, 24))
 	var all sync.WaitGroup
 	for i := range hashes {
 		all.Go(func() { hashes[i] = simulate(uint64(500 + i)).hash })

@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	_ "conclave/engine/enginetest/steady"
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
 
-var changes = flag.Int("changes", 5000, "how many changes the pipeline copies")
+var changes = flag.Int("changes", testsize.Pick(1000, 5000), "how many changes the pipeline copies")
 
 // script returns a function that runs a line, and a map that counts errors by code.
 func script(t *testing.T) (exec func(format string, args ...any), errorCounts map[string]int) {

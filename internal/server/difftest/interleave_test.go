@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"conclave/internal/testutil/testsize"
 )
 
 // This file runs two transactions in a random interleaving on conclave and on PostgreSQL. After
@@ -71,7 +73,9 @@ func TestInterleavingsOfPostgres(t *testing.T) {
 }
 
 func TestRecordedInterleavings(t *testing.T) {
-	compareInterleavings(t, 1, readRecordings(t, interleavingsFile), shares{}).check(t)
+	recorded := readRecordings(t, interleavingsFile)
+	count := testsize.Pick(len(recorded)/4, len(recorded))
+	compareInterleavings(t, 1, recorded[:count], shares{}).check(t)
 }
 
 // shares counts the outcomes of interleavings, by level and outcome.

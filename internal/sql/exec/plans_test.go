@@ -170,6 +170,7 @@ func (s *mapStore) maxCost(template string, isClient bool) int {
 // The golden file has the work of the first queries of each template, which -v lists. A count that grows
 // is a regression.
 func TestPlansAgreeWithFullScans(t *testing.T) {
+	testsize.NeedFull(t)
 	s := newPlannedStore(t)
 	steps := [2]map[string]int{{}, {}}
 	var b strings.Builder
@@ -181,7 +182,7 @@ func TestPlansAgreeWithFullScans(t *testing.T) {
 			counted = 10
 		}
 		sums, isKnown := [2]work{}, map[string]bool{}
-		for i := range testsize.Pick(counted, 10*counted) {
+		for i := range 10 * counted {
 			query := chooseAmong(templateParts.Replace(template), random)
 			if isKnown[query] {
 				continue
