@@ -27,7 +27,8 @@ type Cluster struct{ state any }
 
 // Cluster, Txn and Ticket keep their state in an interface, and none of their methods mentions an
 // internal type in its signature. Otherwise every package that imports engine would compile the
-// engine's generic types again, which doubles the time of a build.
+// engine's generic types again, which doubles the time of a build. An inlined method has the
+// same effect on its caller's package, so small methods that many packages call are not inlined.
 
 // clusterState is the state of a Cluster.
 type clusterState struct {

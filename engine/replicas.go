@@ -26,6 +26,8 @@ const (
 )
 
 // Replicas returns the number of replicas of each range.
+//
+//go:noinline
 func (c *Cluster) Replicas() int { return worldOf(c).Shared.Directory.Replicas }
 
 // ReplicaViews returns the replicas of the range that contains key, or of all ranges for "".
@@ -57,6 +59,8 @@ func (c *Cluster) Leader(key string) (string, error) {
 // SubmitLead transfers the leadership of key's range to its replica on a node. The ticket (a
 // future) is done when that replica serves requests. If the node can reach no leader, its replica
 // starts an election at once, and the ticket is done when any replica wins.
+//
+//go:noinline
 func (c *Cluster) SubmitLead(key, on string) *Ticket {
 	return submitAdminOp(c, key, func() (*node.AdminOp, error) {
 		return fault.Lead(schedOf(c), key, on)
@@ -65,6 +69,8 @@ func (c *Cluster) SubmitLead(key, on string) *Ticket {
 
 // SubmitMove moves a replica of key's range to a node that has none, while transactions continue.
 // from may be "" if the range has one replica. After ErrUnavailable the move may still complete.
+//
+//go:noinline
 func (c *Cluster) SubmitMove(key, from, to string) *Ticket {
 	return submitAdminOp(c, key, func() (*node.AdminOp, error) {
 		return fault.Move(schedOf(c), key, from, to)
