@@ -9,7 +9,8 @@ import (
 
 // This file words faults, their repairs, and the failures of messages. A function that returns a clause
 // words a step; see the type clause for templates such as "{whom} {was|were} down". A describe function
-// returns text that can follow "because" in the summary.
+// returns text that can follow "because" in the summary. A barrier is a clause that changes the state of
+// nodes, so their clauses are not merged across it.
 
 // faultClause returns the clause of a fault, as in "n1 crashed before it had decided". It returns nil for
 // a fault that failureClause names instead: a drop, a delay, a partition that lost a message, or a crash

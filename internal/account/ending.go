@@ -42,8 +42,8 @@ func (h *history) ending() *ending {
 	return end
 }
 
-// outcomeOn returns Committed, Aborted or InDoubt for a participant, or Unknown if it holds nothing of
-// the transaction.
+// outcomeOn returns Committed, Aborted or InDoubt for a participant, or Unknown if it has neither
+// prepared nor learned the outcome, or has committed no writes under protocol.None.
 func (h *history) outcomeOn(p *participant) State {
 	switch {
 	case p.heuristic != nil && p.heuristic.isCommit():
@@ -217,6 +217,7 @@ func (h *history) hasCommittedAllWrites() bool {
 }
 
 // isAbandoned reports whether the coordinator has crashed, or has given up waiting for the outcome.
+// coordinator.crash stays set after a restart, whereas node.crash is set only while the node is down.
 func (h *history) isAbandoned() bool {
 	c := &h.coordinator
 	return c.crash != nil || (c.lastAnswer != nil && c.lastAnswer.Word == view.ReplyUnknown)

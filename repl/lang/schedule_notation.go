@@ -167,7 +167,7 @@ func parseSchedule(text string, at Pos, isPlay bool) (steps []play.Step, err *Er
 		case step.Kind == unlock && before.Ends():
 			continue
 		case step.Kind == unlock && strings.HasPrefix(strings.ToLower(text[start:]), "ul"):
-			return nil, errorAt(start, updateLock)
+			return nil, errorAt(start, updateLock) // textbooks use ul for an unlock or an update lock
 		case step.Kind == unlock:
 			return nil, errorAt(start, earlyUnlock)
 		case before.Ends():

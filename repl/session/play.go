@@ -227,7 +227,7 @@ func (p player) txnOf(session string) *playedTxn {
 	return p.sess.play.txns[i]
 }
 
-// runSteps runs steps until none can start. With AUTO OFF it only notes which transactions have ended.
+// runSteps runs steps until none can start. With AUTO OFF it starts none, but still calls handleEarlyEnds.
 func (p player) runSteps() {
 	for p.isIdle() && !p.sess.interrupted {
 		if p.handleEarlyEnds() {

@@ -167,5 +167,5 @@ func (hooks) EndScript(s *Sessions) {
 // ContinueAtPrompt forgets the script that has run, and its failures.
 func (hooks) ContinueAtPrompt(s *Sessions) {
 	s.config.Policy = Prompt
-	s.script = script{lastOrder: s.script.lastOrder}
+	s.script = script{lastOrder: s.script.lastOrder} // the numbering of errors continues
 }

@@ -63,7 +63,8 @@ func (f *Finding) usageOf(t *outcome.Table) (u usage) {
 			u.updaters = u.updaters.With(command)
 		case st.IsRead() && hasNotWritten:
 			addReader()
-			// An aggregate has a result even if the table is empty.
+			// An aggregate or EXISTS has a result even if the table is empty. It counts as finding a row
+			// only if the run has changed an old row, which shows that the table had one.
 			if st.RowCount > 0 && (!st.Has(gate.Aggregates...) || u.changesOldRows) {
 				u.finders = u.finders.With(command)
 			}
@@ -88,7 +89,7 @@ func (u usage) isReadThenUpdated() bool {
 	return hasSeveralUpdaters && u.finders&u.updaters != 0
 }
 
-// insertsDeletedRow reports whether a command has found a row, and has inserted after another's DELETE.
+// insertsDeletedRow reports whether a command has found a row and inserted, and another has deleted.
 func (u usage) insertsDeletedRow() bool {
 	return u.deleters != 0 && u.finders&u.inserters&^u.deleters != 0
 }

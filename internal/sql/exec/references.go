@@ -175,7 +175,8 @@ func inTriggerOrder(tasks []referenceTask, changes []rowChange) (ordered []refer
 	return ordered
 }
 
-// referenceTasks returns the tasks for the run's changes.
+// referenceTasks returns the tasks for the run's changes. It also records in r.Txn the changed children,
+// for findChildren, and the locked parents, whose guards guardParent must not request.
 func (r *Executor) referenceTasks() (tasks []referenceTask) {
 	for _, t := range r.tables {
 		if r.ddl == nil && (t.SkipsForeignKeys || r.Env.SkipsForeignKeys) {
@@ -273,6 +274,9 @@ func (r *Executor) appendTask(tasks []referenceTask, task referenceTask, matches
 
 // lockChildTable locks the table in which the task looks for children. If that halts the run, the
 // tasks are made again, with the schema that the table has after the wait.
+//
+// The lock is taken twice: in PostgreSQL's mode among the server's clients, and on a key, which is all that
+// a prepared transaction keeps. lockShared locks the key for a reader, and lockTable the key for a writer.
 func (task *referenceTask) lockChildTable(r *Executor) {
 	switch {
 	case !task.removesParent:

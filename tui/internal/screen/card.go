@@ -59,10 +59,12 @@ func (p *painter) chooseCards(n int) {
 
 // nodeRank orders the nodes by their claim to a card, lowest first.
 func (p *painter) nodeRank(i int) int {
-	n, focused := &p.s.Nodes[i], p.s.Step.Focus.Nodes
+	n := &p.s.Nodes[i]
+	focused := p.s.Step.Focus.Nodes
 	role := detail.SourceOf(&p.s.Step).Cards[n.Name].Phase.Role
 	isCommitting := func(n scene.Node) bool { return n.State != view.NodeDown && p.isCoordinating(n) }
-	switch at := slices.Index(focused, n.Name); {
+	at := slices.Index(focused, n.Name)
+	switch {
 	case i == p.selectedNode():
 		return -2
 	case p.isCoordinating(*n), role == detail.Coordinator && p.s.Caption == nil:

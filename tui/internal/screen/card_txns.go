@@ -26,7 +26,9 @@ import (
 //
 // All but the phase are entries (card_entries.go), which compete for the rows of the card. An entry gets
 // one row, for its short form, in the order of rank and then of age. It gets its further lines at its
-// wrapRank. If it gets no row, its count is added to the card's "… 2 more".
+// wrapRank. If it gets no row, its count is added to the card's "… 2 more". The lowest rank comes first:
+// entryMarked (a table such as LOCKS lists it), entryInFocus, entryActive, entryData, entryDim.
+// The card grows to show all lines of an entry with mustWrap.
 
 // The ages of entries. Of two entries with the same rank, the lower age gets a row first. The default is 0.
 const (

@@ -30,7 +30,8 @@ import (
 
 // sequencePicture returns the sequence diagram, with the rows that it asks of the cards. It wants a row
 // for each message in flight, or all its rows if the user has asked for it. If it illustrates an account,
-// it needs a row for each step of the account.
+// it needs a row for each step of the account. It gets the rows that it needs even if the cards then cannot
+// show the focus. With cutsCards, the cards also shrink to minCards rows for the rows that it wants.
 func (p *painter) sequencePicture() picture {
 	const maxInFlightRows = 4
 	s := p.newSequence()
@@ -238,7 +239,8 @@ func (p *painter) columnsOf(e *event) (x1, x2 int, prefix string) {
 	return x1, x2, ""
 }
 
-// inkOfEvent returns the style of an event. Those of earlier steps are dim, unless they are in the account on the screen.
+// inkOfEvent returns the style of an event. Events before the dashboard's latest step are dim, except
+// commit points, crashes, and those that the account on the screen describes.
 func (p *painter) inkOfEvent(e *event) style.Ink {
 	switch {
 	case p.isNew(*e) && e.Tone != diagram.Dim:
@@ -415,7 +417,7 @@ func spanBetweenDoubts(a canvas.Area, x, y int) (left, right int) {
 // drawBesideArrow draws a label that does not fit between two columns on the side that has more room.
 func (p *painter) drawBesideArrow(a canvas.Area, y, x1, x2 int, variants ...spans) {
 	from, to := min(x1, x2), max(x1, x2)
-	left, right := from-p.c.W/6, a.W-to-1 // the margin has about a sixth of the width
+	left, right := from-p.c.W/6, a.W-to-1 // leave a sixth of the width for the margin
 	if label := firstFit(max(left, right), variants...); left < right {
 		label.draw(a, to+1, y, right)
 	} else {
@@ -497,7 +499,7 @@ func (p *painter) drawNote(a canvas.Area, y int, e *event, ink style.Ink, shares
 		variants = append(variants, spans{{" " + prefix + shortest(e.Labels) + " ", ink}})
 	}
 	from, to := spanBetweenDoubts(a, x, y)
-	left := x - max(from, a.W/5) // the margin has about a fifth of the width
+	left := x - max(from, a.W/5) // leave a fifth of the width for the margin
 	right := to - x              // the label's padding may be beyond it
 	if sharesRow {
 		right = min(right, a.W/max(len(p.cards), 1))
