@@ -43,7 +43,10 @@ func (m *model) togglePlayback() tea.Cmd {
 
 // changeSpeed selects the entry of speeds that is by places from the current one.
 func (m *model) changeSpeed(by int) {
-	at, _ := slices.BinarySearch(speeds[:len(speeds)-1], m.playback.speed)
+	at, isListed := slices.BinarySearch(speeds, m.playback.speed)
+	if !isListed && by > 0 { // after --speed 3, speeds[at] is already the next faster one
+		at--
+	}
 	m.playback.speed = speeds[min(max(at+by, 0), len(speeds)-1)]
 }
 

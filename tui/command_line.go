@@ -82,8 +82,12 @@ func (m *model) handleCommandKey(msg tea.KeyMsg) tea.Cmd {
 	case "ctrl+r":
 		m.searchHistory()
 	default:
-		if edit(&m.ui.Command.Input, msg) {
+		c := &m.ui.Command
+		cursor := c.Cursor
+		if edit(&c.Input, msg) {
 			m.clearCompletions()
+		} else if c.Cursor != cursor { // the candidates are for the word that the cursor has left
+			c.Candidates, c.Chosen = nil, -1
 		}
 	}
 	return nil

@@ -38,6 +38,9 @@ type entry struct {
 	mustWrap  bool // one row would lose its point, so the card grows for it
 	count     int  // what it adds to the number of omitted rows
 
+	// changedLines, if set, says for each line whether it has changed. Its lines are then separate items.
+	changedLines []bool
+
 	// format, if set, returns the entry's only line when it is drawn. Most log records get no row.
 	format func() spans
 }
@@ -46,8 +49,12 @@ func (e *entry) draw(a canvas.Area, x, y, w int, lines []spans) {
 	if e.format != nil {
 		lines = []spans{e.format()}
 	}
-	drawChangeMark(a, y, e.isChanged)
 	for i, line := range lines {
+		if len(lines) == len(e.changedLines) {
+			drawChangeMark(a, y+i, e.changedLines[i])
+		} else if i == 0 {
+			drawChangeMark(a, y, e.isChanged)
+		}
 		if e.rank == entryMarked {
 			a.Across(0, a.W, y+i, " ", style.BandAccent)
 			a.Put(0, y, listedMark, style.BandAccent)

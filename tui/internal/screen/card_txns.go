@@ -205,6 +205,7 @@ func (p *painter) addLocks(c *card) {
 		}
 		e := c.add(lockRank, first.isChanged, first.spans(first.key, w))
 		e.count = first.numLocks
+		e.changedLines = []bool{first.isChanged}
 		e.mustWrap = len(e.lines) > 1
 		e.short = first.counted(w)
 		needsOwnRow := hasMark || e.mustWrap
@@ -218,6 +219,8 @@ func (p *painter) addLocks(c *card) {
 			names = append(names, k.key)
 			e.lines = append(e.lines, k.spans(k.key, w))
 			e.count += k.numLocks
+			e.changedLines = append(e.changedLines, k.isChanged)
+			e.isChanged = e.isChanged || k.isChanged
 			return true
 		})
 		if len(names) > 1 {

@@ -97,9 +97,10 @@ func (c resultColumns) spans(r *detail.Result, w int) spans {
 	return line
 }
 
-// joinResults joins consecutive new results of one session, as far as they fit in w cells.
-func joinResults(rows []detail.Result, w int) (joined []detail.Result) {
-	for _, r := range rows {
+// joinResults joins consecutive new results of one session, as far as they fit in w cells. For each row that
+// it returns, starts has the index of its first result.
+func joinResults(rows []detail.Result, w int) (joined []detail.Result, starts []int) {
+	for i, r := range rows {
 		if n := len(joined) - 1; n >= 0 && joined[n].IsNew && joined[n].Session == r.Session {
 			before := &joined[n]
 			text := before.Statement
@@ -110,12 +111,14 @@ func joinResults(rows []detail.Result, w int) (joined []detail.Result) {
 				if r.Statement = text; r.Txn != before.Txn {
 					r.Txn = ""
 				}
-				joined = joined[:n]
+				joined[n] = r
+				continue
 			}
 		}
 		joined = append(joined, r)
+		starts = append(starts, i)
 	}
-	return joined
+	return joined, starts
 }
 
 // resultLines returns the lines of the results in at most h rows. It always has the last result
@@ -140,8 +143,10 @@ func (p *painter) resultLines(h int) (lines []overlayLine, hidden int) {
 	countNew := func() int {
 		return len(slices.DeleteFunc(slices.Clone(done), func(r detail.Result) bool { return !r.IsNew }))
 	}
+	unjoined := done
+	var starts []int
 	if countNew() > h-len(lines) {
-		done = joinResults(done, w-cols.session-cols.txn-4)
+		done, starts = joinResults(done, w-cols.session-cols.txn-4)
 	}
 	for isLast := true; len(done) > 0; isLast = false {
 		r := &done[len(done)-1]
@@ -181,6 +186,9 @@ func (p *painter) resultLines(h int) (lines []overlayLine, hidden int) {
 			own = append(own, overlayLine{spans: l, changed: r.IsNew && i == 0})
 		}
 		lines, done = append(own, lines...), done[:len(done)-1]
+	}
+	if starts != nil {
+		done = unjoined[:starts[len(done)]]
 	}
 	return lines, countNew() + p.s.Step.Omitted
 }
