@@ -1,8 +1,10 @@
 package tui
 
 import (
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	tea "github.com/charmbracelet/bubbletea"
 
@@ -69,14 +71,23 @@ func TestNoAnimationWithoutColour(t *testing.T) {
 	}
 }
 
-// Such a message is drawn in one place, so an animation would only delay the key.
-func TestNoAnimationOfMessageToSelf(t *testing.T) {
-	for to, want := range map[string]bool{"n1": false, "n2": true} {
-		var before, after scene.Scene
-		before.Network.Messages = []scene.Message{{ID: 1, From: "n1", To: to}}
-		after.Network.Last = before.Network.Messages
-		if _, moves := arrivingMessages(&before, &after); moves != want {
-			t.Errorf("from n1 to %s: moves is %v", to, moves)
+func TestWhichMessagesAreAnimated(t *testing.T) {
+	inFlight := []scene.Message{{ID: 1, From: "n1", To: "n2"}, {ID: 2, From: "n1", To: "n1"}}
+	for name, c := range map[string]struct {
+		passed time.Duration
+		after  scene.Network
+		ids    []uint64
+		moves  bool
+	}{
+		"both arrive":                    {0, scene.Network{Last: inFlight}, []uint64{1, 2}, true},
+		"a message to self stays put":    {0, scene.Network{Messages: inFlight[:1], Last: inFlight[1:]}, []uint64{2}, false},
+		"time passes without an arrival": {1, scene.Network{Messages: inFlight}, nil, true},
+		"the user goes back":             {-1, scene.Network{Last: inFlight}, nil, false},
+	} {
+		before := scene.Scene{Now: 5, Network: scene.Network{Messages: inFlight}}
+		ids, moves := arrivingMessages(&before, &scene.Scene{Now: 5 + c.passed, Network: c.after})
+		if !slices.Equal(ids, c.ids) || moves != c.moves {
+			t.Errorf("%s: %v arrive, and moves is %v", name, ids, moves)
 		}
 	}
 }

@@ -25,11 +25,15 @@ import (
 type harness struct {
 	t      testing.TB
 	m      *model
-	page   *pageModel // wraps m, or is nil
+	outer  tea.Model // wraps m, or is nil
 	quit   bool
 	delays []time.Duration // the delays that the model requested
+	timer  tick            // the latest tick that the model requested
 	ticks  int             // how many more ticks fire at once; later ones never fire
 	last   *session.Result // of the last statement that is not narration
+
+	isStalled bool // commands wait in stalled, as if the driver were slow
+	stalled   []tea.Cmd
 }
 
 // newHarness returns a w by h dashboard for script, which may be empty.
@@ -52,6 +56,7 @@ func newHarness(t testing.TB, script string, w, h int) *harness {
 	s.m.clock = func() time.Time { return now } // frozen, so keys always count as typed quickly
 	s.m.after = func(d time.Duration, next tick) tea.Cmd {
 		s.delays = append(s.delays, d)
+		s.timer = next
 		if s.ticks--; s.ticks < 0 {
 			return nil
 		}
@@ -81,8 +86,8 @@ func parseScript(t testing.TB, script string) *drive.Script {
 
 // root returns the model that the program would run.
 func (s *harness) root() tea.Model {
-	if s.page != nil {
-		return s.page
+	if s.outer != nil {
+		return s.outer
 	}
 	return s.m
 }
@@ -103,6 +108,10 @@ func (s *harness) send(msg tea.Msg) {
 
 func (s *harness) runCmd(cmd tea.Cmd) {
 	if cmd == nil {
+		return
+	}
+	if s.isStalled {
+		s.stalled = append(s.stalled, cmd)
 		return
 	}
 	switch msg := cmd().(type) {

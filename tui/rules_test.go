@@ -1,18 +1,22 @@
 package tui
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	tea "github.com/charmbracelet/bubbletea"
+
+	"conclave/internal/course/webpage"
 )
 
 // Each paragraph in testdata/rules states a rule of the dashboard on its first line. The other lines act, or
-// check a fact (see harness.fact). In all of them, \n stands for a line break.
+// check a fact (see harness.output). In all of them, \n stands for a line break.
 //
 //	script TEXT      opens a script; without one, the dashboard starts at its prompt
 //	run LINES        pastes lines, which run at once and do not start the clock
@@ -23,6 +27,13 @@ import (
 //	paste TEXT       pastes text
 //	click TEXT       turns the mouse on, and clicks on text
 //	press KEY ...    presses keys; a playing line does not move meanwhile
+//	size W H         resizes the screen
+//	ticks N          fires the next N timers of the playback
+//	wait DURATION    lets real time pass before the next key
+//	stall            keeps jobs from running, as if the driver were slow
+//	release          runs those jobs
+//	browser          shows the dashboard in a web page
+//	action NAME TEXT presses a button of that page
 //	until KEY CHECK  presses a key until a check holds
 //	FACT = TEXT      checks that the fact is the text; + means that it contains the text, and - that it does not
 func TestRules(t *testing.T) {
@@ -103,6 +114,26 @@ func (s *harness) runRuleLine(line string) error {
 				s.press(name)
 			}
 		}
+	case "size":
+		s.send(tea.WindowSizeMsg{Width: number(argument), Height: number(rest)})
+	case "ticks":
+		s.ticks = number(text) - 1
+		s.send(s.timer)
+	case "wait":
+		gap, err := time.ParseDuration(text)
+		later := s.m.clock().Add(gap)
+		s.m.clock = func() time.Time { return later }
+		return err
+	case "stall":
+		s.isStalled = true
+		s.stalled = nil
+	case "release":
+		s.isStalled = false
+		s.runCmd(tea.Batch(s.stalled...))
+	case "browser":
+		s.outer = newPageModel(s.m, &webpage.Page{SetForeground: func(any) {}})
+	case "action":
+		s.send(webpage.Action{Name: argument, Text: rest})
 	case "until":
 		for i := 0; i < 100 && s.checkFact(rest) != nil; i++ {
 			s.press(argument)
@@ -114,10 +145,31 @@ func (s *harness) runRuleLine(line string) error {
 	return nil
 }
 
+// output returns a fact, or else what is displayed: "text" is the screen with single spaces, "card.n1" is a part
+// of that, and "panel" is what a web page gets, as JSON without quotes.
+func (s *harness) output(name string) (text string) {
+	kind, node, _ := strings.Cut(name, ".")
+	switch kind {
+	case "text":
+		text = s.screen()
+	case "card":
+		text = cardOf(s.screen(), node)
+	case "panel":
+		s.outer.(*pageModel).page.Show = func(v webpage.View) {
+			data, _ := json.Marshal(v)
+			text = strings.ReplaceAll(string(data), `"`, "")
+		}
+		s.screen()
+	default:
+		return s.fact(name)
+	}
+	return strings.Join(strings.Fields(text), " ")
+}
+
 func (s *harness) checkFact(check string) error {
 	name, rest, _ := strings.Cut(check, " ")
 	sign, text, _ := strings.Cut(rest, " ")
-	got := s.fact(name)
+	got := s.output(name)
 	holds := map[string]bool{"=": got == text, "+": strings.Contains(got, text), "-": !strings.Contains(got, text)}
 	if !holds[sign] {
 		return fmt.Errorf("want %s\ngot: %s", check, got)

@@ -13,6 +13,7 @@ import (
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/testutil/testsize"
 	"conclave/internal/text/phrase"
+	"conclave/tui/internal/detail"
 )
 
 // This file reads the wait-for graph and the waiting rows back from their characters, and compares them
@@ -308,5 +309,36 @@ func TestWaitsOfRandomSchedulesAreTrue(t *testing.T) {
 				t.Error("no graph was read back")
 			}
 		})
+	}
+}
+
+// These graphs have shapes that few runs reach: several blockers, equal requests, and waits that have ended.
+func TestRandomGraphsAreDrawnTruly(t *testing.T) {
+	s := newHarness(t, "", 120, 40)
+	for seed := range testsize.Scale(60, 60, 2000) {
+		r := rand.New(rand.NewPCG(uint64(seed), 91))
+		g := &detail.WaitGraph{Omitted: r.IntN(3)}
+		for _, id := range r.Perm(3 + r.IntN(4)) {
+			g.Txns = append(g.Txns, detail.WaitNode{ID: uint64(id + 1), Name: fmt.Sprint("T", id+1)})
+		}
+		var want []string
+		for i, waiter := range g.Txns {
+			w := detail.WaitEdge{From: waiter, Mode: oneOf(r, "S", "X", "X"), Key: "A", Node: oneOf(r, "n1", "n2", "n2")}
+			for _, k := range r.Perm(len(g.Txns) - 1)[:1+r.IntN(2)] {
+				w.To = g.Txns[(i+1+k)%len(g.Txns)]
+				w.IsOver = r.IntN(5) == 0
+				g.Waits = append(g.Waits, w)
+				if !w.IsOver {
+					want = append(want, fmt.Sprintf("%s %s(A) %s %s", waiter.Name, w.Mode, w.Node, w.To.Name))
+				}
+			}
+		}
+		s.m.scene.Step.WaitGraph = g
+		drawn := readGraph(s.screen(), nil)
+		slices.Sort(want)
+		slices.Sort(drawn.edges)
+		if !slices.Equal(drawn.edges, want) || drawn.omitted != g.Omitted {
+			t.Fatalf("seed %d: want %q and %d more, got %q:\n%s", seed, want, g.Omitted, drawn.edges, s.screen())
+		}
 	}
 }

@@ -24,8 +24,8 @@ func newPageHarness(t *testing.T, script string, page webpage.Page) *pageHarness
 	page.SetForeground = func(any) {}
 	page.Show = func(v webpage.View) { p.shown = v }
 	p.ticks = 10_000
-	p.page = newPageModel(p.m, &page)
-	p.runCmd(p.page.Init())
+	p.outer = newPageModel(p.m, &page)
+	p.runCmd(p.outer.Init())
 	return p
 }
 

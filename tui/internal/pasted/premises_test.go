@@ -20,6 +20,13 @@ func TestPremises(t *testing.T) {
 		{"SCHEDULE Use wait-die.\n" + steps, classified, notePolicy},
 		{"Initially A = 1.\nX1(A) r1(A)", locking + "PUT A 1; PLAY X1(A) r1(A)", ""},
 		{"PLAY Initially X = 8, N = 5, NN = -4.\nr1(X) w1(X=X-N-NN)", "PUT X 8; PLAY r1(X) w1(X=X-5-(-4))", ""},
+		{"PLAY Here C = 9. Suppose B = A = 2, and C = 1.5.\nr1(A) r2(B) r2(C)", "PUT B 2; PUT A 2; PUT C 1.5; PLAY r1(A) r2(B) r2(C)", ""},
+		{"PLAY " + steps + "\nAssume A = 3.", "PLAY " + steps, ""},
+		{"r1(B) X2(A)\nThe older one commits.", locking + "PLAY r1(B) X2(A)", noteEnds + "; " + noteAges},
+		{"Use wait-die.\nX1(A) w1(A) U1(A)", "SCHEDULE X1(A) w1(A) U1(A)", notePolicy},
+		{"S: " + steps + " c1 c2\nS': " + steps, "S " + classified + " c1 c2; S2 " + classified, ""},
+		{"T1|T2\nW(A)|R(A)\n|R(B)", classified + " r2(B)", "steps in one row run from left to right"},
+		{"User B|User A\nW(A)|\n|R(A)", classified, "User B is T1; User A is T2"},
 		{"PLAY Initially t = 0.\nr1(X,t) w1(X,t)", outcome("PLAY ", "r1(X,t)\nw1(X,t)"), ""},
 	} {
 		_, note, _ := Schedules("", c.paste)

@@ -15,6 +15,7 @@ import (
 	"conclave/tui/canvas"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
+	"conclave/tui/style"
 )
 
 func TestMarginFits(t *testing.T) {
@@ -149,4 +150,24 @@ func TestMessageLabelFits(t *testing.T) {
 			t.Errorf("the label in %d cells is %q, want %q", w, got, want)
 		}
 	}
+}
+
+func TestLongNoteFlowsAroundDoubleLines(t *testing.T) {
+	p := painted(sceneOf(4), new(UI), 80, 24)
+	row := canvas.New(80, 1)
+	row.All().Put(p.columnOf("n2"), 0, "║", style.Doubt)
+	row.All().Put(p.columnOf("n3"), 0, "║", style.Doubt)
+	note := event{from: "n4", Item: diagram.Item{Kind: diagram.Word, Labels: []string{"waits for the lock that T1 holds"}}}
+	p.drawNote(row.All(), 0, &note, style.Text, false)
+	checkEqual(t, "row", squeeze(row.Text()), "n4: waits for the ║ lock that T1 holds║")
+}
+
+func TestSummaryOfARoundKeepsEachFate(t *testing.T) {
+	var r round
+	for i, kind := range []diagram.Kind{diagram.Arrow, diagram.Lost, diagram.Arrow, diagram.Refused} {
+		item := diagram.Item{Kind: kind, Type: view.MsgCommit, Labels: []string{"COMMIT @7", "COMMIT"}}
+		r.events = append(r.events, event{Item: item, from: "n1", to: fmt.Sprint("n", i+2)})
+	}
+	const failures = "; COMMIT to n3, lost; COMMIT to n5, n5 is down"
+	checkEqual(t, "labels", r.summary().Labels, []string{"COMMIT to n2, n4" + failures, "COMMIT ×2" + failures})
 }

@@ -38,3 +38,19 @@ func TestTrafficView(t *testing.T) {
 		}
 	}
 }
+
+func TestTrafficChartsTheLatestSeconds(t *testing.T) {
+	s := sceneOf(1)
+	s.Sessions = []scene.Session{{Name: "a", Statement: "BEGIN"}, {Name: "b", Statement: "COMMIT"}, {Name: "c", Statement: "END"}}
+	s.Step.Waiting = []string{"b"}
+	s.Traffic = &traffic.Report{Seconds: make([]traffic.Second, 100)}
+	s.Traffic.Seconds[0].Commits = 9000 // out of view
+	copy(s.Traffic.Seconds[97:], []traffic.Second{
+		{Commits: 1, Aborts: 16, Tail: time.Second},
+		{Commits: 800, Aborts: 2, HadNodeDown: true},
+		{Commits: 700, Aborts: 12, Median: time.Millisecond, Tail: 5 * time.Millisecond},
+	})
+	checkInOrder(t, rowsOf(painted(s, new(UI), 80, 34).c),
+		"commits/s 700 │ █▄\npeak 800", "▁██\naborts/s 12 │ █ ▄\npeak 16 │ █▂█", "p99 5ms │ █\npeak 1s", "p50 1ms │ █ ▁",
+		"─✗─\n", "1 of 3 waiting", "b COMMIT\na BEGIN\nc END")
+}

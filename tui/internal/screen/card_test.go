@@ -1,0 +1,304 @@
+package screen
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"conclave/engine/view"
+	"conclave/tui/internal/detail"
+	"conclave/tui/scene"
+)
+
+// randomCard is a node in a scene, with the rows that the manual prescribes for it. Each item has a unique name.
+type randomCard struct {
+	*scene.Node
+	r    *rand.Rand
+	s    *scene.Scene
+	rows []string
+}
+
+func (c *randomCard) expect(isChanged bool, format string, args ...any) {
+	c.rows = append(c.rows, squeeze(textIf(isChanged, "▸ ")+fmt.Sprintf(format, args...)))
+}
+
+func (c *randomCard) sometimes() bool { return c.r.IntN(3) == 0 }
+
+func randomCards(r *rand.Rand, numNodes int) (s *scene.Scene, cards []*randomCard) {
+	s = sceneOf(numNodes)
+	s.Step.TxnNames = map[uint64]string{1: "T7", 4: "T8"}
+	for i := range s.Nodes {
+		c := &randomCard{Node: &s.Nodes[i], r: r, s: s}
+		s.Step.Cards[c.Name] = detail.Card{Reads: map[string]detail.Read{}, WaiterModes: map[detail.Waiter]string{}}
+		c.addKeys()
+		c.addLocks()
+		c.addRoles()
+		c.addLog()
+		cards = append(cards, c)
+	}
+	return s, cards
+}
+
+func (c *randomCard) addKeys() {
+	c.KeysHidden = c.r.IntN(3)
+	for i := range c.r.IntN(6) {
+		k := scene.Key{Name: fmt.Sprint("k", i), Older: c.r.IntN(2), Changed: c.sometimes()}
+		var chain []string
+		read := c.r.IntN(8)
+		for age := range 1 + c.r.IntN(4) {
+			v := scene.Version{Value: fmt.Sprint(c.r.IntN(200)), TS: uint64(90 - 10*age + i)}
+			chain = append(chain, fmt.Sprint(v.Value, "@", v.TS))
+			if c.r.IntN(6) == 0 {
+				v.Deleted = true
+				chain[age] = fmt.Sprint("deleted@", v.TS)
+			}
+			if age == read {
+				c.s.Step.Cards[c.Name].Reads[k.Name] = detail.Read(v)
+				chain[age] += " (read)"
+			}
+			k.Versions = append(k.Versions, v)
+		}
+		write := pick(c.r, "", "", "", "5", "read", "delete")
+		if write != "" {
+			k.Intent = &scene.Intent{Txn: 1, TxnName: "T7", Value: "5", Read: write == "read", Deleted: write == "delete"}
+			write = "┆ " + write + " by T7"
+		}
+		c.Keys = slices.Insert(c.Keys, c.r.IntN(i+1), k)
+		c.expect(k.Changed, "%s %s%s %s", k.Name, strings.Join(chain, " ← "), textIf(k.Older > 0, "…"), write)
+	}
+}
+
+func (c *randomCard) addLocks() {
+	c.LocksHidden = c.r.IntN(3)
+	for i := range c.r.IntN(5) {
+		l := scene.Lock{Key: fmt.Sprint("q", i), Mode: pick(c.r, view.LockShared, view.LockExclusive, view.LockIntent)}
+		l.Waiters = pick(c.r, nil, nil, nil, []string{"T5"}, []string{"T6", "T4", "T5"})
+		suffix := textIf(l.Mode == view.LockIntent, "intent")
+		if l.Waiters != nil {
+			suffix = "◂"
+			for _, txn := range l.Waiters {
+				mode := pick(c.r, "S", "X")
+				c.s.Step.Cards[c.Name].WaiterModes[detail.Waiter{Txn: txn, Key: l.Key}] = mode
+				suffix += " " + strings.ReplaceAll(txn, "T4", "T8") + ":" + mode
+			}
+			suffix += " wait" + textIf(len(l.Waiters) == 1, "s")
+		}
+		holders := []uint64{pick[uint64](c.r, 1, 2)}
+		if l.Mode == view.LockShared {
+			holders = append(holders, pick(c.r, nil, []uint64{3}, []uint64{9, 3})...)
+		}
+		names := ""
+		isChanged := false
+		for _, l.Holder = range holders {
+			l.Changed = c.sometimes()
+			isChanged = isChanged || l.Changed
+			names += strings.ReplaceAll(fmt.Sprint(" T", l.Holder), "T1", "T7")
+			c.Locks = append(c.Locks, l)
+		}
+		prefix := map[string]string{view.LockShared: "S-", view.LockExclusive: "X-"}[l.Mode]
+		c.expect(isChanged, "%slock %s %s %s", prefix, l.Key, names, suffix)
+	}
+}
+
+func (c *randomCard) addRoles() {
+	c.RolesHidden = c.r.IntN(3)
+	c.s.Step.Owners = map[uint64]string{21: "ann"}
+	for _, i := range c.r.Perm(c.r.IntN(4)) {
+		role := scene.Role{
+			Txn: uint64(20 + i), Part: pick(c.r, detail.Coordinator, detail.Participant), Phase: "PREPARED",
+			Detail: pick(c.r, "", "asks n3"), InDoubt: c.sometimes(), Changed: c.sometimes(),
+		}
+		c.Roles = append(c.Roles, role)
+		c.expect(role.Changed, "T%d %s %s PREPARED%s", role.Txn, textIf(i == 1, "ann"), role.Part,
+			textIf(role.Detail != "", ", asks n3"))
+	}
+}
+
+func (c *randomCard) addLog() {
+	c.LogBefore = c.r.IntN(9)
+	for i := range c.r.IntN(8) {
+		symbol := pick(c.r, "●", "●", "·", "○", "✗")
+		record := scene.Record{
+			LSN: uint64(c.LogBefore + i + 1), Type: pick(c.r, "END", "PREPARED"), Txn: 1, TxnName: "T7", Detail: "a=1",
+			Synced: symbol == "●" || symbol == "·", Lost: symbol == "✗", Changed: c.sometimes(),
+			Unforced: symbol == "·" || (symbol != "●" && c.sometimes()),
+		}
+		c.Log = append(c.Log, record)
+		state := map[string]string{"○": "not synced", "✗": "lost"}[symbol]
+		c.expect(record.Changed, "%d %s %s T7 a=1 %s", record.LSN, symbol, record.Type, state)
+	}
+}
+
+// cardRows returns the rows of the i-th card on a screen, without its left and right borders.
+func cardRows(p *painter, i int) (rows []string) {
+	for _, line := range strings.Split(p.c.Text(), "\n")[p.at.cards.Y:p.at.cards.Bottom()] {
+		rows = append(rows, squeeze(string([]rune(line)[p.cards[i].x+1:][:p.cards[i].w-2])))
+	}
+	return rows
+}
+
+func TestLargeCardHasExactlyItsItems(t *testing.T) {
+	decoration := regexp.MustCompile(`^$|none|[╌─═]`)
+	forSeeds(t, 40, func(t *testing.T, r *rand.Rand) {
+		s, cards := randomCards(r, 3)
+		ui := &UI{Focus: Focus{Item: r.IntN(3)}, isCardSelected: true, cards: cardView{size: fullScreen}}
+		card := s.Step.Cards[cards[ui.Focus.Item].Name]
+		card.KeysInFocus = []string{"q0", "q1", "q2", "q3"} // other locks share rows
+		s.Step.Cards[cards[ui.Focus.Item].Name] = card
+		got := slices.DeleteFunc(cardRows(painted(s, ui, 90, 60), 0), decoration.MatchString)
+		want := cards[ui.Focus.Item].rows
+		checkSameItems(t, "rows", got, want)
+		isLock := func(row string) bool { return strings.Contains(row, "lock") } // these are grouped by holder
+		checkEqual(t, "order", slices.DeleteFunc(got, isLock), slices.DeleteFunc(want, isLock))
+	})
+}
+
+func TestSmallCardKeepsTheFocusAndCountsTheRest(t *testing.T) {
+	forSeeds(t, 80, func(t *testing.T, r *rand.Rand) {
+		s, cards := randomCards(r, 3)
+		s.Step.Focus.Keys = []string{"zoe", fmt.Sprint("k", r.IntN(4))}
+		p := painted(s, new(UI), 80+r.IntN(60), 24+r.IntN(20))
+		for i, c := range cards {
+			text := strings.Join(cardRows(p, i), "\n")
+			t.Log("\n" + text)
+			omitted := c.KeysHidden + c.LocksHidden + c.RolesHidden + c.LogBefore + c.checkKeys(t, text)
+			for _, l := range c.Locks {
+				omitted += countIf(!strings.Contains(text, l.Key))
+			}
+			for _, role := range c.Roles {
+				omitted += countIf(!strings.Contains(text, fmt.Sprint("T", role.Txn)))
+			}
+			lsns := findAll(`(\d+) [●·○✗]`, text)
+			if len(c.Log) > 0 {
+				checkEqual(t, "last record", lsns[len(lsns)-1], c.LogBefore+len(c.Log))
+			}
+			if findAll(`(q\d) \+`, text) == nil { // such a row does not name its other keys
+				checkEqual(t, "omitted rows", findNumber(`… (\d+) more`, text), omitted+len(c.Log)-len(lsns))
+			}
+			checkEqual(t, "in doubt", strings.Contains(text, "IN DOUBT"),
+				slices.ContainsFunc(c.Roles, func(r scene.Role) bool { return r.InDoubt }))
+		}
+	})
+}
+
+// checkKeys checks that the keys with a row are the one in focus, then the active ones, and then the newest.
+func (c *randomCard) checkKeys(t *testing.T, text string) (omitted int) {
+	claim := func(k scene.Key) int {
+		return 2*countIf(k.Name == c.s.Step.Focus.Keys[1]) + countIf(k.Changed || k.Intent != nil)
+	}
+	for _, k := range slices.SortedStableFunc(slices.Values(c.Keys), func(a, b scene.Key) int { return claim(b) - claim(a) }) {
+		if !strings.Contains(text, k.Name) {
+			omitted++
+		} else if omitted > 0 {
+			t.Errorf("%s has displaced a more important key", k.Name)
+		}
+	}
+	return omitted
+}
+
+func TestStripHasTheNodesWithoutCards(t *testing.T) {
+	forSeeds(t, 30, func(t *testing.T, r *rand.Rand) {
+		s := sceneOf(9)
+		byClaim := r.Perm(9)
+		node := func(i int) *scene.Node { return &s.Nodes[byClaim[i]] }
+		ui := &UI{Focus: Focus{Item: byClaim[0]}, isCardSelected: true}
+		s.Step.Cards[node(1).Name] = detail.Card{Phase: detail.Phase{Role: detail.Coordinator}}
+		s.Step.Focus.Nodes = []string{node(2).Name, node(3).Name}
+		node(4).State = view.NodeDown
+		node(5).Keys = []scene.Key{{Name: "a", Versions: []scene.Version{{Value: "7", TS: 4}, {Value: "6", TS: 2}}}}
+		node(5).KeysHidden = 2
+		numCards := 3 + r.IntN(4)
+		w := 24*numCards + 20
+		p := painted(s, ui, w, 24)
+		var strip string
+		for _, i := range slices.Sorted(slices.Values(byClaim[numCards:])) {
+			state := map[int]string{byClaim[4]: "DOWN", byClaim[5]: "up a 7@4… … 2 more"}[i]
+			strip += " n" + strconv.Itoa(i+1) + " " + state + textIf(state == "", "up")
+		}
+		checkEqual(t, "strip", rowsOf(p.c)[1], squeeze(strip))
+		k := r.IntN(numCards)
+		edge := pick(r, w*k/numCards, w*(k+1)/numCards-1)
+		checkEqual(t, "clicked card", CardAt(s, ui, w, 24, edge, 2, plainStyles), slices.Sorted(slices.Values(byClaim[:numCards]))[k])
+		checkEqual(t, "click outside", CardAt(s, ui, w, 24, edge, pick(r, 1, p.at.picture.Y), plainStyles), -1)
+	})
+}
+
+func TestCardHasItsOwnClockReplicasAndTimer(t *testing.T) {
+	const ms = time.Millisecond
+	s := sceneOf(2)
+	s.Now = 400 * ms
+	s.Nodes[0].Clock = detail.Clock{Shown: true, Physical: 995 * ms, Offset: -5 * ms, Rate: 90, Jumped: 1007 * ms}
+	s.Nodes[1].Clock = detail.Clock{Shown: true, Physical: 1003 * ms, Offset: 3 * ms, Rate: 100, Error: 4 * ms}
+	s.Groups = []scene.Group{
+		{Name: "r1", Term: 3, Copies: []scene.Copy{{Node: "n2", Role: detail.StaleLeader, Term: 2, Committed: 5, Ahead: 1}}},
+		{Name: "r2", Term: 4, Copies: []scene.Copy{
+			{Node: "n2", Role: view.RoleFollower, Term: 4, Committed: 6},
+			{Node: "n1", Role: view.RoleLeader, Term: 4, Committed: 7, Ahead: 2, Changed: true},
+		}},
+	}
+	s.Step.Timers = []detail.Timer{
+		{Node: "n2", Label: "inquiry", Started: 100 * ms, Deadline: 500 * ms},
+		{Node: "n1", Label: "timeout", Started: 200 * ms, Deadline: 600 * ms},
+		{Node: "n2", Label: "election", Deadline: 700 * ms},
+	}
+	s.Nodes[0].Services = []string{"oracle", "directory"}
+	s.Nodes[0].Draining = true
+	s.Nodes[1].Armed = []string{"votes.in", "vote.sent"}
+	s.Nodes[1].StaleRoutes = 1
+	s.Step.Cards["n2"] = detail.Card{WillVoteNo: true}
+	s.Step.Cards["n1"] = detail.Card{Checkpoint: 12}
+	p := painted(s, new(UI), 86, 50) // a timer's bar has 24 cells
+	for i, want := range [][]string{
+		{"DRAINING", "clock 995.000 -5ms rate 90%", "jumped to 1007.000", "ORACLE, DIRECTORY", "▸ r2 LEADER term 4 #7+2",
+			"timeout ━━━━━━━━━━━━──────────── 200ms", "checkpoint up to LSN 12"},
+		{"clock 1003.000 +3ms\n", "earliest 999.000, latest 1007.000", "r1 STALE term 2 #5+1", "r2 follower term 4 #6\n",
+			"inquiry ━━━━━━────────────────── 100ms", "will crash at votes.in, vote.sent",
+			"will vote no", "1 stale route"},
+	} {
+		checkInOrder(t, cardRows(p, i), want...)
+	}
+}
+
+func TestShortFormsCountWhatTheyOmit(t *testing.T) {
+	lock := lockedKey{
+		key: "bob", mode: view.LockShared,
+		holders: []string{"T1", "T2", "T3"}, waiters: []string{"T6", "T4", "T5"}, requests: []string{"T6:X", "T4:S", "T5:X"},
+	}
+	key := &scene.Key{Versions: []scene.Version{{Value: "d", TS: 8}, {Value: "c", TS: 6}, {Value: "b", TS: 4}, {Value: "a", TS: 2}}}
+	record := &scene.Record{
+		LSN: 3, Type: "PREPARED", Txn: 1, Synced: true, Detail: "a=1, b=2 and more", Writes: view.ListOf("a=1", "b=2"), NumWrites: 3,
+	}
+	for want, got := range map[string]spans{
+		"S-lock bob  T1 T2 T3 ◂ T6 T4 T5": lock.counted(31),
+		"S-lock bob  T1 +2 ◂ T6 T4 T5":    lock.counted(30),
+		"S-lock bob  T1 +2 ◂ T6 +2":       lock.counted(27),
+		"d@8 ← c@6…":                      versionChain(key, 2),
+		"d@8 (read)…":                     readChain(key, 1, key.Versions[0]),
+		"d@8 ← c@6 (read)…":               readChain(key, 1, key.Versions[1]),
+		"d@8 … b@4 (read)…":               readChain(key, 1, key.Versions[2]),
+		"d@8 ← c@6 … a@2 (read)":          readChain(key, 2, key.Versions[3]),
+		"3 ● PREPARED T1 a=1, b=2…":       logColumns{}.fit(record, 30),
+		"3 ● PREPARED T1 a=1…":            logColumns{}.fit(record, 20),
+		"bob @…":                          spans{{text: "bob @1234"}}.cut(8),
+	} {
+		checkEqual(t, "short form", textOf(got), want)
+	}
+}
+
+func TestLongWordBreaksBetweenItsParts(t *testing.T) {
+	for word, want := range map[string]string{
+		"decision.sent.first": "decision.sent",
+		"a.bcdefghijklmnopqr": "a.bcdefghijklmno", // a break at the dot would waste the row
+		"value=1234.5,abcdef": "value=1234.5,abc", // the dot is a decimal point
+		"accounts/row/123456": "accounts/row/",
+	} {
+		lines := spans{{text: word}}.wrap(16, 0, 2)
+		checkEqual(t, "first row", textOf(lines[0]), want)
+		checkEqual(t, "both rows", textOf(slices.Concat(lines...)), word)
+	}
+}
