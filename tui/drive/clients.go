@@ -210,8 +210,8 @@ func (b *sceneBuilder) script() scene.Script {
 		}
 		s.Lines = append(s.Lines, l)
 	}
-	for a := b.driver.lastAnswer; a != nil && a.line > from; a = a.previous {
-		if a.line <= to {
+	for a := b.driver.lastAnswer; a != nil && a.maxLine > from; a = a.previous {
+		if from < a.line && a.line <= to {
 			line := &s.Lines[a.line-1-from]
 			line.Answers = append([]scene.Answer{a.Answer}, line.Answers...)
 		}

@@ -39,20 +39,27 @@ func (b *sceneBuilder) addClocks(nodes []scene.Node) {
 	}
 }
 
-// describePercolatorLock replaces the description of a prepared participant that uses Percolator.
-func (b *sceneBuilder) describePercolatorLock(r *scene.Role, node string) {
+// describePercolatorLock replaces the description of a prepared participant that uses Percolator. A node has a role
+// and a lock for each of its ranges, and numEarlier counts the transaction's roles before this one.
+func (b *sceneBuilder) describePercolatorLock(r *scene.Role, node string, numEarlier int) {
+	var locks []engine.PercolatorLockView
 	for _, l := range b.percolatorLocks {
-		if l.Txn != r.Txn || l.Node != node {
-			continue
+		if l.Txn == r.Txn && l.Node == node {
+			locks = append(locks, l)
 		}
-		r.Phase, r.Detail, r.InDoubt = "secondary lock", "ttl "+rafttable.FormatLeft(l.TTL), false
-		r.IsLock = true
-		if l.IsPrimary {
-			r.Phase = "primary lock"
-		}
-		if l.TTL == 0 {
-			r.Detail = "expired"
-		}
+	}
+	if numEarlier >= len(locks) {
+		return
+	}
+	l := locks[numEarlier]
+	r.Phase, r.Detail = "secondary lock", "ttl "+rafttable.FormatLeft(l.TTL)
+	r.InDoubt = false
+	r.IsLock = true
+	if l.IsPrimary {
+		r.Phase = "primary lock"
+	}
+	if l.TTL == 0 {
+		r.Detail = "expired"
 	}
 }
 

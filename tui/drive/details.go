@@ -23,6 +23,9 @@ const (
 	maxTxns       = 500
 )
 
+// maxRecentRecords is how many records Keys searches for commits that are not durable yet.
+const maxRecentRecords = 32
+
 // Log returns the tail of a node's log and the number of earlier records.
 func (d *Driver) Log(node string) (records []scene.Record, before int) {
 	card, err := d.sess.Cluster().NodeSummary(node, engine.SummaryLimits{Records: maxLogRecords})
@@ -36,8 +39,10 @@ func (d *Driver) Log(node string) (records []scene.Record, before int) {
 // Keys returns a node's keys with their versions, and the number of keys omitted.
 func (d *Driver) Keys(node string) (keys []scene.Key, hidden int) {
 	c := d.sess.Cluster()
-	card, _ := enginehook.Engine.ReplicaSummary(c, node, engine.SummaryLimits{Keys: maxKeys, Versions: maxKeys})
-	b := &sceneBuilder{driver: d, c: c, now: c.Now()}
+	limits := engine.SummaryLimits{Keys: maxKeys, Versions: maxKeys, Records: maxRecentRecords}
+	card, _ := enginehook.Engine.ReplicaSummary(c, node, limits)
+	b := &sceneBuilder{driver: d, c: c, cards: []engine.NodeSummary{card}, percolatorLocks: c.PercolatorLocks()}
+	b.prepared = b.findPrepared()
 	for i := range card.Keys {
 		keys = append(keys, b.key(&card.Keys[i], &card))
 	}

@@ -47,7 +47,11 @@ func markNode(n, before *scene.Node) {
 	for i := range n.Keys {
 		now := &n.Keys[i]
 		k := slices.IndexFunc(before.Keys, func(o scene.Key) bool { return o.Name == now.Name })
-		now.Changed = k < 0 && len(now.Versions) > 0 || k >= 0 && !sameKey(now, &before.Keys[k])
+		if k < 0 {
+			now.Changed = len(now.Versions) > 0 || now.Intent != nil
+		} else {
+			now.Changed = !sameKey(now, &before.Keys[k])
+		}
 		n.Changed = n.Changed || now.Changed
 	}
 	for i := range n.Locks {

@@ -101,6 +101,7 @@ type lineResult struct {
 	line int
 	scene.Answer
 	previous *lineResult
+	maxLine  int // of this result and the earlier ones; a statement that resumes has its result out of order
 }
 
 // New returns a driver that runs script, which may be nil, on sess.
@@ -307,5 +308,9 @@ func (d *Driver) recordActivity(r *session.Result) {
 // recordAnswer records a result for its script line.
 func (d *Driver) recordAnswer(r *session.Result) {
 	text, tone := Answer(r)
-	d.lastAnswer = &lineResult{r.Line, scene.Answer{Words: text, Tone: tone}, d.lastAnswer}
+	maxLine := r.Line
+	if d.lastAnswer != nil {
+		maxLine = max(maxLine, d.lastAnswer.maxLine)
+	}
+	d.lastAnswer = &lineResult{r.Line, scene.Answer{Words: text, Tone: tone}, d.lastAnswer, maxLine}
 }

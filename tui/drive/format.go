@@ -151,7 +151,7 @@ func answerDetail(r *session.Result) string {
 		return ""
 	}
 	text := "in " + phrase.Phases(phases)
-	if phases == 1 && len(r.Participants) > 1 {
+	if phases == 1 && max(len(r.Participants), len(r.Auto.Participants)) > 1 {
 		text = "with no commit protocol"
 	}
 	if c := r.Cost; c != (result.Cost{}) {

@@ -228,7 +228,8 @@ func (b *sceneBuilder) key(v *engine.KeyView, card *engine.NodeSummary) scene.Ke
 	k := scene.Key{Name: formatData(v.Key), Older: v.Older}
 	for _, ver := range v.Versions {
 		if isPending(card, ver.Txn) {
-			k.Intent = &scene.Intent{Txn: ver.Txn, TxnName: b.name(ver.Txn), Value: formatData(ver.Value), Deleted: ver.Deleted}
+			value := formatStored(v.Key, ver.Value, maxTextLen)
+			k.Intent = &scene.Intent{Txn: ver.Txn, TxnName: b.name(ver.Txn), Value: value, Deleted: ver.Deleted}
 			continue
 		}
 		k.Versions = append(k.Versions, scene.Version{
@@ -244,7 +245,8 @@ func (b *sceneBuilder) key(v *engine.KeyView, card *engine.NodeSummary) scene.Ke
 	}
 	for _, l := range card.Locks {
 		if l.Key == v.Key && l.Mode == view.LockReadIntent {
-			k.Intent = &scene.Intent{Txn: l.Txn, TxnName: b.name(l.Txn), Read: true, InDoubt: b.inDoubt(card, l.Txn)}
+			isInDoubt := b.inDoubt(card, l.Txn) && !b.usesPercolator(l.Txn)
+			k.Intent = &scene.Intent{Txn: l.Txn, TxnName: b.name(l.Txn), Read: true, InDoubt: isInDoubt}
 		}
 	}
 	return k
@@ -266,11 +268,17 @@ func lockOf(v *engine.LockView) scene.Lock {
 // addRoles lists the transactions for which the node is coordinator or participant.
 func (b *sceneBuilder) addRoles(n *scene.Node, card *engine.NodeSummary) {
 	var roles []scene.Role
+	numPrepared := map[uint64]int{} // by transaction
 	for _, p := range card.Parts {
 		if p.Coordinator {
 			roles = append(roles, b.coordinatorRole(&p))
 		} else if !isShownByLocks(&p, card) {
-			roles = append(roles, b.participantRole(&p, card))
+			role := b.participantRole(&p, card)
+			if p.Phase == view.PhasePrepared {
+				b.describePercolatorLock(&role, card.Node, numPrepared[p.Txn])
+				numPrepared[p.Txn]++
+			}
+			roles = append(roles, role)
 		}
 	}
 	// A leader that has stepped down serves no participant, but stays in doubt until it has a successor.
@@ -378,7 +386,6 @@ func (b *sceneBuilder) participantRole(p *engine.TxnRoleView, card *engine.NodeS
 		if b.inDoubt(card, p.Txn) {
 			b.describeDoubt(&r, p)
 		}
-		b.describePercolatorLock(&r, card.Node)
 	case view.PhaseWaiting:
 		r.Phase, r.Tone = "waits for "+strings.Join(b.names(p.Holders), ", "), diagram.Doubt
 		r.Detail = p.Request + " " + formatData(p.Key)

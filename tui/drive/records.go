@@ -18,7 +18,11 @@ import (
 
 // records formats the tail of a node's log.
 func (b *sceneBuilder) records(log []engine.RecordView) (list []scene.Record) {
-	heuristic := map[uint64]string{} // the type of a transaction's heuristic decision
+	type participant struct {
+		txn      uint64
+		keyRange string
+	}
+	heuristic := map[participant]string{} // the type of its heuristic decision
 	list = slices.Grow(list, len(log))
 	for i := range log {
 		v := &log[i]
@@ -26,11 +30,12 @@ func (b *sceneBuilder) records(log []engine.RecordView) (list []scene.Record) {
 			continue
 		}
 		r := b.record(v)
+		p := participant{v.Txn, v.Range}
 		switch {
 		case v.Uncommitted, v.Type != view.RecordCommitted && v.Type != view.RecordAborted:
 		case v.Heuristic:
-			heuristic[v.Txn] = v.Type
-		case heuristic[v.Txn] != "" && heuristic[v.Txn] != v.Type: // it leaves the data as it is (rule D7)
+			heuristic[p] = v.Type
+		case heuristic[p] != "" && heuristic[p] != v.Type: // it leaves the data as it is (rule D7)
 			r.IsUnapplied = true
 			r.Detail = joinWords("not applied", r.Detail)
 		}
