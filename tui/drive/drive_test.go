@@ -210,23 +210,3 @@ func TestLessonByEventsKeepsTrace(t *testing.T) {
 		})
 	}
 }
-
-func TestParagraphsAreSteps(t *testing.T) {
-	const body = "SAY One.\nPUT a 1\nPUT z 2\nSAY\nSAY Two.\n\n# a comment\nGET a\nASK CHOICES x | y ANSWER x\n" +
-		"GET z\n\nSAY Three.\nMSET a 3 z 4\nGET a\n"
-	for directive, want := range map[string]string{
-		"":                      "1 One.|2 One.|3 One.|5 Two.|7 Two.|8 Two.|9 Three.|10 Three.|11 Three.",
-		"# steps: paragraphs\n": "5 One. Two.|7 One. Two.|8 One. Two.|11 Three.",
-	} {
-		script, _ := Parse("t.kv", []byte(directive+body))
-		sess, _ := session.New(session.Config{})
-		d := New(sess, script)
-		var got []string
-		for d.Next() {
-			got = append(got, fmt.Sprint(d.next, " ", strings.Join(d.caption, " ")))
-		}
-		if strings.Join(got, "|") != want || len(script.starts) != len(got) {
-			t.Errorf("with %q, %d steps: %q, want %q", directive, len(script.starts), got, want)
-		}
-	}
-}

@@ -4,173 +4,247 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"reflect"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"conclave/engine"
-	"conclave/engine/view"
 	"conclave/internal/testutil/testsize"
+	"conclave/repl/lang"
+	"conclave/repl/session"
+	"conclave/tui/internal/player"
 	"conclave/tui/scene"
 )
 
-var randomClusters = []string{
-	"RESET", "SET mode locking", "SET sync 1ms; SET latency 1ms; SET protocol basic", "CLUSTER REPLICAS 3",
-	"SET mode locking; SET deadlock wound-wait", "SET protocol three-phase; SPLIT c", "SET isolation serializable",
+// readScenarios returns the lines of each paragraph of scenarios.txt, which describes their notation.
+func readScenarios(t *testing.T) (scenarios [][]string) {
+	src, err := os.ReadFile("testdata/scenarios.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, paragraph := range strings.Split(strings.TrimSpace(string(src)), "\n\n")[1:] {
+		scenarios = append(scenarios, strings.Split(paragraph, "\n"))
+	}
+	return scenarios
 }
 
-// In these lines, $s is a session, $k and $l are two keys, $a and $b are two nodes, and $v is a value.
-var randomLines = []string{
-	"$s: BEGIN; LOCK $k", "$s: BEGIN; LOCK $k SHARED", "$s: BEGIN ON $a; GET $k; DELETE $l; PREPARE p$v",
-	"$s: PUT $k $v", "$s: MSET $k $v $l $v", "$s: DELETE $k", "$s: GET $k", "$s: SCAN", "$s: LOCK $k",
-	"$s: COMMIT", "$s: ROLLBACK", "KILL $a", "KILL n1 AT decision.appended; $s: MSET $k $v $l $v",
-	"KILL $a AT vote.sent", "RECOVER ALL", "CHECKPOINT $a", "PARTITION $a", "DROP $a $b", "HEAL",
-	"AUTO OFF; $s: MSET $k $v $l $v", "STEP 3", "AUTO ON", "AUTO ON; ADVANCE 200ms",
+// One of unrelatedLines may follow any line of a scenario, and one of randomFaults any step of a line that plays.
+var (
+	unrelatedLines = []string{
+		"x: MSET hal $v max $v una $v", "x: DELETE {hal / max / una}", "x: CPUT max no no", "x: GET {hal / $k}",
+		"x$v: BEGIN {LOCKING / SERIALIZABLE / READ COMMITTED} ON $a; GET ida; PUT vic $v", "T2: PUT una $v",
+		"x$v: BEGIN ON $a; MSET f$v 1 w$v 2; PREPARE x$v", "x: {NODES / WAL / LOCKS / TXNS / STATUS T1}",
+		"x: CHECKPOINT $a", "x: ADVANCE 1500us", "x: KILL n77", "SAY Look.",
+	}
+	randomFaults = []string{"KILL $a", "PARTITION $a", "DROP $a $b", "DUP $a $b", "VOTE $a NO", "RECOVER ALL", "HEAL"}
+)
+
+var (
+	alternatives = regexp.MustCompile(`\{[^{}]*\}`)
+	repetition   = regexp.MustCompile(`\[(\d+) (.*?)\]`)
+	sessionTxn   = regexp.MustCompile(`txn\(\w+\)`)
+)
+
+func pick(r *rand.Rand, items ...string) string { return items[r.IntN(len(items))] }
+
+// instantiate replaces the alternatives and the variables of lines. Consecutive seeds take consecutive alternatives.
+func instantiate(r *rand.Rand, seed int, lines ...string) []string {
+	keys := []string{pick(r, "bob", `"e e"`), pick(r, "j", "kim"), pick(r, "s", "zoe")}
+	sessions := []string{"al", "Bea", "cy", "di", pick(r, "ed", "T3")}
+	k, s := r.Perm(3), r.Perm(5)
+	text := strings.NewReplacer(
+		"$k", keys[k[0]], "$l", keys[k[1]], "$m", keys[k[2]],
+		"$a", fmt.Sprint("n", k[0]+1), "$b", fmt.Sprint("n", k[1]+1), "$c", fmt.Sprint("n", k[2]+1),
+		"$p", sessions[s[0]], "$q", sessions[s[1]], "$r", sessions[s[2]], "$s", sessions[s[3]], "$t", sessions[s[4]],
+	).Replace(strings.Join(lines, "\n"))
+	text = alternatives.ReplaceAllStringFunc(text, func(group string) string {
+		choices := strings.Split(strings.Trim(group, "{}"), " / ")
+		if seed >= len(choices) {
+			return pick(r, choices...)
+		}
+		return choices[seed]
+	})
+	for _, m := range repetition.FindAllStringSubmatch(text, -1) {
+		var stmts []string
+		count, _ := strconv.Atoi(m[1])
+		for i := range count {
+			stmts = append(stmts, strings.ReplaceAll(m[2], "#", fmt.Sprint(i+1)))
+		}
+		text = strings.Replace(text, m[0], strings.Join(stmts, "; "), 1)
+	}
+	for strings.Contains(text, "$v") {
+		text = strings.Replace(text, "$v", fmt.Sprint(r.IntN(1000)), 1)
+	}
+	return strings.Split(text, "\n")
 }
 
-func randomLine(r *rand.Rand) string {
-	keys := []string{"bob", "eve", "zoe"}
-	k, n := r.Perm(3), r.Perm(3)
-	return strings.NewReplacer(
-		"$s", fmt.Sprint("s", r.IntN(6)), "$k", keys[k[0]], "$l", keys[k[1]], "$v", fmt.Sprint(r.IntN(100)),
-		"$a", fmt.Sprint("n", n[0]+1), "$b", fmt.Sprint("n", n[1]+1),
-	).Replace(randomLines[r.IntN(len(randomLines))])
+func randomLine(r *rand.Rand, lines []string) string {
+	return instantiate(r, r.Int(), pick(r, lines...))[0]
 }
 
-// inspection compares a scene with what the engine reports.
-type inspection struct {
-	t      *testing.T
-	c      *engine.Cluster
-	s      *scene.Scene
-	script []string
+// randomRun runs a scenario, and keeps its own record of what the scenes depend on.
+type randomRun struct {
+	t       *testing.T
+	r       *rand.Rand
+	d       *Driver
+	room    Room
+	script  []string
+	trace   []engine.TraceView // all of it
+	last    *scene.Scene
+	chosen  uint64          // see Driver.Choose
+	retries map[string]int  // by transaction, and by "session NAME" for its latest transaction
+	phases  map[string]bool // see hasNewPhase
+	isSet   fieldSet
 }
 
+// TestScenesAgreeWithTheEngine compares every field of the scenes of random runs with the inspections and the trace
+// of the engine, and with the results of the statements. The comparisons are in the files inspect*_test.go.
 func TestScenesAgreeWithTheEngine(t *testing.T) {
-	for seed := range testsize.Scale(14, 70, 500) {
-		r := rand.New(rand.NewPCG(uint64(seed), 0))
-		d := New(newSessions(t), nil)
-		var script []string
-		for line := randomClusters[seed%len(randomClusters)]; len(script) < 16; line = randomLine(r) {
-			script = append(script, line)
-			enter(t, d, line)
-			in := inspection{t, d.Sessions().Cluster(), d.Scene(Room{Rows: 6}), script}
-			for i, node := range in.c.NodeViews() {
-				card := &in.s.Nodes[i]
-				in.checkSet("armed crash points", card.Armed, node.Armed)
-				in.checkLog(card)
-				in.checkLocks(card)
+	isSet := fieldSet{}
+	for i, scenario := range readScenarios(t) {
+		variants := strings.Count(alternatives.FindString(strings.Join(scenario, " ")), " / ") + 1
+		for seed := range testsize.Scale(variants, variants, 20) {
+			t.Run(fmt.Sprint(scenario[0], "/", seed), func(t *testing.T) {
+				r := rand.New(rand.NewPCG(uint64(seed), uint64(i)))
+				run := &randomRun{t: t, r: r, d: New(newSessions(t), nil), isSet: isSet, retries: map[string]int{}, phases: map[string]bool{}}
+				run.room.Rows = []int{20, 4, 8}[seed%3]
+				for _, line := range instantiate(r, seed, scenario[1:]...) {
+					run.runLine(line)
+					if seed > 0 && r.IntN(6) == 0 {
+						run.runLine(randomLine(r, unrelatedLines))
+					}
+				}
+				run.inspect().checkOverlays()
+			})
+		}
+	}
+	for typ, fields := range isSet {
+		for i, ok := range fields {
+			if field := typ.Name() + "." + typ.Field(i).Name; !ok && !slices.Contains(fieldsOfOtherTests, field) {
+				t.Errorf("no scenario has set %s", field)
 			}
-			in.checkWaits()
-			in.checkMessages()
-			in.checkReplicas()
 		}
 	}
 }
 
-func (in inspection) checkSet(what string, got, want []string) {
-	in.t.Helper()
-	got, want = slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))
-	if !slices.Equal(got, want) {
-		in.t.Fatalf("%s: the scene has %q, and the engine %q, after\n%s", what, got, want, strings.Join(in.script, "\n"))
+// These fields need a script or a server, or are set by package tui.
+var fieldsOfOtherTests = strings.Fields(`Scene.Traffic Scene.Script Scene.Waits Scene.OffScript Scene.Offered
+	Step.Number Step.Count Step.Next Step.IsRunning Step.Marks WaitGraph.IsPrecedence`)
+
+// fieldSet says for each field of the dashboard's types whether it has had another value than zero.
+type fieldSet map[reflect.Type][]bool
+
+func (isSet fieldSet) add(v reflect.Value) {
+	v = reflect.Indirect(v)
+	switch {
+	case v.Kind() == reflect.Slice:
+		for i := max(v.Len()-4, 0); i < v.Len(); i++ {
+			isSet.add(v.Index(i))
+		}
+	case v.Kind() == reflect.Map:
+		for _, item := range v.Seq2() {
+			isSet.add(item)
+		}
+	case v.Kind() == reflect.Struct && strings.HasPrefix(v.Type().PkgPath(), "conclave/tui/") && !v.IsZero():
+		if isSet[v.Type()] == nil {
+			isSet[v.Type()] = make([]bool, v.NumField())
+		}
+		fields := isSet[v.Type()]
+		for i := range fields {
+			fields[i] = fields[i] || !v.Field(i).IsZero()
+			isSet.add(v.Field(i))
+		}
 	}
 }
 
-func (in inspection) checkLog(card *scene.Node) {
-	var got, want []string
-	for _, r := range card.Log {
-		if !r.Lost {
-			got = append(got, fmt.Sprintln(r.LSN, r.Type, r.Txn, r.Synced, !r.Unforced))
+func (run *randomRun) runLine(line string) {
+	line = sessionTxn.ReplaceAllStringFunc(line, func(call string) string {
+		return fmt.Sprint("T", max(run.d.client(call[len("txn("):len(call)-1]).LastTxn, 1))
+	})
+	run.script = append(run.script, line)
+	verb, rest, _ := strings.Cut(line, " ")
+	switch verb {
+	case "play", "disturb":
+		run.play(rest, verb == "disturb")
+	case "choose":
+		run.chosen = idOf(rest)
+		run.d.Choose(run.chosen)
+		run.inspect().checkScene()
+		run.chosen = 0
+		run.d.Choose(0)
+	default:
+		before, from := run.last, uint64(len(run.trace)+1)
+		results := enter(run.t, run.d, line)
+		isNewTrace := slices.Contains([]string{"CLUSTER", "RESET", "BACK"}, verb)
+		if isNewTrace {
+			run.trace = nil
 		}
-	}
-	log, _ := in.c.Records(card.Name, 0)
-	for _, r := range log[card.LogBefore:] {
-		if r.Uncommitted && strings.HasPrefix(r.Type, "COMMIT") {
-			r.Type = "ENTRY"
+		run.countRetries(results)
+		in := run.inspect()
+		in.checkScene()
+		if !isNewTrace && verb != "SAY" {
+			in.checkLine(results, before, from)
 		}
-		want = append(want, fmt.Sprintln(r.LSN, r.Type, r.Txn, r.Synced, r.Forced))
-	}
-	in.checkSet("log of "+card.Name, got, want)
-}
-
-func (in inspection) checkLocks(card *scene.Node) {
-	var got, want []string
-	for _, l := range card.Locks {
-		got = append(got, fmt.Sprintln(l.Key, l.Holder, l.Mode, l.Waiters))
-	}
-	locks, _ := in.c.LockViews(card.Name)
-	for _, l := range locks {
-		want = append(want, fmt.Sprintln(l.Key, l.Txn, l.Mode, l.Waiters))
-	}
-	in.checkSet("locks of "+card.Name, got, want)
-}
-
-// checkWaits checks the queues on the cards, and the wait-for graph. The graph may be absent only while every
-// holder is prepared.
-func (in inspection) checkWaits() {
-	var gotQueued, wantQueued, gotEdges, wantEdges []string
-	hasGraph := in.s.WaitFor != nil
-	for _, r := range in.c.Waits() {
-		mode := map[string]string{
-			view.MsgRead: "read", view.MsgScan: "read", view.MsgLock: "X", view.MsgPrepare: "X", view.MsgOnePhase: "X",
-		}[r.Request]
-		if r.Shared {
-			mode = "S"
-		}
-		wantQueued = append(wantQueued, fmt.Sprintln(fmt.Sprint("T", r.Txn), mode, r.Key, r.Node))
-		if r.Behind != 0 {
-			r.Holders = []view.Holder{{Txn: r.Behind, Prepared: true}}
-		}
-		for _, h := range r.Holders {
-			wantEdges = append(wantEdges, fmt.Sprintln(r.Txn, h.Txn, mode, r.Key, r.Node))
-			hasGraph = hasGraph || !h.Prepared
-		}
-	}
-	for node, card := range in.s.Step.Cards {
-		for w, mode := range card.WaiterModes {
-			gotQueued = append(gotQueued, fmt.Sprintln(w.Txn, mode, w.Key, node))
-		}
-	}
-	for _, w := range in.s.WaitFor {
-		if !w.IsOver {
-			gotEdges = append(gotEdges, fmt.Sprintln(w.From.ID, w.To.ID, w.Mode, w.Key, w.Node))
-		}
-	}
-	in.checkSet("queued requests", gotQueued, wantQueued)
-	if hasGraph {
-		slices.Sort(wantEdges) // a transaction may hold both a lock and an intent
-		in.checkSet("wait-for graph", gotEdges, slices.Compact(wantEdges))
 	}
 }
 
-func (in inspection) checkMessages() {
-	var got, want []string
-	for _, m := range in.s.Network.Messages {
-		got = append(got, fmt.Sprintln(fmt.Sprint("m", m.ID), m.Kind, m.From, m.To, m.Range, m.At))
+func (run *randomRun) countRetries(results []session.Result) {
+	for _, r := range results {
+		if begin, ok := r.Stmt.(lang.Begin); ok && r.Error == nil {
+			run.retries[r.Txn] = onlyIf(begin.Retry, run.retries["session "+r.Session]+1)
+			run.retries["session "+r.Session] = run.retries[r.Txn]
+		}
 	}
-	for _, m := range in.c.Messages() {
-		want = append(want, fmt.Sprintln(m.Message, m.Kind, m.From, m.To, m.Range, time.Duration(m.At)))
-	}
-	in.checkSet("messages", got, want)
 }
 
-func (in inspection) checkReplicas() {
-	var got, want []string
-	for _, g := range in.s.Groups {
+// play runs a line and then the clock step by step.
+func (run *randomRun) play(line string, isDisturbed bool) {
+	p := run.d.Player()
+	start := func(line string) {
+		stmts, errs := lang.ParseLine(line, 1)
+		if errs != nil {
+			run.t.Fatal(errs[0])
+		}
+		p.Enter(player.Line{Text: line, Stmts: stmts, Intervenes: p.InFlight()})
+	}
+	watch := newStatusWatch()
+	start(line)
+	for step := 1; p.InFlight(); step++ {
+		watch.check(run)
+		if run.hasNewPhase() || run.d.isAtScheduleStop() || run.r.IntN(step+4) == 0 {
+			run.inspect().checkScene()
+		}
+		if isDisturbed && run.r.IntN(8) == 0 {
+			fault := "x: " + randomLine(run.r, randomFaults)
+			run.script = append(run.script, fmt.Sprint("  at step ", step, ", ", fault))
+			start(fault)
+			isDisturbed = step < 8
+		}
+		p.Step()
+	}
+	watch.check(run)
+	run.inspect().checkScene()
+}
+
+// hasNewPhase reports whether a transaction or a replica is in a phase that no earlier step has had.
+func (run *randomRun) hasNewPhase() bool {
+	c, known := run.d.sess.Cluster(), len(run.phases)
+	for _, name := range c.NodeNames() {
+		node, _ := c.NodeSummary(name, engine.SummaryLimits{})
+		for _, p := range node.Parts {
+			run.phases[fmt.Sprint(p.Phase, p.Stage, p.Yes == 1)] = true
+		}
+	}
+	for _, g := range c.Groups() {
 		for _, r := range g.Copies {
-			got = append(got, fmt.Sprintln(g.Name, g.Term, r.Node, r.Role, r.Term, r.Committed, r.Committed+r.Ahead))
+			run.phases[fmt.Sprint(g.MoveStage, r.Role, r.Term, r.Last > r.Committed)] = true
 		}
 	}
-	for _, g := range in.c.Groups() {
-		newest := slices.MaxFunc(g.Copies, func(a, b engine.ReplicaView) int { return int(a.Term) - int(b.Term) })
-		for _, r := range g.Copies {
-			if r.Role == view.RoleLeader && r.Term < g.Term {
-				r.Role = "stale leader"
-			}
-			want = append(want, fmt.Sprintln(g.Range, newest.Term, r.Node, r.Role, r.Term, r.Committed, r.Last))
-		}
-	}
-	in.checkSet("replicas", got, want)
+	return len(run.phases) > known
 }
 
 // describeScene returns the content of the scene, without the marks of what has changed.
@@ -188,11 +262,16 @@ func describeScene(t *testing.T, d *Driver) string {
 
 // One driver builds a scene after each line, and makes detours that it undoes. The other only runs the lines.
 func TestSceneDoesNotDependOnTheRoute(t *testing.T) {
-	for seed := range testsize.Scale(4, 35, 350) {
+	for seed, scenario := range testsize.Sample(t, readScenarios(t), 6) {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
 		direct, winding := New(newSessions(t), nil), New(newSessions(t), nil)
 		var script []string
-		for line := randomClusters[seed%len(randomClusters)]; len(script) < 12; line = randomLine(r) {
+		for _, line := range instantiate(r, seed, scenario[1:]...) {
+			line = strings.NewReplacer("play ", "", "disturb ", "", "choose ", "STATUS ").Replace(line)
+			line = sessionTxn.ReplaceAllString(line, "T1")
+			if strings.Contains(line, "LOAD") || strings.Contains(line, "MOVE") {
+				continue // going back drops the chart, and the alarm for the end of a move
+			}
 			script = append(script, line)
 			enter(t, direct, line)
 			enter(t, winding, line)
@@ -200,7 +279,7 @@ func TestSceneDoesNotDependOnTheRoute(t *testing.T) {
 			if r.IntN(4) > 0 {
 				continue
 			}
-			place, detour := winding.Place(), randomLine(r)
+			place, detour := winding.Place(), randomLine(r, slices.Concat(unrelatedLines, randomFaults))
 			enter(t, winding, detour)
 			describeScene(t, winding)
 			if err := winding.Undo(place); err != nil {

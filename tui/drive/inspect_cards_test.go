@@ -1,0 +1,320 @@
+package drive
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/draw/recordtext"
+	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/protocol"
+	"conclave/internal/protocol/keyspan"
+	"conclave/internal/protocol/timestamp"
+	"conclave/internal/text/phrase"
+	"conclave/repl/diagram"
+	"conclave/tui/internal/detail"
+	"conclave/tui/scene"
+)
+
+// cardInspection compares one card with its node.
+type cardInspection struct {
+	*inspection
+	node        engine.NodeSummary
+	got         scene.Node
+	card        detail.Card
+	isDown      bool
+	maxVersions int
+}
+
+func (in *inspection) checkCards() {
+	names := in.c.NodeNames()
+	in.equal("the cards", mapped(in.s.Nodes, func(n scene.Node) string { return n.Name }), names)
+	limits := engine.SummaryLimits{Keys: in.room.Rows, Records: in.room.Rows, Versions: min(max(36/len(names), 4), 12)}
+	for i, name := range names {
+		node, checkpoint := enginehook.Engine.ReplicaSummary(in.c, name, limits)
+		in.records = append(in.records, node.Log...)
+		k := cardInspection{in, node, in.s.Nodes[i], in.s.Step.Cards[name], node.State == view.NodeDown, limits.Versions}
+		k.equal("the checkpoint", k.card.Checkpoint, checkpoint)
+		k.checkTitle()
+		k.checkState()
+		k.checkClock()
+		k.checkKeys()
+		k.checkReads()
+		k.checkLocks()
+		k.checkLog()
+		k.checkRoles()
+		k.checkPhase()
+	}
+}
+
+func (k *cardInspection) equal(what string, got, want any) {
+	k.inspection.equal(k.node.Node+": "+what, got, want)
+}
+
+func (k *cardInspection) serves(key string) bool { return k.rangeOf(key).Node == k.node.Node }
+
+func (k *cardInspection) checkTitle() {
+	var title, span string
+	siteKeys := enginehook.Engine.SiteKeys(k.c)
+	items := strings.Join(mapped(where(siteKeys, k.serves), literal), ", ")
+	ranges := where(k.c.RangeViews(), func(r engine.RangeView) bool { return r.Node == k.node.Node })
+	switch {
+	case items != "":
+		title = "holds " + items
+	case ranges != nil:
+		others := onlyIf(len(ranges) > 1, ", +"+phrase.Count(len(ranges)-1, "range"))
+		long, short := formatSpan(ranges[0].From, ranges[0].To)
+		title, span = long+others, short+others
+	default:
+		title = cmp.Or(onlyIf(siteKeys != nil && k.node.Node == "n1", "coordinator"), onlyIf(k.c.Replicas() == 1, "no range"))
+	}
+	k.equal("the title", []string{k.got.Range, k.got.Span, k.got.Items}, []string{title, span, items})
+
+	oracle, directory := k.c.Services()
+	services := joined(" ", onlyIf(oracle == k.node.Node, "oracle"), onlyIf(directory == k.node.Node, "directory"))
+	k.equal("the services", strings.Join(k.got.Services, " "), services)
+	routes, _ := k.c.Routes(k.node.Node)
+	stale := where(routes, func(r engine.RouteView) bool { return r.Stale })
+	k.equal("the stale routes", k.got.StaleRoutes, onlyIf(directory != "", len(stale)))
+}
+
+func (k *cardInspection) checkState() {
+	name := k.node.Node
+	var side, unreachable string
+	sides, _ := k.c.Network()
+	for i, nodes := range sides {
+		others := where(k.c.NodeNames(), func(other string) bool { return !isOneOf(other, nodes...) })
+		if isOneOf(name, nodes...) && others != nil {
+			side = detail.SideName(i)
+			unreachable = "cannot reach " + cmp.Or(onlyIf(len(others) > 4, fmt.Sprint(len(others), " nodes")), strings.Join(others, ", "))
+		}
+	}
+	want := []any{"up", diagram.Good, ""}
+	switch {
+	case k.isDown:
+		want = []any{"down", diagram.Bad, cmp.Or(onlyIf(k.node.CrashPoint != "", "crashed at "+k.node.CrashPoint), k.node.Fell)}
+	case side != "":
+		want = []any{"cut off", diagram.Doubt, side + ": " + unreachable}
+	case k.node.State == view.NodeRecovering:
+		want = []any{"recovering", diagram.Doubt, ""}
+	case k.node.Disk != "":
+		want = []any{"up", diagram.Doubt, "disk is " + k.node.Disk}
+	}
+	k.equal("the state", []any{k.got.State, k.got.Tone, k.got.Reason}, want)
+	k.equal("the unreachable nodes", k.card.Unreachable, unreachable)
+	k.equal("the armed crash points", k.got.Armed, k.node.Armed)
+	k.equal("will vote no", k.card.WillVoteNo, enginehook.Engine.HasNoVote(k.c, name))
+	k.equal("is draining", k.got.Draining, !isOneOf(name, k.c.ActiveNodes()...))
+}
+
+func (k *cardInspection) checkClock() {
+	source, clocks := k.c.Clocks()
+	own := find(clocks, func(c engine.ClockView) bool { return c.Node == k.node.Node })
+	maxOffset, _ := time.ParseDuration(k.d.sess.Setting("max-offset"))
+	want := detail.Clock{
+		Shown: true, Rate: own.Rate, Physical: own.Physical, Logical: own.Logical, Offset: own.Offset,
+		Jumped: onlyIf(source == engine.HybridClocks && own.Logical > own.Physical+100*time.Microsecond, own.Logical),
+		Error:  onlyIf(source == engine.TrueTime, maxOffset/2),
+	}
+	if source == engine.Oracle {
+		matters := slices.ContainsFunc(clocks, func(c engine.ClockView) bool { return c.Rate != 100 })
+		want = onlyIf(matters, detail.Clock{Shown: true, Rate: own.Rate})
+	}
+	want.Changed = k.got.Clock.Changed
+	k.equal("the clock", k.got.Clock, want)
+}
+
+// undurable returns the latest record of a type that the node has written for one of its own ranges, if a crash can
+// still lose it. Otherwise it returns the zero value.
+func (k *cardInspection) undurable(txn uint64, typ string) (latest engine.RecordView) {
+	led := mapped(k.node.Ranges, func(r engine.RangeView) string { return r.Range })
+	latest = lastOf(where(k.node.Log, func(r engine.RecordView) bool { return r.Txn == txn && r.Type == typ && isOneOf(r.Range, led...) }))
+	return onlyIf(!latest.Synced || latest.Uncommitted, latest)
+}
+
+// isDeciding reports whether the node has written the record that commits a transaction, and can still lose it.
+func (k *cardInspection) isDeciding(txn uint64) bool {
+	return k.undurable(txn, view.RecordCommitted).Payload.IsOnePhase || k.undurable(txn, view.RecordCommit).LSN != 0
+}
+
+func (k *cardInspection) checkKeys() {
+	keys, numKeys := slices.Clone(k.node.Keys), max(k.node.AllKeys, len(k.node.Keys)+k.node.MoreBusy)
+	var inFocus []string
+	for _, key := range k.keysInFocus() {
+		hasReplica := slices.ContainsFunc(k.c.ReplicaViews(key), func(r engine.ReplicaView) bool { return r.Node == k.node.Node })
+		if k.serves(key) || (hasReplica && k.c.Replicas() > 1) {
+			inFocus = append(inFocus, literal(key))
+		}
+		if !k.serves(key) || slices.ContainsFunc(keys, func(v engine.KeyView) bool { return v.Key == key }) {
+			continue
+		}
+		versions := k.c.VersionViews(key)
+		slices.Reverse(versions)
+		if len(versions) > 0 {
+			keys = append(keys, engine.KeyView{Key: key, Versions: head(versions, k.maxVersions), Older: max(len(versions)-k.maxVersions, 0)})
+		} else if k.isDown && k.s.Caption != nil { // the caption may name it
+			keys = append(keys, engine.KeyView{Key: key})
+			numKeys++
+		}
+	}
+	k.equal("the keys in focus", k.card.KeysInFocus, inFocus)
+	k.equal("the numbers of shown and hidden keys", []int{len(k.got.Keys), k.got.KeysHidden}, []int{len(keys), max(numKeys-len(keys), 0)})
+	for i, got := range withoutMarks(k.got.Keys) {
+		want := k.wantKey(keys[i])
+		k.equal("the intent on "+want.Name, got.Intent, want.Intent)
+		k.equal("a key", got, want)
+	}
+}
+
+func (k *cardInspection) wantKey(v engine.KeyView) scene.Key {
+	want := scene.Key{Name: literal(v.Key), Older: v.Older}
+	setIntent := func(txn uint64, value string, isDeleted bool) {
+		want.Intent = &scene.Intent{Txn: txn, TxnName: k.name(txn), Value: cut(value, maxTextLen), Deleted: isDeleted}
+	}
+	for _, version := range slices.Backward(v.Versions) {
+		value := shownValue(v.Key, version.Value)
+		if k.isDeciding(version.Txn) {
+			setIntent(version.Txn, value, version.Deleted)
+		} else {
+			want.Versions = slices.Insert(want.Versions, 0, scene.Version{Value: value, Deleted: version.Deleted, TS: version.CommitTS})
+		}
+	}
+	read := lastOf(where(k.node.Locks, func(l engine.LockView) bool { return l.Key == v.Key && l.Mode == view.LockReadIntent }))
+	if holder := cmp.Or(v.Intent, read.Txn); holder != 0 {
+		setIntent(holder, onlyIf(v.Intent != 0, shownValue(v.Key, v.Value)), v.Deleted)
+		want.Intent.Read = v.Intent == 0
+		want.Intent.InDoubt = isOneOf(k.node.Node, k.inDoubtOn(holder)...) && !k.usesPercolator(holder)
+	}
+	return want
+}
+
+func shownValue(key, value string) string {
+	return cmp.Or(describeSaga(key, value), cut(literal(value), maxDetailLen))
+}
+
+// checkReads follows the read requests of the transaction in focus that the node has answered in this step.
+func (k *cardInspection) checkReads() {
+	want := map[string]detail.Read{}
+	requests := map[string]*engine.TraceView{} // the latest, by range
+	for _, e := range k.events(0, func(e *engine.TraceView) bool { return e.Txn == k.s.Txn && e.Node == k.node.Node }) {
+		if e.Kind == engine.TraceDeliver && isOneOf(e.Word, view.MsgRead, view.MsgScan) {
+			requests[e.Range] = e
+		}
+		hasData := e.Kind == engine.TraceSend && isOneOf(e.Word, view.MsgValue, view.MsgPairs) && e.Says.Status == ""
+		if !hasData || e.Seq < k.s.Step.Start {
+			continue
+		}
+		request := requests[e.Range].Payload
+		for _, key := range k.keysInFocus() {
+			isRequested := request.From <= key && key < cmp.Or(request.To, "\xff") && k.rangeOf(key).Range == e.Range
+			versions := k.c.VersionViews(key)
+			seen := lastOf(where(versions, func(v engine.VersionView) bool { return v.CommitTS <= request.Snapshot }))
+			isWorthMarking := len(versions) > 1 && lastOf(versions).Txn != k.s.Txn
+			if isRequested && isWorthMarking && seen.CommitTS != 0 {
+				want[literal(key)] = detail.Read{Value: shownValue(key, seen.Value), Deleted: seen.Deleted, TS: seen.CommitTS}
+			}
+		}
+	}
+	k.equal("the versions that were read", k.card.Reads, want)
+}
+
+func requestMode(request string, isShared bool) string {
+	return cmp.Or(onlyIf(isShared, "S"), onlyIf(isOneOf(request, view.MsgLock, view.MsgPrepare, view.MsgOnePhase), "X"), "read")
+}
+
+func (k *cardInspection) checkLocks() {
+	want := mapped(head(k.node.Locks, 12), func(l engine.LockView) scene.Lock {
+		more := onlyIf(len(l.Waiters) > 6, []string{fmt.Sprint(len(l.Waiters)-6, " more")})
+		return scene.Lock{Key: literal(l.Key), Holder: l.Txn, Mode: l.Mode, Waiters: slices.Concat(head(l.Waiters, 6), more)}
+	})
+	k.equal("the locks", withoutMarks(k.got.Locks), want)
+	k.equal("the hidden locks", k.got.LocksHidden, len(k.node.Locks)-len(want))
+	modes := map[detail.Waiter]string{}
+	for _, r := range where(k.c.Waits(), func(r engine.WaitView) bool { return r.Node == k.node.Node }) {
+		modes[detail.Waiter{Txn: phrase.Txn(r.Txn), Key: literal(r.Key)}] = requestMode(r.Request, r.Shared)
+	}
+	k.equal("the modes of the queued requests", k.card.WaiterModes, modes)
+}
+
+func (k *cardInspection) wantLog() (want []scene.Record) {
+	for i, r := range k.node.Log {
+		if k.c.Replicas() == 1 && isOneOf(r.Type, "TERM", "EMPTY", "MEMBERS") {
+			continue
+		}
+		record := k.wantRecord(r)
+		isDecision := isOneOf(r.Type, view.RecordCommitted, view.RecordAborted) && !r.Uncommitted && !r.Heuristic
+		record.IsUnapplied = isDecision && slices.ContainsFunc(k.node.Log[:i], func(earlier engine.RecordView) bool {
+			isContrary := earlier.Heuristic && !earlier.Uncommitted && earlier.Type != r.Type
+			return isContrary && earlier.Txn == r.Txn && earlier.Range == r.Range
+		})
+		record.Detail = joined(" ", onlyIf(record.IsUnapplied, "not applied"), record.Detail)
+		want = append(want, record)
+	}
+	return want
+}
+
+func (k *cardInspection) checkLog() {
+	var story []string
+	var lost []scene.Record
+	for _, e := range k.recent(0, func(e *engine.TraceView) bool { return e.Node == k.node.Node }) {
+		isInStep := e.Seq >= k.s.Step.Start
+		switch {
+		case e.Kind == engine.TraceRecover:
+			lost = nil
+		case e.Kind == engine.TraceAppend && k.isDown && e.LSN > max(lastOf(k.node.Log).LSN, k.card.Checkpoint):
+			record := k.wantRecord(engine.RecordView{
+				LSN: e.LSN, Range: e.Range, Type: e.Word, Txn: e.Txn, Forced: e.Forced, Payload: e.Payload,
+				Content: e.Says.Value, Uncommitted: e.Payload.Index != 0,
+			})
+			record.Lost = true
+			lost = append(lost, record)
+		case isInStep && e.Word == view.RecordStart && e.LSN > k.card.Checkpoint:
+			replayed := phrase.Count(int(e.LSN-1-k.card.Checkpoint), "log record")
+			story = append(story, onlyIf(k.card.Checkpoint > 0, "loaded checkpoint, ")+"replayed "+replayed)
+		case isInStep && e.What == engine.TraceTornTail:
+			story = append(story, e.Detail)
+		}
+	}
+	if k.isDown {
+		story = []string{"memory lost", onlyIf(lost != nil, phrase.Count(len(lost), "record")+" not synced: lost")}
+	}
+	k.equal("the log", withoutMarks(k.got.Log), append(k.wantLog(), lost...))
+	k.equal("the earlier records", k.got.LogBefore, int(k.node.LogBefore))
+	k.equal("the notes on a crash", strings.Join(k.got.Story, "; "), joined("; ", story...))
+}
+
+func (k *cardInspection) wantRecord(r engine.RecordView) scene.Record {
+	p := r.Payload
+	writes := mapped(recordtext.Shown(p.Writes.Items(), p.NumWrites), func(w view.Write) view.Write {
+		w.Value = cmp.Or(onlyIf(strings.HasPrefix(w.Key, "saga/"), "…"), w.Value)
+		return w
+	})
+	p.Writes = view.ListOf(writes...)
+	data, ts := recordtext.Data(&p), onlyIf(p.CommitTS != 0, timestamp.Format(p.CommitTS))
+	ranges := recordtext.List(p.Ranges.Items(), len(p.Ranges.Items()), func(name string) string {
+		site := find(k.c.RangeViews(), func(r engine.RangeView) bool { return r.Range == name }).Node
+		return cmp.Or(onlyIf(k.c.Replicas() == 1 && enginehook.Engine.SiteKeys(k.c) != nil, site), name)
+	})
+	text := data
+	if r.Type != view.RecordPrepared {
+		text = joined(" ", data, cmp.Or(
+			onlyIf(p.IsOnePhase, ts+" one phase"), onlyIf(ranges != "", joined(" ", p.Name, ts, ranges)),
+			onlyIf(p.From != "", keyspan.Describe(p.From, p.To)), r.Content, ts,
+		))
+	}
+	if k.c.Replicas() > 1 { // the writes come first, because a card may cut the end
+		separator := onlyIf(text != "", ";") + " "
+		text = joined(" ", onlyIf(data == "", r.Range), text, onlyIf(data != "", r.Range))
+		text = joined(separator, text, onlyIf(p.Index != 0, fmt.Sprintf("term %d #%d", p.Term, p.Index)))
+	}
+	isEntry := r.Uncommitted && strings.HasPrefix(r.Type, "COMMIT")
+	return scene.Record{
+		LSN: r.LSN, Type: cmp.Or(onlyIf(isEntry, "ENTRY"), recordtext.TypeName(r.Type, protocol.ID(p.Protocol))),
+		Txn: r.Txn, TxnName: k.name(r.Txn), Detail: cut(text, maxTextLen), Synced: r.Synced, Unforced: !r.Forced,
+		Writes: view.ListOf(mapped(writes, recordtext.Write)...), NumWrites: p.NumWrites,
+	}
+}

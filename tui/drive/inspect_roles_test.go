@@ -1,0 +1,279 @@
+package drive
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/draw/rafttable"
+	"conclave/internal/draw/recordtext"
+	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/engineapi/hooktype"
+	"conclave/internal/protocol"
+	"conclave/internal/protocol/timestamp"
+	"conclave/internal/text/phrase"
+	"conclave/internal/txntrace"
+	"conclave/repl/diagram"
+	"conclave/tui/internal/detail"
+	"conclave/tui/scene"
+)
+
+func (k *cardInspection) checkRoles() {
+	var roles []scene.Role
+	var lockUsers []uint64
+	queued := slices.Concat(mapped(k.node.Locks, func(l engine.LockView) []string { return l.Waiters })...)
+	for _, p := range k.node.Parts {
+		switch {
+		case p.Coordinator:
+			role, _ := k.wantCoordinator(p)
+			roles = append(roles, role)
+		case p.Phase == view.PhasePrepared:
+			roles = append(roles, k.wantPrepared(p, roles))
+		case p.Phase == view.PhaseWaiting && !isOneOf(phrase.Txn(p.Txn), queued...):
+			roles = append(roles, scene.Role{
+				Txn: p.Txn, Part: "participant", Tone: diagram.Doubt, Detail: p.Request + " " + literal(p.Key),
+				Phase: "waits for " + strings.Join(mapped(p.Holders, k.name), ", "),
+			})
+		default:
+			lockUsers = append(lockUsers, p.Txn)
+		}
+	}
+	k.equal("the users of locks", k.card.LockUsers, slices.Sorted(slices.Values(distinct(lockUsers))))
+
+	subject := k.why(k.s.Step.Subject)
+	uninformed := mapped(subject.Ending.Uninformed, func(p *txntrace.Participant) string { return p.Node })
+	isInDoubt := subject.account.State == txntrace.InDoubt && isOneOf(k.node.Node, uninformed...) && !k.isDown
+	if isInDoubt && k.c.Replicas() > 1 && !slices.ContainsFunc(roles, func(r scene.Role) bool { return r.Txn == subject.ID }) {
+		roles = append(roles, scene.Role{
+			Txn: subject.ID, Part: "participant", Phase: "PREPARED", Detail: "no leader", InDoubt: true, Tone: diagram.Doubt,
+		})
+	}
+	isInFocus := func(r scene.Role) bool { return isOneOf(r.Txn, k.s.Step.Focus.Txns...) }
+	want := where(roles, isInFocus)
+	for _, tones := range [][]diagram.Tone{{diagram.Bad, diagram.Doubt}, {diagram.Plain, diagram.Good}, {diagram.Dim}} {
+		want = append(want, where(roles, func(r scene.Role) bool { return !isInFocus(r) && isOneOf(r.Tone, tones...) })...)
+	}
+	for _, p := range k.prepared {
+		if k.isDown && p.Coordinator == k.node.Node {
+			want = distinct(append(want, scene.Role{Txn: p.Txn, Part: "coordinator", Tone: diagram.Bad}))
+		}
+	}
+	k.equal("the roles", withoutMarks(k.got.Roles), head(want, 6))
+	k.equal("the hidden roles", k.got.RolesHidden, max(len(want)-6, 0))
+}
+
+// wantCoordinator returns the row of a coordinator, and its state for the first row of the card.
+func (k *cardInspection) wantCoordinator(p engine.TxnRoleView) (role scene.Role, state string) {
+	count, missing := fmt.Sprintf("%d/%d", p.Yes, p.All), strings.Join(p.Missing, ", ")
+	waits := onlyIf(missing != "", "waits for "+missing)
+	txn := k.unfinished(p.Txn)
+	readsLatest := (txn.Mode == "locking" || txn.Isolation == engine.ReadCommitted.String()) && p.Snapshot >= txn.StartTS
+	open := cmp.Or(onlyIf(readsLatest || p.Snapshot == 0, "open"), "snapshot "+timestamp.Format(p.Snapshot))
+	uncertainty := onlyIf(p.UncertaintyLimit != 0, "uncertain to "+timestamp.Format(p.UncertaintyLimit))
+	want := map[string]struct {
+		state, phase, detail string
+		tone                 diagram.Tone
+	}{
+		view.PhaseActive:              {"ACTIVE", open, uncertainty, diagram.Dim},
+		view.PhaseValidating:          {"VALIDATING", "validating", waits, diagram.Plain},
+		view.PhaseOnePhase:            {"COMMITTING", "one phase", waits, diagram.Plain},
+		view.PhaseNoProtocol:          {"COMMITTING", "no protocol", "", diagram.Plain},
+		view.PhaseLoggingParticipants: {"PREPARING", "logs PREPARING", "", diagram.Plain},
+		view.PhaseVoting:              {"votes " + count, "votes " + count, waits, diagram.Plain},
+		view.PhasePrecommitting:       {"PRECOMMIT", "precommits " + count, waits, diagram.Plain},
+		view.PhaseLoggingPrepare:      {"PREPARING", "PROMISED written", "not yet synced", diagram.Plain},
+		view.PhaseAwaitingDecision:    {"PREPARED", "prepared", "a client decides", diagram.Doubt},
+		view.PhaseAwaitingOracle:      {"DECIDING", "asks oracle", "", diagram.Plain},
+		view.PhaseAwaitingAnchor:      {"DECIDING", "waits for anchor", "", diagram.Plain},
+		view.PhaseCommitWait:          {"COMMIT WAIT", "commit wait", rafttable.FormatLeft(p.CommitWait), diagram.Doubt},
+		view.PhaseLoggingCommit:       {"DECIDING", "logs COMMIT", "", diagram.Plain},
+		view.PhaseLoggingAbort:        {"ABORTING", "logs the abort", "", diagram.Plain},
+		view.PhaseNotifying:           {"COMMITTED", "committed " + timestamp.Format(p.CommitTS), "acks " + count, diagram.Good},
+		view.PhaseNotifyingAbort:      {"ABORTED", "aborted", "acks " + count, diagram.Bad},
+		view.PhaseQuerying:            {"UNKNOWN", "outcome unknown", "asks " + missing, diagram.Doubt},
+	}[p.Phase]
+	writes := mapped(p.Unsent, func(w view.Write) string {
+		return literal(w.Key) + cmp.Or(onlyIf(w.Deleted, " deleted"), "="+cut(literal(w.Value), maxTextLen))
+	})
+	writes = append(writes, onlyIf(p.MoreUnsent > 0, fmt.Sprint("and ", p.MoreUnsent, " more")))
+	return scene.Role{
+		Txn: p.Txn, Part: "coordinator", Phase: want.phase, Detail: want.detail, Tone: want.tone,
+		IsVoting: p.Phase == view.PhaseVoting, Unsent: onlyIf(p.Phase == view.PhaseActive, joined(" ", writes...)),
+	}, want.state
+}
+
+func (k *cardInspection) wantPrepared(p engine.TxnRoleView, earlier []scene.Role) scene.Role {
+	want := scene.Role{Txn: p.Txn, Part: "participant", Phase: cmp.Or(onlyIf(p.CommitTS != 0, "PRECOMMITTED"), "PREPARED")}
+	if isOneOf(k.node.Node, k.inDoubtOn(p.Txn)...) {
+		want.InDoubt = true
+		want.Tone = diagram.Doubt
+		want.Stage = map[string]string{
+			view.StageAskingCoordinator: "asks " + p.Home,
+			view.StageAskingPeers:       cmp.Or(onlyIf(k.c.Replicas() > 1, "asks anchor"), "asks peers"),
+			view.StageBlocked:           "blocked",
+			view.StageLeading:           "takes over",
+			view.StageFollowing:         "follows peer",
+		}[p.Stage]
+		age := time.Duration(k.c.Now() - p.Since)
+		want.Detail = joined(", ", "in doubt"+onlyIf(p.Since >= 0 && age > 0, " "+phrase.Duration(age)), want.Stage)
+	}
+	locks := where(k.c.PercolatorLocks(), func(l engine.PercolatorLockView) bool { return l.Txn == p.Txn && l.Node == k.node.Node })
+	if locks != nil {
+		lock := locks[len(where(earlier, func(r scene.Role) bool { return r.Txn == p.Txn && r.IsLock }))] // one for each range
+		want.IsLock = true
+		want.InDoubt = false
+		want.Phase = cmp.Or(onlyIf(lock.IsPrimary, "primary lock"), "secondary lock")
+		want.Detail = cmp.Or(onlyIf(lock.TTL == 0, "expired"), "ttl "+rafttable.FormatLeft(lock.TTL))
+	}
+	return want
+}
+
+// involvement is what a node has had to do with the subject.
+type involvement struct {
+	txnModel
+	asCoordinator, asParticipant engine.TxnRoleView // in its memory
+	progress                     hooktype.Progress
+	received                     []string // kinds of message
+	isAsked                      bool     // a request to lock or to commit was sent to it
+	isAnswered                   bool     // the client has had its last reply
+	isDecided                    bool
+}
+
+func (k *cardInspection) involvement() involvement {
+	txn, node := k.s.Step.Subject, k.node.Node
+	v := involvement{txnModel: k.why(txn), progress: enginehook.Engine.Progress(k.c, txn)[node]}
+	v.asCoordinator = find(k.node.Parts, func(p engine.TxnRoleView) bool { return p.Txn == txn && p.Coordinator })
+	v.asParticipant = find(k.node.Parts, func(p engine.TxnRoleView) bool { return p.Txn == txn && !p.Coordinator })
+	v.isDecided = isOneOf(v.account.State, txntrace.Committed, txntrace.Aborted, txntrace.Split)
+	v.isAnswered = isOneOf(k.lastReply(txn), "committed", "aborted", "rolled back", "unknown")
+	for _, e := range k.events(0, func(e *engine.TraceView) bool { return txn != 0 && e.Txn == txn }) {
+		if e.Kind == engine.TraceDeliver && e.Node == node {
+			v.received = append(v.received, e.Word)
+		}
+		if e.Kind == engine.TraceSend && e.Peer == node && isOneOf(e.Word, view.MsgPrepare, view.MsgOnePhase, view.MsgLock) {
+			v.isAsked = true
+		}
+	}
+	return v
+}
+
+func (in *inspection) lastReply(txn uint64) string {
+	replies := in.events(0, func(e *engine.TraceView) bool { return e.Txn == txn && e.Kind == engine.TraceReply })
+	return lastOf(mapped(replies, func(e *engine.TraceView) string { return e.Word }))
+}
+
+// checkPhase checks the first row of a card, as the manual of the dashboard describes it.
+func (k *cardInspection) checkPhase() {
+	v, node := k.involvement(), k.node.Node
+	coordinates := v.asCoordinator.Txn != 0 || v.Coordinator.Node == node
+	hasState := v.asParticipant.Txn != 0 || v.progress != hooktype.NoProgress || len(v.RecordsOn(node)) > 0
+	var want detail.Phase
+	switch {
+	case !coordinates && !hasState && !v.isAsked:
+	case k.isDown:
+		want = detail.Phase{Role: "on disk:", State: k.wantOnDisk(v)}
+	case coordinates:
+		want = detail.Phase{Role: "coordinator", State: k.wantCoordinatorState(v)}
+	default:
+		leads := slices.ContainsFunc(k.node.Ranges, func(r engine.RangeView) bool {
+			return v.ByRange[r.Range] != nil && (v.isAsked || v.ByRange[r.Range].IsVoter)
+		})
+		follows := k.c.Replicas() > 1 && v.asParticipant.Txn == 0 && !leads
+		want = detail.Phase{Role: cmp.Or(onlyIf(follows, "replica"), "participant"), State: k.wantParticipantState(v)}
+	}
+	switch {
+	case want.Role == "on disk:", want.State == "COMMITTED" && len(v.Records) == 0:
+		want.Tone = diagram.Dim
+	case want.State == "COMMITTED":
+		want.Tone = diagram.Good
+	case isOneOf(want.State, "ABORTED", "PARTIAL"):
+		want.Tone = diagram.Bad
+	case isOneOf(want.State, "PREPARED", "PRECOMMITTED", "WAITING", "UNKNOWN", "HEURISTIC COMMIT", "HEURISTIC ABORT"):
+		want.Tone = diagram.Doubt
+	}
+	want.State = recordtext.TypeName(want.State, v.Protocol)
+	k.equal("the phase", k.card.Phase, want)
+	k.equal("the service to the subject", k.card.Service, cmp.Or(
+		onlyIf(isOneOf(view.MsgRead, v.received...) || isOneOf(view.MsgScan, v.received...), "only read by"),
+		onlyIf(isOneOf(view.MsgGetTimestamp, v.received...), "oracle for"),
+		onlyIf(isOneOf(view.MsgLookup, v.received...), "directory for"),
+	))
+
+	reason := ""
+	switch want.Role + " " + want.State {
+	case "participant ACTIVE":
+		isAbandoned := v.isDecided || v.isAnswered || !k.c.Reaches(node, v.Coordinator.Node)
+		mayAbort := isAbandoned && v.account.State != txntrace.Committed && isOneOf(v.ID, k.card.LockUsers...)
+		reason = onlyIf(mayAbort, "not voted: aborts alone if its lock is needed")
+	case "coordinator UNKNOWN":
+		others := cmp.Or(onlyIf(v.isDecided, "others decided"), "the others decide")
+		reason = onlyIf(v.Protocol == protocol.ThreePhase && v.HasAskedForVotes(), "does not ask: "+others+" without it")
+	}
+	k.equal("why the subject is unfinished", lastOf(k.card.Reason), reason)
+}
+
+func (k *cardInspection) wantOnDisk(v involvement) string {
+	state := "no record"
+	log, _ := k.c.Records(k.node.Node, 0)
+	intact := lastOf(where(log, func(r engine.RecordView) bool { return r.Synced && r.Type != view.RecordDamaged }))
+	for _, r := range v.RecordsOn(k.node.Node) {
+		if r.LSNOn[k.node.Node] <= max(intact.LSN, k.card.Checkpoint) && r.Word != view.RecordEnd {
+			state = cmp.Or(onlyIf(strings.HasPrefix(r.Word, "COMMIT") && r.IsEntry() && !r.IsDurable, "ENTRY"), r.Word)
+		}
+	}
+	return state
+}
+
+func (k *cardInspection) wantCoordinatorState(v involvement) string {
+	hasDecided := slices.ContainsFunc(v.RecordsOn(k.node.Node), func(r *txntrace.Record) bool {
+		return r.Word == view.RecordCommit && r.IsDurable && !r.IsEntry()
+	})
+	switch {
+	case hasDecided:
+		return "COMMITTED"
+	case v.asCoordinator.Txn != 0:
+		_, state := k.wantCoordinator(v.asCoordinator)
+		return state
+	case v.Protocol == protocol.ThreePhase && v.progress == hooktype.Aborted:
+		return "ABORTED"
+	case !v.isDecided || v.IsCoordinatorUninformed():
+		return "UNKNOWN"
+	case v.account.State != txntrace.Split:
+		return cmp.Or(onlyIf(v.account.State == txntrace.Committed, "COMMITTED"), "ABORTED")
+	}
+	return cmp.Or(
+		onlyIf(v.Protocol == protocol.None, "PARTIAL"), onlyIf(v.HasLostDecision(), "ABORTED"),
+		onlyIf(v.Ending.Commit != nil, "COMMITTED"), onlyIf(v.Ending.Abort != nil, "ABORTED"), "UNKNOWN",
+	)
+}
+
+func (k *cardInspection) wantParticipantState(v involvement) string {
+	hasRecord, hasRole := len(v.RecordsOn(k.node.Node)) > 0, v.asParticipant.Txn != 0
+	isAboutToLog := v.isAsked && !hasRecord && !v.isAnswered
+	isPreparing := isAboutToLog || (hasRole && k.undurable(v.ID, view.RecordPrepared).LSN != 0)
+	waiting := onlyIf(v.asParticipant.Phase == view.PhaseWaiting, "WAITING")
+	inMemory := map[hooktype.Progress]string{
+		hooktype.HeuristicCommit: "HEURISTIC COMMIT",
+		hooktype.HeuristicAbort:  "HEURISTIC ABORT",
+		hooktype.Prepared:        cmp.Or(onlyIf(isPreparing, "PREPARING"), onlyIf(v.asParticipant.CommitTS != 0, "PRECOMMITTED"), "PREPARED"),
+		hooktype.Committed:       cmp.Or(waiting, onlyIf(isAboutToLog || k.isDeciding(v.ID), "COMMITTING"), "COMMITTED"),
+		hooktype.Aborted:         cmp.Or(waiting, "ABORTED"),
+		hooktype.NoProgress:      cmp.Or(waiting, onlyIf(hasRole, "ACTIVE")),
+	}[v.progress]
+	if entry := v.UnappliedEntry(k.node.Node); entry != nil {
+		return cmp.Or(inMemory, onlyIf(entry.Word == "PREPARED", "PREPARING"), onlyIf(entry.Word == "ABORTED", "ABORTING"), "COMMITTING")
+	}
+	isOpen := !v.isDecided && !v.isAnswered && !v.IsLostOn(k.node.Node)
+	return cmp.Or(
+		inMemory,
+		onlyIf(v.received != nil && isOpen, "ACTIVE"),
+		onlyIf(v.received != nil && v.account.State == txntrace.Aborted, "ABORTED"),
+		onlyIf(!hasRecord, "NO RECORD"),
+		onlyIf(v.account.State == txntrace.Committed, "COMMITTED"),
+		"UNKNOWN",
+	)
+}

@@ -1,0 +1,263 @@
+package drive
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/engineapi/errcode"
+	"conclave/internal/protocol"
+	"conclave/internal/sessionapi/play"
+	"conclave/internal/sessionapi/waitfor"
+	"conclave/internal/text/phrase"
+	"conclave/repl"
+	"conclave/repl/diagram"
+	"conclave/repl/explain"
+	"conclave/repl/lang"
+	"conclave/repl/saga"
+	"conclave/repl/session"
+	"conclave/tui/internal/detail"
+	"conclave/tui/scene"
+)
+
+func (in *inspection) checkHeader() {
+	s, open := in.s, in.unfinished(in.s.Txn)
+	isolation, mode := cmp.Or(open.Isolation, in.d.sess.Setting("isolation")), cmp.Or(open.Mode, in.d.sess.Setting("mode"))
+	id, _ := protocol.Lookup(in.d.sess.Setting("protocol"))
+	isDefault := open.Txn == 0
+	firstRequest := ""
+	for _, e := range in.events(0, func(e *engine.TraceView) bool { return s.Txn != 0 && e.Txn == s.Txn }) {
+		if e.What == engine.TraceSubmit {
+			id = protocol.ID(e.Payload.Protocol)
+			isolation, mode = e.Payload.Isolation, e.Payload.Mode
+			isDefault = false
+		} else if e.Kind == engine.TraceSend && isOneOf(e.Word, view.MsgPrepare, view.MsgOnePhase) {
+			firstRequest = cmp.Or(firstRequest, e.Word)
+		}
+	}
+	isOnePhase := firstRequest == view.MsgOnePhase && id != protocol.None
+	timestamps := in.d.sess.Setting("timestamps")
+	cluster := onlyIf(in.c.Replicas() > 1, fmt.Sprintf(", %d replicas", in.c.Replicas())) + onlyIf(timestamps != "oracle", ", "+timestamps)
+	in.equal("the protocol", s.Protocol, cmp.Or(onlyIf(isOnePhase, "one-phase commit"), id.Describe().Title)+cluster)
+	in.equal("the short protocol", s.Step.ShortProtocol, cmp.Or(onlyIf(isOnePhase, "1PC"), id.Describe().Abbrev)+cluster)
+	in.equal("the isolation level", s.Isolation, cmp.Or(onlyIf(mode == "locking", "two-phase locking"), isolation))
+	in.equal("has the defaults", s.Step.IsDefault, isDefault)
+	in.equal("the seed and the time", []any{s.Seed, s.Now}, []any{in.d.sess.Seed(), time.Duration(in.c.Now())})
+	breakpoint, _ := in.c.PausedAt()
+	in.equal("the mode", s.Mode, cmp.Or(onlyIf(breakpoint.Now, scene.Held), scene.Free))
+}
+
+// checkLine checks the driver's record of a line that has run at once, on which the other checks rely.
+func (in *inspection) checkLine(results []session.Result, before *scene.Scene, from uint64) {
+	in.equal("the first event of the line", []uint64{in.s.NewFrom, in.s.Step.Start}, []uint64{from, from})
+	in.equal("changes are marked against the scene before the line", in.d.cache.before == before, true)
+	kept := mapped(tail(in.d.latest, in.d.numNew), func(r *session.Result) session.Result { return *r })
+	in.equal("the results of the line", kept, tail(results, 24))
+	in.equal("the omitted results", in.s.Step.Omitted, onlyIf(in.shownPlay().Entries == nil, len(results)-len(kept)))
+	var active []string
+	notice := ""
+	for _, r := range slices.Backward(results) {
+		notice = cmp.Or(notice, onlyIf(r.Precedence == nil && r.File == "-", strings.Join(r.Notes, "; ")))
+		isInspection := r.Rows != nil || r.Text != "" || r.Anomalies != nil
+		if !isInspection && !isA[lang.Use](r.Stmt) {
+			active = append(active, r.Session)
+		}
+	}
+	in.equal("the notice", in.s.Notice, cut(notice, 2*maxDetailLen))
+	if before != nil {
+		earlier := where(before.Sessions, func(s scene.Session) bool { return !s.Saga && s.Ago < 16 })
+		slices.SortFunc(earlier, func(a, b scene.Session) int { return a.Ago - b.Ago })
+		active = append(active, mapped(earlier, func(s scene.Session) string { return s.Name })...)
+	}
+	in.equal("the most recently active sessions", in.d.recentSessions, head(distinct(active), 16))
+}
+
+func (in *inspection) checkSessions() {
+	var want []scene.Session
+	var waiting []string
+	for _, c := range in.d.sess.Clients() {
+		row := in.wantSession(c)
+		want = append(want, row)
+		waiting = append(waiting, onlyIf(len(c.Waits) > 0, c.Name))
+		for _, v := range slices.Backward(in.sagasOf(c.Name)) {
+			ofSaga := sagaRow(&v)
+			ofSaga.Ago = row.Ago
+			want = append(want, ofSaga)
+		}
+	}
+	for _, v := range in.d.sess.Services() {
+		row := &want[slices.IndexFunc(want, func(s scene.Session) bool { return s.Name == v.Name })]
+		row.Statement = "WHEN " + v.Prefix
+		row.Open = v.Doing != ""
+		row.More = onlyIf(row.Open, "handling "+v.Doing)
+		row.Answer = map[string]string{"stopped": "stopped ", "waiting": "waits "}[v.State] + "at @" + v.Position
+		row.Tone = map[string]diagram.Tone{"stopped": diagram.Bad, "waiting": diagram.Doubt}[v.State]
+		waiting = append(waiting, onlyIf(v.State != "running", v.Name))
+	}
+	in.equal("the sessions", withoutMarks(in.s.Sessions), tail(want, 100))
+	in.equal("the waiting sessions", strings.Join(in.s.Step.Waiting, " "), joined(" ", waiting...))
+}
+
+func (in *inspection) wantSession(c session.ClientView) scene.Session {
+	row := scene.Session{Name: c.Name, Current: c.Current, Open: c.Txn != "", Ago: 16}
+	row.Txn = cmp.Or(c.Txn, onlyIf(c.LastTxn != 0, phrase.Txn(c.LastTxn)))
+	if i := slices.Index(in.d.recentSessions, c.Name); i >= 0 {
+		row.Ago = i
+	}
+	if len(c.Waits) == 0 {
+		if c.Last != nil {
+			row.Statement = cut(c.Last.Statement, maxTextLen)
+			row.Answer, row.Tone = Answer(c.Last)
+			row.More = answerDetail(c.Last)
+		}
+		if c.Failed && row.Answer == "ok" {
+			row.Answer, row.Tone = in.name(idOf(c.Txn))+" has failed", diagram.Bad
+		}
+		return row
+	}
+	w := lastOf(c.Waits)
+	attempt := in.d.sess.TxnOf(c.Name)
+	row.Txn = cmp.Or(onlyIf(w.Txn != "" && attempt != 0, phrase.Txn(attempt)), w.Txn, row.Txn)
+	row.Statement = cut(w.Statement, maxTextLen)
+	row.Tone = diagram.Doubt
+	request := waitfor.Find(in.c.Waits(), row.Txn, w.For.Key)
+	switch {
+	case request != nil && isOneOf(w.For.Reason, view.WaitLock, view.WaitStep):
+		row.Answer = "waits " + waitfor.Describe(request, in.name)
+	case w.For.Key != "" && w.For.Txn == 0:
+		row.Answer = "waits for a reply"
+	case w.For.Reason == view.WaitStep:
+		row.Answer, row.Tone = "in progress", diagram.Plain
+		row.More = onlyIf(!in.d.UnderWay(), "AUTO is OFF: RUN finishes it")
+	default:
+		row.Answer = cmp.Or(map[string]string{
+			view.WaitBreakpoint: "at a breakpoint",
+			view.WaitTTL:        "waits for " + literal(w.For.Key) + ": ttl of " + in.name(w.For.Txn),
+			view.WaitInDoubt:    onlyIf(w.For.Key != "", "waits for "+literal(w.For.Key)+": "+in.name(w.For.Txn)+" in doubt"),
+		}[w.For.Reason], "waits "+explain.Wait(w.For))
+	}
+	return row
+}
+
+// sagasOf returns a session's latest saga, and those that it has not finished.
+func (in *inspection) sagasOf(owner string) []session.SagaView {
+	return where(in.d.sess.Sagas(), func(v session.SagaView) bool { return v.Owner == owner && (v.Latest || !v.State.Over()) })
+}
+
+func (in *inspection) checkSaga() {
+	v := slices.Concat(mapped(in.d.recentSessions, in.sagasOf)...)[0]
+	row := sagaRow(&v)
+	state := strings.NewReplacer("undoing", "compensating", "undone", "compensated").Replace(row.Answer)
+	want := scene.Saga{Name: v.Name, Owner: v.Owner, State: state, Tone: row.Tone}
+	add := func(key, compensation, state string, tone diagram.Tone) {
+		if state != "compensated" {
+			want.Current = len(want.Steps)
+		}
+		want.Steps = append(want.Steps, scene.SagaStep{
+			Number: len(want.Steps) + 1, Key: key, Node: in.rangeOf(key).Node, State: state, Compensation: compensation, Tone: tone,
+		})
+	}
+	isCanceled := isOneOf(v.State, saga.Undoing, saga.Stuck, saga.Undone)
+	for i, step := range v.Steps {
+		switch {
+		case i >= v.Standing:
+			add(step.Label, step.Undo, "compensated", diagram.Doubt)
+		case isCanceled && i+1 == v.Standing:
+			add(step.Label, step.Undo, state, row.Tone)
+		default:
+			add(step.Label, step.Undo, "committed", diagram.Good)
+		}
+	}
+	last := cmp.Or(in.d.client(v.Owner).Last, new(session.Result))
+	if v.Running != "" {
+		add(v.Running, "", "running", diagram.Plain)
+	} else if do, isStep := last.Stmt.(lang.Do); isStep && isCanceled && last.Error != nil {
+		add(do.Writes.Keys()[0], "", "failed", diagram.Bad)
+	}
+	in.equal("the saga", *in.s.Saga, want)
+}
+
+func (in *inspection) checkResults() {
+	var want []detail.Result
+	hasSchedule, order := in.shownPlay().Entries != nil, in.order()
+	for i, r := range in.d.latest {
+		isNew := len(in.d.latest)-i <= in.d.numNew
+		hasReason := r.Error != nil && (r.Error.Code != errcode.Deadlock || isA[lang.Status](r.Stmt))
+		isInSchedule := r.By == play.By && r.Subject != "" && !hasReason
+		switch {
+		case r.Status == session.Waiting, r == order, isInSchedule, hasSchedule && !isNew:
+		default:
+			want = append(want, in.wantResult(r, isNew))
+		}
+	}
+	for i := range want {
+		row, txn := &want[i], idOf(want[i].Txn)
+		isLast := !slices.ContainsFunc(want[i+1:], func(later detail.Result) bool { return later.Txn == row.Txn })
+		isWounded := isLast && in.unfinished(txn).State == view.TxnFailed && in.wantBox(txn).Fate == "wounded"
+		if isWounded && row.Tone == diagram.Plain {
+			row.Answer, row.Tone = row.Answer+", then wounded", diagram.Bad
+			row.IsTrivial = false
+		}
+	}
+	in.equal("the results", in.s.Step.Results, want)
+}
+
+func (in *inspection) wantResult(r *session.Result, isNew bool) detail.Result {
+	row := detail.Result{Session: r.Session, Statement: cut(r.Statement, maxDetailLen), Detail: answerDetail(r), IsNew: isNew}
+	row.Answer, row.Tone = Answer(r)
+	row.IsTrivial = row.Answer == "ok" || r.Begun != nil
+	switch {
+	case r.By == play.By && r.Subject != "":
+		row.Statement = r.Subject
+	case isA[play.Stmt](r.Stmt) && r.HasValue, r.Precedence != nil:
+		row.Statement = strings.Fields(r.Statement)[0]
+	case lang.RowOf(r.Stmt).Does.Has(lang.Begins | lang.Transactional | lang.Ends):
+		row.Txn = r.Txn
+	}
+	switch {
+	case r.Error != nil:
+		isVictim := slices.ContainsFunc(in.deadlocks(), func(e *engine.TraceView) bool { return e.Txn == idOf(r.Txn) })
+		row.Detail = onlyIf(!isVictim, row.Detail)
+		isUnknown := r.Error.Code == errcode.OutcomeUnknown && idOf(r.Txn) == in.s.Step.Subject
+		row.Advice = onlyIf(isUnknown, cut(strings.TrimSpace(r.Error.Advice), maxDetailLen))
+	case r.Begun != nil:
+		row.Answer = in.name(idOf(r.Txn)) + " began"
+	case row.IsTrivial && r.Text != "":
+		row.Answer, row.Detail = "shown above", ""
+	case row.IsTrivial && r.File == "-" && !isTableResult(r):
+		row.Detail = cmp.Or(row.Detail, cut(repl.Summary(r), maxDetailLen))
+	}
+	return row
+}
+
+// checkNames checks the name and the owner of each transaction that the scene has only as an ID.
+func (in *inspection) checkNames() {
+	step := &in.s.Step
+	drawn := mapped(step.Diagrams, func(d *diagram.Diagram) uint64 { return d.Txn })
+	in.equal("the transactions of the diagrams", drawn, where(step.Focus.Txns, func(txn uint64) bool {
+		return isOneOf(txn, drawn...) || !in.d.Picture(phrase.Txn(txn)).Empty()
+	}))
+	in.equal("the names in the diagrams", step.Names, mapped(drawn, in.wantBox))
+	named := slices.Concat(
+		[]uint64{step.Subject},
+		mapped(step.Results, func(r detail.Result) uint64 { return idOf(r.Txn) }),
+		mapped(in.s.Sessions, func(s scene.Session) uint64 { return idOf(s.Txn) }),
+	)
+	owned := drawn
+	for _, n := range in.s.Nodes {
+		roles := mapped(n.Roles, func(r scene.Role) uint64 { return r.Txn })
+		owned = append(owned, roles...)
+		named = slices.Concat(named, roles, step.Cards[n.Name].LockUsers)
+	}
+	for _, txn := range distinct(named) {
+		in.equal("the name of a transaction", step.TxnNames[txn], in.name(txn))
+	}
+	for _, txn := range distinct(owned) {
+		box := in.wantBox(txn)
+		in.equal("the owner of a transaction", step.Owners[txn], joined(" ", onlyIf(box.Label != "", box.Name), box.Attempt))
+	}
+}
