@@ -88,7 +88,7 @@ func TestEnlist(t *testing.T) {
 				begin + "COMMIT", "no TXN_ABORTED a COMMITTED"},
 		{"no participant is called without a record", begin + "KILL n3; COMMIT => UNAVAILABLE", "UNAVAILABLE"},
 		{"the coordinator's keys are hidden",
-			begin + "COMMIT; PUT k 1; SCAN => k=1; SCAN a ~~ => k=1; " +
+			begin + "COMMIT; PUT k 1; SCAN => k=1; SCAN a ~~ => k=1; SCAN a b => EMPTY; " +
 				"CHANGES LIMIT 1 => key=k; INVARIANT i SUM = 1", "a COMMITTED"},
 		{"ROLLBACK cancels a waiting COMMIT", blocked + "ROLLBACK", "a TXN_ABORTED"},
 		{"the lock timeout does not apply", "SET lock-timeout 1s; " + blocked + "b: ADVANCE 2s; COMMIT", "a COMMITTED"},

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
 )
@@ -30,6 +31,9 @@ func (p *generator) pick(words ...string) string { return words[p.IntN(len(words
 func (p *generator) node() string                { return p.pick("n1", "n2", "n3") }
 func (p *generator) session() string             { return p.pick("alice", "bob", "carol", "dave") }
 
+func (p *generator) name() string  { return p.pick("p", "P", "q") }
+func (p *generator) delay() string { return p.pick("2ms", "5ms", "1s") }
+
 func (p *generator) key() string {
 	return p.pick("ann", "bob", "joe", "kim", "tom", "zoe", `"a b"`)
 }
@@ -44,11 +48,15 @@ func (p *generator) value() string {
 		"|")
 }
 
-// line returns one statement, usually with a session prefix.
+// line returns one statement or a few, usually with a session prefix.
 func (p *generator) line() string {
 	st := ""
-	n := p.IntN(120)
+	n := p.IntN(160)
 	switch {
+	case n >= 145:
+		st = p.sql()
+	case n >= 125:
+		st = p.transaction()
 	case n >= 100:
 		st = p.stateful()
 	case n < 12:
@@ -72,7 +80,9 @@ func (p *generator) line() string {
 	case n < 74:
 		st = p.pick("SET isolation serializable", "SET isolation snapshot", "SET mode pessimistic",
 			"SET mode optimistic", "SET one-phase off", "SET one-phase on", "SET prepare ordered",
-			"SET prepare parallel", "CHECKPOINT", "SPLIT b", "SPLIT bo", "SET sync 1ms", "SET sync 0s")
+			"SET prepare parallel", "CHECKPOINT", "SPLIT b", "SPLIT bo", "SET sync 1ms", "SET sync 0s",
+			"SET mode locking", "SET deadlock wound-wait", "SET protocol basic", "ADD NODE", "REMOVE NODE "+p.node(),
+			"MOVE "+p.key()+" TO "+p.node())
 	case n < 75:
 		st = p.pick("CLUSTER", "RESET", "CLUSTER SEED 5", "CLUSTER NODES 2")
 	case !p.faults:
@@ -89,9 +99,34 @@ func (p *generator) line() string {
 // stateful returns a statement that keeps state in the sessions, outside the cluster.
 func (p *generator) stateful() string {
 	return p.pick("MSET "+p.key()+" 1 "+p.key()+" 2", "MGET ann zoe", "BEGIN RETRY", "COMMIT AND CHAIN",
-		"ROLLBACK AND CHAIN", "SAVEPOINT s", "ROLLBACK TO s", "PREPARE p", "COMMIT PREPARED p", "KILL "+p.session(),
-		"AFTER 2ms INCR "+p.key(), "SAGA s", "DO INCR tom UNDO INCR tom -1", "SAGA CANCEL", "SET keepalive 5ms",
+		"ROLLBACK AND CHAIN", "SAVEPOINT s", "ROLLBACK TO s", "PREPARE "+p.name(), "KILL "+p.session(),
+		"COMMIT PREPARED "+p.name(), "ROLLBACK PREPARED "+p.name(), "ROLLBACK; BEGIN RETRY", "ADVANCE 4ms",
+		"AFTER "+p.delay()+" INCR "+p.key(), "AFTER "+p.delay()+" "+p.session()+": LOCK "+p.key(),
+		"SAGA "+p.name()+"; DO INCR tom UNDO INCR tom -1", "SAGA CANCEL", "SET keepalive "+p.delay(),
+		"USE "+p.session()+" ON "+p.node(), `IMPORT f DATA "zoe,1\nann,2"`,
 		"WHEN w PREFIX b DO INCR kim", "SET lock-timeout 3ms", "PLAY r1(ann) w2(ann) w1(zoe) c1 c2")
+}
+
+// transaction returns a transaction of several keys, which may stay open or prepared.
+func (p *generator) transaction() string {
+	begin := "BEGIN" + p.pick("", " PESSIMISTIC", " LOCKING") + p.pick("", " SERIALIZABLE", " READ COMMITTED") +
+		p.pick("", " PRIORITY HIGH", " PRIORITY LOW") + p.pick("", " ON "+p.node())
+	work := fmt.Sprintf("GET %s; MSET %s 1 %s 2 %s 3", p.key(), p.key(), p.key(), p.key())
+	return "ROLLBACK; " + begin + "; " + work + p.pick("", "; COMMIT", "; COMMIT AND CHAIN", "; PREPARE "+p.name())
+}
+
+func (p *generator) sql() string {
+	return p.pick("CREATE TABLE t (id SERIAL PRIMARY KEY, v INT)", "INSERT INTO t (v) VALUES (1), (2)",
+		"UPDATE t SET v = v + 1", "SELECT *, now(), random() FROM t", "SELECT 1/0", "SELECT FROM WHERE",
+		"EXPLAIN SELECT * FROM missing", "SET TIME ZONE 'Asia/Tokyo'", "SHOW timezone")
+}
+
+// setup returns the first statements of a run.
+func (p *generator) setup() string {
+	return p.pick("RESET", "CLUSTER NODES 4", "CLUSTER REPLICAS 3", "CLUSTER SITES ann=1 tom | joe | zoe=2") + "; " +
+		p.pick("SET dialect postgres", "SET dialect postgres", "SET mode locking", "SET timestamps hlc",
+			"SET protocol three-phase", "SET protocol none", "PLACE DIRECTORY ON n2", "LATENCY 1ms 2ms") +
+		"; CREATE TABLE t (id SERIAL PRIMARY KEY, v INT)"
 }
 
 func (p *generator) fault() string {
@@ -116,7 +151,7 @@ func (p *generator) fault() string {
 	case 9:
 		return p.pick("DELAY "+a+" "+b+" 5ms", "DELAY "+a+" "+b+" 0s", "LATENCY 1ms 4ms", "LATENCY 0s")
 	case 10:
-		return "DISK " + a + p.pick(" FULL", " FAIL", " OK", " OK")
+		return p.pick("DISK "+a+p.pick(" FULL", " FAIL", " OK", " OK"), "VOTE "+a+" NO", "CLOCK "+a+" OFFSET 1500us")
 	case 11:
 		return p.pick("RESOLVE T5 COMMIT ON ", "RESOLVE T7 ABORT ON ", "CORRUPT ") + a + p.pick("", " 3")
 	case 12:
@@ -129,7 +164,11 @@ func (p *generator) fault() string {
 func (p *generator) statements(n int) []lang.Statement {
 	var stmts []lang.Statement
 	for len(stmts) < n {
-		p.lines = append(p.lines, p.line())
+		if p.lines == nil && p.IntN(6) > 0 {
+			p.lines = append(p.lines, p.setup())
+		} else {
+			p.lines = append(p.lines, p.line())
+		}
 		more, _ := lang.ParseLine(p.lines[len(p.lines)-1], len(p.lines))
 		stmts = append(stmts, more...)
 	}
@@ -142,7 +181,8 @@ func dumpState(t *testing.T, s *Sessions) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%+v %v\n", s.Standing(), time.Duration(s.store.Now()))
 	for _, look := range []string{
-		"NODES", "TXNS", "LOCKS", "VERSIONS", "WAL", "RANGES", "MESSAGES", "STATS", "TRACE 400", "SHOW",
+		"NODES", "TXNS", "LOCKS", "VERSIONS", "WAL", "RANGES", "MESSAGES", "STATS", "TRACE 400",
+		"AFTER", "SAGAS", "WHENS", "PREPARED", "SHOW",
 	} {
 		st := parse(t, look)[0]
 		x := &callState{client: s.clients.current}
@@ -221,7 +261,7 @@ func TestBackEqualsShorterRun(t *testing.T) {
 			t.Errorf("seed %d: the journal has %d lines, not %d", seed, undone.journal.Len(),
 				before.journal.Len())
 		}
-		more := newGenerator(seed+1000, true).statements(40)
+		more := p.statements(40)
 		for i, st := range more {
 			a, b := undone.Execute(st, Place{File: "-"}), before.Execute(st, Place{File: "-"})
 			if len(a) != len(b) {
@@ -234,6 +274,61 @@ func TestBackEqualsShorterRun(t *testing.T) {
 			}
 		}
 	}
+}
+
+// No result of a run may change if other statements are inserted that must have no effect.
+func TestInsertionsChangeNoResult(t *testing.T) {
+	for rule, insert := range map[string]func(*testing.T, *generator, *Sessions){
+		"an inspection has no effect": func(t *testing.T, p *generator, s *Sessions) {
+			exec(t, s, p.pick("WHY", "STATUS T2", "DIAGRAM T3", "CHECK", "CHANGES", "SAGAS", "WHENS", "AFTER", "TABLES",
+				"RAFT", "SHOW", "SCHEDULE w1(ann) w2(ann) c1", "SAVE f.kv"))
+		},
+		"a refused statement has no effect": func(t *testing.T, p *generator, s *Sessions) {
+			exec(t, s, p.pick("KILL n1 n9", "RECOVER n2 n9", "KILL n1 n9 AT votes.in", "USE bob ON n9", "BACK 999",
+				"CLUSTER REPLICAS 7 LATENCY 9ms", "PARTITION n1 | n9", "BREAK n9 votes.in", "VOTE n9 NO", "KILL eve"))
+		},
+		"BACK undoes all effects": func(t *testing.T, p *generator, s *Sessions) {
+			exec(t, s, p.pick("RESET", "ROLLBACK", "KILL main", "ADVANCE 5ms", "SET dialect postgres")+"; BACK")
+		},
+		"Return undoes all effects": func(t *testing.T, p *generator, s *Sessions) {
+			mark := s.Mark()
+			exec(t, s, "BACK 3\n"+p.line())
+			if err := s.Return(mark); err != nil {
+				t.Fatal(err)
+			}
+		},
+	} {
+		t.Run(rule, func(t *testing.T) {
+			for seed := range testsize.Scale(3, 3, 40) {
+				p := newGenerator(seed*100+len(rule), seed%2 == 0)
+				plain := newOnEngine(t, Config{})
+				other := newOnEngine(t, Config{WriteFile: files{}.write})
+				for _, st := range p.statements(80) {
+					switch st.Node.(type) {
+					case lang.Expect, lang.Stats: // they see the inserted statements
+						continue
+					}
+					if p.IntN(8) == 0 {
+						insert(t, p, other)
+					}
+					want := outputOf(plain.Execute(st, Place{File: "-"}))
+					if got := outputOf(other.Execute(st, Place{File: "-"})); got != want {
+						t.Fatalf("%s\ngot\n%swant\n%s", scriptOf(other), got, want)
+					}
+				}
+			}
+		})
+	}
+}
+
+// scriptOf returns the statements of a run, for the message of a failed test.
+func scriptOf(s *Sessions) string {
+	var lines []string
+	for i := range s.journal.Len() {
+		e := s.journal.Entry(i)
+		lines = append(lines, e.Text())
+	}
+	return strings.Join(lines, "\n")
 }
 
 // A saved random run must pass as a script, and give the same cluster.

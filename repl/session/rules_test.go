@@ -17,6 +17,7 @@ import (
 //	statements      each expectation must hold, and each error must be expected
 //	+ text          the output of the previous line of statements contains the text
 //	- text          that output does not contain the text
+//	= text          that output has the text as a whole line
 //	> name text     appends a line to a file that the statements can read
 //	<end>           ends the run, with the notes on unfinished work as its output
 //
@@ -32,8 +33,9 @@ func TestRules(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		name := filepath.Base(path)
 		// The replay of these cases adds little, because they keep no state in the sessions.
-		isOfEngine := slices.Contains([]string{"locks.txt", "cluster.txt", "faults.txt"}, filepath.Base(path))
+		isOfEngine := slices.Contains([]string{"locks.txt", "cluster.txt", "faults.txt", "admin.txt"}, name)
 		for _, text := range strings.Split("\n"+string(src), "\n== ")[1:] {
 			rule, script, _ := strings.Cut(strings.TrimSpace(text), "\n")
 			t.Run(rule, func(t *testing.T) {
@@ -41,8 +43,9 @@ func TestRules(t *testing.T) {
 					disk := files{}
 					s := newOnEngine(t, Config{Policy: KeepGoing, ReadFile: disk.read, WriteFile: disk.write})
 					checkRule(t, s, disk, variant)
-					isSampled := (i == 0 && !isOfEngine) || testsize.IsFull()
-					if isSampled && !t.Failed() && !s.Quit() {
+					isSampled := (i == 0 && !isOfEngine) || name == "replay.txt"
+					canReplay := !t.Failed() && !s.Quit()
+					if canReplay && (isSampled || testsize.IsFull()) {
 						checkReplays(t, s, disk)
 					}
 				}
@@ -76,6 +79,11 @@ func checkRule(t *testing.T, s *Sessions, disk files, script string) {
 			if strings.Contains(output, text) != (marker == "+") {
 				t.Errorf("%s\nwant %s\n%s", statements, line, output)
 			}
+		case "=":
+			isText := func(line string) bool { return strings.TrimSpace(line) == text }
+			if !slices.ContainsFunc(strings.Split(output, "\n"), isText) {
+				t.Errorf("%s\nwant %s\n%s", statements, line, output)
+			}
 		case ">":
 			name, content, _ := strings.Cut(text, " ")
 			disk[name] += content + "\n"
@@ -104,13 +112,19 @@ func outputOf(results []Result) string {
 		if r.Subject != "" {
 			fmt.Fprintf(&b, "subject=%s\n", r.Subject)
 		}
+		if r.Error != nil {
+			fmt.Fprintf(&b, "sqlstate=%s\n", r.Error.State)
+		}
+		for _, a := range r.Anomalies {
+			fmt.Fprintf(&b, "anomaly=%s\n", a.TextbookName)
+		}
 	}
 	return b.String()
 }
 
 // checkReplays checks that SAVE and BACK both reproduce a run.
 func checkReplays(t *testing.T, s *Sessions, disk files) {
-	const inspection = "main: VERSIONS; LOCKS; TXNS; RANGES; SHOW; AFTER; SAGAS; WHENS; PREPARED"
+	const inspection = "main: VERSIONS; LOCKS; TXNS; RANGES; SHOW; AFTER; SAGAS; WHENS; PREPARED; HISTORY"
 	s.SetPolicy(Prompt)
 	exec(t, s, "SAVE saved.kv")
 	want := outputOf(exec(t, s, inspection))

@@ -53,3 +53,43 @@ func TestLineStopsAtErrors(t *testing.T) {
 		}
 	}
 }
+
+// A piped script stops at the first statement that confirms a failure.
+func TestLinesOfHaltedScript(t *testing.T) {
+	for _, c := range []struct {
+		script      string
+		wantWritten string
+		wantLine    int // of the first failure
+		wantNotRun  int
+	}{
+		{"a: COMMIT\nPUT x 1; a: AWAIT a; PUT y 1; b: PUT z 1", "x", 1, 2},
+		{"a: COMMIT\na: PUT x 1; GTE y; b: PUT z 1", "", 1, 3},
+		{"a: COMMIT; b: PUT x 1; a: PUT y 1\nPUT z 1", "", 1, 3},
+		{"a: COMMIT; b: PUT x 1\nPUT y 1\na: PUT z 1", "y", 1, 1},
+		{"a: COMMIT\nPUT x 1\nBACK 2\nPUT y 1", "x", 1, 1},
+		{"GTE x; PUT y 1\nb: PUT z 1", "", 1, 2},
+		{"PUT x 1; a: COMMIT\nPUT y 1\nBACK\nPUT z 1\na: GET x", "x z", 1, 1},
+		{"a: GET x\nb: COMMIT\na: COMMIT\nRESET\nPUT x 1", "", 2, 1},
+		{"a: BEGIN; LOCK x; PUT x 1; b: BEGIN; LOCK x\na: COMMIT; PUT y 1\nb: ROLLBACK", "x y", 1, 1},
+	} {
+		s := newOnEngine(t, Config{Policy: Stop})
+		for i, line := range strings.Split(c.script, "\n") {
+			stmts, _ := lang.ParseLine(line, i+1)
+			if s.Halted() {
+				s.script.leaveOut(stmts)
+				continue
+			}
+			s.Line(stmts, func(rest []lang.Statement) bool {
+				s.Execute(rest[0], Place{File: "-"})
+				return !s.Halted()
+			})
+		}
+		if !s.Halted() {
+			t.Fatalf("%q has not halted", c.script)
+		}
+		got := row(strings.Join(s.Keys("", 9), " "), s.Failures()[0].Line, s.script.notRun)
+		if want := row(c.wantWritten, c.wantLine, c.wantNotRun); got != want {
+			t.Errorf("%q: keys, line and count are %s, want %s", c.script, got, want)
+		}
+	}
+}
