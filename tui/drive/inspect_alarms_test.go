@@ -112,7 +112,6 @@ func (in *inspection) checkAlarms() {
 	news := onlyIf(isCurrent && !detail.IsRoutine(account), ending)
 	headline := onlyIf(in.s.Caption == nil, news)
 
-	add(alarmf(diagram.Bad, "%s", cut(in.d.violation, maxDetailLen)))
 	add(onlyIf(account.State == txntrace.Split || headline.Tone == diagram.Doubt, ending))
 	add(mapped(in.halfCommits(), in.wantEnding)...)
 	add(in.wantClusterAlarms()...)

@@ -37,6 +37,9 @@ func (in *inspection) checkCards() {
 	for i, name := range names {
 		node, checkpoint := enginehook.Engine.ReplicaSummary(in.c, name, limits)
 		in.records = append(in.records, node.Log...)
+		for _, v := range node.Keys {
+			in.keys[v.Key] = true
+		}
 		k := cardInspection{in, node, in.s.Nodes[i], in.s.Step.Cards[name], node.State == view.NodeDown, limits.Versions}
 		k.equal("the checkpoint", k.card.Checkpoint, checkpoint)
 		k.checkTitle()

@@ -102,13 +102,13 @@ func (in *inspection) wantMessage(e *engine.TraceView) scene.Message {
 	return m
 }
 
-// followsRequest reports whether a leader has sent a heartbeat on receiving a request of a transaction.
+// followsRequest reports whether a leader has sent only heartbeats since it received a request of a transaction.
 func (in *inspection) followsRequest(send *engine.TraceView) bool {
 	cause := lastOf(in.recent(0, func(e *engine.TraceView) bool {
 		return e.Seq < send.Seq && e.Range == send.Range && e.Word != view.MsgHeartbeat
 	}))
 	isRequest := cause != nil && cause.Kind == engine.TraceDeliver && !protocol.IsRaft(cause.Word)
-	return isRequest && cause.Node == send.Node && cause.Time == send.Time
+	return isRequest && cause.Node == send.Node
 }
 
 var eventTones = map[diagram.Tone][]engine.TraceKind{

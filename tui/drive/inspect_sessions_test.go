@@ -52,12 +52,15 @@ func (in *inspection) checkHeader() {
 }
 
 // checkLine checks the driver's record of a line that has run at once, on which the other checks rely.
-func (in *inspection) checkLine(results []session.Result, before *scene.Scene, from uint64) {
+func (in *inspection) checkLine(results []session.Result, before *scene.Scene, from uint64, wereActive []string) {
 	in.equal("the first event of the line", []uint64{in.s.NewFrom, in.s.Step.Start}, []uint64{from, from})
 	in.equal("changes are marked against the scene before the line", in.d.cache.before == before, true)
 	kept := mapped(tail(in.d.latest, in.d.numNew), func(r *session.Result) session.Result { return *r })
 	in.equal("the results of the line", kept, tail(results, 24))
 	in.equal("the omitted results", in.s.Step.Omitted, onlyIf(in.shownPlay().Entries == nil, len(results)-len(kept)))
+	last := lastOf(results)
+	isPicture := last.Error == nil && (isA[lang.Timeline](last.Stmt) || isA[lang.Diagram](last.Stmt))
+	in.equal("the picture was asked for", in.s.Step.IsRequested, isPicture)
 	var active []string
 	notice := ""
 	for _, r := range slices.Backward(results) {
@@ -68,12 +71,7 @@ func (in *inspection) checkLine(results []session.Result, before *scene.Scene, f
 		}
 	}
 	in.equal("the notice", in.s.Notice, cut(notice, 2*maxDetailLen))
-	if before != nil {
-		earlier := where(before.Sessions, func(s scene.Session) bool { return !s.Saga && s.Ago < 16 })
-		slices.SortFunc(earlier, func(a, b scene.Session) int { return a.Ago - b.Ago })
-		active = append(active, mapped(earlier, func(s scene.Session) string { return s.Name })...)
-	}
-	in.equal("the most recently active sessions", in.d.recentSessions, head(distinct(active), 16))
+	in.equal("the most recently active sessions", in.d.recentSessions, head(distinct(append(active, wereActive...)), 16))
 }
 
 func (in *inspection) checkSessions() {
@@ -203,6 +201,7 @@ func (in *inspection) checkResults() {
 			row.IsTrivial = false
 		}
 	}
+	in.equal("the sessions replace the results", in.s.Step.Results == nil, want == nil && !hasSchedule)
 	in.equal("the results", in.s.Step.Results, want)
 }
 

@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -18,13 +19,14 @@ import (
 	"conclave/tui/scene"
 )
 
-// inspection compares one scene with what the engine and the sessions report. It takes the focus as given.
+// inspection compares one scene with what the engine and the sessions report.
 type inspection struct {
 	*randomRun
 	c        *engine.Cluster
 	s        *scene.Scene
 	prepared []engine.InDoubtView
 	records  []engine.RecordView // those on the cards
+	keys     map[string]bool     // likewise
 	models   map[uint64]txnModel
 }
 
@@ -33,7 +35,7 @@ func (run *randomRun) inspect() *inspection {
 	run.readTrace()
 	run.last = run.d.Scene(run.room)
 	run.isSet.add(reflect.ValueOf(run.last))
-	return &inspection{randomRun: run, c: c, s: run.last, prepared: c.InDoubt(), models: map[uint64]txnModel{}}
+	return &inspection{randomRun: run, c: c, s: run.last, prepared: c.InDoubt(), keys: map[string]bool{}, models: map[uint64]txnModel{}}
 }
 
 func (run *randomRun) readTrace() {
@@ -46,6 +48,7 @@ func (run *randomRun) readTrace() {
 func (in *inspection) checkScene() {
 	in.checkHeader()
 	in.checkCards()
+	in.checkFocus()
 	in.checkReplicas()
 	in.checkNetwork()
 	in.checkEvents()
@@ -58,6 +61,25 @@ func (in *inspection) checkScene() {
 	in.checkAccount()
 	in.checkAlarms()
 	in.checkMarks()
+	in.equal("the timers", in.s.Step.Timers, in.d.shownTimers()) // see statusWatch
+}
+
+// checkFocus checks that package focus is given all that the step has done.
+func (in *inspection) checkFocus() {
+	trace := tail(in.trace, 300)
+	for i := range trace {
+		in.keys[trace[i].Says.Key] = true
+	}
+	want := focus.Of(&focus.Step{
+		Results: tail(in.d.latest, in.d.numNew), Caption: in.s.Caption, Trace: trace, From: in.s.Step.Start, Keys: in.keys,
+		Nodes: in.c.NodeNames(), Ranges: in.c.RangeViews(), Unfinished: in.c.TxnViews(), IsReplicated: in.c.Replicas() > 1,
+	})
+	want.Keys = mapped(want.Keys, literal)
+	staysInFocus := want.Txns == nil && in.why(in.s.Step.Subject).account.State == txntrace.InDoubt
+	if txn := cmp.Or(in.chosen, onlyIf(staysInFocus, in.s.Step.Subject)); txn != 0 {
+		want.Txns = []uint64{txn}
+	}
+	in.equal("the focus", in.s.Step.Focus, want)
 }
 
 // checkOverlays checks the full lists of a node's keys and records, of the events and of the transactions.
@@ -145,7 +167,6 @@ func (in *inspection) keysInFocus() []string {
 		if key, err := strconv.Unquote(shown); err == nil {
 			return key
 		}
-		in.equal("a key in focus", shown, literal(shown))
 		return shown
 	})
 }

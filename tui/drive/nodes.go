@@ -433,6 +433,9 @@ func (b *sceneBuilder) addCrashNotes(n *scene.Node, card *engine.NodeSummary) {
 		switch {
 		case v.Kind == engine.TraceAppend && v.Word == view.RecordStart && len(card.Log) > 0:
 			first := card.Log[0].LSN - card.LogBefore
+			if v.LSN < first {
+				continue // a later checkpoint has dropped the records that it replayed
+			}
 			from := "replayed "
 			if first > 1 {
 				from = "loaded checkpoint, replayed "

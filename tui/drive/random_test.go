@@ -178,8 +178,9 @@ func (run *randomRun) runLine(line string) {
 		run.d.Choose(0)
 	default:
 		before, from := run.last, uint64(len(run.trace)+1)
+		wereActive := slices.Clone(run.d.recentSessions)
 		results := enter(run.t, run.d, line)
-		isNewTrace := slices.Contains([]string{"CLUSTER", "RESET", "BACK"}, verb)
+		isNewTrace := isOneOf(verb, "CLUSTER", "BACK")
 		if isNewTrace {
 			run.trace = nil
 		}
@@ -187,7 +188,7 @@ func (run *randomRun) runLine(line string) {
 		in := run.inspect()
 		in.checkScene()
 		if !isNewTrace && verb != "SAY" {
-			in.checkLine(results, before, from)
+			in.checkLine(results, before, from, wereActive)
 		}
 	}
 }
