@@ -105,9 +105,11 @@ type randomRun struct {
 // of the engine, and with the results of the statements. The comparisons are in the files inspect*_test.go.
 func TestScenesAgreeWithTheEngine(t *testing.T) {
 	isSet := fieldSet{}
+	unfinished := 0 // the runs that have failed, or that -run has left out
 	for i, scenario := range readScenarios(t) {
 		variants := strings.Count(alternatives.FindString(strings.Join(scenario, " ")), " / ") + 1
 		for seed := range testsize.Scale(variants, variants, 20) {
+			unfinished++
 			t.Run(fmt.Sprint(scenario[0], "/", seed), func(t *testing.T) {
 				r := rand.New(rand.NewPCG(uint64(seed), uint64(i)))
 				run := &randomRun{t: t, r: r, d: New(newSessions(t), nil), isSet: isSet, retries: map[string]int{}, phases: map[string]bool{}}
@@ -119,8 +121,12 @@ func TestScenesAgreeWithTheEngine(t *testing.T) {
 					}
 				}
 				run.inspect().checkOverlays()
+				unfinished--
 			})
 		}
+	}
+	if unfinished > 0 {
+		return
 	}
 	for typ, fields := range isSet {
 		for i, ok := range fields {
@@ -263,7 +269,7 @@ func describeScene(t *testing.T, d *Driver) string {
 
 // One driver builds a scene after each line, and makes detours that it undoes. The other only runs the lines.
 func TestSceneDoesNotDependOnTheRoute(t *testing.T) {
-	for seed, scenario := range testsize.Sample(t, readScenarios(t), 6) {
+	for seed, scenario := range testsize.EveryNth(t, readScenarios(t), testsize.Pick(6, 3)) {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
 		direct, winding := New(newSessions(t), nil), New(newSessions(t), nil)
 		var script []string
