@@ -138,6 +138,8 @@ func HalfCommit(t *txntrace.Txn) string {
 		return text + ", but its writes" + w.onNodes(t.Ending.Lacking) + " are missing"
 	case len(t.Ending.Committed) == len(t.Voters()):
 		return text + ", but aborted on its coordinator " + t.Coordinator.Node
+	case len(t.Ending.Committed) == 0:
+		return text + ", but aborted" + w.onNodes(t.Ending.Aborted)
 	}
 	return text + " only"
 }

@@ -244,8 +244,7 @@ func (w *writer) otherClause(e *txntrace.Event) *clause {
 // waitClause returns the clause of a request that met a lock.
 func (w *writer) waitClause(e *txntrace.Event) *clause {
 	verb := "had to wait for"
-	hasDied := w.LastOfKind(txntrace.Now, engine.TraceDied) != nil
-	if hasDied || w.LastResult().IsErrorFor(view.ReasonLocked) {
+	if w.HasFailedAtOnce(e) {
 		verb = "needed"
 	}
 	if e.Payload.Other != 0 { // it could share the lock, but is behind a waiting writer
@@ -358,7 +357,7 @@ func (w *writer) describeAppend(r *txntrace.Record) string {
 		return "appended " + name + ", which Raft never committed"
 	case r.IsEntry() && !r.IsDurable:
 		return "appended " + name + ", which Raft has not committed"
-	case r.Corruption != nil && !r.WasUnsynced: // it was durable until then
+	case r.DurableAt != nil && !r.WasUnsynced: // even if a corruption has destroyed it since
 		return "logged " + name
 	case r.WasUnsynced || r.IsLost:
 		return "appended " + name

@@ -177,7 +177,7 @@ func (w *writer) summaryOfCommit() string {
 	if w.anomaly != nil {
 		return w.fullName + " committed, but " + w.describeAnomaly() + "."
 	}
-	if w.Ending.Commit.Record == nil {
+	if w.Ending.Commit.Record == nil || len(w.Voters()) == 0 { // COMMIT PREPARED always logs a record
 		if unseen := find(w.lineage, txntrace.EventUnseenVersion); unseen != nil {
 			return w.fullName + " committed without writing, and " + w.describeUnseen(unseen, "did") + "."
 		}

@@ -42,7 +42,9 @@ func (t *Txn) keepRecordWithVote(p *Participant) {
 		return
 	}
 	vote := p.Vote.Msg.First().Sent
-	isUninterrupted := vote.Node == p.Prepared.Node && (p.Heuristic == nil || p.Heuristic.Seq > vote.Seq)
+	precedesVote := func(e *Event) bool { return e.isBetween(p.Prepared.Seq, vote.Seq) }
+	hasOutcome := slices.ContainsFunc(p.Learnings, precedesVote) || (p.Heuristic != nil && precedesVote(p.Heuristic.Event))
+	isUninterrupted := vote.Node == p.Prepared.Node && !hasOutcome
 	hasCrashed := t.hasCrashedBetween(vote.Node, p.Prepared.Seq, vote.Seq)
 	hasElection := slices.ContainsFunc(t.newLeaders, func(e *Event) bool {
 		return e.place() > p.Prepared.Seq && e.place() < vote.Seq
@@ -228,6 +230,17 @@ func (t *Txn) LastResult() *Event {
 		return previous
 	}
 	return last
+}
+
+// HasFailedAtOnce reports whether the request of a wait event failed instead of waiting, because of NOWAIT or wait-die.
+func (t *Txn) HasFailedAtOnce(wait *Event) bool {
+	end := findFirst(t.Events, func(e *Event) bool {
+		return e.Seq > wait.Seq && (e.What == engine.TraceReply || e.What == engine.TraceDied)
+	})
+	if wait.Txn != t.ID || end == nil {
+		return false
+	}
+	return end.What == engine.TraceDied || end.IsErrorFor(view.ReasonLocked)
 }
 
 // FaultsAmong returns the sequence numbers of the faults among some events.

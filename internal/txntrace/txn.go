@@ -267,6 +267,9 @@ func (t *Txn) readClientEvent(e *Event) {
 	case engine.TraceReply:
 		c.LastAnswer = e
 		c.isWaiting = false
+		if e.IsErrorFor(view.ReasonLocked) || e.IsErrorFor(view.ReasonLockTimeout) {
+			t.cancelStatement()
+		}
 		if e.Word == view.ReplyAborted || e.Word == view.ReplyRolledBack {
 			t.noteAbort(e)
 			c.AbortReason = cmp.Or(c.AbortReason, e.Says.Why)
@@ -275,6 +278,15 @@ func (t *Txn) readClientEvent(e *Event) {
 		c.IsFinished = c.IsFinished || isOver
 	}
 	t.Events = append(t.Events, e)
+}
+
+// cancelStatement notes that the coordinator no longer expects a reply to the requests of a statement.
+func (t *Txn) cancelStatement() {
+	for _, p := range t.Participants {
+		if p.Pending.IsOfStatement() {
+			p.Pending = nil
+		}
+	}
 }
 
 // noteAbort notes an event which shows that the coordinator has aborted the transaction.
