@@ -5,27 +5,38 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/engine"
+	"conclave/internal/account/accounttest"
+	"conclave/internal/txntrace"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
 
-// abbreviations expands the scripts in testdata. On the sites, n1 coordinates, n2 has A, and n3 has B.
+// abbreviations expands the scripts in testdata. On the sites, n1 coordinates, n2 has A, n3 has B, and n4 has C.
 var abbreviations = strings.NewReplacer(
 	"$SITES", "CLUSTER SITES A=1 | B=1",
 	"$WRITES", "T1: BEGIN; PUT A 2; PUT B 2",
+	"$THREE", "CLUSTER SITES A | B | C; T1: BEGIN; MSET C 2 A 2 B 2",
 	"$READS", strings.Repeat("GET a; ", 200)+"GET a",
 	`\n`, "\n",
 )
 
 // Each paragraph in testdata states a rule, and gives a script that ends with WHY or STATUS. The lines with a
 // plus must appear in that answer, in their order. Those with a minus must not appear.
+// The accounts of the script's first transactions must also agree with the trace, word for word.
 func TestRules(t *testing.T) {
+	var checker accounttest.Checker
 	for _, name := range []string{"rules", "faults", "concurrency"} {
-		checkRules(t, "testdata/"+name+".txt")
+		checkRules(t, "testdata/"+name+".txt", &checker)
 	}
+	t.Run("Every phrase occurs", func(t *testing.T) {
+		for _, pattern := range checker.UnusedForms() {
+			t.Errorf("no account says %q", pattern)
+		}
+	})
 }
 
-func checkRules(t *testing.T, path string) {
+func checkRules(t *testing.T, path string, checker *accounttest.Checker) {
 	src, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -34,7 +45,12 @@ func checkRules(t *testing.T, path string) {
 		lines := strings.Split(paragraph, "\n")
 		rule, script := lines[0], abbreviations.Replace(lines[1])
 		t.Run(rule, func(t *testing.T) {
-			answer := lastAnswer(t, script)
+			answer, cluster := lastAnswer(t, script)
+			for txn := uint64(1); txn <= 4; txn++ {
+				if err := checker.Check(txntrace.Of(cluster, txn)); err != nil {
+					t.Errorf("%v\nafter: %q", err, script)
+				}
+			}
 			rest := answer
 			for _, line := range lines[2:] {
 				sign, words, _ := strings.Cut(line, " ")
@@ -50,8 +66,8 @@ func checkRules(t *testing.T, path string) {
 	}
 }
 
-// lastAnswer runs a script, and returns the notes and the text of its last result.
-func lastAnswer(t *testing.T, script string) (answer string) {
+// lastAnswer runs a script, and returns the notes and the text of its last result, and the cluster.
+func lastAnswer(t *testing.T, script string) (answer string, _ *engine.Cluster) {
 	sessions, err := session.New(session.Config{Policy: session.Prompt})
 	if err != nil {
 		t.Fatal(err)
@@ -65,5 +81,5 @@ func lastAnswer(t *testing.T, script string) (answer string) {
 			answer = strings.Join(result.Notes, "\n") + "\n" + result.Text
 		}
 	}
-	return answer
+	return answer, sessions.Cluster()
 }

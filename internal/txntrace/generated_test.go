@@ -9,6 +9,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/account"
+	"conclave/internal/account/accounttest"
 	"conclave/internal/protocol"
 	"conclave/internal/testutil/testsize"
 	"conclave/internal/txntrace"
@@ -24,6 +25,7 @@ type run struct {
 	t        *testing.T
 	sessions *session.Sessions
 	script   []string
+	checker  accounttest.Checker
 }
 
 func start(t *testing.T, script string) *run {
@@ -57,6 +59,12 @@ func (r *run) errorf(format string, args ...any) {
 	r.t.Helper()
 	r.t.Errorf("%s\nafter: %s\n%s", fmt.Sprintf(format, args...), strings.Join(r.script, "; "),
 		account.From(r.model(), nil).Text())
+}
+
+func (r *run) checkAccount(model *txntrace.Txn) {
+	if err := r.checker.Check(model); err != nil {
+		r.t.Errorf("%v\nafter: %q", err, strings.Join(r.script, "\n"))
+	}
 }
 
 // setups returns scripts that leave T1 ready to commit: for every protocol and coordinator, with and without
@@ -149,6 +157,7 @@ func (r *run) checkModel() {
 		}
 	}
 	r.checkOrder(model)
+	r.checkAccount(model)
 }
 
 // checkOrder checks that the steps follow the trace. Events of different nodes may share a step although others
@@ -156,6 +165,9 @@ func (r *run) checkModel() {
 // of its node, and between an election and every request.
 func (r *run) checkOrder(model *txntrace.Txn) {
 	a := account.From(model, nil)
+	if strings.Contains(a.Text(), "TRACE has further steps") { // another step may stand for a request that has none
+		return
+	}
 	var told []*txntrace.Event
 	for _, e := range model.Lineage() {
 		isRequest := e.Type == txntrace.EventSend && e.Msg.ExpectsReply()
@@ -170,7 +182,8 @@ func (r *run) checkOrder(model *txntrace.Txn) {
 		for _, late := range told {
 			isOfOneRange := early.Range == late.Range || early.Fault != nil || late.Fault != nil
 			hasElection := early.Elected != nil || late.Elected != nil
-			isOrdered := hasElection || (early.Node == late.Node && isOfOneRange)
+			isWithVote := early.Word == "PREPARED" && late.Word == "PREPARE" // a resend does not come between the two
+			isOrdered := hasElection || (early.Node == late.Node && isOfOneRange && !isWithVote)
 			if isOrdered && seqOf(early) < seqOf(late) && a.StepOf(early.Seq) > a.StepOf(late.Seq) {
 				r.errorf("step %d has an event before one of step %d", a.StepOf(early.Seq), a.StepOf(late.Seq))
 			}

@@ -15,53 +15,69 @@ import (
 	"conclave/internal/txntrace"
 )
 
-// generator draws the statements of a run in which several faults and repairs hit T1.
-type generator struct{ *rand.Rand }
+// generator draws the statements of a run.
+type generator struct {
+	*rand.Rand
+	numNodes int
+}
 
-// pick returns one of the choices, with a random node for $a, and another for $b.
+// pick returns one of the choices, with different random nodes for $a and $b, and keys for $w to $z.
 func (g generator) pick(choices ...string) string {
-	nodes := g.Perm(3)
-	names := strings.NewReplacer("$a", fmt.Sprint("n", nodes[0]+1), "$b", fmt.Sprint("n", nodes[1]+1))
-	return names.Replace(choices[g.IntN(len(choices))])
+	choice := choices[g.IntN(len(choices))]
+	for i, node := range g.Perm(g.numNodes)[:2] {
+		choice = strings.ReplaceAll(choice, []string{"$a", "$b"}[i], fmt.Sprint("n", node+1))
+	}
+	keys := []string{"bob", "dan", "eve", "joe", "pat", "zoe"}
+	for i, key := range g.Perm(len(keys))[:4] {
+		choice = strings.ReplaceAll(choice, []string{"$w", "$x", "$y", "$z"}[i], keys[key])
+	}
+	return choice
 }
 
 func (g generator) cluster() string {
 	id := protocol.Selectable()[g.IntN(len(protocol.Selectable()))]
-	layout := g.pick("RESET", "RESET", "SET sync 1ms", "SET prepare ordered", "SET abort-record on", "SPLIT c")
-	if id.Describe().AllowsReplicas && g.IntN(3) == 0 {
-		layout = "CLUSTER REPLICAS 3"
+	layout := g.pick("", "; SPLIT c; SPLIT e", "; SPLIT c ON $a; SPLIT e ON $a")
+	if g.IntN(4) == 0 {
+		id = protocol.TwoPhase
+		layout = " REPLICAS 3"
 	}
-	return fmt.Sprintf("%s; SET protocol %s", layout, id)
+	setting := g.pick("SET sync 1ms", "SET sync 1ms", "SET latency 3ms", "LATENCY 1ms 9ms", "SET prepare ordered",
+		"SET abort-record on", "SET vote-timeout 750ms", "SET one-phase off", "PLACE ORACLE ON $a")
+	return fmt.Sprintf("CLUSTER NODES %d%s; SET protocol %s; %s", g.numNodes, layout, id, setting)
 }
 
 func (g generator) statement() string {
-	return g.pick("MSET bob 1 zoe 1", "MSET bob 1 zoe 1", "MSET bob 1 eve 1 joe 1 zoe 1", "PUT zoe 1", "LOCK bob", "GET zoe")
+	return g.pick("MSET zoe 1 $x 1", "MSET $x 1 $y 1 $z 1", "MSET $w 1 $x 1 $y 1 $z 1", "MSET pat 1 bob 1 eve 1 dan 1 joe 1 zoe 1",
+		"GET $x; MSET $y 1 $z 1", "LOCK $x; LOCK $y; PUT $z 1", g.pick("PUT $x 1", "PUT $x 1", "LOCK $x; LOCK $y", "SCAN"))
 }
 
 func (g generator) linkFault() string {
-	return g.pick("PARTITION $a", "DROP $a $b", "DROP $a $b 50", "DUP $a $b", "DELAY $a $b 300ms", "DELAY $a $b 2s")
+	return g.pick("PARTITION $a", "PARTITION $a $b", "DROP $a $b", "DROP $a $b 2", "DROP $a $b 50", "DUP $a $b 2",
+		"DELAY $a $b 300ms", "DELAY $a $b 1500ms")
 }
 
 // event returns a fault, a repair, or something else that may happen during a commit.
 func (g generator) event() string {
-	point := g.pick("prepare.sent", "votes.in", "decision.appended", "decision.logged", "decision.sent.first",
-		"prepare.appended", "vote.sent", "decision.received", "decision.applied", "precommit.sent", "recover.replayed")
-	return g.pick("KILL $a", "KILL COORDINATOR", "KILL $a; RECOVER $a", "KILL $a AT "+point, "KILL COORDINATOR AT "+point,
-		g.linkFault(), g.linkFault(), g.pick("VOTE $a NO", "DISK $a FULL", "DISK $a FAIL"),
-		g.pick("HEAL", "RECOVER $a", "CHECKPOINT $a", "LEAD bob ON $a"),
-		g.pick("RESOLVE T1 COMMIT ON $a", "RESOLVE T1 ABORT ON $a", "b: PUT bob 2", "c: GET zoe"))
+	ofCoordinator := g.pick("prepare.sent", "prepare.sent 2", "votes.in", "decision.appended", "decision.logged",
+		"decision.sent.first", "precommit.sent 2")
+	ofParticipant := g.pick("prepare.appended", "vote.sent", "decision.received", "decision.applied", "recover.replayed")
+	return g.pick("KILL $a", "KILL COORDINATOR", "KILL $a; RECOVER $a", "KILL $a AT "+ofParticipant,
+		"KILL COORDINATOR AT "+ofCoordinator, g.linkFault(), g.linkFault()+"; "+g.linkFault(),
+		g.pick("VOTE $a NO", "VOTE $a NO; DISK $b FULL", "DISK $a FAIL"),
+		g.pick("HEAL", "RECOVER $a", "CHECKPOINT $a", "LEAD $x ON $a", "SET protocol basic"),
+		g.pick("RESOLVE T1 COMMIT ON $a", "RESOLVE T1 ABORT ON $a", "RESOLVE T1 ABORT ON $a; RESOLVE T1 COMMIT ON $b"),
+		g.pick("b: MSET $x 2 $y 2", "c: GET $x", "d: SCAN"))
 }
 
-// randomRun returns the lines of a run. The first sets up the cluster, and the second begins T1.
-func randomRun(seed int) []string {
-	g := generator{rand.New(rand.NewPCG(uint64(seed), 0))}
-	lines := []string{g.cluster(), g.pick("BEGIN ON $a", "BEGIN SERIALIZABLE ON $a"), g.statement()}
+// commit returns lines in which several faults and repairs hit the commit of T1.
+func (g generator) commit() []string {
+	lines := []string{g.pick("BEGIN ON $a", "BEGIN SERIALIZABLE ON $a"), g.statement()}
 	for range g.IntN(3) {
 		lines = append(lines, g.pick(g.event(), g.event(), g.statement()))
 	}
 	lines = append(lines, "AUTO OFF; "+g.pick("COMMIT", "COMMIT", "COMMIT", "COMMIT", "PREPARE p"))
-	for range g.IntN(3) {
-		lines = append(lines, fmt.Sprint("STEP ", 1+g.IntN(8)), g.event())
+	for range 1 + g.IntN(3) {
+		lines = append(lines, fmt.Sprint("STEP ", 1+g.IntN(8), "; ", g.event()))
 	}
 	lines = append(lines, "AUTO ON; ADVANCE 1200ms")
 	for range g.IntN(3) {
@@ -70,23 +86,69 @@ func randomRun(seed int) []string {
 	return append(lines, "HEAL; RECOVER ALL", "ADVANCE 2s")
 }
 
+// numClients is the number of transactions that contend for keys.
+const numClients = 4
+
+// contention returns lines in which transactions with different options read, lock and write the same keys.
+func (g generator) contention() []string {
+	lines := []string{g.pick("SET deadlock wait-die", "SET deadlock wound-wait", "SET lock-timeout 50ms", "SET mode locking",
+		"SET mode pessimistic", "SET isolation read-committed")}
+	for _, client := range g.Perm(numClients) {
+		options := g.pick("", "", "SERIALIZABLE", "OPTIMISTIC SNAPSHOT", "READ COMMITTED", "LOCKING", "PRIORITY LOW")
+		first := g.pick("LOCK $x", "LOCK zoe SHARED", "GET $x; GET $y", "SCAN")
+		lines[0] += fmt.Sprintf("\nc%d: BEGIN %s %s; %s", client, options, g.pick("ON $a"), first)
+	}
+	for range 3 {
+		var round []string
+		for _, client := range g.Perm(numClients) {
+			round = append(round, fmt.Sprintf("c%d: %s", client, g.pick("GET $x", "SCAN c k", "LOCK $x", "LOCK $x; LOCK $y",
+				"LOCK $x SHARED", "LOCK $x NOWAIT", "MSET $x 1 $y 1; COMMIT", "DELETE $x; COMMIT", "INCR $x", "CPUT $x 7 8",
+				g.pick("ROLLBACK", "PUT $x 1; PREPARE p", "KILL $a; RECOVER $a", "DROP $a $b", "ADVANCE 60ms"))))
+		}
+		lines = append(lines, strings.Join(round, "\n"))
+	}
+	return append(lines, "c0: COMMIT\nc1: COMMIT\nc2: COMMIT\nc3: COMMIT")
+}
+
+// randomRun returns a line that sets up a cluster, and those of a scenario.
+func randomRun(seed int, scenario func(generator) []string) []string {
+	g := generator{rand.New(rand.NewPCG(uint64(seed), 0)), 3 + seed&1}
+	return append([]string{g.cluster()}, scenario(g)...)
+}
+
 func TestModelAgreesWithTheNodesUnderSeveralFaults(t *testing.T) {
-	for seed := range testsize.Scale(40, 200, 1500) {
-		lines := randomRun(seed)
+	for seed := range testsize.Scale(60, 150, 1500) {
+		lines := randomRun(seed, generator.commit)
 		r := start(t, lines[0])
 		for _, line := range lines[1:] {
 			r.exec(line)
-			r.checkLogs()
+			model := r.model()
+			r.checkLogs(model)
+			r.checkAccount(model)
 		}
-		r.checkIndex()
+		r.checkIndex(1)
 		r.checkOrder(r.model())
 	}
 }
 
+func TestAccountsOfContendingTransactions(t *testing.T) {
+	for seed := range testsize.Scale(30, 30, 500) {
+		lines := randomRun(seed, generator.contention)
+		r := start(t, lines[0]+"; "+lines[1])
+		for i, line := range lines[2:] {
+			r.checkAccount(txntrace.Of(r.sessions.Cluster(), uint64(1+(seed+i)%numClients)))
+			r.exec(line)
+		}
+		for txn := uint64(1); txn <= numClients; txn++ {
+			r.checkAccount(txntrace.Of(r.sessions.Cluster(), txn))
+		}
+		r.checkIndex(uint64(1 + seed%numClients))
+	}
+}
+
 // checkLogs compares the model with the state and the log of each node.
-func (r *run) checkLogs() {
+func (r *run) checkLogs(model *txntrace.Txn) {
 	c := r.sessions.Cluster()
-	model := r.model()
 	for _, node := range c.NodeViews() {
 		log, _ := c.Records(node.Node, 0)
 		isOfNode := func(d engine.InDoubtView) bool { return d.Txn == 1 && d.Node == node.Node }
@@ -127,10 +189,10 @@ func (r *run) checkLog(model *txntrace.Txn, log []engine.RecordView) {
 }
 
 // checkIndex checks that the index keeps every event on which the summary depends.
-func (r *run) checkIndex() {
+func (r *run) checkIndex(txn uint64) {
 	trace := r.sessions.Cluster().Trace(0)
-	want := account.From(txntrace.Read(trace, 1), nil).Summary
-	if got := account.From(txntrace.Read(txntrace.NewIndex(trace).Events(1), 1), nil).Summary; got != want {
+	want := account.From(txntrace.Read(trace, txn), nil).Summary
+	if got := account.From(txntrace.Read(txntrace.NewIndex(trace).Events(txn), txn), nil).Summary; got != want {
 		r.errorf("the index gives %q, and the whole trace %q", got, want)
 	}
 }
@@ -157,14 +219,14 @@ func TestFaultsThatMeetNothingDoNotChangeTheAccount(t *testing.T) {
 		onEachLink("DELAY %s 7s; DELAY %[1]s 0s"),
 		onEachLink("DROP %s 9; DUP %[1]s 9") + "; HEAL",
 		"; PARTITION n1; PARTITION n1 | n2 | n3; HEAL",
-		"; KILL n4; RECOVER n4; DELAY n4 n1 7s; DROP n3 n4",
+		"; KILL n5; RECOVER n5; DELAY n5 n1 7s; DROP n3 n5",
 	}
 	for seed := range testsize.Scale(20, 100, 750) {
-		lines := randomRun(-seed)
+		lines := randomRun(-seed, generator.commit)
 		if strings.Contains(lines[0], "REPLICAS") { // any fault restarts Raft's timers
 			continue
 		}
-		lines[0] += "; ADD NODE"
+		lines[0] += "; ADD NODE; ADD NODE"
 		want := accounts(t, lines)
 		lines[seed%2] += harmless[seed%len(harmless)] // before BEGIN, or after it
 		if got := accounts(t, lines); !slices.Equal(got, want) {

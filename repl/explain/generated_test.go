@@ -11,8 +11,10 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/account"
+	"conclave/internal/account/accounttest"
 	"conclave/internal/protocol"
 	"conclave/internal/testutil/testsize"
+	"conclave/internal/txntrace"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -113,10 +115,13 @@ func faultsOf(c *engine.Cluster) (statements []string) {
 
 // run is a commit that is played step by step.
 type run struct {
-	t      *testing.T
-	s      *session.Sessions
-	script []string
-	stop   int
+	t       *testing.T
+	s       *session.Sessions
+	script  []string
+	stop    int
+	checker accounttest.Checker
+
+	isControl bool // a fault is left out, and the run only serves for comparison
 }
 
 func startRun(t *testing.T, su setup) *run {
@@ -171,6 +176,7 @@ type observation struct {
 	why     string
 	account *account.Account
 	trace   []engine.TraceView
+	untruth error // where the account contradicts the trace
 }
 
 func (r *run) observe() observation {
@@ -189,7 +195,12 @@ func (r *run) observe() observation {
 	}
 	why := r.exec("WHY T1").Text
 	r.script = r.script[:len(r.script)-1]
-	return observation{outcome, why, account.Of(c, 1, nil), c.Trace(0)}
+	model := txntrace.Of(c, 1)
+	o := observation{outcome: outcome, why: why, account: account.From(model, nil), trace: c.Trace(0)}
+	if !r.isControl {
+		o.untruth = r.checker.Check(model)
+	}
+	return o
 }
 
 // moment is the index of an observation of a run.
@@ -206,7 +217,9 @@ func play(t *testing.T, su setup, faults []fault) (*run, []observation) {
 	r := startRun(t, su)
 	for _, f := range faults {
 		r.stepTo(f.stop)
-		if !f.isRemoved {
+		if f.isRemoved {
+			r.isControl = true
+		} else {
 			r.exec(f.statement)
 		}
 	}

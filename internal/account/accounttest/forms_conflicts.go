@@ -1,0 +1,143 @@
+package accounttest
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/protocol"
+	"conclave/internal/protocol/timestamp"
+	"conclave/internal/text/phrase"
+)
+
+// reason selects the events that give one of the reasons, and have the details that the claim names.
+func reason(reasons ...string) func(*claim) events {
+	return func(c *claim) events { return c.scope.saying(reasons...).on(c.args["node"]).where(c.hasDetailsOf) }
+}
+
+// happened selects the events of a kind that have the details that the claim names.
+func happened(kind engine.TraceKind) func(*claim) events {
+	return func(c *claim) events { return c.scope.of(kind).on(c.whom.node).where(c.hasDetailsOf) }
+}
+
+func (c *claim) hasDetailsOf(v *event) bool {
+	p := &v.Payload
+	for name, value := range map[string]string{
+		"key": cmp.Or(p.Key, v.Says.Key), "txn": fmt.Sprint(v.Txn), "other": fmt.Sprint(p.Other), "range": p.Group,
+		"version": timestamp.Format(p.Version), "snapshot": timestamp.Format(p.Snapshot),
+		"time": phrase.Duration(time.Duration(v.Says.Count)),
+	} {
+		if c.has(name) && c.args[name] != value {
+			return false
+		}
+	}
+	return true
+}
+
+var txnName = regexp.MustCompile(`T\d+`)
+
+func (c *claim) listsTxns(txns []uint64) bool {
+	isNameOf := func(name string, txn uint64) bool { return name == namer.Short(txn) }
+	return slices.EqualFunc(txnName.FindAllString(c.args["txns"], -1), txns, isNameOf)
+}
+
+var conflictForms = []form{
+	{"$txn (had to wait for|(?P<needed>needed)) $key on $whom, (which $txns held|behind a waiting writer)", func(c *claim) events {
+		return happened(engine.TraceWait)(c).where(c.describesWait)
+	}},
+	{`it (was the youngest|(?P<priority>had the lowest priority)) in the wait-for cycle ($txns|of (?P<count>\d+) transactions)`,
+		func(c *claim) events { return c.scope.of(engine.TraceDeadlock).where(c.describesCycle) }},
+	{"that closed the cycle, and $self was the victim", happened(engine.TraceDeadlock)},
+	{"$self is younger than $other, so it died instead of waiting", happened(engine.TraceDied)},
+	{"under wait-die it may not wait for the older $other at $key", happened(engine.TraceDied)},
+	{"$self blocked the older $other at $key, so it was wounded", happened(engine.TraceWounded)},
+	{"the older $other needed $key, and wounded it", happened(engine.TraceWounded)},
+	{"the {lock|locks} on $whom expired .lock-ttl.", happened(engine.TraceLockExpired)},
+	{"released the locks of $self, whose coordinator had not replied for lock-lease", did(engine.TraceLeaseExpired)},
+	{"had to wait $time, until commit_ts had passed on every clock .commit wait.", happened(engine.TraceCommitWait)},
+	{"served a read without asking a quorum: by its own clock, its lease of $range had $time left", happened(engine.TraceLeaseRead)},
+	{"$self found a version of $key in its uncertainty interval[^.]*. It had ((?P<first>read nothing)|already read)[^.]*", func(c *claim) events {
+		return happened(engine.TraceUncertainRead)(c).where(func(v *event) bool {
+			return c.has("first") == (v.Says.Status == view.UncertainRestart)
+		})
+	}},
+
+	{"$other had committed $key $version, (after $self's|(?P<span>in a span) that $self had scanned at its) snapshot $snapshot",
+		func(c *claim) events {
+			return reason(view.ReasonWriteConflict)(c).provided(c.has("span") == c.isPhantom(c.args["key"]))
+		}},
+	{"$other had prepared a write of $key, which $self had read", reason(view.ReasonReadConflict)},
+	{"the version $version of $key by $other was in $self's uncertainty interval", reason(view.ReasonUncertain)},
+	{"(it|$node) had found a conflict", reason(view.ReasonWriteConflict, view.ReasonReadConflict)},
+	{"($self had lost its lock on $key|it had lost a lock)", reason(view.ReasonLockLost)},
+	{"(its disk|the disk of $node) was full", reason(view.ReasonDiskFull)},
+	{"as VOTE had ordered", reason(view.ReasonVotedNo)},
+	{"(it had already aborted|a participant had already aborted it)", reason(view.ReasonAbortedByPeer, view.ReasonRolledBack, "")},
+	{"an operator had aborted it on a participant", reason(view.ReasonHeuristicAbort)},
+	{"the key was locked, and NOWAIT does not wait", reason(view.ReasonLocked)},
+	{"it waited for a lock until the lock-timeout", reason(view.ReasonLockTimeout)},
+	{"its request was too old to be checked", reason(view.ReasonBelowWatermark)},
+	{"CPUT found another value", reason(view.ReasonConditionFailed)},
+	{"INCR found no 64-bit integer, or the sum would overflow", reason(view.ReasonNotInteger)},
+	{"the savepoint does not exist", reason(view.ReasonNoSavepoint)},
+	{"(the|a|its last) statement failed", func(c *claim) events { return c.scope.of(engine.TraceReply, view.ReplyError) }},
+
+	{"its snapshot $snapshot (does|did) not see the write of $key by $other", hiddenVersion},
+	{"$self read $key, whose version $version is newer than that snapshot", hiddenVersion},
+	{"$self read at its snapshot $snapshot, so it did not see the newer version $version of $key, which $other wrote", hiddenVersion},
+	{"is part of a [^,]+, because (?P<level>[a-z ]+) did not check the read of $key by $txn, which missed the write by $other",
+		func(c *claim) events {
+			statement := c.all.ofTxn(c.number("txn")).of(engine.TraceSubmit).last()
+			level := strings.ReplaceAll(statement.Payload.Isolation, "-", " ")
+			if level != "serializable" && statement.Payload.Mode == "locking" {
+				level = "repeatable read"
+			}
+			hasLevel := strings.HasPrefix(c.args["level"], level)
+			hasRead := c.readsOf(c.number("txn"), c.args["key"]).exist()
+			return fact(hasLevel && hasRead && c.hasWritten(c.number("other"), c.args["key"]))
+		}},
+}
+
+// describesWait reports whether the claim has the holders of a wait, and says "needed" only if the request failed
+// at once. The wait of another transaction must be its last before the deadlock.
+func (c *claim) describesWait(wait *event) bool {
+	later := c.all.ofTxn(wait.Txn).after(wait)
+	if wait.Txn != c.txn && later.before(c.own.of(engine.TraceDeadlock).first()).of(engine.TraceWait).exist() {
+		return false
+	}
+	reply := later.of(engine.TraceReply).first()
+	isRefused := reply.Says.Why == view.ReasonLocked || later.before(reply).of(engine.TraceDied).exist()
+	if wait.Payload.Other != 0 {
+		return c.has("needed") == isRefused && !c.has("txns")
+	}
+	return c.has("needed") == isRefused && c.listsTxns(wait.Payload.Holders.Items())
+}
+
+func (c *claim) describesCycle(deadlock *event) bool {
+	cycle := deadlock.Payload.Path.Items()
+	for range slices.Index(cycle, c.txn) {
+		cycle = append(cycle[1:], cycle[0])
+	}
+	hasCycle := c.listsTxns(append(cycle, c.txn)) || c.number("count") == uint64(len(cycle))
+	return hasCycle && c.has("priority") == (deadlock.Says.Why == protocol.VictimByPriority)
+}
+
+// hiddenVersion selects the reads of the key after whose snapshot the named version is the first of another writer.
+func hiddenVersion(c *claim) events {
+	versions := c.cluster.VersionViews(c.args["key"])
+	slices.SortFunc(versions, func(a, b engine.VersionView) int { return cmp.Compare(a.CommitTS, b.CommitTS) })
+	return fact(c.readsOf(c.txn, c.args["key"]).where(func(read *event) bool {
+		snapshot := read.Payload.Snapshot
+		for _, v := range versions {
+			if v.CommitTS > snapshot && v.Txn != c.txn {
+				return c.hasDetailsOf(&event{Payload: view.Payload{Key: v.Key, Other: v.Txn, Version: v.CommitTS, Snapshot: snapshot}})
+			}
+		}
+		return false
+	}).exist())
+}
