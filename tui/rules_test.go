@@ -131,7 +131,7 @@ func (s *harness) runRuleLine(line string) error {
 		s.isStalled = false
 		s.runCmd(tea.Batch(s.stalled...))
 	case "browser":
-		s.outer = newPageModel(s.m, &webpage.Page{SetForeground: func(any) {}})
+		s.outer = newPageModel(s.m, &webpage.Page{SetForeground: func(any) {}, Show: func(webpage.View) {}})
 	case "action":
 		s.send(webpage.Action{Name: argument, Text: rest})
 	case "until":
