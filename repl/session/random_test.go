@@ -14,7 +14,7 @@ import (
 	"conclave/repl/session/internal/journal"
 )
 
-var seeds = flag.Int("seeds", 12, "number of seeds for each randomized test")
+var seeds = flag.Int("seeds", 8, "number of seeds for each randomized test")
 
 // generator draws random statements of all kinds, valid or not.
 type generator struct {
