@@ -208,8 +208,6 @@ func (t *Txn) rejectClosed(op *view.Op) error {
 	case t.coord.WasWoundedIdle():
 		err, t.state = t.errors().FromReason(t.coord.WoundReason()), failed
 		t.clients.recordFailure(t, msg.Deadlock)
-	case op.Kind == view.OpRollback:
-		t.clients.outcomes.addFailure(msg.CoordinatorLost)
 	default:
 		err, t.state = t.errors().CoordinatorLost(), failed
 		t.clients.recordFailure(t, msg.CoordinatorLost)

@@ -136,6 +136,11 @@ func (c *Coordinator) AwaitsClient() bool {
 	return c.variant == namedVariant && c.named().stage == awaitingClient
 }
 
+// WasPrepared reports whether PROMISED has become durable. A client may have decided since.
+func (c *Coordinator) WasPrepared() bool {
+	return c.variant == namedVariant && c.named().stage >= awaitingClient
+}
+
 // PreparedRecord returns the PROMISED record that a checkpoint must keep (C10), or nil.
 func (c *Coordinator) PreparedRecord() *wal.PreparedTxn {
 	n := c.named()

@@ -71,8 +71,9 @@ func primaryState(primary *participant.Participant, id base.TxnID) (decision, ke
 	if primary == nil {
 		return view.DecisionUnknown, ""
 	}
-	switch _, committed, known := primary.Outcome(id); {
-	case committed || primary.HasTxnRecord(id):
+	committed, known := realOutcome(primary, id)
+	switch {
+	case committed:
 		return view.DecisionCommit, ""
 	case known:
 		return view.DecisionAbort, ""

@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"cmp"
+	"slices"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
@@ -21,13 +22,21 @@ func Locks(sched *scheduler.Scheduler, name string) ([]view.Lock, error) {
 	}
 	var views []view.Lock
 	for _, n := range nodes {
-		for _, r := range n.Participants() {
+		for _, r := range inKeyOrder(n.Participants()) {
 			for _, h := range r.Holds() {
 				views = append(views, lockView(n, &h))
 			}
 		}
 	}
 	return views, nil
+}
+
+// inKeyOrder sorts participants, which a node keeps in the order of their creation.
+func inKeyOrder(list []*participant.Participant) []*participant.Participant {
+	slices.SortFunc(list, func(a, b *participant.Participant) int {
+		return cmp.Compare(a.Span.Lo, b.Span.Lo)
+	})
+	return list
 }
 
 func lockView(n *node.Node, h *participant.Hold) view.Lock {

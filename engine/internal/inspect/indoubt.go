@@ -146,6 +146,9 @@ func (c logCache) load(n *node.Node) map[base.TxnID]loggedTxn {
 	}
 	tail := scheduler.LogOf(n).Tail(1)
 	losesTail := len(tail) == 1 && tail[0].Record == nil // recovery drops it (rule W2)
+	for _, id := range n.PreparedOrphans(losesTail) {
+		all[id] = loggedTxn{open: true}
+	}
 	for _, id := range n.CommittedTxns(losesTail) {
 		all[id] = loggedTxn{isCommitted: true}
 	}
@@ -159,6 +162,10 @@ func (c logCache) load(n *node.Node) map[base.TxnID]loggedTxn {
 		switch {
 		case wal.Inner(e.Record).Type() == wal.TypePrepared:
 			logged.prepared = cmp.Or(logged.prepared, uint64(e.LSN))
+		case e.Record.Type() == wal.TypePreparedTxn: // recovery restores it (rule C10)
+			logged.open = true
+		case e.Record.Type() == wal.TypeAborted && e.Record.RangeID() == 0: // ROLLBACK PREPARED
+			logged.open = false
 		case e.Record.Type() == wal.TypeCommit && isDurable:
 			logged.commit = cmp.Or(logged.commit, uint64(e.LSN))
 		case e.Record.Type() == wal.TypeAbort && isDurable:

@@ -3,6 +3,7 @@ package inspect
 import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/node"
+	"conclave/engine/internal/participant"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/scheduler"
@@ -100,8 +101,21 @@ func anchorDecision(sched *scheduler.Scheduler, anchor base.RangeID, id base.Txn
 	if r == nil {
 		return view.DecisionUnknown
 	}
-	if _, committed, _ := r.Outcome(id); committed || r.HasTxnRecord(id) {
+	if committed, _ := realOutcome(r, id); committed {
 		return view.DecisionCommit
 	}
 	return view.DecisionAbort
+}
+
+// realOutcome returns the outcome of a transaction at its anchor range. A heuristic decision is not
+// the outcome (rule D7).
+func realOutcome(anchor *participant.Participant, id base.TxnID) (committed, known bool) {
+	if anchor.HasTxnRecord(id) {
+		return true, true
+	}
+	_, committed, known = anchor.Outcome(id)
+	if isHeuristic, contradicted := anchor.Heuristic(id); isHeuristic {
+		return contradicted && !committed, contradicted
+	}
+	return committed, known
 }

@@ -17,6 +17,7 @@ type orphan struct {
 	peers []base.Addr
 	// mayBeDecided is true if the log of the coordinator may have a decision or a PROMISED record.
 	mayBeDecided bool
+	wasPrepared  bool    // its PROMISED record was durable
 	commitTS     base.TS // of its COMMIT record if that was durable, and otherwise 0
 }
 
@@ -32,7 +33,7 @@ func (n *Node) addOrphan(t *Txn) {
 	}
 	o := orphan{
 		txn: t.ID, start: t.Start, peers: slices.Clone(t.TerminationPeers()),
-		mayBeDecided: t.Phases() > 1,
+		mayBeDecided: t.Phases() > 1, wasPrepared: t.WasPrepared(),
 	}
 	if t.IsCommitted() {
 		o.commitTS = t.CommitTS()
@@ -55,6 +56,17 @@ func (n *Node) CommittedTxns(losesTail bool) (ids []base.TxnID) {
 	for _, o := range n.orphans {
 		mayBeLost := losesTail && o.commitTS > n.lastCheckpointTS
 		if o.commitTS != 0 && !mayBeLost {
+			ids = append(ids, o.txn)
+		}
+	}
+	return ids
+}
+
+// PreparedOrphans is like CommittedTxns, for the PROMISED records of a node that is down.
+func (n *Node) PreparedOrphans(losesTail bool) (ids []base.TxnID) {
+	for _, o := range n.orphans {
+		mayBeLost := losesTail && o.start > n.lastCheckpointTS
+		if o.wasPrepared && !mayBeLost {
 			ids = append(ids, o.txn)
 		}
 	}
