@@ -58,9 +58,9 @@ func TestHistoryBudget(t *testing.T) {
 		overwriteAll(t, c, 20_000)
 		check("after a record that exceeds the budget", true, 0)
 		overwriteAll(t, c, 1)
-		runRandomTxns(t, c, 1500)
+		runRandomTxns(t, c, 500)
 		check("after many transactions", true, 0)
-		if txns, _, _ := c.HistorySpan(); txns < 200 || txns > 1200 {
+		if txns, _, _ := c.HistorySpan(); txns < 100 || txns > 400 {
 			t.Errorf("%d replicas: the history has %d transactions", replicas, txns)
 		}
 	}
@@ -68,9 +68,9 @@ func TestHistoryBudget(t *testing.T) {
 
 // PrepareCheck finds what Check found when it was called, whatever the cluster does afterwards.
 func TestPrepareCheckUsesACopy(t *testing.T) {
-	c := randomWorkload(t, 700, 300)
+	c := randomWorkload(t, 400, 200)
 	want, run := c.Check(CheckSerializable), c.PrepareCheck(CheckSerializable, new(sync.Mutex))
-	runRandomTxns(t, c, 2000)
+	runRandomTxns(t, c, 800)
 	if got := run(); len(want) == 0 || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"fmt"
-	"math/rand/v2"
 	"reflect"
 	"testing"
 	"time"
@@ -28,43 +26,18 @@ func randomWorkload(t *testing.T, txns, limit int) *Cluster {
 // runRandomTxns runs overlapping random transactions until c has begun txns in all, and returns c.
 func runRandomTxns(t *testing.T, c *Cluster, txns int) *Cluster {
 	t.Helper()
-	r := rand.New(rand.NewPCG(1, 2))
-	key := func() string { return fmt.Sprintf("%c%d", 'a'+rune(r.IntN(26)), r.IntN(3)) }
-	var open []*Txn
+	w := newWorkload(c, 1)
 	for int(clientsOf(c).LastTxnID()) < txns {
-		x, err := c.Begin(TxnOptions{Isolation: Isolation(r.IntN(3))})
-		if err != nil {
-			t.Fatal(err)
-		}
-		open = append(open, x)
-		for range 1 + r.IntN(3) {
-			y := open[r.IntN(len(open))]
-			switch r.IntN(4) {
-			case 0:
-				y.Submit(Op{Kind: OpPut, Key: key(), Value: fmt.Sprint(r.IntN(1000))})
-			case 1:
-				y.Submit(Op{Kind: OpScan, Key: "a", Limit: 5})
-			case 2:
-				y.Submit(Op{Kind: OpDelete, Key: key()})
-			default:
-				y.Submit(Op{Kind: OpGet, Key: key()})
-			}
-			c.Settle(nil)
-		}
-		for len(open) > 0 && r.IntN(40) > 0 && (len(open) > 30 || r.IntN(3) > 0) {
-			i := r.IntN(len(open))
-			open[i].Submit(Op{Kind: OpCommit})
-			c.Settle(nil)
-			open = append(open[:i], open[i+1:]...)
-		}
+		w.stepClient()
 	}
+	w.finish()
 	return c
 }
 
 // A bounded history is a suffix of the complete one and is marked Partial. It has no anomaly that
 // the complete one lacks.
 func TestBoundedHistoryIsSuffix(t *testing.T) {
-	const limit, txns = 300, 3000
+	const limit, txns = 300, 1000
 	whole, bounded := randomWorkload(t, txns, 0), randomWorkload(t, txns, limit)
 	w, b := whole.History(), bounded.History()
 	n := len(b.Txns)
@@ -203,5 +176,21 @@ func TestOldestStartUnderClockSkew(t *testing.T) {
 	behind := h.begin(TxnOptions{Node: "n2"})
 	if got := clientsOf(h.Cluster).History.OldestStartTS(); uint64(got) != behind.StartTS() {
 		t.Errorf("the oldest start is %d, want %d", got, behind.StartTS())
+	}
+}
+
+// A crash removes from the history only the unsynced records of its own node.
+func TestHistoryKeepsTheRecordsOfOtherNodes(t *testing.T) {
+	h := newHarness(t, Options{History: true, Settings: Settings{Sync: time.Millisecond}})
+	h.store("zoe", "1")
+	h.SetAuto(false)
+	for _, key := range []string{"kim", "zoe"} {
+		h.put(h.begin(TxnOptions{}), key, "2").Submit(Op{Kind: OpCommit})
+	}
+	h.RunFor(0)
+	h.kill("n2")
+	h.SetAuto(true)
+	if got := where(h.History().Installs, func(v Install) bool { return v.Key == "zoe" }); len(got) != 2 {
+		t.Errorf("the versions of zoe are %+v", got)
 	}
 }

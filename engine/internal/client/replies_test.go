@@ -2,7 +2,9 @@ package client_test
 
 import (
 	"errors"
+	"slices"
 	"testing"
+	"time"
 
 	"conclave/engine"
 	"conclave/engine/enginetest"
@@ -87,5 +89,40 @@ func TestAutocommitRetries(t *testing.T) {
 		if sum := enginetest.Read(t, c, "zoe"); sum != test.sum || numFailures != test.numFailures {
 			t.Errorf("%s: the sum is %s, and %d statements fail", test.rule, sum, numFailures)
 		}
+	}
+}
+
+// Three waiters get their locks in another order than they asked, and a fourth gives up.
+func TestFinishedIsInOrderOfCompletion(t *testing.T) {
+	c := enginetest.Cluster(t, engine.Options{})
+	var holders []*engine.Txn
+	var tickets []*engine.Ticket
+	for _, key := range []string{"ann", "kim", "zoe", "bob"} {
+		holder := enginetest.Begin(t, c, engine.TxnOptions{})
+		enginetest.Must(t, holder.Lock(key))
+		ticket := c.SubmitAuto(engine.TxnOptions{}, engine.Op{Kind: engine.OpPut, Key: key})
+		c.Settle(ticket)
+		holders = append(holders, holder)
+		tickets = append(tickets, ticket)
+	}
+	enginetest.Must(t, errors.Join(holders[1].Rollback(), tickets[3].Cancel(), holders[2].Rollback(), holders[0].Rollback()))
+	want := []*engine.Ticket{tickets[1], tickets[2], tickets[0]}
+	if got := c.Finished(); !slices.Equal(got, want) || c.Finished() != nil {
+		t.Errorf("got %v, want %v once", got, want)
+	}
+}
+
+func TestLatencyCountsOnlyTheLastStatementOfAWriter(t *testing.T) {
+	c := enginetest.Cluster(t, engine.Options{Settings: engine.Settings{Sync: 3 * time.Millisecond}})
+	txn := enginetest.Begin(t, c, engine.TxnOptions{})
+	enginetest.Must(t, errors.Join(txn.Put("zoe", "1"), txn.Prepare("p")))
+	c.Advance(time.Second)
+	_, err := c.CommitPrepared("p")
+	enginetest.Must(t, err)
+	for range 3 {
+		enginetest.Store(t, c)
+	}
+	if got := stat(c, "commit-latency-p50-us"); got != 3000 {
+		t.Errorf("the median is %d µs, want the one sync of COMMIT", got)
 	}
 }

@@ -93,3 +93,19 @@ func TestRecoverResolvesInEitherOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestEachBreakpointPausesItsOwnNode(t *testing.T) {
+	c := enginetest.Cluster(t, engine.Options{})
+	txn := enginetest.Begin(t, c, engine.TxnOptions{Node: "n2"})
+	enginetest.Must(t, errors.Join(txn.Put("bob", "1"), txn.Put("zoe", "1"),
+		c.Break("", "decision.received"), c.Break("n3", "vote.sent"), c.Break("n1", "votes.in")))
+	c.Settle(txn.Submit(engine.Op{Kind: engine.OpCommit}))
+	var stops []string
+	for ; c.Paused(); c.Run(0) {
+		at, _ := c.PausedAt()
+		stops = append(stops, at.Node+" "+at.Point)
+	}
+	if got := strings.Join(stops, ", "); got != "n3 vote.sent, n1 decision.received, n3 decision.received" {
+		t.Errorf("the cluster pauses at %s", got)
+	}
+}

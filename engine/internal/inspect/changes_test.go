@@ -2,6 +2,7 @@ package inspect_test
 
 import (
 	"errors"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -46,5 +47,24 @@ func TestChanges(t *testing.T) {
 		if _, err := c.Changes(prefix, 0); !errors.Is(err, want) {
 			t.Errorf("a feed needs exactly the nodes of its prefix %q: got %v, want %v", prefix, err, want)
 		}
+	}
+}
+
+// A Percolator lock whose primary has committed is a change like its later version (rule E3).
+func TestChangesOfAbandonedLocks(t *testing.T) {
+	c := enginetest.Cluster(t, engine.Options{KeepVersions: true, Settings: engine.Settings{Protocol: engine.Percolator}})
+	enginetest.Store(t, c, "zoe", "0")
+	enginetest.Must(t, c.Update(t.Context(), func(txn *engine.Txn) error { return txn.Delete("zoe") }))
+	pauseCommit(t, c, "client.told", false)
+	enginetest.Must(t, c.Kill("n2"))
+	c.Run(0)
+	enginetest.Store(t, c, "ann", "1")
+	before, _ := c.Changes("z", 0)
+	rest, _ := c.Changes("z", before.List[2].TS)
+	numLocks := len(c.PercolatorLocks())
+	enginetest.Read(t, c, "zoe")
+	after, _ := c.Changes("z", 0)
+	if numLocks != 1 || len(rest.List) > 0 || !reflect.DeepEqual(before.List, after.List) {
+		t.Errorf("with %d locks the feed is %+v and then %+v, want %+v", numLocks, before, rest, after)
 	}
 }

@@ -3,10 +3,12 @@ package inspect_test
 import (
 	"errors"
 	"testing"
+	"time"
 
 	"conclave/engine"
 	"conclave/engine/enginetest"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/protocol"
 )
 
@@ -69,5 +71,60 @@ func TestVerdictIgnoresACorruptCommit(t *testing.T) {
 	enginetest.Must(t, errors.Join(c.Kill("n2"), c.Corrupt("n2", 1)))
 	if got := c.InDoubt()[0].Verdict; got != view.DecisionAbort {
 		t.Errorf("the verdict is %s, but recovery drops the record (W2)", got)
+	}
+}
+
+// A heuristic decision at the range with the transaction record is not the outcome (rule D7).
+func TestVerdictIgnoresAHeuristicDecision(t *testing.T) {
+	for commit, progress := range map[bool]hooktype.Progress{true: hooktype.HeuristicCommit, false: hooktype.HeuristicAbort} {
+		c := enginetest.Cluster(t, engine.Options{Settings: engine.Settings{Protocol: engine.Percolator}})
+		pauseCommit(t, c, "votes.in", false)
+		enginetest.Must(t, errors.Join(c.Kill("n2"), c.Resolve(1, commit, "n1")))
+		verdict, decision := c.InDoubt()[0].Verdict, c.PercolatorLocks()[0].Decision
+		if verdict != view.DecisionAbort || decision != view.DecisionUndecided {
+			t.Errorf("commit %t: the verdict is %s, and the primary says %s", commit, verdict, decision)
+		}
+		if got := engine.Internal(hooktype.Key{}).Progress(c, 1)["n1"]; got != progress {
+			t.Errorf("commit %t: the progress of n1 is %d, want %d", commit, got, progress)
+		}
+	}
+}
+
+// PROMISED ends the presumption of abort, also from a checkpoint (rule C10).
+func TestVerdictOfAPreparedTxn(t *testing.T) {
+	for _, hasCheckpoint := range []bool{false, true} {
+		c := enginetest.Cluster(t, engine.Options{})
+		for _, key := range []string{"zed", "zoe"} {
+			txn := enginetest.Begin(t, c, engine.TxnOptions{})
+			enginetest.Must(t, errors.Join(txn.Put(key, "1"), txn.Prepare(key)))
+		}
+		enginetest.Must(t, errors.Join(c.Drop("n1", "n3", 1), c.RollbackPrepared("zed")))
+		if hasCheckpoint {
+			enginetest.Must(t, c.Checkpoint("n1"))
+		}
+		enginetest.Must(t, c.Kill("n1"))
+		if got := c.InDoubt(); got[0].Verdict != view.DecisionAbort || got[1].Verdict != view.DecisionUndecided {
+			t.Errorf("checkpoint %t: want abort and undecided, got %+v", hasCheckpoint, got)
+		}
+	}
+}
+
+// A record counts once it is durable (rules C2 and C8).
+func TestViewsAroundASync(t *testing.T) {
+	for kind, record := range map[engine.OpKind]string{engine.OpCommit: view.RecordCommit, engine.OpPrepare: view.RecordPreparedTxn} {
+		c := enginetest.Cluster(t, engine.Options{Settings: engine.Settings{Sync: time.Millisecond}})
+		txn := enginetest.Begin(t, c, engine.TxnOptions{Node: "n2"})
+		enginetest.Must(t, errors.Join(txn.Put("bob", "1"), txn.Put("zoe", "1")))
+		c.SetAuto(false)
+		txn.Submit(engine.Op{Kind: kind, Key: "p"})
+		c.Run(1500 * time.Microsecond)
+		status, _ := c.Status(1)
+		if status.Records[1].Record != record || status.Outcome != view.OutcomeActive || c.InDoubt()[0].Verdict != view.DecisionUndecided {
+			t.Errorf("during the sync of %s: %+v, %+v", record, status, c.InDoubt())
+		}
+		enginetest.Must(t, c.Kill("n2"))
+		if _, isPrepared := c.PreparedByID(1); isPrepared {
+			t.Errorf("T1 counts as prepared after a crash during the sync of %s", record)
+		}
 	}
 }
