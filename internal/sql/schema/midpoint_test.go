@@ -1,10 +1,8 @@
-package exec
+package schema
 
 import (
 	"math/rand/v2"
 	"testing"
-
-	"conclave/internal/sql/schema"
 )
 
 // A reverse walk ends only if each midpoint is inside its span, or at its end.
@@ -15,7 +13,7 @@ func TestMidpoint(t *testing.T) {
 		{"t/", "t/!"}: "t/!", {"t/\x00", "t/#"}: "t/!", {"t/é", "t/ü"}: "t/éO", {"t/~", "t0"}: "t/~O",
 		{"t/1a", "t/2c"}: "t/1p", {"t/1~a", "t/2~c"}: "t/1~p",
 	} {
-		if got := midpoint(schema.Span{From: span[0], To: span[1]}); got != want {
+		if got := Midpoint(Span{From: span[0], To: span[1]}); got != want {
 			t.Errorf("%q: got %q, want %q", span, got, want)
 		}
 	}
@@ -28,8 +26,8 @@ func TestMidpoint(t *testing.T) {
 	}
 	for range 5000 {
 		a, b := draw(), draw()
-		span := schema.Span{From: min(a, b), To: max(a, b)}
-		if got := midpoint(span); a != b && (got <= span.From || got > span.To) {
+		span := Span{From: min(a, b), To: max(a, b)}
+		if got := Midpoint(span); a != b && (got <= span.From || got > span.To) {
 			t.Fatalf("%q: got %q", span, got)
 		}
 	}
