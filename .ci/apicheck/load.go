@@ -6,7 +6,9 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 
 	"golang.org/x/exp/apidiff"
@@ -32,38 +34,20 @@ func load(dir string) (*apidiff.Module, error) {
 		if p.Name == "main" || len(p.GoFiles) == 0 || strings.Contains(p.PkgPath+"/", "/internal/") {
 			continue
 		}
-		checked, err := typeCheck(p)
+		declared, err := typeCheck(p)
 		if err != nil {
 			return nil, err
 		}
-		module.Packages = append(module.Packages, checked)
+		module.Packages = append(module.Packages, declared)
 	}
 	return module, nil
 }
 
-// The releases share most of their libraries, so each file is parsed only once.
-var (
-	files  = token.NewFileSet()
-	parsed = map[string]*ast.File{}
-)
+var files = token.NewFileSet()
 
-// parse returns the declarations of a file. It empties the bodies of functions, to save memory.
-func parse(name string) (*ast.File, error) {
-	if file := parsed[name]; file != nil {
-		return file, nil
-	}
-	file, err := parser.ParseFile(files, name, nil, parser.SkipObjectResolution)
-	if err != nil {
-		return nil, err
-	}
-	for _, declaration := range file.Decls {
-		if f, ok := declaration.(*ast.FuncDecl); ok && f.Body != nil {
-			f.Body.List = nil
-		}
-	}
-	parsed[name] = file
-	return file, nil
-}
+// checked has the packages that were type-checked, by their files and their checked imports. The
+// releases share most of their libraries, and the two modules of a release share its packages.
+var checked = map[string]*types.Package{}
 
 type importer func(path string) (*types.Package, error)
 
@@ -77,9 +61,21 @@ func typeCheck(p *packages.Package) (_ *types.Package, err error) {
 	if p.Types != nil {
 		return p.Types, nil
 	}
+	key := strings.Join(p.GoFiles, "\n")
+	for _, path := range slices.Sorted(maps.Keys(p.Imports)) {
+		imported, err := typeCheck(p.Imports[path])
+		if err != nil {
+			return nil, err
+		}
+		key += fmt.Sprintf("\n%p", imported)
+	}
+	p.Types = checked[key]
+	if p.Types != nil {
+		return p.Types, nil
+	}
 	syntax := make([]*ast.File, len(p.GoFiles))
 	for i, name := range p.GoFiles {
-		if syntax[i], err = parse(name); err != nil {
+		if syntax[i], err = parser.ParseFile(files, name, nil, parser.SkipObjectResolution); err != nil {
 			return nil, err
 		}
 	}
@@ -90,5 +86,6 @@ func typeCheck(p *packages.Package) (_ *types.Package, err error) {
 		}),
 	}
 	p.Types, err = config.Check(p.PkgPath, files, syntax, nil)
+	checked[key] = p.Types
 	return p.Types, err
 }
