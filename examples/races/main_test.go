@@ -141,12 +141,15 @@ func TestBugsAndFixes(t *testing.T) {
 	}
 }
 
-// TestWithPostgres runs both searches on both back ends.
+// TestWithPostgres runs both searches. Unless tests are exhaustive, it leaves the embedded back end to
+// TestBugsAndFixes.
 func TestWithPostgres(t *testing.T) {
 	url := pgtest.Start(t, nil).URL()
 	enterFolder(t)
 	for _, e := range examples {
-		t.Run(e.name+"/embedded", func(t *testing.T) { e.check(t) })
+		if testsize.IsExhaustive() {
+			t.Run(e.name+"/embedded", func(t *testing.T) { e.check(t) })
+		}
 		t.Run(e.name+"/upstream", func(t *testing.T) { e.check(t, "--upstream", url) })
 	}
 }

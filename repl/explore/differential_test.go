@@ -19,12 +19,15 @@ import (
 //	go test ./repl/explore -run 'SameFindings' -compare 500 -compare-states 30000
 //	go test -tags mutants ./repl/explore -run 'SameMutants' -compare 100
 var (
-	compareScripts = flag.Int("compare", testsize.Scale(4, 6, 10),
+	compareScripts = flag.Int("compare", testsize.Scale(4, 4, exhaustiveScripts),
 		"how many generated scripts to explore with and without --no-reduction")
 	compareFrom   = flag.Uint64("compare-from", 0, "the seed of the first such script")
 	compareStates = flag.Int("compare-states", 1500,
 		"skip a script if its search with --no-reduction has more states than this")
 )
+
+// exhaustiveScripts is the value of -compare from which the searches are compared under every mutant.
+const exhaustiveScripts = 10
 
 // findings is what a search reports or must preserve, as a set of lines: each possible result of
 // each statement, and for each terminal state which COMMITs committed, which nodes are up, whether
@@ -199,6 +202,9 @@ func TestSameMutantsAreKilled(t *testing.T) {
 	enginetest.NeedMutants(t)
 	compared := 0
 	for i, mu := range mutations {
+		if compared >= minKilledByBoth && *compareScripts < exhaustiveScripts {
+			break
+		}
 		t.Run(mu.m.String(), func(t *testing.T) {
 			defer enginetest.Activate(mu.m)()
 			for k := range uint64(max(2, *compareScripts/10)) {

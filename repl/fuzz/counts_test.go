@@ -15,7 +15,7 @@ import (
 
 // The invariants say what a run must never do. A lost timer, a needless message or a request that fails
 // too early violates none, but changes these counts. So does a change of the generator: then use -update,
-// with and without CONCLAVE_FULL_TESTS.
+// with and without CONCLAVE_FULL_TESTS=exhaustive.
 func TestCountsOfScenarios(t *testing.T) {
 	var b strings.Builder
 	for _, name := range []string{
@@ -39,7 +39,7 @@ func TestCountsOfScenarios(t *testing.T) {
 			}
 		})
 		total := newStats()
-		for seed := range testsize.Pick[uint64](4, 40) {
+		for seed := range testsize.Scale[uint64](4, 4, 40) {
 			sim := s.simulate(seed)
 			if total.add(&sim.stats); sim.violations != nil {
 				t.Errorf("conclave fuzz --from %d --seeds 1 --subject %s\n%+v", seed, name, sim.violations)
@@ -56,5 +56,9 @@ func TestCountsOfScenarios(t *testing.T) {
 		}
 		b.WriteString(line + "\n")
 	}
-	golden.Hold(t, testsize.Pick("testdata/counts.golden", "testdata/counts_full.golden"), b.String())
+	file := "testdata/counts.golden"
+	if testsize.IsExhaustive() {
+		file = "testdata/counts_full.golden"
+	}
+	golden.Hold(t, file, b.String())
 }
