@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"conclave/engine"
-	"conclave/internal/account/accounttest"
+	"conclave/internal/testutil/accounttest"
 	"conclave/internal/txntrace"
 	"conclave/repl/lang"
 	"conclave/repl/session"

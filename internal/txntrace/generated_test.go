@@ -9,8 +9,8 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/account"
-	"conclave/internal/account/accounttest"
 	"conclave/internal/protocol"
+	"conclave/internal/testutil/accounttest"
 	"conclave/internal/testutil/testsize"
 	"conclave/internal/txntrace"
 	"conclave/repl/lang"
