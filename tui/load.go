@@ -2,6 +2,7 @@ package tui
 
 import (
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/charmbracelet/bubbles/key"
@@ -12,6 +13,7 @@ import (
 	"conclave/repl/load"
 	"conclave/repl/session"
 	"conclave/tui/drive"
+	"conclave/tui/internal/player"
 	"conclave/tui/internal/screen"
 )
 
@@ -59,7 +61,7 @@ func runJob(d *drive.Driver, limits drive.Room, j job) tea.Cmd {
 			pace := float64(min(max(r.For, minLoadDuration), maxLoadDuration)) / float64(r.For)
 			current := jobResult{scene: d.Glimpse(limits, r), results: d.TakeResults()}
 			yield(loadUpdate{current, time.Duration(float64(passed) * pace), resume})
-			if len(queued) > 0 {
+			if slices.ContainsFunc(queued, changesCluster) {
 				d.Changed()
 			}
 			return queued
@@ -78,6 +80,8 @@ func runJob(d *drive.Driver, limits drive.Room, j job) tea.Cmd {
 	}
 	return proceed
 }
+
+func changesCluster(a lang.After) bool { return player.ChangesCluster(lang.Statement{Node: a.Then}) }
 
 // handleLoadUpdate shows the progress of a LOAD and schedules its continuation.
 func (m *model) handleLoadUpdate(update loadUpdate) tea.Cmd {

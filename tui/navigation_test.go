@@ -25,7 +25,7 @@ func (s *harness) position() string {
 	return text
 }
 
-// navigatedScript has ten steps. The key n stops before an event in each.
+// navigatedScript has ten steps. In each, the key n stops before an event or between two statements.
 const navigatedScript = `# steps: paragraphs
 SAY One.
 MSET zoe 1 bob 1
@@ -48,7 +48,7 @@ SAY Eight.
 RECOVER n3
 
 PUT a 1 # hidden
-GET zoe
+d: BEGIN; PUT x 1; GET zoe
 
 DELETE bob
 `

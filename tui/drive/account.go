@@ -66,7 +66,7 @@ func (b *sceneBuilder) stepStarts(txn uint64) []detail.StepStart {
 // shows it. While a statement runs or a caption is shown, it does so only once no participant is prepared.
 // A violation of atomicity (txntrace.Split) is announced at once.
 func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, ok bool) {
-	if txn == 0 || b.driver.cache.load != nil {
+	if txn == 0 || b.driver.chart != nil {
 		return alarm, false
 	}
 	a := b.account(txn)
@@ -128,7 +128,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	if b.showsAccount {
 		s.Caption = []string{"Your change has taken the run off the script."}
 	}
-	if b.subject.ID == 0 || b.driver.cache.load != nil {
+	if b.subject.ID == 0 || b.driver.chart != nil {
 		return
 	}
 	a := b.account(b.explainedTxn())

@@ -18,7 +18,7 @@ func (d *Driver) Back() (bool, error) {
 	if err := d.rewindTo(len(d.undo) - 1); err != nil || last.steppable == nil {
 		return true, err
 	}
-	d.pushUndo(true)
+	d.pushUndo(last.startsStep)
 	if stmt := *last.steppable; stmt.fromScript { // the earlier beats of its step run at once
 		d.runBeats(new(undoEntry), func(other *activeStmt) bool { return other.beat == stmt.beat })
 	} else {
@@ -31,10 +31,10 @@ func (d *Driver) Back() (bool, error) {
 	return true, d.rewindTo(len(d.undo) - 1)
 }
 
-// BackBeat goes back to the start of the last beat, and reports whether there was one. A beat is
-// one caption, or one statement with the EXPECTs that follow it.
+// BackBeat goes back to the start of the script's last step, or of a statement that was typed since,
+// and reports whether there was one.
 func (d *Driver) BackBeat() (bool, error) {
-	return d.rewindToLast(func(e *undoEntry) bool { return e.startsBeat })
+	return d.rewindToLast(func(e *undoEntry) bool { return e.startsStep })
 }
 
 // rewindToLast goes back to the latest entry of the undo stack that matches, and reports whether there is one.

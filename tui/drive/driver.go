@@ -5,8 +5,10 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/repl/lang"
+	"conclave/repl/load"
 	"conclave/repl/session"
 	"conclave/tui/internal/player"
 	"conclave/tui/scene"
@@ -61,6 +63,9 @@ type state struct {
 	afterTimeline bool   // a TIMELINE statement has opened the timeline view, until the run goes on
 	timelineTxn   uint64 // the transaction that it named, or 0
 
+	chart        *load.Report       // of a LOAD; shown until the next statement that is not an inspection
+	movingBefore []engine.GroupView // the groups in which a replica was moving before the last action
+
 	transcript
 }
 
@@ -89,7 +94,7 @@ type undoEntry struct {
 	mark       session.Mark
 	journalLen int
 	move       int    // identifies the action: Driver.moves when it began
-	startsBeat bool   // the action started a statement or a caption
+	startsStep bool   // the action started a step of the script, or a statement outside it
 	typed      string // that statement, if the user typed it in the middle of another
 	// steppable is the statement that the action ran to completion, if it could also have run event
 	// by event. Otherwise it is nil.
@@ -196,24 +201,35 @@ func (d *Driver) TalksOn() bool {
 const maxUndo = 20_000
 
 // pushUndo saves the current state. Every action calls it first.
-func (d *Driver) pushUndo(startsBeat bool) *undoEntry {
+func (d *Driver) pushUndo(startsStep bool) *undoEntry {
 	d.stopped.Store(false)
 	if len(d.undo) >= maxUndo {
 		d.undo, d.firstUndo = slices.Clone(d.undo[maxUndo/2:]), max(d.firstUndo-maxUndo/2, 0)
 	}
 	d.moves++
 	d.undo = append(d.undo, undoEntry{
-		state: d.state, mark: d.sess.Mark(), journalLen: d.sess.Entered(), move: d.moves, startsBeat: startsBeat,
+		state: d.state, mark: d.sess.Mark(), journalLen: d.sess.Entered(), move: d.moves, startsStep: startsStep,
 	})
 	d.cache.beforeAction(d.sess.Cluster())
+	d.movingBefore = movingGroups(d.sess.Cluster().Groups())
 	d.atPause, d.isFresh = false, d.active == nil
 	return &d.undo[len(d.undo)-1]
+}
+
+// pushScriptUndo is pushUndo for an action that runs the script's next beat. Step may have stopped
+// between two beats of one step.
+func (d *Driver) pushScriptUndo() *undoEntry {
+	_, startsStep := slices.BinarySearch(d.script.starts, d.next)
+	return d.pushUndo(startsStep)
 }
 
 // execute runs one statement of the script or of the user.
 func (d *Driver) execute(st lang.Statement, at session.Place, fromScript bool) {
 	d.setPolicy(fromScript)
 	d.cache.beforeStatement(st.Node)
+	if player.ChangesCluster(st) {
+		d.chart = nil
+	}
 	if !isNarration(st.Node) {
 		d.beginStep()
 	}
@@ -260,6 +276,12 @@ func (d *Driver) handleResult(r *session.Result) {
 		d.results = append(d.results, *r)
 	}
 	d.cache.afterResult(r)
+	if r.Load != nil {
+		d.chart = r.Load
+	}
+	if replacesRun(r) {
+		d.movingBefore = nil
+	}
 	d.followResult(r)
 	d.trackViolation(r)
 	d.trackAttempts(r)

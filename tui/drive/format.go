@@ -30,12 +30,20 @@ func sanitize(s string) string { return sanitizeTo(s, maxTextLen) }
 
 // sanitizeTo escapes user text and truncates it to n runes.
 func sanitizeTo(s string, n int) string {
-	if len(s) > 4*n {
-		s = strings.ToValidUTF8(s[:4*n], "")
-	}
-	s = lang.Escape(s)
+	s = lang.Escape(firstRunes(s, n+1))
 	if r := []rune(s); len(r) > n {
 		return string(r[:n-1]) + "…"
+	}
+	return s
+}
+
+// firstRunes returns at most n runes of s, so that a large value is not formatted whole.
+func firstRunes(s string, n int) string {
+	for i := range s {
+		if n == 0 {
+			return s[:i]
+		}
+		n--
 	}
 	return s
 }
@@ -44,10 +52,7 @@ func sanitizeTo(s string, n int) string {
 func formatData(s string) string { return formatDataTo(s, maxTextLen) }
 
 func formatDataTo(s string, n int) string {
-	if len(s) > 4*n {
-		s = strings.ToValidUTF8(s[:4*n], "")
-	}
-	return sanitizeTo(lang.Quote(s, "NIL"), n)
+	return sanitizeTo(lang.Quote(firstRunes(s, n+1), "NIL"), n)
 }
 
 // Answer summarises a result in a few words.
@@ -213,7 +218,7 @@ func messageLabels(v *engine.TraceView, name func(uint64) string) (labels []stri
 	for i, label := range all {
 		isOnPath := i == 0 && slices.Contains(v.Payload.Path.Items(), v.Txn)
 		switch {
-		case len(label) > limit:
+		case phrase.Width(label) > limit:
 		case v.Txn == 0 || namesTxns || isOnPath:
 			labels = append(labels, label)
 		default:

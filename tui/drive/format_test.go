@@ -129,3 +129,21 @@ func TestNodeShowsWhyRecoveryFailed(t *testing.T) {
 		}
 	}
 }
+
+func TestValueIsATableExactlyIfItsAnswerIsCut(t *testing.T) {
+	for value, isCut := range map[string]bool{
+		strings.Repeat("x", 60):       false,
+		strings.Repeat("x", 61):       true,
+		strings.Repeat("é", 58):       false,
+		strings.Repeat("𠀀", 58):       false,
+		strings.Repeat("𠀀", 61):       true,
+		strings.Repeat("x", 58) + " ": true, // with its quotes
+		strings.Repeat("\n", 30):      true, // with its escapes
+	} {
+		r := &session.Result{Stmt: lang.Get{}, HasValue: true}
+		r.Value.S = value
+		if answer, _ := Answer(r); strings.HasSuffix(answer, "…") != isCut || isTableResult(r) != isCut {
+			t.Errorf("%q: the answer is %s, and isTableResult is %v", value, answer, isTableResult(r))
+		}
+	}
+}

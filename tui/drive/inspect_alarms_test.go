@@ -181,7 +181,7 @@ func (in *inspection) wantDoubtAlarm(txn uint64) scene.Alarm {
 
 // wantClusterAlarms returns the alarms about moves, Raft groups and placed services.
 func (in *inspection) wantClusterAlarms() (want []scene.Alarm) {
-	for _, g := range slices.Backward(in.d.cache.movesBefore) {
+	for _, g := range slices.Backward(in.d.movingBefore) {
 		now := find(in.c.Groups(), func(now engine.GroupView) bool { return now.Range == g.Range })
 		nodes := mapped(now.Copies, func(r engine.ReplicaView) string { return r.Node })
 		if now.MovesFrom != g.MovesFrom && !isOneOf(g.MovesFrom, nodes...) {

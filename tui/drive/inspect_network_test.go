@@ -65,7 +65,7 @@ func wantLabels(e *engine.TraceView, name func(uint64) string) (labels []string,
 	all, tone := diagram.MessageLabels(e, name)
 	for i, label := range all {
 		hasName := isOneOf(e.Word, "INQUIRE", "ASK", "WAITING") || (i == 0 && isOneOf(e.Txn, e.Payload.Path.Items()...))
-		if len(label)-onlyIf(protocol.IsRaft(e.Word), len(protocol.MessageName(e.Word))) <= 18 {
+		if phrase.Width(label)-onlyIf(protocol.IsRaft(e.Word), len(protocol.MessageName(e.Word))) <= 18 {
 			labels = append(labels, label+onlyIf(e.Txn != 0 && !hasName, " "+name(e.Txn)))
 		}
 	}

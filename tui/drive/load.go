@@ -7,7 +7,7 @@ import (
 
 // Glimpse returns the scene during a LOAD whose progress is r.
 func (d *Driver) Glimpse(limits Room, r *load.Report) *scene.Scene {
-	d.cache.load = r.SoFar()
+	d.chart = r.SoFar()
 	clear(d.cache.downCards)
 	d.cache.isLoadRunning = true
 	s := d.Scene(limits)
@@ -19,7 +19,7 @@ func (d *Driver) Glimpse(limits Room, r *load.Report) *scene.Scene {
 // CloseChart removes a result table from later scenes, or else the LOAD chart.
 func (d *Driver) CloseChart() {
 	if d.tables == nil {
-		d.cache.load = nil
+		d.chart = nil
 	}
 	d.tables, d.marks = nil, nil
 }

@@ -33,7 +33,7 @@ func (b *sceneBuilder) subjectTxn() uint64 {
 			return txn
 		}
 	}
-	if b.focus.Txns == nil && b.caption == nil && b.driver.cache.load == nil {
+	if b.focus.Txns == nil && b.caption == nil && b.driver.chart == nil {
 		for i := range slices.Backward(b.trace) {
 			if txn := b.trace[i].Txn; txn != 0 && b.trace[i].Seq >= b.driver.shownFrom {
 				return txn

@@ -259,7 +259,7 @@ func describeScene(t *testing.T, d *Driver) string {
 	s := d.Scene(Room{Rows: 2}) // so few rows that the cards of crashed nodes are cached
 	data, err := json.Marshal([]any{
 		s.Protocol, s.Isolation, s.Now, s.Nodes, s.Groups, s.Sessions, s.Alarms, s.Step.Results, s.Step.WaitGraph,
-		s.Step.Focus, s.Earlier, len(s.Events), fmt.Sprint(s.Step.Cards), s.Timeline,
+		s.Step.Focus, s.Earlier, len(s.Events), fmt.Sprint(s.Step.Cards), s.Timeline, s.Load != nil,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -269,16 +269,15 @@ func describeScene(t *testing.T, d *Driver) string {
 
 // One driver builds a scene after each line, and makes detours that it undoes. The other only runs the lines.
 func TestSceneDoesNotDependOnTheRoute(t *testing.T) {
-	for seed, scenario := range testsize.EveryNth(t, readScenarios(t), testsize.Pick(6, 3)) {
+	scenarios := readScenarios(t)
+	for seed := range testsize.Scale(4, 35, 350) {
+		scenario := scenarios[seed%len(scenarios)]
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
 		direct, winding := New(newSessions(t), nil), New(newSessions(t), nil)
 		var script []string
 		for _, line := range instantiate(r, seed, scenario[1:]...) {
 			line = strings.NewReplacer("play ", "", "disturb ", "", "choose ", "STATUS ").Replace(line)
 			line = sessionTxn.ReplaceAllString(line, "T1")
-			if strings.Contains(line, "LOAD") || strings.Contains(line, "MOVE") {
-				continue // going back drops the chart, and the alarm for the end of a move
-			}
 			script = append(script, line)
 			enter(t, direct, line)
 			enter(t, winding, line)

@@ -11,7 +11,6 @@ import (
 	"conclave/internal/sessionapi/play"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
-	"conclave/repl/load"
 	"conclave/repl/session"
 	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
@@ -23,7 +22,6 @@ import (
 type sceneCache struct {
 	baseline
 	last *scene.Scene
-	load *load.Report // shown until the next statement that is not an inspection
 
 	isLoadRunning bool
 
@@ -31,8 +29,7 @@ type sceneCache struct {
 	raftSeq    uint64           // trace events after this one belong to that action
 	raftBefore *engine.RaftView // the group before it, or nil
 
-	// The groups in which a replica is moving, in the last scene and before the last action.
-	moves, movesBefore []engine.GroupView
+	moving []engine.GroupView // the groups in which a replica is moving in the last scene, for Refresh
 
 	pinned uint64 // the transaction that the user has put in focus, or 0
 
@@ -75,7 +72,6 @@ type baseline struct {
 // beforeAction records the baseline against which changes are marked.
 func (sc *sceneCache) beforeAction(c *engine.Cluster) {
 	sc.before, sc.actionSeq, sc.notice = sc.last, c.TraceTotal(), ""
-	sc.movesBefore = sc.moves
 	sc.setCluster(c)
 }
 
@@ -93,7 +89,7 @@ func (sc *sceneCache) invalidate() {
 	clear(sc.downCards)
 	sc.views = traceViews{}
 	sc.trace, sc.events = nil, nil
-	sc.moves, sc.movesBefore = nil, nil
+	sc.moving = nil
 	sc.raftSeq, sc.raftBefore = math.MaxUint64, nil
 }
 
@@ -115,17 +111,13 @@ func (sc *sceneCache) readTrace(c *engine.Cluster) {
 // afterRewind resets the cache after the driver has gone back.
 func (sc *sceneCache) afterRewind(c *engine.Cluster) {
 	sc.baseline = baseline{actionSeq: c.TraceTotal()}
-	sc.last, sc.load = nil, nil
+	sc.last = nil
 	sc.cluster = c
 	sc.invalidate()
 }
 
-// beforeStatement drops the cached data that st may change: the LOAD chart unless st is an
-// inspection (lang.Inspects), and the summaries of down nodes if st changes a disk (lang.Disks).
+// beforeStatement drops the summaries of down nodes if st changes a disk (lang.Disks).
 func (sc *sceneCache) beforeStatement(st lang.Stmt) {
-	if !lang.RowOf(st).Does.Has(lang.Inspects) {
-		sc.load = nil
-	}
 	if lang.RowOf(st).Does.Has(lang.Disks) {
 		clear(sc.downCards)
 	}
@@ -137,9 +129,9 @@ func (sc *sceneCache) afterResult(r *session.Result) {
 	}
 	if r.Error == nil && lang.RowOf(r.Stmt).Does.Has(lang.Renews) {
 		sc.before = nil // what a new cluster starts with is no change
+		sc.pinned = 0
 	}
 	if r.Load != nil {
-		sc.load = r.Load
 		clear(sc.downCards)
 	}
 	if len(r.Notes) > 0 && r.File == typedFile && r.Precedence == nil { // SCHEDULE's notes are beside its verdicts
@@ -167,7 +159,7 @@ func (d *Driver) Scene(limits Room) *scene.Scene {
 	s := &scene.Scene{
 		Seed: d.sess.Seed(),
 		Now:  time.Duration(b.now), Mode: d.mode(), Notice: d.cache.notice, Speed: 1,
-		Caption: b.caption, Waits: d.atPause, NewFrom: d.cache.actionSeq + 1, Load: d.cache.load,
+		Caption: b.caption, Waits: d.atPause, NewFrom: d.cache.actionSeq + 1, Load: d.chart,
 	}
 	b.clients = d.sess.Clients()
 	b.readCards()

@@ -72,7 +72,7 @@ func (s scheduleStepper) forward(by stride) bool {
 	case d.active.isSchedule():
 		s.runToStop(d.active)
 	case isIdle && slices.ContainsFunc(d.script.stmts[d.next:d.script.stepEnd(d.next)], isPlay):
-		d.runBeats(d.pushUndo(true), (*activeStmt).isSchedule)
+		d.runBeats(d.pushScriptUndo(), (*activeStmt).isSchedule)
 	default:
 		return false
 	}
@@ -127,7 +127,7 @@ func (s scheduleStepper) Back() (err error) {
 		_, err = linePlayer{d}.revisitAt(typedCommit{st: last.steppable.st, move: last.move}, s.findLastStop)
 		return err
 	}
-	_, err = d.rewindToLast(func(e *undoEntry) bool { return e.isAtScheduleStop() || e.startsBeat })
+	_, err = d.rewindToLast(func(e *undoEntry) bool { return e.isAtScheduleStop() || e.startsStep })
 	return err
 }
 

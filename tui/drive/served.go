@@ -13,6 +13,7 @@ func (d *Driver) Refresh() {
 	}
 	cache.beforeAction(c)
 	cache.actionSeq = seen
+	d.movingBefore = cache.moving
 	d.transcript = transcript{from: seen + 1, tables: d.tables} // a table stays until it is closed
 	clear(cache.downCards)
 }

@@ -24,7 +24,7 @@ func (d *Driver) Next() bool {
 	case d.failed != nil:
 		return false
 	case d.next < len(d.script.stmts):
-		d.runBeats(d.pushUndo(true), noStmt)
+		d.runBeats(d.pushScriptUndo(), noStmt)
 	case d.hasPendingEvents():
 		d.pushUndo(true)
 		d.execute(lang.Statement{Node: lang.Run{}}, session.Place{File: typedFile}, false)
@@ -48,7 +48,7 @@ func (d *Driver) Step() bool {
 	case d.failed != nil:
 		return false
 	case d.next < len(d.script.stmts):
-		d.runBeats(d.pushUndo(true), anyStmt)
+		d.runBeats(d.pushScriptUndo(), anyStmt)
 	case d.hasPendingEvents():
 		d.pushUndo(false)
 		d.executeControl(oneStep)

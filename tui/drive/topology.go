@@ -58,17 +58,27 @@ func (b *sceneBuilder) addService(n *scene.Node, service string) {
 	}
 }
 
+// movingGroups returns the groups in which a replica is moving.
+func movingGroups(groups []engine.GroupView) (moving []engine.GroupView) {
+	for _, g := range groups {
+		if g.MovesTo != "" {
+			moving = append(moving, g)
+		}
+	}
+	return moving
+}
+
 // addMoves adds the alarms for moves that raftGroups leaves out: those of unreplicated ranges, and
 // those that the last action has ended.
 func (b *sceneBuilder) addMoves() {
-	groups, cache := b.c.Groups(), &b.driver.cache
-	cache.moves = slices.DeleteFunc(slices.Clone(groups), func(g engine.GroupView) bool { return g.MovesTo == "" })
-	for _, g := range cache.moves {
+	groups := b.c.Groups()
+	b.driver.cache.moving = movingGroups(groups)
+	for _, g := range b.driver.cache.moving {
 		if b.c.Replicas() == 1 {
 			b.raftAlarms = slices.Insert(b.raftAlarms, 0, moveAlarm(&g, g.MoveStage, diagram.Doubt))
 		}
 	}
-	for _, old := range cache.movesBefore {
+	for _, old := range b.driver.movingBefore {
 		g := find(groups, func(g engine.GroupView) bool { return g.Range == old.Range })
 		hasSource := slices.ContainsFunc(g.Copies, func(r engine.ReplicaView) bool { return r.Node == old.MovesFrom })
 		if g.Range != "" && g.MovesFrom != old.MovesFrom && !hasSource {

@@ -60,7 +60,7 @@ func (d *Driver) transcribe(r *session.Result) {
 	case r.File != typedFile && (isA[lang.Use](r.Stmt) && r.Error == nil || isNarration(r.Stmt)),
 		isNarration(r.Stmt) && r.Error == nil:
 		return
-	case r.Error == nil && (isA[lang.Back](r.Stmt) || does.Has(lang.Renews)):
+	case replacesRun(r):
 		d.transcript = transcript{from: d.sess.Cluster().TraceTotal() + 1}
 	case !does.Has(lang.Inspects) && d.marks != nil: // the rows that they identify may change
 		d.tables, d.marks = nil, nil
@@ -98,6 +98,11 @@ func (d *Driver) transcribe(r *session.Result) {
 	}
 }
 
+// replacesRun reports whether the statement of r has gone back, or has started a new cluster.
+func replacesRun(r *session.Result) bool {
+	return r.Error == nil && (isA[lang.Back](r.Stmt) || lang.RowOf(r.Stmt).Does.Has(lang.Renews))
+}
+
 // rewordBusy names the key that resumes a paused statement, in the error of one that was typed after it.
 func (d *Driver) rewordBusy(r *session.Result) {
 	if r.Error == nil || r.Error.Code != errcode.Busy || !d.active.isPlayed() {
@@ -129,7 +134,7 @@ func isTableResult(r *session.Result) bool {
 		return true
 	}
 	hasLongPairs := utf8.RuneCountInString(formatPairs(r.Pairs)) > maxTextLen
-	hasLongValue := r.HasValue && len(r.Value.S) > maxTextLen
+	hasLongValue := r.HasValue && utf8.RuneCountInString(formatDataTo(r.Value.S, maxTextLen+1)) > maxTextLen
 	hasLongExplanation := len(r.Told) > 1 && r.File == typedFile
 	return hasLongPairs || hasLongValue || hasLongExplanation
 }

@@ -185,6 +185,7 @@ func (p linePlayer) runFirst(line typedLine, atPause bool) (isPlaying bool) {
 	d.atPause, d.isFresh = atPause, !line.isContinued
 	if line.isContinued {
 		d.cache = cache // mark the changes of the whole line
+		d.movingBefore = entry.movingBefore
 	}
 	if d.active != nil {
 		interrupted := *d.active
@@ -196,6 +197,7 @@ func (p linePlayer) runFirst(line typedLine, atPause bool) (isPlaying bool) {
 	}
 	if say, is := st.Node.(lang.Say); is {
 		d.cache = cache // SAY changes nothing, so keep the current change marks
+		d.movingBefore = entry.movingBefore
 		d.caption = nil
 		d.isCaptionStale = false
 		d.isPauseCaption = p.InFlight() && !p.isClockRunning() && len(line.stmts) == 1

@@ -39,7 +39,7 @@ func rivalsOf(v *engine.TraceView) []uint64 {
 // readVictims returns the victims of the latest step, oldest first. They stay until a client submits
 // another statement.
 func (b *sceneBuilder) readVictims() (victims []*engine.TraceView) {
-	if b.driver.cache.load != nil || b.driver.hasLoad {
+	if b.driver.chart != nil || b.driver.hasLoad {
 		return nil // the scene shows the report of a LOAD, and none of its victims
 	}
 	since := b.statementStart()

@@ -245,7 +245,7 @@ func scriptLines(sc *scene.Script) (lines []overlayLine) {
 
 // spoilers matches a quoted string, which it leaves alone, or what would give a result away: an
 // expectation, or the text of a caption.
-var spoilers = lazy.Regexp(`"[^"]*"|'[^']*'|(^\s*SAY) .*| => [^;]*|(\bEXPECT) [^;]*`)
+var spoilers = lazy.Regexp(`"[^"]*"|'[^']*'|(?i)((?:^|[;:])\s*SAY) .*|(?: =>|((?:^|[;:])\s*EXPECT)) (?:"[^"]*"|[^;])*`)
 
 // hideExpected hides the captions and expected results in a line that has not run yet.
 func hideExpected(text string) string {
