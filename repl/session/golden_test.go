@@ -25,8 +25,8 @@ func TestScripts(t *testing.T) {
 		}
 		name := strings.TrimSuffix(filepath.Base(path), ".kv")
 		t.Run(name, func(t *testing.T) {
-			got := transcript(t, path)
-			if again := transcript(t, path); again != got {
+			got := transcript(t, path, func(*testing.T, *Sessions) {})
+			if again := transcript(t, path, checkJournalRebuildsCluster); again != got {
 				t.Errorf("a second run differs:\n%s", again)
 			}
 			golden.Hold(t, strings.TrimSuffix(path, ".kv")+".golden", got)
@@ -39,7 +39,7 @@ func TestScripts(t *testing.T) {
 }
 
 // transcript runs a script, and returns all its results as text.
-func transcript(t *testing.T, path string) string {
+func transcript(t *testing.T, path string, beforeEnd func(*testing.T, *Sessions)) string {
 	t.Helper()
 	src, err := os.ReadFile(path)
 	if err != nil {
@@ -58,6 +58,7 @@ func transcript(t *testing.T, path string) string {
 			checkWhyLength(t, *r)
 		})
 	}
+	beforeEnd(t, s)
 	end := s.End()
 	for _, f := range s.Failures() {
 		t.Errorf("%s:%d: %s: %s", f.File, f.Line, f.Code, f.Message)
@@ -206,37 +207,20 @@ func newOnEngine(t *testing.T, config Config) *Sessions {
 	return s
 }
 
-// Replaying the journal of each script must give the same cluster: no change may bypass the
-// journal.
-func TestReplayRebuildsCluster(t *testing.T) {
-	paths, err := filepath.Glob("testdata/*/*.kv")
-	if err != nil || len(paths) == 0 {
-		t.Fatal("no scripts", err)
+// checkJournalRebuildsCluster checks that no change has bypassed the journal.
+func checkJournalRebuildsCluster(t *testing.T, s *Sessions) {
+	rebuilt := newOnEngine(t, Config{ReadFile: s.config.ReadFile, WriteFile: files{}.write})
+	if err := rebuilt.startFrom(s.journal.Base); err != nil {
+		t.Fatal(err)
 	}
-	for _, path := range paths {
-		src, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
+	for i := range s.journal.Len() {
+		if e := s.journal.Entry(i); !journal.IsExternal(e.Statement.Node) {
+			rebuilt.Stream(e.Original(), e.At, func(*Result) {})
 		}
-		stmts, _ := lang.ParseFile(path, src)
-		written := files{}
-		config := Config{ReadFile: written.read, WriteFile: written.write}
-		first, second := newOnEngine(t, config), newOnEngine(t, config)
-		for _, st := range stmts {
-			first.Stream(st, Place{File: path}, func(*Result) {})
-		}
-		if err := second.startFrom(first.journal.Base); err != nil {
-			t.Fatal(err)
-		}
-		for i := range first.journal.Len() {
-			if e := first.journal.Entry(i); !journal.IsExternal(e.Statement.Node) {
-				second.Stream(e.Original(), e.At, func(*Result) {})
-			}
-		}
-		sentence, _, _ := strings.Cut(dumpState(t, first), "SHOW")
-		again, _, _ := strings.Cut(dumpState(t, second), "SHOW")
-		if sentence != again {
-			t.Errorf("%s differs from the replay of its journal: %s", path, firstDiff(sentence, again))
-		}
+	}
+	want, _, _ := strings.Cut(dumpState(t, s), "SHOW")
+	got, _, _ := strings.Cut(dumpState(t, rebuilt), "SHOW")
+	if got != want {
+		t.Errorf("the run differs from the replay of its journal: %s", firstDiff(want, got))
 	}
 }

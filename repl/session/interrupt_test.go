@@ -13,7 +13,8 @@ import (
 
 // A replay stops a computation where the user did: neither at its end, nor at the next event.
 func TestReplayOfAnInterruptedComputation(t *testing.T) {
-	const count = "SELECT count(random()) FROM generate_series(1, 200) a, generate_series(1, 200) b"
+	// The query polls four times, and the third poll sees the interrupt.
+	const count = "SELECT count(random()) FROM generate_series(1, 130) a, generate_series(1, 130) b"
 	for _, begin := range []string{
 		"", "BEGIN; PUT bob 1", "SET dialect postgres; BEGIN; PUT bob 1", "BEGIN; LOCK zoe; alice: PUT zoe 2",
 	} {

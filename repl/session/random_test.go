@@ -14,7 +14,7 @@ import (
 	"conclave/repl/session/internal/journal"
 )
 
-var seeds = flag.Int("seeds", 8, "number of seeds for each randomized test")
+var seeds = flag.Int("seeds", 12, "number of seeds for each randomized test")
 
 // generator draws random statements of all kinds, valid or not.
 type generator struct {
@@ -195,7 +195,8 @@ func dumpState(t *testing.T, s *Sessions) string {
 				continue // not cluster state: the journal of a saved script also holds its EXPECTs
 			}
 			for i, c := range row {
-				fmt.Fprintf(&b, " %s=%q", x.Result.Rows.Columns[i].Name, cellText(x.Result.Rows.Columns[i], c))
+				column := x.Result.Rows.Columns[i]
+				b.WriteString("\t" + column.Name + "=" + cellText(column, c))
 			}
 			b.WriteString("\n")
 		}
@@ -220,7 +221,7 @@ func firstDiff(a, b string) string {
 			if i < len(bs) {
 				other = bs[i]
 			}
-			return fmt.Sprintf("line %d:\n%s\n%s", i, as[i], other)
+			return fmt.Sprintf("line %d:\n%q\n%q", i, as[i], other)
 		}
 	}
 	return ""

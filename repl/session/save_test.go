@@ -105,8 +105,9 @@ func TestSaveErrors(t *testing.T) {
 		t.Errorf("got %v", r.Error)
 	}
 	s = newOnEngine(t, Config{})
-	wide := strings.Repeat(`\a`, 1<<20) // its canonical form is twice as long
-	r = exec(t, s, `PUT a "`+wide+`"`+"\nSAVE f.kv")[1]
+	padding := strings.Repeat(" a "+strings.Repeat("x", lang.MaxLine/4-1000), 4)
+	wide := strings.Repeat(`\a`, 1500) // it fits on the line, but its canonical form is twice as long
+	r = exec(t, s, "MSET"+padding+` b "`+wide+`"`+"\nSAVE f.kv")[1]
 	if r.Error == nil || r.Error.Code != errcode.Limit {
 		t.Errorf("line too long: got %v", r.Error)
 	}
