@@ -98,6 +98,9 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	if (s.alarmSet || s.jobs.HasNotes()) && !isReadOnly(st.Node) {
 		s.finishBackground(call)
 	}
+	if s.interrupted {
+		call.recordLateInterrupt(s)
+	}
 	s.deliverInOrder(call, emit)
 	if s.play.isActive {
 		player{s, emit}.continueAfter(st.Node)
@@ -109,7 +112,9 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 func (s *Sessions) deliverInOrder(call *callState, emit func(*Result)) {
 	own := &call.Result
 	var resumed []*wait
-	if call.after.Resumed || len(s.ready) > 0 {
+	// A waiting statement may have gone on to another lock, and closed a cycle that the engine cannot see.
+	mayHaveDeadlock := s.clients.hasUsedAdvisoryLocks && !isReadOnly(own.Stmt)
+	if call.after.Resumed || len(s.ready) > 0 || mayHaveDeadlock {
 		resumed = s.takeResumed()
 	}
 	for len(resumed) > 0 && resumed[0].result.Time < own.Time {

@@ -174,6 +174,7 @@ func (ch *chain) Submit(op engine.Op) {
 	}
 	switch {
 	case holder != nil:
+		ch.sessions.clients.hasUsedAdvisoryLocks = true
 		ch.sessions.owners.add(holder.ID(), ch.client.Name)
 		ch.inSideTxn, ch.ticket = true, clusterTicket{holder.Submit(op)}
 		return

@@ -47,6 +47,8 @@ type clientSet struct {
 	current    *client // runs the statements that have no session prefix
 	latest     string  // names the session whose transaction a bare WHY explains
 	hasTxnName bool    // a session has a name such as T2
+
+	hasUsedAdvisoryLocks bool
 }
 
 // wait is a blocked statement. Its ticket is the future for the result.

@@ -223,6 +223,11 @@ func (d *dataDir) refusal(parsed lang.Stmt) *Error {
 		what = "going back would undo what is committed in"
 	case lang.Reset:
 		what = "RESET would discard the data in"
+	case lang.Set:
+		if st.Name != "timestamps" || st.Word == engine.Oracle.String() {
+			return nil
+		}
+		what = "a data folder needs the timestamp oracle: after a restart, clocks would start again below the versions in"
 	case lang.Corrupt:
 		what = "CORRUPT would damage the data in"
 	case extension.Exercise:

@@ -1,6 +1,8 @@
 package session
 
 import (
+	"slices"
+
 	"conclave/internal/engineapi/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
@@ -32,8 +34,16 @@ func (rec *recording) begin(
 		rec.script.writeResumed(results, true)
 		results = nil
 	}
+	isNewSession := st.Session != "" && !s.clients.has(st.Session)
+	numWritten := rec.script.statements
+	ensureSession := func() { // a later AWAIT may name it, even if this statement is omitted
+		if isNewSession && rec.script.statements == numWritten {
+			rec.script.write(sessionOpening(st.Session), nil)
+		}
+	}
 	switch st.Node.(type) {
 	case lang.Source, lang.Lesson:
+		ensureSession()
 		return emit, func() {} // the file's statements are recorded individually
 	}
 	entry := s.journal.Len()
@@ -42,20 +52,20 @@ func (rec *recording) begin(
 			*rec = recording{} // SAVE is impossible without the journal
 		} else if entry < s.journal.Len() {
 			rec.record(s, s.journal.Entry(entry), results)
+			ensureSession()
 		}
 	}
 }
 
 // record appends a statement that has just run. An interrupted transaction is written as a
 // ROLLBACK, so the session's later statements in it are omitted, as are those that an external
-// store does not support.
+// store does not support, unless their error has failed a transaction.
 func (rec *recording) record(s *Sessions, e journal.Entry, results []Result) {
 	w, c := &rec.script, s.clients.find(e.Statement.Session)
 	w.source, w.scratch = s, s // there is no scratch cluster: the writer consults the live sessions
 	omit := rec.interrupted == c && !journal.KeepsLastResult(e.Statement.Node)
-	for _, r := range results {
-		omit = omit || r.Error != nil && r.Error.Code == CodeUnsupported
-	}
+	isUnsupported := func(r Result) bool { return r.Error != nil && r.Error.Code == CodeUnsupported }
+	hasFailedTxn := c.conn.HasFailed() && isSQLOrData(e.Statement.Node)
 	_, awaits := e.Statement.Node.(lang.Await)
 	// Stops lists the points at which the user interrupted the statement.
 	if len(e.Stops) > 0 && c.conn.HasFailed() && !awaits {
@@ -64,8 +74,17 @@ func (rec *recording) record(s *Sessions, e journal.Entry, results []Result) {
 		rec.interrupted = nil
 	}
 	var equivalent []lang.Statement
-	if !omit && !(awaits && len(e.Stops) > 0) {
+	switch {
+	case omit, awaits && len(e.Stops) > 0:
+	case slices.ContainsFunc(results, isUnsupported) && !hasFailedTxn:
+	default:
 		equivalent = w.equivalent(&e)
+	}
+	if len(equivalent) == 1 && lang.Canonical(equivalent[0].Node) == failingStatement {
+		st := equivalent[0]
+		w.write(st, []Result{{Stmt: st.Node, Status: Failed, Error: &Error{Code: errcode.Syntax}}})
+		w.writeResumed(results, false)
+		return
 	}
 	// The recorded results apply only if the equivalent is the same kind of statement.
 	if len(equivalent) == 1 && lang.RowOf(equivalent[0].Node) == lang.RowOf(e.Statement.Node) {
@@ -105,5 +124,6 @@ func (w *scriptWriter) writeRecording(storeName string, rec *recording) *Error {
 	w.text.WriteString(rec.script.text.String())
 	w.statements += rec.script.statements
 	w.attachments = rec.script.attachments
+	w.notes = append(w.notes, rec.script.notes...)
 	return nil
 }

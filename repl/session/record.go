@@ -3,6 +3,7 @@ package session
 import (
 	"time"
 
+	"conclave/internal/engineapi/errcode"
 	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
@@ -105,6 +106,14 @@ func (s *Sessions) recordStop(completed bool) bool {
 		e.Stops = append(e.Stops, now.Events)
 	}
 	return completed
+}
+
+// recordLateInterrupt journals whether a statement of a transaction has succeeded despite an interrupt.
+func (call *callState) recordLateInterrupt(s *Sessions) {
+	if call.entry >= 0 && !s.replaying && usesTxn(call.Result.Stmt) {
+		r := &call.Result
+		s.journal.Extra(call.entry).IsStopLate = r.Error == nil || r.Error.Code == errcode.Invariant
+	}
 }
 
 // settle runs events until the ticket, the handle of a submitted operation, is done or blocked.

@@ -159,8 +159,13 @@ func (w *scriptWriter) writeScript() *Error {
 // WHY may name it.
 func (w *scriptWriter) ensureSession(name string) {
 	if w.scratch.clients.find(name) == nil {
-		w.runAndWrite(lang.Statement{Session: name, Node: lang.Say{Text: "New session " + name + "."}})
+		w.runAndWrite(sessionOpening(name))
 	}
+}
+
+// sessionOpening returns a statement whose only effect is to create a session.
+func sessionOpening(name string) lang.Statement {
+	return lang.Statement{Session: name, Node: lang.Say{Text: "New session " + name + "."}}
 }
 
 // line appends a line, or sets hasLongLine.
@@ -240,7 +245,7 @@ func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 	case w.source.dir != nil && w.source.dir.refusal(st.Node) != nil:
 		return nil
 	}
-	if _, is := st.Node.(lang.Import); is && len(e.Stops) == 0 {
+	if _, is := st.Node.(lang.Import); is && !e.IsCutShort() {
 		return w.importEquivalent(e, st)
 	}
 	if load, is := st.Node.(lang.Load); is {
@@ -250,7 +255,7 @@ func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 		}
 		return savedLoad(st, e.Load)
 	}
-	if len(e.Stops) == 0 {
+	if !e.IsCutShort() {
 		return []lang.Statement{st}
 	}
 	return w.interruptedEquivalent(e)
@@ -273,7 +278,7 @@ func (w *scriptWriter) interruptedEquivalent(e *journal.Entry) []lang.Statement 
 		st.Node = lang.Advance{By: elapsed}
 	case lang.Step:
 		st.Node = lang.Step{HasN: true, N: lang.N(max(1, int64(e.Elapsed.Events)))}
-	case lang.Commit:
+	case lang.Commit, lang.Prepare:
 		st.Node = lang.Rollback{}
 	default:
 		c := w.scratch.clients.find(e.Statement.Session)
@@ -290,6 +295,9 @@ func (w *scriptWriter) interruptedEquivalent(e *journal.Entry) []lang.Statement 
 	return []lang.Statement{st}
 }
 
+// failingStatement fails with SYNTAX before it reaches the store, so its transaction keeps its locks.
+const failingStatement = "EXPLAIN EXECUTE omitted"
+
 // failingEquivalent returns what to write for a statement that has failed, and that a script cannot
 // repeat. That is nothing, unless its error has aborted a transaction of the postgres dialect.
 func (w *scriptWriter) failingEquivalent(e *journal.Entry) []lang.Statement {
@@ -299,7 +307,7 @@ func (w *scriptWriter) failingEquivalent(e *journal.Entry) []lang.Statement {
 		return nil
 	}
 	w.line("# In place of a statement that aborted the transaction:")
-	failing, _ := lang.ParseLine("EXPLAIN SELECT omitted", 0) // it, too, fails before it runs
+	failing, _ := lang.ParseLine(failingStatement, 0)
 	st.Node = failing[0].Node
 	return []lang.Statement{st}
 }

@@ -251,6 +251,9 @@ func handleLesson(s *Sessions, call *callState, st lang.Lesson) *Error {
 	for _, st := range s.Clean() {
 		s.run(st, Place{File: l.File()}, func(*Result) {})
 	}
+	if s.external != nil {
+		s.external.hasBegun = false // the lesson's own first statement may be a CLUSTER
+	}
 	canReturn := replacesWork && call.isInJournal(s)
 	if canReturn {
 		call.emit = withFirstNote(call.emit, "this lesson replaces your unsaved work: BACK can return to it")

@@ -242,7 +242,9 @@ func (s *Sessions) abortInterrupted(call *callState, ticket Ticket) *Error {
 	}
 	if cancelErr != nil {
 		c.clearTxn()
-		return errs.From(cancelErr)
+		err := errs.From(cancelErr)
+		trackAbort(s, c, ticket, false, err)
+		return err
 	}
 	err := errs.New(errcode.Unavailable, "interrupted: %s is rolled back, and has changed nothing.", id)
 	if c.conn.HasFailed() {

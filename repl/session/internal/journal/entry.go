@@ -32,12 +32,17 @@ type Extra struct {
 	// that saw one, or 0, and PollStops has the indexes of the Stops that such checks have added.
 	StopPoll  int
 	PollStops []int
+	// IsStopLate is true if the Stops came too late to cancel the statement, as after a commit decision.
+	IsStopLate bool
 
 	Elapsed Elapsed        // until the first interruption
 	Import  *Import        // the file that an IMPORT read
 	Load    *LoadInput     // the user's input during a LOAD
 	Result  *result.Result // of a statement that is not replayed: SOURCE, SAVE, DIAGRAM TO, ...
 }
+
+// IsCutShort reports whether an interruption has kept the statement from running to its end.
+func (e *Extra) IsCutShort() bool { return len(e.Stops) > 0 && !e.IsStopLate }
 
 // EventStops returns the Stops at which a replay must stop running events.
 func (e *Extra) EventStops() (stops []uint64) {
