@@ -19,12 +19,18 @@ type fakeCoordinator struct {
 }
 
 func (*fakeCoordinator) KeyPrefix() string                      { return "~" }
-func (*fakeCoordinator) Check(lang.Enlist) error                { return nil }
 func (*fakeCoordinator) Advance(Store) []string                 { return nil }
 func (*fakeCoordinator) Close(Store) []string                   { return nil }
-func (*fakeCoordinator) Unacknowledged() (*result.Table, error) { return nil, nil }
+func (*fakeCoordinator) Unacknowledged() (*result.Table, error) { return result.NewTable("txn"), nil }
 func (*fakeCoordinator) Discard(replace func() error) error     { return replace() }
 func (*fakeCoordinator) DryRun() Coordinator                    { return &fakeCoordinator{isDryRun: true} }
+
+func (*fakeCoordinator) Check(st lang.Enlist) error {
+	if st.Participant == "unknown" {
+		return errs.New(errcode.NoSuchNode, "there is no such participant.")
+	}
+	return nil
+}
 
 func (c *fakeCoordinator) NewCommit(enlisted []lang.Enlist) ExternalCommit {
 	commit := fakeCommit{coordinator: c}
@@ -98,6 +104,19 @@ func TestEnlist(t *testing.T) {
 			"BEGIN READ ONLY; ENLIST a op => READ_ONLY; b: BEGIN AS OF 1; ENLIST a op => READ_ONLY", ""},
 		{"the transaction's protocol must be atomic",
 			"SET protocol none; BEGIN; SET protocol basic; ENLIST a op => UNSUPPORTED", ""},
+		{"a refused ENLIST adds nothing, and still allows BACK",
+			"ENLIST a op => NO_TXN; BEGIN; ENLIST unknown op => NO_SUCH_NODE; COMMIT; BACK; UNACKNOWLEDGED => EMPTY", ""},
+		{"the conclave dialect tells savepoints apart by case",
+			begin + "SAVEPOINT s; ENLIST b op; SAVEPOINT S; ROLLBACK TO s; COMMIT", "a COMMITTED"},
+		{"each no vote is saved with its own COMMIT",
+			strings.Repeat(begin+"COMMIT; BEGIN; ENLIST no op; COMMIT => TXN_ABORTED; ", 2),
+			"a COMMITTED no TXN_ABORTED a COMMITTED no TXN_ABORTED"},
+		{"the outcome is known although that of the record is not",
+			"KILL n3 AT onephase.logged; " + begin + "COMMIT => UNAVAILABLE", "UNAVAILABLE"},
+		{"the participants learn of a conflict, which is not retried",
+			begin + "PUT k 1; b: PUT k 2; main: COMMIT => CONFLICT", "a CONFLICT"},
+		{"the record does not conflict with a scan, and CHANGES lists it on request",
+			"BEGIN SERIALIZABLE; SCAN; ENLIST a op; COMMIT; CHANGES => EMPTY; CHANGES PREFIX ~ => ROWS 2", "a COMMITTED"},
 		{"an unchecked constraint prevents the commit", deferred + "COMMIT => UNSUPPORTED", "a UNSUPPORTED"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {

@@ -7,8 +7,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"conclave/internal/testutil/testsize"
+	"conclave/repl/lang"
+	"conclave/repl/load"
 )
 
 // TestRules runs the cases in testdata/rules. Each one is typed at the prompt of a new cluster:
@@ -19,6 +22,10 @@ import (
 //	- text          that output does not contain the text
 //	= text          that output has the text as a whole line
 //	> name text     appends a line to a file that the statements can read
+//	<file> name     has the content of a file as its output
+//	<interrupt>     presses Ctrl-C after the next event
+//	<during> text   enters statements 10 ms after the start of each later LOAD
+//	<control> text  runs AUTO, STEP or RUN for a user interface
 //	<end>           ends the run, with the notes on unfinished work as its output
 //
 // A case is run once for each alternative in {{a||b}}. All such groups of a case advance together.
@@ -29,28 +36,36 @@ func TestRules(t *testing.T) {
 		t.Fatal("no rules", err)
 	}
 	for _, path := range paths {
-		src, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
 		name := filepath.Base(path)
 		// The replay of these cases adds little, because they keep no state in the sessions.
 		isOfEngine := slices.Contains([]string{"locks.txt", "cluster.txt", "faults.txt", "admin.txt"}, name)
-		for _, text := range strings.Split("\n"+string(src), "\n== ")[1:] {
-			rule, script, _ := strings.Cut(strings.TrimSpace(text), "\n")
-			t.Run(rule, func(t *testing.T) {
-				for i, variant := range expandAlternatives(script) {
-					disk := files{}
-					s := newOnEngine(t, Config{Policy: KeepGoing, ReadFile: disk.read, WriteFile: disk.write})
-					checkRule(t, s, disk, variant)
-					isSampled := (i == 0 && !isOfEngine) || name == "replay.txt"
-					canReplay := !t.Failed() && !s.Quit()
-					if canReplay && (isSampled || testsize.IsFull()) {
-						checkReplays(t, s, disk)
-					}
-				}
-			})
-		}
+		forEachRule(t, path, func(t *testing.T, alternative int, script string) {
+			disk := files{}
+			s := newOnEngine(t, Config{Policy: KeepGoing, ReadFile: disk.read, WriteFile: disk.write, Lessons: course})
+			checkRule(t, s, disk, script)
+			isSampled := (alternative == 0 && !isOfEngine) || name == "replay.txt"
+			// SAVE only approximates an interrupted statement.
+			canReplay := !t.Failed() && !s.Quit() && name != "interrupt.txt"
+			if canReplay && (isSampled || testsize.IsFull()) {
+				checkReplays(t, s, disk)
+			}
+		})
+	}
+}
+
+// forEachRule calls check for each alternative of each case in a file.
+func forEachRule(t *testing.T, path string, check func(t *testing.T, alternative int, script string)) {
+	src, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range strings.Split("\n"+string(src), "\n== ")[1:] {
+		rule, script, _ := strings.Cut(strings.TrimSpace(text), "\n")
+		t.Run(rule, func(t *testing.T) {
+			for i, variant := range expandAlternatives(script) {
+				check(t, i, variant)
+			}
+		})
 	}
 }
 
@@ -71,7 +86,8 @@ func expandAlternatives(script string) (variants []string) {
 }
 
 func checkRule(t *testing.T, s *Sessions, disk files, script string) {
-	var statements, output string
+	statements := "at the start"
+	output := hooks{}.Recovered(s)
 	for _, line := range strings.Split(script, "\n") {
 		marker, text, _ := strings.Cut(line, " ")
 		switch marker {
@@ -87,6 +103,16 @@ func checkRule(t *testing.T, s *Sessions, disk files, script string) {
 		case ">":
 			name, content, _ := strings.Cut(text, " ")
 			disk[name] += content + "\n"
+		case "<file>":
+			statements = line
+			output = disk[text]
+		case "<interrupt>":
+			s.cluster.StopAt(s.cluster.EventCount() + 1)
+		case "<during>":
+			s.Watch(enterDuringLoad(parse(t, text)))
+		case "<control>":
+			statements = line
+			output = outputOf(control(t, s, text))
 		case "<end>":
 			statements = line
 			output = strings.Join(s.End().Notes, "\n")
@@ -102,6 +128,25 @@ func checkRule(t *testing.T, s *Sessions, disk files, script string) {
 	for _, f := range s.Pending() {
 		t.Errorf("at the end: %s: %s", f.Code, f.Message)
 	}
+}
+
+func enterDuringLoad(stmts []lang.Statement) Watcher {
+	return func(r *load.Report) (entered []lang.After) {
+		for _, st := range stmts {
+			if after, err := Meanwhile(st); err == nil && r.Passed == 10*time.Millisecond {
+				entered = append(entered, after)
+			}
+		}
+		return entered
+	}
+}
+
+// control passes each statement of a line to Control, and returns the results.
+func control(t *testing.T, s *Sessions, line string) (results []Result) {
+	for _, st := range parse(t, line) {
+		s.Control(st.Node, func(r *Result) { results = append(results, *r) })
+	}
+	return results
 }
 
 func outputOf(results []Result) string {

@@ -32,3 +32,14 @@ func TestCrashScriptEndsWithThePanic(t *testing.T) {
 		}
 	}
 }
+
+func TestCrashScriptHasStatementThatSaveOmits(t *testing.T) {
+	for setup, want := range map[string]string{"PUT a 1": "\nPUT a 1 => ", "SET journal off": "statements are missing"} {
+		s := newOnEngine(t, Config{ReadFile: func(string) ([]byte, error) { panic("a bug") }})
+		ignorePanic(func() { exec(t, s, setup+"; bob: SOURCE f.kv") })
+		script, _ := internal.CrashScript(s, "")
+		if !strings.Contains(script, want) || !strings.Contains(script, "\nbob: SOURCE f.kv\n") {
+			t.Errorf("want %q and the SOURCE in:\n%s", want, script)
+		}
+	}
+}

@@ -26,6 +26,7 @@ func TestSandboxLeavesNothingBehind(t *testing.T) {
 		"DISK n3 FULL", "AUTO OFF", "QUIT", "COMMIT", "SET dialect postgres; SET protocol none",
 		"USE grader ON n2; BEGIN; LOCK z", "a: BEGIN; LOCK z; b: MSET y 2 z 2; KILL a",
 		"SET mode locking; PLAY w1(z) w2(z) w2(y) c2", "RESET", "BACK", "SET history off",
+		"a: COMMIT; b: COMMIT", "USE grader; USE grader2 ON n2", "a: BEGIN; LOCK z; b: PUT z 2; c: MSET y 2 z 2",
 	} {
 		t.Run(submission, func(t *testing.T) {
 			s := newOnEngine(t, Config{})
@@ -90,6 +91,8 @@ func TestHaltedScriptCountsWhatItLeavesOut(t *testing.T) {
 		"GET a => 1\nGET b\nQUIT\nGET c\nGET d": "2 statements were not run",
 		"GET a\nb: COMMIT\nb: GET a":            "in line 2 of f.kv, write b: COMMIT => ERROR NO_TXN",
 		"BEGIN ON n9\nGET a":                    "no transaction begins",
+		"SELECT 1/0;\nGET a":                    "add => ERROR TYPE at the end of the statement that starts in line 1",
+		"GET a => 1\nGET b":                     "To go on after a failure, run",
 	} {
 		s := newOnEngine(t, Config{ReadFile: files{"f.kv": script}.read})
 		for range 2 { // the second SOURCE starts a new count
@@ -112,23 +115,6 @@ func TestClusterOverridesOnlyWhatItNames(t *testing.T) {
 	}
 }
 
-func TestReopenedFolderRestoresSessionState(t *testing.T) {
-	dir := t.TempDir()
-	for _, script := range []string{
-		"CLUSTER NODES 2 SPLIT c; CREATE TABLE t (id UUID PRIMARY KEY); INSERT INTO t VALUES (gen_random_uuid())\n" +
-			"SAGA s; DO PUT a 1 UNDO PUT a 0; BEGIN; CREATE TABLE u (id INT PRIMARY KEY); PREPARE p",
-		"SET mode locking; USE b; CLUSTER NODES 2 LATENCY 1ms SPLIT c; SHOW latency => value=1ms\n" +
-			"CLUSTER => UNSUPPORTED; SAVE f.kv => UNSUPPORTED; AFTER 1s CORRUPT n1 1 => UNSUPPORTED\n" +
-			"SAGAS => saga=s steps=1; TABLES => ROWS 1; COMMIT PREPARED p; TABLES => ROWS 2\n" +
-			"INSERT INTO t VALUES (gen_random_uuid())",
-		"CLUSTER NODES 2 SPLIT d => UNSUPPORTED; INSERT INTO t VALUES (gen_random_uuid())",
-	} {
-		s := newOnEngine(t, Config{Dir: dir, WriteFile: files{}.write})
-		mustPass(t, s, script)
-		s.End()
-	}
-}
-
 // A saga keeps up to 32 steps in its own key, and the steps of a longer one in further keys.
 func TestLongSagaIsCompensatedInOrder(t *testing.T) {
 	for _, numSteps := range []int{32, 34} {
@@ -141,17 +127,6 @@ func TestLongSagaIsCompensatedInOrder(t *testing.T) {
 			t.Errorf("the saga lists %d steps, want %d", got, numSteps)
 		}
 		mustPass(t, s, "b: SAGA s; SAGA CANCEL; GET x => 0")
-	}
-}
-
-func TestInterruptedTransactionIsSavedAsRolledBack(t *testing.T) {
-	for _, line := range []string{"COMMIT", "GET y; COMMIT"} {
-		disk := files{}
-		s := newOnEngine(t, Config{ReadFile: disk.read, WriteFile: disk.write})
-		exec(t, s, "BEGIN; MSET k 1 z 1")
-		s.cluster.StopAt(s.cluster.EventCount() + 1) // like Ctrl-C after the next event
-		exec(t, s, line)
-		mustPass(t, s, "SCAN => EMPTY; SAVE f.kv; SOURCE f.kv; SCAN => EMPTY")
 	}
 }
 

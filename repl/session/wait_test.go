@@ -155,6 +155,12 @@ func TestInterruptRollsBack(t *testing.T) {
 	}
 }
 
+func TestInterruptWithUnknownOutcomeCannotBeRetried(t *testing.T) {
+	store := newFake(plan{hangs: true, cancel: engine.ErrOutcomeUnknown})
+	store.settled = func(Ticket) bool { return false }
+	mustPass(t, newOnFake(store, Config{}), "BEGIN; COMMIT => OUTCOME_UNKNOWN; BEGIN RETRY => NO_TXN")
+}
+
 func TestEndRollsBackOpenTransactions(t *testing.T) {
 	store := newFake(plan{wait: lockedBy(2, "bob")})
 	s := newOnFake(store, Config{Policy: Stop})

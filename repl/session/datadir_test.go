@@ -1,0 +1,70 @@
+package session
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+// The cases have the form of TestRules, and run on the folder "data". A line "<open> folder" starts the
+// next run, as "<open> <memory>" does without a folder. The sentence about the recovered data is its output.
+func TestRulesOnDataFolder(t *testing.T) {
+	forEachRule(t, "testdata/rules/stores/folder.txt", func(t *testing.T, _ int, script string) {
+		t.Chdir(t.TempDir())
+		disk := files{}
+		for run := range strings.SplitSeq("data\n"+script, "\n<open> ") {
+			dir, lines, _ := strings.Cut(run, "\n")
+			s := newOnEngine(t, Config{Dir: strings.TrimPrefix(dir, "<memory>"), Policy: KeepGoing, ReadFile: disk.read})
+			checkRule(t, s, disk, lines)
+			s.End()
+		}
+	})
+}
+
+func TestLargeFolderTurnsOnGC(t *testing.T) {
+	dir := t.TempDir()
+	wait := strings.Repeat("NODES; ", gcCheckInterval)
+	grow := strings.Repeat("PUT big "+strings.Repeat("x", gcThreshold/2)+"; ", 2)
+	const isOn = "SHOW gc => value=on; PUT z 1; PUT z 2; VERSIONS z => ROWS 1; "
+	const isOff = "SHOW gc => value=off; "
+	for _, run := range []struct{ dir, script string }{
+		{dir, "SET gc off; SET sync 0s; " + grow + wait + isOff},
+		{dir, isOn + "SET gc off; " + wait + isOff},
+		{t.TempDir(), "SET sync 0s; " + wait + isOff + grow + wait + isOn},
+	} {
+		s := newOnEngine(t, Config{Dir: run.dir, Policy: KeepGoing})
+		exec(t, s, run.script)
+		s.End()
+		if s.Failures() != nil {
+			t.Errorf("%.40s: %v", run.script, s.Failures())
+		}
+	}
+}
+
+func TestProvisionalFolderStaysNew(t *testing.T) {
+	dir := t.TempDir()
+	for range 2 {
+		s, err := internal.NewProvisional(Config{Dir: dir})
+		if err != nil {
+			t.Fatal(err)
+		}
+		mustPass(t, s, "INCR a => 1")
+		if s.Return(s.Mark()) == nil || internal.CanReturn(s) || internal.HasUnsavedWork(s) {
+			t.Error("the work in a folder can be undone, or counts as unsaved")
+		}
+		s.End()
+	}
+}
+
+func TestSaveBacksUpOtherWork(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var backups []string
+	s := newOnEngine(t, Config{BackedUp: func(path string) { backups = append(backups, path) }})
+	mustPass(t, s, "PUT mine 1; SAVE f.kv; PUT mine 2; SAVE f.kv; EXERCISE 1; SAVE f.kv")
+	if len(backups) != 1 {
+		t.Fatalf("the backups are %q, want one of the work before the exercise", backups)
+	}
+	if text, err := os.ReadFile(backups[0]); !strings.Contains(string(text), "PUT mine 2") {
+		t.Errorf("the backup has %q, %v", text, err)
+	}
+}

@@ -1,0 +1,194 @@
+package session
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"conclave/engine"
+	"conclave/repl/lang"
+	"conclave/repl/result"
+)
+
+// These tests call what the prompt, the dashboard, the web page and the model checker use of the sessions.
+
+var internal hooks
+
+// newAfter returns sessions that have run a script. A line may start with <control>, as in TestRules.
+func newAfter(t *testing.T, script string) *Sessions {
+	s := newOnEngine(t, Config{})
+	for line := range strings.SplitSeq(script, "\n") {
+		if rest, isControl := strings.CutPrefix(line, "<control> "); isControl {
+			control(t, s, rest)
+		} else {
+			exec(t, s, line)
+		}
+	}
+	return s
+}
+
+func TestSavedWorkCanBeContinued(t *testing.T) {
+	for _, c := range []struct{ rule, script, setup, check string }{
+		{rule: "help is no work", script: "HELP GET"},
+		{rule: "a set-up is no work", script: "PUT a 1; EXERCISE 1"},
+		{"a new cluster is work", "CLUSTER NODES 2", "", "NODES => ROWS 2"},
+		{"a set-up is left out", "EXERCISE 1; INCR bob", "MSET bob 10 new 1", "SCAN => bob=11 new=1"},
+		{"a closed exercise keeps its set-up", "EXERCISE 1; EXERCISE OFF", "", "GET bob => 10"},
+		{"a statement that is being shown ends", "<control> AUTO OFF\nPUT z 1\n<control> STEP", "", "GET z => 1"},
+		{"the user's AUTO OFF stays", "<control> AUTO OFF; AUTO ON\nAUTO OFF", "", "GET z => WAITING"},
+		{"a crash point stays armed", "KILL n2 AT votes.in", "", "NODES => armed=votes.in; KILL CLEAR"},
+	} {
+		saved, err := internal.SavedWork(newAfter(t, c.script), "f.kv")
+		if err != nil || (saved == nil) != (c.check == "") {
+			t.Errorf("%s: got %q, %v", c.rule, saved, err)
+		} else if saved != nil {
+			mustPass(t, newOnEngine(t, Config{ReadFile: files(saved).read}), c.setup+"\nSOURCE f.kv\n"+c.check)
+		}
+	}
+}
+
+func TestUnsteerLeavesThePlainRun(t *testing.T) {
+	const setup = "c: COMMIT; a: BEGIN; LOCK x; PUT x 1"
+	for _, line := range []string{"b: PUT x 2", "b: MSET k 1 x 2", "b: COMMIT"} {
+		plain, stepped := newAfter(t, setup+"\n"+line), newAfter(t, setup)
+		mark := stepped.Mark()
+		control(t, stepped, "AUTO OFF")
+		exec(t, stepped, line)
+		control(t, stepped, "AUTO ON")
+		stepped.Unsteer(mark)
+		for _, next := range []string{"", "PUT y 1; BACK", "a: COMMIT"} {
+			describe := func(s *Sessions) string {
+				exec(t, s, next)
+				return fmt.Sprintln(scriptOf(s), s.Pending(), s.clients.find("b").lastEntry, dumpState(t, s))
+			}
+			if diff := firstDiff(describe(stepped), describe(plain)); diff != "" {
+				t.Errorf("%s, then %q: %s", line, next, diff)
+			}
+		}
+	}
+}
+
+func TestDoneJournalsWithoutRunning(t *testing.T) {
+	s := newOnEngine(t, Config{Policy: KeepGoing})
+	exec(t, s, "AUTO OFF; PUT z 1; b: COMMIT")
+	s.Done(parse(t, "\nb: RUN")[0], Place{File: "f.kv"}, func(*Result) {})
+	last := s.Clients()[1].Last
+	got := row(last.Statement, last.Line, s.Entered(), s.Stepping(), failures(s))
+	if want := row("RUN", 2, 4, true, "-:1:NO_TXN"); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestBackInFileDoesNotCountTypedStatements(t *testing.T) {
+	s := newAfter(t, "PUT a 1; PUT b 1")
+	execInFile(t, s, "f.kv", "PUT c 1")
+	exec(t, s, "PUT d 1; PUT e 1")
+	execInFile(t, s, "f.kv", "BACK 2")
+	mustPass(t, s, "SCAN => a=1")
+}
+
+func TestPlayingDescribesTheLatestSchedule(t *testing.T) {
+	// The fields are Next, Running, IsOver, HasFailedByFault and Txns.
+	for script, want := range map[string]string{
+		"AUTO OFF; PLAY w1(A) r2(B)\nSTEP":                               "1 -1 false false [1]",
+		"AUTO OFF; PLAY w1(A) r2(B)\nSTEP; STEP":                         "-1 1 false false [1 2]",
+		"SET mode locking; PLAY w1(A) w2(A)\nAUTO OFF; PLAY r3(B)\nSTEP": "-1 1 false false [1 2 3]",
+		"PLAY r1(A) r2(A) c1\nPLAY r3(A)":                                "-1 -1 true false [2 3]",
+		"KILL n3; PLAY r1(z)":                                            "-1 -1 true true [1]",
+		"KILL n3; PLAY r1(z) r2(A)":                                      "-1 -1 true false [1 2]",
+		"PLAY w1(A) w2(A) c1 c2":                                         "-1 -1 true false [1 2]",
+	} {
+		v := internal.Playing(newAfter(t, script))
+		if got := fmt.Sprint(v.Next, v.Running, v.IsOver, v.HasFailedByFault, slices.Sorted(slices.Values(v.Txns))); got != want {
+			t.Errorf("%q: got %s, want %s", script, got, want)
+		}
+	}
+}
+
+// The model checker merges states with equal fingerprints. Each pair here would continue differently.
+func TestFingerprintsTellStatesApart(t *testing.T) {
+	for _, pair := range []string{
+		"b: BEGIN; LOCK {{x||y}}; main: BEGIN PESSIMISTIC; MSET x 1 y 1",
+		"PUT x {{1||2}}; AUTO OFF; MGET x y z; STEP 4",
+		"BEGIN; {{CREATE TABLE t (id INT PRIMARY KEY)||GET t}}",
+		"a: SAGA s; b: SAGA t; {{KILL b||NODES}}",
+		"SAGA s; SET mode locking; b: BEGIN; LOCK {{x||y}}; main: DO PUT x 1 & PUT y 1",
+		"WHEN v PREFIX a DO INCR x; WHEN w PREFIX b DO INCR y; {{KILL w||NODES}}",
+		"WHEN w PREFIX a DO INCR x; PUT {{a||b}} 1",
+	} {
+		seen := map[string]bool{}
+		for _, script := range expandAlternatives(pair) {
+			s := newAfter(t, script)
+			background, _ := s.Business()
+			seen[s.Progress(mainSession)+background] = true
+		}
+		if len(seen) != 2 {
+			t.Errorf("%s: the fingerprints are equal", pair)
+		}
+	}
+}
+
+func TestSessionOfConnection(t *testing.T) {
+	s := newAfter(t, "USE b ON n2; USE main; BEGIN; LOCK x; KILL n2")
+	s.SetPolicy(KeepGoing)
+	txn, err := internal.BeginTxn(s, "b", engine.TxnOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ticket := txn.Submit(engine.Op{Kind: engine.OpLock, Key: "x"})
+	s.cluster.Settle(ticket)
+	internal.SetWaiting(s, "b", "UPDATE t", ticket)
+	checkRule(t, s, nil, "TXNS => session=b coordinator=n3; WHY b\n+ UPDATE t")
+	internal.SetWaiting(s, "b", "", nil)
+	internal.RemoveSession(s, "b")
+	mustPass(t, s, "ROLLBACK; AWAIT b")
+	internal.EndTxn(s, "b")
+	internal.RemoveSession(s, "b")
+	internal.RemoveSession(s, mainSession)
+	checkRule(t, s, nil, "TXNS => session=b; AWAIT b => NO_SUCH_SESSION\n+ Sessions: main.")
+}
+
+func TestPromptFollowsHaltedScript(t *testing.T) {
+	s := newOnEngine(t, Config{Policy: Stop})
+	exec(t, s, "a: GET x\nb: GTE x\na: COMMIT")
+	internal.EndScript(s)
+	internal.LeaveOut(s, parse(t, "GET a => 1; GET b"))
+	const want = "at least 2 statements were not run. To go on,  correct line 2  or"
+	if got := strings.Join(internal.StopAdvice(s, true), ""); !strings.HasPrefix(got, want) {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	internal.ContinueAtPrompt(s)
+	if len(exec(t, s, "COMMIT; GET a")) != 2 || s.Failures() != nil {
+		t.Errorf("the prompt has halted, or has the failures %v", s.Failures())
+	}
+}
+
+func TestAmbiguousNameIsRefusedOnlyIfTyped(t *testing.T) {
+	for _, c := range []struct {
+		policy Policy
+		file   string
+		want   result.Status
+	}{{Prompt, "-", Failed}, {Stop, "-", OK}, {Prompt, "f.kv", OK}} {
+		st := parse(t, "b: SPLIT r1")[0]
+		st.BareName.IsTyped = true
+		r := newOnEngine(t, Config{Policy: c.policy}).Execute(st, Place{File: c.file})[0]
+		if r.Status != c.want {
+			t.Errorf("%+v: got %s", c, formatResult(r))
+		}
+	}
+}
+
+func TestAnalysesRefuseWhatTheyCannotRepeat(t *testing.T) {
+	disk := files{
+		"enlist.kv": "BEGIN\nAFTER 1s ENLIST a op", "clocks.kv": "NODES\nSET timestamps hlc", "invalid.kv": "GTE a",
+	}
+	s := newOnEngine(t, Config{
+		ReadFile: disk.read, Lessons: course,
+		Explore: func(lang.Explore, []byte, Config, func() bool) Explored { return Explored{} },
+		Compare: func(Script, []string, Config, func() bool) (*result.Table, string) { return result.NewTable("a"), "" },
+	})
+	mustPass(t, s, "EXPLORE enlist.kv => UNSUPPORTED; COMPARE enlist.kv => UNSUPPORTED; COMPARE invalid.kv => SYNTAX\n"+
+		"EXPLORE clocks.kv => UNSUPPORTED; COMPARE clocks.kv => EMPTY\n"+
+		"SET isolation serializable; EXPLORE first; SET leader-lease 1s; EXPLORE first => UNSUPPORTED")
+}
