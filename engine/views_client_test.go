@@ -175,7 +175,7 @@ func (r *viewRun) checkLastResult(x *clientTxn) {
 	}
 	for _, e := range r.eventsLike(x.ID(), TraceSend, view.MsgVote) {
 		if p := e.Payload; p.Version != 0 {
-			r.require("P2.3: a no vote has a version after the snapshot", 0 < p.Snapshot && p.Snapshot < p.Version, p)
+			r.require("P2.3: a no vote has a version after the snapshot", x.StartTS() <= p.Snapshot && p.Snapshot < p.Version, p)
 		}
 	}
 	if x.answer != HistoryCommitted || r.isLost(x) || x.result.Commit.Phases < 2 {

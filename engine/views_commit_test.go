@@ -217,7 +217,12 @@ func (r *viewRun) checkStatus(x *clientTxn) {
 	}
 	r.expect("STATUS lists the records of all logs", got.Records, want.Records)
 	r.expect("STATUS marks uncommitted entries", got.Uncommitted, want.Uncommitted)
-	r.require("only RESOLVE makes a heuristic decision", got.Heuristics == nil || r.eventsLike(x.ID(), TraceResolved, "") != nil, got)
+	for _, h := range got.Heuristics {
+		isRecord := func(e *TraceView) bool {
+			return e.Payload.IsHeuristic && (e.Node == h.Participant || e.Range == h.Participant)
+		}
+		r.require("STATUS names only those who have logged a heuristic decision", slices.ContainsFunc(r.eventsOf[x.ID()], isRecord), got)
+	}
 	if r.options.Settings.Protocol != ThreePhase || !r.hasFaults {
 		r.checkOutcome(x, got)
 	}
@@ -236,7 +241,6 @@ func (r *viewRun) checkOutcome(x *clientTxn, got StatusView) {
 		r.expect("a lost or wounded transaction is not active", got.Outcome != view.OutcomeActive, true)
 	case x.preparedAs != "" && x.op.Kind == OpPrepare && r.isUp(x.Node()):
 		r.expect("STATUS of a prepared transaction", got.Outcome, view.OutcomeInDoubt)
-	case r.mayBreakAtomicity() && r.numEvents[TraceCheckpoint] > 0: // its versions can outlast its records
 	case isDecided:
 		r.expect("STATUS never contradicts the client or itself", got.Outcome, cmp.Or(reported, r.outcomes[x.ID()], got.Outcome))
 		r.outcomes[x.ID()] = got.Outcome

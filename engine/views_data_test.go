@@ -166,7 +166,7 @@ func (r *viewRun) checkSummaryKeys(got NodeSummary, limits SummaryLimits) {
 		return slices.Contains(busy, key) || slices.ContainsFunc(versions, func(v VersionView) bool { return v.Key == key })
 	})
 	r.expect("a summary counts the keys of all ranges", got.AllKeys, len(stored))
-	r.require("a summary omits no value within its limit", len(listed) >= min(limits.Keys, len(newestValues(versions))), listed)
+	r.expect("a summary omits no key within its limit", len(listed), min(limits.Keys, len(stored)))
 	order := slices.Clone(firstN(listed, len(busy)))
 	records, _ := r.Records(got.Node, 32)
 	for _, record := range slices.Backward(records) {
@@ -184,6 +184,7 @@ func (r *viewRun) checkReplicaSummary(node string) {
 	got, _ := hooks{}.ReplicaSummary(r.Cluster, node, SummaryLimits{Keys: 99, Versions: 1})
 	locks, _ := r.LockViews(node)
 	r.expect("a follower has no locks", len(got.Locks), len(where(locks, func(l LockView) bool { return l.Key[0] != '[' })))
+	r.expect("a replica lists the keys that it counts", len(got.Keys), got.AllKeys)
 	for _, v := range newestValues(r.VersionViews("")) {
 		replicas := r.ReplicaViews(v.Key)
 		own := lastOf(replicas, func(o ReplicaView) bool { return o.Node == node })

@@ -187,12 +187,9 @@ func (st *Store) gatherEvidence(id base.TxnID, start base.TS, v *view.Status) ev
 			}
 		})
 	}
-	// The versions of a heuristic commit prove nothing.
-	if !slices.ContainsFunc(ev.heuristics, func(h heuristic) bool { return h.commit }) {
-		for _, n := range st.World.Nodes[1:] {
-			if n.State == node.Up {
-				ev.addVersions(n, id)
-			}
+	for _, n := range st.World.Nodes[1:] {
+		if n.State == node.Up {
+			ev.addVersions(n, id)
 		}
 	}
 	v.Heuristics = ev.heuristicViews(st.World.Shared.Directory.Replicas > 1)
@@ -302,7 +299,9 @@ func (ev *evidence) addTxnTables(n *node.Node, id base.TxnID) {
 	}
 	for r := range n.CommittedStates {
 		ts, committed, known := r.Outcome(id)
-		switch isHeuristic, contradicted := r.Heuristic(id); {
+		isHeuristic, contradicted := r.Heuristic(id)
+		switch {
+		case r.HasInheritedHeuristic(id): // the real decision goes to the original range
 		case isHeuristic:
 			ev.addHeuristic(n.ID, r.ID, committed)
 			ev.preparedLogged = true
@@ -319,10 +318,11 @@ func (ev *evidence) addTxnTables(n *node.Node, id base.TxnID) {
 	}
 }
 
-// addVersions adds the evidence of a live node's versions, unless a commit is known already.
+// addVersions adds the evidence of a live node's versions, unless a commit is known already. The
+// versions of a heuristic commit prove nothing.
 func (ev *evidence) addVersions(n *node.Node, id base.TxnID) {
 	for r := range n.CommittedStates {
-		if !ev.committed {
+		if isHeuristic, _ := r.Heuristic(id); !isHeuristic && !ev.committed {
 			r.Versions(r.Span, func(_ string, v base.Version) {
 				if v.Txn == id {
 					ev.committed, ev.commitTS = true, v.TS

@@ -63,6 +63,8 @@ func progressOf(r *participant.Participant, id base.TxnID) hooktype.Progress {
 	_, isCommitted, isKnown := r.Outcome(id)
 	isHeuristic, _ := r.Heuristic(id)
 	switch {
+	case r.HasInheritedHeuristic(id):
+		return hooktype.NoProgress
 	case isHeuristic && isCommitted:
 		return hooktype.HeuristicCommit
 	case isHeuristic:

@@ -133,7 +133,7 @@ func participantRoles(sched *scheduler.Scheduler, n *node.Node) (roles []view.Tx
 }
 
 // fillKeys fills in the keys of a summary: first those with a lock, an intent or a waiter, then
-// those recently written, newest first, then the rest in key order.
+// those recently written, newest first, then the others with a value, and then the deleted ones.
 func fillKeys(
 	v *view.NodeSummary, n *node.Node, states []*participant.Participant, limits view.SummaryLimits,
 	tail []wal.Entry,
@@ -153,8 +153,8 @@ func fillKeys(
 	}
 	add := func(r *participant.Participant, key string) (more bool) {
 		if !seen[key] && len(v.Keys) < limits.Keys {
-			seen[key] = true
 			if k, found := r.ViewKey(key, limits.Versions); found {
+				seen[key] = true
 				v.Keys = append(v.Keys, keyView(n, &k))
 			}
 		}
@@ -169,6 +169,13 @@ func fillKeys(
 	}
 	for _, r := range states {
 		r.KeysFrom(r.Span.Lo, func(key string) bool { return add(r, key) })
+	}
+	for _, r := range states {
+		r.EachKey(func(key string) bool { return add(r, key) })
+	}
+	// A replica that has yet to apply a split shares its keys with the replica of the right half.
+	if len(v.Keys) < limits.Keys {
+		v.AllKeys = len(v.Keys)
 	}
 }
 

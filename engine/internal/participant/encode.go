@@ -12,9 +12,9 @@ import (
 
 // A checkpoint of a participant (rule W5 in protocol.md) holds its address and span, the
 // versions, the in-doubt transactions with their intents (prepared writes) and read intents
-// (prepared reads), and the outcomes of transactions that began at or after the transaction
-// watermark, the start of the oldest unfinished one. Locks, queues and inquiries are volatile and
-// are not included.
+// (prepared reads), the heuristic decisions, and the outcomes of transactions that began at or
+// after the transaction watermark, the start of the oldest unfinished one. Locks, queues and
+// inquiries are volatile and are not included.
 
 var errState = errors.New("participant: malformed state")
 
@@ -49,7 +49,8 @@ func (p *Participant) appendTable(b []byte, omitFinished bool) []byte {
 	b = codec.AppendUint(b, uint64(p.txnWatermark))
 	b = codec.AppendUint(b, uint64(p.gcThreshold))
 	remembered := slices.DeleteFunc(base.Values(&p.txns), func(t *txn) bool {
-		return t.phase != prepared && (t.start < p.txnWatermark || omitFinished)
+		isExpired := t.start < p.txnWatermark && !t.heuristic
+		return t.phase != prepared && (isExpired || omitFinished)
 	})
 	return codec.AppendList(b, remembered, appendTxn)
 }
@@ -118,5 +119,6 @@ func decodeTxn(d *codec.Decoder) *txn {
 func (p *Participant) AdoptTxnTable(table string) error {
 	d := codec.NewDecoder([]byte(table))
 	p.decodeTable(d)
+	p.markInherited()
 	return d.Done()
 }

@@ -58,6 +58,24 @@ func (p *Participant) Split(rec *wal.Split) *Participant {
 		right.txns.Put(t.id, &copied)
 		right.finished.Add(copied.start, &copied)
 	}
+	right.markInherited()
 	p.Epoch, p.Span.Hi = rec.Epoch, rec.At
 	return right
+}
+
+// markInherited is called on the right half of a split. It clears the coordinator of each heuristic
+// decision in the copied table, because the transaction's PREPARE went to the left half.
+func (p *Participant) markInherited() {
+	for _, t := range base.Values(&p.txns) {
+		if t.heuristic {
+			t.coordinator = 0
+		}
+	}
+}
+
+// HasInheritedHeuristic reports whether the heuristic decision about a transaction was made on a
+// range from which this one was later split.
+func (p *Participant) HasInheritedHeuristic(id base.TxnID) bool {
+	t := p.txns.Get(id)
+	return t != nil && t.heuristic && t.coordinator == 0
 }

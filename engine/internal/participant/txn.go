@@ -24,7 +24,7 @@ const (
 type txn struct {
 	id             base.TxnID
 	start          base.TS
-	coordinator    base.NodeID
+	coordinator    base.NodeID   // from its PREPARE; 0 if that never reached this range
 	protocol       base.Protocol // from its PREPARE
 	phase          phase
 	heuristic      bool     // decided by an operator (D7)
@@ -111,16 +111,17 @@ func (p *Participant) rememberAborted(id base.TxnID, start base.TS, reason msg.C
 }
 
 // advanceWatermark raises the transaction watermark, which never decreases, and forgets the
-// outcomes of the transactions that began below it (G2).
+// outcomes of the transactions that began below it (G2). Heuristic decisions stay (D7).
 func (p *Participant) advanceWatermark(ts base.TS) {
 	if ts <= p.txnWatermark {
 		return
 	}
 	p.txnWatermark = ts
 	for p.finished.HasExpired(ts) {
-		t := p.finished.Pop()
-		p.txns.Delete(t.id)
-		p.txnPool.Free(t)
+		if t := p.finished.Pop(); !t.heuristic {
+			p.txns.Delete(t.id)
+			p.txnPool.Free(t)
+		}
 	}
 }
 

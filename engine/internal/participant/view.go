@@ -65,6 +65,11 @@ func (p *Participant) KeysFrom(lo string, fn func(key string) bool) {
 	})
 }
 
+// EachKey calls fn in order for each key that NumKeys counts, until fn returns false.
+func (p *Participant) EachKey(fn func(key string) bool) {
+	p.keys.Ascend(p.Span, func(rec *record) bool { return fn(rec.Key) })
+}
+
 // EachValue calls fn, in key order, for each key whose newest version is a value.
 func (p *Participant) EachValue(fn func(key, value string)) {
 	p.keys.Ascend(p.Span, func(rec *record) bool {
@@ -162,7 +167,7 @@ func (p *Participant) Heuristic(id base.TxnID) (isHeuristic, contradicted bool) 
 	return t != nil && t.heuristic, t != nil && t.contradicted
 }
 
-// NumKeys returns the number of keys.
+// NumKeys returns the number of keys that have a version, even a tombstone, or are in use.
 func (p *Participant) NumKeys() int { return p.keys.Len() }
 
 // NumTxns returns the number of transactions in the table.

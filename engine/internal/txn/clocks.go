@@ -1,6 +1,8 @@
 package txn
 
 import (
+	"slices"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
@@ -76,6 +78,21 @@ func (t *Txn) advanceSnapshot(out *effect.List) {
 	out.Oracle.EndTxn(t.Start)
 	t.Start = out.NextStartTS(t.ID, t.Node).TS
 	t.snapshot = t.Start
+	t.advanceWriteChecks()
+}
+
+// advanceWriteChecks makes the new start timestamp the check timestamp of the buffered writes, and
+// of those that ROLLBACK TO can restore (P2.3). None of them depends on a read.
+func (t *Txn) advanceWriteChecks() {
+	for _, w := range slices.Clone(t.writes.all()) {
+		t.writes.remove(w.Key) // put would keep the older timestamp
+		t.writes.put(w.Key, w.Value, t.Start)
+	}
+	if t.undo != nil {
+		for i := range t.undo.entries {
+			t.undo.entries[i].CheckTS = t.Start
+		}
+	}
 }
 
 // CheckBlindWrites gives the planned writes that have no conflict check one against the
