@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// The cases have the form of TestRules, and run on the folder "data". A line "<open> folder" starts the
-// next run, as "<open> <memory>" does without a folder. The sentence about the recovered data is its output.
+// The cases have the form of TestRules, and run on the folder "data". The line "<open> folder" or
+// "<open> <memory>" starts the next run. Its output is the sentence about the recovered data.
 func TestRulesOnDataFolder(t *testing.T) {
 	forEachRule(t, "testdata/rules/stores/folder.txt", func(t *testing.T, _ int, script string) {
 		t.Chdir(t.TempDir())

@@ -143,9 +143,9 @@ func TestSavedRandomRunPassesOnServer(t *testing.T) {
 // Another process holds the lock on x. It releases the lock as soon as the script waits, or never.
 func TestScriptWaitsForAnotherProcess(t *testing.T) {
 	for _, c := range []struct {
-		rule, script           string
-		holdsForever           bool
-		wantKeys, wantFailures string
+		rule, script             string
+		holdsForever, isAtPrompt bool
+		wantKeys, wantFailures   string
 	}{
 		{rule: "an expectation needs the result", script: "INCR x => 1", wantKeys: "x"},
 		{rule: "the session's next statement needs it", script: "b: MSET x 1 y 1; GET y => 1", wantKeys: "x y"},
@@ -155,6 +155,9 @@ func TestScriptWaitsForAnotherProcess(t *testing.T) {
 		{rule: "the end waits for all sessions", script: "a: MSET x 1 y 1; b: MSET x 2 z 2", wantKeys: "x y z"},
 		{rule: "an error at the end is a failure", script: "SET mode pessimistic; CPUT x 1 2",
 			wantFailures: "-:1:CONDITION_FAILED"},
+		{rule: "an expected wait may end in an error",
+			script: "SET mode pessimistic; a: CPUT x 1 2 => WAITING; b: PUT x 1", wantKeys: "x"},
+		{rule: "the prompt never waits", script: "PUT x 1; GET a", isAtPrompt: true},
 		{rule: "each endless wait is a failure", script: "a: PUT x 1\nb: PUT x 2", holdsForever: true,
 			wantFailures: "-:1:LOCKED -:2:LOCKED"},
 	} {
@@ -165,6 +168,9 @@ func TestScriptWaitsForAnotherProcess(t *testing.T) {
 			server.onAwait = func() { server.outsider.Submit(engine.Op{Kind: engine.OpRollback}) }
 		}
 		s := server.connect(t, files{})
+		if c.isAtPrompt {
+			s.SetPolicy(Prompt)
+		}
 		exec(t, s, c.script)
 		s.End()
 		keys := strings.Join(s.Keys("", 9), " ")

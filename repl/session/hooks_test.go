@@ -32,6 +32,7 @@ func TestSavedWorkCanBeContinued(t *testing.T) {
 	for _, c := range []struct{ rule, script, setup, check string }{
 		{rule: "help is no work", script: "HELP GET"},
 		{rule: "a set-up is no work", script: "PUT a 1; EXERCISE 1"},
+		{"a run keeps its cluster", "CLUSTER NODES 2; PUT a 1", "", "NODES => ROWS 2; GET a => 1"},
 		{"a new cluster is work", "CLUSTER NODES 2", "", "NODES => ROWS 2"},
 		{"a set-up is left out", "EXERCISE 1; INCR bob", "MSET bob 10 new 1", "SCAN => bob=11 new=1"},
 		{"a closed exercise keeps its set-up", "EXERCISE 1; EXERCISE OFF", "", "GET bob => 10"},
@@ -67,6 +68,17 @@ func TestUnsteerLeavesThePlainRun(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestDroppedJournalAllowsNoReturn(t *testing.T) {
+	s := newAfter(t, "PUT a 1; SET journal 3")
+	mark := s.Mark()
+	exec(t, s, "PUT a 2; PUT a 3")
+	s.Unsteer(mark)
+	if internal.CanReturn(s) || s.Return(s.Mark()) == nil {
+		t.Error("Return is available")
+	}
+	mustPass(t, s, "GET a => 3")
 }
 
 func TestDoneJournalsWithoutRunning(t *testing.T) {
@@ -113,8 +125,8 @@ func TestFingerprintsTellStatesApart(t *testing.T) {
 		"PUT x {{1||2}}; AUTO OFF; MGET x y z; STEP 4",
 		"BEGIN; {{CREATE TABLE t (id INT PRIMARY KEY)||GET t}}",
 		"a: SAGA s; b: SAGA t; {{KILL b||NODES}}",
-		"SAGA s; SET mode locking; b: BEGIN; LOCK {{x||y}}; main: DO PUT x 1 & PUT y 1",
 		"WHEN v PREFIX a DO INCR x; WHEN w PREFIX b DO INCR y; {{KILL w||NODES}}",
+		"SET mode locking; b: BEGIN; LOCK a; LOCK {{x||y}}; c: SAGA t; DO PUT a 1; main: SAGA s; DO PUT x 1 & PUT y 1",
 		"WHEN w PREFIX a DO INCR x; PUT {{a||b}} 1",
 	} {
 		seen := map[string]bool{}
@@ -161,6 +173,18 @@ func TestPromptFollowsHaltedScript(t *testing.T) {
 	internal.ContinueAtPrompt(s)
 	if len(exec(t, s, "COMMIT; GET a")) != 2 || s.Failures() != nil {
 		t.Errorf("the prompt has halted, or has the failures %v", s.Failures())
+	}
+}
+
+func TestOnlyFailedBeginWarnsOfAutocommit(t *testing.T) {
+	for script, want := range map[string]bool{"BEGIN ON n9": true, "BEGIN; BEGIN": false, "COMMIT": false} {
+		s := newOnEngine(t, Config{Policy: Stop})
+		exec(t, s, script)
+		internal.EndScript(s)
+		got := strings.Join(internal.StopAdvice(s, true), "\n")
+		if !strings.HasPrefix(got, "the rest of the input") || strings.Contains(got, "autocommit") != want {
+			t.Errorf("%s: got %s", script, got)
+		}
 	}
 }
 

@@ -204,3 +204,16 @@ func TestJournalEntrySize(t *testing.T) {
 		t.Errorf("a statement of 20 bytes takes %d in the journal", each)
 	}
 }
+
+func TestLongLoadDropsVersionsOnlyWhileItRuns(t *testing.T) {
+	for setting, wantVersions := range map[string]int{"history on": 1, "history 100": 1, "history 99999": 2} {
+		s := newAfter(t, "SET "+setting)
+		l := startLoad(s, &callState{entry: -1}, parse(t, "LOAD read CLIENTS 1 KEYS 2 FOR 1ms")[0].Node.(lang.Load))
+		l.To(l.For)
+		l.Begun = loadHistoryLimit + 1
+		l.limitMemory()
+		mustPass(t, s, fmt.Sprint("PUT a 1; PUT a 2; VERSIONS a => ROWS ", wantVersions))
+		l.end()
+		mustPass(t, s, "PUT b 1; PUT b 2; VERSIONS b => ROWS 2")
+	}
+}

@@ -12,6 +12,7 @@ func TestLineStopsAtErrors(t *testing.T) {
 	const unread = "nothing on this line was run"
 	for _, c := range []struct{ line, ran, note string }{
 		{"BEGIN; PUT bob 90; PPUT zoe 110; COMMIT", "SYNTAX", unread},
+		{"FROB", "SYNTAX", ""},
 		{"GET a =>", "SYNTAX", unread},
 		{"GET a => 1 |", "SYNTAX", unread},
 		{"FROB; GTE a", "SYNTAX SYNTAX", unread},
@@ -67,6 +68,7 @@ func TestLinesOfHaltedScript(t *testing.T) {
 		{"a: COMMIT; b: PUT x 1; a: PUT y 1\nPUT z 1", "", 1, 3},
 		{"a: COMMIT; b: PUT x 1\nPUT y 1\na: PUT z 1", "y", 1, 1},
 		{"a: COMMIT\nPUT x 1\nBACK 2\nPUT y 1", "x", 1, 1},
+		{"a: COMMIT; SAY x\nPUT y 1\na: PUT z 1", "y", 1, 1},
 		{"GTE x; PUT y 1\nb: PUT z 1", "", 1, 2},
 		{"PUT x 1; a: COMMIT\nPUT y 1\nBACK\nPUT z 1\na: GET x", "x z", 1, 1},
 		{"a: GET x\nb: COMMIT\na: COMMIT\nRESET\nPUT x 1", "", 2, 1},

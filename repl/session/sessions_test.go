@@ -7,6 +7,7 @@ import (
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/result"
 )
 
 func TestSessionsAreCreatedOnFirstUse(t *testing.T) {
@@ -198,5 +199,13 @@ func TestSharedResultIsNotReused(t *testing.T) {
 	exec(t, s, "PUT x 2; PUT x 3; PUT x 4")
 	if last.Statement != "PUT x 1" || s.Clients()[0].Last.Statement != "PUT x 4" {
 		t.Errorf("PUT x 1 became %s", last.Statement)
+	}
+}
+
+// JSON has no NaN, so one such value makes strings of its whole column.
+func TestColumnWithNaNHasStrings(t *testing.T) {
+	r := exec(t, newOnEngine(t, Config{}), "SELECT 1::float, 2::float UNION ALL SELECT 3::float, 'NaN'::float")[0]
+	if r.Error != nil || r.Rows.Columns[0].Kind != result.Decimal || r.Rows.Columns[1].Kind != result.String {
+		t.Errorf("got %+v, %v", r.Rows, r.Error)
 	}
 }

@@ -164,10 +164,11 @@ func TestReadScriptRejectsSpecialFiles(t *testing.T) {
 // Statements typed during a PAUSE must not make the file fail. A LESSON abandons the file.
 func TestUserStatementsDuringPause(t *testing.T) {
 	for typed, want := range map[string]string{
-		"NODES":    "stopped at a.kv:2: expected 3",
-		"PUT x 1":  "",
-		"COMMIT":   "",
-		"LESSON 1": "left",
+		"NODES":                 "stopped at a.kv:2: expected 3",
+		"PUT x 1":               "",
+		"COMMIT":                "",
+		"NODES; PUT x 1; NODES": "",
+		"LESSON 1":              "left",
 	} {
 		s := newOnEngine(t, Config{Lessons: os.DirFS("../../scripts"),
 			ReadFile: func(string) ([]byte, error) {
@@ -176,7 +177,7 @@ func TestUserStatementsDuringPause(t *testing.T) {
 		s.config.Pause = func() {
 			s.config.Pause = nil
 			stmts := parse(t, typed)
-			s.TakePart(stmts, func() { s.Execute(stmts[0], Place{File: "-"}) })
+			s.TakePart(stmts, func() { exec(t, s, typed) })
 		}
 		results := execInFile(t, s, "-", "SOURCE a.kv")
 		got, last := "", results[len(results)-1]

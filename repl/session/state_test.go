@@ -90,7 +90,6 @@ func TestHaltedScriptCountsWhatItLeavesOut(t *testing.T) {
 		"COMMIT\nb: GET a\nSAY x\nGET b":        "1 statement was not run",
 		"GET a => 1\nGET b\nQUIT\nGET c\nGET d": "2 statements were not run",
 		"GET a\nb: COMMIT\nb: GET a":            "in line 2 of f.kv, write b: COMMIT => ERROR NO_TXN",
-		"BEGIN ON n9\nGET a":                    "no transaction begins",
 		"SELECT 1/0;\nGET a":                    "add => ERROR TYPE at the end of the statement that starts in line 1",
 		"GET a => 1\nGET b":                     "To go on after a failure, run",
 	} {
