@@ -19,3 +19,17 @@ func TestSummaryListsDeletedKeysLast(t *testing.T) {
 		}
 	}
 }
+
+// A node that has missed a split can get the right half before its left half has applied the split.
+func TestSummaryCountsKeysOfBothHalvesOnce(t *testing.T) {
+	h := newHarness(t, Options{Replicas: 3})
+	h.store("a", "1", "c", "1")
+	h.store("a", "2")
+	noError(t, h.Kill("n3"), h.Split("b", ""), h.Lead("c", "n2"), h.Drop("n1", "n3", 1000))
+	h.store("d", "1")
+	h.recover("n3")
+	got, _ := hooks{}.ReplicaSummary(h.Cluster, "n3", SummaryLimits{Keys: 9, Versions: 1})
+	if len(got.Keys) != 3 || got.AllKeys != 3 {
+		t.Errorf("got %v of %d keys, want a, c and d", got.Keys, got.AllKeys)
+	}
+}

@@ -1,9 +1,11 @@
 package replication
 
 import (
+	"slices"
 	"testing"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/raft"
 	"conclave/engine/internal/wal"
 )
 
@@ -58,5 +60,28 @@ func TestGroupDetectsDivergence(t *testing.T) {
 		if isFirst != c.isFirst || (g.Divergence != "") != c.diverges {
 			t.Errorf("%s: first %t, divergence %q", c.rule, isFirst, g.Divergence)
 		}
+	}
+}
+
+// After a restart, the replicas are restored in any order, and then apply earlier entries.
+func TestRestoredGroupAdoptsMostAdvancedReplica(t *testing.T) {
+	g := groupWithTerms(1)
+	for i, id := range []raft.EntryID{{Term: 2, Index: 3}, {Term: 5, Index: 8}, {Term: 2, Index: 4}} {
+		r := New(1, 1).Raft
+		members := wal.Members{Voters: []base.NodeID{base.NodeID(i + 1)}}
+		if err := r.Replay(&wal.Snapshot{Term: id.Term, Index: id.Index, Members: members}); err != nil {
+			t.Fatal(err)
+		}
+		g.Restore(r)
+	}
+	if g.CommitIndex != 8 || g.Term() != 5 || !g.Members.IsVoter(2) {
+		t.Errorf("the group is %+v, want that of the second replica", g)
+	}
+	terms := []uint64{1, 2, 2, 2, 4, 5, 5, 5}
+	for i, term := range terms {
+		g.recordCommit(&wal.RaftEntry{Index: uint64(i + 1), Term: term}, 1)
+	}
+	if want := groupWithTerms(terms...).terms; !slices.Equal(g.terms, want) || g.Divergence != "" {
+		t.Errorf("the terms begin at %v, want %v. %s", g.terms, want, g.Divergence)
 	}
 }

@@ -22,7 +22,7 @@ func replicated(t *testing.T, lease time.Duration) *engine.Cluster {
 
 // answers reports whether an operation that n1 coordinates succeeds before any election can begin.
 func answers(t *testing.T, c *engine.Cluster, kind engine.OpKind) bool {
-	op := engine.Op{Kind: kind, Key: "bob"}
+	op := engine.Op{Kind: kind, Key: "bob", To: "c"}
 	c.SetAuto(false)
 	var ticket *engine.Ticket
 	if kind == engine.OpLock {
@@ -51,6 +51,8 @@ func TestWhatNeedsAQuorum(t *testing.T) {
 		{"Q6: an earlier round does not confirm a read", 0, both, engine.OpGet, false},
 		{"Q6: a grant waits for a quorum", 0, both, engine.OpLock, false},
 		{"Q14: a lease covers a read", lease, both, engine.OpGet, true},
+		{"Q6: a scan waits for a quorum", 0, both, engine.OpScan, false},
+		{"Q14: a lease covers a scan", lease, both, engine.OpScan, true},
 		{"Q14: a lease does not cover a grant", lease, both, engine.OpLock, false},
 	} {
 		c := replicated(t, test.lease)
@@ -89,11 +91,31 @@ func TestEndOfLease(t *testing.T) {
 	}
 }
 
-func TestNewLeaderWaitsForOldLease(t *testing.T) {
+func TestLeaseRunsOnLeadersClock(t *testing.T) {
 	c := replicated(t, lease)
-	enginetest.Must(t, c.Lead("bob", "n2"))
-	enginetest.Read(t, c, "bob")
-	if now := time.Duration(c.Now()); now < lease {
-		t.Errorf("Q15: the new leader serves after %v, and leader-lease is %v", now, lease)
+	enginetest.Must(t, c.SetClock("n1", 0, 50))
+	first := timeOfRead(t, c)
+	c.Advance(lease - first)
+	if got, want := c.RaftViews("bob", 1)[0].Replicas[0].Lease, lease*9/10-lease/2; got != want {
+		t.Errorf("Q16: at half the rate, %v of the lease are left, want %v", got, want)
+	}
+	if timeOfRead(t, c) == first {
+		t.Error("Q16: the lease has expired by true time")
+	}
+}
+
+func TestEachNewLeaderWaitsOnItsOwnClock(t *testing.T) {
+	c := replicated(t, lease)
+	enginetest.Must(t, c.SetClock("n2", 0, 200))
+	for _, step := range []struct {
+		leader string
+		wait   time.Duration
+	}{{"n2", lease / 2}, {"n1", lease}, {"n2", lease / 2}} {
+		began := c.Now()
+		enginetest.Must(t, c.Lead("bob", step.leader))
+		enginetest.Read(t, c, "bob")
+		if got := time.Duration(c.Now() - began); got < step.wait || got > step.wait+10*roundTrip {
+			t.Errorf("Q15, Q16: %s serves after %v, want a wait of %v", step.leader, got, step.wait)
+		}
 	}
 }

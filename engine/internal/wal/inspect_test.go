@@ -179,3 +179,49 @@ func TestInspectWithDamagedCheckpoint(t *testing.T) {
 		t.Errorf("the first is %+v", entries[0])
 	}
 }
+
+func TestEntriesOfSkipsOtherAndDamagedRecords(t *testing.T) {
+	disk, l, _ := droppedLog(t, 10)
+	mustAppend(t, l, &End{7}, &Commit{Txn: 8, CommitTS: 7}, &End{7}, &End{7}, &RaftEntry{Record: &Aborted{Txn: 7}})
+	if err := errors.Join(l.Corrupt(13, 0), l.Corrupt(14, 0)); err != nil {
+		t.Fatal(err)
+	}
+	var got []base.LSN
+	Inspect(disk).EntriesOf(7, func(e Entry) { got = append(got, e.LSN) })
+	if want := []base.LSN{11, 15}; !reflect.DeepEqual(got, want) {
+		t.Errorf("T7 has the records %v, want %v", got, want)
+	}
+}
+
+// A crash at the end of an unsynced record keeps that record, and a byte earlier it does not (D1).
+func TestCrashAtUnsyncedEnds(t *testing.T) {
+	const numSynced, numUnsynced = 12, 3
+	for i := range numUnsynced {
+		for short := range 2 {
+			disk, l, _ := droppedLog(t, numSynced)
+			for _, rec := range randomRecords(2, numUnsynced) {
+				l.Append(rec, false)
+			}
+			err := l.TruncateUnsynced(l.UnsyncedEnds()[i] - int64(short))
+			last := Inspect(disk).Tail(1)[0]
+			isTorn := last.Record == nil
+			if err != nil || int(last.LSN) != numSynced+i+1 || isTorn != (short > 0) {
+				t.Errorf("%d bytes before end %d: the log ends with %+v: %v", short, i, last, err)
+			}
+		}
+	}
+}
+
+func TestRaftEntryIsDescribedLikeItsRecord(t *testing.T) {
+	describe := func(rec Record) []any {
+		return []any{IsForced(rec), IsHeuristic(rec), Content(rec), Facts(rec).TS, Facts(rec).Status, rec.TxnID()}
+	}
+	for _, rec := range []Record{
+		&Committed{Txn: 1, CommitTS: 7, OnePhase: true}, &Committed{Heuristic: true}, &Aborted{Heuristic: true},
+		&Aborted{IsNoVote: true, IsUnforced: true}, &AnchorEnd{},
+	} {
+		if got := describe(&RaftEntry{Term: 2, Index: 3, Record: rec}); !reflect.DeepEqual(got, describe(rec)) {
+			t.Errorf("%+v: got %v, want %v", rec, got, describe(rec))
+		}
+	}
+}
