@@ -127,7 +127,7 @@ func (w *writer) linkClauses(byEvent map[*txntrace.Event]*clause) {
 	claim = func(c *clause, e *txntrace.Event) {
 		precedesTxn := e.Type == txntrace.EventFault && e.Fault.PrecedesTxn
 		isSilentRepeat := byEvent[e] == nil && e.Msg != nil && e.Msg.IsRepeatedRequest()
-		hasOwnEvent := e.Seq != 0 && !precedesTxn && e.Type != txntrace.EventNoQuorum
+		hasOwnEvent := e.Seq != 0 && !precedesTxn
 		if hasOwnEvent && !isSilentRepeat && !claimed[e] {
 			c.events = append(c.events, e.Seq)
 		}
@@ -177,7 +177,7 @@ func (w *writer) clauseOf(e *txntrace.Event) *clause {
 		return says(txntrace.Actor{Node: e.Node}, "had that %s on a majority of %s (the commit point)",
 			e.Record.Word, e.Record.Range).as(essential)
 	case txntrace.EventNoQuorum:
-		return sentence("%s", w.describeNoQuorum(e)).showing(e.Unserved).as(essential)
+		return sentence("%s", w.describeNoQuorum(e)).as(essential)
 	case txntrace.EventUnseenVersion:
 		p := &e.Payload
 		if w.isInSummary[e] {

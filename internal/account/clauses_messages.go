@@ -93,7 +93,7 @@ func (w *writer) requestClause(m *txntrace.Message) *clause {
 func (w *writer) repeatClause(m *txntrace.Message) *clause {
 	isOfExchange := func(other *txntrace.Message) bool { return other.Kind == m.Kind || other.Request.Is(m.Kind) }
 	first := m.First().Sent.Seq
-	hasRestarted := w.Coordinator.Crash != nil && w.Coordinator.Crash.Event.Seq > first
+	hasRestarted := w.HasCrashedBetween(m.From.Node, first, m.Sent.Seq)
 	isRedirected := m.To.Node != m.First().To.Node
 	if !hasRestarted && !isRedirected && w.Obstacles(m.To.Range, first, m.Sent.Seq, isOfExchange) == nil {
 		return nil

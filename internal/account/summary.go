@@ -252,30 +252,62 @@ func (w *writer) describeVotes() string {
 	return w.names(voters) + " voted yes"
 }
 
-func (w *writer) summaryOfSplit() string {
-	end := w.Ending
-	var heuristicCommits, heuristicAborts []*txntrace.Participant
+// summaryOfCorruption names the participants whose writes a corrupt record has lost, or returns "".
+func (w *writer) summaryOfCorruption() string {
+	var damaged []*txntrace.Participant
+	var origins []*clause
 	for _, p := range w.Voters() {
 		if lost := w.LostWrites(p); lost != nil {
-			return fmt.Sprintf("%s committed, but its writes on %s are lost, because %s.",
-				w.fullName, p.Node, w.describeCorruptLoss(lost))
+			damaged = append(damaged, p)
+			origins = addOrigin(origins, sentence("%s", w.describeCorruptLoss(lost)))
 		}
+	}
+	if damaged == nil || w.Ending.Commit == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s committed, but its writes%s are lost%s.", w.fullName, w.onNodes(damaged), w.because(origins))
+}
+
+// summaryOfWrongHeuristic names the heuristic decisions that contradict the outcome. It returns "" if there are
+// none, or if they do not explain the damage to the data.
+func (w *writer) summaryOfWrongHeuristic() string {
+	end := w.Ending
+	var commits, aborts []*txntrace.Participant
+	for _, p := range w.Voters() {
 		switch {
 		case p.Heuristic == nil:
-		case p.Heuristic.IsCommit():
-			heuristicCommits = append(heuristicCommits, p)
-		default:
-			heuristicAborts = append(heuristicAborts, p)
+		case p.Heuristic.IsCommit() && end.Abort != nil:
+			commits = append(commits, p)
+		case !p.Heuristic.IsCommit() && end.Commit != nil:
+			aborts = append(aborts, p)
 		}
 	}
+	kept := txntrace.Writers(commits)
+	lost := txntrace.Writers(aborts)
 	switch {
-	case heuristicCommits != nil && end.Abort != nil:
+	case len(kept) > 0:
 		return fmt.Sprintf("%s aborted%s, but its writes remain%s, because an operator committed it there.",
-			w.fullName, w.onNodes(end.Lacking), w.onNodes(heuristicCommits))
-	case heuristicAborts != nil && end.Commit != nil:
+			w.fullName, w.onNodes(end.Lacking), w.onNodes(kept))
+	case len(lost) > 0:
 		return fmt.Sprintf("%s committed, but its writes%s are lost, because an operator aborted it there.",
-			w.fullName, w.onNodes(heuristicAborts))
+			w.fullName, w.onNodes(lost))
+	case end.HasDamagedData():
+		return ""
+	case aborts != nil:
+		return fmt.Sprintf("%s committed, except%s, where it had no writes, because an operator aborted it there.",
+			w.fullName, w.onNodes(aborts))
+	case commits != nil && end.Commit == nil:
+		return fmt.Sprintf("%s aborted, except%s, where it had no writes, because an operator committed it there.",
+			w.fullName, w.onNodes(commits))
 	}
+	return ""
+}
+
+func (w *writer) summaryOfSplit() string {
+	if text := cmp.Or(w.summaryOfCorruption(), w.summaryOfWrongHeuristic()); text != "" {
+		return text
+	}
+	end := w.Ending
 	causes := []*txntrace.Event{end.Abort}
 	for _, p := range end.Aborted {
 		causes = append(causes, p.Learned)
@@ -291,7 +323,7 @@ func (w *writer) summaryOfSplit() string {
 	switch {
 	case len(end.Committed) == 0:
 		where = " on its coordinator " + w.Coordinator.Node + where
-	case len(end.Lacking) > len(end.Aborted):
+	case len(end.Lacking) > len(txntrace.Writers(end.Aborted)):
 		where = " only" + w.onNodes(end.Committed) + ", and its writes" + w.onNodes(end.Lacking) + " are missing"
 	case len(end.Committed) == len(w.Voters()):
 		where += " on its coordinator " + w.Coordinator.Node

@@ -47,15 +47,13 @@ func (t *Txn) CorruptLoss() *Record { return findFirst(t.Records, (*Record).isLo
 // LostWrites returns the dropped corrupt record that had the only copy of a participant's writes, after the
 // participant had replied. It returns nil if there is none.
 func (t *Txn) LostWrites(p *Participant) *Record {
-	r := t.CorruptLoss()
-	if r == nil || r.By != p.Actor {
+	if !p.HasWrites || p.Vote == nil {
 		return nil
 	}
-	hadReplied := p.Vote != nil && p.Vote.Seq <= r.Corruption.Event.Seq
-	if hadReplied && (r == p.Prepared || r.Payload.IsOnePhase) {
-		return r
-	}
-	return nil
+	return findFirst(t.Records, func(r *Record) bool {
+		hadWrites := r.By == p.Actor && (r == p.Prepared || r.Payload.IsOnePhase)
+		return hadWrites && r.isLostToCorruption() && p.Vote.Seq <= r.Corruption.Event.Seq
+	})
 }
 
 // HasLostDecision reports whether a restart has dropped a corrupt COMMIT record.

@@ -46,6 +46,25 @@ func (e *Ending) IsSettled() bool {
 // IsDecided reports whether an event has committed or aborted the transaction, be that known or not.
 func (e *Ending) IsDecided() bool { return e.Commit != nil || e.Abort != nil }
 
+// HasDamagedData reports whether a split transaction may have writes that disagree with its outcome.
+// It has none if only participants without writes have applied the opposite outcome.
+func (e *Ending) HasDamagedData() bool {
+	hasKeptWrites := len(Writers(e.Committed)) > 0
+	hasLostWrites := len(e.Lacking) > 0
+	switch {
+	case e.Commit != nil:
+		return hasLostWrites
+	case e.Abort != nil:
+		return hasKeptWrites
+	}
+	return hasKeptWrites || hasLostWrites // either may turn out to be wrong
+}
+
+// Writers returns those of the participants that have writes. The others only hold locks, or validate reads.
+func Writers(participants []*Participant) []*Participant {
+	return filter(participants, func(p *Participant) bool { return p.HasWrites })
+}
+
 func (t *Txn) findEnding() *Ending {
 	end := &Ending{Commit: t.firstCommit(), Abort: t.abortPoint()}
 	for _, p := range t.Voters() {
@@ -290,7 +309,7 @@ func (t *Txn) mayHandleRequest(p *Participant) bool {
 	if latest.Delivered == nil {
 		return latest.Failure == nil
 	}
-	return p.Vote == nil && !t.hasCrashedBetween(p.Node, latest.Delivered.Seq, Now)
+	return p.Vote == nil && !t.HasCrashedBetween(p.Node, latest.Delivered.Seq, Now)
 }
 
 // isOutcomeKnown reports whether the client or a running node knows the outcome.

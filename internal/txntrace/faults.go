@@ -176,8 +176,8 @@ func (t *Txn) loseLocks(node string, cause *Event) {
 	}
 }
 
-// hasCrashedBetween reports whether a node has crashed between two sequence numbers.
-func (t *Txn) hasCrashedBetween(node string, since, until uint64) bool {
+// HasCrashedBetween reports whether a node has crashed between two sequence numbers.
+func (t *Txn) HasCrashedBetween(node string, since, until uint64) bool {
 	return slices.ContainsFunc(t.Faults, func(f *Fault) bool {
 		return f.Kind == FaultCrash && f.Event.Node == node && f.Event.isBetween(since, until)
 	})

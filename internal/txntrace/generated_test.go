@@ -118,6 +118,17 @@ var rareCrashes = []string{
 	"CLUSTER REPLICAS 3; BEGIN ON n3; PUT bob 1; PUT zoe 1; KILL n1 AT entry.committed 2; COMMIT",
 }
 
+func TestStepsKeepTheirOrder(t *testing.T) {
+	for name, script := range map[string]string{
+		"the quorum ends after a request whose step is omitted": "CLUSTER NODES 4 REPLICAS 3; BEGIN ON n2; MSET zoe 1 eve 1; " +
+			"KILL n3; AUTO OFF; COMMIT; STEP 4; KILL n2; AUTO ON; ADVANCE 1200ms; RECOVER ALL; ADVANCE 2s",
+		"PREPARE is resent between PREPARED and the vote": "CLUSTER REPLICAS 3; BEGIN ON n1; MSET bob 1 joe 1; " +
+			"DROP n1 n2 2; DROP n1 n3; AUTO OFF; COMMIT; STEP 2; KILL n3; RECOVER n3; AUTO ON; ADVANCE 2s",
+	} {
+		t.Run(name, func(t *testing.T) { start(t, script).checkModel() })
+	}
+}
+
 func TestModelAgreesWithTheNodes(t *testing.T) {
 	sample := testsize.EveryNth(t, crashes(t), testsize.Pick(41, 7))
 	t.Logf("%d generated crashes", len(sample))
@@ -165,9 +176,6 @@ func (r *run) checkModel() {
 // of its node, and between an election and every request.
 func (r *run) checkOrder(model *txntrace.Txn) {
 	a := account.From(model, nil)
-	if strings.Contains(a.Text(), "TRACE has further steps") { // another step may stand for a request that has none
-		return
-	}
 	var told []*txntrace.Event
 	for _, e := range model.Lineage() {
 		isRequest := e.Type == txntrace.EventSend && e.Msg.ExpectsReply()
@@ -182,8 +190,7 @@ func (r *run) checkOrder(model *txntrace.Txn) {
 		for _, late := range told {
 			isOfOneRange := early.Range == late.Range || early.Fault != nil || late.Fault != nil
 			hasElection := early.Elected != nil || late.Elected != nil
-			isWithVote := early.Word == "PREPARED" && late.Word == "PREPARE" // a resend does not come between the two
-			isOrdered := hasElection || (early.Node == late.Node && isOfOneRange && !isWithVote)
+			isOrdered := hasElection || (early.Node == late.Node && isOfOneRange)
 			if isOrdered && seqOf(early) < seqOf(late) && a.StepOf(early.Seq) > a.StepOf(late.Seq) {
 				r.errorf("step %d has an event before one of step %d", a.StepOf(early.Seq), a.StepOf(late.Seq))
 			}

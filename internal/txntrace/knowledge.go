@@ -62,7 +62,7 @@ func (t *Txn) isUnapplied(r *Record, node string) bool {
 // IsLostOn reports whether a node has lost the transaction's locks, or has crashed since its latest request.
 func (t *Txn) IsLostOn(node string) bool {
 	request := t.Last(Now, func(e *Event) bool { return e.isArrival() && e.Node == node && e.Msg.ExpectsReply() })
-	if request != nil && t.hasCrashedBetween(node, request.Seq, Now) {
+	if request != nil && t.HasCrashedBetween(node, request.Seq, Now) {
 		return true
 	}
 	return slices.ContainsFunc(t.ParticipantsOn(node), func(p *Participant) bool { return p.lockLoss != nil })

@@ -27,7 +27,7 @@ func (t *Txn) Lineage() []*Event {
 	events := t.Ancestry(roots...)
 	events = append(events, t.repairs(events)...)
 	for _, p := range t.Voters() {
-		t.keepRecordWithVote(p)
+		t.keepRecordWithVote(p, events)
 	}
 	slices.SortStableFunc(events, func(a, b *Event) int {
 		return cmp.Or(cmp.Compare(a.place(), b.place()), cmp.Compare(a.rank(), b.rank()))
@@ -37,15 +37,19 @@ func (t *Txn) Lineage() []*Event {
 
 // keepRecordWithVote places a participant's first PREPARED record just before its vote, so that the events
 // of other nodes do not come between them. An event that concerns the participant stays between them.
-func (t *Txn) keepRecordWithVote(p *Participant) {
+func (t *Txn) keepRecordWithVote(p *Participant, lineage []*Event) {
 	if p.Prepared == nil || p.Vote == nil || p.Prepared.WasUnsynced {
 		return
 	}
 	vote := p.Vote.Msg.First().Sent
 	precedesVote := func(e *Event) bool { return e.isBetween(p.Prepared.Seq, vote.Seq) }
 	hasOutcome := slices.ContainsFunc(p.Learnings, precedesVote) || (p.Heuristic != nil && precedesVote(p.Heuristic.Event))
-	isUninterrupted := vote.Node == p.Prepared.Node && !hasOutcome
-	hasCrashed := t.hasCrashedBetween(vote.Node, p.Prepared.Seq, vote.Seq)
+	isAskedAgain := slices.ContainsFunc(lineage, func(e *Event) bool {
+		isResend := e.Type == EventSend && e.Msg.IsRepeatedRequest()
+		return isResend && e.Msg.To.Range == p.Range && precedesVote(e)
+	})
+	isUninterrupted := vote.Node == p.Prepared.Node && !hasOutcome && !isAskedAgain
+	hasCrashed := t.HasCrashedBetween(vote.Node, p.Prepared.Seq, vote.Seq)
 	hasElection := slices.ContainsFunc(t.newLeaders, func(e *Event) bool {
 		return e.place() > p.Prepared.Seq && e.place() < vote.Seq
 	})

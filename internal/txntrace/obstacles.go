@@ -74,13 +74,11 @@ func (t *Txn) noQuorum(rng string, seq uint64) *Event {
 	if faults == nil {
 		return nil
 	}
-	// It follows the range's last request, and the last of the faults.
+	// Its place in the trace is that of the range's last request or of the last fault, whichever is later.
 	e := &Event{Type: EventNoQuorum, QuorumFaults: faults}
 	after := slices.MaxFunc(faults, func(a, b *Fault) int { return cmp.Compare(a.Event.Seq, b.Event.Seq) }).Event
 	if request := t.Last(seq, func(e *Event) bool { return e.Type == EventSend && e.Msg.To.Range == rng }); request != nil {
-		first := request.Msg.First()
-		e.Unserved = []*Message{first}
-		if first.Sent.Seq > after.Seq {
+		if first := request.Msg.First(); first.Sent.Seq > after.Seq {
 			after = first.Sent
 		}
 	}

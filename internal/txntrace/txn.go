@@ -67,8 +67,6 @@ type Event struct {
 	Elected *engine.TraceView
 	// QuorumFaults are, for EventNoQuorum, the faults that left the range without a quorum.
 	QuorumFaults []*Fault
-	// Unserved has, for EventNoQuorum, the range's last request. A diagram shows it for that step.
-	Unserved []*Message
 
 	causes    []*Event // see CausesOf
 	hasCauses bool

@@ -26,10 +26,10 @@ func describeHeuristics(status *engine.StatusView) (clause string, isWrong bool)
 	}
 	switch {
 	case status.Outcome == view.OutcomeCommitted && aborted != nil:
-		return fmt.Sprintf("a heuristic decision aborted it on %s, where its writes are lost",
+		return fmt.Sprintf("a heuristic decision aborted it on %s, so any writes there are lost",
 			phrase.And(aborted)), true
 	case status.Outcome == view.OutcomeAborted && committed != nil:
-		return fmt.Sprintf("a heuristic decision committed it on %s, where its writes remain",
+		return fmt.Sprintf("a heuristic decision committed it on %s, so any writes there remain",
 			phrase.And(committed)), true
 	}
 	var parts []string

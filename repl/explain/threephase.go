@@ -69,7 +69,7 @@ func describeSplit(status *engine.StatusView) string {
 	// COMMITTED records without any PREPARED mean that each node decided alone.
 	case status.Outcome == view.OutcomeAborted && len(committed) > 0 && !wasPrepared(status):
 		return "it ran without a commit protocol: " + phrase.And(committed) + " committed anyway"
-	case !status.Split:
+	case !status.Split, nodesWith(view.RecordCommit, view.RecordCommitted) == nil: // a checkpoint drops the records
 		return ""
 	case !wasPrepared(status):
 		return "it ran without a commit protocol: only the part on " + phrase.And(committed) + " committed"

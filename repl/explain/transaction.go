@@ -75,9 +75,14 @@ func (e *explanation) suggestRemedy(txn uint64) {
 
 // explainSplit explains a transaction that has committed on some participants only.
 func (e *explanation) explainSplit(txn uint64) {
+	t := e.modelOf(txn)
+	if t.HasBegun && !t.Ending.HasDamagedData() {
+		e.addf("No write has the wrong outcome, so there is no data to repair.")
+		return
+	}
 	e.addf("Nothing repairs that: the data must be fixed manually.")
 	// If operators have committed every part, the data is whole, and the history may not show the abort.
-	if t := e.modelOf(txn); !t.HasHeuristic() || len(t.Ending.Lacking) > 0 {
+	if !t.HasHeuristic() || len(t.Ending.Lacking) > 0 {
 		e.addf("CHECK reports it.")
 	} else if t.Coordinator.Abort == nil && t.LastRecord(view.RecordAborted) == nil {
 		e.addf("CHECK does not report it, because every part has committed and no log records the abort.")

@@ -11,7 +11,7 @@ func TestHeuristicOutcomes(t *testing.T) {
 		transfer  = "BEGIN ON n3; PUT bob 3; PUT joe 9; "
 		decided   = transfer + "KILL n3 AT decision.logged; COMMIT; "
 		undecided = transfer + "KILL n3 AT votes.in; COMMIT; "
-		lost      = "aborted it on n1, where its writes are lost"
+		lost      = "aborted it on n1, so any writes there are lost"
 	)
 	const whyLost = "T1 committed, but its writes on n1 are lost, because an operator aborted it there."
 	for _, c := range []struct{ run, outcome, says, why, wal string }{
@@ -25,9 +25,9 @@ func TestHeuristicOutcomes(t *testing.T) {
 		{undecided + "RESOLVE T1 COMMIT ON n1; RESOLVE T1 ABORT ON n2", "indoubt",
 			"committed it on n1, and another aborted it on n2", "T1 committed on n1 but aborted on n2", ""},
 		{undecided + "RESOLVE T1 COMMIT ON n1; RECOVER n3", "aborted",
-			"committed it on n1, where its writes remain", "T1 aborted on n2, but its writes remain on n1", ""},
+			"committed it on n1, so any writes there remain", "T1 aborted on n2, but its writes remain on n1", ""},
 		{"CLUSTER REPLICAS 3; " + decided + "RESOLVE T1 ABORT ON n2; RECOVER n3", "committed",
-			"aborted it on r2, where its writes are lost", "its writes on n2 are lost", "T1 stays aborted"},
+			"aborted it on r2, so any writes there are lost", "its writes on n2 are lost", "T1 stays aborted"},
 	} {
 		s, err := New(Config{})
 		if err != nil {

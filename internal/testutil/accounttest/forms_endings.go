@@ -50,10 +50,14 @@ var endingForms = []form{
 	}},
 	{"($self committed|aborted) on its coordinator $node", func(c *claim) events { return fact(c.args["node"] == c.coordinator) }},
 	{"its writes on $whom are (missing|lost)", func(c *claim) events {
-		return fact(c.lacksWrites(c.whom) || c.shared.named("corrupt").on(c.whom.node).exist())
+		return fact(c.lacksWrites(c.whom))
 	}},
-	{"its writes (remain on $nodes|on $nodes are lost), because an operator (?P<verb>committed|aborted) it there", func(c *claim) events {
-		heuristics := c.records.appends(strings.ToUpper(c.args["verb"])).where(isHeuristic)
+	{"(its writes remain on $nodes|its writes on $nodes are lost|(?P<readers>except) on $nodes, where it had no writes)" +
+		", because an operator (?P<verb>committed|aborted) it there", func(c *claim) events {
+		isMeant := func(v *event) bool {
+			return (c.requests.in(v.Range).first().Payload.NumWrites == 0) == c.has("readers")
+		}
+		heuristics := c.records.appends(strings.ToUpper(c.args["verb"])).where(isHeuristic).where(isMeant)
 		return fact(isListOf(c.args["nodes"], "", heuristics.nodes()) || c.hasNewLeader())
 	}},
 	{"operators decided differently", func(c *claim) events {
