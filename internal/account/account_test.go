@@ -17,6 +17,7 @@ var abbreviations = strings.NewReplacer(
 	"$SITES", "CLUSTER SITES A=1 | B=1",
 	"$WRITES", "T1: BEGIN; PUT A 2; PUT B 2",
 	"$THREE", "CLUSTER SITES A | B | C; T1: BEGIN; MSET C 2 A 2 B 2",
+	"$RANGES", "SPLIT l ON n2; SPLIT n ON n2; BEGIN ON n1", // n2 has k in r2, m in r4, and o in r5
 	"$READS", strings.Repeat("GET a; ", 200)+"GET a",
 	`\n`, "\n",
 )
@@ -26,7 +27,7 @@ var abbreviations = strings.NewReplacer(
 // The accounts of the script's first transactions must also agree with the trace, word for word.
 func TestRules(t *testing.T) {
 	var checker accounttest.Checker
-	for _, name := range []string{"rules", "faults", "concurrency"} {
+	for _, name := range []string{"rules", "faults", "concurrency", "steps"} {
 		checkRules(t, "testdata/"+name+".txt", &checker)
 	}
 	t.Run("Every phrase occurs", func(t *testing.T) {

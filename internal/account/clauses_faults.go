@@ -23,7 +23,7 @@ func (w *writer) faultClause(f *txntrace.Fault) *clause {
 	case f.Kind == txntrace.FaultPartition && !w.has(isItsFailure): // it has only caused an election, or ended a quorum
 		return w.originClause(f.Event).as(essential).barrier()
 	case f.Kind == txntrace.FaultCorruption:
-		return sentence("the %s record on {whom} was corrupted", w.term(f.Corrupt.Word)).
+		return sentence("the %s {record|records} on {whom} {was|were} corrupted", w.term(f.Corrupt.Word)).
 			to(txntrace.Actor{Node: f.Event.Node}).as(essential).barrier()
 	case f.Kind != txntrace.FaultCrash || f.PrecedesTxn:
 		return nil

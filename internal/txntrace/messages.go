@@ -174,16 +174,6 @@ func (t *Txn) readSend(e *Event) {
 
 // linkMessage connects a message to its previous transmission, and a reply to its request.
 func (t *Txn) linkMessage(m *Message) {
-	isStatement := m.IsOfStatement() || m.Is(view.MsgGetTimestamp)
-	if previous := t.lastSent[m.route()]; previous != nil {
-		isSameStatement := t.Coordinator.LastAnswer == nil || t.Coordinator.LastAnswer.Seq < previous.Sent.Seq
-		if !isStatement || (isSameStatement && previous.Sent.Says == m.Sent.Says) {
-			m.Previous = previous
-			m.first = previous.First()
-		}
-	}
-	t.lastSent[m.route()] = m
-
 	for _, kind := range requestsOf[m.Kind] {
 		request := t.lastDelivered[route{kind, m.To.Range, m.From.Range}]
 		if request == nil || (m.Request != nil && m.Request.Sent.Seq > request.Sent.Seq) {
@@ -197,6 +187,23 @@ func (t *Txn) linkMessage(m *Message) {
 	if m.Request != nil && m.Request.Reply == nil {
 		m.Request.Reply = m
 	}
+	if previous := t.lastSent[m.route()]; previous != nil && t.repeats(m, previous) {
+		m.Previous = previous
+		m.first = previous.First()
+	}
+	t.lastSent[m.route()] = m
+}
+
+// repeats reports whether a message is a retransmission of the previous one on its route.
+func (t *Txn) repeats(m, previous *Message) bool {
+	switch {
+	case m.IsOfStatement(), m.Is(view.MsgGetTimestamp):
+		isSameStatement := t.Coordinator.LastAnswer == nil || t.Coordinator.LastAnswer.Seq < previous.Sent.Seq
+		return isSameStatement && previous.Sent.Says == m.Sent.Says
+	case m.Is(view.MsgTimestamp) && m.Request != nil: // commit_ts does not repeat start_ts
+		return m.Request.First().Sent.Seq < previous.Sent.Seq
+	}
+	return true
 }
 
 // noteProgress updates the milestones that a send reaches.

@@ -171,6 +171,9 @@ func (r *review) checkSummary() {
 			r.require(isLater || mayPrecede, "%q precedes the commit point", f.text)
 		}
 	}
+	if r.account.State == txntrace.Aborted || r.account.State == txntrace.Split {
+		r.require(strings.Contains(r.account.Summary, "because") || r.account.IsRolledBack, "the failure has no cause")
+	}
 	if r.account.State == txntrace.Aborted && report != noEvent {
 		r.checkCauseOfAbort(report)
 	}
@@ -207,6 +210,14 @@ func (r *review) checkSteps() {
 			scope = append(scope, r.all[seq-1])
 			r.require(a.StepOf(seq) >= 1 && a.StepOf(seq) <= i+1, "StepOf misses an event of step %d", i+1)
 		}
+		r.require(!scope.before(r.own.first()).exist(), "step %d has an event from before the transaction", i+1)
+		for _, v := range scope.of(engine.TraceLeaderReady) {
+			win := r.shared.of(engine.TraceElected).on(v.Node).before(v).where(func(win *event) bool {
+				return win.Payload.Group == v.Payload.Group
+			}).last()
+			isOmitted := strings.Contains(a.Text(), omission)
+			r.require(a.StepOf(win.Seq) != 0 || isOmitted, "no step has the election that %s won", v.Node)
+		}
 		findings = append(findings, r.read(step.Text, scope)...)
 	}
 	for i, f := range findings {
@@ -216,6 +227,8 @@ func (r *review) checkSteps() {
 		}
 		for _, earlier := range findings[:i] {
 			r.require(!mustPrecede(f.evidence, earlier.evidence), "%q happened before %q", f.text, earlier.text)
+			isRepeated := f.text == earlier.text && f.evidence.exist() && slices.Equal(f.evidence, earlier.evidence)
+			r.require(!isRepeated || !f.has("range"), "%q is told twice", f.text)
 		}
 	}
 }
@@ -271,6 +284,7 @@ func (r *review) checkOmissions() {
 		r.records.where(isHeuristic),
 		r.committedParts(),
 		r.records.appends("COMMIT"),
+		undecided.of(engine.TraceSubmit, "ROLLBACK").provided(r.records.appends(view.RecordPreparedTxn).exist()),
 		undecided.of(engine.TraceDeadlock),
 		events{r.own.of(engine.TraceWait).last()}.before(decision).after(noEvent),
 	)

@@ -82,6 +82,7 @@ var conflictForms = []form{
 	{"the key was locked, and NOWAIT does not wait", reason(view.ReasonLocked)},
 	{"it waited for a lock until the lock-timeout", reason(view.ReasonLockTimeout)},
 	{"its request was too old to be checked", reason(view.ReasonBelowWatermark)},
+	{"the versions of its snapshot had been garbage-collected", reason(view.ReasonSnapshotTooOld)},
 	{"CPUT found another value", reason(view.ReasonConditionFailed)},
 	{"INCR found no 64-bit integer, or the sum would overflow", reason(view.ReasonNotInteger)},
 	{"the savepoint does not exist", reason(view.ReasonNoSavepoint)},

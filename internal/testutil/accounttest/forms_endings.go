@@ -85,7 +85,8 @@ var endingForms = []form{
 		return fact(c.isUndecided() && !c.hasCoordinatorCrashed())
 	}},
 	{"$self is open", func(c *claim) events {
-		return fact(c.isUndecided() && !c.requests.exist() && !c.hasCoordinatorCrashed())
+		isCommitting := c.requests.exist() || c.records.appends("PREPARING").exist()
+		return fact(c.isUndecided() && !isCommitting && !c.hasCoordinatorCrashed())
 	}},
 	{"$self is waiting for a reply", func(c *claim) events {
 		return fact(c.unansweredAt(noEvent).after(c.own.of(engine.TraceReply).last()).exist())

@@ -90,7 +90,7 @@ var faultForms = []form{
 			return lost != noEvent && (slices.Contains(c.types(), lost.Word) || !c.has("word"))
 		})
 	}},
-	{"the $word record (on|of) $whom was corrupted(?P<dropped>, and recovery dropped it)?", func(c *claim) events {
+	{"the $word {record|records} (on|of) $whom {was|were} corrupted(?P<dropped>, and recovery dropped it)?", func(c *claim) events {
 		return c.shared.named("corrupt").on(c.whom.node).where(func(v *event) bool {
 			record := c.records.on(v.Node).before(v).where(func(r *event) bool { return r.LSN == v.Says.Count }).last()
 			return slices.Contains(c.types(), record.Word) && (!c.has("dropped") || c.lossOf(record) != noEvent)

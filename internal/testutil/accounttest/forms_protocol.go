@@ -68,12 +68,13 @@ func did(kind engine.TraceKind, words ...string) func(*claim) events {
 }
 
 var messageForms = []form{
-	{"sent $word to $whom", func(c *claim) events { return c.sent(c.types()...) }},
+	{"sent $word to $whom", func(c *claim) events { return c.sent(c.types()...).sends("PREPARE", "PRECOMMIT", "COMMIT", "ABORT") }},
 	{"resent (the )?$word to $whom", func(c *claim) events { return c.sent(c.types()...).where(c.isRepeat) }},
 	{"(asked $whom|tried) to read $key", func(c *claim) events { return c.sent("READ").forKey(c.args["key"]) }},
 	{"(asked $whom|tried) to lock $key", func(c *claim) events { return c.sent("LOCK").forKey(c.args["key"]) }},
 	{"(asked $whom|tried) to scan its keys", sent("SCAN")},
-	{"asked (its oracle|the oracle on $whom) for a timestamp", sent("GET_TS")},
+	{"asked the oracle on $whom for a timestamp", sent("GET_TS")},
+	{"asked its oracle for a timestamp", sentToItself("GET_TS")},
 	{"asked $whom to commit, without a vote", sentUnder(protocol.None, "ONEPHASE")},
 	{"asked $whom to commit in one phase", sent("ONEPHASE")},
 	{"was the only participant", func(c *claim) events {
@@ -86,7 +87,12 @@ var messageForms = []form{
 	{"had all votes,( and)? led the anchor range", sentToItself("DECIDE")},
 	{"received $word from a client", func(c *claim) events { return c.did(engine.TraceSubmit, c.types()...) }},
 	{"told the client that the outcome is unknown", did(engine.TraceReply, view.ReplyUnknown)},
-	{"(aborted $self|reported the failure to the client)", did(engine.TraceReply, view.ReplyAborted)},
+	{"aborted $self", func(c *claim) events {
+		return c.did(engine.TraceReply, view.ReplyAborted).provided(c.commitPoint() == noEvent)
+	}},
+	{"reported the failure to the client", func(c *claim) events {
+		return c.did(engine.TraceReply, view.ReplyAborted).provided(c.protocol == protocol.None && c.requests.exist())
+	}},
 
 	{"voted yes", answered("yes", "VOTE")},
 	{"voted yes again", func(c *claim) events { return c.sent("VOTE").saying("yes").where(c.isRepeat) }},
@@ -167,7 +173,7 @@ var recordForms = []form{
 	}},
 	{`(on a majority of $range )?\(the commit point\)`, func(c *claim) events {
 		return c.previous.where(func(v *event) bool { return v == c.commitPoint() && c.has("range") == isEntry(v) }).
-			by(actor{rng: c.args["range"]})
+			where(c.isLogged).by(actor{rng: c.args["range"]})
 	}},
 	{`had that $word on a majority of $range \(the commit point\)`, func(c *claim) events {
 		record := c.commitPoint()
@@ -178,7 +184,10 @@ var recordForms = []form{
 	{"for a part without writes", func(c *claim) events {
 		return c.previous.by(c.who).where(func(v *event) bool { return v.Payload.NumWrites == 0 })
 	}},
-	{"aborted", func(c *claim) events { return c.learned("ABORT", "OUTCOME").arrivals() }},
+	{"aborted", func(c *claim) events {
+		hasPrepared := func(v *event) bool { return c.records.appends("PREPARED").in(v.Range).before(v).exist() }
+		return c.learned("ABORT", "OUTCOME").arrivals().where(hasPrepared)
+	}},
 	{"on (that answer|$node's (answer|decision))", func(c *claim) events {
 		return c.previous.on(c.who.node).where(func(v *event) bool {
 			input := c.inputOf(v)

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine"
+	"conclave/engine/view"
 	"conclave/internal/text/phrase"
 	"conclave/internal/txntrace"
 )
@@ -36,7 +38,19 @@ func (r *review) checkModel(model *txntrace.Txn) {
 			r.checkRestart(model, f)
 		}
 	}
+	r.checkFields()
+	r.checkCost(model.Cost())
+}
+
+// checkFields checks the account's IsSettled, Down and Faults.
+func (r *review) checkFields() {
 	a := r.account
+	hasOutcome := a.State == txntrace.Committed || a.State == txntrace.Aborted || a.State == txntrace.Split
+	if a.IsSettled {
+		r.require(hasOutcome, "it is settled without an outcome")
+	} else {
+		r.require(!hasOutcome || r.isUninformed(actor{}), "it is not settled, although no participant is in doubt")
+	}
 	r.require(slices.Equal(a.Down, sortedSet(a.Down)), "Down is %v", a.Down)
 	for _, node := range r.cluster.NodeNames() {
 		isAwaited := r.isDownAt(node, noEvent) && !a.IsSettled
@@ -46,7 +60,17 @@ func (r *review) checkModel(model *txntrace.Txn) {
 	for _, v := range slices.Concat(r.told.crashes(""), r.told.where(isHeuristic)) {
 		r.require(slices.Contains(a.Faults, v.Seq), "Faults lacks %s on %s", v.Event, v.Node)
 	}
-	r.checkCost(model.Cost())
+	faults := slices.Concat(
+		r.shared.named("crash", "partition", "drop", "delay", "corrupt"),
+		r.all.of(engine.TraceLost), // a message that was dropped by its number
+		r.own.sends().saying(view.ReasonVotedNo, view.ReasonDiskFull),
+		r.records.where(isHeuristic),
+	)
+	for _, seq := range a.Faults {
+		v := r.all[seq-1]
+		isDuplicate := r.own.ofMessage(v).arrivals().before(v).exist()
+		r.require(isDuplicate || slices.Contains(faults, v), "%s %s is not a fault", v.Event, v.Detail)
+	}
 }
 
 func (r *review) checkRestart(model *txntrace.Txn, crash *txntrace.Fault) {
@@ -98,8 +122,12 @@ func (r *review) checkCost(got txntrace.Cost) {
 	if isExact && extra.exist() {
 		want = append(want, "("+phrase.Number(len(extra))+" for inquiries")
 	}
-	if !r.account.IsSettled {
-		want = append(want, "so far")
+	kept := r.records.where(func(v *event) bool { return r.lossOf(v) == noEvent })
+	awaitsAcks := kept.appends("COMMIT", "ABORT").in("").exist() && !kept.appends("END").exist()
+	if !r.account.IsSettled || awaitsAcks {
+		want = append(want, "Cost so far:")
+	} else {
+		want = append(want, "Cost:")
 	}
 	for _, words := range want {
 		r.require(strings.Contains(r.account.Cost(), words), "the cost lacks %q", words)
