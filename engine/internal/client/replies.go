@@ -66,6 +66,8 @@ func (c *Clients) recordOutcome(t *Txn, reply *txn.Reply) {
 		c.outcomes.addFailure(reply.Failure.Code)
 		if reply.Failure.Code == msg.OutcomeUnknown {
 			outcome = check.Unknown
+		}
+		if outcome == check.Unknown || reply.Phases == 1 {
 			c.History.RecordParts(t.coord)
 		}
 	}

@@ -19,14 +19,15 @@ type outcomeTable struct {
 	// skipped is the last transaction from before the cluster was recovered. Rows are numbered from
 	// the next one, as row 1.
 	skipped base.TxnID
-	// parts has the parts of each commit under protocol none whose outcome is unknown.
+	// parts has the parts of each commit under protocol none that has failed, or whose outcome is unknown.
 	parts map[base.TxnID][]part
 }
 
 // part is a range that a transaction writes, and one of the keys that it writes there.
 type part struct {
-	rangeID base.RangeID
-	key     string
+	rangeID    base.RangeID
+	key        string
+	isReported bool // the client was told that this part has committed
 }
 
 // pageRows is the number of rows in a page.

@@ -106,6 +106,11 @@ func (st *Store) Status(id base.TxnID, active bool) view.Status {
 	default:
 		v.Outcome = view.OutcomeUnknown
 	}
+	// A part that has committed stays, even if no log or running node shows it any longer.
+	isReported := func(p part) bool { return p.isReported }
+	if v.Outcome == view.OutcomeAborted && slices.ContainsFunc(st.partsOf(id), isReported) {
+		v.Split = true
+	}
 	return v
 }
 

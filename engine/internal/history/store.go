@@ -122,13 +122,14 @@ func (st *Store) end(log *TxnLog, id base.TxnID, outcome check.Outcome, ts base.
 	}
 }
 
-// RecordParts is called when the client of t is told that the outcome is unknown. If each range of
-// t commits alone, no log lists them all, so Status needs this list.
+// RecordParts is called when the client of t is told that its commit has failed, or that the outcome
+// is unknown. If each range of t commits alone, no log lists them all, so Status needs this list.
 func (st *Store) RecordParts(t *node.Txn) {
 	if st.outcomes != nil && t.Phases() == 1 && t.NumParticipants() > 1 {
 		for _, p := range t.Parts {
 			if writes := p.Batch.Writes; len(writes) > 0 {
-				st.outcomes.parts[t.ID] = append(st.outcomes.parts[t.ID], part{p.Addr.Range, writes[0].Key})
+				written := part{rangeID: p.Addr.Range, key: writes[0].Key, isReported: p.Vote == txn.VoteYes}
+				st.outcomes.parts[t.ID] = append(st.outcomes.parts[t.ID], written)
 			}
 		}
 	}
