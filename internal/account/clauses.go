@@ -221,7 +221,7 @@ func (w *writer) otherClause(e *txntrace.Event) *clause {
 	case engine.TraceReply:
 		return w.answerClause(e)
 	case engine.TraceSubmit:
-		if w.Coordinator.FirstRequest != nil { // otherwise the summary says everything
+		if w.Coordinator.FirstRequest != nil || len(w.Records) > 0 { // otherwise the summary says everything
 			return says(node, "received %s from a client", e.Word).as(essential)
 		}
 	case engine.TraceUncertainRead:

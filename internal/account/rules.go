@@ -132,6 +132,8 @@ func (w *writer) rule() rule {
 		return w.ruleOfAbort()
 	case w.Ending.State == txntrace.Committed:
 		return w.ruleOfCommit()
+	case w.Ending.State == txntrace.InDoubt && w.LastRecord(view.RecordPreparedTxn) != nil && !w.Ending.IsDecided():
+		return rulePrepared
 	case find(w.lineage, txntrace.EventNoQuorum) != nil:
 		return ruleNoQuorum
 	case w.Ending.State == txntrace.Unknown && w.hasUncommittedEntry():
@@ -187,8 +189,6 @@ func (w *writer) ruleOfDoubt() rule {
 		return !slices.ContainsFunc(w.Faults, func(f *txntrace.Fault) bool { return f.HasEffect && f.Event.Node == p.Node })
 	}
 	switch {
-	case w.LastRecord(view.RecordPreparedTxn) != nil && !w.Ending.IsDecided():
-		return rulePrepared
 	case w.Protocol == protocol.ThreePhase && slices.ContainsFunc(w.Ending.Uninformed, hasNeverCrashed):
 		return ruleTermination
 	case w.Protocol == protocol.ThreePhase:

@@ -74,7 +74,7 @@ func (t *Txn) causesOfOther(e *Event) []*Event {
 			}
 		}
 	case engine.TracePoint: // a participant becomes the backup coordinator
-		return []*Event{t.lastInquiry(e.Node, e.Seq)}
+		return t.causesOfTermination(e)
 	case engine.TraceBlocked:
 		var causes []*Event
 		for _, m := range t.RoundBefore(e) {
@@ -103,6 +103,16 @@ func (t *Txn) otherWaits(deadlock *Event) (waits []*Event) {
 		}
 	}
 	return waits
+}
+
+// causesOfTermination returns why a participant goes on without its coordinator at an event: its latest inquiry,
+// and the coordinator's crash if that came after the inquiry.
+func (t *Txn) causesOfTermination(e *Event) []*Event {
+	inquiry := t.lastInquiry(e.Node, e.Seq)
+	if crash := t.coordinatorCrashBefore(e.Seq); crash != nil && inquiry.isBetween(0, crash.Event.Seq) {
+		return []*Event{inquiry, crash.Event}
+	}
+	return []*Event{inquiry}
 }
 
 // lastInquiry returns a node's latest send of INQUIRE before a sequence number, or nil.
@@ -224,7 +234,9 @@ func (t *Txn) causesOfSend(m *Message) []*Event {
 	case m.Is(view.MsgInquire), m.Is(view.MsgAskPeer) && t.Protocol == protocol.Percolator:
 		return t.WhyUninformed(t.participant(m.From.Range), m.Sent.Seq)
 	case m.Is(view.MsgAskPeer):
-		return []*Event{t.lastInquiry(m.From.Node, m.Sent.Seq)}
+		return t.causesOfTermination(m.Sent)
+	case m.Is(view.MsgStateRequest): // its sender has become the backup coordinator
+		return []*Event{t.Last(m.Sent.Seq, func(e *Event) bool { return e.What == engine.TracePoint && e.Node == m.From.Node })}
 	case m.Is(view.MsgWithdraw):
 		return t.causesOfFailure(m.First().Sent, "")
 	case m.Is(view.MsgAbort) && m.Sent == t.Coordinator.Abort:
@@ -296,7 +308,7 @@ func (t *Txn) causesOfRecord(r *Record) []*Event {
 	case r.Backup != nil:
 		return append([]*Event{r.Backup}, t.whyPrecommitUnseen(r)...)
 	case r.IsAnchorTimeout():
-		return []*Event{t.lastInquiry(r.Node, r.Seq)}
+		return t.causesOfTermination(r.Event)
 	}
 	causes := []*Event{r.Input}
 	if r.Word == view.RecordAborted && r.Input.IsPeerInquiry() {
