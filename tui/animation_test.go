@@ -91,3 +91,12 @@ func TestWhichMessagesAreAnimated(t *testing.T) {
 		}
 	}
 }
+
+func TestPlayingLineMovesTheMessageThatArrivesNext(t *testing.T) {
+	s := newHarness(t, "", 80, 24).paste("DELAY n1 n2 9ms; DELAY n1 n3 4ms\n")
+	s.m.profile, s.m.styles = style.True, style.New("dark", style.True)
+	ahead := s.start("MSET joe 1 zoe 1", 0).m.ui.Ahead
+	if ahead == nil || ahead.Now != 4*time.Millisecond || !slices.Equal(ahead.Arriving, []uint64{2}) {
+		t.Errorf("the screen moves on to %+v, want m2 at 4ms", ahead)
+	}
+}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	tea "github.com/charmbracelet/bubbletea"
+
 	"conclave/tui/internal/screen"
 )
 
@@ -53,4 +55,17 @@ func TestShiftTabStartsAtLastCandidate(t *testing.T) {
 	if c := s.m.ui.Command; len(c.Candidates) < 2 || c.Text != c.Candidates[len(c.Candidates)-1] {
 		t.Errorf("shift+tab chooses %q of %q", c.Text, c.Candidates)
 	}
+}
+
+func TestPasteStopsAtALineThatIsTooLong(t *testing.T) {
+	s := newHarness(t, "", 80, 24).paste("PUT a 1\nPUT b " + strings.Repeat("x", maxLineLen) + "\nPUT c 3\n")
+	s.shows("PUT a 1", "a pasted line is too long").hides("PUT b", "PUT c")
+}
+
+func TestOnlyAPressOfTheLeftButtonIsAClick(t *testing.T) {
+	s := newHarness(t, "", 80, 24)
+	s.send(tea.MouseMsg{X: 40, Y: 3, Button: tea.MouseButtonRight})
+	s.send(tea.MouseMsg{X: 40, Y: 3, Button: tea.MouseButtonLeft, Action: tea.MouseActionRelease})
+	s.hides("[n2]").send(tea.MouseMsg{X: 40, Y: 3, Button: tea.MouseButtonLeft})
+	s.shows("[n2]")
 }

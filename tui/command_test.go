@@ -1,14 +1,18 @@
 package tui
 
 import (
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"conclave/repl"
+	"conclave/repl/command"
 	"conclave/tui/style"
 )
 
 func TestSpeedOutOfRangeIsRejected(t *testing.T) {
-	for _, text := range []string{"0", "33x", "Inf", "NaN"} {
+	for _, text := range []string{"0", "33x", "Inf", "NaN", "fast"} {
 		if speed, err := parseSpeed(text); err == nil {
 			t.Errorf("--speed %s is accepted as %v", text, speed)
 		}
@@ -42,4 +46,41 @@ func TestColoursFollowTheFlagAndTheEnvironment(t *testing.T) {
 			t.Errorf("%+v: got profile %v and theme %s", c, profile, theme)
 		}
 	}
+}
+
+// The terminal is checked last, so its error means that the arguments are valid.
+func TestArgumentsAreCheckedBeforeTheScreenOpens(t *testing.T) {
+	const valid = "cursor control"
+	for _, c := range []struct{ args, stdin, want string }{
+		{"--theme light lesson 1", "", valid},
+		{"--theme pink", "", "--theme takes"},
+		{"hello transfer", "", "one script at a time"},
+		{"--step 1", "", "--step needs a script"},
+		{"--step 2 -", "GET a\nGET b\n", valid},
+		{"--step 3", "GET a\nGET b\n", "from 0 to 2"},
+		{"--step -1", "GET a\n", "from 0 to 1"},
+		{"", "GET\nGET a\nPUT\n", "stdin:3"},
+	} {
+		out := fileWith(t, "")
+		o := &repl.Options{Lessons: os.DirFS("../scripts"), Stdin: fileWith(t, c.stdin), Stdout: out, Stderr: out}
+		o.LookupEnv = func(name string) (string, bool) { return textIf(name == "TERM", "dumb"), name == "TERM" }
+		code := command.New(command.Scripts(), Command()).Run(o, strings.Fields("dash "+c.args))
+		data, _ := os.ReadFile(out.Name())
+		isAccepted := strings.Contains(string(data), valid)
+		if code != 2 || !strings.Contains(string(data), c.want) || isAccepted != (c.want == valid) {
+			t.Errorf("%+v: exit code %d, and %s", c, code, data)
+		}
+	}
+}
+
+func fileWith(t *testing.T, text string) *os.File {
+	f, err := os.Create(filepath.Join(t.TempDir(), "file"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { f.Close() })
+	if _, err := f.WriteAt([]byte(text), 0); err != nil {
+		t.Fatal(err)
+	}
+	return f
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // Each paragraph in testdata/rules states a rule of the dashboard on its first line. The other lines act, or
-// check a fact (see harness.output). In all of them, \n stands for a line break.
+// check a fact (see harness.output). In all of them, \n stands for a line break, and $DIR for a new folder.
 //
 //	script TEXT      opens a script; without one, the dashboard starts at its prompt
 //	run LINES        pastes lines, which run at once and do not start the clock
@@ -29,10 +29,12 @@ import (
 //	press KEY ...    presses keys; a playing line does not move meanwhile
 //	size W H         resizes the screen
 //	ticks N          fires the next N timers of the playback
+//	stale            fires a timer that the latest one has replaced
 //	wait DURATION    lets real time pass before the next key
 //	stall            keeps jobs from running, as if the driver were slow
 //	release          runs those jobs
-//	browser          shows the dashboard in a web page
+//	reopen FLAG ...  opens a new dashboard on the cluster, with flags of dash or as DASHBOARD does
+//	browser          shows the dashboard in a web page, or with "welcome" in the first page
 //	action NAME TEXT presses a button of that page
 //	until KEY CHECK  presses a key until a check holds
 //	FACT = TEXT      checks that the fact is the text; + means that it contains the text, and - that it does not
@@ -73,6 +75,9 @@ func violationsOf(t *testing.T, lines []string) (violations []error) {
 	}
 	s := newHarness(t, script, 120, 40)
 	for i, line := range lines {
+		if strings.Contains(line, "$DIR") {
+			line = strings.ReplaceAll(line, "$DIR", filepath.ToSlash(t.TempDir()))
+		}
 		if err := s.runRuleLine(ruleAbbreviations.Replace(line)); err != nil {
 			violations = append(violations, fmt.Errorf("line %d: %w", i+1, err))
 		}
@@ -80,7 +85,32 @@ func violationsOf(t *testing.T, lines []string) (violations []error) {
 	return violations
 }
 
-var ruleKeys = map[string]tea.KeyType{"ctrl+d": tea.KeyCtrlD, "ctrl+o": tea.KeyCtrlO, "ctrl+r": tea.KeyCtrlR, "ctrl+s": tea.KeyCtrlS}
+var ruleKeys = map[string]tea.KeyType{
+	"ctrl+d": tea.KeyCtrlD, "ctrl+j": tea.KeyCtrlJ, "ctrl+o": tea.KeyCtrlO, "ctrl+r": tea.KeyCtrlR, "ctrl+s": tea.KeyCtrlS,
+}
+
+func (s *harness) pressRuleKey(name string) {
+	if key, ok := ruleKeys[name]; ok {
+		s.ctrl(key)
+	} else if letter, ok := strings.CutPrefix(name, "alt+"); ok {
+		s.send(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(letter), Alt: true})
+	} else {
+		s.press(name)
+	}
+}
+
+func (s *harness) reopen(flags string) {
+	old, w := s.m, s.m.world
+	w.Play = strings.Contains(flags, "--play")
+	w.holdsClock = strings.Contains(flags, "--hold-clock")
+	w.returnsToREPL = flags == "DASHBOARD"
+	_, _ = fmt.Sscanf(flags, "--step=%d", &w.step)
+	s.m = newModel(w)
+	s.m.clock = old.clock
+	s.m.after = old.after
+	s.send(tea.WindowSizeMsg{Width: old.w, Height: old.h})
+	s.runCmd(s.m.Init())
+}
 
 func (s *harness) runRuleLine(line string) error {
 	verb, text, _ := strings.Cut(line, " ")
@@ -108,17 +138,15 @@ func (s *harness) runRuleLine(line string) error {
 		s.clickOn(text)
 	case "press":
 		for name := range strings.FieldsSeq(text) {
-			if key, ok := ruleKeys[name]; ok {
-				s.ctrl(key)
-			} else {
-				s.press(name)
-			}
+			s.pressRuleKey(name)
 		}
 	case "size":
 		s.send(tea.WindowSizeMsg{Width: number(argument), Height: number(rest)})
 	case "ticks":
 		s.ticks = number(text) - 1
 		s.send(s.timer)
+	case "stale":
+		s.send(tick{s.timer.generation - 1, s.timer.frame})
 	case "wait":
 		gap, err := time.ParseDuration(text)
 		later := s.m.clock().Add(gap)
@@ -130,8 +158,11 @@ func (s *harness) runRuleLine(line string) error {
 	case "release":
 		s.isStalled = false
 		s.runCmd(tea.Batch(s.stalled...))
+	case "reopen":
+		s.reopen(text)
 	case "browser":
-		s.outer = newPageModel(s.m, &webpage.Page{SetForeground: func(any) {}, Show: func(webpage.View) {}})
+		s.outer = newPageModel(s.m, &webpage.Page{SetForeground: func(any) {}, Show: func(webpage.View) {}, IsWelcome: text == "welcome"})
+		s.runCmd(s.outer.Init())
 	case "action":
 		s.send(webpage.Action{Name: argument, Text: rest})
 	case "until":

@@ -78,6 +78,14 @@ func TestServerPausesStepsAndResumes(t *testing.T) {
 	f.serve("ann: PUT joe 7").shows("joe  7@2").hides("zoe")
 }
 
+func TestServerLeavesTextToTheFilterAndTheCommandLine(t *testing.T) {
+	f := newFakeServer(t)
+	f.serve("bob: BEGIN; ROLLBACK").shows("ROLLBACK after UPDATE t")
+	f.press("/n2").shows("/ n2", "playing").press("esc", "esc")
+	f.press("?").shows("pause, then next event", "esc close").hides("run to the end").press("esc")
+	f.paste("n").shows(": n", "playing").press("odes; KILL n2", "enter").shows("DOWN")
+}
+
 func TestTrafficViewOpensAtTenTransactionsASecond(t *testing.T) {
 	f := newFakeServer(t)
 	f.report.Seconds = make([]traffic.Second, 61)
@@ -85,6 +93,8 @@ func TestTrafficViewOpensAtTenTransactionsASecond(t *testing.T) {
 	f.report.Seconds[60] = traffic.Second{Commits: 7, Aborts: 2, Median: time.Millisecond, Tail: time.Second}
 	f.serve("").hides("commits/s")
 	f.report.Seconds[1] = traffic.Second{Commits: 6, Aborts: 4}
+	f.serve("").shows("hottest")
+	f.report.Seconds[1], f.report.Seconds[30] = f.report.Seconds[30], f.report.Seconds[1]
 	f.serve("").shows("hottest").press("space").hides("commits/s").press("space")
 	f.press("v").hides("hottest", "timeline").shows("7 commits/s   2 aborts/s   latency p50 1ms, p99 1s")
 	f.press("v").shows("timeline").press("v").shows("hottest").press("V").shows("timeline")

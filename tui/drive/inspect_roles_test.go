@@ -170,7 +170,10 @@ func (in *inspection) lastReply(txn uint64) string {
 func (k *cardInspection) checkPhase() {
 	v, node := k.involvement(), k.node.Node
 	coordinates := v.asCoordinator.Txn != 0 || v.Coordinator.Node == node
-	hasState := v.asParticipant.Txn != 0 || v.progress != hooktype.NoProgress || len(v.RecordsOn(node)) > 0
+	wasNeverReached := k.c.Replicas() == 1 && v.HasBegun && v.received == nil
+	isInherited := wasNeverReached && isOneOf(v.progress, hooktype.Committed, hooktype.Aborted) // by SPLIT or MOVE
+	hasProgress := v.progress != hooktype.NoProgress && !isInherited
+	hasState := v.asParticipant.Txn != 0 || hasProgress || len(v.RecordsOn(node)) > 0
 	var want detail.Phase
 	switch {
 	case !coordinates && !hasState && !v.isAsked:

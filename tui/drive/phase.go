@@ -130,7 +130,7 @@ func (b *sceneBuilder) phase(card *engine.NodeSummary) (p detail.Phase) {
 	switch {
 	case asCoordinator != nil || node == s.Coordinator.Node:
 		p = detail.Phase{Role: detail.Coordinator, State: s.coordinatorState(asCoordinator)}
-	case isParticipant, len(s.RecordsOn(node)) > 0, s.progress[node] != hooktype.NoProgress:
+	case isParticipant, len(s.RecordsOn(node)) > 0, b.hasOwnProgress(node):
 		p = detail.Phase{Role: detail.Participant, State: s.participantState(card, asParticipant)}
 		if b.c.Replicas() > 1 && asParticipant == nil && !s.isLedBy(card) {
 			p.Role = detail.Replica
@@ -148,6 +148,19 @@ func (b *sceneBuilder) phase(card *engine.NodeSummary) (p detail.Phase) {
 		p.Tone = diagram.Dim
 	}
 	return p
+}
+
+// hasOwnProgress reports whether a node knows of the subject, other than from the transaction table that it got
+// with an unreplicated range after the subject had ended there.
+func (b *sceneBuilder) hasOwnProgress(node string) bool {
+	s := b.subject
+	switch s.progress[node] {
+	case hooktype.NoProgress:
+		return false
+	case hooktype.Committed, hooktype.Aborted:
+		return b.c.Replicas() > 1 || !s.HasBegun || s.hasReached(node)
+	}
+	return true
 }
 
 // isLedBy reports whether a node leads a range of the subject.

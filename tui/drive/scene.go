@@ -93,6 +93,14 @@ func (sc *sceneCache) invalidate() {
 	sc.raftSeq, sc.raftBefore = math.MaxUint64, nil
 }
 
+// unpinIfUndone restores the focus of the step if the trace no longer has the pinned transaction.
+func (sc *sceneCache) unpinIfUndone(c *engine.Cluster) {
+	isPinned := func(e engine.TraceView) bool { return e.Txn == sc.pinned }
+	if sc.pinned != 0 && !slices.ContainsFunc(c.TraceOf(sc.pinned), isPinned) {
+		sc.pinned = 0
+	}
+}
+
 // readTrace appends the trace events recorded since the previous scene.
 func (sc *sceneCache) readTrace(c *engine.Cluster) {
 	unread := c.TraceTotal()
@@ -153,6 +161,9 @@ func (d *Driver) Scene(limits Room) *scene.Scene {
 	c := d.sess.Cluster()
 	d.cache.setCluster(c)
 	d.cache.actionSeq = min(d.cache.actionSeq, c.TraceTotal())
+	if d.cache.trace == nil { // the run may have gone back
+		d.cache.unpinIfUndone(c)
+	}
 	d.cache.readTrace(c)
 	b := &sceneBuilder{driver: d, c: c, limits: limits, trace: d.cache.trace, now: c.Now()}
 	b.chooseCaption()

@@ -26,8 +26,10 @@ func TestPremises(t *testing.T) {
 		{"Use wait-die.\nX1(A) w1(A) U1(A)", "SCHEDULE X1(A) w1(A) U1(A)", notePolicy},
 		{"S: " + steps + " c1 c2\nS': " + steps, "S " + classified + " c1 c2; S2 " + classified, ""},
 		{"T1|T2\nW(A)|R(A)\n|R(B)", classified + " r2(B)", "steps in one row run from left to right"},
+		{"TA: W(A)\nTB: R(A)\nTB: R(B)", classified + " r2(B)", "TA is T1; TB is T2"},
+		{steps + "\nAnswer:", classified, ""},
 		{"User B|User A\nW(A)|\n|R(A)", classified, "User B is T1; User A is T2"},
-		{"PLAY Initially t = 0.\nr1(X,t) w1(X,t)", outcome("PLAY ", "r1(X,t)\nw1(X,t)"), ""},
+		{"PLAY Initially t = 0.\nr2(Y) r1(X,t) w1(X,t)", outcome("PLAY ", "r2(Y) r1(X,t)\nw1(X,t)"), ""},
 	} {
 		_, note, _ := Schedules("", c.paste)
 		if got := outcome("", c.paste); got != c.want || note != c.note {

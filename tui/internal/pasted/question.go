@@ -39,7 +39,7 @@ var (
 	// sentenceStart matches the start of a sentence or of a possible answer in its first group.
 	sentenceStart = lazy.Regexp(`(?:^ *|\n *|[\pL\pN)\].,;$}>] +)` +
 		`([?¿]|(?:T_?[0-9][ ,;→>-]*){2,}(?:\n|$)|Justify|Explain|A [a-z]{3}|\p{Lo} ?\p{Lo}{2}|(?:and|or)\s*$|[a-z][a-z -]*\?|\(?\pL\) |` +
-		`(?:(?:` + listMark + `|Q[0-9.]+|[-*•]) +)?(?:\p{Lu}\pL+|where|is)(?:[?,-]|:\s| :| +[\pL\pN$(]))`)
+		`(?:(?:` + listMark + `|Q[0-9.]+|[-*•]) +)?(?:\p{Lu}\pL+|where|is)(?:[?,-]|:(?:\s|$)| :| +[\pL\pN$(]))`)
 	// explanation matches a line that explains the notation, and question an unfinished question, task or answer.
 	explanation = lazy.Regexp(`(?i)\b(?:denot|mean|stand|represent|indicat|respectively)`)
 	question    = lazy.Regexp(`\b(?:Which|What|Why|How|Is|Are|Does|Can|Draw|Show|Explain|Determine) [^.?:]*$|^ *\(?\pL[.)] .*\pL\pL`)
@@ -156,7 +156,10 @@ func splitAt(text string, findLabel func(string) []string) (parts []part) {
 // isUnlabelledSchedule reports whether the text before the first label has steps, other than in a list of the
 // transactions, as in "T1: r1(A) w1(A)".
 func isUnlabelledSchedule(text string) bool {
-	names := txnPrefix().FindAllString(text, -1)
+	var names []string
+	for _, m := range txnPrefix().FindAllStringSubmatch(text, -1) {
+		names = append(names, m[1])
+	}
 	slices.Sort(names)
 	listsTxns := len(names) > 1 && len(slices.Compact(names)) == len(names)
 	return len(findSteps(text)) > 0 && !listsTxns

@@ -24,7 +24,7 @@ import (
 
 var (
 	keyword   = lazy.Regexp(`^(?: *(?i:PLAY|SCHEDULE)|.*?[;:] *(?:PLAY|SCHEDULE))(?: |\b)`)
-	txnPrefix = lazy.Regexp(`T` + subscript + ` *[:=] *\pL`)
+	txnPrefix = lazy.Regexp(`(T` + subscript + `) *[:=] *\pL`)
 	// access matches the start of a read, a write or a lock. A paste without a keyword needs two.
 	access = lazy.Regexp(`(?i)(?:\b(?:[rwsx]l?|l|reads?|writes?|lock-?[sx]|\w+lock)(?:_item)?) ?(?:` + subscript + `)? ?[([]|\b(?:read|write)s? \pL\b|\bT[0-9]+:? (?:read|write)`)
 	// capitalized matches the start of a sentence. "Why?" and "Select one" would also parse as statements.

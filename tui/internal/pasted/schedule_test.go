@@ -96,6 +96,21 @@ func TestExercises(t *testing.T) {
 		{"no|who|what|item\n1|T1|R|A\n2|T2|W|A\n3|T1|commit|", one},
 		{"- T1 reads A (it sees 7).\n- T2 writes A, and then T1 commits.", one},
 		{"T1|T2\nR(A)|\n|W(A)\nC|\n\nT1|T2\n|W(A)\nR(A)|\n|C", two},
+		{"1. r1(A) w2(A) r1(B)\n2. c1 c2", "SCHEDULE r1(A) w2(A) r1(B) c1 c2"},
+		{"1. r1(A) w1(A) c1\n2. r2(A) w2(A) c2", "SCHEDULE r1(A) w1(A) c1 r2(A) w2(A) c2"},
+		{"r1(A) r2(A) w1(A)\nr1(B) r2(B) w1(B)\nw2(C) c1 c2", "SCHEDULE r1(A) r2(A) w1(A) r1(B) r2(B) w1(B) w2(C) c1 c2"},
+		{"T1: R(A), T2: W(A), T1: Commit\nS2: w2(A) r1(A) c2", two},
+		{"T1: R(A) Commit\nT2: W(A)\nThey run as r1(A) w2(A) c1", one},
+		{"T1 T2\nr1(A)\nw1(A)", "SCHEDULE r1(A) w1(A)"},
+		{"T1|T2\nread A|\n|write A\ncommit|", one},
+		{"T1|T2|effect\nR(A)||read(A) \n|W(A)|\nC||", one},
+		{"T1: R(A)\n      T2: W(A)\nT1: Commit", one},
+		{"T1: R(A)\nT2:      W(A) W(B)\nT1: W(B)", errUnaligned.Error()},
+		{"T1: R(A) W(B)\nT2:      W(A)", errUnaligned.Error()},
+		{"T1|T2|Txn 2\nR(A)||\n|W(A)|\n||W(B)", errSideBySide.Error()},
+		{"User A|User B|User B\nR(A)||\n|W(A)|\n||W(B)", errSideBySide.Error()},
+		{"read(A)\n      write(A)", errUnnamed.Error()},
+		{"r1(A) w2(A) to disk\nw1(A)", `"to" is not a step: paste the schedule without it`},
 		{"Reads are denoted by r(A).\n1. r1(A) w2(A) c1\n2. w2(A) r1(A) c2", two},
 	} {
 		for _, typed := range []string{"", "SCHEDULE "} {
@@ -133,6 +148,8 @@ func TestOtherPastes(t *testing.T) {
 		"CREATE TABLE r1(a) (\nc1 int,\nc2 itn": "",
 		"S1: T1:S(A), T2:X(A)":                  "SET mode locking; PLAY S1(A) X2(A)",
 		"PLAY r1(A)\nw2(A)\nGET A":              errMixed.Error(),
+		"PLAY r1(A)\nGET A\nw2(A)":              errMixed.Error(),
+		"PLAY r1(A)\nGET A\nPLAY w2(A) oops":    "",
 		"PLAY S1: r1(A)\nS2: w2(A)":             errSeveralPlays.Error(),
 	} {
 		if got := outcome("", text); got != want {

@@ -15,6 +15,8 @@ func TestWrapCaption(t *testing.T) {
 		{"one two|three", 2, "one two|three"},
 		{"one two|three", 1, "one two three"},
 		{"one|  WAL n1   # look|  SCAN|two|three", 2, "one|  WAL n1   # look|  SCAN|two three"},
+		{"one|key   value|two|Try:|  SCAN", 1, "one|key   value|two|Try:|  SCAN"},
+		{" 1| 2| 3| 4| 5| 6| 7| 8| 9| 10", 10, " 1| 2| 3| 4| 5| 6| 7| 8|… 2 more lines"},
 		{"  a line that is much too wide", 1, "  a line that is mu…"},
 	} {
 		got := strings.Join(wrapCaption(strings.Split(c.caption, "|"), 20, c.h, 9), "|")

@@ -274,17 +274,18 @@ func TestShortFormsCountWhatTheyOmit(t *testing.T) {
 		LSN: 3, Type: "PREPARED", Txn: 1, Synced: true, Detail: "a=1, b=2 and more", Writes: view.ListOf("a=1", "b=2"), NumWrites: 3,
 	}
 	for want, got := range map[string]spans{
-		"S-lock bob  T1 T2 T3 ◂ T6 T4 T5": lock.counted(31),
-		"S-lock bob  T1 +2 ◂ T6 T4 T5":    lock.counted(30),
-		"S-lock bob  T1 +2 ◂ T6 +2":       lock.counted(27),
-		"d@8 ← c@6…":                      versionChain(key, 2),
-		"d@8 (read)…":                     readChain(key, 1, key.Versions[0]),
-		"d@8 ← c@6 (read)…":               readChain(key, 1, key.Versions[1]),
-		"d@8 … b@4 (read)…":               readChain(key, 1, key.Versions[2]),
-		"d@8 ← c@6 … a@2 (read)":          readChain(key, 2, key.Versions[3]),
-		"3 ● PREPARED T1 a=1, b=2…":       logColumns{}.fit(record, 30),
-		"3 ● PREPARED T1 a=1…":            logColumns{}.fit(record, 20),
-		"bob @…":                          spans{{text: "bob @1234"}}.cut(8),
+		"S-lock bob  T1 T2 T3 ◂ T6 T4 T5":    lock.counted(31),
+		"S-lock bob  T1 +2 ◂ T6 T4 T5":       lock.counted(30),
+		"S-lock bob  T1 +2 ◂ T6 +2":          lock.counted(27),
+		"d@8 ← c@6…":                         versionChain(key, 2),
+		"d@8 (read)…":                        readChain(key, 1, key.Versions[0]),
+		"d@8 ← c@6 (read)…":                  readChain(key, 1, key.Versions[1]),
+		"d@8 … b@4 (read)…":                  readChain(key, 1, key.Versions[2]),
+		"d@8 ← c@6 … a@2 (read)":             readChain(key, 2, key.Versions[3]),
+		"d@8 ← c@6 ← b@4 ← a@2 … z@1 (read)": readChain(key, 4, scene.Version{Value: "z", TS: 1}),
+		"3 ● PREPARED T1 a=1, b=2…":          logColumns{}.fit(record, 30),
+		"3 ● PREPARED T1 a=1…":               logColumns{}.fit(record, 20),
+		"bob @…":                             spans{{text: "bob @1234"}}.cut(8),
 	} {
 		checkEqual(t, "short form", textOf(got), want)
 	}
