@@ -227,8 +227,10 @@ func cardOf(screen, node string) string {
 	var card []string
 	from, to := 0, 0
 	for line := range strings.Lines(screen) {
-		if at := title.FindStringIndex(line); at != nil && card == nil {
-			from, to = phrase.Width(line[:at[0]]), phrase.Width(line[:at[1]])
+		if card == nil && strings.ContainsAny(line, "╭╔┌╱") {
+			if at := title.FindStringIndex(line); at != nil {
+				from, to = phrase.Width(line[:at[0]]), phrase.Width(line[:at[1]])
+			}
 		}
 		if cells := []rune(line); to > 0 && to <= len(cells) {
 			if card = append(card, string(cells[from:to])); strings.ContainsRune("╰╚└", cells[0]) {

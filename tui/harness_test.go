@@ -15,6 +15,7 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/repl/terminal"
+	"conclave/scripts"
 	"conclave/tui/drive"
 	"conclave/tui/internal/screen"
 	"conclave/tui/picture"
@@ -46,7 +47,7 @@ func newHarness(t testing.TB, script string, w, h int) *harness {
 	if err != nil {
 		t.Fatal(err)
 	}
-	world := &World{Sessions: sess, Profile: style.NoColour, Lessons: os.DirFS("../scripts")}
+	world := &World{Sessions: sess, Profile: style.NoColour, Lessons: scripts.Lessons}
 	world.Complete = repl.Completion(func() *session.Sessions { return sess }, nil)
 	if script != "" {
 		world.Script = parseScript(t, script)

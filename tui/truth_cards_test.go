@@ -34,6 +34,8 @@ var (
 
 // cardCheck compares one card with its node.
 type cardCheck struct {
+	prepares map[uint64][]engine.TraceView // the PREPAREs of each transaction, shared by the cards of a screen
+
 	c      *engine.Cluster
 	node   string
 	rows   []string // without the border and the marks; the first is the phase
@@ -96,12 +98,13 @@ func (s *harness) idOfName(name string) uint64 {
 
 func (s *harness) cardContentFaults(screen string) (faults []string) {
 	c := s.m.driver.Sessions().Cluster()
+	prepares := map[uint64][]engine.TraceView{}
 	for _, node := range c.NodeNames() {
 		rows, omitted := readCard(screen, node)
 		if rows == nil {
 			continue
 		}
-		k := &cardCheck{c: c, node: node, rows: rows, names: s.nameInGraph, idOf: s.idOfName}
+		k := &cardCheck{c: c, node: node, rows: rows, names: s.nameInGraph, idOf: s.idOfName, prepares: prepares}
 		k.checkVersions()
 		k.checkLocks()
 		k.checkTxns(k.checkPhase())
@@ -227,11 +230,14 @@ func (k *cardCheck) checkPhase() (txn uint64) {
 	hasRecord := func(typ string) bool {
 		return slices.Contains(status.Records, view.NodeRecord{Node: k.node, Record: typ})
 	}
-	isAtomic := !status.Split && slices.ContainsFunc(k.c.TraceOf(txn), func(v engine.TraceView) bool {
-		return v.Txn == txn && v.Word == view.MsgPrepare
-	})
-	isThreePhase := slices.ContainsFunc(k.c.TraceOf(txn), func(v engine.TraceView) bool {
-		return v.Txn == txn && v.Word == view.MsgPrepare && protocol.ID(v.Payload.Protocol) == protocol.ThreePhase
+	if _, isRead := k.prepares[txn]; !isRead {
+		k.prepares[txn] = slices.DeleteFunc(k.c.TraceOf(txn), func(v engine.TraceView) bool {
+			return v.Txn != txn || v.Word != view.MsgPrepare
+		})
+	}
+	isAtomic := !status.Split && len(k.prepares[txn]) > 0
+	isThreePhase := slices.ContainsFunc(k.prepares[txn], func(v engine.TraceView) bool {
+		return protocol.ID(v.Payload.Protocol) == protocol.ThreePhase
 	})
 	isTrue := true
 	switch isPrepared := strings.HasPrefix(state, "PRE"); {

@@ -57,6 +57,8 @@ type fact struct {
 	crash             uint64 // of its receiver, while it was in flight
 	isDuplicate       bool
 	sync              uint64 // of a record
+
+	firstWords []string // of the labels that a message may have; isNamed computes them
 }
 
 // truth holds the facts that a picture may show: those of some transactions, and those of the step.
@@ -136,12 +138,16 @@ var firstWord = regexp.MustCompile(`[A-Za-z_]+`)
 
 // isNamed reports whether a label may stand for a message.
 func (f *fact) isNamed(label string) bool {
-	names, _ := diagram.MessageLabels(f.TraceView, phrase.Txn)
-	name := protocol.MessageName(f.Word)
-	names = append(names, name, strings.Replace(name, "Entries", "", 1), strings.TrimPrefix(name, "Request"))
+	if f.firstWords == nil {
+		names, _ := diagram.MessageLabels(f.TraceView, phrase.Txn)
+		name := protocol.MessageName(f.Word)
+		names = append(names, name, strings.Replace(name, "Entries", "", 1), strings.TrimPrefix(name, "Request"))
+		for _, name := range names {
+			f.firstWords = append(f.firstWords, firstWord.FindString(name))
+		}
+	}
 	word := firstWord.FindString(label)
-	return word == "again" || slices.ContainsFunc(names, func(name string) bool {
-		name = firstWord.FindString(name)
+	return word == "again" || slices.ContainsFunc(f.firstWords, func(name string) bool {
 		return name == word || strings.Contains(label, "…") && strings.HasPrefix(name, word)
 	})
 }

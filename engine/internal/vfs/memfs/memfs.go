@@ -74,12 +74,17 @@ func (n *inode) contents(keep func() bool) []byte {
 		b = make([]byte, len(n.data))
 	}
 	copy(b, n.synced)
+	n.copyDirty(b, keep)
+	return b
+}
+
+// copyDirty copies to b the unsynced sectors for which keep is true.
+func (n *inode) copyDirty(b []byte, keep func() bool) {
 	for at := 0; at < min(len(b), len(n.data)); at += sectorSize {
 		if n.dirty[at/sectorSize] && keep() {
 			copy(b[at:], n.data[at:min(at+sectorSize, len(n.data))])
 		}
 	}
-	return b
 }
 
 func parent(path string) string { return filepath.ToSlash(filepath.Dir(path)) }
@@ -259,7 +264,9 @@ func (f *file) Truncate(size int64) error {
 // a later Sync does not make them durable.
 func (f *file) Sync() error {
 	err := f.fs.do("Sync", f.path, func() error {
-		f.synced = f.contents(func() bool { return true })
+		growth := max(len(f.data)-len(f.synced), 0)
+		f.synced = append(f.synced, make([]byte, growth)...)[:len(f.data)]
+		f.copyDirty(f.synced, func() bool { return true })
 		clear(f.dirty)
 		return nil
 	})
