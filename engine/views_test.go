@@ -16,7 +16,7 @@ import (
 // simpler views. Lists are compared whole, so that a missing row fails like a wrong one.
 func TestViewsOfRandomRuns(t *testing.T) {
 	isReached := map[string]bool{}
-	for seed := range testsize.Scale[uint64](40, 40, 500) {
+	for seed := range testsize.PickExhaustive[uint64](40, 500) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { newViewRun(t, seed, isReached).run() })
 	}
 	for rule, is := range isReached {

@@ -67,7 +67,7 @@ func TestScriptKeysAgreeWithAStack(t *testing.T) {
 	for s := newHarness(t, navigatedScript, 80, 24); len(straight) <= last; s.press("space") {
 		straight = append(straight, visit{step: len(straight), position: s.position()})
 	}
-	for seed := range testsize.Scale(2, 2, 100) {
+	for seed := range testsize.PickExhaustive(2, 100) {
 		r := rand.New(rand.NewPCG(uint64(seed), 4))
 		s := newHarness(t, navigatedScript, 80, 24)
 		stack := []visit{straight[0]}
@@ -118,7 +118,7 @@ func TestScriptKeysAgreeWithAStack(t *testing.T) {
 func TestEveryPauseIsTrueAndCanBeReturnedTo(t *testing.T) {
 	t.Parallel()
 	numPartialSends := 0
-	for seed := range testsize.Scale(3, 3, 140) {
+	for seed := range testsize.PickExhaustive(3, 140) {
 		r := rand.New(rand.NewPCG(uint64(seed), 5))
 		setup := randomSetups[2*seed%len(randomSetups)] + "; SPLIT x ON n2; MSET ann 0 tom 0; a: BEGIN ON n1\n" +
 			oneOf(r, "", "", "VOTE n2 NO; ", "DROP n1 n3; ", "DELAY n2 n3 4ms; ") +

@@ -315,7 +315,7 @@ func TestWaitsOfRandomSchedulesAreTrue(t *testing.T) {
 // These graphs have shapes that few runs reach: several blockers, equal requests, and waits that have ended.
 func TestRandomGraphsAreDrawnTruly(t *testing.T) {
 	s := newHarness(t, "", 120, 40)
-	for seed := range testsize.Scale(30, 30, 2000) {
+	for seed := range testsize.PickExhaustive(30, 2000) {
 		r := rand.New(rand.NewPCG(uint64(seed), 91))
 		g := &detail.WaitGraph{Omitted: r.IntN(3)}
 		for _, id := range r.Perm(3 + r.IntN(4)) {

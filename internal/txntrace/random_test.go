@@ -132,7 +132,7 @@ func TestModelAgreesWithTheNodesUnderSeveralFaults(t *testing.T) {
 }
 
 func TestAccountsOfContendingTransactions(t *testing.T) {
-	for seed := range testsize.Scale(30, 30, 500) {
+	for seed := range testsize.PickExhaustive(30, 500) {
 		lines := randomRun(seed, generator.contention)
 		r := start(t, lines[0]+"; "+lines[1])
 		for i, line := range lines[2:] {

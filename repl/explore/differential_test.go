@@ -19,7 +19,7 @@ import (
 //	go test ./repl/explore -run 'SameFindings' -compare 500 -compare-states 30000
 //	go test -tags mutants ./repl/explore -run 'SameMutants' -compare 100
 var (
-	compareScripts = flag.Int("compare", testsize.Scale(4, 4, exhaustiveScripts),
+	compareScripts = flag.Int("compare", testsize.PickExhaustive(4, exhaustiveScripts),
 		"how many generated scripts to explore with and without --no-reduction")
 	compareFrom   = flag.Uint64("compare-from", 0, "the seed of the first such script")
 	compareStates = flag.Int("compare-states", 1500,

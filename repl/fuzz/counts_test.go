@@ -39,7 +39,7 @@ func TestCountsOfScenarios(t *testing.T) {
 			}
 		})
 		total := newStats()
-		for seed := range testsize.Scale[uint64](4, 4, 40) {
+		for seed := range testsize.PickExhaustive[uint64](4, 40) {
 			sim := s.simulate(seed)
 			if total.add(&sim.stats); sim.violations != nil {
 				t.Errorf("conclave fuzz --from %d --seeds 1 --subject %s\n%+v", seed, name, sim.violations)

@@ -44,8 +44,8 @@ func TestSeeds(t *testing.T) {
 func TestScenarios(t *testing.T) {
 	for _, s := range testsize.Sample(t, scenarios, 2) {
 		t.Run(s.name, func(t *testing.T) {
-			c := newCampaign(*from, uint64(max(1, *seeds/testsize.Scale(10, 10, 5))), runtime.GOMAXPROCS(0))
-			c.only = testsize.Scale(shortened(s), shortened(s), s)
+			c := newCampaign(*from, uint64(max(1, *seeds/testsize.PickExhaustive(10, 5))), runtime.GOMAXPROCS(0))
+			c.only = testsize.PickExhaustive(shortened(s), s)
 			c.run()
 			if p := c.failure; p != nil {
 				t.Errorf("conclave fuzz --from %d --seeds 1 --subject %s\n%+v", p.seed, s.name,

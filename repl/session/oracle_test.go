@@ -55,7 +55,7 @@ type observedRun struct {
 
 func TestRandomRunsAgreeWithOracles(t *testing.T) {
 	numReached := map[string]int{}
-	for seed := range testsize.Scale(12, 12, 100) {
+	for seed := range testsize.PickExhaustive(12, 100) {
 		r := &observedRun{
 			generator: newGenerator(seed+3000, seed%4 > 0), t: t, s: newOnEngine(t, Config{Policy: KeepGoing}),
 			homes: map[string]string{}, expiries: map[string]time.Duration{}, sessionOf: map[uint64]string{},

@@ -300,7 +300,7 @@ func TestInsertionsChangeNoResult(t *testing.T) {
 		},
 	} {
 		t.Run(rule, func(t *testing.T) {
-			for seed := range testsize.Scale(3, 3, 40) {
+			for seed := range testsize.PickExhaustive(3, 40) {
 				p := newGenerator(seed*100+len(rule), seed%2 == 0)
 				plain := newOnEngine(t, Config{})
 				other := newOnEngine(t, Config{WriteFile: files{}.write})

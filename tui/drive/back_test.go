@@ -54,7 +54,7 @@ func TestBackUndoesEveryEvent(t *testing.T) {
 			script, _ := loadScript(t, path)
 			d := New(newSessions(t), script)
 			states := []string{fingerprint(d)}
-			for !d.Ended() && len(states) < testsize.Scale(50, 50, 150) {
+			for !d.Ended() && len(states) < testsize.PickExhaustive(50, 150) {
 				d.Step()
 				states = append(states, fingerprint(d))
 			}

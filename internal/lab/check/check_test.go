@@ -134,7 +134,7 @@ func TestBuggySolutionsFail(t *testing.T) {
 		t.Run(bug.options, func(t *testing.T) {
 			t.Parallel()
 			c := checkerOf(bug.options)
-			for _, stage := range testsize.Scale(nil, nil, Stages[:bug.stage-1]) {
+			for _, stage := range testsize.PickExhaustive(nil, Stages[:bug.stage-1]) {
 				if f := runStage(t, c, stage).Failure; f != nil {
 					t.Fatalf("stage %d already fails: %s: %s", stage.Number, f.Rule, f.Summary)
 				}

@@ -182,7 +182,7 @@ func TestPlansAgreeWithFullScans(t *testing.T) {
 			counted = 10
 		}
 		sums, isKnown := [2]work{}, map[string]bool{}
-		for i := range testsize.Scale(1, 1, 10) * counted {
+		for i := range testsize.PickExhaustive(1, 10) * counted {
 			query := chooseAmong(templateParts.Replace(template), random)
 			if isKnown[query] {
 				continue

@@ -81,6 +81,10 @@ func Scale[T any](short, full, exhaustive T) T {
 	return Pick(short, full)
 }
 
+// PickExhaustive returns exhaustive if tests are exhaustive, and otherwise usual. CI runs a test again in
+// full if it calls Scale, but not if it calls only this.
+func PickExhaustive[T any](usual, exhaustive T) T { return Scale(usual, usual, exhaustive) }
+
 // Sample returns every nth case, or all of them if tests run in full. The first case depends on the
 // name of the test, so that tests over the same cases take different samples.
 func Sample[T any](t testing.TB, cases []T, n int) []T {

@@ -43,7 +43,7 @@ func TestRandomTablesKeepTheirSchedule(t *testing.T) {
 		{"<table>%s</table>", "<tr>%s</tr>", "<td>%s</td>"},
 		{`\begin{tabular}{llll}%s\end{tabular}`, `%s \\ `, "%s & "},
 	}
-	for seed := range testsize.Scale(6, 6, 600) {
+	for seed := range testsize.PickExhaustive(6, 600) {
 		r := rand.New(rand.NewPCG(uint64(seed), 0))
 		txns := r.Perm(12)[:3]
 		rows := [][]string{nil}
