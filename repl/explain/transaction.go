@@ -106,8 +106,8 @@ func (e *explanation) explainUnacknowledged(txn uint64, progress *engine.CommitP
 }
 
 // describeUnreachable says which of the nodes cannot be reached from a node, why, and how to fix
-// it, as in "n2 is down and n3 is partitioned: RECOVER n2 and HEAL end that". It returns "" if all
-// are reachable.
+// it, as in "n2 is down and n3 is partitioned from n1: RECOVER n2 and HEAL end that". It returns ""
+// if all are reachable.
 func (e *explanation) describeUnreachable(from string, nodes []string) string {
 	var down, cut, why, remedies []string
 	for _, n := range nodes {
@@ -123,7 +123,11 @@ func (e *explanation) describeUnreachable(from string, nodes []string) string {
 		remedies = append(remedies, "RECOVER "+strings.Join(down, " "))
 	}
 	if len(cut) > 0 {
-		why = append(why, phrase.Who(cut, "is", "are")+" partitioned")
+		origin := ""
+		if from != "" && !slices.Contains(cut, from) {
+			origin = " from " + from
+		}
+		why = append(why, phrase.Who(cut, "is", "are")+" partitioned"+origin)
 		remedies = append(remedies, "HEAL")
 	}
 	if len(remedies) == 0 {
