@@ -19,7 +19,8 @@ type outcomeTable struct {
 	// skipped is the last transaction from before the cluster was recovered. Rows are numbered from
 	// the next one, as row 1.
 	skipped base.TxnID
-	// parts has the parts of each commit under protocol none that has failed, or whose outcome is unknown.
+	// parts has the parts of each commit under protocol none that has failed, or whose outcome
+	// is unknown.
 	parts map[base.TxnID][]part
 }
 

@@ -122,8 +122,9 @@ func (st *Store) end(log *TxnLog, id base.TxnID, outcome check.Outcome, ts base.
 	}
 }
 
-// RecordParts is called when the client of t is told that its commit has failed, or that the outcome
-// is unknown. If each range of t commits alone, no log lists them all, so Status needs this list.
+// RecordParts is called when the client of t is told that its commit has failed, or that the
+// outcome is unknown. If each range of t commits alone, no log lists them all, so Status needs
+// this list.
 func (st *Store) RecordParts(t *node.Txn) {
 	if st.outcomes != nil && t.Phases() == 1 && t.NumParticipants() > 1 {
 		for _, p := range t.Parts {
