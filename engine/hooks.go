@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"reflect"
-
 	"conclave/engine/internal/participant"
 	"conclave/internal/engineapi/hooktype"
 )
@@ -15,9 +13,10 @@ type hooks struct{}
 // its result may change in any release.
 func Internal(hooktype.Key) hooks { return hooks{} }
 
-// Pointee returns the type behind the unsafe.Pointer in a struct of the engine, or nil for any
-// other struct. BACK and EXPLORE restore memory by reflection, which cannot see that type.
-func (hooks) Pointee(owner reflect.Type) reflect.Type { return participant.Pointee(owner) }
+// Pointee returns nil pointers to the engine's one struct with an unsafe.Pointer, and to the type
+// behind it. BACK and EXPLORE restore memory by reflection, which cannot see that type. With a
+// reflect.Type in this signature, every importer would compile the iterators of reflect again.
+func (hooks) Pointee() (owner, pointee any) { return participant.Pointee() }
 
 // Tune sets the options of c that only tests use.
 func (hooks) Tune(c *Cluster, t hooktype.Tuning) {

@@ -1,32 +1,36 @@
 package view
 
-import "slices"
-
 // List is an immutable list that can be compared with ==, which a slice cannot. Two lists are equal
 // if their items are. The zero value is the empty list.
 type List[T comparable] struct {
-	first any // a listCell[T], or nil; == compares the values in interfaces, and so follows the links
+	first any // a listCell, or nil; == compares the values in interfaces, and so follows the links
 }
 
-type listCell[T comparable] struct {
-	item T
-	next any
+// listCell is not generic, because each package that uses a trace event would compile it again for
+// each type of item.
+type listCell struct {
+	item, next any
+	length     int // of the list that begins here
 }
 
 // ListOf returns the list of the given items.
 func ListOf[T comparable](items ...T) (l List[T]) {
-	for _, item := range slices.Backward(items) {
-		l.first = listCell[T]{item, l.first}
+	for i := len(items) - 1; i >= 0; i-- {
+		l.first = listCell{items[i], l.first, len(items) - i}
 	}
 	return l
 }
 
 // Items returns the items as a new slice, which is nil if there are none.
-func (l List[T]) Items() (items []T) {
-	for next := l.first; next != nil; {
-		cell := next.(listCell[T])
-		items = append(items, cell.item)
-		next = cell.next
+func (l List[T]) Items() []T {
+	cell, hasItems := l.first.(listCell)
+	if !hasItems {
+		return nil
+	}
+	items := make([]T, cell.length)
+	for i := range items {
+		items[i], _ = cell.item.(T) // an item may be a nil interface
+		cell, _ = cell.next.(listCell)
 	}
 	return items
 }

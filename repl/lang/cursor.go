@@ -178,7 +178,7 @@ func (c *cursor) topic(a *arg) string {
 	for c.isWord() {
 		words = append(words, c.take().text)
 	}
-	topics, all := Topics(), strings.Join(words, " ")
+	topics, all := allTopics(), strings.Join(words, " ")
 	if topic := findTopic(topics, all); topic != "" {
 		return topic
 	}

@@ -30,7 +30,7 @@ func Canonical(s Stmt) string {
 	if custom, is := syntaxOf(s).(customSyntax); is {
 		custom.write(&w)
 	} else {
-		w.write(r.syntax, reflect.ValueOf(s))
+		writeElement(&w, r.syntax, reflect.ValueOf(s))
 	}
 	return b.String()
 }
@@ -87,29 +87,29 @@ type kw string
 
 func (k kw) String() string { return string(k) }
 
-// write appends the part of the statement v that the grammar element e covers.
-func (w *writer) write(e *element, v reflect.Value) {
+// writeElement appends the part of the statement v that the grammar element e covers.
+func writeElement(w *writer, e *element, v reflect.Value) {
 	switch {
 	case e.word != "":
-		w.word(e, v)
+		writeWord(w, e, v)
 	case e.isChoice:
 		chosen := slices.MaxFunc(e.parts, func(a, b *element) int {
-			return a.presence(v) - b.presence(v)
+			return presence(a, v) - presence(b, v)
 		})
 		for _, p := range e.parts {
 			if p != chosen {
 				w.competitors = append(w.competitors, p.first...)
 			}
 		}
-		w.write(chosen, v)
+		writeElement(w, chosen, v)
 	default:
 		for _, p := range e.parts {
 			switch {
 			case !p.optional:
-				w.write(p, v)
-			case p.presence(v) > 0:
+				writeElement(w, p, v)
+			case presence(p, v) > 0:
 				w.competitors = append(w.competitors, p.follow...)
-				w.write(p, v)
+				writeElement(w, p, v)
 			default:
 				w.competitors = append(w.competitors, p.first...)
 			}
@@ -119,16 +119,16 @@ func (w *writer) write(e *element, v reflect.Value) {
 
 // presence returns a positive number if the fields of v show that e was present, a negative number
 // if they show that it was not, and 0 if they do not tell.
-func (e *element) presence(v reflect.Value) (result int) {
+func presence(e *element, v reflect.Value) (result int) {
 	switch {
 	case e.isChoice:
 		result = -1
 		for _, p := range e.parts {
-			result = max(result, p.presence(v))
+			result = max(result, presence(p, v))
 		}
 	case e.word == "":
 		for _, p := range e.parts {
-			n := p.presence(v)
+			n := presence(p, v)
 			if n < 0 && !p.optional {
 				return n
 			}
@@ -145,8 +145,8 @@ func (e *element) presence(v reflect.Value) (result int) {
 	return result
 }
 
-// word appends a keyword or an argument.
-func (w *writer) word(e *element, v reflect.Value) {
+// writeWord appends a keyword or an argument.
+func writeWord(w *writer, e *element, v reflect.Value) {
 	if e.kind == nil {
 		w.emit(e.word)
 		return

@@ -52,7 +52,7 @@ func checkAll(s Stmt) string {
 				continue
 			}
 			if e.kind != nil && (e.flag == nil || v.FieldByIndex(e.flag).Bool()) {
-				l.argument(r, e, v.FieldByIndex(e.field))
+				checkArgument(&l, r, e, v.FieldByIndex(e.field))
 			}
 		}
 	}
@@ -72,9 +72,9 @@ func (l *limits) failf(format string, args ...any) {
 	}
 }
 
-// argument checks one argument that is present. The error names a number after the keyword that
+// checkArgument checks one argument that is present. The error names a number after the keyword that
 // precedes it, if there is one.
-func (l *limits) argument(r *Row, e *element, v reflect.Value) {
+func checkArgument(l *limits, r *Row, e *element, v reflect.Value) {
 	what := e.keyword
 	if what == "" {
 		what = "the " + e.kind.noun + " after " + r.Word

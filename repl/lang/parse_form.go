@@ -73,22 +73,25 @@ func (c *cursor) parseRows(rows []*Row) Stmt {
 			c.failf(t.pos, "the number of nodes is given twice")
 		}
 	}
-	c.read(c.row.syntax, v)
+	readElement(c, c.row.syntax, v)
 	for _, l := range c.row.leaves {
-		l.applyDefault(v)
+		applyDefault(l, v)
 	}
 	return v.Interface()
 }
 
-// read parses the grammar element e into the statement struct v.
-func (c *cursor) read(e *element, v reflect.Value) {
+// readElement parses the grammar element e into the statement struct v.
+//
+// Functions that take a reflect.Value are not methods of a type that the API leads to, because
+// every importer would then compile the iterators of reflect again.
+func readElement(c *cursor, e *element, v reflect.Value) {
 	switch {
 	case e.word != "":
-		c.word(e, v)
+		readWord(c, e, v)
 	case e.isChoice:
 		for _, p := range e.parts {
 			if c.begins(p) {
-				c.read(p, v)
+				readElement(c, p, v)
 				return
 			}
 		}
@@ -99,10 +102,10 @@ func (c *cursor) read(e *element, v reflect.Value) {
 		for rest := e.parts; len(rest) > 0; {
 			n := countOptions(rest)
 			if n == 0 {
-				c.read(rest[0], v)
+				readElement(c, rest[0], v)
 				n = 1
 			} else {
-				c.options(rest[:n], v)
+				readOptions(c, rest[:n], v)
 			}
 			rest = rest[n:]
 		}
@@ -122,8 +125,8 @@ func countOptions(parts []*element) (n int) {
 	return n
 }
 
-// options parses the optional parts that are present, in any order.
-func (c *cursor) options(parts []*element, v reflect.Value) {
+// readOptions parses the optional parts that are present, in any order.
+func readOptions(c *cursor, parts []*element, v reflect.Value) {
 	seen := make([]bool, len(parts))
 	for i := 0; i < len(parts); i++ {
 		at := c.peek()
@@ -134,7 +137,7 @@ func (c *cursor) options(parts []*element, v reflect.Value) {
 			c.failf(at.pos, "%s is given twice", upper(at.text))
 			return
 		}
-		c.read(parts[i], v)
+		readElement(c, parts[i], v)
 		// Start again from the first part, because they may come in any order.
 		seen[i] = true
 		if len(parts) > 1 {
@@ -176,8 +179,8 @@ func (e *element) matches(t *token) bool {
 	return (t.kind == kWord || t.kind == kQuoted && !e.unquotedOnly) && e.kind.matches(t.text)
 }
 
-// word parses the leaf e and stores it in its fields of v.
-func (c *cursor) word(e *element, v reflect.Value) {
+// readWord parses the leaf e and stores it in its fields of v.
+func readWord(c *cursor, e *element, v reflect.Value) {
 	if e.kind == nil {
 		if !e.matches(c.peek()) {
 			c.require(e.word)
@@ -223,7 +226,7 @@ func (c *cursor) word(e *element, v reflect.Value) {
 
 // applyDefault sets an omitted argument to the default in its `else` tag: another field's value, or
 // 1.
-func (e *element) applyDefault(v reflect.Value) {
+func applyDefault(e *element, v reflect.Value) {
 	if e.defaultTag == "" || v.FieldByIndex(e.flag).Bool() {
 		return
 	}

@@ -48,11 +48,11 @@ func (ls *layouts) add(lay *layout, t reflect.Type, offset uintptr) {
 	first := offset / wordSize
 	switch t.Kind() {
 	case reflect.Struct:
-		pointee := enginehook.Engine.Pointee(t)
+		owner, pointee := enginehook.Engine.Pointee()
 		for i := range t.NumField() {
 			field := t.Field(i)
-			if field.Type.Kind() == reflect.UnsafePointer && pointee != nil {
-				field.Type = reflect.PointerTo(pointee)
+			if field.Type.Kind() == reflect.UnsafePointer && t == reflect.TypeOf(owner).Elem() {
+				field.Type = reflect.TypeOf(pointee)
 			}
 			ls.add(lay, field.Type, offset+field.Offset)
 		}

@@ -1,7 +1,6 @@
 package participant
 
 import (
-	"reflect"
 	"slices"
 	"unsafe"
 
@@ -67,13 +66,8 @@ func (e *lockEntry) isUnused() bool {
 // entryOf returns the lock table entry of a record. It is nil unless the key is in use.
 func entryOf(rec *record) *lockEntry { return (*lockEntry)(rec.State) }
 
-// Pointee returns the type behind record.State if owner is the type record, and otherwise nil.
-func Pointee(owner reflect.Type) reflect.Type {
-	if owner != reflect.TypeFor[record]() {
-		return nil
-	}
-	return reflect.TypeFor[lockEntry]()
-}
+// Pointee returns nil pointers to a record, and to the type behind its State.
+func Pointee() (owner, pointee any) { return (*record)(nil), (*lockEntry)(nil) }
 
 // ensureEntry returns the lock table entry of a record, creating it if necessary.
 func (lt *lockTable) ensureEntry(rec *record) *lockEntry {
