@@ -16,7 +16,7 @@ type outcomeCounts struct {
 	// The aborts, by cause.
 	conflicts, deadlocks, lockTimeouts, unavailable, rollbacks int64
 
-	latency histogram // of the commits that wrote, from the request to the reply
+	latency Histogram // of the commits that wrote, from the request to the reply
 }
 
 // addFailure counts a transaction that was not reported as committed, by the error that its client
@@ -42,7 +42,7 @@ func (n *outcomeCounts) addFailure(code msg.Code) {
 func (c *Clients) OutcomeStats() []view.Stat {
 	n := &c.outcomes
 	const microsecond = base.Millisecond / 1000
-	latency := func(percent int64) int64 { return int64(n.latency.percentile(percent) / microsecond) }
+	latency := func(percent int64) int64 { return int64(n.latency.Percentile(percent) / microsecond) }
 	aborts := n.conflicts + n.deadlocks + n.lockTimeouts + n.unavailable + n.rollbacks
 	return []view.Stat{
 		{Name: view.StatCommits, Value: n.commits},
@@ -59,8 +59,8 @@ func (c *Clients) OutcomeStats() []view.Stat {
 	}
 }
 
-// histogram counts durations, rounded to three significant digits.
-type histogram struct {
+// Histogram counts durations, rounded to three significant digits.
+type Histogram struct {
 	total   int64    // including those that are 0
 	buckets []bucket // of the others, in ascending order
 }
@@ -70,14 +70,15 @@ type bucket struct {
 	count    int64
 }
 
-func (h *histogram) add(d base.Time) {
+// Add counts a duration.
+func (h *Histogram) Add(d base.Time) {
 	h.total++
 	if d > 0 {
 		h.addToBucket(d)
 	}
 }
 
-func (h *histogram) addToBucket(d base.Time) {
+func (h *Histogram) addToBucket(d base.Time) {
 	unit := base.Time(1)
 	for d/unit >= 1000 {
 		unit *= 10
@@ -92,8 +93,8 @@ func (h *histogram) addToBucket(d base.Time) {
 	h.buckets[i].count++
 }
 
-// percentile returns the smallest duration that is at least as long as percent of all.
-func (h *histogram) percentile(percent int64) base.Time {
+// Percentile returns the smallest duration that is at least as long as percent of all.
+func (h *Histogram) Percentile(percent int64) base.Time {
 	above := h.total - (percent*h.total+99)/100
 	for _, b := range slices.Backward(h.buckets) {
 		above -= b.count

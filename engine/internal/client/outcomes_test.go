@@ -1,10 +1,11 @@
-package client
+package client_test
 
 import (
 	"slices"
 	"testing"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/client"
 )
 
 // A percentile is that of the nearest-rank method: the value at the rank ⌈percent × n / 100⌉.
@@ -26,11 +27,11 @@ func TestPercentile(t *testing.T) {
 		{"less than half is rounded down", []base.Time{123_499}, 100, 123_000},
 		{"half is rounded up", []base.Time{1005}, 100, 1010},
 	} {
-		var h histogram
+		var h client.Histogram
 		for _, d := range c.durations {
-			h.add(d)
+			h.Add(d)
 		}
-		if got := h.percentile(c.percent); got != c.want {
+		if got := h.Percentile(c.percent); got != c.want {
 			t.Errorf("%s: got %d, want %d", c.rule, got, c.want)
 		}
 	}

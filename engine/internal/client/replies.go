@@ -60,7 +60,7 @@ func (c *Clients) recordOutcome(t *Txn, reply *txn.Reply) {
 		outcome = check.Committed
 		c.outcomes.commits++
 		if reply.CommitTS != 0 {
-			c.outcomes.latency.add(c.sched.World.Sim.Now() - t.commitAt)
+			c.outcomes.latency.Add(c.sched.World.Sim.Now() - t.commitAt)
 		}
 	} else {
 		c.outcomes.addFailure(reply.Failure.Code)

@@ -72,9 +72,9 @@ func (g *Group) learnTerm(id raft.EntryID) {
 // Term returns the term of the last committed entry.
 func (g *Group) Term() uint64 { return g.terms[len(g.terms)-1].Term }
 
-// recordCommit records that the replica on the given node has committed e, and reports whether it
+// RecordCommit records that the replica on the given node has committed e, and reports whether it
 // is the first to do so.
-func (g *Group) recordCommit(e *wal.RaftEntry, node base.NodeID) (first bool) {
+func (g *Group) RecordCommit(e *wal.RaftEntry, node base.NodeID) (first bool) {
 	if e.Index <= g.CommitIndex {
 		if e.Index < g.restoredIndex {
 			g.learnTerm(raft.EntryID{Term: e.Term, Index: e.Index})

@@ -1,19 +1,19 @@
-package replication
+package replication_test
 
 import (
-	"slices"
 	"testing"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/raft"
+	"conclave/engine/internal/replication"
 	"conclave/engine/internal/wal"
 )
 
 // groupWithTerms returns a group whose committed entries have these terms, from index 1 on.
-func groupWithTerms(terms ...uint64) *Group {
-	g := NewGroup(1, []base.NodeID{1, 2, 3}, 1, terms[0])
+func groupWithTerms(terms ...uint64) *replication.Group {
+	g := replication.NewGroup(1, []base.NodeID{1, 2, 3}, 1, terms[0])
 	for i, term := range terms[1:] {
-		g.recordCommit(&wal.RaftEntry{Index: uint64(i + 2), Term: term}, 1)
+		g.RecordCommit(&wal.RaftEntry{Index: uint64(i + 2), Term: term}, 1)
 	}
 	return g
 }
@@ -56,7 +56,7 @@ func TestGroupDetectsDivergence(t *testing.T) {
 		{"a newer term at a committed index diverges", 2, 2, false, true},
 	} {
 		g := groupWithTerms(1, 1, 2)
-		isFirst := g.recordCommit(&wal.RaftEntry{Index: c.index, Term: c.term}, 2)
+		isFirst := g.RecordCommit(&wal.RaftEntry{Index: c.index, Term: c.term}, 2)
 		if isFirst != c.isFirst || (g.Divergence != "") != c.diverges {
 			t.Errorf("%s: first %t, divergence %q", c.rule, isFirst, g.Divergence)
 		}
@@ -67,7 +67,7 @@ func TestGroupDetectsDivergence(t *testing.T) {
 func TestRestoredGroupAdoptsMostAdvancedReplica(t *testing.T) {
 	g := groupWithTerms(1)
 	for i, id := range []raft.EntryID{{Term: 2, Index: 3}, {Term: 5, Index: 8}, {Term: 2, Index: 4}} {
-		r := New(1, 1).Raft
+		r := replication.New(1, 1).Raft
 		members := wal.Members{Voters: []base.NodeID{base.NodeID(i + 1)}}
 		if err := r.Replay(&wal.Snapshot{Term: id.Term, Index: id.Index, Members: members}); err != nil {
 			t.Fatal(err)
@@ -79,9 +79,11 @@ func TestRestoredGroupAdoptsMostAdvancedReplica(t *testing.T) {
 	}
 	terms := []uint64{1, 2, 2, 2, 4, 5, 5, 5}
 	for i, term := range terms {
-		g.recordCommit(&wal.RaftEntry{Index: uint64(i + 1), Term: term}, 1)
+		g.RecordCommit(&wal.RaftEntry{Index: uint64(i + 1), Term: term}, 1)
 	}
-	if want := groupWithTerms(terms...).terms; !slices.Equal(g.terms, want) || g.Divergence != "" {
-		t.Errorf("the terms begin at %v, want %v. %s", g.terms, want, g.Divergence)
+	for i, term := range terms {
+		if !g.IsCommitted(&wal.RaftEntry{Index: uint64(i + 1), Term: term}) || g.Divergence != "" {
+			t.Errorf("entry %d is not committed in term %d. %s", i+1, term, g.Divergence)
+		}
 	}
 }

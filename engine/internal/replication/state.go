@@ -15,7 +15,7 @@ type stateMachine Replica
 
 // Apply applies a committed entry (rule Q3 in protocol.md).
 func (m *stateMachine) Apply(e *wal.RaftEntry, out *effect.List) {
-	if m.Group.recordCommit(e, m.Raft.Node) {
+	if m.Group.RecordCommit(e, m.Raft.Node) {
 		m.host.OnCommit(e)
 	}
 	switch rec := e.Record.(type) {
