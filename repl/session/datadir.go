@@ -227,7 +227,9 @@ func (d *dataDir) refusal(parsed lang.Stmt) *Error {
 		if st.Name != "timestamps" || st.Word == engine.Oracle.String() {
 			return nil
 		}
-		what = "a data folder needs the timestamp oracle: after a restart, clocks would start again below the versions in"
+		// Simulation tests compare this result between runs in different folders, so it has no path.
+		return errs.New(CodeUnsupported, "a data folder needs the timestamp oracle: after a restart, "+
+			"clocks would start again below the stored versions.").Advise("It works without --data.")
 	case lang.Corrupt:
 		what = "CORRUPT would damage the data in"
 	case extension.Exercise:
