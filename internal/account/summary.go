@@ -272,11 +272,14 @@ func (w *writer) summaryOfCorruption() string {
 // none, or if they do not explain the damage to the data.
 func (w *writer) summaryOfWrongHeuristic() string {
 	end := w.Ending
+	// A logged no vote rules out a commit before the coordinator hears of it.
+	hasAbortedItself := func(p *txntrace.Participant) bool { return p.Heuristic == nil }
+	cannotCommit := end.Abort != nil || (end.Commit == nil && slices.ContainsFunc(end.Aborted, hasAbortedItself))
 	var commits, aborts []*txntrace.Participant
 	for _, p := range w.Voters() {
 		switch {
 		case p.Heuristic == nil:
-		case p.Heuristic.IsCommit() && end.Abort != nil:
+		case p.Heuristic.IsCommit() && cannotCommit:
 			commits = append(commits, p)
 		case !p.Heuristic.IsCommit() && end.Commit != nil:
 			aborts = append(aborts, p)
