@@ -74,7 +74,9 @@ func (r *modelRun) expect(session, line, want string) {
 	}
 }
 
-func (r *modelRun) key() string { return r.pick("a", "a1", "b", "j", "k", "s", "z") }
+var modelKeys = []string{"a", "a1", "b", "j", "k", "s", "z"}
+
+func (r *modelRun) key() string { return r.pick(modelKeys...) }
 
 func (r *modelRun) options() modelOptions {
 	return modelOptions{
@@ -118,8 +120,11 @@ func (r *modelRun) reorganize() {
 		}
 	}
 	r.run("main", r.pick("KILL "+r.node()+"; RECOVER ALL; ADVANCE 4s", "MOVE "+r.key()+" TO "+r.node()))
-	// Under Percolator, only a request removes the aborted locks that recovery has restored.
+	// Under Percolator, only a request removes the aborted locks that recovery has restored (E2).
 	r.expect("main", "SCAN", r.db.begin(r.defaults).scan("", "\xff", 0, lockClause{}))
+	if strings.Contains(r.lines[0], "percolator") { // a read does not conflict with a read intent
+		r.run("main", "BEGIN; LOCK "+strings.Join(modelKeys, "; LOCK ")+"; ROLLBACK")
+	}
 }
 
 func (r *modelRun) begin(session string) {
