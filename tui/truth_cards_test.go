@@ -248,6 +248,8 @@ func (k *cardCheck) checkPhase() (txn uint64) {
 		isTrue = isPrepared
 	case role == "part" && isPrepared:
 		isTrue = k.c.Replicas() > 1 // one of its followers is
+	case role == "coord" && k.isIsolatedSinceBeforeOutcome(txn):
+		isTrue = state == "UNKNOWN" // whatever the majority has decided
 	case state == "COMMITTED":
 		isTrue = status.Outcome == view.OutcomeCommitted || !isAtomic
 	case state == "ABORTED":
@@ -261,6 +263,25 @@ func (k *cardCheck) checkPhase() (txn uint64) {
 		k.failf("%q contradicts %+v", k.rows[0], status)
 	}
 	return txn
+}
+
+// isIsolatedSinceBeforeOutcome reports whether a replica's node has told its client that the outcome is unknown,
+// reaches no other node, and has received nothing since.
+func (k *cardCheck) isIsolatedSinceBeforeOutcome(txn uint64) bool {
+	isReached := func(other string) bool { return other != k.node && k.c.Reaches(k.node, other) }
+	if k.c.Replicas() == 1 || slices.ContainsFunc(k.c.NodeNames(), isReached) {
+		return false
+	}
+	for _, v := range slices.Backward(k.c.Trace(0)) {
+		switch {
+		case v.Node != k.node:
+		case v.What == engine.TraceDeliver:
+			return false
+		case v.What == engine.TraceReply && v.Txn == txn:
+			return v.Word == view.ReplyUnknown
+		}
+	}
+	return false
 }
 
 // checkTxns checks that the card lists only unfinished transactions, and all that the node coordinates
