@@ -22,18 +22,20 @@ func TestInTmux(t *testing.T) {
 	x.Key("Enter")
 	x.Shows("n2 is down: killed")
 	x.Resize(120, 40)
-	if screen := x.Shows("WAL ╌╌"); strings.Count(screen, "\n") > 40 {
-		t.Errorf("the output is taller than the screen:\n%s", screen)
-	}
+	x.Shows("WAL ╌╌")
+	x.Shows("in-doubt.kv") // a frame that is too tall loses its first row
 	x.Resize(40, 10)
 	x.Shows("60 columns")
 	x.Resize(80, 24)
 	x.Shows("n2 is down: killed")
 	x.Type("B")
-	screen := x.Shows("j to r ─────── up")
+	x.Shows("j to r ─────── up")
+	x.Type(":# end of the frame") // the input line is drawn after the results
+	screen := x.Shows("# end of the frame")
 	if strings.Contains(screen, "n2 is down") {
 		t.Errorf("B did not undo KILL:\n%s", screen)
 	}
+	x.Key("Enter")
 	x.Type("q")
 	x.Shows("exit code 0")
 }

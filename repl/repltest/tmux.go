@@ -120,7 +120,8 @@ func (x *Tmux) Await(pattern *regexp.Regexp, limit time.Duration) (screen string
 	}
 }
 
-// Shows waits until the screen contains text, and returns the screen.
+// Shows waits until the screen contains text, and returns the screen. The rows below the text may
+// still be those of the previous frame.
 func (x *Tmux) Shows(text string) string {
 	x.t.Helper()
 	screen, matched := x.Await(regexp.MustCompile(regexp.QuoteMeta(text)), Patience)
