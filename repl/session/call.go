@@ -72,12 +72,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	call.Result.Time, call.Result.Real, call.Result.Notes = stmt.AtEnd, s.external != nil, notes
 	call.Result.Ambiguity = ambiguity
 	call.Note(st.Remark, ambiguity, nodeSessionNote(s, c, st.Node), mistakenKeyNote(s, st.Node))
-	wasDropped := s.journal.Dropped
-	call.entry, call.entryID = s.record(&journal.Entry{Statement: st, At: at},
-		call.Result.Statement, c)
-	if s.journal.Dropped && !wasDropped {
-		call.Note(journal.DropNote(s.settings.Journal))
-	}
+	call.addToJournal(s, &journal.Entry{Statement: st, At: at})
 	s.runningEntry, s.startCounters, s.interrupt.polls = call.entry, call.before, 0
 	s.active, s.interrupted, s.timers.Fired = call, false, nil
 	err := s.perform(call, st.Node)
@@ -104,6 +99,15 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	s.deliverInOrder(call, emit)
 	if s.play.isActive {
 		player{s, emit}.continueAfter(st.Node)
+	}
+}
+
+// addToJournal records the call's statement, and adds a note if that overflows the journal.
+func (call *callState) addToJournal(s *Sessions, entry *journal.Entry) {
+	wasDropped := s.journal.Dropped
+	call.entry, call.entryID = s.record(entry, call.Result.Statement, call.client)
+	if s.journal.Dropped && !wasDropped {
+		call.Note(journal.DropNote(s.settings.Journal))
 	}
 }
 
