@@ -25,8 +25,10 @@ export const packed = (/** @type {string} */ text) => deflateSync(text).toString
 /**
  * Serves the site below a path, as a host that knows few file types would, and starts a browser. A test
  * can set host.alter, which may change or delay the reply for a file.
+ * @param {string[]} flags Chromium's. By default it optimizes only the hottest WebAssembly functions, which
+ * saves a fifth of the processor time of a short visit.
  */
-export async function launch() {
+export async function launch(flags = ["--js-flags=--wasm-tiering-budget=500000000"]) {
   const folder = setting("CONCLAVE_TEST_SITE");
   const types = new Map([[".html", "text/html"], [".js", "text/javascript"], [".css", "text/css"], [".svg", "image/svg+xml"]]);
   /** @type {{ alter?: (name: string, reply: Reply) => unknown }} */
@@ -46,7 +48,7 @@ export async function launch() {
   const findBrowser = "command -v chromium-headless-shell || command -v chromium";
   const browser = await chromium.launch({
     executablePath: execFileSync("sh", ["-c", findBrowser], { encoding: "utf8" }).trim(),
-    args: ["--disable-gpu", "--disable-quic"],
+    args: ["--disable-gpu", "--disable-quic", ...flags],
   });
   const stop = () => browser.close().finally(() => server.close());
   return { browser, base: `http://127.0.0.1:${port}/course/`, host, stop };

@@ -27,7 +27,7 @@ function report(name, times) {
   console.log(`${name}: median ${sorted[sorted.length >> 1]} ms, from ${sorted[0]} to ${sorted.at(-1)} ms`);
 }
 
-const { browser, base, stop } = await launch();
+const { browser, base, stop } = await launch([]);
 const [starts, idleStarts, presses] = /** @type {[number[], number[], number[]]} */ ([[], [], []]);
 for (let run = 0; run < 2 * runs; run++) {
   const isIdle = run >= runs;
