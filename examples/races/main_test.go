@@ -142,11 +142,11 @@ func TestBugsAndFixes(t *testing.T) {
 }
 
 // TestWithPostgres runs both searches. Unless tests are exhaustive, it leaves the embedded back end to
-// TestBugsAndFixes.
+// TestBugsAndFixes, and most examples to TestSpellings in internal/race.
 func TestWithPostgres(t *testing.T) {
 	url := pgtest.Start(t, nil).URL()
 	enterFolder(t)
-	for _, e := range examples {
+	for _, e := range testsize.EveryNth(t, examples, 3) {
 		if testsize.IsExhaustive() {
 			t.Run(e.name+"/embedded", func(t *testing.T) { e.check(t) })
 		}

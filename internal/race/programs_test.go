@@ -2,12 +2,21 @@
 
 package race
 
+import "hash/crc32"
+
 // verdictCase is a program with the kinds of its findings.
 type verdictCase struct {
 	name          string
 	opts          Options
 	kinds         string
 	needsUpstream bool
+}
+
+// isRespelled divides the programs between TestSpellings and TestVerdictsWithPostgres. If tests are
+// exhaustive, both run all programs.
+func (c verdictCase) isRespelled() bool {
+	isChosen := crc32.ChecksumIEEE([]byte(c.name))%3 == 0
+	return c.opts.Replay == nil && (c.needsUpstream || isChosen)
 }
 
 const repeatableRead = "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; "

@@ -147,11 +147,14 @@ func TestVerdictsWithPostgres(t *testing.T) {
 	url := startPostgres(t)
 	t.Cleanup(func() { checkNoScratchDatabase(t, url) })
 	for _, c := range verdicts {
+		if c.isRespelled() && !testsize.IsExhaustive() {
+			continue
+		}
 		backends := map[string]*string{"embedded": nil, "upstream": &url}
 		if c.needsUpstream {
 			delete(backends, "embedded")
 		} else if c.opts.Replay == nil && !testsize.IsExhaustive() {
-			delete(backends, "upstream") // TestSpellings runs the program there
+			delete(backends, "upstream")
 		}
 		for backend, upstream := range backends {
 			t.Run(c.name+"/"+backend, func(t *testing.T) {

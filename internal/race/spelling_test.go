@@ -18,12 +18,15 @@ var spellings = flag.String("spellings", "schema+quotes+comments+extended cte+bl
 	"the rewritings of TestSpellings; + combines them, and embedded selects that back end")
 
 // The verdict on a program is the same in every spelling of its statements. Unless tests are
-// exhaustive, each program gets one spelling, which depends on its name.
+// exhaustive, a program gets at most one spelling, which depends on its name.
 func TestSpellings(t *testing.T) {
 	url := startPostgres(t)
 	all := strings.Fields(*spellings)
 	for i, c := range slices.Concat(verdicts, examplePrograms(t)) {
 		if c.opts.Replay != nil { // a schedule counts the steps of one spelling
+			continue
+		}
+		if !c.isRespelled() && !testsize.IsExhaustive() {
 			continue
 		}
 		mayBeQuick := c.kinds != "" || len(c.opts.Commands) > 2 // one preemption finds most bugs

@@ -56,8 +56,8 @@ const (
 // Without it, a server that always failed with 40001 under SERIALIZABLE would pass.
 var minSame = map[string]int{"READ COMMITTED": 93, "REPEATABLE READ": 93, "SERIALIZABLE": 85}
 
-// TestInterleavingsOfPostgres checks the recording, and compares one more interleaving for every ten
-// of -statements.
+// TestInterleavingsOfPostgres compares one new interleaving for every ten of -statements. If tests are
+// exhaustive, it also checks the recording.
 func TestInterleavingsOfPostgres(t *testing.T) {
 	pg := connectSessions(t, startPostgres(t), 2)
 	record := func(from uint64, count int) (cases []recording) {
@@ -66,9 +66,10 @@ func TestInterleavingsOfPostgres(t *testing.T) {
 		}
 		return cases
 	}
-	recorded := record(1, recordedInterleavings)
-	checkRecordings(t, interleavingsFile, recorded...)
-	shares := compareInterleavings(t, 1, recorded, shares{})
+	if testsize.IsExhaustive() {
+		checkRecordings(t, interleavingsFile, record(1, recordedInterleavings)...)
+	}
+	shares := compareInterleavings(t, 1, readRecordings(t, interleavingsFile), shares{})
 	compareInterleavings(t, *firstSeed, record(*firstSeed, *statementCount/10), shares).check(t)
 }
 

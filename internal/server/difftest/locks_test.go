@@ -261,8 +261,8 @@ func compareLockSchedules(t *testing.T, level string, firstSeed uint64, recorded
 	ours.rollBackAll()
 }
 
-// TestLockSchedulesOfPostgres checks the recording, and compares one more schedule of each level for every 20 of
-// -statements.
+// TestLockSchedulesOfPostgres compares one new schedule of each level for every 20 of -statements. If
+// tests are exhaustive, it also checks the recordings.
 func TestLockSchedulesOfPostgres(t *testing.T) {
 	pg := connectSessions(t, startPostgres(t), 3)
 	record := func(level string, from uint64, count int) (cases []recording) {
@@ -272,7 +272,9 @@ func TestLockSchedulesOfPostgres(t *testing.T) {
 		return cases
 	}
 	for level, file := range lockScheduleFiles {
-		checkRecordings(t, file, record(level, 1, recordedLockSchedules)...)
+		if testsize.IsExhaustive() {
+			checkRecordings(t, file, record(level, 1, recordedLockSchedules)...)
+		}
 		compareLockSchedules(t, level, *firstSeed, record(level, *firstSeed, *statementCount/20))
 	}
 	pg.rollBackAll()
