@@ -205,7 +205,7 @@ func TestTimeStopsOnlyWhenNothingCanChange(t *testing.T) {
 		"KILL n1", "KILL n2", "KILL n3", "PARTITION n1", "PARTITION n3", "DROP n1 n3 5", "DROP n2 n1",
 		"RECOVER ALL", "HEAL", "KILL alice", "DISK n2 FAIL",
 	}
-	for seed := range uint64(testsize.Scale(3, 30, 200)) {
+	for seed := range uint64(testsize.Scale(3, 10, 200)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(seed, 3))

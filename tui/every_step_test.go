@@ -31,7 +31,7 @@ var lectureScreens = []lectureScreen{
 // with the results of the statements, and not with the scene from which the screen was painted.
 // If SCREENS names a folder, the screens are written to it.
 func TestEveryStep(t *testing.T) {
-	for _, l := range testsize.Sample(t, lesson.Course(os.DirFS("../scripts")), 5) {
+	for _, l := range testsize.Sample(t, lesson.Course(os.DirFS("../scripts")), 9) {
 		t.Run(l.Name, func(t *testing.T) {
 			s := newHarness(t, l.Name, 80, 24)
 			s.ticks = 5000 // a LOAD advances on ticks

@@ -262,7 +262,7 @@ func stateOf(sess *session.Sessions) string { return fmt.Sprint(sess.Cluster().T
 // saved script of the REPL.
 func TestPlayedRunEqualsREPL(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(testsize.Scale(7, 20, 100)) {
+	for seed := range uint64(testsize.PickExhaustive(7, 100)) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		s, plain := newHarness(t, "", 80, 24).ctrl(tea.KeyCtrlO), newHarness(t, "", 80, 24).m.world.Sessions
 		var lines []string
@@ -300,7 +300,7 @@ func TestPlayedRunEqualsREPL(t *testing.T) {
 func TestPausedRunEqualsSavedScript(t *testing.T) {
 	t.Parallel()
 	interventions := 0
-	for seed := range uint64(testsize.Scale(7, 20, 100)) {
+	for seed := range uint64(testsize.PickExhaustive(7, 100)) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		s := newHarness(t, "", 80, 24).enter(randomSetups[int(seed)%len(randomSetups)])
 		for range 10 {

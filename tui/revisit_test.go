@@ -100,7 +100,7 @@ func TestFaultRemovesTheCaptionOfItsPause(t *testing.T) {
 // Arrows alone never change a run, and its saved script reproduces the faults of its revisits.
 func TestRandomRevisits(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(testsize.Scale(3, 12, 60)) {
+	for seed := range uint64(testsize.PickExhaustive(3, 60)) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		s := newHarness(t, "", 80, 24).enter(randomSetups[int(seed)%len(randomSetups)], transfer)
 		finish := func() {

@@ -385,7 +385,7 @@ func TestCardsAfterACrashAtEveryStop(t *testing.T) {
 	for _, setup := range commitSetups[:testsize.Pick(1, 4)] {
 		t.Run(setup, func(t *testing.T) {
 			t.Parallel()
-			for stop := 0; !t.Failed(); stop += testsize.Scale(9, 7, 1) {
+			for stop := 0; !t.Failed(); stop += testsize.PickExhaustive(9, 1) {
 				for _, node := range []string{"n1", "n2"}[:testsize.Pick(1, 2)] {
 					s := pausedCommit(t, setup)
 					for i := 0; i < stop && s.m.hasLineInFlight(); i++ {

@@ -37,7 +37,7 @@ func TestPicturesOfLessonsAreTrue(t *testing.T) {
 }
 
 func TestPicturesOfRandomRunsAreTrue(t *testing.T) {
-	for seed := range testsize.Scale(2, 15, 100) {
+	for seed := range testsize.Scale(2, 8, 100) {
 		t.Run(fmt.Sprint("seed_", seed), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(uint64(seed), 66))
@@ -95,7 +95,8 @@ func randomFaultOrTxn(r *rand.Rand, nodes int) string {
 }
 
 // checkPictures checks the dashboard at each size, and DIAGRAM of the transactions in focus in each
-// format. where says how the run got here.
+// format. Unless tests are exhaustive, it checks the largest size in one call of three.
+// where says how the run got here.
 func (s *harness) checkPictures(where string) {
 	s.t.Helper()
 	c, scene := s.m.driver.Sessions().Cluster(), s.m.displayedScene()
@@ -110,6 +111,9 @@ func (s *harness) checkPictures(where string) {
 	shown := newTruth(trace, scene.Step.Focus.Txns, scene.Step.From)
 	for _, size := range truthSizes {
 		s.m.w, s.m.h = size[0], size[1]
+		if size == truthSizes[2] && len(trace)%testsize.PickExhaustive(3, 1) != 0 {
+			continue // the largest screen has more cells than the others together
+		}
 		screen := s.screen()
 		report("labels", screen, s.labelFaults(screen)...)
 		if scene.Script.All == 0 { // the reader of cards knows only short keys and values

@@ -284,7 +284,7 @@ func TestWaitsOfRandomSchedulesAreTrue(t *testing.T) {
 		t.Run(policy, func(t *testing.T) {
 			t.Parallel()
 			numBoxes := 0
-			for seed := 0; seed < testsize.Scale(1, 4, 24) && !t.Failed(); seed++ {
+			for seed := 0; seed < testsize.Scale(1, 2, 24) && !t.Failed(); seed++ {
 				r := rand.New(rand.NewPCG(uint64(seed), 90))
 				typed := "CLUSTER SITES A=0 | B=0 C=0; SET mode locking; SET deadlock " + policy
 				typed += oneOf(r, "", "", "; SET latency 1ms 3ms")

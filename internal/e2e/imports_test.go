@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"conclave/internal/testutil/testsize"
 )
 
 // TestProgramHasNoTestImports checks that the program links neither repltest nor testing.
@@ -28,6 +30,7 @@ func TestProgramHasNoTestImports(t *testing.T) {
 // Importing package enginetest/steady fixes the seed of rapid, the property testing library. A test
 // without it picks a random seed, and can fail intermittently.
 func TestPropertyTestsAreSeeded(t *testing.T) {
+	testsize.NeedFull(t)
 	const format = "{{.ImportPath}} {{.TestImports}} {{.XTestImports}}"
 	out, err := exec.Command("go", "list", "-f", format, "conclave/...").Output()
 	if err != nil || !strings.Contains(string(out), "/rapid") {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	_ "conclave/engine/enginetest/steady" // makes garbage collection less frequent
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/golden"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
@@ -102,7 +103,7 @@ func TestRunWritesNoFile(t *testing.T) {
 }
 
 func TestEveryLessonCanBeCompared(t *testing.T) {
-	for _, l := range lesson.Course(os.DirFS("../../scripts")) {
+	for _, l := range testsize.Sample(t, lesson.Course(os.DirFS("../../scripts")), 5) {
 		if strings.Contains(string(l.Source), "\nLOAD ") {
 			continue // thousands of transactions, four times
 		}

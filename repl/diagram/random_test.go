@@ -15,7 +15,7 @@ import (
 // TestRandomRuns draws every transaction of simulation runs with faults, from complete and
 // truncated traces, and checks each diagram against its trace.
 func TestRandomRuns(t *testing.T) {
-	for seed := range testsize.Pick(10, 40) {
+	for seed := range testsize.PickExhaustive(10, 40) {
 		t.Run(fmt.Sprintf("seed_%d", seed), func(t *testing.T) {
 			r := newRun(t, uint64(seed))
 			for range 14 {

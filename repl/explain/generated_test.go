@@ -354,7 +354,7 @@ func TestEachFaultAtEachStop(t *testing.T) {
 func TestPairsOfFaults(t *testing.T) {
 	forEachSetup(t, func(k *checker, stops int) {
 		random := rand.New(rand.NewPCG(*pairSeed, uint64(len(k.su.script))))
-		for range max(*pairCount, testsize.Scale(2, 12, 150)) {
+		for range max(*pairCount, testsize.Scale(2, 6, 150)) {
 			r := startRun(k.t, k.su)
 			var pair []fault
 			for stop := random.IntN(stops); len(pair) < 2; stop += random.IntN(stops / 2) {

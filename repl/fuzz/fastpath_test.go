@@ -7,7 +7,7 @@ import (
 	"conclave/internal/testutil/testsize"
 )
 
-var fastPathSeeds = flag.Uint64("fastpath-seeds", testsize.Scale[uint64](2, 3, 20),
+var fastPathSeeds = flag.Uint64("fastpath-seeds", testsize.PickExhaustive[uint64](1, 20),
 	"seeds per scenario to run on both paths")
 
 // The engine's fast path and its general path produce the same trace and the same results.

@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	seeds = flag.Int("seeds", testsize.Pick(10, 40), "how many seeds")
+	seeds = flag.Int("seeds", testsize.Scale(10, 20, 40), "how many seeds")
 	from  = flag.Uint64("from", 1, "the first seed")
 )
 
@@ -42,7 +42,7 @@ func TestSeeds(t *testing.T) {
 
 // The same holds for every other scenario.
 func TestScenarios(t *testing.T) {
-	for _, s := range testsize.Sample(t, scenarios, 2) {
+	for _, s := range testsize.Sample(t, scenarios, 3) {
 		t.Run(s.name, func(t *testing.T) {
 			c := newCampaign(*from, uint64(max(1, *seeds/testsize.PickExhaustive(10, 5))), runtime.GOMAXPROCS(0))
 			c.only = testsize.PickExhaustive(shortened(s), s)

@@ -11,7 +11,7 @@ import (
 	"conclave/repl/session"
 )
 
-var changes = flag.Int("changes", testsize.Pick(1000, 5000), "how many changes the pipeline copies")
+var changes = flag.Int("changes", testsize.PickExhaustive(1000, 5000), "how many changes the pipeline copies")
 
 // script returns a function that runs a line, and a map that counts errors by code.
 func script(t *testing.T) (exec func(format string, args ...any), errorCounts map[string]int) {

@@ -56,7 +56,7 @@ func TestNotesOnItems(t *testing.T) {
 // wait. It must not depend on stepping, and a saved script and BACK must reproduce it.
 func TestPlayRandomSchedules(t *testing.T) {
 	victims, reordered := 0, 0
-	for seed := range uint64(testsize.Pick(30, 600)) {
+	for seed := range uint64(testsize.Scale(30, 150, 600)) {
 		steps := randomSchedule(rand.New(rand.NewPCG(seed, 0)))
 		latency := []string{"10us 90us", "1ms 20ms"}[seed%2]
 		setup := fmt.Sprintf("CLUSTER SEED %d LATENCY %s SITES A=0 | B=0 C=0\nSET mode locking\n"+

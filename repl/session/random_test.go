@@ -390,7 +390,7 @@ func TestSavedRandomRunPasses(t *testing.T) {
 // An interruption is journaled as an event count, so a replay must give the same cluster.
 func TestReplayReproducesInterrupts(t *testing.T) {
 	stopped := 0
-	for seed := range *seeds {
+	for seed := range testsize.PickExhaustive(max(1, *seeds/3), *seeds) {
 		p := newGenerator(seed+900, true)
 		saved := ""
 		s := newOnEngine(t, Config{WriteFile: func(_ string, text []byte) error {

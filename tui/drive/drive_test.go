@@ -120,7 +120,7 @@ func TestSteppingScriptsKeepsTrace(t *testing.T) {
 	paths, _ := filepath.Glob("../../engine/testdata/*/*.kv")
 	more, _ := filepath.Glob("../../repl/session/testdata/*/*.kv")
 	tested := 0
-	for _, path := range testsize.Sample(t, append(paths, more...), 5) {
+	for _, path := range testsize.EveryNth(t, append(paths, more...), 5) {
 		src, _ := os.ReadFile(path)
 		script, errs := Parse(filepath.Base(path), src)
 		if len(errs) > 0 {
@@ -148,7 +148,7 @@ func TestSteppingScriptsKeepsTrace(t *testing.T) {
 			checkSameTrace(t, d.Sessions(), plain)
 		})
 	}
-	if tested < testsize.Pick(10, 50) {
+	if tested < testsize.PickExhaustive(10, 50) {
 		t.Errorf("only %d scripts were tested", tested)
 	}
 }
@@ -161,7 +161,7 @@ func TestCachedPicturesAreCurrent(t *testing.T) {
 	if err := os.WriteFile(skew, []byte(lines), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range append(testsize.Sample(t, lessonPaths(t), 10), skew) {
+	for _, path := range append(testsize.EveryNth(t, lessonPaths(t), 10), skew) {
 		script, _ := loadScript(t, path)
 		d := New(newSessions(t), script)
 		for step := 1; !d.Ended() && d.Failed() == nil; step++ {
@@ -192,7 +192,7 @@ func TestLessonByBeatsKeepsTrace(t *testing.T) {
 }
 
 func TestLessonByEventsKeepsTrace(t *testing.T) {
-	for _, path := range testsize.Sample(t, lessonPaths(t), 5) {
+	for _, path := range testsize.EveryNth(t, lessonPaths(t), 5) {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			script, _ := loadScript(t, path)
 			d := New(newSessions(t), script)

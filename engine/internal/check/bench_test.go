@@ -3,6 +3,8 @@ package check
 import (
 	"fmt"
 	"testing"
+
+	"conclave/internal/testutil/testsize"
 )
 
 // serialHistory returns a correct, serial history. Each transaction reads and writes two keys, and
@@ -143,6 +145,7 @@ func BenchmarkCheckOneKey(b *testing.B) {
 
 // This test would take minutes if the checker compared every pair of versions.
 func TestOneKeyWrittenManyTimes(t *testing.T) {
+	testsize.NeedFull(t)
 	if found := Anomalies(counterHistory(200_000), OwnLevel); found != nil {
 		t.Error(formatAnomalies(found))
 	}

@@ -12,6 +12,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/wal"
+	"conclave/internal/testutil/testsize"
 )
 
 // sampleEvents returns one event of each encoding.
@@ -93,7 +94,7 @@ func TestRecorderRoundTrip(t *testing.T) {
 			return !t.Failed()
 		})
 	}
-	for len(all) < 9*limit {
+	for len(all) < testsize.PickExhaustive(3, 9)*limit {
 		for _, e := range sampleEvents() {
 			all = append(all, e)
 			addEvent(r, &e)
@@ -151,6 +152,7 @@ func TestLargeEventsAreAbridged(t *testing.T) {
 }
 
 func TestLongValuesDoNotFillMemory(t *testing.T) {
+	testsize.NeedFull(t)
 	r, long := NewRecorder(100_000), &base.Facts{Value: strings.Repeat("v", 1<<20)}
 	for range 100 {
 		for _, e := range sampleEvents() {

@@ -144,7 +144,7 @@ func (run rosterRun) checkCells(before, after [][]string, owners []string) error
 // file stays in the backup that the report names.
 func TestNoRunLosesACell(t *testing.T) {
 	t.Parallel()
-	for seed := range testsize.Pick(10, 400) {
+	for seed := range testsize.Scale(10, 60, 400) {
 		random := rand.New(rand.NewPCG(uint64(seed), 0))
 		rows, owners := generateRoster(random)
 		var text strings.Builder

@@ -43,7 +43,7 @@ var rightSolutions = map[string]string{
 
 func TestRightSolutionsPass(t *testing.T) {
 	names := slices.Sorted(maps.Keys(rightSolutions))
-	inAllStages := testsize.Pick(nil, testsize.EveryNth(t, names, 4))
+	inAllStages := testsize.Pick(nil, testsize.EveryNth(t, names, len(names)))
 	for _, name := range testsize.Sample(t, names, 2) {
 		options := rightSolutions[name]
 		t.Run(name, func(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"conclave/internal/testutil/testsize"
 )
 
-var numMutants = flag.Int("mutants", testsize.Scale(0, 4, 50),
+var numMutants = flag.Int("mutants", testsize.Scale(0, 2, 50),
 	"the number of mutants in TestAgreesWithSimulator")
 
 const runsPerMutant = 300

@@ -134,7 +134,7 @@ func TestGeneratedQueries(t *testing.T) {
 	s.run(generatedTables)
 	s.sortedKeys = slices.Sorted(maps.Keys(s.values))
 	random, reached := rand.New(rand.NewPCG(3, 4)), map[string]int{}
-	for range testsize.Scale(700, 6000, 30_000) {
+	for range testsize.Scale(700, 3000, 30_000) {
 		template := chooseAmong(expand(grammar, "{query}", random), random)
 		s.compareWithFullScans(template)
 		inScript := s.features(asPlanned(template), false)

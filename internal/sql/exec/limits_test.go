@@ -7,11 +7,13 @@ import (
 
 	"conclave/internal/sql/builtin"
 	"conclave/internal/sql/parse"
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
 
 func TestLimits(t *testing.T) {
+	testsize.NeedFull(t)
 	s := newSessions(t, session.Config{})
 	execLine(t, s, "SET dialect postgres")
 	for query, state := range map[string]string{

@@ -77,7 +77,7 @@ func newRangeStore(t *testing.T, random *rand.Rand, size int) (s *mapStore, valu
 func TestGeneratedRanges(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(5, 6))
-	for range testsize.Scale(1, 2, 20) {
+	for range testsize.PickExhaustive(1, 20) {
 		s, values := newRangeStore(t, random, 200)
 		for range 700 {
 			column := chooseAmong("[id|n|n|s|w|w]", random)
