@@ -249,8 +249,11 @@ func TestRefusedClients(t *testing.T) {
 		if c.close(); test.want != "08P01, closed" {
 			<-closed
 		}
-		if s.handlers.Wait(); len(s.sockets) > 0 {
-			t.Errorf("%s: %d sockets are left", test.upstream, len(s.sockets))
+		s.mu.Lock() // as in Close, this orders Wait after the Add in track
+		sockets := s.sockets
+		s.mu.Unlock()
+		if s.handlers.Wait(); len(sockets) > 0 {
+			t.Errorf("%s: %d sockets are left", test.upstream, len(sockets))
 		}
 		s.Close()
 		late, other := net.Pipe()
