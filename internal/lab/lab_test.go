@@ -237,18 +237,14 @@ func TestLanguages(t *testing.T) {
 	}
 	t.Setenv("PYTHONIOENCODING", "cp1252") // as in a pipe on Windows
 	t.Setenv("PYTHONUNBUFFERED", "")
-	const python, javascript, golang, java = 0, 1, 2, 3
 	for i, l := range languages {
 		args, dir := writeSolution(t, i, kept, "", ""), t.TempDir()
-		if i == golang || testsize.IsExhaustive() {
-			expect(t, args, 0, "All 9 stages pass")
-		} else {
-			expect(t, slices.Insert(slices.Clone(args), 1, "--stage", "1-6"), 0, "stages pass")
-		}
+		expect(t, args, 0, "All 9 stages pass")
 		conclave(t, "2pc", "--start", l.name, dir)
 		args[len(args)-1] = filepath.Join(dir, l.file)
 		expect(t, args, 1, "Broken rule: termination")
 	}
+	const python, javascript, golang, java = 0, 1, 2, 3
 	for _, c := range []struct {
 		language int
 		old, new string
