@@ -69,7 +69,7 @@ func (e *explanation) suggestRemedy(txn uint64) {
 	case e.isPaused():
 		e.suggestNext()
 	case len(a.Down) > 0:
-		e.addf("%s.", e.describeUnreachable(a.Down[0], a.Down))
+		e.addf("The protocol is waiting, because %s.", e.describeUnreachable(a.Down[0], a.Down))
 	}
 }
 
@@ -96,10 +96,8 @@ func (e *explanation) explainUnacknowledged(txn uint64, progress *engine.CommitP
 	case len(progress.Missing) == 0 || e.isPaused():
 		e.suggestNext()
 	case progress.Anchor != "" && e.explainRanges(txn):
-	case remedy != "" && e.account != nil && e.account.IsSettled:
-		e.addf("%s still waits for an ACK. %s.", progress.Node, remedy)
 	case remedy != "":
-		e.addf("%s.", remedy)
+		e.addf("%s still waits for an ACK. %s.", progress.Node, remedy)
 	default:
 		e.addf("%s resends its decision to %s: ADVANCE lets time pass.", progress.Node, phrase.And(progress.Missing))
 	}
