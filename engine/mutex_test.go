@@ -17,7 +17,7 @@ import (
 // Whether a write skips the mutex is not observable: not by its client, by other clients or by
 // inspection. Two clusters get the same calls, and in one of them every write takes the mutex.
 func TestUnlockedWritesAreUnobservable(t *testing.T) {
-	seeds := testsize.PickExhaustive(20, 100)
+	seeds := testsize.Pick(20, 100)
 	buffered := 0
 	for seed := range uint64(seeds) {
 		got, count := runRandomCalls(t, seed, false)

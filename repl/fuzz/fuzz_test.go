@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	seeds = flag.Int("seeds", testsize.Scale(10, 20, 40), "how many seeds")
+	seeds = flag.Int("seeds", testsize.Pick(10, 40), "how many seeds")
 	from  = flag.Uint64("from", 1, "the first seed")
 )
 

@@ -21,7 +21,7 @@ var modelSetups = []string{
 // Each result of interleaved transactions, and the lock table after it, must be that of the reference
 // model, however a transaction has got its options.
 func TestTransactionsAgreeWithModel(t *testing.T) {
-	for seed := range len(modelSetups) * testsize.Scale(4, 10, 300) {
+	for seed := range len(modelSetups) * testsize.Scale(4, 20, 300) {
 		r := &modelRun{
 			generator: newGenerator(seed, false), t: t, s: newOnEngine(t, Config{}),
 			db:       &model{open: map[string]*modelTxn{}},

@@ -217,7 +217,7 @@ func servedBy(out *effect.List) (ids []base.TxnID) {
 // holders, queues and wait-for edges.
 func TestLockTableAgainstAListOfWaiters(t *testing.T) {
 	t.Parallel()
-	for seed := range testsize.PickExhaustive[uint64](100, 1500) {
+	for seed := range testsize.Pick[uint64](100, 1500) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		p, out := newParticipant()
 		model, lastTxn := lockModel{}, base.TxnID(0)

@@ -87,7 +87,7 @@ func TestCrashDuringCheckpoint(t *testing.T) {
 		t.Helper()
 		steps++
 		n.append(t, &End{base.TxnID(steps)})
-		for seed := range testsize.PickExhaustive[uint64](3, 8) {
+		for seed := range testsize.Pick[uint64](3, 8) {
 			disk := n.disk.Clone()
 			disk.Crash(sim.NewRand(seed, "disk"))
 			got := recoveredState(t, disk)

@@ -13,7 +13,7 @@ import (
 )
 
 func TestRecoveryFromEveryPrefix(t *testing.T) {
-	records := randomRecords(1, testsize.PickExhaustive(80, 240))
+	records := randomRecords(1, testsize.Pick(80, 240))
 	data, ends := logOf(t, records)
 	whole := 0
 	for n := range len(data) + 1 {
