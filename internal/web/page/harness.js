@@ -25,8 +25,8 @@ export const packed = (/** @type {string} */ text) => deflateSync(text).toString
 /**
  * Serves the site below a path, as a host that knows few file types would, and starts a browser. A test
  * can set host.alter, which may change or delay the reply for a file.
- * @param {string[]} flags Chromium's. By default it optimizes only the hottest WebAssembly functions, which
- * saves a fifth of the processor time of a short visit.
+ * @param {string[]} flags Chromium's flags. The default value lets it optimize only the hottest WebAssembly
+ * functions, which saves a fifth of the processor time of a short visit.
  */
 export async function launch(flags = ["--js-flags=--wasm-tiering-budget=500000000"]) {
   const folder = setting("CONCLAVE_TEST_SITE");
