@@ -63,7 +63,7 @@ func (hooks) CloseDir(s *Sessions) error {
 		return nil
 	}
 	s.Interrupt()
-	cluster := (*s.interrupt.store.Load()).(clusterStore).cluster
+	cluster := s.interrupt.loadStore().(clusterStore).cluster
 	err := cluster.Close()
 	return cmp.Or(cluster.DiskError(), err)
 }

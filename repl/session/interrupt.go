@@ -9,15 +9,18 @@ import (
 
 // interruptState is the state of Interrupt, which accesses its atomic fields from another goroutine.
 type interruptState struct {
-	store     atomic.Pointer[Store] // a copy of Sessions.store
-	running   atomic.Bool           // a statement is running
-	cancelled atomic.Bool           // Interrupt was called during this statement
+	store     atomic.Value // a *Store; each importer would compile an atomic.Pointer again
+	running   atomic.Bool  // a statement is running
+	cancelled atomic.Bool  // Interrupt was called during this statement
 	// replay belongs to the sessions in which BACK or SAVE is running the journal, or is nil.
 	replay atomic.Pointer[interruptState]
 
 	polls    int // the calls of pollInterrupt during this statement
 	stopPoll int // in a replay, the statement's journal.Extra.StopPoll
 }
+
+// loadStore returns a copy of Sessions.store.
+func (i *interruptState) loadStore() Store { return *i.store.Load().(*Store) }
 
 // setRunning records whether a statement is running that Interrupt can stop.
 func (i *interruptState) setRunning(running bool) {
@@ -34,7 +37,7 @@ func (s *Sessions) Interrupt() {
 	}
 	for i := &s.interrupt; i != nil; i = i.replay.Load() {
 		i.cancelled.Store(true)
-		(*i.store.Load()).Interrupt()
+		i.loadStore().Interrupt()
 	}
 }
 

@@ -60,9 +60,9 @@ func TestInterruptReachesAReplay(t *testing.T) {
 		replayed := make(chan Store)
 		go func() {
 			for ; ; runtime.Gosched() {
-				if i := s.interrupt.replay.Load(); i != nil && (*i.store.Load()).Now() > 0 {
+				if i := s.interrupt.replay.Load(); i != nil && i.loadStore().Now() > 0 {
 					s.Interrupt()
-					replayed <- *i.store.Load()
+					replayed <- i.loadStore()
 					return
 				}
 			}

@@ -17,17 +17,39 @@ import (
 //	journal   ├───────────────────────────────●───────────●───●──┤
 //	                                       snapshots             BACK
 type snapshots struct {
-	tape  *rewind.Tape
+	tape  tape
 	root  *state        // what tape tracks: the latest snapshot's state, without its journal
 	base  *journal.Base // of the journal that the snapshots belong to
 	taken []snapshot
+}
+
+// tape is a rewind.Tape. If Sessions led to that type, and so to reflect.Value, each importer would
+// compile the iterators of package reflect again.
+type tape interface {
+	step() tapeStep
+	back()
+}
+
+// tapeStep is the difference between two consecutive snapshots.
+type tapeStep struct{ undo, redo func() }
+
+type rewindTape struct{ tape *rewind.Tape }
+
+func (t rewindTape) back() { t.tape.Back() }
+
+func (t rewindTape) step() tapeStep {
+	step := t.tape.Step()
+	return tapeStep{
+		undo: func() { t.tape.Undo(step) },
+		redo: func() { t.tape.Redo(step) },
+	}
 }
 
 // snapshot is the state after a prefix of the journal.
 type snapshot struct {
 	entries          int
 	id               uint64          // ID of the last entry of the prefix
-	step             *rewind.Step    // the difference from the previous snapshot; nil for the first
+	step             tapeStep        // the difference from the previous snapshot; zero for the first
 	outdatedSessions map[string]bool // their last result here differs from a full replay's
 }
 
@@ -113,17 +135,17 @@ func (ss *snapshots) take(s *Sessions, entries int, outdated map[string]bool) {
 }
 
 // capture records the state of s on the tape, and returns the difference from the previous capture.
-func (ss *snapshots) capture(s *Sessions) *rewind.Step {
+func (ss *snapshots) capture(s *Sessions) tapeStep {
 	if ss.root == nil {
 		ss.root = new(state)
 	}
 	*ss.root = s.state
 	ss.root.journal = journal.Journal{}
 	if ss.tape == nil {
-		ss.tape = rewind.New(ss.root, s, (*host)(s))
-		return nil
+		ss.tape = rewindTape{rewind.New(ss.root, s, (*host)(s))}
+		return tapeStep{}
 	}
-	return ss.tape.Step()
+	return ss.tape.step()
 }
 
 // latestFor returns the index of the latest snapshot from which log can be replayed, or -1.
@@ -156,16 +178,16 @@ func (s *Sessions) rebuild(log journal.Journal) (*Sessions, *Error) {
 		return s.replayFromStart(log)
 	}
 	undone := append(slices.Clone(ss.taken[i+1:]), snapshot{step: ss.capture(s)})
-	ss.undo(undone)
+	undoSnapshots(undone)
 	rebuilt := &Sessions{config: s.config.forReplay(), state: *ss.root, snapshots: *ss}
 	rebuilt.snapshots.taken = slices.Clip(ss.taken[:i+1])
 	rebuilt.stateReplaced()
 	if err := rebuilt.replayAfter(ss.taken[i], log, s); err != nil {
 		// The replay was interrupted. Return to the snapshot, and from there to the present state.
-		ss.tape.Back()
-		ss.undo(rebuilt.snapshots.taken[i+1:])
+		ss.tape.back()
+		undoSnapshots(rebuilt.snapshots.taken[i+1:])
 		for _, snap := range undone {
-			ss.tape.Redo(snap.step)
+			snap.step.redo()
 		}
 		s.snapshots = snapshots{} // the last capture was in the middle of a statement
 		return nil, err
@@ -173,9 +195,9 @@ func (s *Sessions) rebuild(log journal.Journal) (*Sessions, *Error) {
 	return rebuilt, nil
 }
 
-// undo reverts the given snapshots, newest first.
-func (ss *snapshots) undo(snaps []snapshot) {
+// undoSnapshots reverts the given snapshots, newest first.
+func undoSnapshots(snaps []snapshot) {
 	for _, snap := range slices.Backward(snaps) {
-		ss.tape.Undo(snap.step)
+		snap.step.undo()
 	}
 }
