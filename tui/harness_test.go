@@ -35,6 +35,8 @@ type harness struct {
 
 	isStalled bool // commands wait in stalled, as if the driver were slow
 	stalled   []tea.Cmd
+
+	numPictureChecks int // the calls of checkPictures
 }
 
 // newHarness returns a w by h dashboard for script, which may be empty.

@@ -109,9 +109,10 @@ func (s *harness) checkPictures(where string) {
 	}
 	source := &scene.Step
 	shown := newTruth(trace, scene.Step.Focus.Txns, scene.Step.From)
+	s.numPictureChecks++
 	for _, size := range truthSizes {
 		s.m.w, s.m.h = size[0], size[1]
-		if size == truthSizes[2] && len(trace)%testsize.PickExhaustive(3, 1) != 0 {
+		if size == truthSizes[2] && (s.numPictureChecks-1)%testsize.PickExhaustive(3, 1) != 0 {
 			continue // the largest screen has more cells than the others together
 		}
 		screen := s.screen()
