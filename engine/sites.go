@@ -24,6 +24,7 @@ func (hooks) NewSites(o Options, items []hooktype.SiteItem) (*Cluster, error) {
 // SiteKeys returns the keys that were given to NewSites, in order, or nil for any other cluster.
 // The caller must not change them.
 func (hooks) SiteKeys(c *Cluster) []string {
+	defer lock(c).Unlock()
 	if stateOf(c).sites == nil {
 		return nil
 	}

@@ -30,7 +30,7 @@ func (r *viewRun) preparedParts() (parts []TraceView) {
 // participantsOf returns the ranges that the PREPARE before a PREPARED record has listed.
 func (r *viewRun) participantsOf(p TraceView) []string {
 	isRequest := func(e *TraceView) bool { return e.Range == p.Range && e.Seq < p.Seq }
-	return lastOf(r.eventsLike(p.Txn, TraceDeliver, view.MsgPrepare), isRequest).Payload.Ranges.Items()
+	return view.Items(lastOf(r.eventsLike(p.Txn, TraceDeliver, view.MsgPrepare), isRequest).Payload.Ranges)
 }
 
 func (r *viewRun) checkInDoubt() {
@@ -39,7 +39,7 @@ func (r *viewRun) checkInDoubt() {
 	percolatorLocks := r.PercolatorLocks()
 	for i, p := range parts {
 		x, span, ranges := r.txn(p.Txn), r.rangeNamed(p.Range), r.participantsOf(p)
-		r.expect("PREPARED has the client's writes in its range", p.Payload.Writes.Items(), x.writesBetween(span.From, span.To))
+		r.expect("PREPARED has the client's writes in its range", view.Items(p.Payload.Writes), x.writesBetween(span.From, span.To))
 		r.expect("a node with an undecided range has no outcome", hooks{}.Progress(r.Cluster, p.Txn)[p.Node], hooktype.Prepared)
 		got := doubts[i]
 		want := got
@@ -97,7 +97,7 @@ func (r *viewRun) checkPercolatorLock(got PercolatorLockView, p TraceView, prima
 	want.Txn = p.Txn
 	want.Node, want.PrimaryNode = p.Node, r.rangeNamed(primary).Node
 	want.IsPrimary = p.Range == primary
-	if writes := p.Payload.Writes.Items(); writes != nil {
+	if writes := view.Items(p.Payload.Writes); writes != nil {
 		want.Key = writes[0].Key
 	}
 	prewrite := lastOf(r.eventsOf[p.Txn], func(e *TraceView) bool { return e.What == TracePrewrite && e.Says.Key == got.Key })
@@ -178,7 +178,7 @@ func (r *viewRun) checkCoordinator(role TxnRoleView) {
 	if reply == "" || requests == nil || r.mayBreakAtomicity() {
 		return
 	}
-	ranges := requests[len(requests)-1].Payload.Ranges.Items()
+	ranges := view.Items(requests[len(requests)-1].Payload.Ranges)
 	if r.eventsLike(role.Txn, TraceDeliver, view.MsgWrongRange) != nil { // X1: they have changed
 		return
 	}

@@ -89,7 +89,7 @@ func (r *viewRun) checkChanges(prefix string) {
 	}
 	want := Changes{UpTo: r.LastTS()}
 	for _, p := range r.preparedParts() {
-		for _, w := range p.Payload.Writes.Items() {
+		for _, w := range view.Items(p.Payload.Writes) {
 			if start := r.txn(p.Txn).StartTS(); strings.HasPrefix(w.Key, prefix) && start <= want.UpTo {
 				want = Changes{UpTo: start - 1, Undecided: p.Txn}
 			}
@@ -170,7 +170,7 @@ func (r *viewRun) checkSummaryKeys(got NodeSummary, limits SummaryLimits) {
 	order := slices.Clone(firstN(listed, len(busy)))
 	records, _ := r.Records(got.Node, 32)
 	for _, record := range slices.Backward(records) {
-		for _, w := range record.Payload.Writes.Items() {
+		for _, w := range view.Items(record.Payload.Writes) {
 			if slices.Contains(stored, w.Key) && !slices.Contains(order, w.Key) {
 				order = append(order, w.Key)
 			}

@@ -45,10 +45,10 @@ func (r *viewRun) checkLocks() {
 		}
 	}
 	for _, p := range r.preparedParts() {
-		for _, w := range p.Payload.Writes.Items() {
+		for _, w := range view.Items(p.Payload.Writes) {
 			add(LockView{Node: p.Node, Key: w.Key, Txn: p.Txn, Mode: view.LockIntent}, r.queueOf(waits, p.Node, w.Key))
 		}
-		for _, span := range p.Payload.Reads.Items() {
+		for _, span := range view.Items(p.Payload.Reads) {
 			l := LockView{Node: p.Node, Key: span.From, Txn: p.Txn, Mode: view.LockReadIntent}
 			queue := r.queueOf(waits, p.Node, span.From)
 			if span.To != span.From+"\x00" {
@@ -96,7 +96,7 @@ func (r *viewRun) holdersOf(w WaitView, parts []TraceView) (holders []HolderView
 		}
 	}
 	for _, p := range parts {
-		for _, span := range p.Payload.Reads.Items() {
+		for _, span := range view.Items(p.Payload.Reads) {
 			if isBetween(w.Key, span.From, span.To) && !isSnapshotRead(w) {
 				add(p.Txn, true)
 			}
@@ -185,7 +185,7 @@ func (r *viewRun) checkVictim(e *TraceView) {
 	}
 	victim := r.txn(e.Txn)
 	isByPriority := false
-	cycle := e.Payload.Path.Items()
+	cycle := view.Items(e.Payload.Path)
 	for i, id := range cycle {
 		order := cmp.Compare(r.txn(id).options.Priority, victim.options.Priority)
 		isByPriority = isByPriority || order > 0

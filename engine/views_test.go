@@ -263,9 +263,9 @@ func (r *viewRun) applyToNetwork(e *TraceView) {
 		clear(r.sides)
 		clear(r.links)
 	case effect.Partitioned:
-		for i, side := range e.Payload.Sides.Items() {
-			for _, node := range side.Items() {
-				r.sides[node] = (i + 1) % len(e.Payload.Sides.Items()) // a new node joins the last side
+		for i, side := range view.Items(e.Payload.Sides) {
+			for _, node := range view.Items(side) {
+				r.sides[node] = (i + 1) % len(view.Items(e.Payload.Sides)) // a new node joins the last side
 			}
 		}
 	case effect.Dropping, effect.Duplicating, effect.Delaying:

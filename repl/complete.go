@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/sql"
@@ -104,7 +105,7 @@ func (c *completion) collect() {
 	case c.typed == "":
 		c.addKeywords(commonKeywords...)
 	default:
-		c.addKeywords(slices.Sorted(slices.Values(lang.Keywords()))...)
+		c.addKeywords(sorting.Sorted(lang.Keywords())...)
 		for _, s := range c.Names(lang.OfferSession, "") {
 			c.addQuoted(s + ":")
 		}

@@ -9,6 +9,7 @@ import (
 	"conclave/internal/course/quiz"
 	"conclave/internal/course/webpage"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sorting"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
 	"conclave/repl/session"
@@ -93,7 +94,7 @@ func latestAccount(sess *session.Sessions) *webpage.Account {
 	if txns == nil {
 		return nil
 	}
-	slices.Sort(txns)
+	sorting.Sort(txns)
 	names := sessionhook.Sessions.TxnNamer(sess)
 	for _, txn := range slices.Backward(txns) {
 		if a := account.Of(sess.Cluster(), txn, names); len(a.Faults) > 0 {

@@ -21,7 +21,7 @@ func splitHint(c *engine.Cluster) string {
 		if e.Payload.NumWrites == 0 {
 			return ""
 		}
-		table, _, isRow := strings.Cut(e.Payload.Writes.Items()[0].Key, "/")
+		table, _, isRow := strings.Cut(view.Items(e.Payload.Writes)[0].Key, "/")
 		isSplit := slices.ContainsFunc(c.RangeViews(), func(r engine.RangeView) bool {
 			return strings.HasPrefix(r.From, table+"/") && r.From != table+"/"
 		})

@@ -10,6 +10,7 @@ import (
 	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/protocol"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sorting"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -88,7 +89,7 @@ func exampleKeys(ranges []engine.RangeView, candidates []string) (keys []string)
 			keys, isUsed[r.Node] = append(keys, key), true
 		}
 	}
-	slices.Sort(keys)
+	sorting.Sort(keys)
 	return keys
 }
 

@@ -1,13 +1,11 @@
 package view
 
 // List is an immutable list that can be compared with ==, which a slice cannot. Two lists are equal
-// if their items are. The zero value is the empty list.
+// if their items are. The zero value is the empty list. [Items] reads a list.
 type List[T comparable] struct {
 	first any // a listCell, or nil; == compares the values in interfaces, and so follows the links
 }
 
-// listCell is not generic, because each package that uses a trace event would compile it again for
-// each type of item.
 type listCell struct {
 	item, next any
 	length     int // of the list that begins here
@@ -21,8 +19,9 @@ func ListOf[T comparable](items ...T) (l List[T]) {
 	return l
 }
 
-// Items returns the items as a new slice, which is nil if there are none.
-func (l List[T]) Items() []T {
+// Items returns the items of l as a new slice, which is nil if there are none. It is not a method,
+// because each package that uses a trace event would compile that for each type of item.
+func Items[T comparable](l List[T]) []T {
 	cell, hasItems := l.first.(listCell)
 	if !hasItems {
 		return nil

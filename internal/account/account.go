@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/sessionapi/txnname"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/internal/txntrace"
 )
@@ -76,7 +77,7 @@ func From(t *txntrace.Txn, names txnname.Namer) *Account {
 		cost:         w.describeCost(t.Cost()),
 		IsRolledBack: w.isRolledBack(),
 	}
-	slices.SortFunc(a.Down, compareNames)
+	sorting.SortFunc(a.Down, compareNames)
 	a.Steps = w.steps(maxWords - countWords(a.Text()))
 	return a
 }

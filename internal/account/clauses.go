@@ -251,7 +251,7 @@ func (w *writer) waitClause(e *txntrace.Event) *clause {
 		return sentence("%s "+verb+" %s on %s, behind a waiting writer", w.namer.Short(e.Txn), quote(e.Says.Key), e.Node)
 	}
 	return sentence("%s "+verb+" %s on %s, which %s held", w.namer.Short(e.Txn), quote(e.Says.Key), e.Node,
-		w.namesOf(e.Payload.Holders.Items()))
+		w.namesOf(view.Items(e.Payload.Holders)))
 }
 
 // timeoutClause returns the clause of a coordinator that gives up on a reply.
@@ -304,7 +304,7 @@ func (w *writer) answerClause(e *txntrace.Event) *clause {
 // describeCycle returns the cycle of a deadlock, as in "T2 → T1 → T2".
 func (w *writer) describeCycle(deadlock *txntrace.Event) string {
 	var names []string
-	for _, txn := range deadlock.Payload.Path.Items() {
+	for _, txn := range view.Items(deadlock.Payload.Path) {
 		names = append(names, w.namer.Short(txn))
 	}
 	if len(names) > maxNames+1 {

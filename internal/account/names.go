@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/view"
 	"conclave/internal/draw/recordtext"
+	"conclave/internal/sorting"
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 	"conclave/internal/txntrace"
@@ -36,8 +38,8 @@ func (w *writer) namesOf(txns []uint64) string {
 // sidesOf returns the sides of a partition, as in "n1 n2 | n3".
 func sidesOf(partition *txntrace.Event) string {
 	var sides []string
-	for _, side := range partition.Payload.Sides.Items() {
-		sides = append(sides, strings.Join(side.Items(), " "))
+	for _, side := range view.Items(partition.Payload.Sides) {
+		sides = append(sides, strings.Join(view.Items(side), " "))
 	}
 	return strings.Join(sides, " | ")
 }
@@ -59,7 +61,7 @@ func (w *writer) nodeNames(actors []txntrace.Actor) (names []string) {
 		ranges := rangesOf[node]
 		hasOtherVoters := len(ranges) < w.CountVoters(node)
 		if len(ranges) > 0 && len(ranges) <= maxRanges && hasOtherVoters {
-			slices.SortFunc(ranges, compareNames)
+			sorting.SortFunc(ranges, compareNames)
 			node += " (" + strings.Join(ranges, ", ") + ")"
 		}
 		names = append(names, node)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/lazy"
 	"conclave/internal/text/phrase"
 	"conclave/internal/txntrace"
@@ -93,7 +94,7 @@ func limitSteps(steps []Step) []Step {
 
 func union(a, b []uint64) []uint64 {
 	all := slices.Concat(a, b)
-	slices.Sort(all)
+	sorting.Sort(all)
 	return slices.Compact(all)
 }
 
@@ -174,7 +175,7 @@ func nodesOf(actors []txntrace.Actor) (nodes []string) {
 	for _, a := range actors {
 		nodes = append(nodes, a.Node)
 	}
-	slices.SortFunc(nodes, compareNames)
+	sorting.SortFunc(nodes, compareNames)
 	return slices.Compact(nodes)
 }
 

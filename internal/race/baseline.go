@@ -12,6 +12,7 @@ import (
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 )
 
@@ -207,7 +208,7 @@ func shapesOf(r *run) (shapes []string) {
 	for _, turn := range r.turns {
 		shapes = append(shapes, search.Name(turn.Command)+turn.Shape)
 	}
-	slices.Sort(shapes)
+	sorting.Sort(shapes)
 	return shapes
 }
 
@@ -219,7 +220,7 @@ func resultsOf(r *run) (results []string) {
 			results = append(results, st.Err.Code)
 		}
 	}
-	slices.Sort(results)
+	sorting.Sort(results)
 	return results
 }
 

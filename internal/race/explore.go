@@ -13,6 +13,7 @@ import (
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
 	"conclave/internal/server/fault"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 )
 
@@ -181,7 +182,7 @@ func (x *explorer) mayDependOnKeyOrder(r *run) bool {
 }
 
 func (x *explorer) distinctCommands() []int {
-	return slices.Compact(slices.Sorted(slices.Values(x.classes)))
+	return slices.Compact(sorting.Sorted(x.classes))
 }
 
 func (x *explorer) note(format string, args ...any) {

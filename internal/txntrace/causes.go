@@ -6,6 +6,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/protocol"
+	"conclave/internal/sorting"
 )
 
 // This file has, for each kind of event, the rule that finds its direct causes. A rule may list nil for a cause
@@ -92,11 +93,11 @@ func (t *Txn) causesOfOther(e *Event) []*Event {
 // otherWaits returns the waits of the other transactions in a deadlock, if its cycle is short.
 func (t *Txn) otherWaits(deadlock *Event) (waits []*Event) {
 	const maxCycle = 5
-	cycle := deadlock.Payload.Path.Items()
+	cycle := view.Items(deadlock.Payload.Path)
 	if t.Cluster == nil || len(cycle) > maxCycle {
 		return nil
 	}
-	slices.Sort(cycle)
+	sorting.Sort(cycle)
 	for _, txn := range slices.Compact(cycle) {
 		if txn != t.ID {
 			waits = append(waits, Of(t.Cluster, txn).LastOfKind(deadlock.Seq, engine.TraceWait))

@@ -43,8 +43,8 @@ func (f *Fault) isActiveAt(seq uint64) bool {
 
 // groupOf returns the side of a partition that a node is on.
 func (f *Fault) groupOf(node string) int {
-	return slices.IndexFunc(f.Event.Payload.Sides.Items(), func(side view.List[string]) bool {
-		return slices.Contains(side.Items(), node)
+	return slices.IndexFunc(view.Items(f.Event.Payload.Sides), func(side view.List[string]) bool {
+		return slices.Contains(view.Items(side), node)
 	})
 }
 

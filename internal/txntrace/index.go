@@ -64,9 +64,9 @@ func NewIndex(trace []engine.TraceView) *Index {
 func mentionedBy(v *engine.TraceView) []uint64 {
 	switch {
 	case v.What == engine.TraceWait, v.What == engine.TraceSend && v.Word == view.MsgWaiting:
-		return v.Payload.Holders.Items()
+		return view.Items(v.Payload.Holders)
 	case v.What == engine.TraceDeadlock:
-		return v.Payload.Path.Items()
+		return view.Items(v.Payload.Path)
 	}
 	return nil
 }

@@ -155,7 +155,7 @@ func (t *Txn) readSend(e *Event) {
 	if m.isCommitRequest() && t.Coordinator.FirstRequest == nil {
 		t.Coordinator.FirstRequest = e
 		t.Protocol = protocol.ID(e.Payload.Protocol)
-		if ranges := e.Payload.Ranges.Items(); len(ranges) > 0 && t.Protocol.Describe().UsesAnchor {
+		if ranges := view.Items(e.Payload.Ranges); len(ranges) > 0 && t.Protocol.Describe().UsesAnchor {
 			t.Anchor = t.participant(ranges[0])
 		}
 	}

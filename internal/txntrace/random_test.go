@@ -117,7 +117,7 @@ func randomRun(seed int, scenario func(generator) []string) []string {
 }
 
 func TestModelAgreesWithTheNodesUnderSeveralFaults(t *testing.T) {
-	for seed := range testsize.PickExhaustive(60, 1500) {
+	for seed := range testsize.Scale(60, 150, 1500) {
 		lines := randomRun(seed, generator.commit)
 		r := start(t, lines[0])
 		for _, line := range lines[1:] {

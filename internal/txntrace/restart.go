@@ -66,7 +66,7 @@ func (t *Txn) readRestart(start *engine.TraceView) {
 		}
 	}
 	// An abort that was not logged is forgotten, unless a checkpoint or a later record implies it.
-	isInDoubt := slices.Contains(start.Payload.InDoubt.Items(), t.ID)
+	isInDoubt := slices.Contains(view.Items(start.Payload.InDoubt), t.ID)
 	for _, p := range t.ParticipantsOn(start.Node) {
 		if isInDoubt && p.Learned != nil && p.Learned.Record == nil {
 			p.Learned = nil

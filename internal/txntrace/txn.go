@@ -293,7 +293,7 @@ func (t *Txn) noteAbort(e *Event) { t.Coordinator.Abort = cmp.Or(t.Coordinator.A
 func (t *Txn) readPoint(e *Event) {
 	switch e.Event {
 	case view.PointPrepareSend:
-		for _, planned := range e.Payload.Plan.Items() {
+		for _, planned := range view.Items(e.Payload.Plan) {
 			t.locate(Actor{planned.Node, planned.Range})
 			p := t.ByRange[planned.Range]
 			p.IsVoter = true
@@ -342,7 +342,7 @@ func (t *Txn) readOther(v *engine.TraceView) {
 	p := t.ByRange[cmp.Or(v.Range, v.Payload.Group)] // of an event of Raft
 	switch {
 	case v.What == engine.TraceWait:
-		if slices.Contains(v.Payload.Holders.Items(), t.ID) {
+		if slices.Contains(view.Items(v.Payload.Holders), t.ID) {
 			t.node(v.Node).waiter = &Event{TraceView: v}
 		}
 	case v.Txn != 0:

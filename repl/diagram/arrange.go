@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
+
+	"conclave/internal/sorting"
 )
 
 // arrange assigns the events to rows.
@@ -83,7 +85,7 @@ func (a *arranger) next() *event {
 	if ready != nil {
 		return slices.MinFunc(ready, byPriority)
 	}
-	slices.SortFunc(blocked, byPriority)
+	sorting.SortFunc(blocked, byPriority)
 	inquiry := slices.IndexFunc(blocked, func(e *event) bool { return e.Tone == Doubt })
 	send := blocked[max(inquiry, 0)]
 	send.msg.isSplit = true

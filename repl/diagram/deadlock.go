@@ -28,13 +28,13 @@ func findProbeChain(trace []engine.TraceView, txn uint64) probeChain {
 	var path []uint64
 	for i := range slices.Backward(trace) {
 		v := &trace[i]
-		if c.event == nil && v.What == engine.TraceDeadlock && slices.Contains(v.Payload.Path.Items(), txn) {
+		if c.event == nil && v.What == engine.TraceDeadlock && slices.Contains(view.Items(v.Payload.Path), txn) {
 			c.event = v
 			receiver = v.Node
 			kinds = []string{view.MsgDeadlockProbe, view.MsgVictim}
 		}
 		isCandidate := v.Kind == engine.TraceDeliver && v.Node == receiver && slices.Contains(kinds, v.Word)
-		if !isCandidate || (len(path) > 0 && !slices.Equal(path, v.Payload.Path.Items())) {
+		if !isCandidate || (len(path) > 0 && !slices.Equal(path, view.Items(v.Payload.Path))) {
 			continue
 		}
 		c.messages[v.Message] = true
@@ -43,7 +43,7 @@ func findProbeChain(trace []engine.TraceView, txn uint64) probeChain {
 		switch v.Word {
 		case view.MsgDeadlockProbe:
 			kinds = []string{view.MsgProbe}
-			path = v.Payload.Path.Items()
+			path = view.Items(v.Payload.Path)
 		case view.MsgProbe:
 			if len(path) < 2 { // it comes from the wait that started the probe
 				return c
@@ -57,7 +57,7 @@ func findProbeChain(trace []engine.TraceView, txn uint64) probeChain {
 // onDeadlock marks the detection of the cycle, at the victim's coordinator.
 func (col *collector) onDeadlock(v *engine.TraceView) {
 	victim := col.name(v.Txn)
-	path := v.Payload.Path.Items()
+	path := view.Items(v.Payload.Path)
 	cycle := joinNames(append(path, path[0]), col.name, " → ")
 	col.mark(v, kindNote, Bad,
 		"deadlock: "+cycle+", "+victim+" is the victim", "deadlock: "+victim+" is the victim",

@@ -11,6 +11,7 @@ import (
 	"conclave/internal/account"
 	"conclave/internal/draw/cells"
 	"conclave/internal/protocol"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/internal/txntrace"
 )
@@ -241,7 +242,7 @@ func participantNodes(t *txntrace.Txn) (nodes []string) {
 			nodes = append(nodes, p.Node)
 		}
 	}
-	slices.SortFunc(nodes, compareNodes)
+	sorting.SortFunc(nodes, compareNodes)
 	return slices.Compact(nodes)
 }
 

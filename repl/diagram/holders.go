@@ -43,7 +43,7 @@ func (col *collector) trackHolders(v *engine.TraceView) {
 			col.holders[v.Node] = slices.Delete(col.holders[v.Node], i, i+1)
 		}
 	case v.Kind == engine.TraceSend && v.Word == view.MsgWaiting:
-		col.holders[v.Node] = v.Payload.Holders.Items()
+		col.holders[v.Node] = view.Items(v.Payload.Holders)
 	case slices.Contains(waitEnds[v.Kind], v.Word):
 		delete(col.holders, v.Node)
 	}

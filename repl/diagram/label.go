@@ -49,9 +49,9 @@ func messageLabels(v *engine.TraceView, name func(uint64) string) []string {
 	case view.MsgStateReply:
 		return []string{"STATE " + detail, detail, f.Status, "STATE"}
 	case view.MsgWaiting:
-		return waitingLabels(f, joinNames(v.Payload.Holders.Items(), name, ", "))
+		return waitingLabels(f, joinNames(view.Items(v.Payload.Holders), name, ", "))
 	case view.MsgProbe, view.MsgDeadlockProbe, view.MsgVictim:
-		if path := v.Payload.Path.Items(); len(path) > 0 {
+		if path := view.Items(v.Payload.Path); len(path) > 0 {
 			return []string{typ + " " + joinNames(path, name, " → "), typ}
 		}
 	case view.MsgWound:
@@ -171,7 +171,7 @@ func (col *collector) recordLabels(r *txntrace.Record) []string {
 	case r.Says.Status == view.VoteNo:
 		words = append(words, "vote no")
 	case r.By.Range == "" && r.Word != view.RecordCommit:
-		words = append(words, col.nodeList(p.Ranges.Items()))
+		words = append(words, col.nodeList(view.Items(p.Ranges)))
 	}
 	words = slices.DeleteFunc(append(words, recordtext.Data(p)), func(w string) bool { return w == "" })
 	return slices.Compact([]string{lang.Escape(strings.Join(words, " ")), timed, col.recordName(r)})

@@ -6,13 +6,14 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 )
 
 // suggestForTermination says how the termination protocol of three-phase commit can go on.
 func (e *explanation) suggestForTermination(d *engine.InDoubtView) {
 	all := append(slices.Clone(d.Others), d.Coordinator)
-	slices.Sort(all)
+	sorting.Sort(all)
 	remedy := e.describeUnreachable(d.Node, slices.Compact(all))
 	switch {
 	case d.WasDown && remedy != "":

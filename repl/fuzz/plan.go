@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"conclave/internal/sorting"
 )
 
 // initialBalance is the starting balance of every account.
@@ -137,7 +139,7 @@ func (p *plan) splitKeys(r *rand.Rand) string {
 		}
 	}
 	p.moveSplitsToKeys(keys)
-	slices.Sort(keys)
+	sorting.Sort(keys)
 	return " SPLIT " + strings.Join(keys, " ")
 }
 

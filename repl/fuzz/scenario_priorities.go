@@ -70,7 +70,7 @@ func (c priorityChecker) onTrace(sim *simulation, e *engine.TraceView) {
 		return
 	}
 	victim := phrase.Txn(e.Txn)
-	for _, id := range e.Payload.Path.Items() {
+	for _, id := range view.Items(e.Payload.Path) {
 		other := phrase.Txn(id)
 		if c[other] < c[victim] {
 			sim.fail("priority", "%s is the deadlock victim of %s, whose priority is lower", victim, other)

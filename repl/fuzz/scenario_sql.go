@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sorting"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
@@ -179,7 +180,7 @@ func checkTable(sim *simulation) {
 		}
 	}
 	got = append(sim.sessions.Keys("pay#", 100), sim.sessions.Keys("pay@", 100)...)
-	slices.Sort(want)
+	sorting.Sort(want)
 	if !slices.Equal(got, want) {
 		sim.fail("table", "the indexes have %s; the rows need %s", strings.Join(got, " "),
 			strings.Join(want, " "))

@@ -11,13 +11,13 @@ package handout
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
 	"conclave/engine"
 	"conclave/internal/draw/timeline/txns"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/internal/txntrace"
 	"conclave/repl/diagram"
@@ -167,7 +167,7 @@ func (w *recorder) drawAll() {
 	byID, anomalies := w.transactions(), describeAnomalies(w.cluster)
 	names := sessionhook.Sessions.TxnNamer(w.sess)
 	index := txntrace.NewIndex(trace)
-	for _, id := range slices.Sorted(maps.Keys(byID)) {
+	for _, id := range sorting.Keys(byID) {
 		if w.only != 0 && w.only != id {
 			continue
 		}
@@ -189,7 +189,7 @@ func (w *recorder) drawAll() {
 	if w.only == 0 {
 		w.drawElections(w.cluster, trace)
 	}
-	slices.SortStableFunc(w.pages[first:], func(a, b diagram.Page) int {
+	sorting.SortStableFunc(w.pages[first:], func(a, b diagram.Page) int {
 		return cmp.Compare(a.Rows[0].Seq, b.Rows[0].Seq)
 	})
 }

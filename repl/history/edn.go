@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"conclave/engine"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -57,7 +58,7 @@ func boundaries(h *engine.History) []boundary {
 		}
 		list = append(list, boundary{began, i, false}, boundary{end, i, true})
 	}
-	slices.SortStableFunc(list, func(a, b boundary) int { return cmp.Compare(a.at, b.at) })
+	sorting.SortStableFunc(list, func(a, b boundary) int { return cmp.Compare(a.at, b.at) })
 	return list
 }
 
@@ -75,7 +76,7 @@ func keysOf(h *engine.History) []string {
 			}
 		}
 	}
-	slices.Sort(keys)
+	sorting.Sort(keys)
 	return slices.Compact(keys)
 }
 

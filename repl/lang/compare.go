@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/internal/protocol"
+	"conclave/internal/sorting"
 )
 
 // Compare is COMPARE file [UNDER name ...].
@@ -29,7 +30,7 @@ func protocolConfigs() (configs [][2]string) {
 	ids := slices.DeleteFunc(protocol.Selectable(), func(id protocol.ID) bool {
 		return id == protocol.Percolator || id == protocol.Basic
 	})
-	slices.SortStableFunc(ids, func(a, b protocol.ID) int {
+	sorting.SortStableFunc(ids, func(a, b protocol.ID) int {
 		return a.Describe().Phases - b.Describe().Phases
 	})
 	for _, id := range ids {

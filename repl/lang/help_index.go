@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/synonym"
 	"conclave/scripts"
 )
@@ -98,7 +99,7 @@ func helpIndex() string {
 // sorted returns words in case-insensitive order.
 func sorted(words []string) []string {
 	sorted := slices.Clone(words)
-	slices.SortFunc(sorted, func(a, b string) int { return strings.Compare(upper(a), upper(b)) })
+	sorting.SortFunc(sorted, func(a, b string) int { return strings.Compare(upper(a), upper(b)) })
 	return sorted
 }
 

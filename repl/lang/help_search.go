@@ -8,6 +8,7 @@ import (
 	"sync"
 	"unicode"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 )
 
@@ -174,7 +175,7 @@ func helpSearch(words string) string {
 	if len(hits) == 0 {
 		return ""
 	}
-	slices.SortStableFunc(hits, func(a, b searchablePage) int {
+	sorting.SortStableFunc(hits, func(a, b searchablePage) int {
 		return cmp.Compare(b.score(query), a.score(query))
 	})
 	hits = hits[:min(len(hits), maxHits)]

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -90,7 +91,7 @@ func (s *Schedule) describeCascades(first int) (text string) {
 		}
 	}
 	const maxCascades = 3
-	slices.Sort(origins)
+	sorting.Sort(origins)
 	origins = slices.Compact(origins)
 	for _, origin := range origins[:min(len(origins), maxCascades)] {
 		aborted := []int{origin}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -43,11 +44,11 @@ func Of(st lang.Schedule) *Schedule {
 			s.addCommit(step.Txn)
 		}
 	}
-	slices.Sort(s.active)
+	sorting.Sort(s.active)
 	for _, txn := range s.active {
 		s.addCommit(txn)
 	}
-	slices.Sort(s.committed)
+	sorting.Sort(s.committed)
 	s.graph = s.precedence()
 	return s
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 )
 
@@ -72,7 +73,7 @@ func (c *Chains) Loop(name string, cause uint64) []string {
 	l := c.links[cause]
 	if i := slices.Index(l.services, name); i >= 0 &&
 		(*l.reactions >= MostReactions || c.excess >= maxExcess) {
-		return slices.Sorted(slices.Values(l.services[i:]))
+		return sorting.Sorted(l.services[i:])
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sorting"
 	"conclave/repl/internal/extension"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
@@ -181,7 +182,7 @@ func (s *Sessions) closeErrors(clients ...*client) bool {
 
 // inOrder sorts failures by when they occurred.
 func inOrder(list []Failure) []Failure {
-	slices.SortFunc(list, func(a, b Failure) int { return cmp.Compare(a.order, b.order) })
+	sorting.SortFunc(list, func(a, b Failure) int { return cmp.Compare(a.order, b.order) })
 	return list
 }
 

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/keyrange"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
@@ -47,7 +48,7 @@ func lockUsers(card *engine.NodeSummary) (txns []uint64) {
 			txns = append(txns, p.Txn)
 		}
 	}
-	slices.Sort(txns)
+	sorting.Sort(txns)
 	return slices.Compact(txns)
 }
 

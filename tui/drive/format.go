@@ -216,7 +216,7 @@ func messageLabels(v *engine.TraceView, name func(uint64) string) (labels []stri
 	}
 	namesTxns := slices.Contains([]string{view.MsgInquire, view.MsgAskPeer, view.MsgWaiting}, v.Word)
 	for i, label := range all {
-		isOnPath := i == 0 && slices.Contains(v.Payload.Path.Items(), v.Txn)
+		isOnPath := i == 0 && slices.Contains(view.Items(v.Payload.Path), v.Txn)
 		switch {
 		case phrase.Width(label) > limit:
 		case v.Txn == 0 || namesTxns || isOnPath:

@@ -120,7 +120,7 @@ func (in *inspection) checkAlarms() {
 		add(onlyIf(txn != ending.AccountOf && in.inDoubtOn(txn) != nil, in.wantDoubtAlarm(txn)))
 	}
 	for _, e := range in.deadlocks() {
-		cycle := mapped(e.Payload.Path.Items(), in.name)
+		cycle := mapped(view.Items(e.Payload.Path), in.name)
 		add(alarmf(diagram.Bad, "deadlock: %s → %s; %s is the victim", strings.Join(cycle, " → "), cycle[0], in.name(e.Txn)))
 		headline = onlyIf(e.Txn != subject, headline)
 	}

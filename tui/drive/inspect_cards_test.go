@@ -292,13 +292,13 @@ func (k *cardInspection) checkLog() {
 
 func (k *cardInspection) wantRecord(r engine.RecordView) scene.Record {
 	p := r.Payload
-	writes := mapped(recordtext.Shown(p.Writes.Items(), p.NumWrites), func(w view.Write) view.Write {
+	writes := mapped(recordtext.Shown(view.Items(p.Writes), p.NumWrites), func(w view.Write) view.Write {
 		w.Value = cmp.Or(onlyIf(strings.HasPrefix(w.Key, "saga/"), "…"), w.Value)
 		return w
 	})
 	p.Writes = view.ListOf(writes...)
 	data, ts := recordtext.Data(&p), onlyIf(p.CommitTS != 0, timestamp.Format(p.CommitTS))
-	ranges := recordtext.List(p.Ranges.Items(), len(p.Ranges.Items()), func(name string) string {
+	ranges := recordtext.List(view.Items(p.Ranges), len(view.Items(p.Ranges)), func(name string) string {
 		site := find(k.c.RangeViews(), func(r engine.RangeView) bool { return r.Range == name }).Node
 		return cmp.Or(onlyIf(k.c.Replicas() == 1 && enginehook.Engine.SiteKeys(k.c) != nil, site), name)
 	})

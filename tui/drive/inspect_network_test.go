@@ -28,7 +28,7 @@ func (in *inspection) checkNetwork() {
 		})
 	}))
 	if m := lastOf(got.Messages); m.ID != 0 {
-		route := fmt.Sprintf("%s from %s to %s, arriving at %v", lastOf(m.Labels.Items()), m.From, m.To, m.At)
+		route := fmt.Sprintf("%s from %s to %s, arriving at %v", lastOf(view.Items(m.Labels)), m.From, m.To, m.At)
 		in.equal("the details of a message", in.d.Message(m.ID), []string{sanitize(cmp.Or(m.Arguments, inFlight[len(got.Messages)-1].Text)), route})
 	}
 	hasNewEvents := in.s.NewFrom <= in.c.TraceTotal()
@@ -64,7 +64,7 @@ func (in *inspection) wantFinished(from uint64, matches func(*engine.TraceView) 
 func wantLabels(e *engine.TraceView, name func(uint64) string) (labels []string, tone diagram.Tone) {
 	all, tone := diagram.MessageLabels(e, name)
 	for i, label := range all {
-		hasName := isOneOf(e.Word, "INQUIRE", "ASK", "WAITING") || (i == 0 && isOneOf(e.Txn, e.Payload.Path.Items()...))
+		hasName := isOneOf(e.Word, "INQUIRE", "ASK", "WAITING") || (i == 0 && isOneOf(e.Txn, view.Items(e.Payload.Path)...))
 		if phrase.Width(label)-onlyIf(protocol.IsRaft(e.Word), len(protocol.MessageName(e.Word))) <= 18 {
 			labels = append(labels, label+onlyIf(e.Txn != 0 && !hasName, " "+name(e.Txn)))
 		}
@@ -123,7 +123,7 @@ var eventTones = map[diagram.Tone][]engine.TraceKind{
 func (in *inspection) wantEvent(e *engine.TraceView) scene.Event {
 	want := scene.Event{
 		Seq: e.Seq, Time: time.Duration(e.Time), Node: e.Node, Txn: e.Txn, Tone: diagram.Dim, IsStep: e.Seq >= in.s.NewFrom,
-		NamesTxn: e.Message != 0 || isOneOf(e.Txn, e.Payload.Path.Items()...),
+		NamesTxn: e.Message != 0 || isOneOf(e.Txn, view.Items(e.Payload.Path)...),
 	}
 	labels := []string{""}
 	if e.Message != 0 {

@@ -62,7 +62,7 @@ func (in *inspection) wantEndedWait(from, to uint64, abort *engine.TraceView) de
 			edge.Key = literal(e.Says.Key)
 			edge.Node = e.Node
 			edge.Mode = requestMode(e.Says.Request, isShared)
-			isBlockerKnown = isOneOf(to, e.Payload.Holders.Items()...)
+			isBlockerKnown = isOneOf(to, view.Items(e.Payload.Holders)...)
 		}
 	}
 	return edge
@@ -89,7 +89,7 @@ func (in *inspection) checkWaitGraph() {
 	var order []uint64
 	cycle := waitfor.Cycle(requests)
 	for _, e := range slices.Backward(victims) {
-		path := e.Payload.Path.Items()
+		path := view.Items(e.Payload.Path)
 		if cycle == nil && e.What == engine.TraceDeadlock {
 			cycle = path
 		}

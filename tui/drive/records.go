@@ -52,7 +52,7 @@ func (b *sceneBuilder) record(v *engine.RecordView) scene.Record {
 		Synced: v.Synced, Unforced: !v.Forced, NumWrites: p.NumWrites,
 	}
 	r.Type = recordtext.TypeName(r.Type, protocol.ID(p.Protocol))
-	writes := recordtext.Shown(p.Writes.Items(), p.NumWrites)
+	writes := recordtext.Shown(view.Items(p.Writes), p.NumWrites)
 	texts := make([]string, len(writes))
 	for i, w := range writes {
 		if describeSaga(w.Key, w.Value) != "" { // the key's own row explains it
@@ -85,7 +85,7 @@ func (b *sceneBuilder) describeRest(v *engine.RecordView) string {
 	if p.CommitTS != 0 {
 		ts = timestamp.Format(p.CommitTS)
 	}
-	ranges := p.Ranges.Items()
+	ranges := view.Items(p.Ranges)
 	switch {
 	case v.Type == view.RecordPrepared:
 		return ""

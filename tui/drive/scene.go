@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/view"
 	"conclave/internal/draw/timeline"
 	"conclave/internal/sessionapi/play"
 	"conclave/repl/diagram"
@@ -317,7 +318,7 @@ func eventsOf(trace []engine.TraceView) []scene.Event {
 	for i := range trace {
 		v := &trace[i]
 		list[i] = scene.Event{Seq: v.Seq, Time: time.Duration(v.Time), Node: v.Node, Txn: v.Txn}
-		list[i].NamesTxn = v.Message != 0 || slices.Contains(v.Payload.Path.Items(), v.Txn)
+		list[i].NamesTxn = v.Message != 0 || slices.Contains(view.Items(v.Payload.Path), v.Txn)
 		list[i].Words, list[i].Tone = formatEvent(v)
 	}
 	return list

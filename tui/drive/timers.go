@@ -12,6 +12,7 @@ import (
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sorting"
 	"conclave/repl/session"
 	"conclave/tui/internal/detail"
 )
@@ -83,7 +84,7 @@ func pendingOf(sess *session.Sessions) hooktype.Pending {
 			p.IsTimerNext = p.IsTimerNext || !p.HasEvents
 		}
 	}
-	slices.SortStableFunc(p.Timers, func(a, b hooktype.Timer) int {
+	sorting.SortStableFunc(p.Timers, func(a, b hooktype.Timer) int {
 		return cmp.Compare(a.Deadline, b.Deadline)
 	})
 	return p

@@ -31,7 +31,7 @@ var fates = map[engine.TraceKind]string{
 // victim has lost.
 func rivalsOf(v *engine.TraceView) []uint64 {
 	if v.What == engine.TraceDeadlock {
-		return v.Payload.Path.Items()
+		return view.Items(v.Payload.Path)
 	}
 	return []uint64{v.Payload.Other}
 }
@@ -98,7 +98,7 @@ func findRequest(w *detail.WaitEdge, waiter *txntrace.Txn, seq uint64) {
 		switch {
 		case e.Seq > seq:
 		case e.What == engine.TraceWait && (w.Key == "" || w.Key == e.Says.Key):
-			if queued == nil || slices.Contains(e.Payload.Holders.Items(), w.To.ID) {
+			if queued == nil || slices.Contains(view.Items(e.Payload.Holders), w.To.ID) {
 				queued = e
 			}
 		case queued != nil && e.Type == txntrace.EventSend && e.Word == queued.Says.Request:

@@ -1,8 +1,7 @@
 package client
 
 import (
-	"cmp"
-	"slices"
+	"sort"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/clienterr"
@@ -145,7 +144,7 @@ func (c *Clients) Prepared() (list []view.Prepared) {
 			}
 		}
 	}
-	slices.SortFunc(list, func(a, b view.Prepared) int { return cmp.Compare(a.Txn, b.Txn) })
+	sort.Slice(list, func(i, j int) bool { return list[i].Txn < list[j].Txn })
 	return list
 }
 

@@ -1,9 +1,9 @@
 package client
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/scheduler"
@@ -63,7 +63,7 @@ func (c *Clients) TxnViews() []view.Txn {
 			}
 		}
 	}
-	slices.SortFunc(views, func(a, b view.Txn) int { return cmp.Compare(a.Txn, b.Txn) })
+	sort.Slice(views, func(i, j int) bool { return views[i].Txn < views[j].Txn })
 	return views
 }
 

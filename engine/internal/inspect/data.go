@@ -2,7 +2,7 @@ package inspect
 
 import (
 	"cmp"
-	"slices"
+	"sort"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
@@ -33,9 +33,7 @@ func Locks(sched *scheduler.Scheduler, name string) ([]view.Lock, error) {
 
 // inKeyOrder sorts participants, which a node keeps in the order of their creation.
 func inKeyOrder(list []*participant.Participant) []*participant.Participant {
-	slices.SortFunc(list, func(a, b *participant.Participant) int {
-		return cmp.Compare(a.Span.Lo, b.Span.Lo)
-	})
+	sort.Slice(list, func(i, j int) bool { return list[i].Span.Lo < list[j].Span.Lo })
 	return list
 }
 

@@ -145,7 +145,7 @@ func messagePayload(m msg.Message) view.Payload {
 		return view.Payload{Group: m.Head().Range.Range.String()}
 	case *msg.Prepare:
 		p := view.Payload{Protocol: uint8(m.Protocol), Ranges: rangesOf(m.Participants)}
-		p.Participants = strings.Join(p.Ranges.Items(), " ")
+		p.Participants = strings.Join(view.Items(p.Ranges), " ")
 		return p
 	case *msg.OnePhase:
 		return view.Payload{Protocol: uint8(m.Protocol)}

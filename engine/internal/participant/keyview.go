@@ -1,8 +1,8 @@
 package participant
 
 import (
-	"cmp"
 	"slices"
+	"sort"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/view"
@@ -36,7 +36,7 @@ func (p *Participant) KeysInUse(limit, versions int) (keys []KeyView, more int) 
 	for _, w := range base.Values(&p.locks.waiters) {
 		records = append(records, w.at)
 	}
-	slices.SortFunc(records, func(a, b *record) int { return cmp.Compare(a.Key, b.Key) })
+	sort.Slice(records, func(i, j int) bool { return records[i].Key < records[j].Key })
 	records = slices.Compact(records)
 	for _, rec := range records[:min(limit, len(records))] {
 		keys = append(keys, p.viewOf(rec, versions))

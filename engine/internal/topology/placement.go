@@ -3,6 +3,7 @@ package topology
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/view"
@@ -100,7 +101,9 @@ func (p *placement) nextMove(nodes []base.NodeID) (s step, ok bool) {
 // ok is false if no voter leads at least two ranges fewer than its leader.
 func (p *placement) nextLead(nodes []base.NodeID) (s step, ok bool) {
 	busiestFirst := slices.Clone(nodes)
-	slices.SortStableFunc(busiestFirst, func(a, b base.NodeID) int { return p.byLeaders(b, a) })
+	sort.SliceStable(busiestFirst, func(i, j int) bool {
+		return p.byLeaders(busiestFirst[j], busiestFirst[i]) < 0
+	})
 	leads := func(n base.NodeID) int { return len(p.nodes[n].led) }
 	for _, source := range busiestFirst {
 		if leads(source) < leads(busiestFirst[len(nodes)-1])+2 {

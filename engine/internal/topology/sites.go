@@ -1,8 +1,8 @@
 package topology
 
 import (
-	"cmp"
 	"slices"
+	"sort"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/ranges"
@@ -24,7 +24,7 @@ type Sites struct {
 // NewSites lays out items with distinct keys. There must be at least one.
 func NewSites(items []hooktype.SiteItem) *Sites {
 	items = slices.Clone(items)
-	slices.SortFunc(items, func(a, b hooktype.SiteItem) int { return cmp.Compare(a.Key, b.Key) })
+	sort.Slice(items, func(i, j int) bool { return items[i].Key < items[j].Key })
 	s := new(Sites)
 	var ordered []ranges.Descriptor
 	for i, item := range items {

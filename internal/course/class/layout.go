@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/lazy"
 )
 
@@ -91,7 +92,7 @@ func rulesFor(entries []*entry) []prefixRule {
 			rules, matches[rule.layout] = append(rules, rule), len(names)
 		}
 	}
-	slices.SortStableFunc(rules, func(a, b prefixRule) int { return matches[b.layout] - matches[a.layout] })
+	sorting.SortStableFunc(rules, func(a, b prefixRule) int { return matches[b.layout] - matches[a.layout] })
 	return rules
 }
 

@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"conclave/internal/course/class"
+	"conclave/internal/sorting"
 	"conclave/internal/text/csvfile"
 	"conclave/internal/text/phrase"
 )
@@ -139,7 +140,7 @@ func (x index) candidates(s class.Identity) []int {
 		return lines
 	}
 	lines = append(x.lookUp(byWord, fold, s.Names), x.lookUp(byFullName, squeeze, s.Names)...)
-	slices.Sort(lines)
+	sorting.Sort(lines)
 	return slices.Compact(lines)
 }
 

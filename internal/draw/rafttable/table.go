@@ -25,6 +25,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/internal/draw/cells"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -333,7 +334,7 @@ func (t *Table) entriesAt(index uint64) (list []view.RaftEntry) {
 			list = append(list, e)
 		}
 	}
-	slices.SortFunc(list, func(a, b view.RaftEntry) int { return int(a.Term) - int(b.Term) })
+	sorting.SortFunc(list, func(a, b view.RaftEntry) int { return int(a.Term) - int(b.Term) })
 	return list
 }
 

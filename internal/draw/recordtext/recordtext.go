@@ -20,10 +20,10 @@ const (
 func Data(p *view.Payload) string {
 	var parts []string
 	if p.NumWrites > 0 {
-		parts = append(parts, List(p.Writes.Items(), p.NumWrites, Write))
+		parts = append(parts, List(view.Items(p.Writes), p.NumWrites, Write))
 	}
 	if p.NumReads > 0 {
-		parts = append(parts, "read "+List(p.Reads.Items(), p.NumReads, describeRead))
+		parts = append(parts, "read "+List(view.Items(p.Reads), p.NumReads, describeRead))
 	}
 	return strings.Join(parts, "; ")
 }

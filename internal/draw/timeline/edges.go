@@ -3,6 +3,7 @@ package timeline
 import (
 	"slices"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 )
 
@@ -50,7 +51,7 @@ func (l *layout) routeEdges(minGutter int, inMargin bool) {
 		first, last := l.Edges[i].rows()
 		return last - first
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return length(a) - length(b) })
+	sorting.SortStableFunc(order, func(a, b int) int { return length(a) - length(b) })
 	for _, i := range order {
 		e, column := l.Edges[i], 0
 		if !inMargin {

@@ -7,9 +7,10 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strings"
 	"syscall"
+
+	"conclave/internal/sorting"
 )
 
 // Cause strips the operation and the path from a file system error, for a message that already
@@ -60,6 +61,6 @@ func Complete(typed string, resolve func(dir string) string) (paths []string) {
 		}
 		paths = append(paths, prefix+name)
 	}
-	slices.Sort(paths)
+	sorting.Sort(paths)
 	return paths
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 )
 
@@ -69,7 +70,7 @@ func (c *Comparer) Ignore(name string) error {
 			known = append(known, t.nameOf(i))
 		}
 	}
-	slices.Sort(known)
+	sorting.Sort(known)
 	bare := strings.TrimSuffix(strings.TrimPrefix(strings.ReplaceAll(name, `"`, ""), "public."), ".*")
 	i := slices.Index(known, bare)
 	if i < 0 {
@@ -288,7 +289,7 @@ func (c *Comparer) maskedColumn(t *Table, rows []Row, column int) (values []stri
 		value, _ := c.mask(t, row, column)
 		values = append(values, value)
 	}
-	slices.Sort(values)
+	sorting.Sort(values)
 	return values
 }
 
@@ -354,6 +355,6 @@ func Permutations(n int) (all [][]int) {
 			all = append(all, slices.Insert(slices.Clone(rest), at, n-1))
 		}
 	}
-	slices.SortFunc(all, slices.Compare)
+	sorting.SortFunc(all, slices.Compare)
 	return all
 }

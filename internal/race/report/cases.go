@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/junit"
 	"conclave/internal/text/phrase"
 )
@@ -47,7 +48,7 @@ func (r *Result) cases() (all []testCase) {
 			all = append(all, c)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b testCase) int { return strings.Compare(b.class, a.class) })
+	sorting.SortStableFunc(all, func(a, b testCase) int { return strings.Compare(b.class, a.class) })
 	return all
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"conclave/internal/race/outcome"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 )
 
@@ -78,7 +79,7 @@ func (r *Result) findings() (all []*Finding) {
 		}
 		return 1
 	}
-	slices.SortStableFunc(all, func(a, b *Finding) int { return rank(a) - rank(b) })
+	sorting.SortStableFunc(all, func(a, b *Finding) int { return rank(a) - rank(b) })
 	return all
 }
 
@@ -149,7 +150,7 @@ func (r *Result) ignored() (all, sentences []string) {
 			all = appendNew(all, report.Ignored[reason]...)
 		}
 		if names := all[start:]; len(names) > 0 {
-			slices.Sort(names)
+			sorting.Sort(names)
 			sentences = append(sentences, string(reason)+": "+strings.Join(names, ", ")+".")
 		}
 	}

@@ -1,11 +1,10 @@
 package database
 
 import (
-	"maps"
-	"slices"
 	"strings"
 
 	"conclave/engine"
+	"conclave/internal/sorting"
 	"conclave/internal/sql/catalog"
 )
 
@@ -41,7 +40,7 @@ func (db *DB) readWritten() (all []Write, err error) {
 		return nil, err
 	}
 	defer txn.Rollback()
-	for _, key := range slices.Sorted(maps.Keys(db.written)) {
+	for _, key := range sorting.Keys(db.written) {
 		w := Write{Key: key}
 		if w.Value, w.Exists, err = txn.Get(key); err != nil {
 			return nil, err

@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"conclave/internal/sorting"
 )
 
 const (
@@ -64,7 +66,7 @@ func (m *Meter) advance(now time.Time) {
 	}
 	for now.Sub(m.start) >= time.Second {
 		if n := len(m.latencies); n > 0 {
-			slices.Sort(m.latencies)
+			sorting.Sort(m.latencies)
 			m.current.Median, m.current.Tail = m.latencies[(n-1)/2], m.latencies[(99*n+99)/100-1]
 		}
 		m.done = append(m.done[max(len(m.done)-MaxSeconds+1, 0):], m.current)
@@ -119,7 +121,7 @@ func hottest(seconds []map[string]Key) []Key {
 		}
 	}
 	hot := slices.Collect(maps.Values(all))
-	slices.SortFunc(hot, func(a, b Key) int {
+	sorting.SortFunc(hot, func(a, b Key) int {
 		return cmp.Or(b.Waits-a.Waits, b.Writes-a.Writes, cmp.Compare(a.Name, b.Name))
 	})
 	return hot[:min(len(hot), maxHotKeys)]

@@ -7,7 +7,6 @@
 package advisory
 
 import (
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/engineapi/keyrange"
+	"conclave/internal/sorting"
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/sqlerr"
 )
@@ -204,7 +204,7 @@ func (s *Locks) keys() []string {
 	if len(s.held) == 0 {
 		return nil
 	}
-	return slices.Sorted(maps.Keys(s.held))
+	return sorting.Keys(s.held)
 }
 
 // Holders returns the IDs of the session's holders.

@@ -3,6 +3,7 @@ package bind
 import (
 	"slices"
 
+	"conclave/internal/sorting"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -131,7 +132,7 @@ func orderAssignments(columns []int, values []*Expr, used sequenceUse) {
 		return
 	}
 	given, unsorted := slices.Clone(columns), slices.Clone(values)
-	slices.Sort(columns)
+	sorting.Sort(columns)
 	for i, c := range columns {
 		values[i] = unsorted[slices.Index(given, c)]
 	}

@@ -3,6 +3,7 @@ package catalog
 import (
 	"slices"
 
+	"conclave/internal/sorting"
 	"conclave/internal/sql/lazymap"
 )
 
@@ -45,7 +46,7 @@ func (c *Catalog) addReplacement(t *Txn) {
 		}
 	}
 	if keys != nil {
-		slices.Sort(keys)
+		sorting.Sort(keys)
 		c.replaced = append(c.replaced[max(0, len(c.replaced)+1-maxReplacements):], replacement{txn: t.ID, keys: keys})
 	}
 }

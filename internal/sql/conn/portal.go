@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"conclave/internal/sorting"
 	"conclave/internal/sql/exec"
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/memory"
@@ -206,7 +207,7 @@ func (c *Conn) boundPortals() (names []string) {
 		}
 	}
 	if len(names) > 1 {
-		slices.Sort(names)
+		sorting.Sort(names)
 	}
 	return names
 }
@@ -310,7 +311,7 @@ func (c *Conn) closeCursor(name string) *sqlerr.Error {
 }
 
 // cursorNames returns the sorted names of the named portals.
-func (c *Conn) cursorNames() []string { return slices.Sorted(maps.Keys(c.portals)) }
+func (c *Conn) cursorNames() []string { return sorting.Keys(c.portals) }
 
 // allCursors returns the rows of pg_cursors.
 func (c *Conn) allCursors() (rows []types.Row) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sorting"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
@@ -32,7 +33,7 @@ func (d *definer) alterTable() {
 	}
 	if d.Env.Postgres {
 		actions = slices.Clone(actions)
-		slices.SortStableFunc(actions, func(a, b parse.Action) int { return alterPass(a) - alterPass(b) })
+		sorting.SortStableFunc(actions, func(a, b parse.Action) int { return alterPass(a) - alterPass(b) })
 	}
 	e := d.editExisting(table, st.If)
 	for i := 0; e != nil && i < len(actions) && !d.halted; i++ {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/internal/sorting"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/plan"
@@ -440,6 +441,6 @@ func (x *explainer) participants() (ranges []int, sure bool) {
 			}
 		}
 	}
-	slices.Sort(ranges)
+	sorting.Sort(ranges)
 	return ranges, len(certain) == len(ranges)
 }

@@ -106,7 +106,7 @@ func (f *facts) committedParts() events {
 }
 
 func (f *facts) plan() []view.PlannedParticipant {
-	return f.own.named(view.PointPrepareSend).first().Payload.Plan.Items()
+	return view.Items(f.own.named(view.PointPrepareSend).first().Payload.Plan)
 }
 
 // isDownAt reports whether a node was down just before an event, or is down now if that is noEvent.
@@ -122,8 +122,8 @@ func (f *facts) sidesAt(at *event) string {
 
 func sidesOf(partition *event) string {
 	var sides []string
-	for _, side := range partition.Payload.Sides.Items() {
-		sides = append(sides, strings.Join(side.Items(), " "))
+	for _, side := range view.Items(partition.Payload.Sides) {
+		sides = append(sides, strings.Join(view.Items(side), " "))
 	}
 	return strings.Join(sides, " | ")
 }

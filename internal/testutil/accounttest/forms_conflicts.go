@@ -116,11 +116,11 @@ func (c *claim) describesWait(wait *event) bool {
 	if wait.Payload.Other != 0 {
 		return c.has("needed") == isRefused && !c.has("txns")
 	}
-	return c.has("needed") == isRefused && c.listsTxns(wait.Payload.Holders.Items())
+	return c.has("needed") == isRefused && c.listsTxns(view.Items(wait.Payload.Holders))
 }
 
 func (c *claim) describesCycle(deadlock *event) bool {
-	cycle := deadlock.Payload.Path.Items()
+	cycle := view.Items(deadlock.Payload.Path)
 	for range slices.Index(cycle, c.txn) {
 		cycle = append(cycle[1:], cycle[0])
 	}

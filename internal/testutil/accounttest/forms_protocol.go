@@ -121,7 +121,7 @@ var messageForms = []form{
 		return c.sent("OUTCOME").saying("aborted").on(c.coordinator).provided(hasCommitted == c.has("self"))
 	}},
 	{"asked the coordinator(?P<peers> and the other sites)?, but learned nothing", func(c *claim) events {
-		return c.did(engine.TraceBlocked).provided(c.has("peers") == (len(c.requests.first().Payload.Ranges.Items()) > 1))
+		return c.did(engine.TraceBlocked).provided(c.has("peers") == (len(view.Items(c.requests.first().Payload.Ranges)) > 1))
 	}},
 	{"(got no answer from the anchor range|(?P<primary>could not reach the primary lock))", func(c *claim) events {
 		return c.did(engine.TraceBlocked).provided(c.anchor() != "" && c.has("primary") == (c.protocol == protocol.Percolator))
@@ -131,7 +131,7 @@ var messageForms = []form{
 	{"When $txn needed $key", func(c *claim) events {
 		return fact(c.scope.sends("INQUIRE", "ASK").where(func(inquiry *event) bool {
 			waits := c.all.of(engine.TraceWait).on(inquiry.Node).before(inquiry)
-			wait := waits.where(func(v *event) bool { return slices.Contains(v.Payload.Holders.Items(), c.txn) }).last()
+			wait := waits.where(func(v *event) bool { return slices.Contains(view.Items(v.Payload.Holders), c.txn) }).last()
 			isCause := wait.Time == inquiry.Time || c.protocol == protocol.Percolator // it waits for lock-ttl
 			return isCause && wait.Txn == c.number("txn") && wait.Says.Key == c.args["key"]
 		}).exist())
@@ -146,7 +146,7 @@ func (f *facts) isUnreachable(send *event) bool {
 
 // anchor returns the range that logs the decision, or "".
 func (f *facts) anchor() string {
-	if ranges := f.requests.first().Payload.Ranges.Items(); len(ranges) > 0 && f.protocol.Describe().UsesAnchor {
+	if ranges := view.Items(f.requests.first().Payload.Ranges); len(ranges) > 0 && f.protocol.Describe().UsesAnchor {
 		return ranges[0]
 	}
 	return ""

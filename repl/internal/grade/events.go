@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -202,7 +203,7 @@ func (l *eventLog) addTraced(e *engine.TraceView) {
 		l.addReply(e, t, c)
 	case e.What == engine.TraceWait:
 		c[colStatement] = t.request.Request
-		for _, holder := range e.Payload.Holders.Items() {
+		for _, holder := range view.Items(e.Payload.Holders) {
 			c[colBy] = phrase.Txn(holder)
 			l.add(e.Seq, c)
 		}
@@ -273,7 +274,7 @@ func (l *eventLog) finish(sess *session.Sessions) {
 			}
 		}
 	}
-	slices.SortStableFunc(l.events, func(a, b event) int { return cmp.Compare(a.seq, b.seq) })
+	sorting.SortStableFunc(l.events, func(a, b event) int { return cmp.Compare(a.seq, b.seq) })
 	for i := range l.events {
 		c := &l.events[i].cells
 		c[colAt] = strconv.Itoa(i + 1)

@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
+
+	"conclave/internal/sorting"
 )
 
 // exerciseFiles has a folder NUMBER-NAME for each exercise, with rubric.kv and solution.kv. The
@@ -40,7 +41,7 @@ func Exercises() (list []Exercise) {
 		}
 		list = append(list, Exercise{number, name, title, rubric, string(solution)})
 	}
-	slices.SortFunc(list, func(a, b Exercise) int { return a.Number - b.Number })
+	sorting.SortFunc(list, func(a, b Exercise) int { return a.Number - b.Number })
 	return list
 }
 

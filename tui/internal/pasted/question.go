@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/lazy"
 )
 
@@ -160,7 +161,7 @@ func isUnlabelledSchedule(text string) bool {
 	for _, m := range txnPrefix().FindAllStringSubmatch(text, -1) {
 		names = append(names, m[1])
 	}
-	slices.Sort(names)
+	sorting.Sort(names)
 	listsTxns := len(names) > 1 && len(slices.Compact(names)) == len(names)
 	return len(findSteps(text)) > 0 && !listsTxns
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/lazy"
 )
 
@@ -278,7 +279,7 @@ func (r *reader) readRows(rows [][]cell) (steps []string, err error) {
 			cells = append(cells, c)
 		}
 	}
-	slices.SortFunc(cells, func(a, b cell) int { return a.start - b.start })
+	sorting.SortFunc(cells, func(a, b cell) int { return a.start - b.start })
 	for i, c := range cells {
 		if i > 0 && c.start == cells[i-1].start {
 			return nil, errUnaligned

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"conclave/engine/view"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/tui/canvas"
@@ -47,8 +48,8 @@ func (p *painter) chooseCards(n int) {
 	for i := range order {
 		order[i] = i
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return p.nodeRank(a) - p.nodeRank(b) })
-	for _, i := range slices.Sorted(slices.Values(order[:n])) {
+	sorting.SortStableFunc(order, func(a, b int) int { return p.nodeRank(a) - p.nodeRank(b) })
+	for _, i := range sorting.Sorted(order[:n]) {
 		c := &card{node: &nodes[i], step: &p.s.Step, isDataOnly: p.s.Saga != nil}
 		c.Card = p.s.Step.Cards[c.node.Name]
 		p.cards = append(p.cards, c)

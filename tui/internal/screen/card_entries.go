@@ -9,6 +9,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/internal/protocol/timestamp"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
 	"conclave/tui/internal/detail"
@@ -243,7 +244,7 @@ func (p *painter) addKeys(c *card) {
 	for i := range byName {
 		byName[i] = i
 	}
-	slices.SortStableFunc(byName, func(a, b int) int { return strings.Compare(keys[a].Name, keys[b].Name) })
+	sorting.SortStableFunc(byName, func(a, b int) int { return strings.Compare(keys[a].Name, keys[b].Name) })
 	c.parts[versionsPart] = slices.Grow(c.parts[versionsPart], len(keys))
 	for _, i := range byName {
 		p.addKey(c, &keys[i]).age = i

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"conclave/engine/view"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
 	"conclave/tui/style"
@@ -233,7 +234,7 @@ func allot(entries []entry, h int) []int {
 	for i := range order {
 		order[i] = i
 	}
-	slices.SortStableFunc(order, func(i, k int) int {
+	sorting.SortStableFunc(order, func(i, k int) int {
 		return cmp.Or(cmp.Compare(entries[i].rank, entries[k].rank), cmp.Compare(entries[i].age, entries[k].age))
 	})
 	for r := range entryDim + 1 {

@@ -64,7 +64,7 @@ func (c logColumns) fit(r *scene.Record, w int) spans {
 		unnamed.Txn = 0
 		r = &unnamed
 	}
-	writes := r.Writes.Items()
+	writes := view.Items(r.Writes)
 	if text := c.spans(r); writes == nil || text.width() <= w {
 		return text.cutAtWord(w)
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"conclave/engine/view"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/tui/canvas"
@@ -34,7 +36,7 @@ func (p *painter) messagesInFlight() (all []message) {
 			marked: slices.Contains(p.s.Step.Marks, mark),
 		})
 	}
-	slices.SortStableFunc(all, func(a, b message) int { return cmp.Compare(a.ID, b.ID) })
+	sorting.SortStableFunc(all, func(a, b message) int { return cmp.Compare(a.ID, b.ID) })
 	return all
 }
 
@@ -126,7 +128,7 @@ func (m message) label(w int) string {
 		return phrase.Cut(all, w)
 	}
 	for _, suffix := range []string{m.suffix(), ""} {
-		for _, text := range m.Labels.Items() {
+		for _, text := range view.Items(m.Labels) {
 			if phrase.Width(text+suffix) <= w {
 				return text + suffix
 			}

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/draw/rafttable"
 	"conclave/internal/protocol"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/tui/canvas"
@@ -113,7 +114,7 @@ func (p *painter) rpcs() (list []rpc) {
 	for i := range p.s.Raft.Finished {
 		all = append(all, message{Message: &p.s.Raft.Finished[i], finished: true})
 	}
-	slices.SortStableFunc(all, func(a, b message) int { return cmp.Compare(a.ID, b.ID) })
+	sorting.SortStableFunc(all, func(a, b message) int { return cmp.Compare(a.ID, b.ID) })
 	for i, m := range all {
 		named := *m.Message
 		named.Words = cmp.Or(m.RPC, m.Words)
@@ -129,7 +130,7 @@ func (p *painter) rpcs() (list []rpc) {
 }
 
 func appendToLabels(m *scene.Message, text string) {
-	labels := m.Labels.Items()
+	labels := view.Items(m.Labels)
 	for i := range labels {
 		labels[i] += text
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/detail"
@@ -27,7 +28,7 @@ func sessionRow(s *scene.Session) detail.Result {
 func (p *painter) resultRows() (done, waiting []detail.Result) {
 	step := &p.s.Step
 	sessions := slices.Clone(p.s.Sessions)
-	slices.SortStableFunc(sessions, func(a, b scene.Session) int { return b.Ago - a.Ago })
+	sorting.SortStableFunc(sessions, func(a, b scene.Session) int { return b.Ago - a.Ago })
 	for i := range sessions {
 		switch s := &sessions[i]; {
 		case p.s.Traffic != nil: // the picture lists them

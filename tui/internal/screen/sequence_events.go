@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/account"
+	"conclave/internal/sorting"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
@@ -113,7 +114,7 @@ func (p *painter) newSequence() *sequence {
 		}
 		s.events = append(s.events, e)
 	}
-	slices.SortStableFunc(s.events, bySeq)
+	sorting.SortStableFunc(s.events, bySeq)
 	s.markSteps(p.account(), p.tellsAccount())
 	if p.tellsAccount() {
 		s.addMissingSteps(step.StepStarts)
@@ -177,7 +178,7 @@ func (s *sequence) addMissingSteps(starts []detail.StepStart) {
 			})
 		}
 	}
-	slices.SortStableFunc(s.events, bySeq)
+	sorting.SortStableFunc(s.events, bySeq)
 }
 
 func bySeq(a, b event) int { return cmp.Compare(a.seq, b.seq) }

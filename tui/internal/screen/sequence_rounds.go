@@ -8,6 +8,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/internal/protocol"
+	"conclave/internal/sorting"
 	"conclave/internal/txntrace"
 	"conclave/repl/diagram"
 )
@@ -229,7 +230,7 @@ func (p *painter) rankRounds(events []event) (rounds []*round, ranks map[*round]
 		ranks[r.request] = max(ranks[r.request], ranks[r])
 	}
 	slices.Reverse(rounds)
-	slices.SortStableFunc(rounds, func(a, b *round) int { return cmp.Compare(ranks[a], ranks[b]) })
+	sorting.SortStableFunc(rounds, func(a, b *round) int { return cmp.Compare(ranks[a], ranks[b]) })
 	return rounds, ranks
 }
 
@@ -337,7 +338,7 @@ func (p *painter) mergeRound(events []event, r *round) (merged []event, isShorte
 		return nil, false
 	}
 	merged = append(merged, r.summary())
-	slices.SortStableFunc(merged, bySeq)
+	sorting.SortStableFunc(merged, bySeq)
 	return merged, len(p.arrangeRows(merged, densest)) < len(p.arrangeRows(events, densest))
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine/view"
+	"conclave/internal/sorting"
 	"conclave/repl/diagram"
 )
 
@@ -195,7 +196,7 @@ func splitArrows(events []event) (all []placed, rows []diagram.Row, sends []int)
 	}
 	// A crash has no endSeq, so it precedes the losses that it causes.
 	byPosition := func(a, b placed) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.endSeq, b.endSeq)) }
-	slices.SortStableFunc(all, byPosition)
+	sorting.SortStableFunc(all, byPosition)
 	for i, e := range all {
 		item := e.Item
 		item.Kind = e.kind

@@ -7,6 +7,7 @@ import (
 	"conclave/engine"
 	"conclave/internal/draw/timeline"
 	"conclave/internal/engineapi/anomalyname"
+	"conclave/internal/sorting"
 	"conclave/repl/lang"
 )
 
@@ -41,7 +42,7 @@ func (r *Run) check(txns []*txn) []engine.Anomaly {
 			h.Txns = append(h.Txns, *t.recorded)
 		}
 	}
-	slices.SortFunc(h.Txns, func(a, b engine.HistoryTxn) int { return cmp.Compare(a.ID, b.ID) })
+	sorting.SortFunc(h.Txns, func(a, b engine.HistoryTxn) int { return cmp.Compare(a.ID, b.ID) })
 	if r.installs != nil {
 		h.Installs = r.installs.of(h.Txns)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/sorting"
 )
 
 // installIndex finds the part of a history's version order that concerns a few transactions, so that checking
@@ -46,7 +47,7 @@ func (x *installIndex) of(txns []engine.HistoryTxn) (installs []engine.Install) 
 			}
 		}
 	}
-	slices.Sort(indexes)
+	sorting.Sort(indexes)
 	for _, i := range slices.Compact(indexes) {
 		installs = append(installs, x.installs[i])
 	}

@@ -106,7 +106,7 @@ func (r *Run) observe(e *engine.TraceView) {
 		r.observeReply(t, e)
 	case e.What == engine.TraceDeadlock:
 		t.cause = "DEADLOCK: the victim"
-		t.cycle = e.Payload.Path.Items()
+		t.cycle = view.Items(e.Payload.Path)
 	case e.What == engine.TraceDied:
 		t.cause = "dies, " + r.names.Short(e.Payload.Other) + " is older"
 		if last := len(r.steps) - 1; last >= 0 && r.steps[last] == t.wait { // it did not wait
@@ -200,7 +200,7 @@ const maxValue = 60
 
 func (r *Run) observeWait(t *txn, e *engine.TraceView) {
 	q := t.request
-	blockers := e.Payload.Holders.Items()
+	blockers := view.Items(e.Payload.Holders)
 	if q == nil || t.wait != nil && t.wait.waitsAt == e.Says.Key &&
 		slices.Equal(t.wait.blockers, blockers) {
 		return

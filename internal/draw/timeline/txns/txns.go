@@ -15,6 +15,7 @@ import (
 	"conclave/engine"
 	"conclave/internal/draw/timeline"
 	"conclave/internal/sessionapi/txnname"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 )
 
@@ -170,12 +171,12 @@ func chooseTxns(group []*txn, focus *txn, edges []edge) []*txn {
 		return max(t.index, focus.index) - min(t.index, focus.index)
 	}
 	chosen := slices.Clone(group)
-	slices.SortStableFunc(chosen, func(a, b *txn) int { return cmp.Compare(distance(a), distance(b)) })
+	sorting.SortStableFunc(chosen, func(a, b *txn) int { return cmp.Compare(distance(a), distance(b)) })
 	chosen = chosen[:maxColumns]
 	if !slices.Contains(chosen, focus) {
 		chosen[maxColumns-1] = focus
 	}
-	slices.SortFunc(chosen, func(a, b *txn) int { return cmp.Compare(a.index, b.index) })
+	sorting.SortFunc(chosen, func(a, b *txn) int { return cmp.Compare(a.index, b.index) })
 	return chosen
 }
 
@@ -216,7 +217,7 @@ func (r *Run) stepsOf(columns map[*txn]int) (steps []*step) {
 			steps = append(steps, s)
 		}
 	}
-	slices.SortFunc(steps, func(a, b *step) int { return a.index - b.index })
+	sorting.SortFunc(steps, func(a, b *step) int { return a.index - b.index })
 	return slices.DeleteFunc(steps, func(s *step) bool { return s.isOmitted })
 }
 

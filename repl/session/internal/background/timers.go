@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/stmt"
@@ -106,7 +107,7 @@ func (q *Timers) postpone(t *Timed) {
 // Pending returns the statements that have not run, sorted by time.
 func (q *Timers) Pending() []*Timed {
 	all := append(slices.Concat(q.deferred...), q.future...)
-	slices.SortStableFunc(all, func(a, b *Timed) int { return cmp.Compare(a.Time, b.Time) })
+	sorting.SortStableFunc(all, func(a, b *Timed) int { return cmp.Compare(a.Time, b.Time) })
 	return all
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -67,7 +68,7 @@ func committedWriters(h *engine.History) map[string][]*engine.HistoryTxn {
 		}
 	}
 	for _, list := range writers {
-		slices.SortFunc(list, func(a, b *engine.HistoryTxn) int { return cmp.Compare(a.Commit, b.Commit) })
+		sorting.SortFunc(list, func(a, b *engine.HistoryTxn) int { return cmp.Compare(a.Commit, b.Commit) })
 	}
 	return writers
 }

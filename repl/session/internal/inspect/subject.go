@@ -90,7 +90,7 @@ func txnOfKey(c *engine.Cluster, key string) (txn uint64, relation string) {
 	// The key's node is down, or no write has committed. A logged write counts before one that was only asked for.
 	isOfKey := func(w view.Write) bool { return w.Key == key }
 	for _, v := range slices.Backward(c.Trace(0)) {
-		hasWrite := slices.ContainsFunc(v.Payload.Writes.Items(), isOfKey)
+		hasWrite := slices.ContainsFunc(view.Items(v.Payload.Writes), isOfKey)
 		if hasWrite && v.What == engine.TraceAppend {
 			return v.Txn, "last logged a write of " + quoted
 		}
