@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"conclave/engine"
-	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -58,7 +57,7 @@ func boundaries(h *engine.History) []boundary {
 		}
 		list = append(list, boundary{began, i, false}, boundary{end, i, true})
 	}
-	sorting.SortStableFunc(list, func(a, b boundary) int { return cmp.Compare(a.at, b.at) })
+	slices.SortStableFunc(list, func(a, b boundary) int { return cmp.Compare(a.at, b.at) })
 	return list
 }
 
@@ -76,7 +75,7 @@ func keysOf(h *engine.History) []string {
 			}
 		}
 	}
-	sorting.Sort(keys)
+	slices.Sort(keys)
 	return slices.Compact(keys)
 }
 

@@ -66,7 +66,7 @@ func (m *Meter) advance(now time.Time) {
 	}
 	for now.Sub(m.start) >= time.Second {
 		if n := len(m.latencies); n > 0 {
-			sorting.Sort(m.latencies)
+			slices.Sort(m.latencies)
 			m.current.Median, m.current.Tail = m.latencies[(n-1)/2], m.latencies[(99*n+99)/100-1]
 		}
 		m.done = append(m.done[max(len(m.done)-MaxSeconds+1, 0):], m.current)

@@ -3,7 +3,6 @@ package catalog
 import (
 	"slices"
 
-	"conclave/internal/sorting"
 	"conclave/internal/sql/lazymap"
 )
 
@@ -46,7 +45,7 @@ func (c *Catalog) addReplacement(t *Txn) {
 		}
 	}
 	if keys != nil {
-		sorting.Sort(keys)
+		slices.Sort(keys)
 		c.replaced = append(c.replaced[max(0, len(c.replaced)+1-maxReplacements):], replacement{txn: t.ID, keys: keys})
 	}
 }

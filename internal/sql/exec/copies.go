@@ -3,7 +3,6 @@ package exec
 import (
 	"slices"
 
-	"conclave/internal/sorting"
 	"conclave/internal/sql/plan"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
@@ -86,7 +85,7 @@ func (s *scan) fillCopy(r *Executor) {
 // sortByKey sorts rows of the table by their primary key, and removes duplicates.
 func (s *scan) sortByKey(rows []types.Row) []types.Row {
 	compare := func(a, b types.Row) int { return schema.CompareColumns(s.Table.Key.Columns, a, b) }
-	sorting.SortFunc(rows, compare)
+	slices.SortFunc(rows, compare)
 	return slices.CompactFunc(rows, func(a, b types.Row) bool { return compare(a, b) == 0 })
 }
 

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/sorting"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/plan"
@@ -441,6 +440,6 @@ func (x *explainer) participants() (ranges []int, sure bool) {
 			}
 		}
 	}
-	sorting.Sort(ranges)
+	slices.Sort(ranges)
 	return ranges, len(certain) == len(ranges)
 }
