@@ -1,4 +1,4 @@
-package compare
+package compare_test
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 
 	_ "conclave/engine/enginetest/steady" // makes garbage collection less frequent
 	"conclave/internal/testutil/testsize"
+	"conclave/repl/compare"
 	"conclave/repl/golden"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
@@ -25,7 +26,7 @@ func runCompare(t *testing.T, src string, names ...string) (rows []string, notes
 	config := session.Config{ReadFile: func(string) ([]byte, error) {
 		return []byte("PUT kim 1; RESET"), nil
 	}}
-	table, notes := Scripts(Script{File: "x.kv", Stmts: stmts}, names, config,
+	table, notes := compare.Scripts(compare.Script{File: "x.kv", Stmts: stmts}, names, config,
 		func() bool { return false })
 	return table.Tuples(), notes
 }
@@ -135,7 +136,7 @@ func TestTimestampSources(t *testing.T) {
 
 // The table matches the textbook results, and the chart in the docs is generated from it.
 func TestCrashTable(t *testing.T) {
-	table := Crashes(strings.Fields("none two-phase three-phase replicated percolator"), 1)
+	table := compare.Crashes(strings.Fields("none two-phase three-phase replicated percolator"), 1)
 	rows, _ := table.Rows()
 	got := strings.Join(rows.Tuples(), "\n")
 	for _, want := range []string{

@@ -1,4 +1,4 @@
-package history
+package history_test
 
 import (
 	"bytes"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"conclave/engine"
+	"conclave/repl/history"
 )
 
 // BenchmarkRead reads back 10,000 transactions of two reads and two writes.
@@ -22,10 +23,10 @@ func BenchmarkRead(b *testing.B) {
 		}
 		h.Txns = append(h.Txns, s)
 	}
-	text := Append(nil, h)
+	text := history.Append(nil, h)
 	b.SetBytes(int64(len(text)))
 	for b.Loop() {
-		if _, err := Read(bytes.NewReader(text)); err != nil {
+		if _, err := history.Read(bytes.NewReader(text)); err != nil {
 			b.Fatal(err)
 		}
 	}

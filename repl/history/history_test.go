@@ -1,4 +1,4 @@
-package history
+package history_test
 
 import (
 	"bytes"
@@ -12,6 +12,7 @@ import (
 
 	"conclave/engine"
 	_ "conclave/engine/enginetest/steady"
+	"conclave/repl/history"
 	"conclave/repl/lang"
 )
 
@@ -81,13 +82,13 @@ func genHistory(t *rapid.T) *engine.History {
 func TestRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		h := genHistory(t)
-		text := Append(nil, h)
+		text := history.Append(nil, h)
 		for line := range strings.Lines(string(text)) {
 			if line = strings.TrimSuffix(line, "\n"); lang.Escape(line) != line {
 				t.Fatalf("a control character in %q", line)
 			}
 		}
-		back, err := Read(bytes.NewReader(text))
+		back, err := history.Read(bytes.NewReader(text))
 		if err != nil {
 			t.Fatalf("%v\n%s", err, text)
 		}
@@ -135,7 +136,7 @@ func TestReadErrors(t *testing.T) {
 			"line 2: a version must follow its range"},
 		{txn + `{"range":["b",""]}` + "\n" + `{"range":["a",""]}`, "line 3: ranges must be in key order"},
 	} {
-		_, err := Read(strings.NewReader(c.text))
+		_, err := history.Read(strings.NewReader(c.text))
 		if err == nil || err.Error() != c.want {
 			t.Errorf("%q\ngot %v, want\n%s", c.text, err, c.want)
 		}
@@ -151,7 +152,7 @@ const documented = `{"txn":"T1","answer":"committed","commit":2,"ops":[{"write":
 `
 
 func TestDocumentedFormat(t *testing.T) {
-	h, err := Read(strings.NewReader(documented))
+	h, err := history.Read(strings.NewReader(documented))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -160,7 +161,7 @@ func TestDocumentedFormat(t *testing.T) {
 	}
 	skewed := strings.Replace(documented, `"kim","value":null,"at":5`, `"kim","value":"1","from":"T9"`,
 		1)
-	if h, err = Read(strings.NewReader(skewed)); err != nil {
+	if h, err = history.Read(strings.NewReader(skewed)); err != nil {
 		t.Fatal(err)
 	}
 	if found := engine.CheckHistory(h, engine.CheckOwn); len(found) != 1 || found[0].Name != "G1a" {
@@ -172,12 +173,12 @@ func TestAppendEDN(t *testing.T) {
 	const more = `{"txn":4,"answer":"aborted","began":5,"ops":[{"write":"bob","value":"10"}]}
 {"txn":5,"answer":"unknown","began":4,"ops":[{"write":"a\"b","value":null}]}
 `
-	h, err := Read(strings.NewReader(documented + more))
+	h, err := history.Read(strings.NewReader(documented + more))
 	if err != nil {
 		t.Fatal(err)
 	}
 	h.Txns[0].Began, h.Txns[0].Ended, h.Txns[1].Began, h.Txns[1].Ended = 1, 2, 3, 7
-	text, warnings := AppendEDN(nil, h)
+	text, warnings := history.AppendEDN(nil, h)
 	want := `{:index 0, :type :invoke, :process 1, :f :txn, :value [[:w "bob" 10]]}
 {:index 1, :type :ok, :process 1, :f :txn, :value [[:w "bob" 10]]}
 {:index 2, :type :invoke, :process 3, :f :txn, :value [[:r "bob" nil] [:r "kim" nil] [:r "a\"b" nil] [:r "bob" nil] [:w "bob" 3]]}
@@ -209,7 +210,7 @@ func TestEDNKeysHaveOneType(t *testing.T) {
 			{Kind: engine.HistoryWrite, Key: keys[0], Value: "5"},
 			{Kind: engine.HistoryWrite, Key: keys[1], Value: "6"},
 		}}}}
-		if text, warnings := AppendEDN(nil, h); !strings.Contains(string(text), want) || warnings != nil {
+		if text, warnings := history.AppendEDN(nil, h); !strings.Contains(string(text), want) || warnings != nil {
 			t.Errorf("%v: %q\n%s", keys, warnings, text)
 		}
 	}
@@ -249,7 +250,7 @@ func TestEDNOfAScanEqualsThatOfARead(t *testing.T) {
 			with := *h
 			reader := engine.HistoryTxn{ID: 9, Answer: engine.HistoryCommitted, Ops: append(before, op)}
 			with.Txns = append(slices.Clone(h.Txns), reader)
-			text, _ := AppendEDN(nil, &with)
+			text, _ := history.AppendEDN(nil, &with)
 			return string(text)
 		}
 		if got, want := ednWith(scan), ednWith(read); got != want {

@@ -1,4 +1,4 @@
-package gradebook
+package gradebook_test
 
 import (
 	"bytes"
@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"conclave/internal/course/class"
+	"conclave/internal/course/gradebook"
 	"conclave/internal/testutil/coursetest"
 	"conclave/internal/testutil/testsize"
 )
@@ -71,16 +72,16 @@ func readRows(t *testing.T, file string) (src []byte, rows [][]string) {
 // rosterRun is one run of the grader, with the grades by row.
 type rosterRun struct {
 	column string
-	grades map[int]Grade
+	grades map[int]gradebook.Grade
 	report string
 	ok     bool
 }
 
 func runOnRoster(random *rand.Rand, file string) rosterRun {
-	run := rosterRun{column: []string{"", "", "HW1", "HW2", "HW3"}[random.IntN(5)], grades: map[int]Grade{}}
-	var grades []Grade
+	run := rosterRun{column: []string{"", "", "HW1", "HW2", "HW3"}[random.IntN(5)], grades: map[int]gradebook.Grade{}}
+	var grades []gradebook.Grade
 	for _, i := range random.Perm(rosterStudents)[:1+random.IntN(rosterStudents)] {
-		g := Grade{Score: float64(random.IntN(2)), Feedback: fmt.Sprint(random.Int())}
+		g := gradebook.Grade{Score: float64(random.IntN(2)), Feedback: fmt.Sprint(random.Int())}
 		g.Student = class.Identity{Layout: class.Plain, Names: []string{fmt.Sprint("s", i+1)}}
 		if random.IntN(5) == 0 {
 			g.Ungraded = "timeout"
@@ -89,8 +90,8 @@ func runOnRoster(random *rand.Rand, file string) rosterRun {
 		grades = append(grades, g)
 	}
 	var report strings.Builder
-	if roster, err := (Options{Roster: file, Column: run.column}).OpenRoster(); err == nil {
-		run.ok = roster.Write(Assignment{Name: fmt.Sprint("hw", random.IntN(2)), MaxScore: 10}, grades, &report)
+	if roster, err := (gradebook.Options{Roster: file, Column: run.column}).OpenRoster(); err == nil {
+		run.ok = roster.Write(gradebook.Assignment{Name: fmt.Sprint("hw", random.IntN(2)), MaxScore: 10}, grades, &report)
 	}
 	run.report = report.String()
 	return run
@@ -181,7 +182,7 @@ func TestSecondAssignmentNeedsItsOwnColumn(t *testing.T) {
 	coursetest.WriteFile(t, "r.csv.1-before-other.bak", "Username\njo\nal\n")
 	coursetest.WriteFile(t, "r.csv.2-before-hw.bak", "Username,grade\njo,2.5\nal,\n") // that run had a --column
 	const roster = "Username,grade\njo,2.5\nal,\n"
-	if got, report, ok := fillRoster(t, roster, Options{}, "jo.kv|al.kv"); got != roster || ok || !strings.Contains(report, "--column") {
+	if got, report, ok := fillRoster(t, roster, gradebook.Options{}, "jo.kv|al.kv"); got != roster || ok || !strings.Contains(report, "--column") {
 		t.Errorf("%s\n%s", got, report)
 	}
 }
@@ -190,15 +191,15 @@ func TestConcurrentRunsKeepEachOthersGrades(t *testing.T) {
 	t.Parallel()
 	const runs = 4
 	file := coursetest.WriteFile(t, filepath.Join(t.TempDir(), "r.csv"), "Username\njo\n")
-	grades := []Grade{{Student: class.Identity{Layout: class.Plain, Names: []string{"jo"}}, Score: 1}}
+	grades := []gradebook.Grade{{Student: class.Identity{Layout: class.Plain, Names: []string{"jo"}}, Score: 1}}
 	var group sync.WaitGroup
 	for n := range runs {
 		name := fmt.Sprint("HW", n)
-		roster, err := Options{Roster: file, Column: name}.OpenRoster()
+		roster, err := gradebook.Options{Roster: file, Column: name}.OpenRoster()
 		if err != nil {
 			t.Fatal(err)
 		}
-		group.Go(func() { roster.Write(Assignment{Name: name}, grades, io.Discard) })
+		group.Go(func() { roster.Write(gradebook.Assignment{Name: name}, grades, io.Discard) })
 	}
 	group.Wait()
 	if src, _ := readRows(t, file); !strings.HasSuffix(string(src), "jo"+strings.Repeat(",1", runs)+"\n") {

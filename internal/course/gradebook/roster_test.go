@@ -1,4 +1,4 @@
-package gradebook
+package gradebook_test
 
 import (
 	"os"
@@ -12,12 +12,13 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"conclave/internal/course/class"
+	"conclave/internal/course/gradebook"
 	"conclave/internal/testutil/coursetest"
 	"conclave/internal/testutil/testsize"
 )
 
 // fillRoster gives 2.5 of 10 points to each student who has one of the files.
-func fillRoster(t *testing.T, roster string, o Options, files string) (filled, report string, ok bool) {
+func fillRoster(t *testing.T, roster string, o gradebook.Options, files string) (filled, report string, ok bool) {
 	t.Helper()
 	var pairs []string
 	for file := range strings.SplitSeq(files, "|") {
@@ -30,9 +31,9 @@ func fillRoster(t *testing.T, roster string, o Options, files string) (filled, r
 	if err != nil {
 		t.Fatal(err)
 	}
-	var grades []Grade
+	var grades []gradebook.Grade
 	for _, s := range found.Students {
-		g := Grade{Student: s.Identity, Path: filepath.Base(s.Path), Score: 2.5, Feedback: "=<b>;=1"}
+		g := gradebook.Grade{Student: s.Identity, Path: filepath.Base(s.Path), Score: 2.5, Feedback: "=<b>;=1"}
 		if filepath.Ext(s.Path) == ".pdf" {
 			g.Ungraded = "there is no .kv file"
 		}
@@ -44,7 +45,7 @@ func fillRoster(t *testing.T, roster string, o Options, files string) (filled, r
 		return roster, err.Error(), false
 	}
 	var out strings.Builder
-	ok = r.Write(Assignment{Name: "hw", MaxScore: 10}, grades, &out)
+	ok = r.Write(gradebook.Assignment{Name: "hw", MaxScore: 10}, grades, &out)
 	src, _ := os.ReadFile("r.csv")
 	return string(src), out.String(), ok
 }
@@ -103,7 +104,7 @@ Participant3,Zoé,{→"2,5"},"10,00",-,{→"FEEDBACK"}`, "1 of 1"},
 				text, _ = e.NewEncoder().String(strings.ReplaceAll(text, "\n", []string{"\n", "\r\n", "\r"}[i%3]))
 				return text
 			}
-			got, report, ok := fillRoster(t, saved(before), Options{Column: c.column}, c.files)
+			got, report, ok := fillRoster(t, saved(before), gradebook.Options{Column: c.column}, c.files)
 			if got != saved(after) || !ok || !strings.Contains(report, c.report) {
 				t.Errorf("%s in %v:\n%q\n%s", c.files, e, got, report)
 				break
@@ -144,7 +145,7 @@ func TestRosterIsNeverGuessed(t *testing.T) {
 		{"jo.kv", "", "Name,Grade,2\njo,8,9", `add --column "Grade"`},
 		{"a.kv", "", "", "no students"},
 	} {
-		got, report, ok := fillRoster(t, c.roster, Options{Column: c.column}, c.files)
+		got, report, ok := fillRoster(t, c.roster, gradebook.Options{Column: c.column}, c.files)
 		if got != c.roster || ok || !strings.Contains(report, c.report) {
 			t.Errorf("%s, %q:\n%s\n%s", c.files, c.report, got, report)
 		}
@@ -155,19 +156,19 @@ func TestRosterIsNeverGuessed(t *testing.T) {
 func TestKeepGrades(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const header, filled = "Username,Grade,Feedback\njo,", `2.5,"[conclave: =<'b>;'=1]"`
-	keeps := Options{KeepsGrades: true}
+	keeps := gradebook.Options{KeepsGrades: true}
 	for _, c := range []struct {
-		options                     Options
+		options                     gradebook.Options
 		file, before, after, report string
 	}{
 		{keeps, "jo.kv", "7,appeal", "7,appeal", "jo (line 2) keeps 7, although jo.kv scores 2.5"},
-		{Options{KeepsGrades: true, Column: "Grade"}, "jo.kv", "7,", "7,", "keeps 7"},
+		{gradebook.Options{KeepsGrades: true, Column: "Grade"}, "jo.kv", "7,", "7,", "keeps 7"},
 		{keeps, "jo.kv", "0,", "0,", "keeps 0"},
 		{keeps, "jo.kv", "EX,", "EX,", "keeps EX"},
 		{keeps, "jo.kv", "2.50,[conclave: old]", "2.50,[conclave: old]", "entered 2 of 2"},
 		{keeps, "jo.pdf", "7,", "7,", "keeps 7, and jo.pdf is not graded"},
 		{keeps, "jo.kv", "Needs Grading,", filled, "entered 2 of 2"},
-		{Options{Column: "Grade"}, "jo.kv", "7,", filled, "replaced 1 grade; --keep-grades"},
+		{gradebook.Options{Column: "Grade"}, "jo.kv", "7,", filled, "replaced 1 grade; --keep-grades"},
 	} {
 		got, report, ok := fillRoster(t, header+c.before+"\nal,,", c.options, c.file+"|al.kv")
 		if got != header+c.after+"\nal,"+filled || !ok || !strings.Contains(report, c.report) {
@@ -187,7 +188,7 @@ func TestKeepGradesAddsNoSecondColumn(t *testing.T) {
 		{"", "jo,20260017", "jo,20260017,2.5", "1 of 1"},
 		{"HW2", "Username,HW1\njo,7", "Username,HW1,HW2\njo,7,2.5", "1 of 1"},
 	} {
-		got, report, _ := fillRoster(t, c.before, Options{KeepsGrades: true, Column: c.column}, "jo.kv")
+		got, report, _ := fillRoster(t, c.before, gradebook.Options{KeepsGrades: true, Column: c.column}, "jo.kv")
 		if got != c.after || !strings.Contains(report, c.report) {
 			t.Errorf("%+v:\n%s\n%s", c, got, report)
 		}
@@ -195,7 +196,7 @@ func TestKeepGradesAddsNoSecondColumn(t *testing.T) {
 }
 
 func TestNoCellIsAFormula(t *testing.T) {
-	got := CSVHeader([]string{"=1", " +1", "-1", "@a", "\t=1", "a;=1", "a,=1", "a-1", "3"})
+	got := gradebook.CSVHeader([]string{"=1", " +1", "-1", "@a", "\t=1", "a;=1", "a,=1", "a-1", "3"})
 	if want := `file,score,max_score,'=1,' +1,'-1,'@a,\t=1,a;'=1,"a,=1",a-1,3,note` + "\n"; got != want {
 		t.Errorf("got  %swant %s", got, want)
 	}

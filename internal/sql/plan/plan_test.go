@@ -1,4 +1,4 @@
-package plan
+package plan_test
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"conclave/internal/sql/bind/bindtest"
+	"conclave/internal/sql/plan"
 )
 
 // The expected plans follow from the rules in the package comment.
@@ -15,43 +16,43 @@ const tables = `CREATE TABLE a (x int, y int, code int UNIQUE, n int, PRIMARY KE
 	CREATE TABLE words (word text, n int, PRIMARY KEY (word, n))`
 
 // scansOf returns the scans of a query, in the order in which they first run.
-func scansOf(t *testing.T, sql string, isForServer bool) []*Scan {
+func scansOf(t *testing.T, sql string, isForServer bool) []*plan.Scan {
 	t.Helper()
 	st, err := bindtest.Bind(t, tables, sql)
 	if err != nil {
 		t.Fatalf("%s: %v", sql, err)
 	}
-	return scansBelow(Build(st, isForServer).Root)
+	return scansBelow(plan.Build(st, isForServer).Root)
 }
 
-func scansBelow(n Node) []*Scan {
+func scansBelow(n plan.Node) []*plan.Scan {
 	switch n := n.(type) {
-	case *Scan:
-		return []*Scan{n}
-	case *Join:
+	case *plan.Scan:
+		return []*plan.Scan{n}
+	case *plan.Join:
 		if n.Lookup != nil {
 			return append(scansBelow(n.Left), scansBelow(n.Lookup)...)
 		}
 		return append(scansBelow(n.Left), scansBelow(n.Right)...)
-	case *Project:
+	case *plan.Project:
 		return scansBelow(n.Input)
-	case *Filter:
+	case *plan.Filter:
 		return scansBelow(n.Input)
-	case *Sort:
+	case *plan.Sort:
 		return scansBelow(n.Input)
-	case *Limit:
+	case *plan.Limit:
 		return scansBelow(n.Input)
-	case *Group:
+	case *plan.Group:
 		return scansBelow(n.Input)
 	}
 	panic(fmt.Sprintf("scansBelow lacks the operator %T", n))
 }
 
 // describe returns the table and the conditions that narrow its index, as in a(x= y<).
-func describe(s *Scan) string {
+func describe(s *plan.Scan) string {
 	accesses := s.Alternatives
 	if accesses == nil {
-		accesses = []Access{s.Access}
+		accesses = []plan.Access{s.Access}
 	}
 	var parts []string
 	for _, a := range accesses {
