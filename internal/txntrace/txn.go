@@ -14,7 +14,8 @@ import (
 // Txn is what the trace shows of one transaction.
 type Txn struct {
 	ID      uint64
-	Cluster *engine.Cluster // nil if there is only a trace
+	Cluster *engine.Cluster    // nil if there is only a trace
+	Trace   []engine.TraceView // from which the model was read
 
 	Events    []*Event // the transaction's own, except those of Raft
 	HasBegun  bool     // the trace has its first event
@@ -168,6 +169,7 @@ func Of(c *engine.Cluster, txn uint64) *Txn {
 func Read(trace []engine.TraceView, txn uint64) *Txn {
 	t := &Txn{
 		ID:            txn,
+		Trace:         trace,
 		ByRange:       map[string]*Participant{},
 		nodes:         map[string]*node{},
 		MessageByID:   map[uint64]*Message{},

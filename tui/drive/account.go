@@ -10,7 +10,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/account"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/txntrace"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
@@ -45,7 +44,7 @@ func (b *sceneBuilder) account(txn uint64) *account.Account {
 func (b *sceneBuilder) stepStarts(txn uint64) []detail.StepStart {
 	a := b.account(txn)
 	starts := make([]detail.StepStart, len(a.Steps))
-	for _, v := range enginehook.Engine.TxnEvents(b.c, txn) {
+	for _, v := range b.model(txn).Trace {
 		for i, step := range a.Steps {
 			if start := &starts[i]; start.Node == "" && slices.Contains(step.Events, v.Seq) {
 				*start = detail.StepStart{Seq: v.Seq, Time: time.Duration(v.Time), Node: v.Node}

@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/scheduler"
+	"conclave/engine/internal/trace"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
 )
@@ -77,39 +78,52 @@ func LimitTrace(sched *scheduler.Scheduler, events int) {
 
 // TraceOf returns the events of one transaction, and the other events that its diagram needs.
 func TraceOf(sched *scheduler.Scheduler, txn uint64) []view.Trace {
-	if sched.World.Recorder == nil {
+	recorder := sched.World.Recorder
+	if recorder == nil {
 		return nil
 	}
-	var views []view.Trace
-	sched.World.Recorder.Backward(nil, func(e *effect.Event) bool {
-		if e.Txn == base.TxnID(txn) || mayAffectOthers(e) {
-			views = append(views, traceView(e))
+	var selected []uint64 // a view is large, so a growing slice of views would be slow
+	for seq, h := range recorder.Headers {
+		if h.Txn == base.TxnID(txn) || mayAffectOthers(recorder, seq, h) {
+			selected = append(selected, seq)
 		}
-		return true
-	})
-	slices.Reverse(views)
+	}
+	if selected == nil {
+		return nil
+	}
+	slices.Reverse(selected)
+	return traceViews(recorder, selected)
+}
+
+// traceViews returns the events with the given sequence numbers.
+func traceViews(recorder *trace.Recorder, seqs []uint64) []view.Trace {
+	views := make([]view.Trace, len(seqs))
+	for i, seq := range seqs {
+		e := recorder.Event(seq)
+		views[i] = traceView(&e)
+	}
 	return views
 }
 
 // mayAffectOthers reports whether an event may matter to transactions other than its own: a crash,
 // a sync, a deadlock, or the end of a transaction that may have blocked others, or an inquiry
 // about it.
-func mayAffectOthers(e *effect.Event) bool {
+func mayAffectOthers(recorder *trace.Recorder, seq uint64, h trace.Header) bool {
 	switch {
-	case e.Msg != nil:
-		switch e.Msg.Kind() {
+	case h.What.Moves():
+		switch recorder.Event(seq).Msg.Kind() {
 		case view.MsgAbort, view.MsgRelease, view.MsgProbe, view.MsgDeadlockProbe, view.MsgVictim,
 			view.MsgInquire, view.MsgAskPeer, view.MsgOutcome:
 			return true
 		}
 		return false
-	case e.Record != nil:
-		switch wal.Inner(e.Record).Type() {
+	case h.What == effect.Appended:
+		switch wal.Inner(recorder.Event(seq).Record).Type() {
 		case wal.TypeCommitted, wal.TypeAborted, wal.TypeStart, wal.TypeAnchorCommit:
 			return true
 		}
 		return false
 	}
-	return e.Txn == 0 || e.What == effect.Deadlocked || e.What == effect.RolledForward ||
-		e.What == effect.RolledBack
+	return h.Txn == 0 || h.What == effect.Deadlocked || h.What == effect.RolledForward ||
+		h.What == effect.RolledBack
 }

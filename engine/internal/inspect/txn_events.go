@@ -28,13 +28,7 @@ func TxnEvents(sched *scheduler.Scheduler, txn uint64) []view.Trace {
 		s.visit(seq, h)
 	}
 	slices.Sort(s.selected)
-	s.selected = slices.Compact(s.selected)
-	views := make([]view.Trace, len(s.selected))
-	for i, seq := range s.selected {
-		e := recorder.Event(seq)
-		views[i] = traceView(&e)
-	}
-	return views
+	return traceViews(recorder, slices.Compact(s.selected))
 }
 
 // txnSelection chooses the events of TxnEvents while the trace is read, newest first.
