@@ -185,9 +185,10 @@ func (s *harness) svg(title string) string {
 // shows checks that the screen contains each of texts.
 func (s *harness) shows(texts ...string) *harness {
 	s.t.Helper()
+	shown := s.screen()
 	for _, text := range texts {
-		if !strings.Contains(s.screen(), text) {
-			s.t.Errorf("the screen lacks %q:\n%s", text, s.screen())
+		if !strings.Contains(shown, text) {
+			s.t.Errorf("the screen lacks %q:\n%s", text, shown)
 		}
 	}
 	return s
@@ -195,9 +196,10 @@ func (s *harness) shows(texts ...string) *harness {
 
 func (s *harness) hides(texts ...string) *harness {
 	s.t.Helper()
+	shown := s.screen()
 	for _, text := range texts {
-		if strings.Contains(s.screen(), text) {
-			s.t.Errorf("the screen should not contain %q:\n%s", text, s.screen())
+		if strings.Contains(shown, text) {
+			s.t.Errorf("the screen should not contain %q:\n%s", text, shown)
 		}
 	}
 	return s
