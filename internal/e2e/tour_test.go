@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"go/types"
 	"os"
 	"regexp"
 	"slices"
@@ -79,11 +78,14 @@ func functionLines(t *testing.T, file, name string) []string {
 }
 
 func qualifiedName(fn *ast.FuncDecl) string {
-	if fn.Recv == nil {
-		return fn.Name.Name
+	if fn.Recv != nil {
+		for node := range ast.Preorder(fn.Recv.List[0].Type) {
+			if receiver, is := node.(*ast.Ident); is {
+				return receiver.Name + "." + fn.Name.Name
+			}
+		}
 	}
-	receiver, _, _ := strings.Cut(strings.TrimPrefix(types.ExprString(fn.Recv.List[0].Type), "*"), "[")
-	return receiver + "." + fn.Name.Name
+	return fn.Name.Name
 }
 
 // linesBetween returns the lines of a function's body from the first that contains from to the next

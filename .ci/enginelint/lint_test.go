@@ -1,4 +1,6 @@
-package engine
+// Package enginelint lints the engine's non-test sources: determinism (rule S2 of protocol.md),
+// import layering, and the lengths of functions and lines.
+package enginelint
 
 import (
 	"fmt"
@@ -13,15 +15,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"conclave/internal/testutil/testsize"
 )
-
-// These tests lint the engine's non-test sources: determinism (rule S2 of protocol.md), import
-// layering, and the lengths of functions and lines.
 
 // module is the import path of the repository.
 const module = "conclave"
+
+// repository is the folder of that module.
+const repository = "../.."
 
 // nondeterministic lists the imports that would make a state machine nondeterministic (rule S2).
 var nondeterministic = []string{"sync", "sync/atomic", "time", "math/rand", "math/rand/v2", "os", "net", "context"}
@@ -58,8 +58,8 @@ const (
 )
 
 func TestLintEngine(t *testing.T) {
-	l := newLinter("..")
-	for _, dir := range append(packagesUnder(t, "..", "engine"), protocolPkg) {
+	l := newLinter(repository)
+	for _, dir := range append(packagesUnder(t, repository, "engine"), protocolPkg) {
 		if dir != benchmarkModule {
 			l.check(dir)
 		}
@@ -71,9 +71,8 @@ func TestLintEngine(t *testing.T) {
 
 // Each rule is violated on purpose, to show that the linter detects it.
 func TestLintDetectsViolations(t *testing.T) {
-	testsize.NeedFull(t)
 	const pkg = "engine/internal/participant"
-	l := newLinter("..") // shared, because it caches package types
+	l := newLinter(repository) // shared, because it caches package types
 	for name, broken := range map[string]struct{ dir, file, source, want string }{
 		"goroutine":          {pkg, "x.go", "func f() { go f() }", "goroutine"},
 		"channel":            {pkg, "x.go", "var c chan int", "channel"},
@@ -132,8 +131,8 @@ func TestLintDetectsViolations(t *testing.T) {
 
 // Only tests can activate mutants.
 func TestOnlyTestsImportEnginetest(t *testing.T) {
-	l := newLinter("..")
-	for _, dir := range packagesUnder(t, "..", ".") {
+	l := newLinter(repository)
+	for _, dir := range packagesUnder(t, repository, ".") {
 		for name, source := range l.sources(dir) {
 			if strings.Contains(source, `"`+module+`/engine/enginetest"`) {
 				t.Errorf("%s/%s: only tests may import enginetest", dir, name)
