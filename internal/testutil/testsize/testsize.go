@@ -20,7 +20,8 @@ import (
 // The slow tests spend much of their time collecting garbage, and have small heaps.
 func init() {
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(400)
+		debug.SetGCPercent(1200)
+		debug.SetMemoryLimit(1 << 30)
 	}
 }
 
