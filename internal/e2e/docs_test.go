@@ -56,7 +56,7 @@ func blocks(page, language string) (out []string) {
 var testedElsewhere = []string{"./conclave", "./conclave dash", "./conclave dash in-doubt", "go test ./..."}
 
 // slowCommand matches the commands of the pages that only the full tests and -update run.
-var slowCommand = regexp.MustCompile(`^\./conclave (load|bench|fuzz) `)
+var slowCommand = regexp.MustCompile(`^\./conclave (load|bench|fuzz|explore|compare|test) `)
 
 // TestPageCommands runs every shell command of the pages, in order, in a directory that has only
 // the lessons and the program. The program is the test binary: see TestMain.

@@ -118,7 +118,7 @@ const (
 
 func TestSameFindingsOnFixedScripts(t *testing.T) {
 	t.Parallel()
-	cases := map[string]Options{transfer: {Crashes: 2}, increments: {Drops: 1}}
+	cases := map[string]Options{transfer: {Crashes: testsize.Pick(1, 2)}, increments: {Drops: 1}}
 	if testsize.IsFull() {
 		maps.Copy(cases, map[string]Options{
 			deadlock: {}, readSkew: {}, transfer + "carol: GET bob\n": {Crashes: 1},
@@ -153,6 +153,7 @@ func TestSameFindingsOnGeneratedScripts(t *testing.T) {
 
 // The comparison notices when a reduction is applied although its condition does not hold.
 func TestComparisonDetectsUnsoundReductions(t *testing.T) {
+	testsize.NeedFull(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		script string

@@ -283,7 +283,7 @@ func TestLockSchedulesOfPostgres(t *testing.T) {
 func TestRecordedLockSchedules(t *testing.T) {
 	t.Parallel()
 	for level, file := range lockScheduleFiles {
-		count := testsize.Pick(20, recordedLockSchedules)
+		count := testsize.Pick(10, recordedLockSchedules)
 		compareLockSchedules(t, level, 1, readRecordings(t, file)[:count])
 	}
 }

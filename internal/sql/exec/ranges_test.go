@@ -79,7 +79,7 @@ func TestGeneratedRanges(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 6))
 	for range testsize.PickExhaustive(1, 20) {
 		s, values := newRangeStore(t, random, 200)
-		for range 700 {
+		for range testsize.Pick(250, 700) {
 			column := chooseAmong("[id|n|n|s|w|w]", random)
 			query := strings.ReplaceAll(chooseAmong(expand(rangeGrammar, "{query}", random), random), "$", column)
 			for strings.Contains(query, "?") {
