@@ -227,4 +227,21 @@ func (r *viewRun) checkSelectedEvents(txn uint64) {
 			r.require("a transaction's trace has its events, its syncs and the faults", found, e)
 		}
 	}
+	inDiagram := map[uint64]bool{}
+	for _, e := range r.TraceOf(txn) {
+		inDiagram[e.Seq] = true
+	}
+	for _, e := range r.events[own[0].Seq:] {
+		if endsTransaction(e) {
+			r.require("a transaction's trace has the ends of those that may have blocked it", inDiagram[e.Seq], e)
+		}
+	}
+}
+
+// endsTransaction reports whether an event logs an outcome, or sends ABORT.
+func endsTransaction(e *TraceView) bool {
+	if e.What == TraceAppend {
+		return e.Word == view.RecordCommitted || e.Word == view.RecordAborted
+	}
+	return e.What == TraceSend && e.Word == view.MsgAbort
 }
