@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/vfs"
 	"conclave/engine/view"
 	"conclave/internal/osfile/livecopy"
+	"conclave/internal/sorting"
 )
 
 // writeBasicSample leaves transactions of basic two-phase commit without END: T1 has ABORT in a
@@ -42,7 +43,7 @@ func TestDirEndsBasicTransactions(t *testing.T) {
 				ended = append(ended, r.Txn)
 			}
 		}
-		if slices.Sort(ended); !slices.Equal(ended, []uint64{1, 2, 3}) {
+		if sorting.Sort(ended); !slices.Equal(ended, []uint64{1, 2, 3}) {
 			t.Errorf("the log of n1 has END for %v: %v", ended, records)
 		}
 		noError(t, c.Close())

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"conclave/engine/view"
+	"conclave/internal/sorting"
 )
 
 // This file has the checks of TestViewsOfRandomRuns for committed data.
@@ -126,7 +127,7 @@ func changesOf(versions []VersionView) (changes []Change) {
 		values[v.Key] = c.New
 		changes = append(changes, c)
 	}
-	slices.SortStableFunc(changes, func(a, b Change) int { return cmp.Compare(a.TS, b.TS) })
+	sorting.SortStableFunc(changes, func(a, b Change) int { return cmp.Compare(a.TS, b.TS) })
 	return changes
 }
 

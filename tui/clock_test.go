@@ -12,6 +12,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/sorting"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -93,7 +94,7 @@ func (s *harness) allOffers() (statements []string) {
 			statements = append(statements, o.Statement)
 		}
 	}
-	slices.Sort(statements)
+	sorting.Sort(statements)
 	return slices.Compact(statements)
 }
 

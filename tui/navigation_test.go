@@ -9,6 +9,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/sorting"
 	"conclave/internal/testutil/testsize"
 	"conclave/internal/text/phrase"
 )
@@ -172,7 +173,7 @@ func (s *harness) possibleFaults() (faults []string) {
 			faults = append(faults, "VOTE "+m.To+" NO")
 		}
 	}
-	slices.Sort(faults)
+	sorting.Sort(faults)
 	return slices.Compact(faults)
 }
 

@@ -3,13 +3,13 @@ package tui
 import (
 	"cmp"
 	"html"
-	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
+	"conclave/internal/sorting"
 	"conclave/repl/diagram"
 )
 
@@ -347,7 +347,7 @@ func readSVG(svg string) (p reading) {
 			at(y2, func() { p.add(arriving, from, to, label) })
 		}
 	}
-	for _, y := range slices.Sorted(maps.Keys(steps)) {
+	for _, y := range sorting.Keys(steps) {
 		for _, read := range steps[y] {
 			read()
 		}

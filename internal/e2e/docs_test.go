@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 	"unicode"
 
 	"conclave/engine/enginetest"
+	"conclave/internal/sorting"
 	"conclave/internal/testutil/testsize"
 )
 
@@ -85,7 +85,7 @@ func TestPageCommands(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, path := range slices.Sorted(maps.Keys(all)) {
+	for _, path := range sorting.Keys(all) {
 		for line := range strings.Lines(strings.Join(blocks(all[path], "sh"), "")) {
 			command, _, _ := strings.Cut(line, "  #")
 			command = strings.Replace(strings.TrimSpace(command), "go run .", "./conclave", 1)

@@ -11,6 +11,7 @@ import (
 
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
+	"conclave/internal/sorting"
 )
 
 // modelOutcome is the value of the table's only row, and an answer for each command, or - for none.
@@ -34,7 +35,7 @@ func (m model) isSerial(o modelOutcome) bool {
 		for i, answer := range o.answers {
 			answers = append(answers, m.commands[i]+answer)
 		}
-		slices.Sort(answers)
+		sorting.Sort(answers)
 		return fmt.Sprint(o.rows, answers)
 	}
 	return slices.ContainsFunc(m.serial, func(serial modelOutcome) bool { return describe(serial) == describe(o) })

@@ -21,6 +21,7 @@ import (
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
+	"conclave/internal/sorting"
 	"conclave/internal/testutil/pgtest"
 	"conclave/internal/testutil/testsize"
 	"conclave/internal/text/progress"
@@ -50,7 +51,7 @@ func (r result) kinds() (kinds []string) {
 	for _, f := range r.Findings {
 		kinds = append(kinds, f.Kind)
 	}
-	slices.Sort(kinds)
+	sorting.Sort(kinds)
 	return slices.Compact(kinds)
 }
 

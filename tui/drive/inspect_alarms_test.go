@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/draw/timeaxis"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/internal/txntrace"
 	"conclave/repl/diagram"
@@ -162,7 +163,7 @@ func (in *inspection) halfCommits() (txns []uint64) {
 			txns = append(txns, r.Txn)
 		}
 	}
-	return slices.Sorted(slices.Values(distinct(txns)))
+	return sorting.Sorted(distinct(txns))
 }
 
 func (in *inspection) wantDoubtAlarm(txn uint64) scene.Alarm {

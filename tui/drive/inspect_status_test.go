@@ -2,7 +2,6 @@ package drive
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
 )
@@ -78,7 +78,7 @@ func (w *statusWatch) checkTimers(run *randomRun, pending hooktype.Pending) {
 			pending.Timers = append(pending.Timers, hooktype.Timer{TimerID: id, Deadline: int64(deadline), IsNeeded: true})
 		}
 	}
-	slices.SortStableFunc(pending.Timers, func(a, b hooktype.Timer) int { return cmp.Compare(a.Deadline, b.Deadline) })
+	sorting.SortStableFunc(pending.Timers, func(a, b hooktype.Timer) int { return cmp.Compare(a.Deadline, b.Deadline) })
 	var want []detail.Timer
 	for _, t := range pending.Timers {
 		timer := detail.Timer{Node: t.Node, Label: joined(" ", t.Purpose, t.Range), Txn: t.Txn, Deadline: time.Duration(t.Deadline)}

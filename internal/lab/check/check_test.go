@@ -2,7 +2,6 @@ package check
 
 import (
 	"context"
-	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 
 	"conclave/internal/lab/labtest"
 	"conclave/internal/lab/wire"
+	"conclave/internal/sorting"
 	"conclave/internal/testutil/testsize"
 )
 
@@ -42,7 +42,7 @@ var rightSolutions = map[string]string{
 }
 
 func TestRightSolutionsPass(t *testing.T) {
-	names := slices.Sorted(maps.Keys(rightSolutions))
+	names := sorting.Keys(rightSolutions)
 	inAllStages := testsize.Pick(nil, testsize.EveryNth(t, names, len(names)))
 	for _, name := range testsize.Sample(t, names, 2) {
 		options := rightSolutions[name]

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"conclave/internal/sorting"
 )
 
 // schema has a table for each kind of key. Each column is written as its name, followed by # if it has a
@@ -98,7 +100,7 @@ func (f *fixture) learn(text string) Changes {
 
 func describe(i map[Reason][]string) (text string) {
 	for n, names := range [][]string{i[Named], i[Varying], i[Timestamp], i[FromSequence]} {
-		slices.Sort(names)
+		sorting.Sort(names)
 		if len(names) > 0 {
 			text += fmt.Sprint([]string{"named", "varying", "times", "sequences"}[n], names)
 		}

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"conclave/internal/course/class"
+	"conclave/internal/sorting"
 	"conclave/repl/session"
 )
 
@@ -84,7 +85,7 @@ func TestGeneratedClasses(t *testing.T) {
 			for _, s := range c.Skipped {
 				named = append(named, s.Path)
 			}
-			slices.Sort(named)
+			sorting.Sort(named)
 			if len(named) != len(pairs)/2 || len(slices.Compact(named)) != len(named) {
 				t.Errorf("seed %d: of %d files, these are named: %q", seed, len(pairs)/2, named)
 			}

@@ -11,6 +11,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/internal/sessionapi/play"
+	"conclave/internal/sorting"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/result"
 	"conclave/tui/canvas"
@@ -93,7 +94,7 @@ func checkEqual(t *testing.T, what string, got, want any) {
 
 func checkSameItems(t *testing.T, what string, got, want []string) {
 	t.Helper()
-	checkEqual(t, what, slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want)))
+	checkEqual(t, what, sorting.Sorted(got), sorting.Sorted(want))
 }
 
 func checkInOrder(t *testing.T, rows []string, texts ...string) {
