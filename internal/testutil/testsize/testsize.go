@@ -14,12 +14,15 @@ import (
 	"os/exec"
 	"runtime"
 	"runtime/debug"
+	"strings"
 	"testing"
 )
 
-// The slow tests spend much of their time collecting garbage, and have small heaps.
+// The slow tests spend much of their time collecting garbage, and have small heaps. Benchmarks keep
+// the default settings, as users do.
 func init() {
-	if os.Getenv("GOGC") == "" {
+	isBenchmark := strings.Contains(strings.Join(os.Args, " "), " -test.bench")
+	if os.Getenv("GOGC") == "" && !isBenchmark {
 		debug.SetGCPercent(1200)
 		debug.SetMemoryLimit(1 << 30)
 	}
