@@ -30,7 +30,7 @@ func TestFastPathMatchesGeneralPath(t *testing.T) {
 	if len(names) < 400 {
 		t.Fatalf("found only %d scripts under %s", len(names), root)
 	}
-	for _, name := range testsize.EveryNth(t, names, testsize.Pick(11, 3)) {
+	for _, name := range testsize.EveryNth(t, names, testsize.Pick(17, 3)) {
 		t.Run(name, func(t *testing.T) {
 			file := filepath.Join(root, name)
 			var general string

@@ -78,9 +78,13 @@ func testScript(t *testing.T, file string, everyMode bool) {
 	text.checkFailures(t, marks)
 	checkGolden(t, strings.TrimSuffix(file, ".kv")+".text", text.stdout)
 
+	goldenJSON := strings.TrimSuffix(file, ".kv") + ".json"
+	if _, err := os.Stat(goldenJSON); err != nil && !everyMode {
+		return // there is nothing to compare the JSON with
+	}
 	options.JSON = true
 	first := run(t, options, stdinFor(options, src))
-	checkGolden(t, strings.TrimSuffix(file, ".kv")+".json", errorMessage.ReplaceAllString(first.stdout, `$1..."`))
+	checkGolden(t, goldenJSON, errorMessage.ReplaceAllString(first.stdout, `$1..."`))
 	if !everyMode {
 		return
 	}

@@ -14,7 +14,7 @@ import (
 	"conclave/internal/testutil/testsize"
 )
 
-var randomScripts = flag.Int("scripts", testsize.Scale(3, 5, 10),
+var randomScripts = flag.Int("scripts", testsize.Scale(1, 5, 10),
 	"how many random scripts to explore with and without reduction")
 
 // terminalStates explores a script and returns its terminal states, keyed by the clients' results,
@@ -123,6 +123,7 @@ func TestReductionIsSound(t *testing.T) {
 // A fingerprint with the symmetry of readers and one without it are incomparable, so terminalStates
 // uses none. In each of these scripts, one tells apart terminal states that the other merges.
 func TestSymmetryOfReadersKeepsTheFindings(t *testing.T) {
+	testsize.NeedFull(t)
 	t.Parallel()
 	for script, o := range map[string]Options{
 		// A reader that stays open is named after its client, and a finished one after its rank.
@@ -176,6 +177,7 @@ func TestReductionKeepsOrdersOfLocalCommitAndTimestamp(t *testing.T) {
 
 // A SCAN, and the PREPARE that validates it, go to every range of its span.
 func TestReductionConsidersAllRangesOfAScan(t *testing.T) {
+	testsize.NeedFull(t)
 	t.Parallel()
 	for _, c := range []struct {
 		clients string

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	_ "conclave/engine/enginetest/steady"
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -52,11 +53,11 @@ func (r *run) exec(line string) (results []session.Result) {
 }
 
 // crashAtEachEvent runs setup and then statement, killing each victim in turn after each event of
-// the statement. With three replicas it tries only every third event. After recovery, end checks
-// the state.
+// the statement. With three replicas it tries only every third event, and the plain tests try a
+// third of all those. After recovery, end checks the state.
 func crashAtEachEvent(t *testing.T, setup, statement string, victims []string, end func(*run)) {
 	for _, replicas := range []int{1, 3} {
-		for events, over := 0, false; !over; events += replicas {
+		for events, over := 0, false; !over; events += replicas * testsize.Pick(3, 1) {
 			for _, victim := range victims {
 				r := start(t, replicas)
 				r.exec("SET sync 1ms; " + setup)

@@ -73,6 +73,7 @@ func TestServiceCycleIsStopped(t *testing.T) {
 }
 
 func TestBacklogIsNotACycle(t *testing.T) {
+	testsize.NeedFull(t)
 	exec, _ := script(t)
 	exec("WHEN one PREFIX a DO PUT b{key} 1; WHEN two PREFIX b DO INCR n; BEGIN")
 	for i := range 4200 {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 )
 
@@ -158,6 +159,7 @@ func TestHistoryChangesBetweenLines(t *testing.T) {
 
 // TestOverlongPaste checks that the line is cut, but not to a length that the parser would accept.
 func TestOverlongPaste(t *testing.T) {
+	testsize.NeedFull(t)
 	input := pasteBegin + strings.Repeat("x", lang.MaxLine+100_000) + pasteEnd + "\r"
 	line, err := newTestEditor(t, false, input).edit("> ")
 	if err != nil || len(line) <= lang.MaxLine || len(line) > lang.MaxLine+10_000 {

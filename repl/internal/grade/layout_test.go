@@ -15,6 +15,7 @@ import (
 
 	"conclave/internal/course/class"
 	"conclave/internal/sorting"
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/session"
 )
 
@@ -44,7 +45,7 @@ func TestGeneratedClasses(t *testing.T) {
 	files := []string{"a.kv", "b.KV.txt", "answer.txt", "essay.pdf", "rubric.kv", "data.csv", "cut.zip",
 		"hw.zip", ".b.kv", "x_1_assignsubmission_file_a.pdf", "x_700_9001_a.kv", "README.txt"}
 	contents := map[string]string{"rubric.kv": smallRubric, "hw.zip": zipped(t, "hw/a.kv", "")}
-	for seed := range 15 * len(uploadPaths) {
+	for seed := range testsize.Pick(5, 15) * len(uploadPaths) {
 		random, upload := rand.New(rand.NewPCG(uint64(seed), 0)), uploadPaths[seed%len(uploadPaths)]
 		uploads := func(id int) (pairs []string) {
 			name := names[random.IntN(len(names))]

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 )
 
@@ -158,7 +159,7 @@ func randomLine(r *rand.Rand, set map[string]bool) modelLine {
 
 func TestMatchingAgainstModel(t *testing.T) {
 	t.Parallel()
-	const seeds = 4000
+	seeds := testsize.Pick(1000, 4000)
 	passed := 0
 	for seed := range uint64(seeds) {
 		r := rand.New(rand.NewPCG(seed, 0))
