@@ -90,11 +90,13 @@ func withInitialValues(text, stmt string) string {
 	puts := ""
 	constants := map[string]string{}
 	for _, put := range initialValues(text[:found[0][0]]) {
-		isItem := func(s play.Step) bool { return s.Item == put.Key }
-		isReadInto := func(s play.Step) bool { return s.Kind == play.Read && s.Value == put.Key }
+		isItem := func(s play.Step) bool { return s.Kind != play.Assign && s.Item == put.Key }
+		setsVariable := func(s play.Step) bool {
+			return s.Kind == play.Read && s.Value == put.Key || s.Kind == play.Assign && s.Item == put.Key
+		}
 		if slices.ContainsFunc(steps, isItem) {
 			puts += lang.Canonical(put) + "; "
-		} else if !slices.ContainsFunc(steps, isReadInto) {
+		} else if !slices.ContainsFunc(steps, setsVariable) {
 			constants[put.Key] = put.Value
 		}
 	}

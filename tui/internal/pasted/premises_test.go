@@ -6,6 +6,7 @@ func TestPremises(t *testing.T) {
 	const steps = "w1(A) r2(A)"
 	const classified = "SCHEDULE " + steps
 	const locking = "SET mode locking; "
+	const increment = "T1: READ(A,t); t := t+1; WRITE(A,t)"
 	for _, c := range []struct{ paste, want, note string }{
 		{steps + "\nAssume that the commit order is T2, T1.", classified, noteEnds},
 		{steps + "\nNow T1 is rolled back.", classified, noteEnds},
@@ -29,6 +30,8 @@ func TestPremises(t *testing.T) {
 		{"TA: W(A)\nTB: R(A)\nTB: R(B)", classified + " r2(B)", "TA is T1; TB is T2"},
 		{steps + "\nAnswer:", classified, ""},
 		{"User B|User A\nW(A)|\n|R(A)", classified, "User B is T1; User A is T2"},
+		{"PLAY Initially A = 1,000, and B = -12,345,678.\nr1(A) r2(B)", "PUT A 1000; PUT B -12345678; PLAY r1(A) r2(B)", ""},
+		{"PLAY Initially t = 0.\n" + increment, outcome("PLAY ", "Given:\n"+increment), ""},
 		{"PLAY Initially t = 0.\nr2(Y) r1(X,t) w1(X,t)", outcome("PLAY ", "r2(Y) r1(X,t)\nw1(X,t)"), ""},
 	} {
 		_, note, _ := Schedules("", c.paste)
