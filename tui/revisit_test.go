@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -95,6 +96,19 @@ func TestFaultRemovesTheCaptionOfItsPause(t *testing.T) {
 	t.Parallel()
 	s := newHarness(t, "", 80, 24).typeCommit().press("left").enter("SAY Crash it now.").shows("Crash it")
 	s.enter("KILL n1").hides("Crash it").enter("SAY It restarts.", "RECOVER n1").shows("It restarts.")
+}
+
+func TestWarningCountsAllLaterCommits(t *testing.T) {
+	t.Parallel()
+	const commits = 5
+	rule := []string{"run PUT zoe 1" + strings.Repeat("; INCR zoe", commits-1), "press left"}
+	for txn := commits - 1; txn > 0; txn-- {
+		rule = append(rule, fmt.Sprintf("until left subject = T%d", txn),
+			fmt.Sprintf("notice + undoes %d later", commits-txn))
+	}
+	for _, violation := range violationsOf(t, rule) {
+		t.Error(violation)
+	}
 }
 
 // Arrows alone never change a run, and its saved script reproduces the faults of its revisits.

@@ -109,6 +109,9 @@ func (s *harness) cardContentFaults(screen string) (faults []string) {
 		k.checkLocks()
 		k.checkTxns(k.checkPhase())
 		k.checkLog()
+		if strings.HasPrefix(rows[0], "no role") && strings.Contains(cardOf(screen, node), "HALF COMMIT") {
+			k.failf("it has no role in the half commit")
+		}
 		// The count also covers replicas, notes on faults and other transactions' details.
 		sides, _ := c.Network()
 		isExact := c.Replicas() == 1 && len(c.TxnViews()) <= 1 && sides == nil && len(c.ArmedCrashPoints()) == 0 &&
@@ -243,7 +246,8 @@ func (k *cardCheck) checkPhase() (txn uint64) {
 	switch isPrepared := strings.HasPrefix(state, "PRE"); {
 	case !slices.Contains(k.c.LiveNodes(), k.node):
 		isTrue = hasRecord(state) || state == "ENTRY" ||
-			state == "no record" && !hasRecord(view.RecordPrepared) && !hasRecord(view.RecordCommit)
+			state == "no record" && !hasRecord(view.RecordPrepared) && !hasRecord(view.RecordCommit) &&
+				!hasRecord(view.RecordCommitted)
 	case role == "part" && k.isInDoubt(txn):
 		isTrue = isPrepared
 	case role == "part" && isPrepared:
@@ -400,6 +404,28 @@ func TestCardsAfterACrashAtEveryStop(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// Each node restarts after each kind of ending. Some nodes have no role, and the logs differ in length.
+func TestCardsAfterARestart(t *testing.T) {
+	const writes = "MSET bob 1 zoe 2"
+	for name, line := range map[string]string{
+		"in doubt":    "BEGIN ON n2; " + writes + "; KILL n2 AT decision.logged",
+		"half commit": "SET protocol none; BEGIN; " + writes + "; VOTE n3 NO",
+		"replicated":  "CLUSTER NODES 5 REPLICAS 3; PUT zoe 1; PUT zoe 2; PUT zoe 3; BEGIN ON n1; PUT bob 1",
+	} {
+		for _, node := range testsize.Pick([]string{"n3"}, []string{"n1", "n2", "n3"}) {
+			t.Run(name+"/"+node, func(t *testing.T) {
+				t.Parallel()
+				s := newHarness(t, "", 80, 24)
+				for _, next := range []string{line + "; COMMIT", "KILL " + node, "RECOVER " + node} {
+					s.m.driver.Enter(parseScript(t, next+"\n").Statements())
+					s.m.refreshScene()
+					s.checkPictures(next)
+				}
+			})
+		}
 	}
 }
 

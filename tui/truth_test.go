@@ -151,8 +151,15 @@ func (s *harness) checkPictures(where string) {
 	}
 }
 
-// doubleLineFaults finds the rows in which a double lifeline has a gap, although no line crosses it.
+// blockedOnSingleLine matches the note of a participant in doubt beside a lifeline that denies the doubt.
+var blockedOnSingleLine = regexp.MustCompile(`(?m) │ blocked(  | ?$)`)
+
+// doubleLineFaults finds the rows in which a double lifeline has a gap, although no line crosses it, and
+// blocked participants that have no double lifeline.
 func doubleLineFaults(picture string) (faults []string) {
+	if blockedOnSingleLine.MatchString(picture) {
+		faults = append(faults, "a blocked participant has a single lifeline")
+	}
 	var rows [][]rune
 	picture = strings.ReplaceAll(picture, "║ in doubt", "") // the legend is no lifeline
 	for _, line := range strings.Split(picture, "\n") {

@@ -19,7 +19,7 @@ func TestPackTxnRoundTrip(t *testing.T) {
 	for id := range uint64(2000) {
 		txn := check.Txn{
 			ID: id, Level: check.Level(r.IntN(4)), Answer: check.Outcome(r.IntN(4)),
-			Start: number(), Commit: number(), Began: number(), Ended: number(),
+			Start: number(), Commit: number(), Began: number(), Ended: number(), AsOf: r.IntN(2) > 0,
 		}
 		for range r.IntN(4) {
 			op := check.Op{
