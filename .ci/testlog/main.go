@@ -59,6 +59,8 @@ func events(r io.Reader) iter.Seq[event] {
 	}
 }
 
+var crash = regexp.MustCompile(`^(panic|fatal error|SIG[A-Z]+): `)
+
 // printResults prints the result of each package, and the output of each test that did not pass.
 func printResults(w io.Writer, events iter.Seq[event]) {
 	running := map[string][]string{} // the output of each test that has not ended
@@ -82,6 +84,10 @@ func printResults(w io.Writer, events iter.Seq[event]) {
 		case e.Action == "fail", e.Action == "skip":
 			flush(e.name())
 		case e.Action == "pass":
+			// The stacks of a timeout or a crash count as output of the test that ended last.
+			if slices.ContainsFunc(running[e.name()], crash.MatchString) {
+				flush(e.name())
+			}
 			delete(running, e.name())
 		}
 	}

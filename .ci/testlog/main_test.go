@@ -25,6 +25,18 @@ func TestPrintResults(t *testing.T) {
 	}
 }
 
+func TestPrintsACrashAfterATestThatPassed(t *testing.T) {
+	const run = `{"Action":"output","Package":"p","Test":"TestA","Output":"panic: test timed out\n"}
+{"Action":"output","Package":"p","Test":"TestA","Output":"goroutine 1\n"}
+{"Action":"pass","Package":"p","Test":"TestA"}
+`
+	var out strings.Builder
+	printResults(&out, events(strings.NewReader(run)))
+	if want := "panic: test timed out\ngoroutine 1\n"; out.String() != want {
+		t.Errorf("got %q, want %q", &out, want)
+	}
+}
+
 func TestCheckSkips(t *testing.T) {
 	for _, test := range []struct {
 		log, patterns string
