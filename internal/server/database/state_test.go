@@ -121,6 +121,53 @@ func TestSetValuesWritesOnlyWhatDiffers(t *testing.T) {
 	})
 }
 
+func TestSetValuesBesideAnOpenTransaction(t *testing.T) {
+	const write = "UPDATE t SET n = n + 1"
+	for _, test := range []struct{ hold, end string }{
+		{write, "COMMIT"},
+		{write, "ROLLBACK"},
+		{"SELECT * FROM t WHERE k = 2 FOR SHARE", "COMMIT"},
+		{write + "; PREPARE TRANSACTION 'g'", "COMMIT PREPARED 'g'"},
+	} {
+		withDB(t, "", database.Config{}, func(db *testDB) {
+			c, saved := db.connect(), db.Values()
+			db.RecordAccesses()
+			c.script(write + " => UPDATE 2")
+			c.run("BEGIN; " + test.hold)
+			restored := make(chan error, 1)
+			go func() { restored <- db.SetValues(saved) }()
+			if sleep(10 * time.Millisecond); len(restored) > 0 {
+				t.Errorf("%v: SetValues has not waited for the lock", test)
+			}
+			c.script(test.end + " => " + strings.Fields(test.end)[0])
+			if err := <-restored; err != nil {
+				t.Errorf("%v: %v", test, err)
+			}
+			c.script("SELECT n FROM t => 0,0")
+		})
+	}
+}
+
+func TestSetValuesRestoresLaterWhatItCouldNot(t *testing.T) {
+	withDB(t, "", database.Config{}, func(db *testDB) {
+		c, saved := db.connect(), db.Values()
+		db.RecordAccesses()
+		c.script("BEGIN; UPDATE t SET n = 1 => UPDATE 2")
+		if err := db.SetValues(saved); err != nil {
+			t.Errorf("with no committed change: %v", err)
+		}
+		c.script("COMMIT; BEGIN; UPDATE t SET n = 2 WHERE k = 1 => UPDATE 1")
+		if err := db.SetValues(saved); err == nil || !strings.Contains(err.Error(), "a lock for 10s") {
+			t.Errorf("with a lock that is never released: %v", err)
+		}
+		c.script("ROLLBACK => ROLLBACK")
+		if err := db.SetValues(saved); err != nil {
+			t.Error(err)
+		}
+		c.script("SELECT n FROM t => 0,0")
+	})
+}
+
 func TestReportCoversDiscardedClusters(t *testing.T) {
 	for _, check := range []bool{true, false} {
 		withDB(t, "", database.Config{Check: check}, func(db *testDB) {

@@ -1,7 +1,10 @@
 package database
 
 import (
+	"errors"
+	"fmt"
 	"strings"
+	"time"
 
 	"conclave/engine"
 	"conclave/internal/sorting"
@@ -28,14 +31,35 @@ type Write struct {
 
 // Written returns, in order, the keys that statements have tried to write since RecordAccesses or
 // SetValues.
-func (db *DB) Written() ([]Write, error) {
-	db.lock()
-	defer db.unlock()
-	return db.readWritten()
+func (db *DB) Written() (all []Write, err error) {
+	err = db.retryWhileBlocked(func() error {
+		all, err = db.readWritten()
+		return err
+	})
+	return all, err
+}
+
+// retryWhileBlocked calls attempt with the mutex, until it does not return engine.ErrWaiting. attempt
+// must not wait for a key's lock, because the holder needs the mutex to end its transaction.
+func (db *DB) retryWhileBlocked(attempt func() error) error {
+	const timeout = 10 * time.Second
+	start := time.Now()
+	for pause := time.Millisecond; ; pause += time.Millisecond {
+		db.lock()
+		err := attempt()
+		db.unlock()
+		if !errors.Is(err, engine.ErrWaiting) {
+			return err
+		}
+		if time.Since(start) >= timeout {
+			return fmt.Errorf("the application must end a transaction that has held a lock for %v: %w", timeout, err)
+		}
+		time.Sleep(pause)
+	}
 }
 
 func (db *DB) readWritten() (all []Write, err error) {
-	txn, err := db.cluster().Begin(engine.TxnOptions{ReadOnly: true})
+	txn, err := db.cluster().Begin(engine.TxnOptions{ReadOnly: true, NoWait: true})
 	if err != nil {
 		return nil, err
 	}
@@ -51,21 +75,23 @@ func (db *DB) readWritten() (all []Write, err error) {
 }
 
 // SetValues returns to the result that Values had at RecordAccesses, by writing the keys that differ.
-// Unlike RESET, it keeps the cluster, and its cost does not depend on the size of the data. No open
-// transaction may have written.
+// Unlike RESET, it keeps the cluster, and its cost does not depend on the size of the data. It waits for
+// the transactions that have locked those keys, such as an application's heartbeat.
 func (db *DB) SetValues(saved map[string]string) error {
-	db.lock()
-	defer db.unlock()
+	return db.retryWhileBlocked(func() error { return db.setValues(saved) })
+}
+
+func (db *DB) setValues(saved map[string]string) error {
 	written, err := db.readWritten()
 	if err != nil {
 		return err
 	}
-	clear(db.accesses)
-	clear(db.written)
-	txn, err := db.cluster().Begin(engine.TxnOptions{})
+	txn, err := db.cluster().Begin(engine.TxnOptions{NoWait: true})
 	if err != nil {
 		return err
 	}
+	defer db.console.Settle()
+	defer txn.Rollback()
 	schemas := db.console.Catalog()
 	for _, w := range written {
 		key, op := w.Key, engine.Op{Kind: engine.OpDelete, Key: w.Key}
@@ -88,9 +114,17 @@ func (db *DB) SetValues(saved map[string]string) error {
 			return err
 		}
 	}
-	_, err = txn.Commit()
-	db.console.Settle()
-	return err
+	if _, err = txn.Commit(); err != nil {
+		return err
+	}
+	clear(db.accesses)
+	for _, c := range db.conns {
+		if c.txn != nil && c.SQL.Txn.HasWritten() {
+			return nil // it may yet commit one of the written keys
+		}
+	}
+	clear(db.written)
+	return nil
 }
 
 // Access is a read or a write of the keys in [From, To), or of the key From if To is "". A shared lock
