@@ -73,10 +73,11 @@ type stepScanner struct {
 	hasLineNumbers bool            // so the 2 of "commit 2." begins the next step
 	hasLoosePrefix bool            // so the T2 of "commit T2" begins the next step
 	isVariable     map[string]bool // the names to which the schedule assigns
+	isOperand      map[string]bool // the names in the values that it assigns
 }
 
 func newStepScanner(source string) *stepScanner {
-	s := &stepScanner{source: source, isVariable: map[string]bool{}}
+	s := &stepScanner{source: source, isVariable: map[string]bool{}, isOperand: map[string]bool{}}
 	var plain []byte
 	for i := 0; i < len(source); {
 		r, size := utf8.DecodeRuneInString(source[i:])
@@ -106,6 +107,11 @@ func newStepScanner(source string) *stepScanner {
 	s.offsets = append(s.offsets, len(source))
 	for _, m := range assignedName().FindAllStringSubmatch(s.text, -1) {
 		s.isVariable[m[1]] = true
+	}
+	for _, value := range assignedValue().FindAllString(s.text, -1) {
+		for _, name := range anyName().FindAllString(value, -1) {
+			s.isOperand[name] = true
+		}
 	}
 	return s
 }

@@ -114,6 +114,7 @@ func TestValuesAndEndSteps(t *testing.T) {
 		{"T2: PLAY N := 5; read_item(X); X = X × N", "PLAY T2:N:=5 r2(X) T2:X:=X*N"},
 		{"PLAY S = b1 w1(A = ((A + 1) * [2 - B])) w1(B, B/2)", "PLAY b1 w1(A=((A+1)*(2-B))) w1(B=B/2)"},
 		{"PLAY T1: READ(A,t) t := t+100 WRITE(A,t)", "PLAY r1(A,t) T1:t:=t+100 w1(A=t)"},
+		{"PLAY T1: READ(A,t); u := t+1; WRITE(A,u)", "PLAY r1(A,t) T1:u:=t+1 w1(A=u)"},
 		{"PLAY r1(A) r2(A) A:=A-5 w1(A)", "PLAY r1(A) r2(A) T1:A:=A-5 w1(A)"},
 		{"PLAY r1(A) A:=A-5 r2(A) A:=A+4 w1(A)", "PLAY r1(A) T1:A:=A-5 r2(A) T2:A:=A+4 w1(A)"},
 		{"PLAY T1: x := a1 T2: y := c T1: commit", "PLAY T1:x:=a1 T2:y:=c c1"},
@@ -131,6 +132,14 @@ func TestValuesAndEndSteps(t *testing.T) {
 			if got := Canonical(stmts[0].Node); len(errs) > 0 || got != c[1] {
 				t.Errorf("%s: got %s %v, want %s", text, got, errs, c[1])
 			}
+		}
+	}
+}
+
+func TestSecondItemIsNoVariable(t *testing.T) {
+	for _, line := range []string{"PLAY r1(A,B) C:=A+B w1(C)", "PLAY r1(x,y) z:=x+y w1(z)", "PLAY r1(A,b) w1(A)"} {
+		if _, errs := ParseLine(line, 1); len(errs) == 0 {
+			t.Errorf("%q is accepted, and so ignores an item", line)
 		}
 	}
 }

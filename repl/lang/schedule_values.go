@@ -24,7 +24,9 @@ var (
 	// valueAfterItem matches the "= A + 1" of "write A = A + 1", and the "= 5" of "read(A) = 5".
 	valueAfterItem = lazy.Regexp(`^ *:?= *` + operand + `(?: *[-+*/^]` + operand + `)*`)
 	// assignedName matches the start of an assignment that is not inside a step.
-	assignedName = lazy.Regexp(`[ ,;:)](` + play.NamePattern + `)` + assignSign)
+	assignedName  = lazy.Regexp(`[ ,;:)](` + play.NamePattern + `)` + assignSign)
+	assignedValue = lazy.Regexp(assignSign + operand + `(?: *[-+*/^]` + operand + `)*`)
+	anyName       = lazy.Regexp(play.NamePattern)
 	// itemArg matches an item, and perhaps what follows an assignment sign or else a comma.
 	itemArg = lazy.Regexp(`^(` + itemName + `?)(?:` + assignSign + `(.+)| *, *([^,]+))?$`)
 	// secondAssignment matches the ", y=" of w1(x=1, y=2), which itemArg would take for a part of the value.
@@ -125,8 +127,11 @@ func (s *stepScanner) setItem(step *play.Step, args string) bool {
 	value := m[2] + m[3]
 	hasVariable := variableName().MatchString(m[3])
 	mayBeItem := hasVariable || (step.Kind != play.Write && strings.ContainsFunc(m[3], unicode.IsLetter))
+	// In "r1(A,B) C := A+B", the operand B is an item. In "r1(A,t) u := t+1", the case tells t from the items.
+	differsInCase := value == strings.ToLower(value) && step.Item != strings.ToLower(step.Item)
+	isVariable := s.isVariable[value] || (s.isOperand[value] && differsInCase)
 	switch {
-	case mayBeItem && !s.isVariable[value]:
+	case mayBeItem && !isVariable:
 		return false
 	case hasVariable && step.Kind == play.Read, value != "" && step.Kind == play.Write:
 		step.Value = normalizeValue(value)
