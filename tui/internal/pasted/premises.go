@@ -1,7 +1,6 @@
 package pasted
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -81,26 +80,23 @@ func (r *reader) settings(steps []play.Step, policies []string) (sets string) {
 }
 
 // withInitialValues applies the initial values in the introduction to a PLAY statement. An item gets a PUT before
-// the statement, and a name that no step sets is replaced with its value.
+// the statement, and any other name is replaced with its value until its transaction sets it.
 func withInitialValues(text, stmt string) string {
 	steps, found := playedSteps(stmt), findSteps(text)
 	if len(steps) == 0 || len(found) == 0 {
 		return stmt
 	}
 	puts := ""
-	constants := map[string]string{}
+	initial := map[string]string{}
 	for _, put := range initialValues(text[:found[0][0]]) {
 		isItem := func(s play.Step) bool { return s.Kind != play.Assign && s.Item == put.Key }
-		setsVariable := func(s play.Step) bool {
-			return s.Kind == play.Read && s.Value == put.Key || s.Kind == play.Assign && s.Item == put.Key
-		}
 		if slices.ContainsFunc(steps, isItem) {
 			puts += lang.Canonical(put) + "; "
-		} else if !slices.ContainsFunc(steps, setsVariable) {
-			constants[put.Key] = put.Value
+		} else {
+			initial[put.Key] = put.Value
 		}
 	}
-	if replaced := replaceConstants(steps, constants); !slices.Equal(replaced, steps) {
+	if replaced := replaceUnset(steps, initial); !slices.Equal(replaced, steps) {
 		stmt = lang.Canonical(play.Stmt{Steps: replaced})
 	}
 	return puts + stmt
@@ -122,14 +118,29 @@ func initialValues(introduction string) (values []lang.Put) {
 	return values
 }
 
-func replaceConstants(steps []play.Step, constants map[string]string) (replaced []play.Step) {
+func replaceUnset(steps []play.Step, initial map[string]string) (replaced []play.Step) {
+	type local struct {
+		txn  int
+		name string
+	}
+	isSet := map[local]bool{}
 	for _, step := range steps {
+		if step.Kind == play.Read {
+			isSet[local{step.Txn, step.Value}] = true
+		}
 		step.Value = variable().ReplaceAllStringFunc(step.Value, func(name string) string {
-			if strings.HasPrefix(constants[name], "-") {
-				return "(" + constants[name] + ")"
+			value, hasValue := initial[name]
+			switch {
+			case !hasValue, isSet[local{step.Txn, name}]:
+				return name
+			case strings.HasPrefix(value, "-"):
+				return "(" + value + ")"
 			}
-			return cmp.Or(constants[name], name)
+			return value
 		})
+		if step.Kind == play.Assign {
+			isSet[local{step.Txn, step.Item}] = true
+		}
 		replaced = append(replaced, step)
 	}
 	return replaced

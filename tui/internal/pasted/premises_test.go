@@ -33,6 +33,14 @@ func TestPremises(t *testing.T) {
 		{"PLAY Initially A = 1,000, and B = -12,345,678.\nr1(A) r2(B)", "PUT A 1000; PUT B -12345678; PLAY r1(A) r2(B)", ""},
 		{"PLAY Initially t = 0.\n" + increment, outcome("PLAY ", "Given:\n"+increment), ""},
 		{"PLAY Initially t = 0.\nr2(Y) r1(X,t) w1(X,t)", outcome("PLAY ", "r2(Y) r1(X,t)\nw1(X,t)"), ""},
+		{"PLAY Initially sum = 0.\nT1: read(A); sum := sum+A; sum := sum*2; T2: read(A); sum := sum+A",
+			"PLAY r1(A) T1:sum:=0+A T1:sum:=sum*2 r2(A) T2:sum:=0+A", ""},
+		{steps + "\nUse deadlock detection.", locking + "SET deadlock detect; PLAY " + steps, ""},
+		{steps + "\nUse wait or die.", locking + "SET deadlock wait-die; PLAY " + steps, ""},
+		{steps + "\nHere T2 is the youngest.", classified, noteAges},
+		{steps + "\nCan it occur at READ COMMITTED?", classified, ""},
+		{"S1: " + steps + "\nNow T1 crashes.\nS2: " + steps, "S1 " + classified + "; S2 " + classified, noteEnds},
+		{"S1: " + steps + "\nS2: " + steps + "\nNow T1 crashes.", "S1 " + classified + "; S2 " + classified, noteEnds},
 	} {
 		_, note, _ := Schedules("", c.paste)
 		if got := outcome("", c.paste); got != c.want || note != c.note {

@@ -25,6 +25,8 @@ import (
 var (
 	keyword   = lazy.Regexp(`^(?: *(?i:PLAY|SCHEDULE)|.*?[;:] *(?:PLAY|SCHEDULE))(?: |\b)`)
 	txnPrefix = lazy.Regexp(`(T` + subscript + `) *[:=] *\pL`)
+	// labelAtStart matches "Schedule B:", whose first word is both the keyword and a part of the label.
+	labelAtStart = lazy.Regexp(`^ *Schedule +[A-SU-Z] *:`)
 	// access matches the start of a read, a write or a lock. A paste without a keyword needs two.
 	access = lazy.Regexp(`(?i)(?:\b(?:[rwsx]l?|l|reads?|writes?|lock-?[sx]|\w+lock)(?:_item)?) ?(?:` + subscript + `)? ?[([]|\b(?:read|write)s? \pL\b|\bT[0-9]+:? (?:read|write)`)
 	// capitalized matches the start of a sentence. "Why?" and "Select one" would also parse as statements.
@@ -46,7 +48,7 @@ var listRules = []rule{
 	{lazy.Regexp(`(?m)^\s*(?:[-*•]|(?i:step|time) t?[0-9]+[.:)]?|t?[0-9]+)\s|^ *(?:[0-9]+[.)]|[-*•]) *\z`), " "},
 	{lazy.Regexp(`(?i)\s(?:and )?(?:then|finally|next),?\s`), "; "},
 	{lazy.Regexp(`\sand ((?:T[0-9]+ )?(?:reads|writes|commits|aborts))`), "; $1"},
-	{lazy.Regexp(`(?i)(?:T[0-9]+: )?(?:display|print) ?\([^()]*\);* *(T[0-9]|\n?\z)`), "$1"},
+	{lazy.Regexp(`(?i)(?:T[0-9]+: )?(?:display|print) ?\([^()]*\);*\s*(T[0-9]|\z)`), "$1"},
 }
 
 var txnRules = []rule{{lazy.Regexp(`\b(?i:transaction|txn?) ?T?([0-9]+)\b`), "T$1"}}
@@ -82,7 +84,11 @@ func Schedules(typed, paste string) (line, note string, err error) {
 	if isScript(text) {
 		return "", "", nil
 	}
-	plain := plainText(text[len(head):])
+	body := text[len(head):]
+	if labelAtStart().MatchString(text) {
+		body = text
+	}
+	plain := plainText(body)
 	isOtherStatement := head == "" && (strings.TrimSpace(typed) != "" || len(access().FindAllString(plain, 2)) < 2)
 	steps := findSteps(plain)
 	if isOtherStatement || len(steps) == 0 {
@@ -162,7 +168,7 @@ func statementsOf(head string, parts []part, isPartial bool) (string, error) {
 			if strings.Contains(strings.ToUpper(keyword().FindString(stmt)), "PLAY") {
 				return "", errSeveralPlays
 			}
-			if i > 0 && p.label == parts[0].label { // as S and S' have
+			if slices.ContainsFunc(parts[:i], func(earlier part) bool { return earlier.label == p.label }) { // as S and S' have
 				p.label = ""
 			}
 			stmt = sessionOf(p.label, i) + ": " + stmt

@@ -115,6 +115,18 @@ var exercises = [][2]string{
 	{"read(A)\n      write(A)", errUnnamed.Error()},
 	{"r1(A) w2(A) to disk\nw1(A)", `"to" is not a step: paste the schedule without it`},
 	{"Reads are denoted by r(A).\n1. r1(A) w2(A) c1\n2. w2(A) r1(A) c2", twoSchedules},
+	{"(i) r1(A) w2(A) c1\n(ii) r1(A) w2(A) c1", "i " + oneSchedule + "; ii " + oneSchedule},
+	{"S: r1(A) w2(A) c1\nH: r1(A) w2(A) c1\nH': r1(A) w2(A) c1", "S " + oneSchedule + "; H " + oneSchedule + "; S3 " + oneSchedule},
+	{"Schedule B:\nT1|T2\nR(A)|\n|W(A)\nC|\nSchedule A:\nT1|T2\nR(A)|\n|W(A)\nC|", "B " + oneSchedule + "; A " + oneSchedule},
+	{"T1|T2\nR(A)|\nwaits|W(A)\nC|(blocked)", oneSchedule},
+	{"T1|T2\nt = read(A)|\n|W(A)\nC|", oneSchedule},
+	{"Step 1: r1(A)\nStep 2: w2(A)\nStep 10: c1", oneSchedule},
+	{"Transaction 1: read(A)\nTxn 2: write(A)\nTransaction 1: commit", oneSchedule},
+	{"T1: read(A); display(A)\nT2: write(A)\nT1: commit", oneSchedule},
+	{"Answer: yes or no.\nr1(A) w2(A) c1\nSolution: w2(A) follows r1(A)", oneSchedule},
+	{"T1: R(äöüäöüä)      Commit\nT2:            W(A)       R(A)", "SCHEDULE r1(äöüäöüä) w2(A) c1 r2(A) ..."},
+	{"T1: R(A)           W(A)\nT2:      W(B)\nT3:           R(B)", "SCHEDULE r1(A) w2(B) r3(B) w1(A)"},
+	{"T1|T2|T3\nR(A)||\n|w2(A)|", errUnaligned.Error()},
 }
 
 func TestExercises(t *testing.T) {
