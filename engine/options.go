@@ -179,6 +179,9 @@ func (o *Options) splits() ([]string, error) {
 		return nil, clienterr.Limitf("a cluster with one range has no split keys.")
 	case o.Splits == nil:
 		return ranges.EvenSplits(nodes), nil
+	case nodes <= 2 && len(o.Splits) != nodes-1:
+		return nil, clienterr.Limitf("the number of split keys must be %d, not %d.",
+			nodes-1, len(o.Splits))
 	case !ranges.ValidSplits(o.Splits, nodes):
 		return nil, clienterr.Limitf(
 			"%d nodes need %d distinct split keys in ascending order.", nodes, nodes-1)
