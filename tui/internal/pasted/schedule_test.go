@@ -127,6 +127,12 @@ var exercises = [][2]string{
 	{"T1: R(äöüäöüä)      Commit\nT2:            W(A)       R(A)", "SCHEDULE r1(äöüäöüä) w2(A) c1 r2(A) ..."},
 	{"T1: R(A)           W(A)\nT2:      W(B)\nT3:           R(B)", "SCHEDULE r1(A) w2(B) r3(B) w1(A)"},
 	{"T1|T2|T3\nR(A)||\n|w2(A)|", errUnaligned.Error()},
+	{"T1|T2\nR(A)|W(A)\nC|R(B)\nThey begin like this.\nT1|T2\nR(A)|\n|W(A)", "SCHEDULE r1(A) w2(A)"},
+	{"r1(B) r2(B) w1(B)\nT1: R(A) W(A)\nT2: W(A)", errListing.Error()},
+	{"T1|T2\ndeposit|audit\nThey run as r1(A) w2(A) c1", oneSchedule},
+	{"This represents a run: r1(A) w2(A) c1", oneSchedule},
+	{"With r(X) we denote a read: T1: r(A), T2: w(A), T1: commit", oneSchedule},
+	{"T1 audits the accounts.\nr1(A) w2(A) c1", oneSchedule},
 }
 
 func TestExercises(t *testing.T) {
