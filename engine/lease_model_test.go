@@ -82,8 +82,8 @@ func (m *leaseModel) check(traced uint64) {
 		m.Fatalf("at %v the lease is %v, the wait %v and its timer %v; want %+v", m.now(), lease, wait, timer, *m)
 	}
 	var events []string
-	trace := m.Trace(200)
-	for _, e := range trace[len(trace)-int(m.TraceTotal()-traced):] {
+	numNew := int(m.TraceTotal() - traced)
+	for _, e := range m.Trace(max(numNew, 1))[:numNew] { // Trace(0) would decode all events
 		if e.What == effect.LeaseRead || e.What == effect.LeaseAcquired || e.What == effect.LeaseWaitBegan {
 			events = append(events, fmt.Sprint(e.What, e.Says.Count, e.Txn != 0))
 		}

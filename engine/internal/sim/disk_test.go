@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"runtime"
 	"slices"
 	"testing"
@@ -35,9 +36,17 @@ type diskMachine struct {
 	model   map[string]*modelFile
 	syncs   []modelSync
 	reserve int // bytes left in the reserve while the disk is full
+	scratch []byte
 }
 
 var diskNames = []string{"checkpoint", "checkpoint.tmp", "log"}
+
+// noise is the source of appended bytes. Unlike a pattern, it differs from one chunk to the next.
+var noise = func() []byte {
+	b := make([]byte, 2*chunkSize+257)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(b) // it never fails
+	return b
+}()
 
 func (m *diskMachine) name(t *rapid.T) string {
 	return rapid.SampledFrom(diskNames).Draw(t, "name")
@@ -57,10 +66,7 @@ func (m *diskMachine) Append(t *rapid.T) {
 	}
 	n := rapid.OneOf(rapid.IntRange(0, 9), rapid.IntRange(0, 5000),
 		rapid.SampledFrom([]int{chunkSize - 1, chunkSize, 2*chunkSize + 1})).Draw(t, "n")
-	data := make([]byte, n)
-	for i := range data {
-		data[i] = byte(i*7 + n + len(f.data))
-	}
+	data := noise[(n+len(f.data))%256:][:n:n]
 	if rapid.Bool().Draw(t, "in place") {
 		data = append(m.disk.Open(name).AvailableBuffer(), data...)
 	}
@@ -224,14 +230,13 @@ func (m *diskMachine) Check(t *rapid.T) {
 		if !bytes.Equal(got.data, f.data[f.start:]) {
 			t.Fatalf("%s: contents differ", name)
 		}
-		var scratch []byte
 		for _, at := range []int{f.start, (f.start + len(f.data)) / 2} {
 			n := (len(f.data) - at) / 2
-			if !bytes.Equal(real.View(int64(at), n, &scratch), f.data[at:at+n]) {
+			if !bytes.Equal(real.View(int64(at), n, &m.scratch), f.data[at:at+n]) {
 				t.Fatalf("%s: a view of the middle differs", name)
 			}
 		}
-		beyond := real.View(int64(f.start), len(f.data)+1, &scratch)
+		beyond := real.View(int64(f.start), len(f.data)+1, &m.scratch)
 		if !bytes.Equal(beyond, f.data[f.start:]) {
 			t.Fatalf("%s: a view past the end differs", name)
 		}

@@ -17,7 +17,7 @@ import (
 
 // sampleEvents returns one event of each encoding.
 func sampleEvents() []effect.Event {
-	long := strings.Repeat("v", 100_000)
+	long := strings.Repeat("v", longEvent+1) // more than a page
 	vote, value := &msg.Vote{Yes: true}, &msg.ReadReply{Found: true}
 	vote.Txn, value.Version.Value.Data = 3, long
 	return []effect.Event{
