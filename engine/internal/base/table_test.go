@@ -60,3 +60,19 @@ func TestTableMatchesMap(t *testing.T) {
 		})
 	})
 }
+
+func TestTableShrinksWithoutLoss(t *testing.T) {
+	var table Table[TxnID]
+	for id := range TxnID(2 * shrinkAbove) {
+		table.Put(id, &id)
+	}
+	for id := range TxnID(2 * shrinkAbove) {
+		if got := table.Get(id); got == nil || *got != id {
+			t.Fatalf("%v is lost", id)
+		}
+		table.Delete(id)
+	}
+	if table.Len() != 0 || len(table.slots) > shrinkAbove {
+		t.Errorf("%d values are left in %d slots", table.Len(), len(table.slots))
+	}
+}

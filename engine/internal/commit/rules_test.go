@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/ranges"
@@ -16,12 +17,42 @@ import (
 )
 
 func TestRules(t *testing.T) {
+	rulefile.Run(t, "testdata/rules.txt", func() rulefile.Machine { return newRuleCoordinator() })
+}
+
+// The model checker takes states with equal encodings for equal, so the encoding must have all that
+// a rule depends on.
+func TestRulesAfterDecoding(t *testing.T) {
 	rulefile.Run(t, "testdata/rules.txt", func() rulefile.Machine {
-		shared := newList().Shared
-		shared.Directory = ranges.New([]string{"j", "s"})
-		shared.Settings = &base.Settings{Inquiry: 10, VoteTimeout: 100, OnePhase: true}
-		return &ruleCoordinator{list: effect.NewList(shared), requests: map[base.RangeID]msg.Message{}}
+		return decodedCoordinator{newRuleCoordinator()}
 	})
+}
+
+// decodedCoordinator is encoded and decoded before each input.
+type decodedCoordinator struct{ *ruleCoordinator }
+
+func (c decodedCoordinator) Handle(in rulefile.Input, out *rulefile.Output) {
+	// The encoding has no request to a placed oracle.
+	if c.Coordinator != nil && c.Phase != txn.Ended && !c.list.Oracle.IsRemote() {
+		d := codec.NewDecoder(c.AppendState(nil))
+		parts := c.Parts
+		c.Coordinator = new(Coordinator)
+		c.DecodeState(d)
+		for i := range parts { // of the attempts, the encoding has only whether all were refused
+			c.Parts[i].Attempts = parts[i].Attempts
+		}
+		if err := d.Done(); err != nil {
+			panic(err)
+		}
+	}
+	c.ruleCoordinator.Handle(in, out)
+}
+
+func newRuleCoordinator() *ruleCoordinator {
+	shared := newList().Shared
+	shared.Directory = ranges.New([]string{"j", "s"})
+	shared.Settings = &base.Settings{Inquiry: 10, VoteTimeout: 100, OnePhase: true}
+	return &ruleCoordinator{list: effect.NewList(shared), requests: map[base.RangeID]msg.Message{}}
 }
 
 type ruleCoordinator struct {

@@ -16,13 +16,39 @@ import (
 )
 
 func TestRules(t *testing.T) {
+	rulefile.Run(t, "testdata/rules.txt", func() rulefile.Machine { return newRuleRange() })
+}
+
+// The model checker takes states with equal encodings for equal, so the encoding must have all that
+// a rule depends on.
+func TestRulesAfterDecoding(t *testing.T) {
 	rulefile.Run(t, "testdata/rules.txt", func() rulefile.Machine {
-		shared := effect.Shared{
-			Oracle: oracle.New(), Directory: ranges.New([]string{"j", "s", "w"}),
-			Settings: &base.Settings{Inquiry: 10, VoteTimeout: 20, LockLease: 90},
-		}
-		return &ruleRange{Participant: New(2, 1, base.Span{}, 2, 1), list: effect.NewList(shared), txn: 1}
+		return decodedRange{newRuleRange()}
 	})
+}
+
+// decodedRange is encoded and decoded before each input.
+type decodedRange struct{ *ruleRange }
+
+func (r decodedRange) Handle(in rulefile.Input, out *rulefile.Output) {
+	d := codec.NewDecoder(r.AppendState(nil))
+	records := base.Values(&r.txnRecords)
+	r.Participant = DecodeState(d)
+	for _, old := range records { // the encoding has only the durable part of a transaction record
+		r.txnRecords.Get(old.txn).backoff = old.backoff
+	}
+	if err := d.Done(); err != nil {
+		panic(err)
+	}
+	r.ruleRange.Handle(in, out)
+}
+
+func newRuleRange() *ruleRange {
+	shared := effect.Shared{
+		Oracle: oracle.New(), Directory: ranges.New([]string{"j", "s", "w"}),
+		Settings: &base.Settings{Inquiry: 10, VoteTimeout: 20, LockLease: 90},
+	}
+	return &ruleRange{Participant: New(2, 1, base.Span{}, 2, 1), list: effect.NewList(shared), txn: 1}
 }
 
 type ruleRange struct {
@@ -76,22 +102,25 @@ func (r *ruleRange) message(in rulefile.Input) msg.Message {
 	all := []base.Addr{{Range: 1}, {Range: 2}, {Range: 3}, {Range: 4}}
 	batch := msg.Batch{Start: 5, Writes: []base.Write{{Key: "k", CheckTS: 5}}}
 	return map[string]msg.Message{
-		"prepare":       &msg.Prepare{Batch: batch, Participants: all},
-		"one-phase":     &msg.OnePhase{Batch: batch},
-		"withdraw":      &msg.Withdraw{Start: 5},
-		"lock":          &msg.Lock{Seq: 1, Key: "k", CheckTS: base.Unchecked, Shared: has("shared"), NoWait: has("nowait")},
-		"release":       &msg.Release{},
-		"commit":        &msg.Commit{CommitTS: 7},
-		"abort":         &msg.Abort{Start: 5, NeedsAck: r.protocol == protocol.Basic},
-		"ask":           &msg.PeerInquire{From: from, Start: 5},
-		"pending":       &msg.Outcome{Status: msg.Pending, AwaitsClient: has("client")},
-		"committed":     &msg.Outcome{From: from, Status: msg.Committed, CommitTS: 7},
-		"aborted":       &msg.Outcome{From: from, Status: msg.Aborted},
-		"in-doubt":      &msg.Outcome{From: from, Status: msg.InDoubt},
-		"unknown":       &msg.Outcome{From: from, Status: msg.NoRecord},
-		"precommit":     &msg.Precommit{From: from, CommitTS: 7},
-		"poll":          &msg.Poll{From: from, Start: 5},
-		"state":         &msg.State{From: from, CommitTS: base.TS(in.Number(2)), WasDown: has("crashed"), Polled: has("polled")},
+		"prepare":   &msg.Prepare{Batch: batch, Participants: all},
+		"one-phase": &msg.OnePhase{Batch: batch},
+		"withdraw":  &msg.Withdraw{Start: 5},
+		"lock":      &msg.Lock{Seq: 1, Key: "k", CheckTS: base.Unchecked, Shared: has("shared"), NoWait: has("nowait")},
+		"release":   &msg.Release{},
+		"commit":    &msg.Commit{CommitTS: 7},
+		"abort":     &msg.Abort{Start: 5, NeedsAck: r.protocol == protocol.Basic},
+		"ask":       &msg.PeerInquire{From: from, Start: 5},
+		"pending":   &msg.Outcome{Status: msg.Pending, AwaitsClient: has("client")},
+		"committed": &msg.Outcome{From: from, Status: msg.Committed, CommitTS: 7},
+		"aborted":   &msg.Outcome{From: from, Status: msg.Aborted},
+		"in-doubt":  &msg.Outcome{From: from, Status: msg.InDoubt},
+		"unknown":   &msg.Outcome{From: from, Status: msg.NoRecord},
+		"precommit": &msg.Precommit{From: from, CommitTS: 7},
+		"poll":      &msg.Poll{From: from, Start: 5},
+		"state": &msg.State{
+			From: from, CommitTS: base.TS(in.Number(2)),
+			WasDown: has("crashed"), Polled: has("polled"), Pending: has("pending"),
+		},
 		"decide":        &msg.Decide{Start: 5, CommitTS: 7, Participants: all},
 		"anchor-commit": &msg.AnchorCommit{From: from, CommitTS: 7},
 		"ack":           &msg.AnchorAck{From: from},

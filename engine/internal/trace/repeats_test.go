@@ -1,0 +1,83 @@
+package trace
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/effect"
+	"conclave/engine/internal/msg"
+	"conclave/engine/internal/wal"
+)
+
+// Each letter is an event of one node, at a time of its own:
+//
+//	t  T1 times out    p  T1 makes progress    s  T1 sends a request    y  a sync
+//	u  T2 times out    q  T2 makes progress    d  the request arrives   c  a crash
+//
+// In the result, a kept event is followed by the number of its repeats, and the time of the last.
+func TestWhichRepeatsAreDropped(t *testing.T) {
+	events := map[rune]effect.Event{
+		't': {What: effect.TimedOut, Txn: 1}, 'p': {What: effect.LockGranted, Txn: 1},
+		'u': {What: effect.TimedOut, Txn: 2}, 'q': {What: effect.Appended, Txn: 2, Record: &wal.End{}},
+		's': {What: effect.Sent, Txn: 1, Msg: &msg.Inquire{}}, 'c': {What: effect.Crashed},
+		'd': {What: effect.Delivered, Txn: 1, Msg: &msg.Inquire{}},
+	}
+	for _, test := range []struct{ rule, events, want string }{
+		{"the first two and the last stay", "tttttc", "tt(2@3)tc"},
+		{"each transaction has its own series", "tutututu", "tut(1@4)u(1@5)tu"},
+		{"a fault starts a new series", "tttcttt", "tttcttt"},
+		{"so does progress", "tttpttt", "tttpttt"},
+		{"but not that of another transaction", "tttqttt", "tt(3@5)qt"},
+		{"the sync of a new record is no repeat", "yyyyqyyy", "yy(1@2)yqyyy"},
+		{"a message in flight stays", "sdsdssdsd", "sdsd(1@6)s(1@5)sd"},
+		{"a duplicate goes with its round", "sdsdsddsd", "sds(1@4)d(2@6)sd"},
+	} {
+		r := NewRecorder(100)
+		for i, letter := range test.events {
+			e := events[letter]
+			e.Time = base.Time(i)
+			e.ID = uint64(strings.Count(test.events[:i+1], "s"))
+			if letter == 'y' {
+				r.AddSync(Header{Time: e.Time, What: effect.Synced}, base.LSN(i))
+			} else {
+				addEvent(r, &e)
+			}
+		}
+		for range r.numRecent() {
+			r.AddFacts(Header{Time: 99, What: effect.Healed}, &base.Facts{})
+		}
+		r.dropRepeats()
+		got := ""
+		for seq, h := range r.Headers {
+			if e := r.Event(seq); e.Repeats > 0 {
+				got = fmt.Sprintf("(%d@%d)", e.Repeats, e.RepeatedUntil) + got
+			}
+			if h.What != effect.Healed {
+				got = test.events[seq-1:seq] + got
+			}
+		}
+		if got != test.want {
+			t.Errorf("%s: got %s, want %s", test.rule, got, test.want)
+		}
+	}
+}
+
+// A delivery refers back to its send only while that is certain to be kept.
+func TestDeliveryOutlivesItsSend(t *testing.T) {
+	sent := effect.Event{What: effect.Sent, ID: 1, Msg: &msg.Commit{CommitTS: 7}}
+	for _, distance := range []int{1, slack - 1, slack, 4 * slack} {
+		r := NewRecorder(1)
+		addEvent(r, &sent)
+		for range distance - 1 {
+			r.AddSync(Header{What: effect.Synced}, 1)
+		}
+		r.AddMessage(Header{What: effect.Delivered}, sent.Msg, 1, 0)
+		r.Resize(1)
+		if got := keptEvents(r)[0].Msg; !reflect.DeepEqual(got, sent.Msg) {
+			t.Errorf("after %d events the message is %+v", distance, got)
+		}
+	}
+}
