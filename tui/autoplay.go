@@ -66,11 +66,11 @@ func (m *model) advance() tea.Cmd {
 			return nil
 		}
 		n := 1
-		if steps := d.Steps(); steps > accelerateAfter {
+		if steps := d.Steps(); d.UnderWay() && steps > accelerateAfter {
 			n = min(steps-accelerateAfter, maxEventsPerTick)
 		}
-		for i := range n {
-			if !d.Step() || !d.UnderWay() && i > 0 {
+		for range n {
+			if !d.Step() || !d.UnderWay() {
 				break
 			}
 		}
