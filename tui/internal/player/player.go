@@ -100,8 +100,12 @@ func IsFault(st lang.Statement) bool {
 	return lang.RowOf(st.Node).Group == lang.GroupFault
 }
 
-// ChangesCluster reports whether st is more than an inspection or a syntax error.
-func ChangesCluster(st lang.Statement) bool { return !lang.RowOf(st.Node).Does.Has(lang.Inspects) }
+// ChangesCluster reports whether st is more than an inspection or a syntax error. SOURCE changes nothing
+// itself, but the statements of its file may.
+func ChangesCluster(st lang.Statement) bool {
+	_, isSource := st.Node.(lang.Source)
+	return isSource || !lang.RowOf(st.Node).Does.Has(lang.Inspects)
+}
 
 // NeedsIdleCluster reports whether st replaces the cluster or runs statements of its own, and so
 // cannot run in the middle of another statement.

@@ -1,0 +1,109 @@
+package tui
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+
+	"conclave/repl/diagram"
+	"conclave/tui/internal/player"
+	"conclave/tui/internal/screen"
+	"conclave/tui/scene"
+)
+
+func describeOffers(g screen.OfferGroup) string {
+	return g.Subject + ": " + describeEach(g.Offers, func(o screen.Offer) string {
+		return o.Label + ", " + o.Statement + ", " + o.Description
+	})
+}
+
+// The label, the statement and the description of an offer are about the same node or message.
+func TestWordsOfOffers(t *testing.T) {
+	m := newHarness(t, threePuts, 80, 24).m
+	for _, c := range []struct{ state, voters, want string }{
+		{"up", "", "K kill, KILL n2, Crash n2 | P isolate, PARTITION n2, Cut n2 off"},
+		{"recovering", "", "K kill, KILL n2, Crash n2 | P isolate, PARTITION n2, Cut n2 off"},
+		{"cut off", "n1 n2 n3", "K kill, KILL n2, Crash n2 | P heal, HEAL, Heal the network | ! vote no, VOTE n2 NO, Make n2 vote no"},
+		{"down", "n1 n4 n3", "R recover, RECOVER n2, Restart n2 | ! n3 votes no, VOTE n3 NO, Make n3 vote no"},
+	} {
+		m.status.Voters = strings.Fields(c.voters)
+		checkRule(t, "a node that is "+c.state, describeOffers(m.nodeOffers(&scene.Node{Name: "n2", State: c.state})), "n2: "+c.want)
+	}
+	const words = "“YES T4” from n3 to n1"
+	checkRule(t, "a message", describeOffers(m.messageOffers(&scene.Message{ID: 12, From: "n3", To: "n1", Words: "YES T4"})),
+		"n3→n1: D drop, DROP m12, Lose "+words+" | * dup, DUP m12, Duplicate "+words+" | > deliver, DELIVER m12, Deliver "+words)
+}
+
+func TestTargetsOfOffers(t *testing.T) {
+	m := newHarness(t, "", 80, 24).m
+	m.scene.Nodes = []scene.Node{
+		{Name: "n1", Roles: []scene.Role{{Part: "participant"}, {Part: "coordinator", Tone: diagram.Dim}}},
+		{Name: "n2", Roles: []scene.Role{{Part: "participant"}, {Part: "coordinator"}, {Part: "participant"}}},
+		{Name: "n3", State: "down"},
+		{Name: "n4"},
+	}
+	m.status.Node = "n4"
+	for _, rule := range []string{"the node that has stopped", "else one that is down", "else the coordinator", "else the first"} {
+		last := len(m.scene.Nodes) - 1
+		checkRule(t, rule, m.targetNode(), last)
+		m.selectNode(0)
+		checkRule(t, "a selected node comes before "+rule, m.targetNode(), 0)
+		m.clearSelection()
+		m.scene.Nodes = m.scene.Nodes[:last]
+	}
+
+	m.scene.Network = scene.Network{
+		Cuts:     []scene.Cut{{Nodes: []string{"n1", "n2"}}, {Nodes: []string{"n3"}}},
+		Messages: []scene.Message{{From: "n3", To: "n3"}, {From: "n1", To: "n2"}, {From: "n3", To: "n2"}, {From: "n1", To: "n3"}},
+	}
+	checkRule(t, "the first message across the partition", m.targetMessage(), 2)
+	m.scene.Network.Cuts = nil
+	checkRule(t, "else the first between two nodes", m.targetMessage(), 1)
+	m.ui.Focus = screen.Focus{Panel: screen.Wire, Item: 4}
+	checkRule(t, "the last one, if the selected one has arrived", m.targetMessage(), 3)
+}
+
+func TestInvitationFitsTheCluster(t *testing.T) {
+	const inDoubt, noPause = "The other nodes are then in doubt", "Space pauses it"
+	for _, c := range []struct{ setup, writes, promise string }{
+		{"CLUSTER NODES 1", "PUT bob 1", noPause},
+		{"CLUSTER REPLICAS 3 RANGES 1", "PUT bob 1", noPause},
+		{"CLUSTER NODES 2; SET protocol none", "PUT bob 1; PUT zoe 2", noPause},
+		{"CLUSTER SITES A B", "PUT A 1", inDoubt},
+		{`CLUSTER SITES "b b" | A`, `PUT A 1; PUT "b b" 2`, inDoubt},
+		{"CLUSTER SPLIT A B", "PUT 0 1; PUT A 2; PUT bob 3", inDoubt},
+		{"CLUSTER SPLIT b zz", "PUT a 1; PUT bob 2; PUT zz 3", inDoubt},
+		{"MOVE joe TO n1", "PUT bob 1; PUT zoe 2", inDoubt},
+		{"MOVE zoe TO n1; SET protocol percolator", "PUT bob 1; PUT joe 2", "Its locks stay"},
+		{"SET protocol three-phase", "PUT bob 1; PUT joe 2; PUT zoe 3", "commit without it"},
+		{"CLUSTER REPLICAS 3", "PUT bob 1; PUT joe 2; PUT zoe 3", "elect a leader"},
+		{"CLUSTER REPLICAS 2", "PUT bob 1; PUT joe 2; PUT zoe 3", inDoubt},
+	} {
+		first := newHarness(t, "", 80, 24).paste(c.setup + "\n").m.prompt.firstCommit
+		hasSites, text := strings.Contains(c.setup, "SITES"), fmt.Sprint(first.invitation)
+		checkRule(t, c.setup, first.line, textIf(hasSites, "T1: ")+"BEGIN; "+c.writes+"; COMMIT")
+		if !strings.Contains(text, c.promise) || strings.Contains(text, "SITES") == hasSites {
+			t.Errorf("%s: want %q, and SITES unless it has them: %s", c.setup, c.promise, text)
+		}
+	}
+}
+
+func TestKindsOfStatements(t *testing.T) {
+	for want, lines := range map[string]string{
+		"":             "WAL; CHECK; WHY; STATUS; HELP; SAVE x.kv; SAY Look.",
+		"change":       "GET a; BEGIN; COMMIT; STEP; DELIVER m1; ADVANCE 1s; BACK; SPLIT c; PLAY r1(A)",
+		"change idle":  "RESET; CLUSTER NODES 2; LOAD read; SOURCE x.kv",
+		"change fault": "KILL n1; KILL n1 AT votes.in; KILL ann; RECOVER mail; RECOVER ALL; HEAL; DROP m1; DUP m1; VOTE n1 NO; DISK n1 FULL",
+	} {
+		for _, st := range parseScript(t, lines).Statements() {
+			got := textIf(player.ChangesCluster(st), "change") + textIf(player.IsFault(st), " fault") + textIf(player.NeedsIdleCluster(st), " idle")
+			checkRule(t, st.Canonical(), got, want)
+		}
+	}
+}
+
+// A letter whose binding is not in the list would open the prompt.
+func TestEveryBindingIsListed(t *testing.T) {
+	checkRule(t, "the number of bindings", len(keys.all()), reflect.TypeOf(keys).NumField())
+}
