@@ -7,6 +7,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/tui/internal/screen"
+	"conclave/tui/scene"
 )
 
 // openFocused opens the focused item in an overlay. On a node's overlay it switches between the log
@@ -40,7 +41,7 @@ func (m *model) openFocused() tea.Cmd {
 		m.pushOverlay(screen.Overlay{Kind: screen.TxnDiagram, Title: m.scene.Diagram.Name(), Picture: m.scene.Diagram})
 	case screen.Script:
 		m.pushOverlay(screen.Overlay{Kind: screen.AllScript, Title: m.scene.Script.Name,
-			Scroll: max(m.scene.Script.Next-m.h/2, 0)})
+			Scroll: max(rowOfNextLine(&m.scene.Script)-m.h/2, 0)})
 	case screen.Events:
 		m.pushOverlay(screen.Overlay{Kind: screen.AllEvents, Title: "events", Events: m.driver.Events(),
 			Scroll: screen.Bottom})
@@ -50,6 +51,14 @@ func (m *model) openFocused() tea.Cmd {
 		m.openMessage(f.Item)
 	}
 	return nil
+}
+
+// rowOfNextLine returns the row of a script's next line in its overlay, where each answer has a row too.
+func rowOfNextLine(s *scene.Script) (row int) {
+	for _, line := range s.Lines[:s.Next] {
+		row += 1 + len(line.Answers)
+	}
+	return row
 }
 
 // pushOverlay opens o on top, and closes any overlay with the same kind and title.
