@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/draw/timeaxis"
+	"conclave/internal/protocol"
 	"conclave/internal/sorting"
 	"conclave/internal/text/phrase"
 	"conclave/internal/txntrace"
@@ -21,8 +22,16 @@ func alarmf(tone diagram.Tone, format string, args ...any) scene.Alarm {
 	return scene.Alarm{Words: fmt.Sprintf(format, args...), Tone: tone}
 }
 
+// isInStep reports whether the step has an event of a transaction, other than the replication of its Raft entries.
 func (in *inspection) isInStep(txn uint64) bool {
-	return in.events(in.s.Step.Start, func(e *engine.TraceView) bool { return e.Txn == txn }) != nil
+	return in.events(in.s.Step.Start, func(e *engine.TraceView) bool {
+		isOnLeader := func(r *txntrace.Record) bool { return r.Seq == e.Seq }
+		isOwnEntry := e.Txn == txn && e.Kind == engine.TraceAppend && e.Payload.Index != 0
+		if isOwnEntry {
+			return slices.ContainsFunc(in.why(txn).Records, isOnLeader)
+		}
+		return e.Txn == txn && !protocol.IsRaft(e.Word) && !strings.HasPrefix(e.Event, "entry.")
+	}) != nil
 }
 
 func (in *inspection) isResumed(txn uint64) bool {

@@ -201,6 +201,7 @@ func (k *cardInspection) checkPhase() {
 	}
 	want.State = recordtext.TypeName(want.State, v.Protocol)
 	k.equal("the phase", k.card.Phase, want)
+	k.checkPhaseAgainstLog(v.Protocol)
 	k.equal("the service to the subject", k.card.Service, cmp.Or(
 		onlyIf(isOneOf(view.MsgRead, v.received...) || isOneOf(view.MsgScan, v.received...), "only read by"),
 		onlyIf(isOneOf(view.MsgGetTimestamp, v.received...), "oracle for"),
@@ -220,12 +221,38 @@ func (k *cardInspection) checkPhase() {
 	k.equal("why the subject is unfinished", lastOf(k.card.Reason), reason)
 }
 
+// checkPhaseAgainstLog compares the first row of a card with the node's own log. Unlike checkPhase, it shares no
+// model of the transaction with the dashboard.
+func (k *cardInspection) checkPhaseAgainstLog(id protocol.ID) {
+	log, _ := k.c.Records(k.node.Node, 0)
+	phase, txn := k.card.Phase, k.s.Step.Subject
+	durable := mapped(where(log, func(r engine.RecordView) bool {
+		return txn != 0 && r.Txn == txn && r.Synced && r.Type != view.RecordEnd
+	}), func(r engine.RecordView) string { return recordtext.TypeName(r.Type, id) })
+	isWhole := k.card.Checkpoint == 0 && !slices.ContainsFunc(log, func(r engine.RecordView) bool {
+		return r.Type == view.RecordDamaged
+	})
+	switch {
+	case !isWhole:
+	case phase.Role == "", phase.State == "NO RECORD":
+		k.equal("the records of a node that is said to have none", durable, []string{})
+	case phase.State == "ENTRY":
+		k.equal("ENTRY stands for a commit record", strings.HasPrefix(lastOf(durable), "COMMIT"), true)
+	case k.isDown:
+		k.equal("the last record on the disk", phase.State, cmp.Or(lastOf(durable), "no record"))
+	case phase.Role == "participant" && phase.State == "PREPARED":
+		k.equal("a prepared participant has its record", isOneOf("PREPARED", durable...), true)
+	}
+}
+
 func (k *cardInspection) wantOnDisk(v involvement) string {
 	state := "no record"
 	log, _ := k.c.Records(k.node.Node, 0)
 	intact := lastOf(where(log, func(r engine.RecordView) bool { return r.Synced && r.Type != view.RecordDamaged }))
-	for _, r := range v.RecordsOn(k.node.Node) {
-		if r.LSNOn[k.node.Node] <= max(intact.LSN, k.card.Checkpoint) && r.Word != view.RecordEnd {
+	for _, r := range v.Records {
+		lsn := r.LSNOn[k.node.Node]
+		isGone := r.IsLost && find(log, func(own engine.RecordView) bool { return own.LSN == lsn }).Txn != v.ID
+		if lsn != 0 && !isGone && lsn <= max(intact.LSN, k.card.Checkpoint) && r.Word != view.RecordEnd {
 			state = cmp.Or(onlyIf(strings.HasPrefix(r.Word, "COMMIT") && r.IsEntry() && !r.IsDurable, "ENTRY"), r.Word)
 		}
 	}

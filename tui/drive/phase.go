@@ -139,7 +139,7 @@ func (b *sceneBuilder) phase(card *engine.NodeSummary) (p detail.Phase) {
 		return p
 	}
 	if card.State == view.NodeDown {
-		p = detail.Phase{Role: detail.OnDisk, State: s.stateOnDisk(node, b.syncedLSN(card))}
+		p = detail.Phase{Role: detail.OnDisk, State: s.stateOnDisk(card, b.syncedLSN(card))}
 	}
 	p.State = recordtext.TypeName(p.State, s.Protocol)
 	p.Tone = stateTones[p.State]
@@ -182,10 +182,14 @@ func (b *sceneBuilder) syncedLSN(card *engine.NodeSummary) uint64 {
 }
 
 // stateOnDisk returns the type of the subject's last record on a node's disk, other than END. Only the
-// disk shows whether a record that was not synced has survived the crash.
-func (s *subject) stateOnDisk(node string, syncedLSN uint64) string {
-	for _, r := range slices.Backward(s.RecordsOn(node)) {
-		if r.Word != view.RecordEnd && r.LSNOn[node] <= syncedLSN {
+// disk shows whether a record that was not synced has survived the crash. A Raft entry that a new leader
+// lacks is lost, but is still in the log of a replica that has logged it.
+func (s *subject) stateOnDisk(card *engine.NodeSummary, syncedLSN uint64) string {
+	for _, r := range slices.Backward(s.Records) {
+		lsn := r.LSNOn[card.Node]
+		isSameRecord := func(v engine.RecordView) bool { return v.LSN == lsn && v.Txn == s.ID }
+		isInLog := lsn != 0 && (!r.IsLost || slices.ContainsFunc(card.Log, isSameRecord))
+		if isInLog && r.Word != view.RecordEnd && lsn <= syncedLSN {
 			return shownType(r.Word, r.IsEntry() && !r.IsDurable)
 		}
 	}

@@ -43,6 +43,18 @@ var (
 	randomFaults = []string{"KILL $a", "PARTITION $a", "DROP $a $b", "DUP $a $b", "VOTE $a NO", "RECOVER ALL", "HEAL"}
 )
 
+// The verb "any" draws from anyStatements, which run in one of the scenario's sessions, and from anyFaults.
+var (
+	anyStatements = []string{
+		"COMMIT", "COMMIT", "COMMIT", "PREPARE p$v", "ROLLBACK; BEGIN ON $a", "MSET $k $v $l $v", "DELETE $k", "INCR $k",
+		"MGET $k $l", "SCAN", "LOCK $k {SHARED / }",
+	}
+	anyFaults = []string{
+		"KILL $a", "KILL $a; RECOVER $a", "RECOVER ALL", "PARTITION $a", "HEAL", "DROP $a $b 2", "DUP $a $b", "VOTE $a NO",
+		"KILL $a AT {vote.sent / votes.in / decision.logged / decision.applied}", "CHECKPOINT $a", "ADVANCE 120ms",
+	}
+)
+
 var (
 	alternatives = regexp.MustCompile(`\{[^{}]*\}`)
 	repetition   = regexp.MustCompile(`\[(\d+) (.*?)\]`)
@@ -121,6 +133,9 @@ func TestScenesAgreeWithTheEngine(t *testing.T) {
 					}
 				}
 				run.inspect().checkOverlays()
+				if seed > 0 {
+					run.crashAndRestart()
+				}
 				unfinished--
 			})
 		}
@@ -176,6 +191,11 @@ func (run *randomRun) runLine(line string) {
 	switch verb {
 	case "play", "disturb":
 		run.play(rest, verb == "disturb")
+	case "any":
+		count, _ := strconv.Atoi(rest)
+		for range count {
+			run.runAnyLine()
+		}
 	case "choose":
 		run.chosen = idOf(rest)
 		run.d.Choose(run.chosen)
@@ -195,6 +215,31 @@ func (run *randomRun) runLine(line string) {
 		in.checkScene()
 		if !isNewTrace && verb != "SAY" {
 			in.checkLine(results, before, from, wereActive)
+		}
+	}
+}
+
+// runAnyLine runs a fault, or a statement of a session that does not wait, and then a few events.
+func (run *randomRun) runAnyLine() {
+	line := "x: " + randomLine(run.r, anyFaults)
+	idle := where(run.d.sess.Clients(), func(c session.ClientView) bool {
+		return len(c.Waits) == 0 && !isOneOf(c.Name, "main", "x")
+	})
+	if idle != nil && run.r.IntN(3) > 0 {
+		line = idle[run.r.IntN(len(idle))].Name + ": " + randomLine(run.r, anyStatements)
+	}
+	run.runLine(fmt.Sprint(line, "; x: STEP ", 1+run.r.IntN(6*run.d.sess.Cluster().Replicas())))
+}
+
+// crashAndRestart crashes two nodes in whatever state the scenario has left them, and restarts one. Meanwhile, any of
+// the run's transactions is in focus.
+func (run *randomRun) crashAndRestart() {
+	lines := instantiate(run.r, 0, "y: AUTO OFF; KILL $a; KILL $b", "y: RECOVER $a; ADVANCE 3ms")
+	txns := run.d.Txns()
+	for _, line := range lines {
+		run.runLine(line)
+		if len(txns) > 0 {
+			run.runLine(fmt.Sprint("choose T", txns[run.r.IntN(len(txns))]))
 		}
 	}
 }
@@ -276,7 +321,7 @@ func TestSceneDoesNotDependOnTheRoute(t *testing.T) {
 		direct, winding := New(newSessions(t), nil), New(newSessions(t), nil)
 		var script []string
 		for _, line := range instantiate(r, seed, scenario[1:]...) {
-			line = strings.NewReplacer("play ", "", "disturb ", "", "choose ", "STATUS ").Replace(line)
+			line = strings.NewReplacer("play ", "", "disturb ", "", "choose ", "STATUS ", "any ", "STEP ").Replace(line)
 			line = sessionTxn.ReplaceAllString(line, "T1")
 			script = append(script, line)
 			enter(t, direct, line)

@@ -150,3 +150,53 @@ func TestRefresh(t *testing.T) {
 			fmt.Sprintln(test[1], from, from, 1, 0))
 	}
 }
+
+func TestSpokeAndTalksOn(t *testing.T) {
+	d := New(newSessions(t), mustParse(t, "SAY A\nSAY\nSAY A\nPUT z 1\nSAY B\nGET z\nSAY\nSAY C\nSAY"))
+	var states []string
+	for more := true; more; more = d.Next() {
+		states = append(states, joined(" ", onlyIf(d.Spoke(), "spoke"), onlyIf(d.TalksOn(), "talks on")))
+	}
+	checkSame(t, "after each step", strings.Join(states, "|"), "talks on|spoke|spoke|talks on|spoke||spoke|")
+	_ = d.Seek(3)
+	enter(t, d, "KILL n1")
+	d.Next()
+	checkSame(t, "a caption that no longer applies is not spoken", fmt.Sprint(d.Spoke()), "false")
+}
+
+func TestGoReportsWhetherMoreIsLeft(t *testing.T) {
+	for src, want := range map[string]string{
+		"GET a\nGET b": "false 2", "GET a\nPAUSE\nGET b\nGET c": "true 3", "GET a\nGET b => 1\nGET c": "false 3",
+	} {
+		d := New(newSessions(t), mustParse(t, src))
+		hasMore := d.Go(2)
+		checkSame(t, src, fmt.Sprint(hasMore, d.next), want)
+	}
+}
+
+// Each script has a statement that would change the run if it were stepped, or one whose steps need special care.
+func TestSteppingSpecialStatementsKeepsTrace(t *testing.T) {
+	const waiting = "a: BEGIN; LOCK z; b: BEGIN; LOCK bob; LOCK z; "
+	for _, src := range []string{
+		"MOVE bob TO n2; SPLIT c ON n3; GET e",
+		"PUT a 1; SPLIT c ON n3; GET e",
+		"a: BEGIN ON n2; LOCK e; KILL n2; main: SPLIT c => ERROR BUSY; GET e",
+		waiting + "ROLLBACK; a: COMMIT",
+		waiting + "USE b\nROLLBACK\na: COMMIT",
+		"SET latency 1ms; RUN 3ms; KILL n3 AT vote.sent; MSET a 1 z 1; RECOVER n3",
+		"BREAK vote.sent; BREAK ack.sent; MSET a 1 z 1; RUN; b: GET joe; RUN; RUN; RUN",
+		"SET mode locking; PLAY r1(a) r2(z) w1(z)\nPLAY w2(a) c1\nGET z",
+	} {
+		script, plain := mustParse(t, src), newSessions(t)
+		for _, st := range script.stmts {
+			plain.Execute(st, script.place())
+		}
+		t.Run(src, func(t *testing.T) {
+			d := New(newSessions(t), script)
+			for !d.Ended() && d.Step() {
+			}
+			checkFinished(t, d)
+			checkSameTrace(t, d.sess, plain)
+		})
+	}
+}

@@ -1,0 +1,98 @@
+package drive
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"conclave/internal/testutil/testsize"
+	"conclave/internal/text/phrase"
+	"conclave/tui/internal/player"
+)
+
+// startLine enters a line as the prompt does. It intervenes in a line that is in flight.
+func startLine(t *testing.T, d *Driver, line string) {
+	t.Helper()
+	d.Player().Enter(player.Line{Text: line, Stmts: mustParse(t, line).stmts, Intervenes: d.UnderWay()})
+}
+
+// playLine plays a line, and the clock after it, to the end.
+func playLine(t *testing.T, d *Driver, line string) {
+	t.Helper()
+	for startLine(t, d, line); d.UnderWay(); {
+		d.Player().Step()
+	}
+}
+
+// pastCommit is an entry of the reference model of the left arrow, which is the list of the typed commits.
+type pastCommit struct {
+	txn        uint64
+	numChanges int // up to and including its own statement
+}
+
+// typeCommits types five commits with other statements between them, and counts those that a warning counts.
+func typeCommits(t *testing.T, d *Driver, r *rand.Rand) (commits []pastCommit, numChanges int) {
+	for range 5 {
+		line := "a: " + randomLine(r, []string{
+			"INCR $k", "MSET $k 1 $l 2", "BEGIN ON $a; DELETE $l; PUT $m 1; COMMIT", "BEGIN; PUT $k 1; PREPARE p; COMMIT PREPARED p",
+		})
+		if r.IntN(2) == 0 {
+			playLine(t, d, line)
+		} else {
+			enter(t, d, line)
+		}
+		numChanges += len(mustParse(t, line).stmts)
+		if strings.Contains(line, "PREPARE") { // each of its two phases is a statement
+			commits = append(commits, pastCommit{d.client("a").LastTxn, numChanges - 1})
+		}
+		commits = append(commits, pastCommit{d.client("a").LastTxn, numChanges})
+
+		other := pick(r, "b: GET bob", "b: BEGIN; GET zoe; COMMIT", "b: COMMIT", "WAL", "KILL n2; RECOVER n2", "b: INCR x; BACK")
+		enter(t, d, other)
+		numChanges += map[string]int{"b: GET bob": 1, "b: BEGIN; GET zoe; COMMIT": 3}[other]
+	}
+	return commits, numChanges
+}
+
+// The left arrow visits every commit, newest first. From any depth, each way forward restores the whole run.
+func TestRevisitsAgreeWithTheListOfCommits(t *testing.T) {
+	waysForward := []func(*Driver){
+		func(d *Driver) { d.Player().Skip() },
+		func(d *Driver) { d.Player().Finish() },
+		func(d *Driver) { d.Next() },
+		func(d *Driver) {
+			for d.Player().Status().IsRevisit {
+				d.Step()
+			}
+		},
+		func(d *Driver) {
+			startLine(t, d, "DUP n1 n2")
+			checkSame(t, "a change ends the revisit", fmt.Sprint(d.Player().Status().IsRevisit), "false")
+			startLine(t, d, "BACK")
+			d.Player().Skip()
+		},
+	}
+	for seed := range testsize.Pick(len(waysForward), 60) {
+		r := rand.New(rand.NewPCG(uint64(seed), 2))
+		d := New(newSessions(t), nil)
+		commits, numChanges := typeCommits(t, d, r)
+		present := fingerprint(d)
+		for _, depth := range []int{3 + r.IntN(3), 1 + r.IntN(2)} {
+			for i := range depth {
+				want := commits[len(commits)-1-i]
+				what := fmt.Sprintf("seed %d, %d commits back", seed, i+1)
+				for left := d.revisit.present; d.revisit.present == left; {
+					if note, err := d.Player().StepBack(); note != "" || err != nil {
+						t.Fatal(what, note, err)
+					}
+				}
+				later := numChanges - want.numChanges
+				checkSame(t, what, fmt.Sprintln(d.Scene(Room{}).Step.Subject, d.Player().Status().Warning),
+					fmt.Sprintln(want.txn, onlyIf(later > 0, "a change here undoes "+phrase.Count(later, "later statement"))))
+			}
+			waysForward[seed%len(waysForward)](d)
+			checkSame(t, fmt.Sprintf("seed %d, after returning over %d commits", seed, depth), fingerprint(d), present)
+		}
+	}
+}
