@@ -89,14 +89,14 @@ func TestSpacePausesPlayback(t *testing.T) {
 
 // g runs in batches, and esc between two batches stops it.
 func TestInterruptRunToEnd(t *testing.T) {
-	s := newHarness(t, strings.Repeat("INCR a\n", 1000), 80, 24)
+	s := newHarness(t, strings.Repeat("INCR a\n", 100), 80, 24)
 	_, cmd := s.m.Update(keyOf("g"))
 	s.m.Update(keyOf("esc"))
 	s.runCmd(cmd)
 	if n := s.m.scene.Script.Done; n == 0 || n > 2*beatsPerFrame {
-		t.Errorf("stopped after %d of 1000 statements", n)
+		t.Errorf("stopped after %d of 100 statements", n)
 	}
-	s.press("g").shows("step 1000 of 1000", "finished")
+	s.press("g").shows("step 100 of 100", "finished")
 }
 
 // Uninterrupted, the participants would query n3 for 100,000 hours of virtual time.

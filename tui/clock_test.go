@@ -188,8 +188,9 @@ func TestPauseReachesTheCrashTable(t *testing.T) {
 	}
 	for setup, rows := range map[string][]string{"RESET": rows, "CLUSTER REPLICAS 3": rows[:3]} {
 		stops := map[string]bool{}
-		for s := newHarness(t, "", 80, 24).enter(setup).pauseAt(line, 0); s.m.hasLineInFlight(); {
-			stops[beforeCrash(s.press("right").m.world.Sessions)] = true
+		for s := newHarness(t, "", 80, 24).enter(setup).pauseAt(line, 0); s.m.driver.UnderWay(); {
+			s.m.driver.Step()
+			stops[beforeCrash(s.m.world.Sessions)] = true
 		}
 		for _, row := range rows {
 			armed := newHarness(t, "", 80, 24).paste(setup + "; KILL " + row + "; " + line + "\n")
@@ -210,7 +211,7 @@ func TestTimeStopsOnlyWhenNothingCanChange(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(seed, 3))
-			s := newHarness(t, "", 80, 24).enter(pick(r, randomSetups), pick(r, randomSetups))
+			s := newHarness(t, "", 80, 24).withoutScenes().enter(pick(r, randomSetups), pick(r, randomSetups))
 			for i := range 4 {
 				line := pick(r, []string{transfer, transfer, "INCR zoe", "BEGIN PESSIMISTIC; PUT zoe 1"})
 				s.start(pick(r, []string{"alice: ", fmt.Sprint("c", i, ": ")})+line, r.IntN(40))
@@ -262,7 +263,7 @@ func TestParticipantAsksTheOneThatWasTold(t *testing.T) {
 
 func TestTimeOutlastsDroppedMessages(t *testing.T) {
 	t.Parallel()
-	s := newHarness(t, "", 80, 24).enter(suggested, "DROP n1 n3 9; DROP n2 n3 9")
+	s := newHarness(t, "", 80, 24).withoutScenes().enter(suggested, "DROP n1 n3 9; DROP n2 n3 9")
 	s.shows("! T1 committed").checkTimeHasStopped(time.Hour)
 }
 

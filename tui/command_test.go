@@ -12,7 +12,7 @@ import (
 )
 
 func TestSpeedOutOfRangeIsRejected(t *testing.T) {
-	for _, text := range []string{"0", "33x", "Inf", "NaN", "fast"} {
+	for _, text := range []string{"0", "0.2", "2xx", "33x", "Inf", "NaN", "fast"} {
 		if speed, err := parseSpeed(text); err == nil {
 			t.Errorf("--speed %s is accepted as %v", text, speed)
 		}
@@ -39,6 +39,10 @@ func TestColoursFollowTheFlagAndTheEnvironment(t *testing.T) {
 		{repl.ColourAuto, map[string]string{"TERM": "xterm-256color", "COLORFGBG": "0;default;15"}, style.Many, "light"},
 		{repl.ColourAuto, map[string]string{"TERM": "xterm", "NO_COLOR": "x", "COLORFGBG": "15;8"}, style.NoColour, "dark"},
 		{repl.ColourAlways, map[string]string{"TERM": "xterm", "NO_COLOR": "1", "COLORFGBG": "0;7"}, style.Sixteen, "light"},
+		{repl.ColourAuto, map[string]string{"TERM": "xterm-256color", "COLORTERM": "truecolor", "COLORFGBG": "0;9"}, style.True, "light"},
+		{repl.ColourAuto, map[string]string{"TERM": "xterm-color", "COLORFGBG": "15;6"}, style.Sixteen, "dark"},
+		{repl.ColourAuto, map[string]string{"TERM": "dumb"}, style.NoColour, "dark"},
+		{repl.ColourAlways, map[string]string{"TERM": "xterm-256color"}, style.Many, "dark"},
 		{repl.ColourNever, map[string]string{"TERM": "xterm-256color"}, style.NoColour, "dark"},
 	} {
 		lookup := func(name string) (string, bool) { return c.env[name], c.env[name] != "" }
@@ -55,6 +59,9 @@ func TestArgumentsAreCheckedBeforeTheScreenOpens(t *testing.T) {
 		{"--theme light lesson 1", "", valid},
 		{"--theme pink", "", "--theme takes"},
 		{"hello transfer", "", "one script at a time"},
+		{"lesson 1 2", "", "one script at a time"},
+		{"--speed 40", "", "from 0.25x to 32x, not 40"},
+		{"--step 2", "# steps: paragraphs\nGET a\nGET b\n", "from 0 to 1 for this script, not 2"},
 		{"--step 1", "", "--step needs a script"},
 		{"--step 2 -", "GET a\nGET b\n", valid},
 		{"--step 3", "GET a\nGET b\n", "from 0 to 2"},

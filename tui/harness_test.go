@@ -36,6 +36,8 @@ type harness struct {
 	isStalled bool // commands wait in stalled, as if the driver were slow
 	stalled   []tea.Cmd
 
+	skipsScenes bool // see withoutScenes
+
 	numPictureChecks int // the calls of checkPictures
 }
 
@@ -95,7 +97,27 @@ func (s *harness) root() tea.Model {
 	return s.m
 }
 
+// withoutScenes makes a playing line run all the steps that are due in one job. It saves the scenes between them,
+// for a test that reads none of those.
+func (s *harness) withoutScenes() *harness {
+	s.skipsScenes = true
+	return s
+}
+
+func (s *harness) runDueSteps(d *drive.Driver) error {
+	p := d.Player()
+	for p.Step(); p.InFlight() && s.ticks > 0; s.ticks-- {
+		p.Step()
+	}
+	return nil
+}
+
 func (s *harness) send(msg tea.Msg) {
+	playsToEnd := s.m.playback.state == linePlaying && !s.m.play.pausesAtCommit
+	if _, isTick := msg.(tick); isTick && s.skipsScenes && playsToEnd {
+		s.runCmd(s.m.submit(s.runDueSteps))
+		return
+	}
 	if done, is := msg.(jobResult); is {
 		for i, r := range done.results {
 			switch r.Stmt.(type) {

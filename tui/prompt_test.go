@@ -150,7 +150,7 @@ func TestSuggestionFitsTheCluster(t *testing.T) {
 	for _, setup := range []string{
 		"CLUSTER SPLIT A B", "CLUSTER REPLICAS 3", "SET protocol three-phase", "CLUSTER SITES A=100 | B=50",
 	} {
-		s := newHarness(t, "", 80, 24).enter(setup)
+		s := newHarness(t, "", 80, 24).withoutScenes().enter(setup)
 		promisesDoubt := strings.Contains(fmt.Sprint(s.m.prompt.firstCommit.invitation), "in doubt")
 		s.press("tab", "enter").shows("commit point").press("tab", "enter")
 		if isInDoubt := len(s.m.world.Sessions.Cluster().InDoubt()) > 0; isInDoubt != promisesDoubt {
@@ -161,7 +161,7 @@ func TestSuggestionFitsTheCluster(t *testing.T) {
 
 func TestPromptSaysWhatItHasDone(t *testing.T) {
 	t.Parallel()
-	fresh := func() *harness { return newHarness(t, "", 80, 24) }
+	fresh := func() *harness { return newHarness(t, "", 80, 24).withoutScenes() }
 	fresh().pauseAt(transfer+"; PUT ann 7", 1).enter("AUTO OFF").shows("skipped: PUT ann 7")
 	fresh().pauseAt(transfer, 0).press("left", "left").shows("first step").resume().shows("committed @2")
 	fresh().enter("PTU kim 2", "GET kim").shows("PTU kim 2")
@@ -264,7 +264,7 @@ func TestPlayedRunEqualsREPL(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(testsize.PickExhaustive(7, 100)) {
 		r := rand.New(rand.NewPCG(seed, 1))
-		s, plain := newHarness(t, "", 80, 24).ctrl(tea.KeyCtrlO), newHarness(t, "", 80, 24).m.world.Sessions
+		s, plain := newHarness(t, "", 80, 24).withoutScenes().ctrl(tea.KeyCtrlO), newHarness(t, "", 80, 24).m.world.Sessions
 		var lines []string
 		for line := randomSetups[int(seed)%len(randomSetups)]; len(lines) < 12; line = randomLine(r) {
 			lines = append(lines, line)
@@ -302,7 +302,7 @@ func TestPausedRunEqualsSavedScript(t *testing.T) {
 	interventions := 0
 	for seed := range uint64(testsize.PickExhaustive(7, 100)) {
 		r := rand.New(rand.NewPCG(seed, 2))
-		s := newHarness(t, "", 80, 24).enter(randomSetups[int(seed)%len(randomSetups)])
+		s := newHarness(t, "", 80, 24).withoutScenes().enter(randomSetups[int(seed)%len(randomSetups)])
 		for range 10 {
 			if s.start(randomLine(r), r.IntN(8)); s.m.playback.state == linePlaying {
 				s.press("space").enter(pick(r, randomInterventions))

@@ -34,7 +34,7 @@ func TestLeftArrowStopsAtTheDecision(t *testing.T) {
 		{"SET protocol basic; VOTE n3 NO", "n1 has decided to abort", "KILL n1", "on disk: ABORT"},
 		{"KILL n1 AT decision.logged", "n1 has all the votes", "KILL n3", "outcome unknown"},
 	} {
-		s := newHarness(t, "", 80, 24).enter(c.setup).typeCommit().shows("← back into the commit, to KILL")
+		s := newHarness(t, "", 80, 24).withoutScenes().enter(c.setup).typeCommit().shows("← back into the commit, to KILL")
 		first := s.press("left").shows(c.stop).run()
 		s.enter(c.fault).shows(c.ending).enter("RECOVER ALL")
 		if s.press("left").shows(c.stop, "without "+c.fault).run() != first {
@@ -45,19 +45,19 @@ func TestLeftArrowStopsAtTheDecision(t *testing.T) {
 
 func TestOneCommitIsCrashedAtThreePoints(t *testing.T) {
 	t.Parallel()
-	s := newHarness(t, "", 80, 24).typeCommit()
+	s := newHarness(t, "", 80, 24).withoutScenes().typeCommit()
 	s.press("left").enter("KILL n1", "RECOVER n1").shows("T1 committed")
 	s.press("left", "left").shows("has not decided").enter("KILL n1", "RECOVER n1").shows("T1 aborted")
 	s.press("left", "right").enter("KILL n3", "RECOVER n3").shows("T1 committed")
 	s.press("left").resume().shows("the ending without KILL n3").enter("GET zoe")
-	if s.run() != newHarness(t, "", 80, 24).typeCommit().enter("GET zoe").run() {
+	if s.run() != newHarness(t, "", 80, 24).withoutScenes().typeCommit().enter("GET zoe").run() {
 		t.Errorf("the tries have left a trace:\n%s", savedScript(t, s.m.world.Sessions))
 	}
 }
 
 func TestGoingForwardRestoresLaterStatements(t *testing.T) {
 	t.Parallel()
-	s := newHarness(t, "", 80, 24).typeCommit().enter("BEGIN", "PUT joe 3")
+	s := newHarness(t, "", 80, 24).withoutScenes().typeCommit().enter("BEGIN", "PUT joe 3")
 	want := s.run()
 	for name, goForward := range map[string]func(){
 		"arrows":         func() { s.pressUntil("right", "interactive") },
@@ -94,7 +94,7 @@ func TestFooterNamesBreakWithoutBack(t *testing.T) {
 
 func TestFaultRemovesTheCaptionOfItsPause(t *testing.T) {
 	t.Parallel()
-	s := newHarness(t, "", 80, 24).typeCommit().press("left").enter("SAY Crash it now.").shows("Crash it")
+	s := newHarness(t, "", 80, 24).withoutScenes().typeCommit().press("left").enter("SAY Crash it now.").shows("Crash it")
 	s.enter("KILL n1").hides("Crash it").enter("SAY It restarts.", "RECOVER n1").shows("It restarts.")
 }
 
@@ -116,7 +116,7 @@ func TestRandomRevisits(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(testsize.PickExhaustive(3, 60)) {
 		r := rand.New(rand.NewPCG(seed, 3))
-		s := newHarness(t, "", 80, 24).enter(randomSetups[int(seed)%len(randomSetups)], transfer)
+		s := newHarness(t, "", 80, 24).withoutScenes().enter(randomSetups[int(seed)%len(randomSetups)], transfer)
 		finish := func() {
 			for s.m.hasLineInFlight() || s.m.status.IsRevisit {
 				s.press("enter")

@@ -32,6 +32,7 @@ import (
 //	stale            fires a timer that the latest one has replaced
 //	wait DURATION    lets real time pass before the next key
 //	stall            keeps jobs from running, as if the driver were slow
+//	slow             lets a stalled job have run for a second
 //	release          runs those jobs
 //	reopen FLAG ...  opens a new dashboard on the cluster, with flags of dash or as DASHBOARD does
 //	browser          shows the dashboard in a web page, or with "welcome" in the first page
@@ -155,6 +156,8 @@ func (s *harness) runRuleLine(line string) error {
 	case "stall":
 		s.isStalled = true
 		s.stalled = nil
+	case "slow":
+		s.m.playback.since = s.m.playback.since.Add(-time.Second)
 	case "release":
 		s.isStalled = false
 		s.runCmd(tea.Batch(s.stalled...))

@@ -99,18 +99,21 @@ func Run(w *World) (*session.Failure, error) {
 	}
 	defer forwardActions(p)()
 	_, err := p.Run()
-	recovering.try(func() {
-		if m.status.IsRevisit && !m.playback.busy {
-			m.driver.Player().Skip() // restores the run that the user has left
-		}
-		if m.hasLineInFlight() && !m.playback.busy {
-			m.driver.Player().Finish() // the REPL must not inherit half a statement
-		}
-	})
+	recovering.try(m.leaveRun)
 	if caught := recovering.caught.Load(); caught != nil {
 		return nil, caught
 	}
 	return m.driver.Failed(), err
+}
+
+// leaveRun ends a revisit, and then the line in flight, when the dashboard closes.
+func (m *model) leaveRun() {
+	if m.status.IsRevisit && !m.playback.busy {
+		m.driver.Player().Skip() // restores the run that the user has left
+	}
+	if m.hasLineInFlight() && !m.playback.busy {
+		m.driver.Player().Finish() // the REPL must not inherit half a statement
+	}
 }
 
 // hasResizeSignal reports whether the system has SIGWINCH, from which Bubble Tea learns of a resize.

@@ -5,10 +5,13 @@ import (
 	"testing"
 	"time"
 
+	tea "github.com/charmbracelet/bubbletea"
+
 	"conclave/internal/sessionapi/live"
 	"conclave/internal/sessionapi/traffic"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/tui/scene"
 )
 
 // fakeServer is a server with the connections bob and ann, and its dashboard.
@@ -99,4 +102,38 @@ func TestTrafficViewOpensAtTenTransactionsASecond(t *testing.T) {
 	f.press("v").hides("hottest", "timeline").shows("7 commits/s   2 aborts/s   latency p50 1ms, p99 1s")
 	f.press("v").shows("timeline").press("v").shows("hottest").press("V").shows("timeline")
 	f.press("V").hides("hottest", "timeline").press("vvv").hides("hottest", "timeline")
+}
+
+func TestRowsOfConnections(t *testing.T) {
+	s := &servedModel{connections: []live.Connection{{Session: "c10", Query: "SELECT\t\x1b"}, {Session: "c2"}, {Session: "c1", Query: "a\n b\n c"}}}
+	rows := s.connectionRows([]scene.Session{{Name: "main"}, {Name: "c1", Statement: "COMMIT"}, {Name: "c3"}, {Name: "c10", Statement: "COMMIT PREPARED p", Ago: 7}})
+	checkRule(t, "each has its own SQL and its rank by recency", rows, []scene.Session{
+		{Name: "c1", Statement: "COMMIT after a b c", Ago: 2}, {Name: "c10", Statement: `SELECT \x1b`},
+	})
+}
+
+func TestKeysOfAServer(t *testing.T) {
+	f := newFakeServer(t)
+	var gate countingGate
+	f.m.world.Gate = &gate
+	f.serve("ann: PUT zoe 1")
+	for i, key := range "B+-pgvvv" {
+		f.press(string(key))
+		checkRule(t, "the next key is requested once after "+string(key), gate, i+1)
+		checkRule(t, "is refused: "+string(key), f.m.notice != "", i < 3)
+		checkRule(t, "is paused after "+string(key), !f.sess.Cluster().Auto(), key == 'p')
+	}
+	f.ctrl(tea.KeyCtrlO).hides("time runs").press("K").shows("y kill n1").press("esc", "?", "space").hides("symbols")
+	f.press("space", ":BACK; KILL n2", "enter").shows("BACK is refused").hides("DOWN")
+	f.serve("BREAK votes.in; ann: MSET bob 3 zoe 3").shows("space resume").hides("‖ paused", "playing")
+}
+
+func TestSplitHintIsAboutTheLatestTable(t *testing.T) {
+	s := newHarness(t, "", 80, 24)
+	for _, c := range [][2]string{
+		{"PUT t/1 1", "t"}, {"SPLIT t/; SPLIT tt/5; PUT t/1 2", "t"}, {"PUT tt/1 1", ""}, {"PUT u/1 1; GET a", "u"}, {`PUT "u@i/1" 1`, ""},
+	} {
+		hint := splitHint(s.paste(c[0] + "\n").m.world.Sessions.Cluster())
+		checkRule(t, c[0], hint, textIf(c[1] != "", "one range, so no votes: try ALTER TABLE "+c[1]+" SPLIT AT VALUES (…)"))
+	}
 }

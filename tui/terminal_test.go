@@ -33,6 +33,15 @@ func TestDashOnTerminal(t *testing.T) {
 	s.Typed("n").Expect("bob").Typed(":GET bob\r").Expect("10").Typed("q").Ends(0)
 }
 
+func TestFlagsReachTheDashboardAndAFailureTheExitCode(t *testing.T) {
+	t.Parallel()
+	const mouseOn = "\x1b[?1002h"
+	script := fileWith(t, "PAUSE\nGET a => 1\n").Name()
+	s := startOnPty(t, nil, "dash", "--mouse", "--play", "--step", "1", "--theme", "plain", script)
+	s.Expect(mouseOn).Expect("step 1 of 2").Typed(" ").Expect("the script failed")
+	s.Typed("q").Expect(repltest.AltOff).Expect("file:2: EXPECTATION").Ends(1)
+}
+
 func TestTerminalRestoredOnSIGTERM(t *testing.T) {
 	s := startOnPty(t, nil, "dash")
 	s.Expect("interactive")

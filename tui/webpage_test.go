@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -8,6 +9,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"conclave/internal/course/syllabus"
 	"conclave/internal/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -158,4 +160,51 @@ func TestExerciseSuggestsNoFirstStatement(t *testing.T) {
 	s.m = newModel(s.m.world)
 	s.send(tea.WindowSizeMsg{Width: 80, Height: 24})
 	s.shows("type a statement, or ?").hides("PUT bob 10")
+}
+
+func TestPageRestoresThePlaceInALesson(t *testing.T) {
+	const script = "ASK one? ANSWER 1\nASK two? ANSWER 2\nGET a\n"
+	for step, want := range map[int]string{0: "0 false ", 2: "2 false ", 9: "3 true 1 of 2 right, 1 skipped"} {
+		p := newPageHarness(t, script, webpage.Page{Place: webpage.Place{Step: step, Answers: map[int]string{1: "2"}}})
+		l := p.panel().Lesson
+		checkRule(t, fmt.Sprint("step ", step), fmt.Sprint(l.Step, l.HasEnded, " ", l.Score), want)
+		checkRule(t, "the title, the steps and the answers", []any{l.Title, l.Steps, l.Answers}, "[test 3 map[1:2]]")
+		if step == 2 {
+			checkRule(t, "the answer of the current question", p.shown.Question.Answer, "2")
+		}
+	}
+}
+
+func TestPageHasTheSummaryOfALessonBeforeItsFirstStep(t *testing.T) {
+	p := newPageHarness(t, "hello", webpage.Page{})
+	summary := syllabus.Summary("hello")
+	checkRule(t, "the caption of step 0", p.panel().Lesson.Caption, []string{summary})
+	p.send(webpage.Action{Name: "next"})
+	checkRule(t, "step 1 has the summary", slices.Contains(p.panel().Lesson.Caption, summary), false)
+}
+
+func TestPageKnowsWhenTheSessionsLackLaterStatements(t *testing.T) {
+	p := newPageHarness(t, "", webpage.Page{})
+	page := p.outer.(*pageModel).page
+	p.paste("PUT zoe 1; GET a\n")
+	for _, key := range []string{"left", "left", "esc", "esc", "enter"} {
+		p.press(key)
+		checkRule(t, "IsRevisit after "+key, page.IsRevisit, key != "enter")
+	}
+}
+
+// This test sets webpage.Current, so it must not run in parallel.
+func TestPageDecidesWhetherALessonStarts(t *testing.T) {
+	shown := webpage.View{IsDashboard: true}
+	webpage.Current = &webpage.Page{
+		IsRevisit:   true,
+		Show:        func(v webpage.View) { shown = v },
+		StartLesson: func(name string, isTyped bool) bool { return name == "hello" && isTyped },
+	}
+	defer func() { webpage.Current = nil }()
+	s := newHarness(t, "", 80, 24)
+	checkRule(t, "a lesson that is declined", s.enter("LESSON transfer").m.hasScript(), false)
+	checkRule(t, "a lesson that is accepted", s.enter("LESSON hello").m.hasScript(), true)
+	forwardActions(nil)()
+	checkRule(t, "leaving the dashboard clears the panel", shown.IsDashboard || webpage.Current.IsRevisit, false)
 }
