@@ -143,7 +143,7 @@ func (w *writer) inquiryClause(m *txntrace.Message) *clause {
 	isOwnNode := m.From.Node == m.To.Node
 	var template string
 	switch {
-	case m.Is(view.MsgInquire) && m.Failure != nil && m.Failure.Fault.Kind != txntrace.FaultDrop:
+	case m.Is(view.MsgInquire) && wasReceiverUnreachable(m):
 		template = "could not reach {whom}"
 	case m.Is(view.MsgInquire) && isOwnNode:
 		template = "looked up the outcome, as it was the coordinator too"
@@ -165,6 +165,16 @@ func (w *writer) inquiryClause(m *txntrace.Message) *clause {
 	c.opening = w.openingOf(m)
 	c.self = ownRange
 	return c
+}
+
+// wasReceiverUnreachable reports whether a message failed because of a crash or a partition that preceded its
+// send. A fault that hits a message in flight has a later clause, which the clause of the send must not anticipate.
+func wasReceiverUnreachable(m *txntrace.Message) bool {
+	if m.Failure == nil {
+		return false
+	}
+	fault := m.Failure.Fault
+	return fault.Kind != txntrace.FaultDrop && fault.Event.Seq < m.Sent.Seq
 }
 
 // openingOf names the request for which an inquiry was made, or returns "".

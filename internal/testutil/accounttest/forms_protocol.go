@@ -141,7 +141,7 @@ var messageForms = []form{
 func (c *clause) has(arg string) bool { return c.args[arg] != "" }
 
 func (f *facts) isUnreachable(send *event) bool {
-	return events{f.faultOf(send)}.named("crash", "partition").exist()
+	return events{f.faultOf(send)}.named("crash", "partition").before(send).exist()
 }
 
 // anchor returns the range that logs the decision, or "".
