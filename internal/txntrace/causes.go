@@ -64,6 +64,9 @@ func (t *Txn) causesOfOther(e *Event) []*Event {
 		if request := t.UnansweredRequest(e); request != nil {
 			return append(t.whyUnanswered(request, e.Seq), request.First().Sent)
 		}
+		if statement := t.LastOfKind(e.Seq, engine.TraceSubmit); statement != nil { // its request was never sent
+			return t.whyUnrouted(statement.Seq, e.Seq)
+		}
 	case engine.TraceDeadlock:
 		return append(t.otherWaits(e), t.LastOfKind(e.Seq, engine.TraceWait))
 	case engine.TraceDied:

@@ -104,10 +104,14 @@ func (t *Txn) whyUnanswered(request *Message, until uint64) []*Event {
 		found = t.Obstacles(request.To.Range, request.First().Sent.Seq, until, isNotice)
 	}
 	if len(found) == 0 { // the request may have lacked a route
-		isOfRoute := func(m *Message) bool { return m.Is(view.MsgLookup, view.MsgRoute) }
-		return t.Obstacles("", request.First().Sent.Seq, until, isOfRoute)
+		return t.whyUnrouted(request.First().Sent.Seq, until)
 	}
 	return found
+}
+
+// whyUnrouted returns the obstacles to the coordinator's lookups in the directory, between two sequence numbers.
+func (t *Txn) whyUnrouted(since, until uint64) []*Event {
+	return t.Obstacles("", since, until, func(m *Message) bool { return m.Is(view.MsgLookup, view.MsgRoute) })
 }
 
 // Unanswered returns the coordinator's latest request to each range and to the oracle, unless a reply to one of
