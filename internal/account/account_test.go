@@ -6,7 +6,9 @@ import (
 	"testing"
 
 	"conclave/engine"
+	"conclave/internal/account"
 	"conclave/internal/testutil/accounttest"
+	_ "conclave/internal/testutil/testsize" // it makes garbage collections rarer
 	"conclave/internal/txntrace"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -24,10 +26,11 @@ var abbreviations = strings.NewReplacer(
 
 // Each paragraph in testdata states a rule, and gives a script that ends with WHY or STATUS. The lines with a
 // plus must appear in that answer, in their order. Those with a minus must not appear.
+// In details.txt the answer is the account of T1, which WHY does not show while a statement is paused.
 // The accounts of the script's first transactions must also agree with the trace, word for word.
 func TestRules(t *testing.T) {
 	var checker accounttest.Checker
-	for _, name := range []string{"rules", "faults", "concurrency", "steps"} {
+	for _, name := range []string{"rules", "faults", "concurrency", "steps", "details"} {
 		checkRules(t, "testdata/"+name+".txt", &checker)
 	}
 	t.Run("Every phrase occurs", func(t *testing.T) {
@@ -47,6 +50,9 @@ func checkRules(t *testing.T, path string, checker *accounttest.Checker) {
 		rule, script := lines[0], abbreviations.Replace(lines[1])
 		t.Run(rule, func(t *testing.T) {
 			answer, cluster := lastAnswer(t, script)
+			if path == "testdata/details.txt" {
+				answer = account.Of(cluster, 1, nil).Text()
+			}
 			for txn := uint64(1); txn <= 4; txn++ {
 				if err := checker.Check(txntrace.Of(cluster, txn)); err != nil {
 					t.Errorf("%v\nafter: %q", err, script)
