@@ -117,6 +117,10 @@ func TestEnlist(t *testing.T) {
 			begin + "PUT k 1; b: PUT k 2; main: COMMIT => CONFLICT", "a CONFLICT"},
 		{"the record does not conflict with a scan, and CHANGES lists it on request",
 			"BEGIN SERIALIZABLE; SCAN; ENLIST a op; COMMIT; CHANGES => EMPTY; CHANGES PREFIX ~ => ROWS 2", "a COMMITTED"},
+		{"the participants learn that a cancelled COMMIT has an unknown outcome",
+			begin + "AUTO OFF; COMMIT; STEP 2; ROLLBACK => OUTCOME_UNKNOWN", "a OUTCOME_UNKNOWN"},
+		{"hidden changes do not count towards a limit",
+			begin + "COMMIT; MSET k 1 l 1 m 1; CHANGES LIMIT 2 => ROWS 2; CHANGES => ROWS 3", "a COMMITTED"},
 		{"an unchecked constraint prevents the commit", deferred + "COMMIT => UNSUPPORTED", "a UNSUPPORTED"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
@@ -134,5 +138,19 @@ func TestEnlist(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestVotesAndTurnsOfTheCoordinator(t *testing.T) {
+	s := newOnEngine(t, Config{Policy: KeepGoing, NewCoordinator: func(bool) Coordinator { return new(fakeCoordinator) }})
+	checkRule(t, s, nil, "BEGIN; ENLIST no op; COMMIT => TXN_ABORTED; RESET\n"+
+		"BEGIN; ENLIST a op; ENLIST b op; ENLIST a other; COMMIT\n+ [a and b voted yes]")
+	if internal.CanReturn(s) {
+		t.Error("Return is available after ENLIST")
+	}
+	for script, want := range map[string]bool{"NODES": true, "AUTO OFF": false, "BREAK votes.in; MSET a 1 z 1": false} {
+		if got := newAfter(t, script).lendCluster() != nil; got != want {
+			t.Errorf("%s: the coordinator can run transactions: %t", script, got)
+		}
 	}
 }

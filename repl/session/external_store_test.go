@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
+	"conclave/repl/sql"
 )
 
 // fakeServer is an external store whose data is in a cluster that the sessions cannot see.
@@ -213,5 +214,35 @@ func TestInterruptOnServerIsSavedAsRollback(t *testing.T) {
 	checkSavedRunOnServer(t, s, disk)
 	if got := sentencesOf(exec(t, s, "SAVE f.kv")); !strings.Contains(got, "approximates the interrupted GET") {
 		t.Errorf("SAVE does not warn: %s", got)
+	}
+}
+
+func TestResultsThatArriveBetweenStatementsAreSavedOrReported(t *testing.T) {
+	for _, next := range []string{"SHOW; SAVE f.kv", ""} {
+		disk := files{}
+		server := newFakeServer(t)
+		server.outsider, _ = server.cluster.Begin(engine.TxnOptions{})
+		server.cluster.Settle(server.outsider.Submit(engine.Op{Kind: engine.OpLock, Key: "x"}))
+		s := server.connect(t, disk)
+		exec(t, s, "a: INCR x => WAITING; b: INCR x")
+		server.cluster.Settle(server.outsider.Submit(engine.Op{Kind: engine.OpRollback}))
+		exec(t, s, next)
+		const want = "AWAIT a\na: EXPECT 1\nAWAIT b\nb: EXPECT 2\n"
+		if results := s.End().Results; next == "" && len(results) != 2 {
+			t.Errorf("the end has %d results, want 2", len(results))
+		} else if next != "" && (!strings.Contains(disk["f.kv"], want) || strings.Count(disk["f.kv"], "EXPECT") != 2) {
+			t.Errorf("the script lacks %q, or has more:\n%s", want, disk["f.kv"])
+		}
+	}
+}
+
+func TestCatalogLearnsOutcomesFromEitherStore(t *testing.T) {
+	s := newAfter(t, "PUT a 1; VOTE n3 NO; MSET a 2 z 2; BEGIN; PUT b 1; PREPARE p")
+	for _, store := range []Store{s.store, &fakeServer{clusterStore: clusterStore{s.cluster}}} {
+		for txn, want := range map[uint64]sql.Outcome{1: sql.Committed, 2: sql.Aborted, 3: sql.Undecided} {
+			if got := (catalogStore{store}).Outcome(txn); got != want {
+				t.Errorf("%T: T%d has the outcome %v, want %v", store, txn, got, want)
+			}
+		}
 	}
 }

@@ -213,7 +213,9 @@ func checkJournalRebuildsCluster(t *testing.T, s *Sessions) {
 		t.Fatal(err)
 	}
 	for i := range s.journal.Len() {
-		if e := s.journal.Entry(i); !journal.IsExternal(e.Statement.Node) {
+		e := s.journal.Entry(i)
+		_, isWhy := e.Statement.Node.(lang.Why) // it is slow, and must change nothing
+		if !isWhy && !journal.IsExternal(e.Statement.Node) {
 			rebuilt.Stream(e.Original(), e.At, func(*Result) {})
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"conclave/engine"
+	"conclave/internal/course/webpage"
 	"conclave/internal/sorting"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -215,4 +216,120 @@ func TestAnalysesRefuseWhatTheyCannotRepeat(t *testing.T) {
 	mustPass(t, s, "EXPLORE enlist.kv => UNSUPPORTED; COMPARE enlist.kv => UNSUPPORTED; COMPARE invalid.kv => SYNTAX\n"+
 		"EXPLORE clocks.kv => UNSUPPORTED; COMPARE clocks.kv => EMPTY\n"+
 		"SET isolation serializable; EXPLORE first; SET leader-lease 1s; EXPLORE first => UNSUPPORTED")
+}
+
+func TestDrainAndSettleEmitEveryResumedResult(t *testing.T) {
+	for name, collect := range map[string]func(*Sessions, func(*Result)){
+		"Settle": internal.Settle,
+		"Drain": func(s *Sessions, emit func(*Result)) {
+			s.cluster.Run(0)
+			s.Drain(emit)
+		},
+	} {
+		s := newAfter(t, "AUTO OFF; a: GET x; b: GET y; c: COMMIT")
+		s.cluster.SetAuto(true)
+		var sessions []string
+		collect(s, func(r *Result) { sessions = append(sessions, r.Session) })
+		keepsResults := name == "Settle"
+		got := row(sessions, s.Clients()[3].Last != nil, s.Pending() != nil)
+		if want := row("[a b]", keepsResults, keepsResults); got != want {
+			t.Errorf("%s: got %s, want %s", name, got, want)
+		}
+	}
+}
+
+func TestUnsteerRenumbersWaitsAndFailures(t *testing.T) {
+	s := newOnEngine(t, Config{Policy: KeepGoing})
+	exec(t, s, "BEGIN; LOCK x")
+	mark := s.Mark()
+	control(t, s, "AUTO OFF")
+	exec(t, s, "a: COMMIT; COMMIT; COMMIT; b: PUT x 1; NODES")
+	control(t, s, "AUTO ON")
+	s.Unsteer(mark)
+	b := s.clients.find("b")
+	got := row(s.Failures()[0].entry, s.Failures()[1].entry, s.Pending()[0].entry, b.waiting().entry, b.last.WaitsFor == nil)
+	if want := row(2, 3, 4, 5, true); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	exec(t, s, "SET journal off; NODES")
+	if entry := b.waiting().entry; entry != -1 {
+		t.Errorf("without a journal, a wait has the entry %d", entry)
+	}
+}
+
+func TestUnsteerIgnoresTheMarkOfAnotherJournal(t *testing.T) {
+	for _, detour := range []string{"BACK 3", "SET journal off; SET journal on; RESET; NODES; NODES; NODES"} {
+		s := newAfter(t, "PUT a 1; PUT a 2; PUT a 3")
+		mark := s.Mark()
+		exec(t, s, detour)
+		control(t, s, "AUTO OFF")
+		want := s.Entered()
+		if s.Unsteer(mark); s.Entered() != want {
+			t.Errorf("%s: %d of %d entries are left", detour, s.Entered(), want)
+		}
+	}
+}
+
+func TestStepsOfAnInterfaceDoNotFillTheJournal(t *testing.T) {
+	if !internal.CanReturn(newAfter(t, "SET journal 2; PUT a 1\n<control> AUTO OFF; STEP; AUTO ON")) {
+		t.Error("the journal was dropped")
+	}
+}
+
+func TestScriptHaltsOnlyBeforeAStatementOfTheFailedSession(t *testing.T) {
+	for _, c := range []struct {
+		policy     Policy
+		past, next string
+		want       bool
+	}{
+		{Stop, "a: COMMIT", "a: GET x", true},
+		{Stop, "a: COMMIT", "GET x", false},
+		{Stop, "COMMIT", "new: GET x", false},
+		{Stop, "COMMIT", "EXPECT NO_TXN", false},
+		{Stop, "GET x => 1", "a: SAY x", true},
+		{KeepGoing, "COMMIT", "GET x", false},
+		{Prompt, "COMMIT", "GET x", false},
+	} {
+		s := newOnEngine(t, Config{Policy: Stop})
+		exec(t, s, c.past)
+		s.SetPolicy(c.policy)
+		if got := internal.HaltsBefore(s, parse(t, c.next)[0]); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+		if s.SetPolicy(KeepGoing); s.Halted() || internal.StopAdvice(s, true) != nil {
+			t.Errorf("%+v: the script does not resume", c)
+		}
+	}
+}
+
+func TestAdviceSpellsOutOnlyAShortStatementThatTakesAnExpectation(t *testing.T) {
+	for statement, want := range map[string]string{
+		"GET a":                           "in line 3, write GET a => ERROR IO",
+		"GET " + strings.Repeat("a", 200): "add => ERROR IO at the end of the statement that starts in line 3",
+		"SAY a":                           "To go on after a failure",
+	} {
+		got := strings.Join(stopAdvice(Failure{Line: 3, Code: "IO", statement: statement}, 1, false, ""), "\n")
+		if !strings.Contains(got, want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestPageDecidesWhetherWorkIsReplaced(t *testing.T) {
+	s := newOnEngine(t, Config{Screen: true, Lessons: course})
+	inExercise := newAfter(t, "EXERCISE 1")
+	var calls []any
+	webpage.Current = &webpage.Page{
+		SwitchExercise: func(name string) { calls = append(calls, name != "") },
+		StartLesson: func(name string, isTyped bool) bool {
+			calls = append(calls, name, isTyped)
+			return name == "2"
+		},
+	}
+	defer func() { webpage.Current = nil }()
+	mustPass(t, s, "PUT a 7; EXERCISE 1 => IO; EXERCISE OFF; LESSON 1 => IO; GET a => 7; LESSON 2; GET a => NIL")
+	mustPass(t, inExercise, "EXERCISE OFF => IO; RESET => LIMIT")
+	if got, want := fmt.Sprint(calls), "[true 1 true 2 true false]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
 }

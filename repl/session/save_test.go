@@ -145,3 +145,15 @@ func TestDiagramFormatFollowsExtension(t *testing.T) {
 	wantResults(t, exec(t, s, "DIAGRAM T9; z: DIAGRAM"),
 		"main DIAGRAM T9: error NO_SUCH_TXN", "z DIAGRAM: error NO_TXN [new session z]")
 }
+
+func TestOnlyDataThatIsTooLongForALineIsDetached(t *testing.T) {
+	var w scriptWriter
+	for _, size := range []int{1, lang.MaxLine} {
+		data := strings.Repeat("x", size)
+		got := w.detachData(lang.Statement{Node: lang.Import{File: "f.csv", HasData: true, Data: data}}).Node.(lang.Import)
+		isAttached := len(w.attachments) == 1 && w.attachments[0] == attachment{got.File, data} && got.File != "f.csv"
+		if isAttached != (size > 1) || got.HasData == isAttached {
+			t.Errorf("%d bytes: attached = %t, inline = %t", size, isAttached, got.HasData)
+		}
+	}
+}

@@ -29,6 +29,9 @@ func TestLineStopsAtErrors(t *testing.T) {
 		{"PUT a x; INCR a => 3; COMMIT", "ok NOT_INTEGER EXPECTATION", "skipped: COMMIT"},
 		{"alice: COMMIT; bob: PUT a 1; alice: EXPECT ERROR NO_TXN", "NO_TXN ok ok", ""},
 		{"alice: COMMIT; bob: PUT a 1", "NO_TXN", "skipped: bob: PUT a 1"},
+		{"COMMIT; AWAIT main; EXPECT NO_TXN", "NO_TXN ok ok", ""},
+		{"GET a => 1; EXPECT NIL", "ok EXPECTATION", "skipped: EXPECT NIL"},
+		{"GET a; COMMIT", "ok NO_TXN", ""},
 		{"COMMIT; USE alice; EXPECT NO_TXN", "NO_TXN", "skipped: USE alice; EXPECT NO_TXN"},
 	} {
 		s, err := New(Config{})
@@ -70,6 +73,7 @@ func TestLinesOfHaltedScript(t *testing.T) {
 		{"a: COMMIT\nPUT x 1\nBACK 2\nPUT y 1", "x", 1, 1},
 		{"a: COMMIT; SAY x\nPUT y 1\na: PUT z 1", "y", 1, 1},
 		{"GTE x; PUT y 1\nb: PUT z 1", "", 1, 2},
+		{"PUT x 1; GTE x; PUT y 1", "", 1, 2},
 		{"PUT x 1; a: COMMIT\nPUT y 1\nBACK\nPUT z 1\na: GET x", "x z", 1, 1},
 		{"a: GET x\nb: COMMIT\na: COMMIT\nRESET\nPUT x 1", "", 2, 1},
 		{"a: BEGIN; LOCK x; PUT x 1; b: BEGIN; LOCK x\na: COMMIT; PUT y 1\nb: ROLLBACK", "x y", 1, 1},

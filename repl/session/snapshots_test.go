@@ -126,6 +126,49 @@ func TestExpectBackTakesSnapshots(t *testing.T) {
 	}
 }
 
+// Each case may leave a snapshot that its last BACK must not use as it is.
+func TestBackPassesOverUnusableSnapshots(t *testing.T) {
+	setSnapshotGap(t, 2)
+	writes := strings.Repeat("INCR a; ", 10)
+	for rule, script := range map[string]string{
+		"a replay has skipped an inspection": "b: NODES\n" + writes + "b: GET a\nPUT z 1; BACK; BACK",
+		"a session's last result is a BACK":  "b: GET a; GET b; BACK\n" + writes + "BACK",
+		"the journal has been replaced":      writes + "SET journal off; SET journal on; CLUSTER NODES 2; " + writes + "BACK",
+		"an undone error halts the script":   writes + "b: COMMIT\nINCR a; BACK 2",
+	} {
+		fast, slow := newOnEngine(t, Config{Policy: Stop}), newOnEngine(t, Config{Policy: Stop})
+		fast.ExpectBack()
+		for _, st := range parse(t, script) {
+			slow.snapshots = snapshots{}
+			fast.Execute(st, Place{File: "-"})
+			slow.Execute(st, Place{File: "-"})
+		}
+		if diff := firstDiff(dumpState(t, fast), dumpState(t, slow)); diff != "" {
+			t.Errorf("%s: %s", rule, diff)
+		}
+	}
+}
+
+func TestSnapshotsAreDenserTowardsTheEnd(t *testing.T) {
+	setSnapshotGap(t, 2)
+	s := newAfter(t, strings.Repeat("INCR a; ", 71)+"BACK")
+	var entries []int
+	for _, snap := range s.snapshots.taken {
+		entries = append(entries, snap.entries)
+	}
+	if got, want := fmt.Sprint(entries), fmt.Sprint([]int{70 - 2*gapFactor, 70 - 2}); got != want {
+		t.Errorf("the snapshots follow the entries %s, want %s", got, want)
+	}
+	for length, want := range map[int]int{37: -1, 38: 0, 67: 0, 68: 1} {
+		if log := s.journal.Prefix(length); s.snapshots.latestFor(&log) != want {
+			t.Errorf("a replay of %d entries does not start from snapshot %d", length, want)
+		}
+	}
+	if !s.snapshots.isDue(69, &s.journal, costlyEvents) || s.snapshots.isDue(60, &s.journal, costlyEvents) {
+		t.Error("a costly statement must be followed by a snapshot near the end, and only there")
+	}
+}
+
 // BenchmarkBack measures a statement and its BACK. The first BACK is reported separately.
 func BenchmarkBack(b *testing.B) {
 	for _, size := range [][2]int{{10_000, 100}, {100_000, 100}, {100_000, 100_000}} {

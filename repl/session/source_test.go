@@ -191,3 +191,27 @@ func TestUserStatementsDuringPause(t *testing.T) {
 		}
 	}
 }
+
+func TestQuitAtAPauseSkipsTheRestOfTheFile(t *testing.T) {
+	s := newOnEngine(t, Config{Policy: Stop, ReadFile: files{"f.kv": "PUT a 1\nPUT b 1\nPUT c 1"}.read})
+	var left []int
+	s.config.Sourced = func(rest []lang.Statement, _ bool) {
+		if left = append(left, len(rest)); len(left) == 2 {
+			const typed = "COMMIT; QUIT"
+			s.TakePart(parse(t, typed), func() { exec(t, s, typed) })
+		}
+	}
+	exec(t, s, "SOURCE f.kv")
+	got := row(left, s.Keys("", 9), s.Left(), len(s.Failures()), s.config.Policy)
+	if want := row("[3 2]", "[a]", true, 0, Stop); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestReplayDoesNotPause(t *testing.T) {
+	pauses := 0
+	s := newOnEngine(t, Config{Pause: func() { pauses++ }})
+	if exec(t, s, "PAUSE; PUT a 1; BACK"); pauses != 1 {
+		t.Errorf("%d pauses, want 1", pauses)
+	}
+}

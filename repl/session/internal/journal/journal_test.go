@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	_ "conclave/internal/testutil/testsize" // it makes garbage collections rarer
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
@@ -18,12 +19,17 @@ import (
 func TestRoundTrip(t *testing.T) {
 	var j Journal
 	var want []Entry
+	isSeen := map[string]bool{}
 	err := filepath.WalkDir("../../../..", func(path string, d fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(path) != ".kv" {
 			return err
 		}
 		src, err := os.ReadFile(path)
 		for no, line := range strings.Split(string(src), "\n") {
+			if isSeen[line] {
+				continue
+			}
+			isSeen[line] = true
 			stmts, _ := lang.ParseLine(line, no+1)
 			for _, parsed := range stmts {
 				st := lang.Statement{Pos: parsed.Pos, Session: parsed.Session, Arrow: parsed.Arrow,
@@ -73,12 +79,13 @@ func TestRoundTrip(t *testing.T) {
 
 // Journals that share a prefix must grow independently, wherever in a page they diverge.
 func TestPrefixesAreIndependent(t *testing.T) {
-	text := func(j *Journal) (s string) {
+	text := func(j *Journal) string {
+		var b strings.Builder
 		for i := range j.count {
 			e := j.Entry(i)
-			s += e.Statement.Canonical() + fmt.Sprint(e.Stops) + "\n"
+			fmt.Fprintf(&b, "%s%v\n", e.Statement.Canonical(), e.Stops)
 		}
-		return s
+		return b.String()
 	}
 	entered := uint64(0)
 	add := func(j *Journal, n int, key string) (s string) {
@@ -104,5 +111,54 @@ func TestPrefixesAreIndependent(t *testing.T) {
 				t.Fatalf("diverged at %d: %s is %d long and the first one %d", at, name, other.count, a.count)
 			}
 		}
+	}
+}
+
+func TestEntryThatDiffersFromItsTemplateInOneField(t *testing.T) {
+	for field, change := range map[string]func(*Entry){
+		"directory": func(e *Entry) { e.At.Dir = "other" },
+		"file":      func(e *Entry) { e.At.File = "other" },
+		"line":      func(e *Entry) { e.At.Line = 9 },
+		"position":  func(e *Entry) { e.Statement.Pos.Line = 9 },
+		"column":    func(e *Entry) { e.Statement.Pos.Col = 9 },
+		"session":   func(e *Entry) { e.Statement.Session = "other" },
+		"arrow":     func(e *Entry) { e.Statement.Arrow = true },
+		"named":     func(e *Entry) { e.Named = true },
+		"sourced":   func(e *Entry) { e.Sourced = true },
+		"steered":   func(e *Entry) { e.Steered = true },
+		"ID":        func(e *Entry) { e.ID++ },
+		"stops":     func(e *Entry) { e.Stops = []uint64{1} },
+		"result":    func(e *Entry) { e.Result = new(result.Result) },
+	} {
+		var j Journal
+		e := Entry{Statement: lang.Statement{Node: lang.Get{Key: "a"}}, ID: 1}
+		j.Append(&e, "GET a")
+		e.ID++
+		change(&e)
+		j.Append(&e, "GET a")
+		if got := j.Entry(1); !reflect.DeepEqual(got, e) {
+			t.Errorf("%s: got %+v, want %+v", field, got, e)
+		}
+	}
+}
+
+func TestChangesAreCountedFromAnEntryOn(t *testing.T) {
+	var j Journal
+	stmts, _ := lang.ParseLine("PUT a 1; NODES; PUT a 2; NODES", 1)
+	for i, st := range stmts {
+		j.Append(&Entry{Statement: st, ID: uint64(i + 1), At: stmt.Place{File: stmt.Interactive}}, st.Canonical())
+	}
+	for first, want := range []int{2, 1, 1, 0} {
+		previousID := uint64(first)
+		if j.CountUndo(first) != want || j.HasOwnChanges(previousID) != (want > 0) || j.IndexAfter(previousID) != first {
+			t.Errorf("from entry %d on there must be %d changes", first, want)
+		}
+	}
+}
+
+func TestEventStopsOmitThoseOfPolls(t *testing.T) {
+	e := Extra{Stops: []uint64{1, 5, 7, 9}, PollStops: []int{1, 2}}
+	if got := fmt.Sprint(e.EventStops()); got != "[1 9]" {
+		t.Errorf("got %s, want [1 9]", got)
 	}
 }
