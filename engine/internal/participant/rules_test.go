@@ -105,7 +105,9 @@ func (r *ruleRange) message(in rulefile.Input) msg.Message {
 		"prepare":   &msg.Prepare{Batch: batch, Participants: all},
 		"one-phase": &msg.OnePhase{Batch: batch},
 		"withdraw":  &msg.Withdraw{Start: 5},
-		"lock":      &msg.Lock{Seq: 1, Key: "k", CheckTS: base.Unchecked, Shared: has("shared"), NoWait: has("nowait")},
+		"lock": &msg.Lock{
+			Seq: 1, Key: "k", CheckTS: base.Unchecked, Shared: has("shared"), NoWait: has("nowait"),
+		},
 		"release":   &msg.Release{},
 		"commit":    &msg.Commit{CommitTS: 7},
 		"abort":     &msg.Abort{Start: 5, NeedsAck: r.protocol == protocol.Basic},
