@@ -89,6 +89,20 @@ func (p *painter) accountLines(h int) (lines []spans) {
 	return lines
 }
 
+// compactSteps frees up to n of the text's rows for the diagram, without cutting the steps, and returns how
+// many it has freed. A step may need several rows of the diagram, such as a crash and its restart.
+func (p *painter) compactSteps(textRows, n int) (freed int) {
+	h := textRows - (len(p.headline) - 1)
+	for freed = min(n, h-1); freed > 0; freed-- {
+		lines := p.accountLines(h - freed)
+		if !slices.ContainsFunc(lines, func(l spans) bool { return l.width() >= p.c.W }) {
+			p.steps = lines
+			return freed
+		}
+	}
+	return 0
+}
+
 func (p *painter) drawSteps() {
 	a := p.c.At(p.at.results)
 	for y, line := range p.steps {

@@ -145,6 +145,11 @@ func (p *painter) layOut() {
 		p.picture, cards = picture{}, body-strip
 	}
 
+	if p.showsSteps() {
+		freed := p.compactSteps(text, p.picture.needs-(body-strip-cards))
+		text -= freed
+		body += freed
+	}
 	y := 1
 	take := func(rows int) canvas.Rect {
 		y += rows
