@@ -84,3 +84,65 @@ func TestNextCycles(t *testing.T) {
 		t.Errorf("the cycle ends at %s", name)
 	}
 }
+
+func TestStylesKeepTheirMeaningAtEveryDepth(t *testing.T) {
+	for _, name := range Themes {
+		for profile := range True + 1 {
+			st := New(name, profile)
+			hasColour := name != "plain" && profile != NoColour
+			seen := map[string]bool{}
+			for i := range inks {
+				check := func(rule string, holds bool) {
+					if !holds {
+						t.Errorf("%s, profile %d, style %d is %q: %s", name, profile, i, st.Open(i), rule)
+					}
+				}
+				isFaint := hasColour && profile == Sixteen && (i == Line || (i == Dim && name != "large"))
+				hasOwnColour := hasColour && i >= Good && i != Speech
+				check("only bands have a background", st.Ground(i) == (hasColour && i >= BandDoubt))
+				check("there are no escape sequences without colour", hasColour || st.Open(i) == "")
+				check("only the greys of 16 colours are faint", (st.Open(i) == "\x1b[2m") == isFaint)
+				check("each meaning has its own colour", !hasOwnColour || !seen[st.Open(i)])
+				check("the large theme is bold", st.Large == (name == "large") && (!st.Large || i == Dim || i == Line || st.LookOf(i).Bold))
+				check("text has the terminal's colour", !hasColour || st.LookOf(i).Own || (i != Text && i != Strong && i != Speech))
+				seen[st.Open(i)] = true
+			}
+		}
+	}
+	if name := New("no such theme", True).Name; name != "dark" {
+		t.Errorf("an unknown theme is called %q", name)
+	}
+}
+
+// hueOf names a colour by its red, green and blue.
+func hueOf(r, g, b uint8) string {
+	switch {
+	case b > r && b >= g:
+		return "blue"
+	case g > r:
+		return "green"
+	case int(g)-int(b) > int(r)/5:
+		return "amber"
+	}
+	return "red"
+}
+
+func TestColoursHaveTheDocumentedHues(t *testing.T) {
+	const magenta = "amber" // it replaces yellow on white
+	ansiHues := []string{"black", "red", "green", "amber", "blue", magenta, "blue", "white"}
+	for _, name := range []string{"dark", "light", "large"} {
+		st := New(name, True)
+		for want, pair := range map[string][2]Ink{
+			"green": {Good, BandGood}, "amber": {Doubt, BandDoubt}, "red": {Bad, BandBad}, "blue": {Accent, BandAccent},
+		} {
+			for _, c := range []Colour{st.LookOf(pair[0]).Fore, st.LookOf(pair[1]).Back} {
+				rgb, _ := strconv.ParseUint(c.Hex[1:], 16, 32)
+				cube := c.Many - 16
+				got := [3]string{hueOf(uint8(rgb>>16), uint8(rgb>>8), uint8(rgb)), hueOf(cube/36, cube/6%6, cube%6), ansiHues[c.Few%8]}
+				if got != [3]string{want, want, want} {
+					t.Errorf("%s: %+v is %s, want %s", name, c, got, want)
+				}
+			}
+		}
+	}
+}

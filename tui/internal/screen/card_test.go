@@ -137,7 +137,7 @@ func (c *randomCard) addLog() {
 
 // cardRows returns the rows of the i-th card on a screen, without its left and right borders.
 func cardRows(p *painter, i int) (rows []string) {
-	for _, line := range strings.Split(p.c.Text(), "\n")[p.at.cards.Y:p.at.cards.Bottom()] {
+	for _, line := range strings.Split(p.c.Render(plainStyles), "\n")[p.at.cards.Y:p.at.cards.Bottom()] {
 		rows = append(rows, squeeze(string([]rune(line)[p.cards[i].x+1:][:p.cards[i].w-2])))
 	}
 	return rows

@@ -58,7 +58,7 @@ func painted(s *scene.Scene, ui *UI, w, h int) *painter {
 func squeeze(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 func rowsOf(c *canvas.Canvas) (rows []string) {
-	for line := range strings.Lines(c.Text()) {
+	for line := range strings.Lines(c.Render(plainStyles)) {
 		rows = append(rows, squeeze(line))
 	}
 	return rows
@@ -90,6 +90,22 @@ func checkEqual(t *testing.T, what string, got, want any) {
 	if fmt.Sprint(got) != fmt.Sprint(want) {
 		t.Fatalf("%s:\n got %v\nwant %v", what, got, want)
 	}
+}
+
+// checkRule is like checkEqual, but lets the other cases of a table run.
+func checkRule(t *testing.T, rule string, got, want any) {
+	t.Helper()
+	if fmt.Sprint(got) != fmt.Sprint(want) {
+		t.Errorf("%s:\n got %v\nwant %v", rule, got, want)
+	}
+}
+
+func joinEach[T any](items []T, separator string, format func(T) any) string {
+	var texts []string
+	for _, item := range items {
+		texts = append(texts, fmt.Sprint(format(item)))
+	}
+	return strings.Join(texts, separator)
 }
 
 func checkSameItems(t *testing.T, what string, got, want []string) {

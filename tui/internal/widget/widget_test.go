@@ -51,6 +51,11 @@ func TestEdit(t *testing.T) {
 		{"PUT bob|", alt('b'), "PUT |bob"},
 		{"PUT |a 1", alt('d'), "PUT | 1"},
 		{"PUT a |1", alt('d'), "PUT a |"},
+		{"é |日本語 1", alt('d'), "é | 1"},
+		{"PUT| bob 1", alt('d'), "PUT| 1"},
+		{"PUT a|", alt('d'), "PUT a|"},
+		{"|PUT bob", alt('f'), "PUT| bob"},
+		{"é|日", press(tea.KeyEnd), "é日|"},
 		{"PUT|", alt('x'), "PUT|"},
 		{"PUT|", press(tea.KeyCtrlV), "PUT|"},
 	} {
@@ -93,6 +98,10 @@ func TestViewScrolls(t *testing.T) {
 			if phrase.Width(got) > width || !strings.Contains(got, want) || !strings.Contains(got, "…") {
 				t.Fatalf("cursor at %d: %q (%d cells), want %q in it", i, got, phrase.Width(got), want)
 			}
+			hasFirst, hasLast := strings.ContainsRune(got, first), strings.ContainsRune(got, runes[69])
+			if strings.HasPrefix(got, "…") == hasFirst || strings.HasSuffix(got, "…") == hasLast {
+				t.Fatalf("cursor at %d: the ellipses of %q are not where text is hidden", i, got)
+			}
 		}
 	}
 }
@@ -132,5 +141,34 @@ func TestViewportKeepsStyles(t *testing.T) {
 	got := v.Visible()
 	if len(got) != 2 || !slices.Equal(got[0], lines[8]) || !strings.HasSuffix(textOf(got[1]), "[31m") {
 		t.Errorf("got %+v", got)
+	}
+}
+
+func TestShortLineIsShownWhole(t *testing.T) {
+	for line, want := range map[Line][2]string{ // with a bar, and with a block
+		lineAt("|"):      {"▏", "▏"},
+		lineAt("é |"):    {"é ▏", "é ▏"},
+		lineAt("a| b  "): {"a▏ b", "a b"},
+		lineAt("a|  "):   {"a▏", "a▏"},
+		{"ab", -1}:       {"▏ab", "ab"},
+		{"ab", 9}:        {"ab▏", "ab▏"},
+	} {
+		if got := [2]string{textOf(line.View(20, false)), textOf(line.View(20, true))}; got != want {
+			t.Errorf("%+v is shown as %q, want %q", line, got, want)
+		}
+	}
+}
+
+func TestFullHelpBalancesTwoColumnsOnlyIfItMust(t *testing.T) {
+	var sections []Section
+	for _, n := range []int{1, 1, 1, 7} {
+		sections = append(sections, Section{"title", slices.Repeat([]key.Binding{Binding("k", "does")}, n)})
+	}
+	for _, c := range []struct{ numSections, width, height, want int }{
+		{4, 80, 17, 17}, {4, 18, 16, 8}, {4, 17, 16, 17}, {1, 80, 1, 2}, {0, 80, 1, 0},
+	} {
+		if got := FullHelp(sections[:c.numSections], c.width, c.height); len(got) != c.want {
+			t.Errorf("%+v has %d lines", c, len(got))
+		}
 	}
 }

@@ -1,0 +1,277 @@
+package screen
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"conclave/repl/diagram"
+	"conclave/tui/canvas"
+	"conclave/tui/internal/detail"
+	"conclave/tui/scene"
+	"conclave/tui/style"
+)
+
+// painterWithCards returns a painter on which n1 to n4 have their lifelines in the columns 10, 30, 50 and 70.
+func painterWithCards() *painter {
+	p := painterOf(sceneOf(4), new(UI))
+	p.chooseCards(4)
+	return p
+}
+
+func formatRows(rows [][]event) string {
+	return joinEach(rows, "|", func(row []event) any { return seqsOf(row) })
+}
+
+// A message that has two rows is listed twice.
+func TestEventsShareRows(t *testing.T) {
+	for _, c := range []struct{ rule, events, plain, joined string }{
+		{"equal records", "1 n1 END synced; 2 n2 END synced; 3 n3 END synced", "1 2 3", "1 2 3"},
+		{"records of one node", "1 n1 END synced; 2 n2 END synced; 3 n2 END synced", "1 2|3", "1 2|3"},
+		{"other records", "1 n1 END synced; 2 n2 END written; 3 n3 ABORT written; 4 n4 ABORT written txn=2", "1|2|3|4", "1|2|3|4"},
+		{"records at different times", "1 n1 END synced; 2 n2 END synced at=1", "1|2", "1 2"},
+		{"a record passes the messages of others", "1 n1 END synced; 2-3 n1>n3 ACK; 4 n1>n2 flying; 5 n2 END synced", "1 5|2|4", "1 5|2|4"},
+		{"and a message that never reached it", "1 n1 END synced; 2-3 n1>n2 lost; 4 n2 END synced", "1 4|2", "1 4|2"},
+		{"but not one that did", "1 n1 END synced; 2-3 n1>n2 ACK; 4 n2 END synced", "1|2|4", "1|2|4"},
+		{"nor a duplicate", "1 n1 END synced; 2-2 n1>n2 arrives; 4 n2 END synced", "1|2|4", "1|2|4"},
+		{"nor its own message", "1 n1 END synced; 2-3 n2>n3 ACK; 4 n2 END synced", "1|2|4", "1|2|4"},
+		{"nor a note", "1 n1 END synced; 2 n3 crash; 4 n2 END synced", "1|2|4", "1|2|4"},
+		{"nor a partition", "1 n1 END synced; 2 * across bad; 4 n2 END synced", "1|2|4", "1|2|4"},
+		{"a record without a card", "1 n1 END synced; 2 n9 END synced; 3 n2 END synced", "1 3|2", "1 3|2"},
+		{"the commit point replaces its record", "1 n1 COMMIT synced; 2 n1 point", "2", "2"},
+		{"and no other", "1 n2 COMMIT synced; 2 n1 point; 3 n1 COMMIT written; 4 n1 point", "1|2|3|4", "1|2|3|4"},
+		{"nor a shared row", "1 n1 COMMIT synced; 2 n2 COMMIT synced; 3 n1 point", "1 2|3", "1 2|3"},
+		{"a broadcast", "1-3 n1>n2 ABORT until=1; 2-4 n1>n3 ABORT until=2", "1|2", "1 2"},
+		{"a fan is read from the left", "1-2 n1>n2 ABORT; 3-4 n1>n4 ABORT; 5-6 n1>n3 ABORT", "1|3|5", "1 3|5"},
+		{"so are replies", "1-2 n2>n1 ACK; 3-4 n4>n1 ACK; 5-6 n3>n1 ACK", "1|3|5", "1 3|5"},
+		{"a fan has each link once", "1-2 n1>n2 ABORT; 3-4 n1>n2 ABORT", "1|3", "1|3"},
+		{"a fan has one hub", "1-2 n1>n2 ASK; 3-4 n3>n4 ASK", "1|3", "1|3"},
+		{"different votes", "1-2 n2>n1 VOTE:YES; 3-4 n3>n1 VOTE:NO", "1|3", "1|3"},
+		{"different entries", "1-2 n1>n2 APPEND entry=1; 3-4 n1>n3 APPEND entry=2", "1|3", "1|3"},
+		{"different rounds", "1-2 n2>n1 ACK; 3-4 n3>n1 ACK txn=2; 5-6 n4>n1 ACK txn=2 at=1", "1|3|5", "1|3|5"},
+		{"lost messages", "1-2 n1>n2 ABORT lost; 3-4 n1>n3 ABORT lost; 5-6 n1>n4 ABORT", "1|3|5", "1|3|5"},
+		{"a loss in a crash", "1-2 n1>n2 ABORT; 3-4 n1>n3 ABORT in-crash; 5-6 n1>n4 ABORT", "1|3|5", "1|3|5"},
+		{"an end without a card", "1-2 n1>n0 ABORT; 3-4 n1>n2 ABORT; 5-6 n1>n9 ABORT", "1|3|5", "1|3|5"},
+		{"a sender without a card", "1-2 n0>n1 ACK; 3-4 n2>n1 ACK; 5-6 n9>n1 ACK", "1|3|5", "1|3|5"},
+		{"refusals by one node, on one side", "1-2 n1>n3 refused; 3-4 n2>n3 refused; 5-6 n4>n3 refused", "1|3|5", "1 3|5"},
+		{"or on the other", "1-2 n2>n1 refused; 3-4 n3>n1 refused", "1|3", "1 3"},
+		{"arrivals from both sides", "1-2 n1>n2 ACK; 3-4 n3>n2 ACK", "1|3", "1 3"},
+		{"refusals by different nodes", "1-2 n1>n2 refused; 3-4 n1>n3 refused", "1|3", "1|3"},
+		{"an instant message is at its send", "1-3 n1>n2 ABORT; 2 n3 note", "1|2", "1|2"},
+		{"a slow broadcast is at its arrival, unless joined", "1-3 n1>n2 ABORT until=1; 2 n3 note", "2|1", "1|2"},
+		{"a slow reply is at its arrival", "2-4 n1>n2 ACK cause=1 until=1; 3 n3 note", "3|2", "3|2"},
+		{"or else at its send", "2-4 n1>n2 ACK cause=1 until=1; 3 n1 crash", "2|3", "2|3"},
+		{"in an election it has two rows", "1-3 n1>n2 ELECT txn=0 until=1; 2 n1 crash", "1|2|1", "1|2|1"},
+		{"events on both ends", "1-4 n1>n2 ABORT; 2 n1 crash; 3 n2 synced", "1|2|3|1", "1|2|3|1"},
+		{"a message crosses a partition", "1-3 n1>n2 ABORT; 2 * across bad", "1|2|1", "1|2|1"},
+		{"it passes a count of repeats", "1-3 n1>n2 ABORT; 2 * across dim", "1|2", "1|2"},
+		{"a crash precedes its losses", "1-2 n1>n2 ABORT in-crash; 2 n2 crash", "2|1", "2|1"},
+	} {
+		p, events := painterWithCards(), parseEvents(c.events)
+		checkRule(t, c.rule, formatRows(p.arrangeRows(events, density{})), c.plain)
+		checkRule(t, c.rule+", with joined arrows", formatRows(p.arrangeRows(events, densest)), c.joined)
+	}
+	rows := painterWithCards().arrangeRows(parseEvents("1 n1 COMMIT synced step=1; 2 n1 point step=2"), density{})
+	checkRule(t, "the commit point stands for its record too", fmt.Sprint(rows[0][0].Labels, rows[0][0].steps), "[COMMIT: point point] 1,2")
+}
+
+// In each case the step begins at event 5 and the statement at event 2, and there are two rows.
+func TestOnlyOldRowsScrollOff(t *testing.T) {
+	const rest = "; 6 n3 synced; 7-8 n3>n4 VOTE"
+	const inquiry = "5-6 n1>n2 ASK doubt; 7 n1 crash; 8 n2 crash"
+	const ending = "1-2 n1>n2 ABORT step=1 kept; 3 n1 crash step=1 kept; 4 n2 blocked step=2 kept"
+	none := func(*painter) {}
+	request := func(p *painter) { p.s.Step.IsRequested = true }
+	end := func(p *painter) { p.s.Step.IsEnding = true }
+	play := func(p *painter) { p.s.Network.Messages = make([]scene.Message, 1) }
+	for _, c := range []struct {
+		rule, events string
+		setUp        func(*painter)
+		want         string
+	}{
+		{"an old message", "2-4 n1>n2 READ" + rest, none, "2|6|7 +0"},
+		{"an earlier statement's fault", "1 n1 crash" + rest, none, "1|6|7 +0"},
+		{"a new arrival stays", "2-5 n1>n2 READ" + rest, none, "2|7 +1"},
+		{"a message in flight stays", "1 n1>n2 flying" + rest, none, "1|7 +1"},
+		{"the statement's crash stays", "2 n1 crash" + rest, none, "2|7 +1"},
+		{"so does its loss", "2-3 n1>n2 lost" + rest, none, "2|7 +1"},
+		{"and its partition", "2 * across bad" + rest, none, "2|7 +1"},
+		{"DIAGRAM shows all", "2-4 n1>n2 READ" + rest, request, "2|7 +1"},
+		{"a note pushes no row out", "1 n1 crash; 6 n3 note; 7 n3 synced", none, "1|7 +1"},
+		{"notes stay if there is nothing else", "5 n1 note; 6 n1 note; 7 n1 note", none, "5|6|7 +0"},
+		{"an idle inquiry is omitted", inquiry, none, "7|8 +1"},
+		{"but not while messages move", inquiry, play, "5|7|8 +0"},
+		{"a free row is filled", "5 n1 note; 6 n1 note; 7 n1 crash", none, "5|7 +1"},
+		{"but not while messages move", "5 n1 note; 6 n1 note; 7 n1 crash", play, "7 +2"},
+		{"an ending is shortened", ending, end, "3|4 +1"},
+		{"a diagram without an account scrolls", "1-2 n1>n2 READ; 3 n1 crash; 4 n2 crash", request, "1|3|4 +0"},
+		{"DIAGRAM of an account is shortened", ending, request, "3|4 +1"},
+		{"unless the user scrolls it", ending, func(p *painter) { end(p); p.ui.Focus.Panel = Diagram }, "1|3|4 +0"},
+		{"or selects a message", ending, func(p *painter) { end(p); p.ui.Focus.Panel = Wire }, "1|3|4 +0"},
+		{"merged messages count as omitted", "1-2 n1>n3 ABORT step=1 kept; 3-4 n1>n2 ABORT; 5 n1 crash step=2", end, "1|5 +2"},
+	} {
+		p := painterWithCards()
+		p.s.Step.Start, p.s.Step.From = 2, 5
+		c.setUp(p)
+		rows, omitted := p.fitRows(&sequence{events: parseEvents(c.events)}, 2)
+		checkRule(t, c.rule, fmt.Sprint(formatRows(rows), " +", omitted), c.want)
+	}
+}
+
+// sketch shortens each run of a line's character to one.
+func sketch(row string) string {
+	for _, line := range []string{"─", "╌", "═", "·"} {
+		for strings.Contains(row, line+line) {
+			row = strings.ReplaceAll(row, line+line, line)
+		}
+	}
+	return squeeze(row)
+}
+
+// In each row, n2 is in doubt.
+func TestRowsOfTheSequenceDiagram(t *testing.T) {
+	for events, want := range map[string]string{
+		"1 n2>n3 A":                       "│ ╟─ A ─▸│ │",
+		"1 n2>n1 A lost":                  "│✗─ A, lost ─╢ │ │",
+		"1 n2>n1 A in-crash":              "│✗─ A, lost ─╢ │ │",
+		"1 n1>n2 A in-crash":              "├─ A, lost ─✗║ │ │",
+		"1 n1>n2 A leaves in-crash":       "├╌ A, sent ╌║ │ │",
+		"1-2 n2>n1 A arrives in-crash":    "│✗╌ A, lost ╌║ │ │",
+		"1-2 n1>n2 A arrives":             "│╌ A arrives ╌▸║ │ │",
+		"2-2 n1>n2 A arrives":             "│╌ A ╌▸║ │ │",
+		"1 n1>n3 A refused":               "├─ A, n3 is down ─✗│ │",
+		"1 n1>n3 T1? refused inquiry":     "├─ T1? n3 is down ─✗│ │",
+		"1 n1>n2 PRECOMMIT refused":       "├─ PRECOMMIT ─✗║ │ │",
+		"1 n1>n2 A; 2 n1>n3 A":            "├─ A to n2, n3 ─▾─▾ │",
+		"1 n4>n1 A; 2 n4>n3 A":            "▾─▾─ A to n1, n3 ─┤",
+		"1 n2>n1 A; 2 n2>n3 A; 3 n2>n4 A": "│◂─ A ─╫─ A to n3, n4 ─▾─▾",
+		"1 n2>n1 A; 2 n3>n1 A; 3 n4>n1 A": "│◂─ A ×3 ─┴─┴─┘",
+		"1 n1>n3 A; 2 n2>n3 A; 3 n4>n3 A": "└─┴─ A from n1, n2 ─▸│◂─ A ─┤",
+		"1 n1>n4 INQUIRE:T1? refused inquiry; 2 n2>n4 INQUIRE:T1? refused inquiry": "└─┴─ T1? n4 is down ─✗│",
+		"1 n3>n4 LONGER-THAN-ITS-ARROW":                                            "│ ║ ├─ LONGER-THAN-ITS…▸│",
+		"1 n3>n9 A":                                                                "│ ║ ├─ to n9: A ─▸",
+		"1 n9>n3 A":                                                                "│ ║ │◂─ from n9: A ─┤",
+		"1 n8>n9 A":                                                                "│ ├─ n8 to n9: A ─▸",
+		"1 n4>n9 A":                                                                "│ ║ │ to n9: A ├─▸",
+		"1 n1>n0 A":                                                                "◂┤ to n0: A ║ │ │",
+		"1 n4>n9 A flying":                                                         "│ ║ │ to n9: A ├╌",
+		"1 n2>n1 A flying":                                                         "│╌◂─ A ╢ │ │",
+		"1 n2>n9 A flying":                                                         "│ ╟ to n9: A ─▸╌",
+		"1 n2>n2 A flying":                                                         "│ ╟↺ A │ │",
+		"1 n4>n4 PREPARE flying":                                                   "│ ║ │ ├↺ PREPARE",
+		"1 n4>n4 ONEPHASE flying":                                                  "│ ║ │ ↺ ONEPHASE├",
+		"1 n2>n2 A self":                                                           "│ ║ ↺ A │ │",
+		"1 n1 A written":                                                           "○ A, not synced ║ │ │",
+		"1 n1 A synced dim; 2 n4 A synced dim":                                     "· A, not forced ║ │ · A",
+		"1 n3 A gone":                                                              "│ ║ ✗ A │",
+		"1 n3 A point":                                                             "│·║·◆ A ·│·",
+		"1 n9 A restart":                                                           "│ ║ │ │ n9: A ↻",
+		"1 n4 PRECOMMITTED synced":                                                 "│ ║ │ PRECOMMITTED ●",
+		"1 n4 times-out note":                                                      "│ ║ │ times-out │",
+		"1 n4 passes-the-next-lifeline note":                                       "│ ║ n4: passes-the-next-lifeline │",
+		"1 n4 passes-the-next-lifeline crash":                                      "│ ║ passes-the-next-lifeline ✗",
+		"1 n1 ends-at-the-double note":                                             "│ ends-at-the-double║ │ │",
+		"1 * HEAL across good":                                                     "═ HEAL ═",
+		"1 * repeats across dim":                                                   "│ repeats ║ │ │",
+	} {
+		checkRule(t, events, sketchRow(parseEvents(events)...), want)
+	}
+	for events, want := range map[string]string{
+		"1 n3>n1 A; 2 n3>n2 A":                 "│ ║ │ A to n1, n2 │",
+		"1 n4>n1 A; 2 n4>n2 A":                 "│ n4: A to n1, n2 ║ │ │",
+		"1 n0>n1 A; 2 n0>n2 A":                 "│ n0: A to n1, n2 ║ │ │",
+		"1 n4 blocked; 2 n2 blocked":           "│ blocked on n4, n2 ║ │ │",
+		"1 n1>n2 PRECOMMIT; 2 n1>n3 PRECOMMIT": "│ PRECOMMIT to n2, ║ n3 │ │",
+	} {
+		checkRule(t, "summary of "+events, sketchRow(parseEvents(events)[0].round.summary()), want)
+	}
+	for kind, want := range map[diagram.Kind]string{diagram.Synced: "│ ║ │ ● short", diagram.Crash: "│ ║ │ a longer label ✗"} {
+		e := event{from: "n4", Item: diagram.Item{Kind: kind, Labels: []string{"a longer label", "short"}}}
+		checkRule(t, "only a record prefers a short label to the left side", sketchRow(e), want)
+	}
+}
+
+func sketchRow(row ...event) string {
+	return sketch(drawn(80, 1, func(a canvas.Area) {
+		p := painterWithCards()
+		for i, line := range []string{"│", "║", "│", "│"} {
+			a.Put(p.cards[i].lifeline(), 0, line, style.Line)
+		}
+		p.drawSequenceRow(a, 0, row)
+	})[0])
+}
+
+func TestLifelineChangesOnlyWithItsOwnEvents(t *testing.T) {
+	for events, want := range map[string]string{
+		"3-8 n1>n2 A":              "[3 8 3 5]",
+		"3-8 n1>n2 lost":           "[3 3 3 5]",
+		"3-8 n1>n2 arrives":        "[3 8 3 5]",
+		"3-9 n2>n1 A; 6-7 n3>n1 A": "[9 3 6 5]",
+		"7 n1 synced; 4 n4 synced": "[7 4 4 5]",
+	} {
+		cursors := []uint64{0, 0, 0, 5}
+		painterWithCards().advance(cursors, parseEvents(events))
+		checkRule(t, "cursors after "+events, cursors, want)
+	}
+}
+
+func TestMarginOfTheSequenceDiagram(t *testing.T) {
+	const five = "1 n2 crash; 2 n2 restart; 3 n2 crash; 4 n2 restart; 5 n2 crash"
+	for _, c := range []struct {
+		rule, events string
+		s            sequence
+		ui           UI
+		want         string
+	}{
+		{rule: "a time is named once", events: "1 n2 note at=1; 2 n2 note at=1; 3 n2 note at=1", want: "T1|1ms|"},
+		{rule: "a transaction is named at each change", events: "1 n2 note; 2 n2 note txn=2; 3 n2 note", want: "T1|T2|T1"},
+		{rule: "a crash is no change", events: "1 n2 note; 2 n2 crash txn=0; 3 n2 note", want: "T1||"},
+		{rule: "nor is a count", events: "1 n2 note; 2 * across dim txn=2 at=1", want: "T1||"},
+		{rule: "an arrow has its arrival", events: "1 n2 note; 2-3 n2>n3 A at=1 until=2", want: "T1|2ms|"},
+		{rule: "each half has its own time", events: "1-3 n2>n3 A txn=0 at=1 until=4; 2 n2 crash txn=0 at=2", want: "1ms|2ms|4ms"},
+		{rule: "a fan has its last arrival", events: "1 n1 crash; 2-4 n3>n2 A cause=9 until=1; 3-5 n4>n2 A cause=9 until=2; 6 n2 crash at=2", want: "T1|2ms|"},
+		{rule: "the count avoids an ID", events: "1 n2 note; 2 n2 note; 3 n2>n3 A flying", s: sequence{omitted: 1}, want: "T1|… 1 more|m3"},
+		{rule: "if it can", events: "1 n2>n3 A flying; 2 n2>n3 A flying; 3 n2>n3 A flying", s: sequence{omitted: 1}, want: "m1|m2|… 1 more"},
+		{rule: "both counts add up", events: "1 n2 note; 2 n2 note; 3 n2 note; 4 n2 crash", s: sequence{omitted: 2, isLowerBound: true}, want: "T1||… 3+ more"},
+		{rule: "the last rows are shown", events: five, want: "↑ 2 above|T1|"},
+		{rule: "the count is among them", events: five + "; 6 n3>n4 A flying", s: sequence{omitted: 1}, want: "↑ 3 above|… 1 more|m6"},
+		{rule: "scrolled", events: five, ui: UI{Scroll: [Panels]int{Diagram: 1}}, want: "↑ 1 above|T1|↓ 1 below"},
+		{rule: "selected", events: five, ui: UI{Scroll: [Panels]int{Diagram: 9}, Focus: Focus{Panel: Diagram}}, want: "[T1]||↓ 2 below"},
+		{rule: "a row has the steps of all its events", events: "1 n2 synced step=1; 2 n3 synced step=2; 3 n2 note; 4 n2 crash step=3",
+			s: sequence{omitted: 4}, ui: UI{showsSteps: true}, want: "T1 1,2.||+4 3."},
+	} {
+		p := painterWithCards()
+		p.ui = &c.ui
+		detail.SetAccount(&p.s.Step, accountOf())
+		c.s.events = parseEvents(c.events)
+		p.drawSequence(rowSpan(p.c.All(), 0, 3), &c.s)
+		rows := strings.Split(p.c.Text(), "\n")[:3]
+		checkRule(t, c.rule, joinEach(rows, "|", func(row string) any { return squeeze(string([]rune(row)[:10])) }), c.want)
+	}
+	p := painterWithCards()
+	p.s.Step.Names = []detail.WaitNode{
+		{ID: 1, Name: "alice", Label: "T1"}, {ID: 2, Name: "robert", Label: "T2"}, {ID: 3, Name: "alice", Label: "T3", Attempt: "retry"},
+	}
+	for i, want := range []string{"alice T1|T1", "robert", "a… retry", "T4"} {
+		checkRule(t, "names", strings.Join(p.marginNames(uint64(i+1)), "|"), want)
+	}
+}
+
+func TestOldEventsAreDim(t *testing.T) {
+	p := painterWithCards()
+	p.s.Step.From = 5
+	for events, want := range map[string][2]style.Ink{ // before the ending, and at it
+		"1-5 n1>n2 A":          {style.Accent, style.Accent},
+		"5 n1 note bad":        {style.Bad, style.Bad},
+		"5 n1 note dim":        {style.Dim, style.Dim},
+		"4 n1 note bad":        {style.Dim, style.Dim},
+		"4 n1 note bad step=1": {style.Dim, style.Bad},
+		"4 n1 crash bad":       {style.Bad, style.Bad},
+		"4 n1 point good":      {style.Good, style.Good},
+	} {
+		for i := range want {
+			p.s.Step.IsEnding = i == 1
+			checkRule(t, "style of "+events, p.inkOfEvent(&parseEvents(events)[0]), want[i])
+		}
+	}
+}
