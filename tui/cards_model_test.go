@@ -3,6 +3,8 @@ package tui
 import (
 	"strings"
 	"testing"
+
+	tea "github.com/charmbracelet/bubbletea"
 )
 
 func TestCardsShowTheTransactionInFocus(t *testing.T) {
@@ -23,15 +25,14 @@ func TestCardsShowTheTransactionInFocus(t *testing.T) {
 			"n2", []string{"● COMMIT T1", "END T1"}},
 		{"recovered participant", []string{transfer, "KILL n3 AT vote.sent", "COMMIT", "RECOVER n3"},
 			"n3", []string{"● PREPARED T1", "● COMMITTED T1"}},
-		{"after waiting",
-			[]string{"SET trace 1000", transfer, "KILL n2 AT decision.logged", "COMMIT", "carol: GET bob", "ADVANCE 20s"},
-			"n2", []string{"T1 on disk: COMMIT"}},
 		{"session's name", []string{"PUT x 0", "T1: BEGIN; PUT bob 1; PUT zoe 1; COMMIT"},
 			"n3", []string{"T1 participant COMMITTED", "● PREPARED T1"}},
 	}
 	for _, test := range tests {
+		s := newHarness(t, "", 80, 24).enter(test.lines...)
 		for _, size := range [][2]int{{80, 24}, {120, 40}} {
-			screen := newHarness(t, "", size[0], size[1]).enter(test.lines...).screen()
+			s.send(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
+			screen := s.screen()
 			card := strings.Join(strings.Fields(cardOf(screen, test.node)), " ")
 			for _, text := range test.want {
 				if !strings.Contains(card, text) {
@@ -46,6 +47,12 @@ func TestBackAcrossDroppedRounds(t *testing.T) {
 	t.Parallel()
 	s := newHarness(t, "", 80, 24).enter("SET trace 1000", "BEGIN ON n2; PUT bob 1; PUT zoe 1",
 		"KILL n2 AT decision.logged", "COMMIT", "carol: GET bob", "ADVANCE 20s")
+	for _, size := range []tea.WindowSizeMsg{{Width: 120, Height: 40}, {Width: 80, Height: 24}} {
+		s.send(size)
+		if card := cardOf(s.screen(), "n2"); !strings.Contains(card, "T1 on disk: COMMIT") {
+			t.Errorf("after waiting, the coordinator's card lacks its decision:\n%s", card)
+		}
+	}
 	c := s.m.driver.Sessions().Cluster()
 	before := c.Trace(0)
 	s.enter("RECOVER n2").shows("T1 committed although n2 crashed")

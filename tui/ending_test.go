@@ -64,7 +64,7 @@ var noteWords = map[string]string{
 // hiddenSteps returns the steps with a fault, or with a message between two nodes, of which the dashboard
 // shows no message, fault, record or note.
 func (t *truth) hiddenSteps(a *account.Account, trace []engine.TraceView, screen string) (faults []string) {
-	picture := pictureRows.FindString(screen)
+	picture := strings.ReplaceAll(pictureRows.FindString(screen), "becomes backup coordinator", "takes over")
 	isMajor := func(f *fact) bool {
 		concernsTxn := f.Txn == a.Txn || f.Txn == 0
 		return concernsTxn && f.Node != f.Peer && f.Raft == ""
@@ -111,7 +111,7 @@ func stepFaults(a *account.Account, screen string) (faults []string) {
 		if !strings.Contains(words, fmt.Sprint(i+1, ". ", step.Text)) {
 			faults = append(faults, "it lacks "+step.Text)
 		}
-		if !regexp.MustCompile(fmt.Sprintf(`[ ,]%d(,\d)*\. `, i+1)).MatchString(picture) {
+		if !regexp.MustCompile(fmt.Sprintf(`[ ,]%d(,\d)*\.[ ▸◂╌─]`, i+1)).MatchString(picture) {
 			faults = append(faults, fmt.Sprintf("no row has the number of step %d: %s", i+1, step.Text))
 		}
 	}

@@ -109,8 +109,8 @@ func (s *harness) cardContentFaults(screen string) (faults []string) {
 		k.checkLocks()
 		k.checkTxns(k.checkPhase())
 		k.checkLog()
-		if strings.HasPrefix(rows[0], "no role") && strings.Contains(cardOf(screen, node), "HALF COMMIT") {
-			k.failf("it has no role in the half commit")
+		if name, hasNoRole := strings.CutPrefix(rows[0], "no role in "); hasNoRole {
+			k.checkNoRole(s.idOfName(name), cardOf(screen, node))
 		}
 		// The count also covers replicas, notes on faults and other transactions' details.
 		sides, _ := c.Network()
@@ -239,13 +239,14 @@ func (k *cardCheck) checkPhase() (txn uint64) {
 		})
 	}
 	isAtomic := !status.Split && len(k.prepares[txn]) > 0
-	isThreePhase := slices.ContainsFunc(k.prepares[txn], func(v engine.TraceView) bool {
-		return protocol.ID(v.Payload.Protocol) == protocol.ThreePhase
+	endsWithoutCoordinator := slices.ContainsFunc(k.prepares[txn], func(v engine.TraceView) bool {
+		id := protocol.ID(v.Payload.Protocol)
+		return id == protocol.ThreePhase || id.Describe().UsesAnchor || k.c.Replicas() > 1
 	})
 	isTrue := true
 	switch isPrepared := strings.HasPrefix(state, "PRE"); {
 	case !slices.Contains(k.c.LiveNodes(), k.node):
-		isTrue = hasRecord(state) || state == "ENTRY" ||
+		isTrue = hasRecord(state) || k.isInCheckpoint(txn, state) || state == "ENTRY" ||
 			state == "no record" && !hasRecord(view.RecordPrepared) && !hasRecord(view.RecordCommit) &&
 				!hasRecord(view.RecordCommitted)
 	case role == "part" && k.isInDoubt(txn):
@@ -258,8 +259,10 @@ func (k *cardCheck) checkPhase() (txn uint64) {
 		isTrue = status.Outcome == view.OutcomeCommitted || !isAtomic
 	case state == "ABORTED":
 		isTrue = status.Outcome != view.OutcomeCommitted || !isAtomic
-	case role == "coord" && state == "UNKNOWN" && isThreePhase: // the participants do not tell it (rule H6)
-		isTrue = !slices.ContainsFunc([]string{view.RecordCommit, view.RecordCommitted, view.RecordAborted}, hasRecord)
+	case role == "coord" && state == "UNKNOWN" && endsWithoutCoordinator: // it is not told (rules H6, Q8)
+		hasOutcome := slices.ContainsFunc([]string{view.RecordCommit, view.RecordCommitted, view.RecordAborted}, hasRecord)
+		mayBeUnapplied := k.c.Replicas() > 1 && (len(k.c.TxnViews()) > 0 || status.Outcome == view.OutcomeUnknown)
+		isTrue = !hasOutcome || mayBeUnapplied
 	case role == "coord" && isAtomic && len(k.c.TxnViews()) == 0:
 		isTrue = status.Outcome == view.OutcomeUnknown
 	}
@@ -267,6 +270,33 @@ func (k *cardCheck) checkPhase() (txn uint64) {
 		k.failf("%q contradicts %+v", k.rows[0], status)
 	}
 	return txn
+}
+
+// isInCheckpoint reports whether a checkpoint has dropped a record of a transaction from the node's log.
+func (k *cardCheck) isInCheckpoint(txn uint64, typ string) bool {
+	isWritten := false
+	for _, v := range k.c.Trace(0) {
+		switch {
+		case v.Node != k.node:
+		case v.Kind == engine.TraceAppend && v.Txn == txn && v.Word == typ:
+			isWritten = true
+		case v.What == engine.TraceCheckpoint && isWritten:
+			return true
+		}
+	}
+	return false
+}
+
+// checkNoRole checks a card which says that its node has no role in a transaction.
+func (k *cardCheck) checkNoRole(txn uint64, card string) {
+	status, _ := k.c.Status(txn)
+	hasRecord := slices.ContainsFunc(status.Records, func(r view.NodeRecord) bool { return r.Node == k.node })
+	if hasRecord || k.isInDoubt(txn) {
+		k.failf("%q contradicts %+v", k.rows[0], status)
+	}
+	if strings.Contains(card, "HALF COMMIT") {
+		k.failf("it has no role in the half commit")
+	}
 }
 
 // isIsolatedSinceBeforeOutcome reports whether a replica's node has told its client that the outcome is unknown,

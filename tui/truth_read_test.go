@@ -2,6 +2,7 @@ package tui
 
 import (
 	"cmp"
+	"fmt"
 	"html"
 	"regexp"
 	"slices"
@@ -43,18 +44,26 @@ var (
 	messageNumber = regexp.MustCompile(`^.m\d`)
 	selfOnRight   = regexp.MustCompile(`[│║┊] ?↺`)
 	namedNote     = regexp.MustCompile(`(n\d+): (.*)`)
-	lineDrawing   = regexp.MustCompile(`[─╌▸◂▾├┤╟╢┼╫┴┘└│║┊✗↺·]`)
 )
 
-// readDashboard reads the rows between the cards and the divider, if they are a sequence diagram.
-func readDashboard(screen string) (p reading, isSequence bool) {
+// eraseLines replaces the characters of lines and arrows with spaces.
+func eraseLines(row string) string {
+	return strings.Map(func(r rune) rune {
+		if r >= utf8.RuneSelf && strings.ContainsRune("─╌▸◂▾├┤╟╢┼╫┴┘└│║┊✗↺·", r) {
+			return ' '
+		}
+		return r
+	}, row)
+}
+
+// sequenceRows returns the rows between the cards and the divider, if they are a sequence diagram.
+func sequenceRows(screen string) (rows []string, lifelines []lifeline) {
 	lines := strings.Split(screen, "\n")
 	top := slices.IndexFunc(lines, cardTitle.MatchString)
 	bottom := slices.IndexFunc(lines, func(l string) bool { return strings.IndexAny(l, "╰╚└") == 0 })
 	if top < 0 || bottom < 0 || otherPicture.MatchString(lines[bottom+1]) {
-		return p, false
+		return nil, nil
 	}
-	var lifelines []lifeline
 	for _, at := range cardTitle.FindAllStringSubmatchIndex(lines[top], -1) {
 		from, to := column(lines[top], at[0]), column(lines[top], at[1])
 		lifelines = append(lifelines, lifeline{lines[top][at[2]:at[3]], from + (to-from)/2})
@@ -63,13 +72,21 @@ func readDashboard(screen string) (p reading, isSequence bool) {
 		if divider.MatchString(line) {
 			break
 		}
+		rows = append(rows, line)
+	}
+	return rows, lifelines
+}
+
+func readDashboard(screen string) (p reading, isSequence bool) {
+	rows, lifelines := sequenceRows(screen)
+	for _, line := range rows {
 		p.isScrolled = p.isScrolled || scrollMark.MatchString(line)
 		if m := omissionMark.FindStringSubmatch(line); m != nil {
 			p.omitted = number(m[1])
 		}
 		p.readRow(line, lifelines)
 	}
-	return p, true
+	return p, lifelines != nil
 }
 
 var wrappedSelfMessage = regexp.MustCompile(`\(self\)[a-z, ]*|(in )?flight`)
@@ -97,9 +114,14 @@ func readText(text string) (p reading) {
 
 // readNotes adds up what the notes of a diagram count. An inquiry includes its reply.
 func (p *reading) readNotes(text string) {
-	for _, m := range omissionNote.FindAllStringSubmatch(text, -1) {
-		if p.omitted += number(m[1] + m[2]); m[3] != "" {
-			p.omitted += number(m[2])
+	for line := range strings.Lines(text) {
+		if !strings.Contains(line, " repeat") && !strings.Contains(line, "Not drawn") { // the pattern is slow
+			continue
+		}
+		for _, m := range omissionNote.FindAllStringSubmatch(line, -1) {
+			if p.omitted += number(m[1] + m[2]); m[3] != "" {
+				p.omitted += number(m[2])
+			}
 		}
 	}
 }
@@ -127,9 +149,14 @@ func (p *reading) readMark(node, symbol, text string) {
 	}
 }
 
+func hasOnlyLifelines(row string) bool { return strings.Trim(row, " │║┊") == "" }
+
 // readRow reads one row of text. The words before the first lifeline are its margin.
 func (p *reading) readRow(line string, lifelines []lifeline) {
-	cells := append([]rune(line), []rune(strings.Repeat(" ", 300))...)
+	if hasOnlyLifelines(line) {
+		return
+	}
+	cells := []rune(fmt.Sprintf("%-*s ", lifelines[len(lifelines)-1].x+1, line))
 	isNumbered := messageNumber.MatchString(line)
 	const strokes = "─╌▸◂▾├┤╟╢┼╫┴┘└"
 	for x, r := range cells[:lifelines[0].x] {
@@ -174,7 +201,7 @@ func (p *reading) readSelfMessage(line string, lifelines []lifeline) {
 	} else if at >= 0 {
 		node = nearest(lifelines, column(line, at)).name
 	}
-	label := lineDrawing.ReplaceAllString(line, " ")
+	label := eraseLines(line)
 	if m := namedNote.FindStringSubmatch(label); m != nil {
 		node, label = m[1], m[2]
 	}
@@ -204,7 +231,7 @@ func (p *reading) readMarks(line string, lifelines []lifeline) {
 		if len(all) == 1 || symbol != "●" { // its label may be on either side
 			text = line
 		}
-		text = strings.Trim(lineDrawing.ReplaceAllString(text, " "), " ●↻◆")
+		text = strings.Trim(eraseLines(text), " ●↻◆")
 		node := nearest(lifelines, column(line, at[0])).name
 		if m := namedNote.FindStringSubmatch(text); m != nil && strings.HasPrefix(text, m[1]) {
 			node, text = m[1], m[2]
@@ -216,7 +243,7 @@ func (p *reading) readMarks(line string, lifelines []lifeline) {
 // readArrow reads the line between two cells. It has several ends if it fans out or in.
 func (p *reading) readArrow(cells []rune, lo, hi int, lifelines []lifeline, isInFlight bool) {
 	line, from, to := string(cells[lo:hi+1]), nearest(lifelines, lo).name, nearest(lifelines, hi).name
-	label := lineDrawing.ReplaceAllString(line, " ")
+	label := eraseLines(line)
 	isLeftward := strings.ContainsRune("┤╢┘", cells[hi]) || strings.ContainsRune("▾✗", cells[lo]) ||
 		strings.Contains(line, "◂")
 	if at := slices.Index(lifelines, nearest(lifelines, lo)); from == to { // its label has covered its line
@@ -225,7 +252,7 @@ func (p *reading) readArrow(cells []rune, lo, hi int, lifelines []lifeline, isIn
 		} else {
 			to = lifelines[min(at+1, len(lifelines)-1)].name
 		}
-		label = lineDrawing.ReplaceAllString(string(cells), " ")
+		label = eraseLines(string(cells))
 	}
 	if isLeftward {
 		from, to = to, from

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"conclave/engine"
+	"conclave/engine/view"
 	"conclave/internal/account"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/diagram"
@@ -50,6 +51,41 @@ func TestPicturesOfRandomRunsAreTrue(t *testing.T) {
 				s.checkPictures(strings.Join(typed, "\n"))
 			}
 		})
+	}
+}
+
+func TestPicturesOfRandomRestartsAreTrue(t *testing.T) {
+	for seed := range testsize.Scale(4, 12, 100) {
+		t.Run(fmt.Sprint("seed_", seed), func(t *testing.T) {
+			t.Parallel()
+			s, lines := newHarness(t, "", 80, 24), randomRestarts(seed)
+			for i := 0; i < len(lines) && !t.Failed(); i++ {
+				s.m.driver.Enter(parseScript(t, lines[i]+"\n").Statements())
+				s.m.refreshScene()
+				s.checkPictures(strings.Join(lines[:i+1], "\n"))
+			}
+		})
+	}
+}
+
+// randomRestarts returns a run in which a commit's coordinator crashes, and another node restarts before it does.
+// Earlier writes give the logs different lengths. The commit has two keys, so some nodes have no role in it.
+func randomRestarts(seed int) []string {
+	r := rand.New(rand.NewPCG(uint64(seed), 67))
+	setups := []string{"", " REPLICAS 3", "; SET protocol three-phase", "; SET protocol basic", "; SET protocol percolator"}
+	keys := []string{"ann", "hal", "max", "sue", "zoe"} // one on each node
+	line := "CLUSTER NODES 5" + setups[seed%len(setups)] + oneOf(r, "", "; SET latency 1ms 9ms", "; SET sync 3ms")
+	line += strings.Repeat("; PUT "+oneOf(r, keys...)+" 7", 1+r.IntN(3))
+	nodes := r.Perm(len(keys)) // the first two are participants
+	coordinator := fmt.Sprint("n", 1+nodes[1+r.IntN(2)])
+	other := fmt.Sprint("n", 1+nodes[[]int{0, 0, 0, 4}[r.IntN(4)]])
+	point := oneOf(r, "votes.in", "votes.in", "decision.appended", "decision.logged", "decision.sent.first")
+	line += fmt.Sprintf("; BEGIN ON %s; MSET %s 1 %s 2", coordinator, keys[nodes[0]], keys[nodes[1]])
+	return []string{
+		line + "; KILL " + coordinator + " AT " + point + "; COMMIT",
+		oneOf(r, "", "", "CHECKPOINT "+other+"; ") + "KILL " + other,
+		"RECOVER " + other + oneOf(r, "", "; ADVANCE 300ms"),
+		"RECOVER ALL; ADVANCE 300ms",
 	}
 }
 
@@ -125,6 +161,10 @@ func (s *harness) checkPictures(where string) {
 		} else if p, isSequence := readDashboard(screen); isSequence {
 			report("dashboard", screen, shown.faults(p)...)
 			report("dashboard", screen, doubleLineFaults(screen)...)
+			if size == truthSizes[1] {
+				tall, faults := s.lifelineFaults(screen)
+				report("lifelines", tall, faults...)
+			}
 			if source.IsEnding {
 				report("ending", screen, shown.hiddenSteps(detail.AccountOf(source), trace, screen)...)
 			}
@@ -142,6 +182,9 @@ func (s *harness) checkPictures(where string) {
 		text := d.Text(max(80, 14*len(d.Columns)))
 		a := account.Of(c, txn, nil)
 		report("text", text, doubleLineFaults(text)...)
+		for i, life := range d.Rows[len(d.Rows)-1].Lives {
+			report("text", text, s.doubtFaults(d.Columns[i].Name, life, txn)...)
+		}
 		for format, p := range map[string]reading{
 			"text": readText(text), "Mermaid": readMermaid(d.Mermaid()), "SVG": readSVG(d.SVG()),
 		} {
@@ -151,15 +194,57 @@ func (s *harness) checkPictures(where string) {
 	}
 }
 
-// blockedOnSingleLine matches the note of a participant in doubt beside a lifeline that denies the doubt.
-var blockedOnSingleLine = regexp.MustCompile(`(?m) │ blocked(  | ?$)`)
-
-// doubleLineFaults finds the rows in which a double lifeline has a gap, although no line crosses it, and
-// blocked participants that have no double lifeline.
-func doubleLineFaults(picture string) (faults []string) {
-	if blockedOnSingleLine.MatchString(picture) {
-		faults = append(faults, "a blocked participant has a single lifeline")
+// lifelineFaults compares the lifelines below the last event of the dashboard's diagram with the nodes. If the
+// screen has no row there, it reads a taller one. It returns the screen that it has read.
+func (s *harness) lifelineFaults(screen string) (_ string, faults []string) {
+	rows, lifelines := sequenceRows(screen)
+	if !slices.ContainsFunc(rows, hasOnlyLifelines) {
+		h := s.m.h
+		s.m.h = 100
+		screen = s.screen()
+		s.m.h = h
+		rows, lifelines = sequenceRows(screen)
 	}
+	at := slices.IndexFunc(rows, hasOnlyLifelines)
+	if at < 0 {
+		return screen, nil
+	}
+	lives := map[rune]diagram.Life{'│': diagram.Up, '║': diagram.InDoubt, '┊': diagram.Down}
+	for _, l := range lifelines {
+		life := lives[[]rune(rows[at])[l.x]]
+		if (life != diagram.Down) != slices.Contains(s.m.driver.Sessions().Cluster().LiveNodes(), l.name) {
+			faults = append(faults, "the lifeline of "+l.name+" does not show whether it is down")
+		}
+		faults = append(faults, s.doubtFaults(l.name, life, s.m.displayedScene().Step.Focus.Txns...)...)
+	}
+	return screen, faults
+}
+
+// doubtFaults compares the end of a node's lifeline in a diagram of txns with the engine's list of doubts.
+func (s *harness) doubtFaults(node string, life diagram.Life, txns ...uint64) []string {
+	c := s.m.driver.Sessions().Cluster()
+	doubts := slices.DeleteFunc(c.InDoubt(), func(d engine.InDoubtView) bool {
+		return d.Node != node || !slices.Contains(txns, d.Txn)
+	})
+	// The list has a participant before it may vote, and after the coordinator on its own node has decided.
+	isUninformed := func(d engine.InDoubtView) bool {
+		log, _ := c.Records(node, 0)
+		isPreparing := slices.ContainsFunc(log, func(r engine.RecordView) bool {
+			return r.Txn == d.Txn && r.Type == view.RecordPrepared && (!r.Synced || r.Uncommitted)
+		})
+		return !isPreparing && (d.Coordinator != node || d.Verdict == view.DecisionUndecided)
+	}
+	switch {
+	case life == diagram.InDoubt && len(doubts) == 0:
+		return []string{node + " has a double lifeline, and is not in doubt"}
+	case life != diagram.InDoubt && slices.ContainsFunc(doubts, isUninformed):
+		return []string{fmt.Sprintf("%s has no double lifeline, and is in doubt: %+v", node, doubts)}
+	}
+	return nil
+}
+
+// doubleLineFaults finds the rows in which a double lifeline has a gap, although no line crosses it.
+func doubleLineFaults(picture string) (faults []string) {
 	var rows [][]rune
 	picture = strings.ReplaceAll(picture, "║ in doubt", "") // the legend is no lifeline
 	for _, line := range strings.Split(picture, "\n") {
