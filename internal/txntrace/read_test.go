@@ -222,6 +222,11 @@ func TestReadingOfMessages(t *testing.T) {
 		{"a grant ends the wait on its node only",
 			[]events{prepare, {own(engine.TraceWait, "n3", "")}, reply(2, view.MsgVote, view.VoteYes)},
 			func(t *Txn) any { return t.Ending.State }, Waiting},
+		{"a lookup involves no participant", []events{request(1, view.MsgLookup)}, func(t *Txn) any { return len(t.Participants) }, 0},
+		{"a timeout ends the latest request to its node",
+			[]events{prepare, message(2, view.MsgPrepare, "n1", "n2", "r2", ""), message(3, view.MsgPrepare, "n1", "n3", "r3", ""),
+				{{Txn: 1, What: engine.TraceTimeout, Payload: view.Payload{Node: "n2"}}}},
+			func(t *Txn) any { return t.UnansweredRequest(last(t.Events)).To.Range }, "r2"},
 		{"a later failure is no obstacle yet", []events{{prepare[0], crashOf("n3"), crashOf("n2")}},
 			func(t *Txn) any { return []int{len(t.WhyUndecided(3)), len(t.WhyUndecided(Now))} }, "[0 1]"},
 	})
@@ -247,7 +252,7 @@ func TestReadingOfRecordsAndCrashes(t *testing.T) {
 	causes := func(t *Txn) any { return seqsOf(t.CausesOf(last(t.Messages).Sent)...) }
 	checkReadings(t, []readingCase{
 		{"PREPARED reacts to its request, whatever has arrived since", []events{prepare, readOfOtherRange, prepared}, input, "[3]"},
-		{"so does a commit in one phase", []events{request(1, view.MsgOnePhase), readOfOtherRange, {onePhase}}, input, "[3]"},
+		{"a commit in one phase reacts to its request", []events{request(1, view.MsgOnePhase), readOfOtherRange, {onePhase}}, input, "[3]"},
 		{"no record reacts to the message of another range", []events{prepare, readOfOtherRange, aborted}, input, "[]"},
 		{"no record reacts to a message before a crash", []events{prepare, restart("n2"), aborted}, input, "[]"},
 

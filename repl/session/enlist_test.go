@@ -1,6 +1,7 @@
 package session
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -152,5 +153,31 @@ func TestVotesAndTurnsOfTheCoordinator(t *testing.T) {
 		if got := newAfter(t, script).lendCluster() != nil; got != want {
 			t.Errorf("%s: the coordinator can run transactions: %t", script, got)
 		}
+	}
+}
+
+// turnCounter is a coordinator whose notes number its turns.
+type turnCounter struct {
+	fakeCoordinator
+	turns int
+}
+
+func (c *turnCounter) Advance(Store) []string {
+	c.turns++
+	return []string{fmt.Sprint("turn ", c.turns)}
+}
+
+func (*turnCounter) Close(Store) []string { return []string{"closed"} }
+
+func TestCoordinatorHasATurnAtTheStartAndAfterEachChange(t *testing.T) {
+	dir := t.TempDir()
+	for _, isNew := range []bool{true, false} {
+		s := newOnEngine(t, Config{Dir: dir, NewCoordinator: func(isEmpty bool) Coordinator {
+			if isEmpty != isNew {
+				t.Errorf("isEmpty = %t, want %t", isEmpty, isNew)
+			}
+			return new(turnCounter)
+		}})
+		checkRule(t, s, nil, "NODES\n- turn\nPUT a 1\n+ [turn 2]\n<end>\n= closed")
 	}
 }

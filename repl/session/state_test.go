@@ -133,3 +133,13 @@ func TestPrepareWithOverlongNameLeavesTransactionOpen(t *testing.T) {
 	name := strings.Repeat("p", 1100)
 	mustPass(t, newOnEngine(t, Config{}), "BEGIN; PUT a 1; PREPARE "+name+" => LIMIT; GET a => 1; COMMIT")
 }
+
+func TestSandboxFinishesItsEventsAndRestoresAutoAndThePolicy(t *testing.T) {
+	s := newOnEngine(t, Config{Policy: Stop})
+	exec(t, s, "AUTO OFF")
+	internal.Sandbox(s, func() { exec(t, s, "a: COMMIT; b: COMMIT; AUTO ON; BREAK decision.logged; MSET a 1 z 1") })
+	got := row(s.cluster.Auto(), s.config.Policy, s.Keys("", 9), len(s.Pending()), s.clients.current.last == nil)
+	if want := row(false, Stop, "[a z]", 0, true); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
