@@ -29,12 +29,13 @@ func (w *World) ExplainStatement(c Client) Explanation {
 		who += " (" + e.name(c.On.Txn) + ")"
 	}
 	wait := e.findWait(c.On.Txn)
+	_, isPaused := w.pausedAt()
 	switch {
-	case c.On.For.Reason == view.WaitStep || c.On.For.Reason == view.WaitBreakpoint:
+	case c.On.For.Reason == view.WaitStep, c.On.For.Reason == view.WaitBreakpoint, wait == nil && isPaused:
 		e.explainPaused(who, c.On.Txn)
 	case wait == nil: // the request is in no queue
 		e.addf("%s waits %s.", who, describeWait(c.On.For, e.namer()))
-		e.addf("Its request is in flight or was lost in a crash; it is resent every %s (inquiry).",
+		e.addf("Its request or the reply is in flight or was lost; the request is resent every %s (inquiry).",
 			e.Inquiry)
 		e.explainRanges(c.On.Txn)
 	default:
