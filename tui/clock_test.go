@@ -250,14 +250,14 @@ func TestElectionCountsDown(t *testing.T) {
 
 func TestTimeFindsADeadlockWhoseProbeWasLost(t *testing.T) {
 	t.Parallel()
-	s := newHarness(t, "", 80, 24).enter("a: BEGIN; LOCK bob", "b: BEGIN ON n3; LOCK zoe", "a: LOCK zoe")
+	s := newHarness(t, "", 80, 24).withoutScenes().enter("a: BEGIN; LOCK bob", "b: BEGIN ON n3; LOCK zoe", "a: LOCK zoe")
 	s.paste("AUTO OFF; b: LOCK bob; STEP 2; PARTITION n1; AUTO ON; PARTITION n1 n2 n3\n").hides("victim")
 	s.resume().shows("victim")
 }
 
 func TestParticipantAsksTheOneThatWasTold(t *testing.T) {
 	t.Parallel()
-	s := newHarness(t, "", 80, 24).enter(suggested).press("right", "right").enter("carol: GET ann")
+	s := newHarness(t, "", 80, 24).withoutScenes().enter(suggested).press("right", "right").enter("carol: GET ann")
 	s.shows("n1 has sent COMMIT only to itself and n2").enter("KILL n1").shows("ASK T1?", "! T1 committed")
 }
 
@@ -270,7 +270,7 @@ func TestTimeOutlastsDroppedMessages(t *testing.T) {
 func TestClockStandsStill(t *testing.T) {
 	t.Parallel()
 	const crash = "CLUSTER REPLICAS 3; KILL n3"
-	fresh := func() *harness { return newHarness(t, "", 80, 24).enter("NODES") }
+	fresh := func() *harness { return newHarness(t, "", 80, 24).withoutScenes().enter("NODES") }
 	for name, s := range map[string]*harness{
 		"a paste":     fresh().paste(crash + "\n").enter("NODES").shows("space lets time run"),
 		"a colon":     fresh().press(":"+crash, "enter"),
@@ -288,7 +288,7 @@ func TestClockStandsStill(t *testing.T) {
 
 func TestOnlyATypedFaultEndsThePause(t *testing.T) {
 	t.Parallel()
-	s := newHarness(t, "", 80, 24).pauseAt(transfer, 4)
+	s := newHarness(t, "", 80, 24).withoutScenes().pauseAt(transfer, 4)
 	for _, line := range []string{"KILL n9", "RECOVER n2", "PTU kim 2", "GET bob", "carol: GET ann", "WAL"} {
 		s.enter(line).shows("‖ paused")
 	}
@@ -300,7 +300,7 @@ func TestOnlyATypedFaultEndsThePause(t *testing.T) {
 
 func TestBreakpointSuggestsRun(t *testing.T) {
 	t.Parallel()
-	s := newHarness(t, "", 80, 24).enter("BREAK votes.in", transfer, "KILL n1").shows("tab types RUN")
+	s := newHarness(t, "", 80, 24).withoutScenes().enter("BREAK votes.in", transfer, "KILL n1").shows("tab types RUN")
 	s.enter("RUN").shows("! T1 is in doubt", "tab types RECOVER n1")
 }
 

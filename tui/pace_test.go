@@ -276,3 +276,23 @@ func TestQueuedJobsRunOnceAndInOrder(t *testing.T) {
 		checkRule(t, "an interrupt ends only its own batch", ran, want)
 	}
 }
+
+func TestPlaybackShowsTheEndingSoonAfterAFault(t *testing.T) {
+	s := newHarness(t, "CLUSTER NODES 9\nMSET a 1 d 1 g 1 j 1 m 1 p 1 s 1 v 1 z 1\nPAUSE\n", 80, 24)
+	s.ticks = 100
+	s.press("space", "n", ":HEAL", "enter", "p")
+	checkRule(t, "the events that play, of 36", len(s.delays), int(maxFaultTime/(offScriptDelay+minAnimation))+1)
+}
+
+func TestLineCountsTheTimeSinceATypedFault(t *testing.T) {
+	s := newHarness(t, "", 80, 24).pauseAt("MSET joe 1 zoe 1", 0)
+	s.delays = nil
+	p := &s.start("HEAL", 1).m.playback
+	checkRule(t, "after one event", []any{p.hasFault, p.sinceFault}, []any{true, s.delays[0] + s.delays[1]})
+}
+
+func TestPauseShowsTheVirtualTime(t *testing.T) {
+	s := newHarness(t, threePuts, 80, 24).press("p")
+	s.m.playback.timeOffset = milli
+	checkRule(t, "the displayed time", s.press("space").fact("time"), "0s")
+}

@@ -3,6 +3,7 @@ package tui
 import (
 	"bytes"
 	"fmt"
+	"hash/maphash"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -255,8 +256,17 @@ func pick(r *rand.Rand, from []string) string { return from[r.IntN(len(from))] }
 
 func randomLine(r *rand.Rand) string { return pick(r, []string{"", "alice: "}) + pick(r, randomLines) }
 
-// stateOf describes the cluster's whole history.
-func stateOf(sess *session.Sessions) string { return fmt.Sprint(sess.Cluster().Trace(1 << 20)) }
+var stateSeed = maphash.MakeSeed()
+
+// stateOf returns a digest of the cluster's whole history, with which to compare two runs.
+func stateOf(sess *session.Sessions) string {
+	var digest maphash.Hash
+	digest.SetSeed(stateSeed)
+	for _, e := range sess.Cluster().Trace(0) {
+		maphash.WriteComparable(&digest, e)
+	}
+	return fmt.Sprintln(digest.Sum64())
+}
 
 // With the clock held, a run that is played, and paused without a statement, has the results and the
 // saved script of the REPL.

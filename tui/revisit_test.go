@@ -77,7 +77,7 @@ func TestGoingForwardRestoresLaterStatements(t *testing.T) {
 
 func TestWhichCommitIsRevisited(t *testing.T) {
 	t.Parallel()
-	s := newHarness(t, "", 80, 24).press("left").shows("no commit to go back into").hides("paused")
+	s := newHarness(t, "", 80, 24).withoutScenes().press("left").shows("no commit to go back into").hides("paused")
 	s.typeCommit().enter("PUT joe 7").press("left").shows("n2 has logged COMMITTED")
 	s.pressUntil("left", "n1 is at the commit point").press("enter").shows("7@")
 	s.enter("BACK").press("left").shows("n1 is at the commit point").press("enter")
@@ -87,7 +87,7 @@ func TestWhichCommitIsRevisited(t *testing.T) {
 
 func TestFooterNamesBreakWithoutBack(t *testing.T) {
 	t.Parallel()
-	s := newHarness(t, "", 80, 24).enter("SET journal 1").typeCommit().shows(pauseBreakpoint, "KILL")
+	s := newHarness(t, "", 80, 24).withoutScenes().enter("SET journal 1").typeCommit().shows(pauseBreakpoint, "KILL")
 	s.press("left").shows("cannot go back")
 	s.enter(pauseBreakpoint).typeCommit().shows("breakpoint").enter("KILL n1").shows("IN DOUBT")
 }

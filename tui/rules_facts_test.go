@@ -74,6 +74,10 @@ func (f facts) addInput(m *model) {
 	})
 	f["hints"] = describeEach(m.hints(), func(h screen.Hint) string { return h.Key + " " + h.Words })
 	f["overlays"] = describeEach(m.ui.Overlays, func(o screen.Overlay) string { return o.Title })
+	f["scroll"] = fmt.Sprint("by ", m.ui.Scroll[screen.Diagram]) // of the picture, or of the top overlay
+	if n := len(m.ui.Overlays); n > 0 {
+		f["scroll"] = fmt.Sprint("by ", m.ui.Overlays[n-1].Scroll)
+	}
 	panels := []string{"cards", "messages", "diagram", "script", "sessions", "events"}
 	f["selection"] = panels[m.ui.Focus.Panel]
 	if i := m.selectedCard(); i >= 0 {

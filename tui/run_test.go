@@ -14,7 +14,7 @@ import (
 
 func TestLeavingRestoresOrFinishesTheRun(t *testing.T) {
 	const line = "INCR zoe; INCR joe; INCR zoe"
-	fresh := func() *harness { return newHarness(t, "", 80, 24) }
+	fresh := func() *harness { return newHarness(t, "", 80, 24).withoutScenes() }
 	want := fresh().paste(line + "\n").run()
 	for name, s := range map[string]*harness{
 		"in a pause":              fresh().pauseAt(line, 1),

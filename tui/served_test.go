@@ -137,3 +137,15 @@ func TestSplitHintIsAboutTheLatestTable(t *testing.T) {
 		checkRule(t, c[0], hint, textIf(c[1] != "", "one range, so no votes: try ALTER TABLE "+c[1]+" SPLIT AT VALUES (…)"))
 	}
 }
+
+func TestServerShowsWhatItsClientsHaveLastDone(t *testing.T) {
+	f := newFakeServer(t)
+	f.serve("ann: PUT bob 1").shows("per-connection").hides("Connect to")
+	f.serve("ann: PUT t/1 1").shows("ALTER TABLE t SPLIT")
+	checkRule(t, "the cards that have changed", f.fact("changed"), "n3")
+	f.sess = newHarness(t, "", 80, 24).m.world.Sessions // as after RESET
+	f.serve("AUTO OFF; ann: PUT zoe 1").press("n").shows("‖ paused")
+	f.m.world.served.URL = "postgres://here"
+	f.outer.(*servedModel).connections = nil
+	f.shows("Connect to postgres://here")
+}

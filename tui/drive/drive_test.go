@@ -199,9 +199,7 @@ func TestLessonByEventsKeepsTrace(t *testing.T) {
 			steps := 0
 			for ; !d.Ended() && d.Failed() == nil; steps++ {
 				d.Step()
-				if d.Steps() < 20 || !d.UnderWay() || steps%testsize.PickExhaustive(8, 1) == 0 { // a long statement repeats itself
-					d.Scene(testLimits)
-				}
+				d.Scene(testLimits)
 				if steps > 5000 {
 					t.Fatalf("the script does not end; active: %+v", d.active)
 				}

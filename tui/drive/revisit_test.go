@@ -48,7 +48,7 @@ func typeCommits(t *testing.T, d *Driver, r *rand.Rand) (commits []pastCommit, n
 		}
 		commits = append(commits, pastCommit{d.client("a").LastTxn, numChanges})
 
-		other := pick(r, "b: GET bob", "b: BEGIN; GET zoe; COMMIT", "b: COMMIT", "WAL", "KILL n2; RECOVER n2", "b: INCR x; BACK")
+		other := pick(r, "b: GET bob", "b: BEGIN; GET zoe; COMMIT", "b: COMMIT", "WAL", "KILL n2; RECOVER n2", "b: INCR x; a: BACK")
 		enter(t, d, other)
 		numChanges += map[string]int{"b: GET bob": 1, "b: BEGIN; GET zoe; COMMIT": 3}[other]
 	}
@@ -95,4 +95,31 @@ func TestRevisitsAgreeWithTheListOfCommits(t *testing.T) {
 			checkSame(t, fmt.Sprintf("seed %d, after returning over %d commits", seed, depth), fingerprint(d), present)
 		}
 	}
+}
+
+// After a fault has played to its ending, BACK restores all that the driver knew at the stop at which it was typed.
+func TestBackReturnsToEveryStop(t *testing.T) {
+	for _, line := range []string{"MSET joe 1 zoe 1", blockedCommit} {
+		d := New(newSessions(t), nil)
+		describe := func() string {
+			return fmt.Sprintln(d.Player().Status(), d.shownTimers(), d.Steps(), d.played, d.clock, d.sess.Cluster().TraceTotal())
+		}
+		startLine(t, d, line)
+		for stop := 0; d.UnderWay(); stop++ {
+			want := describe()
+			playLine(t, d, "KILL n2 n3")
+			startLine(t, d, "BACK")
+			checkSame(t, fmt.Sprint(line, ", stop ", stop), describe(), want)
+			d.Player().Step()
+		}
+	}
+}
+
+func TestRevisitDeliversNoResultTwice(t *testing.T) {
+	d := New(newSessions(t), nil)
+	enter(t, d, blockedCommit)
+	if _, err := d.Player().StepBack(); err != nil {
+		t.Fatal(err)
+	}
+	checkSame(t, "in flight, and the number of results", fmt.Sprint(d.UnderWay(), len(d.TakeResults())), "true 0")
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/repl/lang"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
 )
@@ -199,4 +200,25 @@ func TestSteppingSpecialStatementsKeepsTrace(t *testing.T) {
 			checkSameTrace(t, d.sess, plain)
 		})
 	}
+}
+
+func TestEveryMoveLoadsTheOfferedScript(t *testing.T) {
+	for name, move := range map[string]func(*Driver){
+		"Next": func(d *Driver) { d.Next() }, "Step": func(d *Driver) { d.Step() },
+		"Go": func(d *Driver) { d.Go(1) }, "Seek": func(d *Driver) { _ = d.Seek(1) },
+	} {
+		d := New(newSessions(t), nil)
+		d.Offer(mustParse(t, "SAY A\nGET a"))
+		move(d)
+		s := d.Scene(Room{})
+		checkSame(t, name, fmt.Sprint(s.Caption, s.Offered), "[A]")
+	}
+}
+
+func TestUndoClosesTheTableOfLook(t *testing.T) {
+	d := New(newSessions(t), nil)
+	place := d.Place()
+	d.Look(lang.Nodes{})
+	err := d.Undo(place)
+	checkSame(t, "the tables, and the error", fmt.Sprint(d.Scene(Room{}).Step.Tables, err), "[] <nil>")
 }

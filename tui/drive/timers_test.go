@@ -153,3 +153,28 @@ func TestClockRepeatsItsStopsAfterGoingBack(t *testing.T) {
 	}
 	checkSame(t, "the second run", runs[1], runs[0])
 }
+
+func TestFaultMakesRepeatedTimersCountDownAgain(t *testing.T) {
+	d := New(newSessions(t), nil)
+	enter(t, d, blockedCommit)
+	d.Player().HoldClock(false)
+	for d.UnderWay() && (d.watch.HasEvents || d.shownTimers() != nil) {
+		d.stepEvent()
+	}
+	startLine(t, d, "WAL")
+	checkSame(t, "the timers after an inspection", fmt.Sprint(d.UnderWay(), len(d.shownTimers())), "true 0")
+	startLine(t, d, "VOTE n2 NO")
+	checkSame(t, "the timers of n2 and n3 after a fault", fmt.Sprint(len(d.shownTimers())), "2")
+}
+
+func TestProgressEndsARepeatedRound(t *testing.T) {
+	d := New(newSessions(t), nil)
+	var w timerWatch
+	w.observe(d.sess)
+	w.isRepeating, w.quietSteps = true, 7
+	for _, c := range [][2]string{{"GET a", "true 7"}, {"PUT a 1", "false 0"}} {
+		enter(t, d, c[0])
+		w.observe(d.sess)
+		checkSame(t, "repeats, and steps without progress, after "+c[0], fmt.Sprint(w.isRepeating, w.quietSteps), c[1])
+	}
+}

@@ -132,3 +132,19 @@ func TestAnswers(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichCommitsCanStillBeLost(t *testing.T) {
+	for log, want := range map[string]bool{
+		"T7 r2 unsynced": true, "T7 r2 uncommitted, T8 r2 durable": true, "T7 r2 uncommitted, T7 r3 durable": true,
+		"T7 r2 durable, T8 r2 unsynced": false, "T7 r3 uncommitted": false, "T7 r2 uncommitted, T7 r2 durable": false,
+	} {
+		card := engine.NodeSummary{Ranges: []engine.RangeView{{Range: "r1"}, {Range: "r2"}, {Range: "r4"}}}
+		for text := range strings.SplitSeq(log, ", ") {
+			words := strings.Fields(text)
+			card.Log = append(card.Log, engine.RecordView{
+				Type: "COMMIT", Txn: idOf(words[0]), Range: words[1], Synced: words[2] != "unsynced", Uncommitted: words[2] == "uncommitted",
+			})
+		}
+		checkSame(t, "T7 on the leader of r2, with "+log, fmt.Sprint(isPending(&card, 7)), fmt.Sprint(want))
+	}
+}
