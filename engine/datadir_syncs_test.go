@@ -3,6 +3,7 @@ package engine
 import (
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"conclave/engine/internal/vfs/memfs"
 )
@@ -54,5 +55,26 @@ func TestDirEndsDelayedSyncs(t *testing.T) {
 	commitInBackground(t, c, synced, beginWriting(t, c, "max", "1", "zoe", "2"))
 	for c.Settle(nil); len(c.TxnViews()) > 1; c.Settle(nil) {
 		<-synced
+	}
+}
+
+// An idle cluster does not skip past a timeout while a sync is in flight (rule U2).
+func TestDirSlowSyncHoldsBackTime(t *testing.T) {
+	fs := memfs.New()
+	c := openIn(t, fs, Options{})
+	tx := beginWriting(t, c, "ann", "1")
+	released := make(chan struct{})
+	defer close(released)
+	fs.Before = func(op, _ string) error {
+		if op == "Sync" {
+			<-released
+		}
+		return nil
+	}
+	c.SyncInBackground()
+	c.Settle(tx.Submit(Op{Kind: OpCommit}))
+	const tenthOfInquiry = 10 * time.Millisecond
+	if (hooks{}).AdvanceIfIdle(c, tenthOfInquiry+1) || !(hooks{}).AdvanceIfIdle(c, tenthOfInquiry) {
+		t.Errorf("time does not advance by exactly %v during a sync", tenthOfInquiry)
 	}
 }

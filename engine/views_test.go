@@ -296,3 +296,15 @@ func (r *viewRun) applyToNetwork(e *TraceView) {
 		}
 	}
 }
+
+func TestEachValueSkipsDeletedKeys(t *testing.T) {
+	c := newHarness(t, Options{KeepVersions: true}).Cluster
+	keys := []string{"a", "b"}
+	noError(t, c.Update(t.Context(), func(x *Txn) error { return putAll(x, keys, "1") }))
+	noError(t, c.Update(t.Context(), func(x *Txn) error { return x.Delete("a") }))
+	got := ""
+	c.EachValue(func(key, value string) { got += key + "=" + value })
+	if got != "b=1" {
+		t.Errorf("EachValue gives %s, want b=1", got)
+	}
+}

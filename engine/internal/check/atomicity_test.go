@@ -65,6 +65,15 @@ var finalStateCases = []struct {
 		removeInstalls(h, "n1", "n2")
 		h.Txns[0].Commit = 0
 	}, ""},
+	{"abort logged, installed on neither", Aborted, func(h *History) {
+		removeInstalls(h, "n1", "n2")
+		h.Decisions = []Decision{{"n1", 1, false, false}}
+	}, ""},
+	{"both decisions logged, installed on one", Committed, func(h *History) {
+		removeInstalls(h, "n2")
+		h.Decisions = []Decision{{"n1", 1, true, false}, {"n2", 1, false, false}}
+	}, "atomicity: T1 -at x-> n1 T1 -not at y-> n2 T1 -told-> committed " +
+		"T1 -decision commit-> n1 T1 -decision abort-> n2"},
 	{"installed, then lost", Committed, func(h *History) { h.State[1].Versions = nil },
 		"durability: T1 -lost y-> n2 T1 -told-> committed"},
 	{"missing on a node that is down", Committed, func(h *History) {

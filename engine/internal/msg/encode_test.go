@@ -214,3 +214,13 @@ func fill(t *rapid.T, v reflect.Value) {
 		t.Fatalf("cannot generate a %v", v.Type())
 	}
 }
+
+func TestDecodeCodeAcceptsOnlyKnownCodes(t *testing.T) {
+	for code := range numCodes + 1 {
+		d := codec.NewDecoder([]byte{byte(code)})
+		DecodeCode(d)
+		if (d.Err() == nil) != (code < numCodes) {
+			t.Errorf("code %d: error %v", code, d.Err())
+		}
+	}
+}

@@ -53,3 +53,13 @@ func TestNextGarbageFindsAllVersions(t *testing.T) {
 		}
 	}
 }
+
+func TestHasGarbageAfterCollectionWasOff(t *testing.T) {
+	s := New()
+	for i, want := range []bool{false, true} {
+		s.Install(s.Ensure("a"), put(base.TS(i+1), "v"), 0)
+		if s.HasGarbage() != want {
+			t.Errorf("HasGarbage is not %t with %d versions", want, i+1)
+		}
+	}
+}

@@ -436,3 +436,39 @@ func heapBytes() int {
 	runtime.ReadMemStats(&m)
 	return int(m.HeapAlloc)
 }
+
+func TestIndexSurvivesSaturatedOverflowCount(t *testing.T) {
+	records := make([]Record, maxOverflow+3*slots)
+	x := newIndex()
+	x.resize(len(records))
+	for i := range records {
+		records[i].Key = benchKey(i)
+		x.add(0, &records[i]) // all collide
+	}
+	for i := range records {
+		if !x.remove(0, &records[i]) {
+			t.Fatalf("record %d is lost", i)
+		}
+	}
+}
+
+func TestInstallIgnoresDuplicates(t *testing.T) {
+	r := New().Ensure("a")
+	for range 2 {
+		install(r, put(3, "c"), put(1, "a"), put(2, "b"))
+	}
+	if got := historyOf(r); strings.Count(got, "=") != 3 {
+		t.Errorf("history = %s, want three versions", got)
+	}
+}
+
+func TestRetimestampLeavesOtherWriters(t *testing.T) {
+	s := New()
+	r, v := s.Ensure("a"), put(3, "c")
+	s.Install(r, v, 0)
+	want := historyOf(r)
+	s.Retimestamp(v.Txn+1, 3, 5)
+	if got := historyOf(r); got != want {
+		t.Errorf("history = %s, want %s", got, want)
+	}
+}

@@ -148,3 +148,52 @@ func TestEncodingOmitsDeliveredReply(t *testing.T) {
 		t.Error("a delivered reply is still encoded")
 	}
 }
+
+func TestDecodeChecksBoundsOfFields(t *testing.T) {
+	for _, tc := range []struct {
+		field          string
+		valid, invalid int
+		set            func(c *Txn, n int)
+	}{
+		{"first kind", 1, 0, func(c *Txn, n int) { c.statement.op.Kind = view.OpKind(n) }},
+		{"last kind", 0, 1, func(c *Txn, n int) { c.statement.op.Kind = view.OpLock + view.OpKind(n) }},
+		{"lock mode", 2, 3, func(c *Txn, n int) { c.statement.op.Lock = view.LockMode(n) }},
+		{"earlier lock ranges", 1, 2, func(c *Txn, n int) { c.locks().rangesBefore = n }},
+	} {
+		for _, n := range []int{tc.valid, tc.invalid} {
+			c := begin(Options{}, newList())
+			c.ReplyDelivered()
+			c.Do(&Op{Kind: view.OpLock, Key: "a"}, newList())
+			tc.set(c, n)
+			if err := decodeError(c.AppendState(nil)); (err == nil) != (n == tc.valid) {
+				t.Errorf("%s %d: error %v", tc.field, n, err)
+			}
+		}
+	}
+}
+
+func TestDecodeRejectsUnsortedKeys(t *testing.T) {
+	c := begin(Options{Isolation: base.Serializable}, newList())
+	put(c, newList(), "write1", "write2")
+	c.locks().acquired = map[string]view.LockMode{"new1": view.Shared, "new2": view.Shared}
+	for _, n := range []string{"1", "2"} {
+		c.reads = append(c.reads, base.Read{Span: base.Span{Lo: "read" + n}, Point: true})
+		c.locks().held = append(c.locks().held, heldLock{key: "held" + n, mode: view.Shared})
+	}
+	valid := c.AppendState(nil)
+	if err := decodeError(valid); err != nil {
+		t.Fatal(err)
+	}
+	for _, key := range []string{"write2", "write3", "new2", "new3", "read2", "read3", "held3"} {
+		first := key[:len(key)-1] + "1"
+		if decodeError(bytes.ReplaceAll(valid, []byte(first), []byte(key))) == nil {
+			t.Errorf("%s is accepted in place of %s", key, first)
+		}
+	}
+}
+
+func decodeError(state []byte) error {
+	d := codec.NewDecoder(state)
+	new(Txn).DecodeState(d)
+	return d.Done()
+}

@@ -280,3 +280,17 @@ func TestCheckpointDetectsBitFlips(t *testing.T) {
 		}
 	}
 }
+
+func TestAbandonedCheckpointLeavesItsSuccessorAlone(t *testing.T) {
+	disk := sim.NewDisk()
+	l := Create(disk)
+	old, _ := l.BeginCheckpoint() // the log is new
+	old.Abandon()
+	if _, err := l.BeginCheckpoint(); err != nil {
+		t.Fatal(err)
+	}
+	old.Abandon()
+	if !old.Advance() || disk.Open(checkpointTemp) == nil {
+		t.Error("the abandoned checkpoint has taken a step")
+	}
+}
