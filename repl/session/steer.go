@@ -73,6 +73,16 @@ func (s *Sessions) Return(m Mark) error {
 	return nil
 }
 
+// EntriesKept returns how many of the journal entries at m have not been undone since. It differs
+// from Entered after a BACK that has created its session, which adds an entry (recordSession).
+func (hooks) EntriesKept(s *Sessions, m Mark) int {
+	n := min(s.journal.Len(), m.journal.Len())
+	for n > 0 && s.journal.ID(n-1) != m.journal.ID(n-1) {
+		n--
+	}
+	return n
+}
+
 // CanReturn reports whether Return and BACK are available.
 func (hooks) CanReturn(s *Sessions) bool {
 	return s.dir == nil && !s.journal.Dropped && s.enlisted.checkReplay() == nil

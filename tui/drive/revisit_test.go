@@ -33,7 +33,7 @@ type pastCommit struct {
 
 // typeCommits types five commits with other statements between them, and counts those that a warning counts.
 func typeCommits(t *testing.T, d *Driver, r *rand.Rand) (commits []pastCommit, numChanges int) {
-	for range 5 {
+	for i := range 5 {
 		line := "a: " + randomLine(r, []string{
 			"INCR $k", "MSET $k 1 $l 2", "BEGIN ON $a; DELETE $l; PUT $m 1; COMMIT", "BEGIN; PUT $k 1; PREPARE p; COMMIT PREPARED p",
 		})
@@ -48,8 +48,9 @@ func typeCommits(t *testing.T, d *Driver, r *rand.Rand) (commits []pastCommit, n
 		}
 		commits = append(commits, pastCommit{d.client("a").LastTxn, numChanges})
 
-		other := pick(r, "b: GET bob", "b: BEGIN; GET zoe; COMMIT", "b: COMMIT", "WAL", "KILL n2; RECOVER n2", "b: INCR x; a: BACK")
-		enter(t, d, other)
+		other := pick(r, "b: GET bob", "b: BEGIN; GET zoe; COMMIT", "b: COMMIT", "WAL", "KILL n2; RECOVER n2", "b: INCR x; a: BACK",
+			"b: INCR x; BACK", "$new: INCR x; BACK", "$new: INCR x; INCR x; BACK 2", "b: INCR x; $new: BACK")
+		enter(t, d, strings.ReplaceAll(other, "$new", fmt.Sprint("new", i)))
 		numChanges += map[string]int{"b: GET bob": 1, "b: BEGIN; GET zoe; COMMIT": 3}[other]
 	}
 	return commits, numChanges

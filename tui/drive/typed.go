@@ -213,7 +213,6 @@ func (p linePlayer) runFirst(line typedLine, atPause bool) (isPlaying bool) {
 		return d.active != nil
 	}
 	entry.steppable = steppable
-	entries := d.sess.Entered()
 	seq := d.sess.Cluster().TraceTotal()
 	d.execute(st, stmt.place, false)
 	if n := len(d.latest); n > 0 && d.latest[n-1].Error != nil && d.sess.Cluster().TraceTotal() == seq {
@@ -222,8 +221,10 @@ func (p linePlayer) runFirst(line typedLine, atPause bool) (isPlaying bool) {
 	switch {
 	case steppable != nil:
 		d.revisit.noteCommit(d.sess.Cluster(), stmt, seq)
-	case isA[lang.Back](st.Node) && d.sess.Entered() < entries:
-		p.resumeAfterBack()
+	case isA[lang.Back](st.Node):
+		if kept := sessionhook.Sessions.EntriesKept(d.sess, entry.mark); kept < entry.journalLen {
+			p.resumeAfterBack(kept)
+		}
 	case st.Node == lang.Auto{} && d.active.isPlayed():
 		if rest := d.active.line.stmts; len(rest) > 1 {
 			d.cache.notice = lang.Escape("skipped: " + phrase.Clip(lang.InOneLine(rest[1:])))
@@ -252,8 +253,8 @@ func (p linePlayer) beforeChange(line typedLine) {
 }
 
 // resumeAfterBack restores the results of the point to which BACK has returned, and the statement or
-// the clock that was in flight there.
-func (p linePlayer) resumeAfterBack() {
+// the clock that was in flight there. journalLen is the length of the journal at that point.
+func (p linePlayer) resumeAfterBack(journalLen int) {
 	d := p.d
 	if d.active != nil && d.active.fromScript {
 		return
@@ -261,7 +262,7 @@ func (p linePlayer) resumeAfterBack() {
 	d.active, d.clock = nil, clockState{}
 	d.revisit = revisitState{}
 	for _, entry := range slices.Backward(d.undo) {
-		if entry.journalLen != d.sess.Entered() {
+		if entry.journalLen != journalLen {
 			continue
 		}
 		d.latest, d.from, d.shownFrom = slices.Concat(entry.latest, d.latest), entry.from, entry.shownFrom
