@@ -175,7 +175,11 @@ func takePartialCommit(s *Sessions, w *wait) string {
 	if nodes == nil {
 		return ""
 	}
-	s.resume(w)
+	if s.waiting[w.ticket] == w {
+		s.resume(w)
+	} else { // a chain has resumed itself, but ROLLBACK reports the outcome in its place
+		s.ready = slices.DeleteFunc(s.ready, func(o *wait) bool { return o == w })
+	}
 	return phrase.And(nodes)
 }
 
