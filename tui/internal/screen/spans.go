@@ -144,7 +144,12 @@ func (ss spans) cutAtWord(w int) spans {
 	for _, s := range ss {
 		width := phrase.Width(s.text)
 		if width > free {
-			line = append(line, span{headOf(s.text, free, false), s.ink})
+			head := phrase.Head(s.text, free)
+			// A comma or semicolon after the last word needs no cell, because the ellipsis replaces it.
+			if rest := strings.TrimLeft(s.text[len(head):], ",;"); rest != "" && rest[0] != ' ' {
+				head = headOf(s.text, free, false)
+			}
+			line = append(line, span{head, s.ink})
 			break
 		}
 		line = append(line, s)
