@@ -83,9 +83,6 @@ type activeStmt struct {
 	intervention string       // the first of those statements that has changed the cluster
 	move         int          // if it was typed: that of the undoEntry before it
 
-	// beforeRun is the state in which a RUN started while its own session was waiting, or else nil.
-	beforeRun *state
-
 	// If it plays at the prompt, line starts with it, and baseline is the cache's when it started.
 	line     typedLine
 	baseline baseline

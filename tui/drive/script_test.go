@@ -202,34 +202,6 @@ func TestSteppingSpecialStatementsKeepsTrace(t *testing.T) {
 	}
 }
 
-// RUN is stepped even if it resumes a statement of its own session, whose result the next EXPECT must see.
-func TestStepRunsOneEventOfRun(t *testing.T) {
-	for _, src := range []string{
-		"BREAK vote.sent; BREAK ack.sent\nMSET a 1 z 1\nRUN\nRUN\nRUN\nRUN",
-		"BREAK prepare.received; VOTE n3 NO; BEGIN; MSET a 1 z 1\nCOMMIT\nBREAK CLEAR\nRUN\nEXPECT ERROR CONFLICT",
-	} {
-		script := mustParse(t, src)
-		whole, stepped, inspected := New(newSessions(t), script), New(newSessions(t), script), New(newSessions(t), script)
-		whole.Go(len(script.stmts))
-		numEvents := func() uint64 { return stepped.sess.Cluster().EventCount() }
-		for before := numEvents(); !stepped.Ended() && stepped.Step(); before = numEvents() {
-			if n := numEvents() - before; n > 1 {
-				t.Errorf("%q: one step ran %d events", src, n)
-			}
-			inspected.Step()
-			enter(t, inspected, "b: WAL")
-		}
-		checkFinished(t, stepped)
-		checkFinished(t, inspected)
-		checkSameTrace(t, stepped.sess, whole.sess)
-		checkSame(t, "the script's results", fmt.Sprint(stepped.Scene(testLimits).Script), fmt.Sprint(whole.Scene(testLimits).Script))
-
-		atEnd := numEvents()
-		_, err := stepped.Back()
-		checkSame(t, "the events that Back undoes, and its error", fmt.Sprint(atEnd-numEvents(), err), "1 <nil>")
-	}
-}
-
 func TestEveryMoveLoadsTheOfferedScript(t *testing.T) {
 	for name, move := range map[string]func(*Driver){
 		"Next": func(d *Driver) { d.Next() }, "Step": func(d *Driver) { d.Step() },

@@ -1,7 +1,6 @@
 package drive
 
 import (
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -189,9 +188,7 @@ func (d *Driver) ifSteppable(u *activeStmt) *activeStmt {
 	case lang.Rollback, lang.Recover, lang.Heal, lang.Run:
 		// While the statement's own session is waiting, stepping would change the run: ROLLBACK
 		// runs events itself, and the other three would return their results in a different order.
-		// For a script's RUN, rewindRun restores the order.
-		canRewind := u.isRun && u.fromScript && sessionhook.Sessions.CanReturn(d.sess)
-		if len(d.client(u.st.Session).Waits) > 0 && !canRewind {
+		if len(d.client(u.st.Session).Waits) > 0 {
 			return nil
 		}
 	}
@@ -210,11 +207,6 @@ func (d *Driver) startStepwise(stmt *activeStmt) {
 	d.steps = 0
 	d.watch = timerWatch{}
 	if stmt.isRun {
-		if len(d.client(stmt.st.Session).Waits) > 0 {
-			d.beginStep()
-			before := d.state
-			stmt.beforeRun = &before
-		}
 		d.stepEvent() // move past the breakpoint
 		return
 	}
@@ -285,8 +277,7 @@ func (d *Driver) complete() {
 	if isPlayed && !u.interleaved && (linePlayer{d}).rerun(u) {
 		return
 	}
-	isRewound := d.rewindRun(u)
-	hitBreakpoint := u.isRun && !isRewound && d.atBreakpoint() // executing RUN now would run past the new breakpoint
+	hitBreakpoint := u.isRun && d.atBreakpoint() // executing RUN now would run past the new breakpoint
 	if !u.isRun {
 		d.executeControl(lang.Auto{On: true})
 	} else if !hitBreakpoint {
@@ -311,19 +302,6 @@ func (d *Driver) complete() {
 	if u.interleaved { // a fault in it may need timeouts to reach its ending
 		linePlayer{d}.maybeStartClock()
 	}
-}
-
-// rewindRun goes back to the start of a stepped RUN whose own session was waiting, and reports whether it
-// did. Executed from there, RUN has its result before that of the statement that it resumes, which is
-// the one that the script's next EXPECT checks. The undo stack keeps the steps. A RUN during which the
-// user has changed the cluster is not rewound.
-func (d *Driver) rewindRun(u *activeStmt) bool {
-	if u.beforeRun == nil || u.intervention != "" || d.sess.Return(u.mark) != nil {
-		return false
-	}
-	d.state = *u.beforeRun
-	d.cache.invalidate()
-	return true
 }
 
 // recordWaiting records the result of u if it is now waiting for another transaction.
