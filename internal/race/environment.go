@@ -80,6 +80,7 @@ func (e *environment) prepare(ctx context.Context) error {
 		if err := e.startApp(ctx); err != nil {
 			return err
 		}
+		e.gate.Watch()
 		e.watchPolls(ctx, firstWatch)
 	}
 	e.gate.Cleanup()

@@ -105,6 +105,11 @@ func (x *explorer) explore(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	watchStart := time.Now()
+	if x.runner.findsPollInEveryRun(ctx) {
+		return errRestart
+	}
+	x.deadline = x.deadline.Add(time.Since(watchStart))
 	if x.opts.Replay != nil {
 		return x.replay(ctx, *x.opts.Replay)
 	}

@@ -73,9 +73,10 @@ type runMode struct {
 // runner runs schedules.
 type runner struct {
 	*environment
-	commands []string
-	comparer *outcome.Comparer
-	count    int // of runs
+	commands   []string
+	comparer   *outcome.Comparer
+	count      int // of runs
+	longestRun time.Duration
 
 	hasSeenFixedSnapshot bool     // one of its runs has had a transaction above READ COMMITTED
 	hasNewParallelSteps  bool     // one of its runs has added to timing.parallel
@@ -97,6 +98,7 @@ func (r *runner) run(ctx context.Context, schedule search.Schedule, mode runMode
 	if schedule.Fault != "" {
 		s.oldFault = r.lastFault()
 		holding = gate.HoldNone
+		r.sparePolls()
 		r.faultCommand(fmt.Sprintf("FAULT %s EVERY %d", schedule.Fault, schedule.Nth))
 	}
 	r.gate.Begin(r.db.Catalog(), holding)
@@ -120,6 +122,7 @@ func (r *runner) run(ctx context.Context, schedule search.Schedule, mode runMode
 		return nil, err
 	}
 	err = r.collect(ctx, result)
+	r.longestRun = max(r.longestRun, time.Since(start))
 	for _, changes := range append(slices.Clone(result.states), result.outcome.Changes) {
 		r.comparer.Observe(changes, start, result.endedAt)
 	}

@@ -9,6 +9,7 @@ import (
 // no more will come. The searches of a suite share it.
 type timing struct {
 	longestPause time.Duration             // between two statements of a command
+	longestWatch time.Duration             // of the idle application server, without finding a poll
 	repeats      map[string]int            // how often a command runs a statement of each shape, at most
 	byCommand    map[string]*commandTiming // by the text of the command
 

@@ -34,6 +34,7 @@ type Injector struct {
 	isSuspended  bool
 	hasNoCluster bool
 	includesDDL  bool
+	spares       func(text string) bool // or nil; see Spare
 	random       *rand.Rand
 	injected     []injection // the latest maxListed, oldest first
 
@@ -99,6 +100,14 @@ func (in *Injector) IncludeDDL() {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.includesDDL = true
+}
+
+// Spare keeps faults from the transactions that have a statement whose text matches. They do not count
+// toward EVERY either.
+func (in *Injector) Spare(matches func(text string) bool) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.spares = matches
 }
 
 // Suspend keeps all faults from firing until Resume.

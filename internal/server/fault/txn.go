@@ -42,6 +42,7 @@ type Txn struct {
 	hasWritten   bool // it has changed rows, even if a savepoint has undone that
 	hasCall      bool
 	hasDDL       bool
+	isSpared     bool // see Injector.Spare
 	writesInRead bool // only a statement with the effect Read can have made its changes
 	endsInWrite  bool // its latest statement has changed rows, or may have
 	outcome      Outcome
@@ -91,6 +92,7 @@ func (t *Txn) log(st Statement) {
 	in, s := t.injector, newLogged(st)
 	isFirstWrite := s.isWrite && !t.hasWritten
 	t.hasDDL, t.endsInWrite = t.hasDDL || st.Effect == DDL, s.isWrite || st.Effect == Call
+	t.isSpared = t.isSpared || (in.spares != nil && in.spares(st.Text))
 	t.hasCall = t.hasCall || st.Effect == Call
 	if s.isWrite {
 		t.changes++
@@ -144,7 +146,7 @@ func (t *Txn) isAimedAt(f *armed) bool { return f.folded == "" || slices.Contain
 
 // isTarget reports whether f can hit the transaction, provided that it has changed rows.
 func (t *Txn) isTarget(f *armed, atCommit bool) bool {
-	if isSpared := t.hasDDL && !t.injector.includesDDL; isSpared {
+	if t.isSpared || (t.hasDDL && !t.injector.includesDDL) {
 		return false
 	}
 	return f.kind.isAtCommit() == atCommit && t.isAimedAt(f) && !slices.Contains(t.drawn, f)
