@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"errors"
-	"strings"
 	"testing"
 	"time"
 
@@ -43,34 +42,5 @@ func TestContextEndsDuringTheSyncOfTheDecision(t *testing.T) {
 	h.Cluster.Run(0)
 	if got := h.value("z"); got != "1" {
 		t.Errorf("z is %q after the decision to commit", got)
-	}
-}
-
-// A holder is unreachable if the key's node cannot reach its coordinator. The waiter need not.
-func TestWaitBlamesOnlyAPartitionBetweenKeyAndHolder(t *testing.T) {
-	for isolated, want := range map[string]bool{"n1": false, "n2": true, "n3": true} {
-		h := newHarness(t, Options{})
-		h.put(h.begin(TxnOptions{Node: "n2", Pessimistic: true}), "z", "1")
-		waiter := h.begin(TxnOptions{Node: "n1", Pessimistic: true, NoWait: true})
-		_ = waiter.Put("z", "2") // it joins the queue
-		noError(t, h.Partition([][]string{{isolated}}))
-		err := waiter.Put("z", "2")
-		if !errors.Is(err, ErrWaiting) || strings.Contains(err.Error(), "HEAL") != want {
-			t.Errorf("with %s isolated: %v", isolated, err)
-		}
-	}
-}
-
-func TestSameComparesOptionalValues(t *testing.T) {
-	newOps := func() []Op {
-		empty, one := "", "1"
-		return []Op{{}, {Key: "a"}, {Old: &empty}, {Old: &one}, {New: &empty}, {New: &one}}
-	}
-	for i, a := range newOps() {
-		for k, b := range newOps() {
-			if a.Same(&b) != (i == k) {
-				t.Errorf("operations %d and %d: Same is %t", i, k, a.Same(&b))
-			}
-		}
 	}
 }

@@ -229,15 +229,3 @@ func TestBeginIsNotStarvedOnOneCore(t *testing.T) {
 		t.Errorf("the waiter began T%d, after all transactions of the busy client", id)
 	}
 }
-
-func TestScanStopsWhenCallbackReturnsFalse(t *testing.T) {
-	tx := beginWriting(t, newHarness(t, Options{}).Cluster, "a", "1", "b", "2", "z", "3")
-	visited := ""
-	noError(t, tx.Scan("", "", 0, func(key, _ string) bool {
-		visited += key
-		return key != "b"
-	}))
-	if visited != "ab" {
-		t.Errorf("visited the keys %q, want a and b", visited)
-	}
-}

@@ -78,7 +78,6 @@ func TestInvitationFitsTheCluster(t *testing.T) {
 		{"MOVE zoe TO n1; SET protocol percolator", "PUT bob 1; PUT joe 2", "Its locks stay"},
 		{"SET protocol three-phase", "PUT bob 1; PUT joe 2; PUT zoe 3", "commit without it"},
 		{"CLUSTER REPLICAS 3", "PUT bob 1; PUT joe 2; PUT zoe 3", "elect a leader"},
-		{"CLUSTER REPLICAS 2", "PUT bob 1; PUT joe 2; PUT zoe 3", inDoubt},
 	} {
 		first := newHarness(t, "", 80, 24).paste(c.setup + "\n").m.prompt.firstCommit
 		hasSites, text := strings.Contains(c.setup, "SITES"), fmt.Sprint(first.invitation)

@@ -1,4 +1,4 @@
-package txntrace_test
+package integration
 
 import (
 	"cmp"

@@ -1,4 +1,6 @@
-package account_test
+// Package integration tests packages account and txntrace on runs of whole sessions. Beside their
+// in-package tests, these would make Go compile package session again for each of the two.
+package integration
 
 import (
 	"os"
@@ -8,7 +10,6 @@ import (
 	"conclave/engine"
 	"conclave/internal/account"
 	"conclave/internal/testutil/accounttest"
-	_ "conclave/internal/testutil/testsize" // it makes garbage collections rarer
 	"conclave/internal/txntrace"
 	"conclave/repl/lang"
 	"conclave/repl/session"
