@@ -17,6 +17,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/repltest"
 	"conclave/repl/session"
@@ -356,6 +357,7 @@ func TestUnwritableHomeWarnsOnce(t *testing.T) {
 // TestInterruptEndsScript sends SIGINT without a terminal, both while statements run and while
 // standard input is idle.
 func TestInterruptEndsScript(t *testing.T) {
+	testsize.NeedFull(t)
 	path := filepath.Join(t.TempDir(), "many.kv")
 	many := "BEGIN\n" + strings.Repeat("INCR n\n", 200_000)
 	if err := os.WriteFile(path, []byte(many), 0o600); err != nil {

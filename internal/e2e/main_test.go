@@ -14,6 +14,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"conclave/internal/cli"
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/golden"
 	"conclave/repl/lang"
 )
@@ -45,6 +46,9 @@ func TestCommandLine(t *testing.T) {
 			return nil
 		},
 		Condition: func(cond string) (bool, error) {
+			if cond == "full" {
+				return testsize.IsFull(), nil
+			}
 			return cond == "root" && os.Geteuid() == 0, nil // root can read any file
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){

@@ -149,6 +149,7 @@ var claims = map[string][3]claim{
 // TestLessonSuggestions runs each lesson, and then its "Try next" lines in order. None may fail,
 // and each must show what its comment says.
 func TestLessonSuggestions(t *testing.T) {
+	testsize.NeedFull(t)
 	for _, l := range course(t) {
 		checks, ok := claims[l.Name]
 		if !ok {
@@ -158,9 +159,6 @@ func TestLessonSuggestions(t *testing.T) {
 		p := newPlayer(t)
 		p.play("LESSON " + l.Name)
 		for i, line := range parseLesson(t, &l).suggestions {
-			if strings.Contains(line, "EXPLORE two-phase") && !testsize.IsFull() {
-				continue // its two transfers have over 20,000 states
-			}
 			out := p.play(line)
 			if err := checks[i](out); err != nil {
 				t.Errorf("%s:%s\n%v in: %s", l.Name, line, err, out.text)

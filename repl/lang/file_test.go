@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"conclave/internal/testutil/testsize"
 )
 
 func TestParseFile(t *testing.T) {
@@ -80,7 +82,7 @@ func TestManyErrorsAreCapped(t *testing.T) {
 	if len(errs) != maxErrors+1 || last.Message != "... and 7 more errors" {
 		t.Errorf("%d errors, the last is %v", len(errs), last)
 	}
-	stmts, errs := ParseLine(strings.Repeat("x;", MaxLine/2), 1)
+	stmts, errs := ParseLine(strings.Repeat("x;", testsize.Pick(4*maxErrors, MaxLine/2)), 1)
 	if len(stmts) > 2*maxErrors || len(errs) > 2*maxErrors {
 		t.Errorf("%d errors on a line", len(errs))
 	}

@@ -98,7 +98,8 @@ func TestSchedulesOfPostgres(t *testing.T) {
 }
 
 func TestRecordedSchedules(t *testing.T) {
-	for _, replicas := range testsize.Pick([]int{1}, []int{1, 3}) {
+	testsize.NeedFull(t)
+	for _, replicas := range []int{1, 3} {
 		t.Run(fmt.Sprint("replicas=", replicas), func(t *testing.T) {
 			url := startCluster(t, session.Config{Replicas: replicas})
 			for name, schedules := range readSchedules(t) {

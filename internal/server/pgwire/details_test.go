@@ -13,6 +13,7 @@ import (
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
 	"conclave/internal/sql/memory"
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/session"
 )
 
@@ -72,6 +73,7 @@ func TestSettingsOfAConnection(t *testing.T) {
 }
 
 func TestTextOfPreparedStatementsIsLimited(t *testing.T) {
+	testsize.NeedFull(t)
 	c := startServer(t, Config{}).connect()
 	large := func(name string) any {
 		return &wire.Parse{Name: name + strings.Repeat("x", 11<<20), Query: "SELECT 1"}

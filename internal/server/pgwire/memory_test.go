@@ -9,12 +9,14 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"conclave/internal/sql/memory"
+	"conclave/internal/testutil/testsize"
 )
 
 const megabyteString = "(SELECT repeat('a', 1000000) s) x"
 
 // Each kind of memory counts toward the budget, and is given back.
 func TestMemoryBudget(t *testing.T) {
+	testsize.NeedFull(t)
 	budget := memory.NewBudget(16 << 20)
 	s := serveDB(t, openDBWithBudget(t, budget), Config{})
 	c := s.connect()
@@ -88,6 +90,7 @@ func TestMemoryOfOneConnection(t *testing.T) {
 // While a slow pattern is matched, other connections run, and a cancel request ends it. Each of these
 // would take minutes.
 func TestSlowPatterns(t *testing.T) {
+	testsize.NeedFull(t)
 	s := startServer(t, Config{})
 	c, observer := s.connect(), s.connect()
 	for _, expr := range []string{

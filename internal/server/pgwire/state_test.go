@@ -9,6 +9,7 @@ import (
 
 	"conclave/internal/server/database"
 	"conclave/internal/sql/memory"
+	"conclave/internal/testutil/testsize"
 )
 
 // These tests cover the guards and the limits of a connection's state.
@@ -134,6 +135,7 @@ func TestGuardsOfConnections(t *testing.T) {
 }
 
 func TestLimitsOfAConnection(t *testing.T) {
+	testsize.NeedFull(t)
 	s := startServer(t, Config{})
 	for _, limit := range []struct {
 		statement string

@@ -79,6 +79,7 @@ func TestLockingExerciseAsksForLockingReader(t *testing.T) {
 // testdata/NAME.txt has other submissions for the exercise NAME, each after a line such as
 // "## 3: what it does" that gives its score: right answers with detours, mistakes, and cheats.
 func TestOtherSubmissions(t *testing.T) {
+	testsize.NeedFull(t)
 	for _, e := range Exercises() {
 		src, err := os.ReadFile("testdata/" + e.Name + ".txt")
 		if err != nil {
