@@ -89,7 +89,8 @@ func (r *blockReader) readSentence(s sentence) {
 	r.isInAnswer = (r.isInAnswer && !isNext) || (followsSteps && answerHeading().MatchString(s.String()))
 	isComplete := s.hasWords() && (!s.last().isStep() || s.last().endsSentence()) // no list goes on in the next line
 	isKey := (isComplete || countTxns(steps) == 0) && explanation().MatchString(s.words().String())
-	isQuestion := isComplete && first.isText() && s.isQuestion() && (followsSteps || len(steps) < 2)
+	mayHaveFirstSchedule := !followsSteps && len(steps) >= 2
+	isQuestion := isComplete && first.isText() && s.isQuestion() && !mayHaveFirstSchedule
 	isOption := followsSteps && r.isOption(s)
 	hasOnlyValues := !slices.ContainsFunc(s, func(t *token) bool { return t.step.Kind != play.Assign })
 	switch {
@@ -134,7 +135,11 @@ func (r *blockReader) isOption(s sentence) bool {
 	}
 	continuesSteps := r.open.steps != nil && r.previous.hasLetterMark()
 	isMarked := item.hasLetterMark() || (item.mark != "" && r.isAsked)
-	return isMarked && !continuesSteps && (s[0].isText() || s[0].isSubject() || (s.hasWords() && !isInterleaved(filter(s, (*token).isStep))))
+	if !isMarked || continuesSteps {
+		return false
+	}
+	beginsWithWord := s[0].isText() || s[0].isSubject()
+	return beginsWithWord || (s.hasWords() && !isInterleaved(filter(s, (*token).isStep)))
 }
 
 // readList adds the steps of s to the open list. It refuses any words that may not accompany them.

@@ -39,7 +39,8 @@ func (r *reader) read() (schedules []Schedule, err error) {
 	blocks := r.selectSchedules((&blockReader{reader: r, previous: noToken}).readBlocks())
 	isTaken := map[string]bool{}
 	for i, b := range blocks {
-		isWhole := b.isTable || b.label != "" || (mayBeSchedule(b.steps) && (i == 0 || b.isAnnounced))
+		hasClearStart := i == 0 || b.isAnnounced
+		isWhole := b.isTable || b.label != "" || (hasClearStart && mayBeSchedule(b.steps))
 		if !isWhole && len(blocks) > 1 {
 			r.refuse(blocks[max(i, 1)].steps[0], "is cut off from the other steps: remove the text between them, or label each schedule, as in S1:")
 		}

@@ -48,7 +48,8 @@ func countTableLines(lines []*line) (n int) {
 	for i, l := range lines[1:] {
 		first, s := l.tokens[0], sentence(l.tokens)
 		isIndented := first.beginsCell() && first.column > header.tokens[0].column+maxOffset
-		isCell := (isIndented || strings.HasSuffix(l.text, "\t") || !s.mayFollow(lines[i])) && !s.isQuestion() && !s.last().endsSentence()
+		isInColumn := isIndented || strings.HasSuffix(l.text, "\t") || !s.mayFollow(lines[i])
+		isCell := isInColumn && !s.isQuestion() && !s.last().endsSentence()
 		isOption := first.hasLetterMark() && (first.isName() || s.hasWords())
 		isRow := !isOption && (isCell || !first.isText())
 		if header.hasBars() {

@@ -39,8 +39,9 @@ func (r *Round) Summary(members, others []Event) (note Event, ok bool) {
 		if e.To == hub && e.Kind == Message { // the note is on the hub's lifeline, where this message arrives
 			seq, at = e.EndSeq, e.EndTime
 		}
-		isBetter := !ok || (prefersLatest && seq > note.Seq) || (!prefersLatest && seq < note.Seq)
-		if after <= seq && seq <= before && isBetter {
+		isBetter := (prefersLatest && seq > note.Seq) || (!prefersLatest && seq < note.Seq)
+		isInOrder := after <= seq && seq <= before
+		if isInOrder && (!ok || isBetter) {
 			note.Seq, note.Time = seq, at
 			ok = true
 		}
