@@ -30,7 +30,7 @@ type animation struct {
 // animationTick triggers the next frame of an animation.
 type animationTick struct{ animation *animation }
 
-// isAnimated reports whether messages move across the screen. They do not without colours, as in the theme "plain".
+// isAnimated reports whether messages move across the screen. A user who wants no colours gets no motion.
 func (m *model) isAnimated() bool { return m.profile != style.NoColour && m.styles.Name != "plain" }
 
 // startAnimation starts moving the messages to their positions in result. It returns nil if there is
@@ -50,7 +50,7 @@ func (m *model) startAnimation(result jobResult) tea.Cmd {
 	// Playback has moved the messages during its wait for this event: always for a line, and for a script if the
 	// event takes virtual time.
 	isAlreadyShown := p.state == linePlaying || (p.state == scriptPlaying && next.Now > shown.Now)
-	if isAlreadyShown || (!anyMoves && !timersRunDown(shown, next)) {
+	if isAlreadyShown || (!anyMoves && !timersCountDown(shown, next)) {
 		return nil
 	}
 	realTime := (next.Now - shown.Now) * realPerVirtualTime // a scene's Now is virtual time
@@ -64,8 +64,8 @@ func (m *model) startAnimation(result jobResult) tea.Cmd {
 	return after(animationFrame, animationTick{m.animation})
 }
 
-// timersRunDown reports whether time passes while the Raft view shows an election timer.
-func timersRunDown(shown, next *scene.Scene) bool {
+// timersCountDown reports whether time passes while the Raft view shows an election timer.
+func timersCountDown(shown, next *scene.Scene) bool {
 	hasTimer := func(r view.RaftReplica) bool { return r.Deadline != 0 }
 	return shown.Raft != nil && next.Now > shown.Now && slices.ContainsFunc(shown.Raft.Table.Replicas, hasTimer)
 }

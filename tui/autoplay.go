@@ -74,7 +74,7 @@ func runEventsOfTick(d *drive.Driver) {
 // with events.
 func (m *model) startSceneTimer() tea.Cmd {
 	delay := m.sceneDelay()
-	m.faultTimeLimit.elapsed += delay + minAnimation // with the event's animation; a fault resets the sum
+	m.faultTimeLimit.elapsed += delay + minAnimation // with the event's animation; only a fault starts the limit
 	hasMotion := timeToNextArrival(m.scene) > 0
 	m.playback.startWait(delay, hasMotion)
 	return m.tickAfterFrame(firstFrame, delay)

@@ -455,7 +455,7 @@ func TestTransactionsInFocus(t *testing.T) {
 	const reads = "| send1 GET2 send2 ok2"
 	check := func(rule string, step *focus.Step, want string) {
 		t.Helper()
-		step.Tail = sequence.ReadTail(step.Trace, step.IsReplicated)
+		step.Digest = sequence.ReadTail(step.Trace, step.IsReplicated)
 		if got := fmt.Sprint(focus.Of(step).Txns); got != want {
 			t.Errorf("%s: got %s, want %s", rule, got, want)
 		}

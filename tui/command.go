@@ -196,7 +196,7 @@ func runUntilExit(o *repl.Options, w *World) int {
 // The result holds 0 until then, and afterwards the signal's number.
 func quitOnSignal(w *World, received <-chan os.Signal) *atomic.Int32 {
 	caught := new(atomic.Int32)
-	w.Quit = func(quit func()) { // Run passes the function that ends it
+	w.Quit = func(quit func()) { // Run passes the function that ends it, and nil just before it returns
 		if hasRunEnded := quit == nil; hasRunEnded {
 			return
 		}
@@ -221,7 +221,7 @@ func Dashboard(s *repl.Screen) error {
 		Sessions: s.Sessions, Lessons: s.Lessons, History: s.Terminal.History,
 		Out: s.Out, Terminal: s.Terminal,
 		Theme: defaultTheme(s.LookupEnv), Profile: colourProfile(s.Colour, s.LookupEnv),
-		Running: s.Running, returnsToREPL: true,
+		Running: s.Running, returnsToREPL: true, // through Running, the REPL restores the terminal on a signal
 	}
 	w.Complete = repl.Completion(func() *session.Sessions { return w.Sessions }, s.Lessons)
 	w.finishedLessons = quiz.OpenProgress(s.LookupEnv)

@@ -77,7 +77,7 @@ func (c *commandLine) enter() tea.Cmd {
 // enterScriptInput handles a line that answers the script's question, or is the number of a step to go to.
 // "#3" is always a step, even at a question that 3 would answer.
 func (m *model) enterScriptInput(line string) (cmd tea.Cmd, handled bool) {
-	if !strings.HasPrefix(line, "#") && m.answerKeys.enterAnswer(line) {
+	if !strings.HasPrefix(line, "#") && m.answerInput.enterAnswer(line) {
 		return nil, true
 	}
 	step, err := strconv.Atoi(strings.TrimSpace(strings.TrimPrefix(line, "#")))
@@ -92,7 +92,7 @@ func (m *model) addToHistory(line string) {
 	if err := m.world.History.Add(line); err != nil {
 		m.notice = lang.Escape("cannot save the history: " + err.Error())
 	}
-	m.editor.leaveHistory()
+	m.editor.stopBrowsingHistory()
 }
 
 // columnOffset converts a 1-based column of line to a byte offset.

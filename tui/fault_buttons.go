@@ -89,10 +89,7 @@ func (f faultMenu) nodeButtons(n *scene.Node) (g screen.ButtonGroup) {
 		g.Buttons = []screen.Button{kill, f.button("P isolate", "PARTITION "+n.Name, "Cut "+n.Name+" off")}
 	}
 	if voter := f.voterFor(n.Name); voter != "" {
-		label := "! vote no"
-		if voter != n.Name {
-			label = "! " + voter + " votes no"
-		}
+		label := ifElse(voter == n.Name, "! vote no", "! "+voter+" votes no") // its single key is !
 		g.Buttons = append(g.Buttons, f.button(label, f.voteStatement(n), "Make "+voter+" vote no"))
 	}
 	return g
@@ -115,10 +112,7 @@ func recoverStatement(n *scene.Node) string { return "RECOVER " + n.Name }
 
 // partitionStatement isolates a node, or heals the network if the node is already isolated.
 func partitionStatement(n *scene.Node) string {
-	if n.State == detail.Isolated {
-		return "HEAL"
-	}
-	return "PARTITION " + n.Name
+	return ifElse(n.State == detail.Isolated, "HEAL", "PARTITION "+n.Name)
 }
 
 // voteStatement makes a node vote no on the commit in flight. If all have voted, it applies to the next vote of n.

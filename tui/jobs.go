@@ -52,7 +52,7 @@ func (m *model) submitEvenIfQueueFull(j job) tea.Cmd {
 	}
 	m.jobs.isBusy = true
 	m.jobs.startedAt = time.Now()
-	m.playback.timeOffset = 0 // the displayed time returns to the scene's
+	m.playback.timeOffset = 0 // it has run ahead of the scene's time, to move the messages
 	if m.server != nil {
 		return m.server.runJob(j)
 	}
@@ -126,8 +126,8 @@ func (q *jobQueue) dequeue() job {
 	}
 }
 
-// isSlow reports whether the current job has run long enough for the user to notice.
-func (q *jobQueue) isSlow() bool {
+// isTakingLong reports whether the current job has run long enough for the user to notice.
+func (q *jobQueue) isTakingLong() bool {
 	const noticeable = 200 * time.Millisecond
 	return q.isBusy && time.Since(q.startedAt) > noticeable
 }

@@ -93,7 +93,7 @@ func (e *lineEditor) edit(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
 func (e *lineEditor) open(text string) {
 	e.close()
 	e.line.Open = true
-	e.leaveHistory()
+	e.stopBrowsingHistory()
 	e.setText(text)
 }
 
@@ -108,8 +108,8 @@ func (e *lineEditor) setText(text string) {
 	e.clearCompletions()
 }
 
-// leaveHistory makes the line the draft, so that ↑ recalls the newest entry.
-func (e *lineEditor) leaveHistory() { e.historyIndex = len(e.world.History.Lines) }
+// stopBrowsingHistory makes the line the draft, so that ↑ recalls the newest entry.
+func (e *lineEditor) stopBrowsingHistory() { e.historyIndex = len(e.world.History.Lines) }
 
 // recall shows the next older (backward) or newer (forward) entry of the history.
 func (e *lineEditor) recall(direction int) {
@@ -148,12 +148,12 @@ func (e *lineEditor) startSearch(direction int) {
 	isRecalled := e.historyIndex < len(lines) && lines[e.historyIndex] == e.line.Text
 	if !isRecalled { // the line is typed or edited, so it is the new draft
 		e.draft = e.line.Text
-		e.leaveHistory()
+		e.stopBrowsingHistory()
 	}
 	// find changes the line, so the start is noted first.
 	search := &historySearch{direction: direction, startLine: e.line.Input, startIndex: e.historyIndex}
 	e.find(e.draft, e.historyIndex+direction, direction)
-	if isStillOnDraft := e.historyIndex == len(lines); e.draft == "" || isStillOnDraft {
+	if isStillOnDraft := e.historyIndex == len(lines); e.draft == "" || isStillOnDraft { // no text, or no match
 		e.search = search
 	}
 }
@@ -263,7 +263,7 @@ func lastIndexFold(s, substr string) int {
 	return -1
 }
 
-const maxCandidateWidth = 50
+const maxCandidateWidth = 50 // a wider word is not offered
 
 // complete handles tab. It first inserts the candidates' common prefix, then lists the candidates,
 // and then cycles through them in a direction.

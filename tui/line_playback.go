@@ -12,7 +12,8 @@ import (
 	"conclave/tui/internal/player"
 )
 
-// This file starts, pauses and steps the line in flight. line_timing.go sets its pace.
+// This file starts, pauses and steps the line in flight. line_timing.go sets its pace. A full queue of jobs drops
+// further steps, as from a key that is held down, but never a statement or a setting.
 
 // maxPlayedStatements is the length of the longest line that plays. A longer one runs at once.
 const maxPlayedStatements = 12
@@ -22,9 +23,9 @@ const maxPlayedStatements = 12
 func (m *model) hasLineInFlight() bool { return m.playback.state.hasLine() }
 
 // playLine runs a line from the prompt. A statement that is still playing is finished first. One that
-// is paused stays where it is, so the new line intervenes in it.
+// is paused stays where it is, so the new line intervenes in it, unless that line needs the cluster to itself.
 func (m *model) playLine(line player.Line) tea.Cmd {
-	if m.load != nil {
+	if m.load != nil { // the running LOAD takes the statements
 		return m.runAtOnce(line.Stmts)
 	}
 	line.Intervenes = m.playback.state == linePaused && !slices.ContainsFunc(line.Stmts, player.NeedsIdleCluster)
@@ -34,11 +35,11 @@ func (m *model) playLine(line player.Line) tea.Cmd {
 	case line.Intervenes:
 		m.resumeOnFault(line.Stmts)
 	case goesBack: // BACK may end in the middle of an earlier line, which must not play on
-		m.playback.enterLine(linePaused)
+		m.playback.switchToLine(linePaused)
 	default:
 		isSuggestedCommit := m.prompt.firstCommit.exists() && line.Text == m.prompt.firstCommit.line
 		m.lineProgress = lineProgress{pausesAtCommit: isSuggestedCommit}
-		m.playback.enterLine(linePlaying)
+		m.playback.switchToLine(linePlaying)
 	}
 	return m.submitLine(line)
 }
@@ -54,7 +55,7 @@ func (m *model) playShortcut(line player.Line) tea.Cmd {
 }
 
 func (m *model) submitLine(line player.Line) tea.Cmd {
-	m.closeScriptOrSessionList()
+	m.uncoverPicture()
 	m.faultTimeLimit.restartOnFault(line.Stmts)
 	return m.submitEvenIfQueueFull(func(d *drive.Driver) error { return noticeOf(d.Player().Enter(line)) })
 }
@@ -71,12 +72,12 @@ func (m *model) runAtOnce(stmts []lang.Statement) tea.Cmd {
 			return nil
 		}
 	}
-	m.closeScriptOrSessionList()
+	m.uncoverPicture()
 	m.faultTimeLimit.restartOnFault(stmts)
 	if m.hasLineInFlight() {
 		m.resumeOnFault(stmts)
 	}
-	return m.submit(func(d *drive.Driver) error { return noticeOf(d.Enter(stmts)) })
+	return m.submitEvenIfQueueFull(func(d *drive.Driver) error { return noticeOf(d.Enter(stmts)) })
 }
 
 // resumeOnFault ends the pause if stmts have a fault, to show its effect.
@@ -88,9 +89,9 @@ func (m *model) resumeOnFault(stmts []lang.Statement) {
 }
 
 // maybePauseLine pauses the line after a job: at the commit point of the suggested commit, or if the
-// fault that has ended a pause has failed.
+// fault that has ended a pause has failed. It waits for the last queued job, which has the user's latest input.
 func (m *model) maybePauseLine(results []session.Result) {
-	if len(m.jobs.queue) > 0 || !m.hasLineInFlight() {
+	if len(m.jobs.queue) > 0 || !m.hasLineInFlight() { // the fault itself may still be queued
 		return
 	}
 	hasFailed := slices.ContainsFunc(results, func(r session.Result) bool {
@@ -104,7 +105,7 @@ func (m *model) maybePauseLine(results []session.Result) {
 	m.lineProgress.pausesOnError = false
 }
 
-// ranInBackground reports whether r is the result of a statement that ran in the background, as AFTER arranges.
+// ranInBackground reports whether r is the result of a statement that was scheduled, as by AFTER 1s KILL n1.
 func ranInBackground(r *session.Result) bool { return r.By != "" }
 
 // breakStatement pauses a commit at its commit point. The user is told of it if the run cannot go back.
@@ -119,8 +120,8 @@ func (m *model) stepLine() tea.Cmd {
 // stepLineBack goes back one step of the line in flight, or else into the latest commit.
 func (m *model) stepLineBack() tea.Cmd {
 	m.pause()
-	m.playback.enterLine(linePaused) // already now, so that a line typed before the job returns intervenes
-	m.faultTimeLimit.stop()          // it must not cut short the events that play again
+	m.playback.switchToLine(linePaused) // already now, so that a line typed before the job returns intervenes
+	m.faultTimeLimit.stop()             // it must not cut short the events that play again
 	return m.submit(func(d *drive.Driver) error {
 		if !d.Player().Status().CanGoBack {
 			return noticeError("this run cannot go back: " + breakStatement + " pauses the next commit")
@@ -138,8 +139,9 @@ func (m *model) stepLineBack() tea.Cmd {
 }
 
 // canStartClock reports whether timers are pending that space would fire. A paste and BACK leave such timers.
+// If the user has come from a lesson at the plain prompt, space plays that lesson again instead.
 func (m *model) canStartClock() bool {
-	return m.prompt.isInUse && m.status.NeedsTime && !m.isClockHeld && !m.hasLessonToReplay() // space would replay it
+	return m.prompt.isInUse && m.status.NeedsTime && !m.isClockHeld && !m.hasLessonToReplay()
 }
 
 func (m *model) startClock() tea.Cmd { return m.holdClock(false) }
@@ -154,7 +156,7 @@ func (m *model) holdClock(hold bool) tea.Cmd {
 	m.isClockHeld = hold
 	if !m.hasLineInFlight() {
 		m.lineProgress = lineProgress{}
-		m.playback.enterLine(linePlaying)
+		m.playback.switchToLine(linePlaying)
 	}
 	return m.submitEvenIfQueueFull(func(d *drive.Driver) error {
 		d.Player().HoldClock(hold)
@@ -182,18 +184,18 @@ func (m *model) togglePause() tea.Cmd {
 
 // finishLine runs the rest of the statements in flight at once, or else the rest of the clock.
 func (m *model) finishLine() tea.Cmd {
-	m.playback.enterLine(linePlaying) // the next line must not intervene in this one
+	m.playback.switchToLine(linePlaying) // the next line must not intervene in this one
 	return m.submit(func(d *drive.Driver) error {
 		d.Player().Skip()
 		return nil
 	})
 }
 
-// playLineEvent is the job that plays the line's next event, or the next step of its schedule.
+// playLineEvent is the job that plays the line's next event. Between two operations of a schedule, it runs the whole
+// next operation instead. Unlike Driver.Step, Player.Step never goes on into the script once the line has ended.
 func playLineEvent(d *drive.Driver) error {
 	p := d.Player()
-	hasRunScheduleStep := p.InFlight() && p.Schedule().Play() // unlike Forward, it does not finish a half-run step
-	if !hasRunScheduleStep {
+	if hasRunOperation := p.InFlight() && p.Schedule().Play(); !hasRunOperation {
 		p.Step()
 	}
 	return nil

@@ -32,7 +32,7 @@ const (
 
 // lineProgress is the state of the line in flight.
 type lineProgress struct {
-	// The line's statements are timed first. The counts then start again for the clock.
+	// The line's statements are timed first. All fields then start again for the clock.
 	isClock   bool
 	roundSize int           // the most messages that have been in flight together
 	elapsed   time.Duration // the playing time, at speed 1

@@ -42,7 +42,7 @@ type loadTick struct{}
 // coroutine is a job that can be suspended. Every job runs as one, since any may come to a LOAD.
 type coroutine struct {
 	next    func() (loadUpdate, bool)
-	entered []lang.After // the user's statements, each wrapped in an AFTER, which the LOAD runs when it resumes
+	entered []lang.After // the user's statements, each scheduled (lang.After) for when the LOAD resumes
 	result  jobResult    // set when the job has finished
 }
 
@@ -108,8 +108,8 @@ type runningLoad struct {
 func (m *model) handleLoadUpdate(update loadUpdate) tea.Cmd {
 	if isFirstUpdate := m.load == nil; isFirstUpdate {
 		m.load = &runningLoad{m: m}
-		m.ui.Focus = defaultFocus // a focused panel may be in the chart's place
-		m.playback.leaveLine()    // the LOAD has its own pause and its own ticks
+		m.ui.Focus = defaultFocus   // a focused panel may be in the chart's place
+		m.playback.returnFromLine() // the LOAD has its own pause and its own ticks
 		m.overlays.close()
 	}
 	m.scene = update.scene

@@ -39,7 +39,7 @@ type binding struct {
 	// The key calls do, and then cmd. Either may be nil.
 	do           func()
 	cmd          func() tea.Cmd
-	fallsThrough bool // the key then goes on to the modes below
+	fallsThrough bool // the key then goes on to the modes below; such a row has no cmd
 
 	label string // how the keys are displayed; the default is the first key
 	hint  string // the words in the footer while the condition holds, or ""
@@ -67,7 +67,7 @@ func ifElse(condition bool, then, otherwise string) string {
 func (b *binding) hasKey(msg tea.KeyMsg) bool {
 	names := strings.Fields(b.keys)
 	if i := slices.Index(names, "space"); i >= 0 {
-		names[i] = " " // Bubble Tea's name for it, which keys cannot hold
+		names[i] = " " // Bubble Tea's name for it, which a list that is separated by spaces cannot hold
 	}
 	return key.Matches(msg, key.NewBinding(key.WithKeys(names...)))
 }
@@ -120,7 +120,7 @@ func (m *model) modes() modeStack {
 		return append(top, mode{name: "screen too small", bindings: []binding{{keys: "q", cmd: m.quitDialog.open}}})
 	case m.prompt.isOpen:
 		return append(top, m.prompt.modes()...)
-	case m.ui.Command.Open: // the same text field, opened by a colon, which may turn out to be that of "eve: BEGIN"
+	case m.ui.Command.Open: // the same text field, opened by a colon, which may follow a session's name: "eve: BEGIN"
 		return append(top, m.singleKeys.detector.sessionNameMode(), m.command.mode())
 	case m.ui.Filter.Open:
 		return append(top, m.filter.mode())

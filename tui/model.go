@@ -40,13 +40,13 @@ type model struct {
 	questions      questionState
 
 	// These own the state of the input modes (mode.go).
-	prompt     promptLine
-	command    commandLine
-	editor     lineEditor
-	filter     eventFilter
-	singleKeys singleKeys
-	answerKeys answerKeys
-	quitDialog quitDialog
+	prompt      promptLine
+	command     commandLine
+	editor      lineEditor
+	filter      eventFilter
+	singleKeys  singleKeys
+	answerInput answerInput
+	quitDialog  quitDialog
 
 	ui            screen.UI     // what the user has selected, opened, scrolled and typed
 	uiState       *screen.State // points to the unexported part of ui
@@ -102,7 +102,7 @@ func newModel(w *World) *model {
 	m.editor.close() // no completion is selected, which the zero screen.Command does not express
 	m.filter = eventFilter{field: textField{Input: &m.ui.Filter}, ui: &m.ui}
 	m.singleKeys = singleKeys{m: m, killDialog: killDialog{m: m}, detector: statementDetector{m: m}}
-	m.answerKeys = answerKeys{m: m}
+	m.answerInput = answerInput{m: m}
 	m.quitDialog = quitDialog{m: m}
 	m.place = m.driver.Place()
 	m.questions = questionState{script: m.driver.Script(), answers: map[int]string{}}
@@ -110,7 +110,7 @@ func newModel(w *World) *model {
 		m.playback.speed = w.Speed
 	}
 	m.refreshScene()
-	w.hasTxnFromREPL = w.returnsToREPL && hasRunTxn(w.Sessions)
+	w.hasTxnFromREPL = w.returnsToREPL && hasRunTxn(w.Sessions) // the driver cannot go back into it
 	w.hasDataDir = sessionhook.Sessions.DataDir(w.Sessions) != ""
 	if w.Script == nil && !w.returnsToREPL && w.served == nil { // there is nothing to watch until the user types
 		m.prompt.isInUse = true
@@ -191,7 +191,7 @@ func (m *model) displayedScene() *scene.Scene {
 	s := *m.scene
 	s.Speed = m.playback.speed
 	s.Mode = m.headerMode()
-	if m.hasLineInFlight() && !isAtBreakpoint(m.scene) {
+	if m.hasLineInFlight() && !isAtBreakpoint(m.scene) { // at a breakpoint, space still belongs to the script
 		s.Waits = false // Waits announces that space ends the script's PAUSE, but space now acts on the line
 	}
 	s.Now += m.playback.timeOffset // between two events, so that the messages move
@@ -201,7 +201,8 @@ func (m *model) displayedScene() *scene.Scene {
 }
 
 // headerMode returns the state of the run that the header shows. The driver has set the scene's Mode without
-// knowing whether anything is playing.
+// knowing whether anything is playing. A breakpoint (BREAK) stops the cluster until RUN, so the header keeps showing
+// it, although a line that is typed there counts as playing until its job returns.
 func (m *model) headerMode() scene.Mode {
 	state := m.playback.state
 	switch {
@@ -221,8 +222,8 @@ func (m *model) headerMode() scene.Mode {
 
 func isAtBreakpoint(s *scene.Scene) bool { return s.Mode == scene.Held }
 
-// isSceneStale reports whether the driver is ahead of the scene: a job is running, or its result is being animated.
-func (m *model) isSceneStale() bool { return m.jobs.isBusy || m.animation != nil }
+// isDriverAhead reports whether the driver is ahead of the scene: a job is running, or its result is being animated.
+func (m *model) isDriverAhead() bool { return m.jobs.isBusy || m.animation != nil }
 
 // refreshScene takes a new scene from the driver, unless the driver is busy.
 func (m *model) refreshScene() {

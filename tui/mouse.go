@@ -8,12 +8,9 @@ import (
 
 // handleMouse handles a click, and scrolls what is under the wheel.
 func (m *model) handleMouse(msg tea.MouseMsg) tea.Cmd {
-	const wheelLines = 3
+	wheelLines := map[tea.MouseButton]int{tea.MouseButtonWheelUp: -3, tea.MouseButtonWheelDown: 3}[msg.Button]
 	switch {
-	case msg.Button == tea.MouseButtonWheelUp:
-		m.selectCardAt(msg.X, msg.Y)
-		screen.ScrollBy(m.scene, &m.ui, m.w, m.h, -wheelLines, m.styles)
-	case msg.Button == tea.MouseButtonWheelDown:
+	case wheelLines != 0:
 		m.selectCardAt(msg.X, msg.Y)
 		screen.ScrollBy(m.scene, &m.ui, m.w, m.h, wheelLines, m.styles)
 	case msg.Button == tea.MouseButtonLeft && msg.Action == tea.MouseActionPress && !m.overlays.isOpen():

@@ -37,7 +37,7 @@ func (m *model) openFocused() tea.Cmd {
 	if m.jobs.isBusy { // an overlay gets its content from the driver
 		return nil
 	}
-	if node := m.focusedNode(); node != nil && !m.overlays.isTop(screen.HelpKeys) {
+	if node := m.focusedNode(); node != nil && !m.overlays.isTop(screen.HelpKeys) { // the help hides the card
 		m.openNode(node.Name)
 	}
 	if m.overlays.isOpen() { // the node's, or an earlier one that covers the focused panel

@@ -39,7 +39,8 @@ func (p *promptLine) handlePaste(text string) tea.Cmd {
 		p.open("")
 		p.hasPastedNewline = strings.ContainsAny(text, "\r\n") // several lines run without playing
 	}
-	// A prefix such as "bob:" lasts to the end of a line, so Pasted gives the lines after it the current session's.
+	// "bob: GET x" runs the rest of its line in the session bob. As Pasted joins the lines, it therefore puts the
+	// current session's name before the next one: "bob: GET x; main: GET y".
 	joinedLines := lang.Pasted(normalizeLines(text), currentSession(m.scene.Sessions))
 	m.editor.field.insert(lang.Escape(joinedLines))
 	m.editor.clearCompletions()

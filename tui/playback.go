@@ -52,17 +52,17 @@ func (s playState) paused() playState {
 	return s
 }
 
-// enterLine changes to state, which is linePlaying or linePaused. A script that was playing will be paused
+// switchToLine changes to state, which is linePlaying or linePaused. A script that was playing will be paused
 // when the line ends.
-func (p *playback) enterLine(state playState) {
+func (p *playback) switchToLine(state playState) {
 	if !p.state.hasLine() {
 		p.stateAfterLine = p.state.paused()
 	}
 	p.state = state
 }
 
-// leaveLine returns to the state that the line has interrupted, if there is a line.
-func (p *playback) leaveLine() {
+// returnFromLine returns to the state that the line has interrupted, if there is a line.
+func (p *playback) returnFromLine() {
 	if p.state.hasLine() {
 		p.state = p.stateAfterLine
 	}
@@ -80,10 +80,10 @@ func (m *model) updatePlayState() {
 	switch {
 	case p.state.hasLine():
 		if !lineHasSteps && len(m.jobs.queue) == 0 { // a queued job may be the next line
-			p.leaveLine()
+			p.returnFromLine()
 		}
 	case lineHasSteps && (p.state == manual || p.state == scriptPaused): // as after going back into a line
-		p.enterLine(linePaused)
+		p.switchToLine(linePaused)
 	case d.Failed() != nil || hasScriptEnded:
 		p.state = manual
 	case isAtPauseStatement:
@@ -93,11 +93,11 @@ func (m *model) updatePlayState() {
 
 // pause pauses automatic playback, or the line that is playing.
 func (m *model) pause() {
-	if m.playback.state == linePlaying {
+	if m.playback.state == linePlaying { // in other states, Ahead is the animation of a job's result, which finishes
 		m.ui.Ahead = nil // the moving message returns to its place in the scene
 	}
 	m.playback.state = m.playback.state.paused()
-	m.playback.timeOffset = 0
+	m.playback.timeOffset = 0 // with which a playing script moves the messages
 }
 
 // stop interrupts the current job, drops queued jobs and pauses playback.
@@ -112,14 +112,14 @@ func (m *model) stop() {
 	}
 }
 
-// canStop reports whether the user sees something run that stop would end. A playing line starts a short job for
+// canInterrupt reports whether the user sees something run that stop would end. A playing line starts a short job for
 // each event. Those jobs do not count, or the meaning of esc would depend on the instant at which it is pressed.
-func (m *model) canStop() bool {
+func (m *model) canInterrupt() bool {
 	switch m.playback.state {
 	case runningToEnd, scriptPlaying:
 		return true
 	case linePlaying:
-		return m.jobs.isSlow()
+		return m.jobs.isTakingLong()
 	}
 	return m.jobs.isBusy
 }
@@ -176,7 +176,7 @@ func (m *model) tickAfterFrame(frame int, wait time.Duration) tea.Cmd {
 // handleTick shows the next frame of the wait, or plays the next event after the last frame.
 func (m *model) handleTick(t tick) tea.Cmd {
 	p := &m.playback
-	if t.generation != p.generation || m.isSceneStale() { // a job's result starts a new wait
+	if t.generation != p.generation || m.isDriverAhead() { // a job's result is yet to be shown, and starts a new wait
 		return nil
 	}
 	isLastFrame := t.frame >= p.frames

@@ -28,7 +28,7 @@ func (c presenterRemote) mode() mode {
 // close the prompt and move through the script.
 func (c presenterRemote) promptMode() mode {
 	m := c.m
-	// A finished PLAY was surely typed if there is no script. With a script, the last two rows handle it either way.
+	// Without a script, a finished PLAY must have been typed. With one, the last two bindings below handle any PLAY.
 	showsTypedSchedule := showsSchedule(&m.scene.Step) && !m.hasScript()
 	showsTypedLine := m.hasLineInFlight() || showsTypedSchedule
 	// Going back into a finished PLAY is a revisit. At its end, one more step restores the later run.
@@ -44,7 +44,7 @@ func (c presenterRemote) promptMode() mode {
 	}}
 }
 
-// stepForward runs one step of a schedule or of the script. Whatever plays by itself, it pauses or resumes instead.
+// stepForward runs one step of a schedule or of the script. If something plays, it pauses or resumes that.
 func (c presenterRemote) stepForward() tea.Cmd {
 	m := c.m
 	switch {
@@ -57,7 +57,7 @@ func (c presenterRemote) stepForward() tea.Cmd {
 		return nil
 	case m.hasLineInFlight():
 		return m.togglePause()
-	case m.canStartClock():
+	case m.canStartClock(): // timers are pending
 		return m.startClock()
 	}
 	// If the script's next step is a PLAY, Forward runs only its first operation, where Next would run them all.

@@ -22,14 +22,14 @@ type promptLine struct {
 	isOpen           bool // it has the text field, ui.Command, which it shares with the command line
 	isInUse          bool // it keeps its row while it is closed, and esc returns to it
 	hasUnsaved       bool // a line has changed the cluster since the last SAVE
-	hasPastedNewline bool // the line was pasted with a newline, so it runs at once
+	hasPastedNewline bool // the line was pasted with a newline, so its messages are not played
 
 	label  string      // the text before the line, such as "kv> "
 	draft  string      // the line while the prompt is closed
 	parser lang.Parser // holds the earlier lines of an unfinished SQL statement
 	lines  int         // the number of lines entered, for the positions of errors
 
-	firstCommit firstCommit // the suggested commit; none once the cluster has data, or a task from EXERCISE
+	firstCommit firstCommit // the suggested commit; none once the cluster has data, or is set up for an exercise
 	paste       pasteNotice // how a pasted schedule was read, or why it was rejected
 }
 
@@ -100,7 +100,9 @@ func (p *promptLine) enter() tea.Cmd {
 	p.paste = pasteNotice{}
 	if paste.isAbout(line) { // the line has not been edited since the paste
 		m.notice = paste.notice
-		if paste.isError { // the line lacks its schedule, so only a second enter runs it
+		// A rejected paste is not inserted, so the line has only what was typed before it, such as "PLAY ". The first
+		// enter repeats the reason, instead of hiding it behind a syntax error.
+		if paste.isError {
 			return nil
 		}
 	}
@@ -119,7 +121,7 @@ func (p *promptLine) parseAndRun(text string) tea.Cmd {
 	whole := lang.OneLine(unfinishedSQL + text)
 	isPasted := p.hasPastedNewline
 	if !isPasted {
-		p.parser.Typing() // the parser no longer takes an invalid line for pasted output
+		p.parser.Typing() // from now on, an invalid line is an error, and not output that was pasted along
 	}
 	p.isInUse = true
 	p.hasPastedNewline = false
@@ -162,12 +164,12 @@ func (p *promptLine) copyToScreen() {
 	}
 	shown.SearchLabel = m.editor.searchLabel()
 	if p.isOpen && p.isEmpty() && shown.SearchLabel == "" {
-		shown.Suggestion, shown.Purpose = p.suggestion()
+		shown.Suggestion, shown.Purpose = p.suggestion() // a statement, and what it does
 	}
 	if p.isOpen {
 		shown.Invitation = p.firstCommit.invitation // describes the suggested commit on the empty screen
 	}
-	shown.HasTask = !p.firstCommit.exists() // the screen then suggests no first statement of its own
+	shown.HidesExample = !p.firstCommit.exists() // the screen then suggests no first statement of its own
 	shown.Note = p.partitionOrClockNote()
 	shown.Buttons = m.faultButtons()
 	shown.IsClockHeld = m.isClockHeld

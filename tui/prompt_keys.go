@@ -40,7 +40,7 @@ func (p *promptLine) overlayMode() mode {
 }
 
 func (p *promptLine) slowJobMode() mode {
-	return mode{name: "slow job", isOff: !p.m.jobs.isSlow(), hidesLowerHints: true, bindings: []binding{
+	return mode{name: "slow job", isOff: !p.m.jobs.isTakingLong(), hidesLowerHints: true, bindings: []binding{
 		hintRow("ctrl-c", "stop"),
 	}}
 }
@@ -103,13 +103,14 @@ func (p *promptLine) emptyLineMode() mode {
 	hasScript, backHint := m.hasScript(), p.backIntoCommitHint()
 	hasTxnEnded := m.scene.Step.IsEnding
 	suggestion, _ := p.suggestion()
+	canUndo := func() bool { return m.load == nil } // a running LOAD cannot go back
 	hasLongTable := func() bool { return m.scene.Step.Tables != nil && m.canScroll(forward) }
 	rows := []binding{
-		{keys: "space", when: m.canStartClock, cmd: m.startClock},
+		{keys: "space", when: m.canStartClock, cmd: m.startClock}, // timers are pending
 		{keys: "space", when: m.hasScript, do: m.closeCommand, cmd: m.nextStepOrPause, hint: "next step"},
 		{keys: "space", do: ignore}, // meant to pause a line that has just ended, so it is not text
 		{keys: "pgdown", when: hasLongTable, fallsThrough: true, hint: onlyIf(!hasScript, "scroll")}, // only a hint
-		{keys: "left", when: func() bool { return m.load == nil }, cmd: m.stepLineBack, help: "back into last commit"},
+		{keys: "left", when: canUndo, cmd: m.stepLineBack, help: "back into last commit"},
 		backHint,
 		{keys: "tab", when: func() bool { return suggestion != "" }, do: func() { m.editor.setText(suggestion) },
 			help: "type the suggestion"},
@@ -129,7 +130,7 @@ func (p *promptLine) emptyLineMode() mode {
 }
 
 // backIntoCommitHint lists the key or the statement with which the user can crash a node during a commit.
-// The hint is empty before the first commit, and at a breakpoint.
+// The hint is empty before the first commit, and at a breakpoint, where the user can crash a node right away.
 func (p *promptLine) backIntoCommitHint() binding {
 	status := &p.m.status
 	switch {

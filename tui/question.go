@@ -43,7 +43,7 @@ func (m *model) updateQuestion() {
 	s := &m.questions
 	if script := m.driver.Script(); script != s.script {
 		*s = questionState{script: script, answers: map[int]string{}}
-		m.answerKeys.started = nil // a half-typed answer was for the old script
+		m.answerInput.started = nil // a half-typed answer was for the old script
 	}
 	ask, index, isAtQuestion := m.driver.Question()
 	switch {
@@ -56,7 +56,7 @@ func (m *model) updateQuestion() {
 	wasEnded := s.ended
 	s.ended = m.driver.Ended() && m.driver.Failed() == nil
 	if s.ended && !wasEnded {
-		err := m.world.finishedLessons.Finish(lesson.Course(m.world.Lessons), s.script.Source()) // by its text
+		err := m.world.finishedLessons.Finish(lesson.Course(m.world.Lessons), s.script.Source()) // its text identifies it
 		if err != nil {
 			m.notice = lang.Escape(err.Error())
 		}
@@ -118,17 +118,11 @@ func (s *questionState) captionLines() (lines []string) {
 	var items []string
 	if answer := s.answers[q.index]; answer != "" {
 		verdict, text := quiz.Feedback(q.Ask, answer)
-		mark := "✗ "
-		if quiz.IsRight(q.Ask, answer) {
-			mark = "✓ "
-		}
+		mark := ifElse(quiz.IsRight(q.Ask, answer), "✓ ", "✗ ")
 		items = []string{mark + verdict, text}
 	} else {
 		for i, choice := range q.Choices {
-			mark := "( ) "
-			if i == s.picked {
-				mark = "(•) "
-			}
+			mark := ifElse(i == s.picked, "(•) ", "( ) ")
 			items = append(items, mark+lang.Escape(choice))
 		}
 	}

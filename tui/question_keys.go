@@ -11,10 +11,10 @@ import (
 	"conclave/internal/course/quiz"
 )
 
-// answerKeys has the modes of a script's question (ASK). The user picks a choice with the arrow keys, or
+// answerInput has the modes of a script's question (ASK). The user picks a choice with the arrow keys, or
 // types it. The shortcuts keep working, so the n of the answer "n3" first acts as the shortcut for
 // the next event. The 3 shows that an answer was meant, so the event is undone, and the prompt opens with "n3".
-type answerKeys struct {
+type answerInput struct {
 	m       *model
 	started *answerStart // nil unless the last key may have started an answer, or that answer is at the prompt
 }
@@ -30,7 +30,7 @@ type answerStart struct {
 // answerTypingGap is the longest gap between the first two keys of a typed answer.
 const answerTypingGap = 2 * time.Second
 
-func (a *answerKeys) questionMode() mode {
+func (a *answerInput) questionMode() mode {
 	m, s := a.m, &a.m.questions
 	q := s.unanswered()
 	isCovered := m.overlays.isOpen() || m.singleKeys.killDialog.isOpen()
@@ -69,7 +69,7 @@ func (a *answerKeys) questionMode() mode {
 
 // handleFirstKey notes a key that may start an answer, and usually lets it act as a shortcut too. If the
 // question has no choices, every letter and digit starts the answer.
-func (a *answerKeys) handleFirstKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
+func (a *answerInput) handleFirstKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
 	m, q := a.m, a.m.questions.unanswered()
 	if q == nil || !isWordCharacter(msg) {
 		return nil, false
@@ -90,7 +90,7 @@ func (a *answerKeys) handleFirstKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) 
 
 // typedAnswerMode takes the key after an answerStart if the two begin a word of a choice. The second key may also be
 // Enter, as when the user types n and Enter for "no". Once the prompt is open, this mode gets no keys.
-func (a *answerKeys) typedAnswerMode() mode {
+func (a *answerInput) typedAnswerMode() mode {
 	start := a.started
 	if start == nil {
 		return mode{name: "typed answer", isOff: true}
@@ -132,7 +132,7 @@ func isWordCharacter(msg tea.KeyMsg) bool { return isText(msg) && !unicode.IsSpa
 
 // enterAnswer records line as the answer, or says that it is unclear. It reports false if there is no open
 // question, or if line is empty or a statement.
-func (a *answerKeys) enterAnswer(line string) (handled bool) {
+func (a *answerInput) enterAnswer(line string) (handled bool) {
 	m, s := a.m, &a.m.questions
 	q := s.unanswered()
 	if a.started != nil { // the job that undoes its shortcut may not have returned to the question yet

@@ -8,8 +8,8 @@ import (
 	"conclave/tui/scene"
 )
 
-// defaultFocus is on the first card. A list such as the events is in the picture's place only while it has the
-// focus, so this focus also shows the usual picture.
+// defaultFocus is on the first card. Returning to it also closes a list, such as the events, which replaces the
+// picture only while it has the focus.
 var defaultFocus = screen.Focus{Panel: screen.Cards}
 
 // focusedNode returns the node whose card has the focus, or nil if a panel has it.
@@ -46,8 +46,8 @@ func (m *model) clearSelection() {
 	m.uiState.SelectCard(false)
 }
 
-// closeScriptOrSessionList makes room for the table of the next result, which either list would hide.
-func (m *model) closeScriptOrSessionList() {
+// uncoverPicture closes the list of the script or of the sessions, which would hide the next result's table.
+func (m *model) uncoverPicture() {
 	if f := m.ui.Focus.Panel; f == screen.Script || f == screen.Sessions {
 		m.ui.Focus = defaultFocus
 	}
@@ -77,7 +77,7 @@ func (m *model) fetchRowsOfSelectedCard() {
 		m.uiState.UnscrollCard()
 	}
 	isExtended := m.extendedCard.scene == m.scene
-	if i < 0 || isExtended || m.isSceneStale() { // the driver is then busy, or has newer rows than the scene
+	if i < 0 || isExtended || m.isDriverAhead() { // a driver that is ahead is busy, or has newer rows than the scene
 		return
 	}
 	s := *m.scene

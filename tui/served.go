@@ -28,7 +28,7 @@ type servedModel struct {
 	txnEnds     map[string]string // by session: its last statement, if that is COMMIT or ROLLBACK
 	isPaused    bool              // as of the last Update, for View
 	splitHint   string            // advice to split a SQL table, so that its commits have votes to watch; or ""
-	traffic     trafficView
+	traffic     trafficView       // charts of the clients' commits, aborts and latencies, which can replace the picture
 }
 
 // refreshInterval is the time between two scenes. A shorter one would be unreadable under load.
@@ -59,13 +59,13 @@ func (s *servedModel) Init() tea.Cmd { return func() tea.Msg { return refreshTic
 func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 	sess := s.server.Lock()
 	defer s.server.Unlock()
-	if sess != s.dash.world.Sessions { // after RESET
+	if sess != s.dash.world.Sessions { // the server has replaced its cluster
 		s.dash.world.Sessions = sess
 		s.dash.driver = drive.New(sess, nil)
 	}
 	if _, isRefresh := msg.(refreshTick); isRefresh {
-		if !s.dash.isSceneStale() { // otherwise a job is about to bring the next scene
-			s.dash.driver.Refresh()
+		if !s.dash.isDriverAhead() { // otherwise a job is about to bring the next scene
+			s.dash.driver.Refresh() // notes what the clients have changed
 			s.dash.refreshScene()
 		}
 		s.traffic.report = s.server.Traffic()
@@ -151,12 +151,11 @@ func (s *servedModel) togglePause() tea.Cmd {
 func (s *servedModel) runJob(j job) tea.Cmd {
 	m := s.dash
 	err := j(m.driver)
-	results := slices.DeleteFunc(m.driver.TakeResults(), func(r session.Result) bool {
-		isDelivered := s.server.Deliver(&r)
-		return isDelivered
-	})
-	done := jobResult{
-		scene: m.driver.Scene(sceneLimits(m.h)), results: results, place: m.driver.Place(), err: err,
+	done := jobResult{scene: m.driver.Scene(sceneLimits(m.h)), place: m.driver.Place(), err: err}
+	for _, r := range m.driver.TakeResults() {
+		if isDelivered := s.server.Deliver(&r); !isDelivered {
+			done.results = append(done.results, r)
+		}
 	}
 	return func() tea.Msg { return done }
 }
@@ -186,9 +185,9 @@ func (s *servedModel) View() string {
 	if len(s.connections) == 0 {
 		shown.Caption = []string{"Connect to " + s.server.URL}
 	}
-	if s.traffic.isShown(s.isPaused) {
+	if s.traffic.isShown(s.isPaused) { // by default while the server is busy, but not in a pause, which shows messages
 		shown.Traffic = s.traffic.report
-		shown.Timeline = nil // the traffic view takes its place
+		shown.Timeline = nil // the charts replace the picture of concurrent statements too
 	} else {
 		shown.Notice = cmp.Or(shown.Notice, s.traffic.summary(s.isPaused), s.splitHint)
 	}
@@ -208,7 +207,7 @@ func (s *servedModel) connectionRows(sessions []scene.Session) (rows []scene.Ses
 		}
 		query := lang.Escape(strings.Join(strings.Fields(s.connections[rank].Query), " "))
 		if ending := s.txnEnds[row.Name]; ending != "" {
-			query = ending + " after " + query
+			query = ending + " after " + query // the server does not record COMMIT or ROLLBACK as a Query
 		}
 		// Ago is the row's rank by recency, which is the order of s.connections. The driver cannot set it,
 		// because it has not run the clients' statements.

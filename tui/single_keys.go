@@ -20,7 +20,7 @@ type singleKeys struct {
 // modes returns its modes, from the top of the stack down.
 func (k *singleKeys) modes() modeStack {
 	m, shortcuts := k.m, k.shortcutModes()
-	stack := modeStack{k.killDialog.mode(), m.answerKeys.typedAnswerMode(), m.answerKeys.questionMode()}
+	stack := modeStack{k.killDialog.mode(), m.answerInput.typedAnswerMode(), m.answerInput.questionMode()}
 	if m.server != nil {
 		stack = append(stack, m.server.mode())
 	}
@@ -60,7 +60,7 @@ type situation uint8
 const (
 	whileLinePlays situation = iota // a line from the prompt plays
 	whileLinePaused
-	whileBusy        // a slow job runs, or the script runs to its end
+	whileBusy        // a job runs, or the script runs to its end
 	whileInSchedule  // a PLAY is in flight
 	whileScriptPlays // the script plays automatically
 	whileScriptPaused
@@ -83,7 +83,7 @@ func (k *singleKeys) situation() situation {
 	hasNoScript := m.scene.Mode == scene.Free
 	isCardSelected := m.selectedCard() >= 0
 	switch {
-	case state == linePlaying && !m.jobs.isSlow():
+	case state == linePlaying && !m.jobs.isTakingLong(): // each of its events is a short job
 		return whileLinePlays
 	case state == runningToEnd || m.jobs.isBusy: // no job is running in the cases below, which read the driver
 		return whileBusy
@@ -129,14 +129,15 @@ func (k *singleKeys) playbackMode() mode {
 	}[now]
 	undoEvent := func() tea.Cmd { return m.goBack((*drive.Driver).Back) }
 	undoScriptStep := func() tea.Cmd { return m.goBack((*drive.Driver).BackBeat) }
-	isShortJob := m.jobs.isBusy && !m.jobs.isSlow() && m.playback.state != runningToEnd
+	// Most jobs end within milliseconds. The footer would flicker if it changed to whileBusy for each of them.
+	isShortJob := m.jobs.isBusy && !m.jobs.isTakingLong() && m.playback.state != runningToEnd
 	return mode{name: "playback", keepsPreviousFooter: isShortJob, bindings: []binding{
 		hintRow("← →", onlyIf(now == whileInSchedule, "one step")), // the keys of presenterRemote
 		hintRow("n b", onlyIf(now == whileInSchedule, "one message")),
 		// In these situations, n comes before space in the footer.
 		hintRow("n", map[situation]string{duringStatement: "step", duringFinalElection: "next event"}[now]),
 		{keys: "space .", when: m.hasLineInFlight, do: m.overlays.close, cmd: m.togglePause},
-		{keys: "space .", when: m.canStartClock, cmd: m.startClock},
+		{keys: "space .", when: m.canStartClock, cmd: m.startClock}, // timers are pending
 		{keys: "space .", do: m.overlays.close, cmd: m.nextStepOrPause, hint: spaceHint, help: "next step"},
 		{keys: "n", do: m.overlays.close, cmd: m.nextEvent, hint: onlyIf(canStep, "step"), help: "next event"},
 		{keys: "b", do: m.overlays.close, cmd: undoEvent, hint: onlyIf(canStepBack, "back"), help: "back one event"},
@@ -160,7 +161,7 @@ func (k *singleKeys) generalMode() mode {
 	isLocal := m.server == nil // a server's mode has hints of its own
 	isBusy := isLocal && (m.jobs.isBusy || m.playback.state == runningToEnd)
 	isIdle := isLocal && !m.jobs.isBusy
-	returnsToPrompt := m.prompt.isInUse && !m.canStop()
+	returnsToPrompt := m.prompt.isInUse && !m.canInterrupt()
 	// The chart of a LOAD, or the tables of the latest results, take the picture's place until esc closes them.
 	canCloseResult := func() bool { return !m.jobs.isBusy && (s.Load != nil || s.Step.Tables != nil) }
 	isTableOnCards := s.Step.Marks != nil // its rows are marked on the cards and arrows instead
@@ -171,7 +172,7 @@ func (k *singleKeys) generalMode() mode {
 	return mode{name: "general", bindings: []binding{
 		{keys: "esc", when: func() bool { return m.uiState.ShowsSteps },
 			do: func() { m.uiState.ShowsSteps = false }}, // the account's numbered steps, which e shows
-		{keys: "esc", when: m.canStop, do: m.stop, hint: onlyIf(isBusy, "stop")},
+		{keys: "esc", when: m.canInterrupt, do: m.stop, hint: onlyIf(isBusy, "stop")},
 		{keys: "esc", when: func() bool { return m.prompt.isInUse }, do: m.prompt.reopen,
 			hint: onlyIf(returnsToPrompt, "prompt")},
 		{keys: "u", do: m.overlays.close, cmd: m.returnToScript,

@@ -111,7 +111,7 @@ func (d *statementDetector) addLetter(r rune, isShortcut bool) (word []typedLett
 func lastN[T any](list []T, n int) []T { return list[max(len(list)-n, 0):] }
 
 func (d *statementDetector) lastBurst() []typedLetter {
-	for i := len(d.letters) - 1; i >= 0; i-- {
+	for i := range slices.Backward(d.letters) {
 		if d.letters[i].startsBurst {
 			return d.letters[i:]
 		}

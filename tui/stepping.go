@@ -55,8 +55,7 @@ func (m *model) goBack(move func(*drive.Driver) (bool, error)) tea.Cmd {
 		switch {
 		case moved || err != nil:
 			return err
-		case m.world.hasTxnFromREPL && d.Player().Status().CanGoBack:
-			// CanGoBack says that the cluster allows undoing at all, which the advice to type BACK requires.
+		case m.world.hasTxnFromREPL && d.Player().Status().CanGoBack: // else the advised BACK would fail, as with --data
 			return errTxnFromREPL
 		}
 		return noticeError("already at the start")

@@ -41,10 +41,7 @@ func suggestCommit(sess *session.Sessions) (f firstCommit) {
 		return f
 	}
 	keys := exampleKeys(c.RangeViews(), siteKeys)
-	f.line = "BEGIN; "
-	if hasSites {
-		f.line = "T1: BEGIN; " // in a session that is named like a textbook's transaction
-	}
+	f.line = ifElse(hasSites, "T1: BEGIN; ", "BEGIN; ") // T1 is a session that is named like a textbook's transaction
 	for i, key := range keys {
 		f.line += fmt.Sprintf("PUT %s %d; ", lang.Quote(key), i+1)
 	}

@@ -108,7 +108,7 @@ func (m *model) explain() tea.Cmd {
 		st = lang.Why{Session: m.scene.Sessions[focus.Item].Name}
 		m.ui.Focus = defaultFocus // the answer takes the place of the list of sessions
 	case hasWaitingSession:
-		st = lang.Why{Session: step.Waiting[len(step.Waiting)-1]}
+		st = lang.Why{Session: step.Waiting[len(step.Waiting)-1]} // the newest session among them
 	case m.scene.Txn != 0: // the transaction in the diagram; 0 means none
 		st = lang.Why{HasTxn: true, Txn: lang.TxnID(m.scene.Txn)}
 	default:

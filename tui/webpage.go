@@ -11,7 +11,7 @@ import (
 )
 
 // pageModel is the dashboard in a browser. The HTML panel displays a webpage.View, and sends a webpage.Action for
-// each press of a button. It shows the title page, the captions and the questions, so the screen leaves them out.
+// each press of a button. The panel has the title page, the captions and the questions, so the screen omits them.
 type pageModel struct {
 	dash    *model
 	page    *webpage.Page
@@ -83,10 +83,11 @@ func (p *pageModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	}
 	p.dash.prompt.copyToScreen()
 	prompt := &p.dash.uiState.Prompt
+	// The panel has the fault buttons too. The screen keeps them only where they teach a single key, as in [K kill].
 	if p.dash.isEditing() {
-		prompt.Buttons = nil // the panel has these fault buttons already, labelled in plain words
+		prompt.Buttons = nil
 	} else if p.welcome != nil {
-		*prompt = screen.Prompt{HasTask: true} // hides the prompt, and suggests no first statement
+		*prompt = screen.Prompt{HidesExample: true} // hides the prompt, and suggests no first statement
 	}
 	return p, cmd
 }

@@ -26,13 +26,13 @@ import (
 // showsScript reports whether there is a script with any steps, whose captions the panel shows.
 func (p *pageModel) showsScript() bool { return p.dash.scene.Step.Count > 0 }
 
-// panelView returns what the panel shows beside a scene.
+// panelView returns what the panel shows beside s, which is p.dash.scene with the notice and the question added.
 func (p *pageModel) panelView(s *scene.Scene) webpage.View {
 	hasSelection := p.dash.selectedCard() >= 0 || p.dash.ui.Focus != defaultFocus // a card, or another part
 	hasUserLineInFlight := p.dash.hasLineInFlight() && p.welcome == nil           // the welcome plays a line of its own
-	wherePaused := screen.StopSentence(s)
+	note := cmp.Or(p.dash.prompt.partitionOrClockNote(), screen.StopSentence(s))  // advice, or else the latest event
 	view := webpage.View{
-		Results:     describeResults(s, cmp.Or(p.dash.prompt.partitionOrClockNote(), wherePaused)),
+		Results:     describeResults(s, note),
 		Nodes:       describeNodes(s),
 		IsDashboard: true,
 		IsPlaying:   s.Mode == scene.Playing,
@@ -47,9 +47,8 @@ func (p *pageModel) panelView(s *scene.Scene) webpage.View {
 		view.IsWelcome = !p.dash.isEditing() // typing leaves the guided transfer for the prompt
 		p.welcome.addTo(&view)
 	case p.showsScript():
-		caption := p.dash.scene.Caption
-		// The driver replaces a caption that no longer applies with the summary of the transaction's account.
-		isReplaced := account != nil && len(caption) > 0 && caption[0] == account.Summary
+		caption := p.dash.scene.Caption                          // without the question
+		isReplaced := detail.FactsOf(&s.Step).IsCaptionOfAccount // the script's own caption no longer applies
 		isUnexplained := len(caption) == 0 && p.dash.scene.OffScript
 		if isReplaced || (account != nil && isUnexplained) {
 			view.Account = webpage.AccountOf(account)
@@ -218,14 +217,11 @@ func describeData(n *scene.Node, step *detail.Step) (text []string) {
 		text = append(text, sentence("It has "+phrase.Count(n.KeysHidden, "more key")))
 	}
 	for _, l := range n.Locks {
-		waiters := ""
-		if len(l.Waiters) > 0 {
-			var names []string
-			for _, id := range l.Waiters {
-				names = append(names, step.NameOfID(id))
-			}
-			waiters = "for which " + phrase.Who(names, "waits", "wait")
+		var names []string
+		for _, id := range l.Waiters {
+			names = append(names, step.NameOfID(id))
 		}
+		waiters := onlyIf(names != nil, "for which "+phrase.Who(names, "waits", "wait"))
 		text = append(text, sentence(step.TxnName(l.Holder)+" has locked "+l.Key, waiters))
 	}
 	if len(n.Log) > 0 {

@@ -21,9 +21,11 @@ import (
 // shows it. That depends on the ending:
 //
 //   - A violation of atomicity (Split) is announced at once.
-//   - While a statement runs or a caption is shown, any other ending waits until no participant is prepared.
-//   - A vote that has ended in an abort, or in a commit despite a fault, is announced even beside a caption.
+//   - Nothing else is announced ahead of the cards: while a participant is prepared, a running statement or a
+//     lesson's next step may still resolve it.
+//   - Voting that has ended in an abort, or in a commit despite a fault, is announced even beside a caption.
 //   - Anything else is left to the caption, if there is one: a lesson may be about to ask how it ends.
+//   - A commit without a fault is announced only in the step that ends it. A problem stays while it is the subject.
 //   - A one-phase commit without a fault, and a ROLLBACK before any vote, need no explanation.
 func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool) {
 	if txn == 0 || b.driver.showsLoad() {
@@ -35,13 +37,14 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool
 	isPrepared := b.isPrepared(txn) // on some running node
 	isNarrated := b.hasCaption()
 	isMidStatement := b.driver.active != nil
-	stepHasResults := b.driver.numStepResults > 0 // false if the script hides its statements, or a server ran them
+	// A script's hidden statements and a server's clients leave no results, and their ordinary endings no alarm.
+	stepHasResults := b.driver.numStepResults > 0
 	switch a.State {
 	case txntrace.Split:
 		return b.splitAlarm(txn), true
 	case txntrace.InDoubt:
 		isShown = hasFault && !isNarrated // without a fault, the decision is about to arrive
-	case txntrace.Unknown:
+	case txntrace.Unknown: // also the state of an old transaction whose end has left the trace, which is no problem
 		isShown = t.clientWasTold(view.ReplyUnknown) && !isNarrated
 	case txntrace.Committed:
 		hasJustEnded := stepHasResults && b.hasEventInStep(txn) && !isMidStatement
@@ -74,7 +77,7 @@ func (b *sceneBuilder) splitAlarm(txn uint64) scene.Alarm {
 // has survived a deadlock in the latest step and has no outcome yet. It is then the latest victim.
 func (b *sceneBuilder) explainedTxn() uint64 {
 	isRunning := b.subject.state == txntrace.Open || b.subject.state == txntrace.Waiting
-	if isRunning && len(b.victims) > 0 && !b.driver.hasPinnedTxn() {
+	if isRunning && len(b.victims) > 0 && !b.driver.hasPinnedTxn() { // the user's own choice stays
 		return b.victims[len(b.victims)-1].Txn
 	}
 	return b.subject.ID
@@ -105,7 +108,8 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 		return
 	}
 	s.Caption = []string{a.Summary}
-	if a.Rule != "" && b.driver.active == nil {
+	detail.FactsOf(&s.Step).IsCaptionOfAccount = true
+	if a.Rule != "" && b.driver.active == nil { // the protocol's rule explains the ending, so it waits for that
 		s.Caption = append(s.Caption, a.Rule)
 	}
 	if alarm != nil { // the caption has the summary, so the alarm shrinks to "T4 IN DOUBT"

@@ -10,10 +10,12 @@ import (
 type stmtKind uint8
 
 const (
-	typedStmt  stmtKind = iota // from the user, or the STEP TIMER that starts an election; nothing follows it
-	playedStmt                 // from the user; it plays, and the rest of its line follows
-	scriptStmt                 // the rest of its group follows
-	clockStmt                  // no statement, but the clock
+	// A standaloneStmt is from the user or the driver, and nothing follows it. It usually runs at once. It is active
+	// when Back re-enters it to undo only its last event, or when Step fires a timer because a range lacks a leader.
+	standaloneStmt stmtKind = iota
+	playedStmt              // from the prompt; it plays, and the rest of its line follows
+	scriptStmt              // the rest of its group follows
+	clockStmt               // no statement, but the clock
 )
 
 // activeStmt is a statement that runs event by event. Undo entries share it, so a later action changes only a copy.
@@ -21,23 +23,23 @@ type activeStmt struct {
 	kind          stmtKind
 	st            lang.Statement
 	journalPos    session.Mark // the position of the journal before it
-	firstActionID int          // of the action in which the user has typed it
+	firstActionID int          // finds the undo entry from before the user typed it
 
 	interleaved  bool   // the user has entered another statement since it started
 	intervention string // the first of those statements that has changed the cluster, such as "KILL n1"
 
-	group  stmtGroup // of a scriptStmt
-	line   typedLine // of a playedStmt: the statement, and those after it
-	action action    // of a playedStmt: the action whose change marks its rerun restores
+	group          stmtGroup // of a scriptStmt
+	line           typedLine // of a playedStmt: the statement, and those after it
+	changeBaseline action    // of a playedStmt: holds the scene before it, with which its rerun is compared
 }
 
 // activeRun is the active statement, and how far it has come.
 type activeRun struct {
 	active       *activeStmt // nil if there is none
 	numEventsRun int
-	eventStart   uint64      // the Seq at which the engine began to handle its latest message, sync or timer
-	pending      pendingWork // the events and timers left, and the crash point reached; updated only if skipsRetries
-	activeResult activeResult
+	eventStart   uint64       // the Seq at which the engine began to handle its latest message, sync or timer
+	pending      pendingWork  // the events and timers left, and the crash point reached; updated only if skipsRetries
+	activeResult activeResult // tells whether it has failed, which skips the rest of its line
 }
 
 // is reports whether stmt, which may be nil, is of a kind.
@@ -116,14 +118,14 @@ func (d *Driver) startStepwise(stmt *activeStmt) {
 	d.executeControl(lang.Auto{On: false})
 	start := d.nextSeq()
 	d.execute(stmt.st, stmt.kind)
-	d.revisit.noteCommit(d.sess.Cluster(), stmt, start)
+	d.revisit.noteIfCommits(d.sess.Cluster(), stmt, start)
 	d.completeIfIdle()
 }
 
 // stepEvent runs the next event of the active statement.
 func (d *Driver) stepEvent() {
 	var control lang.Stmt = oneStep
-	d.pending.noteIfTimerRetryIsNext() // only a statement that skipsRetries uses what this notes
+	d.pending.noteNextStep() // notes whether it is a timer retry, for a statement that skipsRetries
 	if d.active.isPlayedOrClock() {
 		linePlayer{d}.switchAutoOffForClock()
 		control = linePlayer{d}.nextControl()
@@ -138,7 +140,7 @@ func (d *Driver) stepEvent() {
 	before := d.sess.Cluster().EventCount()
 	start := d.nextSeq()
 	d.executeControl(control)
-	d.revisit.noteCommit(d.sess.Cluster(), d.active, start)
+	d.revisit.noteIfCommits(d.sess.Cluster(), d.active, start)
 	d.numEventsRun++
 	if hadNoEventLeft := d.sess.Cluster().EventCount() == before && !needsNoEvent; hadNoEventLeft {
 		d.complete()
@@ -170,10 +172,10 @@ func (d *Driver) complete() {
 	switch stmt.kind {
 	case clockStmt:
 		p.stopClock()
-	case typedStmt:
+	case standaloneStmt:
 		d.endStepwise()
 	case playedStmt:
-		if stmt.interleaved || !p.maybeRerun(stmt) {
+		if hasRerun := !stmt.interleaved && p.maybeRerun(stmt); !hasRerun { // a rerun goes on with the line itself
 			d.endStepwise()
 			p.runRest(stmt)
 		}
@@ -181,8 +183,8 @@ func (d *Driver) complete() {
 		d.endStepwise()
 		d.recordAnswerIfBlocked(stmt) // the script panel shows "waits for ..." beside it
 		d.nextStmt = stmt.group.stmt + 1
-		d.runTo(stmt.group.to)
-		if stmt.interleaved { // a fault in it may need timeouts to reach its ending
+		d.runTo(stmt.group.to) // its EXPECTs
+		if stmt.interleaved {  // after a fault of the user, the transaction may need a timeout to end
 			p.maybeStartClock()
 		}
 	}

@@ -37,17 +37,17 @@ const (
 func (b *sceneBuilder) subjectAnnouncement() (scene.Alarm, announcementRank) {
 	s := b.subject
 	alarm, isShown := b.announcement(s.ID)
-	isCurrent := b.hasEventInStep(s.ID) || s.isPrepared || s.isInDoubt() // else it ended in an earlier step
+	hasEndedEarlier := !b.hasEventInStep(s.ID) && !s.isPrepared && !s.isInDoubt()
 	switch {
-	case !isShown:
+	case !isShown: // it is still running, or its ending needs no explanation
 		return alarm, rankNotShown
 	case s.state == txntrace.Split: // it has committed on some nodes only
 		return alarm, rankFirst
-	case !isCurrent || detail.IsRoutine(b.account(s.ID)):
+	case hasEndedEarlier || detail.IsRoutine(b.account(s.ID)): // routine: a commit without a fault
 		return alarm, rankOnlyIfAlone
 	case b.hasCaption(): // the caption explains the step
 		return alarm, rankBeforeFaults
-	case s.isPrepared || !s.hasOutcome(): // it is still unresolved on some node
+	case s.isPrepared || !s.hasOutcome(): // it blocks a running node, or has neither committed nor aborted
 		return alarm, rankFirst
 	case b.isDeadlockVictim(s.ID): // the deadlock's alarm explains the abort
 		return alarm, rankOnlyIfAlone
@@ -94,7 +94,7 @@ func (b *sceneBuilder) alarms(nodes []scene.Node) []scene.Alarm {
 	}
 	announceIf(rankAfterDeadlocks)
 	for _, txn := range b.focus.Txns { // such as one that was in doubt until this step, and has blocked the subject
-		if txn != b.subject.ID && b.goesOnAfterFault(txn) {
+		if txn != b.subject.ID && b.hasMetFaultAndActsInStep(txn) {
 			if other, ok := b.announcement(txn); ok && announcementIn(list, txn) == nil {
 				list = append(list, other)
 			}
@@ -171,7 +171,7 @@ func (d *Driver) trackViolation(r *session.Result) {
 	switch {
 	case len(r.Anomalies) > 0:
 		var found []string
-		for _, a := range causesFirst(r) {
+		for _, a := range anomaliesInCausalOrder(r) {
 			name := anomaly.Label(a.Name, a.TextbookName)
 			if len(a.Txns) > 0 {
 				name += " in " + phrase.And(a.Txns)
@@ -186,8 +186,8 @@ func (d *Driver) trackViolation(r *session.Result) {
 	}
 }
 
-// causesFirst returns the anomalies of a CHECK, each before those that follow from it.
-func causesFirst(r *session.Result) []result.Anomaly {
+// anomaliesInCausalOrder returns the anomalies of a CHECK, each before those that follow from it.
+func anomaliesInCausalOrder(r *session.Result) []result.Anomaly {
 	return anomaly.CausesFirst(r.Anomalies, func(a result.Anomaly) string { return a.Name })
 }
 

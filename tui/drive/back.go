@@ -21,9 +21,10 @@ func (d *Driver) Back() (bool, error) {
 		return true, err
 	}
 	// The number of its events is unknown, so run them all, each as an action, and undo the last.
-	d.pushUndo().startsStep = last.startsStep             // this entry replaces last
+	d.pushUndo().startsStepOrLine = last.startsStepOrLine // this entry replaces last
 	if stmt := *last.stmtRunAtOnce; stmt.is(scriptStmt) { // the earlier groups of its step run at once
-		d.runUntilStepwise(func(other *activeStmt) bool { return other.group == stmt.group })
+		stopAtStmt := func(other *activeStmt) bool { return other.group == stmt.group }
+		d.runRestOfStep(stopAtStmt) // only starts stmt
 	} else {
 		d.startStepwise(&stmt)
 	}
@@ -37,7 +38,7 @@ func (d *Driver) Back() (bool, error) {
 // BackBeat goes back by one step: to the start of the script's last step, or of a statement that was
 // typed since. It reports whether there was one.
 func (d *Driver) BackBeat() (bool, error) {
-	return d.rewindToLast(func(e *undoEntry) bool { return e.startsStep })
+	return d.rewindToLast(func(e *undoEntry) bool { return e.startsStepOrLine })
 }
 
 // rewindToLast goes back to the latest entry of the undo stack that matches, and reports whether there is one.
@@ -59,7 +60,7 @@ func (d *Driver) ReturnToScript() (bool, error) {
 // Seek goes to the end of a step of the script, counted from 1, and undoes the user's changes on
 // the way. Step 0 is the start.
 func (d *Driver) Seek(step int) error {
-	d.loadOfferedScript()
+	d.maybeLoadLessonToReplay()
 	if count := len(d.script.starts); step < 0 || step > count {
 		return fmt.Errorf("there is no step %d: the script has %s", step, phrase.Count(count, "step"))
 	}
@@ -106,7 +107,7 @@ func (d *Driver) Place() *Place {
 func (d *Driver) Undo(p *Place) error {
 	d.selectedView = p.selectedView
 	if p.version == d.version {
-		d.transcript = p.transcript // Driver.Look changes it without an action, to show a table
+		d.transcript = p.transcript // an inspection may have added a table without moving the driver
 		return nil
 	}
 	return d.restore(&p.undoEntry, p.undo)
@@ -148,11 +149,11 @@ type action struct {
 // undoEntry is the driver's state and journal position before an action.
 type undoEntry struct {
 	state
-	journalPos   session.Mark
-	journalLen   int    // the number of journal entries
-	actionID     int    // Driver.version when the action began
-	startsStep   bool   // the action started a step of the script, or a statement outside it
-	intervention string // the action's statement, if the user typed it in the middle of another
+	journalPos       session.Mark
+	journalLen       int    // the number of journal entries, by which a typed BACK finds this entry
+	actionID         int    // Driver.version when the action began
+	startsStepOrLine bool   // the action started a step of the script, or a statement outside it
+	intervention     string // the action's statement, if the user typed it in the middle of another
 	// stmtRunAtOnce is the statement that the action ran whole, if it could run event by event; else nil.
 	stmtRunAtOnce *activeStmt
 }
@@ -163,7 +164,7 @@ const maxUndo = 20_000
 // pushUndoAtStepStart is pushUndo for an action that starts a step. BackBeat stops at such an entry.
 func (d *Driver) pushUndoAtStepStart() *undoEntry {
 	entry := d.pushUndo()
-	entry.startsStep = true
+	entry.startsStepOrLine = true
 	return entry
 }
 

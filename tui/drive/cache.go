@@ -13,7 +13,7 @@ import (
 // sceneCache is what one scene leaves for the next: what it has shown, and data that is expensive to compute.
 type sceneCache struct {
 	lastScene      *scene.Scene       // nil if none has been built
-	raftViewAction action             // the Raft view marks its changes; it is the latest action that had events
+	raftViewAction action             // the latest action that had events, whose changes the Raft view marks
 	replicaMoves   []engine.GroupView // the Raft groups that were moving a replica in the last scene
 
 	cluster       *engine.Cluster
@@ -26,14 +26,14 @@ type sceneCache struct {
 // derivedData holds what has been computed from the trace. It is dropped when the trace grows. A key is a
 // transaction's ID, unless its comment says otherwise.
 type derivedData struct {
-	traceTail    *sequence.Tail // the faults and messages in sceneCache.trace; nil until it is needed
-	models       memo[uint64, *txnModel]
-	diagrams     memo[uint64, *diagram.Diagram]
-	accountNotes memo[uint64, []sequence.Event]    // a note for each step of the account
-	elections    memo[string, []*diagram.Diagram]  // by range
-	victims      memo[uint64, []*engine.TraceView] // by the sequence number from which they were sought
-
-	stepTimelines, requestedTimelines memo[uint64, *timeline.Timeline]
+	traceDigest        *sequence.Tail // the faults and messages in sceneCache.trace; nil until it is needed
+	models             memo[uint64, *txnModel]
+	diagrams           memo[uint64, *diagram.Diagram]
+	accountNotes       memo[uint64, []sequence.Event]    // a note for each step of the account
+	elections          memo[string, []*diagram.Diagram]  // by range
+	victims            memo[uint64, []*engine.TraceView] // by the sequence number from which they were sought
+	stepTimelines      memo[uint64, *timeline.Timeline]  // those that appear by themselves
+	requestedTimelines memo[uint64, *timeline.Timeline]  // those that the user has asked for, which reach further back
 }
 
 // memo holds the results of a function.
@@ -92,7 +92,7 @@ func (sc *sceneCache) lastSeq() uint64 {
 func (d *Driver) Refresh() {
 	c, cache := d.sess.Cluster(), &d.cache
 	lastShown := cache.lastSeq()
-	hasTrace := lastShown > 0 // an empty trace cannot tell whether a statement has run, so assume that one has
+	hasTrace := lastShown > 0 // without a trace to compare, assume that a statement has run
 	if hasTrace && lastShown == c.TraceTotal() {
 		return // nothing has happened, so the marks of the last action stay
 	}

@@ -14,7 +14,7 @@ type caption struct {
 	lines          []string
 	isStale        bool
 	hasDiverged    bool // every further caption of the script is stale too
-	describesPause bool // the user typed it while a statement was paused, so a fault removes it
+	describesPause bool // the user typed it about a paused statement; a fault makes it untrue
 }
 
 // add appends a line, without modifying the slice that undo entries share.
@@ -65,10 +65,8 @@ func (d *Driver) Spoke() bool {
 // TalksOn reports whether the next group is a caption about the result just shown, which is so if it begins
 // with a SAY that has text. A script begins a new topic with an empty SAY.
 func (d *Driver) TalksOn() bool {
-	if d.active != nil || d.failed != nil || d.Ended() {
-		return false
-	}
-	return isCaptionLine(d.script.stmts[d.nextStmt])
+	isBetweenGroups := d.active == nil && d.failed == nil && !d.Ended()
+	return isBetweenGroups && isCaptionLine(d.script.stmts[d.nextStmt])
 }
 
 // citesNumber matches a transaction's ID (T4) or a timestamp (@7) in a caption. Even a read that the user
@@ -81,7 +79,7 @@ func (s *Script) isAffectedBy(st lang.Statement) bool {
 	if isRead(st.Node) {
 		return false
 	}
-	key, _ := minMaxKeys([]lang.Statement{st}) // "" unless st uses exactly one key
+	key, _ := minMaxKeys([]lang.Statement{st}) // a statement names one key at most; "" if it may use others
 	writesKnownKey := key != "" && hasTrait(st.Node, lang.Transactional)
 	return !writesKnownKey || bytes.Contains(s.source, []byte(key)) || slices.ContainsFunc(s.stmts, mayScan)
 }

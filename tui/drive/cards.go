@@ -16,7 +16,7 @@ import (
 func (b *sceneBuilder) addCards(s *scene.Scene) {
 	facts := detail.FactsOf(&s.Step)
 	facts.Nodes = map[string]detail.NodeFacts{}
-	facts.TakesVotes = b.subject.HasAskedForVotes() // by the trace; the loop adds a vote whose PREPARE is not in it
+	facts.HasVotingBegun = b.subject.HasAskedForVotes() // it has sent a PREPARE; see below for one that is about to
 	facts.NumOtherTxns = b.numOtherTxns()
 	s.Step.Cards = map[string]detail.Card{}
 	for i := range b.summaries {
@@ -33,10 +33,10 @@ func (b *sceneBuilder) addCards(s *scene.Scene) {
 			case role.Phase == view.PhaseActive:
 				node.OpenTxns = append(node.OpenTxns, role.Txn)
 			default:
-				isVotingOrAborting := role.Phase != view.PhaseNotifying // in which it sends its decision to commit
+				isVotingOrAborting := role.Phase != view.PhaseNotifying // PhaseNotifying follows a decision to commit
 				facts.Coordinators = append(facts.Coordinators, summary.Node)
 				facts.HasUnsettledCommit = facts.HasUnsettledCommit || isVotingOrAborting
-				facts.TakesVotes = facts.TakesVotes || (role.Txn == b.subject.ID && role.Phase == view.PhaseVoting)
+				facts.HasVotingBegun = facts.HasVotingBegun || (role.Txn == b.subject.ID && role.Phase == view.PhaseVoting)
 			}
 		}
 		if slices.ContainsFunc(s.Nodes[i].Roles, func(r scene.Role) bool { return r.InDoubt }) {
@@ -48,8 +48,8 @@ func (b *sceneBuilder) addCards(s *scene.Scene) {
 		for _, p := range node.Phases { // a node with both roles shows that of coordinator, which is last
 			c.Phase = detail.Phase{Role: p.Role, State: p.State, Tone: p.Tone}
 		}
-		c.WillVoteNo = enginehook.Engine.HasNoVote(b.c, summary.Node)
-		c.Reason = b.unfinishedReason(summary, c.Phase)
+		c.WillVoteNo = enginehook.Engine.WillVoteNo(b.c, summary.Node)
+		c.Reason = b.whySubjectIsUnfinished(summary, c.Phase)
 		c.Service = b.subject.workOutsideCommit(summary.Node) // such as "read by", to which the screen adds "T4"
 		c.LockUsers = lockUsers(summary)
 		if side, isCutOff := b.partitionSideOf(summary.Node); isCutOff {
@@ -97,26 +97,26 @@ func (b *sceneBuilder) nodeFacts(summary *nodeSummary, holds func(key string) bo
 			facts.NumKeysUsed++
 		}
 	}
-	// NumVersions sizes the card, so it must not change in a crash. It is therefore estimated from the log, in
+	// NumVersionsAfterCommit sizes the card, so it must not change in a crash. It is therefore estimated from the log, in
 	// which a record that the summary omits counts as one version.
-	facts.NumVersions = len(facts.Writes) + int(summary.numOmittedRecords())
+	facts.NumVersionsAfterCommit = len(facts.Writes) + int(summary.numOmittedRecords())
 	for _, key := range enginehook.Engine.SiteKeys(b.c) { // CLUSTER SITES gives keys initial values without a record
 		if holds(key) {
-			facts.NumVersions++
+			facts.NumVersionsAfterCommit++
 		}
 	}
 	for i := range summary.Log {
 		if r := &summary.Log[i]; r.Txn != s.ID { // the subject's writes are counted above
-			facts.NumVersions += r.Payload.NumWrites
+			facts.NumVersionsAfterCommit += r.Payload.NumWrites
 		}
 	}
 	return facts
 }
 
-// lockUsers returns the transactions that hold a lock on a node, or wait for one there.
+// lockUsers returns the transactions that only hold or await locks on a node. A prepared one has a role instead.
 func lockUsers(summary *nodeSummary) (txns []uint64) {
 	for i := range summary.Parts {
-		if p := &summary.Parts[i]; isShownByLocks(p, summary) {
+		if p := &summary.Parts[i]; onlyHoldsOrAwaitsLocks(p, summary) {
 			txns = append(txns, p.Txn)
 		}
 	}
@@ -141,7 +141,7 @@ func (b *sceneBuilder) reads(summary *nodeSummary) map[string]detail.Read {
 	txn := b.focus.Txn()
 	readTS := map[string]uint64{} // by key; the read saw the newest version up to this timestamp
 	for _, m := range b.model(txn).Messages {
-		hasData := m.Request.Is(view.MsgRead, view.MsgScan) && m.Status() == "" // a reply, and no refusal
+		hasData := m.Request.Is(view.MsgRead, view.MsgScan) && m.Status() == "" // it answers a read, without an error
 		if !hasData || m.From.Node != summary.Node || m.Sent.Seq < b.driver.stepStart {
 			continue
 		}

@@ -119,7 +119,7 @@ func (p linePlayer) prepareClockFor(st lang.Statement) {
 	}
 	interruptsLine := d.active.isPlayedOrClock() // that line may still start the clock when it ends
 	d.clock.mayRun = p.startsClock(st) || (d.clock.mayRun && interruptsLine)
-	if !isA[lang.Back](st.Node) { // BACK must find the journal as it is
+	if !isA[lang.Back](st.Node) { // BACK would undo that AUTO OFF, and not the user's statement
 		p.switchAutoOffForClock()
 	}
 }
@@ -172,7 +172,7 @@ func (p linePlayer) stepSkippingTimerRetries() {
 		d.stepEvent()
 		next, isCountdown := d.pending.countdown()
 		isNewCountdown := isCountdown && next != shown
-		isSkipping := d.skipsRetries() && d.pending.isRepeating // an undisturbed script shows every round
+		isSkipping := d.skipsRetries() && d.pending.runsAtOnce // a script shows every round until the user intervenes
 		if !isSkipping || d.interrupted.Load() || isNewCountdown {
 			break
 		}
@@ -190,7 +190,7 @@ type pendingWork struct {
 	progress             string
 	linkFaults           string // a round that uses up a DROP fault may be followed by one that succeeds
 	stepsWithoutProgress int    // steps since the last progress
-	isRepeating          bool   // the events in flight belong to a round that runs at once
+	runsAtOnce           bool   // the events in flight belong to a round that runs at once
 }
 
 // timerRound is the latest round of a timer. A change of the link faults resets restarts but not isRepeated: the
@@ -227,7 +227,7 @@ func pendingOf(sess *session.Sessions) hooktype.Pending {
 		if deadline, has := keepalives[t.Txn]; has {
 			id := hooktype.TimerID{Node: t.Coordinator, Purpose: hooktype.Keepalive, Txn: t.Txn}
 			p.Timers = append(p.Timers, hooktype.Timer{TimerID: id, Deadline: int64(deadline), IsNeeded: true})
-			p.IsTimerNext = p.IsTimerNext || !p.HasEvents
+			p.IsTimerNext = p.IsTimerNext || !p.HasEvents // with no event to run first, a timer is next
 		}
 	}
 	slices.SortStableFunc(p.Timers, func(a, b hooktype.Timer) int { return cmp.Compare(a.Deadline, b.Deadline) })
@@ -241,7 +241,7 @@ func (w *pendingWork) observe(sess *session.Sessions) {
 	progress, linkFaults := progressOf(c), fmt.Sprint(links)
 	hasProgressed := progress != w.progress
 	rounds := map[hooktype.TimerID]timerRound{}
-	if !hasProgressed { // keep the counts of stopped timers, which may take turns with the running ones
+	if !hasProgressed { // keep the counts of stopped timers too, because two timers may start each other for ever
 		maps.Copy(rounds, w.rounds)
 	}
 	w.Pending = pendingOf(sess)
@@ -263,19 +263,19 @@ func (w *pendingWork) observe(sess *session.Sessions) {
 	}
 	if hasProgressed {
 		w.stepsWithoutProgress = 0
-		w.isRepeating = false
+		w.runsAtOnce = false
 	}
 	w.rounds = rounds
 	w.progress, w.linkFaults = progress, linkFaults
 }
 
-// noteIfTimerRetryIsNext counts the next step, and notes whether it belongs to a repeated round.
-func (w *pendingWork) noteIfTimerRetryIsNext() {
+// noteNextStep counts the next step, and notes whether it runs at once, as any timer but a fresh one does.
+func (w *pendingWork) noteNextStep() {
 	w.stepsWithoutProgress++
 	if w.IsTimerNext { // Timers[0] fires before any event in flight
 		// A repeated timer must not hurry the events of a round that the user is still watching.
-		isRoundPlaying := w.HasEvents && !w.isRepeating
-		w.isRepeating = !w.isFresh(w.Timers[0]) && !isRoundPlaying
+		isRoundPlaying := w.HasEvents && !w.runsAtOnce
+		w.runsAtOnce = !w.isFresh(w.Timers[0]) && !isRoundPlaying
 	}
 }
 

@@ -46,11 +46,11 @@ func TestWhatTheClockDoesNext(t *testing.T) {
 	} {
 		w := watchOf(timers)
 		next, isCountdown := w.countdown()
-		w.noteIfTimerRetryIsNext()
+		w.noteNextStep()
 		wakes, isIdle := w.timerAfterExhausted()
 		checkSame(t, timers, joined(", ",
 			onlyIf(!w.canChange(), "stops"), onlyIf(isCountdown, fmt.Sprint("counts down to ", next.Deadline)),
-			onlyIf(isIdle, fmt.Sprintf("idles until %dns", wakes.Deadline)), onlyIf(w.isRepeating, "skips"),
+			onlyIf(isIdle, fmt.Sprintf("idles until %dns", wakes.Deadline)), onlyIf(w.runsAtOnce, "skips"),
 		), want)
 	}
 }
@@ -58,9 +58,9 @@ func TestWhatTheClockDoesNext(t *testing.T) {
 func TestOnlyAFreshTimerEndsARepeatedRound(t *testing.T) {
 	for timers, want := range map[string]bool{"event n0": true, "n1 event n0": true, "n0 event n1": false} {
 		w := watchOf(timers)
-		w.isRepeating = true
-		w.noteIfTimerRetryIsNext()
-		checkSame(t, timers, fmt.Sprint(w.isRepeating), fmt.Sprint(want))
+		w.runsAtOnce = true
+		w.noteNextStep()
+		checkSame(t, timers, fmt.Sprint(w.runsAtOnce), fmt.Sprint(want))
 	}
 }
 
@@ -172,10 +172,10 @@ func TestProgressEndsARepeatedRound(t *testing.T) {
 	d := New(newSessions(t), nil)
 	var w pendingWork
 	w.observe(d.sess)
-	w.isRepeating, w.stepsWithoutProgress = true, 7
+	w.runsAtOnce, w.stepsWithoutProgress = true, 7
 	for _, c := range [][2]string{{"GET a", "true 7"}, {"PUT a 1", "false 0"}} {
 		enter(t, d, c[0])
 		w.observe(d.sess)
-		checkSame(t, "repeats, and steps without progress, after "+c[0], fmt.Sprint(w.isRepeating, w.stepsWithoutProgress), c[1])
+		checkSame(t, "repeats, and steps without progress, after "+c[0], fmt.Sprint(w.runsAtOnce, w.stepsWithoutProgress), c[1])
 	}
 }

@@ -17,7 +17,7 @@ func TestBackIsRefusedWithDataDir(t *testing.T) {
 	defer sess.End()
 	d := New(sess, nil)
 	d.pushUndoAtStepStart()
-	d.execute(lang.Statement{Node: lang.Put{Key: "a", Value: "1"}}, typedStmt)
+	d.execute(lang.Statement{Node: lang.Put{Key: "a", Value: "1"}}, standaloneStmt)
 	before := fingerprint(d)
 	if _, err := d.Back(); err == nil || !strings.HasPrefix(err.Error(), "UNSUPPORTED") {
 		t.Errorf("Back returned %v", err)

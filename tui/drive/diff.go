@@ -48,8 +48,8 @@ func markPhases(s, before *scene.Scene, node string) {
 func markNode(n, before *scene.Node) {
 	clock, old := &n.Clock, &before.Clock // the node's own clock; a scene has its values only if Shown is set
 	wasAdjusted := old.Shown && (clock.Offset != old.Offset || clock.Rate != old.Rate)
-	// Jumped is the reading to which a message has advanced a hybrid clock, or 0.
-	hasJumpedFurther := clock.Jumped-old.Jumped > minClockJump // issuing timestamps advances it by less
+	// Jumped is the reading of a hybrid logical clock while a message's timestamp has put it ahead of its physical clock.
+	hasJumpedFurther := clock.Jumped-old.Jumped > minClockJump // without a message, it grows only by logical ticks
 	clock.Changed = wasAdjusted || hasJumpedFurther
 	n.Changed = n.State != before.State || clock.Changed
 	for i := range n.Roles {
@@ -63,7 +63,7 @@ func markNode(n, before *scene.Node) {
 	for i := range n.Keys {
 		now := &n.Keys[i]
 		k := slices.IndexFunc(before.Keys, func(o scene.Key) bool { return o.Name == now.Name })
-		if k < 0 { // a key without data is listed only because it has come into focus
+		if k < 0 { // it is newly listed; without data, that is only because it has come into focus
 			now.Changed = len(now.Versions) > 0 || now.Intent != nil
 		} else {
 			now.Changed = !sameKey(now, &before.Keys[k])
@@ -96,13 +96,13 @@ func sameKey(a, b *scene.Key) bool {
 // markReplicas marks the replicas whose role or term differs from that in the scene before.
 func markReplicas(s, before *scene.Scene) {
 	for _, g := range s.Groups {
-		k := slices.IndexFunc(before.Groups, func(o scene.Group) bool { return o.Name == g.Name })
-		if k < 0 {
+		oldGroup := find(before.Groups, func(o scene.Group) bool { return o.Name == g.Name })
+		if isNewGroup := oldGroup.Name == ""; isNewGroup {
 			continue
 		}
 		for i := range g.Copies {
 			c := &g.Copies[i]
-			old := before.Groups[k].On(c.Node)
+			old := oldGroup.On(c.Node)
 			c.Changed = old == nil || old.Role != c.Role || old.Term != c.Term
 		}
 	}

@@ -20,7 +20,9 @@
 //     to a crashed coordinator. The first firing is shown event by event, and the retries run at once.
 //   - PLAY is the statement that runs a textbook schedule, such as r1(A) w2(A) c1, whose operations are the
 //     steps of the schedule. A schedule stop is the pause before such a step, or at a deadlock.
-//   - LOAD runs a workload of many transactions, and shows a chart of it. RUN continues from a breakpoint.
+//   - LOAD runs a workload of many transactions, and shows a chart of it. RUN continues from a breakpoint. AFTER
+//     runs a statement later. SCHEDULE analyses a schedule without running it, and CHECK seeks anomalies in the run.
+//     DIAGRAM and TIMELINE request those pictures. A server's clients run statements without the driver.
 //   - An answer is a statement's result in a few words, such as "committed @7".
 //   - To revisit a typed commit is to go back and run it again as far as its decision. The present is the
 //     place that the user has left for that.
@@ -79,8 +81,9 @@
 // The latest results, called the transcript, are part of the driver's state and give the scene its focus.
 // Scene compares the lists with the scene before the last action to mark what has changed.
 //
-// A sceneBuilder builds one scene; its field c is the cluster. Driver.stepStart is the Seq of the latest
-// step's first event. In a scene, Step describes the latest step, and Words is a text for people. A statement's
+// A sceneBuilder builds one scene, within the size limits of a Room; its field c is the cluster. Driver.stepStart is
+// the Seq of the latest step's first event, and Driver.pending has the cluster's next events and timers. In a scene,
+// Step describes the latest step, its facts are its unexported part, and Words is a text for people. A statement's
 // Node is its syntax tree. Packages enginehook and sessionhook give access to what the public API lacks.
 //
 // This package serves only the dashboard, and new programs should not import it. Its exported names are

@@ -33,10 +33,10 @@ type Driver struct {
 
 // choices is how the user wants to watch the run. Going back keeps it.
 type choices struct {
-	selectedView string // see currentView
-	pinnedTxn    uint64 // the transaction that stays in focus, or 0
-	lastMovedBy  stepUnit
-	isClockHeld  bool // the clock must not start
+	selectedView string   // see currentView
+	pinnedTxn    uint64   // the transaction that stays in focus, or 0
+	lastMovedBy  stepUnit // decides whether a PLAY shows its messages
+	isClockHeld  bool     // the clock must not start
 }
 
 // state is the part of the driver that going back restores. The data it points to is never
@@ -62,14 +62,14 @@ type state struct {
 
 // scriptRun is the script, and how far it has run.
 type scriptRun struct {
-	script        *Script          // empty, not nil, if there is no script
-	offeredScript *Script          // the script that the next step loads instead, or nil
-	firstUndo     int              // the index of the first undo entry of this script
-	nextStmt      int              // index of the next statement
-	isAtPauseStmt bool             // stopped at a PAUSE
-	lastAnswer    *lineResult      // the latest result of the script's lines, or nil
-	failed        *session.Failure // what has stopped the script, or nil
-	intervened    bool             // the user has changed the run, so expectations may fail
+	script         *Script          // empty, not nil, if there is no script
+	lessonToReplay *Script          // the script that the next step loads instead, or nil
+	firstUndo      int              // the index of the first undo entry of this script
+	nextStmt       int              // index of the next statement
+	isAtPauseStmt  bool             // stopped at a PAUSE
+	lastAnswer     *lineResult      // the latest result of the script's lines, or nil
+	failed         *session.Failure // what has stopped the script, or nil
+	intervened     bool             // the user has changed the run, so expectations may fail
 }
 
 // New returns a driver that runs script, which may be nil, on sess.
@@ -89,25 +89,25 @@ func (d *Driver) Load(script *Script) {
 	// An exercise (a graded task) must keep its cluster, so the sessions refuse LESSON during one. Look tries
 	// that statement without journaling it.
 	if isInExercise := d.sess.Look(lang.Lesson{}).Error != nil; isInExercise {
-		d.offeredScript = nil
+		d.lessonToReplay = nil
 		d.action.notice = "EXERCISE OFF must come before a lesson"
 		return
 	}
 	d.pushUndoAtStepStart()
 	d.selectedView = noViewSelected
 	for _, reset := range d.sess.Clean() { // Clean only returns the statements
-		d.execute(reset, typedStmt)
+		d.execute(reset, standaloneStmt)
 	}
 	d.state = state{scriptRun: scriptRun{script: script, firstUndo: len(d.undo)}}
 }
 
-// Offer makes the next step load script, unless the user changes the cluster first. Until then the
+// Offer makes the next move forward load script, unless the user changes the cluster first. Until then the
 // cluster stays as it is.
-func (d *Driver) Offer(script *Script) { d.offeredScript = script }
+func (d *Driver) Offer(script *Script) { d.lessonToReplay = script }
 
-func (d *Driver) loadOfferedScript() {
-	if d.offeredScript != nil {
-		d.Load(d.offeredScript)
+func (d *Driver) maybeLoadLessonToReplay() {
+	if d.lessonToReplay != nil {
+		d.Load(d.lessonToReplay)
 	}
 }
 
@@ -157,10 +157,10 @@ func (d *Driver) sourceFileOf(kind stmtKind) session.Place {
 // nextSeq returns the Seq that the next trace event will have.
 func (d *Driver) nextSeq() uint64 { return d.sess.Cluster().TraceTotal() + 1 }
 
-// execute runs one statement of the script or of the user.
+// execute runs one statement. Its kind says where it is from: a standaloneStmt is in no script and no playing line.
 func (d *Driver) execute(st lang.Statement, kind stmtKind) {
 	d.setErrorPolicy(kind)
-	if mayChangeDownDisk := hasTrait(st.Node, lang.Disks); mayChangeDownDisk {
+	if hasTrait(st.Node, lang.Disks) { // it may change the disk of a node that is down
 		clear(d.cache.downSummaries)
 	}
 	if player.ChangesCluster(st) {
@@ -183,7 +183,7 @@ func (d *Driver) execute(st lang.Statement, kind stmtKind) {
 
 // executeControl runs one of the driver's own statements: AUTO, STEP or ADVANCE.
 func (d *Driver) executeControl(st lang.Stmt) {
-	kind := typedStmt
+	kind := standaloneStmt
 	if d.active != nil {
 		kind = d.active.kind
 	}
@@ -248,7 +248,7 @@ func (d *Driver) handleResult(r *session.Result) {
 			return
 		}
 	}
-	d.recordActivity(r)
+	d.noteActiveSession(r)
 	waitsForStep := r.Status == session.Waiting && r.WaitsFor.Reason == view.WaitStep && d.active != nil
 	isOfScript := r.File == d.script.Name && r.File != "" // without a script, its name is ""
 	if isOfScript && !waitsForStep && !isIndirect(r) {

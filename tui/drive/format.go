@@ -79,7 +79,7 @@ func isPlainSuccess(r *session.Result) bool {
 	return text == ""
 }
 
-// describeLocks says whether the locks of a SCHEDULE are legal, well-formed and two-phase.
+// describeLocks says whether the lock operations that are written in a SCHEDULE are legal, well-formed and two-phase.
 func describeLocks(r *session.Result) string {
 	var words []string
 	const numShown = 3 // GivenLocks has these three verdicts first, and then "strict" and "rigorous"
@@ -98,7 +98,7 @@ func isScheduleAnalysis(r *session.Result) bool { return r.Precedence != nil }
 // isSQL reports whether r is the result of a SQL statement. r.Became has the key operations that it ran.
 func isSQL(r *session.Result) bool { return r.Became != nil }
 
-// isIndirect reports whether the statement of r has no line of its own: AFTER, PLAY or a saga's service ran it.
+// isIndirect reports whether PLAY, AFTER or a service has run the statement of r, and not the user or the script.
 func isIndirect(r *session.Result) bool { return r.By != "" }
 
 // describeResult summarises a result in a few words. It returns "" if the result has nothing to show. A result
@@ -245,7 +245,7 @@ func formatEvent(v *engine.TraceView) string {
 // formatSpan describes the keys from from up to, but not including, to: "keys j to r", or for short "keys j–r".
 func formatSpan(from, to string) (long, short string) {
 	first, end := formatData(from), formatData(to)
-	isLetter := len(to) == 1 && to > "a" && to <= "z" // and so is the character before it
+	followsLetter := len(to) == 1 && to > "a" && to <= "z"
 	switch {
 	case from == "" && to == "":
 		return "all keys", "all keys"
@@ -253,7 +253,7 @@ func formatSpan(from, to string) (long, short string) {
 		return "keys before " + end, "keys < " + end
 	case to == "":
 		return "keys from " + first, "keys ≥ " + first
-	case isLetter && len(from) == 1: // name the last letter that the range includes
+	case followsLetter && len(from) == 1: // name the last letter that the range includes
 		last := string(to[0] - 1)
 		return "keys " + first + " to " + last, "keys " + first + "–" + last
 	}

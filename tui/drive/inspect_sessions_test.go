@@ -186,9 +186,9 @@ func (in *inspection) checkResults() {
 	for i, r := range in.d.recentResults {
 		isNew := len(in.d.recentResults)-i <= in.d.numStepResults
 		hasReason := r.Error != nil && (r.Error.Code != errcode.Deadlock || isA[lang.Status](r.Stmt))
-		isInSchedule := r.By == play.By && r.Subject != "" && !hasReason
+		isShownBySchedule := r.By == play.By && r.Subject != "" && !hasReason
 		switch {
-		case r.Status == session.Waiting, r == order, isInSchedule, hasSchedule && !isNew:
+		case r.Status == session.Waiting, r == order, isShownBySchedule, hasSchedule && !isNew:
 		default:
 			want = append(want, in.wantResult(r, isNew))
 		}

@@ -74,7 +74,7 @@ func (in *inspection) checkFocus() {
 	want := focus.Of(&focus.Step{
 		Results: tail(in.d.recentResults, in.d.numStepResults), Caption: in.s.Caption, Trace: trace, From: in.s.Step.Start, Keys: in.keys,
 		Nodes: in.c.NodeNames(), Ranges: in.c.RangeViews(), Unfinished: in.c.TxnViews(), IsReplicated: in.c.Replicas() > 1,
-		Tail: sequence.ReadTail(trace, in.c.Replicas() > 1),
+		Digest: sequence.ReadTail(trace, in.c.Replicas() > 1),
 	})
 	want.Keys = mapped(want.Keys, literal)
 	staysInFocus := want.Txns == nil && in.why(in.s.Step.Subject).account.State == txntrace.InDoubt

@@ -52,8 +52,8 @@ func (b *sceneBuilder) hasEventInStep(txn uint64) bool {
 	return last != nil && last.Seq >= b.driver.stepStart
 }
 
-// goesOnAfterFault reports whether a transaction has met a fault, and has an event in the latest step.
-func (b *sceneBuilder) goesOnAfterFault(txn uint64) bool {
+// hasMetFaultAndActsInStep reports whether a transaction has met a fault, and has an event in the latest step.
+func (b *sceneBuilder) hasMetFaultAndActsInStep(txn uint64) bool {
 	return b.hasEventInStep(txn) && len(b.account(txn).Faults) > 0
 }
 

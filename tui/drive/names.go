@@ -73,7 +73,7 @@ type attempt struct {
 // retryCounts lists the latest transactions, oldest first.
 type retryCounts []attempt
 
-const maxTrackedTxns = 65
+const maxTrackedTxns = 65 // well over the number that one screen can name
 
 // track records which attempt a transaction is, if r is the result that begins it. It must be called
 // as soon as each result is emitted, because it reads the session's current transaction.

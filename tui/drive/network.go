@@ -38,7 +38,7 @@ func (b *sceneBuilder) network() (n scene.Network) {
 		}
 	}
 	isShown := func(v *engine.TraceView) bool { return b.c.Replicas() > 1 || !isRaftEvent(v) }
-	for _, end := range finishedMessages(b.traceFrom(b.firstNewSeq()), isShown) {
+	for _, end := range finishedMessages(b.traceFrom(b.firstSeqOfKeyPress()), isShown) { // those of the latest key press
 		n.Last = append(n.Last, b.message(end))
 	}
 	return n
@@ -80,7 +80,7 @@ func (b *sceneBuilder) message(v *engine.TraceView) scene.Message {
 	if isRaftRejection(v) || m.Fate == detail.Refused || m.Fate == detail.Lost {
 		m.Tone = diagram.Bad
 	}
-	if send := b.traceTail.Sends[m.ID]; send != nil {
+	if send := b.traceDigest.Sends[m.ID]; send != nil {
 		m.Sent = time.Duration(send.Time)
 		m.Changed = m.Changed || send.Seq >= b.driver.action.firstSeq
 		if isReadIndex(b.trace, b.traceIndex(send.Seq)) {
@@ -93,7 +93,8 @@ func (b *sceneBuilder) message(v *engine.TraceView) scene.Message {
 // isReadIndex reports whether trace[send] is a heartbeat with which a leader confirms, before a read, that it
 // still leads (Raft's ReadIndex). The trace does not say so, but the cause is then a message from outside Raft.
 func isReadIndex(trace []engine.TraceView, send int) bool {
-	// Walk back over the other heartbeats of the broadcast, to the event of the range that has caused it.
+	// Walk back over the heartbeats of the broadcast, to the event of the range that has caused it. For any other
+	// message, the walk stops at the send itself, which is no delivery.
 	i := send
 	for i > 0 && (trace[i].MessageType() == view.MsgHeartbeat || trace[i].Range != trace[send].Range) {
 		i--
@@ -114,7 +115,7 @@ func finishedMessages(events []engine.TraceView, isSelected func(*engine.TraceVi
 }
 
 func isRaftRejection(v *engine.TraceView) bool {
-	return protocol.IsRaftReply(v.MessageType()) && v.Status() == view.VoteNo
+	return protocol.IsRaftReply(v.MessageType()) && v.Status() == view.VoteNo // a denied vote, or rejected entries
 }
 
 func describeFaults(l *engine.LinkView) (text []string) {

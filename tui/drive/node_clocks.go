@@ -44,7 +44,7 @@ func (b *sceneBuilder) addNodeClocks(nodes []scene.Node) {
 		if source == engine.TrueTime {
 			// max-offset bounds the distance between two clocks, which may err in opposite directions.
 			maxOffset, _ := time.ParseDuration(b.driver.sess.Setting("max-offset"))
-			shown.Error = maxOffset / 2
+			shown.Error = maxOffset / 2 // the bound on this clock's error
 		}
 		nodes[i].Clock = shown
 	}

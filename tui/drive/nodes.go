@@ -83,7 +83,8 @@ func (b *sceneBuilder) summary(name string) nodeSummary {
 }
 
 func (b *sceneBuilder) node(summary *nodeSummary) scene.Node {
-	n := scene.Node{ // MoreBusy counts omitted keys that have a lock or an intent, and may have no version yet
+	// AllKeys counts only keys with a version, and MoreBusy only omitted keys with a lock: each gives a lower bound.
+	n := scene.Node{
 		Name: summary.Node, State: summary.State, Armed: summary.Armed,
 		LogBefore: int(summary.LogBefore), KeysHidden: max(summary.AllKeys-len(summary.Keys), summary.MoreBusy),
 	}
@@ -171,7 +172,7 @@ func (b *sceneBuilder) describeUnreachable(side int) string {
 func (b *sceneBuilder) key(v *engine.KeyView, summary *nodeSummary) scene.Key {
 	k := scene.Key{Name: formatData(v.Key), Older: v.Older}
 	for _, ver := range v.Versions {
-		if hasUndurableCommit(summary, ver.Txn) { // it is shown as an intent until it is durable
+		if hasUndurableCommit(summary, ver.Txn) { // installed, but not synced yet: it is still shown as an intent
 			value := formatStored(v.Key, ver.Value, maxTextLen)
 			k.Intent = &scene.Intent{Txn: ver.Txn, TxnName: b.name(ver.Txn), Value: value, Deleted: ver.Deleted}
 			continue

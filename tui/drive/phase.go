@@ -36,11 +36,10 @@ type subject struct {
 // transaction of the latest trace event that the script does not hide. It returns 0 if there is none.
 func (b *sceneBuilder) subjectTxn() uint64 {
 	for i, txn := range b.focus.Txns {
-		// A commit that has ended counts only if the step is about it: it leads the focus, or has just gone on
-		// after a fault. It also counts once the user's changes have made the script's captions false: the latest
-		// commit has then been added to the focus, so that its account can be shown instead.
-		countsAfterEnd := i == 0 || b.accountReplacesCaption || b.goesOnAfterFault(txn)
-		if b.isPrepared(txn) || (countsAfterEnd && b.model(txn).HasAskedForVotes()) {
+		// A commit that is prepared nowhere blocks nothing, so it counts only if the step is about it. If the user has
+		// disturbed a script, the focus includes the latest commit, whose account is to replace the caption.
+		isTopicOfStep := i == 0 || b.hasMetFaultAndActsInStep(txn) || b.accountReplacesCaption
+		if b.isPrepared(txn) || (isTopicOfStep && b.model(txn).HasAskedForVotes()) {
 			return txn
 		}
 	}
@@ -98,10 +97,10 @@ var stateTones = map[string]diagram.Tone{
 }
 
 // coordinatorPhases has the words for each phase of a coordinator. state is shown for the subject, and defaults to
-// DECIDING. name, detail and tone are shown in a card's list of roles; name defaults to the engine's name of the phase.
+// DECIDING. name, remark and tone are shown in a card's list of roles; name defaults to the engine's name of the phase.
 // PROMISED is the coordinator's record of a PREPARE TRANSACTION, which leaves the decision to a client, as in XA.
 var coordinatorPhases = map[string]struct {
-	state, name, detail string
+	state, name, remark string
 	tone                diagram.Tone
 }{
 	view.PhaseActive:              {state: detail.StateActive, name: "open", tone: diagram.Dim},
@@ -111,14 +110,16 @@ var coordinatorPhases = map[string]struct {
 	view.PhaseLoggingParticipants: {state: detail.StatePreparing, name: "logs PREPARING"},
 	view.PhasePrecommitting:       {state: "PRECOMMIT"},
 	view.PhaseLoggingPrepare:      {state: detail.StatePreparing, name: "logs PROMISED"},
-	view.PhaseAwaitingDecision:    {detail.StatePrepared, "prepared", "a client decides", diagram.Doubt},
-	view.PhaseAwaitingAnchor:      {name: "awaits decision"},
-	view.PhaseLoggingCommit:       {name: "logs COMMIT"},
-	view.PhaseLoggingAbort:        {state: detail.StateAborting, name: "logs the abort"},
-	view.PhaseCommitWait:          {state: "COMMIT WAIT", tone: diagram.Doubt},
-	view.PhaseNotifying:           {state: detail.StateCommitted, tone: diagram.Good},
-	view.PhaseNotifyingAbort:      {state: detail.StateAborted, name: "aborted", tone: diagram.Bad},
-	view.PhaseQuerying:            {state: detail.StateUnknown, name: "outcome unknown", tone: diagram.Doubt},
+	view.PhaseAwaitingDecision: {
+		state: detail.StatePrepared, name: "prepared", remark: "a client decides", tone: diagram.Doubt,
+	},
+	view.PhaseAwaitingAnchor: {name: "awaits decision"},
+	view.PhaseLoggingCommit:  {name: "logs COMMIT"},
+	view.PhaseLoggingAbort:   {state: detail.StateAborting, name: "logs the abort"},
+	view.PhaseCommitWait:     {state: "COMMIT WAIT", tone: diagram.Doubt},
+	view.PhaseNotifying:      {state: detail.StateCommitted, tone: diagram.Good},
+	view.PhaseNotifyingAbort: {state: detail.StateAborted, name: "aborted", tone: diagram.Bad},
+	view.PhaseQuerying:       {state: detail.StateUnknown, name: "outcome unknown", tone: diagram.Doubt},
 }
 
 // phases returns a node's state in the subject for each of its roles, the participant's first.
@@ -148,7 +149,7 @@ func (b *sceneBuilder) phases(summary *nodeSummary) (phases []detail.RolePhase) 
 	case isCoordinator:
 		hasBegunCommit, hasVotingRange := s.Coordinator.FirstRequest != nil, s.CountVoters(node) > 0 && !isFollower
 		commitsAlone := !s.HasAskedForVotes() && len(s.Participants) <= 1
-		if hasBegunCommit && hasVotingRange && !commitsAlone {
+		if isAlsoParticipant := hasBegunCommit && hasVotingRange && !commitsAlone; isAlsoParticipant {
 			add(detail.Participant, s.participantState(summary, asParticipant))
 		}
 		add(detail.Coordinator, s.coordinatorState(summary, asCoordinator))
@@ -188,8 +189,8 @@ func (s *subject) isPrimaryOn(node string) bool {
 
 // progressOn returns a node's progress. If it leads any of the subject's ranges, only those count.
 func (s *subject) progressOn(summary *nodeSummary) (progress hooktype.Progress) {
-	for name, p := range s.progress[summary.Node] {
-		if summary.leads(name) || !s.isLedBy(summary) {
+	for keyRange, p := range s.progress[summary.Node] {
+		if summary.leads(keyRange) || !s.isLedBy(summary) {
 			progress = max(progress, p) // Prepared outranks a heuristic outcome, then Committed, then Aborted
 		}
 	}
@@ -205,12 +206,13 @@ func (b *sceneBuilder) hasOwnProgress(summary *nodeSummary) bool {
 	case hooktype.NoProgress:
 		return false
 	case hooktype.Committed, hooktype.Aborted:
-		return b.c.Replicas() > 1 || !s.HasBegun || s.hasReached(summary.Node)
+		return b.c.Replicas() > 1 || !s.HasBegun || s.hasReached(summary.Node) // a follower hears only from Raft
 	}
 	return true
 }
 
-// isLedBy reports whether a node leads a range on which the subject votes, or was asked to commit or to lock.
+// isLedBy reports whether a node leads a range that matters to the subject's commit. A range that votes always does.
+// One that the subject has only read or locked has no vote, and counts only if its node was asked to commit or lock.
 func (s *subject) isLedBy(summary *nodeSummary) bool {
 	return slices.ContainsFunc(summary.Ranges, func(r engine.RangeView) bool {
 		p := s.ByRange[r.Range]
@@ -239,6 +241,8 @@ func (s *subject) coordinatorState(summary *nodeSummary, role *engine.TxnRoleVie
 	decision := s.LastRecord(view.RecordCommit)
 	// A decision in a Raft entry is the anchor's, and the coordinator learns of it only from a reply.
 	isInOwnLog := decision != nil && decision.Node == s.Coordinator.Node && !decision.IsEntry()
+	isSplit := s.state == txntrace.Split // a participant has contradicted the protocol, whose decision is shown here
+	hasReachedCommitPoint, hasDecidedToAbort := s.Ending.Commit != nil, s.Ending.Abort != nil
 	switch {
 	case isInOwnLog && decision.IsDurable:
 		return detail.StateCommitted
@@ -250,13 +254,13 @@ func (s *subject) coordinatorState(summary *nodeSummary, role *engine.TxnRoleVie
 		return detail.StateAborted // even if the other side of a partition has committed
 	case s.IsCoordinatorUninformed():
 		return detail.StateUnknown
-	case s.state == txntrace.Split && !s.HasAskedForVotes(): // it has run without a commit protocol
+	case isSplit && !s.HasAskedForVotes(): // it has run without a commit protocol
 		return detail.StatePartial
-	case s.state == txntrace.Split && s.HasLostDecision():
+	case isSplit && s.HasLostDecision():
 		return detail.StateAborted // it presumes abort, although a participant has committed
-	case s.state == txntrace.Committed, s.state == txntrace.Split && s.Ending.Commit != nil:
+	case s.state == txntrace.Committed, isSplit && hasReachedCommitPoint:
 		return detail.StateCommitted
-	case s.state == txntrace.Aborted, s.state == txntrace.Split && s.Ending.Abort != nil:
+	case s.state == txntrace.Aborted, isSplit && hasDecidedToAbort:
 		return detail.StateAborted
 	}
 	return detail.StateUnknown
@@ -268,10 +272,11 @@ var unappliedStates = map[string]string{
 }
 
 // participantState returns the state of a participant or a replica. role is nil unless it is prepared,
-// waits or holds locks.
+// waits or holds locks. A Raft follower never has one, and its memory has only entries that are durable already.
 func (s *subject) participantState(summary *nodeSummary, role *engine.TxnRoleView) string {
 	// A node's memory is ahead of its log: the record may not be durable or, at a breakpoint, not even be written.
-	// The card then says PREPARING instead of PREPARED, and COMMITTING instead of COMMITTED.
+	// The card then says PREPARING instead of PREPARED, and COMMITTING instead of COMMITTED. Once the client has
+	// had its last reply, a missing record is no longer expected: the node may have had nothing to log.
 	hasRecord := len(s.RecordsOn(summary.Node)) > 0
 	isUnwritten := !hasRecord && s.wasAskedToCommitOrLock(summary.Node) && !s.hasEndedForClient()
 	isPreparing := isUnwritten || (role != nil && undurableRecord(summary, s.ID, view.RecordPrepared) != nil)
@@ -309,7 +314,7 @@ func (s *subject) stateFromTrace(node string) string {
 	switch {
 	case unapplied != nil:
 		return cmp.Or(unappliedStates[unapplied.RecordType()], detail.StateCommitting)
-	case wasReached && isOpen && !s.IsLostOn(node): // lost: in a crash, or with its locks
+	case wasReached && isOpen && !s.IsLostOn(node): // the node has not crashed since, nor lost its locks
 		return detail.StateActive
 	case wasReached && s.state == txntrace.Aborted:
 		return detail.StateAborted
@@ -329,21 +334,22 @@ func (s *subject) workOutsideCommit(node string) string {
 	case s.hasReached(node, view.MsgRead, view.MsgScan):
 		return "read by"
 	case s.hasReached(node, view.MsgGetTimestamp):
-		return "oracle for"
-	case s.hasReached(node, view.MsgLookup):
+		return "oracle for" // it has issued the subject's timestamps
+	case s.hasReached(node, view.MsgLookup): // the node has said which node has a range
 		return "directory for"
 	}
 	return ""
 }
 
-// unfinishedReason says why a node has not finished the subject, if neither its role nor a timer does, or else why
-// it keeps a lock whose coordinator is gone. It returns several wordings, longest first.
-func (b *sceneBuilder) unfinishedReason(summary *nodeSummary, phase detail.Phase) []string {
+// whySubjectIsUnfinished says why a node has not finished the subject, in the cases that its role and its timer do not
+// explain, or else why it keeps a lock whose coordinator is gone. It returns several wordings, longest first.
+func (b *sceneBuilder) whySubjectIsUnfinished(summary *nodeSummary, phase detail.Phase) []string {
 	s := b.subject
 	isUnvoted := phase.Role == detail.Participant && phase.State == detail.StateActive
 	isCutOff := s.Coordinator.Node != "" && !b.c.Reaches(summary.Node, s.Coordinator.Node)
 	hasEnded := s.hasOutcome() || s.hasEndedForClient()
-	isAbandoned := (isCutOff || hasEnded) && s.state != txntrace.Committed
+	isAbandoned := (isCutOff || hasEnded) && s.state != txntrace.Committed // a commit has not needed this node's vote
+	// In three-phase commit, the participants decide without a lost coordinator, which never asks them for the outcome.
 	isUninformed := s.isThreePhase() && phase.Role == detail.Coordinator && phase.State == detail.StateUnknown
 	orphan := find(summary.Parts, func(p engine.TxnRoleView) bool {
 		coordinator := p.Home

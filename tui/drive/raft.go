@@ -92,7 +92,7 @@ func (d *Driver) runElection() {
 	const maxTimers = 200 // a fault may keep an election from ever ending
 	d.pushUndoAtStepStart()
 	for range maxTimers {
-		d.execute(fireTimer, typedStmt)
+		d.execute(fireTimer, standaloneStmt)
 		if !d.Electing() || d.atBreakpoint() || d.interrupted.Load() {
 			break
 		}
@@ -103,9 +103,9 @@ func (d *Driver) runElection() {
 func (d *Driver) stepElection() {
 	d.pushUndoAtStepStart()
 	if d.runsEventsAutomatically() {
-		d.startStepwise(&activeStmt{st: fireTimer, kind: typedStmt})
+		d.startStepwise(&activeStmt{st: fireTimer, kind: standaloneStmt})
 	} else {
-		d.execute(fireTimer, typedStmt)
+		d.execute(fireTimer, standaloneStmt)
 	}
 }
 
@@ -201,7 +201,7 @@ func (b *sceneBuilder) addRaftView(s *scene.Scene) {
 		facts.IsRejection = append(facts.IsRejection, isRaftRejection(end)) // parallel to Finished
 	}
 	elections := cache.derived.elections.get(g.Range, b.electionDiagrams)
-	if len(elections) > 0 && !b.driver.hasPinnedTxn() {
+	if len(elections) > 0 && !b.driver.hasPinnedTxn() { // a pinned transaction keeps its own diagram
 		s.Diagram = elections[len(elections)-1]
 	}
 }
@@ -210,10 +210,10 @@ func (b *sceneBuilder) electionDiagrams(group string) []*diagram.Diagram {
 	return diagram.OfRange(b.trace, b.c.NodeNames(), group)
 }
 
-// maybeRunDownElectionTimer lets one heartbeat interval pass, if the Raft view shows a running election timer and
+// maybeAdvanceElectionTimers lets one heartbeat interval pass, if the Raft view shows a running election timer and
 // the run is waiting for time to pass. The user thus sees the timers run down over several steps;
 // running the next event would jump straight to the first expiry. It reports whether time has passed.
-func (d *Driver) maybeRunDownElectionTimer() bool {
+func (d *Driver) maybeAdvanceElectionTimers() bool {
 	c := d.sess.Cluster()
 	isIdle := d.Ended() && d.failed == nil && !d.hasPendingEvents() // the script has succeeded, or there is none
 	isAtBreakpoint := c.Paused()
@@ -231,11 +231,11 @@ func (d *Driver) maybeRunDownElectionTimer() bool {
 		if !isIdle || d.Electing() { // the caller runs that event
 			return false
 		}
-		st = lang.StepTimer{} // the timer of an isolated replica, which no election waits for
+		st = lang.StepTimer{} // no election is pending, so it is an isolated replica's timer, which nothing else fires
 	}
 	if isIdle { // this action is a step of its own, and otherwise a part of the active statement
 		d.pushUndoAtStepStart()
-		d.execute(lang.Statement{Node: st}, typedStmt)
+		d.execute(lang.Statement{Node: st}, standaloneStmt)
 	} else {
 		d.pushUndo()
 		d.executeControl(st)

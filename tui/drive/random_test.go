@@ -154,7 +154,7 @@ func TestScenesAgreeWithTheEngine(t *testing.T) {
 
 // These fields need a script or a server, or are set by package tui.
 var fieldsOfOtherTests = strings.Fields(`Scene.Traffic Scene.Script Scene.Waits Scene.OffScript Scene.Offered
-	Step.Number Step.Count Step.Next Step.IsRunning Step.Marks WaitGraph.IsPrecedence`)
+	Step.Number Step.Count Step.Next Step.IsRunning Step.Marks WaitGraph.IsPrecedence Facts.IsCaptionOfAccount`)
 
 // fieldSet says for each field of the dashboard's types whether it has had another value than zero.
 type fieldSet map[reflect.Type][]bool

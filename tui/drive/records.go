@@ -18,7 +18,7 @@ import (
 )
 
 // records formats the tail of a node's log. A heuristic decision is an outcome that an operator has forced on a
-// participant. If the real outcome differs, its record is marked, because it does not change the data.
+// participant. The record of a real outcome that contradicts it is marked, because the node does not apply it.
 func (b *sceneBuilder) records(log []engine.RecordView) (list []scene.Record) {
 	type participant struct {
 		txn      uint64
@@ -33,7 +33,7 @@ func (b *sceneBuilder) records(log []engine.RecordView) (list []scene.Record) {
 		}
 		r := b.record(v)
 		p := participant{v.Txn, v.Range}
-		// Uncommitted marks a Raft entry that Raft has not committed, and which therefore has no effect yet.
+		// Uncommitted marks a Raft entry that Raft has not committed, and which therefore decides nothing yet.
 		isOutcome := !v.Uncommitted && (v.Type == view.RecordCommitted || v.Type == view.RecordAborted)
 		switch {
 		case !isOutcome:
@@ -92,13 +92,13 @@ func (b *sceneBuilder) describeRest(v *engine.RecordView) string {
 	}
 	ranges := view.Items(p.Ranges)
 	switch {
-	case v.Type == view.RecordPrepared:
+	case v.Type == view.RecordPrepared: // its writes need the whole row of a card
 		return ""
 	case v.Type == view.RecordStart:
 		return "(restart)"
 	case p.IsOnePhase:
 		return ts + " one phase"
-	case ranges != nil: // a coordinator's record lists the participants, and has the name of a PREPARE TRANSACTION
+	case ranges != nil: // a coordinator's record lists the participants; Name is the 'x' of PREPARE TRANSACTION 'x'
 		names := b.participantNames(ranges)
 		return joinWords(recordtext.Shorten(p.Name), ts, recordtext.List(names, len(names), recordtext.Shorten))
 	case p.From != "": // it is about a span of keys, as for a split
@@ -144,9 +144,10 @@ func joinWords(words ...string) string {
 	return strings.Join(slices.DeleteFunc(words, func(w string) bool { return w == "" }), " ")
 }
 
-// undurableRecord returns the record of txn in a range that the node leads, if it can still be lost, or nil.
+// undurableRecord returns the record of txn if it can still be lost, or nil. Only ranges that the node leads count:
+// a leader updates its memory as it appends a record, but a follower only once Raft has committed the entry.
 func undurableRecord(summary *nodeSummary, txn uint64, typ string) *engine.RecordView {
-	for i := len(summary.Log) - 1; i >= 0; i-- { // an earlier Raft entry may have been overwritten
+	for i := range slices.Backward(summary.Log) { // only the latest counts: an earlier entry may be overwritten
 		r := &summary.Log[i]
 		if r.Txn == txn && r.Type == typ && summary.leads(r.Range) {
 			if r.Uncommitted || !r.Synced {
@@ -159,7 +160,7 @@ func undurableRecord(summary *nodeSummary, txn uint64, typ string) *engine.Recor
 }
 
 // hasUndurableCommit reports whether a transaction whose writes are already in the node's store can still be
-// lost. A node applies them when it appends the record that decides, before that is durable. That is the
+// lost. A leader applies them when it appends the record that decides, before that is durable. That is the
 // participant's RecordCommitted in a one-phase commit, and otherwise the coordinator's RecordCommit.
 func hasUndurableCommit(summary *nodeSummary, txn uint64) bool {
 	r := undurableRecord(summary, txn, view.RecordCommitted)
@@ -199,7 +200,7 @@ func (b *sceneBuilder) addCrashNotes(n *scene.Node, summary *nodeSummary) {
 
 // lostRecords returns the records that a down node had not synced, and that its disk does not have.
 func (b *sceneBuilder) lostRecords(summary *nodeSummary) (lost []scene.Record) {
-	for _, v := range b.traceTail.Unsynced[summary.Node] {
+	for _, v := range b.traceDigest.Unsynced[summary.Node] {
 		if hasSurvived := len(summary.Log) > 0 && v.LSN <= summary.Log[len(summary.Log)-1].LSN; !hasSurvived {
 			r := b.record(&engine.RecordView{
 				LSN: v.LSN, Range: v.Range, Type: v.RecordType(), Txn: v.Txn, Forced: v.Forced, Payload: v.Payload,

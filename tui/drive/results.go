@@ -31,7 +31,7 @@ func (b *sceneBuilder) addResults(step *detail.Step) {
 		isNew := i >= len(d.recentResults)-d.numStepResults
 		// The schedule of a PLAY shows the results of its steps and of the PLAY itself, and hides earlier ones.
 		precedesSchedule := b.play != nil && !isNew
-		givesWayToSchedule := isInSchedule(r) || r == d.lastPlayResult() || precedesSchedule
+		givesWayToSchedule := isShownBySchedule(r) || r == d.lastPlayResult() || precedesSchedule
 		if r.Status != session.Waiting && !givesWayToSchedule { // a session's own row shows a wait while it lasts
 			rows = append(rows, b.resultRow(r, isNew))
 		}
@@ -58,7 +58,7 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 	row.Detail = b.resultDetail(r)
 	row.IsNew = isNew
 	row.IsTrivial = r.Begun != nil || isPlainSuccess(r) // its answer says only that it has succeeded
-	if focus.IsPartOfTxn(r.Stmt) {
+	if focus.IsPartOfTxn(r.Stmt) {                      // not KILL, even if its session has an open transaction
 		row.Txn = r.Txn
 	}
 	if isPlayResult(r) || isScheduleAnalysis(r) {
@@ -69,20 +69,20 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 		row.Statement = sanitize(r.Subject) // the step, such as r1(A), which names its transaction
 	}
 	isOutcomeUnknown := r.Error != nil && r.Error.Code == errcode.OutcomeUnknown
-	// The divider may explain the subject's unknown outcome. A row that is short of space then shows only the advice.
+	// The divider explains the subject's unknown outcome, so a row without room for Detail may just say what to do.
 	if isOutcomeUnknown && focus.ParseTxn(r.Txn) == b.subject.ID {
 		row.Advice = sanitizeTo(strings.TrimSpace(r.Error.Advice), maxDetailLen)
 	}
 	switch {
 	case len(r.Anomalies) > 0:
 		var names []string
-		for _, a := range causesFirst(r) {
+		for _, a := range anomaliesInCausalOrder(r) { // each before the anomalies that follow from it
 			names = append(names, cmp.Or(a.TextbookName, a.Name))
 		}
 		row.Answer, row.Detail = sanitize("anomaly: "+strings.Join(slices.Compact(names), ", ")), ""
 	case isCheckResult(r) && r.Error == nil: // the detail has the whole verdict of CHECK
 		row.Answer, row.Detail = cmp.Or(row.Detail, row.Answer), ""
-	case row.IsTrivial && r.Text != "": // a long text, such as that of WHY, replaces the picture
+	case row.IsTrivial && r.Text != "": // its output, as that of WHY, is a text in the picture's place
 		row.Answer, row.Detail = "shown above", ""
 	case r.Begun != nil && r.Error == nil:
 		row.Answer = b.name(focus.ParseTxn(r.Txn)) + " began"
@@ -101,8 +101,9 @@ func (b *sceneBuilder) resultDetail(r *session.Result) string {
 		return sanitizeTo(r.Error.Message[:max(causeLen, 0)], maxDetailLen)
 	}
 	text := answerDetail(r)
-	isBare := text == "" && isPlainSuccess(r)
-	if isBare && isTyped && !isTableResult(r) {
+	// The user should get more than "ok", so add the sentence with which the REPL confirms the statement. A script's
+	// statement needs no confirmation, and a table is one already.
+	if saysOnlyOK := text == "" && isPlainSuccess(r); saysOnlyOK && isTyped && !isTableResult(r) {
 		return sanitizeTo(repl.Summary(r), maxDetailLen)
 	}
 	return text

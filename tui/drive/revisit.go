@@ -25,7 +25,7 @@ import (
 // revisitState is the part of the driver's state that a revisit needs.
 type revisitState struct {
 	commit     typedCommit // the latest one, which may be in flight; its txn is 0 if there is none
-	previous   typedCommit // the one before it, which noteCommit restores if the latest turns out not to count
+	previous   typedCommit // the one before it, which noteIfCommits restores if the latest turns out not to count
 	present    *Place      // nil unless a commit is being revisited
 	omitted    string      // the revisited commit's intervention, which this run of it leaves out, or ""
 	numChanges int         // typed changes other than faults; a warning says how many are lost with the present
@@ -51,16 +51,16 @@ func (c *typedCommit) isDecided() bool {
 	return c.state == txntrace.Committed || c.state == txntrace.Aborted
 }
 
-// noteCommit records stmt as the latest commit if it has sent a commit request from trace event start on.
+// noteIfCommits records stmt as the latest commit if it has sent a commit request from trace event start on.
 // The first request is the statement's own, and later ones come from the statements that it has unblocked.
-// PLAY has many requests of its own, of which the last one counts. An autocommit write that has to wait for
-// a lock does not count: the user has typed it to see the effect of the commit before.
-func (r *revisitState) noteCommit(c *engine.Cluster, stmt *activeStmt, start uint64) {
+// PLAY has many requests of its own, of which the last one counts. An autocommit write that waits for a lock does
+// not count: after COMMIT, KILL n1 and a PUT that blocks, the user wants to go back into the COMMIT.
+func (r *revisitState) noteIfCommits(c *engine.Cluster, stmt *activeStmt, start uint64) {
 	if stmt.is(scriptStmt) || stmt.is(clockStmt) || c.TraceTotal() < start {
 		return
 	}
 	isWrite := hasTrait(stmt.st.Node, lang.Alters) // if it sends a commit request, it is an autocommit
-	if !stmt.isSchedule() && !hasTrait(stmt.st.Node, lang.Ends) && !isWrite {
+	if endsTxn := hasTrait(stmt.st.Node, lang.Ends); !endsTxn && !isWrite && !stmt.isSchedule() {
 		return
 	}
 	requests := []string{view.MsgPrepare, view.MsgOnePhase}
@@ -96,6 +96,11 @@ func (r *revisitState) noteChange(st lang.Statement, active *activeStmt) {
 	}
 }
 
+// numLaterChanges counts the changes that the user had typed after the revisited commit.
+func (r *revisitState) numLaterChanges() int {
+	return r.latestPresent().revisit.numChanges - r.numChanges
+}
+
 // latestPresent returns the place at which the user first went back. There must be a present.
 func (r *revisitState) latestPresent() *Place {
 	place := r.present
@@ -107,8 +112,7 @@ func (r *revisitState) latestPresent() *Place {
 
 // revisit goes back to the decision of a commit, and returns a note for the user. If it fails, nothing has changed.
 func (p linePlayer) revisit(commit typedCommit) (note string, err error) {
-	// The decision is a single event, so a PLAY must show its messages there, as when the user moves event by event.
-	p.d.lastMovedBy = byEvent
+	p.d.lastMovedBy = byEvent // this makes a PLAY show the sequence diagram, which has the decision, and not its timeline
 	return p.revisitAt(commit, func() *Place { return p.findDecision(commit.txn) })
 }
 
@@ -156,7 +160,7 @@ func (p linePlayer) findDecision(txn uint64) (stop *Place) {
 		if isCurrent && (commit.isDecided() || d.pending.Point == onePhaseLogged) {
 			return d.Place()
 		}
-		if stop == nil || (isCurrent && commit.state == txntrace.Committing) {
+		if isFirstPlace := stop == nil; isFirstPlace || (isCurrent && commit.state == txntrace.Committing) {
 			stop = d.Place()
 		}
 		p.stepSkippingTimerRetries() // it skips only retries that change nothing, and so never the decision

@@ -18,7 +18,7 @@ import (
 )
 
 // This file lists a node's roles in unfinished transactions, such as "T4 coordinator: votes 1/2". In an
-// engine.TxnRoleView, Home is the coordinator's node, and Yes of All replies have come in the current phase.
+// engine.TxnRoleView, Home is the coordinator's node, All counts the replies that it needs, and Yes those that it has.
 
 // preparedTxn is a transaction that is prepared on a running node.
 type preparedTxn struct {
@@ -62,10 +62,10 @@ func (b *sceneBuilder) addRoles(n *scene.Node, summary *nodeSummary) {
 	for _, p := range summary.Parts {
 		if p.Coordinator {
 			roles = append(roles, b.coordinatorRole(&p))
-		} else if !isShownByLocks(&p, summary) {
+		} else if !onlyHoldsOrAwaitsLocks(&p, summary) { // else the card's list of locks shows it
 			role := b.participantRole(&p, summary)
 			if p.Phase == view.PhasePrepared {
-				b.describePercolatorLock(&role, summary.Node, numPrepared[p.Txn])
+				b.maybeDescribePercolatorLock(&role, summary.Node, numPrepared[p.Txn])
 				numPrepared[p.Txn]++
 			}
 			roles = append(roles, role)
@@ -92,8 +92,8 @@ func (b *sceneBuilder) addRoles(n *scene.Node, summary *nodeSummary) {
 	n.RolesHidden = len(roles) - len(n.Roles)
 }
 
-// isShownByLocks reports whether a participant only holds locks, or waits for one on its card.
-func isShownByLocks(p *engine.TxnRoleView, summary *nodeSummary) bool {
+// onlyHoldsOrAwaitsLocks reports whether a participant only holds locks, or waits for one on its card.
+func onlyHoldsOrAwaitsLocks(p *engine.TxnRoleView, summary *nodeSummary) bool {
 	isAwaited := func(l engine.LockView) bool { return slices.Contains(l.Waiters, phrase.Txn(p.Txn)) }
 	isQueued := p.Phase == view.PhaseWaiting && slices.ContainsFunc(summary.Locks, isAwaited)
 	return p.Phase == view.PhaseHoldingLocks || isQueued
@@ -113,7 +113,7 @@ func (b *sceneBuilder) rankOfRole(r scene.Role, summary *nodeSummary) int {
 	}
 	switch find(summary.Parts, isOfRole).Phase {
 	case view.PhaseWaiting, view.PhaseAwaitingDecision, view.PhaseCommitWait,
-		view.PhaseQuerying, view.PhaseNotifyingAbort:
+		view.PhaseQuerying, view.PhaseNotifyingAbort: // an abort deserves a row as much as a wait
 		return waiting
 	case view.PhaseActive:
 		return open
@@ -125,7 +125,7 @@ func (b *sceneBuilder) coordinatorRole(p *engine.TxnRoleView) scene.Role {
 	phase := coordinatorPhases[p.Phase]
 	r := scene.Role{
 		Txn: p.Txn, Part: detail.Coordinator,
-		Phase: cmp.Or(phase.name, p.Phase), Detail: phase.detail, Tone: phase.tone,
+		Phase: cmp.Or(phase.name, p.Phase), Detail: phase.remark, Tone: phase.tone,
 	}
 	switch p.Phase {
 	case view.PhaseActive:
@@ -152,7 +152,7 @@ func (b *sceneBuilder) coordinatorRole(p *engine.TxnRoleView) scene.Role {
 		r.Detail = "asks " + strings.Join(p.Missing, ", ")
 	case view.PhaseCommitWait: // it delays its reply until the commit timestamp has passed on every node's clock
 		r.Detail = rafttable.FormatLeft(p.CommitWait)
-		return r
+		return r // the time that is left matters more than the uncertainty limit
 	}
 	if p.UncertaintyLimit != 0 { // with skewed clocks, a version up to this timestamp may precede the transaction
 		r.Detail = "uncertain to " + timestamp.Format(p.UncertaintyLimit)
@@ -228,10 +228,10 @@ func (b *sceneBuilder) describeDoubt(r *scene.Role, p *engine.TxnRoleView) {
 	}
 }
 
-// describePercolatorLock replaces the description of a prepared participant that uses Percolator. A transaction has
+// maybeDescribePercolatorLock rewords a prepared participant if it uses Percolator. A transaction has
 // one role and one lock in each range that it has prepared on the node, and the two lists are paired by position.
 // numEarlier is the position of r.
-func (b *sceneBuilder) describePercolatorLock(r *scene.Role, node string, numEarlier int) {
+func (b *sceneBuilder) maybeDescribePercolatorLock(r *scene.Role, node string, numEarlier int) {
 	var locks []engine.PercolatorLockView
 	for _, l := range b.percolatorLocks {
 		if l.Txn == r.Txn && l.Node == node {

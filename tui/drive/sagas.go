@@ -58,7 +58,7 @@ func (b *sceneBuilder) addSagaView(s *scene.Scene) {
 	}
 	steps := sagaSteps(v)
 	isStepRunning := v.Running != ""
-	hasGivenUp := !isStepRunning && v.State != saga.Open && v.State != saga.Done
+	hasGivenUp := !isStepRunning && v.State != saga.Open && v.State != saga.Done // compensating, compensated or stuck
 	if key := b.failedStep(v.Owner); key != "" && hasGivenUp {
 		steps = append(steps, sagaStep{key: key, state: "failed", status: detail.Failed})
 	}
@@ -124,7 +124,7 @@ func fillServiceRow(s *sessionRow, v *session.ServiceView) {
 	s.Statement = sanitize("WHEN " + v.Prefix)
 	s.Open = isHandlingChange
 	s.Answer = sanitize("at @" + v.Position)
-	s.More = ""
+	s.More = "" // the text beside the answer
 	s.status = detail.Neutral
 	if isHandlingChange {
 		s.More = sanitize("handling " + v.Doing)

@@ -53,8 +53,8 @@ func (b *sceneBuilder) build() *scene.Scene {
 	b.addSettings(s)
 	b.addPictures(s)
 	s.OffScript = d.intervened && d.Scripted()
-	if d.offeredScript != nil { // a lesson that the next step starts, unless the user changes the cluster first
-		s.Offered = baseName(d.offeredScript.Name)
+	if d.lessonToReplay != nil { // a lesson that the next step starts, unless the user changes the cluster first
+		s.Offered = baseName(d.lessonToReplay.Name)
 	}
 	s.Alarms = b.alarms(s.Nodes)
 	b.addAccount(s)
@@ -72,10 +72,10 @@ func (b *sceneBuilder) build() *scene.Scene {
 // cluster, and the subject from the focus.
 func (b *sceneBuilder) readState() {
 	derived := &b.driver.cache.derived
-	if derived.traceTail == nil {
-		derived.traceTail = sequence.ReadTail(b.trace, b.c.Replicas() > 1)
+	if derived.traceDigest == nil {
+		derived.traceDigest = sequence.ReadTail(b.trace, b.c.Replicas() > 1)
 	}
-	b.traceTail = derived.traceTail
+	b.traceDigest = derived.traceDigest
 	b.chooseCaption()
 	b.clients = b.driver.sess.Clients()
 	b.readNodes()
@@ -84,7 +84,7 @@ func (b *sceneBuilder) readState() {
 	b.victims = b.readVictims()
 	b.findFocus()
 	b.subject = b.subjectOf(b.subjectTxn())
-	if len(b.focus.Txns) == 0 && b.subject.isInDoubt() { // it stays in focus during a step about an election
+	if len(b.focus.Txns) == 0 && b.subject.isInDoubt() { // a step without a transaction must not hide one in doubt
 		b.focus.Txns = []uint64{b.subject.ID}
 	}
 }
@@ -105,7 +105,7 @@ type sceneBuilder struct {
 	c             *engine.Cluster
 	limits        Room
 	trace         []engine.TraceView // the tail of the trace
-	traceTail     *sequence.Tail     // the faults, sends and unsynced records among those events
+	traceDigest   *sequence.Tail     // the faults, sends and unsynced records among those events
 	now           int64
 	focus         focus.Focus
 	txns          []engine.TxnView // the unfinished transactions
@@ -115,7 +115,7 @@ type sceneBuilder struct {
 	isLoadRunning bool       // the scene is a glimpse into the middle of a LOAD
 
 	caption                []string // the driver's, or nil if accountReplacesCaption
-	accountReplacesCaption bool     // the subject's account replaces a caption that does not apply
+	accountReplacesCaption bool     // the subject's account replaces a caption that the user's changes have made false
 
 	subject         *subject
 	prepared        []preparedTxn

@@ -33,8 +33,7 @@ func (b *sceneBuilder) findFocus() {
 	b.focus = focus.Of(&focus.Step{
 		Results: lastN(d.recentResults, d.numStepResults), Caption: b.caption,
 		Trace: b.traceFrom(d.firstUnhiddenSeq), From: d.stepStart,
-		Tail:  b.traceTail, // lists the faults in the trace
-		Nodes: b.c.NodeNames(), Ranges: b.ranges, Keys: keys,
+		Digest: b.traceDigest, Nodes: b.c.NodeNames(), Ranges: b.ranges, Keys: keys,
 		Unfinished: b.txns, IsReplicated: b.c.Replicas() > 1,
 	})
 	if b.accountReplacesCaption {
@@ -51,8 +50,8 @@ func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
 	step := detail.Step{
 		Number: script.stepsBefore(d.nextStmt), Count: len(script.starts), Next: script.upcoming(d.nextStmt),
 		Focus: b.focus, Subject: b.subject.ID, Owners: map[uint64]string{},
-		Start: d.stepStart, From: b.firstNewSeq(), // they differ if the step runs event by event
-		Tables: d.tables, Marks: d.tableMarks, Timers: d.shownTimers(), Schedule: b.schedule(),
+		Start: d.stepStart, From: b.firstSeqOfKeyPress(), // the first event of the whole step, and of its latest key press
+		Tables: d.tables, Marks: d.tableRowMarks, Timers: d.shownTimers(), Schedule: b.schedule(),
 	}
 	// The user has asked for the picture with DIAGRAM, by pinning a transaction, or by selecting the timeline.
 	step.IsRequested = d.isDiagramRequested || d.hasPinnedTxn() || d.currentView() == viewTimeline
@@ -61,7 +60,7 @@ func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
 		step.IsRunning = true
 		step.Next = statementText(d.active.st)
 	}
-	step.Focus.Keys = nil // the screen compares them with the formatted keys of the cards
+	step.Focus.Keys = nil // replaced by formatted copies, which the screen compares with the keys of the cards
 	for _, key := range b.focus.Keys {
 		step.Focus.Keys = append(step.Focus.Keys, formatData(key))
 	}

@@ -55,7 +55,7 @@ func (b *sceneBuilder) schedule() (s detail.Schedule) {
 		if e.DiffersFromTextbook() { // the textbook's result is that without concurrency control
 			step.Result += " (textbook: " + sanitize(e.Textbook) + ")"
 		}
-		// Until PLAY reports the final values, their place says why a value could not be computed.
+		// Problem says why the step could not compute its value. It takes the row of the final values until they exist.
 		if e.Problem != "" && e.State == play.Done && s.Values == "" {
 			s.Values = sanitizeTo(e.Problem, maxDetailLen)
 		}
@@ -64,7 +64,7 @@ func (b *sceneBuilder) schedule() (s detail.Schedule) {
 		}
 		s.Steps = append(s.Steps, step)
 	}
-	if d.active.isSchedule() { // nor does the session that waits for the PLAY itself
+	if d.active.isSchedule() { // the session that waits for the PLAY itself needs no row either
 		s.Sessions = append(s.Sessions, b.play.Session)
 	}
 	s.ShowsMessages = b.isAboutMessages()
@@ -94,13 +94,13 @@ func (b *sceneBuilder) isAboutMessages() bool {
 	return hasFault || hasUnfinishedCommit
 }
 
-// isInSchedule reports whether r is a step of the schedule that needs no row among the results. A step that has
+// isShownBySchedule reports whether r is a step of the schedule that needs no row among the results. A step that has
 // failed needs a row for its reason, unless the wait-for graph has shown that reason.
-func isInSchedule(r *session.Result) bool {
+func isShownBySchedule(r *session.Result) bool {
 	if !isScheduleStep(r) {
 		return false
 	}
-	// PLAY reports an abort between two steps as a STATUS. The schedule as written has no step that could show it.
+	// An abort between two steps comes as the result of a STATUS query. It needs a row, because no step could show it.
 	isAbortBetweenSteps := isA[lang.Status](r.Stmt)
 	return r.Error == nil || (r.Error.Code == errcode.Deadlock && !isAbortBetweenSteps)
 }

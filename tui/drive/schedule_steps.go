@@ -58,7 +58,7 @@ func (p linePlayer) Schedule() player.Stepper { return scheduleStepper(p) }
 
 func (s scheduleStepper) Forward() bool { return s.forward(byScheduleStep) }
 
-// Play is Forward for automatic playback, which shows the rest of a step event by event instead.
+// Play is Forward for automatic playback. Inside a step it reports false, and the caller goes on event by event.
 func (s scheduleStepper) Play() bool {
 	isInsideStep := s.d.active != nil && !s.d.isAtScheduleStop()
 	return !isInsideStep && s.forward(byPlayback)
@@ -74,7 +74,7 @@ func (s scheduleStepper) forward(by stepUnit) bool {
 	case d.active.isSchedule():
 		s.runToStop(d.active)
 	case isIdle && slices.ContainsFunc(d.script.stmts[d.nextStmt:d.script.stepEnd(d.nextStmt)], isPlay):
-		d.advanceUntilStepwise((*activeStmt).isSchedule) // runs what precedes the PLAY, and only starts the PLAY
+		d.runRestOfStepAsAction((*activeStmt).isSchedule) // runs what precedes the PLAY, and only starts the PLAY
 	default:
 		return false
 	}
@@ -95,7 +95,7 @@ func (s scheduleStepper) runToStop(stmt *activeStmt) {
 	}
 	d.action.firstSeq = start // mark the changes of all those events
 	if hasEnded := stmt.is(scriptStmt) && d.active == nil; hasEnded && d.continuesAfter(stmt.group) {
-		d.runUntilStepwise((*activeStmt).isSchedule) // which may start another PLAY
+		d.runRestOfStep((*activeStmt).isSchedule) // which may start another PLAY
 	}
 }
 
@@ -108,16 +108,18 @@ func (s scheduleStepper) CanGoBack() bool {
 		return false
 	}
 	last := &d.undo[len(d.undo)-1] // what the last action did, and the state before it
-	commit := &d.revisit.commit
+	commit := &d.revisit.commit    // the latest typed commit, even outside a revisit
 	hasRunWholePlay := last.stmtRunAtOnce.isSchedule()
 	switch {
-	case last.intervention != "": // a statement typed in the middle of another is undone on its own
+	case last.intervention != "": // it was a statement such as "KILL n1", typed in a pause, which is undone on its own
 		return false
 	case last.active.isSchedule(): // the action ran a part of a PLAY
-		// After an intervention, a revisit is preferred: it shows how the commit ends without that intervention.
+		// If the PLAY has ended, and the user has disturbed the latest commit, that commit is revisited instead, to show
+		// how it ends without the fault. It is the PLAY's own commit, unless the PLAY has none.
 		hasEndedWithIntervention := d.active == nil && commit.intervention != ""
 		return !hasEndedWithIntervention
-	case d.hasTypedCommit() && commit.firstActionID == last.actionID: // revisit it, unless the user was moving by stops
+	case d.hasTypedCommit() && commit.firstActionID == last.actionID: // the action ran that commit
+		// The commit is revisited instead, unless the user has been moving from stop to stop.
 		return hasRunWholePlay && d.lastMovedBy == byScheduleStep
 	}
 	return hasRunWholePlay
@@ -141,7 +143,7 @@ func (s scheduleStepper) Back() (err error) {
 		_, err = linePlayer{d}.revisitAt(typedPlay, s.findLastStop)
 		return err
 	}
-	_, err = d.rewindToLast(func(e *undoEntry) bool { return e.isAtScheduleStop() || e.startsStep })
+	_, err = d.rewindToLast(func(e *undoEntry) bool { return e.isAtScheduleStop() || e.startsStepOrLine })
 	return err
 }
 

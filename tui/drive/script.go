@@ -100,7 +100,7 @@ func isCaptionLine(st lang.Statement) bool {
 // skipPauses returns the index after the PAUSEs that start at index at. It also skips an ASK, but nothing after it,
 // because Question expects the ASK to be the last statement that has run.
 func (s *Script) skipPauses(at, end int) int {
-	for ; at < end && isPause(s.stmts[at]); at++ {
+	for ; at < end && isPause(s.stmts[at]); at++ { // an ASK counts as a pause
 		if isAsk(s.stmts[at]) {
 			return at + 1
 		}
@@ -211,7 +211,7 @@ func (s *Script) startsCaption(i int, g stmtGroup) bool {
 func (s *Script) isSetup(i int) bool {
 	switch s.stmts[i].Node.(type) {
 	case lang.Auto, lang.Break, lang.BreakClear, lang.Run, lang.Use:
-		return s.hasCaptions
+		return s.hasCaptions // without captions, each statement is a step of its own
 	}
 	return false
 }

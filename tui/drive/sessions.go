@@ -25,8 +25,8 @@ type sessionRow struct {
 // addSessions adds the most recently created sessions to a scene, with their sagas and services.
 func (b *sceneBuilder) addSessions(s *scene.Scene) {
 	var rows []sessionRow
-	for i := max(0, len(b.clients)-maxSessions); i < len(b.clients); i++ {
-		rows = append(rows, b.session(&b.clients[i]))
+	for _, c := range lastN(b.clients, maxSessions) {
+		rows = append(rows, b.session(&c))
 	}
 	statuses := map[string]detail.Status{}
 	for _, row := range b.addSagasAndServices(rows) {
@@ -93,9 +93,9 @@ func (b *sceneBuilder) session(c *session.ClientView) sessionRow {
 
 const maxRecentSessions = 16
 
-// recordActivity moves the session of r to the front of recentSessions. A result with rows, text or
+// noteActiveSession moves the session of r to the front of recentSessions. A result with rows, text or
 // a verdict, such as that of an inspection statement, does not count as activity.
-func (d *Driver) recordActivity(r *session.Result) {
+func (d *Driver) noteActiveSession(r *session.Result) {
 	if r.Rows != nil || r.Text != "" || isCheckResult(r) || r.Session == "" {
 		return
 	}

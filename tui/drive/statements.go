@@ -57,7 +57,7 @@ func minMaxKeys(stmts []lang.Statement) (first, last string) {
 		case lang.Load, lang.Source, lang.Lesson, lang.AddNode, lang.RemoveNode, lang.Place, play.Stmt:
 			return "", ""
 		default:
-			if hasTrait(st, lang.Transactional) {
+			if hasTrait(st, lang.Transactional) { // SCAN, or SQL
 				return "", ""
 			}
 		}

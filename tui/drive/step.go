@@ -5,7 +5,7 @@ import "conclave/repl/lang"
 // Next finishes the active statement, or else runs the script's next step. Without either, it runs pending
 // events or an election. It reports whether there was anything to do.
 func (d *Driver) Next() bool {
-	d.loadOfferedScript()
+	d.maybeLoadLessonToReplay() // a lesson that the user has run at the REPL starts again with the first move forward
 	switch {
 	case d.isRevisiting():
 		linePlayer{d}.endRevisit()
@@ -17,15 +17,15 @@ func (d *Driver) Next() bool {
 		}
 		// A paragraph's caption describes all its results, so the rest of it runs too. Other scripts stop here.
 		if stmt.is(scriptStmt) && d.script.byParagraph && d.continuesAfter(stmt.group) {
-			d.runUntilStepwise(noStmt)
+			d.runRestOfStep(stopNowhere)
 		}
 	case d.failed != nil:
 		return false
 	case d.nextStmt < len(d.script.stmts):
-		d.advanceUntilStepwise(noStmt)
+		d.runRestOfStepAsAction(stopNowhere)
 	case d.hasPendingEvents():
 		d.pushUndoAtStepStart()
-		d.execute(lang.Statement{Node: lang.Run{}}, typedStmt)
+		d.execute(lang.Statement{Node: lang.Run{}}, standaloneStmt)
 	case d.Electing():
 		d.runElection()
 	default:
@@ -37,18 +37,18 @@ func (d *Driver) Next() bool {
 // Step runs one event. If no statement is active, it starts the next group and stops before the
 // first event. It reports whether there was anything to do.
 func (d *Driver) Step() bool {
-	d.lastMovedBy = byEvent
-	d.loadOfferedScript()
+	d.lastMovedBy = byEvent // a PLAY now shows its single messages, until the user moves by its operations again
+	d.maybeLoadLessonToReplay()
 	switch {
 	case d.active.isPlayedOrClock(), d.isRevisiting():
 		linePlayer{d}.Step()
-	case d.maybeRunDownElectionTimer(): // in the Raft view, a step may only let some time pass
+	case d.maybeAdvanceElectionTimers(): // in the Raft view, a step may only let some time pass
 	case d.active != nil: // one event; after an intervention, also the timer retries that follow it
 		linePlayer{d}.stepSkippingTimerRetries()
 	case d.failed != nil:
 		return false
 	case d.nextStmt < len(d.script.stmts):
-		d.advanceUntilStepwise(anyStmt)
+		d.runRestOfStepAsAction(stopAtFirstStmt)
 	case d.hasPendingEvents():
 		d.pushUndo()
 		d.executeControl(oneStep)
@@ -63,7 +63,7 @@ func (d *Driver) Step() bool {
 // Go calls Next at most maxSteps times, without stopping at PAUSE. It stops early on Interrupt or a
 // failure, and reports whether there is more to run.
 func (d *Driver) Go(maxSteps int) bool {
-	d.loadOfferedScript()
+	d.maybeLoadLessonToReplay()
 	for range maxSteps {
 		isDone := d.Ended() && !d.hasPendingEvents()
 		if isDone || !d.Next() || d.interrupted.Load() {
@@ -88,22 +88,22 @@ func (d *Driver) hasPendingEvents() bool {
 	return !d.runsEventsAutomatically() && (stmtWaitsForStep || !c.IsQuiescent() || len(c.Messages()) > 0)
 }
 
-// anyStmt and noStmt select the statements that runUntilStepwise starts event by event.
-func anyStmt(*activeStmt) bool { return true }
-func noStmt(*activeStmt) bool  { return false }
+// stopAtFirstStmt and stopNowhere are arguments for runRestOfStep.
+func stopAtFirstStmt(*activeStmt) bool { return true }
+func stopNowhere(*activeStmt) bool     { return false }
 
-// advanceUntilStepwise is runUntilStepwise as an action of its own.
-func (d *Driver) advanceUntilStepwise(isStepped func(*activeStmt) bool) {
+// runRestOfStepAsAction is runRestOfStep as an action of its own.
+func (d *Driver) runRestOfStepAsAction(stopsAt func(*activeStmt) bool) {
 	entry := d.pushUndo()
 	// Step may have stopped between two groups of one step.
-	entry.startsStep = d.script.stepBegin(d.nextStmt) == d.nextStmt
-	entry.stmtRunAtOnce = d.runUntilStepwise(isStepped)
+	entry.startsStepOrLine = d.script.stepBegin(d.nextStmt) == d.nextStmt
+	entry.stmtRunAtOnce = d.runRestOfStep(stopsAt)
 }
 
-// runUntilStepwise runs the rest of the script's step. At a statement that can run event by event and that
-// isStepped selects, it only starts the statement, and returns. Its result is the last statement that it has run
+// runRestOfStep runs the rest of the script's step. At a statement that can run event by event and that
+// stopsAt selects, it only starts the statement, and returns. Its result is the last statement that it has run
 // whole, so that Back can run it again event by event; it is nil if that statement cannot run that way.
-func (d *Driver) runUntilStepwise(isStepped func(*activeStmt) bool) (lastSteppable *activeStmt) {
+func (d *Driver) runRestOfStep(stopsAt func(*activeStmt) bool) (lastSteppable *activeStmt) {
 	for more := true; more; {
 		g := d.script.groupAt(d.nextStmt)
 		d.runCaption(g)
@@ -112,7 +112,7 @@ func (d *Driver) runUntilStepwise(isStepped func(*activeStmt) bool) (lastSteppab
 			switch {
 			case !d.canStep(stmt):
 				lastSteppable = nil
-			case isStepped(stmt):
+			case stopsAt(stmt):
 				d.startStepwise(stmt)
 				return lastSteppable
 			default:
@@ -151,7 +151,7 @@ func (d *Driver) runTo(to int) {
 // checkEnd fails the finished script if it left an error that no EXPECT matched, or an armed crash
 // point that was never reached.
 func (d *Driver) checkEnd() {
-	for _, failure := range d.sess.Pending() {
+	for _, failure := range d.sess.Pending() { // the failures that the end of the input would cause
 		if failure.File == d.script.Name {
 			d.failed = &failure
 			return
@@ -161,6 +161,6 @@ func (d *Driver) checkEnd() {
 
 // atBreakpoint reports whether the cluster is stopped at a breakpoint, and STEP has not moved past it.
 func (d *Driver) atBreakpoint() bool {
-	at, ok := d.sess.Cluster().PausedAt()
-	return ok && at.Now
+	breakpoint, isPaused := d.sess.Cluster().PausedAt()
+	return isPaused && breakpoint.Now
 }

@@ -47,7 +47,7 @@ func (b *sceneBuilder) describeStop() string {
 	if d.active == nil {
 		return ""
 	}
-	at := stop.Stop{
+	at := stop.Stop{ // its Events are those since the engine began its latest event
 		Events: b.traceFrom(d.eventStart), IsMidEvent: d.pending.Node != "", Point: d.pending.Point,
 		Names: d.namer(), Model: func(txn uint64) *txntrace.Txn { return b.model(txn).Txn },
 	}
@@ -73,11 +73,12 @@ func (p linePlayer) Status() (s player.Status) {
 	s.IsRevisit = d.isRevisiting()
 	if s.IsRevisit {
 		// A change drops the present, and with it the statements that were typed after the revisited commit.
-		if later := d.revisit.latestPresent().revisit.numChanges - d.revisit.numChanges; later > 0 {
+		if later := d.revisit.numLaterChanges(); later > 0 {
 			s.Warning = "a change here undoes " + phrase.Count(later, "later statement")
 		}
 	}
-	// A PLAY that a fault has left waiting goes on during a later statement, such as RECOVER, or during the clock.
+	// isAtScheduleStop holds only while PLAY itself is the active statement. But a PLAY that a fault has left waiting
+	// goes on during a later statement, such as RECOVER, or during the clock.
 	isBetweenResumedSteps := d.active.isPlayedOrClock() && isBetweenScheduleSteps(d.sess)
 	s.IsBetweenSteps = d.isAtScheduleStop() || isBetweenResumedSteps
 	s.IsInSchedule = d.active.isSchedule()
@@ -94,11 +95,11 @@ func (p linePlayer) Status() (s player.Status) {
 			s.Started, s.Deadline = period.started, period.deadline
 		}
 		s.IsCommitPoint = d.isAtCommitPoint()
-		s.Note = d.newSceneBuilder(Room{}).describeStop()
+		s.Note = d.newSceneBuilder(Room{}).describeStop() // a sentence needs no room for the scene's lists
 	case !d.Ended(): // nothing to say of the clock, because the script decides when time passes
 	case p.clockHasWork():
 		s.NeedsTime = true
-	case d.runsEventsAutomatically():
+	case d.runsEventsAutomatically(): // else the user has stopped time, with AUTO OFF or a breakpoint, and knows why
 		s.Note = p.whyStopped()
 	}
 	return s
@@ -109,7 +110,7 @@ func (p linePlayer) Status() (s player.Status) {
 func votersOf(c *engine.Cluster) (nodes []string) {
 	for _, m := range c.Messages() {
 		isRequest := m.Kind == view.MsgPrepare || m.Kind == view.MsgOnePhase
-		if isRequest && !enginehook.Engine.HasNoVote(c, m.To) {
+		if isRequest && !enginehook.Engine.WillVoteNo(c, m.To) {
 			nodes = append(nodes, m.To)
 		}
 	}
@@ -137,7 +138,7 @@ func (p linePlayer) whyStopped() string {
 // ", and ". Users' tapes, which script the dashboard, wait for these words, so they must stay.
 func (p linePlayer) describeBlocked() string {
 	for _, doubt := range p.d.sess.Cluster().InDoubt() {
-		if !doubt.Reachable || doubt.Stage == view.StageBlocked {
+		if !doubt.Reachable || doubt.Stage == view.StageBlocked { // Reachable is about its coordinator
 			return sanitize(p.d.namer().Short(doubt.Txn)) + " is blocked, and "
 		}
 	}

@@ -74,7 +74,7 @@ func (b *sceneBuilder) isAboutProtocol() bool {
 	return !hasStatement || (hasPrepare && !hasOperation)
 }
 
-// timelineRequest is what a TIMELINE statement has asked for. It holds until the run goes on.
+// timelineRequest is what a TIMELINE statement has asked for. It holds until another statement runs.
 type timelineRequest struct {
 	isRequested bool
 	txn         uint64 // the T4 of TIMELINE T4, or 0

@@ -69,16 +69,15 @@ func replicaMoves(c *engine.Cluster) []engine.GroupView {
 }
 
 // addReplicaMoveAlarms adds alarms for the moves that the last action has completed, and for those in progress on
-// a cluster without replication, which addRaftAlarms ignores.
+// a cluster without replication, which forms a Raft group only to move a range, and which addRaftAlarms ignores.
 func (b *sceneBuilder) addReplicaMoveAlarms(list *alarmList) {
 	groups := b.c.Groups()
 	for _, old := range slices.Backward(b.driver.replicaMovesBefore) {
 		g := find(groups, func(g engine.GroupView) bool { return g.Range == old.Range })
-		// A move that has ended with the old replica still in place has failed.
-		stillExists := g.Range != ""
-		hasEnded := stillExists && g.MovesFrom != old.MovesFrom // the next move may have begun already
+		rangeExists := g.Range != ""
+		hasEnded := rangeExists && g.MovesFrom != old.MovesFrom // the next move may have begun already
 		isOldReplica := func(r engine.ReplicaView) bool { return r.Node == old.MovesFrom }
-		if hasEnded && !slices.ContainsFunc(g.Copies, isOldReplica) {
+		if hasEnded && !slices.ContainsFunc(g.Copies, isOldReplica) { // else the move has failed
 			list.addMove(diagram.Good, &old, stageRemoved)
 		}
 	}

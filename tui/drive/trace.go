@@ -16,11 +16,11 @@ import (
 	"conclave/tui/scene"
 )
 
-// addTraceTail adds the latest events of the trace, for the sequence diagram. The screen reads Facts.Tail.
-// Step.Trace, like Step.StepStarts, repeats such facts for other programs, because it is public API.
+// addTraceTail adds the latest events of the trace (b.trace) in two forms. Their digest has the faults, elections and
+// messages, ready for the sequence diagram. Step.Trace has them all, for other programs: it is public API.
 func (b *sceneBuilder) addTraceTail(step *detail.Step) {
 	isReplicated := b.c.Replicas() > 1
-	detail.FactsOf(step).Tail = b.traceTail
+	detail.FactsOf(step).Tail = b.traceDigest
 	step.Trace = make([]detail.TraceEvent, len(b.trace))
 	for i := range b.trace {
 		v := &b.trace[i]
@@ -73,16 +73,17 @@ func (b *sceneBuilder) traceIndex(seq uint64) int {
 
 func (b *sceneBuilder) actionHasEvents() bool { return len(b.traceFrom(b.driver.action.firstSeq)) > 0 }
 
-// firstNewSeq returns the Seq from which events count as new: those of the last action, as far as they are
+// firstSeqOfKeyPress returns the Seq from which events count as new: those of the last action, as far as they are
 // in the latest step, or all of that step's if the action had none.
-func (b *sceneBuilder) firstNewSeq() uint64 {
+func (b *sceneBuilder) firstSeqOfKeyPress() uint64 {
 	if b.actionHasEvents() {
 		return max(b.driver.action.firstSeq, b.driver.stepStart)
 	}
 	return b.driver.stepStart
 }
 
-// statementStart returns stepStart, or the Seq at which a client last submitted a statement, if that is earlier.
+// statementStart returns the Seq from which events explain the screen. That is stepStart if the latest step has
+// submitted a statement. A step such as RUN or LOCKS only continues or inspects an earlier one, whose start counts.
 func (b *sceneBuilder) statementStart() uint64 {
 	for i := range slices.Backward(b.trace) {
 		if e := &b.trace[i]; e.EventKind() == engine.TraceSubmit {
@@ -121,8 +122,8 @@ func (a *action) markNew(list []scene.Event) []scene.Event {
 
 // accountNotes returns a note for the sequence diagram for each step of an account. It describes the step's
 // first event that happened on a node, or else OfOther, an operation of another transaction that the step mentions.
-// If an account mentions other transactions, the note on an operation must say whose it is. It therefore has the
-// step's sentence, which begins with the transaction's name.
+// If an account mentions other transactions, the note on a read or a write must say whose it is. It therefore has
+// the step's sentence, which begins with the transaction's name.
 func (b *sceneBuilder) accountNotes(txn uint64) []sequence.Event {
 	a := b.account(txn)
 	mentionsOthers := slices.ContainsFunc(a.Steps, func(s account.Step) bool { return s.OfOther != nil })
@@ -138,13 +139,14 @@ func (b *sceneBuilder) accountNotes(txn uint64) []sequence.Event {
 		} else {
 			continue
 		}
-		labels := []string{formatEvent(v)}
+		labels := []string{formatEvent(v)}                                // alternative wordings, longest first
+		isOperation := v.Txn != txn || v.EventKind() == engine.TraceReply // OfOther, or a reply to txn's client
 		switch {
 		case v.EventKind() == engine.TraceWait:
 			labels[0] = "waits for " + cmp.Or(formatData(v.Key()), "a lock")
-		case v.ReplyType() == view.ReplyAborted && v.Txn == txn:
+		case v.ReplyType() == view.ReplyAborted && v.Txn == txn: // a reply to the client, and not a second abort
 			labels[0] = "reports the failure"
-		case mentionsOthers && (v.Txn != txn || v.EventKind() == engine.TraceReply): // a reply ends txn's operation
+		case mentionsOthers && isOperation:
 			text := strings.TrimSuffix(step.Text, ".")
 			firstClause, _, _ := strings.Cut(text, ", ")
 			txnName, _, _ := strings.Cut(text, " ")

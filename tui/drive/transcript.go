@@ -34,12 +34,12 @@ type transcript struct {
 	stepStart          uint64            // the sequence number of that step's first trace event
 	firstUnhiddenSeq   uint64            // trace events before this one are not shown, because the script hides them
 	tables             []*session.Result // the results that are shown as tables
-	tableMarks         []detail.Mark     // of the rows of all tables, or nil unless every table has marks
+	tableRowMarks      []detail.Mark     // of the rows of all tables, or nil unless every table has marks
 	isDiagramRequested bool              // a DIAGRAM statement has asked for the sequence diagram
 	stepHasRunLoad     bool              // the latest step has run a LOAD
 }
 
-func (t *transcript) closeTables() { t.tables, t.tableMarks = nil, nil }
+func (t *transcript) closeTables() { t.tables, t.tableRowMarks = nil, nil }
 
 // maybeBeginStep starts the transcript of a new "latest step" before the first statement of an action. It keeps the
 // earlier results, but not their tables.
@@ -54,14 +54,16 @@ func (d *Driver) maybeBeginStep() {
 
 func (d *Driver) transcribe(r *session.Result) {
 	isTyped := r.File == typedFile
-	switchesSession := isA[lang.Use](r.Stmt) && r.Error == nil // a script needs no row for it: each names its session
+	switchesSession := isA[lang.Use](r.Stmt) && r.Error == nil
 	isTypedError := isTyped && r.Error != nil
 	switch {
-	case isNarration(r.Stmt) && !isTypedError, switchesSession && !isTyped:
+	case isNarration(r.Stmt) && !isTypedError: // SAY, PAUSE, ASK and EXPECT have no result to show
+		return
+	case switchesSession && !isTyped: // every row names its session anyway
 		return
 	case isBackOrNewCluster(r):
 		d.transcript = transcript{stepStart: d.nextSeq()}
-	case !isInspection(r.Stmt) && d.tableMarks != nil: // the statement may change the rows that the marks identify
+	case !isInspection(r.Stmt) && d.tableRowMarks != nil: // the statement may change the rows that the marks identify
 		d.closeTables()
 	}
 	n := len(d.recentResults)
@@ -81,11 +83,11 @@ func (d *Driver) transcribe(r *session.Result) {
 	isPicture := r.Load != nil // it is drawn as the picture, which no table may cover
 	switch st := r.Stmt.(type) {
 	case lang.Diagram:
-		isOfTxn := focus.ParseTxn(r.Subject) != 0
+		isOfTxn := focus.ParseTxn(r.Subject) != 0              // r.Subject is what DIAGRAM has drawn: "T4", or a range
 		isPicture = r.Error == nil && st.File == "" && isOfTxn // with a File, it is written there instead
 		d.isDiagramRequested = isPicture
 	case lang.Raft, lang.Timeline:
-		isPicture = r.Text != ""
+		isPicture = r.Text != "" // Text is the drawing, if there was anything to draw
 	}
 	if isPicture {
 		d.closeTables()
@@ -98,11 +100,11 @@ func (d *Driver) transcribe(r *session.Result) {
 func (d *Driver) addTable(r *session.Result) {
 	marks := marksOf(r)
 	isExplained := r.File != typedFile && d.script.hasCaptions // marks need a caption that points to them
-	hasUnmarkedTable := len(d.tables) > 0 && d.tableMarks == nil
+	hasUnmarkedTable := len(d.tables) > 0 && d.tableRowMarks == nil
 	if marks != nil && isExplained && !hasUnmarkedTable {
-		d.tableMarks = slices.Concat(d.tableMarks, marks)
+		d.tableRowMarks = slices.Concat(d.tableRowMarks, marks)
 	} else {
-		d.tableMarks = nil
+		d.tableRowMarks = nil
 	}
 	d.tables = appendResult(d.tables, r)
 }
@@ -131,7 +133,7 @@ func (d *Driver) rewordBusy(r *session.Result) {
 // The fault's row precedes that of the statement, and would otherwise read as if the fault had come first.
 func (d *Driver) markIntervention(r *session.Result) {
 	if d.active == nil || d.active.is(clockStmt) || player.IsFault(d.active.st) {
-		return // the clock has no row, and an active fault has taken effect before r
+		return // the clock has no row, and if the active statement is a fault itself, it has already struck
 	}
 	disturbs := player.IsFault(lang.Statement{Node: r.Stmt}) || isA[lang.Deliver](r.Stmt) // DELIVER reorders messages
 	if disturbs && r.File == typedFile && r.Error == nil {

@@ -50,7 +50,8 @@ func (d *Driver) Player() player.Player { return linePlayer{d} }
 // OmitSourcedResults makes TakeResults leave out the statements of a file that SOURCE runs.
 func (p linePlayer) OmitSourcedResults() { p.d.omitsSourced = true }
 
-// InFlight reports whether a typed statement or the clock is active.
+// InFlight reports whether anything but a script's statement is active: one that plays, the clock, or a
+// standaloneStmt, which otherwise runs at once, but which Back can run again event by event.
 func (p linePlayer) InFlight() bool { return p.d.active != nil && !p.d.active.is(scriptStmt) }
 
 // Enter runs a line from the prompt, up to the first step of a statement that plays. line.Intervenes means that it
@@ -58,14 +59,14 @@ func (p linePlayer) InFlight() bool { return p.d.active != nil && !p.d.active.is
 func (p linePlayer) Enter(line player.Line) (skipped string) {
 	p.d.typedText = line.Text
 	if !line.Intervenes {
-		p.d.lastMovedBy = byPlayback // a PLAY shows its messages if the user moves by events; a new line ends that
+		p.d.lastMovedBy = byPlayback // a new line ends the user's moving by single events
 	}
 	defer func() { p.d.typedText = "" }()
 	changesCluster := slices.ContainsFunc(line.Stmts, player.ChangesCluster)
 	switch { // what becomes of the line that is in flight
 	case slices.ContainsFunc(line.Stmts, player.NeedsIdleCluster):
 		p.Finish()
-	case line.Intervenes, p.interruptsTimer(line), p.d.isRevisiting(): // it stays where it is
+	case line.Intervenes, p.interruptsTimer(line), p.d.isRevisiting(): // the user means this moment, so it stays
 	case changesCluster || line.IsPasted:
 		p.Finish()
 	case !p.isClockRunning(): // an inspection sees the statement's end, but lets the clock run on
@@ -81,8 +82,9 @@ func (p linePlayer) Enter(line player.Line) (skipped string) {
 	return skipped
 }
 
-// interruptsTimer reports whether line is a single fault that is typed while a timer counts down, or while the
-// clock runs. AUTO is off only once the driver has taken control of the events.
+// interruptsTimer reports whether line is a single fault that is typed while the screen shows a timer count down,
+// or while the clock runs. The user means it for that moment, although nothing is paused. The clock switches AUTO off
+// only at its first step. Until then no time has passed, so the fault simply follows the line.
 func (p linePlayer) interruptsTimer(line player.Line) bool {
 	if line.IsPasted || len(line.Stmts) != 1 || !player.IsFault(line.Stmts[0]) {
 		return false
@@ -129,7 +131,7 @@ func (p linePlayer) StepBack() (note string, err error) {
 func (p linePlayer) leaveFirstStep() (note string, err error) {
 	d := p.d
 	mayLeave := d.isRevisiting() || d.active.is(clockStmt) || player.IsFault(d.active.st)
-	if n := len(d.undo); mayLeave && n > 0 && d.undo[n-1].hasTypedCommit() {
+	if n := len(d.undo); mayLeave && n > 0 && d.undo[n-1].hasTypedCommit() { // the latest commit before this statement
 		return p.revisit(d.undo[n-1].revisit.commit)
 	}
 	return "this is the first step: BACK undoes the statement", nil
@@ -141,7 +143,7 @@ func (p linePlayer) Skip() {
 	case p.d.isRevisiting():
 		p.endRevisit()
 	case p.isClockRunning():
-		p.d.Next()
+		p.d.Next() // finishes what is active
 	case p.InFlight():
 		p.Finish()
 		p.maybeStartClock()
@@ -150,7 +152,7 @@ func (p linePlayer) Skip() {
 
 // Finish runs the rest of the line at once, and stops the clock where it is.
 func (p linePlayer) Finish() {
-	if p.InFlight() {
+	if p.InFlight() && p.d.isRevisiting() { // after the revisited commit's end, there is nothing to finish
 		p.endRevisit() // the present may have a statement in flight too, or none
 	}
 	if !p.InFlight() {
@@ -173,14 +175,14 @@ func isWorthPlaying(st lang.Stmt) bool {
 func (p linePlayer) run(line typedLine) (skipped string) {
 	d := p.d
 	isAtPauseStmt := d.isAtPauseStmt // typing does not end a PAUSE
-	d.setErrorPolicy(typedStmt)
+	d.setErrorPolicy(standaloneStmt) // an error is only reported, and does not fail the script
 	// Line calls the function with the statements that remain, until it returns false.
 	skipped = d.sess.Line(line.stmts, func(stmts []lang.Statement) bool {
 		isPlaying := p.runFirst(line.withRemaining(stmts), isAtPauseStmt)
 		return !isPlaying && !d.sess.Quit() && !d.interrupted.Load()
 	})
-	// The line may have ended the active statement, as by a crash. A breakpoint also counts as its end, so RUN is
-	// exempt: it may still be at the breakpoint from which it continues.
+	// The line may have ended the active statement, as by a crash. completeIfIdle also ends one that is at a breakpoint.
+	// It must not see a script's RUN, which starts at a breakpoint, and may not have left it yet.
 	if d.active != nil && !d.active.isRunStmt() {
 		d.completeIfIdle()
 	}
@@ -191,7 +193,7 @@ func (p linePlayer) run(line typedLine) (skipped string) {
 // statements of a line form one step.
 func (p linePlayer) runFirst(line typedLine, isAtPauseStmt bool) (isPlaying bool) {
 	d, st := p.d, line.stmts[0]
-	stmt := &activeStmt{st: st, kind: typedStmt}
+	stmt := &activeStmt{st: st, kind: standaloneStmt}
 	previousAction := d.action
 	entry := d.pushUndoAtStepStart()
 	stmt.firstActionID = entry.actionID
@@ -224,33 +226,34 @@ func (p linePlayer) runFirst(line typedLine, isAtPauseStmt bool) (isPlaying bool
 		return false
 	}
 	stmt.line = line
-	stmt.action = d.action
+	stmt.changeBaseline = d.action
 	d.activeResult = activeResult{}
 	d.startStepwise(stmt)
 	if d.active == nil { // it had no events, so the caller goes on with the line
 		return false
 	}
-	stmt.kind = playedStmt
+	stmt.kind = playedStmt // only now, or its end within startStepwise would have run the rest of the line already
 	return true
 }
 
 // runAtOnce runs a typed statement to its end. entry is the undo entry of its action.
 func (p linePlayer) runAtOnce(stmt *activeStmt, entry *undoEntry) {
 	d, st := p.d, stmt.st
-	if d.canStep(stmt) {
+	isSteppable := d.canStep(stmt) // it only causes events, unlike BACK or AUTO, and nothing else is being stepped
+	if isSteppable {
 		entry.stmtRunAtOnce = stmt // Back can then run it again, event by event
 	}
 	start := d.nextSeq()
-	d.execute(st, typedStmt)
+	d.execute(st, standaloneStmt)
 	hasFailed := len(d.recentResults) > 0 && d.recentResults[len(d.recentResults)-1].Error != nil
 	if hasFailed && d.nextSeq() == start {
 		d.revisit = entry.revisit // a statement that was refused, such as KILL n9, has changed nothing
 	}
 	switch {
-	case entry.stmtRunAtOnce != nil:
-		d.revisit.noteCommit(d.sess.Cluster(), stmt, start)
+	case isSteppable: // only then can its commit be revisited
+		d.revisit.noteIfCommits(d.sess.Cluster(), stmt, start)
 	case isA[lang.Back](st.Node):
-		if kept := sessionhook.Sessions.EntriesKept(d.sess, entry.journalPos); kept < entry.journalLen {
+		if kept := sessionhook.Sessions.EntriesKept(d.sess, entry.journalPos); kept < entry.journalLen { // it has undone some
 			p.resumeAfterBack(kept)
 		}
 	case st.Node == lang.Auto{On: false} && d.active.isPlayedOrClock():
@@ -265,10 +268,10 @@ func (p linePlayer) runAtOnce(stmt *activeStmt, entry *undoEntry) {
 func (p linePlayer) beforeChange(line typedLine) {
 	d, st := p.d, line.stmts[0]
 	d.intervened = true
-	d.offeredScript = nil // loading it would discard the user's change
-	p.prepareClockFor(st)
-	d.revisit.noteChange(st, d.active)
-	if !line.isRevisit {
+	d.lessonToReplay = nil             // loading it would discard the user's change
+	p.prepareClockFor(st)              // decides whether time runs after it
+	d.revisit.noteChange(st, d.active) // if st disturbs a commit, a later revisit says that it leaves st out
+	if !line.isRevisit {               // a change during a revisit ends it, and discards the later run
 		d.revisit.present = nil
 	}
 	if d.caption.describesPause && player.IsFault(st) {
@@ -295,11 +298,13 @@ func (p linePlayer) resumeAfterBack(journalLen int) {
 		d.recentResults = slices.Concat(entry.recentResults, d.recentResults) // the result of BACK comes last
 		d.stepStart = entry.stepStart
 		d.firstUnhiddenSeq = entry.firstUnhiddenSeq
-		d.clock.exhaustedTimers = entry.clock.exhaustedTimers
+		d.clock.exhaustedTimers = entry.clock.exhaustedTimers // the clock must not retry what it had given up
 		d.revisit = entry.revisit
 		stmt := entry.active
-		// A typed statement is still in flight there only if the AUTO OFF that began it has not been undone.
-		if stmt != nil && !stmt.is(scriptStmt) && (stmt.is(clockStmt) || !d.sess.Cluster().Auto()) {
+		// A typed statement is still in flight there only if the AUTO OFF that began it has not been undone. The clock
+		// begins without one.
+		isTyped := stmt.is(playedStmt) || stmt.is(standaloneStmt)
+		if stmt.is(clockStmt) || (isTyped && !d.sess.Cluster().Auto()) {
 			d.activeRun = entry.activeRun // which includes d.active
 			d.clock = entry.clock
 		} else {
@@ -320,8 +325,8 @@ func (p linePlayer) maybeRerun(stmt *activeStmt) bool {
 		return false
 	}
 	// Mark the changes against the scene before stmt, as if it had run at once the first time.
-	d.action = stmt.action
-	d.cache.lastScene = stmt.action.before
+	d.action = stmt.changeBaseline
+	d.cache.lastScene = stmt.changeBaseline.before
 	line.isRerun = true
 	p.noteSkipped(p.run(line))
 	return true
@@ -358,7 +363,5 @@ func (p linePlayer) runRest(stmt *activeStmt) {
 }
 
 func (p linePlayer) noteSkipped(skipped string) {
-	if skipped != "" {
-		p.d.action.notice = lang.Escape(skipped)
-	}
+	p.d.action.notice = cmp.Or(lang.Escape(skipped), p.d.action.notice)
 }

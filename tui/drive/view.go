@@ -49,7 +49,7 @@ func (d *Driver) currentView() string {
 	if len(ranges) == 1 {
 		return ranges[0].Range
 	}
-	if first, last := d.script.minKey, d.script.maxKey; first != "" {
+	if first, last := d.script.minKey, d.script.maxKey; first != "" { // the script's keys are known
 		if r := keyrange.Of(ranges, first); r == keyrange.Of(ranges, last) {
 			return r.Range
 		}
@@ -57,7 +57,7 @@ func (d *Driver) currentView() string {
 	return viewNodes
 }
 
-// SwitchView selects the next view (by 1) or the previous one (by -1): the nodes, the current saga,
+// SwitchView selects the next view if by is 1, and the previous one if it is -1: the nodes, the current saga,
 // the Raft view of each replicated range, and the timeline. It always returns true, because
 // there is always another view; the result remains as part of the public API.
 func (d *Driver) SwitchView(by int) bool {
@@ -89,7 +89,7 @@ func (d *Driver) switchViewFor(r *session.Result) {
 		d.inSaga = d.inSaga || !isIndirect(r) // a saga's step (DO) that a service has run does not switch the view
 	case lang.Begin, lang.When: // the user has turned to a transaction, or to services
 		d.inSaga = false
-	case lang.Cluster:
+	case lang.Cluster: // a new cluster has other ranges
 		d.selectedView = noViewSelected
 	case lang.Raft: // show the first range of its table, unless one of its ranges is shown
 		const rangeColumn = 0

@@ -58,13 +58,13 @@ func (b *sceneBuilder) currentWaits() (waits []detail.WaitEdge) {
 func (b *sceneBuilder) waitGraph() *detail.WaitGraph {
 	waits := b.currentWaits()
 	cycle := fromSmallest(waitfor.Cycle(b.lockRequests))
-	var ofVictims []uint64                         // the victims, and the transactions to which they have lost
+	var victimsAndRivals []uint64                  // the victims, and the transactions to which they have lost
 	for _, v := range slices.Backward(b.victims) { // each is the trace event that has aborted a victim
 		if cycle == nil && v.EventKind() == engine.TraceDeadlock { // show the latest cycle that was broken
 			cycle = fromSmallest(rivalsOf(v))
 		}
-		ofVictims = append(ofVictims, v.Txn)
-		ofVictims = append(ofVictims, rivalsOf(v)...)
+		victimsAndRivals = append(victimsAndRivals, v.Txn)
+		victimsAndRivals = append(victimsAndRivals, rivalsOf(v)...)
 		for _, past := range b.victimWaits(v) {
 			isSame := func(w detail.WaitEdge) bool {
 				mayBeSameKey := w.Key == past.Key || past.Key == "" // "" is an unknown key
@@ -78,9 +78,8 @@ func (b *sceneBuilder) waitGraph() *detail.WaitGraph {
 	if len(waits) == 0 {
 		return nil
 	}
-	txns := b.byImportance(slices.Concat(cycle, ofVictims), waits)
-	limit := max(maxGraphTxns, len(cycle))
-	shown := firstN(txns, limit)
+	txns := b.byImportance(slices.Concat(cycle, victimsAndRivals), waits)
+	shown := firstN(txns, max(maxGraphTxns, len(cycle)))
 	g := &detail.WaitGraph{CycleLen: len(cycle), Omitted: len(txns) - len(shown)}
 	nodes := map[uint64]detail.WaitNode{}
 	for _, txn := range shown {
@@ -132,7 +131,7 @@ func (b *sceneBuilder) txnLabel(txn uint64) detail.WaitNode {
 	name := b.name(txn)
 	t := detail.WaitNode{ID: txn, Name: name, Attempt: b.driver.txnRetries.describe(txn), Fate: fates[b.fateOf(txn)]}
 	if session := b.driver.sess.Owner(txn); name == id && session != "" && !strings.EqualFold(session, id) {
-		t.Name = sanitize(session)
+		t.Name = sanitize(session) // unless the session is called t4 too
 		t.Label = id
 	}
 	return t
@@ -181,7 +180,7 @@ func (b *sceneBuilder) readVictims() []*engine.TraceView {
 	}
 	events := b.traceFrom(since)
 	mayBeginBeforeTail := len(events) == traceTailLen // the scene holds only that many of the latest events
-	// Reading further back is slow, and is done only for a step whose results are shown.
+	// Reading further back is slow. It is skipped for a step without results, such as each refresh of a busy server.
 	if mayBeginBeforeTail && b.driver.numStepResults > 0 {
 		return b.driver.cache.derived.victims.get(since, func(since uint64) []*engine.TraceView {
 			return victimsAmong(readTraceFrom(b.c, since))

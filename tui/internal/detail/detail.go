@@ -2,11 +2,11 @@
 //
 // A step is what one key press or typed line has run, and the focus is what it is about. The subject is the
 // transaction whose phase the cards show, a card being the box of one node. The picture, such as a sequence
-// diagram, is below the cards, and the divider is the line below the picture, which shows an alarm. The
-// account of a transaction is WHY's explanation of its state, in numbered steps. A tone selects a colour.
-// PLAY runs a textbook schedule, SCHEDULE judges one, and LOAD runs a workload. A statement may run event by event,
-// and each key press is then an action within one step. A caption is the narration of a script. The trace lists
-// the cluster's events, each with a sequence number.
+// diagram, is below the cards. Below it are the divider, a line that shows the first alarm (a sentence on a problem
+// or an outcome), and the statements' results. The account of a transaction is WHY's explanation of its state, in
+// numbered steps. A tone selects a colour. PLAY runs a textbook schedule, SCHEDULE judges one, and LOAD runs a
+// workload. If a statement runs event by event, its step takes several key presses, each of which is an action.
+// A caption is the narration of a script. The trace lists the cluster's events, each with a sequence number.
 //
 // A program can reach the types' fields and methods through scene.Scene, so these are public API and cannot
 // change. Anything new that the screen needs belongs in Facts, which no program can reach.
@@ -64,7 +64,7 @@ type Step struct {
 
 	Results []Result // the latest results, oldest first
 	Omitted int      // results of this step that Results lacks
-	Waiting []string // the names of the sessions that wait, and of the services (WHEN handlers) that cannot go on
+	Waiting []string // the sessions that wait, and the stopped or blocked ones that run by themselves, like triggers
 
 	// Tables holds the results that need more than a line. They take the picture's place, unless
 	// the cards and arrows can show every one of their Marks.
@@ -85,7 +85,7 @@ type Step struct {
 
 	Timers []Timer // those that count down on the cards, earliest deadline first
 
-	Schedule Schedule
+	Schedule Schedule // of the PLAY that is shown
 
 	Subject uint64          // the transaction whose phase the cards show, or 0
 	Cards   map[string]Card // by node
@@ -95,7 +95,7 @@ type Step struct {
 
 	Diagram  *diagram.Diagram // of the transaction of Facts.Account, which need not be in focus; may be nil
 	IsVictim bool             // the latest step has aborted that transaction to end or prevent a deadlock
-	// IsEnding means that the statement has run to its end, that an alarm announces the account, and that no
+	// IsEnding means that the statement has run to its end, that an alarm summarizes the account, and that no
 	// caption describes it. The sequence diagram then shows every step of the account.
 	IsEnding bool
 	// StepStarts holds the first event of each step of the account, to draw a step that the diagrams lack.
@@ -129,7 +129,7 @@ type Card struct {
 
 	Unreachable string   // in a network partition: "cannot reach n1, n2"
 	Reason      []string // why the node has not finished the subject: wordings of one reason, longest first
-	Service     string   // for a node outside the commit: words such as "read by", which the subject's name follows
+	Service     string   // what a node outside the commit has done for the subject, as "read by" in "read by T4"
 
 	LockUsers   []uint64          // the transactions that hold or await its locks, and have no other role
 	WaiterModes map[Waiter]string // Shared, Exclusive or SnapshotRead
@@ -167,8 +167,8 @@ type Timer struct {
 	Started, Deadline time.Duration
 }
 
-// TraceEvent is the part of an engine.TraceView that places an event. It has no user text, which would
-// have to be escaped.
+// TraceEvent is the part of an engine.TraceView that says when and where an event happened. It has no user text,
+// which would have to be escaped.
 type TraceEvent struct {
 	Seq, Txn, Message uint64
 	Time              int64

@@ -18,7 +18,8 @@ type Facts struct {
 	// just survived. It is nil without a subject, and during a LOAD.
 	Account *account.Account
 	// IsCommitAnnounced means that the first alarm reports a commit which every participant has applied.
-	IsCommitAnnounced bool
+	IsCommitAnnounced  bool
+	IsCaptionOfAccount bool // the account has replaced a caption that the user's changes have made false
 
 	// Coordinators lists the live nodes that coordinate a transaction which has begun to commit.
 	Coordinators []string
@@ -41,8 +42,8 @@ type Facts struct {
 	Tail      *sequence.Tail   // the latest events of the trace
 	StepNotes []sequence.Event // StepNotes[i] describes the event with which Account.Steps[i] starts
 
-	Nodes      map[string]NodeFacts // by name
-	TakesVotes bool                 // the subject has begun a commit in which its participants vote
+	Nodes          map[string]NodeFacts // by name
+	HasVotingBegun bool                 // the subject has begun a commit in which its participants vote
 	// NumOtherTxns counts the transactions beside the subject that a session has open, or that are prepared.
 	NumOtherTxns int
 }

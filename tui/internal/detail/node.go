@@ -14,27 +14,27 @@ type NodeFacts struct {
 	OpenTxns []uint64
 
 	// Writes has the subject's writes to the node's keys, even while its coordinator still buffers them.
-	// NumVersions counts those writes and the node's earlier versions. Neither field changes during a commit or
-	// in a crash, so the cards take their number of rows from them and stay still.
-	Writes      []Write
-	NumVersions int
-	// NumKeysUsed counts the node's keys that the subject has read, written or locked. It is as steady as Writes.
+	// NumVersionsAfterCommit counts the versions of all the node's keys, as if those writes had committed. Neither field
+	// changes during a commit or in a crash, so the cards take their number of rows from them and stay still.
+	Writes                 []Write
+	NumVersionsAfterCommit int
+	// NumKeysUsed counts the node's keys that the subject has read, written or locked. A commit does not change it.
 	NumKeysUsed int
 }
 
 // RolePhase is the state of a node in one of its roles in a transaction.
 type RolePhase struct {
-	Role, State string // as in Phase
+	Role, State string // Role is Coordinator, Participant, Replica (a Raft follower) or OnDisk
 	Tone        diagram.Tone
 	HasVoted    bool // the participant has sent its vote
 	IsPrimary   bool // the participant has, or had, Percolator's primary lock
-	Changed     bool
+	Changed     bool // by the last action
 }
 
 // Write is a key and its new value, formatted for display.
 type Write struct{ Key, Value string }
 
-// Values of Phase.State. A coordinator has further ones, such as "votes 1/2".
+// Values of RolePhase.State and Phase.State. A coordinator has further ones, such as "votes 1/2".
 const (
 	StateActive          = "ACTIVE"
 	StateWaiting         = "WAITING"

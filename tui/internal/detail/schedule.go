@@ -6,11 +6,12 @@ import "conclave/internal/sessionapi/play"
 // schedule is shown.
 type Schedule struct {
 	Steps  []ScheduleStep
-	Order  string // the order in which they have run, once PLAY has reported it
-	Values string // the items' final values, if it computes any, or why one cannot be computed
+	Order  string // the order in which the steps have run, once PLAY has reported it
+	Values string // the final values of the data items, such as X, or why one cannot be computed; or ""
 
-	Sessions      []string // the session that runs PLAY, and those blocked in a step; the results omit their waits
-	ShowsMessages bool     // the picture is the sequence diagram, even if there is a wait-for graph
+	// The screen usually gives each waiting session a row. These get none, because the schedule shows their waits.
+	Sessions      []string
+	ShowsMessages bool // the picture is the sequence diagram, even if there is a wait-for graph
 }
 
 // ScheduleStep is a step of a Schedule.

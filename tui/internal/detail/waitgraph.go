@@ -21,7 +21,7 @@ type WaitGraph struct {
 // WaitNode is a transaction in the wait-for graph.
 type WaitNode struct {
 	ID      uint64
-	Name    string // of its session, or else its ID
+	Name    string // its session's name, or else the transaction's ID, such as "T4"
 	Attempt string // "retry" or "retry 2"; "" for a first attempt
 	Label   string // its ID, if Name is something else
 	Fate    string // if it has just been aborted: "victim" of a deadlock, "dies" (wait-die) or "wounded" (wound-wait)

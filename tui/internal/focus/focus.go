@@ -51,7 +51,7 @@ type Step struct {
 	Results []*result.Result // oldest first
 	Caption []string
 	Trace   []engine.TraceView // the latest events, without those that the script hides
-	Tail    *sequence.Tail     // has the faults among them
+	Digest  *sequence.Tail     // tells which crashes, restarts and partitions are among them
 	From    uint64             // the sequence number of the step's first event
 	Nodes   []string
 	Ranges  []engine.RangeView
@@ -71,7 +71,7 @@ func Of(s *Step) (f Focus) {
 	for len(events) > 0 && events[0].Seq < s.From {
 		events = events[1:]
 	}
-	// After a LOAD, the latest transaction is only one of thousands.
+	// After a LOAD, which runs a workload, the latest transaction is only one of thousands.
 	if slices.ContainsFunc(s.Results, func(r *result.Result) bool { return r.Load != nil }) {
 		events = nil
 	} else {
@@ -122,7 +122,7 @@ func (f *Focus) addTxns(s *Step, events []engine.TraceView) {
 		if r.WaitsFor != nil {
 			add(&f.Txns, r.WaitsFor.Txn)
 		}
-		// A statement such as WHY T4 is about that transaction alone. By is set if PLAY, for example, has run it.
+		// A statement such as WHY T4 is about that transaction alone. By is "" unless another statement has run it.
 		if asksAboutTxn := r.Subject != "" && r.By == ""; asksAboutTxn {
 			return
 		}
@@ -139,7 +139,7 @@ func (f *Focus) addTxns(s *Step, events []engine.TraceView) {
 			add(&f.Txns, e.Txn)
 		}
 	}
-	if f.Txns != nil || hasMessages {
+	if f.Txns != nil || hasMessages { // messages of no transaction, as in an election, leave the focus empty
 		return
 	}
 	for i := range slices.Backward(s.Trace) {
@@ -173,7 +173,8 @@ func txnOf(r *result.Result, events []engine.TraceView) uint64 {
 func (s *Step) isOver(txn uint64) bool {
 	isUnfinished := slices.ContainsFunc(s.Unfinished, func(t engine.TxnView) bool { return t.Txn == txn })
 	hasOtherSubject := s.Caption != nil || s.IsReplicated
-	return !isUnfinished && hasOtherSubject && s.Tail.HasFaultAfter(txn, s.Trace[0].Seq)
+	firstUnhiddenSeq := s.Trace[0].Seq
+	return !isUnfinished && hasOtherSubject && s.Digest.HasFaultAfter(txn, firstUnhiddenSeq)
 }
 
 // lastRolledBack returns the name of the transaction that was rolled back last, or "". The result of a
@@ -216,7 +217,7 @@ func checkingReads(results []*result.Result, plainReads map[uint64]bool) map[uin
 			lang.Auto:
 			hasEffect = true
 		default:
-			checks[txn] = hasEffect && plainReads[txn] && !r.Resumed // a resumed read began before the effect
+			checks[txn] = hasEffect && plainReads[txn] && !r.Resumed // a read that has waited began before the effect
 			isAutocommitWrite := r.Auto.CommitTS != 0 && !plainReads[txn]
 			hasEffect = hasEffect || isAutocommitWrite
 		}

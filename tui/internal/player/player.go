@@ -28,8 +28,8 @@ type Player interface {
 	// the latest typed commit: that commit is then in flight again, at its decision, and without the faults
 	// that were typed during it. It returns a note for the user.
 	StepBack() (note string, err error)
-	// Skip runs the rest of the line's statements at once, or else the rest of the clock's steps. During a
-	// revisit, Skip and Finish restore the state from which the user went back.
+	// Skip runs the rest of the line's statements at once or, if they have ended, the rest of the clock's steps.
+	// During a revisit, Skip and Finish restore the state from which the user went back.
 	Skip()
 	// Finish runs the rest of the line's statements at once, and stops the clock where it is.
 	Finish()
@@ -92,7 +92,7 @@ type Status struct {
 	IsCountdown       bool
 	Started, Deadline time.Duration
 
-	Voters []string // the nodes with a commit request in flight, which VOTE NO would make refuse it
+	Voters []string // the participants that are about to vote on a commit, so that VOTE NO can still affect them
 	Note   string   // a sentence on what has just happened, or on why the clock has stopped
 }
 
@@ -104,7 +104,7 @@ func IsFault(st lang.Statement) bool {
 	case lang.KillClient, lang.RecoverService: // faults that HELP lists in other groups
 		return true
 	}
-	return lang.RowOf(st.Node).Group == lang.GroupFault
+	return lang.RowOf(st.Node).Group == lang.GroupFault // st.Node is its syntax tree; RowOf describes its kind
 }
 
 // ChangesCluster reports whether st is more than an inspection. A syntax error counts as an inspection.

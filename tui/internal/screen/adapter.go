@@ -108,7 +108,7 @@ func (p *painter) nodeFacts(n *scene.Node) detail.NodeFacts {
 		}
 	}
 	for _, k := range n.Keys {
-		facts.NumVersions += len(k.Versions)
+		facts.NumVersionsAfterCommit += len(k.Versions) // it sizes the card; no coming writes are known to add to it
 	}
 	return facts
 }

@@ -15,7 +15,7 @@ func (p *painter) drawCaption() {
 	a := p.c.At(p.at.caption)
 	for y, l := range p.caption {
 		a.Put(0, y, "┃", style.Accent)
-		a.Put(markIndent, y, l, style.Speech)
+		a.Put(changeMarkWidth, y, l, style.Speech)
 	}
 }
 

@@ -46,7 +46,7 @@ func (p *painter) nodeRank(i int) int {
 	const selected, coordinator, participant = 0, 1, 2
 	n := &p.s.Nodes[i]
 	role := p.s.Step.Cards[n.Name].Phase.Role
-	if p.s.Caption != nil { // it may be about any node in focus, so the roles in the subject do not count
+	if p.s.Caption != nil { // it may be about any node in focus, so only a running commit's coordinator is preferred
 		role = ""
 	}
 	placeInFocus := slices.Index(p.s.Step.Focus.Nodes, n.Name)
@@ -80,10 +80,10 @@ func (p *painter) isCoordinating(n scene.Node) bool {
 	})
 }
 
-// canShowMarks reports whether cards of the given height, and the diagram's arrows, can show every row that a
+// canShowMarks reports whether the cards and the diagram's arrows, which share height rows, can show every row that a
 // statement such as LOCKS has just listed. That statement's own table is then not drawn.
 func (p *painter) canShowMarks(height int) bool {
-	hasChart := p.s.Load != nil || p.s.Traffic != nil
+	hasChart := p.s.Load != nil || p.s.Traffic != nil // a chart replaces the arrows, and takes most rows of the cards
 	if p.s.Step.Marks == nil || hasChart || p.rowsUpToRank(entryMarked).height()+boxBorders > height {
 		return false
 	}
@@ -92,16 +92,17 @@ func (p *painter) canShowMarks(height int) bool {
 		isCut := func(e entry) bool { // wrapping leaves what does not fit on the last line
 			return e.rank == entryMarked && e.lines[len(e.lines)-1].width() > c.textWidth
 		}
-		// The Raft view may take the cards' rows.
+		// Beside the Raft view, which may take the cards' rows, no mark on a card is sure to be seen.
 		if p.s.Raft == nil && !slices.ContainsFunc(slices.Concat(c.parts[:]...), isCut) {
 			shown = append(shown, c.marks...)
 		}
 	}
-	diagramRows := max(height/2, minRows) // an estimate, as the cards and the diagram share the height
-	return !slices.ContainsFunc(p.s.Step.Marks, func(m detail.Mark) bool {
+	diagramRows := max(height/2, minRegionRows) // an estimate, since the rows are not divided yet
+	isHidden := func(m detail.Mark) bool {
 		if m.Kind == detail.MarkMessage { // each message in flight takes a row
 			return len(p.s.Network.Messages) > diagramRows
 		}
 		return !slices.Contains(shown, m)
-	})
+	}
+	return !slices.ContainsFunc(p.s.Step.Marks, isHidden)
 }

@@ -100,7 +100,7 @@ func (c *card) drawEntry(a canvas.Area, e *entry, y, rows int) {
 		switch {
 		case e.rank == entryMarked:
 			a.Across(0, a.W, y+i, " ", style.BandAccent)
-			a.Put(0, y, listedMark, style.BandAccent)
+			a.Put(0, y, listedMark, style.BandAccent) // on its first row only
 			line = line.in(style.BandAccent)
 		case i == 0 && e.band != noBand:
 			a.Across(0, a.W, y, " ", e.band)
@@ -116,17 +116,21 @@ func (c *card) drawEntry(a canvas.Area, e *entry, y, rows int) {
 // omissions counts the items of each part for which a card has no row.
 type omissions struct {
 	counts              [numParts]int
-	hasOnlyOlderRecords bool // the records that the card shows are the end of the log
+	hasOnlyOlderRecords bool // the omitted records all precede those that the card shows
 }
 
 // describe returns a note such as "+2 keys, +3 older records" in w cells, or "" if nothing is omitted.
-// It keeps to the widthAfterJoint cells after the start of the lifeline, if it can name what it counts in those.
+// It prefers to fit in widthAfterJoint, and so not to cover the joint at which the lifeline leaves the border.
 func (o omissions) describe(w, widthAfterJoint int) string {
-	var counts []string
+	var counts, longCounts []string
 	total := 0
 	for pt, n := range o.counts {
-		if n > 0 {
-			counts = append(counts, "+"+phrase.Count(n, partNames[pt].noun))
+		if noun := partNames[pt].noun; n > 0 {
+			counts = append(counts, "+"+phrase.Count(n, noun))
+			if part(pt) == walPart && o.hasOnlyOlderRecords {
+				noun = "older " + noun
+			}
+			longCounts = append(longCounts, "+"+phrase.Count(n, noun))
 			total += n
 		}
 	}
@@ -137,16 +141,12 @@ func (o omissions) describe(w, widthAfterJoint int) string {
 	if phrase.Width(list) <= widthAfterJoint {
 		w = widthAfterJoint
 	}
-	full := list
-	if o.hasOnlyOlderRecords {
-		full = strings.Replace(list, "record", "older record", 1)
-	}
+	full := strings.Join(longCounts, ", ")
 	return longestFit(w, full+" not shown", full, list, fmt.Sprintf("+%d not shown", total), fmt.Sprint("+", total))
 }
 
 // borderOf returns the border of a node's card, which shows the state even without colour. A double
-// border means in doubt, like the double lifeline, or a half commit: a transaction that has committed on some
-// nodes and aborted on others. A dashed one means down or isolated.
+// border means in doubt, like the double lifeline, or a half commit. A dashed one means down or isolated.
 func (p *painter) borderOf(n *scene.Node) (canvas.Frame, style.Ink) {
 	switch {
 	case n.State == view.NodeDown:
@@ -185,8 +185,10 @@ func (p *painter) stateLabel(n *scene.Node) span {
 	case n.Draining: // REMOVE NODE has begun
 		return span{"DRAINING", style.Doubt}
 	}
-	return span{view.NodeUp, style.Dim}
+	return healthyLabel
 }
+
+var healthyLabel = span{view.NodeUp, style.Dim}
 
 // sideOf returns the index of the side of a network partition on which a node is, or -1.
 func (p *painter) sideOf(node string) int {
@@ -219,7 +221,7 @@ func (p *painter) drawCardTitle(a canvas.Area, c *card) {
 	n := c.node
 	state, name := p.stateLabel(n), p.nameOf(n)
 	right := a.W - cornerWidth
-	if !c.isWide { // the state reaches the corner
+	if !c.isWide { // a narrow card needs every cell, so its state reaches the corner
 		right++
 	}
 	x := a.Put(cornerWidth, 0, name.Text, name.Ink)

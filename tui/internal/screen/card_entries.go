@@ -25,8 +25,8 @@ const (
 type entry struct {
 	// oneRow words the entry for a single row. It is called on demand, because most keys and records get no row.
 	oneRow  func() spans
-	lines   []spans // its wording for more rows; nil if it always has one
-	minRows int     // it gets these before the entries of higher ranks get any
+	lines   []spans // its wording for more rows; nil if it never takes more than one row
+	minRows int     // it gets these before less important entries get any
 
 	rank        rank
 	orderInRank int // among the entries of one rank, the lowest gets a row first
@@ -35,7 +35,8 @@ type entry struct {
 	band        style.Ink // the background of its first row, or noBand
 }
 
-func (e *entry) maxRows() int { return max(len(e.lines), 1) }
+func (e *entry) maxRows() int             { return max(len(e.lines), 1) }
+func (e *entry) isCountedIfOmitted() bool { return e.numItems > 0 }
 
 // noBand is the zero ink, which has no background.
 const noBand = style.Text
@@ -88,8 +89,8 @@ func (e *entry) wording(rows int) []spans {
 	return append(slices.Clone(e.lines[:rows-1]), slices.Clone(e.lines[rows-1]).withEllipsis())
 }
 
-// isMarked reports whether Step.Marks has the card's key, lock or record of that name. If so, it adds it to c.marks.
-func (p *painter) isMarked(c *card, kind detail.MarkKind, name string) bool {
+// noteIfMarked reports whether Step.Marks has the card's key, lock or record of that name, and notes it as shown.
+func (p *painter) noteIfMarked(c *card, kind detail.MarkKind, name string) bool {
 	mark := detail.Mark{Kind: kind, Node: c.node.Name, Name: name}
 	if !slices.Contains(p.s.Step.Marks, mark) {
 		return false

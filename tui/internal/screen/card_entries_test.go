@@ -306,7 +306,7 @@ func TestPhasesOfTheSubject(t *testing.T) {
 		{[]detail.RolePhase{as(coord, detail.StateActive)}, open, 18, 2, "T1 open, buffered|a=1 b=2 c=3"},
 	} {
 		p, card := cardWith(c.w, scene.Node{Roles: []scene.Role{c.role}[:min(c.role.Txn, 1)]})
-		detail.FactsOf(&p.s.Step).TakesVotes = true
+		detail.FactsOf(&p.s.Step).HasVotingBegun = true
 		card.facts.Phases = c.phases
 		card.isWide = c.w > 30
 		checkRule(t, fmt.Sprint(c.phases, c.w), partOf(p, phasePart, c.h), c.want)

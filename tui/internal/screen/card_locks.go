@@ -27,7 +27,7 @@ func (p *painter) lockGroups(c *card) (groups []lockGroup) {
 	for locks := c.node.Locks; len(locks) > 0; {
 		key := locks[0].Key
 		g := lockGroup{keys: []string{key}, mode: locks[0].Mode, rank: entryEssential}
-		if p.isMarked(c, detail.MarkLock, key) {
+		if p.noteIfMarked(c, detail.MarkLock, key) {
 			g.rank = entryMarked
 		}
 		for _, txn := range locks[0].Waiters { // every holder lists the whole queue, by IDs such as "T3"
@@ -60,7 +60,7 @@ func (p *painter) lockGroups(c *card) (groups []lockGroup) {
 	return groups
 }
 
-// lockLetters has the mode of each lock but that of a prepared write, which is simply "held". A read intent
+// lockLetters abbreviates the lock modes. A prepared write has no entry: its key is simply "held". A read intent
 // keeps writers from a key that a prepared transaction has only read.
 var lockLetters = map[string]string{view.LockShared: "S", view.LockExclusive: "X", view.LockReadIntent: "read"}
 

@@ -18,7 +18,8 @@ import (
 // This file lists the entries that are about the node itself: its WAL, its replicas, its clock and its notes.
 
 // addLog adds the tail of the WAL. Its last record is essential. If the cards show the subject, so are the records
-// in focus, and among the last few, a new record and a restart that follows a record in focus.
+// in focus, and among the last few, one that is new or not synced, and a restart that follows a record in focus.
+// A record is Lost if a crash came before its sync. The card shows it crossed out.
 func (p *painter) addLog(c *card) {
 	log := c.node.Log
 	showsLog := p.s.Saga == nil // a saga is about the data, so its cards have only marked records
@@ -41,15 +42,17 @@ func (p *painter) addLog(c *card) {
 	for i := range log {
 		r := &log[i]
 		age := len(log) - 1 - i
-		isNews := age < commitRecords && (r.Changed || !r.Synced || (followsFocus && r.Type == view.RecordStart))
+		isRestart := followsFocus && r.Type == view.RecordStart
+		isNews := r.Changed || !r.Synced || isRestart
+		explainsStep := p.isInFocus(r.Txn) || (isNews && age < recordsPerCommit)
 		followsFocus = followsFocus || p.isInFocus(r.Txn)
 		rank := entryOther
 		switch {
-		case hasMarks && !r.Lost && p.isMarked(c, detail.MarkRecord, fmt.Sprint(r.LSN)): // no lost record is listed
+		case hasMarks && !r.Lost && p.noteIfMarked(c, detail.MarkRecord, fmt.Sprint(r.LSN)): // no statement lists a lost one
 			rank = entryMarked
 		case !showsLog:
 			continue
-		case age == 0, p.cardsShowSubject() && (p.isInFocus(r.Txn) || isNews):
+		case age == 0, p.cardsShowSubject() && explainsStep:
 			rank = entryEssential
 		}
 		var lines []spans
@@ -108,7 +111,7 @@ func (p *painter) addReplicas(c *card) {
 }
 
 // addClock adds the reading of a node's clock and its faults, and then TrueTime's interval or the
-// reading to which a message has advanced a hybrid clock. A figure that is 0 does not apply to the clock.
+// reading to which a message has advanced a hybrid clock. A time that is 0 does not apply to the clock.
 func addClock(c *card) {
 	clock := &c.node.Clock
 	if !clock.Shown {
@@ -157,7 +160,7 @@ func (p *painter) addNotes(c *card) {
 		p.addTimer(c)
 		reason := n.Reason      // for the node's state, such as "side A: cannot reach n1"
 		if p.isAloneOnSide(n) { // of a partition, so the side needs no name
-			reason = cmp.Or(c.Unreachable, reason)
+			reason = cmp.Or(c.Unreachable, reason) // only "cannot reach n1"
 		}
 		add(reason, inkOf(n.Tone))
 		for _, note := range n.Story { // what the node's recovery has replayed

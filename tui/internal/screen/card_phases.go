@@ -17,7 +17,8 @@ import (
 // This file lists a card's phases: what the node is doing in each transaction. They have two sources:
 //
 //   - A scene.Role exists for each transaction that is still in the node's memory. Its Part is "coordinator" or
-//     "participant", its Phase a text such as "votes 1/2", and its Detail one such as "waits for n3".
+//     "participant", its Phase a text such as "votes 1/2", and its Detail one such as "waits for n3". Only a
+//     participant in doubt has a Stage, its step in the termination protocol, such as "asks n3".
 //   - A detail.RolePhase exists only for the subject, and remains after the node has forgotten it. For a node that is
 //     down, its Role is OnDisk, and its State is the type of the subject's last record there. The Role is Replica
 //     if the node is only a Raft follower of a range that the subject uses.
@@ -28,7 +29,7 @@ import (
 func (p *painter) subject() uint64 { return p.s.Step.Subject }
 
 // hasVotingBegun reports whether the subject has begun a commit in which its participants vote.
-func (p *painter) hasVotingBegun() bool { return detail.FactsOf(&p.s.Step).TakesVotes }
+func (p *painter) hasVotingBegun() bool { return detail.FactsOf(&p.s.Step).HasVotingBegun }
 
 func (p *painter) isInFocus(txn uint64) bool {
 	return txn != 0 && (txn == p.subject() || slices.Contains(p.s.Step.Focus.Txns, txn))
@@ -38,7 +39,7 @@ func (p *painter) isInFocus(txn uint64) bool {
 func (p *painter) bandInk(t diagram.Tone) style.Ink {
 	switch t {
 	case diagram.Good:
-		return p.goodBand // BandGood, or BandAccent for the public API that predates that ink
+		return p.goodBand // BandGood, except for the deprecated package panel, which predates that ink
 	case diagram.Doubt:
 		return style.BandDoubt
 	case diagram.Bad:
@@ -62,7 +63,8 @@ var stateWords = map[string][]string{
 // subject. A coordinator decides and a participant votes, so a node's two phases do not seem to conflict.
 func (p *painter) phaseWords(phase detail.RolePhase, role scene.Role) []string {
 	isCoordinator := phase.Role == detail.Coordinator
-	commitsWithoutVotes := phase.State == detail.StateCommitting // a coordinator's role then only names the protocol
+	// Only in a commit without votes is a coordinator's state COMMITTING. Its role then says merely "one phase".
+	commitsWithoutVotes := phase.State == detail.StateCommitting
 	switch {
 	case phase.Role == detail.OnDisk:
 		return []string{"on disk: " + phase.State, "disk: " + phase.State, phase.State}
@@ -74,7 +76,7 @@ func (p *painter) phaseWords(phase detail.RolePhase, role scene.Role) []string {
 		return []string{"decided: commit", "chose commit", "commits"}
 	case isCoordinator && phase.State == detail.StateAborted && p.hasVotingBegun():
 		return []string{"decided: abort", "chose abort", "aborts"}
-	case role.IsVoting:
+	case role.IsVoting: // a coordinator that awaits the votes
 		return []string{"counting " + role.Phase, role.Phase}
 	case isCoordinator && phase.State == detail.StateActive:
 		return []string{cmp.Or(role.Phase, "open")}
@@ -107,12 +109,12 @@ func (p *painter) addPhases(c *card) {
 		isOpen := slices.Contains(c.facts.OpenTxns, role.Txn)
 		const manyRoles = 4 // so many open transactions would crowd out the other parts
 		words := role.Phase
-		if wordings := stateWords[role.Phase]; wordings != nil {
+		if wordings := stateWords[role.Phase]; wordings != nil { // a prepared participant's Phase is its state
 			words = wordings[0]
 		}
 		switch {
-		case isOpen && role.Unsent == "" && p.isWaiter(role.Txn): // a lock's queue names it, so it does not count as omitted
-			p.addPhase(c, entryRedundant, role, words, role.Detail).numItems = 0
+		case isOpen && role.Unsent == "" && p.isWaiter(role.Txn): // it has nothing to add to the lock's queue
+			p.addPhase(c, entryRedundant, role, words, role.Detail).numItems = 0 // nor does it count as omitted
 		case p.isInFocus(role.Txn), role.InDoubt, isOpen && len(n.Roles) < manyRoles:
 			p.addPhase(c, entryEssential, role, words, role.Detail)
 		default:
@@ -164,14 +166,16 @@ func (p *painter) phaseDetail(c *card, phase detail.RolePhase, role scene.Role) 
 	}
 	isRoleNamed := c.isWide || p.hasVotingBegun() // by a wide card's first line, or in a vote by the card's title
 	switch {
-	case role.IsLock: // under Percolator, its Phase names the node's locks: "primary lock"
+	case role.IsLock: // a prepared participant of Percolator; its Phase is "primary lock" or "secondary lock"
 		return longestFit(w, role.Phase+", "+role.Detail, role.Phase)
 	case role.Stage != "" && !c.isWide: // "asks n3" in place of "in doubt 40ms, asks n3": the title says IN DOUBT
 		return role.Stage
 	case isAbortedParticipant && isLogged(view.RecordPrepared) && !isLogged(view.RecordAborted): // presumed abort
 		return longestFit(w, "abort is not logged", "not logged")
-	case role.Detail != "", role.Unsent != "": // the texts below would take the line of the buffered writes
+	case role.Detail != "":
 		return role.Detail
+	case role.Unsent != "": // the buffered writes need this line more than the texts below
+		return ""
 	case phase.HasVoted && phase.State == detail.StatePrepared:
 		return longestFit(w, "awaits the decision", "awaits outcome")
 	case phase.Role == detail.Coordinator && !isRoleNamed:
@@ -199,7 +203,8 @@ func (p *painter) addPhase(c *card, r rank, role scene.Role, words, more string)
 	if name := p.s.Step.Owners[role.Txn]; name != "" && isOpen && c.textWidth > textWidthAt80 {
 		owner = span{name + " ", style.Text}
 	}
-	if (c.isWide && role.Part != detail.OnDisk) || role.Part == detail.Replica { // or it would seem a participant
+	// Even a narrow card says "replica", because a phase without a role reads as that of a participant.
+	if (c.isWide && role.Part != detail.OnDisk) || role.Part == detail.Replica {
 		part = span{role.Part + ", ", style.Dim}
 	}
 	first := firstFit(c.textWidth, spans{txn, owner, part, phase}, spans{txn, owner, phase}, spans{txn, phase})

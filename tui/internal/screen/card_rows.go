@@ -47,8 +47,8 @@ var partNames = [numParts]struct{ label, shortLabel, noun string }{
 	notesPart:    {"notes", "notes", "note"},
 }
 
-// commitRecords counts the records of a coordinator that is also a participant: PREPARED, COMMIT, COMMITTED and END.
-const commitRecords = 4
+// recordsPerCommit counts the records of a coordinator that is also a participant: PREPARED, COMMIT, COMMITTED and END.
+const recordsPerCommit = 4
 
 // tableRows holds the number of rows of each part.
 type tableRows [numParts]int
@@ -114,15 +114,15 @@ func usualRows(h int) tableRows {
 	return tableRows{phasePart: 1, versionsPart: 1, locksPart: 1, replicasPart: 1, walPart: 1}
 }
 
-// plannedRows returns the rows that the subject's commit will fill, and at least the usual ones. The versions of a
+// plannedRows returns the rows that the subject's commit will fill, starting from the usual ones. The versions of a
 // node with much data also get the spare rows, which the picture does not need.
 func (p *painter) plannedRows(spare int) (planned tableRows) {
 	const versionsPerRow = 2 // as in "bob=10 @6, was 7 @4"
 	for _, c := range p.cards {
 		t := usualRows(p.c.H)
-		if c.facts.NumVersions <= 1 {
+		if c.facts.NumVersionsAfterCommit <= 1 { // further rows would stay blank
 			t[versionsPart] = 1
-		} else if c.facts.NumVersions > versionsPerRow*t[versionsPart] {
+		} else if c.facts.NumVersionsAfterCommit > versionsPerRow*t[versionsPart] {
 			t[versionsPart] += spare
 		}
 		t[versionsPart] = max(t[versionsPart], c.rowsOfWrites())
@@ -153,12 +153,14 @@ func (p *painter) planTable(spare int) {
 	// A caption, a statement's marks or a schedule may be about any entry, so the table must be free to grow for it.
 	followsText := p.s.Caption != nil || p.s.Step.Marks != nil || p.isPlayingSchedule()
 	switch {
-	case p.selectedCardSize() != usualSize && p.selectedCard() != nil:
+	case p.selectedCardSize() != usualSize && p.selectedCard() != nil: // the user has enlarged it, to see more
 		maxPartRows := p.c.H / 3 // a long part must leave room for the others
 		for pt, rows := range p.selectedCard().allRows() {
 			p.wantedRows[pt] = max(p.wantedRows[pt], min(rows, maxPartRows))
 		}
 	case p.hasVotingBegun() && canSpareRows && !followsText:
+		// Rows are reserved from the subject's first PREPARE on, through its outcome and any recovery. Before that,
+		// each statement adds keys and locks, so the table must be free to grow.
 		numOthers := detail.FactsOf(&p.s.Step).NumOtherTxns // each may have a phase and a lock on any card
 		upperHalf := p.c.H/2 - headerRows - p.stripRows() - boxBorders
 		p.reservedRows.grow(planned, upperHalf) // the subject's rows come first
@@ -178,10 +180,11 @@ func (p *painter) divideRows(h int) (t tableRows) {
 	if p.s.Step.Marks != nil {
 		t.grow(p.rowsUpToRank(entryMarked), h)
 	}
-	if p.picture.isAboutLocks {
+	if p.picture.keepsLocksVisible {
 		t.grow(tableRows{locksPart: 1}, h)
 	}
-	// Essential entries come before blank rows, but a long WAL comes after them, so that it moves no other part.
+	// Each part gets its first row, and rows for its essential entries. The WAL gets more than its usual rows only
+	// after the parts above it have all theirs, or each new record could take a row from them.
 	var filled tableRows
 	for pt, needed := range p.rowsUpToRank(entryEssential) {
 		filled[pt] = min(max(needed, 1), p.wantedRows[pt])

@@ -239,7 +239,7 @@ func TestTitleHasTheLongestRangeThatFits(t *testing.T) {
 	}
 	c.facts.IsCoordinator = true
 	checkRule(t, "a commit without votes", title(25), "n1 keys before j up")
-	detail.FactsOf(&p.s.Step).TakesVotes = true
+	detail.FactsOf(&p.s.Step).HasVotingBegun = true
 	checkRule(t, "a commit with votes", title(23)+"|"+title(22), "n1 coordinator up|n1 coord. up")
 }
 
@@ -254,8 +254,8 @@ func TestStripSaysLessAsItsRoomShrinks(t *testing.T) {
 		c.Phase = detail.Phase{Role: detail.Participant, State: state}
 		c.facts.Phases = []detail.RolePhase{{Role: detail.Participant, State: state}}
 		p.addEntries(c)
-		var selection stripSelection
-		for _, step := range stripSteps[:numSteps] {
+		var selection rankLimits
+		for _, step := range stripPriorities[:numSteps] {
 			selection[step.part] = step.rank
 		}
 		return squeeze(textOf(p.stripItem(c, selection, unlimited)))
@@ -298,9 +298,9 @@ func TestRowsThatThePartsWant(t *testing.T) {
 		change func(*scene.Scene)
 		want   string
 	}{
-		{rule: "the first write", facts: detail.NodeFacts{NumVersions: 1}, want: "[2 1 1 0 0 2 0]"},
-		{rule: "an earlier version", facts: detail.NodeFacts{NumVersions: 2}, want: "[2 2 1 0 0 2 0]"},
-		{rule: "many take the picture's spare rows", facts: detail.NodeFacts{NumVersions: 5}, want: "[2 5 1 0 0 2 0]"},
+		{rule: "the first write", facts: detail.NodeFacts{NumVersionsAfterCommit: 1}, want: "[2 1 1 0 0 2 0]"},
+		{rule: "an earlier version", facts: detail.NodeFacts{NumVersionsAfterCommit: 2}, want: "[2 2 1 0 0 2 0]"},
+		{rule: "many take the picture's spare rows", facts: detail.NodeFacts{NumVersionsAfterCommit: 5}, want: "[2 5 1 0 0 2 0]"},
 		{rule: "the writes of the subject", facts: detail.NodeFacts{Writes: []detail.Write{write, write, write}, NumKeysUsed: 3}, want: "[2 3 2 0 0 2 0]"},
 		{rule: "a saga", change: func(s *scene.Scene) { s.Saga = new(scene.Saga) }, want: "[0 1 0 0 0 0 0]"},
 		{rule: "the Raft table", change: func(s *scene.Scene) { s.Raft = new(scene.Raft) }, want: bare},
@@ -328,6 +328,6 @@ func TestCutTableKeepsWhatThePictureIsAbout(t *testing.T) {
 	} {
 		checkRule(t, fmt.Sprint(h, " rows"), p.divideRows(h), want)
 	}
-	p.picture.isAboutLocks = true
+	p.picture.keepsLocksVisible = true
 	checkRule(t, "one row above the wait-for graph", p.divideRows(1), "[0 0 1 0 0 0 0]")
 }

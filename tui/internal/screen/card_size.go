@@ -61,7 +61,7 @@ func (p *painter) numCards(usual int) int {
 	case fullScreen:
 		return min(usual, 1)
 	}
-	// The cards become narrower so that each node of the subject's commit has one, unless replicas make those too many.
+	// The cards narrow so that each node of the commit has one, except with replication, which involves most nodes.
 	numInvolved := 0
 	for _, facts := range detail.FactsOf(&p.s.Step).Nodes {
 		if isParticipant := facts.Writes != nil; (facts.IsCoordinator || isParticipant) && p.s.Groups == nil {
@@ -104,7 +104,7 @@ func (p *painter) placeCards() {
 		c.lifelineX = x + min(lifelineOffset, c.w/2)
 		c.textX = 1 // after the change mark
 		if c.isWide {
-			c.textX = markIndent // after the change mark and a space
+			c.textX = changeMarkWidth // after the change mark and a space
 		}
 		c.textWidth = c.w - boxBorders - c.textX
 		x += c.w
@@ -119,7 +119,7 @@ func (p *painter) selectedCard() *card {
 	return nil
 }
 
-// scrollCard scrolls the selected card if it has more rows than it shows, and reports whether it has.
+// scrollCard scrolls the selected card if it has more rows than it shows, and otherwise reports false.
 func (p *painter) scrollCard(lines int) bool {
 	c := p.selectedCard()
 	if c == nil || (p.s.Step.Tables != nil && p.picture.lines != nil) { // a statement's table is shown, and scrolls

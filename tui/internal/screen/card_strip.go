@@ -16,11 +16,11 @@ import (
 // stripTextWidth is the width for which the entries are worded. It is so small that they take their briefest form.
 const stripTextWidth = 14
 
-// stripSelection has, for each part, the rank up to which the strip shows a node's entries. Zero is noEntries.
-type stripSelection [numParts]rank
+// rankLimits has, for each part, the rank up to which the strip shows a node's entries. Zero is noEntries.
+type rankLimits [numParts]rank
 
-// stripSteps lists what is added to a selection, the most important first.
-var stripSteps = []struct {
+// stripPriorities lists the limits that the strip tries to raise, the most important first.
+var stripPriorities = []struct {
 	part part
 	rank rank
 }{
@@ -29,7 +29,7 @@ var stripSteps = []struct {
 	{clockPart, entryOther},
 }
 
-// drawNodeStrip draws the strip. The nodes take turns at each step, and skip a step for which there is no room.
+// drawNodeStrip draws the strip. It tries each priority for all nodes, and skips it where there is no room.
 func (p *painter) drawNodeStrip() {
 	a := p.c.At(p.at.strip)
 	var cards []*card
@@ -41,19 +41,19 @@ func (p *painter) drawNodeStrip() {
 			cards = append(cards, c)
 		}
 	}
-	items, selections := make([]spans, len(cards)), make([]stripSelection, len(cards))
+	items, limits := make([]spans, len(cards)), make([]rankLimits, len(cards))
 	free := a.W
 	for i, c := range cards {
-		items[i] = p.stripItem(c, selections[i], a.W)
+		items[i] = p.stripItem(c, limits[i], a.W)
 		free -= items[i].width()
 	}
-	for _, step := range stripSteps {
+	for _, priority := range stripPriorities {
 		for i, c := range cards {
-			larger := selections[i]
-			larger[step.part] = step.rank
+			larger := limits[i]
+			larger[priority.part] = priority.rank
 			room := free + items[i].width()
 			if item := p.stripItem(c, larger, room); item.width() <= room {
-				items[i], selections[i] = item, larger
+				items[i], limits[i] = item, larger
 				free = room - item.width()
 			}
 		}
@@ -69,32 +69,32 @@ func (p *painter) drawNodeStrip() {
 	}
 }
 
-// stripItem returns a node's name, its state and the selected entries. It gives up once that is wider than room.
+// stripItem returns a node's name, its state and its entries within limits. It gives up once that is wider than room.
 // An ellipsis stands for the keys and the locks that it omits.
-func (p *painter) stripItem(c *card, selection stripSelection, room int) spans {
+func (p *painter) stripItem(c *card, limits rankLimits, room int) spans {
 	item := spans{p.nameOf(c.node)}
 	state := p.stateLabel(c.node)
-	showsPhase := selection[phasePart] != noEntries
+	hasRoomForPhase := limits[phasePart] != noEntries
 	// "up" is worth its room only if the node has no phase to show, or if all its keys fit too.
-	showsUp := (showsPhase && c.parts[phasePart] == nil) || selection[versionsPart] == entryOther
-	symbol := stateSymbols[c.Phase.State]
-	if state.Text != view.NodeUp || showsUp {
+	showsUp := (hasRoomForPhase && c.parts[phasePart] == nil) || limits[versionsPart] == entryOther
+	symbol := stateSymbols[c.Phase.State] // of the subject on this node; it stands in for all entries of the phase part
+	if state != healthyLabel || showsUp {
 		item = append(item, state)
-	} else if !showsPhase && symbol != "" && p.cardsShowSubject() {
+	} else if !hasRoomForPhase && symbol != "" && p.cardsShowSubject() {
 		item = append(item, span{symbol, p.bandInk(c.Phase.Tone)})
 	}
-	// DOWN and IN DOUBT say nearly as much as the phase, which therefore waits until the keys and the locks have fitted.
-	if (c.node.State == view.NodeDown || isInDoubt(c.node)) && selection[phasePart] < entryOther {
-		selection[phasePart] = noEntries
+	// DOWN and IN DOUBT say nearly as much as the phase, which therefore gets only its later, lower priority.
+	if (c.node.State == view.NodeDown || isInDoubt(c.node)) && limits[phasePart] < entryOther {
+		limits[phasePart] = noEntries
 	}
 	omitsData := c.node.KeysHidden+c.node.LocksHidden > 0
 	for pt, entries := range c.parts {
 		for i := range entries {
 			e := &entries[i]
-			if e.numItems == 0 { // a mere text, such as "memory lost"
+			if !e.isCountedIfOmitted() { // it only adds to the rest, as "memory lost" does to DOWN, and is not worth the room
 				continue
 			}
-			if e.rank > selection[pt] || item.width() > room {
+			if e.rank > limits[pt] || item.width() > room {
 				omitsData = omitsData || part(pt) == versionsPart || part(pt) == locksPart
 				continue
 			}

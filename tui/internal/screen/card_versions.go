@@ -43,12 +43,14 @@ func (p *painter) addKeys(c *card) {
 	})
 }
 
-// rowsOfWrites returns the rows that the subject's writes will take once they are intents.
+// rowsOfWrites returns the rows that the subject's writes will take once they are intents. A short one shares its row
+// with the committed value, in the short form. A long one cannot, and that value is likely to take as many rows again.
 func (c *card) rowsOfWrites() (total int) {
-	hasCommittedVersions := c.facts.NumVersions > len(c.facts.Writes) // NumVersions includes these writes
+	// Only the node's total of versions stays known through a crash, so any earlier version counts, whatever its key.
+	hasCommittedVersions := c.facts.NumVersionsAfterCommit > len(c.facts.Writes)
 	for _, write := range c.facts.Writes {
 		rows := len(c.wrap(c.intentLine(write.Key, &scene.Intent{Value: write.Value})))
-		if rows > 1 && hasCommittedVersions { // the value that it replaces is likely to be as long
+		if rows > 1 && hasCommittedVersions {
 			rows *= 2
 		}
 		total += rows
@@ -63,7 +65,7 @@ func (p *painter) addKey(c *card, k *scene.Key) (e *entry) {
 	isRowOfKey := func(key string) bool { return strings.HasPrefix(key, k.Name+"/") }
 	rank := entryOther
 	switch {
-	case k.Older == 0 && p.isMarked(c, detail.MarkKey, k.Name): // a mark claims that all its versions are shown
+	case k.Older == 0 && p.noteIfMarked(c, detail.MarkKey, k.Name): // a marked key must have all its versions
 		rank = entryMarked
 	case !isWrittenBySubject && !hasIntent && slices.ContainsFunc(p.s.Step.Focus.Keys, isRowOfKey):
 		rank = entryRedundant // "accounts" holds the schema of an SQL table, which matters less than its row "accounts/1"
@@ -85,17 +87,19 @@ func (p *painter) addKey(c *card, k *scene.Key) (e *entry) {
 	case len(k.Versions) == 0:
 		return nil
 	case len(c.node.Keys) > 1 && !showsAll && (rank == entryRedundant || c.fitsOneRow(k, rank)):
-		return c.add(versionsPart, rank, oneRow) // so that a new version does not move the keys below
+		return c.add(versionsPart, rank, oneRow) // only the short form, so that a new version moves no key below
 	default:
 		e = c.add(versionsPart, rank, oneRow, c.versionLines(k, showsAll)...)
 	}
 	if rank != entryEssential {
 		return e
 	}
+	// The table grows to the minRows of its essential entries. For the subject's writes, it has planned rowsOfWrites
+	// in advance, and must not grow again in the middle of the commit.
 	if isEnlarged := p.isSelected(c.node) && p.selectedCardSize() != usualSize; isEnlarged {
 		e.minRows = e.maxRows()
-	} else if isWrittenBySubject { // the cards have rowsOfWrites for it already, and must not grow during the commit
-		e.minRows = 1 // c.add may have asked for all its lines
+	} else if isWrittenBySubject {
+		e.minRows = 1
 	}
 	return e
 }
@@ -188,7 +192,7 @@ func (c *card) shortVersions(k *scene.Key) spans {
 		words = " committed "
 	}
 	line := c.withOlder(c.newestVersion(k, words), k, ", was", c.textWidth)
-	if len(k.Versions) == 1 && k.Older == 0 {
+	if len(k.Versions) == 1 && k.Older == 0 { // without older versions, even a narrow card may have room for "committed"
 		line = firstFit(c.textWidth, c.versionLines(k, false)[0], line)
 	}
 	if line.width() > c.textWidth {

@@ -23,22 +23,22 @@ type divider struct {
 
 func (d *divider) height() int { return max(len(d.alarm)+len(d.latestEvent), 1) }
 
-// markWidth is the width of " ! " or "── ", by which the further rows of a text are indented.
-const markWidth = 3
+// alarmMarkWidth is the width of " ! " or "── ", by which the further rows of a text are indented.
+const alarmMarkWidth = 3
 
 func (p *painter) layOutDivider() (d divider) {
 	const maxEventLines = 2
 	d.alarm = p.alarmLines()
-	if latestEvent := StopSentence(p.s); latestEvent != "" && !p.listsAccount() {
+	if latestEvent := StopSentence(p.s); latestEvent != "" && !p.listsAccount() { // the list needs its rows
 		text := spans{{"── ", style.Line}, {latestEvent, style.Strong}}
-		d.latestEvent = text.wrap(p.c.W-edgeWidth, markWidth, maxEventLines)
+		d.latestEvent = text.wrap(p.c.W-edgeWidth, alarmMarkWidth, maxEventLines)
 	}
 	return d
 }
 
 // StopSentence returns the sentence on the latest event, at which a statement is paused, or "".
 func StopSentence(s *scene.Scene) string {
-	if s.Mode == scene.Playing {
+	if s.Mode == scene.Playing { // it would change too quickly to be read
 		return ""
 	}
 	return detail.FactsOf(&s.Step).Stop
@@ -53,12 +53,12 @@ func (p *painter) alarmSummarizesAccount() bool {
 func (p *painter) alarmLines() []spans {
 	const maxLines = 3
 	a := p.account() // not nil if listsAccount
-	isAlarmOfAccount := a != nil && p.alarmSummarizesAccount() && p.s.Alarms[0].AccountOf == a.Txn
+	isAlarmOfThisAccount := a != nil && p.alarmSummarizesAccount() && p.s.Alarms[0].AccountOf == a.Txn
 	var text span
 	switch {
-	case (isAlarmOfAccount || p.listsAccount()) && detail.IsRoutine(a): // nothing is wrong, so it has no band
+	case (isAlarmOfThisAccount || p.listsAccount()) && detail.IsRoutine(a): // nothing is wrong, so it has no band
 		text = span{committedMark + a.Summary, style.Good}
-	case p.listsAccount() && !isAlarmOfAccount: // the listed steps need their own summary above them
+	case p.listsAccount() && !isAlarmOfThisAccount: // the listed steps need their own summary above them
 		text = span{alarmMark(detail.HasCommittedEverywhere(a)) + a.Summary, style.BandAccent}
 	case len(p.s.Alarms) == 0:
 		return nil
@@ -69,7 +69,7 @@ func (p *painter) alarmLines() []spans {
 			return []spans{{p.withOtherAlarms(text)}}
 		}
 	}
-	return spans{text}.wrap(p.c.W-edgeWidth, markWidth, maxLines)
+	return spans{text}.wrap(p.c.W-edgeWidth, alarmMarkWidth, maxLines)
 }
 
 const committedMark = " ✓ "

@@ -25,13 +25,13 @@
 // # Terms
 //
 //   - A step is what one key press has run: a statement, or a part of one. Scene.Step describes the latest.
-//     A row or an event is new if it belongs to that step.
+//     A row or an event is new (Changed) if it belongs to that step, whose first event is Step.From.
 //   - The focus (Step.Focus) is the transactions, keys and nodes that the step is about. The selection
 //     (UI.Focus) is what the user has chosen with tab or the mouse.
 //   - A card is the box of one node, and its lifeline is the node's vertical line in the sequence diagram.
 //     Nodes that have no card for lack of room are listed in the strip, one row above the cards.
 //   - The subject (Step.Subject) is the one transaction whose phase the cards show, even after it has ended.
-//   - The cards form a table. Its parts (phase, versions, locks, WAL, ...) have the same rows on every card. A
+//   - The cards form a table. Its parts (phase, versions, locks, WAL, notes) have the same rows on every card. A
 //     card lists an entry for all that it could show, and the entries of the lowest rank get the rows. The
 //     ranks are marked, essential, active, other and redundant. An entry has lines, and a wording for one row.
 //     The bottom border counts what gets no row ("+2 keys"), except the entries from addUncounted.
@@ -49,13 +49,15 @@
 //     broadcast, all replies to one, the equal records of several nodes, or a crash and its restart.
 //     An event's own Subject is its topic, such as a new leader. Its Effect, such as success, decides its colour.
 //   - The fate of a message is to be delivered, lost by the network, or refused because its receiver is down.
+//     Its status is its answer, such as YES or NO. A message of no transaction is Raft's.
 //   - A density says which kinds of events the diagram omits, and which share a row. It first omits remarks, the
 //     notes that decide nothing. If even the densest diagram is too long, its rounds are ranked, and the least
 //     important are omitted, or merged into one note, a summary.
-//   - An inquiry is the message with which a participant in doubt asks for the outcome.
+//   - An inquiry is the message with which a participant in doubt asks for the outcome. In a half commit
+//     (txntrace.Split), only some nodes have committed. An alarm is a sentence on a problem or an outcome.
 //   - A caption is the narration of a script, from its SAY statements.
 //   - A tone is the colour that the scene asks for, and an ink is a style of the theme. A span is text in
-//     one ink. A band is an ink with a background colour.
+//     one ink. A band is an ink with a background colour. Doubt is the colour of a warning, and Speech of a caption.
 //   - Names that packages scene and panel export are public API ("released"), and cannot change. The facts
 //     (detail.Facts) are what package drive tells the screen beyond them.
 //   - Wire is the panel of the messages in flight: the user has selected a message if UI.Focus.Panel is Wire.

@@ -34,12 +34,12 @@ func (p *painter) footerTop() int { return p.c.H - p.footerRows() }
 
 // drawFooter draws the key hints and the input line. Without a prompt they share one row.
 func (p *painter) drawFooter() {
-	footer, prompt := rowSpan(p.c.All(), p.footerTop(), p.footerRows()), &p.ui.state.Prompt
+	footer, prompt := rowsFrom(p.c.All(), p.footerTop(), p.footerRows()), &p.ui.state.Prompt
 	footer.Fill(style.Text)
 	if isTyping := p.ui.Command.Open || p.ui.Filter.Open; prompt.IsShown || !isTyping {
 		drawHints(footer, p.ui.Hints)
 	}
-	input := rowSpan(footer, footer.H-1, 1)
+	input := rowsFrom(footer, footer.H-1, 1)
 	switch {
 	case p.ui.Command.Open:
 		p.drawCommandLine(input)
@@ -87,7 +87,7 @@ func (p *painter) drawCommandLine(a canvas.Area) {
 	}
 	x := p.drawInput(a, cmp.Or(prompt.SearchLabel, label), cmd.Input) // SearchLabel is set in a history search
 	p.suggestion().put(a, x, 0)
-	above := rowSpan(p.c.All(), p.footerTop()-1, 1)
+	above := rowsFrom(p.c.All(), p.footerTop()-1, 1)
 	if note.Text != "" {
 		above.Fill(style.Text)
 		inset(above, edgeWidth).Put(0, 0, note.Text, note.Ink)
@@ -103,9 +103,9 @@ func (p *painter) suggestion() spans {
 	const intro = "  tab types "
 	prompt := &p.ui.state.Prompt
 	switch {
-	case prompt.Purpose != "":
+	case prompt.Purpose != "": // what the statement does, such as "crashes the coordinator"
 		return spans{{intro, style.Dim}, {prompt.Suggestion, style.Accent}, {", which " + prompt.Purpose, style.Dim}}
-	case prompt.Suggestion != "" && len(p.s.Step.Results) > 0: // until then, it is shown in place of the results
+	case prompt.Suggestion != "" && len(p.s.Step.Results) > 0: // else the empty results' area shows it already
 		return spans{{intro + prompt.Suggestion, style.Dim}}
 	}
 	return nil
@@ -114,23 +114,23 @@ func (p *painter) suggestion() spans {
 // drawCompletions draws the completion candidates in a box above the footer. The box scrolls to the chosen one.
 func (p *painter) drawCompletions(cmd *Command) {
 	const maxRows, minWidth = 8, 12
-	const padding = 2 * markIndent                      // left and right of a candidate, and likewise of the box
+	const padding = 2 * changeMarkWidth                 // left and right of a candidate, and likewise of the box
 	w, h := minWidth, min(len(cmd.Candidates), maxRows) // inside the borders
 	for _, c := range cmd.Candidates {
 		w = max(w, phrase.Width(c)+padding)
 	}
 	w = min(w, p.c.W-padding)
-	box := p.c.At(canvas.Rect{X: markIndent, Y: p.footerTop() - h - boxBorders, W: w + boxBorders, H: h + boxBorders})
+	box := p.c.At(canvas.Rect{X: changeMarkWidth, Y: p.footerTop() - h - boxBorders, W: w + boxBorders, H: h + boxBorders})
 	box.Fill(style.Text)
 	inside := box.Box(canvas.Round, style.Line)
 	numHidden := len(cmd.Candidates) - h
 	top := clamp(cmd.Chosen-(h-1), 0, numHidden)
 	for y, c := range cmd.Candidates[top : top+h] {
 		if top+y == cmd.Chosen {
-			rowSpan(inside, y, 1).Fill(style.BandAccent)
+			rowsFrom(inside, y, 1).Fill(style.BandAccent)
 			inside.Put(0, y, changeMark+" "+c, style.BandAccent)
 		} else {
-			inside.PutIn(markIndent, y, inside.W-markIndent-edgeWidth, c, style.Text)
+			inside.PutIn(changeMarkWidth, y, inside.W-changeMarkWidth-edgeWidth, c, style.Text)
 		}
 	}
 	if numHidden > 0 {

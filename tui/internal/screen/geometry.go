@@ -7,13 +7,13 @@ import (
 
 // The widths that all parts of the screen share.
 const (
-	edgeWidth      = 1                      // the blank column between a text and the edge of the screen
-	markIndent     = 2                      // the columns before a line, for its change mark and a space
-	pictureMargins = markIndent + edgeWidth // the columns that the content of a picture leaves free
-	ellipsisWidth  = 1
-	labelPadding   = 2 // the spaces that padded adds
-	boxBorders     = 2 // the two opposite borders of a box, as columns or as rows
-	cornerWidth    = 2 // "╭─" or "─╮", beside a text on the border of a box
+	edgeWidth       = 1                           // the blank column between a text and the edge of the screen
+	changeMarkWidth = 2                           // the columns before a line, for its change mark and a space
+	pictureMargins  = changeMarkWidth + edgeWidth // the columns that the content of a picture leaves free
+	ellipsisWidth   = 1
+	labelPadding    = 2 // the spaces that padded adds
+	boxBorders      = 2 // the two opposite borders of a box, as columns or as rows
+	cornerWidth     = 2 // "╭─" or "─╮", beside a text on the border of a box
 )
 
 // padded returns a label with a space on each side, which sets it apart from the line that it interrupts.
@@ -23,13 +23,13 @@ func padLeft(s string, w int) string  { return phrase.Pad(s, w) + s }
 func padRight(s string, w int) string { return s + phrase.Pad(s, w) }
 
 // lineWidth returns the width of the screen after the change marks.
-func (p *painter) lineWidth() int { return p.c.W - markIndent }
+func (p *painter) lineWidth() int { return p.c.W - changeMarkWidth }
 
 // inset returns a without n columns on each side.
 func inset(a canvas.Area, n int) canvas.Area { return a.In(canvas.Rect{X: n, W: a.W - 2*n, H: a.H}) }
 
-// rowSpan returns up to n rows of a, starting at row y.
-func rowSpan(a canvas.Area, y, n int) canvas.Area { return a.In(canvas.Rect{Y: y, W: a.W, H: n}) }
+// rowsFrom returns up to n rows of a, starting at row y.
+func rowsFrom(a canvas.Area, y, n int) canvas.Area { return a.In(canvas.Rect{Y: y, W: a.W, H: n}) }
 
 // clamp limits n to the range from lo to hi. It returns lo if that range is empty.
 func clamp(n, lo, hi int) int { return max(min(n, hi), lo) }

@@ -91,7 +91,7 @@ var glossary = []term{
 	{"intent", "a prepared write"},
 	{"held by", "a prepared write's lock"},
 	{"read-locked", "a prepared read's lock"},
-	{" {+<n>} by| {+<n>} (|by <text> {+<n>}", "and $n more"},
+	{" {+<n>} by| {+<n>} (|by <text> {+<n>}", "and $n more"}, // "bob +2 by T1", "bob +2 (S)", "by T1 +2"
 	{"S-locked| {(S)}|S(<text>)", "a shared lock"},
 	{"X-locked| {(X)}|X(<text>)", "an exclusive lock"},
 	{"WAL", "the write-ahead log"},

@@ -16,8 +16,8 @@ import (
 // The header and the footer take these rows at most.
 const headerRows, maxFooterRows = 1, 2
 
-// minRows is the least height of the cards (their borders and one row), and of the picture.
-const minRows = grid.MinRows
+// minRegionRows is the least height of the cards (their borders and one row), and of the picture.
+const minRegionRows = grid.MinRows
 
 // basicCardHeight is the height at which a card has a row each for its phase, versions, locks and WAL, and one more.
 const basicCardHeight = boxBorders + 5
@@ -70,14 +70,14 @@ func (p *painter) layOut() {
 		HasPrompt:   p.ui.state.Prompt.IsShown,
 	}
 	// The table is sized in a grid that ignores the length of the text, so that a long result does not change it.
-	tableGrid := grid.For(p.c.W, p.c.H, content)
+	usual := grid.For(p.c.W, p.c.H, content)
 	content.TextRows = p.layOutText()
 	g := grid.For(p.c.W, p.c.H, content)
 
 	p.chooseCards(p.numCards(g.NumCards))
 	h := heights{cards: g.Cards, picture: g.Picture, text: g.Text, minText: min(content.TextRows, g.Text)}
-	h.picture += g.Strip - p.stripRows()                        // an enlarged card may have moved other nodes to the strip
-	showsMarks := p.canShowMarks(h.cards + h.picture - minRows) // on the tallest cards that leave a picture
+	h.picture += g.Strip - p.stripRows()                              // an enlarged card may have caused a strip
+	showsMarks := p.canShowMarks(h.cards + h.picture - minRegionRows) // on the tallest cards that leave a picture
 	if !showsMarks && p.s.Step.Marks != nil {
 		p.dropMarks()
 	}
@@ -86,13 +86,14 @@ func (p *painter) layOut() {
 		p.picture.wantedHeight = max(p.picture.wantedHeight, min(readablePictureRows, g.Picture))
 	}
 	// The subject's phase makes the cards taller, so a short picture gets a row of the text in return.
-	if tableGrid.Picture <= shortPictureRows && p.cardsShowSubject() {
-		tableGrid.Picture++ // even if the text has no spare row, as this grid ignores the text
+	if usual.Picture <= shortPictureRows && p.cardsShowSubject() {
+		usual.Picture++ // even if the text has no spare row, as this grid ignores the text
 		h.takeFromText(1)
 	}
-	spareRowsForVersions := max(tableGrid.Picture-commitDiagramRows(len(p.cards)), 0)
+	// Rows beyond a commit's diagram may show more versions. That holds for any picture, so that the cards stay still.
+	spareRowsForVersions := max(usual.Picture-commitDiagramRows(len(p.cards)), 0)
 	p.planTable(spareRowsForVersions)
-	h.setCards(min(p.preferredTableHeight(tableGrid), p.maxTableHeight(tableGrid, &h)))
+	h.setCards(min(p.preferredTableHeight(usual), p.maxTableHeight(usual, &h)))
 	p.growPicture(&h)
 	p.placeRegions(&h)
 }
@@ -106,17 +107,17 @@ func commitDiagramRows(numNodes int) int {
 
 // wantedTableHeight returns the height at which each part of the cards has the rows that it wants.
 func (p *painter) wantedTableHeight() int {
-	return max(p.wantedRows.height()+boxBorders, p.picture.minCardHeight, minRows)
+	return max(p.wantedRows.height()+boxBorders, p.picture.minCardHeight, minRegionRows)
 }
 
 // preferredTableHeight returns the height of the cards if nothing else is short of rows. Where the picture can spare
-// them, it includes blank rows for all the records of a commit. The notes, below the WAL, use them meanwhile.
+// them, it includes blank rows for all the records of a commit. The part below the WAL uses them meanwhile.
 func (p *painter) preferredTableHeight(usual grid.Grid) int {
 	height := max(usual.Cards, p.wantedTableHeight())
 	if !p.cardsShowSubject() {
 		return height
 	}
-	blankRows := max(commitRecords-p.wantedRows[walPart]-p.wantedRows[notesPart], 0)
+	blankRows := max(recordsPerCommit-p.wantedRows[walPart]-p.wantedRows[notesPart], 0)
 	return max(height, min(p.wantedTableHeight()+blankRows, usual.Cards+usual.Picture-usualPictureRows))
 }
 
@@ -125,23 +126,25 @@ func (p *painter) preferredTableHeight(usual grid.Grid) int {
 func (p *painter) maxTableHeight(usual grid.Grid, h *heights) int {
 	shared := h.cards + h.picture
 	available := shared + h.spareText()
-	limit := shared - minRows // for marked entries, which are the statement's answer
-	if p.s.Step.Marks == nil {
+	besideLeastPicture := shared - minRegionRows
+	limit := besideLeastPicture
+	if p.s.Step.Marks == nil { // marked entries are the statement's answer, and may take all those rows
 		besideReadablePicture := shared - readablePictureRows
-		if p.picture.isSequence { // only the diagram is sure to take the text's spare rows
+		if p.picture.isSequence { // it always asks for readablePictureRows, and can get them from the text
 			besideReadablePicture = available - readablePictureRows
 		}
 		// A caption may refer to all the records of a commit, so it gives the cards one more row, which matters at
-		// 80x24. With replication the replicas take rows too, so the picture would give up that row in vain.
+		// 80x24. With replication, the cards also list replicas, and one more row would not be enough.
 		if p.s.Caption != nil && p.s.Groups == nil {
 			besideReadablePicture++
 		}
 		// On a very short screen, the usual cards matter more than a readable picture.
-		limit = max(besideReadablePicture, min(max(usual.Cards, basicCardHeight), limit))
+		limit = max(besideReadablePicture, min(max(usual.Cards, basicCardHeight), besideLeastPicture))
 	}
+	// Reserved rows go before a readable picture. The rows that a diagram needs for an account (minHeight) go before all.
 	reservedHeight := p.reservedRows.height() + boxBorders
-	limit = max(limit, min(reservedHeight, available-minRows))
-	return max(min(limit, available-p.picture.minHeight), minRows)
+	limit = max(limit, min(reservedHeight, available-minRegionRows))
+	return max(min(limit, available-p.picture.minHeight), minRegionRows)
 }
 
 // minTableHeight returns the height to which the picture may cut the cards.
@@ -150,13 +153,13 @@ func (p *painter) minTableHeight() int {
 	switch {
 	case p.s.Step.Marks != nil: // no picture may cut a marked entry
 		return p.wantedTableHeight()
-	case p.picture.isAboutLocks, p.listsAccount(): // the picture matters more than the entries in focus
+	case p.picture.keepsLocksVisible, p.listsAccount(): // the picture matters most, and says what the cards must keep
 		return p.picture.minCardHeight
 	case !p.picture.isSequence: // a single row for each part is better than no cards
 		return max(p.picture.minCardHeight, basicCardHeight-1)
 	case hasDoubt && !p.s.Step.IsRequested:
 		// Recovery will fill the blank WAL rows, so only a diagram that the user has asked for may take them.
-		return unlimited
+		return unlimited // the cards are not cut
 	}
 	return p.wantedTableHeight()
 }
@@ -164,14 +167,14 @@ func (p *painter) minTableHeight() int {
 // growPicture gives the picture the rows that it wants: from the cards first, and then from the text. If those are too
 // few, the strip replaces the cards, unless the picture depends on them.
 func (p *painter) growPicture(h *heights) {
-	missing := func() int { return max(p.picture.wantedHeight, minRows) - h.picture }
+	missing := func() int { return max(p.picture.wantedHeight, minRegionRows) - h.picture }
 	h.setCards(min(h.cards, max(h.cards-missing(), p.minTableHeight())))
 	// The Raft view stays for many steps, in which the divider must not move. A list or a table may replace it.
 	if drawsRaftView := p.s.Raft != nil && !p.picture.isText(); !drawsRaftView {
 		h.takeFromText(missing())
 	}
-	needsCards := p.picture.isSequence || p.picture.isAboutLocks // for its lifelines, or for their locks
-	isTooShort := (missing() > 0 && !needsCards) || h.cards < minRows
+	needsCards := p.picture.isSequence || p.picture.keepsLocksVisible // for its lifelines, or for their locks
+	isTooShort := (missing() > 0 && !needsCards) || h.cards < minRegionRows
 	switch {
 	case p.selectedCardSize() == fullScreen:
 		p.picture = picture{}
@@ -209,12 +212,12 @@ func (p *painter) layOutText() int {
 	p.divider = p.layOutDivider()
 	divider := p.divider.height()
 	if p.listsAccount() {
-		// The account's steps may take all rows but minRows for the cards, and a row of the diagram for each step.
-		picture := max(len(p.account().Steps), minRows)
+		// The account's steps may take all rows but minRegionRows for the cards, and a row of the diagram for each step.
+		free := h - headerRows - minRegionRows - max(len(p.account().Steps), minRegionRows) - divider - maxFooterRows
 		if hasStrip := len(p.s.Nodes)*grid.MinCardWidth > w; hasStrip {
-			picture++
+			free--
 		}
-		p.accountSteps = p.accountLines(max(h-headerRows-minRows-picture-divider-maxFooterRows, minRows))
+		p.accountSteps = p.accountLines(max(free, minRegionRows))
 		return divider - 1 + len(p.accountSteps)
 	}
 	if !p.ui.state.HidesCaption {

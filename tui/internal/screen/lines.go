@@ -45,7 +45,7 @@ func drawChangeMark(a canvas.Area, y int, isChanged bool) {
 func drawLines(a canvas.Area, lines []displayLine) {
 	for y, l := range lines {
 		drawChangeMark(a, y, l.isChanged)
-		l.put(a, markIndent, y)
+		l.put(a, changeMarkWidth, y)
 	}
 }
 

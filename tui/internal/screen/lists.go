@@ -59,7 +59,7 @@ func Matching(events []scene.Event, filter string) []scene.Event {
 	return slices.DeleteFunc(slices.Clone(events), func(e scene.Event) bool {
 		text := strings.ToLower(e.Node + " " + e.Words)
 		if e.Txn > 0 { // the filter "T4" also finds an event whose text does not name its transaction
-			text += " t" + strconv.FormatUint(e.Txn, 10) + " "
+			text += " t" + strconv.FormatUint(e.Txn, 10)
 		}
 		return slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 	})

@@ -21,7 +21,7 @@ func (p *painter) drawLoad(a canvas.Area) {
 	}
 	drawTitle(a, report.Title(), "", bar...)
 	a = inset(a, edgeWidth)
-	chart := rowSpan(a, titleRows, a.H-titleRows-tableRows)
+	chart := rowsFrom(a, titleRows, a.H-titleRows-tableRows)
 	for y, l := range report.Chart(chart.W, chart.H) {
 		x := chart.Put(0, y, l.Axis, style.Dim)
 		chart.Put(x, y, l.Plot, inkOf(l.Tone))

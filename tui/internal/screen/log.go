@@ -16,7 +16,7 @@ import (
 //	12 ○ PREPARED T4 bob=3 not on disk yet      LSN, symbol, type, transaction, detail, state
 //
 // A record is Synced once it is on the disk, and Unforced if its node does not wait for that. Its Detail begins with
-// its Writes, which are the first of NumWrites, and may end with a timestamp.
+// its Writes, which are the first of NumWrites, and ends with the keys that were read (PREPARED) or a timestamp.
 
 // logColumns holds the widths of a log's LSNs and types. A narrow card uses the zero value, with which records
 // have no LSN and are not aligned.
@@ -114,7 +114,7 @@ func (c logColumns) fit(r *scene.Record, w int) spans {
 func (h recordHead) fitDetail(r *scene.Record, w int) spans {
 	fitsWithEllipsis := func(detail string) bool { return h.with(detail).width()+ellipsisWidth <= w }
 	if hasSeveralWords := strings.Contains(r.TxnName, " "); hasSeveralWords && !fitsWithEllipsis("") {
-		h.txn = "" // cut to "T1", a name such as "T1 of main" would mean another transaction
+		h.txn = "" // "T1 of alice" must not be cut to "T1", which is another transaction
 	}
 	writes := view.Items(r.Writes)
 	if text := h.with(r.Detail); writes == nil || text.width() <= w {
@@ -129,12 +129,13 @@ func (h recordHead) fitDetail(r *scene.Record, w int) spans {
 		h.kindWidth = 0
 	}
 	brief := h.with(firstWrite)
-	endsInTimestamp := r.Type != view.RecordPrepared // it may go without an ellipsis, unlike the reads of PREPARED
+	// Omitted reads always need an ellipsis. An omitted timestamp matters less, and may go without one.
+	endsInTimestamp := r.Type != view.RecordPrepared
 	isNarrowCard := h.lsn == ""
 	switch {
 	case brief.width() == w && (hasEllipsis || endsInTimestamp): // adding an ellipsis would displace the write
 		return brief
-	case brief.width() < w && endsInTimestamp && isNarrowCard: // few timestamps fit there, so none gets an ellipsis
+	case brief.width() < w && endsInTimestamp && isNarrowCard: // else nearly every row there would end in "…"
 		return brief
 	case len(writes) < r.NumWrites: // one ellipsis stands for the other writes, and for what follows them
 		return h.with(strings.Join(writes, ", ") + "…").cutAtWord(w)

@@ -25,12 +25,12 @@ type message struct {
 	isFinished  bool   // delivered, refused or lost in the last step
 	isRejection bool   // a Raft reply that rejects an entry or denies a vote
 	isHeartbeat bool   // it is dim even when new
-	progress    int    // the distance travelled, from 0 to wholeWay
+	progress    int    // the distance travelled, from 0 to fullProgress
 	prefix      string // names the sender or receiver if it has no card
 }
 
-// wholeWay is the progress of a message that has reached its receiver.
-const wholeWay = 1000
+// fullProgress is the progress of a message that has reached its receiver.
+const fullProgress = 1000
 
 // messageInFlight returns the message with an index in scene.Network.Messages.
 func (p *painter) messageInFlight(i int) message {
@@ -68,7 +68,7 @@ func drawMessage(a canvas.Area, y int, ar arrow, m message) {
 	}
 	label := padded(m.label(room - arrowheadWidth - labelPadding))
 	moving := phrase.Width(label) + arrowheadWidth
-	travelled := (room - moving) * m.shownProgress() / wholeWay
+	travelled := (room - moving) * m.shownProgress() / fullProgress
 	if m.Fate == detail.Lost { // its line ends at the cross
 		a.Across(start, end, y, " ", style.Text)
 	} else {
@@ -121,7 +121,8 @@ func (m message) label(w int) string {
 		return phrase.Cut(all, w)
 	}
 	labels := view.Items(m.Labels)
-	return longestFit(w, slices.Concat(affix("", labels, m.suffix()), labels, []string{phrase.Cut(all, w)})...)
+	withFate := affix("", labels, m.suffix())
+	return longestFit(w, slices.Concat(withFate, labels, []string{phrase.Cut(all, w)})...)
 }
 
 func (m message) ink() style.Ink {
@@ -140,9 +141,9 @@ func (m message) ink() style.Ink {
 func (m message) shownProgress() int {
 	switch {
 	case m.Fate == detail.Lost:
-		return wholeWay * 6 / 10
+		return fullProgress * 6 / 10
 	case m.isFinished:
-		return wholeWay
+		return fullProgress
 	}
 	return m.progress
 }
@@ -154,13 +155,13 @@ func (p *painter) progressOf(m *scene.Message) int {
 	isInstant := m.At <= m.Sent
 	switch {
 	case isInstant && anim != nil && slices.Contains(anim.Arriving, m.ID): // the next scene has delivered it
-		return int(wholeWay * anim.Part)
+		return int(fullProgress * anim.Part)
 	case isInstant || now <= m.Sent:
 		return 0
 	case now >= m.At:
-		return wholeWay
+		return fullProgress
 	}
-	return int((now - m.Sent) * wholeWay / (m.At - m.Sent))
+	return int((now - m.Sent) * fullProgress / (m.At - m.Sent))
 }
 
 // displayTime returns the virtual time to display, interpolated during an animation. UI.Ahead is the animation, or

@@ -25,21 +25,21 @@ func (p *painter) noticeLines() (lines []displayLine) {
 	return lines
 }
 
-// invitation returns the lines that tell the user how to begin, for a screen without results.
-func (p *painter) invitation() (lines []displayLine) {
+// howToBeginLines returns the lines that tell the user how to begin, for a screen without results.
+func (p *painter) howToBeginLines() (lines []displayLine) {
 	prompt := &p.ui.state.Prompt
 	switch {
 	case p.s.Notice != "", len(p.s.Caption) > 0, p.s.Traffic != nil, p.isPlayingSchedule(): // the user has begun
 		return nil
 	case len(p.s.Script.Lines) > 0:
 		return []displayLine{dimLine("press space to start")}
-	case prompt.HasTask: // the cluster is in use or is set up for an exercise, so no statement is suggested
+	case prompt.HidesExample: // the cluster is in use or is set up for an exercise, so no statement is suggested
 		return []displayLine{dimLine("type a statement, or ? for help")}
-	case prompt.Invitation == nil:
+	case prompt.Invitation == nil: // only an open prompt has its own instructions, for an example commit
 		return []displayLine{newLine(span{"type  ", style.Dim}, span{"PUT bob 10", style.Accent},
 			span{"  to start, or ? for help", style.Dim})}
 	}
-	for _, item := range prompt.Invitation {
+	for _, item := range prompt.Invitation { // such as "tab", " types this, enter plays it: " and "BEGIN; ..."
 		text := spans{{item.Key, style.Strong}, {item.Text, style.Text}}
 		if text.width()+phrase.Width(item.Statement) > p.lineWidth() { // the statement gets its own line
 			lines = append(lines, newLine(text...))
@@ -101,7 +101,7 @@ func ButtonAt(s *scene.Scene, ui *UI, w, h, x, y int, st *style.Styles) (Button,
 	if row >= len(lines) {
 		return Button{}, false
 	}
-	clicked := lines[row].spanAt(x - markIndent)
+	clicked := lines[row].spanAt(x - changeMarkWidth)
 	for _, g := range ui.state.Prompt.Buttons {
 		for _, b := range g.Buttons {
 			if b.span() == clicked { // labels are unique

@@ -16,8 +16,8 @@ func (p *painter) drawTitlePage() {
 	}
 	const maxWidth = 66 // longer lines are hard to read
 	top := p.at.strip.Y // the first row below the header
-	width := min(p.c.W-2*markIndent, maxWidth)
-	a := rowSpan(p.c.All(), top, p.at.picture.Bottom()-top)
+	width := min(p.c.W-2*changeMarkWidth, maxWidth)
+	a := rowsFrom(p.c.All(), top, p.at.picture.Bottom()-top)
 	a.Fill(style.Text)
 	lines := []span{{o.Heading, style.Dim}, {}}
 	for _, line := range phrase.Break(o.Title, width) {

@@ -66,9 +66,9 @@ func historyLines(keys []scene.Key, w int) (lines []displayLine) {
 		for j, v := range k.Versions {
 			value, ink := v.Value, style.Text
 			if v.Deleted {
-				value, ink = "deleted", style.Dim
+				value = "deleted"
 			}
-			if j > 0 { // a newer version has replaced it
+			if isReplaced := j > 0; isReplaced || v.Deleted {
 				ink = style.Dim
 			}
 			at := timestamp.Format(v.TS)

@@ -25,11 +25,11 @@ const titleRows = 1
 
 // picture is the one drawing or table between the cards and the results.
 type picture struct {
-	wantedHeight  int  // it grows to this height as far as the cards and the text can spare rows
-	minHeight     int  // the height that it gets even if the cards then cannot show the focus
-	minCardHeight int  // the least height of the cards; if that leaves too few rows, the strip replaces them
-	isAboutLocks  bool // the cards shrink to minCardHeight for it, but remain, to show their locks
-	isSequence    bool // the sequence diagram needs the cards, from which its lifelines run down
+	wantedHeight      int  // it grows to this height as far as the cards and the text can spare rows
+	minHeight         int  // the height that it gets even if the cards then cannot show the focus
+	minCardHeight     int  // the least height of the cards; if that leaves too few rows, the strip replaces them
+	keepsLocksVisible bool // the cards shrink to minCardHeight for it, but remain, to show their locks
+	isSequence        bool // the sequence diagram needs the cards, from which its lifelines run down
 
 	// A picture is either drawn by draw, or consists of a title, headings, and lines that scroll below them.
 	draw            func(canvas.Area)
@@ -62,7 +62,7 @@ func (p *painter) choosePicture(showsMarks bool) picture {
 	// through operations instead, so the messages matter only inside an operation or at a fault (ShowsMessages).
 	followsMessages := s.Step.Schedule.ShowsMessages || (len(s.Network.Messages) > 0 && !p.isPlayingSchedule())
 	switch {
-	case p.listsAccount():
+	case p.listsAccount(): // its steps refer to the diagram's rows by number
 		return p.sequencePicture()
 	case selected == Events:
 		return p.eventList()
@@ -108,7 +108,7 @@ func (p *painter) drawPicture() {
 	}
 	if pic.title != "" {
 		drawTitle(a, pic.title, pic.note, span{strings.Join(hidden, "  "), style.Dim})
-		a = rowSpan(a, titleRows, a.H)
+		a = rowsFrom(a, titleRows, a.H)
 	}
 	drawLines(a, slices.Concat(pic.headings, pic.lines[visible.above:len(pic.lines)-visible.below]))
 }
@@ -126,7 +126,7 @@ func (p *painter) tables() picture {
 	if w := p.lineWidth(); !slices.Equal(cached.of, all) || cached.w != w {
 		*cached = tableCache{of: all, w: w, lines: scheduleSummary(all, w)} // nil unless it compares several schedules
 		for _, r := range all {
-			if cached.lines != nil { // the title names only the statement at the top
+			if cached.lines != nil { // lines precede it, so it needs a heading: the title names only the first
 				cached.lines = append(cached.lines, newLine(span{lang.Escape(r.Statement), style.Strong}))
 			}
 			cached.lines = append(cached.lines, p.tableLines(r, w)...)
@@ -191,8 +191,8 @@ func (p *painter) timeline() picture {
 		pic.wantedHeight = titleRows + len(pic.headings) + len(pic.lines)
 	case p.isPlayingSchedule(): // its locks and versions must stay visible on the cards
 		pic.wantedHeight = titleRows + len(pic.headings) + len(pic.lines)
-		pic.minCardHeight = boxBorders + 6 // two rows each for those, and one each for the phase and the WAL
-		pic.isAboutLocks = true
+		pic.minCardHeight = boxBorders + 6 // two each for locks and versions, one each for the phase and the WAL
+		pic.keepsLocksVisible = true
 	}
 	return pic
 }
@@ -215,5 +215,5 @@ func drawTitle(a canvas.Area, name, note string, status ...span) canvas.Area {
 		title = append(title, span{padded(note), style.Dim})
 	}
 	title.draw(a, minLine, 0, end-minLine)
-	return a.In(canvas.Rect{X: markIndent, Y: titleRows, W: a.W - pictureMargins, H: a.H - titleRows})
+	return a.In(canvas.Rect{X: changeMarkWidth, Y: titleRows, W: a.W - pictureMargins, H: a.H - titleRows})
 }

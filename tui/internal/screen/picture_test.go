@@ -109,9 +109,9 @@ func TestNoPartOfTheScreenCoversAnother(t *testing.T) {
 		top := strings.Join(rows[1:p.at.cards.Y+min(len(p.cards), 1)], "\n") // the strip and the titles
 		checkEqual(t, "nodes of\n"+top, len(findAll(`(n\d)`, top))+findNumber(`(\d) more node`, top), len(s.Nodes))
 		checkEqual(t, "a hidden caption is shown", ui.state.HidesCaption && slices.Contains(rows, "┃ one"), false)
-		checkEqual(t, "the picture has rows", p.at.picture.H >= minRows, p.selectedCardSize() != fullScreen)
-		if p.picture.isSequence || p.picture.isAboutLocks || p.selectedCardSize() != usualSize {
-			checkEqual(t, "the cards stay", p.at.cards.H >= minRows, true)
+		checkEqual(t, "the picture has rows", p.at.picture.H >= minRegionRows, p.selectedCardSize() != fullScreen)
+		if p.picture.isSequence || p.picture.keepsLocksVisible || p.selectedCardSize() != usualSize {
+			checkEqual(t, "the cards stay", p.at.cards.H >= minRegionRows, true)
 		} else if p.at.picture.H < p.picture.wantedHeight {
 			checkEqual(t, "the cards give way", p.at.cards.H, 0)
 		}
@@ -189,7 +189,7 @@ func TestLongTimelineKeepsItsVerdictInView(t *testing.T) {
 		pic := p.timeline()
 		checkInOrder(t, []string{formatLines(pic.lines), ""}, "GET", "PUT", c.ending+"\n")
 		checkRule(t, c.rule+": rows", pic.wantedHeight, countIf(c.isRequested || c.isPlaying)*(1+len(pic.headings)+len(pic.lines)))
-		checkRule(t, c.rule+": cards", pic.isAboutLocks, c.isPlaying && !c.isRequested)
+		checkRule(t, c.rule+": cards", pic.keepsLocksVisible, c.isPlaying && !c.isRequested)
 	}
 }
 

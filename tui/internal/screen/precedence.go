@@ -79,7 +79,7 @@ func precedenceLines(precedence *schedule.Graph, w int, st *style.Styles) (lines
 		ink = style.Bad
 	}
 	conclusion := spans{{label, style.Dim}}
-	for order := range strings.SplitAfterSeq(precedence.Conclusion, ", ") { // wrap keeps each serial order whole
+	for order := range strings.SplitAfterSeq(precedence.Conclusion, ", ") { // it lists serial orders; each stays whole
 		conclusion = append(conclusion, span{order, ink})
 	}
 	return append(lines, newLines(conclusion.wrap(w, 0, maxConclusionRows))...)

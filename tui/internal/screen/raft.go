@@ -3,7 +3,6 @@ package screen
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -38,8 +37,8 @@ func (p *painter) raftPicture() picture {
 	rows := len(p.s.Raft.Table.Replicas) + rafttable.ExtraLines
 	return picture{wantedHeight: rows + minArrows, minCardHeight: minCardRows, draw: func(a canvas.Area) {
 		rows = min(rows, a.H-1) // one arrow always has room
-		p.drawRaftTable(rowSpan(a, 0, rows))
-		p.drawRPCs(rowSpan(a, rows, a.H))
+		p.drawRaftTable(rowsFrom(a, 0, rows))
+		p.drawRPCs(rowsFrom(a, rows, a.H))
 	}}
 }
 
@@ -51,7 +50,7 @@ func (p *painter) drawRaftTable(a canvas.Area) {
 	}
 	for y, l := range fitRaftLines(table.Lines(a.W-pictureMargins), a.H, selected) {
 		drawChangeMark(a, y, l.Changed)
-		x := markIndent
+		x := changeMarkWidth
 		for i, s := range l.Spans {
 			ink := inkOf(s.Tone)
 			if term, isTerm := l.Terms[i]; isTerm { // the span is a log entry of that term
@@ -61,9 +60,9 @@ func (p *painter) drawRaftTable(a canvas.Area) {
 		}
 		isReplica := l.Node != "" // its line begins with the node's name, which is drawn again in another ink
 		if isReplica && l.Node == selected {
-			a.Put(markIndent-len("["), y, "["+l.Node+"]", style.Accent)
+			a.Put(changeMarkWidth-len("["), y, "["+l.Node+"]", style.Accent)
 		} else if isReplica {
-			a.Put(markIndent, y, l.Node, style.Strong)
+			a.Put(changeMarkWidth, y, l.Node, style.Strong)
 		}
 	}
 }
@@ -80,7 +79,7 @@ func fitRaftLines(lines []rafttable.Line, h int, selected string) []rafttable.Li
 	at := slices.IndexFunc(replicas, func(l rafttable.Line) bool { return l.Node == selected })
 	from, to := windowAround(at, max(h-headings-1, 1), len(replicas)) // one line counts the others
 	shown := replicas[from:to]
-	more := diagram.Span{Text: moreLabel(len(replicas)-len(shown), "replica", math.MaxInt), Tone: diagram.Dim}
+	more := diagram.Span{Text: moreLabel(len(replicas)-len(shown), "replica", unlimited), Tone: diagram.Dim}
 	return slices.Concat(lines[:headings], shown, []rafttable.Line{{Spans: []diagram.Span{more}}})
 }
 
@@ -186,7 +185,9 @@ func foldRepeats(list []rpc) (folded []rpc) {
 // tryMerge adds m to the arrow if it differs only in its sender or only in its receiver, and reports whether it did.
 func (r *rpc) tryMerge(m message) bool {
 	switch {
-	case r.Words != m.Words || r.Fate != m.Fate || r.progress != m.progress || r.isSelected || m.isSelected:
+	case r.Words != m.Words || r.Fate != m.Fate || r.progress != m.progress: // progress: the arrowhead's position
+		return false
+	case r.isSelected || m.isSelected:
 		return false
 	case len(r.from) == 1 && m.From == r.From && !slices.Contains(r.to, m.To):
 		r.to = append(r.to, m.To)

@@ -92,7 +92,7 @@ func (p *painter) lastResultLines(r resultRow, cols resultColumns, w, freeRows i
 	rows := 1
 	isLong := cols.statementColumn()+phrase.Width(r.Statement+r.Answer)+answerArrowWidth > w
 	if isLong || r.status.IsProblem() {
-		rows = clamp(freeRows, 2, 3)
+		rows = clamp(freeRows, 2, 3) // it needs two even if none is free
 	} else if r.IsTrivial { // only its detail says what has happened
 		rows = clamp(freeRows, 1, 2)
 	}
@@ -106,7 +106,8 @@ func (p *painter) lastResultLines(r resultRow, cols resultColumns, w, freeRows i
 		return cols.spans(&r, unwrappedWidth).wrap(w, cols.statementColumn(), maxRows)
 	}
 	// If the reason does not fit, but the divider gives it too, the advice on what to do replaces it.
-	if r.Advice != "" && p.alarmSummarizesAccount() && len(wrap(rows+1)) > rows {
+	canOmitReason := r.Advice != "" && p.alarmSummarizesAccount()
+	if canOmitReason && len(wrap(rows+1)) > rows {
 		r.Detail = r.Advice
 	}
 	if rows == 1 {

@@ -45,7 +45,7 @@ func (p *painter) resultRows() (done, waiting []resultRow) {
 		switch {
 		case p.s.Traffic != nil: // the traffic view lists the sessions itself
 		case slices.Contains(step.Schedule.Sessions, s.Name): // it runs a schedule, whose own rows show its wait
-		case slices.Contains(step.Waiting, s.Name) && !s.Saga: // a saga's row may have the name of a waiting session
+		case slices.Contains(step.Waiting, s.Name) && !s.Saga: // Sessions also lists sagas, whose names may clash
 			waiting = append(waiting, p.sessionRow(s))
 		case step.Results == nil && s.Statement != "":
 			done = append(done, p.sessionRow(s))
@@ -103,7 +103,7 @@ func (p *painter) resultLines(h int) (lines []displayLine, hidden int) {
 	cols := measureResults(slices.Concat(lastN(done, numMeasured), waiting), w)
 	lines = append(cols.waitingLines(waiting, w), p.noticeLines()...)
 	if len(done)+len(waiting) == 0 {
-		lines = append(lines, p.invitation()...)
+		lines = append(lines, p.howToBeginLines()...)
 	}
 	lines = append(lines, p.buttonLines()...)
 	if countNew(done) > h-len(lines) {
@@ -188,7 +188,7 @@ func (p *painter) drawResults() {
 	if hidden > 0 {
 		a.Put(0, 0, "↑", style.Dim)
 		count := fmt.Sprintf("↑ %d earlier", hidden)
-		if len(lines) > 0 && markIndent+lines[0].width()+phrase.Width(padded(count)) < a.W {
+		if len(lines) > 0 && changeMarkWidth+lines[0].width()+phrase.Width(padded(count)) < a.W {
 			a.PutRight(a.W-edgeWidth, 0, count, style.Dim)
 		}
 	}

@@ -58,7 +58,7 @@ func drawSagaStep(a canvas.Area, s *scene.SagaStep, status detail.Status) {
 	inside := a.Box(frame, ink)
 	inset(a, cornerWidth).Put(0, 0, fmt.Sprintf(" %d  %s on %s ", s.Number, s.Key, s.Node), style.Strong)
 	inside.Put(edgeWidth, 0, s.State, ink)
-	below := inset(rowSpan(inside, 1, inside.H), edgeWidth)
+	below := inset(rowsFrom(inside, 1, inside.H), edgeWidth)
 	lines := []string{"compensation:", s.Compensation}
 	switch {
 	case s.Compensation == "" && isCommitted:

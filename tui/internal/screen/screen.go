@@ -73,7 +73,7 @@ type painter struct {
 	cards        []*card   // in node order
 	margin       int       // the width of the labels beside them
 	wantedRows   tableRows // the rows of each part of the cards, unless the screen is short of them
-	reservedRows tableRows // the rows that they keep even then, so that no part moves during a commit; or zero
+	reservedRows tableRows // the rows that they keep even then, so that no part moves; zero outside a commit
 	picture      picture
 	caption      []string // wrapped
 	schedule     []spans  // the textbook schedule that the statement PLAY is running, or nil
@@ -120,6 +120,6 @@ func (p *painter) drawTooSmall() {
 	a := p.c.All()
 	lines := phrase.Break(text, a.W)
 	for y, l := range lines {
-		a.Put(0, max((a.H-len(lines))/2, 0)+y, l, style.Text)
+		a.Put(0, centred(len(lines), a.H)+y, l, style.Text)
 	}
 }

@@ -95,6 +95,7 @@ func CanScroll(s *scene.Scene, ui *UI, w, h int, down bool, st *style.Styles) bo
 		return (down && !o.viewport.AtBottom()) || (!down && !o.viewport.AtTop())
 	}
 	visible := p.visibleLines()
-	startsAtTop := p.picture.defaultTop == 0 // as a table does; a list usually starts at its end or at its current line
-	return startsAtTop && ((down && visible.below > 0) || (!down && visible.above > 0))
+	isTable := p.picture.defaultTop == 0 // a list usually starts at its end or at its current line instead
+	hasMore := (down && visible.below > 0) || (!down && visible.above > 0)
+	return isTable && hasMore
 }

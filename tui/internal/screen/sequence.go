@@ -33,7 +33,7 @@ func (p *painter) newSequence() *sequence.Merged {
 	step, facts := &p.s.Step, p.facts()
 	in := sequence.Input{
 		Tail:           facts.Tail,      // the latest events of the whole cluster
-		ActionStart:    step.From,       // the Seq at which the latest step began
+		ActionStart:    step.From,       // the first event of the latest key press; step.Start is that of its statement
 		StepNotes:      facts.StepNotes, // they stand in for the account's steps that have no event
 		StatementStart: step.Start, Txns: step.Focus.Txns, Account: facts.Account, ShowsAccount: p.drawsAccount(),
 	}
@@ -54,7 +54,7 @@ func (p *painter) newSequence() *sequence.Merged {
 }
 
 // drawsAccount reports whether the diagram is that of the whole account, and not that of the latest step. It is if
-// the account's steps are listed below it, or if the divider announces the account and no caption describes it.
+// the account's steps are listed below it, or if the transaction has just ended and no caption describes it (IsEnding).
 func (p *painter) drawsAccount() bool { return p.listsAccount() || p.s.Step.IsEnding }
 
 // sequencePicture returns the sequence diagram, with the rows that it asks of the cards. It wants a row
@@ -68,8 +68,9 @@ func (p *painter) sequencePicture() picture {
 		pic.wantedHeight = countRows(density{omitsRemarks: true})
 	}
 	if p.drawsAccount() {
-		// At its least height, it may omit even rounds that are as important as a fault.
-		fewest, _ := p.shortenUpTo(rankFault, densest.keep(s.Events), p.minAccountRows(s.Events))
+		// Its least height is what is left after shortening it towards targetAccountRows. That may omit even a fault, but
+		// not a message in flight or the only event of a step, so more rows may be left.
+		fewest, _ := p.shortenUpTo(rankFault, densest.keep(s.Events), p.targetAccountRows(s.Events))
 		pic.minHeight = len(fewest)
 		pic.wantedHeight = max(pic.wantedHeight, pic.minHeight)
 		// After a routine commit, the diagram asks for no more, so that the layout does not move.
@@ -84,20 +85,21 @@ func (p *painter) sequencePicture() picture {
 	return pic
 }
 
-// minAccountRows returns the rows in which the diagram can show the account: one for each of its steps. Unless
-// the steps are listed, it adds rows for decisive events that may share a step with others.
-func (p *painter) minAccountRows(events []event) int {
+// targetAccountRows returns the rows in which the diagram can show the account: one for each of its steps. Unless
+// the steps are listed, it adds rows for decisive events that share a step with others, and would be omitted.
+func (p *painter) targetAccountRows(events []event) int {
 	a := p.account()
 	numRows := len(a.Steps)
 	if p.listsAccount() {
 		return numRows
 	}
 	hasRestart := slices.ContainsFunc(events, func(e event) bool { return e.Kind == sequence.Restart })
-	if hasRestart && !detail.HasCommittedEverywhere(a) { // else the cards need these rows for the commit's records
-		numRows += 2 // the restart and the commit point
+	cardsNeedRows := detail.HasCommittedEverywhere(a) // a finished commit has the most log records to show
+	if hasRestart && !cardsNeedRows {
+		numRows += 2 // the restart, and the commit point; if there is none, another event gets that row
 	}
 	if slices.ContainsFunc(events, func(e event) bool { return p.explainsHalfCommit(&e) }) {
-		numRows += 2 // some nodes have committed and others aborted: show the PRECOMMIT and the ABORTED record
+		numRows += 2 // three-phase commit in a partition: show one side's PRECOMMIT, and the other's ABORTED
 	}
 	return numRows
 }
@@ -138,14 +140,14 @@ func (p *painter) drawSequence(a canvas.Area, s *sequence.Merged) {
 			a.Put(c.lifelineX, y, line.Text, line.Ink)
 		}
 		p.drawSequenceRow(a, y, row)
-		p.drawMargin(a, y, margins[y], sequence.StepsIn(row))
+		p.drawMargin(a, y, margins[y], sequence.StepsIn(row)) // with the numbers of the account's steps
 	}
 }
 
 // lifelineAt returns the lifeline of a node just after trace event seq.
 func lifelineAt(s *sequence.Merged, n *scene.Node, seq uint64) span {
 	switch {
-	case s.IsDownAt(n.Name, seq, n.State == view.NodeDown):
+	case s.IsDownAt(n.Name, seq, n.State == view.NodeDown): // the present state counts if no event tells
 		return span{"┊", style.Line}
 	case s.IsInDoubtAt(n.Name, seq):
 		return span{"║", style.Doubt}
@@ -237,7 +239,7 @@ func (p *painter) drawSequenceRow(a canvas.Area, y int, row []event) {
 		switch {
 		case e.Kind == sequence.InFlight:
 			p.drawInFlight(a, y, e)
-		case e.Kind == sequence.RepeatCount, e.IsNetworkChange():
+		case e.Kind == sequence.RepeatCount, e.IsNetworkChange(): // a count of omitted retries, or a partition
 			p.drawAcross(a, y, e)
 		case e.IsSummary():
 			p.drawSummary(a, y, e)

@@ -50,7 +50,7 @@ func (ar arrow) symbols() (joint, head string) {
 func (p *painter) drawArrow(a canvas.Area, y int, e *event) {
 	ar, prefix := p.arrowOf(e)
 	ar.drawLine(a, y, e.Kind, p.inkOfEvent(e))
-	if e.IsLostInCrash && e.Kind != sequence.Send { // the loss of a Send is in a later row
+	if e.IsLostInCrash && e.Kind != sequence.Send { // its receiver crashed meanwhile; a Send ends in a later row
 		a.Put(ar.headX(), y, "✗", style.Bad)
 	}
 	ar.drawLabel(a, y, e, prefix, p.inkOfEvent(e))
@@ -100,7 +100,7 @@ func (p *painter) drawFan(a canvas.Area, y int, row []event) {
 			names = append(names, e.OtherEnd(hubNode))
 		}
 		e := side[0]
-		ink := p.inkOfEvent(&side[len(side)-1]) // the line is new if its latest message is
+		ink := p.inkOfEvent(&side[len(side)-1]) // the last message is also the latest, and tells if the line is new
 		near, far := p.columnOf(names[0]), p.columnOf(names[len(names)-1])
 		corner := "┘"
 		if isLeftSide := near < hub; isLeftSide {
@@ -119,7 +119,8 @@ func (p *painter) drawFan(a canvas.Area, y int, row []event) {
 			a.Put(p.columnOf(name), y, branch, ink)
 		}
 		a.Put(far, y, corner, ink)
-		if !isRefusedInquiry(&e) { // FanLabels adds the other ends to the shortest label, which would be only "T4?"
+		// The label names the other ends. A refused inquiry keeps its own, which drawLabel words to fit.
+		if !isRefusedInquiry(&e) {
 			e.Labels = sequence.FanLabels(side, hubNode)
 		}
 		arrow{hub, near}.drawLabel(a, y, &e, "", ink)

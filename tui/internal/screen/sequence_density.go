@@ -14,7 +14,7 @@ type density struct {
 	omitsRemarks     bool // the remarks, including a node's messages to itself
 	omitsRecords     bool // the log records, which the cards show too, and their replication
 	omitsInquiries   bool // the inquiries and replies that the account does not describe
-	keepsOnlyAccount bool // it keeps the account's events, the faults and the commit point
+	keepsOnlyAccount bool // it keeps the events that the account requires, the faults and the commit point
 	drawsFans        bool // equal messages to or from one node share a row
 }
 
@@ -73,10 +73,10 @@ func (d density) keep(events []event) []event {
 	return slices.DeleteFunc(slices.Clone(events), func(e event) bool { return !isKept[e.Round] })
 }
 
-func isUndescribedInquiry(e *event) bool { return isInconclusive(e) && !e.IsInAccount() }
+func isUndescribedInquiry(e *event) bool { return isInquiryOrUnknownReply(e) && !e.IsInAccount() }
 
-// isInconclusive reports whether e is an inquiry, or a reply without an outcome.
-func isInconclusive(e *event) bool {
+// isInquiryOrUnknownReply reports whether e is an inquiry, or a reply without an outcome.
+func isInquiryOrUnknownReply(e *event) bool {
 	return e.IsMessage() && !e.HasNoTxn() && e.Effect == sequence.Undecided
 }
 
@@ -101,8 +101,8 @@ func (p *painter) mustShow(row []event) bool {
 // but only once the remarks are omitted, and never rows of the account.
 //
 // If no density fits, a diagram of the account, or one that the user has asked for, is shortened to h rows, but
-// keeps a row for each step of the account. Any other diagram is returned too long, and scrolls. So is one that the
-// user has selected, and one without an event of the account, because its steps decide which rounds must stay.
+// keeps a row for each step of the account. Any other diagram is returned too long, and scrolls. It also scrolls if
+// the user has selected it, or if it has no event of the account, without which its rounds cannot be ranked.
 func (p *painter) fitRows(s *sequence.Merged, h int) (rows [][]event, omitted int) {
 	choices := densities
 	if p.drawsAccount() {
@@ -130,7 +130,7 @@ func (p *painter) fitRows(s *sequence.Merged, h int) (rows [][]event, omitted in
 		}
 	}
 	isSelected := p.ui.Focus.Panel == Diagram || p.ui.Focus.Panel == Wire
-	needsEveryStep := p.drawsAccount() || p.s.Step.IsRequested
+	needsEveryStep := p.drawsAccount() || p.s.Step.IsRequested // requested: as by the statement DIAGRAM
 	hasAccountEvents := !sequence.StepsIn(kept).IsEmpty()
 	if needsEveryStep && hasAccountEvents && !isSelected {
 		rows, kept = p.shortenUpTo(rankInFlight-1, kept, h) // any round may go, except a message in flight
@@ -159,5 +159,6 @@ func labelRestarts(rows [][]event, kept, all []event) {
 	}
 }
 
-// isMidStatement reports whether a statement is being shown message by message.
+// isMidStatement reports whether a statement is being shown message by message. The diagram draws the whole account
+// while its steps are listed, or an alarm reports its ending. The user is not stepping through messages then.
 func (p *painter) isMidStatement() bool { return len(p.s.Network.Messages) > 0 && !p.drawsAccount() }

@@ -3,7 +3,6 @@ package screen
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -105,7 +104,7 @@ func (p *painter) omittedLabels(s *sequence.Merged, numCut int) []string {
 }
 
 // rowOfCount returns which row has the count of omitted events: the lowest one that has no message in flight,
-// whose ID the user needs for DROP. It never moves the count up to the first row.
+// whose ID the user needs for DROP. The first row is kept for the transaction's name.
 func rowOfCount(rows [][]event) int {
 	for y := len(rows) - 1; y > 0; y-- {
 		if !isInFlight(rows[y]) {
@@ -140,9 +139,9 @@ func (p *painter) marginNames(txn uint64) []string {
 // steps that describe the row come between the text and that lifeline.
 func (p *painter) drawMargin(a canvas.Area, y int, m margin, steps sequence.StepSet) {
 	end := p.cards[0].lifelineX
-	text := m.fit(math.MaxInt) // without step numbers, the longest form is used, and cut if need be
+	text := m.fit(unlimited) // without step numbers, the longest form is used, and cut if need be
 	if p.listsAccount() && !steps.IsEmpty() {
-		if a.Sign(end-1, y) == "✗" { // a message to a node without a card ends there
+		if a.Sign(end-1, y) == "✗" { // a lost message to a node without a card ends there, and must stay visible
 			end--
 		}
 		const space = 1

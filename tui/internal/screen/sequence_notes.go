@@ -36,7 +36,7 @@ type noteLabel struct {
 // drawSymbol draws the symbol of an event on its lifeline, and returns its label. A dotted line across the picture
 // marks the commit point: the transaction can abort above it, and not below.
 func (p *painter) drawSymbol(a canvas.Area, y int, e *event) noteLabel {
-	columns, prefix := p.arrowOf(e)
+	columns, prefix := p.arrowOf(e) // both its ends are on one lifeline
 	x, ink := columns.from, p.inkOfEvent(e)
 	if e.Kind == sequence.CommitPoint {
 		for i := p.cards[0].lifelineX + 1; i < a.W; i++ {
@@ -108,7 +108,7 @@ func (p *painter) drawOnLeft(l noteLabel, e *event) {
 		label[0].Text = strings.TrimPrefix(label[0].Text, " ")
 	}
 	if isTooLong := label.width() > room; isTooLong && l.hasPrefix {
-		// The prefix identifies the note, so it may leave its symbol, and end just before the left double lifeline.
+		// The prefix identifies the note, so it may be drawn apart from its symbol, before the left double lifeline.
 		// If there is none, or no room before it, the label starts at the screen's edge, whatever it covers.
 		label.draw(l.a, max(l.gap.left-label.width(), 0), l.y, label.width())
 	} else {

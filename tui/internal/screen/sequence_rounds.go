@@ -12,7 +12,6 @@ import (
 // This file shortens the sequence diagram, by omitting whole rounds, or merging each into one note, its summary.
 // The Request of a round of replies is the round that it answers. An inquiry is one round with its replies.
 // In this file, "step" means a step of the account. Event.Steps is the bit set of those that describe the event.
-// In a half commit, some nodes have committed and others have aborted.
 
 // roundRank orders the rounds by importance. The lowest is omitted first.
 type roundRank int
@@ -21,7 +20,7 @@ const (
 	rankInquiry         roundRank = iota // an inquiry or a reply that no step describes
 	rankRemark                           // a remark, or a node's message to itself
 	rankRepeat                           // a message of a type that an earlier round of the same steps has sent
-	rankMinor                            // a message that is refused, or that brings no outcome
+	rankMinor                            // a message that is refused, or an inquiry or its reply that finds no outcome
 	rankRecord                           // a log record, or its replication
 	rankOther                            // any other event that no step describes
 	rankRecovery                         // a restart whose round lacks the crash, or a new leader in the account
@@ -29,13 +28,14 @@ const (
 	rankMessage                          // any other event that a step describes
 	rankCommitPoint                      // also an outcome without the coordinator, and the causes of a half commit
 	rankFault                            // a crash, a partition or its end, or a message whose fault the account lists
-	rankRecoveryInquiry                  // a restarted node's first inquiry; unlike a crash, no lifeline shows it
+	rankRecoveryInquiry                  // a restarted node's first inquiry; an omitted crash still shows on its lifeline
 	rankInFlight                         // never omitted
 )
 
 // rankOf returns the rank of events[i]. An event may match several cases, and the first decides.
 func (p *painter) rankOf(events []event, i int) roundRank {
 	e := &events[i]
+	// The note "blocked" says that a participant in doubt has asked everyone in vain, and so stands for its inquiries.
 	isBlockedInSameStep := func(o event) bool { return o.Kind == sequence.Blocked && o.Steps&e.Steps != 0 }
 	isRepeatOf := func(o event) bool {
 		isEqual := o.Kind == e.Kind && o.HasSameTypeAndStatus(e)
@@ -67,9 +67,9 @@ func (p *painter) rankOf(events []event, i int) roundRank {
 		return rankRecord
 	case e.IsMessage() && slices.ContainsFunc(events[:i], isRepeatOf):
 		return rankRepeat
-	case e.Kind == sequence.Refused, isInconclusive(e) && e.IsReply():
+	case e.Kind == sequence.Refused, isInquiryOrUnknownReply(e) && e.IsReply():
 		return rankMinor
-	case isInconclusive(e) && slices.ContainsFunc(events, isBlockedInSameStep): // the mark "blocked" says it all
+	case isInquiryOrUnknownReply(e) && slices.ContainsFunc(events, isBlockedInSameStep):
 		return rankMinor
 	case !e.IsInAccount():
 		return rankOther
@@ -104,7 +104,8 @@ func isOutcomeWithoutCoordinator(events []event, i int) bool {
 	return false
 }
 
-// explainsHalfCommit reports whether e is a PRECOMMIT or an ABORTED record in the account of a half commit.
+// explainsHalfCommit reports whether e is a cause of a half commit (txntrace.Split). In three-phase commit, the side
+// of a partition that has received the message PRECOMMIT commits, while the other side logs ABORTED.
 func (p *painter) explainsHalfCommit(e *event) bool {
 	isDecisive := e.Type == view.MsgPrecommit || e.Type == view.RecordAborted
 	return isDecisive && e.IsInAccount() && p.account().State == txntrace.Split
@@ -220,7 +221,7 @@ func (d *draft) omitRound(r *sequence.Round) (isOmitted bool) {
 			ownSteps |= e.Steps
 		case e.Round.Request == r:
 			return false
-		case showsNoMessage && r.Events[0].IsMessage(): // a step about messages needs more than a note to show it
+		case showsNoMessage && r.Events[0].IsMessage(): // a note cannot stand in for messages, so it is ignored
 		default:
 			otherSteps |= e.Steps
 		}

@@ -43,9 +43,9 @@ func orderEvents(events []event, d density) []event {
 		if m.mayArriveEarly() {
 			m.joinAtSend()
 		}
-		// If the arrow is at the arrival, what follows has no effect, because the send is deleted below.
+		// The margin shows an event's EndTime, but the send's row, if it still has one, needs the time of the send.
 		send := m.send()
-		send.EndTime = send.Time // the margin of its row has the time of the send
+		send.EndTime = send.Time
 		if isStillSplit := send.Kind == sequence.Send; isStillSplit {
 			send.EndSeq = 0 // the message does not end in this row
 		}
@@ -80,8 +80,8 @@ func (m splitMessage) arrival() *event { return &m[len(m)-1] }
 // such ends. No other Kind is 0.
 const joinedEnd sequence.Kind = 0
 
-// mayArriveEarly reports whether the arrival may be drawn earlier than it was. It may not for Raft's messages of
-// no transaction, whose order of arrival decides an election, nor for a message that ends at its receiver's crash.
+// mayArriveEarly reports whether a message that takes time may be drawn as arriving at its send. Raft's messages of
+// no transaction may not, since their arrival decides an election, nor may one that ends at its receiver's crash.
 func (m splitMessage) mayArriveEarly() bool {
 	return !m.send().HasNoTxn() && !m.send().IsLostInCrash
 }
@@ -148,7 +148,7 @@ func (p *painter) rowToShare(rows [][]event, e *event, d density) int {
 		first := &rows[i][0]
 		isOnLifeline := slices.ContainsFunc(rows[i], func(o event) bool { return o.Touches(e.From) })
 		isTogether := first.Time == e.Time || (d.drawsFans && first.Round == e.Round)
-		isOfOtherTxn := first.Txn != e.Txn && first.Kind != sequence.InFlight // a message in flight may be passed
+		isOfOtherTxn := first.Txn != e.Txn && first.Kind != sequence.InFlight // Txn is unset until it is delivered
 		switch {
 		case isOnLifeline || isOfOtherTxn:
 			return -1

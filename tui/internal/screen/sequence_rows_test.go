@@ -252,7 +252,7 @@ func TestMarginOfTheSequenceDiagram(t *testing.T) {
 		detail.FactsOf(&p.s.Step).Account = accountOf()
 		c.s.Events = parseEvents(c.events)
 		p.addInFlight(c.s.Events)
-		p.drawSequence(rowSpan(p.c.All(), 0, 3), &c.s)
+		p.drawSequence(rowsFrom(p.c.All(), 0, 3), &c.s)
 		rows := strings.Split(p.c.Text(), "\n")[:3]
 		checkRule(t, c.rule, joinEach(rows, "|", func(row string) any { return squeeze(string([]rune(row)[:10])) }), c.want)
 	}

@@ -222,10 +222,7 @@ func highlight(ink style.Ink, changed bool) style.Ink {
 // moreLabel returns "… n more", followed by the noun if that fits in w cells.
 func moreLabel(n int, noun string, w int) string {
 	short := "… " + strconv.Itoa(n) + " more"
-	if long := short + " " + phrase.Form(n, noun); phrase.Width(long) <= w {
-		return long
-	}
-	return short
+	return longestFit(w, short+" "+phrase.Form(n, noun), short)
 }
 
 // fitLabel returns the first label that fits in w cells with a space on each side, or else the last.

@@ -48,20 +48,20 @@ func (p *painter) drawTraffic(a canvas.Area) {
 	y := 0
 	nextRows := func(n int) canvas.Area {
 		y += n
-		return rowSpan(a, y-n, n)
+		return rowsFrom(a, y-n, n)
 	}
 	latest := report.Last()
 	commits.draw(nextRows(2*chartRows), seconds, latest)
 	aborts.draw(nextRows(chartRows), seconds, latest)
 	latency.draw(nextRows(chartRows+1), seconds, latest) // its last row is for the median
-	drawFigure(a, y-1, span{"        p50", style.Strong}, span{duration(int(latest.Median)), latency.ink})
+	drawNamedValue(a, y-1, span{"        p50", style.Strong}, span{duration(int(latest.Median)), latency.ink})
 	drawTimeAxis(nextRows(1), seconds)
 	drawHotKeys(nextRows((a.H-y)/2), report.HotKeys)
 	drawStatements(nextRows(a.H-y), p.s.Sessions, p.s.Step.Waiting)
 }
 
-// drawFigure draws a name and a value to the left of the axis.
-func drawFigure(a canvas.Area, y int, name, value span) {
+// drawNamedValue draws a name and a value to the left of the axis.
+func drawNamedValue(a canvas.Area, y int, name, value span) {
 	a.Put(edgeWidth, y, name.Text, name.Ink)
 	a.PutRight(axisX-len(" "), y, value.Text, value.Ink)
 }
@@ -80,8 +80,8 @@ func (c *chart) draw(a canvas.Area, seconds []traffic.Second, latest traffic.Sec
 	for _, s := range seconds {
 		peak = max(peak, c.value(s))
 	}
-	drawFigure(a, 0, span{c.name, style.Strong}, span{c.format(c.value(latest)), c.ink})
-	drawFigure(a, 1, span{"       peak", style.Dim}, span{c.format(peak), style.Dim})
+	drawNamedValue(a, 0, span{c.name, style.Strong}, span{c.format(c.value(latest)), c.ink})
+	drawNamedValue(a, 1, span{"       peak", style.Dim}, span{c.format(peak), style.Dim})
 	a.Column(axisX, 0, a.H, "│", style.Line)
 	const levelsPerRow = 8
 	plot, blocks := plotArea(a), []rune(" ▁▂▃▄▅▆▇█")

@@ -114,7 +114,7 @@ type Prompt struct {
 
 	Suggestion, Purpose string // a statement to try next, which tab types, and what it does
 	Invitation          []Invitation
-	HasTask             bool // the user has begun work, or has an exercise, so no first statement is suggested
+	HidesExample        bool // the user has begun work, or has an exercise, so no first statement is suggested
 
 	Note        string        // a remark, such as why virtual time does not pass
 	Buttons     []ButtonGroup // the faults that a click injects or repairs

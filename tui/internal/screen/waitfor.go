@@ -39,7 +39,7 @@ func (p *painter) waitForPicture(g *detail.WaitGraph) picture {
 		rows = min(l.height()+len(g.Rules), maxRows)
 	}
 	draw := func(a canvas.Area) { drawWaitFor(a, g) }
-	return picture{wantedHeight: titleRows + rows, minCardHeight: minCardHeight, isAboutLocks: true, draw: draw}
+	return picture{wantedHeight: titleRows + rows, minCardHeight: minCardHeight, keepsLocksVisible: true, draw: draw}
 }
 
 func drawWaitFor(a canvas.Area, g *detail.WaitGraph) {

@@ -279,7 +279,7 @@ func (l *graphLayout) placeBoxes(w int) bool {
 	used := 0
 	for i := range l.boxes {
 		b := &l.boxes[i]
-		b.w = boxBorders + max(b.text.width(), phrase.Width(b.txn.Label), widthPerPort*len(b.arcs))
+		b.w = boxBorders + max(b.text.width(), phrase.Width(b.txn.Label), widthPerPort*len(b.arcs)) // Label: "T4", on top
 		used += b.w
 	}
 	for i := range gaps {

@@ -117,7 +117,7 @@ func (l Line) moveOrDelete(msg tea.KeyMsg) Line {
 		end := in.Position()
 		in, _ = in.Update(tea.KeyMsg{Type: tea.KeyCtrlLeft})
 		msg, repeat = tea.KeyMsg{Type: tea.KeyDelete}, end-in.Position()
-	case !key.Matches(msg, keys.WordBackward, keys.WordForward): // Alt-B and Alt-F need their letters
+	case !key.Matches(msg, keys.WordBackward, keys.WordForward): // all but Alt-B and Alt-F, which need their letters
 		msg.Runes = nil // textinput would insert the letter of an unbound Alt key
 	}
 	for range repeat {
