@@ -286,14 +286,14 @@ func (w *writer) describeHolders(wait *txntrace.Event) string {
 	if len(holders) != 1 || w.Cluster == nil {
 		return text
 	}
-	holder := txntrace.Of(w.Cluster, holders[0])
+	holder := w.Related(holders[0])
 	if holder.HasSharedLock(wait.Key(), wait.Seq) {
 		text += " with a shared lock"
 	}
 	if older := w.Wounder(holder.ID, wait.Key()); older != 0 && !w.HasFailedAtOnce(wait) {
 		text += " until " + w.namer.Full(older) + " wounded it"
 	}
-	if txntrace.Of(w.Cluster, wait.Txn).HasSharedLock(wait.Key(), wait.Seq) {
+	if w.Related(wait.Txn).HasSharedLock(wait.Key(), wait.Seq) {
 		text += "; " + w.namer.Short(wait.Txn) + " wanted to upgrade its own lock to exclusive"
 	}
 	return text

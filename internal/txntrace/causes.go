@@ -108,7 +108,7 @@ func (t *Txn) otherWaits(deadlock *Event) (waits []*Event) {
 	slices.Sort(cycle)
 	for _, txn := range slices.Compact(cycle) {
 		if txn != t.ID {
-			waits = append(waits, Of(t.Cluster, txn).LastOfKind(deadlock.Seq, engine.TraceWait))
+			waits = append(waits, t.Related(txn).LastOfKind(deadlock.Seq, engine.TraceWait))
 		}
 	}
 	return waits

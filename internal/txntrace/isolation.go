@@ -89,7 +89,7 @@ func (t *Txn) FasterClock(unseen *Event) string {
 	if snapshot := unseen.Payload.Snapshot; !timestamp.IsFromClock(snapshot) || snapshot != t.startTS {
 		return ""
 	}
-	writer := Of(t.Cluster, unseen.Payload.Other)
+	writer := t.Related(unseen.Payload.Other)
 	hasEnded := writer.HasReportedCommit() && writer.Coordinator.LastAnswer.Seq < t.Events[0].Seq
 	for _, v := range writer.Trace {
 		if hasEnded && v.Txn == writer.ID && v.Status() == view.TimestampCommit && v.Node != t.Coordinator.Node {

@@ -171,7 +171,7 @@ func (t *Txn) findUncommitted(r *ReadResult) {
 	if write == nil {
 		return
 	}
-	end := Of(t.Cluster, write.Txn).Ending
+	end := t.Related(write.Txn).Ending
 	if end.State != Split && !end.Commit.isBetween(0, r.Seq) && write.Txn != r.Version.Txn {
 		r.Uncommitted = write
 		r.IsAborted = end.Abort.isBetween(0, r.Seq)
@@ -232,7 +232,7 @@ func (t *Txn) Wounder(holder uint64, key string) uint64 {
 	if t.Cluster == nil {
 		return 0
 	}
-	if wound := Of(t.Cluster, holder).LastOfKind(Now, engine.TraceWounded); wound != nil && wound.Key() == key {
+	if wound := t.Related(holder).LastOfKind(Now, engine.TraceWounded); wound != nil && wound.Key() == key {
 		return wound.Payload.Other
 	}
 	return 0

@@ -34,7 +34,7 @@ func (t *Txn) Schedule(anomaly *Anomaly) (schedule []Operation) {
 	for _, id := range ids {
 		txn := t
 		if id != t.ID {
-			txn = Of(t.Cluster, id)
+			txn = t.Related(id)
 		}
 		if !txn.HasBegun || len(txn.Events) > maxScheduleEvents || FaultsAmong(txn.Lineage()) != nil {
 			return nil

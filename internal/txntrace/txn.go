@@ -51,6 +51,7 @@ type Txn struct {
 	Ending         *Ending
 	result         *ReadResult // caches ReadResult
 	isResultCached bool
+	related        map[uint64]*Txn // caches Related
 }
 
 // Event is an event of the trace, or the consequence of one that the trace leaves implicit, such as the
@@ -160,6 +161,7 @@ type node struct {
 func Of(c *engine.Cluster, txn uint64) *Txn {
 	t := Read(enginehook.Engine.TxnEvents(c, txn), txn)
 	t.Cluster = c
+	t.related = map[uint64]*Txn{txn: t}
 	t.replicaStates = map[Actor]engine.ReplicaView{}
 	for _, g := range c.Groups() {
 		for _, replica := range g.Copies {
@@ -169,6 +171,14 @@ func Of(c *engine.Cluster, txn uint64) *Txn {
 	}
 	t.Ending = t.findEnding() // the disks of crashed nodes may show more
 	return t
+}
+
+// Related returns the model of any transaction of t.Cluster, which must not be nil. Each is read once.
+func (t *Txn) Related(txn uint64) *Txn {
+	if t.related[txn] == nil {
+		t.related[txn] = Of(t.Cluster, txn)
+	}
+	return t.related[txn]
 }
 
 // Read returns the model of a transaction in a trace, which may have the events of others too. The model

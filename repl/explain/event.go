@@ -24,7 +24,10 @@ func Happened(c Cluster, events ...uint64) []string {
 	}
 	first := events[0]
 	n := int(c.TraceTotal() - first)
-	trace := c.Trace(n)
+	var trace []engine.TraceView
+	if n > 0 { // Trace(0) would decode the whole trace
+		trace = c.Trace(n)
+	}
 	if len(trace) < n {
 		return []string{"more happened than TRACE keeps"}
 	}

@@ -119,6 +119,7 @@ type explanation struct {
 	text      string
 	separator string // precedes the next sentence
 	account   *account.Account
+	models    map[uint64]*txntrace.Txn // caches modelOf
 }
 
 func (e *explanation) addf(format string, args ...any) {
@@ -137,7 +138,15 @@ func (e *explanation) accountOf(txn uint64) *account.Account {
 	return account.From(e.modelOf(txn), e.namer())
 }
 
+// modelOf returns the model of a transaction. The cluster does not change during a WHY, so each is read once.
 func (e *explanation) modelOf(txn uint64) *txntrace.Txn {
+	if e.models[txn] == nil {
+		e.models[txn] = e.readModel(txn)
+	}
+	return e.models[txn]
+}
+
+func (e *explanation) readModel(txn uint64) *txntrace.Txn {
 	if c, isEngine := e.Cluster.(*engine.Cluster); isEngine {
 		return txntrace.Of(c, txn)
 	}

@@ -25,7 +25,7 @@ func (w *World) Statement(c Client) string { return w.ExplainStatement(c).Text }
 // ExplainStatement explains why a client's statement is waiting: which transaction it waits for, why that
 // one has not finished, and what would end the wait.
 func (w *World) ExplainStatement(c Client) Explanation {
-	e := &explanation{World: w, client: c.Name}
+	e := &explanation{World: w, client: c.Name, models: map[uint64]*txntrace.Txn{}}
 	who := phrase.Session(c.Name) + "'s " + phrase.Cut(c.On.Text, 200)
 	if c.On.Txn != 0 && e.name(c.On.Txn) != c.Name {
 		who += " (" + e.name(c.On.Txn) + ")"

@@ -22,7 +22,7 @@ func (w *World) ExplainTransaction(txn uint64) Explanation {
 		return Explanation{Text: phrase.Txn(txn) + " stands for the initial values of CLUSTER SITES. " +
 			"The cluster began with them, so no commit ran."}
 	}
-	e := &explanation{World: w}
+	e := &explanation{World: w, models: map[uint64]*txntrace.Txn{}}
 	if id := phrase.Txn(txn); !strings.EqualFold(e.namer().Argument(txn), id) {
 		e.addf("%s stands for the latest transaction of session %[1]s. Its ID in results and tables is %[2]s.", e.name(txn), id)
 	}
