@@ -150,6 +150,7 @@ func checkGolden(t *testing.T, name, got string) {
 var allSizes = flag.Bool("every", false, "test every screen size from 1 to 200 instead of a sample")
 
 func TestOutputFitsScreen(t *testing.T) {
+	t.Parallel()
 	step := testsize.Scale(47, 31, 13)
 	if *allSizes {
 		step = 1

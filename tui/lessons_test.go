@@ -482,7 +482,10 @@ func cardOf(screen, node string) string {
 				from, to = phrase.Width(line[:at[0]]), phrase.Width(line[:at[1]])
 			}
 		}
-		if cells := []rune(line); to > 0 && to <= len(cells) {
+		if to == 0 { // the card begins further down
+			continue
+		}
+		if cells := []rune(line); to <= len(cells) {
 			if card = append(card, string(cells[from:to])); bottomBorder.MatchString(line) {
 				break
 			}

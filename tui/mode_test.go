@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"conclave/internal/course/syllabus"
+	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
 	"conclave/scripts"
@@ -79,7 +80,7 @@ func TestHelpListsTheKeysOfTheModes(t *testing.T) {
 
 // visitTeachingScreens calls visit at 80x24 for each screen of the demo and of the core lessons.
 func visitTeachingScreens(t *testing.T, visit func(s *harness)) {
-	for _, l := range syllabus.Courses(lesson.Course(scripts.Lessons))[0].Lessons {
+	for _, l := range testsize.Sample(t, syllabus.Courses(lesson.Course(scripts.Lessons))[0].Lessons, 4) {
 		s := newHarness(t, l.Name, 80, 24)
 		for visit(s); !s.m.driver.Ended(); visit(s) {
 			s.press("space")

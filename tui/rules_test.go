@@ -47,6 +47,7 @@ import (
 //	until KEY CHECK  presses a key until a check holds
 //	FACT = TEXT      checks that the fact is the text; + means that it contains the text, and - that it does not
 func TestRules(t *testing.T) {
+	t.Parallel()
 	rulefile.Each(t, "testdata/rules/*.txt", nil, runRule)
 }
 

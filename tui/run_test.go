@@ -143,6 +143,7 @@ func (g *countingGate) Next() { *g++ }
 
 // Focus, mouse, paste and unknown input must all release the next key, at any screen size.
 func TestGateOpensAfterAnyInput(t *testing.T) {
+	t.Parallel()
 	r := rand.New(rand.NewPCG(1, 2))
 	paste := burstOf("KILL n3\nq")
 	paste.Paste = true

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -78,7 +79,7 @@ func readCard(screen, node string) (card cardReading, ok bool) {
 // cardCheck compares one card with its node.
 type cardCheck struct {
 	cardReading
-	prepares map[uint64][]engine.TraceView // the PREPAREs of each transaction, shared by the cards of a screen
+	subject func() *txntrace.Txn
 
 	c      *engine.Cluster
 	node   string
@@ -126,9 +127,14 @@ func (s *harness) idOfName(name string) uint64 {
 	return txn
 }
 
-func (s *harness) cardContentFaults(screen string) (faults []string) {
+// subjectModel returns a function that reads the model of the scene's subject from the cluster, at most once.
+func (s *harness) subjectModel() func() *txntrace.Txn {
+	return sync.OnceValue(func() *txntrace.Txn { return txntrace.Of(s.m.driver.Sessions().Cluster(), s.m.scene.Step.Subject) })
+}
+
+// cardContentFaults compares the cards of a screen with their nodes.
+func (s *harness) cardContentFaults(screen string, subject func() *txntrace.Txn) (faults []string) {
 	c := s.m.driver.Sessions().Cluster()
-	prepares := map[uint64][]engine.TraceView{}
 	for _, node := range c.NodeNames() {
 		card, hasCard := readCard(screen, node)
 		if !hasCard {
@@ -136,7 +142,7 @@ func (s *harness) cardContentFaults(screen string) (faults []string) {
 		}
 		title, _, _ := strings.Cut(cardOf(screen, node), "\n")
 		k := &cardCheck{
-			cardReading: card, c: c, node: node, title: title, names: s.nameInGraph, idOf: s.idOfName, prepares: prepares,
+			cardReading: card, c: c, node: node, title: title, names: s.nameInGraph, idOf: s.idOfName, subject: subject,
 			hidden: map[string]int{},
 		}
 		k.checkVersions()
@@ -336,7 +342,7 @@ func (k *cardCheck) checkPhases(subject uint64) {
 		isCoordinator := strings.Contains(k.title, "coord") || slices.Contains(k.parts["phase"], "as coordinator")
 		if txn == subject {
 			k.checkPhase(txn, cmp.Or(m[2], textIf(coordinatorWords.MatchString(m[3]), "coordinator"),
-				textIf(isCoordinator && isLast, "coordinator"), k.roleIn(txn, isLast)), m[3])
+				textIf(isCoordinator && isLast, "coordinator"), k.roleInSubject(isLast)), m[3])
 		} else if !isListed || !isUp {
 			k.failf("it has no transaction %s", phrase.Txn(txn))
 		}
@@ -354,9 +360,9 @@ func (k *cardCheck) checkPhases(subject uint64) {
 	}
 }
 
-// roleIn returns the role of a phase for which the card has no room to name it. A coordinator's comes last.
-func (k *cardCheck) roleIn(txn uint64, isLast bool) string {
-	if isLast && k.omitted["phase"]+k.omitted[""] == 0 && txntrace.Of(k.c, txn).Coordinator.Node == k.node {
+// roleInSubject returns the role of a phase for which the card has no room to name it. A coordinator's comes last.
+func (k *cardCheck) roleInSubject(isLast bool) string {
+	if isLast && k.omitted["phase"]+k.omitted[""] == 0 && k.subject().Coordinator.Node == k.node {
 		return "coordinator"
 	}
 	return "participant"
@@ -366,7 +372,7 @@ func (k *cardCheck) roleIn(txn uint64, isLast bool) string {
 func (k *cardCheck) checkPhase(txn uint64, role, words string) {
 	words, isPrimary := strings.CutPrefix(words, "primary ")
 	if isPrimary {
-		if anchor := txntrace.Of(k.c, txn).Anchor; anchor == nil || anchor.Node != k.node {
+		if anchor := k.subject().Anchor; anchor == nil || anchor.Node != k.node {
 			k.failf("it does not have the primary of %s", phrase.Txn(txn))
 		}
 	}
@@ -380,13 +386,14 @@ func (k *cardCheck) checkPhase(txn uint64, role, words string) {
 	hasRecord := func(typ string) bool {
 		return slices.Contains(status.Records, view.NodeRecord{Node: k.node, Record: typ})
 	}
-	if _, isRead := k.prepares[txn]; !isRead {
-		k.prepares[txn] = slices.DeleteFunc(k.c.TraceOf(txn), func(v engine.TraceView) bool {
-			return v.Txn != txn || v.MessageType() != view.MsgPrepare
-		})
+	var prepares []engine.TraceView
+	for _, v := range k.subject().Trace {
+		if v.Txn == txn && v.MessageType() == view.MsgPrepare {
+			prepares = append(prepares, v)
+		}
 	}
-	isAtomic := !status.Split && len(k.prepares[txn]) > 0
-	endsWithoutCoordinator := slices.ContainsFunc(k.prepares[txn], func(v engine.TraceView) bool {
+	isAtomic := !status.Split && len(prepares) > 0
+	endsWithoutCoordinator := slices.ContainsFunc(prepares, func(v engine.TraceView) bool {
 		id := protocol.ID(v.Payload.Protocol)
 		return id == protocol.ThreePhase || id.Describe().UsesAnchor || k.c.Replicas() > 1
 	})

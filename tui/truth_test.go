@@ -161,6 +161,7 @@ func (s *harness) checkPictures(where string) {
 	}
 	source := &scene.Step
 	shown := newTruth(trace, scene.Step.Focus.Txns, scene.Step.From)
+	subject := s.subjectModel()
 	s.numPictureChecks++
 	for _, size := range truthSizes {
 		s.m.w, s.m.h = size[0], size[1]
@@ -170,7 +171,7 @@ func (s *harness) checkPictures(where string) {
 		screen := s.screen()
 		report("labels", screen, s.labelFaults(screen)...)
 		if scene.Script.All == 0 { // the reader of cards knows only short keys and values
-			report("cards", screen, s.cardContentFaults(screen)...)
+			report("cards", screen, s.cardContentFaults(screen, subject)...)
 		}
 		if scene.Raft != nil {
 			report("Raft view", screen, shown.raftFaults(screen)...)

@@ -241,7 +241,7 @@ func (s *harness) checkWaits(where string, since uint64) (numBoxes int) {
 		} else if isAtRest && len(truth.edges)+len(truth.victims) > 0 {
 			faults = append(faults, "there is no graph")
 		}
-		for _, fault := range append(faults, s.cardContentFaults(screen)...) {
+		for _, fault := range append(faults, s.cardContentFaults(screen, s.subjectModel())...) {
 			s.t.Errorf("%s\n%s\n%s", where, fault, screen)
 		}
 	}

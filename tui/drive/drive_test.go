@@ -117,6 +117,7 @@ func checkFinished(t *testing.T, d *Driver) {
 // TestSteppingScriptsKeepsTrace steps through the protocol test scripts, which cover every crash
 // point and slow networks and disks.
 func TestSteppingScriptsKeepsTrace(t *testing.T) {
+	t.Parallel()
 	paths, _ := filepath.Glob("../../engine/testdata/*/*.kv")
 	more, _ := filepath.Glob("../../repl/session/testdata/*/*.kv")
 	tested := 0
@@ -155,6 +156,7 @@ func TestSteppingScriptsKeepsTrace(t *testing.T) {
 
 // The pictures of a scene must not depend on the scenes that were built before it.
 func TestCachedPicturesAreCurrent(t *testing.T) {
+	t.Parallel()
 	skew := filepath.Join(t.TempDir(), "skew.kv")
 	const lines = "MSET a 1 b 1\nx: BEGIN\ny: BEGIN\nx: GET a\ny: GET b\ny: PUT a 0\nx: PUT b 0\n" +
 		"y: COMMIT\nx: COMMIT\nTIMELINE T2\nDIAGRAM T3\nTIMELINE\n"
@@ -192,6 +194,7 @@ func TestLessonByBeatsKeepsTrace(t *testing.T) {
 }
 
 func TestLessonByEventsKeepsTrace(t *testing.T) {
+	t.Parallel()
 	for _, path := range testsize.EveryNth(t, lessonPaths(t), 5) {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			script, _ := loadScript(t, path)

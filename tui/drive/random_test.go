@@ -116,6 +116,7 @@ type randomRun struct {
 // TestScenesAgreeWithTheEngine compares every field of the scenes of random runs with the inspections and the trace
 // of the engine, and with the results of the statements. The comparisons are in the files inspect*_test.go.
 func TestScenesAgreeWithTheEngine(t *testing.T) {
+	t.Parallel()
 	isSet := fieldSet{}
 	unfinished := 0 // the runs that have failed, or that -run has left out
 	for i, scenario := range readScenarios(t) {

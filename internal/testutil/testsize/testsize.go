@@ -21,10 +21,15 @@ import (
 // The slow tests spend much of their time collecting garbage, and have small heaps. Benchmarks keep
 // the default settings, as users do.
 func init() {
-	isBenchmark := strings.Contains(strings.Join(os.Args, " "), " -test.bench")
+	args := strings.Join(os.Args, " ")
+	isBenchmark := strings.Contains(args, " -test.bench")
 	if os.Getenv("GOGC") == "" && !isBenchmark {
 		debug.SetGCPercent(1200)
 		debug.SetMemoryLimit(1 << 30)
+	}
+	// A test binary samples its allocations, and sums the samples in each collection, even if no profile is written.
+	if !strings.Contains(args, " -test.memprofile") {
+		runtime.MemProfileRate = 0
 	}
 }
 
