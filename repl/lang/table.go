@@ -177,9 +177,9 @@ func Rows() []*Row { return slices.Clone(rows) }
 
 // Keywords returns the words that can start a statement, in HELP order.
 func Keywords() []string {
-	var words []string
+	words := make([]string, 0, len(byWord))
 	for _, r := range rows {
-		if !slices.Contains(words, r.Word) {
+		if isFirstOfWord := byWord[r.Word][0] == r; isFirstOfWord {
 			words = append(words, r.Word)
 		}
 		if r.Also != "" {

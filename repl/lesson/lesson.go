@@ -10,7 +10,6 @@
 package lesson
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"fmt"
@@ -66,9 +65,8 @@ func Of(file string, src []byte) Lesson {
 
 // parseHeading finds `# Lesson 5: Title` among the comments at the start of a script.
 func parseHeading(src []byte) (number int, title string) {
-	lines := bufio.NewScanner(bytes.NewReader(textfile.Decode(src)))
-	for lines.Scan() {
-		line := strings.TrimPrefix(lines.Text(), "\ufeff")
+	for text := range bytes.Lines(textfile.Decode(src)) {
+		line := strings.TrimPrefix(string(text), "\ufeff")
 		if !strings.HasPrefix(line, "#") {
 			break
 		}

@@ -74,20 +74,16 @@ func (c *Canvas) Render(st *style.Styles) string {
 		if y > 0 {
 			b.WriteByte('\n')
 		}
-		c.renderLine(&b, y, st)
-	}
-	return b.String()
-}
-
-func (c *Canvas) renderLine(b *strings.Builder, y int, st *style.Styles) {
-	for _, run := range c.Runs(y, st) {
-		open := st.Open(run.Ink) // the escape sequence that starts the style, or "" for plain text
-		b.WriteString(open)
-		b.WriteString(run.Text)
-		if open != "" {
-			b.WriteString(style.Close)
+		for _, run := range c.Runs(y, st) {
+			open := st.Open(run.Ink) // the escape sequence that starts the style, or "" for plain text
+			b.WriteString(open)
+			b.WriteString(run.Text)
+			if open != "" {
+				b.WriteString(style.Close)
+			}
 		}
 	}
+	return b.String()
 }
 
 // Run is a sequence of cells of one row that share a style.

@@ -54,7 +54,8 @@ func (b *sceneBuilder) hasEventInStep(txn uint64) bool {
 
 // hasMetFaultAndActsInStep reports whether a transaction has met a fault, and has an event in the latest step.
 func (b *sceneBuilder) hasMetFaultAndActsInStep(txn uint64) bool {
-	return b.hasEventInStep(txn) && len(b.account(txn).Faults) > 0
+	t := b.model(txn) // its Lineage has the events on which its ending depends, if the trace has its beginning
+	return b.hasEventInStep(txn) && t.HasBegun && txntrace.FaultsAmong(t.Lineage()) != nil
 }
 
 // clientWasTold reports whether the coordinator's latest reply to the client is one of replies.

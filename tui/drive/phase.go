@@ -38,8 +38,8 @@ func (b *sceneBuilder) subjectTxn() uint64 {
 	for i, txn := range b.focus.Txns {
 		// A commit that is prepared nowhere blocks nothing, so it counts only if the step is about it. If the user has
 		// disturbed a script, the focus includes the latest commit, whose account is to replace the caption.
-		isTopicOfStep := i == 0 || b.hasMetFaultAndActsInStep(txn) || b.accountReplacesCaption
-		if b.isPrepared(txn) || (isTopicOfStep && b.model(txn).HasAskedForVotes()) {
+		isTopicOfStep := func() bool { return i == 0 || b.accountReplacesCaption || b.hasMetFaultAndActsInStep(txn) }
+		if b.isPrepared(txn) || (b.model(txn).HasAskedForVotes() && isTopicOfStep()) {
 			return txn
 		}
 	}

@@ -211,12 +211,16 @@ var glossaryPatterns = sync.OnceValue(func() (patterns []*regexp.Regexp) {
 // TermsOf returns the terms that occur in the text of a screen, with their meanings.
 func TermsOf(text string) (terms []Hint) {
 	for i, pattern := range glossaryPatterns() {
+		sample := glossary[i].sample
+		if isLiteral := !strings.ContainsAny(sample, "|<{"); isLiteral && !strings.Contains(text, sample) {
+			continue // this test is much quicker than the pattern
+		}
 		match := pattern.FindStringSubmatchIndex(text)
 		if match == nil {
 			continue
 		}
 		expand := func(template string) string { return string(pattern.ExpandString(nil, template, text, match)) }
-		name := cmp.Or(legends[glossary[i].sample], expand("$shown"), expand("$0"))
+		name := cmp.Or(legends[sample], expand("$shown"), expand("$0"))
 		terms = append(terms, Hint{Key: name, Words: expand(glossary[i].meaning)})
 	}
 	return terms
