@@ -97,11 +97,7 @@ func (m *model) addToHistory(line string) {
 
 // columnOffset converts a 1-based column of line to a byte offset.
 func columnOffset(line string, col int) int {
-	for i := range line {
-		col--
-		if col <= 0 {
-			return i
-		}
-	}
-	return len(line)
+	runes := []rune(line) // the text field holds only valid UTF-8
+	numBefore := min(max(col-1, 0), len(runes))
+	return len(string(runes[:numBefore]))
 }

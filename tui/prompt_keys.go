@@ -66,7 +66,7 @@ func (p *promptLine) revisitMode() mode {
 		hintRow("space", "resume"),
 		hintRow("enter", "return"),
 	}
-	if hasCommitEnded := !m.hasLineInFlight(); hasCommitEnded { // the only step left is to restore the later run
+	if hasCommitEnded := !m.hasLineInFlight(); hasCommitEnded { // every way forward now restores the later run
 		rows = []binding{
 			p.backIntoCommitHint(),
 			{keys: "right", cmd: m.stepLine, hint: "return"},
@@ -172,7 +172,7 @@ func (p *promptLine) editingMode() mode {
 	return mode{name: "at the prompt", otherKey: m.editor.edit, paste: p.handlePaste, bindings: slices.Concat(
 		[]binding{
 			{keys: "enter", cmd: p.enter, hint: "run", help: "run the line"},
-			{keys: "ctrl+j", when: func() bool { return !p.isEmpty() }, cmd: p.enter}, // a line feed
+			{keys: "ctrl+j", when: func() bool { return !p.isEmpty() }, cmd: p.enter}, // LF; that of a CRLF enters no line
 		},
 		m.editor.bindings(),
 		[]binding{

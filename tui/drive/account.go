@@ -21,11 +21,11 @@ import (
 // shows it. That depends on the ending:
 //
 //   - A violation of atomicity (Split) is announced at once.
-//   - Nothing else is announced ahead of the cards: while a participant is prepared, a running statement or a
+//   - Nothing else is announced too early: while a participant is prepared, a running statement or a
 //     lesson's next step may still resolve it.
 //   - Voting that has ended in an abort, or in a commit despite a fault, is announced even beside a caption.
 //   - Anything else is left to the caption, if there is one: a lesson may be about to ask how it ends.
-//   - A commit without a fault is announced only in the step that ends it. A problem stays while it is the subject.
+//   - A commit without a fault is announced only in the step that ends it. The alarm for a problem stays on.
 //   - A one-phase commit without a fault, and a ROLLBACK before any vote, need no explanation.
 func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool) {
 	if txn == 0 || b.driver.showsLoad() {
@@ -97,11 +97,11 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	a := b.account(b.explainedTxn())
 	detail.FactsOf(&s.Step).Account = a
 	s.Step.IsVictim = slices.ContainsFunc(b.victims, func(v *engine.TraceView) bool { return v.Txn == a.Txn })
-	b.addAccountToDiagram(&s.Step, a.Txn)
+	b.addAccountNotes(&s.Step, a.Txn)
 	alarm := announcementIn(s.Alarms, a.Txn)
 	hasRunToEnd := b.driver.active == nil && b.c.Auto() && !b.driver.atBreakpoint() // no events wait for STEP
-	isUncaptionedFocus := !b.hasCaption() && slices.Contains(b.focus.Txns, a.Txn)
-	// IsEnding makes the diagram show the whole account. Beside a caption, it must show the step that is described.
+	isUncaptionedFocus := !b.hasCaption() && slices.Contains(b.focus.Txns, a.Txn) // the subject may be an earlier step's
+	// IsEnding makes the diagram show the whole account, which must not displace what the step is about.
 	s.Step.IsEnding = alarm != nil && hasRunToEnd && isUncaptionedFocus
 	s.Step.Diagram = b.diagram(a.Txn)
 	if !b.accountReplacesCaption {

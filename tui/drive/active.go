@@ -28,9 +28,9 @@ type activeStmt struct {
 	interleaved  bool   // the user has entered another statement since it started
 	intervention string // the first of those statements that has changed the cluster, such as "KILL n1"
 
-	group          stmtGroup // of a scriptStmt
-	line           typedLine // of a playedStmt: the statement, and those after it
-	changeBaseline action    // of a playedStmt: holds the scene before it, with which its rerun is compared
+	group          stmtGroup    // of a scriptStmt
+	line           typedLine    // of a playedStmt: the statement, and those after it
+	changeBaseline actionRecord // of a playedStmt: its rerun marks what has changed since this action began
 }
 
 // activeRun is the active statement, and how far it has come.
@@ -127,8 +127,8 @@ func (d *Driver) stepEvent() {
 	var control lang.Stmt = oneStep
 	d.pending.noteNextStep() // notes whether it is a timer retry, for a statement that skipsRetries
 	if d.active.isPlayedOrClock() {
-		linePlayer{d}.switchAutoOffForClock()
-		control = linePlayer{d}.nextControl()
+		linePlayer{d}.switchAutoOffForClock() // the clock does not begin with startStepwise
+		control = linePlayer{d}.nextControl() // STEP POINT, STEP TIMER or ADVANCE
 	}
 	// A control statement that runs no event shows that the active statement has ended, unless it only
 	// lets time pass or starts the next operation of a schedule.

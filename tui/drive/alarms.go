@@ -37,13 +37,14 @@ const (
 func (b *sceneBuilder) subjectAnnouncement() (scene.Alarm, announcementRank) {
 	s := b.subject
 	alarm, isShown := b.announcement(s.ID)
-	hasEndedEarlier := !b.hasEventInStep(s.ID) && !s.isPrepared && !s.isInDoubt()
+	// isPrepared is about running nodes. A transaction can also be in doubt with all its prepared participants down.
+	isFromEarlierStep := !b.hasEventInStep(s.ID) && !s.isPrepared && !s.isInDoubt()
 	switch {
 	case !isShown: // it is still running, or its ending needs no explanation
 		return alarm, rankNotShown
 	case s.state == txntrace.Split: // it has committed on some nodes only
 		return alarm, rankFirst
-	case hasEndedEarlier || detail.IsRoutine(b.account(s.ID)): // routine: a commit without a fault
+	case isFromEarlierStep || detail.IsRoutine(b.account(s.ID)): // routine: a commit without a fault
 		return alarm, rankOnlyIfAlone
 	case b.hasCaption(): // the caption explains the step
 		return alarm, rankBeforeFaults

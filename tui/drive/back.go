@@ -60,7 +60,7 @@ func (d *Driver) ReturnToScript() (bool, error) {
 // Seek goes to the end of a step of the script, counted from 1, and undoes the user's changes on
 // the way. Step 0 is the start.
 func (d *Driver) Seek(step int) error {
-	d.maybeLoadLessonToReplay()
+	d.maybeLoadLessonToReplay() // a script from Driver.Offer, which any move forward loads first
 	if count := len(d.script.starts); step < 0 || step > count {
 		return fmt.Errorf("there is no step %d: the script has %s", step, phrase.Count(count, "step"))
 	}
@@ -133,14 +133,14 @@ func (d *Driver) restore(entry *undoEntry, undo []undoEntry) error {
 	d.version++
 	d.state = entry.state
 	d.undo = undo
-	d.action = action{firstSeq: d.nextSeq()}
+	d.action = actionRecord{firstSeq: d.nextSeq()}
 	d.cache.lastScene = nil
 	d.cache.reset(d.sess.Cluster())
 	return nil
 }
 
-// action is what a scene needs to know of an action, to mark what it has changed.
-type action struct {
+// actionRecord is what a scene needs to know of an action, to mark what it has changed.
+type actionRecord struct {
 	before   *scene.Scene // the scene before it; nil after going back
 	firstSeq uint64       // of its trace events, if it has any
 	notice   string
@@ -180,7 +180,7 @@ func (d *Driver) pushUndo() *undoEntry {
 		state: d.state, journalPos: d.sess.Mark(), journalLen: d.sess.Entered(), actionID: d.version,
 	})
 	c := d.sess.Cluster()
-	d.action = action{before: d.cache.lastScene, firstSeq: d.nextSeq()}
+	d.action = actionRecord{before: d.cache.lastScene, firstSeq: d.nextSeq()}
 	d.cache.setCluster(c)
 	d.replicaMovesBefore = replicaMoves(c) // the next scene reports those that the action has completed
 	d.isAtPauseStmt = false

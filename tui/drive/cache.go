@@ -13,7 +13,7 @@ import (
 // sceneCache is what one scene leaves for the next: what it has shown, and data that is expensive to compute.
 type sceneCache struct {
 	lastScene      *scene.Scene       // nil if none has been built
-	raftViewAction action             // the latest action that had events, whose changes the Raft view marks
+	raftViewAction actionRecord       // the latest action that had events, whose changes the Raft view marks
 	replicaMoves   []engine.GroupView // the Raft groups that were moving a replica in the last scene
 
 	cluster       *engine.Cluster
@@ -64,7 +64,7 @@ func (sc *sceneCache) reset(c *engine.Cluster) {
 	sc.derived = derivedData{}
 	sc.trace, sc.events = nil, nil
 	sc.replicaMoves = nil
-	sc.raftViewAction = action{firstSeq: math.MaxUint64} // no event is marked
+	sc.raftViewAction = actionRecord{firstSeq: math.MaxUint64} // no event is marked
 }
 
 // readTrace appends the trace events recorded since the previous scene, and keeps the last traceTailLen.
@@ -96,7 +96,7 @@ func (d *Driver) Refresh() {
 	if hasTrace && lastShown == c.TraceTotal() {
 		return // nothing has happened, so the marks of the last action stay
 	}
-	d.action = action{before: cache.lastScene, firstSeq: lastShown + 1}
+	d.action = actionRecord{before: cache.lastScene, firstSeq: lastShown + 1}
 	cache.setCluster(c)
 	// An alarm reports each move of a replica that was in progress in the last scene, and has ended since.
 	d.replicaMovesBefore = cache.replicaMoves

@@ -6,7 +6,8 @@
 //
 // # Terms
 //
-//   - An action is one call that changes the state, such as Next, Step or a typed statement.
+//   - An action is one call that changes the state, such as Next, Step or a typed statement. Driver.action
+//     records the latest one: the scene before it, against which changes are marked, and its notice.
 //   - A caption is the text of consecutive SAY statements, which the screen shows below the results.
 //   - A statement group is one caption, or one statement with the EXPECTs that follow it.
 //   - A step of the script is what one call of Next runs: one or more groups or, if the script asks for it, a
@@ -14,7 +15,7 @@
 //     that has run a statement. A script can hide statements, with their results and events.
 //   - The active statement (Driver.active, nil if there is none) is the one that runs event by event. It
 //     is also said to be in flight. If it was typed at the prompt, it is said to play, and each of the
-//     driver's STEP statements is one of its steps.
+//     driver's STEP statements is one of its steps. A standalone statement neither plays nor is in the script.
 //   - The clock fires the pending timers after a typed line, and takes the active statement's place.
 //   - A timer retry is a timer that fires again although nothing has changed, as when a node repeats an inquiry
 //     to a crashed coordinator. The first firing is shown event by event, and the retries run at once.
@@ -73,7 +74,7 @@
 //
 // Before each action the driver pushes an undo entry with the journal position and its own state.
 // Going back replays the journal up to that position (Sessions.Return), so no operation needs an
-// inverse.
+// inverse. Going back by a whole step stops at an entry that starts a step of the script, or a typed line.
 //
 // # Scenes
 //

@@ -19,10 +19,10 @@ type Driver struct {
 	sess *session.Sessions
 	state
 	undo         []undoEntry
-	version      int         // changes with every action and every undo, and never repeats
-	action       action      // the latest one
-	needsNewStep bool        // the next statement that runs begins a new "latest step"
-	interrupted  atomic.Bool // Interrupt has been called during the current action
+	version      int          // changes with every action and every undo, and never repeats
+	action       actionRecord // of the latest action
+	needsNewStep bool         // the next statement that runs begins a new "latest step"
+	interrupted  atomic.Bool  // Interrupt has been called during the current action
 	cache        sceneCache
 	choices
 
@@ -35,7 +35,7 @@ type Driver struct {
 type choices struct {
 	selectedView string   // see currentView
 	pinnedTxn    uint64   // the transaction that stays in focus, or 0
-	lastMovedBy  stepUnit // decides whether a PLAY shows its messages
+	lastMovedBy  stepUnit // such as one event, after which a PLAY shows its messages instead of its timeline
 	isClockHeld  bool     // the clock must not start
 }
 
@@ -78,7 +78,7 @@ func New(sess *session.Sessions, script *Script) *Driver {
 		script = &Script{}
 	}
 	sess.ExpectBack() // the sessions then take snapshots, which make going back fast
-	d := &Driver{sess: sess, action: action{firstSeq: 1}}
+	d := &Driver{sess: sess, action: actionRecord{firstSeq: 1}}
 	d.script = script
 	d.cache.downSummaries = map[string]nodeSummary{}
 	return d
@@ -292,13 +292,13 @@ func (d *Driver) showNotes(r *session.Result) {
 // cluster, the earlier results no longer apply, so it empties the transcript instead.
 func (d *Driver) runHidden(st lang.Statement) {
 	before := d.transcript
-	hasShownEvents := d.numStepResults > 0 && d.stepStart < d.nextSeq()
+	hasShownEvents := d.numStepResults > 0 && d.stepStart < d.nextSeq() // from a visible statement of this step
 	d.sess.Stream(st, d.sourceFileOf(scriptStmt), d.handleResult)
 	if isA[lang.Back](st.Node) || replacesCluster(st.Node) {
 		before, hasShownEvents = transcript{}, false
 	}
 	d.transcript = before
-	if !hasShownEvents { // the step, and the marks of changes, start after the hidden events
+	if !hasShownEvents { // only events at the start of a step can be hidden: the step is made to start after them
 		d.firstUnhiddenSeq = d.nextSeq()
 		d.stepStart = d.nextSeq()
 		d.action.firstSeq = d.nextSeq()

@@ -36,8 +36,8 @@ type subject struct {
 // transaction of the latest trace event that the script does not hide. It returns 0 if there is none.
 func (b *sceneBuilder) subjectTxn() uint64 {
 	for i, txn := range b.focus.Txns {
-		// A commit that is prepared nowhere blocks nothing, so it counts only if the step is about it. If the user has
-		// disturbed a script, the focus includes the latest commit, whose account is to replace the caption.
+		// A commit that is prepared nowhere blocks nothing, so it counts only if the step is about it. After the user's
+		// intervention in a script, any commit in focus counts, so that its account can replace the script's caption.
 		isTopicOfStep := func() bool { return i == 0 || b.accountReplacesCaption || b.hasMetFaultAndActsInStep(txn) }
 		if b.isPrepared(txn) || (b.model(txn).HasAskedForVotes() && isTopicOfStep()) {
 			return txn
@@ -251,7 +251,7 @@ func (s *subject) coordinatorState(summary *nodeSummary, role *engine.TxnRoleVie
 	case role != nil:
 		return cmp.Or(coordinatorPhases[role.Phase].state, "DECIDING")
 	case s.isThreePhase() && s.progressOn(summary) == hooktype.Aborted:
-		return detail.StateAborted // even if the other side of a partition has committed
+		return detail.StateAborted // as its node's participant has; the other side of a partition may have committed
 	case s.IsCoordinatorUninformed():
 		return detail.StateUnknown
 	case isSplit && !s.HasAskedForVotes(): // it has run without a commit protocol

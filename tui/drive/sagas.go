@@ -168,7 +168,7 @@ func sagaSteps(v *session.SagaView) (steps []sagaStep) {
 		state, status := saga.Done, detail.Succeeded
 		switch {
 		case i >= v.Standing:
-			state, status = saga.Undone, detail.Unresolved
+			state, status = saga.Undone, detail.Unresolved // neither a success nor a failure, so it is shown as a warning
 		case i == v.Standing-1 && (v.State == saga.Undoing || v.State == saga.Stuck):
 			state, status = v.State, sagaStatus[v.State]
 		}

@@ -106,7 +106,7 @@ func (d *Driver) runRestOfStepAsAction(stopsAt func(*activeStmt) bool) {
 func (d *Driver) runRestOfStep(stopsAt func(*activeStmt) bool) (lastSteppable *activeStmt) {
 	for more := true; more; {
 		g := d.script.groupAt(d.nextStmt)
-		d.runCaption(g)
+		d.runCaption(g) // a statement's group may begin with an empty SAY, which clears the caption
 		if !g.isCaption() {
 			stmt := &activeStmt{st: d.script.stmts[g.stmt], kind: scriptStmt, group: g}
 			switch {

@@ -46,8 +46,8 @@ func itemOf(v *engine.TraceView, isReplicated bool) diagram.Item {
 	return item
 }
 
-// addAccountToDiagram adds a note for each step of an account, on the event with which that step starts.
-func (b *sceneBuilder) addAccountToDiagram(step *detail.Step, txn uint64) {
+// addAccountNotes adds a note for each step of an account, on the event with which that step starts.
+func (b *sceneBuilder) addAccountNotes(step *detail.Step, txn uint64) {
 	notes := b.driver.cache.derived.accountNotes.get(txn, b.accountNotes)
 	detail.FactsOf(step).StepNotes = notes
 	step.StepStarts = make([]detail.StepStart, len(notes))
@@ -113,7 +113,7 @@ func eventsOf(trace []engine.TraceView) []scene.Event {
 }
 
 // markNew marks the events of the action, by setting their IsStep.
-func (a *action) markNew(list []scene.Event) []scene.Event {
+func (a *actionRecord) markNew(list []scene.Event) []scene.Event {
 	for i := range list {
 		list[i].IsStep = list[i].Seq >= a.firstSeq
 	}

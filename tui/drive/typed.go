@@ -59,7 +59,7 @@ func (p linePlayer) InFlight() bool { return p.d.active != nil && !p.d.active.is
 func (p linePlayer) Enter(line player.Line) (skipped string) {
 	p.d.typedText = line.Text
 	if !line.Intervenes {
-		p.d.lastMovedBy = byPlayback // a new line ends the user's moving by single events
+		p.d.lastMovedBy = byPlayback // a PLAY in this line shows its timeline, however the user has moved before
 	}
 	defer func() { p.d.typedText = "" }()
 	changesCluster := slices.ContainsFunc(line.Stmts, player.ChangesCluster)
@@ -195,7 +195,7 @@ func (p linePlayer) runFirst(line typedLine, isAtPauseStmt bool) (isPlaying bool
 	d, st := p.d, line.stmts[0]
 	stmt := &activeStmt{st: st, kind: standaloneStmt}
 	previousAction := d.action
-	entry := d.pushUndoAtStepStart()
+	entry := d.pushUndoAtStepStart() // resets d.action and other fields, some of which are restored below
 	stmt.firstActionID = entry.actionID
 	d.isAtPauseStmt = isAtPauseStmt
 	d.needsNewStep = !line.isContinued

@@ -64,7 +64,7 @@ type Step struct {
 
 	Results []Result // the latest results, oldest first
 	Omitted int      // results of this step that Results lacks
-	Waiting []string // the sessions that wait, and the stopped or blocked ones that run by themselves, like triggers
+	Waiting []string // the sessions that cannot go on, usually because their statement waits for a lock
 
 	// Tables holds the results that need more than a line. They take the picture's place, unless
 	// the cards and arrows can show every one of their Marks.
@@ -78,8 +78,8 @@ type Step struct {
 
 	Trace []TraceEvent // the tail of the trace
 	Start uint64       // the sequence number of the step's first trace event, the same for all its actions
-	// IsDefault means that the scene's protocol and isolation level are the defaults, and not known to be those
-	// of the transaction in focus.
+	// IsDefault means that no transaction is in focus, or that its settings are unknown. The scene's protocol and
+	// isolation level are then those that a new transaction would get.
 	IsDefault     bool
 	ShortProtocol string // the scene's protocol, abbreviated
 
@@ -129,7 +129,7 @@ type Card struct {
 
 	Unreachable string   // in a network partition: "cannot reach n1, n2"
 	Reason      []string // why the node has not finished the subject: wordings of one reason, longest first
-	Service     string   // what a node outside the commit has done for the subject, as "read by" in "read by T4"
+	Service     string   // a label for a node that has only served the subject's requests: "read by" in "read by T4"
 
 	LockUsers   []uint64          // the transactions that hold or await its locks, and have no other role
 	WaiterModes map[Waiter]string // Shared, Exclusive or SnapshotRead

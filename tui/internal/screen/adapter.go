@@ -107,8 +107,8 @@ func (p *painter) nodeFacts(n *scene.Node) detail.NodeFacts {
 			facts.OpenTxns = append(facts.OpenTxns, r.Txn)
 		}
 	}
-	for _, k := range n.Keys {
-		facts.NumVersionsAfterCommit += len(k.Versions) // it sizes the card; no coming writes are known to add to it
+	for _, k := range n.Keys { // the driver would add the subject's uncommitted writes, which this scene does not list
+		facts.NumVersionsAndWrites += len(k.Versions)
 	}
 	return facts
 }

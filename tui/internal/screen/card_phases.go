@@ -185,9 +185,9 @@ func (p *painter) phaseDetail(c *card, phase detail.RolePhase, role scene.Role) 
 }
 
 // addPhase adds a role in a transaction: its phase in words, a line with more about it, and a line with the
-// writes that a coordinator has buffered. A wide card names the session and the role:
+// writes that a coordinator has buffered. A wide card names the role, and an open transaction's session:
 //
-//	T4 alice coordinator, counting votes 1/2
+//	T4 coordinator, counting votes 1/2
 //	 waits for n3
 func (p *painter) addPhase(c *card, r rank, role scene.Role, words, more string) *entry {
 	ink := highlight(inkOf(role.Tone), role.Changed)
@@ -222,7 +222,7 @@ func (p *painter) addPhase(c *card, r rank, role scene.Role, words, more string)
 		buffered := spans{{"buffered ", style.Dim}, writes}
 		oneRow = append(spans{txn, brief, {", ", ink}}, buffered...)
 		lines = append(lines, buffered)
-		if buffered.width() > c.textWidth {
+		if buffered.width() > c.textWidth { // the word moves to the first line, so that the writes get the whole second
 			heading := span{longestFit(c.textWidth-phrase.Width(txn.Text), brief.Text+", buffered", "buffered"), ink}
 			lines = []spans{{txn, heading}, {writes}}
 		}

@@ -120,9 +120,9 @@ func (p *painter) plannedRows(spare int) (planned tableRows) {
 	const versionsPerRow = 2 // as in "bob=10 @6, was 7 @4"
 	for _, c := range p.cards {
 		t := usualRows(p.c.H)
-		if c.facts.NumVersionsAfterCommit <= 1 { // further rows would stay blank
+		if c.facts.NumVersionsAndWrites <= 1 { // further rows would stay blank
 			t[versionsPart] = 1
-		} else if c.facts.NumVersionsAfterCommit > versionsPerRow*t[versionsPart] {
+		} else if c.facts.NumVersionsAndWrites > versionsPerRow*t[versionsPart] {
 			t[versionsPart] += spare
 		}
 		t[versionsPart] = max(t[versionsPart], c.rowsOfWrites())

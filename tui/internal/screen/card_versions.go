@@ -46,8 +46,8 @@ func (p *painter) addKeys(c *card) {
 // rowsOfWrites returns the rows that the subject's writes will take once they are intents. A short one shares its row
 // with the committed value, in the short form. A long one cannot, and that value is likely to take as many rows again.
 func (c *card) rowsOfWrites() (total int) {
-	// Only the node's total of versions stays known through a crash, so any earlier version counts, whatever its key.
-	hasCommittedVersions := c.facts.NumVersionsAfterCommit > len(c.facts.Writes)
+	// The rows must stay the same when a crash takes the node's keys off its card, so this goes by its total of versions.
+	hasCommittedVersions := c.facts.NumVersionsAndWrites > len(c.facts.Writes)
 	for _, write := range c.facts.Writes {
 		rows := len(c.wrap(c.intentLine(write.Key, &scene.Intent{Value: write.Value})))
 		if rows > 1 && hasCommittedVersions {
@@ -99,7 +99,7 @@ func (p *painter) addKey(c *card, k *scene.Key) (e *entry) {
 	if isEnlarged := p.isSelected(c.node) && p.selectedCardSize() != usualSize; isEnlarged {
 		e.minRows = e.maxRows()
 	} else if isWrittenBySubject {
-		e.minRows = 1
+		e.minRows = 1 // c.add has set it to all its lines if they do not fit on one row
 	}
 	return e
 }

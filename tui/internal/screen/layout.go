@@ -153,7 +153,7 @@ func (p *painter) minTableHeight() int {
 	switch {
 	case p.s.Step.Marks != nil: // no picture may cut a marked entry
 		return p.wantedTableHeight()
-	case p.picture.keepsLocksVisible, p.listsAccount(): // the picture matters most, and says what the cards must keep
+	case p.picture.keepsLocksVisible, p.listsAccount(): // a wait-for graph, PLAY's timeline or an account comes first
 		return p.picture.minCardHeight
 	case !p.picture.isSequence: // a single row for each part is better than no cards
 		return max(p.picture.minCardHeight, basicCardHeight-1)
@@ -173,8 +173,8 @@ func (p *painter) growPicture(h *heights) {
 	if drawsRaftView := p.s.Raft != nil && !p.picture.isText(); !drawsRaftView {
 		h.takeFromText(missing())
 	}
-	needsCards := p.picture.isSequence || p.picture.keepsLocksVisible // for its lifelines, or for their locks
-	isTooShort := (missing() > 0 && !needsCards) || h.cards < minRegionRows
+	needsCards := p.picture.isSequence || p.picture.keepsLocksVisible       // for its lifelines, or for their locks
+	isTooShort := (missing() > 0 && !needsCards) || h.cards < minRegionRows // or no row is left inside their borders
 	switch {
 	case p.selectedCardSize() == fullScreen:
 		p.picture = picture{}

@@ -25,9 +25,10 @@ const titleRows = 1
 
 // picture is the one drawing or table between the cards and the results.
 type picture struct {
+	// A picture gets the rows that the cards and the text leave. These heights ask for more, and may be 0.
 	wantedHeight      int  // it grows to this height as far as the cards and the text can spare rows
-	minHeight         int  // the height that it gets even if the cards then cannot show the focus
-	minCardHeight     int  // the least height of the cards; if that leaves too few rows, the strip replaces them
+	minHeight         int  // of the diagram of an account, even if the cards then cannot show the focus
+	minCardHeight     int  // of the cards; if that leaves less than wantedHeight, the strip replaces them
 	keepsLocksVisible bool // the cards shrink to minCardHeight for it, but remain, to show their locks
 	isSequence        bool // the sequence diagram needs the cards, from which its lifelines run down
 

@@ -68,8 +68,8 @@ func (p *painter) sequencePicture() picture {
 		pic.wantedHeight = countRows(density{omitsRemarks: true})
 	}
 	if p.drawsAccount() {
-		// Its least height is what is left after shortening it towards targetAccountRows. That may omit even a fault, but
-		// not a message in flight or the only event of a step, so more rows may be left.
+		// Its least height is what is left after omitting rounds, even those as important as a fault, down to a target.
+		// Each message in flight and each step of the account keeps a row, so more rows than the target may be left.
 		fewest, _ := p.shortenUpTo(rankFault, densest.keep(s.Events), p.targetAccountRows(s.Events))
 		pic.minHeight = len(fewest)
 		pic.wantedHeight = max(pic.wantedHeight, pic.minHeight)
@@ -96,7 +96,7 @@ func (p *painter) targetAccountRows(events []event) int {
 	hasRestart := slices.ContainsFunc(events, func(e event) bool { return e.Kind == sequence.Restart })
 	cardsNeedRows := detail.HasCommittedEverywhere(a) // a finished commit has the most log records to show
 	if hasRestart && !cardsNeedRows {
-		numRows += 2 // the restart, and the commit point; if there is none, another event gets that row
+		numRows += 2 // an account tells the restart together with what follows it, and the commit point with the crash
 	}
 	if slices.ContainsFunc(events, func(e event) bool { return p.explainsHalfCommit(&e) }) {
 		numRows += 2 // three-phase commit in a partition: show one side's PRECOMMIT, and the other's ABORTED
