@@ -163,7 +163,7 @@ func TestCachedPicturesAreCurrent(t *testing.T) {
 	if err := os.WriteFile(skew, []byte(lines), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range append(testsize.EveryNth(t, lessonPaths(t), 10), skew) {
+	for _, path := range append(testsize.EveryNth(t, lessonPaths(t), testsize.Pick(20, 10)), skew) {
 		script, _ := loadScript(t, path)
 		d := New(newSessions(t), script)
 		for step := 1; !d.Ended() && d.Failed() == nil; step++ {
@@ -195,7 +195,7 @@ func TestLessonByBeatsKeepsTrace(t *testing.T) {
 
 func TestLessonByEventsKeepsTrace(t *testing.T) {
 	t.Parallel()
-	for _, path := range testsize.EveryNth(t, lessonPaths(t), 5) {
+	for _, path := range testsize.EveryNth(t, lessonPaths(t), testsize.Pick(15, 5)) {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			script, _ := loadScript(t, path)
 			d := New(newSessions(t), script)
