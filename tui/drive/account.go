@@ -100,7 +100,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	b.addAccountNotes(&s.Step, a.Txn)
 	alarm := announcementIn(s.Alarms, a.Txn)
 	hasRunToEnd := b.driver.active == nil && b.c.Auto() && !b.driver.atBreakpoint() // no events wait for STEP
-	isUncaptionedFocus := !b.hasCaption() && slices.Contains(b.focus.Txns, a.Txn) // the subject may be an earlier step's
+	isUncaptionedFocus := !b.hasCaption() && slices.Contains(b.focus.Txns, a.Txn)   // the subject may be an earlier step's
 	// IsEnding makes the diagram show the whole account, which must not displace what the step is about.
 	s.Step.IsEnding = alarm != nil && hasRunToEnd && isUncaptionedFocus
 	s.Step.Diagram = b.diagram(a.Txn)
