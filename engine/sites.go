@@ -66,9 +66,9 @@ func (hooks) SetNoVote(c *Cluster, node string, armed bool) error {
 	return err
 }
 
-// WillVoteNo reports whether a node will refuse its next commit request.
-func (hooks) WillVoteNo(c *Cluster, node string) bool {
+// HasNoVote reports whether a node will refuse its next commit request.
+func (hooks) HasNoVote(c *Cluster, node string) bool {
 	defer lock(c).Unlock()
 	n, err := schedOf(c).Node(node)
-	return err == nil && n.WillVoteNo()
+	return err == nil && n.HasNoVote()
 }

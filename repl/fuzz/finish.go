@@ -52,7 +52,7 @@ func (sim *simulation) heal() {
 			sim.exec(fmt.Sprintf(effectLine, node, 0))
 		}
 		sim.exec("DISK " + node + " OK")
-		if enginehook.Engine.WillVoteNo(sim.Cluster(), node) {
+		if enginehook.Engine.HasNoVote(sim.Cluster(), node) {
 			sim.exec("VOTE " + node + " YES")
 		}
 		for _, lsn := range slices.Clone(sim.flips[node]) {

@@ -48,7 +48,7 @@ func (b *sceneBuilder) addCards(s *scene.Scene) {
 		for _, p := range node.Phases { // a node with both roles shows that of coordinator, which is last
 			c.Phase = detail.Phase{Role: p.Role, State: p.State, Tone: p.Tone}
 		}
-		c.WillVoteNo = enginehook.Engine.WillVoteNo(b.c, summary.Node)
+		c.WillVoteNo = enginehook.Engine.HasNoVote(b.c, summary.Node)
 		c.Reason = b.whySubjectIsUnfinished(summary, c.Phase)
 		c.Service = b.subject.workOutsideCommit(summary.Node) // how the node has served it: "read by" in "read by T4"
 		c.LockUsers = lockUsers(summary)

@@ -110,7 +110,7 @@ func (k *cardInspection) checkState() {
 	k.equal("the state", []any{k.got.State, k.got.Tone, k.got.Reason}, want)
 	k.equal("the unreachable nodes", k.card.Unreachable, unreachable)
 	k.equal("the armed crash points", k.got.Armed, k.node.Armed)
-	k.equal("will vote no", k.card.WillVoteNo, enginehook.Engine.WillVoteNo(k.c, name))
+	k.equal("will vote no", k.card.WillVoteNo, enginehook.Engine.HasNoVote(k.c, name))
 	k.equal("is draining", k.got.Draining, !isOneOf(name, k.c.ActiveNodes()...))
 }
 

@@ -46,7 +46,7 @@ func (w *statusWatch) check(run *randomRun) {
 		}
 	}
 	requests := where(c.Messages(), func(m engine.MessageView) bool {
-		return isOneOf(m.Kind, view.MsgPrepare, view.MsgOnePhase) && !enginehook.Engine.WillVoteNo(c, m.To)
+		return isOneOf(m.Kind, view.MsgPrepare, view.MsgOnePhase) && !enginehook.Engine.HasNoVote(c, m.To)
 	})
 	run.equal("the nodes that can still vote no", status.Voters, mapped(requests, func(m engine.MessageView) string { return m.To }))
 	run.equal("the event that has stopped", []any{status.IsMidEvent, status.Node}, []any{pending.IsMidEvent, pending.Node})

@@ -110,7 +110,7 @@ func (p linePlayer) Status() (s player.Status) {
 func votersOf(c *engine.Cluster) (nodes []string) {
 	for _, m := range c.Messages() {
 		isRequest := m.Kind == view.MsgPrepare || m.Kind == view.MsgOnePhase
-		if isRequest && !enginehook.Engine.WillVoteNo(c, m.To) {
+		if isRequest && !enginehook.Engine.HasNoVote(c, m.To) {
 			nodes = append(nodes, m.To)
 		}
 	}

@@ -168,7 +168,7 @@ func (n *Node) encodeState(
 ) {
 	c.AddRaw(func(b []byte) []byte {
 		b = append(b, byte(n.State), byte(n.disk.Mode()))
-		b = codec.AppendBool(b, n.WillVoteNo())
+		b = codec.AppendBool(b, n.HasNoVote())
 		b = codec.AppendBool(b, n.checkpoint.Checkpoint != nil)
 		b = codec.AppendBool(b, n.checkpoint.unsynced)
 		if n.world.Reductions.On {

@@ -5,8 +5,8 @@ import "conclave/engine/internal/base"
 // SetNoVote arms or disarms the node's no vote (rule P6 in protocol.md).
 func (n *Node) SetNoVote(armed bool) { n.world.Shared.NoVotes.Armed[n.ID] = armed }
 
-// WillVoteNo reports whether the node's no vote is armed.
-func (n *Node) WillVoteNo() bool { return n.world.Shared.NoVotes.Armed[n.ID] }
+// HasNoVote reports whether the node's no vote is armed.
+func (n *Node) HasNoVote() bool { return n.world.Shared.NoVotes.Armed[n.ID] }
 
 // VoteOf reports whether a range of node n has prepared the transaction, and whether one has
 // refused it on request.

@@ -155,7 +155,7 @@ func (a *Admin) whyNotAsked(node string, r *result.Result) string {
 // user has set, or a no vote, or why it took one phase although it wrote several keys.
 func (a *Admin) CommitHints(r *result.Result, coordinator string) []string {
 	isParticipant := func(p result.Participant) bool { return p.Node == a.noVoter }
-	isArmed := a.noVoter != "" && enginehook.Engine.WillVoteNo(a.cluster, a.noVoter)
+	isArmed := a.noVoter != "" && enginehook.Engine.HasNoVote(a.cluster, a.noVoter)
 	if isArmed && r.CommitTS != 0 && !slices.ContainsFunc(r.Participants, isParticipant) {
 		return []string{a.noVoter + " was not asked to vote: " + a.whyNotAsked(a.noVoter, r)}
 	}

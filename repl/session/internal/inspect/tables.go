@@ -26,7 +26,7 @@ import (
 func (in *Inspector) Nodes(call *stmt.Call, _ lang.Nodes) *result.Error {
 	t := call.Table("node", "state", "ranges:n", "indoubt:n", "armed:l")
 	for _, v := range in.Cluster.NodeViews() {
-		if enginehook.Engine.WillVoteNo(in.Cluster, v.Node) {
+		if enginehook.Engine.HasNoVote(in.Cluster, v.Node) {
 			v.Armed = append(v.Armed, "vote no")
 		}
 		t.Add(v.Node, v.State, v.Ranges, v.InDoubt, v.Armed)
