@@ -199,9 +199,9 @@ func (e *lineEditor) setQuery(query string) {
 	if len(query) > maxQueryLen {
 		return
 	}
-	hasGrown := s.query != "" && len(query) > len(s.query)
+	extendsMatch := s.query != "" && len(query) > len(s.query) // an empty query has no match to go on from
 	s.query = query
-	if !hasGrown {
+	if !extendsMatch {
 		e.undoSearch()
 		s.direction = backward // even after ctrl-s, since a search usually starts after the newest entry
 	}

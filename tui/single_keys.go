@@ -72,7 +72,7 @@ const (
 	afterEnd
 	duringFinalElection // the script has ended, but an election has not
 	afterTypedLine      // there is no script, and the user has entered a line
-	beforeFirstLine     // there is no script, and the prompt has not been opened
+	beforeFirstLine     // there is no script, and the prompt is not in use, as it is from the first line on
 	whileIdle           // any other situation without a script
 )
 

@@ -30,7 +30,7 @@ type activeStmt struct {
 
 	group          stmtGroup    // of a scriptStmt
 	line           typedLine    // of a playedStmt: the statement, and those after it
-	changeBaseline actionRecord // of a playedStmt: its rerun marks what has changed since this action began
+	changeBaseline actionRecord // of a playedStmt: the action that started it; its rerun marks changes since then
 }
 
 // activeRun is the active statement, and how far it has come.
@@ -56,7 +56,7 @@ func (stmt *activeStmt) isSchedule() bool { return stmt != nil && isA[play.Stmt]
 func (stmt *activeStmt) isRunStmt() bool { return isA[lang.Run](stmt.st.Node) }
 
 // skipsRetries reports whether the active statement runs at once through timer retries. A script shows every
-// event, unless the user has changed its run.
+// event, unless the user has changed the cluster at any time since the script began (intervened).
 func (d *Driver) skipsRetries() bool {
 	return d.active.isPlayedOrClock() || (d.active != nil && d.intervened)
 }
@@ -118,7 +118,7 @@ func (d *Driver) startStepwise(stmt *activeStmt) {
 	d.executeControl(lang.Auto{On: false})
 	start := d.nextSeq()
 	d.execute(stmt.st, stmt.kind)
-	d.revisit.noteIfCommits(d.sess.Cluster(), stmt, start)
+	d.revisit.trackLatestCommit(d.sess.Cluster(), stmt, start)
 	d.completeIfIdle()
 }
 
@@ -140,7 +140,7 @@ func (d *Driver) stepEvent() {
 	before := d.sess.Cluster().EventCount()
 	start := d.nextSeq()
 	d.executeControl(control)
-	d.revisit.noteIfCommits(d.sess.Cluster(), d.active, start)
+	d.revisit.trackLatestCommit(d.sess.Cluster(), d.active, start)
 	d.numEventsRun++
 	if hadNoEventLeft := d.sess.Cluster().EventCount() == before && !needsNoEvent; hadNoEventLeft {
 		d.complete()
@@ -184,7 +184,7 @@ func (d *Driver) complete() {
 		d.recordAnswerIfBlocked(stmt) // the script panel shows "waits for ..." beside it
 		d.nextStmt = stmt.group.stmt + 1
 		d.runTo(stmt.group.to) // its EXPECTs
-		if stmt.interleaved {  // after a fault of the user, the transaction may need a timeout to end
+		if stmt.interleaved {  // the user may have typed a fault, after which the transaction needs a timeout to end
 			p.maybeStartClock()
 		}
 	}

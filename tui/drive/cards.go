@@ -50,7 +50,7 @@ func (b *sceneBuilder) addCards(s *scene.Scene) {
 		}
 		c.WillVoteNo = enginehook.Engine.HasNoVote(b.c, summary.Node)
 		c.Reason = b.whySubjectIsUnfinished(summary, c.Phase)
-		c.Service = b.subject.workOutsideCommit(summary.Node) // how the node has served it: "read by" in "read by T4"
+		c.Service = b.subject.nonParticipantLabel(summary.Node) // such as "read by", for "read by T4"
 		c.LockUsers = lockUsers(summary)
 		if side, isCutOff := b.partitionSideOf(summary.Node); isCutOff {
 			c.Unreachable = b.describeUnreachable(side)
@@ -97,17 +97,17 @@ func (b *sceneBuilder) nodeFacts(summary *nodeSummary, holds func(key string) bo
 			facts.NumKeysUsed++
 		}
 	}
-	// NumVersionsAndWrites sizes the card, so it must not change in a crash. It is therefore estimated from the log, in
+	// NumVersionsAfterCommit sizes the card, so it must not change in a crash. It is therefore estimated from the log, in
 	// which a record that the summary omits counts as one version.
-	facts.NumVersionsAndWrites = len(facts.Writes) + int(summary.numOmittedRecords())
+	facts.NumVersionsAfterCommit = len(facts.Writes) + int(summary.numOmittedRecords())
 	for _, key := range enginehook.Engine.SiteKeys(b.c) { // CLUSTER SITES gives keys initial values without a record
 		if holds(key) {
-			facts.NumVersionsAndWrites++
+			facts.NumVersionsAfterCommit++
 		}
 	}
 	for i := range summary.Log {
 		if r := &summary.Log[i]; r.Txn != s.ID { // the subject's writes are counted above
-			facts.NumVersionsAndWrites += r.Payload.NumWrites
+			facts.NumVersionsAfterCommit += r.Payload.NumWrites
 		}
 	}
 	return facts

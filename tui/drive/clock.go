@@ -96,7 +96,7 @@ func (p linePlayer) stopClockIfDone() {
 	switch {
 	case d.atBreakpoint(), d.numEventsRun >= maxClockSteps, d.pending.stepsWithoutProgress >= maxStepsWithoutProgress:
 		p.stopClock()
-	case !d.pending.canChange() && !d.sess.Stepping(): // only exhausted timers are left, and nothing waits for STEP
+	case !d.pending.canChange() && !d.sess.Stepping(): // a statement that waits for STEP needs the clock to go on
 		d.clock.hasSettled = true
 		d.clock.exhaustedTimers = nil
 		for _, t := range d.pending.Timers {
@@ -119,8 +119,8 @@ func (p linePlayer) prepareClockFor(st lang.Statement) {
 	}
 	interruptsLine := d.active.isPlayedOrClock() // that line may still start the clock when it ends
 	d.clock.mayRun = p.startsClock(st) || (d.clock.mayRun && interruptsLine)
-	if !isA[lang.Back](st.Node) { // BACK would undo that AUTO OFF, and not the user's statement
-		p.switchAutoOffForClock()
+	if !isA[lang.Back](st.Node) { // BACK would undo the AUTO OFF below, instead of the user's last statement
+		p.switchAutoOffForClock() // the clock's first step does this, but st may come before that step
 	}
 }
 

@@ -26,9 +26,9 @@ type Driver struct {
 	cache        sceneCache
 	choices
 
-	untakenResults []session.Result // the results that TakeResults has not returned yet
-	omitsSourced   bool             // TakeResults leaves out the statements of a file that SOURCE runs
-	typedText      string           // the line that is being entered, for the result of a syntax error
+	resultQueue  []session.Result // the results that TakeResults has not returned yet
+	omitsSourced bool             // TakeResults leaves out the statements of a file that SOURCE runs
+	typedText    string           // the line that is being entered, for the result of a syntax error
 }
 
 // choices is how the user wants to watch the run. Going back keeps it.
@@ -123,8 +123,8 @@ func (d *Driver) Interrupt() {
 
 // TakeResults returns the results since the previous call, in order.
 func (d *Driver) TakeResults() []session.Result {
-	results := d.untakenResults
-	d.untakenResults = nil
+	results := d.resultQueue
+	d.resultQueue = nil
 	return results
 }
 
@@ -204,13 +204,13 @@ func (d *Driver) setErrorPolicy(kind stmtKind) {
 	d.sess.SetPolicy(policy)
 }
 
-// afterStatement notes whether a statement has stopped the script, and updates eventStart, from which the trace is
-// read to describe a pause. The statement's trace events, if it has any, begin at start.
+// afterStatement notes whether a statement has stopped the script, and updates eventStart: the first of the trace
+// events that the latest delivery, sync or timer has produced. The statement's trace events begin at start.
 func (d *Driver) afterStatement(start uint64) {
 	if all := d.sess.Failures(); d.failed == nil && d.sess.Halted() && len(all) > 0 {
 		d.failed = &all[len(all)-1]
 	}
-	// d.pending is from before the statement. It names a node if that node had paused within an event.
+	// d.pending is from before the statement. It names a node if that node was partway through handling an event.
 	continuesEvent := d.active != nil && d.pending.Node != ""
 	if d.nextSeq() > start && !continuesEvent {
 		d.eventStart = start
@@ -222,7 +222,7 @@ func (d *Driver) afterStatement(start uint64) {
 func (d *Driver) handleResult(r *session.Result) {
 	isSourced := r.File != typedFile && r.File != d.script.Name // from a file that SOURCE runs
 	if !isSourced || !d.omitsSourced {
-		d.untakenResults = append(d.untakenResults, *r)
+		d.resultQueue = append(d.resultQueue, *r)
 	}
 	d.dropOutdated(r)
 	d.showNotes(r)
@@ -299,9 +299,9 @@ func (d *Driver) runHidden(st lang.Statement) {
 	}
 	d.transcript = before
 	if !hasShownEvents { // only events at the start of a step can be hidden: the step is made to start after them
-		d.firstUnhiddenSeq = d.nextSeq()
+		d.firstUnhiddenSeq = d.nextSeq() // pictures omit all earlier events, those of earlier steps too
 		d.stepStart = d.nextSeq()
-		d.action.firstSeq = d.nextSeq()
+		d.action.firstSeq = d.nextSeq()               // only events from here on are marked as new
 		d.cache.raftViewAction.firstSeq = d.nextSeq() // the Raft view keeps its own copy of d.action for its marks
 	}
 }

@@ -68,8 +68,8 @@ func (t *txnModel) hasEndedForClient() bool {
 	return t.clientWasTold(view.ReplyCommitted, view.ReplyAborted, view.ReplyRolledBack, view.ReplyUnknown)
 }
 
-// wasAskedToCommitOrLock reports whether a node was sent a request to prepare, to commit in one phase, or to lock.
-func (t *txnModel) wasAskedToCommitOrLock(node string) bool {
+// wasSentCommitOrLockRequest reports whether a node was sent a request to prepare, to commit in one phase, or to lock.
+func (t *txnModel) wasSentCommitOrLockRequest(node string) bool {
 	return slices.ContainsFunc(t.Messages, func(m *txntrace.Message) bool {
 		return m.To.Node == node && m.Is(view.MsgPrepare, view.MsgOnePhase, view.MsgLock)
 	})

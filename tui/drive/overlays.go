@@ -95,7 +95,7 @@ func (d *Driver) Picture(name string) *diagram.Diagram { return d.diagramOf(focu
 // place, as the only table, and the next call of TakeResults returns it.
 func (d *Driver) Look(st lang.Stmt) {
 	r := d.sess.Look(st)
-	d.untakenResults = append(d.untakenResults, r)
+	d.resultQueue = append(d.resultQueue, r)
 	d.closeTables()
 	d.tables = []*session.Result{&r}
 }

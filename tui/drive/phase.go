@@ -36,8 +36,8 @@ type subject struct {
 // transaction of the latest trace event that the script does not hide. It returns 0 if there is none.
 func (b *sceneBuilder) subjectTxn() uint64 {
 	for i, txn := range b.focus.Txns {
-		// A commit that is prepared nowhere blocks nothing, so it counts only if the step is about it. After the user's
-		// intervention in a script, any commit in focus counts, so that its account can replace the script's caption.
+		// A commit that is prepared nowhere blocks nothing. It goes before the first in focus only if it needs explaining:
+		// if a fault has hit it, or if the user has intervened in a script, so that its account replaces the caption.
 		isTopicOfStep := func() bool { return i == 0 || b.accountReplacesCaption || b.hasMetFaultAndActsInStep(txn) }
 		if b.isPrepared(txn) || (b.model(txn).HasAskedForVotes() && isTopicOfStep()) {
 			return txn
@@ -139,7 +139,7 @@ func (b *sceneBuilder) phases(summary *nodeSummary) (phases []detail.RolePhase) 
 	}
 	asCoordinator, asParticipant := s.roleOn(summary, detail.Coordinator), s.roleOn(summary, detail.Participant)
 	isCoordinator := s.isCoordinatedBy(summary)
-	isAsked := asParticipant != nil || s.wasAskedToCommitOrLock(node)
+	isAsked := asParticipant != nil || s.wasSentCommitOrLockRequest(node)
 	hasState := len(s.RecordsOn(node)) > 0 || b.hasOwnProgress(summary)
 	isFollower := b.c.Replicas() > 1 && asParticipant == nil && !s.isLedBy(summary)
 	switch {
@@ -212,11 +212,11 @@ func (b *sceneBuilder) hasOwnProgress(summary *nodeSummary) bool {
 }
 
 // isLedBy reports whether a node leads a range that matters to the subject's commit. A range that votes always does.
-// One that the subject has only read or locked has no vote, and counts only if its node was asked to commit or lock.
+// A range without a vote matters if the subject has sent its node more than reads: PREPARE, one-phase COMMIT or LOCK.
 func (s *subject) isLedBy(summary *nodeSummary) bool {
 	return slices.ContainsFunc(summary.Ranges, func(r engine.RangeView) bool {
 		p := s.ByRange[r.Range]
-		return p != nil && (p.IsVoter || s.wasAskedToCommitOrLock(summary.Node))
+		return p != nil && (p.IsVoter || s.wasSentCommitOrLockRequest(summary.Node))
 	})
 }
 
@@ -256,7 +256,7 @@ func (s *subject) coordinatorState(summary *nodeSummary, role *engine.TxnRoleVie
 		return detail.StateUnknown
 	case isSplit && !s.HasAskedForVotes(): // it has run without a commit protocol
 		return detail.StatePartial
-	case isSplit && s.HasLostDecision():
+	case isSplit && s.HasLostDecision(): // its restart has dropped a corrupt COMMIT record
 		return detail.StateAborted // it presumes abort, although a participant has committed
 	case s.state == txntrace.Committed, isSplit && hasReachedCommitPoint:
 		return detail.StateCommitted
@@ -278,7 +278,7 @@ func (s *subject) participantState(summary *nodeSummary, role *engine.TxnRoleVie
 	// The card then says PREPARING instead of PREPARED, and COMMITTING instead of COMMITTED. Once the client has
 	// had its last reply, a missing record is no longer expected: the node may have had nothing to log.
 	hasRecord := len(s.RecordsOn(summary.Node)) > 0
-	isUnwritten := !hasRecord && s.wasAskedToCommitOrLock(summary.Node) && !s.hasEndedForClient()
+	isUnwritten := !hasRecord && s.wasSentCommitOrLockRequest(summary.Node) && !s.hasEndedForClient()
 	isPreparing := isUnwritten || (role != nil && undurableRecord(summary, s.ID, view.RecordPrepared) != nil)
 	p := s.progressOn(summary)
 	switch {
@@ -328,8 +328,8 @@ func (s *subject) stateFromTrace(node string) string {
 	return detail.StateUnknown
 }
 
-// workOutsideCommit says what a node has done for the subject. The subject's name follows the words.
-func (s *subject) workOutsideCommit(node string) string {
+// nonParticipantLabel says what a node has done for the subject. The subject's name follows the words.
+func (s *subject) nonParticipantLabel(node string) string {
 	switch {
 	case s.hasReached(node, view.MsgRead, view.MsgScan):
 		return "read by"

@@ -25,7 +25,7 @@ import (
 // revisitState is the part of the driver's state that a revisit needs.
 type revisitState struct {
 	commit     typedCommit // the latest one, which may be in flight; its txn is 0 if there is none
-	previous   typedCommit // the one before it, which noteIfCommits restores if the latest turns out not to count
+	previous   typedCommit // the one before it, which trackLatestCommit restores if the latest turns out not to count
 	present    *Place      // nil unless a commit is being revisited
 	omitted    string      // the revisited commit's intervention, which this run of it leaves out, or ""
 	numChanges int         // typed changes other than faults; a warning says how many are lost with the present
@@ -51,11 +51,11 @@ func (c *typedCommit) isDecided() bool {
 	return c.state == txntrace.Committed || c.state == txntrace.Aborted
 }
 
-// noteIfCommits records stmt as the latest commit if it has sent a commit request from trace event start on.
+// trackLatestCommit records stmt as the latest commit if it has sent a commit request from trace event start on.
 // The first request is the statement's own, and later ones come from the statements that it has unblocked.
 // PLAY has many requests of its own, of which the last one counts. An autocommit write that waits for a lock does
 // not count: after COMMIT, KILL n1 and a PUT that blocks, the user wants to go back into the COMMIT.
-func (r *revisitState) noteIfCommits(c *engine.Cluster, stmt *activeStmt, start uint64) {
+func (r *revisitState) trackLatestCommit(c *engine.Cluster, stmt *activeStmt, start uint64) {
 	if stmt.is(scriptStmt) || stmt.is(clockStmt) || c.TraceTotal() < start {
 		return
 	}
@@ -124,7 +124,7 @@ func (p linePlayer) revisitAt(commit typedCommit, findStop func() *Place) (note 
 	if i < 0 {
 		return "there is no commit to go back into: type one first", nil
 	}
-	here, results := d.Place(), d.untakenResults
+	here, results := d.Place(), d.resultQueue
 	present, omitted := here, commit.intervention
 	if d.isRevisiting() && !p.InFlight() { // the user goes back again from the end of the revisited commit
 		present, omitted = d.revisit.present, d.revisit.omitted
@@ -136,7 +136,7 @@ func (p linePlayer) revisitAt(commit typedCommit, findStop func() *Place) (note 
 	d.revisit.omitted = omitted
 	p.run(typedLine{stmts: []lang.Statement{commit.st}, mayPlay: true, isRevisit: true}) // only starts it
 	stop := findStop()
-	d.untakenResults = results // drop the results of the search, which may have run past the stop
+	d.resultQueue = results // Undo does not restore this queue, and the search may have run past the stop
 	if stop == nil || d.interrupted.Load() {
 		return "", d.Undo(here)
 	}
@@ -150,7 +150,7 @@ func (p linePlayer) revisitAt(commit typedCommit, findStop func() *Place) (note 
 const onePhaseLogged = "onephase.logged"
 
 // findDecision steps through the statement in flight, and returns the place at which txn is decided. If there
-// is none, as when a node crashes first, it returns the last place at which txn was still committing.
+// is none, as when a node crashes first, it returns the last place at which txn was committing, or else the start.
 func (p linePlayer) findDecision(txn uint64) (stop *Place) {
 	d := p.d
 	for d.active != nil && !d.interrupted.Load() {

@@ -88,7 +88,7 @@ func (s scheduleStepper) runToStop(stmt *activeStmt) {
 	d := s.d
 	start := d.nextSeq()
 	isSamePlay := func() bool { return d.active.isSchedule() && d.active.firstActionID == stmt.firstActionID }
-	for d.Step() && isSamePlay() {
+	for d.Step() && isSamePlay() { // a step that ends a typed PLAY starts the line's next statement, which may be a PLAY
 		if d.scheduleStop.isReached || d.interrupted.Load() {
 			break
 		}
@@ -107,9 +107,9 @@ func (s scheduleStepper) CanGoBack() bool {
 	if len(d.undo) == 0 {
 		return false
 	}
-	last := &d.undo[len(d.undo)-1] // what the last action did, and the state before it
-	commit := &d.revisit.commit    // the latest typed commit, even outside a revisit
-	hasRunWholePlay := last.stmtRunAtOnce.isSchedule()
+	last := &d.undo[len(d.undo)-1]                     // what the last action did, and the state before it
+	commit := &d.revisit.commit                        // the latest typed commit, even outside a revisit
+	hasRunWholePlay := last.stmtRunAtOnce.isSchedule() // also after its last stop, since the rerun replaces its steps
 	switch {
 	case last.intervention != "": // it was a statement such as "KILL n1", typed in a pause, which is undone on its own
 		return false

@@ -96,7 +96,7 @@ func (p linePlayer) Status() (s player.Status) {
 		}
 		s.IsCommitPoint = d.isAtCommitPoint()
 		s.Note = d.newSceneBuilder(Room{}).describeStop() // a sentence needs no room for the scene's lists
-	case !d.Ended(): // nothing to say of the clock, because the script decides when time passes
+	case !d.Ended(): // a script has statements left, and they decide when time passes
 	case p.clockHasWork():
 		s.NeedsTime = true
 	case d.runsEventsAutomatically(): // else the user has stopped time, with AUTO OFF or a breakpoint, and knows why
@@ -138,7 +138,8 @@ func (p linePlayer) whyStopped() string {
 // ", and ". Users' tapes, which script the dashboard, wait for these words, so they must stay.
 func (p linePlayer) describeBlocked() string {
 	for _, doubt := range p.d.sess.Cluster().InDoubt() {
-		if !doubt.Reachable || doubt.Stage == view.StageBlocked { // Reachable is about its coordinator
+		hasAskedInVain := doubt.Stage == view.StageBlocked // no node that has answered knows the outcome
+		if !doubt.Reachable || hasAskedInVain {            // Reachable is about its coordinator
 			return sanitize(p.d.namer().Short(doubt.Txn)) + " is blocked, and "
 		}
 	}

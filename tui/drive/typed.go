@@ -59,7 +59,7 @@ func (p linePlayer) InFlight() bool { return p.d.active != nil && !p.d.active.is
 func (p linePlayer) Enter(line player.Line) (skipped string) {
 	p.d.typedText = line.Text
 	if !line.Intervenes {
-		p.d.lastMovedBy = byPlayback // a PLAY in this line shows its timeline, however the user has moved before
+		p.d.lastMovedBy = byPlayback // reset it: after a move by one event, a PLAY would show messages, not its timeline
 	}
 	defer func() { p.d.typedText = "" }()
 	changesCluster := slices.ContainsFunc(line.Stmts, player.ChangesCluster)
@@ -104,7 +104,7 @@ func (p linePlayer) Step() {
 	wasClockRunning, notice := p.isClockRunning(), p.d.action.notice
 	p.stepSkippingTimerRetries()
 	if wasClockRunning {
-		p.d.action.notice = cmp.Or(p.d.action.notice, notice) // the line's note is still to be read
+		p.d.action.notice = cmp.Or(p.d.action.notice, notice) // the user needs time to read the line's notice
 	} else {
 		p.maybeStartClock()
 	}
@@ -251,7 +251,7 @@ func (p linePlayer) runAtOnce(stmt *activeStmt, entry *undoEntry) {
 	}
 	switch {
 	case isSteppable: // only then can its commit be revisited
-		d.revisit.noteIfCommits(d.sess.Cluster(), stmt, start)
+		d.revisit.trackLatestCommit(d.sess.Cluster(), stmt, start)
 	case isA[lang.Back](st.Node):
 		if kept := sessionhook.Sessions.EntriesKept(d.sess, entry.journalPos); kept < entry.journalLen { // it has undone some
 			p.resumeAfterBack(kept)
@@ -268,7 +268,7 @@ func (p linePlayer) runAtOnce(stmt *activeStmt, entry *undoEntry) {
 func (p linePlayer) beforeChange(line typedLine) {
 	d, st := p.d, line.stmts[0]
 	d.intervened = true
-	d.lessonToReplay = nil             // loading it would discard the user's change
+	d.lessonToReplay = nil             // the next step would restart the lesson, and discard this change
 	p.prepareClockFor(st)              // decides whether time runs after it
 	d.revisit.noteChange(st, d.active) // if st disturbs a commit, a later revisit says that it leaves st out
 	if !line.isRevisit {               // a change during a revisit ends it, and discards the later run

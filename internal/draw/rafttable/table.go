@@ -236,29 +236,26 @@ func (t *Table) votesOrMatch(r *view.RaftReplica) string {
 // addTimer adds the time left on a replica's election timer. All bars have the same scale, the
 // longest timeout, so the shortest bar expires first.
 func (t *Table) addTimer(l *Line, g grid, r *view.RaftReplica) {
-	bar := func(filled int) string {
-		if g.bar == 0 {
-			return ""
-		}
-		return timerBar(filled, g.bar)
-	}
 	switch {
 	case r.Role == view.RoleLeader && t.LeaderLease > 0:
 		t.addLease(l, g, r)
 	case r.Deadline != 0:
 		left := max(time.Duration(r.Deadline)-t.Now, 0)
 		filled := int(math.Ceil(float64(g.bar) * float64(left) / float64(2*t.Election)))
-		l.add(cells.Doubt, bar(min(filled, g.bar)))
+		l.add(cells.Doubt, timerBar(min(filled, g.bar), g.bar))
 		l.add(cells.Plain, FormatLeft(left)+" ")
 	case r.HasLeader:
-		l.add(cells.Dim, bar(g.bar)+"heartbeats ")
+		l.add(cells.Dim, timerBar(g.bar, g.bar)+"heartbeats ")
 	case r.Role == view.RoleFollower: // it has given up until a quorum is reachable again
-		l.add(cells.Dim, bar(0)+"idle  ")
+		l.add(cells.Dim, timerBar(0, g.bar)+"idle  ")
 	}
 }
 
 // timerBar returns a bar and a space. It is a line, because blocks would merge with those of the next row.
 func timerBar(filled, width int) string {
+	if width == 0 {
+		return ""
+	}
 	return strings.Repeat("━", filled) + strings.Repeat("─", width-filled) + " "
 }
 

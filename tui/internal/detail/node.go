@@ -14,10 +14,10 @@ type NodeFacts struct {
 	OpenTxns []uint64
 
 	// Writes has the subject's writes to the node's keys, even while its coordinator still buffers them.
-	// NumVersionsAndWrites counts those writes, and the other versions of all the node's keys. Neither field
+	// NumVersionsAfterCommit counts those writes, and the other versions of all the node's keys. Neither field
 	// changes during a commit or in a crash, so the cards take their number of rows from them and stay still.
-	Writes               []Write
-	NumVersionsAndWrites int
+	Writes                 []Write
+	NumVersionsAfterCommit int
 	// NumKeysUsed counts the node's keys that the subject has read, written or locked. A commit does not change it.
 	NumKeysUsed int
 }

@@ -115,7 +115,7 @@ func (f *Focus) addTxns(s *Step, events []engine.TraceView) {
 	checks := checkingReads(s.Results, plainReads)
 	for _, r := range slices.Backward(s.Results) { // only the last result that has a transaction counts
 		txn := txnOf(r, events)
-		if txn == 0 || checks[ParseTxn(r.Txn)] { // r.Txn is the one that r ran in, which txn need not be
+		if isCheckingRead := checks[ParseTxn(r.Txn)]; txn == 0 || isCheckingRead {
 			continue
 		}
 		add(&f.Txns, txn)
@@ -173,8 +173,8 @@ func txnOf(r *result.Result, events []engine.TraceView) uint64 {
 func (s *Step) isOver(txn uint64) bool {
 	isUnfinished := slices.ContainsFunc(s.Unfinished, func(t engine.TxnView) bool { return t.Txn == txn })
 	hasOtherSubject := s.Caption != nil || s.IsReplicated
-	firstUnhiddenSeq := s.Trace[0].Seq
-	return !isUnfinished && hasOtherSubject && s.Digest.HasFaultAfter(txn, firstUnhiddenSeq)
+	searchFrom := s.Trace[0].Seq // the fault must follow the transaction's last message, and be in Trace
+	return !isUnfinished && hasOtherSubject && s.Digest.HasFaultAfter(txn, searchFrom)
 }
 
 // lastRolledBack returns the name of the transaction that was rolled back last, or "". The result of a

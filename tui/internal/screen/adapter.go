@@ -108,7 +108,7 @@ func (p *painter) nodeFacts(n *scene.Node) detail.NodeFacts {
 		}
 	}
 	for _, k := range n.Keys { // the driver would add the subject's uncommitted writes, which this scene does not list
-		facts.NumVersionsAndWrites += len(k.Versions)
+		facts.NumVersionsAfterCommit += len(k.Versions)
 	}
 	return facts
 }

@@ -89,8 +89,8 @@ func (e *entry) wording(rows int) []spans {
 	return append(slices.Clone(e.lines[:rows-1]), slices.Clone(e.lines[rows-1]).withEllipsis())
 }
 
-// noteIfMarked reports whether Step.Marks has the card's key, lock or record of that name, and notes it as shown.
-func (p *painter) noteIfMarked(c *card, kind detail.MarkKind, name string) bool {
+// addMarkIfListed reports whether Step.Marks has the card's key, lock or record of that name, and adds it to c.marks.
+func (p *painter) addMarkIfListed(c *card, kind detail.MarkKind, name string) bool {
 	mark := detail.Mark{Kind: kind, Node: c.node.Name, Name: name}
 	if !slices.Contains(p.s.Step.Marks, mark) {
 		return false

@@ -27,7 +27,7 @@ func (p *painter) lockGroups(c *card) (groups []lockGroup) {
 	for locks := c.node.Locks; len(locks) > 0; {
 		key := locks[0].Key
 		g := lockGroup{keys: []string{key}, mode: locks[0].Mode, rank: entryEssential}
-		if p.noteIfMarked(c, detail.MarkLock, key) {
+		if p.addMarkIfListed(c, detail.MarkLock, key) {
 			g.rank = entryMarked
 		}
 		for _, txn := range locks[0].Waiters { // every holder lists the whole queue, by IDs such as "T3"

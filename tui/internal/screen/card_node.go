@@ -23,6 +23,7 @@ import (
 func (p *painter) addLog(c *card) {
 	log := c.node.Log
 	showsLog := p.s.Saga == nil // a saga is about the data, so its cards have only marked records
+	// A checkpoint replaces the start of the log. It is listed only if the records on the card follow it without a gap.
 	if omitsOlderRecords := c.node.LogBefore > 0; c.Checkpoint > 0 && !omitsOlderRecords && showsLog {
 		text := longestFit(c.textWidth, fmt.Sprint("● checkpoint up to LSN ", c.Checkpoint), "● checkpoint")
 		c.addUncounted(walPart, entryOther, span{text, style.Text}).orderInRank = math.MaxInt // after all records
@@ -42,13 +43,13 @@ func (p *painter) addLog(c *card) {
 	for i := range log {
 		r := &log[i]
 		age := len(log) - 1 - i
-		isRestart := followsFocus && r.Type == view.RecordStart
+		isRestart := followsFocus && r.Type == view.RecordStart // a node logs START whenever it boots
 		isNews := r.Changed || !r.Synced || isRestart
 		explainsStep := p.isInFocus(r.Txn) || (isNews && age < recordsPerCommit)
 		followsFocus = followsFocus || p.isInFocus(r.Txn)
 		rank := entryOther
 		switch {
-		case hasMarks && !r.Lost && p.noteIfMarked(c, detail.MarkRecord, fmt.Sprint(r.LSN)): // no statement lists a lost one
+		case hasMarks && !r.Lost && p.addMarkIfListed(c, detail.MarkRecord, fmt.Sprint(r.LSN)): // WAL lists no lost record
 			rank = entryMarked
 		case !showsLog:
 			continue

@@ -194,13 +194,13 @@ func (p *painter) addPhase(c *card, r rank, role scene.Role, words, more string)
 	txn := span{p.s.Step.TxnName(role.Txn) + " ", style.Strong}
 	phase := span{words, ink}
 	brief := span{"open", ink} // of an open transaction
-	isOpen := role.Part == detail.Coordinator && slices.Contains(c.facts.OpenTxns, role.Txn)
-	if isOpen && p.isWaiter(role.Txn) {
+	coordinatesOpenTxn := role.Part == detail.Coordinator && slices.Contains(c.facts.OpenTxns, role.Txn)
+	if coordinatesOpenTxn && p.isWaiter(role.Txn) {
 		phase, brief = span{"waits for a lock", style.Doubt}, span{"waits", style.Doubt}
 	}
 	const textWidthAt80 = 21 // of three cards on 80 columns, where the phase needs the whole row
 	var owner, part span     // the session, and the role
-	if name := p.s.Step.Owners[role.Txn]; name != "" && isOpen && c.textWidth > textWidthAt80 {
+	if name := p.s.Step.Owners[role.Txn]; name != "" && coordinatesOpenTxn && c.textWidth > textWidthAt80 {
 		owner = span{name + " ", style.Text}
 	}
 	// Even a narrow card says "replica", because a phase without a role reads as that of a participant.
@@ -208,7 +208,7 @@ func (p *painter) addPhase(c *card, r rank, role scene.Role, words, more string)
 		part = span{role.Part + ", ", style.Dim}
 	}
 	first := firstFit(c.textWidth, spans{txn, owner, part, phase}, spans{txn, owner, phase}, spans{txn, phase})
-	if isOpen {
+	if coordinatesOpenTxn {
 		first = firstFit(c.textWidth, first, spans{txn, brief}) // rather than wrap "open, snapshot @1"
 	}
 	oneRow := first
@@ -217,7 +217,7 @@ func (p *painter) addPhase(c *card, r rank, role scene.Role, words, more string)
 		lines = append(lines, spans{{" " + more, ink}})
 		oneRow = firstFit(c.textWidth, slices.Concat(first, spans{{", " + more, ink}}), first)
 	}
-	if role.Unsent != "" {
+	if role.Unsent != "" { // only an open transaction has any; where room is short, they replace words and more
 		writes := span{role.Unsent, highlight(style.Text, role.Changed)}
 		buffered := spans{{"buffered ", style.Dim}, writes}
 		oneRow = append(spans{txn, brief, {", ", ink}}, buffered...)

@@ -120,12 +120,12 @@ func (p *painter) plannedRows(spare int) (planned tableRows) {
 	const versionsPerRow = 2 // as in "bob=10 @6, was 7 @4"
 	for _, c := range p.cards {
 		t := usualRows(p.c.H)
-		if c.facts.NumVersionsAndWrites <= 1 { // further rows would stay blank
+		if c.facts.NumVersionsAfterCommit <= 1 { // further rows would stay blank
 			t[versionsPart] = 1
-		} else if c.facts.NumVersionsAndWrites > versionsPerRow*t[versionsPart] {
+		} else if c.facts.NumVersionsAfterCommit > versionsPerRow*t[versionsPart] {
 			t[versionsPart] += spare
 		}
-		t[versionsPart] = max(t[versionsPart], c.rowsOfWrites())
+		t[versionsPart] = max(t[versionsPart], c.rowsOfWrites()) // the subject's writes must fit, even if long
 		// If the subject uses several keys here, their locks may differ in mode or waiters, and so need two rows. With
 		// replicas, most of a node's keys are locked on other nodes, their leaders. A caption leaves no row to spare.
 		if c.facts.NumKeysUsed > 1 && p.s.Groups == nil && p.s.Caption == nil {
@@ -147,8 +147,8 @@ func (p *painter) planTable(spare int) {
 	}
 	planned := p.plannedRows(spare)
 	p.wantedRows.grow(planned, unlimited)
-	// Rows are reserved only at the expense of the sequence diagram, which can be shortened, or of a picture that asks
-	// for none, like a timeline that was not requested. Other pictures need their rows, as a listed account does.
+	// Rows are reserved only at the expense of the sequence diagram, which can be shortened, or of a picture that is
+	// content with the rows that are left (wantedHeight 0). Other pictures need their rows, as a listed account does.
 	canSpareRows := (p.picture.isSequence || p.picture.wantedHeight == 0) && !p.listsAccount()
 	// A caption, a statement's marks or a schedule may be about any entry, so the table must be free to grow for it.
 	followsText := p.s.Caption != nil || p.s.Step.Marks != nil || p.isPlayingSchedule()

@@ -298,9 +298,9 @@ func TestRowsThatThePartsWant(t *testing.T) {
 		change func(*scene.Scene)
 		want   string
 	}{
-		{rule: "the first write", facts: detail.NodeFacts{NumVersionsAndWrites: 1}, want: "[2 1 1 0 0 2 0]"},
-		{rule: "an earlier version", facts: detail.NodeFacts{NumVersionsAndWrites: 2}, want: "[2 2 1 0 0 2 0]"},
-		{rule: "many take the picture's spare rows", facts: detail.NodeFacts{NumVersionsAndWrites: 5}, want: "[2 5 1 0 0 2 0]"},
+		{rule: "the first write", facts: detail.NodeFacts{NumVersionsAfterCommit: 1}, want: "[2 1 1 0 0 2 0]"},
+		{rule: "an earlier version", facts: detail.NodeFacts{NumVersionsAfterCommit: 2}, want: "[2 2 1 0 0 2 0]"},
+		{rule: "many take the picture's spare rows", facts: detail.NodeFacts{NumVersionsAfterCommit: 5}, want: "[2 5 1 0 0 2 0]"},
 		{rule: "the writes of the subject", facts: detail.NodeFacts{Writes: []detail.Write{write, write, write}, NumKeysUsed: 3}, want: "[2 3 2 0 0 2 0]"},
 		{rule: "a saga", change: func(s *scene.Scene) { s.Saga = new(scene.Saga) }, want: "[0 1 0 0 0 0 0]"},
 		{rule: "the Raft table", change: func(s *scene.Scene) { s.Raft = new(scene.Raft) }, want: bare},

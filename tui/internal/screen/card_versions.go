@@ -46,8 +46,8 @@ func (p *painter) addKeys(c *card) {
 // rowsOfWrites returns the rows that the subject's writes will take once they are intents. A short one shares its row
 // with the committed value, in the short form. A long one cannot, and that value is likely to take as many rows again.
 func (c *card) rowsOfWrites() (total int) {
-	// The rows must stay the same when a crash takes the node's keys off its card, so this goes by its total of versions.
-	hasCommittedVersions := c.facts.NumVersionsAndWrites > len(c.facts.Writes)
+	// A crash takes the keys off the card, and must not change the rows. So this is estimated for the node, not by key.
+	hasCommittedVersions := c.facts.NumVersionsAfterCommit > len(c.facts.Writes)
 	for _, write := range c.facts.Writes {
 		rows := len(c.wrap(c.intentLine(write.Key, &scene.Intent{Value: write.Value})))
 		if rows > 1 && hasCommittedVersions {
@@ -65,7 +65,7 @@ func (p *painter) addKey(c *card, k *scene.Key) (e *entry) {
 	isRowOfKey := func(key string) bool { return strings.HasPrefix(key, k.Name+"/") }
 	rank := entryOther
 	switch {
-	case k.Older == 0 && p.noteIfMarked(c, detail.MarkKey, k.Name): // a marked key must have all its versions
+	case k.Older == 0 && p.addMarkIfListed(c, detail.MarkKey, k.Name): // the card can answer only with all versions
 		rank = entryMarked
 	case !isWrittenBySubject && !hasIntent && slices.ContainsFunc(p.s.Step.Focus.Keys, isRowOfKey):
 		rank = entryRedundant // "accounts" holds the schema of an SQL table, which matters less than its row "accounts/1"

@@ -111,7 +111,7 @@ func (p *painter) wantedTableHeight() int {
 }
 
 // preferredTableHeight returns the height of the cards if nothing else is short of rows. Where the picture can spare
-// them, it includes blank rows for all the records of a commit. The part below the WAL uses them meanwhile.
+// them, it includes blank rows for all the records of a commit. Notes fill those rows until the records come.
 func (p *painter) preferredTableHeight(usual grid.Grid) int {
 	height := max(usual.Cards, p.wantedTableHeight())
 	if !p.cardsShowSubject() {
@@ -155,7 +155,7 @@ func (p *painter) minTableHeight() int {
 		return p.wantedTableHeight()
 	case p.picture.keepsLocksVisible, p.listsAccount(): // a wait-for graph, PLAY's timeline or an account comes first
 		return p.picture.minCardHeight
-	case !p.picture.isSequence: // a single row for each part is better than no cards
+	case !p.picture.isSequence: // such a picture may replace the cards, so they first shrink to a row for each part
 		return max(p.picture.minCardHeight, basicCardHeight-1)
 	case hasDoubt && !p.s.Step.IsRequested:
 		// Recovery will fill the blank WAL rows, so only a diagram that the user has asked for may take them.

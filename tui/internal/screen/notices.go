@@ -35,7 +35,7 @@ func (p *painter) howToBeginLines() (lines []displayLine) {
 		return []displayLine{dimLine("press space to start")}
 	case prompt.HidesExample: // the cluster is in use or is set up for an exercise, so no statement is suggested
 		return []displayLine{dimLine("type a statement, or ? for help")}
-	case prompt.Invitation == nil: // only an open prompt has its own instructions, for an example commit
+	case prompt.Invitation == nil: // the prompt suggests no example commit, as when it is closed
 		return []displayLine{newLine(span{"type  ", style.Dim}, span{"PUT bob 10", style.Accent},
 			span{"  to start, or ? for help", style.Dim})}
 	}

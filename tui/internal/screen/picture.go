@@ -25,11 +25,12 @@ const titleRows = 1
 
 // picture is the one drawing or table between the cards and the results.
 type picture struct {
-	// A picture gets the rows that the cards and the text leave. These heights ask for more, and may be 0.
-	wantedHeight      int  // it grows to this height as far as the cards and the text can spare rows
-	minHeight         int  // of the diagram of an account, even if the cards then cannot show the focus
-	minCardHeight     int  // of the cards; if that leaves less than wantedHeight, the strip replaces them
-	keepsLocksVisible bool // the cards shrink to minCardHeight for it, but remain, to show their locks
+	// A picture gets the rows that the cards and the text leave, and asks for more with wantedHeight. layout.go then
+	// shrinks the cards and the text. If that is not enough, the strip replaces the cards, unless a flag below is set.
+	wantedHeight      int  // 0 if the rows that are left will do
+	minHeight         int  // the rows that it gets whatever the cards lose; only a sequence diagram sets it
+	minCardHeight     int  // the cards do not shrink below this height; 0 leaves the limit to layout.go
+	keepsLocksVisible bool // the picture needs the cards, which show the locks that it is about
 	isSequence        bool // the sequence diagram needs the cards, from which its lifelines run down
 
 	// A picture is either drawn by draw, or consists of a title, headings, and lines that scroll below them.

@@ -54,8 +54,8 @@ func (p *painter) resultRows() (done, waiting []resultRow) {
 	for i, status := range p.facts().ResultStatus { // one for each of step.Results
 		done = append(done, resultRow{Result: step.Results[i], status: status})
 	}
-	// "T1" is ambiguous in a textbook's schedule, where session T1 may run the transaction with ID T4. Such a
-	// session's transaction is shown by its display name, and not by its ID.
+	// In a textbook's schedule, session T1 may run the transaction with ID T4. Its results then name the transaction
+	// "T1", as the schedule does, and not "T4".
 	for _, rows := range [][]resultRow{done, waiting} {
 		for i := range rows {
 			if _, isNamedLikeTxn := phrase.ParseTxn(rows[i].Session); isNamedLikeTxn {

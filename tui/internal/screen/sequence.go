@@ -37,12 +37,12 @@ func (p *painter) newSequence() *sequence.Merged {
 		StepNotes:      facts.StepNotes, // they stand in for the account's steps that have no event
 		StatementStart: step.Start, Txns: step.Focus.Txns, Account: facts.Account, ShowsAccount: p.drawsAccount(),
 	}
-	diagrams := step.Diagrams // of the transactions in focus; a scene that another program has built may have only one
-	if diagrams == nil && p.s.Diagram != nil {
+	diagrams := step.Diagrams                  // one for each transaction in focus
+	if diagrams == nil && p.s.Diagram != nil { // a scene that another program has built may set only this field
 		diagrams = []*diagram.Diagram{p.s.Diagram}
 	}
-	if d := step.Diagram; p.listsAccount() && d != nil && !slices.Contains(diagrams, d) {
-		diagrams = []*diagram.Diagram{d} // the listed account is that of a transaction outside the focus
+	if ofAccount := step.Diagram; p.listsAccount() && ofAccount != nil && !slices.Contains(diagrams, ofAccount) {
+		diagrams = []*diagram.Diagram{ofAccount} // the listed account is that of a transaction outside the focus
 	}
 	for _, d := range diagrams {
 		in.Charts = append(in.Charts, sequence.OfDiagram(d))
@@ -96,7 +96,7 @@ func (p *painter) targetAccountRows(events []event) int {
 	hasRestart := slices.ContainsFunc(events, func(e event) bool { return e.Kind == sequence.Restart })
 	cardsNeedRows := detail.HasCommittedEverywhere(a) // a finished commit has the most log records to show
 	if hasRestart && !cardsNeedRows {
-		numRows += 2 // an account tells the restart together with what follows it, and the commit point with the crash
+		numRows += 2 // one step of an account can tell three events: the commit point, a crash and the restart
 	}
 	if slices.ContainsFunc(events, func(e event) bool { return p.explainsHalfCommit(&e) }) {
 		numRows += 2 // three-phase commit in a partition: show one side's PRECOMMIT, and the other's ABORTED

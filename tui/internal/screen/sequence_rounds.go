@@ -214,14 +214,14 @@ func (d *draft) omitRound(r *sequence.Round) (isOmitted bool) {
 	isDrawn := false // an earlier stage may have omitted the round
 	for i := range d.events {
 		e := &d.events[i]
-		showsNoMessage := (e.Kind == sequence.Note && !e.IsSummary()) || e.IsNetworkChange()
+		isMereText := (e.Kind == sequence.Note && !e.IsSummary()) || e.IsNetworkChange()
 		switch {
 		case e.Round == r:
 			isDrawn = true
 			ownSteps |= e.Steps
 		case e.Round.Request == r:
 			return false
-		case showsNoMessage && r.Events[0].IsMessage(): // a note cannot stand in for messages, so it is ignored
+		case isMereText && r.Events[0].IsMessage(): // unlike a record or a summary, it does not show what messages did
 		default:
 			otherSteps |= e.Steps
 		}

@@ -150,7 +150,7 @@ func (p *painter) rowToShare(rows [][]event, e *event, d density) int {
 		isTogether := first.Time == e.Time || (d.drawsFans && first.Round == e.Round)
 		isOfOtherTxn := first.Txn != e.Txn && first.Kind != sequence.InFlight // Txn is unset until it is delivered
 		switch {
-		case isOnLifeline || isOfOtherTxn:
+		case isOnLifeline || isOfOtherTxn: // passing the row would misorder the events of a node, or of two transactions
 			return -1
 		case first.IsMark() && p.lacksCard(first.From): // its label may need the whole row, so the search goes on
 		case first.Kind == e.Kind && isTogether && first.HasSameTypeAndStatus(e):
@@ -189,6 +189,6 @@ func areEqualMessages(a, b *event) bool {
 	hasSameFate := a.Kind == b.Kind && (a.Kind == sequence.Message || isToSameDownNode)
 	isTogether := a.Round == b.Round || (a.Txn == b.Txn && a.EndTime == b.EndTime)
 	hasSameContent := a.HasSameTypeAndStatus(b) && a.Entry == b.Entry // the log entry that a Raft message carries
-	isLost := a.IsLostInCrash || b.IsLostInCrash                      // its receiver crashed while it was in flight
+	isLost := a.IsLostInCrash || b.IsLostInCrash                      // its Kind is Message too, but it has not arrived
 	return hasSameFate && isTogether && hasSameContent && !isLost
 }
