@@ -7,6 +7,7 @@ import (
 	"runtime"
 
 	"conclave/internal/lab"
+	"conclave/internal/osfile/paths"
 	"conclave/internal/race"
 	"conclave/internal/web/link"
 	"conclave/repl"
@@ -25,7 +26,7 @@ func Main() {
 	o.Dashboard, o.Explore = tui.Dashboard, explore.Statement
 	args := os.Args[1:]
 	if runtime.GOOS == "windows" {
-		args = expandWildcards(args)
+		args = paths.ExpandWildcards(args)
 	}
 	repl.Exit(Commands().Run(o, args))
 }

@@ -1,4 +1,4 @@
-package cli
+package paths
 
 import (
 	"path/filepath"
@@ -7,9 +7,9 @@ import (
 	"unicode"
 )
 
-// expandWildcards replaces each pattern that matches files with their names, as a Unix shell does
+// ExpandWildcards replaces each pattern that matches files with their names, as a Unix shell does
 // and those of Windows do not. The arguments of another program, after "--", are left alone.
-func expandWildcards(args []string) (expanded []string) {
+func ExpandWildcards(args []string) (expanded []string) {
 	for i, arg := range args {
 		if arg == "--" {
 			return append(expanded, args[i:]...)

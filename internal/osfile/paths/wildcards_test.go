@@ -1,4 +1,4 @@
-package cli
+package paths
 
 import (
 	"os"
@@ -13,7 +13,7 @@ func TestExpandWildcards(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got := expandWildcards([]string{"*.kv", "B[1].*", "*.csv", "SELECT * FROM t", "--", "*.kv"})
+	got := ExpandWildcards([]string{"*.kv", "B[1].*", "*.csv", "SELECT * FROM t", "--", "*.kv"})
 	want := []string{"C.KV", "a.kv", "b[1].kv", "b[1].kv", "*.csv", "SELECT * FROM t", "--", "*.kv"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
