@@ -42,7 +42,7 @@ func (d *quitDialog) mode() mode {
 		},
 		onUnhandled: func() {
 			d.isOpen = false
-			detector.startWordAtLastLetter() // a further letter shows that q was text
+			detector.startWordAtLastLetter() // if more letters follow, q begins a typed word, such as "quit"
 		},
 	}
 }

@@ -95,7 +95,7 @@ func (m *model) maybePauseLine(results []session.Result) {
 		return
 	}
 	hasFailed := slices.ContainsFunc(results, func(r session.Result) bool {
-		isOfEarlierLine := r.Resumed || ranInBackground(&r) // Resumed means that the statement had been blocked
+		isOfEarlierLine := r.Resumed || wasScheduled(&r) // Resumed means that the statement had been blocked
 		return r.Error != nil && !isOfEarlierLine
 	})
 	if (m.lineProgress.pausesOnError && hasFailed) || (m.lineProgress.pausesAtCommit && m.status.IsCommitPoint) {
@@ -105,8 +105,8 @@ func (m *model) maybePauseLine(results []session.Result) {
 	m.lineProgress.pausesOnError = false
 }
 
-// ranInBackground reports whether r is the result of a statement that was scheduled, as by AFTER 1s KILL n1.
-func ranInBackground(r *session.Result) bool { return r.By != "" }
+// wasScheduled reports whether r is the result of a statement that was scheduled, as by AFTER 1s KILL n1.
+func wasScheduled(r *session.Result) bool { return r.By != "" }
 
 // breakStatement pauses a commit at its commit point. The user is told of it if the run cannot go back.
 const breakStatement = "BREAK decision.logged"

@@ -108,15 +108,15 @@ type runningLoad struct {
 func (m *model) handleLoadUpdate(update loadUpdate) tea.Cmd {
 	if isFirstUpdate := m.load == nil; isFirstUpdate {
 		m.load = &runningLoad{m: m}
-		m.ui.Focus = defaultFocus   // a focused panel may be in the chart's place
-		m.playback.returnFromLine() // the LOAD has its own pause and its own ticks
+		m.ui.Focus = defaultFocus           // a focused panel may be in the chart's place
+		m.playback.restoreStateBeforeLine() // the LOAD has its own pause and its own ticks
 		m.overlays.close()
 	}
 	m.scene = update.scene
 	m.load.suspended = update.job
 	for _, r := range update.results {
 		// The chart keeps its place, so the table of a statement such as LOCKS gets an overlay.
-		isTypedMeanwhile := ranInBackground(&r) && r.File == stdinName
+		isTypedMeanwhile := wasScheduled(&r) && r.File == stdinName // as opposed to a script's own AFTER
 		if isTypedMeanwhile && (r.Rows != nil || r.Text != "") {
 			m.overlays.push(screen.Overlay{Kind: screen.Words, Title: lang.Escape(r.Statement),
 				Text: screen.ResultLines(&r, screen.WordsWidth(m.w))})

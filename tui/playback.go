@@ -61,8 +61,8 @@ func (p *playback) switchToLine(state playState) {
 	p.state = state
 }
 
-// returnFromLine returns to the state that the line has interrupted, if there is a line.
-func (p *playback) returnFromLine() {
+// restoreStateBeforeLine returns to the state that the line has interrupted, if there is a line.
+func (p *playback) restoreStateBeforeLine() {
 	if p.state.hasLine() {
 		p.state = p.stateAfterLine
 	}
@@ -80,7 +80,7 @@ func (m *model) updatePlayState() {
 	switch {
 	case p.state.hasLine():
 		if !lineHasSteps && len(m.jobs.queue) == 0 { // a queued job may be the next line
-			p.returnFromLine()
+			p.restoreStateBeforeLine()
 		}
 	case lineHasSteps && (p.state == manual || p.state == scriptPaused): // as after going back into a line
 		p.switchToLine(linePaused)

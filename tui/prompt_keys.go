@@ -120,8 +120,8 @@ func (p *promptLine) emptyLineMode() mode {
 	history := hintRow("↑↓", "history")
 	help := binding{keys: "?", do: m.toggleHelp, hint: "help"}
 	quit := binding{keys: "ctrl+d", cmd: m.quitDialog.open, hint: onlyIf(!hasScript, "quit"), help: "quit"}
-	// The footer shows the first hints that fit, and the last. Few fit beside backHint, and ? and esc matter most.
-	if isFooterFull := !hasScript && backHint.hint != ""; isFooterFull {
+	// The footer shows the first hints that fit, and the last. If quit has a hint, it must not displace ? and esc.
+	if isFooterFull := quit.hint != "" && backHint.hint != ""; isFooterFull {
 		rows = append(rows, help, history, quit, escapeHint)
 	} else {
 		rows = append(rows, history, help, escapeHint, quit)

@@ -47,7 +47,7 @@ func Merge(in *Input) *Merged {
 	}
 	start := min(cmp.Or(in.StatementStart, in.ActionStart), in.ActionStart)
 	hasElection := m.addElections(in.Tail, start)
-	isNew := func(e Event) bool { return e.ReachesSeq(in.ActionStart) }
+	isNew := func(e Event) bool { return e.EndsAtOrAfter(in.ActionStart) }
 	if !hasElection && !slices.ContainsFunc(m.Events, isNew) { // the key press would otherwise seem to have done nothing
 		m.addOtherMessages(in.Tail, in.ActionStart)
 	}
@@ -64,8 +64,8 @@ func Merge(in *Input) *Merged {
 	return m
 }
 
-// ReachesSeq reports whether e has begun or ended at or after a trace event.
-func (e *Event) ReachesSeq(seq uint64) bool { return max(e.Seq, e.EndSeq) >= seq }
+// EndsAtOrAfter reports whether e has begun or ended at or after a trace event.
+func (e *Event) EndsAtOrAfter(seq uint64) bool { return max(e.Seq, e.EndSeq) >= seq }
 
 // eventKey identifies an event. One sync can make the records of several transactions durable.
 type eventKey struct{ seq, endSeq, txn uint64 }
@@ -140,7 +140,7 @@ func (c *Chart) needsCommitPoint(node string, a *account.Account) bool {
 // addElections adds the events of elections from a trace event on, and reports whether there are any.
 func (m *Merged) addElections(t *Tail, from uint64) (found bool) {
 	for _, e := range t.Elections {
-		if e.ReachesSeq(from) {
+		if e.EndsAtOrAfter(from) {
 			isSameNote := func(old Event) bool { return old.Kind == Note && old.Seq == e.Seq } // from a chart
 			m.Events = append(slices.DeleteFunc(m.Events, isSameNote), e)
 			found = true
@@ -153,7 +153,7 @@ func (m *Merged) addElections(t *Tail, from uint64) (found bool) {
 func (m *Merged) addOtherMessages(t *Tail, from uint64) {
 	const numLatest = 60
 	for _, e := range t.Messages[max(len(t.Messages)-numLatest, 0):] {
-		if e.ReachesSeq(from) {
+		if e.EndsAtOrAfter(from) {
 			m.Events = append(m.Events, e)
 		}
 	}

@@ -70,7 +70,7 @@ func bounds(members, others []Event, hub string) (after, before uint64) {
 			hasNote := node == hub || !e.IsMessage()
 			staysBelow, staysAbove := hasNote || node == e.From, hasNote || node == e.To
 			for i := range others {
-				if others[i].Seq > max(before, member) || !others[i].ReachesSeq(min(after, member)) {
+				if others[i].Seq > max(before, member) || !others[i].EndsAtOrAfter(min(after, member)) {
 					continue // it cannot narrow the bounds, and seqOn is slow
 				}
 				other := others[i].seqOn(node)

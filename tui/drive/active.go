@@ -45,8 +45,8 @@ type activeRun struct {
 // is reports whether stmt, which may be nil, is of a kind.
 func (stmt *activeStmt) is(kind stmtKind) bool { return stmt != nil && stmt.kind == kind }
 
-// isPlayedOrClock reports whether stmt, which may be nil, also stops within events, and shows its timers count down.
-func (stmt *activeStmt) isPlayedOrClock() bool { return stmt.is(playedStmt) || stmt.is(clockStmt) }
+// isPromptLineOrClock reports whether stmt, which may be nil, is of a kind that also stops within events.
+func (stmt *activeStmt) isPromptLineOrClock() bool { return stmt.is(playedStmt) || stmt.is(clockStmt) }
 
 // isSchedule reports whether stmt, which may be nil, is a PLAY.
 func (stmt *activeStmt) isSchedule() bool { return stmt != nil && isA[play.Stmt](stmt.st.Node) }
@@ -58,7 +58,7 @@ func (stmt *activeStmt) isRunStmt() bool { return isA[lang.Run](stmt.st.Node) }
 // skipsRetries reports whether the active statement runs at once through timer retries. A script shows every
 // event, unless the user has changed the cluster at any time since the script began (intervened).
 func (d *Driver) skipsRetries() bool {
-	return d.active.isPlayedOrClock() || (d.active != nil && d.intervened)
+	return d.active.isPromptLineOrClock() || (d.active != nil && d.intervened)
 }
 
 // isSteppable reports whether st can be run event by event: it causes events, and its own effect is
@@ -126,7 +126,7 @@ func (d *Driver) startStepwise(stmt *activeStmt) {
 func (d *Driver) stepEvent() {
 	var control lang.Stmt = oneStep
 	d.pending.noteNextStep() // notes whether it is a timer retry, for a statement that skipsRetries
-	if d.active.isPlayedOrClock() {
+	if d.active.isPromptLineOrClock() {
 		linePlayer{d}.switchAutoOffForClock() // the clock does not begin with startStepwise
 		control = linePlayer{d}.nextControl() // STEP POINT, STEP TIMER or ADVANCE
 	}
@@ -175,7 +175,7 @@ func (d *Driver) complete() {
 	case standaloneStmt:
 		d.endStepwise()
 	case playedStmt:
-		if hasRerun := !stmt.interleaved && p.maybeRerun(stmt); !hasRerun { // a rerun goes on with the line itself
+		if hasRerun := !stmt.interleaved && p.maybeRerun(stmt); !hasRerun { // a rerun includes the rest of the line
 			d.endStepwise()
 			p.runRest(stmt)
 		}

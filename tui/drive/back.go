@@ -60,7 +60,7 @@ func (d *Driver) ReturnToScript() (bool, error) {
 // Seek goes to the end of a step of the script, counted from 1, and undoes the user's changes on
 // the way. Step 0 is the start.
 func (d *Driver) Seek(step int) error {
-	d.maybeLoadLessonToReplay() // a script from Driver.Offer, which any move forward loads first
+	d.maybeLoadLessonToReplay() // a lesson that has run in the REPL starts again with the first move forward
 	if count := len(d.script.starts); step < 0 || step > count {
 		return fmt.Errorf("there is no step %d: the script has %s", step, phrase.Count(count, "step"))
 	}

@@ -11,9 +11,9 @@ import (
 	"conclave/tui/scene"
 )
 
-// addCards adds what each card shows in addition to its scene.Node. A commit counts as unsettled, which slows
+// addCardDetails adds what each card shows in addition to its scene.Node. A commit counts as unsettled, which slows
 // playback down, until its coordinator has decided to commit, and while a participant is in doubt.
-func (b *sceneBuilder) addCards(s *scene.Scene) {
+func (b *sceneBuilder) addCardDetails(s *scene.Scene) {
 	facts := detail.FactsOf(&s.Step)
 	facts.Nodes = map[string]detail.NodeFacts{}
 	facts.HasVotingBegun = b.subject.HasAskedForVotes() // it has sent a PREPARE; see below for one that is about to

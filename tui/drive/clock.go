@@ -117,7 +117,7 @@ func (p linePlayer) prepareClockFor(st lang.Statement) {
 		d.clock.exhaustedTimers = nil
 		d.pending.noteFault()
 	}
-	interruptsLine := d.active.isPlayedOrClock() // that line may still start the clock when it ends
+	interruptsLine := d.active.isPromptLineOrClock() // that line may still start the clock when it ends
 	d.clock.mayRun = p.startsClock(st) || (d.clock.mayRun && interruptsLine)
 	if !isA[lang.Back](st.Node) { // BACK would undo the AUTO OFF below, instead of the user's last statement
 		p.switchAutoOffForClock() // the clock's first step does this, but st may come before that step
@@ -157,7 +157,7 @@ func (p linePlayer) nextControl() lang.Stmt {
 		}
 	}
 	if p.isClockRunning() && !w.HasEvents {
-		return lang.StepTimer{}
+		return lang.StepTimer{} // fires the next timer, which STEP POINT does only for a statement that waits
 	}
 	return lang.StepPoint{}
 }
@@ -326,7 +326,7 @@ func (w *pendingWork) timerAfterExhausted() (t hooktype.Timer, ok bool) {
 // Raft's, because the rest of the event may stop the others.
 func (d *Driver) shownTimers() (shown []detail.Timer) {
 	for _, t := range d.pending.Timers {
-		if d.active.isPlayedOrClock() && d.pending.isFresh(t) && (!d.pending.IsMidEvent || isRaftTimer(t)) {
+		if d.active.isPromptLineOrClock() && d.pending.isFresh(t) && (!d.pending.IsMidEvent || isRaftTimer(t)) {
 			shown = append(shown, detail.Timer{
 				Node: t.Node, Label: strings.TrimSpace(t.Purpose + " " + t.Range), Txn: t.Txn,
 				Started: d.pending.rounds[t.TimerID].started, Deadline: time.Duration(t.Deadline),

@@ -23,7 +23,7 @@
 //     steps of the schedule. A schedule stop is the pause before such a step, or at a deadlock.
 //   - LOAD runs a workload of many transactions, and shows a chart of it. RUN continues from a breakpoint. AFTER
 //     runs a statement later. SCHEDULE analyses a schedule without running it, and CHECK seeks anomalies in the run.
-//     DIAGRAM and TIMELINE request those pictures. A server's clients run statements without the driver.
+//     DIAGRAM and TIMELINE request those pictures. PAUSE in a script stops automatic playback until a key is pressed.
 //   - An answer is a statement's result in a few words, such as "committed @7".
 //   - To revisit a typed commit is to go back and run it again as far as its decision. The present is the
 //     place that the user has left for that.
@@ -48,8 +48,8 @@
 //
 // # Stepping forward
 //
-// The driver changes the cluster only by executing statements, so every change is in the sessions'
-// journal. Step runs a statement event by event, with control statements that a user could type:
+// The driver changes the cluster only by executing statements, so every change is in the sessions' journal. (A server's
+// clients run theirs without it.) Step runs a statement event by event, with control statements that a user could type:
 //
 //	AUTO OFF            events no longer run automatically
 //	alice: COMMIT       the script's statement, which now waits for STEP
@@ -66,8 +66,8 @@
 //
 // A line from the dashboard's prompt runs in finer steps, with STEP POINT, which also stops within an event,
 // at each point where a node can crash. If the user does not intervene, the driver then goes back and runs
-// the statement normally, so that its results are those of the REPL. Otherwise the control statements stay
-// in the journal, and SAVE writes them. After the line, the clock runs its timeouts and elections in the
+// the statement normally (the rerun), so that its results are those of the REPL. Otherwise the control statements
+// stay in the journal, and SAVE writes them. After the line, the clock runs its timeouts and elections in the
 // same way. The methods for all this are those of linePlayer, which has no state apart from its driver.
 //
 // # Going back

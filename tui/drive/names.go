@@ -46,8 +46,8 @@ func (b *sceneBuilder) sessionAndRetryCount(txn uint64) string {
 	return strings.TrimSpace(session + " " + b.driver.txnRetries.describe(txn))
 }
 
-// nameTxns records the names of the transactions that a scene has only as IDs.
-func (b *sceneBuilder) nameTxns(s *scene.Scene) {
+// addTxnNames records the names of the transactions that a scene has only as IDs.
+func (b *sceneBuilder) addTxnNames(s *scene.Scene) {
 	s.Step.TxnNames = map[uint64]string{}
 	add := func(txn uint64) { s.Step.TxnNames[txn] = b.name(txn) }
 	add(b.subject.ID)

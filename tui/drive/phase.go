@@ -148,7 +148,7 @@ func (b *sceneBuilder) phases(summary *nodeSummary) (phases []detail.RolePhase) 
 		add(detail.OnDisk, s.stateOnDisk(summary))
 	case isCoordinator:
 		hasBegunCommit, hasVotingRange := s.Coordinator.FirstRequest != nil, s.CountVoters(node) > 0 && !isFollower
-		commitsAlone := !s.HasAskedForVotes() && len(s.Participants) <= 1
+		commitsAlone := !s.HasAskedForVotes() && len(s.Participants) <= 1 // a second role would only repeat the first
 		if isAlsoParticipant := hasBegunCommit && hasVotingRange && !commitsAlone; isAlsoParticipant {
 			add(detail.Participant, s.participantState(summary, asParticipant))
 		}

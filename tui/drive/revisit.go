@@ -126,7 +126,7 @@ func (p linePlayer) revisitAt(commit typedCommit, findStop func() *Place) (note 
 	}
 	here, results := d.Place(), d.resultQueue
 	present, omitted := here, commit.intervention
-	if d.isRevisiting() && !p.InFlight() { // the user goes back again from the end of the revisited commit
+	if d.isRevisiting() && !p.InFlight() { // back again from the revisited commit's end: it is still the same revisit
 		present, omitted = d.revisit.present, d.revisit.omitted
 	}
 	if err := d.rewindTo(i); err != nil {
@@ -136,7 +136,7 @@ func (p linePlayer) revisitAt(commit typedCommit, findStop func() *Place) (note 
 	d.revisit.omitted = omitted
 	p.run(typedLine{stmts: []lang.Statement{commit.st}, mayPlay: true, isRevisit: true}) // only starts it
 	stop := findStop()
-	d.resultQueue = results // Undo does not restore this queue, and the search may have run past the stop
+	d.resultQueue = results // the dashboard collects its results from this queue, and must not get the search's
 	if stop == nil || d.interrupted.Load() {
 		return "", d.Undo(here)
 	}

@@ -49,7 +49,7 @@ func (b *sceneBuilder) build() *scene.Scene {
 	s.Diagram = b.diagram(s.Txn)
 	b.addTraceTail(&s.Step)
 	b.addSessions(s)
-	b.addCards(s)
+	b.addCardDetails(s)
 	b.addSettings(s)
 	b.addPictures(s)
 	s.OffScript = d.intervened && d.Scripted()
@@ -60,7 +60,7 @@ func (b *sceneBuilder) build() *scene.Scene {
 	b.addAccount(s)
 	detail.FactsOf(&s.Step).IsFromDriver = true     // other programs can build scenes too
 	detail.FactsOf(&s.Step).Stop = b.describeStop() // where the active statement has paused
-	b.nameTxns(s)
+	b.addTxnNames(s)
 	markChanges(s, d.action.before)
 	d.cache.lastScene = s
 	// A later scene compares with these, to report each replica that has finished moving to another node.
@@ -71,7 +71,7 @@ func (b *sceneBuilder) build() *scene.Scene {
 // readState reads the cluster, and decides what the scene is about: the focus follows from the caption and the
 // cluster, and the subject from the focus.
 func (b *sceneBuilder) readState() {
-	derived := &b.driver.cache.derived
+	derived := &b.driver.cache.derived // values computed from the trace; they are cleared whenever it changes
 	if derived.traceDigest == nil {
 		derived.traceDigest = sequence.ReadTail(b.trace, b.c.Replicas() > 1)
 	}

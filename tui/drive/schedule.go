@@ -55,7 +55,7 @@ func (b *sceneBuilder) schedule() (s detail.Schedule) {
 		if e.DiffersFromTextbook() { // the textbook's result is that without concurrency control
 			step.Result += " (textbook: " + sanitize(e.Textbook) + ")"
 		}
-		// Problem says why the step could not compute its value. It takes the row of the final values until they exist.
+		// A step runs even if its value cannot be computed. Problem then says why, in the row of the final values.
 		if e.Problem != "" && e.State == play.Done && s.Values == "" {
 			s.Values = sanitizeTo(e.Problem, maxDetailLen)
 		}

@@ -68,7 +68,7 @@ func (s scheduleStepper) Play() bool {
 // It reports false if there is no such PLAY.
 func (s scheduleStepper) forward(by stepUnit) bool {
 	d := s.d
-	isIdle := d.active == nil && d.failed == nil && !d.isRevisiting()
+	isIdle := d.active == nil && d.failed == nil && !d.isRevisiting() // a revisit first returns to the present
 	isPlay := func(st lang.Statement) bool { return isA[play.Stmt](st.Node) }
 	switch {
 	case d.active.isSchedule():
@@ -109,7 +109,7 @@ func (s scheduleStepper) CanGoBack() bool {
 	}
 	last := &d.undo[len(d.undo)-1]                     // what the last action did, and the state before it
 	commit := &d.revisit.commit                        // the latest typed commit, even outside a revisit
-	hasRunWholePlay := last.stmtRunAtOnce.isSchedule() // also after its last stop, since the rerun replaces its steps
+	hasRunWholePlay := last.stmtRunAtOnce.isSchedule() // as the rerun of a typed PLAY does, after its last stop
 	switch {
 	case last.intervention != "": // it was a statement such as "KILL n1", typed in a pause, which is undone on its own
 		return false

@@ -40,7 +40,7 @@ func (d *Driver) Step() bool {
 	d.lastMovedBy = byEvent // a PLAY now shows its single messages, until the user moves by its operations again
 	d.maybeLoadLessonToReplay()
 	switch {
-	case d.active.isPlayedOrClock(), d.isRevisiting():
+	case d.active.isPromptLineOrClock(), d.isRevisiting():
 		linePlayer{d}.Step()
 	case d.maybeAdvanceElectionTimers(): // in the Raft view, a step may only let some time pass
 	case d.active != nil: // one event; after an intervention, also the timer retries that follow it

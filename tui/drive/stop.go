@@ -78,13 +78,13 @@ func (p linePlayer) Status() (s player.Status) {
 		}
 	}
 	// isAtScheduleStop holds only while PLAY itself is the active statement. But a PLAY that a fault has left waiting
-	// goes on during a later statement, such as RECOVER, or during the clock.
-	isBetweenResumedSteps := d.active.isPlayedOrClock() && isBetweenScheduleSteps(d.sess)
+	// goes on during a later line from the prompt, such as RECOVER, or during the clock.
+	isBetweenResumedSteps := d.active.isPromptLineOrClock() && isBetweenScheduleSteps(d.sess)
 	s.IsBetweenSteps = d.isAtScheduleStop() || isBetweenResumedSteps
 	s.IsInSchedule = d.active.isSchedule()
 	s.FollowsSchedule = d.active == nil && p.Schedule().CanGoBack() // a PLAY has just ended, and can be re-entered
 	switch {
-	case d.active.isPlayedOrClock(): // a typed statement plays, or the clock runs
+	case d.active.isPromptLineOrClock(): // a typed statement plays, or the clock runs
 		s.IsClockRunning = p.isClockRunning()
 		s.Voters = votersOf(d.sess.Cluster())
 		s.IsMidEvent = d.pending.IsMidEvent

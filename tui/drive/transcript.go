@@ -121,7 +121,7 @@ func isBackOrNewCluster(r *session.Result) bool {
 // rewordBusy rewrites the error of a statement whose session is busy with one that the user has paused. The new
 // message names the key that resumes it.
 func (d *Driver) rewordBusy(r *session.Result) {
-	if r.Error == nil || r.Error.Code != errcode.Busy || !d.active.isPlayedOrClock() {
+	if r.Error == nil || r.Error.Code != errcode.Busy || !d.active.isPromptLineOrClock() {
 		return
 	}
 	if c := d.client(r.Session); len(c.Waits) > 0 && c.Waits[0].For.Reason == view.WaitStep {

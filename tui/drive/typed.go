@@ -90,7 +90,7 @@ func (p linePlayer) interruptsTimer(line player.Line) bool {
 		return false
 	}
 	_, isCountdown := p.d.pending.countdown()
-	return p.d.active.isPlayedOrClock() && !p.d.sess.Cluster().Auto() && (isCountdown || p.isClockRunning())
+	return p.d.active.isPromptLineOrClock() && !p.d.sess.Cluster().Auto() && (isCountdown || p.isClockRunning())
 }
 
 // Step runs the next step of what is in flight. After a revisited commit, it returns to the present.
@@ -181,8 +181,8 @@ func (p linePlayer) run(line typedLine) (skipped string) {
 		isPlaying := p.runFirst(line.withRemaining(stmts), isAtPauseStmt)
 		return !isPlaying && !d.sess.Quit() && !d.interrupted.Load()
 	})
-	// The line may have ended the active statement, as by a crash. completeIfIdle also ends one that is at a breakpoint.
-	// It must not see a script's RUN, which starts at a breakpoint, and may not have left it yet.
+	// Complete the active statement if the line has left it no events, as a crash can, or if it is at a breakpoint.
+	// RUN is exempt: it starts at a breakpoint, and would be completed before it has left it.
 	if d.active != nil && !d.active.isRunStmt() {
 		d.completeIfIdle()
 	}
@@ -256,7 +256,7 @@ func (p linePlayer) runAtOnce(stmt *activeStmt, entry *undoEntry) {
 		if kept := sessionhook.Sessions.EntriesKept(d.sess, entry.journalPos); kept < entry.journalLen { // it has undone some
 			p.resumeAfterBack(kept)
 		}
-	case st.Node == lang.Auto{On: false} && d.active.isPlayedOrClock():
+	case st.Node == lang.Auto{On: false} && d.active.isPromptLineOrClock():
 		if rest := d.active.line.stmts; len(rest) > 1 {
 			d.action.notice = lang.Escape("skipped: " + phrase.Clip(lang.InOneLine(rest[1:])))
 		}

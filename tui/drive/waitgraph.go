@@ -207,7 +207,7 @@ func (b *sceneBuilder) fateOf(txn uint64) engine.TraceKind {
 }
 
 // victimWaits returns the waits for which a victim was aborted, as edges of the wait-for graph. The abort has ended
-// them (IsOver).
+// them (IsOver). The event v has a key under wait-die and wound-wait; a cycle's keys come from the waiters' requests.
 func (b *sceneBuilder) victimWaits(v *engine.TraceView) (waits []detail.WaitEdge) {
 	path := rivalsOf(v) // each waits for the next
 	switch v.EventKind() {
@@ -220,8 +220,7 @@ func (b *sceneBuilder) victimWaits(v *engine.TraceView) (waits []detail.WaitEdge
 	}
 	for i, to := range path[1:] {
 		waiter, blocker := detail.WaitNode{ID: path[i]}, detail.WaitNode{ID: to}
-		w := detail.WaitEdge{From: waiter, To: blocker, Key: v.Key(), IsOver: true}
-		if i < maxGraphTxns { // a model is slow to read, and a cycle can be very long
+		w := detail.WaitEdge{From: waiter, To: blocker, Key: v.Key(), IsOver: true}		if i < maxGraphTxns {                                                       // a model is slow to read, and a cycle can be very long
 			fillFromRequest(&w, b.model(path[i]).Txn, v.Seq)
 		}
 		if w.Key != "" {

@@ -87,7 +87,7 @@ func (p *painter) layOut() {
 	}
 	// The subject's phase makes the cards taller, so a short picture gets a row of the text in return.
 	if usual.Picture <= shortPictureRows && p.cardsShowSubject() {
-		usual.Picture++ // even if the text has no spare row, as this grid ignores the text
+		usual.Picture++ // the cards' height is computed from this grid, which must have the row too
 		h.takeFromText(1)
 	}
 	// Rows beyond a commit's diagram may show more versions. That holds for any picture, so that the cards stay still.
@@ -153,7 +153,7 @@ func (p *painter) minTableHeight() int {
 	switch {
 	case p.s.Step.Marks != nil: // no picture may cut a marked entry
 		return p.wantedTableHeight()
-	case p.picture.keepsLocksVisible, p.listsAccount(): // a wait-for graph, PLAY's timeline or an account comes first
+	case p.picture.keepsLocksVisible, p.listsAccount(): // these pictures say how many rows the cards must keep
 		return p.picture.minCardHeight
 	case !p.picture.isSequence: // such a picture may replace the cards, so they first shrink to a row for each part
 		return max(p.picture.minCardHeight, basicCardHeight-1)

@@ -165,7 +165,7 @@ func (p *painter) advance(cursors []uint64, row []event) {
 	for i, c := range p.cards {
 		cursors[i] = max(cursors[i], position)
 		for _, e := range row {
-			// Touches is false for the receiver of a message that has not arrived in this row.
+			// A message touches its receiver's lifeline only where it arrives: not if it is lost, in flight, or only being sent.
 			if arrivesHere := e.To == c.node.Name && e.Touches(e.To); arrivesHere {
 				cursors[i] = max(cursors[i], e.EndSeq)
 			} else if e.From == c.node.Name {
@@ -220,7 +220,7 @@ func (p *painter) arrowOf(e *event) (ar arrow, prefix string) {
 // heartbeats, are not highlighted even if they are new.
 func (p *painter) inkOfEvent(e *event) style.Ink {
 	switch {
-	case e.ReachesSeq(p.s.Step.From) && e.Effect != sequence.Routine:
+	case e.EndsAtOrAfter(p.s.Step.From) && e.Effect != sequence.Routine:
 		return highlight(inkOf(e.Effect.Tone()), true)
 	case e.Kind == sequence.CommitPoint, e.Kind == sequence.Crash, p.drawsAccount() && e.IsInAccount():
 		return inkOf(e.Effect.Tone())

@@ -91,7 +91,7 @@ func (p *painter) mustShow(row []event) bool {
 	statementStart := p.s.Step.Start // the Seq of the statement's first event
 	return p.s.Step.IsRequested || isInFlight(row) || slices.ContainsFunc(row, func(e event) bool {
 		isFailure := e.Kind == sequence.Crash || e.Kind == sequence.Lost || e.IsNetworkChange()
-		isNew := e.ReachesSeq(p.s.Step.From)
+		isNew := e.EndsAtOrAfter(p.s.Step.From)
 		return isNew || (isFailure && e.Seq >= statementStart)
 	})
 }

@@ -28,7 +28,7 @@ const (
 	rankMessage                          // any other event that a step describes
 	rankCommitPoint                      // also an outcome without the coordinator, and the causes of a half commit
 	rankFault                            // a crash, a partition or its end, or a message whose fault the account lists
-	rankRecoveryInquiry                  // a restarted node's first inquiry; an omitted crash still shows on its lifeline
+	rankRecoveryInquiry                  // a restarted node's first inquiry; unlike a crash, no lifeline would show it
 	rankInFlight                         // never omitted
 )
 
@@ -221,7 +221,7 @@ func (d *draft) omitRound(r *sequence.Round) (isOmitted bool) {
 			ownSteps |= e.Steps
 		case e.Round.Request == r:
 			return false
-		case isMereText && r.Events[0].IsMessage(): // unlike a record or a summary, it does not show what messages did
+		case isMereText && r.Events[0].IsMessage(): // unlike a record or a summary, it cannot show the step in their place
 		default:
 			otherSteps |= e.Steps
 		}

@@ -148,11 +148,11 @@ func (p *painter) rowToShare(rows [][]event, e *event, d density) int {
 		first := &rows[i][0]
 		isOnLifeline := slices.ContainsFunc(rows[i], func(o event) bool { return o.Touches(e.From) })
 		isTogether := first.Time == e.Time || (d.drawsFans && first.Round == e.Round)
-		isOfOtherTxn := first.Txn != e.Txn && first.Kind != sequence.InFlight // Txn is unset until it is delivered
+		isOfOtherTxn := first.Txn != e.Txn && first.Kind != sequence.InFlight // a message still on its way has no Txn
 		switch {
 		case isOnLifeline || isOfOtherTxn: // passing the row would misorder the events of a node, or of two transactions
 			return -1
-		case first.IsMark() && p.lacksCard(first.From): // its label may need the whole row, so the search goes on
+		case first.IsMark() && p.lacksCard(first.From): // text without a lifeline: it fills its row, and may be passed
 		case first.Kind == e.Kind && isTogether && first.HasSameTypeAndStatus(e):
 			return i
 		case first.IsMark(): // a different note is not passed
@@ -189,6 +189,6 @@ func areEqualMessages(a, b *event) bool {
 	hasSameFate := a.Kind == b.Kind && (a.Kind == sequence.Message || isToSameDownNode)
 	isTogether := a.Round == b.Round || (a.Txn == b.Txn && a.EndTime == b.EndTime)
 	hasSameContent := a.HasSameTypeAndStatus(b) && a.Entry == b.Entry // the log entry that a Raft message carries
-	isLost := a.IsLostInCrash || b.IsLostInCrash                      // its Kind is Message too, but it has not arrived
+	isLost := a.IsLostInCrash || b.IsLostInCrash                      // of Kind Message, but its receiver crashed first
 	return hasSameFate && isTogether && hasSameContent && !isLost
 }
