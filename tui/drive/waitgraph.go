@@ -220,7 +220,8 @@ func (b *sceneBuilder) victimWaits(v *engine.TraceView) (waits []detail.WaitEdge
 	}
 	for i, to := range path[1:] {
 		waiter, blocker := detail.WaitNode{ID: path[i]}, detail.WaitNode{ID: to}
-		w := detail.WaitEdge{From: waiter, To: blocker, Key: v.Key(), IsOver: true}		if i < maxGraphTxns {                                                       // a model is slow to read, and a cycle can be very long
+		w := detail.WaitEdge{From: waiter, To: blocker, Key: v.Key(), IsOver: true}
+		if i < maxGraphTxns { // a model is slow to read, and a cycle can be very long
 			fillFromRequest(&w, b.model(path[i]).Txn, v.Seq)
 		}
 		if w.Key != "" {
