@@ -31,7 +31,12 @@ type Account struct {
 	Read string
 	// IsTruncated is true if the trace does not reach back to the transaction's beginning.
 	IsTruncated bool
+	hasAnomaly  bool
 }
+
+// HasAnomaly reports whether an account names an anomaly that the transaction's isolation level has allowed.
+// It is no method, because programs can reach an Account.
+func HasAnomaly(a *Account) bool { return a.hasAnomaly }
 
 // Step is one numbered step of an account.
 type Step struct {
@@ -78,6 +83,7 @@ func From(t *txntrace.Txn, names txnname.Namer) *Account {
 		IsSettled:    t.Ending.IsSettled(),
 		cost:         w.describeCost(t.Cost()),
 		IsRolledBack: w.isRolledBack(),
+		hasAnomaly:   w.anomaly != nil,
 	}
 	a.Read = w.read
 	a.Steps = w.steps(maxWords - countWords(a.Text()))

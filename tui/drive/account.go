@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/account"
 	"conclave/internal/txntrace"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/detail"
@@ -26,7 +27,7 @@ import (
 //   - Voting that has ended in an abort, or in a commit despite a fault, is announced even beside a caption.
 //   - Anything else is left to the caption, if there is one: a lesson may be about to ask how it ends.
 //   - A commit without a fault is announced only in the step that ends it. The alarm for a problem stays on.
-//   - A one-phase commit without a fault, and a ROLLBACK before any vote, need no explanation.
+//   - A one-phase commit without a fault or an anomaly, and a ROLLBACK before any vote, need no explanation.
 func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool) {
 	if txn == 0 || b.driver.showsLoad() {
 		return alarm, false
@@ -48,9 +49,9 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool
 		isShown = t.clientWasTold(view.ReplyUnknown) && !isNarrated
 	case txntrace.Committed:
 		hasJustEnded := stepHasResults && b.hasEventInStep(txn) && !isMidStatement
-		endsProtocol := t.HasAskedForVotes() && !isNarrated && hasJustEnded
+		needsExplaining := t.HasAskedForVotes() || account.HasAnomaly(a)
 		survivesFault := hasFault && (t.HasAskedForVotes() || !isNarrated)
-		isShown = survivesFault || endsProtocol
+		isShown = survivesFault || (needsExplaining && hasJustEnded && !isNarrated)
 	case txntrace.Aborted:
 		isUnexpected := !isNarrated && !t.clientWasTold(view.ReplyRolledBack)
 		isShown = t.HasAskedForVotes() || (isUnexpected && stepHasResults)
