@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	tea "github.com/charmbracelet/bubbletea"
+	"github.com/rogpeppe/go-internal/diff"
 
 	"conclave/internal/testutil/testsize"
 	"conclave/internal/text/phrase"
@@ -143,7 +144,8 @@ func checkGolden(t *testing.T, name, got string) {
 	}
 	want, _ := os.ReadFile(path)
 	if got != string(want) {
-		t.Errorf("%s differs from its golden file (-update rewrites it):\n%s", name, got)
+		t.Errorf("%s differs from its golden file (-update rewrites it):\n%s", name,
+			diff.Diff("want", want, "got", []byte(got)))
 	}
 }
 

@@ -18,8 +18,8 @@
 // # Events
 //
 // An [Event] is a message, with both its ends and its fate, or a mark on one node, such as a log record or a
-// crash. Its place is its sequence number in the trace. Its labels are for people, and its colour follows from
-// its [Effect]: no program reads a fact from either.
+// crash. Its place is its sequence number in the trace. Its [Effect] is a fact, by which layouts order and omit
+// events. Its labels, and the colour that [Effect.Tone] gives it, are only for people.
 //
 // # Charts
 //
