@@ -396,7 +396,7 @@ var (
 )
 
 func hasWord(text, word string) bool {
-	return slices.Contains(wordPattern.FindAllString(text, -1), word)
+	return strings.Contains(text, word) && slices.Contains(wordPattern.FindAllString(text, -1), word)
 }
 
 // namesIn returns the nodes, keys and transactions that the prose of a caption names. The key bob

@@ -35,11 +35,9 @@ func newMermaid(title string, columns []Column) *mermaid {
 // body writes all arrows and notes of a diagram.
 func (m *mermaid) body(d *Diagram) {
 	m.Diagram, m.times = d, d.rowTimes()
-	shown := ""
 	for i, item := range d.joined(false).items {
-		if m.times != nil && m.times[i] != shown {
-			shown = m.times[i]
-			m.noteOver(0, "at "+shown)
+		if m.times != nil && (i == 0 || m.times[i] != m.times[i-1]) {
+			m.noteOver(0, "at "+m.times[i])
 		}
 		m.item(i, item)
 	}

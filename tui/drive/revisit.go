@@ -173,7 +173,7 @@ func (p linePlayer) noteIfCommitDecided() {
 	d, commit := p.d, &p.d.revisit.commit
 	commit.isAtDecision = false
 	if p.isCommitInFlight() && !commit.isDecided() {
-		commit.state = txntrace.Of(d.sess.Cluster(), commit.txn).Ending.State
+		commit.state = d.newSceneBuilder(Room{}).model(commit.txn).Ending.State // the next scene reuses the model
 		commit.isAtDecision = commit.isDecided()
 	}
 }
