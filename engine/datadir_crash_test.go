@@ -24,6 +24,7 @@ import (
 	"conclave/engine/internal/vfs/memfs"
 	"conclave/engine/view"
 	"conclave/internal/osfile/livecopy"
+	"conclave/internal/testutil/testsize"
 )
 
 // These tests crash a cluster with a data folder, or fail its disk, and check that no
@@ -287,6 +288,7 @@ func TestDirNeedsEachSync(t *testing.T) {
 
 // One operation fails, or all do for a while. The nodes are recovered as the scenario goes on.
 func TestDirSurvivesEachFailingOperation(t *testing.T) {
+	testsize.NeedFull(t)
 	for s, stride := range map[scenario]int{{1, false}: 13, {3, false}: 71, {1, true}: 17, {3, true}: 149} {
 		o := s.options()
 		for first, reached := 1, true; reached; first += sample(stride) {

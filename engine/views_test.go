@@ -21,11 +21,11 @@ import (
 // simpler views. Lists are compared whole, so that a missing row fails like a wrong one.
 func TestViewsOfRandomRuns(t *testing.T) {
 	isReached := map[string]bool{}
-	for seed := range testsize.PickExhaustive[uint64](40, 500) {
+	for seed := range testsize.Scale[uint64](10, 40, 500) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { newViewRun(t, seed, isReached).run() })
 	}
 	for rule, is := range isReached {
-		if !is && !t.Failed() {
+		if !is && !t.Failed() && testsize.IsFull() {
 			t.Errorf("only empty values were compared for the rule: %s", rule)
 		}
 	}

@@ -31,7 +31,7 @@ import (
 // whose name starts with _ are skipped.
 func TestScripts(t *testing.T) {
 	paths := scriptPaths(t, "engine/testdata")
-	sample := testsize.EveryNth(t, paths, 5)
+	sample := testsize.EveryNth(t, paths, testsize.Pick(25, 5))
 	for _, path := range paths {
 		t.Run(strings.TrimPrefix(strings.TrimSuffix(path, ".kv"), "engine/"), func(t *testing.T) {
 			t.Chdir(filepath.Dir(path))

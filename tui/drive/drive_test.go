@@ -117,6 +117,7 @@ func checkFinished(t *testing.T, d *Driver) {
 // TestSteppingScriptsKeepsTrace steps through the protocol test scripts, which cover every crash
 // point and slow networks and disks.
 func TestSteppingScriptsKeepsTrace(t *testing.T) {
+	testsize.NeedFull(t)
 	t.Parallel()
 	paths, _ := filepath.Glob("../../engine/testdata/*/*.kv")
 	more, _ := filepath.Glob("../../repl/session/testdata/*/*.kv")

@@ -121,7 +121,7 @@ func TestScenesAgreeWithTheEngine(t *testing.T) {
 	unfinished := 0 // the runs that have failed, or that -run has left out
 	for i, scenario := range readScenarios(t) {
 		variants := strings.Count(alternatives.FindString(strings.Join(scenario, " ")), " / ") + 1
-		for seed := range testsize.PickExhaustive(variants, 20) {
+		for seed := range testsize.Scale(1, variants, 20) {
 			unfinished++
 			t.Run(fmt.Sprint(scenario[0], "/", seed), func(t *testing.T) {
 				r := rand.New(rand.NewPCG(uint64(seed), uint64(i)))
@@ -141,7 +141,7 @@ func TestScenesAgreeWithTheEngine(t *testing.T) {
 			})
 		}
 	}
-	if unfinished > 0 {
+	if unfinished > 0 || !testsize.IsFull() { // some fields are set by only one variant
 		return
 	}
 	for typ, fields := range isSet {
