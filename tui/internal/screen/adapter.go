@@ -47,7 +47,7 @@ func inferStatuses(facts *detail.Facts, s *scene.Scene) {
 	for _, r := range s.Step.Results {
 		facts.ResultStatus = append(facts.ResultStatus, statusOfTone[r.Tone])
 	}
-	facts.SessionStatus = map[string]detail.Status{}
+	facts.SessionStatus = make(map[string]detail.Status, len(s.Sessions))
 	for _, session := range s.Sessions {
 		facts.SessionStatus[session.Name] = statusOfTone[session.Tone]
 	}

@@ -132,8 +132,9 @@ func hideExpected(text string) string {
 func (p *painter) sessionList() picture {
 	pic := picture{title: "[sessions]", wantedHeight: min(titleRows+len(p.s.Sessions), listRows)}
 	var rows []resultRow
+	facts := p.facts()
 	for i := range p.s.Sessions {
-		rows = append(rows, p.sessionRow(&p.s.Sessions[i]))
+		rows = append(rows, sessionRow(&p.s.Sessions[i], &facts))
 	}
 	cols := measureResults(rows, p.c.W)
 	for i := range rows {

@@ -26,18 +26,18 @@ type resultRow struct {
 }
 
 // sessionRow returns the last statement of a session.
-func (p *painter) sessionRow(s *scene.Session) resultRow {
+func sessionRow(s *scene.Session, facts *detail.Facts) resultRow {
 	r := detail.Result{
 		Session: s.Name, Txn: s.Txn, Statement: s.Statement, Answer: s.Answer, Detail: s.More,
 		Tone: s.Tone, IsNew: s.Changed,
 	}
-	return resultRow{Result: r, status: p.facts().SessionStatus[s.Name]}
+	return resultRow{Result: r, status: facts.SessionStatus[s.Name]}
 }
 
 // resultRows returns the finished statements, oldest first, and the waiting ones. If the dashboard
 // has run no statement itself, as on a server, each session's last statement takes their place.
 func (p *painter) resultRows() (done, waiting []resultRow) {
-	step := &p.s.Step
+	step, facts := &p.s.Step, p.facts()
 	sessions := slices.Clone(p.s.Sessions)
 	slices.SortStableFunc(sessions, func(a, b scene.Session) int { return b.Ago - a.Ago }) // least recent first
 	for i := range sessions {
@@ -46,12 +46,12 @@ func (p *painter) resultRows() (done, waiting []resultRow) {
 		case p.s.Traffic != nil: // the traffic view lists the sessions itself
 		case slices.Contains(step.Schedule.Sessions, s.Name): // it runs a schedule, whose own rows show its wait
 		case slices.Contains(step.Waiting, s.Name) && !s.Saga: // Sessions also lists sagas, whose names may clash
-			waiting = append(waiting, p.sessionRow(s))
+			waiting = append(waiting, sessionRow(s, &facts))
 		case step.Results == nil && s.Statement != "":
-			done = append(done, p.sessionRow(s))
+			done = append(done, sessionRow(s, &facts))
 		}
 	}
-	for i, status := range p.facts().ResultStatus { // one for each of step.Results
+	for i, status := range facts.ResultStatus { // one for each of step.Results
 		done = append(done, resultRow{Result: step.Results[i], status: status})
 	}
 	// In a textbook's schedule, session T1 may run the transaction with ID T4. Its results then name the transaction
