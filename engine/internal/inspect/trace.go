@@ -136,7 +136,7 @@ func traceViews(recorder *trace.Recorder, seqs []uint64) []view.Trace {
 func mayAffectOthers(recorder *trace.Recorder, seq uint64, h trace.Header) bool {
 	switch {
 	case h.What.Moves():
-		switch recorder.Event(seq).Msg.Kind() {
+		switch trace.MessageKind(recorder, seq) {
 		case view.MsgAbort, view.MsgRelease, view.MsgProbe, view.MsgDeadlockProbe, view.MsgVictim,
 			view.MsgInquire, view.MsgAskPeer, view.MsgOutcome:
 			return true

@@ -146,6 +146,15 @@ var constructors = [kindLimit]func() any{
 
 func construct[M any]() any { return new(M) }
 
+// KindOf returns the Kind of the message that Append wrote, without decoding it,
+// or "" for other bytes.
+func KindOf(encoded []byte) string {
+	if m := newMessage(kind(encoded[0])); m != nil {
+		return m.Kind()
+	}
+	return ""
+}
+
 func newMessage(k kind) encodable {
 	if k == 0 || k >= kindLimit {
 		return nil

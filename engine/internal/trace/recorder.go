@@ -259,14 +259,28 @@ func (r *Recorder) Headers(yield func(uint64, Header) bool) {
 
 // Event decodes the kept event with a sequence number.
 func (r *Recorder) Event(seq uint64) effect.Event {
+	s := r.find(seq)
+	var d codec.Decoder
+	return s.decode(&d)
+}
+
+// MessageKind returns the Kind of the message of a kept event, without decoding it,
+// or "" for a Raft message.
+func MessageKind(r *Recorder, seq uint64) string {
+	s := r.find(seq)
+	_, _, encoded := s.in.readMessage(s.index, s.encoded)
+	return msg.KindOf(encoded)
+}
+
+// find returns the kept event with a sequence number.
+func (r *Recorder) find(seq uint64) storedEvent {
 	s := storedEvent{position: position{seq: seq}, in: &r.events, index: int(seq - 1)}
 	if a := r.archive; s.index < r.first {
 		at := a.numBefore(seq)
 		s = storedEvent{position: a.positions[at], in: &a.events, index: a.events.First() + at}
 	}
 	s.encoded = s.in.At(s.index)
-	var d codec.Decoder
-	return s.decode(&d)
+	return s
 }
 
 // decode decodes the event, using d as scratch space.
