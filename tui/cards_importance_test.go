@@ -154,3 +154,20 @@ func TestTableWithoutARowForLocksSaysThatThereAreNone(t *testing.T) {
 	s.shows("kim held by T1").hides("no locks")
 	s.enter("RECOVER n1").shows("no locks╰")
 }
+
+func TestKeyWithASlashDoesNotMakeItsPrefixASchema(t *testing.T) {
+	s := newHarness(t, "", 80, 24)
+	s.enter("PUT user 1; PUT user 2; PUT user/1 ann; PUT web 3", "BEGIN; GET user; GET user/1")
+	card, _ := readCard(s.screen(), "n3")
+	if first := card.parts["versions"][0]; !strings.HasPrefix(first, "user=2") {
+		t.Errorf("the first key is %q:\n%s", first, s.screen())
+	}
+}
+
+func TestOlderRecordDropsItsTransactionBeforeItsWrite(t *testing.T) {
+	s := newHarness(t, "", 80, 24)
+	s.enter(strings.Repeat("MSET apples 1 pears 2 walnuts 3; ", 9) + "MSET apples 4 walnuts 23")
+	s.enter("BEGIN; PUT apples 5; PUT pears 6", "KILL n1 AT votes.in")
+	s.partShows("n3", "WAL", "● PREPARED walnuts=23 ● COMMITTED T10")
+	s.partShows("n1", "phase", "T11 snapshot @21 buffered")
+}

@@ -49,7 +49,7 @@ func (p *painter) addLog(c *card) {
 		e := c.add(walPart, t, nil)
 		e.isChanged = r.Changed
 		e.order = p.orderOfRecord(log, i)
-		e.addDeferredForms = func() { p.addRecordForms(c, e, r, columns) }
+		e.addDeferredForms = func() { p.addRecordForms(c, e, i, columns) }
 		// The strip has no room for details, without which a record such as TERM says nothing.
 		if c.isInStrip && (r.Txn != 0 || r.Type == view.RecordDamaged) {
 			text := recordText{Record: r, card: c, head: columns.head(r)}
@@ -58,8 +58,16 @@ func (p *painter) addLog(c *card) {
 	}
 }
 
-func (p *painter) addRecordForms(c *card, e *entry, r *scene.Record, columns logColumns) {
+// addRecordForms adds the forms of the i-th record of a card's log.
+func (p *painter) addRecordForms(c *card, e *entry, i int, columns logColumns) {
+	log := c.node.Log
+	r := &log[i]
 	text := recordText{Record: r, card: c, head: columns.head(r)}
+	// If rows are short, the newer record below names the transaction for both.
+	isNamedBelow := e.topic == topicOlderRecord && i+1 < len(log) && log[i+1].Txn == r.Txn
+	if line, fits := text.writesWithoutTxn(); fits && isNamedBelow {
+		e.addForm(e.topic, line)
+	}
 	text.addForms(e)
 	// With many cards, hardly any write fits on one row, so a log of one row would show no record.
 	const usualNumCards = 3
@@ -228,6 +236,15 @@ func (r recordText) lines(data spans) []spans {
 		}
 	}
 	return plain
+}
+
+// writesWithoutTxn formats the record's writes without the name of its transaction, and reports
+// whether it has writes that fit on one row.
+func (r recordText) writesWithoutTxn() (line spans, fits bool) {
+	r.head.txn = ""
+	r.head.kindWidth = 0
+	line = r.line(r.writes(), "")
+	return line, r.NumWrites > 0 && line.width() <= r.card.textWidth
 }
 
 // hasRoomForTxn reports whether the first word of the transaction's name fits on the first row.

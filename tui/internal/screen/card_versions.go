@@ -56,6 +56,7 @@ func hasWriteIntent(k *scene.Key) bool { return k.Intent != nil && !k.Intent.Rea
 func (p *painter) topicOfKey(c *card, k *scene.Key) topic {
 	write := slices.IndexFunc(c.facts.Writes, func(w detail.Write) bool { return w.Key == k.Name })
 	isRowOfKey := func(key string) bool { return strings.HasPrefix(key, k.Name+"/") }
+	isSchema := slices.Contains(c.facts.SchemaKeys, k.Name)
 	hasAllVersions := k.Older == 0
 	switch {
 	case hasAllVersions && p.addMarkIfListed(c, detail.MarkKey, k.Name):
@@ -66,14 +67,14 @@ func (p *painter) topicOfKey(c *card, k *scene.Key) topic {
 		return topicKey
 	case hasWriteIntent(k) && (k.Intent.InDoubt || p.isMainTxn(k.Intent.Txn)):
 		return topicKey
-	case !hasWriteIntent(k) && slices.ContainsFunc(p.s.Step.Focus.Keys, isRowOfKey):
+	case isSchema && !hasWriteIntent(k) && slices.ContainsFunc(p.s.Step.Focus.Keys, isRowOfKey):
 		// "accounts" holds the schema of an SQL table, and "accounts/1" is one of its rows.
 		return topicRedundant
 	case slices.Contains(p.s.Step.Focus.Keys, k.Name), slices.Contains(c.facts.Keys, k.Name):
 		return topicKey
 	case hasWriteIntent(k), k.Changed:
 		return topicChangedKey
-	case slices.Contains(c.facts.SchemaKeys, k.Name):
+	case isSchema:
 		return topicRedundant
 	}
 	return topicOtherKey

@@ -148,15 +148,15 @@ func (ss spans) hasWordWiderThan(w int) bool {
 // partOfWord returns the start of a text whose first word is wider than w cells.
 func partOfWord(text string, w int) string {
 	end := len(phrase.Head(text, w))
+	// A long key breaks before its value.
+	if equals := strings.IndexByte(text[:end], '='); equals > end/3 {
+		return text[:equals+1]
+	}
 	// A name such as decision.sent.first, unlike a number such as 1.5, breaks at a dot, if half of
 	// the line is filled.
 	dot := strings.LastIndexByte(text[:end], '.')
 	if dot > end/2 && unicode.IsLower(rune(text[dot-1])) {
 		return text[:dot]
-	}
-	// So does a long key before its value.
-	if equals := strings.IndexByte(text[:end], '='); equals > end/3 {
-		return text[:equals+1]
 	}
 	// A key that is longer than the line breaks between its parts.
 	endsKey := strings.HasPrefix(text[end:], "=")
