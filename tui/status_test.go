@@ -64,3 +64,8 @@ func TestFaultOutdatesAnEnding(t *testing.T) {
 	s.enter("kill n1", "recover n1").hides("! T1 aborted")
 	s.enter("diagram T1").shows("! T1 aborted")
 }
+
+func TestResultDoesNotRepeatItsStatement(t *testing.T) {
+	t.Parallel()
+	newHarness(t, "", 80, 24).enter("set mode locking").shows("locking → ok").hides("ok  SET")
+}

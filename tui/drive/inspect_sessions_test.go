@@ -330,7 +330,8 @@ func (in *inspection) wantResult(r *session.Result, isNew bool) detail.Result {
 	case row.IsTrivial && r.Text != "":
 		row.Answer, row.Detail = "shown above", ""
 	case row.IsTrivial && r.File == "-" && !isTableResult(r):
-		row.Detail = cmp.Or(row.Detail, cut(repl.Summary(r), maxDetailLen))
+		summary := onlyIf(repl.Summary(r) != r.Statement, repl.Summary(r))
+		row.Detail = cmp.Or(row.Detail, cut(summary, maxDetailLen))
 	}
 	return row
 }

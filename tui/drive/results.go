@@ -125,7 +125,9 @@ func (b *sceneBuilder) resultDetail(r *session.Result) string {
 	// The user should get more than "ok", so add the sentence with which the REPL confirms the
 	// statement. A script's statement needs no confirmation, and a table is one already.
 	if saysOnlyOK := text == "" && isPlainSuccess(r); saysOnlyOK && isTyped && !isTableResult(r) {
-		return sanitizeTo(repl.Summary(r), maxDetailLen)
+		if summary := repl.Summary(r); summary != r.Statement {
+			return sanitizeTo(summary, maxDetailLen)
+		}
 	}
 	return text
 }
