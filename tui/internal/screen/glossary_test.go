@@ -12,6 +12,8 @@ func TestSamplesOfTheGlossary(t *testing.T) {
 		"r1(X)":               "r1(X): T1 reads X",
 		"bob +2 X-locked":     "+2: and 2 more; X-locked: an exclusive lock",
 		"A=90 @3":             "@3: a timestamp; 90 @3: committed at timestamp 3",
+		"│ … 2 locks":         "… 2 locks: no room to list them",
+		"12 in TRACE":         "12 in TRACE: events only TRACE lists",
 		"order a2 c1":         "c1: T1 commits; a2: T2 aborts",
 		"PUT a2 c1":           "",
 		"crashed at votes.in": "votes.in: a protocol step",
