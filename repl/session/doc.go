@@ -59,7 +59,7 @@
 // whichever statement advances time (background.go). They are caused by earlier statements, so they
 // are not journaled. Result.By identifies their results.
 //
-// PLAY runs the steps of a schedule between statements (play.go). They are not journaled either.
+// PLAY runs the steps of a schedule between statements (play*.go). They are not journaled either.
 //
 // # BACK and SAVE
 //
