@@ -74,10 +74,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	if st.IsSaved {
 		st = call.prepareSaved(s, st)
 	}
-	call.Result.File, call.Result.Line = at.File, at.Line
-	call.Result.Session, call.Result.Txn = c.Name, c.TxnName()
-	call.Result.Statement, call.Result.Status, call.Result.Stmt = st.Canonical(), OK, st.Node
-	call.Result.Time, call.Result.Real, call.Result.Notes = stmt.AtEnd, s.external != nil, notes
+	call.initResult(s, &st, notes)
 	call.Result.Ambiguity = ambiguity
 	call.Note(st.Remark, ambiguity, nodeSessionNote(s, c, st.Node), mistakenKeyNote(s, st.Node))
 	call.addToJournal(s, &journal.Entry{Statement: st, At: at})
@@ -111,6 +108,20 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	results := newResultBuffer(&s.play, emit)
 	s.deliverInOrder(call, results.add)
 	player{s, emit}.continueAfter(st.Node, results)
+}
+
+// initResult fills in what is known of a call's result before its statement runs.
+func (call *callState) initResult(s *Sessions, st *lang.Statement, notes []string) {
+	r := &call.Result
+	r.File, r.Line = call.Place.File, call.Place.Line
+	r.Session = call.client.Name
+	r.Txn = call.client.TxnName()
+	r.Statement = st.Canonical()
+	r.Stmt = st.Node
+	r.Status = OK
+	r.Time = stmt.AtEnd
+	r.Real = s.external != nil
+	r.Notes = notes
 }
 
 // addToJournal records the call's statement, and adds a note if that overflows the journal.

@@ -1,4 +1,4 @@
-// Package integration tests packages account and txntrace on runs of whole sessions. Beside their
+// Package integration tests packages why and txntrace on runs of whole sessions. Beside their
 // in-package tests, these would make Go compile package session again for each of the two.
 package integration
 
