@@ -31,6 +31,9 @@ func TestBreakpointIsAPause(t *testing.T) {
 		s.enter("break "+point, transfer).shows(sentence).hides("✓")
 		s.enter("break clear", "run").shows("✓ T1 committed")
 	}
+	s := newHarness(t, "", 80, 24).enter("break votes.in", transfer)
+	s.enter("break clear").shows("still stopped")
+	s.enter("break clear; run").shows("✓ T1 committed").hides("still stopped")
 }
 
 // pauseDemonstration plays the example commit up to its commit point.

@@ -308,8 +308,13 @@ func (d *Driver) dropOutdated(r *session.Result) {
 func (d *Driver) showNotes(r *session.Result) {
 	showsNotes := r.File == typedFile || isA[lang.Expect](r.Stmt)
 	notes := d.withoutCrashNotes(r.Notes)
+	if d.action.isNoticeOfPause {
+		d.action.notice = ""
+		d.action.isNoticeOfPause = false
+	}
 	if len(notes) > 0 && showsNotes && !isScheduleAnalysis(r) {
 		d.action.notice = sanitizeTo(strings.Join(notes, "; "), maxErrorLen)
+		d.action.isNoticeOfPause = isA[lang.BreakClear](r.Stmt)
 	}
 }
 

@@ -123,8 +123,9 @@ func (in *inspection) checkLine(
 	in.equal("the picture was asked for", in.s.Step.IsRequested, isPicture)
 	var active []string
 	notice := ""
-	for _, r := range slices.Backward(results) {
-		notes := where(r.Notes, func(note string) bool { return !in.isOnACard(note) })
+	for i, r := range slices.Backward(results) {
+		isOutdated := isA[lang.BreakClear](r.Stmt) && i < len(results)-1
+		notes := where(r.Notes, func(note string) bool { return !in.isOnACard(note) && !isOutdated })
 		text := strings.Join(notes, "; ")
 		notice = cmp.Or(notice, onlyIf(r.Precedence == nil && r.File == "-", text))
 		isInspection := r.Rows != nil || r.Text != "" || r.Anomalies != nil
