@@ -63,7 +63,7 @@ func TestCrashHasItsPointBetweenNodesInDoubt(t *testing.T) {
 	t.Parallel()
 	check := func(point string, lines ...string) {
 		s := newHarness(t, "", 80, 24).enter(lines...)
-		s.drawsRows(`crash[ ✗║]+at[ ✗║]+` + point)
+		s.drawsRows(`crash(: |[ ✗║]+at[ ✗║]+)` + point)
 		s.checkPictures(strings.Join(lines, "\n"))
 	}
 	for _, point := range []string{"decision.appended", "decision.logged", "decision.sent.first"} {

@@ -266,6 +266,25 @@ func TestDiagramHasWhatTheVerdictCites(t *testing.T) {
 	for _, c := range []struct{ lines, want []string }{
 		{[]string{replicated, "COMMIT"}, []string{"on a majority"}},
 		{[]string{replicated, "KILL n1 AT votes.in; COMMIT"}, []string{"● ABORTED"}},
+		{
+			[]string{
+				"CLUSTER REPLICAS 3; BEGIN ON n2; MSET ann 1 tom 2", "KILL n2 AT votes.in; COMMIT",
+			},
+			[]string{"● ABORTED"},
+		},
+		{
+			[]string{
+				"BEGIN ON n2; MSET ann 1 tom 2; KILL n3 AT decision.applied; COMMIT", "RECOVER n3",
+			},
+			[]string{"● COMMITTED"},
+		},
+		{
+			[]string{
+				"SET protocol three-phase; MSET ann 5 tom 2; BEGIN ON n2; MSET ann 4 tom 3",
+				"BREAK precommit.sent; COMMIT", "PARTITION n3", "BREAK CLEAR; RUN",
+			},
+			[]string{"PRECOMMIT"},
+		},
 		{[]string{replicated, "KILL n1 AT decision.logged; COMMIT"}, []string{"● COMMITTED"}},
 		{
 			[]string{"CLUSTER SITES A | B", threePhase, "KILL n1 AT precommit.sent; COMMIT"},

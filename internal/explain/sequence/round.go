@@ -42,8 +42,9 @@ func AssignRounds(events []Event) {
 	crashes := map[string]*Round{} // of each node that is down
 	for i := range events {
 		e := &events[i]
-		// A backup coordinator's record decides, unlike those that follow its announcement.
-		isAnnouncement := e.Type == view.MsgOutcome && !e.IsReply()
+		// The record of a backup coordinator or of the anchor decides, unlike those that follow its
+		// announcement.
+		isAnnouncement := e.Type == view.MsgOutcome && (!e.IsReply() || e.Effect == Failure)
 		if e.IsFault() || isAnnouncement {
 			maps.DeleteFunc(latest, func(key roundKey, _ *Round) bool { return key.isMark })
 		}

@@ -185,8 +185,11 @@ func (d *sequenceDiagram) decisiveRounds() roundSet {
 // Unless the listed steps tell them, it also returns the faults and the commit point.
 func (d *sequenceDiagram) shortestRoundsOf(wanted sequence.StepSet) roundSet {
 	chosen := roundSet{}
+	isLost := func(e event) bool { return e.Kind == sequence.Lost }
 	for _, r := range d.rounds {
-		isIrreplaceable := d.topics[r] <= topicFault || r.Events[0].Kind == sequence.CommitPoint
+		isDecisiveLoss := d.topics[r] == topicDecision && slices.ContainsFunc(r.Events, isLost)
+		isFault := d.topics[r] <= topicFault || isDecisiveLoss
+		isIrreplaceable := isFault || r.Events[0].Kind == sequence.CommitPoint
 		if isIrreplaceable && !d.p.listsAccount() {
 			chosen.add(r)
 		}

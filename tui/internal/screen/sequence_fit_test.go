@@ -49,14 +49,15 @@ func TestTopicOfTheLastEvent(t *testing.T) {
 
 func TestLaterEventsChangeATopic(t *testing.T) {
 	for text, want := range map[string]topic{
-		"5 n2 PREPARED synced; 6 n2 crash":                 topicCrashRecord,
-		"5 n2 PREPARED synced; 6 n2>n1 VOTE; 7 n2 crash":   topicDiagramRecord,
-		"5 n2 PREPARED synced; 6 n2 crash; 7 n2 restart":   topicDiagramRecord,
-		"5 n1>n2 READ; 6 n1>n2 PREPARE":                    topicContext,
-		"5 n1>n2 LOCK; 6 n1>n2 ONEPHASE":                   topicContext,
-		"5 n1>n2 READ step=1; 6 n1>n2 PREPARE":             topicCause,
-		"5 n1>n2 READ; 6 n1>n2 PREPARE txn=2":              topicCause,
-		"5 n1>n2 PRECOMMIT; 6 n3 termination.started note": topicDecision,
+		"5 n2 PREPARED synced; 6 n2 crash":                   topicCrashRecord,
+		"5 n2 PREPARED synced; 6 n2>n1 VOTE; 7 n2 crash":     topicDiagramRecord,
+		"5 n2 COMMITTED synced; 6 n2 crash; 7 n2 restart":    topicReplay,
+		"5 n2 PREPARED synced; 6 n2 crash; 7 n2 note replay": topicDiagramRecord,
+		"5 n1>n2 READ; 6 n1>n2 PREPARE":                      topicContext,
+		"5 n1>n2 LOCK; 6 n1>n2 ONEPHASE":                     topicContext,
+		"5 n1>n2 READ step=1; 6 n1>n2 PREPARE":               topicCause,
+		"5 n1>n2 READ; 6 n1>n2 PREPARE txn=2":                topicCause,
+		"5 n1>n2 PRECOMMIT; 6 n3 termination.started note":   topicDecision,
 	} {
 		c := classifier{events: parseEvents(text), statementStart: 5, subject: 1}
 		checkRule(t, "topic of the first of "+text, c.topicOf(0), want)

@@ -92,7 +92,7 @@ func (p *painter) drawNote(a canvas.Area, y int, e *event) {
 	fitsOnRight := fitLabel(right, wanted, l.ink).width() <= right
 	// The short label of a crash lacks its crash point, which the cards may lack too.
 	fitsOnLeft := fitLabel(left, wanted, l.ink).width() <= left
-	if e.Kind == sequence.Crash && !fitsOnRight && !fitsOnLeft && l.tryDrawInTwoParts() {
+	if e.Kind == sequence.Crash && !fitsOnRight && !fitsOnLeft && l.tryDrawCrashPoint(e) {
 		return
 	}
 	if !fitsOnRight && left > right {
@@ -143,6 +143,16 @@ func (p *painter) drawOnLeft(l noteLabel, e *event) {
 	} else {
 		label.draw(l.a, max(l.x-label.width(), 0), l.y, min(label.width(), l.x))
 	}
+}
+
+// tryDrawCrashPoint draws a crash whose full label fits on neither side, and reports whether it has
+// kept the crash point. One piece is better than two, of which one seems to be another node's note.
+func (l noteLabel) tryDrawCrashPoint(crash *event) bool {
+	hasPoint := !l.hasPrefix && len(l.forms) > 1 && crash.Type != ""
+	if hasPoint && tryPutInGap(l.a, l.x, l.y, "crash: "+crash.Type, l.ink) {
+		return true
+	}
+	return l.tryDrawInTwoParts()
 }
 
 // labelSlot is the columns from start to end, without end, that lie between two lifelines.

@@ -215,10 +215,8 @@ func (c *classifier) showsOutcomeOn(node string, txn uint64) bool {
 		if e.Txn != txn || e.IsFault() {
 			continue
 		}
-		isVerdict := e.IsMark() || e.Type == view.MsgVote
-		aborts := isVerdict && e.Effect == sequence.Failure
 		commits := e.Kind == sequence.CommitPoint || (e.IsRecord() && e.Effect == sequence.Success)
-		if e.From == node && (aborts || commits) {
+		if e.From == node && (isVerdictOfAbort(e) || commits) {
 			return true
 		}
 		isItsArrow := (e.To == node) != (e.From == node)
@@ -227,6 +225,11 @@ func (c *classifier) showsOutcomeOn(node string, txn uint64) bool {
 		}
 	}
 	return false
+}
+
+// isVerdictOfAbort reports whether e is a no vote, or a note that its node aborts.
+func isVerdictOfAbort(e *event) bool {
+	return (e.IsMark() || e.Type == view.MsgVote) && e.Effect == sequence.Failure
 }
 
 // causeOrContext returns the topic of an event that is no step of a commit protocol.
@@ -307,7 +310,7 @@ func (c *classifier) recordTopic(i int) topic {
 		return topicRemark
 	case e.Effect == sequence.Failure, isNotApplied:
 		return topicDecision
-	case isAbortInAccount && (c.isPartialCommit || c.decidesAlone(i)):
+	case isAbortInAccount && (c.isPartialCommit || c.decidesAlone(i) || c.isSourceOfOutcome(i)):
 		return topicDecision
 	case isOutcome && e.IsInAccount() && !c.showsOutcomeOn(e.From, e.Txn):
 		return topicOutcome
@@ -318,19 +321,37 @@ func (c *classifier) recordTopic(i int) topic {
 		// The record shares the row of the commit point, or takes its place.
 		return topicDecision
 	}
-	if c.isLastBeforeCrash(i) {
-		return topicCrashRecord
+	if !c.isLastBeforeCrash(i) {
+		return topicDiagramRecord
 	}
-	return topicDiagramRecord
+	restarts := func(o event) bool { return o.Kind == sequence.Restart && o.From == e.From }
+	if slices.ContainsFunc(c.events[i:], restarts) {
+		return topicReplay
+	}
+	return topicCrashRecord
+}
+
+// isSourceOfOutcome reports whether a node passes on the outcome of its record, although nothing
+// before the record has decided it. The anchor does so if it finds no decision.
+func (c *classifier) isSourceOfOutcome(i int) bool {
+	record := &c.events[i]
+	hasDecided := func(o event) bool {
+		return o.Txn == record.Txn && !o.IsFault() && (bringsOutcome(&o) || isVerdictOfAbort(&o))
+	}
+	passesOn := func(o event) bool {
+		return o.Txn == record.Txn && o.From == record.From && bringsOutcome(&o)
+	}
+	isFirst := !slices.ContainsFunc(c.events[:i], hasDecided)
+	return isFirst && slices.ContainsFunc(c.events[i:], passesOn)
 }
 
 // isLastBeforeCrash reports whether a record is the last act of its node before a crash that has
-// interrupted the transaction. Nothing else tells how far the node had come, until it restarts and
-// reads its log.
+// interrupted the transaction. Nothing else tells how far the node had come, unless a note says
+// what its recovery has read.
 func (c *classifier) isLastBeforeCrash(i int) bool {
 	node := c.events[i].From
-	restarts := func(o event) bool { return o.Kind == sequence.Restart && o.From == node }
-	if slices.ContainsFunc(c.events[i:], restarts) {
+	isReplay := func(o event) bool { return o.Subject == sequence.SubjectReplay && o.From == node }
+	if slices.ContainsFunc(c.events[i:], isReplay) {
 		return false
 	}
 	for k := i + 1; k < len(c.events); k++ {
