@@ -164,10 +164,41 @@ func TestKeyWithASlashDoesNotMakeItsPrefixASchema(t *testing.T) {
 	}
 }
 
-func TestOlderRecordDropsItsTransactionBeforeItsWrite(t *testing.T) {
+func TestCardKeepsItsLastLoggedWrite(t *testing.T) {
 	s := newHarness(t, "", 80, 24)
 	s.enter(strings.Repeat("MSET apples 1 pears 2 walnuts 3; ", 9) + "MSET apples 4 walnuts 23")
 	s.enter("BEGIN; PUT apples 5; PUT pears 6", "KILL n1 AT votes.in")
-	s.partShows("n3", "WAL", "● PREPARED walnuts=23 ● COMMITTED T10")
-	s.partShows("n1", "phase", "T11 snapshot @21 buffered")
+	s.partShows("n1", "WAL", "● PREPARED T10 apples=4", "● COMMITTED T10")
+	s.partShows("n2", "WAL", "● PREPARED T9 pears=2 ● COMMITTED T9")
+	s.partShows("n3", "WAL", "● PREPARED T10 walnuts=23 ● COMMITTED T10")
+	s.partShows("n1", "phase", "T11 open, as of @21")
+}
+
+func TestLongKeyIsCutBeforeItsValue(t *testing.T) {
+	const alice, alicia = "account:checking:alice", "account:checking:alicia"
+	s := newHarness(t, "", 80, 24).enter("MSET " + alice + " 100 " + alicia + " 200")
+	s.enter("BEGIN ON n2; MSET " + alice + " 150 " + alicia + " 250 zed 1")
+	s.enter("KILL n2 AT decision.logged; COMMIT")
+	s.partShows("n1", "versions", ":alice=150 uncommitted", ":alicia=250 uncommitted")
+	s.shows("✗ crash: decision.logged")
+}
+
+func TestCardSaysThatItsLogGoesOn(t *testing.T) {
+	s := newHarness(t, "", 80, 24)
+	s.enter("CLUSTER SITES A=10 | B=20 | C=30; SET protocol three-phase",
+		"T2: BEGIN; INCR A -2; INCR B 1; INCR C 1",
+		"KILL n1 AT precommit.sent; KILL n2 AT precommit.logged; T2: COMMIT", "RECOVER n2")
+	if card := cardOf(s.screen(), "n2"); !strings.Contains(card, "+3 newer") {
+		t.Error(s.screen())
+	}
+}
+
+func TestAdviceIsWholeUnlessEssentialFactsNeedItsRows(t *testing.T) {
+	s := newHarness(t, "", 80, 24).enter("PUT kim 1; PUT tom 2")
+	s.enter("BEGIN; MSET checking 1 balance 2; COMMIT")
+	s.shows("one phase: both keys", "balance | checking")
+	tally := &omissionTally{counts: map[string]int{}, examples: map[string]failedScreen{}}
+	const lectureWithLongAdvice = 66
+	tally.playLecture(newHarness(t, "", 80, 24).withoutScenes(), lectureWithLongAdvice)
+	tally.report(t)
 }

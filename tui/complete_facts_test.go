@@ -56,6 +56,8 @@ type lectureFact struct {
 
 	// series names a list that is shown from its newest entry on, without gaps: a key or a log.
 	series string
+	// mayFollowGap means that the fact is due even if a newer entry of its series has no room.
+	mayFollowGap bool
 }
 
 // lectureMark is the state of a lecture before a line.
@@ -122,8 +124,14 @@ func (s *harness) expectFacts(before lectureMark, p *page) *expectation {
 		for _, lock := range summary.Locks {
 			e.expectLock(lock)
 		}
+		var lastWriter uint64
+		for _, record := range log {
+			if record.Payload.NumWrites > 0 {
+				lastWriter = record.Txn
+			}
+		}
 		for i, record := range slices.Backward(log) {
-			e.expectRecord(record, i == len(log)-1)
+			e.expectRecord(record, i == len(log)-1, lastWriter)
 		}
 	}
 	if p.isSequence {
@@ -297,7 +305,7 @@ func (e *expectation) expectLock(l engine.LockView) {
 	}
 }
 
-func (e *expectation) expectRecord(r engine.RecordView, isNewest bool) {
+func (e *expectation) expectRecord(r engine.RecordView, isNewest bool, lastWriter uint64) {
 	text := "● " + r.Type
 	beginning := strings.Replace(r.Type, view.RecordPrepared, "(PREPARED|PREWRITE)", 1)
 	if r.Txn != 0 {
@@ -314,6 +322,11 @@ func (e *expectation) expectRecord(r engine.RecordView, isNewest bool) {
 	switch {
 	case r.Txn != e.txn && slices.Contains(e.related, r.Txn):
 		f.kind = "record of a related transaction"
+	case r.Txn != e.txn && r.Txn == lastWriter && r.Txn != 0:
+		f.kind = "record of the last write"
+		f.level = background
+		f.series = "log of " + r.Node
+		f.mayFollowGap = true
 	case r.Txn != e.txn || r.Txn == 0:
 		f.kind = "older record"
 		f.level = optional

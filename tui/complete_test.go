@@ -143,7 +143,7 @@ func (s *harness) omissions(screen string, before lectureMark) (list []omission)
 			reason = isEssential
 		case page.hasBeginningOf(f) && !f.mayBeCut:
 			reason = isCut
-		case f.series != "" && hasGap[f.series]:
+		case f.series != "" && hasGap[f.series] && !f.mayFollowGap:
 		default:
 			reason = page.findRoom(f, s.m.hasLineInFlight())
 		}

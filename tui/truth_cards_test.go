@@ -27,13 +27,15 @@ var (
 		`) (?:\w+ ){0,3}?(?:(coordinator|participant|replica), )?((?:` +
 		`counting|voted|decided|chose|has|votes|open|on disk|disk|[A-Z]{3}|no record|pre|commit|abort|outcome|unknown|not |done|only|active|waits|heuristic|half|` +
 		`logs|asks|validating|one phase|no protocol|deciding|primary|secondary|buffered).*)`)
-	keyRow      = regexp.MustCompile(`^([a-z]{3}|[A-Z])=(.*)`)
-	lockRow     = regexp.MustCompile(`^([A-Za-z, ]+?)(?: \+(\d+))?(?: \(?([SX]|read)(?:-locked|\))| (held))? by (T\d+(?:, T\d+)*)(?: \+(\d+))?(.*)`)
-	recordRow   = regexp.MustCompile(`^(?:(\d+) )?([●·○]) ([A-Z]+)(?: +(` + txnName + `))?`)
-	versionItem = regexp.MustCompile(`([^\s=]+)(?: committed)? (@\d+)`)
-	intentItem  = regexp.MustCompile(`^(\S+?)(?: by ` + txnName + `,)? uncommitted`)
-	omittedRows = regexp.MustCompile(`… (\d+) more`)
-	omittedItem = regexp.MustCompile(
+	keyRow           = regexp.MustCompile(`^([a-z]{3}|[A-Z])=(.*)`)
+	lockRow          = regexp.MustCompile(`^([A-Za-z, ]+?)(?: \+(\d+))?(?: \(?([SX]|read)(?:-locked|\))| (held))? by (T\d+(?:, T\d+)*)(?: \+(\d+))?(.*)`)
+	recordRow        = regexp.MustCompile(`^(?:(\d+) )?([●·○]) ([A-Z]+)(?: +(` + txnName + `))?`)
+	versionItem      = regexp.MustCompile(`([^\s=]+)(?: committed)? (@\d+)`)
+	intentItem       = regexp.MustCompile(`^(\S+?)(?: by ` + txnName + `,)? uncommitted`)
+	omittedRows      = regexp.MustCompile(`… (\d+) more`)
+	briefRecordCount = regexp.MustCompile(`(\+\d+)(, \d+)? newer`)
+	newerRecords     = regexp.MustCompile(`(\d+) newer`)
+	omittedItem      = regexp.MustCompile(
 		`\+(\d+)(?: (?:older )?(phase|key|lock|record|replica|clock|note))?`)
 )
 
@@ -79,7 +81,8 @@ func readCard(screen, node string) (card cardReading, ok bool) {
 			card.parts[part] = append(card.parts[part], text)
 		}
 	}
-	for _, m := range omittedItem.FindAllStringSubmatch(card.border, -1) {
+	border := briefRecordCount.ReplaceAllString(card.border, "$1 records")
+	for _, m := range omittedItem.FindAllStringSubmatch(border, -1) {
 		card.omitted[m[2]] = number(m[1])
 	}
 	return card, true
@@ -557,5 +560,9 @@ func (k *cardCheck) checkLog() {
 			k.failf("WAL does not have %q here", row)
 		}
 		log = log[i+1:]
+	}
+	// Equal records may make the match too early, but never too late.
+	if m := newerRecords.FindStringSubmatch(k.border); m != nil && number(m[1]) > len(log) {
+		k.failf("WAL has %d newer records", len(log))
 	}
 }

@@ -95,11 +95,15 @@ func (c *card) drawParts(a canvas.Area, t tableRows, top int) omissions {
 			if rows > 0 {
 				c.drawEntry(a, entries[i], y, rows)
 				y += rows
+				if part(pt) == walPart {
+					omitted.numNewerRecords = 0
+				}
 				continue
 			}
 			omitted.counts[pt] += entries[i].numItems
 			if followsShownRecord := part(pt) == walPart && y > top; followsShownRecord {
 				omitted.hasOnlyOlderRecords = false
+				omitted.numNewerRecords += entries[i].numItems
 			}
 		}
 		// A blank cell would say that the node has none of these items.
@@ -139,6 +143,7 @@ func (c *card) drawEntry(a canvas.Area, e *entry, y, rows int) {
 type omissions struct {
 	counts              [numParts]int
 	hasOnlyOlderRecords bool // the omitted records all precede those that the card shows
+	numNewerRecords     int  // of the omitted records, those that follow all that the card shows
 }
 
 // describe returns a note such as "+2 keys, +3 older records" in w cells, or "" if nothing is
@@ -148,14 +153,17 @@ func (o omissions) describe(w, widthAfterJoint int) string {
 	var counts, longCounts []string
 	total := 0
 	for pt, n := range o.counts {
-		if noun := partNames[pt].noun; n > 0 {
-			counts = append(counts, "+"+phrase.Count(n, noun))
-			if part(pt) == walPart && o.hasOnlyOlderRecords {
-				noun = "older " + noun
-			}
-			longCounts = append(longCounts, "+"+phrase.Count(n, noun))
-			total += n
+		if n == 0 {
+			continue
 		}
+		count := "+" + phrase.Count(n, partNames[pt].noun)
+		longCount := count
+		if part(pt) == walPart {
+			count, longCount = o.describeRecords()
+		}
+		counts = append(counts, count)
+		longCounts = append(longCounts, longCount)
+		total += n
 	}
 	if total == 0 {
 		return ""
@@ -166,7 +174,27 @@ func (o omissions) describe(w, widthAfterJoint int) string {
 	}
 	full := strings.Join(longCounts, ", ")
 	sum := fmt.Sprint("+", total)
+	if o.numNewerRecords > 0 {
+		return longestFit(w, full, list, sum+" not shown", sum)
+	}
 	return longestFit(w, full+" not shown", full, list, sum+" not shown", sum)
+}
+
+// describeRecords returns two wordings for the omitted records. Both say if the log goes on, since
+// a log that seems to end in PREPARED reads as being in doubt.
+func (o omissions) describeRecords() (short, long string) {
+	n, numNewer := o.counts[walPart], o.numNewerRecords
+	count := "+" + phrase.Count(n, "record")
+	switch {
+	case numNewer == n:
+		return fmt.Sprintf("+%d newer", n), "+" + phrase.Count(n, "newer record")
+	case numNewer > 0:
+		newer := fmt.Sprintf(", %d newer", numNewer)
+		return fmt.Sprint("+", n, newer), count + newer
+	case o.hasOnlyOlderRecords:
+		return count, "+" + phrase.Count(n, "older record")
+	}
+	return count, count
 }
 
 // borderOf returns the border of a node's card, which shows the state even without colour. A double

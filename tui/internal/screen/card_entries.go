@@ -220,9 +220,7 @@ func (c *card) rowsOfEntries(pt part, h int) []int {
 	switch {
 	case pt != walPart:
 	case firstOmitted > 0:
-		// A log reads as a sequence, so a short record must not take the place of a more important
-		// one that has no room.
-		granted = allocate(h, claims[:firstOmitted]).rows
+		granted = allocate(h, claims[:c.numRecordsInSequence(indexes, granted)]).rows
 	case firstOmitted == 0 && h > 0:
 		// Any record that fits is better than an empty log.
 		claims, _ = entryClaims(c.parts[pt], unlimited)
@@ -233,6 +231,23 @@ func (c *card) rowsOfEntries(pt part, h int) []int {
 		rows[indexes[turn]] = n
 	}
 	return rows
+}
+
+// numRecordsInSequence returns how many turns of the log may keep their rows. A log reads as a
+// sequence, so a short record must not take the place of a more important one that has no room.
+// Only the last write, which may be far back, gives its rows to the records after it.
+func (c *card) numRecordsInSequence(indexes, granted []int) int {
+	newestOmitted := -1
+	for turn, i := range indexes {
+		isOmitted := granted[turn] == 0
+		if c.parts[walPart][i].topic != topicLastWrite && (isOmitted || i < newestOmitted) {
+			return turn
+		}
+		if isOmitted {
+			newestOmitted = max(newestOmitted, i)
+		}
+	}
+	return len(indexes)
 }
 
 // sortedIndexes returns the numbers from 0 to n-1, sorted stably by compare.

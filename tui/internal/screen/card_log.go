@@ -40,8 +40,9 @@ func (p *painter) addLog(c *card) {
 		c.addUncounted(walPart, topicOlderRecord, span{text, style.Text}).order = math.MaxInt
 	}
 	columns := p.logColumnsOf(c)
+	lastWriter := lastWriterIn(log)
 	for i := range log {
-		t := p.topicOfRecord(c, i)
+		t := p.topicOfRecord(c, i, lastWriter)
 		if !showsLog && t != topicMarked {
 			continue
 		}
@@ -49,7 +50,10 @@ func (p *painter) addLog(c *card) {
 		e := c.add(walPart, t, nil)
 		e.isChanged = r.Changed
 		e.order = p.orderOfRecord(log, i)
-		e.addDeferredForms = func() { p.addRecordForms(c, e, i, columns) }
+		if t == topicLastWrite {
+			e.order = orderInLastWrite(log, i)
+		}
+		e.addDeferredForms = func() { p.addRecordForms(c, e, r, columns) }
 		// The strip has no room for details, without which a record such as TERM says nothing.
 		if c.isInStrip && (r.Txn != 0 || r.Type == view.RecordDamaged) {
 			text := recordText{Record: r, card: c, head: columns.head(r)}
@@ -58,16 +62,8 @@ func (p *painter) addLog(c *card) {
 	}
 }
 
-// addRecordForms adds the forms of the i-th record of a card's log.
-func (p *painter) addRecordForms(c *card, e *entry, i int, columns logColumns) {
-	log := c.node.Log
-	r := &log[i]
+func (p *painter) addRecordForms(c *card, e *entry, r *scene.Record, columns logColumns) {
 	text := recordText{Record: r, card: c, head: columns.head(r)}
-	// If rows are short, the newer record below names the transaction for both.
-	isNamedBelow := e.topic == topicOlderRecord && i+1 < len(log) && log[i+1].Txn == r.Txn
-	if line, fits := text.writesWithoutTxn(); fits && isNamedBelow {
-		e.addForm(e.topic, line)
-	}
 	text.addForms(e)
 	// With many cards, hardly any write fits on one row, so a log of one row would show no record.
 	const usualNumCards = 3
@@ -97,6 +93,38 @@ func (p *painter) orderOfRecord(log []scene.Record, i int) int {
 	return age
 }
 
+// showsLastWrites reports whether each node's last write goes before its other older records. With
+// replication each node would repeat every range, and a caption may need the rows for its step.
+func (p *painter) showsLastWrites() bool { return p.s.Groups == nil && !p.hasCaptions() }
+
+// lastWriterIn returns the transaction of the last record that has writes, or 0.
+func lastWriterIn(log []scene.Record) uint64 {
+	for i := range slices.Backward(log) {
+		if log[i].NumWrites > 0 {
+			return log[i].Txn
+		}
+	}
+	return 0
+}
+
+// orderInLastWrite orders the records of one transaction. Its latest state goes before its writes,
+// because PREPARED alone would read as being in doubt.
+func orderInLastWrite(log []scene.Record, i int) int {
+	const latestState, writes, other, end = 0, 1, 2, 3
+	isLaterState := func(r scene.Record) bool {
+		return r.Txn == log[i].Txn && r.Type != view.RecordEnd
+	}
+	switch {
+	case log[i].Type == view.RecordEnd:
+		return end
+	case !slices.ContainsFunc(log[i+1:], isLaterState):
+		return latestState
+	case log[i].NumWrites > 0:
+		return writes
+	}
+	return other
+}
+
 // hasDetailWorthARow reports whether a record may have participants, reads, or only a timestamp.
 func hasDetailWorthARow(r *scene.Record) bool {
 	isOnePhaseCommit := r.Type == view.RecordCommitted && r.NumWrites > 0
@@ -120,11 +148,12 @@ func (p *painter) logColumnsOf(c *card) logColumns {
 }
 
 // topicOfRecord returns the topic of the i-th record of a card's log.
-func (p *painter) topicOfRecord(c *card, i int) topic {
+func (p *painter) topicOfRecord(c *card, i int, lastWriter uint64) topic {
 	log := c.node.Log
 	r := &log[i]
 	// WAL lists no record that a crash has lost.
 	mayBeListed := p.s.Step.Marks != nil && !r.Lost
+	isOfLastWrite := r.Txn != 0 && r.Txn == lastWriter && p.showsLastWrites()
 	switch {
 	case mayBeListed && p.addMarkIfListed(c, detail.MarkRecord, fmt.Sprint(r.LSN)):
 		return topicMarked
@@ -142,8 +171,12 @@ func (p *painter) topicOfRecord(c *card, i int) topic {
 		return topicDecisiveRecord
 	case p.isInFocus(r.Txn), r.Lost, r.Type == view.RecordDamaged:
 		return topicRecord
+	case isOfLastWrite && r.Type == view.RecordEnd:
+		return topicLastWrite
 	case !r.Synced, i == len(log)-1:
 		return topicNewRecord
+	case isOfLastWrite:
+		return topicLastWrite
 	}
 	return topicOlderRecord
 }
@@ -236,15 +269,6 @@ func (r recordText) lines(data spans) []spans {
 		}
 	}
 	return plain
-}
-
-// writesWithoutTxn formats the record's writes without the name of its transaction, and reports
-// whether it has writes that fit on one row.
-func (r recordText) writesWithoutTxn() (line spans, fits bool) {
-	r.head.txn = ""
-	r.head.kindWidth = 0
-	line = r.line(r.writes(), "")
-	return line, r.NumWrites > 0 && line.width() <= r.card.textWidth
 }
 
 // hasRoomForTxn reports whether the first word of the transaction's name fits on the first row.

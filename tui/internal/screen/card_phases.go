@@ -292,12 +292,13 @@ func (p *painter) addPhase(
 	if (c.isWide && role.Part != detail.OnDisk) || role.Part == detail.Replica {
 		part = span{role.Part + ", ", style.Dim}
 	}
-	wordings := []spans{{txn, owner, part, phase}, {txn, owner, phase}, {txn, phase}}
-	// Only an open transaction has a snapshot, so the word is not worth a second row.
-	if snapshot, isOpenAt := strings.CutPrefix(phase.Text, "open, "); isOpenAt {
-		wordings = append(wordings, spans{txn, {snapshot, ink}})
+	first := firstFit(c.textWidth,
+		spans{txn, owner, part, phase}, spans{txn, owner, phase}, spans{txn, phase})
+	// The word "snapshot" is not worth a second row.
+	shorter := spans{txn, {strings.Replace(phase.Text, "snapshot", "as of", 1), phase.Ink}}
+	if first.width() > c.textWidth && shorter.width() <= c.textWidth {
+		first = shorter
 	}
-	first := firstFit(c.textWidth, wordings...)
 	lines := c.wrap(splitWords(first), maxWrappedRows)
 	if coordinatesOpenTxn {
 		first = firstFit(c.textWidth, first, spans{txn, brief})

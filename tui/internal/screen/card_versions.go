@@ -225,6 +225,16 @@ func (k keyText) newestWithCutKey() (line spans, fits bool) {
 	return line, isReadable && line.width() <= k.card.textWidth
 }
 
+// pairWithCutKey formats a value with as much of its key as fits on one row. If too little of the
+// key would be left, the key stays whole.
+func (k keyText) pairWithCutKey(v scene.Version) spans {
+	whole := spans{k.pair(k.Name, v)}
+	if name, isReadable := cutKeyBy(k.Name, whole.width()-k.card.textWidth); isReadable {
+		return spans{k.pair(name, v)}
+	}
+	return whole
+}
+
 // cutKeyBy shortens a key by n cells, and reports whether enough is left to recognize it.
 func cutKeyBy(key string, n int) (cut string, isReadable bool) {
 	const minWidth = 4
@@ -232,8 +242,7 @@ func cutKeyBy(key string, n int) (cut string, isReadable bool) {
 	switch {
 	case w < minWidth:
 		return key, false
-	case n > 0 && strings.Contains(key, "/"):
-		// The keys of SQL rows differ at their end.
+	case n > 0 && isPath(key):
 		return "…" + phrase.Tail(key, w-ellipsisWidth), true
 	}
 	return phrase.Cut(key, w), true
@@ -255,7 +264,7 @@ func (k keyText) addFormsOfOneValue(e *entry, value scene.Version, suffix span) 
 			e.addForm(k.topic, c.wrapWithSuffix(e.brief[:1], suffix, 1)...)
 		}
 		if value == k.wholeLatestValue() {
-			e.addForm(k.topic, c.wrapWithSuffix(pair, suffix, 2)...)
+			e.addForm(k.topic, c.wrapWithSuffix(k.pairWithCutKey(value), suffix, 2)...)
 		}
 	}
 	// The ellipsis after an intent is not worth a row.
@@ -466,11 +475,14 @@ func (k keyText) differenceLines() []spans {
 	)
 }
 
-// shortKey cuts the start of a long key with a path, because the keys of SQL rows differ at their
+// isPath reports whether a key has parts, as accounts/7 and user:7 do. Such keys differ at their
 // end.
+func isPath(key string) bool { return strings.ContainsAny(key, "/:") }
+
+// shortKey cuts the start of a long path.
 func shortKey(key string) string {
 	const limit = 10
-	if phrase.Width(key) <= limit || !strings.Contains(key, "/") {
+	if phrase.Width(key) <= limit || !isPath(key) {
 		return key
 	}
 	return "…" + phrase.Tail(key, limit-1)

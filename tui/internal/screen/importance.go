@@ -61,7 +61,7 @@ const (
 	topicRemark                      // a timestamp, or END
 
 	// The text below the divider.
-	topicLastResult // with the sessions that wait, and the notices
+	topicLastResult // with the sessions that wait, and the start of a notice
 	topicNewResult  // another result of the latest step
 	topicEarlierResult
 
@@ -87,6 +87,7 @@ const (
 	topicEmptyPart // a labelled blank row, which says that there are no locks, say
 	topicOlderVersion
 	topicNewRecord      // the last record, or an unsynced one
+	topicLastWrite      // a record of the last transaction that has logged a write on the node
 	topicWaiterSnapshot // the snapshot of a transaction that waits
 	topicCrashReason
 	topicFollowerRecord   // a record in focus that the leader's card has too
@@ -157,6 +158,7 @@ var importance = [numTopics]level{
 	topicEmptyPart:        levelHistory,
 	topicOlderVersion:     levelHistory,
 	topicNewRecord:        levelHistory,
+	topicLastWrite:        levelBackground,
 	topicWaiterSnapshot:   levelBackground,
 	topicCrashReason:      levelBackground,
 	topicFollowerRecord:   levelBackground,

@@ -167,7 +167,13 @@ func (p *painter) textClaim() claim {
 	if p.listsAccount() {
 		return p.claimOfText(p.divider.height()+len(p.accountSteps), levelRows{})
 	}
-	return p.claimOfText(p.divider.height(), p.resultHeights())
+	heights := p.resultHeights()
+	// A notice is advice, so only its first row is essential. But a table could take any number of
+	// rows from it.
+	if p.s.Step.Tables == nil {
+		heights[levelEssential] -= max(len(p.wrapNotice())-1, 0)
+	}
+	return p.claimOfText(p.divider.height(), heights)
 }
 
 // claimOfText returns the claim of a text that has the schedule, the caption, otherRows more rows
@@ -194,6 +200,9 @@ func (p *painter) placeRegions(granted heights) {
 		freed := p.compactSteps(results, p.picture.wantedHeight-granted.picture)
 		results -= freed
 		granted.picture += freed
+	} else if p.s.Notice != "" {
+		least, _ := p.resultLines(0)
+		p.deniedNoticeRows = max(len(least)-results, 0)
 	}
 	y := headerRows
 	take := func(rows int) canvas.Rect {

@@ -15,15 +15,21 @@ import (
 
 // noticeLines returns the faults of the network's links, and the notice.
 func (p *painter) noticeLines() (lines []displayLine) {
-	const maxRows = 3
 	if faults := p.s.Network.Faults; faults != nil {
 		lines = append(lines, newLine(span{strings.Join(faults, "   "), style.Doubt}))
 	}
-	if p.s.Notice != "" {
-		notice := spans{{p.s.Notice, style.Accent}}
-		lines = append(lines, newLines(notice.wrap(p.lineWidth(), 0, maxRows))...)
+	return append(lines, newLines(p.wrapNotice())...)
+}
+
+// wrapNotice returns the rows of the notice, without those that the layout has denied it.
+func (p *painter) wrapNotice() []spans {
+	const maxRows = 3
+	if p.s.Notice == "" {
+		return nil
 	}
-	return lines
+	notice := spans{{p.s.Notice, style.Accent}}
+	numRows := len(notice.wrap(p.lineWidth(), 0, maxRows)) - p.deniedNoticeRows
+	return notice.wrap(p.lineWidth(), 0, max(numRows, 1))
 }
 
 // howToBeginLines returns the lines that tell the user how to begin, for a screen without results.

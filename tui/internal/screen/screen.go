@@ -82,6 +82,8 @@ type painter struct {
 	schedule []spans  // the textbook schedule that the statement PLAY is running, or nil
 	at       regions
 
+	deniedNoticeRows int // the rows of the notice that have gone to more important facts
+
 	divider      divider
 	accountSteps []spans // wrapped
 }

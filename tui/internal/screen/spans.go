@@ -160,7 +160,7 @@ func partOfWord(text string, w int) string {
 	}
 	// A key that is longer than the line breaks between its parts.
 	endsKey := strings.HasPrefix(text[end:], "=")
-	if separator := strings.LastIndexAny(text[:end], "_/"); separator > end/3 && !endsKey {
+	if separator := strings.LastIndexAny(text[:end], "_/:"); separator > end/3 && !endsKey {
 		return text[:separator+1]
 	}
 	// A number is broken only if it starts the line.

@@ -25,6 +25,7 @@ func TestWrapAtTenColumns(t *testing.T) {
 		"aaaaa^ b c d e f":               "aaaaa b c|  d e f",
 		"aaaaa^bbbbbbbbb":                "aaaaa|  bbbbbbbb|  b",
 		"aaaaaa ^10^ 25":                 "aaaaaa 10|  25",
+		"user:42:name":                   "user:42:|  name",
 		"mail=a@b.org":                   "mail=|  a@b.org",
 		"123456789012":                   "1234567890|  12",
 		"日本語 日本 x":                       "日本語|  日本 x",
