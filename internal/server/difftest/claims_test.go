@@ -74,7 +74,7 @@ var claims = []claim{
 	// A fourth level, READ UNCOMMITTED, behaves as READ COMMITTED.
 	{"There are three levels here, as in PostgreSQL", fmt.Sprintf(apples, "READ UNCOMMITTED") + `
 		bob: SELECT n FROM t => 9`},
-	{"which calls the second one REPEATABLE READ", fmt.Sprintf(writeSkew, "REPEATABLE READ") + `
+	{"PostgreSQL calls it REPEATABLE READ", fmt.Sprintf(writeSkew, "REPEATABLE READ") + `
 		zoe: SELECT sum(n) FROM t => 20
 		zoe: COMMIT
 		ann: SELECT sum(n) FROM t => -60`},
