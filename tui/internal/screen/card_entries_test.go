@@ -15,7 +15,8 @@ import (
 	"conclave/tui/style"
 )
 
-// cardWith returns the card of a node n1 with w columns of text. T1 is the subject; T2, r1, k and t/1 are in focus.
+// cardWith returns the card of a node n1 with w columns of text. T1 is the subject; T2, r1, k and
+// t/1 are in focus.
 func cardWith(w int, n scene.Node) (*painter, *card) {
 	n.Name = "n1"
 	p := painterOf(&scene.Scene{Nodes: []scene.Node{n}}, new(UI))
@@ -62,7 +63,8 @@ func TestLevelsOfKeys(t *testing.T) {
 		markOf(detail.MarkKey, "l"), markOf(detail.MarkKey, "m"), markOf(detail.MarkLock, "a"), {Node: "n2", Name: "a"},
 	}
 	c.facts.Writes = []detail.Write{{Key: "w"}, {Key: "x"}}
-	for range 2 { // a table that replaces the marks lists the entries again
+	// A table that replaces the marks lists the entries again.
+	for range 2 {
 		checkRule(t, "levels", levelsOf(p, versionsPart), "2 2 2 1 1 1 0 2 1")
 	}
 }
@@ -122,8 +124,8 @@ func TestKeyKeepsEveryVersionThatWasRead(t *testing.T) {
 	checkRule(t, "one row", partOf(p, versionsPart, 1), "k=400 @8, …, 200 @4, 100 @2")
 }
 
-// logOf returns a record for each word. A word has the number of a transaction, and may begin with START, or
-// with a card's symbol for a record that is new, not synced or lost.
+// logOf returns a record for each word. A word has the number of a transaction, and may begin with
+// START, or with a card's symbol for a record that is new, not synced or lost.
 func logOf(text string) (log []scene.Record) {
 	for i, word := range strings.Fields(text) {
 		log = append(log, scene.Record{

@@ -19,7 +19,8 @@ import (
 	"conclave/tui/style"
 )
 
-// Each entry names its part, so a part that overlaps another, or the border, loses one without counting it.
+// Each entry names its part, so a part that overlaps another, or the border, loses one without
+// counting it.
 func TestEveryEntryIsBesideItsLabelOrCounted(t *testing.T) {
 	forSeeds(t, 300, func(t *testing.T, r *rand.Rand) {
 		p := painterOf(sceneOf(2), new(UI))
@@ -60,7 +61,8 @@ func TestScrolledTableIsAWindowOnAllRowsOfTheSelectedCard(t *testing.T) {
 	s.Nodes[1].LogBefore = 3
 	ui := &UI{Focus: Focus{Item: 1}}
 	first := painted(s, ui, 80, 24)
-	checkInOrder(t, cardRows(first, 1), "26 ● END T5") // until it is scrolled, it has its latest record
+	// Until it is scrolled, it has its latest record.
+	checkInOrder(t, cardRows(first, 1), "26 ● END T5")
 	hidden := 27 - (first.at.cards.H - 2)
 	for _, c := range []struct{ by, above int }{{1, 0}, {2, 2}, {Bottom, hidden}, {-1, hidden - 1}} {
 		ScrollBy(s, ui, 80, 24, c.by, plainStyles)

@@ -16,7 +16,8 @@ import (
 	"conclave/tui/scene"
 )
 
-// randomCard is a node in a scene, with the rows that the manual prescribes for it. Each item has a unique name.
+// randomCard is a node in a scene, with the rows that the manual prescribes for it. Each item has a
+// unique name.
 type randomCard struct {
 	*scene.Node
 	r    *rand.Rand
@@ -85,7 +86,8 @@ func (c *randomCard) addLocks() {
 			c.s.Step.Cards[c.Name].WaiterModes[detail.Waiter{Txn: txn, Key: l.Key}] = mode
 			requests = append(requests, strings.ReplaceAll(txn, "T4", "T8")+" ("+mode+")")
 		}
-		holders := []uint64{uint64(10 + i)} // keys with the same holders would share a row
+		// Keys with the same holders would share a row.
+		holders := []uint64{uint64(10 + i)}
 		if l.Mode == view.LockShared {
 			holders = append(holders, pick(c.r, nil, []uint64{3}, []uint64{9, 1})...)
 		}
@@ -175,7 +177,8 @@ func TestSmallCardKeepsTheFocusAndCountsTheRest(t *testing.T) {
 	})
 }
 
-// checkKeys checks that the keys with a row are the one in focus, then the active ones, and then the newest.
+// checkKeys checks that the keys with a row are the one in focus, then the active ones, and then
+// the newest.
 func (c *randomCard) checkKeys(t *testing.T, text string) (omitted int) {
 	claim := func(k scene.Key) int {
 		return max(2*countIf(k.Name == c.s.Step.Focus.Keys[1]), countIf(k.Changed || (k.Intent != nil && !k.Intent.Read)))
@@ -241,7 +244,8 @@ func TestCardHasItsOwnClockReplicasAndTimer(t *testing.T) {
 	s.Nodes[1].StaleRoutes = 1
 	s.Step.Cards["n2"] = detail.Card{WillVoteNo: true}
 	s.Step.Cards["n1"] = detail.Card{Checkpoint: 12}
-	p := painted(s, new(UI), 92, 50) // a timer's bar has 24 cells
+	// A timer's bar has 24 cells.
+	p := painted(s, new(UI), 92, 50)
 	for i, want := range [][]string{
 		{"DRAINING", "▸ r2 LEADER term 4 #7+2", "995.000 -5ms rate 90%", "jumped to 1007.000", "checkpoint up to LSN 12",
 			"ORACLE, DIRECTORY", "timeout ━━━━━━━━━━━━──────────── 200ms"},
@@ -255,8 +259,10 @@ func TestCardHasItsOwnClockReplicasAndTimer(t *testing.T) {
 func TestLongWordBreaksBetweenItsParts(t *testing.T) {
 	for word, want := range map[string]string{
 		"decision.sent.first": "decision.sent",
-		"a.bcdefghijklmnopqr": "a.bcdefghijklmno", // a break at the dot would waste the row
-		"value=1234.5,abcdef": "value=1234.5,abc", // the dot is a decimal point
+		// A break at the dot would waste the row.
+		"a.bcdefghijklmnopqr": "a.bcdefghijklmno",
+		// The dot is a decimal point.
+		"value=1234.5,abcdef": "value=1234.5,abc",
 		"department=shipping": "department=",
 		"accounts/row/123456": "accounts/row/",
 	} {
