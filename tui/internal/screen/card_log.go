@@ -74,7 +74,12 @@ func (p *painter) addRecordForms(c *card, e *entry, r *scene.Record, columns log
 	if p.s.Groups == nil && !e.isMarked() && hasDetailWorthARow(r) {
 		rowsOfWrites := len(e.forms[len(e.forms)-1].lines)
 		lines := c.wrapRecord(columns.spans(r), max(maxRecordRows, rowsOfWrites+1))
-		e.addForm(topicRecordDetail, lines...)
+		t := topicRecordDetail
+		// The last write says more than the details of the records after it.
+		if p.showsLastWrites() && !p.isInFocus(r.Txn) {
+			t = topicOlderRecord
+		}
+		e.addForm(t, lines...)
 	}
 }
 
@@ -328,12 +333,16 @@ func (r recordText) addFormsWithWrites(e *entry, writes spans) {
 	if hasLongWrite || t == topicDecisiveRecord {
 		e.addForm(t, r.oneRowOfWrites(writes))
 	}
-	if hasLongWrite {
-		t = topicRecord
+	switch {
+	case !hasLongWrite:
+	case t == topicLastWrite:
+		// It would take many rows to repeat the newest versions.
+		t = topicOlderRecord
+	case slices.ContainsFunc(writes, hasLongValue):
 		// A long value is cut already, and the versions have more of it.
-		if slices.ContainsFunc(writes, hasLongValue) {
-			t = topicRecordDetail
-		}
+		t = topicRecordDetail
+	default:
+		t = topicRecord
 	}
 	lines := r.lines(writes)
 	if len(lines) > maxRecordRows {
