@@ -33,7 +33,7 @@ var (
 	versionItem      = regexp.MustCompile(`([^\s=]+)(?: committed)? (@\d+)`)
 	intentItem       = regexp.MustCompile(`^(\S+?)(?: by ` + txnName + `,)? uncommitted`)
 	omittedRows      = regexp.MustCompile(`… (\d+) more`)
-	briefRecordCount = regexp.MustCompile(`(\+\d+)(, \d+)? newer`)
+	briefRecordCount = regexp.MustCompile(`(\+\d+)(, \d+)? (newer|older)`)
 	newerRecords     = regexp.MustCompile(`(\d+) newer`)
 	omittedItem      = regexp.MustCompile(
 		`\+(\d+)(?: (?:older )?(phase|key|lock|record|replica|clock|note))?`)

@@ -180,8 +180,8 @@ func (o omissions) describe(w, widthAfterJoint int) string {
 	return longestFit(w, full+" not shown", full, list, sum+" not shown", sum)
 }
 
-// describeRecords returns two wordings for the omitted records. Both say if the log goes on, since
-// a log that seems to end in PREPARED reads as being in doubt.
+// describeRecords returns two wordings for the omitted records. Both say whether the log goes on,
+// since a log that seems to end in PREPARED reads as being in doubt.
 func (o omissions) describeRecords() (short, long string) {
 	n, numNewer := o.counts[walPart], o.numNewerRecords
 	count := "+" + phrase.Count(n, "record")
@@ -191,6 +191,9 @@ func (o omissions) describeRecords() (short, long string) {
 	case numNewer > 0:
 		newer := fmt.Sprintf(", %d newer", numNewer)
 		return fmt.Sprint("+", n, newer), count + newer
+	case o.hasOnlyOlderRecords && o.counts == [numParts]int{walPart: n}:
+		// Beside a count of keys, this would seem to count keys too.
+		return fmt.Sprintf("+%d older", n), "+" + phrase.Count(n, "older record")
 	case o.hasOnlyOlderRecords:
 		return count, "+" + phrase.Count(n, "older record")
 	}
