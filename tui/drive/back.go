@@ -156,9 +156,9 @@ type actionRecord struct {
 	before   *scene.Scene // the scene before it; nil after going back
 	firstSeq uint64       // of its trace events, if it has any
 	notice   string
-	// isNoticeOfPause means that the notice is about a breakpoint, which the next statement may
-	// leave.
-	isNoticeOfPause bool
+	// pauseNotice is about a breakpoint. It replaces the notice until the next statement, which
+	// may leave the breakpoint.
+	pauseNotice string
 }
 
 // undoEntry is the driver's state and journal position before an action.

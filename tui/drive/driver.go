@@ -308,13 +308,15 @@ func (d *Driver) dropOutdated(r *session.Result) {
 func (d *Driver) showNotes(r *session.Result) {
 	showsNotes := r.File == typedFile || isA[lang.Expect](r.Stmt)
 	notes := d.withoutCrashNotes(r.Notes)
-	if d.action.isNoticeOfPause {
-		d.action.notice = ""
-		d.action.isNoticeOfPause = false
+	d.action.pauseNotice = ""
+	if len(notes) == 0 || !showsNotes || isScheduleAnalysis(r) {
+		return
 	}
-	if len(notes) > 0 && showsNotes && !isScheduleAnalysis(r) {
-		d.action.notice = sanitizeTo(strings.Join(notes, "; "), maxErrorLen)
-		d.action.isNoticeOfPause = isA[lang.BreakClear](r.Stmt)
+	text := sanitizeTo(strings.Join(notes, "; "), maxErrorLen)
+	if isA[lang.BreakClear](r.Stmt) {
+		d.action.pauseNotice = text
+	} else {
+		d.action.notice = text
 	}
 }
 

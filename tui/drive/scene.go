@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -29,7 +30,8 @@ func (b *sceneBuilder) build() *scene.Scene {
 	b.readState()
 	s := &scene.Scene{
 		Seed: d.sess.Seed(),
-		Now:  time.Duration(b.now), Mode: d.mode(), Notice: d.action.notice, Speed: 1,
+		Now:  time.Duration(b.now), Mode: d.mode(), Speed: 1,
+		Notice:  cmp.Or(d.action.pauseNotice, d.action.notice),
 		Caption: b.caption, Waits: d.isAtPauseStmt, NewFrom: d.action.firstSeq, Load: d.chart,
 	}
 	// The order matters: a function that takes s may read what the lines before it have added.
