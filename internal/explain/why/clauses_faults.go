@@ -224,12 +224,19 @@ func (w *writer) shortenPartitions(clauses []*clause) {
 		if e.Type != txntrace.EventFailure || e.Fault.Kind != txntrace.FaultPartition {
 			continue
 		}
-		isOtherPartition := func(f *txntrace.Fault) bool { return f.Kind == txntrace.FaultPartition && f != e.Fault }
-		if named[e.Fault] || (w.isInSummary[e] && !slices.ContainsFunc(w.Faults, isOtherPartition)) {
+		if named[e.Fault] || (w.isInSummary[e] && w.isOnlyPartition(e.Fault)) {
 			c.args = []any{"that partition"}
 		}
 		named[e.Fault] = true
 	}
+}
+
+// isOnlyPartition reports whether no other partition has affected the transaction.
+func (w *writer) isOnlyPartition(partition *txntrace.Fault) bool {
+	affecting := txntrace.FaultsAmong(w.lineage)
+	return !slices.ContainsFunc(w.Faults, func(f *txntrace.Fault) bool {
+		return f.Kind == txntrace.FaultPartition && f != partition && slices.Contains(affecting, f.Event.Seq)
+	})
 }
 
 // describeCorruptLoss words the loss of a corrupt record for the summary.
