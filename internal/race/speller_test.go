@@ -185,6 +185,7 @@ func (s *speller) rewrite(sql string) (rewritten, preparation string) {
 	switch {
 	case s.uses("function") && s.functions[general]:
 		sql = "SELECT * FROM " + nameOf(general) + "(" + strings.Join(arguments, ", ") + ")"
+	case strings.HasPrefix(sql, "WITH"): // PostgreSQL allows a data-modifying WITH only at the top level
 	case s.uses("cte") && returnsRows(sql):
 		sql = "WITH result AS (" + sql + ") SELECT * FROM result"
 	case s.uses("cte"):
