@@ -37,7 +37,7 @@ func orderEvents(events []event, arrows arrowLayout) []event {
 		isInstant := m.send().Time == m.send().EndTime
 		isBroadcast := m.send().Hub() == m.send().From
 		if isInstant || (arrows == sharedRows && isBroadcast && m.mayArriveEarly()) {
-			m.joinAtSend()
+			m.joinAtSend(arrows)
 		}
 	}
 	// The others prefer their arrival. A later send goes first, because it may be in the way of an
@@ -52,7 +52,7 @@ func orderEvents(events []event, arrows arrowLayout) []event {
 	// For the rest, one arrow at the send is still better than two rows.
 	for _, m := range messages {
 		if m.mayArriveEarly() {
-			m.joinAtSend()
+			m.joinAtSend(arrows)
 		}
 		// The margin shows an event's EndTime, but the send's row, if it still has one, needs the
 		// time of the send.
@@ -103,11 +103,13 @@ func (m splitMessage) mayArriveEarly() bool {
 }
 
 // joinAtSend moves the arrival up to the send, unless it would pass an event of the receiver. An
-// inquiry may pass the outcome that crosses it, which would otherwise be above its question.
-func (m splitMessage) joinAtSend() {
+// inquiry may pass the outcome that crosses it, which would otherwise be above its question. If
+// rows are short, any message may pass a partition, which affects only later messages.
+func (m splitMessage) joinAtSend(arrows arrowLayout) {
 	m.join(m.send(), m.arrival(), func(e, send *event) bool {
 		crossesInquiry := send.IsInquiry() && bringsOutcome(e) && e.From == send.To
-		return e.Touches(send.To) && !crossesInquiry
+		isPassable := crossesInquiry || (arrows == sharedRows && e.IsNetworkChange())
+		return e.Touches(send.To) && !isPassable
 	})
 }
 

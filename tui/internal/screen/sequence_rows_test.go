@@ -170,7 +170,7 @@ func TestEventsShareRows(t *testing.T) {
 			"1|2|1",
 		},
 		{"events on both ends", "1-4 n1>n2 ABORT; 2 n1 crash; 3 n2 synced", "1|2|3|1", "1|2|3|1"},
-		{"a message crosses a partition", "1-3 n1>n2 ABORT; 2 * partition", "1|2|1", "1|2|1"},
+		{"a message crosses a partition", "1-3 n1>n2 ABORT; 2 * partition", "1|2|1", "1|2"},
 		{"it passes a count of repeats", "1-3 n1>n2 ABORT; 2 * repeats", "1|2", "1|2"},
 		{"a crash precedes its losses", "1-2 n1>n2 ABORT in-crash; 2 n2 crash", "2|1", "2|1"},
 	} {
