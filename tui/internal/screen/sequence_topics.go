@@ -31,9 +31,11 @@ func (p *painter) eventTopics(events []event) []topic {
 }
 
 // promoteSteps raises the most important event of each step of the account. Unless the steps are
-// listed, the cards suffice for a record, a timestamp, a blocked node, and a message to itself.
+// listed, the cards suffice for a record, a timestamp, a message to itself, and a node that is
+// blocked by a crash.
 func (p *painter) promoteSteps(events []event, topics []topic) {
 	original := slices.Clone(topics)
+	hasCrash := slices.ContainsFunc(events, func(e event) bool { return e.Kind == sequence.Crash })
 	for _, step := range sequence.StepsIn(events).Numbers() {
 		best := -1
 		for i := range events {
@@ -42,10 +44,11 @@ func (p *painter) promoteSteps(events []event, topics []topic) {
 			}
 		}
 		e := &events[best]
-		isOnCard := e.IsRecord() || e.From == e.To || e.Effect == sequence.Routine
+		isOnCard := e.IsRecord() || e.From == e.To || e.Effect == sequence.Routine ||
+			(e.Kind == sequence.Blocked && hasCrash)
 		if p.listsAccount() {
 			topics[best] = min(topics[best], topicListedStep)
-		} else if !isOnCard && e.Kind != sequence.Blocked {
+		} else if !isOnCard {
 			topics[best] = min(topics[best], topicAccountStep)
 		}
 	}
