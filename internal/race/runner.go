@@ -85,6 +85,10 @@ type runner struct {
 
 // run runs a schedule, and then restores the initial state.
 func (r *runner) run(ctx context.Context, schedule search.Schedule, mode runMode) (*run, error) {
+	// Commands that end at once would not notice an interrupt.
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	if r.hasMissedSteps() {
 		return nil, errRestart
 	}
