@@ -10,15 +10,19 @@ import (
 	"os/exec"
 	"os/user"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
+	"google.golang.org/grpc"
 
 	"conclave-stores/driver"
 )
@@ -165,6 +169,7 @@ type etcdCluster struct {
 	dir     string
 	configs []*embed.Config
 	members []*embed.Etcd
+	drains  []func() // for each member; see drainable
 	hosts   []string
 }
 
@@ -189,7 +194,7 @@ func privateEtcd(t *testing.T, members int, change func(*embed.Config)) *etcdClu
 func startEtcd(t *testing.T, members int, change func(*embed.Config)) *etcdCluster {
 	dir, err := os.MkdirTemp("", "conclave-etcd")
 	must(t, err)
-	c := &etcdCluster{dir: dir, members: make([]*embed.Etcd, members)}
+	c := &etcdCluster{dir: dir, members: make([]*embed.Etcd, members), drains: make([]func(), members)}
 	var peers []string
 	for i := range members {
 		e := embed.NewConfig()
@@ -216,14 +221,47 @@ func startEtcd(t *testing.T, members int, change func(*embed.Config)) *etcdClust
 }
 
 func (c *etcdCluster) start(t *testing.T, i int) {
-	var err error
-	c.members[i], err = embed.StartEtcd(c.configs[i])
+	config := *c.configs[i]
+	option, drain := drainable()
+	config.GRPCAdditionalServerOptions = append(slices.Clone(config.GRPCAdditionalServerOptions), option)
+	member, err := embed.StartEtcd(&config)
 	must(t, err)
+	c.members[i], c.drains[i] = member, drain
+}
+
+// drainable returns a server option, and a function that ends that server's requests and refuses
+// further ones. HardStop closes the storage while gRPC still serves, and a read of it then panics.
+func drainable() (option grpc.ServerOption, drain func()) {
+	var serving sync.RWMutex
+	running, stop := context.WithCancel(context.Background())
+	option = grpc.ChainUnaryInterceptor(func(
+		ctx context.Context, request any, _ *grpc.UnaryServerInfo, handle grpc.UnaryHandler,
+	) (any, error) {
+		serving.RLock()
+		defer serving.RUnlock()
+		if running.Err() != nil {
+			return nil, rpctypes.ErrGRPCStopped
+		}
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		defer context.AfterFunc(running, cancel)()
+		response, err := handle(ctx, request)
+		if err != nil && running.Err() != nil {
+			err = rpctypes.ErrGRPCStopped
+		}
+		return response, err
+	})
+	return option, func() {
+		stop()
+		serving.Lock() // waits for the requests that have begun
+		defer serving.Unlock()
+	}
 }
 
 // kill stops a member without transferring leadership.
 func (c *etcdCluster) kill(i int) {
 	if m := c.members[i]; m != nil {
+		c.drains[i]()
 		m.Server.HardStop()
 		m.Close()
 		c.members[i] = nil
