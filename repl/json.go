@@ -64,12 +64,33 @@ func (JSON) Append(dst []byte, r *session.Result) []byte {
 		o.str("code", e.Code)
 		o.strOmitEmpty("sqlstate", e.State)
 		o.str("message", e.Message)
+		o.strOmitEmpty("fix", e.Fix)
 		o.close('}')
 	}
+	o.warnings(r.Warnings)
 	if !r.Real {
 		o.str("time", r.Time.String())
 	}
 	return append(o.dst, "}\n"...)
+}
+
+func (o *jsonWriter) warnings(list []result.Warning) {
+	if len(list) == 0 {
+		return
+	}
+	o.key("warnings").open('[')
+	for _, w := range list {
+		o.item().open('{')
+		o.warningFields(w)
+		o.close('}')
+	}
+	o.close(']')
+}
+
+func (o *jsonWriter) warningFields(w result.Warning) {
+	o.str("code", w.Code)
+	o.str("message", w.Message)
+	o.strOmitEmpty("fix", w.Fix)
 }
 
 func (o *jsonWriter) twoPhase(r *session.Result) {

@@ -12,8 +12,8 @@ func junitXML(tests []testOutcome) []byte {
 	var cases []junit.Case
 	for _, t := range tests {
 		c := junit.Case{Class: "conclave", Name: lang.Escape(t.path), Time: junit.Seconds(t.elapsed)}
-		for _, note := range t.notes {
-			c.Output += lang.Escape(note) + "\n"
+		for _, w := range t.warnings {
+			c.Output += w.text() + "\n"
 		}
 		if dir := filepath.Dir(c.Name); dir != "." {
 			c.Class = filepath.ToSlash(dir)

@@ -206,8 +206,8 @@ func (r *runner) runLine(stmts []lang.Statement) bool {
 	return more && !sess.Halted()
 }
 
-// emit prints one result, unless it is hidden or is shown in another way.
-func (r *runner) emit(res *session.Result) {
+// printResult prints one result, unless it is hidden or is shown in another way.
+func (r *runner) printResult(res *session.Result) {
 	if r.opts.Hides != nil && r.opts.Hides(res) {
 		return
 	}
@@ -258,7 +258,7 @@ func (r *runner) reportExpectation(res *session.Result) (isDone bool) {
 			r.note(note)
 		}
 		res.Notes = nil
-		return r.expectEchoed
+		return r.expectEchoed && res.Warnings == nil
 	}
 	if res.File == "-" || !r.sess.Load().Changed() {
 		return false

@@ -20,10 +20,10 @@ import (
 
 // testOutcome is the outcome of one script.
 type testOutcome struct {
-	path    string
-	elapsed time.Duration
-	failure *testFailure // nil if it passed
-	notes   []string     // on expectations that have not failed, each with its file and line
+	path     string
+	elapsed  time.Duration
+	failure  *testFailure // nil if it passed
+	warnings []placedWarning
 }
 
 // testFailure is the first failure of a script. Its Line is 0 if it belongs to no line.
@@ -62,7 +62,7 @@ func Test(o *Options) int {
 		for _, path := range files {
 			start := time.Now()
 			t := testOutcome{path: path}
-			t.failure, t.notes = r.testScript(path)
+			t.failure, t.warnings = r.testScript(path)
 			t.elapsed = time.Since(start)
 			if r.interrupted.Load() || !r.reportTest(t) {
 				return r.exitCode()
@@ -127,8 +127,8 @@ func (r *runner) reportTest(t testOutcome) bool {
 	default:
 		r.out.line(lang.Escape("ok " + t.path))
 	}
-	for _, note := range t.notes {
-		r.note(note)
+	if !r.opts.JSON {
+		r.reportWarnings(t.warnings)
 	}
 	r.out.flush()
 	return !r.out.failed()
@@ -139,40 +139,49 @@ func (t testOutcome) appendJSON(dst []byte) []byte {
 	o.str("file", t.path)
 	if t.failure == nil {
 		o.str("status", "passed")
-		return append(o.dst, "}\n"...)
+	} else {
+		o.str("status", "failed")
+		o.testFailure(t.failure)
 	}
-	o.str("status", "failed")
-	o.key("error").open('{')
-	if t.failure.Line > 0 {
-		o.str("file", t.failure.File)
-		o.key("line").int(int64(t.failure.Line))
+	if t.warnings != nil {
+		o.key("warnings").open('[')
+		for _, w := range t.warnings {
+			o.item().open('{')
+			o.str("file", w.file)
+			o.key("line").int(int64(w.line))
+			o.warningFields(w.Warning)
+			o.close('}')
+		}
+		o.close(']')
 	}
-	o.str("code", t.failure.Code)
-	o.str("message", t.failure.Message)
-	return append(o.dst, "}}\n"...)
+	return append(o.dst, "}\n"...)
 }
 
-// testScript runs a script within the time limit. It returns its first failure, or nil, and the notes on
-// its expectations.
-func (r *runner) testScript(path string) (*testFailure, []string) {
-	var timedOut atomic.Bool
-	var notes []string
-	collectNotes := func(res *session.Result) {
-		if _, isExpect := res.Stmt.(lang.Expect); isExpect && res.Status == session.OK {
-			for _, note := range res.Notes {
-				notes = append(notes, fmt.Sprintf("%s:%d: %s", res.File, res.Line, note))
-			}
-		}
+func (o *jsonWriter) testFailure(f *testFailure) {
+	o.key("error").open('{')
+	if f.Line > 0 {
+		o.str("file", f.File)
+		o.key("line").int(int64(f.Line))
 	}
+	o.str("code", f.Code)
+	o.str("message", f.Message)
+	o.close('}')
+}
+
+// testScript runs a script within the time limit. It returns its first failure, or nil, and its warnings.
+func (r *runner) testScript(path string) (*testFailure, []placedWarning) {
+	var timedOut atomic.Bool
+	var warnings []placedWarning
+	collect := func(res *session.Result) { warnings = append(warnings, warningsOf(res)...) }
 	if r.opts.Timeout == 0 {
-		failure := r.firstFailure(path, &timedOut, collectNotes)
-		return failure, notes
+		failure := r.firstFailure(path, &timedOut, collect)
+		return failure, warnings
 	}
 	done := make(chan *testFailure, 1)
-	go func() { done <- r.firstFailure(path, &timedOut, collectNotes) }()
+	go func() { done <- r.firstFailure(path, &timedOut, collect) }()
 	select {
 	case failure := <-done:
-		return failure, notes
+		return failure, warnings
 	case <-time.After(r.opts.Timeout):
 	}
 	timedOut.Store(true)

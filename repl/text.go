@@ -29,6 +29,8 @@ type Text struct {
 	Width  func() int // returns the screen width; nil means defaultWidth
 	Timing bool       // set by TIMING ON
 	tight  bool       // separate table columns by one space instead of two
+
+	tabTypesFix bool // the prompt's next Tab types the fix of the result
 }
 
 const (
@@ -45,6 +47,10 @@ type label struct {
 
 // Append appends the lines for r to dst.
 func (t *Text) Append(dst []byte, r *session.Result) []byte {
+	return t.appendWarnings(t.appendResult(dst, r), r)
+}
+
+func (t *Text) appendResult(dst []byte, r *session.Result) []byte {
 	if tm, ok := r.Stmt.(lang.Timing); ok && r.Status == session.OK {
 		t.Timing = tm.On
 	}

@@ -33,7 +33,7 @@ func (t *Text) appendPlay(dst []byte, r *session.Result) []byte {
 	if _, isPlay := r.Stmt.(play.Stmt); isPlay {
 		return t.appendOrder(dst, r)
 	}
-	// With By, Append would come back here. With Resumed, it would add a line that names the statement.
+	// With By, appendResult would come back here. With Resumed, it would add a line that names the statement.
 	plain := *r
 	plain.By = ""
 	plain.Resumed = false
@@ -60,7 +60,7 @@ func (t *Text) appendPlay(dst []byte, r *session.Result) []byte {
 	indent := max(stepColumn, phrase.Width(step)+2)
 	narrow := *t
 	narrow.Width = func() int { return min(t.width(), rightEdge) - indent }
-	for line := range bytes.Lines(narrow.Append(nil, &plain)) {
+	for line := range bytes.Lines(narrow.appendResult(nil, &plain)) {
 		dst = append(pad(t.Style.paint(dst, accent, step), step, indent), line...)
 		step = "" // only the first line names the step
 	}

@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/repl/internal/trait"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/load"
 	"conclave/repl/schedule"
@@ -56,6 +57,7 @@ type Result struct {
 	Imported          *sheet.Table       // IMPORT
 	ImportedInto      *sql.File          // IMPORT INTO
 	Error             *Error
+	Warnings          []Warning
 	Time              time.Duration // virtual time since the cluster started
 	// Real means that it ran on an external store. Time is then real time, and --json omits it.
 	Real bool
@@ -112,6 +114,10 @@ type Optional struct {
 	S    string
 }
 
+// Warning says that a statement has probably not done what its user meant. It has a Code, a Message
+// and, like an Error, a Fix.
+type Warning = warning.Warning
+
 // Pair is a key and its value.
 type Pair = engine.Pair
 
@@ -149,6 +155,8 @@ type Error struct {
 	// Advice is the suffix of Message that says what to do, which a printer can put on its own
 	// line. It may be "".
 	Advice string
+	// Fix is a whole line that corrects the mistake if it is entered next, or "".
+	Fix string
 
 	Key   string // the key that an engine error concerns
 	Other uint64 // the conflicting transaction

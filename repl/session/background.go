@@ -120,7 +120,9 @@ func (s *Sessions) finishBackgroundCall(call *callState, err *Error) {
 		return
 	}
 	w := call.client.waits[len(call.client.waits)-1]
-	w.unreported, w.result.Notes = true, call.Result.Notes
+	w.unreported = true
+	w.result.Notes = call.Result.Notes
+	w.result.Warnings = call.Result.Warnings
 	s.unreported = append(s.unreported, w)
 }
 
@@ -139,7 +141,9 @@ func (s *Sessions) reportWaiting() {
 		report.result.Status, report.result.WaitsFor = Waiting, &on
 		report.result.Time = time.Duration(s.store.Now())
 		s.ready = append(s.ready, &report)
-		w.unreported, w.result.Notes = false, nil
+		w.unreported = false
+		w.result.Notes = nil
+		w.result.Warnings = nil
 		return true
 	})
 }

@@ -261,6 +261,9 @@ func formatResult(r Result) string {
 	for _, n := range r.Notes {
 		b.WriteString(" [" + n + "]")
 	}
+	for _, w := range r.Warnings {
+		b.WriteString(" [warning: " + w.Message + "]")
+	}
 	return b.String()
 }
 

@@ -199,6 +199,7 @@ func (p player) continueAfter(st lang.Stmt, results *resultBuffer) {
 	// The order is the resumed result of a waiting PLAY, or else an extra result from the background.
 	r := p.sess.play.result
 	r.Notes = nil
+	r.Warnings = nil
 	r.Resumed = p.sess.play.owesResult
 	if !r.Resumed {
 		r.By = play.By

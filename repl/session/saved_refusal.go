@@ -6,6 +6,7 @@ import (
 	"conclave/internal/sql/sqlerr"
 	"conclave/repl/internal/extension"
 	"conclave/repl/internal/trait"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
@@ -168,15 +169,10 @@ func (call *callState) refusalError() *Error {
 	return errs.New(call.refusal.Code, forcedRefusal)
 }
 
-// noteRefusal adds a note if a statement has failed only because its saved run did.
-func (call *callState) noteRefusal(err *Error) {
-	// SAVE writes no semicolon before an expectation, and SQL needs one of the two.
-	const advice = "to run it, replace its expectation with `;`"
-	switch {
-	case call.wouldWork:
-		call.Note("it would work in this version: " + advice)
-	case err != nil && err.Message == forcedRefusal:
-		call.Note("it may work in this version: " + advice)
+// warnOfRefusal adds a warning if a statement has failed only because its saved run did.
+func (call *callState) warnOfRefusal(err *Error) {
+	if call.wouldWork || (err != nil && err.Message == forcedRefusal) {
+		call.Warn(warning.SavedRefusal(call.wouldWork))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/repl/internal/extension"
 	"conclave/repl/internal/trait"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
@@ -214,19 +215,17 @@ func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
 	if holds {
 		return nil
 	}
+	expected := strings.TrimPrefix(call.Result.Statement, "EXPECT ")
 	if call.isSaved && hasGainedAnswer(last, st) {
-		call.Note(fmt.Sprintf("%s had no answer when this run was saved (%s), and has one in this version",
-			last.Statement, strings.TrimPrefix(call.Result.Statement, "EXPECT ")))
+		call.Warn(warning.GainedAnswer(last.Statement, expected))
 		return nil
 	}
 	if call.isSaved && s.countsFullTrace(last, st) {
-		call.Note(fmt.Sprintf("%s had %s when this run was saved: this version keeps other events of a full trace",
-			last.Statement, strings.TrimPrefix(call.Result.Statement, "EXPECT ")))
+		call.Warn(warning.OtherTraceRows(last.Statement, expected))
 		return nil
 	}
 	if call.isSaved && s.play.correctsSavedOrder(last, st) {
-		call.Note(fmt.Sprintf("the order was %s when this run was saved: this version takes it from the trace",
-			strings.TrimPrefix(call.Result.Statement, "EXPECT ")))
+		call.Warn(warning.CorrectedOrder(expected))
 		return nil
 	}
 	if w := call.client.waiting(); w != nil && last.Status == Waiting { // the lock may have passed on

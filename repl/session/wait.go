@@ -38,6 +38,7 @@ func (ws waitSet) chainOf(op Ticket) *chain {
 func (ws waitSet) block(call *callState, ticket Ticket) {
 	w := &wait{client: call.client, ticket: ticket, entry: call.entry, result: call.Result}
 	w.result.Notes = nil
+	w.result.Warnings = nil
 	call.Result.Status = Waiting
 	call.Result.WaitsFor = w.waitsFor()
 	w.result.WaitsFor = call.Result.WaitsFor

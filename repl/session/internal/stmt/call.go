@@ -33,6 +33,16 @@ func (c *Call) Note(notes ...string) {
 	}
 }
 
+// Warn adds a warning to the result. The zero Warning is ignored.
+func (c *Call) Warn(w result.Warning) { Warn(&c.Result, w) }
+
+// Warn adds a warning to r. The zero Warning is ignored.
+func Warn(r *result.Result, w result.Warning) {
+	if w.Code != "" {
+		r.Warnings = append(r.Warnings, w)
+	}
+}
+
 // Tell adds sentences that describe what the statement did. The first is printed next to the
 // result, the others below it.
 func (c *Call) Tell(sentences ...string) { c.Result.Told = append(c.Result.Told, sentences...) }

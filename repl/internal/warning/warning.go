@@ -1,0 +1,32 @@
+// Package warning has the rules by which a statement that succeeds gets a warning: when it has
+// probably not done what its user meant.
+//
+//	kv> PUT cat, 7
+//	ok            T1 committed @2 in one phase on n1
+//	warning       the key is "cat,"
+//	fix           BACK; PUT cat 7
+//
+// A rule is a function of plain facts, which the parser and the sessions collect. It returns the zero
+// Warning if it does not apply. A warning never changes a result or an exit code.
+//
+// The codes are part of --json, so a released one must not change. docs/reference/language.md lists them.
+package warning
+
+import "fmt"
+
+// Warning says that a statement has probably not done what its user meant.
+type Warning struct {
+	Code    string // such as MISSING_WRITE
+	Message string
+	// Fix is a whole line that corrects the mistake if it is entered next, or "".
+	Fix string
+}
+
+func newf(code, format string, args ...any) Warning {
+	return Warning{Code: code, Message: fmt.Sprintf(format, args...)}
+}
+
+func (w Warning) withFix(fix string) Warning {
+	w.Fix = fix
+	return w
+}

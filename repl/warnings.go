@@ -1,0 +1,93 @@
+package repl
+
+import (
+	"fmt"
+
+	"conclave/internal/text/phrase"
+	"conclave/repl/lang"
+	"conclave/repl/result"
+	"conclave/repl/session"
+)
+
+// This file prints warnings and fixes. At the prompt they follow their result. The warnings of a
+// script go to standard error, with their file and line.
+
+// appendWarnings appends the fix of r's error, and each warning with its fix.
+func (t *Text) appendWarnings(dst []byte, r *session.Result) []byte {
+	if r.Error != nil {
+		dst = t.appendFix(dst, r.Error.Fix)
+	}
+	for _, w := range r.Warnings {
+		dst = t.appendLine(dst, label{amber, "warning"}, lang.Escape(w.Message), nil)
+		dst = t.appendFix(dst, w.Fix)
+	}
+	return dst
+}
+
+// appendFix appends a fix, unless it is "". It is not wrapped, so that it can be copied.
+func (t *Text) appendFix(dst []byte, fix string) []byte {
+	if fix == "" {
+		return dst
+	}
+	fix = lang.Escape(fix)
+	dst = pad(t.Style.paint(dst, accent, "fix"), "fix", sentenceColumn)
+	var notes []string
+	if t.tabTypesFix {
+		notes = []string{"Tab types it"}
+	}
+	return t.endLine(append(dst, fix...), sentenceColumn+phrase.Width(fix), notes)
+}
+
+// placedWarning is a warning with the position of its statement.
+type placedWarning struct {
+	result.Warning
+	file string
+	line int
+}
+
+func warningsOf(res *session.Result) (list []placedWarning) {
+	for _, w := range res.Warnings {
+		list = append(list, placedWarning{w, res.File, res.Line})
+	}
+	return list
+}
+
+// text returns a line for the warning, and another for its fix.
+func (w placedWarning) text() string {
+	text := lang.Escape(fmt.Sprintf("%s:%d: warning: %s", w.file, w.line, w.Message))
+	if w.Fix != "" {
+		text += "\n" + lang.Escape(fmt.Sprintf("%s:%d: fix: %s", w.file, w.line, w.Fix))
+	}
+	return text
+}
+
+// reportWarnings prints warnings on standard error.
+func (r *runner) reportWarnings(list []placedWarning) {
+	for _, w := range list {
+		r.printError(w.text())
+	}
+}
+
+// isTyped reports whether res is the result of a line that the user has entered at the terminal.
+func (r *runner) isTyped(res *session.Result) bool { return r.tty != nil && res.File == "-" }
+
+// printsWarningsInline reports whether the printer shows the warnings of res with it.
+func (r *runner) printsWarningsInline(res *session.Result) bool {
+	if r.opts.Hides != nil && r.opts.Hides(res) {
+		return false
+	}
+	isJSON := r.text == nil
+	return isJSON || (!r.opts.Raw && (r.isTyped(res) || r.inLesson))
+}
+
+// emit prints a result and its warnings.
+func (r *runner) emit(res *session.Result) {
+	if res.Warnings == nil || r.printsWarningsInline(res) {
+		r.printResult(res)
+		return
+	}
+	bare := *res
+	bare.Warnings = nil
+	r.printResult(&bare)
+	r.reportWarnings(warningsOf(res))
+}
