@@ -376,13 +376,17 @@ func (w *writer) ruleOfCommit() rule {
 	isReplicatedDespiteFaults := isReplicated && (hasFaults || absences != nil)
 	_, ruleOfContention := w.describeContention()
 	hasElection := find(w.lineage, txntrace.EventNewLeader) != nil
+	hasBackup := slices.ContainsFunc(w.Records, func(r *txntrace.Record) bool { return r.Backup != nil })
+	lacksPrecommitAck := w.Protocol == protocol.ThreePhase && len(w.Unanswered(w.Ending.Commit.Seq)) > 0
 	mayNeedResend := !w.IsOver() || w.Coordinator.Crash != nil
 	switch {
 	case w.Ending.Commit.Record == nil, w.ReadResult() != nil && ruleOfContention.text == "":
 		return w.ruleOfReads()
 	case ruleOfContention.text != "":
 		return ruleOfContention
-	case slices.ContainsFunc(w.Records, func(r *txntrace.Record) bool { return r.Backup != nil }):
+	case hasBackup && lacksPrecommitAck && w.decisiveCommit().Backup == nil:
+		return ruleThreePhase
+	case hasBackup:
 		return ruleTermination
 	case find(w.lineage, txntrace.EventNoQuorum) != nil:
 		return ruleNoQuorum
@@ -402,7 +406,7 @@ func (w *writer) ruleOfCommit() rule {
 		return w.ruleOfProtocol()
 	case w.Coordinator.Crash != nil && w.Coordinator.Crash.End != nil && !isReplicated:
 		return ruleCoordinatorRecovery
-	case w.Protocol == protocol.ThreePhase && len(w.Unanswered(w.Ending.Commit.Seq)) > 0:
+	case lacksPrecommitAck:
 		return ruleThreePhase
 	case hasFaults && (mayNeedResend || w.has(isResentCommit)):
 		return ruleRetransmission

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/anomalyname"
 	"conclave/internal/explain/txntrace"
@@ -42,11 +43,18 @@ func (w *writer) summaryOfCommit() string {
 	return w.summaryOfRead("committed without writing, and ")
 }
 
-// decisiveCommit returns the record because of which the participants have committed, or nil if there is none. That
-// is the commit point, unless a backup coordinator has decided without knowing of the coordinator's COMMIT record.
+// decisiveCommit returns the record because of which the transaction has committed, or nil if there is none. That
+// is the commit point, unless a backup coordinator has decided before the client or any participant knew of the
+// coordinator's COMMIT record.
 func (w *writer) decisiveCommit() *txntrace.Record {
-	for _, r := range w.Records {
-		if r.Backup != nil && r.IsCommit() && r.IsDurable {
+	isReport := func(e *txntrace.Event) bool {
+		return e.EventKind() == engine.TraceReply && e.ReplyType() == view.ReplyCommitted
+	}
+	first := slices.IndexFunc(w.Records, func(r *txntrace.Record) bool {
+		return r.RecordType() == view.RecordCommitted && r.IsDurable && !r.IsHeuristic
+	})
+	if first >= 0 {
+		if r := w.Records[first]; r.Backup != nil && w.Last(r.Seq, isReport) == nil {
 			return r
 		}
 	}

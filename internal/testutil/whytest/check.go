@@ -166,7 +166,8 @@ func (r *review) checkSummary() {
 	if r.account.State == txntrace.Aborted {
 		scope = append(scope.before(report), report)
 	}
-	for _, f := range r.read(r.account.Summary, scope) {
+	findings := r.read(r.account.Summary, scope)
+	for _, f := range findings {
 		r.causes = append(r.causes, f.evidence...)
 		if strings.Contains(r.account.Summary, "had already ") && r.account.State == txntrace.Committed && f.evidence.exist() {
 			isLater := f.evidence.last().Seq >= r.commitPoint().Seq
@@ -180,6 +181,45 @@ func (r *review) checkSummary() {
 	if r.account.State == txntrace.Aborted && report != noEvent {
 		r.checkCauseOfAbort(report)
 	}
+	r.checkCausePrecedesOutcome(findings)
+}
+
+// checkCausePrecedesOutcome checks that the first cause that the summary gives for a commit or an abort
+// has begun before that outcome took effect.
+func (r *review) checkCausePrecedesOutcome(summary []finding) {
+	outcome, causes, _ := strings.Cut(r.account.Summary, ", because ")
+	effect := r.firstEffectOfOutcome()
+	explainsOutcome := causes != "" && !strings.Contains(outcome, ", but ")
+	if effect == noEvent || !explainsOutcome {
+		return
+	}
+	before, _ := parse(outcome)
+	if len(before) < len(summary) {
+		cause := summary[len(before)]
+		isEarlier := cause.evidence.first().Time <= effect.Time
+		r.require(isEarlier, "%q happened after its effect, %s on %s", cause.text, effect.Detail, effect.Node)
+	}
+}
+
+// firstEffectOfOutcome returns the first event at which the client learned the outcome, or a participant
+// without replicas synced it. It returns noEvent if there is none.
+func (r *review) firstEffectOfOutcome() *event {
+	var reply, record string
+	switch r.account.State {
+	case txntrace.Committed:
+		reply, record = view.ReplyCommitted, view.RecordCommitted
+	case txntrace.Aborted:
+		reply, record = view.ReplyAborted, view.RecordAborted
+	default:
+		return noEvent
+	}
+	first := r.own.of(engine.TraceReply, reply).first()
+	for _, v := range r.records.appends(record).where(not(isHeuristic)).where(not(isEntry)) {
+		if sync := r.syncOf(v); sync != noEvent && (first == noEvent || sync.Seq < first.Seq) {
+			first = sync
+		}
+	}
+	return first
 }
 
 // checkCauseOfAbort checks that the summary explains the input on which the coordinator aborted.

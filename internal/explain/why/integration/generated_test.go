@@ -150,6 +150,26 @@ func TestModelAgreesWithTheNodes(t *testing.T) {
 	}
 }
 
+// A partition lets both sides go on, so each can reach the outcome at a different time, for a different reason.
+func TestCausePrecedesOutcomeAcrossPartition(t *testing.T) {
+	const maxSteps = 20
+	var scripts []string
+	for _, setup := range setups() {
+		for steps := 1; steps <= maxSteps; steps++ {
+			for _, node := range []string{"n1", "n2", "n3"} {
+				scripts = append(scripts, fmt.Sprintf("%s; AUTO OFF; COMMIT; STEP %d; PARTITION %s", setup, steps, node))
+			}
+		}
+	}
+	for _, script := range testsize.EveryNth(t, scripts, testsize.Pick(37, 7)) {
+		r := start(t, script)
+		for _, line := range []string{"AUTO ON; ADVANCE 3s", "HEAL; ADVANCE 2s"} {
+			r.exec(line)
+			r.checkAccount(r.model())
+		}
+	}
+}
+
 // checkModel checks what must hold at any time.
 func (r *run) checkModel() {
 	c := r.sessions.Cluster()
