@@ -40,12 +40,13 @@ func handleWhy(s *Sessions, call *callState, st lang.Why) *Error {
 	if c := s.clients.find(name); c != nil {
 		return explainSession(s, r, c)
 	}
+	for _, node := range s.cluster.NodeViews() {
+		if strings.EqualFold(node.Node, name) {
+			return explainNode(s, call, node)
+		}
+	}
 	txn, relation := inspect.TxnAt(s.cluster, name)
 	if txn == 0 {
-		r.Text = describeUnusedNode(s.cluster, name)
-		if r.Text != "" {
-			return nil
-		}
 		if named, isRange := findRange(s.cluster, name); isRange {
 			return errs.New(errcode.NoSuchSession, "%s is a range, not a session.", named.Range).
 				Advise("RANGES and RAFT RANGE %s show its state.", named.Range)
@@ -56,22 +57,6 @@ func handleWhy(s *Sessions, call *callState, st lang.Why) *Error {
 	}
 	call.Note(txnname.Namer(s.txnName).Full(txn) + " " + relation)
 	return explainTxn(s, r, txn)
-}
-
-// describeUnusedNode explains a node on which the trace has no transaction. It returns "" if there is
-// no node of that name.
-func describeUnusedNode(cluster *engine.Cluster, name string) string {
-	for _, n := range cluster.NodeViews() {
-		if !strings.EqualFold(n.Node, name) {
-			continue
-		}
-		text := fmt.Sprintf("%s is %s, and no transaction is known to have used it.", n.Node, n.State)
-		if n.State == view.NodeDown {
-			text += fmt.Sprintf(" RECOVER %s restarts it.", n.Node)
-		}
-		return text
-	}
-	return ""
 }
 
 // explainID explains WHY T2. That means the session T2 first, and then the transaction with that ID.

@@ -1,0 +1,85 @@
+package session
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/sessionapi/txnname"
+	"conclave/internal/text/phrase"
+	"conclave/repl/session/internal/inspect"
+)
+
+// explainNode explains a node's transaction. It begins with the node's present faults, because the
+// account of a transaction has only the faults that affected it.
+func explainNode(s *Sessions, call *callState, node view.Node) *Error {
+	r := &call.Result
+	if txn, relation := inspect.TxnAt(s.cluster, node.Node); txn != 0 {
+		call.Note(txnname.Namer(s.txnName).Full(txn) + " " + relation)
+		if err := explainTxn(s, r, txn); err != nil {
+			return err
+		}
+	} else {
+		r.Text = fmt.Sprintf("%s is %s, and no transaction is known to have used it.", node.Node, node.State)
+		if node.State == view.NodeDown {
+			r.Text += fmt.Sprintf(" RECOVER %s restarts it.", node.Node)
+		}
+	}
+	faults := append(describeNetworkFaults(s.cluster, node.Node), describeLocalFaults(s.cluster, node.Node)...)
+	if len(faults) > 0 {
+		r.Text = strings.Join(faults, " ") + "\n" + r.Text
+	}
+	return nil
+}
+
+// describeNetworkFaults returns sentences on the partition and on the faulty links of a node.
+func describeNetworkFaults(cluster *engine.Cluster, node string) (sentences []string) {
+	sides, links := cluster.Network()
+	otherSides := slices.DeleteFunc(sides, func(side []string) bool { return slices.Contains(side, node) })
+	if unreachable := slices.Concat(otherSides...); len(unreachable) > 0 {
+		sentences = append(sentences, fmt.Sprintf("A partition separates %s from %s.", node, phrase.And(unreachable)))
+	}
+	for _, link := range links {
+		if link.From == node || link.To == node {
+			sentences = append(sentences, describeLinkFaults(link))
+		}
+	}
+	if len(sentences) > 0 {
+		sentences = append(sentences, "HEAL repairs the network.")
+	}
+	return sentences
+}
+
+func describeLinkFaults(link view.Link) string {
+	var faults []string
+	if link.Drop > 0 {
+		faults = append(faults, "drops "+phrase.Next(link.Drop, "message"))
+	}
+	if link.Dup > 0 {
+		faults = append(faults, "duplicates "+phrase.Next(link.Dup, "message"))
+	}
+	if link.Delay > 0 {
+		faults = append(faults, "has a delay of "+phrase.Duration(link.Delay))
+	}
+	return fmt.Sprintf("The link from %s to %s %s.", link.From, link.To, phrase.And(faults))
+}
+
+// describeLocalFaults returns sentences on the disk and the armed crash points of a node.
+func describeLocalFaults(cluster *engine.Cluster, node string) (sentences []string) {
+	summary, _ := cluster.NodeSummary(node, engine.SummaryLimits{})
+	switch summary.Disk {
+	case view.DiskIsFull:
+		sentences = append(sentences, fmt.Sprintf("The disk of %s is full.", node))
+	case view.DiskIsFailing:
+		sentences = append(sentences, fmt.Sprintf("The next sync on %s will fail.", node))
+	}
+	if summary.Disk != "" {
+		sentences = append(sentences, fmt.Sprintf("DISK %s OK repairs the disk.", node))
+	}
+	if len(summary.Armed) > 0 {
+		sentences = append(sentences, fmt.Sprintf("%s is set to crash at %s.", node, phrase.Or(summary.Armed)))
+	}
+	return sentences
+}
