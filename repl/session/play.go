@@ -81,6 +81,11 @@ func (txn *playedTxn) hasUnknownOutcome() bool {
 	return txn.unknownID != 0 || len(txn.detachedIDs) > 0
 }
 
+// hasLeftSession reports whether a statement of the user has ended or prepared the transaction txn.id.
+func (txn *playedTxn) hasLeftSession() bool {
+	return txn.client.Txn == nil || txn.client.Txn.ID() != txn.id
+}
+
 // player runs the steps of PLAY.
 type player struct {
 	sess *Sessions
@@ -405,7 +410,7 @@ func (p player) describeUnended() (notes []string) {
 		isOfTxn := func(step play.Step) bool { return step.Txn == txn.number }
 		switch {
 		case txn.id == 0:
-		case !txn.client.conn.HasFailed():
+		case !txn.client.conn.HasFailed() && txn.abortedID != txn.id:
 			open = append(open, txn.client.Name)
 		case txn.hadFailed && slices.ContainsFunc(skipped, isOfTxn):
 			notes = append(notes, txn.client.Name+" had failed before. "+adviseRetry(txn.client.Name))

@@ -71,12 +71,40 @@ func (p player) recordLateOutcomes(txn *playedTxn) {
 	})
 }
 
+// recordEndByUser adds to the order the outcome of a transaction that has left its session, or else
+// keeps its ID for recordLateOutcomes.
+func (p player) recordEndByUser(txn *playedTxn) {
+	if txn.abortedID != txn.id && !p.recordOutcome(txn.number, txn.id) {
+		txn.detachedIDs = append(txn.detachedIDs, txn.id)
+	}
+}
+
 // completeOrder adds late outcomes to the order of a PLAY that has no steps left.
 func (p player) completeOrder() {
 	for _, txn := range p.sess.play.txns {
 		p.recordLateOutcomes(txn)
 	}
+	// The end of an open transaction has its own result, so it is no reason to report the order again.
+	isReported := p.sess.play.isReported
+	p.recordEndsOfOpenTxns()
+	p.sess.play.isReported = isReported
 	p.sess.play.queue.Order.Settle(p.endEvent)
+}
+
+// recordEndsOfOpenTxns adds to the order the ends of the transactions that PLAY has left open. Unlike
+// handleEarlyEnds, it changes no session.
+func (p player) recordEndsOfOpenTxns() {
+	isAborted := p.abortedTxns()
+	for _, txn := range p.sess.play.txns {
+		switch {
+		case txn.id == 0, txn.client.waiting() != nil:
+		case txn.hasLeftSession():
+			p.recordEndByUser(txn)
+			txn.id = 0
+		case isAborted[txn.id]:
+			p.recordAbort(txn)
+		}
+	}
 }
 
 // endEvent returns the sequence number of the event that decided a commit or an abort. If the trace

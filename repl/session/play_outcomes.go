@@ -123,11 +123,17 @@ func adviseRetry(session string) string {
 // handleEarlyEnds deals with the first transaction that has ended or failed other than by its own commit
 // or abort step. It reports whether there was one.
 func (p player) handleEarlyEnds() bool {
+	isAborted := p.abortedTxns()
+	return slices.ContainsFunc(p.sess.play.txns, func(txn *playedTxn) bool { return p.handleEarlyEnd(txn, isAborted) })
+}
+
+// abortedTxns returns the set of the open transactions that the engine has aborted.
+func (p player) abortedTxns() map[uint64]bool {
 	isAborted := map[uint64]bool{}
 	for _, v := range p.sess.cluster.TxnViews() {
 		isAborted[v.Txn] = v.State == view.TxnFailed
 	}
-	return slices.ContainsFunc(p.sess.play.txns, func(txn *playedTxn) bool { return p.handleEarlyEnd(txn, isAborted) })
+	return isAborted
 }
 
 // handleEarlyEnd is handleEarlyEnds for one transaction. isAborted has the IDs that the engine has aborted.
@@ -138,11 +144,9 @@ func (p player) handleEarlyEnd(txn *playedTxn, isAborted map[uint64]bool) bool {
 	switch {
 	case txn.id == 0, c.waiting() != nil:
 		return false
-	case c.Txn == nil, c.Txn.ID() != txn.id: // a statement of the user has ended it
+	case txn.hasLeftSession():
 		queue.Fail(txn.number)
-		if txn.abortedID != txn.id && !p.recordOutcome(txn.number, txn.id) {
-			txn.detachedIDs = append(txn.detachedIDs, txn.id)
-		}
+		p.recordEndByUser(txn)
 	// Fail skips the steps of a failed transaction. It is rolled back only if they include its commit or abort.
 	case txn.needsRollback, c.conn.HasFailed() && queue.Fail(txn.number):
 		p.sess.rollBackQuietly(c)
