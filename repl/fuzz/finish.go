@@ -209,8 +209,13 @@ func (sim *simulation) checkGarbageCollected() {
 		}
 	}
 	ranges := len(sim.Cluster().RangeViews())
+	maxRemembered := 5 * ranges
+	// G2 does not apply to a heuristic decision (D7), and each later split may have copied it.
+	for _, rangesThen := range sim.rangesAtHeuristics {
+		maxRemembered += 1 + ranges - rangesThen
+	}
 	for _, s := range sim.Cluster().Stats() {
-		if s.Name == view.StatTxnTableSize && s.Value > int64(5*ranges) {
+		if s.Name == view.StatTxnTableSize && s.Value > int64(maxRemembered) {
 			sim.fail("gc", "%d finished transactions are still remembered in %d ranges", s.Value, ranges)
 		}
 	}

@@ -121,3 +121,19 @@ func TestRecoveryOfAdjacentSpans(t *testing.T) {
 		}
 	}
 }
+
+// The checkers must allow what rules D7 and D8 require.
+func TestRulesOfHeuristicDecisionsAreNoViolations(t *testing.T) {
+	seedOf := map[string]uint64{
+		"guesses":             304, // gc keeps many heuristic decisions
+		"replicas-guesses":    11,  // so it does on replicated ranges
+		"three-phase-guesses": 194, // a range that was split forwards COMMIT
+	}
+	for name, seed := range seedOf {
+		i := slices.IndexFunc(scenarios, func(s *scenario) bool { return s.name == name })
+		sim := scenarios[i].simulate(seed)
+		if sim.violations != nil || !sim.ledger.heuristicUsed {
+			t.Errorf("conclave fuzz --from %d --seeds 1 --subject %s\n%+v", seed, name, sim.violations)
+		}
+	}
+}

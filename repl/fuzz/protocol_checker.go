@@ -17,6 +17,7 @@ type protocolChecker struct {
 	written      map[txnEvent]bool   // such a record has been appended; node "" is any
 	knownAborted map[txnEvent]bool   // the node voted no or received ABORT (C5, P5); kind is ""
 	asked        map[txnEvent]bool   // the node received ASK, or INQUIRE as coordinator (D4)
+	mayForward   map[uint64]bool     // by transaction: a real commit has followed a heuristic decision (D8)
 }
 
 // txnEvent identifies a record type or message kind of one transaction on one node.
@@ -28,7 +29,7 @@ type txnEvent struct {
 func newProtocolChecker() protocolChecker {
 	return protocolChecker{
 		synced: map[string]uint64{}, records: map[txnEvent]uint64{}, written: map[txnEvent]bool{},
-		knownAborted: map[txnEvent]bool{}, asked: map[txnEvent]bool{},
+		knownAborted: map[txnEvent]bool{}, asked: map[txnEvent]bool{}, mayForward: map[uint64]bool{},
 	}
 }
 
@@ -47,6 +48,10 @@ func (c *protocolChecker) observe(sim *simulation, e *engine.TraceView) {
 			hasSingleRange(sim, e.Node) {
 			sim.fail("C5", "%s appends %s for %s, which it had already aborted",
 				e.Node, e.RecordType(), phrase.Txn(e.Txn))
+		}
+	case engine.TraceDecision:
+		if e.Status() == view.DecisionCommit {
+			c.mayForward[e.Txn] = true
 		}
 	case engine.TraceSync:
 		c.synced[e.Node] = e.LSN
@@ -88,6 +93,9 @@ func (c *protocolChecker) checkSend(sim *simulation, e *engine.TraceView) {
 		if e.MessageType() == view.MsgAck && c.written[txnEvent{"", view.RecordAbort, e.Txn}] {
 			c.requireDurable(sim, e, view.RecordAborted)
 		}
+	case e.MessageType() == view.MsgCommit && e.Payload.Sender != "" && c.mayForward[e.Txn]:
+		// A participant forwards the real decision to a range that was split off it (D8).
+		c.requireDurable(sim, e, view.RecordCommitted)
 	case e.MessageType() == view.MsgCommit:
 		c.requireDurable(sim, e, view.RecordCommit)
 		isLoggedAtPrimary := sim.ledger.usedPercolator() && c.written[txnEvent{"", view.RecordCommit, e.Txn}]

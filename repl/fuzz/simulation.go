@@ -79,6 +79,9 @@ type simulation struct {
 
 	written       []byte // the last file that a statement wrote
 	beforeSourced func() // called before each statement of a sourced file; may be nil
+
+	// rangesAtHeuristics has the number of ranges at the time of each heuristic decision.
+	rangesAtHeuristics []int
 }
 
 // Cluster returns the current cluster, which CLUSTER and RESET replace.
@@ -322,6 +325,9 @@ func (sim *simulation) processTrace() {
 		isLostUnlock := e.EventKind() == engine.TraceLost && e.MessageType() == view.MsgUnlock
 		if isLostUnlock || e.EventKind() == engine.TraceNotLeader && i > 0 && releasesLocks(&trace[i-1]) {
 			sim.lostUnlocks = append(sim.lostUnlocks, e.Txn)
+		}
+		if e.EventKind() == engine.TraceResolved {
+			sim.rangesAtHeuristics = append(sim.rangesAtHeuristics, len(sim.Cluster().RangeViews()))
 		}
 		sim.addToHash(e.Node, e.Event, e.Detail)
 		sim.hash = (sim.hash ^ uint64(e.Time)) * fnvPrime
