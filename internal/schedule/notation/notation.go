@@ -378,8 +378,17 @@ func (s *stepScanner) step() (step play.Step, problem string) {
 		}
 		args += s.acceptValue()
 	}
-	if !hasItem && args == "T"+s.txn { // as in T1: commit(T1)
+	named, rest := cutTxnArg(args)
+	namesOnlyTxn := !hasItem && named != "" && rest == ""
+	switch {
+	case namesOnlyTxn && (number == "" || number == named):
+		// Like the number of a2, the T2 of abort(T2) overrides a prefix.
+		number = named
 		args = ""
+	case namesOnlyTxn && named == s.txn: // it only repeats the prefix
+		args = ""
+	case namesOnlyTxn:
+		return step, notAStep + fmt.Sprintf("it names both T%s and T%s", number, named)
 	}
 	if number == "" {
 		number = s.txn
@@ -397,12 +406,21 @@ func (s *stepScanner) step() (step play.Step, problem string) {
 	case step.Kind == Unlock:
 		step.Item = args // it may name several items
 	case !hasItem && args != "":
-		return step, notAStep + "this step has no item: write " + step.String()
+		return step, notAStep + "this step has no item: write " + exampleOf(step, args)
 	case hasItem && !s.setItem(&step, args):
 		step.Item = "A" // for the example in the message
-		return step, notAStep + "it needs one item in parentheses, as in " + step.String()
+		return step, notAStep + "it needs one item in parentheses, as in " + exampleOf(step, named)
 	}
 	return step, problem
+}
+
+// exampleOf returns a step for an error message. If number, which is from the step's parentheses,
+// is that of a transaction, the example is a step of that transaction.
+func exampleOf(step play.Step, number string) string {
+	if txn, err := strconv.Atoi(number); err == nil && txn >= 0 {
+		step.Txn = txn
+	}
+	return step.String()
 }
 
 // acceptBareItem consumes an item that has no brackets, unless it is the next step, as in "r1 c1".
@@ -454,9 +472,17 @@ func (s *stepScanner) txnAndArgs() (number, args string) {
 		args = strings.TrimSpace(inside)
 		s.text = after
 	}
-	m := txnArg().FindStringSubmatch(args)
-	if m != nil && number == "" && s.txn == "" {
-		return m[1], strings.TrimSpace(args[len(m[0]):])
+	if number == "" && s.txn == "" {
+		return cutTxnArg(args)
 	}
 	return number, args
+}
+
+// cutTxnArg divides "T1, A" into the transaction's number, which is "" if there is none, and the rest.
+func cutTxnArg(args string) (number, rest string) {
+	m := txnArg().FindStringSubmatch(args)
+	if m == nil {
+		return "", args
+	}
+	return m[1], strings.TrimSpace(args[len(m[0]):])
 }
