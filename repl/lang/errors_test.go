@@ -124,7 +124,7 @@ var syntaxCases = []struct {
 	{`GET "\xz"`, 6, `\x is not a valid Go escape, such as \n \t \" \\ \x00 \u00e9`},
 	{"GET a\x01b", 6, `the byte \x01 is a raw control byte: write it as an escape, "\x01"`},
 	{"GET a\u0085", 6, `the byte \u0085 is a raw control byte: write it as an escape, "\u0085"`},
-	{"GET 'a\xff'", 7, `the byte \xff is not UTF-8: write it as an escape, "\xff"`},
+	{"GET 'a\xff'", 7, `the byte \xff is not UTF-8: save the script as UTF-8. In binary data, write "\xff"`},
 	{"SAY a\x1b[1m", 6, `the byte \x1b is a raw control byte: write it as an escape, "\x1b"`},
 	{"GET a # \x00", 9, `the byte \x00 is a raw control byte: write it as an escape, "\x00"`},
 }

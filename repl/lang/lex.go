@@ -343,11 +343,11 @@ func (l *lexer) rune(t *token) {
 	r, size := utf8.DecodeRuneInString(l.src[l.i:])
 	if kvtext.IsControl(r) && r != '\t' || r == utf8.RuneError && size == 1 {
 		shown := kvtext.EscapeRune(r, size, l.src[l.i])
-		what := "a raw control byte"
+		problem := "a raw control byte: write it as an escape,"
 		if r == utf8.RuneError {
-			what = "not UTF-8"
+			problem = "not UTF-8: save the script as UTF-8. In binary data, write"
 		}
-		t.fail(l.pos, `the byte %s is %s: write it as an escape, "%s"`, shown, what, shown)
+		t.fail(l.pos, `the byte %s is %s "%s"`, shown, problem, shown)
 	}
 	l.i += size
 	l.pos.Col++

@@ -67,3 +67,12 @@ func TestOneLineKeepsSQLTogether(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestSQLInAnotherEncoding(t *testing.T) {
+	for _, line := range []string{"SELECT 'caf\xe9';", "SELECT caf\xe9;", "SELECT \"caf\xe9\";", "SELECT\xa01;"} {
+		_, errs := ParseFile("-", []byte(line))
+		if len(errs) == 0 || !strings.Contains(errs[0].Message, "save the script as UTF-8") {
+			t.Errorf("%q: %v", line, errs)
+		}
+	}
+}

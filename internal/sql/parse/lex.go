@@ -233,9 +233,15 @@ func (l *lexer) sign() {
 	if r == '`' || r >= utf8.RuneSelf && unicode.Is(unicode.Quotation_Mark, r) {
 		l.bad(fmt.Sprintf(`%c is not a quote character: write 'a string' or "a name"`, r))
 	}
+	if r == utf8.RuneError && n == 1 && !l.isWire {
+		l.bad("the byte " + kvtext.Escape(l.tok.text) + notUTF8)
+	}
 }
 
-const controlInName = "a quoted name must not contain control characters"
+const (
+	controlInName = "a quoted name must not contain control characters"
+	notUTF8       = " is not UTF-8: save the script as UTF-8"
+)
 
 // quoted lexes up to the closing quote. A doubled quote stands for one.
 func (l *lexer) quoted(as Class, escapes bool) {
@@ -264,11 +270,14 @@ func (l *lexer) quoted(as Class, escapes bool) {
 	case l.isLenient && escapes: // the text is left as it is
 	case !l.isLenient && as == QuotedName && text == "":
 		l.bad("a quoted name must not be empty")
+	case !l.isWire && as == QuotedName && !utf8.ValidString(text):
+		l.bad("this name" + notUTF8)
 	case !l.isLenient && as == QuotedName && !kvtext.IsSafe(text):
 		l.bad(controlInName)
-	case !l.isWire && !kvtext.IsSafe(text) &&
-		(!utf8.ValidString(text) || strings.ContainsFunc(text, isControl)):
-		l.bad(`this string has a raw control byte or is not UTF-8: write it with escapes, E'\x1b'`)
+	case !l.isWire && !utf8.ValidString(text):
+		l.bad("this string" + notUTF8 + `. In binary data, write E'\xff'`)
+	case !l.isWire && !kvtext.IsSafe(text) && strings.ContainsFunc(text, isControl):
+		l.bad(`this string has a raw control byte: write it with escapes, E'\x1b'`)
 	case escapes:
 		l.unescape(text)
 	case doubled:
