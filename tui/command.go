@@ -52,9 +52,9 @@ func Command() *command.Command {
 transactions and logs, the messages between them, and the last results.
 Without a script, type statements at its prompt. A commit plays message by
 message; space pauses it, and KILL n1 then crashes a node. Timeouts and
-elections follow by themselves. In a script, space runs the next step, n the
-next event, and b goes back. ? explains the screen, and lists the keys.
-A script can also be piped in.`,
+elections follow by themselves. ? explains the screen, and lists all keys.
+
+A script can also be piped in. These keys move through a script:` + describePlaybackKeys(),
 		// The command takes the flags that configure a cluster, and --data.
 		Cluster: true,
 		Data:    true,
@@ -71,6 +71,17 @@ A script can also be piped in.`,
 		},
 		Run: flags.run,
 	}
+}
+
+// describePlaybackKeys returns a line for each key of playback that ? lists, each after a line break.
+func describePlaybackKeys() string {
+	var text strings.Builder
+	for _, b := range playbackBindings(&model{}, beforeStep) {
+		if b.help != "" {
+			fmt.Fprintf(&text, "\n  %-7s %s", b.describe(b.help).Key, b.help)
+		}
+	}
+	return text.String()
 }
 
 // run runs `conclave dash` and returns its exit code.

@@ -46,3 +46,13 @@ func TestKeysInReference(t *testing.T) {
 		}
 	}
 }
+
+func TestCommandHelpListsPlaybackKeys(t *testing.T) {
+	help := strings.Join(strings.Fields(Command().Help), " ")
+	playback := modeStack{newHarness(t, "", 80, 24).m.singleKeys.playbackMode()}
+	for _, h := range playback.help()[0].Keys {
+		if !strings.Contains(help, " "+h.Key+" "+h.Words) {
+			t.Errorf("dash --help lacks the key %s", h.Key)
+		}
+	}
+}

@@ -126,10 +126,18 @@ func (k *singleKeys) situation() situation {
 	return beforeStep
 }
 
-// playbackMode has the keys that move through the run. The footer has little room, so it calls an
-// event a "step".
+// playbackMode has the keys that move through the run.
 func (k *singleKeys) playbackMode() mode {
-	m, now := k.m, k.situation()
+	m := k.m
+	// Most jobs end within milliseconds. The footer would flicker if it changed to whileBusy for
+	// each of them.
+	isShortJob := m.jobs.isBusy && !m.jobs.isTakingLong() && m.playback.state != runningToEnd
+	return mode{name: "playback", keepsPreviousFooter: isShortJob, bindings: playbackBindings(m, k.situation())}
+}
+
+// playbackBindings returns the rows of playbackMode. It reads no state of m, so that --help can
+// list them. The footer has little room, so it calls an event a "step".
+func playbackBindings(m *model, now situation) []binding {
 	isScriptWaiting := now.isAny(whileScriptPaused, beforeStep, atPauseStatement)
 	canStep := isScriptWaiting || now == whileLinePaused
 	// The footer names one key for going back: B, which undoes space, or b, which undoes n.
@@ -154,10 +162,7 @@ func (k *singleKeys) playbackMode() mode {
 	}[now]
 	undoEvent := func() tea.Cmd { return m.goBack((*drive.Driver).Back) }
 	undoScriptStep := func() tea.Cmd { return m.goBack((*drive.Driver).BackBeat) }
-	// Most jobs end within milliseconds. The footer would flicker if it changed to whileBusy for
-	// each of them.
-	isShortJob := m.jobs.isBusy && !m.jobs.isTakingLong() && m.playback.state != runningToEnd
-	return mode{name: "playback", keepsPreviousFooter: isShortJob, bindings: []binding{
+	return []binding{
 		// presenterRemote handles the arrow keys.
 		hintRow("← →", onlyIf(now == whileInSchedule, "one step")),
 		hintRow("n b", onlyIf(now == whileInSchedule, "one message")),
@@ -184,7 +189,7 @@ func (k *singleKeys) playbackMode() mode {
 		helpRow("ctrl-o", "hold the clock"),
 		hintRow("tab", onlyIf(now == whileLinePaused, "select")),
 		hintRow("type", onlyIf(now == beforeFirstLine, "a statement")),
-	}}
+	}
 }
 
 // generalMode has several rows for esc, which does the first thing that applies.

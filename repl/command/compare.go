@@ -7,9 +7,11 @@ import (
 	"strings"
 
 	"conclave/internal/osfile/userfile"
+	"conclave/internal/text/phrase"
 	"conclave/internal/text/synonym"
 	"conclave/repl"
 	"conclave/repl/compare"
+	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
@@ -29,9 +31,7 @@ func Compare() *Command {
 counts commits, waits and costs, and a summary lists the results that differ.
 Expectations in the script are not checked.
 
-The default configurations are none, two-phase, three-phase and replicated.
---under also accepts ordered, optimistic, pessimistic, locking, detect,
-wait-die, wound-wait, read-committed, snapshot and serializable.
+` + describeConfigurations() + `
 
 --crash-table needs no script. For each configuration it kills the coordinator
 of one transfer at each crash point, and reports the transfer's outcome.`,
@@ -44,6 +44,14 @@ of one transfer at each crash point, and reports the transfer's outcome.`,
 		},
 		Run: c.run,
 	}
+}
+
+// describeConfigurations returns the paragraph of the help that lists the names of --under.
+func describeConfigurations() string {
+	names := lang.UnderNames()
+	text := fmt.Sprintf("The default configurations are %s. --under also accepts %s.",
+		phrase.And(names[:extension.NumDefaultConfigs]), phrase.And(names[extension.NumDefaultConfigs:]))
+	return strings.Join(phrase.Wrap(text, 79), "\n")
 }
 
 // compareCmd holds the flags of `conclave compare`.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/internal/protocol/timestamp"
+	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
@@ -13,11 +14,10 @@ import (
 // Script is the script to compare.
 type Script = session.Script
 
-// withDefaults returns names, or the default configurations if it is empty: the three commit
-// protocols and "replicated", which are the first four that COMPARE ... UNDER accepts.
+// withDefaults returns names, or the default configurations if it is empty.
 func withDefaults(names []string) []string {
 	if len(names) == 0 {
-		return lang.UnderNames()[:4]
+		return lang.UnderNames()[:extension.NumDefaultConfigs]
 	}
 	return names
 }
