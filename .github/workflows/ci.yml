@@ -17,7 +17,7 @@ jobs:
     timeout-minutes: 120
     # .ci/run installs packages of Debian 12, as root. The tests kill processes, which init must reap.
     container:
-      image: golang:1.26-bookworm
+      image: buildpack-deps:bookworm
       options: --init
     env:
       LANG: C.UTF-8
@@ -25,6 +25,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the steps api and released read the commits of the releases
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false # every test runs again
       - uses: actions/setup-node@v5
         with:
           node-version: 20 # Debian's is too old for the linter

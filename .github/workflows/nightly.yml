@@ -19,6 +19,5 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
-          check-latest: true # the standard library is checked too
+          go-version: stable # the standard library is checked too
       - run: .ci/run govulncheck

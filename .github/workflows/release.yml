@@ -15,7 +15,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: stable
       - uses: goreleaser/goreleaser-action@v7
         with:
           version: "~> v2"
