@@ -321,3 +321,21 @@ func linesWithNumberedNames(src []byte) string {
 	}
 	return kept.String()
 }
+
+// TestReadmeSubjects runs the command of each row of the README's table of subjects. It runs a
+// lesson as a script, because the dashboard needs a terminal.
+func TestReadmeSubjects(t *testing.T) {
+	testsize.NeedShell(t)
+	t.Setenv("CONCLAVE_HISTORY", "")
+	program := filepath.Join(newPageDir(t), "conclave")
+	rows := regexp.MustCompile("(?m)^\\|.*\\| `(.+)` \\| `.+` \\|$").FindAllStringSubmatch(pages(t)["README.md"], -1)
+	if len(rows) < 9 {
+		t.Fatalf("the table has %d rows", len(rows))
+	}
+	for _, row := range rows {
+		args := strings.Replace(row[1], "dash ", "lesson ", 1)
+		if out, err := exec.Command("sh", "-c", `"$0" `+args, program).CombinedOutput(); err != nil {
+			t.Errorf("%s: %v\n%s", args, err, out)
+		}
+	}
+}
