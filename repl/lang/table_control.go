@@ -146,9 +146,10 @@ var inspectRows = []Row{
 	{Form: "WHY [session|txn|node|key]", Stmt: Why{}, Does: Inspects,
 		Text: "Tells step by step why a transaction ended as it did, or what it waits for and what would end " +
 			"the wait. Without an argument or a session prefix, it explains the transaction of the latest " +
-			"statement in any session, or the victim of a PLAY. It passes over a read that has only looked at " +
-			"the result. A key stands for the transaction that holds it or last wrote it, and a " +
-			"node for the one that is stuck there, or else its latest. The names of sessions come first.",
+			"statement in any session, or the victim of a PLAY. If that statement was a read outside a " +
+			"transaction, such as a GET that checks a commit, WHY usually explains the transaction before it too. " +
+			"A key stands for the transaction that holds it or last wrote it. For a node, WHY gives its faults, " +
+			"and the transaction that is stuck there, or else its latest. The names of sessions come first.",
 		Example: "alice: BEGIN; LOCK bob; carol: PUT bob 1; WHY carol"},
 	{Form: "SHOW [setting]", Stmt: Show{}, Does: Inspects | Portable,
 		Text:    "Shows all settings, or one. HELP SETTINGS explains them.",
@@ -202,7 +203,9 @@ var checkRows = []Row{
 		Example: "SCHEDULE r1(A) w2(A) r2(B) c2 w1(B) c1"},
 	{Form: "PLAY steps", Stmt: play.Stmt{}, Does: trait.Steps,
 		Text: "Runs a schedule in textbook notation on this cluster, in the sessions T1, T2 and so " +
-			"on. PLAY takes the rest of its line, up to => or a comment, so a ; separates steps and not " +
+			"on. After CLUSTER SITES their transactions keep the names T1 and T2; otherwise tables " +
+			"number them in the order in which they begin. " +
+			"PLAY takes the rest of its line, up to => or a comment, so a ; separates steps and not " +
 			"statements. It accepts the steps of SCHEDULE, except for early unlocks. For two-phase " +
 			"locking, first SET mode locking. w1(A) writes the text T1, and w1(A=5) writes 5. " +
 			"w1(A=A-50) computes its value from what T1 has read or written, and so does " +
