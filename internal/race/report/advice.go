@@ -183,7 +183,7 @@ func (f *Finding) explainError() (summary, fix string) {
 		fix = "The constraint has kept the data right. Catch the error, and answer as a serial run would."
 	}
 	return fmt.Sprintf("%s gets SQLSTATE %s (%s), reports a failure, and changes nothing.",
-		search.Name(f.Command), err.Code, phrase.Cut(errorText(err), 100)), fix
+		search.Name(f.Command), err.Code, phrase.Cut(err.Message, 100)), fix
 }
 
 // racePattern guesses the textbook name of a race. The tables that differ come first, but the cause can be

@@ -100,7 +100,7 @@ func (f *Finding) subject() string {
 	case Order:
 		return f.Cursor.Column
 	case Error:
-		return errorText(f.Cause.Err)
+		return f.Cause.Err.Message
 	case Conflict:
 		return "a command loses to another"
 	case Answer:

@@ -226,21 +226,13 @@ func (d decisive) shortenLiterals(text string) string {
 	})
 }
 
-// errorText returns an error's message without the details that the embedded cluster adds.
-func errorText(err *gate.Error) string {
-	if message, _, ok := strings.Cut(err.Message, `": `); ok {
-		return message + `"`
-	}
-	return err.Message
-}
-
 func resultText(st *gate.Statement, d decisive) string {
 	rows := st.Changed()
 	switch {
 	case st.Err != nil && st.Err.Code == fault.StateDisconnect:
 		return st.Err.Message
 	case st.Err != nil:
-		return "ERROR " + st.Err.Code + ": " + errorText(st.Err)
+		return "ERROR " + st.Err.Code + ": " + st.Err.Message
 	case st.Kind == statement.Commit && st.Tag == "ROLLBACK":
 		return "rolled back"
 	case st.RowCount == 0 && rows > 0 && st.Kind != statement.Procedure:

@@ -3,6 +3,7 @@ package database
 import (
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/tablelock"
 )
@@ -17,7 +18,8 @@ func (c *Conn) LockTable(l tablelock.Lock, noWait bool) (hasWaited bool, err *sq
 	for !c.db.tableLocks.Acquire(&c.SQL.TableLocks, l, noWait) {
 		if noWait {
 			err = WithPostgresWording(sqlerr.New(sqlerr.LockNotAvailable,
-				"another transaction holds or waits for a lock on the table %s", l.Table).WithCode(errcode.Locked))
+				"another transaction holds or waits for a lock on the table %s",
+				catalog.FormatStored(c.db.console.Catalog(), l.Table)).WithCode(errcode.Locked))
 		} else {
 			err = c.awaitBlockers(l.Table)
 		}

@@ -30,6 +30,7 @@ func TestFrameworks(t *testing.T) {
 		{"ruby", testdata + "/ruby/active_record_test.rb"},
 		{"ruby", testdata + "/ruby/sequel_test.rb"},
 		{"node", node + "/sequelize.js"},
+		{"node", node + "/postgres_js.js"},
 		{"node", node + "/typeorm.js"},
 		{"node", node + "/kysely.js"},
 		{"node", node + "/drizzle.js"},

@@ -67,10 +67,10 @@ func TestBoundPortalsRunInTheOrderOfTheirNames(t *testing.T) {
 	}
 }
 
-// A statement that was described as having no rows must not send any.
+// As in PostgreSQL, EXECUTE gets its columns at Bind.
 func TestExecuteOfLaterStatement(t *testing.T) {
 	c := startServer(t, Config{}).connect()
-	c.wantReplies("1 C[PREPARE] Z[I] 2 ERROR[0A000] Z[I]", &wire.Parse{Name: "s", Query: "EXECUTE p"},
+	c.wantReplies("1 C[PREPARE] Z[I] 2 D[1] C[SELECT 1] Z[I]", &wire.Parse{Name: "s", Query: "EXECUTE p"},
 		"PREPARE p AS SELECT 1", &wire.Bind{PreparedStatement: "s"}, runUnnamed, syncMessage)
 }
 

@@ -1,6 +1,7 @@
 package pgwire
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"io"
@@ -242,7 +243,9 @@ func (c *connection) handle(m pgproto3.FrontendMessage) *sqlerr.Error {
 			c.flush()
 		}
 	}
-	c.flushIfFull()
+	if !c.endsWithBindOf(c.lastBind.portal) {
+		c.flushIfFull()
+	}
 	return err
 }
 
@@ -288,16 +291,17 @@ func (c *connection) sendReady() {
 }
 
 func (c *connection) sendError(severity string, err *sqlerr.Error) {
-	response := &pgproto3.ErrorResponse{
+	wire := sqlerr.WireOf(err)
+	c.send(&pgproto3.ErrorResponse{
 		Severity: severity, SeverityUnlocalized: severity, Code: err.State,
-		Message: database.Sanitize(strings.TrimSuffix(err.What, ".")),
-		Detail:  database.Sanitize(err.Detail), Hint: database.Sanitize(hintOf(err)),
-		TableName: err.Table, ColumnName: err.Column, ConstraintName: err.Constraint,
-	}
-	if err.Table != "" {
-		response.SchemaName = "public"
-	}
-	c.send(response)
+		Message: database.Sanitize(sqlerr.WireMessage(err)),
+		Detail:  database.Sanitize(cmp.Or(wire.Detail, err.Detail)),
+		Hint:    database.Sanitize(hintOf(err)),
+
+		Position: int32(wire.Position), Routine: wire.Routine,
+		SchemaName: wire.Schema, TableName: err.Table, ColumnName: err.Column,
+		ConstraintName: err.Constraint,
+	})
 }
 
 // hintOf returns the advice of an error. For a feature that PostgreSQL has and the embedded cluster

@@ -16,7 +16,7 @@ func TestDetailsOfViolations(t *testing.T) {
 	c.script(`CREATE TABLE c (a int REFERENCES accounts, n int CHECK (n > 0) UNIQUE) => CREATE TABLE
 		INSERT INTO c VALUES (1, 1) => INSERT 0 1`)
 	for sql, want := range map[string]string{
-		"INSERT INTO c VALUES (1, 0)": "c|c_n_check|",
+		"INSERT INTO c VALUES (1, 0)": "c|c_n_check|Failing row contains (1, 0).",
 		"INSERT INTO c VALUES (1, 1)": "c|c_n_key|Key (n)=(1) already exists.",
 		"INSERT INTO c VALUES (2)":    `c|c_a_fkey|Key (a)=(2) is not present in table "accounts".`,
 		"DELETE FROM accounts":        `c|c_a_fkey|Key (id)=(1) is still referenced from table "c".`,

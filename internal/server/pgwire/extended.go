@@ -27,10 +27,7 @@ func (c *connection) handleParse(m *pgproto3.Parse) *sqlerr.Error {
 	switch texts := conn.Split(m.Query, c.server.db); len(texts) {
 	case 0: // an empty query
 	case 1:
-		st, err = conn.Parse(texts[0], c.server.db)
-		if err == nil {
-			st.Text, _ = cutWithComments(m.Query, texts[0])
-		}
+		st, _, err = c.parseNext(m.Query, m.Query, texts[0])
 	default:
 		err = sqlerr.New(sqlerr.SyntaxError, "cannot insert multiple commands into a prepared statement")
 	}
@@ -50,7 +47,7 @@ func (c *connection) handleParse(m *pgproto3.Parse) *sqlerr.Error {
 }
 
 func (c *connection) handleBind(m *pgproto3.Bind) *sqlerr.Error {
-	st, err := c.sql.Prepared(m.PreparedStatement)
+	st, err := conn.PreparedForBind(c.sql, m.PreparedStatement)
 	switch {
 	case err != nil:
 		return err
@@ -67,7 +64,12 @@ func (c *connection) handleBind(m *pgproto3.Bind) *sqlerr.Error {
 		if err := c.admitArgument(raw, st.Params[i], isBinary); err != nil {
 			return err
 		}
-		args[i], err = pgvalue.Decode(raw, st.Params[i], isBinary, c.sql.Env.Zone)
+		t := st.Params[i]
+		if t.IsEnum() {
+			// The labels may have changed since Parse, so the executor checks them.
+			t = t.WithEnum(types.Of(types.Enum))
+		}
+		args[i], err = pgvalue.Decode(raw, t, isBinary, c.sql.Env.Zone)
 		if err != nil {
 			return err
 		}
@@ -75,7 +77,11 @@ func (c *connection) handleBind(m *pgproto3.Bind) *sqlerr.Error {
 	if err := c.sql.Bind(m.DestinationPortal, st, args, m.ResultFormatCodes); err != nil {
 		return err
 	}
+	p, _ := c.sql.Portal(m.DestinationPortal) // Bind has opened it
+	c.flushIfFull()
+	start := len(c.out)
 	c.send(&pgproto3.BindComplete{})
+	c.lastBind = bindReplies{portal: p, start: start, end: len(c.out)}
 	return nil
 }
 
@@ -94,6 +100,7 @@ func (c *connection) admitArgument(raw []byte, t types.Type, isBinary bool) *sql
 func (c *connection) handleDescribe(m *pgproto3.Describe) *sqlerr.Error {
 	var columns []schema.Column
 	var f formats
+	followsBind := false
 	if m.ObjectType == 'S' { // a statement; otherwise a portal
 		st, err := c.sql.Prepared(m.Name)
 		if err != nil {
@@ -111,11 +118,16 @@ func (c *connection) handleDescribe(m *pgproto3.Describe) *sqlerr.Error {
 			return err
 		}
 		columns, f = p.Statement.Columns, p.Formats
+		followsBind = c.endsWithBindOf(p) && !c.lastBind.isDescribed
 	}
 	if columns == nil {
 		c.send(&pgproto3.NoData{})
 	} else {
 		c.sendDescription(columns, f)
+	}
+	if followsBind {
+		c.lastBind.end = len(c.out)
+		c.lastBind.isDescribed = true
 	}
 	return nil
 }
@@ -132,6 +144,7 @@ func (c *connection) handleExecute(m *pgproto3.Execute) *sqlerr.Error {
 	c.startStatement()
 	result, err := c.sql.ExecutePortal(p, int(int32(m.MaxRows)))
 	if err = c.endStatement(err); err != nil {
+		c.withdrawBind(p, err)
 		return err
 	}
 	c.sendRows(result.Columns, result.Rows, p.Formats)

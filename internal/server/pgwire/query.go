@@ -24,11 +24,11 @@ func (c *connection) handleQuery(query string) *sqlerr.Error {
 	statements := make([]*conn.Statement, 0, 1)
 	rest := query
 	for _, text := range conn.Split(query, c.server.db) {
-		st, err := conn.Parse(text, c.server.db)
+		st, after, err := c.parseNext(query, rest, text)
 		if err != nil {
 			return err
 		}
-		st.Text, rest = cutWithComments(rest, text)
+		rest = after
 		statements = append(statements, st)
 	}
 	if len(statements) == 0 {
@@ -40,7 +40,7 @@ func (c *connection) handleQuery(query string) *sqlerr.Error {
 	for i, st := range statements {
 		c.startStatement()
 		result, err := c.sql.Execute(st, nil)
-		if err = c.endStatement(err); err == nil && i == len(statements)-1 {
+		if err = c.endStatement(conn.Locate(st, err)); err == nil && i == len(statements)-1 {
 			err = c.sql.CommitImplicit()
 		}
 		if err != nil {
@@ -54,6 +54,17 @@ func (c *connection) handleQuery(query string) *sqlerr.Error {
 		c.flushIfFull()
 	}
 	return nil
+}
+
+// parseNext parses text, which is the first statement in the unparsed end of query. It also returns
+// what follows the statement.
+func (c *connection) parseNext(query, unparsed, text string) (*conn.Statement, string, *sqlerr.Error) {
+	withComments, rest := cutWithComments(unparsed, text)
+	st, err := conn.ParseAt(text, conn.SourceOf(query, text, rest), c.server.db)
+	if err == nil {
+		st.Text = withComments
+	}
+	return st, rest, err
 }
 
 // admitQuery checks the text of a query, and charges for its trees.

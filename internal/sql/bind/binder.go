@@ -39,11 +39,18 @@ type binder struct {
 	literals  []*Expr  // the quoted ones, as they were resolved; only where there is no catalog
 }
 
+// evaluationError is an error that PostgreSQL finds only when it evaluates an expression, and
+// therefore sends without a position.
+type evaluationError struct{ err *sqlerr.Error }
+
 func catch(err **sqlerr.Error) {
 	switch e := recover().(type) {
 	case nil:
 	case *sqlerr.Error:
+		sqlerr.ReportPosition(e)
 		*err = e
+	case evaluationError:
+		*err = e.err
 	default:
 		panic(e)
 	}
@@ -281,7 +288,7 @@ func (b *binder) column(e *parse.Expr, in *scope) *Expr {
 	}
 	if table := parse.QualifierOf(e); table.Is != "" && in.clause != "DEFAULT" {
 		if in = b.findSource(table, in); in == nil {
-			panic(noSource(table))
+			panic(b.noSource(table))
 		}
 	}
 	for s := in; s != nil; s = s.parent {
@@ -357,11 +364,17 @@ func noColumn(e *parse.Expr, in *scope) *sqlerr.Error {
 		e.Value.S, names)
 }
 
-func noSource(name parse.Name) *sqlerr.Error {
+// noSource returns the error for a qualifier that is not in scope.
+func (b *binder) noSource(name parse.Name) *sqlerr.Error {
 	text := schema.FormatName(name.Is)
 	if name.Schema != "" {
 		text = schema.FormatName(name.Schema) + "." + text
 	}
-	return sqlerr.New(sqlerr.UndefinedTable, "FROM has no table %s", text).At(name.Pos).
+	err := sqlerr.New(sqlerr.UndefinedTable, "FROM has no table %s", text).At(name.Pos).
 		Advise("A table with an alias is known only by that alias.")
+	problem := "missing"
+	if slices.ContainsFunc(b.Names, func(used parse.Name) bool { return used.Is == name.Is }) {
+		problem = "invalid reference to"
+	}
+	return sqlerr.WithWireMessage(err, `%s FROM-clause entry for table "%s"`, problem, name.Is)
 }

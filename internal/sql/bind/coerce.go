@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -109,15 +110,40 @@ func (b *binder) relativeTime(e *Expr) *Expr {
 func (b *binder) require(e *Expr, to types.Type, context types.Coercion, what string) *Expr {
 	converted := b.convert(e, to, context)
 	if converted == nil {
-		fail(sqlerr.DatatypeMismatch, e.Pos(), "%s requires %s, but %s is %s", what, b.typeName(to),
-			describe(e), b.typeName(e.Type))
+		panic(b.mismatch(e, to, what))
 	}
 	return converted
 }
 
-// assign converts e to a value of a column.
+func (b *binder) mismatch(e *Expr, to types.Type, what string) *sqlerr.Error {
+	return sqlerr.New(sqlerr.DatatypeMismatch, "%s requires %s, but %s is %s", what, b.typeName(to),
+		describe(e), b.typeName(e.Type)).At(startOf(e))
+}
+
+// startOf returns the position of the first token of e. Expr.Pos is that of its operator.
+func startOf(e *Expr) parse.Pos {
+	start := e.Pos()
+	for node := e.Source; node != nil; {
+		p := node.Pos
+		if p.Line > 0 && cmp.Or(p.Line-start.Line, p.Col-start.Col) < 0 {
+			start = p
+		}
+		if node.L == nil && len(node.List) > 0 {
+			node = node.List[0]
+		} else {
+			node = node.L
+		}
+	}
+	return start
+}
+
+// assign converts e to the value that INSERT or UPDATE gives a column.
 func (b *binder) assign(e *Expr, col *schema.Column) *Expr {
-	return b.require(e, col.Decl, types.Assignment, col.Name)
+	converted := b.convert(e, col.Decl, types.Assignment)
+	if converted == nil {
+		panic(sqlerr.WithRoutine(b.mismatch(e, col.Decl, col.Name), sqlerr.RoutineAssign))
+	}
+	return converted
 }
 
 // condition binds a boolean expression, which may be nil.
@@ -251,7 +277,11 @@ func (b *binder) convertQuery(q *Query, to []schema.Column, context types.Coerci
 			b.resolveColumn(q, i, to[i].Decl)
 		}
 		e := b.slot(q.Out[i], q.Columns[i].Decl, q.Outputs[i].Source)
-		b.addOutput(outer, b.require(e, to[i].Decl, context, to[i].Name))
+		if context == types.Assignment {
+			b.addOutput(outer, b.assign(e, &to[i]))
+		} else {
+			b.addOutput(outer, b.require(e, to[i].Decl, context, to[i].Name))
+		}
 		same = same && outer.Outputs[i] == e
 	}
 	outer.Hi = b.Slots

@@ -119,8 +119,7 @@ func (b *binder) namedRelation(item *parse.Source, r *Relation, s *scope) []sche
 	if item.Schema != "" && b.env.NamesUnsupportedFeatures() {
 		panic(sqlerr.Unsupported("the catalog table " + item.Schema + "." + name.Is).At(name.Pos))
 	} else if item.Schema != "" {
-		fail(sqlerr.UndefinedTable, name.Pos, "there is no table %s.%s", item.Schema,
-			schema.FormatName(name.Is))
+		panic(schema.NoRelation("table", parse.Name{Schema: item.Schema, Is: name.Is}).At(name.Pos))
 	}
 	r.Table = b.table(name)
 	return r.Table.Columns

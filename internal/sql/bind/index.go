@@ -149,14 +149,14 @@ func (b *binder) arbiters(clause *parse.OnConflict, t *schema.Table, table *sour
 		fail(sqlerr.WrongObjectType, clause.Constraint.Pos, "ON CONFLICT needs a constraint with an index")
 	case clause.Constraint.Is != "":
 		fail(sqlerr.UndefinedObject, clause.Constraint.Pos, "%s has no unique constraint %s",
-			schema.FormatName(t.Name), schema.FormatName(clause.Constraint.Is))
+			schema.FormatTable(t), schema.FormatName(clause.Constraint.Is))
 	case target != nil:
 		list := target.Elements[0].Name.Is
 		for _, e := range target.Elements[1:] {
 			list += ", " + e.Name.Is
 		}
 		fail(sqlerr.InvalidColumnRef, target.Elements[0].Expr.Pos, "%s has no unique constraint on (%s)",
-			schema.FormatName(t.Name), list)
+			schema.FormatTable(t), list)
 	}
 	return matching
 }

@@ -149,7 +149,7 @@ func (b *binder) selectList(items []parse.Item, q *Query, s *scope) {
 func (b *binder) star(table parse.Name, q *Query, s *scope) {
 	if table.Is != "" {
 		if s = b.findSource(table, s); s == nil {
-			panic(noSource(table))
+			panic(b.noSource(table))
 		}
 	} else if len(s.sources) == 0 {
 		fail(sqlerr.SyntaxError, table.Pos, "SELECT * needs a FROM")
@@ -305,7 +305,8 @@ func (b *binder) lock(st *parse.Statement, q *Query, s *scope) {
 		st.LocksNoKey}
 	for _, name := range st.LockOf {
 		if !slices.ContainsFunc(s.sources, func(s source) bool { return s.name == name.Is }) {
-			panic(noSource(name))
+			panic(sqlerr.WithWireMessage(b.noSource(name),
+				`relation "%s" in %s clause not found in FROM clause`, name.Is, parse.LockingClause(st)))
 		}
 	}
 	for _, source := range s.sources {

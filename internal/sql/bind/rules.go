@@ -71,7 +71,7 @@ func newRuleBinder(t *schema.Table, postgres bool) *binder {
 // rule binds the default of col or, if that is nil, a condition on the rows of t.
 func (b *binder) rule(e *parse.Expr, t *schema.Table, col *schema.Column) *Expr {
 	if col != nil {
-		return b.assign(b.expr(e, &scope{clause: "DEFAULT"}), col)
+		return b.require(b.expr(e, &scope{clause: "DEFAULT"}), col.Decl, types.Assignment, col.Name)
 	}
 	return b.condition(e, rowScope(t, "CHECK"), "CHECK")
 }
@@ -153,7 +153,7 @@ func Conversion(e *parse.Expr, t *schema.Table, to *schema.Column, env *builtin.
 	if t != nil {
 		s = rowScope(t, "")
 	}
-	return b.assign(b.expr(e, s), to), nil
+	return b.require(b.expr(e, s), to.Decl, types.Assignment, to.Name), nil
 }
 
 // CheckDefault fails unless the default of a column can be assigned to its new type. USING does not

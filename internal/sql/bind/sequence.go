@@ -52,7 +52,7 @@ func (b *binder) sequenceCall(e *parse.Expr, s *scope) *Expr {
 	sequence := schema.ParseName(name.Value.S)
 	result.Table, result.Slot = b.catalog.SequenceOwner(sequence)
 	if result.Table == nil {
-		fail(sqlerr.UndefinedTable, e.Pos, "there is no sequence %s", schema.FormatName(sequence.Is))
+		panic(schema.NoRelation("sequence", sequence).At(name.Pos))
 	}
 	b.uses(parse.Name{Is: result.Table.Name, Schema: parse.StoredName}, result.Table)
 	return result

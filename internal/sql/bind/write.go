@@ -70,7 +70,7 @@ func (b *binder) value(e *parse.Expr, t *schema.Table, c int, s *scope) *Expr {
 		if value.Op == Cast && value.Args[0].Op == Const && b.env.Postgres {
 			if _, err := types.Cast(value.Args[0].Value, value.Type, value.Explicit,
 				b.env.Zone); err != nil {
-				panic(err.At(value.Pos()))
+				panic(evaluationError{err.At(value.Pos())})
 			}
 		}
 		return value
@@ -117,7 +117,7 @@ func (b *binder) insert(st *parse.Statement, w *Write, s *scope) {
 		if n > len(w.Columns) || n < len(st.Columns) {
 			panic(schema.Suggest(sqlerr.New(sqlerr.SyntaxError,
 				"%s has %s, but %d values were given",
-				schema.FormatName(t.Name), phrase.Count(len(w.Columns), "column"), n).
+				schema.FormatTable(t), phrase.Count(len(w.Columns), "column"), n).
 				At(st.Table.Pos), "", t.ColumnNames()))
 		}
 		w.Columns = w.Columns[:n]

@@ -281,10 +281,10 @@ func (c *Catalog) Commit(t *Txn) error {
 		case a.kind == rowWrite:
 			return view.Errorf(engine.ErrConflict,
 				"another transaction dropped, altered or locked "+
-					"%s while this one was writing its rows.", schema.FormatName(a.name))
+					"%s while this one was writing its rows.", FormatStored(c, a.name))
 		default:
 			return view.Errorf(engine.ErrConflict, "another transaction wrote rows of %s that "+
-				"this change of the table did not see.", schema.FormatName(a.name))
+				"this change of the table did not see.", FormatStored(c, a.name))
 		}
 	}
 	c.pending = append(c.pending, t)

@@ -12,7 +12,19 @@ type Deferred struct {
 	Table, Constraint string
 	Changed           string      // the table whose rows have caused it
 	Keys              []types.Row // the values of the constraint's columns
+
+	removesParent bool
 }
+
+// AsParentRemoval marks a check of a foreign key as caused by the removal of parents, and not by
+// the write of children. Changed does not tell that if a table references itself.
+func AsParentRemoval(d Deferred) Deferred {
+	d.removesParent = true
+	return d
+}
+
+// IsParentRemoval reports whether d comes from AsParentRemoval.
+func IsParentRemoval(d Deferred) bool { return d.removesParent }
 
 // ID identifies the constraint among those of all tables.
 func (d Deferred) ID() string { return d.Table + "\x00" + d.Constraint }

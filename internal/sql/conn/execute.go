@@ -43,6 +43,7 @@ func (c *Conn) Execute(st *Statement, args []types.Value) (Result, *sqlerr.Error
 		if err := c.backend.Describe(call.Prepared); err != nil {
 			return Result{}, err
 		}
+		exec.FixResultType(call.Prepared)
 		return c.Finish(st, call, nil), nil
 	}
 	text := st.Text
@@ -50,9 +51,6 @@ func (c *Conn) Execute(st *Statement, args []types.Value) (Result, *sqlerr.Error
 		text += " -- " + call.Prepared.Statement.Text
 	}
 	answer, err := c.Run(call, text)
-	if err == nil && st.Tree.Kind == parse.Execute && !st.Tree.Explain {
-		err = checkResultType(c.statements.byName[st.Tree.Prepared.Name.Is], answer.Columns)
-	}
 	if err != nil {
 		return Result{}, err
 	}

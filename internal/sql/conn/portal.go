@@ -10,7 +10,6 @@ import (
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/memory"
 	"conclave/internal/sql/parse"
-	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
 )
@@ -140,11 +139,7 @@ func (c *Conn) ExecutePortal(p *Portal, limit int) (Result, *sqlerr.Error) {
 	p.hasReplied = true
 	if !p.hasRun && st.Columns == nil { // a COMMIT, for example, closes its own portal
 		p.hasRun = true
-		result, err := c.Execute(st, p.args)
-		if err == nil {
-			err = checkResultType(st, result.Columns)
-		}
-		return result, err
+		return c.executeDescribed(st, p.args)
 	}
 	c.runPortal(p)
 	if p.err != nil {
@@ -173,22 +168,18 @@ func (c *Conn) runPortal(p *Portal) {
 	}
 	p.hasRun = true
 	st := p.Statement
-	p.result, p.err = c.Execute(st, p.args)
+	p.result, p.err = c.executeDescribed(st, p.args)
 	c.Memory.Move(&p.resultCharge, &c.result)
-	if p.err == nil {
-		p.err = checkResultType(st, p.result.Columns)
-	}
 }
 
-// checkResultType fails if a change of the schema has given a prepared statement other columns than
-// those with which it was described. As in PostgreSQL, the names count too, because the client
-// would otherwise read values under the names of other columns.
-func checkResultType(st *Statement, columns []schema.Column) *sqlerr.Error {
-	areEqual := func(a, b schema.Column) bool { return a.Name == b.Name && a.Decl == b.Decl }
-	if !slices.EqualFunc(st.Columns, columns, areEqual) {
-		return sqlerr.New(sqlerr.FeatureNotSupported, "cached plan must not change result type")
+// executeDescribed is Execute for the statement of a portal.
+func (c *Conn) executeDescribed(st *Statement, args []types.Value) (Result, *sqlerr.Error) {
+	result, err := c.Execute(st, args)
+	// The columns of an inspection are known only once it has run. The executor checks those of SQL.
+	if err == nil && st.Command != nil {
+		err = exec.CheckResultType(st.Columns, result.Columns)
 	}
-	return nil
+	return result, Locate(st, err)
 }
 
 // runBoundPortals is called before the transaction writes. A query has its snapshot from Bind, so

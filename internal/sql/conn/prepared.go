@@ -66,7 +66,7 @@ func (c *Conn) Prepare(name string, st *Statement) *sqlerr.Error {
 		err = c.checkNotFailed(st)
 	}
 	if err == nil {
-		err = c.Describe(st)
+		err = Locate(st, c.Describe(st))
 	}
 	if err == nil {
 		c.addPrepared(name, st)
@@ -79,8 +79,9 @@ func (c *Conn) Prepared(name string) (*Statement, *sqlerr.Error) {
 	if st := c.statements.byName[name]; st != nil {
 		return st, nil
 	}
-	return nil, sqlerr.New(sqlerr.InvalidStatementName, "prepared statement %q does not exist", name).
+	err := sqlerr.New(sqlerr.InvalidStatementName, "prepared statement %q does not exist", name).
 		Advise("PREPARE name AS creates one.")
+	return nil, sqlerr.WithRoutine(err, sqlerr.RoutineFetchPrepared)
 }
 
 // startPrepare returns the call that plans the statement of PREPARE.

@@ -24,6 +24,7 @@ type Statement struct {
 	// prepared is what the executor runs: the tree itself, or the query of DECLARE or COPY.
 	prepared exec.Prepared
 	charge   memory.Charge // while it is a prepared statement
+	source   Source
 }
 
 // NewStatement returns the statement for a tree.
@@ -96,6 +97,11 @@ func endsCommand(text string, commands Commands) bool {
 
 // Parse parses one statement of a client.
 func Parse(text string, commands Commands) (*Statement, *sqlerr.Error) {
+	return ParseAt(text, Source{}, commands)
+}
+
+// ParseAt is Parse for a statement whose errors have a position in the client's query.
+func ParseAt(text string, source Source, commands Commands) (*Statement, *sqlerr.Error) {
 	word, rest := parse.CutWord(text)
 	if startsCommand(word, commands) {
 		if word != "CONCLAVE" {
@@ -107,16 +113,22 @@ func Parse(text string, commands Commands) (*Statement, *sqlerr.Error) {
 		}
 		return &Statement{Text: text, Command: command}, err
 	}
-	tree, err := parse.Postgres(pgcatalog.Rewrite(text))
+	rewritten := pgcatalog.Rewrite(text)
+	if rewritten != text {
+		source = Source{}
+	}
+	tree, err := parse.Postgres(rewritten)
 	if err == nil {
-		return NewStatement(text, tree), nil
+		st := NewStatement(text, tree)
+		st.source = source
+		return st, nil
 	}
 	if err.State == sqlerr.SyntaxError && parse.StartsUtility(word) && commands.IsKeyword(word) {
 		if _, commandErr := commands.ParseCommand(word + rest); commandErr == nil {
 			err.Advise("For conclave's own %s, write CONCLAVE %s.", word, word)
 		}
 	}
-	return nil, err
+	return nil, source.locate(err)
 }
 
 // Describe determines st.Params and st.Columns.
@@ -133,7 +145,7 @@ func (c *Conn) Describe(st *Statement) (err *sqlerr.Error) {
 		}
 	case st.Tree.Kind == parse.Fetch:
 		if cursor := c.portals[parse.UtilityOf(st.Tree).Name]; cursor != nil {
-			st.Columns = cursor.result.Columns
+			st.Columns = cursor.Statement.Columns
 		}
 	case st.Tree.Kind == parse.Show:
 		st.Columns, err = showColumns(parse.UtilityOf(st.Tree).Name)
@@ -143,9 +155,26 @@ func (c *Conn) Describe(st *Statement) (err *sqlerr.Error) {
 		st.Params = st.prepared.Params
 		if st.Tree.Kind != parse.Declare {
 			st.Columns = st.prepared.Columns
+			exec.FixResultType(&st.prepared)
 		}
 	}
 	return err
+}
+
+// borrowsResult reports whether st returns the rows of another statement, which it names.
+func (st *Statement) borrowsResult() bool {
+	return st.Tree != nil && (st.Tree.Kind == parse.Execute || st.Tree.Kind == parse.Fetch)
+}
+
+// PreparedForBind is Prepared for the Bind message. As in PostgreSQL, FETCH and EXECUTE get the
+// columns of whichever cursor or statement has their name now.
+func PreparedForBind(c *Conn, name string) (*Statement, *sqlerr.Error) {
+	st, err := c.Prepared(name)
+	if err != nil || !st.borrowsResult() {
+		return st, err
+	}
+	current := *st
+	return &current, c.Describe(&current)
 }
 
 // TextColumns returns result columns of the type text.

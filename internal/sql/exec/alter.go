@@ -6,6 +6,7 @@ import (
 
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sql/bind"
+	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
@@ -66,13 +67,13 @@ func alterPass(a parse.Action) int {
 // indexTable returns the table of ALTER INDEX. Its name is "" if the index does not exist.
 func (d *definer) indexTable(index parse.Name) parse.Name {
 	d.Tag = d.Statement.Command
-	owner, missing := d.names().indexOwner(index), "there is no index "+schema.FormatName(index.Is)
+	owner := d.names().indexOwner(index)
 	if owner == "" && d.Env.NamesUnsupportedFeatures() && d.names().peek(d.names().locate(index)) != nil {
 		d.fail(sqlerr.Unsupported(d.Tag + " on what is not an index"))
 	} else if owner == "" && d.Statement.If {
-		d.skip(missing)
+		d.skip("there is no index " + schema.FormatName(index.Is))
 	} else if owner == "" {
-		d.fail(sqlerr.New(sqlerr.UndefinedTable, "%s", missing).At(index.Pos))
+		d.fail(schema.NoRelation("index", index).At(index.Pos))
 	}
 	return stored(owner)
 }
@@ -129,12 +130,10 @@ func (d *definer) alter(e *edit, a *parse.Action) *sqlerr.Error {
 		e.newNames[a.Name.Is] = ""
 		return nil
 	case a.Kind == parse.ActionDropConstraint && !a.If:
-		return sqlerr.New(sqlerr.UndefinedObject, "%s has no constraint %s",
-			schema.FormatName(t.Name),
-			schema.FormatName(a.Name.Is)).At(a.Name.Pos)
+		return schema.NoConstraint(t, a.Name)
 	case a.If && (a.Kind == parse.ActionDropConstraint ||
 		a.Kind == parse.ActionDropColumn && t.Column(a.Name.Is) < 0):
-		d.skip(schema.FormatName(t.Name) + " has no " + schema.FormatName(a.Name.Is))
+		d.skip(schema.FormatTable(t) + " has no " + schema.FormatName(a.Name.Is))
 		return nil
 	}
 	return d.alterColumn(e, a)
@@ -143,7 +142,7 @@ func (d *definer) alter(e *edit, a *parse.Action) *sqlerr.Error {
 func setDeferral(t *schema.Table, a *parse.Action) *sqlerr.Error {
 	fk := t.ForeignKey(a.Name.Is)
 	if fk == nil {
-		return sqlerr.New(sqlerr.UndefinedObject, "%s has no foreign key %s", schema.FormatName(t.Name),
+		return sqlerr.New(sqlerr.UndefinedObject, "%s has no foreign key %s", schema.FormatTable(t),
 			schema.FormatName(a.Name.Is)).At(a.Name.Pos)
 	}
 	fk.Deferral = a.Constraints[0].Deferral
@@ -289,8 +288,7 @@ func (d *definer) linkParents(e *edit) {
 			continue
 		}
 		if parent := d.editExisting(stored(fk.Parent), false); parent != nil {
-			d.fail(validateReference(e.after, fk,
-				parent.after))
+			d.fail(d.validateReference(e.after, fk, parent.after))
 			if !slices.Contains(parent.after.Children, e.name) {
 				parent.after.Children = append(parent.after.Children, e.name)
 			}
@@ -326,12 +324,12 @@ func (d *definer) preserves(t *schema.Table, fk *schema.ForeignKey) bool {
 
 // validateReference checks a foreign key of child against its parent, which may be nil. If fk names
 // no columns of the parent, it sets fk.ParentColumns to the parent's primary key.
-func validateReference(child *schema.Table, fk *schema.ForeignKey,
+func (d *definer) validateReference(child *schema.Table, fk *schema.ForeignKey,
 	parent *schema.Table) *sqlerr.Error {
-	name := schema.FormatName(fk.Parent)
+	name := d.names().format(fk.Parent)
 	switch {
 	case parent == nil:
-		return sqlerr.New(sqlerr.UndefinedTable, "there is no table %s", name)
+		return schema.NoRelation("table", catalog.NameOf(d.Catalog, fk.Parent))
 	// The statement has named the referenced columns.
 	case fk.ParentColumns != nil:
 	case !parent.HasKey():
@@ -387,7 +385,7 @@ func (d *definer) checkChildren(e *edit) {
 			if fk.Parent != e.name {
 				continue
 			}
-			switch err := validateReference(child, &fk, e.after); {
+			switch err := d.validateReference(child, &fk, e.after); {
 			case err == nil:
 				d.recheckChild(e, name, &fk)
 			case err.State == sqlerr.DatatypeMismatch, err.State == sqlerr.FeatureNotSupported:
@@ -395,7 +393,7 @@ func (d *definer) checkChildren(e *edit) {
 			case !d.cascades():
 				d.fail(sqlerr.New(sqlerr.DependentObjects, "the foreign key %s of %s depends on %s",
 					schema.FormatName(fk.Name),
-					schema.FormatName(name), schema.FormatName(e.name)).
+					d.names().format(name), d.names().format(e.name)).
 					Advise("CASCADE drops that constraint too."))
 			case d.edit(name) != nil:
 				d.edit(name).after.DropConstraint(fk.Name)

@@ -29,6 +29,8 @@ type definer struct {
 	summary  []string
 	notices  []string
 	migrator *migrator // applies the edits
+	// typedParents has the names after REFERENCES as they were typed, by their stored names.
+	typedParents map[string]parse.Name
 }
 
 // edit is the change of one table. before is nil for CREATE TABLE, and after for DROP TABLE.
@@ -92,6 +94,9 @@ func (d *definer) find(name string) *edit {
 // editExisting is like edit, but a missing table is an error or, with IF EXISTS, a notice.
 func (d *definer) editExisting(name parse.Name, ifExists bool) *edit {
 	e := d.edit(d.names().locate(name))
+	if e == nil && name.Schema == parse.StoredName {
+		name = cmp.Or(d.typedParents[name.Is], catalog.NameOf(d.Catalog, name.Is))
+	}
 	if e == nil && ifExists {
 		d.skip("there is no table " + schema.FormatName(name.Is))
 	} else if e == nil {
@@ -253,7 +258,7 @@ func (d *definer) createTable(typed *parse.Statement) {
 	d.lockTable(name, engine.Exclusive)
 	old := d.object(name)
 	if old != nil && st.If {
-		d.skip("the table " + schema.FormatName(name) + " already exists")
+		d.skip("the table " + d.names().format(name) + " already exists")
 		return
 	}
 	for i := range st.Fields {
@@ -353,8 +358,8 @@ func (d *definer) truncate() {
 			names = append(names, stored(child))
 			if !st.Cascade {
 				d.fail(sqlerr.New(sqlerr.FeatureNotSupported,
-					"%s has a foreign key that references %s", schema.FormatName(child),
-					schema.FormatName(e.name)).WithCode(errcode.ForeignKey).
+					"%s has a foreign key that references %s", d.names().format(child),
+					d.names().format(e.name)).WithCode(errcode.ForeignKey).
 					Advise("TRUNCATE both at once, or add CASCADE."))
 			}
 		}
@@ -382,15 +387,13 @@ func (d *definer) checkNamedObjects() {
 	}
 	switch name := st.Index; {
 	case t != nil && name.Is != "" && !t.HasConstraint(name.Is):
-		d.fail(sqlerr.New(sqlerr.UndefinedObject, "%s has no constraint %s",
-			schema.FormatName(t.Name), schema.FormatName(name.Is)).At(name.Pos))
+		d.fail(schema.NoConstraint(t, name))
 	case t != nil:
 		_, err := t.Resolve(st.Columns...)
 		d.fail(err)
 	case name.Is != "" && d.names().indexOwner(name) == "":
 		if owner, _ := d.names().SequenceOwner(name); owner == nil {
-			d.fail(sqlerr.New(sqlerr.UndefinedTable, "there is no index or sequence %s",
-				schema.FormatName(name.Is)).At(name.Pos))
+			d.fail(schema.NoRelation("index or sequence", name).At(name.Pos))
 		}
 	}
 }

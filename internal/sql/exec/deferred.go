@@ -62,6 +62,9 @@ func (d deferrer) postpones(task referenceTask) bool {
 	}
 	check := catalog.Deferred{Table: task.child.Name, Constraint: task.fk.Name,
 		Changed: task.changes[0].table.Name}
+	if task.removesParent {
+		check = catalog.AsParentRemoval(check)
+	}
 	for _, c := range task.changes {
 		if task.removesParent {
 			check.Keys = append(check.Keys, valuesOf(c.before, task.referenced))
@@ -126,8 +129,9 @@ func (d deferrer) schedule(t *schema.Table, check catalog.Deferred) {
 		at, d.exec.tasks = len(d.exec.tasks), append(d.exec.tasks, referenceTask{child: t, fk: fk, wasDeferred: true})
 	}
 	for _, key := range check.Keys {
-		d.exec.tasks[at].changes = append(d.exec.tasks[at].changes, rowChange{table: t, after: spread(key, t,
-			fk.Columns)})
+		d.exec.tasks[at].changes = append(d.exec.tasks[at].changes, rowChange{
+			table: t, after: spread(key, t, fk.Columns), wasParent: catalog.IsParentRemoval(check),
+		})
 	}
 }
 
@@ -186,7 +190,7 @@ func (d *definer) rejectPending(pending []catalog.Deferred, e *edit) {
 		losesCheck := e.name == check.Table && e.after != nil && d.follow(check).Constraint == ""
 		if changesRows || losesCheck {
 			d.fail(sqlerr.New(sqlerr.ObjectInUse, "cannot change %s because it has pending trigger events",
-				schema.FormatName(e.name)).Advise("SET CONSTRAINTS ALL IMMEDIATE runs its deferred checks."))
+				d.names().format(e.name)).Advise("SET CONSTRAINTS ALL IMMEDIATE runs its deferred checks."))
 		}
 	}
 }

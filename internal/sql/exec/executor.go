@@ -14,7 +14,6 @@ import (
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
-	"conclave/internal/text/phrase"
 )
 
 // Executor is the state of a Run. It advances in steps, each of which queues key operations or
@@ -298,8 +297,7 @@ func (r *Executor) begin() {
 			"FOR UPDATE and FOR SHARE need an open transaction").
 			Advise("BEGIN one first."))
 	case needsWrites && (o.ReadOnly || o.AsOf != 0):
-		r.fail(sqlerr.New(sqlerr.ReadOnlyTransaction, "%s is read-only", phrase.Txn(r.Txn.ID)).
-			Advise("End it, and BEGIN a read-write transaction."))
+		r.fail(r.readOnlyError("%s is read-only", r.commandName()))
 	case r.File != nil:
 		r.step = importFile
 	case st == nil:
@@ -327,6 +325,9 @@ func (r *Executor) prepare() {
 	if r.Call != nil && r.Call.OnlyPlans {
 		r.step = nil
 		return
+	}
+	if r.Call != nil && r.Call.Prepared.hasFixedResult {
+		r.fail(CheckResultType(r.Call.Prepared.Columns, r.plan.Query.Columns))
 	}
 	r.setArguments()
 	if r.halted {
@@ -390,7 +391,7 @@ func (r *Executor) buildPlan() plan.Plan {
 		if p.isCurrent(r) || r.halted {
 			return p.plan
 		}
-		declared = p.Params
+		declared = r.withCurrentLabels(p.Params)
 	} else if r.Statement.Params > 0 {
 		r.fail(sqlerr.New(sqlerr.UndefinedParameter, "there is no parameter $%d",
 			r.Statement.Params))
@@ -413,7 +414,11 @@ func (r *Executor) buildPlan() plan.Plan {
 	}
 	planned := plan.Build(bound, r.Env.PlansForLargeTables())
 	if p != nil {
-		p.plan, p.zone, p.Params, p.Columns = planned, r.Env.Zone, bound.Params, bound.Query.Columns
+		p.plan, p.zone = planned, r.Env.Zone
+		p.Params = bound.Params
+		if !p.hasFixedResult {
+			p.Columns = bound.Query.Columns
+		}
 	}
 	return planned
 }

@@ -25,7 +25,7 @@ func (d *definer) createIndex() {
 		d.skip("the index " + schema.FormatName(st.Index.Is) + " already exists")
 		return
 	case owner != "":
-		d.fail(sqlerr.New(sqlerr.DuplicateTable, "%s already has an index %s", schema.FormatName(owner),
+		d.fail(sqlerr.New(sqlerr.DuplicateTable, "%s already has an index %s", d.names().format(owner),
 			schema.FormatName(st.Index.Is)).At(st.Index.Pos).
 			Advise("Choose another name, or DROP INDEX it first."))
 	}
@@ -55,6 +55,7 @@ func (d *definer) dropIndexes() {
 			d.skip("there is no index " + schema.FormatName(name.Is))
 		default:
 			err := sqlerr.New(sqlerr.UndefinedObject, "there is no index %s", schema.FormatName(name.Is))
+			sqlerr.WithWireMessage(err, `index "%s" does not exist`, name.Is)
 			d.fail(schema.Suggest(err.At(name.Pos), name.Is, indexNames(d.allTables()...)))
 		}
 	}
@@ -94,11 +95,12 @@ func ownedKey(r *Executor, t *schema.Table, i *schema.Index, row types.Row) stri
 func expressionDetail(r *Executor, t *schema.Table, i *schema.Index, row types.Row) string {
 	defer func(was bool) { r.halted = was }(r.halted) // a halted run evaluates nothing
 	r.halted = false
-	var names, values []string
-	for n, v := range indexValues(r, t, i, row) {
-		names, values = append(names, i.Elements[n].Operand()), append(values, v.Text(nil))
+	var names []string
+	values := indexValues(r, t, i, row)
+	for n := range values {
+		names = append(names, i.Elements[n].Operand())
 	}
-	return "Key (" + strings.Join(names, ", ") + ")=(" + strings.Join(values, ", ") + ")"
+	return r.keyDetail(strings.Join(names, ", "), values)
 }
 
 // changesIndex reports whether an update changes the keys of a row in an index.

@@ -6,6 +6,7 @@ import (
 
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sql/bind"
+	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -84,6 +85,11 @@ func (c resolver) wouldFind(n parse.Name, prefix string) bool {
 // located returns n as a stored name.
 func (c resolver) located(n parse.Name) parse.Name {
 	return parse.Name{Is: c.locate(n), Pos: n.Pos, Schema: parse.StoredName}
+}
+
+// format formats a stored name for a message.
+func (c resolver) format(storedName string) string {
+	return catalog.FormatStored(c.exec.Catalog, storedName)
 }
 
 // hasSchema reports whether the session's database has a schema.

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -81,7 +82,9 @@ func (d *definer) resolveParents(list []parse.Constraint, own, prefix string) []
 		case parent.Schema == "" && prefix+parent.Is == own && d.names().wouldFind(*parent, prefix):
 			*parent = stored(own)
 		default:
-			*parent = d.names().located(*parent)
+			typed := *parent
+			*parent = d.names().located(typed)
+			lazymap.Set(&d.typedParents, parent.Is, typed)
 		}
 	}
 	return list
@@ -104,6 +107,11 @@ func (d *definer) missing(class, state string, n parse.Name) {
 	if d.Statement.If && !d.halted {
 		d.skip(strings.TrimSuffix(err.What, "."))
 		return
+	}
+	if d.Tag == "ALTER SEQUENCE" {
+		schema.WordAsNoRelation(err, n)
+	} else {
+		sqlerr.WithWireMessage(err, `%s "%s" does not exist`, strings.ToLower(class), n.Is)
 	}
 	d.fail(err.At(n.Pos).WithCode(errcode.NoSuchTable))
 }

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -21,9 +22,31 @@ type Prepared struct {
 	Columns   []schema.Column // of the result; set by Describe
 	// HasEffects is set by Describe if the statement locks rows or has a volatile call.
 	HasEffects bool
+	// hasFixedResult is set once a client has been given Columns, which then stay as they are.
+	hasFixedResult bool
 
 	plan plan.Plan
 	zone *time.Location // the time zone in which the plan's literals were read
+}
+
+// FixResultType makes p fail, before it runs, whenever its columns differ from the present ones.
+func FixResultType(p *Prepared) {
+	// The columns of EXPLAIN are not those of its plan.
+	p.hasFixedResult = !p.Statement.Explain
+}
+
+// CheckResultType fails unless a client would get the same description of both lists of columns.
+// So the names count, as in PostgreSQL, but the labels of an enum do not.
+func CheckResultType(described, current []schema.Column) *sqlerr.Error {
+	isSame := slices.EqualFunc(described, current, func(a, b schema.Column) bool {
+		x, y := a.Decl, b.Decl
+		return a.Name == b.Name && (x == y || (x.OID() == y.OID() && x.Modifier() == y.Modifier()))
+	})
+	if isSame {
+		return nil
+	}
+	err := sqlerr.New(sqlerr.FeatureNotSupported, "cached plan must not change result type")
+	return sqlerr.WithRoutine(err, sqlerr.RoutineRevalidate)
 }
 
 // Call is a prepared statement with the values of its parameters.
@@ -52,6 +75,9 @@ func (r *Executor) setArguments() {
 		return
 	}
 	r.args = r.Call.Args
+	if slices.ContainsFunc(r.plan.Params, types.Type.IsEnum) {
+		r.resolveLabels()
+	}
 	for i, e := range r.Call.Exprs {
 		to := schema.NewColumn("$"+strconv.Itoa(i+1), r.plan.Params[i])
 		value, err := bind.Conversion(e, nil, &to, r.Env, r.names())
@@ -60,6 +86,36 @@ func (r *Executor) setArguments() {
 			return
 		}
 		r.args = append(r.args, r.eval(value))
+	}
+}
+
+// withCurrentLabels returns the types of parameters, with the labels that their enums have now.
+func (r *Executor) withCurrentLabels(params []types.Type) []types.Type {
+	if !slices.ContainsFunc(params, types.Type.IsEnum) {
+		return params
+	}
+	params = slices.Clone(params)
+	for i, t := range params {
+		if !t.IsEnum() {
+			continue
+		}
+		if enum := r.Catalog.Look(r.Txn, t.Name()); enum.Is(parse.ClassType) {
+			params[i] = t.WithEnum(enum.EnumType())
+		}
+	}
+	return params
+}
+
+// resolveLabels looks up the arguments of enum types among the labels that the plan has. Those may
+// have changed since the statement was prepared.
+func (r *Executor) resolveLabels() {
+	r.args = slices.Clone(r.args)
+	for i, t := range r.plan.Params {
+		if i < len(r.args) && t.IsEnum() && !r.args[i].IsNull() {
+			var err *sqlerr.Error
+			r.args[i], err = types.Parse(r.args[i].Text(nil), t, nil)
+			r.fail(err)
+		}
 	}
 }
 

@@ -141,7 +141,7 @@ func (r *Executor) decode(t *schema.Table, pairs []engine.Pair, row types.Row, s
 
 func invalidRow(t *schema.Table, key string) *sqlerr.Error {
 	return sqlerr.New(sqlerr.DataCorrupted, "the key %s does not hold a valid row of %s",
-		kvtext.Quote(phrase.Cut(key, 80)), schema.FormatName(t.Name)).
+		kvtext.Quote(phrase.Cut(key, 80)), schema.FormatTable(t)).
 		Advise("GET shows it, and DELETE removes it.")
 }
 

@@ -315,7 +315,7 @@ func (task *referenceTask) checkParents(r *Executor) {
 	index := t.UniqueOn(task.referenced)
 	if index == nil {
 		r.fail(sqlerr.New(sqlerr.InvalidForeignKey, "%s has lost the key that %s references",
-			schema.FormatName(t.Name), schema.FormatName(task.fk.Name)))
+			schema.FormatTable(t), schema.FormatName(task.fk.Name)))
 		return
 	}
 	if task.found != nil {
@@ -338,7 +338,8 @@ func (task *referenceTask) checkParents(r *Executor) {
 		switch {
 		case seen[key]:
 		case task.isWaiting && task.wasDeferred:
-			task.missing = append(task.missing, rowChange{table: t, before: slices.Clone(row)})
+			task.missing = append(task.missing,
+				rowChange{table: t, before: slices.Clone(row), wasParent: c.wasParent})
 		case task.isWaiting:
 			task.failWithoutParent(r, row, c.n)
 			return
@@ -360,39 +361,6 @@ func copyColumns(to types.Row, toColumns []int, from types.Row, fromColumns []in
 	for i, c := range toColumns {
 		to[c] = from[fromColumns[i]]
 	}
-}
-
-// violation returns the error of the foreign key. format has three verbs: for the parent table, the
-// referenced values, and the child table.
-func (task *referenceTask) violation(r *Executor, format string, parent types.Row,
-	detail string) *sqlerr.Error {
-	err := sqlerr.New(sqlerr.ForeignKeyViolation, format, schema.FormatName(task.parent.Name),
-		task.parent.DescribeValues(task.referenced, parent), schema.FormatName(task.child.Name))
-	err.What = r.constraintPrefix(task.fk.Name) + err.What
-	err.Table, err.Constraint, err.Detail = task.child.LocalName(), task.fk.Name, detail
-	return err
-}
-
-// failWithoutParent fails for a child that references the values of row. n is the child's row number in
-// an imported file.
-func (task *referenceTask) failWithoutParent(r *Executor, row types.Row, n int) {
-	child := spread(valuesOf(row, task.referenced), task.child, task.fk.Columns)
-	detail := keyDetail(task.child, task.fk.Columns, child) + ` is not present in table "` +
-		task.parent.LocalName() + `".`
-	err := task.violation(r, "%s has no row with %s, which %s references", row, detail)
-	r.fail(r.File.Locate(err.Advise("Insert that row first."), n, task.fk.Columns[0]))
-}
-
-// failStillReferenced fails for a removed parent that has a child. A deferred check reports a missing
-// parent instead: the run keeps only its first error.
-func (task *referenceTask) failStillReferenced(r *Executor, c rowChange) {
-	if task.wasDeferred {
-		task.failWithoutParent(r, c.before, 0)
-	}
-	r.fail(task.violation(r, "the row of %s with %s is still referenced by %s", c.before,
-		keyDetail(task.parent, task.referenced,
-			c.before)+` is still referenced from table "`+task.child.LocalName()+`".`).
-		Advise("Delete those rows first, or declare ON DELETE CASCADE."))
 }
 
 func (task *referenceTask) restricts() bool {
@@ -475,7 +443,7 @@ func (task *referenceTask) findChildren(r *Executor) bool {
 			default:
 				r.failWith(view.Errorf(engine.ErrConflict,
 					"another transaction has added a row of %s that "+
-						"references a row that this one removes.", schema.FormatName(t.Name)))
+						"references a row that this one removes.", schema.FormatTable(t)))
 			}
 		}
 		if r.halted {

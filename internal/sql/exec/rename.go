@@ -50,7 +50,7 @@ func (d *definer) claimName(name parse.Name) {
 	d.lockTable(name.Is, engine.Exclusive)
 	if d.object(name.Is) != nil {
 		d.fail(sqlerr.New(sqlerr.DuplicateTable, "table %s already exists",
-			schema.FormatName(name.Is)).At(name.Pos).
+			d.names().format(name.Is)).At(name.Pos).
 			Advise("Choose another name, or DROP TABLE it first."))
 	} else if d.isKeyTaken {
 		d.failOccupied(name.Is, name.Is)
@@ -116,6 +116,6 @@ func (d *definer) latestCount(key string) int64 {
 func (d *definer) failOccupied(key, table string) {
 	d.fail(sqlerr.New(sqlerr.DuplicateTable,
 		"the key %s already exists where %s would store its data",
-		kvtext.Quote(phrase.Cut(key, 80)), schema.FormatName(table)).
+		kvtext.Quote(phrase.Cut(key, 80)), d.names().format(table)).
 		Advise("Choose another name, or DELETE those keys first."))
 }

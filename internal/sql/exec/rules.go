@@ -95,7 +95,7 @@ func (d *definer) resolveNew(s schema.Stored, t *schema.Table) {
 		for _, l := range schema.SequencesIn(tree) {
 			name := schema.ParseName(l.Value.S)
 			if owner, c := d.names().SequenceOwner(name); owner == nil {
-				d.fail(noSequence(name))
+				d.fail(schema.NoRelation("sequence", name))
 			} else {
 				spellings[l.Pos] = types.OfText(owner.Qualified(owner.SequenceName(&owner.Columns[c]))).Literal()
 			}

@@ -13,7 +13,6 @@ import (
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
-	"conclave/internal/text/phrase"
 )
 
 // A sequence is a key that counts the values drawn. INCR advances it in a transaction of its own,
@@ -84,7 +83,7 @@ func (r *Executor) defaultOf(t *schema.Table, c, remaining int) types.Value {
 // nextValue draws the next value of a column's sequence. It reserves remaining values at once.
 func (r *Executor) nextValue(t *schema.Table, c, remaining int) types.Value {
 	col := &t.Columns[c]
-	if !r.mayChangeSequence() {
+	if !r.mayChangeSequence("nextval()") {
 		return null
 	}
 	n := r.nextCount(t.SequenceKey(col), int64(remaining), col.Hidden)
@@ -141,20 +140,9 @@ func (r *Executor) restartIfMoved(t *schema.Table, c int) {
 	}
 }
 
-// mayChangeSequence fails the statement in a read-only transaction, and reports whether the run
-// continues. An autocommit SELECT is read-only only because it writes no row, so it may.
-func (r *Executor) mayChangeSequence() bool {
-	if o := &r.Txn.Options; !r.isAutocommit() && (o.ReadOnly || o.AsOf != 0) {
-		r.fail(sqlerr.New(sqlerr.ReadOnlyTransaction,
-			"%s is read-only, so it cannot change a sequence", phrase.Txn(r.Txn.ID)).
-			Advise("End it, and BEGIN a read-write transaction."))
-	}
-	return !r.halted
-}
-
 // setValue runs setval. If isDrawn is false, v is the next value, and otherwise the latest one.
 func (r *Executor) setValue(t *schema.Table, c int, v, isDrawn types.Value) types.Value {
-	if v.IsNull() || isDrawn.IsNull() || !r.mayChangeSequence() {
+	if v.IsNull() || isDrawn.IsNull() || !r.mayChangeSequence("setval()") {
 		return null
 	}
 	r.awaitSequence(t, c)
@@ -432,7 +420,7 @@ func (s *sequenceState) named(r *Executor, name types.Value) (*schema.Table, int
 		s.latest.name = name.S
 		s.latest.table, s.latest.column = r.names().SequenceOwner(parsed)
 		if s.latest.table == nil {
-			r.fail(noSequence(parsed))
+			r.fail(schema.NoRelation("sequence", parsed))
 		}
 	}
 	return s.latest.table, s.latest.column

@@ -53,7 +53,7 @@ func (d *definer) dropSequence(e *edit, col *schema.Column) {
 	name := e.after.SequenceName(col)
 	if isIdentity(col) || !d.cascades() {
 		d.fail(sqlerr.New(sqlerr.DependentObjects, "the column %s of %s needs the sequence %s",
-			schema.FormatName(col.Name), schema.FormatName(e.name), schema.FormatName(name)))
+			schema.FormatName(col.Name), d.names().format(e.name), schema.FormatName(name)))
 	}
 	col.Sequence = nil
 	d.dropUses(e.before, name)
@@ -238,10 +238,6 @@ func (d *definer) followSequences(e *edit) {
 			d.editSequenceUsers(old, from, func(user *edit) { schema.RenameSequence(user.after, from, to) })
 		}
 	}
-}
-
-func noSequence(n parse.Name) *sqlerr.Error {
-	return sqlerr.New(sqlerr.UndefinedTable, "there is no sequence %s", schema.FormatName(n.Is))
 }
 
 // setIdentity runs ADD GENERATED, SET GENERATED and DROP IDENTITY.

@@ -73,6 +73,9 @@ func (r *Executor) object(name string) *schema.Table {
 }
 
 func (r *Executor) noTable(name parse.Name) *sqlerr.Error {
+	if name.Schema == parse.StoredName {
+		name = catalog.NameOf(r.Catalog, name.Is)
+	}
 	var names []string
 	prefixes := r.names().prefixes(name)
 	for _, t := range r.Catalog.Tables(r.Txn) {
@@ -80,8 +83,10 @@ func (r *Executor) noTable(name parse.Name) *sqlerr.Error {
 			names = append(names, t.LocalName())
 		}
 	}
-	err := sqlerr.New(sqlerr.UndefinedTable, "there is no table %s", schema.FormatName(name.Is)).
-		At(name.Pos)
+	err := schema.NoRelation("table", name).At(name.Pos)
+	if r.Statement != nil && r.Statement.Kind == parse.DropTable {
+		sqlerr.WithWireMessage(err, `table "%s" does not exist`, name.Is)
+	}
 	switch {
 	case slices.Contains(names, name.Is):
 		return err.Advise("It is not in the snapshot of this transaction: BEGIN a new one.")

@@ -56,6 +56,8 @@ type rowChange struct {
 	n             int  // the number of the row in an imported file
 	isBlind       bool // the row can be overwritten without a check of its current value
 	isFresh       bool // its keys are known to be unused
+	// wasParent is set in a deferred check that the removal of a parent has caused.
+	wasParent bool
 }
 
 // savepoint is the name of the savepoint set before a statement's writes. It hides a user's
@@ -67,11 +69,7 @@ func (r *Executor) checkRow(c *rowChange) {
 	t, row := c.table, c.after
 	for i := range t.Columns {
 		if col := &t.Columns[i]; col.NotNull && row[i].IsNull() {
-			err := sqlerr.New(sqlerr.NotNullViolation, "%s of %s cannot be NULL",
-				schema.FormatName(col.Name),
-				schema.FormatName(t.Name)).Advise("Give it a value.")
-			err.Table, err.Column = t.LocalName(), col.Name
-			r.fail(r.File.Locate(err, c.n, i))
+			r.fail(r.File.Locate(r.notNullViolation(t, col, row), c.n, i))
 			return
 		}
 	}
@@ -82,24 +80,10 @@ func (r *Executor) checkRow(c *rowChange) {
 			r.evalOn(rules.Checks[i], row) != sqlFalse {
 			continue
 		}
-		check := t.Checks[i]
-		columns := t.CheckColumns(check)
-		err = sqlerr.New(sqlerr.CheckViolation, "%sCHECK (%s) fails for the row with %s",
-			r.constraintPrefix(check.Name), check.Text,
-			t.DescribeValues(schema.Union(t.Key.Columns, columns), row)).
-			Advise("Nothing was changed.")
-		err.Table, err.Constraint = t.LocalName(), check.Name
+		columns := t.CheckColumns(t.Checks[i])
+		err = r.checkViolation(t, t.Checks[i], row)
 		r.fail(r.File.Locate(err, c.n, append(columns, 0)[0]))
 	}
-}
-
-// constraintPrefix returns the start of a message about a violated constraint. Only the postgres
-// dialect has one, because its clients look for the constraint's name.
-func (r *Executor) constraintPrefix(constraint string) string {
-	if !r.Env.Postgres {
-		return ""
-	}
-	return `the constraint "` + constraint + `" is violated: `
 }
 
 // addChange checks the new row, and adds the writes of a change. columns are those that an update
@@ -292,42 +276,6 @@ func (r *Executor) writeOf(key string) *write {
 		return nil
 	}
 	return &r.writes[i]
-}
-
-const alreadyHas = "%s already has a row with %s"
-
-func (r *Executor) duplicate(w *write, format string) *sqlerr.Error {
-	t := w.table
-	i := cmp.Or(w.unique, &t.Key)
-	if main := r.mainInsert(); main != nil && main.Table == t && w.key != "" {
-		r.sequences.unused = r.sequences.rows - int64(w.n+1)
-	}
-	err := sqlerr.New(sqlerr.UniqueViolation, format, schema.FormatName(t.Name),
-		t.DescribeValues(i.Columns, w.after)).
-		Advise("The primary key allows only one.")
-	if i.Name != "" {
-		err.Advise("The unique index %s allows only one.", schema.FormatName(i.Name))
-	}
-	err.Table, err.Constraint = t.LocalName(), t.NameOf(i)
-	if r.Env.Postgres {
-		err.What = `duplicate key value violates unique constraint "` + err.Constraint + `": ` +
-			err.What
-	}
-	if i.HasExpression() {
-		err.Detail = expressionDetail(r, t, i, w.after) + " already exists."
-		return r.File.Locate(err, w.n, -1)
-	}
-	err.Detail = keyDetail(t, i.Columns, w.after) + " already exists."
-	return r.File.Locate(err, w.n, i.Columns[0])
-}
-
-// keyDetail formats some columns of a row as PostgreSQL does: Key (id)=(7).
-func keyDetail(t *schema.Table, columns []int, row types.Row) string {
-	values := make([]string, len(columns))
-	for i, c := range columns {
-		values[i] = row[c].Text(nil)
-	}
-	return "Key (" + t.ColumnList(columns) + ")=(" + strings.Join(values, ", ") + ")"
 }
 
 // mustBeUnused reports whether the write fails if its key exists.

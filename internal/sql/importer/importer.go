@@ -241,7 +241,7 @@ func (f *File) mapColumns(t *schema.Table) *sqlerr.Error {
 		switch name := head.Cells[i]; {
 		case c < 0:
 			err := sqlerr.New(sqlerr.UndefinedColumn, "%s has no column %s",
-				schema.FormatName(t.Name), schema.FormatName(name))
+				schema.FormatTable(t), schema.FormatName(name))
 			schema.Suggest(err, name, t.ColumnNames())
 			return f.errorAt(err.Advise("%s If this line is data, use HEADER OFF.",
 				err.Fix), head.Number, i)

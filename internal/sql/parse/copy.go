@@ -51,6 +51,8 @@ func (p *parser) copy(u *Utility) Kind {
 func (p *parser) copiedColumns(st *Statement) {
 	source := new(Source)
 	source.Schema, source.Table = p.qualifiedName(ATable)
+	// PostgreSQL reports no position for the table of COPY.
+	source.Table.Pos = Pos{}
 	st.Table, st.From = source.Table, []*Source{source}
 	if !p.peekIs("(") {
 		st.Items = []Item{{}} // the *

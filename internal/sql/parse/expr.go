@@ -281,7 +281,12 @@ func (p *parser) predicate(left *Expr) *Expr {
 func (p *parser) postfix(e *Expr) *Expr {
 	switch at := p.tok.pos; {
 	case p.acceptSilently("::"):
-		return p.cast(e)
+		e = p.cast(e)
+		if p.isWire {
+			// PostgreSQL reports the position of the operator, not that of the type.
+			e.Pos = at
+		}
+		return e
 	case p.acceptSilently("["):
 		if !p.peekIs(":") {
 			e = p.callOf("[]", at, e, p.expr())

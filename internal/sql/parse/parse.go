@@ -48,17 +48,25 @@ func Postgres(src string) (*Statement, *sqlerr.Error) {
 		return st, nil
 	}
 	st, err := run(lexer{rest: src, at: Pos{Line: 1, Col: 1}, isWire: true}, false)
-	switch {
-	case err == nil:
+	if err == nil {
 		return st, nil
-	case err.feature != "":
-		return nil, sqlerr.Unsupported(err.feature)
-	case err.Message != "":
-		return nil, sqlerr.New(cmp.Or(err.State, sqlerr.SyntaxError), "%s", err.Message)
-	case err.Found == "":
-		return nil, sqlerr.New(sqlerr.SyntaxError, "syntax error at end of input")
 	}
-	return nil, sqlerr.New(sqlerr.SyntaxError, `syntax error at or near "%s"`,
+	failure := clientError(err)
+	sqlerr.WireOf(failure).Pos = err.Pos
+	return nil, failure
+}
+
+// clientError returns err as a client of the server gets it.
+func clientError(err *Error) *sqlerr.Error {
+	switch {
+	case err.feature != "":
+		return sqlerr.Unsupported(err.feature)
+	case err.Message != "":
+		return sqlerr.New(cmp.Or(err.State, sqlerr.SyntaxError), "%s", err.Message)
+	case err.Found == "":
+		return sqlerr.New(sqlerr.SyntaxError, "syntax error at end of input")
+	}
+	return sqlerr.New(sqlerr.SyntaxError, `syntax error at or near "%s"`,
 		phrase.Cut(err.Found, 60)).Advise("Expected %s.", phrase.Or(err.Wanted))
 }
 
@@ -376,6 +384,9 @@ func (p *parser) rows(width int, several bool) (rows [][]*Expr) {
 		if e := row[0]; p.isWire && e != nil && e.IsColumn() && e.Value.S == "" {
 			p.rejectUnsupported("whole rows as values")
 		} else if width > 0 && len(row) != width {
+			if p.isWire && len(row) > width && row[width] != nil {
+				at = row[width].Pos
+			}
 			p.fail(at, "each row needs one value for each column: %d, not %d", width, len(row))
 		}
 		rows, width = append(rows, row), len(row)

@@ -522,13 +522,14 @@ func (p *parser) qualifiedName(what string) (system string, name Name) {
 	if !p.acceptSilently(".") {
 		return "", name
 	}
-	schema := name.Is
-	name = Name{Pos: p.tok.pos, Is: strings.ToLower(p.tok.text)}
+	schema, start := name.Is, name.Pos
+	name = Name{Is: strings.ToLower(p.tok.text)}
 	if p.tok.class == Word { // here even a reserved word is a name
 		p.take(QuoteName(name.Is))
 	} else {
 		name = p.name(what)
 	}
+	name.Pos = start
 	p.rejectAny("the name of a database before that of a schema", ".")
 	if schema == "pg_catalog" || schema == "information_schema" {
 		return schema, name

@@ -444,3 +444,16 @@ func (e *Expr) IsColumn() bool { return e.Op == Column }
 
 // IsAggregate reports whether e is COUNT, SUM, MIN, MAX or AVG.
 func (e *Expr) IsAggregate() bool { return Count <= e.Op && e.Op <= Avg }
+
+// LockingClause returns the words of the locking clause of a query.
+func LockingClause(st *Statement) string {
+	switch {
+	case st.Share && st.LocksNoKey:
+		return "FOR KEY SHARE"
+	case st.Share:
+		return "FOR SHARE"
+	case st.LocksNoKey:
+		return "FOR NO KEY UPDATE"
+	}
+	return "FOR UPDATE"
+}

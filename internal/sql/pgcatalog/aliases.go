@@ -66,7 +66,7 @@ func (all functions) defineAlias(alias, state, noun string, find func(name strin
 			oid = find(args[0].S)
 		}
 		if err != nil && oid == 0 {
-			return sqlerr.New(state, "%s %q does not exist", noun, args[0].S)
+			return noObject(state, noun, args[0].S)
 		}
 		return oid
 	})
@@ -75,7 +75,7 @@ func (all functions) defineAlias(alias, state, noun string, find func(name strin
 		for i, name := range oids {
 			oid := find(name.S)
 			if oid == 0 {
-				return sqlerr.New(state, "%s %q does not exist", noun, name.S)
+				return noObject(state, noun, name.S)
 			}
 			oids[i] = valueOf(oid)
 		}
@@ -188,4 +188,13 @@ func (c *Catalog) formatType(oid int, modifier int32) string {
 		t.Len = modifier + 1
 	}
 	return t.String()
+}
+
+// noObject returns the error for a string that names no object.
+func noObject(state, noun, name string) *sqlerr.Error {
+	err := sqlerr.New(state, "%s %q does not exist", noun, name)
+	if state == sqlerr.UndefinedTable {
+		return schema.WordAsNoRelation(err, schema.ParseName(name))
+	}
+	return err
 }

@@ -165,7 +165,7 @@ func (c *Catalog) indexDefinition(args values) any {
 func (c *Catalog) serialSequence(args values) any {
 	oid := c.find(c.relations(), schema.ParseName(args[0].S))
 	if oid == 0 {
-		return sqlerr.New(sqlerr.UndefinedTable, "relation %q does not exist", args[0].S)
+		return noObject(sqlerr.UndefinedTable, "relation", args[0].S)
 	}
 	for _, s := range c.sequences() {
 		if t, column := c.owner(s); t != nil && oidOf(t.Name) == oid &&

@@ -39,7 +39,7 @@ func (t *Table) SetComment(a *parse.Action) *sqlerr.Error {
 		}
 		t.Columns[columns[0]].Comment = c.Text
 	case !t.hasPart(c):
-		return sqlerr.New(sqlerr.UndefinedObject, "%s has no constraint %s", FormatName(t.Name),
+		return sqlerr.New(sqlerr.UndefinedObject, "%s has no constraint %s", FormatTable(t),
 			FormatName(c.Name)).At(a.Name.Pos)
 	default:
 		t.partComments = slices.DeleteFunc(t.partComments, func(o partComment) bool {

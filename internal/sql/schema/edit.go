@@ -65,7 +65,7 @@ func (t *Table) AddColumn(f *parse.Field, postgres bool) *sqlerr.Error {
 	c.DefaultExpr, c.DefaultText = f.Default, f.DefaultText
 	switch {
 	case t.Column(c.Name) >= 0:
-		return sqlerr.New(sqlerr.DuplicateColumn, "%s already has a column %s", FormatName(t.Name),
+		return sqlerr.New(sqlerr.DuplicateColumn, "%s already has a column %s", FormatTable(t),
 			FormatName(c.Name)).At(f.Name.Pos)
 	case f.Decl.Named.Is != "":
 		return sqlerr.New(sqlerr.UndefinedObject, "there is no type %s", FormatName(f.Decl.Named.Is))
@@ -187,7 +187,7 @@ func (t *Table) AddConstraint(c parse.Constraint) *sqlerr.Error {
 	switch {
 	case c.Kind == "PRIMARY" && t.HasKey():
 		return sqlerr.New(sqlerr.InvalidTableDef, "%s already has a primary key",
-			FormatName(t.Name))
+			FormatTable(t))
 	case t.IsConstraint(c.Name.Is), t.hasIndex(c.Name.Is) && (c.Kind == "PRIMARY" || c.Kind == "UNIQUE"):
 		return t.errConstraintExists(c.Name)
 	case c.Kind == "PRIMARY":

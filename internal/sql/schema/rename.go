@@ -24,7 +24,7 @@ func (t *Table) MoveTo(prefix, name string) *sqlerr.Error {
 // RenameColumn changes the name of column c, also in the CHECK constraints.
 func (t *Table) RenameColumn(c int, name parse.Name) *sqlerr.Error {
 	if t.Column(name.Is) >= 0 {
-		return sqlerr.New(sqlerr.DuplicateColumn, "%s already has a column %s", FormatName(t.Name),
+		return sqlerr.New(sqlerr.DuplicateColumn, "%s already has a column %s", FormatTable(t),
 			FormatName(name.Is)).At(name.Pos)
 	}
 	respellColumns(t, replacing(t.Columns[c].Name, name.Is))
@@ -36,8 +36,7 @@ func (t *Table) RenameColumn(c int, name parse.Name) *sqlerr.Error {
 func (t *Table) RenameConstraint(old, name parse.Name) *sqlerr.Error {
 	switch {
 	case !t.HasConstraint(old.Is):
-		return sqlerr.New(sqlerr.UndefinedObject, "%s has no constraint %s", FormatName(t.Name),
-			FormatName(old.Is)).At(old.Pos)
+		return NoConstraint(t, old)
 	case !t.HasRule(old.Is):
 		return t.RenameIndex(old, name)
 	case t.IsConstraint(name.Is):
@@ -63,7 +62,7 @@ func (t *Table) RenameIndex(old, name parse.Name) *sqlerr.Error {
 }
 
 func (t *Table) errConstraintExists(name parse.Name) *sqlerr.Error {
-	return sqlerr.New(sqlerr.DuplicateObject, "%s already has a constraint %s", FormatName(t.Name),
+	return sqlerr.New(sqlerr.DuplicateObject, "%s already has a constraint %s", FormatTable(t),
 		FormatName(name.Is)).At(name.Pos)
 }
 

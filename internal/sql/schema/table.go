@@ -146,7 +146,7 @@ func (t *Table) Resolve(names ...parse.Name) ([]int, *sqlerr.Error) {
 		columns[i] = t.Column(n.Is)
 		if columns[i] < 0 {
 			return nil, Suggest(sqlerr.New(sqlerr.UndefinedColumn, "%s has no column %s",
-				FormatName(t.Name), FormatName(n.Is)).At(n.Pos), n.Is, t.ColumnNames())
+				FormatTable(t), FormatName(n.Is)).At(n.Pos), n.Is, t.ColumnNames())
 		}
 	}
 	return columns, nil

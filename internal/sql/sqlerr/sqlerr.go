@@ -184,6 +184,8 @@ type Error struct {
 	Detail                    string // the violating key, in PostgreSQL's format
 
 	isUnsupported bool
+	at            Pos // the argument of At
+	wire          Wire
 }
 
 func (e *Error) Error() string { return strings.TrimSpace(e.Code + ": " + e.What + " " + e.Fix) }
@@ -215,11 +217,13 @@ func (e *Error) Advise(format string, args ...any) *Error {
 // At appends the position in the statement, if it is known, and returns e.
 func (e *Error) At(p Pos) *Error {
 	if p.Line > 0 {
-		e.What = fmt.Sprintf("%s (line %d, column %d).", strings.TrimSuffix(e.What, "."), p.Line,
-			p.Col)
+		e.What = strings.TrimSuffix(e.What, ".") + positionSuffix(p) + "."
+		e.at = p
 	}
 	return e
 }
+
+func positionSuffix(p Pos) string { return fmt.Sprintf(" (line %d, column %d)", p.Line, p.Col) }
 
 // WithCode sets conclave's error code, and returns e.
 func (e *Error) WithCode(code string) *Error {

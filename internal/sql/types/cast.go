@@ -168,8 +168,8 @@ func fitString(s string, t Type, truncate bool) (Value, *sqlerr.Error) {
 		if n := utf8.RuneCountInString(s); n > limit {
 			kept := string([]rune(s)[:limit])
 			if !truncate && strings.Trim(s[min(len(kept), len(s)):], " ") != "" {
-				return Value{},
-					sqlerr.New(sqlerr.StringTooLong, "the value is too long for type %s", t)
+				err := sqlerr.New(sqlerr.StringTooLong, "the value is too long for type %s", t)
+				return Value{}, sqlerr.WithWireMessage(err, "value too long for type %s", t)
 			}
 			s = kept
 		} else if t.Kind == Char {

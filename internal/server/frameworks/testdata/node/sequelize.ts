@@ -32,6 +32,10 @@ async function main(): Promise<void> {
     );
     assert.equal((await User.findAll({ transaction, lock: true, skipLocked: true })).length, 1);
   });
+  // Sequelize takes these fields from the message.
+  const violation = { name: "SequelizeForeignKeyConstraintError", index: /^posts_userId_fkey/ };
+  await assert.rejects(Post.create({ userId: 7 }), { ...violation, table: "posts" });
+  await assert.rejects(User.destroy({ where: {} }), { ...violation, table: "users" });
   await db.drop();
   assert.deepEqual(await schema.showAllTables(), []);
   await db.close();

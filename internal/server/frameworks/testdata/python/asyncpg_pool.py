@@ -23,5 +23,16 @@ async def main() -> None:
         assert await pool.fetchval("SELECT count(*) FROM t") == 2
         assert await pool.fetchval("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'") == 0
 
+        # The driver prepares a cached statement again if its columns have changed.
+        assert len(await pool.fetchrow("SELECT * FROM t")) == 5
+        await pool.execute("ALTER TABLE t ADD n int DEFAULT 7")
+        assert (await pool.fetchrow("SELECT * FROM t"))["n"] == 7
+        await pool.execute("ALTER TABLE t RENAME n TO k")
+        assert (await pool.fetchrow("SELECT * FROM t"))["k"] == 7
+        update = "UPDATE t SET m = $1, ms = $2 RETURNING m"
+        assert await pool.fetchval(update, "sad", ["sad"]) == "sad"
+        await pool.execute("ALTER TYPE mood ADD VALUE 'calm'")
+        assert await pool.fetchval(update, "calm", ["calm"]) == "calm"
+
 
 asyncio.run(main())

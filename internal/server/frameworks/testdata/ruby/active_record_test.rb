@@ -52,3 +52,19 @@ class OrderTest < ActiveSupport::TestCase
     assert_raises(ActiveRecord::InvalidForeignKey) { order.customer.delete }
   end
 end
+
+class Note < ActiveRecord::Base; end
+
+class StatementCacheTest < ActiveSupport::TestCase
+  test 'a cached statement is prepared again after its columns change' do
+    Note.connection.create_table(:notes)
+    id = Note.create!.id
+    Note.find(id)
+    Note.connection.execute('ALTER TABLE notes ADD n int DEFAULT 7')
+    assert_equal 7, Note.find(id)[:n]
+    Note.connection.execute('ALTER TABLE notes RENAME n TO k')
+    assert_equal 7, Note.find(id)[:k]
+  ensure
+    Note.connection.drop_table(:notes)
+  end
+end

@@ -37,6 +37,20 @@ class SequelTest < Minitest::Test
     assert_includes DB.dump_schema_migration, 'primary_key :id'
   end
 
+  # The plugin tells the two sides of a foreign key apart by the message.
+  def test_violations_become_validation_errors
+    artists, albums = %i[artists albums].map do |table|
+      Class.new(Sequel::Model(DB[table])) { plugin :pg_auto_constraint_validations }
+    end
+    [artists, albums].each { |model| model.use_transactions = false }
+    assert_equal [:artist_id], assert_raises(Sequel::ValidationFailed) { albums.create(artist_id: 7) }.errors.keys
+    artist = artists.create(name: 'a')
+    albums.create(artist_id: artist.id)
+    artist.this # keeps the old key for the UPDATE
+    artist.id = 7
+    assert_equal [:id], assert_raises(Sequel::ValidationFailed) { artist.save_changes }.errors.keys
+  end
+
   def test_transactions
     DB.transaction do
       assert_equal 1, DB[:albums].insert(artist_id: 1)
