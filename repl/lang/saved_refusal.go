@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"conclave/internal/engineapi/errcode"
 	"conclave/internal/text/lazy"
 	"conclave/repl/internal/extension"
 )
@@ -65,8 +66,8 @@ func refusalCode(expected Expectation, line string) string {
 		return ""
 	}
 	hasComment := strings.HasSuffix(strings.TrimSpace(line), extension.RefusalComment)
-	isRefusal := extension.IsRefusalCode(string(code)) || hasComment
-	if isRefusal || uncommentedRefusal().MatchString(line) {
+	isRefusedType := string(code) == errcode.Type && (hasComment || uncommentedRefusal().MatchString(line))
+	if isRefusedType || extension.IsRefusalCode(string(code)) {
 		return string(code)
 	}
 	return ""

@@ -284,7 +284,7 @@ func (call *callState) finish(s *Sessions, err *Error) {
 		call.Result.Status, call.Result.Error = Failed, err
 	}
 	if call.isSaved {
-		call.warnOfRefusal(err)
+		warnOfRefusal(&call.Result, call.wouldWork)
 	}
 	if call.Result.Txn == "" {
 		call.Result.Txn = call.client.TxnName()

@@ -212,6 +212,9 @@ func sentencesOf(results []Result) string {
 	var lines []string
 	for _, r := range results {
 		lines = slices.Concat(lines, r.Told, r.Notes)
+		for _, w := range r.Warnings {
+			lines = append(lines, w.Message)
+		}
 		if r.Error != nil {
 			lines = append(lines, r.Error.Message)
 		}

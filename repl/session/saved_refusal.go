@@ -10,6 +10,7 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
+	"conclave/repl/session/internal/stmt"
 	"conclave/repl/sql"
 )
 
@@ -54,7 +55,7 @@ func decideRefusal(s *Sessions, st lang.Statement) (_ lang.Statement, works bool
 	}
 	refusal.Mode = extension.RefusalUnchanged
 	st = extension.WithRefusal(st, &refusal)
-	if !canForceRefusal(st.Node) {
+	if !canForceRefusal(st.Node) || !canBeRefusedWith(st.Node, refusal.Code) {
 		return st, false
 	}
 	if s.trials.numChanged[refusal.Code] < maxChangedTrials {
@@ -84,8 +85,32 @@ func mayStillBeRefused(trial *Result, saved extension.Refusal) bool {
 // canForceRefusal reports whether SAVE writes st, and whether st can affect the rest of the run.
 // Even EXPLAIN can, because its error fails a transaction of the postgres dialect.
 func canForceRefusal(st lang.Stmt) bool {
+	switch st := st.(type) {
+	case lang.Back:
+		return false
+	case lang.Import:
+		// SAVE writes an IMPORT that has failed with the contents of its file.
+		return st.HasData
+	}
 	const others = trait.Inspects | trait.Unsaved | trait.ReplacesCluster
-	return lang.TreeOf(st) != nil || (!lang.RowOf(st).Does.Has(others) && !journal.IsExternal(st))
+	return lang.TreeOf(st) != nil || !lang.RowOf(st).Does.Has(others)
+}
+
+// canBeRefusedWith reports whether SAVE can have recorded the code of a refusal for st. SAVE writes
+// only statements that were parsed, so SYNTAX is an error that was found later.
+func canBeRefusedWith(st lang.Stmt, code string) bool {
+	if code == errcode.Unsupported {
+		return true
+	}
+	switch st.(type) {
+	case lang.Kill, lang.KillLeader, lang.Break:
+		return code == errcode.NoSuchPoint
+	case lang.Import:
+		return code != errcode.NoSuchPoint
+	case lang.After:
+		return code == errcode.Syntax
+	}
+	return lang.TreeOf(st) != nil && code != errcode.NoSuchPoint
 }
 
 func hasErrorCode(r *Result, code string) bool { return r.Error != nil && r.Error.Code == code }
@@ -169,10 +194,11 @@ func (call *callState) refusalError() *Error {
 	return errs.New(call.refusal.Code, forcedRefusal)
 }
 
-// warnOfRefusal adds a warning if a statement has failed only because its saved run did.
-func (call *callState) warnOfRefusal(err *Error) {
-	if call.wouldWork || (err != nil && err.Message == forcedRefusal) {
-		call.Warn(warning.SavedRefusal(call.wouldWork))
+// warnOfRefusal adds a warning if r has failed only because its saved run did. hasWorked means that
+// the statement has succeeded in a trial.
+func warnOfRefusal(r *Result, hasWorked bool) {
+	if r.Error != nil && (hasWorked || r.Error.Message == forcedRefusal) {
+		stmt.Warn(r, warning.SavedRefusal(hasWorked))
 	}
 }
 

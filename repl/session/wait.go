@@ -131,6 +131,7 @@ func (s *Sessions) resume(w *wait) *wait {
 	w.result.Resumed, w.result.WaitsFor = !w.unreported, nil
 	if _, err := s.takeResult(w.client, &w.result, w.ticket); err != nil {
 		w.result.Status, w.result.Error = Failed, err
+		warnOfRefusal(&w.result, false)
 	}
 	return w
 }

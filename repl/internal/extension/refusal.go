@@ -27,7 +27,7 @@ func IsRefusalCode(code string) bool {
 	return code == errcode.Syntax || code == errcode.Unsupported || code == errcode.NoSuchPoint
 }
 
-// RefusalComment ends the line of a saved refusal whose code has other meanings too, such as TYPE.
+// RefusalComment ends the line of a saved refusal with the code TYPE, which has other meanings too.
 const RefusalComment = "# not supported"
 
 // RefusalField is embedded in lang.Statement, which it gives a Refusal without an exported name.

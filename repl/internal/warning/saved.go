@@ -12,11 +12,16 @@ const (
 func SavedRefusal(hasWorked bool) Warning {
 	// SAVE writes no semicolon before an expectation, and SQL needs one of the two.
 	const advice = "to run it, replace its expectation with `;`"
+	verb := "may"
 	if hasWorked {
-		return newf(codeSavedRefusal, "it would work in this version: %s", advice)
+		verb = "would"
 	}
-	return newf(codeSavedRefusal, "it may work in this version: %s", advice)
+	return newf(codeSavedRefusal,
+		"this statement is refused as in the saved run, but it %s work in this version: %s", verb, advice)
 }
+
+// IsSavedRefusal reports whether w is a warning of SavedRefusal.
+func IsSavedRefusal(w Warning) bool { return w.Code == codeSavedRefusal }
 
 // GainedAnswer is for an inspection statement whose saved result is an error or UNKNOWN.
 func GainedAnswer(statement, saved string) Warning {
