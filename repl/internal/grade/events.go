@@ -46,7 +46,8 @@ type cells = [numColumns]string
 
 type event struct {
 	cells
-	seq uint64 // of the trace event that it comes from, or follows
+	seq       uint64 // of the trace event that it comes from, or follows
+	isOmitted bool   // finish removes it; until then, indexes into the log must stay valid
 }
 
 // String formats the event in the syntax of a pattern.
@@ -94,7 +95,7 @@ func (t *loggedTxn) readOp(key string) string {
 	return "read"
 }
 
-func (l *eventLog) add(seq uint64, c cells) { l.events = append(l.events, event{c, seq}) }
+func (l *eventLog) add(seq uint64, c cells) { l.events = append(l.events, event{cells: c, seq: seq}) }
 
 // record adds the events up to the result r. l may be nil.
 func (l *eventLog) record(sess *session.Sessions, r *session.Result) {
@@ -130,6 +131,18 @@ func (l *eventLog) record(sess *session.Sessions, r *session.Result) {
 		}
 	}
 	l.add(l.seq, c)
+}
+
+// omit is like record, but leaves out r and what its transaction has done since the previous result.
+func (l *eventLog) omit(sess *session.Sessions, r *session.Result) {
+	if l == nil {
+		return
+	}
+	from := len(l.events)
+	l.readTrace(sess.Cluster())
+	for i := from; i < len(l.events); i++ {
+		l.events[i].isOmitted = r.Txn != "" && l.events[i].cells[colTxn] == r.Txn
+	}
 }
 
 // recordMode notes the mode of the session's open transaction, if it has one.
@@ -276,6 +289,7 @@ func (l *eventLog) finish(sess *session.Sessions) {
 			}
 		}
 	}
+	l.events = slices.DeleteFunc(l.events, func(e event) bool { return e.isOmitted })
 	slices.SortStableFunc(l.events, func(a, b event) int { return cmp.Compare(a.seq, b.seq) })
 	for i := range l.events {
 		c := &l.events[i].cells

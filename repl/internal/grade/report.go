@@ -3,6 +3,7 @@ package grade
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -40,17 +41,21 @@ func (res Result) note() string {
 	} else if res.IsEmpty {
 		notes = append(notes, "it has no statement")
 	}
+	if res.NumForced > 0 {
+		notes = append(notes, phrase.Count(res.NumForced, "forced refusal"))
+	}
 	return strings.Join(notes, ", ")
 }
 
 func (res Result) bestOf() string { return fmt.Sprintf("the best of %d scripts", res.NumScripts) }
 
-// errorLines lists the errors of the submission.
+// errorLines lists the errors of the submission, and then its forced refusals.
 func (res Result) errorLines() []string {
+	lines := slices.Clone(res.Errors)
 	if more := res.NumErrors - len(res.Errors); more > 0 {
-		return append(res.Errors[:len(res.Errors):len(res.Errors)], fmt.Sprintf("and %d more", more))
+		lines = append(lines, fmt.Sprintf("and %d more", more))
 	}
-	return res.Errors
+	return append(lines, res.Warnings...)
 }
 
 // table is the format for people.
