@@ -208,6 +208,9 @@ func (sim *simulation) checkGarbageCollected() {
 			sim.fail("gc", "%d versions of a key are kept although it has no readers", len(kept))
 		}
 	}
+	if sim.protocol.mayHoldWatermark() {
+		return
+	}
 	ranges := len(sim.Cluster().RangeViews())
 	maxRemembered := 5 * ranges
 	// G2 does not apply to a heuristic decision (D7), and each later split may have copied it.

@@ -122,14 +122,15 @@ func TestRecoveryOfAdjacentSpans(t *testing.T) {
 	}
 }
 
-// The checkers must allow what rules D7 and D8 require.
+// The checkers must allow what rules D7, D8 and Q8a require.
 func TestRulesOfHeuristicDecisionsAreNoViolations(t *testing.T) {
-	seedOf := map[string]uint64{
-		"guesses":             304, // gc keeps many heuristic decisions
-		"replicas-guesses":    11,  // so it does on replicated ranges
-		"three-phase-guesses": 194, // a range that was split forwards COMMIT
+	scenarioOf := map[uint64]string{
+		304: "guesses",             // gc keeps many heuristic decisions
+		11:  "replicas-guesses",    // so it does on replicated ranges
+		876: "replicas-guesses",    // no participant is left to ask the anchor
+		194: "three-phase-guesses", // a range that was split forwards COMMIT
 	}
-	for name, seed := range seedOf {
+	for seed, name := range scenarioOf {
 		i := slices.IndexFunc(scenarios, func(s *scenario) bool { return s.name == name })
 		sim := scenarios[i].simulate(seed)
 		if sim.violations != nil || !sim.ledger.heuristicUsed {

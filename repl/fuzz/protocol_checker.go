@@ -18,6 +18,7 @@ type protocolChecker struct {
 	knownAborted map[txnEvent]bool   // the node voted no or received ABORT (C5, P5); kind is ""
 	asked        map[txnEvent]bool   // the node received ASK, or INQUIRE as coordinator (D4)
 	mayForward   map[uint64]bool     // by transaction: a real commit has followed a heuristic decision (D8)
+	sentDecide   map[uint64]bool     // by transaction: the coordinator has left the decision to the anchor (Q7)
 }
 
 // txnEvent identifies a record type or message kind of one transaction on one node.
@@ -29,7 +30,8 @@ type txnEvent struct {
 func newProtocolChecker() protocolChecker {
 	return protocolChecker{
 		synced: map[string]uint64{}, records: map[txnEvent]uint64{}, written: map[txnEvent]bool{},
-		knownAborted: map[txnEvent]bool{}, asked: map[txnEvent]bool{}, mayForward: map[uint64]bool{},
+		knownAborted: map[txnEvent]bool{}, asked: map[txnEvent]bool{},
+		mayForward: map[uint64]bool{}, sentDecide: map[uint64]bool{},
 	}
 }
 
@@ -37,6 +39,7 @@ func (c *protocolChecker) observe(sim *simulation, e *engine.TraceView) {
 	key := func(word string) txnEvent { return txnEvent{e.Node, word, e.Txn} }
 	if e.EventKind() == engine.TraceResolved {
 		c.written[key("RESOLVE")] = true
+		c.written[txnEvent{"", "RESOLVE", e.Txn}] = true
 	}
 	switch e.EventKind() {
 	case engine.TraceAppend:
@@ -93,6 +96,8 @@ func (c *protocolChecker) checkSend(sim *simulation, e *engine.TraceView) {
 		if e.MessageType() == view.MsgAck && c.written[txnEvent{"", view.RecordAbort, e.Txn}] {
 			c.requireDurable(sim, e, view.RecordAborted)
 		}
+	case e.MessageType() == view.MsgDecide:
+		c.sentDecide[e.Txn] = true
 	case e.MessageType() == view.MsgCommit && e.Payload.Sender != "" && c.mayForward[e.Txn]:
 		// A participant forwards the real decision to a range that was split off it (D8).
 		c.requireDurable(sim, e, view.RecordCommitted)
@@ -111,6 +116,17 @@ func (c *protocolChecker) checkSend(sim *simulation, e *engine.TraceView) {
 				e.Node, phrase.Txn(e.Txn))
 		}
 	}
+}
+
+// mayHoldWatermark reports whether heuristic decisions may have left a transaction whose anchor is
+// never asked to decide. Such a transaction holds back the transaction watermark (Q8a).
+func (c *protocolChecker) mayHoldWatermark() bool {
+	for txn := range c.sentDecide {
+		if c.written[txnEvent{"", "RESOLVE", txn}] && !c.written[txnEvent{"", view.RecordEnd, txn}] {
+			return true
+		}
+	}
+	return false
 }
 
 // requireDurable reports a violation if the transaction has an unsynced record of this type.
