@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/client"
 	"conclave/engine/internal/mutex"
+	"conclave/engine/view"
 )
 
 // Txn is a transaction. It must be used by one goroutine at a time.
@@ -74,6 +75,13 @@ func (t *Txn) State() (state string) {
 func (t *Txn) HasWritten() (wrote bool) {
 	txnMutex(t).With(func() { wrote = txnOf(t).HasWritten() })
 	return wrote
+}
+
+// FirstBufferedWrite returns the buffered write with the smallest key at or after from.
+func (hooks) FirstBufferedWrite(t *Txn, from string) (_ view.Write, exists bool) {
+	defer lockTxn(t).Unlock()
+	w, exists := txnOf(t).FirstBufferedWrite(from)
+	return view.Write{Key: w.Key, Value: w.Value.Data, Deleted: w.Value.Tombstone}, exists
 }
 
 // Get returns the value of a key, and whether it has one.

@@ -220,6 +220,14 @@ func (t *Txn) HasWritten() bool {
 	return t.coord.HasWritten()
 }
 
+// FirstBufferedWrite returns the buffered write with the smallest key at or after from.
+func (t *Txn) FirstBufferedWrite(from string) (_ base.Write, exists bool) {
+	if t.coord == nil {
+		return base.Write{}, false
+	}
+	return t.coord.FirstBufferedWrite(from)
+}
+
 // SetIsolation changes the isolation level. It returns ErrTxnOpen if the transaction has already
 // read or written. The snapshot remains the one taken at Begin.
 func (t *Txn) SetIsolation(level base.Isolation) error {

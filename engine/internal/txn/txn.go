@@ -167,6 +167,19 @@ func (t *Txn) BufferedWrites(limit int) (writes []base.Write, more int) {
 	return writes, t.writes.len() - len(writes)
 }
 
+// FirstBufferedWrite returns the write of an active transaction with the smallest key at or after from.
+func (t *Txn) FirstBufferedWrite(from string) (first base.Write, exists bool) {
+	if t.Phase != Active {
+		return first, false
+	}
+	t.writes.ascend(base.Span{Lo: from}, func(w base.Write) bool {
+		first = w
+		exists = true
+		return false
+	})
+	return first, exists
+}
+
 // Head returns the header for a message to a participant.
 func (t *Txn) Head(addr base.Addr) msg.Header {
 	meta := msg.TxnMeta{Protocol: t.Protocol, Priority: t.Priority}
