@@ -30,6 +30,7 @@ type editor struct {
 	search        *search         // nil unless an incremental search is in progress
 	vi            viState
 	listed        string // the text for which completions were last listed
+	pasteOfLine   int    // the number of the paste to which the line belongs, or 0
 
 	drawn    string // what is on the screen, up to the cursor
 	atRowEnd bool   // the line fills its last row, so the cursor is on the next one
@@ -75,7 +76,7 @@ func (e *editor) edit(prompt string) (line string, err error) {
 	defer func() { e.active = false }()
 	for {
 		// Redraw only when no input is waiting (Ahead), and not in the middle of a paste.
-		if !e.Ahead() && (e.typed.Len() == 0 || !e.keys.isPasting()) {
+		if !e.Ahead() && (e.typed.Len() == 0 || !e.keys.awaitsEndOfPaste()) {
 			e.insertTyped()
 			e.draw()
 		}
@@ -86,6 +87,7 @@ func (e *editor) edit(prompt string) (line string, err error) {
 		if err != nil {
 			return "", io.EOF
 		}
+		e.trackPaste(tok)
 		if tok.key == "" {
 			e.handleText(tok.text, tok.pasted)
 			continue

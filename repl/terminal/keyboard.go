@@ -225,13 +225,6 @@ func (k *keyboard) restartPaste() {
 	})
 }
 
-// isPasting reports whether the end of a bracketed paste is still to come.
-func (k *keyboard) isPasting() bool {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.scan.pasting
-}
-
 // update runs change under the lock, and makes a blocked consume look at its ready function and
 // the input again.
 func (k *keyboard) update(change func()) {

@@ -26,6 +26,7 @@ const keyEscape = "esc"
 type scanner struct {
 	vi         bool // Escape is a key, and there are no Alt keys
 	pasting    bool // inside a bracketed paste
+	numPastes  int  // the bracketed pastes that have begun
 	loneEscape bool // the pending ESC arrived by itself, so it is not the prefix of an Alt key
 	isReplyDue bool // the terminal has yet to answer a query
 
@@ -126,6 +127,9 @@ func (s *scanner) sequence(b []byte) (token, int) {
 		return token{}, 0
 	}
 	s.pasting = string(b[:n]) == pasteBegin
+	if s.pasting {
+		s.numPastes++
+	}
 	return token{key: keyName(b[:n])}, n
 }
 
