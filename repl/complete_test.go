@@ -61,7 +61,7 @@ func TestCompletion(t *testing.T) {
 		{"PUT bob ", ""},
 		{"SCAN PREFIX bo", `bob|"bob the builder"`},
 		{"scan pre", "prefix"},
-		{"KILL ", "n1|n3|main|alice|LEADER|CLEAR|COORDINATOR"},
+		{"KILL ", "n1|n3|main|alice|LEADER|CLEAR|ALL|COORDINATOR"},
 		{"kill n1 a", "at"},
 		{"KILL n1 ", "n1|n3|AT"},
 		{"KILL n1 AT decision.l", "decision.logged"},

@@ -8,6 +8,7 @@ import (
 	"conclave/internal/course/syllabus"
 	"conclave/internal/sessionapi/crashreport"
 	"conclave/internal/sessionapi/live"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -61,6 +62,8 @@ func (r *runner) runDashboard() {
 	}
 	sess.SetPolicy(policy)
 	r.lastLesson = ""
+	r.fix = ""
+	sessionhook.Sessions.SetPaste(sess, 0)
 	r.inDashboard.Store(false)
 	if err != nil {
 		r.printError("conclave: " + lang.Escape(err.Error()))

@@ -1,9 +1,13 @@
 package repl
 
 import (
+	"strings"
+
 	"github.com/charmbracelet/x/ansi"
 
 	"conclave/internal/sessionapi/prompt"
+	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sessionapi/terminalhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/terminal"
@@ -15,6 +19,9 @@ func (r *runner) readStatements(p *lang.Parser, count *int) (string, []lang.Stat
 	label, complete := prompt.Text(r.sess.Load().Standing()), r.tty.Complete
 	defer func() { r.tty.Complete = complete }()
 	r.tty.Complete = func(before string, widest int) (string, []string, string) {
+		if before == "" && !p.Open() && r.fix != "" {
+			return "", []string{lang.Escape(r.fix)}, ""
+		}
 		return complete(p.Held()+before, widest)
 	}
 	for {
@@ -28,6 +35,7 @@ func (r *runner) readStatements(p *lang.Parser, count *int) (string, []lang.Stat
 			p.Abandon()
 			return all, nil, err
 		}
+		sessionhook.Sessions.SetPaste(r.sess.Load(), terminalhook.PasteOfLine(r.tty))
 		if !p.Open() && prompt.IsClear(line) {
 			r.clearScreen()
 			return line, nil, nil
@@ -44,6 +52,19 @@ func (r *runner) readStatements(p *lang.Parser, count *int) (string, []lang.Stat
 		}
 		label = prompt.Continuation(label)
 	}
+}
+
+// takeRestOfPaste returns the statements that are left of a paste, which then are not read.
+func (r *runner) takeRestOfPaste() (stmts []lang.Statement) {
+	parser := lang.Parser{Typed: true}
+	if loop := r.prompt.Load(); loop != nil {
+		parser = loop.parser // it knows whether the paste is a transcript
+	}
+	for line := range strings.Lines(terminalhook.TakeRestOfPaste(r.tty)) {
+		stmts, _ = parser.Line(stmts, line, 0)
+	}
+	stmts, _ = parser.End(stmts)
+	return stmts
 }
 
 // clearScreen clears the screen, unless the terminal has no control sequences.

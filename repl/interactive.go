@@ -77,15 +77,10 @@ type promptLoop struct {
 
 // noteUnsaved tells a user who leaves unsaved work where its lines are. A web page stores the work.
 func (p *promptLoop) noteUnsaved() {
-	if webpage.Current != nil || !sessionhook.Sessions.HasUnsavedWork(p.sess.Load()) {
-		return
+	if text := prompt.UnsavedNote(p.sess.Load(), p.historyPath); text != "" && webpage.Current == nil {
+		p.screen.line(text)
+		p.screen.flush()
 	}
-	text := "Your latest changes are unsaved."
-	if p.historyPath != "" {
-		text += " The lines that you typed are in " + lang.Escape(p.historyPath)
-	}
-	p.screen.line(text)
-	p.screen.flush()
 }
 
 // welcome prints a banner of at most three lines, ending with a statement to try.
@@ -193,6 +188,7 @@ func (p *promptLoop) run(stmts []lang.Statement) bool {
 	defer p.running.Store(false)
 	p.runLine(stmts)
 	p.noteTime()
+	p.maybeExplainTab()
 	p.out.flush()
 	return !p.sess.Load().Quit() && !p.out.failed()
 }

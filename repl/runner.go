@@ -1,6 +1,7 @@
 package repl
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"sync"
@@ -14,6 +15,7 @@ import (
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sessionapi/terminalhook"
 	"conclave/internal/text/progress"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -29,6 +31,7 @@ type runner struct {
 	echoState
 	whyHint whyHint
 	shown   shownErrors
+	fix     string // what Tab types on an empty line, or ""
 
 	answers map[string]answerSheet // of the running scripts, by base name of the file
 	page    *pageLesson            // nil unless a lesson is running in a browser
@@ -44,6 +47,7 @@ type runner struct {
 	inCaption     bool                   // the previous statement of a paged lesson was a non-empty SAY
 	diskError     string                 // the message of the disk failure that has been reported
 	sqlHintShown  bool                   // the hint about multi-line SQL has been shown
+	tabHintShown  bool                   // see maybeExplainTab
 	tty           *terminal.Terminal     // nil unless the run is interactive
 	screen        *output                // the terminal of tty; it is out unless that is redirected
 	lastLesson    string                 // see Screen.Lesson
@@ -181,7 +185,7 @@ func (r *runner) step(stmts []lang.Statement, at session.Place) bool {
 }
 
 // runLine runs a typed or piped line and reports whether the run should continue. Sessions.Line
-// decides which statements are skipped after an error; with --keep-going none are.
+// decides which statements are skipped after an error; with --keep-going none are, except in a paste.
 func (r *runner) runLine(stmts []lang.Statement) bool {
 	at := session.Place{File: "-"}
 	if len(stmts) == 1 {
@@ -191,7 +195,8 @@ func (r *runner) runLine(stmts []lang.Statement) bool {
 			return true
 		}
 	}
-	if len(stmts) < 2 || r.opts.KeepGoing {
+	isPasted := r.tty != nil && terminalhook.PasteOfLine(r.tty) != 0
+	if !isPasted && (len(stmts) < 2 || r.opts.KeepGoing) {
 		return r.runAll(stmts, at)
 	}
 	sess, more := r.sess.Load(), true
@@ -199,6 +204,10 @@ func (r *runner) runLine(stmts []lang.Statement) bool {
 		more = r.step(rest, at)
 		return more
 	})
+	if isPasted && sessionhook.Sessions.HasPasteStopped(sess) {
+		// Line only adds these statements to its report.
+		skipped = cmp.Or(sess.Line(r.takeRestOfPaste(), nil), skipped)
+	}
 	if skipped != "" {
 		r.note(skipped)
 		r.reportFailures(sess.Failures())
@@ -241,9 +250,6 @@ func (r *runner) printResult(res *session.Result) {
 	if !isPrinted {
 		r.out.lines(func(dst []byte) []byte { return r.printer.Append(dst, r.withProgress(res)) })
 		r.shown.add(res)
-	}
-	if r.text == nil && res.Ambiguity != "" { // JSON has no notes
-		r.note(res.Ambiguity)
 	}
 	if txn := r.whyHint.affectedTxn(res, r.sess.Load()); txn != "" && r.text != nil && !r.opts.Raw {
 		r.note("WHY " + txn + " tells what happened to this commit")

@@ -12,6 +12,7 @@ import (
 	"conclave/internal/osfile/paths"
 	"conclave/internal/osfile/signals"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
 	"conclave/repl/session"
@@ -36,9 +37,15 @@ func parseAll(o *Options) ([]script, bool) {
 			return
 		}
 		stmts, syntaxErrs := lang.ParseFile(name, src)
+		if startsCluster := len(scripts) == 0 || len(o.Exprs) == 0; startsCluster {
+			syntaxErrs = append(syntaxErrs, checkLeadingTxnIDs(name, stmts)...)
+		}
 		for _, e := range syntaxErrs {
 			ok = false
 			fmt.Fprintln(o.Stderr, e.Error())
+			if e.Meant != "" {
+				fmt.Fprintln(o.Stderr, lang.Escape(fmt.Sprintf("%s:%d: fix: %s", name, e.Pos.Line, e.Meant)))
+			}
 		}
 		scripts = append(scripts, script{name, stmts, lesson.Of(name, src).Number > 0, src})
 	}
@@ -50,6 +57,22 @@ func parseAll(o *Options) ([]script, bool) {
 		add(fmt.Sprintf("-e%d", i+1), []byte(expr), nil)
 	}
 	return scripts, ok
+}
+
+// checkLeadingTxnIDs returns an error for each statement such as GET T1 k that runs before a new cluster
+// can have an open transaction.
+func checkLeadingTxnIDs(file string, stmts []lang.Statement) (errs []*lang.Error) {
+	for _, st := range stmts {
+		if st.Txn != 0 {
+			errs = append(errs, &lang.Error{
+				File: file, Pos: st.Pos, Code: lang.CodeSyntax,
+				Message: st.Txn.String() + " is not open, because no BEGIN precedes this statement",
+			})
+		} else if !lang.RowOf(st.Node).Does.Has(trait.Transactional | trait.Expects) {
+			break
+		}
+	}
+	return errs
 }
 
 // ReadScript reads the file called name or, failing that, the lesson. It also returns the file name

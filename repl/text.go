@@ -29,8 +29,6 @@ type Text struct {
 	Width  func() int // returns the screen width; nil means defaultWidth
 	Timing bool       // set by TIMING ON
 	tight  bool       // separate table columns by one space instead of two
-
-	tabTypesFix bool // the prompt's next Tab types the fix of the result
 }
 
 const (

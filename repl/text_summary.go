@@ -164,7 +164,7 @@ func describeStatement(s lang.Stmt) string {
 func describeFault(s lang.Stmt) string {
 	switch s := s.(type) {
 	case lang.Kill:
-		if s.Point != "" || s.Coordinator || s.Others != "" {
+		if s.Point != "" || s.Coordinator || s.All || s.Others != "" {
 			return ""
 		}
 		return s.Node.String() + " is down"

@@ -3,10 +3,11 @@ package repl
 import (
 	"fmt"
 
-	"conclave/internal/text/phrase"
+	"conclave/internal/sessionapi/prompt"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/repl/terminal"
 )
 
 // This file prints warnings and fixes. At the prompt they follow their result. The warnings of a
@@ -29,13 +30,8 @@ func (t *Text) appendFix(dst []byte, fix string) []byte {
 	if fix == "" {
 		return dst
 	}
-	fix = lang.Escape(fix)
 	dst = pad(t.Style.paint(dst, accent, "fix"), "fix", sentenceColumn)
-	var notes []string
-	if t.tabTypesFix {
-		notes = []string{"Tab types it"}
-	}
-	return t.endLine(append(dst, fix...), sentenceColumn+phrase.Width(fix), notes)
+	return append(append(dst, lang.Escape(fix)...), '\n')
 }
 
 // placedWarning is a warning with the position of its statement.
@@ -82,6 +78,9 @@ func (r *runner) printsWarningsInline(res *session.Result) bool {
 
 // emit prints a result and its warnings.
 func (r *runner) emit(res *session.Result) {
+	if r.tty != nil {
+		r.fix = prompt.FixAfter(r.fix, res)
+	}
 	if res.Warnings == nil || r.printsWarningsInline(res) {
 		r.printResult(res)
 		return
@@ -90,4 +89,12 @@ func (r *runner) emit(res *session.Result) {
 	bare.Warnings = nil
 	r.printResult(&bare)
 	r.reportWarnings(warningsOf(res))
+}
+
+// maybeExplainTab says how to use a fix, the first time that there is one.
+func (r *runner) maybeExplainTab() {
+	if r.fix != "" && !r.tabHintShown && r.text != nil && !terminal.IsPlain(r.opts.LookupEnv) {
+		r.tabHintShown = true
+		r.note("on an empty line, Tab types the fix")
+	}
 }

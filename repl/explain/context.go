@@ -6,6 +6,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
+	"conclave/repl/internal/warning"
 )
 
 // This file adds what the user has seen around a transaction, beyond its own account.
@@ -111,7 +112,7 @@ func describeHarmless(t *txntrace.Txn, f *txntrace.Fault, name string) string {
 	case f.Kind == txntrace.FaultDelay:
 		return "The DELAY caused no timeout for " + name + "."
 	case hasWrites && f.Event.Seq < t.Coordinator.FirstRequest.Seq:
-		return "The crash of " + node + " lost no write of " + name + ": the coordinator buffers writes until COMMIT."
+		return warning.BufferedWrites(node, name).Message
 	}
 	return name + " did not need " + node + " while that node was down."
 }

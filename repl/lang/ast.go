@@ -22,7 +22,10 @@ type Statement struct {
 	Arrow   bool   // an EXPECT that was written as `=>` after the previous statement
 	IsSaved bool   // the statement is in a script that SAVE wrote
 	Node    Stmt
-	Remark  string // a warning about a probable typing mistake, or ""
+	Remark  string // the message of the warning about a probable typing mistake, or ""
+	// Txn, if not 0, is the ID in a statement such as COMMIT T1. It must be that of the session's open
+	// transaction.
+	Txn TxnID
 	// BareName, if not nil, is an argument such as r1 or T1 that the user may not have meant as data.
 	BareName *extension.BareName
 
@@ -31,6 +34,7 @@ type Statement struct {
 	canonical string
 
 	refusalField // counts only if IsSaved is set
+	spellingField
 }
 
 // KeepText caches the canonical text, for callers that run the statement many times.
@@ -236,6 +240,7 @@ type (
 		HasN        bool
 		N           Num    `from:"1" else:"1"` // defaults to 1
 		Others      string // the nodes after the first, as in "n2 n3"; see Nodes
+		All         bool   // every node that is up
 	}
 	KillClear struct{} // KILL CLEAR
 	// Recover is RECOVER node | ALL.

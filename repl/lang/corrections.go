@@ -84,6 +84,7 @@ func correctClusterOption(toks []token, err *Error) {
 	advice := "HELP CLUSTER shows how to start a new cluster with it"
 	st := tryParse(append(wordsAt(toks[0].pos, "CLUSTER"), stripAssignment(toks)[1:]...))
 	if st != nil && CheckLimits(st) == "" && spellOut(st) != "" {
+		err.Meant = spellOut(st)
 		advice = spellOut(st) + " starts a new, empty cluster"
 	}
 	err.Message = clip(toks[1].text) + " is not a setting: " + advice
@@ -112,6 +113,7 @@ func correctConditionalPut(toks []token, err *Error) {
 	}
 	key, value, end := toks[1:2], toks[2:3], toks[len(toks)-1:]
 	st := tryParse(slices.Concat(wordsAt(err.Pos, "CPUT"), key, expected, value, end))
+	err.Meant = Canonical(st)
 	err.Message = "for a conditional write, use " + cmp.Or(spellOut(st), RowOf(CPut{}).Form)
 }
 
@@ -127,6 +129,21 @@ func correctSessionArgument(toks []token, err *Error) {
 	if st := tryParse(slices.Concat(toks[:1], toks[2:])); st != nil && spellOut(st) != "" {
 		err.Message = "expected a transaction such as T1. If " + name + " is a session, write " + name + ": " + spellOut(st)
 	}
+}
+
+// withoutTxnID parses a statement whose first argument is the ID of its transaction, as in PUT T1 k v. It
+// returns the statement and its tokens without the ID, or else nil.
+func withoutTxnID(toks []token) (Stmt, TxnID, []token) {
+	id, isID := parseID('T', toks[1].text)
+	if toks[1].kind != kWord || !isID || id == 0 {
+		return nil, 0, nil
+	}
+	rest := slices.Concat(toks[:1], toks[2:])
+	switch st := tryParse(rest); st.(type) {
+	case Get, Put, Delete, Incr, CPut, MSet, Lock, Commit, Rollback:
+		return st, TxnID(id), rest
+	}
+	return nil, 0, nil
 }
 
 // correctTxnID handles a statement that is given the ID of its transaction, as in many APIs: before
@@ -173,6 +190,7 @@ func explainTxnID(st Stmt, id TxnID, isLeading bool, err *Error) bool {
 	case text == "":
 		return false
 	case does.Has(trait.Begins):
+		err.Meant = text
 		prefix := id.String() + ":"
 		err.Message = "a transaction gets its ID when it begins: write " + text + ". To name its " +
 			"session, write " + prefix + " " + text + ", and " + prefix + " before each of its statements"

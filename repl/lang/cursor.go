@@ -19,11 +19,13 @@ import (
 // returns a zero value, so parsing code needs no error checks and reads like the grammar.
 type cursor struct {
 	toks       []token // the remaining tokens, always followed by a terminator token
+	first      token   // the statement's first token
 	row        *Row    // the statement's table row, once known
 	wanted     []want  // what would have been valid at this position, for errors and completion
 	err        *Error
-	afterDepth int    // the number of enclosing AFTERs
-	prefix     string // the session prefix of the statement, or ""
+	suggested  replacement // the correction that the message of err suggests, if any
+	afterDepth int         // the number of enclosing AFTERs
+	prefix     string      // the session prefix of the statement, or ""
 
 	isCompleting bool // the statement ends at the cursor of the line editor
 	mayBeOutput  bool // an error will be reported as pasted output, so it needs no advice
@@ -153,6 +155,7 @@ func (c *cursor) enum(what string, words []string) string {
 		}
 	}
 	if near := Nearest(t.text, words); t.kind == kWord && near != "" {
+		c.suggest(t, near)
 		c.failf(t.pos, "unknown word %s: did you mean %s?", clip(t.text), near)
 	}
 	for _, w := range words {
@@ -189,6 +192,7 @@ func (c *cursor) topic(a *arg) string {
 		return all
 	}
 	if near := cmp.Or(findTopic(topics, words[0]), Nearest(words[0], topics)); near != "" {
+		c.suggest(&token{pos: at, text: all}, near)
 		c.failf(at, "no help on %s: did you mean %s?", clip(all), near)
 	}
 	c.failf(at, "no help on %s: HELP INDEX lists the topics", clip(all))
@@ -351,6 +355,7 @@ func (c *cursor) describe(t *token) string {
 func (c *cursor) hint(t *token) string {
 	switch {
 	case t.kind == kWord && strings.HasPrefix(t.text, "=>"):
+		c.suggest(t, "=> "+t.text[len("=>"):])
 		return ": put white space after =>"
 	case t.kind == kPipe || t.kind == kEqual || t.kind == kArrow && c.more():
 		return fmt.Sprintf(" (to use it as data, quote it: %s)", kvtext.Quoted(c.describe(t)))
@@ -358,11 +363,13 @@ func (c *cursor) hint(t *token) string {
 		if len(c.toks) > 2 { // more words follow the number
 			return ": CLUSTER sets the number of nodes"
 		}
+		c.suggest(&c.first, "CLUSTER NODES")
 		return ": CLUSTER NODES " + clipNum(t.text) + " sets the number of nodes"
 	case t.kind == kWord && toASCII(t.text) != t.text:
 		return ": in ASCII that is " + toASCII(t.text)
 	case t.kind == kWord:
 		if near := Nearest(t.text, c.keywords()); near != "" {
+			c.suggest(t, near)
 			return ": did you mean " + near + "?"
 		}
 		if c.row == putRow || c.row != nil && (c.row.Word == "CPUT" || c.row.Word == "EXPECT") {

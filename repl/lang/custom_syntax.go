@@ -171,7 +171,14 @@ func (c *cursor) setting(a *arg) Setting {
 	if s, known := settingNamed(name); known {
 		return s
 	}
-	switch near, put := Nearest(name, SettingNames()), c.redisSetHint(name); {
+	near, put := Nearest(name, SettingNames()), c.redisSetHint(name)
+	fitsSetting := near != "" && tryParse(slices.Concat([]token{c.first}, wordsAt(t.pos, near), c.toks)) != nil
+	if fitsSetting {
+		c.suggest(t, near)
+	} else if put != "" {
+		c.suggest(&c.first, "PUT")
+	}
+	switch {
 	case near != "" && put != "":
 		c.failf(t.pos, "unknown setting %s: did you mean %s? (%s)", clip(name), near, put)
 	case near != "":
@@ -223,6 +230,7 @@ func (c *cursor) settingWord(s Setting) string {
 	if value := synonym.Resolve(word, s.Values); value != "" {
 		return value
 	}
+	c.suggest(t, Nearest(word, s.Values))
 	c.failf(t.pos, "%s must be %s, found %s", s.Name, s.describeValues(), clip(word))
 	return ""
 }

@@ -153,6 +153,9 @@ func (c *cursor) translate() (st Stmt, done bool) {
 	switch s := matchSpelling(c.toks, atStart); {
 	case s == nil:
 	case s.advice != "":
+		if isAlone := len(c.toks) == 2; isAlone && byWord[s.replacement] != nil {
+			c.suggest(c.peek(), s.replacement)
+		}
 		c.failf(at, "%s is not supported: %s", strings.Join(s.words, " "), s.advice)
 		if s.isSQL {
 			c.err.State = sqlerr.FeatureNotSupported

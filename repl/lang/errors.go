@@ -28,6 +28,8 @@ type Error struct {
 	// without the ID of that transaction.
 	Meant string
 	Txn   TxnID
+	// Text is the statement as it was written, on one line, or "" if the error is not that of one statement.
+	Text string
 }
 
 // Error formats e as file:line:column: CODE: message.

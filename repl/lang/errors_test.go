@@ -83,11 +83,11 @@ var syntaxCases = []struct {
 	{"KILL 2, n2", 9, "n2 is listed twice"},
 	{"BEGIN T1", 7, "a transaction gets its ID when it begins: write BEGIN. To name its session, " +
 		"write T1: BEGIN, and T1: before each of its statements"},
-	{"commit t2", 8, "a statement takes no transaction ID: write COMMIT, in the transaction's session"},
+	{"commit txn t2", 8, "a statement takes no transaction ID: write COMMIT, in the transaction's session"},
 	{"CLUSTER SITES A |", 18, "expected a key or key=value, as in SITES A=100 | B=50, found the end of the line"},
 	{"CLUSTER SITES A = 1", 17, "write an item without white space around the =, as in A=100"},
 	{"CLUSTER SITES A=1|B", 15, `put white space between the items of "A=1|B" and around a |, or quote the data`},
-	{"KILL 3x", 6, `expected LEADER, CLEAR, a session, COORDINATOR or a node (n1, n2, ...), found "3x"; ` +
+	{"KILL 3x", 6, `expected LEADER, CLEAR, a session, ALL, COORDINATOR or a node (n1, n2, ...), found "3x"; ` +
 		"HELP KILL shows the syntax"},
 	{"PARTITION n1 n2 | n3 N2", 22, "n2 is listed twice: a node can be in only one group"},
 	{"PARTITION n1 |", 15, "expected a node (n1, n2, ...), found the end of the line; " +
@@ -112,9 +112,10 @@ var syntaxCases = []struct {
 		"HELP EXPECT shows the syntax"},
 	{"EXPECT a=1 b", 12, `expected another pair key=value, | or the end of the statement, ` +
 		`found "b": quote a value that contains white space; HELP EXPECT shows the syntax`},
-	{`PUT a"b" c`, 6, "a quote cannot start inside a word: quote the whole word"},
-	{"PUT a don't; GET b", 10, "a quote cannot start inside a word: quote the whole word"},
-	{`PUT "a"b c`, 8, "a quote cannot end inside a word: quote the whole word, or put white " +
+	{`PUT a"b" c`, 6, `a quote cannot start or end inside a word: write PUT "a\"b\"" c`},
+	{"PUT a don't; GET b", 10, `a quote cannot start or end inside a word: write PUT a "don't"`},
+	{`PUT "a"b c`, 8, `a quote cannot start or end inside a word: write PUT "\"a\"b" c`},
+	{`GET "a"b c`, 8, "a quote cannot end inside a word: quote the whole word, or put white " +
 		"space after the quote"},
 	{`PUT "a"=b c`, 8, "a quote cannot start or end inside a word (except in the pairs of " +
 		"EXPECT): quote the whole word"},
@@ -253,7 +254,7 @@ func TestContinuesAfterError(t *testing.T) {
 	for _, c := range []struct{ line, want string }{
 		{"PUT a 1; bob: GTE b => ERROR SYNTAX; GET c",
 			`PUT a 1 ~ bob/!unknown word "GTE": did you mean GET? ~ bob/EXPECT ERROR SYNTAX ~ bob/GET c`},
-		{`PUT a"b" 1 => ERROR SYNTAX`, "!a quote cannot start inside a word: quote the whole word" +
+		{`PUT a"b" 1 => ERROR SYNTAX`, `!a quote cannot start or end inside a word: write PUT "a\"b\"" 1` +
 			" ~ EXPECT ERROR SYNTAX"},
 		{"GET \x01 => ERROR SYNTAX", `!the byte \x01 is a raw control byte: write it as an escape, ` +
 			`"\x01" ~ EXPECT ERROR SYNTAX`},

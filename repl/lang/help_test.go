@@ -144,7 +144,7 @@ func TestHelpContents(t *testing.T) {
 		"crashes":   {"CRASHES is a keyword of EXPLORE.", "EXPLORE file"},
 
 		"wait":               {"WAIT is called ADVANCE or AWAIT", "ADVANCE duration", "AWAIT session"},
-		"crash":              {"KILL COORDINATOR|node", "LESSON crash"},
+		"crash":              {"KILL ALL|COORDINATOR|node", "LESSON crash"},
 		"replication":        {"CLUSTER REPLICAS 3"},
 		"3pc":                {"LESSON three-phase"},
 		"2PC":                {"first every participant prepares"},

@@ -31,11 +31,12 @@ const (
 
 // token is a lexical token.
 type token struct {
-	kind     kind
-	nonASCII bool   // contains non-ASCII characters
-	text     string // the word, the key of a kPair, the name of a kPrefix
-	pos      Pos
-	extra    *tokenExtra // nil except for kPair and kBad
+	kind           kind
+	nonASCII       bool   // contains non-ASCII characters
+	hasPunctuation bool   // has a character of the class kvtext.Punctuation
+	text           string // the word, the key of a kPair, the name of a kPrefix
+	pos            Pos
+	extra          *tokenExtra // nil except for kPair and kBad
 }
 
 // tokenExtra holds rarely used fields, which keeps token small.
@@ -44,6 +45,9 @@ type tokenExtra struct {
 	join       Pos    // where the two halves of a kPair meet
 	errMessage string // the error message of a kBad
 	errPos     Pos
+
+	hasStrayQuote bool // a quote starts or ends inside the word
+	isUnclosed    bool // a quote is open at the end of the line
 }
 
 // ensureExtra returns t.extra, allocating it if necessary.
@@ -227,6 +231,7 @@ func isBareKey(key string) bool { return key != "" && !strings.Contains(key, "="
 // cannot start or end inside a word.
 func (l *lexer) rejectAdjoining(t *token) {
 	for !l.atWordEnd() {
+		t.ensureExtra().hasStrayQuote = true
 		if isQuote(l.src[l.i]) {
 			t.fail(l.pos, "a quote cannot start inside a word: quote the whole word")
 			l.quoted(t)
@@ -311,6 +316,7 @@ func badEscape(s string) string {
 // closeQuote skips the closing quote, or marks t as bad if it is missing.
 func (l *lexer) closeQuote(t *token, open Pos) {
 	if l.i == len(l.src) {
+		t.ensureExtra().isUnclosed = true
 		t.fail(open, "this quote is not closed on the same line")
 		return
 	}
@@ -319,7 +325,7 @@ func (l *lexer) closeQuote(t *token, open Pos) {
 
 // scanUntil consumes and returns the characters up to the first byte of class ends.
 func (l *lexer) scanUntil(t *token, ends kvtext.Class) string {
-	from, stops := l.i, ends|kvtext.NotPlainASCII
+	from, stops := l.i, ends|kvtext.NotPlainASCII|kvtext.Punctuation
 	for {
 		rest, n := l.src[l.i:], 0
 		for n < len(rest) && kvtext.Classes[rest[n]]&stops == 0 {
@@ -329,6 +335,11 @@ func (l *lexer) scanUntil(t *token, ends kvtext.Class) string {
 		l.pos.Col += n
 		if n == len(rest) || kvtext.Classes[rest[n]]&ends != 0 {
 			return l.src[from:l.i]
+		}
+		if kvtext.Classes[rest[n]]&kvtext.Punctuation != 0 {
+			t.hasPunctuation = true
+			stops &^= kvtext.Punctuation
+			continue
 		}
 		if ends == kvtext.EndsBare && l.spaceLen() > 0 {
 			return l.src[from:l.i]

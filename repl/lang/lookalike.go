@@ -7,11 +7,13 @@ import (
 
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/lazy"
+	"conclave/repl/internal/trait"
+	"conclave/repl/internal/warning"
 )
 
 // This file handles input that only looks like the language: no-break spaces, curly quotes,
 // full-width letters and a pasted prompt. Unambiguous input is accepted. Anything else is an error
-// that says what to write, or gets a warning in Statement.Remark.
+// that says what to write, or gets a warning (typos.go).
 
 // legacySaveHeader is the first line of scripts written by the first releases of SAVE, which did not quote
 // words that contain curly quotes or Unicode spaces. It is a file format and must not change.
@@ -82,7 +84,7 @@ func (p *Parser) rejectPastedOutput(out []Statement, line string, lineNo int) {
 // reports whether that succeeded. If so, it replaces the first parse, because existing scripts rely
 // on that reading. Each statement whose meaning differs between the two readings gets a warning.
 func (p *Parser) reparseWithUnicodeSpaces(out []Statement, line string, lineNo int) bool {
-	other := Parser{legacy: true}
+	other := Parser{legacy: true, correctionDepth: p.correctionDepth}
 	stmts, errs := other.parseText(nil, line, lineNo)
 	if len(errs) > 0 {
 		return false
@@ -90,97 +92,16 @@ func (p *Parser) reparseWithUnicodeSpaces(out []Statement, line string, lineNo i
 	for i := range stmts {
 		k := len(out) + i
 		if k >= len(p.out) || !reflect.DeepEqual(stmts[i].Node, p.out[k].Node) {
-			stmts[i].Remark = "a Unicode space is part of a word here: quote it, or type a space"
+			typo := &warning.Typo{Warning: warning.UnicodeSpace()}
+			if len(p.errs) == 0 && k < len(p.out) {
+				typo.Meant = p.out[k].Canonical()
+				typo.NeedsUndo = !RowOf(stmts[i].Node).Does.Has(trait.Inspects)
+			}
+			stmts[i].setTypo(typo)
 		}
 	}
 	p.out, p.errs = append(out, stmts...), nil
 	return true
-}
-
-// remark returns a warning if a key or value of st looks like a typing mistake, or "".
-func remark(st Stmt, toks []token) string {
-	switch st := st.(type) {
-	case Get, Put, Delete, Incr, CPut, Lock, MSet, MGet, Exists, Do, When:
-	case Scan:
-		return emptySpanRemark(st.Span)
-	case Invariant:
-		return emptySpanRemark(st.Span)
-	case After:
-		return remark(st.Then, toks[max(0, slices.IndexFunc(toks, isWriteKeyword)):])
-	default:
-		return ""
-	}
-	for i := 1; i < len(toks)-1; i++ {
-		t := &toks[i]
-		equal := strings.IndexByte(t.text, '=')
-		switch {
-		case t.kind != kWord:
-		case equal > 0 && isKey(st, toks, i):
-			return "the key is " + clip(t.text)
-		case strings.HasSuffix(t.text, "*") && isKey(st, toks, i):
-			return "the key is " + clip(t.text) + ", not a pattern"
-		case i > 1 && equal == 0:
-			return "the value is " + clip(t.text)
-		case t.nonASCII && (strings.ContainsAny(t.text, "０１２３４５６７８９；＝") ||
-			integerPattern().MatchString(toASCII(t.text))):
-			return clip(t.text) + " is not " + clip(toASCII(t.text))
-		}
-	}
-	return ""
-}
-
-// emptySpanRemark returns a warning if no key can be in a span, or "".
-func emptySpanRemark(s Span) string {
-	switch {
-	case s.To == "" || s.From < s.To:
-		return ""
-	case s.From == s.To:
-		return "no key can be in this range, because a range excludes its end"
-	}
-	return "no key can be in this reversed range: " + clip(s.From) + " sorts after " + clip(s.To)
-}
-
-// flagPattern matches a comment that looks like a command-line flag, or a number with two signs.
-var flagPattern = lazy.Regexp(`^--[a-z0-9][^ \t]*`)
-
-// flagAdvice has the equivalents of etcdctl's flags.
-var flagAdvice = map[string]string{
-	"--prefix": "SCAN PREFIX lists the keys with a prefix",
-	"--rev":    "BEGIN AS OF reads past values",
-}
-
-// flagRemark returns a warning if the statement ends in such a comment, as in DEL a --prefix, or "".
-func flagRemark(toks []token) string {
-	end := &toks[len(toks)-1]
-	if end.kind != kEnd || end.text == "" || toks[0].kind == kSQL {
-		return ""
-	}
-	flag := flagPattern().FindString(end.text)
-	if flag == "" {
-		return ""
-	}
-	warning := clip(flag) + " is ignored, because -- starts a comment"
-	if fold(toks[0].text, "HELP") {
-		return warning + ": HELP SCRIPTS lists the flags for scripts"
-	}
-	name, _, _ := strings.Cut(flag, "=")
-	if advice := flagAdvice[name]; advice != "" {
-		return warning + ": " + advice
-	}
-	return warning
-}
-
-// isKey reports whether toks[i] is a key of the data statement st.
-func isKey(st Stmt, toks []token, i int) bool {
-	switch st.(type) {
-	case MGet, Exists:
-		return true
-	case MSet:
-		return i%2 == 1
-	case Do, When:
-		return isWriteKeyword(toks[i-1])
-	}
-	return i == 1
 }
 
 // isWriteKeyword reports whether t starts a write statement.
@@ -190,7 +111,8 @@ func isWriteKeyword(t token) bool {
 
 // fileNameHint returns a better error message for an unquoted file name with a space, as in SAVE my
 // run.kv, or "".
-func fileNameHint(toks []token, errPos Pos) string {
+func fileNameHint(c *cursor, toks []token) string {
+	errPos := c.err.Pos
 	rows := byWord[upper(toks[0].text)]
 	i := slices.IndexFunc(toks, func(t token) bool { return t.pos == errPos })
 	if len(rows) == 0 || !strings.Contains(rows[0].Form, " file") || i < 2 {
@@ -207,6 +129,7 @@ func fileNameHint(toks []token, errPos Pos) string {
 	if !hasExtension {
 		return ""
 	}
+	c.suggested = replacement{at: toks[i-1].pos, old: name, new: kvtext.Quoted(name)}
 	return "quote a file name that contains a space: " + kvtext.Quoted(name)
 }
 

@@ -10,7 +10,7 @@ import (
 // statement can be compared with ==.
 const otherNodes = "Others"
 
-// Nodes returns the nodes that the statement names, unless Coordinator is set.
+// Nodes returns the nodes that the statement names, unless Coordinator or All is set.
 func (s Kill) Nodes() []NodeID { return nodeList(s.Node, s.Others) }
 
 // Nodes returns the nodes that the statement names, unless All is set.

@@ -83,6 +83,7 @@ type Parser struct {
 	pending         *pendingLines // nil unless a SQL statement continues on the next line
 	commentSessions commentSessions
 	refusals        refusalMarker
+	correctionDepth int // the number of corrections that the text has had; see reparse
 
 	isFile          bool // ParseFile is parsing
 	mayContinue     bool // Line is parsing
@@ -125,6 +126,7 @@ func (p *Parser) parseText(out []Statement, line string, lineNo int) ([]Statemen
 	p.session, p.out, p.errs, p.prompted = "", out, nil, false
 	for p.statement() {
 	}
+	markFollowed(p.out[len(out):])
 	if p.isSaved {
 		p.refusals.markLine(p.out[len(out):], line)
 	}
@@ -262,14 +264,12 @@ func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 		st.canonical = canonicalSource(p.lex.src[p.lex.stmtStart:], toks)
 		st.Node = parseFast(toks)
 		if st.Node != nil {
-			st.Remark = cmp.Or(flagRemark(toks), remark(st.Node, toks))
-			st.BareName = p.bareName(st.Node, toks)
-			p.out = append(p.out, st)
+			p.accept(&st, toks)
 			return
 		}
 	}
 	c := &p.cursor
-	*c = cursor{toks: toks, wanted: c.wanted[:0], prefix: p.session, mayBeOutput: p.mayBeOutput()}
+	*c = cursor{toks: toks, first: toks[0], wanted: c.wanted[:0], prefix: p.session, mayBeOutput: p.mayBeOutput()}
 	if arrow {
 		c.row = RowOf(Expect{})
 		st.Node = Expect{}.read(c)
@@ -277,21 +277,29 @@ func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 		st.Node = c.statement()
 	}
 	c.end()
-	if c.err != nil {
-		if !arrow {
-			hint := cmp.Or(assignmentHint(toks), fileNameHint(toks, c.err.Pos), unsupportedSQLHint(toks))
-			c.err.Message = cmp.Or(hint, c.err.Message)
-			if hint == "" {
-				correct(toks, c.err)
-			}
-		}
-		c.err.InSQL = toks[0].kind == kSQL
+	if c.err == nil {
+		p.accept(&st, toks)
+		return
+	}
+	if arrow {
 		p.reject(c.err)
 		return
 	}
-	st.Remark = cmp.Or(flagRemark(toks), remark(st.Node, toks))
-	st.BareName = p.bareName(st.Node, toks)
-	p.out = append(p.out, st)
+	if node, id, rest := withoutTxnID(toks); node != nil {
+		st.Node = node
+		st.Txn = id
+		st.canonical = ""
+		p.accept(&st, rest)
+		return
+	}
+	hint := cmp.Or(assignmentHint(toks), fileNameHint(c, toks), unsupportedSQLHint(toks))
+	c.err.Message = cmp.Or(hint, c.err.Message)
+	if hint == "" {
+		correct(toks, c.err)
+	}
+	p.respell(toks, c.suggested, c.err)
+	c.err.InSQL = toks[0].kind == kSQL
+	p.reject(c.err)
 }
 
 // parseFast is the fast path for a plain GET or PUT, which make up most of a long script. It

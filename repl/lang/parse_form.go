@@ -255,6 +255,7 @@ func (c *cursor) unknownWord() string {
 		return "there is no " + word + ": " + instead
 	}
 	if near := equivalentOf(word); near != "" {
+		c.suggest(c.peek(), near)
 		return "unknown word " + shown + ": use " + near
 	}
 	step, _, hasItem := strings.Cut(upper(word), "(")
@@ -265,6 +266,7 @@ func (c *cursor) unknownWord() string {
 		return "unknown word " + shown + ": see HELP " + word
 	}
 	if near := misspeltKeyword(c.toks); near != "" {
+		c.suggest(c.peek(), near)
 		return "unknown word " + shown + ": did you mean " + near + "?"
 	}
 	if !c.mayBeOutput && hasHelp(word) { // the first search indexes all of HELP

@@ -10,6 +10,13 @@ func InOneLine(stmts []Statement) string {
 	var b strings.Builder
 	for i, st := range stmts {
 		text := st.Canonical()
+		if bad, isInvalid := st.Node.(Invalid); isInvalid {
+			text = bad.Err.Text
+		}
+		if st.Txn != 0 {
+			keyword := Keyword(st.Node)
+			text = keyword + " " + st.Txn.String() + strings.TrimPrefix(text, keyword)
+		}
 		switch {
 		case st.Arrow:
 			text = " =>" + strings.TrimPrefix(text, "EXPECT")

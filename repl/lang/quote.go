@@ -76,15 +76,4 @@ func lower(c byte) byte {
 }
 
 // clip returns s quoted, escaped and truncated for an error message.
-func clip(s string) string {
-	const maxLen = 40
-	if n := 0; len(s) > maxLen {
-		for i := range s {
-			if n == maxLen {
-				return kvtext.Quoted(s[:i] + "...")
-			}
-			n++
-		}
-	}
-	return kvtext.Quoted(s)
-}
+func clip(s string) string { return kvtext.Clip(s) }

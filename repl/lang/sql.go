@@ -28,7 +28,7 @@ func (SQL) read(c *cursor) Stmt {
 	t := c.take()
 	tree, err := parse.Parse(t.text, parse.Pos(t.pos))
 	if err != nil {
-		c.failf(Pos(err.Pos), "%s", sqlMessage(err))
+		c.failf(Pos(err.Pos), "%s", c.sqlMessage(err))
 		c.err.State = err.State
 		return nil
 	}
@@ -75,7 +75,7 @@ func SQLStatement(tree *parse.Statement) Stmt {
 	}
 }
 
-func sqlMessage(err *parse.Error) string {
+func (c *cursor) sqlMessage(err *parse.Error) string {
 	if err.Message != "" {
 		return Escape(err.Message)
 	}
@@ -93,6 +93,7 @@ func sqlMessage(err *parse.Error) string {
 	}
 	text += ", found " + clip(err.Found)
 	if near := Nearest(err.Found, keywords); near != "" {
+		c.suggest(&token{pos: Pos(err.Pos), text: err.Found}, near)
 		text += ": did you mean " + near + "?"
 	}
 	return text
@@ -313,8 +314,11 @@ func (p *Parser) continueSQL(out []Statement, line string, lineNo int) ([]Statem
 		last := len(out) - 1 // only the SQL statement fails, not the others on its line
 		if _, invalid := out[last].Node.(Invalid); !invalid {
 			var missing []*Error
+			meant := out[last].Canonical()
 			out, missing = h.fail(out[:last], CodeSyntax, "has no `;`"+
 				semicolonHint(h.text.String()[h.from:]))
+			missing[0].Text = meant
+			missing[0].Meant = meant
 			errs = append(errs, missing...)
 		}
 		out, more := p.Line(out, line, lineNo)

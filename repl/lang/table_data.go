@@ -51,7 +51,9 @@ var dataRows = []Row{
 		Text: "Commits the transaction atomically: all of its writes take effect on every node, " +
 			"or none do. It uses one phase if all keys are in one range, two phases otherwise, and " +
 			"none if nothing was written. SET protocol selects another commit protocol. " +
-			"AND CHAIN then begins a transaction with the same options.",
+			"AND CHAIN then begins a transaction with the same options. An error undoes only its own " +
+			"statement, so COMMIT commits the others, and warns of a write that has failed. In the " +
+			"postgres dialect, an error aborts the transaction instead.",
 		Example: "BEGIN; PUT bob 3; PUT zoe 9; COMMIT => COMMITTED"},
 	{Form: "ROLLBACK [AND CHAIN]", Also: "ABORT", Stmt: Rollback{}, Does: Steps | Portable,
 		Text: "Ends the transaction and discards its writes. It also cancels a waiting statement. " +
@@ -110,7 +112,7 @@ var dataRows = []Row{
 
 // faultRows are the statements that inject faults and recover from them.
 var faultRows = []Row{
-	{Form: "KILL COORDINATOR|node ... [AT point [n]]", Stmt: Kill{}, Does: Steps,
+	{Form: "KILL ALL|COORDINATOR|node ... [AT point [n]]", Stmt: Kill{}, Does: Steps,
 		Text: "Crashes each node now, or the next (nth) time it reaches a crash point; HELP POINTS " +
 			"lists them. COORDINATOR means the coordinator of this session's last transaction. NODES " +
 			"shows the armed crash points, also for nodes that are down. Messages sent before the " +

@@ -78,7 +78,9 @@ type Result struct {
 	// to the status, and the rest below.
 	Told  []string
 	Notes []string // side notes, such as "new session alice"
-	// Ambiguity is the one of Notes that says that another range may have been meant, or "".
+	// Ambiguity is the message of the warning that another range may have been meant, or "".
+	//
+	// Deprecated: use Warnings.
 	Ambiguity string
 
 	Precedence *schedule.Graph // SCHEDULE

@@ -13,6 +13,7 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/protocol/anomaly"
+	"conclave/internal/sessionapi/play"
 	"conclave/repl/internal/schedulehook"
 	"conclave/repl/lang"
 	"conclave/repl/schedule"
@@ -25,7 +26,7 @@ import (
 // schedule classifies a textbook schedule, and runs it on a scratch cluster.
 func (an analyzer) schedule(call *stmt.Call, st lang.Schedule) *Error {
 	steps := schedule.Of(st)
-	call.Note(notesOnItems(stepsOf(st.Steps))...)
+	warnOfItems(&call.Result, stepsOf(st.Steps))
 	call.Note(steps.Assumptions()...)
 	if st.File != "" {
 		if err := an.drawSchedule(call, steps, st.File); err != nil {
@@ -157,3 +158,11 @@ func (sr scheduleRunner) Check(st lang.Check) string {
 
 // LevelOf returns the isolation level against which a CHECK statement checks the history.
 func LevelOf(st lang.Check) engine.Level { return inspect.LevelOf(st) }
+
+// stepsOf converts the steps of SCHEDULE to those of PLAY.
+func stepsOf(actions []lang.Action) (steps []play.Step) {
+	for _, a := range actions {
+		steps = append(steps, play.Step{Kind: a.Kind, Txn: a.Txn, Item: a.Item})
+	}
+	return steps
+}

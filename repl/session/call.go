@@ -64,9 +64,14 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	if at.Line == 0 {
 		at.Line = st.Pos.Line
 	}
-	var ambiguity string
+	written := extension.SpellingOf(st)
+	s.line.isFollowed = written.IsFollowed
+	if st.Txn != 0 {
+		st = c.checkTxnID(st)
+	}
+	var misread misreadName
 	if st.BareName != nil {
-		st, ambiguity = checkBareName(s, c, st, at)
+		st, misread = checkBareName(s, c, st, at)
 	}
 	call := s.calls.get()
 	call.client, call.Place, call.prefix, call.emit = c, at, st.Session, emit
@@ -75,17 +80,25 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 		st = call.prepareSaved(s, st)
 	}
 	call.initResult(s, &st, notes)
-	call.Result.Ambiguity = ambiguity
-	call.Note(st.Remark, ambiguity, nodeSessionNote(s, c, st.Node), mistakenKeyNote(s, st.Node))
 	call.addToJournal(s, &journal.Entry{Statement: st, At: at})
+	if !s.replaying {
+		misread.addTo(s, call)
+		call.warnBeforeRun(s, &st, written)
+	}
+	s.clients.trackPrefix(c, &st)
 	s.runningEntry, s.startCounters, s.interrupt.polls = call.entry, call.before, 0
 	s.active, s.interrupted, s.timers.Fired = call, false, nil
 	err := s.perform(call, st.Node)
 	s.active = nil
-	if call.silent {
-		return
+	if !call.silent {
+		s.complete(call, st.Node, err, notes != nil, emit)
 	}
-	isNewSession := notes != nil
+}
+
+// complete runs the background work that follows the statement st of a call, and emits all results. err is
+// the statement's error, and isNewSession means that it has created its session.
+func (s *Sessions) complete(call *callState, st lang.Stmt, err *Error, isNewSession bool,
+	emit func(*Result)) {
 	if call.generation != s.generation {
 		isNewSession = call.prefix != "" && s.clients.find(call.prefix) == nil
 	}
@@ -95,7 +108,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	}
 	call.finish(s, err)
 	s.advanceCoordinator(call)
-	if (s.alarmSet || s.jobs.HasNotes()) && !isReadOnly(st.Node) {
+	if (s.alarmSet || s.jobs.HasNotes()) && !isReadOnly(st) {
 		s.finishBackground(call)
 	}
 	if s.interrupted {
@@ -107,7 +120,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	}
 	results := newResultBuffer(&s.play, emit)
 	s.deliverInOrder(call, results.add)
-	player{s, emit}.continueAfter(st.Node, results)
+	player{s, emit}.continueAfter(st, results)
 }
 
 // initResult fills in what is known of a call's result before its statement runs.
@@ -301,6 +314,9 @@ func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) 
 	if r.Error != nil || c.failure.txn != "" {
 		c.trackFailure(r)
 	}
+	if r.Error != nil || len(c.missing.now) > 0 || len(s.incomplete) > 0 {
+		s.trackWrites(c, r, entry)
+	}
 	if e := r.Error; e != nil && e.Code == errcode.Deadlock && e.Other != 0 {
 		e.Policy = s.settings.Engine().Deadlock
 	}
@@ -309,7 +325,6 @@ func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) 
 	}
 	if s.clients.hasTxnName {
 		noteOwners(s, r)
-		s.clients.noteNamesake(c, r)
 		c.trackVariables(r)
 	}
 	switch {
@@ -334,7 +349,7 @@ func (call *callState) checkAllowed(s *Sessions) *Error {
 	}
 	traits := lang.RowOf(st).Does
 	if w := call.client.waiting(); w != nil && traits.Has(trait.Begins|trait.Transactional|trait.Ends) {
-		return w.busyError(s.cluster)
+		return w.busyError(s)
 	}
 	needsWorkingTxn := traits.Has(trait.Begins | trait.Transactional)
 	if needsWorkingTxn && call.client.conn.HasFailed() && !call.client.canRecover(st) {
@@ -351,16 +366,6 @@ func (call *callState) checkAllowed(s *Sessions) *Error {
 // BUSY while its session is blocked. ROLLBACK does not: it cancels the wait.
 func needsUnblockedSession(st lang.Stmt) bool {
 	return lang.RowOf(st).Does.Has(trait.Begins | trait.Transactional | trait.Ends)
-}
-
-// busyError returns the BUSY error for a session that is blocked in w.
-func (w *wait) busyError(cluster *engine.Cluster) *Error {
-	on := w.waitsFor()
-	err := errs.New(errcode.Busy, "%s is still waiting %s.", w.result.Statement, w.describe(cluster))
-	if stmt.IsPaused(*on) {
-		return err
-	}
-	return err.Advise("ROLLBACK cancels it; AWAIT %s advances time.", w.client.Name)
 }
 
 // counters returns the cluster's counters. On an external store only the time is meaningful;

@@ -35,6 +35,9 @@ type client struct {
 	failure txnFailure
 	// survived is the latest error that has undone only its own statement.
 	survived txnFailure
+	missing  missingWrites
+	// crashedParticipant is a node that has crashed since the open transaction wrote one of its keys, or "".
+	crashedParticipant string
 
 	last       *Result    // the result that EXPECT compares; nil before the first
 	lastCall   *callState // the call that contains last, if it may be reused
@@ -44,11 +47,12 @@ type client struct {
 
 // clientSet is the set of sessions.
 type clientSet struct {
-	all        []*client // in order of creation
-	byName     map[string]*client
-	current    *client // runs the statements that have no session prefix
-	subject    whySubject
-	hasTxnName bool // a session has a name such as T2
+	all          []*client // in order of creation
+	byName       map[string]*client
+	current      *client // runs the statements that have no session prefix
+	lastPrefixed *client // of the latest statement of a transaction that had a prefix; nil after USE
+	subject      whySubject
+	hasTxnName   bool // a session has a name such as T2
 
 	hasUsedAdvisoryLocks bool
 }
@@ -113,6 +117,8 @@ func (c *client) endTxn(committed bool) {
 		c.conn.RecordAbort(c.conn.Txn.ID, c.conn.Txn.Options)
 	}
 	c.Txn, c.enlisted = nil, nil
+	c.missing = missingWrites{}
+	c.crashedParticipant = ""
 	c.conn.Advisory.EndTxn()
 	c.conn.End(committed)
 }

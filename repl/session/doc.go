@@ -53,6 +53,11 @@
 // that does not hold. The Policy decides what follows. Since a failure is confirmed only by a later
 // statement, a script runner calls Failures after each Execute, and End at the end.
 //
+// # Warnings
+//
+// A result may have warnings, whose rules are in package repl/internal/warning. warnings.go and
+// missing_writes.go supply their facts. They never change a result; only a paste stops for one (paste.go).
+//
 // # Background work
 //
 // AFTER, the keepalives of disconnected clients, sagas and services run between two events of

@@ -76,7 +76,7 @@ func bindings() []binding {
 		onAdmin((*adm).Place), onInspect((*ins).Routes),
 
 		// Fault injection.
-		onAdmin((*adm).Kill), onAdmin((*adm).KillLeader), onAdmin((*adm).KillClear),
+		on(handleKill), onAdmin((*adm).KillLeader), onAdmin((*adm).KillClear),
 		onAdmin((*adm).Disk), onAdmin((*adm).Corrupt), onAdmin((*adm).Resolve),
 		onAdmin((*adm).Partition), onAdmin((*adm).Drop), onAdmin((*adm).Dup),
 		onAdmin((*adm).Deliver), onAdmin((*adm).Delay), onAdmin((*adm).Clock),

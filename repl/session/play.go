@@ -111,7 +111,7 @@ func handlePlay(s *Sessions, call *callState, st play.Stmt) *Error {
 		s.play.uncontrolled = uncontrolledValues(s.cluster, queue.Entries[len(queue.Entries)-len(st.Steps):])
 	}
 	p := player{s, call.emit}
-	call.Note(notesOnItems(st.Steps)...)
+	warnOfItems(&call.Result, st.Steps)
 	p.runSteps(newResultBuffer(&s.play, call.emit))
 	if p.isOver() {
 		p.fillOrder(&call.Result)

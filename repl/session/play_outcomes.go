@@ -29,7 +29,7 @@ func (p player) trackResult(c *client, r *Result) {
 		p.adviseAfterFailure(txn, r)
 	}
 	if r.Error != nil && !isPlayedVictim(r) {
-		c.openErrors = append(c.openErrors, p.sess.newFailure(r, p.sess.runningEntry))
+		c.openErrors = append(c.openErrors, p.sess.newFailure(c, r, p.sess.runningEntry))
 	}
 }
 

@@ -42,7 +42,7 @@ func TestNotesOnItems(t *testing.T) {
 	} {
 		for _, keyword := range []string{"SCHEDULE ", "PLAY "} {
 			results := exec(t, newOnEngine(t, Config{}), keyword+steps)
-			notes := strings.Join(results[len(results)-1].Notes, "\n")
+			notes := sentencesOf(results[len(results)-1:])
 			hasNote := strings.Contains(notes, "different items")
 			wantsNote := want != ""
 			if hasNote != wantsNote || !strings.Contains(notes, want) {

@@ -22,6 +22,7 @@ func handlePrepare(s *Sessions, call *callState, st lang.Prepare) *Error {
 		return errs.New(CodeUnsupported, "PREPARE cannot detach a transaction after ENLIST.").
 			Advise("%s is still open: COMMIT or ROLLBACK it.", call.client.TxnName())
 	}
+	s.incomplete.track(call.client)
 	// For the operations in this file, Op.Key holds the name of the prepared transaction.
 	return s.submit(call, s.submitCommit(call.client, engine.Op{Kind: engine.OpPrepare, Key: st.Name}))
 }
@@ -65,18 +66,19 @@ func preparedAdvice(s *Sessions, c *client, keyword string) (advice string) {
 }
 
 // decisionAdvice returns how to end a transaction that the user has called by its ID, or "" if it is
-// not prepared. keyword is COMMIT or ROLLBACK.
-func decisionAdvice(s *Sessions, txn uint64, keyword string) string {
+// not prepared. keyword is COMMIT or ROLLBACK, and decision is the statement in the advice.
+func decisionAdvice(s *Sessions, txn uint64, keyword string) (advice, decision string) {
 	if s.cluster == nil {
-		return ""
+		return "", ""
 	}
 	for _, p := range s.cluster.Prepared() {
 		if p.Txn == txn {
 			name := lang.Quote(p.Name)
-			return fmt.Sprintf("%s is prepared as %s, so write %s PREPARED %s", phrase.Txn(txn), name, keyword, name)
+			decision = keyword + " PREPARED " + name
+			return fmt.Sprintf("%s is prepared as %s, so write %s", phrase.Txn(txn), name, decision), decision
 		}
 	}
-	return ""
+	return "", ""
 }
 
 // isDecision reports whether st is COMMIT PREPARED or ROLLBACK PREPARED.

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
 	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/trait"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/stmt"
 )
@@ -20,15 +20,32 @@ import (
 // file says how such a word was understood where the user may have meant the range, the node, the
 // transaction or the message.
 
-// checkBareName returns st, a statement of session c, with a remark on its BareName. If st may select
-// another range than the user meant, ambiguity says so instead. If such a statement was typed, a syntax
-// error takes its place. The journal then has that error, so a replay need not know what was typed.
-func checkBareName(s *Sessions, c *client, st lang.Statement, at Place) (_ lang.Statement, ambiguity string) {
+// misreadName is the warning on a statement's BareName, or else zero.
+type misreadName struct {
+	warning.Typo
+	isOfRange bool // the statement may select another range than the user meant
+}
+
+func (m *misreadName) addTo(s *Sessions, call *callState) {
+	if m.Code == "" {
+		return
+	}
+	call.Warn(m.With(s.fixer(call.client, call.entry)))
+	if m.isOfRange {
+		//lint:ignore SA1019 released programs read it
+		call.Result.Ambiguity = m.Message
+	}
+}
+
+// checkBareName returns st, a statement of session c, and the warning on its BareName. If st was typed and
+// may select another range than the user meant, a syntax error takes its place. The journal then has that
+// error, so a replay need not know what was typed.
+func checkBareName(s *Sessions, c *client, st lang.Statement, at Place) (_ lang.Statement, m misreadName) {
 	word := st.BareName.Word
 	inner := scheduledBy(st.Node)
 	kind, advice := describeName(s, word)
 	if kind == "" {
-		return st, ""
+		return st, m
 	}
 	nextKeys := s.Keys(word, 1)
 	isLiteral := slices.Contains(nextKeys, word)
@@ -37,13 +54,12 @@ func checkBareName(s *Sessions, c *client, st lang.Statement, at Place) (_ lang.
 	case lang.Replicas, lang.Raft, lang.Lead, lang.Move, lang.KillLeader, lang.Split:
 		holder := keyrange.Of(s.cluster.RangeViews(), word).Range
 		if (kind == kindRange || kind == kindNode) && !isLiteral {
-			ambiguity = describeAmbiguity(st, kind, advice, holder)
+			ambiguity := describeAmbiguity(st, kind, advice, holder)
 			isTyped := st.BareName.IsTyped && s.config.Policy == Prompt && at.File == stmt.Interactive
 			if !isTyped {
-				return st, ambiguity
+				return st, misreadName{Typo: ambiguity, isOfRange: true}
 			}
-			err := &lang.Error{Pos: st.Pos, Session: st.Session, Code: errcode.Syntax, Message: ambiguity}
-			return lang.Statement{Pos: st.Pos, Session: st.Session, Node: lang.Invalid{Err: err}}, ""
+			return reject(st, &lang.Error{Message: ambiguity.Message, Meant: ambiguity.Meant}), m
 		}
 		readAs = "a key in range " + holder
 	case lang.Await, lang.KillClient, lang.RecoverService:
@@ -53,15 +69,17 @@ func checkBareName(s *Sessions, c *client, st lang.Statement, at Place) (_ lang.
 		readAs = "a chosen name"
 		keyword, _, _ := strings.Cut(lang.Canonical(inner), " ")
 		id, _ := phrase.ParseTxn(strings.ToUpper(word))
-		advice = cmp.Or(decisionAdvice(s, id, keyword), advice)
+		howToDecide, decision := decisionAdvice(s, id, keyword)
+		advice = cmp.Or(howToDecide, advice)
+		m.Meant = decision
 		isLiteral = slices.ContainsFunc(s.cluster.Prepared(), func(p engine.PreparedView) bool { return p.Name == word })
 	case lang.Get, lang.Delete, lang.MGet, lang.Exists, lang.Scan:
 		isLiteral = len(nextKeys) > 0 || c.Txn != nil // the transaction may have written the key
 	}
 	if !isLiteral && st.Remark == "" {
-		st.Remark = fmt.Sprintf("%s is read as %s, not as the %s: %s", word, readAs, kind, advice)
+		m.Warning = warning.OtherReading(word, readAs, kind, advice)
 	}
-	return st, ""
+	return st, m
 }
 
 // scheduledBy returns the statement that an AFTER runs, and any other statement itself.
@@ -72,20 +90,23 @@ func scheduledBy(st lang.Stmt) lang.Stmt {
 	return st
 }
 
-// describeAmbiguity returns the text for a statement whose key, in the range holder, is the name of a
+// describeAmbiguity returns the warning for a statement whose key, in the range holder, is the name of a
 // range or a node. kind and advice are from describeName.
-func describeAmbiguity(st lang.Statement, kind, advice, holder string) string {
+func describeAmbiguity(st lang.Statement, kind, advice, holder string) warning.Typo {
 	word := st.BareName.Word
 	spelled := func(argument string) string {
 		return strings.TrimSpace(strings.Replace(st.Canonical()+" ", " "+word+" ", " "+argument+" ", 1))
 	}
 	asKey := spelled(strconv.Quote(word))
 	if _, isSplit := scheduledBy(st.Node).(lang.Split); isSplit || kind == kindNode {
-		return fmt.Sprintf("%s is ambiguous: write %s for the key, which is in %s. For the %s, %s",
-			word, asKey, holder, kind, advice)
+		return warning.Typo{Warning: warning.KeyOrName(word, holder, asKey, kind, advice)}
 	}
-	return fmt.Sprintf("%s is ambiguous: write %s for the range, or %s for the key, which is in %s",
-		word, spelled("RANGE "+word), asKey, holder)
+	asRange := spelled("RANGE " + word)
+	return warning.Typo{
+		Warning:   warning.KeyOrRange(word, holder, asKey, asRange),
+		Meant:     asRange,
+		NeedsUndo: !isReadOnly(st.Node),
+	}
 }
 
 // The kinds of names that make the choice of a range ambiguous.
@@ -124,31 +145,31 @@ func describeName(s *Sessions, word string) (kind, advice string) {
 	return "", ""
 }
 
-// nodeSessionNote returns a note if st begins a transaction in a session that is named after a node,
-// and does not run on that node. Otherwise it returns "".
-func nodeSessionNote(s *Sessions, c *client, st lang.Stmt) string {
-	if c.Txn != nil || !strings.EqualFold(c.Name[:1], "n") || s.cluster == nil {
-		return ""
+// nodeSessionWarning returns a warning if st begins a transaction in a session that is named after a node,
+// and does not run on that node.
+func nodeSessionWarning(s *Sessions, c *client, st lang.Stmt) warning.Warning {
+	if !strings.EqualFold(c.Name[:1], "n") || s.cluster == nil {
+		return warning.Warning{}
 	}
 	node := strings.Replace(strings.ToLower(c.Name), "node", "n", 1)
 	begin, _ := st.(lang.Begin)
 	isPlaced := c.Home != "" || begin.HasNode
 	begins := lang.RowOf(st).Does.Has(trait.Begins | trait.Transactional)
 	if isPlaced || !begins || !slices.Contains(s.store.NodeNames(), node) {
-		return ""
+		return warning.Warning{}
 	}
-	return fmt.Sprintf("%s is a session here, not the node: BEGIN ON %s starts a transaction there", c.Name, node)
+	return warning.SessionIsNotNode(c.Name, node)
 }
 
-// mistakenKeyNote returns a note if the key of st does not exist, and is the name of a session or the
-// word RANGE. Otherwise it returns "".
-func mistakenKeyNote(s *Sessions, st lang.Stmt) string {
+// mistakenKeyWarning returns a warning if the key of st does not exist, and is the name of a session or the
+// word RANGE.
+func mistakenKeyWarning(s *Sessions, st lang.Stmt) warning.Warning {
 	isMissing := func(key string) bool { return s.cluster != nil && !slices.Contains(s.Keys(key, 1), key) }
 	var key string
 	switch st := st.(type) {
 	case lang.History:
 		if st.HasKey && s.clients.has(st.Key) && isMissing(st.Key) {
-			return fmt.Sprintf("%s is read as a key, not as the session: WHY %[1]s tells what it did", st.Key)
+			return warning.OtherReading(st.Key, "a key", "session", "WHY "+st.Key+" tells what it did")
 		}
 	case lang.Raft:
 		key = st.Key
@@ -158,7 +179,7 @@ func mistakenKeyNote(s *Sessions, st lang.Stmt) string {
 		key = st.Key
 	}
 	if key != "" && strings.EqualFold(key, "RANGE") && isMissing(key) {
-		return key + " is read as a key, because no name follows it: RANGES lists the names"
+		return warning.RangeWithoutName(key)
 	}
-	return ""
+	return warning.Warning{}
 }

@@ -31,6 +31,9 @@ type Failure struct {
 
 	statement string // that failed, if `=> ERROR` after it would match the error; otherwise ""
 	kind      statementKind
+	typed     string // the statement, even if it did not parse
+	// splitsTxn means that the statements after it would commit only a part of a transaction.
+	splitsTxn bool
 }
 
 // script tracks the failures of the running script. An error is first open: an EXPECT may still
@@ -100,7 +103,7 @@ func (s *Sessions) trackResult(c *client, r *Result, entry int) {
 	}
 	if expects {
 		if r.Error != nil && s.tracksFailures() {
-			s.addFailures(s.newFailure(r, entry))
+			s.addFailures(s.newFailure(c, r, entry))
 		}
 		return
 	}
@@ -116,11 +119,11 @@ func (s *Sessions) trackResult(c *client, r *Result, entry int) {
 	entry = s.recordResult(r, entry)
 	c.last, c.lastEntry = r, entry
 	if r.Error != nil {
-		c.openErrors = append(c.openErrors, s.newFailure(r, entry))
+		c.openErrors = append(c.openErrors, s.newFailure(c, r, entry))
 	}
 }
 
-func (s *Sessions) newFailure(r *Result, entry int) Failure {
+func (s *Sessions) newFailure(c *client, r *Result, entry int) Failure {
 	s.script.lastOrder++
 	message := r.Error.Message
 	if isPlayedStep(r) {
@@ -130,20 +133,35 @@ func (s *Sessions) newFailure(r *Result, entry int) Failure {
 		message += fmt.Sprintf(" If this end of the wait is intended, add `%s: EXPECT ERROR %s` after the "+
 			"statement that causes it.", r.Session, r.Error.Code)
 	}
+	typed := r.Statement
+	if bad, isInvalid := r.Stmt.(lang.Invalid); isInvalid {
+		typed = bad.Err.Text
+	}
+	isBegin := func(st lang.Statement) bool { return isMeantAsBegin(st.Node) }
+	losesBegin := isMeantAsBegin(r.Stmt) || (s.config.Policy == Stop && slices.ContainsFunc(s.line.rejected, isBegin))
 	return Failure{
 		File: r.File, Line: r.Line, Code: r.Error.Code, Message: message,
 		order: s.script.lastOrder, entry: entry, canFailScript: s.tracksFailures(),
 		statement: s.clients.expectableStatement(r), kind: statementKindOf(r.Stmt),
+		typed: typed, splitsTxn: c.canCommit() || losesBegin,
 	}
 }
 
-// matchError removes the latest open error with the given code, and reports whether there was one.
-func (c *client) matchError(code string) bool {
-	for i := len(c.openErrors) - 1; i >= 0; i-- {
-		if c.openErrors[i].Code == code {
-			c.openErrors = slices.Delete(c.openErrors, i, i+1)
-			return true
+// matchError removes session c's latest open error with the given code, and reports whether there was one.
+// An error that is expected causes no warning, and stops no paste.
+func (s *Sessions) matchError(c *client, code string) bool {
+	for i, f := range slices.Backward(c.openErrors) {
+		if f.Code != code {
+			continue
 		}
+		c.openErrors = slices.Delete(c.openErrors, i, i+1)
+		if len(c.missing.now) > 0 {
+			s.setMissing(c, c.missing.now.Without(f.typed))
+		}
+		if s.paste.failedBegin == c.Name {
+			s.paste.failedBegin = ""
+		}
+		return true
 	}
 	return false
 }
@@ -155,6 +173,10 @@ func (s *Sessions) addFailures(f ...Failure) bool {
 	}
 	s.script.failures = append(s.script.failures, f...)
 	s.script.halted = s.script.halted || s.config.Policy != KeepGoing
+	lacksWrite := func(c *client) bool { return len(c.missing.now) > 0 }
+	if s.script.halted && slices.ContainsFunc(s.clients.all, lacksWrite) {
+		s.script.failures[0].splitsTxn = true
+	}
 	return !s.script.halted
 }
 
@@ -202,12 +224,12 @@ func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
 		fit := last.Fits(a)
 		switch a := a.(type) {
 		case lang.ExpectError:
-			fit = call.client.matchError(string(a)) || fit
+			fit = s.matchError(call.client, string(a)) || fit
 		case lang.ExpectCode:
-			fit = call.client.matchError(a.Code()) || fit
+			fit = s.matchError(call.client, a.Code()) || fit
 		case lang.ExpectAnomaly:
 			if fit {
-				call.client.matchError(last.Error.Code)
+				s.matchError(call.client, last.Error.Code)
 			}
 		}
 		holds = holds || fit

@@ -2,8 +2,10 @@ package session
 
 import (
 	"cmp"
+	"slices"
 
 	"conclave/internal/text/phrase"
+	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
 )
@@ -11,6 +13,12 @@ import (
 // A typed or piped line is one unit: `BEGIN; PUT bob 90; PUT zoe 110; COMMIT` is a transfer, and
 // half of it would be wrong. So none of a line runs unless all of it parses, and the statements
 // after a failed one are skipped.
+
+// lineState is what the current statement needs to know of its line.
+type lineState struct {
+	isFollowed bool             // a later statement of the line changes state
+	rejected   []lang.Statement // the whole line, while its syntax errors are reported
+}
 
 // Line runs the statements of one line. run must execute the first statement that it is given, and
 // report whether to continue. An error that an EXPECT on the line refers to does not stop the line.
@@ -21,33 +29,28 @@ func (s *Sessions) Line(stmts []lang.Statement, run func([]lang.Statement) bool)
 		s.script.leaveOut(stmts[1:])
 		return ""
 	}
-	// The first pass runs only the statements that did not parse, to report their errors.
-	firstInvalid := -1
-	for i := range stmts {
-		if s.clients.isUnexpectedSyntaxError(stmts[i:]) {
-			if firstInvalid < 0 {
-				firstInvalid = i
-			}
-			if !run(stmts[i : i+1]) {
-				break
-			}
-		}
+	if len(stmts) > 0 && s.paste.stopsBefore(&s.clients, &stmts[0]) {
+		return s.paste.leaveOut(stmts)
 	}
-	if firstInvalid >= 0 {
-		s.closeSkippedErrors(stmts[firstInvalid+1:])
-		s.script.leaveOut(stmts[:firstInvalid])
-		s.script.leaveOut(stmts[firstInvalid+1:])
+	stmts = s.clients.checkTxnIDs(stmts)
+	if s.reportSyntaxErrors(stmts, run) {
 		if len(stmts) == 1 {
 			return ""
 		}
 		return "nothing on this line was run"
 	}
 	for i := range stmts {
+		if s.paste.stopsBefore(&s.clients, &stmts[i]) {
+			return s.paste.leaveOut(stmts[i:])
+		}
 		isLeftOut := s.haltsBefore(stmts[i])
 		more, rest := run(stmts[i:]), stmts[i+1:]
 		if isLeftOut {
 			s.script.leaveOut(rest)
 			return "skipped: " + phrase.Clip(lang.InOneLine(stmts[i:]))
+		}
+		if s.script.failedIn != "" {
+			s.paste.trackFailed(&s.clients, stmts[i:i+1])
 		}
 		if skipped := s.skipAfterFailure(s.script.failedIn, rest); skipped != "" {
 			return skipped
@@ -57,6 +60,48 @@ func (s *Sessions) Line(stmts []lang.Statement, run func([]lang.Statement) bool)
 		}
 	}
 	return ""
+}
+
+// checkTxnIDs returns a line in which a wrong transaction ID is a syntax error, up to the first statement
+// that may change which ID is right.
+func (cs *clientSet) checkTxnIDs(stmts []lang.Statement) []lang.Statement {
+	for i := range stmts {
+		st := &stmts[i]
+		if st.Txn != 0 {
+			if checked := cs.find(cmp.Or(st.Session, cs.current.Name)).checkTxnID(*st); checked.Txn == 0 {
+				return slices.Concat(stmts[:i], []lang.Statement{checked}, stmts[i+1:])
+			}
+		}
+		if !lang.RowOf(st.Node).Does.Has(trait.Transactional | trait.Expects) {
+			break
+		}
+	}
+	return stmts
+}
+
+// reportSyntaxErrors runs only the statements of a line that did not parse, to report their errors. It
+// reports whether there were any.
+func (s *Sessions) reportSyntaxErrors(stmts []lang.Statement, run func([]lang.Statement) bool) bool {
+	first := 0
+	for first < len(stmts) && !s.clients.isUnexpectedSyntaxError(stmts[first:]) {
+		first++
+	}
+	if first == len(stmts) {
+		return false
+	}
+	s.line.rejected = stmts
+	for i := first; i < len(stmts); i++ {
+		if s.clients.isUnexpectedSyntaxError(stmts[i:]) && !run(stmts[i:i+1]) {
+			break
+		}
+	}
+	s.line.rejected = nil
+	s.addSkippedWrites(stmts)
+	s.paste.trackFailed(&s.clients, stmts)
+	s.closeSkippedErrors(stmts[first+1:])
+	s.script.leaveOut(stmts[:first])
+	s.script.leaveOut(stmts[first+1:])
+	return true
 }
 
 // isUnexpectedSyntaxError reports whether stmts[0] failed to parse and no later EXPECT names that
@@ -100,6 +145,8 @@ func (s *Sessions) skipAfterFailure(failedIn string, rest []lang.Statement) stri
 	if len(rest) == 0 || !stops {
 		return ""
 	}
+	s.addSkippedWrites(rest)
+	s.paste.trackFailed(&s.clients, rest)
 	s.closeSkippedErrors(rest)
 	s.script.leaveOut(rest)
 	return "skipped: " + phrase.Clip(lang.InOneLine(rest))

@@ -100,6 +100,9 @@ func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []strin
 	case isPartial:
 		count = "at least " + count
 	}
+	if f.splitsTxn {
+		return f.adviceInTxn(count)
+	}
 	if f.kind == invalidStatement {
 		return []string{
 			count + " To go on,",
@@ -110,11 +113,23 @@ func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []strin
 	if !takesExpectation(f.statement) {
 		return []string{count + " To go on after a failure, " + keepGoing + "."}
 	}
-	lines := []string{count + " To go on,", "  " + f.expectationAdvice(), "  or " + keepGoing}
-	if f.kind == beginStatement && f.Code != errcode.TxnOpen {
-		lines = append(lines, "Either way no transaction begins, so the statements after it autocommit.")
+	return []string{count + " To go on,", "  " + f.expectationAdvice(), "  or " + keepGoing}
+}
+
+// adviceInTxn is stopAdvice for a failure after which --keep-going would commit a part of a transaction.
+func (f Failure) adviceInTxn(count string) []string {
+	if !takesExpectation(f.statement) {
+		return []string{count + " To go on, correct " + f.place() + "."}
 	}
-	return lines
+	consequence := "An open transaction then goes on without that statement."
+	if f.kind == beginStatement && f.Code != errcode.TxnOpen {
+		consequence = "No transaction then begins, so the statements after it autocommit."
+	}
+	return []string{
+		count + " Remove the cause of the error or, if it is intended,",
+		"  " + f.expectationAdvice(),
+		consequence,
+	}
 }
 
 // place returns the line of f, and its file unless that is standard input.

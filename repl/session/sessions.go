@@ -47,6 +47,8 @@ type Sessions struct {
 	generation   int
 	lastEntryID  uint64 // never decreases, even after BACK
 	savedEntryID uint64 // lastEntryID at the latest SAVE
+	// prefixWarningID is the entry that was warned of a missing session prefix, or 0.
+	prefixWarningID uint64
 
 	calls           callPool
 	completion      engine.Completion  // a reused buffer for the result of a ticket
@@ -56,6 +58,8 @@ type Sessions struct {
 
 	timing, quit bool
 	script       script
+	line         lineState
+	paste        pasteState
 	sources      sourceGuard
 	interrupt    interruptState
 	watcher      Watcher
@@ -74,10 +78,11 @@ type state struct {
 	origin   origin
 	settings settings.Settings
 
-	clients clientSet
-	waiting waitSet
-	owners  owners // which session began each transaction
-	admin   admin.Admin
+	clients    clientSet
+	waiting    waitSet
+	owners     owners // which session began each transaction
+	admin      admin.Admin
+	incomplete incompleteTxns
 	turnState
 	play          playState
 	catalog       *sql.Catalog
@@ -137,6 +142,7 @@ func (s *Sessions) open(store Store) {
 	s.admin = admin.New(s.cluster, s.origin.Topology.Replicas)
 	s.turnState = turnState{jobs: background.NewRunner(store, s.cluster, s.catalog)}
 	s.play = playState{}
+	s.incomplete = nil
 	s.clients.current = s.clients.add(mainSession)
 	s.stateReplaced()
 }

@@ -76,6 +76,7 @@ func TestAutocommitReportsLastAttempt(t *testing.T) {
 }
 
 func TestTransactionErrorAdvice(t *testing.T) {
+	const stillOpen = "T1 is still open without this write: retry it, or ROLLBACK."
 	for _, c := range []struct {
 		script string
 		kind   error
@@ -87,7 +88,8 @@ func TestTransactionErrorAdvice(t *testing.T) {
 		{"PUT x 1", engine.ErrOutcomeUnknown, false,
 			"STATUS T1 reports its outcome."},
 		{"PUT x 1", engine.ErrUnavailable, false, ""},
-		{"BEGIN; PUT x 1", engine.ErrUnavailable, false, ""},
+		{"BEGIN; GET x", engine.ErrUnavailable, false, ""},
+		{"BEGIN; PUT x 1", engine.ErrUnavailable, false, stillOpen},
 		{"BEGIN; PUT x 1", engine.ErrUnavailable, true, "ROLLBACK, then BEGIN again and retry."},
 		{"BEGIN; PUT x 1", engine.ErrDeadlock, true,
 			"T1 has changed nothing: ROLLBACK, then BEGIN RETRY."},
@@ -97,7 +99,7 @@ func TestTransactionErrorAdvice(t *testing.T) {
 			"T1 has changed nothing: BEGIN again and retry."},
 		{"BEGIN; COMMIT", engine.ErrOutcomeUnknown, false,
 			"STATUS T1 reports its outcome."},
-		{"BEGIN; INCR x", engine.ErrNotInteger, false, ""},
+		{"BEGIN; INCR x", engine.ErrNotInteger, false, stillOpen},
 	} {
 		s := newOnFake(newFake(plan{result: failing(c.kind), fails: c.fails}), Config{})
 		got := exec(t, s, c.script)

@@ -126,7 +126,7 @@ func (q *query) run(s *Sessions, call *callState) *Error {
 		return nil
 	// On a real database an inspection must read the schemas, which a blocked session cannot do.
 	case c.waiting() != nil:
-		return c.waiting().busyError(s.cluster)
+		return c.waiting().busyError(s)
 	default:
 		q.Cluster = new(sql.Cluster) // a real database has no ranges for EXPLAIN to show
 	}

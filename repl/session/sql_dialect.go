@@ -12,6 +12,7 @@ import (
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
 	"conclave/repl/internal/trait"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
@@ -89,7 +90,10 @@ func (c *client) trackSavepoints(st lang.Stmt, set *settings.Settings) {
 		c.conn.Released(fold(st.Name))
 	case lang.RollbackTo:
 		c.conn.RolledBackTo(fold(st.Name))
+	default:
+		return
 	}
+	c.missing.trackSavepoints(st, c.conn.NumSavepoints())
 }
 
 // setSQLState gives an error its SQLSTATE, or removes it. Any statement keeps that of a feature that
@@ -144,9 +148,9 @@ func (s *Sessions) readAsSQL(c *client, op *engine.Op) *sqlparse.Statement {
 	return nil
 }
 
-// noteDescriptor adds a note if op writes or locks the descriptor of a table: the key that has the
+// warnOfDescriptor adds a warning if op writes or locks the descriptor of a table: the key that has the
 // table's name and holds its schema. The user probably meant the table.
-func (s *Sessions) noteDescriptor(call *callState, op *engine.Op) {
+func (s *Sessions) warnOfDescriptor(call *callState, op *engine.Op) {
 	isRead := op.Kind == engine.OpGet || op.Kind == engine.OpScan
 	if isRead || op.Kind.OnSavepoint() {
 		return
@@ -155,19 +159,12 @@ func (s *Sessions) noteDescriptor(call *callState, op *engine.Op) {
 		return
 	}
 	name := sqlparse.QuoteName(op.Key)
-	canGoBack := s.dir == nil && s.external == nil && !s.journal.Dropped
-	var advice string
-	switch {
-	case op.Kind == engine.OpLock:
-		advice = "LOCK TABLE " + name + " locks the table, and DELETE FROM " + name + " deletes its rows"
-	case call.client.Txn != nil:
-		advice = "ROLLBACK restores it, and then DELETE FROM " + name + " deletes the rows"
-	case canGoBack:
-		advice = "BACK restores it, and then DELETE FROM " + name + " deletes the rows"
-	default:
-		advice = "without it, DROP TABLE " + name + " removes the rows"
+	if op.Kind == engine.OpLock {
+		call.Warn(warning.LockedDescriptor(op.Key, name))
+		return
 	}
-	call.Note("the key " + lang.Quote(op.Key) + " is the descriptor of the table " + name + ": " + advice)
+	canGoBack := s.dir == nil && s.external == nil && !s.journal.Dropped
+	call.Warn(warning.WrittenDescriptor(op.Key, name, call.client.Txn != nil, canGoBack))
 }
 
 // showIsolation runs SHOW transaction_isolation, which uses PostgreSQL's names for the levels. name

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"conclave/engine"
@@ -131,7 +130,7 @@ func (s *Sessions) runData(call *callState, op engine.Op) *Error {
 		call.Result.Stmt = lang.SQLStatement(st)
 		return s.runSQL(call, sql.Job{Statement: st}, nil)
 	}
-	s.noteDescriptor(call, &op)
+	s.warnOfDescriptor(call, &op)
 	if op.Kind == engine.OpScan {
 		op.To = s.enlisted.scanEnd(op.Key, op.To)
 	}
@@ -160,6 +159,7 @@ func (s *Sessions) runData(call *callState, op engine.Op) *Error {
 // handleCommit commits the open transaction. A failed transaction is ended too, with an error.
 func handleCommit(s *Sessions, call *callState, _ lang.Commit) *Error {
 	c := call.client
+	s.incomplete.track(c)
 	switch {
 	case c.Txn == nil:
 		advice := cmp.Or(preparedAdvice(s, c, "COMMIT"), "BEGIN one; a statement outside a transaction autocommits.")
@@ -289,7 +289,8 @@ func (s *Sessions) applyResult(c *client, r *Result, outcome *engine.Result, aut
 	switch st := r.Stmt.(type) {
 	case lang.Commit:
 		stmt.FillCommit(r, outcome, err)
-		r.Notes = append(r.Notes, s.admin.CommitHints(r, c.LastNode)...)
+		c.warnOfRestart(r)
+		s.admin.ExplainCommit(r, c.LastNode)
 		c.endAndChain(s, r, err == nil, st.Chain && err == nil)
 		return
 	case lang.Prepare, lang.CommitPrepared, lang.RollbackPrepared:
@@ -315,6 +316,7 @@ func (s *Sessions) applyResult(c *client, r *Result, outcome *engine.Result, aut
 	if auto {
 		r.HasAuto = true
 		r.Auto = outcome.Commit
+		s.admin.ExplainAutocommit(r, c.LastNode)
 	}
 }
 
@@ -333,7 +335,7 @@ func (s *Sessions) trackAutocommit(c *client, r *Result, ticket Ticket) bool {
 
 // fillValues copies the values that a data statement read into r.
 func fillValues(r *Result, outcome *engine.Result) {
-	switch st := r.Stmt.(type) {
+	switch r.Stmt.(type) {
 	case lang.Get, lang.Incr, lang.CPut:
 		r.HasValue = true
 		r.Value = result.Optional{Null: !outcome.Found, S: outcome.Value}
@@ -341,11 +343,6 @@ func fillValues(r *Result, outcome *engine.Result) {
 		r.Pairs = outcome.Pairs
 		if r.Pairs == nil {
 			r.Pairs = []Pair{}
-		}
-		if prefix, star := strings.CutSuffix(st.From, "*"); star && prefix != "" && !st.HasTo {
-			st.Span = lang.Span{IsPrefix: true, Prefix: prefix}
-			r.Notes = append(r.Notes, "* is not a wildcard. For all keys that start with "+
-				lang.Quote(prefix)+": "+lang.Canonical(st))
 		}
 	}
 }

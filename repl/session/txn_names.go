@@ -7,12 +7,10 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/play"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/text/phrase"
-	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
@@ -107,22 +105,6 @@ func noteOwners(s *Sessions, r *Result) {
 	}
 	if parts != nil {
 		r.Notes = append(r.Notes, strings.Join(parts, ", "))
-	}
-}
-
-// noteNamesake warns that a statement of session c has run outside the transaction after which c is
-// named, as T1: PUT does while T1 is open in main.
-func (cs *clientSet) noteNamesake(c *client, r *Result) {
-	if c.Txn != nil || phrase.Session(c.Name) == c.Name {
-		return
-	}
-	hasNoTxn := r.Error != nil && r.Error.Code == errcode.NoTxn
-	if !hasNoTxn && !lang.RowOf(r.Stmt).Does.Has(trait.Transactional) {
-		return
-	}
-	if holder := cs.holderOf(c.Name); holder != nil {
-		r.Notes = append(r.Notes, "this session is not the transaction "+holder.TxnName()+
-			", which is open in session "+holder.Name)
 	}
 }
 

@@ -47,7 +47,7 @@ func TestNotes(t *testing.T) {
 		"BEGIN READ ONLY; SET TRANSACTION READ WRITE": "T1 stays read-only: only a new transaction can be READ WRITE",
 	} {
 		results := exec(t, newOnEngine(t, Config{}), script)
-		if notes := results[len(results)-1].Notes; len(notes) != 1 || notes[0] != want {
+		if notes := sentencesOf(results[len(results)-1:]); notes != want+"\n" {
 			t.Errorf("%s: the notes are %q", script, notes)
 		}
 	}

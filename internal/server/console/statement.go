@@ -41,6 +41,8 @@ func (*language) Parse(text string) (database.Statement, *sqlerr.Error) {
 	switch {
 	case len(errs) > 0:
 		return nil, sqlerr.New(sqlerr.SyntaxError, "%s", strings.TrimSuffix(errs[0].Message, "."))
+	case len(stmts) == 1 && stmts[0].Txn != 0:
+		return nil, sqlerr.New(sqlerr.SyntaxError, "a statement takes no transaction ID over a connection")
 	case len(stmts) != 1 || stmts[0].Session != "":
 		return nil, sqlerr.New(sqlerr.SyntaxError, "expected one statement, without a session prefix")
 	}

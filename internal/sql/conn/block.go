@@ -165,6 +165,9 @@ func (c *Conn) TableLocksBefore(name string) int {
 	return min(c.block.savepoints[c.findSavepoint(name)].tableLocks, len(c.TableLocks.Held))
 }
 
+// NumSavepoints returns the number of savepoints of the transaction.
+func (c *Conn) NumSavepoints() int { return len(c.block.savepoints) }
+
 // findSavepoint returns the index of the latest savepoint with a name, or -1.
 func (c *Conn) findSavepoint(name string) int {
 	for i, s := range slices.Backward(c.block.savepoints) {

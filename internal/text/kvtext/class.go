@@ -9,6 +9,7 @@ const (
 	EndsQuoted                      // ends a run of text in "...": a double quote or a backslash
 	EndsRaw                         // ends '...': a single quote
 	NotPlainASCII                   // a control character, or part of a multi-byte character
+	Punctuation                     // an operator or a separator of other languages, which may get a word a warning
 )
 
 // Classes is a lookup table, because the lexer classifies every byte of scripts with millions of
@@ -21,6 +22,9 @@ var Classes = func() (all [256]Class) {
 	}
 	for _, c := range " \t;\"'" {
 		all[c] |= EndsBare
+	}
+	for _, c := range "+-*/=,:" {
+		all[c] |= Punctuation
 	}
 	all['"'] |= EndsQuoted
 	all['\\'] |= EndsQuoted

@@ -74,3 +74,17 @@ func EscapeRune(r rune, size int, first byte) string {
 		return fmt.Sprintf(`\u%04x`, r)
 	}
 }
+
+// Clip returns s quoted, escaped and truncated for an error message.
+func Clip(s string) string {
+	const maxLen = 40
+	if n := 0; len(s) > maxLen {
+		for i := range s {
+			if n == maxLen {
+				return Quoted(s[:i] + "...")
+			}
+			n++
+		}
+	}
+	return Quoted(s)
+}

@@ -32,6 +32,9 @@ func IsOneEditFrom(s, word string) bool {
 	return strings.HasPrefix(word, s) || distance(s, word) <= 1
 }
 
+// IsWithinOneEdit reports whether at most one edit turns a into b.
+func IsWithinOneEdit(a, b string) bool { return distance(a, b) <= 1 }
+
 // distance returns the optimal string alignment distance between a and b: the number of insertions,
 // deletions, substitutions and transpositions of adjacent letters.
 func distance(a, b string) int {

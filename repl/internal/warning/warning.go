@@ -12,7 +12,12 @@
 // The codes are part of --json, so a released one must not change. docs/reference/language.md lists them.
 package warning
 
-import "fmt"
+import (
+	"fmt"
+
+	"conclave/internal/text/kvtext"
+	"conclave/internal/text/phrase"
+)
 
 // Warning says that a statement has probably not done what its user meant.
 type Warning struct {
@@ -29,4 +34,18 @@ func newf(code, format string, args ...any) Warning {
 func (w Warning) withFix(fix string) Warning {
 	w.Fix = fix
 	return w
+}
+
+// quote returns a key or a value as it must be typed.
+func quote(s string) string {
+	if kvtext.IsBare(s) {
+		return s
+	}
+	return kvtext.Quoted(s)
+}
+
+// shorten cuts a statement, so that a message with it fits in a few rows.
+func shorten(statement string) string {
+	const maxWidth = 72
+	return phrase.Cut(statement, maxWidth)
 }

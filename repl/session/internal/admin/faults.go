@@ -132,6 +132,13 @@ func (a *Admin) Kill(call *stmt.Call, st lang.Kill) *result.Error {
 		down := a.downNodes()
 		valid = slices.DeleteFunc(valid, func(n string) bool { return slices.Contains(down, n) })
 	}
+	if st.All {
+		nodes = valid
+	}
+	if len(nodes) == 0 {
+		call.Tell("every node is down already")
+		return nil
+	}
 	for _, node := range validOrFirstInvalid(nodes, valid) {
 		if err := a.killNode(call, node, st.Point, st.N); err != nil {
 			return err

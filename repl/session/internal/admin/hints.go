@@ -8,23 +8,41 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
-	"conclave/internal/protocol"
 	"conclave/internal/text/phrase"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
 )
 
-// expectsTwoPhases reports whether a crash point or breakpoint is set that a one-phase commit never
-// reaches.
-func (a *Admin) expectsTwoPhases() bool {
-	if slices.ContainsFunc(a.breakpoints, needsTwoPhases) {
-		return true
+// armedTriggers returns the armed crash points, and then the breakpoints.
+func (a *Admin) armedTriggers() (list []warning.Trigger) {
+	if len(a.crashPoints) > 0 {
+		for _, arm := range a.cluster.ArmedCrashPoints() {
+			list = append(list, warning.Trigger{Node: arm.Node, Point: arm.Point})
+		}
 	}
-	return len(a.crashPoints) > 0 && slices.ContainsFunc(a.cluster.ArmedCrashPoints(),
-		func(arm engine.ArmedCrashPointView) bool {
-			return needsTwoPhases(arm.Point)
-		})
+	for _, point := range a.breakpoints {
+		list = append(list, warning.Trigger{Point: point})
+	}
+	return list
+}
+
+// isBetween reports whether HELP POINTS lists point from first to last.
+func isBetween(point, first, last string) bool {
+	points := lang.Points()
+	return slices.Contains(points[slices.Index(points, first):slices.Index(points, last)+1], point)
+}
+
+// isCoordinatorPoint reports whether only the coordinator of a commit with votes reaches point.
+func isCoordinatorPoint(point string) bool {
+	return isBetween(point, view.PointPrepareSend, "acks.in") ||
+		isBetween(point, view.PointPrecommitSend, view.PointPrecommitsIn)
+}
+
+// isParticipantPoint reports whether only a participant of such a commit reaches point.
+func isParticipantPoint(point string) bool {
+	return isBetween(point, "prepare.received", "ack.sent")
 }
 
 // needsTwoPhases reports whether a one-phase commit never reaches point (see HELP POINTS).
@@ -33,7 +51,7 @@ func needsTwoPhases(point string) bool {
 	case view.PointPrepareSend, view.PointPrepareSent, view.PointClientTold:
 		return false
 	}
-	return !strings.HasPrefix(point, "onephase.") && !strings.HasPrefix(point, "recover.")
+	return isCoordinatorPoint(point) || isParticipantPoint(point) || needsThreePhases(point)
 }
 
 // needsThreePhases reports whether only three-phase commit reaches point.
@@ -41,30 +59,56 @@ func needsThreePhases(point string) bool {
 	return strings.HasPrefix(point, "precommit") || strings.HasPrefix(point, "termination.")
 }
 
-// explainMissedPoint explains why a COMMIT did not reach a crash point or breakpoint: it used
-// another protocol or another coordinator. It returns "" if there is nothing to explain.
-func (a *Admin) explainMissedPoint(coordinator string, phases int) string {
-	needs := func(point string) string {
-		return point + " needs SET protocol " + protocol.ThreePhase.String()
+// checkTriggers returns a warning if the commit with result r cannot have reached a crash point or a
+// breakpoint, or was not affected by a VOTE NO.
+func (a *Admin) checkTriggers(r *result.Result, coordinator string) warning.Warning {
+	wasLeftOut := func(node string) bool {
+		isOnNode := func(p result.Participant) bool { return p.Node == node }
+		return node != "" && r.CommitTS != 0 && !slices.ContainsFunc(r.Participants, isOnNode)
 	}
-	if i := slices.IndexFunc(a.breakpoints, needsThreePhases); i >= 0 && phases == 2 {
-		return needs(a.breakpoints[i])
+	if wasLeftOut(a.noVoter) && enginehook.Engine.HasNoVote(a.cluster, a.noVoter) {
+		return warning.NotAskedToVote(a.noVoter, a.whyNotAsked(a.noVoter, r))
 	}
-	if len(a.crashPoints) == 0 {
+	for _, t := range a.armedTriggers() {
+		switch {
+		case isOnePhase(r) && needsTwoPhases(t.Point):
+			keys := a.writtenKeys(r)
+			return t.OnePhase(describeKeys(keys, r), a.separation(keys, r.Participants[0].Node, t.Node))
+		case r.Phases < 2:
+		case r.Phases == 2 && needsThreePhases(t.Point):
+			return t.NeedsThreePhases()
+		case t.Node != "" && t.Node != coordinator && isCoordinatorPoint(t.Point):
+			return t.OtherCoordinator(coordinator)
+		}
+	}
+	for _, t := range a.armedTriggers() {
+		if isParticipantPoint(t.Point) && wasLeftOut(t.Node) {
+			return t.NoParticipant(a.whyNotAsked(t.Node, r))
+		}
+	}
+	return warning.Warning{}
+}
+
+func isOnePhase(r *result.Result) bool { return r.Phases == 1 && len(r.Participants) == 1 }
+
+// separation returns the statements that divide keys, which are in one range on the node holder, between two
+// ranges on two nodes. The second node is preferred, if possible. It returns "" for fewer than two keys.
+func (a *Admin) separation(keys []string, holder, preferred string) string {
+	if len(keys) < 2 {
 		return ""
 	}
-	points := lang.Points() // the coordinator's points come first
-	for _, arm := range a.cluster.ArmedCrashPoints() {
-		if needsThreePhases(arm.Point) && phases == 2 {
-			return needs(arm.Point)
-		}
-		coordinates := slices.Index(points, arm.Point) < slices.Index(points, "prepare.received") ||
-			strings.HasPrefix(arm.Point, "precommit.sen") || arm.Point == view.PointPrecommitsIn
-		if coordinates && arm.Node != coordinator {
-			return coordinator + " was the coordinator, so " + arm.Node + " did not reach " + arm.Point
-		}
+	key := slices.Max(keys)
+	split := lang.Canonical(lang.Split{Key: key})
+	others := slices.DeleteFunc(slices.Clone(a.cluster.ActiveNodes()), func(node string) bool {
+		return node == holder || !a.cluster.Reaches(holder, node)
+	})
+	if a.replicated || len(others) == 0 {
+		return split
 	}
-	return ""
+	if !slices.Contains(others, preferred) {
+		preferred = others[0]
+	}
+	return split + "; MOVE " + lang.Quote(key, "RANGE") + " TO " + preferred
 }
 
 // maxCountedKeys bounds the keys counted by writtenKeys, which looks at a node's most recently
@@ -151,24 +195,26 @@ func (a *Admin) whyNotAsked(node string, r *result.Result) string {
 	return r.Txn + " wrote nothing there"
 }
 
-// CommitHints explains why the COMMIT with result r missed a crash point or breakpoint that the
-// user has set, or a no vote, or why it took one phase although it wrote several keys.
-func (a *Admin) CommitHints(r *result.Result, coordinator string) []string {
-	isParticipant := func(p result.Participant) bool { return p.Node == a.noVoter }
-	isArmed := a.noVoter != "" && enginehook.Engine.HasNoVote(a.cluster, a.noVoter)
-	if isArmed && r.CommitTS != 0 && !slices.ContainsFunc(r.Participants, isParticipant) {
-		return []string{a.noVoter + " was not asked to vote: " + a.whyNotAsked(a.noVoter, r)}
+// ExplainCommit adds to the result of a COMMIT why it has missed a fault or a breakpoint that the user has
+// set, or else why it took one phase although it wrote several keys.
+func (a *Admin) ExplainCommit(r *result.Result, coordinator string) {
+	if w := a.checkTriggers(r, coordinator); w.Code != "" {
+		stmt.Warn(r, w)
+	} else if isOnePhase(r) && a.cluster != nil && r.CommitTS != 0 {
+		r.Notes = append(r.Notes, a.placementHint(r)...)
 	}
-	onePhase := r.Phases == 1 && len(r.Participants) == 1
-	switch {
-	case onePhase && a.expectsTwoPhases():
-		return []string{"one phase: " + describeKeys(a.writtenKeys(r), r) + "; HELP placement"}
-	case onePhase && a.cluster != nil && r.CommitTS != 0:
-		return a.placementHint(r)
-	case r.Phases >= 2:
-		if hint := a.explainMissedPoint(coordinator, r.Phases); hint != "" {
-			return []string{hint}
-		}
+}
+
+// ExplainAutocommit adds to the result of a statement that has committed several keys why it has missed a
+// crash point. A write of one key more likely prepares the data for a later commit.
+func (a *Admin) ExplainAutocommit(r *result.Result, coordinator string) {
+	if len(a.crashPoints) == 0 || r.Auto.CommitTS == 0 || len(a.cluster.ArmedCrashPoints()) == 0 {
+		return
 	}
-	return nil
+	commit := &result.Result{
+		Txn: r.Txn, CommitTS: r.Auto.CommitTS, Phases: r.Auto.Phases, Participants: r.Auto.Participants,
+	}
+	if !isOnePhase(commit) || len(a.writtenKeys(commit)) > 1 {
+		stmt.Warn(r, a.checkTriggers(commit, coordinator))
+	}
 }

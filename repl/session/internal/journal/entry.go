@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"conclave/repl/internal/extension"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
@@ -41,7 +42,15 @@ type Extra struct {
 	Load    *LoadInput     // the user's input during a LOAD
 	Result  *result.Result // of a statement that is not replayed: SOURCE, SAVE, DIAGRAM TO, ...
 
+	Missing []Missing // the changes after this entry that a replay would not make, in order
+
 	refusal *extension.Refusal // of the Statement, whose text does not include it
+}
+
+// Missing has the writes that the open transaction of a session lacks.
+type Missing struct {
+	Session string
+	Writes  warning.MissingWrites
 }
 
 // IsCutShort reports whether an interruption has kept the statement from running to its end.

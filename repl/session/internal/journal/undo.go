@@ -71,6 +71,14 @@ func (j *Journal) CountUndo(first int) (n int) {
 	return n
 }
 
+// IsNextToUndo reports whether BACK would undo entry i, and no other mutation.
+func (j *Journal) IsNextToUndo(i int) bool {
+	for last := range j.mutations() {
+		return last == i
+	}
+	return false
+}
+
 // DescribeNextUndo lists the next few statements that BACK would undo, back to entry first.
 func (j *Journal) DescribeNextUndo(first int) string {
 	const most, widest = 3, 40

@@ -1,4 +1,4 @@
-package session
+package warning
 
 import (
 	"fmt"
@@ -6,27 +6,30 @@ import (
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
-
-	"conclave/internal/sessionapi/play"
-	"conclave/repl/lang"
 )
 
-// notesOnItems warns of two items of a schedule that its author probably meant to be one. SCHEDULE and
-// PLAY find no conflict between such items. A note that does not apply is "".
-func notesOnItems(steps []play.Step) []string {
-	return []string{noteOnCase(steps), noteOnVersions(steps)}
+// This file has the rules for two items of a schedule that its author probably meant to be one. SCHEDULE
+// and PLAY find no conflict between such items.
+
+// Step is a step of a schedule.
+type Step struct {
+	Txn     int
+	Item    string
+	IsWrite bool
 }
 
-// stepsOf converts the steps of SCHEDULE to those of PLAY.
-func stepsOf(actions []lang.Action) (steps []play.Step) {
-	for _, a := range actions {
-		steps = append(steps, play.Step{Kind: a.Kind, Txn: a.Txn, Item: a.Item})
+// ForItems returns the warnings on the items of a schedule.
+func ForItems(steps []Step) (list []Warning) {
+	for _, message := range []string{describeCase(steps), describeVersions(steps)} {
+		if message != "" {
+			list = append(list, Warning{Code: codeSpelling, Message: message})
+		}
 	}
-	return steps
+	return list
 }
 
-// noteOnCase returns a note about the first two items that are equal except for case, or "".
-func noteOnCase(steps []play.Step) string {
+// describeCase returns a sentence about the first two items that are equal except for case, or "".
+func describeCase(steps []Step) string {
 	first, second := findNamesakes(steps, strings.ToLower)
 	if first == "" {
 		return ""
@@ -34,12 +37,12 @@ func noteOnCase(steps []play.Step) string {
 	return first + " and " + second + " differ only in case, and are treated as different items"
 }
 
-// noteOnVersions returns a note if the schedule looks like a multiversion history, or else "". In such
+// describeVersions returns a sentence if the schedule looks like a multiversion history, or else "". In such
 // a history, each written item ends in the number of its writer: r1(x0) w2(x2).
-func noteOnVersions(steps []play.Step) string {
+func describeVersions(steps []Step) string {
 	hasWrite := false
 	for _, step := range steps {
-		if step.Kind != play.Write {
+		if !step.IsWrite {
 			continue
 		}
 		if !strings.HasSuffix(norm.NFKC.String(step.Item), strconv.Itoa(step.Txn)) { // NFKC turns ₂ into 2
@@ -64,7 +67,7 @@ func withoutVersion(item string) string {
 }
 
 // findNamesakes returns the first two different items that normalize to the same name, or "" twice.
-func findNamesakes(steps []play.Step, normalize func(item string) string) (first, second string) {
+func findNamesakes(steps []Step, normalize func(item string) string) (first, second string) {
 	spelling := map[string]string{}
 	for _, step := range steps {
 		name := normalize(step.Item)

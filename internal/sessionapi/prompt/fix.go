@@ -1,0 +1,30 @@
+package prompt
+
+import (
+	"cmp"
+
+	"conclave/repl/lang"
+	"conclave/repl/result"
+)
+
+// FixAfter returns the fix that Tab types on an empty line after the result r, or "". previous is the one
+// that it typed before r. A fix stays while the user only inspects the cluster.
+func FixAfter(previous string, r *result.Result) string {
+	isTyped := r.File == "-" && r.By == ""
+	fix := ""
+	if r.Error != nil {
+		fix = r.Error.Fix
+	}
+	for _, w := range r.Warnings {
+		fix = cmp.Or(w.Fix, fix)
+	}
+	_, goesBack := r.Stmt.(lang.Back)
+	changesNothing := lang.RowOf(r.Stmt).Does.Has(lang.Inspects) && !goesBack
+	switch {
+	case fix != "" && isTyped:
+		return fix
+	case changesNothing || r.Resumed || r.By != "":
+		return previous
+	}
+	return ""
+}

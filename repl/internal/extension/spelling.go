@@ -1,0 +1,23 @@
+package extension
+
+import "conclave/repl/internal/warning"
+
+// Spelling is what warnings need to know of how a statement was written.
+type Spelling struct {
+	Typo *warning.Typo // or nil
+	// HasExpression means that the last argument of a PUT or an INCR is unquoted, and has an operator.
+	HasExpression bool
+	// IsFollowed means that a later statement of its line changes state, and so is the first that BACK undoes.
+	IsFollowed bool
+}
+
+// SpellingField is embedded in lang.Statement, which it gives a Spelling without an exported name.
+type SpellingField struct{ written Spelling }
+
+func (f SpellingField) spelling() Spelling { return f.written }
+
+// SpellingIn returns the Spelling in a field, for the parser to fill in.
+func SpellingIn(f *SpellingField) *Spelling { return &f.written }
+
+// SpellingOf returns the Spelling of a lang.Statement.
+func SpellingOf[S interface{ spelling() Spelling }](st S) Spelling { return st.spelling() }

@@ -1,0 +1,59 @@
+package warning
+
+import "fmt"
+
+// This file has the warnings on a fault that has not affected a commit as its user expects.
+
+const (
+	codeNotTriggered   = "NOT_TRIGGERED"
+	codeBufferedWrites = "BUFFERED_WRITES"
+)
+
+// Trigger is an armed crash point, or a breakpoint, that a commit has not reached.
+type Trigger struct {
+	Node  string // "" for a breakpoint
+	Point string
+}
+
+func (t Trigger) because(format string, args ...any) Warning {
+	reason := fmt.Sprintf(format, args...)
+	if t.Node == "" {
+		return newf(codeNotTriggered, "the breakpoint %s was not reached: %s", t.Point, reason)
+	}
+	return newf(codeNotTriggered, "the crash of %s at %s is still armed: %s", t.Node, t.Point, reason)
+}
+
+// OnePhase is for a commit in one range. placement says where its keys are. remedy has the statements
+// after which the same commit takes two phases, or is "".
+func (t Trigger) OnePhase(placement, remedy string) Warning {
+	if remedy == "" {
+		return t.because("%s, so the commit took one phase; HELP placement", placement)
+	}
+	return t.because("%s, so the commit took one phase. Repeat it after %s", placement, remedy).
+		withFix(remedy)
+}
+
+// NeedsThreePhases is for a point of three-phase commit.
+func (t Trigger) NeedsThreePhases() Warning {
+	return t.because("%s needs SET protocol three-phase", t.Point).withFix("SET protocol three-phase")
+}
+
+// OtherCoordinator is for a point that only the coordinator reaches.
+func (t Trigger) OtherCoordinator(coordinator string) Warning {
+	return t.because("%s was the coordinator", coordinator)
+}
+
+// NoParticipant is for a point that only a participant reaches.
+func (t Trigger) NoParticipant(reason string) Warning { return t.because("%s", reason) }
+
+// NotAskedToVote is for a commit in which the node of a VOTE NO was no participant.
+func NotAskedToVote(node, reason string) Warning {
+	return newf(codeNotTriggered, "%s was not asked to vote: %s", node, reason)
+}
+
+// BufferedWrites is for a commit whose participant has crashed after a write, and has restarted before
+// COMMIT. That node seems to have recovered an uncommitted write. WHY says the same.
+func BufferedWrites(node, txn string) Warning {
+	return newf(codeBufferedWrites,
+		"The crash of %s lost no write of %s: the coordinator buffers writes until COMMIT.", node, txn)
+}

@@ -1,0 +1,137 @@
+package warning
+
+import (
+	"slices"
+	"strings"
+
+	"conclave/internal/text/phrase"
+)
+
+// An error undoes only its own statement, so a transaction can commit without a write that has failed.
+// This file keeps the list of such writes, and words the warning of the commit.
+
+const codeMissingWrite = "MISSING_WRITE"
+
+// Cause says why a write is missing.
+type Cause uint8
+
+// The causes.
+const (
+	Rejected    Cause = iota // the statement does not fit the data, as after CONDITION_FAILED
+	Unavailable              // a node could not be reached
+	Blocked                  // its key was locked, or its session was waiting
+	Invalid                  // it did not parse
+	Skipped                  // another statement of its line has failed
+)
+
+// MissingWrite is a write that its transaction lacks.
+type MissingWrite struct {
+	Write        // for an Invalid statement, the write that was meant, as far as it is known
+	Typed string // the statement as the user knows it
+	Cause Cause
+	Code  string // of its error, or "" if it is Skipped
+	Retry string // the statement that makes the write once all nodes can be reached, or ""
+}
+
+// MissingWrites lists the missing writes of one transaction, oldest first. A list is never modified, so
+// a savepoint can keep it.
+type MissingWrites []*MissingWrite
+
+// maxMissingWrites bounds the work of each later write.
+const maxMissingWrites = 200
+
+// Add returns the list with w, which replaces an earlier attempt at the same write.
+func (list MissingWrites) Add(w *MissingWrite) MissingWrites {
+	if len(list) == maxMissingWrites {
+		return list
+	}
+	isEarlierAttempt := func(old *MissingWrite) bool {
+		return old.Typed == w.Typed || (old.Cause == Invalid && old.remainderAfter(&w.Write) == nil)
+	}
+	return append(slices.DeleteFunc(slices.Clone(list), isEarlierAttempt), w)
+}
+
+// Without returns the list without the statement typed.
+func (list MissingWrites) Without(typed string) MissingWrites {
+	return slices.DeleteFunc(slices.Clone(list), func(w *MissingWrite) bool { return w.Typed == typed })
+}
+
+// After returns what is still missing once the write done has succeeded.
+func (list MissingWrites) After(done *Write) (rest MissingWrites) {
+	isRetried := func(w *MissingWrite) bool { return w.Text == done.Text }
+	// The retry of INCR zoe 7 does not make up for INCR zoe 3.
+	if !done.Overwrites && slices.ContainsFunc(list, isRetried) {
+		return slices.DeleteFunc(slices.Clone(list), isRetried)
+	}
+	for _, w := range list {
+		if remainder := w.remainderAfter(done); remainder != nil {
+			rest = append(rest, remainder)
+		}
+	}
+	return rest
+}
+
+// Describe names the writes, as in "INCR zoe 7, which failed". It counts those that do not fit.
+func (list MissingWrites) Describe() string {
+	const maxWidth = 100
+	var names []string
+	width := 0
+	for i, w := range list {
+		name := shorten(w.Typed)
+		width += phrase.Width(name)
+		if width > maxWidth {
+			names = append(names, list.countFrom(i))
+			break
+		}
+		names = append(names, name)
+	}
+	var verbs []string
+	if slices.ContainsFunc(list, func(w *MissingWrite) bool { return w.Cause != Skipped }) {
+		verbs = append(verbs, "failed")
+	}
+	if slices.ContainsFunc(list, func(w *MissingWrite) bool { return w.Cause == Skipped }) {
+		verbs = append(verbs, "did not run")
+	}
+	return phrase.And(names) + ", which " + phrase.Or(verbs)
+}
+
+func (list MissingWrites) countFrom(first int) string {
+	count := phrase.Count(len(list)-first, "more write")
+	if len(list) == maxMissingWrites {
+		return "at least " + count
+	}
+	return count
+}
+
+// Completion returns the statements that end the transaction whole: the repairs of the cluster, the
+// writes, and end, its COMMIT or PREPARE. If a write cannot simply be repeated, it returns ROLLBACK.
+func (list MissingWrites) Completion(repairs []string, end string) string {
+	statements := slices.Clone(repairs)
+	for _, w := range list {
+		if w.Retry == "" || len(list) == maxMissingWrites {
+			return "ROLLBACK"
+		}
+		statements = append(statements, w.Retry)
+	}
+	return strings.Join(append(statements, end), "; ")
+}
+
+// Reminder returns a sentence on an open transaction that lacks the writes.
+func (list MissingWrites) Reminder(txn string) string {
+	return txn + " is still open without " + list.Describe() + ": retry, or ROLLBACK."
+}
+
+// Committed is for the COMMIT of a transaction that lacks the writes.
+func (list MissingWrites) Committed(txn, fix string) Warning {
+	return newf(codeMissingWrite, "%s committed without %s.", txn, list.Describe()).withFix(fix)
+}
+
+// Prepared is for its PREPARE.
+func (list MissingWrites) Prepared(txn, fix string) Warning {
+	return newf(codeMissingWrite, "%s is prepared without %s.", txn, list.Describe()).withFix(fix)
+}
+
+// Undecided is for a COMMIT or PREPARE whose outcome is unknown.
+func (list MissingWrites) Undecided(txn string) Warning {
+	return newf(codeMissingWrite, "%s may commit without %s.", txn, list.Describe())
+}

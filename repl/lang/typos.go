@@ -1,0 +1,227 @@
+package lang
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"conclave/repl/internal/extension"
+	"conclave/repl/internal/trait"
+	"conclave/repl/internal/warning"
+)
+
+// This file passes the words of a valid statement to the rules of package warning, and spells out the
+// statement that was meant.
+
+type spellingField = extension.SpellingField
+
+func (s *Statement) written() *extension.Spelling { return extension.SpellingIn(&s.spellingField) }
+
+func (s *Statement) setTypo(typo *warning.Typo) {
+	s.written().Typo = typo
+	s.Remark = typo.Message
+}
+
+// accept emits st, whose tokens are toks, with what warnings need to know of them.
+func (p *Parser) accept(st *Statement, toks []token) {
+	if !isPlain(toks) || isOverRange(st.Node) {
+		p.checkSpelling(st, toks)
+	}
+	st.BareName = p.bareName(st.Node, toks)
+	p.out = append(p.out, *st)
+}
+
+// isPlain reports whether a statement has no comment and no punctuation, like most of a long script.
+func isPlain(toks []token) bool {
+	for i := range toks {
+		if toks[i].nonASCII || toks[i].hasPunctuation {
+			return false
+		}
+	}
+	return toks[len(toks)-1].text == ""
+}
+
+func isOverRange(st Stmt) bool {
+	switch st.(type) {
+	case Scan, Invariant, After:
+		return true
+	}
+	return false
+}
+
+func (p *Parser) checkSpelling(st *Statement, toks []token) {
+	if p.correctionDepth > 0 {
+		return
+	}
+	typo := p.typoInComment(st.Node, toks)
+	if typo == nil {
+		typo = p.typoInArguments(st.Node, toks)
+	}
+	if typo != nil {
+		st.setTypo(typo)
+		return
+	}
+	switch st.Node.(type) {
+	case Put, Incr:
+		last := &toks[len(toks)-2]
+		_, hasOperator := warning.ParseExpression(last.text)
+		// In a script, +7 is more likely a number than an increment.
+		isIntended := p.isSaved || (!p.Typed && hasOperator && last.text[0] == '+' && isInteger(last.text))
+		st.written().HasExpression = hasOperator && last.kind == kWord && !isIntended
+	}
+}
+
+// markFollowed sets IsFollowed in the statements of a line.
+func markFollowed(line []Statement) {
+	for i := len(line) - 1; i > 0; i-- {
+		next := &line[i]
+		line[i-1].written().IsFollowed = next.written().IsFollowed || !RowOf(next.Node).Does.Has(trait.Inspects)
+	}
+}
+
+// typoInComment returns a typo if the comment after st was probably not meant as one, or else nil.
+func (p *Parser) typoInComment(st Stmt, toks []token) *warning.Typo {
+	end := &toks[len(toks)-1]
+	isSpaced := strings.HasPrefix(end.text, "# ") || strings.HasPrefix(end.text, "-- ")
+	if end.kind != kEnd || end.text == "" || isSpaced {
+		return nil
+	}
+	if toks[0].kind == kSQL || len(toks) < 2 {
+		return nil
+	}
+	var comment warning.Comment
+	comment.Text, comment.Statements = p.cutStatements(end.text)
+	if w := warning.ForFlag(comment, fold(toks[0].text, "HELP")); w.Code != "" {
+		incr, isIncr := st.(Incr)
+		if amount := comment.Text[len("-"):]; isIncr && !incr.HasBy && isInteger(amount) {
+			meant := joinStatements(Canonical(st)+" "+amount, comment.Statements)
+			return &warning.Typo{Warning: w, Meant: meant, NeedsUndo: true}
+		}
+		return &warning.Typo{Warning: w, Meant: comment.Statements}
+	}
+	value := &toks[len(toks)-2]
+	isAdjacent := end.pos.Col == value.pos.Col+utf8.RuneCountInString(value.text)+1
+	if !foldIn(Keyword(st), []string{"PUT", "CPUT", "MSET"}) || value.kind != kWord || !isAdjacent {
+		return nil
+	}
+	w := warning.ForCutValue(value.text, comment)
+	if w.Code == "" {
+		return nil
+	}
+	whole := slices.Clone(toks)
+	whole[len(toks)-2] = token{kind: kQuoted, text: value.text + " " + comment.Text}
+	_, isConditional := st.(CPut)
+	meant := joinStatements(Canonical(tryParse(whole)), comment.Statements)
+	return &warning.Typo{Warning: w, Meant: meant, NeedsUndo: isConditional}
+}
+
+// typoInArguments returns a typo if a key, a value or a range of st looks like one, or else nil.
+func (p *Parser) typoInArguments(st Stmt, toks []token) *warning.Typo {
+	switch st := st.(type) {
+	case Get, Put, Delete, Incr, CPut, Lock, MSet, MGet, Exists, Do, When:
+		return p.typoInWords(st, toks)
+	case Scan:
+		return typoInScan(st)
+	case Invariant:
+		if w := warning.ForRange(st.From, st.To); w.Code != "" {
+			return &warning.Typo{Warning: w}
+		}
+	case After:
+		inner := toks[max(0, slices.IndexFunc(toks, isWriteKeyword)):]
+		if typo := p.typoInArguments(st.Then, inner); typo != nil {
+			return &warning.Typo{Warning: typo.Warning}
+		}
+	}
+	return nil
+}
+
+func typoInScan(st Scan) *warning.Typo {
+	if prefix, hasStar := strings.CutSuffix(st.From, "*"); hasStar && prefix != "" && !st.HasTo {
+		st.Span = Span{IsPrefix: true, Prefix: prefix}
+		return &warning.Typo{Warning: warning.Wildcard(prefix, Canonical(st)), Meant: Canonical(st)}
+	}
+	w := warning.ForRange(st.From, st.To)
+	if w.Code == "" {
+		return nil
+	}
+	typo := &warning.Typo{Warning: w}
+	if st.From != st.To {
+		st.From, st.To = st.To, st.From
+		typo.Meant = Canonical(st)
+	}
+	return typo
+}
+
+// typoInWords returns the typo of the first misspelt word, or nil. Its Meant corrects all words.
+func (p *Parser) typoInWords(st Stmt, toks []token) *warning.Typo {
+	var first warning.Warning
+	for i := 1; i < len(toks)-1 && first.Code == ""; i++ {
+		first, _ = p.checkWord(st, toks, i)
+	}
+	if first.Code == "" {
+		return nil
+	}
+	_, isGet := st.(Get)
+	_, isMGet := st.(MGet)
+	typo := &warning.Typo{Warning: first, NeedsUndo: !isGet && !isMGet}
+	corrected := []token{toks[0]}
+	for i := 1; i < len(toks); i++ {
+		w, meant := p.checkWord(st, toks, i)
+		switch {
+		case w.Code == "":
+			corrected = append(corrected, toks[i])
+		case meant == "" || strings.Contains(meant, ";"):
+			return typo
+		default:
+			corrected = append(corrected, wordsAt(toks[i].pos, meant)...)
+		}
+	}
+	typo.Meant = Canonical(tryParse(corrected))
+	if pairs := assignedPairs(toks); pairs != nil {
+		typo.Meant = Canonical(MSet{Pairs: pairs})
+	}
+	return typo
+}
+
+// assignedPairs returns the pairs of a PUT or an MSET whose arguments all have the form key=value, or nil.
+func assignedPairs(toks []token) (pairs []Pair) {
+	if !foldIn(toks[0].text, []string{"PUT", "MSET"}) {
+		return nil
+	}
+	for _, t := range toks[1 : len(toks)-1] {
+		key, value, _ := strings.Cut(strings.TrimSuffix(t.text, ","), "=")
+		if t.kind != kWord || key == "" || value == "" {
+			return nil
+		}
+		pairs = append(pairs, Pair{Key: key, Value: value})
+	}
+	return pairs
+}
+
+// checkWord applies warning.ForWord to toks[i].
+func (p *Parser) checkWord(st Stmt, toks []token, i int) (_ warning.Warning, meant string) {
+	t := &toks[i]
+	if t.kind != kWord || (!t.hasPunctuation && !t.nonASCII) {
+		return warning.Warning{}, ""
+	}
+	word := warning.Word{
+		Text: t.text, ASCII: t.text, IsKey: isKey(st, toks, i), IsTyped: p.Typed, IsSaved: p.isSaved,
+	}
+	if t.nonASCII {
+		word.ASCII = toASCII(t.text)
+	}
+	return warning.ForWord(word)
+}
+
+// isKey reports whether toks[i] is a key of the data statement st.
+func isKey(st Stmt, toks []token, i int) bool {
+	switch st.(type) {
+	case MGet, Exists:
+		return true
+	case MSet:
+		return i%2 == 1
+	case Do, When:
+		return isWriteKeyword(toks[i-1])
+	}
+	return i == 1
+}

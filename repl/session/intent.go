@@ -1,0 +1,131 @@
+package session
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"conclave/engine"
+	"conclave/internal/text/synonym"
+	"conclave/repl/internal/trait"
+	"conclave/repl/internal/warning"
+	"conclave/repl/lang"
+	"conclave/repl/session/internal/stmt"
+)
+
+// This file says what a statement writes, or was meant to do if it did not parse.
+
+// writeOf describes st, whose canonical text is given, and reports whether it is a write.
+func writeOf(st lang.Stmt, text string) (w warning.Write, isWrite bool) {
+	w.Text = text
+	switch st := st.(type) {
+	case lang.MSet:
+		for _, p := range st.Pairs {
+			w.Keys = append(w.Keys, p.Key)
+		}
+		w.Overwrites = true
+	case lang.Import:
+		w.IsImport = true
+	}
+	if op, isOp := stmt.OpOf(st); isOp {
+		w.Keys = []string{op.Key}
+		w.Overwrites = op.Kind != engine.OpIncr
+	}
+	if tree := lang.TreeOf(st); tree != nil {
+		w.Table = tree.Table.Is
+		_, isInsert := st.(lang.Insert)
+		// The result of an EXECUTE has its own text, and the tree of the prepared statement.
+		w.Inserts = isInsert || tree.Text != text
+	}
+	return w, lang.RowOf(st).Does.Has(trait.Writes)
+}
+
+// missingWriteOf describes a statement that has had no effect. It returns nil unless that is a write.
+func missingWriteOf(st lang.Stmt, text string, cause warning.Cause) *warning.MissingWrite {
+	if bad, isInvalid := st.(lang.Invalid); isInvalid {
+		return invalidWriteOf(bad.Err)
+	}
+	w, isWrite := writeOf(st, text)
+	if !isWrite {
+		return nil
+	}
+	missing := &warning.MissingWrite{Write: w, Typed: text, Cause: cause}
+	if cause == warning.Unavailable || cause == warning.Skipped {
+		missing.Retry = text
+	}
+	return missing
+}
+
+func invalidWriteOf(e *lang.Error) *warning.MissingWrite {
+	missing := &warning.MissingWrite{Typed: e.Text, Cause: warning.Invalid}
+	meant, _ := lang.ParseLine(e.Meant, 1)
+	for _, st := range meant {
+		if w, isWrite := writeOf(st.Node, st.Canonical()); isWrite {
+			w.Keys = append(missing.Keys, w.Keys...)
+			missing.Write = w
+		}
+	}
+	switch {
+	case missing.Text != "":
+		if len(meant) == 1 {
+			missing.Retry = e.Meant
+		}
+		return missing
+	case meant != nil || !mayBeWrite(e):
+		return nil
+	}
+	missing.Text = e.Text
+	missing.Inserts = intendedKeyword(e) == "INSERT"
+	return missing
+}
+
+// mayBeWrite reports whether a statement that did not parse may have been meant as a write.
+func mayBeWrite(e *lang.Error) bool {
+	words := strings.Fields(strings.ToUpper(e.Text))
+	if len(words) == 0 {
+		return false
+	}
+	endsInNumber := strings.ContainsAny(e.Text[len(e.Text)-1:], "0123456789")
+	switch intendedKeyword(e) {
+	case "PUT", "DELETE", "DEL", "CPUT", "INCR", "MSET", "IMPORT",
+		"INSERT", "UPDATE", "CREATE", "ALTER", "TRUNCATE", "EXECUTE":
+		return true
+	case "WITH", "DROP": // DROP also loses messages
+		return slices.ContainsFunc(words, func(word string) bool {
+			return slices.Contains([]string{"INSERT", "UPDATE", "DELETE", "TABLE", "INDEX"}, word)
+		})
+	case "ADD", "REMOVE": // these also take nodes
+		return len(words) > 1 && lang.Nearest(words[1], []string{"NODE"}) == "" && words[1][0] != 'N'
+	case "SET":
+		return len(words) > 1 && lang.Nearest(words[1], append(lang.SettingNames(),
+			"TRANSACTION", "SESSION", "LOCAL", "CONSTRAINTS", "AUTOCOMMIT")) == "" && !e.InSQL
+	}
+	// An unknown word begins a write if data follows, as in CREDIT zoe 7 and zoe += 7.
+	isKnown := slices.Contains(lang.Keywords(), words[0])
+	hasData := (len(words) > 2 && endsInNumber) || strings.Contains(e.Text, "=")
+	resemblesWrite := slices.ContainsFunc([]string{"PUT", "INCR", "DECR", "SET"}, func(keyword string) bool {
+		return strings.HasPrefix(words[0], keyword)
+	})
+	return !isKnown && intendedKeyword(e) != "SELECT" && (hasData || resemblesWrite)
+}
+
+// intendedKeyword returns the keyword with which a statement that did not parse was meant to begin, or "".
+func intendedKeyword(e *lang.Error) string {
+	word, _, _ := strings.Cut(strings.ToUpper(cmp.Or(e.Meant, e.Text)), " ")
+	if slices.Contains(lang.Keywords(), word) {
+		return word
+	}
+	if names := synonym.Names(synonym.Statement, word); names != nil {
+		return names[0]
+	}
+	return lang.Nearest(word, lang.Keywords())
+}
+
+// isMeantAsBegin reports whether st is a BEGIN, even one that did not parse.
+func isMeantAsBegin(st lang.Stmt) bool {
+	if bad, isInvalid := st.(lang.Invalid); isInvalid {
+		return intendedKeyword(bad.Err) == "BEGIN"
+	}
+	_, isBegin := st.(lang.Begin)
+	return isBegin
+}

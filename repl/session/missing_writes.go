@@ -1,0 +1,236 @@
+package session
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"conclave/engine/view"
+	"conclave/internal/engineapi/errcode"
+	"conclave/internal/text/phrase"
+	"conclave/repl/internal/trait"
+	"conclave/repl/internal/warning"
+	"conclave/repl/lang"
+	"conclave/repl/session/internal/journal"
+	"conclave/repl/session/internal/stmt"
+)
+
+// An error undoes only its own statement. This file keeps, for each open transaction, the writes that
+// have failed and have not been made since, so that its COMMIT or PREPARE can warn of them.
+
+// missingWrites is what an open transaction lacks.
+type missingWrites struct {
+	now          warning.MissingWrites
+	atSavepoints []warning.MissingWrites // in the order of the savepoints
+}
+
+// trackSavepoints follows a statement after which the transaction has n savepoints.
+func (m *missingWrites) trackSavepoints(st lang.Stmt, n int) {
+	for len(m.atSavepoints) < n {
+		m.atSavepoints = append(m.atSavepoints, m.now)
+	}
+	m.atSavepoints = m.atSavepoints[:n]
+	if _, rollsBack := st.(lang.RollbackTo); rollsBack && n > 0 {
+		m.now = m.atSavepoints[n-1]
+	}
+}
+
+// incompleteTxn is a transaction that has begun to commit or to prepare without some writes.
+type incompleteTxn struct {
+	name    string
+	missing warning.MissingWrites
+}
+
+// incompleteTxns has the latest such transactions.
+type incompleteTxns []incompleteTxn
+
+// track records what the transaction of session c lacks when its COMMIT or PREPARE starts.
+func (list *incompleteTxns) track(c *client) {
+	const maxKept = 100
+	// A PREPARE that was refused may have left an entry.
+	if len(c.missing.now) > 0 || (len(*list) > 0 && list.missingFrom(c.TxnName()) != nil) {
+		kept := (*list)[max(len(*list)-maxKept, 0):]
+		*list = append(slices.Clip(kept), incompleteTxn{c.TxnName(), c.missing.now})
+	}
+}
+
+func (list incompleteTxns) missingFrom(txn string) warning.MissingWrites {
+	for _, t := range slices.Backward(list) {
+		if t.name == txn {
+			return t.missing
+		}
+	}
+	return nil
+}
+
+// IncompleteCommit returns the sentence that says what a committed transaction lacks, or "".
+func (hooks) IncompleteCommit(s *Sessions, txn uint64) string {
+	if missing := s.incomplete.missingFrom(phrase.Txn(txn)); len(missing) > 0 {
+		return missing.Committed(s.displayName(txn), "").Message
+	}
+	return ""
+}
+
+// IncompleteTxn returns the first open transaction that lacks a write, and a sentence on it, or "" twice.
+func (hooks) IncompleteTxn(s *Sessions) (txn, reminder string) {
+	for _, c := range s.clients.all {
+		if len(c.missing.now) > 0 && c.canCommit() {
+			return c.TxnName(), c.missing.now.Reminder(s.displayName(c.Txn.ID()))
+		}
+	}
+	return "", ""
+}
+
+// canCommit reports whether the session has a transaction that has neither failed nor begun to end.
+func (c *client) canCommit() bool {
+	w := c.waiting()
+	isEnding := w != nil && lang.RowOf(w.result.Stmt).Does.Has(trait.Ends)
+	return c.Txn != nil && !c.conn.HasFailed() && !isEnding
+}
+
+// setMissing changes the missing writes of a session after a syntax error, an EXPECT or a skipped
+// statement. A replay runs none of those, so the latest entry of the journal records the change.
+func (s *Sessions) setMissing(c *client, list warning.MissingWrites) {
+	c.missing.now = list
+	if last := s.journal.Len() - 1; last >= 0 && !s.replaying {
+		extra := s.journal.Extra(last)
+		extra.Missing = append(extra.Missing, journal.Missing{Session: c.Name, Writes: list})
+	}
+}
+
+// restoreMissing repeats those changes in a replay.
+func (cs *clientSet) restoreMissing(changes []journal.Missing) {
+	for _, change := range changes {
+		if c := cs.find(change.Session); c != nil && c.Txn != nil {
+			c.missing.now = change.Writes
+		}
+	}
+}
+
+// trackWrites updates the missing writes of session c for a result, or warns of them. entry is the journal
+// index of the result's statement.
+func (s *Sessions) trackWrites(c *client, r *Result, entry int) {
+	switch {
+	case r.Status == Waiting:
+	case lang.RowOf(r.Stmt).Does.Has(trait.Ends):
+		s.warnOfMissingWrites(c, r, entry)
+	case !c.canCommit() || r.Txn != c.TxnName():
+	case r.Error != nil:
+		s.addFailedWrite(c, r)
+	case len(c.missing.now) > 0:
+		if done, isWrite := writeOf(r.Stmt, r.Statement); isWrite {
+			c.missing.now = c.missing.now.After(&done)
+		}
+	}
+}
+
+// addFailedWrite records the statement of r if it is a write, and adds to its error how to go on.
+func (s *Sessions) addFailedWrite(c *client, r *Result) {
+	missing := missingWriteOf(r.Stmt, r.Statement, causeOf(r.Error))
+	if missing == nil {
+		return
+	}
+	missing.Code = r.Error.Code
+	if missing.Cause == warning.Invalid {
+		s.setMissing(c, c.missing.now.Add(missing))
+	} else {
+		c.missing.now = c.missing.now.Add(missing)
+	}
+	if r.Error.Code == errcode.Busy || isPlayedStep(r) {
+		return
+	}
+	// The journal keeps the error of an IMPORT for replays, so this changes a copy.
+	err := *r.Error
+	r.Error = &err
+	if err.Code == errcode.Locked {
+		err.Message = strings.TrimSuffix(err.Message, " "+err.Advice)
+	}
+	// The parser's messages have no full stop.
+	if missing.Cause == warning.Invalid && strings.TrimRight(err.Message, ".?") == err.Message {
+		err.Message += "."
+	}
+	choices := "retry it, or ROLLBACK"
+	if err.Code == errcode.ReadOnly {
+		choices = "ROLLBACK, and retry it outside"
+	}
+	err.Advise("%s is still open without this write: %s.", r.Txn, choices)
+	if repairs := s.repairs(); missing.Cause == warning.Unavailable && repairs != nil {
+		line := strings.Join(append(repairs, r.Statement), "; ")
+		err.Fix = s.fixer(c, noJournalEntry).Next(lang.Ended(line))
+	}
+}
+
+func causeOf(err *Error) warning.Cause {
+	switch err.Code {
+	case errcode.Unavailable:
+		return warning.Unavailable
+	case errcode.Locked, errcode.Busy:
+		return warning.Blocked
+	}
+	return warning.Rejected
+}
+
+// addSkippedWrites records the writes among the statements of a line that do not run, as far as they
+// belong to transactions that are open now.
+func (s *Sessions) addSkippedWrites(skipped []lang.Statement) {
+	current := s.clients.current.Name
+	hasEnded := map[*client]bool{}
+	for _, st := range skipped {
+		c := s.clients.find(cmp.Or(st.Session, current))
+		switch node := st.Node.(type) {
+		case lang.Use:
+			current = node.Session
+		case lang.Begin, lang.Commit, lang.Prepare, lang.Rollback:
+			hasEnded[c] = true
+		case lang.Invalid: // its error has recorded it
+		default:
+			if c == nil || hasEnded[c] || !c.canCommit() {
+				continue
+			}
+			if missing := missingWriteOf(node, st.Canonical(), warning.Skipped); missing != nil {
+				s.setMissing(c, c.missing.now.Add(missing))
+			}
+		}
+	}
+}
+
+// warnOfMissingWrites adds the warning to the final result of a statement that ends a transaction.
+func (s *Sessions) warnOfMissingWrites(c *client, r *Result, entry int) {
+	missing := s.incomplete.missingFrom(r.Txn)
+	if len(missing) == 0 {
+		return
+	}
+	fix := ""
+	if !isDecision(r.Stmt) {
+		fix = s.fixer(c, entry).Instead(missing.Completion(s.repairs(), r.Statement))
+	}
+	_, prepares := r.Stmt.(lang.Prepare)
+	switch {
+	case r.Outcome == view.OutcomeCommitted:
+		stmt.Warn(r, missing.Committed(ownTxnName(r), fix))
+	case prepares && r.Error == nil:
+		stmt.Warn(r, missing.Prepared(ownTxnName(r), fix))
+	case r.Error != nil && r.Error.Code == errcode.OutcomeUnknown:
+		stmt.Warn(r, missing.Undecided(ownTxnName(r)))
+	}
+}
+
+// repairs returns the statements after which all nodes are up and reach each other.
+func (s *Sessions) repairs() (statements []string) {
+	if s.cluster == nil {
+		return nil
+	}
+	if groups, links := s.cluster.Network(); len(groups) > 0 || len(links) > 0 {
+		statements = append(statements, "HEAL")
+	}
+	var down []string
+	for _, n := range s.cluster.NodeViews() {
+		if n.State == view.NodeDown {
+			down = append(down, n.Node)
+		}
+	}
+	if down != nil {
+		statements = append(statements, "RECOVER "+strings.Join(down, " "))
+	}
+	return statements
+}

@@ -1,0 +1,40 @@
+//go:build unix
+
+package repl
+
+import "testing"
+
+func pasted(text string) string { return "\x1b[200~" + text + "\x1b[201~" }
+
+func TestTabTypesFix(t *testing.T) {
+	s := startScreen(t)
+	s.TypedAt("kv> ", "PUT cat, 7")
+	s.Expect(`the key is "cat,"`).Expect("Tab types the fix")
+	s.TypedAt("kv> ", "NODES").Expect("n3")
+	s.Expect("kv> ").Typed("\t").Expect("kv> BACK; PUT cat 7")
+	s.Typed("; SCAN\r").Expect("cat  7")
+	// The fix has run, so Tab lists the keywords again.
+	s.Expect("kv> ").Typed("\t").Expect("DASHBOARD")
+	s.Typed("\x04").Ends(0)
+}
+
+func TestPasteWithoutNewlineIsShown(t *testing.T) {
+	s := startScreen(t)
+	s.Expect("kv> ").Typed(pasted("PUT bob 10")).Expect("kv> PUT bob 10")
+	s.Typed(pasted("\rGET bob")).Expect("kv> GET bob")
+	s.Typed("\x15\x04").Ends(0)
+}
+
+func TestPasteStopsBeforeIncompleteCommit(t *testing.T) {
+	const start = "BEGIN\rPUT bob 3\rPTU zoe 9\r"
+	for keys, want := range map[string]string{
+		pasted(start + "COMMIT\rGET a\rGET b"): "did not run COMMIT; GET a; GET b.",
+		pasted(start+"COMMIT") + "\r":          "did not run COMMIT.",
+		pasted(start):                          "kv[T1*]> ",
+	} {
+		s := startScreen(t)
+		s.Expect("kv> ").Typed(keys).Expect("without this write").Expect(want)
+		s.Typed("COMMIT\r").Expect("T1 committed without PTU zoe 9, which failed.")
+		s.Expect("kv> ").Typed("\x04").Ends(0)
+	}
+}
