@@ -23,6 +23,7 @@ import (
 	"conclave/internal/osfile/tty"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/sessionapi/crashreport"
+	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl"
 	"conclave/repl/command"
@@ -146,6 +147,8 @@ func (flags *dashFlags) run(o *repl.Options, args []string) int {
 	if warning != "" {
 		// The dashboard would cover the warning, so it is printed afterwards.
 		defer fmt.Fprintln(o.Stderr, "conclave: "+warning)
+	} else {
+		w.historyPath = terminal.HistoryPath(o.LookupEnv)
 	}
 	w.Complete = repl.Completion(func() *session.Sessions { return w.Sessions }, o.Lessons)
 	w.Profile = colourProfile(o.Colour, o.LookupEnv)
@@ -197,6 +200,9 @@ func runUntilExit(o *repl.Options, w *World) int {
 		caught.Save(w.Sessions, o.Stderr)
 		return 1
 	}
+	if w.hasUserRun && caughtSignal.Load() == 0 && webpage.Current == nil {
+		err = cmp.Or(err, w.endRun())
+	}
 	err = cmp.Or(err, sessionhook.Sessions.CloseDir(w.Sessions))
 	signalNumber := int(caughtSignal.Load())
 	switch {
@@ -211,6 +217,24 @@ func runUntilExit(o *repl.Options, w *World) int {
 		return 1
 	}
 	return 0
+}
+
+// endRun rolls back what is open, and prints the plain prompt's closing notes below the closed screen.
+// It returns the error of closing the data folder.
+func (w *World) endRun() error {
+	if note := prompt.UnsavedNote(w.Sessions, w.historyPath); note != "" {
+		fmt.Fprintln(w.Out, note)
+	}
+	w.Sessions.SetPolicy(session.Prompt)
+	numFailures := len(w.Sessions.Failures())
+	ending := w.Sessions.End()
+	for _, note := range ending.Notes {
+		fmt.Fprintln(w.Out, "note          "+lang.Escape(note))
+	}
+	if ofFolder := w.Sessions.Failures()[numFailures+len(ending.Failures):]; len(ofFolder) > 0 {
+		return errors.New(ofFolder[0].Message)
+	}
+	return nil
 }
 
 // quitOnSignal makes Run return at the first signal, so that the terminal is restored before the

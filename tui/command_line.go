@@ -97,6 +97,7 @@ func (m *model) enterScriptInput(line string) (cmd tea.Cmd, handled bool) {
 
 func (m *model) addToHistory(line string) {
 	if err := m.world.History.Add(line); err != nil {
+		m.world.historyPath = ""
 		m.notice = lang.Escape("cannot save the history: " + err.Error())
 	}
 	m.editor.stopBrowsingHistory()

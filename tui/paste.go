@@ -34,6 +34,7 @@ func (p *promptLine) handlePaste(text string) tea.Cmd {
 	}
 	m.notice = lang.Escape(note)
 	p.paste = pasteNotice{line: text, notice: m.notice}
+	p.numPastes++
 	if p.isOpen {
 		return p.pasteLines(text)
 	}
@@ -46,6 +47,7 @@ func (p *promptLine) handlePaste(text string) tea.Cmd {
 	// therefore puts the current session's name before the next one: "bob: GET x; main: GET y".
 	joinedLines := lang.Pasted(normalizeLines(text), currentSession(m.scene.Sessions))
 	m.editor.field.insert(lang.Escape(joinedLines))
+	p.pastedText = m.ui.Command.Text
 	m.editor.clearCompletions()
 	return nil
 }
@@ -73,6 +75,7 @@ func (p *promptLine) pasteLines(text string) tea.Cmd {
 			m.notice = "a pasted line is too long: put the text in a file, and SOURCE it"
 			break
 		}
+		p.pastedText = m.ui.Command.Text
 		followsPastedLine := len(cmds) > 0
 		// Only a paste without any newline plays like a typed line.
 		p.hasPastedNewline = isComplete || followsPastedLine

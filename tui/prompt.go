@@ -29,6 +29,8 @@ type promptLine struct {
 	hasUnsaved bool
 	// hasPastedNewline is set if the line was pasted with a newline. Such a line does not play.
 	hasPastedNewline bool
+	numPastes        int
+	pastedText       string // the line as the latest paste has left it
 
 	label  string      // the text before the line, such as "kv> "
 	draft  string      // the line while the prompt is closed
@@ -161,7 +163,11 @@ func (p *promptLine) parseAndRun(text string) tea.Cmd {
 		// The user may quit before the results arrive.
 		p.hasUnsaved = true
 	}
-	return m.playLine(player.Line{Text: whole, Stmts: stmts, IsPasted: isPasted})
+	line := player.Line{Text: whole, Stmts: stmts, IsPasted: isPasted}
+	if isPasted && text == p.pastedText {
+		line.Paste = p.numPastes
+	}
+	return m.playLine(line)
 }
 
 // isPastedOutput reports whether st is a line of output that was pasted with its statements.

@@ -64,6 +64,10 @@ type World struct {
 	holdsClock     bool // --hold-clock
 	hasDataDir     bool // --data
 
+	// hasUserRun is set when Run returns, if the user has entered statements, and none is still running.
+	hasUserRun  bool
+	historyPath string // the file that keeps the typed lines, or ""
+
 	followsBackground bool   // Theme is a guess, which the terminal's answer replaces
 	startTheme        string // the theme to start with in place of Theme, or ""
 }
@@ -122,6 +126,7 @@ func Run(w *World) (*session.Failure, error) {
 	if caught := recovering.caught.Load(); caught != nil {
 		return nil, caught
 	}
+	w.hasUserRun = !m.jobs.isBusy && (m.prompt.hasEnteredLine() || !m.hasScript() || w.Sessions.Quit())
 	return m.driver.Failed(), err
 }
 

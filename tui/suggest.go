@@ -12,6 +12,7 @@ import (
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/tui/internal/detail"
 	"conclave/tui/internal/screen"
 	"conclave/tui/scene"
 )
@@ -113,10 +114,19 @@ func exampleKeys(ranges []engine.RangeView, candidates []string) (keys []string)
 	return keys
 }
 
-// suggestion returns the statement that tab types on an empty line, and what it is for. The
+// suggestion returns the line that tab types on an empty line, and what it is for. That is the next
+// statement of the guided commit, or else the fix of the latest mistake.
+func (p *promptLine) suggestion() (line, purpose string) {
+	if statement, purpose := p.guidedStatement(); statement != "" {
+		return statement, purpose
+	}
+	return detail.FactsOf(&p.m.scene.Step).Fix, ""
+}
+
+// guidedStatement returns a statement to suggest, or "", and what it is for. The
 // suggestions lead through a commit, the crash of its coordinator, and the recovery. In a paused
 // commit, the suggestion crashes or restarts the node that the fault buttons are for.
-func (p *promptLine) suggestion() (statement, purpose string) {
+func (p *promptLine) guidedStatement() (statement, purpose string) {
 	m, nodes := p.m, p.m.scene.Nodes
 	menu := m.faultMenu()
 	isInCommit := m.playback.state == linePaused && slices.ContainsFunc(nodes, menu.isCoordinating)

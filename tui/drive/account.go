@@ -29,6 +29,7 @@ import (
 //     a lesson's next step may still resolve it.
 //   - Voting that has ended in an abort, or in a commit despite a fault, is announced even beside a
 //     caption.
+//   - So is a commit without a write that has failed.
 //   - Anything else is left to the caption, if there is one: a lesson may be about to ask how it
 //     ends.
 //   - A commit without a fault is announced only in the step that ends it. The alarm for a problem
@@ -49,6 +50,7 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool
 	// A script's hidden statements and a server's clients leave no results, and their ordinary
 	// endings no alarm.
 	stepHasResults := b.driver.numStepResults > 0
+	isIncomplete := b.incompleteCommit(a) != ""
 	switch a.State {
 	case txntrace.Split:
 		return b.splitAlarm(txn), true
@@ -62,7 +64,8 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool
 		hasJustEnded := stepHasResults && b.hasEventInStep(txn) && !isInProgress
 		needsExplaining := t.HasAskedForVotes() || why.HasAnomaly(a)
 		survivesFault := hasFault && (t.HasAskedForVotes() || !isNarrated)
-		isShown = survivesFault || (needsExplaining && hasJustEnded && !isNarrated)
+		isDue := needsExplaining && hasJustEnded && !isNarrated
+		isShown = isIncomplete || survivesFault || isDue
 	case txntrace.Aborted:
 		isUnexpected := !isNarrated && !t.clientWasTold(view.ReplyRolledBack)
 		isShown = t.HasAskedForVotes() || (isUnexpected && stepHasResults)
@@ -75,7 +78,7 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool
 	switch {
 	case isPrepared:
 		// A participant has yet to learn the outcome.
-	case a.State == txntrace.Committed:
+	case a.State == txntrace.Committed && !isIncomplete:
 		alarm.Tone = diagram.Good
 	case a.State == txntrace.Aborted:
 		alarm.Tone = diagram.Bad
@@ -125,7 +128,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 		announced := b.account(s.Alarms[0].AccountOf)
 		isCompletedMove := slices.Contains(b.completedMoves(), s.Alarms[0])
 		detail.FactsOf(&s.Step).IsSuccessAnnounced = isCompletedMove ||
-			detail.HasCommittedEverywhere(announced)
+			(detail.HasCommittedEverywhere(announced) && b.incompleteCommit(announced) == "")
 	}
 	if b.subject.ID == 0 || b.driver.showsLoad() {
 		if b.accountReplacesCaption {
@@ -136,6 +139,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	}
 	a := b.account(b.explainedTxn())
 	detail.FactsOf(&s.Step).Account = a
+	detail.FactsOf(&s.Step).LacksWrite = b.incompleteCommit(a) != ""
 	isExplained := func(v *engine.TraceView) bool { return v.Txn == a.Txn }
 	s.Step.IsVictim = slices.ContainsFunc(b.victims, isExplained)
 	b.addAccountNotes(&s.Step, a.Txn)

@@ -44,7 +44,7 @@ func (b *sceneBuilder) subjectAnnouncement() (scene.Alarm, announcementRank) {
 	case !isShown:
 		// The subject is still running, or its ending needs no explanation.
 		return alarm, rankNotShown
-	case s.state == txntrace.Split:
+	case s.state == txntrace.Split, !isFromEarlierStep && b.incompleteCommit(b.account(s.ID)) != "":
 		return alarm, rankFirst
 	case isFromEarlierStep || detail.IsRoutine(b.account(s.ID)):
 		// A routine ending is a commit without a fault.

@@ -33,6 +33,8 @@ type Driver struct {
 	omitsSourced bool
 	// typedText is the line that is being entered, for the result of a syntax error.
 	typedText string
+	// paste is that of the latest line; see player.Line.
+	paste int
 }
 
 // choices is how the user wants to watch the run. Going back keeps it.
@@ -57,6 +59,8 @@ type state struct {
 	// What the results so far have left on the screen.
 	recentSessions []string // most recently active first
 	txnRetries     retryCounts
+	warnings       warningLog
+	fix            string // the line that corrects the latest mistake, or ""
 	violation      string // the alarm for a failed CHECK or a broken invariant, or ""
 	inSaga         bool   // the latest transactions were the steps of a saga
 	timeline       timelineRequest
@@ -177,6 +181,9 @@ func (d *Driver) execute(st lang.Statement, kind stmtKind) {
 		d.chart = nil
 	}
 	if !isNarration(st.Node) {
+		if kind == scriptStmt && d.needsNewStep {
+			d.warnings = warningLog{}
+		}
 		d.maybeBeginStep()
 	}
 	// The script has moved on from any commit that the user has typed.
@@ -242,6 +249,7 @@ func (d *Driver) handleResult(r *session.Result) {
 	}
 	d.dropOutdated(r)
 	d.showNotes(r)
+	d.trackWarnings(r)
 	d.chart = cmp.Or(r.Load, d.chart)
 	d.switchViewFor(r)
 	d.trackViolation(r)

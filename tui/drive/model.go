@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"slices"
 
 	"conclave/engine"
@@ -117,7 +118,7 @@ func (b *sceneBuilder) account(txn uint64) *why.Account {
 	t := b.model(txn)
 	if t.account == nil {
 		t.account = why.From(t.Txn, b.driver.namer())
-		t.account.Summary = lang.Escape(t.account.Summary)
+		t.account.Summary = lang.Escape(cmp.Or(b.incompleteCommit(t.account), t.account.Summary))
 		t.account.Rule = lang.Escape(t.account.Rule)
 		for i := range t.account.Steps {
 			t.account.Steps[i].Text = lang.Escape(t.account.Steps[i].Text)

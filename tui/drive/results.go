@@ -105,6 +105,12 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 		row.Answer += ", after waiting"
 		row.IsTrivial = false
 	}
+	// The warning itself is shown only until the next line.
+	if len(r.Warnings) > 0 && r.Error == nil && !isScheduleAnalysis(r) {
+		row.Answer += ", with a warning"
+		row.status = detail.Unresolved
+		row.IsTrivial = false
+	}
 	return row
 }
 
@@ -115,8 +121,8 @@ func (b *sceneBuilder) resultDetail(r *session.Result) string {
 	case r.Error != nil && b.isDeadlockVictim(focus.ParseTxn(r.Txn)):
 		// The wait-for graph gives the reason.
 		return ""
-	case r.Error != nil && !isTyped && b.driver.script.hasCaptions:
-		// The script says how to go on, so omit the advice.
+	case r.Error != nil && !isTyped && b.driver.script.hasCaptions, b.hasReminder(r):
+		// The script or a warning says how to go on, so omit the advice.
 		// The message ends with the advice.
 		causeLen := len(r.Error.Message) - len(r.Error.Advice)
 		return sanitizeTo(r.Error.Message[:max(causeLen, 0)], maxDetailLen)

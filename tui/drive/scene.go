@@ -61,6 +61,7 @@ func (b *sceneBuilder) build() *scene.Scene {
 	}
 	s.Alarms = b.alarms(s.Nodes)
 	b.addAccount(s)
+	b.addWarnings(s)
 	// Other programs can build scenes too.
 	detail.FactsOf(&s.Step).IsFromDriver = true
 	detail.FactsOf(&s.Step).Stop = b.describeStop()

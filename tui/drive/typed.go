@@ -14,6 +14,11 @@ import (
 // Enter runs a line that the user typed, at once, even in the middle of a script statement. It
 // returns a note about any statements that it skipped; see session.Sessions.Line.
 func (d *Driver) Enter(stmts []lang.Statement) (skipped string) {
+	d.beginLine(0)
+	return d.runLineAtOnce(stmts)
+}
+
+func (d *Driver) runLineAtOnce(stmts []lang.Statement) (skipped string) {
 	// The clock has switched AUTO off, so any change but a fault would be left waiting for STEP.
 	needsAuto := func(st lang.Statement) bool {
 		return player.ChangesCluster(st) && !player.IsFault(st)
@@ -61,6 +66,7 @@ func (p linePlayer) InFlight() bool { return p.d.active != nil && !p.d.active.is
 // or long line runs at once.
 func (p linePlayer) Enter(line player.Line) (skipped string) {
 	p.d.typedText = line.Text
+	p.d.beginLine(line.Paste)
 	if !line.Intervenes {
 		// After a move by one event, a PLAY would otherwise show its messages, and not its
 		// timeline.
@@ -81,7 +87,7 @@ func (p linePlayer) Enter(line player.Line) (skipped string) {
 		p.Skip()
 	}
 	if line.IsPasted {
-		return p.d.Enter(line.Stmts)
+		return p.d.enterPasted(line.Stmts)
 	}
 	skipped = p.run(typedLine{stmts: line.Stmts, mayPlay: !line.IsLong})
 	if changesCluster {

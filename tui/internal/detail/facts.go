@@ -23,6 +23,8 @@ type Facts struct {
 	// Account explains the state of Step.Subject, or of the victim of a deadlock that the subject
 	// has just survived. It is nil without a subject, and during a LOAD.
 	Account *why.Account
+	// LacksWrite means that Account is of a commit without a write that has failed.
+	LacksWrite bool
 	// IsSuccessAnnounced means that the first alarm reports a commit which every participant has
 	// applied, or a completed move.
 	IsSuccessAnnounced bool
@@ -44,6 +46,9 @@ type Facts struct {
 	// Stop is a sentence on the latest event of the statement that runs event by event or is at a
 	// breakpoint, or "".
 	Stop string
+
+	Warnings []string // of the latest line or step
+	Fix      string   // the line that corrects the latest mistake, or ""
 
 	ResultStatus  []Status          // of each of Step.Results
 	SessionStatus map[string]Status // of each session's latest result, by the session's name

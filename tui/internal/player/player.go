@@ -69,6 +69,8 @@ type Line struct {
 	Stmts    []lang.Statement
 	IsLong   bool // it has too many statements to watch, so they run at once
 	IsPasted bool // it runs at once, and does not start the clock
+	// Paste numbers the paste to which the line belongs. It is 0 if the user has typed or edited the line.
+	Paste int
 	// Intervenes means that the line runs at the current stop of the line in flight. Even without
 	// it, a single fault does so if it is typed while the line waits for a timer, or while the
 	// clock runs.

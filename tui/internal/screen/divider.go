@@ -60,14 +60,16 @@ func (p *painter) alarmLines() []spans {
 	a := p.account()
 	isAlarmOfThisAccount := a != nil && p.alarmSummarizesAccount() &&
 		p.s.Alarms[0].AccountOf == a.Txn
+	isWhole := !p.facts().LacksWrite
 	var text span
 	switch {
-	case (isAlarmOfThisAccount || p.listsAccount()) && detail.IsRoutine(a):
+	case (isAlarmOfThisAccount || p.listsAccount()) && isWhole && detail.IsRoutine(a):
 		// Nothing is wrong, so the summary has no band.
 		text = span{successMark + a.Summary, style.Good}
 	case p.listsAccount() && !isAlarmOfThisAccount:
 		// The listed steps need their own summary above them.
-		text = span{alarmMark(detail.HasCommittedEverywhere(a)) + a.Summary, style.BandAccent}
+		isSuccess := isWhole && detail.HasCommittedEverywhere(a)
+		text = span{alarmMark(isSuccess) + a.Summary, style.BandAccent}
 	case len(p.s.Alarms) == 0:
 		return nil
 	default:

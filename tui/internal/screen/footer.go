@@ -114,6 +114,8 @@ func (p *painter) suggestion() spans {
 			{prompt.Suggestion, style.Accent},
 			{", which " + prompt.Purpose, style.Dim},
 		}
+	case prompt.Suggestion != "" && prompt.Suggestion == p.facts().Fix:
+		return spans{{intro + "the fix", style.Dim}}
 	case prompt.Suggestion != "" && len(p.s.Step.Results) > 0:
 		// While there are no results, their area shows the suggestion already.
 		return spans{{intro + prompt.Suggestion, style.Dim}}

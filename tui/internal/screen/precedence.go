@@ -38,7 +38,7 @@ func scheduleAnalysis(r *result.Result, w int, st *style.Styles) (lines []displa
 		lines = append(lines, hangingLines(head, v.Reason, style.Text, w)...)
 	}
 	lines = append(lines, precedenceLines(r.Precedence, w, st)...)
-	for _, note := range r.Notes {
+	for _, note := range remarksOn(r) {
 		lines = append(lines, hangingLines("Note: ", note, style.Accent, w)...)
 	}
 	return lines
@@ -141,7 +141,7 @@ func scheduleSummary(results []*result.Result, w int) []displayLine {
 		if r.GivenLocks == nil {
 			add(r.TwoPhase.Property, r.TwoPhase.Holds)
 		}
-		for _, note := range r.Notes {
+		for _, note := range remarksOn(r) {
 			if labels[note] == nil {
 				notes = append(notes, note)
 			}

@@ -118,7 +118,7 @@ func (p *painter) resultLines(h int) (lines []displayLine, hidden int) {
 	p.ageReportedResults(done)
 	w := p.lineWidth()
 	cols := measureResults(slices.Concat(lastN(done, numMeasured), waiting), w)
-	lines = append(cols.waitingLines(waiting, w), p.noticeLines()...)
+	lines = slices.Concat(cols.waitingLines(waiting, w), p.warningLines(), p.noticeLines())
 	if len(done)+len(waiting) == 0 {
 		lines = append(lines, p.howToBeginLines()...)
 	}

@@ -1,0 +1,115 @@
+package drive
+
+import (
+	"slices"
+
+	"conclave/internal/engineapi/errcode"
+	"conclave/internal/explain/txntrace"
+	"conclave/internal/explain/why"
+	"conclave/internal/sessionapi/prompt"
+	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/text/phrase"
+	"conclave/repl/lang"
+	"conclave/repl/session"
+	"conclave/tui/internal/detail"
+	"conclave/tui/scene"
+)
+
+// warningLog has the warnings of the latest typed line, paste or script step.
+type warningLog struct {
+	latest     []shownWarning // oldest first
+	numEarlier int            // the warnings before those
+	pasteStop  string         // why the paste has stopped, or ""
+}
+
+type shownWarning struct{ statement, message string }
+
+// add keeps the warnings of a result. It copies the list, which undo entries share.
+func (l *warningLog) add(r *session.Result) {
+	const maxShown = 3
+	for _, w := range r.Warnings {
+		all := append(slices.Clip(l.latest), shownWarning{r.Statement, lang.Escape(w.Message)})
+		l.latest = lastN(all, maxShown)
+		l.numEarlier += len(all) - len(l.latest)
+	}
+}
+
+// trackWarnings records the warnings and the fix of a result. A schedule's analysis shows its own.
+func (d *Driver) trackWarnings(r *session.Result) {
+	if isBackOrNewCluster(r) {
+		d.warnings = warningLog{}
+	}
+	if !isScheduleAnalysis(r) {
+		d.warnings.add(r)
+	}
+	d.fix = prompt.FixAfter(d.fix, r)
+}
+
+// beginLine prepares for a line of the user. paste is as in player.Line. The lines of a paste show their
+// warnings together, because the user sees only the screen after the last one.
+func (d *Driver) beginLine(paste int) {
+	if paste == 0 || paste != d.paste {
+		d.warnings = warningLog{}
+		// The line in flight, which may have yet to finish, is no part of a new paste.
+		sessionhook.Sessions.SetPaste(d.sess, 0)
+	}
+	d.paste = paste
+}
+
+// enterPasted runs a line of a paste at once, unless the paste has stopped.
+func (d *Driver) enterPasted(stmts []lang.Statement) (skipped string) {
+	sessionhook.Sessions.SetPaste(d.sess, d.paste)
+	skipped = d.runLineAtOnce(stmts)
+	if !sessionhook.Sessions.HasPasteStopped(d.sess) {
+		return skipped
+	}
+	d.warnings.pasteStop = lang.Escape(skipped)
+	d.version++
+	return ""
+}
+
+// addWarnings adds the warnings and the fix to a scene that has its alarms.
+func (b *sceneBuilder) addWarnings(s *scene.Scene) {
+	d := b.driver
+	var list []string
+	if n := d.warnings.numEarlier; n > 0 {
+		list = append(list, "not shown: "+phrase.Count(n, "earlier warning"))
+	}
+	for _, w := range d.warnings.latest {
+		last := lastN(d.recentResults, 1)
+		switch {
+		case len(s.Alarms) > 0 && s.Alarms[0].Words == w.message:
+			// The divider has it.
+		case len(last) == 1 && last[0].Statement == w.statement:
+			list = append(list, w.message)
+		default:
+			list = append(list, sanitize(w.statement)+": "+w.message)
+		}
+	}
+	if d.warnings.pasteStop != "" {
+		list = append(list, d.warnings.pasteStop)
+	} else if _, reminder := sessionhook.Sessions.IncompleteTxn(d.sess); reminder != "" {
+		list = append(list, lang.Escape(reminder))
+	}
+	facts := detail.FactsOf(&s.Step)
+	facts.Warnings = list
+	facts.Fix = lang.Escape(d.fix)
+}
+
+// hasReminder reports whether r is a failed write, whose advice the warnings give.
+func (b *sceneBuilder) hasReminder(r *session.Result) bool {
+	isWrite := hasTrait(r.Stmt, lang.Alters) || isA[lang.Invalid](r.Stmt)
+	if !isWrite || r.Error == nil || r.Error.Code == errcode.Busy {
+		return false
+	}
+	txn, _ := sessionhook.Sessions.IncompleteTxn(b.driver.sess)
+	return txn != "" && txn == r.Txn
+}
+
+// incompleteCommit returns the verdict on a transaction that has committed without a write, or "".
+func (b *sceneBuilder) incompleteCommit(a *why.Account) string {
+	if a.State != txntrace.Committed {
+		return ""
+	}
+	return sessionhook.Sessions.IncompleteCommit(b.driver.sess, a.Txn)
+}
