@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
 )
@@ -49,6 +50,7 @@ func Merge(in *Input) *Merged {
 	}
 	start := min(cmp.Or(in.StatementStart, in.ActionStart), in.ActionStart)
 	hasElection := m.addElections(in.Tail, start)
+	m.addCatchUps(in.Tail, start)
 	isNew := func(e Event) bool { return e.EndsAtOrAfter(in.ActionStart) }
 	if !hasElection && !slices.ContainsFunc(m.Events, isNew) { // the key press would otherwise seem to have done nothing
 		m.addOtherMessages(in.Tail, in.ActionStart)
@@ -158,7 +160,10 @@ func (c *Chart) recentEvents(a *why.Account) []Event {
 // record says as much, unless a fault has put the outcome in question.
 func (c *Chart) needsCommitPoint(node string, a *why.Account) bool {
 	hasFault := a != nil && a.Txn == c.Txn && len(a.Faults) > 0
-	return hasFault || slices.ContainsFunc(c.Participants, func(other string) bool { return other != node })
+	// One node may lead all the ranges that vote.
+	hasAnchor := slices.ContainsFunc(c.Events, func(e Event) bool { return e.Type == view.MsgDecide })
+	isOther := func(other string) bool { return other != node }
+	return hasFault || hasAnchor || slices.ContainsFunc(c.Participants, isOther)
 }
 
 // addElections adds the events of elections from a trace event on, and reports whether there are any.

@@ -22,6 +22,7 @@ type Tail struct {
 	Unsynced map[string][]*engine.TraceView
 	Sends    map[uint64]*engine.TraceView // by the ID of the message
 
+	catchUps []catchUp
 	firstSeq uint64     // 0 if the trace is empty
 	ends     []txnEvent // the arrivals, losses and refusals of all messages
 	activity []txnEvent // the replies to clients, and the events of messages between two nodes
@@ -59,6 +60,9 @@ func ReadTail(trace []engine.TraceView, isReplicated bool) *Tail {
 				t.Elections = append(t.Elections, *e)
 			}
 		}
+	}
+	if isReplicated {
+		t.catchUps = findCatchUps(trace, t.Sends)
 	}
 	return t
 }
