@@ -104,6 +104,7 @@ func TestRecordWithoutRoomForItsWritesCountsThem(t *testing.T) {
 	const a, b, ticket = "flight:LH400:seat:12A", "flight:LH400:seat:12B", "ticket:2024-000017"
 	s := newHarness(t, "", 80, 24).enter("MSET " + a + " free " + b + " free " + ticket + " none")
 	s.enter("BEGIN; PUT " + a + " Smith; PUT " + b + " Jones; PUT " + ticket + " paid; COMMIT")
+	s.m.h = 21
 	s.press("left").partShows("n1", "WAL", "PREPARED T2 (2 writes)", "COMMIT T2")
 }
 
@@ -167,7 +168,7 @@ func TestKeyWithASlashDoesNotMakeItsPrefixASchema(t *testing.T) {
 func TestCardKeepsItsLastLoggedWrite(t *testing.T) {
 	s := newHarness(t, "", 80, 24)
 	s.enter(strings.Repeat("MSET apples 1 pears 2 walnuts 3; ", 9) + "MSET apples 4 walnuts 23")
-	s.enter("BEGIN; PUT apples 5; PUT pears 6", "KILL n1 AT votes.in")
+	s.enter("BEGIN; PUT apples 5; PUT pears 6", "KILL n1 AT votes.in").withoutKeptRows()
 	s.partShows("n1", "WAL", "● PREPARED T10 apples=4", "● COMMITTED T10")
 	s.partShows("n2", "WAL", "● PREPARED T9 pears=2 ● COMMITTED T9")
 	s.partShows("n3", "WAL", "● PREPARED T10 walnuts=23 ● COMMITTED T10")
@@ -188,7 +189,10 @@ func TestCardSaysThatItsLogGoesOn(t *testing.T) {
 	s.enter("CLUSTER SITES A=10 | B=20 | C=30; SET protocol three-phase",
 		"T2: BEGIN; INCR A -2; INCR B 1; INCR C 1",
 		"KILL n1 AT precommit.sent; KILL n2 AT precommit.logged; T2: COMMIT", "RECOVER n2")
-	if card := cardOf(s.screen(), "n2"); !strings.Contains(card, "+3 newer") {
+	s.partShows("n2", "WAL", "PREPARED T2", "ABORTED T2")
+
+	s = newHarness(t, "", 60, 16).enter("MSET bob 1 zoe 2")
+	if card := cardOf(s.screen(), "n1"); !strings.Contains(card, " newer") {
 		t.Error(s.screen())
 	}
 }
@@ -199,6 +203,28 @@ func TestAdviceIsWholeUnlessEssentialFactsNeedItsRows(t *testing.T) {
 	s.shows("one phase: both keys", "balance | checking")
 	tally := &omissionTally{counts: map[string]int{}, examples: map[string]failedScreen{}}
 	const lectureWithLongAdvice = 66
-	tally.playLecture(newHarness(t, "", 80, 24).withoutScenes(), lectureWithLongAdvice)
+	tally.playLecture(newHarness(t, "", 80, 24), lectureWithLongAdvice)
 	tally.report(t)
+}
+
+func TestRecordIsShownOnlyWithItsOutcome(t *testing.T) {
+	s := newHarness(t, "", 80, 24).enter("put milk 8", "begin on n2; put coffee 1; put tea 2; commit",
+		"begin on n2; put coffee 5; put tea 6; kill n2 at votes.in; commit")
+	s.partShows("n2", "WAL", "COMMIT T2")
+
+	s = newHarness(t, "three-phase", 80, 24)
+	s.runCmd(s.m.seek(9))
+	s.partShows("n2", "WAL", "COMMITTED T6")
+}
+
+func TestCardWithBufferedWritesSaysThatItCoordinates(t *testing.T) {
+	s := newHarness(t, "", 80, 24).enter("begin; put kim 1; put zoe 2")
+	s.shows("n1 coord. of T1", "buffered kim=1 zoe=2").hides("n1 keys < j")
+	s.enter("rollback").shows("n1 keys < j")
+}
+
+func TestSecondaryLockNamesItsPrimary(t *testing.T) {
+	s := newHarness(t, "percolator", 80, 24)
+	s.runCmd(s.m.seek(3))
+	s.partShows("n2", "phase", "secondary lock → bob")
 }

@@ -3,6 +3,7 @@ package tui
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -11,8 +12,12 @@ import (
 // This file lists the facts of the sequence diagram, from the engine's trace.
 
 func (e *expectation) expectDiagram() {
+	// The cards keep their transaction while the focus is on an election.
+	if !slices.Contains(e.related, e.txn) {
+		e.events = nil
+	}
 	e.expectFaults()
-	if e.firstPrepare == never {
+	if e.firstPrepare == never || e.events == nil {
 		return
 	}
 	var messages []*fact
@@ -22,17 +27,59 @@ func (e *expectation) expectDiagram() {
 		case f.Message != 0:
 			messages = append(messages, f)
 		case f.RecordType() == view.RecordPrepared && f.sync != 0:
-			e.addItems("record", background, "PREPARED on "+f.Node, func(it item) bool {
-				return it.form == synced && it.from == f.Node && f.isRecord(it.label)
-			})
+			e.expectPrepared(f)
 		}
 	}
+	e.rankLatest(messages)
 	e.expectRounds(messages)
 	for _, node := range e.c.NodeNames() {
 		e.expectOutcome(node, messages)
 	}
 	e.expectDecision()
 	e.expectBlocking(messages)
+}
+
+func (e *expectation) expectPrepared(record *fact) {
+	isDrawn := func(it item) bool {
+		return it.form == synced && it.from == record.Node && strings.HasPrefix(it.label, "PRE") &&
+			record.isRecord(it.label)
+	}
+	// The diagram has the records of the participants, and not those of their followers.
+	isParticipant := e.hasEvent(func(v *engine.TraceView) bool {
+		return v.MessageType() == view.MsgPrepare && v.EventKind() == engine.TraceDeliver &&
+			v.Node == record.Node && v.Seq < record.Seq
+	})
+	if isParticipant {
+		e.addItems("record", background, "PREPARED on "+record.Node, isDrawn)
+	}
+	// The record shows how far a node had come before its crash.
+	isLaterCrash := func(v engine.TraceView) bool {
+		return v.EventKind() == engine.TraceCrash && v.Node == record.Node && v.Seq > record.Seq
+	}
+	if slices.ContainsFunc(e.trace, isLaterCrash) {
+		e.addRank(inDiagram, supporting).items = []func(item) bool{isDrawn}
+	}
+}
+
+// rankLatest makes the messages of the last key press essential, with the rest of their rounds.
+func (e *expectation) rankLatest(messages []*fact) {
+	for _, latest := range messages {
+		isNew := max(latest.Seq, latest.arrival, latest.failure) >= e.actionStart
+		if !isNew || latest.Node == latest.Peer || (!e.isPaused && len(e.c.Messages()) == 0) {
+			continue
+		}
+		for _, m := range messages {
+			if m.MessageType() == latest.MessageType() && m.Node != m.Peer {
+				e.addRank(inDiagram, essential).items = []func(item) bool{m.isDrawnAs}
+			}
+		}
+	}
+}
+
+// isDrawnAs reports whether an item of the diagram stands for a message.
+func (f *fact) isDrawnAs(it item) bool {
+	hasFate := f.arrival == 0 || (it.form != failed && it.form != losing)
+	return it.from == f.Node && it.to == f.Peer && hasFate && f.isNamed(it.label)
 }
 
 func (e *expectation) addItems(kind string, l factLevel, text string, items ...func(item) bool) {
@@ -43,10 +90,7 @@ func (e *expectation) addItems(kind string, l factLevel, text string, items ...f
 func (e *expectation) addMessages(kind string, level factLevel, messages ...*fact) {
 	var items []func(item) bool
 	for _, m := range messages {
-		items = append(items, func(it item) bool {
-			hasFate := m.arrival == 0 || (it.form != failed && it.form != losing)
-			return it.from == m.Node && it.to == m.Peer && hasFate && m.isNamed(it.label)
-		})
+		items = append(items, m.isDrawnAs)
 	}
 	m := messages[len(messages)-1]
 	e.addItems(kind, level, fmt.Sprint(m.MessageType(), " from ", m.Node, " to ", m.Peer), items...)
@@ -83,7 +127,8 @@ func (e *expectation) expectFaults() {
 			})
 		}
 		isInDoubt := hasReached("prepare.logged") && !hasReached("decision.applied")
-		hasUnfinishedRole := isInDoubt || hasReached("decision.logged")
+		// A replica restarts as a follower, which has no role.
+		hasUnfinishedRole := e.c.Replicas() == 1 && (isInDoubt || hasReached("decision.logged"))
 		if mark == recovery && isInCommit && hasUnfinishedRole {
 			e.add(inDiagram, "what recovery read", supporting, v.Node, `(reads|finds) \w+`)
 		}
@@ -174,7 +219,10 @@ func (e *expectation) expectBlocking(messages []*fact) {
 	if !e.hasEvent(func(v *engine.TraceView) bool { return v.EventKind() == engine.TraceBlocked }) {
 		return
 	}
-	e.add(inDiagram, "blocking", supporting, "blocked", "blocked")
+	// Without a crash, nothing else says why the node waits.
+	sides, _ := e.c.Network()
+	blocking := e.add(inDiagram, "blocking", supporting, "blocked", "blocked")
+	blocking.levelIfShown = essentialIf(len(sides) > 1, 0)
 	isUnanswered := func(m *fact) bool { return isInquiry(m) && m.failure != 0 }
 	if i := slices.IndexFunc(messages, isUnanswered); i >= 0 {
 		e.addMessages("unanswered inquiry", supporting, messages[i])

@@ -17,7 +17,7 @@ import (
 )
 
 // This file lists the facts of the node table and of the text. They come from the engine and the
-// sessions. The dashboard is asked only which transaction is in focus.
+// sessions. The dashboard is asked only what is in focus.
 
 // factLevel is a level of importance. The test states the levels independently of the layout.
 type factLevel int
@@ -51,6 +51,14 @@ type lectureFact struct {
 	pattern, beginning string
 	items              []func(item) bool
 
+	// outcomes has the records of which one must be shown with this record.
+	outcomes []*lectureFact
+	heading  *lectureFact // of a record that may be cut, or nil
+
+	// levelIfShown is set for a fact that may be more important than level in some states, which the
+	// test does not tell apart. It is due by level, and gives way only by levelIfShown.
+	levelIfShown factLevel
+
 	// mayBeCut means that the beginning is shown alone if the rest has no room.
 	mayBeCut bool
 
@@ -76,12 +84,15 @@ func (s *harness) markLecture() lectureMark {
 
 // expectation collects the facts of one screen.
 type expectation struct {
-	c      *engine.Cluster
-	before lectureMark
-	trace  []engine.TraceView
-	facts  []*lectureFact
+	c           *engine.Cluster
+	before      lectureMark
+	trace       []engine.TraceView
+	facts       []*lectureFact
+	isPaused    bool   // a statement is in flight
+	actionStart uint64 // the first event of the last key press
 	// related has the transactions that share the focus, such as one that has blocked txn.
-	related []uint64
+	related     []uint64
+	relatedKeys []string
 
 	// The other fields describe the transaction in focus.
 	txn          uint64
@@ -106,6 +117,9 @@ func (s *harness) expectFacts(before lectureMark, p *page) *expectation {
 		txn: s.m.displayedScene().Step.Subject, seen: map[keyVersion]bool{}, firstPrepare: never,
 	}
 	e.related = s.m.displayedScene().Step.Focus.Txns
+	e.isPaused = s.m.hasLineInFlight()
+	e.actionStart = s.m.scene.Step.From
+	e.relatedKeys = s.m.scene.Step.Focus.Keys
 	e.readTxn()
 	if e.protocol == protocol.ThreePhase {
 		for _, r := range txntrace.Of(e.c, e.txn).Records {
@@ -119,20 +133,12 @@ func (s *harness) expectFacts(before lectureMark, p *page) *expectation {
 		log, _ := e.c.Records(node, 0)
 		e.expectPhases(&summary, log)
 		for _, key := range summary.Keys {
-			e.expectVersions(place{node, "versions"}, key, s.m.hasLineInFlight())
+			e.expectVersions(place{node, "versions"}, key)
 		}
 		for _, lock := range summary.Locks {
 			e.expectLock(lock)
 		}
-		var lastWriter uint64
-		for _, record := range log {
-			if record.Payload.NumWrites > 0 {
-				lastWriter = record.Txn
-			}
-		}
-		for i, record := range slices.Backward(log) {
-			e.expectRecord(record, i == len(log)-1, lastWriter)
-		}
+		e.expectLog(log)
 	}
 	if p.isSequence {
 		e.expectDiagram()
@@ -175,6 +181,10 @@ func (e *expectation) isSmallTxn(height int) bool {
 	if height > 24 {
 		return len(e.keys) <= 3
 	}
+	isPartition := func(v engine.TraceView) bool { return v.Event == view.EventPartition }
+	if e.c.Replicas() > 1 || slices.ContainsFunc(e.trace, isPartition) {
+		return false
+	}
 	const maxShortKey = 5
 	hasShortKey := map[string]bool{}
 	for _, key := range e.keys {
@@ -188,6 +198,13 @@ func (e *expectation) isSmallTxn(height int) bool {
 			numCrashes++
 		}
 	}
+	// In a pause of a recovery, each inquiry and answer in flight takes a row too.
+	isNewRestart := func(v engine.TraceView) bool {
+		return v.EventKind() == engine.TraceRecover && v.Seq > e.before.seq
+	}
+	if e.isPaused && slices.ContainsFunc(e.trace, isNewRestart) {
+		return false
+	}
 	hasFewKeys := len(e.keys) <= 2 || (len(e.keys) == 3 && len(hasShortKey) == 3)
 	isThreePhase := e.protocol == protocol.ThreePhase
 	return hasFewKeys && (numCrashes == 0 || (numCrashes == 1 && !isThreePhase))
@@ -196,6 +213,13 @@ func (e *expectation) isSmallTxn(height int) bool {
 func (e *expectation) add(at place, kind string, l factLevel, text, pattern string) *lectureFact {
 	f := &lectureFact{place: at, kind: kind, level: l, text: text, pattern: pattern}
 	e.facts = append(e.facts, f)
+	return f
+}
+
+// addRank adds a fact that is never due, but has the given level if the screen shows it.
+func (e *expectation) addRank(at place, l factLevel) *lectureFact {
+	f := e.add(at, "", blank, "", "")
+	f.levelIfShown = l
 	return f
 }
 
@@ -213,7 +237,7 @@ func (e *expectation) expectPhases(n *engine.NodeSummary, log []engine.RecordVie
 	}
 	at, name := place{n.Node, "phase"}, phrase.Txn(e.txn)
 	isParticipant := slices.ContainsFunc(log, func(r engine.RecordView) bool {
-		return r.Txn == e.txn && r.Range != ""
+		return r.Txn == e.txn && r.Range != "" && !e.isOnFollower(r)
 	})
 	isCoordinator := n.Node == e.coordinator
 	phase := name + ` \w+`
@@ -251,12 +275,14 @@ func valuePattern(w view.Write) string {
 
 func writePattern(w view.Write) string { return keyPattern(w.Key) + valuePattern(w) }
 
-func (e *expectation) expectVersions(at place, k view.Key, isPlaying bool) {
+func (e *expectation) expectVersions(at place, k view.Key) {
 	const uncommitted = `( by T\d+,)? uncommitted`
+	isInFocus := slices.Contains(e.keys, k.Key) || slices.Contains(e.relatedKeys, k.Key)
 	if k.Intent != 0 {
 		w := view.Write{Key: k.Key, Value: k.Value, Deleted: k.Deleted}
-		e.add(at, "uncommitted value", essentialIf(k.Intent == e.txn, supporting),
+		f := e.add(at, "uncommitted value", essentialIf(k.Intent == e.txn, supporting),
 			writeText(w)+" uncommitted", writePattern(w)+uncommitted)
+		f.levelIfShown = essentialIf(isInFocus, 0)
 	}
 	for i, v := range k.Versions {
 		w := view.Write{Key: k.Key, Value: v.Value, Deleted: v.Deleted}
@@ -265,7 +291,7 @@ func (e *expectation) expectVersions(at place, k view.Key, isPlaying bool) {
 		pattern := keyPattern(k.Key) + `([^=]*? )?` + valuePattern(w) + `( committed)?` + stamp +
 			`\b`
 		// A version in memory is uncommitted until its record is durable.
-		if isPlaying && v.Txn == e.txn {
+		if e.isPaused && v.Txn == e.txn {
 			pattern += "|" + writePattern(w) + uncommitted
 		}
 		value := cmp.Or(textIf(v.Deleted, "(deleted)"), v.Value)
@@ -273,13 +299,18 @@ func (e *expectation) expectVersions(at place, k view.Key, isPlaying bool) {
 		switch {
 		case i == 0:
 			f.level = essentialIf(slices.Contains(e.keys, k.Key), supporting)
+			f.levelIfShown = essentialIf(isInFocus, 0)
 			f.beginning = writePattern(w) + `( committed)?…?\n(\S|\n|$)`
-		case e.seen[keyVersion{k.Key, v.CommitTS}]:
+		case e.seen[keyVersion{k.Key, v.CommitTS}] && slices.Contains(e.related, e.txn):
 			f.kind = "version that was read"
 		default:
 			f.kind = "older version"
 			f.level = background
 			f.text = " was " + f.text[len(k.Key+"="):]
+		}
+		// Below a version that is not durable yet, this is the committed value.
+		if i == 1 && e.isPaused {
+			e.addRank(at, essential).pattern = writePattern(w) + `( committed)?` + stamp
 		}
 		if hasOlder := i+1 < len(k.Versions); hasOlder {
 			f.text += "…"
@@ -290,8 +321,10 @@ func (e *expectation) expectVersions(at place, k view.Key, isPlaying bool) {
 
 func (e *expectation) expectLock(l engine.LockView) {
 	at, holder := place{l.Node, "locks"}, phrase.Txn(l.Txn)
-	level := essentialIf(l.Txn == e.txn || slices.Contains(l.Waiters, phrase.Txn(e.txn)),
-		supporting)
+	isUsedBy := func(txn uint64) bool {
+		return l.Txn == txn || slices.Contains(l.Waiters, phrase.Txn(txn))
+	}
+	level := essentialIf(isUsedBy(e.txn) || (len(e.related) > 0 && isUsedBy(e.related[0])), supporting)
 	// One entry may list several keys, and several holders.
 	pattern := `\b` + l.Key + `(, \w+)* (\S+ )?by (T\d+, )*` + holder + `\b`
 	mode := " X-locked by "
@@ -305,9 +338,49 @@ func (e *expectation) expectLock(l engine.LockView) {
 	}
 }
 
-func (e *expectation) expectRecord(r engine.RecordView, isNewest bool, lastWriter uint64) {
+// isOnFollower reports whether a record is a Raft entry of a range that its node does not lead.
+func (e *expectation) isOnFollower(r engine.RecordView) bool {
+	if e.c.Replicas() == 1 || r.Range == "" {
+		return false
+	}
+	isLeader := func(v engine.RangeView) bool { return v.Range == r.Range && v.Node == r.Node }
+	return !slices.ContainsFunc(e.c.RangeViews(), isLeader) || !slices.Contains(e.c.LiveNodes(), r.Node)
+}
+
+func (e *expectation) expectLog(log []engine.RecordView) {
+	var lastWriter uint64
+	for _, record := range log {
+		if record.Payload.NumWrites > 0 && e.c.Replicas() == 1 {
+			lastWriter = record.Txn
+		}
+	}
+	facts := make([]*lectureFact, len(log))
+	for i, r := range slices.Backward(log) {
+		facts[i] = e.expectRecord(r, log[i+1:], lastWriter)
+	}
+	for i, r := range log {
+		for k, o := range log {
+			isDecision := o.Type == view.RecordCommit || o.Type == view.RecordAbort
+			suffices := isDecision || (isOutcomeType(o.Type) && r.Type != view.RecordEnd)
+			if o.Txn == r.Txn && suffices && !isOutcomeType(r.Type) {
+				facts[i].outcomes = append(facts[i].outcomes, facts[k])
+			}
+		}
+		if heading := facts[i].heading; heading != nil {
+			heading.outcomes = facts[i].outcomes
+		}
+	}
+}
+
+func (e *expectation) expectRecord(
+	r engine.RecordView, later []engine.RecordView, lastWriter uint64,
+) *lectureFact {
 	text := "● " + r.Type
 	beginning := strings.Replace(r.Type, view.RecordPrepared, "(PREPARED|PREWRITE)", 1)
+	// An entry has no outcome until Raft has committed it.
+	if r.Uncommitted && (r.Type == view.RecordCommit || r.Type == view.RecordCommitted) {
+		beginning = "(ENTRY|" + r.Type + ")"
+	}
 	if r.Txn != 0 {
 		text += " " + phrase.Txn(r.Txn)
 		beginning += " " + phrase.Txn(r.Txn) + `\b`
@@ -318,10 +391,26 @@ func (e *expectation) expectRecord(r engine.RecordView, isNewest bool, lastWrite
 		pattern += `[^●○·]*?` + writePattern(w)
 	}
 	f := e.add(place{r.Node, "WAL"}, "record", supporting, strings.TrimSuffix(text, ","), pattern)
-	f.beginning = beginning
+	// With replication, a log has equal headings for several ranges.
+	if e.c.Replicas() == 1 {
+		f.beginning = beginning
+	} else if pattern != beginning {
+		f.text += "…"
+	}
+	resolves := func(o engine.RecordView) bool { return o.Txn == r.Txn && isOutcomeType(o.Type) }
+	isInFocus := r.Txn != 0 && (r.Txn == e.txn || slices.Contains(e.related, r.Txn))
 	switch {
+	case isInFocus && e.isOnFollower(r):
+		f.kind = "record on a follower"
+		f.level = background
+		f.series = "log of " + r.Node
 	case r.Txn != e.txn && slices.Contains(e.related, r.Txn):
 		f.kind = "record of a related transaction"
+		// The statement's own transaction may wait for the one on the cards.
+		if r.Txn == e.related[0] {
+			f.levelIfShown = essential
+			f.mayBeCut = true
+		}
 	case r.Txn != e.txn && r.Txn == lastWriter && r.Txn != 0:
 		f.kind = "record of the last write"
 		f.level = background
@@ -331,10 +420,13 @@ func (e *expectation) expectRecord(r engine.RecordView, isNewest bool, lastWrite
 		f.kind = "older record"
 		f.level = optional
 		f.series = "log of " + r.Node
-		if isNewest {
+		if len(later) == 0 {
 			f.kind = "newest record"
 			f.level = background
 		}
+	case r.Type == view.RecordPrepared && e.c.Replicas() > 1 && slices.ContainsFunc(later, resolves):
+		f.kind = "resolved PREPARED entry"
+		f.levelIfShown = essential
 	case r.Type == view.RecordPrepared:
 		f.kind = "PREPARED record"
 		f.level = essential
@@ -346,8 +438,9 @@ func (e *expectation) expectRecord(r engine.RecordView, isNewest bool, lastWrite
 	// An essential record needs only one row to appear.
 	if f.level == essential && pattern != beginning {
 		f.mayBeCut = true
-		e.add(f.place, "heading of a "+f.kind, essential, heading+"…", beginning)
+		f.heading = e.add(f.place, "heading of a "+f.kind, essential, heading+"…", beginning)
 	}
+	return f
 }
 
 func (e *expectation) expectText(sess *session.Sessions, last *session.Result, numRows int) {
@@ -374,7 +467,7 @@ func (e *expectation) expectText(sess *session.Sessions, last *session.Result, n
 	for i := range e.trace {
 		v := &e.trace[i]
 		// No lecture takes a checkpoint, so a node replays all the records before its START.
-		if v.Seq > e.before.seq && v.RecordType() == view.RecordStart && v.LSN > 1 {
+		if v.Seq > e.before.seq && v.RecordType() == view.RecordStart && v.LSN > 1 && !e.isPaused {
 			text := fmt.Sprint("replayed ", v.LSN-1)
 			f := e.add(inText, "replayed records", supporting, text, text+`\b`)
 			f.otherPlace = place{v.Node, "notes"}

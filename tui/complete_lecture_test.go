@@ -24,10 +24,13 @@ type lecturer struct {
 	lines []string
 }
 
-// generateLecture returns a lecture. Consecutive seeds cover the protocols, the modes, and the
-// numbers of nodes that have keys.
+// generateLecture returns a lecture. Consecutive seeds cover the protocols, the modes,
+// replication, and the numbers of nodes that have keys.
 func generateLecture(seed int) []string {
 	l := &lecturer{r: rand.New(rand.NewPCG(uint64(seed), 68))}
+	if seed%4 == 3 {
+		l.addf("cluster replicas 3")
+	}
 	nodes := l.r.Perm(len(lectureKeys))[:[]int{2, 3, 1, 2, 3}[seed%5]]
 	for numKeys := 3 + l.r.IntN(3); len(l.keys) < numKeys; {
 		key := oneOf(l.r, lectureKeys[nodes[len(l.keys)%len(nodes)]]...)
@@ -47,6 +50,7 @@ func generateLecture(seed int) []string {
 		episodes[i]()
 	}
 	l.crashCommit()
+	l.partitionCommit()
 	return l.lines
 }
 
@@ -128,4 +132,12 @@ func (l *lecturer) restart() {
 	node := l.node()
 	l.addf("kill %s", node)
 	l.addf("recover %s", node)
+}
+
+func (l *lecturer) partitionCommit() {
+	coordinator, participant := l.beginTransfer()
+	l.addf("break %s; commit", oneOf(l.r, "prepare.sent", "votes.in", "decision.logged"))
+	l.addf("partition %s", oneOf(l.r, coordinator, participant))
+	l.addf("break clear; run")
+	l.addf("heal")
 }

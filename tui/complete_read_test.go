@@ -50,7 +50,8 @@ func readPage(screen string) *page {
 		c.items = r.items
 		// A pause offers faults for a message in flight. A diagram's only row cannot be spared,
 		// because the count of the omitted events would take its place.
-		if messageNumber.MatchString(row) || (len(rows) == 1 && row != "") {
+		isInFlight := messageNumber.MatchString(row) || selfMessageInFlight.MatchString(row)
+		if isInFlight || (len(rows) == 1 && row != "") {
 			c.level = essential
 		}
 	}
@@ -115,6 +116,12 @@ func factPattern(pattern string) *regexp.Regexp {
 
 // find reports whether the page has a fact, and gives the fact's level to the cells that show it.
 func (p *page) find(f *lectureFact) bool {
+	// An outcome is as important as the record that needs it.
+	for _, outcome := range f.outcomes {
+		needed := *outcome
+		needed.levelIfShown = cmp.Or(f.levelIfShown, f.level)
+		p.findAt(f.place, &needed)
+	}
 	return p.findAt(f.place, f) || p.findAt(f.otherPlace, f)
 }
 
@@ -127,9 +134,7 @@ func (p *page) findAt(where place, f *lectureFact) bool {
 		found = cells[strings.Count(text[:at[0]], "\n") : strings.Count(text[:at[1]-1], "\n")+1]
 	}
 	for _, c := range found {
-		if c.level == 0 || f.level < c.level {
-			c.level = f.level
-		}
+		c.level = min(cmp.Or(c.level, blank), cmp.Or(f.levelIfShown, f.level))
 	}
 	return found != nil
 }
@@ -153,6 +158,9 @@ func (p *page) hasBeginningOf(f *lectureFact) bool {
 }
 
 var (
+	unfinishedStatement = regexp.MustCompile(`→ (waits|in progress|at a breakpoint)`)
+	selfMessageInFlight = regexp.MustCompile(`[├╟]↺|↺[┤╢]`)
+
 	optionalWords = regexp.MustCompile(`^ *(as coordinator|awaits (the decision|outcome))$`)
 	optionalEvent = regexp.MustCompile(`_ts @|\bEND\b|↺ (PREPARE|YES|ACK)`)
 	replayNote    = regexp.MustCompile(`replayed|records?$`) // if it repeats the result
@@ -162,6 +170,8 @@ var (
 // importance returns the level of a cell. Text that the test does not know may be essential.
 func (c *pageCell) importance() factLevel {
 	switch {
+	case c.place == inText && unfinishedStatement.MatchString(c.text):
+		return essential
 	case c.place == inText && earlierResult.MatchString(c.text):
 		return min(cmp.Or(c.level, background), background)
 	case c.level != 0:
@@ -178,9 +188,9 @@ func (c *pageCell) importance() factLevel {
 	return essential
 }
 
-// findRoom says where a missing fact would fit, or returns "". While a statement plays, the regions
-// keep their sizes, so only the fact's own place counts.
-func (p *page) findRoom(f *lectureFact, isPlaying bool) string {
+// findRoom says where a missing fact would fit, or returns "". If isFixed is set, only the fact's
+// own place counts.
+func (p *page) findRoom(f *lectureFact, isFixed bool) string {
 	numRows := max(len(f.items), 1)
 	if f.node != "" {
 		numRows = wrappedRows(p.lsnColumn(f.place)+f.text, p.textWidths[f.node])
@@ -189,16 +199,18 @@ func (p *page) findRoom(f *lectureFact, isPlaying bool) string {
 	if p.hasBeginningOf(f) {
 		numRows = max(numRows-1, 1)
 	}
-	numBlank := len(p.rowsBelow(optional, f.place, isPlaying))
-	numLesser := len(p.rowsBelow(f.level, f.place, isPlaying))
+	lacksOutcome := f.outcomes != nil && !slices.ContainsFunc(f.outcomes, p.find)
+	if lacksOutcome {
+		numRows++
+	}
+	numBlank := len(p.rowsBelow(optional, f.place, isFixed))
+	numLesser := len(p.rowsBelow(f.level, f.place, isFixed))
 	switch {
-	case isPlaying && numLesser-numBlank < numRows:
-		return ""
-	case !isPlaying && numBlank >= numRows:
+	case numBlank >= numRows:
 		return fitsBlankRows
 	case numLesser >= numRows:
 		return fitsLesserPlaces
-	case f.node != "" && p.fitsInWiderCard(f, numLesser):
+	case f.node != "" && !lacksOutcome && p.fitsInWiderCard(f, numLesser):
 		return fitsEmptyCard
 	}
 	return ""

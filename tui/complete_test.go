@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"conclave/internal/testutil/testsize"
+	"conclave/tui/internal/detail"
 )
 
 // The tests of truth check that what a screen shows has happened. This test checks the converse. It
@@ -17,7 +18,8 @@ import (
 //
 //  1. Every essential fact of a small transaction is on the screen.
 //  2. No fact is cut or omitted while it would fit in blank rows, in the width of an empty card, or
-//     in the place of something less important.
+//     in the place of something less important. But the table keeps its heights rather than
+//     move for a fact below the first two levels, which can then use only the rows of its place.
 //
 // It prints the shortest failing lecture for each kind of omission, and with -v the share of the
 // screens that pass.
@@ -30,7 +32,7 @@ func TestScreensAreComplete(t *testing.T) {
 			t.Parallel()
 			tally := &omissionTally{counts: map[string]int{}, examples: map[string]failedScreen{}}
 			for seed := range cmp.Or(*numLectures, testsize.Scale(2, 21, 105)) {
-				s := newHarness(t, "", size[0], size[1]).withoutScenes()
+				s := newHarness(t, "", size[0], size[1])
 				tally.playLecture(s, seed)
 			}
 			tally.report(t)
@@ -54,25 +56,32 @@ type omissionTally struct {
 	examples map[string]failedScreen
 }
 
-// playLecture checks the screen after each line, and in one pause of each of main's commits.
+// playLecture checks the screen after each line, and in each of its pauses. A large screen is
+// rarely short of rows, and slow to read, so it is checked in a sample of the pauses.
 func (o *omissionTally) playLecture(s *harness, seed int) {
+	const pausesPerLargeScreen = 8
 	lines := generateLecture(seed)
 	for i, line := range lines {
 		before := s.markLecture()
-		if line == "commit" {
-			const maxSteps = 14
-			steps := (seed + i) % maxSteps
-			s.start(line, steps)
-			if s.m.hasLineInFlight() {
-				pause := fmt.Sprintf("(paused after %d steps)", steps)
-				o.check(s.press("space"), before, seed, append(slices.Clip(lines[:i+1]), pause))
-				s.resume()
+		if s.start(line, 0); s.m.hasLineInFlight() {
+			s.press("space")
+		}
+		for steps := 0; s.m.hasLineInFlight(); steps++ {
+			pause := fmt.Sprintf("(paused after %d steps)", steps)
+			if s.m.h <= 24 || (seed+i+steps)%pausesPerLargeScreen == 0 {
+				o.check(s, before, seed, append(slices.Clip(lines[:i+1]), pause))
 			}
-		} else {
-			s.enter(line)
+			s.press("right")
 		}
 		o.check(s, before, seed, lines[:i+1])
+		o.check(s.withoutKeptRows(), before, seed, append(slices.Clip(lines[:i+1]), "(no kept rows)"))
 	}
+}
+
+// withoutKeptRows lays the present scene out by its facts alone, as the step of a lesson is.
+func (s *harness) withoutKeptRows() *harness {
+	detail.FactsOf(&s.m.scene.Step).Layout = nil
+	return s
 }
 
 func (o *omissionTally) check(s *harness, before lectureMark, seed int, lines []string) {
@@ -130,13 +139,16 @@ func (s *harness) omissions(screen string, before lectureMark) (list []omission)
 	expected := s.expectFacts(before, page)
 	var missing []*lectureFact
 	for _, f := range expected.facts {
-		if !page.find(f) {
+		if !page.find(f) && f.level != blank {
 			missing = append(missing, f)
 		}
 	}
 	isSmall := expected.isSmallTxn(s.m.h)
+	keepsRows := detail.FactsOf(&s.m.scene.Step).Layout != nil
 	hasGap := map[string]bool{}
 	for _, f := range missing {
+		isFixed := keepsRows && f.level > supporting
+		goesFirst := func(o *lectureFact) bool { return o.place == f.place && o.level < f.level }
 		var reason string
 		switch {
 		case f.level == essential && isSmall:
@@ -144,12 +156,14 @@ func (s *harness) omissions(screen string, before lectureMark) (list []omission)
 		case page.hasBeginningOf(f) && !f.mayBeCut:
 			reason = isCut
 		case f.series != "" && hasGap[f.series] && !f.mayFollowGap:
+		case f.part == "WAL" && f.level > supporting && slices.ContainsFunc(missing, goesFirst):
+			// A short record must not take the place of a more important one that has no room.
 		default:
-			reason = page.findRoom(f, s.m.hasLineInFlight())
+			reason = page.findRoom(f, isFixed)
 		}
 		hasGap[f.series] = true
 		if reason != "" {
-			rows := page.rowsBelow(f.level, f.place, s.m.hasLineInFlight())
+			rows := page.rowsBelow(f.level, f.place, isFixed)
 			list = append(list, omission{f, reason, rows})
 		}
 	}

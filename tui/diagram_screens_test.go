@@ -35,7 +35,7 @@ func (s *harness) drawsRows(patterns ...string) *harness {
 func TestSharedRowHasTheTimesOfAllItsEvents(t *testing.T) {
 	t.Parallel()
 	s := newHarness(t, "", 80, 24).enter(sitesAB, "DELAY n1 n3 60ms")
-	s.enter("T1: BEGIN; PUT A 950; PUT B 2050; COMMIT").drawsRows(
+	s.enter("T1: BEGIN; PUT A 950; PUT B 2050; COMMIT").withoutKeptRows().drawsRows(
 		`^ 0–60ms .* PREPARED .* PREPARED`, `^ 60ms .*commit point`,
 		`^ 60–120ms .* COMMITTED .* COMMITTED`)
 
@@ -118,4 +118,16 @@ func TestDiagramKeepsTheChangedColumnOfARow(t *testing.T) {
 		"UPDATE account SET balance=balance+50 WHERE id=215;",
 		"COMMIT;", "DIAGRAM")
 	s.drawsRows(`C101=…balance=450 .*C215=…balance=750`)
+}
+
+func TestDiagramShowsHowAReplicaCatchesUp(t *testing.T) {
+	t.Parallel()
+	for _, lines := range [][]string{
+		{"kill n1", "put fig 1", "recover n1"},
+		{"partition n1", "use main on n2; put fig 1", "heal"},
+	} {
+		s := newHarness(t, "", 80, 24).enter("cluster replicas 3").enter(lines...)
+		s.drawsRows("recovers|HEAL", "◂.* Append(Entries)? r1 #2–3").hides("Heartbeat r2")
+		s.checkPictures(lines[0])
+	}
 }

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/engine/view"
 	"conclave/internal/explain/why"
 	"conclave/internal/testutil/testsize"
 	"conclave/internal/text/phrase"
@@ -90,38 +89,11 @@ func (t *truth) hiddenSteps(
 		})
 		drawn, hidden := t.stepFacts(step)
 		isShown := drawn != nil || isNoted
-		if isFullOfEssentials(screen) {
-			hidden = slices.DeleteFunc(hidden, (*fact).isAckOrInquiry)
-		}
 		if !isShown && slices.ContainsFunc(hidden, isMajor) {
 			faults = append(faults, fmt.Sprintf("step %d is hidden: %s", i+1, step.Text))
 		}
 	}
 	return faults
-}
-
-// isFullOfEssentials reports whether a screen of 24 rows has no row to spare: the table is cut to
-// five rows or fewer, and the diagram has no blank row, log record or message to its own sender.
-func isFullOfEssentials(screen string) bool {
-	maxTableRows := 5
-	// The sides of a partition are essential too, and take one more row.
-	if strings.Contains(screen, "cannot reach") {
-		maxTableRows++
-	}
-	lines := strings.Split(screen, "\n")
-	top := slices.IndexFunc(lines, cardTitle.MatchString)
-	bottom := slices.IndexFunc(lines, bottomBorder.MatchString)
-	isTableCut := bottom-top-1 <= maxTableRows && strings.Contains(lines[bottom], "+")
-	rows, _ := sequenceRows(screen)
-	isSpare := func(row string) bool {
-		return hasOnlyLifelines(row) || strings.ContainsAny(row, "●↺")
-	}
-	return len(lines) <= 24 && isTableCut && !slices.ContainsFunc(rows, isSpare)
-}
-
-func (f *fact) isAckOrInquiry() bool {
-	types := []string{view.MsgAck, view.MsgPrecommitAck, view.MsgInquire, view.MsgAskPeer}
-	return slices.Contains(types, f.MessageType())
 }
 
 func (s *harness) screenWithSteps() string {
@@ -130,10 +102,9 @@ func (s *harness) screenWithSteps() string {
 	return s.screen()
 }
 
-// stepFaults checks that a screen has the account's first sentence and each step, and its number in
-// the diagram.
+// stepFaults checks that a screen has the account's first sentence and each step, and that the
+// diagram cuts no number.
 func stepFaults(a *why.Account, screen string) (faults []string) {
-	picture, _, _ := strings.Cut(screen, "\n ! ")
 	words := strings.Join(strings.Fields(screen), " ")
 	if !strings.Contains(words, a.Summary) {
 		faults = append(faults, "it lacks "+a.Summary)
@@ -142,9 +113,28 @@ func stepFaults(a *why.Account, screen string) (faults []string) {
 		if !strings.Contains(words, fmt.Sprint(i+1, ". ", step.Text)) {
 			faults = append(faults, "it lacks "+step.Text)
 		}
-		if !regexp.MustCompile(fmt.Sprintf(`[ ,]%d(,\d)*\.[ ▸◂╌─]`, i+1)).MatchString(picture) {
-			faults = append(faults,
-				fmt.Sprintf("no row has the number of step %d: %s", i+1, step.Text))
+	}
+	if cut := cutStepNumbers.FindString(pictureRows.FindString(screen)); cut != "" {
+		faults = append(faults, "it cuts the numbers "+cut)
+	}
+	return faults
+}
+
+var (
+	cutStepNumbers = regexp.MustCompile(`(?m)^[,\d]+\.`)
+	stepRange      = regexp.MustCompile(` (\d+)–(\d+)\.[ ▸◂╌─]`)
+)
+
+// unnumberedSteps returns the steps of the account whose number no row of the diagram has.
+func unnumberedSteps(a *why.Account, screen string) (faults []string) {
+	picture := pictureRows.FindString(screen)
+	ranges := stepRange.FindAllStringSubmatch(picture, -1)
+	for i, step := range a.Steps {
+		n := i + 1
+		covers := func(m []string) bool { return number(m[1]) <= n && n <= number(m[2]) }
+		inList := regexp.MustCompile(fmt.Sprintf(`[ ,]%d(,\d)*\.[ ▸◂╌─]`, n))
+		if !inList.MatchString(picture) && !slices.ContainsFunc(ranges, covers) {
+			faults = append(faults, fmt.Sprintf("no row has the number of step %d: %s", n, step.Text))
 		}
 	}
 	return faults

@@ -141,10 +141,11 @@ func (m *model) Init() tea.Cmd {
 
 func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	var cmd tea.Cmd
+	previous := m.scene
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		cmd = m.finishAnimation()
-		m.w, m.h = msg.Width, msg.Height
+		m.w, m.h = withDefaultSize(msg)
 		m.refreshScene()
 	case jobResult:
 		cmd = m.handleResult(msg)
@@ -175,7 +176,20 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	// Any message may have changed the selection or the scene.
 	m.fetchRowsOfSelectedCard()
 	m.prompt.copyToScreen()
+	if m.scene != previous {
+		m.keepLayout()
+	}
 	return m, cmd
+}
+
+// keepLayout makes the next scene start from the heights of a new one.
+func (m *model) keepLayout() {
+	screen.KeepLayout(m.displayedScene(), &m.ui, m.w, m.h, m.styles)
+}
+
+// withDefaultSize assumes 80x24 for a terminal that reports no size, as a serial line does.
+func withDefaultSize(size tea.WindowSizeMsg) (w, h int) {
+	return cmp.Or(size.Width, 80), cmp.Or(size.Height, 24)
 }
 
 // requestNextKey lets the gate, which holds input back until the previous key has been handled,

@@ -270,7 +270,7 @@ func TestScreensOfLocks(t *testing.T) {
 		{crowd + "b: PUT X 2\na: PUT Y 2", "b is the victim|more ─|b ✗"},
 		{"PUT ann 1; PUT ann 2; PUT ann 3\nBEGIN AS OF 2\nGET ann", "T4 open, snapshot @2"},
 		{"PUT joe 1\nBEGIN\nGET joe", "read by T2"},
-		{"CLUSTER SITES A=1 | B=2\nT1: BEGIN; MSET A 2 B 3; COMMIT", "T1:        COMMIT"},
+		{"CLUSTER SITES A=1 | B=2\nT1: BEGIN; MSET A 2 B 3\nT1: COMMIT", "T1:        COMMIT"},
 		{"BEGIN; LOCK zoe\nKILL n1", "not voted: aborts"},
 		{
 			"SET protocol three-phase; KILL n1 AT votes.in\nMSET kim 1 zoe 2\nADVANCE 1s\nRECOVER n1",

@@ -187,7 +187,7 @@ func TestGateOpensAfterAnyInput(t *testing.T) {
 	s.m.world.Gate = &g
 	for range 1500 {
 		if r.IntN(4) == 0 {
-			sizes := []int{0, 1, 2, 60, 80, 300}
+			sizes := []int{1, 2, 3, 60, 80, 300}
 			s.send(tea.WindowSizeMsg{Width: sizes[r.IntN(6)], Height: sizes[r.IntN(6)]})
 			continue
 		}

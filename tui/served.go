@@ -70,6 +70,7 @@ func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 		if !s.dash.isDriverAhead() {
 			s.dash.driver.Refresh()
 			s.dash.refreshScene()
+			s.dash.keepLayout()
 		}
 		s.traffic.report = s.server.Traffic()
 		cmd = after(refreshInterval, refreshTick{})

@@ -3,36 +3,69 @@ package tui
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"conclave/internal/testutil/testsize"
+	"conclave/tui/internal/detail"
 )
 
-// tablePlaces holds, by the size of the screen, where the table's parts and cards were first seen.
-type tablePlaces map[[2]int]string
+// tablePlace is where the table's parts and cards are.
+type tablePlace struct {
+	rows   map[string]int // of each part; those of the notes, which come and go, count as the log's
+	widths string
+	layout detail.Layout
+}
 
-// check reports a part or a border that has moved. The notes are below the log, and come and go.
+// tablePlaces holds, by the size of the screen, where the table was last seen.
+type tablePlaces map[[2]int]tablePlace
+
+// check reports a part or a border that has moved. On 24 rows, a part or the diagram may take more
+// rows if it fills them. So may the phases at any size, when another transaction is unblocked.
 func (places tablePlaces) check(s *harness, where string) {
 	s.t.Helper()
 	for _, size := range append([][2]int{{60, 24}, {80, 24}}, truthSizes[1:]...) {
+		before, isKnown := places[size]
+		// Each size has its own previous frame.
+		layout := detail.FactsOf(&s.m.scene.Step).Layout
+		*layout = before.layout
 		s.m.w, s.m.h = size[0], size[1]
+		s.m.keepLayout()
 		screen := s.screen()
-		node := cardTitle.FindStringSubmatch(screen)[1]
-		card, _ := readCard(screen, node)
-		delete(card.starts, "notes")
-		place := fmt.Sprint(card.starts, strings.Count(cardOf(screen, node), "\n"))
-		for _, title := range cardTitle.FindAllString(screen, -1) {
-			place += fmt.Sprint(" ", len([]rune(title)))
+		now, numFilled := readTablePlace(screen)
+		now.layout = *layout
+		places[size] = now
+		hasMoved := now.widths != before.widths
+		for part, rows := range now.rows {
+			isNeeded := (size[1] == 24 || part == "phase") && numFilled[part] == rows
+			hasMoved = hasMoved || (rows > before.rows[part] && !isNeeded)
 		}
-		if places[size] == "" {
-			places[size] = place
-		}
-		if place != places[size] {
-			s.t.Errorf("%s: the table was at %v, and is at %v:\n%s",
-				where, places[size], place, screen)
+		if isKnown && hasMoved {
+			s.t.Errorf("%s: the table was at %v, and is at %v:\n%s", where, before, now, screen)
 		}
 	}
+}
+
+// readTablePlace also counts the rows of each part that are not blank. All that follows the table
+// is the part "below".
+func readTablePlace(screen string) (place tablePlace, numFilled map[string]int) {
+	partOfRow, isFilled := map[int]string{}, map[int]bool{}
+	for _, c := range readPage(screen).cells {
+		partOfRow[c.y] = ifElse(c.node == "", "below", strings.Replace(c.part, "notes", "WAL", 1))
+		isFilled[c.y] = isFilled[c.y] || c.text != ""
+	}
+	place.rows, numFilled = map[string]int{}, map[string]int{}
+	for y, part := range partOfRow {
+		place.rows[part]++
+		if isFilled[y] {
+			numFilled[part]++
+		}
+	}
+	for _, title := range cardTitle.FindAllString(screen, -1) {
+		place.widths += fmt.Sprint(" ", len([]rune(title)))
+	}
+	return place, numFilled
 }
 
 var commitSetups = []string{
@@ -163,6 +196,8 @@ func TestScreensOfFaults(t *testing.T) {
 	const update = "CREATE TABLE accounts (id int primary key, name text, balance int);\n" +
 		"INSERT INTO accounts VALUES (1, 'alice', 100), (2, 'bob', 50);\nALTER TABLE accounts SPLIT AT VALUES (2);\n" +
 		"BEGIN;\nUPDATE accounts SET balance = balance + 10;"
+	// The table does not move for these.
+	minorFacts := []string{"ASK T1?", "read by T3|balance=100|CREATE"}
 	for _, c := range []struct{ typed, shows, hides string }{
 		{
 			"KILL n1 AT votes.in\n" + commit,
@@ -327,6 +362,9 @@ func TestScreensOfFaults(t *testing.T) {
 		for line := range strings.SplitSeq(c.typed, "\n") {
 			s.press(":").paste(line).press("enter")
 		}
+		if slices.Contains(minorFacts, c.shows) {
+			s.withoutKeptRows()
+		}
 		inOrder := regexp.MustCompile("(?s)" +
 			strings.ReplaceAll(regexp.QuoteMeta(c.shows), `\|`, ".*"))
 		if screen := s.screen(); !inOrder.MatchString(screen) ||
@@ -334,4 +372,10 @@ func TestScreensOfFaults(t *testing.T) {
 			t.Errorf("%+v:\n%s", c, screen)
 		}
 	}
+}
+
+func TestPartitionBeforeTheDecisionShowsWhoIsBlocked(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24).pauseAt(transfer, 0).pressUntil("right", "has not decided yet")
+	s.enter("PARTITION n3").drawsRows("PARTITION", "commit point", "║ blocked")
 }

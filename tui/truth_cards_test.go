@@ -34,6 +34,7 @@ var (
 	intentItem       = regexp.MustCompile(`^(\S+?)(?: by ` + txnName + `,)? uncommitted`)
 	omittedRows      = regexp.MustCompile(`… (\d+) more`)
 	briefRecordCount = regexp.MustCompile(`(\+\d+)(, \d+)? (newer|older)`)
+	countedLocks     = regexp.MustCompile(`^… (\d+) locks?$`)
 	newerRecords     = regexp.MustCompile(`(\d+) newer`)
 	omittedItem      = regexp.MustCompile(
 		`\+(\d+)(?: (?:older )?(phase|key|lock|record|replica|clock|note))?`)
@@ -172,6 +173,7 @@ func (s *harness) cardContentFaults(screen string, subject func() *txntrace.Txn)
 			k.checkPhases(subject)
 		}
 		k.checkLog()
+		k.checkOutcomes()
 		sides, _ := c.Network()
 		k.checkCounts(c.Replicas() == 1 && len(c.TxnViews()) <= 1 && sides == nil &&
 			len(c.ArmedCrashPoints()) == 0 &&
@@ -285,7 +287,7 @@ func (k *cardCheck) lockRows() (matches [][]string) {
 	for _, row := range rows {
 		if m := lockRow.FindStringSubmatch(strings.ReplaceAll(row, "txn ", "")); m != nil {
 			matches = append(matches, m)
-		} else {
+		} else if !countedLocks.MatchString(row) {
 			k.failf("%q is no lock", row)
 		}
 	}
@@ -326,8 +328,13 @@ func (k *cardCheck) checkLocks() {
 			}
 		}
 	}
-	if _, hasPart := k.starts["locks"]; shown > len(locks) ||
-		(shown == 0 && len(locks) > 0 && hasPart) {
+	// A cell in which no lock fits must count them all.
+	numCounted := 0
+	for _, m := range k.find("locks", countedLocks) {
+		numCounted += number(m[1])
+	}
+	_, hasPart := k.starts["locks"]
+	if shown > len(locks) || (shown == 0 && numCounted != len(locks) && hasPart) {
 		k.failf("it shows %d locks of %d", shown, len(locks))
 	}
 	k.hidden["lock"] = len(locks) - shown
@@ -378,7 +385,7 @@ func (k *cardCheck) checkPhases(subject uint64) {
 			return t.Txn == txn
 		}) || waits(txn)
 		isLast := i == len(phases)-1 || phases[i+1][1] != m[1]
-		isCoordinator := strings.Contains(k.title, "coord") ||
+		isCoordinator := (strings.Contains(k.title, "coord") && !k.hasOtherOpenTxn(subject)) ||
 			slices.Contains(k.parts["phase"], "as coordinator")
 		if txn == subject {
 			k.checkPhase(txn, cmp.Or(m[2],
@@ -400,6 +407,14 @@ func (k *cardCheck) checkPhases(subject uint64) {
 			k.hidden["phase"]++
 		}
 	}
+}
+
+// hasOtherOpenTxn reports whether the node coordinates an open transaction other than txn, which its
+// title may be about.
+func (k *cardCheck) hasOtherOpenTxn(txn uint64) bool {
+	return slices.ContainsFunc(k.c.TxnViews(), func(t engine.TxnView) bool {
+		return t.Txn != txn && t.Coordinator == k.node && t.State == view.TxnActive
+	})
 }
 
 // roleInSubject returns the role of a phase for which the card has no room to name it. A
@@ -525,44 +540,4 @@ func (k *cardCheck) isIsolatedSinceBeforeOutcome(txn uint64) bool {
 		}
 	}
 	return false
-}
-
-// checkLog checks that the card has records of the log, in the log's order.
-func (k *cardCheck) checkLog() {
-	log, _ := k.c.Records(k.node, 0)
-	log = slices.DeleteFunc(log, func(r engine.RecordView) bool {
-		return r.Type == view.RecordDamaged
-	})
-	shown := k.find("WAL", recordRow)
-	k.hidden["record"] = len(log) - len(shown)
-	// A card that omits older records has the end of the log.
-	if strings.Contains(k.border, "older") {
-		log = log[max(len(log)-len(shown), 0):]
-	}
-	rows := k.parts["WAL"]
-	for y, row := range rows {
-		if !recordRow.MatchString(row) {
-			continue
-		}
-		for y++; y < len(rows) && !strings.ContainsAny(rows[y], "●·○✗"); y++ {
-			row += " " + rows[y]
-		}
-		m := recordRow.FindStringSubmatch(row)
-		i := slices.IndexFunc(log, func(r engine.RecordView) bool {
-			isType := strings.Replace(m[3], "PREWRITE", "PREPARED", 1) == r.Type ||
-				(m[3] == "ENTRY" && r.Uncommitted)
-			isMarked := r.Synced == (m[2] != "○") &&
-				(!r.Synced || r.Forced != (m[2] == "·" || strings.HasSuffix(row, "unforced")))
-			isOfTxn := m[4] == "" || k.idOf(m[4]) == r.Txn
-			return (m[1] == "" || m[1] == fmt.Sprint(r.LSN)) && isType && isOfTxn && isMarked
-		})
-		if i < 0 {
-			k.failf("WAL does not have %q here", row)
-		}
-		log = log[i+1:]
-	}
-	// Equal records may make the match too early, but never too late.
-	if m := newerRecords.FindStringSubmatch(k.border); m != nil && number(m[1]) > len(log) {
-		k.failf("WAL has %d newer records", len(log))
-	}
 }

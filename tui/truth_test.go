@@ -181,6 +181,7 @@ func (s *harness) checkPictures(where string) {
 		}
 	}
 	source := &scene.Step
+	account := detail.FactsOf(source).Account
 	shown := newTruth(trace, scene.Step.Focus.Txns, scene.Step.From)
 	subject := s.subjectModel()
 	s.numPictureChecks++
@@ -190,6 +191,8 @@ func (s *harness) checkPictures(where string) {
 			// The largest screen has more cells than the others together.
 			continue
 		}
+		// On a smaller screen, TestScreensAreComplete judges what may be omitted.
+		hasEveryStep := size != truthSizes[0]
 		screen := s.screen()
 		report("labels", screen, s.labelFaults(screen)...)
 		// The reader of cards knows only short keys and values.
@@ -205,14 +208,16 @@ func (s *harness) checkPictures(where string) {
 				tall, faults := s.lifelineFaults(screen)
 				report("lifelines", tall, faults...)
 			}
-			if source.IsEnding {
-				report("ending", screen,
-					shown.hiddenSteps(detail.FactsOf(source).Account, trace, screen)...)
+			if source.IsEnding && hasEveryStep {
+				report("ending", screen, shown.hiddenSteps(account, trace, screen)...)
 			}
 		}
-		if source.IsEnding && size != truthSizes[2] {
+		if source.IsEnding {
 			screen = s.screenWithSteps()
-			report("steps", screen, stepFaults(detail.FactsOf(source).Account, screen)...)
+			report("steps", screen, stepFaults(account, screen)...)
+			if hasEveryStep {
+				report("steps", screen, unnumberedSteps(account, screen)...)
+			}
 		}
 	}
 	for _, txn := range scene.Step.Focus.Txns {

@@ -99,6 +99,12 @@ func (b *sceneBuilder) nodeFacts(
 	})
 	isOfBackup := func(r *txntrace.Record) bool { return r.Backup != nil }
 	facts.HasDecidedAsBackup = slices.ContainsFunc(s.RecordsOn(summary.Node), isOfBackup)
+	for _, l := range b.percolatorLocks {
+		isOwn := l.Txn == s.ID && l.Node == summary.Node
+		if isOwn && !l.IsPrimary && l.PrimaryKey != "" {
+			facts.PrimaryKey = formatData(l.PrimaryKey)
+		}
+	}
 	leads := func(key string) bool { return summary.leads(keyrange.Of(b.ranges, key).Range) }
 	isWritten := map[string]bool{}
 	for _, e := range s.writes {
@@ -139,11 +145,15 @@ func (b *sceneBuilder) nodeFacts(
 	facts.Records = map[uint64]detail.RecordFacts{}
 	for i := range summary.Log {
 		r := &summary.Log[i]
-		isOnFollower := b.c.Replicas() > 1 && r.Range != "" && !summary.leads(r.Range)
+		group := ""
+		if b.c.Replicas() > 1 {
+			group = r.Range
+		}
 		facts.Records[r.LSN] = detail.RecordFacts{
 			CommitTS:     r.Payload.CommitTS,
 			Participants: sanitize(b.describeParticipants(&r.Payload)),
-			IsOnFollower: isOnFollower,
+			RaftGroup:    group,
+			IsOnFollower: group != "" && !summary.leads(group),
 		}
 	}
 	return facts

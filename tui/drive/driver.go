@@ -55,6 +55,7 @@ type state struct {
 	clock        clockState
 	scheduleStop scheduleStop // valid while a PLAY is active
 	revisit      revisitState
+	layout       keptLayout
 
 	// What the results so far have left on the screen.
 	recentSessions []string // most recently active first

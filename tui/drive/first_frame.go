@@ -7,8 +7,8 @@ import (
 	"conclave/tui/scene"
 )
 
-// firstFrame is the first scene that was built while a statement played. The screen sizes its
-// table from that scene, so that the table stays still until the statement ends.
+// firstFrame is the first scene that was built while a statement played. The screen forecasts from
+// that scene which rows and columns the table will need until the statement ends.
 type firstFrame struct {
 	of    playingStmt
 	scene *scene.Scene
@@ -38,4 +38,27 @@ func (b *sceneBuilder) addFirstFrame(s *scene.Scene) {
 		d.firstFrame = firstFrame{of: playing, scene: &first}
 	}
 	detail.FactsOf(&s.Step).FirstFrame = d.firstFrame.scene
+}
+
+// keptLayout is the layout of the latest scene, which the screen completes before the next action.
+type keptLayout struct {
+	heights *detail.Layout // or nil
+	of      playingStmt    // zero if no statement was playing
+}
+
+// addLayout gives s its own copy of the previous scene's layout.
+func (b *sceneBuilder) addLayout(s *scene.Scene) {
+	d := b.driver
+	next := keptLayout{heights: new(detail.Layout)}
+	if d.layout.heights != nil {
+		*next.heights = *d.layout.heights
+	}
+	if d.active != nil {
+		next.of = d.firstFrame.of
+	}
+	if next.of != d.layout.of {
+		next.heights.IncludesForecast = false
+	}
+	d.layout = next
+	detail.FactsOf(&s.Step).Layout = next.heights
 }

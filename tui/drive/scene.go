@@ -68,6 +68,7 @@ func (b *sceneBuilder) build() *scene.Scene {
 	b.addTxnNames(s)
 	markChanges(s, d.action.before)
 	b.addFirstFrame(s)
+	b.addLayout(s)
 	d.cache.lastScene = s
 	// A later scene compares with these, to report each replica that has finished moving to another
 	// node.

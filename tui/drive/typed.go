@@ -344,6 +344,7 @@ func (p linePlayer) resumeAfterBack(journalLen int) {
 		// The result of BACK comes last.
 		d.recentResults = slices.Concat(entry.recentResults, d.recentResults)
 		d.stepStart = entry.stepStart
+		d.layout = entry.layout
 		d.firstUnhiddenSeq = entry.firstUnhiddenSeq
 		// The clock must not retry what it had given up.
 		d.clock.exhaustedTimers = entry.clock.exhaustedTimers
@@ -372,6 +373,7 @@ func (p linePlayer) maybeRerun(stmt *activeStmt) bool {
 	// Find the entry by its ID, because the last action may be a BACK that has returned into the
 	// statement.
 	i := d.undoIndex(stmt.firstActionID)
+	shown := d.layout
 	if i < 0 || d.rewindTo(i) != nil {
 		return false
 	}
@@ -380,6 +382,8 @@ func (p linePlayer) maybeRerun(stmt *activeStmt) bool {
 	d.cache.lastScene = stmt.changeBaseline.before
 	line.isRerun = true
 	p.noteSkipped(p.run(line))
+	// The user does not see the rerun, so the table keeps the heights of the last frame.
+	d.layout = shown
 	return true
 }
 

@@ -74,6 +74,19 @@ type Facts struct {
 	// FirstFrame is the *scene.Scene with which the playing statement began, or nil if none is
 	// playing. This package cannot name that type, because package scene imports it.
 	FirstFrame any
+
+	// Layout starts as a copy of the previous scene's, and screen.KeepLayout updates it. The
+	// driver's state shares it, so going back restores it.
+	Layout *Layout
+}
+
+// Layout has the heights of the table's parts on a screen of W columns and H rows. It is zero until
+// a scene has been shown.
+type Layout struct {
+	W, H     int
+	PartRows []int
+	// IncludesForecast means that the rows were chosen for the statement that is still playing.
+	IncludesForecast bool
 }
 
 // Status says how a statement, or a step of a saga, has ended.

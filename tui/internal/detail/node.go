@@ -15,6 +15,9 @@ type NodeFacts struct {
 	// coordinator of three-phase commit.
 	HasDecidedAsBackup bool
 
+	// PrimaryKey is the key that the subject's secondary lock on the node names in Percolator, or "".
+	PrimaryKey string
+
 	// OpenTxns lists the transactions that the node coordinates, and that have not begun to commit.
 	OpenTxns []uint64
 
@@ -42,6 +45,7 @@ type NodeFacts struct {
 type RecordFacts struct {
 	CommitTS     uint64 // or 0
 	Participants string // as the record's Detail lists them, or ""
+	RaftGroup    string // the range in whose Raft log it is an entry, or ""
 	IsOnFollower bool   // it is a Raft entry of a range that the node does not lead
 }
 

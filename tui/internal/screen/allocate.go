@@ -1,6 +1,9 @@
 package screen
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // This file has the one rule by which rows are divided: among the regions of the screen, and among
 // the entries in a part of a card.
@@ -46,6 +49,11 @@ func (c claim) rowsAt(l level) (rows int) {
 	return rows
 }
 
+// within returns the requests for at most the given rows.
+func (c claim) within(rows int) claim {
+	return slices.DeleteFunc(slices.Clone(c), func(r request) bool { return r.rows > rows })
+}
+
 // next returns the least height above rows that is requested at level l, if there is one.
 func (c claim) next(l level, rows int) (height int, ok bool) {
 	height = unlimited
@@ -60,6 +68,7 @@ func (c claim) next(l level, rows int) (height int, ok bool) {
 // allocation is the result of allocate.
 type allocation struct {
 	rows   []int // of each claim
+	used   int   // their sum
 	free   int   // the rows that no claim could use
 	totals claim // the rows in use after each grant; it is the claim of all the regions as one
 }
@@ -67,21 +76,33 @@ type allocation struct {
 // allocate divides h rows among the claims, level by level. Within a level, the claims take turns
 // in the given order, one request at a time. A request is granted whole or not at all.
 func allocate(h int, claims []claim) allocation {
-	a := allocation{rows: make([]int, len(claims)), free: h}
-	for l := levelMinimum; l <= levelPadding && a.free > 0; l++ {
+	a := newAllocation(h, len(claims))
+	a.grant(claims, levelPadding)
+	return a
+}
+
+func newAllocation(h, numClaims int) allocation {
+	return allocation{rows: make([]int, numClaims), free: h}
+}
+
+// grant gives free rows to the requests up to level last. A later call may have other claims of
+// the same regions, and takes no row away.
+func (a *allocation) grant(claims []claim, last level) {
+	for l := levelMinimum; l <= last && a.free > 0; l++ {
 		for hasGranted := true; hasGranted; {
 			hasGranted = false
 			for i, c := range claims {
 				rows, ok := c.next(l, a.rows[i])
-				if !ok || rows-a.rows[i] > a.free {
+				added := rows - a.rows[i]
+				if !ok || added > a.free {
 					continue
 				}
-				a.free -= rows - a.rows[i]
+				a.free -= added
+				a.used += added
 				a.rows[i] = rows
-				a.totals = append(a.totals, request{l, h - a.free})
+				a.totals = append(a.totals, request{l, a.used})
 				hasGranted = true
 			}
 		}
 	}
-	return a
 }

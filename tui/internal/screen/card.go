@@ -42,7 +42,12 @@ func (p *painter) chooseCards(n int) {
 		p.addEntries(c)
 		if expected := p.forecastOf(c); expected != nil {
 			expected.cardColumns = c.cardColumns
-			p.forecast.addExpectedEntries(expected)
+			p.forecast.addEntries(expected)
+			if p.forecast.isCommitting() {
+				c.demoteCrowdedKeys()
+				c.demotePhaseDetails()
+				expected.demotePhaseDetails()
+			}
 		}
 	}
 }

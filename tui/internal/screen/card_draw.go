@@ -300,11 +300,34 @@ func (p *painter) drawCardTitle(a canvas.Area, c *card) {
 	}
 	if c.facts.IsCoordinator && p.hasVotingBegun() && p.cardsShowSubject() {
 		title = span{longestFit(w, detail.Coordinator, "coord."), style.Text}
+	} else if wordings := p.bufferTitles(c); wordings != nil {
+		title = span{longestFit(w, wordings...), style.Text}
 	}
 	if title.Text != "" && w >= min(phrase.Width(title.Text), readableTitleWidth) {
 		x = spans{title}.cutAtWord(w).draw(a, x, 0, w)
 		a.Put(x, 0, " ", style.Dim)
 	}
+}
+
+// bufferTitles returns the titles of a card that shows buffered writes, longest first, or nil. Its
+// node has those writes as their coordinator, whatever their keys.
+func (p *painter) bufferTitles(c *card) []string {
+	var txns []string
+	for _, role := range c.node.Roles {
+		if role.Unsent != "" {
+			txns = append(txns, p.s.Step.TxnName(role.Txn))
+		}
+	}
+	if txns == nil || c.node.State == view.NodeDown {
+		return nil
+	}
+	list := strings.Join(txns, ", ")
+	titles := []string{"coordinates " + list, "coord. of " + list, detail.Coordinator, "coord."}
+	if n := c.node; n.Span != "" && n.Span != detail.Coordinator {
+		titles = slices.Insert(titles, 0, titles[0]+"; "+n.Range, "coord.; "+n.Range,
+			titles[1]+"; "+c.keyWordings()[0])
+	}
+	return titles
 }
 
 // A title that is cut to fewer cells says nothing.

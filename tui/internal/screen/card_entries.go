@@ -20,6 +20,9 @@ type entry struct {
 	// cutRow is a record cut to one row, for a log in which no form of any record fits, or nil.
 	cutRow spans
 
+	outcome      *entry // the record without which this record is not shown, or nil
+	lacksOutcome bool   // the scene does not have that record
+
 	// addDeferredForms is nil once the entry has its forms. Most older records never get a row,
 	// and so are formatted only on demand.
 	addDeferredForms func()
@@ -179,19 +182,31 @@ func (p *painter) addEntries(c *card) {
 	p.addNotes(c)
 }
 
+// compareTurns orders the entries of a part by their turns. Among equals, a record that needs its
+// outcome comes last.
+func compareTurns(a, b *entry) int {
+	numNeeded := func(e *entry) int {
+		if e.outcome == nil {
+			return 0
+		}
+		return 1
+	}
+	return cmp.Or(
+		cmp.Compare(a.topic, b.topic), cmp.Compare(a.order, b.order), numNeeded(a)-numNeeded(b))
+}
+
 // entryClaims returns the claims of a part's entries in the order of their turns, and the index of
 // the entry that each belongs to. Older records claim nothing once they fill maxOlderRows.
 func entryClaims(entries []*entry, maxOlderRows int) (claims []claim, indexes []int) {
 	indexes = sortedIndexes(len(entries), func(i, k int) int {
-		a, b := entries[i], entries[k]
-		return cmp.Or(cmp.Compare(a.topic, b.topic), cmp.Compare(a.order, b.order))
+		return compareTurns(entries[i], entries[k])
 	})
 	claims = make([]claim, len(entries))
 	olderRows := 0
 	for turn, i := range indexes {
 		e := entries[i]
 		isOlderRecord := e.topic == topicOlderRecord
-		if isOlderRecord && olderRows > maxOlderRows {
+		if e.lacksOutcome || (isOlderRecord && olderRows > maxOlderRows) {
 			continue
 		}
 		e.ensureForms()
@@ -230,6 +245,7 @@ func (c *card) rowsOfEntries(pt part, h int) []int {
 	for turn, n := range granted {
 		rows[indexes[turn]] = n
 	}
+	dropRecordsWithoutOutcome(c.parts[pt], rows)
 	return rows
 }
 

@@ -141,10 +141,10 @@ func logOf(text string) (log []scene.Record) {
 
 func TestLevelsOfLogRecords(t *testing.T) {
 	for log, want := range map[string]string{
-		"1 2 5 0 5 5": "2 2 5 5 5 3",
-		"▸5 ○5 ✗5 5":  "5 3 2 3",
-		"5 START 5":   "5 5 3",
-		"1 START 1 5": "2 5 2 3",
+		"1 2 5 0 5 5": "2 2 6 6 6 4",
+		"▸5 ○5 ✗5 5":  "6 4 2 4",
+		"5 START 5":   "6 6 4",
+		"1 START 1 5": "2 6 2 4",
 	} {
 		p, _ := cardWith(30, scene.Node{Log: logOf(log)})
 		checkRule(t, "levels of "+log, levelsOf(p, walPart), want)
@@ -275,7 +275,7 @@ func TestLocksShareARowOnlyIfTheyAreAlike(t *testing.T) {
 func TestLevelsOfOtherTransactions(t *testing.T) {
 	for want, roles := range map[string][]scene.Role{
 		"1 2 2 2": {{Txn: 9}, {Txn: 2}, {Txn: 5}, {Txn: 6, InDoubt: true}},
-		"5":       {{Txn: 7}, {Txn: 7}, {Txn: 1}},
+		"6":       {{Txn: 7}, {Txn: 7}, {Txn: 1}},
 		"2":       {{Txn: 7, Unsent: "a=1"}},
 	} {
 		p, c := cardWith(30, scene.Node{Roles: roles, Locks: []scene.Lock{{Waiters: []string{"T7"}}}})

@@ -109,6 +109,11 @@ var lockVerbs = map[string]string{
 func (p *painter) addLocks(c *card) {
 	for _, g := range c.splitWideGroups(p.lockGroups(c)) {
 		held := g.heldLine(g.keys, strings.Join(g.holders, ", "))
+		// The word "held" is not worth a second row for a list of keys: "savings, wallet by T7".
+		if len(g.keys) > 1 && g.mode == view.LockIntent {
+			verb := len(g.keys)
+			held = firstFit(c.textWidth, held, slices.Concat(held[:verb], held[verb+1:]), held)
+		}
 		firstKey := andOthers(shortKey(g.keys[0]), len(g.keys))
 		firstHolder := andOthers(g.holders[0], len(g.holders))
 		counted := g.heldLine([]string{firstKey}, firstHolder)

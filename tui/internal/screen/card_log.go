@@ -15,7 +15,8 @@ import (
 )
 
 // This file lists the tail of a node's WAL. A record wraps rather than lose a write. Only a
-// decisive record, or one with a long write, is cut to one row rather than omitted.
+// decisive record, a Raft entry in focus, or a record with a long write, is cut to one row rather
+// than omitted.
 //
 //	● COMMITTED T1 bob=1 @2
 //	● PREPARED T2
@@ -41,6 +42,7 @@ func (p *painter) addLog(c *card) {
 	}
 	columns := p.logColumnsOf(c)
 	lastWriter := lastWriterIn(log)
+	entries := make([]*entry, len(log))
 	for i := range log {
 		t := p.topicOfRecord(c, i, lastWriter)
 		if !showsLog && t != topicMarked {
@@ -48,6 +50,7 @@ func (p *painter) addLog(c *card) {
 		}
 		r := &log[i]
 		e := c.add(walPart, t, nil)
+		entries[i] = e
 		e.isChanged = r.Changed
 		e.order = p.orderOfRecord(log, i)
 		if t == topicLastWrite {
@@ -60,6 +63,7 @@ func (p *painter) addLog(c *card) {
 			e.brief = text.line(text.writes(), "")
 		}
 	}
+	c.linkOutcomes(entries)
 }
 
 func (p *painter) addRecordForms(c *card, e *entry, r *scene.Record, columns logColumns) {
@@ -330,7 +334,10 @@ func (r recordText) addFormsWithWrites(e *entry, writes spans) {
 	t := e.topic
 	hasLongWrite := slices.ContainsFunc(writes, isLong)
 	// Without its writes, a decisive record still shows how far the commit has come.
-	if hasLongWrite || t == topicDecisiveRecord {
+	// A Raft entry in focus does too.
+	isEntryInFocus := c.facts.Records[r.LSN].RaftGroup != "" &&
+		(t == topicRecord || t == topicFollowerRecord)
+	if hasLongWrite || t == topicDecisiveRecord || isEntryInFocus {
 		e.addForm(t, r.oneRowOfWrites(writes))
 	}
 	switch {

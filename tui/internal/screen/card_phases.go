@@ -238,6 +238,9 @@ func (p *painter) phaseDetail(c *card, phase detail.RolePhase, role scene.Role) 
 	// A wide card's first line names the role, and in a vote so does the card's title.
 	isRoleNamed := c.isWide || p.hasVotingBegun()
 	switch {
+	case role.IsLock && c.facts.PrimaryKey != "" && !phase.IsPrimary:
+		link := role.Phase + " → " + c.facts.PrimaryKey
+		return phaseDetail{longestFit(w, link+", "+role.Detail, link, role.Phase), topicPhaseDetail}
 	case role.IsLock:
 		// In Percolator, the Phase is "primary lock" or "secondary lock".
 		return phaseDetail{longestFit(w, role.Phase+", "+role.Detail, role.Phase), topicPhaseDetail}

@@ -62,6 +62,30 @@ var paddedRows = tableRows{phasePart: 2, versionsPart: 2, locksPart: 1, walPart:
 // tableClaims holds the claim of each part.
 type tableClaims [numParts]claim
 
+// claims returns claims to exactly these rows.
+func (t tableRows) claims() (claims tableClaims) {
+	for pt, rows := range t {
+		claims[pt] = anyHeightUpTo(levelMinimum, rows)
+	}
+	return claims
+}
+
+// heightAt returns the height that satisfies all requests up to level l.
+func (c tableClaims) heightAt(l level) (h int) {
+	for _, part := range c {
+		h += part.rowsAt(l)
+	}
+	return h
+}
+
+// within returns the requests that fit in the given rows.
+func (c tableClaims) within(t tableRows) tableClaims {
+	for pt, rows := range t {
+		c[pt] = c[pt].within(rows)
+	}
+	return c
+}
+
 // cardsShowSubject reports whether the cards show the subject's phase. They do not above a picture
 // of many transactions.
 func (p *painter) cardsShowSubject() bool {
@@ -77,10 +101,7 @@ func (p *painter) tableClaims(cards []*card) (claims tableClaims) {
 	if p.picture.keepsLocksVisible && locks.rowsAt(levelSupporting) > 0 {
 		claims[locksPart] = append(locks, request{levelMinimum, locks[0].rows})
 	}
-	filledRows := 0
-	for _, c := range claims {
-		filledRows += c.rowsAt(levelSupporting)
-	}
+	filledRows := claims.heightAt(levelSupporting)
 	least := screenClaims{table: claims}.divide(clamp(filledRows, 1, p.minTableRows())).table
 	for pt, rows := range least {
 		claims[pt] = append(claims[pt], anyHeightUpTo(levelReserved, rows)...)
@@ -104,7 +125,7 @@ func (p *painter) partClaim(cards []*card, pt part) (all claim) {
 		all = append(all, own...)
 	}
 	// Rows that are too few for the next record may still complete another one.
-	if pt == walPart && !p.isPlaying() {
+	if pt == walPart {
 		all = append(all, anyHeightUpTo(levelPadding, min(all.rowsAt(levelOptional), p.c.H))...)
 	}
 	isAlwaysShown := paddedRows[pt] > 0 && (p.cardsShowSubject() || pt == versionsPart)

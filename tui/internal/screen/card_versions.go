@@ -95,6 +95,8 @@ type keyText struct {
 	saysCommitted    bool // the word precedes the timestamp of the newest version
 	hasOtherWriter   bool // the subject has used the key, but the intent is another's
 	namesWriter      bool // of the intent
+
+	isWrittenBySubject bool // its newest version is the subject's
 }
 
 func (p *painter) newKeyText(c *card, i int) keyText {
@@ -105,6 +107,9 @@ func (p *painter) newKeyText(c *card, i int) keyText {
 	}
 	k.hasOtherWriter = hasWriteIntent(k.Key) && k.Intent.Txn != p.subject() &&
 		slices.Contains(c.facts.Keys, k.Name)
+	hasCommitted := func(phase detail.RolePhase) bool { return phase.State == detail.StateCommitted }
+	k.isWrittenBySubject = slices.ContainsFunc(c.facts.Phases, hasCommitted) &&
+		slices.ContainsFunc(c.facts.Writes, func(w detail.Write) bool { return w.Key == k.Name })
 	k.showsWholeValues = k.topic == topicMarked || p.isSelected(c.node)
 	// A user who delivers each message can interleave several commits. Released tapes of such a
 	// run also wait for the name.
@@ -176,7 +181,7 @@ func (k keyText) addFormsOfVersions(e *entry) {
 		abridged := k
 		abridged.omitsUnchanged = true
 		e.addForm(t, c.wrap(abridged.versionsLine(1), unlimited)...)
-		e.addForm(topicOlderVersion, c.wrap(abridged.versionsLine(2), unlimited)...)
+		e.addForm(k.topicOfPrevious(), c.wrap(abridged.versionsLine(2), unlimited)...)
 		e.addForm(topicUnchangedColumns, c.wrap(k.versionsLine(2), unlimited)...)
 		history := topicRowHistory
 		if k.hasVersionsBetweenReadAndNewest() {
@@ -194,19 +199,34 @@ func (k keyText) addFormsOfVersions(e *entry) {
 		e.addForm(t, slices.Concat(intent, newest)...)
 	}
 	topicOfMissed, topicOfOlder := max(t, topicMissedVersion), max(t, topicOlderVersion)
+	topicOfPrevious := max(t, k.topicOfPrevious())
 	if isExpanded := c.isEnlarged && e.isEssential(); isExpanded {
 		topicOfMissed = t
+		topicOfPrevious = t
 		topicOfOlder = t
 	}
-	for i, lines := range k.longerWordings() {
-		lines = slices.Concat(intent, lines)
-		// The first wording ends with the row of the oldest version that was read.
-		if i == 0 && k.hasVersionsBetweenReadAndNewest() {
+	// The newest version may fill the first wording.
+	rowsWithPrevious := len(c.wrap(k.versionsLine(min(2, len(k.Versions))), unlimited))
+	for i, versions := range k.longerWordings() {
+		lines := slices.Concat(intent, versions)
+		switch {
+		case i == 0 && k.hasVersionsBetweenReadAndNewest():
+			// The first wording ends with the row of the oldest version that was read.
 			e.addForm(topicOfMissed, lines...)
-		} else {
+		case len(versions) <= rowsWithPrevious:
+			e.addForm(topicOfPrevious, lines...)
+		default:
 			e.addForm(topicOfOlder, lines...)
 		}
 	}
+}
+
+// topicOfPrevious returns the topic of the version before the newest.
+func (k keyText) topicOfPrevious() topic {
+	if k.isWrittenBySubject && !hasWriteIntent(k.Key) {
+		return topicReplacedVersion
+	}
+	return topicOlderVersion
 }
 
 // hasVersionsBetweenReadAndNewest reports whether the transaction in focus has missed a version

@@ -24,7 +24,8 @@
 // cards, the picture and the text claim the heights at which they would show more facts, and
 // allocate grants those claims level by level (layout.go). The same function divides a part's rows
 // among its entries. An empty card gives its columns to the cards with data (card_widths.go).
-// While a statement plays, the table is sized from a forecast, and stays still (layout_playing.go).
+// The table keeps the heights of the previous frame unless an important fact needs the rows
+// (layout_still.go). A playing statement gets its rows and columns in advance (layout_playing.go).
 //
 // Rows that the last step changed have ▸ in the margin and the accent style. Colour never carries
 // information alone, so the tests read plain text. Whatever does not fit is counted or ends in an

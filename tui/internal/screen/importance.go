@@ -8,6 +8,7 @@ type level int
 const (
 	levelEssential  level = iota // the step cannot be understood without it
 	levelSupporting              // it explains the essential facts
+	levelReplaced                // it is the version that the subject has just overwritten
 	levelHistory                 // it is older state of a node, which only its card shows
 	levelBackground              // it is an earlier result, or another region shows it too
 	levelOptional                // it only fills space that would be blank
@@ -47,6 +48,7 @@ const (
 	topicCrashRecord                 // the last record of a node that is down
 	topicBlocked                     // the note "blocked"
 	topicBlocking                    // the first unanswered inquiries, or a refused outcome
+	topicCatchUp                     // the entries that a replica has missed
 	topicCause                       // another event of the statement or of the account
 	topicAck                         // an acknowledgement
 	topicReplay                      // what a recovery has read
@@ -81,14 +83,16 @@ const (
 	topicMissedVersion // between the version that was read and the newest
 	topicOtherKey
 	topicOtherLock
-	topicRecord    // another record of a transaction in focus
-	topicReplica   // a replica in focus, a candidate, or an elected leader
-	topicNote      // a timer, a fault, or what a recovery has replayed
+	topicRecord  // another record of a transaction in focus
+	topicReplica // a replica in focus, a candidate, or an elected leader
+	topicNote    // a timer, a fault, or what a recovery has replayed
+	topicReplacedVersion
 	topicEmptyPart // a labelled blank row, which says that there are no locks, say
 	topicOlderVersion
 	topicNewRecord      // the last record, or an unsynced one
 	topicLastWrite      // a record of the last transaction that has logged a write on the node
 	topicWaiterSnapshot // the snapshot of a transaction that waits
+	topicPassingDetail  // what a role waits for, while its commit plays
 	topicCrashReason
 	topicFollowerRecord   // a record in focus that the leader's card has too
 	topicUnchangedColumns // of an SQL row
@@ -120,6 +124,7 @@ var importance = [numTopics]level{
 	topicCrashRecord:    levelSupporting,
 	topicBlocked:        levelSupporting,
 	topicBlocking:       levelSupporting,
+	topicCatchUp:        levelSupporting,
 	topicCause:          levelSupporting,
 	topicAck:            levelSupporting,
 	topicReplay:         levelSupporting,
@@ -155,11 +160,13 @@ var importance = [numTopics]level{
 	topicRecord:           levelSupporting,
 	topicReplica:          levelSupporting,
 	topicNote:             levelSupporting,
+	topicReplacedVersion:  levelReplaced,
 	topicEmptyPart:        levelHistory,
 	topicOlderVersion:     levelHistory,
 	topicNewRecord:        levelHistory,
 	topicLastWrite:        levelBackground,
 	topicWaiterSnapshot:   levelBackground,
+	topicPassingDetail:    levelBackground,
 	topicCrashReason:      levelBackground,
 	topicFollowerRecord:   levelBackground,
 	topicUnchangedColumns: levelBackground,

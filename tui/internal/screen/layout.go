@@ -9,7 +9,7 @@ import (
 
 // This file divides the screen's rows. The header, the strip, the divider and the footer have the
 // rows that they need. Each part of the table, the picture and the text state a claim to the other
-// rows, and allocate grants them.
+// rows, and allocate grants them. layout_still.go keeps the heights from one frame to the next.
 
 // The header and the footer take these rows at most.
 const headerRows, maxFooterRows = 1, 2
@@ -35,17 +35,31 @@ type heights struct {
 	picture, text int
 }
 
-// divide divides h rows among the regions. The picture gets the rows that no region claims.
-func (c screenClaims) divide(h int) heights {
-	var claims []claim
+// numRegions counts the parts of the table, the picture and the text.
+const numRegions = int(numParts) + 2
+
+// inTurn lists the claims in the order in which they take turns.
+func (c screenClaims) inTurn() (claims []claim) {
 	for _, pt := range partsInTurn {
 		claims = append(claims, c.table[pt])
 	}
-	a := allocate(h, append(claims, c.picture, c.text))
-	granted := heights{picture: a.rows[numParts] + a.free, text: a.rows[numParts+1]}
+	return append(claims, c.picture, c.text)
+}
+
+// heightsOf reads an allocation among the claims of inTurn.
+func heightsOf(a allocation) heights {
+	granted := heights{picture: a.rows[numParts], text: a.rows[numParts+1]}
 	for i, rows := range a.rows[:numParts] {
 		granted.table[partsInTurn[i]] = rows
 	}
+	return granted
+}
+
+// divide divides h rows among the regions. The picture gets the rows that no region claims.
+func (c screenClaims) divide(h int) heights {
+	a := allocate(h, c.inTurn())
+	granted := heightsOf(a)
+	granted.picture += a.free
 	return granted
 }
 
@@ -66,10 +80,14 @@ func (p *painter) layOut() {
 		claims.picture = p.pictureClaim()
 	}
 	claims.table = p.tableClaims(p.cards)
-	if p.isPlaying() {
-		claims = p.holdStill(claims)
+	granted := p.divideRows(claims)
+	// Rows that are too few for the diagram's next essential round may hold a fact of the table.
+	isShortened := p.picture.isSequence && !p.s.Step.IsRequested && !p.scrollsDiagram()
+	if isShortened && granted.picture < claims.picture.rowsAt(levelEssential) {
+		least := request{levelMinimum, claims.picture.rowsAt(levelMinimum)}
+		claims.picture = append(p.picture.claimWithin(granted.picture), least)
+		granted = p.divideRows(claims)
 	}
-	granted := claims.divide(p.sharedRows())
 	if p.isTableInTheWay(granted) {
 		p.cards = nil
 		claims.table = tableClaims{}
@@ -185,13 +203,17 @@ func (p *painter) claimOfText(otherRows int, results levelRows) claim {
 	}
 	// Even the longest text leaves a picture, and one row of the table.
 	least := min(text[levelEssential], p.sharedRows()-minRegionRows-1)
-	const dividerRows = 1
-	usual := dividerRows + grid.UsualTextRows(p.c.H, p.hasCaptions())
+	usual := p.usualTextRows()
 	// Results beyond the usual rows are so old that they count no more than older records.
 	text[levelBackground] = clamp(usual, text[levelSupporting], text[levelBackground])
 	return slices.Concat(
 		claim{{levelMinimum, least}}, text.claim(), anyHeightUpTo(levelPadding, usual),
 	)
+}
+
+func (p *painter) usualTextRows() int {
+	const dividerRows = 1
+	return dividerRows + grid.UsualTextRows(p.c.H, p.hasCaptions())
 }
 
 func (p *painter) placeRegions(granted heights) {

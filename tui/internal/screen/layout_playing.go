@@ -9,8 +9,9 @@ import (
 	"conclave/tui/scene"
 )
 
-// The table stays still while one statement plays. Its rows and widths then follow from what does
-// not change: the statement's first frame, and a forecast of what its commit will add to that.
+// While a statement plays, the cards' widths follow from what does not change: the statement's first
+// frame, and a forecast of what its commit will add to that. The forecast also gives each part of
+// the table its rows in advance.
 
 // firstFrame returns the scene with which the playing statement began, or nil if none is playing.
 func (p *painter) firstFrame() *scene.Scene {
@@ -114,111 +115,60 @@ func (p *painter) addExpectedRecords(c *card) {
 	}
 }
 
-// addExpectedEntries lists the entries of a forecast's card. The details of the subject's phases
-// change with each message of a commit, and get no rows of their own.
-func (p *painter) addExpectedEntries(c *card) {
-	p.addEntries(c)
-	for _, e := range c.parts[phasePart] {
-		if e.topic == topicPhase && p.isCommitting() {
-			e.forms = e.forms[:1]
-		}
+// expectedClaims returns the claims of the forecast's table, or none if no statement is playing.
+func (p *painter) expectedClaims() tableClaims {
+	const rolesPerNode = 2
+	if !p.isPlaying() {
+		return tableClaims{}
 	}
-}
-
-// The heights that the diagram and the results are expected to reach while a statement plays.
-var (
-	// A request, its reply, and a message in flight; then a record, and the timestamps.
-	expectedRequestRows = levelRows{levelEssential: 3, levelBackground: 4, levelOptional: 6}
-	// PREPARE, the votes, the commit point, and three messages in flight; then the ACKs; then the
-	// PREPARED and COMMITTED records; then a row for each message of three nodes.
-	expectedVotingRows = levelRows{
-		levelEssential: 6, levelSupporting: 7, levelBackground: 9, levelOptional: 16,
-	}
-	// A fault adds a crash and a restart; then an inquiry; then its repeats.
-	expectedFaultRows = levelRows{
-		levelEssential: 8, levelSupporting: 10, levelBackground: 12, levelOptional: 24,
-	}
-	// The running statement and the buttons; then earlier results.
-	expectedResultRows = levelRows{levelEssential: 2, levelBackground: 3, levelOptional: 4}
-)
-
-// holdStill changes the claims of the present frame, so that the table and the divider keep the
-// rows of the forecast. They move only for an essential fact that the forecast lacks.
-func (p *painter) holdStill(now screenClaims) screenClaims {
-	expected := p.expectedClaims(now.picture)
-	rows := expected.divide(p.sharedRows()).table
-	for pt := range numParts {
-		now.table[pt] = p.partClaim(p.cards, pt)
-		needed := now.table[pt].rowsAt(levelEssential)
-		if needed > max(rows[pt], expected.table[pt].rowsAt(levelEssential)) {
-			expected.table[pt] = append(expected.table[pt], request{levelEssential, needed})
-		}
-	}
-	granted := expected.divide(p.sharedRows())
-	rows = granted.table
-
-	// Notes come and go. They are the last part, and so can share the WAL's rows without moving it.
-	shared := rows[walPart] + rows[notesPart]
-	rows[notesPart] = allocate(shared, []claim{now.table[walPart], now.table[notesPart]}).rows[1]
-	rows[walPart] = shared - rows[notesPart]
-
-	still := screenClaims{picture: now.picture, text: anyHeightUpTo(levelSupporting, granted.text)}
-	still.text = append(still.text, request{levelMinimum, now.text.rowsAt(levelMinimum)})
-	for pt := range rows {
-		still.table[pt] = anyHeightUpTo(levelReserved, rows[pt])
-	}
-	return still
-}
-
-// expectedClaims returns the claims of the forecast. A picture of a fixed size keeps its own claim.
-func (p *painter) expectedClaims(picture claim) screenClaims {
-	const rolesPerNode, maxMissingRows = 2, 2
-	expected := screenClaims{
-		table:   p.tableClaims(p.forecast.cards),
-		picture: picture,
-		text:    p.expectedTextClaim(),
-	}
-	diagram := expectedRequestRows
-	if p.forecast.hasVotingBegun() && p.cardsShowSubject() {
-		diagram = expectedVotingRows
-		if a := p.forecast.account(); a != nil && len(a.Faults) > 0 {
-			diagram = expectedFaultRows
-		}
+	expected := p.tableClaims(p.forecast.cards)
+	if p.expectsVotes() {
 		// The second row is for a coordinator's role as participant, or else for what it waits for.
 		phases := request{importance[topicPhaseDetail], rolesPerNode}
 		if slices.ContainsFunc(p.forecast.cards, (*card).hasBothRoles) {
 			phases.level = importance[topicPhase]
 		}
-		expected.table[phasePart] = append(expected.table[phasePart], phases)
-	}
-	if growsWithEvents := picture != nil && p.picture.wantedHeight == 0; growsWithEvents {
-		least := max(diagram[levelEssential]-maxMissingRows, minRegionRows)
-		expected.picture = append(diagram.claim(), request{levelMinimum, min(least, p.c.H/4)})
-		// The table cannot grow later, whereas the diagram needs its last rows only at times.
-		for pt, c := range expected.table {
-			essential := anyHeightUpTo(levelRequested, c.rowsAt(levelEssential))
-			expected.table[pt] = append(c, essential...)
-		}
+		expected[phasePart] = append(expected[phasePart], phases)
 	}
 	return expected
 }
 
-func (p *painter) expectedTextClaim() claim {
-	const dividerRows, maxWaitingRows, usualWidth = 1, 3, 80
-	if p.listsAccount() {
-		return p.textClaim()
+func (p *painter) expectsVotes() bool {
+	return p.isPlaying() && p.forecast.hasVotingBegun() && p.cardsShowSubject()
+}
+
+// numWritingCards counts the cards whose nodes have some of the subject's writes.
+func (p *painter) numWritingCards() (n int) {
+	for _, c := range p.cards {
+		if c.facts.Writes != nil {
+			n++
+		}
 	}
-	// A schedule has its results and its waits in its own rows, so only the buttons follow it.
-	// A second row is for an alarm, such as a deadlock.
-	if p.isPlayingSchedule() {
-		return p.claimOfText(dividerRows, levelRows{levelEssential: 1, levelSupporting: 2})
+	return n
+}
+
+// demotePhaseDetails keeps the details of the subject's phases from moving the table. They change
+// with each message of a commit, and the diagram shows those messages.
+func (c *card) demotePhaseDetails() {
+	for _, e := range c.parts[phasePart] {
+		for i := 1; i < len(e.forms) && e.topic == topicPhase; i++ {
+			e.forms[i].level = max(e.forms[i].level, importance[topicPassingDetail])
+		}
 	}
-	rows := dividerRows + min(len(p.forecast.s.Step.Waiting), maxWaitingRows)
-	// On a narrow screen, the divider and the buttons wrap.
-	if p.c.W < usualWidth {
-		rows += 2
+}
+
+// demoteCrowdedKeys limits the keys outside the focus to the rows of the forecast, on a node that
+// has many. They would otherwise take each row that the diagram frees for one frame.
+func (c *card) demoteCrowdedKeys() {
+	const fewKeys = 5
+	for _, e := range c.parts[versionsPart] {
+		if e.topic != topicOtherKey || len(c.node.Keys) <= fewKeys {
+			continue
+		}
+		for i := range e.forms {
+			e.forms[i].level = max(e.forms[i].level, levelReplaced)
+		}
 	}
-	return p.claimOfText(rows, expectedResultRows)
 }
 
 // hasBothRoles reports whether a live node coordinates the subject, and has some of its writes.

@@ -37,6 +37,8 @@ type picture struct {
 	// isSequence marks the sequence diagram, which needs the cards because its lifelines run down
 	// from them.
 	isSequence bool
+	// claimWithin returns the claim of a sequence diagram that cannot have more than h rows.
+	claimWithin func(h int) claim
 
 	// A picture is either drawn by draw, or consists of a title, headings, and lines that scroll
 	// below them.

@@ -91,6 +91,7 @@ func (p *painter) sequencePicture() picture {
 		pic.wantedHeight = heights[levelEssential]
 		pic.minCardHeight = boxBorders + 2
 	}
+	pic.claimWithin = d.claimWithin
 	pic.draw = func(a canvas.Area) { p.drawSequence(a, d) }
 	return pic
 }
@@ -127,6 +128,24 @@ func (d *sequenceDiagram) claim(heights levelRows) claim {
 		c = append(c, request{l, numRows})
 	}
 	return append(c, anyHeightUpTo(levelOptional, min(heights[levelOptional], screenRows))...)
+}
+
+// claimWithin returns a claim to the rows that the diagram shows at height h, each at the level of
+// its events. The essential rows have been granted already, and so go first.
+func (d *sequenceDiagram) claimWithin(h int) claim {
+	rows, _ := d.fit(h)
+	var heights levelRows
+	for l := range heights {
+		chosen := roundSet{}
+		for _, e := range slices.Concat(rows...) {
+			isListed := d.p.listsAccount() && e.IsInAccount()
+			if importance[d.topics[e.Round]] <= level(l) || isListed {
+				chosen.add(e.Round)
+			}
+		}
+		heights[l] = min(len(d.arrange(chosen, sharedRows)), h)
+	}
+	return append(heights.claim(), anyHeightUpTo(levelRequested, heights[levelEssential])...)
 }
 
 // isInFlight reports whether a row is that of a message in flight, which never shares its row.

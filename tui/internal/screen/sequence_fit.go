@@ -110,7 +110,7 @@ func (d *sequenceDiagram) heights() (heights levelRows) {
 // fit returns the most important events that h rows can show, and the number of the others. It
 // returns more rows if the messages in flight need them, or if the user scrolls through all events.
 func (d *sequenceDiagram) fit(h int) (rows [][]event, numOmitted int) {
-	if d.p.ui.Focus.Panel == Diagram || *d.p.scrolledUp() > 0 {
+	if d.p.scrollsDiagram() {
 		return d.allRows, 0
 	}
 	if len(d.allRows) <= h {
@@ -139,6 +139,8 @@ func (d *sequenceDiagram) fit(h int) (rows [][]event, numOmitted int) {
 	}
 	return rows, numOmitted
 }
+
+func (p *painter) scrollsDiagram() bool { return p.ui.Focus.Panel == Diagram || *p.scrolledUp() > 0 }
 
 // splitFans gives the arrows of fans their own rows, until there are h. It uses the rows that are
 // too few for any omitted round.

@@ -69,7 +69,7 @@ func TestDiagramTakesRoundsByImportance(t *testing.T) {
 		"6-7 n2>n1 VOTE cause=1; 8-9 n3>n1 VOTE cause=3; 10 n1 point; 11 n1 crash; 12 n1 restart;" +
 		"13-14 n1>n2 COMMIT; 15-16 n2>n1 ACK cause=13; 17 n1 END synced")
 	d := painterWithCards().newSequenceDiagram(&sequence.Merged{Events: events})
-	checkRule(t, "heights", d.heights(), levelRows{6, 7, 7, 8, 11})
+	checkRule(t, "heights", d.heights(), levelRows{6, 7, 7, 7, 8, 11})
 	for h, want := range map[int]string{
 		3:  "10|11|12 +8",
 		6:  "1 3|6 8|10|11|12|13 +3",

@@ -133,7 +133,7 @@ func formatTimeRange(first, last time.Duration) string {
 func (p *painter) timeWidth(steps sequence.StepSet) int {
 	w := p.cards[0].lifelineX - labelPadding
 	if p.listsAccount() && !steps.IsEmpty() {
-		w -= len(" " + steps.String() + ".")
+		w -= phrase.Width(" " + p.stepsLabel(steps))
 	}
 	return w
 }
@@ -211,13 +211,28 @@ func (p *painter) drawMargin(a canvas.Area, y int, m margin, steps sequence.Step
 			end--
 		}
 		const space = 1
-		end = a.PutRight(end-space, y, steps.String()+".", style.Accent) - space
+		end = a.PutRight(end-space, y, p.stepsLabel(steps), style.Accent) - space
 		text = m.fit(end - edgeWidth)
 	}
 	if m.isSelected {
 		m.ink = style.Accent
 	}
 	a.PutIn(edgeWidth, y, end-edgeWidth, text, m.ink)
+}
+
+// stepsLabel returns "2,3,4.", or "2–4." if the margin is too narrow for that. If even the range
+// does not fit or has a gap, an ellipsis stands for the later steps.
+func (p *painter) stepsLabel(steps sequence.StepSet) string {
+	numbers := steps.Numbers()
+	first, last := numbers[0], numbers[len(numbers)-1]
+	labels := []string{steps.String() + "."}
+	if len(numbers) == 1 {
+		return labels[0]
+	}
+	if hasNoGap := last-first == len(numbers)-1; hasNoGap {
+		labels = append(labels, fmt.Sprintf("%d–%d.", first, last))
+	}
+	return longestFit(p.cards[0].lifelineX-labelPadding, append(labels, fmt.Sprint(first, ",…"))...)
 }
 
 // stepNumbers returns the steps of the account whose numbers each row gets. The numbers ascend, and

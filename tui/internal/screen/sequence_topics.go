@@ -85,6 +85,8 @@ func (c *classifier) topicOf(i int) topic {
 	switch {
 	case e.Kind == sequence.InFlight:
 		return topicInFlight
+	case e.IsCatchUp:
+		return topicCatchUp
 	case e.IsFault():
 		t = topicFault
 	case e.IsMessage():

@@ -1,0 +1,130 @@
+package tui
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"conclave/internal/testutil/testsize"
+)
+
+func (s *harness) bottomOfTable() int {
+	return slices.IndexFunc(strings.Split(s.screen(), "\n"), bottomBorder.MatchString)
+}
+
+// linesWithoutFaults returns n lines of PUT, GET and COMMIT on three keys.
+func linesWithoutFaults(seed, n int) []string {
+	l := &lecturer{r: rand.New(rand.NewPCG(uint64(seed), 69))}
+	l.keys = [][]string{
+		{"coffee", "milk", "tea"}, {"alice", "bob", "zoe"}, {"a", "b", "c"},
+		{"checking", "savings", "wallet"},
+	}[seed%4]
+	for len(l.lines) < n {
+		switch l.r.IntN(5) {
+		case 0, 1:
+			l.addf("put %s %s", l.key(), l.value())
+		case 2:
+			l.addf("get %s", l.key())
+		case 3:
+			l.beginTransfer()
+			l.addf("commit")
+		default:
+			l.addf("begin")
+			l.addf("put %s %s", l.key(), l.value())
+			l.addf("put %s %s", l.key(), l.value())
+			l.addf("commit")
+		}
+	}
+	return l.lines[:n]
+}
+
+func TestTableMovesAtMostOnceInFourLines(t *testing.T) {
+	const numLines = 20
+	for seed := range testsize.Scale(1, 4, 24) {
+		for _, size := range [][2]int{{80, 24}, {120, 30}} {
+			t.Run(fmt.Sprint(seed, size), func(t *testing.T) {
+				t.Parallel()
+				s := newHarness(t, "", size[0], size[1])
+				bottom := s.bottomOfTable()
+				var moves []string
+				for _, line := range linesWithoutFaults(seed, numLines) {
+					s.playFrames(line, func() {
+						if y := s.bottomOfTable(); y != bottom {
+							bottom = y
+							moves = append(moves, s.screen())
+						}
+					})
+				}
+				t.Logf("%d moves", len(moves))
+				if len(moves) > numLines/4 {
+					t.Errorf("the table has moved to:\n%s", strings.Join(moves, "\n"))
+				}
+			})
+		}
+	}
+}
+
+// playFrames lets a line play, and calls visit after each of its events.
+func (s *harness) playFrames(line string, visit func()) {
+	for s.start(line, 0); s.m.playback.state == linePlaying; {
+		visit()
+		s.send(tick{s.m.playback.generation, s.m.playback.frames})
+	}
+	visit()
+}
+
+func TestPutShowsTheVersionThatItHasReplaced(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24).enter("MSET milk 1 tea 1")
+	for _, key := range []string{"apples", "bread", "cheese", "coffee", "dates", "eggs", "flour"} {
+		s.enter("PUT "+key+" stale", "PUT "+key+" fresh")
+		card, _ := readCard(s.screen(), "n1")
+		versions := strings.Join(card.parts["versions"], " ")
+		if !factPattern(key + `=fresh @\d+, was stale`).MatchString(versions) {
+			t.Fatalf("the old value of %s is missing:\n%s", key, s.screen())
+		}
+	}
+}
+
+func TestBackRestoresTheHeights(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24).enter("PUT milk 1")
+	before := s.bottomOfTable()
+	if s.enter("MSET a 1 b 1 c 1 d 1 e 1 f 1 g 1 h 1 i 1").bottomOfTable() == before {
+		t.Fatalf("the table has not grown:\n%s", s.screen())
+	}
+	if s.enter("BACK").bottomOfTable() != before {
+		t.Errorf("the table ended in row %d:\n%s", before, s.screen())
+	}
+}
+
+func TestStepOfAScriptDoesNotDependOnThePathToIt(t *testing.T) {
+	t.Parallel()
+	const script = "PUT milk 1\nMSET a 1 b 1 c 1 d 1 e 1 f 1 g 1 h 1 i 1\nRESET\nPUT tea 2\n"
+	stepped := newHarness(t, script, 80, 24)
+	for step := 1; !stepped.m.driver.Ended(); step++ {
+		direct := newHarness(t, script, 80, 24)
+		direct.runCmd(direct.m.seek(step))
+		if got, want := direct.screen(), stepped.press("space").screen(); got != want {
+			t.Errorf("--step %d shows\n%s\nand space shows\n%s", step, got, want)
+		}
+	}
+}
+
+func TestVotesTakeTheBlankRowsOfAPlayingCommit(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24).enter("begin; put kim 1; put zoe 2", "kill n2 at vote.sent")
+	s.pauseAt("commit", 0).pressUntil("right", "commit point")
+	for ; s.m.hasLineInFlight(); s.press("right") {
+		s.drawsRows("YES", "commit point")
+	}
+}
+
+func TestTerminalWithoutASizeIs80x24(t *testing.T) {
+	t.Parallel()
+	if got, want := newHarness(t, "", 0, 0).screen(), newHarness(t, "", 80, 24).screen(); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
