@@ -52,7 +52,9 @@ type Result struct {
 type Wait struct {
 	Key    string
 	Txn    uint64 // a transaction that blocks it now; 0 if its request is no longer queued
-	Reason string // WaitLock, WaitInDoubt, WaitTTL, WaitStep, WaitBreakpoint or WaitSync
+	Reason string // WaitLock, WaitInDoubt, WaitTTL, WaitStep, WaitBreakpoint, WaitSync or WaitRetry
+	// DownNode is, for WaitRetry, the node that the last attempt found down, or "".
+	DownNode string
 }
 
 // Completion is the result of an operation, with the time at which it ended.

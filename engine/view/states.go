@@ -76,6 +76,7 @@ const (
 	WaitStep       = "step"    // AUTO is off
 	WaitBreakpoint = "break"   // the cluster is paused at a breakpoint
 	WaitSync       = "sync"    // a sync of real files is running
+	WaitRetry      = "retry"   // a saga with a deadline retries a step that has met an outage
 )
 
 // Phases of a coordinator (TxnRole.Phase, CommitProgress.Phase).

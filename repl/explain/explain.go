@@ -89,6 +89,10 @@ func describeWait(on engine.Wait, names txnname.Namer) string {
 		return "at a BREAK, for STEP or RUN"
 	case on.Reason == view.WaitSync:
 		return "for a sync of the log"
+	case on.Reason == view.WaitRetry && on.DownNode != "":
+		return fmt.Sprintf("for RECOVER %s: the saga retries", on.DownNode)
+	case on.Reason == view.WaitRetry:
+		return "for an unavailable node: the saga retries"
 	case on.Key == "" && on.Txn == 0:
 		return "for a reply"
 	case on.Key == "":

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/internal/engineapi/errcode"
+	"conclave/repl/internal/extension"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -13,7 +14,8 @@ import (
 // This file handles work that no session's statement starts directly. "AFTER 5ms stmt" runs stmt
 // when a timer fires. The model checker ignores time, so stmt may run at any moment after the AFTER
 // itself. It is modelled as a thread (a session's list of statements) of its own, which is disabled
-// until the AFTER has been reached. Sagas and services take their steps in response to events.
+// until the AFTER has been reached. The deadline of a saga is such a thread too.
+// Sagas and services take their steps in response to events.
 
 // gate is the position of the AFTER that enables a thread.
 type gate struct {
@@ -33,12 +35,41 @@ func (p *Program) appendAfter(
 		p.ignored = append(p.ignored, st)
 		return kept
 	}
+	name := p.addGate("after", gate{session: st.Session})
+	return append(kept, lang.Statement{Pos: st.Pos, Session: name, Node: then})
+}
+
+// addDeadlines adds a thread for the deadline of each SAGA with a TIMEOUT.
+func (p *Program) addDeadlines() {
+	for _, st := range p.setup {
+		p.addDeadline(st.Node, gate{})
+	}
+	for _, t := range p.threads {
+		for i := range t.stmts {
+			p.addDeadline(t.stmts[i].Node, gate{session: t.session, position: i + 1})
+		}
+	}
+}
+
+func (p *Program) addDeadline(st lang.Stmt, g gate) {
+	start, isSaga := st.(lang.Saga)
+	if !isSaga || !start.HasTimeout {
+		return
+	}
+	name := p.addGate("deadline", g)
+	expire := lang.Statement{Session: name, Node: extension.StepSaga{Name: start.Name}}
+	t := p.thread(name)
+	t.stmts = append(t.stmts, step{Statement: expire})
+}
+
+// addGate returns the name of a new session that g enables.
+func (p *Program) addGate(prefix string, g gate) string {
 	if p.gates == nil {
 		p.gates = map[string]gate{}
 	}
-	name := fmt.Sprintf("after-%d", len(p.gates)+1)
-	p.gates[name] = gate{session: st.Session}
-	return append(kept, lang.Statement{Pos: st.Pos, Session: name, Node: then})
+	name := fmt.Sprintf("%s-%d", prefix, len(p.gates)+1)
+	p.gates[name] = g
+	return name
 }
 
 // placeGate records the position of an AFTER within its session.

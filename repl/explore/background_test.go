@@ -14,6 +14,9 @@ func TestBackgroundWork(t *testing.T) {
 			"GET a 1, 2", "NIL"},
 		"a service reacts once": {"WHEN c PREFIX in DO INCR total\nann: PUT in 1\nbob: GET total",
 			"GET total 1, NIL", " 2,"},
+		"a deadline races with SAGA END": {
+			"CLUSTER NODES 1\nann: SAGA s TIMEOUT 30s; DO INCR a UNDO INCR a -1; SAGA END; GET a",
+			"SAGA END committed, NO_TXN", "-1,"},
 		"a saga is taken over": {"CLUSTER NODES 1\nann: SAGA s; DO INCR a\nbob: KILL ann; SAGA s",
 			"cancelled", " 2,"},
 	} {

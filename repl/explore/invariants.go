@@ -10,6 +10,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/text/phrase"
+	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -213,6 +214,9 @@ func (t *thread) startsWithBegin() bool {
 
 // nodesOf returns the nodes that host the keys that a statement may touch.
 func nodesOf(c *engine.Cluster, st lang.Stmt) []string {
+	if _, expires := st.(extension.StepSaga); expires {
+		return c.NodeNames()
+	}
 	op, onData := session.OpOf(st)
 	_, moves := st.(lang.Move)
 	if _, splits := st.(lang.Split); splits || moves || lang.TreeOf(st) != nil ||

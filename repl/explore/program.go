@@ -80,6 +80,7 @@ func read(name string, src []byte, actions hooks) (*Program, []error) {
 	if err != nil {
 		return nil, []error{err}
 	}
+	p.addDeadlines()
 	p.expectations = readExpectations(stmts, kept)
 	for _, t := range p.threads {
 		for i := range t.stmts {

@@ -12,6 +12,7 @@ import (
 	"conclave/engine"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -96,6 +97,7 @@ func (p *Program) start(o runOptions) (*runner, error) {
 			}
 		}
 	}
+	sessionhook.Sessions.FreezeDeadlines(s)
 	run.cluster = s.Cluster()
 	run.cluster.SetAuto(false)
 	run.cluster.Explorer().TrackReadOnly()

@@ -14,11 +14,12 @@ import (
 // This scenario runs sagas among the usual clients and faults. The orchestrating clients are
 // killed, and take over each other's sagas. Each step increments its own key and its compensation
 // increments another, so the data shows how often each ran. All steps also write one shared key, so
-// that they conflict.
+// that they conflict. The sagas that sue begins have a deadline.
 
 var sagaScenario = &scenario{
 	name: "sagas", next: nextSagaStatement,
-	events: []string{covStepReplyLost, covBackgroundCompensation, covSagaTakenOver},
+	events: []string{covStepReplyLost, covBackgroundCompensation, covSagaTakenOver,
+		covSagaExpired},
 	checkers: checkers{func() checker {
 		c := &sagaChecker{current: map[string]string{}, abandoned: map[string]string{}}
 		return checker{onResult: c.onResult, onHealed: finishSagas, onEnd: c.onEnd}
@@ -29,6 +30,7 @@ const (
 	covStepReplyLost          = "a saga step committed but its reply was lost"
 	covBackgroundCompensation = "a saga finished compensating in the background"
 	covSagaTakenOver          = "a client found its saga taken over"
+	covSagaExpired            = "a saga expired"
 )
 
 var orchestrators = []string{"sam", "sue"}
@@ -78,6 +80,9 @@ func sagaStatement(gen *generator, name string) string {
 	case !has && len(open) > 0 && gen.chance(300):
 		return "SAGA " + open[gen.IntN(len(open))].Name
 	case !has && gen.chance(800):
+		if name == "sue" {
+			return "SAGA " + gen.freshValue() + " TIMEOUT " + gen.oneOf("40ms", "300ms", "3s", "20s")
+		}
 		return "SAGA " + gen.freshValue()
 	case gen.chance(250):
 		return gen.oneOf("SAGA END", "SAGA CANCEL", "SAGA CANCEL")
@@ -104,6 +109,7 @@ func finishSagas(sim *simulation) {
 type sagaChecker struct {
 	keys         []string // every step that was submitted
 	done, failed []string
+	ended        []string          // the sagas whose SAGA END has succeeded
 	current      map[string]string // the saga that each session last began or took over
 	abandoned    map[string]string // owners of sagas that are compensating with no client waiting
 }
@@ -119,6 +125,10 @@ func (c *sagaChecker) onResult(sim *simulation, r *session.Result) {
 	case lang.Saga:
 		if r.Status == session.OK {
 			c.current[r.Session] = st.Name
+		}
+	case lang.SagaEnd:
+		if r.Status == session.OK {
+			c.ended = append(c.ended, c.current[r.Session])
 		}
 	case lang.Do:
 		if !slices.Contains(mirrorServices, r.Session) { // a service reports its reactions as DO
@@ -144,8 +154,10 @@ func (c *sagaChecker) recordStep(sim *simulation, r *session.Result, key string)
 	}
 	v := sagaNamed(sim, c.current[r.Session])
 	sim.covered.countIf(covSagaTakenOver, r.Error.Code == errcode.Conflict && v.Owner != r.Session)
+	// A step that had no result at the deadline may have committed. The expiry then compensates it.
+	hasExpired := r.Error.Code == errcode.NoTxn && v.Timeout > 0
 	ambiguous := r.Error.Code == errcode.OutcomeUnknown || r.Error.Code == errcode.Invariant ||
-		isOverdue(r) && !stepRuledOut(&v, key)
+		((isOverdue(r) || hasExpired) && !stepRuledOut(&v, key))
 	if !ambiguous {
 		c.failed = append(c.failed, key)
 	}
@@ -165,8 +177,12 @@ func stepRuledOut(v *session.SagaView, label string) bool {
 	if slices.ContainsFunc(v.Steps, func(s saga.Step) bool { return s.Label == label }) {
 		return false
 	}
-	return v.State == saga.Undone ||
-		slices.ContainsFunc(v.Steps, func(s saga.Step) bool { return s.Undo == "" })
+	return v.State == saga.Undone || hasPivot(v)
+}
+
+// hasPivot reports whether a step of the saga has no compensation.
+func hasPivot(v *session.SagaView) bool {
+	return slices.ContainsFunc(v.Steps, func(s saga.Step) bool { return s.Undo == "" })
 }
 
 // sagaNamed returns the current view of a saga, or the zero view if there is none.
@@ -197,6 +213,7 @@ func (c *sagaChecker) onEnd(sim *simulation) {
 		if v.State == saga.Undoing || v.State == saga.Stuck || v.Running != "" {
 			sim.fail("saga", "after healing, saga %s is %s %s", v.Name, v.State, v.Running)
 		}
+		c.checkDeadline(sim, &v)
 		for i, step := range v.Steps {
 			// The first Standing steps have not been compensated.
 			sim.expectValue("step lost", step.Label, "1")
@@ -206,6 +223,18 @@ func (c *sagaChecker) onEnd(sim *simulation) {
 				sim.expectValue("compensation", step.Label+undoneSuffix, "1")
 			}
 		}
+	}
+}
+
+// checkDeadline checks rule J8 after healing.
+func (c *sagaChecker) checkDeadline(sim *simulation, v *session.SagaView) {
+	sim.covered.countIf(covSagaExpired, v.Expired)
+	isPastDeadline := v.Timeout > 0 && int64(v.Deadline) < sim.Cluster().Now()
+	switch {
+	case v.Expired && (hasPivot(v) || slices.Contains(c.ended, v.Name)):
+		sim.fail("saga", "saga %s has expired after SAGA END or a step without UNDO", v.Name)
+	case isPastDeadline && v.State == saga.Open && !hasPivot(v):
+		sim.fail("saga", "after healing, saga %s is open past its deadline", v.Name)
 	}
 }
 

@@ -73,7 +73,7 @@ var syntaxCases = []struct {
 	{"BEGIN AS OF now", 13, `expected a timestamp, found "now"; HELP BEGIN shows the syntax`},
 	{"SCAN a LIMIT", 13, "expected an integer, found the end of the line; " +
 		"HELP SCAN shows the syntax"},
-	{"STEP 1.5", 6, `expected TIMER, POINT, an integer, a node (n1, n2, ...) or the end of the ` +
+	{"STEP 1.5", 6, `expected TIMER, POINT, SAGA, an integer, a node (n1, n2, ...) or the end of the ` +
 		`statement, found "1.5"; ` +
 		`HELP STEP shows the syntax`},
 	{"ADVANCE 5", 9, `expected a duration with its unit, as in 5ms, found "5"; ` +

@@ -105,7 +105,8 @@ func Topics() []string {
 	for _, r := range rows {
 		words = append(words, r.Options()...)
 	}
-	words[slices.Index(words, "STRICT")] = "strict" // a released topic too
+	words[slices.Index(words, "STRICT")] = "strict"   // a released topic too
+	words[slices.Index(words, "TIMEOUT")] = "timeout" // as is TIMEOUT
 	words = slices.Concat(words, Lessons(), synonyms(), relatedWords(), dialectTopics())
 	for _, p := range outputPages {
 		words = append(words, p.words()...)

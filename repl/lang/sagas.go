@@ -2,9 +2,11 @@ package lang
 
 // Sagas, the change feed, and the services that consume it.
 type (
-	// Saga is SAGA name.
+	// Saga is SAGA name [TIMEOUT duration].
 	Saga struct {
-		Name string `is:"saga"`
+		Name       string `is:"saga"`
+		HasTimeout bool
+		Timeout    Dur `from:"1"`
 	}
 	SagaEnd    struct{} // SAGA END
 	SagaCancel struct{} // SAGA CANCEL
@@ -19,11 +21,12 @@ type (
 		Prefix string
 		Limit  Num `from:"1"`
 	}
-	// When is WHEN name PREFIX p DO writes [ELSE writes], or WHEN name OFF.
+	// When is WHEN name PREFIX p [RESUME] DO writes [ELSE writes], or WHEN name OFF.
 	When struct {
 		Name, Prefix string
 		Do, Else     Writes
 		Off          bool
+		Resume       bool
 	}
 	Whens struct{} // WHENS
 	// KillClient is KILL session.
@@ -76,6 +79,7 @@ func (s When) read(c *cursor) Stmt {
 		return s
 	}
 	s.Prefix = c.text(kindOfName["p"])
+	s.Resume = c.accept("RESUME")
 	c.require("DO")
 	s.Do = c.writes(true)
 	if c.accept("ELSE") {
@@ -89,7 +93,9 @@ func (s When) write(w *writer) {
 		w.emit(s.Name, "OFF")
 		return
 	}
-	w.emit(s.Name, "PREFIX", Quote(s.Prefix), "DO", s.Do.String())
+	w.emit(s.Name, "PREFIX", Quote(s.Prefix))
+	w.emitIf(s.Resume, kw("RESUME"))
+	w.emit("DO", s.Do.String())
 	w.emitIf(s.Else != nil, kw("ELSE"), s.Else)
 }
 

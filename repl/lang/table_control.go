@@ -29,6 +29,10 @@ var timeRows = []Row{
 			"and between the messages of a decision. It needs AUTO OFF. The dashboard plays a " +
 			"statement in such steps.",
 		Example: "AUTO OFF; PUT bob 10; STEP POINT; WAL n1"},
+	{Form: "STEP SAGA name", Stmt: extension.StepSaga{}, Does: trait.OrdersEvents,
+		Text: "Moves the deadline of a saga with a TIMEOUT to the present, so that its expiry can " +
+			"begin between any two events. EXPLORE uses it.",
+		Example: "SAGA trip TIMEOUT 30s; STEP SAGA trip; SAGAS => expiry=expired"},
 	{Form: "RUN [duration]", Stmt: Run{}, Does: trait.OrdersEvents | Steps,
 		Text: "Runs the cluster until every statement that is waiting for STEP or at a breakpoint " +
 			"has finished or blocked. With a duration, it runs for that much virtual time.",

@@ -1,11 +1,14 @@
 package lang
 
 var sagaRows = []Row{
-	{Form: "SAGA name", Stmt: Saga{}, Does: Ends | Steps | Portable,
+	{Form: "SAGA name [TIMEOUT duration]", Stmt: Saga{}, Does: Ends | Steps | Portable,
 		Text: "Begins a saga in this session, or resumes the saga with that name, and returns the " +
 			"number of completed steps. A saga that is stuck or undoing resumes its compensations. Its " +
-			"state is stored in the key saga/NAME. See LESSON saga.",
-		Example: "SAGA dinner => 0; DO PUT dish ann; SAGA END"},
+			"state is stored in the key saga/NAME. With TIMEOUT, steps are retried through an outage " +
+			"until that deadline, at which an unfinished saga expires: it is compensated, even if " +
+			"its client has crashed. See LESSON saga.",
+		Example: "SAGA dinner => 0; DO PUT dish ann; SAGA END\n" +
+			"SAGA trip TIMEOUT 30s; DO PUT seat ann UNDO DELETE seat\nADVANCE 30s; GET seat => NIL"},
 	{Form: "SAGA END", Stmt: SagaEnd{}, Does: Ends | Steps | Portable,
 		Text:    "Completes the saga and keeps all of its steps.",
 		Example: "SAGA dinner; DO PUT dish ann; SAGA END => COMMITTED"},
@@ -19,17 +22,19 @@ var sagaRows = []Row{
 		Example: "SAGA pay; DO INCR ann -3 & INCR fee UNDO INCR ann 3 & INCR fee -1"},
 	{Form: "SAGAS", Stmt: Sagas{}, Does: Inspects | Portable,
 		Text: "Lists the sagas with their state (open, undoing, stuck, done or undone), number of " +
-			"completed steps and owning session.",
+			"completed steps and owning session, and any deadline.",
 		Example: "SAGA dinner; SAGAS => saga=dinner state=open"},
 	{Form: "CHANGES [FROM ts] [PREFIX p] [LIMIT n]", Stmt: Changes{}, Does: Inspects,
 		Text: "Shows the change feed: the committed writes in timestamp order, with old and new " +
 			"values. It stops before the first undecided transaction.",
 		Example: "PUT bob 1; PUT bob 2; CHANGES => old=1 new=2"},
-	{Form: "WHEN name PREFIX p DO writes [ELSE writes]\nWHEN name OFF", Stmt: When{},
+	{Form: "WHEN name PREFIX p [RESUME] DO writes [ELSE writes]\nWHEN name OFF", Stmt: When{},
 		Text: "Starts a service that processes each later change under the prefix exactly once. In " +
 			"the writes, {key} (without the prefix), {value} and {old} are replaced by those of the " +
 			"change. If the writes fail, the ELSE writes run instead. The consumer offset is stored in " +
-			"the key when/NAME. OFF removes the service.",
+			"the key when/NAME. With RESUME, the service stores its offset when it is first " +
+			"declared, and later continues from the stored offset, as after a restart with --data. " +
+			"OFF removes the service.",
 		Example: "WHEN copy PREFIX in/ DO PUT out/{key} {value}\nPUT in/a 1; GET out/a => 1"},
 	{Form: "WHENS", Stmt: Whens{}, Does: Inspects,
 		Text: "Lists the services with their state (running, " +

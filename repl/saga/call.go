@@ -3,6 +3,7 @@ package saga
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"conclave/engine/planted"
 	"conclave/repl/lang"
@@ -18,6 +19,12 @@ type Handle struct {
 
 	turn      int // the client's fencing token
 	stepCount int // DO statements issued in this turn
+
+	env        environment // nil if the client ignores deadlines
+	hasExpired bool        // the saga has expired, although Known may not show that
+	// numDecisive counts the transactions that may have committed SAGA END or the pivot without the
+	// client knowing. While there is one, the saga may not expire.
+	numDecisive int
 }
 
 // phase is the purpose of a Call's next transaction. The order matters: the phases from aborting on
@@ -41,13 +48,15 @@ const maxRecordSize = lang.MaxValue - 4<<10
 // that Read returns, and reports the outcome to Ended.
 //
 // A turn is one client's period of ownership, and its number is the fencing token. The pivot is the
-// first step that has no compensation. The rules J1 to J6 are in docs/reference/sagas.md.
+// first step that has no compensation. The rules J1 to J8 are in docs/reference/sagas.md.
 type Call struct {
 	*Handle
 	Err  error  // the result, once the call has finished
 	Told string // without an error, the summary of the result for the user
 
-	phase phase
+	phase    phase
+	timeout  time.Duration // of SAGA name TIMEOUT
+	isExpiry bool          // the call has no client: it compensates the saga at its deadline
 
 	// The DO, if the call is one.
 	writes          lang.Writes
@@ -56,13 +65,15 @@ type Call struct {
 	writesCommitted bool // only for the mutant SagaProgressNotAtomic
 
 	// The current transaction.
-	fetched storedStep // the archived step that it has read
-	next    Record     // the record that it writes
+	fetched    storedStep // the archived step that it has read
+	next       Record     // the record that it writes
+	isDecisive bool       // it is counted in numDecisive
 
 	// The earlier attempts, which decide in every phase whether to retry.
-	conflicts      int  // attempts lost to a conflict or deadlock
-	maybeCommitted bool // an attempt ended with an unknown outcome
-	disconnected   bool // the client has disconnected
+	conflicts      int   // attempts lost to a conflict or deadlock
+	maybeCommitted bool  // an attempt ended with an unknown outcome
+	disconnected   bool  // the client has disconnected
+	outage         error // the latest error that was retried only because the saga has a deadline
 
 	// The compensation.
 	cause        error    // why the step failed
@@ -111,7 +122,7 @@ func (c *Call) Key() string { return Key(c.Name) }
 // State returns a fingerprint of the call, as once.Program requires.
 func (c *Call) State() string {
 	return fmt.Sprint(c.phase, c.turn, c.step.ID, c.conflicts, c.maybeCommitted, c.disconnected,
-		c.Mine, c.next, c.tookOverUndo, errorKind(c.cause))
+		c.Mine, c.next, c.tookOverUndo, errorKind(c.cause), c.isExpiry, c.numDecisive, c.outage != nil)
 }
 
 // Read returns the writes of the next transaction, given the stored record. The work and the
@@ -121,10 +132,17 @@ func (c *Call) Read(value string) lang.Writes {
 	if planted.Active(planted.CompensationRepeated) && c.phase == compensating && r.Turn == c.turn {
 		r = c.Known
 	}
+	if c.env != nil {
+		r.Deadline = c.env.Deadline(c.Name, r)
+	}
 	c.Known, c.next = r, r
 	switch {
 	case !ok:
 		return c.release(c.errBadRecord(c.Key()))
+	case c.isExpiry && c.phase == aborting:
+		return c.beginExpiry()
+	case c.isForward() && r.Expired && r.Turn == c.turn:
+		return c.release(c.errExpired())
 	case c.writes != nil && c.hasCommitted(): // the attempt that got no reply did commit (J2)
 		c.Told, c.Mine = c.stepDoneText(), true
 		return nil
@@ -135,12 +153,18 @@ func (c *Call) Read(value string) lang.Writes {
 		return c.release(c.errFenced())
 	case c.followRecord():
 		return nil
+	case c.isForward() && c.disconnected && c.outage != nil: // the client died during the backoff
+		return c.release(c.outage)
+	case c.maybeExpire():
+		c.stepsToUndo = r.Standing
+		return c.write(nil)
 	}
 	switch c.phase {
 	case stepping:
 		return c.doStep()
 	case ending:
 		c.next.State = Done
+		c.markDecisive()
 	case aborting:
 		return c.beginAbort()
 	case compensating:
@@ -206,6 +230,7 @@ func (c *Call) release(err error) lang.Writes {
 
 // acquire returns the writes that begin the saga or take it over, under a new turn.
 func (c *Call) acquire() lang.Writes {
+	c.maybeExpire()
 	switch {
 	case c.tookOverUndo && c.next.State == Undone: // another client finished it since the last attempt
 		c.followRecord()
@@ -215,6 +240,9 @@ func (c *Call) acquire() lang.Writes {
 	case c.next.State.Over():
 		c.next = Record{State: Open}
 		c.Told = c.named() + " begins"
+		if c.Known.Expired {
+			c.Told += " anew, because its last run has expired"
+		}
 	case c.next.State == Open:
 		c.Told = c.takeoverText()
 	default:
@@ -222,6 +250,7 @@ func (c *Call) acquire() lang.Writes {
 	}
 	c.turn, c.stepsToUndo = c.Known.Turn+1, c.next.Standing
 	c.next.Owner, c.next.Turn = c.Owner, c.turn
+	c.setDeadline()
 	return c.write(nil)
 }
 
@@ -243,6 +272,9 @@ func (c *Call) doStep() lang.Writes {
 		return c.write(nil)
 	case planted.Active(planted.SagaProgressNotAtomic):
 		return c.writes
+	}
+	if c.step.Undo == "" {
+		c.markDecisive()
 	}
 	return c.write(c.writes)
 }
@@ -285,6 +317,10 @@ func (c *Call) followRecord() bool {
 	c.Mine = c.Known.State == Open && !c.Undoing()
 	switch c.Known.State {
 	case Open:
+		if c.phase == acquiring && c.hasDeadline() {
+			// An expiry that ran while this call was in flight has not seen the deadline.
+			c.env.ScheduleExpiry(c.Name, c.Known)
+		}
 		return c.phase == acquiring
 	case Undoing:
 		c.phase = max(c.phase, compensating)
@@ -306,6 +342,12 @@ func (c *Call) followRecord() bool {
 // once (Again), run one after a delay (Retry), or finish (Over). once.IsConflict means that the
 // transaction lost a conflict or a deadlock, and once.IsPermanent that a retry would fail too.
 func (c *Call) Ended(err error) once.Next {
+	c.resolveDecisive(err)
+	if err != nil && c.isForward() && c.hasDeadline() {
+		if next, isHandled := c.handleTimedError(err); isHandled {
+			return next
+		}
+	}
 	switch {
 	case err == nil:
 		return c.handleCommit()
@@ -336,6 +378,8 @@ func (c *Call) handleCommit() once.Next {
 		return once.Again
 	}
 	switch c.Known, c.maybeCommitted = c.next, false; {
+	case c.isForward() && c.Known.Expired: // the expiry runs the compensations
+		c.release(c.errExpired())
 	case c.phase == stepping:
 		c.Told = c.stepDoneText()
 	case c.phase == aborting && c.Known.State == Open:

@@ -23,6 +23,6 @@
 // once). A session that takes over a saga increments Record.Turn, a fencing token: a client with an
 // older turn can no longer change anything.
 //
-// A Call is the orchestrator's state machine for one statement. The rules J1 to J6 that its
+// A Call is the orchestrator's state machine for one statement. The rules J1 to J8 that its
 // comments cite are in docs/reference/sagas.md.
 package saga

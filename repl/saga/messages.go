@@ -27,6 +27,9 @@ func (c *Call) Doing() string {
 	case compensating:
 		return fmt.Sprintf("the compensation of step %d of %s", c.Known.Standing, c.named())
 	}
+	if c.isExpiry {
+		return "the expiry of " + c.named()
+	}
 	return "the cancellation of " + c.named()
 }
 
@@ -44,6 +47,10 @@ func (c *Call) Overdue(err error) error {
 	if errors.Is(err, engine.ErrLocked) {
 		code = engine.ErrLocked
 	}
+	if c.phase == aborting && !c.hasExpired {
+		return view.Errorf(code, "%sThe %s is to be cancelled, but that is not recorded yet, so "+
+			"another client can still take it over and complete it. %s.", why, c.named(), GoesOn(err))
+	}
 	return view.Errorf(code, "%s%sThe %s is undoing, with %s left. %s.", why, c.undoneSoFar(),
 		c.named(), steps(c.Known.Standing), GoesOn(err))
 }
@@ -56,7 +63,7 @@ func GoesOn(err error) string {
 	return "It continues automatically when the node is back"
 }
 
-func (c *Call) named() string { return "saga " + lang.Quote(c.Name) }
+func (h *Handle) named() string { return "saga " + lang.Quote(h.Name) }
 
 func steps(n int) string { return phrase.Count(n, "step") }
 
@@ -130,6 +137,9 @@ func (c *Call) undoneSoFar() string {
 // caused that.
 func (c *Call) undoneResult() (string, error) {
 	text := c.named() + " is undone: " + c.undoneSteps()
+	if c.Known.Expired {
+		text = c.expiredText() + ", and is undone: " + c.undoneSteps()
+	}
 	if c.stepsToUndo == 0 {
 		text += "it had no step yet"
 	}
@@ -140,9 +150,13 @@ func (c *Call) undoneResult() (string, error) {
 }
 
 func (c *Call) errStuck() error {
+	cause := sentence(c.cause)
+	if c.Known.Expired {
+		cause += "The " + c.expiredText() + ". "
+	}
 	return view.Errorf(ErrStuck,
 		"%s%sStep %d of %s cannot be compensated: %sFix the data, then SAGA %s retries it.",
-		sentence(c.cause), c.undoneSoFar(), c.Known.Standing, c.named(),
+		cause, c.undoneSoFar(), c.Known.Standing, c.named(),
 		sentence(c.undoErr), lang.Quote(c.Name))
 }
 
@@ -179,4 +193,31 @@ func (c *Call) errBadRecord(key string) error {
 func (c *Call) errTooLong() error {
 	return view.Errorf(engine.ErrLimit, "the compensations of %s would exceed one value (1 MiB). "+
 		"This step has not run, and the saga stays open.", c.named())
+}
+
+// deadlineText continues the result of SAGA name with the deadline of the record that it writes.
+func deadlineText(r Record, isNew bool) string {
+	if isNew {
+		return fmt.Sprintf("; its deadline is at %s", r.Deadline)
+	}
+	return fmt.Sprintf("; its deadline stays at %s", r.Deadline)
+}
+
+func (h *Handle) expiredText() string {
+	deadline := h.Known.Deadline
+	if h.env != nil {
+		deadline = h.env.Deadline(h.Name, h.Known)
+	}
+	return fmt.Sprintf("%s expired at %s", h.named(), deadline)
+}
+
+func (h *Handle) errExpired() error {
+	return view.Errorf(engine.ErrNoTxn, "%s, so it cannot continue. SAGAS shows whether its steps are "+
+		"undone yet; then SAGA %s TIMEOUT %s begins it anew.", h.expiredText(), lang.Quote(h.Name),
+		lang.D(h.Known.Timeout))
+}
+
+func (c *Call) cannotExpireText() string {
+	return fmt.Sprintf("%s is past its deadline, but stays open: step %d has no UNDO", c.named(),
+		c.Known.pivot())
 }

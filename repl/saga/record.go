@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -33,6 +34,7 @@ func Key(name string) string { return "saga/" + name }
 //	1.1 dish/7 UNDO CPUT dish/7 ann free
 //	1.2 mail/ann
 //
+// With a timeout, the header ends in "timeout=30s deadline=1m30s", and later perhaps in "expired".
 // A long saga keeps its earlier steps in other keys (archive.go).
 type Record struct {
 	State    State // "" if no such saga has existed
@@ -40,6 +42,10 @@ type Record struct {
 	Turn     int    // fencing token: how often the saga was begun or taken over
 	Standing int    // the number of steps, from the first, that are committed and not compensated
 	Steps    []Step // those that are not archived; WithAllSteps adds the others
+
+	Timeout  time.Duration // of SAGA name TIMEOUT, or 0 if the saga has no deadline
+	Deadline time.Duration // the virtual time at which it expires
+	Expired  bool          // it was still open at the deadline, and so is compensated
 
 	archived      int // the number of archived steps, which precede Steps
 	archivedPivot int // the pivot, if it is one of them
@@ -57,6 +63,12 @@ const headerFormat = "%s owner=%s turn=%d steps=%d"
 // archiveFormat continues the header of a record that has archived steps.
 const archiveFormat = " archived=%d pivot=%d"
 
+// deadlineFormat continues the header of a record that has a deadline, and expiredMark follows it.
+const (
+	deadlineFormat = " timeout=%s deadline=%s"
+	expiredMark    = " expired"
+)
+
 // Parse decodes a record, and reports whether value is one. "" is the zero Record.
 func Parse(value string) (r Record, ok bool) {
 	if value == "" {
@@ -68,6 +80,9 @@ func Parse(value string) (r Record, ok bool) {
 	if i := strings.Index(header, " archived="); i >= 0 && err == nil {
 		_, err = fmt.Sscanf(header[i:], archiveFormat, &r.archived, &r.archivedPivot)
 	}
+	if i := strings.Index(header, " timeout="); i >= 0 && !r.parseDeadline(header[i:]) {
+		return Record{}, false
+	}
 	for _, line := range lines[1:] {
 		r.Steps = append(r.Steps, parseStep(line))
 	}
@@ -78,12 +93,32 @@ func Parse(value string) (r Record, ok bool) {
 	return r, true
 }
 
+// parseDeadline decodes the end of a header, and reports whether it is valid.
+func (r *Record) parseDeadline(text string) bool {
+	var timeout, deadline string
+	if _, err := fmt.Sscanf(text, deadlineFormat, &timeout, &deadline); err != nil {
+		return false
+	}
+	var timeoutErr, deadlineErr error
+	r.Timeout, timeoutErr = time.ParseDuration(timeout)
+	r.Deadline, deadlineErr = time.ParseDuration(deadline)
+	r.Expired = strings.HasSuffix(text, expiredMark)
+	isInRange := r.Timeout > 0 && r.Timeout <= lang.MaxTime && r.Deadline >= 0
+	return timeoutErr == nil && deadlineErr == nil && isInRange
+}
+
 // String returns the record as it is stored. Parse is its inverse.
 func (r Record) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, headerFormat, r.State, r.Owner, r.Turn, r.Standing)
 	if r.archived > 0 {
 		fmt.Fprintf(&b, archiveFormat, r.archived, r.archivedPivot)
+	}
+	if r.Timeout > 0 {
+		fmt.Fprintf(&b, deadlineFormat, r.Timeout, r.Deadline)
+	}
+	if r.Expired {
+		b.WriteString(expiredMark)
 	}
 	for _, s := range r.Steps {
 		b.WriteString("\n" + s.line())

@@ -29,15 +29,15 @@ func (p Position) String() string {
 	return strconv.FormatUint(p.TS, 10) + " " + p.Key
 }
 
-// parsePosition is the inverse of Position.String. A value that does not start with a timestamp
-// gives the zero Position, which precedes all changes.
-func parsePosition(value string) Position {
+// ParsePosition is the inverse of Position.String. A value that does not start with a timestamp
+// gives false and the zero Position, which precedes all changes.
+func ParsePosition(value string) (_ Position, ok bool) {
 	number, key, _ := strings.Cut(value, " ")
 	ts, err := strconv.ParseUint(number, 10, 64)
 	if err != nil {
-		return Position{}
+		return Position{}, false
 	}
-	return Position{ts, key}
+	return Position{ts, key}, true
 }
 
 // covers reports whether c is at or before p.
@@ -110,7 +110,7 @@ func (r *Reaction) Doing() string {
 // Read returns the writes of the next transaction, given the stored position. It returns nil if
 // that position shows that the change was processed, such as by an attempt whose reply was lost.
 func (r *Reaction) Read(value string) lang.Writes {
-	if parsePosition(value).covers(&r.Change) {
+	if stored, _ := ParsePosition(value); stored.covers(&r.Change) {
 		r.Tries = r.maybeCommitted
 		r.service.Position = r.position()
 		return nil

@@ -85,6 +85,9 @@ func (s *Sessions) finishBackground(call *callState) {
 	call.after = s.counters()
 	s.admin.NoteTriggered(&call.Call, call.after.Held, armed)
 	call.Note(s.jobs.TakeNotes()...)
+	for _, w := range s.jobs.TakeWarnings() {
+		call.Warn(w)
+	}
 }
 
 // inTxnStatement reports whether the current statement uses a transaction.

@@ -166,6 +166,7 @@ func (s *Sessions) recoverCaches() {
 	tables := len(s.catalog.Tables(new(sql.Txn)))
 	s.cluster.EachPreparedWrite(s.catalog.RecoverPreparedWrite)
 	s.jobs.LoadSagas(sagas)
+	s.jobs.RestartDeadlines()
 	// With the seed alone, gen_random_uuid() would repeat the values of the last run.
 	s.catalog.Random = rand.NewPCG(s.Seed(), s.cluster.LastTS()).Uint64()
 

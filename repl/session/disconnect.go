@@ -57,6 +57,7 @@ func (s *Sessions) disconnect(call *callState, c *client) {
 	if c.Saga != nil && c.Saga.Mine {
 		name := lang.Quote(c.Saga.Name)
 		call.Tell(fmt.Sprintf("saga %s is unchanged: SAGA %s resumes it", name, name))
+		call.Tell(s.jobs.DescribeDeadline(c.Saga.Name)...)
 	}
 	c.clearTxn()
 	c.waits, c.Saga = nil, nil

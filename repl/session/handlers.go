@@ -65,7 +65,7 @@ func bindings() []binding {
 		on(handleAfter), on(handleAfterList), on(handleAfterClear), on(handleLoad),
 		{lang.Saga{}, handleSaga}, {lang.Do{}, handleSaga},
 		{lang.SagaEnd{}, handleSaga}, {lang.SagaCancel{}, handleSaga},
-		onJobs((*run).When), onJobs((*run).RecoverService),
+		onJobs((*run).When), onJobs((*run).RecoverService), onJobs((*run).StepSaga),
 		onJobs((*run).ListSagas), onJobs((*run).ListServices),
 
 		// The cluster and its settings.

@@ -38,6 +38,10 @@ func (s *Sessions) Business() (text string, txns []uint64) {
 	return text, txns
 }
 
+// FreezeDeadlines keeps the clock out of the sagas' records, and so out of the model checker's states.
+// From now on, only STEP SAGA makes a deadline pass.
+func (hooks) FreezeDeadlines(s *Sessions) { s.jobs.FreezeDeadlines() }
+
 // handleSaga runs SAGA name, DO, SAGA END or SAGA CANCEL until it finishes or blocks.
 func handleSaga(s *Sessions, call *callState, st lang.Stmt) *Error {
 	run, err := s.jobs.StartSaga(&call.client.Client, st)
@@ -64,13 +68,13 @@ func handleSaga(s *Sessions, call *callState, st lang.Stmt) *Error {
 
 // awaitTicket is Store.Await for any ticket. The store knows only tickets of single operations, so
 // a chain of operations or a saga statement is awaited one operation at a time. A saga statement is
-// awaited for at most a minute.
+// awaited for at most a minute, counted from its saga's deadline if there is one.
 func (s *Sessions) awaitTicket(ticket Ticket) bool {
 	run, ok := ticket.(*background.SagaRun)
 	if !ok {
 		return drive(s.store, ticket, Store.Await)
 	}
-	for until := s.store.Now() + int64(time.Minute); !run.Done(); {
+	for until := s.store.Now() + int64(run.TimeLeft()+time.Minute); !run.Done(); {
 		now, events := s.store.Now(), s.counters().Events
 		completed := true
 		if inFlight := run.InFlight(); inFlight != nil {

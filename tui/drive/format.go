@@ -244,6 +244,8 @@ func formatWait(on *result.WaitsFor, name func(uint64) string) string {
 	text := explain.Wait(*on)
 	// These waits get a shorter wording, because the answer column is narrow.
 	switch {
+	case on.Reason == view.WaitRetry:
+		text = "to retry: " + cmp.Or(on.DownNode, "a node") + " is unavailable"
 	case on.Reason == view.WaitTTL:
 		text = fmt.Sprintf("for %s: ttl of %s", formatData(on.Key), name(on.Txn))
 	case on.Reason == view.WaitInDoubt && on.Key != "" && on.Txn != 0:

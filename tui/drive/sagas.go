@@ -70,6 +70,7 @@ func (b *sceneBuilder) addSagaView(s *scene.Scene) {
 		s.Saga.Current = len(v.Steps)
 	}
 	facts := detail.FactsOf(&s.Step)
+	facts.SagaDeadline = formatDeadline(v)
 	for i, step := range steps {
 		if step.state == saga.Done {
 			step.state = "committed"
@@ -147,10 +148,26 @@ func fillServiceRow(s *sessionRow, v *session.ServiceView) {
 
 func sagaRow(v *session.SagaView) sessionRow {
 	state, status := stateOfSaga(v)
+	answer := string(state)
+	if deadline := formatDeadline(v); deadline != "" {
+		answer += ", " + deadline
+	}
 	return sessionRow{status: status, Session: scene.Session{
 		Name: sanitize(v.Name), Saga: true, Open: !v.State.Over(),
-		Statement: sanitize(formatSagaSteps(v)), Answer: string(state),
+		Statement: sanitize(formatSagaSteps(v)), Answer: answer,
 	}}
+}
+
+// formatDeadline says when a saga has expired, or gives the deadline of an open one. It returns ""
+// for any other saga.
+func formatDeadline(v *session.SagaView) string {
+	switch {
+	case v.Expired:
+		return "expired at " + v.Deadline.String()
+	case v.Timeout > 0 && v.State == saga.Open:
+		return "deadline " + v.Deadline.String()
+	}
+	return ""
 }
 
 func stateOfSaga(v *session.SagaView) (saga.State, detail.Status) {
@@ -228,6 +245,9 @@ func describeSaga(key, value string) string {
 	}
 	r, ok := saga.Parse(value)
 	state := textbookTerm(r.State)
+	if r.Expired {
+		state = "expired, " + state
+	}
 	switch {
 	case !ok:
 		return ""

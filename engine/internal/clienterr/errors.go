@@ -190,6 +190,11 @@ func (b Builder) FromReason(reason msg.Reason) error {
 			"RECOVER or HEAL it, or begin on another node.", b.Node, reason.Range, reason.Node)
 	case b.World.Shared.Settings.Replicated:
 		b.setMessage(e, "%s", b.rangeTimeoutMessage(reason))
+	case b.lacksSecondVoter(reason):
+		if missing := b.World.MissingVoters(reason.Range); missing != nil {
+			reason.Node = missing[0]
+		}
+		b.setMessage(e, "%s", b.rangeTimeoutMessage(reason))
 	}
 	e.Key, e.Other = reason.Key, uint64(reason.Txn)
 	if reason.Node != 0 {

@@ -130,6 +130,11 @@ func noReplicaError(s *scheduler.Scheduler, d *ranges.Descriptor, n *node.Node) 
 func AdminError(op *node.AdminOp) error {
 	switch op.Status {
 	case node.AdminTimedOut:
+		if op.MissingVoters != nil {
+			return view.Errorf(view.ErrUnavailable, "the operation on %v timed out, and may still complete: "+
+				"the range has no quorum with %s down. RECOVER %[2]s lets it continue.",
+				op.Range, base.JoinNames(op.MissingVoters...))
+		}
 		return view.Errorf(view.ErrUnavailable,
 			"the operation on %v timed out, and may still complete. REPLICAS shows its state.",
 			op.Range)

@@ -77,7 +77,9 @@ func (w *World) dispatch(e *sim.Event) {
 	// Nodes is indexed by node ID, from 1. An event for node 0 is the timeout of an admin
 	// operation.
 	if n == nil {
-		w.adminOps.finish(e.Owner.(*AdminOp), AdminTimedOut)
+		op := e.Owner.(*AdminOp)
+		op.MissingVoters = w.MissingVoters(op.Range)
+		w.adminOps.finish(op, AdminTimedOut)
 		return
 	}
 	// The node has crashed since the event was scheduled.

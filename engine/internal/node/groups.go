@@ -212,6 +212,34 @@ func (gs *groups) Quorum(id base.RangeID) []base.NodeID {
 	return nil
 }
 
+// Voters returns the voters of a group, including one that is being added. A configuration applies as
+// soon as it is in a log, even if it then cannot commit (rule Q11).
+func (gs *groups) Voters(id base.RangeID) []base.NodeID {
+	committed := gs.Group(id).Members.Voters
+	for _, voter := range committed {
+		if r, _ := gs.Replica(id, voter); r != nil && len(r.Raft.Members().Voters) > len(committed) {
+			return r.Raft.Members().Voters
+		}
+	}
+	return committed
+}
+
+// MissingVoters returns the voters of a range that are down, if the others are too few for a quorum.
+// Otherwise, and for an unreplicated range, it returns nil.
+func (gs *groups) MissingVoters(id base.RangeID) []base.NodeID {
+	if gs.Group(id) == nil {
+		return nil
+	}
+	voters := gs.Voters(id)
+	down := slices.DeleteFunc(slices.Sorted(slices.Values(voters)), func(n base.NodeID) bool {
+		return gs.world.Nodes[n].State == Up
+	})
+	if 2*len(down) < len(voters) {
+		return nil
+	}
+	return down
+}
+
 // SetAwaitingInquiries records whether a statement is waiting for the nodes' inquiries to be
 // answered.
 func (gs *groups) SetAwaitingInquiries(awaiting bool) { gs.awaitingInquiries = awaiting }

@@ -53,6 +53,7 @@ type Facts struct {
 	ResultStatus  []Status          // of each of Step.Results
 	SessionStatus map[string]Status // of each session's latest result, by the session's name
 	SagaStatus    []Status          // of each step of Scene.Saga
+	SagaDeadline  string            // of Scene.Saga: "deadline 30s", "expired at 30s" or ""
 
 	// IsRejection tells, for each of the Raft messages in Scene.Raft.Finished, whether it rejects
 	// an entry or denies a vote.

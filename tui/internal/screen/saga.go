@@ -32,6 +32,9 @@ func (p *painter) drawSaga(a canvas.Area) {
 	from, to := windowAround(s.Current, maxSlots, len(s.Steps))
 	steps, statuses := s.Steps[from:to], p.facts().SagaStatus[from:to]
 	note := "run by " + s.Owner
+	if deadline := p.facts().SagaDeadline; deadline != "" {
+		note = deadline + ", " + note
+	}
 	if len(steps) < len(s.Steps) {
 		note += fmt.Sprintf(", %d of %d steps shown", len(steps), len(s.Steps))
 	}

@@ -43,14 +43,23 @@ type job struct {
 	violation error             // an INVARIANT that one of them violated
 	note      string            // set if the client's home node did not coordinate
 
-	failures int   // consecutive attempts for which the program returned once.Retry
-	began    int64 // when the first of them began
-	retryAt  int64 // the end of the current backoff, or 0
+	failures  int   // consecutive attempts for which the program returned once.Retry
+	began     int64 // when the first of them began
+	retryAt   int64 // the end of the current backoff, or 0
+	attemptAt int64 // when the latest attempt began
+
+	isExpiry       bool
+	isQueued       bool // it is an expiry that has lost a conflict, and waits for the other expiries
+	wasInterrupted bool // the deadline of its saga has ended one of its waits
 }
 
 // immediateAttempts is the number of attempts made without backoff. After a lost message or the
 // crash of a coordinator, the next attempt usually succeeds.
 const immediateAttempts = 3
+
+// backoffsPerTimeout limits the backoff of a saga with a deadline to this fraction of its timeout, so
+// that the deadline does not pass in a long backoff after an outage has ended.
+const backoffsPerTimeout = 16
 
 // errNoWrites rolls back an attempt whose read shows that nothing is left to write.
 var errNoWrites = errors.New("nothing to write")
@@ -68,7 +77,10 @@ func (j *job) remove() {
 	j.runner.jobs = slices.DeleteFunc(j.runner.jobs, func(o *job) bool { return o == j })
 }
 
-func (j *job) mayContinue() bool { return !j.done && !j.cancelling && j.retryAt == 0 }
+func (j *job) mayContinue() bool {
+	isWaiting := j.retryAt != 0 || j.isQueued
+	return !j.done && !j.cancelling && !isWaiting
+}
 
 // advance continues the job until it needs an event, backs off, or is done.
 func (j *job) advance() {
@@ -127,8 +139,9 @@ func (j *job) Next(last *engine.Result) (*engine.Op, error) {
 
 // Begin implements retry.Client.
 func (j *job) Begin() error {
+	j.attemptAt = j.runner.store.Now()
 	if j.failures == 0 {
-		j.began = j.runner.store.Now()
+		j.began = j.attemptAt
 	}
 	txn, note, err := j.runner.Host.BeginJobTxn(j.client, j.program.Key(), j.firstTxn)
 	j.note = note
@@ -159,8 +172,7 @@ func (j *job) CommitOp() (engine.Op, error) {
 	return op, nil
 }
 
-// Retry implements retry.Client by asking the program. The backoff doubles without limit, so a node
-// that stays down costs almost nothing; a repair ends the backoff early.
+// Retry implements retry.Client by asking the program.
 func (j *job) Retry(stage retry.Stage, err error) bool {
 	next := once.Over
 	j.ticket = nil
@@ -181,15 +193,30 @@ func (j *job) Retry(stage retry.Stage, err error) bool {
 		if !once.IsConflict(err) { // the next transaction is no retry
 			j.firstTxn = 0
 		}
+		j.isQueued = j.isExpiry && once.IsConflict(err) && j != r.expiring
 	case once.Retry:
 		r.liveNodes = len(r.store.LiveNodes())
 		j.failures++
-		if j.failures >= immediateAttempts {
-			now, shortest := r.store.Now(), r.Host.Settings().Inquiry
-			j.retryAt = now + min(max(now-j.began, int64(shortest)), int64(lang.MaxTime))
-		}
+		j.maybeBackOff()
 	}
 	return j.mayContinue()
+}
+
+// maybeBackOff delays the next attempt after repeated failures. The backoff doubles, so a node that
+// stays down costs almost nothing; a repair ends the backoff early.
+func (j *job) maybeBackOff() {
+	now, shortest := j.runner.store.Now(), j.runner.Host.Settings().Inquiry
+	delay := min(max(now-j.began, int64(shortest)), int64(lang.MaxTime))
+	isImmediate := j.failures < immediateAttempts
+	if left, _ := j.timeLeft(); left > 0 {
+		timeout := j.program.(*saga.Call).Known.Timeout
+		delay = min(delay, max(int64(timeout/backoffsPerTimeout), 1))
+		// The user must get the prompt back before the deadline, to be able to end the outage.
+		isImmediate = isImmediate && now-j.attemptAt < int64(left)
+	}
+	if !isImmediate {
+		j.retryAt = now + delay
+	}
 }
 
 // recordCommit takes the error of a COMMIT, and returns nil if the transaction did commit.

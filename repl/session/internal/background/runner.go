@@ -15,6 +15,7 @@ import (
 	"conclave/repl/explain"
 	"conclave/repl/internal/retry"
 	"conclave/repl/internal/trait"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/saga"
@@ -67,15 +68,19 @@ type Runner struct {
 
 	sagas     map[string]saga.Record // the latest record that a client has seen, by saga name
 	endings   map[string]sagaEnding  // by saga name
-	consumers []*consumer            // sorted by name
+	deadlines deadlines
+	frozenAt  int64       // the time of FreezeDeadlines, or engine.Never
+	expiring  *job        // the expiry that was started or continued last, or nil
+	consumers []*consumer // sorted by name
 	chains    service.Chains
-	notes     []string // for the current statement
+	notes     []string          // for the current statement
+	warnings  []warning.Warning // for the current statement
 }
 
 // NewRunner returns an idle Runner. The caller must set Host.
 func NewRunner(store backend.Store, cluster *engine.Cluster, catalog *sql.Catalog) *Runner {
 	return &Runner{
-		store: store, cluster: cluster, catalog: catalog,
+		store: store, cluster: cluster, catalog: catalog, frozenAt: engine.Never,
 		sagas: map[string]saga.Record{}, endings: map[string]sagaEnding{},
 	}
 }
@@ -86,22 +91,23 @@ func (r *Runner) IsActive() bool { return len(r.jobs)+len(r.consumers) > 0 }
 // HasWorkInFlight reports whether further events or a timeout will advance some job.
 func (r *Runner) HasWorkInFlight() bool {
 	return slices.ContainsFunc(r.jobs, func(j *job) bool {
-		return j.isRunnable() || j.deadline() != engine.Never
+		return j.isRunnable() || j.detachAt() != engine.Never
 	})
 }
 
 // NextDue returns the virtual time of the next deadline or end of a backoff.
 func (r *Runner) NextDue() int64 {
-	at := engine.Never
+	at := r.nextExpiry()
 	for _, j := range r.jobs {
-		if at = min(at, j.deadline()); j.retryAt != 0 {
+		if at = min(at, j.detachAt()); j.retryAt != 0 {
 			at = min(at, j.retryAt)
 		}
 	}
 	return at
 }
 
-// Advance continues every job that can continue, and times out overdue saga statements.
+// Advance continues every job that can continue, times out overdue saga statements, and expires
+// sagas.
 func (r *Runner) Advance() {
 	r.jobs = slices.DeleteFunc(r.jobs, func(j *job) bool { return j.done }) // cancelled
 	r.endBackoffs()
@@ -112,7 +118,9 @@ func (r *Runner) Advance() {
 			i++
 		}
 	}
+	r.interruptAtDeadline()
 	r.timeOutSagas()
+	r.runExpiries()
 }
 
 // Observe must be called before each statement. One that may make a node reachable again ends the
@@ -178,6 +186,7 @@ func (r *Runner) Stop() (notes []string) {
 		}
 	}
 	r.jobs, r.consumers = nil, nil
+	r.deadlines.pending = nil
 	return notes
 }
 
@@ -187,13 +196,17 @@ func (r *Runner) Fingerprint() (text string, txns []uint64) {
 	for _, j := range r.jobs {
 		isReading := j.loop.Stage == retry.Working && !j.hasRead
 		text += fmt.Sprintln(j.program.Key(), j.client.Name, j.program.State(), j.loop.Stage, isReading,
-			j.record != "", j.wroteNothing(), len(j.writes), j.failures, j.retryAt != 0, j.done)
+			j.record != "", j.wroteNothing(), len(j.writes), j.failures, j.retryAt != 0, j.done,
+			j.isQueued, j.wasInterrupted)
 		if j.ticket != nil {
 			txns = append(txns, j.txn.ID())
 		}
 	}
 	for _, c := range r.consumers {
-		text += fmt.Sprintln(c.Name, c.Position, c.stopped)
+		text += fmt.Sprintln(c.Name, c.Position, c.stopped, c.needsOffset)
+	}
+	for _, d := range r.deadlines.pending {
+		text += fmt.Sprintln(d.name, d.turn, d.at <= r.now())
 	}
 	return text, txns
 }

@@ -1,6 +1,7 @@
 package background
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"time"
@@ -32,11 +33,13 @@ type SagaRun struct {
 	returnedAt int64
 	err        error
 	detached   bool // it continues to compensate, but no statement waits for it
+
+	reportedState saga.State // of the last note by noteOvertaken
 }
 
 // StartSaga starts SAGA name, DO, SAGA END or SAGA CANCEL for a session.
 func (r *Runner) StartSaga(c *stmt.Client, st lang.Stmt) (*SagaRun, *result.Error) {
-	call, err := newSagaCall(c, st)
+	call, err := r.newSagaCall(c, st)
 	if err != nil {
 		return nil, err
 	}
@@ -49,8 +52,13 @@ func (r *Runner) StartSaga(c *stmt.Client, st lang.Stmt) (*SagaRun, *result.Erro
 }
 
 // newSagaCall checks that the session may run a saga statement, and returns its program.
-func newSagaCall(c *stmt.Client, st lang.Stmt) (*saga.Call, *result.Error) {
+func (r *Runner) newSagaCall(c *stmt.Client, st lang.Stmt) (*saga.Call, *result.Error) {
 	start, isStart := st.(lang.Saga)
+	_, isCancel := st.(lang.SagaCancel)
+	var expired error
+	if c.Saga != nil {
+		expired = sagaHooks.CheckExpiry(c.Saga)
+	}
 	switch hasSaga := c.Saga != nil && c.Saga.Mine; {
 	case c.Txn != nil:
 		return nil, errs.New(errcode.TxnOpen, "%s is open, and a saga runs its own transactions.",
@@ -59,10 +67,10 @@ func newSagaCall(c *stmt.Client, st lang.Stmt) (*saga.Call, *result.Error) {
 		return nil, errs.New(errcode.TxnOpen, "%s has saga %s open.", c.Name, lang.Quote(c.Saga.Name)).
 			Advise("SAGA END or SAGA CANCEL it first.")
 	case isStart:
-		call := saga.Take(start.Name, c.Name)
-		c.Saga = call.Handle
-		return call, nil
-	case !hasSaga:
+		return r.takeSaga(c, start)
+	case expired != nil && !isCancel:
+		return nil, errs.From(expired)
+	case expired == nil && !hasSaga:
 		return nil, errs.New(errcode.NoTxn, "%s has no open saga.", c.Name).
 			Advise("SAGA name begins or resumes one.")
 	}
@@ -78,6 +86,22 @@ func newSagaCall(c *stmt.Client, st lang.Stmt) (*saga.Call, *result.Error) {
 		return c.Saga.End(), nil
 	}
 	return c.Saga.Cancel(), nil
+}
+
+// takeSaga returns the program of SAGA name.
+func (r *Runner) takeSaga(c *stmt.Client, st lang.Saga) (call *saga.Call, _ *result.Error) {
+	switch {
+	case r.cluster != nil:
+		call = sagaHooks.Take(sagaEnv{r}, st.Name, c.Name, st.Timeout.D)
+	case st.HasTimeout:
+		return nil, errs.New(errcode.Unsupported, "TIMEOUT needs the simulated cluster: on a real "+
+			"database, nothing would compensate the saga once conclave has exited.").
+			Advise("Leave out TIMEOUT, or run without --store.")
+	default:
+		call = saga.Take(st.Name, c.Name)
+	}
+	c.Saga = call.Handle
+	return call, nil
 }
 
 // Disconnect handles a crash of client c. Its saga statements in flight pass to orphan, a copy of
@@ -105,7 +129,11 @@ func (run *SagaRun) noteEnding() {
 	call := run.call
 	endings := run.job.runner.endings
 	known := &call.Known
-	if !known.State.Over() && call.Err == nil {
+	if call.Err == nil && (!known.State.Over() || call.Told == "") {
+		return
+	}
+	if known.Expired && known.State == saga.Undone { // the record says how it ended
+		endings[call.Name] = sagaEnding{turn: known.Turn, state: known.State}
 		return
 	}
 	if earlier := endings[call.Name]; earlier.turn == known.Turn && earlier.state.Over() {
@@ -127,24 +155,59 @@ func (run *SagaRun) noteEnding() {
 }
 
 func (run *SagaRun) jobDone() {
+	r := run.job.runner
 	run.noteEnding()
+	r.retireDeadline(run.call.Handle)
 	if !run.detached {
+		r.noteOvertakenCancels(run.call.Handle)
 		run.finish(run.call.Err)
 		return
 	}
-	r := run.job.runner
 	switch r.rememberSaga(run.call.Handle); {
+	case run.call.Err == nil && run.call.Told == "": // an expiry has found nothing to do
 	case run.call.Err == nil:
 		r.notes = append(r.notes, run.call.Told)
 	case !once.IsConflict(run.call.Err): // otherwise another session has taken over the saga
 		r.notes = append(r.notes, errs.From(run.call.Err).Message)
+	default:
+		run.noteOvertaken(run.call.Known)
 	}
+}
+
+// noteOvertakenCancels reports the cancellations of earlier turns that h's client has made futile.
+func (r *Runner) noteOvertakenCancels(h *saga.Handle) {
+	for _, j := range r.jobs {
+		run, ok := j.owner.(*SagaRun)
+		isSameSaga := ok && run.call.Name == h.Name
+		if isSameSaga && run.detached && run.call.Known.Turn < h.Known.Turn {
+			run.noteOvertaken(h.Known)
+		}
+	}
+}
+
+// noteOvertaken reports it if a client has continued the saga before this call could record its
+// cancellation. record is of that client's turn.
+func (run *SagaRun) noteOvertaken(record saga.Record) {
+	action := "has taken it over"
+	switch {
+	case !sagaHooks.IsUnrecordedCancel(run.call), run.reportedState == record.State:
+		return
+	case record.State == saga.Done:
+		action = "has completed it"
+	case record.State != saga.Open:
+		return
+	}
+	run.reportedState = record.State
+	r := run.job.runner
+	r.notes = append(r.notes, fmt.Sprintf("saga %s is not cancelled: %s %s before %s's cancellation "+
+		"was recorded", lang.Quote(run.call.Name), record.Owner, action, run.call.Owner))
 }
 
 // finish gives the statement its result.
 func (run *SagaRun) finish(err error) {
 	r := run.job.runner
 	run.returned, run.err, run.returnedAt = true, err, r.store.Now()
+	run.job.client.LastSagaTxn = run.job.client.LastTxn
 	r.rememberSaga(run.call.Handle)
 	r.Host.SagaReturned(run)
 }
@@ -180,9 +243,9 @@ func (run *SagaRun) Fill(r *result.Result) *result.Error {
 	return nil
 }
 
-// deadline returns when a saga statement stops waiting for a compensation that keeps failing (rule
+// detachAt returns when a saga statement stops waiting for a compensation that keeps failing (rule
 // J3 in docs/reference/sagas.md). It is engine.Never for any other job.
-func (j *job) deadline() int64 {
+func (j *job) detachAt() int64 {
 	run, ok := j.owner.(*SagaRun)
 	switch {
 	case !ok || run.returned || j.failures == 0 || !run.call.Undoing():
@@ -195,11 +258,11 @@ func (j *job) deadline() int64 {
 	return j.began + int64(j.runner.Host.Settings().VoteTimeout)
 }
 
-// timeOutSagas fails the saga statements whose deadline has passed. Their compensations continue in
+// timeOutSagas fails the saga statements that have waited long enough. Their compensations continue in
 // the background.
 func (r *Runner) timeOutSagas() {
 	for _, j := range r.jobs {
-		if at := j.deadline(); at != engine.Never && at <= r.store.Now() {
+		if at := j.detachAt(); at != engine.Never && at <= r.store.Now() {
 			run := j.owner.(*SagaRun)
 			run.finish(run.call.Overdue(j.err))
 			run.detach()
@@ -230,14 +293,17 @@ func (run *SagaRun) Take(e *engine.Completion) bool {
 	return run.returned
 }
 
-// Waits returns what the current operation waits for. During a backoff, that is the outcome of the
-// last attempt.
+// Waits returns what the current operation waits for. During a backoff, that is the end of an
+// outage, or the outcome of the last attempt.
 func (run *SagaRun) Waits() (engine.Wait, bool) {
 	switch j := &run.job; {
-	case run.returned, run.call.Undoing() && j.failures > 0: // its deadline will end the statement
+	case run.returned, run.call.Undoing() && j.failures > 0: // timeOutSagas will end the statement
 		return engine.Wait{}, false
 	case j.ticket != nil:
 		return j.ticket.Waits()
+	}
+	if on, isOutage := run.job.outageWait(); isOutage {
+		return on, true
 	}
 	return engine.Wait{Key: run.call.Key(), Txn: run.job.lastCommit(), Reason: view.WaitInDoubt}, true
 }

@@ -24,8 +24,21 @@ type consumer struct {
 	stopped    bool
 	wasBlocked bool // at the end of the previous statement
 
+	declaredTS        uint64 // the latest timestamp at its WHEN
+	isStarting        bool   // its WHEN is still running
+	needsOffset       bool   // it has RESUME, and has not yet read or stored its offset
+	hasCheckedBacklog bool
+
 	reaction *service.Reaction // in progress, or nil
-	job      *job              // runs the reaction
+	job      *job              // runs the reaction, or loads the offset
+}
+
+// activity describes the job of the service.
+func (c *consumer) activity() string {
+	if c.reaction == nil {
+		return "access to its offset"
+	}
+	return "reaction to " + c.reaction.Doing()
 }
 
 // searchConsumers returns the index of the named service, or the index at which to insert it.
@@ -51,7 +64,8 @@ func (r *Runner) When(x *stmt.Call, st lang.When) *result.Error {
 		return errs.New(errcode.NoSuchSession, "there is no service %s.", st.Name).
 			Advise("WHENS lists them.")
 	case st.Off:
-		r.removeConsumer(x, i)
+		r.removeConsumer(x, r.consumers[i])
+		x.Tell(st.Name + " has ended")
 		return nil
 	case found:
 		return errs.New(errcode.Limit, "service %s already exists.", st.Name).
@@ -67,29 +81,37 @@ func (r *Runner) When(x *stmt.Call, st lang.When) *result.Error {
 		_, err := r.cluster.Changes(st.Prefix, 0) // it says why a change feed needs the oracle
 		return errs.From(err)
 	}
-	c := &consumer{Service: service.New(st, r.cluster, r.cluster.LastTS()), place: x.Place}
+	now := r.cluster.LastTS()
+	c := &consumer{Service: service.New(st, r.cluster, now), place: x.Place, declaredTS: now}
 	c.client = r.Host.AddSession(st.Name)
 	c.client.IsService = true
 	r.consumers = slices.Insert(r.consumers, i, c)
 	r.Host.SetAlarm()
-	x.Tell(fmt.Sprintf("%s reacts to each change under %s from now on", st.Name,
-		lang.Quote(st.Prefix)))
+	if !st.Resume {
+		x.Tell(fmt.Sprintf("%s reacts to each change under %s from now on", st.Name,
+			lang.Quote(st.Prefix)))
+	} else if err := r.resume(x, c); err != nil {
+		return err
+	}
+	x.Warn(r.checkBacklog(c))
 	return nil
 }
 
-func (r *Runner) removeConsumer(x *stmt.Call, i int) {
-	c := r.consumers[i]
+func (r *Runner) removeConsumer(x *stmt.Call, c *consumer) {
+	i := slices.Index(r.consumers, c)
+	if i < 0 { // an AFTER has removed it while its WHEN was running
+		return
+	}
 	r.consumers = slices.Delete(r.consumers, i, i+1)
 	c.Feed.Close()
 	if c.job != nil {
 		c.job.remove()
 		if c.job.cancelAttempt() != nil {
-			x.Note("its reaction to " + c.reaction.Doing() + " may still commit")
+			x.Note("its " + c.activity() + " may still commit")
 		}
 	}
 	r.Host.SetAlarm()
 	r.Host.Settle(nil)
-	x.Tell(c.Name + " has ended")
 }
 
 // KillService crashes the named service. It returns false if there is none.
@@ -139,10 +161,15 @@ func (r *Runner) RecoverService(x *stmt.Call, st lang.RecoverService) *result.Er
 // React starts the next reaction of the first service that has one, once all other work is idle. A
 // blocked service does not hold up the others.
 func (r *Runner) React() {
+	r.checkBacklogsLate()
 	noJobs := true
 	for i := 0; i < len(r.consumers) && (i > 0 || r.Host.IsIdle()); i++ {
 		c := r.consumers[i]
-		if noJobs = noJobs && c.job == nil; c.stopped || c.job != nil {
+		if noJobs = noJobs && c.job == nil; c.stopped || c.job != nil || c.isStarting {
+			continue
+		}
+		if c.needsOffset { // it has crashed while it was loading the offset
+			r.loadOffset(c)
 			continue
 		}
 		next := c.Next()

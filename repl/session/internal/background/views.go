@@ -69,13 +69,21 @@ func (r *Runner) sagaViews() (views []SagaView) {
 	return views
 }
 
-func (r *Runner) sagaView(name string) SagaView {
-	v := SagaView{Name: name, Record: r.sagas[name]}
+// latestRecord returns the record of a saga without running events. While its key is unreachable,
+// that is the record that a client has seen last.
+func (r *Runner) latestRecord(name string) saga.Record {
+	record := r.sagas[name]
 	if r.cluster != nil {
 		if newest, found := r.cluster.NewestVersion(saga.Key(name)); found {
-			v.Record, _ = saga.Parse(newest.Value)
+			record, _ = saga.Parse(newest.Value)
 		}
 	}
+	record.Deadline = r.deadlines.effective(name, record)
+	return record
+}
+
+func (r *Runner) sagaView(name string) SagaView {
+	v := SagaView{Name: name, Record: r.latestRecord(name)}
 	for _, j := range r.jobs {
 		call, ok := j.program.(*saga.Call)
 		if !ok || j.done || call.Name != name || call.Known.Turn != v.Turn || v.State != saga.Open {
@@ -97,7 +105,7 @@ func (r *Runner) sagaView(name string) SagaView {
 func (r *Runner) Services() (views []ServiceView) {
 	for _, c := range r.consumers {
 		v := ServiceView{Name: c.Name, Prefix: c.Prefix, Position: c.Position.String(), State: "running"}
-		if c.job != nil {
+		if c.reaction != nil {
 			v.Doing = c.reaction.Doing()
 		}
 		if c.stopped {
@@ -112,11 +120,78 @@ func (r *Runner) Services() (views []ServiceView) {
 
 // ListSagas runs SAGAS.
 func (r *Runner) ListSagas(x *stmt.Call, _ lang.Sagas) *result.Error {
-	t := x.Table("saga:d", "state", "steps:n", "session")
-	for _, v := range r.sagaViews() {
-		t.Add(v.Name, string(v.State), v.Standing, v.Owner)
+	views := r.sagaViews()
+	columns := []string{"saga:d", "state", "steps:n", "session"}
+	if slices.ContainsFunc(views, func(v SagaView) bool { return v.Timeout > 0 }) {
+		columns = append(columns, "deadline", "expiry")
+	}
+	t := x.Table(columns...)
+	for _, v := range views {
+		var deadline any
+		if v.Timeout > 0 {
+			deadline = v.Deadline.String()
+		}
+		row := []any{v.Name, string(v.State), v.Standing, v.Owner, deadline, stmt.OrAbsent(r.expiryOf(v))}
+		t.Add(row[:len(columns)]...)
+		if r.hasUnrecordedCancel(v) {
+			x.Note("the cancellation of saga " + lang.Quote(v.Name) + " is not recorded yet")
+		}
 	}
 	return nil
+}
+
+// hasUnrecordedCancel reports whether a saga is shown as undoing although its record is still open.
+func (r *Runner) hasUnrecordedCancel(v SagaView) bool {
+	return v.State == saga.Undoing && r.latestRecord(v.Name).State == saga.Open
+}
+
+// The values of the column expiry.
+const (
+	expiryScheduled = "scheduled" // the deadline has not passed
+	expiryOverdue   = "overdue"   // it has passed, but the record does not say so yet
+	expiryExpired   = "expired"   // the record says so
+	expiryDisabled  = "disabled"  // a step has no compensation (J4)
+)
+
+// expiryOf returns the state of a saga's expiry, or "" if it has no deadline or has ended in time.
+func (r *Runner) expiryOf(v SagaView) string {
+	switch {
+	case v.Expired:
+		return expiryExpired
+	case v.Timeout == 0, v.State != saga.Open && !r.hasUnrecordedCancel(v):
+		return ""
+	case sagaHooks.Pivot(v.Record) > 0:
+		return expiryDisabled
+	case v.Deadline <= r.now():
+		return expiryOverdue
+	}
+	return expiryScheduled
+}
+
+// DescribeDeadline returns a sentence for the result of a statement if a saga is going to expire.
+func (r *Runner) DescribeDeadline(name string) []string {
+	if v := r.sagaView(name); r.expiryOf(v) == expiryScheduled {
+		return []string{fmt.Sprintf("otherwise it expires at %s", v.Deadline)}
+	}
+	return nil
+}
+
+// whyExpiry explains the deadline of a saga, with a space before it, or returns "".
+func (r *Runner) whyExpiry(v SagaView) string {
+	switch r.expiryOf(v) {
+	case expiryScheduled:
+		return fmt.Sprintf(" Unless the saga ends before its deadline at %s, it expires and is compensated.",
+			v.Deadline)
+	case expiryOverdue:
+		return fmt.Sprintf(" The saga's deadline passed at %s, so it expires as soon as %s can be written.",
+			v.Deadline, lang.Quote(saga.Key(v.Name)))
+	case expiryExpired:
+		return fmt.Sprintf(" The saga expired: it had not ended by its deadline at %s.", v.Deadline)
+	case expiryDisabled:
+		return fmt.Sprintf(" Step %d has no UNDO, so the saga stays open after its deadline at %s.",
+			sagaHooks.Pivot(v.Record), v.Deadline)
+	}
+	return ""
 }
 
 // ListServices runs WHENS.
@@ -138,7 +213,7 @@ func (r *Runner) Why(name string) string {
 		case !ok || j.done:
 		case session == nil && run.call.Name == name, j.client == session,
 			j.client.Name == name && session != nil && !isWaiting:
-			return j.why(strings.TrimPrefix(run.call.Doing(), "the "))
+			return run.why()
 		}
 	}
 	if c := r.consumer(name); c != nil {
@@ -150,7 +225,22 @@ func (r *Runner) Why(name string) string {
 	if session == nil || isWaiting {
 		return ""
 	}
+	if h := session.Saga; h != nil && session.LastTxn == session.LastSagaTxn {
+		if v := r.sagaView(h.Name); v.Expired {
+			return r.whySaga(v)
+		}
+	}
 	return r.WhyEndedBy(session.LastTxn)
+}
+
+func (run *SagaRun) why() string {
+	r := run.job.runner
+	v := r.sagaView(run.call.Name)
+	text := run.job.why(strings.TrimPrefix(run.call.Doing(), "the "))
+	if r.hasUnrecordedCancel(v) && r.expiryOf(v) != expiryOverdue {
+		text += " The cancellation is not recorded yet, so another client can still complete the saga."
+	}
+	return text + r.whyExpiry(v)
 }
 
 // WhyEndedBy explains the saga that ended or failed with a transaction, or returns "". The commit of
@@ -194,7 +284,7 @@ func (c *consumer) why() string {
 		return fmt.Sprintf("%s is stopped at @%d. RECOVER %s restarts it from there.", c.Name,
 			c.Position.TS, c.Name)
 	case c.job != nil:
-		return c.job.why("reaction to " + c.reaction.Doing())
+		return c.job.why(c.activity())
 	case feed.Err != nil:
 		return fmt.Sprintf("%s waits: %s It continues automatically when the node is back.", c.Name,
 			errs.From(feed.Err).Message)
@@ -214,6 +304,9 @@ func (r *Runner) whySaga(v SagaView) string {
 	switch {
 	case v.State == "":
 		return ""
+	case v.State == saga.Undone && v.Expired:
+		return fmt.Sprintf("Saga %s is undone.%s Its steps were compensated, newest first.", name,
+			r.whyExpiry(v))
 	case v.State == saga.Undone && ending.turn == v.Turn && ending.state == v.State:
 		return ending.text + " Each step commits by itself, so only its compensation undoes it (saga)."
 	case v.State == saga.Done:
@@ -233,5 +326,5 @@ func (r *Runner) whySaga(v SagaView) string {
 		next = ending.text + " " + next
 	}
 	return fmt.Sprintf("Saga %s is %s, with %s done. %s", name, v.State,
-		phrase.Count(v.Standing, "step"), next)
+		phrase.Count(v.Standing, "step"), next+r.whyExpiry(v))
 }

@@ -82,8 +82,9 @@ type Client struct {
 	LastTxn  uint64      // its latest transaction, the default of STATUS; 0 if none
 	LastNode string      // the coordinator of that transaction
 
-	Saga      *saga.Handle // the saga that it named last, or nil
-	IsService bool         // the name belongs, or once belonged, to a service
+	Saga        *saga.Handle // the saga that it named last, or nil
+	LastSagaTxn uint64       // LastTxn at the end of its latest saga statement
+	IsService   bool         // the name belongs, or once belonged, to a service
 }
 
 // TxnName returns the name of the open transaction ("T4"), even if it has failed, or "".

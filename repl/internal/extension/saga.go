@@ -1,0 +1,6 @@
+package extension
+
+// StepSaga is STEP SAGA name.
+type StepSaga struct {
+	Name string `is:"saga"`
+}

@@ -1,0 +1,151 @@
+package saga
+
+import (
+	"errors"
+	"time"
+
+	"conclave/engine"
+	"conclave/repl/lang"
+	"conclave/repl/once"
+)
+
+// A saga with a timeout has a deadline in its record. Until then its steps are retried through an
+// outage (rule J7). At the deadline a call that has no client, the expiry, compensates it (J8).
+//
+// SAGA END and the expiry both read and write the record, so only one of them can commit. An END
+// that has read the record before the deadline may still be that one.
+
+// environment is what a saga with a deadline needs to know besides its record.
+type environment interface {
+	// Now returns the virtual time.
+	Now() time.Duration
+	// Deadline returns the deadline that applies to a record. It is not the stored one if that
+	// belongs to the virtual time of an earlier run.
+	Deadline(name string, r Record) time.Duration
+	// Latest returns the latest record of a saga that is known without a transaction.
+	Latest(name string) Record
+	// ScheduleExpiry arranges for the expiry to run at the deadline of a record.
+	ScheduleExpiry(name string, r Record)
+}
+
+// hasDeadline reports whether the saga has a deadline, as far as the client knows.
+func (h *Handle) hasDeadline() bool { return h.env != nil && h.Known.Timeout > 0 }
+
+// timeLeft returns the time until the deadline, which the saga must have.
+func (h *Handle) timeLeft() time.Duration { return h.env.Deadline(h.Name, h.Known) - h.env.Now() }
+
+func (h *Handle) isPastDeadline() bool { return h.hasDeadline() && h.timeLeft() <= 0 }
+
+// mustExpire reports whether the saga is open after its deadline, and can be compensated (J4).
+func (h *Handle) mustExpire() bool {
+	return h.isPastDeadline() && h.Known.State == Open && h.Known.pivot() == 0
+}
+
+// checkExpiry returns an error, and releases the saga, if it has expired or nothing can prevent
+// that any more. It needs no transaction, so it also works while the record is unavailable.
+func (h *Handle) checkExpiry() error {
+	if h.Mine && h.mustExpire() {
+		latest := h.env.Latest(h.Name)
+		h.hasExpired = latest.Turn == h.turn && (latest.Expired || h.numDecisive == 0)
+	}
+	if !h.hasExpired && !h.Known.Expired {
+		return nil
+	}
+	h.Mine = false
+	return h.errExpired()
+}
+
+// isForward reports whether the call is a DO or SAGA END that has not failed.
+func (c *Call) isForward() bool { return c.phase == stepping || c.phase == ending }
+
+// markDecisive notes that the current transaction prevents the expiry if it commits.
+func (c *Call) markDecisive() {
+	c.isDecisive = true
+	c.numDecisive++
+}
+
+// resolveDecisive updates numDecisive with the outcome of the current transaction.
+func (c *Call) resolveDecisive(err error) {
+	switch {
+	case err == nil: // it has rewritten the record, so no earlier transaction can still commit
+		c.numDecisive = 0
+	case c.isDecisive && !once.Unknown(err):
+		c.numDecisive--
+	}
+	c.isDecisive = false
+}
+
+// setDeadline gives the record that SAGA name writes its deadline. A takeover keeps an existing
+// one, so that a client that restarts again and again cannot hold a reservation for ever.
+func (c *Call) setDeadline() {
+	isNew := c.next.Timeout == 0
+	if c.env == nil || (isNew && c.timeout == 0) {
+		return
+	}
+	if isNew {
+		c.next.Timeout = c.timeout
+		c.next.Deadline = c.env.Now() + c.timeout
+	}
+	c.Told += deadlineText(c.next, isNew)
+	// The write may commit without a reply, so the expiry is scheduled before it.
+	c.env.ScheduleExpiry(c.Name, c.next)
+}
+
+// maybeExpire changes the record to write from open to expired if the saga must expire, and reports
+// whether it did.
+func (c *Call) maybeExpire() bool {
+	if !c.mustExpire() {
+		return false
+	}
+	c.next.State = Undoing
+	c.next.Expired = true
+	return true
+}
+
+// beginExpiry returns the first writes of the expiry, or nil if there is nothing to compensate. The
+// expiry acts in the turn of the current owner. It also resumes a compensation that is stuck, or
+// that a restart has interrupted.
+func (c *Call) beginExpiry() lang.Writes {
+	r := &c.Known
+	c.turn = r.Turn
+	c.stepsToUndo = r.Standing
+	switch {
+	case r.State == Undone && r.Expired && r.count() == 0: // an attempt without a reply has committed
+		c.followRecord()
+		return nil
+	case r.State.Over(), !c.hasDeadline(), r.State == Open && !c.isPastDeadline():
+		return nil
+	case r.State == Open && !c.maybeExpire():
+		c.Told = c.cannotExpireText()
+		return nil
+	}
+	c.next.State = Undoing
+	return c.write(nil)
+}
+
+// handleTimedError takes the error of a DO or SAGA END whose saga has a deadline. It returns false
+// if the error is to be handled as in any other saga.
+func (c *Call) handleTimedError(err error) (next once.Next, isHandled bool) {
+	if c.Err = c.checkExpiry(); c.Err != nil {
+		return once.Over, true
+	}
+	if !errors.Is(err, engine.ErrUnavailable) {
+		return 0, false
+	}
+	switch latest := c.env.Latest(c.Name); {
+	case c.disconnected:
+		c.Err = err
+		return once.Over, true
+	case c.isPastDeadline() && latest.Turn > c.turn && !c.maybeCommitted:
+		c.Known = latest
+		c.release(c.errFenced())
+		return once.Over, true
+	case c.isPastDeadline() && !c.mustExpire():
+		return 0, false
+	}
+	// After the deadline, only the record can tell whether an earlier attempt has prevented the
+	// expiry.
+	c.outage = err
+	c.next = Record{}
+	return once.Retry, true
+}

@@ -1,0 +1,87 @@
+package saga_test
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"conclave/repl/lang"
+	"conclave/repl/saga"
+	"conclave/repl/session"
+)
+
+const timedSetup = "PUT dish 0; PUT rider 0; ann: SAGA s TIMEOUT 10s; " + dish
+
+func TestExpiryExactlyOnce(t *testing.T) {
+	for _, statement := range []string{rider, "STEP SAGA s"} {
+		crashAtEachEvent(t, timedSetup, statement, []string{"ann", "n1", "n2", "n3"}, func(r *run) {
+			r.exec("SAGAS => state=undone expiry=expired; GET dish => 0; GET rider => 0")
+		})
+	}
+}
+
+// A fault and the deadline fall between any two events of SAGA END. Its result must agree with the
+// data.
+func TestEndAndExpiryNeverBothWin(t *testing.T) {
+	winners := map[saga.State]bool{}
+	for _, fault := range []string{"NODES", "KILL n1", "KILL n3", "PARTITION n3", "DELAY n1 n3 20s"} {
+		for events := range 10 {
+			r := start(t, 1)
+			r.exec("SET sync 1ms; " + timedSetup + "; AUTO OFF; SAGA END")
+			r.exec(strings.Repeat("STEP; ", events) + fault + " => OK; STEP SAGA s")
+			r.exec("AUTO ON; ADVANCE 1m; HEAL; RECOVER ALL; ADVANCE 1m")
+			state := r.Sagas()[0].State
+			winners[state] = true
+			if state == saga.Done {
+				r.exec("ann: EXPECT COMMITTED; GET dish => 1")
+			} else {
+				r.exec("ann: EXPECT ERROR NO_TXN; GET dish => 0")
+			}
+		}
+	}
+	if !winners[saga.Done] || !winners[saga.Undone] {
+		t.Errorf("the sagas ended as %v, want both outcomes", winners)
+	}
+}
+
+func TestManyExpiriesOnOneKey(t *testing.T) {
+	r := start(t, 1)
+	for i := range 50 {
+		r.exec(fmt.Sprintf("ann: SAGA s%d TIMEOUT 30s; %s; KILL ann", i, rider))
+	}
+	r.exec("KILL n2; ADVANCE 1m; RECOVER n2; GET rider => 0")
+}
+
+// Each file in testdata/records is a record as some version has stored it, of a saga with one step
+// that has set dish.
+func TestStoredRecordsOpen(t *testing.T) {
+	for file, script := range map[string]string{
+		"plain.txt":    "ADVANCE 1h; SAGA s => 1; SAGA CANCEL",
+		"deadline.txt": "ADVANCE 29s; GET dish => ann; ADVANCE 1s",
+		"expired.txt":  "ADVANCE 1ms",
+	} {
+		src, err := os.ReadFile("testdata/records/" + file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		value := strings.TrimSpace(string(src))
+		if record, ok := saga.Parse(value); !ok || record.String() != value {
+			t.Errorf("%s is read as %q", file, record)
+		}
+		r := &trialRun{run: &run{t: t}, config: session.Config{Dir: t.TempDir()}}
+		r.open()
+		r.exec("MSET dish ann saga/s " + lang.Quote(value) + " => OK")
+		r.inject(restart, "")
+		r.exec(script + "; GET dish => free; SAGAS => state=undone")
+		r.End()
+	}
+}
+
+func TestParseRejectsDamagedDeadline(t *testing.T) {
+	for _, end := range []string{"30s", "0s deadline=1s", "30s deadline=soon", "30s deadline=-1s"} {
+		if _, ok := saga.Parse("open owner=ann turn=1 steps=0 timeout=" + end); ok {
+			t.Errorf("timeout=%s is accepted", end)
+		}
+	}
+}

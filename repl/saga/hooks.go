@@ -1,0 +1,43 @@
+package saga
+
+import (
+	"time"
+
+	"conclave/internal/engineapi/hooktype"
+)
+
+// hooks has the operations that only conclave's own packages need.
+type hooks struct{}
+
+// Internal is for conclave's own packages: another module cannot name its argument. The methods of
+// its result may change in any release.
+func Internal(hooktype.Key) hooks { return hooks{} }
+
+// Take is like the function Take, for a client that observes deadlines. timeout is 0 for a SAGA
+// without TIMEOUT.
+func (hooks) Take(env environment, name, owner string, timeout time.Duration) *Call {
+	return &Call{Handle: &Handle{Name: name, Owner: owner, env: env}, timeout: timeout}
+}
+
+// Expire returns the call that compensates a saga if its deadline has passed.
+func (hooks) Expire(env environment, name, owner string) *Call {
+	return &Call{Handle: &Handle{Name: name, Owner: owner, env: env}, phase: aborting, isExpiry: true}
+}
+
+// CheckExpiry returns an error if the client's saga has expired. The client then no longer holds it.
+func (hooks) CheckExpiry(h *Handle) error { return h.checkExpiry() }
+
+// TimeLeft returns the time until the deadline of a DO or SAGA END, and whether it has one.
+func (hooks) TimeLeft(c *Call) (time.Duration, bool) {
+	if !c.hasDeadline() || !c.isForward() {
+		return 0, false
+	}
+	return c.timeLeft(), true
+}
+
+// Pivot returns the number, from 1, of the first step that has no compensation, or 0.
+func (hooks) Pivot(r Record) int { return r.pivot() }
+
+// IsUnrecordedCancel reports whether a client's call is to compensate its saga, but is not known to
+// have stored that in the record.
+func (hooks) IsUnrecordedCancel(c *Call) bool { return c.phase == aborting && !c.isExpiry }

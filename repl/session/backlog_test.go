@@ -1,0 +1,42 @@
+package session
+
+import "testing"
+
+func TestBacklogWarnings(t *testing.T) {
+	const (
+		plain  = "WHEN etl PREFIX o/ DO INCR total {value}"
+		resume = "WHEN etl PREFIX o/ RESUME DO INCR total {value}"
+		ended  = plain + "; PUT o/1 30; WHEN etl OFF; "
+	)
+	for name, c := range map[string]struct{ script, code, total string }{
+		"no offset":         {"PUT o/1 30; " + plain, "", "8"},
+		"no backlog":        {ended + "PUT other 1; " + plain, "", "38"},
+		"resumed":           {ended + "PUT o/2 12; " + resume, "", "50"},
+		"skipped":           {ended + "PUT o/2 12; " + plain, "SKIPPED_BACKLOG", "50"},
+		"feed was down":     {ended + "PUT o/2 12; KILL n2; " + plain + "; RECOVER n2", "SKIPPED_BACKLOG", "50"},
+		"offset was down":   {ended + "PUT o/2 12; KILL n3; " + plain + "; RECOVER n3", "SKIPPED_BACKLOG", "50"},
+		"gc with no effect": {"SET gc on; " + ended + "PUT o/2 12; " + resume, "", "50"},
+		"collected": {
+			"SET gc on; " + ended + "PUT o/2 100; PUT o/2 0; PUT o/2 0; PUT o/2 12; " + resume,
+			"COLLECTED_BACKLOG", "50",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newOnEngine(t, Config{Policy: KeepGoing})
+			var codes, fix string
+			for _, r := range exec(t, s, c.script) {
+				for _, w := range r.Warnings {
+					codes += w.Code
+					fix = w.Fix
+				}
+			}
+			if codes != c.code {
+				t.Errorf("the warnings are %q, want %q", codes, c.code)
+			}
+			if fix != "" {
+				checkRule(t, s, nil, fix)
+			}
+			checkRule(t, s, nil, "PUT o/3 8; GET total => "+c.total)
+		})
+	}
+}

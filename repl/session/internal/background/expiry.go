@@ -1,0 +1,190 @@
+package background
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"time"
+
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/hooktype"
+	"conclave/repl/internal/extension"
+	"conclave/repl/internal/retry"
+	"conclave/repl/lang"
+	"conclave/repl/once"
+	"conclave/repl/result"
+	"conclave/repl/saga"
+	"conclave/repl/session/internal/errs"
+	"conclave/repl/session/internal/stmt"
+)
+
+// This file runs the sagas that have a TIMEOUT (rules J7 and J8 in docs/reference/sagas.md). An
+// expiry is a job without a session that compensates a saga at its deadline.
+
+var sagaHooks = saga.Internal(hooktype.Key{})
+
+// sagaEnv adapts a Runner to the interface through which package saga learns of time and deadlines.
+type sagaEnv struct{ r *Runner }
+
+func (e sagaEnv) Now() time.Duration             { return e.r.now() }
+func (e sagaEnv) Latest(name string) saga.Record { return e.r.latestRecord(name) }
+
+func (e sagaEnv) Deadline(name string, record saga.Record) time.Duration {
+	return e.r.deadlines.effective(name, record)
+}
+
+func (e sagaEnv) ScheduleExpiry(name string, record saga.Record) {
+	if record.Turn == 1 { // an earlier record of that name has been deleted
+		delete(e.r.deadlines.moved, name)
+	}
+	e.r.deadlines.add(deadlineOf(name, record))
+}
+
+// now returns the time with which deadlines are compared.
+func (r *Runner) now() time.Duration {
+	return time.Duration(min(r.store.Now(), r.frozenAt))
+}
+
+// FreezeDeadlines stops the time for sagas, so that only STEP SAGA makes a deadline pass.
+func (r *Runner) FreezeDeadlines() { r.frozenAt = r.store.Now() }
+
+// isExpiring reports whether an expiry is making progress. Sagas often compensate on the same keys,
+// so expiries run one at a time. One that is blocked or failing does not hold up the others.
+func (r *Runner) isExpiring() bool {
+	j := r.expiring
+	return j != nil && !j.done && j.failures == 0 && j.isRunnable()
+}
+
+// nextExpiry returns the virtual time at which the next expiry can start.
+func (r *Runner) nextExpiry() int64 {
+	pending := r.deadlines.pending
+	if len(pending) == 0 || int64(pending[0].at) > r.frozenAt || r.isExpiring() {
+		return engine.Never
+	}
+	// A DO or SAGA END in flight gets its result first, since the expiry would only conflict with it.
+	isInFlight := func(j *job) bool {
+		left, hasDeadline := j.timeLeft()
+		isOverdue := hasDeadline && left <= 0
+		return isOverdue && j.program.Key() == saga.Key(pending[0].name) && j.isRunnable()
+	}
+	if slices.ContainsFunc(r.jobs, isInFlight) {
+		return engine.Never
+	}
+	return int64(pending[0].at)
+}
+
+// runExpiries continues the expiries that have lost a conflict, and starts those that are due.
+func (r *Runner) runExpiries() {
+	for !r.isExpiring() {
+		if i := slices.IndexFunc(r.jobs, func(j *job) bool { return j.isQueued }); i >= 0 {
+			r.expiring = r.jobs[i]
+			r.expiring.isQueued = false
+			r.expiring.advance()
+			continue
+		}
+		if at := r.nextExpiry(); at == engine.Never || at > r.store.Now() {
+			return
+		}
+		r.startExpiry(r.deadlines.pop())
+	}
+}
+
+func (r *Runner) startExpiry(d deadline) {
+	client := &stmt.Client{Name: d.owner}
+	if owner, _ := r.Host.Session(d.owner); owner != nil {
+		client.Home = owner.Home
+	}
+	run := &SagaRun{call: sagaHooks.Expire(sagaEnv{r}, d.name, d.owner), returned: true, detached: true}
+	run.job = job{program: run.call, owner: run, client: client, isExpiry: true}
+	r.expiring = &run.job
+	r.start(&run.job)
+}
+
+// retireDeadline drops the deadline of a saga that has ended. If the saga has expired, its owner
+// learns that now, because a later use of the name overwrites the record.
+func (r *Runner) retireDeadline(h *saga.Handle) {
+	if h.Known.Timeout > 0 && h.Known.State.Over() {
+		r.deadlines.remove(deadlineOf(h.Name, h.Known))
+	}
+	owner, _ := r.Host.Session(h.Known.Owner)
+	if h.Known.Expired && owner != nil && owner.Saga != nil {
+		_ = sagaHooks.CheckExpiry(owner.Saga) // the owner's next statement returns the error
+	}
+}
+
+// timeLeft returns the time until the deadline of a DO or SAGA END, and whether the job has one.
+func (j *job) timeLeft() (time.Duration, bool) {
+	if call, ok := j.program.(*saga.Call); ok {
+		return sagaHooks.TimeLeft(call)
+	}
+	return 0, false
+}
+
+// TimeLeft returns the time until the deadline of the statement's saga, or 0.
+func (run *SagaRun) TimeLeft() time.Duration {
+	left, _ := run.job.timeLeft()
+	return max(left, 0)
+}
+
+// errDeadline is the outcome of an attempt that was waiting at the deadline.
+var errDeadline = view.Errorf(engine.ErrUnavailable, "the deadline of the saga has passed.")
+
+// interruptAtDeadline ends the wait of each DO and SAGA END whose deadline has passed. Its
+// transaction may hold locks that the expiry needs.
+func (r *Runner) interruptAtDeadline() {
+	var overdue []*SagaRun
+	for _, j := range r.jobs {
+		left, hasDeadline := j.timeLeft()
+		isOverdue := hasDeadline && left <= 0 && !j.wasInterrupted
+		isCancelled := j.done || j.cancelling
+		if isOverdue && !isCancelled && !j.isRunnable() {
+			j.wasInterrupted = true
+			overdue = append(overdue, j.owner.(*SagaRun))
+		}
+	}
+	for _, run := range overdue {
+		j := &run.job
+		j.retryAt = 0
+		// A saga with a pivot does not expire (J4), so its statement only gets a last attempt.
+		if sagaHooks.Pivot(run.call.Known) == 0 {
+			if err := j.cancelAttempt(); err == nil || once.Unknown(err) {
+				j.Retry(retry.Working, cmp.Or(err, error(errDeadline)))
+			}
+		}
+		j.advance()
+	}
+}
+
+// outageWait returns what a DO or SAGA END waits for between two attempts, and whether that is the
+// end of an outage.
+func (j *job) outageWait() (engine.Wait, bool) {
+	if _, hasDeadline := j.timeLeft(); !hasDeadline || !errors.Is(j.err, engine.ErrUnavailable) {
+		return engine.Wait{}, false
+	}
+	on := engine.Wait{Reason: view.WaitRetry}
+	var cause *engine.Error
+	if errors.As(j.err, &cause) && !slices.Contains(j.runner.store.LiveNodes(), cause.Node) {
+		on.DownNode = cause.Node
+	}
+	return on, true
+}
+
+// StepSaga runs STEP SAGA, which moves the deadline of a saga to the present.
+func (r *Runner) StepSaga(x *stmt.Call, st extension.StepSaga) *result.Error {
+	name := lang.Quote(st.Name)
+	if _, isKnown := r.sagas[st.Name]; !isKnown {
+		return errs.New(errcode.NoTxn, "there is no saga %s.", name).Advise("SAGAS lists them.")
+	}
+	text := "saga " + name + " has no pending deadline"
+	for _, d := range slices.Clone(r.deadlines.pending) {
+		if d.name == st.Name {
+			r.deadlines.move(d, min(d.at, r.now()))
+			text = "saga " + name + " has reached its deadline"
+		}
+	}
+	x.Tell(text)
+	r.Host.SetAlarm()
+	return nil
+}

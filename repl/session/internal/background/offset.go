@@ -1,0 +1,214 @@
+package background
+
+import (
+	"fmt"
+
+	"conclave/internal/engineapi/errcode"
+	"conclave/internal/text/phrase"
+	"conclave/repl/internal/warning"
+	"conclave/repl/lang"
+	"conclave/repl/once"
+	"conclave/repl/result"
+	"conclave/repl/service"
+	"conclave/repl/session/internal/errs"
+	"conclave/repl/session/internal/stmt"
+)
+
+// This file relates a new service to the consumer offset that an earlier one has stored. The changes
+// between that offset and the WHEN are the backlog: with RESUME the service processes them, and
+// otherwise it skips them.
+
+// offsetLoader is the once.Program with which WHEN ... RESUME begins. It reads the stored offset, or
+// stores the first one.
+type offsetLoader struct {
+	consumer *consumer
+	offset   service.Position
+	err      *result.Error // the stored value is no offset
+}
+
+func (l *offsetLoader) Key() string   { return l.consumer.Key() }
+func (l *offsetLoader) State() string { return l.offset.String() }
+
+func (l *offsetLoader) Read(value string) lang.Writes {
+	c := l.consumer
+	if value == "" {
+		l.offset = service.Position{TS: c.declaredTS}
+		return once.With(nil, l.Key(), l.offset.String())
+	}
+	offset, ok := service.ParsePosition(value)
+	if !ok || offset.TS > c.declaredTS {
+		l.err = errs.New(errcode.ConditionFailed, "the value of %s is not an offset in the change feed.",
+			lang.Quote(l.Key())).Advise("DELETE it to start from now, or choose another name.")
+	}
+	l.offset = offset
+	return nil
+}
+
+func (l *offsetLoader) Ended(err error) once.Next {
+	if err != nil {
+		return once.Retry
+	}
+	return once.Over
+}
+
+// jobDone moves the service to the offset.
+func (l *offsetLoader) jobDone() {
+	c := l.consumer
+	r := c.job.runner
+	c.job = nil
+	if l.err != nil {
+		c.stopped = true
+		if !c.isStarting {
+			r.Host.Report(c.Name, c.When, c.place, func(*result.Result) *result.Error { return l.err })
+		}
+		return
+	}
+	c.Feed.Close()
+	c.Service = r.serviceAt(c.When, l.offset)
+	c.needsOffset = false
+}
+
+// loadOffset starts the offsetLoader of a service.
+func (r *Runner) loadOffset(c *consumer) *offsetLoader {
+	loader := &offsetLoader{consumer: c}
+	c.job = &job{program: loader, owner: loader, client: c.client}
+	r.start(c.job)
+	return loader
+}
+
+// lastComplete returns the latest timestamp whose changes are all at or before an offset. The offset
+// may be in the middle of the changes of one commit.
+func lastComplete(offset service.Position) uint64 {
+	if offset.Key == "" || offset.TS == 0 {
+		return offset.TS
+	}
+	return offset.TS - 1
+}
+
+// serviceAt returns a service whose next change is the first after offset.
+func (r *Runner) serviceAt(st lang.When, offset service.Position) *service.Service {
+	s := service.New(st, r.cluster, lastComplete(offset))
+	s.Position = offset
+	return s
+}
+
+// resume completes WHEN ... RESUME. If the offset is unavailable, the statement fails and the service
+// is removed.
+func (r *Runner) resume(x *stmt.Call, c *consumer) *result.Error {
+	c.needsOffset = true
+	c.isStarting = true
+	loader := r.loadOffset(c)
+	r.Host.SetAlarm()
+	r.Host.Settle(nil)
+	c.isStarting = false
+	key, prefix := lang.Quote(c.Key()), lang.Quote(c.Prefix)
+	switch j := c.job; {
+	case loader.err != nil:
+		r.removeConsumer(x, c)
+		return loader.err
+	case j != nil && j.retryAt != 0:
+		r.removeConsumer(x, c)
+		return errs.New(errcode.Unavailable, "%s has not started, because it needs its offset in %s: %s",
+			c.Name, key, errs.From(j.err).Message)
+	case c.needsOffset:
+		x.Tell(fmt.Sprintf("%s starts once it can read or store its offset in %s", c.Name, key))
+	case c.Position == service.Position{TS: c.declaredTS}:
+		x.Tell(fmt.Sprintf("%s reacts to each change under %s from now on; its offset is stored in %s",
+			c.Name, prefix, key))
+	default:
+		text := fmt.Sprintf("%s resumes from its offset @%d", c.Name, c.Position.TS)
+		if b, isKnown := r.backlogAfter(c, c.Position); isKnown {
+			text += fmt.Sprintf(", with %s under %s to process", phrase.Count(b.NumChanges, "change"), prefix)
+		}
+		x.Tell(text)
+	}
+	return nil
+}
+
+// backlogAfter describes the changes from an offset to the WHEN of a service, and reports whether
+// they can be read now.
+func (r *Runner) backlogAfter(c *consumer, offset service.Position) (_ warning.Backlog, isKnown bool) {
+	b := warning.Backlog{Service: c.Name, Prefix: lang.Quote(c.Prefix), Offset: offset.TS}
+	page, err := r.cluster.FirstChanges(c.Prefix, c.declaredTS, 1)
+	if err != nil {
+		return b, false
+	}
+	b.CollectedUpTo = page.Cut
+	reader := r.serviceAt(c.When, offset)
+	defer reader.Feed.Close()
+	for next := reader.Next(); next != nil && next.Change.TS <= c.declaredTS; next = reader.Next() {
+		b.NumChanges++
+		// Garbage collection drops a version only if a newer one is at or below its threshold.
+		b.MayHaveLostWrites = b.MayHaveLostWrites || next.Change.TS <= page.Cut
+		reader.Feed.Take()
+	}
+	// An undecided transaction hides the changes after it.
+	return b, b.NumChanges > 0 || page.UpTo >= c.declaredTS
+}
+
+// checkBacklog returns the warning, if any, that a new service loses changes. It sets
+// c.hasCheckedBacklog unless the offset or the feed cannot be read yet.
+func (r *Runner) checkBacklog(c *consumer) (w warning.Warning) {
+	if c.needsOffset {
+		return w
+	}
+	offset := c.Position
+	if !c.Resume {
+		stored, isReadable := r.storedOffset(c)
+		if !isReadable {
+			return w
+		}
+		offset = stored
+	}
+	if offset == (service.Position{TS: c.declaredTS}) {
+		c.hasCheckedBacklog = true
+		return w
+	}
+	b, isKnown := r.backlogAfter(c, offset)
+	if !isKnown {
+		return w
+	}
+	c.hasCheckedBacklog = true
+	if c.Resume {
+		return warning.CollectedBacklog(b)
+	}
+	corrected := c.When
+	corrected.Resume = true
+	return warning.SkippedBacklog(b, lang.Canonical(corrected))
+}
+
+// storedOffset returns the offset of an earlier service of the same name without running events. If
+// there is none, it returns the offset at which c has started.
+func (r *Runner) storedOffset(c *consumer) (_ service.Position, isReadable bool) {
+	if _, err := r.cluster.Changes(c.Key(), c.declaredTS); err != nil {
+		return service.Position{}, false
+	}
+	if offset, ok := service.ParsePosition(r.newest(c.Key())); ok {
+		return offset, true
+	}
+	return service.Position{TS: c.declaredTS}, true
+}
+
+// checkBacklogsLate checks the backlogs that could not be read at their WHEN.
+func (r *Runner) checkBacklogsLate() {
+	for _, c := range r.consumers {
+		if c.hasCheckedBacklog || c.isStarting {
+			continue
+		}
+		w := r.checkBacklog(c)
+		if w.Code == "" {
+			continue
+		}
+		if c.job != nil || c.Next() != nil {
+			w.Fix = "" // that reaction overwrites the stored offset
+		}
+		r.warnings = append(r.warnings, w)
+	}
+}
+
+// TakeWarnings returns the warnings for the current statement.
+func (r *Runner) TakeWarnings() []warning.Warning {
+	warnings := r.warnings
+	r.warnings = nil
+	return warnings
+}
