@@ -211,6 +211,7 @@ func TestWhichVersionsMatter(t *testing.T) {
 		versions[name] = &value
 	}
 	const positive = "SELECT id FROM t WHERE n + 0 > 0"
+	const joined = "SELECT id FROM t RIGHT JOIN unnest(ARRAY[5]) g ON id = g - 3 AND n >= g"
 	const correlated = "SELECT (SELECT count(*) FROM t WHERE n + 0 = g) FROM unnest(ARRAY[5]) g"
 	for _, test := range []struct {
 		text, key, read, other string
@@ -221,6 +222,7 @@ func TestWhichVersionsMatter(t *testing.T) {
 		{positive, "t/1", "n=0", "damaged", true},
 		{correlated, "t/1", "n=0", "n=5", true}, {correlated, "t/1", "n=0", "none", false},
 		{"SELECT id FROM t WHERE n > 7 AND s IS NULL", "t@i/8/1", "none", "empty", true},
+		{joined, "t/2", "n=0", "n=5", true}, {joined, "t/2", "n=0", "none", false},
 		{"SELECT id FROM w WHERE n > 0", "w/1/n", "none", "empty", true},
 		{"SELECT id FROM t WHERE 1 / n > 1 AND id > 1 AND id < 3", "t/2", "n=5", "n=0", true},
 		{positive + " FOR UPDATE", "t/2", "n=5", "n=0", false},
