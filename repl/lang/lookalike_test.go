@@ -40,13 +40,13 @@ func TestLookalikesInScripts(t *testing.T) {
 
 func TestRemarks(t *testing.T) {
 	for _, c := range []struct{ line, want string }{
-		{"PUT alice=100 bob=200", `the key is "alice=100"`},
-		{"MSET a x=1 b=2 c=3", `the key is "b=2"`},
-		{"DO PUT a x=1 UNDO INCR a=1", `the key is "a=1"`},
-		{"AFTER 1s b: PUT a=1 b=2", `the key is "a=1"`},
-		{"put alice= 100", `the key is "alice="`},
-		{"put alice =100", `the value is "=100"`},
-		{"GET alice=100", `the key is "alice=100"`},
+		{"PUT alice=100 bob=200", `the key is "alice=100", because only white space separates words`},
+		{"MSET a x=1 b=2 c=3", `the key is "b=2", because only white space separates words`},
+		{"DO PUT a x=1 UNDO INCR a=1", `the key is "a=1", because only white space separates words`},
+		{"AFTER 1s b: PUT a=1 b=2", `the key is "a=1", because only white space separates words`},
+		{"put alice= 100", `the key is "alice=", because only white space separates words`},
+		{"put alice =100", `the value is "=100", because only white space separates words`},
+		{"GET alice=100", `the key is "alice=100", because only white space separates words`},
 		{"PUT bob １０", `"１０" is not "10"`},
 		{"PUT bob −5", `"−5" is not "-5"`},
 		{"DEL user*", `the key is "user*", not a pattern`},

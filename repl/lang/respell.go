@@ -143,6 +143,8 @@ var respellings = []struct {
 	apply  func(source string, toks []token) string
 	reason string // replaces the message of the error, unless it is ""
 }{
+	{withOwnPunctuation, "statements are separated by ; and a comment starts with #"},
+	{withSavepoint, ""},
 	{asIncrement, "a value is text, and is not computed"},
 	{withPlainAmount, ""},
 	{withSemicolon, "a semicolon is missing"},
@@ -166,6 +168,24 @@ func cutArgument(text string) (word, rest string) {
 }
 
 func isInteger(word string) bool { return integerPattern().MatchString(word) }
+
+// withOwnPunctuation corrects PUT a 1 && PUT b 2 // a comment.
+func withOwnPunctuation(source string, _ []token) string {
+	corrected := strings.NewReplacer(" && ", "; ", " //", " # ", " /*", " # ").Replace(source)
+	if corrected == source || strings.ContainsAny(source, `"'`) {
+		return ""
+	}
+	return corrected
+}
+
+// withSavepoint corrects ROLLBACK s.
+func withSavepoint(source string, _ []token) string {
+	keyword, name := cutArgument(source)
+	if !fold(keyword, "ROLLBACK") || !ValidName(name) || foldIn(name, []string{"TO", "ALL", "PREPARED"}) {
+		return ""
+	}
+	return "ROLLBACK TO " + name
+}
 
 // asIncrement corrects PUT max max - 5 and PUT max -= 5.
 func asIncrement(source string, toks []token) string {

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"cmp"
 	"errors"
 	"math"
 	"slices"
@@ -162,8 +161,11 @@ func handleCommit(s *Sessions, call *callState, _ lang.Commit) *Error {
 	s.incomplete.track(c)
 	switch {
 	case c.Txn == nil:
-		advice := cmp.Or(preparedAdvice(s, c, "COMMIT"), "BEGIN one; a statement outside a transaction autocommits.")
-		return errs.New(errcode.NoTxn, "%s has no open transaction.", phrase.Session(c.Name)).Advise("%s", advice)
+		err := errs.New(errcode.NoTxn, "%s has no open transaction.", phrase.Session(c.Name))
+		if advice := preparedAdvice(s, c, "COMMIT"); advice != "" {
+			return err.Advise("%s", advice)
+		}
+		return call.withPrefixAdvice(s, err, "BEGIN one; a statement outside a transaction autocommits.")
 	case c.conn.HasFailed():
 		id := c.TxnName()
 		s.rollBackQuietly(c)
@@ -190,7 +192,7 @@ func handleRollback(s *Sessions, call *callState, st lang.Rollback) *Error {
 		if advice := preparedAdvice(s, c, "ROLLBACK"); advice != "" {
 			return err.Advise("%s", advice)
 		}
-		return err
+		return call.withPrefixAdvice(s, err, "")
 	case c.conn.HasFailed():
 		s.rollBackQuietly(c)
 		c.endAndChain(s, &call.Result, false, st.Chain)

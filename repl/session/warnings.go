@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sessionapi/play"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/extension"
@@ -52,63 +50,12 @@ func (call *callState) warnBeforeRun(s *Sessions, st *lang.Statement, written ex
 		call.Warn(nodeSessionWarning(s, c, st.Node))
 		call.Warn(strayWarning(s, call, st))
 	}
-}
-
-// warnOfOwnID warns of PUT T1 k, which lacks a value if T1 is meant as the open transaction.
-func (call *callState) warnOfOwnID(s *Sessions, key string) {
-	if key != "" && key == call.Result.Txn && !call.isSaved && s.peek(call.client, key) == "" {
-		call.Warn(warning.OtherReading(key, "a key", "transaction", "a key and a value must follow an ID"))
-	}
-}
-
-// arithmeticWarning checks a PUT or an INCR whose last word has an operator.
-func arithmeticWarning(s *Sessions, call *callState) warning.Warning {
-	c := call.client
-	valueOf := func(key string) string { return s.peek(c, key) }
-	switch st := call.Result.Stmt.(type) {
-	case lang.Put:
-		e, _ := warning.ParseExpression(st.Value)
-		if s.mayLookUp(e.MayBeName(st.Key)) {
-			return warning.ForPutValue(st.Key, st.Value, e, valueOf, s.fixer(c, call.entry))
-		}
-	case lang.Incr:
-		e, _ := warning.ParseExpression(st.Key)
-		if !st.HasBy && s.mayLookUp(e.MayBeName(st.Key)) {
-			return warning.ForIncrKey(st.Key, e, valueOf, s.fixer(c, call.entry))
+	// Two fixes cannot both be entered next.
+	if s.isHandWritten(call.Place) && call.Result.Warnings == nil && !st.IsSaved {
+		if s.cluster != nil && call.before.AllUp {
+			call.Warn(similarKeyWarning(s, call))
 		}
 	}
-	return warning.Warning{}
-}
-
-// mayLookUp reports whether a word is worth looking up its operands. A long script may have millions of
-// names such as user-1, so only its first statements are checked for those.
-func (s *Sessions) mayLookUp(mayBeName bool) bool {
-	const numChecked = 1000
-	return !mayBeName || s.config.Policy == Prompt || (!s.journal.Dropped && s.journal.Len() < numChecked)
-}
-
-// peek returns the value that session c has buffered for a key, or else its latest value, or "". It runs
-// no event, so it returns "" on an external store.
-func (s *Sessions) peek(c *client, key string) string {
-	if s.cluster == nil || key == "" {
-		return ""
-	}
-	if write, exists := c.firstBufferedWrite(key); exists && write.Key == key {
-		return write.Value
-	}
-	if versions := s.cluster.VersionViews(key); len(versions) > 0 {
-		return versions[len(versions)-1].Value
-	}
-	return ""
-}
-
-// firstBufferedWrite returns the write of the open transaction with the smallest key at or after from.
-func (c *client) firstBufferedWrite(from string) (_ view.Write, exists bool) {
-	txn, isSimulated := c.Txn.(clusterTxn)
-	if !isSimulated {
-		return view.Write{}, false
-	}
-	return enginehook.Engine.FirstBufferedWrite(txn.Txn, from)
 }
 
 // strayWarning checks a statement of a session without a transaction, which may be meant for the
@@ -130,17 +77,31 @@ func strayWarning(s *Sessions, call *callState, st *lang.Statement) warning.Warn
 			return strayFrom(holder).NamedAfterTxn()
 		}
 	}
-	isTypedWrite := does.Has(trait.Writes) && s.isTyped(call.Place)
-	if holder := s.clients.lookalikeOf(c, isTypedWrite); holder != nil {
+	isWrite := does.Has(trait.Writes)
+	if holder := s.clients.lookalikeOf(c, isWrite && s.isHandWritten(call.Place)); holder != nil {
 		return strayFrom(holder).Misspelt()
 	}
 	previous := s.clients.lastPrefixed
 	followsPrefix := st.Session == "" && previous != nil && previous.Txn != nil
+	isTypedWrite := isWrite && s.isTyped(call.Place)
 	if isTypedWrite && followsPrefix && !s.hasWarnedOfPrefix() {
 		s.prefixWarningID = max(call.entryID, 1)
 		return strayFrom(previous).LacksPrefix()
 	}
 	return warning.Warning{}
+}
+
+// withPrefixAdvice adds to the error of a COMMIT or ROLLBACK without a transaction that it may lack a
+// prefix. Otherwise it adds the usual advice, unless that is "".
+func (call *callState) withPrefixAdvice(s *Sessions, err *Error, usual string) *Error {
+	if holder := s.clients.lastPrefixed; call.prefix == "" && holder != nil && holder.Txn != nil {
+		err.Fix = holder.Name + ": " + call.Result.Statement
+		return err.Advise("%s is open: %s ends it.", phrase.TxnOf(holder.TxnName(), holder.Name), err.Fix)
+	}
+	if usual == "" {
+		return err
+	}
+	return err.Advise("%s", usual)
 }
 
 // isTyped reports whether the user has typed the statement at a place, and has not pasted it.

@@ -65,7 +65,8 @@ func ForWord(word Word) (w Warning, meant string) {
 	default:
 		return Warning{}, ""
 	}
-	return newf(codeSpelling, "the %s is %s", role, kvtext.Clip(text)), meant
+	return newf(codeSpelling, "the %s is %s, because only white space separates words",
+		role, kvtext.Clip(text)), meant
 }
 
 // resemblesSyntax reports whether a word that is not ASCII looks like a number, or has a separator.

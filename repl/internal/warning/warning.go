@@ -3,7 +3,7 @@
 //
 //	kv> PUT cat, 7
 //	ok            T1 committed @2 in one phase on n1
-//	warning       the key is "cat,"
+//	warning       the key is "cat,", because only white space separates words
 //	fix           BACK; PUT cat 7
 //
 // A rule is a function of plain facts, which the parser and the sessions collect. It returns the zero

@@ -8,7 +8,7 @@ import (
 
 // warningLines returns the warnings and the fix, which follow the results:
 //
-//	warning: the key is "cat,"
+//	warning: the key is "cat,", because only white space separates words
 //	fix: BACK; PUT cat 7
 func (p *painter) warningLines() (lines []displayLine) {
 	// No message needs more rows of 80 columns. A fix may have a long value.
