@@ -28,7 +28,9 @@ type mention struct {
 const zeroDoor = "conclave/engine/door."
 
 // hookAccessors are not followed either. A program outside the module cannot name their argument.
-var hookAccessors = []string{"conclave/engine.Internal", "conclave/repl/session.Internal"}
+var hookAccessors = []string{
+	"conclave/engine.Internal", "conclave/repl/saga.Internal", "conclave/repl/session.Internal",
+}
 
 // isOpaque reports whether the types that a name leads to are not followed.
 func isOpaque(name string) bool {
