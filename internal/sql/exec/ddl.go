@@ -99,7 +99,7 @@ func (d *definer) editExisting(name parse.Name, ifExists bool) *edit {
 	}
 	if e == nil && ifExists {
 		d.skip("there is no table " + schema.FormatName(name.Is))
-	} else if e == nil {
+	} else if e == nil && !d.halted {
 		d.fail(d.noTable(name))
 	}
 	return e
