@@ -237,10 +237,16 @@ func isOfTxn(t *token) bool {
 	return t.kind == kWord && rows != nil && rows[0].Does.Has(trait.Begins|trait.Transactional|trait.Ends)
 }
 
-// withSeveralKeys corrects PUT a 1 b 2.
+// withSeveralKeys corrects PUT a 1 b 2 and DELETE a b.
 func withSeveralKeys(source string, toks []token) string {
 	keyword, rest := cutArgument(source)
 	args := toks[1 : len(toks)-1]
+	isNoKey := func(t token) bool {
+		return !ValidName(t.text) || foldIn(t.text, []string{"FORM", "PREFIX", "KEY", "TABLE", "WHERE"})
+	}
+	if foldIn(keyword, []string{"DELETE", "DEL"}) && len(args) == 2 && !slices.ContainsFunc(args, isNoKey) {
+		return "DELETE " + args[0].text + "; DELETE " + args[1].text
+	}
 	if !fold(keyword, "PUT") || len(args) < 4 || len(args)%2 != 0 {
 		return ""
 	}

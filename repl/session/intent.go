@@ -40,10 +40,14 @@ func writeOf(st lang.Stmt, text string) (w warning.Write, isWrite bool) {
 	return w, lang.RowOf(st).Does.Has(trait.Writes)
 }
 
-// missingWriteOf describes a statement that has had no effect. It returns nil unless that is a write.
+// missingWriteOf describes a statement that has had no effect. It returns nil unless that is a write, or
+// would have undone writes.
 func missingWriteOf(st lang.Stmt, text string, cause warning.Cause) *warning.MissingWrite {
 	if bad, isInvalid := st.(lang.Invalid); isInvalid {
 		return invalidWriteOf(bad.Err)
+	}
+	if _, rollsBack := st.(lang.RollbackTo); rollsBack {
+		return &warning.MissingWrite{Typed: text, Cause: cause, IsRollback: true}
 	}
 	w, isWrite := writeOf(st, text)
 	if !isWrite {
@@ -58,6 +62,10 @@ func missingWriteOf(st lang.Stmt, text string, cause warning.Cause) *warning.Mis
 
 func invalidWriteOf(e *lang.Error) *warning.MissingWrite {
 	missing := &warning.MissingWrite{Typed: e.Text, Cause: warning.Invalid}
+	if intendedKeyword(e) == "ROLLBACK" && e.Txn == 0 {
+		missing.IsRollback = true
+		return missing
+	}
 	meant, _ := lang.ParseLine(e.Meant, 1)
 	for _, st := range meant {
 		if w, isWrite := writeOf(st.Node, st.Canonical()); isWrite {

@@ -136,7 +136,7 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 	} else {
 		c.missing.now = c.missing.now.Add(missing)
 	}
-	if r.Error.Code == errcode.Busy || isPlayedStep(r) {
+	if r.Error.Code == errcode.Busy || isPlayedStep(r) || missing.IsRollback {
 		return
 	}
 	// The journal keeps the error of an IMPORT for replays, so this changes a copy.

@@ -73,7 +73,8 @@ func strayWarning(s *Sessions, call *callState, st *lang.Statement) warning.Warn
 		}
 	}
 	if s.clients.hasTxnName && phrase.Session(c.Name) != c.Name {
-		if holder := s.clients.holderOf(c.Name); holder != nil {
+		// A user of the sessions t1 and t2 does not mean the IDs.
+		if holder := s.clients.holderOf(c.Name); holder != nil && phrase.Session(holder.Name) == holder.Name {
 			return strayFrom(holder).NamedAfterTxn()
 		}
 	}

@@ -26,6 +26,10 @@ func (s *Sessions) isHandWritten(at Place) bool {
 func similarKeyWarning(s *Sessions, call *callState) warning.Warning {
 	const maxCompared = 200
 	c, st := call.client, call.Result.Stmt
+	if _, isMSet := st.(lang.MSet); isMSet {
+		w, _ := writeOf(st, call.Result.Statement)
+		return warning.ForRepeatedKey(w.Keys)
+	}
 	op, isOp := stmt.OpOf(st)
 	if !isOp || op.Key == "" || !lang.RowOf(st).Does.Has(trait.Writes) {
 		return warning.Warning{}
@@ -44,11 +48,11 @@ func similarKeyWarning(s *Sessions, call *callState) warning.Warning {
 		return warning.ForDeletedKey(st.Key, existing, fixer)
 	case lang.Incr:
 		withKey := func(key string) string { return lang.Canonical(lang.Incr{Key: key, HasBy: st.HasBy, By: st.By}) }
-		return warning.ForNewKey(st.Key, existing, withKey, fixer)
+		return warning.ForNewKey(st.Key, existing, true, withKey, fixer)
 	case lang.Put:
 		withKey := func(key string) string { return lang.Canonical(lang.Put{Key: key, Value: st.Value}) }
 		return cmp.Or(warning.ForSwappedPut(st.Key, st.Value, valueOf, fixer),
-			warning.ForNewKey(st.Key, existing, withKey, fixer))
+			warning.ForNewKey(st.Key, existing, false, withKey, fixer))
 	}
 	return warning.Warning{}
 }

@@ -91,6 +91,7 @@ func (d *Driver) transcribe(r *session.Result) {
 		kept.Statement = cmp.Or(r.Statement, d.typedText)
 	}
 	d.rewordBusy(&kept)
+	d.inheritWarnings(&kept)
 	d.markIntervention(&kept)
 	d.recentResults = appendResult(d.recentResults, &kept)
 	d.numStepResults++

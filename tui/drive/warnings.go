@@ -45,6 +45,16 @@ func (d *Driver) trackWarnings(r *session.Result) {
 	d.fix = prompt.FixAfter(d.fix, r)
 }
 
+// inheritWarnings adds to a resumed result the warnings that came with its wait, which has no row.
+func (d *Driver) inheritWarnings(r *session.Result) {
+	for _, earlier := range slices.Backward(d.recentResults) {
+		if r.Resumed && earlier.Session == r.Session && earlier.Status == session.Waiting {
+			r.Warnings = slices.Concat(earlier.Warnings, r.Warnings)
+			return
+		}
+	}
+}
+
 // beginLine prepares for a line of the user. paste is as in player.Line. The lines of a paste show their
 // warnings together, because the user sees only the screen after the last one.
 func (d *Driver) beginLine(paste int) {

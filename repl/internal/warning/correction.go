@@ -45,15 +45,18 @@ func (w *MissingWrite) remainderAfter(done *Write) *MissingWrite {
 func (w *MissingWrite) isCorrectedBy(done *Write) bool {
 	hasKnownTarget := w.Keys != nil || w.Table != ""
 	failed := words(w.Typed)
+	hasMisspeltKey := len(w.Keys) == 1 && len(done.Keys) > 0 && IsMisspelling(w.Keys[0], done.Keys[0])
 	switch {
+	case w.IsRollback:
+		return false
 	case done.IsImport:
 		return slices.Contains(words(w.Text), "import")
 	case done.Keys == nil:
 		return w.Keys == nil && w.writesRowsOf(done)
 	case w.Cause == Invalid && (!hasKnownTarget || len(w.Keys) == 1):
-		return namesKeyOf(failed, done)
+		return hasMisspeltKey || namesKeyOf(failed, done)
 	}
-	return w.Cause == Rejected && len(w.Keys) == 1 && IsMisspelling(w.Keys[0], done.Keys[0])
+	return w.Cause == Rejected && hasMisspeltKey
 }
 
 // namesKeyOf reports whether the words of an invalid statement have the key that done writes, or are

@@ -10,19 +10,22 @@ import (
 )
 
 // This file has the rules that compare a write with the keys that exist. They apply only if its own key
-// has no value, except for ForReference.
+// has no value, except for ForReference and ForRepeatedKey.
 
 const codeSimilarKey = "SIMILAR_KEY"
 
 // ForNewKey returns a warning if a write creates a key that looks like a misspelling of one of existing.
-// withKey returns the statement with another key.
-func ForNewKey(key string, existing []string, withKey func(string) string, f Fixer) Warning {
+// withKey returns the statement with another key. isIncrement means that the write builds on the key's value.
+func ForNewKey(key string, existing []string, isIncrement bool, withKey func(string) string, f Fixer) Warning {
 	const minLenToLoseLetter = 6
 	for _, other := range existing {
 		// Pairs such as car and cart, or order and orders, are usually intended.
 		isExtension := strings.HasPrefix(key, other) || strings.HasPrefix(other, key)
 		isShort := max(len(key), len(other)) < minLenToLoseLetter
 		mayBeIntended := len(key) != len(other) && (isExtension || isShort)
+		if isIncrement && doublesLetter(key, other) {
+			mayBeIntended = false
+		}
 		if differsInSeparators(key, other) || (IsMisspelling(key, other) && !mayBeIntended) {
 			return newf(codeSimilarKey, "%s is a new key, and not the key %s", kvtext.Clip(key), kvtext.Clip(other)).
 				withFix(f.Instead(withKey(other)))
@@ -76,4 +79,16 @@ func ForReference(value string, valueOf Lookup) Warning {
 	}
 	return newf(codeNotEvaluated, "the value is the text %s, not the value of the key %s",
 		kvtext.Clip(value), kvtext.Clip(name))
+}
+
+// ForRepeatedKey returns a warning if the keys of an MSET have one twice.
+func ForRepeatedKey(keys []string) Warning {
+	isSeen := map[string]bool{}
+	for _, key := range keys {
+		if isSeen[key] {
+			return newf(codeSimilarKey, "the key %s is given twice, and keeps only its last value", kvtext.Clip(key))
+		}
+		isSeen[key] = true
+	}
+	return Warning{}
 }

@@ -31,6 +31,8 @@ type MissingWrite struct {
 	Cause Cause
 	Code  string // of its error, or "" if it is Skipped
 	Retry string // the statement that makes the write once all nodes can be reached, or ""
+	// IsRollback marks a ROLLBACK or ROLLBACK TO, whose failure also changes what COMMIT writes.
+	IsRollback bool
 }
 
 // MissingWrites lists the missing writes of one transaction, oldest first. A list is never modified, so

@@ -3,6 +3,8 @@ package warning
 import (
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"conclave/internal/text/phrase"
 )
@@ -72,12 +74,15 @@ func (s Stray) LacksPrefix() Warning {
 		s.Session, s.Holder, s.Txn).withFix(s.Fix)
 }
 
-// IsMisspelling reports whether two different names differ only in case, or by one letter that is left
-// out or swapped with the next. Names such as acct1 and acct2, or tom and tim, are taken to be intended.
+// IsMisspelling reports whether two different names differ only in case, or by one letter that is
+// doubled, left out or swapped with the next. Names such as acct1 and acct2, or tom and tim, are intended.
 func IsMisspelling(a, b string) bool {
 	const shortest, longest = 3, 40
 	if strings.EqualFold(a, b) {
 		return a != b
+	}
+	if doublesLetter(a, b) {
+		return true
 	}
 	if min(len(a), len(b)) < shortest || max(len(a), len(b)) > longest {
 		return false
@@ -87,6 +92,12 @@ func IsMisspelling(a, b string) bool {
 	}
 	sorted := func(s string) []byte { return slices.Sorted(slices.Values([]byte(s))) }
 	return len(a) != len(b) || slices.Equal(sorted(a), sorted(b))
+}
+
+// doublesLetter reports whether typed is name with its last letter twice.
+func doublesLetter(typed, name string) bool {
+	last, size := utf8.DecodeLastRuneInString(name)
+	return len(typed) == len(name)+size && unicode.IsLetter(last) && typed == name+string(last)
 }
 
 // LockedDescriptor is for a lock on the key that has a table's name, and holds its schema.
