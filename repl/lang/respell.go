@@ -60,6 +60,10 @@ func (p *Parser) respell(toks []token, suggested replacement, err *Error) {
 	if err.Meant != "" || p.mayBeOutput() || p.correctionDepth >= maxCorrectionDepth {
 		return
 	}
+	// The script is in another encoding, so no spelling of its bytes is what the user meant.
+	if !utf8.ValidString(source) {
+		return
+	}
 	if at := p.lex.offsetOf(suggested.at) - start; suggested.new != "" && at >= 0 && at < len(source) {
 		if rest, found := strings.CutPrefix(source[at:], suggested.old); found {
 			err.Meant = p.reparse(source[:at] + suggested.new + rest)

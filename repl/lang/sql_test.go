@@ -68,10 +68,12 @@ func TestOneLineKeepsSQLTogether(t *testing.T) {
 	}
 }
 
-func TestSQLInAnotherEncoding(t *testing.T) {
-	for _, line := range []string{"SELECT 'caf\xe9';", "SELECT caf\xe9;", "SELECT \"caf\xe9\";", "SELECT\xa01;"} {
+func TestScriptInAnotherEncoding(t *testing.T) {
+	for _, line := range []string{
+		"SELECT 'caf\xe9';", "SELECT caf\xe9;", "SELECT \"caf\xe9\";", "SELECT\xa01;", "PUT caf\xe9 1", "PUT a caf\xe9 noir",
+	} {
 		_, errs := ParseFile("-", []byte(line))
-		if len(errs) == 0 || !strings.Contains(errs[0].Message, "save the script as UTF-8") {
+		if len(errs) == 0 || !strings.Contains(errs[0].Message, "save the script as UTF-8") || errs[0].Meant != "" {
 			t.Errorf("%q: %v", line, errs)
 		}
 	}
