@@ -103,6 +103,11 @@ var claims = []claim{
 		bob: UPDATE t SET n = 3 => waits
 		alice: ROLLBACK TO s
 		bob: ...`},
+	{"In the postgres dialect, an error aborts the transaction instead", oneRow + `
+		alice: BEGIN; UPDATE t SET n = 2
+		alice: SELECT 1 / 0 => 22012
+		alice: COMMIT
+		alice: SELECT n FROM t => 1`},
 	{"until the transaction ends. In the postgres dialect they wait", oneRow + `
 		alice: BEGIN; LOCK TABLE t
 		bob: INSERT INTO t VALUES (2) => waits

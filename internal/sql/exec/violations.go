@@ -35,6 +35,7 @@ func (r *Executor) notNullViolation(t *schema.Table, col *schema.Column, row typ
 	setViolated(err, t, "")
 	err.Column = col.Name
 	if r.ddl != nil {
+		err.Advise("Give it a value in every existing row, with UPDATE or a new column's DEFAULT.")
 		return sqlerr.WithWireMessage(err, `column "%s" of relation "%s" contains null values`,
 			col.Name, err.Table)
 	}
@@ -50,6 +51,9 @@ func (r *Executor) checkViolation(t *schema.Table, check schema.Check, row types
 		Advise("Nothing was changed.")
 	setViolated(err, t, check.Name)
 	if r.ddl != nil {
+		if r.Env.Postgres { // PostgreSQL's message names no row
+			err.Advise("Correct the row with %s first.", t.DescribeValues(shown, row))
+		}
 		return sqlerr.WithWireMessage(err,
 			`check constraint "%s" of relation "%s" is violated by some row`, check.Name, err.Table)
 	}
