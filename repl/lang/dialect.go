@@ -82,7 +82,8 @@ func init() { // avoids an initialization cycle through the read functions
 		{spellings: "WATCH|UNWATCH", replacement: "BEGIN SERIALIZABLE",
 			advice: "after BEGIN SERIALIZABLE, COMMIT fails if a key that was read has changed"},
 		{spellings: "EXPIRE|SETEX|TTL", replacement: "AFTER",
-			advice: "keys do not expire, but AFTER 10s DELETE key removes one later"},
+			advice: "keys do not expire, but AFTER 10s DELETE key removes one later, and SAGA name " +
+				"TIMEOUT 10s undoes a write even after a crash"},
 		{spellings: `EXIT|BYE|\q|.quit|:q`, replacement: "QUIT", where: atPrompt},
 		{spellings: `?|\?|\h|.help`, replacement: "HELP"},
 	}

@@ -68,8 +68,9 @@ var timeRows = []Row{
 		Text: "Schedules a statement to run after a virtual delay, in this session or in the one " +
 			"named by its prefix. If that session is waiting then, the statement runs when the wait " +
 			"ends. Its result is printed, but its error does not fail the script and EXPECT does not " +
-			"see it.",
-		Example: "PUT seat ann; AFTER 30s timer: CPUT seat ann free\nADVANCE 1m; GET seat => free"},
+			"see it. It is not retried, and is lost in a restart: for a reservation that must " +
+			"expire, use SAGA name TIMEOUT.",
+		Example: "PUT lamp on; AFTER 30s timer: PUT lamp off\nADVANCE 1m; GET lamp => off"},
 	{Form: "AFTER", Stmt: AfterList{}, Does: Inspects,
 		Text:    "Lists the scheduled statements.",
 		Example: "AFTER 3s KILL n2; AFTER => ROWS 1"},

@@ -53,6 +53,20 @@ func TestManyExpiriesOnOneKey(t *testing.T) {
 	r.exec("KILL n2; ADVANCE 1m; RECOVER n2; GET rider => 0")
 }
 
+func TestExpiryPassesNetworkFaults(t *testing.T) {
+	const reserve = "ann: SAGA s TIMEOUT 30s; DO PUT seat ann UNDO DELETE seat; KILL ann; "
+	for _, script := range []string{
+		reserve + "PARTITION n1",
+		"CLUSTER REPLICAS 3; " + reserve + "PARTITION n1",
+		reserve + "DROP n1 n3 6; DROP n2 n3 6",
+		"ann: SAGA s TIMEOUT 30s; DO PUT seat ann & PUT bob 1 UNDO DELETE seat & DELETE bob; DROP n1 n3 10",
+	} {
+		r := start(t, 1)
+		r.exec(script)
+		r.exec("ADVANCE 90s; USE reader ON n3; GET seat => NIL")
+	}
+}
+
 // Each file in testdata/records is a record as some version has stored it, of a saga with one step
 // that has set dish.
 func TestStoredRecordsOpen(t *testing.T) {

@@ -89,7 +89,11 @@ func errorKind(err error) error {
 }
 
 func (c *Call) stepDoneText() string {
-	return fmt.Sprintf("step %d of %s is done", c.position, c.named())
+	text := fmt.Sprintf("step %d of %s is done", c.position, c.named())
+	if c.hasDeadline() && c.Known.pivot() == c.position {
+		text += "; it has no UNDO, so the saga can no longer expire"
+	}
+	return text
 }
 
 func (c *Call) takeoverText() string {

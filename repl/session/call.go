@@ -85,7 +85,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 		misread.addTo(s, call)
 		call.warnBeforeRun(s, &st, written)
 	}
-	s.clients.trackPrefix(c, &st)
+	s.clients.trackStatement(c, &st)
 	s.runningEntry, s.startCounters, s.interrupt.polls = call.entry, call.before, 0
 	s.active, s.interrupted, s.timers.Fired = call, false, nil
 	err := s.perform(call, st.Node)

@@ -53,6 +53,7 @@ type clientSet struct {
 	lastPrefixed *client // of the latest statement of a transaction that had a prefix; nil after USE
 	subject      whySubject
 	hasTxnName   bool // a session has a name such as T2
+	numChecked   int  // the statements of transactions so far, up to maxChecked
 
 	hasUsedAdvisoryLocks bool
 }

@@ -85,11 +85,17 @@ func strayWarning(s *Sessions, call *callState, st *lang.Statement) warning.Warn
 	previous := s.clients.lastPrefixed
 	followsPrefix := st.Session == "" && previous != nil && previous.Txn != nil
 	isTypedWrite := isWrite && s.isTyped(call.Place)
-	if isTypedWrite && followsPrefix && !s.hasWarnedOfPrefix() {
+	if isTypedWrite && followsPrefix && previous.mayWrite() && !s.hasWarnedOfPrefix() {
 		s.prefixWarningID = max(call.entryID, 1)
 		return strayFrom(previous).LacksPrefix()
 	}
 	return warning.Warning{}
+}
+
+// mayWrite reports whether the open transaction of a session accepts writes.
+func (c *client) mayWrite() bool {
+	options := &c.conn.Txn.Options
+	return !options.ReadOnly && options.AsOf == 0
 }
 
 // withPrefixAdvice adds to the error of a COMMIT or ROLLBACK without a transaction that it may lack a
@@ -116,8 +122,11 @@ func (s *Sessions) hasWarnedOfPrefix() bool {
 	return s.prefixWarningID != 0 && (s.journal.Dropped || s.journal.IndexAfter(s.prefixWarningID) > 0)
 }
 
-// trackPrefix maintains lastPrefixed for a statement of session c.
-func (cs *clientSet) trackPrefix(c *client, st *lang.Statement) {
+// trackStatement maintains lastPrefixed and numChecked for a statement of session c.
+func (cs *clientSet) trackStatement(c *client, st *lang.Statement) {
+	if cs.numChecked < maxChecked && usesTxn(st.Node) {
+		cs.numChecked++
+	}
 	_, isUse := st.Node.(lang.Use)
 	switch {
 	case isUse:

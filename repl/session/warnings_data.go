@@ -14,11 +14,13 @@ import (
 
 // This file supplies the warnings that depend on the stored keys and values.
 
+// maxChecked is the number of piped statements that get every check. Only those of transactions count.
+const maxChecked = 50
+
 // isHandWritten reports whether a statement is entered at a terminal, or is among the first of standard input
 // or of -e. Only those get the checks that would slow a long, generated script.
 func (s *Sessions) isHandWritten(at Place) bool {
-	const numChecked = 50
-	isEarly := s.lastEntryID <= numChecked && !s.journal.Dropped
+	isEarly := s.clients.numChecked < maxChecked
 	return (s.config.Screen || isEarly) && !at.IsInFile()
 }
 

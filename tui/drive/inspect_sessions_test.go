@@ -281,6 +281,10 @@ func (in *inspection) checkResults() {
 				row.Answer += ", after waiting"
 				row.IsTrivial = false
 			}
+			if r.Warnings != nil && r.Error == nil && !isScheduleAnalysis(r) {
+				row.Answer += ", with a warning"
+				row.Tone, row.IsTrivial = diagram.Doubt, false
+			}
 			want = append(want, row)
 		}
 	}
@@ -323,6 +327,12 @@ func (in *inspection) wantResult(r *session.Result, isNew bool) detail.Result {
 		isVictim := slices.ContainsFunc(in.deadlocks(), func(e *engine.TraceView) bool {
 			return e.Txn == idOf(r.Txn)
 		})
+		hasReminder := slices.ContainsFunc(detail.FactsOf(&in.s.Step).Warnings, func(warning string) bool {
+			return strings.HasPrefix(warning, r.Txn+" ") && strings.Contains(warning, "without")
+		})
+		if hasReminder && strings.Contains(r.Error.Advice, "without this write") {
+			row.Detail = cut(strings.TrimSuffix(r.Error.Message, r.Error.Advice), maxDetailLen)
+		}
 		row.Detail = onlyIf(!isVictim, row.Detail)
 		isUnknown := r.Error.Code == errcode.OutcomeUnknown && idOf(r.Txn) == in.s.Step.Subject
 		row.Advice = onlyIf(isUnknown, cut(strings.TrimSpace(r.Error.Advice), maxDetailLen))

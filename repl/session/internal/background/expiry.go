@@ -102,6 +102,22 @@ func (r *Runner) startExpiry(d deadline) {
 	r.start(&run.job)
 }
 
+// fastExpiryAttempts is the number of attempts before an expiry's backoff grows while all nodes are
+// up. Messages are being lost then, and no RECOVER will end the backoff.
+const fastExpiryAttempts = 16
+
+func (r *Runner) areAllNodesUp() bool { return len(r.store.LiveNodes()) == len(r.store.NodeNames()) }
+
+// changeCoordinator makes the next live node coordinate an expiry. The node of the saga's owner may
+// be partitioned from the saga's keys.
+func (j *job) changeCoordinator() {
+	live := j.runner.store.LiveNodes()
+	if len(live) > 0 {
+		current := max(slices.Index(live, j.client.Home), 0)
+		j.client.Home = live[(current+1)%len(live)]
+	}
+}
+
 // retireDeadline drops the deadline of a saga that has ended. If the saga has expired, its owner
 // learns that now, because a later use of the name overwrites the record.
 func (r *Runner) retireDeadline(h *saga.Handle) {

@@ -197,6 +197,9 @@ func (j *job) Retry(stage retry.Stage, err error) bool {
 	case once.Retry:
 		r.liveNodes = len(r.store.LiveNodes())
 		j.failures++
+		if j.isExpiry {
+			j.changeCoordinator()
+		}
 		j.maybeBackOff()
 	}
 	return j.mayContinue()
@@ -213,6 +216,9 @@ func (j *job) maybeBackOff() {
 		delay = min(delay, max(int64(timeout/backoffsPerTimeout), 1))
 		// The user must get the prompt back before the deadline, to be able to end the outage.
 		isImmediate = isImmediate && now-j.attemptAt < int64(left)
+	}
+	if j.isExpiry && j.failures < fastExpiryAttempts && j.runner.areAllNodesUp() {
+		delay = int64(shortest)
 	}
 	if !isImmediate {
 		j.retryAt = now + delay

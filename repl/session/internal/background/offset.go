@@ -189,6 +189,12 @@ func (r *Runner) storedOffset(c *consumer) (_ service.Position, isReadable bool)
 	return service.Position{TS: c.declaredTS}, true
 }
 
+// hasStoredOffset reports whether a service of that name has run before.
+func (r *Runner) hasStoredOffset(name string) bool {
+	earlier := service.Service{When: lang.When{Name: name}}
+	return r.newest(earlier.Key()) != ""
+}
+
 // checkBacklogsLate checks the backlogs that could not be read at their WHEN.
 func (r *Runner) checkBacklogsLate() {
 	for _, c := range r.consumers {

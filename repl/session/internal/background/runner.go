@@ -179,6 +179,9 @@ func (r *Runner) Stop() (notes []string) {
 			notes = append(notes, fmt.Sprintf("saga %s of %s is left %s, with %s done",
 				lang.Quote(v.Name), v.Owner, v.State, phrase.Count(v.Standing, "step")))
 		}
+		if r.expiryOf(v) == expiryOverdue {
+			notes = append(notes, "its expiry is not recorded, so after a restart its period starts anew")
+		}
 	}
 	for _, v := range r.Services() {
 		if v.Doing != "" {
@@ -197,7 +200,7 @@ func (r *Runner) Fingerprint() (text string, txns []uint64) {
 		isReading := j.loop.Stage == retry.Working && !j.hasRead
 		text += fmt.Sprintln(j.program.Key(), j.client.Name, j.program.State(), j.loop.Stage, isReading,
 			j.record != "", j.wroteNothing(), len(j.writes), j.failures, j.retryAt != 0, j.done,
-			j.isQueued, j.wasInterrupted)
+			j.isQueued, j.wasInterrupted, j.client.Home)
 		if j.ticket != nil {
 			txns = append(txns, j.txn.ID())
 		}

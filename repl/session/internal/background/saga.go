@@ -10,6 +10,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/text/phrase"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/once"
 	"conclave/repl/result"
@@ -35,6 +36,9 @@ type SagaRun struct {
 	detached   bool // it continues to compensate, but no statement waits for it
 
 	reportedState saga.State // of the last note by noteOvertaken
+
+	// lostTimeout is the timeout of an expired saga that SAGA name begins anew without one, or 0.
+	lostTimeout time.Duration
 }
 
 // StartSaga starts SAGA name, DO, SAGA END or SAGA CANCEL for a session.
@@ -44,6 +48,11 @@ func (r *Runner) StartSaga(c *stmt.Client, st lang.Stmt) (*SagaRun, *result.Erro
 		return nil, err
 	}
 	run := &SagaRun{call: call}
+	if start, isStart := st.(lang.Saga); isStart && !start.HasTimeout {
+		if last := r.latestRecord(start.Name); last.Expired && last.State.Over() {
+			run.lostTimeout = last.Timeout
+		}
+	}
 	run.job = job{program: call, owner: run, client: c}
 	r.rememberSaga(call.Handle)
 	r.start(&run.job)
@@ -230,6 +239,10 @@ func (run *SagaRun) Fill(r *result.Result) *result.Error {
 	case lang.Saga:
 		// The value is the number of steps that have committed and are not compensated.
 		r.HasValue, r.Value.S = true, strconv.Itoa(run.call.Known.Standing)
+		if run.lostTimeout > 0 {
+			r.Warnings = append(r.Warnings,
+				warning.ExpiredSaga(lang.Quote(run.call.Name), lang.D(run.lostTimeout).String()))
+		}
 	case lang.SagaEnd:
 		r.Outcome = view.OutcomeCommitted
 	case lang.SagaCancel:
