@@ -86,6 +86,7 @@ func (s *harness) markLecture() lectureMark {
 type expectation struct {
 	c           *engine.Cluster
 	before      lectureMark
+	ranges      []engine.RangeView
 	trace       []engine.TraceView
 	facts       []*lectureFact
 	isPaused    bool   // a statement is in flight
@@ -120,6 +121,7 @@ func (s *harness) expectFacts(before lectureMark, p *page) *expectation {
 	e.isPaused = s.m.hasLineInFlight()
 	e.actionStart = s.m.scene.Step.From
 	e.relatedKeys = s.m.scene.Step.Focus.Keys
+	e.ranges = e.c.RangeViews()
 	e.readTxn()
 	if e.protocol == protocol.ThreePhase {
 		for _, r := range txntrace.Of(e.c, e.txn).Records {
@@ -132,11 +134,17 @@ func (s *harness) expectFacts(before lectureMark, p *page) *expectation {
 		summary, _ := e.c.NodeSummary(node, engine.SummaryLimits{Keys: 100, Versions: 100})
 		log, _ := e.c.Records(node, 0)
 		e.expectPhases(&summary, log)
+		// While a range has no leader, the summary of one follower stands in for it.
+		leads := func(key string) bool { return keyrange.Of(e.ranges, key).Node == node }
 		for _, key := range summary.Keys {
-			e.expectVersions(place{node, "versions"}, key)
+			if leads(key.Key) {
+				e.expectVersions(place{node, "versions"}, key)
+			}
 		}
 		for _, lock := range summary.Locks {
-			e.expectLock(lock)
+			if leads(lock.Key) {
+				e.expectLock(lock)
+			}
 		}
 		e.expectLog(log)
 	}
@@ -189,7 +197,7 @@ func (e *expectation) isSmallTxn(height int) bool {
 	hasShortKey := map[string]bool{}
 	for _, key := range e.keys {
 		if len(key) <= maxShortKey {
-			hasShortKey[keyrange.Of(e.c.RangeViews(), key).Node] = true
+			hasShortKey[keyrange.Of(e.ranges, key).Node] = true
 		}
 	}
 	numCrashes := 0
@@ -344,7 +352,7 @@ func (e *expectation) isOnFollower(r engine.RecordView) bool {
 		return false
 	}
 	isLeader := func(v engine.RangeView) bool { return v.Range == r.Range && v.Node == r.Node }
-	return !slices.ContainsFunc(e.c.RangeViews(), isLeader) || !slices.Contains(e.c.LiveNodes(), r.Node)
+	return !slices.ContainsFunc(e.ranges, isLeader) || !slices.Contains(e.c.LiveNodes(), r.Node)
 }
 
 func (e *expectation) expectLog(log []engine.RecordView) {
@@ -372,20 +380,26 @@ func (e *expectation) expectLog(log []engine.RecordView) {
 	}
 }
 
-func (e *expectation) expectRecord(
-	r engine.RecordView, later []engine.RecordView, lastWriter uint64,
-) *lectureFact {
-	text := "● " + r.Type
-	beginning := strings.Replace(r.Type, view.RecordPrepared, "(PREPARED|PREWRITE)", 1)
+// recordHeading returns a record without its writes, and a pattern for that.
+func recordHeading(r engine.RecordView) (text, pattern string) {
+	text = "● " + r.Type
+	pattern = strings.Replace(r.Type, view.RecordPrepared, "(PREPARED|PREWRITE)", 1)
 	// An entry has no outcome until Raft has committed it.
 	if r.Uncommitted && (r.Type == view.RecordCommit || r.Type == view.RecordCommitted) {
-		beginning = "(ENTRY|" + r.Type + ")"
+		pattern = "(ENTRY|" + r.Type + ")"
 	}
 	if r.Txn != 0 {
 		text += " " + phrase.Txn(r.Txn)
-		beginning += " " + phrase.Txn(r.Txn) + `\b`
+		pattern += " " + phrase.Txn(r.Txn) + `\b`
 	}
-	heading, pattern := text, beginning
+	return text, pattern
+}
+
+func (e *expectation) expectRecord(
+	r engine.RecordView, later []engine.RecordView, lastWriter uint64,
+) *lectureFact {
+	heading, beginning := recordHeading(r)
+	text, pattern := heading, beginning
 	for _, w := range view.Items(r.Payload.Writes) {
 		text += " " + writeText(w) + ","
 		pattern += `[^●○·]*?` + writePattern(w)
@@ -402,6 +416,8 @@ func (e *expectation) expectRecord(
 	switch {
 	case isInFocus && e.isOnFollower(r):
 		f.kind = "record on a follower"
+		// A node that is down may have been the leader.
+		f.levelIfShown = essentialIf(!slices.Contains(e.c.LiveNodes(), r.Node), 0)
 		f.level = background
 		f.series = "log of " + r.Node
 	case r.Txn != e.txn && slices.Contains(e.related, r.Txn):
@@ -430,6 +446,8 @@ func (e *expectation) expectRecord(
 	case r.Type == view.RecordPrepared:
 		f.kind = "PREPARED record"
 		f.level = essential
+	case r.Uncommitted && r.Type == view.RecordCommit:
+		f.kind = "entry that is no decision yet"
 	case r.Type == view.RecordCommit, r.Type == view.RecordAbort, r.Payload.IsOnePhase,
 		slices.Contains(e.backups, r.Node):
 		f.kind = "decision"

@@ -50,7 +50,7 @@ func readPage(screen string) *page {
 		c.items = r.items
 		// A pause offers faults for a message in flight. A diagram's only row cannot be spared,
 		// because the count of the omitted events would take its place.
-		isInFlight := messageNumber.MatchString(row) || selfMessageInFlight.MatchString(row)
+		isInFlight := messageNumber.MatchString(row) || arrowInFlight.MatchString(row)
 		if isInFlight || (len(rows) == 1 && row != "") {
 			c.level = essential
 		}
@@ -159,7 +159,7 @@ func (p *page) hasBeginningOf(f *lectureFact) bool {
 
 var (
 	unfinishedStatement = regexp.MustCompile(`→ (waits|in progress|at a breakpoint)`)
-	selfMessageInFlight = regexp.MustCompile(`[├╟]↺|↺[┤╢]`)
+	arrowInFlight       = regexp.MustCompile(`[├╟]↺|─▸╌|╌◂─`)
 
 	optionalWords = regexp.MustCompile(`^ *(as coordinator|awaits (the decision|outcome))$`)
 	optionalEvent = regexp.MustCompile(`_ts @|\bEND\b|↺ (PREPARE|YES|ACK)`)

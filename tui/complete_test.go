@@ -32,8 +32,9 @@ func TestScreensAreComplete(t *testing.T) {
 			t.Parallel()
 			tally := &omissionTally{counts: map[string]int{}, examples: map[string]failedScreen{}}
 			for seed := range cmp.Or(*numLectures, testsize.Scale(2, 21, 105)) {
-				s := newHarness(t, "", size[0], size[1])
-				tally.playLecture(s, seed)
+				t.Run(fmt.Sprint(seed), func(t *testing.T) {
+					tally.playLecture(newHarness(t, "", size[0], size[1]), seed)
+				})
 			}
 			tally.report(t)
 		})
