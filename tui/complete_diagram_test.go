@@ -32,6 +32,7 @@ func (e *expectation) expectDiagram() {
 	}
 	e.rankLatest(messages)
 	e.expectRounds(messages)
+	e.separateVotes()
 	for _, node := range e.c.NodeNames() {
 		e.expectOutcome(node, messages)
 	}
@@ -72,6 +73,16 @@ func (e *expectation) rankLatest(messages []*fact) {
 			if m.MessageType() == latest.MessageType() && m.Node != m.Peer {
 				e.addRank(inDiagram, essential).items = []func(item) bool{m.isDrawnAs}
 			}
+		}
+	}
+}
+
+// rankFailedMessages makes the first failed message of each link and type essential in an ending,
+// where it is a step of WHY.
+func (e *expectation) rankFailedMessages() {
+	for _, m := range newTruth(e.trace, nil, never).facts {
+		if m.Txn == e.txn && m.failure != 0 {
+			e.addRank(inDiagram, essential).items = []func(item) bool{m.isDrawnAs}
 		}
 	}
 }
@@ -155,6 +166,27 @@ func (e *expectation) expectRounds(messages []*fact) {
 	}
 }
 
+// separateVotes gives each vote its own row if one is a no, or if a participant has crashed just
+// after sending one. The diagram shows all votes or none.
+func (e *expectation) separateVotes() {
+	hasCrashedAtVote := false
+	for i := 1; i < len(e.trace); i++ {
+		followsVote := e.trace[i-1].Event == "vote.sent" && e.trace[i-1].Txn == e.txn
+		hasCrashedAtVote = hasCrashedAtVote || (followsVote && e.trace[i].EventKind() == engine.TraceCrash)
+	}
+	isNo := func(v *engine.TraceView) bool { return v.MessageType() == view.MsgVote && v.Reason() != "" }
+	if !hasCrashedAtVote && !e.hasEvent(isNo) {
+		return
+	}
+	isOther := func(f *lectureFact) bool { return f.kind != view.MsgVote }
+	votes := slices.DeleteFunc(slices.Clone(e.facts), isOther)
+	for _, vote := range votes {
+		vote.numRoundRows = len(votes)
+	}
+}
+
+func isPartition(v engine.TraceView) bool { return v.Event == view.EventPartition }
+
 func isInquiry(m *fact) bool {
 	return m.MessageType() == view.MsgInquire || m.MessageType() == view.MsgAskPeer
 }
@@ -220,9 +252,8 @@ func (e *expectation) expectBlocking(messages []*fact) {
 		return
 	}
 	// Without a crash, nothing else says why the node waits.
-	sides, _ := e.c.Network()
 	blocking := e.add(inDiagram, "blocking", supporting, "blocked", "blocked")
-	blocking.levelIfShown = essentialIf(len(sides) > 1, 0)
+	blocking.levelIfShown = essentialIf(slices.ContainsFunc(e.trace, isPartition), 0)
 	isUnanswered := func(m *fact) bool { return isInquiry(m) && m.failure != 0 }
 	if i := slices.IndexFunc(messages, isUnanswered); i >= 0 {
 		e.addMessages("unanswered inquiry", supporting, messages[i])

@@ -59,6 +59,9 @@ type lectureFact struct {
 	// test does not tell apart. It is due by level, and gives way only by levelIfShown.
 	levelIfShown factLevel
 
+	// numRoundRows is the height of a round of messages that cannot share a row, or 0.
+	numRoundRows int
+
 	// mayBeCut means that the beginning is shown alone if the rest has no room.
 	mayBeCut bool
 
@@ -150,6 +153,9 @@ func (s *harness) expectFacts(before lectureMark, p *page) *expectation {
 	}
 	if p.isSequence {
 		e.expectDiagram()
+		if s.m.scene.Step.IsEnding {
+			e.rankFailedMessages()
+		}
 	}
 	text, _ := p.at(inText)
 	e.expectText(sess, s.last, len(text))
@@ -189,7 +195,6 @@ func (e *expectation) isSmallTxn(height int) bool {
 	if height > 24 {
 		return len(e.keys) <= 3
 	}
-	isPartition := func(v engine.TraceView) bool { return v.Event == view.EventPartition }
 	if e.c.Replicas() > 1 || slices.ContainsFunc(e.trace, isPartition) {
 		return false
 	}
@@ -206,12 +211,13 @@ func (e *expectation) isSmallTxn(height int) bool {
 			numCrashes++
 		}
 	}
-	// In a pause of a recovery, each inquiry and answer in flight takes a row too.
-	isNewRestart := func(v engine.TraceView) bool {
-		return v.EventKind() == engine.TraceRecover && v.Seq > e.before.seq
-	}
-	if e.isPaused && slices.ContainsFunc(e.trace, isNewRestart) {
-		return false
+	// Each message in flight takes a row too. After a crash, there is room for those of a
+	// two-phase commit of two keys, but not for the inquiries and answers of a later statement.
+	if e.isPaused && numCrashes > 0 {
+		isInCommit := e.firstPrepare > e.before.seq
+		if !isInCommit || len(e.keys) > 2 || e.protocol.Describe().UsesAnchor {
+			return false
+		}
 	}
 	hasFewKeys := len(e.keys) <= 2 || (len(e.keys) == 3 && len(hasShortKey) == 3)
 	isThreePhase := e.protocol == protocol.ThreePhase

@@ -191,7 +191,7 @@ func (c *pageCell) importance() factLevel {
 // findRoom says where a missing fact would fit, or returns "". If isFixed is set, only the fact's
 // own place counts.
 func (p *page) findRoom(f *lectureFact, isFixed bool) string {
-	numRows := max(len(f.items), 1)
+	numRows := max(len(f.items), f.numRoundRows, 1)
 	if f.node != "" {
 		numRows = wrappedRows(p.lsnColumn(f.place)+f.text, p.textWidths[f.node])
 	}
@@ -210,7 +210,7 @@ func (p *page) findRoom(f *lectureFact, isFixed bool) string {
 		return fitsBlankRows
 	case numLesser >= numRows:
 		return fitsLesserPlaces
-	case f.node != "" && !lacksOutcome && p.fitsInWiderCard(f, numLesser):
+	case f.node != "" && !isFixed && !lacksOutcome && p.fitsInWiderCard(f, numLesser):
 		return fitsEmptyCard
 	}
 	return ""
