@@ -45,6 +45,26 @@ func TestEndAndExpiryNeverBothWin(t *testing.T) {
 	}
 }
 
+// The deadline passes, and the client dies, while the first write of the record is in flight.
+func TestRecordThatCommitsAfterItsDeadline(t *testing.T) {
+	numExpired := 0
+	for events := range 6 {
+		r := start(t, 1)
+		r.exec("AUTO OFF; ann: SAGA s TIMEOUT 40ms")
+		r.exec(strings.Repeat("STEP; ", events) + "DELAY n1 n3 5s; STEP; KILL ann; KILL n1")
+		r.exec("AUTO ON; ADVANCE 1m; HEAL; RECOVER ALL; ADVANCE 1m")
+		for _, v := range r.Sagas() {
+			if !v.Expired {
+				t.Errorf("after %d events, the saga is %s", events, v.State)
+			}
+			numExpired++
+		}
+	}
+	if numExpired == 0 {
+		t.Error("no record has committed")
+	}
+}
+
 func TestManyExpiriesOnOneKey(t *testing.T) {
 	r := start(t, 1)
 	for i := range 50 {

@@ -28,6 +28,9 @@ type deadlines struct {
 	// moved has, by saga name, the deadlines that a restart or STEP SAGA has changed. The next write
 	// of the record stores the new time.
 	moved map[string]deadline
+	// unwritten has the deadlines that have passed before their record was written. That write may
+	// still commit, without a client.
+	unwritten []deadline
 }
 
 func (q *deadlines) search(d deadline) (int, bool) {

@@ -75,6 +75,19 @@ func (r *Runner) nextExpiry() int64 {
 	return int64(pending[0].at)
 }
 
+// rescheduleWritten repeats each expiry that ran too early to see its record, once that exists.
+func (r *Runner) rescheduleWritten() {
+	r.deadlines.unwritten = slices.DeleteFunc(r.deadlines.unwritten, func(d deadline) bool {
+		record, _ := saga.Parse(r.newest(saga.Key(d.name)))
+		if record.Turn < d.turn {
+			return false
+		}
+		d.turn = 0 // it is repeated only once
+		r.deadlines.add(d)
+		return true
+	})
+}
+
 // runExpiries continues the expiries that have lost a conflict, and starts those that are due.
 func (r *Runner) runExpiries() {
 	for !r.isExpiring() {
@@ -97,6 +110,7 @@ func (r *Runner) startExpiry(d deadline) {
 		client.Home = owner.Home
 	}
 	run := &SagaRun{call: sagaHooks.Expire(sagaEnv{r}, d.name, d.owner), returned: true, detached: true}
+	run.deadline = d
 	run.job = job{program: run.call, owner: run, client: client, isExpiry: true}
 	r.expiring = &run.job
 	r.start(&run.job)

@@ -85,8 +85,8 @@ func NewRunner(store backend.Store, cluster *engine.Cluster, catalog *sql.Catalo
 	}
 }
 
-// IsActive reports whether there are jobs or services, which need a turn after every event.
-func (r *Runner) IsActive() bool { return len(r.jobs)+len(r.consumers) > 0 }
+// IsActive reports whether some job, service or deadline needs a turn after every event.
+func (r *Runner) IsActive() bool { return len(r.jobs)+len(r.consumers)+len(r.deadlines.unwritten) > 0 }
 
 // HasWorkInFlight reports whether further events or a timeout will advance some job.
 func (r *Runner) HasWorkInFlight() bool {
@@ -120,6 +120,7 @@ func (r *Runner) Advance() {
 	}
 	r.interruptAtDeadline()
 	r.timeOutSagas()
+	r.rescheduleWritten()
 	r.runExpiries()
 }
 
@@ -189,7 +190,7 @@ func (r *Runner) Stop() (notes []string) {
 		}
 	}
 	r.jobs, r.consumers = nil, nil
-	r.deadlines.pending = nil
+	r.deadlines.pending, r.deadlines.unwritten = nil, nil
 	return notes
 }
 
@@ -210,6 +211,9 @@ func (r *Runner) Fingerprint() (text string, txns []uint64) {
 	}
 	for _, d := range r.deadlines.pending {
 		text += fmt.Sprintln(d.name, d.turn, d.at <= r.now())
+	}
+	for _, d := range r.deadlines.unwritten {
+		text += fmt.Sprintln(d.name, d.turn)
 	}
 	return text, txns
 }

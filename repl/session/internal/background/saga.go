@@ -36,6 +36,7 @@ type SagaRun struct {
 	detached   bool // it continues to compensate, but no statement waits for it
 
 	reportedState saga.State // of the last note by noteOvertaken
+	deadline      deadline   // that has started it, if it is an expiry
 
 	// lostTimeout is the timeout of an expired saga that SAGA name begins anew without one, or 0.
 	lostTimeout time.Duration
@@ -167,6 +168,9 @@ func (run *SagaRun) jobDone() {
 	r := run.job.runner
 	run.noteEnding()
 	r.retireDeadline(run.call.Handle)
+	if run.call.Known.Turn < run.deadline.turn {
+		r.deadlines.unwritten = append(r.deadlines.unwritten, run.deadline)
+	}
 	if !run.detached {
 		r.noteOvertakenCancels(run.call.Handle)
 		run.finish(run.call.Err)
