@@ -58,9 +58,9 @@ type omissionTally struct {
 }
 
 // playLecture checks the screen after each line, and in each of its pauses. A large screen is
-// rarely short of rows, and slow to read, so it is checked in a sample of the pauses.
+// rarely short of rows, and slow to read, so only the exhaustive run checks all its pauses.
 func (o *omissionTally) playLecture(s *harness, seed int) {
-	const pausesPerLargeScreen = 8
+	pausesPerLargeScreen := testsize.PickExhaustive(8, 1)
 	lines := generateLecture(seed)
 	for i, line := range lines {
 		before := s.markLecture()
