@@ -88,6 +88,14 @@ func TestPutShowsTheVersionThatItHasReplaced(t *testing.T) {
 	}
 }
 
+func TestKeptRowsOfASagaAreNoEmptyLog(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 40).enter("PUT milk 1", "SAGA s; DO PUT bob 1 UNDO DELETE bob")
+	if screen := s.screen(); !strings.Contains(screen, "saga s") || strings.Contains(screen, "WAL") {
+		t.Errorf("want the saga, and no label of a log:\n%s", screen)
+	}
+}
+
 func TestBackRestoresTheHeights(t *testing.T) {
 	t.Parallel()
 	s := newHarness(t, "", 80, 24).enter("PUT milk 1")

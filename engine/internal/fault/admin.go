@@ -131,8 +131,9 @@ func AdminError(op *node.AdminOp) error {
 	switch op.Status {
 	case node.AdminTimedOut:
 		if op.MissingVoters != nil {
-			return view.Errorf(view.ErrUnavailable, "the operation on %v timed out, and may still complete: "+
-				"the range has no quorum with %s down. RECOVER %[2]s lets it continue.",
+			return view.Errorf(view.ErrUnavailable,
+				"the operation on %v timed out, and may still complete: "+
+					"the range has no quorum with %s down. RECOVER %[2]s lets it continue.",
 				op.Range, base.JoinNames(op.MissingVoters...))
 		}
 		return view.Errorf(view.ErrUnavailable,

@@ -212,8 +212,8 @@ func (gs *groups) Quorum(id base.RangeID) []base.NodeID {
 	return nil
 }
 
-// Voters returns the voters of a group, including one that is being added. A configuration applies as
-// soon as it is in a log, even if it then cannot commit (rule Q11).
+// Voters returns the voters of a group, including one that is being added. A configuration applies
+// as soon as it is in a log, even if it then cannot commit (rule Q11).
 func (gs *groups) Voters(id base.RangeID) []base.NodeID {
 	committed := gs.Group(id).Members.Voters
 	for _, voter := range committed {
@@ -224,8 +224,8 @@ func (gs *groups) Voters(id base.RangeID) []base.NodeID {
 	return committed
 }
 
-// MissingVoters returns the voters of a range that are down, if the others are too few for a quorum.
-// Otherwise, and for an unreplicated range, it returns nil.
+// MissingVoters returns the voters of a range that are down, if the others are too few for a
+// quorum. Otherwise, and for an unreplicated range, it returns nil.
 func (gs *groups) MissingVoters(id base.RangeID) []base.NodeID {
 	if gs.Group(id) == nil {
 		return nil

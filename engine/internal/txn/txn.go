@@ -167,7 +167,8 @@ func (t *Txn) BufferedWrites(limit int) (writes []base.Write, more int) {
 	return writes, t.writes.len() - len(writes)
 }
 
-// FirstBufferedWrite returns the write of an active transaction with the smallest key at or after from.
+// FirstBufferedWrite returns the write of an active transaction with the smallest key at or after
+// from.
 func (t *Txn) FirstBufferedWrite(from string) (first base.Write, exists bool) {
 	if t.Phase != Active {
 		return first, false

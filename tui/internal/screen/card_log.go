@@ -29,10 +29,13 @@ const maxRecordRows = 4
 // maxRowsOfWrites has a row for a heading, and two for each of the writes that a scene lists.
 const maxRowsOfWrites = 11
 
+// showsLog reports whether the cards list the log. A saga is about the data, so its cards have only
+// marked records.
+func (p *painter) showsLog() bool { return p.s.Saga == nil }
+
 func (p *painter) addLog(c *card) {
 	log := c.node.Log
-	// A saga is about the data, so its cards have only marked records.
-	showsLog := p.s.Saga == nil
+	showsLog := p.showsLog()
 	// A checkpoint replaces the start of the log. It is listed if the records follow it without a
 	// gap.
 	if c.Checkpoint > 0 && c.node.LogBefore == 0 && showsLog {

@@ -166,7 +166,11 @@ func (p *painter) divideTable(
 	grant(kept.claims(), levelMinimum)
 	grant(claims, levelPadding)
 	rows := heightsOf(a).table
-	rows[walPart] += a.free
+	if p.showsLog() {
+		rows[walPart] += a.free
+	} else { // blank rows with its label would say that the log is empty
+		rows[versionsPart] += a.free
+	}
 	return rows
 }
 
