@@ -38,7 +38,11 @@ func parseAll(o *Options) ([]script, bool) {
 		}
 		stmts, syntaxErrs := lang.ParseFile(name, src)
 		if startsCluster := len(scripts) == 0 || len(o.Exprs) == 0; startsCluster {
+			if len(syntaxErrs) > 0 {
+				stmts = firstValidStatements(src)
+			}
 			syntaxErrs = append(syntaxErrs, checkLeadingTxnIDs(name, stmts)...)
+			slices.SortStableFunc(syntaxErrs, func(a, b *lang.Error) int { return a.Pos.Line - b.Pos.Line })
 		}
 		for _, e := range syntaxErrs {
 			ok = false
@@ -59,6 +63,22 @@ func parseAll(o *Options) ([]script, bool) {
 	return scripts, ok
 }
 
+// firstValidStatements returns the valid statements at the start of a script that has syntax
+// errors, so that one run reports their wrong IDs too.
+func firstValidStatements(src []byte) (valid []lang.Statement) {
+	const maxLines = 1000
+	lines := strings.SplitN(string(src), "\n", maxLines+1)
+	for i, line := range lines[:min(len(lines), maxLines)] {
+		stmts, _ := lang.ParseLine(line, i+1)
+		for _, st := range stmts {
+			if _, isInvalid := st.Node.(lang.Invalid); !isInvalid {
+				valid = append(valid, st)
+			}
+		}
+	}
+	return valid
+}
+
 // checkLeadingTxnIDs returns an error for each statement such as GET T1 k that runs before a new cluster
 // can have an open transaction.
 func checkLeadingTxnIDs(file string, stmts []lang.Statement) (errs []*lang.Error) {
@@ -66,7 +86,7 @@ func checkLeadingTxnIDs(file string, stmts []lang.Statement) (errs []*lang.Error
 		if st.Txn != 0 {
 			errs = append(errs, &lang.Error{
 				File: file, Pos: st.Pos, Code: lang.CodeSyntax,
-				Message: st.Txn.String() + " is not open, because no BEGIN precedes this statement",
+				Message: st.Txn.String() + " is not open, because no valid BEGIN precedes this statement",
 			})
 		} else if !lang.RowOf(st.Node).Does.Has(trait.Transactional | trait.Expects) {
 			break

@@ -16,7 +16,7 @@ func TestBackgroundWork(t *testing.T) {
 			"GET total 1, NIL", " 2,"},
 		"a deadline races with SAGA END": {
 			"CLUSTER NODES 1\nann: SAGA s TIMEOUT 30s; DO INCR a UNDO INCR a -1; SAGA END; GET a",
-			"SAGA END committed, NO_TXN", "-1,"},
+			"SAGA END committed, NO_TXN", "GET a -1"},
 		"a saga is taken over": {"CLUSTER NODES 1\nann: SAGA s; DO INCR a\nbob: KILL ann; SAGA s",
 			"cancelled", " 2,"},
 	} {

@@ -32,8 +32,7 @@ func (m *misreadName) addTo(s *Sessions, call *callState) {
 	}
 	call.Warn(m.With(s.fixer(call.client, call.entry)))
 	if m.isOfRange {
-		//lint:ignore SA1019 released programs read it
-		call.Result.Ambiguity = m.Message
+		call.Result.Ambiguity = m.Message // released programs read it
 	}
 }
 
