@@ -67,7 +67,8 @@ func parseAll(o *Options) ([]script, bool) {
 // errors, so that one run reports their wrong IDs too.
 func firstValidStatements(src []byte) (valid []lang.Statement) {
 	const maxLines = 1000
-	lines := strings.SplitN(string(src), "\n", maxLines+1)
+	text := strings.TrimPrefix(string(textfile.Decode(src)), "\uFEFF")
+	lines := strings.SplitN(text, "\n", maxLines+1)
 	for i, line := range lines[:min(len(lines), maxLines)] {
 		stmts, _ := lang.ParseLine(line, i+1)
 		for _, st := range stmts {

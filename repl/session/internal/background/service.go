@@ -144,12 +144,12 @@ func (r *Runner) crash(c *consumer) {
 func (r *Runner) RecoverService(x *stmt.Call, st lang.RecoverService) *result.Error {
 	c := r.consumer(st.Service)
 	switch session, _ := r.Host.Session(st.Service); {
-	case c == nil && session != nil:
-		return errs.New(errcode.NoSuchNode, "%s is neither a node nor a service.", st.Service).
-			Advise("A session needs no RECOVER: its next statement reconnects.")
 	case c == nil && r.hasStoredOffset(st.Service):
 		return errs.New(errcode.NoSuchNode, "service %s has ended, by WHEN OFF or a restart.", st.Service).
 			Advise("Repeat its WHEN with RESUME, to continue from its stored offset.")
+	case c == nil && session != nil:
+		return errs.New(errcode.NoSuchNode, "%s is neither a node nor a service.", st.Service).
+			Advise("A session needs no RECOVER: its next statement reconnects.")
 	case c == nil:
 		return errs.New(errcode.NoSuchNode, "there is no node or service %s.", st.Service).
 			Advise("NODES and WHENS list them.")
