@@ -12,6 +12,7 @@ import (
 	"conclave/internal/osfile/paths"
 	"conclave/internal/osfile/signals"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/text/textfile"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
