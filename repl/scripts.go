@@ -88,7 +88,7 @@ func checkLeadingTxnIDs(file string, stmts []lang.Statement) (errs []*lang.Error
 		if st.Txn != 0 {
 			errs = append(errs, &lang.Error{
 				File: file, Pos: st.Pos, Code: lang.CodeSyntax,
-				Message: st.Txn.String() + " is not open, because no valid BEGIN precedes this statement",
+				Message: st.Txn.String() + " is not open, because no BEGIN precedes this statement",
 			})
 		} else if !lang.RowOf(st.Node).Does.Has(trait.Transactional | trait.Expects) {
 			break

@@ -33,7 +33,7 @@ func similarKeyWarning(s *Sessions, call *callState) warning.Warning {
 		return warning.ForRepeatedKey(w.Keys)
 	}
 	op, isOp := stmt.OpOf(st)
-	if !isOp || op.Key == "" || !lang.RowOf(st).Does.Has(trait.Writes) {
+	if !isOp || op.Key == "" || len(op.Key) > lang.MaxKey || !lang.RowOf(st).Does.Has(trait.Writes) {
 		return warning.Warning{}
 	}
 	valueOf := func(key string) string { return s.peek(c, key) }
@@ -52,6 +52,9 @@ func similarKeyWarning(s *Sessions, call *callState) warning.Warning {
 		withKey := func(key string) string { return lang.Canonical(lang.Incr{Key: key, HasBy: st.HasBy, By: st.By}) }
 		return warning.ForNewKey(st.Key, existing, true, withKey, fixer)
 	case lang.Put:
+		if isSetup := s.line.isFollowed && c.Txn == nil; isSetup {
+			existing = nil // a line such as PUT x 1; PUT X 2 is meant to create keys
+		}
 		withKey := func(key string) string { return lang.Canonical(lang.Put{Key: key, Value: st.Value}) }
 		return cmp.Or(warning.ForSwappedPut(st.Key, st.Value, valueOf, fixer),
 			warning.ForNewKey(st.Key, existing, false, withKey, fixer))

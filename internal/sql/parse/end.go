@@ -16,7 +16,11 @@ import (
 // same first word, it is SQL only if the rest cannot be a statement of that language.
 func Begins(line string) bool {
 	if len(line) < len("WITH") || strings.IndexByte(firstLetters, line[0]|0x20) < 0 {
-		return false // the fast path for GET and PUT
+		return false
+	}
+	// The most frequent statements whose first letter is also one of SQL.
+	if strings.HasPrefix(line, "PUT ") || strings.HasPrefix(line, "INCR ") || line == "COMMIT" {
+		return false
 	}
 	first, rest := cutWord(line)
 	if strings.HasPrefix(rest, ":") || strings.HasPrefix(rest, "-") && !isComment(rest) {
