@@ -48,7 +48,7 @@ func (e *expectation) expectPrepared(record *fact) {
 	// The diagram has the records of the participants, and not those of their followers.
 	isParticipant := e.hasEvent(func(v *engine.TraceView) bool {
 		return v.MessageType() == view.MsgPrepare && v.EventKind() == engine.TraceDeliver &&
-			v.Node == record.Node && v.Seq < record.Seq
+			v.Node == record.Node && v.Seq < record.Seq && (e.c.Replicas() == 1 || v.Range == record.Range)
 	})
 	if isParticipant {
 		e.addItems("record", background, "PREPARED on "+record.Node, isDrawn)
@@ -140,6 +140,10 @@ func (e *expectation) expectFaults() {
 		isInDoubt := hasReached("prepare.logged") && !hasReached("decision.applied")
 		// A replica restarts as a follower, which has no role.
 		hasUnfinishedRole := e.c.Replicas() == 1 && (isInDoubt || hasReached("decision.logged"))
+		// Percolator's coordinator logs nothing: its decision is the primary's record.
+		if e.protocol.Describe().UsesAnchor && hasReached("decision.logged") {
+			hasUnfinishedRole = false
+		}
 		if mark == recovery && isInCommit && hasUnfinishedRole {
 			e.add(inDiagram, "what recovery read", supporting, v.Node, `(reads|finds) \w+`)
 		}

@@ -141,11 +141,11 @@ func (s *harness) expectFacts(before lectureMark, p *page) *expectation {
 		leads := func(key string) bool { return keyrange.Of(e.ranges, key).Node == node }
 		for _, key := range summary.Keys {
 			if leads(key.Key) {
-				e.expectVersions(place{node, "versions"}, key)
+				e.expectVersions(place{node, "versions"}, key, log)
 			}
 		}
 		for _, lock := range summary.Locks {
-			if leads(lock.Key) {
+			if leads(lock.Key) && !e.hasSteppedDown(node, lock.Key) {
 				e.expectLock(lock)
 			}
 		}
@@ -160,6 +160,13 @@ func (s *harness) expectFacts(before lectureMark, p *page) *expectation {
 	text, _ := p.at(inText)
 	e.expectText(sess, s.last, len(text))
 	return e
+}
+
+// hasSteppedDown reports whether a node's replica of a key is no leader, and so has no lock table.
+func (e *expectation) hasSteppedDown(node, key string) bool {
+	return e.c.Replicas() > 1 && slices.ContainsFunc(e.c.ReplicaViews(key), func(r engine.ReplicaView) bool {
+		return r.Node == node && r.Role != view.RoleLeader
+	})
 }
 
 func (e *expectation) readTxn() {
@@ -289,7 +296,7 @@ func valuePattern(w view.Write) string {
 
 func writePattern(w view.Write) string { return keyPattern(w.Key) + valuePattern(w) }
 
-func (e *expectation) expectVersions(at place, k view.Key) {
+func (e *expectation) expectVersions(at place, k view.Key, log []engine.RecordView) {
 	const uncommitted = `( by T\d+,)? uncommitted`
 	isInFocus := slices.Contains(e.keys, k.Key) || slices.Contains(e.relatedKeys, k.Key)
 	if k.Intent != 0 {
@@ -297,6 +304,7 @@ func (e *expectation) expectVersions(at place, k view.Key) {
 		f := e.add(at, "uncommitted value", essentialIf(k.Intent == e.txn, supporting),
 			writeText(w)+" uncommitted", writePattern(w)+uncommitted)
 		f.levelIfShown = essentialIf(isInFocus, 0)
+		f.series = k.Key // without it, the newest version would seem to be the key's whole state
 	}
 	for i, v := range k.Versions {
 		w := view.Write{Key: k.Key, Value: v.Value, Deleted: v.Deleted}
@@ -305,7 +313,8 @@ func (e *expectation) expectVersions(at place, k view.Key) {
 		pattern := keyPattern(k.Key) + `([^=]*? )?` + valuePattern(w) + `( committed)?` + stamp +
 			`\b`
 		// A version in memory is uncommitted until its record is durable.
-		if e.isPaused && v.Txn == e.txn {
+		isPending := func(r engine.RecordView) bool { return r.Txn == v.Txn && r.Uncommitted }
+		if e.isPaused && (v.Txn == e.txn || slices.ContainsFunc(log, isPending)) {
 			pattern += "|" + writePattern(w) + uncommitted
 		}
 		value := cmp.Or(textIf(v.Deleted, "(deleted)"), v.Value)

@@ -274,7 +274,9 @@ func sceneLimits(height int) drive.Room {
 	// These limit the keys and the log records of a card, which gets about half the screen.
 	const minRows, maxRows = 12, 40
 	const scriptLines = 100 // on each side of the next statement
-	return drive.Room{Rows: min(max(height/2, minRows), maxRows), Script: scriptLines}
+	// On a tall screen, a log can have all but these rows.
+	const otherRows = 16
+	return drive.Room{Rows: min(max(height/2, height-otherRows, minRows), maxRows), Script: scriptLines}
 }
 
 // isTooSmall reports whether the screen is too small for the dashboard. Only quitting and

@@ -114,7 +114,14 @@ func (in *inspection) checkLine(
 		in.d.action.before == before, true)
 	latest := tail(in.d.recentResults, in.d.numStepResults)
 	kept := mapped(latest, func(r *session.Result) session.Result { return *r })
-	in.equal("the results of the line", kept, tail(results, 24))
+	want := slices.Clone(tail(results, 24))
+	for i := range min(len(want), len(kept)) {
+		// A resumed statement also has the warnings that came with its wait.
+		if numEarlier := len(kept[i].Warnings) - len(want[i].Warnings); want[i].Resumed && numEarlier > 0 {
+			want[i].Warnings = slices.Concat(kept[i].Warnings[:numEarlier], want[i].Warnings)
+		}
+	}
+	in.equal("the results of the line", kept, want)
 	omitted := onlyIf(in.shownPlay().Entries == nil, len(results)-len(kept))
 	in.equal("the omitted results", in.s.Step.Omitted, omitted)
 	last := lastOf(results)
@@ -328,7 +335,7 @@ func (in *inspection) wantResult(r *session.Result, isNew bool) detail.Result {
 			return e.Txn == idOf(r.Txn)
 		})
 		hasReminder := slices.ContainsFunc(detail.FactsOf(&in.s.Step).Warnings, func(warning string) bool {
-			return strings.HasPrefix(warning, r.Txn+" ") && strings.Contains(warning, "without")
+			return strings.Contains(warning, " is still open without ") && strings.Contains(warning, r.Statement)
 		})
 		if hasReminder && strings.Contains(r.Error.Advice, "without this write") {
 			row.Detail = cut(strings.TrimSuffix(r.Error.Message, r.Error.Advice), maxDetailLen)
