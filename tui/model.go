@@ -275,7 +275,7 @@ func sceneLimits(height int) drive.Room {
 	const minRows, maxRows = 12, 40
 	const scriptLines = 100 // on each side of the next statement
 	// On a tall screen, a log can have all but these rows.
-	const otherRows = 16
+	const otherRows = 20
 	return drive.Room{Rows: min(max(height/2, height-otherRows, minRows), maxRows), Script: scriptLines}
 }
 

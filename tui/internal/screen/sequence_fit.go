@@ -133,11 +133,7 @@ func (d *sequenceDiagram) fit(h int) (rows [][]event, numOmitted int) {
 		}
 	}
 	d.labelRestarts(rows, chosen)
-	numOmitted = len(d.Events) - countEvents(chosen)
-	if numOmitted > 0 {
-		rows = splitFans(rows, h)
-	}
-	return rows, numOmitted
+	return splitFans(rows, h), len(d.Events) - countEvents(chosen)
 }
 
 func (p *painter) scrollsDiagram() bool { return p.ui.Focus.Panel == Diagram || *p.scrolledUp() > 0 }
