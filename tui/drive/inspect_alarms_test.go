@@ -12,6 +12,7 @@ import (
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
 	"conclave/internal/protocol"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
@@ -63,7 +64,10 @@ func (in *inspection) checkAccount() {
 	if victim := lastOf(in.victims()); victim != nil && isRunning && in.chosen == 0 {
 		txn = victim.Txn
 	}
-	in.equal("the account", detail.FactsOf(step).Account, in.why(txn).account)
+	account := *in.why(txn).account
+	account.Summary = cmp.Or(in.incompleteCommit(txn), account.Summary)
+	in.equal("the account", detail.FactsOf(step).Account, &account)
+	in.equal("lacks a write", detail.FactsOf(step).LacksWrite, in.incompleteCommit(txn) != "")
 	in.equal("is a victim", step.IsVictim, in.wantBox(txn).Fate != "")
 	if step.Diagram != nil {
 		in.equal("the diagram of the account", step.Diagram.Txn, txn)
@@ -102,6 +106,12 @@ func (in *inspection) checkAccount() {
 	}
 }
 
+// incompleteCommit returns what the sessions say of a transaction that has committed without a write.
+func (in *inspection) incompleteCommit(txn uint64) string {
+	hasCommitted := in.why(txn).account.State == txntrace.Committed
+	return onlyIf(hasCommitted, sessionhook.Sessions.IncompleteCommit(in.d.sess, txn))
+}
+
 // wantEnding returns the alarm with the first sentence of WHY, or the zero value if it is not to be
 // announced.
 func (in *inspection) wantEnding(txn uint64) scene.Alarm {
@@ -137,6 +147,10 @@ func (in *inspection) wantEnding(txn uint64) scene.Alarm {
 	}
 	isEarly := in.isPrepared(txn) && (in.d.UnderWay() || in.s.Caption != nil)
 	alarm := scene.Alarm{Words: t.account.Summary, Tone: tone, AccountOf: txn}
+	if verdict := in.incompleteCommit(txn); verdict != "" {
+		alarm.Words, alarm.Tone = verdict, diagram.Doubt
+		isDue[txntrace.Committed] = true
+	}
 	return onlyIf(isDue[t.account.State] && !isEarly && in.s.Load == nil, alarm)
 }
 

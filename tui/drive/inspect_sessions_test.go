@@ -233,7 +233,10 @@ func (in *inspection) checkSaga() {
 	v := slices.Concat(mapped(in.d.recentSessions, in.sagasOf)...)[0]
 	row := sagaRow(&v)
 	terms := strings.NewReplacer("undoing", "compensating", "undone", "compensated")
-	state := terms.Replace(row.Answer)
+	deadline := cmp.Or(onlyIf(v.Expired, "expired at "+v.Deadline.String()),
+		onlyIf(v.Timeout > 0 && v.State == saga.Open, "deadline "+v.Deadline.String()))
+	in.equal("the saga's deadline", detail.FactsOf(&in.s.Step).SagaDeadline, deadline)
+	state := terms.Replace(strings.TrimSuffix(row.Answer, ", "+deadline))
 	want := scene.Saga{Name: v.Name, Owner: v.Owner, State: state, Tone: row.status.Tone()}
 	add := func(key, compensation, state string, tone diagram.Tone) {
 		if state != "compensated" {
