@@ -2,10 +2,12 @@ package proctree
 
 import (
 	"bufio"
+	"fmt"
 	"io"
 	"net"
 	"os"
 	"os/exec"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -13,7 +15,7 @@ import (
 )
 
 // The test program also plays the processes of a tree. This variable lists their roles, from the
-// root to the leaf. The leaf connects to the test, which sees its end as the end of the connection.
+// root to the leaf. The leaf connects to the test, and sends its process ID.
 const rolesVariable = "PROCTREE_TEST_ROLES"
 
 // newSession is set on Linux.
@@ -50,13 +52,23 @@ func TestMain(m *testing.M) {
 		_ = command(rest, os.Args[1]).Run()
 	case "echoes":
 		if conn, err := net.Dial("tcp", os.Args[1]); err == nil {
+			_, _ = fmt.Fprintln(conn, os.Getpid())
 			_, _ = io.Copy(conn, conn)
 		}
 	}
 }
 
-// start starts a tree, and returns it with the connection to its leaf.
-func start(t *testing.T, roles string) (*Tree, net.Conn) {
+// timeout is reached only by a failing test.
+const timeout = time.Minute
+
+// leafProcess is the last process of a tree, with the test's connection to it.
+type leafProcess struct {
+	net.Conn
+	process *os.Process
+}
+
+// start starts a tree, and returns it with its leaf.
+func start(t *testing.T, roles string) (*Tree, leafProcess) {
 	t.Parallel()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -73,11 +85,19 @@ func start(t *testing.T, roles string) (*Tree, net.Conn) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { leaf.Close() })
-	_ = leaf.SetDeadline(time.Now().Add(time.Minute)) // only a failing test gets there
-	return tree, leaf
+	_ = leaf.SetDeadline(time.Now().Add(timeout))
+	var pid int
+	if _, err := fmt.Fscanln(leaf, &pid); err != nil {
+		t.Fatal(err)
+	}
+	process, err := os.FindProcess(pid)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return tree, leafProcess{leaf, process}
 }
 
-func mustAnswer(t *testing.T, leaf net.Conn) {
+func mustAnswer(t *testing.T, leaf leafProcess) {
 	t.Helper()
 	_, _ = io.WriteString(leaf, "ping\n")
 	if _, err := bufio.NewReader(leaf).ReadString('\n'); err != nil {
@@ -85,9 +105,30 @@ func mustAnswer(t *testing.T, leaf net.Conn) {
 	}
 }
 
-func mustEnd(t *testing.T, leaf net.Conn) {
-	t.Helper()
+// awaitEnd waits for the end of the leaf. On Unix only a parent can wait for a process, so the end
+// of the connection shows it. That does not work under Wine, which may keep the socket of a
+// process that was killed while it began to read.
+func (leaf leafProcess) awaitEnd() error {
+	if runtime.GOOS == "windows" {
+		_, err := leaf.process.Wait()
+		return err
+	}
 	if _, err := leaf.Read(make([]byte, 1)); os.IsTimeout(err) {
+		return err
+	}
+	return nil
+}
+
+func mustEnd(t *testing.T, leaf leafProcess) {
+	t.Helper()
+	ended := make(chan error, 1)
+	go func() { ended <- leaf.awaitEnd() }()
+	select {
+	case err := <-ended:
+		if err != nil {
+			t.Fatalf("waiting for the end of the leaf: %v", err)
+		}
+	case <-time.After(timeout):
 		t.Fatal("the leaf still runs")
 	}
 }
