@@ -191,6 +191,8 @@ func (p player) continueAfter(st lang.Stmt, results *resultBuffer) {
 	if _, isRun := st.(lang.Run); isRun && !p.sess.cluster.Auto() {
 		p.sess.cluster.SetAuto(true)
 		defer p.sess.cluster.SetAuto(false)
+		// SetAuto has run the events of any statement that was started in the background after RUN.
+		p.sess.deliverResumed(results.add)
 	}
 	if p.sess.play.isActive {
 		p.runSteps(results)

@@ -273,3 +273,16 @@ func TestResultSaysWhoseIDItShows(t *testing.T) {
 		}
 	}
 }
+
+func TestRunFinishesPlayAfterDeferredTimers(t *testing.T) {
+	for numTimers := 1; numTimers <= 3; numTimers++ {
+		s := newOnEngine(t, Config{})
+		exec(t, s, "AUTO OFF\nPLAY r1(X) c1\nEXISTS bob"+strings.Repeat("\nAFTER 0s INCR bob", numTimers))
+		if got, want := lastValue(exec(t, s, "x: RUN")), "r1(X) c1"; got != want {
+			t.Errorf("%d timers: RUN ends with %q, want the order %q", numTimers, got, want)
+		}
+		if results := exec(t, s, "x: MESSAGES"); len(results) != 1 {
+			t.Errorf("%d timers: the next statement has %d results", numTimers, len(results))
+		}
+	}
+}
