@@ -104,8 +104,9 @@ func TestRecordWithoutRoomForItsWritesCountsThem(t *testing.T) {
 	const a, b, ticket = "flight:LH400:seat:12A", "flight:LH400:seat:12B", "ticket:2024-000017"
 	s := newHarness(t, "", 80, 24).enter("MSET " + a + " free " + b + " free " + ticket + " none")
 	s.enter("BEGIN; PUT " + a + " Smith; PUT " + b + " Jones; PUT " + ticket + " paid; COMMIT")
+	s.press("left").partShows("n1", "WAL", "PREPARED T2", "Smith", "COMMIT T2")
 	s.m.h = 21
-	s.press("left").partShows("n1", "WAL", "PREPARED T2 (2 writes)", "COMMIT T2")
+	s.partShows("n1", "WAL", "PREPARED T2 (2 writes)", "COMMIT T2")
 }
 
 func TestLostUpdateShowsTheLostValue(t *testing.T) {
@@ -227,4 +228,11 @@ func TestSecondaryLockNamesItsPrimary(t *testing.T) {
 	s := newHarness(t, "percolator", 80, 24)
 	s.runCmd(s.m.seek(3))
 	s.partShows("n2", "phase", "secondary lock → bob")
+}
+
+func TestPhaseOfOneRowKeepsItsDetail(t *testing.T) {
+	s := newHarness(t, "", 80, 24).enter(strings.Repeat("mset coffee 1 kim 1 milk 1 tea 1; ", 9),
+		"begin; put milk 4; put tea 4; break votes.in; commit", "partition n3", "break clear; run")
+	s.partShows("n1", "phase", "commits, acks 1/2")
+	s.partShows("n3", "phase", "prepared, blocked")
 }

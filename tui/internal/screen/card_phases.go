@@ -87,7 +87,7 @@ func (p *painter) phaseWords(phase detail.RolePhase, role scene.Role) []string {
 	case phase.Role == detail.OnDisk:
 		return []string{"on disk: " + phase.State, "disk: " + phase.State, phase.State}
 	case phase.State == detail.StatePrepared && phase.HasVoted:
-		return []string{"voted yes"}
+		return []string{"voted yes", "prepared"}
 	case phase.State == detail.StateNoRecord && p.hasVotingBegun() && !phase.HasVoted:
 		return []string{"has not voted", "not voted"}
 	case isCoordinator && phase.State == detail.StateCommitted && p.hasVotingBegun():
@@ -211,8 +211,30 @@ func (p *painter) addSubject(c *card) {
 			more = phaseDetail{"as primary", topicPhaseDetail}
 		}
 		e := p.addPhase(c, topicPhase, role, words, more)
+		// While a commit plays, the words must not change with each detail.
+		mayBeShortened := !p.isPlaying() && p.hasVotingBegun() && !phase.IsPrimary
+		if mayBeShortened && role.Unsent == "" && more.topic == topicPhaseDetail {
+			c.joinDetail(e, wordings, more.text)
+		}
 		e.band = p.bandInk(phase.Tone)
 		e.isChanged = e.isChanged || phase.Changed
+	}
+}
+
+// joinDetail shortens the phase in an entry's form of one row, if its detail then fits in that row:
+// "T4 commits, acks 1/2". The taller forms keep the usual words.
+func (c *card) joinDetail(e *entry, wordings []string, text string) {
+	if len(e.forms) == 1 {
+		return
+	}
+	last := len(e.brief) - 1
+	name, phase := e.brief[:last], e.brief[last]
+	for _, words := range wordings {
+		joined := slices.Concat(name, spans{{words + ", " + text, phase.Ink}})
+		if joined.width() <= c.textWidth {
+			e.forms[0].lines = []spans{joined}
+			return
+		}
 	}
 }
 
