@@ -187,7 +187,7 @@ func TestGateOpensAfterAnyInput(t *testing.T) {
 	s.m.world.Gate = &g
 	for range 1500 {
 		if r.IntN(4) == 0 {
-			sizes := []int{1, 2, 3, 60, 80, 300}
+			sizes := []int{0, 1, 2, 60, 80, 300}
 			s.send(tea.WindowSizeMsg{Width: sizes[r.IntN(6)], Height: sizes[r.IntN(6)]})
 			continue
 		}
@@ -198,7 +198,11 @@ func TestGateOpensAfterAnyInput(t *testing.T) {
 		_ = s.screen()
 	}
 	s.send(tea.WindowSizeMsg{Width: 80, Height: 24})
-	s.press("esc", "esc", "esc", "esc", "q")
+	// Once all else is closed, esc switches between the prompt and single keys.
+	if s.press("esc", "esc", "esc", "esc"); strings.Contains(s.screen(), "esc single keys") {
+		s.press("esc")
+	}
+	s.press("q").shows("quit without saving?").press("y")
 	if !s.quit {
 		t.Errorf("q did not quit:\n%s", s.screen())
 	}
