@@ -132,7 +132,8 @@ func (c *Call) handleTimedError(err error) (next once.Next, isHandled bool) {
 	if !errors.Is(err, engine.ErrUnavailable) {
 		return 0, false
 	}
-	switch latest := c.env.Latest(c.Name); {
+	latest := c.env.Latest(c.Name)
+	switch {
 	case c.disconnected:
 		c.Err = err
 		return once.Over, true

@@ -142,14 +142,20 @@ func (b *sceneBuilder) nodeFacts(
 			}
 		}
 	}
-	facts.Records = map[uint64]detail.RecordFacts{}
+	facts.Records = b.recordFacts(summary)
+	return facts
+}
+
+// recordFacts describes the records of a node's log, by LSN.
+func (b *sceneBuilder) recordFacts(summary *nodeSummary) map[uint64]detail.RecordFacts {
+	facts := map[uint64]detail.RecordFacts{}
 	for i := range summary.Log {
 		r := &summary.Log[i]
 		group := ""
 		if b.c.Replicas() > 1 {
 			group = r.Range
 		}
-		facts.Records[r.LSN] = detail.RecordFacts{
+		facts[r.LSN] = detail.RecordFacts{
 			CommitTS:     r.Payload.CommitTS,
 			Participants: sanitize(b.describeParticipants(&r.Payload)),
 			RaftGroup:    group,

@@ -385,7 +385,8 @@ func (d *definer) checkChildren(e *edit) {
 			if fk.Parent != e.name {
 				continue
 			}
-			switch err := d.validateReference(child, &fk, e.after); {
+			err := d.validateReference(child, &fk, e.after)
+			switch {
 			case err == nil:
 				d.recheckChild(e, name, &fk)
 			case err.State == sqlerr.DatatypeMismatch, err.State == sqlerr.FeatureNotSupported:

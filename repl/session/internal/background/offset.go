@@ -102,7 +102,8 @@ func (r *Runner) resume(x *stmt.Call, c *consumer) *result.Error {
 	r.Host.Settle(nil)
 	c.isStarting = false
 	key, prefix := lang.Quote(c.Key()), lang.Quote(c.Prefix)
-	switch j := c.job; {
+	j := c.job
+	switch {
 	case loader.err != nil:
 		r.removeConsumer(x, c)
 		return loader.err
