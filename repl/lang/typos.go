@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"conclave/internal/sql/parse"
 	"conclave/repl/internal/extension"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
@@ -24,11 +25,26 @@ func (s *Statement) setTypo(typo *warning.Typo) {
 
 // accept emits st, whose tokens are toks, with what warnings need to know of them.
 func (p *Parser) accept(st *Statement, toks []token) {
-	if !isPlain(toks) || isOverRange(st.Node) {
+	if _, isUpdate := st.Node.(Update); isUpdate {
+		st.checkAssignments(toks[0].text)
+	} else if !isPlain(toks) || isOverRange(st.Node) {
 		p.checkSpelling(st, toks)
 	}
 	st.BareName = p.bareName(st.Node, toks)
 	p.out = append(p.out, *st)
+}
+
+// checkAssignments looks for a typo in the text of an UPDATE.
+func (s *Statement) checkAssignments(text string) {
+	w, meant := warning.ForAssignment(text)
+	if w.Code == "" {
+		return
+	}
+	typo := &warning.Typo{Warning: w, NeedsUndo: true}
+	if tree, err := parse.Parse(meant, parse.Pos{}); err == nil {
+		typo.Meant = tree.Text + ";"
+	}
+	s.setTypo(typo)
 }
 
 // isPlain reports whether a statement has no comment and no punctuation, like most of a long script.
@@ -66,7 +82,8 @@ func (p *Parser) checkSpelling(st *Statement, toks []token) {
 		last := &toks[len(toks)-2]
 		_, hasOperator := warning.ParseExpression(last.text)
 		// In a script, +7 is more likely a number than an increment.
-		isIntended := p.isSaved || (!p.Typed && hasOperator && last.text[0] == '+' && isInteger(last.text))
+		isSignedNumber := hasOperator && last.text[0] == '+' && isInteger(last.text)
+		isIntended := p.isSaved || (isSignedNumber && !p.Typed)
 		st.written().HasExpression = hasOperator && last.kind == kWord && !isIntended
 	}
 }

@@ -317,6 +317,7 @@ func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) 
 	if r.Error != nil || len(c.missing.now) > 0 || len(s.incomplete) > 0 {
 		s.trackWrites(c, r, entry)
 	}
+	s.lastFix.track(r)
 	if e := r.Error; e != nil && e.Code == errcode.Deadlock && e.Other != 0 {
 		e.Policy = s.settings.Engine().Deadlock
 	}

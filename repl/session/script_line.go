@@ -32,6 +32,9 @@ func (s *Sessions) Line(stmts []lang.Statement, run func([]lang.Statement) bool)
 	if len(stmts) > 0 && s.paste.stopsBefore(&s.clients, &stmts[0]) {
 		return s.paste.leaveOut(stmts)
 	}
+	if refusal := s.refuseStaleFix(stmts); refusal != "" {
+		return refusal
+	}
 	stmts = s.clients.checkTxnIDs(stmts)
 	if s.reportSyntaxErrors(stmts, run) {
 		if len(stmts) == 1 {

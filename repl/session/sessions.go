@@ -49,6 +49,7 @@ type Sessions struct {
 	savedEntryID uint64 // lastEntryID at the latest SAVE
 	// prefixWarningID is the entry that was warned of a missing session prefix, or 0.
 	prefixWarningID uint64
+	lastFix         undoingFix
 
 	calls           callPool
 	completion      engine.Completion  // a reused buffer for the result of a ticket

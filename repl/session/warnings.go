@@ -52,7 +52,9 @@ func (call *callState) warnBeforeRun(s *Sessions, st *lang.Statement, written ex
 	}
 	// Two fixes cannot both be entered next.
 	if s.isHandWritten(call.Place) && call.Result.Warnings == nil && !st.IsSaved {
-		if s.cluster != nil && call.before.AllUp {
+		if tree := lang.TreeOf(st.Node); tree != nil && lang.RowOf(st.Node).Does.Has(trait.Writes) {
+			call.Warn(warning.ForCondition(tree.Where))
+		} else if s.cluster != nil && call.before.AllUp {
 			call.Warn(similarKeyWarning(s, call))
 		}
 	}

@@ -28,16 +28,19 @@ func (s *Sessions) isHandWritten(at Place) bool {
 func similarKeyWarning(s *Sessions, call *callState) warning.Warning {
 	const maxCompared = 200
 	c, st := call.client, call.Result.Stmt
-	if _, isMSet := st.(lang.MSet); isMSet {
-		w, _ := writeOf(st, call.Result.Statement)
-		return warning.ForRepeatedKey(w.Keys)
+	if mset, isMSet := st.(lang.MSet); isMSet {
+		var args []string
+		for _, pair := range mset.Pairs {
+			args = append(args, pair.Key, pair.Value)
+		}
+		return warning.ForPairs(args, s.fixer(c, call.entry))
 	}
 	op, isOp := stmt.OpOf(st)
 	if !isOp || op.Key == "" || len(op.Key) > lang.MaxKey || !lang.RowOf(st).Does.Has(trait.Writes) {
 		return warning.Warning{}
 	}
 	valueOf := func(key string) string { return s.peek(c, key) }
-	if w := warning.ForReference(op.Value, valueOf); w.Code != "" || valueOf(op.Key) != "" {
+	if w := warning.ForReference(op.Key, op.Value, valueOf); w.Code != "" || valueOf(op.Key) != "" {
 		return w
 	}
 	existing := s.cluster.Keys("", maxCompared)

@@ -204,3 +204,21 @@ func (f transferForm) check(t *testing.T, setting string, script []string, paste
 	}
 	return isWarned
 }
+
+func TestStaleFixUndoesNoOtherStatement(t *testing.T) {
+	for _, mistake := range []string{
+		"INCR Zoe 7", "PUT zoe zoe+7", "BEGIN / INCRR zoe 7 / COMMIT", "amy: INCR Zoe 7",
+	} {
+		u := &typist{sess: newOnEngine(t, Config{})}
+		u.enter(notPasted, strings.Split("PUT zoe 2 / "+mistake, " / ")...)
+		u.enter(notPasted, "GET zoe", "LOCKS", "PUT bob 5", strings.ToLower(u.fix))
+		_, offered, isRefused := strings.Cut(u.output, "all that followed it: ")
+		if !isRefused || strings.Contains(u.output, "undone") {
+			t.Fatalf("%s: the fix has run:\n%s", mistake, u.output)
+		}
+		u.enter(notPasted, strings.TrimSpace(offered), "SCAN => zoe=9")
+		if strings.Contains(u.output, ": error ") {
+			t.Errorf("%s: after %s\n%s", mistake, offered, u.output)
+		}
+	}
+}

@@ -1,5 +1,8 @@
 package warning
 
+// UndoPrefix begins a fix that undoes the mistaken statement.
+const UndoPrefix = "BACK; "
+
 // Fixer turns statements into the line that a fix consists of.
 type Fixer struct {
 	Session   string // in which the statements must run, or "" for the current session
@@ -20,5 +23,5 @@ func (f Fixer) Instead(statements string) string {
 	if !f.CanGoBack || statements == "" {
 		return ""
 	}
-	return "BACK; " + f.Next(statements)
+	return UndoPrefix + f.Next(statements)
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // This file has the rules that compare a write with the keys that exist. They apply only if its own key
-// has no value, except for ForReference and ForRepeatedKey.
+// has no value, except for ForReference.
 
 const codeSimilarKey = "SIMILAR_KEY"
 
@@ -71,24 +71,19 @@ func ForSwappedPut(key, value string, valueOf Lookup, f Fixer) Warning {
 		kvtext.Clip(key), kvtext.Clip(value)).withFix(f.Instead("PUT " + quote(value) + " " + key))
 }
 
-// ForReference returns a warning for a PUT whose value, such as $a or ${a}, names a key as a variable.
-func ForReference(value string, valueOf Lookup) Warning {
+// ForReference returns a warning for a PUT whose value names a key as a variable: $a, ${a}, or a bare a
+// where a number is expected.
+func ForReference(key, value string, valueOf Lookup) Warning {
 	name := strings.Trim(value, "${}")
-	if !strings.HasPrefix(value, "$") || integer().MatchString(name) || valueOf(name) == "" {
+	if integer().MatchString(name) || valueOf(name) == "" {
+		return Warning{}
+	}
+	// PUT owner alice is intended, even if the key alice holds a number.
+	areVariables := len(key) == 1 && len(name) == 1 && !integer().MatchString(key)
+	copiesNumber := valueOf.holdsInteger(value) && (areVariables || valueOf.holdsInteger(key))
+	if !copiesNumber && !strings.HasPrefix(value, "$") {
 		return Warning{}
 	}
 	return newf(codeNotEvaluated, "the value is the text %s, not the value of the key %s",
 		kvtext.Clip(value), kvtext.Clip(name))
-}
-
-// ForRepeatedKey returns a warning if the keys of an MSET have one twice.
-func ForRepeatedKey(keys []string) Warning {
-	isSeen := map[string]bool{}
-	for _, key := range keys {
-		if isSeen[key] {
-			return newf(codeSimilarKey, "the key %s is given twice, and keeps only its last value", kvtext.Clip(key))
-		}
-		isSeen[key] = true
-	}
-	return Warning{}
 }
