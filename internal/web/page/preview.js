@@ -2,7 +2,7 @@
 //
 //   CONCLAVE_TEST_SITE=DIR node preview.js ../../../docs/charts/website.png
 //
-// The site has a limit on its size, so reduce the colours afterwards: pngquant 32 --nofs --strip --ext .png --force FILE.
+// The site has a limit on its size, so reduce the colours afterwards: pngquant 48 --nofs --strip --ext .png --force FILE.
 
 import { drive, launch } from "./harness.js";
 
