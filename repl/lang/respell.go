@@ -72,6 +72,11 @@ func (p *Parser) respell(toks []token, suggested replacement, err *Error) {
 	if err.Meant != "" || toks[0].kind != kWord {
 		return
 	}
+	if isPutOnNode(toks) {
+		err.Meant = p.reparse("PUT " + source[p.lex.offsetOf(toks[2].pos)-start:])
+		err.Message = "a write takes no node, because its key decides where it is stored"
+		return
+	}
 	// The missing value of PUT colour #fff has been read as a comment.
 	if end.kind == kEnd && err.Pos == end.pos && !strings.Contains(end.text, " ") {
 		source = strings.TrimSpace(source + " " + end.text)
@@ -337,4 +342,14 @@ func inASCII(source string, _ []token) string {
 		return plain
 	}
 	return ""
+}
+
+// isPutOnNode reports whether a statement is like PUT n2 bob 5.
+func isPutOnNode(toks []token) bool {
+	const numTokens = 5 // with the end
+	if len(toks) != numTokens || !fold(toks[0].text, "PUT") || toks[1].kind != kWord {
+		return false
+	}
+	_, isNode := parseNode(toks[1].text)
+	return isNode && !isInteger(toks[1].text) && isInteger(toks[3].text)
 }

@@ -25,6 +25,12 @@ type Write struct {
 
 // remainderAfter returns what is missing of w once done has succeeded, or nil.
 func (w *MissingWrite) remainderAfter(done *Write) *MissingWrite {
+	// An INCR builds on the value that the PUT should have stored.
+	if isIncrement := done.Keys != nil && !done.Overwrites; isIncrement && w.isMisspeltPut() {
+		rest := *w
+		rest.Retry = "" // it would overwrite the increment
+		return &rest
+	}
 	if w.Text == done.Text || w.isCorrectedBy(done) {
 		return nil
 	}
@@ -40,6 +46,12 @@ func (w *MissingWrite) remainderAfter(done *Write) *MissingWrite {
 	rest.Keys = keys
 	rest.Retry = "" // it would overwrite what done has written
 	return &rest
+}
+
+// isMisspeltPut reports whether w is a PUT whose only mistake is in its keyword.
+func (w *MissingWrite) isMisspeltPut() bool {
+	_, args, _ := strings.Cut(w.Typed, " ")
+	return w.Cause == Invalid && w.Text == "PUT "+args
 }
 
 func (w *MissingWrite) isCorrectedBy(done *Write) bool {

@@ -74,11 +74,16 @@ func (s Stray) LacksPrefix() Warning {
 		s.Session, s.Holder, s.Txn).withFix(s.Fix)
 }
 
-// IsMisspelling reports whether two different names differ only in case, or by one letter that is
-// doubled, left out or swapped with the next. Names such as acct1 and acct2, or tom and tim, are intended.
+// lettersAsDigits replaces the letters that look like a digit.
+var lettersAsDigits = strings.NewReplacer("l", "1", "O", "0")
+
+// IsMisspelling reports whether two different names differ only in case, in a letter that looks like a
+// digit, or by one letter that is doubled, left out or swapped with the next. Names such as acct1 and
+// acct2, or tom and tim, are intended.
 func IsMisspelling(a, b string) bool {
 	const shortest, longest = 3, 40
-	if strings.EqualFold(a, b) {
+	looksAlike := len(a) == len(b) && len(a) > 1 && lettersAsDigits.Replace(a) == lettersAsDigits.Replace(b)
+	if looksAlike || strings.EqualFold(a, b) {
 		return a != b
 	}
 	if doublesLetter(a, b) {
