@@ -99,7 +99,7 @@
 //	internal/player  declares how drive plays the lines from the prompt
 //	internal/widget  adapts the bubbles components to the canvas
 //	internal/detail  holds the parts of a scene that only the screen reads
-//	internal/still   is a command that draws the web site's first picture
+//	internal/splash  is a command that draws the web site's first picture
 //	style            defines the themes as lipgloss styles; see also internal/stylehook
 //	canvas           is the grid of cells that the screen is painted on
 //	picture          exports a canvas as SVG

@@ -20,7 +20,7 @@ const manualFile = "manual.html"
 // The preview is a screenshot, because services that show previews do not accept SVG.
 func (s site) addPictures(root string) (err error) {
 	for _, theme := range []string{"dark", "light"} {
-		still, err := run(exec.Command("go", "run", "conclave/tui/internal/still", theme))
+		still, err := run(exec.Command("go", "run", "conclave/tui/internal/splash", theme))
 		if err != nil {
 			return err
 		}

@@ -1,9 +1,9 @@
-// Still prints a still image of the dashboard as SVG, in the given theme: the first screen of the
+// Splash prints a still image of the dashboard as SVG, in the given theme: the first screen of the
 // money transfer that plays on the web site's first page. The site shows it while the program
 // loads. internal/web/build runs this command, since it cannot import package screen, which is
 // internal to tui.
 //
-//	go run ./tui/internal/still light
+//	go run ./tui/internal/splash light
 package main
 
 import (
@@ -25,7 +25,7 @@ const columns, rows = 80, 24
 
 func main() {
 	if len(os.Args) != 2 {
-		log.Fatal("usage: still THEME")
+		log.Fatal("usage: splash THEME")
 	}
 	// The session is configured as in the dashboard.
 	sess, err := session.New(session.Config{Screen: true})
