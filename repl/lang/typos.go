@@ -1,6 +1,7 @@
 package lang
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -77,15 +78,36 @@ func (p *Parser) checkSpelling(st *Statement, toks []token) {
 		st.setTypo(typo)
 		return
 	}
-	switch st.Node.(type) {
-	case Put, Incr:
-		last := &toks[len(toks)-2]
-		_, hasOperator := warning.ParseExpression(last.text)
-		// In a script, +7 is more likely a number than an increment.
-		isSignedNumber := hasOperator && last.text[0] == '+' && isInteger(last.text)
-		isIntended := p.isSaved || (isSignedNumber && !p.Typed)
-		st.written().HasExpression = hasOperator && last.kind == kWord && !isIntended
+	if hasKeyArguments(st.Node) && !p.isSaved {
+		st.written().Arithmetic = findArithmetic(st.Node, toks)
 	}
+}
+
+// hasKeyArguments reports whether isKey can tell the keys of st from its other words.
+func hasKeyArguments(st Stmt) bool {
+	switch st.(type) {
+	case Get, Put, Delete, Incr, CPut, Lock, MSet, MGet, Exists, Do, When:
+		return true
+	}
+	return false
+}
+
+// findArithmetic returns the unquoted values of st that compute with their key, or nil.
+func findArithmetic(st Stmt, toks []token) (list *[]warning.Assignment) {
+	for i := 1; i < len(toks)-2; i++ {
+		value := &toks[i+1]
+		if fold(toks[i-1].text, "CPUT") {
+			// The new value follows the expected one.
+			value = &toks[i+2]
+		}
+		isValue := isKey(st, toks, i) && !isKey(st, toks, i+1)
+		a := warning.Assignment{Key: toks[i].text, Value: value.text}
+		if isValue && value.kind == kWord && a.IsArithmetic() {
+			list = cmp.Or(list, new([]warning.Assignment))
+			*list = append(*list, a)
+		}
+	}
+	return list
 }
 
 // markFollowed sets IsFollowed in the statements of a line.
@@ -134,9 +156,10 @@ func (p *Parser) typoInComment(st Stmt, toks []token) *warning.Typo {
 
 // typoInArguments returns a typo if a key, a value or a range of st looks like one, or else nil.
 func (p *Parser) typoInArguments(st Stmt, toks []token) *warning.Typo {
-	switch st := st.(type) {
-	case Get, Put, Delete, Incr, CPut, Lock, MSet, MGet, Exists, Do, When:
+	if hasKeyArguments(st) {
 		return p.typoInWords(st, toks)
+	}
+	switch st := st.(type) {
 	case Scan:
 		return typoInScan(st)
 	case Invariant:

@@ -48,6 +48,9 @@ func (s *Sessions) importPairs(call *callState, st lang.Import, table *sheet.Tab
 	call.Tell(phrase.Count(len(table.Pairs), "key")+" from "+st.File, describeSkipped(table.Left))
 	call.Tell(table.Sample())
 	call.Tell(table.Notes...)
+	for _, pair := range table.Pairs {
+		s.warnOfDescriptor(call, &engine.Op{Kind: engine.OpPut, Key: pair.Key})
+	}
 	rows := &pairWriter{pairs: table.Pairs, catalog: s.catalog, sqlTxn: &call.client.conn.Txn}
 	ch := &chain{program: rows, sqlTxn: sqlTxn, noRetry: true}
 	err := ch.run(s, call)

@@ -15,20 +15,36 @@ import (
 
 // This file says what a statement writes, or was meant to do if it did not parse.
 
-// writeOf describes st, whose canonical text is given, and reports whether it is a write.
-func writeOf(st lang.Stmt, text string) (w warning.Write, isWrite bool) {
-	w.Text = text
+// opsOf returns the operations of a key-value statement. Those of a DO include its compensation.
+func opsOf(st lang.Stmt) (ops []engine.Op) {
 	switch st := st.(type) {
 	case lang.MSet:
 		for _, p := range st.Pairs {
-			w.Keys = append(w.Keys, p.Key)
+			ops = append(ops, engine.Op{Kind: engine.OpPut, Key: p.Key, Value: p.Value})
 		}
-		w.Overwrites = true
-	case lang.Import:
-		w.IsImport = true
+	case lang.MGet:
+		for _, key := range st.Keys {
+			ops = append(ops, engine.Op{Kind: engine.OpGet, Key: key})
+		}
+	case lang.Exists:
+		return opsOf(lang.MGet{Keys: st.Keys})
+	case lang.Do:
+		for _, write := range slices.Concat(st.Writes, st.Undo) {
+			ops = append(ops, opsOf(write)...)
+		}
 	}
 	if op, isOp := stmt.OpOf(st); isOp {
-		w.Keys = []string{op.Key}
+		return []engine.Op{op}
+	}
+	return ops
+}
+
+// writeOf describes st, whose canonical text is given, and reports whether it is a write.
+func writeOf(st lang.Stmt, text string) (w warning.Write, isWrite bool) {
+	w.Text = text
+	_, w.IsImport = st.(lang.Import)
+	for _, op := range opsOf(st) {
+		w.Keys = append(w.Keys, op.Key)
 		w.Overwrites = op.Kind != engine.OpIncr
 	}
 	if tree := lang.TreeOf(st); tree != nil {

@@ -20,19 +20,17 @@ type batch struct {
 }
 
 func handleMGet(s *Sessions, call *callState, st lang.MGet) *Error {
-	return readKeys(s, call, st.Keys)
+	return readKeys(s, call, st)
 }
 
 func handleExists(s *Sessions, call *callState, st lang.Exists) *Error {
-	return readKeys(s, call, st.Keys)
+	return readKeys(s, call, st)
 }
 
 // readKeys runs MGET or EXISTS.
-func readKeys(s *Sessions, call *callState, keys []string) *Error {
-	b, o := new(batch), s.settings.TxnOptions()
-	for _, key := range keys {
-		b.ops = append(b.ops, engine.Op{Kind: engine.OpGet, Key: key})
-	}
+func readKeys(s *Sessions, call *callState, st lang.Stmt) *Error {
+	b := &batch{ops: opsOf(st)}
+	o := s.settings.TxnOptions()
 	o.ReadOnly = true
 	if o.Isolation == engine.ReadCommitted {
 		o.Isolation = engine.Snapshot // all keys are read from one snapshot
@@ -42,11 +40,11 @@ func readKeys(s *Sessions, call *callState, keys []string) *Error {
 
 // handleMSet writes several keys atomically.
 func handleMSet(s *Sessions, call *callState, st lang.MSet) *Error {
-	b := new(batch)
-	for _, p := range st.Pairs {
-		b.ops = append(b.ops, engine.Op{Kind: engine.OpPut, Key: p.Key, Value: p.Value})
+	b := &batch{ops: opsOf(st)}
+	for i := range b.ops {
+		s.warnOfDescriptor(call, &b.ops[i])
 		// The SQL catalog is told of every write, because the key may belong to a table.
-		s.catalog.Sees(&call.client.conn.Txn, &b.ops[len(b.ops)-1])
+		s.catalog.Sees(&call.client.conn.Txn, &b.ops[i])
 	}
 	// In a pessimistic transaction each PUT takes a lock, and may fail. A savepoint undoes the
 	// earlier ones then, so that the statement is atomic.

@@ -47,9 +47,9 @@ type Sessions struct {
 	generation   int
 	lastEntryID  uint64 // never decreases, even after BACK
 	savedEntryID uint64 // lastEntryID at the latest SAVE
-	// prefixWarningID is the entry that was warned of a missing session prefix, or 0.
-	prefixWarningID uint64
-	lastFix         undoingFix
+	// prefixNoteID is the entry that got the note on a missing session prefix, or 0.
+	prefixNoteID uint64
+	lastFix      undoingFix
 
 	calls           callPool
 	completion      engine.Completion  // a reused buffer for the result of a ticket

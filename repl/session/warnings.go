@@ -37,31 +37,34 @@ func (call *callState) warnBeforeRun(s *Sessions, st *lang.Statement, written ex
 		call.Warn(written.Typo.With(s.fixer(c, call.entry)))
 	case st.Remark != "":
 		call.Warn(warning.Remark(st.Remark))
-	case written.HasExpression:
-		call.Warn(arithmeticWarning(s, call))
+	case written.Arithmetic != nil:
+		_, isPut := st.Node.(lang.Put)
+		for _, a := range *written.Arithmetic {
+			call.Warn(warning.ForArithmetic(a, s.peek(c, a.Key), isPut, s.fixer(c, call.entry)))
+		}
 	}
 	switch node := st.Node.(type) {
 	case lang.History, lang.Raft, lang.Replicas, lang.KillLeader:
 		call.Warn(mistakenKeyWarning(s, node))
 	case lang.Put:
 		call.warnOfOwnID(s, node.Key)
+	case lang.Do:
+		for _, op := range opsOf(node) {
+			s.warnOfDescriptor(call, &op)
+		}
 	}
 	if c.Txn == nil && len(s.clients.all) > 1 && usesTxn(st.Node) {
 		call.Warn(nodeSessionWarning(s, c, st.Node))
 		call.Warn(strayWarning(s, call, st))
 	}
-	// Two fixes cannot both be entered next.
 	if s.isHandWritten(call.Place) && call.Result.Warnings == nil && !st.IsSaved {
-		if tree := lang.TreeOf(st.Node); tree != nil && lang.RowOf(st.Node).Does.Has(trait.Writes) {
-			call.Warn(warning.ForCondition(tree.Where))
-		} else if s.cluster != nil && call.before.AllUp {
-			call.Warn(similarKeyWarning(s, call))
-		}
+		call.checkHandWritten(s, st.Node)
 	}
 }
 
 // strayWarning checks a statement of a session without a transaction, which may be meant for the
-// transaction of another session.
+// transaction of another session. A forgotten prefix cannot be told from an experiment on isolation, so it
+// gets only a note.
 func strayWarning(s *Sessions, call *callState, st *lang.Statement) warning.Warning {
 	c := call.client
 	does := lang.RowOf(st.Node).Does
@@ -87,17 +90,11 @@ func strayWarning(s *Sessions, call *callState, st *lang.Statement) warning.Warn
 	previous := s.clients.lastPrefixed
 	followsPrefix := st.Session == "" && previous != nil && previous.Txn != nil
 	isTypedWrite := isWrite && s.isTyped(call.Place)
-	if isTypedWrite && followsPrefix && previous.mayWrite() && !s.hasWarnedOfPrefix() {
-		s.prefixWarningID = max(call.entryID, 1)
-		return strayFrom(previous).LacksPrefix()
+	if isTypedWrite && followsPrefix && !s.hasNotedPrefix() {
+		s.prefixNoteID = max(call.entryID, 1)
+		call.Note("this ran in " + c.Name + ", outside " + previous.Name + "'s transaction " + previous.TxnName())
 	}
 	return warning.Warning{}
-}
-
-// mayWrite reports whether the open transaction of a session accepts writes.
-func (c *client) mayWrite() bool {
-	options := &c.conn.Txn.Options
-	return !options.ReadOnly && options.AsOf == 0
 }
 
 // withPrefixAdvice adds to the error of a COMMIT or ROLLBACK without a transaction that it may lack a
@@ -118,10 +115,10 @@ func (s *Sessions) isTyped(at Place) bool {
 	return s.config.Policy == Prompt && at.File == stmt.Interactive && s.paste.id == notPasted
 }
 
-// hasWarnedOfPrefix reports whether a statement that has not been undone has got that warning. The
+// hasNotedPrefix reports whether a statement that has not been undone has got that note. The
 // dashboard undoes a statement that it has played, and runs it again.
-func (s *Sessions) hasWarnedOfPrefix() bool {
-	return s.prefixWarningID != 0 && (s.journal.Dropped || s.journal.IndexAfter(s.prefixWarningID) > 0)
+func (s *Sessions) hasNotedPrefix() bool {
+	return s.prefixNoteID != 0 && (s.journal.Dropped || s.journal.IndexAfter(s.prefixNoteID) > 0)
 }
 
 // trackStatement maintains lastPrefixed and numChecked for a statement of session c.

@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -58,9 +59,10 @@ func (u *typist) record(r *Result) {
 //	<paste> lines  the same, as one paste
 //	! CODE text    their next warning has the code, and contains the text; any other warning is a failure
 //	+ text         their output contains the text
+//	- text         their output does not contain it
 //	<fix> line     their last fix is the line, or is empty. It is entered, and must cause no error
 func TestWarnings(t *testing.T) {
-	markers := []string{"!", "+", "<paste>", "<fix>"}
+	markers := []string{"!", "+", "-", "<paste>", "<fix>"}
 	rulefile.Each(t, "testdata/warnings/*.txt", markers, func(t *testing.T, rule rulefile.Rule) {
 		checkWarnings(t, rule.Lines, false)
 		if !t.Failed() {
@@ -88,9 +90,9 @@ func checkWarnings(t *testing.T, lines []rulefile.Line, replays bool) {
 			owedFix = u.warnings[0].Fix
 			u.warnings = u.warnings[1:]
 			continue
-		case "+":
-			if !strings.Contains(u.output, line.Text) {
-				fail("the output lacks it")
+		case "+", "-":
+			if strings.Contains(u.output, line.Text) != (line.Marker == "+") {
+				fail("the output differs")
 			}
 			continue
 		case "<fix>":
@@ -207,7 +209,7 @@ func (f transferForm) check(t *testing.T, setting string, script []string, paste
 
 func TestStaleFixUndoesNoOtherStatement(t *testing.T) {
 	for _, mistake := range []string{
-		"INCR Zoe 7", "PUT zoe zoe+7", "BEGIN / INCRR zoe 7 / COMMIT", "amy: INCR Zoe 7",
+		"INCR zoe, 7", "PUT zoe zoe+7", "BEGIN / INCRR zoe 7 / COMMIT", "amy: INCR zoe, 7",
 	} {
 		u := &typist{sess: newOnEngine(t, Config{})}
 		u.enter(notPasted, strings.Split("PUT zoe 2 / "+mistake, " / ")...)
@@ -219,6 +221,25 @@ func TestStaleFixUndoesNoOtherStatement(t *testing.T) {
 		u.enter(notPasted, strings.TrimSpace(offered), "SCAN => zoe=9")
 		if strings.Contains(u.output, ": error ") {
 			t.Errorf("%s: after %s\n%s", mistake, offered, u.output)
+		}
+	}
+}
+
+func TestCorrectWorkDrawsNoWarning(t *testing.T) {
+	text, err := os.ReadFile("testdata/correct_work.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for paragraph := range strings.SplitSeq(string(text), "\n\n") {
+		// At a terminal, every rule checks every statement.
+		u := &typist{sess: newOnEngine(t, Config{Screen: true})}
+		for line := range strings.Lines(paragraph) {
+			line, code, mustFail := strings.Cut(strings.TrimSpace(line), " # ")
+			u.enter(notPasted, line)
+			hasFailed := strings.Contains(u.output, ": error "+code)
+			if len(u.warnings) > 0 || u.fix != "" || hasFailed != mustFail {
+				t.Errorf("%s\n%s", line, u.output)
+			}
 		}
 	}
 }

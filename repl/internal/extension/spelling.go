@@ -5,8 +5,9 @@ import "conclave/repl/internal/warning"
 // Spelling is what warnings need to know of how a statement was written.
 type Spelling struct {
 	Typo *warning.Typo // or nil
-	// HasExpression means that the last argument of a PUT or an INCR is unquoted, and has an operator.
-	HasExpression bool
+	// Arithmetic has the unquoted values that compute with their key, or is nil. It is a pointer so that
+	// statements are comparable.
+	Arithmetic *[]warning.Assignment
 	// IsFollowed means that a later statement of its line changes state, and so is the first that BACK undoes.
 	IsFollowed bool
 }

@@ -7,8 +7,8 @@ import (
 	"conclave/internal/text/kvtext"
 )
 
-// This file has the rules for arithmetic in a key or a value, which is stored as text. Words such as
-// user-1 are common, so each rule also asks whether the operands are numbers.
+// This file has the rule for a value that computes with its own key, as in PUT max max-5, and is
+// stored as text.
 
 const codeNotEvaluated = "NOT_EVALUATED"
 
@@ -45,12 +45,6 @@ func ParseExpression(word string) (e Expression, ok bool) {
 
 func isOperator(c byte) bool { return c == '+' || c == '-' || c == '*' || c == '/' }
 
-// MayBeName reports whether e looks like user-1 or img/2, unless key is one of its operands.
-func (e Expression) MayBeName(key string) bool {
-	usesKey := e.Left == key || e.Right == key || e.Left == ""
-	return !usesKey && (e.Operator == '-' || e.Operator == '/')
-}
-
 // Increment returns the INCR that assigns e to key, or "" if there is none.
 func (e Expression) Increment(key string) string {
 	if e.Operator == '+' && e.Right == key {
@@ -68,49 +62,40 @@ func (e Expression) Increment(key string) string {
 	return ""
 }
 
-// Lookup returns the value of a key, or "" if it has none or cannot be read.
-type Lookup func(key string) string
+// Assignment is a write of an unquoted value.
+type Assignment struct{ Key, Value string }
 
-func (valueOf Lookup) holdsInteger(key string) bool {
-	return key != "" && integer().MatchString(valueOf(key))
+// IsArithmetic reports whether the value is an expression on the key, such as n+1 or +=1. A number with a
+// sign is not, and neither is a name such as user-admin.
+func (a Assignment) IsArithmetic() bool {
+	e, ok := ParseExpression(a.Value)
+	if !ok {
+		return false
+	}
+	isCompound := e.Left == "" && a.Value[1] == '='
+	usesKey := isCompound || e.Left == a.Key || e.Right == a.Key
+	return usesKey && !integer().MatchString(a.Key) && (e.hasNumber() || e.Operator == '+')
 }
 
-// ForPutValue returns a warning if the unquoted value of a PUT, whose parts are e, looks like arithmetic.
-func ForPutValue(key, value string, e Expression, valueOf Lookup, f Fixer) Warning {
-	const minPhoneDigits = 7
-	isPhoneNumber := e.Left == "" && len(e.Right) >= minPhoneDigits
-	if isPhoneNumber || (e.MayBeName(key) && !valueOf.holdsInteger(key)) {
-		return Warning{}
-	}
-	// In PUT bob 10-7, the user has copied the value of bob.
-	if e.Left == "" || e.Left == valueOf(key) {
-		e.Left = key
-	}
-	hasKey := false
-	for _, operand := range []string{e.Left, e.Right} {
-		isKey := valueOf.holdsInteger(operand) || (operand == key && e.Operator == '+')
-		if !isKey && !integer().MatchString(operand) {
-			return Warning{}
-		}
-		hasKey = hasKey || isKey
-	}
-	if isNewNumber := integer().MatchString(value) && valueOf(key) == ""; isNewNumber || !hasKey {
-		return Warning{}
-	}
-	increment := e.Increment(key)
-	return newf(codeNotEvaluated, "the value is the text %s: %s", kvtext.Clip(value), e.advice(increment)).
-		withFix(f.Instead(increment))
+func (e Expression) hasNumber() bool {
+	return integer().MatchString(e.Left) || integer().MatchString(e.Right)
 }
 
-// ForIncrKey returns a warning if the unquoted key of an INCR without an amount, whose parts are e, is
-// new and looks like another key with the amount.
-func ForIncrKey(key string, e Expression, valueOf Lookup, f Fixer) Warning {
-	increment := e.Increment(e.Left)
-	if increment == "" || !valueOf.holdsInteger(e.Left) || valueOf(key) != "" {
+// ForArithmetic returns a warning on an assignment that IsArithmetic. old is the value of its key, or "".
+// isAlone means that its statement does nothing else, so that an INCR can replace the statement.
+func ForArithmetic(a Assignment, old string, isAlone bool, f Fixer) Warning {
+	e, _ := ParseExpression(a.Value)
+	isCounter := integer().MatchString(old)
+	// PUT job job-1 stores a name, unless job holds a number.
+	if addsNumber := e.Operator == '+' && e.hasNumber(); !isCounter && !addsNumber {
 		return Warning{}
 	}
-	return newf(codeNotEvaluated, "the key is %s: %s", kvtext.Clip(key), e.advice(increment)).
-		withFix(f.Instead(increment))
+	increment := e.Increment(a.Key)
+	w := newf(codeNotEvaluated, "the value is the text %s: %s", kvtext.Clip(a.Value), e.advice(increment))
+	if isAlone && (isCounter || old == "") {
+		return w.withFix(f.Instead(increment))
+	}
+	return w
 }
 
 func (e Expression) advice(increment string) string {

@@ -68,12 +68,6 @@ func (s Stray) Misspelt() Warning {
 		s.Session, s.Holder, s.Txn).withFix(s.Fix)
 }
 
-// LacksPrefix is for a write without a session prefix that follows a statement of Holder.
-func (s Stray) LacksPrefix() Warning {
-	return newf(codeOutsideTxn, "this ran in %s, outside %s's transaction %s: a prefix lasts for one line",
-		s.Session, s.Holder, s.Txn).withFix(s.Fix)
-}
-
 // lettersAsDigits replaces the letters that look like a digit.
 var lettersAsDigits = strings.NewReplacer("l", "1", "O", "0")
 

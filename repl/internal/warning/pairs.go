@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"conclave/internal/text/kvtext"
-	"conclave/internal/text/lazy"
 )
 
 // This file has the rules for an MSET whose words do not pair up as its user has meant.
@@ -14,7 +13,7 @@ const codeWrongPairs = "WRONG_PAIRS"
 
 // ForPairs returns a warning on the arguments of an MSET, in which keys and values alternate.
 func ForPairs(args []string, f Fixer) Warning {
-	return cmp.Or(forKeysFirst(args, f), forRepeatedKey(args), forSplitName(args))
+	return cmp.Or(forKeysFirst(args, f), forRepeatedKey(args))
 }
 
 // forKeysFirst is for MSET a b 1 2.
@@ -42,24 +41,6 @@ func forRepeatedKey(args []string) Warning {
 			return newf(codeSimilarKey, "the key %s is given twice, and keeps only its last value", kvtext.Clip(key))
 		}
 		isSeen[key] = true
-	}
-	return Warning{}
-}
-
-var (
-	capitalizedWord = lazy.Regexp(`^\p{Lu}\p{Ll}+$`)
-	lowerCaseStart  = lazy.Regexp(`^\p{Ll}`)
-)
-
-// forSplitName is for MSET name John Smith city New York, in which a part of a name becomes a key.
-func forSplitName(args []string) Warning {
-	for i := 2; i < len(args); i += 2 {
-		key, value, nextKey := args[i-2], args[i-1], args[i]
-		isName := capitalizedWord().MatchString(value) && capitalizedWord().MatchString(nextKey)
-		if isName && lowerCaseStart().MatchString(key) {
-			return newf(codeWrongPairs, "%s has the value %s, and %s is the next key: quote a value with a space",
-				kvtext.Clip(key), kvtext.Clip(value), kvtext.Clip(nextKey))
-		}
 	}
 	return Warning{}
 }

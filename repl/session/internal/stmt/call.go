@@ -3,6 +3,8 @@
 package stmt
 
 import (
+	"slices"
+
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/text/phrase"
@@ -36,9 +38,10 @@ func (c *Call) Note(notes ...string) {
 // Warn adds a warning to the result. The zero Warning is ignored.
 func (c *Call) Warn(w result.Warning) { Warn(&c.Result, w) }
 
-// Warn adds a warning to r. The zero Warning is ignored.
+// Warn adds a warning to r. It ignores the zero Warning, a repeated one, and any after the first few.
 func Warn(r *result.Result, w result.Warning) {
-	if w.Code != "" {
+	const maxWarnings = 20
+	if w.Code != "" && len(r.Warnings) < maxWarnings && !slices.Contains(r.Warnings, w) {
 		r.Warnings = append(r.Warnings, w)
 	}
 }
