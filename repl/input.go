@@ -5,13 +5,15 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/sessionhook"
-	"conclave/internal/sessionapi/terminalhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/terminal"
 )
+
+var terminalHooks = terminal.Internal(hooktype.Key{})
 
 // readStatements reads a line from the terminal, and continuation lines until an SQL statement is
 // complete. It returns them joined into one line for the history, and adds their number to *count.
@@ -35,7 +37,7 @@ func (r *runner) readStatements(p *lang.Parser, count *int) (string, []lang.Stat
 			p.Abandon()
 			return all, nil, err
 		}
-		sessionhook.Sessions.SetPaste(r.sess.Load(), terminalhook.PasteOfLine(r.tty))
+		sessionhook.Sessions.SetPaste(r.sess.Load(), terminalHooks.PasteOfLine(r.tty))
 		if !p.Open() && prompt.IsClear(line) {
 			r.clearScreen()
 			return line, nil, nil
@@ -60,7 +62,7 @@ func (r *runner) takeRestOfPaste() (stmts []lang.Statement) {
 	if loop := r.prompt.Load(); loop != nil {
 		parser = loop.parser // it knows whether the paste is a transcript
 	}
-	for line := range strings.Lines(terminalhook.TakeRestOfPaste(r.tty)) {
+	for line := range strings.Lines(terminalHooks.TakeRestOfPaste(r.tty)) {
 		stmts, _ = parser.Line(stmts, line, 0)
 	}
 	stmts, _ = parser.End(stmts)

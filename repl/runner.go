@@ -15,7 +15,6 @@ import (
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/sessionhook"
-	"conclave/internal/sessionapi/terminalhook"
 	"conclave/internal/text/progress"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -195,7 +194,7 @@ func (r *runner) runLine(stmts []lang.Statement) bool {
 			return true
 		}
 	}
-	isPasted := r.tty != nil && terminalhook.PasteOfLine(r.tty) != 0
+	isPasted := r.tty != nil && terminalHooks.PasteOfLine(r.tty) != 0
 	if !isPasted && (len(stmts) < 2 || r.opts.KeepGoing) {
 		return r.runAll(stmts, at)
 	}

@@ -100,7 +100,7 @@
 //	internal/widget  adapts the bubbles components to the canvas
 //	internal/detail  holds the parts of a scene that only the screen reads
 //	internal/splash  is a command that draws the web site's first picture
-//	style            defines the themes as lipgloss styles; see also internal/stylehook
+//	style            defines the themes as lipgloss styles
 //	canvas           is the grid of cells that the screen is painted on
 //	picture          exports a canvas as SVG
 //	quiet            keeps Bubble Tea from querying the terminal at startup

@@ -8,8 +8,8 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/internal/course/webpage"
-	"conclave/internal/sessionapi/terminalhook"
-	"conclave/tui/internal/stylehook"
+	"conclave/internal/engineapi/hooktype"
+	"conclave/repl/terminal"
 	"conclave/tui/style"
 )
 
@@ -44,7 +44,7 @@ type backgroundMsg struct{ isLight bool }
 // is not asked, because it keeps COLORFGBG up to date.
 func (w *World) queryBackground(p *tea.Program) {
 	if w.followsBackground && w.Profile != style.NoColour && webpage.Current == nil {
-		terminalhook.QueryBackground(w.Terminal, func(isLight bool) {
+		terminal.Internal(hooktype.Key{}).QueryBackground(w.Terminal, func(isLight bool) {
 			p.Send(backgroundMsg{isLight})
 		})
 	}
@@ -59,7 +59,8 @@ func (m *model) handleBackground(msg backgroundMsg) {
 func (m *model) chooseTheme(name string) {
 	m.chosenTheme = name
 	isLight := m.world.Theme == "light"
-	m.styles = stylehook.New(cmp.Or(name, m.world.Theme), m.profile, isLight).(*style.Styles)
+	theme := cmp.Or(name, m.world.Theme)
+	m.styles = style.Internal(hooktype.Key{}).NewForBackground(theme, m.profile, isLight)
 }
 
 func (m *model) nextTheme() {

@@ -30,6 +30,8 @@ const zeroDoor = "conclave/engine/door."
 // hookAccessors are not followed either. A program outside the module cannot name their argument.
 var hookAccessors = []string{
 	"conclave/engine.Internal", "conclave/repl/saga.Internal", "conclave/repl/session.Internal",
+	"conclave/repl/explain.Internal", "conclave/repl/schedule.Internal", "conclave/repl/terminal.Internal",
+	"conclave/tui/style.Internal",
 }
 
 // isOpaque reports whether the types that a name leads to are not followed.

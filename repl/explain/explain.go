@@ -11,7 +11,6 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
-	"conclave/internal/sessionapi/explainhook"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -55,9 +54,8 @@ type World struct {
 	isPlaybackPaused bool // the dashboard has switched AUTO off
 }
 
-func init() {
-	explainhook.MarkPlaybackPaused = func(world any) { world.(*World).isPlaybackPaused = true }
-}
+// MarkPlaybackPaused notes in w that the dashboard, and not the user, has switched AUTO off.
+func (hooks) MarkPlaybackPaused(w *World) { w.isPlaybackPaused = true }
 
 // Client is a client session.
 type Client struct {

@@ -5,16 +5,15 @@ import (
 	"slices"
 
 	"conclave/internal/text/phrase"
-	"conclave/repl/internal/schedulehook"
 	"conclave/repl/lang"
 )
 
 // A verdict depends on an assumed commit if the transaction could end later, or abort, and so
 // change the verdict. An assumed commit is as early as it can be.
 
-func init() { schedulehook.AssumedCommits = assumedCommits }
-
-func assumedCommits(st lang.Schedule) map[string]string {
+// AssumedCommits returns, for each property whose verdict depends on commits that st does not
+// have, text such as "assumed commit c1".
+func (hooks) AssumedCommits(st lang.Schedule) map[string]string {
 	s := complete(st)
 	if s.isPartial || s.added == nil {
 		return nil

@@ -8,8 +8,8 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/explain/txntrace"
-	"conclave/internal/sessionapi/explainhook"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/explain"
@@ -210,7 +210,7 @@ func (s *Sessions) explainer() *explain.World {
 		world.Clients = append(world.Clients, c.explainView())
 	}
 	if s.isPlayingBack != nil && s.isPlayingBack() {
-		explainhook.MarkPlaybackPaused(&world)
+		explain.Internal(hooktype.Key{}).MarkPlaybackPaused(&world)
 	}
 	return &world
 }

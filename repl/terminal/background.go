@@ -8,15 +8,7 @@ import (
 	"time"
 
 	"github.com/charmbracelet/x/ansi"
-
-	"conclave/internal/sessionapi/terminalhook"
 )
-
-func init() {
-	terminalhook.QueryBackground = func(t any, report func(isLight bool)) {
-		t.(*Terminal).queryBackground(report)
-	}
-}
 
 // The replies to OSC 11 and to DA1 start with these prefixes.
 const backgroundPrefix, attributesPrefix = "\x1b]11;", "\x1b[?"
@@ -35,8 +27,9 @@ type backgroundQuery struct {
 	report        func(isLight bool)
 }
 
-// queryBackground implements terminalhook.QueryBackground.
-func (t *Terminal) queryBackground(report func(isLight bool)) {
+// QueryBackground asks t for its background colour, and returns at once. If the terminal answers,
+// report is called on a new goroutine. The caller must hold the terminal's Keys.
+func (hooks) QueryBackground(t *Terminal, report func(isLight bool)) {
 	if printsSequences(t.out) {
 		return
 	}

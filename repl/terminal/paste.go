@@ -4,14 +4,14 @@ import (
 	"bytes"
 	"cmp"
 	"strings"
-
-	"conclave/internal/sessionapi/terminalhook"
 )
 
-func init() {
-	terminalhook.PasteOfLine = func(t any) int { return t.(*Terminal).editor.pasteOfLine }
-	terminalhook.TakeRestOfPaste = func(t any) string { return t.(*Terminal).keys.takeRestOfPaste() }
-}
+// PasteOfLine returns the number of the bracketed paste to which the last line of t belongs, or 0 if
+// that line was typed.
+func (hooks) PasteOfLine(t *Terminal) int { return t.editor.pasteOfLine }
+
+// TakeRestOfPaste returns what is left of the current bracketed paste, which ReadLine then does not see.
+func (hooks) TakeRestOfPaste(t *Terminal) string { return t.keys.takeRestOfPaste() }
 
 // trackPaste maintains pasteOfLine for the next token of a line. A line belongs to a paste if its newline
 // was pasted. So does the last line of a paste of several, unless the user edits it before pressing Enter.

@@ -5,9 +5,9 @@ import (
 	"image"
 	"strings"
 
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
-	"conclave/tui/internal/stylehook"
 	"conclave/tui/style"
 )
 
@@ -24,7 +24,7 @@ const (
 func SVG(c *canvas.Canvas, st *style.Styles, title string) string {
 	// Use full colour, whatever the terminal supports.
 	isLight := st.Paper == style.New("light", style.True).Paper
-	st = stylehook.New(st.Name, style.True, isLight).(*style.Styles)
+	st = style.Internal(hooktype.Key{}).NewForBackground(st.Name, style.True, isLight)
 	p := &painter{
 		st:       st,
 		paths:    map[pathKey]*strings.Builder{},

@@ -7,8 +7,6 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 	"github.com/muesli/termenv"
-
-	"conclave/tui/internal/stylehook"
 )
 
 // Ink is a semantic style: it says what a piece of text means, and a theme says how it looks.
@@ -81,10 +79,9 @@ type Styles struct {
 // New returns the named theme for a colour profile. An unknown name selects dark.
 func New(name string, profile Profile) *Styles { return newStyles(name, profile, false) }
 
-func init() {
-	stylehook.New = func(name string, profile any, isLight bool) any {
-		return newStyles(name, profile.(Profile), isLight)
-	}
+// NewForBackground is New for a known background, on which the colours of the large theme depend.
+func (hooks) NewForBackground(name string, profile Profile, isLight bool) *Styles {
+	return newStyles(name, profile, isLight)
 }
 
 // newStyles is New for a light or a dark background.
