@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"conclave/engine/internal/base"
-	"conclave/engine/internal/effect"
 	"conclave/engine/internal/node"
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/protocol"
 )
 
@@ -208,7 +208,7 @@ func TestScanBufferNotReusedEarly(t *testing.T) {
 func TestNoReuseAtBreakpoint(t *testing.T) {
 	base.Poison = true
 	defer func() { base.Poison = false }()
-	for p := effect.PrepareSend; p <= effect.OnePhaseAnswered; p++ {
+	for p := crashpoint.PrepareSend; p <= crashpoint.OnePhaseAnswered; p++ {
 		for reads := range 20 {
 			for _, keys := range [][]string{{"a", "1"}, {"a", "1", "z", "1"}} {
 				h := newHarness(t, Options{})

@@ -9,11 +9,11 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
-	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/sim"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // The following tests check the crash table of protocol.md. A transaction writes a on n1 and z on n3,
@@ -23,56 +23,56 @@ import (
 // crashCase is a row of the table: which node crashes where, the result that the client gets, and
 // the final outcome.
 type crashCase struct {
-	point  effect.Point
+	point  crashpoint.ID
 	victim string // "coordinator", or the participant n3
 	result string
 	final  string
 }
 
 var twoPhaseCrashes = []crashCase{
-	{effect.PrepareSend, "coordinator", "unknown", "aborted"},
-	{effect.PrepareSent, "coordinator", "unknown", "aborted"},
-	{effect.VotesIn, "coordinator", "unknown", "aborted"},
-	{effect.DecisionAppended, "coordinator", "unknown", "either"},
-	{effect.DecisionLogged, "coordinator", "unknown", "committed"},
-	{effect.ClientTold, "coordinator", "committed", "committed"},
-	{effect.DecisionSentFirst, "coordinator", "committed", "committed"},
-	{effect.DecisionSent, "coordinator", "committed", "committed"},
-	{effect.AcksIn, "coordinator", "committed", "committed"},
-	{effect.PrepareReceived, "n3", "unavailable", "aborted"},
-	{effect.PrepareAppended, "n3", "unavailable", "aborted"},
-	{effect.PrepareLogged, "n3", "unavailable", "aborted"},
-	{effect.VoteSent, "n3", "committed", "committed"},
-	{effect.DecisionReceived, "n3", "committed", "committed"},
-	{effect.DecisionApplied, "n3", "committed", "committed"},
-	{effect.AckSent, "n3", "committed", "committed"},
+	{crashpoint.PrepareSend, "coordinator", "unknown", "aborted"},
+	{crashpoint.PrepareSent, "coordinator", "unknown", "aborted"},
+	{crashpoint.VotesIn, "coordinator", "unknown", "aborted"},
+	{crashpoint.DecisionAppended, "coordinator", "unknown", "either"},
+	{crashpoint.DecisionLogged, "coordinator", "unknown", "committed"},
+	{crashpoint.ClientTold, "coordinator", "committed", "committed"},
+	{crashpoint.DecisionSentFirst, "coordinator", "committed", "committed"},
+	{crashpoint.DecisionSent, "coordinator", "committed", "committed"},
+	{crashpoint.AcksIn, "coordinator", "committed", "committed"},
+	{crashpoint.PrepareReceived, "n3", "unavailable", "aborted"},
+	{crashpoint.PrepareAppended, "n3", "unavailable", "aborted"},
+	{crashpoint.PrepareLogged, "n3", "unavailable", "aborted"},
+	{crashpoint.VoteSent, "n3", "committed", "committed"},
+	{crashpoint.DecisionReceived, "n3", "committed", "committed"},
+	{crashpoint.DecisionApplied, "n3", "committed", "committed"},
+	{crashpoint.AckSent, "n3", "committed", "committed"},
 }
 
 var onePhaseCrashes = []crashCase{
-	{effect.PrepareSend, "coordinator", "unknown", "aborted"},
-	{effect.PrepareSent, "coordinator", "unknown", "committed"},
-	{effect.ClientTold, "coordinator", "committed", "committed"},
-	{effect.OnePhaseReceived, "n3", "unknown", "aborted"},
-	{effect.OnePhaseLogged, "n3", "unknown", "committed"},
-	{effect.OnePhaseAnswered, "n3", "committed", "committed"},
+	{crashpoint.PrepareSend, "coordinator", "unknown", "aborted"},
+	{crashpoint.PrepareSent, "coordinator", "unknown", "committed"},
+	{crashpoint.ClientTold, "coordinator", "committed", "committed"},
+	{crashpoint.OnePhaseReceived, "n3", "unknown", "aborted"},
+	{crashpoint.OnePhaseLogged, "n3", "unknown", "committed"},
+	{crashpoint.OnePhaseAnswered, "n3", "committed", "committed"},
 }
 
 // The coordinator runs on n3, and crashes with the participant there.
 var colocatedCrashes = []crashCase{
-	{effect.PrepareReceived, "n3", "unknown", "aborted"},
-	{effect.PrepareAppended, "n3", "unknown", "aborted"},
-	{effect.PrepareLogged, "n3", "unknown", "aborted"},
-	{effect.VoteSent, "n3", "unknown", "aborted"},
-	{effect.DecisionReceived, "n3", "committed", "committed"},
-	{effect.DecisionApplied, "n3", "committed", "committed"},
-	{effect.AckSent, "n3", "committed", "committed"},
+	{crashpoint.PrepareReceived, "n3", "unknown", "aborted"},
+	{crashpoint.PrepareAppended, "n3", "unknown", "aborted"},
+	{crashpoint.PrepareLogged, "n3", "unknown", "aborted"},
+	{crashpoint.VoteSent, "n3", "unknown", "aborted"},
+	{crashpoint.DecisionReceived, "n3", "committed", "committed"},
+	{crashpoint.DecisionApplied, "n3", "committed", "committed"},
+	{crashpoint.AckSent, "n3", "committed", "committed"},
 }
 
 // The same for a one-phase commit.
 var colocatedOnePhaseCrashes = []crashCase{
-	{effect.OnePhaseReceived, "n3", "unknown", "aborted"},
-	{effect.OnePhaseLogged, "n3", "unknown", "committed"},
-	{effect.OnePhaseAnswered, "n3", "unknown", "committed"},
+	{crashpoint.OnePhaseReceived, "n3", "unknown", "aborted"},
+	{crashpoint.OnePhaseLogged, "n3", "unknown", "committed"},
+	{crashpoint.OnePhaseAnswered, "n3", "unknown", "committed"},
 }
 
 func TestCrashTable(t *testing.T) {
@@ -406,7 +406,7 @@ func TestPeerAbortSurvivesCrash(t *testing.T) {
 // A request rejoins a queue that was lost in a crash (rule P5).
 func TestQueuedPrepareRequeuesAfterCrash(t *testing.T) {
 	h := newHarness(t, Options{})
-	h.crashAt(2, effect.VotesIn)
+	h.crashAt(2, crashpoint.VotesIn)
 	h.put(h.begin(TxnOptions{Node: "n2"}), "a", "first", "z", "first").Submit(Op{Kind: OpCommit})
 	h.runUntil("n2 is down", func() bool { return h.isDown(2) })
 	k := h.put(h.begin(TxnOptions{Node: "n3"}), "a", "second", "b", "second").Submit(Op{Kind: OpCommit})
@@ -432,8 +432,8 @@ func TestQueuedPrepareRequeuesAfterCrash(t *testing.T) {
 // a peer (rule G2).
 func TestCheckpointKeepsOutcomeForPeer(t *testing.T) {
 	h := newHarness(t, Options{})
-	h.crashAt(2, effect.DecisionSentFirst)
-	h.crashAt(3, effect.VoteSent)
+	h.crashAt(2, crashpoint.DecisionSentFirst)
+	h.crashAt(3, crashpoint.VoteSent)
 	h.put(h.begin(TxnOptions{Node: "n2"}), "a", "1", "z", "1").Submit(Op{Kind: OpCommit})
 	h.advance(time.Second)
 	if !h.isDown(2) || !h.isDown(3) {

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"conclave/engine/internal/base"
-	"conclave/engine/internal/effect"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // The tests in package engine are white-box tests: they run a cluster's events one at a time and
@@ -129,7 +129,7 @@ func (h *harness) recover(name string) {
 }
 
 // crashAt makes a node crash the first time that it reaches a crash point.
-func (h *harness) crashAt(n base.NodeID, p effect.Point) {
+func (h *harness) crashAt(n base.NodeID, p crashpoint.ID) {
 	h.world.ArmCrashPoint(node.ArmedCrashPoint{Node: n, Point: p, Count: 1})
 }
 

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"conclave/engine/internal/effect"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/protocol"
 	"conclave/internal/testutil/fuzzseed"
@@ -151,7 +151,7 @@ func TestCrashDuringCheckpoint(t *testing.T) {
 		h := newHarness(t, Options{Trace: 1000})
 		h.store("a", "1")
 		doubt := h.put(h.begin(TxnOptions{Node: "n2"}), "b", "1", "z", "1")
-		h.crashAt(2, effect.VotesIn)
+		h.crashAt(2, crashpoint.VotesIn)
 		h.Settle(doubt.Submit(Op{Kind: OpCommit}))
 		h.SetSettings(Settings{Sync: 5 * time.Millisecond})
 		late := h.put(h.begin(TxnOptions{Node: "n1"}), "c", "1")
@@ -222,7 +222,7 @@ func TestCheckpointOnFullDisk(t *testing.T) {
 // checkpoint must wait for the step to finish; otherwise the log after it would repeat what it
 // contains.
 func TestCheckpointWaitsForPausedStep(t *testing.T) {
-	for p := effect.PrepareSend; p <= effect.OnePhaseAnswered; p++ {
+	for p := crashpoint.PrepareSend; p <= crashpoint.OnePhaseAnswered; p++ {
 		for _, keys := range [][]string{{"a"}, {"a", "z"}} {
 			t.Run(fmt.Sprint(p, keys), func(t *testing.T) {
 				h := newHarness(t, Options{Trace: 100})

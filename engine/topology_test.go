@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/vfs/memfs"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // REMOVE NODE says which transaction is in its way, and how to end that (rule N4).
@@ -288,7 +288,7 @@ func TestLoggedPointWaitsForOwnRecord(t *testing.T) {
 	h.runUntil("the first record is being synced", func() bool { return h.world.Nodes[1].Log().LastLSN() == 2 })
 	second.Submit(Op{Kind: OpCommit})
 	h.runUntil("the second record is appended", func() bool { return h.world.Nodes[1].Log().LastLSN() == 3 })
-	h.world.ArmCrashPoint(node.ArmedCrashPoint{Node: 1, Point: effect.OnePhaseLogged, Count: 2})
+	h.world.ArmCrashPoint(node.ArmedCrashPoint{Node: 1, Point: crashpoint.OnePhaseLogged, Count: 2})
 	h.advance(time.Second)
 	h.recover("n1")
 	if got := h.value("aa"); got != "1" {

@@ -16,7 +16,7 @@ func (c coverage) countIf(name string, hasHappened bool) {
 	}
 }
 
-// crashEvents names the coverage event for a crash at each crash point.
+// crashEvents names the coverage event for a crash at each crash point of the general scenario.
 var crashEvents = []struct{ point, name string }{
 	{"prepare.send", "coordinator crash before the first PREPARE"},
 	{"prepare.sent", "coordinator crash after sending some PREPAREs"},
@@ -40,6 +40,15 @@ var crashEvents = []struct{ point, name string }{
 	{"onephase.answered", "participant crash after a one-phase reply"},
 	{"recover.replayed", "crash during recovery, after log replay"},
 	{"recover.asked", "crash during recovery, after sending inquiries"},
+}
+
+// generalPoints returns the crash points of the general scenario. The scenarios of other protocols
+// add theirs.
+func generalPoints() (points []string) {
+	for _, e := range crashEvents {
+		points = append(points, e.point)
+	}
+	return points
 }
 
 // The other coverage events of the general scenario. Throughout the package, the name of a

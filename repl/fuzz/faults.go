@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine/view"
 	"conclave/internal/text/phrase"
-	"conclave/repl/lang"
 )
 
 // manyMessages is a message count for DROP and DUP that is large enough to act as a one-way
@@ -63,10 +62,7 @@ func (p *plan) chooseFaults(r *rand.Rand) {
 	if r.IntN(2) == 0 {
 		p.restartRate = 50 + r.IntN(400)
 	}
-	p.points = lang.Points()
-	// Keep the crash points of two-phase commit; those after recover.asked belong to other
-	// protocols.
-	p.points = p.points[:slices.Index(p.points, "recover.asked")+1]
+	p.points = generalPoints()
 	if r.IntN(3) == 0 {
 		r.Shuffle(len(p.points), func(i, k int) {
 			p.points[i], p.points[k] = p.points[k], p.points[i]

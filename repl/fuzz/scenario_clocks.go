@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // These scenarios run the timestamp sources, leader leases and Percolator on top of another
@@ -136,7 +137,7 @@ func clockScenario(source string, events ...string) *scenario {
 	return onAnyOf(&scenario{
 		name: source, events: events,
 		plan: func(p *plan, r *rand.Rand) {
-			p.points = append(slices.Clip(p.points), "commit.wait")
+			p.points = append(slices.Clip(p.points), crashpoint.NamesIn(crashpoint.TrueTime)...)
 			p.level = pick(r, p.level, "SNAPSHOT", "SERIALIZABLE", "SERIALIZABLE")
 			if r.IntN(2) == 0 { // many transactions within max-offset
 				p.faultRate, p.restartRate = p.faultRate/4, 0

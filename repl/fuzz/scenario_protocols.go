@@ -8,6 +8,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/engineapi/keyrange"
 )
 
@@ -111,8 +112,7 @@ func hasPartialCommit(sim *simulation) bool {
 func addThreePhaseCrashes(p *plan, r *rand.Rand) {
 	p.nodes = max(p.nodes, 3+r.IntN(2))
 	p.favour(faultCrash)
-	p.points = append(slices.Clip(p.points), "precommit.send", "precommit.sent", "precommits.in",
-		"precommit.received", "precommit.logged", "termination.started", "termination.decided")
+	p.points = append(slices.Clip(p.points), crashpoint.NamesIn(crashpoint.ThreePhase)...)
 }
 
 // crashCoordinatorAndBackup crashes a coordinator while its participants are in different states,

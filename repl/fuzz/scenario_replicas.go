@@ -8,7 +8,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/repl/lang"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // This is the general scenario on ranges with three or five replicas, plus the faults specific to
@@ -84,8 +84,7 @@ func (p *plan) addRaftCrashPoints(r *rand.Rand) {
 	if p.isMild() {
 		p.faultRate, p.restartRate, p.theme = 0, 0, noTheme
 	}
-	all := lang.Points()
-	all = all[slices.Index(all, "entry.appended") : slices.Index(all, "move.switched")+1]
+	all := crashpoint.NamesIn(crashpoint.Raft)
 	p.points = slices.Clone(p.points)
 	for range 1 + len(p.points)/2 {
 		p.points = append(p.points, all[r.IntN(len(all))])

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/lazy"
 	"conclave/internal/text/phrase"
@@ -135,7 +136,7 @@ func (c *cursor) session(a *arg) string {
 // fails with NO_SUCH_POINT when the statement runs.
 func (c *cursor) point(a *arg) string {
 	word := c.name(a)
-	for _, p := range points {
+	for _, p := range crashpoint.All() {
 		if fold(p.Name, word) {
 			return p.Name
 		}

@@ -22,3 +22,12 @@ const Looks = Inspects
 
 // Deprecated: use [Transactional].
 const Works = Transactional
+
+// Point is a crash point: a protocol step at which KILL can crash a node or BREAK can pause.
+//
+// Deprecated: no function returns a Point. Use [Points] and [Help].
+type Point struct {
+	Name    string
+	Durable string // what is durable at this point
+	Heard   string // what the client has received
+}

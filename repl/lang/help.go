@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/protocol/anomaly"
 	"conclave/internal/text/phrase"
 )
@@ -154,23 +155,17 @@ func (s Setting) form() string {
 	return strings.Join(s.Values, " | ")
 }
 
-// differsUnderBasic reports whether the basic protocol can have other durable records at a crash point.
-func differsUnderBasic(point string) bool {
-	others := []string{"prepare.send", "prepare.sent", "client.told", "acks.in", "ack.sent"}
-	return strings.HasPrefix(point, "decision.") || slices.Contains(others, point)
-}
-
 func helpPoint(word string) string {
-	for _, p := range points {
+	for _, p := range crashpoint.All() {
 		if !fold(p.Name, word) {
 			continue
 		}
 		text := p.Name + "\n\n" + wrap("A crash point for KILL ... AT and BREAK. Durable at this "+
 			"point: "+p.Durable+".", "  ")
-		if p.Heard != "" {
-			text += "\n" + wrap("The client has received: "+p.Heard+".", "  ")
+		if p.ClientHas != "" {
+			text += "\n" + wrap("The client has received: "+p.ClientHas+".", "  ")
 		}
-		if differsUnderBasic(p.Name) {
+		if p.DiffersUnderBasic {
 			text += "\n" + wrap(basicPoints, "  ")
 		}
 		return text

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/protocol/anomaly"
 	"conclave/internal/text/phrase"
 )
@@ -73,8 +74,8 @@ const basicPoints = "Under protocol basic, the coordinator's PREPARING is durabl
 func helpPoints() string {
 	const format = "%-19s  %-39s  %s"
 	lines := []string{fmt.Sprintf(format, "crash point", "durable state", "client has")}
-	for _, p := range points {
-		lines = append(lines, fmt.Sprintf(format, p.Name, p.Durable, p.Heard))
+	for _, p := range crashpoint.All() {
+		lines = append(lines, fmt.Sprintf(format, p.Name, p.Durable, p.ClientHas))
 	}
 	lines = append(lines, "", wrap("KILL node AT point crashes a node there; BREAK point sets a "+
 		"breakpoint. A one-phase commit reaches only prepare.send, prepare.sent and client.told at "+

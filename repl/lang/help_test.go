@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/protocol/anomaly"
 	"conclave/internal/text/phrase"
 )
@@ -51,8 +52,8 @@ func TestManualMatchesHelp(t *testing.T) {
 	}
 	page = withTable(t, page, "Anomalies", rows)
 	rows = [][]string{{"point", "durable state", "the client has received"}}
-	for _, p := range points {
-		rows = append(rows, []string{code(p.Name), p.Durable, p.Heard})
+	for _, p := range crashpoint.All() {
+		rows = append(rows, []string{code(p.Name), p.Durable, p.ClientHas})
 	}
 	page = withTable(t, page, "All crash points", rows)
 	if page != string(was) && *update {

@@ -3,6 +3,7 @@ package lang
 import (
 	"strings"
 
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol"
 	"conclave/internal/protocol/anomaly"
@@ -128,59 +129,10 @@ func SettingValues(name string) []string {
 	return nil
 }
 
-// Point is a crash point: a protocol step at which KILL can crash a node or BREAK can pause.
-type Point struct {
-	Name    string
-	Durable string // what is durable at this point
-	Heard   string // what the client has received
-}
-
-var points = []Point{
-	{"prepare.send", "nothing; no PREPARE sent yet", "nothing"},
-	{"prepare.sent", "nothing; reached once per participant", "nothing"},
-	{"votes.in", "PREPARED everywhere; no timestamp yet", "nothing"},
-	{"decision.appended", "COMMIT written, not synced", "nothing"},
-	{"decision.logged", "COMMIT: the commit point", "nothing"},
-	{"client.told", "COMMIT", "COMMITTED"},
-	{"decision.sent.first", "COMMIT; sent to the first participant", "COMMITTED"},
-	{"decision.sent", "COMMIT", "COMMITTED"},
-	{"acks.in", "COMMIT", "COMMITTED"},
-	{"prepare.received", "nothing (at a participant)", ""},
-	{"prepare.queued", "nothing; the PREPARE is queued", ""},
-	{"prepare.appended", "PREPARED written", ""},
-	{"prepare.logged", "PREPARED synced, vote not sent", ""},
-	{"vote.sent", "PREPARED; reached only by a yes vote", ""},
-	{"decision.received", "PREPARED", ""},
-	{"decision.applied", "COMMITTED synced, ack not sent", ""},
-	{"ack.sent", "COMMITTED synced, ack sent", ""},
-	{"onephase.received", "nothing", ""},
-	{"onephase.logged", "COMMITTED", ""},
-	{"onephase.answered", "COMMITTED synced, reply sent", ""},
-	{"recover.replayed", "log replayed; no inquiry sent yet", ""},
-	{"recover.asked", "log replayed; inquiries sent", ""},
-	{"precommit.send", "three-phase: PREPARED everywhere", "nothing"},
-	{"precommit.sent", "PREPARED; reached once per participant", "nothing"},
-	{"precommits.in", "PRECOMMITTED at all that replied", "nothing"},
-	{"precommit.received", "PREPARED (at a participant)", ""},
-	{"precommit.logged", "PRECOMMITTED synced, ack not sent", ""},
-	{"termination.started", "in doubt; this participant now leads", ""},
-	{"termination.decided", "its decision, not yet sent", ""},
-	{"entry.appended", "a leader's entry written, not sent", ""},
-	{"entry.committed", "the entry, on a quorum of replicas", ""},
-	{"read.confirmed", "nothing new; the read has no reply yet", ""},
-	{"entry.received", "nothing (at a follower)", ""},
-	{"entry.logged", "the entry synced, ack not sent", ""},
-	{"election.started", "the old term; no votes requested yet", ""},
-	{"vote.cast", "term and vote synced, the vote sent", ""},
-	{"election.won", "the new term; it has no entry yet", ""},
-	{"move.snapshot", "the learner's entry; snapshot sent", ""},
-	{"move.caught-up", "the snapshot, at the learner", ""},
-	{"move.switched", "the new membership; the MOVE is done", ""},
-	{"commit.wait", "truetime: PREPARED; commit_ts allocated", "nothing"},
-}
-
 // Points returns the names of the crash points.
-func Points() []string { return namesOf(points, func(p Point) string { return p.Name }) }
+func Points() []string {
+	return namesOf(crashpoint.All(), func(p crashpoint.Descriptor) string { return p.Name })
+}
 
 // ErrorCode is an error code that a statement can return.
 type ErrorCode struct{ Code, Summary string }

@@ -10,6 +10,7 @@ import (
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // anchored is two-phase commit over replicated ranges (rule Q7 in protocol.md). The
@@ -108,7 +109,7 @@ func (a *anchored) Advance(c *Coordinator, out *effect.List) {
 	c.StartRoundWith(p)
 	a.Send(c, p, out)
 	p.MarkSent(out)
-	out.Point(effect.DecisionAppended, c.ID)
+	out.Point(crashpoint.DecisionAppended, c.ID)
 }
 
 // handleDecideReply acts on the anchor's decision.
@@ -137,12 +138,12 @@ func (a *anchored) announceCommit(c *Coordinator, anchor *txn.Participant, out *
 		if p := &c.Parts[i]; p != anchor {
 			a.Send(c, p, out)
 			if first {
-				out.Point(effect.DecisionSentFirst, c.ID)
+				out.Point(crashpoint.DecisionSentFirst, c.ID)
 			}
 			first = false
 		}
 	}
-	out.Point(effect.DecisionSent, c.ID)
+	out.Point(crashpoint.DecisionSent, c.ID)
 	c.ReleaseLocks(out)
 	if allAcked {
 		a.sendEnd(c, out)
@@ -179,7 +180,7 @@ func (a *anchored) reportUnknown(c *Coordinator, p *txn.Participant, out *effect
 
 // sendEnd runs when all participants have acknowledged the commit (C4).
 func (a *anchored) sendEnd(c *Coordinator, out *effect.List) {
-	out.Point(effect.AcksIn, c.ID)
+	out.Point(crashpoint.AcksIn, c.ID)
 	m := slab.New(&out.Ends)
 	m.Header = c.Head(c.FindPart(a.anchor).Addr)
 	out.Send(m)

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/protocol"
 )
 
@@ -79,7 +80,7 @@ func (b *basic) Advance(c *Coordinator, out *effect.List) {
 	switch b.stage {
 	case loggingParticipants:
 		b.stage = asTwoPhase
-		out.Point(effect.PrepareSend, c.ID)
+		out.Point(crashpoint.PrepareSend, c.ID)
 		b.twoPhase.SendRequests(c, out)
 	case abortDecided:
 		b.announceAbort(c, out)
@@ -112,18 +113,18 @@ func (b *basic) appendAbort(c *Coordinator, out *effect.List) {
 		return
 	}
 	out.AppendDecision(c.BasicRecord())
-	out.Point(effect.DecisionAppended, c.ID)
+	out.Point(crashpoint.DecisionAppended, c.ID)
 }
 
 // announceAbort replies to the client and sends ABORT to every participant. A participant that has
 // voted no is not prepared, so its acknowledgement is not awaited (C14).
 func (b *basic) announceAbort(c *Coordinator, out *effect.List) {
 	c.Phase = txn.Notifying
-	out.Point(effect.DecisionLogged, c.ID)
+	out.Point(crashpoint.DecisionLogged, c.ID)
 	if b.reason.Code != msg.None {
 		c.SetReply(c.AbortReply(), out)
 		b.reason = msg.Reason{}
-		out.Point(effect.ClientTold, c.ID)
+		out.Point(crashpoint.ClientTold, c.ID)
 	}
 	c.StartRound()
 	for i := range c.Parts {
@@ -133,10 +134,10 @@ func (b *basic) announceAbort(c *Coordinator, out *effect.List) {
 		}
 		b.Send(c, p, out)
 		if i == 0 {
-			out.Point(effect.DecisionSentFirst, c.ID)
+			out.Point(crashpoint.DecisionSentFirst, c.ID)
 		}
 	}
-	out.Point(effect.DecisionSent, c.ID)
+	out.Point(crashpoint.DecisionSent, c.ID)
 	c.ReleaseLocks(out)
 	if c.NumUnanswered() == 0 || mutant.Active(mutant.AbortEndsWithoutAcks) {
 		b.endAbort(c, out)
@@ -184,7 +185,7 @@ func (b *basic) HandleReply(c *Coordinator, p *txn.Participant, m msg.Message, o
 
 // endAbort appends END and forgets the transaction (C14).
 func (b *basic) endAbort(c *Coordinator, out *effect.List) {
-	out.Point(effect.AcksIn, c.ID)
+	out.Point(crashpoint.AcksIn, c.ID)
 	out.AppendDecision(&wal.AbortEnd{End: wal.End{Txn: c.ID}})
 	c.finish(out)
 }

@@ -4,6 +4,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/txn"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // commitWait reports whether the commit timestamp has passed on every clock, and sets a timer if it
@@ -26,7 +27,7 @@ func (c *Coordinator) commitWait(out *effect.List) (isOver bool) {
 	})
 	if !wasWaiting { // otherwise the clock was set back during the wait
 		out.Clocks.Counters.CommitWaits++
-		out.Point(effect.CommitWait, c.ID)
+		out.Point(crashpoint.CommitWait, c.ID)
 	}
 	return false
 }

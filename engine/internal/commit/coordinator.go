@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/protocol"
 	"conclave/internal/protocol/timestamp"
 )
@@ -51,7 +52,7 @@ func (c *Coordinator) Commit(out *effect.List) {
 	}
 	c.Phase = txn.Preparing
 	if c.variant != protocol.Basic { // that reaches the point when PREPARING is durable (C11)
-		out.Point(effect.PrepareSend, c.ID)
+		out.Point(crashpoint.PrepareSend, c.ID)
 	}
 	c.protocol.SendRequests(c, out)
 }

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/protocol"
 )
 
@@ -61,7 +62,7 @@ func (c *Coordinator) Prepare(name string, out *effect.List) {
 		c.protocol.Advance(c, out)
 		return
 	}
-	out.Point(effect.PrepareSend, c.ID)
+	out.Point(crashpoint.PrepareSend, c.ID)
 	c.protocol.SendRequests(c, out)
 }
 

@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // none commits without an atomic commit protocol. Each participant commits its part in one phase,
@@ -52,7 +53,7 @@ func replanWithoutEmptyPart(c *Coordinator, p *txn.Participant, out *effect.List
 func (n *none) SendRequests(c *Coordinator, out *effect.List) {
 	p := &c.Parts[n.current]
 	n.Send(c, p, out)
-	out.Point(effect.PrepareSent, c.ID)
+	out.Point(crashpoint.PrepareSent, c.ID)
 	p.MarkSent(out)
 }
 
@@ -156,7 +157,7 @@ func (n *none) sendNext(c *Coordinator, out *effect.List) {
 		r.Failure, r.Aborted = n.firstFailure, true
 	default:
 		r.Committed, r.CommitTS = true, c.record.CommitTS
-		out.Point(effect.ClientTold, c.ID)
+		out.Point(crashpoint.ClientTold, c.ID)
 	}
 	n.forget(c, out)
 }

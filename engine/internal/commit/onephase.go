@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/protocol"
 )
 
@@ -29,7 +30,7 @@ func (o *onePhase) PhaseName() string { return view.PhaseOnePhase }
 func (o *onePhase) SendRequests(c *Coordinator, out *effect.List) {
 	p := &c.Parts[0]
 	o.Send(c, p, out)
-	out.Point(effect.PrepareSent, c.ID)
+	out.Point(crashpoint.PrepareSent, c.ID)
 	p.MarkSent(out)
 }
 
@@ -94,7 +95,7 @@ func (o *onePhase) handleResult(
 		r.Failure, r.Aborted, r.Phases, r.Votes = reason, m.CommitTS == 0, c.Phases(), c.Votes()
 		r.Committed, r.CommitTS = !r.Aborted, m.CommitTS
 		if r.Committed {
-			out.Point(effect.ClientTold, c.ID)
+			out.Point(crashpoint.ClientTold, c.ID)
 		}
 	}
 	c.finish(out)

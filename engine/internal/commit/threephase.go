@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // threePhase is three-phase commit (Skeen 1981). It adds a PreCommit round between the votes
@@ -54,11 +55,11 @@ func (t *threePhase) precommit(c *Coordinator, out *effect.List) {
 	}
 	t.precommitSent = true
 	c.StartRound()
-	out.Point(effect.PrecommitSend, c.ID)
+	out.Point(crashpoint.PrecommitSend, c.ID)
 	for i := range c.Parts {
 		p := &c.Parts[i]
 		t.sendPrecommit(c, p, out)
-		out.Point(effect.PrecommitSent, c.ID)
+		out.Point(crashpoint.PrecommitSent, c.ID)
 		p.MarkSent(out)
 	}
 }
@@ -125,7 +126,7 @@ func (t *threePhase) precommitDone(c *Coordinator, p *txn.Participant, out *effe
 	if !c.MarkAnswered(p) {
 		return
 	}
-	out.Point(effect.PrecommitsIn, c.ID)
+	out.Point(crashpoint.PrecommitsIn, c.ID)
 	if !out.MaybePause(nil) {
 		t.Advance(c, out)
 	}

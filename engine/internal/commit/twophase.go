@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/protocol"
 )
 
@@ -36,7 +37,7 @@ func (t *twoPhase) SendRequests(c *Coordinator, out *effect.List) {
 		}
 		if !p.Pending {
 			t.Send(c, p, out)
-			out.Point(effect.PrepareSent, c.ID)
+			out.Point(crashpoint.PrepareSent, c.ID)
 			p.MarkSent(out)
 		}
 		if out.Settings.OrderedPrepare {
@@ -91,7 +92,7 @@ func (t *twoPhase) handleVote(c *Coordinator, p *txn.Participant, m *msg.Vote, o
 	// MarkAnswered reports whether this was the last vote. If a breakpoint may pause the step here,
 	// Resume calls Advance later.
 	if c.MarkAnswered(p) {
-		out.Point(effect.VotesIn, c.ID)
+		out.Point(crashpoint.VotesIn, c.ID)
 		if !out.MaybePause(m) {
 			c.protocol.Advance(c, out)
 		}
@@ -128,7 +129,7 @@ func (t *twoPhase) appendCommit(c *Coordinator, out *effect.List) {
 	c.record.Participants = c.Addrs
 	t.mutantSendsCommitsEarly(c, out)
 	out.AppendDecision(&c.record)
-	out.Point(effect.DecisionAppended, c.ID)
+	out.Point(crashpoint.DecisionAppended, c.ID)
 }
 
 // announceCommit runs at the commit point, when the commit record is durable. It replies to the
@@ -136,7 +137,7 @@ func (t *twoPhase) appendCommit(c *Coordinator, out *effect.List) {
 func (t *twoPhase) announceCommit(c *Coordinator, out *effect.List) {
 	t.replyCommitted(c, out)
 	t.sendCommits(c, out)
-	out.Point(effect.DecisionSent, c.ID)
+	out.Point(crashpoint.DecisionSent, c.ID)
 	c.ReleaseLocks(out)
 	c.startRetransmitTimer(out)
 }
@@ -144,10 +145,10 @@ func (t *twoPhase) announceCommit(c *Coordinator, out *effect.List) {
 // replyCommitted replies to the client and starts the round of acknowledgements.
 func (t *twoPhase) replyCommitted(c *Coordinator, out *effect.List) {
 	c.Phase = txn.Notifying
-	out.Point(effect.DecisionLogged, c.ID)
+	out.Point(crashpoint.DecisionLogged, c.ID)
 	r := c.NewReply(out)
 	r.Committed, r.CommitTS, r.Phases, r.Votes = true, c.record.CommitTS, c.Phases(), c.Votes()
-	out.Point(effect.ClientTold, c.ID)
+	out.Point(crashpoint.ClientTold, c.ID)
 	c.StartRound()
 }
 
@@ -156,7 +157,7 @@ func (t *twoPhase) sendCommits(c *Coordinator, out *effect.List) {
 	for i := range parts {
 		t.Send(c, &parts[i], out)
 		if i == 0 && c.Phase == txn.Notifying {
-			out.Point(effect.DecisionSentFirst, c.ID)
+			out.Point(crashpoint.DecisionSentFirst, c.ID)
 		}
 	}
 }
@@ -167,7 +168,7 @@ func (t *twoPhase) handleAck(c *Coordinator, p *txn.Participant, out *effect.Lis
 	if c.Phase != txn.Notifying || p.Answered || !c.MarkAnswered(p) {
 		return
 	}
-	out.Point(effect.AcksIn, c.ID)
+	out.Point(crashpoint.AcksIn, c.ID)
 	c.end.Txn = c.ID
 	out.AppendDecision(&c.end)
 	c.finish(out)

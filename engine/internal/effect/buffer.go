@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // buffer is the Sink that stores a step's effects (a state machine's sends, log appends and timers)
@@ -42,14 +43,14 @@ func (l *buffer) ReportWait(txn base.TxnID) { l.add(ReportWait).Txn = txn }
 
 func (l *buffer) Forget(txn base.TxnID) { l.add(Forget).Txn = txn }
 
-func (l *buffer) ReachPoint(p Point, txn base.TxnID) {
+func (l *buffer) ReachPoint(p crashpoint.ID, txn base.TxnID) {
 	e := l.add(Trace)
 	e.Point, e.Txn = p, txn
 }
 
 func (l *buffer) ReachEntryCommit(txn base.TxnID, id base.RangeID, index uint64) {
 	e := l.add(Trace)
-	e.Point = EntryCommitted
+	e.Point = crashpoint.EntryCommitted
 	e.Txn = txn
 	e.Range = id
 	e.Arg = index
@@ -57,7 +58,7 @@ func (l *buffer) ReachEntryCommit(txn base.TxnID, id base.RangeID, index uint64)
 
 func (l *buffer) Trace(what What, txn base.TxnID, f *base.Facts) {
 	e, facts := l.add(Trace), *f
-	e.Point, e.What, e.Txn, e.Facts = NoPoint, what, txn, &facts
+	e.Point, e.What, e.Txn, e.Facts = crashpoint.None, what, txn, &facts
 }
 
 func (l *buffer) SetTimer(

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // Coordinators, participants and Raft replicas are state machines without I/O. In a step, one of
@@ -66,7 +67,7 @@ func (t Timeout) String() string {
 // Effect is one action for package node to perform. Kind determines which other fields are valid.
 type Effect struct {
 	Kind  Kind
-	Point Point // Trace: a crash point, or NoPoint
+	Point crashpoint.ID // Trace: a crash point, or crashpoint.None
 	// Decision allows an Append to use the reserve of a full disk (rule W3 in protocol.md).
 	Decision bool
 	// Background means that no statement waits for the consequences of the effect. It is the step's
@@ -79,9 +80,9 @@ type Effect struct {
 	Record     wal.Record   // Append
 	Timer      *Timer       // SetTimer, StopTimer
 	Delay      base.Time    // SetTimer
-	What       What         // Trace with NoPoint: the event kind
+	What       What         // Trace without a Point: the event kind
 	Range      base.RangeID // Trace of EntryCommitted
-	Facts      *base.Facts  // Trace with NoPoint
+	Facts      *base.Facts  // Trace without a Point
 }
 
 // Shared is the cluster-wide state that a state machine may access directly: the timestamp oracle,
@@ -167,7 +168,7 @@ type Sink interface {
 	Answer(txn base.TxnID)
 	ReportWait(txn base.TxnID)
 	Forget(txn base.TxnID)
-	ReachPoint(p Point, txn base.TxnID)
+	ReachPoint(p crashpoint.ID, txn base.TxnID)
 	ReachEntryCommit(txn base.TxnID, id base.RangeID, index uint64) // the point EntryCommitted
 	Trace(what What, txn base.TxnID, f *base.Facts)                 // must not retain f
 }
@@ -270,7 +271,7 @@ func (l *List) StopTimer(t *Timer) {
 func (l *List) ReportWait(txn base.TxnID) { l.Sink.ReportWait(txn) }
 
 // Point emits crash point p for txn.
-func (l *List) Point(p Point, txn base.TxnID) {
+func (l *List) Point(p crashpoint.ID, txn base.TxnID) {
 	if l.EmitPoints {
 		l.point(p, txn)
 	}
@@ -279,7 +280,7 @@ func (l *List) Point(p Point, txn base.TxnID) {
 // point is kept out of line so that Point can be inlined and costs one test when points are off.
 //
 //go:noinline
-func (l *List) point(p Point, txn base.TxnID) {
+func (l *List) point(p crashpoint.ID, txn base.TxnID) {
 	l.Sink.ReachPoint(p, txn)
 }
 

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // Event is an entry of the trace. Its payload is a message, a WAL record or facts.
@@ -17,7 +18,7 @@ type Event struct {
 	Time   base.Time
 	Node   base.NodeID // 0 for events outside the nodes
 	What   What
-	Point  Point // PointReached
+	Point  crashpoint.ID // PointReached
 	Txn    base.TxnID
 	Msg    msg.Message
 	ID     uint64      // the message number

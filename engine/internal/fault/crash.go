@@ -6,11 +6,11 @@ import (
 	"fmt"
 
 	"conclave/engine/internal/base"
-	"conclave/engine/internal/effect"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // Kill crashes a node now.
@@ -69,7 +69,7 @@ func BreakClear(s *scheduler.Scheduler) {
 // parseLocation resolves a node name and a crash point. The node is 0 if name is "".
 func parseLocation(
 	s *scheduler.Scheduler, name, point string,
-) (id base.NodeID, p effect.Point, err error) {
+) (id base.NodeID, p crashpoint.ID, err error) {
 	if name != "" {
 		n, err := s.Node(name)
 		if err != nil {
@@ -77,8 +77,8 @@ func parseLocation(
 		}
 		id = n.ID
 	}
-	p, ok := effect.ParsePoint(point)
-	if !ok {
+	p = crashpoint.Lookup(point)
+	if p == crashpoint.None {
 		return 0, 0, view.Errorf(view.ErrNoSuchPoint,
 			"there is no crash point %s. HELP POINTS lists them.", point)
 	}

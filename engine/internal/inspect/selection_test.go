@@ -14,6 +14,7 @@ import (
 	"conclave/engine/internal/trace"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 var (
@@ -47,7 +48,7 @@ func (h handTrace) addEvent(text string) {
 		h.AddSync(header, 1)
 	case name == "point":
 		header.What = effect.PointReached
-		h.AddPoint(header, effect.PrepareQueued)
+		h.AddPoint(header, crashpoint.PrepareQueued)
 	case name == "BEGIN" || name == "GET":
 		header.What = effect.Submitted
 		h.AddFacts(header, &view.Facts{Request: name})

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/sim"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // A state machine (participant, Raft replica or coordinator) performs no I/O. Each of its steps
@@ -71,7 +72,7 @@ func (f *frame) applyEffects() (done bool) {
 		default:
 			n.apply(h, e)
 			if n.world.points.hasStops && f.isWithinDecision() {
-				n.pauseAtStop(effect.NoPoint)
+				n.pauseAtStop(crashpoint.None)
 				return false
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/sim"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // fastPath is the state of the step that is running on the fast path. A step is one input to a
@@ -244,7 +245,7 @@ func (h *host) ReportWait(txn base.TxnID) { h.node.world.fast.leave(h).ReportWai
 func (h *host) Forget(base.TxnID) { h.node.world.fast.pending |= followForget }
 
 // ReachPoint implements effect.Sink.
-func (h *host) ReachPoint(p effect.Point, txn base.TxnID) { h.node.tracePoint(p, txn) }
+func (h *host) ReachPoint(p crashpoint.ID, txn base.TxnID) { h.node.tracePoint(p, txn) }
 
 // ReachEntryCommit implements effect.Sink.
 func (h *host) ReachEntryCommit(txn base.TxnID, id base.RangeID, index uint64) {

@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // points holds the armed crash points and breakpoints. A crash point is a named place in a
@@ -12,7 +13,7 @@ import (
 // breakpoint pauses the cluster.
 type points struct {
 	// OnPoint, if not nil, is called at every crash point that a node reaches.
-	OnPoint func(base.NodeID, effect.Point)
+	OnPoint func(base.NodeID, crashpoint.ID)
 
 	armed       []ArmedCrashPoint
 	armedCount  int // the number of armed crash points ever added
@@ -35,11 +36,11 @@ func (ps *points) mayPause() bool { return len(ps.breakpoints) > 0 || ps.hasStop
 // cluster.
 func (n *Node) applyTrace(e *effect.Effect) {
 	w := n.world
-	if e.Point == effect.NoPoint {
+	if e.Point == crashpoint.None {
 		w.trace(n.ID, e.What, e.Txn, e.Facts)
 		return
 	}
-	if e.Point == effect.EntryCommitted {
+	if e.Point == crashpoint.EntryCommitted {
 		n.traceEntryCommit(e.Txn, e.Range, e.Arg)
 	} else {
 		n.tracePoint(e.Point, e.Txn)
@@ -54,7 +55,7 @@ func (n *Node) applyTrace(e *effect.Effect) {
 	case w.points.hitBreakpoint(n.ID, e.Point):
 		w.points.pausedAt = effect.Event{Node: n.ID, Point: e.Point, Txn: e.Txn}
 		w.points.stoppedAt, w.exec.paused = Breakpoint{}, true
-	case w.points.hasStops && slices.Contains(stopPoints, e.Point):
+	case w.points.hasStops && e.Point.Describe().IsStop():
 		n.pauseAtStop(e.Point)
 	}
 }
@@ -62,7 +63,7 @@ func (n *Node) applyTrace(e *effect.Effect) {
 // ArmedCrashPoint crashes Node when it reaches Point for the Count-th time.
 type ArmedCrashPoint struct {
 	Node   base.NodeID
-	Point  effect.Point
+	Point  crashpoint.ID
 	Count  int
 	Number int // assigned by ArmCrashPoint, from 1
 }
@@ -91,7 +92,7 @@ func (ps *points) DisarmCrashPoints() { ps.armed = nil }
 
 // hitCrashPoint counts down the armed crash points at p on node n, removes those that reach zero,
 // and reports whether there were any.
-func (ps *points) hitCrashPoint(n base.NodeID, p effect.Point) (hit bool) {
+func (ps *points) hitCrashPoint(n base.NodeID, p crashpoint.ID) (hit bool) {
 	kept := ps.armed[:0]
 	for _, f := range ps.armed {
 		if f.Node == n && f.Point == p {
@@ -109,7 +110,7 @@ func (ps *points) hitCrashPoint(n base.NodeID, p effect.Point) (hit bool) {
 // Breakpoint pauses the cluster when Node reaches Point.
 type Breakpoint struct {
 	Node  base.NodeID // 0 matches every node
-	Point effect.Point
+	Point crashpoint.ID
 }
 
 // Breakpoints returns the breakpoints in the order in which they were set.
@@ -118,7 +119,7 @@ func (ps *points) Breakpoints() []Breakpoint { return ps.breakpoints }
 // SetBreakpoints replaces the breakpoints.
 func (ps *points) SetBreakpoints(b []Breakpoint) { ps.breakpoints = b }
 
-func (ps *points) hitBreakpoint(n base.NodeID, p effect.Point) bool {
+func (ps *points) hitBreakpoint(n base.NodeID, p crashpoint.ID) bool {
 	return slices.Contains(ps.breakpoints, Breakpoint{n, p}) ||
 		slices.Contains(ps.breakpoints, Breakpoint{0, p})
 }

@@ -14,6 +14,7 @@ import (
 	"conclave/engine/internal/replication"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // maxRestarts is the number of START records in the WAL at which recovery takes a checkpoint (rule
@@ -212,7 +213,7 @@ func (n *Node) restart() {
 	w := n.world
 	w.exec.push(callFrame, n).fn = func() { n.State = Up }
 	asked := w.newList(n)
-	asked.Point(effect.RecoverAsked, 0)
+	asked.Point(crashpoint.RecoverAsked, 0)
 	n.pushEffects(&n.self, asked)
 	n.resend()
 	w.exec.push(callFrame, n).fn = func() {
@@ -225,7 +226,7 @@ func (n *Node) restart() {
 	}
 	replayed := w.newList(n)
 	replayed.AppendDecision(&wal.Start{Incarnation: n.incarnation})
-	replayed.Point(effect.RecoverReplayed, 0)
+	replayed.Point(crashpoint.RecoverReplayed, 0)
 	n.pushEffects(&n.self, replayed)
 }
 

@@ -5,19 +5,14 @@ import (
 
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // One event can receive the last vote, force the commit record and send the decision. STEP POINT
 // divides an event at its stops: the places at which a crash has different consequences. A stop
 // pauses the executor as a breakpoint does, but any statement that runs events continues from it.
-
-// stopPoints are the crash points that are stops: those after the last reply of a round, and those
-// after a forced write. The other stops are between the messages of a decision.
-var stopPoints = []effect.Point{
-	effect.VotesIn, effect.PrecommitsIn,
-	effect.PrepareLogged, effect.PrecommitLogged, effect.DecisionLogged, effect.DecisionApplied,
-	effect.OnePhaseLogged, effect.TerminationDecided, effect.EntryLogged,
-}
+// The table of crash points marks those that are stops. The other stops are between the messages of
+// a decision.
 
 // EnableStops sets whether events pause at their stops.
 func (ps *points) EnableStops(on bool) { ps.hasStops = on }
@@ -28,7 +23,7 @@ func (w *World) AtStop() bool { return w.exec.paused && w.points.stoppedAt.Node 
 // AtBreakpoint reports whether an event is paused at a breakpoint.
 func (w *World) AtBreakpoint() bool { return w.exec.paused && w.points.stoppedAt.Node == 0 }
 
-func (n *Node) pauseAtStop(p effect.Point) {
+func (n *Node) pauseAtStop(p crashpoint.ID) {
 	n.world.points.stoppedAt, n.world.exec.paused = Breakpoint{n.ID, p}, true
 }
 

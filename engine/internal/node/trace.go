@@ -7,6 +7,7 @@ import (
 	"conclave/engine/internal/trace"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // The functions in this file add events to the trace. None is recorded if World.Recorder is nil.
@@ -45,12 +46,12 @@ func (n *Node) traceHeader(what effect.What, txn base.TxnID) trace.Header {
 }
 
 // tracePoint records that the node has reached a crash point.
-func (n *Node) tracePoint(at effect.Point, txn base.TxnID) {
+func (n *Node) tracePoint(at crashpoint.ID, txn base.TxnID) {
 	r := n.world.Recorder
 	if r == nil {
 		return
 	}
-	if at == effect.PrepareSend {
+	if at == crashpoint.PrepareSend {
 		if t := n.Coordinator(txn); t != nil {
 			r.AddPlan(n.traceHeader(effect.PointReached, txn), t.Parts, n.world.Shared.Directory)
 			return

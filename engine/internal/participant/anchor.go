@@ -10,6 +10,7 @@ import (
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/protocol"
 )
 
@@ -141,7 +142,7 @@ func (p *Participant) abortAsAnchor(
 	case t != nil && t.phase == prepared:
 		t.stopTimers(out)
 	}
-	p.logAborted(rec, reason, effect.NoPoint, out)
+	p.logAborted(rec, reason, crashpoint.None, out)
 	if w := p.locks.waiters.Get(id); w != nil {
 		p.locks.dequeue(w)
 		p.voteNo(*w.m.Head(), msg.Reason{Code: reason}, out)
@@ -167,7 +168,7 @@ func (p *Participant) handleDecide(m *msg.Decide, out *effect.List) {
 	}
 	out.Send(reply)
 	if reply.Status == msg.Committed {
-		out.Point(effect.AckSent, m.Txn)
+		out.Point(crashpoint.AckSent, m.Txn)
 	}
 }
 
@@ -182,7 +183,7 @@ func (p *Participant) commitAsAnchor(t *txn, m *msg.Decide, out *effect.List) {
 		LowWatermark: m.LowWatermark, TxnWatermark: m.TxnWatermark, Coordinator: t.coordinator,
 	}
 	out.AppendDecision(rec)
-	p.noteAppended(out, effect.DecisionApplied, t.id)
+	p.noteAppended(out, crashpoint.DecisionApplied, t.id)
 	if d := p.applyAnchorCommit(rec); !d.isPercolator() {
 		out.SetTimer(&d.timer, TimerNotify, uint64(d.txn), out.Settings.VoteTimeout, effect.Background)
 	}
@@ -235,7 +236,7 @@ func (p *Participant) handleAnchorCommit(m *msg.AnchorCommit, out *effect.List) 
 	ack.Header = m.Header
 	ack.Range = m.From
 	out.Send(ack)
-	out.Point(effect.AckSent, m.Txn)
+	out.Point(crashpoint.AckSent, m.Txn)
 }
 
 // handleAnchorAck records an acknowledgement, and ends the transaction after the last.
@@ -260,7 +261,7 @@ func (p *Participant) endTxnRecord(id base.TxnID, out *effect.List) {
 		rec := slab.New(&out.AnchorEnds)
 		rec.Range, rec.Txn, rec.StartTS = p.ID, id, txnRec.start
 		out.AppendDecision(rec)
-		p.noteAppended(out, effect.NoPoint, id)
+		p.noteAppended(out, crashpoint.None, id)
 		p.txnRecords.Delete(id)
 	}
 }

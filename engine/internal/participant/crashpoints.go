@@ -4,6 +4,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // This file reports the crash points of a step, and pauses the step at a breakpoint.
@@ -13,7 +14,7 @@ import (
 // just after that record was appended.
 type pendingPoint struct {
 	position uint64
-	point    effect.Point
+	point    crashpoint.ID
 	txn      base.TxnID
 }
 
@@ -21,24 +22,24 @@ type pendingPoint struct {
 // must pause there for a possible breakpoint. If so, Resume handles the message later.
 func (p *Participant) maybePause(m msg.Message, out *effect.List) (paused bool) {
 	head := m.Head()
-	point := effect.NoPoint
+	point := crashpoint.None
 	switch m.(type) {
 	case *msg.Prepare:
-		point = effect.PrepareReceived
+		point = crashpoint.PrepareReceived
 	case *msg.OnePhase:
-		point = effect.OnePhaseReceived
+		point = crashpoint.OnePhaseReceived
 	case *msg.Commit, *msg.Decide, *msg.AnchorCommit:
-		point = effect.DecisionReceived
+		point = crashpoint.DecisionReceived
 	case *msg.Abort:
 		if head.Protocol.Describe().PresumesNothing {
-			point = effect.DecisionReceived
+			point = crashpoint.DecisionReceived
 		}
 	case *msg.Precommit:
-		point = effect.PrecommitReceived
+		point = crashpoint.PrecommitReceived
 	}
-	request := point == effect.PrepareReceived || point == effect.OnePhaseReceived
+	request := point == crashpoint.PrepareReceived || point == crashpoint.OnePhaseReceived
 	// A request with a stale epoch will be rejected, and so does not reach the crash point.
-	if point == effect.NoPoint || (request && head.Range.Epoch != p.Epoch) {
+	if point == crashpoint.None || (request && head.Range.Epoch != p.Epoch) {
 		return false
 	}
 	out.Point(point, head.Txn)
@@ -67,9 +68,9 @@ func (p *Participant) Resume(m msg.Message, out *effect.List) {
 
 // noteAppended counts an appended record, and arranges for point to be reported when the record is
 // durable.
-func (p *Participant) noteAppended(out *effect.List, point effect.Point, id base.TxnID) {
+func (p *Participant) noteAppended(out *effect.List, point crashpoint.ID, id base.TxnID) {
 	p.appended++
-	if out.EmitPoints && point != effect.NoPoint {
+	if out.EmitPoints && point != crashpoint.None {
 		p.pendingPoints = append(p.pendingPoints, pendingPoint{p.appended, point, id})
 	}
 }

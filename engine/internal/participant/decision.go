@@ -7,6 +7,7 @@ import (
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // This file has the participant's second phase: it applies COMMIT or ABORT.
@@ -39,7 +40,7 @@ func (p *Participant) commitPrepared(t *txn, ts, low, txnWatermark base.TS, out 
 	rec.Range, rec.Txn, rec.StartTS, rec.CommitTS = p.ID, t.id, t.start, ts
 	rec.LowWatermark, rec.TxnWatermark, rec.Coordinator = low, txnWatermark, t.coordinator
 	out.AppendDecision(rec)
-	p.noteAppended(out, effect.DecisionApplied, t.id)
+	p.noteAppended(out, crashpoint.DecisionApplied, t.id)
 	p.applyCommittedTo(t, rec)
 }
 
@@ -48,7 +49,7 @@ func (p *Participant) sendAck(head msg.Header, out *effect.List) {
 	m := slab.New(&out.Acks)
 	m.Header = head
 	out.Send(m)
-	out.Point(effect.AckSent, head.Txn)
+	out.Point(crashpoint.AckSent, head.Txn)
 }
 
 // handleAbort removes the transaction's intents and locks, wakes the waiters and records the
@@ -90,9 +91,9 @@ func (p *Participant) abortPrepared(t *txn, reason msg.Code, out *effect.List) {
 		p.abortInMemory(t, reason)
 		return
 	}
-	point := effect.NoPoint
+	point := crashpoint.None
 	if isBasic {
-		point = effect.DecisionApplied
+		point = crashpoint.DecisionApplied
 	}
 	rec := &wal.Aborted{Range: p.ID, Txn: t.id, StartTS: t.start, IsUnforced: !isForced}
 	p.logAborted(rec, reason, point, out)
@@ -119,7 +120,7 @@ func (p *Participant) forceAborted(
 		return p.applyAborted(rec)
 	}
 	out.AppendDecision(rec)
-	p.noteAppended(out, effect.NoPoint, id)
+	p.noteAppended(out, crashpoint.None, id)
 	t := p.applyAborted(rec)
 	t.reason = reason
 	return t

@@ -7,6 +7,7 @@ import (
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // The canonical encoding of a whole participant covers both its durable and its volatile state. It
@@ -87,8 +88,8 @@ func DecodeState(d *codec.Decoder) *Participant {
 	r.DecodeTxnRecords(d)
 	r.appended = d.Uint()
 	r.pendingPoints = codec.List(d, func(d *codec.Decoder) pendingPoint {
-		l := pendingPoint{position: d.Uint(), point: effect.Point(d.Byte()), txn: d.Txn()}
-		if l.point >= effect.NumPoints {
+		l := pendingPoint{position: d.Uint(), point: crashpoint.ID(d.Byte()), txn: d.Txn()}
+		if l.point >= crashpoint.Count {
 			d.Fail(errState)
 		}
 		return l

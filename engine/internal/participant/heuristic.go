@@ -5,6 +5,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // A heuristic decision is an operator's order to commit or abort an in-doubt transaction at one
@@ -25,12 +26,12 @@ func (p *Participant) Resolve(id base.TxnID, commit bool, out *effect.List) bool
 			Coordinator: t.coordinator, Heuristic: true,
 		}
 		out.AppendDecision(rec)
-		p.noteAppended(out, effect.NoPoint, t.id)
+		p.noteAppended(out, crashpoint.None, t.id)
 		p.applyCommittedTo(t, rec)
 	} else {
 		rec := &wal.Aborted{Range: p.ID, Txn: t.id, StartTS: t.start, Heuristic: true}
 		out.AppendDecision(rec)
-		p.noteAppended(out, effect.NoPoint, t.id)
+		p.noteAppended(out, crashpoint.None, t.id)
 		p.applyAborted(rec)
 	}
 	out.Trace(effect.HeuristicDecision, t.id, base.Facts{Status: t.heuristicOutcome()})
@@ -60,7 +61,7 @@ func (t *txn) logRealDecision(
 	}
 	heuristic := t.heuristicOutcome()
 	out.AppendDecision(decision)
-	p.noteAppended(out, effect.NoPoint, t.id)
+	p.noteAppended(out, crashpoint.None, t.id)
 	p.applyRealDecision(t, decision)
 	out.Trace(effect.LateDecision, t.id, base.Facts{Status: kind, TS: uint64(ts), Value: heuristic})
 	p.forwardCommit(t.id, out)

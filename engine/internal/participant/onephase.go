@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // This file has one-phase commit: a transaction on a single range is checked and committed by that
@@ -57,11 +58,11 @@ func (p *Participant) tryOnePhase(m *msg.OnePhase, out *effect.List) *record {
 		Coordinator: t.coordinator, OnePhase: true, Writes: m.Writes,
 	}
 	out.Append(rec)
-	p.noteAppended(out, effect.OnePhaseLogged, t.id)
+	p.noteAppended(out, crashpoint.OnePhaseLogged, t.id)
 	p.applyCommittedTo(t, rec)
 	p.locks.releaseLocks(t.id, out)
 	p.sendOnePhaseResult(m.Header, t, out)
-	out.Point(effect.OnePhaseAnswered, t.id)
+	out.Point(crashpoint.OnePhaseAnswered, t.id)
 	return nil
 }
 

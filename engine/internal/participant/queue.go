@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // handleRequest serves a request, or queues it at the key that blocks it. Replies go to out, the
@@ -83,7 +84,7 @@ func sameRequest(a, b msg.Message) bool {
 func (p *Participant) startWaiting(at *record, m msg.Message, out *effect.List) {
 	w := p.locks.enqueue(at, m)
 	if _, isPrepare := m.(*msg.Prepare); isPrepare {
-		out.Point(effect.PrepareQueued, m.Head().Txn)
+		out.Point(crashpoint.PrepareQueued, m.Head().Txn)
 	}
 	p.announceWait(w, out)
 }

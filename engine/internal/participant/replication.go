@@ -9,6 +9,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mvcc"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // This file supports replicated ranges, in which the leader's log records become Raft entries that
@@ -65,7 +66,7 @@ func (p *Participant) Replay(rec wal.Record) {
 // logAborted appends ABORTED with its reason, so that the next leader gives the same reply to a
 // resent request. The crash point, if any, is reached when the record is durable.
 func (p *Participant) logAborted(
-	rec *wal.Aborted, reason msg.Code, point effect.Point, out *effect.List,
+	rec *wal.Aborted, reason msg.Code, point crashpoint.ID, out *effect.List,
 ) {
 	rec.Reason = uint8(reason)
 	out.AppendDecision(rec)
@@ -82,7 +83,7 @@ func (p *Participant) rejectOnePhase(
 		p.reject(id, start, reason, out)
 		return
 	}
-	p.logAborted(&wal.Aborted{Range: p.ID, Txn: id, StartTS: start}, reason, effect.NoPoint, out)
+	p.logAborted(&wal.Aborted{Range: p.ID, Txn: id, StartTS: start}, reason, crashpoint.None, out)
 	p.locks.releaseLocks(id, out)
 }
 

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/protocol"
 )
 
@@ -85,7 +86,7 @@ func (threePhase) roundEnded(p *Participant, t *txn, out *effect.List) {
 	case e.step == electing && e.wasDown && !allRecovered: // it may not be elected (H5)
 		p.block(t, out)
 	case e.step == electing:
-		out.Point(effect.TerminationStarted, t.id)
+		out.Point(crashpoint.TerminationStarted, t.id)
 		t.follow(p.ID)
 		p.startBackupRound(t, polling, t.prepare.Participants, out)
 	case e.step == polling && ts != 0 && !mutant.Active(mutant.TerminationSkipsPrecommit):
@@ -188,7 +189,7 @@ func (p *Participant) terminate(t *txn, ts base.TS, out *effect.List) {
 		p.abortDurably(t, out)
 	}
 	if out.EmitPoints {
-		point := pendingPoint{p.appended, effect.TerminationDecided, t.id}
+		point := pendingPoint{p.appended, crashpoint.TerminationDecided, t.id}
 		p.pendingPoints = append(p.pendingPoints, point)
 	}
 	for _, a := range others {
@@ -274,7 +275,7 @@ func (p *Participant) forcePrecommitted(t *txn, ts base.TS, out *effect.List) {
 	}
 	rec := &wal.Precommitted{Range: p.ID, Txn: t.id, CommitTS: ts}
 	out.AppendDecision(rec)
-	p.noteAppended(out, effect.PrecommitLogged, t.id)
+	p.noteAppended(out, crashpoint.PrecommitLogged, t.id)
 	p.applyPrecommitted(rec)
 }
 

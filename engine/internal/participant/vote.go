@@ -9,6 +9,7 @@ import (
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // This file has the participant's first phase: it answers PREPARE with a vote.
@@ -52,7 +53,7 @@ func (p *Participant) tryPrepare(m *msg.Prepare, out *effect.List) *record {
 	p.locks.placeIntents(t, p.writeRecords)
 	terminators[t.protocol].awaitDecision(p, t, out)
 	p.appendPrepared(t, out)
-	out.Point(effect.PrepareAppended, t.id)
+	out.Point(crashpoint.PrepareAppended, t.id)
 	p.voteYes(m.Header, out)
 	p.advanceWatermark(m.TxnWatermark)
 	if out.Settings.Deadlock != base.DetectDeadlocks { // the waiters of t's keys now wait for t
@@ -69,7 +70,7 @@ func (p *Participant) appendPrepared(t *txn, out *effect.List) {
 	rec.Range, rec.Epoch, rec.Txn, rec.StartTS = p.ID, p.Epoch, t.id, t.start
 	rec.Coordinator, rec.Protocol = t.coordinator, t.protocol
 	out.Append(rec)
-	p.noteAppended(out, effect.PrepareLogged, t.id)
+	p.noteAppended(out, crashpoint.PrepareLogged, t.id)
 }
 
 // voteYes sends a yes vote. The outbox holds it back until the PREPARED record is durable (W4).
@@ -77,7 +78,7 @@ func (p *Participant) voteYes(head msg.Header, out *effect.List) {
 	v := slab.New(&out.Votes)
 	v.Header, v.Yes = head, true
 	out.Send(v)
-	out.Point(effect.VoteSent, head.Txn)
+	out.Point(crashpoint.VoteSent, head.Txn)
 }
 
 func (p *Participant) voteNo(head msg.Header, reason msg.Reason, out *effect.List) {
@@ -94,7 +95,7 @@ func (p *Participant) refusePrepare(m *msg.Prepare, reason msg.Reason, out *effe
 		rec := &wal.Aborted{
 			Range: p.ID, Txn: m.Txn, StartTS: m.Start, IsNoVote: true, IsUnforced: !p.isReplicated(),
 		}
-		p.logAborted(rec, reason.Code, effect.NoPoint, out)
+		p.logAborted(rec, reason.Code, crashpoint.None, out)
 		p.locks.releaseLocks(m.Txn, out)
 	} else {
 		p.reject(m.Txn, m.Start, reason.Code, out)

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // PreCampaign starts the PreVote phase of an election: the replica asks whether it could win,
@@ -20,7 +21,7 @@ func (r *Raft) PreCampaign(out *effect.List) {
 	}
 	r.trace(effect.Campaigned, out)
 	// A crash point, where a script can crash or pause the node. 0 means no transaction.
-	out.Point(effect.ElectionStarted, 0)
+	out.Point(crashpoint.ElectionStarted, 0)
 	r.requestVotes(PreCandidate, r.term+1, out)
 }
 
@@ -124,7 +125,7 @@ func (r *Raft) becomeLeader(out *effect.List) {
 	r.rebuildProgress()
 	r.net.GroupChanged()
 	r.trace(effect.Elected, out)
-	out.Point(effect.ElectionWon, 0)
+	out.Point(crashpoint.ElectionWon, 0)
 	r.Propose(&wal.NoOp{}, out)
 }
 

@@ -5,6 +5,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/slab"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // followerState is the volatile state of a follower. It is reset when the term changes.
@@ -114,7 +115,7 @@ func (r *Raft) handleInstallSnapshot(m *InstallSnapshot, out *effect.List) {
 // entry is never acknowledged before it is durable (rule Q2 in protocol.md).
 func (r *Raft) acknowledgeSynced(prevStable uint64, out *effect.List) {
 	if r.leader != 0 && min(r.stable, r.followerState.match) > prevStable {
-		out.Point(effect.EntryLogged, r.followerState.txn)
+		out.Point(crashpoint.EntryLogged, r.followerState.txn)
 		r.acknowledge(r.followerState.txn, out)
 	}
 }

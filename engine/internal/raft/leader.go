@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // leaderState is the volatile state of a leader. It is reset after each election.
@@ -73,7 +74,7 @@ func (r *Raft) Propose(rec wal.Record, out *effect.List) uint64 {
 	r.appendEntry(e)
 	r.Persist(e, out)
 	if out.EmitPoints {
-		out.Point(effect.EntryAppended, rec.TxnID())
+		out.Point(crashpoint.EntryAppended, rec.TxnID())
 	}
 	return e.Index
 }
@@ -155,7 +156,7 @@ func (r *Raft) sendSnapshot(p *progress, out *effect.List) {
 	p.uninitialized, p.pendingSnapshot = false, true
 	out.Send(m)
 	if p.node == r.members.To {
-		out.Point(effect.MoveSnapshot, 0)
+		out.Point(crashpoint.MoveSnapshot, 0)
 	}
 }
 
@@ -242,7 +243,7 @@ func (r *Raft) maybeConfirmRound(out *effect.List) {
 	}
 	if l.confirmedRound < l.readRound && n >= r.quorum() {
 		l.confirmedRound = l.readRound
-		out.Point(effect.ReadConfirmed, 0)
+		out.Point(crashpoint.ReadConfirmed, 0)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // EntryID identifies a log entry. Two logs that contain the same EntryID are identical up to that
@@ -164,7 +165,7 @@ func (r *Raft) send(m msg.Message, out *effect.List) {
 	}
 	out.Send(m)
 	if grantsVote {
-		out.Point(effect.VoteCast, 0)
+		out.Point(crashpoint.VoteCast, 0)
 	}
 }
 

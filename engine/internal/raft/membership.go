@@ -7,6 +7,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // Moving a replica takes three single-server configuration changes (thesis §4.1; rule Q11). The
@@ -49,7 +50,7 @@ func (r *Raft) advanceMove(out *effect.List) {
 		r.proposeConfChange(final, out)
 	// The learner has caught up.
 	case r.progressOf(to).match >= max(r.leaderState.noOpIndex, r.pendingConfIndex):
-		out.Point(effect.MoveCaughtUp, 0)
+		out.Point(crashpoint.MoveCaughtUp, 0)
 		next := &wal.Members{Voters: with(voters, to), From: from, To: to}
 		if from != r.Node && r.progressOf(from).unreachable {
 			next.Voters = without(voters, from)
@@ -89,7 +90,7 @@ func (r *Raft) applyConfChange(m *wal.Members, out *effect.List) {
 	if r.role == Leader {
 		r.rebuildProgress()
 		if done {
-			out.Point(effect.MoveSwitched, 0)
+			out.Point(crashpoint.MoveSwitched, 0)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // Role is the state of a replica in the Raft protocol.
@@ -133,7 +134,7 @@ func (r *Raft) CanServe() bool {
 func (r *Raft) Receive(m Message, out *effect.List) {
 	if a, ok := m.(*AppendEntries); ok {
 		if out.EmitPoints && len(a.Entries) > 0 && a.Term >= r.term {
-			out.Point(effect.EntryReceived, a.Txn)
+			out.Point(crashpoint.EntryReceived, a.Txn)
 			if out.MaybePause(m) {
 				return
 			}
@@ -174,7 +175,7 @@ func (r *Raft) Resume(m Message, out *effect.List) {
 		r.handleRequestVoteReply(m, out)
 	case *TimeoutNow:
 		if m.Term == r.term && r.members.IsVoter(r.Node) {
-			out.Point(effect.ElectionStarted, 0)
+			out.Point(crashpoint.ElectionStarted, 0)
 			r.campaign(out)
 		}
 	}

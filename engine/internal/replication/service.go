@@ -11,6 +11,7 @@ import (
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // service is the state with which a leader serves requests during one term. Its participant, the
@@ -36,7 +37,7 @@ type service struct {
 // BREAK act) that must not be reached before the preceding message is sent.
 type heldOutput struct {
 	msg        msg.Message // nil for a crash point
-	point      effect.Point
+	point      crashpoint.ID
 	txn        base.TxnID
 	foreground bool // a statement waits for it
 }
@@ -105,7 +106,7 @@ func (r *Replica) applyEffects(out *effect.List) {
 			s.box.Hold(heldOutput{msg: e.Msg, foreground: !out.Priority.Background}, round)
 			holding = true
 		case effect.Trace:
-			if holding && marksSend(e.Point) {
+			if holding && e.Point.Describe().FollowsReply {
 				s.box.Hold(heldOutput{point: e.Point, txn: e.Txn}, 0)
 			} else {
 				forward(e, out)
@@ -115,11 +116,6 @@ func (r *Replica) applyEffects(out *effect.List) {
 		}
 	}
 	s.list.Effects = s.list.Effects[:0]
-}
-
-// marksSend reports whether crash point p means that a message has been sent.
-func marksSend(p effect.Point) bool {
-	return p == effect.VoteSent || p == effect.AckSent || p == effect.OnePhaseAnswered
 }
 
 // revealsState reports whether m reveals the range's state, and so needs a ReadIndex round. The
@@ -189,7 +185,7 @@ func forward(e *effect.Effect, out *effect.List) {
 		out.Sink.StopTimer(e.Timer)
 	case e.Kind == effect.Resume:
 		out.MaybePause(e.Msg)
-	case e.Point != effect.NoPoint:
+	case e.Point != crashpoint.None:
 		out.Point(e.Point, e.Txn)
 	default:
 		out.Trace(e.What, e.Txn, *e.Facts)

@@ -11,6 +11,7 @@ import (
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // This file encodes the events that have more data than their text shows. The data follows the
@@ -75,7 +76,7 @@ func readStatement(d *codec.Decoder, e *effect.Event) {
 
 // AddPlan adds the crash point PrepareSend, with the participants that the coordinator will ask.
 func (r *Recorder) AddPlan(h Header, parts []txn.Participant, directory *ranges.Directory) {
-	b := append(r.open(h), byte(effect.PrepareSend))
+	b := append(r.open(h), byte(crashpoint.PrepareSend))
 	for i := range parts {
 		id := parts[i].Addr.Range
 		b = append(codec.AppendUint(b, uint64(id)), byte(directory.NodeOf(id)))
@@ -99,7 +100,7 @@ func readPlan(d *codec.Decoder) view.List[view.PlannedParticipant] {
 
 // AddEntryCommit adds the crash point EntryCommitted, with the entry's range and index.
 func (r *Recorder) AddEntryCommit(h Header, id base.RangeID, index uint64) {
-	b := append(r.open(h), byte(effect.EntryCommitted))
+	b := append(r.open(h), byte(crashpoint.EntryCommitted))
 	r.close(codec.AppendUint(codec.AppendUint(b, uint64(id)), index))
 }
 
@@ -129,9 +130,9 @@ func readPayload(d *codec.Decoder, e *effect.Event) {
 		readStatement(d, e)
 	case isScanReply:
 		readNumPairs(d, e)
-	case e.Point == effect.PrepareSend:
+	case e.Point == crashpoint.PrepareSend:
 		e.Payload.Plan = readPlan(d)
-	case e.Point == effect.EntryCommitted:
+	case e.Point == crashpoint.EntryCommitted:
 		e.Payload.Group = base.RangeID(d.Uint()).String()
 		e.Payload.Index = d.Uint()
 	case e.Record != nil && e.Record.Type() == wal.TypeStart:

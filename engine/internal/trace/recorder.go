@@ -10,6 +10,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // Recorder keeps the most recent trace events. It encodes them, so that messages, records and
@@ -56,7 +57,7 @@ func (r *Recorder) AddFacts(h Header, f *base.Facts) {
 }
 
 // AddPoint adds the event that a node reached a crash point.
-func (r *Recorder) AddPoint(h Header, at effect.Point) { r.close(append(r.open(h), byte(at))) }
+func (r *Recorder) AddPoint(h Header, at crashpoint.ID) { r.close(append(r.open(h), byte(at))) }
 
 // AddSync adds the event that a log became durable up to an LSN.
 func (r *Recorder) AddSync(h Header, upTo base.LSN) {
@@ -300,7 +301,7 @@ func (s *storedEvent) decode(d *codec.Decoder) effect.Event {
 	*d = *codec.NewDecoder(b[headerSize:])
 	switch {
 	case e.What == effect.PointReached:
-		e.Point = effect.Point(d.Byte())
+		e.Point = crashpoint.ID(d.Byte())
 	case e.What.Moves():
 		var encoded []byte
 		e.Peer, e.ID, encoded = s.in.readMessage(s.index, b)

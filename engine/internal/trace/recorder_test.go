@@ -12,6 +12,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/wal"
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/testutil/testsize"
 )
 
@@ -22,7 +23,7 @@ func sampleEvents() []effect.Event {
 	vote.Txn, value.Version.Value.Data = 3, long
 	return []effect.Event{
 		{Node: 1, What: effect.TimestampIssued, Txn: 3, Facts: base.Facts{Status: "start_ts", TS: 4}},
-		{Node: 1, What: effect.PointReached, Point: effect.VotesIn, Txn: 3},
+		{Node: 1, What: effect.PointReached, Point: crashpoint.VotesIn, Txn: 3},
 		{Node: 1, Peer: 98, What: effect.Sent, Txn: 3, ID: 1 << 40, Msg: vote},
 		{Node: 1, Peer: 99, What: effect.Delivered, Txn: 3, ID: 1 << 40, Msg: vote},
 		{Node: 1, What: effect.Appended, Txn: 3, LSN: 7, Record: &wal.End{Txn: 3}},
@@ -61,12 +62,12 @@ func TestReplyUsesReservedSlot(t *testing.T) {
 	r := NewRecorder(10)
 	committed := base.Facts{Status: "committed", TS: 400}
 	r.ReserveReply()
-	r.AddPoint(Header{0, 1, effect.PointReached, 3}, effect.VotesIn)
+	r.AddPoint(Header{0, 1, effect.PointReached, 3}, crashpoint.VotesIn)
 	r.AddReply(Header{0, 1, effect.Answered, 3}, &committed)
 	r.AddReply(Header{0, 1, effect.Answered, 4}, &committed)
 	want := []effect.Event{
 		{Node: 1, What: effect.Answered, Txn: 3, Facts: committed},
-		{Node: 1, What: effect.PointReached, Point: effect.VotesIn, Txn: 3},
+		{Node: 1, What: effect.PointReached, Point: crashpoint.VotesIn, Txn: 3},
 		{Node: 1, What: effect.Answered, Txn: 4, Facts: committed},
 	}
 	if got := keptEvents(r); !reflect.DeepEqual(got, want) {

@@ -13,6 +13,7 @@ import (
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/sim"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // List returns the enabled transitions other than faults: the delivery of a message between two
@@ -138,7 +139,7 @@ func stepWith(
 func OnPoint(s *scheduler.Scheduler, fn func(node, point string, externalEffects uint64)) {
 	s.World.OnPoint = nil
 	if fn != nil {
-		s.World.OnPoint = func(n base.NodeID, p effect.Point) {
+		s.World.OnPoint = func(n base.NodeID, p crashpoint.ID) {
 			fn(n.String(), p.String(), ExternalEffects(s))
 		}
 	}

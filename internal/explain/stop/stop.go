@@ -16,6 +16,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/explain/recordtext"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/sessionapi/txnname"
@@ -62,12 +63,12 @@ func (s *Stop) Sentence() string {
 	if text := a.describeFault(); text != "" {
 		return text
 	}
+	point := crashpoint.Lookup(s.Point).Describe()
 	switch {
 	case s.IsMidEvent && s.Point == "" && a.lastSends() != nil:
 		return a.describePartialDecision()
-	case s.IsMidEvent && points[s.Point].pending != "":
-		point := points[s.Point]
-		return a.join(cmp.Or(point.done, a.cause()), point.pending)
+	case s.IsMidEvent && point.IsStop():
+		return a.join(cmp.Or(point.Done, a.cause()), point.Pending)
 	}
 	return a.join(a.cause(), a.effect())
 }
@@ -82,20 +83,6 @@ func (a *activity) join(cause, effect string) string {
 		return strings.TrimSpace(a.node + ": " + last.Event + " " + last.Detail)
 	}
 	return a.node + " " + cause + effect
-}
-
-// points has the crash points at which STEP POINT stops: what the node has done there, unless its records
-// tell that, and what it has not.
-var points = map[string]struct{ done, pending string }{
-	"prepare.logged":      {"", "has not voted yet"},
-	"votes.in":            {"has all the votes", "has not decided yet"},
-	"precommit.logged":    {"", "has not replied yet"},
-	"precommits.in":       {"has finished the PRECOMMIT round", "has not logged COMMIT yet"},
-	"decision.logged":     {"knows that the decision is durable", "has not announced it yet"},
-	"decision.applied":    {"", "has not acknowledged it yet"},
-	"onephase.logged":     {"", "has not replied yet"},
-	"termination.decided": {"has decided as the backup coordinator", "has told no other node"},
-	"entry.logged":        {"", "has not acknowledged it yet"},
 }
 
 // inputs lists the kinds of event with which a node begins to act.

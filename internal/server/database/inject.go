@@ -49,6 +49,7 @@ var (
 		"prepare.send", "prepare.sent", "votes.in", "decision.appended", "decision.logged",
 		"client.told", "decision.sent.first",
 	}
+	onePhaseCoordinatorPoints = []string{"prepare.send", "prepare.sent"}
 )
 
 // pickCrash chooses a node and a crash point on the path of a transaction's commit.
@@ -69,8 +70,8 @@ func (db *DB) pickCrash(txn uint64, coordinator string) (node, point string) {
 	case len(participants) > 1:
 		return pick(participants), pick(participantPoints)
 	case atCoordinator:
-		// Without a second participant there are no votes, so only the first two points apply.
-		return coordinator, pick(coordinatorPoints[:2])
+		// Without a second participant there are no votes, and the coordinator does not decide.
+		return coordinator, pick(onePhaseCoordinatorPoints)
 	}
 	return participants[0], pick(onePhasePoints)
 }
