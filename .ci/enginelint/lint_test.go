@@ -49,9 +49,12 @@ const (
 // shared lists the packages outside engine that the engine may import.
 var shared = []string{
 	protocolPkg, "internal/engineapi/autocommit", "internal/engineapi/hooktype",
-	"internal/engineapi/crashpoint",
+	"internal/engineapi/crashpoint", "internal/engineapi/operation",
 	"internal/protocol/timestamp", "internal/protocol/keyspan", "internal/osfile/asyncsync", "internal/osfile/signals",
 }
+
+// tables lists the shared packages whose code runs within the state machines.
+var tables = []string{protocolPkg, "internal/engineapi/crashpoint", "internal/engineapi/operation"}
 
 const (
 	maxFunction = 70  // lines
@@ -60,7 +63,7 @@ const (
 
 func TestLintEngine(t *testing.T) {
 	l := newLinter(repository)
-	for _, dir := range append(packagesUnder(t, repository, "engine"), protocolPkg) {
+	for _, dir := range append(packagesUnder(t, repository, "engine"), tables...) {
 		if dir != benchmarkModule {
 			l.check(dir)
 		}
@@ -197,7 +200,7 @@ func (l *linter) checkFiles(dir string, sources map[string]string) {
 	files := l.parse(dir, sources)
 	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}}
 	l.types(dir, files, info)
-	deterministic := strings.HasPrefix(dir, "engine/internal/") && !slices.Contains(impure, dir) || dir == protocolPkg
+	deterministic := (strings.HasPrefix(dir, "engine/internal/") && !slices.Contains(impure, dir)) || slices.Contains(tables, dir)
 	for _, f := range files {
 		name := path.Base(l.fset.Position(f.Package).Filename)
 		l.checkLayering(dir, f)

@@ -3,7 +3,7 @@ package view
 // OpKind is the kind of an operation.
 type OpKind uint8
 
-// The kinds of operation.
+// The kinds of operation. Their values are released, so a new kind goes at the end.
 const (
 	OpGet OpKind = iota + 1
 	OpPut
@@ -23,7 +23,9 @@ const (
 )
 
 // OnSavepoint reports whether k is OpSavepoint, OpRollbackTo or OpRelease.
-func (k OpKind) OnSavepoint() bool { return OpSavepoint <= k && k <= OpRelease }
+func (k OpKind) OnSavepoint() bool {
+	return k == OpSavepoint || k == OpRollbackTo || k == OpRelease
+}
 
 // Op is one operation of a transaction.
 type Op struct {

@@ -11,4 +11,4 @@ type Prepared struct {
 func (k OpKind) Decides() bool { return k == OpCommitPrepared || k == OpRollbackPrepared }
 
 // Commits reports whether k runs a commit protocol or one of its phases.
-func (k OpKind) Commits() bool { return k == OpCommit || OpPrepare <= k && k <= OpRollbackPrepared }
+func (k OpKind) Commits() bool { return k == OpCommit || k == OpPrepare || k.Decides() }

@@ -2,6 +2,7 @@ package explore
 
 import (
 	"conclave/engine"
+	"conclave/internal/engineapi/operation"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -91,9 +92,9 @@ func (st *step) computeFootprint() {
 	st.KeepText() // caches the statement's canonical text, which every execution needs
 	st.op, st.accessesKeys = session.OpOf(st.Node)
 	st.access.From, st.access.To = st.op.Key, st.op.Key+"\x00"
-	st.access.Writes = st.op.Kind != engine.OpGet
+	st.access.Writes = !operation.Of(st.op.Kind).OnlyReads() // a lock conflicts as a write does
 	if st.op.Kind == engine.OpScan {
-		st.access.To, st.access.Writes = st.op.To, false
+		st.access.To = st.op.To
 	}
 	_, commits := st.Node.(lang.Commit)
 	if commits {

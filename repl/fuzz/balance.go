@@ -55,8 +55,8 @@ func (bc *balanceChange) onResult(l *ledger, r *session.Result) {
 			bc.sum += st.By.V
 			delete(bc.read, st.Key)
 		}
-	case lang.Delete, lang.CPut:
-		if key, _ := writtenKey(st); l.invariantKeys[key] {
+	default:
+		if key, writes := writtenKey(st); writes && l.invariantKeys[key] {
 			bc.blindWrite = true
 		}
 	}

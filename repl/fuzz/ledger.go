@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -115,11 +116,11 @@ func (l *ledger) onResult(sim *simulation, r *session.Result) {
 // isClientStatement reports whether a statement reads or writes data or controls a transaction.
 func isClientStatement(st lang.Stmt) bool {
 	switch st.(type) {
-	case lang.Begin, lang.Get, lang.Put, lang.Delete, lang.Scan, lang.CPut, lang.Incr, lang.Lock,
-		lang.Commit, lang.Rollback:
+	case lang.Begin, lang.Commit, lang.Rollback:
 		return true
 	}
-	return lang.TreeOf(st) != nil
+	op, _ := session.OpOf(st)
+	return operation.AccessesKeys(op.Kind) || lang.TreeOf(st) != nil
 }
 
 // recordCommit records the result of a COMMIT. A commit that violates an INVARIANT is still a
@@ -205,9 +206,7 @@ func (l *ledger) recordData(r *session.Result) {
 
 // writtenKey returns the key that a statement writes.
 func writtenKey(st lang.Stmt) (key string, writes bool) {
-	switch st.(type) {
-	case lang.Put, lang.Delete, lang.CPut, lang.Incr:
-		op, _ := session.OpOf(st)
+	if op, _ := session.OpOf(st); operation.Of(op.Kind).Writes() {
 		return op.Key, true
 	}
 	return "", false

@@ -139,11 +139,15 @@ func withoutTxnID(toks []token) (Stmt, TxnID, []token) {
 		return nil, 0, nil
 	}
 	rest := slices.Concat(toks[:1], toks[2:])
-	switch st := tryParse(rest); st.(type) {
-	case Get, Put, Delete, Incr, CPut, MSet, Lock, Commit, Rollback:
-		return st, TxnID(id), rest
+	st := tryParse(rest)
+	switch st.(type) {
+	case Lock, Commit, Rollback:
+	default:
+		if row := RowOf(st); !row.writesKeys() && !row.operation().ReadsOneKey() {
+			return nil, 0, nil
+		}
 	}
-	return nil, 0, nil
+	return st, TxnID(id), rest
 }
 
 // correctTxnID handles a statement that is given the ID of its transaction, as in many APIs: before

@@ -373,7 +373,7 @@ func (c *cursor) hint(t *token) string {
 			c.suggest(t, near)
 			return ": did you mean " + near + "?"
 		}
-		if c.row == putRow || c.row != nil && (c.row.Word == "CPUT" || c.row.Word == "EXPECT") {
+		if c.row != nil && (c.row.operation().EndsInValue() || c.row.Word == "EXPECT") {
 			return ": quote a value that contains white space"
 		}
 	}

@@ -45,6 +45,7 @@ type writer struct {
 	*strings.Builder
 	competitors []*element // leaves that the parser would also accept at this position
 	quoteAll    bool       // quote all data
+	inWrites    bool       // the statement is in a list of Writes, where & is a keyword
 }
 
 // emit appends words verbatim.
@@ -66,7 +67,7 @@ func (w *writer) data(s string, keywords ...string) {
 		isReserved := l.word != "FOR" && l.word != "RANGE"
 		return !l.isText() && isReserved && l.matches(&t)
 	}
-	if w.quoteAll || slices.ContainsFunc(w.competitors, competes) {
+	if w.quoteAll || (w.inWrites && s == "&") || slices.ContainsFunc(w.competitors, competes) {
 		w.emit(kvtext.Quoted(s))
 		return
 	}

@@ -106,7 +106,7 @@ func (p *Parser) reparseWithUnicodeSpaces(out []Statement, line string, lineNo i
 
 // isWriteKeyword reports whether t starts a write statement.
 func isWriteKeyword(t token) bool {
-	return t.kind == kWord && foldIn(t.text, []string{"PUT", "DELETE", "DEL", "CPUT", "INCR", "MSET"})
+	return t.kind == kWord && slices.ContainsFunc(byWord[upper(t.text)], (*Row).writesKeys)
 }
 
 // fileNameHint returns a better error message for an unquoted file name with a space, as in SAVE my

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/engineapi/operation"
 	"conclave/repl/internal/trait"
 )
 
@@ -29,6 +30,18 @@ type Row struct {
 	syntax      *element   // the grammar after the keyword; nil for customSyntax
 	leaves      []*element // the leaves of syntax
 	competitors []*element // the possible second words of other statements with the same keyword
+}
+
+// writesKeys reports whether the statement writes the keys that it names, as PUT and MSET do.
+func (r *Row) writesKeys() bool { return r.Group == GroupData && r.Does.Has(trait.Writes) }
+
+// operation returns the statement's row in the table of operations. That is empty unless the
+// statement is a single operation.
+func (r *Row) operation() *operation.Descriptor {
+	if r.Group != GroupData { // SQL has a DELETE too
+		return operation.Of(0)
+	}
+	return operation.Named(r.Word)
 }
 
 // Traits is a set of static properties of a statement: what it can change, when it may run, and how

@@ -1,14 +1,15 @@
 package lang
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 
 	"conclave/internal/text/lazy"
 )
 
-// Writes is a list of Put, Delete, CPut and Incr statements that run as one transaction. In a
-// service's writes, the Text of Incr.By can contain placeholders.
+// Writes is a list of statements that each write one key, such as Put and Incr, and that run as one
+// transaction. In a service's writes, the Text of a Num can contain placeholders.
 type Writes []Stmt
 
 // numberTemplate matches text that can be a number once its placeholders are substituted.
@@ -34,25 +35,48 @@ func (c *cursor) writes(placeholders bool) (list Writes) {
 	return list
 }
 
+// oneWrite parses a write by the form in its row.
 func (c *cursor) oneWrite(placeholders bool) Stmt {
-	verb := c.oneOf("PUT", "DELETE", "DEL", "CPUT", "INCR")
-	key := c.rejectAmpersand().text(aKey)
-	switch verb {
-	case "PUT":
-		return Put{key, c.rejectAmpersand().text(kindOfName["value"])}
-	case "CPUT":
-		return CPut{key, c.rejectAmpersand().nilOr(), c.rejectAmpersand().nilOr()}
-	case "INCR":
-		switch t := c.peek(); {
-		case t.isWord() && integerPattern().MatchString(t.text):
-			return Incr{key, true, c.num(aNumber)}
-		case t.isWord() && placeholders && numberTemplate().MatchString(t.text):
-			return Incr{key, true, Num{Text: c.take().text}}
-		}
-		c.want(aNumber.description, "")
-		return Incr{Key: key, By: N(1)}
+	row := c.writeKeyword()
+	v := reflect.New(reflect.TypeOf(row.Stmt)).Elem()
+	parts := row.syntax.parts
+	if parts == nil { // the key is the only argument
+		parts = []*element{row.syntax}
 	}
-	return Delete{key}
+	for _, part := range parts {
+		switch {
+		case placeholders && part.kind == aNumber && isNumberTemplate(c.peek()):
+			v.FieldByIndex(part.field).Set(reflect.ValueOf(Num{Text: c.take().text}))
+			if part.flag != nil {
+				v.FieldByIndex(part.flag).SetBool(true)
+			}
+		case !part.optional || c.begins(part):
+			readElement(c.rejectAmpersand(), part, v)
+		}
+	}
+	for _, leaf := range row.leaves {
+		applyDefault(leaf, v)
+	}
+	return v.Interface()
+}
+
+// writeKeyword consumes the keyword of an operation that writes, and returns its row. If there is
+// none, it fails and returns the row of DELETE.
+func (c *cursor) writeKeyword() *Row {
+	for _, row := range rows {
+		if !row.operation().Writes() {
+			continue
+		}
+		if c.accept(row.Word) || (row.Also != "" && c.accept(row.Also)) {
+			return row
+		}
+	}
+	c.fail()
+	return RowOf(Delete{})
+}
+
+func isNumberTemplate(t *token) bool {
+	return t.isWord() && strings.Contains(t.text, "{") && numberTemplate().MatchString(t.text)
 }
 
 // rejectAmpersand fails if the next token is &, where a write still needs an argument.
@@ -65,25 +89,12 @@ func (c *cursor) rejectAmpersand() *cursor {
 
 // String returns the canonical text. Sagas store it in their state keys.
 func (list Writes) String() string {
-	w := writer{Builder: new(strings.Builder)}
-	value := func(v NilOr) string {
-		if v.Nil {
-			return "NIL"
-		}
-		return Quote(v.Value, "&", "NIL")
-	}
+	w := writer{Builder: new(strings.Builder), inWrites: true}
 	for i, st := range list {
 		w.emitIf(i > 0, kw("&"))
-		switch st := st.(type) {
-		case Put:
-			w.emit("PUT", Quote(st.Key, "&"), Quote(st.Value, "&"))
-		case Delete:
-			w.emit("DELETE", Quote(st.Key, "&"))
-		case CPut:
-			w.emit("CPUT", Quote(st.Key, "&"), value(st.Expected), value(st.New))
-		case Incr:
-			w.emit("INCR", Quote(st.Key, "&"))
-			w.emitIf(st.HasBy, st.By)
+		if row := RowOf(st); row.operation().Writes() {
+			w.emit(row.Word)
+			writeElement(&w, row.syntax, reflect.ValueOf(st))
 		}
 	}
 	return strings.TrimPrefix(w.String(), " ")
@@ -92,15 +103,9 @@ func (list Writes) String() string {
 // Keys returns the written keys, in order.
 func (list Writes) Keys() (keys []string) {
 	for _, st := range list {
-		switch st := st.(type) {
-		case Put:
-			keys = append(keys, st.Key)
-		case Delete:
-			keys = append(keys, st.Key)
-		case CPut:
-			keys = append(keys, st.Key)
-		case Incr:
-			keys = append(keys, st.Key)
+		if row := RowOf(st); row.operation().Writes() {
+			key := row.leaves[0]
+			keys = append(keys, reflect.ValueOf(st).FieldByIndex(key.field).String())
 		}
 	}
 	return keys

@@ -129,16 +129,8 @@ func (r *Reaction) position() Position { return Position{r.Change.TS, r.Change.K
 // size returns the bytes of the keys and values in the branches that the reaction has tried.
 func (r *Reaction) size() (bytes int) {
 	for _, try := range r.Tries {
-		for _, key := range try.Writes.Keys() {
-			bytes += len(key)
-		}
 		for _, st := range try.Writes {
-			switch st := st.(type) {
-			case lang.Put:
-				bytes += len(st.Value)
-			case lang.CPut:
-				bytes += len(st.Expected.Value) + len(st.New.Value)
-			}
+			bytes += sizeOf(st)
 		}
 	}
 	return bytes

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"reflect"
 	"strconv"
 	"strings"
 
@@ -31,22 +32,42 @@ func expand(template lang.Writes, prefix string, c *engine.Change) Try {
 	return Try{Writes: writes}
 }
 
+// write expands each argument of st. A PUT of a placeholder without a value becomes a DELETE.
 func (e *expander) write(st lang.Stmt) lang.Stmt {
-	switch st := st.(type) {
-	case lang.Put:
+	if st, isPut := st.(lang.Put); isPut {
 		v := e.value(lang.NilOr{Value: st.Value})
 		if v.Nil {
 			return lang.Delete{Key: e.word(st.Key)}
 		}
 		return lang.Put{Key: e.word(st.Key), Value: v.Value}
-	case lang.Delete:
-		return lang.Delete{Key: e.word(st.Key)}
-	case lang.CPut:
-		return lang.CPut{Key: e.word(st.Key), Expected: e.value(st.Expected), New: e.value(st.New)}
-	case lang.Incr:
-		return lang.Incr{Key: e.word(st.Key), HasBy: st.HasBy, By: e.number(st.By)}
 	}
-	return st
+	expanded := reflect.New(reflect.TypeOf(st)).Elem()
+	expanded.Set(reflect.ValueOf(st))
+	for i := range expanded.NumField() {
+		switch argument := expanded.Field(i).Addr().Interface().(type) {
+		case *string:
+			*argument = e.word(*argument)
+		case *lang.NilOr:
+			*argument = e.value(*argument)
+		case *lang.Num:
+			*argument = e.number(*argument, lang.Keyword(st))
+		}
+	}
+	return expanded.Interface()
+}
+
+// sizeOf returns the bytes of the key and the values of a write.
+func sizeOf(st lang.Stmt) (bytes int) {
+	fields := reflect.ValueOf(st)
+	for i := range fields.NumField() {
+		switch argument := fields.Field(i).Interface().(type) {
+		case string:
+			bytes += len(argument)
+		case lang.NilOr:
+			bytes += len(argument.Value)
+		}
+	}
+	return bytes
 }
 
 // placeholder returns the placeholder that text starts with, or "", and its value.
@@ -96,8 +117,8 @@ func (e *expander) text(text string, missingErr error) string {
 	return b.String()
 }
 
-// number expands the amount of an INCR. If the value is -3, -{value} is 3.
-func (e *expander) number(by lang.Num) lang.Num {
+// number expands an integer argument of the statement keyword. If the value is -3, -{value} is 3.
+func (e *expander) number(by lang.Num, keyword string) lang.Num {
 	if !strings.Contains(by.Text, "{") {
 		return by
 	}
@@ -106,8 +127,8 @@ func (e *expander) number(by lang.Num) lang.Num {
 	n, err := strconv.ParseInt(text, 10, 64)
 	// The smallest int64 is the only number other than 0 that equals its own negation.
 	if overflows := minus && n != 0 && n == -n; (err != nil || overflows) && e.err == nil {
-		e.err = view.Errorf(engine.ErrNotInteger, "%s is %s, and INCR needs a 64-bit integer.",
-			template, phrase.Cut(lang.Quote(text), 60))
+		e.err = view.Errorf(engine.ErrNotInteger, "%s is %s, and %s needs a 64-bit integer.",
+			template, phrase.Cut(lang.Quote(text), 60), keyword)
 	}
 	if minus {
 		n = -n

@@ -8,10 +8,12 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/sessionapi/play"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/playstep"
 	"conclave/repl/lang"
+	"conclave/repl/session/internal/stmt"
 )
 
 // txnVariables holds the local variables of a session's open transaction, from which PLAY computes values.
@@ -39,18 +41,13 @@ func (c *client) trackVariables(r *Result) {
 	switch st := r.Stmt.(type) {
 	case lang.Get:
 		c.variables()[st.Key] = play.Variable{Value: r.Value.S}
-	case lang.Put:
-		c.variables().Store(st.Key, st.Value)
 	case lang.MSet:
 		for _, pair := range st.Pairs {
 			c.variables().Store(pair.Key, pair.Value)
 		}
-	case lang.Delete:
-		c.variables().Store(st.Key, "")
-	case lang.Incr:
-		c.variables().Store(st.Key, r.Value.S)
-	case lang.CPut:
-		c.variables().Store(st.Key, r.Value.S)
+	}
+	if op, _ := stmt.OpOf(r.Stmt); operation.Of(op.Kind).Writes() {
+		c.variables().Store(op.Key, writtenValue(op, r))
 	}
 	for _, pair := range r.Pairs {
 		c.variables()[pair.Key] = play.Variable{Value: pair.Value}
@@ -147,4 +144,9 @@ func describeValues(cluster *engine.Cluster, uncontrolled map[string]string) str
 		return committed
 	}
 	return textbook + " with no concurrency control; committed: " + committed
+}
+
+// writtenValue returns what op, a write with the result r, has stored. A deletion stores "".
+func writtenValue(op engine.Op, r *Result) string {
+	return operation.Written(&op, operation.Value{Data: r.Value.S, Exists: r.HasValue && !r.Value.Null}).Data
 }

@@ -10,6 +10,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/autocommit"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -337,11 +338,12 @@ func (s *Sessions) trackAutocommit(c *client, r *Result, ticket Ticket) bool {
 
 // fillValues copies the values that a data statement read into r.
 func fillValues(r *Result, outcome *engine.Result) {
-	switch r.Stmt.(type) {
-	case lang.Get, lang.Incr, lang.CPut:
+	op, _ := stmt.OpOf(r.Stmt)
+	switch operation.Of(op.Kind).Returns {
+	case operation.OldValue, operation.NewValue:
 		r.HasValue = true
 		r.Value = result.Optional{Null: !outcome.Found, S: outcome.Value}
-	case lang.Scan:
+	case operation.Pairs:
 		r.Pairs = outcome.Pairs
 		if r.Pairs == nil {
 			r.Pairs = []Pair{}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/sessionapi/play"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -47,10 +48,12 @@ func replacesCluster(st lang.Stmt) bool { return hasTrait(st, lang.Renews) }
 func minMaxKeys(stmts []lang.Statement) (first, last string) {
 	var keys []string
 	for _, st := range stmts {
-		switch st := st.Node.(type) {
-		case lang.Get, lang.Put, lang.CPut, lang.Incr, lang.Delete:
-			op, _ := session.OpOf(st)
+		op, _ := session.OpOf(st.Node)
+		if d := operation.Of(op.Kind); d.ReadsOneKey() || d.Writes() {
 			keys = append(keys, op.Key)
+			continue
+		}
+		switch st := st.Node.(type) {
 		case lang.Lead:
 			keys = append(keys, st.Key)
 		case lang.Move:

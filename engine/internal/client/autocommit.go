@@ -10,6 +10,7 @@ import (
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/autocommit"
+	"conclave/internal/engineapi/operation"
 )
 
 // autoStatement is a statement that runs in its own transaction, in three steps: begin, the
@@ -99,7 +100,7 @@ func (c *Clients) startAttempt(tk *Ticket) {
 	}
 	tk.txn, tk.state = t, running
 	t.ticket = tk
-	if (tk.op.Kind == view.OpGet || tk.op.Kind == view.OpScan) && !a.options.Locking {
+	if operation.Of(tk.op.Kind).OnlyReads() && !a.options.Locking {
 		c.ReadOnlyTxns.Add(t.id, t.start)
 	}
 	if t.lost { // the coordinator crashed during BEGIN

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
 )
 
 // This file implements node.Client: it turns what coordinators report into results and history
@@ -164,7 +165,7 @@ func (t *Txn) fillResult(r *view.Result, tk *Ticket, reply *txn.Reply) {
 		if reply.CommitTS != 0 {
 			r.Err = c.History.CheckInvariants(t.id, reply.CommitTS)
 		}
-	case reply.Failure.Code == msg.ConditionFailed:
+	case reply.Failure.Code == msg.ConditionFailed && operation.Of(tk.op.Kind).Has(operation.FieldOld):
 		r.Err = t.errors().ConditionFailed(&tk.op, reply)
 	default:
 		builder := t.errors()

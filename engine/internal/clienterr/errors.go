@@ -222,7 +222,7 @@ func KindOf(code msg.Code) error {
 		return view.ErrConditionFailed
 	case msg.NoSavepoint:
 		return view.ErrNoSuchSavepoint
-	case msg.SnapshotTooOld, msg.TooManyParticipants:
+	case msg.SnapshotTooOld, msg.TooManyParticipants, msg.ValueTooLong:
 		return view.ErrLimit
 	case msg.RolledBack:
 		return ErrRolledBack
@@ -295,10 +295,20 @@ func (b Builder) describeReason(reason msg.Reason) *base.Sentence {
 	case msg.OutcomeUnknown:
 		return base.Sentencef("%v did not report the outcome of %v: it may have committed.",
 			reason.Node, id)
+	}
+	return describeStatementFailure(id, reason)
+}
+
+// describeStatementFailure describes a failure that follows from a statement's arguments and the
+// data, and not from another transaction or a fault.
+func describeStatementFailure(id base.TxnID, reason msg.Reason) *base.Sentence {
+	switch reason.Code {
+	case msg.ValueTooLong:
+		return base.Sentencef("the new value of %s would exceed %d bytes.", reason.Key, MaxValue)
 	case msg.NotInteger:
 		return base.Sentencef("%s is not a 64-bit integer, or the sum would overflow.", reason.Key)
 	case msg.ConditionFailed:
-		return base.Sentencef("%s has a different value.", reason.Key)
+		return base.Sentencef("the value of %s does not meet the condition.", reason.Key)
 	case msg.NoSavepoint:
 		return base.Sentencef("%v has no savepoint %s. SAVEPOINT creates one; names are case-sensitive.",
 			id, quote(reason.Key))

@@ -1,11 +1,14 @@
 package clienterr
 
-import "conclave/engine/view"
+import (
+	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
+)
 
 // Size limits, in bytes.
 const (
 	MaxKey   = 1024
-	MaxValue = 1 << 20
+	MaxValue = operation.MaxValue
 )
 
 // CheckKey returns ErrLimit if key is empty or too long.
@@ -52,7 +55,7 @@ func readOnlyError(op *view.Op) error {
 
 // checkLockOptions validates the lock mode and the wait policy of op.
 func checkLockOptions(op *view.Op, readOnly bool) error {
-	isRead := op.Kind == view.OpGet || op.Kind == view.OpScan
+	isRead := operation.Of(op.Kind).OnlyReads()
 	switch {
 	case op.Lock > view.Exclusive || op.IfLocked > view.TimeOut:
 		return Limitf("the lock mode must be Shared or Exclusive, optionally with NoWait or SkipLocked.")
@@ -74,18 +77,17 @@ func CheckOp(op *view.Op, readOnly bool) error {
 			return err
 		}
 	}
-	switch op.Kind {
-	case view.OpScan:
+	switch {
+	case op.Kind == view.OpScan:
 		if op.Limit < 0 {
 			return Limitf("a limit must not be negative. 0 means no limit.")
 		}
 		return nil
-	case view.OpSavepoint, view.OpRollbackTo, view.OpRelease:
+	case op.Kind.OnSavepoint():
 		return CheckName(op.Key)
-	case view.OpGet:
+	case operation.Of(op.Kind).OnlyReads():
 		return CheckKey(op.Key)
-	case view.OpPut, view.OpDelete, view.OpCPut, view.OpIncr, view.OpLock: // writes; checked below
-	default:
+	case !operation.AccessesKeys(op.Kind):
 		return Limitf("operation kind %d is not a key operation.", op.Kind)
 	}
 	if readOnly {

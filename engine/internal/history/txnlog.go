@@ -10,6 +10,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
 )
 
 // recorder records the operations and results that clients see.
@@ -247,28 +248,19 @@ func (r *recorder) each(fn func(*check.Txn), buf []check.Op) {
 	}
 }
 
-// RecordOp records an operation that ran at snapshot, with its result. A CPUT or INCR that failed
-// because of the key's value still counts as a read.
+// RecordOp records an operation that ran at snapshot, with its result. A read-modify-write that
+// failed because of the key's value still counts as a read.
 func (l *TxnLog) RecordOp(op *txn.Op, reply *txn.Reply, snapshot base.TS) {
-	switch reply.Failure.Code {
-	case msg.None, msg.ConditionFailed, msg.NotInteger: // the operation saw or changed data
-	default:
+	if reply.Failure.Code != msg.None && !reply.HasRejectedValue() {
 		return
 	}
 	if l.chunk.budget != nil && !l.charge(op, reply) {
 		return
 	}
 	ops, readTS := l.txn().Ops, uint64(snapshot)
-	switch op.Kind {
-	case view.OpGet:
-		if reply.Found || op.IfLocked != view.SkipLocked {
-			ops = append(ops, readOf(op.Key, reply.Version, readTS))
-		}
-	case view.OpPut:
-		ops = append(ops, check.Op{Kind: check.Write, Key: op.Key, Value: op.Value})
-	case view.OpDelete:
-		ops = append(ops, check.Op{Kind: check.Delete, Key: op.Key})
-	case view.OpScan:
+	d := operation.Of(op.Kind)
+	switch {
+	case op.Kind == view.OpScan:
 		if op.IfLocked != view.SkipLocked {
 			ops = append(ops, l.chunk.scanOf(op, reply, readTS))
 			break
@@ -276,19 +268,23 @@ func (l *TxnLog) RecordOp(op *txn.Op, reply *txn.Reply, snapshot base.TS) {
 		for _, p := range reply.Pairs { // it has not read the skipped keys
 			ops = append(ops, readOf(p.Key, p.Version(), readTS))
 		}
-	case view.OpSavepoint, view.OpRollbackTo, view.OpRelease:
-		ops = l.applySavepointOp(op)
-	case view.OpIncr, view.OpCPut:
-		if reply.Failure.Code != msg.None {
+	case d.OnlyReads(), reply.HasRejectedValue():
+		if reply.Found || op.IfLocked != view.SkipLocked {
 			ops = append(ops, readOf(op.Key, reply.Version, readTS))
-			break
 		}
-		wrote := check.Op{Kind: check.Write, Key: op.Key, Value: reply.Version.Value.Data,
-			At: readTS}
-		if reply.Version.Value.Tombstone {
-			wrote.Kind = check.Delete
+	case d.Writes():
+		written := operation.Written((*view.Op)(op), reply.Value())
+		write := check.Op{Kind: check.Write, Key: op.Key, Value: written.Data}
+		if !written.Exists {
+			write.Kind = check.Delete
 		}
-		ops = append(ops, readOf(op.Key, reply.Previous, readTS), wrote)
+		if d.Reads {
+			ops = append(ops, readOf(op.Key, reply.Previous, readTS))
+			write.At = readTS
+		}
+		ops = append(ops, write)
+	case op.Kind.OnSavepoint():
+		ops = l.applySavepointOp(op)
 	}
 	for i := len(l.txn().Ops); op.Filter != nil && i < len(ops); i++ {
 		ops[i].Filter = op.Filter

@@ -53,7 +53,7 @@ func TestWhatAnOperationRecords(t *testing.T) {
 		{"a scan ends at its limit", txn.Op{Kind: view.OpScan, To: "z", Limit: 2}, pairs, "s[a,c+)bc@5"},
 		{"a scan below its limit is whole", txn.Op{Kind: view.OpScan, To: "z", Limit: 3}, pairs,
 			"s[a,z)bc@5"},
-		{"INCR depends on its read", txn.Op{Kind: view.OpIncr}, txn.Reply{}, "r(a)@5 w(a)@5"},
+		{"INCR depends on its read", txn.Op{Kind: view.OpIncr}, txn.Reply{Found: true}, "r(a)@5 w(a)@5"},
 		{"CPUT can delete", txn.Op{Kind: view.OpCPut}, deletes, "r(a)@5 d(a)@5"},
 		{"a failed INCR reads", txn.Op{Kind: view.OpIncr}, fails(msg.NotInteger), "r(a)@5"},
 		{"a failed CPUT reads", txn.Op{Kind: view.OpCPut}, fails(msg.ConditionFailed), "r(a)@5"},

@@ -97,6 +97,7 @@ const (
 	VotedNo                  // VOTE NO made Node refuse the commit request (P6)
 	TooManyParticipants      // three-phase commit would exceed protocol.MaxParticipants
 	HeuristicAbort           // RESOLVE had aborted it on Node when a PREPARE was repeated (D7)
+	ValueTooLong             // an operation has computed a value that exceeds the limit
 
 	numCodes // at most wal.MaxReason + 1, because ABORTED records hold a code
 )

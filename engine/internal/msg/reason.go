@@ -1,6 +1,9 @@
 package msg
 
-import "conclave/engine/view"
+import (
+	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
+)
 
 // String returns the code as the trace prints it. Scripts and checkers compare these strings.
 func (c Code) String() string {
@@ -32,5 +35,6 @@ func (c Code) String() string {
 		VotedNo:             view.ReasonVotedNo,
 		TooManyParticipants: view.ReasonTooManyParticipants,
 		HeuristicAbort:      view.ReasonHeuristicAbort,
+		ValueTooLong:        operation.ReasonTooLong,
 	}[c]
 }

@@ -12,6 +12,7 @@ import (
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/crashpoint"
+	"conclave/internal/engineapi/operation"
 )
 
 // This file encodes the events that have more data than their text shows. The data follows the
@@ -34,7 +35,7 @@ func (r *Recorder) AddStatement(h Header, f *base.Facts, t *txn.Txn, op *txn.Op)
 	b = codec.AppendBool(codec.AppendBool(b, t.Pessimistic), t.Locking)
 	switch {
 	case op == nil:
-	case op.Kind == view.OpCPut:
+	case operation.Of(op.Kind).Has(operation.FieldOld):
 		b = codec.AppendBool(append(b, byte(op.Kind)), op.Old == nil)
 		if op.Old != nil {
 			b = codec.AppendString(b, *op.Old)
@@ -57,13 +58,14 @@ func readStatement(d *codec.Decoder, e *effect.Event) {
 	if d.Remaining() == 0 {
 		return
 	}
-	switch view.OpKind(d.Byte()) {
-	case view.OpCPut:
+	kind := view.OpKind(d.Byte())
+	switch {
+	case operation.Of(kind).Has(operation.FieldOld):
 		p.ExpectsNil = d.Bool()
 		if !p.ExpectsNil {
 			p.Expected = d.String()
 		}
-	case view.OpScan:
+	case kind == view.OpScan:
 		p.From, p.To = d.String(), d.String()
 		p.Limit = int(d.Uint())
 		p.LockClause = d.String()

@@ -10,6 +10,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
 )
 
 // The canonical encoding of a transaction contains exactly the state that affects its future
@@ -288,7 +289,7 @@ func (s *statement) decode(d *codec.Decoder) {
 		Key:  d.String(), To: d.String(), Value: d.String(),
 		Limit: decodeInt(d), By: int64(d.Uint()), Old: decodeOptional(d), New: decodeOptional(d),
 	}
-	if s.op.Kind == 0 || s.op.Kind > view.OpLock {
+	if !operation.AccessesKeys(s.op.Kind) {
 		d.Fail(errState)
 	}
 	s.readTS, s.locked = d.Snapshot(), d.Bool()

@@ -84,7 +84,7 @@ func (t *Txn) OpFootprint(op *Op) (fp independent.Footprint) {
 		request.Writes, request.ConflictTS = true, t.Start
 	case op.Kind == view.OpScan:
 		request.Span = op.span()
-	case op.Kind == view.OpPut, op.Kind == view.OpDelete, isBuffered:
+	case op.describe().IsBlindWrite(), isBuffered:
 		return independent.Footprint{Known: true}
 	}
 	return independent.Footprint{Known: true, Requests: []independent.Request{request}}
@@ -114,7 +114,7 @@ func (t *Txn) EachAccess(fn func(s base.Span, writes bool)) {
 	if s := &t.statement; s.Pending && s.op.Kind == view.OpScan {
 		fn(s.op.span(), false)
 	} else if s.Pending {
-		fn(base.KeySpan(s.op.Key), s.op.Kind != view.OpGet)
+		fn(base.KeySpan(s.op.Key), !s.op.describe().OnlyReads())
 	}
 }
 

@@ -16,8 +16,7 @@ func (t *Txn) readsLatest() bool { return t.Isolation == base.ReadCommitted || t
 
 // withSharedLock returns op, or for a read without a lock mode, a copy that takes a shared lock.
 func (t *Txn) withSharedLock(op *Op) *Op {
-	if op.Lock != 0 || op.Kind != view.OpGet && op.Kind != view.OpScan ||
-		mutant.Active(mutant.ReadTakesNoLock) {
+	if op.Lock != 0 || !op.describe().OnlyReads() || mutant.Active(mutant.ReadTakesNoLock) {
 		return op
 	}
 	shared := *op
@@ -28,13 +27,11 @@ func (t *Txn) withSharedLock(op *Op) *Op {
 // locksWrite reports whether op is a write that locks its key first. Two-phase locking ignores
 // NoLock if the write also reads, because nothing else protects that read.
 func (t *Txn) locksWrite(op *Op) bool {
-	return t.Pessimistic && op.writes() && (!op.NoLock || t.Locking && op.readsValue())
+	return t.Pessimistic && op.writes() && (!op.NoLock || (t.Locking && op.readsValue()))
 }
 
 // readsValue reports whether the operation reads its key.
-func (o *Op) readsValue() bool {
-	return o.Kind == view.OpGet || o.Kind == view.OpCPut || o.Kind == view.OpIncr
-}
+func (o *Op) readsValue() bool { return o.describe().ReadsOneKey() }
 
 // trackScan adds a scanned span to the read set. Under two-phase locking it is validated against
 // the snapshot of the scan, which finds the keys that were inserted since (L12).

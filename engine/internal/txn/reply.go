@@ -1,11 +1,13 @@
 package txn
 
 import (
+	"slices"
 	"strconv"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
 )
 
 // Reply is the result of an operation. It is valid until the next operation.
@@ -13,14 +15,27 @@ type Reply struct {
 	Failure  msg.Reason // zero on success
 	Aborted  bool       // the failure ended the transaction
 	Found    bool
-	Version  base.Version // Get: the value read; CPut, Incr: the current value
-	Previous base.Version // CPut, Incr: the value that was replaced
+	Version  base.Version // the value that is returned, or that a read-modify-write has rejected
+	Previous base.Version // the value that a read-modify-write has replaced
 	Pairs    []msg.Pair   // Scan
 
 	Committed bool
 	CommitTS  base.TS // 0 if nothing was written
 	Phases    int
 	Votes     []Vote // Commit: each participant's vote, in key order
+}
+
+// Value returns the value of Version, if one was found.
+func (r *Reply) Value() operation.Value {
+	if !r.Found {
+		return operation.Value{}
+	}
+	return operation.Some(r.Version.Value.Data)
+}
+
+// HasRejectedValue reports whether a read-modify-write has failed because of the value it read.
+func (r *Reply) HasRejectedValue() bool {
+	return r.Failure.Code != msg.None && slices.Contains(failureCodes[:], r.Failure.Code)
 }
 
 // Facts summarizes the reply for the trace. The status is "committed", "rolled back", "aborted"

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/slab"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
 )
 
 // Op is one data operation of the client.
@@ -18,34 +19,19 @@ func (o *Op) span() base.Span { return base.Span{Lo: o.Key, Hi: o.To} }
 
 // Facts describes the operation for the trace.
 func (o *Op) Facts() base.Facts {
-	f := base.Facts{Key: o.Key}
-	orNil := func(value *string) string {
-		if value == nil {
-			return "NIL"
+	d := o.describe()
+	f := base.Facts{Request: d.Word}
+	switch {
+	case o.Kind.OnSavepoint():
+		f.Value = o.Key
+	case o.Kind == view.OpScan:
+		f.Value = o.describeScan()
+	default:
+		f.Key = o.Key
+		f.Value = operation.FormatOperands((*view.Op)(o))
+		if f.Value == "" && len(d.Operands) > 0 { // keep the space before an empty value
+			f.Text = d.Word + " " + o.Key + " "
 		}
-		return *value
-	}
-	switch o.Kind {
-	case view.OpGet:
-		f.Request = "GET"
-	case view.OpPut:
-		f.Request, f.Value = "PUT", o.Value
-		if o.Value == "" { // keep the space before the empty value
-			f.Text = "PUT " + o.Key + " "
-		}
-	case view.OpDelete:
-		f.Request = "DELETE"
-	case view.OpCPut:
-		f.Request, f.Value = "CPUT", orNil(o.Old)+" "+orNil(o.New)
-	case view.OpIncr:
-		f.Request, f.Value = "INCR", strconv.FormatInt(o.By, 10)
-	case view.OpLock:
-		f.Request = "LOCK"
-	case view.OpSavepoint, view.OpRollbackTo, view.OpRelease:
-		words := [...]string{"SAVEPOINT", "ROLLBACK TO", "RELEASE"}
-		f.Request, f.Key, f.Value = words[o.Kind-view.OpSavepoint], "", o.Key
-	case view.OpScan:
-		f = base.Facts{Request: "SCAN", Value: o.describeScan()}
 	}
 	if o.locks() {
 		f.Value = base.JoinWords(f.Value, o.LockClause())
@@ -61,9 +47,9 @@ func (o *Op) describeScan() string {
 	return "[" + o.Key + ", " + o.To + ")"
 }
 
-func (o *Op) writes() bool {
-	return view.OpPut <= o.Kind && o.Kind <= view.OpIncr && o.Kind != view.OpScan
-}
+func (o *Op) describe() *operation.Descriptor { return operation.Of(o.Kind) }
+
+func (o *Op) writes() bool { return o.describe().Writes() }
 
 // statement is the data operation in progress, with its current request and partial results.
 type statement struct {
@@ -153,16 +139,15 @@ func (s *statement) runAtNewSnapshot(out *effect.List) {
 // perform executes the operation, or requests the data that it needs first.
 func (s *statement) perform(out *effect.List) {
 	t := s.txn
-	switch s.op.Kind {
-	case view.OpPut:
-		t.Write(s.op.Key, base.Value{Data: s.op.Value})
+	switch {
+	case s.op.describe().IsBlindWrite():
+		// A blind write cannot fail: the client has checked the size of its operands.
+		value, _ := operation.Apply((*view.Op)(s.op), operation.Value{})
+		t.Write(s.op.Key, storedValue(value))
 		t.NewReply(out)
-	case view.OpDelete:
-		t.Write(s.op.Key, base.Value{Tombstone: true})
+	case s.op.Kind == view.OpLock:
 		t.NewReply(out)
-	case view.OpLock:
-		t.NewReply(out)
-	case view.OpScan:
+	case s.op.Kind == view.OpScan:
 		s.continueScan(out)
 	default:
 		if t.HasWritten() {
@@ -266,52 +251,42 @@ func (t *Txn) tracksReads() bool {
 	return t.Isolation == base.Serializable && (!t.ReadOnly || t.Locking)
 }
 
-// finishRead completes a GET, CPUT or INCR with the version that was read.
+// finishRead completes an operation on one key with the version that was read.
 func (s *statement) finishRead(v *base.Version, found bool, out *effect.List) {
 	t := s.txn
 	found = found && !v.Value.Tombstone
 	reply := t.NewReply(out)
 	reply.Found = found
 	reply.Version = *v
-	switch s.op.Kind {
-	case view.OpCPut:
-		if found != (s.op.Old != nil) || found && v.Value.Data != *s.op.Old {
-			reply.Failure = msg.Reason{Code: msg.ConditionFailed, Key: s.op.Key}
-			break
-		}
-		value := base.Value{Tombstone: true}
-		if s.op.New != nil {
-			value = base.Value{Data: *s.op.New}
-		}
-		t.write(s.op.Key, value, s.readTS)
-		reply.Found, reply.Version = s.op.New != nil, base.Version{Txn: t.ID, Value: value}
-		reply.Previous = *v
-	case view.OpIncr:
-		sum, ok := increment(v.Value.Data, found, s.op.By)
-		if !ok {
-			reply.Failure = msg.Reason{Code: msg.NotInteger, Key: s.op.Key}
-			break
-		}
-		value := base.Value{Data: strconv.FormatInt(sum, 10)}
-		t.write(s.op.Key, value, s.readTS)
-		reply.Found, reply.Version = true, base.Version{Txn: t.ID, Value: value}
-		reply.Previous = *v
+	if s.op.writes() {
+		s.modify(reply)
 	}
 }
 
-// increment computes INCR. A missing value counts as 0. It fails if the value is not a 64-bit
-// integer or the sum overflows.
-func increment(value string, found bool, by int64) (int64, bool) {
-	n := int64(0)
-	if found {
-		var err error
-		if n, err = strconv.ParseInt(value, 10, 64); err != nil {
-			return 0, false
-		}
+// failureCodes has the code for each way in which an operation can reject the value that it read.
+var failureCodes = [...]msg.Code{
+	operation.ConditionFailed: msg.ConditionFailed,
+	operation.NotInteger:      msg.NotInteger,
+	operation.TooLong:         msg.ValueTooLong,
+}
+
+// modify completes a read-modify-write, whose reply so far has the version that was read.
+func (s *statement) modify(reply *Reply) {
+	value, failure := operation.Apply((*view.Op)(s.op), reply.Value())
+	if failure != operation.OK {
+		reply.Failure = msg.Reason{Code: failureCodes[failure], Key: s.op.Key}
+		return
 	}
-	sum := n + by
-	// The sum has overflowed if it moved in the opposite direction to by.
-	return sum, (sum > n) == (by > 0)
+	s.txn.write(s.op.Key, storedValue(value), s.readTS)
+	reply.Previous = reply.Version
+	if s.op.describe().Returns == operation.NewValue {
+		reply.Found = value.Exists
+		reply.Version = base.Version{Txn: s.txn.ID, Value: storedValue(value)}
+	}
+}
+
+func storedValue(v operation.Value) base.Value {
+	return base.Value{Data: v.Data, Tombstone: !v.Exists}
 }
 
 // fail ends the statement with an error. The transaction stays open and unchanged.

@@ -8,6 +8,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/engineapi/operation"
 )
 
 // ReadResult is what a statement has read, and what it has not seen.
@@ -75,7 +76,7 @@ func (t *Txn) findResult() *ReadResult {
 func (r *ReadResult) hasMissedOpenWrite() bool { return r.Uncommitted != nil && !r.IsAborted }
 
 // isRead reports whether an event, which may be nil, is a client's GET or SCAN.
-func (e *Event) isRead() bool { return e != nil && (e.Statement() == "GET" || e.Statement() == "SCAN") }
+func (e *Event) isRead() bool { return e != nil && operation.Named(e.Statement()).OnlyReads() }
 
 // findRead returns the latest match among the last reads of a few keys, or nil.
 func (t *Txn) findRead(matches func(*ReadResult) bool) *ReadResult {

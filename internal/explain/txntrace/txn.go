@@ -8,6 +8,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/protocol"
 )
 
@@ -442,7 +443,7 @@ func (t *Txn) CountVoters(node string) int {
 
 // IsWriteOf reports whether an event is a client's statement that writes a key.
 func IsWriteOf(v *engine.TraceView, key string) bool {
-	isWrite := slices.Contains([]string{"PUT", "DELETE", "CPUT", "INCR"}, v.Statement())
+	isWrite := operation.Named(v.Statement()).Writes()
 	return v.EventKind() == engine.TraceSubmit && isWrite && v.Key() == key
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol/timestamp"
 )
@@ -29,6 +30,7 @@ var plainReasons = map[string]string{
 	view.ReasonRangeSplit:          "a range was split or moved during the vote",
 	view.ReasonSnapshotTooOld:      "the versions of its snapshot had been garbage-collected",
 	view.ReasonNotInteger:          "INCR found no 64-bit integer, or the sum would overflow",
+	operation.ReasonTooLong:        "the new value would be too long",
 	view.ReasonConditionFailed:     "CPUT did not find the expected value",
 	view.ReasonNoSavepoint:         "the savepoint does not exist",
 }

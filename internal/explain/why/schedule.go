@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol/timestamp"
 	"conclave/internal/text/phrase"
@@ -87,21 +88,25 @@ func quoteValue(value string) string {
 
 func describeAccess(statement, reply *txntrace.Event) string {
 	key := quote(statement.Key())
-	hasValue := reply.ReplyType() == view.ReplyValue
-	name := statement.Statement()
+	result := operation.Returned(reply.TraceView)
+	op := operation.Submitted(statement.TraceView)
+	d := operation.Of(op.Kind)
 	switch {
-	case name == "SCAN":
+	case d.Returns == operation.Pairs:
 		return "found " + phrase.Count(reply.Payload.NumPairs, "key") + " in a scan " + describeSpan(statement.Payload.From, statement.Payload.To)
-	case name == "GET" && hasValue:
-		return "read " + key + " = " + quoteValue(reply.Value())
-	case name == "GET":
+	case d.OnlyReads() && result.Exists:
+		return "read " + key + " = " + quoteValue(result.Data)
+	case d.OnlyReads():
 		return "found no " + key
-	case name == "PUT":
-		return "wrote " + key + " = " + quoteValue(statement.Value())
-	case name == "DELETE" || !hasValue:
-		return "deleted " + key
 	}
-	return "changed " + key + " to " + quoteValue(reply.Value()) // INCR or CPUT
+	written := operation.Written(op, result)
+	switch {
+	case !written.Exists:
+		return "deleted " + key
+	case d.IsBlindWrite():
+		return "wrote " + key + " = " + quoteValue(written.Data)
+	}
+	return "changed " + key + " to " + quoteValue(written.Data)
 }
 
 // describeSpan returns what follows "a scan", as in "of the prefix p". An empty bound is no bound.

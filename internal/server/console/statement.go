@@ -18,12 +18,12 @@ import (
 )
 
 // The keywords of the commands that any user may run, and of those that need an administrator.
-// needsAdmin also allows most read-only statements. It refuses the rest, including all that use
-// files, end the program, or control a transaction.
+// needsAdmin also allows most read-only statements, and lets an administrator write keys. It
+// refuses the rest, including all that use files, end the program, or control a transaction.
 var (
 	userKeywords  = strings.Fields("DIAGRAM EXISTS GET HELP MGET SCAN WHY")
-	adminKeywords = strings.Fields(`ADD ADVANCE AFTER AUTO BREAK CHECKPOINT CORRUPT CPUT DELAY DELETE
-		DELIVER DISK DROP DUP HEAL INCR INVARIANT KILL LATENCY LEAD MOVE MSET PARTITION PLACE PUT
+	adminKeywords = strings.Fields(`ADD ADVANCE AFTER AUTO BREAK CHECKPOINT CORRUPT DELAY
+		DELIVER DISK DROP DUP HEAL INVARIANT KILL LATENCY LEAD MOVE PARTITION PLACE
 		REBALANCE RECOVER REMOVE RESOLVE RUN SET SPLIT STEP VOTE`)
 )
 
@@ -86,7 +86,7 @@ func needsAdmin(st lang.Stmt) (bool, *sqlerr.Error) {
 	case slices.Contains(userKeywords, row.Word),
 		row.Does.Has(lang.Inspects) && !row.Does.Has(lang.Outside|lang.Unsaved|lang.Aside):
 		return false, nil
-	case slices.Contains(adminKeywords, row.Word):
+	case slices.Contains(adminKeywords, row.Word), row.Does.Has(lang.Alters):
 		return true, nil
 	}
 	return false, sqlerr.New(sqlerr.FeatureNotSupported, "%s is not available over a connection",

@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/server/fault"
 	"conclave/internal/sql/conn"
 	"conclave/internal/sql/exec"
@@ -185,7 +186,7 @@ func (c *Conn) chargeTxn(op *engine.Op, result *engine.Result) *sqlerr.Error {
 	const perKey = 300 // an entry of the write buffer, the lock table or the read set
 	size := 0
 	switch {
-	case op.Kind != engine.OpGet && op.Kind != engine.OpScan:
+	case !operation.Of(op.Kind).OnlyReads():
 		size = perKey + len(op.Key) + 2*len(op.Value) // the commit copies a value into the log
 		if op.New != nil {
 			size += 2 * len(*op.New)

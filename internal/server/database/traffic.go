@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/server/fault"
 	"conclave/internal/sessionapi/traffic"
 )
@@ -32,11 +33,7 @@ func (c *Conn) measureEnd(o fault.Outcome) {
 
 // measureOp counts an operation if it writes.
 func (c *Conn) measureOp(op *engine.Op) {
-	if !c.db.hasDashboard {
-		return
-	}
-	switch op.Kind {
-	case engine.OpPut, engine.OpDelete, engine.OpCPut, engine.OpIncr:
+	if c.db.hasDashboard && operation.Of(op.Kind).Writes() {
 		c.db.meter.Use(c.db.clock.lockedAt, traffic.Key{Name: op.Key, Writes: 1})
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/sql/catalog"
 )
 
@@ -152,20 +153,19 @@ func (db *DB) TakeAccesses(id uint32) []Access {
 
 func (c *Conn) recordAccess(op *engine.Op, inSideTxn bool) {
 	a := Access{From: op.Key, IsWrite: op.Lock == engine.Exclusive}
-	switch op.Kind {
-	case engine.OpGet:
-	case engine.OpScan:
+	switch {
+	case !operation.AccessesKeys(op.Kind):
+		return
+	case op.Kind == engine.OpScan:
 		a.To = op.To
-	case engine.OpLock:
+	case op.Kind == engine.OpLock:
 		a.IsWrite = op.Lock != engine.Shared
-	case engine.OpPut, engine.OpDelete, engine.OpCPut, engine.OpIncr:
+	case operation.Of(op.Kind).Writes():
 		c.db.written[op.Key] = true
 		if inSideTxn {
 			return
 		}
 		a.IsWrite = true
-	default:
-		return
 	}
 	c.db.accesses[c.ID] = append(c.db.accesses[c.ID], a)
 }

@@ -14,6 +14,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -189,14 +190,15 @@ func (c *Catalog) resolvePending() {
 // Sees observes an operation. It must be called for each one that does not come from SQL, to track
 // savepoints and direct writes to schema keys.
 func (c *Catalog) Sees(t *Txn, op *engine.Op) {
-	switch op.Kind {
-	case engine.OpIncr:
+	if operation.Of(op.Kind).Writes() {
 		c.noteRawWrite(op.Key)
-	case engine.OpPut, engine.OpDelete, engine.OpCPut:
-		c.noteRawWrite(op.Key)
-		if cached := c.tables[op.Key]; cached != nil {
-			cached.stale, cached.damaged = true, cached.table != nil
+		// A schema is not an integer, so INCR fails and leaves it intact.
+		if cached := c.tables[op.Key]; cached != nil && op.Kind != engine.OpIncr {
+			cached.stale = true
+			cached.damaged = cached.table != nil
 		}
+	}
+	switch op.Kind {
 	case engine.OpSavepoint:
 		saved := t.deferrals
 		t.accesses = append(t.accesses, access{kind: savepointMark, name: op.Key, deferrals: &saved,

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/plan"
@@ -26,9 +27,7 @@ type plannedOp struct {
 	perRow bool  // it runs once per matching row
 }
 
-func (p *plannedOp) writes() bool {
-	return p.op.Kind != engine.OpGet && p.op.Kind != engine.OpScan && p.op.Kind != engine.OpLock
-}
+func (p *plannedOp) writes() bool { return operation.Of(p.op.Kind).Writes() }
 
 // explainer builds the output of EXPLAIN. It borrows the Executor to evaluate constants and spans.
 type explainer struct {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/protocol"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/parse"
@@ -275,7 +276,7 @@ func (x *explainer) writeDiagram(rounds string) {
 	widest := 0
 	for _, p := range x.planned {
 		for _, i := range p.ranges {
-			if verb := opNames[p.op.Kind]; !slices.Contains(actions[i], verb) {
+			if verb := operation.Of(p.op.Kind).Word; !slices.Contains(actions[i], verb) {
 				actions[i] = append(actions[i], verb)
 				widest = max(widest, len(strings.Join(actions[i], ", ")))
 			}

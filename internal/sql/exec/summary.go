@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/sql/schema"
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
@@ -28,20 +29,15 @@ func (b *Became) add(op *engine.Op) {
 	b.n++
 }
 
-var opNames = [...]string{
-	engine.OpGet: "GET", engine.OpPut: "PUT", engine.OpDelete: "DELETE", engine.OpScan: "SCAN",
-	engine.OpCPut: "CPUT", engine.OpIncr: "INCR", engine.OpLock: "LOCK",
-}
-
 // String returns a summary such as "GET, PUT accounts/bob". Consecutive operations on one key name
 // it once.
 func (b Became) String() string {
 	if b.n == 1 {
-		return opNames[b.kinds[0]] + " " + quoteShort(b.keys[0])
+		return operation.Of(b.kinds[0]).Word + " " + quoteShort(b.keys[0])
 	}
 	parts := make([]string, min(int(b.n), len(b.keys)))
 	for i := range parts {
-		parts[i] = opNames[b.kinds[i]]
+		parts[i] = operation.Of(b.kinds[i]).Word
 		if i+1 == len(parts) || b.keys[i+1] != b.keys[i] {
 			parts[i] += " " + quoteShort(b.keys[i])
 		}
@@ -57,7 +53,7 @@ func quoteShort(s string) string { return phrase.Cut(kvtext.Quote(s), 48) }
 
 // formatOp formats an operation as a statement of the key-value language.
 func formatOp(op *engine.Op) string {
-	text := opNames[op.Kind] + " " + quoteShort(op.Key)
+	text := operation.Of(op.Kind).Word + " " + quoteShort(op.Key)
 	switch {
 	case op.Kind != engine.OpScan:
 	case op.To == schema.PrefixEnd(op.Key):

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/protocol"
 )
 
@@ -201,7 +202,7 @@ func (f *facts) readsOf(txn uint64, key string) events {
 }
 
 func (f *facts) hasWritten(txn uint64, key string) bool {
-	return f.all.ofTxn(txn).of(engine.TraceSubmit, "PUT", "DELETE", "INCR", "CPUT").forKey(key).exist()
+	return f.all.ofTxn(txn).where(isWrite).forKey(key).exist()
 }
 
 // isOnlyScanned reports whether the transaction knows a key only from a scan.
@@ -209,3 +210,6 @@ func (f *facts) isOnlyScanned(key string) bool {
 	reads := f.readsOf(f.txn, key)
 	return reads.exist() && !reads.sends("READ").exist() && !f.hasWritten(f.txn, key)
 }
+
+// isWrite reports whether an event is a client's statement that writes a key.
+func isWrite(v *event) bool { return operation.Named(v.Statement()).Writes() }

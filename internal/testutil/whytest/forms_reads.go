@@ -9,6 +9,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/protocol/timestamp"
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
@@ -42,7 +43,7 @@ var readForms = []form{
 		return c.own.of(engine.TraceSubmit, "SCAN").where(func(scan *event) bool {
 			reply := c.own.of(engine.TraceReply).after(scan).first()
 			request := c.own.sends("SCAN").after(scan).before(reply).last()
-			ownWrites := c.own.of(engine.TraceSubmit, "PUT", "DELETE", "INCR", "CPUT").before(scan).where(func(v *event) bool {
+			ownWrites := c.own.where(isWrite).before(scan).where(func(v *event) bool {
 				return scan.Payload.From <= v.Key() && (scan.Payload.To == "" || v.Key() < scan.Payload.To)
 			})
 			hasCount := uint64(reply.Payload.NumPairs) == c.number("count")
@@ -68,8 +69,8 @@ const operationPattern = `(?:(?:read|wrote|changed) [^ ]+ (?:=|to) (?:"(?:[^"\\]
 const schedulePattern = `T0(\d+) (` + operationPattern + `(?:(?:, and |, | and )` + operationPattern + `)*)\.(?: |$)`
 
 var (
-	operation    = regexp.MustCompile(operationPattern)
-	scheduleStep = regexp.MustCompile(`(?:^| )` + schedulePattern)
+	operationPhrase = regexp.MustCompile(operationPattern)
+	scheduleStep    = regexp.MustCompile(`(?:^| )` + schedulePattern)
 )
 
 // checkSchedule checks that the operations in the text of a step have happened, each after the one before. It
@@ -78,7 +79,7 @@ func (r *review) checkSchedule(text string) (rest string) {
 	for match := scheduleStep.FindStringSubmatch(text); match != nil; match = scheduleStep.FindStringSubmatch(text) {
 		txn, _ := strconv.ParseUint(match[1], 10, 64)
 		f := newFacts(r.cluster, r.all, txn)
-		for _, words := range operation.FindAllString(match[2], -1) {
+		for _, words := range operationPhrase.FindAllString(match[2], -1) {
 			found := f.own.after(r.schedule.last()).where(func(v *event) bool { return f.isOperation(v, words) })
 			r.require(found.exist(), "T0%d has not %s at that point", txn, words)
 			r.schedule = append(r.schedule, found.first())
@@ -107,14 +108,18 @@ func (f *facts) isOperation(v *event, words string) bool {
 		return v.ReplyType() == view.ReplyAborted || v.MessageType() == "ABORT" || v.EventKind() == engine.TraceWounded
 	case v.ReplyType() != view.ReplyOK && v.ReplyType() != view.ReplyValue:
 		return false
+	case operation.Named(statement.Statement()).IsReadModifyWrite():
+		written := operation.Written(operation.Submitted(statement), operation.Returned(v))
+		if !written.Exists {
+			return words == "deleted "+key
+		}
+		return words == "changed "+key+" to "+phrase.Cut(kvtext.Quote(written.Data), 40)
 	}
 	return slices.Contains(map[string][]string{
 		"GET":    {"read " + key + " = " + value, "found no " + key + v.Value()},
 		"SCAN":   scanPhrases(statement, v),
 		"PUT":    {"wrote " + key + " = " + value},
 		"DELETE": {"deleted " + key},
-		"INCR":   {"changed " + key + " to " + value},
-		"CPUT":   {"changed " + key + " to " + value, "deleted " + key},
 	}[statement.Statement()], words)
 }
 

@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -78,7 +79,7 @@ type loggedTxn struct {
 	id                   uint64
 	mode, level, outcome string
 	request              request    // its latest operation
-	expected             lang.NilOr // by that operation, if it is a CPUT
+	op                   *engine.Op // that operation's kind and operands
 	scanSeq              uint64     // the reply to its latest scan
 	unknownSeq           uint64     // when its client was told that the outcome is unknown, or 0
 
@@ -164,26 +165,10 @@ func (l *eventLog) recordSaga(r *session.Result, undo lang.Writes) {
 		t.mode = "saga"
 	}
 	for _, w := range undo {
-		c := cells{colOp: "undo", colTxn: r.Txn, colStatement: lang.Keyword(w)}
-		switch w := w.(type) {
-		case lang.Put:
-			c[colKey], c[colValue] = w.Key, w.Value
-		case lang.Delete:
-			c[colKey] = w.Key
-		case lang.CPut:
-			c[colKey], c[colValue] = w.Key, valueOrNil(w.Expected)+" "+valueOrNil(w.New)
-		case lang.Incr:
-			c[colKey], c[colValue] = w.Key, strconv.FormatInt(w.By.V, 10)
-		}
-		l.add(l.seq, c)
+		op, _ := session.OpOf(w)
+		l.add(l.seq, cells{colOp: "undo", colTxn: r.Txn, colStatement: lang.Keyword(w),
+			colKey: op.Key, colValue: operation.FormatOperands(&op)})
 	}
-}
-
-func valueOrNil(v lang.NilOr) string {
-	if v.Nil {
-		return "NIL"
-	}
-	return v.Value
 }
 
 // readTrace adds the trace events since its last call.
@@ -212,7 +197,7 @@ func (l *eventLog) addTraced(e *engine.TraceView) {
 	case e.Message != 0, e.EventKind() == engine.TraceSync, e.EventKind() == engine.TraceTimestamp:
 	case e.EventKind() == engine.TraceSubmit:
 		t.request = request{statement: e.Statement(), key: e.Key(), value: e.Value()}
-		t.expected = lang.NilOr{Nil: e.Payload.ExpectsNil, Value: e.Payload.Expected}
+		t.op = operation.Submitted(e)
 	case e.EventKind() == engine.TraceReply:
 		c[colStatement] = t.request.statement
 		l.addReply(e, t, c)
@@ -239,34 +224,31 @@ func (l *eventLog) addReply(e *engine.TraceView, t *loggedTxn, c cells) {
 		c[colOp], c[colKey], c[colValue] = op, key, value
 		l.add(e.Seq, c)
 	}
-	request, value := &t.request, "NIL"
-	if e.ReplyType() == view.ReplyValue {
-		value = e.Value()
-	}
-	// Log every write as overwritten; finishTxn relabels the last one of each key.
-	write := func(value string) {
-		t.writes[request.key] = append(t.writes[request.key], len(l.events))
-		add("overwritten", request.key, value)
-	}
+	request := &t.request
 	if op := replyOps[e.ReplyType()]; op != "" {
 		add(op, "", "")
 	}
 	if e.ReplyType() != view.ReplyOK && e.ReplyType() != view.ReplyValue {
 		return
 	}
+	d := operation.Named(request.statement)
+	result := operation.Returned(e)
+	// A read event needs the value that was read, which the trace lacks for an INCR.
+	switch {
+	case d.Returns == operation.OldValue:
+		add(t.readOp(request.key), request.key, result.String())
+	case d.Has(operation.FieldOld):
+		add(t.readOp(request.key), request.key, operation.FieldOld.In(t.op).String())
+	}
+	if d.Writes() {
+		// Log every write as overwritten; finishTxn relabels the last one of each key.
+		t.writes[request.key] = append(t.writes[request.key], len(l.events))
+		add("overwritten", request.key, operation.Written(t.op, result).String())
+	}
 	switch request.statement {
-	case "GET":
-		add(t.readOp(request.key), request.key, value)
 	case "SCAN":
 		t.scanSeq = e.Seq
 		add("scan", "", request.value)
-	case "PUT":
-		write(request.value)
-	case "CPUT":
-		add(t.readOp(request.key), request.key, valueOrNil(t.expected))
-		write(value)
-	case "INCR", "DELETE":
-		write(value)
 	case "SAVEPOINT":
 		t.savepoints[request.value] = len(l.events)
 	case "ROLLBACK TO":

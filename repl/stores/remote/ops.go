@@ -3,12 +3,9 @@ package remote
 import (
 	"context"
 	"slices"
-	"strconv"
 
 	"conclave-stores/driver"
-	"conclave-stores/internal/phrase"
 	"conclave/engine"
-	"conclave/repl/lang"
 	"conclave/repl/session"
 )
 
@@ -34,6 +31,18 @@ func (t *txn) operate(ctx context.Context, tk *ticket, r *engine.Result) error {
 	op := &tk.op
 	t.used = t.used || !op.Kind.OnSavepoint()
 	w := driver.Write{Key: op.Key, LockTimeout: tk.lockTimeout}
+	if modify := modifiers[op.Kind]; modify != nil {
+		var err error
+		w.After, err = t.read(ctx, tk, r)
+		if err != nil {
+			return err
+		}
+		w.Value, err = modify(op, r)
+		if err != nil {
+			return err
+		}
+		return t.write(ctx, w)
+	}
 	switch op.Kind {
 	case engine.OpGet, engine.OpScan, engine.OpLock:
 		_, err := t.read(ctx, tk, r)
@@ -42,21 +51,6 @@ func (t *txn) operate(ctx context.Context, tk *ticket, r *engine.Result) error {
 		w.Value = &op.Value
 		return t.write(ctx, w)
 	case engine.OpDelete:
-		return t.write(ctx, w)
-	case engine.OpIncr, engine.OpCPut:
-		var err error
-		w.After, err = t.read(ctx, tk, r)
-		if err != nil {
-			return err
-		}
-		w.Value, err = newValue(op, r)
-		if err != nil {
-			return err
-		}
-		r.Value, r.Found = "", w.Value != nil
-		if r.Found {
-			r.Value = *w.Value
-		}
 		return t.write(ctx, w)
 	case engine.OpSavepoint, engine.OpRollbackTo, engine.OpRelease:
 		return t.savepoint(ctx, op)
@@ -74,7 +68,7 @@ func (tk *ticket) query() driver.Query {
 		LockTimeout: tk.lockTimeout,
 	}
 	switch {
-	case op.Kind == engine.OpIncr, op.Kind == engine.OpCPut:
+	case modifiers[op.Kind] != nil:
 		q.Lock = driver.ToWrite
 	case op.Lock == engine.Shared:
 		q.Lock = driver.Shared
@@ -140,40 +134,6 @@ func (t *txn) record(s step) {
 
 func (t *txn) errReadOnly() error {
 	return driver.Errorf(engine.ErrReadOnly, "T%d is read-only: it can neither write nor lock.", t.id)
-}
-
-// newValue returns the value that INCR or CPUT writes, given the value it read. Nil means no value.
-func newValue(op *engine.Op, read *engine.Result) (*string, error) {
-	var current *string
-	if read.Found {
-		current = &read.Value
-	}
-	if op.Kind == engine.OpCPut {
-		if current == op.Old || current != nil && op.Old != nil && *current == *op.Old {
-			return op.New, nil
-		}
-		return nil, driver.Errorf(engine.ErrConditionFailed, "%s is %s, not %s.", op.Key,
-			formatValue(current), formatValue(op.Old))
-	}
-	n, err := strconv.ParseInt(read.Value, 10, 64)
-	if read.Found && err != nil {
-		return nil, driver.Errorf(engine.ErrNotInteger, "%s is %s, which is not a 64-bit integer.",
-			op.Key, formatValue(current))
-	}
-	// The sum has overflowed if it moved in the direction opposite to the sign of the increment.
-	if (n+op.By > n) != (op.By > 0) {
-		return nil, driver.Errorf(engine.ErrNotInteger, "%s is %d: adding %d overflows 64 bits.",
-			op.Key, n, op.By)
-	}
-	sum := strconv.FormatInt(n+op.By, 10)
-	return &sum, nil
-}
-
-func formatValue(value *string) string {
-	if value == nil {
-		return "NIL"
-	}
-	return phrase.Cut(lang.Quote(*value), 40)
 }
 
 // savepoint records how many reads and writes (steps) the transaction had made at SAVEPOINT.

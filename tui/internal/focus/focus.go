@@ -16,6 +16,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/keyrange"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/explain/sequence"
 	"conclave/internal/sessionapi/play"
 	"conclave/internal/text/phrase"
@@ -208,7 +209,7 @@ func findPlainReads(trace []engine.TraceView) map[uint64]bool {
 		e := &trace[i]
 		isSubmit := e.EventKind() == engine.TraceSubmit
 		switch {
-		case isSubmit && (e.Statement() == "GET" || e.Statement() == "SCAN"):
+		case isSubmit && operation.Named(e.Statement()).OnlyReads():
 			hasRead[e.Txn] = true
 			// The transaction is not a plain read until it commits.
 			plainReads[e.Txn] = false

@@ -11,6 +11,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/draw/timeline"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -51,11 +52,9 @@ type request struct {
 	scan      *engine.HistoryOp // for a SCAN: its span and its results, if they are recorded
 }
 
-func (q *request) writes() bool {
-	return slices.Contains([]string{"PUT", "DELETE", "INCR", "CPUT"}, q.word)
-}
+func (q *request) writes() bool { return operation.Named(q.word).Writes() }
 
-func (q *request) reads() bool { return q.word == "GET" || q.word == "INCR" || q.word == "CPUT" }
+func (q *request) reads() bool { return operation.Named(q.word).ReadsOneKey() }
 
 // step is a row of a timeline.
 type step struct {
