@@ -26,7 +26,8 @@ type Payload struct {
 	LockClause string // of a SCAN statement, as it is typed: "FOR UPDATE NOWAIT"
 	NumPairs   int    // in the reply to a scan, from a participant or to the client
 
-	// Expected is the value that a CPUT statement expects, unless it expects none.
+	// Expected is the value that a CPUT statement expects, unless it expects none. Writes then has
+	// the write that the statement asks for.
 	Expected   string
 	ExpectsNil bool
 

@@ -35,11 +35,8 @@ func (r *Recorder) AddStatement(h Header, f *base.Facts, t *txn.Txn, op *txn.Op)
 	b = codec.AppendBool(codec.AppendBool(b, t.Pessimistic), t.Locking)
 	switch {
 	case op == nil:
-	case operation.Of(op.Kind).Has(operation.FieldOld):
-		b = codec.AppendBool(append(b, byte(op.Kind)), op.Old == nil)
-		if op.Old != nil {
-			b = codec.AppendString(b, *op.Old)
-		}
+	case hasOptionalOperand(op.Kind):
+		b = appendOptionalOperands(append(b, byte(op.Kind)), op)
 	case op.Kind == view.OpScan:
 		b = append(b, byte(op.Kind))
 		b = codec.AppendString(codec.AppendString(b, op.Key), op.To)
@@ -60,11 +57,8 @@ func readStatement(d *codec.Decoder, e *effect.Event) {
 	}
 	kind := view.OpKind(d.Byte())
 	switch {
-	case operation.Of(kind).Has(operation.FieldOld):
-		p.ExpectsNil = d.Bool()
-		if !p.ExpectsNil {
-			p.Expected = d.String()
-		}
+	case hasOptionalOperand(kind):
+		readOptionalOperands(d, e)
 	case kind == view.OpScan:
 		p.From, p.To = d.String(), d.String()
 		p.Limit = int(d.Uint())
@@ -74,6 +68,40 @@ func readStatement(d *codec.Decoder, e *effect.Event) {
 			e.Facts = scan.Facts()
 		}
 	}
+}
+
+// hasOptionalOperand reports whether an operation can have NIL as an operand, which its text does
+// not distinguish from the value "NIL".
+func hasOptionalOperand(kind view.OpKind) bool {
+	d := operation.Of(kind)
+	return d.Has(operation.FieldOld) || d.Has(operation.FieldNew)
+}
+
+// appendOptionalOperands encodes only the length of the new value, with which the facts end.
+func appendOptionalOperands(b []byte, op *txn.Op) []byte {
+	b = codec.AppendBool(b, op.Old == nil)
+	if op.Old != nil {
+		b = codec.AppendString(b, *op.Old)
+	}
+	b = codec.AppendBool(b, op.New == nil)
+	if op.New != nil {
+		b = codec.AppendUint(b, uint64(len(*op.New)))
+	}
+	return b
+}
+
+func readOptionalOperands(d *codec.Decoder, e *effect.Event) {
+	p := &e.Payload
+	p.ExpectsNil = d.Bool()
+	if !p.ExpectsNil {
+		p.Expected = d.String()
+	}
+	write := view.Write{Key: e.Facts.Key, Deleted: d.Bool()}
+	if !write.Deleted {
+		operands := e.Facts.Value
+		write.Value = operands[len(operands)-int(d.Uint()):]
+	}
+	p.Writes = view.ListOf(write)
 }
 
 // AddPlan adds the crash point PrepareSend, with the participants that the coordinator will ask.

@@ -24,8 +24,8 @@ func Submitted(e *view.Trace) *view.Op {
 			}
 			rest = strings.TrimPrefix(rest, o.In(op).String()+" ")
 		case FieldNew:
-			if rest != "NIL" {
-				op.New = &rest
+			if writes := view.Items(e.Payload.Writes); len(writes) > 0 && !writes[0].Deleted {
+				op.New = &writes[0].Value
 			}
 		case FieldValue:
 			op.Value = rest

@@ -159,15 +159,32 @@ func newRequest(e *engine.TraceView) *request {
 	if q.key != "" {
 		q.text += " " + lang.Quote(q.key)
 	}
-	switch value := e.Value(); {
-	case q.word == "PUT":
-		q.text += " " + lang.Quote(phrase.Cut(value, maxValue))
+	op := operation.Submitted(e)
+	switch {
+	case q.writes():
+		for _, operand := range operation.Of(op.Kind).Operands {
+			q.text += " " + formatOperand(operand, op)
+		}
+	case op.Kind.OnSavepoint():
+		q.text += " " + lang.Quote(q.value)
 	case q.word == "SCAN":
 		q.text += describeSpan(&e.Payload)
-	case value != "":
-		q.text += " " + lang.Escape(value)
+	case q.value != "":
+		q.text += " " + lang.Escape(q.value)
 	}
 	return q
+}
+
+// formatOperand returns an operand of a write as it is typed, but cuts a long value.
+func formatOperand(operand operation.Operand, op *engine.Op) string {
+	value := operand.In(op)
+	switch {
+	case !value.Exists, operand == operation.FieldBy:
+		return value.String()
+	case operand == operation.FieldValue:
+		return lang.Quote(phrase.Cut(value.Data, maxValue))
+	}
+	return lang.Quote(phrase.Cut(value.Data, maxValue), "NIL")
 }
 
 // describeSpan returns the arguments of a SCAN as typed.
