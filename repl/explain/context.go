@@ -52,7 +52,7 @@ func (e *explanation) explainEarlierAttempt(t *txntrace.Txn) {
 	const maxDistance = 3
 	for id := t.ID - 1; id > 0 && t.ID-id <= maxDistance; id-- {
 		earlier := e.modelOf(id)
-		write := earlier.Last(txntrace.Now, func(v *txntrace.Event) bool { return txntrace.IsWriteOf(v.TraceView, v.Key()) })
+		write := earlier.Last(txntrace.Now, earlier.IsWrite)
 		if write == nil || !t.HasWritten(write.Key()) {
 			continue
 		}

@@ -70,7 +70,7 @@ func (b *sceneBuilder) subjectOf(txn uint64) *subject {
 	}
 	for _, e := range slices.Backward(s.Events) {
 		hasSameKey := func(other *txntrace.Event) bool { return other.Key() == e.Key() }
-		isWrite := txntrace.IsWriteOf(e.TraceView, e.Key())
+		isWrite := s.IsWrite(e)
 		if isWrite && len(s.writes) < maxWrites && !slices.ContainsFunc(s.writes, hasSameKey) {
 			s.writes = append(s.writes, e)
 		}

@@ -41,3 +41,13 @@ func Returned(reply *view.Trace) Value {
 	}
 	return Some(reply.Value())
 }
+
+// HasRejectedValue reports whether the trace event of a reply to a client has a Failure. The
+// operation has then read its key, and has not written it.
+func HasRejectedValue(reply *view.Trace) bool {
+	switch reply.Reason() {
+	case view.ReasonConditionFailed, view.ReasonNotInteger, ReasonTooLong:
+		return true
+	}
+	return false
+}

@@ -3,6 +3,7 @@ package txntrace
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"strings"
 
 	"conclave/engine"
@@ -105,7 +106,7 @@ func (t *Txn) resultOf(statement *Event) *ReadResult {
 		isAnswered := m.Reply != nil && !m.Reply.IsRejection()
 		return m.Is(view.MsgRead, view.MsgScan) && isAnswered && m.Sent.isBetween(statement.Seq, reply.Seq)
 	})
-	r.HasOwnWrites = t.Last(statement.Seq, func(e *Event) bool { return writesKeyOf(e.TraceView, statement) }) != nil
+	r.HasOwnWrites = t.Last(statement.Seq, func(e *Event) bool { return writesKeyOf(e.TraceView, statement) && t.IsWrite(e) }) != nil
 	switch {
 	case r.Request == nil && (!r.HasOwnWrites || r.IsScan()), strings.Contains(statement.Payload.LockClause, "SKIP"):
 		return nil
@@ -145,7 +146,8 @@ func (t *Txn) findChange(r *ReadResult) {
 
 // NextReply returns the first reply to the client after an event, or nil.
 func (t *Txn) NextReply(after *Event) *Event {
-	return findFirst(t.Events, func(e *Event) bool { return e.ReplyType() != "" && e.Seq > after.Seq })
+	start := sort.Search(len(t.Events), func(i int) bool { return t.Events[i].Seq > after.Seq })
+	return findFirst(t.Events[start:], func(e *Event) bool { return e.ReplyType() != "" })
 }
 
 func isSuccess(reply *engine.TraceView) bool {
@@ -192,9 +194,19 @@ func (t *Txn) VersionAt(key string, ts uint64) (newest engine.VersionView) {
 	return newest
 }
 
-// HasWritten reports whether the client has submitted a write of a key.
+// IsWrite reports whether an event is a client's write, other than one that has failed and so has left the
+// transaction without it. A write that waits counts, and so does one whose conflict has ended the transaction.
+func (t *Txn) IsWrite(e *Event) bool {
+	if !IsWriteOf(e.TraceView, e.Key()) {
+		return false
+	}
+	reply := t.NextReply(e)
+	return reply == nil || (reply.ReplyType() != view.ReplyError && !operation.HasRejectedValue(reply.TraceView))
+}
+
+// HasWritten reports whether the transaction has a write of a key, as IsWrite defines it.
 func (t *Txn) HasWritten(key string) bool {
-	return t.Last(Now, func(e *Event) bool { return IsWriteOf(e.TraceView, key) }) != nil
+	return t.Last(Now, func(e *Event) bool { return e.Key() == key && t.IsWrite(e) }) != nil
 }
 
 // IsPhantom reports whether a version has made its key appear or disappear since a snapshot.
@@ -208,7 +220,7 @@ func (t *Txn) IsPhantom(key string, snapshot, version uint64) bool {
 // has replaced. Its CommitTS is 0 if there is none.
 func (t *Txn) Overwritten() (version engine.VersionView) {
 	commit := t.CommitPoint()
-	write := t.Last(Now, func(e *Event) bool { return IsWriteOf(e.TraceView, e.Key()) })
+	write := t.Last(Now, t.IsWrite)
 	if commit == nil || write == nil || t.startTS == 0 {
 		return version
 	}
@@ -267,7 +279,7 @@ func (t *Txn) UndoneWrites(rollback *Event) (keys []string) {
 		return nil
 	}
 	for _, e := range t.Events {
-		if e.isBetween(savepoint.Seq, rollback.Seq) && IsWriteOf(e.TraceView, e.Key()) {
+		if e.isBetween(savepoint.Seq, rollback.Seq) && t.IsWrite(e) {
 			keys = append(keys, e.Key())
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
 )
 
 // The limits of a schedule.
@@ -48,7 +49,8 @@ func (t *Txn) Schedule(anomaly *Anomaly) (schedule []Operation) {
 	}
 	contested := filter(accesses, func(write Operation) bool {
 		// A statement that has failed after its wait is not among the accesses.
-		if wait := t.Coordinator.Wait; wait != nil && write.Of != t && IsWriteOf(write.Statement.TraceView, wait.Key()) {
+		isOthersWrite := write.Of != t && write.isWrite()
+		if wait := t.Coordinator.Wait; wait != nil && isOthersWrite && write.Statement.Key() == wait.Key() {
 			return true
 		}
 		return slices.ContainsFunc(accesses, func(a Operation) bool { return a.Of != write.Of && write.writesKeyOf(a) })
@@ -60,7 +62,7 @@ func (t *Txn) Schedule(anomaly *Anomaly) (schedule []Operation) {
 		return nil
 	}
 	// Without any write, its reads would not have been validated.
-	isOwnWrite := func(a Operation) bool { return a.Of == t && !a.Statement.isRead() }
+	isOwnWrite := func(a Operation) bool { return a.Of == t && a.isWrite() }
 	if i := slices.IndexFunc(accesses, isOwnWrite); i >= 0 && t.Ending.State == Aborted && !slices.ContainsFunc(conflicts, isOwnWrite) {
 		conflicts = append(conflicts, accesses[i])
 	}
@@ -100,21 +102,23 @@ func (t *Txn) conflictingTxns(anomaly *Anomaly) []uint64 {
 	return nil
 }
 
-// accesses returns the statements that have read or written successfully.
+// accesses returns the statements that have read or written. A CPUT that has failed its condition has read.
 func (t *Txn) accesses() (accesses []Operation) {
 	for _, e := range t.Events {
 		if !e.isRead() && !IsWriteOf(e.TraceView, e.Key()) {
 			continue
 		}
-		if reply := t.NextReply(e); reply != nil && isSuccess(reply.TraceView) {
+		if reply := t.NextReply(e); reply != nil && (isSuccess(reply.TraceView) || operation.HasRejectedValue(reply.TraceView)) {
 			accesses = append(accesses, Operation{Event: reply, Of: t, Statement: e})
 		}
 	}
 	return accesses
 }
 
+func (op Operation) isWrite() bool { return !op.Statement.isRead() && isSuccess(op.TraceView) }
+
 func (op Operation) writesKeyOf(other Operation) bool {
-	return writesKeyOf(op.Statement.TraceView, other.Statement)
+	return op.isWrite() && writesKeyOf(op.Statement.TraceView, other.Statement)
 }
 
 // writesKeyOf reports whether an event is a client's write of a key that a statement accesses.

@@ -441,7 +441,7 @@ func (t *Txn) CountVoters(node string) int {
 	return len(filter(t.node(node).ranges, func(rng string) bool { return t.ByRange[rng].IsVoter }))
 }
 
-// IsWriteOf reports whether an event is a client's statement that writes a key.
+// IsWriteOf reports whether an event is a client's statement that asks to write a key.
 func IsWriteOf(v *engine.TraceView, key string) bool {
 	isWrite := operation.Named(v.Statement()).Writes()
 	return v.EventKind() == engine.TraceSubmit && isWrite && v.Key() == key

@@ -347,13 +347,13 @@ func (w *writer) answerClause(e *txntrace.Event) *clause {
 	case e.ReplyType() == view.ReplyError && (w.isInSummary[e] || !w.needsReason(e)):
 		return sentence("the statement failed")
 	case e.ReplyType() == view.ReplyError:
-		return sentence("a statement failed, because %s", plainReason(e.Reason())).as(essential)
+		return sentence("a statement failed, because %s", w.reasonOfFailure(e)).as(essential)
 	case e.ReplyType() == view.ReplyRolledBack || e.ReplyType() == view.ReplyCommitted:
 		return nil
 	case w.isInSummary[e]:
 		return says(node, "aborted %s", w.txnName())
 	case w.needsReason(e):
-		return says(node, "aborted %s, because %s", w.txnName(), plainReason(e.Reason())).as(essential)
+		return says(node, "aborted %s, because %s", w.txnName(), w.reasonOfFailure(e)).as(essential)
 	case w.Protocol == protocol.None && w.Coordinator.FirstRequest != nil:
 		return says(node, "reported the failure to the client").as(detail)
 	case !w.HasAskedForVotes():

@@ -127,7 +127,7 @@ func (w *writer) originClause(e *txntrace.Event) *clause {
 	case isRollback(e) && len(w.CausesOf(e)) == 0:
 		return sentence("it was rolled back")
 	case e.EventKind() == engine.TraceReply && e.ReplyType() != view.ReplyUnknown && w.needsReason(e):
-		return sentence("%s", plainReason(e.Reason()))
+		return sentence("%s", w.reasonOfFailure(e))
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/operation"
 	"conclave/internal/explain/txntrace"
@@ -29,10 +30,26 @@ var plainReasons = map[string]string{
 	view.ReasonTooManyParticipants: "it had more participants than three-phase commit allows",
 	view.ReasonRangeSplit:          "a range was split or moved during the vote",
 	view.ReasonSnapshotTooOld:      "the versions of its snapshot had been garbage-collected",
-	view.ReasonNotInteger:          "INCR found no 64-bit integer, or the sum would overflow",
-	operation.ReasonTooLong:        "the new value would be too long",
-	view.ReasonConditionFailed:     "CPUT did not find the expected value",
 	view.ReasonNoSavepoint:         "the savepoint does not exist",
+}
+
+// valueReasons words why an operation has rejected the value that it read. Each follows the operation's keyword.
+var valueReasons = map[string]string{
+	view.ReasonNotInteger:      "found no 64-bit integer, or the sum would overflow",
+	view.ReasonConditionFailed: "did not find the expected value",
+	operation.ReasonTooLong:    "would have made the value too long",
+}
+
+// reasonOfFailure words the reason in a reply to the client. The result can follow "because".
+func (w *writer) reasonOfFailure(reply *txntrace.Event) string {
+	text, isOfValue := valueReasons[reply.Reason()]
+	if !isOfValue {
+		return plainReason(reply.Reason())
+	}
+	if statement := w.LastOfKind(reply.Seq, engine.TraceSubmit); statement != nil {
+		return statement.Statement() + " " + text
+	}
+	return "a statement " + text
 }
 
 // reasonOf words why a participant sent the rejection m, as in "T1 had lost its lock on bob". The result

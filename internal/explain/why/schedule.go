@@ -92,6 +92,8 @@ func describeAccess(statement, reply *txntrace.Event) string {
 	op := operation.Submitted(statement.TraceView)
 	d := operation.Of(op.Kind)
 	switch {
+	case operation.HasRejectedValue(reply.TraceView):
+		return "read " + key + " in a failed " + d.Word
 	case d.Returns == operation.Pairs:
 		return "found " + phrase.Count(reply.Payload.NumPairs, "key") + " in a scan " + describeSpan(statement.Payload.From, statement.Payload.To)
 	case d.OnlyReads() && result.Exists:

@@ -202,7 +202,7 @@ func (f *facts) readsOf(txn uint64, key string) events {
 }
 
 func (f *facts) hasWritten(txn uint64, key string) bool {
-	return f.all.ofTxn(txn).where(isWrite).forKey(key).exist()
+	return f.all.ofTxn(txn).forKey(key).where(f.isWrite).exist()
 }
 
 // isOnlyScanned reports whether the transaction knows a key only from a scan.
@@ -211,5 +211,8 @@ func (f *facts) isOnlyScanned(key string) bool {
 	return reads.exist() && !reads.sends("READ").exist() && !f.hasWritten(f.txn, key)
 }
 
-// isWrite reports whether an event is a client's statement that writes a key.
-func isWrite(v *event) bool { return operation.Named(v.Statement()).Writes() }
+// isWrite reports whether an event is a client's write that has not been answered with a statement's error.
+func (f *facts) isWrite(v *event) bool {
+	return operation.Named(v.Statement()).Writes() &&
+		f.all.ofTxn(v.Txn).of(engine.TraceReply).after(v).first().ReplyType() != view.ReplyError
+}

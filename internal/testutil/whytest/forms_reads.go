@@ -43,7 +43,7 @@ var readForms = []form{
 		return c.own.of(engine.TraceSubmit, "SCAN").where(func(scan *event) bool {
 			reply := c.own.of(engine.TraceReply).after(scan).first()
 			request := c.own.sends("SCAN").after(scan).before(reply).last()
-			ownWrites := c.own.where(isWrite).before(scan).where(func(v *event) bool {
+			ownWrites := c.own.where(c.isWrite).before(scan).where(func(v *event) bool {
 				return scan.Payload.From <= v.Key() && (scan.Payload.To == "" || v.Key() < scan.Payload.To)
 			})
 			hasCount := uint64(reply.Payload.NumPairs) == c.number("count")
@@ -63,7 +63,7 @@ var readForms = []form{
 // operationPattern matches one operation of a schedule.
 const operationPattern = `(?:(?:read|wrote|changed) [^ ]+ (?:=|to) (?:"(?:[^"\\]|\\.)*"|'[^']*'|[^ ,]*[^ ,.])|(?:found no|deleted) [^ ,.]+|` +
 	`found \d+ keys? in a scan (?:of all keys|(?:of the prefix|from [^ ]+ up to|from|for|up to) [^ ]*[^ ,.])|` +
-	`committed(?: @[\d.n]*\d)?|rolled back|aborted|tried to commit)`
+	`read [^ ]+ in a failed [A-Z]+|committed(?: @[\d.n]*\d)?|rolled back|aborted|tried to commit)`
 
 // schedulePattern matches a step of a schedule, which checkSchedule checks.
 const schedulePattern = `T0(\d+) (` + operationPattern + `(?:(?:, and |, | and )` + operationPattern + `)*)\.(?: |$)`
@@ -106,6 +106,8 @@ func (f *facts) isOperation(v *event, words string) bool {
 		return v.ReplyType() == view.ReplyRolledBack
 	case words == "aborted":
 		return v.ReplyType() == view.ReplyAborted || v.MessageType() == "ABORT" || v.EventKind() == engine.TraceWounded
+	case operation.HasRejectedValue(v):
+		return words == "read "+key+" in a failed "+statement.Statement()
 	case v.ReplyType() != view.ReplyOK && v.ReplyType() != view.ReplyValue:
 		return false
 	case operation.Named(statement.Statement()).IsReadModifyWrite():
