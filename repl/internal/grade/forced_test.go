@@ -57,3 +57,13 @@ func TestForcedRefusalIsReportedAndCostsNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestRubricFromSavedRunForcesNoRefusal(t *testing.T) {
+	// Only a function that does not exist is really refused.
+	for function, want := range map[string]float64{"nothing": 1, "abs": 0} {
+		r := parse(t, savedHeader+oneTask+"INSERT INTO t VALUES ("+function+"(1)) => ERROR SYNTAX\n")
+		if got := gradeText(t, r, t.TempDir(), "PUT a 1"); got.Score != want {
+			t.Errorf("%s: %+v", function, got)
+		}
+	}
+}

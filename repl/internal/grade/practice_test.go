@@ -81,6 +81,8 @@ func TestSavedSetupIsSkipped(t *testing.T) {
 	for typed, isSkipped := range map[string]bool{
 		"SET mode pessimistic; INCR a 1; INCR b 1; INCR a 1":                     true,
 		"NODES; INCR a 1; GET a; INCR b 1; SET isolation serializable; INCR a 1": true,
+		"INCR a 1; EXISTS a; MGET a b; SCAN; INCR b 1; INCR a 1":                 true,
+		"INCR a 1; SELECT 1; TABLES; INCR b 1; INCR a 1":                         true,
 		"INCR a 1; INCR a 1; INCR b 1":                                           false,
 		"CLUSTER NODES 5; INCR a 1; INCR b 1; INCR a 1":                          false,
 	} {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/engineapi/operation"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -72,7 +73,7 @@ func matchSetup(lines [][]lang.Statement, setup []lang.Statement) map[int]bool {
 			case len(setup) > 0 && st.Session == setup[0].Session &&
 				lang.Canonical(st.Node) == lang.Canonical(setup[0].Node):
 				setup = setup[1:]
-			case !isIncidental(st):
+			case !isIncidental(st) && !isQuery(st):
 				return nil
 			}
 			// SAVE puts each setting that the run changes first, with its initial value. Running
@@ -89,10 +90,26 @@ func matchSetup(lines [][]lang.Statement, setup []lang.Statement) map[int]bool {
 // isIncidental reports whether st changes no data and no session.
 func isIncidental(st lang.Statement) bool {
 	switch st.Node.(type) {
-	case lang.Set, lang.Get, lang.MGet, lang.Scan, lang.KillClear:
+	case lang.Set, lang.KillClear:
 		return true
 	case lang.Source, lang.Invalid, lang.Use:
 		return false
 	}
-	return lang.RowOf(st.Node).Does.Has(trait.Inspects)
+	return lang.RowOf(st.Node).Does.Has(trait.Inspects) || onlyReadsKeys(st.Node)
+}
+
+// onlyReadsKeys reports whether st is a key-value read, such as GET or EXISTS.
+func onlyReadsKeys(st lang.Stmt) bool {
+	if op, isOp := session.OpOf(st); isOp {
+		return operation.Of(op.Kind).OnlyReads()
+	}
+	row := lang.RowOf(st)
+	return row.Group == lang.GroupData && row.Does.Has(trait.Transactional) && !row.Does.Has(trait.Writes)
+}
+
+// isQuery reports whether st is a SELECT. In the set-up itself that is not incidental, because
+// it may advance a sequence.
+func isQuery(st lang.Statement) bool {
+	_, isSelect := st.Node.(lang.Select)
+	return isSelect
 }
