@@ -8,7 +8,9 @@ import (
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
 	"conclave/internal/text/phrase"
+	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
+	"conclave/repl/session"
 )
 
 // The table has the totals of a script, and the results that its clients got. This file adds what the models of
@@ -29,15 +31,22 @@ func (r *run) readCommits() {
 	r.numRead = len(r.commits)
 }
 
-// lastCommit returns the last COMMIT or MSET, or an empty response. Other writes only set the scene.
+// lastCommit returns the last COMMIT or write of many keys, or an empty response. Other writes only set
+// the scene.
 func (r *run) lastCommit() *response {
 	for _, c := range slices.Backward(r.commits) {
-		switch c.stmt.(type) {
-		case lang.Commit, lang.MSet:
+		if _, isCommit := c.stmt.(lang.Commit); isCommit || writesManyKeys(c.stmt) {
 			return c
 		}
 	}
 	return &response{}
+}
+
+// writesManyKeys reports whether st is a key-value write of more than one operation, such as MSET or IMPORT.
+func writesManyKeys(st lang.Stmt) bool {
+	_, isOneOp := session.OpOf(st)
+	row := lang.RowOf(st)
+	return row.Does.Has(trait.Writes) && row.Group != lang.GroupSQL && !isOneOp
 }
 
 // describePartialCommits returns a note on the run's first partial commit, for which the table has no column, or "".

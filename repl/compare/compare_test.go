@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	_ "conclave/engine/enginetest/steady" // makes garbage collection less frequent
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/compare"
 	"conclave/repl/golden"
@@ -158,6 +159,22 @@ func TestCrashTable(t *testing.T) {
 	golden.Hold(t, "../../docs/charts/crash-table.svg", table.SVG())
 }
 
+func TestCrashTableHasEveryCrashPointOfTheCoordinator(t *testing.T) {
+	// exceptions has the coordinator's points that need no row, each with the reason.
+	exceptions := map[string]string{}
+	rows, _ := compare.Crashes([]string{"three-phase", "basic", "percolator", "truetime"}, 1).Rows()
+	got := strings.Join(rows.Tuples(), "\n")
+	for _, p := range crashpoint.All() {
+		needsRow := p.Role == crashpoint.Coordinator && exceptions[p.Name] == ""
+		if needsRow && !strings.Contains(got, "("+p.Name+",") {
+			t.Errorf("add %s to crashPoints in repl/compare/crash.go, or to this test's exceptions", p.Name)
+		}
+	}
+	if strings.Contains(got, "-, -, -, -") || !strings.Contains(got, "(commit.wait, -, -, -, blocked)") {
+		t.Errorf("a row is never reached, or the commit wait does not block:\n%s", got)
+	}
+}
+
 // A commit takes 4n messages and 2n+1 forced writes under presumed abort (Mohan, Lindsay and
 // Obermarck 1986), and an abort after n yes votes takes 3n and n. Without a presumption an abort costs
 // as much as a commit (Lampson and Lomet 1993), and Silberschatz et al. add the forced PREPARING.
@@ -199,6 +216,14 @@ func TestCostOfTheLastCommit(t *testing.T) {
 	_, notes := runCompare(t, "MSET kim 0 zoe 0\n"+transfer+"a: COMMIT\nBEGIN; GET kim; COMMIT\nRESET",
 		"two-phase", "basic")
 	const want = "The commit in line 3 takes 8 messages and 5 forced writes under two-phase; 8 and 6 under basic."
+	if !strings.HasSuffix(notes, want) {
+		t.Errorf("the notes are %q", notes)
+	}
+}
+
+func TestCostOfAnImport(t *testing.T) {
+	_, notes := runCompare(t, `IMPORT x.csv HEADER OFF DATA "kim,1\nzoe,2"`, "two-phase", "basic")
+	const want = "The commit in line 1 takes 8 messages and 5 forced writes under two-phase; 8 and 6 under basic."
 	if !strings.HasSuffix(notes, want) {
 		t.Errorf("the notes are %q", notes)
 	}

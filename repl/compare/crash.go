@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol"
 	"conclave/internal/text/phrase"
@@ -36,6 +37,7 @@ var crashPoints = [][2]string{
 	{"prepare.sent", "one PREPARE is sent"},
 	{"prepare.sent 2", "both PREPAREs are sent"},
 	{"votes.in", "both have voted yes"},
+	{"commit.wait", "commit_ts has not passed yet"},
 	{"precommit.send", "no PRECOMMIT is sent"},
 	{"precommit.sent", "one PRECOMMIT is sent"},
 	{"precommits.in", "both are PRECOMMITTED"},
@@ -136,15 +138,27 @@ func (c cell) gridField() diagram.Field {
 // configuration.
 type CrashTable struct {
 	names []string
-	cells [][]cell
+	rows  []crashRow
+}
+
+// crashRow has a cell for each configuration.
+type crashRow struct {
+	point, state string // as in crashPoints
+	cells        []cell
 }
 
 // Crashes builds the crash table, with one run for each cell.
 func Crashes(names []string, seed uint64) *CrashTable {
-	t := &CrashTable{names: withDefaults(names), cells: make([][]cell, len(crashPoints))}
-	for i, point := range crashPoints {
+	t := &CrashTable{names: withDefaults(names)}
+	for _, point := range crashPoints {
+		row := crashRow{point: point[0], state: point[1]}
 		for _, name := range t.names {
-			t.cells[i] = append(t.cells[i], crashAt(point[0], name, seed))
+			row.cells = append(row.cells, crashAt(row.point, name, seed))
+		}
+		// A table of commit protocols has no row that only a timestamp source could fill.
+		needsTrueTime := crashpoint.Lookup(row.point).Describe().Protocol == crashpoint.TrueTime
+		if !needsTrueTime || slices.ContainsFunc(row.cells, func(c cell) bool { return c.reached }) {
+			t.rows = append(t.rows, row)
 		}
 	}
 	return t
@@ -167,9 +181,9 @@ func (t *CrashTable) legend() []string {
 // Rows returns the table with one short value per cell, and its legend.
 func (t *CrashTable) Rows() (*result.Table, string) {
 	rows := result.NewTable(append([]string{"point"}, t.names...)...)
-	for i, cells := range t.cells {
-		row := []any{crashPoints[i][0]}
-		for _, c := range cells {
+	for _, r := range t.rows {
+		row := []any{r.point}
+		for _, c := range r.cells {
 			row = append(row, c.observed())
 		}
 		rows.Add(row...)
@@ -184,9 +198,9 @@ func (t *CrashTable) SVG() string {
 		Title: "Outcome of a transaction whose coordinator crashes", Notes: t.legend(),
 		Columns: append([]string{"n1 crashes at"}, t.names...),
 	}
-	for i, cells := range t.cells {
-		row := []diagram.Field{{Head: crashPoints[i][0], Lines: crashPoints[i][1:]}}
-		for _, c := range cells {
+	for _, r := range t.rows {
+		row := []diagram.Field{{Head: r.point, Lines: []string{r.state}}}
+		for _, c := range r.cells {
 			row = append(row, c.gridField())
 		}
 		g.Rows = append(g.Rows, row)
