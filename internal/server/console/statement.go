@@ -22,7 +22,7 @@ import (
 // refuses the rest, including all that use files, end the program, or control a transaction.
 var (
 	userKeywords  = strings.Fields("DIAGRAM EXISTS GET HELP MGET SCAN WHY")
-	adminKeywords = strings.Fields(`ADD ADVANCE AFTER AUTO BREAK CHECKPOINT CORRUPT DELAY
+	adminKeywords = strings.Fields(`ADD ADVANCE AFTER AUTO BREAK CHECKPOINT CLOCK CORRUPT DELAY
 		DELIVER DISK DROP DUP HEAL INVARIANT KILL LATENCY LEAD MOVE PARTITION PLACE
 		REBALANCE RECOVER REMOVE RESOLVE RUN SET SPLIT STEP VOTE`)
 )
