@@ -3,6 +3,7 @@ package tui
 import (
 	"slices"
 
+	"conclave/tui/internal/detail"
 	"conclave/tui/internal/screen"
 )
 
@@ -116,7 +117,7 @@ func (p *promptLine) lineInFlightMode() mode {
 func (p *promptLine) emptyLineMode() mode {
 	m := p.m
 	hasScript, backHint := m.hasScript(), p.backIntoCommitHint()
-	hasTxnEnded := m.scene.Step.IsEnding
+	hasVerdict := m.scene.Step.IsEnding || detail.FactsOf(&m.scene.Step).AnnouncedSaga != ""
 	suggestion, _ := p.suggestion()
 	// A running LOAD cannot go back.
 	canUndo := func() bool { return m.load == nil }
@@ -136,7 +137,7 @@ func (p *promptLine) emptyLineMode() mode {
 		{keys: "tab", when: hasSuggestion, do: func() { m.editor.setText(suggestion) },
 			help: "type the suggestion"},
 		{keys: ":", do: p.switchToCommandLine},
-		{label: "esc e", hint: onlyIf(!hasScript && hasTxnEnded, "why"), isHiddenInWelcome: true},
+		{label: "esc e", hint: onlyIf(!hasScript && hasVerdict, "why"), isHiddenInWelcome: true},
 	}
 	history := hintRow("↑↓", "history")
 	help := binding{keys: "?", do: m.toggleHelp, hint: "help"}

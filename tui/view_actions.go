@@ -99,7 +99,9 @@ func (m *model) explain() tea.Cmd {
 	hasTxnEnded := step.IsEnding || step.IsVictim
 	hasWaitingSession := step.Waiting != nil
 	isAboutWait := focus.Panel == screen.Sessions || (hasWaitingSession && !hasTxnEnded)
-	if hasAccountSteps && !isAboutWait {
+	saga := detail.FactsOf(step).AnnouncedSaga
+	isAboutSaga := saga != "" && !m.uiState.ShowsSteps
+	if hasAccountSteps && !isAboutWait && !isAboutSaga {
 		m.overlays.close()
 		m.uiState.ShowsSteps = !m.uiState.ShowsSteps
 		return nil
@@ -114,6 +116,8 @@ func (m *model) explain() tea.Cmd {
 	case hasWaitingSession:
 		newestSession := step.Waiting[len(step.Waiting)-1]
 		st = lang.Why{Session: newestSession}
+	case isAboutSaga:
+		st = lang.Why{Session: saga}
 	case hasTxnInDiagram:
 		st = lang.Why{HasTxn: true, Txn: lang.TxnID(m.scene.Txn)}
 	default:

@@ -21,6 +21,11 @@ type (
 // Sagas returns the sagas that the sessions have named, sorted by name.
 func (s *Sessions) Sagas() (views []SagaView) { return s.jobs.Sagas() }
 
+// SagaExpiry reports whether a saga's expiry is overdue, or disabled, as SAGAS does.
+func (hooks) SagaExpiry(s *Sessions, v SagaView) (isOverdue, isDisabled bool) {
+	return s.jobs.Expiry(v)
+}
+
 // Services returns the services, sorted by name.
 func (s *Sessions) Services() (views []ServiceView) { return s.jobs.Services() }
 

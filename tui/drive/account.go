@@ -36,6 +36,7 @@ import (
 //     stays on until a later fault.
 //   - A one-phase commit without a fault or an anomaly, and a ROLLBACK before any vote, need no
 //     explanation.
+//   - A commit of a saga that has not succeeded is left to the saga's verdict.
 func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool) {
 	if txn == 0 || b.driver.showsLoad() {
 		return alarm, false
@@ -65,7 +66,8 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool
 		needsExplaining := t.HasAskedForVotes() || why.HasAnomaly(a)
 		survivesFault := hasFault && (t.HasAskedForVotes() || !isNarrated)
 		isDue := needsExplaining && hasJustEnded && !isNarrated
-		isShown = isIncomplete || survivesFault || isDue
+		isLeftToSaga := !isPrepared && b.driver.isOfUnsuccessfulSaga(txn)
+		isShown = (isIncomplete || survivesFault || isDue) && !isLeftToSaga
 	case txntrace.Aborted:
 		isUnexpected := !isNarrated && !t.clientWasTold(view.ReplyRolledBack)
 		isShown = t.HasAskedForVotes() || (isUnexpected && stepHasResults)
@@ -89,10 +91,9 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool
 // isOutdatedByFault reports whether a fault has followed the end of a transaction, about which the
 // user has not asked since.
 func (b *sceneBuilder) isOutdatedByFault(txn uint64) bool {
-	isRequested := b.driver.isDiagramRequested || b.driver.hasPinnedTxn()
 	hasEndedEarlier := b.account(txn).IsSettled && !b.hasEventInStep(txn)
 	last := b.model(txn).Last(txntrace.Now, func(e *txntrace.Event) bool { return e.Txn == txn })
-	if isRequested || !hasEndedEarlier || last == nil {
+	if b.driver.isTxnRequested() || !hasEndedEarlier || last == nil {
 		return false
 	}
 	return slices.ContainsFunc(b.traceDigest.Faults, func(e sequence.Event) bool {
@@ -121,6 +122,8 @@ func (b *sceneBuilder) explainedTxn() uint64 {
 	return b.subject.ID
 }
 
+const offScriptCaption = "Your change has taken the run off the script."
+
 // addAccount adds the account of explainedTxn to a scene that has its alarms.
 func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	if len(s.Alarms) > 0 {
@@ -129,11 +132,14 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 		isCompletedMove := slices.Contains(b.completedMoves(), s.Alarms[0])
 		detail.FactsOf(&s.Step).IsSuccessAnnounced = isCompletedMove ||
 			(detail.HasCommittedEverywhere(announced) && b.incompleteCommit(announced) == "")
+		if v := b.driver.sagaWithVerdict(); v != nil && s.Alarms[0] == b.driver.sagaVerdict(v) {
+			detail.FactsOf(&s.Step).AnnouncedSaga = v.Name
+		}
 	}
 	if b.subject.ID == 0 || b.driver.showsLoad() {
 		if b.accountReplacesCaption {
 			// There is no account to replace the caption with.
-			s.Caption = []string{"Your change has taken the run off the script."}
+			s.Caption = []string{offScriptCaption}
 		}
 		return
 	}
@@ -153,6 +159,10 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	s.Step.IsEnding = alarm != nil && hasRunToEnd && isUncaptionedFocus
 	s.Step.Diagram = b.diagram(a.Txn)
 	if !b.accountReplacesCaption {
+		return
+	}
+	if b.driver.isOfUnsuccessfulSaga(a.Txn) {
+		s.Caption = []string{offScriptCaption}
 		return
 	}
 	s.Caption = []string{a.Summary}

@@ -100,6 +100,9 @@ func (b *sceneBuilder) alarms(nodes []scene.Node) []scene.Alarm {
 			list.add(diagram.Bad, "%s", b.describeDeadlock(&v))
 		}
 	}
+	if v := b.driver.sagaWithVerdict(); v != nil {
+		list = append(list, b.driver.sagaVerdict(v))
+	}
 	announceIf(rankAfterDeadlocks)
 	// Another transaction may need an announcement too, such as one that was in doubt until this
 	// step, and has blocked the subject.

@@ -32,6 +32,7 @@ type sceneCache struct {
 type derivedData struct {
 	// traceDigest has the faults and messages in sceneCache.trace. It is nil until it is needed.
 	traceDigest   *sequence.Tail
+	sagaNames     memo[uint64, string]
 	models        memo[uint64, *txnModel]
 	diagrams      memo[uint64, *diagram.Diagram]
 	accountNotes  memo[uint64, []sequence.Event]    // a note for each step of the account

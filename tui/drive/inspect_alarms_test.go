@@ -145,6 +145,9 @@ func (in *inspection) wantEnding(txn uint64) scene.Alarm {
 	if !hasOutcome || in.isPrepared(txn) {
 		tone = diagram.Doubt
 	}
+	if v := in.sagaWrittenBy(txn); v.isUnsuccessful() && !in.isPrepared(txn) && !in.d.isTxnRequested() {
+		isDue[txntrace.Committed] = false
+	}
 	isEarly := in.isPrepared(txn) && (in.d.UnderWay() || in.s.Caption != nil)
 	alarm := scene.Alarm{Words: t.account.Summary, Tone: tone, AccountOf: txn}
 	if verdict := in.incompleteCommit(txn); verdict != "" {
@@ -196,7 +199,7 @@ func (in *inspection) checkAlarms() {
 			strings.Join(cycle, " → "), cycle[0], in.name(e.Txn)))
 		headline = onlyIf(e.Txn != subject, headline)
 	}
-	add(headline)
+	add(in.wantSagaVerdict(), headline)
 	for _, txn := range in.s.Step.Focus.Txns {
 		if txn != subject && in.isResumed(txn) {
 			add(in.wantEnding(txn))
@@ -221,6 +224,13 @@ func (in *inspection) checkAlarms() {
 	add(onlyIf(sides != nil, partition))
 	add(onlyIf(want == nil, ending))
 	in.equal("the alarms", in.s.Alarms, head(want, 6))
+}
+
+func (in *inspection) wantSagaVerdict() scene.Alarm {
+	v, hasRun := in.wantSaga()
+	isDue := hasRun || (in.s.Saga != nil && !v.State.Over())
+	isCovered := in.d.isTxnRequested() || in.s.Load != nil
+	return onlyIf(v.isUnsuccessful() && isDue && !isCovered, in.d.sagaVerdict(&v))
 }
 
 func (in *inspection) deadlocks() []*engine.TraceView {

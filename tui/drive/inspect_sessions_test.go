@@ -223,18 +223,49 @@ func (in *inspection) wantSession(c session.ClientView) scene.Session {
 }
 
 // sagasOf returns a session's latest saga, and those that it has not finished.
-func (in *inspection) sagasOf(owner string) []session.SagaView {
-	return where(in.d.sess.Sagas(), func(v session.SagaView) bool {
+func (in *inspection) sagasOf(owner string) []sagaView {
+	return where(in.d.sagas(), func(v sagaView) bool {
 		return v.Owner == owner && (v.Latest || !v.State.Over())
 	})
 }
 
+// sagaWrittenBy returns the saga whose record a transaction has written, or the zero value.
+func (in *inspection) sagaWrittenBy(txn uint64) sagaView {
+	return find(in.d.sagas(), func(v sagaView) bool {
+		return in.events(0, func(e *engine.TraceView) bool {
+			return e.Txn == txn && e.Statement() == "PUT" && e.Key() == saga.Key(v.Name)
+		}) != nil
+	})
+}
+
+// wantSaga returns the saga of the picture and of the verdict, and whether it has run in the step.
+func (in *inspection) wantSaga() (v sagaView, hasRun bool) {
+	writers := map[uint64]bool{}
+	for _, e := range in.trace {
+		if e.Statement() == "PUT" && strings.HasPrefix(e.Key(), "saga/") {
+			writers[e.Txn] = in.sagaWrittenBy(e.Txn).Name != ""
+		}
+	}
+	if last := lastOf(in.recent(0, func(e *engine.TraceView) bool { return writers[e.Txn] })); last != nil {
+		v = in.sagaWrittenBy(last.Txn)
+		hasRun = last.Seq >= in.s.Step.Start
+	}
+	owner := find(in.d.recentSessions, func(name string) bool {
+		return name == v.Owner || in.sagasOf(name) != nil
+	})
+	if hasRun || isOneOf(owner, "", v.Owner) {
+		return v, hasRun
+	}
+	return in.sagasOf(owner)[0], false
+}
+
 func (in *inspection) checkSaga() {
-	v := slices.Concat(mapped(in.d.recentSessions, in.sagasOf)...)[0]
+	v, _ := in.wantSaga()
 	row := sagaRow(&v)
 	terms := strings.NewReplacer("undoing", "compensating", "undone", "compensated")
 	deadline := cmp.Or(onlyIf(v.Expired, "expired at "+v.Deadline.String()),
-		onlyIf(v.Timeout > 0 && v.State == saga.Open, "deadline "+v.Deadline.String()))
+		onlyIf(v.isOverdue || (v.Timeout > 0 && v.State == saga.Open), "deadline "+v.Deadline.String()))
+	deadline += onlyIf(v.isExpiryDisabled, ", cannot expire")
 	in.equal("the saga's deadline", detail.FactsOf(&in.s.Step).SagaDeadline, deadline)
 	state := terms.Replace(strings.TrimSuffix(row.Answer, ", "+deadline))
 	want := scene.Saga{Name: v.Name, Owner: v.Owner, State: state, Tone: row.status.Tone()}
@@ -257,12 +288,12 @@ func (in *inspection) checkSaga() {
 		case i >= v.Standing:
 			add(step.Label, step.Undo, "compensated", diagram.Doubt)
 		case isCanceled && i+1 == v.Standing:
-			add(step.Label, step.Undo, state, row.status.Tone())
+			add(step.Label, step.Undo, terms.Replace(string(v.State)), row.status.Tone())
 		default:
 			add(step.Label, step.Undo, "committed", diagram.Good)
 		}
 	}
-	last := cmp.Or(in.d.client(v.Owner).Last, new(session.Result))
+	last := in.d.lastStatementOn(&v)
 	if v.Running != "" {
 		add(v.Running, "", "running", diagram.Plain)
 	} else if do, isStep := last.Stmt.(lang.Do); isStep && isCanceled && last.Error != nil {

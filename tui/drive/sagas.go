@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/engineapi/errcode"
 	"conclave/internal/engineapi/keyrange"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/saga"
@@ -22,11 +24,47 @@ import (
 // stuck if it cannot be compensated. Its owner is the session that runs it, and the label of a step
 // is the first key that the step writes.
 
-// currentSaga returns the saga of the most recently active session that has one, or else the first
-// saga that has not ended, or nil.
-func (d *Driver) currentSaga() *session.SagaView {
-	sagas := d.sess.Sagas()
+// sagaView is a snapshot of a saga, and of its deadline.
+type sagaView struct {
+	session.SagaView
+	// isOverdue means that the saga is due to expire, but its record does not say so yet.
+	isOverdue bool
+	// isExpiryDisabled means that the saga has a deadline, but also a step without a compensation.
+	isExpiryDisabled bool
+}
+
+func (d *Driver) sagas() (views []sagaView) {
+	for _, snapshot := range d.sess.Sagas() {
+		v := sagaView{SagaView: snapshot}
+		v.isOverdue, v.isExpiryDisabled = sessionhook.Sessions.SagaExpiry(d.sess, snapshot)
+		views = append(views, v)
+	}
+	return views
+}
+
+func (v *sagaView) hasGivenUp() bool {
+	return v.State == saga.Undoing || v.State == saga.Stuck || v.State == saga.Undone
+}
+
+func (v *sagaView) isUnsuccessful() bool { return v.hasGivenUp() || v.isOverdue }
+
+// currentSaga returns the saga of the saga view, or nil. That is the saga which has run last in the latest
+// step, or else that of the most recently active session, or else the first that has not ended.
+func (d *Driver) currentSaga() *sagaView {
+	sagas := d.sagas()
+	if sagas == nil {
+		return nil
+	}
+	latestName, isInStep := d.latestSaga()
+	latest := slices.IndexFunc(sagas, func(v sagaView) bool { return v.Name == latestName })
+	if isInStep && latest >= 0 {
+		return &sagas[latest]
+	}
 	for _, name := range d.recentSessions {
+		// The saga that has run last stays in view even if its client has crashed.
+		if latest >= 0 && sagas[latest].Owner == name {
+			return &sagas[latest]
+		}
 		for i := range sagas {
 			if v := &sagas[i]; v.Owner == name && isCurrentSaga(v) {
 				return v
@@ -59,10 +97,10 @@ func (b *sceneBuilder) addSagaView(s *scene.Scene) {
 		Tone: status.Tone(), Current: max(v.Standing-1, 0),
 	}
 	steps := sagaSteps(v)
-	isStepRunning := v.Running != ""
-	// A saga that has given up is compensating, compensated or stuck.
-	hasGivenUp := !isStepRunning && v.State != saga.Open && v.State != saga.Done
-	if key := b.failedStep(v.Owner); key != "" && hasGivenUp {
+	// The saga's record has only the steps that committed.
+	last := b.driver.lastStatementOn(v)
+	if do, isStep := last.Stmt.(lang.Do); isStep && last.Error != nil && v.hasGivenUp() {
+		key := do.Writes.Keys()[0]
 		steps = append(steps, sagaStep{key: key, state: "failed", status: detail.Failed})
 	}
 	if len(steps) > len(v.Steps) {
@@ -84,15 +122,26 @@ func (b *sceneBuilder) addSagaView(s *scene.Scene) {
 	}
 }
 
-// failedStep returns the first key of the latest step of a session if that step failed, and
-// otherwise "". The saga's record has only the steps that committed.
-func (b *sceneBuilder) failedStep(owner string) string {
-	if c := b.driver.client(owner); c.Last != nil && c.Last.Error != nil {
-		if do, ok := c.Last.Stmt.(lang.Do); ok {
-			return do.Writes.Keys()[0]
+// lastStatementOn returns the result of the owner's latest statement on a saga. The result is empty if that
+// statement is no longer known.
+func (d *Driver) lastStatementOn(v *sagaView) *session.Result {
+	results := d.recentResults
+	// The session's last statement may be hidden, or may have run before the dashboard opened.
+	if last := d.client(v.Owner).Last; last != nil {
+		results = append(slices.Clip(results), last)
+	}
+	for _, r := range slices.Backward(results) {
+		isOfOwner := v.Latest && r.Session == v.Owner
+		cameAfterEnd := r.Error != nil && r.Error.Code == errcode.NoTxn && !v.Expired
+		if isOfOwner && isSagaStatement(r.Stmt) && !cameAfterEnd {
+			return r
 		}
 	}
-	return ""
+	return new(session.Result)
+}
+
+func isSagaStatement(st lang.Stmt) bool {
+	return isA[lang.Saga](st) || isA[lang.Do](st) || isA[lang.SagaEnd](st) || isA[lang.SagaCancel](st)
 }
 
 // maxSagaSteps is how many steps the row of a saga lists.
@@ -111,7 +160,7 @@ func (b *sceneBuilder) addSagasAndServices(list []sessionRow) []sessionRow {
 			fillServiceRow(&list[i], &v)
 		}
 	}
-	for _, v := range b.driver.sess.Sagas() {
+	for _, v := range b.driver.sagas() {
 		if i := indexOf(v.Owner); i >= 0 && isCurrentSaga(&v) && len(list) < maxRows {
 			row := sagaRow(&v)
 			// The screen ranks rows by recent activity, and must keep the two together.
@@ -124,7 +173,7 @@ func (b *sceneBuilder) addSagasAndServices(list []sessionRow) []sessionRow {
 
 // isCurrentSaga reports whether a saga has not ended, or is the last one that a statement of its
 // session has mentioned.
-func isCurrentSaga(v *session.SagaView) bool { return v.Latest || !v.State.Over() }
+func isCurrentSaga(v *sagaView) bool { return v.Latest || !v.State.Over() }
 
 // fillServiceRow shows the keys that a service watches, and the timestamp of the last change it has
 // handled.
@@ -146,7 +195,7 @@ func fillServiceRow(s *sessionRow, v *session.ServiceView) {
 	}
 }
 
-func sagaRow(v *session.SagaView) sessionRow {
+func sagaRow(v *sagaView) sessionRow {
 	state, status := stateOfSaga(v)
 	answer := string(state)
 	if deadline := formatDeadline(v); deadline != "" {
@@ -160,17 +209,22 @@ func sagaRow(v *session.SagaView) sessionRow {
 
 // formatDeadline says when a saga has expired, or gives the deadline of an open one. It returns ""
 // for any other saga.
-func formatDeadline(v *session.SagaView) string {
+func formatDeadline(v *sagaView) string {
 	switch {
 	case v.Expired:
 		return "expired at " + v.Deadline.String()
-	case v.Timeout > 0 && v.State == saga.Open:
+	case v.isExpiryDisabled:
+		return "deadline " + v.Deadline.String() + ", cannot expire"
+	case v.isOverdue, v.Timeout > 0 && v.State == saga.Open:
 		return "deadline " + v.Deadline.String()
 	}
 	return ""
 }
 
-func stateOfSaga(v *session.SagaView) (saga.State, detail.Status) {
+func stateOfSaga(v *sagaView) (saga.State, detail.Status) {
+	if v.isOverdue {
+		return "overdue", detail.Unresolved
+	}
 	if isAbandoned := v.Left; isAbandoned {
 		return "open, no client", detail.Unresolved
 	}
@@ -189,7 +243,7 @@ type sagaStep struct {
 	status            detail.Status
 }
 
-func sagaSteps(v *session.SagaView) (steps []sagaStep) {
+func sagaSteps(v *sagaView) (steps []sagaStep) {
 	for i, step := range v.Steps {
 		state, status := saga.Done, detail.Succeeded
 		switch {
@@ -214,7 +268,7 @@ func sagaSteps(v *session.SagaView) (steps []sagaStep) {
 }
 
 // formatSagaSteps lists the steps around the saga's current one: "[dish done] [rider running]".
-func formatSagaSteps(v *session.SagaView) string {
+func formatSagaSteps(v *sagaView) string {
 	const maxKeyLen = 12
 	var steps []string
 	for _, step := range sagaSteps(v) {

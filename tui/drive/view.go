@@ -40,7 +40,7 @@ func (d *Driver) currentView() string {
 		return viewNodes
 	case d.selectedView != noViewSelected && slices.Contains(d.views(), d.selectedView):
 		return d.selectedView
-	case d.inSaga && d.currentSaga() != nil:
+	case d.currentSaga() != nil && (d.inSaga || d.hasStepEndedInSaga()):
 		return viewSaga
 	case c.Replicas() == 1:
 		// Without replication, there is no Raft view.
@@ -89,10 +89,11 @@ func (d *Driver) switchViewFor(r *session.Result) {
 	default:
 		d.timeline = timelineRequest{}
 	}
+	// A saga's step (DO) that a service has run does not switch the view.
+	if isSagaStatement(r.Stmt) && !isIndirect(r) {
+		d.inSaga = true
+	}
 	switch r.Stmt.(type) {
-	case lang.Saga, lang.Do, lang.SagaEnd, lang.SagaCancel:
-		// A saga's step (DO) that a service has run does not switch the view.
-		d.inSaga = d.inSaga || !isIndirect(r)
 	case lang.Begin, lang.When:
 		// The user has turned to a transaction, or to services.
 		d.inSaga = false
@@ -129,6 +130,9 @@ func (d *Driver) CloseChart() {
 }
 
 func (d *Driver) hasPinnedTxn() bool { return d.pinnedTxn != 0 }
+
+// isTxnRequested reports whether the user has asked to see one transaction.
+func (d *Driver) isTxnRequested() bool { return d.isDiagramRequested || d.hasPinnedTxn() }
 
 // Choose pins a transaction in focus. 0 restores the focus of the step.
 func (d *Driver) Choose(txn uint64) { d.pinnedTxn = txn }

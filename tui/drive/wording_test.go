@@ -92,7 +92,7 @@ func TestSagaRow(t *testing.T) {
 		for _, key := range "abcdefg"[:test.steps] {
 			v.Steps = append(v.Steps, saga.Step{Label: string(key)})
 		}
-		row := sagaRow(&v)
+		row := sagaRow(&sagaView{SagaView: v})
 		got := row.Statement + ": " + row.Answer + toneNames[row.status.Tone()]
 		checkSame(t, "row", got+onlyIf(!row.Open, ", closed"), test.want)
 	}

@@ -28,6 +28,8 @@ type Facts struct {
 	// IsSuccessAnnounced means that the first alarm reports a commit which every participant has
 	// applied, or a completed move.
 	IsSuccessAnnounced bool
+	// AnnouncedSaga is the saga whose verdict is the first alarm, or "". It is for WHY, and not escaped.
+	AnnouncedSaga string
 	// IsCaptionOfAccount means that the account has replaced a caption that the user's changes have
 	// made false.
 	IsCaptionOfAccount bool

@@ -168,6 +168,12 @@ func (r *Runner) expiryOf(v SagaView) string {
 	return expiryScheduled
 }
 
+// Expiry reports whether a saga's expiry is overdue, or disabled.
+func (r *Runner) Expiry(v SagaView) (isOverdue, isDisabled bool) {
+	state := r.expiryOf(v)
+	return state == expiryOverdue, state == expiryDisabled
+}
+
 // DescribeDeadline returns a sentence for the result of a statement if a saga is going to expire.
 func (r *Runner) DescribeDeadline(name string) []string {
 	if v := r.sagaView(name); r.expiryOf(v) == expiryScheduled {
