@@ -2,6 +2,7 @@ package session
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -75,10 +76,29 @@ func (hooks) IncompleteCommit(s *Sessions, txn uint64) string {
 func (hooks) IncompleteTxn(s *Sessions) (txn, reminder string) {
 	for _, c := range s.clients.all {
 		if len(c.missing.now) > 0 && c.canCommit() {
-			return c.TxnName(), c.missing.now.Reminder(s.displayName(c.Txn.ID()))
+			return c.TxnName(), s.reminder(c)
 		}
 	}
 	return "", ""
+}
+
+// lostTxnAdvice replaces the advice to retry a write, which cannot help a transaction that is lost.
+const lostTxnAdvice = "%s is lost, with all its writes: ROLLBACK, then BEGIN again."
+
+// reminder says how a session whose transaction lacks a write can go on.
+func (s *Sessions) reminder(c *client) string {
+	name := s.displayName(c.Txn.ID())
+	if s.isTxnLost(c) {
+		return fmt.Sprintf(lostTxnAdvice, name)
+	}
+	return c.missing.now.Reminder(name)
+}
+
+// isTxnLost reports whether the cluster has aborted a session's transaction, as after a crash of its
+// coordinator or a wound. The session itself learns that only from its next statement.
+func (s *Sessions) isTxnLost(c *client) bool {
+	isAborted := func(v view.Txn) bool { return v.Txn == c.Txn.ID() && v.State == view.TxnFailed }
+	return s.cluster != nil && slices.ContainsFunc(s.cluster.TxnViews(), isAborted)
 }
 
 // canCommit reports whether the session has a transaction that has neither failed nor begun to end.
@@ -148,6 +168,10 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 	// The parser's messages have no full stop.
 	if missing.Cause == warning.Invalid && strings.TrimRight(err.Message, ".?") == err.Message {
 		err.Message += "."
+	}
+	if s.isTxnLost(c) {
+		err.Advise(lostTxnAdvice, r.Txn)
+		return
 	}
 	choices := "retry it, or ROLLBACK"
 	if err.Code == errcode.ReadOnly {

@@ -34,7 +34,7 @@ func (hooks) SetPaste(s *Sessions, id int) {
 func (hooks) HasPasteStopped(s *Sessions) bool { return s.paste.stopReason != "" }
 
 // stopsBefore reports whether the paste ends before st.
-func (p *pasteState) stopsBefore(cs *clientSet, st *lang.Statement) bool {
+func (p *pasteState) stopsBefore(s *Sessions, st *lang.Statement) bool {
 	if p.id == notPasted || p.stopReason != "" {
 		return p.stopReason != ""
 	}
@@ -42,9 +42,9 @@ func (p *pasteState) stopsBefore(cs *clientSet, st *lang.Statement) bool {
 	case lang.Expect:
 		return false
 	case lang.Commit, lang.Prepare:
-		c := cs.find(cmp.Or(st.Session, cs.current.Name))
+		c := s.clients.find(cmp.Or(st.Session, s.clients.current.Name))
 		if c != nil && c.canCommit() && len(c.missing.now) > 0 {
-			p.stopReason = c.missing.now.Reminder(c.TxnName())
+			p.stopReason = s.reminder(c)
 		}
 	}
 	if p.failedBegin != "" {

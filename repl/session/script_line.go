@@ -29,7 +29,7 @@ func (s *Sessions) Line(stmts []lang.Statement, run func([]lang.Statement) bool)
 		s.script.leaveOut(stmts[1:])
 		return ""
 	}
-	if len(stmts) > 0 && s.paste.stopsBefore(&s.clients, &stmts[0]) {
+	if len(stmts) > 0 && s.paste.stopsBefore(s, &stmts[0]) {
 		return s.paste.leaveOut(stmts)
 	}
 	if refusal := s.refuseStaleFix(stmts); refusal != "" {
@@ -43,7 +43,7 @@ func (s *Sessions) Line(stmts []lang.Statement, run func([]lang.Statement) bool)
 		return "nothing on this line was run"
 	}
 	for i := range stmts {
-		if s.paste.stopsBefore(&s.clients, &stmts[i]) {
+		if s.paste.stopsBefore(s, &stmts[i]) {
 			return s.paste.leaveOut(stmts[i:])
 		}
 		isLeftOut := s.haltsBefore(stmts[i])
