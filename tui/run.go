@@ -90,6 +90,7 @@ func Run(w *World) (*session.Failure, error) {
 	m, root := newProgramModel(w)
 	options := []tea.ProgramOption{
 		tea.WithInput(w.In), tea.WithOutput(w.output), tea.WithAltScreen(), tea.WithFPS(30),
+		tea.WithFilter(filterSize),
 	}
 	if w.Mouse {
 		options = append(options, tea.WithMouseCellMotion())
@@ -128,6 +129,16 @@ func Run(w *World) (*session.Failure, error) {
 	}
 	w.hasUserRun = !m.jobs.isBusy && (m.prompt.hasEnteredLine() || !m.hasScript() || w.Sessions.Quit())
 	return m.driver.Failed(), err
+}
+
+// filterSize gives the default size to Bubble Tea's renderer too. Without a width, the renderer does not
+// erase the rest of a line that has become shorter.
+func filterSize(_ tea.Model, msg tea.Msg) tea.Msg {
+	if size, isSize := msg.(tea.WindowSizeMsg); isSize {
+		size.Width, size.Height = withDefaultSize(size)
+		return size
+	}
+	return msg
 }
 
 // newProgramModel returns the model for w, and the tea.Model that runs it.

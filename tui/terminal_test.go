@@ -33,6 +33,14 @@ func TestDashOnTerminal(t *testing.T) {
 	s.Typed("n").Expect("bob").Typed(":GET bob\r").Expect("10").Typed("q").Ends(0)
 }
 
+func TestTerminalWithoutASizeErasesStaleText(t *testing.T) {
+	t.Parallel()
+	const eraseRestOfLine = "\x1b[K"
+	s := repltest.NewScreen(t, []string{"CONCLAVE_HISTORY="}, []string{"dash"})
+	s.Resize(0, 0)
+	s.Start().Expect("interactive").Expect(eraseRestOfLine).Typed("\x04").Ends(0)
+}
+
 func TestFlagsReachTheDashboardAndAFailureTheExitCode(t *testing.T) {
 	t.Parallel()
 	const mouseOn = "\x1b[?1002h"
