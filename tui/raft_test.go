@@ -89,6 +89,13 @@ func TestTimersRunDown(t *testing.T) {
 	}
 }
 
+func TestRepliesPointLeft(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 40).enter("CLUSTER REPLICAS 3 RANGES 1", "PUT a 1")
+	s.shows("entry #2 ─▸ n2 n3", "n1 ◂─ AppendEntriesReply ok", "─┤ n2 n3", "n1 ◂─ committed")
+	s.press(":KILL n1", "enter").pressUntil("n", "n3 ◂─ PreVoteReply").pressUntil("n", "n3 ◂─ RequestVoteReply")
+}
+
 func TestSnapshotInRaftView(t *testing.T) {
 	s := newHarness(t, "CLUSTER REPLICAS 3 RANGES 1; KILL n3; PUT a 1; PUT a 2; PUT a 3\n"+
 		"CHECKPOINT n1; RECOVER n3\n", 80, 24).press("g")

@@ -44,6 +44,13 @@ var requestsOf = map[string][]string{
 	view.MsgStateReply:    {view.MsgAskPeer, view.MsgStateRequest, view.MsgPrecommit},
 }
 
+// IsReply reports whether a kind of message answers a request, in Raft or in any other protocol.
+func IsReply(kind string) bool {
+	// The model does not pair these replies with their requests.
+	isUnpaired := kind == view.MsgWaiting || kind == view.MsgWrongRange || kind == view.MsgRoute
+	return requestsOf[kind] != nil || isUnpaired || protocol.IsRaftReply(kind)
+}
+
 // toCoordinator lists the kinds of message that a participant sends to the coordinator. In the trace,
 // the range of such a message is its sender. The range of any other is its receiver.
 var toCoordinator = []string{

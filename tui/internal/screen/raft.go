@@ -8,6 +8,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/internal/draw/rafttable"
+	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
@@ -24,6 +25,7 @@ import (
 //	  n2  follower  term 3 [1] [1]
 //	+2      n1 ├── AppendEntries prev=2 ─▸╌╌╌╌╌╌  n2 n3     the hidden arrows, the senders,
 //	                                                        an arrow, the receivers
+//	        n1 ◂─ AppendEntriesReply ok ───────┤ n2        a reply points left
 //
 // In a scene.Message, Words is the label, and Kind the type. RPC is the label of a Raft message in
 // the paper's terms, and Arguments is its part after the name; both are "" for other messages.
@@ -267,7 +269,7 @@ func idleHeartbeats(t *rafttable.Table) (r rpc, ok bool) {
 }
 
 // draw draws the senders, the arrow and the receivers, after a margin for the count of hidden
-// arrows.
+// arrows. A request points right and a reply left, so the leader or candidate stays on the left.
 func (r *rpc) draw(a canvas.Area, y int) {
 	const maxArrowWidth, wideScreen = 64, 80
 	namesWidth := len("n1 n2 n3 n4")
@@ -277,7 +279,14 @@ func (r *rpc) draw(a canvas.Area, y int) {
 	const countWidth, space = len("+99 "), 1
 	ar := arrow{from: countWidth + namesWidth + space}
 	ar.to = min(a.W-namesWidth-pictureMargins, ar.from+maxArrowWidth)
-	a.PutRight(ar.from-space, y, nodeList(r.from, namesWidth), style.Strong)
+	left, right := r.from, r.to
+	leftEnd, rightStart := ar.from-space, ar.to+space
+	if txntrace.IsReply(r.Kind) {
+		left, right = right, left
+		// An arrow covers the column of its sender, but not that of its receiver.
+		ar = arrow{from: ar.to - 1, to: ar.from - 1}
+	}
+	a.PutRight(leftEnd, y, nodeList(left, namesWidth), style.Strong)
 	repeats := ""
 	if r.times > 1 {
 		repeats = fmt.Sprint(" ×", r.times)
@@ -292,7 +301,7 @@ func (r *rpc) draw(a canvas.Area, y int) {
 		}
 	}
 	drawMessage(a, y, ar, m.withSuffix(repeats))
-	a.Put(ar.to+space, y, nodeList(r.to, namesWidth), style.Strong)
+	a.Put(rightStart, y, nodeList(right, namesWidth), style.Strong)
 }
 
 // nodeList names the nodes in w cells, and counts those that do not fit.

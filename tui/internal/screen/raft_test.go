@@ -109,10 +109,10 @@ func TestLeastImportantRaftArrowsAreHiddenFirst(t *testing.T) {
 func TestNarrowRaftArrowKeepsItsArguments(t *testing.T) {
 	long := strings.Repeat("Name", 12)
 	for kind, want := range map[string]string{
-		view.MsgAppendEntries:      "Append term 2",
-		view.MsgAppendEntriesReply: "term 2",
-		view.MsgRequestVoteReply:   "term 2",
-		view.MsgRequestVote:        "Short",
+		view.MsgAppendEntries:      "n1 ├─ Append term 2 ×2 ─▸ n2",
+		view.MsgAppendEntriesReply: "n2 ◂─ term 2 ×2 ─┤ n1",
+		view.MsgRequestVoteReply:   "n2 ◂─ term 2 ×2 ─┤ n1",
+		view.MsgRequestVote:        "n1 ├─ Short ×2 ─▸ n2",
 	} {
 		m := scene.Message{
 			From:      "n1",
@@ -125,7 +125,7 @@ func TestNarrowRaftArrowKeepsItsArguments(t *testing.T) {
 		p := painterOf(&scene.Scene{Raft: &scene.Raft{Finished: []scene.Message{m, m}}}, new(UI))
 		// Painting must not change the scene.
 		for range 2 {
-			checkRule(t, kind, sketch(drawn(60, 1, p.drawRPCs)[0]), "n1 ├─ "+want+" ×2 ─▸ n2")
+			checkRule(t, kind, sketch(drawn(60, 1, p.drawRPCs)[0]), want)
 		}
 	}
 }
