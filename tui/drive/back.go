@@ -17,7 +17,10 @@ func (d *Driver) Back() (bool, error) {
 	}
 	d.lastMovedBy = byEvent
 	last := d.undo[len(d.undo)-1]
-	if err := d.rewindTo(len(d.undo) - 1); err != nil || last.stmtRunAtOnce == nil {
+	if last.stmtRunAtOnce == nil {
+		return true, d.goBackTo(len(d.undo) - 1)
+	}
+	if err := d.rewindTo(len(d.undo) - 1); err != nil {
 		return true, err
 	}
 	// The number of its events is unknown, so run them all, each as an action, and undo the last.
@@ -34,7 +37,7 @@ func (d *Driver) Back() (bool, error) {
 		d.pushUndo()
 		d.stepEvent()
 	}
-	return true, d.rewindTo(len(d.undo) - 1)
+	return true, d.goBackTo(len(d.undo) - 1)
 }
 
 // BackBeat goes back by one step: to the start of the script's last step, or of a statement that
@@ -48,7 +51,7 @@ func (d *Driver) BackBeat() (bool, error) {
 func (d *Driver) rewindToLast(matches func(*undoEntry) bool) (bool, error) {
 	for i := range slices.Backward(d.undo) {
 		if matches(&d.undo[i]) {
-			return true, d.rewindTo(i)
+			return true, d.goBackTo(i)
 		}
 	}
 	return false, nil
@@ -88,10 +91,7 @@ func (d *Driver) Seek(step int) error {
 	d.interrupted.Store(false)
 	for d.nextStmt < target && !d.interrupted.Load() {
 		if isLastStep := d.script.stepEnd(d.nextStmt) == target; isLastStep {
-			// The driver keeps this scene, and marks the changes of the step by comparing with it.
-			// The screen's size is not known here.
-			const typicalCardRows = 12
-			d.Scene(Room{Rows: typicalCardRows})
+			d.baselineScene()
 		}
 		if !d.Next() {
 			break
@@ -110,8 +110,7 @@ type Place struct {
 
 // Place returns the current position, for Undo.
 func (d *Driver) Place() *Place {
-	entry := undoEntry{state: d.state, journalPos: d.sess.Mark()}
-	return &Place{entry, d.undo, d.version, d.selectedView}
+	return &Place{d.newUndoEntry(), d.undo, d.version, d.selectedView}
 }
 
 // Undo restores p if the driver has moved since, whether forward or back.
@@ -122,7 +121,7 @@ func (d *Driver) Undo(p *Place) error {
 		d.transcript = p.transcript
 		return nil
 	}
-	return d.restore(&p.undoEntry, p.undo)
+	return d.restoreWithMarks(&p.undoEntry, p.undo)
 }
 
 // undoIndex returns the index of an action's entry in the undo stack, or -1.
@@ -145,7 +144,7 @@ func (d *Driver) restore(entry *undoEntry, undo []undoEntry) error {
 	d.version++
 	d.state = entry.state
 	d.undo = undo
-	d.action = actionRecord{firstSeq: d.nextSeq()}
+	d.action = actionRecord{actionStart: entry.previous}
 	d.cache.lastScene = nil
 	d.cache.reset(d.sess.Cluster())
 	return nil
@@ -153,9 +152,9 @@ func (d *Driver) restore(entry *undoEntry, undo []undoEntry) error {
 
 // actionRecord is what a scene needs to know of an action, to mark what it has changed.
 type actionRecord struct {
-	before   *scene.Scene // the scene before it; nil after going back
-	firstSeq uint64       // of its trace events, if it has any
-	notice   string
+	actionStart
+	before *scene.Scene // the scene before it, or nil
+	notice string
 	// pauseNotice is about a breakpoint. It replaces the notice until the next statement, which
 	// may leave the breakpoint.
 	pauseNotice string
@@ -172,6 +171,21 @@ type undoEntry struct {
 	// stmtRunAtOnce is the statement that the action ran whole, if it could run event by event;
 	// else nil.
 	stmtRunAtOnce *activeStmt
+
+	// previous is the action that has led to this state.
+	previous          actionStart
+	previousHadEvents bool
+}
+
+func (d *Driver) newUndoEntry() undoEntry {
+	return undoEntry{
+		state:             d.state,
+		journalPos:        d.sess.Mark(),
+		journalLen:        d.sess.Entered(),
+		actionID:          d.version,
+		previous:          d.action.actionStart,
+		previousHadEvents: d.action.firstSeq < d.nextSeq(),
+	}
 }
 
 // maxUndo limits the undo stack. When it is full, the older half is dropped.
@@ -194,14 +208,10 @@ func (d *Driver) pushUndo() *undoEntry {
 		d.firstUndo = max(d.firstUndo-maxUndo/2, 0)
 	}
 	d.version++
-	d.undo = append(d.undo, undoEntry{
-		state:      d.state,
-		journalPos: d.sess.Mark(),
-		journalLen: d.sess.Entered(),
-		actionID:   d.version,
-	})
+	d.undo = append(d.undo, d.newUndoEntry())
 	c := d.sess.Cluster()
-	d.action = actionRecord{before: d.cache.lastScene, firstSeq: d.nextSeq()}
+	start := actionStart{actionID: d.version, firstSeq: d.nextSeq()}
+	d.action = actionRecord{actionStart: start, before: d.cache.lastScene}
 	d.cache.setCluster(c)
 	// The next scene reports which of these moves the action has completed.
 	d.replicaMovesBefore = replicaMoves(c)

@@ -14,6 +14,7 @@ import (
 // to compute.
 type sceneCache struct {
 	lastScene *scene.Scene // nil if none has been built
+	limits    Room         // of the latest scene
 	// raftViewAction is the latest action that had events. The Raft view marks its changes.
 	raftViewAction actionRecord
 	// replicaMoves has the Raft groups that were moving a replica in the last scene.
@@ -72,7 +73,7 @@ func (sc *sceneCache) reset(c *engine.Cluster) {
 	sc.trace, sc.events = nil, nil
 	sc.replicaMoves = nil
 	// No event is marked.
-	sc.raftViewAction = actionRecord{firstSeq: math.MaxUint64}
+	sc.raftViewAction = actionRecord{actionStart: actionStart{firstSeq: math.MaxUint64}}
 }
 
 // readTrace appends the trace events recorded since the previous scene, and keeps the last
@@ -107,7 +108,8 @@ func (d *Driver) Refresh() {
 		// Nothing has happened, so the marks of the last action stay.
 		return
 	}
-	d.action = actionRecord{before: cache.lastScene, firstSeq: lastShown + 1}
+	d.action = actionRecord{before: cache.lastScene}
+	d.action.firstSeq = lastShown + 1
 	cache.setCluster(c)
 	// An alarm reports each move of a replica that was in progress in the last scene, and has ended
 	// since.

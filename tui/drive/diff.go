@@ -8,7 +8,7 @@ import (
 )
 
 // markChanges sets the Changed flags of s by comparing it with the scene before the last action.
-// After going back, before is nil and nothing is marked, because nearly everything would be.
+// If before is nil, as for a new cluster, nothing is marked.
 func markChanges(s, before *scene.Scene) {
 	if before == nil {
 		return

@@ -92,7 +92,7 @@
 // Before each action the driver pushes an undo entry with the journal position and its own state.
 // Going back replays the journal up to that position (Sessions.Return), so no operation needs an
 // inverse. Going back by a whole step stops at an entry that starts a step of the script, or a
-// typed line.
+// typed line. It restores the marks of changes too (back_marks.go).
 //
 // # Scenes
 //

@@ -90,7 +90,8 @@ func New(sess *session.Sessions, script *Script) *Driver {
 	}
 	// The sessions then take snapshots, which make going back fast.
 	sess.ExpectBack()
-	d := &Driver{sess: sess, action: actionRecord{firstSeq: 1}}
+	d := &Driver{sess: sess}
+	d.action.firstSeq = 1
 	d.script = script
 	d.cache.downSummaries = map[string]nodeSummary{}
 	return d
@@ -303,6 +304,7 @@ func (d *Driver) dropOutdated(r *session.Result) {
 	if r.Error == nil && replacesCluster(r.Stmt) {
 		// With no scene to compare with, nothing of the new cluster is marked as changed.
 		d.action.before = nil
+		d.action.actionID = noBaseline
 		d.pinnedTxn = 0
 		d.txnRetries = nil
 	}

@@ -70,6 +70,7 @@ func (b *sceneBuilder) build() *scene.Scene {
 	b.addFirstFrame(s)
 	b.addLayout(s)
 	d.cache.lastScene = s
+	d.cache.limits = b.limits
 	// A later scene compares with these, to report each replica that has finished moving to another
 	// node.
 	d.cache.replicaMoves = replicaMoves(b.c)

@@ -93,7 +93,8 @@ func (s scheduleStepper) forward(by stepUnit) bool {
 // instead, it goes on with the rest of the script's step.
 func (s scheduleStepper) runToStop(stmt *activeStmt) {
 	d := s.d
-	start := d.nextSeq()
+	// The next action gets the next version as its ID.
+	start := actionStart{actionID: d.version + 1, firstSeq: d.nextSeq()}
 	isSamePlay := func() bool {
 		return d.active.isSchedule() && d.active.firstActionID == stmt.firstActionID
 	}
@@ -104,7 +105,7 @@ func (s scheduleStepper) runToStop(stmt *activeStmt) {
 		}
 	}
 	// Mark the changes of all those events.
-	d.action.firstSeq = start
+	d.action.actionStart = start
 	hasEnded := stmt.is(scriptStmt) && d.active == nil
 	if hasEnded && d.continuesAfter(stmt.group) {
 		// The rest of the step may start another PLAY.

@@ -141,7 +141,7 @@ func (p linePlayer) StepBack() (note string, err error) {
 	if entry := &d.undo[last]; entry.intervention != "" {
 		note = "undone: " + entry.intervention
 	}
-	return note, d.rewindTo(last)
+	return note, d.goBackTo(last)
 }
 
 // leaveFirstStep goes back from the first step of a fault, of the clock or of a revisited commit,
@@ -378,7 +378,9 @@ func (p linePlayer) maybeRerun(stmt *activeStmt) bool {
 		return false
 	}
 	// Mark the changes against the scene before stmt, as if it had run at once the first time.
-	d.action = stmt.changeBaseline
+	if line.isContinued {
+		d.action = stmt.changeBaseline
+	}
 	d.cache.lastScene = stmt.changeBaseline.before
 	line.isRerun = true
 	p.noteSkipped(p.run(line))
