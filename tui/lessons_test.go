@@ -154,8 +154,8 @@ func TestPictureOfFirstSteps(t *testing.T) {
 
 func TestReadmePicture(t *testing.T) {
 	s := newHarness(t, "", 80, 24).enter("CLUSTER SITES A=0 | B=0; SET mode locking")
-	s.enter("PLAY r1(A) r2(B) w1(B) w2(A)").shows("wait-for graph", "T2 ✗ victim")
-	checkPicture(t, s, "pictures/wait-for.svg", "a deadlock of T1 and T2, with the victim T2")
+	s.enter("PLAY r1(A) r2(B) w1(B) w2(A)").press("left").shows("a cycle: deadlock").hides("victim")
+	checkPicture(t, s, "pictures/wait-for.svg", "a deadlock: T1 and T2 wait for each other")
 }
 
 // checkPicture compares a picture of the manual with the current screen. -update redraws it.
