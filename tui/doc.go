@@ -91,21 +91,7 @@
 //
 // # Packages
 //
-//	scene            the state of the cluster at one instant, as plain data
-//	drive            steps a script forward and back, and builds scenes
-//	internal/focus   decides what a step is about
-//	internal/screen  lays a scene out around its focus, and paints it
-//	internal/grid    computes the usual height of each region
-//	internal/player  declares how drive plays the lines from the prompt
-//	internal/widget  adapts the bubbles components to the canvas
-//	internal/detail  holds the parts of a scene that only the screen reads
-//	internal/splash  is a command that draws the web site's first picture
-//	style            defines the themes as lipgloss styles
-//	canvas           is the grid of cells that the screen is painted on
-//	picture          exports a canvas as SVG
-//	quiet            keeps Bubble Tea from querying the terminal at startup
-//	layout           names the parts of the screen
-//	panel            is deprecated, and forwards to internal/screen
+// README.md lists the packages below this one, and says which of them are released.
 //
 // # Determinism
 //

@@ -18,8 +18,8 @@
 //   - The failure of a message is the effect of a fault: the message was lost, refused or late. A message
 //     is refused if its receiver is down. A rejection is a running participant's negative reply.
 //
-// Of a trace event, Seq is its position in the trace, What its kind, and Word the type of its message,
-// record, statement or reply. Says and Payload have its details.
+// Of a trace event, Seq is its position in the trace, and EventKind returns its kind. MessageType,
+// RecordType, Statement and ReplyType say what it is about. Payload and methods such as Key have its details.
 //
 // # Pipeline
 //
