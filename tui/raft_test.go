@@ -89,6 +89,14 @@ func TestTimersRunDown(t *testing.T) {
 	}
 }
 
+func TestRoleInATitleNamesItsRange(t *testing.T) {
+	t.Parallel()
+	newHarness(t, "", 80, 24).enter("CLUSTER REPLICAS 3", "RAFT a").shows("n1 r1 LEADER", "n2 r1 follower")
+	s := newHarness(t, "", 120, 40).enter("CLUSTER REPLICAS 3", "RAFT a")
+	s.shows("n1 r1 LEADER · leads < j", "n2 r1 follower · leads j–r")
+	s.enter("RAFT joe").shows("n1 r2 follower · leads < j", "n2 r2 LEADER")
+}
+
 func TestRepliesPointLeft(t *testing.T) {
 	t.Parallel()
 	s := newHarness(t, "", 120, 40).enter("CLUSTER REPLICAS 3 RANGES 1", "PUT a 1")

@@ -293,7 +293,7 @@ func TestCardsUseTheirRoom(t *testing.T) {
 	}
 	newHarness(t, "", 200, 50).enter(keys).shows("a29=1 committed @2").hides("……", "more…")
 	newHarness(t, "", 120, 40).enter("CLUSTER NODES 5 REPLICAS 5 RANGES 1").
-		shows("n1 LEADER", "n2 follower")
+		shows("n1 r1 LEADER", "n2 r1 follower")
 	newHarness(t, "", 120, 40).enter("CLUSTER SITES A | B", "MSET A 1 B 2").shows("@3 n2, n3")
 }
 

@@ -289,7 +289,11 @@ func (p *painter) drawCardTitle(a canvas.Area, c *card) {
 	firstWord, _, _ := strings.Cut(state.Text, " ")
 	stateText := longestFit(right-x, padded(state.Text), state.Text, padded(firstWord))
 	end := a.PutRight(right, 0, stateText, state.Ink)
-	if role := p.raftRole(n); role.Text != "" && x+phrase.Width(role.Text) <= end {
+	role := p.raftRole(n)
+	showsRole := role.Text != "" && x+phrase.Width(role.Text) <= end
+	if showsRole {
+		// A title without room for the range has none for keys either.
+		role.Text = longestFit(end-x, p.s.Raft.Table.Range+" "+role.Text, role.Text)
 		x = a.Put(x, 0, role.Text+" ", role.Ink)
 	}
 	w := end - x
@@ -297,6 +301,10 @@ func (p *painter) drawCardTitle(a canvas.Area, c *card) {
 	title := span{keys, style.Dim}
 	if c.isWide && phrase.Width(n.Range) <= w {
 		title.Text = n.Range
+	}
+	if leadsKeys := n.Span != "" || n.Items != ""; showsRole && leadsKeys {
+		// The keys are those that the node leads, which need not be in the role's range.
+		title.Text = longestFit(w, append(affix("· leads ", c.keyWordings(), ""), "")...)
 	}
 	if c.facts.IsCoordinator && p.hasVotingBegun() && p.cardsShowSubject() {
 		title = span{longestFit(w, detail.Coordinator, "coord."), style.Text}
