@@ -235,7 +235,7 @@ func (t *Text) appendStatus(dst []byte, r *session.Result, notes []string) []byt
 // appendPairs appends the keys and values of a SCAN in two columns.
 func (t *Text) appendPairs(dst []byte, r *session.Result, notes []string) []byte {
 	if len(r.Pairs) == 0 {
-		return t.appendLine(dst, label{dim, "EMPTY"}, "no keys in that range", notes)
+		return t.appendLine(dst, label{dim, "EMPTY"}, describeEmpty(r.Stmt), notes)
 	}
 	dst = t.appendNotes(dst, notes)
 	limit := 0

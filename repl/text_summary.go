@@ -99,6 +99,19 @@ func valueLabel(v result.Optional) label {
 	return label{bold, quoteData(v.S)}
 }
 
+// describeEmpty says why a SCAN or an MGET has returned no pairs.
+func describeEmpty(st lang.Stmt) string {
+	mget, isMGet := st.(lang.MGet)
+	if !isMGet {
+		return "no keys in that range"
+	}
+	var keys []string
+	for _, key := range mget.Keys {
+		keys = append(keys, quoteData(key))
+	}
+	return "no value for " + phrase.Clip(phrase.Or(keys))
+}
+
 // Summary returns the sentences with which Text follows "ok", in one line.
 func Summary(r *session.Result) string {
 	if len(r.Told) > 1 {

@@ -200,7 +200,7 @@ func (q *query) fill(r *Result) {
 	// Verb is "inserted", "updated" or "deleted". The number of such rows is the result's value.
 	if q.Verb != "" && q.Columns == nil {
 		r.HasValue, r.Value.S = true, strconv.Itoa(q.Count)
-		r.Told = append([]string{phrase.Form(q.Count, "row") + " " + q.Verb}, r.Told...)
+		r.Told = append([]string{phrase.Form(q.Count, "row") + " " + sqlexec.VerbOf(&q.Answer)}, r.Told...)
 	}
 	if q.File != nil { // an IMPORT; File.Left lists the rows that it skipped
 		q.imported.Inserted, q.imported.Created, r.ImportedInto = true, q.Created, q.File

@@ -95,7 +95,7 @@ func (s *connSession) SetWaiting(statement string, ticket *engine.Ticket) {
 func (s *connSession) ShowAnswer(statement string, answer *exec.Answer, err *sqlerr.Error) {
 	became := answer.Became
 	r := &session.Result{Statement: statement, Stmt: lang.Select{}, Became: &became, HasValue: true}
-	count, verb := answer.Count, answer.Verb
+	count, verb := answer.Count, exec.VerbOf(answer)
 	if verb == "" {
 		count, verb, r.HasValue = len(answer.Rows), "returned", answer.Columns != nil
 	}

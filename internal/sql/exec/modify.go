@@ -315,6 +315,9 @@ func (in *insert) writeRow(r *Executor, c rowChange, columns []int) {
 	}
 	r.addChange(c, columns)
 	in.recordRow(r, c.after)
+	if in.isMain && c.before != nil && !r.halted {
+		r.numUpdated++
+	}
 	in.upsert = upsert{}
 }
 

@@ -29,6 +29,7 @@ import (
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
+	"fmt"
 )
 
 // Job describes what to run: a statement, an import, or TABLES if both are nil.
@@ -101,6 +102,19 @@ type Answer struct {
 	Tag      string   // PostgreSQL's command tag, without its count
 	Notices  []string // what IF EXISTS and IF NOT EXISTS have skipped
 	Warnings []string
+
+	numUpdated int // the rows of Count that ON CONFLICT DO UPDATE has updated
+}
+
+// VerbOf is a.Verb for people: it says so if an INSERT has updated rows.
+func VerbOf(a *Answer) string {
+	switch a.numUpdated {
+	case 0:
+		return a.Verb
+	case a.Count:
+		return "updated"
+	}
+	return fmt.Sprintf("written: %d inserted, %d updated", a.Count-a.numUpdated, a.numUpdated)
 }
 
 // Run is a job in progress. It must not be copied after Start.
