@@ -44,8 +44,7 @@ func (r *runner) readStatements(p *lang.Parser, count *int) (string, []lang.Stat
 		}
 		stmts, _ := p.Line(nil, line, *count)
 		if len(stmts) > 0 || !p.Open() {
-			p.Abandon() // after a missing semicolon, the rest of the line does not run
-			return lang.OneLine(all), stmts, nil
+			return lang.OneLine(all), prompt.EndLine(p, stmts), nil
 		}
 		// The hint is not shown in the middle of a paste, when typeahead is waiting.
 		if !r.sqlHintShown && !r.tty.Ahead() {

@@ -195,7 +195,10 @@ func (r *runner) runLine(stmts []lang.Statement) bool {
 		}
 	}
 	isPasted := r.tty != nil && terminalHooks.PasteOfLine(r.tty) != 0
-	if !isPasted && (len(stmts) < 2 || r.opts.KeepGoing) {
+	// At a terminal, Line must see a fix, to refuse it if it is stale.
+	mayBeFix := r.tty != nil && len(stmts) > 1 && isA[lang.Back](stmts[0])
+	runsAll := len(stmts) < 2 || r.opts.KeepGoing
+	if runsAll && !isPasted && !mayBeFix {
 		return r.runAll(stmts, at)
 	}
 	sess, more := r.sess.Load(), true

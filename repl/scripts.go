@@ -14,6 +14,7 @@ import (
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/textfile"
 	"conclave/repl/internal/trait"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
 	"conclave/repl/session"
@@ -48,8 +49,10 @@ func parseAll(o *Options) ([]script, bool) {
 		for _, e := range syntaxErrs {
 			ok = false
 			fmt.Fprintln(o.Stderr, e.Error())
-			if e.Meant != "" {
-				fmt.Fprintln(o.Stderr, lang.Escape(fmt.Sprintf("%s:%d: fix: %s", name, e.Pos.Line, e.Meant)))
+			if fix := warning.Next(e.Meant); fix != nil {
+				fix.Session = e.Session
+				line := lang.Ended(fix.Line("", 0))
+				fmt.Fprintln(o.Stderr, lang.Escape(fmt.Sprintf("%s:%d: fix: %s", name, e.Pos.Line, line)))
 			}
 		}
 		scripts = append(scripts, script{name, stmts, lesson.Of(name, src).Number > 0, src})

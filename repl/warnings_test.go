@@ -18,6 +18,13 @@ func TestTabTypesFix(t *testing.T) {
 	s.Typed("\x04").Ends(0)
 }
 
+func TestFixOfMissingSemicolonKeepsBothStatements(t *testing.T) {
+	s := startScreen(t)
+	s.TypedAt("kv> ", "SELECT 1").TypedAt("-> ", "SELECT 2").Expect("Tab types the fix")
+	s.Expect("kv> ").Typed("\t").Expect("kv> SELECT 1; SELECT 2;")
+	s.Typed("\x15\x04").Ends(0)
+}
+
 func TestPasteWithoutNewlineIsShown(t *testing.T) {
 	s := startScreen(t)
 	s.Expect("kv> ").Typed(pasted("PUT bob 10")).Expect("kv> PUT bob 10")

@@ -146,8 +146,7 @@ func (p *promptLine) parseAndRun(text string) tea.Cmd {
 	if len(stmts) == 0 && p.continuesSQL() {
 		return nil
 	}
-	// This line has ended one statement, so SQL that it leaves unfinished is discarded.
-	p.parser.Abandon()
+	stmts = prompt.EndLine(&p.parser, stmts)
 	m.addToHistory(whole)
 	if len(stmts) == 0 || isPastedOutput(stmts[0]) {
 		return nil

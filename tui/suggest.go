@@ -114,13 +114,13 @@ func exampleKeys(ranges []engine.RangeView, candidates []string) (keys []string)
 	return keys
 }
 
-// suggestion returns the line that tab types on an empty line, and what it is for. That is the next
-// statement of the guided commit, or else the fix of the latest mistake.
+// suggestion returns the line that tab types on an empty line, and what it is for. That is the fix on
+// the screen, or else the next statement of the guided commit.
 func (p *promptLine) suggestion() (line, purpose string) {
-	if statement, purpose := p.guidedStatement(); statement != "" {
-		return statement, purpose
+	if fix := detail.FactsOf(&p.m.scene.Step).Fix; fix != "" {
+		return fix, ""
 	}
-	return detail.FactsOf(&p.m.scene.Step).Fix, ""
+	return p.guidedStatement()
 }
 
 // guidedStatement returns a statement to suggest, or "", and what it is for. The

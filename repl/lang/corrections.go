@@ -195,6 +195,7 @@ func explainTxnID(st Stmt, id TxnID, isLeading bool, err *Error) bool {
 		return false
 	case does.Has(trait.Begins):
 		err.Meant = text
+		err.Txn = id
 		prefix := id.String() + ":"
 		err.Message = "a transaction gets its ID when it begins: write " + text + ". To name its " +
 			"session, write " + prefix + " " + text + ", and " + prefix + " before each of its statements"

@@ -92,12 +92,12 @@ func (p *Parser) reparseWithUnicodeSpaces(out []Statement, line string, lineNo i
 	for i := range stmts {
 		k := len(out) + i
 		if k >= len(p.out) || !reflect.DeepEqual(stmts[i].Node, p.out[k].Node) {
-			typo := &warning.Typo{Warning: warning.UnicodeSpace()}
+			var fix *warning.Fix
 			if len(p.errs) == 0 && k < len(p.out) {
-				typo.Meant = p.out[k].Canonical()
-				typo.NeedsUndo = !RowOf(stmts[i].Node).Does.Has(trait.Inspects)
+				fix = warning.Next(p.out[k].Canonical())
+				fix.Undoes = !RowOf(stmts[i].Node).Does.Has(trait.Inspects)
 			}
-			stmts[i].setTypo(typo)
+			stmts[i].setTypo(warning.WithFix(warning.UnicodeSpace(), fix))
 		}
 	}
 	p.out, p.errs = append(out, stmts...), nil

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/sql/parse"
 	"conclave/repl/internal/extension"
 	"conclave/repl/internal/trait"
@@ -19,8 +20,8 @@ type spellingField = extension.SpellingField
 
 func (s *Statement) written() *extension.Spelling { return extension.SpellingIn(&s.spellingField) }
 
-func (s *Statement) setTypo(typo *warning.Typo) {
-	s.written().Typo = typo
+func (s *Statement) setTypo(typo warning.Warning) {
+	s.written().Typo = &typo
 	s.Remark = typo.Message
 }
 
@@ -31,9 +32,15 @@ func (p *Parser) accept(st *Statement, toks []token) {
 	} else if !isPlain(toks) || isOverRange(st.Node) {
 		p.checkSpelling(st, toks)
 	}
+	switch st.Node.(type) {
+	case Begin, SetTransaction, Set, setParameter:
+		st.written().NamesReadUncommitted = slices.ContainsFunc(toks[:len(toks)-1], isUncommitted)
+	}
 	st.BareName = p.bareName(st.Node, toks)
 	p.out = append(p.out, *st)
 }
+
+func isUncommitted(t token) bool { return strings.Contains(upper(t.text), "UNCOMMITTED") }
 
 // checkAssignments looks for a typo in the text of an UPDATE.
 func (s *Statement) checkAssignments(text string) {
@@ -41,11 +48,10 @@ func (s *Statement) checkAssignments(text string) {
 	if w.Code == "" {
 		return
 	}
-	typo := &warning.Typo{Warning: w, NeedsUndo: true}
 	if tree, err := parse.Parse(meant, parse.Pos{}); err == nil {
-		typo.Meant = tree.Text + ";"
+		w = warning.WithFix(w, warning.Instead(tree.Text))
 	}
-	s.setTypo(typo)
+	s.setTypo(w)
 }
 
 // isPlain reports whether a statement has no comment and no punctuation, like most of a long script.
@@ -71,10 +77,10 @@ func (p *Parser) checkSpelling(st *Statement, toks []token) {
 		return
 	}
 	typo := p.typoInComment(st.Node, toks)
-	if typo == nil {
+	if typo.Code == "" {
 		typo = p.typoInArguments(st.Node, toks)
 	}
-	if typo != nil {
+	if typo.Code != "" {
 		st.setTypo(typo)
 		return
 	}
@@ -86,23 +92,27 @@ func (p *Parser) checkSpelling(st *Statement, toks []token) {
 // hasKeyArguments reports whether isKey can tell the keys of st from its other words.
 func hasKeyArguments(st Stmt) bool {
 	switch st.(type) {
-	case Get, Put, Delete, Incr, CPut, Lock, MSet, MGet, Exists, Do, When:
+	case Lock, MGet, Exists, Do, When:
 		return true
 	}
-	return false
+	row := RowOf(st)
+	return row.writesKeys() || row.operation().ReadsOneKey()
 }
 
 // findArithmetic returns the unquoted values of st that compute with their key, or nil.
 func findArithmetic(st Stmt, toks []token) (list *[]warning.Assignment) {
 	for i := 1; i < len(toks)-2; i++ {
-		value := &toks[i+1]
-		if fold(toks[i-1].text, "CPUT") {
-			// The new value follows the expected one.
-			value = &toks[i+2]
+		if !isKey(st, toks, i) {
+			continue
 		}
-		isValue := isKey(st, toks, i) && !isKey(st, toks, i+1)
+		// The value is the last operand of an operation. In MSET, it follows its key.
+		numOperands := 1
+		if _, isMSet := st.(MSet); !isMSet {
+			numOperands = len(operation.Named(upper(toks[i-1].text)).Operands)
+		}
+		value := &toks[min(i+numOperands, len(toks)-1)]
 		a := warning.Assignment{Key: toks[i].text, Value: value.text}
-		if isValue && value.kind == kWord && a.IsArithmetic() {
+		if numOperands > 0 && value.kind == kWord && a.IsArithmetic() {
 			list = cmp.Or(list, new([]warning.Assignment))
 			*list = append(*list, a)
 		}
@@ -118,15 +128,15 @@ func markFollowed(line []Statement) {
 	}
 }
 
-// typoInComment returns a typo if the comment after st was probably not meant as one, or else nil.
-func (p *Parser) typoInComment(st Stmt, toks []token) *warning.Typo {
+// typoInComment returns a warning if the comment after st was probably not meant as one.
+func (p *Parser) typoInComment(st Stmt, toks []token) warning.Warning {
 	end := &toks[len(toks)-1]
 	isSpaced := strings.HasPrefix(end.text, "# ") || strings.HasPrefix(end.text, "-- ")
 	if end.kind != kEnd || end.text == "" || isSpaced {
-		return nil
+		return warning.Warning{}
 	}
 	if toks[0].kind == kSQL || len(toks) < 2 {
-		return nil
+		return warning.Warning{}
 	}
 	var comment warning.Comment
 	comment.Text, comment.Statements = p.cutStatements(end.text)
@@ -134,28 +144,32 @@ func (p *Parser) typoInComment(st Stmt, toks []token) *warning.Typo {
 		incr, isIncr := st.(Incr)
 		if amount := comment.Text[len("-"):]; isIncr && !incr.HasBy && isInteger(amount) {
 			meant := joinStatements(Canonical(st)+" "+amount, comment.Statements)
-			return &warning.Typo{Warning: w, Meant: meant, NeedsUndo: true}
+			return warning.WithFix(w, warning.Instead(meant))
 		}
-		return &warning.Typo{Warning: w, Meant: comment.Statements}
+		return warning.WithFix(w, warning.Next(comment.Statements))
 	}
 	value := &toks[len(toks)-2]
 	isAdjacent := end.pos.Col == value.pos.Col+utf8.RuneCountInString(value.text)+1
-	if !foldIn(Keyword(st), []string{"PUT", "CPUT", "MSET"}) || value.kind != kWord || !isAdjacent {
-		return nil
+	_, isMSet := st.(MSet)
+	if endsInValue := isMSet || RowOf(st).operation().EndsInValue(); !endsInValue || value.kind != kWord || !isAdjacent {
+		return warning.Warning{}
 	}
 	w := warning.ForCutValue(value.text, comment)
 	if w.Code == "" {
-		return nil
+		return warning.Warning{}
 	}
 	whole := slices.Clone(toks)
 	whole[len(toks)-2] = token{kind: kQuoted, text: value.text + " " + comment.Text}
-	_, isConditional := st.(CPut)
 	meant := joinStatements(Canonical(tryParse(whole)), comment.Statements)
-	return &warning.Typo{Warning: w, Meant: meant, NeedsUndo: isConditional}
+	// A blind write needs no undo, because the fix overwrites its value.
+	if RowOf(st).operation().Reads {
+		return warning.WithFix(w, warning.Instead(meant))
+	}
+	return warning.WithFix(w, warning.Next(meant))
 }
 
-// typoInArguments returns a typo if a key, a value or a range of st looks like one, or else nil.
-func (p *Parser) typoInArguments(st Stmt, toks []token) *warning.Typo {
+// typoInArguments returns a warning if a key, a value or a range of st looks mistyped.
+func (p *Parser) typoInArguments(st Stmt, toks []token) warning.Warning {
 	if hasKeyArguments(st) {
 		return p.typoInWords(st, toks)
 	}
@@ -163,47 +177,36 @@ func (p *Parser) typoInArguments(st Stmt, toks []token) *warning.Typo {
 	case Scan:
 		return typoInScan(st)
 	case Invariant:
-		if w := warning.ForRange(st.From, st.To); w.Code != "" {
-			return &warning.Typo{Warning: w}
-		}
+		return warning.ForRange(st.From, st.To)
 	case After:
 		inner := toks[max(0, slices.IndexFunc(toks, isWriteKeyword)):]
-		if typo := p.typoInArguments(st.Then, inner); typo != nil {
-			return &warning.Typo{Warning: typo.Warning}
-		}
+		return warning.WithFix(p.typoInArguments(st.Then, inner), nil)
 	}
-	return nil
+	return warning.Warning{}
 }
 
-func typoInScan(st Scan) *warning.Typo {
+func typoInScan(st Scan) warning.Warning {
 	if prefix, hasStar := strings.CutSuffix(st.From, "*"); hasStar && prefix != "" && !st.HasTo {
 		st.Span = Span{IsPrefix: true, Prefix: prefix}
-		return &warning.Typo{Warning: warning.Wildcard(prefix, Canonical(st)), Meant: Canonical(st)}
+		return warning.WithFix(warning.Wildcard(prefix, Canonical(st)), warning.Next(Canonical(st)))
 	}
 	w := warning.ForRange(st.From, st.To)
-	if w.Code == "" {
-		return nil
+	if w.Code == "" || st.From == st.To {
+		return w
 	}
-	typo := &warning.Typo{Warning: w}
-	if st.From != st.To {
-		st.From, st.To = st.To, st.From
-		typo.Meant = Canonical(st)
-	}
-	return typo
+	st.From, st.To = st.To, st.From
+	return warning.WithFix(w, warning.Next(Canonical(st)))
 }
 
-// typoInWords returns the typo of the first misspelt word, or nil. Its Meant corrects all words.
-func (p *Parser) typoInWords(st Stmt, toks []token) *warning.Typo {
+// typoInWords returns the warning on the first misspelt word. Its fix corrects all words.
+func (p *Parser) typoInWords(st Stmt, toks []token) warning.Warning {
 	var first warning.Warning
 	for i := 1; i < len(toks)-1 && first.Code == ""; i++ {
 		first, _ = p.checkWord(st, toks, i)
 	}
 	if first.Code == "" {
-		return nil
+		return warning.Warning{}
 	}
-	_, isGet := st.(Get)
-	_, isMGet := st.(MGet)
-	typo := &warning.Typo{Warning: first, NeedsUndo: !isGet && !isMGet}
 	corrected := []token{toks[0]}
 	for i := 1; i < len(toks); i++ {
 		w, meant := p.checkWord(st, toks, i)
@@ -211,16 +214,19 @@ func (p *Parser) typoInWords(st Stmt, toks []token) *warning.Typo {
 		case w.Code == "":
 			corrected = append(corrected, toks[i])
 		case meant == "" || strings.Contains(meant, ";"):
-			return typo
+			return first
 		default:
 			corrected = append(corrected, wordsAt(toks[i].pos, meant)...)
 		}
 	}
-	typo.Meant = Canonical(tryParse(corrected))
+	meant := tryParse(corrected)
 	if pairs := assignedPairs(toks); pairs != nil {
-		typo.Meant = Canonical(MSet{Pairs: pairs})
+		meant = MSet{Pairs: pairs}
 	}
-	return typo
+	if _, isMGet := st.(MGet); isMGet || RowOf(st).operation().OnlyReads() {
+		return warning.WithFix(first, warning.Next(Canonical(meant)))
+	}
+	return warning.WithFix(first, warning.Instead(Canonical(meant)))
 }
 
 // assignedPairs returns the pairs of a PUT or an MSET whose arguments all have the form key=value, or nil.

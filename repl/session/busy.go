@@ -1,10 +1,9 @@
 package session
 
 import (
-	"strings"
-
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
@@ -26,7 +25,7 @@ func (w *wait) busyError(s *Sessions) *Error {
 		cancelled = "the wait"
 	}
 	if on.Reason == view.WaitInDoubt {
-		err.Fix = s.repairOfDoubt(on.Txn)
+		err.Fix = s.offer(w.client, s.repairOfDoubt(on.Txn))
 	}
 	if err.Fix != "" {
 		return err.Advise("%s ends the wait. ROLLBACK cancels %s.", err.Fix, cancelled)
@@ -34,11 +33,11 @@ func (w *wait) busyError(s *Sessions) *Error {
 	return err.Advise("ROLLBACK cancels %s; AWAIT %s advances time.", cancelled, w.client.Name)
 }
 
-// repairOfDoubt returns the statements after which the participants of a transaction learn its outcome, or
-// "" if no fault keeps them from that, or if it awaits a COMMIT PREPARED.
-func (s *Sessions) repairOfDoubt(txn uint64) string {
+// repairOfDoubt returns the fix after which the participants of a transaction learn its outcome, or
+// nil if no fault keeps them from that, or if it awaits a COMMIT PREPARED.
+func (s *Sessions) repairOfDoubt(txn uint64) *warning.Fix {
 	if _, decision := decisionAdvice(s, txn, "COMMIT"); decision != "" {
-		return ""
+		return nil
 	}
-	return strings.Join(s.repairs(), "; ")
+	return warning.Next(s.repairs()...)
 }

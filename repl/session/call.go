@@ -82,7 +82,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	call.initResult(s, &st, notes)
 	call.addToJournal(s, &journal.Entry{Statement: st, At: at})
 	if !s.replaying {
-		misread.addTo(s, call)
+		misread.addTo(call)
 		call.warnBeforeRun(s, &st, written)
 	}
 	s.clients.trackStatement(c, &st)
@@ -315,9 +315,14 @@ func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) 
 		c.trackFailure(r)
 	}
 	if r.Error != nil || len(c.missing.now) > 0 || len(s.incomplete) > 0 {
-		s.trackWrites(c, r, entry)
+		s.trackWrites(c, r)
 	}
-	s.lastFix.track(r)
+	if s.clients.mayHaveRetries && r.Status == OK {
+		s.cancelOthersRetries(c, r)
+	}
+	if r.Warnings != nil {
+		s.offerFixOfWarnings(c, r, entry)
+	}
 	if e := r.Error; e != nil && e.Code == errcode.Deadlock && e.Other != 0 {
 		e.Policy = s.settings.Engine().Deadlock
 	}

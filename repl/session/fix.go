@@ -1,57 +1,137 @@
 package session
 
 import (
-	"fmt"
-	"strings"
+	"cmp"
+	"slices"
 
 	"conclave/internal/text/phrase"
+	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 )
 
-// A fix that begins with BACK is right only as the next line. A user who first looks at the data, and
-// then copies the fix from the screen, would undo another statement and keep the mistake.
+// This file turns a fix into the line that a result shows. Such a line is right only if it is entered
+// next: a user who first reads a key, and then copies BACK; PUT cat 7 from the screen, would undo that read
+// and keep the mistake. So the prompt remembers what it has offered, and refuses a fix that has become stale.
 
-// undoingFix is the latest fix that begins with BACK.
-type undoingFix struct {
-	line      string // or "" if there is none
-	session   string
-	statement string // the mistaken statement, in canonical form
+// offeredFix is a fix that can become stale.
+type offeredFix struct {
+	warning.Fix
+	line string
+	// current is the session that was current at the mistake, and so will be after BACK.
+	current string
+	// lastTxn and wasInTxn describe the session of the fix when it was offered.
+	lastTxn  uint64
+	wasInTxn bool
 }
 
-// track records the fix of a result.
-func (f *undoingFix) track(r *Result) {
-	for _, w := range r.Warnings {
-		if strings.HasPrefix(w.Fix, warning.UndoPrefix) {
-			*f = undoingFix{line: w.Fix, session: r.Session, statement: r.Statement}
+// offer returns the line of a fix, which may be nil, for a mistake of session c.
+func (s *Sessions) offer(c *client, fix *warning.Fix) string {
+	const maxKept = 100
+	if fix == nil {
+		return ""
+	}
+	o := offeredFix{Fix: *fix, current: s.clients.current.Name, lastTxn: c.LastTxn, wasInTxn: c.Txn != nil}
+	o.Session = cmp.Or(fix.Session, c.Name)
+	o.line = s.formatFix(&o)
+	if s.config.Policy == Prompt && (fix.Undoes || fix.IsForTxn) {
+		s.offered = append(s.offered[max(len(s.offered)-maxKept, 0):], o)
+	}
+	return o.line
+}
+
+// formatFix returns the line that applies a fix now, or "" if the statement to undo is gone.
+func (s *Sessions) formatFix(o *offeredFix) string {
+	if !o.Undoes {
+		return lang.Ended(o.Line(s.clients.current.Name, 0))
+	}
+	entry := s.journal.IndexAfter(o.Entry) - 1
+	if entry < 0 {
+		return ""
+	}
+	return lang.Ended(o.Line(o.current, s.journal.CountUndo(entry)))
+}
+
+// offerFixOfWarnings formats the fix of one of the warnings in r, because only one line can be entered
+// next. It prefers a fix that undoes r's statement, whose index in the journal is entry.
+func (s *Sessions) offerFixOfWarnings(c *client, r *Result, entry int) {
+	endsLine := !s.line.isFollowed && r.By == "" && !s.replaying
+	canReturn := s.external == nil && s.script.depth == 0 && hooks{}.CanReturn(s)
+	var chosen *warning.Warning
+	var fix warning.Fix
+	for i, w := range r.Warnings {
+		r.Warnings[i] = warning.WithFix(w, nil)
+		candidate := warning.FixOf(w)
+		if candidate == nil || !endsLine || fix.Undoes {
+			continue
+		}
+		if !candidate.Undoes || (canReturn && s.journal.IsNextToUndo(entry)) {
+			chosen = &r.Warnings[i]
+			fix = *candidate
 		}
 	}
+	if chosen == nil {
+		return
+	}
+	fix.Entry = s.journal.ID(entry)
+	chosen.Fix = s.offer(c, &fix)
+	if r.Error != nil {
+		r.Error.Fix = ""
+	}
 }
 
-// is reports whether stmts are those of the fix.
-func (f *undoingFix) is(stmts []lang.Statement) bool {
-	if f.line == "" || len(stmts) == 0 {
-		return false
-	}
-	if _, undoes := stmts[0].Node.(lang.Back); !undoes {
-		return false
-	}
-	own, _ := lang.ParseLine(f.line, 1)
-	return lang.InOneLine(own) == lang.InOneLine(stmts)
-}
-
-// refuseStaleFix returns a sentence if a line at the prompt is a fix that would now undo another
-// statement, and otherwise "". It refuses a fix only once.
+// refuseStaleFix returns a sentence if a line at the prompt is a fix that would now act on other work than
+// its mistake, and otherwise "". It refuses a fix only once.
 func (s *Sessions) refuseStaleFix(stmts []lang.Statement) string {
-	if s.config.Policy != Prompt || !s.lastFix.is(stmts) {
+	if s.config.Policy != Prompt || len(s.offered) == 0 {
 		return ""
 	}
-	fix := s.lastFix
-	s.lastFix = undoingFix{}
-	n := s.journal.CountUndoOf(fix.session, fix.statement)
-	if n <= 1 {
-		return ""
+	line := lang.Ended(lang.InOneLine(stmts))
+	refusal := ""
+	for _, o := range s.offered {
+		if o.line != line {
+			continue
+		}
+		lineNow := s.formatFix(&o)
+		c := s.clients.find(o.Session)
+		hasSameTxn := c != nil && c.LastTxn == o.lastTxn && (c.Txn != nil) == o.wasInTxn
+		switch {
+		case o.IsForTxn && !hasSameTxn:
+			refusal = "not run: this fix was for an earlier transaction of " + phrase.Session(o.Session)
+		case lineNow == line:
+			return ""
+		case lineNow == "":
+			refusal = cmp.Or(refusal, "not run: this fix was for a statement that has been undone")
+		case o.Undoes:
+			mistake := s.journal.Entry(s.journal.IndexAfter(o.Entry) - 1)
+			refusal = "not run: this fix is for " + phrase.Clip(mistake.Text()) +
+				". To undo that and all that followed it: " + lineNow
+		default:
+			refusal = "not run: USE has changed the session, so this fix is now " + lineNow
+		}
 	}
-	return fmt.Sprintf("not run: this fix is for %s. To undo that and all that followed it: BACK %d; %s",
-		phrase.Clip(fix.statement), n, strings.TrimPrefix(fix.line, warning.UndoPrefix))
+	s.offered = slices.DeleteFunc(s.offered, func(o offeredFix) bool { return o.line == line })
+	return refusal
+}
+
+// accepts reports whether the state of the session allows st, so that a fix may run it next.
+func (c *client) accepts(st lang.Stmt) bool {
+	if _, isRollback := st.(lang.Rollback); isRollback {
+		return c.Txn != nil || c.waiting() != nil
+	}
+	does := lang.RowOf(st).Does
+	// COMMIT PREPARED and the statements of a saga end transactions of their own.
+	endsOpenTxn := does.Has(trait.Ends) && lang.RowOf(st).Group == lang.GroupData && !isDecision(st)
+	options := &c.conn.Txn.Options
+	switch {
+	case !usesTxn(st) || c.canRecover(st):
+		return true
+	case c.waiting() != nil || c.conn.HasFailed():
+		return false
+	case c.Txn == nil:
+		return !endsOpenTxn
+	case does.Has(trait.Writes):
+		return !options.ReadOnly && options.AsOf == 0
+	}
+	return endsOpenTxn || does.Has(trait.Transactional)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/text/synonym"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
@@ -45,10 +46,11 @@ func writeOf(st lang.Stmt, text string) (w warning.Write, isWrite bool) {
 	_, w.IsImport = st.(lang.Import)
 	for _, op := range opsOf(st) {
 		w.Keys = append(w.Keys, op.Key)
-		w.Overwrites = op.Kind != engine.OpIncr
+		w.Overwrites = !operation.Of(op.Kind).Reads || operation.Of(op.Kind).Has(operation.FieldNew)
 	}
 	if tree := lang.TreeOf(st); tree != nil {
 		w.Table = tree.Table.Is
+		w.Verb, _, _ = strings.Cut(text, " ")
 		_, isInsert := st.(lang.Insert)
 		// The result of an EXECUTE has its own text, and the tree of the prepared statement.
 		w.Inserts = isInsert || tree.Text != text
@@ -56,11 +58,52 @@ func writeOf(st lang.Stmt, text string) (w warning.Write, isWrite bool) {
 	return w, lang.RowOf(st).Does.Has(trait.Writes)
 }
 
-// missingWriteOf describes a statement that has had no effect. It returns nil unless that is a write, or
-// would have undone writes.
-func missingWriteOf(st lang.Stmt, text string, cause warning.Cause) *warning.MissingWrite {
+// keysUsedBy returns spans that include all keys that a statement of session c reads or writes. SQL is taken to use
+// every table that it names, and the tables that reference those.
+func (s *Sessions) keysUsedBy(c *client, st lang.Stmt) (spans []warning.Span) {
+	const maxSpans = 100
+	for _, op := range opsOf(st) {
+		if op.Kind == engine.OpScan {
+			spans = append(spans, warning.Span{From: op.Key, To: op.To})
+		} else if operation.AccessesKeys(op.Kind) {
+			spans = append(spans, warning.SpanOfKey(op.Key))
+		}
+	}
+	tree := lang.TreeOf(st)
+	_, isImport := st.(lang.Import)
+	_, isExecute := st.(lang.Execute)
+	if isImport || isExecute || len(spans) > maxSpans {
+		return []warning.Span{{}}
+	}
+	if tree == nil {
+		return spans
+	}
+	tables := warning.NamesIn(tree.Text, s.catalog.Names())
+	if tree.Table.Is != "" {
+		tables = append(tables, tree.Table.Is)
+	}
+	for i := 0; i < len(tables); i++ {
+		name := tables[i]
+		if slices.Index(tables, name) < i {
+			continue
+		}
+		// The rows of t are under "t/", and "0" follows "/".
+		spans = append(spans, warning.SpanOfKey(name), warning.Span{From: name + "/", To: name + "0"})
+		if !s.catalog.Knows(name) {
+			continue
+		}
+		if table := s.catalog.Look(&c.conn.Txn, name); table != nil {
+			tables = append(tables, table.Children...)
+		}
+	}
+	return spans
+}
+
+// missingWriteOf describes a statement of session c that has had no effect. It returns nil unless that is a
+// write, or would have undone writes.
+func (s *Sessions) missingWriteOf(c *client, st lang.Stmt, text string, cause warning.Cause) *warning.MissingWrite {
 	if bad, isInvalid := st.(lang.Invalid); isInvalid {
-		return invalidWriteOf(bad.Err)
+		return s.invalidWriteOf(c, bad.Err)
 	}
 	if _, rollsBack := st.(lang.RollbackTo); rollsBack {
 		return &warning.MissingWrite{Typed: text, Cause: cause, IsRollback: true}
@@ -71,12 +114,21 @@ func missingWriteOf(st lang.Stmt, text string, cause warning.Cause) *warning.Mis
 	}
 	missing := &warning.MissingWrite{Write: w, Typed: text, Cause: cause}
 	if cause == warning.Unavailable || cause == warning.Skipped {
-		missing.Retry = text
+		s.allowRetry(c, missing, st)
 	}
 	return missing
 }
 
-func invalidWriteOf(e *lang.Error) *warning.MissingWrite {
+// allowRetry lets a fix make a missing write of session c by running st.
+func (s *Sessions) allowRetry(c *client, missing *warning.MissingWrite, st lang.Stmt) {
+	if c.accepts(st) {
+		missing.CanRetry = true
+		missing.Uses = s.keysUsedBy(c, st)
+		s.clients.mayHaveRetries = true
+	}
+}
+
+func (s *Sessions) invalidWriteOf(c *client, e *lang.Error) *warning.MissingWrite {
 	missing := &warning.MissingWrite{Typed: e.Text, Cause: warning.Invalid}
 	if intendedKeyword(e) == "ROLLBACK" && e.Txn == 0 {
 		missing.IsRollback = true
@@ -92,14 +144,15 @@ func invalidWriteOf(e *lang.Error) *warning.MissingWrite {
 	switch {
 	case missing.Text != "":
 		if len(meant) == 1 {
-			missing.Retry = e.Meant
+			s.allowRetry(c, missing, meant[0].Node)
 		}
 		return missing
 	case meant != nil || !mayBeWrite(e):
 		return nil
 	}
 	missing.Text = e.Text
-	missing.Inserts = intendedKeyword(e) == "INSERT"
+	missing.Verb = intendedKeyword(e)
+	missing.Inserts = missing.Verb == "INSERT"
 	return missing
 }
 
@@ -110,9 +163,11 @@ func mayBeWrite(e *lang.Error) bool {
 		return false
 	}
 	endsInNumber := strings.ContainsAny(e.Text[len(e.Text)-1:], "0123456789")
+	if operation.Named(intendedKeyword(e)).Writes() {
+		return true
+	}
 	switch intendedKeyword(e) {
-	case "PUT", "DELETE", "DEL", "CPUT", "INCR", "MSET", "IMPORT",
-		"INSERT", "UPDATE", "CREATE", "ALTER", "TRUNCATE", "EXECUTE":
+	case "DEL", "MSET", "IMPORT", "INSERT", "UPDATE", "CREATE", "ALTER", "TRUNCATE", "EXECUTE":
 		return true
 	case "WITH", "DROP": // DROP also loses messages
 		return slices.ContainsFunc(words, func(word string) bool {

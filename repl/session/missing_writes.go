@@ -67,7 +67,7 @@ func (list incompleteTxns) missingFrom(txn string) warning.MissingWrites {
 // IncompleteCommit returns the sentence that says what a committed transaction lacks, or "".
 func (hooks) IncompleteCommit(s *Sessions, txn uint64) string {
 	if missing := s.incomplete.missingFrom(phrase.Txn(txn)); len(missing) > 0 {
-		return missing.Committed(s.displayName(txn), "").Message
+		return missing.Committed(s.displayName(txn), nil).Message
 	}
 	return ""
 }
@@ -123,30 +123,49 @@ func (cs *clientSet) restoreMissing(changes []journal.Missing) {
 	for _, change := range changes {
 		if c := cs.find(change.Session); c != nil && c.Txn != nil {
 			c.missing.now = change.Writes
+			cs.mayHaveRetries = true
 		}
 	}
 }
 
-// trackWrites updates the missing writes of session c for a result, or warns of them. entry is the journal
-// index of the result's statement.
-func (s *Sessions) trackWrites(c *client, r *Result, entry int) {
+// trackWrites updates the missing writes of session c for a result, or warns of them.
+func (s *Sessions) trackWrites(c *client, r *Result) {
 	switch {
 	case r.Status == Waiting:
 	case lang.RowOf(r.Stmt).Does.Has(trait.Ends):
-		s.warnOfMissingWrites(c, r, entry)
+		s.warnOfMissingWrites(r)
 	case !c.canCommit() || r.Txn != c.TxnName():
 	case r.Error != nil:
 		s.addFailedWrite(c, r)
 	case len(c.missing.now) > 0:
+		if s.clients.mayHaveRetries {
+			c.missing.now = c.missing.now.AfterUse(r.Statement, s.keysUsedBy(c, r.Stmt))
+		}
 		if done, isWrite := writeOf(r.Stmt, r.Statement); isWrite {
 			c.missing.now = c.missing.now.After(&done)
 		}
 	}
 }
 
+// cancelOthersRetries keeps the fixes of other sessions from retrying a write over one of session c.
+func (s *Sessions) cancelOthersRetries(c *client, r *Result) {
+	if _, isStep := r.Stmt.(lang.Do); !isStep && !lang.RowOf(r.Stmt).Does.Has(trait.Writes) {
+		return
+	}
+	s.clients.mayHaveRetries = false
+	for _, other := range s.clients.all {
+		if other != c && len(other.missing.now) > 0 {
+			other.missing.now = other.missing.now.AfterUse("", s.keysUsedBy(c, r.Stmt))
+		}
+		if len(other.missing.now) > 0 || len(other.missing.atSavepoints) > 0 {
+			s.clients.mayHaveRetries = true
+		}
+	}
+}
+
 // addFailedWrite records the statement of r if it is a write, and adds to its error how to go on.
 func (s *Sessions) addFailedWrite(c *client, r *Result) {
-	missing := missingWriteOf(r.Stmt, r.Statement, causeOf(r.Error))
+	missing := s.missingWriteOf(c, r.Stmt, r.Statement, causeOf(r.Error))
 	if missing == nil {
 		return
 	}
@@ -178,9 +197,11 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 		choices = "ROLLBACK, and retry it outside"
 	}
 	err.Advise("%s is still open without this write: %s.", r.Txn, choices)
-	if repairs := s.repairs(); missing.Cause == warning.Unavailable && repairs != nil {
-		line := strings.Join(append(repairs, r.Statement), "; ")
-		err.Fix = s.fixer(c, noJournalEntry).Next(lang.Ended(line))
+	if missing.Cause != warning.Unavailable || r.By != "" {
+		return
+	}
+	if repairs := s.repairs(); repairs != nil {
+		err.Fix = s.offer(c, &warning.Fix{Statements: append(repairs, r.Statement), IsForTxn: true})
 	}
 }
 
@@ -211,7 +232,7 @@ func (s *Sessions) addSkippedWrites(skipped []lang.Statement) {
 			if c == nil || hasEnded[c] || !c.canCommit() {
 				continue
 			}
-			if missing := missingWriteOf(node, st.Canonical(), warning.Skipped); missing != nil {
+			if missing := s.missingWriteOf(c, node, st.Canonical(), warning.Skipped); missing != nil {
 				s.setMissing(c, c.missing.now.Add(missing))
 			}
 		}
@@ -219,14 +240,14 @@ func (s *Sessions) addSkippedWrites(skipped []lang.Statement) {
 }
 
 // warnOfMissingWrites adds the warning to the final result of a statement that ends a transaction.
-func (s *Sessions) warnOfMissingWrites(c *client, r *Result, entry int) {
+func (s *Sessions) warnOfMissingWrites(r *Result) {
 	missing := s.incomplete.missingFrom(r.Txn)
 	if len(missing) == 0 {
 		return
 	}
-	fix := ""
+	var fix *warning.Fix
 	if !isDecision(r.Stmt) {
-		fix = s.fixer(c, entry).Instead(missing.Completion(s.repairs(), r.Statement))
+		fix = missing.Completion(s.repairs(), r.Statement)
 	}
 	_, prepares := r.Stmt.(lang.Prepare)
 	switch {

@@ -22,15 +22,12 @@ import (
 
 // misreadName is the warning on a statement's BareName, or else zero.
 type misreadName struct {
-	warning.Typo
+	warning.Warning
 	isOfRange bool // the statement may select another range than the user meant
 }
 
-func (m *misreadName) addTo(s *Sessions, call *callState) {
-	if m.Code == "" {
-		return
-	}
-	call.Warn(m.With(s.fixer(call.client, call.entry)))
+func (m *misreadName) addTo(call *callState) {
+	call.Warn(m.Warning)
 	if m.isOfRange {
 		call.Result.Ambiguity = m.Message // released programs read it
 	}
@@ -49,16 +46,17 @@ func checkBareName(s *Sessions, c *client, st lang.Statement, at Place) (_ lang.
 	nextKeys := s.Keys(word, 1)
 	isLiteral := slices.Contains(nextKeys, word)
 	readAs := "a key"
+	var fix *warning.Fix
 	switch inner.(type) {
 	case lang.Replicas, lang.Raft, lang.Lead, lang.Move, lang.KillLeader, lang.Split:
 		holder := keyrange.Of(s.cluster.RangeViews(), word).Range
 		if (kind == kindRange || kind == kindNode) && !isLiteral {
-			ambiguity := describeAmbiguity(st, kind, advice, holder)
+			ambiguity, meant := describeAmbiguity(st, kind, advice, holder)
 			isTyped := st.BareName.IsTyped && s.config.Policy == Prompt && at.File == stmt.Interactive
 			if !isTyped {
-				return st, misreadName{Typo: ambiguity, isOfRange: true}
+				return st, misreadName{Warning: ambiguity, isOfRange: true}
 			}
-			return reject(st, &lang.Error{Message: ambiguity.Message, Meant: ambiguity.Meant}), m
+			return reject(st, &lang.Error{Message: ambiguity.Message, Meant: meant}), m
 		}
 		readAs = "a key in range " + holder
 	case lang.Await, lang.KillClient, lang.RecoverService:
@@ -70,13 +68,13 @@ func checkBareName(s *Sessions, c *client, st lang.Statement, at Place) (_ lang.
 		id, _ := phrase.ParseTxn(strings.ToUpper(word))
 		howToDecide, decision := decisionAdvice(s, id, keyword)
 		advice = cmp.Or(howToDecide, advice)
-		m.Meant = decision
+		fix = warning.Next(decision)
 		isLiteral = slices.ContainsFunc(s.cluster.Prepared(), func(p engine.PreparedView) bool { return p.Name == word })
 	case lang.Get, lang.Delete, lang.MGet, lang.Exists, lang.Scan:
 		isLiteral = len(nextKeys) > 0 || c.Txn != nil // the transaction may have written the key
 	}
 	if !isLiteral && st.Remark == "" {
-		m.Warning = warning.OtherReading(word, readAs, kind, advice)
+		m.Warning = warning.WithFix(warning.OtherReading(word, readAs, kind, advice), fix)
 	}
 	return st, m
 }
@@ -91,21 +89,18 @@ func scheduledBy(st lang.Stmt) lang.Stmt {
 
 // describeAmbiguity returns the warning for a statement whose key, in the range holder, is the name of a
 // range or a node. kind and advice are from describeName.
-func describeAmbiguity(st lang.Statement, kind, advice, holder string) warning.Typo {
+func describeAmbiguity(st lang.Statement, kind, advice, holder string) (_ warning.Warning, meant string) {
 	word := st.BareName.Word
 	spelled := func(argument string) string {
 		return strings.TrimSpace(strings.Replace(st.Canonical()+" ", " "+word+" ", " "+argument+" ", 1))
 	}
 	asKey := spelled(strconv.Quote(word))
 	if _, isSplit := scheduledBy(st.Node).(lang.Split); isSplit || kind == kindNode {
-		return warning.Typo{Warning: warning.KeyOrName(word, holder, asKey, kind, advice)}
+		return warning.KeyOrName(word, holder, asKey, kind, advice), ""
 	}
 	asRange := spelled("RANGE " + word)
-	return warning.Typo{
-		Warning:   warning.KeyOrRange(word, holder, asKey, asRange),
-		Meant:     asRange,
-		NeedsUndo: !isReadOnly(st.Node),
-	}
+	fix := &warning.Fix{Statements: []string{asRange}, Undoes: !isReadOnly(st.Node)}
+	return warning.WithFix(warning.KeyOrRange(word, holder, asKey, asRange), fix), asRange
 }
 
 // The kinds of names that make the choice of a range ambiguous.

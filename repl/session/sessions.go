@@ -49,7 +49,7 @@ type Sessions struct {
 	savedEntryID uint64 // lastEntryID at the latest SAVE
 	// prefixNoteID is the entry that got the note on a missing session prefix, or 0.
 	prefixNoteID uint64
-	lastFix      undoingFix
+	offered      []offeredFix // oldest first
 
 	calls           callPool
 	completion      engine.Completion  // a reused buffer for the result of a ticket

@@ -7,6 +7,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/operation"
 	sqlexec "conclave/internal/sql/exec"
 	sqlparse "conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
@@ -151,8 +152,7 @@ func (s *Sessions) readAsSQL(c *client, op *engine.Op) *sqlparse.Statement {
 // warnOfDescriptor adds a warning if op writes or locks the descriptor of a table: the key that has the
 // table's name and holds its schema. The user probably meant the table.
 func (s *Sessions) warnOfDescriptor(call *callState, op *engine.Op) {
-	isRead := op.Kind == engine.OpGet || op.Kind == engine.OpScan
-	if isRead || op.Kind.OnSavepoint() {
+	if !operation.Of(op.Kind).Writes() && op.Kind != engine.OpLock {
 		return
 	}
 	if !s.catalog.Knows(op.Key) || s.catalog.Look(&call.client.conn.Txn, op.Key) == nil {

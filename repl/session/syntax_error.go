@@ -9,9 +9,11 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
+	"conclave/repl/session/internal/stmt"
 )
 
 // The parser guesses what a statement with a syntax error meant. This file fits that guess to what
@@ -39,48 +41,54 @@ func (c *client) checkTxnID(st lang.Statement) lang.Statement {
 
 // syntaxError returns the error of session c's statement that did not parse.
 func syntaxError(s *Sessions, c *client, e *lang.Error) *Error {
-	message, meant := s.fitGuess(c, e)
+	message, _ := s.fitGuess(c, e)
 	err := errs.New(e.Code, "%s", message)
 	err.State = e.State
-	if len(s.line.rejected) > 1 {
-		err.Fix = s.correctLine(s.line.rejected)
-	} else if meant.text != "" {
-		err.Fix = lang.Ended(s.fixer(meant.client, noJournalEntry).Next(meant.text))
+	invalid := lang.Invalid{Err: e}
+	if failsTxn := c.Txn != nil && c.isPostgres(&s.settings) && isSQL(invalid); failsTxn {
+		return err
 	}
+	line := s.line.rejected
+	if len(line) < 2 {
+		line = []lang.Statement{{Session: c.Name, Node: invalid}}
+	}
+	err.Fix = s.offer(c, s.correctLine(line))
 	return err
 }
 
 // guess has the statements that were probably meant, or "", and the session in which they must run.
-type guess struct {
-	text   string
-	client *client
-}
+type guess struct{ text, session string }
 
 // fitGuess returns the message for session c's statement that did not parse, and what was meant.
 func (s *Sessions) fitGuess(c *client, e *lang.Error) (message string, meant guess) {
 	node, meansRecover := strings.CutPrefix(e.Meant, "RECOVER ")
 	switch {
 	case e.InSQL:
-		return fmt.Sprintf("%s (line %d, column %d)", e.Message, e.Pos.Line, e.Pos.Col), guess{e.Meant, c}
+		return fmt.Sprintf("%s (line %d, column %d)", e.Message, e.Pos.Line, e.Pos.Col), guess{e.Meant, c.Name}
+	case e.Txn != 0 && intendedKeyword(e) == "BEGIN":
+		if c.Txn != nil {
+			return fmt.Sprintf("%s is open, and a session has one transaction: write %s: %s, and %[2]s: before "+
+				"each of its statements", c.TxnName(), e.Txn, e.Meant), guess{e.Meant, e.Txn.String()}
+		}
 	case e.Txn != 0:
 		if e.Meant == "COMMIT" || e.Meant == "ROLLBACK" {
 			if advice, decision := decisionAdvice(s, uint64(e.Txn), e.Meant); advice != "" {
-				return advice, guess{decision, c}
+				return advice, guess{decision, c.Name}
 			}
 		}
 		return s.clients.explainTxnID(c, e)
 	case meansRecover && s.isRunning(node):
 		restart := fmt.Sprintf("KILL %s; RECOVER %[1]s", node)
-		return node + " is running: to restart it, use " + restart, guess{restart, c}
+		return node + " is running: to restart it, use " + restart, guess{restart, c.Name}
 	}
-	return e.Message, guess{e.Meant, c}
+	return e.Message, guess{e.Meant, c.Name}
 }
 
-// correctLine returns a line with each syntax error corrected, or "" if one of them cannot be.
-func (s *Sessions) correctLine(line []lang.Statement) string {
+// correctLine returns the fix that runs a line with each syntax error corrected, or nil.
+func (s *Sessions) correctLine(line []lang.Statement) *warning.Fix {
 	const maxStatements = 100 // each error of the line has the whole fix
 	if len(line) > maxStatements {
-		return ""
+		return nil
 	}
 	var corrected []lang.Statement
 	for _, st := range line {
@@ -89,15 +97,58 @@ func (s *Sessions) correctLine(line []lang.Statement) string {
 			corrected = append(corrected, st)
 			continue
 		}
-		c := cmp.Or(s.clients.find(st.Session), s.clients.current)
+		c := s.clients.findOrIdle(st.Session)
 		_, meant := s.fitGuess(c, bad.Err)
-		if meant.text == "" || meant.client != c {
-			return ""
+		if meant.text == "" || (meant.session != c.Name && len(line) > 1) {
+			return nil
 		}
-		stmts, _ := lang.ParseLine(warning.Fixer{Session: st.Session}.Next(meant.text), 1)
-		corrected = append(corrected, stmts...)
+		if meant.session != c.Name {
+			st.Session = meant.session
+		}
+		stmts, _ := lang.ParseLine(meant.text, 1)
+		for _, own := range stmts {
+			own.Session = cmp.Or(own.Session, st.Session)
+			corrected = append(corrected, own)
+		}
 	}
-	return lang.Ended(lang.InOneLine(corrected))
+	return s.fixOfLine(corrected)
+}
+
+// fixOfLine returns the fix that runs stmts, or nil if it is known to fail or would discard the cluster.
+func (s *Sessions) fixOfLine(stmts []lang.Statement) *warning.Fix {
+	current := s.clients.current.Name
+	hasPrefix := false
+	latest := map[string]lang.Stmt{} // each session's latest statement of a transaction
+	for i := range stmts {
+		st := &stmts[i]
+		name := cmp.Or(st.Session, current)
+		// A prefix lasts to the end of the line, so the statements after it need their own.
+		hasPrefix = hasPrefix || name != current
+		st.Session = ""
+		if hasPrefix {
+			st.Session = name
+		}
+		isRefused := latest[name] == nil && !s.clients.findOrIdle(name).accepts(st.Node)
+		beginsTwice := isMeantAsBegin(st.Node) && isMeantAsBegin(latest[name])
+		discardsWork := lang.RowOf(st.Node).Does.Has(trait.ReplacesCluster) && len(s.owners) > 0
+		if isRefused || beginsTwice || discardsWork {
+			return nil
+		}
+		if use, isUse := st.Node.(lang.Use); isUse {
+			current = use.Session
+		} else if usesTxn(st.Node) {
+			latest[name] = st.Node
+		}
+	}
+	return &warning.Fix{Session: s.clients.current.Name, Statements: []string{lang.InOneLine(stmts)}}
+}
+
+// findOrIdle is like resolve, but does not add a new session to the set.
+func (cs *clientSet) findOrIdle(name string) *client {
+	if c := cs.find(cmp.Or(name, cs.current.Name)); c != nil {
+		return c
+	}
+	return &client{Client: stmt.Client{Name: name}}
 }
 
 // isRunning reports whether the cluster has a running node of that name.
@@ -129,12 +180,12 @@ func (cs *clientSet) explainTxnID(c *client, e *lang.Error) (message string, _ g
 		if holder != cs.current || holder != c {
 			meant = holder.Name + ": " + meant
 		}
-		return fmt.Sprintf("%s. To run it in %s, write %s", rule, holder.TxnName(), meant), guess{e.Meant, holder}
+		return fmt.Sprintf("%s. To run it in %s, write %s", rule, holder.TxnName(), meant), guess{e.Meant, holder.Name}
 	case !strings.HasPrefix(e.Message, txnIDRule): // the ID may be a part of the data
 		return e.Message, guess{}
 	case c.Txn != nil:
 		return fmt.Sprintf("%s, and %s is not open. To run it in %s, write %s",
-			rule, id, c.TxnName(), e.Meant), guess{e.Meant, c}
+			rule, id, c.TxnName(), e.Meant), guess{e.Meant, c.Name}
 	}
 	return rule + ", and " + id + " is not open. BEGIN opens a transaction for the statements after it", guess{}
 }

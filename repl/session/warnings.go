@@ -17,31 +17,22 @@ import (
 // This file collects the facts that the rules of package warning need, and adds their warnings to
 // results. missing_writes.go does that for the writes that have failed.
 
-// fixer returns how to spell a fix for session c. entry is the journal index of the mistaken statement.
-func (s *Sessions) fixer(c *client, entry int) (f warning.Fixer) {
-	if c != s.clients.current {
-		f.Session = c.Name
-	}
-	endsLine := !s.line.isFollowed && s.script.depth == 0
-	canReturn := s.external == nil && hooks{}.CanReturn(s)
-	// A replay has the whole journal, and shows no warning.
-	f.CanGoBack = endsLine && canReturn && !s.replaying && s.journal.IsNextToUndo(entry)
-	return f
-}
-
 // warnBeforeRun adds the warnings that depend on the state before st runs.
 func (call *callState) warnBeforeRun(s *Sessions, st *lang.Statement, written extension.Spelling) {
 	c := call.client
 	switch {
 	case written.Typo != nil:
-		call.Warn(written.Typo.With(s.fixer(c, call.entry)))
+		call.Warn(*written.Typo)
 	case st.Remark != "":
 		call.Warn(warning.Remark(st.Remark))
 	case written.Arithmetic != nil:
 		_, isPut := st.Node.(lang.Put)
 		for _, a := range *written.Arithmetic {
-			call.Warn(warning.ForArithmetic(a, s.peek(c, a.Key), isPut, s.fixer(c, call.entry)))
+			call.Warn(warning.ForArithmetic(a, s.peek(c, a.Key), isPut))
 		}
+	}
+	if written.NamesReadUncommitted {
+		call.Note("READ UNCOMMITTED runs as READ COMMITTED: no level here shows uncommitted data")
 	}
 	switch node := st.Node.(type) {
 	case lang.History, lang.Raft, lang.Replicas, lang.KillLeader:
@@ -72,10 +63,11 @@ func strayWarning(s *Sessions, call *callState, st *lang.Statement) warning.Warn
 		return warning.Warning{}
 	}
 	strayFrom := func(holder *client) warning.Stray {
-		return warning.Stray{
-			Session: c.Name, Holder: holder.Name, Txn: holder.TxnName(),
-			Fix: s.fixer(holder, call.entry).Instead(lang.Ended(call.Result.Statement)),
+		stray := warning.Stray{Session: c.Name, Holder: holder.Name, Txn: holder.TxnName()}
+		if holder.accepts(st.Node) {
+			stray.Fix = &warning.Fix{Session: holder.Name, Statements: []string{st.Canonical()}, Undoes: true}
 		}
+		return stray
 	}
 	if s.clients.hasTxnName && phrase.Session(c.Name) != c.Name {
 		// A user of the sessions t1 and t2 does not mean the IDs.
@@ -100,8 +92,10 @@ func strayWarning(s *Sessions, call *callState, st *lang.Statement) warning.Warn
 // withPrefixAdvice adds to the error of a COMMIT or ROLLBACK without a transaction that it may lack a
 // prefix. Otherwise it adds the usual advice, unless that is "".
 func (call *callState) withPrefixAdvice(s *Sessions, err *Error, usual string) *Error {
-	if holder := s.clients.lastPrefixed; call.prefix == "" && holder != nil && holder.Txn != nil {
-		err.Fix = holder.Name + ": " + call.Result.Statement
+	holder := s.clients.lastPrefixed
+	mayLackPrefix := call.prefix == "" && holder != nil && holder.Txn != nil
+	if mayLackPrefix && holder.accepts(call.Result.Stmt) {
+		err.Fix = s.offer(holder, warning.Next(call.Result.Statement))
 		return err.Advise("%s is open: %s ends it.", phrase.TxnOf(holder.TxnName(), holder.Name), err.Fix)
 	}
 	if usual == "" {

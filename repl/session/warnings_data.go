@@ -1,9 +1,9 @@
 package session
 
 import (
-	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/engineapi/operation"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
@@ -32,7 +32,7 @@ func (call *callState) checkHandWritten(s *Sessions, st lang.Stmt) {
 		for _, pair := range mset.Pairs {
 			args = append(args, pair.Key, pair.Value)
 		}
-		call.Warn(warning.ForPairs(args, s.fixer(call.client, call.entry)))
+		call.Warn(warning.ForPairs(args))
 	}
 	// While a node is down, its keys seem to be absent.
 	if s.cluster == nil || !call.before.AllUp {
@@ -41,7 +41,7 @@ func (call *callState) checkHandWritten(s *Sessions, st lang.Stmt) {
 	valueOf := func(key string) string { return s.peek(call.client, key) }
 	isSeen := map[string]bool{}
 	for _, op := range opsOf(st) {
-		isIncrement := op.Kind == engine.OpIncr && op.Key != ""
+		isIncrement := operation.Of(op.Kind).Has(operation.FieldBy) && op.Key != ""
 		if isIncrement && !isSeen[op.Key] && valueOf(op.Key) == "" {
 			call.Warn(warning.ForNewCounter(op.Key, s.cluster.Keys("", maxCompared), valueOf))
 		}

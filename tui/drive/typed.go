@@ -255,6 +255,10 @@ func (p linePlayer) runFirst(line typedLine, isAtPauseStmt bool) (isPlaying bool
 	mayPlay := line.mayPlay && !line.isRerun && d.active == nil
 	if !mayPlay || !isWorthPlaying(st.Node) || !d.canStep(stmt) {
 		p.runAtOnce(stmt, entry)
+		// BACK shows the step to which it has returned, unless the line goes on from there, as a fix does.
+		if isA[lang.Back](st.Node) && d.active == nil && slices.ContainsFunc(line.stmts[1:], player.ChangesCluster) {
+			d.stepStart = d.nextSeq()
+		}
 		return false
 	}
 	stmt.line = line

@@ -2,7 +2,9 @@ package prompt
 
 import (
 	"cmp"
+	"slices"
 
+	"conclave/internal/sql/parse"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 )
@@ -18,8 +20,13 @@ func FixAfter(previous string, r *result.Result) string {
 	for _, w := range r.Warnings {
 		fix = cmp.Or(w.Fix, fix)
 	}
-	_, goesBack := r.Stmt.(lang.Back)
-	changesNothing := lang.RowOf(r.Stmt).Does.Has(lang.Inspects) && !goesBack
+	changesNothing := lang.RowOf(r.Stmt).Does.Has(lang.Inspects)
+	switch r.Stmt.(type) {
+	// After USE, the fix would run in another session. A line that does not parse may be a missing write, or
+	// the rest of the statement that the fix ends.
+	case lang.Back, lang.Use, lang.Invalid:
+		changesNothing = false
+	}
 	switch {
 	case fix != "" && isTyped:
 		return fix
@@ -27,4 +34,21 @@ func FixAfter(previous string, r *result.Result) string {
 		return previous
 	}
 	return ""
+}
+
+// EndLine returns stmts with the SQL statement that p still holds after a missing semicolon, so that the fix
+// has both statements. An UPDATE or DELETE without WHERE may be unfinished, so it is an error that has no fix.
+func EndLine(p *lang.Parser, stmts []lang.Statement) []lang.Statement {
+	if !p.Open() {
+		return stmts
+	}
+	stmts, _ = p.End(stmts)
+	last := &stmts[len(stmts)-1]
+	tree := lang.TreeOf(last.Node)
+	if tree != nil && tree.Where == nil && slices.Contains([]parse.Kind{parse.Update, parse.Delete}, tree.Kind) {
+		err := &lang.Error{Pos: last.Pos, Code: lang.CodeSyntax, Text: tree.Text}
+		err.Message = "the " + lang.Keyword(last.Node) + " that follows has no `;` either"
+		*last = lang.Statement{Pos: last.Pos, Session: last.Session, Node: lang.Invalid{Err: err}}
+	}
+	return stmts
 }

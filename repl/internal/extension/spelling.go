@@ -4,10 +4,12 @@ import "conclave/repl/internal/warning"
 
 // Spelling is what warnings need to know of how a statement was written.
 type Spelling struct {
-	Typo *warning.Typo // or nil
+	Typo *warning.Warning // or nil
 	// Arithmetic has the unquoted values that compute with their key, or is nil. It is a pointer so that
 	// statements are comparable.
 	Arithmetic *[]warning.Assignment
+	// NamesReadUncommitted means that the statement asks for that level, and gets READ COMMITTED.
+	NamesReadUncommitted bool
 	// IsFollowed means that a later statement of its line changes state, and so is the first that BACK undoes.
 	IsFollowed bool
 }

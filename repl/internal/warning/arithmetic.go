@@ -83,7 +83,7 @@ func (e Expression) hasNumber() bool {
 
 // ForArithmetic returns a warning on an assignment that IsArithmetic. old is the value of its key, or "".
 // isAlone means that its statement does nothing else, so that an INCR can replace the statement.
-func ForArithmetic(a Assignment, old string, isAlone bool, f Fixer) Warning {
+func ForArithmetic(a Assignment, old string, isAlone bool) Warning {
 	e, _ := ParseExpression(a.Value)
 	isCounter := integer().MatchString(old)
 	// PUT job job-1 stores a name, unless job holds a number.
@@ -93,7 +93,7 @@ func ForArithmetic(a Assignment, old string, isAlone bool, f Fixer) Warning {
 	increment := e.Increment(a.Key)
 	w := newf(codeNotEvaluated, "the value is the text %s: %s", kvtext.Clip(a.Value), e.advice(increment))
 	if isAlone && (isCounter || old == "") {
-		return w.withFix(f.Instead(increment))
+		return WithFix(w, Instead(increment))
 	}
 	return w
 }

@@ -21,7 +21,7 @@ func SkippedBacklog(b Backlog, withResume string) Warning {
 	}
 	w := newf("SKIPPED_BACKLOG", "%s skips %s under %s since its stored offset @%d; with RESUME it "+
 		"continues from there", b.Service, phrase.Count(b.NumChanges, "change"), b.Prefix, b.Offset)
-	return w.withFix("WHEN " + b.Service + " OFF; " + withResume)
+	return WithFix(w, Next("WHEN "+b.Service+" OFF", withResume))
 }
 
 // CollectedBacklog warns that a service resumes from an offset that garbage collection has passed.

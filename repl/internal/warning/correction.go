@@ -15,36 +15,73 @@ import (
 
 // Write is a statement that writes.
 type Write struct {
-	Text       string
-	Keys       []string // of a key-value statement
-	Overwrites bool     // it replaces the values of its keys, unlike INCR
-	Table      string   // of a SQL statement
-	Inserts    bool     // its values, and no WHERE, identify its rows
-	IsImport   bool
+	Text        string
+	Keys        []string // of a key-value statement
+	Overwrites  bool     // it replaces the values of its keys, unlike INCR
+	Verb, Table string   // of a SQL statement; "" if it is not known
+	Inserts     bool     // its values, and no WHERE, identify its rows
+	IsImport    bool
+	terms
+}
+
+// terms has the parts of a write that are compared. They are computed once, because each write is compared with
+// all that are missing.
+type terms struct {
+	hasKey     map[string]bool
+	typedWords []string // the words as the user has typed them
+	all        wording
+	// rows is the part that identifies the rows: the condition, or the first value of an INSERT, which is
+	// usually the primary key.
+	rows wording
+}
+
+// wording is a part of a statement, split into words.
+type wording struct {
+	words        []string
+	literals     []string // the strings and numbers
+	literalWords []string // the words of those
+}
+
+var literal = lazy.Regexp(`'(?:[^']|'')*'|\b[0-9]+\b`)
+
+func wordingOf(text string) wording {
+	literals := literal().FindAllString(clip(text), -1)
+	return wording{words(clip(text)), literals, words(strings.Join(literals, " "))}
+}
+
+// analyze sets the terms of a write that the user has typed as given.
+func (w *Write) analyze(typed string) {
+	w.hasKey = make(map[string]bool, len(w.Keys))
+	for _, key := range w.Keys {
+		w.hasKey[key] = true
+	}
+	w.typedWords = words(clip(typed))
+	w.all = wordingOf(w.Text)
+	if w.Inserts && w.all.literals != nil {
+		w.rows = wordingOf(w.all.literals[0])
+	} else if _, condition, exists := strings.Cut(strings.ToLower(w.Text), " where "); exists {
+		w.rows = wordingOf(condition)
+	}
 }
 
 // remainderAfter returns what is missing of w once done has succeeded, or nil.
 func (w *MissingWrite) remainderAfter(done *Write) *MissingWrite {
 	// An INCR builds on the value that the PUT should have stored.
 	if isIncrement := done.Keys != nil && !done.Overwrites; isIncrement && w.isMisspeltPut() {
-		rest := *w
-		rest.Retry = "" // it would overwrite the increment
-		return &rest
+		return w
 	}
 	if w.Text == done.Text || w.isCorrectedBy(done) {
 		return nil
 	}
-	isWritten := setOf(done.Keys)
-	keys := slices.DeleteFunc(slices.Clone(w.Keys), func(key string) bool { return isWritten[key] })
-	switch len(keys) {
-	case len(w.Keys):
+	isWritten := func(key string) bool { return done.hasKey[key] }
+	if !slices.ContainsFunc(w.Keys, isWritten) {
 		return w
-	case 0:
-		return nil
 	}
 	rest := *w
-	rest.Keys = keys
-	rest.Retry = "" // it would overwrite what done has written
+	rest.Keys = slices.DeleteFunc(slices.Clone(w.Keys), isWritten)
+	if len(rest.Keys) == 0 {
+		return nil
+	}
 	return &rest
 }
 
@@ -56,17 +93,16 @@ func (w *MissingWrite) isMisspeltPut() bool {
 
 func (w *MissingWrite) isCorrectedBy(done *Write) bool {
 	hasKnownTarget := w.Keys != nil || w.Table != ""
-	failed := words(w.Typed)
 	hasMisspeltKey := len(w.Keys) == 1 && len(done.Keys) > 0 && IsMisspelling(w.Keys[0], done.Keys[0])
 	switch {
 	case w.IsRollback:
 		return false
 	case done.IsImport:
-		return slices.Contains(words(w.Text), "import")
+		return slices.Contains(w.all.words, "import")
 	case done.Keys == nil:
-		return w.Keys == nil && w.writesRowsOf(done)
+		return w.Keys == nil && w.writesRowsOf(done) && w.hasTargetOf(done)
 	case w.Cause == Invalid && (!hasKnownTarget || len(w.Keys) == 1):
-		return hasMisspeltKey || namesKeyOf(failed, done)
+		return hasMisspeltKey || namesKeyOf(w.typedWords, done)
 	}
 	return w.Cause == Rejected && hasMisspeltKey
 }
@@ -74,95 +110,85 @@ func (w *MissingWrite) isCorrectedBy(done *Write) bool {
 // namesKeyOf reports whether the words of an invalid statement have the key that done writes, or are
 // those of done apart from a missing argument or space.
 func namesKeyOf(failed []string, done *Write) bool {
-	doneWords := words(done.Text)
-	isSameText := strings.Join(failed, "") == strings.Join(doneWords, "")
-	lacksArgument := len(failed) < len(doneWords) && countAbsent(failed, doneWords) == 0
-	isNamed := func(key string) bool { return countAbsent(words(key), failed) == 0 }
+	isSameText := strings.Join(failed, "") == strings.Join(done.all.words, "")
+	lacksArgument := len(failed) < len(done.all.words) && containsAll(done.all.words, failed)
+	isNamed := func(key string) bool { return containsAll(failed, words(key)) }
 	return isSameText || lacksArgument || slices.ContainsFunc(done.Keys, isNamed)
 }
 
-// writesRowsOf reports whether w is about the table and the rows of the SQL statement done.
-func (w *MissingWrite) writesRowsOf(done *Write) bool {
-	mayBeMistyped := w.Cause == Rejected || w.Cause == Invalid
-	table := strings.ToLower(done.Table)
-	isTable := func(word string) bool {
-		return word == table || (mayBeMistyped && IsMisspelling(word, table))
-	}
-	candidates := []string{strings.ToLower(w.Table)}
-	if w.Table == "" {
-		candidates = words(w.Text)
-	}
-	if w.Code != errcode.NoSuchTable && w.Table != done.Table && !slices.ContainsFunc(candidates, isTable) {
+// hasTargetOf reports whether w is about the table of the SQL statement done. After a syntax error, the verb must
+// be the same too.
+func (w *MissingWrite) hasTargetOf(done *Write) bool {
+	switch {
+	case w.Cause == Invalid && w.Verb != "" && w.Verb != done.Verb:
+		return false
+	case w.Table == done.Table || w.Code == errcode.NoSuchTable:
+		return true
+	case w.Table != "":
 		return false
 	}
-	if w.Inserts && done.Inserts {
-		return insertsSameRow(w.Text, done.Text, w.Code == errcode.Unique)
+	// The statement has not parsed, so its table is any word before its first clause.
+	for _, word := range w.all.words {
+		if strings.EqualFold(word, done.Table) {
+			return true
+		}
+		if word == "set" || word == "where" || word == "values" {
+			break
+		}
 	}
-	failedRows, hasClause := rowClause(&w.Write)
-	doneRows, _ := rowClause(done)
-	if !hasClause && w.Cause == Invalid { // the mistake may be in the word WHERE
-		return countAbsent(literalWords(w.Text), words(done.Text)) == 0
+	return false
+}
+
+// writesRowsOf reports whether w is about the rows of the SQL statement done.
+func (w *MissingWrite) writesRowsOf(done *Write) bool {
+	if w.Inserts && done.Inserts {
+		return insertsSameRow(&w.all, &done.all, w.Code == errcode.Unique)
+	}
+	// The mistake may be in the word WHERE.
+	if lacksClause := !w.Inserts && len(w.rows.words) == 0; lacksClause && w.Cause == Invalid {
+		return containsAll(done.all.words, w.all.literalWords)
 	}
 	// A literal is looked for among all words, because the mistake may be that it lacks its quotes.
-	return countAbsent(literalWords(doneRows), words(failedRows)) == 0 &&
-		countAbsent(literalWords(failedRows), words(doneRows)) == 0
+	return containsAll(w.rows.words, done.rows.literalWords) && containsAll(done.rows.words, w.rows.literalWords)
 }
 
 // insertsSameRow reports whether two INSERTs differ in at most one value, which may have caused the error.
 // The first value, which is usually the key, may differ only if it was a duplicate.
-func insertsSameRow(failed, done string, wasDuplicate bool) bool {
-	values, doneValues := literal().FindAllString(failed, -1), literal().FindAllString(done, -1)
-	if countAbsent(literalWords(done), words(failed)) == 0 && len(values) <= len(doneValues) {
+func insertsSameRow(failed, done *wording, wasDuplicate bool) bool {
+	values := failed.literals
+	if len(values) <= len(done.literals) && containsAll(failed.words, done.literalWords) {
 		return true
 	}
-	numChanged := countAbsent(values, doneValues)
-	hasSameKey := len(values) > 0 && len(doneValues) > 0 && values[0] == doneValues[0]
-	if hasSameKey {
-		return numChanged <= 1
+	hasSameKey := len(values) > 0 && len(done.literals) > 0 && values[0] == done.literals[0]
+	if mayHaveNewKey := wasDuplicate && len(values) > 1; !hasSameKey && !mayHaveNewKey {
+		return false
 	}
-	return wasDuplicate && len(values) > 1 && numChanged <= 1
+	changed := slices.IndexFunc(values, func(value string) bool { return !slices.Contains(done.literals, value) })
+	return containsAll(done.literals, values[changed+1:])
 }
 
-// rowClause returns the part of a SQL statement that identifies its rows: the condition, or the first
-// value of an INSERT, which is usually the primary key.
-func rowClause(w *Write) (clause string, exists bool) {
-	if w.Inserts {
-		return literal().FindString(w.Text), true
-	}
-	_, clause, exists = strings.Cut(strings.ToLower(w.Text), " where ")
-	return clause, exists
+// NamesIn returns those of names whose last word is in text. So a table is found without its schema.
+func NamesIn(text string, names []string) []string {
+	all := words(text)
+	return slices.DeleteFunc(names, func(name string) bool {
+		parts := words(name)
+		return len(parts) > 0 && !slices.Contains(all, parts[len(parts)-1])
+	})
 }
 
-var literal = lazy.Regexp(`'(?:[^']|'')*'|\b[0-9]+\b`)
-
-// literalWords returns the words of the strings and numbers in SQL text.
-func literalWords(text string) []string {
-	return words(strings.Join(literal().FindAllString(text, -1), " "))
-}
-
-// words returns the first runs of letters, digits and underscores in text, in lower case.
-func words(text string) []string {
+// clip returns as much of a statement as is compared.
+func clip(text string) string {
 	const maxBytes = 4 << 10
-	return strings.FieldsFunc(strings.ToLower(text[:min(len(text), maxBytes)]), func(r rune) bool {
+	return text[:min(len(text), maxBytes)]
+}
+
+// words returns the runs of letters, digits and underscores in text, in lower case.
+func words(text string) []string {
+	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '_'
 	})
 }
 
-// countAbsent returns how many of wanted are not in list.
-func countAbsent(wanted, list []string) (n int) {
-	isListed := setOf(list)
-	for _, word := range wanted {
-		if !isListed[word] {
-			n++
-		}
-	}
-	return n
-}
-
-func setOf(list []string) map[string]bool {
-	set := make(map[string]bool, len(list))
-	for _, s := range list {
-		set[s] = true
-	}
-	return set
+func containsAll(list, wanted []string) bool {
+	return !slices.ContainsFunc(wanted, func(word string) bool { return !slices.Contains(list, word) })
 }

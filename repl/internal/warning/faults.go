@@ -1,6 +1,9 @@
 package warning
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // This file has the warnings on a fault that has not affected a commit as its user expects.
 
@@ -11,31 +14,40 @@ const (
 
 // Trigger is an armed crash point, or a breakpoint, that a commit has not reached.
 type Trigger struct {
-	Node  string // "" for a breakpoint
-	Point string
+	Node         string // "" for a breakpoint of all nodes
+	Point        string
+	IsBreakpoint bool
 }
 
 func (t Trigger) because(format string, args ...any) Warning {
 	reason := fmt.Sprintf(format, args...)
-	if t.Node == "" {
+	if t.IsBreakpoint {
 		return newf(codeNotTriggered, "the breakpoint %s was not reached: %s", t.Point, reason)
 	}
 	return newf(codeNotTriggered, "the crash of %s at %s is still armed: %s", t.Node, t.Point, reason)
 }
 
 // OnePhase is for a commit in one range. placement says where its keys are. remedy has the statements
-// after which the same commit takes two phases, or is "".
-func (t Trigger) OnePhase(placement, remedy string) Warning {
-	if remedy == "" {
+// after which the same commit takes two phases, or is nil.
+func (t Trigger) OnePhase(placement string, remedy []string) Warning {
+	if remedy == nil {
 		return t.because("%s, so the commit took one phase; HELP placement", placement)
 	}
-	return t.because("%s, so the commit took one phase. Repeat it after %s", placement, remedy).
-		withFix(remedy)
+	w := t.because("%s, so the commit took one phase. Repeat it after %s", placement, strings.Join(remedy, "; "))
+	return WithFix(w, Next(remedy...))
 }
 
 // NeedsThreePhases is for a point of three-phase commit.
-func (t Trigger) NeedsThreePhases() Warning {
-	return t.because("%s needs SET protocol three-phase", t.Point).withFix("SET protocol three-phase")
+func (t Trigger) NeedsThreePhases(isReplicated bool) Warning {
+	if isReplicated {
+		return t.because("%s needs three-phase commit, which a cluster with replicas cannot use", t.Point)
+	}
+	return WithFix(t.because("%s needs SET protocol three-phase", t.Point), Next("SET protocol three-phase"))
+}
+
+// NeedsTrueTime is for the point of the commit wait. It has no fix, because the setting needs a new cluster.
+func (t Trigger) NeedsTrueTime() Warning {
+	return t.because("%s needs SET timestamps truetime before the first transaction", t.Point)
 }
 
 // OtherCoordinator is for a point that only the coordinator reaches.

@@ -1,27 +1,57 @@
 package warning
 
-// UndoPrefix begins a fix that undoes the mistaken statement.
-const UndoPrefix = "BACK; "
+import (
+	"slices"
+	"strconv"
+	"strings"
+)
 
-// Fixer turns statements into the line that a fix consists of.
-type Fixer struct {
-	Session   string // in which the statements must run, or "" for the current session
-	CanGoBack bool   // a BACK on the next line undoes exactly the mistaken statement
+// Fix corrects a mistake. A rule gives its statements, and package session adds where they apply.
+type Fix struct {
+	// Session runs the statements. A rule leaves it empty, unless the session was the mistake.
+	Session    string
+	Statements []string // in canonical form
+	// Undoes means that BACK must first undo the mistaken statement, whose ID in the journal is Entry.
+	Undoes bool
+	Entry  uint64
+	// IsForTxn means that the statements act on the session's present transaction or saga.
+	IsForTxn bool
 }
 
-// Next returns the fix that runs statements. It returns "" if there are none.
-func (f Fixer) Next(statements string) string {
-	if f.Session == "" || statements == "" {
-		return statements
+// Next returns the fix that runs statements, or nil if they are not known.
+func Next(statements ...string) *Fix { return newFix(Fix{Statements: statements}) }
+
+// Instead is like Next, but the fix first undoes the mistaken statement.
+func Instead(statements ...string) *Fix { return newFix(Fix{Statements: statements, Undoes: true}) }
+
+func newFix(f Fix) *Fix {
+	if len(f.Statements) == 0 || slices.Contains(f.Statements, "") {
+		return nil
 	}
-	return f.Session + ": " + statements
+	return &f
 }
 
-// Instead returns the fix that undoes the mistaken statement, and then runs statements. It returns ""
-// if there are none, or if the mistake cannot be undone.
-func (f Fixer) Instead(statements string) string {
-	if !f.CanGoBack || statements == "" {
-		return ""
+// Line formats the fix for a prompt whose session is current, after a BACK over numUndone statements.
+func (f *Fix) Line(current string, numUndone int) string {
+	line := strings.Join(f.Statements, "; ")
+	firstWord, _, _ := strings.Cut(line, " ")
+	if hasPrefix := strings.HasSuffix(firstWord, ":"); f.Session != current && !hasPrefix {
+		line = f.Session + ": " + line
 	}
-	return UndoPrefix + f.Next(statements)
+	switch numUndone {
+	case 0:
+		return line
+	case 1:
+		return "BACK; " + line
+	}
+	return "BACK " + strconv.Itoa(numUndone) + "; " + line
 }
+
+// WithFix returns w with a fix, which may be nil. It is no method, because that would be released.
+func WithFix(w Warning, fix *Fix) Warning {
+	w.pending = fix
+	return w
+}
+
+// FixOf returns the fix that WithFix has given to w.
+func FixOf(w Warning) *Fix { return w.pending }

@@ -2,7 +2,6 @@ package warning
 
 import (
 	"slices"
-	"strings"
 
 	"conclave/internal/text/phrase"
 )
@@ -30,7 +29,9 @@ type MissingWrite struct {
 	Typed string // the statement as the user knows it
 	Cause Cause
 	Code  string // of its error, or "" if it is Skipped
-	Retry string // the statement that makes the write once all nodes can be reached, or ""
+	// CanRetry means that Text makes the write once all nodes can be reached. Uses then has its keys.
+	CanRetry bool
+	Uses     []Span
 	// IsRollback marks a ROLLBACK or ROLLBACK TO, whose failure also changes what COMMIT writes.
 	IsRollback bool
 }
@@ -47,6 +48,7 @@ func (list MissingWrites) Add(w *MissingWrite) MissingWrites {
 	if len(list) == maxMissingWrites {
 		return list
 	}
+	w.analyze(w.Typed)
 	isEarlierAttempt := func(old *MissingWrite) bool {
 		return old.Typed == w.Typed || (old.Cause == Invalid && old.remainderAfter(&w.Write) == nil)
 	}
@@ -59,18 +61,51 @@ func (list MissingWrites) Without(typed string) MissingWrites {
 }
 
 // After returns what is still missing once the write done has succeeded.
-func (list MissingWrites) After(done *Write) (rest MissingWrites) {
+func (list MissingWrites) After(done *Write) MissingWrites {
 	isRetried := func(w *MissingWrite) bool { return w.Text == done.Text }
 	// The retry of INCR zoe 7 does not make up for INCR zoe 3.
 	if !done.Overwrites && slices.ContainsFunc(list, isRetried) {
 		return slices.DeleteFunc(slices.Clone(list), isRetried)
 	}
+	done.analyze(done.Text)
+	rest := make(MissingWrites, 0, maxMissingWrites)
 	for _, w := range list {
 		if remainder := w.remainderAfter(done); remainder != nil {
 			rest = append(rest, remainder)
 		}
 	}
-	return rest
+	if slices.Equal(rest, list) {
+		return list
+	}
+	return slices.Clone(rest)
+}
+
+// Span is the keys from From up to, but not including, To. An empty To is unbounded.
+type Span struct{ From, To string }
+
+// SpanOfKey returns the span of one key.
+func SpanOfKey(key string) Span { return Span{key, key + "\x00"} }
+
+func (a Span) overlaps(b Span) bool {
+	return (b.To == "" || a.From < b.To) && (a.To == "" || b.From < a.To)
+}
+
+// AfterUse returns the list once a statement has used some keys. A missing write of those keys can no longer be
+// retried, because the two would run in the wrong order: a DELETE would remove the row of a later INSERT. If
+// the statement is itself a retry, the writes that were typed after it are still in order.
+func (list MissingWrites) AfterUse(statement string, used []Span) MissingWrites {
+	isUsed := func(span Span) bool { return slices.ContainsFunc(used, span.overlaps) }
+	for i, w := range list {
+		if w.Text == statement && statement != "" {
+			break
+		}
+		if w.CanRetry && slices.ContainsFunc(w.Uses, isUsed) {
+			stale := *w
+			stale.CanRetry = false
+			list = slices.Concat(list[:i], MissingWrites{&stale}, list[i+1:])
+		}
+	}
+	return list
 }
 
 // Describe names the writes, as in "INCR zoe 7, which failed". It counts those that do not fit.
@@ -105,17 +140,17 @@ func (list MissingWrites) countFrom(first int) string {
 	return count
 }
 
-// Completion returns the statements that end the transaction whole: the repairs of the cluster, the
-// writes, and end, its COMMIT or PREPARE. If a write cannot simply be repeated, it returns ROLLBACK.
-func (list MissingWrites) Completion(repairs []string, end string) string {
+// Completion returns the fix that ends the transaction whole: the repairs of the cluster, the
+// writes, and end, its COMMIT or PREPARE. If a write cannot simply be repeated, the fix is ROLLBACK.
+func (list MissingWrites) Completion(repairs []string, end string) *Fix {
 	statements := slices.Clone(repairs)
 	for _, w := range list {
-		if w.Retry == "" || len(list) == maxMissingWrites {
-			return "ROLLBACK"
+		if !w.CanRetry || len(list) == maxMissingWrites {
+			return Instead("ROLLBACK")
 		}
-		statements = append(statements, w.Retry)
+		statements = append(statements, w.Text)
 	}
-	return strings.Join(append(statements, end), "; ")
+	return Instead(append(statements, end)...)
 }
 
 // Reminder returns a sentence on an open transaction that lacks the writes.
@@ -124,13 +159,13 @@ func (list MissingWrites) Reminder(txn string) string {
 }
 
 // Committed is for the COMMIT of a transaction that lacks the writes.
-func (list MissingWrites) Committed(txn, fix string) Warning {
-	return newf(codeMissingWrite, "%s committed without %s.", txn, list.Describe()).withFix(fix)
+func (list MissingWrites) Committed(txn string, fix *Fix) Warning {
+	return WithFix(newf(codeMissingWrite, "%s committed without %s.", txn, list.Describe()), fix)
 }
 
 // Prepared is for its PREPARE.
-func (list MissingWrites) Prepared(txn, fix string) Warning {
-	return newf(codeMissingWrite, "%s is prepared without %s.", txn, list.Describe()).withFix(fix)
+func (list MissingWrites) Prepared(txn string, fix *Fix) Warning {
+	return WithFix(newf(codeMissingWrite, "%s is prepared without %s.", txn, list.Describe()), fix)
 }
 
 // Undecided is for a COMMIT or PREPARE whose outcome is unknown.

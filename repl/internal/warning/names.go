@@ -53,19 +53,19 @@ func SessionIsNotNode(session, node string) Warning {
 type Stray struct {
 	Session     string
 	Holder, Txn string // the other session, and its transaction
-	Fix         string // runs the statement in Holder instead
+	Fix         *Fix   // runs the statement in Holder instead; it may be nil
 }
 
 // NamedAfterTxn is for T1: PUT, while T1 is open in another session.
 func (s Stray) NamedAfterTxn() Warning {
-	return newf(codeOutsideTxn, "this session is not the transaction %s, which is open in session %s",
-		s.Txn, s.Holder).withFix(s.Fix)
+	return WithFix(newf(codeOutsideTxn, "this session is not the transaction %s, which is open in session %s",
+		s.Txn, s.Holder), s.Fix)
 }
 
 // Misspelt is for the first statement of a session whose name resembles that of Holder.
 func (s Stray) Misspelt() Warning {
-	return newf(codeOutsideTxn, "%s is not %s, but a new session: this ran outside %[2]s's transaction %s",
-		s.Session, s.Holder, s.Txn).withFix(s.Fix)
+	return WithFix(newf(codeOutsideTxn, "%s is not %s, but a new session: this ran outside %[2]s's transaction %s",
+		s.Session, s.Holder, s.Txn), s.Fix)
 }
 
 // lettersAsDigits replaces the letters that look like a digit.

@@ -12,12 +12,12 @@ import (
 const codeWrongPairs = "WRONG_PAIRS"
 
 // ForPairs returns a warning on the arguments of an MSET, in which keys and values alternate.
-func ForPairs(args []string, f Fixer) Warning {
-	return cmp.Or(forKeysFirst(args, f), forRepeatedKey(args))
+func ForPairs(args []string) Warning {
+	return cmp.Or(forKeysFirst(args), forRepeatedKey(args))
 }
 
 // forKeysFirst is for MSET a b 1 2.
-func forKeysFirst(args []string, f Fixer) Warning {
+func forKeysFirst(args []string) Warning {
 	keys, values := args[:len(args)/2], args[len(args)/2:]
 	if len(keys) < 2 || slices.ContainsFunc(keys, integer().MatchString) {
 		return Warning{}
@@ -29,8 +29,9 @@ func forKeysFirst(args []string, f Fixer) Warning {
 		}
 		meant += " " + quote(keys[i]) + " " + value
 	}
-	return newf(codeWrongPairs, "%s has the value %s, because each key is followed by its value",
-		kvtext.Clip(args[0]), kvtext.Clip(args[1])).withFix(f.Instead(meant))
+	w := newf(codeWrongPairs, "%s has the value %s, because each key is followed by its value",
+		kvtext.Clip(args[0]), kvtext.Clip(args[1]))
+	return WithFix(w, Instead(meant))
 }
 
 func forRepeatedKey(args []string) Warning {

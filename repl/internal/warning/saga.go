@@ -5,5 +5,5 @@ package warning
 func ExpiredSaga(name, timeout string) Warning {
 	w := newf("EXPIRED_SAGA", "nothing is resumed: the earlier steps of %s are undone, and the new "+
 		"saga has no deadline", name)
-	return w.withFix("SAGA CANCEL; SAGA " + name + " TIMEOUT " + timeout)
+	return WithFix(w, &Fix{Statements: []string{"SAGA CANCEL", "SAGA " + name + " TIMEOUT " + timeout}, IsForTxn: true})
 }

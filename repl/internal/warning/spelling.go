@@ -15,22 +15,6 @@ const (
 	codeEmptyRange  = "EMPTY_RANGE"
 )
 
-// Typo is a warning of the parser. Its fix depends on the session that runs the statement.
-type Typo struct {
-	Warning
-	Meant string // the statements that were probably meant, or ""
-	// NeedsUndo means that running Meant would not remove the effect of the mistaken statement.
-	NeedsUndo bool
-}
-
-// With returns the warning with its fix.
-func (t *Typo) With(f Fixer) Warning {
-	if t.NeedsUndo {
-		return t.withFix(f.Instead(t.Meant))
-	}
-	return t.withFix(f.Next(t.Meant))
-}
-
 // Word is an unquoted argument of a statement that reads or writes data.
 type Word struct {
 	Text    string

@@ -7,7 +7,8 @@
 //	fix           BACK; PUT cat 7
 //
 // A rule is a function of plain facts, which the parser and the sessions collect. It returns the zero
-// Warning if it does not apply. A warning never changes a result or an exit code.
+// Warning if it does not apply. A warning never changes a result or an exit code. As in go vet,
+// precision comes first: a slip that looks like correct work gets no warning.
 //
 // The codes are part of --json, so a released one must not change. docs/reference/language.md lists them.
 package warning
@@ -25,15 +26,13 @@ type Warning struct {
 	Message string
 	// Fix is a whole line that corrects the mistake if it is entered next, or "".
 	Fix string
+
+	// pending is the fix until the result is delivered. Only then is Fix set.
+	pending *Fix
 }
 
 func newf(code, format string, args ...any) Warning {
 	return Warning{Code: code, Message: fmt.Sprintf(format, args...)}
-}
-
-func (w Warning) withFix(fix string) Warning {
-	w.Fix = fix
-	return w
 }
 
 // quote returns a key or a value as it must be typed.

@@ -10,6 +10,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/text/phrase"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/backend"
@@ -36,7 +37,7 @@ type Admin struct {
 	cluster     *engine.Cluster // nil on a real database, where no statement reaches an Admin
 	replicated  bool
 	crashPoints []crashPoint // every KILL ... AT, in the order of engine.ArmedCrashPointView.Number
-	breakpoints []string
+	breakpoints []warning.Trigger
 	noVoter     string // the node of the latest VOTE NO
 	hintChecks  int    // the commits that PlacementHint has examined
 }

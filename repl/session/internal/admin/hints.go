@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/warning"
@@ -22,41 +22,7 @@ func (a *Admin) armedTriggers() (list []warning.Trigger) {
 			list = append(list, warning.Trigger{Node: arm.Node, Point: arm.Point})
 		}
 	}
-	for _, point := range a.breakpoints {
-		list = append(list, warning.Trigger{Point: point})
-	}
-	return list
-}
-
-// isBetween reports whether HELP POINTS lists point from first to last.
-func isBetween(point, first, last string) bool {
-	points := lang.Points()
-	return slices.Contains(points[slices.Index(points, first):slices.Index(points, last)+1], point)
-}
-
-// isCoordinatorPoint reports whether only the coordinator of a commit with votes reaches point.
-func isCoordinatorPoint(point string) bool {
-	return isBetween(point, view.PointPrepareSend, "acks.in") ||
-		isBetween(point, view.PointPrecommitSend, view.PointPrecommitsIn)
-}
-
-// isParticipantPoint reports whether only a participant of such a commit reaches point.
-func isParticipantPoint(point string) bool {
-	return isBetween(point, "prepare.received", "ack.sent")
-}
-
-// needsTwoPhases reports whether a one-phase commit never reaches point (see HELP POINTS).
-func needsTwoPhases(point string) bool {
-	switch point {
-	case view.PointPrepareSend, view.PointPrepareSent, view.PointClientTold:
-		return false
-	}
-	return isCoordinatorPoint(point) || isParticipantPoint(point) || needsThreePhases(point)
-}
-
-// needsThreePhases reports whether only three-phase commit reaches point.
-func needsThreePhases(point string) bool {
-	return strings.HasPrefix(point, "precommit") || strings.HasPrefix(point, "termination.")
+	return append(list, a.breakpoints...)
 }
 
 // checkTriggers returns a warning if the commit with result r cannot have reached a crash point or a
@@ -66,36 +32,51 @@ func (a *Admin) checkTriggers(r *result.Result, coordinator string) warning.Warn
 		isOnNode := func(p result.Participant) bool { return p.Node == node }
 		return node != "" && r.CommitTS != 0 && !slices.ContainsFunc(r.Participants, isOnNode)
 	}
-	if wasLeftOut(a.noVoter) && enginehook.Engine.HasNoVote(a.cluster, a.noVoter) {
+	if wasLeftOut(a.noVoter) && a.hasNoVote() {
 		return warning.NotAskedToVote(a.noVoter, a.whyNotAsked(a.noVoter, r))
 	}
 	for _, t := range a.armedTriggers() {
+		point := crashpoint.Lookup(t.Point).Describe()
+		needsThreePhases := point.Protocol == crashpoint.ThreePhase
 		switch {
-		case isOnePhase(r) && needsTwoPhases(t.Point):
+		case r.Phases == 0:
+		case point.Protocol == crashpoint.TrueTime && !a.usesTrueTime():
+			return t.NeedsTrueTime()
+		case needsThreePhases && (r.Phases == 2 || a.replicated):
+			return t.NeedsThreePhases(a.replicated)
+		case isOnePhase(r) && (needsThreePhases || point.Protocol == crashpoint.TwoPhase):
 			keys := a.writtenKeys(r)
 			return t.OnePhase(describeKeys(keys, r), a.separation(keys, r.Participants[0].Node, t.Node))
-		case r.Phases < 2:
-		case r.Phases == 2 && needsThreePhases(t.Point):
-			return t.NeedsThreePhases()
-		case t.Node != "" && t.Node != coordinator && isCoordinatorPoint(t.Point):
+		case r.Phases == 1:
+		case t.Node != "" && t.Node != coordinator && point.Role == crashpoint.Coordinator:
 			return t.OtherCoordinator(coordinator)
 		}
 	}
 	for _, t := range a.armedTriggers() {
-		if isParticipantPoint(t.Point) && wasLeftOut(t.Node) {
+		if crashpoint.Lookup(t.Point).Describe().Role == crashpoint.Participant && wasLeftOut(t.Node) {
 			return t.NoParticipant(a.whyNotAsked(t.Node, r))
 		}
 	}
 	return warning.Warning{}
 }
 
+func (a *Admin) hasNoVote() bool {
+	return a.noVoter != "" && enginehook.Engine.HasNoVote(a.cluster, a.noVoter)
+}
+
+func (a *Admin) usesTrueTime() bool {
+	source, _ := a.cluster.Clocks()
+	return source == engine.TrueTime
+}
+
 func isOnePhase(r *result.Result) bool { return r.Phases == 1 && len(r.Participants) == 1 }
 
 // separation returns the statements that divide keys, which are in one range on the node holder, between two
-// ranges on two nodes. The second node is preferred, if possible. It returns "" for fewer than two keys.
-func (a *Admin) separation(keys []string, holder, preferred string) string {
-	if len(keys) < 2 {
-		return ""
+// ranges on two nodes. The second node is preferred, if possible. It returns nil for fewer than two keys,
+// and if a lock on holder may make SPLIT fail.
+func (a *Admin) separation(keys []string, holder, preferred string) []string {
+	if locks, _ := a.cluster.LockViews(holder); len(keys) < 2 || len(locks) > 0 {
+		return nil
 	}
 	key := slices.Max(keys)
 	split := lang.Canonical(lang.Split{Key: key})
@@ -103,12 +84,12 @@ func (a *Admin) separation(keys []string, holder, preferred string) string {
 		return node == holder || !a.cluster.Reaches(holder, node)
 	})
 	if a.replicated || len(others) == 0 {
-		return split
+		return []string{split}
 	}
 	if !slices.Contains(others, preferred) {
 		preferred = others[0]
 	}
-	return split + "; MOVE " + lang.Quote(key, "RANGE") + " TO " + preferred
+	return []string{split, "MOVE " + lang.Quote(key, "RANGE") + " TO " + preferred}
 }
 
 // maxCountedKeys bounds the keys counted by writtenKeys, which looks at a node's most recently
@@ -206,15 +187,15 @@ func (a *Admin) ExplainCommit(r *result.Result, coordinator string) {
 }
 
 // ExplainAutocommit adds to the result of a statement that has committed several keys why it has missed a
-// crash point. A write of one key more likely prepares the data for a later commit.
+// fault or a breakpoint. A write of one key more likely prepares the data for a later commit.
 func (a *Admin) ExplainAutocommit(r *result.Result, coordinator string) {
-	if len(a.crashPoints) == 0 || r.Auto.CommitTS == 0 || len(a.cluster.ArmedCrashPoints()) == 0 {
+	if r.Auto.CommitTS == 0 || (!a.hasNoVote() && len(a.armedTriggers()) == 0) {
 		return
 	}
 	commit := &result.Result{
 		Txn: r.Txn, CommitTS: r.Auto.CommitTS, Phases: r.Auto.Phases, Participants: r.Auto.Participants,
 	}
-	if !isOnePhase(commit) || len(a.writtenKeys(commit)) > 1 {
+	if n := len(commit.Participants); n > 1 || (n == 1 && len(a.writtenKeys(commit)) > 1) {
 		stmt.Warn(r, a.checkTriggers(commit, coordinator))
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/explain"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
@@ -31,11 +32,10 @@ func (a *Admin) Auto(call *stmt.Call, st lang.Auto) *result.Error {
 
 // Break sets a breakpoint.
 func (a *Admin) Break(call *stmt.Call, st lang.Break) *result.Error {
-	err := a.act(call, func() error {
-		return a.cluster.Break(stmt.OptionalNode(st.HasNode, st.Node), st.Point)
-	})
+	node := stmt.OptionalNode(st.HasNode, st.Node)
+	err := a.act(call, func() error { return a.cluster.Break(node, st.Point) })
 	if err == nil {
-		a.breakpoints = append(a.breakpoints, st.Point)
+		a.breakpoints = append(a.breakpoints, warning.Trigger{Node: node, Point: st.Point, IsBreakpoint: true})
 	}
 	return err
 }

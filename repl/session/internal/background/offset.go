@@ -207,7 +207,7 @@ func (r *Runner) checkBacklogsLate() {
 			continue
 		}
 		if c.job != nil || c.Next() != nil {
-			w.Fix = "" // that reaction overwrites the stored offset
+			w = warning.WithFix(w, nil) // that reaction overwrites the stored offset
 		}
 		r.warnings = append(r.warnings, w)
 	}

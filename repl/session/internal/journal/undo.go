@@ -71,18 +71,6 @@ func (j *Journal) CountUndo(first int) (n int) {
 	return n
 }
 
-// CountUndoOf returns the n with which BACK n undoes a session's latest run of a statement, which is
-// given in canonical form. It returns 0 if the journal does not have it.
-func (j *Journal) CountUndoOf(session, statement string) (n int) {
-	for i := range j.mutations() {
-		n++
-		if j.Session(i) == session && lang.Canonical(j.Entry(i).Statement.Node) == statement {
-			return n
-		}
-	}
-	return 0
-}
-
 // IsNextToUndo reports whether BACK would undo entry i, and no other mutation.
 func (j *Journal) IsNextToUndo(i int) bool {
 	for last := range j.mutations() {

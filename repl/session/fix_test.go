@@ -1,0 +1,137 @@
+package session
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// mistake is typed in session a, and its last line offers a fix. The fix must have the same effect as
+// correct would have had. Both follow setup. A slash separates lines.
+type mistake struct{ setup, typed, correct string }
+
+var mistakes = []mistake{
+	{"", "PUT cat, 7", "PUT cat 7"},
+	{"BEGIN", "MSET ann 1, zoe 2", "MSET ann 1 zoe 2"},
+	{"", "MSET ann zoe 1 2", "MSET ann 1 zoe 2"},
+	{"", "PUT max max-5", "INCR max -5"},
+	{"", "INCR max --5", "INCR max -5"},
+	{"BEGIN", "PUT max issue #42", `PUT max "issue #42"`},
+	{"BEGIN", "PUT k v --lease=1; DELETE FROM t", "PUT k v; DELETE FROM t"},
+	{"", "UPDATE t SET n =- 1", "UPDATE t SET n = n - 1"},
+	{"SAGA trip", "DO PUT cat, 7 UNDO DELETE cat", "DO PUT cat 7 UNDO DELETE cat"},
+	{"", "SCAN m*", "SCAN PREFIX m"},
+	{"", "SCAN z a", "SCAN a z"},
+	{"", "RAFT r1", "RAFT RANGE r1"},
+	{"BEGIN", "A: PUT ann 1", "PUT ann 1"},
+	{"", "PTU ann 1", "PUT ann 1"},
+	{"", "BEGN; PUT ann 1; COMMIT", "PUT ann 1"},
+	{"", "BEGIN T9", "BEGIN"},
+	{"", "SAGA trip TIMEOT 1h", "SAGA trip TIMEOUT 1h"},
+	{"BEGIN", "DELET FROM t", "DELETE FROM t"},
+	{"BEGIN", "INC max 7 / PUT ann 1 / COMMIT", "INCR max 7; PUT ann 1; COMMIT"},
+	{"BEGIN", "DELET FROM t / INSERT INTO t VALUES (3, 3) / COMMIT", "ROLLBACK"},
+	{"BEGIN", "PTU max 1 / GET max / PREPARE p", "ROLLBACK"},
+	{"BEGIN", "KILL n2 n3 / INCR zoe 7", "INCR zoe 7"},
+	{"BREAK votes.in", "MSET ann 1 bob 2", "MSET ann 1 bob 2"},
+	{"SAGA trip TIMEOUT 1s / ADVANCE 2s", "SAGA trip", "SAGA trip TIMEOUT 1s"},
+	{
+		"WHEN w PREFIX job/ DO INCR done / PUT job/1 x / WHEN w OFF / PUT job/2 x",
+		"WHEN w PREFIX job/ DO INCR done", "WHEN w PREFIX job/ RESUME DO INCR done",
+	},
+}
+
+// bystanders is the work of other sessions, which no fix may touch.
+type bystanders struct {
+	replicas      int
+	inTxn, inSaga string // the names of two sessions
+}
+
+// start returns a prompt at which the other work is in progress, and session a has typed lines.
+func (b bystanders) start(t *testing.T, lines ...string) *typist {
+	u := &typist{sess: newOnEngine(t, Config{Screen: true})}
+	u.enter(notPasted, fmt.Sprint("CLUSTER REPLICAS ", b.replicas),
+		"MSET keep 1 max 10; CREATE TABLE t (id INT PRIMARY KEY, n INT); INSERT INTO t VALUES (1, 5)",
+		b.inSaga+": SAGA order; DO PUT stock 9 UNDO DELETE stock", b.inTxn+": BEGIN; PUT open 1")
+	for line := range strings.SplitSeq(strings.Join(lines, " / "), " / ") {
+		if line != "" && !strings.HasPrefix(line, "A: ") {
+			line = "a: " + line
+		}
+		u.enter(notPasted, line)
+	}
+	return u
+}
+
+// finish completes all work, and returns the data before and after, and what session a had open.
+func (b bystanders) finish(t *testing.T, u *typist) (state string) {
+	for _, line := range []string{"BREAK CLEAR", "c: SCAN", "a: COMMIT", "a: SAGA END", "c: SCAN"} {
+		r := exec(t, u.sess, line)[0]
+		state += fmt.Sprintln(line, r.Status)
+		for _, pair := range r.Pairs {
+			// The records of sagas and services have timestamps.
+			if !strings.HasPrefix(pair.Key, "saga/") && !strings.HasPrefix(pair.Key, "when/") {
+				state += fmt.Sprintln(pair)
+			}
+		}
+	}
+	u.enter(notPasted, "c: GET open => NIL", b.inTxn+": COMMIT", b.inSaga+": SAGA END",
+		"c: MGET keep open stock => keep=1 open=1 stock=9")
+	if strings.Contains(u.output, ": error ") {
+		t.Errorf("the other work has changed:\n%s", u.output)
+	}
+	return state
+}
+
+func TestFixDoesNoHarm(t *testing.T) {
+	for _, b := range []bystanders{{1, "main", "b"}, {1, "b", "main"}, {3, "main", "b"}, {3, "b", "main"}} {
+		for _, m := range mistakes {
+			for _, between := range []string{"", "NODES", "c: PUT later 1", "c: PUT dog, 8", "USE b", "BACK"} {
+				t.Run(fmt.Sprint(b, m.typed, " then ", between), func(t *testing.T) { b.check(t, m, between) })
+			}
+		}
+	}
+}
+
+// check makes a mistake, types the line between, and then enters the fix.
+func (b bystanders) check(t *testing.T, m mistake, between string) {
+	u := b.start(t, m.setup, m.typed)
+	fix := u.fix
+	statements, undoes := strings.CutPrefix(fix, "BACK; ")
+	if !strings.HasPrefix(statements, "a: ") {
+		t.Fatalf("the fix is %q:\n%s", fix, u.output)
+	}
+	if between == "BACK" && !undoes {
+		return
+	}
+	want := b.start(t, m.setup, m.correct)
+	u.enter(notPasted, between)
+	changesState := between == "BACK" || strings.Contains(between, "PUT")
+	if undoes && changesState {
+		numEntries := u.sess.Entered()
+		u.enter(notPasted, fix)
+		if !strings.HasPrefix(u.output, "not run: ") || u.sess.Entered() != numEntries {
+			t.Fatalf("the stale fix has run:\n%s", u.output)
+		}
+		fix = statements
+		if between != "BACK" {
+			_, fix, _ = strings.Cut(u.output, "all that followed it: ")
+		}
+	} else if !strings.Contains(u.output, "UNAVAILABLE") {
+		want.enter(notPasted, between)
+	}
+	u.enter(notPasted, fix)
+	if strings.Contains(u.output, ": error ") || strings.Contains(u.output, "not run") || len(u.warnings) > 0 {
+		t.Fatalf("%s has failed:\n%s", fix, u.output)
+	}
+	if got, want := b.finish(t, u), b.finish(t, want); got != want {
+		t.Errorf("after %s:\n%s\nwithout the mistake:\n%s", fix, got, want)
+	}
+}
+
+func TestScriptRunsStaleFix(t *testing.T) {
+	u := &typist{sess: newOnEngine(t, Config{Policy: Stop})}
+	u.enter(notPasted, "PUT cat, 7", "PUT dog 8", "BACK; PUT cat 7", `SCAN => cat=7 "cat,"=7`)
+	if strings.Contains(u.output, ": error ") {
+		t.Error(u.output)
+	}
+}
