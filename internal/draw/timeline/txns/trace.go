@@ -321,7 +321,7 @@ func (r *Run) observeCrash(e *engine.TraceView) {
 
 // describeResult returns the result of a successful statement, with the versions that it read.
 func (t *txn) describeResult(q *request, e *engine.TraceView) string {
-	value := lang.Quote(phrase.Cut(e.Value(), maxValue))
+	value := lang.Quote(phrase.Cut(e.Value(), maxValue), "NIL")
 	if e.ReplyType() != view.ReplyValue {
 		value = "NIL"
 	}
@@ -362,7 +362,7 @@ func (t *txn) describeRead(q *request) string {
 }
 
 func (t *txn) describeVersion(value string, isNone bool, v engine.HistoryVersion) string {
-	text := lang.Quote(phrase.Cut(value, maxValue))
+	text := lang.Quote(phrase.Cut(value, maxValue), "NIL")
 	if isNone {
 		text = "NIL"
 	}
