@@ -1,0 +1,21 @@
+package fuzz
+
+import (
+	"slices"
+	"testing"
+
+	"conclave/internal/engineapi/crashpoint"
+)
+
+func TestEveryCrashPointIsFuzzed(t *testing.T) {
+	// exceptions has the points that the general scenario omits, each with the reason.
+	exceptions := map[string]string{}
+	// The scenarios of these protocols take their points from the table.
+	haveScenarios := []crashpoint.Protocol{crashpoint.ThreePhase, crashpoint.TrueTime, crashpoint.Raft}
+	for _, p := range crashpoint.All() {
+		isFuzzed := slices.Contains(generalPoints(), p.Name) || slices.Contains(haveScenarios, p.Protocol)
+		if !isFuzzed && exceptions[p.Name] == "" {
+			t.Errorf("add %s to crashEvents in repl/fuzz/coverage.go, or to this test's exceptions", p.Name)
+		}
+	}
+}
