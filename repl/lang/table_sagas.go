@@ -18,7 +18,7 @@ var sagaRows = []Row{
 		Example: "SAGA dinner; DO PUT dish ann UNDO DELETE dish\nSAGA CANCEL => ROLLEDBACK"},
 	{Form: "DO writes [UNDO writes]", Stmt: Do{}, Does: Ends | Steps | Portable,
 		Text: "Runs one saga step as a transaction that commits immediately; UNDO is its " +
-			"compensation. The writes are PUT, DELETE, CPUT or INCR, joined by &. If the step fails, " +
+			"compensation. Writes of one key, such as PUT and INCR, are joined by &. If the step fails, " +
 			"the earlier steps are compensated. After a step without UNDO the saga can only go forward.",
 		Example: "SAGA pay; DO INCR ann -3 & INCR fee UNDO INCR ann 3 & INCR fee -1"},
 	{Form: "SAGAS", Stmt: Sagas{}, Does: Inspects | Portable,

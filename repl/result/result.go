@@ -33,7 +33,7 @@ type Result struct {
 	Status    Status
 	Resumed   bool
 
-	HasValue bool // GET, INCR or CPUT succeeded
+	HasValue bool // a statement that returns a value, such as GET, has succeeded
 	Value    Optional
 
 	Pairs []Pair // nil is omitted; empty is printed as []
