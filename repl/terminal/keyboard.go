@@ -80,7 +80,12 @@ const introducerTimeout = 500 * time.Millisecond
 func (k *keyboard) receive(input []byte, silence time.Duration) {
 	hasConsumedEscape := len(k.raw) == 0 && k.lastByte == 0x1b
 	wasAltKey := isBareIntroducer(k.raw) && silence > introducerTimeout && !k.scan.pasting
+	hasConsumedReturn := len(k.raw) == 0 && k.lastByte == '\r'
+	k.lastByte = input[len(input)-1]
 	switch {
+	// CR LF ends one line, even if it is split between two reads.
+	case hasConsumedReturn && input[0] == '\n':
+		input = input[1:]
 	// What was taken for the Escape key was the start of a report.
 	case hasConsumedEscape && startsReport([]byte{0x1b}, input):
 		k.raw = []byte{0x1b}
@@ -90,7 +95,6 @@ func (k *keyboard) receive(input []byte, silence time.Duration) {
 	}
 	k.raw = k.query.takeReplies(append(k.raw, input...))
 	k.scan.isReplyDue = k.query.isReplyDue()
-	k.lastByte = input[len(input)-1]
 	k.numReads++
 }
 

@@ -2,6 +2,7 @@ package terminal
 
 import (
 	"io"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -35,6 +36,24 @@ func dashboardInput(k *keyboard) (input string) {
 		input += string(key)
 	}
 	return input
+}
+
+func TestLineEndsDoNotDependOnReads(t *testing.T) {
+	const lines = "a\r\n\r\nb\r\n\nc\r\rd"
+	const want = "aenterenterbenterentercenterenterd"
+	synctest.Test(t, func(t *testing.T) {
+		for _, input := range []string{lines, pasteBegin + lines + pasteEnd} {
+			splits := [][]string{strings.Split(input, "")}
+			for i := 1; i < len(input); i++ {
+				splits = append(splits, []string{input[:i], input[i:]})
+			}
+			for _, reads := range splits {
+				if got := promptInput(slowKeyboard(0, reads...)); got != want {
+					t.Errorf("the reads %q give %q, want %q", reads, got, want)
+				}
+			}
+		}
+	})
 }
 
 func TestUnboundSequencesLeaveTheLineAlone(t *testing.T) {
