@@ -40,7 +40,7 @@ type runner struct {
 	interrupted   atomic.Bool
 	exiting       atomic.Bool           // see closeBeforeExit
 	interruptOnce sync.Once             // guards reportInterrupt
-	reported      int                   // how many failures of sess have been reported
+	failures      failureQueue          // the failures of sess that have not been reported
 	onResult      func(*session.Result) // emit, bound once to save an allocation per statement
 	failed        bool
 	inCaption     bool                   // the previous statement of a paged lesson was a non-empty SAY
@@ -111,7 +111,7 @@ func (r *runner) startCluster(config session.Config) error {
 	if r.tty != nil && (config.Policy == session.Prompt || r.opts.Stay) {
 		sess.ExpectBack()
 	}
-	r.reported = 0
+	r.failures = failureQueue{}
 	r.sess.Store(sess)
 	if r.tty != nil && webpage.Current != nil {
 		webpage.Current.SetForeground(sess)
@@ -178,7 +178,7 @@ func (r *runner) step(stmts []lang.Statement, at session.Place) bool {
 		r.openDashboard = false
 		r.runDashboard()
 	}
-	r.reportFailures(sess.Failures())
+	r.reportFailures(r.failures.takeReady(sess))
 	hasEnded := sess.Halted() || sess.Left()
 	return !hasEnded && !r.interrupted.Load() && !r.out.failed()
 }
@@ -212,7 +212,7 @@ func (r *runner) runLine(stmts []lang.Statement) bool {
 	}
 	if skipped != "" {
 		r.note(skipped)
-		r.reportFailures(sess.Failures())
+		r.reportFailures(r.failures.takeReady(sess))
 	}
 	return more && !sess.Halted()
 }
@@ -275,13 +275,13 @@ func (r *runner) reportExpectation(res *session.Result) (isDone bool) {
 	return true
 }
 
-// reportFailures prints the failures that have not been reported yet to standard error.
-func (r *runner) reportFailures(all []session.Failure) {
+// reportFailures prints failures to standard error.
+func (r *runner) reportFailures(failures []session.Failure) {
 	if r.opts.Changes != nil && r.out.failed() {
 		return // the failure is only the interrupt caused by the closed output
 	}
 	r.reportDiskError()
-	for _, f := range all[r.reported:] {
+	for _, f := range failures {
 		if r.diskError != "" && f.Message == r.diskError { // closing the folder has repeated it
 			continue
 		}
@@ -290,12 +290,11 @@ func (r *runner) reportFailures(all []session.Failure) {
 		}
 		r.failed = true
 	}
-	r.reported = len(all)
 }
 
-// reportLastFailures is reportFailures for the end of a script.
-func (r *runner) reportLastFailures(all []session.Failure) {
-	r.reportFailures(all)
+// reportLastFailures reports the remaining failures at the end of a script.
+func (r *runner) reportLastFailures() {
+	r.reportFailures(r.failures.takeAll(r.sess.Load()))
 	for _, line := range r.shown.summary {
 		r.printError(lang.Escape(line))
 	}
@@ -339,7 +338,7 @@ func (r *runner) finish() {
 	for _, note := range end.Notes {
 		r.note(note)
 	}
-	r.reportLastFailures(sess.Failures())
+	r.reportLastFailures()
 	r.out.flush()
 }
 

@@ -101,9 +101,9 @@ func checkLeadingTxnIDs(file string, stmts []lang.Statement) (errs []*lang.Error
 }
 
 // ReadScript reads the file called name or, failing that, the lesson. It also returns the file name
-// to show in results.
+// to show in results. The name - means standard input, unless a file has that name.
 func (o *Options) ReadScript(name string) (displayName string, src []byte, err error) {
-	src, err = readFile(name)
+	src, err = o.readFile(name)
 	if err == nil {
 		return name, src, nil
 	}
@@ -120,10 +120,21 @@ func (o *Options) ReadScript(name string) (displayName string, src []byte, err e
 	return name, nil, fmt.Errorf("%s: %w", name, paths.Cause(err))
 }
 
-// readFile reads a script from a regular file or a named pipe (`conclave <(generate)`). Directories
-// and devices are errors.
-func readFile(name string) ([]byte, error) {
-	const limit = 256 << 20
+// isStdin reports whether an argument stands for standard input.
+func isStdin(name string) bool {
+	if name != "-" {
+		return false
+	}
+	_, err := os.Stat(name)
+	return err != nil
+}
+
+// readFile reads a whole script from a regular file, a named pipe (`conclave <(generate)`) or
+// standard input. Directories and devices are errors.
+func (o *Options) readFile(name string) ([]byte, error) {
+	if isStdin(name) {
+		return readPipe(o.Stdin)
+	}
 	info, err := os.Stat(name)
 	if err != nil || info.Mode()&fs.ModeNamedPipe == 0 {
 		return session.ReadScript(name)
@@ -133,9 +144,15 @@ func readFile(name string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	src, err := io.ReadAll(io.LimitReader(f, limit+1))
+	return readPipe(f)
+}
+
+// readPipe reads a script of unknown size.
+func readPipe(pipe io.Reader) ([]byte, error) {
+	const limit = 256 << 20
+	src, err := io.ReadAll(io.LimitReader(pipe, limit+1))
 	if len(src) > limit {
-		err = errors.New("the pipe holds more than 256 MiB; use standard input instead")
+		err = errors.New("the pipe holds more than 256 MiB; pipe it to conclave without a file name")
 	}
 	return src, err
 }
@@ -225,10 +242,10 @@ func (r *runner) stay() int {
 	}
 	sess := r.sess.Load()
 	sessionhook.Sessions.EndScript(sess)
-	r.reportLastFailures(sess.Failures())
+	r.reportLastFailures()
 	r.reportStop(false)
 	sessionhook.Sessions.ContinueAtPrompt(sess)
-	r.reported = 0
+	r.failures = failureQueue{}
 	r.tty.Hold()
 	return newPromptLoop(r).serve()
 }
@@ -248,8 +265,10 @@ func usageError(o *Options, err error) int {
 // Run runs the scripts, the prompt or standard input, and returns the exit code.
 func Run(o *Options) int {
 	signals.IgnoreClosedPipes()
+	isOnlyStdin := len(o.Names) == 1 && isStdin(o.Names[0])
+	hasFiles := len(o.Names) > 0 && !isOnlyStdin
 	switch {
-	case len(o.Names)+len(o.Exprs) > 0:
+	case hasFiles || len(o.Exprs) > 0:
 		return runScripts(o)
 	case o.hasKeyboard():
 		return runPrompt(o)

@@ -99,7 +99,7 @@ func checkJUnitFile(report string, names []string) error {
 // findScripts returns name if it is a file, or else the .kv files under it in lexical order. It
 // skips directories whose names start with a dot.
 func findScripts(name string) (files []string, err error) {
-	if info, err := os.Stat(name); err == nil && !info.IsDir() {
+	if info, err := os.Stat(name); isStdin(name) || (err == nil && !info.IsDir()) {
 		return []string{name}, nil
 	}
 	err = filepath.WalkDir(name, func(path string, d fs.DirEntry, err error) error {
@@ -201,7 +201,7 @@ func (r *runner) testScript(path string) (*testFailure, []placedWarning) {
 
 // firstFailure runs a script until it ends or timedOut is set, and returns its first failure.
 func (r *runner) firstFailure(path string, timedOut *atomic.Bool, emit func(*session.Result)) *testFailure {
-	src, err := readFile(path)
+	src, err := r.opts.readFile(path)
 	if err != nil {
 		return fileFailure(errcode.IO, paths.Cause(err).Error())
 	}
