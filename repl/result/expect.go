@@ -100,7 +100,21 @@ func (r *Result) Mismatch(st lang.Expect) string {
 	if pairs, is := st.Alternatives[0].(lang.ExpectPairs); is && r.Rows != nil {
 		got = r.Rows.describeMismatch(pairs)
 	}
-	return fmt.Sprintf("expected %s, but %s %s", want, cmp.Or(r.Statement, "the previous line"), got)
+	message := fmt.Sprintf("expected %s, but %s %s", want, cmp.Or(r.Statement, "the previous line"), got)
+	value := singleValue(r)
+	keyword := lang.ExpectWord(strings.ToUpper(value))
+	if slices.Contains(st.Alternatives, lang.Expectation(keyword)) {
+		message += fmt.Sprintf(" %s is a keyword. To compare the value, put it in quotes: => %q", keyword, value)
+	}
+	return message
+}
+
+// singleValue returns the value of a result such as GET's, or of a SELECT of one cell, or else "".
+func singleValue(r *Result) string {
+	if cell := r.Rows.scalar(); cell != nil {
+		return cell.text(r.Rows.Columns[0].Kind)
+	}
+	return r.Value.S
 }
 
 func describeResult(r *Result) string {
@@ -116,8 +130,7 @@ func describeResult(r *Result) string {
 	case r.Pairs != nil:
 		return describePairs(r.Pairs)
 	case r.Rows.scalar() != nil:
-		value := r.Rows.scalar().text(r.Rows.Columns[0].Kind)
-		return "returned " + phrase.Clip(lang.Quote(value)) + "."
+		return "returned " + phrase.Clip(lang.Quote(singleValue(r))) + "."
 	case r.Rows != nil && r.Outcome == "":
 		return fmt.Sprintf("has %s.", phrase.Count(len(r.Rows.Rows), "row"))
 	case r.Anomalies != nil:

@@ -235,6 +235,9 @@ func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
 		holds = holds || fit
 	}
 	if holds {
+		if !call.isSaved && ignoresValue(st, last) {
+			call.Note(`no value was compared: OK matches any success. For the value ok, write => "ok"`)
+		}
 		return nil
 	}
 	expected := strings.TrimPrefix(call.Result.Statement, "EXPECT ")
@@ -256,6 +259,20 @@ func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
 		last = &current
 	}
 	return errs.New(errcode.Expectation, "%s", last.Mismatch(st))
+}
+
+// ignoresValue reports whether st has the keyword OK, although r is a read of a single value.
+func ignoresValue(st lang.Expect, r *Result) bool {
+	if r.Status != OK || !slices.Contains(st.Alternatives, lang.Expectation(lang.WordOK)) {
+		return false
+	}
+	switch r.Stmt.(type) {
+	case lang.Get:
+		return true
+	case lang.Select:
+		return r.Rows != nil && len(r.Rows.Columns) == 1 && len(r.Rows.Rows) <= 1
+	}
+	return false
 }
 
 // hasGainedAnswer reports whether r is the answer of an inspection statement for which SAVE has recorded
