@@ -328,7 +328,7 @@ func TestReadmeSubjects(t *testing.T) {
 	testsize.NeedShell(t)
 	t.Setenv("CONCLAVE_HISTORY", "")
 	program := filepath.Join(newPageDir(t), "conclave")
-	rows := regexp.MustCompile("(?m)^\\|.*\\| `(.+)` \\| `.+` \\|$").FindAllStringSubmatch(pages(t)["README.md"], -1)
+	rows := regexp.MustCompile("(?m)^\\|.*\\| `go run \\. (.+)` \\| `.+` \\|$").FindAllStringSubmatch(pages(t)["README.md"], -1)
 	if len(rows) < 9 {
 		t.Fatalf("the table has %d rows", len(rows))
 	}
