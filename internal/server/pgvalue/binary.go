@@ -106,9 +106,13 @@ func appendArray(b []byte, elements []types.Value, elem types.Type) []byte {
 // CheckText rejects what a PostgreSQL string cannot hold.
 func CheckText(s string) *sqlerr.Error {
 	if !utf8.ValidString(s) || strings.IndexByte(s, 0) >= 0 {
-		return sqlerr.New("22021", `invalid byte sequence for encoding "UTF8"`)
+		return errEncoding()
 	}
 	return nil
+}
+
+func errEncoding() *sqlerr.Error {
+	return sqlerr.New(sqlerr.InvalidEncoding, `invalid byte sequence for encoding "UTF8"`)
 }
 
 // Decode converts a parameter or a field of COPY. nil is NULL.

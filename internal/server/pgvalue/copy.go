@@ -1,7 +1,6 @@
 package pgvalue
 
 import (
-	"bytes"
 	"strings"
 	"time"
 
@@ -120,6 +119,9 @@ type CopyReader struct {
 	quoted  bool   // that prefix ends inside quotes
 	started bool   // the header has been skipped
 	ended   bool   // the end marker has been seen
+	isLast  bool   // no more data follows
+
+	hasCRLines bool // the first line has ended with a CR alone
 }
 
 func badCopy(format string, args ...any) *sqlerr.Error {
@@ -133,9 +135,7 @@ func (r *CopyReader) Buffered() int { return len(r.data) }
 func (r *CopyReader) Feed(rows [][]types.Value, piece []byte, isLast bool) ([][]types.Value,
 	*sqlerr.Error) {
 	r.data = append(r.data, piece...)
-	if isLast && !r.Format.Binary && len(r.data) > 0 {
-		r.data = append(r.data, '\n') // the last row need not end with a newline
-	}
+	r.isLast = isLast
 	next := r.nextText
 	if r.Format.Binary {
 		next = r.nextBinary
@@ -215,7 +215,11 @@ func (r *CopyReader) nextBinary() (fields [][]byte, complete bool, err *sqlerr.E
 
 // nextText is nextBinary for the text and CSV formats.
 func (r *CopyReader) nextText() (fields [][]byte, complete bool, err *sqlerr.Error) {
-	line, complete := r.cutLine()
+	line, complete, err := r.cutLine()
+	if err != nil {
+		r.Line++
+		return nil, false, err
+	}
 	if !complete {
 		return nil, false, nil
 	}
@@ -245,23 +249,6 @@ func (f *CopyFormat) isNull(raw, field []byte, column int) bool {
 		return !isForced(f.ForceNotNull, column)
 	}
 	return isForced(f.ForceNull, column) && string(field) == f.Null
-}
-
-// cutLine consumes the data up to a newline that is neither escaped nor quoted.
-func (r *CopyReader) cutLine() (line []byte, complete bool) {
-	f := &r.Format
-	for ; r.scanned < len(r.data); r.scanned++ {
-		switch c := r.data[r.scanned]; {
-		case !f.CSV && c == '\\', r.quoted && c == f.Escape && c != f.Quote:
-			r.scanned++
-		case f.CSV && c == f.Quote:
-			r.quoted = !r.quoted
-		case c == '\n' && !r.quoted:
-			line, r.data, r.scanned = r.data[:r.scanned], r.data[r.scanned+1:], 0
-			return bytes.TrimSuffix(line, []byte("\r")), true
-		}
-	}
-	return nil, false
 }
 
 // cutTextField returns the first field of a line without its quotes and escapes, and its length in
