@@ -20,6 +20,7 @@ PREPARE byMood AS SELECT n FROM t WHERE m > $1`
 const (
 	changedResult = "0A000 | routine: RevalidateCachedQuery"
 	addColumn     = "ALTER TABLE t ADD extra int"
+	renameType    = "ALTER TYPE mood RENAME TO feeling"
 	addLabel      = "ALTER TYPE mood ADD VALUE 'calm' BEFORE 'glad'"
 )
 
@@ -46,6 +47,16 @@ var revalidationCases = []struct{ query, change, arg, want string }{
 	{"SELECT m FROM t WHERE m = ANY ($1)", addLabel, "{calm,glad}", "[glad]"},
 	{"EXECUTE byMood ('calm')", addLabel, "", "[1]"},
 	{"SELECT $1::mood", addLabel, "calm", "[calm]"},
+
+	// A parameter keeps its enum when that is renamed.
+	{"SELECT n FROM t WHERE m = $1", renameType, "glad", "[1]"},
+	{"SELECT n FROM t WHERE m = $1", renameType, "nope", "22P02"},
+	{"SELECT n FROM t WHERE m = ANY ($1)", renameType, "{glad}", "[1]"},
+	{"EXECUTE byMood ('sad')", renameType, "", "[1]"},
+	{"UPDATE t SET m = $1 RETURNING n", addLabel + ";" + renameType, "calm", "[1]"},
+	{"UPDATE t SET m = $1 RETURNING n", renameType + "; CREATE TYPE mood AS ENUM ('x')", "sad", "[1]"},
+	{"UPDATE t SET m = $1", "CREATE TYPE other AS ENUM ('sad'); ALTER TABLE t ALTER m TYPE other USING 'sad'",
+		"sad", "42804 | routine: transformAssignedExpr | position: 18"},
 
 	// These return the columns of whatever has the name now.
 	{"FETCH c", "CLOSE c; DECLARE c CURSOR WITH HOLD FOR SELECT 'a', 2", "", "[a|2]"},

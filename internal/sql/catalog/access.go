@@ -72,7 +72,7 @@ func (c *Catalog) HasKeyChanged(table string, since uint64) bool {
 	return cached != nil && (cached.keyChangedAt > since || c.committing(keyChange, table) != nil)
 }
 
-// NoteRename records that a transaction gives a sequence a new name.
+// NoteRename records that a transaction gives a sequence or a type a new name.
 func (c *Catalog) NoteRename(from, to string) { c.entry(from).renamedTo = to }
 
 // RenamedTo returns the name that NoteRename has recorded, or "".

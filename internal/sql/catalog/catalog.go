@@ -87,7 +87,7 @@ func OutcomeOf(err error, commit *engine.CommitInfo, prepares bool) Outcome {
 // cacheEntry is the catalog's state for one table name.
 type cacheEntry struct {
 	table     *schema.Table // nil after DROP
-	renamedTo string        // the name that the latest RENAME of a sequence has given it
+	renamedTo string        // the name that the latest RENAME of a sequence or type has given it
 	stale     bool          // the schema key may differ from table
 	// parsed is the latest descriptor other than that of table that has been parsed, or nil.
 	parsed *schema.Table

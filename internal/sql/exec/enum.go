@@ -35,6 +35,9 @@ func (d *definer) changeEnum(n parse.Name, o *parse.Object) {
 	if d.halted {
 		return
 	}
+	if t.Name != e.name {
+		d.Catalog.NoteRename(e.name, t.Name)
+	}
 	if d.Env.ChecksStrictly() && len(labels) > len(e.before.EnumType().Labels()) {
 		e.addedLabel = &o.Label.New
 	}

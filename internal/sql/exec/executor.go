@@ -391,7 +391,7 @@ func (r *Executor) buildPlan() plan.Plan {
 		if p.isCurrent(r) || r.halted {
 			return p.plan
 		}
-		declared = r.withCurrentLabels(p.Params)
+		declared = r.withCurrentLabels(r.withRenamedEnums(p.Params))
 	} else if r.Statement.Params > 0 {
 		r.fail(sqlerr.New(sqlerr.UndefinedParameter, "there is no parameter $%d",
 			r.Statement.Params))

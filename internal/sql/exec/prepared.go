@@ -89,6 +89,41 @@ func (r *Executor) setArguments() {
 	}
 }
 
+// withRenamedEnums returns the types of parameters, with the names that their enums have now. An enum
+// has no identity besides its name. So a parameter whose enum may have been renamed gets the enum that
+// the statement now implies: in "WHERE mood = $1", that of the column. It can halt the run.
+func (r *Executor) withRenamedEnums(params []types.Type) []types.Type {
+	if !slices.ContainsFunc(params, r.mayBeRenamed) {
+		return params
+	}
+	declared := slices.Clone(params)
+	for i, t := range params {
+		if r.mayBeRenamed(t) {
+			declared[i] = types.Type{}
+		}
+	}
+	bound, err := bind.Bind(r.Statement, r.names(), r.Env, declared)
+	if err != nil {
+		// The caller binds the statement again, and reports the error.
+		return params
+	}
+	params = slices.Clone(params)
+	for i, t := range params {
+		if t.IsEnum() && bound.Params[i].IsEnum() {
+			params[i] = t.WithEnum(bound.Params[i])
+		}
+	}
+	return params
+}
+
+// mayBeRenamed reports whether t is an enum whose name is gone, or may now be that of another type.
+func (r *Executor) mayBeRenamed(t types.Type) bool {
+	if !t.IsEnum() || t.Name() == "" {
+		return false
+	}
+	return r.Catalog.RenamedTo(t.Name()) != "" || !r.Catalog.Look(r.Txn, t.Name()).Is(parse.ClassType)
+}
+
 // withCurrentLabels returns the types of parameters, with the labels that their enums have now.
 func (r *Executor) withCurrentLabels(params []types.Type) []types.Type {
 	if !slices.ContainsFunc(params, types.Type.IsEnum) {
