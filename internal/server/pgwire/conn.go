@@ -307,10 +307,11 @@ func (c *connection) sendError(severity string, err *sqlerr.Error) {
 // hintOf returns the advice of an error. For a feature that PostgreSQL has and the embedded cluster
 // lacks, it points to the proxy.
 func hintOf(err *sqlerr.Error) string {
+	hint := cmp.Or(sqlerr.WireOf(err).Hint, err.Fix)
 	if !sqlerr.IsUnsupported(err) {
-		return err.Fix
+		return hint
 	}
-	return strings.TrimSpace(err.Fix +
+	return strings.TrimSpace(hint +
 		" To use all of PostgreSQL, run conclave serve --upstream with the URL of your own server.")
 }
 

@@ -18,7 +18,7 @@ type Catalog interface {
 	// SequenceOwner returns the table and the column that own the named sequence, or nil.
 	SequenceOwner(name parse.Name) (*schema.Table, int)
 	// Type returns the named enum, or an error.
-	Type(name parse.Name) (*schema.Table, *sqlerr.Error)
+	Type(name parse.TypeName) (*schema.Table, *sqlerr.Error)
 	// CheckLabel fails for a label of an enum that the transaction must not use yet.
 	CheckLabel(enum types.Type, label string) *sqlerr.Error
 }

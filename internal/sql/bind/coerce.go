@@ -201,15 +201,18 @@ func operandType(a, b types.Type) (types.Type, bool) {
 }
 
 // comparedAs returns the type in which e, taken to have type t, is compared with other. It fails if
-// there is none.
-func (b *binder) comparedAs(e *Expr, t types.Type, other *Expr) types.Type {
+// there is none. from is the comparison in the statement, or nil.
+func (b *binder) comparedAs(from *parse.Expr, e *Expr, t types.Type, other *Expr) types.Type {
 	common, ok := operandType(t, other.Type)
 	if !ok && (isTextOfOID(t) || isTextOfOID(other.Type)) {
 		panic(sqlerr.Unsupported("the OID of a function, or of the result of pg_typeof").At(other.Pos()))
 	} else if !ok {
-		fail(sqlerr.UndefinedFunction, other.Pos(),
-			"%s is %s and %s is %s: they cannot be compared",
-			describe(e), b.typeName(t), describe(other), b.typeName(other.Type))
+		err := sqlerr.New(sqlerr.UndefinedFunction, "%s is %s and %s is %s: they cannot be compared",
+			describe(e), b.typeName(t), describe(other), b.typeName(other.Type)).At(other.Pos())
+		if from != nil {
+			sqlerr.WithPosition(err, from.Pos)
+		}
+		panic(err)
 	}
 	return common
 }

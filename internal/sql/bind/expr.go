@@ -151,7 +151,7 @@ func (b *binder) nullTest(e *parse.Expr, s *scope, negated bool) (all *Expr) {
 }
 
 func (b *binder) compare(op parse.Op, from *parse.Expr, left, right *Expr) *Expr {
-	t := b.comparedAs(left, left.Type, right)
+	t := b.comparedAs(from, left, left.Type, right)
 	e := b.node(Compare, boolean, from, b.convert(left, t, types.Implicit),
 		b.convert(right, t, types.Implicit))
 	e.Cmp = op
@@ -206,12 +206,12 @@ func (b *binder) inList(e *parse.Expr, s *scope) *Expr {
 	t := args[0].Type
 	for _, other := range args[1:] {
 		if !isUnknown(other) || t.Kind != types.Null {
-			t = b.comparedAs(args[0], t, other)
+			t = b.comparedAs(e, args[0], t, other)
 		}
 	}
 	if (t.Kind.IsFloat() || t.Kind.IsString()) && !isUnknown(args[0]) && !args[0].IsVolatile() &&
 		slices.ContainsFunc(args[1:], func(other *Expr) bool {
-			return b.comparedAs(args[0], args[0].Type, other).Kind != t.Kind
+			return b.comparedAs(e, args[0], args[0].Type, other).Kind != t.Kind
 		}) {
 		return anyOf(b, e, args[1:], func(other *Expr) *Expr { return b.compare(parse.Eq, e, args[0], other) })
 	}
@@ -272,7 +272,7 @@ func (b *binder) quantified(e *parse.Expr, s *scope) *Expr {
 		if len(test.Args) > 1 || array.Type.Kind != types.Array && !isUnknown(array) {
 			fail("42809", e.Pos, "ANY and ALL compare a value with an array or a subquery")
 		}
-		t := b.comparedAs(test.Args[0], test.Args[0].Type,
+		t := b.comparedAs(e, test.Args[0], test.Args[0].Type,
 			b.node(Const, array.Type.Scalar().Base(), e.R))
 		test.Args = []*Expr{b.convert(test.Args[0], t, types.Implicit),
 			b.convert(array, types.ArrayType(t), types.Implicit)}
@@ -289,7 +289,7 @@ func (b *binder) quantified(e *parse.Expr, s *scope) *Expr {
 	}
 	columns := make([]schema.Column, len(q.Columns))
 	for i, arg := range test.Args {
-		t := b.comparedAs(arg, arg.Type, q.Outputs[i])
+		t := b.comparedAs(e, arg, arg.Type, q.Outputs[i])
 		test.Args[i], columns[i] = b.convert(arg, t, types.Implicit), schema.NewColumn("", t)
 	}
 	test.Query = b.register(b.convertQuery(q, columns, types.Implicit))

@@ -135,8 +135,11 @@ func (b *binder) noFunction(name string, from *parse.Expr, have []types.Type,
 		return sqlerr.Unsupported("this use of " + name).At(from.Pos).
 			Advise("Declare the column SERIAL, and get a new row's id with RETURNING.")
 	case !exists && name == "pg_sleep":
-		return sqlerr.Unsupported("pg_sleep in scripts").At(from.Pos).
+		err := sqlerr.Unsupported("pg_sleep in scripts").At(from.Pos).
 			Advise("ADVANCE 1s moves virtual time forward.")
+		// A connection has the function, except in the expressions that a table stores.
+		sqlerr.WithWireMessage(err, "conclave does not support pg_sleep in the definition of a table")
+		return sqlerr.WithWireHint(err, "Call it in a query.")
 	case !exists && builtin.IsUnsupported(name):
 		return sqlerr.Unsupported("the function " + name).At(from.Pos)
 	case (!exists || b.env.NamesUnsupportedFeatures() && b.env.Defines(name)) && builtin.IsKnownToPostgres(name):

@@ -23,14 +23,14 @@ func (b *binder) typeOf(name parse.TypeName) types.Type {
 		return t
 	}
 	if b.enums != nil {
-		enum := must(b.enums.Type(name.Named))
+		enum := must(b.enums.Type(name))
 		b.uses(name.Named, enum)
 		return t.WithEnum(enum.EnumType())
 	}
 	if enum := schema.EnumNamed(b.columns, name.Named); enum.IsEnum() {
 		return t.WithEnum(enum)
 	}
-	panic(NoType(name.Named))
+	panic(NoType(name))
 }
 
 // typeText returns the result of pg_typeof: a name that the session would read as t.
@@ -44,15 +44,15 @@ func (b *binder) typeText(t types.Type) string {
 		return builtin.EnumText(t, false)
 	}
 	b.IsPrivate = true // the search path decides
-	found, _ := b.enums.Type(parse.Name{Is: t.LocalName()})
+	found, _ := b.enums.Type(parse.TypeName{Named: parse.Name{Is: t.LocalName()}})
 	return builtin.EnumText(t, found == nil || found.Name != t.Name())
 }
 
 // NoType returns the error for an unknown type.
-func NoType(name parse.Name) *sqlerr.Error {
-	return sqlerr.New(sqlerr.UndefinedObject, "there is no type %.40s: HELP SQL lists the types",
-		name.Is).
-		At(name.Pos).WithCode(errcode.Syntax)
+func NoType(t parse.TypeName) *sqlerr.Error {
+	err := sqlerr.New(sqlerr.UndefinedObject, "%s", parse.NoTypeInScript(t.Named)).
+		At(t.Named.Pos).WithCode(errcode.Syntax)
+	return sqlerr.WithWireMessage(err, "%s", parse.NoTypeOnWire(t))
 }
 
 // withEnumOf returns t with the enum of the first argument that has one, if t is any enum.
@@ -99,7 +99,9 @@ func (b *binder) regclass(e *parse.Expr, args []*Expr) *Expr {
 	isName := isUnknown(args[0]) && args[0].Value.Type == types.Text
 	call := b.call(e.Name, e, args)
 	if name := args[0].Value; isName && !strings.Contains(name.S, "pg_") {
-		must(call.Func.Call(nil, []types.Value{name}))
+		if _, err := call.Func.Call(nil, []types.Value{name}); err != nil {
+			panic(sqlerr.WithPosition(err, args[0].Pos()))
+		}
 	}
 	return call
 }

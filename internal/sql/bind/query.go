@@ -342,8 +342,11 @@ func (b *binder) setOp(st *parse.Statement, s *scope) *Relation {
 	b.allowRecursion(st, s, r, left)
 	right := b.statement(parse.WithoutParentheses(st.Set.Right), s.parent)
 	if len(left.Columns) != len(right.Columns) {
-		fail(sqlerr.SyntaxError, parse.Pos{}, "both sides of %s need the same number of columns",
-			st.Set.Op)
+		err := sqlerr.New(sqlerr.SyntaxError, "both sides of %s need the same number of columns", st.Set.Op)
+		if len(right.Outputs) > 0 {
+			sqlerr.WithPosition(err, right.Outputs[0].Pos())
+		}
+		panic(err)
 	}
 	columns := make([]schema.Column, len(left.Columns))
 	for i := range columns {

@@ -115,10 +115,10 @@ func (b *binder) insert(st *parse.Statement, w *Write, s *scope) {
 	// left out.
 	fit := func(n int) {
 		if n > len(w.Columns) || n < len(st.Columns) {
-			panic(schema.Suggest(sqlerr.New(sqlerr.SyntaxError,
-				"%s has %s, but %d values were given",
-				schema.FormatTable(t), phrase.Count(len(w.Columns), "column"), n).
-				At(st.Table.Pos), "", t.ColumnNames()))
+			err := sqlerr.New(sqlerr.SyntaxError, "%s has %s, but %d values were given",
+				schema.FormatTable(t), phrase.Count(len(w.Columns), "column"), n).At(st.Table.Pos)
+			sqlerr.WithWireMessage(err, "each row needs one value for each column: %d, not %d", len(w.Columns), n)
+			panic(schema.Suggest(sqlerr.WithPosition(err, firstUnpaired(st, w, n)), "", t.ColumnNames()))
 		}
 		w.Columns = w.Columns[:n]
 	}
@@ -142,6 +142,22 @@ func (b *binder) insert(st *parse.Statement, w *Write, s *scope) {
 	if st.Conflict != nil {
 		w.Conflict = b.conflict(st.Conflict, t, s.forClause("ON CONFLICT"))
 	}
+}
+
+// firstUnpaired returns the position of an INSERT's first column without a value, or of its first
+// value without a column.
+func firstUnpaired(st *parse.Statement, w *Write, numValues int) parse.Pos {
+	numColumns := len(w.Columns)
+	switch {
+	case numValues < numColumns:
+		return st.Columns[numValues].Pos
+	case st.Query != nil:
+		return w.Source.Outputs[numColumns].Pos()
+	case st.Rows[0][numColumns] != nil:
+		return st.Rows[0][numColumns].Pos
+	}
+	// The value is DEFAULT, which has no node.
+	return st.Table.Pos
 }
 
 // insertedValues binds the VALUES of an INSERT as a query, in the types of the columns.

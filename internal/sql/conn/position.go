@@ -21,6 +21,11 @@ func SourceOf(query, statement, rest string) Source {
 	return Source{query, len(before)}
 }
 
+// hasSemicolonAfter reports whether a semicolon ends the statement, and not the end of the query.
+func (s Source) hasSemicolonAfter(statement string) bool {
+	return strings.HasPrefix(s.query[s.start:], statement+";")
+}
+
 func (s Source) locate(err *sqlerr.Error) *sqlerr.Error {
 	if err == nil || s.query == "" {
 		return err

@@ -128,6 +128,9 @@ func ParseAt(text string, source Source, commands Commands) (*Statement, *sqlerr
 			err.Advise("For conclave's own %s, write CONCLAVE %s.", word, word)
 		}
 	}
+	if parse.IsUnexpectedEnd(err) && source.hasSemicolonAfter(text) {
+		sqlerr.WithWireMessage(err, `syntax error at or near ";"`)
+	}
 	return nil, source.locate(err)
 }
 

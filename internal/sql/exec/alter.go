@@ -222,7 +222,7 @@ func (d *definer) addToTable(e *edit, a *parse.Action) *sqlerr.Error {
 			return nil
 		}
 		resolved := *f
-		d.resolveType(&resolved.Decl)
+		d.fail(sqlerr.ReportPosition(d.resolveType(&resolved.Decl)))
 		if err := t.AddColumn(&resolved, d.Env.Postgres); err != nil {
 			return err
 		}
@@ -246,7 +246,7 @@ func (d *definer) changeType(e *edit, col *schema.Column, a *parse.Action) (err 
 		value = &parse.Expr{Op: parse.Column, Pos: a.Name.Pos, Value: types.OfText(col.Name)}
 	}
 	decl := a.Field.Decl
-	d.resolveType(&decl)
+	d.fail(d.resolveType(&decl))
 	if d.Env.ChecksStrictly() {
 		d.fail(bind.CheckDefault(e.before, col, decl.In(true)))
 	}

@@ -262,7 +262,7 @@ func (d *definer) createTable(typed *parse.Statement) {
 		return
 	}
 	for i := range st.Fields {
-		d.resolveType(&st.Fields[i].Decl)
+		d.fail(sqlerr.ReportPosition(d.resolveType(&st.Fields[i].Decl)))
 	}
 	st.Constraints = d.resolveParents(st.Constraints, name, st.Prefix)
 	if d.Env.GeneratesPostgresNames() {

@@ -157,22 +157,23 @@ func (c resolver) Table(name parse.Name) (*schema.Table, *sqlerr.Error) {
 }
 
 // Type implements bind.Catalog.
-func (c resolver) Type(name parse.Name) (*schema.Table, *sqlerr.Error) {
-	if t := c.exec.object(c.locate(name)); t.Is(parse.ClassType) {
+func (c resolver) Type(name parse.TypeName) (*schema.Table, *sqlerr.Error) {
+	if t := c.exec.object(c.locate(name.Named)); t.Is(parse.ClassType) {
 		return t, nil
 	}
 	return nil, c.noType(name)
 }
 
 // noType returns the error for a name that is not that of an enum.
-func (c resolver) noType(name parse.Name) *sqlerr.Error {
+func (c resolver) noType(t parse.TypeName) *sqlerr.Error {
+	name := t.Named
 	if c.exec.Env.NamesUnsupportedFeatures() && c.peek(c.locate(name)).IsTable() {
 		return sqlerr.Unsupported("the row type of a table").At(name.Pos)
 	}
 	if name.Schema != "" && c.exec.Env.ChecksStrictly() && !c.hasSchema(name.Schema) {
-		return noSchema(name.Schema)
+		return noSchema(name.Schema).At(name.Pos)
 	}
-	return bind.NoType(name)
+	return bind.NoType(t)
 }
 
 // SequenceOwner implements bind.Catalog. A sequence that is not a column's is its own owner.

@@ -52,6 +52,10 @@ func (d *definer) use(name string) *schema.Table {
 // creationPrefix returns the prefix of the schema in which an object named n is created.
 func (d *definer) creationPrefix(n parse.Name) string {
 	name, err := d.names().creationSchema(n)
+	// PostgreSQL gives a position for the missing schema of a new table, but not of other objects.
+	if st := d.Statement; st != nil && st.Kind == parse.CreateTable && st.Query == nil {
+		sqlerr.ReportPosition(err)
+	}
 	d.fail(err)
 	prefix := schema.PrefixOf(d.Env.Database, name)
 	if err == nil && prefix != "" && d.use(prefix) == nil {
@@ -61,16 +65,16 @@ func (d *definer) creationPrefix(n parse.Name) string {
 }
 
 // resolveType sets the labels of a type that is given by its name.
-func (d *definer) resolveType(t *parse.TypeName) {
+func (d *definer) resolveType(t *parse.TypeName) *sqlerr.Error {
 	if t.Named.Is == "" {
-		return
+		return nil
 	}
 	enum := d.use(d.names().locate(t.Named))
 	if !enum.Is(parse.ClassType) {
-		d.fail(d.names().noType(t.Named))
-		return
+		return d.names().noType(*t)
 	}
 	t.Type, t.Named = t.Type.WithEnum(enum.EnumType()), parse.Name{}
+	return nil
 }
 
 // resolveParents returns constraints with the stored names of their parents. own is the table.
@@ -120,7 +124,7 @@ func (d *definer) missing(class, state string, n parse.Name) {
 func (d *definer) requireObjects(class string) {
 	for _, n := range d.Statement.Names {
 		if class == parse.ClassType {
-			_, err := d.names().Type(n)
+			_, err := d.names().Type(parse.TypeName{Named: n})
 			d.fail(err)
 		} else if class == parse.ClassDatabase {
 			d.requireDatabase(n)

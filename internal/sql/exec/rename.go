@@ -114,8 +114,9 @@ func (d *definer) latestCount(key string) int64 {
 }
 
 func (d *definer) failOccupied(key, table string) {
-	d.fail(sqlerr.New(sqlerr.DuplicateTable,
+	err := sqlerr.New(sqlerr.DuplicateTable,
 		"the key %s already exists where %s would store its data",
 		kvtext.Quote(phrase.Cut(key, 80)), d.names().format(table)).
-		Advise("Choose another name, or DELETE those keys first."))
+		Advise("Choose another name, or DELETE those keys first.")
+	d.fail(sqlerr.WithWireHint(err, "Choose another name, or remove those keys with CONCLAVE DELETE."))
 }

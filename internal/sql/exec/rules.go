@@ -83,13 +83,13 @@ func (d *definer) resolveNew(s schema.Stored, t *schema.Table) {
 			}
 		}
 		for _, cast := range schema.FindAll(tree, schema.IsCastToEnum) {
-			switch enum, _ := d.names().Type(cast.To.Named); {
+			switch enum, _ := d.names().Type(cast.To); {
 			case enum != nil && usesEnum(enum.Name)(t):
 				spellings[cast.To.Named.Pos] = schema.SpellEnum(enum.EnumType())
 			case d.Env.NamesUnsupportedFeatures():
 				d.fail(errCastToOtherType())
 			default:
-				d.fail(bind.NoType(cast.To.Named))
+				d.fail(bind.NoType(cast.To))
 			}
 		}
 		for _, l := range schema.SequencesIn(tree) {

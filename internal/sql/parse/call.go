@@ -222,6 +222,7 @@ var typeNames = map[string]types.Kind{
 // typeName parses a type, with its modifiers and an optional [] for an array.
 func (p *parser) typeName() (t TypeName) {
 	p.acceptPhrase("pg_catalog", ".")
+	start := p.tok.pos
 	word := strings.ToLower(p.tok.text)
 	kind, known := typeNames[word]
 	switch p.want("INT", "TEXT", "BOOL", "NUMERIC", "TIMESTAMP"); {
@@ -248,7 +249,7 @@ func (p *parser) typeName() (t TypeName) {
 	}
 	t.Type.Kind = kind
 	if p.peekIs("(") {
-		p.modifiers(&t.Type)
+		p.modifiers(&t.Type, start)
 	}
 	if p.acceptPhrase("WITH", "TIME", "ZONE") {
 		t.Type.Kind = types.TimestampTZ
@@ -283,10 +284,13 @@ func (p *parser) arraySuffix() bool {
 	return true
 }
 
-// modifiers parses the length, or the precision and scale, of a type.
-func (p *parser) modifiers(t *types.Type) {
+// modifiers parses the length, or the precision and scale, of a type whose name is at start.
+func (p *parser) modifiers(t *types.Type, start Pos) {
 	p.openParen()
 	at, n := p.tok.pos, p.integer("a length")
+	if p.isWire {
+		at = start
+	}
 	valid := n >= 1
 	switch k := t.Kind; {
 	case k.IsString():

@@ -49,7 +49,7 @@ type lexer struct {
 
 // next reads the next token into tok.
 func (l *lexer) next() {
-	l.tok = token{pos: l.at} // tEnd is positioned directly after the last token
+	l.tok = token{pos: l.at}
 	if strings.HasPrefix(l.rest, " ") {
 		l.rest = l.rest[1:]
 		l.at.Col++
@@ -58,6 +58,11 @@ func (l *lexer) next() {
 		l.skipSpace()
 	}
 	if l.rest == "" {
+		// In a script, the end is directly after the last token. PostgreSQL puts it after any
+		// white space and comments.
+		if l.isWire {
+			l.tok.pos = l.at
+		}
 		return
 	}
 	l.tok.pos = l.at

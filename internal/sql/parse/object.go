@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"fmt"
 	"strings"
 
 	"conclave/internal/sql/sqlerr"
@@ -250,8 +251,28 @@ func (p *parser) userType() (t TypeName) {
 	}
 	t.Type.Kind = types.Enum
 	if p.peekIs("(") { // an enum has no modifiers
-		p.failAs(sqlerr.UndefinedObject, t.Named.Pos, "there is no type %.40s: HELP SQL lists the types",
-			t.Named.Is)
+		message := NoTypeInScript(t.Named)
+		if p.isWire {
+			message = NoTypeOnWire(t)
+		}
+		p.failAs(sqlerr.UndefinedObject, t.Named.Pos, "%s", message)
 	}
 	return t
+}
+
+// NoTypeInScript returns the message for an unknown type in a script or at the prompt.
+func NoTypeInScript(name Name) string {
+	return fmt.Sprintf("there is no type %.40s: HELP SQL lists the types", name.Is)
+}
+
+// NoTypeOnWire returns PostgreSQL's message for an unknown type.
+func NoTypeOnWire(t TypeName) string {
+	name := t.Named.Is
+	if t.Named.Schema != "" {
+		name = t.Named.Schema + "." + name
+	}
+	if t.Type.Kind == types.Array {
+		name += "[]"
+	}
+	return `type "` + name + `" does not exist`
 }

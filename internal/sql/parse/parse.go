@@ -51,10 +51,13 @@ func Postgres(src string) (*Statement, *sqlerr.Error) {
 	if err == nil {
 		return st, nil
 	}
-	failure := clientError(err)
-	sqlerr.WireOf(failure).Pos = err.Pos
-	return nil, failure
+	return nil, sqlerr.WithPosition(clientError(err), err.Pos)
 }
+
+const unexpectedEnd = "syntax error at end of input"
+
+// IsUnexpectedEnd reports whether an error of Postgres says that the statement is incomplete.
+func IsUnexpectedEnd(err *sqlerr.Error) bool { return sqlerr.WireMessage(err) == unexpectedEnd }
 
 // clientError returns err as a client of the server gets it.
 func clientError(err *Error) *sqlerr.Error {
@@ -64,7 +67,7 @@ func clientError(err *Error) *sqlerr.Error {
 	case err.Message != "":
 		return sqlerr.New(cmp.Or(err.State, sqlerr.SyntaxError), "%s", err.Message)
 	case err.Found == "":
-		return sqlerr.New(sqlerr.SyntaxError, "syntax error at end of input")
+		return sqlerr.New(sqlerr.SyntaxError, unexpectedEnd)
 	}
 	return sqlerr.New(sqlerr.SyntaxError, `syntax error at or near "%s"`,
 		phrase.Cut(err.Found, 60)).Advise("Expected %s.", phrase.Or(err.Wanted))
@@ -354,7 +357,12 @@ func (p *parser) insert(st *Statement) {
 	st.Overriding = p.acceptPhrase("OVERRIDING", "SYSTEM", "VALUE")
 	switch {
 	case p.accept("VALUES"):
-		st.Rows = p.rows(len(st.Columns), true)
+		width := len(st.Columns)
+		if p.isWire {
+			// As in PostgreSQL, the values are counted against the columns after those are looked up.
+			width = 0
+		}
+		st.Rows = p.rows(width, true)
 		p.rejectAny("clauses after the VALUES of an INSERT (put them in parentheses)",
 			"UNION", "ORDER", "LIMIT")
 	case p.acceptPhrase("DEFAULT", "VALUES"):
@@ -384,8 +392,8 @@ func (p *parser) rows(width int, several bool) (rows [][]*Expr) {
 		if e := row[0]; p.isWire && e != nil && e.IsColumn() && e.Value.S == "" {
 			p.rejectUnsupported("whole rows as values")
 		} else if width > 0 && len(row) != width {
-			if p.isWire && len(row) > width && row[width] != nil {
-				at = row[width].Pos
+			if p.isWire && several && e != nil {
+				at = e.Pos
 			}
 			p.fail(at, "each row needs one value for each column: %d, not %d", width, len(row))
 		}

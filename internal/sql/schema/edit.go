@@ -32,6 +32,9 @@ func New(st *parse.Statement, postgres bool) (*Table, *sqlerr.Error) {
 	}
 	for _, c := range st.Constraints {
 		if err := t.AddConstraint(c); err != nil {
+			if err.State == sqlerr.UndefinedColumn && c.Kind != "FOREIGN" {
+				sqlerr.WithPosition(err, c.Name.Pos)
+			}
 			return nil, err
 		}
 	}

@@ -22,6 +22,7 @@ const (
 // Wire holds the fields of an ErrorResponse that only connections get.
 type Wire struct {
 	Message, Detail string // PostgreSQL's; if set, they replace Error.What and Error.Detail
+	Hint            string // if set, it replaces Error.Fix
 	Schema          string // of Error.Table
 	Routine         string
 	// Pos is set for the errors of the parser and the binder, for which PostgreSQL has a position too.
@@ -45,8 +46,26 @@ func WithRoutine(e *Error, routine string) *Error {
 	return e
 }
 
-// ReportPosition makes the argument of Error.At the position that connections get.
-func ReportPosition(e *Error) { e.wire.Pos = e.at }
+// WithWireHint sets the advice that connections get, where the prompt's would not work. It returns e.
+func WithWireHint(e *Error, hint string) *Error {
+	e.wire.Hint = hint
+	return e
+}
+
+// WithPosition sets the position that connections get, and returns e.
+func WithPosition(e *Error, at Pos) *Error {
+	e.wire.Pos = at
+	return e
+}
+
+// ReportPosition makes the argument of Error.At the position that connections get, unless
+// WithPosition has set another. It returns e, which may be nil.
+func ReportPosition(e *Error) *Error {
+	if e == nil {
+		return nil
+	}
+	return WithPosition(e, cmp.Or(e.wire.Pos, e.at))
+}
 
 // Locate returns a copy of e with its Position, if it has one. The statement that has failed starts
 // at the byte offset start of query.

@@ -139,6 +139,30 @@ DROP SCHEMA app;
 DROP SEQUENCE app."Child_id_seq";
 CREATE SEQUENCE s; CREATE TABLE c (n int DEFAULT nextval('s')); DROP SEQUENCE s;
 
+-- Unknown types, and other positions in definitions
+CREATE TABLE z (a foo);
+CREATE TABLE z (é int,
+  a public."Foo"[]);
+CREATE TABLE z (a foo(3));
+CREATE TABLE z (a nope.foo);
+CREATE TABLE z (a int DEFAULT 1::foo);
+ALTER TABLE t ADD z foo;
+ALTER TABLE t ALTER n TYPE foo;
+SELECT CAST(1 AS foo[]);
+CREATE TABLE nope.z (a int);
+CREATE TABLE z (a int, PRIMARY KEY (b));
+CREATE TABLE z (a varchar(0));
+-- Incomplete statements
+SELECT 1 FROM t WHERE ; SELECT 2;
+SELECT 'é'; SELECT (1 /* é */ ; SELECT 2;
+SELECT 1 FROM t WHERE  ;
+-- Operands and lists that do not match
+SELECT n = s FROM t;
+SELECT n IN (SELECT s FROM t) FROM t;
+SELECT 1 UNION SELECT 1, 2;
+INSERT INTO t (n, s) VALUES (1);
+INSERT INTO t (n) SELECT 1, 2;
+INSERT INTO parent VALUES (1, 'a', 2);
 -- Read-only transactions
 SET default_transaction_read_only = on;
 INSERT INTO t VALUES (1);
