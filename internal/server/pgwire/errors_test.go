@@ -28,6 +28,22 @@ func TestDetailsOfViolations(t *testing.T) {
 	}
 }
 
+func TestErrorsAreWordedForConnections(t *testing.T) {
+	c := startServer(t, Config{}).connect()
+	c.script("PUT accounts/7 junk => ~ok")
+	for sql, want := range map[string]string{
+		"SELECT 1 WHERE ;":                            `syntax error at or near ";"`,
+		"SELECT 1 WHERE ":                             "syntax error at end of input",
+		"SELECT * FROM accounts":                      "CONCLAVE DELETE removes it",
+		"CREATE TABLE z (a text DEFAULT pg_sleep(1))": "of a table | Call it in a query",
+	} {
+		_, err := c.PgConn().Exec(c.ctx, sql).ReadAll()
+		if e := pgErrorOf(t, err); !strings.Contains(e.Message+" | "+e.Hint, want) {
+			t.Errorf("%s: got %s | %s, want %s", sql, e.Message, e.Hint, want)
+		}
+	}
+}
+
 func TestErrorsInsideAPipeline(t *testing.T) {
 	c := startServer(t, Config{}).connect()
 	c.wantReplies("C[BEGIN] Z[T] ERROR[34000] Z[E]", "BEGIN", describeBound,

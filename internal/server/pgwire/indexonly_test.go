@@ -47,6 +47,8 @@ func TestQueriesThatDoNotNameTheKey(t *testing.T) {
 			"SELECT other FROM $t", "SELECT count(*), sum(other) FROM $t WHERE n = 5 OR s = 'a'",
 			"SELECT other FROM $t ORDER BY s DESC, other % 2 LIMIT 200",
 			"SELECT other FROM $t JOIN generate_series(1, 9) g ON n = 10 - g",
+			"SELECT g, d FROM generate_series(1, 9) g JOIN $t ON other = g",
+			"SELECT g, s FROM generate_series(0, 9) g FULL JOIN $t ON other = g AND f",
 			"SELECT other FROM $t WHERE n IN (1, 2, 3) ORDER BY s LIMIT 9",
 			"SELECT (SELECT sum(other) FROM $t WHERE other % 9 = g) FROM generate_series(1, 5) g",
 		} {

@@ -63,6 +63,17 @@ func TestPagedScanHasOneSnapshot(t *testing.T) {
 	expect(t, sum, "200|2503")
 }
 
+// A read of the row that the prepared transaction has written would wait, and time out.
+func TestOrderedReadGetsFewRowsBeyondItsLimit(t *testing.T) {
+	startServer(t, Config{}).connect().script(`
+		CREATE TABLE t (id int PRIMARY KEY, ts int, n int); CREATE INDEX ON t (ts) => CREATE INDEX
+		INSERT INTO t SELECT g, g, g FROM generate_series(1, 100) g => INSERT 0 100
+		BEGIN; UPDATE t SET n = 0 WHERE id = 15; PREPARE TRANSACTION 'p' => ~PREPARE
+		SET lock_timeout = 1 => SET
+		SELECT n FROM t ORDER BY ts LIMIT 10 => 1,2,3,4,5,6,7,8,9,10
+		SELECT n FROM t ORDER BY ts LIMIT 15 => 55P03`)
+}
+
 // A locking scan of several pages visits each row once, its own writes included, and waits for a
 // row in a later page.
 func TestPagedUpdate(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/engine"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
 )
@@ -35,19 +34,44 @@ func (rd *reader) decodeEntry(r *Executor, row types.Row) bool {
 }
 
 // inRowOrder returns the entries of the rows from a key on, in the order of the rows' keys.
-func (rd *reader) inRowOrder(entries []engine.Pair, from string) []string {
-	type located struct{ rowKey, entry string }
+// It reuses the memory of entries.
+func (rd *reader) inRowOrder(entries []string, from string) []string {
 	from = strings.TrimPrefix(from, rd.table.Key.Prefix())
+	if !isInRowOrder(rd.index, entries) {
+		return sortByRowKey(rd.index, entries, from)
+	}
+	first, _ := slices.BinarySearchFunc(entries, from, func(entry, from string) int {
+		return strings.Compare(schema.KeyOfEntry(rd.index, entry), from)
+	})
+	return entries[first:]
+}
+
+// isInRowOrder reports whether the keys of the entries' rows ascend, as they do if the indexed column
+// is a creation time.
+func isInRowOrder(index *schema.Index, entries []string) bool {
+	previous := ""
+	for _, entry := range entries {
+		rowKey := schema.KeyOfEntry(index, entry)
+		if rowKey <= previous {
+			return false
+		}
+		previous = rowKey
+	}
+	return true
+}
+
+// sortByRowKey is inRowOrder for entries that need a sort. from is a row's key without its prefix.
+func sortByRowKey(index *schema.Index, entries []string, from string) []string {
+	type located struct{ rowKey, entry string }
 	list := make([]located, 0, len(entries))
-	for _, p := range entries {
-		if rowKey := schema.KeyOfEntry(rd.index, p.Key); rowKey >= from {
-			list = append(list, located{rowKey, p.Key})
+	for _, entry := range entries {
+		if rowKey := schema.KeyOfEntry(index, entry); rowKey >= from {
+			list = append(list, located{rowKey, entry})
 		}
 	}
 	slices.SortFunc(list, func(a, b located) int { return strings.Compare(a.rowKey, b.rowKey) })
-	sorted := make([]string, len(list))
 	for i, l := range list {
-		sorted[i] = l.entry
+		entries[i] = l.entry
 	}
-	return slices.Compact(sorted)
+	return slices.Compact(entries[:len(list)])
 }

@@ -28,6 +28,7 @@ type join struct {
 	right     operator // fills the hash table
 	hasRight  bool     // the slots hold a right row that is not yet in it
 	isBuilt   bool
+	kept      []int // the slots whose values a joinRow holds
 	rows      []joinRow
 	chains    hashTable[[2]int32] // the first and last row with each key, counted from 1
 	candidate int                 // the next row to test, counted from 1; -1 before the probe
@@ -107,7 +108,7 @@ func (j *join) match(r *Executor) bool {
 	}
 	for j.candidate > 0 && r.tick() {
 		c := &j.rows[j.candidate-1]
-		copy(r.row(j.RightSlots), c.row)
+		j.restore(r, c.row)
 		matches := r.allTrue(j.Terms)
 		if r.halted {
 			break
@@ -125,6 +126,7 @@ func (j *join) match(r *Executor) bool {
 func (j *join) build(r *Executor) bool {
 	if j.right == nil {
 		j.right, j.chains = r.open(j.Right), newHashTable[[2]int32](0)
+		j.kept = j.slotsToKeep()
 	}
 	for !j.isBuilt && !j.hasTooManyPairs() && (j.hasRight || j.right.next(r)) {
 		key := r.evalAll(j.RightKeys)
@@ -133,7 +135,7 @@ func (j *join) build(r *Executor) bool {
 			return false
 		}
 		// A NULL key matches nothing, so its row joins no chain. A FULL join still returns it.
-		j.rows = appendDoubling(j.rows, joinRow{row: r.save(r.row(j.RightSlots))})
+		j.rows = appendDoubling(j.rows, joinRow{row: r.gather(j.kept)})
 		if slices.Contains(key, null) {
 			continue
 		}
@@ -149,13 +151,37 @@ func (j *join) build(r *Executor) bool {
 	return j.isBuilt
 }
 
+// slotsToKeep returns the slots of the right side, without the columns that its scan skips because
+// the statement does not use them.
+func (j *join) slotsToKeep() []int {
+	var skipped uint64
+	if s, isScan := j.right.(*scan); isScan && s.Range == j.RightSlots {
+		skipped = s.reader.skipped
+	}
+	width := j.RightSlots.Hi - j.RightSlots.Lo
+	kept := make([]int, 0, width)
+	for column := range width {
+		if skipped&(1<<column) == 0 {
+			kept = append(kept, j.RightSlots.Lo+column)
+		}
+	}
+	return kept
+}
+
+// restore puts a row of the hash table back into its slots.
+func (j *join) restore(r *Executor, row types.Row) {
+	for i, slot := range j.kept {
+		r.slots[slot] = row[i]
+	}
+}
+
 // nextUnmatched returns the right rows of a FULL join that had no match.
 func (j *join) nextUnmatched(r *Executor) bool {
 	for j.build(r) && j.candidate < len(j.rows) {
 		j.candidate++
 		if !j.rows[j.candidate-1].matched {
 			clear(r.row(j.LeftSlots))
-			copy(r.row(j.RightSlots), j.rows[j.candidate-1].row)
+			j.restore(r, j.rows[j.candidate-1].row)
 			return true
 		}
 	}

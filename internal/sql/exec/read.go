@@ -140,9 +140,10 @@ func (r *Executor) decode(t *schema.Table, pairs []engine.Pair, row types.Row, s
 }
 
 func invalidRow(t *schema.Table, key string) *sqlerr.Error {
-	return sqlerr.New(sqlerr.DataCorrupted, "the key %s does not hold a valid row of %s",
+	err := sqlerr.New(sqlerr.DataCorrupted, "the key %s does not hold a valid row of %s",
 		kvtext.Quote(phrase.Cut(key, 80)), schema.FormatTable(t)).
 		Advise("GET shows it, and DELETE removes it.")
+	return sqlerr.WithWireHint(err, "CONCLAVE GET shows it, and CONCLAVE DELETE removes it.")
 }
 
 // queueReads queues the next reads, if any remain.
@@ -155,6 +156,9 @@ func (rd *reader) queueReads(r *Executor) {
 	n := len(rd.rowKeys)
 	if rd.page > 0 {
 		n = min(n, rd.page)
+	}
+	if rd.walker != nil && r.isOnServer() {
+		n = rd.walker.nextBatch(n)
 	}
 	r.ops = slices.Grow(r.ops, n+len(rd.spans))
 	for _, key := range rd.rowKeys[:n] {
@@ -239,7 +243,7 @@ func (rd *reader) receive(r *Executor) {
 	case rd.densePage > 0:
 		rd.receiveDensePage()
 	case rd.index != &rd.table.Key && len(rd.spans) > 0:
-		rd.addRowKeys(rd.pairs)
+		rd.setRowKeys(appendKeys(nil, rd.pairs))
 		rd.pairs, rd.spans, rd.merged = nil, nil, nil
 	case rd.isPaged() && len(rd.pairs) == rd.page:
 		rd.spans[0].From = rd.pairs[rd.page-1].Key + "\x00"
@@ -262,14 +266,22 @@ func (rd *reader) takePairs(r *Executor) []engine.Pair {
 	return pairs
 }
 
-// addRowKeys notes the rows of some entries of a secondary index, to be read in the order of their keys.
-func (rd *reader) addRowKeys(entries []engine.Pair) {
-	rd.rowKeys = slices.Grow(rd.rowKeys, len(entries))
-	for _, p := range entries {
-		rd.rowKeys = append(rd.rowKeys, rd.table.RowKeyOf(rd.index, p.Key))
+func appendKeys(keys []string, pairs []engine.Pair) []string {
+	keys = slices.Grow(keys, len(pairs))
+	for i := range pairs {
+		keys = append(keys, pairs[i].Key)
 	}
-	slices.Sort(rd.rowKeys)
-	rd.rowKeys = slices.Compact(rd.rowKeys)
+	return keys
+}
+
+// setRowKeys notes the rows of some entries of a secondary index, to be read in the order of their keys.
+// It reuses the memory of entries.
+func (rd *reader) setRowKeys(entries []string) {
+	for i, entry := range entries {
+		entries[i] = rd.table.RowKeyOf(rd.index, entry)
+	}
+	slices.Sort(entries)
+	rd.rowKeys = slices.Compact(entries)
 }
 
 // skipLocked implements SKIP LOCKED after op has failed on a locked row. A locking read gives up

@@ -17,7 +17,7 @@ import (
 // keys, and the scan's filter rejects those that do not match.
 type sweep struct {
 	spans     []schema.Span // what remains of the index
-	entries   []engine.Pair // the part that has been read
+	entries   []string      // the part that has been read
 	rest      schema.Span   // what remains of the table
 	scanned   int           // the number of rows in the latest page of the table
 	matched   int           // how many of those have passed the filter
@@ -68,7 +68,7 @@ func (w *sweep) fill(r *Executor, rd *reader) bool {
 		rd.entries, rd.sweep = rd.inRowOrder(w.entries, w.rest.From), nil
 		return true
 	case len(w.spans) == 0:
-		rd.addRowKeys(w.entries)
+		rd.setRowKeys(w.entries)
 		unread, _ := slices.BinarySearch(rd.rowKeys, w.rest.From)
 		rd.rowKeys, rd.sweep = rd.rowKeys[unread:], nil
 		if len(rd.rowKeys) >= minSweepEntries {
@@ -104,7 +104,7 @@ func (w *sweep) receive(r *Executor, rd *reader) {
 	}
 	switch {
 	case !w.isInTable:
-		w.entries = append(w.entries, pairs...)
+		w.entries = appendKeys(w.entries, pairs)
 		if !hasMore {
 			w.spans = w.spans[1:]
 		}

@@ -20,6 +20,7 @@ type walker struct {
 	parts     []walkPart // not yet returned; the next is the last
 	page      int
 	returned  int // the number of pairs so far
+	fetched   int // the number of rows that nextBatch has allowed so far
 	isWaiting bool
 	hasRead   bool          // a scan has found keys
 	stringAt  int           // with SortsStrings, the offset of the string in the keys
@@ -121,6 +122,14 @@ func (w *walker) fill(r *Executor, rd *reader) bool {
 		r.skipping = rd.table
 	}
 	return false
+}
+
+// nextBatch returns how many rows to get next, of those whose keys are available. A LIMIT may need
+// only the first, so the batches start with one row, and grow with the number that have been needed.
+func (w *walker) nextBatch(available int) int {
+	n := min(available, 1+w.fetched/2)
+	w.fetched += n
+	return n
 }
 
 // receive replaces the span that has been scanned by its page and by what remains of it.

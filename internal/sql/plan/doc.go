@@ -42,6 +42,7 @@
 //   - A SELECT without locks that reads 32 entries or more of an index takes its rows from them,
 //     if they have all the columns that it needs (exec/indexonly.go).
 //   - It reads an index on a string in the exact order of the strings (exec/walk_strings.go).
+//   - When it reads a secondary index in order, it gets the rows in batches that grow from one.
 //   - It merges the spans of an IN in the order of their index.
 //   - Of two tables it reads the second first, if the matches in the first can then be looked up.
 //     The same holds for the table of an EXISTS.

@@ -2,7 +2,6 @@ package schema
 
 import (
 	"slices"
-	"strings"
 
 	"conclave/internal/sql/types"
 )
@@ -29,7 +28,7 @@ func Covers(t *Table, i *Index, skipped uint64) bool {
 func KeyOfEntry(i *Index, entry string) string {
 	key := entry[len(i.prefix):]
 	for range i.Columns {
-		_, key, _ = strings.Cut(key, "/")
+		_, key, _ = cutPart(key)
 	}
 	return key
 }
@@ -40,7 +39,7 @@ func DecodeEntry(t *Table, i *Index, entry string, row types.Row) bool {
 	clear(row)
 	rest := entry[len(i.prefix):]
 	for _, c := range i.Columns {
-		part, after, ok := strings.Cut(rest, "/")
+		part, after, ok := cutPart(rest)
 		if !ok || part != nullPart && !t.decodePart(c, FirstPart(part), row) {
 			return false
 		}

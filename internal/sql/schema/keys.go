@@ -142,11 +142,25 @@ func Escape(s string) string { return escaper.Replace(s) }
 
 // FirstPart returns the string with which the rest of a key starts, if that is not its last part.
 func FirstPart(rest string) string {
-	part, _, _ := strings.Cut(rest, "/")
-	if !strings.Contains(part, "%") {
-		return part
+	// Parts are short, so one loop is faster than a search for each of the two characters.
+	for i := range len(rest) {
+		switch rest[i] {
+		case '/':
+			return rest[:i]
+		case '%':
+			part, _, _ := cutPart(rest)
+			return unescaper.Replace(part)
+		}
 	}
-	return unescaper.Replace(part)
+	return rest
+}
+
+// cutPart is strings.Cut at the first slash. It makes fewer calls, which matters for short parts.
+func cutPart(rest string) (part, after string, found bool) {
+	if i := strings.IndexByte(rest, '/'); i >= 0 {
+		return rest[:i], rest[i+1:], true
+	}
+	return rest, "", false
 }
 
 // OrderedPrefix returns the part of a string that decides its place among keys in which it is not the
