@@ -40,10 +40,12 @@ func BenchmarkQueriesBesidePostgres(b *testing.B) {
 		{"max", "SELECT max(id) FROM t"},
 		{"or", "SELECT * FROM t WHERE id = 5 OR ts = 77"},
 		{"limit", "SELECT * FROM t WHERE ts > 500 ORDER BY ts LIMIT 10"},
+		{"page", "SELECT * FROM t ORDER BY ts LIMIT 1000"},
 		{"queue", "SELECT * FROM t WHERE state IN ('new', 'retry') ORDER BY id LIMIT 1 FOR UPDATE"},
 		{"count", "SELECT count(*) FROM t"},
 		{"join", "SELECT count(*) FROM t a JOIN t b ON b.id = a.ts"},
 		{"range", "SELECT sum(id) FROM t WHERE ts > 95000"},
+		{"strings", "SELECT count(*) FROM t WHERE name >= 'name10' AND name < 'name12'"},
 		{"groups", "SELECT name, count(*) FROM t GROUP BY name ORDER BY name LIMIT 10"},
 	} {
 		b.Run(query.name, func(b *testing.B) { compareRates(b, postgres, repeatQuery, query.text) })

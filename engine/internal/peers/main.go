@@ -3,6 +3,7 @@
 //
 //	go run -C engine/internal/peers .
 //
+// Each workload gets freshly loaded stores, because earlier writes change how fast a store reads.
 // In each round the stores run in turn, so a change in the machine's speed affects both sides of a ratio.
 // The command fails if a store has lost a key, or if its total balance has changed.
 package main
@@ -35,42 +36,57 @@ func main() {
 }
 
 func printTable(chosen []workload) error {
+	fmt.Println("| workload | one transaction | thousands a second | buntdb | bbolt | badger |")
+	fmt.Println("|---|---|---|---|---|---|")
+	for _, w := range chosen {
+		seconds, err := measureOnFreshStores(w)
+		if err != nil {
+			return err
+		}
+		printRow(w, seconds)
+	}
+	return nil
+}
+
+// printRow prints conclave's rate, and its time divided by that of each other store.
+func printRow(w workload, seconds [][]float64) {
+	ours := seconds[0]
+	fmt.Printf("| `%s` | %s | %.0f |", w.name, w.description, 1/median(ours)/1000)
+	for _, theirs := range seconds[1:] {
+		ratios := make([]float64, *rounds)
+		for round := range ratios {
+			ratios[round] = ours[round] / theirs[round]
+		}
+		fmt.Printf(" %.2f |", median(ratios))
+	}
+	fmt.Println()
+}
+
+// measureOnFreshStores loads new stores, of which conclave is the first. It then measures a workload
+// on them, and verifies their data.
+func measureOnFreshStores(w workload) ([][]float64, error) {
 	var stores []*store
 	for _, open := range []func() (*store, error){openConclave, openBuntdb, openBbolt, openBadger} {
 		s, err := open()
 		if err != nil {
-			return err
+			return nil, err
 		}
 		defer s.close()
 		if err := load(s); err != nil {
-			return fmt.Errorf("loading %s: %w", s.name, err)
+			return nil, fmt.Errorf("loading %s: %w", s.name, err)
 		}
 		stores = append(stores, s)
 	}
-	fmt.Println("| workload | one transaction | thousands a second | buntdb | bbolt | badger |")
-	fmt.Println("|---|---|---|---|---|---|")
-	for _, w := range chosen {
-		seconds, err := measure(w, stores)
-		if err != nil {
-			return err
-		}
-		ours := seconds[0]
-		fmt.Printf("| `%s` | %s | %.0f |", w.name, w.description, 1/median(ours)/1000)
-		for _, theirs := range seconds[1:] {
-			ratios := make([]float64, *rounds)
-			for round := range ratios {
-				ratios[round] = ours[round] / theirs[round]
-			}
-			fmt.Printf(" %.2f |", median(ratios))
-		}
-		fmt.Println()
+	seconds, err := measure(w, stores)
+	if err != nil {
+		return nil, err
 	}
 	for _, s := range stores {
 		if err := s.transact(true, verifyTotal); err != nil {
-			return fmt.Errorf("verifying %s: %w", s.name, err)
+			return nil, fmt.Errorf("verifying %s: %w", s.name, err)
 		}
 	}
-	return nil
+	return seconds, nil
 }
 
 // measure returns the elapsed seconds per committed transaction, by store and round.
