@@ -99,6 +99,12 @@ func (hooks) FindClientEvent(c *Cluster, n int, matches func(*TraceView) bool) *
 	return inspect.FindClientEvent(schedOf(c), n, matches)
 }
 
+// IsUnlocked reports whether the range of key is available, and has no lock or intent on key.
+func (hooks) IsUnlocked(c *Cluster, key string) bool {
+	defer lock(c).Unlock()
+	return inspect.IsUnlocked(schedOf(c), key)
+}
+
 // NextVersion returns the oldest version in the span [from, to) that is newer than a timestamp.
 func (hooks) NextVersion(c *Cluster, from, to string, after uint64) (VersionView, bool) {
 	defer lock(c).Unlock()

@@ -121,6 +121,13 @@ func (hooks) InterruptWait(tk *Ticket) bool {
 	return ticketOf(tk).InterruptWait()
 }
 
+// SetListener has l called during the event that ends the operation, which must not have ended yet.
+// l must not use the cluster. Finished does not report the ticket.
+func (hooks) SetListener(tk *Ticket, l interface{ OnDone() }) {
+	defer lockTicket(tk).Unlock()
+	ticketOf(tk).SetListener(l)
+}
+
 // DisableRetry makes the current attempt of an autocommit statement its last one, because its
 // client is gone.
 func (tk *Ticket) DisableRetry() {

@@ -31,6 +31,16 @@ func Locks(sched *scheduler.Scheduler, name string) ([]view.Lock, error) {
 	return views, nil
 }
 
+// IsUnlocked reports whether the range of key is available, and has no lock or intent on key.
+func IsUnlocked(sched *scheduler.Scheduler, key string) bool {
+	for _, d := range sched.World.Shared.Directory.Overlapping(base.KeySpan(key)) {
+		if r := participantOf(sched, d); r != nil {
+			return !r.IsLocked(key)
+		}
+	}
+	return false
+}
+
 // inKeyOrder sorts participants, which a node keeps in the order of their creation.
 func inKeyOrder(list []*participant.Participant) []*participant.Participant {
 	sort.Slice(list, func(i, j int) bool { return list[i].Span.Lo < list[j].Span.Lo })

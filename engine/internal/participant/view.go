@@ -39,6 +39,17 @@ func (p *Participant) Holds() []Hold {
 	return list
 }
 
+// IsLocked reports whether Holds has a lock or an intent that covers key.
+func (p *Participant) IsLocked(key string) bool {
+	for _, h := range p.locks.spanIntents {
+		if h.span.Contains(key) {
+			return true
+		}
+	}
+	rec := p.keys.Find(key)
+	return rec != nil && entryOf(rec) != nil && len(holdsOf(rec)) > 0
+}
+
 // Versions calls fn for the versions of the keys in span, by key, oldest first.
 func (p *Participant) Versions(span base.Span, fn func(key string, v base.Version)) {
 	p.keys.Ascend(span, func(rec *record) bool {
