@@ -1,6 +1,7 @@
 package saga
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -17,14 +18,25 @@ type Handle struct {
 	Known Record // the cached record: as last read or written
 	Mine  bool   // the client is the orchestrator: it owns the saga, which is open
 
-	turn      int // the client's fencing token
+	// turn is the client's fencing token. It is noTurn until SAGA name is known to have committed.
+	turn      int
 	stepCount int // DO statements issued in this turn
 
-	env        environment // nil if the client ignores deadlines
-	hasExpired bool        // the saga has expired, although Known may not show that
+	env        environment   // nil if the client ignores deadlines
+	hasExpired bool          // the client's run has expired, although Known may not show that
+	expiredAt  time.Duration // the deadline of that run, if hasExpired
 	// numDecisive counts the transactions that may have committed SAGA END or the pivot without the
 	// client knowing. While there is one, the saga may not expire.
 	numDecisive int
+}
+
+// noTurn is the fencing token of a client that has not acquired the saga. Turns count from 1.
+const noTurn = 0
+
+// owns reports whether a record belongs to the client's turn. It also compares the owner, because
+// the turns start again at 1 if the record is deleted.
+func (h *Handle) owns(r Record) bool {
+	return h.turn != noTurn && r.Turn == h.turn && r.Owner == h.Owner
 }
 
 // phase is the purpose of a Call's next transaction. The order matters: the phases from aborting on
@@ -47,6 +59,7 @@ const maxRecordSize = lang.MaxValue - 4<<10
 // once.Program: each transaction reads the saga's Record, passes it to Read, commits the writes
 // that Read returns, and reports the outcome to Ended.
 //
+// A run lasts from the SAGA that begins a saga until it is done or undone; its name is then free.
 // A turn is one client's period of ownership, and its number is the fencing token. The pivot is the
 // first step that has no compensation. The rules J1 to J8 are in docs/reference/sagas.md.
 type Call struct {
@@ -57,6 +70,13 @@ type Call struct {
 	phase    phase
 	timeout  time.Duration // of SAGA name TIMEOUT
 	isExpiry bool          // the call has no client: it compensates the saga at its deadline
+	// isRepeat is set for an expiry whose predecessor did not find the record that it was due for.
+	isRepeat bool
+
+	// proposed is the record that the latest attempt of SAGA name has tried to write.
+	proposed Record
+	// isEndConfirmed is set if a SAGA END without a reply is known to have committed.
+	isEndConfirmed bool
 
 	// The DO, if the call is one.
 	writes          lang.Writes
@@ -122,7 +142,8 @@ func (c *Call) Key() string { return Key(c.Name) }
 // State returns a fingerprint of the call, as once.Program requires.
 func (c *Call) State() string {
 	return fmt.Sprint(c.phase, c.turn, c.step.ID, c.conflicts, c.maybeCommitted, c.disconnected,
-		c.Mine, c.next, c.tookOverUndo, errorKind(c.cause), c.isExpiry, c.numDecisive, c.outage != nil)
+		c.Mine, c.next, c.tookOverUndo, errorKind(c.cause), c.isExpiry, c.numDecisive, c.outage != nil,
+		c.proposed.Turn, c.undoErr != nil)
 }
 
 // Read returns the writes of the next transaction, given the stored record. The work and the
@@ -135,22 +156,30 @@ func (c *Call) Read(value string) lang.Writes {
 	if c.env != nil {
 		r.Deadline = c.env.Deadline(c.Name, r)
 	}
+	if c.isEndConfirmed && !c.owns(r) { // the next run has overwritten the record
+		c.Known.State = Done
+		c.followRecord()
+		return nil
+	}
 	c.Known, c.next = r, r
+	if c.hasAcquiredWithoutReply() {
+		c.turn = r.Turn
+	}
+	c.learnExpiry(r)
 	switch {
 	case !ok:
 		return c.release(c.errBadRecord(c.Key()))
 	case c.isExpiry && c.phase == aborting:
 		return c.beginExpiry()
-	case c.isForward() && r.Expired && r.Turn == c.turn:
+	case c.isForward() && r.Expired && c.owns(r):
 		return c.release(c.errExpired())
 	case c.writes != nil && c.hasCommitted(): // the attempt that got no reply did commit (J2)
 		c.Told, c.Mine = c.stepDoneText(), true
 		return nil
-	// Acquire the saga, unless the record shows that an attempt without a reply already did.
-	case c.phase == acquiring && !(c.maybeCommitted && r.Turn == c.turn && r.Owner == c.Owner):
+	case c.phase == acquiring && c.turn == noTurn:
 		return c.acquire()
-	case r.Turn != c.turn: // fenced off by a takeover (J5)
-		return c.release(c.errFenced())
+	case !c.owns(r), c.isRecordReplaced():
+		return c.handleOtherTurn()
 	case c.followRecord():
 		return nil
 	case c.isForward() && c.disconnected && c.outage != nil: // the client died during the backoff
@@ -175,14 +204,44 @@ func (c *Call) Read(value string) lang.Writes {
 	return c.write(nil)
 }
 
+// hasAcquiredWithoutReply reports whether the record last read shows that an attempt of SAGA name
+// has committed, although its outcome was unknown.
+func (c *Call) hasAcquiredWithoutReply() bool {
+	r, proposed := &c.Known, &c.proposed
+	isProposed := r.Turn == proposed.Turn && r.Owner == proposed.Owner && r.Timeout == proposed.Timeout
+	return c.phase == acquiring && c.maybeCommitted && isProposed
+}
+
+// isRecordReplaced reports whether a compensation finds its saga open. A run never opens again, so the
+// record has been deleted, and the same owner has begun another run with the same turn.
+func (c *Call) isRecordReplaced() bool {
+	if c.phase < compensating || c.Known.State != Open {
+		return false
+	}
+	// With skewed clocks, the record may instead be from a stale snapshot.
+	return c.env == nil || c.env.Latest(c.Name).State == Open
+}
+
+// handleOtherTurn ends a call that is fenced off (rule J5), without a write. That is an error, except
+// for the cancellation of a run that has expired and is undone.
+func (c *Call) handleOtherTurn() lang.Writes {
+	isCancel := c.phase >= aborting && c.cause == nil && !c.isExpiry
+	if isCancel && !c.tookOverUndo && c.isExpiredRunUndone() {
+		c.Told = c.alreadyUndoneText()
+		return c.release(nil)
+	}
+	return c.release(c.errFenced())
+}
+
 // StepKey returns the key of the archived step that Read needs for the given record, or "". The
 // caller must read it in the same transaction, and pass its value to SetStep before it calls Read.
 func (c *Call) StepKey(record string) string {
 	c.fetched = storedStep{}
 	r, _ := Parse(record)
 	n := 0
+	isCompensating := r.State == Undoing || r.State == Stuck
 	switch {
-	case r.State == Undoing && r.Turn == c.turn && c.phase != markingStuck:
+	case isCompensating && r.Turn == cmp.Or(c.turn, c.proposed.Turn) && c.phase != markingStuck:
 		n = r.Standing
 	case c.writes != nil:
 		n = c.position
@@ -209,7 +268,8 @@ func (c *Call) knownStep(n int) (Step, bool) {
 // hasCommitted reports whether the record has the step of this DO.
 func (c *Call) hasCommitted() bool {
 	step, found := c.knownStep(c.position)
-	return found && step.ID == c.step.ID
+	mayBeSameRun := c.owns(c.Known) || c.Known.Turn > c.turn
+	return found && step.ID == c.step.ID && mayBeSameRun
 }
 
 // write returns writes followed by the writes that store c.next. It first marks c.next as undone if
@@ -222,13 +282,14 @@ func (c *Call) write(writes lang.Writes) lang.Writes {
 	return once.With(slices.Concat(writes, archived), c.Key(), c.next.String())
 }
 
-// release ends the call with an error. The client no longer holds the saga.
+// release ends the call with err as its result. The client no longer holds the saga.
 func (c *Call) release(err error) lang.Writes {
 	c.Err, c.Mine = err, false
 	return nil
 }
 
-// acquire returns the writes that begin the saga or take it over, under a new turn.
+// acquire returns the writes that begin the saga or take it over, under a new turn. The client gets
+// that turn only when they have committed: until then another client may be proposing it too.
 func (c *Call) acquire() lang.Writes {
 	c.maybeExpire()
 	switch {
@@ -248,9 +309,11 @@ func (c *Call) acquire() lang.Writes {
 	default:
 		c.next.State, c.tookOverUndo = Undoing, true
 	}
-	c.turn, c.stepsToUndo = c.Known.Turn+1, c.next.Standing
-	c.next.Owner, c.next.Turn = c.Owner, c.turn
+	c.stepsToUndo = c.next.Standing
+	c.next.Owner = c.Owner
+	c.next.Turn = c.Known.Turn + 1
 	c.setDeadline()
+	c.proposed = c.next
 	return c.write(nil)
 }
 
@@ -307,6 +370,7 @@ func (c *Call) compensateStep() lang.Writes {
 	if i := c.stepsToUndo - n; i == len(c.undoneLabels) && i < maxListed {
 		c.undoneLabels = append(c.undoneLabels, step.Label)
 	}
+	c.next.State = Undoing
 	c.next.Standing--
 	return c.write(undo)
 }
@@ -315,6 +379,10 @@ func (c *Call) compensateStep() lang.Writes {
 // own turn. It reports whether the call is finished.
 func (c *Call) followRecord() bool {
 	c.Mine = c.Known.State == Open && !c.Undoing()
+	if c.isForward() && c.Known.State != Open && c.Known.State != Done {
+		c.Err = c.errCancelled()
+		return true
+	}
 	switch c.Known.State {
 	case Open:
 		if c.phase == acquiring && c.hasDeadline() {
@@ -326,6 +394,10 @@ func (c *Call) followRecord() bool {
 		c.phase = max(c.phase, compensating)
 		return false
 	case Stuck:
+		if c.undoErr == nil { // another call got stuck, and the data may have been fixed since
+			c.phase = compensating
+			return false
+		}
 		c.Err = c.errStuck()
 	case Undone:
 		c.Told, c.Err = c.undoneResult()
@@ -377,7 +449,13 @@ func (c *Call) handleCommit() once.Next {
 		c.writesCommitted = true
 		return once.Again
 	}
-	switch c.Known, c.maybeCommitted = c.next, false; {
+	c.Known = c.next
+	c.maybeCommitted = false
+	if c.phase == acquiring {
+		c.turn = c.Known.Turn
+	}
+	c.learnExpiry(c.Known)
+	switch {
 	case c.isForward() && c.Known.Expired: // the expiry runs the compensations
 		c.release(c.errExpired())
 	case c.phase == stepping:
@@ -394,8 +472,12 @@ func (c *Call) handleCommit() once.Next {
 func (c *Call) handleUndoError(err error) once.Next {
 	switch {
 	case once.IsPermanent(err) && c.phase == compensating:
-		c.phase, c.undoErr = markingStuck, err
-		return once.Again
+		c.undoErr = err
+		if c.Known.State != Stuck {
+			c.phase = markingStuck
+			return once.Again
+		}
+		c.Err = c.errStuck()
 	case once.IsPermanent(err):
 		c.Err = err
 	case !c.Undoing() && !c.maybeCommitted:

@@ -24,6 +24,8 @@ type environment interface {
 	Deadline(name string, r Record) time.Duration
 	// Latest returns the latest record of a saga that is known without a transaction.
 	Latest(name string) Record
+	// ResetDeadline makes Deadline return the stored deadline for a turn and all later ones.
+	ResetDeadline(name string, turn int)
 	// ScheduleExpiry arranges for the expiry to run at the deadline of a record.
 	ScheduleExpiry(name string, r Record)
 }
@@ -44,15 +46,56 @@ func (h *Handle) mustExpire() bool {
 // checkExpiry returns an error, and releases the saga, if it has expired or nothing can prevent
 // that any more. It needs no transaction, so it also works while the record is unavailable.
 func (h *Handle) checkExpiry() error {
+	if h.turn == noTurn {
+		return nil
+	}
 	if h.Mine && h.mustExpire() {
 		latest := h.env.Latest(h.Name)
-		h.hasExpired = latest.Turn == h.turn && (latest.Expired || h.numDecisive == 0)
+		h.hasExpired = h.owns(latest) && (latest.Expired || h.numDecisive == 0)
+		h.expiredAt = latest.Deadline
 	}
 	if !h.hasExpired && !h.Known.Expired {
 		return nil
 	}
 	h.Mine = false
 	return h.errExpired()
+}
+
+// learnExpiry remembers it if a record shows that the client's own run has expired.
+func (h *Handle) learnExpiry(r Record) {
+	if r.Expired && h.owns(r) {
+		h.hasExpired = true
+		h.expiredAt = r.Deadline
+	}
+}
+
+// isExpiredRunUndone reports whether the client's run has expired, and the record of a later turn
+// shows that it is compensated. A takeover keeps the deadline, so a record with another deadline
+// belongs to a later run, which could only begin once the client's run was undone.
+func (h *Handle) isExpiredRunUndone() bool {
+	r := &h.Known
+	isLaterRun := r.Timeout == 0 || r.Deadline != h.expiredAt
+	return h.hasExpired && r.Turn > h.turn && (isLaterRun || r.State == Undone)
+}
+
+// checkSnapshot takes the record that a call without a client has read. It returns errStaleSnapshot
+// if that record is older than the turn to compensate, which the call would take for the end of its
+// work. With local timestamps, a coordinator whose clock is behind reads such records.
+func (c *Call) checkSnapshot(value string) error {
+	if c.env == nil {
+		return nil
+	}
+	read, _ := Parse(value)
+	latest := Handle{Name: c.Name, Known: c.env.Latest(c.Name), env: c.env}
+	hasWork := c.owns(latest.Known) && !latest.Known.State.Over()
+	if c.isExpiry && c.phase == aborting {
+		isUndoing := latest.hasDeadline() && latest.Known.State == Undoing
+		hasWork = c.isRepeat && (latest.mustExpire() || isUndoing)
+	}
+	if hasWork && read.Turn < latest.Known.Turn {
+		return errStaleSnapshot
+	}
+	return nil
 }
 
 // isForward reports whether the call is a DO or SAGA END that has not failed.
@@ -85,6 +128,7 @@ func (c *Call) setDeadline() {
 	if isNew {
 		c.next.Timeout = c.timeout
 		c.next.Deadline = c.env.Now() + c.timeout
+		c.env.ResetDeadline(c.Name, c.next.Turn)
 	}
 	c.Told += deadlineText(c.next, isNew)
 	// The write may commit without a reply, so the expiry is scheduled before it.
@@ -108,6 +152,7 @@ func (c *Call) maybeExpire() bool {
 func (c *Call) beginExpiry() lang.Writes {
 	r := &c.Known
 	c.turn = r.Turn
+	c.Owner = r.Owner
 	c.stepsToUndo = r.Standing
 	switch {
 	case r.State == Undone && r.Expired && r.count() == 0: // an attempt without a reply has committed

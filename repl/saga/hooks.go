@@ -19,10 +19,23 @@ func (hooks) Take(env environment, name, owner string, timeout time.Duration) *C
 	return &Call{Handle: &Handle{Name: name, Owner: owner, env: env}, timeout: timeout}
 }
 
-// Expire returns the call that compensates a saga if its deadline has passed.
-func (hooks) Expire(env environment, name, owner string) *Call {
-	return &Call{Handle: &Handle{Name: name, Owner: owner, env: env}, phase: aborting, isExpiry: true}
+// Expire returns the call that compensates a saga if its deadline has passed. isRepeat means that an
+// earlier such call did not find the record.
+func (hooks) Expire(env environment, name string, isRepeat bool) *Call {
+	return &Call{Handle: &Handle{Name: name, env: env}, phase: aborting, isExpiry: true, isRepeat: isRepeat}
 }
+
+// CheckSnapshot returns an error if a call without a client must read its record again later.
+func (hooks) CheckSnapshot(c *Call, value string) error { return c.checkSnapshot(value) }
+
+// IsFenced reports whether the client has had a turn, and r belongs to another.
+func (hooks) IsFenced(h *Handle, r Record) bool { return h.turn != noTurn && !h.owns(r) }
+
+// IsUnansweredEnd reports whether the call is a SAGA END with an attempt whose outcome is unknown.
+func (hooks) IsUnansweredEnd(c *Call) bool { return c.phase == ending && c.maybeCommitted }
+
+// ConfirmEnd tells such a call that the attempt has committed.
+func (hooks) ConfirmEnd(c *Call) { c.isEndConfirmed = true }
 
 // CheckExpiry returns an error if the client's saga has expired. The client then no longer holds it.
 func (hooks) CheckExpiry(h *Handle) error { return h.checkExpiry() }
@@ -40,4 +53,6 @@ func (hooks) Pivot(r Record) int { return r.pivot() }
 
 // IsUnrecordedCancel reports whether a client's call is to compensate its saga, but is not known to
 // have stored that in the record.
-func (hooks) IsUnrecordedCancel(c *Call) bool { return c.phase == aborting && !c.isExpiry }
+func (hooks) IsUnrecordedCancel(c *Call) bool {
+	return c.phase == aborting && !c.isExpiry && !c.hasExpired
+}

@@ -14,6 +14,9 @@ import (
 // ErrStuck reports that a saga cannot be compensated.
 var ErrStuck = errors.New("stuck")
 
+var errStaleSnapshot error = view.Errorf(engine.ErrUnavailable,
+	"its snapshot is older than the saga's record, because the clocks differ.")
+
 // Doing describes the call's current activity: "step 2 of saga dinner".
 func (c *Call) Doing() string {
 	switch c.phase {
@@ -57,7 +60,10 @@ func (c *Call) Overdue(err error) error {
 
 // GoesOn returns a sentence on when work that failed with err will continue.
 func GoesOn(err error) string {
-	if errors.Is(err, engine.ErrLocked) {
+	switch {
+	case errors.Is(err, engine.ErrLocked), errors.Is(err, engine.ErrDeadlock):
+		return "It retries automatically as time passes and when the lock is released"
+	case errors.Is(err, engine.ErrConflict), errors.Is(err, errStaleSnapshot):
 		return "It retries automatically as time passes"
 	}
 	return "It continues automatically when the node is back"
@@ -90,6 +96,9 @@ func errorKind(err error) error {
 
 func (c *Call) stepDoneText() string {
 	text := fmt.Sprintf("step %d of %s is done", c.position, c.named())
+	if c.Known.Standing < c.position {
+		return text + ", but has been compensated since"
+	}
 	if c.hasDeadline() && c.Known.pivot() == c.position {
 		text += "; it has no UNDO, so the saga can no longer expire"
 	}
@@ -106,6 +115,16 @@ func (c *Call) endedText() string { return c.named() + " is done: " + steps(c.Kn
 func (c *Call) errAlreadyEnded() error {
 	return view.Errorf(engine.ErrNoTxn, "%s has ended. SAGA %s starts it again.", c.named(),
 		lang.Quote(c.Name))
+}
+
+func (c *Call) errCancelled() error {
+	return view.Errorf(engine.ErrNoTxn, "%s is %s, so it cannot continue. SAGAS shows its steps.",
+		c.named(), c.Known.State)
+}
+
+func (c *Call) alreadyUndoneText() string {
+	return fmt.Sprintf("%s's %s expired at %s, and is undone already; nothing is changed", c.Owner,
+		c.named(), c.expiredAt)
 }
 
 // maxListed is the number of compensated steps that a message names.
@@ -209,13 +228,19 @@ func deadlineText(r Record, isNew bool) string {
 
 func (h *Handle) expiredText() string {
 	deadline := h.Known.Deadline
-	if h.env != nil {
+	if h.hasExpired {
+		deadline = h.expiredAt
+	} else if h.env != nil {
 		deadline = h.env.Deadline(h.Name, h.Known)
 	}
 	return fmt.Sprintf("%s expired at %s", h.named(), deadline)
 }
 
 func (h *Handle) errExpired() error {
+	if h.hasExpired && h.Known.Turn > h.turn {
+		return view.Errorf(engine.ErrNoTxn, "%s, so it cannot continue. %s has used its name since.",
+			h.expiredText(), h.Known.Owner)
+	}
 	return view.Errorf(engine.ErrNoTxn, "%s, so it cannot continue. SAGAS shows whether its steps are "+
 		"undone yet; then SAGA %s TIMEOUT %s begins it anew.", h.expiredText(), lang.Quote(h.Name),
 		lang.D(h.Known.Timeout))

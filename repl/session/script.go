@@ -253,6 +253,10 @@ func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
 		call.Warn(warning.CorrectedOrder(expected))
 		return nil
 	}
+	if call.isSaved && correctsSavedCancel(call.client, st) {
+		call.Warn(warning.CorrectedCancel())
+		return nil
+	}
 	if w := call.client.waiting(); w != nil && last.Status == Waiting { // the lock may have passed on
 		current := *last
 		current.WaitsFor = w.waitsFor()

@@ -16,6 +16,8 @@ type deadline struct {
 	name  string
 	owner string
 	turn  int // the latest turn that it is known to apply to
+	// isRepeat is set if an expiry has run for this deadline, but did not find the record.
+	isRepeat bool
 }
 
 func deadlineOf(name string, r saga.Record) deadline {
@@ -65,6 +67,15 @@ func (q *deadlines) move(d deadline, to time.Duration) {
 	}
 	if d.turn >= q.moved[d.name].turn {
 		q.moved[d.name] = d
+	}
+}
+
+// reset keeps a moved deadline from applying to a turn and the later ones. It may have been moved for
+// a write of that turn that has failed, or for a record that has been deleted.
+func (q *deadlines) reset(name string, turn int) {
+	if d, isMoved := q.moved[name]; isMoved {
+		d.turn = min(d.turn, turn-1)
+		q.moved[name] = d
 	}
 }
 

@@ -35,10 +35,14 @@ func (e sagaEnv) Deadline(name string, record saga.Record) time.Duration {
 	return e.r.deadlines.effective(name, record)
 }
 
-func (e sagaEnv) ScheduleExpiry(name string, record saga.Record) {
-	if record.Turn == 1 { // an earlier record of that name has been deleted
-		delete(e.r.deadlines.moved, name)
+func (e sagaEnv) ResetDeadline(name string, turn int) {
+	stored, _ := saga.Parse(e.r.newest(saga.Key(name)))
+	if stored.Turn < turn { // otherwise another client has won that turn
+		e.r.deadlines.reset(name, turn)
 	}
+}
+
+func (e sagaEnv) ScheduleExpiry(name string, record saga.Record) {
 	e.r.deadlines.add(deadlineOf(name, record))
 }
 
@@ -82,7 +86,9 @@ func (r *Runner) rescheduleWritten() {
 		if record.Turn < d.turn {
 			return false
 		}
-		d.turn = 0 // it is repeated only once
+		// The repeated expiry retries a stale snapshot by itself, so it never returns to this list.
+		d.turn = 0
+		d.isRepeat = true
 		r.deadlines.add(d)
 		return true
 	})
@@ -109,7 +115,7 @@ func (r *Runner) startExpiry(d deadline) {
 	if owner, _ := r.Host.Session(d.owner); owner != nil {
 		client.Home = owner.Home
 	}
-	run := &SagaRun{call: sagaHooks.Expire(sagaEnv{r}, d.name, d.owner), returned: true, detached: true}
+	run := &SagaRun{call: sagaHooks.Expire(sagaEnv{r}, d.name, d.isRepeat), returned: true, detached: true}
 	run.deadline = d
 	run.job = job{program: run.call, owner: run, client: client, isExpiry: true}
 	r.expiring = &run.job

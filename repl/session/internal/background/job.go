@@ -123,6 +123,11 @@ func (j *job) Next(last *engine.Result) (*engine.Op, error) {
 				return &j.op, nil
 			}
 		}
+		if run, isSaga := j.owner.(*SagaRun); isSaga {
+			if err := run.prepareRead(value); err != nil {
+				return nil, err
+			}
+		}
 		j.hasRead, j.writes = true, j.program.Read(value)
 		if j.writes == nil {
 			return nil, errNoWrites

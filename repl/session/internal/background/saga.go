@@ -114,6 +114,11 @@ func (r *Runner) takeSaga(c *stmt.Client, st lang.Saga) (call *saga.Call, _ *res
 	return call, nil
 }
 
+// IsFenced reports whether a client has found that its saga's record belongs to another turn.
+func IsFenced(c *stmt.Client) bool {
+	return c.Saga != nil && sagaHooks.IsFenced(c.Saga, c.Saga.Known)
+}
+
 // Disconnect handles a crash of client c. Its saga statements in flight pass to orphan, a copy of
 // the client in which they finish without reporting a result. They are not retried.
 func (r *Runner) Disconnect(c, orphan *stmt.Client) {
@@ -123,6 +128,24 @@ func (r *Runner) Disconnect(c, orphan *stmt.Client) {
 			run.call.Orphan()
 		}
 	}
+}
+
+// prepareRead runs before the call gets the record that its transaction has read. An error ends the
+// attempt.
+func (run *SagaRun) prepareRead(record string) error {
+	if run.detached {
+		return sagaHooks.CheckSnapshot(run.call, record)
+	}
+	cluster := run.job.runner.cluster
+	if cluster == nil || !sagaHooks.IsUnansweredEnd(run.call) {
+		return nil
+	}
+	// If the name has been used again, the record no longer shows how this run has ended.
+	hasCommitted := func(txn uint64) bool { return cluster.Outcome(txn) == view.OutcomeCommitted }
+	if slices.ContainsFunc(run.job.commits, hasCommitted) {
+		sagaHooks.ConfirmEnd(run.call)
+	}
+	return nil
 }
 
 // sagaEnding is how a saga ended, or last failed. The saga's record does not say that.
@@ -139,6 +162,9 @@ func (run *SagaRun) noteEnding() {
 	call := run.call
 	endings := run.job.runner.endings
 	known := &call.Known
+	if call.Err == nil && sagaHooks.IsFenced(call.Handle, *known) {
+		return
+	}
 	if call.Err == nil && (!known.State.Over() || call.Told == "") {
 		return
 	}

@@ -91,7 +91,7 @@ func (r *Runner) sagaView(name string) SagaView {
 		}
 		if step, running := call.Running(); running && !slices.Contains(v.Steps, step) {
 			v.Running = step.Label
-		} else if call.Undoing() {
+		} else if call.Undoing() && !sagaHooks.IsFenced(call.Handle, v.Record) {
 			v.State = saga.Undoing
 		}
 	}
