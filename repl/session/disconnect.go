@@ -59,6 +59,7 @@ func (s *Sessions) disconnect(call *callState, c *client) {
 		call.Tell(fmt.Sprintf("saga %s is unchanged: SAGA %s resumes it", name, name))
 		call.Tell(s.jobs.DescribeDeadline(c.Saga.Name)...)
 	}
+	s.jobs.Disconnect(&c.Client, &orphan.Client)
 	c.clearTxn()
 	c.waits, c.Saga = nil, nil
 	c.conn.Reset()
@@ -78,7 +79,6 @@ func (s *Sessions) disconnect(call *callState, c *client) {
 		s.active.Note(phrase.Session(c.Name) + " has disconnected and does not receive this result")
 		markSent(s.active.Result.Stmt, s.active.ticket)
 	}
-	s.jobs.Disconnect(&c.Client, &orphan.Client)
 	if orphan.Txn != nil && !endSent {
 		s.leases.add(orphan, s.store.Now(), s.settings.Keepalive)
 		call.Tell(fmt.Sprintf("%s stays open until the keepalive (%s) expires",

@@ -2,6 +2,7 @@ package session
 
 import (
 	"conclave/engine"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/repl/explain"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -41,6 +42,12 @@ func (h *host) RecordStop(completed bool) bool { return h.sessions().recordStop(
 func (h *host) SetAlarm()                      { h.sessions().setAlarm() }
 func (h *host) Settings() settings.Settings    { return h.sessions().effectiveSettings() }
 func (h *host) Explainer() *explain.World      { return h.sessions().explainer() }
+
+func (h *host) Listen(ticket Ticket, l interface{ OnDone() }) {
+	if h.cluster != nil {
+		enginehook.Engine.SetListener(engineTicket(ticket), l)
+	}
+}
 
 func (h *host) Session(name string) (*stmt.Client, bool) {
 	if c := h.clients.find(name); c != nil {

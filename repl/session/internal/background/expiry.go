@@ -68,12 +68,8 @@ func (r *Runner) nextExpiry() int64 {
 		return engine.Never
 	}
 	// A DO or SAGA END in flight gets its result first, since the expiry would only conflict with it.
-	isInFlight := func(j *job) bool {
-		left, hasDeadline := j.timeLeft()
-		isOverdue := hasDeadline && left <= 0
-		return isOverdue && j.program.Key() == saga.Key(pending[0].name) && j.isRunnable()
-	}
-	if slices.ContainsFunc(r.jobs, isInFlight) {
+	isInFlight := func(j *job) bool { return j.isOverdue() && j.isRunnable() }
+	if slices.ContainsFunc(r.jobs.byKey[saga.Key(pending[0].name)], isInFlight) {
 		return engine.Never
 	}
 	return int64(pending[0].at)
@@ -97,8 +93,8 @@ func (r *Runner) rescheduleWritten() {
 // runExpiries continues the expiries that have lost a conflict, and starts those that are due.
 func (r *Runner) runExpiries() {
 	for !r.isExpiring() {
-		if i := slices.IndexFunc(r.jobs, func(j *job) bool { return j.isQueued }); i >= 0 {
-			r.expiring = r.jobs[i]
+		if len(r.jobs.queued) > 0 {
+			r.expiring = r.jobs.queued.removeFirst()
 			r.expiring.isQueued = false
 			r.expiring.advance()
 			continue
@@ -158,6 +154,12 @@ func (j *job) timeLeft() (time.Duration, bool) {
 	return 0, false
 }
 
+// isOverdue reports whether the job is a DO or SAGA END whose deadline has passed.
+func (j *job) isOverdue() bool {
+	left, hasDeadline := j.timeLeft()
+	return hasDeadline && left <= 0
+}
+
 // TimeLeft returns the time until the deadline of the statement's saga, or 0.
 func (run *SagaRun) TimeLeft() time.Duration {
 	left, _ := run.job.timeLeft()
@@ -170,12 +172,15 @@ var errDeadline = view.Errorf(engine.ErrUnavailable, "the deadline of the saga h
 // interruptAtDeadline ends the wait of each DO and SAGA END whose deadline has passed. Its
 // transaction may hold locks that the expiry needs.
 func (r *Runner) interruptAtDeadline() {
+	for _, j := range r.jobs.deadlines.takeDue(int64(r.now()), isCurrentDeadline) {
+		r.jobs.overdue.add(j)
+	}
+	r.jobs.overdue = slices.DeleteFunc(r.jobs.overdue, func(j *job) bool {
+		return j.done || j.wasInterrupted || !j.isOverdue()
+	})
 	var overdue []*SagaRun
-	for _, j := range r.jobs {
-		left, hasDeadline := j.timeLeft()
-		isOverdue := hasDeadline && left <= 0 && !j.wasInterrupted
-		isCancelled := j.done || j.cancelling
-		if isOverdue && !isCancelled && !j.isRunnable() {
+	for _, j := range r.jobs.overdue {
+		if !j.cancelling && !j.isRunnable() {
 			j.wasInterrupted = true
 			overdue = append(overdue, j.owner.(*SagaRun))
 		}
@@ -219,6 +224,9 @@ func (r *Runner) StepSaga(x *stmt.Call, st extension.StepSaga) *result.Error {
 			r.deadlines.move(d, min(d.at, r.now()))
 			text = "saga " + name + " has reached its deadline"
 		}
+	}
+	for _, j := range r.jobs.byKey[saga.Key(st.Name)] {
+		r.jobs.reindex(j)
 	}
 	x.Tell(text)
 	r.Host.SetAlarm()

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 
 	"conclave/engine"
 	"conclave/internal/text/phrase"
@@ -25,6 +24,7 @@ type job struct {
 	program once.Program
 	owner   interface{ jobDone() } // nil for a probe
 	client  *stmt.Client
+	number  int // its place in the order in which the jobs started, from 1
 
 	loop       retry.Loop
 	txn        backend.Txn    // of the current or latest attempt
@@ -47,6 +47,10 @@ type job struct {
 	began     int64 // when the first of them began
 	retryAt   int64 // the end of the current backoff, or 0
 	attemptAt int64 // when the latest attempt began
+	lock      lockWait
+
+	// deadlineAt is the time of the job's entry in jobSet.deadlines, or engine.Never.
+	deadlineAt int64
 
 	isExpiry       bool
 	isQueued       bool // it is an expiry that has lost a conflict, and waits for the other expiries
@@ -67,14 +71,8 @@ var errNoWrites = errors.New("nothing to write")
 // start registers a job and submits its first operation.
 func (r *Runner) start(j *job) {
 	j.runner, j.loop.Program = r, j
-	r.jobs = append(r.jobs, j)
+	r.jobs.add(j)
 	j.advance()
-}
-
-// remove unregisters the job, whatever its state.
-func (j *job) remove() {
-	j.done = true
-	j.runner.jobs = slices.DeleteFunc(j.runner.jobs, func(o *job) bool { return o == j })
 }
 
 func (j *job) mayContinue() bool {
@@ -84,6 +82,7 @@ func (j *job) mayContinue() bool {
 
 // advance continues the job until it needs an event, backs off, or is done.
 func (j *job) advance() {
+	defer j.runner.jobs.reindex(j)
 	for r := j.runner; j.mayContinue(); {
 		if j.ticket == nil {
 			j.loop.Start(j)
@@ -93,11 +92,15 @@ func (j *job) advance() {
 			r.Host.Settle(j.ticket) // a real database has no alarm to give the job its next turn
 		}
 		if !j.ticket.Take(&r.ending) {
+			r.Host.Listen(j.ticket, j)
 			return
 		}
 		j.loop.Receive(j, &r.ending.Result)
 	}
 }
+
+// OnDone is called when the operation in flight ends.
+func (j *job) OnDone() { j.runner.jobs.markReady(j) }
 
 // Start implements retry.Program.
 func (j *job) Start() { j.hasRead, j.record = false, "" }
@@ -189,19 +192,22 @@ func (j *job) Retry(stage retry.Stage, err error) bool {
 	}
 	switch r := j.runner; next {
 	case once.Over:
-		j.remove()
+		r.jobs.remove(j)
 		if j.owner != nil {
 			j.owner.jobDone()
 		}
 	case once.Again:
-		j.failures = 0
+		r.jobs.resetFailures(j)
 		if !once.IsConflict(err) { // the next transaction is no retry
 			j.firstTxn = 0
 		}
 		j.isQueued = j.isExpiry && once.IsConflict(err) && j != r.expiring
+		if j.isQueued {
+			r.jobs.queued.add(j)
+		}
 	case once.Retry:
 		r.liveNodes = len(r.store.LiveNodes())
-		j.failures++
+		r.jobs.addFailure(j)
 		if j.isExpiry {
 			j.changeCoordinator()
 		}
@@ -211,7 +217,7 @@ func (j *job) Retry(stage retry.Stage, err error) bool {
 }
 
 // maybeBackOff delays the next attempt after repeated failures. The backoff doubles, so a node that
-// stays down costs almost nothing; a repair ends the backoff early.
+// stays down costs almost nothing; a repair or the release of a lock ends the backoff early.
 func (j *job) maybeBackOff() {
 	now, shortest := j.runner.store.Now(), j.runner.Host.Settings().Inquiry
 	delay := min(max(now-j.began, int64(shortest)), int64(lang.MaxTime))
@@ -227,6 +233,8 @@ func (j *job) maybeBackOff() {
 	}
 	if !isImmediate {
 		j.retryAt = now + delay
+		j.runner.jobs.backoffs.addAt(j, j.retryAt)
+		j.runner.lockWaits.add(j)
 	}
 }
 
@@ -266,6 +274,7 @@ func (j *job) cancelAttempt() error {
 	j.cancelling = true // Cancel may run events, and with them a turn
 	err := j.ticket.Cancel()
 	j.cancelling = false
+	j.runner.jobs.markReady(j)
 	if err == nil || once.Unknown(err) {
 		j.ticket = nil
 	}

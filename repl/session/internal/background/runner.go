@@ -8,7 +8,6 @@ package background
 
 import (
 	"fmt"
-	"slices"
 
 	"conclave/engine"
 	"conclave/internal/text/phrase"
@@ -33,6 +32,9 @@ type Host interface {
 	BeginJobTxn(c *stmt.Client, key string, retryOf uint64) (_ backend.Txn, note string, err error)
 	// Settle runs events until no foreground work remains and k, if not nil, is done or blocked.
 	Settle(k backend.Ticket) bool
+	// Listen has l called during the event that ends the operation of k. On a real database it does
+	// nothing.
+	Listen(k backend.Ticket, l interface{ OnDone() })
 	// SetAlarm schedules the next turn, after the Runner's work has changed.
 	SetAlarm()
 	// IsIdle reports whether all work that was started has finished or is blocked.
@@ -61,7 +63,8 @@ type Runner struct {
 	cluster *engine.Cluster // nil on a real database
 	catalog *sql.Catalog
 
-	jobs      []*job
+	jobs      jobSet
+	lockWaits lockWaits
 	ending    engine.Completion // result buffer for the operations of jobs
 	repaired  bool              // a node may be reachable again, so backoffs should end
 	liveNodes int               // the number of live nodes at the last check
@@ -86,22 +89,20 @@ func NewRunner(store backend.Store, cluster *engine.Cluster, catalog *sql.Catalo
 }
 
 // IsActive reports whether some job, service or deadline needs a turn after every event.
-func (r *Runner) IsActive() bool { return len(r.jobs)+len(r.consumers)+len(r.deadlines.unwritten) > 0 }
+func (r *Runner) IsActive() bool {
+	return !r.jobs.isEmpty() || len(r.consumers)+len(r.deadlines.unwritten) > 0
+}
 
 // HasWorkInFlight reports whether further events or a timeout will advance some job.
 func (r *Runner) HasWorkInFlight() bool {
-	return slices.ContainsFunc(r.jobs, func(j *job) bool {
-		return j.isRunnable() || j.detachAt() != engine.Never
-	})
+	return r.jobs.hasRunnable() || r.jobs.nextDetach() != engine.Never
 }
 
 // NextDue returns the virtual time of the next deadline or end of a backoff.
 func (r *Runner) NextDue() int64 {
-	at := r.nextExpiry()
-	for _, j := range r.jobs {
-		if at = min(at, j.detachAt()); j.retryAt != 0 {
-			at = min(at, j.retryAt)
-		}
+	at := min(r.nextExpiry(), r.jobs.nextDetach())
+	if backoff, found := r.jobs.backoffs.first(isCurrentBackoff); found {
+		at = min(at, backoff.at)
 	}
 	return at
 }
@@ -109,15 +110,14 @@ func (r *Runner) NextDue() int64 {
 // Advance continues every job that can continue, times out overdue saga statements, and expires
 // sagas.
 func (r *Runner) Advance() {
-	r.jobs = slices.DeleteFunc(r.jobs, func(j *job) bool { return j.done }) // cancelled
 	r.endBackoffs()
-	for i := 0; i < len(r.jobs); {
-		j := r.jobs[i]
-		j.advance()
-		if !j.done {
-			i++
+	if r.cluster == nil { // a real database calls no listener
+		for _, j := range r.jobs.all() {
+			r.jobs.markReady(j)
 		}
 	}
+	r.jobs.advanceReady()
+	r.lockWaits.retryReleased()
 	r.interruptAtDeadline()
 	r.timeOutSagas()
 	r.rescheduleWritten()
@@ -127,7 +127,7 @@ func (r *Runner) Advance() {
 // Observe must be called before each statement. One that may make a node reachable again ends the
 // backoffs of all jobs.
 func (r *Runner) Observe(st lang.Stmt) {
-	if len(r.jobs) == 0 || r.repaired {
+	if r.jobs.isEmpty() || r.repaired {
 		return
 	}
 	_, repartitions := st.(lang.Partition)
@@ -138,20 +138,23 @@ func (r *Runner) Observe(st lang.Stmt) {
 
 // endBackoffs ends the backoffs that have expired, or all of them after a repair.
 func (r *Runner) endBackoffs() {
-	if !slices.ContainsFunc(r.jobs, func(j *job) bool { return j.failures > 0 }) {
+	if r.jobs.numFailing == 0 {
 		r.repaired = false
 		return
 	}
 	live, now := len(r.store.LiveNodes()), r.store.Now()
 	r.repaired, r.liveNodes = r.repaired || live > r.liveNodes, live
 	retryAll := r.cluster == nil || r.repaired && r.cluster.IsQuiescent()
-	for _, j := range r.jobs {
+	ended := r.jobs.backoffs.takeDue(now, isCurrentBackoff)
+	if retryAll {
+		ended = r.jobs.all()
+	}
+	for _, j := range ended {
 		if retryAll {
 			j.failures = min(j.failures, 1)
 		}
-		if retryAll || j.retryAt <= now {
-			j.retryAt = 0
-		}
+		j.retryAt = 0
+		r.jobs.markReady(j)
 	}
 	r.repaired = r.repaired && !retryAll
 }
@@ -189,7 +192,10 @@ func (r *Runner) Stop() (notes []string) {
 			notes = append(notes, v.Name+" had not finished its reaction to "+v.Doing)
 		}
 	}
-	r.jobs, r.consumers = nil, nil
+	for _, j := range r.jobs.all() {
+		r.jobs.remove(j)
+	}
+	r.consumers = nil
 	r.deadlines.pending, r.deadlines.unwritten = nil, nil
 	return notes
 }
@@ -197,10 +203,10 @@ func (r *Runner) Stop() (notes []string) {
 // Fingerprint returns a text that differs between states that would continue differently, and the
 // transactions of the jobs in flight.
 func (r *Runner) Fingerprint() (text string, txns []uint64) {
-	for _, j := range r.jobs {
+	for _, j := range r.jobs.all() {
 		isReading := j.loop.Stage == retry.Working && !j.hasRead
 		text += fmt.Sprintln(j.program.Key(), j.client.Name, j.program.State(), j.loop.Stage, isReading,
-			j.record != "", j.wroteNothing(), len(j.writes), j.failures, j.retryAt != 0, j.done,
+			j.record != "", j.wroteNothing(), len(j.writes), j.failures, j.retryAt != 0, j.lock.key,
 			j.isQueued, j.wasInterrupted, j.client.Home)
 		if j.ticket != nil {
 			txns = append(txns, j.txn.ID())

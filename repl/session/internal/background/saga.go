@@ -122,7 +122,10 @@ func IsFenced(c *stmt.Client) bool {
 // Disconnect handles a crash of client c. Its saga statements in flight pass to orphan, a copy of
 // the client in which they finish without reporting a result. They are not retried.
 func (r *Runner) Disconnect(c, orphan *stmt.Client) {
-	for _, j := range r.jobs {
+	if c.Saga == nil {
+		return
+	}
+	for _, j := range r.jobs.byKey[saga.Key(c.Saga.Name)] {
 		if run, ok := j.owner.(*SagaRun); ok && j.client == c {
 			j.client = orphan
 			run.call.Orphan()
@@ -215,10 +218,9 @@ func (run *SagaRun) jobDone() {
 
 // noteOvertakenCancels reports the cancellations of earlier turns that h's client has made futile.
 func (r *Runner) noteOvertakenCancels(h *saga.Handle) {
-	for _, j := range r.jobs {
+	for _, j := range r.jobs.byKey[saga.Key(h.Name)] {
 		run, ok := j.owner.(*SagaRun)
-		isSameSaga := ok && run.call.Name == h.Name
-		if isSameSaga && run.detached && run.call.Known.Turn < h.Known.Turn {
+		if ok && run.detached && run.call.Known.Turn < h.Known.Turn {
 			run.noteOvertaken(h.Known)
 		}
 	}
@@ -286,12 +288,18 @@ func (run *SagaRun) Fill(r *result.Result) *result.Error {
 	return nil
 }
 
+// mayDetach reports whether the job is a saga statement that waits for a failing compensation.
+func (j *job) mayDetach() bool {
+	run, isSaga := j.owner.(*SagaRun)
+	isAwaited := isSaga && !run.returned
+	return isAwaited && j.failures > 0 && run.call.Undoing()
+}
+
 // detachAt returns when a saga statement stops waiting for a compensation that keeps failing (rule
 // J3 in docs/reference/sagas.md). It is engine.Never for any other job.
 func (j *job) detachAt() int64 {
-	run, ok := j.owner.(*SagaRun)
 	switch {
-	case !ok || run.returned || j.failures == 0 || !run.call.Undoing():
+	case !j.mayDetach():
 		return engine.Never
 	case j.runner.cluster == nil && j.retryAt != 0:
 		return 0 // already expired: on a real database there is no virtual time to wait in
@@ -304,7 +312,8 @@ func (j *job) detachAt() int64 {
 // timeOutSagas fails the saga statements that have waited long enough. Their compensations continue in
 // the background.
 func (r *Runner) timeOutSagas() {
-	for _, j := range r.jobs {
+	r.jobs.detaching = slices.DeleteFunc(r.jobs.detaching, func(j *job) bool { return !j.mayDetach() })
+	for _, j := range r.jobs.detaching {
 		if at := j.detachAt(); at != engine.Never && at <= r.store.Now() {
 			run := j.owner.(*SagaRun)
 			run.finish(run.call.Overdue(j.err))
@@ -362,7 +371,8 @@ func (run *SagaRun) Cancel() error {
 	if err != nil && !once.Unknown(err) {
 		return err
 	}
-	run.job.done, run.returned = true, true
+	run.job.runner.jobs.remove(&run.job)
+	run.returned = true
 	if err == nil && run.call.Unsure() {
 		return view.Errorf(engine.ErrOutcomeUnknown, "%s may have committed: check SAGAS later.",
 			run.call.Doing())

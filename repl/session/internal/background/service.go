@@ -105,7 +105,7 @@ func (r *Runner) removeConsumer(x *stmt.Call, c *consumer) {
 	r.consumers = slices.Delete(r.consumers, i, i+1)
 	c.Feed.Close()
 	if c.job != nil {
-		c.job.remove()
+		r.jobs.remove(c.job)
 		if c.job.cancelAttempt() != nil {
 			x.Note("its " + c.activity() + " may still commit")
 		}
@@ -131,7 +131,7 @@ func (r *Runner) KillService(name string) (found bool, err *result.Error) {
 // crash stops a service and discards its volatile state.
 func (r *Runner) crash(c *consumer) {
 	if j := c.job; j != nil {
-		j.remove()
+		r.jobs.remove(j)
 		if j.ticket != nil && j.loop.Stage == retry.Working {
 			r.Host.Lease(c.Name, j.txn)
 		}

@@ -84,9 +84,9 @@ func (r *Runner) latestRecord(name string) saga.Record {
 
 func (r *Runner) sagaView(name string) SagaView {
 	v := SagaView{Name: name, Record: r.latestRecord(name)}
-	for _, j := range r.jobs {
+	for _, j := range r.jobs.byKey[saga.Key(name)] {
 		call, ok := j.program.(*saga.Call)
-		if !ok || j.done || call.Name != name || call.Known.Turn != v.Turn || v.State != saga.Open {
+		if !ok || call.Known.Turn != v.Turn || v.State != saga.Open {
 			continue
 		}
 		if step, running := call.Running(); running && !slices.Contains(v.Steps, step) {
@@ -213,10 +213,10 @@ func (r *Runner) ListServices(x *stmt.Call, _ lang.Whens) *result.Error {
 // any other name.
 func (r *Runner) Why(name string) string {
 	session, isWaiting := r.Host.Session(name)
-	for _, j := range r.jobs {
+	for _, j := range r.jobs.all() {
 		run, ok := j.owner.(*SagaRun)
 		switch {
-		case !ok || j.done:
+		case !ok:
 		case session == nil && run.call.Name == name, j.client == session,
 			j.client.Name == name && session != nil && !isWaiting:
 			return run.why()

@@ -1,0 +1,99 @@
+package background
+
+import (
+	"errors"
+	"slices"
+
+	"conclave/engine"
+	"conclave/internal/engineapi/enginehook"
+)
+
+// lockWaits ends the backoff of a job when the lock that it has met is released. Under wait-die, or
+// with a lock timeout, a transaction fails instead of waiting in the lock's queue, so no event tells
+// the job of the release.
+type lockWaits struct {
+	groups []lockGroup
+	// woken is the job that was retried last, or nil. The waiters often need the same key, so the next
+	// one is retried only when this one has finished or waits again.
+	woken *job
+}
+
+// lockGroup holds the jobs that one transaction has blocked. A transaction usually releases all of its
+// locks together, so a turn need not check the key of every job.
+type lockGroup struct {
+	blocker  uint64
+	jobs     jobList // may include jobs that no longer wait
+	rotation int     // the index of the job that was checked last
+}
+
+// lockWait is what lockWaits keeps in a job.
+type lockWait struct {
+	key     string // whose lock has caused the current backoff, or ""
+	blocker uint64 // the latest transaction that has blocked the job, or 0
+}
+
+// add registers a job that begins a backoff, if a lock is the cause.
+func (w *lockWaits) add(j *job) {
+	j.lock.key = ""
+	var cause *engine.Error
+	if j.runner.cluster == nil || !errors.As(j.err, &cause) || cause.Key == "" {
+		return
+	}
+	hasMetLock := cause.Kind == engine.ErrDeadlock || cause.Kind == engine.ErrLocked
+	// After a release, another waiter may write the key first.
+	hasLostRace := cause.Kind == engine.ErrConflict && j.lock.blocker != 0
+	if !hasMetLock && !hasLostRace {
+		return
+	}
+	isSameBlocker := cause.Other == j.lock.blocker
+	if isSameBlocker && enginehook.Engine.IsUnlocked(j.runner.cluster, cause.Key) {
+		return // there is no release to wait for, and retries at once might never end
+	}
+	j.lock = lockWait{key: cause.Key, blocker: cause.Other}
+	i := slices.IndexFunc(w.groups, func(g lockGroup) bool { return g.blocker == cause.Other })
+	if i < 0 {
+		i = len(w.groups)
+		w.groups = append(w.groups, lockGroup{blocker: cause.Other})
+	}
+	w.groups[i].jobs.add(j)
+}
+
+// retryReleased retries the jobs whose keys are no longer locked.
+func (w *lockWaits) retryReleased() {
+	for i := 0; i < len(w.groups); {
+		if w.woken != nil && !w.woken.done && w.woken.isRunnable() {
+			break
+		}
+		w.woken = w.groups[i].nextReleased()
+		if w.woken == nil {
+			i++
+			continue
+		}
+		w.woken.retryAt = 0
+		w.woken.advance()
+	}
+	w.groups = slices.DeleteFunc(w.groups, func(g lockGroup) bool { return len(g.jobs) == 0 })
+}
+
+// nextReleased returns a job that backs off although its key is unlocked, or nil.
+// It checks the oldest job, and one of the others in rotation, in case only some locks are released.
+func (g *lockGroup) nextReleased() *job {
+	for len(g.jobs) > 0 && !g.isWaiting(g.jobs[0]) {
+		g.jobs = g.jobs[1:]
+	}
+	if len(g.jobs) == 0 {
+		return nil
+	}
+	g.rotation = (g.rotation + 1) % len(g.jobs)
+	for _, j := range []*job{g.jobs[0], g.jobs[g.rotation]} {
+		if g.isWaiting(j) && enginehook.Engine.IsUnlocked(j.runner.cluster, j.lock.key) {
+			return j
+		}
+	}
+	return nil
+}
+
+func (g *lockGroup) isWaiting(j *job) bool {
+	isBackingOff := !j.done && j.retryAt != 0
+	return isBackingOff && j.lock.key != "" && j.lock.blocker == g.blocker
+}
