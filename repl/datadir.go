@@ -16,6 +16,18 @@ func (r *runner) reportRecovery() {
 	if found := sessionhook.Sessions.Recovered(r.sess.Load()); found != "" {
 		r.printError("conclave: " + lang.Escape(found))
 	}
+	r.reportHeldGC()
+}
+
+// reportHeldGC prints to standard error which offset holds garbage collection back, if that is due.
+func (r *runner) reportHeldGC() {
+	sess := r.sess.Load()
+	if sess == nil {
+		return
+	}
+	if notice := sessionhook.Sessions.TakeGCNotice(sess); notice != "" {
+		r.printError("conclave: " + lang.Escape(notice))
+	}
 }
 
 // reportDiskError prints the first I/O error of the data folder to standard error, once, and makes

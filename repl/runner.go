@@ -173,6 +173,7 @@ func (r *runner) step(stmts []lang.Statement, at session.Place) bool {
 	sess.Stream(stmts[0], at, r.onResult)
 	if r.opts.Data != "" { // a process that is killed should have printed its commits
 		r.out.flush()
+		r.reportHeldGC()
 	}
 	if r.openDashboard {
 		r.openDashboard = false

@@ -142,6 +142,8 @@ func (flags *dashFlags) run(o *repl.Options, args []string) int {
 	if recoveryReport := sessionhook.Sessions.Recovered(w.Sessions); recoveryReport != "" {
 		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(recoveryReport))
 	}
+	reportHeldGC(o.Stderr, w.Sessions)
+	defer reportHeldGC(o.Stderr, w.Sessions)
 	var warning string
 	w.History, warning = terminal.OpenHistory(o.LookupEnv)
 	if warning != "" {
@@ -154,6 +156,13 @@ func (flags *dashFlags) run(o *repl.Options, args []string) int {
 	w.Profile = colourProfile(o.Colour, o.LookupEnv)
 	w.finishedLessons = quiz.OpenProgress(o.LookupEnv)
 	return runUntilExit(o, w)
+}
+
+// reportHeldGC prints which offset holds garbage collection back, if that is due.
+func reportHeldGC(stderr io.Writer, s *session.Sessions) {
+	if notice := sessionhook.Sessions.TakeGCNotice(s); notice != "" {
+		fmt.Fprintln(stderr, "conclave: "+lang.Escape(notice))
+	}
 }
 
 // checkStep checks the value of --step against the script, which may be nil. Step 0 is the start,

@@ -190,6 +190,9 @@ func handleSet(s *Sessions, call *callState, st lang.Set) *Error {
 		s.cluster.LimitTrace(set.Trace)
 	}
 	s.settings = set
+	if st.Name == "gc" && s.dir != nil {
+		s.dir.gc.afterSet(s)
+	}
 	if st.Name == "protocol" {
 		call.Note(keptProtocolNote(&s.clients, set.Protocol))
 	}

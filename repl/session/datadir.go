@@ -25,11 +25,10 @@ import (
 
 // dataDir is the sessions' state for a data folder.
 type dataDir struct {
-	path       string
-	recovered  string // describes what the folder held; "" if the cluster is new
-	hasBegun   bool   // the current script has run a statement, so a CLUSTER is not its opening
-	isGCChosen bool   // SET gc or maybeEnableGC has set gc
-	statements int    // how many have run
+	path      string
+	recovered string // describes what the folder held; "" if the cluster is new
+	hasBegun  bool   // the current script has run a statement, so a CLUSTER is not its opening
+	gc        folderGC
 }
 
 // NewProvisional is like New, but a new data folder counts as empty until
@@ -142,7 +141,8 @@ func (s *Sessions) openDir() error {
 	config.Nodes, config.Replicas, config.Splits = topology.Nodes, topology.Replicas, topology.Splits
 	s.useCluster(cluster, topology)
 	s.recoverCaches()
-	if s.maybeEnableGC() {
+	s.dir.gc.retainBacklogs(s)
+	if s.dir.gc.maybeEnable(s) {
 		s.dir.recovered += "; gc is on"
 	}
 	return nil
@@ -194,7 +194,7 @@ func (s *Sessions) interceptOnDir(call *callState, parsed lang.Stmt) (done bool,
 	d.hasBegun = d.hasBegun || !journal.KeepsLastResult(parsed)
 	switch st := parsed.(type) {
 	case lang.Set:
-		d.hasBegun, d.isGCChosen = !isOpening, d.isGCChosen || st.Name == "gc"
+		d.hasBegun = !isOpening
 	case lang.Source:
 		d.hasBegun = false
 	case lang.Cluster:
@@ -210,8 +210,7 @@ func (s *Sessions) interceptOnDir(call *callState, parsed lang.Stmt) (done bool,
 	if err := d.refusal(parsed); err != nil {
 		return true, err
 	}
-	d.statements++
-	if d.statements%gcCheckInterval == 0 && s.maybeEnableGC() {
+	if d.gc.beforeStatement(s, parsed) {
 		call.Note("gc is on, because the folder exceeds 1 MiB")
 	}
 	return false, nil
@@ -274,25 +273,6 @@ func (s *Sessions) keepCluster(call *callState, st lang.Cluster) *Error {
 	s.settings = set
 	call.Note("the cluster in " + s.dir.path + " keeps its data")
 	return nil
-}
-
-const (
-	// gcThreshold is the size of the nodes' files, in bytes, beyond which old versions are collected.
-	gcThreshold = 1 << 20
-	// gcCheckInterval is the number of statements between two checks of that size.
-	gcCheckInterval = 64
-)
-
-// maybeEnableGC turns on the setting gc if the folder is large, and reports whether it did. By
-// default all versions are kept for VERSIONS and AS OF, so checkpoints would grow with every write.
-func (s *Sessions) maybeEnableGC() bool {
-	isLarge := func(v engine.StatView) bool { return v.Name == "disk-bytes" && v.Value > gcThreshold }
-	if s.dir.isGCChosen || !slices.ContainsFunc(s.cluster.Stats(), isLarge) {
-		return false
-	}
-	s.dir.isGCChosen, s.settings.GC = true, true
-	s.cluster.SetKeepVersions(false)
-	return true
 }
 
 // closeDirAtEnd closes the data folder for End. An error becomes a failure of the run.

@@ -71,10 +71,11 @@ func (l *language) Start() (database.Console, error) {
 	// A server runs for long, so bound its memory: keep no journal of events, collect old versions,
 	// and limit the history.
 	settings, _ := lang.ParseLine(
-		fmt.Sprintf("SET journal off; SET gc on; SET history %d", database.HistoryLimit), 0)
+		fmt.Sprintf("SET journal off; SET history %d", database.HistoryLimit), 0)
 	for _, st := range settings {
 		c.runAsServer(st.Node)
 	}
+	sessionhook.Sessions.EnableAutomaticGC(c.sessions)
 	enginehook.Engine.LimitHistoryBytes(c.Cluster(), historyBytes)
 	return c, nil
 }
@@ -92,6 +93,7 @@ func (c *console) Catalog() *catalog.Catalog { return sessionhook.Sessions.Catal
 func (c *console) Seed() uint64              { return c.sessions.Seed() }
 func (c *console) IsDurable() bool           { return sessionhook.Sessions.DataDir(c.sessions) != "" }
 func (c *console) Recovered() string         { return sessionhook.Sessions.Recovered(c.sessions) }
+func (c *console) TakeGCNotice() string      { return sessionhook.Sessions.TakeGCNotice(c.sessions) }
 func (c *console) Settle()                   { sessionhook.Sessions.Settle(c.sessions, c.emit) }
 func (c *console) Close() error              { return sessionhook.Sessions.CloseDir(c.sessions) }
 

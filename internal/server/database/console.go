@@ -43,6 +43,8 @@ type Console interface {
 	// data that was found there, or "".
 	IsDurable() bool
 	Recovered() string
+	// TakeGCNotice returns a sentence about an offset that holds garbage collection back, or "".
+	TakeGCNotice() string
 
 	// Source runs a .kv script, and Establish ends the initialization.
 	Source(file string) error

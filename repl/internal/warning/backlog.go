@@ -24,16 +24,28 @@ func SkippedBacklog(b Backlog, withResume string) Warning {
 	return WithFix(w, Next("WHEN "+b.Service+" OFF", withResume))
 }
 
-// CollectedBacklog warns that a service resumes from an offset that garbage collection has passed.
+const codeCollectedBacklog = "COLLECTED_BACKLOG"
+
+// CollectedChanges warns that garbage collection has deleted n changes of a backlog. Unless isExact,
+// it may have deleted more.
+func CollectedChanges(b Backlog, n int, isExact bool) Warning {
+	count := phrase.Count(n, "change")
+	if !isExact {
+		count = "at least " + count
+	}
+	return newf(codeCollectedBacklog, "%s misses %s under %s that gc has deleted since its offset @%d",
+		b.Service, count, b.Prefix, b.Offset)
+}
+
+// CollectedBacklog warns that garbage collection has passed a change of a backlog, with unknown effect.
 func CollectedBacklog(b Backlog) Warning {
-	if b.CollectedUpTo <= b.Offset {
-		return Warning{}
-	}
-	lost := "deleted"
-	if b.MayHaveLostWrites {
-		lost = "overwritten or deleted"
-	}
-	return newf("COLLECTED_BACKLOG", "gc has collected old versions up to @%d, after %s's offset @%d: "+
-		"if a key under %s was %s in between, %[2]s misses those changes",
-		b.CollectedUpTo, b.Service, b.Offset, b.Prefix, lost)
+	return newf(codeCollectedBacklog, "gc has collected old versions up to @%d, after %s's offset @%d, "+
+		"and it is not known whether changes are lost: in between, only the last value of each key "+
+		"under %s is certain to remain", b.CollectedUpTo, b.Service, b.Offset, b.Prefix)
+}
+
+// CollectedOldValues warns that a backlog is whole, but may lack the values that its changes replaced.
+func CollectedOldValues(b Backlog) Warning {
+	return newf(codeCollectedBacklog, "%s misses no change, but {old} may have no value for those up "+
+		"to @%d, because gc has collected old versions", b.Service, b.CollectedUpTo)
 }

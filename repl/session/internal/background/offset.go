@@ -66,6 +66,7 @@ func (l *offsetLoader) jobDone() {
 	c.Feed.Close()
 	c.Service = r.serviceAt(c.When, l.offset)
 	c.needsOffset = false
+	r.pinOldestOffset()
 }
 
 // loadOffset starts the offsetLoader of a service.
@@ -171,7 +172,7 @@ func (r *Runner) checkBacklog(c *consumer) (w warning.Warning) {
 	}
 	c.hasCheckedBacklog = true
 	if c.Resume {
-		return warning.CollectedBacklog(b)
+		return r.checkCollected(c, b)
 	}
 	corrected := c.When
 	corrected.Resume = true
@@ -191,10 +192,7 @@ func (r *Runner) storedOffset(c *consumer) (_ service.Position, isReadable bool)
 }
 
 // hasStoredOffset reports whether a service of that name has run before.
-func (r *Runner) hasStoredOffset(name string) bool {
-	earlier := service.Service{When: lang.When{Name: name}}
-	return r.newest(earlier.Key()) != ""
-}
+func (r *Runner) hasStoredOffset(name string) bool { return r.newest(offsetKey(name)) != "" }
 
 // checkBacklogsLate checks the backlogs that could not be read at their WHEN.
 func (r *Runner) checkBacklogsLate() {

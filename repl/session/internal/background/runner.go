@@ -75,6 +75,7 @@ type Runner struct {
 	frozenAt  int64       // the time of FreezeDeadlines, or engine.Never
 	expiring  *job        // the expiry that was started or continued last, or nil
 	consumers []*consumer // sorted by name
+	retention retention
 	chains    service.Chains
 	notes     []string          // for the current statement
 	warnings  []warning.Warning // for the current statement

@@ -88,6 +88,7 @@ func (r *Runner) When(x *stmt.Call, st lang.When) *result.Error {
 	r.consumers = slices.Insert(r.consumers, i, c)
 	r.Host.SetAlarm()
 	if !st.Resume {
+		r.pinOldestOffset()
 		x.Tell(fmt.Sprintf("%s reacts to each change under %s from now on", st.Name,
 			lang.Quote(st.Prefix)))
 	} else if err := r.resume(x, c); err != nil {
@@ -103,6 +104,7 @@ func (r *Runner) removeConsumer(x *stmt.Call, c *consumer) {
 		return
 	}
 	r.consumers = slices.Delete(r.consumers, i, i+1)
+	r.retainBacklogOf(c)
 	c.Feed.Close()
 	if c.job != nil {
 		r.jobs.remove(c.job)
