@@ -80,9 +80,17 @@ var promises = map[string]promise{
 			return d["checkpoint"] == latest
 		},
 	},
+	"resource-isolation.kv": {
+		text: "every request is billed, and the weights are those of the stored step",
+		holds: func(d data) bool {
+			return d["serve/requests"] == d["serve/billed"] && d["train/weights"] == "w"+d["train/step"]
+		},
+	},
 	"model-switch.kv": {
-		text:         "all regions have the same model",
-		holds:        func(d data) bool { return d["asia"] == d["latam"] && d["latam"] == d["us"] },
+		text: "all regions have the same model, so no canary is left, and it is not the bad model C",
+		holds: func(d data) bool {
+			return d["asia"] == d["latam"] && d["latam"] == d["us"] && d["us"] != "C"
+		},
 		hasWeakScene: true,
 	},
 }
