@@ -6,8 +6,8 @@ var sagaRows = []Row{
 			"number of completed steps. A saga that is stuck or undoing resumes its compensations. Its " +
 			"state is stored in the key saga/NAME. With TIMEOUT, steps are retried through an outage " +
 			"until that deadline, at which an unfinished saga expires: it is compensated, even if " +
-			"its client has crashed, unless a step has no UNDO. After a restart with --data, the " +
-			"period starts anew. Use it for a reservation. See LESSON saga.",
+			"its client has crashed, unless a step has no UNDO. Use TIMEOUT for a reservation. " +
+			"See LESSON saga.",
 		Example: "SAGA dinner => 0; DO PUT dish ann; SAGA END\n" +
 			"SAGA trip TIMEOUT 30s; DO PUT seat ann UNDO DELETE seat\nADVANCE 30s; GET seat => NIL"},
 	{Form: "SAGA END", Stmt: SagaEnd{}, Does: Ends | Steps | Portable,
