@@ -136,10 +136,11 @@ func (r *Runner) Disconnect(c, orphan *stmt.Client) {
 // prepareRead runs before the call gets the record that its transaction has read. An error ends the
 // attempt.
 func (run *SagaRun) prepareRead(record string) error {
-	if run.detached {
+	r := run.job.runner
+	if run.detached && record != r.newest(run.call.Key()) {
 		return sagaHooks.CheckSnapshot(run.call, record)
 	}
-	cluster := run.job.runner.cluster
+	cluster := r.cluster
 	if cluster == nil || !sagaHooks.IsUnansweredEnd(run.call) {
 		return nil
 	}
