@@ -63,6 +63,7 @@ var general = &scenario{name: "general"}
 
 // scenarios lists all other scenarios, sorted by name. The order determines which one a seed runs.
 var scenarios = []*scenario{
+	backlogScenario,
 	basicScenario,
 	checkpointScenario,
 	deadlockScenario,
@@ -90,6 +91,7 @@ var scenarios = []*scenario{
 	sqlScenario,
 	statementScenario,
 	swarmScenario,
+	takeoverScenario,
 	threePhaseScenario,
 	threePhaseCutScenario,
 	combine("three-phase-guesses", resolveOften, threePhaseScenario),

@@ -159,6 +159,15 @@ var dialogues = map[string]struct {
 		result => saga/s/steps/1 no longer holds a step`},
 	"CANCEL after the pivot": {cancel, `read PIVOT => nothing
 		result => step 1 of saga s has no UNDO, so nothing is undone`},
+	"END of an undone saga": {end, `read undone NONE => nothing
+		result => saga s is undone, so it cannot continue`},
+	"a step of a saga that is undoing": {doStep, `read undoing ONE => nothing
+		result => saga s is undoing, so it cannot continue`},
+	"another owner has the same turn": {cancel, `read open owner=eve turn=1 steps=0 => nothing
+		result => eve has taken over`},
+	"a compensation finds a new run with its turn": {cancel, `read open ONE => "undoing
+		commit => again
+		read open ONE => nothing`},
 	"END without a reply has committed": {end, `read open ONE => "done
 		unknown => retry
 		read done ONE => nothing

@@ -19,11 +19,11 @@ import (
 // run wraps sessions so that a failed EXPECT fails the test.
 type run struct {
 	*session.Sessions
-	t     *testing.T
+	t     testing.TB
 	lines []string
 }
 
-func start(t *testing.T, replicas int) *run {
+func start(t testing.TB, replicas int) *run {
 	s, err := session.New(session.Config{Trace: lang.MinTrace})
 	if err != nil {
 		t.Fatal(err)

@@ -119,3 +119,19 @@ func TestParseRejectsDamagedDeadline(t *testing.T) {
 		}
 	}
 }
+
+// The time per saga should not depend on the number of sagas.
+func BenchmarkOverdueSagas(b *testing.B) {
+	for _, n := range []int{1000, 3000} {
+		b.Run(fmt.Sprint(n), func(b *testing.B) {
+			for b.Loop() {
+				r := start(b, 1)
+				for i := range n {
+					r.exec(fmt.Sprintf("ann: SAGA s%d TIMEOUT 30s; %s; KILL ann", i, rider))
+				}
+				r.exec("KILL n2; ADVANCE 1m; RECOVER n2; GET rider => 0")
+			}
+			b.ReportMetric(float64(b.Elapsed())/float64(b.N*n), "ns/saga")
+		})
+	}
+}

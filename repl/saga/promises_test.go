@@ -283,6 +283,7 @@ func (r *trialRun) inject(fault, lastClient string) {
 			r.t.Fatal(err)
 		}
 		r.lines = append(r.lines, "# restart")
+		r.config.Replicas = 0 // the folder stores the count, which a CLUSTER may have changed
 		r.open()
 		for _, when := range r.services {
 			r.exec(when + " => OK")

@@ -16,6 +16,15 @@ func TestBacklogWarnings(t *testing.T) {
 		"feed was down":     {ended + "PUT o/2 12; KILL n2; " + plain + "; RECOVER n2", "SKIPPED_BACKLOG", "50"},
 		"offset was down":   {ended + "PUT o/2 12; KILL n3; " + plain + "; RECOVER n3", "SKIPPED_BACKLOG", "50"},
 		"gc with no effect": {"SET gc on; " + ended + "PUT o/2 12; " + resume, "", "50"},
+		"gc of other keys":  {"SET gc on; " + ended + "PUT o/2 12; PUT p 1; PUT p 2; PUT p 3; " + resume, "", "50"},
+		"collected delete": {
+			"SET gc on; " + ended + "PUT o/2 12; DELETE o/2; PUT p 1; PUT p 2; " + resume,
+			"COLLECTED_BACKLOG", "38",
+		},
+		"no history": {
+			"SET history off; SET gc on; " + ended + "PUT o/2 1; PUT o/2 12; PUT p 1; PUT p 2; " + resume,
+			"COLLECTED_BACKLOG", "50",
+		},
 		"collected": {
 			"SET gc on; " + ended + "PUT o/2 100; PUT o/2 0; PUT o/2 0; PUT o/2 12; " + resume,
 			"COLLECTED_BACKLOG", "50",
