@@ -169,7 +169,7 @@ func TestKeyWithASlashDoesNotMakeItsPrefixASchema(t *testing.T) {
 func TestCardKeepsItsLastLoggedWrite(t *testing.T) {
 	s := newHarness(t, "", 80, 24)
 	s.enter(strings.Repeat("MSET apples 1 pears 2 walnuts 3; ", 9) + "MSET apples 4 walnuts 23")
-	s.enter("BEGIN; PUT apples 5; PUT pears 6", "KILL n1 AT votes.in").withoutKeptRows()
+	s.enter("BEGIN; PUT apples 5; PUT pears 6", "KILL n1 AT votes.in")
 	s.partShows("n1", "WAL", "● PREPARED T10 apples=4", "● COMMITTED T10")
 	s.partShows("n2", "WAL", "● PREPARED T9 pears=2 ● COMMITTED T9")
 	s.partShows("n3", "WAL", "● PREPARED T10 walnuts=23 ● COMMITTED T10")

@@ -152,8 +152,7 @@ func versionFaults(screen string, node *engine.NodeSummary) (faults []string) {
 func (s *harness) logFaults(screen string, node *engine.NodeSummary) (faults []string) {
 	card := cardOf(screen, node.Node)
 	shown := recordPattern.FindAllStringSubmatch(card, -1)
-	if log, _ := s.m.driver.Log(node.Node); len(log) > 0 && s.m.scene.Saga == nil &&
-		!strings.ContainsAny(card, "●·○✗") {
+	if log, _ := s.m.driver.Log(node.Node); len(log) > 0 && !strings.ContainsAny(card, "●·○✗") {
 		faults = append(faults, "no log record is shown")
 	}
 	for _, r := range node.Log {

@@ -51,7 +51,13 @@ func (e *expectation) expectPrepared(record *fact) {
 			v.Node == record.Node && v.Seq < record.Seq && (e.c.Replicas() == 1 || v.Range == record.Range)
 	})
 	if isParticipant {
-		e.addItems("record", background, "PREPARED on "+record.Node, isDrawn)
+		f := e.add(inDiagram, "record", supporting, "PREPARED on "+record.Node, "")
+		f.items = []func(item) bool{isDrawn}
+		// While the second phase plays, the table does not move for a record of the first.
+		if e.isPaused && (e.hasEvent(announcesCommit) || e.hasEvent(announcesAbort)) {
+			f.level = background
+			f.levelIfShown = supporting
+		}
 	}
 	// The record shows how far a node had come before its crash.
 	isLaterCrash := func(v engine.TraceView) bool {

@@ -13,6 +13,7 @@ import (
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol"
 	"conclave/internal/text/phrase"
+	"conclave/repl/saga"
 	"conclave/repl/session"
 )
 
@@ -34,8 +35,9 @@ const (
 type place struct{ node, part string }
 
 var (
-	inDiagram = place{part: "diagram"}
-	inText    = place{part: "text"}
+	inDiagram      = place{part: "diagram"}
+	inOtherPicture = place{part: "other picture"}
+	inText         = place{part: "text"}
 )
 
 // lectureFact is something that a screen should show.
@@ -93,6 +95,7 @@ type expectation struct {
 	trace       []engine.TraceView
 	facts       []*lectureFact
 	isPaused    bool   // a statement is in flight
+	isSaga      bool   // the picture is a saga's, so the cards single out no transaction
 	actionStart uint64 // the first event of the last key press
 	// related has the transactions that share the focus, such as one that has blocked txn.
 	related     []uint64
@@ -122,6 +125,7 @@ func (s *harness) expectFacts(before lectureMark, p *page) *expectation {
 	}
 	e.related = s.m.displayedScene().Step.Focus.Txns
 	e.isPaused = s.m.hasLineInFlight()
+	e.isSaga = p.isSaga
 	e.actionStart = s.m.scene.Step.From
 	e.relatedKeys = s.m.scene.Step.Focus.Keys
 	e.ranges = e.c.RangeViews()
@@ -140,7 +144,11 @@ func (s *harness) expectFacts(before lectureMark, p *page) *expectation {
 		// While a range has no leader, the summary of one follower stands in for it.
 		leads := func(key string) bool { return keyrange.Of(e.ranges, key).Node == node }
 		for _, key := range summary.Keys {
-			if leads(key.Key) {
+			switch {
+			case !leads(key.Key):
+			case isSagaKey(key.Key):
+				e.expectSagaState(place{node, "versions"}, key)
+			default:
 				e.expectVersions(place{node, "versions"}, key, log)
 			}
 		}
@@ -253,7 +261,7 @@ func essentialIf(isInFocus bool, otherwise factLevel) factLevel {
 
 // expectPhases expects a phase for each role. The tests of truth check its words.
 func (e *expectation) expectPhases(n *engine.NodeSummary, log []engine.RecordView) {
-	if e.txn == 0 {
+	if e.txn == 0 || e.isSaga {
 		return
 	}
 	at, name := place{n.Node, "phase"}, phrase.Txn(e.txn)
@@ -342,6 +350,16 @@ func (e *expectation) expectVersions(at place, k view.Key, log []engine.RecordVi
 	}
 }
 
+func isSagaKey(key string) bool { return strings.HasPrefix(key, saga.Key("")) }
+
+// expectSagaState expects the current value of a saga's key, and none of its history.
+func (e *expectation) expectSagaState(at place, k view.Key) {
+	if len(k.Versions) > 0 {
+		text := k.Key + "=(open, 1 step committed) @100…"
+		e.add(at, "state of a saga", supporting, text, keyPattern(k.Key)).levelIfShown = essential
+	}
+}
+
 func (e *expectation) expectLock(l engine.LockView) {
 	at, holder := place{l.Node, "locks"}, phrase.Txn(l.Txn)
 	isUsedBy := func(txn uint64) bool {
@@ -371,6 +389,9 @@ func (e *expectation) isOnFollower(r engine.RecordView) bool {
 }
 
 func (e *expectation) expectLog(log []engine.RecordView) {
+	if len(log) == 0 {
+		return
+	}
 	var lastWriter uint64
 	for _, record := range log {
 		if record.Payload.NumWrites > 0 && e.c.Replicas() == 1 {
@@ -380,6 +401,10 @@ func (e *expectation) expectLog(log []engine.RecordView) {
 	facts := make([]*lectureFact, len(log))
 	for i, r := range slices.Backward(log) {
 		facts[i] = e.expectRecord(r, log[i+1:], lastWriter)
+	}
+	e.expectRecovery(log, facts)
+	if e.isSaga {
+		e.add(place{log[0].Node, "WAL"}, "any record beside a saga", essential, "●", `[●○·] \w+`)
 	}
 	for i, r := range log {
 		for k, o := range log {
@@ -416,6 +441,11 @@ func (e *expectation) expectRecord(
 	heading, beginning := recordHeading(r)
 	text, pattern := heading, beginning
 	for _, w := range view.Items(r.Payload.Writes) {
+		if isSagaKey(w.Key) {
+			text += " " + w.Key + "=…,"
+			pattern += `[^●○·]*?` + keyPattern(w.Key)
+			continue
+		}
 		text += " " + writeText(w) + ","
 		pattern += `[^●○·]*?` + writePattern(w)
 	}
@@ -426,9 +456,27 @@ func (e *expectation) expectRecord(
 	} else if pattern != beginning {
 		f.text += "…"
 	}
+	f.mayBeCut = len(later) == 0
+	e.rankRecord(f, r, later, lastWriter)
+	// An essential record needs only one row to appear.
+	if f.level == essential && pattern != beginning {
+		f.mayBeCut = true
+		f.heading = e.add(f.place, "heading of a "+f.kind, essential, heading+"…", beginning)
+	}
+	return f
+}
+
+// rankRecord sets the kind and the level of a record's fact.
+func (e *expectation) rankRecord(
+	f *lectureFact, r engine.RecordView, later []engine.RecordView, lastWriter uint64,
+) {
 	resolves := func(o engine.RecordView) bool { return o.Txn == r.Txn && isOutcomeType(o.Type) }
 	isInFocus := r.Txn != 0 && (r.Txn == e.txn || slices.Contains(e.related, r.Txn))
 	switch {
+	case e.isSaga:
+		f.kind = "record beside a saga"
+		f.level = optional
+		f.series = "log of " + r.Node
 	case isInFocus && e.isOnFollower(r):
 		f.kind = "record on a follower"
 		// A node that is down may have been the leader.
@@ -468,12 +516,6 @@ func (e *expectation) expectRecord(
 		f.kind = "decision"
 		f.level = essential
 	}
-	// An essential record needs only one row to appear.
-	if f.level == essential && pattern != beginning {
-		f.mayBeCut = true
-		f.heading = e.add(f.place, "heading of a "+f.kind, essential, heading+"…", beginning)
-	}
-	return f
 }
 
 func (e *expectation) expectText(sess *session.Sessions, last *session.Result, numRows int) {
@@ -497,11 +539,23 @@ func (e *expectation) expectText(sess *session.Sessions, last *session.Result, n
 			e.add(inText, "waiting session", supporting, client.Name, pattern)
 		}
 	}
+}
+
+// expectRecovery expects what a node has read, if the last line has restarted it: its checkpoint,
+// and the number of the records before its START. facts has the fact of each record.
+func (e *expectation) expectRecovery(log []engine.RecordView, facts []*lectureFact) {
+	first := log[0]
 	for i := range e.trace {
 		v := &e.trace[i]
-		// No lecture takes a checkpoint, so a node replays all the records before its START.
-		if v.Seq > e.before.seq && v.RecordType() == view.RecordStart && v.LSN > 1 && !e.isPaused {
-			text := fmt.Sprint("replayed ", v.LSN-1)
+		if v.Seq <= e.before.seq || v.RecordType() != view.RecordStart || v.Node != first.Node {
+			continue
+		}
+		if first.LSN > 1 {
+			e.add(place{v.Node, "WAL"}, "loaded checkpoint", essential, "● checkpoint", "● checkpoint")
+			facts[0].mayBeCut = true
+		}
+		if v.LSN > 1 && !e.isPaused {
+			text := fmt.Sprint("replayed ", v.LSN-first.LSN)
 			f := e.add(inText, "replayed records", supporting, text, text+`\b`)
 			f.otherPlace = place{v.Node, "notes"}
 		}

@@ -51,6 +51,8 @@ func generateLecture(seed int) []string {
 	}
 	l.crashCommit()
 	l.partitionCommit()
+	l.restartFromCheckpoint()
+	l.runSaga()
 	return l.lines
 }
 
@@ -132,6 +134,23 @@ func (l *lecturer) restart() {
 	node := l.node()
 	l.addf("kill %s", node)
 	l.addf("recover %s", node)
+}
+
+func (l *lecturer) restartFromCheckpoint() {
+	l.addf("checkpoint; put %s %s", l.key(), l.value())
+	l.update()
+	l.restart()
+}
+
+// runSaga ends with a transaction, which replaces the saga's picture.
+func (l *lecturer) runSaga() {
+	l.addf("saga trip")
+	for range 1 + l.r.IntN(3) {
+		key := l.key()
+		l.addf("do put %s %s undo put %s %s", key, l.value(), key, l.value())
+	}
+	l.addf("saga %s", oneOf(l.r, "end", "cancel"))
+	l.addf("begin; rollback")
 }
 
 func (l *lecturer) partitionCommit() {

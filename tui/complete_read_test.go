@@ -28,12 +28,16 @@ type page struct {
 	cells      []*pageCell
 	isLabelled map[int]bool   // the first row of each part of the table, which stays if it is blank
 	textWidths map[string]int // of each node's card
+	height     int
 	isSequence bool
+	isSaga     bool
 }
 
 func readPage(screen string) *page {
 	p := &page{isLabelled: map[int]bool{}, textWidths: map[string]int{}}
 	lines := strings.Split(screen, "\n")
+	p.height = len(lines)
+	p.isSaga = sagaTitle.MatchString(screen)
 	bottom := slices.IndexFunc(lines, bottomBorder.MatchString)
 	if top := slices.IndexFunc(lines, cardTitle.MatchString); top >= 0 {
 		p.readTable(lines, top, bottom)
@@ -57,7 +61,11 @@ func readPage(screen string) *page {
 	}
 	dividerY := slices.IndexFunc(lines, divider.MatchString)
 	for y := bottom + 1 + len(rows); y < dividerY; y++ {
-		p.add(place{part: "other picture"}, y, lines[y])
+		c := p.add(inOtherPicture, y, lines[y])
+		// A saga has the rows of its steps before the first of them commits.
+		if p.isSaga && y <= bottom+sagaRows {
+			c.level = essential
+		}
 	}
 	for y := dividerY; y < len(lines); y++ {
 		p.add(inText, y, lines[y])
@@ -189,8 +197,8 @@ func (c *pageCell) importance() factLevel {
 }
 
 // findRoom says where a missing fact would fit, or returns "". If isFixed is set, only the fact's
-// own place counts.
-func (p *page) findRoom(f *lectureFact, isFixed bool) string {
+// own place counts, and the numSpare rows that this place must take.
+func (p *page) findRoom(f *lectureFact, isFixed bool, numSpare int) string {
 	numRows := max(len(f.items), f.numRoundRows, 1)
 	if f.node != "" {
 		numRows = wrappedRows(p.lsnColumn(f.place)+f.text, p.textWidths[f.node])
@@ -208,6 +216,8 @@ func (p *page) findRoom(f *lectureFact, isFixed bool) string {
 	switch {
 	case numBlank >= numRows:
 		return fitsBlankRows
+	case isFixed && numBlank+numSpare >= numRows:
+		return fitsRowsForLog
 	case numLesser >= numRows:
 		return fitsLesserPlaces
 	case f.node != "" && !isFixed && !lacksOutcome && p.fitsInWiderCard(f, numLesser):

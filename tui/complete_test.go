@@ -10,16 +10,17 @@ import (
 	"testing"
 
 	"conclave/internal/testutil/testsize"
-	"conclave/tui/internal/detail"
 )
 
 // The tests of truth check that what a screen shows has happened. This test checks the converse. It
-// lists the facts that the engine has, finds them in the screen's text, and applies two rules:
+// lists the facts that the engine has, finds them in the screen's text, and applies three rules:
 //
 //  1. Every essential fact of a small transaction is on the screen.
 //  2. No fact is cut or omitted while it would fit in blank rows, in the width of an empty card, or
 //     in the place of something less important. But the table keeps its heights rather than
 //     move for a fact below the first two levels, which can then use only the rows of its place.
+//  3. After a line, no record is cut or omitted while it would fit in the rows that would stay blank
+//     through a commit, or in those of all but three old results.
 //
 // It prints the shortest failing lecture for each kind of omission, and with -v the share of the
 // screens that pass.
@@ -75,14 +76,7 @@ func (o *omissionTally) playLecture(s *harness, seed int) {
 			s.press("right")
 		}
 		o.check(s, before, seed, lines[:i+1])
-		o.check(s.withoutKeptRows(), before, seed, append(slices.Clip(lines[:i+1]), "(no kept rows)"))
 	}
-}
-
-// withoutKeptRows lays the present scene out by its facts alone, as the step of a lesson is.
-func (s *harness) withoutKeptRows() *harness {
-	detail.FactsOf(&s.m.scene.Step).Layout = nil
-	return s
 }
 
 func (o *omissionTally) check(s *harness, before lectureMark, seed int, lines []string) {
@@ -130,11 +124,12 @@ const (
 	isEssential      = "is essential"
 	isCut            = "is cut"
 	fitsBlankRows    = "fits in blank rows"
+	fitsRowsForLog   = "fits in rows that the log must take"
 	fitsEmptyCard    = "fits in an empty card's width"
 	fitsLesserPlaces = "fits in place of something less important"
 )
 
-// omissions applies the two rules to a screen.
+// omissions applies the rules to a screen.
 func (s *harness) omissions(screen string, before lectureMark) (list []omission) {
 	page := readPage(screen)
 	expected := s.expectFacts(before, page)
@@ -145,10 +140,9 @@ func (s *harness) omissions(screen string, before lectureMark) (list []omission)
 		}
 	}
 	isSmall := expected.isSmallTxn(s.m.h)
-	keepsRows := detail.FactsOf(&s.m.scene.Step).Layout != nil
 	hasGap := map[string]bool{}
 	for _, f := range missing {
-		isFixed := keepsRows && f.level > supporting
+		isFixed := f.level > supporting
 		goesFirst := func(o *lectureFact) bool { return o.place == f.place && o.level < f.level }
 		var reason string
 		switch {
@@ -159,8 +153,10 @@ func (s *harness) omissions(screen string, before lectureMark) (list []omission)
 		case f.series != "" && hasGap[f.series] && !f.mayFollowGap:
 		case f.part == "WAL" && f.level > supporting && slices.ContainsFunc(missing, goesFirst):
 			// A short record must not take the place of a more important one that has no room.
+		case f.part == "WAL" && !expected.isPaused:
+			reason = page.findRoom(f, isFixed, page.numRowsForLog())
 		default:
-			reason = page.findRoom(f, isFixed)
+			reason = page.findRoom(f, isFixed, 0)
 		}
 		hasGap[f.series] = true
 		if reason != "" {

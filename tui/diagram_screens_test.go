@@ -35,7 +35,7 @@ func (s *harness) drawsRows(patterns ...string) *harness {
 func TestSharedRowHasTheTimesOfAllItsEvents(t *testing.T) {
 	t.Parallel()
 	s := newHarness(t, "", 80, 24).enter(sitesAB, "DELAY n1 n3 60ms")
-	s.enter("T1: BEGIN; PUT A 950; PUT B 2050; COMMIT").withoutKeptRows().drawsRows(
+	s.enter("T1: BEGIN; PUT A 950; PUT B 2050; COMMIT").drawsRows(
 		`^ 0–60ms .* PREPARED .* PREPARED`, `^ 60ms .*commit point`,
 		`^ 60–120ms .* COMMITTED .* COMMITTED`)
 

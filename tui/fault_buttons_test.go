@@ -213,7 +213,7 @@ func TestCrashScreensSayEachThingOnce(t *testing.T) {
 	s := newHarness(t, "", 80, 24).enter("BEGIN; PUT a 1; PUT z 2; COMMIT").press("left").
 		enter("KILL n1")
 	s.shows("T1 is blocked", "reports its outcome.").hides("in doubt, blocked")
-	s.enter("RECOVER n1").press("left").withoutKeptRows().shows("↺ PREPARE", "↺ YES")
+	s.enter("RECOVER n1").press("left").drawsRows("↺ PREPARE", "● PREPARED", "YES")
 	s.enter("KILL n2").shows("✓ T1 committed", "esc e why")
 
 	newHarness(t, "", 80, 24).enter("PUT k 7").press("left").enter("GET k").

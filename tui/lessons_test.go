@@ -52,7 +52,7 @@ func TestSagaView(t *testing.T) {
 	for _, size := range lectureSizes {
 		s := newHarness(t, "saga", size[0], size[1]).pressUntil("space", "2  rider on n2")
 		s.shows("saga dinner", "1  dish on n1", "committed", "CPUT rider ann free").
-			hides("PREPARE", "ACK")
+			shows("● COMMITTED").hides("PREPARE ", "ACK")
 		s.pressUntil("space", "3  card on n1").shows("failed", "compensated")
 		s.press("V").hides("1  dish on n1").shows("COMMITTED")
 	}

@@ -40,30 +40,61 @@ func linesWithoutFaults(seed, n int) []string {
 	return l.lines[:n]
 }
 
+func (s *harness) topOfLog() int {
+	hasLabel := func(row string) bool { return strings.HasPrefix(row, "disk WAL") }
+	return slices.IndexFunc(strings.Split(s.screen(), "\n"), hasLabel)
+}
+
+// checkStillness plays lines without faults. The table's bottom border may move once in four lines,
+// and on a tall screen so may the log's first row.
+func (s *harness) checkStillness(lines []string) {
+	bottoms, logTops := []int{s.bottomOfTable()}, []int{s.topOfLog()}
+	for _, line := range lines {
+		s.playFrames(line, func() {
+			bottoms = append(bottoms, s.bottomOfTable())
+			logTops = append(logTops, s.topOfLog())
+		})
+	}
+	bottoms, logTops = slices.Compact(bottoms), slices.Compact(logTops)
+	s.t.Logf("the border was in rows %v, and the log began in rows %v", bottoms, logTops)
+	maxPlaces := 1 + len(lines)/4
+	if len(bottoms) > maxPlaces || (s.m.h >= 40 && len(logTops) > maxPlaces) {
+		s.t.Errorf("the table has moved too often in %s", strings.Join(lines, " / "))
+	}
+}
+
 func TestTableMovesAtMostOnceInFourLines(t *testing.T) {
 	const numLines = 20
 	for seed := range testsize.Scale(1, 4, 24) {
-		for _, size := range [][2]int{{80, 24}, {120, 30}} {
+		for _, size := range [][2]int{{80, 24}, {120, 30}, {120, 40}} {
 			t.Run(fmt.Sprint(seed, size), func(t *testing.T) {
 				t.Parallel()
-				s := newHarness(t, "", size[0], size[1])
-				bottom := s.bottomOfTable()
-				var moves []string
-				for _, line := range linesWithoutFaults(seed, numLines) {
-					s.playFrames(line, func() {
-						if y := s.bottomOfTable(); y != bottom {
-							bottom = y
-							moves = append(moves, s.screen())
-						}
-					})
-				}
-				t.Logf("%d moves", len(moves))
-				if len(moves) > numLines/4 {
-					t.Errorf("the table has moved to:\n%s", strings.Join(moves, "\n"))
-				}
+				newHarness(t, "", size[0], size[1]).checkStillness(linesWithoutFaults(seed, numLines))
 			})
 		}
 	}
+}
+
+func TestTableIsStillWithReplicas(t *testing.T) {
+	t.Parallel()
+	for seed := range testsize.Scale(1, 2, 4) {
+		s := newHarness(t, "", 120, 40).enter("CLUSTER REPLICAS 3")
+		s.checkStillness(linesWithoutFaults(seed, 20))
+	}
+}
+
+func TestTableIsStillBesideASaga(t *testing.T) {
+	t.Parallel()
+	var lines []string
+	for i, end := range []string{"SAGA END", "SAGA CANCEL", "SAGA END", "SAGA CANCEL"} {
+		lines = append(lines, fmt.Sprint("SAGA s", i))
+		for _, key := range []string{"bob", "joe", "zoe"} {
+			lines = append(lines, fmt.Sprintf("DO PUT %s %d UNDO PUT %[1]s 0", key, i+1))
+		}
+		lines = append(lines, end)
+	}
+	newHarness(t, "", 80, 24).checkStillness(lines)
+	newHarness(t, "", 120, 40).checkStillness(lines)
 }
 
 // playFrames lets a line play, and calls visit after each of its events.
@@ -85,14 +116,6 @@ func TestPutShowsTheVersionThatItHasReplaced(t *testing.T) {
 		if !factPattern(key + `=fresh @\d+, was stale`).MatchString(versions) {
 			t.Fatalf("the old value of %s is missing:\n%s", key, s.screen())
 		}
-	}
-}
-
-func TestKeptRowsOfASagaAreNoEmptyLog(t *testing.T) {
-	t.Parallel()
-	s := newHarness(t, "", 120, 40).enter("PUT milk 1", "SAGA s; DO PUT bob 1 UNDO DELETE bob")
-	if screen := s.screen(); !strings.Contains(screen, "saga s") || strings.Contains(screen, "WAL") {
-		t.Errorf("want the saga, and no label of a log:\n%s", screen)
 	}
 }
 

@@ -3,7 +3,6 @@ package tui
 import (
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -196,8 +195,6 @@ func TestScreensOfFaults(t *testing.T) {
 	const update = "CREATE TABLE accounts (id int primary key, name text, balance int);\n" +
 		"INSERT INTO accounts VALUES (1, 'alice', 100), (2, 'bob', 50);\nALTER TABLE accounts SPLIT AT VALUES (2);\n" +
 		"BEGIN;\nUPDATE accounts SET balance = balance + 10;"
-	// The table does not move for these.
-	minorFacts := []string{"ASK T1?", "read by T3|balance=100|CREATE"}
 	for _, c := range []struct{ typed, shows, hides string }{
 		{
 			"KILL n1 AT votes.in\n" + commit,
@@ -346,7 +343,7 @@ func TestScreensOfFaults(t *testing.T) {
 			"r1 follower|r1 follower|r1 LEADER",
 			"",
 		},
-		{update, "read by T3|balance=100|CREATE", ""},
+		{update, "read by T3|balance=100|+1 key", ""},
 		{
 			update + "\nBREAK decision.logged; COMMIT",
 			`…balance=110 uncommitted|…balance=60 uncommitted|…balance=100 @4|…balance=50 @4`,
@@ -361,9 +358,6 @@ func TestScreensOfFaults(t *testing.T) {
 		s := newHarness(t, "", 80, 24)
 		for line := range strings.SplitSeq(c.typed, "\n") {
 			s.press(":").paste(line).press("enter")
-		}
-		if slices.Contains(minorFacts, c.shows) {
-			s.withoutKeptRows()
 		}
 		inOrder := regexp.MustCompile("(?s)" +
 			strings.ReplaceAll(regexp.QuoteMeta(c.shows), `\|`, ".*"))

@@ -93,6 +93,7 @@ func (b *sceneBuilder) nodeFacts(
 	facts.HasDiskFault = summary.Disk != ""
 	facts.RangeStart = describeRangeStart(summary.Ranges)
 	facts.SchemaKeys = schemaKeys(summary)
+	facts.SagaKeys = sagaKeys(summary)
 	facts.HasFailed = slices.ContainsFunc(s.Participants, func(p *txntrace.Participant) bool {
 		return p.Node == summary.Node &&
 			(p.HasRejected() || s.HasCrashedBetween(p.Node, 0, txntrace.Now))
@@ -182,6 +183,16 @@ func describeRangeStart(ranges []engine.RangeView) string {
 func schemaKeys(summary *nodeSummary) (keys []string) {
 	for _, k := range summary.Keys {
 		if len(k.Versions) > 0 && strings.HasPrefix(k.Versions[0].Value, "CREATE TABLE ") {
+			keys = append(keys, formatData(k.Key))
+		}
+	}
+	return keys
+}
+
+// sagaKeys returns a node's keys that hold the state of a saga.
+func sagaKeys(summary *nodeSummary) (keys []string) {
+	for _, k := range summary.Keys {
+		if len(k.Versions) > 0 && describeSaga(k.Key, k.Versions[0].Value) != "" {
 			keys = append(keys, formatData(k.Key))
 		}
 	}

@@ -90,6 +90,11 @@ type Layout struct {
 	PartRows []int
 	// IncludesForecast means that the rows were chosen for the statement that is still playing.
 	IncludesForecast bool
+	// HasHeightOfSaga means that the table's height was chosen beside a saga's picture.
+	HasHeightOfSaga bool
+	// HeightToRestore is the table's height before a picture such as the wait-for graph appeared. It
+	// is 0 if there is no such picture.
+	HeightToRestore int
 }
 
 // Status says how a statement, or a step of a saga, has ended.

@@ -26,6 +26,8 @@ type NodeFacts struct {
 	RangeStart string
 	// SchemaKeys has the node's keys that hold the definition of an SQL table.
 	SchemaKeys []string
+	// SagaKeys has the node's keys that hold the state of a saga.
+	SagaKeys []string
 
 	// Keys has the node's keys that the subject has read, written or locked, and those of an anomaly
 	// that it is part of.

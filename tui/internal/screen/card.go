@@ -21,6 +21,8 @@ type card struct {
 
 	parts [numParts][]*entry // in the order in which they are drawn
 	marks []detail.Mark      // those of Step.Marks for which it has an entry
+
+	checkpointEntry *entry // among those of the log, or nil
 }
 
 func (p *painter) newCard(n *scene.Node) *card {

@@ -101,6 +101,9 @@ func (c *card) drawParts(a canvas.Area, t tableRows, top int) omissions {
 				continue
 			}
 			omitted.counts[pt] += entries[i].numItems
+			if entries[i] == c.checkpointEntry {
+				omitted.hasCheckpoint = true
+			}
 			if followsShownRecord := part(pt) == walPart && y > top; followsShownRecord {
 				omitted.hasOnlyOlderRecords = false
 				omitted.numNewerRecords += entries[i].numItems
@@ -110,10 +113,6 @@ func (c *card) drawParts(a canvas.Area, t tableRows, top int) omissions {
 		isBlank := t[pt] > 0 && y == top
 		if n := omitted.counts[pt]; n > 0 && isBlank && entries != nil {
 			row := spans{{"… " + phrase.Count(n, partNames[pt].noun), style.Dim}}
-			if newest := entries[len(entries)-1]; newest.cutRow != nil {
-				row = newest.cutRow
-				omitted.counts[pt]--
-			}
 			row.draw(a, c.textX, y, c.textWidth)
 		}
 		top += t[pt]
@@ -142,6 +141,7 @@ func (c *card) drawEntry(a canvas.Area, e *entry, y, rows int) {
 // omissions counts the items of each part for which a card has no row.
 type omissions struct {
 	counts              [numParts]int
+	hasCheckpoint       bool
 	hasOnlyOlderRecords bool // the omitted records all precede those that the card shows
 	numNewerRecords     int  // of the omitted records, those that follow all that the card shows
 }
@@ -164,6 +164,10 @@ func (o omissions) describe(w, widthAfterJoint int) string {
 		counts = append(counts, count)
 		longCounts = append(longCounts, longCount)
 		total += n
+	}
+	// Without a note, the log would seem to be whole.
+	if total == 0 && o.hasCheckpoint {
+		return longestFit(w, "+checkpoint", "")
 	}
 	if total == 0 {
 		return ""

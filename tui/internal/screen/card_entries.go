@@ -17,9 +17,6 @@ type entry struct {
 	forms []form // each is taller, and says more, than the one before
 	brief spans  // its wording in the strip, or nil
 
-	// cutRow is a record cut to one row, for a log in which no form of any record fits, or nil.
-	cutRow spans
-
 	outcome      *entry // the record without which this record is not shown, or nil
 	lacksOutcome bool   // the scene does not have that record
 
@@ -27,9 +24,10 @@ type entry struct {
 	// and so are formatted only on demand.
 	addDeferredForms func()
 
-	numItems  int // the keys, locks or records that the card omits if the entry gets no row
-	isChanged bool
-	band      style.Ink // the background of its first row, or noBand
+	numItems    int // the keys, locks or records that the card omits if the entry gets no row
+	isChanged   bool
+	isSagaState bool      // it is the key in which a saga stores its state
+	band        style.Ink // the background of its first row, or noBand
 }
 
 // form is one wording of an entry. Its level is that of the facts which the shorter forms lack.

@@ -165,7 +165,7 @@ func TestLevelsOfLogRecords(t *testing.T) {
 	*c.node = scene.Node{Name: "n1", Log: logOf("5 5 ✗5")}
 	p.s.Saga = new(scene.Saga)
 	p.s.Step.Marks = []detail.Mark{markOf(detail.MarkRecord, "2"), markOf(detail.MarkRecord, "3")}
-	checkRule(t, "a saga has only marked records, and WAL lists no lost one", partOf(p, walPart, 3), "▶2 ● END T5")
+	checkRule(t, "WAL lists no lost record", partOf(p, walPart, 1), "▶2 ● END T5 (2)")
 }
 
 func TestRecordIsCutWithoutChangingItsMeaning(t *testing.T) {

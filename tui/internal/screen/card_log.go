@@ -14,9 +14,8 @@ import (
 	"conclave/tui/style"
 )
 
-// This file lists the tail of a node's WAL. A record wraps rather than lose a write. Only a
-// decisive record, a Raft entry in focus, or a record with a long write, is cut to one row rather
-// than omitted.
+// This file lists the tail of a node's WAL. A record wraps rather than lose a write. It is cut to
+// one row only if it has a long write, or is useful without its writes.
 //
 //	● COMMITTED T1 bob=1 @2
 //	● PREPARED T2
@@ -29,28 +28,35 @@ const maxRecordRows = 4
 // maxRowsOfWrites has a row for a heading, and two for each of the writes that a scene lists.
 const maxRowsOfWrites = 11
 
-// showsLog reports whether the cards list the log. A saga is about the data, so its cards have only
-// marked records.
-func (p *painter) showsLog() bool { return p.s.Saga == nil }
+// addCheckpoint adds the checkpoint that has replaced the start of the log. Unless a recovery has
+// just loaded it, it is listed only if the records follow it without a gap.
+func (c *card) addCheckpoint() {
+	t := topicOlderRecord
+	if c.hasLoadedCheckpoint() {
+		t = topicCheckpoint
+	} else if c.Checkpoint == 0 || c.node.LogBefore > 0 {
+		return
+	}
+	whole := fmt.Sprint("● checkpoint up to LSN ", c.Checkpoint)
+	text := longestFit(c.textWidth, whole, "● checkpoint")
+	c.checkpointEntry = c.addUncounted(walPart, t, span{text, style.Text})
+	c.checkpointEntry.order = math.MaxInt
+}
+
+// hasLoadedCheckpoint reports whether the node has recovered from a checkpoint in the latest step.
+// Only then does a live node have notes on its recovery.
+func (c *card) hasLoadedCheckpoint() bool {
+	return c.Checkpoint > 0 && c.node.State != view.NodeDown && len(c.node.Story) > 0
+}
 
 func (p *painter) addLog(c *card) {
+	c.addCheckpoint()
 	log := c.node.Log
-	showsLog := p.showsLog()
-	// A checkpoint replaces the start of the log. It is listed if the records follow it without a
-	// gap.
-	if c.Checkpoint > 0 && c.node.LogBefore == 0 && showsLog {
-		whole := fmt.Sprint("● checkpoint up to LSN ", c.Checkpoint)
-		text := longestFit(c.textWidth, whole, "● checkpoint")
-		c.addUncounted(walPart, topicOlderRecord, span{text, style.Text}).order = math.MaxInt
-	}
 	columns := p.logColumnsOf(c)
 	lastWriter := lastWriterIn(log)
 	entries := make([]*entry, len(log))
 	for i := range log {
 		t := p.topicOfRecord(c, i, lastWriter)
-		if !showsLog && t != topicMarked {
-			continue
-		}
 		r := &log[i]
 		e := c.add(walPart, t, nil)
 		entries[i] = e
@@ -72,11 +78,6 @@ func (p *painter) addLog(c *card) {
 func (p *painter) addRecordForms(c *card, e *entry, r *scene.Record, columns logColumns) {
 	text := recordText{Record: r, card: c, head: columns.head(r)}
 	text.addForms(e)
-	// With many cards, hardly any write fits on one row, so a log of one row would show no record.
-	const usualNumCards = 3
-	if writes := text.writes(); len(p.cards) > usualNumCards && len(writes) > 0 {
-		e.cutRow = text.oneRowOfWrites(writes)
-	}
 	// The rest of a replicated record is its place in the Raft log, which RAFT shows.
 	if p.s.Groups == nil && !e.isMarked() && hasDetailWorthARow(r) {
 		rowsOfWrites := len(e.forms[len(e.forms)-1].lines)
@@ -336,11 +337,7 @@ func (r recordText) addFormsWithWrites(e *entry, writes spans) {
 	isLong := func(write span) bool { return phrase.Width(write.Text) > longWrite }
 	t := e.topic
 	hasLongWrite := slices.ContainsFunc(writes, isLong)
-	// Without its writes, a decisive record still shows how far the commit has come.
-	// A Raft entry in focus does too.
-	isEntryInFocus := c.facts.Records[r.LSN].RaftGroup != "" &&
-		(t == topicRecord || t == topicFollowerRecord)
-	if hasLongWrite || t == topicDecisiveRecord || isEntryInFocus {
+	if hasLongWrite || r.isUsefulWithoutWrites(t) {
 		e.addForm(t, r.oneRowOfWrites(writes))
 	}
 	switch {
@@ -372,6 +369,18 @@ func (r recordText) addFormsWithWrites(e *entry, writes spans) {
 		*last = last.withEllipsis()
 	}
 	e.addForm(t, lines...)
+}
+
+// isUsefulWithoutWrites reports whether a record of topic t is better cut to one row than omitted.
+// Such a record shows how far a commit has come, where the log ends, or where a replay has begun.
+func (r recordText) isUsefulWithoutWrites(t topic) bool {
+	c, log := r.card, r.card.node.Log
+	isInFocus := t == topicRecord || t == topicFollowerRecord
+	isRaftEntry := c.facts.Records[r.LSN].RaftGroup != ""
+	showsProgress := t == topicDecisiveRecord || (isRaftEntry && isInFocus)
+	isNewest := r.Record == &log[len(log)-1]
+	beginsReplay := c.hasLoadedCheckpoint() && r.LSN == c.Checkpoint+1
+	return showsProgress || isNewest || beginsReplay
 }
 
 // oneRowOfWrites formats the record on one row: with the writes that fit whole, or else with the

@@ -150,13 +150,42 @@ func (k keyText) addEntry() {
 		return
 	}
 	k.addFormsOfOneValue(e, value, suffix)
-	if k.topic != topicBulkKey || k.saysCommitted {
+	if k.isSagaState() && !k.showsWholeValues {
+		k.addFormsOfSagaState(e)
+	} else if k.topic != topicBulkKey || k.saysCommitted {
 		k.addFormsOfVersions(e)
 	}
 	// Beyond its first row, the schema of a table only fills blank space.
 	if k.topic == topicRedundant {
 		for i := 1; i < len(e.forms); i++ {
 			e.forms[i].level = importance[topicExtraWords]
+		}
+	}
+}
+
+func (k keyText) isSagaState() bool { return slices.Contains(k.card.facts.SagaKeys, k.Name) }
+
+// addFormsOfSagaState adds the forms of the key in which a saga stores its state. The saga's picture
+// says what the earlier states would.
+func (k keyText) addFormsOfSagaState(e *entry) {
+	if len(k.Versions) == 0 {
+		return
+	}
+	intent := k.intentLines()
+	newest := k.card.wrap(k.versionsLine(1), unlimited)
+	e.addForm(topicOlderVersion, slices.Concat(intent, newest)...)
+	for _, versions := range k.longerWordings() {
+		e.addForm(topicSagaHistory, slices.Concat(intent, versions)...)
+	}
+	e.isSagaState = true
+}
+
+// dropSagaHistory removes the forms that need rows for the earlier states of a saga.
+func (c *card) dropSagaHistory() {
+	isHistory := func(f form) bool { return f.level == importance[topicSagaHistory] }
+	for _, e := range c.parts[versionsPart] {
+		if e.isSagaState {
+			e.forms = slices.DeleteFunc(e.forms, isHistory)
 		}
 	}
 }
@@ -403,6 +432,10 @@ func (k keyText) stamp(v scene.Version) span {
 
 // versionsRead returns the versions that the transaction in focus has read, the oldest first.
 func (k keyText) versionsRead() []detail.Read {
+	// Each compensation reads the state that it replaces, which explains nothing.
+	if k.isSagaState() {
+		return nil
+	}
 	reads := slices.Clone(k.card.facts.Reads[k.Name])
 	if inStep, ok := k.card.Reads[k.Name]; ok {
 		reads = append(reads, inStep)

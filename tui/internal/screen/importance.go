@@ -54,7 +54,8 @@ const (
 	topicReplay                      // what a recovery has read
 	topicMajority                    // a majority has the decision
 	topicReplication                 // the AppendEntries that replicates the decision
-	topicDiagramRecord               // a log record, which a card shows too
+	topicPreparedRecord              // the record that a participant forces before it votes
+	topicDiagramRecord               // another log record, which a card shows too
 	topicContext                     // an earlier statement, a read before a commit, an election
 	topicFurtherInquiry              // another inquiry that finds no outcome
 	topicOwnVote                     // the vote that the coordinator sends to itself
@@ -74,6 +75,7 @@ const (
 	topicFollowerKey    // a follower's latest value of a key that the subject writes
 	topicLock           // a lock that the transaction in focus holds or awaits
 	topicDecisiveRecord // its record with the writes, or with the decision
+	topicCheckpoint     // the checkpoint that a recovery has just loaded
 	topicClock
 	topicNodeFault     // the note on a partition, or on a disk fault
 	topicFirstEntry    // the most important entry of a part
@@ -100,9 +102,10 @@ const (
 	topicOtherReplica
 	topicBulkKey // an older key of a node that has more keys than any card could show
 	topicOlderRecord
-	topicRedundant  // what another entry says too, or the schema of an SQL table
-	topicRowHistory // the versions of an SQL row before the previous one
-	topicExtraWords // such as "as coordinator"
+	topicRedundant   // what another entry says too, or the schema of an SQL table
+	topicRowHistory  // the versions of an SQL row before the previous one
+	topicSagaHistory // the earlier states of a saga
+	topicExtraWords  // such as "as coordinator"
 
 	numTopics
 )
@@ -130,6 +133,7 @@ var importance = [numTopics]level{
 	topicReplay:         levelSupporting,
 	topicMajority:       levelSupporting,
 	topicReplication:    levelSupporting,
+	topicPreparedRecord: levelSupporting,
 	topicDiagramRecord:  levelBackground,
 	topicContext:        levelBackground,
 	topicFurtherInquiry: levelBackground,
@@ -148,6 +152,7 @@ var importance = [numTopics]level{
 	topicFollowerKey:      levelEssential,
 	topicLock:             levelEssential,
 	topicDecisiveRecord:   levelEssential,
+	topicCheckpoint:       levelEssential,
 	topicClock:            levelEssential,
 	topicNodeFault:        levelEssential,
 	topicFirstEntry:       levelEssential,
@@ -176,5 +181,6 @@ var importance = [numTopics]level{
 	topicOlderRecord:      levelOptional,
 	topicRedundant:        levelOptional,
 	topicRowHistory:       levelPadding,
+	topicSagaHistory:      levelPadding,
 	topicExtraWords:       levelPadding,
 }

@@ -97,6 +97,11 @@ func (p *painter) layOut() {
 		granted.table[walPart] += granted.picture
 		granted.picture = 0
 	}
+	if isLogCut := granted.table[walPart] < claims.table[walPart].rowsAt(levelOptional); isLogCut {
+		for _, c := range p.cards {
+			c.dropSagaHistory()
+		}
+	}
 	p.placeRegions(granted)
 }
 

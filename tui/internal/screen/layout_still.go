@@ -1,97 +1,54 @@
 package screen
 
-import (
-	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
-)
+import "slices"
 
-// The table keeps the heights of the previous frame. Its bottom border moves only if an essential
-// or supporting fact needs the rows, or a version that has just been overwritten. Rows that it
-// keeps show less important facts, or are blank.
+// The table keeps the heights of the previous frame (layout_kept.go). Its bottom border moves if an
+// essential or supporting fact needs the rows, or a version that has just been overwritten, or a log
+// that overflows (layout_log.go). Rows that it keeps show less important facts, or are blank.
 
-// KeepLayout records the heights of a scene that is about to be shown, for the scenes after it.
-func KeepLayout(s *scene.Scene, ui *UI, w, h int, st *style.Styles) {
-	kept := detail.FactsOf(&s.Step).Layout
-	p := newPainter(s, ui, w, h, st)
-	// The table gets its rows back after a picture that lasts for one statement.
-	isTemporary := s.Step.Tables != nil || s.Step.IsRequested
-	if kept != nil && p.hasOrdinaryTable() && !isTemporary {
-		parts := p.table
-		*kept = detail.Layout{W: w, H: h, PartRows: parts[:], IncludesForecast: p.isPlaying()}
-	}
-}
-
-// hasOrdinaryTable reports whether there are cards, and neither the user nor a chart sets their
-// height.
-func (p *painter) hasOrdinaryTable() bool {
-	hasChart := p.s.Load != nil || p.s.Traffic != nil
-	isSizedByUser := p.listsAccount() || p.selectedCardSize() != usualSize
-	return len(p.cards) > 0 && !hasChart && !isSizedByUser
-}
-
-// keptRows is the table from which a frame starts.
-type keptRows struct {
-	tableRows
-	includesForecast bool
-}
-
-// rowsToKeep returns the rows that the table should have, or false if only the claims decide.
-func (p *painter) rowsToKeep(claims screenClaims) (kept keptRows, ok bool) {
-	previous := detail.FactsOf(&p.s.Step).Layout
-	usual := keptRows{tableRows: p.usualRows()}
-	// A step of a script looks the same however the user has reached it.
-	isAtScriptStep := p.s.Script.All > 0 && !p.s.OffScript && !p.isPlaying()
-	switch {
-	case previous == nil, !p.hasOrdinaryTable():
-		return kept, false
-	case isAtScriptStep:
-		// A caption may refer to a fact of any level.
-		return usual, p.s.Caption == nil
-	case previous.W == p.c.W && previous.H == p.c.H:
-		return keptRows{tableRows(previous.PartRows), previous.IncludesForecast}, true
-	}
-	// The screen is new, or has been resized.
-	hasUseForMore := claims.divide(p.sharedRows()).table.height() > usual.height()
-	return usual, p.isPlaying() || !hasUseForMore
-}
-
-// usualRows returns the rows with which the table starts. They hold a small commit, and on a tall
-// screen some history too.
-func (p *painter) usualRows() tableRows {
-	// The table gets a quarter of the rows beyond these.
-	const shortScreen = 22
-	spare := max(p.c.H-shortScreen, 0) / 4
-	rows := paddedRows
-	rows[versionsPart] += spare / 2
-	rows[walPart] += spare - spare/2
-	return rows
+// stillLayout divides the rows of a frame that starts from the heights of the previous frame.
+type stillLayout struct {
+	p      *painter
+	claims screenClaims
+	// expected has the claims that the table will make before the playing statement ends.
+	expected tableClaims
+	// needed has the rows of the facts for which the table moves.
+	needed heights
+	// isMidStatement means that the previous heights were chosen for the statement that still plays.
+	isMidStatement bool
 }
 
 // divideRows divides the shared rows among the regions.
 func (p *painter) divideRows(claims screenClaims) heights {
-	kept, ok := p.rowsToKeep(claims)
-	if !ok {
+	if !p.keepsHeights() {
 		return claims.divide(p.sharedRows())
 	}
-	expected := p.expectedClaims()
-	if kept.includesForecast {
-		expected = expected.within(kept.tableRows)
+	previous := p.previousLayout()
+	kept := tableRows(previous.PartRows)
+	l := stillLayout{
+		p:              p,
+		claims:         claims,
+		expected:       p.expectedClaims(),
+		needed:         p.neededRows(claims, kept),
+		isMidStatement: previous.IncludesForecast,
 	}
-	needed, numFree := p.neededRows(claims, kept.tableRows)
-	h := p.tableHeight(kept, expected, needed, numFree)
-	granted := p.divideBelowTable(p.sharedRows()-h, claims, needed)
-	granted.table = p.divideTable(h, claims.table, expected, needed.table, kept)
-	return granted
+	if l.isMidStatement {
+		l.expected = l.expected.within(kept)
+	}
+	table := l.divideTable(l.tableHeight(p.keptHeight(previous)), kept)
+	if !l.isMidStatement {
+		table = l.extendLog(table)
+	}
+	return l.divideBelow(table)
 }
 
-// neededRows grants the claims for which the table moves, and also returns the rows that are left.
-func (p *painter) neededRows(claims screenClaims, kept tableRows) (needed heights, numFree int) {
+// neededRows grants the claims for which the table moves.
+func (p *painter) neededRows(claims screenClaims, kept tableRows) heights {
 	all := claims.inTurn()
 	a := newAllocation(p.sharedRows(), numRegions)
 	if !p.isPlaying() {
 		a.grant(all, levelReplaced)
-		return heightsOf(a), a.free
+		return heightsOf(a)
 	}
 	// In the middle of a statement, no fact moves the table to replace an equally important one.
 	below := screenClaims{picture: claims.picture, text: claims.text}
@@ -104,83 +61,123 @@ func (p *painter) neededRows(claims screenClaims, kept tableRows) (needed height
 	a.grant(all, levelEssential)
 	a.grant(inPlace.inTurn(), levelSupporting)
 	a.grant(all, levelSupporting)
-	return heightsOf(a), a.free
+	return heightsOf(a)
 }
 
-// tableHeight returns the kept height if the needed rows allow it. Otherwise it returns the height
-// that is least likely to change again before the statement ends.
-func (p *painter) tableHeight(
-	kept keptRows, expected tableClaims, needed heights, numFree int,
-) int {
-	least, most := needed.table.height(), needed.table.height()+numFree
-	// room is what the diagram will leave, and roomInPause what the buttons will leave of that.
-	room, roomInPause := most, most
-	if p.expectsVotes() {
-		// PREPARE, the votes, the commit point and COMMIT. Each participant adds a message in flight.
-		const votingRows = 4
-		// The divider, the statement and the buttons.
-		const pausedTextRows = 3
-		room -= max(votingRows+p.numWritingCards()-needed.picture, 0)
-		roomInPause = room - max(pausedTextRows-needed.text, 0)
-	}
-	wanted := clamp(expected.heightAt(levelSupporting), least, roomInPause)
-	h := kept.height()
+// tableHeight decides whether the table's bottom border moves, and returns the table's height. The
+// table stays at the kept height unless that is too small for its own facts, or too large for the
+// picture and the text. If it must move, it moves far enough for the rest of the statement. For
+// example, it shrinks once when a commit begins, and not by a row for each message.
+func (l *stillLayout) tableHeight(kept int) int {
+	least := l.needed.table.height()
+	wanted := clamp(l.expected.heightAt(levelSupporting), least, l.maxHeightInPause())
+	kept = min(kept, max(l.maxHeightBesideLongPicture(), least))
 	switch {
-	case h < wanted:
-		return clamp(p.usualRows().height(), wanted, roomInPause)
-	case h > room && !kept.includesForecast:
-		return max(least, roomInPause)
-	case h > most:
-		return max(least, room)
+	case kept < wanted:
+		return clamp(l.p.usualRows().height(), wanted, l.maxHeightInPause())
+	case kept > l.maxHeightInCommit() && !l.isMidStatement:
+		return max(least, l.maxHeightInPause())
+	case kept > l.maxHeight():
+		return max(least, l.maxHeightInCommit())
 	}
-	return h
+	return kept
 }
 
-// divideTable divides exactly h rows among the table's parts.
-func (p *painter) divideTable(
-	h int, claims, expected tableClaims, needed tableRows, previous keptRows,
-) tableRows {
-	kept := previous.tableRows
-	a := newAllocation(h, numRegions)
-	grant := func(c tableClaims, last level) { a.grant(screenClaims{table: c}.inTurn(), last) }
-	// Notes come and go. They are the last part, and so can share the WAL's rows without moving it.
-	kept[walPart] = max(kept[walPart]+kept[notesPart]-needed[notesPart], 0)
-	kept[notesPart] = needed[notesPart]
-	for pt := range kept {
-		// A part such as the clock disappears with its last entry.
-		if claims[pt] == nil && expected[pt] == nil {
+// maxHeight returns the rows that the picture and the text leave to the table in this frame.
+func (l *stillLayout) maxHeight() int {
+	return l.p.sharedRows() - l.needed.picture - l.needed.text
+}
+
+// maxHeightInCommit is like maxHeight, but also leaves room for the rest of a playing commit.
+func (l *stillLayout) maxHeightInCommit() int {
+	if !l.p.expectsVotes() {
+		return l.maxHeight()
+	}
+	// PREPARE, the votes, the commit point and COMMIT. Each participant adds a message in flight.
+	const votingRows = 4
+	return l.maxHeight() - max(votingRows+l.p.numWritingCards()-l.needed.picture, 0)
+}
+
+// maxHeightInPause is like maxHeightInCommit, but also leaves room for the buttons of a pause.
+func (l *stillLayout) maxHeightInPause() int {
+	if !l.p.expectsVotes() {
+		return l.maxHeight()
+	}
+	// The divider, the statement and the buttons.
+	const pausedTextRows = 3
+	return l.maxHeightInCommit() - max(pausedTextRows-l.needed.text, 0)
+}
+
+// keptParts returns the rows that each part would keep in a table of h rows.
+func (l *stillLayout) keptParts(h int, kept tableRows) tableRows {
+	// The log is at the bottom, so it can give rows to the picture and to the notes without moving.
+	numNoteRows := l.needed.table[notesPart]
+	numLost := max(kept.height()-h, 0) + numNoteRows - kept[notesPart]
+	kept[walPart] = max(kept[walPart]-numLost, 0)
+	kept[notesPart] = numNoteRows
+	// A note that repeats a result gets only rows that the log leaves blank.
+	more := l.claims.table[notesPart].rowsAt(levelOptional) - numNoteRows
+	if l.filledRows(walPart)+more <= kept[walPart] {
+		kept[walPart] -= more
+		kept[notesPart] += more
+	}
+	for pt := range numParts {
+		// A part such as the clock disappears with its last entry. But each step of a saga has locks.
+		willReturn := pt == locksPart && l.p.picture.isSaga
+		if l.claims.table[pt] == nil && l.expected[pt] == nil && !willReturn {
 			kept[pt] = 0
 		}
 	}
+	return kept
+}
+
+// divideTable divides exactly h rows among the table's parts. Facts get their rows first. The other
+// rows stay with the parts that have had them.
+func (l *stillLayout) divideTable(h int, previous tableRows) tableRows {
+	claims, needed, kept := l.claims.table, l.needed.table, l.keptParts(h, previous)
+	a := newAllocation(h, numRegions)
+	grant := func(c tableClaims, last level) { a.grant(screenClaims{table: c}.inTurn(), last) }
 	grant(needed.claims(), levelMinimum)
-	if previous.includesForecast {
+	if l.isMidStatement {
 		grant(kept.claims(), levelMinimum)
 	}
-	if p.isPlaying() {
-		grant(expected, levelEssential)
-		grant(expected.within(kept), levelSupporting)
-		grant(expected, levelHistory)
+	if l.p.isPlaying() {
+		grant(l.expected, levelEssential)
+		grant(l.expected.within(kept), levelSupporting)
+		grant(l.withStillLog(l.expected, h, kept), levelHistory)
 	} else {
-		grant(claims, levelBackground)
+		grant(l.withStillLog(claims, h, kept), levelBackground)
+	}
+	// A part that grows takes the blank rows of the other parts before it moves any record.
+	if slices.ContainsFunc(l.p.cards, func(c *card) bool { return len(c.node.Log) > 0 }) {
+		grant(tableRows{walPart: kept[walPart]}.claims(), levelMinimum)
 	}
 	grant(kept.claims(), levelMinimum)
 	grant(claims, levelPadding)
 	rows := heightsOf(a).table
-	if p.showsLog() {
-		rows[walPart] += a.free
-	} else { // blank rows with its label would say that the log is empty
-		rows[versionsPart] += a.free
-	}
+	rows[walPart] += a.free
 	return rows
 }
 
-// divideBelowTable divides h rows between the picture and the text.
-func (p *painter) divideBelowTable(h int, claims screenClaims, needed heights) heights {
-	a := allocate(h, []claim{{{levelMinimum, needed.picture}}, {{levelMinimum, needed.text}}})
+// divideBelow divides the rows below the table between the picture and the text.
+func (l *stillLayout) divideBelow(table tableRows) heights {
+	p, picture, text := l.p, l.claims.picture, l.claims.text
+	needed := []claim{{{levelMinimum, l.needed.picture}}, {{levelMinimum, l.needed.text}}}
+	a := allocate(p.sharedRows()-table.height(), needed)
 	// While a statement plays, earlier results do not take rows that its events would take back.
 	if p.isPlaying() {
-		claims.text = claims.text.within(p.usualTextRows())
+		text = text.within(p.usualTextRows())
 	}
-	a.grant([]claim{claims.picture, claims.text}, levelPadding)
-	return heights{picture: a.rows[0] + a.free, text: a.rows[1]}
+	recentRows := p.textRowsWith(p.newResultRows() + numOldResults)
+	if l.logOverflows(table) {
+		text = text.within(recentRows)
+	}
+	// The rows that the table has gained are those of results, and not those of events.
+	if table.height() > p.usualRows().height() {
+		a.grant([]claim{picture, nil}, levelBackground)
+		recentRows = l.shortTextRows()
+	}
+	a.grant([]claim{picture, text.within(recentRows)}, levelOptional)
+	a.grant([]claim{picture, text}, levelPadding)
+	return heights{table: table, picture: a.rows[0] + a.free, text: a.rows[1]}
 }

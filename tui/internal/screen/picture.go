@@ -25,6 +25,9 @@ import (
 // titleRows is the height of the title that drawTitle gives a picture.
 const titleRows = 1
 
+// sagaRows is the height of a saga's picture.
+const sagaRows = 6
+
 // picture is the one drawing or table between the cards and the results.
 type picture struct {
 	// A picture that can be shortened has a claim. A picture that must be whole has a wantedHeight,
@@ -37,6 +40,7 @@ type picture struct {
 	// isSequence marks the sequence diagram, which needs the cards because its lifelines run down
 	// from them.
 	isSequence bool
+	isSaga     bool
 	// claimWithin returns the claim of a sequence diagram that cannot have more than h rows.
 	claimWithin func(h int) claim
 
@@ -66,7 +70,7 @@ func (p *painter) dropMarks() {
 // showsMarks means that Step.Marks stand in for Step.Tables.
 func (p *painter) choosePicture(showsMarks bool) picture {
 	// These views are complete at these heights.
-	const loadRows, trafficRows, sagaRows = 16, 21, 6
+	const loadRows, trafficRows = 16, 21
 	s := p.s
 	isMessage := func(m detail.Mark) bool { return m.Kind == detail.MarkMessage }
 	selected := p.ui.Focus.Panel
@@ -105,7 +109,7 @@ func (p *painter) choosePicture(showsMarks bool) picture {
 	case s.Step.IsRequested:
 		return p.sequencePicture()
 	case s.Saga != nil:
-		return picture{wantedHeight: sagaRows, draw: p.drawSaga}
+		return picture{wantedHeight: sagaRows, isSaga: true, draw: p.drawSaga}
 	case s.Step.WaitGraph != nil && !followsMessages:
 		return p.waitForPicture(s.Step.WaitGraph)
 	}

@@ -29,7 +29,8 @@ func TestTopicOfTheLastEvent(t *testing.T) {
 		topicVoting:         {"1 n1>n2 PREPARE", "5 n1>n2 PRECOMMIT", "5 n2>n1 VOTE"},
 		topicCause:          {"5 n1>n2 READ; 6 n1>n2 READ", "5 n2>n1 VOTE txn=2"},
 		topicBlocking:       {"5 n2>n1 INQUIRE inquiry refused", "5 n1>n2 COMMIT refused"},
-		topicDiagramRecord:  {"5 n2 PREPARED synced", "4 n1>n2 ABORT; 5 n2 ABORTED synced step=1"},
+		topicPreparedRecord: {"5 n2 PREPARED synced"},
+		topicDiagramRecord:  {"4 n1>n2 ABORT; 5 n2 ABORTED synced step=1"},
 		topicContext:        {"1 n1>n2 READ", "1 n1>n2 PREPARE txn=2"},
 		topicFurtherInquiry: {"5 n2>n1 INQUIRE inquiry; 6 n2>n3 ASK inquiry"},
 		topicRepeat: {
@@ -50,9 +51,9 @@ func TestTopicOfTheLastEvent(t *testing.T) {
 func TestLaterEventsChangeATopic(t *testing.T) {
 	for text, want := range map[string]topic{
 		"5 n2 PREPARED synced; 6 n2 crash":                   topicCrashRecord,
-		"5 n2 PREPARED synced; 6 n2>n1 VOTE; 7 n2 crash":     topicDiagramRecord,
+		"5 n2 PREPARED synced; 6 n2>n1 VOTE; 7 n2 crash":     topicPreparedRecord,
 		"5 n2 COMMITTED synced; 6 n2 crash; 7 n2 restart":    topicReplay,
-		"5 n2 PREPARED synced; 6 n2 crash; 7 n2 note replay": topicDiagramRecord,
+		"5 n2 PREPARED synced; 6 n2 crash; 7 n2 note replay": topicPreparedRecord,
 		"5 n1>n2 READ; 6 n1>n2 PREPARE":                      topicContext,
 		"5 n1>n2 LOCK; 6 n1>n2 ONEPHASE":                     topicContext,
 		"5 n1>n2 READ step=1; 6 n1>n2 PREPARE":               topicCause,
@@ -69,7 +70,7 @@ func TestDiagramTakesRoundsByImportance(t *testing.T) {
 		"6-7 n2>n1 VOTE cause=1; 8-9 n3>n1 VOTE cause=3; 10 n1 point; 11 n1 crash; 12 n1 restart;" +
 		"13-14 n1>n2 COMMIT; 15-16 n2>n1 ACK cause=13; 17 n1 END synced")
 	d := painterWithCards().newSequenceDiagram(&sequence.Merged{Events: events})
-	checkRule(t, "heights", d.heights(), levelRows{6, 7, 7, 7, 8, 11})
+	checkRule(t, "heights", d.heights(), levelRows{6, 8, 8, 8, 8, 11})
 	for h, want := range map[int]string{
 		3:  "10|11|12 +8",
 		6:  "1 3|6 8|10|11|12|13 +3",

@@ -13,7 +13,7 @@ import (
 
 // eventTopics returns the topic of each event. The events are in the order of the trace.
 func (p *painter) eventTopics(events []event) []topic {
-	c := classifier{events: events, statementStart: p.s.Step.Start}
+	c := classifier{events: events, statementStart: p.s.Step.Start, isPlaying: p.isPlaying()}
 	if a := p.account(); a != nil {
 		c.subject = a.Txn
 		c.isPartialCommit = a.State == txntrace.Split
@@ -76,7 +76,8 @@ type classifier struct {
 	events          []event
 	statementStart  uint64 // the Seq of the latest statement's first event
 	subject         uint64 // the transaction of the account, or 0
-	isPartialCommit bool   // the subject has committed on some nodes only
+	isPlaying       bool
+	isPartialCommit bool // the subject has committed on some nodes only
 }
 
 func (c *classifier) topicOf(i int) topic {
@@ -327,6 +328,9 @@ func (c *classifier) recordTopic(i int) topic {
 		return topicDecision
 	}
 	if !c.isLastBeforeCrash(i) {
+		if e.Type == view.RecordPrepared && !c.isPlayingSecondPhase(i) {
+			return topicPreparedRecord
+		}
 		return topicDiagramRecord
 	}
 	restarts := func(o event) bool { return o.Kind == sequence.Restart && o.From == e.From }
@@ -334,6 +338,13 @@ func (c *classifier) recordTopic(i int) topic {
 		return topicReplay
 	}
 	return topicCrashRecord
+}
+
+// isPlayingSecondPhase reports whether a statement still plays, and the outcome of an event's
+// transaction has been sent. The messages in flight then need the rows of the first phase.
+func (c *classifier) isPlayingSecondPhase(i int) bool {
+	sendsOutcome := func(o event) bool { return o.Txn == c.events[i].Txn && bringsOutcome(&o) }
+	return c.isPlaying && slices.ContainsFunc(c.events[i:], sendsOutcome)
 }
 
 // isSourceOfOutcome reports whether a node passes on the outcome of its record, although nothing

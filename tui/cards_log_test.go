@@ -1,0 +1,98 @@
+package tui
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// showsEveryRecord checks that each card has as many records as its node's log.
+func (s *harness) showsEveryRecord() *harness {
+	s.t.Helper()
+	cluster, screen := s.m.driver.Sessions().Cluster(), s.screen()
+	for _, node := range cluster.NodeNames() {
+		log, _ := cluster.Records(node, 0)
+		card, _ := readCard(screen, node)
+		numShown := 0
+		for _, row := range card.parts["WAL"] {
+			if recordRow.MatchString(row) {
+				numShown++
+			}
+		}
+		if numShown != len(log) {
+			s.t.Errorf("%s shows %d of %d records:\n%s", node, numShown, len(log), screen)
+		}
+	}
+	return s
+}
+
+func TestTallScreenShowsEveryRecordOfAShortLecture(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 40).enter(transfer).press("left")
+	s.enter("KILL n1").showsEveryRecord().enter("RECOVER n1").showsEveryRecord()
+
+	s = newHarness(t, "", 120, 40)
+	for i := range 3 {
+		s.enter(fmt.Sprintf("BEGIN; PUT bob %d; PUT zoe 3; COMMIT", i)).showsEveryRecord()
+	}
+}
+
+func TestLogTakesTheRowsBesideASagaAndReturnsThem(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 40).enter("SAGA d")
+	for i := range 4 {
+		s.enter(fmt.Sprintf("DO PUT a %d UNDO PUT a 0", i)).shows("─ saga d").showsEveryRecord()
+	}
+	s.shows("saga/d=(open, 4 steps committed)").hides("0 steps committed")
+	s.enter("SAGA END", "BEGIN; PUT bob 1; PUT zoe 3; COMMIT")
+	s.drawsRows("↺ PREPARE", "↺ YES", "↺ COMMIT", "↺ ACK")
+}
+
+func TestCrowdedCardBesideASagaKeepsARecord(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24)
+	s.enter("MSET s 1 t 1 u 1 v 1 w 1 x 1 y 1 z 1 z1 1 z2 1 z3 1 z4 1", "SAGA d")
+	s.enter("DO PUT warehouse 1000 UNDO PUT warehouse 0").shows("─ saga d")
+	s.partShows("n3", "WAL", "● COMMITTED T3")
+}
+
+func TestTableRegainsItsRowsAfterTheWaitForGraph(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24).enter("SET mode locking", "a: BEGIN; PUT bob 1")
+	before := s.enter("b: BEGIN; PUT zoe 1").bottomOfTable()
+	if s.enter("a: PUT zoe 2", "b: PUT bob 2").bottomOfTable() >= before {
+		t.Fatalf("the table has not shrunk:\n%s", s.screen())
+	}
+	if s.enter("a: ROLLBACK").bottomOfTable() != before {
+		t.Errorf("the table ended in row %d:\n%s", before, s.screen())
+	}
+}
+
+func TestLogOfOneRowShowsTheNewestRecord(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24).enter("BEGIN; PUT bob 1; PUT zoe 3; COMMIT")
+	s.enter("PUT account:bob 1000", "PUT alice 1000", "PUT joe 1")
+	s.enter("p: BEGIN PESSIMISTIC; PUT zoe 5", "q: BEGIN PESSIMISTIC; PUT zoe 6")
+	s.partShows("n1", "WAL", "● COMMITTED T3")
+	s.hides("newer")
+}
+
+func TestRecoveryShowsTheCheckpointThatItHasLoaded(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24).enter("MSET copper 40 nickel 25 zinc 60", "CHECKPOINT n2")
+	s.enter("PUT nickel 27", "PUT nickel 28", "KILL n2", "RECOVER n2")
+	s.partShows("n2", "WAL", "● checkpoint", "● COMMITTED T2", "● COMMITTED T3", "● START")
+
+	// The scene no longer has the records that follow the checkpoint.
+	s.enter(strings.Repeat("INCR nickel; ", 14)+"KILL n2", "RECOVER n2")
+	s.partShows("n2", "WAL", "● checkpoint", "● START")
+}
+
+func TestOmittedCheckpointIsCounted(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24).enter("PUT a 1", "CHECKPOINT n1")
+	for range 4 {
+		s.enter("PUT a 1")
+	}
+	s.shows("+checkpoint").hides("● checkpoint")
+}

@@ -1,0 +1,110 @@
+package screen
+
+import (
+	"cmp"
+
+	"conclave/tui/internal/detail"
+	"conclave/tui/scene"
+	"conclave/tui/style"
+)
+
+// This file carries the table's heights from one frame to the next.
+
+// KeepLayout records the heights of a scene that is about to be shown, for the scenes after it.
+func KeepLayout(s *scene.Scene, ui *UI, w, h int, st *style.Styles) {
+	p := newPainter(s, ui, w, h, st)
+	// The table gets its rows back after a picture that lasts for one statement.
+	isTemporary := s.Step.Tables != nil || s.Step.IsRequested
+	kept := detail.FactsOf(&s.Step).Layout
+	if kept == nil || !p.hasOrdinaryTable() || isTemporary {
+		return
+	}
+	previous, parts := p.previousLayout(), p.table
+	next := detail.Layout{
+		W: w, H: h, PartRows: parts[:],
+		IncludesForecast: p.isPlaying(),
+		HasHeightOfSaga:  p.hasHeightOfSaga(previous),
+	}
+	switch {
+	case p.hasSpecialPicture(), next.HasHeightOfSaga:
+		next.HeightToRestore = cmp.Or(previous.HeightToRestore, tableRows(previous.PartRows).height())
+	case previous.IncludesForecast:
+		// The height is not restored in the middle of a statement.
+		next.HeightToRestore = previous.HeightToRestore
+	}
+	*kept = next
+}
+
+// keepsHeights reports whether the frame starts from previousLayout. If not, only the claims
+// decide.
+func (p *painter) keepsHeights() bool {
+	// A script's caption may refer to a fact of any level.
+	isNarrated := p.isAtScriptStep() && p.s.Caption != nil
+	return detail.FactsOf(&p.s.Step).Layout != nil && p.hasOrdinaryTable() && !isNarrated
+}
+
+// hasOrdinaryTable reports whether there are cards, and neither the user nor a chart sets their
+// height.
+func (p *painter) hasOrdinaryTable() bool {
+	hasChart := p.s.Load != nil || p.s.Traffic != nil
+	isSizedByUser := p.listsAccount() || p.selectedCardSize() != usualSize
+	return len(p.cards) > 0 && !hasChart && !isSizedByUser
+}
+
+func (p *painter) isAtScriptStep() bool {
+	return p.s.Script.All > 0 && !p.s.OffScript && !p.isPlaying()
+}
+
+// hasSpecialPicture reports whether the scene has a wait-for graph, a Raft group, a saga or the
+// diagram of a fault. The height that the table has beside such a picture ends with the picture.
+func (p *painter) hasSpecialPicture() bool {
+	hasView := p.s.Step.WaitGraph != nil || p.s.Raft != nil || p.picture.isSaga
+	return hasView || p.hasDiagramOfFault()
+}
+
+func (p *painter) hasDiagramOfFault() bool {
+	return p.picture.isSequence && p.account() != nil && len(p.account().Faults) > 0
+}
+
+// hasHeightOfSaga reports whether the table may be as tall as beside a saga. The log keeps the rows
+// that it has gained there until another picture needs them.
+func (p *painter) hasHeightOfSaga(previous detail.Layout) bool {
+	isPictureShort := p.pictureClaim().rowsAt(levelOptional) <= sagaRows && !p.expectsVotes()
+	return p.picture.isSaga || (previous.HasHeightOfSaga && isPictureShort)
+}
+
+// previousLayout returns the layout of the previous frame. A new or resized screen starts from the
+// usual rows. So does a step of a script, which must look the same however the user has reached it.
+func (p *painter) previousLayout() detail.Layout {
+	previous := detail.FactsOf(&p.s.Step).Layout
+	if previous.W == p.c.W && previous.H == p.c.H && !p.isAtScriptStep() {
+		return *previous
+	}
+	usual := p.usualRows()
+	return detail.Layout{PartRows: usual[:]}
+}
+
+// usualRows returns the rows with which the table starts. They hold a small commit, and on a tall
+// screen some history too.
+func (p *painter) usualRows() tableRows {
+	// The table gets a quarter of the rows beyond these.
+	const shortScreen = 22
+	spare := max(p.c.H-shortScreen, 0) / 4
+	rows := paddedRows
+	rows[versionsPart] += spare / 2
+	rows[walPart] += spare - spare/2
+	return rows
+}
+
+// keptHeight returns the table's previous height, or after a special picture its height before
+// that picture.
+func (p *painter) keptHeight(previous detail.Layout) int {
+	h := tableRows(previous.PartRows).height()
+	switch {
+	case previous.HasHeightOfSaga && !p.hasHeightOfSaga(previous):
+		return previous.HeightToRestore
+	case p.hasSpecialPicture(), previous.IncludesForecast:
+		return h
+	}
+	return max(h, previous.HeightToRestore)
+}
