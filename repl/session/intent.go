@@ -190,8 +190,9 @@ func mayBeWrite(e *lang.Error) bool {
 
 // intendedKeyword returns the keyword with which a statement that did not parse was meant to begin, or "".
 func intendedKeyword(e *lang.Error) string {
-	word, _, _ := strings.Cut(strings.ToUpper(cmp.Or(e.Meant, e.Text)), " ")
-	if slices.Contains(lang.Keywords(), word) {
+	word, _, _ := strings.Cut(cmp.Or(e.Meant, e.Text), " ")
+	word = strings.ToUpper(word)
+	if e.Meant != "" || slices.Contains(lang.Keywords(), word) {
 		return word
 	}
 	if names := synonym.Names(synonym.Statement, word); names != nil {

@@ -243,3 +243,23 @@ func TestCorrectWorkDrawsNoWarning(t *testing.T) {
 		}
 	}
 }
+
+// A write must not take the words of each missing write apart again.
+func TestMissingWritesAddNoAllocations(t *testing.T) {
+	allocations := func(numFailed int) float64 {
+		sess := newOnEngine(t, Config{})
+		exec(t, sess, "CREATE TABLE t (id INT PRIMARY KEY, n INT NOT NULL); BEGIN")
+		id := 0
+		insert := func(n string) {
+			id++
+			exec(t, sess, fmt.Sprintf("INSERT INTO t VALUES (%d, %s)", id, n))
+		}
+		for range numFailed {
+			insert("NULL")
+		}
+		return testing.AllocsPerRun(100, func() { insert("0") })
+	}
+	if one, many := allocations(1), allocations(150); many > 1.2*one {
+		t.Errorf("an INSERT has %v allocations after one failed write, and %v after 150", one, many)
+	}
+}

@@ -6,7 +6,6 @@ import (
 	"unicode"
 
 	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/lazy"
 )
 
 // This file decides whether a write that has succeeded is the retry or the correction of one that has
@@ -27,9 +26,8 @@ type Write struct {
 // terms has the parts of a write that are compared. They are computed once, because each write is compared with
 // all that are missing.
 type terms struct {
-	hasKey     map[string]bool
-	typedWords []string // the words as the user has typed them
-	all        wording
+	hasKey map[string]bool
+	all    wording
 	// rows is the part that identifies the rows: the condition, or the first value of an INSERT, which is
 	// usually the primary key.
 	rows wording
@@ -42,23 +40,35 @@ type wording struct {
 	literalWords []string // the words of those
 }
 
-var literal = lazy.Regexp(`'(?:[^']|'')*'|\b[0-9]+\b`)
-
-func wordingOf(text string) wording {
-	literals := literal().FindAllString(clip(text), -1)
-	return wording{words(clip(text)), literals, words(strings.Join(literals, " "))}
+func wordingOf(text string) (w wording) {
+	const maxBytes = 4 << 10
+	isName := func(word string) bool { return !unicode.IsDigit(rune(word[0])) }
+	// A doubled quote is a part of its string.
+	text = strings.ReplaceAll(text[:min(len(text), maxBytes)], "''", " ")
+	for i, part := range strings.Split(text, "'") {
+		partWords := words(part)
+		w.words = append(w.words, partWords...)
+		if isString := i%2 == 1; isString {
+			w.literals = append(w.literals, part)
+		} else {
+			partWords = slices.DeleteFunc(partWords, isName)
+			w.literals = append(w.literals, partWords...)
+		}
+		w.literalWords = append(w.literalWords, partWords...)
+	}
+	return w
 }
 
-// analyze sets the terms of a write that the user has typed as given.
-func (w *Write) analyze(typed string) {
+// analyze sets the terms of a write.
+func (w *Write) analyze() {
 	w.hasKey = make(map[string]bool, len(w.Keys))
 	for _, key := range w.Keys {
 		w.hasKey[key] = true
 	}
-	w.typedWords = words(clip(typed))
 	w.all = wordingOf(w.Text)
 	if w.Inserts && w.all.literals != nil {
-		w.rows = wordingOf(w.all.literals[0])
+		key := words(w.all.literals[0])
+		w.rows = wording{words: key, literalWords: key}
 	} else if _, condition, exists := strings.Cut(strings.ToLower(w.Text), " where "); exists {
 		w.rows = wordingOf(condition)
 	}
@@ -174,12 +184,6 @@ func NamesIn(text string, names []string) []string {
 		parts := words(name)
 		return len(parts) > 0 && !slices.Contains(all, parts[len(parts)-1])
 	})
-}
-
-// clip returns as much of a statement as is compared.
-func clip(text string) string {
-	const maxBytes = 4 << 10
-	return text[:min(len(text), maxBytes)]
 }
 
 // words returns the runs of letters, digits and underscores in text, in lower case.

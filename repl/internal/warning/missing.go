@@ -34,6 +34,8 @@ type MissingWrite struct {
 	Uses     []Span
 	// IsRollback marks a ROLLBACK or ROLLBACK TO, whose failure also changes what COMMIT writes.
 	IsRollback bool
+
+	typedWords []string // the words of Typed, if it is Invalid
 }
 
 // MissingWrites lists the missing writes of one transaction, oldest first. A list is never modified, so
@@ -48,7 +50,10 @@ func (list MissingWrites) Add(w *MissingWrite) MissingWrites {
 	if len(list) == maxMissingWrites {
 		return list
 	}
-	w.analyze(w.Typed)
+	w.analyze()
+	if w.Cause == Invalid {
+		w.typedWords = wordingOf(w.Typed).words
+	}
 	isEarlierAttempt := func(old *MissingWrite) bool {
 		return old.Typed == w.Typed || (old.Cause == Invalid && old.remainderAfter(&w.Write) == nil)
 	}
@@ -67,17 +72,23 @@ func (list MissingWrites) After(done *Write) MissingWrites {
 	if !done.Overwrites && slices.ContainsFunc(list, isRetried) {
 		return slices.DeleteFunc(slices.Clone(list), isRetried)
 	}
-	done.analyze(done.Text)
-	rest := make(MissingWrites, 0, maxMissingWrites)
+	done.analyze()
+	corrects := func(w *MissingWrite) bool { return w.remainderAfter(done) != w }
+	candidates := list
+	// Only a script fills the list. If it corrects its writes at all, it begins with the first or the last.
+	if len(list) == maxMissingWrites {
+		candidates = MissingWrites{list[0], list[len(list)-1]}
+	}
+	if !slices.ContainsFunc(candidates, corrects) {
+		return list
+	}
+	var rest MissingWrites
 	for _, w := range list {
 		if remainder := w.remainderAfter(done); remainder != nil {
 			rest = append(rest, remainder)
 		}
 	}
-	if slices.Equal(rest, list) {
-		return list
-	}
-	return slices.Clone(rest)
+	return rest
 }
 
 // Span is the keys from From up to, but not including, To. An empty To is unbounded.
