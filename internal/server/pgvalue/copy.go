@@ -151,6 +151,10 @@ func (r *CopyReader) Feed(rows [][]types.Value, piece []byte, isLast bool) ([][]
 		case err != nil:
 			return nil, err
 		case !complete && isLast && len(r.data) > 0:
+			r.Line++
+			if r.quoted {
+				return nil, badCopy("unterminated CSV quoted field")
+			}
 			return nil, badCopy("the COPY data ends inside a row")
 		case !complete:
 			return rows, nil

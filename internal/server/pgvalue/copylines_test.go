@@ -66,3 +66,14 @@ func TestCopyLineEndingsAndEncodings(t *testing.T) {
 		}
 	}
 }
+
+func TestUnclosedQuoteIsReportedOnItsLine(t *testing.T) {
+	r := CopyReader{
+		Format:  CopyFormat{CSV: true, Delimiter: ',', Quote: '"', Escape: '"'},
+		Columns: []types.Type{types.Of(types.Text)},
+	}
+	_, err := r.Feed(nil, []byte("bolt\n5\" nail\nscrew\n"), true)
+	if err == nil || !strings.Contains(err.What, "quoted field") || r.Line != 2 {
+		t.Errorf("line %d: %v", r.Line, err)
+	}
+}

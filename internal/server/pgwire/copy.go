@@ -76,7 +76,9 @@ func copyFormat(options map[string]string) (f pgvalue.CopyFormat, err *sqlerr.Er
 			value, ok = params.CheckBool(value)
 			f.Header = value == "on"
 		case "encoding":
-			_, ok = params.CheckEncoding(value)
+			if _, ok = params.CheckEncoding(value); !ok {
+				return f, invalid(name).Advise("Conclave reads and writes only UTF-8.")
+			}
 		case "delimiter", "quote", "escape":
 			if ok = len(value) == 1 && value != "\n" && value != "\r"; ok {
 				*characters[name] = value[0]
