@@ -29,7 +29,8 @@ type feature struct {
 const operationTable = "internal/engineapi/operation/table.go"
 
 var features = []feature{
-	{name: "statement table", check: checkRow, files: "repl/lang/table_data.go", isRequiredByRest: true},
+	{name: "statement table", check: checkRow, isRequiredByRest: true,
+		files: "repl/lang/table_data.go and repl/lang/dialect.go"},
 	{name: "table of operations", check: checkOperation, isRequiredByRest: true,
 		files: operationTable + " and repl/session/internal/stmt/op.go"},
 	{name: "result", check: checkResult, files: operationTable, isRequiredByRest: true},
