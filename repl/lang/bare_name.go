@@ -27,20 +27,14 @@ func isPrintedName(word string) bool {
 	return word != "" && strings.IndexByte("rntm", lower(word[0])) >= 0 && isID(word[0])(word)
 }
 
-// lookedUp returns the keys, sessions and other names that st looks up. A write has none, because
-// it creates its key.
+// lookedUp returns the keys, sessions and other names that st looks up. A statement that reads or writes
+// data has none, because an application may well have the keys n1 and n2.
 func lookedUp(st Stmt) []string {
 	switch st := st.(type) {
 	case After:
 		return lookedUp(st.Then)
-	case Get, Delete, Versions, History, Split, Replicas, Raft, Lead, Move, KillLeader:
+	case Versions, History, Split, Replicas, Raft, Lead, Move, KillLeader:
 		return []string{reflect.ValueOf(st).FieldByName("Key").String()}
-	case MGet:
-		return st.Keys
-	case Exists:
-		return st.Keys
-	case Scan:
-		return []string{st.From, st.To}
 	case Await:
 		return []string{st.Session}
 	case KillClient:

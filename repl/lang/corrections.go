@@ -63,6 +63,10 @@ func correctSynonym(toks []token, err *Error) {
 	if first.kind != kWord || byWord[upper(first.text)] != nil {
 		return
 	}
+	if fold(first.text, "UNDO") && isWriteKeyword(toks[1]) {
+		err.Message = "a compensation is a part of its step, without a semicolon: DO PUT k v UNDO DELETE k"
+		return
+	}
 	for _, name := range synonym.Names(synonym.Statement, first.text) {
 		st := tryParse(append(wordsAt(first.pos, name), toks[1:]...))
 		if st != nil && spellOut(st) != "" {

@@ -298,6 +298,9 @@ func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 		correct(toks, c.err)
 	}
 	p.respell(toks, c.suggested, c.err)
+	if isUnended := toks[len(toks)-1].kind == kEnd; isUnended && p.correctionDepth == 0 && mayLackWhere(c.err.Meant) {
+		c.err.Meant = ""
+	}
 	c.err.InSQL = toks[0].kind == kSQL
 	p.reject(c.err)
 }

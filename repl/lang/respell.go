@@ -315,8 +315,8 @@ func withQuotedValue(source string, toks []token) string {
 	return "PUT " + requote(key) + " " + requote(value)
 }
 
-// putOptions are the words with which other systems continue a PUT.
-var putOptions = []string{"IF", "IFEQ", "NX", "XX", "EX", "PX", "TTL", "ON"}
+// putOptions are the words with which other systems, and DO, continue a PUT.
+var putOptions = []string{"IF", "IFEQ", "NX", "XX", "EX", "PX", "TTL", "ON", "UNDO", "&"}
 
 // requote returns the valid spelling of a word whose quotes may be missing, curly, or not closed.
 func requote(word string) string {

@@ -406,6 +406,13 @@ func OpenSQL(text string) string {
 	return text[l.openSQL.from:]
 }
 
+// mayLackWhere reports whether text ends in an unterminated UPDATE or DELETE of all rows. Its WHERE may be
+// meant for the next line, so no fix may end it.
+func mayLackWhere(text string) bool {
+	tree, err := parse.Parse(OpenSQL(text), parse.Pos{})
+	return err == nil && parse.WritesAllRows(tree)
+}
+
 // Ended appends a semicolon to line if it ends in an unterminated SQL statement.
 func Ended(line string) string {
 	if OpenSQL(line) != "" {

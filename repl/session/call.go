@@ -71,7 +71,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	}
 	var misread misreadName
 	if st.BareName != nil {
-		st, misread = checkBareName(s, c, st, at)
+		st, misread = checkBareName(s, st, at)
 	}
 	call := s.calls.get()
 	call.client, call.Place, call.prefix, call.emit = c, at, st.Session, emit

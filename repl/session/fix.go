@@ -75,6 +75,9 @@ func (s *Sessions) offerFixOfWarnings(c *client, r *Result, entry int) {
 	}
 	fix.Entry = s.journal.ID(entry)
 	chosen.Fix = s.offer(c, &fix)
+	if fix.Caution != "" {
+		chosen.Message += " " + fix.Caution
+	}
 	if r.Error != nil {
 		r.Error.Fix = ""
 	}

@@ -197,7 +197,8 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 		choices = "ROLLBACK, and retry it outside"
 	}
 	err.Advise("%s is still open without this write: %s.", r.Txn, choices)
-	if missing.Cause != warning.Unavailable || r.By != "" {
+	// A retry of one statement would drop the rest of its line.
+	if missing.Cause != warning.Unavailable || r.By != "" || s.line.isFollowed {
 		return
 	}
 	if repairs := s.repairs(); repairs != nil {

@@ -33,18 +33,17 @@ func (m *misreadName) addTo(call *callState) {
 	}
 }
 
-// checkBareName returns st, a statement of session c, and the warning on its BareName. If st was typed and
+// checkBareName returns st and the warning on its BareName. If st was typed and
 // may select another range than the user meant, a syntax error takes its place. The journal then has that
 // error, so a replay need not know what was typed.
-func checkBareName(s *Sessions, c *client, st lang.Statement, at Place) (_ lang.Statement, m misreadName) {
+func checkBareName(s *Sessions, st lang.Statement, at Place) (_ lang.Statement, m misreadName) {
 	word := st.BareName.Word
 	inner := scheduledBy(st.Node)
 	kind, advice := describeName(s, word)
 	if kind == "" {
 		return st, m
 	}
-	nextKeys := s.Keys(word, 1)
-	isLiteral := slices.Contains(nextKeys, word)
+	isLiteral := slices.Contains(s.Keys(word, 1), word)
 	readAs := "a key"
 	var fix *warning.Fix
 	switch inner.(type) {
@@ -70,8 +69,6 @@ func checkBareName(s *Sessions, c *client, st lang.Statement, at Place) (_ lang.
 		advice = cmp.Or(howToDecide, advice)
 		fix = warning.Next(decision)
 		isLiteral = slices.ContainsFunc(s.cluster.Prepared(), func(p engine.PreparedView) bool { return p.Name == word })
-	case lang.Get, lang.Delete, lang.MGet, lang.Exists, lang.Scan:
-		isLiteral = len(nextKeys) > 0 || c.Txn != nil // the transaction may have written the key
 	}
 	if !isLiteral && st.Remark == "" {
 		m.Warning = warning.WithFix(warning.OtherReading(word, readAs, kind, advice), fix)

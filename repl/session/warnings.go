@@ -90,8 +90,11 @@ func strayWarning(s *Sessions, call *callState, st *lang.Statement) warning.Warn
 }
 
 // withPrefixAdvice adds to the error of a COMMIT or ROLLBACK without a transaction that it may lack a
-// prefix. Otherwise it adds the usual advice, unless that is "".
+// prefix, or be meant for a saga. Otherwise it adds the usual advice, unless that is "".
 func (call *callState) withPrefixAdvice(s *Sessions, err *Error, usual string) *Error {
+	if saga := call.client.Saga; saga != nil && saga.Mine {
+		return err.Advise("Its saga is open: SAGA END completes it, and SAGA CANCEL undoes it.")
+	}
 	holder := s.clients.lastPrefixed
 	mayLackPrefix := call.prefix == "" && holder != nil && holder.Txn != nil
 	if mayLackPrefix && holder.accepts(call.Result.Stmt) {

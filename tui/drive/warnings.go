@@ -2,6 +2,7 @@ package drive
 
 import (
 	"slices"
+	"strings"
 
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/explain/txntrace"
@@ -88,8 +89,11 @@ func (b *sceneBuilder) addWarnings(s *scene.Scene) {
 	for _, w := range d.warnings.latest {
 		last := lastN(d.recentResults, 1)
 		switch {
-		case len(s.Alarms) > 0 && s.Alarms[0].Words == w.message:
-			// The divider has it.
+		case len(s.Alarms) > 0 && strings.HasPrefix(w.message, s.Alarms[0].Words):
+			// The divider has its first sentence.
+			if rest := strings.TrimSpace(w.message[len(s.Alarms[0].Words):]); rest != "" {
+				list = append(list, rest)
+			}
 		case len(last) == 1 && last[0].Statement == w.statement:
 			list = append(list, w.message)
 		default:

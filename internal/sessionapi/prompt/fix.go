@@ -2,7 +2,6 @@ package prompt
 
 import (
 	"cmp"
-	"slices"
 
 	"conclave/internal/sql/parse"
 	"conclave/repl/lang"
@@ -44,8 +43,7 @@ func EndLine(p *lang.Parser, stmts []lang.Statement) []lang.Statement {
 	}
 	stmts, _ = p.End(stmts)
 	last := &stmts[len(stmts)-1]
-	tree := lang.TreeOf(last.Node)
-	if tree != nil && tree.Where == nil && slices.Contains([]parse.Kind{parse.Update, parse.Delete}, tree.Kind) {
+	if tree := lang.TreeOf(last.Node); parse.WritesAllRows(tree) {
 		err := &lang.Error{Pos: last.Pos, Code: lang.CodeSyntax, Text: tree.Text}
 		err.Message = "the " + lang.Keyword(last.Node) + " that follows has no `;` either"
 		*last = lang.Statement{Pos: last.Pos, Session: last.Session, Node: lang.Invalid{Err: err}}

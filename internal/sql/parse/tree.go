@@ -131,6 +131,11 @@ func (st *Statement) Writes() bool {
 		slices.ContainsFunc(st.With, func(c CTE) bool { return c.Query.Writes() })
 }
 
+// WritesAllRows reports whether st, which may be nil, is an UPDATE or a DELETE without WHERE.
+func WritesAllRows(st *Statement) bool {
+	return st != nil && st.Where == nil && (st.Kind == Update || st.Kind == Delete)
+}
+
 // CTE is a common table expression: one element of WITH.
 type CTE struct {
 	Name      Name

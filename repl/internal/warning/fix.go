@@ -16,6 +16,8 @@ type Fix struct {
 	Entry  uint64
 	// IsForTxn means that the statements act on the session's present transaction or saga.
 	IsForTxn bool
+	// Caution is a sentence that the warning gains if the fix is offered, or "".
+	Caution string
 }
 
 // Next returns the fix that runs statements, or nil if they are not known.

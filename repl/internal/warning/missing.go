@@ -157,7 +157,7 @@ func (list MissingWrites) Completion(repairs []string, end string) *Fix {
 	statements := slices.Clone(repairs)
 	for _, w := range list {
 		if !w.CanRetry || len(list) == maxMissingWrites {
-			return Instead("ROLLBACK")
+			return &Fix{Statements: []string{"ROLLBACK"}, Undoes: true, Caution: "The fix discards the whole transaction."}
 		}
 		statements = append(statements, w.Text)
 	}
