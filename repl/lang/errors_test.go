@@ -296,6 +296,9 @@ func TestDistantGuessMustParse(t *testing.T) {
 		"PTU a": "PUT?", "comit T1": "COMMIT?", "ROLBAK": "ROLLBACK?", "selct * from t": "SELECT?",
 	} {
 		_, errs := ParseLine(line, 1)
+		if len(errs) == 0 {
+			t.Fatalf("%s is a statement: remove it from this test", line)
+		}
 		if _, got, _ := strings.Cut(errs[0].Message, "did you mean "); got != want {
 			t.Errorf("%s: %s, want the guess %q", line, errs[0].Message, want)
 		}
