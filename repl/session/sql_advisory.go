@@ -11,7 +11,7 @@ import (
 // sessionDeadlockVictim returns the statement that has closed a cycle through an advisory lock of session
 // scope, or nil.
 func sessionDeadlockVictim(s *Sessions) *wait {
-	if len(s.waiting) < 2 {
+	if len(s.waiting) < 2 || !s.clients.hasUsedAdvisoryLocks {
 		return nil
 	}
 	var blocked []*wait
