@@ -28,6 +28,9 @@ func (hooks) Expire(env environment, name string, isRepeat bool) *Call {
 // CheckSnapshot returns an error if a call without a client must read its record again later.
 func (hooks) CheckSnapshot(c *Call, value string) error { return c.checkSnapshot(value) }
 
+// Owns reports whether r belongs to the client's turn.
+func (hooks) Owns(h *Handle, r Record) bool { return h.owns(r) }
+
 // IsFenced reports whether the client has had a turn, and r belongs to another.
 func (hooks) IsFenced(h *Handle, r Record) bool { return h.turn != noTurn && !h.owns(r) }
 

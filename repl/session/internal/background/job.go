@@ -189,6 +189,7 @@ func (j *job) Retry(stage retry.Stage, err error) bool {
 			err = j.recordCommit(err)
 		}
 		j.err, next = err, j.program.Ended(err)
+		j.lock.update(j.runner.cluster, err)
 	}
 	switch r := j.runner; next {
 	case once.Over:

@@ -26,34 +26,48 @@ type lockGroup struct {
 	rotation int     // the index of the job that was checked last
 }
 
-// lockWait is what lockWaits keeps in a job.
+// lockWait is the lock that a job has met.
 type lockWait struct {
-	key     string // whose lock has caused the current backoff, or ""
-	blocker uint64 // the latest transaction that has blocked the job, or 0
+	key     string // "" if the job's last attempt has not failed at a lock
+	blocker uint64 // the transaction that has blocked the job, or 0
+	// wasWoken is set once a release has ended a backoff of the job.
+	wasWoken bool
 }
 
-// add registers a job that begins a backoff, if a lock is the cause.
-func (w *lockWaits) add(j *job) {
-	j.lock.key = ""
+// update takes the outcome of an attempt.
+func (l *lockWait) update(cluster *engine.Cluster, err error) {
+	earlierKey := l.key
+	l.key = ""
 	var cause *engine.Error
-	if j.runner.cluster == nil || !errors.As(j.err, &cause) || cause.Key == "" {
+	if cluster == nil || !errors.As(err, &cause) || cause.Key == "" {
 		return
 	}
 	hasMetLock := cause.Kind == engine.ErrDeadlock || cause.Kind == engine.ErrLocked
 	// After a release, another waiter may write the key first.
-	hasLostRace := cause.Kind == engine.ErrConflict && j.lock.blocker != 0
-	if !hasMetLock && !hasLostRace {
+	hasLostRace := cause.Kind == engine.ErrConflict && l.wasWoken
+	isEarlierLocked := earlierKey != "" && !enginehook.Engine.IsUnlocked(cluster, earlierKey)
+	switch {
+	case !hasMetLock && !hasLostRace:
+	// The attempt has met a brief lock, such as another job's, before it reached the lasting one.
+	case isEarlierLocked && l.blocker < cause.Other:
+		l.key = earlierKey
+	// There is no release to wait for, and retries at once might never end.
+	case l.wasWoken && cause.Other == l.blocker && enginehook.Engine.IsUnlocked(cluster, cause.Key):
+	default:
+		l.key = cause.Key
+		l.blocker = cause.Other
+	}
+}
+
+// add registers a job that begins a backoff, if a lock is the cause.
+func (w *lockWaits) add(j *job) {
+	if j.lock.key == "" {
 		return
 	}
-	isSameBlocker := cause.Other == j.lock.blocker
-	if isSameBlocker && enginehook.Engine.IsUnlocked(j.runner.cluster, cause.Key) {
-		return // there is no release to wait for, and retries at once might never end
-	}
-	j.lock = lockWait{key: cause.Key, blocker: cause.Other}
-	i := slices.IndexFunc(w.groups, func(g lockGroup) bool { return g.blocker == cause.Other })
+	i := slices.IndexFunc(w.groups, func(g lockGroup) bool { return g.blocker == j.lock.blocker })
 	if i < 0 {
 		i = len(w.groups)
-		w.groups = append(w.groups, lockGroup{blocker: cause.Other})
+		w.groups = append(w.groups, lockGroup{blocker: j.lock.blocker})
 	}
 	w.groups[i].jobs.add(j)
 }
@@ -70,6 +84,7 @@ func (w *lockWaits) retryReleased() {
 			continue
 		}
 		w.woken.retryAt = 0
+		w.woken.lock.wasWoken = true
 		w.woken.advance()
 	}
 	w.groups = slices.DeleteFunc(w.groups, func(g lockGroup) bool { return len(g.jobs) == 0 })

@@ -137,7 +137,7 @@ func (r *Runner) Disconnect(c, orphan *stmt.Client) {
 // attempt.
 func (run *SagaRun) prepareRead(record string) error {
 	r := run.job.runner
-	if run.detached && record != r.newest(run.call.Key()) {
+	if run.detached && record != r.newest(run.call.Key()) && !run.hasOtherCancel() {
 		return sagaHooks.CheckSnapshot(run.call, record)
 	}
 	cluster := r.cluster
@@ -150,6 +150,17 @@ func (run *SagaRun) prepareRead(record string) error {
 		sagaHooks.ConfirmEnd(run.call)
 	}
 	return nil
+}
+
+// hasOtherCancel reports whether another job is cancelling the saga's current turn in the background.
+// That job finishes the compensations, so this one need not outlast a stale snapshot.
+func (run *SagaRun) hasOtherCancel() bool {
+	r := run.job.runner
+	return slices.ContainsFunc(r.jobs.byKey[run.call.Key()], func(j *job) bool {
+		other, isSaga := j.owner.(*SagaRun)
+		isCancel := isSaga && other.detached && !j.isExpiry
+		return isCancel && other != run && sagaHooks.Owns(other.call.Handle, r.latestRecord(run.call.Name))
+	})
 }
 
 // sagaEnding is how a saga ended, or last failed. The saga's record does not say that.
