@@ -367,7 +367,7 @@ func (e *expectation) expectLock(l engine.LockView) {
 	}
 	level := essentialIf(isUsedBy(e.txn) || (len(e.related) > 0 && isUsedBy(e.related[0])), supporting)
 	// One entry may list several keys, and several holders.
-	pattern := `\b` + l.Key + `(, \w+)* (\S+ )?by (T\d+, )*` + holder + `\b`
+	pattern := `\b` + l.Key + `(, [\w/]+)* (\S+ )?by (T\d+, )*` + holder + `\b`
 	mode := " X-locked by "
 	if l.Mode == view.LockIntent {
 		mode = " held by "
