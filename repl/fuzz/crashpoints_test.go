@@ -19,3 +19,18 @@ func TestEveryCrashPointIsFuzzed(t *testing.T) {
 		}
 	}
 }
+
+func TestCrashPointsOfABasicAbortAreFuzzed(t *testing.T) {
+	// exceptions has the points that are left to the general faults, each with the reason.
+	exceptions := map[string]string{
+		"prepare.sent":  "the log is as at prepare.send",
+		"client.told":   "the log is as at decision.logged",
+		"decision.sent": "the log is as at decision.logged",
+		"ack.sent":      "the log is as at decision.applied",
+	}
+	for _, p := range crashpoint.All() {
+		if p.DiffersUnderBasic && !slices.Contains(basicAbortPoints, p.Name) && exceptions[p.Name] == "" {
+			t.Errorf("add %s to basicAbortPoints in repl/fuzz/scenario_basic.go, or to this test's exceptions", p.Name)
+		}
+	}
+}

@@ -33,13 +33,18 @@ const (
 // wrongLog is the violation of a log that lacks a record, or has one too early.
 const wrongLog = "WAL"
 
+// basicAbortPoints are the crash points that refuseAndCrash favours.
+var basicAbortPoints = []string{
+	"prepare.send", "votes.in", "decision.appended", "decision.logged",
+	"decision.sent.first", "decision.received", "decision.applied", "acks.in",
+}
+
 // refuseAndCrash makes a node vote no, and crashes or checkpoints a node during the abort.
 func refuseAndCrash(gen *generator) string {
 	if !gen.chance(40) || len(gen.Cluster().ArmedCrashPoints()) > 2 {
 		return ""
 	}
-	point := gen.oneOf("prepare.send", "votes.in", "decision.appended", "decision.logged",
-		"decision.sent.first", "decision.received", "decision.applied", "acks.in")
+	point := gen.oneOf(basicAbortPoints...)
 	gen.queue = append(gen.queue,
 		gen.oneOf("KILL "+gen.anyNode()+" AT "+point, "CHECKPOINT "+gen.anyNode(), "RECOVER ALL"))
 	return "VOTE " + gen.anyNode() + " NO"

@@ -1,10 +1,13 @@
 package conformance
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"conclave/engine"
 	"conclave/internal/engineapi/crashpoint"
+	"conclave/repl/lang"
 )
 
 const crashPointTable = "internal/engineapi/crashpoint/table.go"
@@ -39,7 +42,7 @@ var scenarios = map[crashpoint.Protocol][]scenario{
 	},
 }
 
-// run runs the scenario with a fault, which may be "".
+// run runs the scenario with a fault.
 func (s scenario) run(t *testing.T, fault string) *fixture {
 	f := newFixture(t, sample{})
 	f.run(s.settings + "\n" + fault + "\n" + s.script + "\n ADVANCE 5s")
@@ -48,7 +51,8 @@ func (s scenario) run(t *testing.T, fault string) *fixture {
 
 // nodeAt returns the first node that reaches a point in the scenario, or "".
 func (s scenario) nodeAt(t *testing.T, point string) string {
-	for _, e := range s.run(t, "").sess.Cluster().Trace(0) {
+	neverFires := "KILL n1 AT " + point + " 100000" // but puts the point into the trace
+	for _, e := range s.run(t, neverFires).sess.Cluster().Trace(0) {
 		if e.EventKind() == engine.TracePoint && e.Event == point {
 			return e.Node
 		}
@@ -65,6 +69,7 @@ func TestEveryCrashPointConforms(t *testing.T) {
 		}
 		t.Run(p.Name, func(t *testing.T) {
 			checkProtocol(t, p)
+			checkVariants(t, p)
 			for _, s := range scenarios[p.Protocol] {
 				if node := s.nodeAt(t, p.Name); node != "" {
 					checkCrash(t, p, s, node)
@@ -84,6 +89,93 @@ func checkProtocol(t *testing.T, p *crashpoint.Descriptor) {
 		mayReach := p.Protocol == other || p.Protocol == crashpoint.AnyCommit
 		if !mayReach && plain.nodeAt(t, p.Name) != "" {
 			t.Errorf("%q reaches it too: correct its Protocol in %s", plain.script, crashPointTable)
+		}
+	}
+}
+
+// variants lists the implementations of a commit with a vote, each with its coordinator's file.
+var variants = []struct {
+	settings, file string
+	// except has the points that the variant does not reach, each with the reason.
+	except map[string]string
+}{
+	{settings: "SET protocol two-phase", file: "twophase.go"},
+	{settings: "SET protocol basic", file: "basic.go"},
+	{settings: "SET protocol basic; VOTE n3 NO", file: "basic.go", except: map[string]string{
+		"votes.in": "a no vote ends the voting",
+	}},
+	{settings: "SET protocol three-phase", file: "threephase.go"},
+	{settings: "SET protocol percolator", file: "anchored.go"},
+	{settings: "CLUSTER REPLICAS 3", file: "anchored.go"},
+}
+
+// checkVariants requires that every variant reaches a point of two-phase commit.
+func checkVariants(t *testing.T, p *crashpoint.Descriptor) {
+	if p.Protocol != crashpoint.TwoPhase && p.Protocol != crashpoint.AnyCommit {
+		return
+	}
+	for _, v := range variants {
+		reaches := func(s scenario) bool { return scenario{v.settings, s.script}.nodeAt(t, p.Name) != "" }
+		if v.except[p.Name] != "" || slices.ContainsFunc(scenarios[crashpoint.TwoPhase], reaches) {
+			continue
+		}
+		place := "engine/internal/commit/" + v.file
+		if p.Role == crashpoint.Participant {
+			place = "engine/internal/participant"
+		}
+		t.Errorf("after %s no node reaches it: emit it in %s, or add an exception to variants", v.settings, place)
+	}
+}
+
+func TestNewCrashPointsKeepTheTraceOfSavedRuns(t *testing.T) {
+	// Saved runs count the events of these points, so this number must never change.
+	const numAlwaysTraced = 41
+	count := 0
+	for _, p := range crashpoint.All() {
+		if !p.IsTracedOnlyIfSet {
+			count++
+		}
+	}
+	if count != numAlwaysTraced {
+		t.Errorf("set IsTracedOnlyIfSet in each new row of %s, and in no other", crashPointTable)
+	}
+}
+
+func TestCrashPointIsTracedOnlyIfSet(t *testing.T) {
+	p := crashpoint.VotesIn.Describe()
+	p.IsTracedOnlyIfSet = true
+	defer func() { p.IsTracedOnlyIfSet = false }()
+	for fault, want := range map[string]bool{
+		"": false, "KILL n1 AT acks.in": false, "KILL n1 AT votes.in": true, "BREAK votes.in": true,
+	} {
+		trace := scenario{script: transfer}.run(t, fault).sess.Cluster().Trace(0)
+		if got := slices.ContainsFunc(trace, func(e engine.TraceView) bool { return e.Event == p.Name }); got != want {
+			t.Errorf("after %q, the trace has the point: %v", fault, got)
+		}
+	}
+}
+
+// TestHelpListsTheCrashPointsThatAreSkipped checks the two lists below the table of HELP POINTS.
+func TestHelpListsTheCrashPointsThatAreSkipped(t *testing.T) {
+	const files = "helpPoints in repl/lang/help_pages.go, and docs/reference/statements.md"
+	text, _ := lang.Help("POINTS")
+	_, text, _ = strings.Cut(strings.Join(strings.Fields(text), " "), "A one-phase commit reaches only")
+	text, _, _ = strings.Cut(text, "except under")
+	ofOnePhase, ofAbort, _ := strings.Cut(text, "An abort does not reach")
+	for _, p := range crashpoint.All() {
+		prefix, _, _ := strings.Cut(p.Name, ".")
+		isIn := func(list string) bool {
+			return strings.Contains(list, p.Name) || strings.Contains(list, " "+prefix+".*")
+		}
+		if isIn(ofOnePhase) != (p.Protocol == crashpoint.AnyCommit || p.Protocol == crashpoint.OnePhase) {
+			t.Errorf("the sentence on one-phase commit is wrong for %s: correct %s", p.Name, files)
+		}
+		abortReaches := func(settings string) bool {
+			return scenario{settings, "VOTE n3 NO; " + transfer}.nodeAt(t, p.Name) != ""
+		}
+		isOnlyInBasicAbort := p.Protocol == crashpoint.TwoPhase && abortReaches("SET protocol basic") && !abortReaches("")
+		if isOnlyInBasicAbort && (!isIn(ofAbort) || !p.DiffersUnderBasic) {
+			t.Errorf("%s needs DiffersUnderBasic, and a place in the sentence on aborts: see %s", p.Name, files)
 		}
 	}
 }

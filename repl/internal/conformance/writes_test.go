@@ -1,10 +1,12 @@
 package conformance
 
 import (
+	"math"
 	"strconv"
 	"strings"
 	"testing"
 
+	"conclave/engine"
 	"conclave/internal/engineapi/operation"
 	"conclave/repl/explore"
 	"conclave/repl/internal/trait"
@@ -35,6 +37,19 @@ func TestEveryWriteConforms(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestEveryOperationHasAStatement(t *testing.T) {
+	hasStatement := map[engine.OpKind]bool{}
+	for _, row := range lang.Rows() {
+		op, _ := session.OpOf(row.Stmt)
+		hasStatement[op.Kind] = true
+	}
+	for kind := range engine.OpKind(math.MaxUint8) {
+		if word := operation.Of(kind).Word; word != "" && !hasStatement[kind] {
+			t.Errorf("%s needs a row in repl/lang/table_data.go, and a case in repl/session/internal/stmt/op.go", word)
+		}
 	}
 }
 
