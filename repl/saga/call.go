@@ -388,6 +388,9 @@ func (c *Call) followRecord() bool {
 		if c.phase == acquiring && c.hasDeadline() {
 			// An expiry that ran while this call was in flight has not seen the deadline.
 			c.env.ScheduleExpiry(c.Name, c.Known)
+			if c.mustExpire() {
+				c.Told += ", which has passed meanwhile, so the saga expires and cannot continue"
+			}
 		}
 		return c.phase == acquiring
 	case Undoing:

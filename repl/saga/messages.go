@@ -50,6 +50,12 @@ func (c *Call) Overdue(err error) error {
 	if errors.Is(err, engine.ErrLocked) {
 		code = engine.ErrLocked
 	}
+	if c.env != nil && c.turn != noTurn {
+		if latest := c.env.Latest(c.Name); latest.Turn > c.turn {
+			return view.Errorf(code, "%sThe %s has passed to %s and is %s, so %s compensates nothing more.",
+				why, c.named(), latest.Owner, latest.State, c.Owner)
+		}
+	}
 	if c.phase == aborting && !c.hasExpired {
 		return view.Errorf(code, "%sThe %s is to be cancelled, but that is not recorded yet, so "+
 			"another client can still take it over and complete it. %s.", why, c.named(), GoesOn(err))

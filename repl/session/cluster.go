@@ -191,7 +191,7 @@ func handleSet(s *Sessions, call *callState, st lang.Set) *Error {
 	}
 	s.settings = set
 	if st.Name == "gc" && s.dir != nil {
-		s.dir.gc.afterSet(s)
+		s.dir.gc.afterSet(s, call)
 	}
 	if st.Name == "protocol" {
 		call.Note(keptProtocolNote(&s.clients, set.Protocol))

@@ -35,8 +35,12 @@ func (g *folderGC) beforeStatement(s *Sessions, st lang.Stmt) bool {
 	return g.numStatements%gcCheckInterval == 0 && g.maybeEnable(s)
 }
 
-// afterSet must be called when SET has changed gc.
-func (g *folderGC) afterSet(s *Sessions) {
+// afterSet must be called after SET gc. It adds a note if that has released a stored offset.
+func (g *folderGC) afterSet(s *Sessions, call *callState) {
+	if hold, isHeld := s.jobs.OldestHold(); isHeld && s.settings.GC {
+		call.Note("unlike automatic gc, this may delete the changes after a stored offset, such as " +
+			lang.Quote(hold.Key) + ", once its service has ended; SET gc off keeps them")
+	}
 	g.isExplicit = true
 	g.retainBacklogs(s)
 }
@@ -91,14 +95,14 @@ func (hooks) TakeGCNotice(s *Sessions) string {
 	}
 	g.noticeBytes = max(size, gcThreshold)
 	key := lang.Quote(hold.Key)
-	advice := fmt.Sprintf("WHEN %s ... RESUME processes its backlog, and DELETE %s releases it",
+	advice := fmt.Sprintf("WHEN %s ... RESUME continues from it, and DELETE %s releases it",
 		hold.Service, key)
 	if hold.IsStopped {
-		advice = fmt.Sprintf("RECOVER %s processes its backlog, and WHEN %[1]s OFF; DELETE %s releases it",
+		advice = fmt.Sprintf("RECOVER %s continues from it, and WHEN %[1]s OFF; DELETE %s releases it",
 			hold.Service, key)
 	}
-	return fmt.Sprintf("the offset %s holds garbage collection back at @%d, and %s has %.1f MiB: %s",
-		key, hold.TS, s.dir.path, float64(size)/(1<<20), advice)
+	return fmt.Sprintf("the offset %s holds garbage collection back, and %s has %.1f MiB: %s",
+		key, s.dir.path, float64(size)/(1<<20), advice)
 }
 
 // diskBytes returns the size of the nodes' files.

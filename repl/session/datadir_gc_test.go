@@ -76,3 +76,7 @@ func TestGCNoticeRepeatsWhenFolderDoubles(t *testing.T) {
 		}
 	}
 }
+
+func TestExplicitGCNamesReleasedOffset(t *testing.T) {
+	checkRule(t, openLargeFolder(t), nil, "SET gc on\n+ such as when/s\nSET gc on\n- when/s")
+}

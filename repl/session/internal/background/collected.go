@@ -34,9 +34,13 @@ func (r *Runner) checkCollected(c *consumer, b warning.Backlog) warning.Warning 
 		return warning.CollectedBacklog(b)
 	case b.MayHaveLostWrites && strings.Contains(lang.Canonical(c.When), "{old}"):
 		return warning.CollectedOldValues(b)
-	case !isComplete && b.CollectedUpTo > b.Offset:
-		r.notes = append(r.notes, fmt.Sprintf("no change is known to be lost, but gc has reached @%d: "+
-			"with SET gc on, a key that was deleted since @%d leaves no trace", b.CollectedUpTo, b.Offset))
+	case isComplete, b.CollectedUpTo <= b.Offset:
+	case r.retention.isOn:
+		r.notes = append(r.notes, "automatic gc keeps every unprocessed change; a deletion can be "+
+			"missing only if an earlier run had SET gc on, or was of an older release")
+	default:
+		r.notes = append(r.notes, fmt.Sprintf("no change is known to be lost, but a key that was "+
+			"deleted between @%d and @%d may have been collected", b.Offset, b.CollectedUpTo))
 	}
 	return warning.Warning{}
 }

@@ -38,10 +38,11 @@ type job struct {
 	done       bool
 	cancelling bool
 
-	commits   []uint64          // the transactions that have committed, or may have
-	commit    engine.CommitInfo // of the latest COMMIT, if it succeeded
-	violation error             // an INVARIANT that one of them violated
-	note      string            // set if the client's home node did not coordinate
+	commits    []uint64          // the transactions that have committed, or may have
+	commit     engine.CommitInfo // of the latest COMMIT, if it succeeded
+	unanswered []backend.Txn     // the attempts that ended with an unknown outcome
+	violation  error             // an INVARIANT that one of them violated
+	note       string            // set if the client's home node did not coordinate
 
 	failures  int   // consecutive attempts for which the program returned once.Retry
 	began     int64 // when the first of them began
@@ -187,6 +188,9 @@ func (j *job) Retry(stage retry.Stage, err error) bool {
 	if err != errNoWrites {
 		if stage == retry.Committing {
 			err = j.recordCommit(err)
+		}
+		if once.Unknown(err) {
+			j.unanswered = append(j.unanswered, j.txn)
 		}
 		j.err, next = err, j.program.Ended(err)
 		j.lock.update(j.runner.cluster, err)

@@ -145,8 +145,8 @@ func (run *SagaRun) prepareRead(record string) error {
 		return nil
 	}
 	// If the name has been used again, the record no longer shows how this run has ended.
-	hasCommitted := func(txn uint64) bool { return cluster.Outcome(txn) == view.OutcomeCommitted }
-	if slices.ContainsFunc(run.job.commits, hasCommitted) {
+	hasCommitted := func(txn backend.Txn) bool { return cluster.Outcome(txn.ID()) == view.OutcomeCommitted }
+	if slices.ContainsFunc(run.job.unanswered, hasCommitted) {
 		sagaHooks.ConfirmEnd(run.call)
 	}
 	return nil
@@ -166,10 +166,15 @@ func (run *SagaRun) hasOtherCancel() bool {
 // sagaEnding is how a saga ended, or last failed. The saga's record does not say that.
 type sagaEnding struct {
 	turn     int
-	lastTxn  uint64 // of the statement that ended it or failed
+	lastTxn  uint64        // of the statement that ended it or failed
+	deadline time.Duration // if the saga has expired
 	state    saga.State
 	numSteps int // that were done, and not compensated
 	text     string
+}
+
+func expiredEnding(record *saga.Record) sagaEnding {
+	return sagaEnding{turn: record.Turn, state: saga.Undone, deadline: record.Deadline}
 }
 
 // noteEnding keeps the result of a statement that has ended its saga, or has failed.
@@ -184,7 +189,7 @@ func (run *SagaRun) noteEnding() {
 		return
 	}
 	if known.Expired && known.State == saga.Undone { // the record says how it ended
-		endings[call.Name] = sagaEnding{turn: known.Turn, state: known.State}
+		endings[call.Name] = expiredEnding(known)
 		return
 	}
 	if earlier := endings[call.Name]; earlier.turn == known.Turn && earlier.state.Over() {
@@ -207,6 +212,8 @@ func (run *SagaRun) noteEnding() {
 
 func (run *SagaRun) jobDone() {
 	r := run.job.runner
+	// Several jobs can compensate one saga. Only the first to finish reports its expiry.
+	isReported := r.endings[run.call.Name] == expiredEnding(&run.call.Known)
 	run.noteEnding()
 	r.retireDeadline(run.call.Handle)
 	if run.call.Known.Turn < run.deadline.turn {
@@ -219,6 +226,7 @@ func (run *SagaRun) jobDone() {
 	}
 	switch r.rememberSaga(run.call.Handle); {
 	case run.call.Err == nil && run.call.Told == "": // an expiry has found nothing to do
+	case run.call.Err == nil && isReported:
 	case run.call.Err == nil:
 		r.notes = append(r.notes, run.call.Told)
 	case !once.IsConflict(run.call.Err): // otherwise another session has taken over the saga
@@ -348,7 +356,7 @@ func (run *SagaRun) InFlight() backend.Ticket { return run.job.ticket }
 // Done reports whether the statement has its result.
 func (run *SagaRun) Done() bool { return run.returned }
 
-// Txn returns the latest transaction that the statement began.
+// Txn returns the latest transaction that the statement began or, after Cancel, that may have committed.
 func (run *SagaRun) Txn() backend.Txn { return run.job.txn }
 
 // Take stores the statement's error and completion time in e.
@@ -386,6 +394,8 @@ func (run *SagaRun) Cancel() error {
 	run.job.runner.jobs.remove(&run.job)
 	run.returned = true
 	if err == nil && run.call.Unsure() {
+		// The result is about the attempt that may have committed, not the retry that is rolled back.
+		run.job.txn = run.job.unanswered[len(run.job.unanswered)-1]
 		return view.Errorf(engine.ErrOutcomeUnknown, "%s may have committed: check SAGAS later.",
 			run.call.Doing())
 	}
