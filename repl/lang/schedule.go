@@ -72,7 +72,11 @@ func hasValidStatement(stmts []Statement) bool {
 
 // isBareSchedule reports whether a line, which has parsed to stmts, is a schedule without a keyword.
 func isBareSchedule(line string, stmts []Statement) bool {
-	if hasValidStatement(stmts) || !notation.NamesTxn(line) {
+	isMisspeltSQL := func(st Statement) bool {
+		bad, isInvalid := st.Node.(Invalid)
+		return isInvalid && bad.Err.InSQL && bad.Err.Meant != ""
+	}
+	if hasValidStatement(stmts) || slices.ContainsFunc(stmts, isMisspeltSQL) || !notation.NamesTxn(line) {
 		return false
 	}
 	steps, _ := notation.ParsePlay(line, "")

@@ -121,7 +121,7 @@ func (s *Sessions) missingWriteOf(c *client, st lang.Stmt, text string, cause wa
 
 // allowRetry lets a fix make a missing write of session c by running st.
 func (s *Sessions) allowRetry(c *client, missing *warning.MissingWrite, st lang.Stmt) {
-	if c.accepts(st) {
+	if c.accepts(st) && !c.missing.now.IsFull() {
 		missing.CanRetry = true
 		missing.Uses = s.keysUsedBy(c, st)
 		s.clients.mayHaveRetries = true

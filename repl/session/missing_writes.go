@@ -137,7 +137,7 @@ func (s *Sessions) trackWrites(c *client, r *Result) {
 	case !c.canCommit() || r.Txn != c.TxnName():
 	case r.Error != nil:
 		s.addFailedWrite(c, r)
-	case len(c.missing.now) > 0:
+	case len(c.missing.now) > 0 && !c.missing.now.IsFull():
 		if s.clients.mayHaveRetries {
 			c.missing.now = c.missing.now.AfterUse(r.Statement, s.keysUsedBy(c, r.Stmt))
 		}

@@ -263,3 +263,20 @@ func TestMissingWritesAddNoAllocations(t *testing.T) {
 		t.Errorf("an INSERT has %v allocations after one failed write, and %v after 150", one, many)
 	}
 }
+
+// Correcting the writes that fit in the list must not hide the one that did not fit.
+func TestFullListOfMissingWritesStillWarns(t *testing.T) {
+	const numListed = 200
+	u := &typist{sess: newOnEngine(t, Config{})}
+	u.enter(notPasted, "BEGIN")
+	for i := range numListed + 1 {
+		u.enter(notPasted, fmt.Sprintf("CPUT k%d old new", i))
+	}
+	for i := range numListed {
+		u.enter(notPasted, fmt.Sprintf("PUT k%d new", i))
+	}
+	u.enter(notPasted, "COMMIT")
+	if got := fmt.Sprint(u.warnings); !strings.Contains(got, "too many to check") {
+		t.Errorf("the warnings are %s", got)
+	}
+}

@@ -45,9 +45,13 @@ type MissingWrites []*MissingWrite
 // maxMissingWrites bounds the work of each later write.
 const maxMissingWrites = 200
 
+// IsFull reports whether the list may lack some failed writes. It then cannot show that all of them have
+// been corrected, so later writes need not be compared with it.
+func (list MissingWrites) IsFull() bool { return len(list) == maxMissingWrites }
+
 // Add returns the list with w, which replaces an earlier attempt at the same write.
 func (list MissingWrites) Add(w *MissingWrite) MissingWrites {
-	if len(list) == maxMissingWrites {
+	if list.IsFull() {
 		return list
 	}
 	w.analyze()
@@ -74,12 +78,7 @@ func (list MissingWrites) After(done *Write) MissingWrites {
 	}
 	done.analyze()
 	corrects := func(w *MissingWrite) bool { return w.remainderAfter(done) != w }
-	candidates := list
-	// Only a script fills the list. If it corrects its writes at all, it begins with the first or the last.
-	if len(list) == maxMissingWrites {
-		candidates = MissingWrites{list[0], list[len(list)-1]}
-	}
-	if !slices.ContainsFunc(candidates, corrects) {
+	if !slices.ContainsFunc(list, corrects) {
 		return list
 	}
 	var rest MissingWrites
@@ -140,12 +139,16 @@ func (list MissingWrites) Describe() string {
 	if slices.ContainsFunc(list, func(w *MissingWrite) bool { return w.Cause == Skipped }) {
 		verbs = append(verbs, "did not run")
 	}
-	return phrase.And(names) + ", which " + phrase.Or(verbs)
+	text := phrase.And(names) + ", which " + phrase.Or(verbs)
+	if list.IsFull() {
+		text += " (too many to check for retries)"
+	}
+	return text
 }
 
 func (list MissingWrites) countFrom(first int) string {
 	count := phrase.Count(len(list)-first, "more write")
-	if len(list) == maxMissingWrites {
+	if list.IsFull() {
 		return "at least " + count
 	}
 	return count
@@ -156,7 +159,7 @@ func (list MissingWrites) countFrom(first int) string {
 func (list MissingWrites) Completion(repairs []string, end string) *Fix {
 	statements := slices.Clone(repairs)
 	for _, w := range list {
-		if !w.CanRetry || len(list) == maxMissingWrites {
+		if !w.CanRetry || list.IsFull() {
 			return &Fix{Statements: []string{"ROLLBACK"}, Undoes: true, Caution: "The fix discards the whole transaction."}
 		}
 		statements = append(statements, w.Text)
