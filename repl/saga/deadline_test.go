@@ -135,3 +135,15 @@ func BenchmarkOverdueSagas(b *testing.B) {
 		})
 	}
 }
+
+// A SAGA that returns after its deadline starts a second expiry.
+func TestExpiryIsReportedOnce(t *testing.T) {
+	var notes []string
+	const script = "KILL n3 AT onephase.logged; SAGA s TIMEOUT 5s; ADVANCE 10s; RECOVER n3"
+	for _, result := range start(t, 1).exec(script) {
+		notes = append(notes, result.Notes...)
+	}
+	if strings.Count(strings.Join(notes, "\n"), "saga s expired") != 1 {
+		t.Errorf("the notes are %q", notes)
+	}
+}
