@@ -86,6 +86,20 @@ func TestRecoveryShowsTheCheckpointThatItHasLoaded(t *testing.T) {
 	// The scene no longer has the records that follow the checkpoint.
 	s.enter(strings.Repeat("INCR nickel; ", 14)+"KILL n2", "RECOVER n2")
 	s.partShows("n2", "WAL", "● checkpoint", "● START")
+	s.shows(" between")
+}
+
+func TestBorderCountsTheRecordsInAGap(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24).enter("SAGA trip", "DO PUT car ann UNDO DELETE car")
+	s.enter("DO PUT room ann UNDO DELETE room", "KILL n2", "SAGA CANCEL").shows(", 1 between")
+}
+
+func TestBorderNamesRecordsBesideAnotherCount(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24).enter("SET mode pessimistic", "MSET a 1 b 2 c 3 d 4 z 9")
+	s.enter("a: BEGIN; PUT a 5; PUT b 5; PUT c 5", "b: BEGIN; PUT z 1; PUT a 6", "c: PUT b 9")
+	s.enter("TXNS").shows("+1 phase, +3 records")
 }
 
 func TestOmittedCheckpointIsCounted(t *testing.T) {

@@ -33,7 +33,7 @@ var (
 	versionItem      = regexp.MustCompile(`([^\s=]+)(?: committed)? (@\d+)`)
 	intentItem       = regexp.MustCompile(`^(\S+?)(?: by ` + txnName + `,)? uncommitted`)
 	omittedRows      = regexp.MustCompile(`… (\d+) more`)
-	briefRecordCount = regexp.MustCompile(`(\+\d+)(, \d+)? (newer|older)`)
+	briefRecordCount = regexp.MustCompile(`(\+\d+)(, \d+)? (newer|older|between)`)
 	countedLocks     = regexp.MustCompile(`^… (\d+) locks?$`)
 	newerRecords     = regexp.MustCompile(`(\d+) newer`)
 	omittedItem      = regexp.MustCompile(

@@ -96,7 +96,11 @@ func (c *card) drawParts(a canvas.Area, t tableRows, top int) omissions {
 				c.drawEntry(a, entries[i], y, rows)
 				y += rows
 				if part(pt) == walPart {
+					omitted.numRecordsBetween += omitted.numNewerRecords
 					omitted.numNewerRecords = 0
+				}
+				if entries[i] == c.checkpointEntry {
+					omitted.numNewerRecords = n.LogBefore
 				}
 				continue
 			}
@@ -144,6 +148,7 @@ type omissions struct {
 	hasCheckpoint       bool
 	hasOnlyOlderRecords bool // the omitted records all precede those that the card shows
 	numNewerRecords     int  // of the omitted records, those that follow all that the card shows
+	numRecordsBetween   int  // of the omitted records, those between two rows of the card
 }
 
 // describe returns a note such as "+2 keys, +3 older records" in w cells, or "" if nothing is
@@ -159,7 +164,12 @@ func (o omissions) describe(w, widthAfterJoint int) string {
 		count := "+" + phrase.Count(n, partNames[pt].noun)
 		longCount := count
 		if part(pt) == walPart {
-			count, longCount = o.describeRecords()
+			var brief string
+			brief, longCount = o.describeRecords()
+			// Beside a count of keys, a number without a noun would seem to count keys too.
+			if o.counts == [numParts]int{walPart: n} {
+				count = brief
+			}
 		}
 		counts = append(counts, count)
 		longCounts = append(longCounts, longCount)
@@ -178,14 +188,14 @@ func (o omissions) describe(w, widthAfterJoint int) string {
 	}
 	full := strings.Join(longCounts, ", ")
 	sum := fmt.Sprint("+", total)
-	if o.numNewerRecords > 0 {
+	if o.numNewerRecords+o.numRecordsBetween > 0 {
 		return longestFit(w, full, list, sum+" not shown", sum)
 	}
 	return longestFit(w, full+" not shown", full, list, sum+" not shown", sum)
 }
 
-// describeRecords returns two wordings for the omitted records. Both say whether the log goes on,
-// since a log that seems to end in PREPARED reads as being in doubt.
+// describeRecords returns two wordings for the omitted records. Both say where in the log they
+// are, since the rows that remain would read as its whole tail.
 func (o omissions) describeRecords() (short, long string) {
 	n, numNewer := o.counts[walPart], o.numNewerRecords
 	count := "+" + phrase.Count(n, "record")
@@ -195,11 +205,13 @@ func (o omissions) describeRecords() (short, long string) {
 	case numNewer > 0:
 		newer := fmt.Sprintf(", %d newer", numNewer)
 		return fmt.Sprint("+", n, newer), count + newer
-	case o.hasOnlyOlderRecords && o.counts == [numParts]int{walPart: n}:
-		// Beside a count of keys, this would seem to count keys too.
-		return fmt.Sprintf("+%d older", n), "+" + phrase.Count(n, "older record")
+	case o.numRecordsBetween == n:
+		return fmt.Sprintf("+%d between", n), count + " between"
+	case o.numRecordsBetween > 0:
+		between := fmt.Sprintf(", %d between", o.numRecordsBetween)
+		return fmt.Sprint("+", n, between), count + between
 	case o.hasOnlyOlderRecords:
-		return count, "+" + phrase.Count(n, "older record")
+		return fmt.Sprintf("+%d older", n), "+" + phrase.Count(n, "older record")
 	}
 	return count, count
 }

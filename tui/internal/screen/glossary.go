@@ -116,6 +116,7 @@ var glossary = []term{
 	{"WAL", "the write-ahead log"},
 	{"+<n> older", "records before these"},
 	{"<n> newer", "records after these"},
+	{"<n> between", "records among these"},
 	{"LSN|lsn", "a log record's number"},
 	{"●", "a log record on disk"},
 	{"○", "a record not on disk yet"},
