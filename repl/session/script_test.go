@@ -108,7 +108,8 @@ func TestExpectMismatchMessages(t *testing.T) {
 		{"GET x => 3", value("3"), nil, ""},
 		{"GET x => OK", value("3"), nil, ""},
 		{"GET x => NIL", engine.Result{}, nil, ""},
-		{"GET x => NIL", value("NIL"), nil, `expected NIL, but GET x returned "NIL".`},
+		{"GET x => NIL", value("NIL"), nil, `expected NIL, but GET x returned "NIL". ` +
+			`NIL is a keyword. To compare the value, put it in quotes: => "NIL"`},
 		{`GET x => "NIL"`, value("NIL"), nil, ""},
 		{`GET x => "NIL"`, engine.Result{}, nil,
 			`expected "NIL", but GET x found no value (NIL).`},
