@@ -343,7 +343,9 @@ func (c *classifier) recordTopic(i int) topic {
 // isPlayingSecondPhase reports whether a statement still plays, and the outcome of an event's
 // transaction has been sent. The messages in flight then need the rows of the first phase.
 func (c *classifier) isPlayingSecondPhase(i int) bool {
-	sendsOutcome := func(o event) bool { return o.Txn == c.events[i].Txn && bringsOutcome(&o) }
+	sendsOutcome := func(o event) bool {
+		return o.Txn == c.events[i].Txn && !o.IsOfOtherTxn && bringsOutcome(&o)
+	}
 	return c.isPlaying && slices.ContainsFunc(c.events[i:], sendsOutcome)
 }
 
