@@ -127,8 +127,8 @@ func (p *painter) resultLines(h int) (lines []displayLine, hidden int) {
 		done = joinResults(done, w-cols.statementColumn())
 	}
 	// The results are added from the last one up. Those that remain in done are not shown.
-	// A wait that has just begun, or the sentence of a pause, takes the place of the last result.
-	isSuperseded := countNew(done) == 0 && (countNew(waiting) > 0 || StopSentence(p.s) != "")
+	// A later statement that waits, or the sentence of a pause, takes the place of the last result.
+	isSuperseded := countNew(done) == 0 && (hasLaterWait(done, waiting) || StopSentence(p.s) != "")
 	if n := len(done) - 1; n >= 0 && !isSuperseded {
 		// Each earlier new result keeps a row, if possible.
 		numEarlierNew := max(countNew(done)-1, 0)
@@ -165,6 +165,13 @@ func (p *painter) resultLines(h int) (lines []displayLine, hidden int) {
 		hidden += r.numJoined
 	}
 	return lines, hidden
+}
+
+// hasLaterWait reports whether a wait has just begun, or the session of the last result is waiting.
+func hasLaterWait(done, waiting []resultRow) bool {
+	return slices.ContainsFunc(waiting, func(r resultRow) bool {
+		return r.IsNew || (len(done) > 0 && r.Session == done[len(done)-1].Session)
+	})
 }
 
 // isExplainedAbove reports whether the divider gives the reason for an unknown outcome.
