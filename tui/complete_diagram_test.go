@@ -53,6 +53,7 @@ func (e *expectation) expectPrepared(record *fact) {
 	if isParticipant {
 		f := e.add(inDiagram, "record", supporting, "PREPARED on "+record.Node, "")
 		f.items = []func(item) bool{isDrawn}
+		e.joinRound(f)
 		// While the second phase plays, the table does not move for a record of the first.
 		if e.isPaused && (e.hasEvent(announcesCommit) || e.hasEvent(announcesAbort)) {
 			f.level = background
@@ -65,6 +66,16 @@ func (e *expectation) expectPrepared(record *fact) {
 	}
 	if slices.ContainsFunc(e.trace, isLaterCrash) {
 		e.addRank(inDiagram, supporting).items = []func(item) bool{isDrawn}
+	}
+}
+
+// joinRound gives a row to each record that equals f. A node that leads two ranges has two, and the
+// diagram shows both or none.
+func (e *expectation) joinRound(f *lectureFact) {
+	isOther := func(o *lectureFact) bool { return o.place != f.place || o.text != f.text }
+	round := slices.DeleteFunc(slices.Clone(e.facts), isOther)
+	for _, record := range round {
+		record.numRoundRows = len(round)
 	}
 }
 

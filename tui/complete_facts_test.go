@@ -95,7 +95,7 @@ type expectation struct {
 	trace       []engine.TraceView
 	facts       []*lectureFact
 	isPaused    bool   // a statement is in flight
-	isSaga      bool   // the picture is a saga's, so the cards single out no transaction
+	isSaga      bool   // a saga is in focus, so the cards single out no transaction
 	actionStart uint64 // the first event of the last key press
 	// related has the transactions that share the focus, such as one that has blocked txn.
 	related     []uint64
@@ -125,7 +125,7 @@ func (s *harness) expectFacts(before lectureMark, p *page) *expectation {
 	}
 	e.related = s.m.displayedScene().Step.Focus.Txns
 	e.isPaused = s.m.hasLineInFlight()
-	e.isSaga = p.isSaga
+	e.isSaga = s.m.scene.Saga != nil
 	e.actionStart = s.m.scene.Step.From
 	e.relatedKeys = s.m.scene.Step.Focus.Keys
 	e.ranges = e.c.RangeViews()
