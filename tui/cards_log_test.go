@@ -110,3 +110,9 @@ func TestOmittedCheckpointIsCounted(t *testing.T) {
 	}
 	s.shows("+checkpoint").hides("● checkpoint")
 }
+
+func TestLogLeavesTheRowsOfAReplicatedCommit(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 40).enter("CLUSTER REPLICAS 3", "PUT bob 1")
+	s.enter("BEGIN; PUT bob 2; PUT zoe 3; COMMIT").showsEveryRecord().drawsRows("↺ PREPARE", "↺ YES")
+}

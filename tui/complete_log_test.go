@@ -48,7 +48,8 @@ func (p *page) numSpareRowsInTable() (n int) {
 }
 
 // numSpareRowsBelowTable counts the surplus old results, and the blank rows that neither the results
-// nor the picture of a commit would fill. A commit's diagram fills a third of the screen.
+// nor the picture of a commit would fill. A commit's diagram fills a third of the screen, and two
+// rows more with replicas.
 func (p *page) numSpareRowsBelowTable() int {
 	// The divider, the last result, the footer and the prompt.
 	const otherTextRows = 4
@@ -58,9 +59,13 @@ func (p *page) numSpareRowsBelowTable() int {
 	picture := slices.Concat(diagram, otherPicture)
 
 	pictureRows := len(picture) - countBlank(picture)
-	if p.isSaga {
+	replicas, _ := p.at(place{"n1", "replicas"})
+	switch {
+	case p.isSaga:
 		pictureRows = sagaRows
-	} else {
+	case len(replicas) > 0:
+		pictureRows = max(pictureRows, p.height/3+2)
+	default:
 		pictureRows = max(pictureRows, p.height/3)
 	}
 	textRows := max(len(text)-countBlank(text), otherTextRows+numOldResults)

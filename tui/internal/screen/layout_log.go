@@ -133,7 +133,13 @@ func (p *painter) pictureRowsInCommit() int {
 	}
 	// These rows hold every event of a two-phase commit on three nodes.
 	const wholeDiagramRows = 18
-	return min(p.c.H/3, wholeDiagramRows)
+	rows := min(p.c.H/3, wholeDiagramRows)
+	// With replicas, the diagram also has the AppendEntries of the decision.
+	const replicationRows = 2
+	if p.s.Groups != nil {
+		rows += replicationRows
+	}
+	return rows
 }
 
 // shortTextRows returns the height of a text that has one new result and the old results. Further
