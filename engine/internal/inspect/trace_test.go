@@ -378,9 +378,9 @@ func TestTraceOfStatements(t *testing.T) {
 	x.Pessimistic = true
 	old, empty := "v", ""
 	for op, want := range map[*txn.Op]payload{
-		{Kind: view.OpCPut, New: &old}:              {ExpectsNil: true},
-		{Kind: view.OpCPut, Old: &empty}:            {},
-		{Kind: view.OpCPut, Old: &old, New: &empty}: {Expected: "v"},
+		{Kind: view.OpCPut, New: &old}:              {ExpectsNil: true, Writes: view.ListOf(view.Write{Value: "v"})},
+		{Kind: view.OpCPut, Old: &empty}:            {Writes: view.ListOf(view.Write{Deleted: true})},
+		{Kind: view.OpCPut, Old: &old, New: &empty}: {Expected: "v", Writes: view.ListOf(view.Write{})},
 		{Kind: view.OpScan, To: "b", Limit: 300, Lock: view.Exclusive, IfLocked: view.NoWait}: {
 			To: "b", Limit: 300, LockClause: "FOR UPDATE NOWAIT",
 		},
@@ -391,7 +391,8 @@ func TestTraceOfStatements(t *testing.T) {
 		want.Protocol = uint8(protocol.Percolator)
 		want.Isolation = "read-committed"
 		want.Mode = view.ModePessimistic
-		h.AddStatement(trace.Header{What: effect.Submitted}, &view.Facts{}, &x, op)
+		facts := op.Facts()
+		h.AddStatement(trace.Header{What: effect.Submitted}, &facts, &x, op)
 		if got := h.last(); got.Payload != want || got.Kind != effect.Submitted {
 			t.Errorf("%+v has %+v, want %+v", op, got, want)
 		}
