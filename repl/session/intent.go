@@ -28,7 +28,7 @@ func opsOf(st lang.Stmt) (ops []engine.Op) {
 			ops = append(ops, engine.Op{Kind: engine.OpGet, Key: key})
 		}
 	case lang.Exists:
-		return opsOf(lang.MGet{Keys: st.Keys})
+		return opsOf(lang.MGet(st))
 	case lang.Do:
 		for _, write := range slices.Concat(st.Writes, st.Undo) {
 			ops = append(ops, opsOf(write)...)

@@ -41,7 +41,8 @@ func (call *callState) checkHandWritten(s *Sessions, st lang.Stmt) {
 	valueOf := func(key string) string { return s.peek(call.client, key) }
 	isSeen := map[string]bool{}
 	for _, op := range opsOf(st) {
-		isIncrement := operation.Of(op.Kind).Has(operation.FieldBy) && op.Key != ""
+		isValidKey := op.Key != "" && len(op.Key) <= lang.MaxKey
+		isIncrement := operation.Of(op.Kind).Has(operation.FieldBy) && isValidKey
 		if isIncrement && !isSeen[op.Key] && valueOf(op.Key) == "" {
 			call.Warn(warning.ForNewCounter(op.Key, s.cluster.Keys("", maxCompared), valueOf))
 		}
