@@ -70,6 +70,8 @@ type Call struct {
 	phase    phase
 	timeout  time.Duration // of SAGA name TIMEOUT
 	isExpiry bool          // the call has no client: it compensates the saga at its deadline
+	// resetter is set for a SAGA name that observes deadlines.
+	resetter deadlineResetter
 	// isRepeat is set for an expiry whose predecessor did not find the record that it was due for.
 	isRepeat bool
 

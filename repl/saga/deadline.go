@@ -15,6 +15,12 @@ import (
 // SAGA END and the expiry both read and write the record, so only one of them can commit. An END
 // that has read the record before the deadline may still be that one.
 
+// deadlineResetter is told of each deadline that SAGA name stores.
+type deadlineResetter interface {
+	// ResetDeadline makes environment.Deadline return the stored deadline for a turn and all later ones.
+	ResetDeadline(name string, turn int)
+}
+
 // environment is what a saga with a deadline needs to know besides its record.
 type environment interface {
 	// Now returns the virtual time.
@@ -24,8 +30,6 @@ type environment interface {
 	Deadline(name string, r Record) time.Duration
 	// Latest returns the latest record of a saga that is known without a transaction.
 	Latest(name string) Record
-	// ResetDeadline makes Deadline return the stored deadline for a turn and all later ones.
-	ResetDeadline(name string, turn int)
 	// ScheduleExpiry arranges for the expiry to run at the deadline of a record.
 	ScheduleExpiry(name string, r Record)
 }
@@ -128,7 +132,7 @@ func (c *Call) setDeadline() {
 	if isNew {
 		c.next.Timeout = c.timeout
 		c.next.Deadline = c.env.Now() + c.timeout
-		c.env.ResetDeadline(c.Name, c.next.Turn)
+		c.resetter.ResetDeadline(c.Name, c.next.Turn)
 	}
 	c.Told += deadlineText(c.next, isNew)
 	// The write may commit without a reply, so the expiry is scheduled before it.

@@ -15,8 +15,8 @@ func Internal(hooktype.Key) hooks { return hooks{} }
 
 // Take is like the function Take, for a client that observes deadlines. timeout is 0 for a SAGA
 // without TIMEOUT.
-func (hooks) Take(env environment, name, owner string, timeout time.Duration) *Call {
-	return &Call{Handle: &Handle{Name: name, Owner: owner, env: env}, timeout: timeout}
+func (hooks) Take(env environment, resetter deadlineResetter, name, owner string, timeout time.Duration) *Call {
+	return &Call{Handle: &Handle{Name: name, Owner: owner, env: env}, timeout: timeout, resetter: resetter}
 }
 
 // Expire returns the call that compensates a saga if its deadline has passed. isRepeat means that an

@@ -102,7 +102,7 @@ func (r *Runner) newSagaCall(c *stmt.Client, st lang.Stmt) (*saga.Call, *result.
 func (r *Runner) takeSaga(c *stmt.Client, st lang.Saga) (call *saga.Call, _ *result.Error) {
 	switch {
 	case r.cluster != nil:
-		call = sagaHooks.Take(sagaEnv{r}, st.Name, c.Name, st.Timeout.D)
+		call = sagaHooks.Take(sagaEnv{r}, sagaEnv{r}, st.Name, c.Name, st.Timeout.D)
 	case st.HasTimeout:
 		return nil, errs.New(errcode.Unsupported, "TIMEOUT needs the simulated cluster: on a real "+
 			"database, nothing would compensate the saga once conclave has exited.").
