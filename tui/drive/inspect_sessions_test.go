@@ -369,9 +369,15 @@ func (in *inspection) wantResult(r *session.Result, isNew bool) detail.Result {
 			return e.Txn == idOf(r.Txn)
 		})
 		hasReminder := slices.ContainsFunc(detail.FactsOf(&in.s.Step).Warnings, func(warning string) bool {
+			// The advice to retry is outdated once a crash or a wound has aborted the transaction.
+			if txn := idOf(r.Txn); in.unfinished(txn).State == view.TxnFailed {
+				return strings.HasPrefix(warning, in.name(txn)+" is lost")
+			}
 			return strings.Contains(warning, " is still open without ") && strings.Contains(warning, r.Statement)
 		})
-		if hasReminder && strings.Contains(r.Error.Advice, "without this write") {
+		isFailedWrite := strings.Contains(r.Error.Advice, "without this write") ||
+			strings.Contains(r.Error.Advice, "is lost, with all its writes")
+		if hasReminder && isFailedWrite {
 			row.Detail = cut(strings.TrimSuffix(r.Error.Message, r.Error.Advice), maxDetailLen)
 		}
 		row.Detail = onlyIf(!isVictim, row.Detail)
