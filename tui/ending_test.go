@@ -247,6 +247,11 @@ func TestEndingKeepsWhatMatters(t *testing.T) {
 		hides("… …", "main…")
 }
 
+func TestReplicatedOnePhaseCommitShowsItsMajority(t *testing.T) {
+	t.Parallel()
+	newHarness(t, "", 80, 24).enter("CLUSTER REPLICAS 3", "PUT bob 1").drawsRows("on a majority")
+}
+
 func TestDiagramHasWhatTheVerdictCites(t *testing.T) {
 	t.Parallel()
 	const (

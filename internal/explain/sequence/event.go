@@ -38,6 +38,7 @@ type Event struct {
 	Origin, Cause uint64
 
 	IsCatchUp     bool // it brings a replica the entries that it has missed
+	IsMajority    bool // the Note says that a majority of replicas has an entry
 	IsLostInCrash bool // the Message ends at EndSeq, the crash of its receiver, and never arrives
 	IsOfOtherTxn  bool // the message is about another transaction, such as a lock holder
 	IsUnforced    bool // nothing waits for the sync of the record

@@ -126,7 +126,7 @@ func (col *collector) markDurable(v *engine.TraceView) {
 			continue
 		}
 		if r.IsEntry() {
-			col.mark(v, Note, Routine, "on a majority", "majority")
+			col.mark(v, Note, Routine, "on a majority", "majority").IsMajority = true
 		}
 		if r == col.model.CommitPoint() {
 			col.mark(v, CommitPoint, Success, "commit point")

@@ -318,6 +318,8 @@ func (c *classifier) recordTopic(i int) topic {
 		return topicDecision
 	case isAbortInAccount && (c.isPartialCommit || c.decidesAlone(i) || c.isSourceOfOutcome(i)):
 		return topicDecision
+	case isAbortInAccount && c.followsUncitedVerdict(i):
+		return topicDecision
 	case isOutcome && e.IsInAccount() && !c.showsOutcomeOn(e.From, e.Txn):
 		return topicOutcome
 	case e.Type == view.RecordPrecommitted && slices.ContainsFunc(c.events[i:], takesOver):
@@ -361,6 +363,17 @@ func (c *classifier) isSourceOfOutcome(i int) bool {
 	}
 	isFirst := !slices.ContainsFunc(c.events[:i], hasDecided)
 	return isFirst && slices.ContainsFunc(c.events[i:], passesOn)
+}
+
+// followsUncitedVerdict reports whether a record follows its node's note of an abort, and the account
+// cites only the record. It does so where a request rolls back Percolator's primary lock.
+func (c *classifier) followsUncitedVerdict(i int) bool {
+	if i == 0 {
+		return false
+	}
+	record, note := &c.events[i], &c.events[i-1]
+	isOwnNote := note.Kind == sequence.Note && note.From == record.From && note.Txn == record.Txn
+	return isOwnNote && isVerdictOfAbort(note) && !note.IsInAccount()
 }
 
 // isLastBeforeCrash reports whether a record is the last act of its node before a crash that has
@@ -417,7 +430,7 @@ func (c *classifier) noteTopic(i int) topic {
 		return topicTakeover
 	case isNewLeader:
 		return topicCause
-	case c.isAtCommitPoint(i):
+	case c.isAtCommitPoint(i), e.IsMajority && c.commitsInOnePhase(e.Txn):
 		return topicMajority
 	case e.IsRemark():
 		return topicRemark
@@ -435,6 +448,13 @@ func (c *classifier) isAtCommitPoint(i int) bool {
 	}
 	next := &c.events[i+1]
 	return next.Kind == sequence.CommitPoint && next.Seq == c.events[i].Seq
+}
+
+// commitsInOnePhase reports whether a transaction's only log entry is also its decision.
+func (c *classifier) commitsInOnePhase(txn uint64) bool {
+	return slices.ContainsFunc(c.events, func(e event) bool {
+		return e.Txn == txn && e.Type == view.MsgOnePhase
+	})
 }
 
 // precedesAbortNote reports whether the next event is a note that says as much, as "aborts: no
