@@ -68,6 +68,78 @@ func TestTableRegainsItsRowsAfterTheWaitForGraph(t *testing.T) {
 	}
 }
 
+func TestTableRegainsItsRowsAfterTheCommitOfADeadlocksSurvivor(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24).enter("MSET apple 3 lime 4 yam 5", "MSET apple 2 yam 6")
+	before := s.enter("SET mode locking").bottomOfTable()
+	s.enter("a: BEGIN; PUT apple 1", "b: BEGIN; PUT yam 1", "a: PUT yam 2", "b: PUT apple 2")
+	if s.enter("a: COMMIT", "b: ROLLBACK", "PUT lime 9").bottomOfTable() < before {
+		t.Errorf("the table ended in row %d:\n%s", before, s.screen())
+	}
+}
+
+func TestLogUsesTheReservedRowsFromAFaultToTheNextCommit(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 40)
+	for range 3 {
+		s.enter("MSET bob 1 zoe 2")
+	}
+	before := s.enter("PUT bob 2", "PUT bob 3").shows("+2 records").bottomOfTable()
+	s.enter("KILL n1").showsEveryRecord().enter("RECOVER n1").showsEveryRecord()
+	s.partShows("n1", "notes", "replayed")
+	s.enter("GET zoe").showsEveryRecord().enter("PUT zoe 3").showsEveryRecord()
+	if s.start("MSET bob 2 zoe 4", 0); s.bottomOfTable() != before {
+		t.Errorf("the table ended in row %d:\n%s", before, s.screen())
+	}
+}
+
+func TestReplicasShowEveryRecordThroughAnElection(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 40).enter("CLUSTER REPLICAS 3", "PUT bob 1", "MSET bob 2 zoe 3")
+	for _, line := range []string{"GET zoe", "KILL n1", "ADVANCE 1s", "PUT bob 4", "RECOVER n1"} {
+		s.enter(line).showsEveryRecord()
+	}
+}
+
+func TestOldRecordsDoNotDisplaceTheReplicas(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 40).enter("CLUSTER REPLICAS 3")
+	for _, key := range strings.Fields("a b c d e f") {
+		s.enter("PUT " + key + " 1")
+	}
+	s.enter("BEGIN; PUT a 2").partShows("n1", "replicas", "r1 LEADER", "r2 follower", "r3 follower")
+}
+
+func TestLongLogTakesNoRowOfACommitsDiagram(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 40)
+	for range 5 {
+		s.enter("BEGIN; PUT bob 1; PUT zoe 2; COMMIT").drawsRows("start_ts", "↺ YES", "END")
+	}
+}
+
+func TestDiagramGetsTheRowsThatACheckpointFrees(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 40).enter("SET protocol three-phase")
+	for range 12 {
+		s.enter("PUT bob 1")
+	}
+	before := s.bottomOfTable()
+	if s.enter("CHECKPOINT", "MSET bob 2 joe 2 zoe 2").bottomOfTable() >= before {
+		t.Errorf("the log keeps blank rows beside a shortened diagram:\n%s", s.screen())
+	}
+}
+
+func TestNewClusterStartsAtTheUsualHeight(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 40)
+	usual := s.enter("PUT a 1").bottomOfTable()
+	grown := s.enter("MSET a 1 z 1", "MSET a 1 z 1", "MSET a 1 z 1").bottomOfTable()
+	if s.enter("RESET").bottomOfTable() != usual || grown == usual {
+		t.Errorf("the table ended in row %d, and then in row %d:\n%s", usual, grown, s.screen())
+	}
+}
+
 func TestLogOfOneRowShowsTheNewestRecord(t *testing.T) {
 	t.Parallel()
 	s := newHarness(t, "", 80, 24).enter("BEGIN; PUT bob 1; PUT zoe 3; COMMIT")

@@ -48,8 +48,7 @@ func (p *page) numSpareRowsInTable() (n int) {
 }
 
 // numSpareRowsBelowTable counts the surplus old results, and the blank rows that neither the results
-// nor the picture of a commit would fill. A commit's diagram fills a third of the screen, and two
-// rows more with replicas.
+// nor the picture of a commit would fill. A commit's diagram fills a third of the screen.
 func (p *page) numSpareRowsBelowTable() int {
 	// The divider, the last result, the footer and the prompt.
 	const otherTextRows = 4
@@ -58,15 +57,9 @@ func (p *page) numSpareRowsBelowTable() int {
 	text, _ := p.at(inText)
 	picture := slices.Concat(diagram, otherPicture)
 
-	pictureRows := len(picture) - countBlank(picture)
-	replicas, _ := p.at(place{"n1", "replicas"})
-	switch {
-	case p.isSaga:
+	pictureRows := max(len(picture)-countBlank(picture), p.height/3)
+	if p.isSaga {
 		pictureRows = sagaRows
-	case len(replicas) > 0:
-		pictureRows = max(pictureRows, p.height/3+2)
-	default:
-		pictureRows = max(pictureRows, p.height/3)
 	}
 	textRows := max(len(text)-countBlank(text), otherTextRows+numOldResults)
 	numBlank := max(len(picture)+len(text)-pictureRows-textRows, 0)

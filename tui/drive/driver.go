@@ -307,6 +307,8 @@ func (d *Driver) dropOutdated(r *session.Result) {
 		d.action.actionID = noBaseline
 		d.pinnedTxn = 0
 		d.txnRetries = nil
+		// The new cluster's logs are empty, so the table starts at its usual height.
+		d.layout = keptLayout{}
 	}
 	if r.Error == nil && player.NeedsIdleCluster(lang.Statement{Node: r.Stmt}) {
 		// A commit cannot be revisited after a new cluster, a LOAD or a SOURCE.

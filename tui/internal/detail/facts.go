@@ -90,8 +90,8 @@ type Layout struct {
 	PartRows []int
 	// IncludesForecast means that the rows were chosen for the statement that is still playing.
 	IncludesForecast bool
-	// HasHeightOfSaga means that the table's height was chosen beside a saga's picture.
-	HasHeightOfSaga bool
+	// MayUseReservedRows means that the log may have rows that the next commit's diagram will need.
+	MayUseReservedRows bool
 	// HeightToRestore is the table's height before a picture such as the wait-for graph appeared. It
 	// is 0 if there is no such picture.
 	HeightToRestore int

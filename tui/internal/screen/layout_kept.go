@@ -22,14 +22,14 @@ func KeepLayout(s *scene.Scene, ui *UI, w, h int, st *style.Styles) {
 	previous, parts := p.previousLayout(), p.table
 	next := detail.Layout{
 		W: w, H: h, PartRows: parts[:],
-		IncludesForecast: p.isPlaying(),
-		HasHeightOfSaga:  p.hasHeightOfSaga(previous),
+		IncludesForecast:   p.isPlaying(),
+		MayUseReservedRows: p.mayUseReservedRows(),
 	}
 	switch {
-	case p.hasSpecialPicture(), next.HasHeightOfSaga:
+	case p.hasSpecialPicture(), next.MayUseReservedRows:
 		next.HeightToRestore = cmp.Or(previous.HeightToRestore, tableRows(previous.PartRows).height())
-	case previous.IncludesForecast:
-		// The height is not restored in the middle of a statement.
+	case p.isPlaying(), parts.height() < previous.HeightToRestore:
+		// The statement after such a picture may need the rows too, as a commit after a deadlock does.
 		next.HeightToRestore = previous.HeightToRestore
 	}
 	*kept = next
@@ -59,18 +59,7 @@ func (p *painter) isAtScriptStep() bool {
 // diagram of a fault. The height that the table has beside such a picture ends with the picture.
 func (p *painter) hasSpecialPicture() bool {
 	hasView := p.s.Step.WaitGraph != nil || p.s.Raft != nil || p.picture.isSaga
-	return hasView || p.hasDiagramOfFault()
-}
-
-func (p *painter) hasDiagramOfFault() bool {
-	return p.picture.isSequence && p.account() != nil && len(p.account().Faults) > 0
-}
-
-// hasHeightOfSaga reports whether the table may be as tall as beside a saga. The log keeps the rows
-// that it has gained there until another picture needs them.
-func (p *painter) hasHeightOfSaga(previous detail.Layout) bool {
-	isPictureShort := p.pictureClaim().rowsAt(levelOptional) <= sagaRows && !p.expectsVotes()
-	return p.picture.isSaga || (previous.HasHeightOfSaga && isPictureShort)
+	return hasView || p.picture.hasFault
 }
 
 // previousLayout returns the layout of the previous frame. A new or resized screen starts from the
@@ -96,14 +85,14 @@ func (p *painter) usualRows() tableRows {
 	return rows
 }
 
-// keptHeight returns the table's previous height, or after a special picture its height before
-// that picture.
-func (p *painter) keptHeight(previous detail.Layout) int {
+// keptHeight returns the table's previous height, without the effects of a special picture that has
+// gone: the table regains the rows that it has lost, and returns the reserved rows.
+func (l *stillLayout) keptHeight(previous detail.Layout) int {
 	h := tableRows(previous.PartRows).height()
-	switch {
-	case previous.HasHeightOfSaga && !p.hasHeightOfSaga(previous):
-		return previous.HeightToRestore
-	case p.hasSpecialPicture(), previous.IncludesForecast:
+	if previous.MayUseReservedRows && !l.p.mayUseReservedRows() {
+		h = min(h, max(previous.HeightToRestore, l.heightWithLongLog()))
+	}
+	if l.p.hasSpecialPicture() || l.isMidStatement {
 		return h
 	}
 	return max(h, previous.HeightToRestore)

@@ -3,14 +3,18 @@ package screen
 // A log that overflows takes the rows that would stay blank through a commit, and the rows of all
 // but three old results. It first takes those inside the table. If they are too few, it takes all
 // those below the table at once, so that the bottom border does not move with each new record.
+//
+// The rows that the diagram of a commit would fill are reserved, because the border would otherwise
+// move twice for each commit. Only a saga or a fault lets the log use them, until the next commit.
 
 // numOldResults is the number of earlier results that keep their rows beside a log that overflows.
 const numOldResults = 3
 
 // missingLogRows returns how many more rows the longest log needs than the table gives it, now or
-// before the playing statement ends.
+// before the playing statement ends. The notes count too, because they use the log's rows.
 func (l *stillLayout) missingLogRows(table tableRows) int {
-	return max(l.filledRows(walPart)-table[walPart], 0)
+	missingNoteRows := max(l.claims.table[notesPart].rowsAt(levelOptional)-table[notesPart], 0)
+	return max(l.filledRows(walPart)+missingNoteRows-table[walPart], 0)
 }
 
 func (l *stillLayout) logOverflows(table tableRows) bool { return l.missingLogRows(table) > 0 }
@@ -25,17 +29,34 @@ func (l *stillLayout) extendLog(rows tableRows) tableRows {
 	if !l.logOverflows(rows) {
 		return rows
 	}
-	rows = l.moveBlankRowsToLog(rows)
-	spare := min(l.heightWithLongLog(), l.maxHeightInPause()) - rows.height()
-	// The diagram of a fault has a use for any row that the log would leave blank.
-	if l.p.hasDiagramOfFault() {
-		spare = min(spare, l.missingLogRows(rows))
+	rows = moveRowsToLog(rows, l.partRowsInCommit)
+	if added := l.extendedHeight(rows) - rows.height(); added > 0 && l.logOverflows(rows) {
+		rows[walPart] += added
+		rows = l.divideTable(rows.height(), rows)
 	}
-	if !l.logOverflows(rows) || spare <= 0 {
-		return rows
+	// A fault moves the parts anyway, so they keep no blank rows for the next commit.
+	if l.logOverflows(rows) && l.p.endsWithFault() {
+		rows = moveRowsToLog(rows, l.filledRows)
 	}
-	rows[walPart] += spare
-	return l.divideTable(rows.height(), rows)
+	return rows
+}
+
+// extendedHeight returns the height to which a table grows for a log that overflows.
+func (l *stillLayout) extendedHeight(rows tableRows) int {
+	most := min(l.heightWithLongLog(), l.maxHeightInPause())
+	enough := rows.height() + l.missingLogRows(rows)
+	unreserved := l.heightBeside(l.p.reservedRows())
+	switch {
+	case l.p.picture.isSaga:
+		// Each further step will add several records.
+		return most
+	case l.p.picture.hasFault, l.p.expectsVotes():
+		// The diagram has a use for any row that the log would leave blank.
+		return min(most, enough)
+	case enough <= unreserved:
+		return min(most, unreserved)
+	}
+	return most
 }
 
 // withStillLog adjusts the log's claim in a table of h rows, so that old versions and old records do
@@ -54,13 +75,13 @@ func (l *stillLayout) withStillLog(claims tableClaims, h int, kept tableRows) ta
 	return claims
 }
 
-// moveBlankRowsToLog leaves the parts above the log as many rows as they fill together in a commit.
-func (l *stillLayout) moveBlankRowsToLog(rows tableRows) tableRows {
-	// A part that a commit would enlarge has a negative surplus.
+// moveRowsToLog leaves the parts above the log as many rows as they need together.
+func moveRowsToLog(rows tableRows, needed func(part) int) tableRows {
+	// A part that has fewer rows than it needs has a negative surplus.
 	var surplus tableRows
 	for pt := range walPart {
 		if rows[pt] > 0 {
-			surplus[pt] = rows[pt] - l.partRowsInCommit(pt)
+			surplus[pt] = rows[pt] - needed(pt)
 		}
 	}
 	numSpare := surplus.height()
@@ -90,8 +111,17 @@ func (l *stillLayout) partRowsInCommit(pt part) int {
 
 // heightWithLongLog returns the height of a table whose log has taken all the rows that it may.
 func (l *stillLayout) heightWithLongLog() int {
+	if l.p.mayUseReservedRows() {
+		return l.heightBeside(l.p.shortPictureRows())
+	}
+	return l.heightBeside(l.p.reservedRows())
+}
+
+// heightBeside returns the table's height beside a short text, and a picture of at least the given
+// rows.
+func (l *stillLayout) heightBeside(pictureRows int) int {
 	p, byImportance := l.p, l.heightsByImportance()
-	h := p.sharedRows() - max(byImportance.picture, p.pictureRowsInCommit()) - l.shortTextRows()
+	h := p.sharedRows() - max(byImportance.picture, pictureRows) - l.shortTextRows()
 	// Notes use the log's rows, so a table that has shrunk may regain its usual height for them.
 	if l.needed.table[notesPart] > 0 && !p.isPlaying() {
 		h = max(h, min(p.usualRows().height(), byImportance.table.height()))
@@ -99,23 +129,31 @@ func (l *stillLayout) heightWithLongLog() int {
 	return h
 }
 
-// maxHeightBesideLongPicture returns the height to which the table shrinks after a statement whose
-// picture is longer than that of a commit. Old records must not hide the events of a fault.
-func (l *stillLayout) maxHeightBesideLongPicture() int {
-	p := l.p
-	isLong := l.claims.picture.rowsAt(levelBackground) > p.pictureRowsInCommit()
+// maxHeightBesidePicture returns the height to which the table shrinks after a statement, so that
+// neither old records nor blank rows hide the events of a long picture.
+func (l *stillLayout) maxHeightBesidePicture() int {
+	p, picture := l.p, l.claims.picture
+	usual := p.usualRows().height()
+	isLong := picture.rowsAt(levelBackground) > p.reservedRows()
 	switch {
-	case p.isPlaying(), !isLong:
+	case p.isPlaying():
 		return unlimited
-	case p.hasDiagramOfFault():
+	case p.picture.hasFault && isLong:
 		byImportance := l.heightsByImportance()
 		return max(l.heightWithLongLog(), p.sharedRows()-byImportance.picture-byImportance.text)
 	case p.picture.isSequence:
-		// With replicas, the table would otherwise shrink after every commit.
-		return unlimited
+		// Optional events get only the log's blank rows. With replicas, the table would otherwise
+		// shrink after every commit.
+		rows := p.sharedRows() - l.needed.text
+		filled := tableRows(p.previousLayout().PartRows)
+		filled[walPart] = l.filledRows(walPart)
+		h := max(rows-picture.rowsAt(levelOptional), filled.height())
+		return max(min(h, rows-picture.rowsAt(levelBackground)), usual)
+	case isLong:
+		// A timeline grows with each statement, so the table gives up only the rows that it has gained.
+		return max(l.heightWithLongLog(), usual)
 	}
-	// A timeline grows with each statement, so the table gives up only the rows that it has gained.
-	return max(l.heightWithLongLog(), p.usualRows().height())
+	return unlimited
 }
 
 // heightsByImportance returns the rows that the regions would fill if the table kept no rows.
@@ -125,21 +163,39 @@ func (l *stillLayout) heightsByImportance() heights {
 	return heightsOf(a)
 }
 
-// pictureRowsInCommit returns the rows that are reserved for the picture of the next commit.
-func (p *painter) pictureRowsInCommit() int {
-	// A saga's picture stays while its steps commit.
-	if p.picture.isSaga {
-		return sagaRows
+// mayUseReservedRows reports whether the log may have the rows of the next commit's diagram. It may
+// beside a saga or a fault, and afterwards for as long as the pictures are short.
+func (p *painter) mayUseReservedRows() bool {
+	if p.picture.isSaga || p.endsWithFault() {
+		return true
 	}
+	// Messages in flight may displace optional events for a moment.
+	last := levelOptional
+	if p.isPlaying() {
+		last = levelBackground
+	}
+	isShort := p.pictureClaim().rowsAt(last) <= p.shortPictureRows() && !p.expectsVotes()
+	// The Raft table does not grow with a commit.
+	return (isShort || p.s.Raft != nil) && p.previousLayout().MayUseReservedRows
+}
+
+// endsWithFault reports whether a statement has ended, and its diagram has a fault.
+func (p *painter) endsWithFault() bool { return p.picture.hasFault && !p.isPlaying() }
+
+// shortPictureRows returns the rows that hold a saga, or the diagram of a one-phase commit.
+func (p *painter) shortPictureRows() int {
+	const replicatedCommitRows = 10
+	if p.s.Groups != nil && !p.picture.isSaga {
+		return min(replicatedCommitRows, p.reservedRows())
+	}
+	return sagaRows
+}
+
+// reservedRows returns the rows that are reserved for the diagram of the next commit.
+func (p *painter) reservedRows() int {
 	// These rows hold every event of a two-phase commit on three nodes.
 	const wholeDiagramRows = 18
-	rows := min(p.c.H/3, wholeDiagramRows)
-	// With replicas, the diagram also has the AppendEntries of the decision.
-	const replicationRows = 2
-	if p.s.Groups != nil {
-		rows += replicationRows
-	}
-	return rows
+	return min(p.c.H/3, wholeDiagramRows)
 }
 
 // shortTextRows returns the height of a text that has one new result and the old results. Further

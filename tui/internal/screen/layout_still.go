@@ -35,7 +35,7 @@ func (p *painter) divideRows(claims screenClaims) heights {
 	if l.isMidStatement {
 		l.expected = l.expected.within(kept)
 	}
-	table := l.divideTable(l.tableHeight(p.keptHeight(previous)), kept)
+	table := l.divideTable(l.tableHeight(l.keptHeight(previous)), kept)
 	if !l.isMidStatement {
 		table = l.extendLog(table)
 	}
@@ -71,7 +71,7 @@ func (p *painter) neededRows(claims screenClaims, kept tableRows) heights {
 func (l *stillLayout) tableHeight(kept int) int {
 	least := l.needed.table.height()
 	wanted := clamp(l.expected.heightAt(levelSupporting), least, l.maxHeightInPause())
-	kept = min(kept, max(l.maxHeightBesideLongPicture(), least))
+	kept = min(kept, max(l.maxHeightBesidePicture(), least))
 	switch {
 	case kept < wanted:
 		return clamp(l.p.usualRows().height(), wanted, l.maxHeightInPause())
@@ -134,10 +134,11 @@ func (l *stillLayout) keptParts(h int, kept tableRows) tableRows {
 // divideTable divides exactly h rows among the table's parts. Facts get their rows first. The other
 // rows stay with the parts that have had them.
 func (l *stillLayout) divideTable(h int, previous tableRows) tableRows {
-	claims, needed, kept := l.claims.table, l.needed.table, l.keptParts(h, previous)
+	claims := l.claims.table
+	kept := l.keptParts(h, previous)
 	a := newAllocation(h, numRegions)
 	grant := func(c tableClaims, last level) { a.grant(screenClaims{table: c}.inTurn(), last) }
-	grant(needed.claims(), levelMinimum)
+	grant(l.needed.table.claims(), levelMinimum)
 	if l.isMidStatement {
 		grant(kept.claims(), levelMinimum)
 	}
@@ -161,7 +162,8 @@ func (l *stillLayout) divideTable(h int, previous tableRows) tableRows {
 
 // divideBelow divides the rows below the table between the picture and the text.
 func (l *stillLayout) divideBelow(table tableRows) heights {
-	p, picture, text := l.p, l.claims.picture, l.claims.text
+	p := l.p
+	picture, text := l.claims.picture, l.claims.text
 	needed := []claim{{{levelMinimum, l.needed.picture}}, {{levelMinimum, l.needed.text}}}
 	a := allocate(p.sharedRows()-table.height(), needed)
 	// While a statement plays, earlier results do not take rows that its events would take back.
@@ -174,7 +176,9 @@ func (l *stillLayout) divideBelow(table tableRows) heights {
 	}
 	// The rows that the table has gained are those of results, and not those of events.
 	if table.height() > p.usualRows().height() {
+		usualPictureRows := p.sharedRows() - p.usualRows().height() - p.usualTextRows()
 		a.grant([]claim{picture, nil}, levelBackground)
+		a.grant([]claim{picture.within(usualPictureRows), nil}, levelOptional)
 		recentRows = l.shortTextRows()
 	}
 	a.grant([]claim{picture, text.within(recentRows)}, levelOptional)

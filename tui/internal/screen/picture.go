@@ -41,6 +41,8 @@ type picture struct {
 	// from them.
 	isSequence bool
 	isSaga     bool
+	// hasFault means that the sequence diagram has a crash, a restart, a partition or another fault.
+	hasFault bool
 	// claimWithin returns the claim of a sequence diagram that cannot have more than h rows.
 	claimWithin func(h int) claim
 

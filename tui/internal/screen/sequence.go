@@ -70,6 +70,9 @@ func (p *painter) sequencePicture() picture {
 	d := p.newSequenceDiagram(p.newSequence())
 	heights := d.heights()
 	pic := picture{isSequence: true, defaultTop: Bottom, claim: d.claim(heights)}
+	hasFaultInAccount := p.account() != nil && len(p.account().Faults) > 0
+	isFault := func(e event) bool { return e.IsFault() }
+	pic.hasFault = hasFaultInAccount || slices.ContainsFunc(d.Events, isFault)
 	if p.s.Step.IsRequested {
 		pic.claim = append(pic.claim, anyHeightUpTo(levelEssential, heights[levelBackground])...)
 	}
@@ -79,7 +82,7 @@ func (p *painter) sequencePicture() picture {
 	}
 	// After a fault, the events that have decided the outcome go before the cards, which keep a
 	// row for each part.
-	if p.s.Step.IsEnding && p.account() != nil && len(p.account().Faults) > 0 {
+	if p.s.Step.IsEnding && hasFaultInAccount {
 		pic.wantedHeight = len(d.arrange(d.decisiveRounds(), sharedRows))
 		// The cards of replicas repeat each other, so the rest of the account goes first too.
 		if p.s.Groups != nil {
