@@ -123,6 +123,11 @@ func (flags *dashFlags) run(o *repl.Options, args []string) int {
 		return exitUsage
 	}
 	defer closeTerminal()
+	return runWithNewSessions(o, w)
+}
+
+// runWithNewSessions opens the sessions and the history of w, and shows the dashboard until it ends.
+func runWithNewSessions(o *repl.Options, w *World) int {
 	config := o.Config()
 	// As at the plain prompt, an error does not end the run, and a terminal is available.
 	config.Policy = session.Prompt
@@ -131,6 +136,7 @@ func (flags *dashFlags) run(o *repl.Options, args []string) int {
 	var backups strings.Builder
 	config.BackedUp = userfile.Reporter(&backups)
 	defer func() { fmt.Fprint(o.Stderr, backups.String()) }()
+	var err error
 	w.Sessions, err = session.New(config)
 	if err != nil {
 		return command.Usage(o, "dash", "%v", err)

@@ -58,7 +58,10 @@ func (l *buffer) ReachEntryCommit(txn base.TxnID, id base.RangeID, index uint64)
 
 func (l *buffer) Trace(what What, txn base.TxnID, f *base.Facts) {
 	e, facts := l.add(Trace), *f
-	e.Point, e.What, e.Txn, e.Facts = crashpoint.None, what, txn, &facts
+	e.Point = crashpoint.None
+	e.What = what
+	e.Txn = txn
+	e.Facts = &facts
 }
 
 func (l *buffer) SetTimer(

@@ -27,7 +27,10 @@ func (t *Txn) withSharedLock(op *Op) *Op {
 // locksWrite reports whether op is a write that locks its key first. Two-phase locking ignores
 // NoLock if the write also reads, because nothing else protects that read.
 func (t *Txn) locksWrite(op *Op) bool {
-	return t.Pessimistic && op.writes() && (!op.NoLock || (t.Locking && op.readsValue()))
+	if !t.Pessimistic || !op.writes() {
+		return false
+	}
+	return !op.NoLock || (t.Locking && op.readsValue())
 }
 
 // readsValue reports whether the operation reads its key.

@@ -83,7 +83,8 @@ func (d *definer) resolveNew(s schema.Stored, t *schema.Table) {
 			}
 		}
 		for _, cast := range schema.FindAll(tree, schema.IsCastToEnum) {
-			switch enum, _ := d.names().Type(cast.To); {
+			enum, _ := d.names().Type(cast.To)
+			switch {
 			case enum != nil && usesEnum(enum.Name)(t):
 				spellings[cast.To.Named.Pos] = schema.SpellEnum(enum.EnumType())
 			case d.Env.NamesUnsupportedFeatures():
