@@ -73,6 +73,7 @@
 //	layout_kept.go     carries the table's heights from one frame to the next
 //	layout_still.go    changes those heights only for an important fact
 //	layout_log.go      gives spare rows to a WAL that overflows
+//	layout_reserved.go keeps rows blank for the diagram of the next commit
 //	layout_playing.go  reserves the rows and columns that a running commit will need
 //	card_widths.go     gives the columns of an empty card to the cards with data
 //

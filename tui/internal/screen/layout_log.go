@@ -1,11 +1,8 @@
 package screen
 
 // A log that overflows takes the rows that would stay blank through a commit, and the rows of all
-// but three old results. It first takes those inside the table. If they are too few, it takes all
-// those below the table at once, so that the bottom border does not move with each new record.
-//
-// The rows that the diagram of a commit would fill are reserved, because the border would otherwise
-// move twice for each commit. Only a saga or a fault lets the log use them, until the next commit.
+// but three old results. It first takes those inside the table. If they are too few, it takes those
+// below the table, except the reserved ones (layout_reserved.go).
 
 // numOldResults is the number of earlier results that keep their rows beside a log that overflows.
 const numOldResults = 3
@@ -41,7 +38,8 @@ func (l *stillLayout) extendLog(rows tableRows) tableRows {
 	return rows
 }
 
-// extendedHeight returns the height to which a table grows for a log that overflows.
+// extendedHeight returns the height to which a table grows for a log that overflows. It usually grows
+// by more than the log lacks, so that the bottom border does not move with each new record.
 func (l *stillLayout) extendedHeight(rows tableRows) int {
 	most := min(l.heightWithLongLog(), l.maxHeightInPause())
 	enough := rows.height() + l.missingLogRows(rows)
@@ -161,41 +159,6 @@ func (l *stillLayout) heightsByImportance() heights {
 	a := newAllocation(l.p.sharedRows(), numRegions)
 	a.grant(l.claims.inTurn(), levelOptional)
 	return heightsOf(a)
-}
-
-// mayUseReservedRows reports whether the log may have the rows of the next commit's diagram. It may
-// beside a saga or a fault, and afterwards for as long as the pictures are short.
-func (p *painter) mayUseReservedRows() bool {
-	if p.picture.isSaga || p.endsWithFault() {
-		return true
-	}
-	// Messages in flight may displace optional events for a moment.
-	last := levelOptional
-	if p.isPlaying() {
-		last = levelBackground
-	}
-	isShort := p.pictureClaim().rowsAt(last) <= p.shortPictureRows() && !p.expectsVotes()
-	// The Raft table does not grow with a commit.
-	return (isShort || p.s.Raft != nil) && p.previousLayout().MayUseReservedRows
-}
-
-// endsWithFault reports whether a statement has ended, and its diagram has a fault.
-func (p *painter) endsWithFault() bool { return p.picture.hasFault && !p.isPlaying() }
-
-// shortPictureRows returns the rows that hold a saga, or the diagram of a one-phase commit.
-func (p *painter) shortPictureRows() int {
-	const replicatedCommitRows = 10
-	if p.s.Groups != nil && !p.picture.isSaga {
-		return min(replicatedCommitRows, p.reservedRows())
-	}
-	return sagaRows
-}
-
-// reservedRows returns the rows that are reserved for the diagram of the next commit.
-func (p *painter) reservedRows() int {
-	// These rows hold every event of a two-phase commit on three nodes.
-	const wholeDiagramRows = 18
-	return min(p.c.H/3, wholeDiagramRows)
 }
 
 // shortTextRows returns the height of a text that has one new result and the old results. Further
