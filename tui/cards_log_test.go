@@ -84,7 +84,7 @@ func TestLogUsesTheReservedRowsFromAFaultToTheNextCommit(t *testing.T) {
 	for range 3 {
 		s.enter("MSET bob 1 zoe 2")
 	}
-	before := s.enter("PUT bob 2", "PUT bob 3").shows("+2 records").bottomOfTable()
+	before := s.enter("PUT bob 2", "PUT bob 3").shows("+2 older records").bottomOfTable()
 	s.enter("KILL n1").showsEveryRecord().enter("RECOVER n1").showsEveryRecord()
 	s.partShows("n1", "notes", "replayed")
 	s.enter("GET zoe").showsEveryRecord().enter("PUT zoe 3").showsEveryRecord()
@@ -108,6 +108,13 @@ func TestOldRecordsDoNotDisplaceTheReplicas(t *testing.T) {
 		s.enter("PUT " + key + " 1")
 	}
 	s.enter("BEGIN; PUT a 2").partShows("n1", "replicas", "r1 LEADER", "r2 follower", "r3 follower")
+}
+
+func TestEmptyLogKeepsItsRowBesideTheRaftTable(t *testing.T) {
+	t.Parallel()
+	const script = "CLUSTER REPLICAS 3\nSAY Nothing is logged yet.\nRAFT a\nSAY The end.\n"
+	s := newHarness(t, script, 120, 40)
+	s.pressUntil("space", "commit index").shows("disk WAL")
 }
 
 func TestLongLogTakesNoRowOfACommitsDiagram(t *testing.T) {

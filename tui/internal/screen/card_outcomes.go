@@ -10,38 +10,35 @@ import (
 // A card never shows a record of a transaction without the outcome that the node has logged.
 // PREPARED alone would read as being in doubt, and END alone as an end without a decision.
 
-func isDecisionRecord(r *scene.Record) bool {
-	return r.Type == view.RecordCommit || r.Type == view.RecordAbort
-}
-
 func isOutcomeRecord(r *scene.Record) bool {
-	return isDecisionRecord(r) || r.Type == view.RecordCommitted || r.Type == view.RecordAborted
+	switch r.Type {
+	case view.RecordCommit, view.RecordAbort, view.RecordCommitted, view.RecordAborted:
+		return true
+	}
+	return false
 }
 
 // outcomeOf returns the outcome that a record needs, or nil if the card's log has none. Of several,
-// it prefers that of the record's own Raft log, then the decision for an END, and then the first to
-// take its turn.
-func (c *card) outcomeOf(r *scene.Record, entries []*entry) (best *entry) {
-	const otherRaftLog, noDecision = 2, 1
-	leastPenalty := unlimited
+// it prefers that of the record's own Raft log, and then the first to take its turn.
+func (c *card) outcomeOf(r *scene.Record, entries []*entry) *entry {
+	var all, inOwnLog []*entry
 	for i := range c.node.Log {
 		o := &c.node.Log[i]
 		if o.Txn != r.Txn || !isOutcomeRecord(o) || o.Lost {
 			continue
 		}
-		penalty := 0
-		if c.facts.Records[o.LSN].RaftGroup != c.facts.Records[r.LSN].RaftGroup {
-			penalty += otherRaftLog
-		}
-		if r.Type == view.RecordEnd && !isDecisionRecord(o) {
-			penalty += noDecision
-		}
-		if penalty < leastPenalty || (penalty == leastPenalty && compareTurns(entries[i], best) < 0) {
-			best = entries[i]
-			leastPenalty = penalty
+		all = append(all, entries[i])
+		if c.facts.Records[o.LSN].RaftGroup == c.facts.Records[r.LSN].RaftGroup {
+			inOwnLog = append(inOwnLog, entries[i])
 		}
 	}
-	return best
+	switch {
+	case len(inOwnLog) > 0:
+		return slices.MinFunc(inOwnLog, compareTurns)
+	case len(all) > 0:
+		return slices.MinFunc(all, compareTurns)
+	}
+	return nil
 }
 
 // linkOutcomes makes each outcome take its turn before the other records of its transaction.

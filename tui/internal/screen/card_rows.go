@@ -129,7 +129,7 @@ func (p *painter) partClaim(cards []*card, pt part) (all claim) {
 		all = append(all, anyHeightUpTo(levelPadding, min(all.rowsAt(levelOptional), p.c.H))...)
 	}
 	isAlwaysShown := paddedRows[pt] > 0 && (p.cardsShowSubject() || pt == versionsPart)
-	if isAlwaysShown && all == nil {
+	if (isAlwaysShown || pt == walPart) && all == nil {
 		all = claim{{importance[topicEmptyPart], 1}}
 	}
 	if isAlwaysShown {
