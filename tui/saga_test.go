@@ -12,3 +12,12 @@ func TestSagaStaysInViewWhileItsStatementsPlay(t *testing.T) {
 		s.playFrames(line, func() { s.mustShow("─ saga ") })
 	}
 }
+
+func TestSagaStaysInViewWhenItsClientIsKilled(t *testing.T) {
+	t.Parallel()
+	begin := func() *harness {
+		return newHarness(t, "", 80, 24).enter("ines: SAGA s TIMEOUT 30s", "ines: DO PUT a 1 UNDO PUT a 0")
+	}
+	begin().enter("KILL ines").shows("─ saga s", "ines has disconnected", "SAGA s resumes it")
+	begin().enter("KILL ines; ADVANCE 31s").shows("─ saga s", "is undone").hides("resumes it")
+}

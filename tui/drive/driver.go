@@ -2,6 +2,7 @@ package drive
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -321,6 +322,10 @@ func (d *Driver) dropOutdated(r *session.Result) {
 func (d *Driver) showNotes(r *session.Result) {
 	showsNotes := r.File == typedFile || isA[lang.Expect](r.Stmt)
 	notes := d.withoutCrashNotes(r.Notes)
+	if isA[lang.KillClient](r.Stmt) && len(r.Told) > 1 {
+		// The result's row has only the first sentence.
+		notes = slices.Concat(r.Told[1:], notes)
+	}
 	d.action.pauseNotice = ""
 	if len(notes) == 0 || !showsNotes || isScheduleAnalysis(r) {
 		return

@@ -133,6 +133,9 @@ func (in *inspection) checkLine(
 	for i, r := range slices.Backward(results) {
 		isOutdated := isA[lang.BreakClear](r.Stmt) && i < len(results)-1
 		notes := where(r.Notes, func(note string) bool { return !in.isOnACard(note) && !isOutdated })
+		if isA[lang.KillClient](r.Stmt) && r.Told != nil {
+			notes = slices.Concat(r.Told[1:], notes)
+		}
 		text := strings.Join(notes, "; ")
 		notice = cmp.Or(notice, onlyIf(r.Precedence == nil && r.File == "-", text))
 		isInspection := r.Rows != nil || r.Text != "" || r.Anomalies != nil

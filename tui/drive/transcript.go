@@ -179,6 +179,9 @@ func isTableResult(r *session.Result) bool {
 	case lang.Recover:
 		// The node's card reports what recovery has found.
 		return false
+	case lang.KillClient:
+		// The client's saga or transaction stays in view, and the notice says what becomes of it.
+		return false
 	case play.Stmt:
 		// The schedule is in view.
 		return false
