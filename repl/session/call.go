@@ -320,8 +320,9 @@ func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) 
 	if s.clients.mayHaveRetries && r.Status == OK {
 		s.cancelOthersRetries(c, r)
 	}
+	var caution string
 	if r.Warnings != nil {
-		s.offerFixOfWarnings(c, r, entry)
+		caution = s.offerFixOfWarnings(c, r, entry)
 	}
 	if e := r.Error; e != nil && e.Code == errcode.Deadlock && e.Other != 0 {
 		e.Policy = s.settings.Engine().Deadlock
@@ -342,6 +343,10 @@ func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) 
 		c.successor.last, c.successor.lastEntry = r, entry
 	default:
 		s.trackResult(c, r, entry)
+	}
+	// A replay offers no fix, so the result that the session keeps must not mention one.
+	if caution != "" {
+		r = withCaution(r, caution)
 	}
 	emit(r)
 }

@@ -53,8 +53,9 @@ func (s *Sessions) formatFix(o *offeredFix) string {
 }
 
 // offerFixOfWarnings formats the fix of one of the warnings in r, because only one line can be entered
-// next. It prefers a fix that undoes r's statement, whose index in the journal is entry.
-func (s *Sessions) offerFixOfWarnings(c *client, r *Result, entry int) {
+// next. It prefers a fix that undoes r's statement, whose index in the journal is entry. It returns
+// the Caution of that fix.
+func (s *Sessions) offerFixOfWarnings(c *client, r *Result, entry int) (caution string) {
 	endsLine := !s.line.isFollowed && r.By == "" && !s.replaying
 	canReturn := s.external == nil && s.script.depth == 0 && hooks{}.CanReturn(s)
 	var chosen *warning.Warning
@@ -71,16 +72,26 @@ func (s *Sessions) offerFixOfWarnings(c *client, r *Result, entry int) {
 		}
 	}
 	if chosen == nil {
-		return
+		return ""
 	}
 	fix.Entry = s.journal.ID(entry)
 	chosen.Fix = s.offer(c, &fix)
-	if fix.Caution != "" {
-		chosen.Message += " " + fix.Caution
-	}
 	if r.Error != nil {
 		r.Error.Fix = ""
 	}
+	return fix.Caution
+}
+
+// withCaution returns a copy of r in which the warning that has a fix ends with the caution.
+func withCaution(r *Result, caution string) *Result {
+	shown := *r
+	shown.Warnings = slices.Clone(r.Warnings)
+	for i, w := range shown.Warnings {
+		if w.Fix != "" {
+			shown.Warnings[i].Message += " " + caution
+		}
+	}
+	return &shown
 }
 
 // refuseStaleFix returns a sentence if a line at the prompt is a fix that would now act on other work than
