@@ -48,7 +48,8 @@ func (p *page) numSpareRowsInTable() (n int) {
 }
 
 // numSpareRowsBelowTable counts the surplus old results, and the blank rows that neither the results
-// nor the picture of a commit would fill. A commit's diagram fills a third of the screen.
+// nor the picture of a commit would fill. A commit's diagram fills a third of the screen, and two
+// rows more with replicas on a tall screen.
 func (p *page) numSpareRowsBelowTable() int {
 	// The divider, the last result, the footer and the prompt.
 	const otherTextRows = 4
@@ -58,8 +59,12 @@ func (p *page) numSpareRowsBelowTable() int {
 	picture := slices.Concat(diagram, otherPicture)
 
 	pictureRows := max(len(picture)-countBlank(picture), p.height/3)
-	if p.isSaga {
+	replicas, _ := p.at(place{"n1", "replicas"})
+	switch {
+	case p.isSaga:
 		pictureRows = sagaRows
+	case len(replicas) > 0 && p.height > 40:
+		pictureRows = max(pictureRows, p.height/3+2)
 	}
 	textRows := max(len(text)-countBlank(text), otherTextRows+numOldResults)
 	numBlank := max(len(picture)+len(text)-pictureRows-textRows, 0)

@@ -119,6 +119,9 @@ func (p *painter) partClaim(cards []*card, pt part) (all claim) {
 		if isWorthItsRows && pt != notesPart {
 			own[0].level = min(own[0].level, importance[topicFirstEntry])
 		}
+		if pt == versionsPart {
+			own = append(own, heightsWithoutWrappedKeys(own)...)
+		}
 		if c.isEnlarged {
 			own = append(own, anyHeightUpTo(levelEssential, min(c.allRows()[pt], p.c.H))...)
 		}
@@ -136,6 +139,23 @@ func (p *painter) partClaim(cards []*card, pt part) (all claim) {
 		all = append(all, anyHeightUpTo(levelPadding, paddedRows[pt])...)
 	}
 	return all
+}
+
+// heightsWithoutWrappedKeys returns further requests for the ascending claim of a card's keys. A row
+// that is too small for a key that wraps may hold a later key, which is just as important.
+func heightsWithoutWrappedKeys(keys claim) (more claim) {
+	hasLaterShortKey := false
+	for i := len(keys) - 1; i > 0; i-- {
+		oneMore := keys[i-1].rows + 1
+		switch {
+		case keys[i].level != importance[topicOtherKey]:
+		case keys[i].rows == oneMore:
+			hasLaterShortKey = true
+		case hasLaterShortKey:
+			more = append(more, request{keys[i].level, oneMore})
+		}
+	}
+	return more
 }
 
 // minTableRows returns the rows that the table keeps beside any picture.

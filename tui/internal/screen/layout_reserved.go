@@ -8,7 +8,14 @@ package screen
 func (p *painter) reservedRows() int {
 	// These rows hold every event of a two-phase commit on three nodes.
 	const wholeDiagramRows = 18
-	return min(p.c.H/3, wholeDiagramRows)
+	rows := min(p.c.H/3, wholeDiagramRows)
+	// With replicas, the diagram also has the AppendEntries of the decision. On a shorter screen
+	// they take the rows of old results, because the cards must list the replicas too.
+	const replicationRows, tallScreen = 2, 45
+	if p.s.Groups != nil && p.c.H >= tallScreen {
+		rows += replicationRows
+	}
+	return rows
 }
 
 // mayUseReservedRows reports whether the log may have the rows of the next commit's diagram. It may
