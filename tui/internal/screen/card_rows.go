@@ -119,7 +119,8 @@ func (p *painter) partClaim(cards []*card, pt part) (all claim) {
 		if isWorthItsRows && pt != notesPart {
 			own[0].level = min(own[0].level, importance[topicFirstEntry])
 		}
-		if pt == versionsPart {
+		// Without a subject, the later key would get its row before the intent of a changed key.
+		if pt == versionsPart && p.cardsShowSubject() {
 			own = append(own, heightsWithoutWrappedKeys(own)...)
 		}
 		if c.isEnlarged {
