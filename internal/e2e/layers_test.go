@@ -14,7 +14,7 @@ import (
 // those of its own layer and of lower ones. docs/internals/architecture.md has the picture.
 var layers = [][]string{
 	{"internal/text", "internal/osfile", "internal/proctree", "internal/protocol",
-		"internal/testutil", "scripts"},
+		"internal/testutil", "internal/verdict", "scripts"},
 	{"engine", "internal/engineapi"},
 	{"internal/sql"},
 	{"repl", "internal/explain", "internal/schedule", "internal/draw", "internal/course",
