@@ -3,16 +3,21 @@ package main_test
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"conclave/engine"
 	kit "conclave/engine/enginetest"
+	"conclave/internal/testutil/testsize"
 )
 
-// These black-box tests cover what a Go program that imports the engine can rely on.
+// These black-box tests cover what a Go program that imports the engine can rely on. They are in
+// six sections: basic operations, isolation, concurrency, conflicts, recovery and stress.
 
 // checkErr fails the test unless err is of the given kind.
 func checkErr(t testing.TB, err, kind error) {
@@ -32,7 +37,7 @@ func checkMentions(t testing.TB, err error, words ...string) {
 	}
 }
 
-// Basic operations.
+// 1. Basic operations.
 
 func TestWriteVisibility(t *testing.T) {
 	c := kit.Cluster(t, engine.Options{})
@@ -119,55 +124,6 @@ func TestScanMergesOwnWrites(t *testing.T) {
 	}
 }
 
-// Conflicts.
-
-func TestFirstCommitterWins(t *testing.T) {
-	c := kit.Cluster(t, engine.Options{})
-	one, two := kit.Begin(t, c, engine.TxnOptions{}), kit.Begin(t, c, engine.TxnOptions{})
-	kit.Must(t, one.Delete("bob"))
-	kit.Must(t, two.Put("bob", "2"))
-	kit.Must(t, two.Put("zoe", "2"))
-	kit.Commit(t, one)
-	info, err := two.Commit()
-	checkErr(t, err, engine.ErrConflict)
-	checkMentions(t, err, "bob", "T1", "T2", "@3", "@2")
-	if want := (engine.Participant{Node: "n1", Vote: "no"}); info.Participants[0].Node != want.Node ||
-		info.Participants[0].Vote != want.Vote {
-		t.Errorf("votes = %+v", info.Participants)
-	}
-	var e *engine.Error
-	if !errors.As(err, &e) || e.Key != "bob" || e.Txn != 2 || e.Other != 1 {
-		t.Errorf("error fields = %+v", e)
-	}
-	if kit.Read(t, c, "zoe") != "" {
-		t.Error("the aborted transaction left a write")
-	}
-	kit.Store(t, c, "bob", "3")
-}
-
-func TestFailedTxnRejectsOperations(t *testing.T) {
-	c := kit.Cluster(t, engine.Options{})
-	x := kit.Begin(t, c, engine.TxnOptions{Pessimistic: true})
-	kit.Get(t, x, "bob")
-	kit.Store(t, c, "bob", "1")
-	checkErr(t, x.Put("bob", "2"), engine.ErrConflict)
-	checkErr(t, x.Put("other", "2"), engine.ErrTxnAborted)
-	_, err := x.Commit()
-	checkErr(t, err, engine.ErrTxnAborted)
-	checkErr(t, x.Rollback(), engine.ErrNoTxn)
-}
-
-func TestDisjointWritesDoNotConflict(t *testing.T) {
-	c := kit.Cluster(t, engine.Options{})
-	one, two := kit.Begin(t, c, engine.TxnOptions{}), kit.Begin(t, c, engine.TxnOptions{})
-	kit.Must(t, one.Put("a", "1"))
-	kit.Must(t, two.Put("b", "2"))
-	kit.Commit(t, one)
-	kit.Commit(t, two)
-}
-
-// Commit protocols.
-
 func TestCommitPhases(t *testing.T) {
 	for name, c := range map[string]struct {
 		settings engine.Settings
@@ -218,7 +174,366 @@ func TestCommitPhases(t *testing.T) {
 	}
 }
 
-// Failure and recovery.
+func TestSplit(t *testing.T) {
+	c := kit.Cluster(t, engine.Options{})
+	kit.Store(t, c, "a", "1", "d", "1")
+	holder := kit.Begin(t, c, engine.TxnOptions{})
+	kit.Must(t, holder.Lock("e"))
+	checkErr(t, c.Split("c", ""), engine.ErrBusy)
+	kit.Must(t, holder.Rollback())
+	checkErr(t, c.Split("j", ""), engine.ErrLimit)
+	checkErr(t, c.Split("c", "n2"), engine.ErrBusy) // the right half has d
+	kit.Must(t, c.Split("c", ""))
+	kit.Must(t, c.Split("f", "n3"))
+	if info := kit.Store(t, c, "a", "2", "d", "2"); info.Phases != 2 || len(info.Participants) != 2 {
+		t.Errorf("two ranges of one node: %+v", info)
+	}
+	if info := kit.Store(t, c, "g", "1"); info.Participants[0].Node != "n3" {
+		t.Errorf("g is on %+v", info.Participants)
+	}
+	kit.Must(t, c.Kill("n1"))
+	kit.Must(t, c.Recover("n1"))
+	if got := kit.Pairs(t, kit.Begin(t, c, engine.TxnOptions{}), "", "", 0); got != "a=2 d=2 g=1" {
+		t.Errorf("scan = %q", got)
+	}
+}
+
+// 2. Isolation.
+
+func TestAsOf(t *testing.T) {
+	for _, kept := range []bool{true, false} {
+		c := kit.Cluster(t, engine.Options{KeepVersions: kept})
+		first := kit.Store(t, c, "a", "1", "z", "1").CommitTS
+		kit.Store(t, c, "a", "2")
+		kit.Store(t, c, "a", "3")
+		x := kit.Begin(t, c, engine.TxnOptions{AsOf: first})
+		v, _, err := x.Get("a")
+		if kept && (v != "1" || err != nil) {
+			t.Errorf("past value of a = %q, %v", v, err)
+		}
+		if !kept {
+			checkErr(t, err, engine.ErrLimit)
+		}
+		checkErr(t, x.Put("a", "4"), engine.ErrReadOnly)
+		_, err = c.Begin(engine.TxnOptions{AsOf: 1000})
+		checkErr(t, err, engine.ErrLimit)
+	}
+}
+
+func TestOpenSnapshotBlocksGC(t *testing.T) {
+	c := kit.Cluster(t, engine.Options{})
+	kit.Store(t, c, "a", "old", "z", "old")
+	r := kit.Begin(t, c, engine.TxnOptions{})
+	for i := range 20 {
+		kit.Store(t, c, "a", fmt.Sprint(i), "z", fmt.Sprint(i))
+	}
+	x := kit.Begin(t, c, engine.TxnOptions{})
+	kit.Must(t, x.Delete("a"))
+	kit.Commit(t, x)
+	if got := kit.Pairs(t, r, "", "", 0); got != "a=old z=old" {
+		t.Errorf("snapshot scan = %q", got)
+	}
+}
+
+// anomaly tries to produce an anomaly at an isolation level, and reports whether it occurred.
+type anomaly func(t *testing.T, c *engine.Cluster, level engine.TxnOptions) bool
+
+func TestAnomaliesByIsolationLevel(t *testing.T) {
+	levels := []engine.Isolation{engine.ReadCommitted, engine.Snapshot, engine.Serializable}
+	const none = ""
+	for name, a := range map[string]struct {
+		happens anomaly
+		// allowed lists the isolation levels at which the anomaly must occur.
+		allowed string
+	}{
+		"dirty read":                {dirtyRead, none},
+		"dirty write":               {dirtyWrite, none},
+		"non-repeatable read":       {nonRepeatableRead, "read-committed"},
+		"read skew":                 {readSkew, "read-committed"},
+		"phantom":                   {phantom, "read-committed"},
+		"lost update":               {lostUpdate, "read-committed"},
+		"lost increment":            {lostIncrement, none},
+		"long fork":                 {longFork, none},
+		"write skew":                {writeSkew, "read-committed snapshot"},
+		"write skew over a range":   {rangeWriteSkew, "read-committed snapshot"},
+		"read-only anomaly of 2004": {readOnlyAnomaly, "read-committed snapshot"},
+	} {
+		for _, level := range levels {
+			t.Run(name+"/"+level.String(), func(t *testing.T) {
+				c := kit.Cluster(t, engine.Options{})
+				kit.Store(t, c, "x", "50", "b", "50")
+				allowed := strings.Contains(a.allowed, level.String())
+				if happened := a.happens(t, c, engine.TxnOptions{Isolation: level}); happened != allowed {
+					t.Errorf("occurred = %v, allowed = %v", happened, allowed)
+				}
+			})
+		}
+	}
+}
+
+// commitBoth commits the transactions in order, and reports whether both succeeded.
+func commitBoth(one, two *engine.Txn) bool {
+	_, err1 := one.Commit()
+	_, err2 := two.Commit()
+	return err1 == nil && err2 == nil
+}
+
+func dirtyRead(t *testing.T, c *engine.Cluster, o engine.TxnOptions) bool {
+	w, r := kit.Begin(t, c, o), kit.Begin(t, c, o)
+	kit.Must(t, w.Put("x", "dirty"))
+	seen := kit.Get(t, r, "x")
+	kit.Must(t, w.Rollback())
+	return seen == "dirty" || kit.Get(t, r, "x") == "dirty"
+}
+
+func dirtyWrite(t *testing.T, c *engine.Cluster, o engine.TxnOptions) bool {
+	one, two := kit.Begin(t, c, o), kit.Begin(t, c, o)
+	kit.Must(t, one.Put("x", "1"))
+	kit.Must(t, two.Put("x", "2"))
+	kit.Must(t, two.Put("b", "2"))
+	kit.Must(t, one.Put("b", "1"))
+	one.Commit()
+	two.Commit()
+	return kit.Read(t, c, "x") != kit.Read(t, c, "b")
+}
+
+func nonRepeatableRead(t *testing.T, c *engine.Cluster, o engine.TxnOptions) bool {
+	r := kit.Begin(t, c, o)
+	first := kit.Get(t, r, "x")
+	kit.Store(t, c, "x", "changed")
+	return kit.Get(t, r, "x") != first
+}
+
+func readSkew(t *testing.T, c *engine.Cluster, o engine.TxnOptions) bool {
+	r := kit.Begin(t, c, o)
+	x := kit.Get(t, r, "x")
+	kit.Store(t, c, "x", "0", "b", "100")
+	b := kit.Get(t, r, "b")
+	return x == "50" && b == "100"
+}
+
+func phantom(t *testing.T, c *engine.Cluster, o engine.TxnOptions) bool {
+	r := kit.Begin(t, c, o)
+	before := kit.Pairs(t, r, "", "", 0)
+	kit.Store(t, c, "m", "new")
+	return kit.Pairs(t, r, "", "", 0) != before
+}
+
+func lostUpdate(t *testing.T, c *engine.Cluster, o engine.TxnOptions) bool {
+	one, two := kit.Begin(t, c, o), kit.Begin(t, c, o)
+	kit.Get(t, one, "x")
+	kit.Get(t, two, "x")
+	kit.Must(t, one.Put("x", "60"))
+	kit.Must(t, two.Put("x", "70"))
+	return commitBoth(one, two)
+}
+
+func lostIncrement(t *testing.T, c *engine.Cluster, o engine.TxnOptions) bool {
+	one, two := kit.Begin(t, c, o), kit.Begin(t, c, o)
+	one.Increment("x", 10)
+	two.Increment("x", 20)
+	return commitBoth(one, two) && kit.Read(t, c, "x") != "80"
+}
+
+// longFork has two readers that disagree about the order of two writes.
+func longFork(t *testing.T, c *engine.Cluster, o engine.TxnOptions) bool {
+	r1 := kit.Begin(t, c, o)
+	kit.Store(t, c, "x", "new")
+	r2 := kit.Begin(t, c, o)
+	x1, x2 := kit.Get(t, r1, "x"), kit.Get(t, r2, "x")
+	kit.Store(t, c, "b", "new")
+	b1, b2 := kit.Get(t, r1, "b"), kit.Get(t, r2, "b")
+	forked := x1 == "50" && b1 == "new" && x2 == "new" && b2 == "50"
+	// READ COMMITTED takes a new snapshot for each read, so these results are no fork there.
+	return forked && o.Isolation != engine.ReadCommitted
+}
+
+func writeSkew(t *testing.T, c *engine.Cluster, o engine.TxnOptions) bool {
+	one, two := kit.Begin(t, c, o), kit.Begin(t, c, o)
+	kit.Get(t, one, "x")
+	kit.Get(t, two, "b")
+	kit.Must(t, one.Put("b", "-10"))
+	kit.Must(t, two.Put("x", "-10"))
+	return commitBoth(one, two)
+}
+
+func rangeWriteSkew(t *testing.T, c *engine.Cluster, o engine.TxnOptions) bool {
+	one, two := kit.Begin(t, c, o), kit.Begin(t, c, o)
+	kit.Pairs(t, one, "d", "e", 0)
+	kit.Pairs(t, two, "t", "u", 0)
+	kit.Must(t, one.Put("t1", "1"))
+	kit.Must(t, two.Put("d1", "1"))
+	return commitBoth(one, two)
+}
+
+// readOnlyAnomaly (Fekete, O'Neil and O'Neil 2004) has a reader that sees a deposit but not a
+// withdrawal, although the withdrawal's overdraft penalty shows that it came first.
+func readOnlyAnomaly(t *testing.T, c *engine.Cluster, o engine.TxnOptions) bool {
+	withdraw := kit.Begin(t, c, o)
+	kit.Get(t, withdraw, "x")
+	kit.Get(t, withdraw, "b")
+	kit.Store(t, c, "b", "70") // the deposit
+	o.ReadOnly = true
+	reader := kit.Begin(t, c, o)
+	seen := kit.Get(t, reader, "x") == "50" && kit.Get(t, reader, "b") == "70"
+	kit.Commit(t, reader)
+	kit.Must(t, withdraw.Put("x", "-11"))
+	_, err := withdraw.Commit()
+	return seen && err == nil
+}
+
+// 3. Concurrency.
+
+func TestNoWait(t *testing.T) {
+	c := kit.Cluster(t, engine.Options{})
+	holder := kit.Begin(t, c, engine.TxnOptions{})
+	kit.Must(t, holder.Lock("bob"))
+	x := kit.Begin(t, c, engine.TxnOptions{NoWait: true})
+	err := x.Lock("bob")
+	checkErr(t, err, engine.ErrWaiting)
+	checkMentions(t, err, "T1", "T2", "bob")
+	kit.Must(t, holder.Rollback())
+	kit.Must(t, x.Lock("bob"))
+}
+
+func TestBlockedCallersAreWoken(t *testing.T) {
+	c := kit.Cluster(t, engine.Options{})
+	holder := kit.Begin(t, c, engine.TxnOptions{})
+	kit.Must(t, holder.Lock("n"))
+	var all sync.WaitGroup
+	for range 8 {
+		all.Go(func() {
+			x := kit.Begin(t, c, engine.TxnOptions{Pessimistic: true, Isolation: engine.ReadCommitted})
+			if _, err := x.Increment("n", 1); err != nil {
+				t.Error(err)
+			}
+			if _, err := x.Commit(); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	kit.Must(t, holder.Rollback())
+	all.Wait()
+	if got := kit.Read(t, c, "n"); got != "8" {
+		t.Errorf("n is %s", got)
+	}
+}
+
+// Goroutines increment two keys in opposite orders with Get and Put. Under each deadlock policy all
+// of them finish, and no increment is lost.
+func TestLockingFromGoroutines(t *testing.T) {
+	const clients, rounds = 4, 50
+	policies := []engine.DeadlockPolicy{engine.DetectDeadlocks, engine.WaitDie, engine.WoundWait}
+	for _, policy := range policies {
+		c, err := engine.New(engine.Options{History: true, Settings: engine.Settings{Deadlock: policy}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var wg sync.WaitGroup
+		for i := range clients {
+			keys := []string{"bob", "zoe", "bob"}[i%2:][:2]
+			wg.Go(func() {
+				for done := 0; done < rounds; {
+					if err := incrementUnderLocks(c, keys); err == nil {
+						done++
+					} else if !errors.Is(err, engine.ErrDeadlock) {
+						t.Errorf("%v: %v", policy, err)
+						return
+					}
+				}
+			})
+		}
+		wg.Wait()
+		versions := c.VersionViews("zoe")
+		if got := versions[len(versions)-1].Value; got != strconv.Itoa(clients*rounds) {
+			t.Errorf("%v: zoe is %s after %d increments", policy, got, clients*rounds)
+		}
+		if anomalies := c.Check(engine.CheckSerializable); len(anomalies) > 0 {
+			t.Errorf("%v: %v", policy, anomalies)
+		}
+	}
+}
+
+func incrementUnderLocks(c *engine.Cluster, keys []string) error {
+	txn, err := c.Begin(engine.TxnOptions{Locking: true})
+	if err != nil {
+		return err
+	}
+	defer txn.Rollback()
+	for _, key := range keys {
+		value, _, err := txn.Get(key)
+		if err != nil {
+			return err
+		}
+		n, _ := strconv.Atoi(value) // a missing key counts as 0
+		if err := txn.Put(key, strconv.Itoa(n+1)); err != nil {
+			return err
+		}
+	}
+	_, err = txn.Commit()
+	return err
+}
+
+// 4. Conflicts.
+
+func TestFirstCommitterWins(t *testing.T) {
+	c := kit.Cluster(t, engine.Options{})
+	one, two := kit.Begin(t, c, engine.TxnOptions{}), kit.Begin(t, c, engine.TxnOptions{})
+	kit.Must(t, one.Delete("bob"))
+	kit.Must(t, two.Put("bob", "2"))
+	kit.Must(t, two.Put("zoe", "2"))
+	kit.Commit(t, one)
+	info, err := two.Commit()
+	checkErr(t, err, engine.ErrConflict)
+	checkMentions(t, err, "bob", "T1", "T2", "@3", "@2")
+	if want := (engine.Participant{Node: "n1", Vote: "no"}); info.Participants[0].Node != want.Node ||
+		info.Participants[0].Vote != want.Vote {
+		t.Errorf("votes = %+v", info.Participants)
+	}
+	var e *engine.Error
+	if !errors.As(err, &e) || e.Key != "bob" || e.Txn != 2 || e.Other != 1 {
+		t.Errorf("error fields = %+v", e)
+	}
+	if kit.Read(t, c, "zoe") != "" {
+		t.Error("the aborted transaction left a write")
+	}
+	kit.Store(t, c, "bob", "3")
+}
+
+func TestFailedTxnRejectsOperations(t *testing.T) {
+	c := kit.Cluster(t, engine.Options{})
+	x := kit.Begin(t, c, engine.TxnOptions{Pessimistic: true})
+	kit.Get(t, x, "bob")
+	kit.Store(t, c, "bob", "1")
+	checkErr(t, x.Put("bob", "2"), engine.ErrConflict)
+	checkErr(t, x.Put("other", "2"), engine.ErrTxnAborted)
+	_, err := x.Commit()
+	checkErr(t, err, engine.ErrTxnAborted)
+	checkErr(t, x.Rollback(), engine.ErrNoTxn)
+}
+
+func TestDisjointWritesDoNotConflict(t *testing.T) {
+	c := kit.Cluster(t, engine.Options{})
+	one, two := kit.Begin(t, c, engine.TxnOptions{}), kit.Begin(t, c, engine.TxnOptions{})
+	kit.Must(t, one.Put("a", "1"))
+	kit.Must(t, two.Put("b", "2"))
+	kit.Commit(t, one)
+	kit.Commit(t, two)
+}
+
+func TestDeadlockAbortsYoungest(t *testing.T) {
+	c := kit.Cluster(t, engine.Options{})
+	one, two := kit.Begin(t, c, engine.TxnOptions{}), kit.Begin(t, c, engine.TxnOptions{NoWait: true})
+	kit.Must(t, one.Lock("a"))
+	kit.Must(t, two.Lock("z"))
+	checkErr(t, two.Lock("a"), engine.ErrWaiting)
+	kit.Must(t, one.Lock("z")) // closes the cycle; T2 is the victim
+	err := two.Lock("a")
+	checkErr(t, err, engine.ErrDeadlock)
+	checkMentions(t, err, "T1", "T2")
+}
+
+// 5. Recovery.
 
 func TestCommitsSurviveCrashOfAllNodes(t *testing.T) {
 	c := kit.Cluster(t, engine.Options{})
@@ -327,119 +642,7 @@ func TestCorruptLogStopsRecovery(t *testing.T) {
 	}
 }
 
-// Reads of past timestamps.
-
-func TestAsOf(t *testing.T) {
-	for _, kept := range []bool{true, false} {
-		c := kit.Cluster(t, engine.Options{KeepVersions: kept})
-		first := kit.Store(t, c, "a", "1", "z", "1").CommitTS
-		kit.Store(t, c, "a", "2")
-		kit.Store(t, c, "a", "3")
-		x := kit.Begin(t, c, engine.TxnOptions{AsOf: first})
-		v, _, err := x.Get("a")
-		if kept && (v != "1" || err != nil) {
-			t.Errorf("past value of a = %q, %v", v, err)
-		}
-		if !kept {
-			checkErr(t, err, engine.ErrLimit)
-		}
-		checkErr(t, x.Put("a", "4"), engine.ErrReadOnly)
-		_, err = c.Begin(engine.TxnOptions{AsOf: 1000})
-		checkErr(t, err, engine.ErrLimit)
-	}
-}
-
-func TestOpenSnapshotBlocksGC(t *testing.T) {
-	c := kit.Cluster(t, engine.Options{})
-	kit.Store(t, c, "a", "old", "z", "old")
-	r := kit.Begin(t, c, engine.TxnOptions{})
-	for i := range 20 {
-		kit.Store(t, c, "a", fmt.Sprint(i), "z", fmt.Sprint(i))
-	}
-	x := kit.Begin(t, c, engine.TxnOptions{})
-	kit.Must(t, x.Delete("a"))
-	kit.Commit(t, x)
-	if got := kit.Pairs(t, r, "", "", 0); got != "a=old z=old" {
-		t.Errorf("snapshot scan = %q", got)
-	}
-}
-
-// Ranges.
-
-func TestSplit(t *testing.T) {
-	c := kit.Cluster(t, engine.Options{})
-	kit.Store(t, c, "a", "1", "d", "1")
-	holder := kit.Begin(t, c, engine.TxnOptions{})
-	kit.Must(t, holder.Lock("e"))
-	checkErr(t, c.Split("c", ""), engine.ErrBusy)
-	kit.Must(t, holder.Rollback())
-	checkErr(t, c.Split("j", ""), engine.ErrLimit)
-	checkErr(t, c.Split("c", "n2"), engine.ErrBusy) // the right half has d
-	kit.Must(t, c.Split("c", ""))
-	kit.Must(t, c.Split("f", "n3"))
-	if info := kit.Store(t, c, "a", "2", "d", "2"); info.Phases != 2 || len(info.Participants) != 2 {
-		t.Errorf("two ranges of one node: %+v", info)
-	}
-	if info := kit.Store(t, c, "g", "1"); info.Participants[0].Node != "n3" {
-		t.Errorf("g is on %+v", info.Participants)
-	}
-	kit.Must(t, c.Kill("n1"))
-	kit.Must(t, c.Recover("n1"))
-	if got := kit.Pairs(t, kit.Begin(t, c, engine.TxnOptions{}), "", "", 0); got != "a=2 d=2 g=1" {
-		t.Errorf("scan = %q", got)
-	}
-}
-
-// Waiting.
-
-func TestNoWait(t *testing.T) {
-	c := kit.Cluster(t, engine.Options{})
-	holder := kit.Begin(t, c, engine.TxnOptions{})
-	kit.Must(t, holder.Lock("bob"))
-	x := kit.Begin(t, c, engine.TxnOptions{NoWait: true})
-	err := x.Lock("bob")
-	checkErr(t, err, engine.ErrWaiting)
-	checkMentions(t, err, "T1", "T2", "bob")
-	kit.Must(t, holder.Rollback())
-	kit.Must(t, x.Lock("bob"))
-}
-
-func TestBlockedCallersAreWoken(t *testing.T) {
-	c := kit.Cluster(t, engine.Options{})
-	holder := kit.Begin(t, c, engine.TxnOptions{})
-	kit.Must(t, holder.Lock("n"))
-	var all sync.WaitGroup
-	for range 8 {
-		all.Go(func() {
-			x := kit.Begin(t, c, engine.TxnOptions{Pessimistic: true, Isolation: engine.ReadCommitted})
-			if _, err := x.Increment("n", 1); err != nil {
-				t.Error(err)
-			}
-			if _, err := x.Commit(); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-	kit.Must(t, holder.Rollback())
-	all.Wait()
-	if got := kit.Read(t, c, "n"); got != "8" {
-		t.Errorf("n is %s", got)
-	}
-}
-
-func TestDeadlockAbortsYoungest(t *testing.T) {
-	c := kit.Cluster(t, engine.Options{})
-	one, two := kit.Begin(t, c, engine.TxnOptions{}), kit.Begin(t, c, engine.TxnOptions{NoWait: true})
-	kit.Must(t, one.Lock("a"))
-	kit.Must(t, two.Lock("z"))
-	checkErr(t, two.Lock("a"), engine.ErrWaiting)
-	kit.Must(t, one.Lock("z")) // closes the cycle; T2 is the victim
-	err := two.Lock("a")
-	checkErr(t, err, engine.ErrDeadlock)
-	checkMentions(t, err, "T1", "T2")
-}
-
-// Determinism.
+// 6. Stress.
 
 func TestDeterministicTrace(t *testing.T) {
 	run := func(seed uint64) string {
@@ -468,4 +671,222 @@ func TestDeterministicTrace(t *testing.T) {
 	if run(2) == first {
 		t.Error("seeds 1 and 2 give the same trace")
 	}
+}
+
+// Goroutines transfer money across five nodes. Every 500 transactions a node is killed, sometimes
+// during a commit, and it is recovered later. The total is conserved, every acknowledged write
+// survives, and no failed write appears.
+func TestBankUnderCrashes(t *testing.T) {
+	b := newBank(t, testsize.Pick[int64](5_000, 30_000))
+	var all sync.WaitGroup
+	for w := range 16 {
+		all.Go(func() { b.runWorker(w) })
+	}
+	all.Wait()
+	b.recoverAll()
+	b.audit()
+	b.verify()
+}
+
+const (
+	accounts = 200
+	deposit  = 100
+)
+
+// bank holds the cluster and the results that its clients received.
+type bank struct {
+	*testing.T
+	*engine.Cluster
+	transfers int64 // the number to run
+	done      atomic.Int64
+	mu        sync.Mutex // guards the fields below
+	acked     map[ackedWrite]bool
+	failed    map[string]bool // the values written by failed transactions
+	unknown   int
+}
+
+// ackedWrite is a version whose commit was acknowledged.
+type ackedWrite struct {
+	key, value string
+	ts         uint64
+}
+
+func newBank(t *testing.T, transfers int64) *bank {
+	b := &bank{
+		T: t, transfers: transfers, acked: map[ackedWrite]bool{}, failed: map[string]bool{},
+		Cluster: kit.Cluster(t, engine.Options{Nodes: 5, KeepVersions: true}),
+	}
+	x := kit.Begin(t, b.Cluster, engine.TxnOptions{})
+	for i := range accounts {
+		kit.Must(t, x.Put(account(i), amount(deposit, "first")))
+	}
+	kit.Commit(t, x)
+	return b
+}
+
+func account(i int) string { return fmt.Sprintf("%c%03d", 'a'+i%26, i) }
+
+// amount formats a balance. The name makes the value unique.
+func amount(n int, name string) string { return fmt.Sprintf("%d of %s", n, name) }
+
+func balanceOf(value string) (n int) {
+	fmt.Sscanf(value, "%d", &n)
+	return n
+}
+
+// runWorker runs transfers until the total is reached. Every second worker uses NoWait, so that
+// some worker always makes progress and recovers the killed nodes.
+func (b *bank) runWorker(worker int) {
+	random := uint64(worker + 1)
+	draw := func(n int) int {
+		// A linear congruential generator, with the constants of Knuth's MMIX.
+		random = random*6364136223846793005 + 1442695040888963407
+		return int(random>>33) % n
+	}
+	for {
+		n := b.done.Add(1)
+		if n > b.transfers {
+			return
+		}
+		switch {
+		case n%500 == 0 && n < b.transfers: // after the last transfer no worker would recover it
+			b.crash(draw(5), draw(3), draw(4))
+		case n%500 == 250:
+			b.recoverAll()
+		case n%1000 == 100:
+			b.audit()
+		}
+		from, to := draw(accounts), draw(accounts)
+		if from != to {
+			b.transfer(account(from), account(to), 1+draw(9), worker, n)
+		}
+	}
+}
+
+func (b *bank) transfer(from, to string, money, w int, n int64) {
+	levels := []engine.Isolation{engine.Snapshot, engine.Serializable}
+	x, err := b.Begin(engine.TxnOptions{
+		Isolation: levels[w/2%2], NoWait: w%2 == 0, Pessimistic: w%5 == 4,
+	})
+	if err != nil {
+		return // no node is up
+	}
+	name := fmt.Sprintf("w%d-%d", w, n)
+	var left, right string
+	for _, step := range []func() error{
+		func() error { v, _, err := x.Get(from); left = amount(balanceOf(v)-money, name); return err },
+		func() error { v, _, err := x.Get(to); right = amount(balanceOf(v)+money, name); return err },
+		func() error { return x.Put(from, left) },
+		func() error { return x.Put(to, right) },
+	} {
+		if err := step(); err != nil {
+			b.checkExpected(err)
+			x.Rollback()
+			return
+		}
+	}
+	info, err := x.Commit()
+	// A NoWait COMMIT is blocked, so give it up. If the rollback succeeds, the transaction counts
+	// as failed; otherwise the COMMIT may have been decided.
+	if errors.Is(err, engine.ErrWaiting) {
+		if err = x.Rollback(); err == nil {
+			err = engine.ErrConflict
+		} else {
+			err = engine.ErrOutcomeUnknown
+		}
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	switch {
+	case err == nil:
+		b.acked[ackedWrite{from, left, info.CommitTS}] = true
+		b.acked[ackedWrite{to, right, info.CommitTS}] = true
+	case errors.Is(err, engine.ErrOutcomeUnknown):
+		b.unknown++
+	default:
+		b.checkExpected(err)
+		b.failed[left], b.failed[right] = true, true
+	}
+}
+
+// checkExpected fails the test on an error that neither a crash nor a concurrent client can cause.
+func (b *bank) checkExpected(err error) {
+	for _, kind := range []error{
+		engine.ErrConflict, engine.ErrDeadlock, engine.ErrUnavailable, engine.ErrWaiting,
+		engine.ErrTxnAborted,
+	} {
+		if errors.Is(err, kind) {
+			return
+		}
+	}
+	b.Error(err)
+}
+
+// crash kills a node, either now or during a future commit.
+func (b *bank) crash(n, how, point int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	name := fmt.Sprintf("n%d", n+1)
+	if how == 0 {
+		b.Kill(name)
+		return
+	}
+	points := []string{"votes.in", "decision.logged", "vote.sent", "decision.received"}
+	if err := b.KillAt(name, points[point], 1); err != nil {
+		b.Error(err)
+	}
+}
+
+func (b *bank) recoverAll() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.KillClear()
+	for _, n := range b.NodeNames() {
+		if !slices.Contains(b.LiveNodes(), n) {
+			if err := b.Recover(n); err != nil && !errors.Is(err, engine.ErrNodeUp) {
+				b.Error(err)
+			}
+		}
+	}
+}
+
+// audit checks the total of one snapshot, if every node replies.
+func (b *bank) audit() {
+	x, err := b.Begin(engine.TxnOptions{ReadOnly: true, NoWait: true})
+	if err != nil {
+		return
+	}
+	defer x.Rollback()
+	total, n := 0, 0
+	err = x.Scan("", "", 0, func(_, v string) bool { total, n = total+balanceOf(v), n+1; return true })
+	if err != nil {
+		b.checkExpected(err)
+		return
+	}
+	if total != accounts*deposit || n != accounts {
+		b.Errorf("total is %d in %d accounts", total, n)
+	}
+}
+
+// verify compares the clients' results with the stored versions.
+func (b *bank) verify() {
+	if views, err := b.LockViews(""); err != nil || len(views) > 0 || len(b.TxnViews()) > 0 {
+		b.Errorf("leftover locks and transactions: %v %v %v", views, b.TxnViews(), err)
+	}
+	have := map[ackedWrite]bool{}
+	for _, v := range b.VersionViews("") {
+		have[ackedWrite{v.Key, v.Value, v.CommitTS}] = true
+		if b.failed[v.Value] {
+			b.Errorf("%s has %q, written by a transaction that was reported as failed", v.Key, v.Value)
+		}
+	}
+	for w := range b.acked {
+		if !have[w] {
+			b.Errorf("acknowledged write %+v is lost", w)
+		}
+	}
+	if len(b.acked) < int(b.transfers) {
+		b.Errorf("of %d transfers only %d were acknowledged", b.transfers, len(b.acked)/2)
+	}
+	b.Logf("%d acknowledged, %d unknown, %v", len(b.acked)/2, b.unknown, b.Stats())
 }
