@@ -370,6 +370,37 @@ func TestEndedContextFailsNextCall(t *testing.T) {
 	}
 }
 
+// Nothing runs in the background, so the end of a context takes effect at the next call.
+func TestIdleTxnOutlivesItsContext(t *testing.T) {
+	c := kit.Cluster(t, engine.Options{})
+	kit.Store(t, c, "a", "old")
+	ctx, cancel := context.WithCancel(t.Context())
+	idle, err := c.BeginContext(ctx, engine.TxnOptions{})
+	kit.Must(t, err)
+	kit.Must(t, idle.Lock("bob"))
+	cancel()
+	keepsOldVersion := func() bool {
+		for range 3 {
+			kit.Store(t, c, "a", "new")
+		}
+		return c.VersionViews("a")[0].Value == "old"
+	}
+	if !keepsOldVersion() {
+		t.Error("the idle transaction has lost its snapshot")
+	}
+	other := kit.Begin(t, c, engine.TxnOptions{NoWait: true})
+	if err := other.Lock("bob"); !errors.Is(err, engine.ErrWaiting) {
+		t.Errorf("Lock beside the idle transaction = %v, want a wait", err)
+	}
+	if _, _, err := idle.Get("a"); !errors.Is(err, engine.ErrCanceled) {
+		t.Errorf("the next call = %v, want ErrCanceled", err)
+	}
+	kit.Must(t, other.Lock("bob"))
+	if keepsOldVersion() {
+		t.Error("the snapshot has outlived the rollback")
+	}
+}
+
 // A COMMIT whose only participant does not reply may have committed. It returns ErrOutcomeUnknown,
 // not ErrCanceled, even though its context has ended.
 func TestUnknownOutcomeIsNotCanceled(t *testing.T) {

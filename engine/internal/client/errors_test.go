@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"conclave/engine/enginetest"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/clienterr"
+	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/node"
@@ -37,48 +39,96 @@ func namedMessage(err error) string {
 	})
 }
 
+// failureCases has the error of each failure code, and a part of its message.
+var failureCases = []struct {
+	reason msg.Reason
+	kind   error
+	text   string
+}{
+	{msg.Reason{Code: msg.NewerVersion}, view.ErrConflict,
+		"zoe was written by bob @8, after ann's snapshot @6"},
+	{msg.Reason{Code: msg.ReadConflict}, view.ErrConflict, "ann aborted: it read zoe, which bob is"},
+	{msg.Reason{Code: msg.LockLost}, view.ErrConflict, "ann lost its lock on zoe"},
+	{msg.Reason{Code: msg.Uncertain}, view.ErrConflict, "bob wrote it @8, after ann's snapshot @6"},
+	{msg.Reason{Code: msg.VotedNo, Node: 2}, view.ErrConflict, "n2 voted no, because of VOTE n2 NO"},
+	{msg.Reason{Code: msg.Deadlock}, view.ErrDeadlock,
+		"ann waits for bob in a cycle; ann is the youngest"},
+	{msg.Reason{Code: msg.Deadlock, ByPriority: true}, view.ErrDeadlock, "ann has the lowest priority"},
+	{msg.Reason{Code: msg.Deadlock, Policy: base.WaitDie}, view.ErrDeadlock,
+		"ann would wait at zoe for the older bob"},
+	{msg.Reason{Code: msg.Deadlock, Policy: base.WoundWait}, view.ErrDeadlock,
+		"the older bob needed; under wound-wait ann is"},
+	{msg.Reason{Code: msg.Locked}, view.ErrLocked, "bob holds zoe, and NOWAIT"},
+	{msg.Reason{Code: msg.LockTimeout}, view.ErrLocked, "bob holds zoe, and the lock-timeout"},
+	{msg.Reason{Code: msg.SnapshotTooOld}, view.ErrLimit,
+		"below @8 were garbage-collected: cannot read at @6"},
+	{msg.Reason{Code: msg.TooManyParticipants}, view.ErrLimit, "limit of three-phase commit"},
+	{msg.Reason{Code: msg.NotInteger}, view.ErrNotInteger, "zoe is not"},
+	{msg.Reason{Code: msg.OutcomeUnknown, Node: 2, Range: 2}, view.ErrOutcomeUnknown,
+		"n2 did not report the outcome of ann"},
+	{msg.Reason{Code: msg.AbortedByPeer}, view.ErrUnavailable, "inquired about ann"},
+	{msg.Reason{Code: msg.AbortedByPeer, Node: 2}, view.ErrUnavailable, "n2 aborted ann"},
+	{msg.Reason{Code: msg.LockExpired}, view.ErrUnavailable, "ann aborted: its locks outlived lock-ttl"},
+	{msg.Reason{Code: msg.NoTimestamp, Node: 2}, view.ErrUnavailable, "oracle on n2"},
+	{msg.Reason{Code: msg.RangeSplit}, view.ErrUnavailable, "split during the vote on ann"},
+	{msg.Reason{Code: msg.RangeSplit, Node: 2}, view.ErrUnavailable, "stale route to n2"},
+	{msg.Reason{Code: msg.BelowWatermark}, view.ErrUnavailable, "request of ann is too old"},
+	{msg.Reason{Code: msg.HeuristicAbort, Node: 2}, view.ErrUnavailable, "n2 voted no, because RESOLVE"},
+	{msg.Reason{Code: msg.DiskFull, Node: 2}, view.ErrUnavailable, "disk of n2 is full"},
+	{msg.Reason{Code: msg.Refused, Node: 2}, view.ErrUnavailable, "n2 is down"},
+	{msg.Reason{Code: msg.Timeout, Node: 2, Range: 2}, view.ErrUnavailable, "n2 did not reply"},
+	{msg.Reason{Code: msg.ConditionFailed}, view.ErrConditionFailed, "value of zoe does not meet"},
+	{msg.Reason{Code: msg.ValueTooLong}, view.ErrLimit, "new value of zoe would exceed"},
+	{msg.Reason{Code: msg.NoSavepoint}, view.ErrNoSuchSavepoint, "ann has no savepoint zoe"},
+}
+
+// isKnownCode reports whether package msg declares code.
+func isKnownCode(code msg.Code) bool {
+	d := codec.NewDecoder([]byte{byte(code)})
+	msg.DecodeCode(d)
+	return d.Err() == nil
+}
+
+// nameOfCode returns the name of a code in the trace, or "" if Code.String lacks it.
+func nameOfCode(code msg.Code) (name string) {
+	defer func() { _ = recover() }()
+	return code.String()
+}
+
+// A code that clienterr does not know becomes UNAVAILABLE, which clients retry. So each code needs a
+// case that states its error.
+func TestEachFailureCodeHasErrorAndMessage(t *testing.T) {
+	hasCase := map[msg.Code]bool{}
+	for _, test := range failureCases {
+		hasCase[test.reason.Code] = true
+	}
+	// In place of these codes, a client gets the cause of the withdrawal, Builder.CoordinatorLost, and
+	// the result of its ROLLBACK.
+	replaced := []msg.Code{msg.Withdrawn, msg.CoordinatorLost, msg.RolledBack}
+	b := newErrorBuilder()
+	for code := msg.None + 1; isKnownCode(code); code++ {
+		name := nameOfCode(code)
+		if name == "" {
+			t.Errorf("failure code %d has no name: add it to msg.Code.String", code)
+			continue
+		}
+		if slices.Contains(replaced, code) {
+			continue
+		}
+		if !hasCase[code] {
+			t.Errorf("failure code %q gives %q, which no case confirms: choose its error in "+
+				"clienterr.KindOf, and add it to failureCases", name, clienterr.KindOf(code))
+		}
+		if namedMessage(b.FromReason(msg.Reason{Code: code})) == "ann: "+name+"." {
+			t.Errorf("failure code %q has no message: add it to describeReason in clienterr", name)
+		}
+	}
+}
+
 // The kind of an error says whether to retry, and its message gives each party its own role.
 func TestErrorOfEachFailure(t *testing.T) {
 	b := newErrorBuilder()
-	type reason = msg.Reason
-	for _, test := range []struct {
-		reason reason
-		kind   error
-		text   string
-	}{
-		{reason{Code: msg.NewerVersion}, view.ErrConflict,
-			"zoe was written by bob @8, after ann's snapshot @6"},
-		{reason{Code: msg.ReadConflict}, view.ErrConflict, "ann aborted: it read zoe, which bob is"},
-		{reason{Code: msg.LockLost}, view.ErrConflict, "ann lost its lock on zoe"},
-		{reason{Code: msg.Uncertain}, view.ErrConflict, "bob wrote it @8, after ann's snapshot @6"},
-		{reason{Code: msg.VotedNo, Node: 2}, view.ErrConflict, "n2 voted no, because of VOTE n2 NO"},
-		{reason{Code: msg.Deadlock}, view.ErrDeadlock,
-			"ann waits for bob in a cycle; ann is the youngest"},
-		{reason{Code: msg.Deadlock, ByPriority: true}, view.ErrDeadlock, "ann has the lowest priority"},
-		{reason{Code: msg.Deadlock, Policy: base.WaitDie}, view.ErrDeadlock,
-			"ann would wait at zoe for the older bob"},
-		{reason{Code: msg.Deadlock, Policy: base.WoundWait}, view.ErrDeadlock,
-			"the older bob needed; under wound-wait ann is"},
-		{reason{Code: msg.Locked}, view.ErrLocked, "bob holds zoe, and NOWAIT"},
-		{reason{Code: msg.LockTimeout}, view.ErrLocked, "bob holds zoe, and the lock-timeout"},
-		{reason{Code: msg.SnapshotTooOld}, view.ErrLimit,
-			"below @8 were garbage-collected: cannot read at @6"},
-		{reason{Code: msg.TooManyParticipants}, view.ErrLimit, "limit of three-phase commit"},
-		{reason{Code: msg.NotInteger}, view.ErrNotInteger, "zoe is not"},
-		{reason{Code: msg.OutcomeUnknown, Node: 2, Range: 2}, view.ErrOutcomeUnknown,
-			"n2 did not report the outcome of ann"},
-		{reason{Code: msg.AbortedByPeer}, view.ErrUnavailable, "inquired about ann"},
-		{reason{Code: msg.AbortedByPeer, Node: 2}, view.ErrUnavailable, "n2 aborted ann"},
-		{reason{Code: msg.LockExpired}, view.ErrUnavailable, "ann aborted: its locks outlived lock-ttl"},
-		{reason{Code: msg.NoTimestamp, Node: 2}, view.ErrUnavailable, "oracle on n2"},
-		{reason{Code: msg.RangeSplit}, view.ErrUnavailable, "split during the vote on ann"},
-		{reason{Code: msg.RangeSplit, Node: 2}, view.ErrUnavailable, "stale route to n2"},
-		{reason{Code: msg.BelowWatermark}, view.ErrUnavailable, "request of ann is too old"},
-		{reason{Code: msg.HeuristicAbort, Node: 2}, view.ErrUnavailable, "n2 voted no, because RESOLVE"},
-		{reason{Code: msg.DiskFull, Node: 2}, view.ErrUnavailable, "disk of n2 is full"},
-		{reason{Code: msg.Refused, Node: 2}, view.ErrUnavailable, "n2 is down"},
-		{reason{Code: msg.Timeout, Node: 2, Range: 2}, view.ErrUnavailable, "n2 did not reply"},
-	} {
+	for _, test := range failureCases {
 		r := test.reason
 		r.Key = "zoe"
 		r.Txn = 5
@@ -86,6 +136,9 @@ func TestErrorOfEachFailure(t *testing.T) {
 		e := b.FromReason(r).(*view.Error)
 		if e.Kind != test.kind || !strings.Contains(namedMessage(e), test.text) {
 			t.Errorf("%v: got %v, want %v with %q", r.Code, e, test.kind, test.text)
+		}
+		if r.Code == msg.NoSavepoint { // its Key names a savepoint, which is on no node
+			continue
 		}
 		hasPlace := e.Key == "zoe" && e.Node == cmp.Or(r.Node, 3).String()
 		if !hasPlace || e.Txn != 1 || e.Other != 5 {

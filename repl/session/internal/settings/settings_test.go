@@ -6,6 +6,30 @@ import (
 	"conclave/repl/lang"
 )
 
+// SAVE and EXPLORE restore a setting with SET, so SET must accept its default.
+func TestDefaultsAreInRange(t *testing.T) {
+	for _, setting := range lang.Settings() {
+		line := "SET " + setting.Name + " " + setting.Default
+		stmts, errs := lang.ParseLine(line, 1)
+		if len(errs) > 0 {
+			t.Errorf("%s, the default, is refused: %s", line, errs[0].Message)
+		} else if why := lang.CheckLimits(stmts[0].Node); why != "" {
+			t.Errorf("%s, the default, is outside the range in lang.Set.limits: %s", line, why)
+		}
+	}
+}
+
+func TestDefaultsAgreeWithHelp(t *testing.T) {
+	defaults := Default()
+	for _, setting := range lang.Settings() {
+		if defaults.field(setting.Name) == nil {
+			t.Errorf("Settings.field lacks %s", setting.Name)
+		} else if got := defaults.Value(setting.Name); got != setting.Default {
+			t.Errorf("Default sets %s to %q, but HELP says %q", setting.Name, got, setting.Default)
+		}
+	}
+}
+
 // SET dialect resets isolation and mode, so the order of the statements matters.
 func TestDiffAcrossDialects(t *testing.T) {
 	var all []Settings
