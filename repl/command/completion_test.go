@@ -42,6 +42,7 @@ var completionCases = []struct {
 	{"look ", nil, []string{"alpha", "play"}},
 	{"play --speed ", nil, []string{"alpha", "play"}},
 	{"my", []string{"my script.kv"}, []string{"my notes.txt"}},
+	{"play REA", []string{"README"}, []string{"alpha"}},
 	{"judge my", []string{"my run.jsonl", "my run.edn"}, []string{"my script.kv"}},
 	{"play -o my", []string{"my script.kv", "my notes.txt"}, []string{"alpha"}},
 }
@@ -69,7 +70,7 @@ func TestCompletion(t *testing.T) {
 	testsize.NeedFull(t)
 	testsize.NeedShell(t)
 	dir, bin := t.TempDir(), t.TempDir()
-	for _, f := range []string{"my script.kv", "my notes.txt", "my run.jsonl", "my run.edn"} {
+	for _, f := range []string{"my script.kv", "my notes.txt", "my run.jsonl", "my run.edn", "README"} {
 		if err := os.WriteFile(filepath.Join(dir, f), nil, 0o666); err != nil {
 			t.Fatal(err)
 		}

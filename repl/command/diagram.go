@@ -93,7 +93,7 @@ func (d *diagramFlags) run(o *repl.Options, args []string) int {
 		return Usage(o, "diagram", "%v", err)
 	}
 	for _, f := range failures {
-		fmt.Fprintf(o.Stderr, "%s:%d: %s: %s\n", f.File, f.Line, f.Code, lang.Escape(f.Message))
+		fmt.Fprintln(o.Stderr, lang.Escape(fmt.Sprintf("%s:%d: %s: %s", f.File, f.Line, f.Code, f.Message)))
 	}
 	if text == "" {
 		reason := "no matching transaction to draw"

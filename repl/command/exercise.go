@@ -18,7 +18,7 @@ func Exercise() *Command {
 	return &Command{
 		Name:    "exercise",
 		Summary: "list the exercises, or solve one at the prompt",
-		Usage:   []string{"exercise [NAME | FILE] [--start] [--rubric] [--solution]"},
+		Usage:   []string{"exercise [EXERCISE | FILE] [--start] [--rubric] [--solution]"},
 		Help: `Without an argument, lists the built-in exercises. An exercise is selected by
 name or number, or is a rubric file of your own.
 

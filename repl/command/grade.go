@@ -38,7 +38,7 @@ func Grade() *Command {
 	return &Command{
 		Name:    "grade",
 		Summary: "grade students' scripts against a rubric",
-		Usage:   []string{"grade --rubric FILE FILE|FOLDER ...", "grade --rubric FILE --verify DIR"},
+		Usage:   []string{"grade --rubric RUBRIC PATH ...", "grade --rubric RUBRIC --verify DIR"},
 		Help: `Grades the given files, and those in the given folders and zip archives, with
 one row for each student. Each script runs on a fresh cluster, at the marker:
   PUT alice on; PUT bob on
@@ -56,7 +56,7 @@ entered, or --verify has failed; 2 bad rubric, roster or usage.`,
 		Cluster: true, YieldsToFile: true,
 		Flags: func(o *repl.Options, f *flag.FlagSet) {
 			g.timeout, g.memory = grade.DefaultTimeout, grade.DefaultMemory
-			f.StringVar(&g.rubric, "rubric", "", "the rubric's `FILE`, or the name of an exercise")
+			f.StringVar(&g.rubric, "rubric", "", "`RUBRIC` is a file, or the name of an exercise")
 			g.book.AddFlags(f)
 			f.BoolVar(&o.JSON, "json", false, "print one line of JSON for each student")
 			f.BoolVar(&g.gradescope, "gradescope", false, "print results.json for one student's folder")

@@ -72,7 +72,7 @@ func Lesson() *Command {
 	return &Command{
 		Name:    "lesson",
 		Summary: "list the lessons, or run one",
-		Usage:   []string{"lesson [LESSON | FILE]"},
+		Usage:   []string{"lesson [LESSON | FILE | COURSE | all]"},
 		Help: `Without an argument, lists the lessons by course. Given a course, such as raft,
 or all, lists their titles. Given a number, a name or a prefix of a name, runs
 that lesson step by step. In a terminal it waits for a key at each question, and

@@ -16,6 +16,8 @@ import (
 	"github.com/jackc/pgpassfile"
 	"github.com/jackc/pgservicefile"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"conclave/internal/text/kvtext"
 )
 
 // params holds the parameters that a connection string or its service names. pgconn reads them too,
@@ -138,7 +140,7 @@ func (p params) readPassfile() *pgpassfile.Passfile {
 	isShared := runtime.GOOS != "windows" && info.Mode().Perm()&0o077 != 0
 	if isShared || !info.Mode().IsRegular() {
 		fmt.Fprintf(os.Stderr, "conclave: the password file %s is ignored: it must be a plain file "+
-			"with mode 0600 or less\n", file)
+			"with mode 0600 or less\n", kvtext.Escape(file))
 	} else if passwords, err := pgpassfile.ReadPassfile(file); err == nil {
 		return passwords
 	}

@@ -47,7 +47,7 @@ func Command() *command.Command {
 	return &command.Command{
 		Name:    "link",
 		Summary: "print a link that opens a script or a rubric in a browser",
-		Usage:   []string{"link FILE [FILE ...] --base URL"},
+		Usage:   []string{"link FILE [PATH ...] --base URL"},
 		Help: `Prints a link to your copy of conclave's web site. The link contains the files,
 so nothing has to be uploaded. A script opens on the dashboard, and a rubric as
 an exercise. After the first file, list those that it reads with SOURCE or

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"conclave/repl/lang"
 )
 
 // exerciseFiles has a folder NUMBER-NAME for each exercise, with rubric.kv and solution.kv. The
@@ -63,6 +65,6 @@ func (e Exercise) Text() string {
 	}
 	fmt.Fprintf(&b, "#\n# Write your statements below, and check them with:\n"+
 		"#   conclave grade --rubric %[1]s FILE.kv\n"+
-		"# Or work at the prompt:\n#   conclave exercise %[1]s --start\n", e.Name)
+		"# Or work at the prompt:\n#   conclave exercise %[1]s --start\n", lang.Escape(e.Name))
 	return b.String()
 }
