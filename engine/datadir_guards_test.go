@@ -325,6 +325,27 @@ func (f countedFile) Close() error {
 	return f.File.Close()
 }
 
+func TestCloseIsNotReportedAsACrash(t *testing.T) {
+	c := openIn(t, memfs.New(), Options{})
+	holder := beginWriting(t, c)
+	noError(t, holder.Lock("zoe"))
+	locking := beginWriting(t, c).Submit(Op{Kind: OpLock, Key: "zoe"})
+	committing := beginWriting(t, c, "ann", "1", "zoe", "1").Submit(Op{Kind: OpCommit})
+	c.Settle(nil)
+	noError(t, c.Close())
+	_, errOfBegin := c.Begin(TxnOptions{Node: "n2"})
+	for name, test := range map[string]struct{ got, want error }{
+		"waiting lock":    {locking.Result().Err, ErrUnavailable},
+		"waiting commit":  {committing.Result().Err, ErrOutcomeUnknown},
+		"later call":      {holder.Lock("ann"), ErrUnavailable},
+		"begin on a node": {errOfBegin, ErrNodeDown},
+	} {
+		if !errors.Is(test.got, test.want) || !strings.Contains(test.got.Error(), " closed") {
+			t.Errorf("%s: got %v, want %v because the cluster is closed", name, test.got, test.want)
+		}
+	}
+}
+
 func TestDirClosesItsFiles(t *testing.T) {
 	counts := &openFiles{t: t, count: map[string]int{}}
 	files := countedSystem{memfs.New(), counts}

@@ -10,6 +10,7 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/client"
+	"conclave/engine/view"
 )
 
 // Update runs fn in a read-write transaction, and commits it if fn returns nil. If fn returns an
@@ -92,8 +93,20 @@ func runAttempt(t *Txn, fn func(*Txn) error) (hadNoEffect bool, err error) {
 		return !errors.Is(t.Rollback(), ErrNoTxn), err
 	}
 	info, err := t.Commit()
+	if errors.Is(err, ErrNoTxn) {
+		err = endedByFunction(t)
+	}
 	hasEnded = !errors.Is(err, ErrWaiting)
 	return err != nil && info.WrittenOn() == nil, err
+}
+
+// endedByFunction returns the error for a function that has committed, prepared or rolled back t.
+// The error must not advise a new transaction, which could repeat committed writes.
+func endedByFunction(t *Txn) error {
+	e := view.Errorf(ErrNoTxn, "the function has ended %v itself, and the result of that call applies. "+
+		"Inside Update or View, return nil to commit, or an error to roll back.", base.TxnID(t.ID()))
+	e.Txn = t.ID()
+	return e
 }
 
 // The pauses between retries double from minBackoff to maxBackoff, after a few retries without one.

@@ -103,6 +103,26 @@ func TestUpdateRollsBack(t *testing.T) {
 	h.must(h.begin(TxnOptions{NoWait: true}).Lock("a"))
 }
 
+func TestUpdateNamesAFunctionThatEndsItsTransaction(t *testing.T) {
+	commit := func(x *Txn) error {
+		_, err := x.Commit()
+		return err
+	}
+	for want, end := range map[string]func(*Txn) error{"1": commit, "": (*Txn).Rollback} {
+		h := newHarness(t, Options{})
+		write := func(x *Txn) error { return errors.Join(x.Put("a", "1"), end(x)) }
+		for i, err := range []error{h.Update(t.Context(), write), h.View(t.Context(), end)} {
+			text := fmt.Sprintf("the function has ended T%d itself", i+1)
+			if !errors.Is(err, ErrNoTxn) || !strings.Contains(err.Error(), text) {
+				t.Errorf("got %v, want ErrNoTxn and %q", err, text)
+			}
+		}
+		if got := h.value("a"); got != want {
+			t.Errorf("a is %q, want %q", got, want)
+		}
+	}
+}
+
 func TestUpdateRetriesOnlyWhatIsSafe(t *testing.T) {
 	once := func(action func(*harness, *Txn) error) func(*harness, *Txn, int) error {
 		return func(h *harness, x *Txn, call int) error {

@@ -69,7 +69,8 @@ type Payload struct {
 	// Group is the range of an election, a leader lease, a Raft message or PointEntryCommitted, or
 	// of Percolator's primary lock when another lock is rolled forward or back.
 	Group string
-	// Node is the node that did not reply before a timeout, or for which a TERM record votes.
+	// Node is the node that did not reply before a timeout, for which a TERM record votes, or to
+	// which a MEMBERS record is moving a replica.
 	Node string
 
 	Sides List[List[string]] // of a partition: the nodes on each side

@@ -95,7 +95,7 @@ func (c *Clients) decide(tk *Ticket) {
 	case coord == nil:
 		e := view.Errorf(view.ErrUnavailable, "coordinator %v of %s is down. Nothing has changed: "+
 			"RECOVER %v and retry.", p.node, name, p.node)
-		err = c.sched.World.AddDiskError(e)
+		err = node.ExplainOutage(c.sched.World, e)
 	case !coord.Decidable():
 		err = view.Errorf(view.ErrUnavailable, "coordinator %v of %s is still recovering. Nothing has "+
 			"changed: RUN and retry.", p.node, name)

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/node"
+	"conclave/engine/internal/participant"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/autocommit"
@@ -28,6 +29,8 @@ type Builder struct {
 	// IsPartialCommit is true if some nodes have committed their writes although the commit has
 	// failed. The message must then not say that the transaction has aborted.
 	IsPartialCommit bool
+	// State is the coordinator's state of the transaction, or nil. It shows when a lock was granted.
+	State *txn.Txn
 }
 
 // errorf returns an Error that identifies only the transaction.
@@ -73,7 +76,7 @@ func (b Builder) AlreadyFailed() error {
 func (b Builder) CoordinatorLost() error {
 	e := b.errorf(view.ErrUnavailable, "%v is lost: its coordinator %v crashed.", b.Txn, b.Node)
 	e.Node = b.Node.String()
-	return b.World.AddDiskError(e)
+	return node.ExplainOutage(b.World, e)
 }
 
 // OutcomeUnknown returns the error for a COMMIT whose coordinator crashed before it replied.
@@ -81,7 +84,7 @@ func (b Builder) OutcomeUnknown() error {
 	e := b.errorf(view.ErrOutcomeUnknown,
 		"%v crashed before reporting the outcome of %v: it may have committed.", b.Node, b.Txn)
 	e.Node = b.Node.String()
-	return b.World.AddDiskError(e)
+	return node.ExplainOutage(b.World, e)
 }
 
 // CommitPending returns the error for a client that stops waiting before its COMMIT is durable.
@@ -202,7 +205,7 @@ func (b Builder) FromReason(reason msg.Reason) error {
 	} else {
 		e.Node = b.nodeOf(reason.Key)
 	}
-	return b.World.AddDiskError(e)
+	return node.ExplainOutage(b.World, e)
 }
 
 // KindOf returns the sentinel error for a failure code. The default is ErrUnavailable.
@@ -248,9 +251,7 @@ func (b Builder) describeReason(reason msg.Reason) *base.Sentence {
 		return base.Sentencef("%v: it read %s, which %v is writing.",
 			b.describeEnd(), reason.Key, reason.Txn)
 	case msg.LockLost:
-		return base.Sentencef(
-			"%v lost its lock on %s: the node restarted or released it, or the leader changed.",
-			id, reason.Key)
+		return base.Sentencef("%v lost its lock on %s: %s.", id, reason.Key, b.whyLockLost(reason.Key))
 	case msg.Deadlock:
 		return b.describeDeadlock(reason)
 	case msg.Locked:
@@ -297,6 +298,25 @@ func (b Builder) describeReason(reason msg.Reason) *base.Sentence {
 			reason.Node, id)
 	}
 	return describeStatementFailure(id, reason)
+}
+
+// whyLockLost names the move that has cost the transaction its lock on key, or else the causes that
+// are possible in this cluster.
+func (b Builder) whyLockLost(key string) string {
+	id := b.World.Shared.Directory.Locate(key).ID
+	if b.State != nil {
+		grant, found := txn.GrantOf(b.State, key)
+		if found && node.HasMovedSince(b.World, id, participant.TermOf(grant)) {
+			return fmt.Sprintf("its range %v was moved, and locks do not move with a range", id)
+		}
+	}
+	switch {
+	case b.World.Shared.Settings.Replicated:
+		return "the node restarted or released it, or the leader changed"
+	case b.World.Group(id) != nil: // a move may have preceded a split, or may have been reverted
+		return "the node restarted or released it, or the range was being moved"
+	}
+	return "the node restarted or released it"
 }
 
 // describeStatementFailure describes a failure that follows from a statement's arguments and the

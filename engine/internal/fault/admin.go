@@ -42,7 +42,7 @@ func Lead(s *scheduler.Scheduler, key, name string) (*node.AdminOp, error) {
 	case !members(s, d).IsVoter(n.ID):
 		return nil, noReplicaError(s, d, n)
 	case n.State != node.Up:
-		return nil, scheduler.DownError(n)
+		return nil, node.DownError(n)
 	case leader == n.ID, w.Group(d.ID) == nil:
 		return nil, nil
 	case leader == 0 || w.Sim.Partitioned(leader, n.ID):
@@ -93,7 +93,7 @@ func Move(s *scheduler.Scheduler, key, from, to string) (*node.AdminOp, error) {
 		return nil, view.Errorf(view.ErrLimit,
 			"%s already has a replica of %v. Name a node that has none.", to, desc.ID)
 	case down(target.ID):
-		return nil, scheduler.DownError(target)
+		return nil, node.DownError(target)
 	case target.Membership == node.Draining:
 		return nil, scheduler.DrainingError(target)
 	case 2*len(live) <= len(config.Voters):
@@ -117,7 +117,7 @@ func CheckDirectory(w *node.World) error {
 	e := view.Errorf(view.ErrUnavailable,
 		"the directory on %v is down, so no range can be split or moved. RECOVER %v first.", at, at)
 	e.Node = at.String()
-	return e
+	return node.ExplainOutage(w, e)
 }
 
 func noReplicaError(s *scheduler.Scheduler, d *ranges.Descriptor, n *node.Node) error {

@@ -20,7 +20,7 @@ func Kill(s *scheduler.Scheduler, name string) error {
 		return err
 	}
 	if n.State == node.Down {
-		return scheduler.DownError(n)
+		return node.DownError(n)
 	}
 	n.Crash("killed")
 	s.World.TopologyChanged()

@@ -73,7 +73,7 @@ func Checkpoint(s *scheduler.Scheduler, name string) error {
 		return err
 	}
 	if n.State != node.Up {
-		return scheduler.DownError(n)
+		return node.DownError(n)
 	}
 	n.Checkpoint()
 	s.Settle(nil)
@@ -91,7 +91,7 @@ func Resolve(s *scheduler.Scheduler, txn uint64, commit bool, name string) error
 	case err != nil:
 		return err
 	case n.State == node.Down:
-		return scheduler.DownError(n)
+		return node.DownError(n)
 	case !n.Resolve(base.TxnID(txn), commit):
 		return &view.Error{
 			Kind: view.ErrNoSuchTxn, Txn: txn, Node: name,

@@ -125,7 +125,7 @@ func checkSplittable(w *node.World, d *ranges.Descriptor, key string, to base.No
 }
 
 func unavailableError(s *scheduler.Scheduler, n *node.Node) error {
-	return s.World.AddDiskError(&view.Error{
+	return node.ExplainOutage(s.World, &view.Error{
 		Kind: view.ErrUnavailable, Node: n.ID.String(),
 		Message: fmt.Sprintf("%v is down. RECOVER it first.", n.ID),
 	})

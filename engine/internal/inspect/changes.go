@@ -145,7 +145,7 @@ func unavailableError(sched *scheduler.Scheduler, n base.NodeID, r base.RangeID)
 		e.Message = n.String() + " is down, so its changes cannot be read."
 	}
 	e.Node = n.String()
-	return e
+	return node.ExplainOutage(sched.World, e)
 }
 
 func dataOf(v base.Value) *string {

@@ -112,6 +112,8 @@ func recordPayload(rec wal.Record) (p view.Payload) {
 		p.Term, p.Index = rec.Term, rec.Index
 	case *wal.Term:
 		p.Node = nameOf(rec.Vote)
+	case *wal.Members:
+		p.Node = nameOf(rec.To)
 	case *wal.AdoptRange:
 		p.From, p.To = rec.Span.Lo, rec.Span.Hi
 	case *wal.Preparing:

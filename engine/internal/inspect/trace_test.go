@@ -244,7 +244,7 @@ var tracedRecords = []struct {
 	{&wal.Snapshot{Term: 2, Index: 6, State: "abc", Members: wal.Members{Voters: []base.NodeID{1}}},
 		"SNAPSHOT 3 bytes; term 2 #6", "", payload{Term: 2, Index: 6}},
 	{&wal.Members{Voters: []base.NodeID{1, 2}, From: 2, To: 4}, "MEMBERS n1 n2, moving n2 to n4",
-		"members n1 n2, moving n2 to n4", payload{}},
+		"members n1 n2, moving n2 to n4", payload{Node: "n4"}},
 	{&wal.NoOp{}, "EMPTY", "no-op", payload{}},
 	{&wal.AnchorEnd{}, "END", "end", payload{}},
 }

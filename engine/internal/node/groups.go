@@ -32,6 +32,7 @@ type group struct {
 	logAtCrash    []raft.Log    // and its log
 	leaderTerm    uint64        // the term of the leader in the range directory
 	highestTerm   uint64        // the highest term that any replica has reached
+	moveTerm      uint64        // the term of the latest leader that took over in a move, or 0
 	notifyPending bool          // notify has scheduled a task that has not run yet
 	leaderChanged bool          // the group is in groups.leaderChanges
 	isActive      bool          // the group is in groups.active
@@ -43,6 +44,13 @@ func (gs *groups) lookup(id base.RangeID) *group {
 		return nil
 	}
 	return gs.byRange[id]
+}
+
+// HasMovedSince reports whether a move has taken a range from its leader since a term. Term 0
+// precedes the range's first term.
+func HasMovedSince(w *World, id base.RangeID, term uint64) bool {
+	g := w.groups.lookup(id)
+	return g != nil && g.moveTerm > term
 }
 
 // isEmpty reports whether all ranges are unreplicated.

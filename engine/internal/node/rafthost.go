@@ -87,6 +87,10 @@ func (rh raftHost) SetServing(r *participant.Participant) {
 			w.groups.leaderChanges = append(w.groups.leaderChanges, g.Range)
 		}
 	}
+	_, move := rh.replica.Raft.Committed()
+	if move.From == w.Shared.Directory.NodeOf(g.Range) && move.To == rh.node.ID {
+		g.moveTerm = term
+	}
 	g.leaderTerm = term
 	w.routes.set(g.Range, rh.host)
 	w.Shared.Directory.SetLeader(g.Range, rh.node.ID)

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"errors"
+	"fmt"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/ranges"
@@ -190,8 +191,32 @@ func (w *World) Close(lastTxn base.TxnID) (err error) {
 // IsClosed reports whether Close has been called.
 func (w *World) IsClosed() bool { return w.closed }
 
+const closedMessage = "the cluster is closed."
+
 // ClosedError returns the error for an operation on a closed cluster.
-func ClosedError() error { return view.Errorf(view.ErrUnavailable, "the cluster is closed.") }
+func ClosedError() error { return view.Errorf(view.ErrUnavailable, closedMessage) }
+
+// ExplainOutage corrects the message of an error that a node's absence can cause, and returns e.
+// Close stops the nodes by crashing them, so in a closed cluster the message would blame a crash,
+// and advise a RECOVER that cannot succeed.
+func ExplainOutage(w *World, e *view.Error) *view.Error {
+	switch {
+	case !w.closed:
+	case e.Kind == view.ErrOutcomeUnknown:
+		e.Message = fmt.Sprintf("the cluster was closed during the commit of %v: it may have committed.",
+			base.TxnID(e.Txn))
+	case e.Kind == view.ErrUnavailable, e.Kind == view.ErrNodeDown:
+		e.Message = closedMessage
+	}
+	return w.AddDiskError(e)
+}
+
+// DownError returns the error for an operation that needs n to be up.
+func DownError(n *Node) error {
+	e := view.Errorf(view.ErrNodeDown, "%v is down. RECOVER it first.", n.ID)
+	e.Node = n.ID.String()
+	return ExplainOutage(n.world, e)
+}
 
 // AddDiskError extends the message of an error that a node's absence can cause. If an I/O error has
 // taken a node down, it names that error. It returns e.

@@ -20,6 +20,9 @@ import (
 // granted in a term is never mistaken for one granted in an incarnation.
 const firstTerm base.Incarnation = 1 << 24
 
+// TermOf returns the term in which a lock was granted, or 0 if its range was not a Raft group.
+func TermOf(g base.Grant) uint64 { return uint64(max(g.Incarnation, firstTerm) - firstTerm) }
+
 // BecomeLeader makes the participant serve requests in a Raft term, which its lock grants then
 // carry (rules L5, Q5 in protocol.md). Another replica, which knows only the log, may take
 // over at any time, so from now on aborts are logged too (Q8a).

@@ -35,7 +35,7 @@ func (s *Scheduler) CoordinatorNode(name string) (*node.Node, error) {
 	if name != "" {
 		n, err := s.Node(name)
 		if err == nil && n.State != node.Up {
-			err = DownError(n)
+			err = node.DownError(n)
 		} else if err == nil && n.Membership == node.Draining {
 			err = DrainingError(n)
 		}
@@ -46,11 +46,8 @@ func (s *Scheduler) CoordinatorNode(name string) (*node.Node, error) {
 			return n, nil
 		}
 	}
-	if s.World.IsClosed() {
-		return nil, node.ClosedError()
-	}
 	none := view.Errorf(view.ErrUnavailable, "no node is up. RECOVER one first.")
-	return nil, s.World.AddDiskError(none)
+	return nil, node.ExplainOutage(s.World, none)
 }
 
 // NextCoordinator returns the name of the next node after previous, cyclically, that can coordinate
@@ -75,13 +72,6 @@ func (s *Scheduler) IsRetired(name string) bool {
 	return slices.ContainsFunc(s.World.Nodes[1:], func(n *node.Node) bool {
 		return n.Membership != node.Active && n.ID.String() == name
 	})
-}
-
-// DownError returns the error for an operation that needs n to be up.
-func DownError(n *node.Node) error {
-	e := view.Errorf(view.ErrNodeDown, "%v is down. RECOVER it first.", n.ID)
-	e.Node = n.ID.String()
-	return e
 }
 
 // DrainingError returns the error for an operation that would give a draining node new work (rule

@@ -75,7 +75,7 @@ func serviceNode(s *scheduler.Scheduler, name string) (*node.Node, error) {
 	case err != nil:
 		return nil, err
 	case n.State != node.Up:
-		return nil, scheduler.DownError(n)
+		return nil, node.DownError(n)
 	case n.Membership == node.Draining:
 		return nil, scheduler.DrainingError(n)
 	}

@@ -100,12 +100,25 @@ func (l *lockState) mode(key string) view.LockMode {
 func (t *Txn) addLock(key string, g base.Grant, mode view.LockMode) bool {
 	l := t.locks()
 	if h := l.find(key); h != nil {
-		same := h.grant == g
-		h.grant, h.mode = g, mode
-		return same || t.lockCheckTS() != base.Unchecked
+		canContinue := h.grant == g || t.lockCheckTS() != base.Unchecked
+		if canContinue {
+			h.grant = g
+		}
+		h.mode = mode
+		return canContinue
 	}
 	l.held = append(l.held, heldLock{key: key, grant: g, mode: mode})
 	return true
+}
+
+// GrantOf returns the grant of the lock on key that t has relied on, even if that lock is lost.
+func GrantOf(t *Txn, key string) (g base.Grant, found bool) {
+	for _, h := range t.lockState.all() {
+		if h.key == key {
+			return h.grant, true
+		}
+	}
+	return g, false
 }
 
 // lockCheckTS returns the timestamp of the conflict check that accompanies a lock grant (L2). There
