@@ -441,7 +441,7 @@ func TestPanicSavesTheStatements(t *testing.T) {
 	s.TypedAt("kv> ", "PUT a 1; SAVE conclave-bug-1.kv; EXPLORE conclave-bug-1.kv")
 	s.Expect("conclave-bug-2.kv").Expect("reproduces a bug").Ends(2)
 	script, err := os.ReadFile(filepath.Join(s.Cmd.Dir, "conclave-bug-2.kv"))
-	if !regexp.MustCompile(`(?s)\nPUT a 1 .*\nEXPLORE .*panic: a bug.*TestMain`).Match(script) {
+	if !regexp.MustCompile(`(?s)\nPUT a 1 .*\nEXPLORE .*\n# commit .*\n# platform .*panic: a bug.*TestMain`).Match(script) {
 		t.Errorf("%v\n%s", err, script)
 	}
 }

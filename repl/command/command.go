@@ -211,12 +211,19 @@ func (t *Table) helpCommand() *Command {
 
 // versionCommand returns the command `conclave version`.
 func versionCommand() *Command {
+	var isVerbose bool
 	return &Command{
 		Name:    "version",
 		Summary: "print the version",
-		Usage:   []string{"version"},
+		Usage:   []string{"version [--verbose]"},
 		Help:    "Prints the version, as conclave --version does.",
+		Flags: func(_ *repl.Options, f *flag.FlagSet) {
+			f.BoolVar(&isVerbose, "verbose", false, "add the commit, its date, the Go version and the platform")
+		},
 		Run: func(o *repl.Options, _ []string) int {
+			if isVerbose {
+				return o.Print(version.Verbose())
+			}
 			return o.Print("conclave " + version.Name + "\n")
 		},
 	}
