@@ -303,7 +303,8 @@ func (r *runner) reportLastFailures() {
 }
 
 // reportStop tells the user of a script that has halted how many statements were not run, and how to
-// go on. isPartial means that they could not all be counted.
+// go on. It also ends a replay that has differed. isPartial means that the statements could not all be
+// counted.
 func (r *runner) reportStop(isPartial bool) {
 	isGenerated := r.opts.Hides != nil && len(r.opts.Exprs) > 0 // by conclave load, from its flags
 	if isGenerated || r.out.failed() || r.interrupted.Load() {

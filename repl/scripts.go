@@ -223,6 +223,8 @@ func (r *runner) runOnCluster(scripts []script) {
 		more = r.runAll(s.stmts, session.Place{File: s.name})
 		if more {
 			r.endScript(s.name, s.source)
+			sessionhook.Sessions.EndFile(sess)
+			more = !sess.Halted()
 		}
 	}
 }

@@ -44,11 +44,9 @@ func (r *runner) readStdin() int {
 	}
 	hasStopped := r.sess.Load().Halted()
 	r.finish()
-	if hasStopped {
-		// The report says how many statements were not run. A terminal has none left to count.
-		isCounted := isTyped || r.countRest(in)
-		r.reportStop(!isCounted)
-	}
+	// The report says how many statements were not run. A terminal has none left to count.
+	isCounted := !hasStopped || isTyped || r.countRest(in)
+	r.reportStop(!isCounted)
 	return r.exitCode()
 }
 

@@ -13,6 +13,7 @@ import (
 	"conclave/internal/osfile/paths"
 	"conclave/internal/osfile/signals"
 	"conclave/internal/osfile/userfile"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/internal/scriptinput"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -30,11 +31,13 @@ type testOutcome struct {
 type testFailure struct {
 	session.Failure
 	text string // the whole failure on one line
+	// replayReport is set if the script is a saved run whose results differ.
+	replayReport []string
 }
 
 // fileFailure returns a failure that concerns a whole script.
 func fileFailure(code, message string) *testFailure {
-	return &testFailure{session.Failure{Code: code, Message: message}, message}
+	return &testFailure{Failure: session.Failure{Code: code, Message: message}, text: message}
 }
 
 // Test implements `conclave test`. It runs each script silently on a fresh cluster, prints one line
@@ -127,6 +130,9 @@ func (r *runner) reportTest(t testOutcome) bool {
 	default:
 		r.out.line(lang.Escape("ok " + t.path))
 	}
+	if t.failure != nil && t.failure.replayReport != nil {
+		r.printError("conclave: " + lang.Escape(strings.Join(t.failure.replayReport, " ")))
+	}
 	if !r.opts.JSON {
 		r.reportWarnings(t.warnings)
 	}
@@ -209,7 +215,7 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, emit func(*ses
 	if len(syntaxErrs) > 0 {
 		e := syntaxErrs[0]
 		f := session.Failure{File: e.File, Line: e.Pos.Line, Code: e.Code, Message: e.Message}
-		return &testFailure{f, e.Error()}
+		return &testFailure{Failure: f, text: e.Error()}
 	}
 	config := r.opts.Config()
 	config.BackedUp = userfile.Reporter(r.opts.Stderr)
@@ -220,8 +226,9 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, emit func(*ses
 	if !timedOut.Load() { // otherwise the next script may be running
 		r.sess.Store(sess)
 	}
-	for _, st := range stmts {
+	for i, st := range stmts {
 		if sess.Halted() || sess.Quit() || r.interrupted.Load() || timedOut.Load() {
+			sessionhook.Sessions.LeaveOut(sess, stmts[i:])
 			break
 		}
 		sess.Stream(st, session.Place{File: path}, emit)
@@ -229,7 +236,11 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, emit func(*ses
 	sess.End()
 	if all := sess.Failures(); len(all) > 0 {
 		f := all[0]
-		return &testFailure{f, fmt.Sprintf("%s:%d: %s: %s", f.File, f.Line, f.Code, f.Message)}
+		return &testFailure{
+			Failure:      f,
+			text:         fmt.Sprintf("%s:%d: %s: %s", f.File, f.Line, f.Code, f.Message),
+			replayReport: sessionhook.Sessions.DifferenceReport(sess, false),
+		}
 	}
 	return nil
 }

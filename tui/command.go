@@ -229,6 +229,9 @@ func runUntilExit(o *repl.Options, w *World) int {
 	case failed != nil:
 		fmt.Fprintln(o.Stderr, lang.Escape(fmt.Sprintf("%s:%d: %s: %s", failed.File, failed.Line,
 			failed.Code, failed.Message)))
+		if w.replayReport != nil {
+			fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(strings.Join(w.replayReport, " ")))
+		}
 		return 1
 	}
 	return 0

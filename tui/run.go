@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"io"
 	"io/fs"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"conclave/internal/course/quiz"
 	"conclave/internal/course/webpage"
 	"conclave/internal/sessionapi/live"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/session"
 	"conclave/repl/terminal"
 	"conclave/tui/drive"
@@ -67,6 +69,8 @@ type World struct {
 	// hasUserRun is set when Run returns, if the user has entered statements, and none is still running.
 	hasUserRun  bool
 	historyPath string // the file that keeps the typed lines, or ""
+	// replayReport is set when Run returns, if the script is a saved run whose results have differed.
+	replayReport []string
 
 	followsBackground bool   // Theme is a guess, which the terminal's answer replaces
 	startTheme        string // the theme to start with in place of Theme, or ""
@@ -128,7 +132,9 @@ func Run(w *World) (*session.Failure, error) {
 		return nil, caught
 	}
 	w.hasUserRun = !m.jobs.isBusy && (m.prompt.hasEnteredLine() || !m.hasScript() || w.Sessions.Quit())
-	return m.driver.Failed(), err
+	w.replayReport = sessionhook.Sessions.DifferenceReport(w.Sessions, !m.driver.Ended())
+	// The user may have left a saved run between a difference and its end.
+	return cmp.Or(m.driver.Failed(), sessionhook.Sessions.FirstDifference(w.Sessions)), err
 }
 
 // filterSize gives the default size to Bubble Tea's renderer too. Without a width, the renderer does not

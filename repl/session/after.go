@@ -57,6 +57,12 @@ func (s *Sessions) runTimer() {
 	if st == nil {
 		return
 	}
+	// A saved run may have scheduled an ENLIST before its first difference.
+	scheduled := lang.Statement{Node: st, IsSaved: place.File == s.script.saved.file}
+	if s.script.saved.hasDiffered() && s.tracksFailures() && s.isUnsafeAfterDifference(&scheduled) {
+		s.script.haltBeforeUnsafe(st)
+		return
+	}
 	call := s.newBackgroundCall(s.clients.find(session), st, place, result.ByAfter)
 	// This statement runs in the middle of another, whose counters must be restored afterwards.
 	outer := s.startCounters

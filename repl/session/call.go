@@ -48,6 +48,9 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 		emit, done = s.external.recording.begin(s, st, emit)
 		defer done()
 	}
+	if st.IsSaved && s.tracksFailures() && !s.needsExactReplay {
+		s.script.saved.enter(at.File)
+	}
 	s.maybeSnapshot()
 	c, notes := s.clients.resolve(st.Session)
 	if _, isSchedule := st.Node.(lang.Schedule); isSchedule {
@@ -59,6 +62,10 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 		c.openErrors = nil // nothing can fail, so the errors are only forgotten
 	case len(c.openErrors) > 0 && !s.closeErrors(c):
 		s.script.notRun++
+		return
+	}
+	if s.script.saved.hasDiffered() && s.isUnsafeAfterDifference(&st) {
+		s.script.haltBeforeUnsafe(st.Node)
 		return
 	}
 	if at.Line == 0 {

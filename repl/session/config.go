@@ -21,9 +21,10 @@ type Policy uint8
 // The policies.
 const (
 	// Prompt is for interactive use: errors are ordinary results, and nothing fails. A sourced file
-	// still stops at its first failure.
+	// still runs as under Stop.
 	Prompt Policy = iota
-	// Stop halts the script at its first failure.
+	// Stop halts the script at its first failure. A file that SAVE has written first runs to its end,
+	// as long as it changes nothing outside the process.
 	Stop
 	// KeepGoing records failures and continues.
 	KeepGoing

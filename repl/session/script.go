@@ -34,6 +34,8 @@ type Failure struct {
 	typed     string // the statement, even if it did not parse
 	// splitsTxn means that the statements after it would commit only a part of a transaction.
 	splitsTxn bool
+	// hasFailedExpectation means that an EXPECT of this error has failed, and is a failure of its own.
+	hasFailedExpectation bool
 }
 
 // script tracks the failures of the running script. An error is first open: an EXPECT may still
@@ -50,6 +52,7 @@ type script struct {
 	lastOrder      int
 	changed        bool // the user changed state, so expectations need not hold
 	abandoned      bool // the user started another lesson
+	saved          savedRun
 }
 
 // Failures returns the confirmed failures, in the order they were confirmed. An error of a
@@ -103,6 +106,9 @@ func (s *Sessions) trackResult(c *client, r *Result, entry int) {
 	}
 	if expects {
 		if r.Error != nil && s.tracksFailures() {
+			if n := len(c.openErrors); n > 0 && c.last != nil && c.last.Error != nil {
+				c.openErrors[n-1].hasFailedExpectation = true
+			}
 			s.addFailures(s.newFailure(c, r, entry))
 		}
 		return
@@ -172,7 +178,10 @@ func (s *Sessions) addFailures(f ...Failure) bool {
 		return true
 	}
 	s.script.failures = append(s.script.failures, f...)
-	s.script.halted = s.script.halted || s.config.Policy != KeepGoing
+	for _, failure := range f {
+		s.script.saved.count(failure)
+		s.script.halted = s.script.halted || s.isHaltedBy(failure)
+	}
 	lacksWrite := func(c *client) bool { return len(c.missing.now) > 0 }
 	if s.script.halted && slices.ContainsFunc(s.clients.all, lacksWrite) {
 		s.script.failures[0].splitsTxn = true

@@ -148,6 +148,9 @@ func (s *Sessions) skipAfterFailure(failedIn string, rest []lang.Statement) stri
 	if len(rest) == 0 || !stops {
 		return ""
 	}
+	if rest[0].IsSaved && s.toleratesDifferences() && !s.script.halted {
+		return ""
+	}
 	s.addSkippedWrites(rest)
 	s.paste.trackFailed(&s.clients, rest)
 	s.closeSkippedErrors(rest)

@@ -36,9 +36,11 @@ func statementKindOf(st lang.Stmt) statementKind {
 }
 
 // haltsBefore reports whether st would not run: it confirms an open error of its session as the
-// failure that halts the script, or the script has halted already.
+// failure that halts the script, it is unsafe in a replay that has differed, or the script has halted
+// already.
 func (s *Sessions) haltsBefore(st lang.Statement) bool {
-	if s.script.halted {
+	isUnsafe := s.isUnsafeAfterDifference(&st)
+	if s.script.halted || (isUnsafe && s.script.saved.hasDiffered()) {
 		return true
 	}
 	if !s.tracksFailures() || s.config.Policy == KeepGoing || journal.KeepsLastResult(st.Node) {
@@ -48,7 +50,8 @@ func (s *Sessions) haltsBefore(st lang.Statement) bool {
 	if st.Session != "" {
 		c = s.clients.find(st.Session)
 	}
-	return c != nil && slices.ContainsFunc(c.openErrors, func(f Failure) bool { return f.canFailScript })
+	halts := func(f Failure) bool { return f.canFailScript && (isUnsafe || s.isHaltedBy(f)) }
+	return c != nil && slices.ContainsFunc(c.openErrors, halts)
 }
 
 // leaveOut counts statements that do not run if the script has halted. An expectation after => is
@@ -88,17 +91,9 @@ func (cs *clientSet) expectableStatement(r *Result) string {
 //	  in line 7, write COMMIT => ERROR CONFLICT
 //	  or run conclave with --keep-going
 func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []string {
-	count := phrase.Count(notRun, "statement") + " were not run."
-	if notRun == 1 {
-		count = "1 statement was not run."
-	}
-	switch {
-	case notRun == 0 && !isPartial:
+	count := describeNotRun(notRun, isPartial)
+	if count == "" {
 		return nil
-	case notRun == 0:
-		count = "the rest of the input was not run."
-	case isPartial:
-		count = "at least " + count
 	}
 	if f.splitsTxn {
 		return f.adviceInTxn(count)
@@ -114,6 +109,23 @@ func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []strin
 		return []string{count + " To go on after a failure, " + keepGoing + "."}
 	}
 	return []string{count + " To go on,", "  " + f.expectationAdvice(), "  or " + keepGoing}
+}
+
+// describeNotRun says how many statements were not run, or returns "" if all were.
+func describeNotRun(notRun int, isPartial bool) string {
+	count := phrase.Count(notRun, "statement") + " were not run."
+	if notRun == 1 {
+		count = "1 statement was not run."
+	}
+	switch {
+	case notRun == 0 && !isPartial:
+		return ""
+	case notRun == 0:
+		return "the rest of the input was not run."
+	case isPartial:
+		return "at least " + count
+	}
+	return count
 }
 
 // adviceInTxn is stopAdvice for a failure after which --keep-going would commit a part of a transaction.
@@ -163,9 +175,12 @@ func (hooks) HaltsBefore(s *Sessions, st lang.Statement) bool { return s.haltsBe
 // LeaveOut counts statements that the caller does not submit because the script has halted.
 func (hooks) LeaveOut(s *Sessions, stmts []lang.Statement) { s.script.leaveOut(stmts) }
 
-// StopAdvice returns the lines to print after a script has halted, or nil if it has left nothing
-// out. isPartial means that the caller could not count all the remaining statements.
+// StopAdvice returns the lines to print after a script that has left statements out, or after a replay
+// that has differed. isPartial means that the caller could not count all the remaining statements.
 func (hooks) StopAdvice(s *Sessions, isPartial bool) []string {
+	if s.script.saved.hasDiffered() {
+		return s.differenceReport(isPartial)
+	}
 	if !s.script.halted || len(s.script.failures) == 0 {
 		return nil
 	}

@@ -68,7 +68,8 @@ type Sessions struct {
 	enlisted     enlistState
 	trials       refusalTrials
 
-	isPlayingBack func() bool // see hooks.ObservePlayback; nil without a dashboard
+	needsExactReplay bool        // see hooks.SetExactReplay
+	isPlayingBack    func() bool // see hooks.ObservePlayback; nil without a dashboard
 }
 
 // state is everything that BACK restores. It must be plain data, without closures or goroutines,

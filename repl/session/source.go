@@ -128,6 +128,10 @@ type sourcedFile struct {
 // run runs the file's statements, and returns the error of the SOURCE or LESSON itself.
 func (f sourcedFile) run(statements []lang.Statement) *Error {
 	s := f.sessions
+	if s.script.depth == 0 && s.config.Policy == Prompt {
+		defer s.script.setFailuresAside()()
+	}
+	numDifferences := s.script.saved.numDifferences
 	s.script.depth++
 	outer := s.sourcedAhead
 	for i, inner := range statements {
@@ -146,7 +150,38 @@ func (f sourcedFile) run(statements []lang.Statement) *Error {
 		s.run(inner, Place{File: f.path}, f.caller.emit)
 	}
 	s.sourcedAhead = outer
+	isSaved := len(statements) > 0 && statements[0].IsSaved && !s.needsExactReplay
+	if isSaved && s.script.notRun == 0 && !s.cancelled() {
+		f.endSavedRun(numDifferences)
+	}
 	return f.finish()
+}
+
+// setFailuresAside hides the failures of a paused script from a file that the user sources meanwhile.
+func (sc *script) setFailuresAside() (restore func()) {
+	failures, saved := sc.failures, sc.saved
+	sc.failures = nil
+	sc.saved = savedRun{}
+	return func() {
+		sc.failures = failures
+		sc.saved = saved
+	}
+}
+
+// endSavedRun ends a saved file whose statements have all run. numEarlier is the number of differences
+// before the file. A difference halts the script that has sourced the file, unless that is saved too.
+func (f sourcedFile) endSavedRun(numEarlier int) {
+	s := f.sessions
+	isTyped := s.script.depth == 1 && s.config.Policy == Prompt
+	// Only a script can go on to expect the open error of another session.
+	if isTyped || f.caller.isSaved {
+		s.closeErrors(s.clients.all...)
+	} else {
+		s.closeErrors(f.caller.client)
+	}
+	if isTyped || !f.caller.isSaved {
+		s.endSavedRun(s.script.saved.numDifferences > numEarlier)
+	}
 }
 
 // finish ends a sourced file. An open error, one that no EXPECT has matched yet, of the
@@ -180,12 +215,17 @@ func (f sourcedFile) finishAtPrompt() *Error {
 	s := f.sessions
 	failures := s.script.failures
 	notRun := s.script.notRun
-	s.script.failures = nil
+	report := hooks{}.DifferenceReport(s, s.cancelled())
 	s.script.halted = false
 	s.script.notRun = 0
 	s.script.hasLeftOutQuit = false
 	for _, c := range s.clients.all {
 		c.openErrors = nil
+	}
+	if report != nil {
+		first := s.script.saved.first
+		f.caller.Note(strings.Join(report, " "))
+		return errs.New(first.Code, "%s:%d: %s", first.File, first.Line, first.Message)
 	}
 	if len(failures) > 0 {
 		first := failures[0]

@@ -77,7 +77,7 @@ func (b *sceneBuilder) alarms(nodes []scene.Node) []scene.Alarm {
 			list = append(list, announcement)
 		}
 	}
-	if f := b.driver.failed; f != nil {
+	if f := b.driver.shownFailure(); f != nil {
 		list.add(diagram.Bad, "the script failed: %s:%d: %s: %s",
 			baseName(f.File), f.Line, f.Code, sanitize(f.Message))
 	}

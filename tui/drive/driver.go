@@ -109,6 +109,7 @@ func (d *Driver) Load(script *Script) {
 	}
 	d.pushUndoAtStepStart()
 	d.selectedView = noViewSelected
+	sessionhook.Sessions.ForgetDifferences(d.sess)
 	// Clean only returns the statements.
 	for _, reset := range d.sess.Clean() {
 		d.execute(reset, standaloneStmt)
@@ -143,8 +144,13 @@ func (d *Driver) TakeResults() []session.Result {
 	return results
 }
 
-// Failed returns the script's failure, or nil.
-func (d *Driver) Failed() *session.Failure { return d.failed }
+// Failed returns the script's failure, or nil. A saved run whose results differ fails at its end.
+func (d *Driver) Failed() *session.Failure {
+	if d.failed == nil && d.Ended() {
+		return d.firstDifference()
+	}
+	return d.failed
+}
 
 // Ended reports whether every statement of the script has finished.
 func (d *Driver) Ended() bool { return d.nextStmt == len(d.script.stmts) && d.active == nil }
@@ -232,7 +238,7 @@ func (d *Driver) setErrorPolicy(kind stmtKind) {
 // trace events begin at start.
 func (d *Driver) afterStatement(start uint64) {
 	if all := d.sess.Failures(); d.failed == nil && d.sess.Halted() && len(all) > 0 {
-		d.failed = &all[len(all)-1]
+		d.failed = cmp.Or(d.firstDifference(), &all[len(all)-1])
 	}
 	// d.pending is from before the statement. It names a node if that node was partway through
 	// handling an event.
@@ -275,6 +281,9 @@ func (d *Driver) handleResult(r *session.Result) {
 		}
 		if r.Error == nil {
 			return
+		}
+		if d.script.isSaved() && r.File == d.script.Name && !d.sess.Halted() {
+			d.action.notice = sanitizeTo("the saved run "+r.Error.Message, maxErrorLen)
 		}
 	}
 	d.noteActiveSession(r)

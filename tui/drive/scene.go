@@ -174,7 +174,7 @@ func lastN[T any](items []T, n int) []T  { return items[max(len(items)-n, 0):] }
 // mode returns the mode for the header. Held means at a breakpoint, and Free without a script.
 func (d *Driver) mode() scene.Mode {
 	switch {
-	case d.failed != nil:
+	case d.shownFailure() != nil:
 		return scene.Failed
 	case d.atBreakpoint():
 		return scene.Held

@@ -52,11 +52,12 @@ func (b *sceneBuilder) script() scene.Script {
 	from := max(0, nextLine-b.limits.Script)
 	to := min(len(script.lines), nextLine+b.limits.Script)
 	s.Next = nextLine - from
+	failed := d.Failed()
 	for i := from; i < to; i++ {
 		l := scene.Line{Number: i + 1, Text: sanitize(script.lines[i])}
 		l.IsDirection = script.setupLines[l.Number]
 		switch {
-		case d.failed != nil && d.failed.File == script.Name && d.failed.Line == l.Number:
+		case failed != nil && failed.File == script.Name && failed.Line == l.Number:
 			l.State = scene.Wrong
 		case i < nextLine:
 			l.State = scene.Ran

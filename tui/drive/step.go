@@ -1,6 +1,9 @@
 package drive
 
-import "conclave/repl/lang"
+import (
+	"conclave/internal/sessionapi/sessionhook"
+	"conclave/repl/lang"
+)
 
 // Next finishes the active statement, or else runs the script's next step. Without either, it runs
 // pending events or an election. It reports whether there was anything to do.
@@ -162,6 +165,14 @@ func (d *Driver) runTo(to int) {
 // checkEnd fails the finished script if it left an error that no EXPECT matched, or an armed crash
 // point that was never reached.
 func (d *Driver) checkEnd() {
+	if d.script.isSaved() {
+		sessionhook.Sessions.EndScript(d.sess)
+		// With a data folder, an open error has just halted the sessions.
+		d.setErrorPolicy(standaloneStmt)
+	}
+	if d.firstDifference() != nil {
+		return
+	}
 	// Pending returns the failures that the end of the input would cause.
 	for _, failure := range d.sess.Pending() {
 		if failure.File == d.script.Name {

@@ -100,6 +100,9 @@ func (b *sceneBuilder) addWarnings(s *scene.Scene) {
 			list = append(list, sanitize(w.statement)+": "+w.message)
 		}
 	}
+	if report := d.differenceReport(); report != "" {
+		list = append(list, report)
+	}
 	if d.warnings.pasteStop != "" {
 		list = append(list, d.warnings.pasteStop)
 	} else if _, reminder := sessionhook.Sessions.IncompleteTxn(d.sess); reminder != "" {

@@ -68,6 +68,7 @@ func (l *language) Start() (database.Console, error) {
 	if c.sessions, err = sessionhook.Sessions.NewProvisional(config); err != nil {
 		return nil, err
 	}
+	sessionhook.Sessions.SetExactReplay(c.sessions, true)
 	// A server runs for long, so bound its memory: keep no journal of events, collect old versions,
 	// and limit the history.
 	settings, _ := lang.ParseLine(

@@ -54,6 +54,7 @@ func (r *Rubric) Open(config session.Config) (sess *session.Sessions, err error)
 		return nil, err
 	}
 	sess.SetPolicy(session.Prompt)
+	sessionhook.Sessions.SetExactReplay(sess, false)
 	sessionhook.Sessions.StartExercise(sess, r.forPrompt(config))
 	r.showOnPage(nil)
 	return sess, nil

@@ -111,6 +111,7 @@ func (r *Rubric) runSetup(config session.Config, log *eventLog) (*session.Sessio
 	if err != nil {
 		return nil, err
 	}
+	sessionhook.Sessions.SetExactReplay(sess, true)
 	for _, st := range r.setup {
 		sess.Stream(st, session.Place{File: r.File}, func(r *session.Result) { log.record(sess, r) })
 	}

@@ -1,0 +1,191 @@
+package session
+
+import (
+	"fmt"
+
+	"conclave/internal/text/phrase"
+	"conclave/repl/lang"
+)
+
+// A saved run records results, and a later release may correct one. The user's work must still open
+// whole, so a failure in a file with SAVE's header is a difference: it fails the script, but the rest of
+// the file runs. From then on the statements meet a state that their author never saw, so they must
+// change nothing outside the process.
+
+// savedRun is the state of the replay of a file that SAVE has written.
+type savedRun struct {
+	// file is the saved file that runs, or that ran last. It is valid if hasBegun is set.
+	file     string
+	hasBegun bool
+	// hasEnded means that the last statement of file has run.
+	hasEnded bool
+
+	numDifferences int
+	// first is the earliest difference. It is nil if there is none.
+	first *Failure
+	// stoppedBefore is the statement that has halted the replay because of its outside effect, or nil.
+	stoppedBefore lang.Stmt
+}
+
+// enter records that a statement of a saved file is about to run.
+func (r *savedRun) enter(file string) {
+	r.file = file
+	r.hasBegun = true
+	r.hasEnded = false
+}
+
+func (r *savedRun) hasDiffered() bool { return r.first != nil }
+
+// isDifference reports whether f is a result that the saved file does not record. A line that does not
+// parse has no result: SAVE did not write it.
+func (r *savedRun) isDifference(f Failure) bool {
+	return r.hasBegun && f.File == r.file && f.kind != invalidStatement
+}
+
+// count counts f, if it is a new difference.
+func (r *savedRun) count(f Failure) {
+	if !r.isDifference(f) || f.hasFailedExpectation {
+		return
+	}
+	r.numDifferences++
+	if r.first == nil || (hooks{}).OccurredBefore(f, *r.first) {
+		r.first = &f
+	}
+}
+
+// outsideState names what ordinary statements can change outside the process, or returns "".
+func (s *Sessions) outsideState() string {
+	switch {
+	case s.dir != nil:
+		return "the data folder"
+	case s.external != nil:
+		return "the store"
+	case s.enlisted.hasEnlisted:
+		return "an enlisted participant"
+	}
+	return ""
+}
+
+// toleratesDifferences reports whether a saved file is running that goes on after a difference.
+func (s *Sessions) toleratesDifferences() bool {
+	isRunning := s.script.saved.hasBegun && !s.script.saved.hasEnded
+	return isRunning && s.outsideState() == ""
+}
+
+// isHaltedBy reports whether the failure f halts the script.
+func (s *Sessions) isHaltedBy(f Failure) bool {
+	isTolerated := s.script.saved.isDifference(f) && s.toleratesDifferences()
+	return s.config.Policy != KeepGoing && !isTolerated
+}
+
+// hasOutsideEffect reports whether st writes a file, or lets a later COMMIT call another process.
+func hasOutsideEffect(st lang.Stmt) bool {
+	switch st := st.(type) {
+	case lang.Save, lang.Backup, lang.Enlist:
+		return true
+	case lang.After:
+		return hasOutsideEffect(st.Then)
+	case lang.Diagram:
+		return st.File != ""
+	case lang.Timeline:
+		return st.File != ""
+	case lang.Schedule:
+		return st.File != ""
+	case lang.Load:
+		return st.File != ""
+	}
+	return false
+}
+
+// isUnsafeAfterDifference reports whether a replay that has differed must halt before st. A statement
+// that the user types is no part of the replay.
+func (s *Sessions) isUnsafeAfterDifference(st *lang.Statement) bool {
+	isOfReplay := st.IsSaved || s.script.depth > 0
+	return isOfReplay && s.config.Policy != KeepGoing && hasOutsideEffect(st.Node)
+}
+
+// haltBeforeUnsafe halts a replay that has differed, in place of running st.
+func (sc *script) haltBeforeUnsafe(st lang.Stmt) {
+	sc.saved.stoppedBefore = st
+	sc.halted = true
+	sc.notRun++
+}
+
+// endSavedRun is called after the last statement of a saved file. If the file has differed, it confirms
+// the open errors, so that they are counted, and halts the script that would follow.
+func (s *Sessions) endSavedRun(hasDiffered bool) {
+	s.script.saved.hasEnded = true
+	if hasDiffered && s.config.Policy != KeepGoing {
+		s.closeErrors(s.clients.all...)
+		s.script.halted = true
+	}
+}
+
+// differenceReport returns the sentences that end a replay that has differed. isPartial means that
+// statements remain which were not counted as left out. For example:
+//
+//	every statement of old.kv ran, but 2 results differ, first in line 8.
+//	Another release may be the cause. SAVE records today's results.
+func (s *Sessions) differenceReport(isPartial bool) []string {
+	const cause = "Another release may be the cause. "
+	run := &s.script.saved
+	notRun := describeNotRun(s.script.notRun, isPartial)
+	name := run.file
+	if name == "-" {
+		name = "the saved run"
+	}
+	if run.hasEnded || notRun == "" {
+		lines := []string{
+			"every statement of " + name + " ran, but " + run.describeDifferences() + ".",
+			cause + "SAVE records today's results.",
+		}
+		if notRun != "" {
+			lines = append(lines, "After that file, "+notRun)
+		}
+		return lines
+	}
+	lines := []string{"not all of " + name + " ran, and " + run.describeDifferences() + "."}
+	switch {
+	case run.stoppedBefore != nil:
+		lines = append(lines, fmt.Sprintf("It stopped before %s, which acts outside the process: %s",
+			lang.Keyword(run.stoppedBefore), notRun), "To go on, remove that statement, or use --keep-going.")
+	case s.script.halted && s.outsideState() != "":
+		lines = append(lines, "It stopped to protect "+s.outsideState()+": "+notRun,
+			"To go on, run it without "+s.outsideState()+", or use --keep-going.")
+	}
+	return append(lines, cause+"After a whole replay, SAVE records today's results.")
+}
+
+// describeDifferences says how many results differ, and where the first is.
+func (r *savedRun) describeDifferences() string {
+	place := fmt.Sprintf("line %d", r.first.Line)
+	if r.first.File != r.file {
+		place = r.first.place()
+	}
+	if r.numDifferences == 1 {
+		return "1 result differs, in " + place
+	}
+	return phrase.Count(r.numDifferences, "result") + " differ, first in " + place
+}
+
+// EndFile is called after the last statement of a file that the caller runs itself.
+func (hooks) EndFile(s *Sessions) { s.endSavedRun(s.script.saved.hasDiffered()) }
+
+// FirstDifference returns the first result of a saved run that differed in its replay, or nil.
+func (hooks) FirstDifference(s *Sessions) *Failure { return s.script.saved.first }
+
+// DifferenceReport returns the sentences that end a replay that has differed, or else nil. isPartial
+// means that statements remain which LeaveOut has not counted.
+func (hooks) DifferenceReport(s *Sessions, isPartial bool) []string {
+	if !s.script.saved.hasDiffered() {
+		return nil
+	}
+	return s.differenceReport(isPartial)
+}
+
+// ForgetDifferences prepares for another script on the same sessions.
+func (hooks) ForgetDifferences(s *Sessions) { s.script.saved = savedRun{} }
+
+// SetExactReplay sets whether a saved run stops at its first difference, like any other script. That is
+// for callers that rely on the state after it, such as the grader.
+func (hooks) SetExactReplay(s *Sessions, isExact bool) { s.needsExactReplay = isExact }
