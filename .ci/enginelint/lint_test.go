@@ -29,7 +29,7 @@ var nondeterministic = []string{"sync", "sync/atomic", "time", "math/rand", "mat
 // pure lists the packages that must not depend on the simulation or the nodes.
 var pure = []string{
 	"base", "check", "codec", "commit", "effect", "independent", "lock", "mutant", "msg", "mvcc", "oracle", "ranges", "participant",
-	"txn", "raft", "replication", "outbox", "slab",
+	"txn", "raft", "replication", "outbox", "scc", "slab",
 }
 
 // impure lists the packages with the engine's concurrency and its real files. They are exempt from

@@ -1,5 +1,7 @@
 package cycles
 
+import "conclave/engine/internal/scc"
+
 // The search runs on states, two for each transaction. State 2t+1 is transaction t reached by an
 // anti-dependency (a read-write edge), and state 2t is t reached by any other edge. The distinction
 // is needed for snapshot isolation (the rule Apart), which allows a cycle that has two consecutive
@@ -55,58 +57,11 @@ func (g *Graph) components() (comp []int32, cyclic bool) {
 	return comp, count > 0
 }
 
-// tarjan calls done for each strongly connected component, in reverse topological order (Tarjan
-// 1972). It uses an explicit stack, because a path can be as long as the history.
+// tarjan calls done for each strongly connected component of the states, in reverse topological order.
 func (g *Graph) tarjan(next func(state int32, e *Edge) int32, done func(states []int32)) {
-	n := 2 * g.txns()
-	index, low := make([]int32, n), make([]int32, n)
-	var stack []int32 // states whose component is not complete
-	type visit struct{ state, edge int32 }
-	var path []visit
-	count := int32(0)
-	enter := func(s int32) {
-		count++
-		index[s], low[s] = count, count
-		stack = append(stack, s)
-		path = append(path, visit{s, g.first[s/2]})
-	}
-	const finished = int32(1) << 30
-	for root := range n {
-		if index[root] == 0 {
-			enter(root)
-		}
-		for len(path) > 0 {
-			v := &path[len(path)-1]
-			s := v.state
-			if v.edge < g.first[s/2+1] {
-				to := next(s, &g.edges[v.edge])
-				v.edge++
-				switch {
-				case to < 0: // the edge does not count
-				case index[to] == 0:
-					enter(to)
-				default:
-					low[s] = min(low[s], index[to])
-				}
-				continue
-			}
-			path = path[:len(path)-1]
-			if len(path) > 0 {
-				parent := path[len(path)-1].state
-				low[parent] = min(low[parent], low[s])
-			}
-			if low[s] != index[s] {
-				continue
-			}
-			first := len(stack) - 1
-			for stack[first] != s {
-				first--
-			}
-			for _, state := range stack[first:] {
-				index[state] = finished // so that later edges to it cannot lower a low-link
-			}
-			done(stack[first:])
-			stack = stack[:first]
-		}
-	}
+	scc.Each(scc.Graph{
+		NumVertices: 2 * g.txns(),
+		Edges:       func(state int32) (int32, int32) { return g.first[state/2], g.first[state/2+1] },
+		Target:      func(state, edge int32) int32 { return next(state, &g.edges[edge]) },
+	}, done)
 }

@@ -65,6 +65,8 @@ type search struct {
 	seen    []int32        // by node: the last round that visited it
 	viaEdge []int32        // by node: the edge that led to it
 	from    []int32        // by node: its predecessor, or -1 at the start
+	// lowestAnti has, for each transaction, the lowest transaction to which it has an anti-dependency.
+	lowestAnti []int32
 
 	round  int32 // numbers the breadth-first searches, so that seen need not be cleared
 	effort int   // edges that may still be examined
@@ -86,6 +88,12 @@ func (g *Graph) shortest(gravest bool) (all []Cycle) {
 	}
 	s := newSearch(g)
 	s.comp = comp
+	s.lowestAnti = slices.Repeat([]int32{g.txns()}, int(g.txns()))
+	for _, e := range g.edges {
+		if e.Kind.isAnti() {
+			s.lowestAnti[e.From] = min(s.lowestAnti[e.From], e.To)
+		}
+	}
 	for i := range patterns {
 		p := &patterns[i]
 		s.skip = map[int32]bool{}
@@ -146,13 +154,16 @@ func (s *search) fromEdge(p *pattern, e *Edge) {
 
 // fromPair looks for a cycle that begins with two consecutive anti-dependencies.
 func (s *search) fromPair(p *pattern, e *Edge) {
-	if s.comp[e.target()] == 0 {
+	if s.comp[e.target()] == 0 || !s.canFollow(e.target(), RW) {
+		return
+	}
+	// Only a cycle of two edges can still be shorter, and that needs an anti-dependency back.
+	if len(s.best) == 3 && s.lowestAnti[e.To] > e.From {
 		return
 	}
 	for i := s.first[e.To]; i < s.first[e.To+1]; i++ {
 		next := &s.edges[i]
-		if !next.Kind.isAnti() || !p.rest(next.Kind) || !s.canFollow(e.target(), next.Kind) ||
-			s.comp[next.target()] != s.comp[e.target()] {
+		if !next.Kind.isAnti() || !p.rest(next.Kind) || s.comp[next.target()] != s.comp[e.target()] {
 			continue
 		}
 		hasRequired := p.required != nil && (p.required(e.Kind) || p.required(next.Kind))

@@ -40,7 +40,13 @@ type Anomaly struct {
 	// CommonName is "stale read" or "causal reverse" for such a cycle of a strict level, "write skew"
 	// or "non-repeatable read" for such a cycle through a scan without a phantom, or "".
 	CommonName string `json:"-"`
+
+	mayHaveOthers bool
 }
+
+// MayHaveOthers reports whether the check that returned the anomalies has searched only a part of
+// the dependencies of scans. A check that finds no anomaly has searched them all.
+func MayHaveOthers(anomalies []Anomaly) bool { return len(anomalies) > 0 && anomalies[0].mayHaveOthers }
 
 // Edge is a dependency of one transaction on another.
 type Edge struct {
@@ -85,19 +91,29 @@ func checkerFor(h *History) *Checker {
 // Anomalies checks the history that was added, like the function Anomalies. Nothing may be added
 // afterwards.
 func (c *Checker) Anomalies(level Level) []Anomaly {
-	c.buildIndex()
-	an := &analysis{
-		Checker: c, level: level, found: map[string]*Anomaly{}, steps: map[string][]step{},
+	an := c.newAnalysis(level)
+	if gaps, numKeys := c.allGaps(); numKeys > int64(len(c.ops))+fewGapKeys {
+		an.gapIndex = c.newGapIndex(gaps)
 	}
+	return an.run()
+}
+
+// fewGapKeys is the number of keys in gaps, beyond one for each operation, up to which it is quicker to
+// visit them all than to build a gapIndex.
+const fewGapKeys = 1000
+
+func (c *Checker) newAnalysis(level Level) *analysis {
+	c.buildIndex()
+	return &analysis{
+		Checker: c, level: level, budget: gapEdgeBudget,
+		found: map[string]*Anomaly{}, steps: map[string][]step{},
+	}
+}
+
+func (an *analysis) run() []Anomaly {
 	an.checkReads()
 	an.checkTimestamps()
-	graph := an.graph()
-	for _, cycle := range graph.Shortest() {
-		an.reportCycle(cycle.Name, cycle.Edges)
-	}
-	if level.IsStrict() {
-		an.checkRealTime(graph)
-	}
+	isComplete := an.checkCycles()
 	if len(an.state) > 0 {
 		an.checkFinalState()
 	}
@@ -105,6 +121,7 @@ func (c *Checker) Anomalies(level Level) []Anomaly {
 	var all []Anomaly
 	for _, name := range reportOrder {
 		if a := an.found[name]; a != nil {
+			a.mayHaveOthers = !isComplete
 			all = append(all, *a)
 		}
 	}
@@ -117,6 +134,13 @@ type analysis struct {
 	level Level
 	found map[string]*Anomaly
 	steps map[string][]step // the edges of each anomaly in found that has a cycle
+
+	// gapIndex and reduced are nil if every key of every gap is visited.
+	gapIndex *gapIndex
+	reduced  *reducedGraph
+	budget   int64 // see gapEdgeBudget
+	// isAtCut means that the history continues, so a commit may be in flight.
+	isAtCut bool
 }
 
 func (an *analysis) reportCycle(name string, edges []cycles.Edge) {
@@ -164,10 +188,10 @@ func (an *analysis) isPhantom(e cycles.Edge) (isPhantom bool) {
 			isPhantom = o.Kind == Delete
 		}
 	}
-	an.eachObservation(e.From, func(s *observation) {
-		wasAbsent := s.missing || s.none
-		isPhantom = isPhantom || (s.op.Kind == Scan && s.key == e.Key && wasAbsent)
-	})
+	for _, obs := range an.observationsOf(e.From, e.Key) {
+		wasAbsent := obs.missing || obs.none
+		isPhantom = isPhantom || (obs.op.Kind == Scan && wasAbsent)
+	}
 	return isPhantom
 }
 

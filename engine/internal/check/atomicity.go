@@ -17,7 +17,7 @@ func (an *analysis) checkFinalState() {
 	records := an.disputedDecisions()
 	for t := range int32(len(an.txns)) {
 		tx := &an.txns[t]
-		if len(an.writesOf(t)) == 0 {
+		if len(an.writesOf(t)) == 0 || (an.isAtCut && tx.Answer == Open) {
 			continue
 		}
 		status := an.locateWrites(t)

@@ -28,6 +28,7 @@ func (c *Checker) buildIndex() {
 	}
 	c.buildChains()
 	c.sortByTimestamp()
+	c.findPriorVersions()
 }
 
 // sortKeys renumbers the keys in key order.

@@ -13,6 +13,9 @@ import (
 type Checker struct {
 	filters []Filter
 	values  map[installID]string // kept only if there are filters
+	// priorTS has, for the keys of a partial history with filters, the timestamp of the version that
+	// precedes the chain. A key without an entry counts as absent until then.
+	priorTS map[int32]uint64
 
 	partial     bool
 	txns        []txn
@@ -39,8 +42,9 @@ type Checker struct {
 	uncommittedTS map[int32][]uint64        // their timestamps, sorted, per key
 	// chain positions of versions that match no recorded write
 	unmatched    map[versionID]int32
-	lastOwnWrite []int32 // per key: 1 + index of the last write in this pass
-	state        []Range // the final state, without versions
+	lastOwnWrite []int32     // per key: 1 + index of the last write in this pass
+	state        []Range     // the final state, without versions
+	observation  observation // reused by eachRead
 }
 
 // txn is a transaction, with what is known of its outcome.
@@ -119,6 +123,8 @@ func (c *Checker) AddTxn(t *Txn) {
 		if o.Filter != nil {
 			c.filters = append(c.filters, o.Filter)
 			v.filter = int32(len(c.filters))
+		}
+		if o.Filter != nil || c.isPrior(o.From) {
 			c.keepValue(o.Key, o.From.TS, o.Value)
 		}
 		if o.Kind != Scan {
@@ -131,7 +137,7 @@ func (c *Checker) AddTxn(t *Txn) {
 		c.ops = append(c.ops, v)
 		for k := range o.Found {
 			f := &o.Found[k]
-			if o.Filter != nil && c.partial {
+			if (o.Filter != nil && c.partial) || c.isPrior(f.Version) {
 				c.keepValue(f.Key, f.TS, f.Value)
 			}
 			c.ops = append(c.ops, op{
@@ -141,6 +147,9 @@ func (c *Checker) AddTxn(t *Txn) {
 		}
 	}
 }
+
+// isPrior reports whether the writer of a version began before a partial history.
+func (c *Checker) isPrior(v Version) bool { return c.partial && v.Txn != 0 && v.Txn < c.txns[0].ID }
 
 func (c *Checker) appendTxn(t *Txn) int32 {
 	i := int32(len(c.txns))

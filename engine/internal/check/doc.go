@@ -56,6 +56,13 @@
 // commit of a transaction that writes it. A violation is reported as a G-single in which one edge
 // is timestamp order and not a dependency, written -ts->.
 //
+// # Scans
+//
+// A scan depends on every key that was ever in its span, so the graph can have a quadratic number of
+// edges. The checker summarizes the absent keys (gaps.go), finds the strongly connected components of
+// a smaller graph with the same paths (reduced.go), and builds those edges only inside a component
+// (expand.go).
+//
 // # Atomicity and durability
 //
 //	atomicity    a transaction is installed on some participants and missing on others that are

@@ -19,10 +19,7 @@ func (c *Checker) dependencyRange(s *observation, at int32) (from, next int32) {
 		return at, at + 1
 	}
 	filter, chain := c.filters[s.op.filter-1], c.chain(s.key)
-	read, isKnown := c.valueAt(s.key, at)
-	if at == beforeFirst && !s.missing { // its writer is older than the history
-		read, isKnown = c.valueOf(s.key, s.TS)
-	}
+	read, isKnown := c.valueRead(s, at)
 	matters := func(i int32) bool {
 		other, ok := c.valueAt(s.key, i)
 		return !ok || !isKnown || filter.Matters(c.keys[s.key], read, other)
@@ -41,9 +38,44 @@ func (c *Checker) dependencyRange(s *observation, at int32) (from, next int32) {
 	return from, next
 }
 
+// valueRead returns the value that a read at position at has seen, and whether it is known.
+func (c *Checker) valueRead(s *observation, at int32) (*string, bool) {
+	switch {
+	case at != beforeFirst:
+		return c.valueAt(s.key, at)
+	case s.missing, s.none:
+		return nil, true
+	}
+	return c.valueOf(s.key, s.TS) // its writer is older than the history
+}
+
+// findPriorVersions fills in priorTS from the reads of each key's first writer. Without it, a filter
+// would take the first update of a row in a partial history for an insert.
+func (c *Checker) findPriorVersions() {
+	if !c.partial || c.filters == nil {
+		return
+	}
+	c.priorTS = map[int32]uint64{}
+	for t := range int32(len(c.txns)) {
+		c.eachRead(t, func(obs *observation) {
+			if chain := c.chain(obs.key); len(chain) == 0 || chain[0].txn != t {
+				return
+			}
+			if obs.missing || obs.none {
+				delete(c.priorTS, obs.key)
+			} else {
+				c.priorTS[obs.key] = obs.TS
+			}
+		}, nil)
+	}
+}
+
 // valueAt returns the value at a position in a key's chain, and whether it is known.
 func (c *Checker) valueAt(key, at int32) (*string, bool) {
 	if at == beforeFirst {
+		if ts, exists := c.priorTS[key]; exists {
+			return c.valueOf(key, ts)
+		}
 		return nil, true
 	}
 	v := c.chain(key)[at]

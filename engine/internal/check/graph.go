@@ -1,6 +1,12 @@
 package check
 
-import "conclave/engine/cycles"
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"conclave/engine/cycles"
+)
 
 // Kinds of edge that stand for timestamp order and not for a dependency.
 const (
@@ -24,42 +30,78 @@ func timestampOrder(from, to, key int32, kind cycles.Kind, fromTS, toTS uint64) 
 	return step{cycles.Edge{From: from, To: to, Key: key, Kind: kind}, fromTS, toTS}
 }
 
-// graph builds the direct serialization graph of the committed transactions.
+// graph builds the whole direct serialization graph of the committed transactions.
 func (an *analysis) graph() *cycles.Graph {
-	var edges []cycles.Edge
-	add := func(from, to, key int32, k cycles.Kind) {
-		if from != to && from != priorWriter && to != priorWriter {
-			edges = append(edges, cycles.Edge{From: from, To: to, Key: key, Kind: k})
+	edges := an.dependencies(func(edges []cycles.Edge, g gap) []cycles.Edge {
+		for key := g.from; key < g.to; key++ {
+			obs := an.absentKey(g, key)
+			edges = an.appendReadEdges(edges, g.txn, &obs)
 		}
-	}
+		return edges
+	})
+	return cycles.New(edges, len(an.txns), an.rule)
+}
+
+// dependencies returns the edges between the committed transactions. appendGapEdges adds those of a
+// gap, unless it is nil.
+func (an *analysis) dependencies(appendGapEdges func([]cycles.Edge, gap) []cycles.Edge) (edges []cycles.Edge) {
 	for key := range int32(len(an.keys)) {
 		chain := an.chain(key)
 		for i := 1; i < len(chain); i++ {
-			add(chain[i-1].txn, chain[i].txn, key, cycles.WW)
+			edges = appendEdge(edges, chain[i-1].txn, chain[i].txn, key, cycles.WW)
 		}
+	}
+	var observeGap func(gap)
+	if appendGapEdges != nil {
+		observeGap = func(g gap) { edges = appendGapEdges(edges, g) }
 	}
 	for reader := range int32(len(an.txns)) {
-		if !an.txns[reader].committed {
-			continue
+		if an.txns[reader].committed {
+			an.eachRead(reader, func(s *observation) { edges = an.appendReadEdges(edges, reader, s) }, observeGap)
 		}
-		an.eachObservation(reader, func(s *observation) {
-			at, chain := an.position(s), an.chain(s.key)
-			if at == notInChain {
-				return
-			}
-			from, next := an.dependencyRange(s, at)
-			// A read that found no value depends on a tombstone only if its snapshot shows which
-			// one.
-			if from >= 0 && (!s.missing || s.op.At != 0) {
-				add(chain[from].txn, reader, s.key, cycles.WR)
-			}
-			isPhantom := s.missing && s.op.Kind == Scan
-			if int(next) < len(chain) && !(isPhantom && an.levelOf(reader) == RepeatableRead) {
-				add(reader, chain[next].txn, s.key, s.antiDependencyKind())
-			}
-		})
 	}
-	return cycles.New(edges, len(an.txns), an.rule)
+	return edges
+}
+
+// appendReadEdges appends the read dependency and the anti-dependency of an observation.
+func (an *analysis) appendReadEdges(edges []cycles.Edge, reader int32, s *observation) []cycles.Edge {
+	at, chain := an.position(s), an.chain(s.key)
+	if at == notInChain {
+		return edges
+	}
+	from, next := an.dependencyRange(s, at)
+	// A read that found no value depends on a tombstone only if its snapshot shows which one.
+	if from >= 0 && (!s.missing || s.op.At != 0) {
+		edges = appendEdge(edges, chain[from].txn, reader, s.key, cycles.WR)
+	}
+	isPhantom := s.missing && s.op.Kind == Scan
+	if int(next) < len(chain) && (!isPhantom || an.forbidsPhantoms(reader)) {
+		edges = appendEdge(edges, reader, chain[next].txn, s.key, s.antiDependencyKind())
+	}
+	return edges
+}
+
+// appendEdge appends an edge, provided that it joins two transactions of the history.
+func appendEdge(edges []cycles.Edge, from, to, key int32, kind cycles.Kind) []cycles.Edge {
+	if from == to || from == priorWriter || to == priorWriter {
+		return edges
+	}
+	return appendDoubling(edges, cycles.Edge{From: from, To: to, Key: key, Kind: kind})
+}
+
+// appendDoubling is append for a list of millions of edges. The built-in function grows a long list
+// by only a quarter, and so copies it five times in all.
+func appendDoubling[E any](list []E, element E) []E {
+	if len(list) == cap(list) {
+		list = slices.Grow(list, len(list))
+	}
+	return append(list, element)
+}
+
+// forbidsPhantoms reports whether an anti-dependency of t on a key that a scan did not return may be
+// part of a cycle.
+func (an *analysis) forbidsPhantoms(t int32) bool {
+	return an.levelOf(t) != RepeatableRead && an.rule(t) != cycles.None
 }
 
 // levelOf returns the level at which t is checked.
@@ -95,14 +137,7 @@ const (
 func (c *Checker) position(s *observation) int32 {
 	chain := c.chain(s.key)
 	if s.missing {
-		newest := len(chain) - 1
-		if s.op.At != 0 {
-			newest = newestAt(chain, s.op.At)
-		}
-		if newest < 0 {
-			return beforeFirst
-		}
-		return chain[newest].lastTombstone
+		return tombstoneAt(chain, cmp.Or(s.op.At, math.MaxUint64))
 	}
 	t, known := c.txnIndex(s.Txn)
 	if known {
@@ -119,4 +154,13 @@ func (c *Checker) position(s *observation) int32 {
 		return int32(i)
 	}
 	return notInChain
+}
+
+// tombstoneAt returns the position of the newest tombstone at or below ts, or beforeFirst.
+func tombstoneAt(chain []chainEntry, ts uint64) int32 {
+	newest := newestAt(chain, ts)
+	if newest < 0 {
+		return beforeFirst
+	}
+	return chain[newest].lastTombstone
 }

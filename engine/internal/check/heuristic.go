@@ -73,10 +73,8 @@ func (an *analysis) contradictsCommitTS(s *step, t int32) bool {
 
 // snapshotsOf returns the snapshots at which t read key.
 func (an *analysis) snapshotsOf(t, key int32) (snapshots []uint64) {
-	an.eachObservation(t, func(s *observation) {
-		if s.key == key {
-			snapshots = append(snapshots, s.op.At)
-		}
-	})
+	for _, obs := range an.observationsOf(t, key) {
+		snapshots = append(snapshots, obs.op.At)
+	}
 	return snapshots
 }

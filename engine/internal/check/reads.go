@@ -1,17 +1,13 @@
 package check
 
-import (
-	"sort"
-
-	"conclave/engine/cycles"
-)
+import "conclave/engine/cycles"
 
 // checkReads finds reads that no serial order can explain: of an uncommitted write (anomaly G1a),
 // and of a value that its writer later overwrote (G1b). They count even if the reader aborted,
 // because its client saw them.
 func (an *analysis) checkReads() {
 	for reader := range int32(len(an.txns)) {
-		an.eachObservation(reader, func(obs *observation) {
+		an.eachRead(reader, func(obs *observation) {
 			writer, known := an.txnIndex(obs.Txn)
 			switch {
 			// Nothing was read, or the writer may have run before the history began.
@@ -23,7 +19,7 @@ func (an *analysis) checkReads() {
 			case an.isIntermediate(writer, obs):
 				an.report(G1b, dependency(writer, reader, obs.key, cycles.WR))
 			}
-		})
+		}, nil)
 		an.checkOwnReads(reader)
 	}
 }
@@ -40,8 +36,7 @@ func (an *analysis) isIntermediate(w int32, obs *observation) bool {
 // checkOwnReads checks that a transaction reads its own writes. A violation is reported as an
 // anti-dependency of the transaction on itself.
 func (an *analysis) checkOwnReads(t int32) {
-	writes := an.writesOf(t)
-	if len(writes) == 0 {
+	if len(an.writesOf(t)) == 0 {
 		return
 	}
 	miss := func(key int32) { an.report(GSingle, dependency(t, t, key, cycles.RW)) }
@@ -58,9 +53,8 @@ func (an *analysis) checkOwnReads(t int32) {
 		case Scan:
 			from, to := an.keysIn(&an.scans[o.key])
 			rest := scanResults(ops[i:])
-			next := sort.Search(len(writes), func(i int) bool { return an.ops[writes[i].op].key >= from })
-			for ; next < len(writes) && an.ops[writes[next].op].key < to; next++ {
-				key := an.ops[writes[next].op].key
+			for _, last := range an.writesIn(t, from, to) {
+				key := an.ops[last.op].key
 				for len(rest) > 0 && rest[0].key < key {
 					rest = rest[1:]
 				}

@@ -30,13 +30,13 @@ func periodOf(t *Txn) (p period) {
 	return p
 }
 
-// checkRealTime reports the cycles that need a real-time edge.
-func (an *analysis) checkRealTime(graph *cycles.Graph) {
+// realTimes returns when each transaction began and ended, as cycles.Graph.Past takes them.
+func (an *analysis) realTimes() (began, ended []int32) {
 	origin := uint64(math.MaxUint64) // the times are counted from 1 at the earliest, to fit in int32
 	for _, p := range an.periods {
 		origin = min(origin, p.began-1, p.ended-1) // 0 wraps around
 	}
-	began, ended := make([]int32, len(an.txns)), make([]int32, len(an.txns))
+	began, ended = make([]int32, len(an.txns)), make([]int32, len(an.txns))
 	for i, p := range an.periods {
 		ended[i] = math.MaxInt32
 		if p.began != 0 {
@@ -46,6 +46,12 @@ func (an *analysis) checkRealTime(graph *cycles.Graph) {
 			ended[i] = int32(min(p.ended-origin, math.MaxInt32))
 		}
 	}
+	return began, ended
+}
+
+// checkRealTime reports the cycles that need a real-time edge.
+func (an *analysis) checkRealTime(graph *cycles.Graph) {
+	began, ended := an.realTimes()
 	var known []cycles.Cycle
 	for _, name := range reportOrder {
 		if an.found[name] != nil {

@@ -46,22 +46,65 @@ func newestAt(versions []chainEntry, ts uint64) int {
 
 // checkTimestamps checks all reads and writes against the timestamp rules.
 func (an *analysis) checkTimestamps() {
+	mayHaveLiveKey := an.findLiveKeys()
+	checkGap := func(g gap) {
+		// Only the first violation is reported.
+		if an.found[GSingle] != nil || !mayHaveLiveKey(g) {
+			return
+		}
+		for key := g.from; key < g.to; key++ {
+			obs := an.absentKey(g, key)
+			an.checkSnapshotRead(g.txn, &obs)
+		}
+	}
 	for t := range int32(len(an.txns)) {
-		an.eachObservation(t, func(s *observation) { an.checkSnapshotRead(t, s) })
+		an.eachRead(t, func(s *observation) { an.checkSnapshotRead(t, s) }, checkGap)
 		if an.txns[t].committed {
 			an.checkFirstCommitterWins(t)
 		}
 	}
 }
 
-// checkSnapshotRead checks one read. At SNAPSHOT and above it uses the snapshot taken at BEGIN,
-// regardless of the snapshot recorded with the read.
-func (an *analysis) checkSnapshotRead(t int32, obs *observation) {
-	// At is the snapshot recorded with the read, or 0 if it is unknown.
-	snapshot := obs.op.At
-	if tx := &an.txns[t]; tx.Level >= Snapshot && tx.Start != 0 && snapshot != 0 {
-		snapshot = tx.Start
+// findLiveKeys returns a function that reports whether a key of a gap may have had a value at the
+// snapshot of the scan.
+func (an *analysis) findLiveKeys() (mayHaveLiveKey func(gap) bool) {
+	if an.gapIndex == nil {
+		return func(gap) bool { return true }
 	}
+	hasLiveKey := map[gap]bool{}
+	s := sweep[bool]{
+		timestampOf: func(g gap) (uint64, bool) {
+			snapshot := an.snapshotOf(g.txn, &an.ops[g.op])
+			return snapshot, snapshot != 0
+		},
+		leaf: func(key int32, ts uint64) bool {
+			versions := an.versionsByTS(key)
+			i := newestAt(versions, ts)
+			return i >= 0 && !versions[i].tombstone && versions[i].txn != priorWriter
+		},
+		join: func(left, right bool) bool { return left || right },
+		visit: func(g gap, isLive bool) {
+			if isLive {
+				hasLiveKey[g] = true
+			}
+		},
+	}
+	s.run(an.gapIndex)
+	return func(g gap) bool { return hasLiveKey[g] }
+}
+
+// snapshotOf returns the snapshot that a read of t must reflect, or 0 if it is unknown. At SNAPSHOT
+// and above that is the snapshot taken at BEGIN, regardless of the one recorded with the read.
+func (an *analysis) snapshotOf(t int32, read *op) uint64 {
+	if tx := &an.txns[t]; tx.Level >= Snapshot && tx.Start != 0 && read.At != 0 {
+		return tx.Start
+	}
+	return read.At
+}
+
+// checkSnapshotRead checks one read.
+func (an *analysis) checkSnapshotRead(t int32, obs *observation) {
+	snapshot := an.snapshotOf(t, obs.op)
 	if snapshot == 0 {
 		return
 	}

@@ -24,6 +24,7 @@ type Store struct {
 	recorder   *recorder     // nil unless the history is recorded
 	limit      int           // transactions to retain; 0 is unlimited
 	budget     *budget       // nil unless the size of the history is limited
+	hold       *hold         // nil unless only Cut may drop transactions
 	invariants *invariants   // nil if no invariant is set
 
 	// parts has the parts of each commit under protocol none that has failed, or whose outcome
@@ -147,7 +148,7 @@ func (st *Store) RecordParts(t *node.Txn) {
 // trim enforces the history's limit. It drops the oldest transactions, with their outcomes and
 // their entries in the decision log. It runs once per chunk, so the cost is amortized.
 func (st *Store) trim() {
-	if !st.recorder.dropOldest() {
+	if st.hold != nil || !st.recorder.dropOldest() {
 		return
 	}
 	first := base.TxnID(st.recorder.first)

@@ -1,0 +1,87 @@
+package check
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+)
+
+// until returns the history as it was at a timestamp.
+func (h *scanHistory) until(ts uint64) *History {
+	part := new(History)
+	for _, t := range h.Txns {
+		if t.Commit > ts {
+			t = Txn{ID: t.ID, Level: t.Level, Start: t.Start, Began: t.Began}
+		}
+		if t.Began <= ts {
+			part.Txns = append(part.Txns, t)
+		}
+	}
+	slices.SortStableFunc(part.Txns, func(a, b Txn) int { return int(a.Began) - int(b.Began) })
+	part.Installs = slices.DeleteFunc(slices.Clone(h.Installs), func(v Install) bool { return v.TS > ts })
+	return part
+}
+
+// from returns the history without the transactions before first.
+func (h *scanHistory) from(first uint64) *History {
+	installs := slices.DeleteFunc(slices.Clone(h.Installs), func(v Install) bool { return v.Txn < first })
+	return &History{Txns: h.Txns[first-1:], Installs: installs, Partial: true}
+}
+
+// Two parts have an anomaly only if the whole has one. They miss one only if a transaction spans the cut.
+func TestCutLosesNoAnomalySilently(t *testing.T) {
+	numMissed, numComplete := 0, 0
+	for seed := range uint64(5000) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		h := randomScans(r)
+		// Behind a filter, a part needs each writer to read what it overwrites, as SQL does.
+		for _, txn := range h.Txns {
+			for i := range txn.Ops {
+				txn.Ops[i].Filter = nil
+			}
+		}
+		lastEnded := 1 + r.Uint64N(uint64(len(h.Txns)))
+		firstKept := 1 + r.Uint64N(lastEnded)
+		inParts, spanning := checkerFor(h.until(2*lastEnded)).AnomaliesAtCut(Serializable, firstKept)
+		inParts = append(inParts, Anomalies(h.from(firstKept), Serializable)...)
+		inWhole := Anomalies(&h.History, Serializable)
+		switch {
+		case inWhole != nil && inParts == nil && spanning != 0:
+			numMissed++
+		case (inWhole == nil) != (inParts == nil):
+			t.Fatalf("seed %d: the whole has %v, and its parts have %v", seed, inWhole, inParts)
+		case spanning == 0 && firstKept > 1:
+			numComplete++
+		}
+	}
+	if numMissed == 0 || numComplete < 1000 {
+		t.Errorf("%d cuts hid an anomaly, and %d were complete", numMissed, numComplete)
+	}
+}
+
+// existence is the filter of a foreign key's check.
+type existence struct{}
+
+func (existence) Matters(_ string, read, other *string) bool { return (read == nil) != (other == nil) }
+
+// T3 overlaps T2, which changes a key that T1 has inserted. T3 misses one of T2's writes, and then
+// asks whether the key exists. That is a cycle if T2 has deleted the key, with or without T1.
+func TestFilterKnowsTheVersionBeforeACut(t *testing.T) {
+	for kind, want := range map[Kind]int{Write: 0, Delete: 1} {
+		h := newScanHistory(2)
+		h.write(h.begin(ReadCommitted, 0), Write, 0)
+		writer := h.begin(ReadCommitted, 0)
+		h.scan(writer, 0, 0).Filter = noValues{}
+		h.write(writer, kind, 0)
+		h.write(writer, Write, 1)
+		reader := h.begin(ReadCommitted, 1)
+		h.scan(reader, 1, 1)
+		reader.Start = reader.Commit - 1
+		h.scan(reader, 0, 0).Filter = existence{}
+		for _, history := range []*History{&h.History, h.from(2)} {
+			if found := Anomalies(history, Serializable); len(found) != want {
+				t.Errorf("kind %d, partial %v: found %v", kind, history.Partial, found)
+			}
+		}
+	}
+}
