@@ -13,11 +13,17 @@ import (
 )
 
 // bashFallback replaces a function of cobra's bash script that needs the bash-completion package.
-// The script calls it only if that package is not loaded.
+// The script calls it only if that package is not loaded. It rejoins --flag=value, which bash splits
+// into three words.
 const bashFallback = `
 __conclave_init_completion() {
-    COMPREPLY=()
-    words=("${COMP_WORDS[@]}") cword=$COMP_CWORD
+    local word previous=
+    COMPREPLY=() words=() cword=-1
+    for word in "${COMP_WORDS[@]:0:COMP_CWORD+1}"; do
+        [[ $word == = || $previous == = ]] || cword=$((cword + 1))
+        words[cword]+=$word
+        previous=$word
+    done
     cur=${words[cword]} prev=${words[cword-1]}
 }
 `

@@ -39,6 +39,7 @@ var completionCases = []struct {
 	{"play al", []string{"alpha"}, []string{"beta", "play"}},
 	{"play ", []string{"alpha", "beta"}, []string{"look"}},
 	{"--color a", []string{"auto", "always"}, []string{"never", "alpha"}},
+	{"--color=ne", []string{"never"}, []string{"auto"}},
 	{"look ", nil, []string{"alpha", "play"}},
 	{"play --speed ", nil, []string{"alpha", "play"}},
 	{"my", []string{"my script.kv"}, []string{"my notes.txt"}},
@@ -52,7 +53,7 @@ var completionCases = []struct {
 var shellDrivers = map[string][]string{
 	"bash": {"--norc", "-c", `source <(conclave completion bash)
 		type() { echo builtin; }; compopt() { [[ $* == "+o default" ]] && nofiles=1; }
-		read -ra COMP_WORDS <<<"$LINE"; [[ $LINE == *" " ]] && COMP_WORDS+=("")
+		read -ra COMP_WORDS <<<"${LINE//=/ = }"; [[ $LINE == *" " ]] && COMP_WORDS+=("")
 		COMP_CWORD=$((${#COMP_WORDS[@]} - 1)) COLUMNS=80
 		__start_conclave; printf '%s\n' "${COMPREPLY[@]%%  *}"
 		[[ $nofiles ]] || compgen -f -- "${COMP_WORDS[COMP_CWORD]}"`},
@@ -62,7 +63,7 @@ var shellDrivers = map[string][]string{
 		source <(conclave completion zsh)
 		words=("${(@s: :)LINE}"); CURRENT=$#words; _conclave`},
 	"fish": {"--no-config", "-c", `conclave completion fish | source
-		complete -C "$LINE" | string replace -r '\t.*' ''`},
+		complete -C "$LINE" | string replace -r '\t.*' '' | string replace -r '.*=' ''`},
 }
 
 // TestCompletion runs the generated scripts in the shells that are installed.
