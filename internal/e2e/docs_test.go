@@ -146,12 +146,33 @@ func checkCharts(t *testing.T, dir string) {
 	}
 }
 
+// pagingTest tests the function page of docs/reference/go.md.
+const pagingTest = `
+func TestPage(t *testing.T) {
+	c, err := engine.New(engine.Options{})
+	must(t, err)
+	must(t, c.Update(t.Context(), func(txn *engine.Txn) error {
+		return errors.Join(txn.Put("a", "1"), txn.Put("k", "1"), txn.Put("k\x00", "1"))
+	}))
+	txn, err := c.Begin(engine.TxnOptions{})
+	must(t, err)
+	from := ""
+	for _, want := range []int{2, 1, 0} {
+		keys, next, err := page(txn, from, 2)
+		if err != nil || len(keys) != want {
+			t.Fatalf("from %q: got %q, %v, want %d keys", from, keys, err, want)
+		}
+		from = next
+	}
+}
+`
+
 // TestGoExample runs the test of docs/reference/go.md in a new module, as the page describes.
 func TestGoExample(t *testing.T) {
 	testsize.NeedFull(t)
 	page := pages(t)["docs/reference/go.md"]
 	dir := t.TempDir()
-	code := blocks(page, "go")[0]
+	code := strings.Join(blocks(page, "go"), "\n") + pagingTest
 	if err := os.WriteFile(filepath.Join(dir, "bank_test.go"), []byte(code), 0o666); err != nil {
 		t.Fatal(err)
 	}

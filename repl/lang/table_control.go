@@ -305,7 +305,8 @@ var clusterRows = []Row{
 		Example: "IMPORT accounts.csv PREFIX account"},
 	{Form: "SAVE [HISTORY] file", Stmt: Save{}, Does: Inspects | trait.External | Unsaved | Portable,
 		Text: "Writes the statements since the last CLUSTER or RESET as a self-contained script, " +
-			"with each result as an => expectation. HISTORY writes the transaction history instead: " +
+			"with each result as an => expectation. It omits syntax errors, what BACK has undone, and " +
+			"statements such as HELP and EXPLORE. HISTORY writes the transaction history instead: " +
 			"for `conclave check`, or, if the name ends in .edn, for Jepsen's Elle, which requires " +
 			"every write of a key to have a distinct value.",
 		Example: "PUT bob 1; SAVE run.kv"},

@@ -46,7 +46,7 @@ func checkTableName(name string) *sqlerr.Error {
 		return nil
 	}
 	return sqlerr.New(sqlerr.ReservedName,
-		"the keys under %s/ are reserved for sagas and services", name).
+		"sagas and services use the keys under %s/", name).
 		Advise("Give the table another name.")
 }
 
