@@ -15,7 +15,7 @@ import (
 var layers = [][]string{
 	{"internal/text", "internal/osfile", "internal/proctree", "internal/protocol",
 		"internal/testutil", "internal/verdict", "scripts"},
-	{"engine", "internal/engineapi"},
+	{"engine", "internal/engineapi", "internal/verdict/checklimit"},
 	{"internal/sql"},
 	{"repl", "internal/explain", "internal/schedule", "internal/draw", "internal/course",
 		"internal/sessionapi", "internal/testutil/whytest"},

@@ -1,6 +1,10 @@
 package verdict
 
-import "conclave/internal/text/phrase"
+import (
+	"fmt"
+
+	"conclave/internal/text/phrase"
+)
 
 // This file has the limits of a check of a history.
 
@@ -15,7 +19,64 @@ type PartialHistory struct {
 func (l PartialHistory) Message() string {
 	subject := "earlier transactions"
 	if l.First != 0 {
-		subject = "transactions earlier than " + phrase.Txn(l.First)
+		subject = "transactions before " + phrase.Txn(l.First)
 	}
-	return subject + " were not checked, because their history was not kept"
+	return subject + " were not checked: no earlier history was kept"
+}
+
+// OversizeTxns means that the history lacks the operations of some transactions, because of their size.
+type OversizeTxns struct {
+	notChecked
+	Count int
+}
+
+// Message implements Limit.
+func (l OversizeTxns) Message() string {
+	return "the reads of " + phrase.Count(l.Count, "large transaction") + " were not kept, and were not checked"
+}
+
+// UnknownWrites means that transactions whose outcome is unknown have written to nodes that are down.
+type UnknownWrites struct {
+	notChecked
+	Count int
+	Nodes []string
+	// Txn and Key identify the first of the writes.
+	Txn uint64
+	Key string
+}
+
+// Message implements Limit.
+func (l UnknownWrites) Message() string {
+	first := phrase.Txn(l.Txn) + "'s write to " + phrase.Clip(l.Key)
+	if l.Count == 1 {
+		return fmt.Sprintf("%s on %s, whose outcome is unknown, was not checked", first, l.Nodes[0])
+	}
+	return fmt.Sprintf("%s on %s, whose outcome is unknown, were not checked, such as %s",
+		phrase.Count(l.Count, "write"), phrase.And(l.Nodes), first)
+}
+
+// UnloggedAbort means that operators have committed an aborted transaction on every participant. The
+// history then shows a whole commit.
+type UnloggedAbort struct {
+	notChecked
+	Txn uint64
+}
+
+// Message implements Limit.
+func (l UnloggedAbort) Message() string {
+	return "not checked: " + phrase.Txn(l.Txn) + " aborted, but RESOLVE committed all its writes, " +
+		"and no log records the abort"
+}
+
+// UnknownVersionOrder means that a history does not give the order of its versions, and that the verdict
+// depends on that order.
+type UnknownVersionOrder struct {
+	notChecked
+	Anomaly string // of one possible order
+}
+
+// Message implements Limit.
+func (l UnknownVersionOrder) Message() string {
+	return "the order of versions is unknown, and one possible order has " + l.Anomaly +
+		`; specify it with "commit" or install lines`
 }

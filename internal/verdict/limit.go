@@ -3,7 +3,7 @@
 //
 //	kv> CHECK
 //	pass          no anomaly in 0 transactions
-//	warning       earlier transactions were not checked, because their history was not kept
+//	warning       earlier transactions were not checked: no earlier history was kept
 //
 // A checker returns each limit as data, and only this package puts it into words. Each kind of limit
 // is a struct, in the file of its subject. A limit states only what the program knows, and changes

@@ -18,6 +18,8 @@ import (
 	"conclave/internal/osfile/paths"
 	anomalykind "conclave/internal/protocol/anomaly"
 	"conclave/internal/text/phrase"
+	"conclave/internal/verdict"
+	"conclave/internal/verdict/checklimit"
 	"conclave/repl"
 	"conclave/repl/history"
 	"conclave/repl/jepsen"
@@ -86,12 +88,13 @@ func checkFile(o *repl.Options, name, level string) (*report, error) {
 		return nil, errors.New(level + ` needs the "began" and "ended" of the transactions`)
 	}
 	anomalies, suspected := checkNative(h, checkLevel)
+	rep := &report{Level: checkLevel.String(), Count: len(h.Txns), limits: checklimit.OfHistory(h)}
 	if len(anomalies) == 0 && len(suspected) > 0 {
-		fmt.Fprintf(o.Stderr, "conclave: %s: the order of versions is unknown, and one possible "+
-			"order has %s; specify it with \"commit\" or install lines.\n",
-			lang.Escape(name), suspected[0].Name)
+		// This limit is advice on the input, so its text goes to standard error.
+		limit := verdict.UnknownVersionOrder{Anomaly: suspected[0].Name}
+		fmt.Fprintf(o.Stderr, "conclave: %s: %s.\n", lang.Escape(name), limit.Message())
+		rep.addWarning(limit)
 	}
-	rep := &report{Level: checkLevel.String(), Count: len(h.Txns)}
 	for _, a := range anomalies {
 		textbook := anomalyname.Of(&a)
 		found := newAnomaly(

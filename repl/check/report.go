@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"conclave/internal/text/phrase"
+	"conclave/internal/verdict"
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -21,8 +22,17 @@ type report struct {
 	Anomalies []anomaly `json:"anomalies"`
 	Unknown   []string  `json:"unknown,omitempty"`
 
+	Warnings []warning `json:"warnings,omitempty"`
+
+	limits      []verdict.Limit
 	undecidable bool // no read reveals an order, so the result is unknown
 	isJepsen    bool
+}
+
+// warning is a verdict.Warning whose message may hold arbitrary bytes.
+type warning struct {
+	Code    string `json:"code"`
+	Message text   `json:"message"`
 }
 
 type anomaly struct {
@@ -63,6 +73,11 @@ func texts(list []string) (all []text) {
 	return all
 }
 
+// addWarning adds a limit to the JSON output.
+func (r *report) addWarning(limit verdict.Limit) {
+	r.Warnings = append(r.Warnings, warning{limit.Code(), text(limit.Message())})
+}
+
 func (r *report) exitCode() int {
 	switch {
 	case len(r.Anomalies) > 0:
@@ -73,11 +88,15 @@ func (r *report) exitCode() int {
 	return 0
 }
 
-// json returns the report as one line of JSON. It first sets Valid from the exit code.
+// json returns the report as one line of JSON. It first sets Valid from the exit code, and Warnings
+// from the limits.
 func (r *report) json() []byte {
 	r.Valid = [...]any{true, false, "unknown"}[r.exitCode()]
 	if r.Anomalies == nil {
 		r.Anomalies = []anomaly{}
+	}
+	for _, limit := range r.limits {
+		r.addWarning(limit)
 	}
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
@@ -112,6 +131,9 @@ func (r *report) text() string {
 	}
 	for _, u := range r.Unknown {
 		b.WriteString(strings.Join(phrase.Wrap("unknown: "+u, 79), "\n         ") + "\n")
+	}
+	for _, limit := range r.limits {
+		b.WriteString(lang.Escape(verdict.Line(limit)) + "\n")
 	}
 	return b.String()
 }

@@ -164,6 +164,7 @@ func handleShow(s *Sessions, call *callState, st lang.Show) *Error {
 func handleSet(s *Sessions, call *callState, st lang.Set) *Error {
 	set := s.settings
 	set.Apply(st)
+	set.TrackChoice(st.Name, call.isUsersChoice())
 	if st.Name == "dialect" && s.catalog.Lockless {
 		set.Mode = lang.Optimistic // the postgres dialect's writers cannot wait there
 	}
@@ -171,6 +172,7 @@ func handleSet(s *Sessions, call *callState, st lang.Set) *Error {
 		if err := s.external.Set(set.TxnOptions(), set.Engine(), int(set.History)); err != nil {
 			return errs.From(err)
 		}
+		call.stateLimitsOfSet(s, st.Name, set)
 		s.settings = set
 		return nil
 	}
@@ -183,6 +185,7 @@ func handleSet(s *Sessions, call *callState, st lang.Set) *Error {
 	if err := s.cluster.SetSettings(set.Engine()); err != nil {
 		return errs.From(err)
 	}
+	call.stateLimitsOfSet(s, st.Name, set)
 	s.cluster.SetKeepVersions(!set.GC)
 	s.cluster.SetHistory(set.History != settings.KeepNone)
 	s.cluster.LimitHistory(set.History.Max())
@@ -193,25 +196,7 @@ func handleSet(s *Sessions, call *callState, st lang.Set) *Error {
 	if st.Name == "gc" && s.dir != nil {
 		s.dir.gc.afterSet(s, call)
 	}
-	if st.Name == "protocol" {
-		call.Note(keptProtocolNote(&s.clients, set.Protocol))
-	}
 	return nil
-}
-
-// keptProtocolNote names the open transactions to which a new commit protocol does not apply. It
-// returns "" if there are none.
-func keptProtocolNote(clients *clientSet, selected engine.Protocol) string {
-	var names []string
-	for _, c := range clients.all {
-		if c.Txn != nil && c.protocol != selected {
-			names = append(names, clients.describeTxn(c))
-		}
-	}
-	if len(names) == 0 {
-		return ""
-	}
-	return "this does not apply to " + phrase.And(names) + ": a transaction keeps the protocol that it began with"
 }
 
 func handleLatency(s *Sessions, call *callState, st lang.Latency) *Error {

@@ -104,11 +104,11 @@ func TestCheckNotesPartialHistory(t *testing.T) {
 	writeMany(t, s, 0, 1000)
 	r := s.Execute(parse(t, "CHECK")[0], Place{File: "-"})[0]
 	first := s.Cluster().History().Txns[0].ID
-	want := fmt.Sprintf("checked from T%d on: no earlier history was kept", first)
-	if r.Error != nil || len(r.Notes) != 1 || r.Notes[0] != want || first < 800 {
-		t.Errorf("%v %q, want %q", r.Error, r.Notes, want)
+	want := fmt.Sprintf("transactions before T%d were not checked: no earlier history was kept", first)
+	if r.Error != nil || len(r.Warnings) != 1 || r.Warnings[0].Message != want || first < 800 {
+		t.Errorf("%v %v, want %q", r.Error, r.Warnings, want)
 	}
-	want = strings.TrimPrefix(want, "checked ")
+	want = fmt.Sprintf("from T%d on: no earlier history was kept", first)
 	s.config.WriteFile = func(string, []byte) error { return nil }
 	r = s.Execute(parse(t, "SAVE HISTORY h.jsonl")[0], Place{File: "-"})[0]
 	if r.Error != nil || len(r.Notes) != 1 || r.Notes[0] != want {

@@ -10,6 +10,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/text/phrase"
+	"conclave/internal/verdict"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/once"
@@ -223,6 +224,10 @@ func (run *SagaRun) jobDone() {
 		r.noteOvertakenCancels(run.call.Handle)
 		run.finish(run.call.Err)
 		return
+	}
+	if err := run.job.violation; err != nil {
+		limit := verdict.SagaViolation{Saga: lang.Quote(run.call.Name), ErrorMessage: errs.From(err).Message}
+		r.warnings = append(r.warnings, warning.ForLimit(limit))
 	}
 	switch r.rememberSaga(run.call.Handle); {
 	case run.call.Err == nil && run.call.Told == "": // an expiry has found nothing to do

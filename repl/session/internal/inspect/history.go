@@ -17,6 +17,7 @@ import (
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/text/phrase"
 	"conclave/repl/history"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
@@ -47,13 +48,14 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 	if !in.Records.HasHistory() {
 		return noHistory()
 	}
-	txns, first, partial := in.Records.HistorySpan()
+	txns, _, _ := in.Records.HistorySpan()
 	if txns > largeHistory {
 		// The check allocates a lot, once: collect more often to limit the peak.
 		defer debug.SetGCPercent(debug.SetGCPercent(checkGCPercent))
 	}
 	defer in.allowCancel()()
 	anomalies := in.Records.Check(LevelOf(st))
+	limits := in.checkLimits(len(anomalies) == 0)
 	if in.Cancelled() {
 		return errs.New(errcode.Unavailable, "interrupted: the history is not checked.")
 	}
@@ -67,12 +69,11 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 		}
 		x.Result.Anomalies = append(x.Result.Anomalies, found)
 	}
-	if partial {
-		x.Note("checked " + partialNote(txns, first))
+	for _, limit := range limits {
+		x.Warn(warning.ForLimit(limit))
 	}
 	if len(x.Result.Anomalies) == 0 {
 		x.Tell("no anomaly in " + phrase.Count(txns, "transaction"))
-		x.Note(in.hiddenDamageNotes()...)
 		mayHint := LevelOf(st) == engine.CheckOwn && strings.HasPrefix(x.Result.File, stmt.Interactive)
 		if mayHint && txns <= largeHistory && len(in.Records.Check(engine.CheckSerializable)) > 0 {
 			x.Note("at their own isolation levels; CHECK SERIALIZABLE fails")

@@ -132,22 +132,6 @@ func (in *Inspector) isInDoubt(txn uint64) bool {
 	return status.Outcome == view.OutcomeInDoubt
 }
 
-// hiddenDamageNotes names the aborted transactions that operators have committed on every participant. The history
-// shows a whole commit, so CHECK finds no anomaly.
-func (in *Inspector) hiddenDamageNotes() (notes []string) {
-	if in.Cluster == nil {
-		return nil
-	}
-	isHeuristicCommit := func(r *engine.RecordView) bool { return r.Heuristic && r.Type == view.RecordCommitted }
-	for _, txn := range in.loggedTxns(isHeuristicCommit) {
-		if status, _ := in.Store.Status(txn); status.Outcome == view.OutcomeAborted {
-			notes = append(notes, "not checked: "+phrase.Txn(txn)+" aborted, but RESOLVE committed all its writes, "+
-				"and no log records the abort")
-		}
-	}
-	return notes
-}
-
 // Diagram draws a transaction as text, or into a file whose extension selects the format.
 func (in *Inspector) Diagram(x *stmt.Call, st lang.Diagram) *result.Error {
 	id := uint64(st.Txn)

@@ -19,6 +19,8 @@ type Settings struct {
 	Isolation lang.Isolation
 	Mode      lang.Mode
 	Dialect   Dialect
+	// These are true if the user has set the value since the latest SET dialect.
+	isIsolationChosen, isModeChosen bool
 
 	onePhase, abortRecord    sitesSwitch
 	parallel, GC, checkpoint bool
@@ -181,6 +183,30 @@ func (s *Settings) Apply(st lang.Set) {
 	case *Latency:
 		*f, s.ClusterLatency = Latency{st.Min.D, st.Max.D}, nil
 	}
+}
+
+// TrackChoice records a SET of the named setting for Chosen. isByUser is false for a generated statement.
+func (s *Settings) TrackChoice(name string, isByUser bool) {
+	switch name {
+	case "isolation":
+		s.isIsolationChosen = isByUser
+	case "mode":
+		s.isModeChosen = isByUser
+	case "dialect":
+		s.isIsolationChosen = false
+		s.isModeChosen = false
+	}
+}
+
+// Chosen returns the names of the settings that the user has set, and that SET dialect would reset.
+func (s Settings) Chosen() (names []string) {
+	if s.isIsolationChosen {
+		names = append(names, "isolation")
+	}
+	if s.isModeChosen {
+		names = append(names, "mode")
+	}
+	return names
 }
 
 // field returns a pointer to the named setting. Its type decides how the setting is parsed and

@@ -1,0 +1,49 @@
+package history
+
+import (
+	"math"
+
+	"conclave/internal/engineapi/hooktype"
+)
+
+// Coverage returns what a check of the history cannot see. It reads the history only if a range
+// is down.
+func (st *Store) Coverage() (coverage hooktype.Coverage) {
+	if st.recorder == nil {
+		return coverage
+	}
+	coverage.IsPartial = st.hasPriorVersions()
+	if txns, first, _ := st.Span(); coverage.IsPartial && txns > 0 {
+		coverage.FirstTxn = first
+	}
+	coverage.NumOversize = st.OversizeTxns()
+	if st.hasDownRange() {
+		if checker := st.NewChecker(); checker != nil {
+			coverage.UnknownWrites = checker.UnknownWrites()
+		}
+	}
+	return coverage
+}
+
+func (st *Store) hasDownRange() bool {
+	for _, d := range st.World.Shared.Directory.All() {
+		if st.World.CommittedState(d.ID) == nil {
+			return true
+		}
+	}
+	return false
+}
+
+// Invariants returns the state of each invariant after all durable commits, reported or not.
+func (st *Store) Invariants() (list []hooktype.InvariantState) {
+	if st.invariants == nil {
+		return nil
+	}
+	st.catchUp()
+	for _, monitor := range st.invariants.monitors {
+		state := hooktype.InvariantState{Name: monitor.Name, Want: monitor.Sum}
+		state.Sum, state.BadKey, state.Holds = monitor.SumAt(math.MaxUint64)
+		list = append(list, state)
+	}
+	return list
+}

@@ -1,0 +1,83 @@
+package session
+
+import (
+	"slices"
+
+	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/verdict"
+	"conclave/repl/internal/warning"
+	"conclave/repl/session/internal/settings"
+)
+
+// This file finds what a SET does not apply to, and what it replaces or discards.
+
+// isUsersChoice reports whether the user has written the call's SET. Those that LESSON and COMPARE
+// generate have no line, and SAVE adds its own to a saved run.
+func (call *callState) isUsersChoice() bool { return call.Place.Line != 0 && !call.isSaved }
+
+// stateLimitsOfSet adds the limits of a SET of the named setting, which is about to make set the settings.
+func (call *callState) stateLimitsOfSet(s *Sessions, name string, set settings.Settings) {
+	switch name {
+	case "isolation", "mode", "protocol":
+		call.stateKeptSettings(&s.clients, set, name)
+	case "dialect":
+		for _, chosen := range s.settings.Chosen() {
+			limit := verdict.ReplacedByDialect{Setting: chosen, Old: s.settings.Value(chosen), New: set.Value(chosen)}
+			if limit.Old != limit.New && call.isUsersChoice() {
+				call.Warn(warning.ForLimit(limit))
+			}
+		}
+		call.stateKeptSettings(&s.clients, set, "isolation", "mode")
+	case "history":
+		if set.History != settings.KeepNone || s.cluster == nil {
+			return
+		}
+		var limit verdict.DiscardedInvariants
+		for _, v := range enginehook.Engine.Invariants(s.cluster) {
+			limit.Names = append(limit.Names, v.Name)
+		}
+		if len(limit.Names) > 0 {
+			call.Warn(warning.ForLimit(limit))
+		}
+	}
+}
+
+// stateKeptSettings names the open transactions that keep another value of one of the named settings.
+// That is a warning if the session's own transaction is among them. Otherwise it is a note, because
+// the user may want transactions with different settings.
+func (call *callState) stateKeptSettings(clients *clientSet, set settings.Settings, names ...string) {
+	var limit verdict.KeptByOpenTxns
+	var holders []*client
+	for _, c := range clients.all {
+		if slices.ContainsFunc(names, func(name string) bool { return c.keepsOtherValue(name, &set) }) {
+			holders = append(holders, c)
+			limit.Txns = append(limit.Txns, clients.describeTxn(c))
+		}
+	}
+	for _, name := range names {
+		if slices.ContainsFunc(holders, func(c *client) bool { return c.keepsOtherValue(name, &set) }) {
+			limit.Settings = append(limit.Settings, name)
+		}
+	}
+	if slices.Contains(holders, call.client) {
+		call.Warn(warning.ForLimit(limit))
+	} else if len(holders) > 0 {
+		call.Note(limit.Message())
+	}
+}
+
+// keepsOtherValue reports whether the session has an open transaction whose isolation, mode or protocol,
+// as name says, differs from that in set.
+func (c *client) keepsOtherValue(name string, set *settings.Settings) bool {
+	if c.Txn == nil {
+		return false
+	}
+	own, selected := c.conn.Txn.Options, set.TxnOptions()
+	switch name {
+	case "isolation":
+		return own.Isolation != selected.Isolation
+	case "mode":
+		return own.Pessimistic != selected.Pessimistic || own.Locking != selected.Locking
+	}
+	return c.protocol != set.Protocol
+}
