@@ -84,6 +84,9 @@ func lastAnswer(t *testing.T, script string) (answer string, _ *engine.Cluster) 
 	for _, st := range statements {
 		for _, result := range sessions.Execute(st, session.Place{File: "-"}) {
 			answer = strings.Join(result.Notes, "\n") + "\n" + result.Text
+			for _, w := range result.Warnings {
+				answer += "\n" + w.Message
+			}
 		}
 	}
 	return answer, sessions.Cluster()
