@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/repl/lang"
 )
 
 func runLines(s *scenario, script string) *simulation {
@@ -148,5 +149,46 @@ carol: COMMIT
 ADVANCE 1m`)
 	if sim.checkQuiescent("at the end"); sim.failed() || len(sim.lostUnlocks) == 0 {
 		t.Errorf("violations %v; rejected for %v", sim.violations, sim.lostUnlocks)
+	}
+}
+
+// Bob's commit timestamp is below Alice's whether or not he waits for her lock. The checker is told of a
+// lock in both runs, so the run without one looks like a lock that the engine has ignored.
+func TestLockCheckerWithSkewedLocalClocks(t *testing.T) {
+	for read, isViolation := range map[string]bool{"GET k FOR UPDATE": false, "GET k": true} {
+		sim := runLines(lockScenario, `SET timestamps local
+PUT k 1
+CLOCK n2 OFFSET 5ms
+alice: BEGIN READ COMMITTED ON n2`)
+		result := sim.exec("alice: " + read)[0]
+		locking, _ := lang.ParseLine("GET k FOR UPDATE", 1)
+		result.Stmt = locking[0].Node
+		sim.checkers[0].onResult(sim, &result)
+		sim.exec("bob: PUT k 2; alice: PUT a 1")
+		sim.exec("alice: COMMIT")
+		if sim.checkers[0].onEnd(sim); sim.hasViolation("lock") != isViolation {
+			t.Errorf("%s: violations %v\n%s", read, sim.violations, transcript(sim))
+		}
+	}
+}
+
+// Sue's CANCEL is about the run that her failed SAGA has taken over, not about the run that she has ended.
+func TestFailedSagaTakesOverCompensation(t *testing.T) {
+	sim := runLines(takeoverScenario, `sue: SAGA order; DO INCR a UNDO INCR a-undone; SAGA END
+sid: SAGA order TIMEOUT 1s; DO INCR k UNDO INCR k-undone
+KILL n2; ADVANCE 2s
+sue: SAGA order
+RECOVER n2`)
+	cancel := sim.exec("sue: SAGA CANCEL")[0]
+	if sim.checkers[0].onEnd(sim); sim.failed() || cancel.Error != nil {
+		t.Errorf("violations %v\n%s", sim.violations, transcript(sim))
+	}
+}
+
+// A SAGA that is rejected leaves its client's run open, so a CANCEL must still compensate the steps.
+func TestTakeoverCheckerDetectsMissingCompensation(t *testing.T) {
+	sim := runLines(takeoverScenario, "SAGA order; DO INCR a UNDO INCR other\nSAGA order\nSAGA CANCEL")
+	if sim.checkers[0].onEnd(sim); !sim.hasViolation("compensation") {
+		t.Errorf("violations %v\n%s", sim.violations, transcript(sim))
 	}
 }

@@ -95,12 +95,32 @@ type lockedRead struct {
 	by  *txnEntry
 	key string
 	ts  uint64
+	// lastSeenTS is the timestamp of the key's newest version at the transaction's latest operation.
+	lastSeenTS uint64
+}
+
+// wasHeldAt reports whether the key's version at ts was written between the read and its transaction's
+// commit.
+func (h lockedRead) wasHeldAt(sim *simulation, ts uint64) bool {
+	// Under protocol none, a range releases its locks before the last one commits.
+	if ts <= h.ts || h.by.commitTS == 0 || h.by.isSplit {
+		return false
+	}
+	// Skewed local clocks order only the versions of one key (rule K3). A writer that has waited for the
+	// lock can get a lower timestamp than the holder.
+	if sourceOf(sim) == engine.LocalClocks && !sim.clocks.isWithinBound(sim) {
+		return ts <= h.lastSeenTS
+	}
+	return ts < h.by.commitTS
 }
 
 func (c *lockChecker) onResult(sim *simulation, r *session.Result) {
 	op, isOp := session.OpOf(r.Stmt)
 	// The ledger records what clients were told. t is nil outside a transaction.
 	t := sim.ledger.open[r.Session]
+	if isOp && t != nil && r.Status == session.OK {
+		c.observeLockedKeys(sim, t)
+	}
 	switch {
 	// The statement is not an operation of a transaction.
 	case !isOp:
@@ -120,6 +140,16 @@ func (c *lockChecker) onResult(sim *simulation, r *session.Result) {
 		c.applySavepoint(sim, t, op)
 	case op.Locks():
 		c.recordLocks(sim, t, r)
+	}
+}
+
+// observeLockedKeys records the newest version of each key that an open transaction has locked.
+func (c *lockChecker) observeLockedKeys(sim *simulation, t *txnEntry) {
+	for i, h := range c.held {
+		if h.by == t {
+			newest, _ := sim.Cluster().NewestVersion(h.key)
+			c.held[i].lastSeenTS = max(h.lastSeenTS, newest.CommitTS)
+		}
 	}
 }
 
@@ -160,7 +190,7 @@ func (c *lockChecker) recordLocks(sim *simulation, t *txnEntry, r *session.Resul
 	}
 	for _, pair := range pairs {
 		if all := sim.Cluster().VersionViews(pair.Key); len(all) > 0 {
-			c.held = append(c.held, lockedRead{t, pair.Key, all[len(all)-1].CommitTS})
+			c.held = append(c.held, lockedRead{by: t, key: pair.Key, ts: all[len(all)-1].CommitTS})
 		}
 	}
 	locks, _ := sim.Cluster().LockViews("")
@@ -194,8 +224,7 @@ func (c *lockChecker) onEnd(sim *simulation) {
 			sim.fail("savepoint", "%s, but had rolled that write back", wrote)
 		}
 		for _, h := range c.held {
-			// Under protocol none, a range releases its locks before the last one commits.
-			if h.key == v.Key && h.ts < v.CommitTS && v.CommitTS < h.by.commitTS && !h.by.isSplit {
+			if h.key == v.Key && h.wasHeldAt(sim, v.CommitTS) {
 				sim.fail("lock", "%s while %s held its lock", wrote, h.by.txn)
 			}
 		}

@@ -3,6 +3,7 @@ package fuzz
 import (
 	"fmt"
 
+	"conclave/internal/engineapi/errcode"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/saga"
@@ -50,18 +51,21 @@ func nextTakeoverStatement(gen *generator) string {
 
 // takeoverChecker records what the clients were told about each step, identified by its key.
 type takeoverChecker struct {
-	// steps has, for each client, its steps since it last acquired the saga.
+	// steps has, for each client, its steps since it last tried to acquire the saga.
 	steps                  map[string][]string
 	done, ended, cancelled []string
 }
 
 func (c *takeoverChecker) onResult(sim *simulation, r *session.Result) {
+	// A SAGA that fails, or is rolled back, may still have taken over another run's compensation (rule
+	// J5). A later CANCEL is then about that run.
+	if _, isSaga := r.Stmt.(lang.Saga); isSaga && !isRejectedUnstarted(r) {
+		c.steps[r.Session] = nil
+	}
 	if r.Status != session.OK || sim.ledger.heuristicUsed {
 		return
 	}
 	switch st := r.Stmt.(type) {
-	case lang.Saga:
-		c.steps[r.Session] = nil
 	case lang.Do:
 		key := st.Writes.Keys()[0]
 		c.steps[r.Session] = append(c.steps[r.Session], key)
@@ -73,6 +77,11 @@ func (c *takeoverChecker) onResult(sim *simulation, r *session.Result) {
 		checkSagaOwner(sim, r)
 		c.cancelled = append(c.cancelled, c.steps[r.Session]...)
 	}
+}
+
+// isRejectedUnstarted reports whether a statement has not started because its session has other work.
+func isRejectedUnstarted(r *session.Result) bool {
+	return r.Error != nil && (r.Error.Code == errcode.Busy || r.Error.Code == errcode.TxnOpen)
 }
 
 // checkSagaOwner checks that a statement has written no record of another client.

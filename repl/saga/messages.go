@@ -165,12 +165,16 @@ func (c *Call) undoneSoFar() string {
 // undoneResult returns the result once all steps are compensated. It is an error if a failed step
 // caused that.
 func (c *Call) undoneResult() (string, error) {
-	text := c.named() + " is undone: " + c.undoneSteps()
-	if c.Known.Expired {
-		text = c.expiredText() + ", and is undone: " + c.undoneSteps()
+	detail := c.undoneSteps()
+	switch {
+	case c.Known.count() == 0:
+		detail = "it had no step yet"
+	case detail == "":
+		detail = steps(c.Known.count()) + " had been compensated already"
 	}
-	if c.stepsToUndo == 0 {
-		text += "it had no step yet"
+	text := c.named() + " is undone: " + detail
+	if c.Known.Expired {
+		text = c.expiredText() + ", and is undone: " + detail
 	}
 	if c.cause != nil {
 		return "", view.Errorf(errorKind(c.cause), "%sThe %s.", sentence(c.cause), text)
