@@ -136,3 +136,22 @@ func TestClusteredRanges(t *testing.T) {
 		}
 	}
 }
+
+// An index in the order of the primary key needs no sort. Its entries must still not repeat the rows that
+// a sweep has taken from the table, or those of overlapping conditions.
+func TestIndexInRowOrderReturnsEachRowOnce(t *testing.T) {
+	t.Parallel()
+	s, _ := newRangeStore(t, rand.New(rand.NewPCG(7, 8)), 1)
+	s.sortedKeys = nil
+	s.run(`CREATE TABLE c (id int PRIMARY KEY, n int, v int); CREATE INDEX ON c (n);
+		INSERT INTO c SELECT g, g, -g FROM generate_series(1, 3000) g`)
+	s.sortedKeys = slices.Sorted(maps.Keys(s.values))
+	for _, condition := range []string{
+		"n < 100", "n < 300", "n < 1300", "n BETWEEN 400 AND 700", "n BETWEEN 512 AND 700", "n > 2700",
+		"n BETWEEN 1 AND 40 OR n BETWEEN 40 AND 80",
+	} {
+		for _, columns := range []string{"id, n", "id, v"} { // with and without an index-only scan
+			s.compareWithFullScans("SELECT " + columns + " FROM {c} c WHERE " + condition)
+		}
+	}
+}
