@@ -26,14 +26,19 @@ func (r *runner) readStatements(p *lang.Parser, count *int) (string, []lang.Stat
 		}
 		return complete(p.Held()+before, widest)
 	}
+	var entry prompt.Entry
 	for {
 		r.flushBeforePrompt()
 		line, err := r.tty.ReadLine(label)
 		// The user has read everything above the prompt, so the line's output starts a new page.
 		r.out.rows = 0
-		all := p.Held() + line
+		if err == nil && entry.EndBefore(p, line) {
+			terminalHooks.UnreadLine(r.tty, line)
+			return entry.Text(), entry.Stmts, nil
+		}
 		*count++
 		if err != nil {
+			all := p.Held() + line
 			p.Abandon()
 			return all, nil, err
 		}
@@ -42,9 +47,8 @@ func (r *runner) readStatements(p *lang.Parser, count *int) (string, []lang.Stat
 			r.clearScreen()
 			return line, nil, nil
 		}
-		stmts, _ := p.Line(nil, line, *count)
-		if len(stmts) > 0 || !p.Open() {
-			return lang.OneLine(all), prompt.EndLine(p, stmts), nil
+		if entry.Add(p, line, *count) {
+			return entry.Text(), entry.Stmts, nil
 		}
 		// The hint is not shown in the middle of a paste, when typeahead is waiting.
 		if !r.sqlHintShown && !r.tty.Ahead() {

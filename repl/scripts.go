@@ -49,9 +49,7 @@ func parseAll(o *Options) ([]script, bool) {
 		for _, e := range syntaxErrs {
 			ok = false
 			fmt.Fprintln(o.Stderr, e.Error())
-			if fix := warning.Next(e.Meant); fix != nil {
-				fix.Session = e.Session
-				line := lang.Ended(fix.Line("", 0))
+			if line := o.fixInFile(e); line != "" {
 				fmt.Fprintln(o.Stderr, lang.Escape(fmt.Sprintf("%s:%d: fix: %s", name, e.Pos.Line, line)))
 			}
 		}
@@ -65,6 +63,21 @@ func parseAll(o *Options) ([]script, bool) {
 		add(fmt.Sprintf("-e%d", i+1), []byte(expr), nil)
 	}
 	return scripts, ok
+}
+
+// fixInFile returns the statements that correct a syntax error of a script, or "".
+func (o *Options) fixInFile(e *lang.Error) string {
+	meant, _ := lang.ParseLine(e.Meant, 1)
+	if len(meant) == 0 {
+		return ""
+	}
+	mayNameSession := isA[lang.Begin](meant[0]) && e.Txn != 0
+	isRefused := isA[lang.Back](meant[0]) && o.Data != ""
+	if mayNameSession || isRefused {
+		return ""
+	}
+	fix := warning.Fix{Session: e.Session, Statements: []string{e.Meant}}
+	return lang.Ended(fix.Line(""))
 }
 
 // firstValidStatements returns the valid statements at the start of a script that has syntax

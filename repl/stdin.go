@@ -9,6 +9,7 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/osfile/paths"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/internal/extension"
@@ -94,7 +95,9 @@ type statementReader struct {
 	hasSavepoints bool             // a SAVEPOINT has been read
 	hasEnded      bool             // the input has no more lines
 
-	ahead [][]lang.Statement // the lines that have been parsed, and not yet returned
+	// unreadLine has ended the statement before it, and has yet to be parsed. It is "" if there is none.
+	unreadLine string
+	ahead      [][]lang.Statement // the lines that have been parsed, and not yet returned
 }
 
 // next returns the statements of the next line, or false if the input has ended. The slice is valid
@@ -128,6 +131,10 @@ func (in *statementReader) parseLine() ([]lang.Statement, bool) {
 	if in.hasEnded {
 		return nil, false
 	}
+	if text := in.unreadLine; text != "" {
+		in.unreadLine = ""
+		return in.parse(text), true
+	}
 	line, more := in.lines.next()
 	if !more {
 		in.hasEnded = true
@@ -139,6 +146,15 @@ func (in *statementReader) parseLine() ([]lang.Statement, bool) {
 		line = bytes.TrimPrefix(line, []byte("\ufeff"))
 	}
 	text := string(line)
+	if held := lang.Internal(hooktype.Key{}).EndBefore(&in.parser, text); held != nil {
+		in.unreadLine = text
+		return held, true
+	}
+	return in.parse(text), true
+}
+
+// parse returns the statements that the latest line completes.
+func (in *statementReader) parse(text string) []lang.Statement {
 	joinedLines := 0
 	if in.hasSavepoints && !in.parser.Open() {
 		// ROLLBACK is a whole statement, but the next line may continue it with TO SAVEPOINT s.
@@ -147,5 +163,5 @@ func (in *statementReader) parseLine() ([]lang.Statement, bool) {
 	in.stmts, _ = in.parser.Line(in.stmts[:0], text, in.lineNo)
 	in.lineNo += joinedLines
 	in.hasSavepoints = in.hasSavepoints || slices.ContainsFunc(in.stmts, isA[lang.Savepoint])
-	return in.stmts, true
+	return in.stmts
 }

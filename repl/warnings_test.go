@@ -45,3 +45,11 @@ func TestPasteStopsBeforeIncompleteCommit(t *testing.T) {
 		s.Expect("kv> ").Typed("\x04").Ends(0)
 	}
 }
+
+func TestBodyOfRefusedBlockDoesNotRun(t *testing.T) {
+	s := startScreen(t)
+	s.TypedAt("kv> ", "DO").TypedAt("-> ", "INCR a 4000").Expect("usage: DO")
+	s.Expect("kv> ").Typed(pasted("SELECT 1\rDO\r$$\rDELETE a;\r$$;\r")).Expect("procedural code")
+	s.TypedAt("kv> ", "INCR a 321").Expect("4321")
+	s.Expect("kv> ").Typed("\x04").Ends(0)
+}

@@ -35,7 +35,8 @@ type promptLine struct {
 	label  string      // the text before the line, such as "kv> "
 	draft  string      // the line while the prompt is closed
 	parser lang.Parser // holds the earlier lines of an unfinished SQL statement
-	lines  int         // the number of lines entered, for the positions of errors
+	entry  prompt.Entry
+	lines  int // the number of lines entered, for the positions of errors
 
 	// firstCommit is the suggested commit. There is none once the cluster has data, or is set up
 	// for an exercise.
@@ -96,6 +97,7 @@ func (p *promptLine) interrupt() {
 	switch {
 	case !p.isEmpty():
 		p.parser.Abandon()
+		p.entry = prompt.Entry{}
 		p.hasPastedNewline = false
 		m.editor.open("")
 	case m.jobs.isBusy || m.playback.state == linePlaying:
@@ -130,8 +132,6 @@ func (p *promptLine) enter() tea.Cmd {
 // parseAndRun clears the prompt, and runs the statements that text completes.
 func (p *promptLine) parseAndRun(text string) tea.Cmd {
 	m := p.m
-	unfinishedSQL := p.parser.Held()
-	whole := lang.OneLine(unfinishedSQL + text)
 	isPasted := p.hasPastedNewline
 	if !isPasted {
 		// From now on, an invalid line is an error, and not output that was pasted along.
@@ -141,12 +141,25 @@ func (p *promptLine) parseAndRun(text string) tea.Cmd {
 	p.hasPastedNewline = false
 	p.lines++
 	m.editor.setText("")
-	// A syntax error is a statement too, of type lang.Invalid.
-	stmts, _ := p.parser.Line(nil, text, p.lines)
-	if len(stmts) == 0 && p.continuesSQL() {
-		return nil
+	line := player.Line{IsPasted: isPasted}
+	if isPasted && text == p.pastedText {
+		line.Paste = p.numPastes
 	}
-	stmts = prompt.EndLine(&p.parser, stmts)
+	var earlier tea.Cmd
+	if p.entry.EndBefore(&p.parser, text) {
+		earlier = p.runEntry(line)
+	}
+	if !p.entry.Add(&p.parser, text, p.lines) {
+		return earlier
+	}
+	return tea.Batch(earlier, p.runEntry(line))
+}
+
+// runEntry runs the complete entry, and starts the next. line says whether it was pasted.
+func (p *promptLine) runEntry(line player.Line) tea.Cmd {
+	m := p.m
+	whole, stmts := p.entry.Text(), p.entry.Stmts
+	p.entry = prompt.Entry{}
 	m.addToHistory(whole)
 	if len(stmts) == 0 || isPastedOutput(stmts[0]) {
 		return nil
@@ -162,10 +175,8 @@ func (p *promptLine) parseAndRun(text string) tea.Cmd {
 		// The user may quit before the results arrive.
 		p.hasUnsaved = true
 	}
-	line := player.Line{Text: whole, Stmts: stmts, IsPasted: isPasted}
-	if isPasted && text == p.pastedText {
-		line.Paste = p.numPastes
-	}
+	line.Text = whole
+	line.Stmts = stmts
 	return m.playLine(line)
 }
 

@@ -31,7 +31,7 @@ const zeroDoor = "conclave/engine/door."
 var hookAccessors = []string{
 	"conclave/engine.Internal", "conclave/repl/saga.Internal", "conclave/repl/session.Internal",
 	"conclave/repl/explain.Internal", "conclave/repl/schedule.Internal", "conclave/repl/terminal.Internal",
-	"conclave/tui/style.Internal",
+	"conclave/repl/lang.Internal", "conclave/tui/style.Internal",
 }
 
 // isOpaque reports whether the types that a name leads to are not followed.

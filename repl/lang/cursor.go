@@ -29,7 +29,6 @@ type cursor struct {
 	prefix     string      // the session prefix of the statement, or ""
 
 	isCompleting bool // the statement ends at the cursor of the line editor
-	mayBeOutput  bool // an error will be reported as pasted output, so it needs no advice
 
 	// The translation of other dialects has removed these words from toks.
 	hadAssignment bool // the = or TO of a SET

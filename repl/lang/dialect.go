@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"conclave/internal/sql/sqlerr"
 )
 
 // dialectEntry describes syntax from PostgreSQL, MySQL or Redis. The parser, its errors, completion
@@ -16,7 +14,6 @@ type dialectEntry struct {
 	where       position
 
 	advice string // if set, the syntax is unsupported, and this says what to use
-	isSQL  bool   // the unsupported syntax is PostgreSQL's, so its error has a SQLSTATE
 	// if set, parses the rest of the statement in place of a substitution
 	read func(c *cursor) Stmt
 }
@@ -58,8 +55,8 @@ func init() { // avoids an initialization cycle through the read functions
 				"BEGIN, its statements, then XA PREPARE 'name' and XA COMMIT 'name'"},
 		{spellings: "SET SESSION TRANSACTION|SET GLOBAL TRANSACTION|" +
 			"SET SESSION CHARACTERISTICS AS TRANSACTION", replacement: "SET"},
-		{spellings: "SET LOCAL", replacement: "SET", where: beforeMore, isSQL: true,
-			advice: "a setting applies to all sessions until it is changed: omit LOCAL"},
+		{spellings: "SET LOCAL", where: beforeMore, read: rejectLocal,
+			replacement: "SET for one transaction, except for the settings of the cluster"},
 		{spellings: "SET AUTOCOMMIT", replacement: "BEGIN",
 			advice: "a statement outside a transaction always autocommits; " +
 				"BEGIN opens a transaction"},
@@ -158,9 +155,6 @@ func (c *cursor) translate() (st Stmt, done bool) {
 			c.suggest(c.peek(), s.replacement)
 		}
 		c.failf(at, "%s is not supported: %s", strings.Join(s.words, " "), s.advice)
-		if s.isSQL {
-			c.err.State = sqlerr.FeatureNotSupported
-		}
 		return nil, true
 	case s.read != nil:
 		c.toks = c.toks[len(s.words):]

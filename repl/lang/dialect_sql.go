@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"conclave/internal/sql/sqlerr"
 )
 
 // This file translates BEGIN and SET from PostgreSQL and MySQL syntax.
@@ -105,6 +107,18 @@ func settingNamed(name string) (Setting, bool) {
 		}
 	}
 	return Setting{}, false
+}
+
+// rejectLocal fails at what follows SET LOCAL. With a parameter of the session, the statement would have been SQL.
+func rejectLocal(c *cursor) Stmt {
+	name, _, _ := strings.Cut(c.peek().text, "=")
+	if _, isSetting := settingNamed(name); isSetting {
+		c.failf(c.first.pos, "the setting %s belongs to the cluster, and applies to all sessions: omit LOCAL", name)
+	} else {
+		c.failf(c.first.pos, "expected a parameter of the session and its value, as in SET LOCAL application_name = 'a'")
+	}
+	c.err.State = sqlerr.FeatureNotSupported
+	return nil
 }
 
 // translateSet is translate for a SET with arguments.

@@ -152,16 +152,6 @@ func (p *searchablePage) excerpt(query []string, width int) string {
 	return phrase.Wrap(best, width-len(" ..."))[0] + " ..."
 }
 
-// hasHelp reports whether HELP finds a topic for word, by its title or in its text.
-func hasHelp(word string) bool {
-	if len(word) > maxQuery || !ValidName(word) {
-		return false
-	}
-	query := stems(word)
-	mentions := func(p searchablePage) bool { return p.score(query) > 0 }
-	return slices.ContainsFunc(searchablePages(), mentions) || findTopic(allTopics(), word) != ""
-}
-
 // helpSearch lists the topics whose text has all the words of a query, or returns "" if none does.
 func helpSearch(words string) string {
 	if len(words) > maxQuery {

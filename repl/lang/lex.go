@@ -125,6 +125,8 @@ func (l *lexer) next(t *token) {
 	case l.atStmtStart && l.mayContinue && isSQLPrefix(l.src[l.i:], l.postgres):
 		l.sql(t)
 		l.openSQL.kind = openPrefix
+	case l.atStmtStart && l.mayContinue && isBareDo(l.src[l.i:]):
+		l.holdDo(t)
 	default:
 		from := l.i
 		l.word(t)

@@ -87,7 +87,7 @@ func TestFullWidthSemicolon(t *testing.T) {
 }
 
 // Indexing HELP is slow, and a script that has halted has little time to count the rest of a pipe.
-func TestPastedOutputDoesNotSearchHelp(t *testing.T) {
+func TestUnknownWordDoesNotSearchHelp(t *testing.T) {
 	original := searchablePages
 	defer func() { searchablePages = original }()
 	searches := 0
@@ -95,13 +95,8 @@ func TestPastedOutputDoesNotSearchHelp(t *testing.T) {
 		searches++
 		return nil
 	}
-	for first, want := range map[string]int{"GET a": 1, "kv> GET a": 0} {
-		searches = 0
-		var p Parser
-		p.Line(nil, first, 1)
-		p.Line(nil, "NIL", 2)
-		if searches != want {
-			t.Errorf("NIL after %q searches HELP %d times, want %d", first, searches, want)
-		}
+	ParseLine("NIL; x = 5", 1)
+	if searches > 0 {
+		t.Errorf("HELP was searched %d times", searches)
 	}
 }

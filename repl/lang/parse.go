@@ -269,7 +269,7 @@ func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 		}
 	}
 	c := &p.cursor
-	*c = cursor{toks: toks, first: toks[0], wanted: c.wanted[:0], prefix: p.session, mayBeOutput: p.mayBeOutput()}
+	*c = cursor{toks: toks, first: toks[0], wanted: c.wanted[:0], prefix: p.session}
 	if arrow {
 		c.row = RowOf(Expect{})
 		st.Node = Expect{}.read(c)
@@ -298,7 +298,8 @@ func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 		correct(toks, c.err)
 	}
 	p.respell(toks, c.suggested, c.err)
-	if isUnended := toks[len(toks)-1].kind == kEnd; isUnended && p.correctionDepth == 0 && mayLackWhere(c.err.Meant) {
+	isUnended := toks[len(toks)-1].kind == kEnd && p.correctionDepth == 0
+	if isUnended && endsInOpenChange(c.err.Meant) {
 		c.err.Meant = ""
 	}
 	c.err.InSQL = toks[0].kind == kSQL

@@ -269,7 +269,7 @@ func (c *cursor) unknownWord() string {
 		c.suggest(c.peek(), near)
 		return "unknown word " + shown + ": did you mean " + near + "?"
 	}
-	if !c.mayBeOutput && hasHelp(word) { // the first search indexes all of HELP
+	if ValidName(word) && findTopic(allTopics(), word) != "" {
 		return "unknown word " + shown + ": see HELP " + Quote(word)
 	}
 	return "unknown word " + shown + ": a statement starts with a keyword; HELP INDEX lists them"

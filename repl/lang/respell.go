@@ -1,6 +1,7 @@
 package lang
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 	"unicode"
@@ -82,6 +83,9 @@ func (p *Parser) respell(toks []token, suggested replacement, err *Error) {
 		source = strings.TrimSpace(source + " " + end.text)
 	}
 	source, rest := p.cutSwallowed(source, &toks[len(toks)-2])
+	if hasArrowOrPipe(source) {
+		return
+	}
 	for _, guess := range respellings {
 		if meant := p.reparse(guess.apply(source, toks)); meant != "" {
 			err.Meant = meant + rest
@@ -108,6 +112,18 @@ func (p *Parser) cutSwallowed(source string, last *token) (statement, rest strin
 		return source[:at], joinStatements(source[at:], statements)
 	}
 	return source, joinStatements("", statements)
+}
+
+// hasArrowOrPipe reports whether a statement goes on after its value like PUT e 1 -> ok or PUT e 1 | head.
+// Quotes would make that a part of the value.
+func hasArrowOrPipe(source string) bool {
+	_, arguments := cutArgument(source)
+	_, value := cutArgument(arguments)
+	_, rest := cutArgument(value)
+	isSign := func(word string) bool {
+		return strings.HasPrefix(word, "->") || strings.IndexAny(word, "→⇒|>") == 0
+	}
+	return slices.ContainsFunc(strings.Fields(rest), isSign) && !json.Valid([]byte(value))
 }
 
 // isArithmetic reports whether toks begins like PUT max max * 2.

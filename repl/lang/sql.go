@@ -121,6 +121,7 @@ type unterminatedSQL struct {
 	pos  Pos
 	end  parse.End
 	kind openKind
+	do   bareDo // for openDo
 }
 
 // openKind says why a statement or comment continues on the next line.
@@ -131,6 +132,7 @@ const (
 	openComment                      // a block comment between statements
 	openPrefix                       // first words that are SQL only if the next line continues them
 	openContinuation                 // first words that are a key of continuations
+	openDo                           // a DO whose next token has not been seen
 )
 
 // skipComment skips a block comment before a statement. One that is not closed takes the rest of
@@ -204,7 +206,7 @@ func (p *Parser) holdForContinuation(line string, lineNo int) bool {
 	}
 	mayEndInText := strings.ContainsAny(line, `#'"`) || strings.Contains(line, "--") ||
 		strings.Contains(upper(line), "SAY") // a comment, a quoted word or a caption
-	if next == nil || mayEndInText {
+	if next == nil || mayEndInText || OpenSQL(line) != "" {
 		return false
 	}
 	p.pending = &pendingLines{first: lineNo, continuations: next}
@@ -282,10 +284,15 @@ func (p *Parser) Line(out []Statement, line string, lineNo int) ([]Statement, []
 // End marks the end of the input, which terminates an unfinished SQL statement.
 func (p *Parser) End(out []Statement) ([]Statement, []*Error) {
 	h := p.pending
-	p.pending = nil
 	if h == nil {
 		return out, nil
 	}
+	if h.kind == openDo {
+		out, errs := p.rejectDo(out)
+		out, more := p.End(out)
+		return out, append(errs, more...)
+	}
+	p.pending = nil
 	if h.tooLong {
 		return h.fail(out, CodeLimit, "is longer than 4 MiB")
 	}
@@ -298,10 +305,15 @@ func (p *Parser) End(out []Statement) ([]Statement, []*Error) {
 // continueSQL handles the next line of an unfinished SQL statement.
 func (p *Parser) continueSQL(out []Statement, line string, lineNo int) ([]Statement, []*Error) {
 	h := p.pending
-	if rest, is := strings.CutPrefix(strings.TrimLeft(line, " "), "->"); is && p.pasted {
-		line = rest // a pasted continuation prompt
+	if p.endsBefore(line) {
+		out, errs := p.rejectDo(out)
+		out, more := p.Line(out, line, lineNo)
+		return out, append(errs, more...)
 	}
+	line = p.withoutPastedPrompt(line)
 	switch {
+	case h.kind == openDo:
+		h.continueDo(line)
 	case h.kind == openContinuation && h.isContinuedBy(line):
 		p.pending = nil
 		return p.Line(out, h.text.String()+" "+line, h.first)
@@ -318,7 +330,9 @@ func (p *Parser) continueSQL(out []Statement, line string, lineNo int) ([]Statem
 			out, missing = h.fail(out[:last], CodeSyntax, "has no `;`"+
 				semicolonHint(h.text.String()[h.from:]))
 			missing[0].Text = meant
-			missing[0].Meant = meant
+			if !endsInOpenChange(meant) {
+				missing[0].Meant = meant
+			}
 			errs = append(errs, missing...)
 		}
 		out, more := p.Line(out, line, lineNo)
@@ -336,6 +350,14 @@ func (p *Parser) continueSQL(out []Statement, line string, lineNo int) ([]Statem
 	}
 	p.pending = nil
 	return p.Line(out, h.text.String(), h.first)
+}
+
+// withoutPastedPrompt removes the continuation prompt from a line of a transcript.
+func (p *Parser) withoutPastedPrompt(line string) string {
+	if rest, is := strings.CutPrefix(strings.TrimLeft(line, " "), "->"); is && p.pasted {
+		return rest
+	}
+	return line
 }
 
 // isContinuedBy reports whether line starts with one of h.continuations.
@@ -361,7 +383,7 @@ func (h *pendingLines) mayEndIn(line string) bool {
 // lacksSemicolon reports whether the user forgot the semicolon: line starts another statement, and
 // the buffered SQL could end here. SQL never continues with a session prefix or a psql command.
 func (h *pendingLines) lacksSemicolon(line string) bool {
-	if h.end.Quoted() || strings.HasPrefix(strings.TrimSpace(line), "(") {
+	if h.end.Quoted() || parse.InBody(&h.end) || strings.HasPrefix(strings.TrimSpace(line), "(") {
 		return false
 	}
 	l, t := lexer{src: line, atStmtStart: true}, token{}
@@ -406,11 +428,11 @@ func OpenSQL(text string) string {
 	return text[l.openSQL.from:]
 }
 
-// mayLackWhere reports whether text ends in an unterminated UPDATE or DELETE of all rows. Its WHERE may be
-// meant for the next line, so no fix may end it.
-func mayLackWhere(text string) bool {
+// endsInOpenChange reports whether text ends in an UPDATE or DELETE without its semicolon. No fix may add that:
+// the statement may lack a part of its condition, or the user may have typed it again.
+func endsInOpenChange(text string) bool {
 	tree, err := parse.Parse(OpenSQL(text), parse.Pos{})
-	return err == nil && parse.WritesAllRows(tree)
+	return err == nil && parse.UpdatesOrDeletes(tree)
 }
 
 // Ended appends a semicolon to line if it ends in an unterminated SQL statement.
@@ -435,6 +457,9 @@ func OneLine(text string) string {
 	var p Parser
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
+		if p.endsBefore(line) {
+			b.WriteString("; ")
+		}
 		var end parse.End
 		if p.pending != nil {
 			end = p.pending.end

@@ -77,6 +77,9 @@ func (p *Parser) checkSpelling(st *Statement, toks []token) {
 		return
 	}
 	typo := p.typoInComment(st.Node, toks)
+	if _, ignored, _ := strings.Cut(toks[len(toks)-1].text, ";"); typo.Code != "" && endsInOpenChange(ignored) {
+		typo = warning.WithFix(typo, nil)
+	}
 	if typo.Code == "" {
 		typo = p.typoInArguments(st.Node, toks)
 	}

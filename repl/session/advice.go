@@ -2,6 +2,7 @@ package session
 
 import (
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sql/conn"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 )
@@ -51,4 +52,15 @@ func addAdvice(e *Error, r *Result, autocommit, failed bool) {
 	case e.Code == errcode.Unavailable && (commit || prepares):
 		e.Advise("%s has changed nothing: BEGIN again and retry.", name)
 	}
+}
+
+// failedTxnError returns the error of a statement in the failed transaction of session c.
+func (s *Sessions) failedTxnError(c *client) *Error {
+	err := errs.New(errcode.TxnAborted, "%s has failed.", c.TxnName())
+	name, exists := conn.LatestSavepoint(&c.conn)
+	if exists && c.canRecover(lang.RollbackTo{}) && !s.isTxnLost(c) {
+		return err.Advise("%s continues it from that savepoint, and ROLLBACK ends it.",
+			lang.Canonical(lang.RollbackTo{Name: name}))
+	}
+	return err.Advise("ROLLBACK it, then BEGIN again.")
 }

@@ -324,12 +324,9 @@ func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) 
 	if r.Error != nil || len(c.missing.now) > 0 || len(s.incomplete) > 0 {
 		s.trackWrites(c, r)
 	}
-	if s.clients.mayHaveRetries && r.Status == OK {
-		s.cancelOthersRetries(c, r)
-	}
-	var caution string
+	var fixAdvice string
 	if r.Warnings != nil {
-		caution = s.offerFixOfWarnings(c, r, entry)
+		fixAdvice = s.offerFixOfWarnings(c, r, entry)
 	}
 	if e := r.Error; e != nil && e.Code == errcode.Deadlock && e.Other != 0 {
 		e.Policy = s.settings.Engine().Deadlock
@@ -352,8 +349,8 @@ func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) 
 		s.trackResult(c, r, entry)
 	}
 	// A replay offers no fix, so the result that the session keeps must not mention one.
-	if caution != "" {
-		r = withCaution(r, caution)
+	if fixAdvice != "" {
+		r = withFixAdvice(r, fixAdvice)
 	}
 	emit(r)
 }
@@ -371,8 +368,7 @@ func (call *callState) checkAllowed(s *Sessions) *Error {
 	}
 	needsWorkingTxn := traits.Has(trait.Begins | trait.Transactional)
 	if needsWorkingTxn && call.client.conn.HasFailed() && !call.client.canRecover(st) {
-		return errs.New(errcode.TxnAborted, "%s has failed.", call.client.TxnName()).
-			Advise("ROLLBACK it, then BEGIN again.")
+		return s.failedTxnError(call.client)
 	}
 	if problem := lang.CheckLimits(st); problem != "" {
 		return errs.New(errcode.Limit, "%s.", problem)

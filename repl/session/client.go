@@ -56,7 +56,6 @@ type clientSet struct {
 	numChecked   int  // the statements of transactions so far, up to maxChecked
 
 	hasUsedAdvisoryLocks bool
-	mayHaveRetries       bool // false if no session has a missing write that a fix would retry
 }
 
 // wait is a blocked statement. Its ticket is the future for the result.

@@ -18,8 +18,6 @@ import (
 type offeredFix struct {
 	warning.Fix
 	line string
-	// current is the session that was current at the mistake, and so will be after BACK.
-	current string
 	// lastTxn and wasInTxn describe the session of the fix when it was offered.
 	lastTxn  uint64
 	wasInTxn bool
@@ -31,33 +29,26 @@ func (s *Sessions) offer(c *client, fix *warning.Fix) string {
 	if fix == nil {
 		return ""
 	}
-	o := offeredFix{Fix: *fix, current: s.clients.current.Name, lastTxn: c.LastTxn, wasInTxn: c.Txn != nil}
+	o := offeredFix{Fix: *fix, lastTxn: c.LastTxn, wasInTxn: c.Txn != nil}
 	o.Session = cmp.Or(fix.Session, c.Name)
-	o.line = s.formatFix(&o)
-	if s.config.Policy == Prompt && (fix.Undoes || fix.IsForTxn) {
+	o.line = lang.Ended(o.Line(s.clients.current.Name))
+	// BACK alone is never refused, because it is also how the user undoes a later statement.
+	canBeStale := len(fix.Statements) > 0 && (fix.Undoes || fix.IsForTxn)
+	if s.config.Policy == Prompt && canBeStale {
 		s.offered = append(s.offered[max(len(s.offered)-maxKept, 0):], o)
 	}
 	return o.line
 }
 
-// formatFix returns the line that applies a fix now, or "" if the statement to undo is gone.
-func (s *Sessions) formatFix(o *offeredFix) string {
-	if !o.Undoes {
-		return lang.Ended(o.Line(s.clients.current.Name, 0))
-	}
-	entry := s.journal.IndexAfter(o.Entry) - 1
-	if entry < 0 {
-		return ""
-	}
-	return lang.Ended(o.Line(o.current, s.journal.CountUndo(entry)))
-}
+// canGoBack reports whether BACK is available.
+func (s *Sessions) canGoBack() bool { return s.external == nil && hooks{}.CanReturn(s) }
 
 // offerFixOfWarnings formats the fix of one of the warnings in r, because only one line can be entered
 // next. It prefers a fix that undoes r's statement, whose index in the journal is entry. It returns
-// the Caution of that fix.
-func (s *Sessions) offerFixOfWarnings(c *client, r *Result, entry int) (caution string) {
+// the Advice of that fix.
+func (s *Sessions) offerFixOfWarnings(c *client, r *Result, entry int) (advice string) {
 	endsLine := !s.line.isFollowed && r.By == "" && !s.replaying
-	canReturn := s.external == nil && s.script.depth == 0 && hooks{}.CanReturn(s)
+	canReturn := s.script.depth == 0 && s.canGoBack()
 	var chosen *warning.Warning
 	var fix warning.Fix
 	for i, w := range r.Warnings {
@@ -79,16 +70,16 @@ func (s *Sessions) offerFixOfWarnings(c *client, r *Result, entry int) (caution 
 	if r.Error != nil {
 		r.Error.Fix = ""
 	}
-	return fix.Caution
+	return fix.Advice
 }
 
-// withCaution returns a copy of r in which the warning that has a fix ends with the caution.
-func withCaution(r *Result, caution string) *Result {
+// withFixAdvice returns a copy of r in which the warning that has a fix ends with the advice.
+func withFixAdvice(r *Result, advice string) *Result {
 	shown := *r
 	shown.Warnings = slices.Clone(r.Warnings)
 	for i, w := range shown.Warnings {
 		if w.Fix != "" {
-			shown.Warnings[i].Message += " " + caution
+			shown.Warnings[i].Message += " " + advice
 		}
 	}
 	return &shown
@@ -106,26 +97,31 @@ func (s *Sessions) refuseStaleFix(stmts []lang.Statement) string {
 		if o.line != line {
 			continue
 		}
-		lineNow := s.formatFix(&o)
+		entry := s.journal.IndexAfter(o.Entry) - 1
 		c := s.clients.find(o.Session)
 		hasSameTxn := c != nil && c.LastTxn == o.lastTxn && (c.Txn != nil) == o.wasInTxn
 		switch {
 		case o.IsForTxn && !hasSameTxn:
 			refusal = "not run: this fix was for an earlier transaction of " + phrase.Session(o.Session)
-		case lineNow == line:
+		case o.IsForTxn && lang.Ended(o.Line(s.clients.current.Name)) != line:
+			refusal = "not run: USE has changed the session, and this fix was for " + phrase.Session(o.Session)
+		case !o.Undoes || s.journal.IsNextToUndo(entry):
 			return ""
-		case lineNow == "":
+		case entry < 0:
 			refusal = cmp.Or(refusal, "not run: this fix was for a statement that has been undone")
-		case o.Undoes:
-			mistake := s.journal.Entry(s.journal.IndexAfter(o.Entry) - 1)
-			refusal = "not run: this fix is for " + phrase.Clip(mistake.Text()) +
-				". To undo that and all that followed it: " + lineNow
 		default:
-			refusal = "not run: USE has changed the session, so this fix is now " + lineNow
+			mistake := s.journal.Entry(entry)
+			refusal = "not run: this fix is for " + phrase.Clip(mistake.Text()) + ", but would now undo a later statement"
 		}
 	}
 	s.offered = slices.DeleteFunc(s.offered, func(o offeredFix) bool { return o.line == line })
 	return refusal
+}
+
+// endsTxn reports whether st ends a transaction. No fix moves such a statement into another session.
+func endsTxn(st lang.Stmt) bool {
+	_, isRollback := st.(lang.Rollback)
+	return isRollback || lang.RowOf(st).Does.Has(trait.Ends)
 }
 
 // accepts reports whether the state of the session allows st, so that a fix may run it next.

@@ -58,52 +58,11 @@ func writeOf(st lang.Stmt, text string) (w warning.Write, isWrite bool) {
 	return w, lang.RowOf(st).Does.Has(trait.Writes)
 }
 
-// keysUsedBy returns spans that include all keys that a statement of session c reads or writes. SQL is taken to use
-// every table that it names, and the tables that reference those.
-func (s *Sessions) keysUsedBy(c *client, st lang.Stmt) (spans []warning.Span) {
-	const maxSpans = 100
-	for _, op := range opsOf(st) {
-		if op.Kind == engine.OpScan {
-			spans = append(spans, warning.Span{From: op.Key, To: op.To})
-		} else if operation.AccessesKeys(op.Kind) {
-			spans = append(spans, warning.SpanOfKey(op.Key))
-		}
-	}
-	tree := lang.TreeOf(st)
-	_, isImport := st.(lang.Import)
-	_, isExecute := st.(lang.Execute)
-	if isImport || isExecute || len(spans) > maxSpans {
-		return []warning.Span{{}}
-	}
-	if tree == nil {
-		return spans
-	}
-	tables := warning.NamesIn(tree.Text, s.catalog.Names())
-	if tree.Table.Is != "" {
-		tables = append(tables, tree.Table.Is)
-	}
-	for i := 0; i < len(tables); i++ {
-		name := tables[i]
-		if slices.Index(tables, name) < i {
-			continue
-		}
-		// The rows of t are under "t/", and "0" follows "/".
-		spans = append(spans, warning.SpanOfKey(name), warning.Span{From: name + "/", To: name + "0"})
-		if !s.catalog.Knows(name) {
-			continue
-		}
-		if table := s.catalog.Look(&c.conn.Txn, name); table != nil {
-			tables = append(tables, table.Children...)
-		}
-	}
-	return spans
-}
-
-// missingWriteOf describes a statement of session c that has had no effect. It returns nil unless that is a
+// missingWriteOf describes a statement that has had no effect. It returns nil unless that is a
 // write, or would have undone writes.
-func (s *Sessions) missingWriteOf(c *client, st lang.Stmt, text string, cause warning.Cause) *warning.MissingWrite {
+func missingWriteOf(st lang.Stmt, text string, cause warning.Cause) *warning.MissingWrite {
 	if bad, isInvalid := st.(lang.Invalid); isInvalid {
-		return s.invalidWriteOf(c, bad.Err)
+		return invalidWriteOf(bad.Err)
 	}
 	if _, rollsBack := st.(lang.RollbackTo); rollsBack {
 		return &warning.MissingWrite{Typed: text, Cause: cause, IsRollback: true}
@@ -112,23 +71,10 @@ func (s *Sessions) missingWriteOf(c *client, st lang.Stmt, text string, cause wa
 	if !isWrite {
 		return nil
 	}
-	missing := &warning.MissingWrite{Write: w, Typed: text, Cause: cause}
-	if cause == warning.Unavailable || cause == warning.Skipped {
-		s.allowRetry(c, missing, st)
-	}
-	return missing
+	return &warning.MissingWrite{Write: w, Typed: text, Cause: cause}
 }
 
-// allowRetry lets a fix make a missing write of session c by running st.
-func (s *Sessions) allowRetry(c *client, missing *warning.MissingWrite, st lang.Stmt) {
-	if c.accepts(st) && !c.missing.now.IsFull() {
-		missing.CanRetry = true
-		missing.Uses = s.keysUsedBy(c, st)
-		s.clients.mayHaveRetries = true
-	}
-}
-
-func (s *Sessions) invalidWriteOf(c *client, e *lang.Error) *warning.MissingWrite {
+func invalidWriteOf(e *lang.Error) *warning.MissingWrite {
 	missing := &warning.MissingWrite{Typed: e.Text, Cause: warning.Invalid}
 	if intendedKeyword(e) == "ROLLBACK" && e.Txn == 0 {
 		missing.IsRollback = true
@@ -143,9 +89,6 @@ func (s *Sessions) invalidWriteOf(c *client, e *lang.Error) *warning.MissingWrit
 	}
 	switch {
 	case missing.Text != "":
-		if len(meant) == 1 {
-			s.allowRetry(c, missing, meant[0].Node)
-		}
 		return missing
 	case meant != nil || !mayBeWrite(e):
 		return nil

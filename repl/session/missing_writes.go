@@ -123,7 +123,6 @@ func (cs *clientSet) restoreMissing(changes []journal.Missing) {
 	for _, change := range changes {
 		if c := cs.find(change.Session); c != nil && c.Txn != nil {
 			c.missing.now = change.Writes
-			cs.mayHaveRetries = true
 		}
 	}
 }
@@ -138,34 +137,15 @@ func (s *Sessions) trackWrites(c *client, r *Result) {
 	case r.Error != nil:
 		s.addFailedWrite(c, r)
 	case len(c.missing.now) > 0 && !c.missing.now.IsFull():
-		if s.clients.mayHaveRetries {
-			c.missing.now = c.missing.now.AfterUse(r.Statement, s.keysUsedBy(c, r.Stmt))
-		}
 		if done, isWrite := writeOf(r.Stmt, r.Statement); isWrite {
 			c.missing.now = c.missing.now.After(&done)
 		}
 	}
 }
 
-// cancelOthersRetries keeps the fixes of other sessions from retrying a write over one of session c.
-func (s *Sessions) cancelOthersRetries(c *client, r *Result) {
-	if _, isStep := r.Stmt.(lang.Do); !isStep && !lang.RowOf(r.Stmt).Does.Has(trait.Writes) {
-		return
-	}
-	s.clients.mayHaveRetries = false
-	for _, other := range s.clients.all {
-		if other != c && len(other.missing.now) > 0 {
-			other.missing.now = other.missing.now.AfterUse("", s.keysUsedBy(c, r.Stmt))
-		}
-		if len(other.missing.now) > 0 || len(other.missing.atSavepoints) > 0 {
-			s.clients.mayHaveRetries = true
-		}
-	}
-}
-
 // addFailedWrite records the statement of r if it is a write, and adds to its error how to go on.
 func (s *Sessions) addFailedWrite(c *client, r *Result) {
-	missing := s.missingWriteOf(c, r.Stmt, r.Statement, causeOf(r.Error))
+	missing := missingWriteOf(r.Stmt, r.Statement, causeOf(r.Error))
 	if missing == nil {
 		return
 	}
@@ -233,7 +213,7 @@ func (s *Sessions) addSkippedWrites(skipped []lang.Statement) {
 			if c == nil || hasEnded[c] || !c.canCommit() {
 				continue
 			}
-			if missing := s.missingWriteOf(c, node, st.Canonical(), warning.Skipped); missing != nil {
+			if missing := missingWriteOf(node, st.Canonical(), warning.Skipped); missing != nil {
 				s.setMissing(c, c.missing.now.Add(missing))
 			}
 		}
@@ -248,7 +228,7 @@ func (s *Sessions) warnOfMissingWrites(r *Result) {
 	}
 	var fix *warning.Fix
 	if !isDecision(r.Stmt) {
-		fix = missing.Completion(s.repairs(), r.Statement)
+		fix = warning.Reopen()
 	}
 	_, prepares := r.Stmt.(lang.Prepare)
 	switch {

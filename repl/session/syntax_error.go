@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/text/phrase"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
@@ -68,8 +69,12 @@ func (s *Sessions) fitGuess(c *client, e *lang.Error) (message string, meant gue
 	case e.Txn != 0 && intendedKeyword(e) == "BEGIN":
 		if c.Txn != nil {
 			return fmt.Sprintf("%s is open, and a session has one transaction: write %s: %s, and %[2]s: before "+
-				"each of its statements", c.TxnName(), e.Txn, e.Meant), guess{e.Meant, e.Txn.String()}
+				"each of its statements", c.TxnName(), e.Txn, e.Meant), guess{}
 		}
+		// The ID may or may not be meant as the name of a session.
+		return e.Message, guess{}
+	case intendedKeyword(e) == "BACK" && e.Meant != "" && !s.canGoBack():
+		return "there is no " + phrase.Clip(lang.Escape(e.Text)) + ", and this run cannot undo a statement", guess{}
 	case e.Txn != 0:
 		if e.Meant == "COMMIT" || e.Meant == "ROLLBACK" {
 			if advice, decision := decisionAdvice(s, uint64(e.Txn), e.Meant); advice != "" {
@@ -99,13 +104,16 @@ func (s *Sessions) correctLine(line []lang.Statement) *warning.Fix {
 		}
 		c := s.clients.findOrIdle(st.Session)
 		_, meant := s.fitGuess(c, bad.Err)
-		if meant.text == "" || (meant.session != c.Name && len(line) > 1) {
+		stmts, _ := lang.ParseLine(meant.text, 1)
+		if len(stmts) == 0 {
 			return nil
 		}
 		if meant.session != c.Name {
+			if len(line) > 1 || endsTxn(stmts[0].Node) {
+				return nil
+			}
 			st.Session = meant.session
 		}
-		stmts, _ := lang.ParseLine(meant.text, 1)
 		for _, own := range stmts {
 			own.Session = cmp.Or(own.Session, st.Session)
 			corrected = append(corrected, own)
@@ -131,6 +139,9 @@ func (s *Sessions) fixOfLine(stmts []lang.Statement) *warning.Fix {
 		isRefused := latest[name] == nil && !s.clients.findOrIdle(name).accepts(st.Node)
 		beginsTwice := isMeantAsBegin(st.Node) && isMeantAsBegin(latest[name])
 		discardsWork := lang.RowOf(st.Node).Does.Has(trait.ReplacesCluster) && len(s.owners) > 0
+		if s.dir != nil && s.dir.refusal(st.Node) != nil {
+			return nil
+		}
 		if isRefused || beginsTwice || discardsWork {
 			return nil
 		}

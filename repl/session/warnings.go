@@ -64,7 +64,7 @@ func strayWarning(s *Sessions, call *callState, st *lang.Statement) warning.Warn
 	}
 	strayFrom := func(holder *client) warning.Stray {
 		stray := warning.Stray{Session: c.Name, Holder: holder.Name, Txn: holder.TxnName()}
-		if holder.accepts(st.Node) {
+		if holder.accepts(st.Node) && !endsTxn(st.Node) {
 			stray.Fix = &warning.Fix{Session: holder.Name, Statements: []string{st.Canonical()}, Undoes: true}
 		}
 		return stray
@@ -98,8 +98,8 @@ func (call *callState) withPrefixAdvice(s *Sessions, err *Error, usual string) *
 	holder := s.clients.lastPrefixed
 	mayLackPrefix := call.prefix == "" && holder != nil && holder.Txn != nil
 	if mayLackPrefix && holder.accepts(call.Result.Stmt) {
-		err.Fix = s.offer(holder, warning.Next(call.Result.Statement))
-		return err.Advise("%s is open: %s ends it.", phrase.TxnOf(holder.TxnName(), holder.Name), err.Fix)
+		prefixed := holder.Name + ": " + call.Result.Statement
+		return err.Advise("%s is open: %s ends it.", phrase.TxnOf(holder.TxnName(), holder.Name), prefixed)
 	}
 	if usual == "" {
 		return err

@@ -39,6 +39,10 @@ type editor struct {
 // ReadLine prints prompt and reads a line. On Ctrl-C it returns the text typed so far and
 // ErrInterrupted. It returns io.EOF on Ctrl-D at an empty line, or when the terminal is closed.
 func (t *Terminal) ReadLine(prompt string) (string, error) {
+	if line := t.unread; line != "" {
+		t.unread = ""
+		return line, nil
+	}
 	defer t.Shows(t.editor.refresh)()
 	if t.plain {
 		return t.editor.readCanonical(prompt)
@@ -47,6 +51,9 @@ func (t *Terminal) ReadLine(prompt string) (string, error) {
 	defer t.set(modeRunning)
 	return t.editor.edit(prompt)
 }
+
+// UnreadLine makes ReadLine return its latest line again, without a prompt.
+func (hooks) UnreadLine(t *Terminal, line string) { t.unread = line }
 
 // readCanonical reads a line from a terminal that does its own editing.
 func (e *editor) readCanonical(prompt string) (string, error) {

@@ -101,36 +101,12 @@ func findEnd(text string, scanner parse.Scanner, first parse.Token) int {
 	if !isCreate && !strings.ContainsAny(rest[:n], `'"$(/`) && !strings.Contains(rest[:n], "--") {
 		return first.Offset + n
 	}
-	parentheses, bodies := 0, 0
-	var previous parse.Token
-	startsInner := false // t would be the first token of a statement in a body
+	var nesting parse.Nesting
 	for t, ok := first, true; ok; t, ok = scanner.Next() {
-		isBodyStart := false
-		switch {
-		case t.IsSign("("):
-			parentheses++
-		case t.IsSign(")"):
-			parentheses--
-		case parentheses > 0:
-		case t.IsSign(";") && bodies == 0:
+		if t.IsSign(";") && !nesting.InParentheses() && !nesting.InBody() {
 			return t.Offset
-		case isCreate && t.IsWord("ATOMIC") && previous.IsWord("BEGIN") && isRoutine(rest):
-			bodies++
-			isBodyStart = true
-		case startsInner && t.IsWord("END"): // the END of a CASE does not start a statement
-			bodies--
 		}
-		previous, startsInner = t, bodies > 0 && (isBodyStart || t.IsSign(";"))
+		nesting.Add(t)
 	}
 	return len(text)
-}
-
-// isRoutine reports whether text starts with CREATE [OR REPLACE] FUNCTION or PROCEDURE.
-func isRoutine(text string) bool {
-	w := words{scanner: parse.NewScanner(text, false)}
-	w.advance()
-	w.accept("CREATE")
-	w.accept("OR")
-	w.accept("REPLACE")
-	return w.accept("FUNCTION", "PROCEDURE")
 }

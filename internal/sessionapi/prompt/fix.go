@@ -3,7 +3,6 @@ package prompt
 import (
 	"cmp"
 
-	"conclave/internal/sql/parse"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 )
@@ -33,20 +32,4 @@ func FixAfter(previous string, r *result.Result) string {
 		return previous
 	}
 	return ""
-}
-
-// EndLine returns stmts with the SQL statement that p still holds after a missing semicolon, so that the fix
-// has both statements. An UPDATE or DELETE without WHERE may be unfinished, so it is an error that has no fix.
-func EndLine(p *lang.Parser, stmts []lang.Statement) []lang.Statement {
-	if !p.Open() {
-		return stmts
-	}
-	stmts, _ = p.End(stmts)
-	last := &stmts[len(stmts)-1]
-	if tree := lang.TreeOf(last.Node); parse.WritesAllRows(tree) {
-		err := &lang.Error{Pos: last.Pos, Code: lang.CodeSyntax, Text: tree.Text}
-		err.Message = "the " + lang.Keyword(last.Node) + " that follows has no `;` either"
-		*last = lang.Statement{Pos: last.Pos, Session: last.Session, Node: lang.Invalid{Err: err}}
-	}
-	return stmts
 }

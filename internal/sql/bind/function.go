@@ -135,7 +135,7 @@ func (b *binder) noFunction(name string, from *parse.Expr, have []types.Type,
 		return sqlerr.Unsupported("this use of " + name).At(from.Pos).
 			Advise("Declare the column SERIAL, and get a new row's id with RETURNING.")
 	case !exists && name == "pg_sleep":
-		err := sqlerr.Unsupported("pg_sleep in scripts").At(from.Pos).
+		err := sqlerr.Unsupported("pg_sleep outside conclave serve").At(from.Pos).
 			Advise("ADVANCE 1s moves virtual time forward.")
 		// A connection has the function, except in the expressions that a table stores.
 		sqlerr.WithWireMessage(err, "conclave does not support pg_sleep in the definition of a table")

@@ -168,6 +168,15 @@ func (c *Conn) TableLocksBefore(name string) int {
 // NumSavepoints returns the number of savepoints of the transaction.
 func (c *Conn) NumSavepoints() int { return len(c.block.savepoints) }
 
+// LatestSavepoint returns the name of the transaction's latest savepoint.
+func LatestSavepoint(c *Conn) (name string, exists bool) {
+	all := c.block.savepoints
+	if len(all) == 0 {
+		return "", false
+	}
+	return all[len(all)-1].name, true
+}
+
 // findSavepoint returns the index of the latest savepoint with a name, or -1.
 func (c *Conn) findSavepoint(name string) int {
 	for i, s := range slices.Backward(c.block.savepoints) {

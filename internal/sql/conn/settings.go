@@ -162,7 +162,7 @@ func (c *Conn) show(name string) (Result, *sqlerr.Error) {
 // needsSocket has the advice for the parameters that a script cannot change. Its time is virtual,
 // and its transactions take their options from the key-value language.
 var needsSocket = map[string]string{
-	"IntervalStyle":                       "A script prints intervals in one style.",
+	"IntervalStyle":                       "Intervals are printed in one style here.",
 	"statement_timeout":                   "Ctrl-C stops a statement.",
 	"idle_in_transaction_session_timeout": "KILL ends a session.",
 	"lock_timeout":                        "SET lock-timeout applies to all sessions.",
@@ -192,7 +192,7 @@ func (c *Conn) Set(name, value string, isLocal bool) *sqlerr.Error {
 	case !ok:
 		return p.ErrValue(value)
 	case c.backend == nil && advice != "" && canonical != p.Default:
-		return sqlerr.Unsupported(p.Name+" in a script").Advise("%s", advice)
+		return sqlerr.Unsupported(p.Name+" outside conclave serve").Advise("%s", advice)
 	case p.Name == "transaction_isolation":
 		return c.setModes(parse.Modes{Isolation: canonical})
 	case p.Name == "transaction_read_only":

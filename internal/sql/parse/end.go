@@ -3,6 +3,7 @@ package parse
 import (
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"conclave/internal/sql/params"
 	"conclave/internal/text/lazy"
@@ -15,7 +16,7 @@ import (
 // Begins reports whether line starts with a SQL statement. Where the key-value language has the
 // same first word, it is SQL only if the rest cannot be a statement of that language.
 func Begins(line string) bool {
-	if len(line) < len("WITH") || strings.IndexByte(firstLetters, line[0]|0x20) < 0 {
+	if len(line) < len("DO'") || strings.IndexByte(firstLetters, line[0]|0x20) < 0 {
 		return false
 	}
 	// The most frequent statements whose first letter is also one of SQL.
@@ -36,8 +37,13 @@ func Begins(line string) bool {
 		return isKeyword(second, "FROM") && startsWithName(after)
 	// The saga statement DO is followed by a write.
 	case isKeyword(first, "DO"):
-		return isKeyword(second, "LANGUAGE") || second == "" && after != "" &&
-			(after[0] == '$' || after[0] == '\'')
+		l := lexer{rest: rest}
+		l.skipSpace()
+		return strings.HasPrefix(l.rest, "$") || StartsCode(l.rest)
+	// These are refused either way, but only SQL keeps the text of a dollar quote together.
+	case isKeyword(first, "CALL"), isKeyword(first, "NOTIFY"):
+		i := strings.IndexAny(rest, "$;")
+		return i >= 0 && rest[i] == '$' && dollarTag(rest[i:]) != ""
 	case isKeyword(first, "LOCK"):
 		return locksTables(second, after)
 	case isKeyword(first, "PREPARE"):
@@ -55,7 +61,39 @@ func Begins(line string) bool {
 }
 
 // firstLetters has the first character of every SQL statement that Begins accepts, in lower case.
-const firstLetters = "acdefilmprstuvw("
+const firstLetters = "acdefilmnprstuvw("
+
+// StartsCode reports whether s starts with a token that can follow the DO of SQL: a string, a dollar quote or
+// LANGUAGE.
+func StartsCode(s string) bool {
+	word, rest := cutWord(s)
+	switch strings.ToUpper(word) {
+	case "":
+		return strings.HasPrefix(rest, "'") || (strings.HasPrefix(rest, "$") && dollarTag(rest) != "")
+	case "E", "N":
+		return strings.HasPrefix(rest, "'")
+	case "U":
+		return strings.HasPrefix(rest, "&'")
+	}
+	return isKeyword(word, "LANGUAGE") && !strings.HasPrefix(rest, ":")
+}
+
+// SkipBlank returns a line from its first token on, or "" if it has none. depth and open count the block comments
+// that are open before the line and after it.
+func SkipBlank(line string, depth int) (rest string, open int) {
+	for {
+		line = strings.TrimLeftFunc(line, isSpace)
+		switch {
+		case line == "", depth == 0 && isComment(line):
+			return "", depth
+		case depth == 0 && !strings.HasPrefix(line, "/*"):
+			return line, 0
+		}
+		var n int
+		n, depth = SkipComment(line, depth)
+		line = line[n:]
+	}
+}
 
 // locksTables reports whether the word after LOCK, and the rest of the line, name tables. The
 // key-value statement is LOCK key [SHARED | EXCLUSIVE] [NOWAIT], and its key may be called table.
@@ -173,6 +211,7 @@ type End struct {
 	depth       int    // the nesting depth of parentheses
 	comments    int    // the nesting depth of comments, with nestsAlways
 	nestsAlways bool
+	nesting     Nesting
 }
 
 // NewEnd returns an End at the start of a statement. In the postgres dialect, comments nest across
@@ -184,6 +223,9 @@ func (e *End) Quoted() bool { return e.inside != 0 }
 
 // Nested reports whether a parenthesis is open.
 func (e *End) Nested() bool { return e.depth > 0 }
+
+// InBody reports whether e is among the statements that a routine or a rule contains.
+func InBody(e *End) bool { return e.nesting.InBody() }
 
 // In scans the next line and returns the offset of the ; or => that ends the statement, or -1.
 func (e *End) In(line string) int {
@@ -204,11 +246,8 @@ func (e *End) Uncommented(line string) string {
 
 // scan returns the offset of the first terminator or line comment, or len(line).
 func (e *End) scan(line string) int {
-	for i := 0; i < len(line); i++ {
+	for i := e.skipWords(line, 0); i < len(line); i = e.skipWords(line, i+1) {
 		c := line[i]
-		if wordBytes[c] || c == ' ' {
-			continue
-		}
 		two := line[i:min(i+2, len(line))]
 		switch {
 		case e.comments > 0:
@@ -227,7 +266,8 @@ func (e *End) scan(line string) int {
 			if c == e.inside {
 				e.inside = 0
 			}
-		case two == "=>" && e.depth > 0 && endsInParameter(line[:i]):
+		case (c == ';' || two == "=>") && e.nesting.InBody():
+		case two == "=>" && e.depth > 0 && (e.nesting.head == headRoutine || endsInParameter(line[:i])):
 		case c == ';', two == "=>", isComment(line[i:]):
 			return i
 		case c == '\'', c == '"':
@@ -249,6 +289,33 @@ func (e *End) scan(line string) int {
 		}
 	}
 	return len(line)
+}
+
+// skipWords returns the offset of the first byte from i on that may start or end a quote, a comment or the
+// statement. While the statement may have a body, it passes the words and that sign to e.nesting.
+func (e *End) skipWords(line string, i int) int {
+	e.nesting.allowsEarlyEnd = true
+	for i < len(line) && e.nesting.head != headOther && !e.Quoted() {
+		rest := line[i:]
+		r, size := utf8.DecodeRuneInString(rest)
+		n := wordLen(rest)
+		switch {
+		case n > 0:
+			e.nesting.Add(Token{Class: Word, Text: rest[:n]})
+			i += n
+		case isSpace(r):
+			i += size
+		case isComment(rest), strings.HasPrefix(rest, "/*"):
+			return i
+		default:
+			e.nesting.Add(Token{Class: Sign, Text: rest[:size]})
+			return i
+		}
+	}
+	for i < len(line) && (wordBytes[line[i]] || line[i] == ' ') {
+		i++
+	}
+	return i
 }
 
 // skipComment returns the length of the part of s that is in a comment, which s starts or continues.

@@ -202,8 +202,11 @@ func Split(query string) (statements []string) {
 			!strings.ContainsAny(text, `'"$`) && !strings.Contains(text, "--") {
 			return append(statements, strings.TrimSuffix(text, ";"))
 		}
-		for l.next(); l.tok.class != tEnd && !l.tok.is(";"); {
-			l.next()
+		var nesting Nesting
+		for l.next(); l.tok.class != tEnd && (!l.tok.is(";") || nesting.InBody()); l.next() {
+			if nesting.head != headOther {
+				nesting.Add(Token{Class: l.tok.class, Text: l.tok.text})
+			}
 		}
 		if l.tok.is(";") {
 			text = text[:len(text)-len(l.rest)-1]

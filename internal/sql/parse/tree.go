@@ -131,9 +131,10 @@ func (st *Statement) Writes() bool {
 		slices.ContainsFunc(st.With, func(c CTE) bool { return c.Query.Writes() })
 }
 
-// WritesAllRows reports whether st, which may be nil, is an UPDATE or a DELETE without WHERE.
-func WritesAllRows(st *Statement) bool {
-	return st != nil && st.Where == nil && (st.Kind == Update || st.Kind == Delete)
+// UpdatesOrDeletes reports whether st is an UPDATE or a DELETE, or has one in its WITH.
+func UpdatesOrDeletes(st *Statement) bool {
+	return st.Kind == Update || st.Kind == Delete ||
+		slices.ContainsFunc(st.With, func(c CTE) bool { return UpdatesOrDeletes(c.Query) })
 }
 
 // CTE is a common table expression: one element of WITH.

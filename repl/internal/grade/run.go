@@ -11,6 +11,7 @@ import (
 
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sql/sqlerr"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/textfile"
 	"conclave/repl/internal/trait"
@@ -178,16 +179,28 @@ func (a *attempt) runSubmission(src []byte) {
 		}
 		parser.Abandon()
 		if len(errs) > 0 && next > first+1 {
-			// Unfinished SQL has taken the following lines as its continuation. Report its first
-			// line, and parse the others again on their own.
 			a.addError(first+1, errs[0].Code, errs[0].Message)
-			first++
+			first += numRejectedLines(lines[first:next], errs)
 			continue
 		}
 		a.result.IsEmpty = a.result.IsEmpty && len(stmts) == 0
 		a.runLine(stmts)
 		first = next
 	}
+}
+
+// numRejectedLines returns how many of the lines that have led to errs belong to the rejected statement.
+// Unfinished SQL has taken the following lines as its continuation, so those are parsed again on their own. But
+// unsupported SQL is refused as a whole, because its lines may be the body of a procedure.
+func numRejectedLines(lines []string, errs []*lang.Error) int {
+	if errs[0].State != sqlerr.FeatureNotSupported {
+		return 1
+	}
+	// A session prefix starts another statement, even without a semicolon before it.
+	if last, _ := lang.ParseLine(lines[len(lines)-1], 1); len(last) > 0 && last[0].Session != "" {
+		return len(lines) - 1
+	}
+	return len(lines)
 }
 
 // runLine runs one line of the submission.

@@ -177,15 +177,6 @@ func insertsSameRow(failed, done *wording, wasDuplicate bool) bool {
 	return containsAll(done.literals, values[changed+1:])
 }
 
-// NamesIn returns those of names whose last word is in text. So a table is found without its schema.
-func NamesIn(text string, names []string) []string {
-	all := words(text)
-	return slices.DeleteFunc(names, func(name string) bool {
-		parts := words(name)
-		return len(parts) > 0 && !slices.Contains(all, parts[len(parts)-1])
-	})
-}
-
 // words returns the runs of letters, digits and underscores in text, in lower case.
 func words(text string) []string {
 	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool {

@@ -2,7 +2,6 @@ package warning
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -10,14 +9,14 @@ import (
 type Fix struct {
 	// Session runs the statements. A rule leaves it empty, unless the session was the mistake.
 	Session    string
-	Statements []string // in canonical form
+	Statements []string // in canonical form; none if the fix only undoes
 	// Undoes means that BACK must first undo the mistaken statement, whose ID in the journal is Entry.
 	Undoes bool
 	Entry  uint64
 	// IsForTxn means that the statements act on the session's present transaction or saga.
 	IsForTxn bool
-	// Caution is a sentence that the warning gains if the fix is offered, or "".
-	Caution string
+	// Advice is a sentence that the warning gains if the fix is offered, or "".
+	Advice string
 }
 
 // Next returns the fix that runs statements, or nil if they are not known.
@@ -33,20 +32,20 @@ func newFix(f Fix) *Fix {
 	return &f
 }
 
-// Line formats the fix for a prompt whose session is current, after a BACK over numUndone statements.
-func (f *Fix) Line(current string, numUndone int) string {
+// Line formats the fix for a prompt whose session is current.
+func (f *Fix) Line(current string) string {
+	if len(f.Statements) == 0 {
+		return "BACK"
+	}
 	line := strings.Join(f.Statements, "; ")
 	firstWord, _, _ := strings.Cut(line, " ")
 	if hasPrefix := strings.HasSuffix(firstWord, ":"); f.Session != current && !hasPrefix {
 		line = f.Session + ": " + line
 	}
-	switch numUndone {
-	case 0:
-		return line
-	case 1:
+	if f.Undoes {
 		return "BACK; " + line
 	}
-	return "BACK " + strconv.Itoa(numUndone) + "; " + line
+	return line
 }
 
 // WithFix returns w with a fix, which may be nil. It is no method, because that would be released.

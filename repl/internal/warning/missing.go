@@ -2,6 +2,7 @@ package warning
 
 import (
 	"slices"
+	"strings"
 
 	"conclave/internal/text/phrase"
 )
@@ -29,13 +30,12 @@ type MissingWrite struct {
 	Typed string // the statement as the user knows it
 	Cause Cause
 	Code  string // of its error, or "" if it is Skipped
-	// CanRetry means that Text makes the write once all nodes can be reached. Uses then has its keys.
-	CanRetry bool
-	Uses     []Span
 	// IsRollback marks a ROLLBACK or ROLLBACK TO, whose failure also changes what COMMIT writes.
 	IsRollback bool
 
 	typedWords []string // the words of Typed, if it is Invalid
+	// numFailed and numSkipped count the statements that were typed exactly like this one.
+	numFailed, numSkipped int
 }
 
 // MissingWrites lists the missing writes of one transaction, oldest first. A list is never modified, so
@@ -58,15 +58,39 @@ func (list MissingWrites) Add(w *MissingWrite) MissingWrites {
 	if w.Cause == Invalid {
 		w.typedWords = wordingOf(w.Typed).words
 	}
+	if i := list.index(w.Typed); i >= 0 {
+		w.numFailed = list[i].numFailed
+		w.numSkipped = list[i].numSkipped
+	}
+	if w.Cause == Skipped {
+		w.numSkipped++
+	} else {
+		w.numFailed++
+	}
 	isEarlierAttempt := func(old *MissingWrite) bool {
 		return old.Typed == w.Typed || (old.Cause == Invalid && old.remainderAfter(&w.Write) == nil)
 	}
 	return append(slices.DeleteFunc(slices.Clone(list), isEarlierAttempt), w)
 }
 
-// Without returns the list without the statement typed.
+func (list MissingWrites) index(typed string) int {
+	return slices.IndexFunc(list, func(w *MissingWrite) bool { return w.Typed == typed })
+}
+
+func (w *MissingWrite) isRepeated() bool { return w.numFailed+w.numSkipped > 1 }
+
+// Without returns the list without one failure of the statement typed.
 func (list MissingWrites) Without(typed string) MissingWrites {
-	return slices.DeleteFunc(slices.Clone(list), func(w *MissingWrite) bool { return w.Typed == typed })
+	i := list.index(typed)
+	if i < 0 {
+		return list
+	}
+	if !list[i].isRepeated() {
+		return slices.Concat(list[:i], list[i+1:])
+	}
+	rest := *list[i]
+	rest.numFailed--
+	return slices.Concat(list[:i], MissingWrites{&rest}, list[i+1:])
 }
 
 // After returns what is still missing once the write done has succeeded.
@@ -90,60 +114,68 @@ func (list MissingWrites) After(done *Write) MissingWrites {
 	return rest
 }
 
-// Span is the keys from From up to, but not including, To. An empty To is unbounded.
-type Span struct{ From, To string }
-
-// SpanOfKey returns the span of one key.
-func SpanOfKey(key string) Span { return Span{key, key + "\x00"} }
-
-func (a Span) overlaps(b Span) bool {
-	return (b.To == "" || a.From < b.To) && (a.To == "" || b.From < a.To)
-}
-
-// AfterUse returns the list once a statement has used some keys. A missing write of those keys can no longer be
-// retried, because the two would run in the wrong order: a DELETE would remove the row of a later INSERT. If
-// the statement is itself a retry, the writes that were typed after it are still in order.
-func (list MissingWrites) AfterUse(statement string, used []Span) MissingWrites {
-	isUsed := func(span Span) bool { return slices.ContainsFunc(used, span.overlaps) }
-	for i, w := range list {
-		if w.Text == statement && statement != "" {
-			break
-		}
-		if w.CanRetry && slices.ContainsFunc(w.Uses, isUsed) {
-			stale := *w
-			stale.CanRetry = false
-			list = slices.Concat(list[:i], MissingWrites{&stale}, list[i+1:])
-		}
-	}
-	return list
-}
-
-// Describe names the writes, as in "INCR zoe 7, which failed". It counts those that do not fit.
+// Describe names the writes, as in "INCR zoe 7, which failed twice, and PUT a 1, which failed". It counts those
+// that do not fit.
 func (list MissingWrites) Describe() string {
 	const maxWidth = 100
-	var names []string
+	var clauses, names []string
+	var others MissingWrites // those without a clause of their own
 	width := 0
 	for i, w := range list {
 		name := shorten(w.Typed)
 		width += phrase.Width(name)
 		if width > maxWidth {
 			names = append(names, list.countFrom(i))
+			others = append(others, list[i:]...)
 			break
 		}
-		names = append(names, name)
+		if w.isRepeated() {
+			clauses = append(clauses, name+", which "+w.describeAttempts())
+		} else {
+			names = append(names, name)
+			others = append(others, w)
+		}
 	}
-	var verbs []string
-	if slices.ContainsFunc(list, func(w *MissingWrite) bool { return w.Cause != Skipped }) {
-		verbs = append(verbs, "failed")
+	if others != nil {
+		clauses = append(clauses, phrase.And(names)+", which "+others.describeCauses())
 	}
-	if slices.ContainsFunc(list, func(w *MissingWrite) bool { return w.Cause == Skipped }) {
-		verbs = append(verbs, "did not run")
-	}
-	text := phrase.And(names) + ", which " + phrase.Or(verbs)
+	text := strings.Join(clauses, ", and ")
 	if list.IsFull() {
 		text += " (too many to check for retries)"
 	}
 	return text
+}
+
+func (list MissingWrites) describeCauses() string {
+	var verbs []string
+	if slices.ContainsFunc(list, func(w *MissingWrite) bool { return w.numFailed > 0 }) {
+		verbs = append(verbs, "failed")
+	}
+	if slices.ContainsFunc(list, func(w *MissingWrite) bool { return w.numSkipped > 0 }) {
+		verbs = append(verbs, "did not run")
+	}
+	return phrase.Or(verbs)
+}
+
+func (w *MissingWrite) describeAttempts() string {
+	var verbs []string
+	if w.numFailed > 0 {
+		verbs = append(verbs, "failed "+times(w.numFailed))
+	}
+	if w.numSkipped > 0 {
+		verbs = append(verbs, "was skipped "+times(w.numSkipped))
+	}
+	return phrase.And(verbs)
+}
+
+func times(n int) string {
+	switch n {
+	case 1:
+		return "once"
+	case 2:
+		return "twice"
+	}
+	return phrase.Count(n, "time")
 }
 
 func (list MissingWrites) countFrom(first int) string {
@@ -154,17 +186,10 @@ func (list MissingWrites) countFrom(first int) string {
 	return count
 }
 
-// Completion returns the fix that ends the transaction whole: the repairs of the cluster, the
-// writes, and end, its COMMIT or PREPARE. If a write cannot simply be repeated, the fix is ROLLBACK.
-func (list MissingWrites) Completion(repairs []string, end string) *Fix {
-	statements := slices.Clone(repairs)
-	for _, w := range list {
-		if !w.CanRetry || list.IsFull() {
-			return &Fix{Statements: []string{"ROLLBACK"}, Undoes: true, Caution: "The fix discards the whole transaction."}
-		}
-		statements = append(statements, w.Text)
-	}
-	return Instead(append(statements, end)...)
+// Reopen returns the fix of a COMMIT or PREPARE that lacks writes. It repeats none of them, because only the user
+// knows which are still wanted, and how often.
+func Reopen() *Fix {
+	return &Fix{Undoes: true, Advice: "BACK opens it again: then repeat the writes, or ROLLBACK."}
 }
 
 // Reminder returns a sentence on an open transaction that lacks the writes.
