@@ -45,6 +45,9 @@ type label struct {
 
 // Append appends the lines for r to dst.
 func (t *Text) Append(dst []byte, r *session.Result) []byte {
+	if hasWarningsFirst(r) {
+		return t.appendResult(append(t.appendWarnings(dst, r), '\n'), r)
+	}
 	return t.appendWarnings(t.appendResult(dst, r), r)
 }
 

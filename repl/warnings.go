@@ -13,6 +13,12 @@ import (
 // This file prints warnings and fixes. At the prompt they follow their result. The warnings of a
 // script go to standard error, with their file and line.
 
+// hasWarningsFirst reports whether r has warnings that precede it. Those of COMPARE say how to read its table.
+func hasWarningsFirst(r *session.Result) bool {
+	_, isCompare := r.Stmt.(lang.Compare)
+	return isCompare && r.Error == nil && len(r.Warnings) > 0
+}
+
 // appendWarnings appends the fix of r's error, and each warning with its fix.
 func (t *Text) appendWarnings(dst []byte, r *session.Result) []byte {
 	if r.Error != nil {
@@ -87,6 +93,11 @@ func (r *runner) emit(res *session.Result) {
 	}
 	bare := *res
 	bare.Warnings = nil
+	if hasWarningsFirst(res) {
+		r.reportWarnings(warningsOf(res))
+		r.printResult(&bare)
+		return
+	}
 	r.printResult(&bare)
 	r.reportWarnings(warningsOf(res))
 }

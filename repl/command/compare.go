@@ -7,11 +7,14 @@ import (
 	"strings"
 
 	"conclave/internal/osfile/userfile"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/synonym"
+	"conclave/internal/verdict"
 	"conclave/repl"
 	"conclave/repl/compare"
 	"conclave/repl/internal/extension"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
@@ -92,9 +95,24 @@ func (c *compareCmd) run(o *repl.Options, args []string) int {
 		return Usage(o, "compare", "%v", err)
 	}
 	st := lang.Compare{File: args[len(args)-1], Under: c.names}
-	rows, text := compare.Scripts(compare.Script{File: script.File, Stmts: script.Stmts}, c.names,
-		o.Config(), func() bool { return false })
-	return printComparison(o, lang.Canonical(st), rows, text)
+	return c.compare(o, compare.Script{File: script.File, Stmts: script.Stmts}).print(o, lang.Canonical(st))
+}
+
+// comparison is a table with its notes, and the limits of its verdicts.
+type comparison struct {
+	rows   *result.Table
+	text   string
+	limits []verdict.Limit
+}
+
+// compare runs a script under the configurations of --under.
+func (c *compareCmd) compare(o *repl.Options, script compare.Script) *comparison {
+	found := &comparison{}
+	config := sessionhook.Sessions.WithLimitHandler(o.Config(), func(limit verdict.Limit) {
+		found.limits = append(found.limits, limit)
+	})
+	found.rows, found.text = compare.Scripts(script, c.names, config, func() bool { return false })
+	return found
 }
 
 func (c *compareCmd) crashTable(o *repl.Options) int {
@@ -102,19 +120,33 @@ func (c *compareCmd) crashTable(o *repl.Options) int {
 		return Usage(o, "compare", "%v", err)
 	}
 	crashes := compare.Crashes(c.names, o.Seed)
+	found := &comparison{}
+	if o.Replicas > 1 {
+		found.limits = append(found.limits, verdict.CrashTableReplicas{})
+	}
 	if c.file == "" {
-		rows, text := crashes.Rows()
-		return printComparison(o, "COMPARE", rows, text)
+		found.rows, found.text = crashes.Rows()
+		return found.print(o, "COMPARE")
+	}
+	if o.JSON {
+		found.limits = append(found.limits, verdict.CrashTableJSON{})
+	}
+	for _, limit := range found.limits {
+		fmt.Fprintln(o.Stderr, verdict.Line(limit))
 	}
 	return writeFile(o, c.file, crashes.SVG())
 }
 
-// printComparison prints the table in the format of the COMPARE statement.
-func printComparison(o *repl.Options, statement string, rows *result.Table, text string) int {
-	return printResult(o, &session.Result{
+// print prints the comparison in the format of the COMPARE statement.
+func (c *comparison) print(o *repl.Options, statement string) int {
+	r := &session.Result{
 		File: "-", Line: 1, Session: "main", Statement: statement, Stmt: lang.Compare{},
-		Status: session.OK, Rows: rows, Text: text,
-	})
+		Status: session.OK, Rows: c.rows, Text: c.text,
+	}
+	for _, limit := range c.limits {
+		r.Warnings = append(r.Warnings, warning.ForLimit(limit))
+	}
+	return printResult(o, r)
 }
 
 // printResult prints a result as the prompt would, and returns the exit code.

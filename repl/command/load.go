@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/internal/osfile/userfile"
+	"conclave/internal/verdict"
 	"conclave/repl"
 	"conclave/repl/compare"
 	"conclave/repl/lang"
@@ -16,6 +17,7 @@ type loadCmd struct {
 	workload string
 	before   []string          // SET and AFTER statements to run before LOAD
 	options  map[string]string // clauses of LOAD, by flag name
+	flagOf   map[string]string // the flag that has added a statement to before, by its canonical text
 	check    bool
 	compared compareCmd // the configurations of --under
 	quiet    bool       // the chart is written to a file
@@ -62,13 +64,13 @@ With --under it prints one row for each configuration, as conclave compare does:
 }
 
 func (l *loadCmd) flags(o *repl.Options, f *flag.FlagSet) {
-	*l = loadCmd{options: map[string]string{}}
+	*l = loadCmd{options: map[string]string{}, flagOf: map[string]string{}}
 	for _, fl := range loadFlags {
 		f.Func(fl.name, fl.usage, func(v string) error {
 			if fl.option != "" {
 				l.options[fl.name] = " " + fl.option + " " + lang.Quote(v)
 			} else {
-				l.before = append(l.before, fl.statement+" "+v)
+				l.addStatement(fl.statement+" "+v, "--"+fl.name)
 			}
 			return nil
 		})
@@ -77,6 +79,14 @@ func (l *loadCmd) flags(o *repl.Options, f *flag.FlagSet) {
 	f.Func("under", "compare these comma-separated configuration `NAMES`", l.compared.setUnder)
 	f.BoolVar(&l.check, "check", false, "run CHECK afterwards")
 	f.BoolVar(&o.JSON, "json", false, "print JSON: 20 intervals in rows, the whole run in total")
+}
+
+// addStatement adds the statement of a flag. run reports its syntax errors.
+func (l *loadCmd) addStatement(text, flagName string) {
+	l.before = append(l.before, text)
+	if stmts, syntaxErrs := lang.ParseLine(text, 1); len(syntaxErrs) == 0 {
+		l.flagOf[stmts[0].Canonical()] = flagName
+	}
 }
 
 func (l *loadCmd) run(o *repl.Options, args []string) int {
@@ -113,8 +123,14 @@ func (l *loadCmd) run(o *repl.Options, args []string) int {
 	case l.options["o"] != "":
 		return Usage(o, "load", "--under prints a table, and has no chart for -o")
 	}
-	rows, text := compare.Scripts(script, l.compared.names, o.Config(), func() bool { return false })
-	return printComparison(o, "COMPARE", rows, text)
+	found := l.compared.compare(o, script)
+	for i, limit := range found.limits {
+		if override, is := limit.(verdict.OverriddenRows); is {
+			override.Flag = l.flagOf[override.By.Text]
+			found.limits[i] = override
+		}
+	}
+	return found.print(o, "COMPARE")
 }
 
 // hides reports whether a result should not be printed. Plain is a success with no data to show,

@@ -56,8 +56,8 @@ func (r *run) describePartialCommits() string {
 		return ""
 	}
 	first := halves[0]
-	note := fmt.Sprintf("Under %s, line %d is a %s. The table has its client's result: %s.",
-		r.name, first.line, first.split, first.column)
+	note := fmt.Sprintf("%s, line %d is a %s. The table has its client's result: %s.",
+		capitalize(r.scope(first.isAfterOverride)), first.line, first.split, first.column)
 	if more := len(halves) - 1; more > 0 {
 		note += " " + phrase.Count(more, "more partial commit follows", "more partial commits follow") + "."
 	}
@@ -73,7 +73,7 @@ func describeLostWrites(runs []*run) string {
 			lost += c.cost.LostForcedWrites
 		}
 		if lost > 0 {
-			parts = append(parts, fmt.Sprintf("%d under %s", lost, r.name))
+			parts = append(parts, fmt.Sprintf("%d %s", lost, r.wholeScope()))
 		}
 	}
 	if parts == nil {
@@ -98,7 +98,8 @@ func describeCosts(runs []*run) string {
 			messages = phrase.Count(c.cost.Messages, "message")
 			forced = phrase.Count(c.cost.ForcedWrites, "forced write")
 		}
-		parts = append(parts, fmt.Sprintf("%s%s and %s under %s", messages, describeExtras(c.cost), forced, r.name))
+		parts = append(parts, fmt.Sprintf("%s%s and %s %s", messages, describeExtras(c.cost), forced,
+			r.scope(c.isAfterOverride)))
 	}
 	if !isNotable {
 		return ""

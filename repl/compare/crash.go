@@ -11,6 +11,7 @@ import (
 	"conclave/internal/protocol"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
+	"conclave/repl/internal/compareconfig"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
@@ -149,7 +150,7 @@ type crashRow struct {
 
 // Crashes builds the crash table, with one run for each cell.
 func Crashes(names []string, seed uint64) *CrashTable {
-	t := &CrashTable{names: withDefaults(names)}
+	t := &CrashTable{names: compareconfig.Names(names, nil)}
 	for _, point := range crashPoints {
 		row := crashRow{point: point[0], state: point[1]}
 		for _, name := range t.names {

@@ -10,6 +10,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/text/phrase"
+	"conclave/internal/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -30,6 +31,26 @@ type (
 	}
 )
 
+func locationOf(res *session.Result) location {
+	return location{res.File, res.Line, res.Session, res.Statement}
+}
+
+// in returns the location as a report on the named script gives it. A script without a name was made
+// from flags, and has no lines.
+func (loc location) in(file string) verdict.Statement {
+	st := verdict.Statement{Text: loc.statement}
+	if loc.file != "" {
+		st.Line = loc.line
+	}
+	if loc.session != "main" {
+		st.Session = loc.session
+	}
+	if loc.file != file {
+		st.File = loc.file
+	}
+	return st
+}
+
 // response is the result of one execution of a statement.
 type response struct {
 	execution
@@ -40,6 +61,8 @@ type response struct {
 	blocked  bool   // it waited for another transaction
 	untilTTL bool   // it waited for a Percolator lock to expire
 	began    time.Duration
+	// isAfterOverride means that its transaction, or an earlier one, did not have the configuration.
+	isAfterOverride bool
 
 	// The remaining fields describe a statement that has tried to commit.
 	txn    uint64
@@ -148,21 +171,27 @@ func (r *run) differences(from *run) (list []difference) {
 	return list
 }
 
-// maxQuoted is the maximum width of a statement or result within a sentence.
+// maxQuoted is the maximum width of a result within a sentence.
 const maxQuoted = 70
 
 // sentence describes the difference. file is the name of the main script.
 func (d difference) sentence(here, there *run, file string) string {
-	what := fmt.Sprintf("%s in line %d", phrase.Cut(d.statement, maxQuoted), d.line)
-	if d.session != "main" {
-		what = d.session + "'s " + what
-	}
-	if d.file != file {
-		what += " of " + d.file
-	}
-	return fmt.Sprintf("Under %s, %s %s; under %s it %s.", here.name, what,
-		phrase.Cut(d.here, maxQuoted), there.name, phrase.Cut(d.there, maxQuoted))
+	return capitalize(fmt.Sprintf("%s, %v %s; %s it %s.", here.scopeOf(d.execution), d.in(file),
+		phrase.Cut(d.here, maxQuoted), there.scopeOf(d.execution), phrase.Cut(d.there, maxQuoted)))
 }
+
+// scopeOf is scope for the result of an execution.
+func (r *run) scopeOf(e execution) string {
+	for _, resp := range r.responses {
+		if resp.execution == e {
+			return r.scope(resp.isAfterOverride)
+		}
+	}
+	return r.wholeScope()
+}
+
+// capitalize is for a sentence that begins with a scope.
+func capitalize(sentence string) string { return strings.ToUpper(sentence[:1]) + sentence[1:] }
 
 // describeDiff says where r first differs from the first run, before[0], or returns "". An earlier
 // run may already have been reported with the same first difference. To tell the two apart,
@@ -174,8 +203,8 @@ func (r *run) describeDiff(before []*run, file string) string {
 		if r.checkColumn() == first.checkColumn() {
 			return ""
 		}
-		return fmt.Sprintf("Under %s, clients get the same results, but CHECK %s; under %s it %s.",
-			r.name, describeAnomalies(r.anomalies), first.name, describeAnomalies(first.anomalies))
+		return fmt.Sprintf("%s, clients get the same results, but CHECK %s; %s it %s.",
+			capitalize(r.wholeScope()), describeAnomalies(r.anomalies), first.wholeScope(), describeAnomalies(first.anomalies))
 	}
 	notes := all[0].sentence(r, first, file)
 	for _, other := range slices.Backward(before[1:]) {
@@ -185,7 +214,7 @@ func (r *run) describeDiff(before []*run, file string) string {
 		if diffs := r.differences(other); len(diffs) > 0 {
 			return notes + " " + diffs[0].sentence(r, other, file)
 		}
-		return notes + " All its results are the same as under " + other.name + "."
+		return notes + " All its results are the same as " + other.wholeScope() + "."
 	}
 	if more := len(all) - 1; more > 0 {
 		notes += " " + phrase.Count(more, "later result differs", "later results differ") + ", too."
@@ -200,6 +229,6 @@ func (r *run) describeUnfired() string {
 		return ""
 	}
 	crash := r.unfired[0]
-	return fmt.Sprintf("Under %s, %s does not crash at %s: it never reaches that point.",
-		r.name, crash.Node, crash.Point)
+	return fmt.Sprintf("%s, %s does not crash at %s: it never reaches that point.",
+		capitalize(r.wholeScope()), crash.Node, crash.Point)
 }

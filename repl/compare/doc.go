@@ -11,6 +11,9 @@
 // execution of a statement has different results (diff.go). Timestamps and the number of phases
 // always differ, so they are not compared.
 //
+// A script can override a configuration (override.go). That and the other limits of a comparison
+// are reported as warnings (limits.go).
+//
 // The crash table (crash.go) compares one transfer, with a coordinator crash at each crash point.
 //
 // A run has no effects outside its cluster. It writes no files and skips EXPLORE and COMPARE, so a

@@ -12,6 +12,8 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol"
 	"conclave/internal/text/phrase"
+	"conclave/internal/verdict"
+	"conclave/repl/internal/compareconfig"
 	"conclave/repl/internal/observe"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
@@ -21,10 +23,6 @@ import (
 // COMPARE runs one script under several configurations and prints a table with a row for each. A
 // configuration is a name, such as "three-phase" or "serializable", that stands for one SET
 // statement executed before the script. This file performs one run and collects its row.
-
-// replicated is the only configuration that is not a SET statement. It runs the script on a cluster
-// with three replicas of each range.
-const replicated = "replicated"
 
 // run is the execution of a script under one configuration.
 type run struct {
@@ -44,22 +42,29 @@ type run struct {
 	responses []*response // the statements' results, in order
 	commits   []*response // those that have tried to commit writes, in the order in which they ended
 
+	setting  *settingTracker
+	failures []failure
+	limits   []verdict.Limit // found when a cluster was discarded
+
 	// The remaining fields are used only while the script runs.
-	sessions   *session.Sessions
-	level      engine.Level         // at which the history is checked
-	executions map[location]int     // how often each statement has run
-	waiting    map[string]*response // by session
-	began      time.Duration        // virtual time at which the current statement started
-	counting   bool                 // the current cluster has run a statement since collectStats
-	numRead    int                  // the later commits are those of the current cluster
+	sessions          *session.Sessions
+	level             engine.Level         // at which the history is checked
+	executions        map[location]int     // how often each statement has run
+	waiting           map[string]*response // by session
+	began             time.Duration        // virtual time at which the current statement started
+	counting          bool                 // the current cluster has run a statement since collectStats
+	isGoingBack       bool                 // the current statement is a BACK, after which the cluster continues
+	hasInvariantError bool                 // a statement on the current cluster has returned INVARIANT
+	numRead           int                  // the later commits are those of the current cluster
 }
 
 // runScript runs a script under a named configuration. It ends early once stop returns true.
 func runScript(name string, script Script, config session.Config, stop func() bool) *run {
 	r := &run{name: name, executions: map[location]int{}, waiting: map[string]*response{}}
 	r.level = levelOf(script)
+	r.setting = newSettingTracker(name)
 	runner, err := observe.New(r.sessionConfig(config), observe.Hooks{
-		Collect: r.collectStats, Before: r.beforeStatement, Result: r.onResult,
+		Next: r.onNext, Collect: r.collectStats, Before: r.beforeStatement, Result: r.onResult,
 		Stop: func() bool { return stop() || r.excluded != "" },
 	})
 	if err != nil {
@@ -78,6 +83,7 @@ func runScript(name string, script Script, config session.Config, stop func() bo
 	for _, c := range r.sessions.Clients() {
 		r.blocked += int64(len(c.Waits))
 	}
+	r.dropExpectedFailures()
 	r.sessions = nil // release the cluster before the next run
 	return r
 }
@@ -95,8 +101,8 @@ func levelOf(script Script) engine.Level {
 // sessionConfig returns the session options for this run: the user's, except that errors do not
 // stop the script.
 func (r *run) sessionConfig(c session.Config) session.Config {
-	if r.name == replicated {
-		c.Replicas = 3
+	if r.name == compareconfig.Replicated {
+		c.Replicas = compareconfig.NumReplicas
 	}
 	return session.Config{
 		Nodes: c.Nodes, Seed: c.Seed, Splits: c.Splits, ReadFile: c.ReadFile, Lessons: c.Lessons,
@@ -122,6 +128,11 @@ func interruptOn(stop func() bool, s *session.Sessions) (cancel func()) {
 		}
 	}()
 	return func() { close(done) }
+}
+
+func (r *run) onNext(st lang.Stmt) {
+	_, r.isGoingBack = st.(lang.Back)
+	r.setting.beforeStatement(r.sessions, st)
 }
 
 // beforeStatement starts counting on the current cluster, unless that has already begun.
@@ -161,11 +172,15 @@ func (r *run) collectStats() {
 	for name := range r.waiting {
 		r.endWait(name, time.Duration(c.Now()))
 	}
-	r.unfired = append(r.unfired, c.ArmedCrashPoints()...)
+	if !r.isGoingBack {
+		r.unfired = append(r.unfired, c.ArmedCrashPoints()...)
+		r.collectPending()
+	}
 	if !c.HasHistory() {
 		r.unchecked = true
 		return
 	}
+	r.collectCheckLimits()
 	for _, anomaly := range c.Check(r.level) {
 		if !slices.Contains(r.anomalies, anomaly.Name) {
 			r.anomalies = append(r.anomalies, anomaly.Name)
@@ -187,6 +202,20 @@ func (r *run) endWait(name string, now time.Duration) *response {
 // onResult records one statement result. A statement that blocks has two: one with the status
 // Waiting, and later its final result, which is marked Resumed.
 func (r *run) onResult(res *session.Result) {
+	r.setting.onResult(r.sessions, res)
+	resp := r.recordResponse(res)
+	if res.Error != nil {
+		r.recordFailure(res, resp)
+	}
+	// The restored cluster is collected even if no statement follows.
+	if r.isGoingBack {
+		r.isGoingBack = false
+		r.beforeStatement()
+	}
+}
+
+// recordResponse adds a result to the row. It returns nil if the statement's results are not compared.
+func (r *run) recordResponse(res *session.Result) *response {
 	isClientStmt := lang.RowOf(res.Stmt).Does.Has(trait.Begins | trait.Transactional | trait.Ends)
 	switch res.Stmt.(type) {
 	case lang.Status, lang.Check: // not client statements, but their results are compared too
@@ -194,17 +223,17 @@ func (r *run) onResult(res *session.Result) {
 		if r.conflictsWithConfig(res) {
 			r.excluded = res.Error.Message
 		}
-		return
+		return nil
 	case lang.Load: // a generated workload, of which only the totals are counted
 		if res.Load != nil {
 			sum := res.Load.Total()
 			r.committed += sum.Committed
 			r.aborted += sum.Retried + sum.GivenUp
 			r.unknown += sum.Unknown
-			r.loads = append(r.loads, fmt.Sprintf("LOAD under %s: p50 %v, p99 %v, %d given up.",
-				r.name, sum.Percentile(50), sum.Percentile(99), sum.GivenUp))
+			r.loads = append(r.loads, fmt.Sprintf("LOAD %s: p50 %v, p99 %v, %d given up.",
+				r.wholeScope(), sum.Percentile(50), sum.Percentile(99), sum.GivenUp))
 		}
-		return
+		return nil
 	case lang.Rollback:
 		// ROLLBACK cancels the session's waiting statement, which then gets no final result. But if
 		// that statement is a COMMIT that is already decided, ROLLBACK fails with NO_TXN, and the
@@ -217,7 +246,7 @@ func (r *run) onResult(res *session.Result) {
 		}
 	default:
 		if !isClientStmt {
-			return
+			return nil
 		}
 	}
 	var resp *response
@@ -228,11 +257,13 @@ func (r *run) onResult(res *session.Result) {
 		resp = r.newResponse(res)
 	}
 	resp.update(res)
+	resp.isAfterOverride = r.setting.isOverridden()
 	if res.Status == session.Waiting {
 		r.waiting[res.Session] = resp
 	} else if isClientStmt {
 		r.countOutcome(res, resp)
 	}
+	return resp
 }
 
 // conflictsWithConfig reports whether a CLUSTER or SET was rejected because of the run's
@@ -247,8 +278,8 @@ func (r *run) conflictsWithConfig(res *session.Result) bool {
 	// A SET failed: either the configuration's own (line 0), or the script's choice of a protocol
 	// that cannot use replicas.
 	case !isCluster:
-		return res.Line == 0 || r.name == replicated && res.Stmt.(lang.Set).Name == "protocol"
-	case r.name == replicated:
+		return res.Line == 0 || r.name == compareconfig.Replicated && res.Stmt.(lang.Set).Name == "protocol"
+	case r.name == compareconfig.Replicated:
 		// The script asks for one or two nodes, too few for the configuration's three replicas.
 		return !st.HasReplicas && st.HasNodes && st.Nodes.In(1, 2)
 	}
@@ -260,7 +291,7 @@ func (r *run) conflictsWithConfig(res *session.Result) bool {
 
 // newResponse records a statement when its first result arrives.
 func (r *run) newResponse(res *session.Result) *response {
-	loc := location{res.File, res.Line, res.Session, res.Statement}
+	loc := locationOf(res)
 	r.executions[loc]++
 	resp := &response{execution: execution{loc, r.executions[loc]}, stmt: res.Stmt, began: r.began}
 	// A background or resumed statement did not start when the script's current one did.

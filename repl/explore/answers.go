@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"conclave/internal/verdict"
 	"conclave/repl/lang"
 )
 
@@ -17,12 +18,20 @@ type answer struct {
 	text          string
 }
 
+// newAnswer is an answer that the search has not recorded yet.
+type newAnswer struct {
+	answer
+	err verdict.StatementError // zero unless the answer is an error
+}
+
 // What the report shows for a statement that has no result.
 const (
 	cancelled = "cancelled" // a ROLLBACK or KILL ended it
 	waits     = "waits"     // it is waiting in a terminal state
 	notRun    = "not run"   // an earlier statement of its session is
 )
+
+func lacksResult(text string) bool { return text == cancelled || text == waits || text == notRun }
 
 // answerSets holds the possible results by thread and statement.
 type answerSets [][][]string
@@ -41,12 +50,20 @@ func (sets answerSets) add(a answer) {
 	}
 }
 
+// addAnswer records a result. Of the errors with one code, it keeps the first.
+func (s *search) addAnswer(a newAnswer) {
+	s.answers.add(a.answer)
+	if _, isKnown := s.errors[a.answer]; !isKnown && a.err.Code != "" {
+		s.errors[a.answer] = a.err
+	}
+}
+
 // missing returns the runner's results that are not in the sets yet.
-func (sets answerSets) missing(run *runner) (list []answer) {
+func (sets answerSets) missing(run *runner) (list []newAnswer) {
 	for i := range run.threads {
 		for k, text := range run.threads[i].results {
 			if text != "" && !slices.Contains(sets[i][k], text) {
-				list = append(list, answer{i, k, text})
+				list = append(list, newAnswer{answer{i, k, text}, run.threads[i].errorOf(k)})
 			}
 		}
 	}
@@ -73,7 +90,7 @@ func (sets answerSets) sort() {
 		switch {
 		case slices.Contains(codes, text):
 			return 1
-		case text == cancelled, text == waits, text == notRun:
+		case lacksResult(text):
 			return 2
 		}
 		return 0

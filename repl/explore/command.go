@@ -12,6 +12,7 @@ import (
 
 	"conclave/internal/osfile/signals"
 	"conclave/internal/osfile/userfile"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/progress"
 	"conclave/repl"
@@ -191,5 +192,11 @@ func Statement(
 		return e
 	}
 	e.Text, e.Wrong = r.Text(), r.Wrong
+	if handle := sessionhook.Sessions.LimitHandler(config); handle != nil {
+		e.Text = r.textWithoutLimits()
+		for _, limit := range r.verdictLimits {
+			handle(limit)
+		}
+	}
 	return e
 }

@@ -104,6 +104,9 @@ func (w *scriptWriter) expectRecoverError(run *runner, tr transition) {
 // finalChecks returns the statements that fail in the violating state.
 func (s *search) finalChecks(run *runner) []string {
 	run.checkWaitingExpectations()
+	failedCheck := slices.IndexFunc(s.program.checks, func(check lang.Check) bool {
+		return len(run.cluster.Check(session.LevelOf(check))) > 0
+	})
 	switch failed := run.unexpected; {
 	case failed != nil && failed.message == s.violation:
 		if slices.ContainsFunc(s.program.setup, failed.refersTo) {
@@ -112,8 +115,8 @@ func (s *search) finalChecks(run *runner) []string {
 		return []string{failed.line()}
 	case len(run.cluster.Check(engine.CheckOwn)) > 0:
 		return []string{"CHECK"}
-	case len(run.cluster.Check(s.program.level)) > 0:
-		return []string{s.program.check}
+	case failedCheck >= 0:
+		return []string{lang.Canonical(s.program.checks[failedCheck])}
 	case run.inDoubt() != "":
 		return []string{"AUTO ON", "ADVANCE 1m", "LOCKS => ROWS 0"}
 	case run.firstBusy() >= 0: // BEGIN fails with BUSY while the session waits

@@ -131,7 +131,7 @@
 // # Invariants
 //
 // In every state the checker runs CHECK (atomicity, durability, and each transaction's own
-// isolation level, or the level of the script's CHECK statement) and every INVARIANT, and requires
+// isolation level, or the levels of the script's CHECK statements) and every INVARIANT, and requires
 // that the engine does not panic. In a terminal state nothing may be in doubt, and a statement may
 // be waiting only for a transaction that the script leaves open. If a node is down, such a state is
 // counted as blocked instead of being reported. expectations.go adds the script's own expectations.

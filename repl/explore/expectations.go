@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/engineapi/errcode"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
@@ -19,7 +20,8 @@ import (
 
 // expectations holds the expectations of a script.
 type expectations struct {
-	of        map[lang.Pos][]lang.Expect // by the position of the statement that they refer to
+	of        map[lang.Pos][]lang.Expect      // by the position of the statement that they refer to
+	written   map[lang.Pos][]lang.Expectation // all alternatives, also those that are not checked
 	checkable int
 	unchecked int
 }
@@ -27,7 +29,7 @@ type expectations struct {
 // readExpectations finds the expectations in stmts. run lists the statements that the model checker
 // runs.
 func readExpectations(stmts, run []lang.Statement) expectations {
-	e := expectations{of: map[lang.Pos][]lang.Expect{}}
+	e := expectations{of: map[lang.Pos][]lang.Expect{}, written: map[lang.Pos][]lang.Expectation{}}
 	current, last := mainSession, map[string]lang.Statement{}
 	for _, st := range stmts {
 		name := cmp.Or(st.Session, current)
@@ -49,6 +51,7 @@ func readExpectations(stmts, run []lang.Statement) expectations {
 
 // add records an expectation about the result of st.
 func (e *expectations) add(expect lang.Expect, st lang.Statement, run []lang.Statement) {
+	e.written[st.Pos] = append(e.written[st.Pos], expect.Alternatives...)
 	_, scheduled := st.Node.(lang.After) // run has the statement that it schedules at its position
 	isRun := slices.ContainsFunc(run, func(other lang.Statement) bool { return other.Pos == st.Pos })
 	allowsWaiting := slices.ContainsFunc(expect.Alternatives, func(a lang.Expectation) bool {
@@ -61,6 +64,15 @@ func (e *expectations) add(expect lang.Expect, st lang.Statement, run []lang.Sta
 	}
 	e.checkable++
 	e.of[st.Pos] = append(e.of[st.Pos], expect)
+}
+
+// allowsError reports whether an expectation of the statement at pos names an error with this code.
+func (e *expectations) allowsError(pos lang.Pos, code string) bool {
+	failed := &session.Result{Status: session.Failed, Error: &session.Error{Code: code}}
+	return slices.ContainsFunc(e.written[pos], func(want lang.Expectation) bool {
+		_, isAnomaly := want.(lang.ExpectAnomaly)
+		return failed.Fits(want) || (isAnomaly && code == errcode.Anomaly)
+	})
 }
 
 // failedExpectation is an expectation that does not hold.

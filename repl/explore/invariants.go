@@ -10,6 +10,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/text/phrase"
+	"conclave/internal/verdict"
 	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -20,11 +21,16 @@ func (w *worker) checkState() string {
 	if wrong := w.runner.wrongResult(); wrong != "" {
 		return wrong
 	}
-	var violations []string
-	for _, a := range w.checkCache.Check(w.runner.cluster, w.program.level) {
-		violations = append(violations, a.Name+": "+strings.Join(a.Words, ", "))
+	for _, check := range w.program.checks {
+		var violations []string
+		for _, a := range w.checkCache.Check(w.runner.cluster, session.LevelOf(check)) {
+			violations = append(violations, a.Name+": "+strings.Join(a.Words, ", "))
+		}
+		if len(violations) > 0 {
+			return strings.Join(violations, "; ")
+		}
 	}
-	return strings.Join(violations, "; ")
+	return ""
 }
 
 // terminal is a terminal state: one in which only a fault could cause another transition.
@@ -38,6 +44,7 @@ type terminalResult struct {
 	outcome   outcome
 	blocked   bool
 	violation string
+	limits    []verdict.Limit // of the check of its history
 }
 
 // outcome holds the result of every statement in a terminal state, by session.
@@ -51,6 +58,7 @@ func (w *worker) checkTerminal(i int32) *terminalResult {
 	run := w.runner
 	doubt, waiter := run.inDoubt(), run.waiting()
 	res := &terminalResult{outcome: run.outcome(), blocked: doubt != "" || waiter != ""}
+	res.limits = run.checkLimits()
 	if w.onTerminal != nil {
 		w.onTerminal(run, terminal{state: i, blocked: res.blocked})
 	}
@@ -96,6 +104,9 @@ func (s *search) addTerminal(i int32, exp *expansion) {
 	if _, known := s.outcomes[key]; !known {
 		s.outcomes[key] = exp.terminal.outcome
 		s.answers.addUnanswered(exp.terminal.outcome)
+	}
+	if len(exp.terminal.limits) > len(s.terminalLimits) {
+		s.terminalLimits = exp.terminal.limits
 	}
 	s.terminals = append(s.terminals, terminal{i, exp.terminal.blocked})
 	if exp.terminal.violation != "" {

@@ -22,7 +22,8 @@ func (p *Program) reductions(mayAllCrash bool) enginehook.Reductions {
 	}
 	r := enginehook.Reductions{On: true, SkipProbes: true, OneWriter: !mayAllCrash && p.hasOneWriter()}
 	// A CHECK may demand more than a transaction's own level, and then any read can be on a cycle.
-	r.ForgetReads = p.level == engine.CheckOwn && !p.contains(selectsSerializable)
+	namesLevel := func(check lang.Check) bool { return session.LevelOf(check) != engine.CheckOwn }
+	r.ForgetReads = !slices.ContainsFunc(p.checks, namesLevel) && !p.contains(selectsSerializable)
 	return r
 }
 

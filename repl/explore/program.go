@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/play"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/unexplorable"
@@ -23,8 +24,7 @@ type Program struct {
 	dropsValues  bool             // see expandPlays
 	kills        bool             // the script itself crashes nodes
 	base         session.Config   // the default cluster configuration
-	level        engine.Level     // the level that every state is checked against, set by CHECK
-	check        string           // the text of that CHECK
+	checks       []lang.Check     // every state is checked at the level of each; see selectChecks
 	gates        map[string]gate  // for the sessions that model an AFTER
 	hooks        hooks
 	expectations expectations
@@ -54,8 +54,8 @@ type hooks map[string]func(*engine.Cluster)
 
 // Read parses a script into a program. The statements of session main before any other session's
 // are the setup, up to the last point at which no transaction is open. Inspection statements,
-// SAY and PAUSE are ignored, and so is EXPECT without Options.Expect. CHECK SNAPSHOT or CHECK
-// SERIALIZABLE sets the level that every state is checked against.
+// SAY and PAUSE are ignored, and so is EXPECT without Options.Expect. Every state is checked at the
+// level of the last CHECK, and of each earlier one that does not expect an anomaly.
 func Read(name string, src []byte) (*Program, []error) { return read(name, src, nil) }
 
 func read(name string, src []byte, actions hooks) (*Program, []error) {
@@ -70,7 +70,7 @@ func read(name string, src []byte, actions hooks) (*Program, []error) {
 	stmts, dropsValues := expandPlays(stmts)
 	resolveNodes(stmts)
 	p := &Program{Name: name, hooks: actions, dropsValues: dropsValues}
-	kept, err := p.filter(stmts)
+	kept, checks, err := p.filter(stmts)
 	if err == nil {
 		err = p.split(kept)
 	}
@@ -82,6 +82,7 @@ func read(name string, src []byte, actions hooks) (*Program, []error) {
 	}
 	p.addDeadlines()
 	p.expectations = readExpectations(stmts, kept)
+	p.checks = p.selectChecks(checks)
 	for _, t := range p.threads {
 		for i := range t.stmts {
 			t.stmts[i].computeFootprint()
@@ -108,18 +109,19 @@ func resolveNodes(stmts []lang.Statement) {
 	}
 }
 
-// filter assigns each statement to its session, and drops the statements that change nothing.
-func (p *Program) filter(stmts []lang.Statement) (kept []lang.Statement, err error) {
+// filter assigns each statement to its session, and drops the statements that change nothing. It
+// returns the CHECK statements separately.
+func (p *Program) filter(stmts []lang.Statement) (kept, checks []lang.Statement, err error) {
 	current := mainSession
 	for _, st := range stmts {
 		st.Session = cmp.Or(st.Session, current)
 		if why := unexplorable.Reason(st.Node); why != "" {
-			return nil, p.errorAt(st, "UNSUPPORTED: %s", why)
+			return nil, nil, p.errorAt(st, "UNSUPPORTED: %s", why)
 		}
 		does := lang.RowOf(st.Node).Does // the statement's traits
 		switch node := st.Node.(type) {
 		case lang.Quit:
-			return kept, nil
+			return kept, checks, nil
 		case lang.Use:
 			current = node.Session
 			if node.HasNode {
@@ -127,19 +129,24 @@ func (p *Program) filter(stmts []lang.Statement) (kept []lang.Statement, err err
 				kept = append(kept, st)
 			}
 		case lang.Source, lang.Lesson, lang.Import:
-			return nil, p.errorAt(st, "%s cannot be explored: put its statements here",
+			return nil, nil, p.errorAt(st, "%s cannot be explored: put its statements here",
 				lang.Keyword(st.Node))
 		case play.Stmt: // expandPlays has added its steps
 		case lang.Enlist:
-			return nil, p.errorAt(st, "ENLIST is UNSUPPORTED: real services cannot be explored")
+			return nil, nil, p.errorAt(st, "ENLIST is UNSUPPORTED: real services cannot be explored")
 		case lang.Place:
-			return nil, p.errorAt(st, "PLACE is UNSUPPORTED: the explored states omit placed services")
+			return nil, nil, p.errorAt(st, "PLACE is UNSUPPORTED: the explored states omit placed services")
 		case lang.Load:
-			return nil, p.errorAt(st, "LOAD has too many interleavings to explore: write a few transactions")
+			return nil, nil, p.errorAt(st, "LOAD has too many interleavings to explore: write a few transactions")
 		case lang.After:
 			kept = p.appendAfter(kept, st, node.Then)
 		case lang.Check:
-			p.level, p.check = session.LevelOf(node), st.Canonical()
+			checks = append(checks, st)
+		case lang.Set:
+			// The check of each state needs the whole history.
+			if node.Name != "history" {
+				kept = append(kept, st)
+			}
 		case lang.Say:
 			if p.hooks[node.Text] != nil {
 				kept = append(kept, st)
@@ -156,7 +163,24 @@ func (p *Program) filter(stmts []lang.Statement) (kept []lang.Statement, err err
 			}
 		}
 	}
-	return kept, nil
+	return kept, checks, nil
+}
+
+// selectChecks returns a CHECK for each level that counts: first the script's last CHECK, and then the
+// earlier ones that do not expect an anomaly. Without any, each transaction has its own level.
+func (p *Program) selectChecks(stmts []lang.Statement) []lang.Check {
+	if len(stmts) == 0 {
+		return []lang.Check{{}}
+	}
+	last := len(stmts) - 1
+	checks := []lang.Check{stmts[last].Node.(lang.Check)}
+	for _, st := range stmts[:last] {
+		check := st.Node.(lang.Check)
+		if !slices.Contains(checks, check) && !p.expectations.allowsError(st.Pos, errcode.Anomaly) {
+			checks = append(checks, check)
+		}
+	}
+	return checks
 }
 
 func (p *Program) errorAt(st lang.Statement, format string, args ...any) error {
@@ -190,10 +214,7 @@ func (p *Program) split(stmts []lang.Statement) error {
 		if lang.RowOf(st.Node).Does.Has(trait.Configures) {
 			return p.errorAt(st, "%s must come before the explored statements", lang.Keyword(st.Node))
 		}
-		switch st.Node.(type) {
-		case lang.Kill, lang.KillLeader:
-			p.kills = true
-		}
+		p.kills = p.kills || killsNode(st.Node)
 		p.placeGate(st.Session)
 		t := p.thread(st.Session)
 		// A USE opens a step without a statement, which the session's next statement fills in.
@@ -214,6 +235,14 @@ func (p *Program) split(stmts []lang.Statement) error {
 		return len(t.stmts) == 0
 	})
 	return nil
+}
+
+func killsNode(st lang.Stmt) bool {
+	switch st.(type) {
+	case lang.Kill, lang.KillLeader:
+		return true
+	}
+	return false
 }
 
 // setupEnd returns the number of setup statements. The setup ends before the first statement of

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"conclave/internal/text/phrase"
+	"conclave/internal/verdict"
 	"conclave/repl/lang"
 )
 
@@ -34,6 +35,8 @@ type Report struct {
 	blocked   int
 	example   string // the WHY text of one blocked terminal state
 	exampleAt int    // transitions to that state
+
+	verdictLimits []verdict.Limit
 }
 
 // report summarizes the search.
@@ -56,6 +59,7 @@ func (s *search) report() *Report {
 	}
 	r.expect, r.answers, r.outcomes = s.expect, s.answers, s.outcomes
 	r.answers.sort()
+	r.verdictLimits = s.verdictLimits()
 	if paths, finite := s.countPaths(); finite {
 		for _, e := range s.terminals {
 			r.Orders += paths[e.state]
@@ -122,13 +126,28 @@ func (s *search) countBlocked(r *Report) {
 // Text returns the report as text.
 func (r *Report) Text() string {
 	var b strings.Builder
+	b.WriteString(r.textWithoutLimits())
+	for _, limit := range r.verdictLimits {
+		for _, line := range wrapIndented(lang.Escape(verdict.Line(limit)), reportWidth) {
+			b.WriteString(line + "\n")
+		}
+	}
+	return b.String()
+}
+
+func (r *Report) textWithoutLimits() string {
+	var b strings.Builder
 	line := func(format string, args ...any) {
 		for _, l := range wrapIndented(fmt.Sprintf(format, args...), reportWidth) {
 			b.WriteString(l + "\n")
 		}
 	}
+	faults := r.limits.String()
+	if r.program.contains(killsNode) {
+		faults += " besides the script's KILL"
+	}
 	line("%s: %s, in every interleaving, with %s.",
-		lang.Escape(r.program.Name), r.program.sessions(), r.limits)
+		lang.Escape(r.program.Name), r.program.sessions(), faults)
 	if cfg, _ := r.program.clusterConfig(); cfg.Replicas > 1 {
 		line("Syncs and Raft messages are not reordered or lost, but a " +
 			"crash may come between them, and any replica may be the first candidate.")
@@ -250,6 +269,9 @@ func (r *Report) writeVerdict(b *strings.Builder, line func(string, ...any)) {
 		}
 	case r.Whole:
 		unless := "a node is down"
+		if r.program.hasOwnFaults() {
+			unless += " or the script has partitioned the network or damaged a disk"
+		}
 		if r.program.contains(func(st lang.Stmt) bool { return lang.Keyword(st) == "PREPARE" }) {
 			unless += " or a transaction prepared by name is undecided"
 		}

@@ -13,6 +13,7 @@ import (
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -64,6 +65,23 @@ type threadState struct {
 	open    bool     // a transaction is open
 	failed  bool     // a statement has returned an error
 	results []string // of each statement started so far; "" while it has not completed
+	errors  []indexedError
+}
+
+// indexedError is the error of a thread's statement.
+type indexedError struct {
+	index int
+	err   verdict.StatementError
+}
+
+// errorOf returns the error of a statement, or the zero value.
+func (t *threadState) errorOf(index int) verdict.StatementError {
+	for _, e := range t.errors {
+		if e.index == index {
+			return e.err
+		}
+	}
+	return verdict.StatementError{}
 }
 
 // point is the nth time that a node reached a crash point during one transition.
@@ -203,7 +221,11 @@ func (run *runner) runNext(i int) {
 	}
 	if waitsForInquiries(st.Node) {
 		t.busy = false
-		t.results[len(t.results)-1] = run.submitWithoutWaiting(st.Node)
+		index := len(t.results) - 1
+		t.results[index] = run.submitWithoutWaiting(st.Node)
+		if code := t.results[index]; code != "ok" {
+			t.errors = append(t.errors, indexedError{index, verdict.StatementError{Code: code}})
+		}
 		return
 	}
 	run.sessions.Stream(st.Statement, session.Place{File: run.program.Name}, run.onResult)
@@ -259,6 +281,9 @@ func (run *runner) onResult(r *session.Result) {
 	t.busy, t.failed = false, t.failed || r.Error != nil
 	index := t.indexOf(r)
 	t.results[index] = summarize(r)
+	if e := r.Error; e != nil {
+		t.errors = append(t.errors, indexedError{index, verdict.NewStatementError(e.Code, e.Message)})
+	}
 	run.checkExpectations(&run.program.threads[k].stmts[index].Statement, r)
 	switch r.Stmt.(type) {
 	case lang.Begin:

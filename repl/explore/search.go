@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/verdict"
 )
 
 // Options sets the fault budget and the resource limits of a search.
@@ -76,6 +77,9 @@ type search struct {
 
 	outcomes map[string]outcome // the distinct ones, by their text
 	answers  answerSets
+	errors   map[answer]verdict.StatementError // for the answers that are errors
+	// terminalLimits has the limits of the first terminal state that has the most.
+	terminalLimits []verdict.Limit
 
 	allPoints       bool // for tests: also crash at redundant points
 	exact           bool // distinguish the start order of read-only transactions
@@ -126,6 +130,7 @@ func (p *Program) search(o Options) (*search, error) {
 	s := &search{
 		program: p, options: o, seen: map[engine.Fingerprint]int32{}, outcomes: map[string]outcome{},
 		findIndependent: (*runner).findIndependent, answers: newAnswerSets(p),
+		errors: map[answer]verdict.StatementError{},
 	}
 	s.limits, s.expect, s.reduce = faultCounts{o.Crashes, o.Drops, o.Dups}, o.Expect, p.isReducible()
 	run, err := p.start(s.runOptions)
@@ -179,7 +184,7 @@ func (s *search) addSuccessor(from int32, succ *successor) {
 		return
 	}
 	for _, a := range succ.answers {
-		s.answers.add(a)
+		s.addAnswer(a)
 	}
 	to, known := s.seen[succ.fingerprint]
 	if succ.failed || !known {

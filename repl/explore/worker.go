@@ -44,7 +44,7 @@ type successor struct {
 	checked     bool         // false if another worker claimed the state first
 	failed      bool         // the violation is not a property of the fingerprint
 	then        []transition // the independent transitions taken after by
-	answers     []answer     // the results that the search has not recorded yet
+	answers     []newAnswer  // the results that the search has not recorded yet
 	omitted     int32        // see enginehook.Engine.Omitted
 	needsProbes bool         // see search.needsProbes
 	violation   string

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"conclave/internal/engineapi/errcode"
+	"conclave/repl/internal/compareconfig"
 	"conclave/repl/internal/unexplorable"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
@@ -46,7 +47,7 @@ func (an analyzer) explore(call *stmt.Call, st lang.Explore) *Error {
 		return err
 	}
 	st.File = name
-	found := an.config.Explore(st, src, an.config, an.cancelled)
+	found := an.config.Explore(st, src, an.configFor(call), an.cancelled)
 	var syntaxErr *lang.Error
 	switch {
 	case len(found.Errors) > 0 && errors.As(found.Errors[0], &syntaxErr):
@@ -55,6 +56,7 @@ func (an analyzer) explore(call *stmt.Call, st lang.Explore) *Error {
 		return errs.New(errcode.Limit, "%s.", found.Errors[0])
 	}
 	call.Result.Text = found.Text
+	an.warnOfUnused(call, Script{name, stmts}, nil)
 	if found.Wrong != "" {
 		return errs.New(errcode.Anomaly, "%s.", found.Wrong)
 	}
@@ -119,10 +121,11 @@ func (an analyzer) compare(call *stmt.Call, st lang.Compare) *Error {
 	if err := refuseEnlist("COMPARE", path, stmts); err != nil {
 		return err
 	}
-	rows, text := an.config.Compare(Script{path, stmts}, st.Under, an.config, an.cancelled)
+	rows, text := an.config.Compare(Script{path, stmts}, st.Under, an.configFor(call), an.cancelled)
 	if an.cancelled() {
 		return interruptedFile(path)
 	}
 	call.Result.Rows, call.Result.Text = rows, text
+	an.warnOfUnused(call, Script{path, stmts}, compareconfig.Names(st.Under, stmts))
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/userfile"
+	"conclave/internal/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
@@ -86,6 +87,8 @@ type Config struct {
 
 	practice *practice         // the latest start or end of an exercise, or nil
 	tuning   enginehook.Tuning // of each cluster; only tests set it
+
+	handleLimit func(verdict.Limit) // see hooks.WithLimitHandler
 }
 
 // defaultTopology returns the topology of a CLUSTER without arguments.

@@ -139,7 +139,7 @@ func onJobs[S lang.Stmt](run func(*background.Runner, *stmt.Call, S) *Error) bin
 
 func onAnalyzer[S lang.Stmt](run func(analyzer, *stmt.Call, S) *Error) binding {
 	return on(func(s *Sessions, call *callState, st S) *Error {
-		return run(analyzer{s.config, s.settings, s.origin.Topology, s.cancelled}, call.shared(), st)
+		return run(analyzer{s.config, s.chosenSettings(), s.origin.Topology, s.cancelled}, call.shared(), st)
 	})
 }
 

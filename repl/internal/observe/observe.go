@@ -16,6 +16,8 @@ const WholeTrace = hooktype.WholeTrace
 
 // Hooks are the functions that a Runner calls. All but Collect may be nil.
 type Hooks struct {
+	// Next is called with each statement that is about to run, before Collect or Before.
+	Next func(lang.Stmt)
 	// Collect is called before a statement that discards the cluster, and after the last statement.
 	Collect func()
 	// Before is called before every other statement.
@@ -57,6 +59,9 @@ func (r *Runner) Run(file string, stmts []lang.Statement) {
 }
 
 func (r *Runner) before(st lang.Stmt) {
+	if r.hooks.Next != nil {
+		r.hooks.Next(st)
+	}
 	if discardsCluster(st) {
 		r.hooks.Collect()
 	} else if r.hooks.Before != nil {

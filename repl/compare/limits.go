@@ -1,0 +1,234 @@
+package compare
+
+import (
+	"slices"
+	"strings"
+
+	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/verdict"
+	"conclave/internal/verdict/checklimit"
+	"conclave/repl/internal/trait"
+	"conclave/repl/internal/transient"
+	"conclave/repl/lang"
+	"conclave/repl/result"
+	"conclave/repl/session"
+)
+
+// This file finds the limits of a comparison: the configurations that the script has overridden, the
+// statements that failed or never ran, and what the column check could not see.
+
+// limitsOf returns the limits of the runs of the named script, overrides first. A limit that several
+// runs share is returned once.
+func limitsOf(runs []*run, file string) []verdict.Limit {
+	var groups []*verdict.InRows
+	bySubject := map[string]*verdict.InRows{}
+	shared := sharedFailures(runs)
+	for _, r := range runs {
+		for _, limit := range append(r.failureLimits(shared, file), r.limits...) {
+			group := bySubject[subjectOf(limit)]
+			if group == nil {
+				group = &verdict.InRows{Limit: limit}
+				bySubject[subjectOf(limit)] = group
+				groups = append(groups, group)
+			}
+			if first, is := group.Limit.(verdict.FailedStatement); is && limit != group.Limit {
+				first.CauseRow = group.Rows[0]
+				group.Limit = first
+			}
+			if !slices.Contains(group.Rows, r.name) {
+				group.Rows = append(group.Rows, r.name)
+			}
+		}
+	}
+	limits := overrideLimits(runs, file)
+	for _, group := range groups {
+		if len(group.Rows) == len(runs) {
+			limits = append(limits, group.Limit)
+		} else {
+			limits = append(limits, *group)
+		}
+	}
+	return limits
+}
+
+// subjectOf returns a key that the same limit has in all runs. It omits the cause of an error, in which
+// timestamps differ.
+func subjectOf(limit verdict.Limit) string {
+	if failed, is := limit.(verdict.FailedStatement); is {
+		failed.Error.Cause = ""
+		return failed.Message()
+	}
+	return limit.Message()
+}
+
+// overrideLimits returns a limit for each statement that has overridden configurations.
+func overrideLimits(runs []*run, file string) (limits []verdict.Limit) {
+	type override struct {
+		assignment
+		setting   string
+		isPartial bool
+	}
+	var distinct []override
+	rows := map[override][]string{}
+	for _, r := range runs {
+		for _, a := range r.setting.used {
+			if a.value == r.setting.configured {
+				continue
+			}
+			o := override{a, r.setting.name, len(r.setting.used) > 1}
+			if rows[o] == nil {
+				distinct = append(distinct, o)
+			}
+			rows[o] = append(rows[o], r.name)
+		}
+	}
+	for _, o := range distinct {
+		limits = append(limits, verdict.OverriddenRows{
+			By: o.by.in(file), Rows: rows[o], Setting: o.setting, Value: o.value, IsPartial: o.isPartial,
+		})
+	}
+	return limits
+}
+
+// collectPending records the scheduled statements that the current cluster will never run.
+func (r *run) collectPending() {
+	if pending := sessionhook.Sessions.PendingTimers(r.sessions); len(pending) > 0 {
+		r.limits = append(r.limits, verdict.PendingStatement{
+			Statement: pending[0].Statement, Due: pending[0].Time, NumMore: len(pending) - 1,
+		})
+	}
+}
+
+// collectCheckLimits records what the column check cannot show of the current cluster.
+func (r *run) collectCheckLimits() {
+	c := r.sessions.Cluster()
+	r.limits = append(r.limits, checklimit.Of(c)...)
+	// A violation that a statement has returned is either expected, or reported as its failure.
+	if !r.hasInvariantError {
+		r.limits = append(r.limits, checklimit.ViolatedInvariants(c)...)
+	}
+	r.hasInvariantError = r.hasInvariantError && r.isGoingBack
+}
+
+// failure is the error of a statement.
+type failure struct {
+	location
+	err          *session.Error
+	anomalies    []result.Anomaly
+	isBackground bool // no EXPECT can refer to it
+	mayBeFinding bool
+}
+
+// recordFailure records the error of a result, unless it does not bear on the table. resp is nil if
+// the statement's results are not compared.
+func (r *run) recordFailure(res *session.Result, resp *response) {
+	r.hasInvariantError = r.hasInvariantError || res.Error.Code == errcode.Invariant
+	switch {
+	case !affectsTable(res.Stmt):
+	case resp != nil && resp.column != "" && transient.Is(res.Error.Code): // the table counts it
+	case res.Error.Code == errcode.TxnAborted: // it follows from an earlier error
+	case res.By == result.ByService && res.Error.Code != errcode.Invariant: // the service handles it
+	default:
+		r.failures = append(r.failures, failure{
+			location: locationOf(res), err: res.Error, anomalies: res.Anomalies,
+			isBackground: res.By == result.ByAfter || res.By == result.ByService,
+			mayBeFinding: mayBeFinding(res.Error.Code, resp != nil),
+		})
+	}
+}
+
+// mayBeFinding reports whether an error that only some runs have is a finding of the comparison, and not
+// a limit. isCompared means that the notes on differences cover the statement.
+func mayBeFinding(code string, isCompared bool) bool {
+	switch code {
+	// The column check would hide a violation, and a statement that gets BUSY has not run at all.
+	case errcode.Invariant, errcode.Anomaly, errcode.Busy:
+		return false
+	// There was nothing to do, as for a RECOVER after a crash point that the protocol does not have.
+	case errcode.NodeUp, errcode.NodeDown, errcode.NoSuchTxn, errcode.NoSuchMessage:
+		return true
+	}
+	return isCompared
+}
+
+// affectsTable reports whether a statement changes the run or judges it. Expectations are not checked.
+func affectsTable(st lang.Stmt) bool {
+	switch st.(type) {
+	case lang.Source, lang.Lesson, lang.Check, lang.Invalid:
+		return true
+	}
+	return !lang.RowOf(st).Does.Has(trait.Inspects | trait.Expects)
+}
+
+// dropExpectedFailures removes the errors that an EXPECT has matched. It is called after the last statement.
+func (r *run) dropExpectedFailures() {
+	type key struct {
+		file string
+		line int
+		code string
+	}
+	unmatched := map[key][]string{}
+	for _, f := range slices.Concat(r.sessions.Failures(), r.sessions.Pending()) {
+		k := key{f.File, f.Line, f.Code}
+		unmatched[k] = append(unmatched[k], f.Message)
+	}
+	r.failures = slices.DeleteFunc(r.failures, func(f failure) bool {
+		// The sessions may add advice to the error's message.
+		isSame := func(message string) bool { return strings.HasPrefix(message, f.err.Message) }
+		return !f.isBackground && !slices.ContainsFunc(unmatched[key{f.file, f.line, f.err.Code}], isSame)
+	})
+}
+
+// sharedFailures returns the statements that have failed in all runs.
+func sharedFailures(runs []*run) (shared map[location]bool) {
+	for i, r := range runs {
+		next := map[location]bool{}
+		for _, f := range r.failures {
+			next[f.location] = i == 0 || shared[f.location]
+		}
+		shared = next
+	}
+	return shared
+}
+
+// failureLimits returns a limit for the run's first failure with each error code.
+func (r *run) failureLimits(shared map[location]bool, file string) (limits []verdict.Limit) {
+	var firsts []failure
+	counts := map[string]int{}
+	for _, f := range r.failures {
+		if (f.mayBeFinding && !shared[f.location]) || r.showsAll(f.anomalies) {
+			continue
+		}
+		if counts[f.err.Code] == 0 {
+			firsts = append(firsts, f)
+		}
+		counts[f.err.Code]++
+	}
+	for _, f := range firsts {
+		limits = append(limits, verdict.FailedStatement{
+			Statement: f.in(file), Error: f.summary(), NumMore: counts[f.err.Code] - 1,
+		})
+	}
+	return limits
+}
+
+// summary returns the error. That of a CHECK only names the anomalies, as the column check does.
+func (f failure) summary() verdict.StatementError {
+	if len(f.anomalies) == 0 {
+		return verdict.NewStatementError(f.err.Code, f.err.Message)
+	}
+	var names []string
+	for _, a := range f.anomalies {
+		if !slices.Contains(names, a.Name) {
+			names = append(names, a.Name)
+		}
+	}
+	return verdict.StatementError{Code: f.err.Code, Cause: strings.Join(names, ", ")}
+}
+
+// showsAll reports whether there are anomalies, and the column check has all of them.
+func (r *run) showsAll(anomalies []result.Anomaly) bool {
+	isMissing := func(a result.Anomaly) bool { return !slices.Contains(r.anomalies, a.Name) }
+	return len(anomalies) > 0 && !slices.ContainsFunc(anomalies, isMissing)
+}

@@ -1,0 +1,75 @@
+package compare_test
+
+import (
+	"strings"
+	"testing"
+)
+
+const (
+	skew = "MSET ann 1 zoe 1\na: BEGIN; GET zoe\nb: BEGIN; GET ann; PUT zoe 0; COMMIT\na: PUT ann 0; COMMIT\n"
+	sum  = "MSET bob 5 zoe 5\nINVARIANT m SUM KEYS bob zoe = 10\n"
+)
+
+func TestComparisonStatesItsLimit(t *testing.T) {
+	const protocols, levels = "none two-phase", "snapshot serializable"
+	// want is a part of the only warning, or "" for none.
+	for _, c := range []struct{ names, src, want string }{
+		{"", "SET protocol none\nPUT a 1",
+			"SET protocol none in line 1 overrides two-phase and three-phase: those rows ran with protocol none"},
+		{protocols, "PUT a 1; SET protocol none; PUT a 2", "that row ran partly with"},
+		{protocols, "AFTER 20ms SET protocol none; LOAD read FOR 50ms", "that row ran partly with"},
+		{levels, "SET dialect postgres\n" + skew, "overrides snapshot and serializable: those rows ran with isolation read"},
+		{levels, "a: BEGIN SNAPSHOT; GET a; COMMIT", "a's BEGIN SNAPSHOT in line 1 overrides serializable"},
+		{levels, "BEGIN; SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", "overrides snapshot"},
+		{"locking", "BEGIN OPTIMISTIC", "overrides locking"},
+		{"replicated", "CLUSTER REPLICAS 1; PUT a 1", "overrides replicated"},
+		{"read-committed ordered wait-die hlc replicated", "CLUSTER NODES 4; PUT a 1", ""},
+		{protocols, transfer + "SET protocol none; a: COMMIT", ""},
+		{protocols, "SET protocol none; BACK; PUT a 1", ""},
+
+		{levels, skew, ""},
+		{levels, skew + "CHECK SERIALIZABLE", "in the row snapshot, CHECK SERIALIZABLE in line 5 failed with ANOMALY: G2-item"},
+		{levels, skew + "CHECK SERIALIZABLE => CHECK ANOMALY G2-item", ""},
+		{protocols, transfer + "PUT zoe 2; a: COMMIT; CHECK", ""},
+		{protocols, sum + "PUT bob 1", "warning: PUT bob 1 in line 3 failed with INVARIANT"},
+		{protocols, sum + "PUT bob 1 => ERROR INVARIANT", ""},
+		{levels, sum + "WHEN w PREFIX o/ DO INCR bob\nPUT o/1 1", "INVARIANT"},
+		{protocols, "KILL n7 => ERROR NO_SUCH_NODE; KILL n8; KILL n9; RESET", "KILL n8 in line 1, like 1 later statement,"},
+		{protocols, transfer + "KILL n1 AT votes.in; a: COMMIT; RECOVER n1", ""},
+		{"optimistic pessimistic", transfer + "b: PUT kim 2; GET a", "in the row pessimistic, b's GET a in line 2 failed"},
+		{protocols, "KILL n3; GET zoe", "UNAVAILABLE"},
+		{"two-phase replicated", "KILL n3; GET zoe", ""},
+		{protocols, "GET a => 7; EXPLORE x.kv; COMPARE x.kv", ""},
+		{protocols, "AFTER 1s KILL n9; ADVANCE 2s", "KILL n9 in line 1 failed"},
+		{protocols, "AFTER 1s KILL n2; RESET", "KILL n2, scheduled for 1s, was still pending"},
+		{protocols, "AFTER 1s KILL n2; PUT a 1; BACK", "was still pending"},
+		{protocols, "AFTER 1s KILL n2; PUT a 1; BACK; ADVANCE 2s", ""},
+
+		{protocols, "PUT a 1; SET history off; SET history on; PUT a 2", "were not checked"},
+		{"none", "SET latency 1ms; BEGIN; PUT bob 1; PUT zoe 1; AFTER 500us KILL n3; COMMIT", "on n3"},
+		{"two-phase", sum + transfer + "KILL n1 AT decision.logged; a: COMMIT; RECOVER n1", "m does not hold"},
+	} {
+		_, notes := runCompare(t, c.src, strings.Fields(c.names)...)
+		first, _, _ := strings.Cut(notes, "\n")
+		numWarnings := strings.Count(notes, "warning: ")
+		if c.want == "" && numWarnings == 0 {
+			continue
+		}
+		if c.want == "" || numWarnings != 1 || !strings.Contains(first, c.want) {
+			t.Errorf("%s\nwant the warning %q in:\n%s", c.src, c.want, notes)
+		}
+	}
+}
+
+func TestOverriddenConfigurationIsNotBlamed(t *testing.T) {
+	const src = "SET protocol none\n" + transfer + "PUT zoe 2; a: COMMIT; KILL n1 AT votes.in; LOAD read FOR 1ms"
+	for names, want := range map[string]string{
+		"two-phase none":        "Under none, line 3 is a partial commit",
+		"two-phase three-phase": "In the row two-phase, line 3 is a partial commit",
+	} {
+		_, notes := runCompare(t, src, strings.Fields(names)...)
+		if !strings.Contains(notes, want) || strings.Contains(strings.ToLower(notes), "under two-phase") {
+			t.Errorf("%s: want %q, and no blame for two-phase:\n%s", names, want, notes)
+		}
+	}
+}

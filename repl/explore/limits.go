@@ -1,0 +1,126 @@
+package explore
+
+import (
+	"slices"
+
+	"conclave/internal/engineapi/errcode"
+	"conclave/internal/verdict"
+	"conclave/internal/verdict/checklimit"
+	"conclave/repl/internal/transient"
+	"conclave/repl/lang"
+)
+
+// This file finds the limits of a search without a violation: the parts of the script about which its
+// verdict says less than it seems to.
+
+// verdictLimits returns the limits of the search. A violation has none, because its counterexample proves it.
+func (s *search) verdictLimits() []verdict.Limit {
+	if s.violation != "" {
+		return nil
+	}
+	limits := s.program.setupLimits()
+	for i := range s.program.threads {
+		limits = append(limits, s.failureLimits(i)...)
+	}
+	for _, limit := range s.terminalLimits {
+		limits = append(limits, verdict.InTerminalState{Limit: limit})
+	}
+	return limits
+}
+
+// checkLimits returns the limits of the check of a terminal state. It returns none while a node that the
+// search has crashed is down, because the search also checks the states after its recovery.
+func (run *runner) checkLimits() []verdict.Limit {
+	live := run.cluster.LiveNodes()
+	if slices.ContainsFunc(run.crashed, func(node string) bool { return !slices.Contains(live, node) }) {
+		return nil
+	}
+	return append(checklimit.Of(run.cluster), checklimit.ViolatedInvariants(run.cluster)...)
+}
+
+// setupLimits returns a limit if the setup has an explicit transaction. Autocommit statements only
+// provide the initial data.
+func (p *Program) setupLimits() []verdict.Limit {
+	var txns []verdict.SetupTransaction
+	var begin *lang.Statement
+	for i, st := range p.setup {
+		switch st.Node.(type) {
+		case lang.Begin:
+			begin = &p.setup[i]
+		case lang.Commit, lang.Rollback, lang.Prepare:
+			if begin != nil {
+				txns = append(txns, verdict.SetupTransaction{
+					End: lang.Keyword(st.Node), FirstLine: begin.Pos.Line, LastLine: st.Pos.Line,
+				})
+			}
+			begin = nil
+		}
+	}
+	if len(txns) == 0 {
+		return nil
+	}
+	txns[0].NumMore = len(txns) - 1
+	return []verdict.Limit{txns[0]}
+}
+
+// failureLimits returns a limit for each statement of a thread that never succeeds, unless the script
+// expects its error, or the error follows from an earlier one.
+func (s *search) failureLimits(thread int) (limits []verdict.Limit) {
+	t := s.program.threads[thread]
+	hasEarlierFailure := false
+	for i := range t.stmts {
+		st := &t.stmts[i]
+		errs, mayNotComplete := s.onlyErrors(thread, i)
+		if len(errs) == 0 {
+			continue
+		}
+		// A fault can make any statement fail, so an error that needs none is the one to report.
+		causes := slices.DeleteFunc(slices.Clone(errs), func(e verdict.StatementError) bool { return transient.Is(e.Code) })
+		if len(causes) == 0 {
+			causes = errs
+		}
+		isExpected := slices.ContainsFunc(causes, func(e verdict.StatementError) bool {
+			return s.program.expectations.allowsError(st.Pos, e.Code)
+		})
+		isConsequence := hasEarlierFailure && slices.ContainsFunc(causes, func(e verdict.StatementError) bool {
+			return e.Code == errcode.TxnAborted
+		})
+		// A failure takes fewer transitions than a success, so a search that ends early finds it first.
+		isPartial := s.full || s.stopped
+		maySucceedLater := isPartial && !isInStatement(causes[0].Code)
+		hasEarlierFailure = true
+		if isExpected || isConsequence || maySucceedLater {
+			continue
+		}
+		limits = append(limits, verdict.AlwaysFails{
+			Statement: verdict.Statement{Session: t.session, Text: st.Canonical(), Line: st.Pos.Line},
+			Error:     causes[0], HasOtherErrors: len(errs) > 1, MayNotComplete: mayNotComplete,
+			IsSearchPartial: isPartial,
+		})
+	}
+	return limits
+}
+
+// isInStatement reports whether the errors with this code concern the text of a statement or the names in it.
+func isInStatement(code string) bool {
+	switch code {
+	case errcode.Syntax, errcode.Unsupported, errcode.Type, errcode.NoSuchTable, errcode.NoSuchColumn,
+		errcode.NoSuchNode, errcode.NoSuchPoint:
+		return true
+	}
+	return false
+}
+
+// onlyErrors returns the possible errors of a statement, or nil if it can succeed.
+func (s *search) onlyErrors(thread, index int) (errs []verdict.StatementError, mayNotComplete bool) {
+	for _, text := range s.answers[thread][index] {
+		if err, isError := s.errors[answer{thread, index, text}]; isError {
+			errs = append(errs, err)
+		} else if lacksResult(text) {
+			mayNotComplete = true
+		} else {
+			return nil, false
+		}
+	}
+	return errs, mayNotComplete
+}

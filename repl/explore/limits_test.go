@@ -1,0 +1,70 @@
+package explore
+
+import (
+	"strings"
+	"testing"
+)
+
+const (
+	writtenSkew = "MSET ann 1 zoe 1\na: BEGIN; GET zoe\nb: BEGIN; GET ann; PUT zoe 0; COMMIT\na: PUT ann 0; COMMIT\n"
+	mainPair    = "BEGIN; PUT bob 1; PUT zoe 1"
+)
+
+func TestScriptCannotHideAViolation(t *testing.T) {
+	for _, c := range []struct {
+		script  string
+		crashes int
+		want    string // the name of the anomaly, or ""
+	}{
+		{"SET history off\nSET protocol none\n" + mainPair + "; COMMIT", 1, "atomicity"},
+		{"SET history 1\n" + writtenSkew + "CHECK SERIALIZABLE", 0, "G2-item"},
+		{writtenSkew + "CHECK SERIALIZABLE\nCHECK", 0, "G2-item"},
+		{writtenSkew + "CHECK SERIALIZABLE => CHECK PASS\nCHECK SNAPSHOT\nCHECK", 0, "G2-item"},
+		{writtenSkew + "CHECK\nCHECK SERIALIZABLE => CHECK ANOMALY G2-item", 0, "G2-item"},
+		{writtenSkew + "CHECK SERIALIZABLE => CHECK ANOMALY G2-item\nCHECK", 0, ""},
+		{writtenSkew + "CHECK SERIALIZABLE\nSAY x\nEXPECT ERROR ANOMALY\nCHECK", 0, ""},
+	} {
+		r := mustExplore(t, c.script, Options{Crashes: c.crashes})
+		if name, _, _ := strings.Cut(r.Wrong, ":"); name != c.want {
+			t.Errorf("%s\ngot the violation %q, want %q", c.script, r.Wrong, c.want)
+		} else if failure := firstFailure(t, r.Script, nil); !strings.Contains(failure, c.want) {
+			t.Errorf("the counterexample fails with %q, want %s:\n%s", failure, c.want, r.Script)
+		}
+	}
+}
+
+func TestVerdictStatesItsLimit(t *testing.T) {
+	const update = "UPDATE nosuch SET n = 1"
+	for _, c := range []struct {
+		script string
+		o      Options
+		want   string // a part of the only warning, or "" for none
+	}{
+		{"a: " + update + ";", Options{}, "a's " + update + " in line 1 fails in every order, with NO_SUCH_TABLE: "},
+		{"a: " + update + " => OK | ERROR UNAVAILABLE", Options{Crashes: 1}, "with NO_SUCH_TABLE"},
+		{"a: " + update + ";\nb: PUT zoe 1; PUT kim 1", Options{States: 20}, "in every order tried"},
+		{"SET dialect postgres\na: BEGIN; " + update + "; GET bob; COMMIT", Options{}, "NO_SUCH_TABLE"},
+		{"a: RECOVER n1", Options{}, "with NODE_UP"},
+		{"a: " + update + " => ERROR NO_SUCH_TABLE", Options{}, ""},
+		{"a: CPUT bob 1 2\nb: PUT bob 1", Options{}, ""},
+		{"PUT bob CONFLICT\na: GET bob", Options{}, ""},
+
+		{"SET protocol none\n" + mainPair + "; COMMIT\na: GET bob", Options{Crashes: 1},
+			"main's BEGIN to COMMIT in line 2 ran once, as set-up"},
+		{"BEGIN\nROLLBACK\nBEGIN; COMMIT\na: GET bob", Options{}, "ROLLBACK in lines 1 to 2 and 1 more transaction ran"},
+		{"MSET bob 1 zoe 1\na: GET bob", Options{}, ""},
+		{mainPair + "; COMMIT", Options{Crashes: 1}, ""},
+
+		{"MSET bob 5 zoe 5\nINVARIANT m SUM KEYS bob zoe = 10\na: " + mainPair +
+			"; KILL n1 AT decision.logged; COMMIT => ERROR OUTCOME_UNKNOWN\na: RECOVER n1", Options{}, "m does not hold"},
+	} {
+		text := strings.Join(strings.Fields(mustExplore(t, c.script, c.o).Text()), " ")
+		warnings := strings.Split(text, "warning: ")[1:]
+		if c.want == "" && len(warnings) == 0 {
+			continue
+		}
+		if c.want == "" || len(warnings) != 1 || !strings.Contains(warnings[0], c.want) {
+			t.Errorf("%s\nwant the warning %q in: %s", c.script, c.want, text)
+		}
+	}
+}

@@ -1,0 +1,178 @@
+package session
+
+import (
+	"slices"
+
+	"conclave/engine"
+	"conclave/internal/course/syllabus"
+	"conclave/internal/verdict"
+	"conclave/repl/internal/compareconfig"
+	"conclave/repl/internal/warning"
+	"conclave/repl/lang"
+	"conclave/repl/session/internal/settings"
+	"conclave/repl/session/internal/stmt"
+)
+
+// This file turns the limits of a verdict of EXPLORE or COMPARE into warnings. Only the sessions know
+// one of them: that the user has configured the current cluster, on which the script does not run.
+
+// WithLimitHandler returns a configuration with which EXPLORE and COMPARE pass the limits of their
+// verdict to handle. Without a handler, the limits are part of their text.
+func (hooks) WithLimitHandler(config Config, handle func(verdict.Limit)) Config {
+	config.handleLimit = handle
+	return config
+}
+
+// LimitHandler returns the function that was given to WithLimitHandler, or nil.
+func (hooks) LimitHandler(config Config) func(verdict.Limit) { return config.handleLimit }
+
+// PendingTimers returns the statements that AFTER has scheduled and not yet run, sorted by time.
+func (hooks) PendingTimers(s *Sessions) []*Timed { return s.timers.Pending() }
+
+// configFor returns the configuration for a checker whose limits become warnings of call.
+func (an analyzer) configFor(call *stmt.Call) Config {
+	return hooks{}.WithLimitHandler(an.config, func(limit verdict.Limit) { call.Warn(warning.ForLimit(limit)) })
+}
+
+// chosenSettings returns the settings without the gc that a large data folder turns on by itself.
+func (s *Sessions) chosenSettings() settings.Settings {
+	chosen := s.settings
+	if s.dir != nil && !s.dir.gc.isExplicit {
+		chosen.GC = false
+	}
+	return chosen
+}
+
+// warnOfUnused names the user's SETs and CLUSTER, except those that the script or the configurations
+// of COMPARE replace anyway.
+func (an analyzer) warnOfUnused(call *stmt.Call, script Script, configurations []string) {
+	own := scriptSettings{readFile: an.config.ReadFile, sets: map[string]bool{}, visited: map[string]bool{}}
+	own.add(script, 0)
+	for _, name := range configurations {
+		setting, _ := compareconfig.Setting(name)
+		own.sets[setting] = true
+	}
+	unused := append(an.unusedCluster(&own), an.unusedSets(&own)...)
+	if len(unused) > 0 && !own.startsLesson {
+		call.Warn(warning.ForLimit(verdict.UnusedSettings{Checker: lang.Keyword(call.Result.Stmt), Statements: unused}))
+	}
+}
+
+// unusedSets returns the SET statements for the settings that only the user has changed.
+func (an analyzer) unusedSets(own *scriptSettings) (unused []string) {
+	initial, chosen := an.config.defaultSettings(), an.settings
+	// These two follow from the CLUSTER statement.
+	chosen.ClusterLatency = nil
+	chosen.UseSites(false)
+	// The retention limits only bound the memory of the current run.
+	chosen.History = initial.History
+	chosen.Journal = initial.Journal
+	chosen.Trace = initial.Trace
+
+	// The dialect comes first, so that the level and the mode that it implies are not listed.
+	var changes []lang.Statement
+	if chosen.Dialect != initial.Dialect {
+		changes = settings.Statement("dialect", string(chosen.Dialect))
+		initial.Apply(changes[0].Node.(lang.Set))
+	}
+	for _, st := range append(changes, settings.Diff(initial, chosen)...) {
+		if !own.sets[st.Node.(lang.Set).Name] {
+			unused = append(unused, st.Canonical())
+		}
+	}
+	return unused
+}
+
+// unusedCluster returns a CLUSTER statement with the arguments that only the user has changed, or nil.
+func (an analyzer) unusedCluster(own *scriptSettings) []string {
+	if own.hasCluster || an.config.Connect != nil {
+		return nil
+	}
+	initial, chosen := an.config.defaultTopology(), an.topology
+	st := layoutChange(initial, chosen)
+	if replicas := max(chosen.Replicas, 1); replicas != max(initial.Replicas, 1) && !own.sets[compareconfig.Replicas] {
+		st.HasReplicas, st.Replicas = true, lang.N(int64(replicas))
+	}
+	if chosen.Seed != initial.Seed {
+		st.HasSeed, st.Seed = true, lang.N(int64(chosen.Seed))
+	}
+	if l := an.settings.ClusterLatency; l != nil && l.Max > 0 && !own.sets["latency"] {
+		st.HasLatency = true
+		st.Latency = lang.Latency{Min: lang.D(l.Min), HasMax: l.Min != l.Max, Max: lang.D(l.Max)}
+	}
+	if text := lang.Canonical(st); text != lang.Canonical(lang.Cluster{}) {
+		return []string{text}
+	}
+	return nil
+}
+
+// layoutChange returns the CLUSTER that turns the nodes and ranges of from into those of to.
+func layoutChange(from, to settings.Topology) (st lang.Cluster) {
+	if to.Sites != nil {
+		if lang.Canonical(lang.Cluster{Sites: to.Sites}) != lang.Canonical(lang.Cluster{Sites: from.Sites}) {
+			st.Sites = to.Sites
+		}
+		return st
+	}
+	if to.Nodes != from.Nodes || from.Sites != nil {
+		st.HasNodes, st.Nodes = true, lang.N(int64(to.Nodes))
+	}
+	if to.OneRange {
+		st.HasRanges, st.Ranges = true, lang.N(1)
+	}
+	implied := from.With(st).Splits
+	if implied == nil {
+		implied = engine.EvenSplits(to.Nodes)
+	}
+	if !slices.Equal(to.Splits, implied) {
+		st.Split = to.Splits
+	}
+	return st
+}
+
+// scriptSettings is what a script configures, with the files that it sources.
+type scriptSettings struct {
+	sets         map[string]bool // by the name of the setting
+	hasCluster   bool
+	startsLesson bool // a lesson replaces the cluster and every setting
+
+	readFile func(path string) ([]byte, error)
+	visited  map[string]bool // by path
+}
+
+func (own *scriptSettings) add(script Script, depth int) {
+	for _, st := range script.Stmts {
+		switch st := st.Node.(type) {
+		case lang.Quit:
+			return
+		case lang.Set:
+			for _, name := range compareconfig.SetBy(st) {
+				own.sets[name] = true
+			}
+		case lang.Latency:
+			own.sets["latency"] = true
+		case lang.Cluster:
+			own.hasCluster = true
+			own.sets["latency"] = own.sets["latency"] || st.HasLatency
+		case lang.Lesson:
+			own.startsLesson = own.startsLesson || !syllabus.IsList(st.Name)
+		case lang.Source:
+			own.addFile(stmt.Path(Place{File: script.File}, st.File), depth+1)
+		}
+	}
+}
+
+// addFile adds a sourced file. A file that cannot run configures nothing, and the checker reports it.
+func (own *scriptSettings) addFile(path string, depth int) {
+	if own.visited[path] || depth > maxDepth {
+		return
+	}
+	own.visited[path] = true
+	src, err := own.readFile(path)
+	if err != nil {
+		return
+	}
+	if stmts, syntaxErrs := lang.ParseFile(path, src); len(syntaxErrs) == 0 {
+		own.add(Script{path, stmts}, depth)
+	}
+}
