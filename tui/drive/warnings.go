@@ -27,10 +27,9 @@ type shownWarning struct{ statement, message string }
 
 // add keeps the warnings of a result. It copies the list, which undo entries share.
 func (l *warningLog) add(r *session.Result) {
-	const maxShown = 3
 	for _, w := range r.Warnings {
 		all := append(slices.Clip(l.latest), shownWarning{r.Statement, lang.Escape(w.Message)})
-		l.latest = lastN(all, maxShown)
+		l.latest = lastN(all, detail.MaxWarnings)
 		l.numEarlier += len(all) - len(l.latest)
 	}
 }
@@ -40,7 +39,7 @@ func (d *Driver) trackWarnings(r *session.Result) {
 	if isBackOrNewCluster(r) {
 		d.warnings = warningLog{}
 	}
-	if !isScheduleAnalysis(r) {
+	if !isScheduleAnalysis(r) && !detail.HasWarningsInReport(r) {
 		d.warnings.add(r)
 	}
 	d.fix = prompt.FixAfter(d.fix, r)

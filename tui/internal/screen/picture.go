@@ -185,7 +185,9 @@ func (p *painter) tableLines(r *result.Result, w int) []displayLine {
 func ResultLines(r *result.Result, width int) []string {
 	plain := *r
 	plain.Notes = nil
-	plain.Warnings = nil
+	if !detail.HasWarningsInReport(r) {
+		plain.Warnings = nil
+	}
 	plain.By = ""
 	plain.Resumed = false
 	t := repl.Text{Width: func() int { return width }}

@@ -11,6 +11,7 @@ import (
 	"conclave/internal/sessionapi/play"
 	"conclave/internal/sessionapi/traffic"
 	"conclave/repl/diagram"
+	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/schedule"
 	"conclave/tui/canvas"
@@ -413,5 +414,15 @@ func TestClickMissesWhatIsNotDrawn(t *testing.T) {
 		}
 		checkRule(t, "rows with a message and with an offer, after "+c.feature,
 			fmt.Sprint(messages, offers), c.want)
+	}
+}
+
+func TestReportHasTheWarningsThatDoNotFitBelowIt(t *testing.T) {
+	r := &result.Result{Stmt: lang.Compare{}, Status: result.OK, Rows: result.NewTable("protocol", "check")}
+	for n := 1; n <= 4; n++ {
+		r.Warnings = append(r.Warnings, result.Warning{Message: "a limit"})
+		if lines := ResultLines(r, 80); strings.Contains(lines[0], "a limit") != (n == 4) {
+			t.Errorf("with %d warnings: %q", n, lines)
+		}
 	}
 }
