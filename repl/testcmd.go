@@ -177,17 +177,16 @@ func (o *jsonWriter) testFailure(f *testFailure) {
 // testScript runs a script within the time limit. It returns its first failure, or nil, and its warnings.
 func (r *runner) testScript(path string) (*testFailure, []placedWarning) {
 	var timedOut atomic.Bool
-	var warnings []placedWarning
-	collect := func(res *session.Result) { warnings = append(warnings, warningsOf(res)...) }
+	warnings := &testWarnings{isReported: map[violationSource]bool{}}
 	if r.opts.Timeout == 0 {
-		failure := r.firstFailure(path, &timedOut, collect)
-		return failure, warnings
+		failure := r.firstFailure(path, &timedOut, warnings)
+		return failure, warnings.list
 	}
 	done := make(chan *testFailure, 1)
-	go func() { done <- r.firstFailure(path, &timedOut, collect) }()
+	go func() { done <- r.firstFailure(path, &timedOut, warnings) }()
 	select {
 	case failure := <-done:
-		return failure, warnings
+		return failure, warnings.list
 	case <-time.After(r.opts.Timeout):
 	}
 	timedOut.Store(true)
@@ -206,7 +205,7 @@ func (r *runner) testScript(path string) (*testFailure, []placedWarning) {
 }
 
 // firstFailure runs a script until it ends or timedOut is set, and returns its first failure.
-func (r *runner) firstFailure(path string, timedOut *atomic.Bool, emit func(*session.Result)) *testFailure {
+func (r *runner) firstFailure(path string, timedOut *atomic.Bool, warnings *testWarnings) *testFailure {
 	src, err := r.opts.readFile(path)
 	if err != nil {
 		return fileFailure(errcode.IO, paths.Cause(err).Error())
@@ -231,7 +230,10 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, emit func(*ses
 			sessionhook.Sessions.LeaveOut(sess, stmts[i:])
 			break
 		}
-		sess.Stream(st, session.Place{File: path}, emit)
+		sess.Stream(st, session.Place{File: path}, warnings.addResult)
+	}
+	if !sess.Halted() {
+		warnings.addPendingCheck(sess)
 	}
 	sess.End()
 	if all := sess.Failures(); len(all) > 0 {

@@ -58,14 +58,21 @@ func (s *Sessions) useCluster(cluster *engine.Cluster, topology settings.Topolog
 	if s.config.tuning != (enginehook.Tuning{}) {
 		enginehook.Engine.Tune(cluster, s.config.tuning)
 	}
-	cluster.LimitHistory(s.settings.History.Max())
 	s.cluster = cluster
+	s.limitHistory(s.settings.History.Max())
 	s.origin = origin{journal.Base{Settings: s.settings, Topology: topology},
 		s.journal.ID(s.runningEntry)}
 	s.open(clusterStore{cluster})
 	if s.journal.Dropped && s.settings.Journal != settings.KeepNone {
 		base := s.origin.Base
 		s.journal = journal.Journal{Base: &base} // a new cluster can start a new journal
+	}
+}
+
+// limitHistory bounds the history to a number of transactions, unless all of it must be kept. 0 is unlimited.
+func (s *Sessions) limitHistory(txns int) {
+	if !s.config.keepsWholeHistory {
+		s.cluster.LimitHistory(txns)
 	}
 }
 
@@ -188,8 +195,10 @@ func handleSet(s *Sessions, call *callState, st lang.Set) *Error {
 	call.stateLimitsOfSet(s, st.Name, set)
 	s.cluster.SetKeepVersions(!set.GC)
 	s.cluster.SetHistory(set.History != settings.KeepNone)
-	s.cluster.LimitHistory(set.History.Max())
-	if set.Trace != s.settings.Trace {
+	s.limitHistory(set.History.Max())
+	// The grader reads the trace between statements, so AFTER must not shorten it during one.
+	mayHideEvents := s.script.sandboxed && isBackground(&call.Result)
+	if set.Trace != s.settings.Trace && !mayHideEvents {
 		s.cluster.LimitTrace(set.Trace)
 	}
 	s.settings = set

@@ -88,6 +88,8 @@ type Config struct {
 	practice *practice         // the latest start or end of an exercise, or nil
 	tuning   enginehook.Tuning // of each cluster; only tests set it
 
+	keepsWholeHistory bool // see hooks.WithWholeHistory
+
 	handleLimit func(verdict.Limit) // see hooks.WithLimitHandler
 }
 

@@ -184,7 +184,7 @@ func (l *loadRun) limitMemory() {
 	}
 	l.bounded = true
 	l.sessions.cluster.SetKeepVersions(false)
-	l.sessions.cluster.LimitHistory(cmp.Or(set.History.Max(), loadHistoryLimit))
+	l.sessions.limitHistory(cmp.Or(set.History.Max(), loadHistoryLimit))
 }
 
 // end stops the load, restores the retention settings, and returns the report.
@@ -195,7 +195,7 @@ func (l *loadRun) end() *load.Report {
 	s.settle(nil)
 	if l.bounded {
 		s.cluster.SetKeepVersions(!s.settings.GC)
-		s.cluster.LimitHistory(s.settings.History.Max())
+		s.limitHistory(s.settings.History.Max())
 		l.call.Note("old versions and history were dropped; a high SET history n keeps them")
 	}
 	return report

@@ -91,6 +91,9 @@ func (r *Rubric) scoreSheet(res Result) (*result.Table, string) {
 		if !res.Tasks[i].Passed {
 			fmt.Fprintf(&remarks, "Task %d: %s\n", i+1, res.Tasks[i].Output)
 		}
+		for _, message := range res.Tasks[i].Warnings {
+			fmt.Fprintf(&remarks, "Task %d: warning: %s\n", i+1, message)
+		}
 	}
 	t.Add(formatPoints(res.Score), formatPoints(r.MaxScore()), "total")
 	return t, remarks.String()

@@ -44,18 +44,21 @@ func (res Result) note() string {
 	if res.NumForced > 0 {
 		notes = append(notes, phrase.Count(res.NumForced, "forced refusal"))
 	}
+	if n := len(res.taskWarnings()); n > 0 {
+		notes = append(notes, phrase.Count(n, "warning"))
+	}
 	return strings.Join(notes, ", ")
 }
 
 func (res Result) bestOf() string { return fmt.Sprintf("the best of %d scripts", res.NumScripts) }
 
-// errorLines lists the errors of the submission, and then its forced refusals.
+// errorLines lists the errors of the submission, its forced refusals, and the warnings of the tasks.
 func (res Result) errorLines() []string {
 	lines := slices.Clone(res.Errors)
 	if more := res.NumErrors - len(res.Errors); more > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more", more))
 	}
-	return append(lines, res.Warnings...)
+	return slices.Concat(lines, res.Warnings, res.taskWarnings())
 }
 
 // table is the format for people.

@@ -14,6 +14,7 @@ import (
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/textfile"
+	"conclave/internal/verdict"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -54,6 +55,8 @@ type TaskResult struct {
 	Passed bool
 	Output string // why it failed, for the student: the rubric's hint, if it has one
 	Cause  string // the same for the author of the rubric: the expectation and its line
+	// Warnings says what a task that has passed could not see.
+	Warnings []string
 }
 
 // Limits on the text that a submission can put into its result.
@@ -101,7 +104,7 @@ func (r *Rubric) start(config session.Config) (a *attempt, err error) {
 	if len(r.patterns) > 0 || r.listsEvents {
 		a.log = &eventLog{txns: map[string]*loggedTxn{}}
 	}
-	a.sess, err = r.runSetup(config, a.log)
+	a.sess, err = r.runSetup(sessionhook.Sessions.WithWholeHistory(config), a.log)
 	return a, err
 }
 
@@ -281,10 +284,15 @@ func (a *attempt) runTask(t Task) TaskResult {
 				fail("the error is one that the saved run has forced.")
 			}
 			a.forced.forgetReplaced(r)
+			outcome.addLimitsOfCheck(r)
 			if !r.Resumed && r.By == "" && !lang.RowOf(r.Stmt).Does.Has(trait.KeepsLastResult) {
 				last = *r
 			}
 		})
+	}
+	forbidsEvent := func(st lang.Statement) bool { return a.rubric.kinds[st.Pos.Line] == kindNoEvent }
+	if slices.ContainsFunc(t.stmts, forbidsEvent) && a.log.hasGap {
+		outcome.addWarning(verdict.DroppedEvents{}.Message())
 	}
 	exceedsLimit := t.hasPatterns && (checks.steps > maxSteps || a.log.hasGap)
 	if !outcome.Passed && exceedsLimit {

@@ -225,8 +225,11 @@ func (run *SagaRun) jobDone() {
 		run.finish(run.call.Err)
 		return
 	}
-	if err := run.job.violation; err != nil {
-		limit := verdict.SagaViolation{Saga: lang.Quote(run.call.Name), ErrorMessage: errs.From(err).Message}
+	if run.job.violation != nil {
+		err := errs.From(run.job.violation)
+		limit := verdict.BackgroundViolation{
+			Saga: lang.Quote(run.call.Name), Error: verdict.NewStatementError(err.Code, err.Message),
+		}
 		r.warnings = append(r.warnings, warning.ForLimit(limit))
 	}
 	switch r.rememberSaga(run.call.Handle); {

@@ -110,6 +110,16 @@ func (q *Timers) Pending() []*Timed {
 	return all
 }
 
+// PendingCheck returns the first CHECK that has not run, or nil, and the place of its AFTER.
+func (q *Timers) PendingCheck() (*Timed, stmt.Place) {
+	for _, t := range q.Pending() {
+		if _, isCheck := t.parsed.(lang.Check); isCheck {
+			return t, t.place
+		}
+	}
+	return nil, stmt.Place{}
+}
+
 // Clear cancels the pending statements.
 func (q *Timers) Clear() { q.future, q.deferred = nil, nil }
 

@@ -1,0 +1,63 @@
+package repl
+
+import (
+	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/verdict"
+	"conclave/repl/internal/warning"
+	"conclave/repl/lang"
+	"conclave/repl/result"
+	"conclave/repl/session"
+)
+
+// testWarnings collects the warnings of one script of `conclave test`. That command prints no results,
+// so a violation in the background, which fails no script, becomes a warning too.
+type testWarnings struct {
+	list []placedWarning
+	// isReported keeps a service from adding a warning with each of its reactions.
+	isReported map[violationSource]bool
+}
+
+// violationSource is an AFTER or a WHEN, with the code of its error.
+type violationSource struct {
+	file          string
+	line          int
+	session, code string
+}
+
+// addResult adds the warnings of a result.
+func (w *testWarnings) addResult(res *session.Result) {
+	w.list = append(w.list, warningsOf(res)...)
+	if !isBackgroundViolation(res) {
+		return
+	}
+	source := violationSource{res.File, res.Line, res.Session, res.Error.Code}
+	if w.isReported[source] {
+		return
+	}
+	w.isReported[source] = true
+	limit := verdict.BackgroundViolation{
+		Statement: res.Statement,
+		Error:     verdict.NewStatementError(res.Error.Code, res.Error.Message),
+	}
+	w.list = append(w.list, placedWarning{warning.ForLimit(limit), res.File, res.Line})
+}
+
+// addPendingCheck adds a warning if the script has scheduled a CHECK that has not run.
+func (w *testWarnings) addPendingCheck(sess *session.Sessions) {
+	if check, at := sessionhook.Sessions.PendingCheck(sess); check != nil {
+		limit := verdict.PendingStatement{Statement: check.Statement, Due: check.Time}
+		w.list = append(w.list, placedWarning{warning.ForLimit(limit), at.File, at.Line})
+	}
+}
+
+// isBackgroundViolation reports whether AFTER or a service has violated an invariant, or run a CHECK that
+// did not pass.
+func isBackgroundViolation(res *session.Result) bool {
+	isBackground := res.By == result.ByAfter || res.By == result.ByService
+	if !isBackground || res.Error == nil {
+		return false
+	}
+	_, isCheck := res.Stmt.(lang.Check)
+	return isCheck || res.Error.Code == errcode.Invariant
+}
