@@ -16,16 +16,11 @@ func (r *runner) reportRecovery() {
 	if found := sessionhook.Sessions.Recovered(r.sess.Load()); found != "" {
 		r.printError("conclave: " + lang.Escape(found))
 	}
-	r.reportHeldGC()
 }
 
-// reportHeldGC prints to standard error which offset holds garbage collection back, if that is due.
-func (r *runner) reportHeldGC() {
-	sess := r.sess.Load()
-	if sess == nil {
-		return
-	}
-	if notice := sessionhook.Sessions.TakeGCNotice(sess); notice != "" {
+// printGCNotice prints to standard error which offset holds garbage collection back, unless notice is "".
+func (r *runner) printGCNotice(notice string) {
+	if notice != "" {
 		r.printError("conclave: " + lang.Escape(notice))
 	}
 }

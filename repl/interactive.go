@@ -97,7 +97,6 @@ func (p *promptLoop) welcome() {
 		head := fmt.Sprintf("conclave %s on %s   %s", version.Name, server.Name(), lang.Escape(server.Where()))
 		p.screen.line(p.text.Style.painted(bold, head))
 		p.screen.line("Type HELP for help. Commits here are permanent.  Try:  SCAN LIMIT 10")
-		p.reportHeldGC()
 		p.screen.line("")
 		return
 	}

@@ -173,7 +173,7 @@ func (r *runner) step(stmts []lang.Statement, at session.Place) bool {
 	sess.Stream(stmts[0], at, r.onResult)
 	if r.opts.Data != "" { // a process that is killed should have printed its commits
 		r.out.flush()
-		r.reportHeldGC()
+		r.printGCNotice(sessionhook.Sessions.TakeGCNotice(sess))
 	}
 	if r.openDashboard {
 		r.openDashboard = false
@@ -332,6 +332,7 @@ func (r *runner) printError(line string) {
 // finish ends a run: it rolls back open transactions, and reports them and any remaining failures.
 func (r *runner) finish() {
 	sess := r.sess.Load()
+	gcNotice := sessionhook.Sessions.ClosingGCNotice(sess)
 	end := sess.End()
 	for i := range end.Results {
 		r.emit(&end.Results[i])
@@ -340,6 +341,7 @@ func (r *runner) finish() {
 	for _, note := range end.Notes {
 		r.note(note)
 	}
+	r.printGCNotice(gcNotice)
 	r.reportLastFailures()
 	r.out.flush()
 }

@@ -148,8 +148,6 @@ func runWithNewSessions(o *repl.Options, w *World) int {
 	if recoveryReport := sessionhook.Sessions.Recovered(w.Sessions); recoveryReport != "" {
 		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(recoveryReport))
 	}
-	reportHeldGC(o.Stderr, w.Sessions)
-	defer reportHeldGC(o.Stderr, w.Sessions)
 	var warning string
 	w.History, warning = terminal.OpenHistory(o.LookupEnv)
 	if warning != "" {
@@ -162,13 +160,6 @@ func runWithNewSessions(o *repl.Options, w *World) int {
 	w.Profile = colourProfile(o.Colour, o.LookupEnv)
 	w.finishedLessons = quiz.OpenProgress(o.LookupEnv)
 	return runUntilExit(o, w)
-}
-
-// reportHeldGC prints which offset holds garbage collection back, if that is due.
-func reportHeldGC(stderr io.Writer, s *session.Sessions) {
-	if notice := sessionhook.Sessions.TakeGCNotice(s); notice != "" {
-		fmt.Fprintln(stderr, "conclave: "+lang.Escape(notice))
-	}
 }
 
 // checkStep checks the value of --step against the script, which may be nil. Step 0 is the start,
@@ -214,6 +205,9 @@ func runUntilExit(o *repl.Options, w *World) int {
 	if caught, isPanic := err.(*crashreport.Panic); isPanic {
 		caught.Save(w.Sessions, o.Stderr)
 		return 1
+	}
+	if notice := sessionhook.Sessions.ClosingGCNotice(w.Sessions); notice != "" {
+		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(notice))
 	}
 	if w.hasUserRun && caughtSignal.Load() == 0 && webpage.Current == nil {
 		err = cmp.Or(err, w.endRun())

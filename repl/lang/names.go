@@ -59,7 +59,7 @@ var settings = []Setting{
 		Summary: "parallel: send PREPARE to all participants at once; ordered: one at a time, in " +
 			"key order"},
 	{Name: "gc", Default: "off", Values: onOff,
-		Summary: "on: garbage-collect versions that no snapshot can read, even the backlog of an ended service"},
+		Summary: "on: garbage-collect versions that no snapshot can read"},
 	{Name: "sync", Default: "0s", Summary: "the duration of a log sync"},
 	{Name: "latency", Default: "0s", Max: true, Summary: "the network latency of a message"},
 	{Name: "checkpoint", Default: "on", Values: onOff,

@@ -141,8 +141,7 @@ func (s *Sessions) openDir() error {
 	config.Nodes, config.Replicas, config.Splits = topology.Nodes, topology.Replicas, topology.Splits
 	s.useCluster(cluster, topology)
 	s.recoverCaches()
-	s.dir.gc.retainBacklogs(s)
-	if s.dir.gc.maybeEnable(s) {
+	if s.dir.gc.afterRecovery(s) {
 		s.dir.recovered += "; gc is on"
 	}
 	return nil

@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/repl/lang"
+	"conclave/repl/session/internal/background"
 )
 
 const (
@@ -21,8 +22,16 @@ type folderGC struct {
 	isExplicit    bool // the user has set gc, to on or to off
 	numStatements int
 
-	noticeBytes    int64 // the size of the folder at the last notice, or 0
+	noticeBytes    int64 // the size of the folder when it was opened, or at the last notice
 	checkedRecords int64 // the cluster's log records when that size was last compared
+}
+
+// afterRecovery must be called when a folder with data is opened. It reports whether it has turned gc on.
+func (g *folderGC) afterRecovery(s *Sessions) bool {
+	// No service has had the chance to resume yet, so no notice is due.
+	g.noticeBytes = diskBytes(s.cluster)
+	g.retainBacklogs(s)
+	return g.maybeEnable(s)
 }
 
 // beforeStatement must be called before each statement. It reports whether it has turned gc on.
@@ -39,7 +48,7 @@ func (g *folderGC) beforeStatement(s *Sessions, st lang.Stmt) bool {
 func (g *folderGC) afterSet(s *Sessions, call *callState) {
 	if hold, isHeld := s.jobs.OldestHold(); isHeld && s.settings.GC {
 		call.Note("unlike automatic gc, this may delete the changes after a stored offset, such as " +
-			lang.Quote(hold.Key) + ", once its service has ended; SET gc off keeps them")
+			lang.Quote(hold.Key) + ", once its service has ended or skipped them; SET gc off keeps them")
 	}
 	g.isExplicit = true
 	g.retainBacklogs(s)
@@ -70,22 +79,19 @@ func (hooks) EnableAutomaticGC(s *Sessions) {
 }
 
 // TakeGCNotice returns a sentence for standard error if an offset holds automatic garbage collection
-// back, or else "". After one notice, the next is due when the folder has doubled.
+// back, and the folder has doubled since it was opened or since the last notice. Otherwise it returns "".
 func (hooks) TakeGCNotice(s *Sessions) string {
-	if s.dir == nil || !s.settings.GC {
+	if s.dir == nil || !s.settings.GC || !s.jobs.MayHaveHold() {
 		return ""
 	}
 	g := &s.dir.gc
-	if _, isHeld := s.jobs.OldestHold(); !isHeld {
-		return ""
-	}
 	numRecords := s.cluster.Counters().Records
-	if g.noticeBytes > 0 && numRecords == g.checkedRecords {
+	if numRecords == g.checkedRecords {
 		return ""
 	}
 	g.checkedRecords = numRecords
 	size := diskBytes(s.cluster)
-	if size < 2*g.noticeBytes {
+	if size < max(2*g.noticeBytes, gcThreshold) {
 		return ""
 	}
 	g.retainBacklogs(s) // the last statement may have deleted the offset
@@ -93,16 +99,37 @@ func (hooks) TakeGCNotice(s *Sessions) string {
 	if !isHeld {
 		return ""
 	}
-	g.noticeBytes = max(size, gcThreshold)
-	key := lang.Quote(hold.Key)
-	advice := fmt.Sprintf("WHEN %s ... RESUME continues from it, and DELETE %s releases it",
-		hold.Service, key)
-	if hold.IsStopped {
-		advice = fmt.Sprintf("RECOVER %s continues from it, and WHEN %[1]s OFF; DELETE %s releases it",
-			hold.Service, key)
+	g.noticeBytes = size
+	return gcNotice(hold, s.dir.path, size)
+}
+
+// ClosingGCNotice is like TakeGCNotice for a folder that is about to be closed, however little it has
+// grown. It must be called before End, which ends the services that are running.
+func (hooks) ClosingGCNotice(s *Sessions) string {
+	if s.dir == nil || !s.settings.GC {
+		return ""
 	}
-	return fmt.Sprintf("the offset %s holds garbage collection back, and %s has %.1f MiB: %s",
-		key, s.dir.path, float64(size)/(1<<20), advice)
+	hold, isHeld := s.jobs.OldestHold()
+	if !isHeld {
+		return ""
+	}
+	// The advice is for the next run, in which the service does not exist.
+	ended := background.Hold{Service: hold.Service, Key: hold.Key}
+	return gcNotice(ended, s.dir.path, diskBytes(s.cluster))
+}
+
+func gcNotice(hold background.Hold, path string, size int64) string {
+	advice := "WHEN %[1]s ... RESUME continues from it, and DELETE %[2]s releases it"
+	switch {
+	case hold.IsStopped:
+		advice = "RECOVER %[1]s continues from it, and WHEN %[1]s OFF; DELETE %[2]s releases it"
+	case hold.IsSkipped:
+		advice = "WHEN %[1]s OFF; WHEN %[1]s ... RESUME continues from it, and DELETE %[2]s releases it"
+	}
+	key := lang.Quote(hold.Key)
+	return fmt.Sprintf("the offset %s holds garbage collection back, and %s has %.1f MiB: %s; "+
+		"the space returns with later writes",
+		key, path, float64(size)/(1<<20), fmt.Sprintf(advice, hold.Service, key))
 }
 
 // diskBytes returns the size of the nodes' files.

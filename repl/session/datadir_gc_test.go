@@ -7,6 +7,7 @@ import (
 
 const (
 	resumeCounter = "WHEN s PREFIX o/ RESUME DO INCR m"
+	plainCounter  = "WHEN s PREFIX o/ DO INCR m"
 	threeChanges  = "PUT o/k 1; PUT o/k 2; DELETE o/k; PUT p 1; PUT p 2; PUT p 3"
 )
 
@@ -57,13 +58,66 @@ func TestOffsetsHoldAutomaticGC(t *testing.T) {
 	}
 }
 
+func TestSkippedBacklogHoldsAutomaticGC(t *testing.T) {
+	const backlog = "PUT o/k 1; PUT o/k 2; DELETE o/k; "
+	for name, c := range map[string]struct {
+		before string
+		isHeld bool
+	}{
+		"skipped":             {backlog + plainCounter, true},
+		"skipped and stopped": {backlog + plainCounter + "; KILL s", true},
+		"offset is down":      {backlog + "KILL n3; " + plainCounter, true},
+		"feed was down":       {backlog + "KILL n2; " + plainCounter + "; RECOVER n2", true},
+		"overwritten":         {backlog + plainCounter + "; PUT o/new 1", false},
+		"deleted":             {backlog + plainCounter + "; DELETE when/s", false},
+		"no backlog":          {plainCounter, false},
+		"none, found late":    {"KILL n2; " + plainCounter + "; RECOVER n2", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := openLargeFolder(t)
+			checkRule(t, s, nil, c.before+"; PUT p 1; PUT p 2; PUT p 3; RECOVER ALL")
+			if n := len(s.cluster.VersionViews("p")); (n == 3) != c.isHeld {
+				t.Errorf("%d of 3 versions are kept", n)
+			}
+			if c.isHeld {
+				checkRule(t, s, nil, "WHEN s OFF; "+resumeCounter+"; GET m => 3")
+			}
+		})
+	}
+}
+
+func TestGCNoticeAtClose(t *testing.T) {
+	for statements, isDue := range map[string]bool{
+		"NODES":                        true,
+		"KILL n3":                      true,
+		"BEGIN; DELETE when/s":         true,
+		"PUT o/1 1; " + plainCounter:   true,
+		resumeCounter + "; KILL s":     true,
+		resumeCounter + "; WHEN s OFF": true,
+
+		resumeCounter: false,
+		plainCounter:  false,
+		"PUT o/1 1; " + plainCounter + "; PUT o/2 1": false,
+		"SET latency 5ms; DELETE when/s":             false,
+		"SET gc on":                                  false,
+		"SET gc off":                                 false,
+	} {
+		s := openLargeFolder(t)
+		exec(t, s, statements)
+		notice := hooks{}.ClosingGCNotice(s)
+		if (notice != "") != isDue || (isDue && !strings.Contains(notice, "MiB: WHEN s ... RESUME")) {
+			t.Errorf("after %s, the notice is %q", statements, notice)
+		}
+	}
+}
+
 func TestGCNoticeRepeatsWhenFolderDoubles(t *testing.T) {
 	s := openLargeFolder(t)
 	for i, step := range []struct {
 		statements string
 		isDue      bool
 	}{
-		{"NODES", true},
+		{"PUT p 1", false},
 		{putFiller, false},
 		{putFiller + "; " + putFiller, true},
 		{putFiller, false},

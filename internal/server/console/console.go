@@ -98,6 +98,10 @@ func (c *console) TakeGCNotice() string      { return sessionhook.Sessions.TakeG
 func (c *console) Settle()                   { sessionhook.Sessions.Settle(c.sessions, c.emit) }
 func (c *console) Close() error              { return sessionhook.Sessions.CloseDir(c.sessions) }
 
+func (c *console) ClosingGCNotice() string {
+	return lang.Escape(sessionhook.Sessions.ClosingGCNotice(c.sessions))
+}
+
 func (c *console) Source(file string) (err error) {
 	before := c.Cluster()
 	st := lang.Statement{Session: serverSession, Node: lang.Source{File: file}}

@@ -45,6 +45,8 @@ type Console interface {
 	Recovered() string
 	// TakeGCNotice returns a sentence about an offset that holds garbage collection back, or "".
 	TakeGCNotice() string
+	// ClosingGCNotice returns that sentence for the final report, escaped, or "". It precedes Close.
+	ClosingGCNotice() string
 
 	// Source runs a .kv script, and Establish ends the initialization.
 	Source(file string) error

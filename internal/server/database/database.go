@@ -245,6 +245,9 @@ func (db *DB) Close() (report string, failed bool) {
 	db.findings.add(db.finalFindings())
 	faults := db.faults.Report()
 	report = faults.Totals + db.findings.text(db.config.Level, db.config.Check) + faults.Warnings
+	if notice := db.console.ClosingGCNotice(); notice != "" {
+		report += notice + "\n"
+	}
 	if err := db.console.Close(); err != nil {
 		return report + db.disk.closingLine(err), true
 	}

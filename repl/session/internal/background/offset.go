@@ -174,6 +174,7 @@ func (r *Runner) checkBacklog(c *consumer) (w warning.Warning) {
 	if c.Resume {
 		return r.checkCollected(c, b)
 	}
+	c.hasSkippedBacklog = b.NumChanges > 0
 	corrected := c.When
 	corrected.Resume = true
 	return warning.SkippedBacklog(b, lang.Canonical(corrected))
@@ -182,13 +183,15 @@ func (r *Runner) checkBacklog(c *consumer) (w warning.Warning) {
 // storedOffset returns the offset of an earlier service of the same name without running events. If
 // there is none, it returns the offset at which c has started.
 func (r *Runner) storedOffset(c *consumer) (_ service.Position, isReadable bool) {
-	if _, err := r.cluster.Changes(c.Key(), c.declaredTS); err != nil {
+	page, err := r.cluster.Changes(c.Key(), c.declaredTS)
+	if err != nil {
 		return service.Position{}, false
 	}
 	if offset, ok := service.ParsePosition(r.newest(c.Key())); ok {
 		return offset, true
 	}
-	return service.Position{TS: c.declaredTS}, true
+	// An undecided transaction may be storing the first offset.
+	return service.Position{TS: c.declaredTS}, page.Undecided == 0
 }
 
 // hasStoredOffset reports whether a service of that name has run before.
@@ -201,6 +204,9 @@ func (r *Runner) checkBacklogsLate() {
 			continue
 		}
 		w := r.checkBacklog(c)
+		if c.hasCheckedBacklog {
+			r.pinOldestOffset()
+		}
 		if w.Code == "" {
 			continue
 		}

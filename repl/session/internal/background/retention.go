@@ -2,7 +2,9 @@ package background
 
 import (
 	"cmp"
+	"maps"
 	"math"
+	"slices"
 	"strings"
 
 	"conclave/repl/lang"
@@ -10,13 +12,12 @@ import (
 )
 
 // retention keeps garbage collection from deleting the changes after the stored offsets, as a
-// replication slot does in PostgreSQL. It pins a snapshot at the oldest offset that has no service. A
-// service pins its own feed, which moves on even while its offset stays the same.
+// replication slot does in PostgreSQL. It pins a snapshot at the oldest offset from which no service has
+// continued. A service pins its own feed, which moves on even while its offset stays the same.
 type retention struct {
 	isOn bool
 	// offsets has the stored offsets by service name, as last read. They stay while their node is down.
 	offsets  map[string]service.Position
-	oldest   Hold   // the oldest of those that have no service, if pinnedTS is not 0
 	pinnedTS uint64 // the pinned snapshot, or 0
 
 	isCurrent  bool  // the last read was complete, and no service has ended since
@@ -30,6 +31,7 @@ type Hold struct {
 	Key       string // that stores the offset
 	TS        uint64
 	IsStopped bool // the service still exists, but has been killed
+	IsSkipped bool // the service exists, but was declared without RESUME
 }
 
 func (h Hold) isBefore(other Hold) bool {
@@ -70,22 +72,28 @@ func (r *Runner) RetainBacklogs(isOn bool) {
 // is certain to be gone: its node is up, and no write to it can be in flight.
 func (r *Runner) readOffsets() {
 	ret := &r.retention
-	prefix := offsetKey("")
-	lastTS := r.cluster.LastTS()
-	page, err := r.cluster.Changes(prefix, lastTS)
+	page, err := r.cluster.Changes(offsetKey(""), r.cluster.LastTS())
 	ret.isCurrent = err == nil && page.Undecided == 0 && r.cluster.IsQuiescent()
 	if ret.isCurrent || ret.offsets == nil {
 		ret.offsets = map[string]service.Position{}
 	}
+	numKeys := r.addStoredOffsets(ret.offsets)
+	ret.numSkips = numKeys / offsetsPerStatement
+}
+
+// addStoredOffsets adds the offsets on the nodes that are up, and returns how many keys it has read.
+func (r *Runner) addStoredOffsets(offsets map[string]service.Position) (numKeys int) {
+	prefix := offsetKey("")
+	lastTS := r.cluster.LastTS()
 	keys := r.cluster.Keys(prefix, math.MaxInt)
-	ret.numSkips = len(keys) / offsetsPerStatement
 	for _, key := range keys {
 		name := strings.TrimPrefix(key, prefix)
 		offset, isOffset := service.ParsePosition(r.newest(key))
 		if isOffset && offset.TS <= lastTS && lang.IsClient(name) {
-			ret.offsets[name] = offset
+			offsets[name] = offset
 		}
 	}
+	return len(keys)
 }
 
 // retainBacklogOf takes over from the feed of a service that has just been removed. The service may
@@ -107,28 +115,58 @@ func (r *Runner) pinOldestOffset() {
 	ret := &r.retention
 	before := ret.pinnedTS
 	ret.pinnedTS = 0
-	for name, offset := range ret.offsets {
-		if c := r.consumer(name); c != nil && !c.needsOffset {
-			continue
-		}
-		hold := Hold{Service: name, Key: offsetKey(name), TS: offset.TS}
-		if ret.pinnedTS == 0 || hold.isBefore(ret.oldest) {
-			ret.oldest = hold
-			// The offset may be in the middle of a commit. A snapshot at 0 cannot be pinned.
-			ret.pinnedTS = max(offset.TS, 2) - 1
-		}
+	if oldest, found := r.oldestUnresumed(ret.offsets); found {
+		// The offset may be in the middle of a commit. A snapshot at 0 cannot be pinned.
+		ret.pinnedTS = max(oldest.TS, 2) - 1
 	}
 	r.cluster.KeepSnapshot(ret.pinnedTS, before)
 }
 
-// OldestHold returns the oldest offset of a service that has ended or is stopped, if such offsets hold
-// garbage collection back.
+// oldestUnresumed returns the oldest of the offsets whose backlog no service's feed keeps.
+func (r *Runner) oldestUnresumed(offsets map[string]service.Position) (oldest Hold, found bool) {
+	for name, offset := range offsets {
+		c := r.consumer(name)
+		if c != nil && c.feedCovers(offset) {
+			continue
+		}
+		hold := Hold{Service: name, Key: offsetKey(name), TS: offset.TS, IsSkipped: c != nil && !c.Resume}
+		if !found || hold.isBefore(oldest) {
+			oldest = hold
+			found = true
+		}
+	}
+	return oldest, found
+}
+
+// feedCovers reports whether the service's feed keeps all unprocessed changes after its stored offset.
+// Without RESUME, the feed starts at the WHEN. A later RESUME can still ask for the changes before that,
+// until the first reaction overwrites the offset.
+func (c *consumer) feedCovers(stored service.Position) bool {
+	if c.Resume {
+		return !c.needsOffset
+	}
+	isOverwritten := stored.TS > c.declaredTS
+	return isOverwritten || (c.hasCheckedBacklog && !c.hasSkippedBacklog)
+}
+
+// MayHaveHold is a quick test for OldestHold. It uses the offsets as they were last read.
+func (r *Runner) MayHaveHold() bool {
+	isStopped := func(c *consumer) bool { return c.stopped }
+	return r.retention.isOn && (r.retention.pinnedTS != 0 || slices.ContainsFunc(r.consumers, isStopped))
+}
+
+// OldestHold returns the oldest offset that holds garbage collection back: its service has ended, is
+// stopped, or has skipped its backlog. It reads the offsets anew, since one may just have been deleted.
 func (r *Runner) OldestHold() (oldest Hold, found bool) {
 	if !r.retention.isOn {
 		return Hold{}, false
 	}
-	oldest = r.retention.oldest
-	found = r.retention.pinnedTS != 0
+	offsets := map[string]service.Position{}
+	if _, err := r.cluster.Changes(offsetKey(""), r.cluster.LastTS()); err != nil { // a node is down
+		maps.Copy(offsets, r.retention.offsets)
+	}
+	r.addStoredOffsets(offsets)
+	oldest, found = r.oldestUnresumed(offsets)
 	for _, c := range r.consumers {
 		if !c.stopped {
 			continue

@@ -28,6 +28,7 @@ type consumer struct {
 	isStarting        bool   // its WHEN is still running
 	needsOffset       bool   // it has RESUME, and has not yet read or stored its offset
 	hasCheckedBacklog bool
+	hasSkippedBacklog bool // it has no RESUME, and the check has found changes
 
 	reaction *service.Reaction // in progress, or nil
 	job      *job              // runs the reaction, or loads the offset
@@ -88,13 +89,13 @@ func (r *Runner) When(x *stmt.Call, st lang.When) *result.Error {
 	r.consumers = slices.Insert(r.consumers, i, c)
 	r.Host.SetAlarm()
 	if !st.Resume {
-		r.pinOldestOffset()
 		x.Tell(fmt.Sprintf("%s reacts to each change under %s from now on", st.Name,
 			lang.Quote(st.Prefix)))
 	} else if err := r.resume(x, c); err != nil {
 		return err
 	}
 	x.Warn(r.checkBacklog(c))
+	r.pinOldestOffset()
 	return nil
 }
 
