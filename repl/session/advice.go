@@ -56,11 +56,14 @@ func addAdvice(e *Error, r *Result, autocommit, failed bool) {
 
 // failedTxnError returns the error of a statement in the failed transaction of session c.
 func (s *Sessions) failedTxnError(c *client) *Error {
-	err := errs.New(errcode.TxnAborted, "%s has failed.", c.TxnName())
+	return errs.New(errcode.TxnAborted, "%s has failed.", c.TxnName()).Advise("%s", s.recoveryAdvice(c))
+}
+
+// recoveryAdvice says how session c can go on once its transaction has failed.
+func (s *Sessions) recoveryAdvice(c *client) string {
 	name, exists := conn.LatestSavepoint(&c.conn)
 	if exists && c.canRecover(lang.RollbackTo{}) && !s.isTxnLost(c) {
-		return err.Advise("%s continues it from that savepoint, and ROLLBACK ends it.",
-			lang.Canonical(lang.RollbackTo{Name: name}))
+		return lang.Canonical(lang.RollbackTo{Name: name}) + " continues it, and ROLLBACK ends it."
 	}
-	return err.Advise("ROLLBACK it, then BEGIN again.")
+	return "ROLLBACK it, then BEGIN again."
 }

@@ -74,7 +74,7 @@ func (s *Sessions) fitGuess(c *client, e *lang.Error) (message string, meant gue
 		// The ID may or may not be meant as the name of a session.
 		return e.Message, guess{}
 	case intendedKeyword(e) == "BACK" && e.Meant != "" && !s.canGoBack():
-		return "there is no " + phrase.Clip(lang.Escape(e.Text)) + ", and this run cannot undo a statement", guess{}
+		return phrase.Clip(lang.Escape(e.Text)) + " is not a statement, and this run cannot go back", guess{}
 	case e.Txn != 0:
 		if e.Meant == "COMMIT" || e.Meant == "ROLLBACK" {
 			if advice, decision := decisionAdvice(s, uint64(e.Txn), e.Meant); advice != "" {

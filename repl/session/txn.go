@@ -282,6 +282,10 @@ func (s *Sessions) takeResult(c *client, r *Result, ticket Ticket) (done bool, e
 	if auto && !r.Torn() && errors.Is(outcome.Err, autocommit.ErrVotedNo) { // it was not retried
 		return true, err.Advise("Nothing has changed.")
 	}
+	// In the postgres dialect, any error fails the transaction.
+	if err.Code == errcode.Locked && c.Txn != nil && c.isPostgres(&s.settings) {
+		return true, err.Advise("%s has failed: %s", ownTxnName(r), s.recoveryAdvice(c))
+	}
 	addAdvice(err, r, auto, c.conn.HasFailed())
 	return true, err
 }
