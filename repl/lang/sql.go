@@ -80,14 +80,12 @@ func (c *cursor) sqlMessage(err *parse.Error) string {
 		return Escape(err.Message)
 	}
 	var keywords []string
-	for i, w := range err.Wanted {
-		if len(w) == 1 {
-			err.Wanted[i] = "`" + w + "`"
-		} else if w == upper(w) {
+	for _, w := range err.Wanted {
+		if len(w) > 1 && w == upper(w) {
 			keywords = append(keywords, w)
 		}
 	}
-	text := "expected " + orList(err.Wanted)
+	text := "expected " + orList(parse.QuoteSigns(err.Wanted))
 	if err.Found == "" {
 		return text + ", but the statement ends"
 	}

@@ -164,6 +164,7 @@ func firstUnpaired(st *parse.Statement, w *Write, numValues int) parse.Pos {
 func (b *binder) insertedValues(st *parse.Statement, w *Write, s *scope) *Query {
 	n := len(w.Columns)
 	slots, rows := b.allocate(n), make([][]*Expr, len(st.Rows))
+	requireEvenRows(st)
 	all := make([]*Expr, 0, n*len(st.Rows))
 	for i, row := range st.Rows {
 		for k, e := range row {
@@ -175,6 +176,23 @@ func (b *binder) insertedValues(st *parse.Statement, w *Write, s *scope) *Query 
 		rows[i] = all[i*n : (i+1)*n]
 	}
 	return valuesQuery(slots, rows)
+}
+
+// requireEvenRows rejects an INSERT whose rows differ in length. For a client of the server, the
+// parser has not compared them, because the first row may be the one that does not suit the table.
+func requireEvenRows(st *parse.Statement) {
+	firstLen := len(st.Rows[0])
+	for _, row := range st.Rows {
+		if len(row) == firstLen {
+			continue
+		}
+		err := sqlerr.New(sqlerr.SyntaxError, "%s", parse.DescribeUnevenRows(firstLen, len(row)))
+		// DEFAULT has no node, and so no position.
+		if i := slices.IndexFunc(row, func(e *parse.Expr) bool { return e != nil }); i >= 0 {
+			err = sqlerr.WithPosition(err, row[i].Pos)
+		}
+		panic(err)
+	}
 }
 
 // valuesQuery returns a query that puts each of some rows into the slots.

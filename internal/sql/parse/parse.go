@@ -14,6 +14,7 @@ package parse
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -70,7 +71,19 @@ func clientError(err *Error) *sqlerr.Error {
 		return sqlerr.New(sqlerr.SyntaxError, unexpectedEnd)
 	}
 	return sqlerr.New(sqlerr.SyntaxError, `syntax error at or near "%s"`,
-		phrase.Cut(err.Found, 60)).Advise("Expected %s.", phrase.Or(err.Wanted))
+		phrase.Cut(err.Found, 60)).Advise("Expected %s.", phrase.Or(QuoteSigns(err.Wanted)))
+}
+
+// QuoteSigns returns the alternatives of an Error with their punctuation in quotes, so that a comma
+// can be told from those of the list.
+func QuoteSigns(wanted []string) []string {
+	quoted := slices.Clone(wanted)
+	for i, w := range quoted {
+		if len(w) == 1 {
+			quoted[i] = "`" + w + "`"
+		}
+	}
+	return quoted
 }
 
 // parsers recycles parsers with their text buffers and templates.
@@ -363,7 +376,7 @@ func (p *parser) insert(st *Statement) {
 		width := len(st.Columns)
 		if p.isWire {
 			// As in PostgreSQL, the values are counted against the columns after those are looked up.
-			width = 0
+			width = anyWidth
 		}
 		st.Rows = p.rows(width, true)
 		p.rejectAny("clauses after the VALUES of an INSERT (put them in parentheses)",
@@ -383,26 +396,44 @@ func (p *parser) insert(st *Statement) {
 	p.returning(st)
 }
 
-// rows parses one row of VALUES, or several. width is their length, or 0 if it is not yet known.
+// anyWidth leaves the lengths of rows to package bind.
+const anyWidth = -1
+
+// rows parses one row of VALUES, or several. width is their length, or 0 if the first row sets it, or
+// anyWidth.
 func (p *parser) rows(width int, several bool) (rows [][]*Expr) {
+	previousLen := max(width, 0)
 	for more := true; more; more = several && p.accept(",") {
-		at, row := p.tok.pos, make([]*Expr, 0, width)
+		at, row := p.tok.pos, make([]*Expr, 0, previousLen)
 		p.require("(")
 		for more := true; more; more = p.accept(",") {
 			row = append(row, p.exprOrDefault())
 		}
 		p.require(")")
-		if e := row[0]; p.isWire && e != nil && e.IsColumn() && e.Value.S == "" {
-			p.rejectUnsupported("whole rows as values")
-		} else if width > 0 && len(row) != width {
-			if p.isWire && several && e != nil {
-				at = e.Pos
-			}
-			p.fail(at, "each row needs one value for each column: %d, not %d", width, len(row))
+		first := row[0]
+		isWireValue := p.isWire && first != nil
+		if isWireValue && several {
+			at = first.Pos
 		}
-		rows, width = append(rows, row), len(row)
+		switch {
+		case isWireValue && first.IsColumn() && first.Value.S == "":
+			p.rejectUnsupported("whole rows as values")
+		case width > 0 && len(row) != width:
+			p.fail(at, "each row needs one value for each column: %d, not %d", width, len(row))
+		case width == 0 && rows != nil && len(row) != previousLen:
+			p.fail(at, "%s", DescribeUnevenRows(previousLen, len(row)))
+		}
+		rows = append(rows, row)
+		previousLen = len(row)
 	}
 	return rows
+}
+
+// DescribeUnevenRows is the message for a row of VALUES whose length is not that of the first row.
+// Either row may be the wrong one.
+func DescribeUnevenRows(firstLen, rowLen int) string {
+	return fmt.Sprintf("the rows of VALUES differ in length: the first has %s, and this row has %d",
+		phrase.Count(firstLen, "value"), rowLen)
 }
 
 func (p *parser) onConflict() *OnConflict {

@@ -5,6 +5,7 @@ import (
 
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
+	"conclave/internal/text/phrase"
 )
 
 // This file parses queries. st is the query being parsed, which may be nested; p.st is the
@@ -279,11 +280,25 @@ func (p *parser) alias() Name {
 	return p.name(aName)
 }
 
-// isMisspelledClause reports whether the next word cannot be an alias, because another name follows
-// it, as in SELECT a FORM t.
+// isMisspelledClause reports whether the next word is the wrong one of two names in a row, as FORM
+// is in SELECT a FORM t. Otherwise it is an alias, and the error is at the second name, as in
+// PostgreSQL: FROM t a WHER n = 1.
 func (p *parser) isMisspelledClause() bool {
-	t := p.peekSecond()
-	return t.class == Word && !endsItem(strings.ToLower(t.text))
+	second := p.peekSecond()
+	if second.class != Word || endsItem(strings.ToLower(second.text)) {
+		return false
+	}
+	// If both resemble a keyword, as in FORM orders, a client of the server gets PostgreSQL's answer.
+	return resemblesClause(p.tok.text) && !(p.isWire && resemblesClause(second.text))
+}
+
+// clauseKeywords can follow an alias.
+var clauseKeywords = strings.Fields(
+	"FROM WHERE SET JOIN INNER LEFT RIGHT USING GROUP HAVING ORDER LIMIT OFFSET FOR UNION RETURNING")
+
+func resemblesClause(word string) bool {
+	const maxShortAlias = 2
+	return len(word) > maxShortAlias && phrase.Nearest(word, clauseKeywords) != ""
 }
 
 // endsItem reports whether a lower-case word can start the next clause, and so is not taken as an
