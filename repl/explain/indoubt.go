@@ -69,7 +69,7 @@ func (e *explanation) suggestResolution(d *engine.InDoubtView) {
 // suggestForCoordinator says how the participants can reach their coordinator, and what they will be told.
 func (e *explanation) suggestForCoordinator(t *txntrace.Txn, d *engine.InDoubtView) {
 	learners := e.nodesInDoubt(d.Txn)
-	a := advice{nodes: append([]string{d.Coordinator}, learners...), result: letsLearn(learners, describeVerdict(t, d))}
+	a := advice{nodes: append([]string{d.Coordinator}, learners...), result: letsLearn(learners, e.describeVerdict(t, d))}
 	if e.Cluster.Replicas() > 1 {
 		a.ranges = e.placesOf(t.Ending.Uninformed)
 	}
@@ -84,7 +84,7 @@ func (e *explanation) suggestForCoordinator(t *txntrace.Txn, d *engine.InDoubtVi
 }
 
 // describeVerdict words the decision that a coordinator holds, or returns "".
-func describeVerdict(t *txntrace.Txn, d *engine.InDoubtView) string {
+func (e *explanation) describeVerdict(t *txntrace.Txn, d *engine.InDoubtView) string {
 	damagedLSN, _ := t.LogDamage(d.Coordinator)
 	commit := t.LastRecord(view.RecordCommit)
 	losesCommit := commit != nil && damagedLSN != 0 && damagedLSN <= commit.LSN
@@ -98,7 +98,7 @@ func describeVerdict(t *txntrace.Txn, d *engine.InDoubtView) string {
 	case d.VerdictLSN != 0:
 		return "abort, which " + d.Coordinator + " has logged"
 	}
-	return "abort, because " + d.Coordinator + " has no COMMIT record"
+	return "abort, because " + d.Coordinator + " has no COMMIT record of " + e.name(d.Txn)
 }
 
 // informedPeer returns the node of another participant that can tell the outcome in place of an unreachable

@@ -81,7 +81,7 @@ func (s *Sessions) disconnect(call *callState, c *client) {
 	}
 	if orphan.Txn != nil && !endSent {
 		s.leases.add(orphan, s.store.Now(), s.settings.Keepalive)
-		call.Tell(fmt.Sprintf("%s stays open until the keepalive (%s) expires",
+		call.Tell(fmt.Sprintf("%s was left open, with a keepalive of %s",
 			s.clients.describeTxn(orphan), s.settings.Keepalive))
 	}
 }

@@ -263,7 +263,7 @@ func TestResultSaysWhoseIDItShows(t *testing.T) {
 		"T1: ROLLBACK":            "T2 is in session T1",
 		"T1: PREPARE p":           "T2 is in session T1",
 		"PUT z 1":                 "T5 is in session main",
-		"KILL T1":                 "T2 of session T1 stays open",
+		"KILL T1":                 "T2 of session T1 was left open",
 		"SET protocol percolator": "apply to T2 of session T1, T3 and T4",
 	} {
 		s := newOnEngine(t, Config{})

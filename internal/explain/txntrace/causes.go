@@ -42,6 +42,9 @@ func (t *Txn) findCauses(e *Event) []*Event {
 		if e.Fault != nil {
 			return []*Event{e.Fault.Event}
 		}
+		if e.IsMove {
+			return nil
+		}
 		onlyRaft := func(*Message) bool { return false }
 		return filter(t.Obstacles(e.Payload.Group, 0, cmp.Or(e.Elected, e.TraceView).Seq, onlyRaft), func(cause *Event) bool {
 			isDropped := cause.Type == EventFailure && cause.Fault.Kind == FaultDrop

@@ -7,6 +7,9 @@ import (
 	"conclave/engine/view"
 )
 
+// recordMembers is the type of a Raft configuration change.
+const recordMembers = "MEMBERS"
+
 // readRaftEvent reads an event of a participant's Raft group that belongs to no transaction.
 func (t *Txn) readRaftEvent(p *Participant, v *engine.TraceView) {
 	isNewTerm := p.noOp == nil || p.noOp.Payload.Term < v.Payload.Term
@@ -27,6 +30,9 @@ func (t *Txn) readRaftEvent(p *Participant, v *engine.TraceView) {
 	case v.EventKind() == engine.TraceAppend && v.RecordType() == view.RecordNoOp && isNewTerm:
 		p.noOp = v
 		p.oldLeader = p.Node
+		p.wasElectedInMove = p.moveTarget == v.Node && p.Node != v.Node
+	case v.EventKind() == engine.TraceAppend && v.RecordType() == recordMembers:
+		p.moveTarget = v.Payload.Node
 	case v.EventKind() == engine.TraceLeaderReady && p.oldLeader != "":
 		t.readNewLeader(p, v)
 	}
@@ -75,6 +81,11 @@ func (t *Txn) readNewLeader(p *Participant, v *engine.TraceView) {
 		return
 	}
 	e := &Event{TraceView: v, Type: EventNewLeader, Fault: t.causeOfElection(old, p.noOp), Elected: p.elected}
+	// A fault that has ended has not kept the old leader from transferring its leadership.
+	if p.wasElectedInMove && (e.Fault == nil || e.Fault.End != nil) {
+		e.IsMove = true
+		e.Fault = nil
+	}
 	e.order = p.noOp.Seq // it resends the range's messages before it announces that it leads
 	t.newLeaders = append(t.newLeaders, e)
 	if len(t.ParticipantsOn(old)) == 1 {

@@ -72,6 +72,8 @@ type Event struct {
 	Waiter *Event
 	// Elected is, for EventNewLeader, the event at which the leader won its election. It may be nil.
 	Elected *engine.TraceView
+	// IsMove means, for EventNewLeader, that the leader has taken over as the target of a move.
+	IsMove bool
 	// QuorumFaults are, for EventNoQuorum, the faults that left the range without a quorum. If the event has a
 	// Node, the range has a quorum, and that node cannot reach it.
 	QuorumFaults []*Fault
@@ -145,6 +147,10 @@ type Participant struct {
 	// Of the range's latest election: the win, the append of the winner's first entry, and its predecessor.
 	elected, noOp *engine.TraceView
 	oldLeader     string
+	// moveTarget is the node to which a move in progress is taking a replica of the range, or "".
+	// wasElectedInMove means that this node has won the latest election.
+	moveTarget       string
+	wasElectedInMove bool
 }
 
 // node is the state of a node.

@@ -182,7 +182,11 @@ func (w *writer) clauseOf(e *txntrace.Event) *clause {
 	case txntrace.EventRepair:
 		return w.repairClause(e)
 	case txntrace.EventNewLeader:
-		c := says(txntrace.Actor{Node: e.Node}, "became leader of %s", e.Payload.Group).as(essential).timed().barrier()
+		format := "became leader of %s"
+		if e.IsMove {
+			format = "took over %s in a move"
+		}
+		c := says(txntrace.Actor{Node: e.Node}, format, e.Payload.Group).as(essential).timed().barrier()
 		if e.Elected != nil {
 			c.events = append(c.events, e.Elected.Seq)
 		}

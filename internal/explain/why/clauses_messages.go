@@ -279,7 +279,7 @@ func (w *writer) answerToInquiryClause(m *txntrace.Message) *clause {
 	case m.Status() == view.StatusAborted && w.LastRecord(view.RecordCommit) != nil:
 		return says(m.From, "had forgotten %s after its END record, so it answered abort", w.txnName()).as(essential)
 	case m.Status() == view.StatusAborted && (abort == nil || abort.Seq > m.Sent.Seq):
-		return says(m.From, "had no COMMIT record, so it answered abort").as(essential)
+		return says(m.From, "had no COMMIT record of %s, so it answered abort", w.txnName()).as(essential)
 	case m.Status() == view.StatusUnknown:
 		return says(m.From, "did not know the outcome")
 	}

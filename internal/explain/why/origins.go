@@ -21,6 +21,9 @@ func isRollback(origin *txntrace.Event) bool {
 	return origin.EventKind() == engine.TraceSubmit || origin.ReplyType() == view.ReplyRolledBack
 }
 
+// isElection reports whether an event is a change of leader other than that of a move.
+func isElection(e *txntrace.Event) bool { return e.Type == txntrace.EventNewLeader && !e.IsMove }
+
 // because returns ", because A, and B", or "" if there are no origins.
 func (w *writer) because(origins []*clause) string {
 	if len(origins) == 0 {
@@ -107,6 +110,8 @@ func (w *writer) originClause(e *txntrace.Event) *clause {
 		return w.noQuorumClause(w.AsIsolation(e))
 	case e.Type == txntrace.EventNoQuorum:
 		return w.noQuorumClause(e)
+	case e.IsMove:
+		return sentence("%s was moved to %s", e.Payload.Group, e.Node)
 	case e.Type == txntrace.EventNewLeader && len(w.CausesOf(e)) == 0:
 		return sentence("%s got a new leader", e.Payload.Group)
 	case e.Type == txntrace.EventSend && e.Msg.IsRejection():

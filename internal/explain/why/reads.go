@@ -139,7 +139,7 @@ func (w *writer) ruleOfReads() rule {
 		return ruleSavepoint
 	case result.Request == nil, result.Uncommitted != nil:
 		return ruleNoDirtyRead
-	case find(w.lineage, txntrace.EventNewLeader) != nil:
+	case w.has(isElection):
 		return ruleQuorum
 	case w.isReadCommitted():
 		return weakLevels[engine.CheckReadCommitted].rule

@@ -375,7 +375,7 @@ func (w *writer) ruleOfCommit() rule {
 	absences, _ := w.Absences()
 	isReplicatedDespiteFaults := isReplicated && (hasFaults || absences != nil)
 	_, ruleOfContention := w.describeContention()
-	hasElection := find(w.lineage, txntrace.EventNewLeader) != nil
+	hasElection := w.has(isElection)
 	hasBackup := slices.ContainsFunc(w.Records, func(r *txntrace.Record) bool { return r.Backup != nil })
 	lacksPrecommitAck := w.Protocol == protocol.ThreePhase && len(w.Unanswered(w.Ending.Commit.Seq)) > 0
 	mayNeedResend := !w.IsOver() || w.Coordinator.Crash != nil

@@ -171,7 +171,7 @@ func (w *writer) briefFaults() (first uint64, text string) {
 // describeQuorum says how the replicas have made up for the faults before a commit, or returns "".
 func (w *writer) describeQuorum(commit *txntrace.Record) string {
 	for _, e := range slices.Backward(w.lineage) {
-		if e.Type == txntrace.EventNewLeader && cmp.Or(e.Elected, e.TraceView).Seq <= commit.DurableAt.Seq {
+		if isElection(e) && cmp.Or(e.Elected, e.TraceView).Seq <= commit.DurableAt.Seq {
 			return fmt.Sprintf("a quorum of %s elected %s as its leader", e.Payload.Group, e.Node)
 		}
 	}

@@ -113,6 +113,8 @@ var faultForms = []form{
 		})
 	}},
 	{"became leader of $range", func(c *claim) events { return electionsOf(c.scope, c.args["range"]).by(c.who) }},
+	{"took over $range in a move", func(c *claim) events { return movesOf(c).by(c.who) }},
+	{"$range was moved to $node", func(c *claim) events { return movesOf(c).on(c.args["node"]) }},
 	{"$range got a new leader", func(c *claim) events { return electionsOf(c.scope, c.args["range"]) }},
 	{"the {range|ranges} $ranges had no quorum( in the partition $sides)?(,? with $nodes down)?", outage},
 	{"reached no quorum", func(c *claim) events { // the summary has the ranges and the partition
@@ -279,4 +281,13 @@ var situationForms = []form{
 	{"after it had (sent its decision to the anchor range|(?P<primary>asked to commit the primary lock))", atCrash(func(s situation) bool {
 		return s.past.sends("DECIDE").exist() && s.has("primary") == (s.protocol == protocol.Percolator)
 	})},
+}
+
+// movesOf returns the elections in the claim's range that the target of a move has won.
+func movesOf(c *claim) events {
+	return electionsOf(c.scope, c.args["range"]).where(func(win *event) bool {
+		return c.shared.appends().in(c.args["range"]).before(win).where(func(r *event) bool {
+			return r.RecordType() == "MEMBERS" && r.Payload.Node == win.Node
+		}).exist()
+	})
 }

@@ -133,9 +133,9 @@ var messageForms = []form{
 	{"asked the anchor range, which it led", sentToItself("ASK")},
 	{"checked the primary lock on $whom", sentUnder(protocol.Percolator, "ASK")},
 	{"checked its own primary lock", func(c *claim) events { return c.sent("ASK").by(actor{rng: c.anchor()}) }},
-	{"had (no COMMIT record|forgotten $self after its END record), so it answered abort", func(c *claim) events {
+	{"had (no COMMIT record of|forgotten) $self(?P<ended> after its END record)?, so it answered abort", func(c *claim) events {
 		hasCommitted := c.records.appends("COMMIT").where(c.isDurable).exist()
-		return c.sent("OUTCOME").saying("aborted").on(c.coordinator).provided(hasCommitted == c.has("self"))
+		return c.sent("OUTCOME").saying("aborted").on(c.coordinator).provided(hasCommitted == c.has("ended"))
 	}},
 	{"asked (the coordinator|(?P<peers>(the coordinator and )?the other sites)), but learned nothing", func(c *claim) events {
 		isToPeer := func(v *event) bool { return v.Peer != v.Node && v.Peer != c.coordinator }
