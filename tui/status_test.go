@@ -20,6 +20,20 @@ func TestHeaderFollowsTheDefaults(t *testing.T) {
 	s.enter("get a").shows("default: 3PC · two-phase locking")
 }
 
+func TestHeaderFollowsTheDialect(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 40)
+	s.enter("begin; put bob 1; put zoe 2; commit", "set keepalive 5s").hides("default")
+	s.enter("set dialect postgres").shows("default: two-phase commit · read-committed, pessimistic")
+}
+
+func TestResultOfKilledClientStaysTrue(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 40)
+	s.enter("uma: begin pessimistic; put desk 1", "kill uma")
+	s.shows("T1 coordinator, aborted", "T1 was left open").hides("stays open")
+}
+
 func TestBreakpointIsAPause(t *testing.T) {
 	t.Parallel()
 	for point, sentence := range map[string]string{

@@ -21,6 +21,23 @@ type (
 // Sagas returns the sagas that the sessions have named, sorted by name.
 func (s *Sessions) Sagas() (views []SagaView) { return s.jobs.Sagas() }
 
+// HasSagas reports whether a session has named a saga.
+func (hooks) HasSagas(s *Sessions) bool { return s.jobs.HasSagas() }
+
+// Saga returns the saga with a name.
+func (hooks) Saga(s *Sessions, name string) (v SagaView, exists bool) { return s.jobs.Saga(name) }
+
+// CurrentSagas returns the sagas that have not ended or that their owner has named last, sorted by name.
+func (hooks) CurrentSagas(s *Sessions) []SagaView {
+	var namedLast []string
+	for _, c := range s.clients.all {
+		if c.Saga != nil {
+			namedLast = append(namedLast, c.Saga.Name)
+		}
+	}
+	return s.jobs.CurrentSagas(namedLast)
+}
+
 // SagaExpiry reports whether a saga's expiry is overdue, or disabled, as SAGAS does.
 func (hooks) SagaExpiry(s *Sessions, v SagaView) (isOverdue, isDisabled bool) {
 	return s.jobs.Expiry(v)

@@ -3,8 +3,10 @@ package session
 import (
 	"strings"
 
+	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/inspect"
+	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
 )
 
@@ -155,3 +157,6 @@ func (s *Sessions) Owner(txn uint64) string {
 
 // DeadNodes returns the nodes that are not up, in order.
 func (s *Sessions) DeadNodes() []string { return inspect.DeadNodes(s.store) }
+
+// AssignsTxnDefaults reports whether a SET assigns the commit protocol, the isolation level or the mode.
+func (hooks) AssignsTxnDefaults(st lang.Set) bool { return settings.AssignsTxnDefaults(st) }

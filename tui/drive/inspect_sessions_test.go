@@ -73,7 +73,7 @@ func (in *inspection) followsSet() (follows bool) {
 	isOver := in.unfinished(in.s.Txn).Txn == 0 && !in.isInStep(in.s.Txn)
 	for i, r := range in.d.recentResults {
 		set, _ := r.Stmt.(lang.Set)
-		if r.Error == nil && isOneOf(set.Name, "protocol", "isolation", "mode") {
+		if r.Error == nil && isOneOf(set.Name, "protocol", "isolation", "mode", "dialect") {
 			follows = isOver || len(in.d.recentResults)-i <= in.d.numStepResults
 		} else if focus.IsPartOfTxn(r.Stmt) || r.Subject != "" {
 			follows = false
@@ -225,16 +225,23 @@ func (in *inspection) wantSession(c session.ClientView) scene.Session {
 	return row
 }
 
+func (in *inspection) allSagas() (views []sagaView) {
+	for _, snapshot := range in.d.sess.Sagas() {
+		views = append(views, *in.d.newSagaView(snapshot))
+	}
+	return views
+}
+
 // sagasOf returns a session's latest saga, and those that it has not finished.
 func (in *inspection) sagasOf(owner string) []sagaView {
-	return where(in.d.sagas(), func(v sagaView) bool {
+	return where(in.allSagas(), func(v sagaView) bool {
 		return v.Owner == owner && (v.Latest || !v.State.Over())
 	})
 }
 
 // sagaWrittenBy returns the saga whose record a transaction has written, or the zero value.
 func (in *inspection) sagaWrittenBy(txn uint64) sagaView {
-	return find(in.d.sagas(), func(v sagaView) bool {
+	return find(in.allSagas(), func(v sagaView) bool {
 		return in.events(0, func(e *engine.TraceView) bool {
 			return e.Txn == txn && e.Statement() == "PUT" && e.Key() == saga.Key(v.Name)
 		}) != nil

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
@@ -24,7 +26,7 @@ func (sc *sceneCache) sagaOf(txn uint64) string {
 	}
 	return sc.derived.sagaNames.get(txn, func(uint64) string {
 		firstKey := ""
-		for _, e := range sc.cluster.TraceOf(txn) {
+		for _, e := range enginehook.Engine.TxnEvents(sc.cluster, txn) {
 			if e.Txn != txn || e.EventKind() != engine.TraceSubmit {
 				continue
 			}
@@ -38,21 +40,31 @@ func (sc *sceneCache) sagaOf(txn uint64) string {
 	})
 }
 
-// latestSaga returns the name of the saga that has run last, or "", and whether it has run in the latest step.
-func (d *Driver) latestSaga() (name string, isInStep bool) {
+// sagaRunBy returns the saga to which a transaction belongs, or nil. A saga exists only once its
+// first transaction has committed.
+func (d *Driver) sagaRunBy(txn uint64) *sagaView {
+	if !sessionhook.Sessions.HasSagas(d.sess) {
+		// The trace need not be read.
+		return nil
+	}
+	snapshot, exists := sessionhook.Sessions.Saga(d.sess, d.cache.sagaOf(txn))
+	if !exists {
+		return nil
+	}
+	return d.newSagaView(snapshot)
+}
+
+// latestSaga returns the saga that has run last, or nil, and whether it has run in the latest step.
+func (d *Driver) latestSaga() (_ *sagaView, isInStep bool) {
 	// A dashboard that opens on an earlier run has no step yet.
 	hasStep := d.stepStart > 0
-	// A saga exists only once its first transaction has committed.
-	exists := map[string]bool{}
-	for _, v := range d.sess.Sagas() {
-		exists[v.Name] = true
-	}
-	for _, e := range slices.Backward(d.cache.trace) {
-		if name := d.cache.sagaOf(e.Txn); exists[name] {
-			return name, hasStep && e.Seq >= d.stepStart
+	for i := range slices.Backward(d.cache.trace) {
+		e := &d.cache.trace[i]
+		if v := d.sagaRunBy(e.Txn); v != nil {
+			return v, hasStep && e.Seq >= d.stepStart
 		}
 	}
-	return "", false
+	return nil, false
 }
 
 // hasStepEndedInSaga reports whether a saga has run in the latest step, and has the newest transaction.
@@ -67,8 +79,8 @@ func (d *Driver) hasStepEndedInSaga() bool {
 
 // isOfUnsuccessfulSaga reports whether a transaction belongs to a saga that has a verdict.
 func (d *Driver) isOfUnsuccessfulSaga(txn uint64) bool {
-	matches := func(v sagaView) bool { return v.isUnsuccessful() && v.Name == d.cache.sagaOf(txn) }
-	return !d.isTxnRequested() && slices.ContainsFunc(d.sagas(), matches)
+	v := d.sagaRunBy(txn)
+	return !d.isTxnRequested() && v != nil && v.isUnsuccessful()
 }
 
 // sagaWithVerdict returns the saga whose verdict is shown, or nil. A verdict appears in a step in which its
@@ -82,7 +94,7 @@ func (d *Driver) sagaWithVerdict() *sagaView {
 		return nil
 	}
 	latest, isInStep := d.latestSaga()
-	hasJustRun := isInStep && latest == v.Name
+	hasJustRun := isInStep && latest.Name == v.Name
 	isUnfinishedInView := !v.State.Over() && d.currentView() == viewSaga
 	if hasJustRun || isUnfinishedInView {
 		return v

@@ -33,13 +33,10 @@ type sagaView struct {
 	isExpiryDisabled bool
 }
 
-func (d *Driver) sagas() (views []sagaView) {
-	for _, snapshot := range d.sess.Sagas() {
-		v := sagaView{SagaView: snapshot}
-		v.isOverdue, v.isExpiryDisabled = sessionhook.Sessions.SagaExpiry(d.sess, snapshot)
-		views = append(views, v)
-	}
-	return views
+func (d *Driver) newSagaView(snapshot session.SagaView) *sagaView {
+	v := &sagaView{SagaView: snapshot}
+	v.isOverdue, v.isExpiryDisabled = sessionhook.Sessions.SagaExpiry(d.sess, snapshot)
+	return v
 }
 
 func (v *sagaView) hasGivenUp() bool {
@@ -51,29 +48,25 @@ func (v *sagaView) isUnsuccessful() bool { return v.hasGivenUp() || v.isOverdue 
 // currentSaga returns the saga of the saga view, or nil. That is the saga which has run last in the latest
 // step, or else that of the most recently active session, or else the first that has not ended.
 func (d *Driver) currentSaga() *sagaView {
-	sagas := d.sagas()
-	if sagas == nil {
-		return nil
+	latest, isInStep := d.latestSaga()
+	if isInStep {
+		return latest
 	}
-	latestName, isInStep := d.latestSaga()
-	latest := slices.IndexFunc(sagas, func(v sagaView) bool { return v.Name == latestName })
-	if isInStep && latest >= 0 {
-		return &sagas[latest]
-	}
+	sagas := sessionhook.Sessions.CurrentSagas(d.sess)
 	for _, name := range d.recentSessions {
 		// The saga that has run last stays in view even if its client has crashed.
-		if latest >= 0 && sagas[latest].Owner == name {
-			return &sagas[latest]
+		if latest != nil && latest.Owner == name {
+			return latest
 		}
-		for i := range sagas {
-			if v := &sagas[i]; v.Owner == name && isCurrentSaga(v) {
-				return v
+		for _, v := range sagas {
+			if v.Owner == name {
+				return d.newSagaView(v)
 			}
 		}
 	}
-	for i := range sagas {
-		if !sagas[i].State.Over() {
-			return &sagas[i]
+	for _, v := range sagas {
+		if !v.State.Over() {
+			return d.newSagaView(v)
 		}
 	}
 	return nil
@@ -160,9 +153,9 @@ func (b *sceneBuilder) addSagasAndServices(list []sessionRow) []sessionRow {
 			fillServiceRow(&list[i], &v)
 		}
 	}
-	for _, v := range b.driver.sagas() {
-		if i := indexOf(v.Owner); i >= 0 && isCurrentSaga(&v) && len(list) < maxRows {
-			row := sagaRow(&v)
+	for _, v := range sessionhook.Sessions.CurrentSagas(b.driver.sess) {
+		if i := indexOf(v.Owner); i >= 0 && len(list) < maxRows {
+			row := sagaRow(b.driver.newSagaView(v))
 			// The screen ranks rows by recent activity, and must keep the two together.
 			row.Ago = list[i].Ago
 			list = slices.Insert(list, i+1, row)
@@ -170,10 +163,6 @@ func (b *sceneBuilder) addSagasAndServices(list []sessionRow) []sessionRow {
 	}
 	return list
 }
-
-// isCurrentSaga reports whether a saga has not ended, or is the last one that a statement of its
-// session has mentioned.
-func isCurrentSaga(v *sagaView) bool { return v.Latest || !v.State.Over() }
 
 // fillServiceRow shows the keys that a service watches, and the timestamp of the last change it has
 // handled.

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
@@ -66,9 +67,9 @@ func (b *sceneBuilder) hasNewerDefaults(txn uint64) bool {
 		return false
 	}
 	for i, r := range slices.Backward(d.recentResults) {
-		set, _ := r.Stmt.(lang.Set)
+		set, isSet := r.Stmt.(lang.Set)
 		switch {
-		case r.Error == nil && slices.Contains([]string{"protocol", "isolation", "mode"}, set.Name):
+		case isSet && r.Error == nil && sessionhook.Sessions.AssignsTxnDefaults(set):
 			isInStep := i >= len(d.recentResults)-d.numStepResults
 			isOver := b.txnView(txn).Txn == 0 && !b.hasEventInStep(txn)
 			return isInStep || isOver

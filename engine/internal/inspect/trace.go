@@ -82,8 +82,19 @@ func TraceOf(sched *scheduler.Scheduler, txn uint64) []view.Trace {
 	if recorder == nil {
 		return nil
 	}
+	var firstSeq uint64 // of the transaction's events
+	for seq, h := range recorder.Headers {
+		if h.Txn == base.TxnID(txn) {
+			firstSeq = seq
+		}
+	}
 	var selected []uint64 // a view is large, so a growing slice of views would be slow
 	for seq, h := range recorder.Headers {
+		// Unlike an earlier fault, earlier work is not drawn, and decoding it would take most of the time.
+		isEarlierWork := seq < firstSeq && (h.Txn != 0 || h.What == effect.Synced)
+		if isEarlierWork {
+			continue
+		}
 		if h.Txn == base.TxnID(txn) || mayAffectOthers(recorder, seq, h) {
 			selected = append(selected, seq)
 		}

@@ -74,6 +74,11 @@ type Facts struct {
 	IsCommitting   bool // the subject has begun a commit that some node has yet to finish
 	IsAutoOff      bool // the user has typed AUTO OFF
 
+	// HasPendingCommit means that some transaction is committing or in doubt. The logs then dim the
+	// records of the transactions that IsUnfinished lacks.
+	HasPendingCommit bool
+	IsUnfinished     map[uint64]bool
+
 	// FirstFrame is the *scene.Scene with which the playing statement began, or nil if none is
 	// playing. This package cannot name that type, because package scene imports it.
 	FirstFrame any

@@ -68,7 +68,7 @@ func (p *painter) addLog(c *card) {
 		e.addDeferredForms = func() { p.addRecordForms(c, e, r, columns) }
 		// The strip has no room for details, without which a record such as TERM says nothing.
 		if c.isInStrip && (r.Txn != 0 || r.Type == view.RecordDamaged) {
-			text := recordText{Record: r, card: c, head: columns.head(r)}
+			text := recordText{Record: r, card: c, head: p.headOf(r, columns)}
 			e.brief = text.line(text.writes(), "")
 		}
 	}
@@ -76,12 +76,12 @@ func (p *painter) addLog(c *card) {
 }
 
 func (p *painter) addRecordForms(c *card, e *entry, r *scene.Record, columns logColumns) {
-	text := recordText{Record: r, card: c, head: columns.head(r)}
+	text := recordText{Record: r, card: c, head: p.headOf(r, columns)}
 	text.addForms(e)
 	// The rest of a replicated record is its place in the Raft log, which RAFT shows.
 	if p.s.Groups == nil && !e.isMarked() && hasDetailWorthARow(r) {
 		rowsOfWrites := len(e.forms[len(e.forms)-1].lines)
-		lines := c.wrapRecord(columns.spans(r), max(maxRecordRows, rowsOfWrites+1))
+		lines := c.wrapRecord(text.head.inFull(r), max(maxRecordRows, rowsOfWrites+1))
 		t := topicRecordDetail
 		// The last write says more than the details of the records after it.
 		if p.showsLastWrites() && !p.isInFocus(r.Txn) {
@@ -234,8 +234,7 @@ type recordText struct {
 func (r recordText) addForms(e *entry) {
 	c, t := r.card, e.topic
 	writes := r.writes()
-	_, states := recordState(r.Record)
-	whole := append(r.head.with(r.Detail), stateSpan(r.Record, states[0]))
+	whole := r.head.inFull(r.Record)
 	switch {
 	case whole.width() <= c.textWidth, e.isMarked():
 		e.addForm(t, c.wrapRecord(whole, maxWrappedRows)...)
@@ -268,7 +267,7 @@ func (r recordText) line(data spans, state string) spans {
 	if data.width() > 0 {
 		line[len(line)-1].Text += " "
 	}
-	return append(append(line, data...), stateSpan(r.Record, state))
+	return append(append(line, data...), span{state, r.head.stateInk})
 }
 
 // lines wraps the record with the given data, and as many words for its state as cost no row.

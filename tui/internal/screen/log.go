@@ -56,19 +56,28 @@ type recordHead struct {
 	lsn, symbol, kind, txn string
 	kindWidth              int // kind is padded to this width
 	ink                    style.Ink
+	stateInk               style.Ink // of the words for the record's state
 }
 
-func (c logColumns) head(r *scene.Record) recordHead {
+func (p *painter) headOf(r *scene.Record, c logColumns) recordHead {
 	// The few longer types must not widen the column.
 	const maxKindWidth = len(view.RecordCommitted)
 	h := recordHead{
 		kind:      r.Type,
 		kindWidth: min(c.kind, maxKindWidth),
 		ink:       highlight(style.Text, r.Changed),
+		stateInk:  style.Dim,
 	}
 	h.symbol, _ = recordState(r)
-	if r.Type == view.RecordDamaged || r.Lost {
+	if !r.Synced {
+		h.stateInk = style.Doubt
+	}
+	switch {
+	case r.Type == view.RecordDamaged, r.Lost:
 		h.ink = style.Bad
+	case p.isDimmed(r):
+		h.ink = style.Dim
+		h.stateInk = style.Dim
 	}
 	if c.lsn > 0 {
 		h.lsn = padLeft(strconv.FormatUint(r.LSN, 10), c.lsn) + " "
@@ -77,6 +86,13 @@ func (c logColumns) head(r *scene.Record) recordHead {
 		h.txn = " " + cmp.Or(r.TxnName, phrase.Txn(r.Txn))
 	}
 	return h
+}
+
+// isDimmed reports whether a record's transaction has ended, while another is committing or in
+// doubt. The records that decide the pending outcome then stand out.
+func (p *painter) isDimmed(r *scene.Record) bool {
+	facts := p.facts()
+	return facts.HasPendingCommit && r.Txn != 0 && !facts.IsUnfinished[r.Txn]
 }
 
 // with returns the head, followed by a detail unless that is "".
@@ -92,15 +108,8 @@ func (h recordHead) with(detail string) spans {
 	return text
 }
 
-// spans formats a record in full.
-func (c logColumns) spans(r *scene.Record) spans {
+// inFull formats the whole record of which h is the head.
+func (h recordHead) inFull(r *scene.Record) spans {
 	_, wordings := recordState(r)
-	return append(c.head(r).with(r.Detail), stateSpan(r, wordings[0]))
-}
-
-func stateSpan(r *scene.Record, words string) span {
-	if r.Synced {
-		return span{words, style.Dim}
-	}
-	return span{words, style.Doubt}
+	return append(h.with(r.Detail), span{wordings[0], h.stateInk})
 }

@@ -49,6 +49,36 @@ func (r *Runner) Sagas() []SagaView {
 	return views
 }
 
+// HasSagas reports whether a session has named a saga.
+func (r *Runner) HasSagas() bool { return len(r.sagas) > 0 }
+
+// Saga returns the element of Sagas that has a name.
+func (r *Runner) Saga(name string) (v SagaView, exists bool) {
+	if _, isKnown := r.sagas[name]; !isKnown {
+		return v, false
+	}
+	v = r.sagaView(name)
+	v.Record = v.WithAllSteps(name, r.newest)
+	return v, v.State != ""
+}
+
+// CurrentSagas returns the elements of Sagas that are unfinished or Latest. names has the saga that
+// each session has named last. Of the others, it reads none that a client has seen finished.
+func (r *Runner) CurrentSagas(names []string) (views []SagaView) {
+	for name, seen := range r.sagas {
+		if !seen.State.Over() {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		if v, exists := r.Saga(name); exists && (v.Latest || !v.State.Over()) {
+			views = append(views, v)
+		}
+	}
+	return views
+}
+
 // newest returns the latest committed value of a key without running events, or "" if that is not
 // possible.
 func (r *Runner) newest(key string) string {

@@ -1,0 +1,33 @@
+package screen
+
+import (
+	"testing"
+
+	"conclave/engine/view"
+	"conclave/tui/internal/detail"
+	"conclave/tui/scene"
+	"conclave/tui/style"
+)
+
+func TestInkOfRecordsBesideAPendingCommit(t *testing.T) {
+	p := &painter{s: new(scene.Scene)}
+	facts := detail.FactsOf(&p.s.Step)
+	facts.HasPendingCommit = true
+	facts.IsUnfinished = map[uint64]bool{2: true}
+	for name, test := range map[string]struct {
+		record scene.Record
+		symbol string
+		ink    style.Ink
+	}{
+		"ended":          {scene.Record{Txn: 1, Synced: true}, "●", style.Dim},
+		"ended unsynced": {scene.Record{Txn: 1}, "○", style.Dim},
+		"ended lost":     {scene.Record{Txn: 1, Lost: true}, "✗", style.Bad},
+		"damaged":        {scene.Record{Txn: 1, Type: view.RecordDamaged}, "✗", style.Bad},
+		"pending":        {scene.Record{Txn: 2, Synced: true}, "●", style.Text},
+		"restart":        {scene.Record{Type: view.RecordStart, Synced: true}, "●", style.Text},
+	} {
+		head := p.headOf(&test.record, logColumns{})
+		checkEqual(t, name+": symbol", head.symbol, test.symbol)
+		checkEqual(t, name+": ink", head.ink, test.ink)
+	}
+}
