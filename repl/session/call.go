@@ -49,7 +49,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 		defer done()
 	}
 	if st.IsSaved && s.tracksFailures() && !s.needsExactReplay {
-		s.script.saved.enter(at.File)
+		s.script.saved.enter(at.File, st.Node)
 	}
 	s.maybeSnapshot()
 	c, notes := s.clients.resolve(st.Session)

@@ -50,6 +50,9 @@ func handleSave(s *Sessions, call *callState, st lang.Save) *Error {
 	s.savedEntryID = s.lastEntryID
 	call.Tell(fmt.Sprintf("%s in %s", phrase.Count(w.statements, "statement"), st.File))
 	call.Note(w.notes...)
+	if w.numBusy > 0 {
+		call.Note("it leaves out " + phrase.Count(w.numBusy, "statement") + " that a waiting session refused (BUSY)")
+	}
 	return nil
 }
 
@@ -91,6 +94,7 @@ type scriptWriter struct {
 	running    lang.Statement // the statement that scratch is running, if any
 	text       strings.Builder
 	statements int
+	numBusy    int // the statements that are omitted because their session was waiting
 	notes      []string
 	workStart  int // the offset in text after the preamble and an exercise's set-up, or 0
 
@@ -329,6 +333,8 @@ func (w *scriptWriter) runAndWrite(st lang.Statement) {
 	w.running = lang.Statement{}
 	if !isWaiting || !isOnlyBusy(results) || progressOf(s.cluster) != before {
 		w.write(st, results)
+	} else {
+		w.numBusy++
 	}
 }
 

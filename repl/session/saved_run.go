@@ -19,6 +19,8 @@ type savedRun struct {
 	hasBegun bool
 	// hasEnded means that the last statement of file has run.
 	hasEnded bool
+	// hasQuit means that the latest statement of file was a QUIT.
+	hasQuit bool
 
 	numDifferences int
 	// first is the earliest difference. It is nil if there is none.
@@ -28,10 +30,11 @@ type savedRun struct {
 }
 
 // enter records that a statement of a saved file is about to run.
-func (r *savedRun) enter(file string) {
+func (r *savedRun) enter(file string, st lang.Stmt) {
 	r.file = file
 	r.hasBegun = true
 	r.hasEnded = false
+	_, r.hasQuit = st.(lang.Quit)
 }
 
 func (r *savedRun) hasDiffered() bool { return r.first != nil }
@@ -135,20 +138,24 @@ func (s *Sessions) differenceReport(isPartial bool) []string {
 		name = "the saved run"
 	}
 	if run.hasEnded || notRun == "" {
+		if run.hasQuit {
+			name += " up to its QUIT"
+		}
 		lines := []string{
 			"every statement of " + name + " ran, but " + run.describeDifferences() + ".",
 			cause + "SAVE records today's results.",
 		}
 		if notRun != "" {
-			lines = append(lines, "After that file, "+notRun)
+			lines = append(lines, "After that file, "+notRun+" To go on, use --keep-going.")
 		}
 		return lines
 	}
 	lines := []string{"not all of " + name + " ran, and " + run.describeDifferences() + "."}
 	switch {
 	case run.stoppedBefore != nil:
-		lines = append(lines, fmt.Sprintf("It stopped before %s, which acts outside the process: %s",
-			lang.Keyword(run.stoppedBefore), notRun), "To go on, remove that statement, or use --keep-going.")
+		lines = append(lines,
+			"It stopped before "+lang.Keyword(run.stoppedBefore)+", to change nothing outside the process.",
+			"So "+notRun+" To go on, use --keep-going.")
 	case s.script.halted && s.outsideState() != "":
 		lines = append(lines, "It stopped to protect "+s.outsideState()+": "+notRun,
 			"To go on, run it without "+s.outsideState()+", or use --keep-going.")

@@ -37,6 +37,23 @@ func TestDifferingReplayChangesNothingOutside(t *testing.T) {
 	}
 }
 
+func TestDifferenceReportMentionsQuit(t *testing.T) {
+	disk := files{"old.kv": differingRun + "QUIT\nPUT last 1"}
+	s := newOnEngine(t, Config{Policy: Stop, ReadFile: disk.read})
+	exec(t, s, "SOURCE old.kv")
+	if report := strings.Join(internal.StopAdvice(s, false), " "); !strings.Contains(report, "up to its QUIT ran") {
+		t.Errorf("the report is %q", report)
+	}
+}
+
+func TestSaveCountsBusyStatements(t *testing.T) {
+	s := newOnEngine(t, Config{WriteFile: files{}.write})
+	exec(t, s, "a: BEGIN; LOCK k\nb: BEGIN; LOCK k\nb: PUT k 1\nb: COMMIT")
+	if notes := strings.Join(exec(t, s, "SAVE new.kv")[0].Notes, " "); !strings.Contains(notes, "leaves out 2 statements") {
+		t.Errorf("the notes are %q", notes)
+	}
+}
+
 func TestSourceOfDifferingRunAtPrompt(t *testing.T) {
 	for _, c := range []struct{ rule, script, want string }{
 		{"it runs to its end", differingRun, "every statement of old.kv ran, but 1 result differs, in line 2."},
