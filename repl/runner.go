@@ -296,10 +296,7 @@ func (r *runner) reportFailures(failures []session.Failure) {
 // reportLastFailures reports the remaining failures at the end of a script.
 func (r *runner) reportLastFailures() {
 	r.reportFailures(r.failures.takeAll(r.sess.Load()))
-	for _, line := range r.shown.summary {
-		r.printError(lang.Escape(line))
-	}
-	r.shown.summary = nil
+	r.reportSummary()
 }
 
 // reportStop tells the user of a script that has halted how many statements were not run, and how to

@@ -84,6 +84,7 @@ func (r *runner) printsWarningsInline(res *session.Result) bool {
 
 // emit prints a result and its warnings.
 func (r *runner) emit(res *session.Result) {
+	defer r.maybeReportBacklog()
 	if r.tty != nil {
 		r.fix = prompt.FixAfter(r.fix, res)
 	}

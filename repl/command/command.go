@@ -20,8 +20,8 @@ type Command struct {
 	Name    string // "" for the root command, which runs when no command is named
 	Summary string // one line, in lower case, without a full stop
 	// Usage lists the command's synopses, each starting with its name: "test [FILE|FOLDER ...]".
-	// Shell completion is derived from them: it expands FILE, FOLDER, HISTORY, LESSON and COMMAND,
-	// and offers lower-case words literally.
+	// Shell completion is derived from them: it expands FILE (a script), PATH (any file), FOLDER,
+	// HISTORY, PROGRAM, RUBRIC, EXERCISE, LESSON, COURSE and COMMAND, and offers lower-case words literally.
 	Usage []string
 	Help  string // description, in lines of at most 80 columns
 	Tail  string // optional text after the list of flags

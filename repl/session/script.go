@@ -36,6 +36,8 @@ type Failure struct {
 	splitsTxn bool
 	// hasFailedExpectation means that an EXPECT of this error has failed, and is a failure of its own.
 	hasFailedExpectation bool
+	// isTaken means that TakeFailures has returned this failure.
+	isTaken bool
 }
 
 // script tracks the failures of the running script. An error is first open: an EXPECT may still
