@@ -76,6 +76,7 @@ func explore(ctx context.Context, o *repl.Options, opts *Options, progress *prog
 	if err != nil {
 		return err
 	}
+	result.Limits = e.db.InitLimits
 	err = e.prepare(ctx)
 	switch {
 	case err != nil:

@@ -39,6 +39,7 @@ type result struct {
 		Accepted                        bool
 	}
 	Notes, Ignored []string
+	Warnings       []struct{ Code string }
 	Commands       []struct {
 		Name, Stdout string
 		Tables       []string
@@ -510,6 +511,23 @@ func benchmarkReset(b *testing.B, opts *Options, rows int) {
 		check(runner.collect(ctx, r))
 		if len(runner.comparer.CompareRows(r.outcome.Changes, nil)) != 3 {
 			b.Fatal("the changes are not seen, or were not undone")
+		}
+	}
+}
+
+func TestLevelInInitFileWithPostgres(t *testing.T) {
+	url := startPostgres(t)
+	for text, upstream := range map[string]*string{
+		"SET default_transaction_isolation = serializable": &url,
+		"CONCLAVE SET isolation serializable":              nil,
+	} {
+		opts := races("add 1 1")
+		opts.Init = []string{filepath.Join(t.TempDir(), "level.sql")}
+		opts.Upstream = upstream
+		opts.Strict = true
+		check(t, os.WriteFile(opts.Init[0], []byte(text), 0o600))
+		if r := race(t, opts); r.Code != 0 || len(r.Warnings) != 1 || r.Warnings[0].Code != "NO_EFFECT" {
+			t.Errorf("%s: %+v", text, r)
 		}
 	}
 }

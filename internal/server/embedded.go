@@ -48,6 +48,8 @@ func openEmbedded(o *repl.Options, opts Options, address *net.TCPAddr) (*instanc
 			found += "; --init is skipped"
 		}
 		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(found))
+	} else {
+		printLimits(o, append(scripts.Limits(), db.InitLimits()...))
 	}
 	if !opts.Dash { // the dashboard owns the screen
 		db.OnDiskError(func(message string) { printError(o, errors.New(message)) })

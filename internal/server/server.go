@@ -46,6 +46,7 @@ import (
 	"conclave/internal/server/initfile"
 	"conclave/internal/server/statement"
 	"conclave/internal/sessionapi/crashreport"
+	"conclave/internal/verdict"
 	"conclave/repl"
 	"conclave/repl/lang"
 )
@@ -55,7 +56,7 @@ const DefaultAddress = "127.0.0.1:5433"
 
 // The exit codes of the server itself.
 const (
-	exitFailed = 1 // --check found an anomaly, or --strict a warning, or the disk failed
+	exitFailed = 1 // --check found an anomaly, or --strict a duplicate or an unfired fault, or the disk failed
 	exitUsage  = 2 // the server or its dashboard could not start
 )
 
@@ -64,7 +65,7 @@ type Options struct {
 	Listen          string   // HOST:PORT or a port; "" for the default
 	Upstream        *string  // the URL of the server to relay to; nil for the embedded cluster
 	Setup           []string // shell commands to run before faults are armed
-	Strict          bool     // a warning of the report is a failure
+	Strict          bool     // a possible duplicate or a fault that never fired is a failure
 	Init            []string // .sql and .kv files to run before serving
 	Faults          []fault.Fault
 	Check           database.Level // "" if the history is not checked at exit
@@ -124,6 +125,12 @@ func printError(o *repl.Options, err error) {
 		return
 	}
 	fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(err.Error()))
+}
+
+func printLimits(o *repl.Options, limits []verdict.Limit) {
+	for _, limit := range limits {
+		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(verdict.Line(limit)))
+	}
 }
 
 // instance is a running server, with the embedded cluster or as a proxy.
@@ -229,6 +236,9 @@ func (in *instance) runSetup(o *repl.Options, lines []string, signals <-chan os.
 	}
 	if len(lines) > 0 {
 		in.faults.Resume()
+		if in.db != nil {
+			in.db.EndSetup()
+		}
 	}
 	return nil
 }

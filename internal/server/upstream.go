@@ -64,6 +64,7 @@ func openProxy(o *repl.Options, opts Options, address *net.TCPAddr) (*instance, 
 	if err := scripts.RunUpstream(context.Background(), upstream.Config()); err != nil {
 		return nil, err
 	}
+	printLimits(o, scripts.Limits())
 	injector := fault.NewInjector(fault.Config{
 		Faults: opts.Faults, Seed: cmp.Or(o.Seed, 1), HasNoCluster: true,
 	})

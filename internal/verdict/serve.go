@@ -57,3 +57,11 @@ func (l NotForConnections) Message() string {
 	}
 	return subject + " does not apply to SQL connections: each " + ChoosingALevel
 }
+
+// FixedDialect means that a SET has selected a dialect that no SQL connection can have.
+type FixedDialect struct{ noEffect }
+
+// Message implements Limit.
+func (FixedDialect) Message() string {
+	return "SET dialect does not apply to SQL connections: they always use the postgres dialect"
+}

@@ -62,7 +62,7 @@ func serveFlags(opts *server.Options, f *flag.FlagSet) {
 		return nil
 	})
 	f.Func("setup", "run a shell `COMMAND` before arming faults; repeatable", flagvalue.List(&opts.Setup))
-	f.BoolVar(&opts.Strict, "strict", false, "exit with 1 if the report has a warning")
+	f.BoolVar(&opts.Strict, "strict", false, "exit with 1 on a possible duplicate or unfired fault")
 	f.Func("init", "run a .sql or .kv `FILE` first; repeatable", flagvalue.List(&opts.Init))
 	f.Func("fault", "arm a `FAULT`, such as 'conflict 10%'; repeatable", func(v string) error {
 		parsed, err := fault.Parse(v)

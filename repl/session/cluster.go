@@ -6,6 +6,7 @@ import (
 	"conclave/engine"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/text/phrase"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
@@ -169,6 +170,15 @@ func handleShow(s *Sessions, call *callState, st lang.Show) *Error {
 
 // handleSet changes a setting.
 func handleSet(s *Sessions, call *callState, st lang.Set) *Error {
+	if s.config.reviewSet != nil {
+		limit, isIgnored := s.config.reviewSet(st)
+		if limit != nil {
+			call.Warn(warning.ForLimit(limit))
+		}
+		if isIgnored {
+			return nil
+		}
+	}
 	set := s.settings
 	set.Apply(st)
 	set.TrackChoice(st.Name, call.isUsersChoice())

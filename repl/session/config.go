@@ -85,8 +85,9 @@ type Config struct {
 	// Connect, if not nil, connects to a real database that replaces the simulated cluster.
 	Connect func() (Server, error)
 
-	practice *practice         // the latest start or end of an exercise, or nil
-	tuning   enginehook.Tuning // of each cluster; only tests set it
+	practice  *practice         // the latest start or end of an exercise, or nil
+	tuning    enginehook.Tuning // of each cluster; only tests set it
+	reviewSet setReviewer       // nil except on a server
 
 	keepsWholeHistory bool // see hooks.WithWholeHistory
 

@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/sql/placement"
+	"conclave/internal/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/sql"
@@ -80,3 +81,9 @@ func (hooks) SetLastResult(s *Sessions, name string, r *Result) {
 	c := s.clients.find(name)
 	c.last, c.lastCall, c.lastEntry = r, nil, -1
 }
+
+// setReviewer returns the limit of a SET on a server, or nil, and whether the setting keeps its value.
+type setReviewer = func(lang.Set) (limit verdict.Limit, isIgnored bool)
+
+// ReviewSets makes each SET ask review first.
+func (hooks) ReviewSets(s *Sessions, review setReviewer) { s.config.reviewSet = review }

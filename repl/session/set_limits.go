@@ -17,6 +17,11 @@ func (call *callState) isUsersChoice() bool { return call.Place.Line != 0 && !ca
 
 // stateLimitsOfSet adds the limits of a SET of the named setting, which is about to make set the settings.
 func (call *callState) stateLimitsOfSet(s *Sessions, name string, set settings.Settings) {
+	// The open transactions of a server belong to connections, which take no level or mode from a SET.
+	isServer := s.config.reviewSet != nil
+	if isServer && slices.Contains([]string{"isolation", "mode", "dialect"}, name) {
+		return
+	}
 	switch name {
 	case "isolation", "mode", "protocol":
 		call.stateKeptSettings(&s.clients, set, name)

@@ -15,6 +15,10 @@ import (
 // run into one component, which has a quadratic number of edges.
 const gapEdgeBudget = 4_000_000
 
+// filteredKeyCost is the number of edges as which a key counts if its scan has a filter. Evaluating
+// the filter takes much longer than building the edges.
+const filteredKeyCost = 4
+
 // checkCycles reports the shortest cycle of each name. It returns false if it has left out edges,
 // which it does only after it has found an anomaly.
 func (an *analysis) checkCycles() (isComplete bool) {
@@ -103,6 +107,10 @@ func (x *expansion) appendEdges(edges []cycles.Edge, g gap) []cycles.Edge {
 	}
 	from, _ := slices.BinarySearch(*keys, g.from)
 	to, _ := slices.BinarySearch(*keys, g.to)
+	minCost := 1
+	if x.an.ops[g.op].filter != 0 {
+		minCost = filteredKeyCost
+	}
 	for _, key := range (*keys)[from:to] {
 		if x.budget <= 0 {
 			x.isTruncated = true
@@ -111,7 +119,7 @@ func (x *expansion) appendEdges(edges []cycles.Edge, g gap) []cycles.Edge {
 		numBefore := len(edges)
 		obs := x.an.absentKey(g, key)
 		edges = x.an.appendReadEdges(edges, g.txn, &obs)
-		x.budget -= int64(max(len(edges)-numBefore, 1))
+		x.budget -= int64(max(len(edges)-numBefore, minCost))
 	}
 	return edges
 }

@@ -24,6 +24,7 @@ import (
 	"conclave/internal/server/proxy"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
+	"conclave/internal/verdict"
 )
 
 // server is what differs between the back ends.
@@ -44,6 +45,8 @@ type Backend struct {
 	Handle   func(net.Conn) // serves a connection in a new goroutine
 	Endpoint child.Endpoint // what a client needs, except for the gate's address
 	Faults   *fault.Injector
+	// InitLimits names the settings of --init that do not apply to connections.
+	InitLimits []verdict.Limit
 
 	admin   *pgconn.PgConn // conclave's own connection, which bypasses the gate
 	parser  *pgconn.PgConn // a second one, for IsMalformed

@@ -42,6 +42,7 @@ func OpenEmbedded(ctx context.Context, config session.Config, files initfile.Fil
 	db.Faults().IncludeDDL()
 	e := &embedded{db: db, wire: pgwire.New(db, pgwire.Config{})}
 	b := &Backend{server: e, Handle: e.wire.Handle, Endpoint: e.wire.Endpoint(), Faults: db.Faults()}
+	b.InitLimits = db.InitLimits()
 	if err := e.connect(ctx, b); err != nil {
 		_ = b.Close() // it cannot fail
 		return nil, fmt.Errorf("cannot connect to the embedded cluster: %w", err)

@@ -9,6 +9,7 @@ import (
 
 	"conclave/internal/text/junit"
 	"conclave/internal/text/phrase"
+	"conclave/internal/verdict"
 )
 
 // testCase is the races of some commands, or the faults of one.
@@ -167,15 +168,19 @@ type (
 // JSON returns the result as one object, on one line.
 func (r *Result) JSON() string {
 	object := struct {
-		Runs     int           `json:"runs"`
-		Complete bool          `json:"complete"`
-		Findings []jsonFinding `json:"findings"`
-		Ignored  []string      `json:"ignored"`
-		Notes    []string      `json:"notes"`
-		Commands []jsonCommand `json:"commands"`
-		Cases    []jsonCase    `json:"cases"`
-		Error    string        `json:"error,omitempty"`
-	}{r.runs(), r.isComplete(), []jsonFinding{}, []string{}, r.notes(), []jsonCommand{}, []jsonCase{}, r.Failures()}
+		Runs     int               `json:"runs"`
+		Complete bool              `json:"complete"`
+		Findings []jsonFinding     `json:"findings"`
+		Ignored  []string          `json:"ignored"`
+		Notes    []string          `json:"notes"`
+		Commands []jsonCommand     `json:"commands"`
+		Cases    []jsonCase        `json:"cases"`
+		Error    string            `json:"error,omitempty"`
+		Warnings []verdict.Warning `json:"warnings,omitempty"`
+	}{
+		r.runs(), r.isComplete(), []jsonFinding{}, []string{}, r.notes(), []jsonCommand{}, []jsonCase{}, r.Failures(),
+		verdict.Warnings(r.Limits),
+	}
 	for _, f := range r.findings() {
 		summary, fix := f.explain()
 		object.Findings = append(object.Findings, jsonFinding{

@@ -7,6 +7,7 @@ import (
 
 	"conclave/internal/race/outcome"
 	"conclave/internal/text/phrase"
+	"conclave/internal/verdict"
 )
 
 // incomplete is the value of --fail-on that is no kind of finding.
@@ -56,7 +57,8 @@ type Result struct {
 	IsSuite       bool
 	IsInterrupted bool
 	Notes         []string
-	Failure       string // why there is no verdict at all, or ""
+	Limits        []verdict.Limit // they never fail the search
+	Failure       string          // why there is no verdict at all, or ""
 }
 
 // findings returns those of all reports: first the failing ones, then warnings, then accepted ones.

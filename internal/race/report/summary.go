@@ -7,6 +7,7 @@ import (
 
 	"conclave/internal/draw/cells"
 	"conclave/internal/text/phrase"
+	"conclave/internal/verdict"
 )
 
 // summary writes what follows the findings.
@@ -19,6 +20,9 @@ func (w *writer) summary(r *Result) {
 		w.caseTable(r)
 	}
 	w.totals(r, all)
+	for _, limit := range r.Limits {
+		w.paragraph(verdict.Line(limit))
+	}
 	_, ignored := r.ignored()
 	if len(r.Reports) > 0 && r.Reports[0].Replay == nil {
 		w.coverage(r, ignored != nil)

@@ -17,6 +17,7 @@ import (
 	"conclave/internal/server/database"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sql/catalog"
+	"conclave/internal/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -76,6 +77,7 @@ func (l *language) Start() (database.Console, error) {
 	for _, st := range settings {
 		c.runAsServer(st.Node)
 	}
+	sessionhook.Sessions.ReviewSets(c.sessions, c.reviewSet)
 	sessionhook.Sessions.EnableAutomaticGC(c.sessions)
 	enginehook.Engine.LimitHistoryBytes(c.Cluster(), historyBytes)
 	return c, nil
@@ -87,6 +89,8 @@ type console struct {
 	byName        map[string]*connSession // a connection may have two sessions
 	emit          func(*session.Result)   // the method value of route, allocated once
 	isEstablished bool
+	keepsHistory  bool
+	initLimits    []verdict.Limit
 }
 
 func (c *console) Cluster() *engine.Cluster  { return c.sessions.Cluster() }

@@ -17,6 +17,7 @@ import (
 	"conclave/internal/sql/placement"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/text/phrase"
+	"conclave/internal/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -31,8 +32,9 @@ type connSession struct {
 	// second is the name of a session for the commands that run outside the transaction, or "".
 	second string
 
-	running statement                        // the command that has no result yet
-	done    func(conn.Result, *sqlerr.Error) // nil if there is none
+	running  statement                        // the command that has no result yet
+	done     func(conn.Result, *sqlerr.Error) // nil if there is none
+	warnings []string                         // until TakeWarnings
 }
 
 func (c *console) NewSession(application string) database.Session {
@@ -129,7 +131,12 @@ func (s *connSession) show(r *session.Result, err *sqlerr.Error) {
 // transaction. Any other statement runs in a second session.
 func (s *connSession) Run(command database.Statement, done func(conn.Result, *sqlerr.Error)) {
 	st, name := command.(statement), s.name
-	if _, isAfter := st.Stmt.(lang.After); isAfter {
+	if after, isAfter := st.Stmt.(lang.After); isAfter {
+		if set, isSet := after.Then.(lang.Set); isSet {
+			if limit, _ := s.reviewSet(set); limit != nil {
+				s.warnings = append(s.warnings, limit.Message())
+			}
+		}
 		s.runAsServer(st.Stmt) // the connection may end before AFTER fires
 		done(database.TextResult("ok"), nil)
 		return
@@ -154,8 +161,28 @@ func (s *connSession) deliver(r *session.Result) {
 	case r.Error != nil:
 		done(conn.Result{}, clientError(r.Error))
 	default:
-		done(s.running.resultOf(*r), nil)
+		done(s.running.resultOf(s.withoutLimits(*r)), nil)
 	}
+}
+
+// withoutLimits moves the limits of a result to s.warnings, so that they do not change its rows.
+func (s *connSession) withoutLimits(r session.Result) session.Result {
+	all := r.Warnings
+	r.Warnings = nil
+	for _, w := range all {
+		if w.Code == verdict.CodeNoEffect || w.Code == verdict.CodeNotChecked {
+			s.warnings = append(s.warnings, w.Message)
+		} else {
+			r.Warnings = append(r.Warnings, w)
+		}
+	}
+	return r
+}
+
+func (s *connSession) TakeWarnings() []string {
+	warnings := s.warnings
+	s.warnings = nil
+	return warnings
 }
 
 func (s *connSession) Cancel() {

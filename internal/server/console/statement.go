@@ -36,6 +36,8 @@ type statement struct {
 func (st statement) Keyword() string  { return lang.Keyword(st.Stmt) }
 func (st statement) NeedsAdmin() bool { return st.needsAdmin }
 
+func (st statement) IsTransactional() bool { return lang.RowOf(st.Stmt).Does.Has(lang.Transactional) }
+
 func (*language) Parse(text string) (database.Statement, *sqlerr.Error) {
 	stmts, errs := lang.ParseLine(strings.NewReplacer("\r", " ", "\n", " ").Replace(text), 1)
 	switch {

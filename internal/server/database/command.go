@@ -148,6 +148,7 @@ func (c *Conn) runStatement(st Statement) (result conn.Result, err *sqlerr.Error
 		return result, errShutdown()
 	}
 	session, isDone := c.session, false
+	c.db.hasClientTxn = c.db.hasClientTxn || st.IsTransactional()
 	c.db.commands++
 	defer func() { c.db.commands-- }()
 	session.Run(st, func(r conn.Result, e *sqlerr.Error) {
@@ -166,6 +167,9 @@ func (c *Conn) runStatement(st Statement) (result conn.Result, err *sqlerr.Error
 			}
 			return conn.Result{}, reason
 		}
+	}
+	for _, warning := range session.TakeWarnings() {
+		c.SQL.Warn(Sanitize(warning))
 	}
 	return result, err
 }

@@ -9,6 +9,7 @@ import (
 	"conclave/internal/sql/exec"
 	"conclave/internal/sql/placement"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/verdict"
 )
 
 // The server reaches conclave's own language, and the tools that show its connections, only through
@@ -32,6 +33,8 @@ type Statement interface {
 	Keyword() string
 	// NeedsAdmin reports whether it affects other users.
 	NeedsAdmin() bool
+	// IsTransactional reports whether it runs a transaction, as PUT does.
+	IsTransactional() bool
 }
 
 // Console is one cluster. DB's mutex guards it and its sessions.
@@ -51,6 +54,10 @@ type Console interface {
 	// Source runs a .kv script, and Establish ends the initialization.
 	Source(file string) error
 	Establish() error
+	// InitLimits returns the limits of the settings that the initialization has made.
+	InitLimits() []verdict.Limit
+	// KeepHistory makes SET history unable to shorten the history.
+	KeepHistory()
 	// Advance advances virtual time, and Settle runs the events that are due.
 	Advance(d time.Duration)
 	Settle()
@@ -84,5 +91,7 @@ type Session interface {
 	// from the goroutine that unblocks the statement, unless Cancel has ended that.
 	Run(st Statement, done func(conn.Result, *sqlerr.Error))
 	Cancel()
+	// TakeWarnings returns the messages of the limits that the latest statement has stated.
+	TakeWarnings() []string
 	Close()
 }

@@ -16,6 +16,7 @@
 //	command.go    conclave's own statements; console.go has the interfaces to their language
 //	inject.go     how a fault is injected
 //	report.go     the anomalies that CHECK and --check report
+//	parts.go      checking the history before it is dropped, for --check
 //	values.go     saving and restoring all keys, for `conclave race`
 package database
 
@@ -31,6 +32,7 @@ import (
 	"conclave/internal/sql/memory"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/tablelock"
+	"conclave/internal/verdict"
 )
 
 // HistoryLimit is the number of transactions that CHECK and the statement log cover.
@@ -41,7 +43,7 @@ type Config struct {
 	Language Language
 	Faults   []fault.Fault
 	// Level is the isolation level at which the history is checked. If Check is set, that happens
-	// before each RESET and at Close.
+	// before transactions are dropped from it, before each RESET, and at Close.
 	Level  Level
 	Check  bool
 	Memory *memory.Budget // of all connections; nil for no limit
@@ -81,9 +83,11 @@ type DB struct {
 	tracing      tracing
 	prepared     map[string]preparedBy // by global ID
 	faults       *fault.Injector
-	crashed      string   // the node that a crash fault has taken down, or ""
-	recoverAt    int64    // when it restarts, in virtual time
-	findings     findings // of the clusters that RESET has discarded
+	crashed      string       // the node that a crash fault has taken down, or ""
+	recoverAt    int64        // when it restarts, in virtual time
+	findings     findings     // of the clusters that RESET has discarded
+	parts        *partChecker // nil without Config.Check
+	hasClientTxn bool         // a connection has begun a transaction, not counting Init and --setup
 
 	disk     diskWatch
 	accesses map[uint32][]Access // by Conn.ID; nil until RecordAccesses
@@ -97,10 +101,12 @@ func Open(config Config) (*DB, error) {
 	if db.console, err = db.build(); err != nil {
 		return nil, err
 	}
-	db.faults = fault.NewInjector(fault.Config{
-		Faults: config.Faults, Seed: db.console.Seed(),
-		History: HistoryLimit + HistoryLimit/50, // the engine keeps a few more than its limit
-	})
+	numLogged := HistoryLimit + HistoryLimit/50 // the engine keeps a few more than its limit
+	if config.Check {
+		numLogged += maxGrowth * HistoryLimit
+	}
+	db.faults = fault.NewInjector(fault.Config{Faults: config.Faults, Seed: db.console.Seed(), History: numLogged})
+	db.parts = db.newPartChecker()
 	db.clock.start(db.tick)
 	db.adoptPrepared()
 	db.startSyncs()
@@ -120,6 +126,9 @@ func (db *DB) build() (Console, error) {
 	console, err := db.config.Language.Start()
 	if err != nil {
 		return nil, err
+	}
+	if db.config.Check {
+		console.KeepHistory()
 	}
 	private := newDB(Config{Language: db.config.Language})
 	private.console, private.faults = console, fault.NewInjector(fault.Config{})
@@ -147,6 +156,20 @@ func (db *DB) Source(file string) error {
 	return db.console.Source(file)
 }
 
+// InitLimits returns the limits of the cluster settings that Config.Init has made.
+func (db *DB) InitLimits() []verdict.Limit {
+	db.lock()
+	defer db.unlock()
+	return db.console.InitLimits()
+}
+
+// EndSetup says that the transactions so far were not those of the program under test.
+func (db *DB) EndSetup() {
+	db.lock()
+	defer db.unlock()
+	db.hasClientTxn = false
+}
+
 // LockForDashboard takes the mutex, and returns the cluster, which RESET may replace after
 // UnlockForDashboard. From then on, the sessions get the outcomes of their statements.
 func (db *DB) LockForDashboard() Console {
@@ -169,6 +192,9 @@ func (db *DB) lock() {
 
 // unlock frees the mutex, and schedules a tick if something waits for time to pass.
 func (db *DB) unlock() {
+	if db.parts != nil {
+		db.parts.maybeCut()
+	}
 	db.disk.check(db)
 	db.clock.release(db.needsTicks())
 	db.mu.Unlock()
@@ -208,6 +234,7 @@ func (db *DB) reset() *sqlerr.Error {
 	db.findings.add(db.finalFindings())
 	db.tracing.resume(db)
 	db.console = console
+	db.parts = db.newPartChecker()
 	for gid := range db.prepared {
 		db.forgetPrepared(gid)
 	}
@@ -243,6 +270,9 @@ func (db *DB) Close() (report string, failed bool) {
 	db.markClosed()
 	db.clock.timer.Stop()
 	db.findings.add(db.finalFindings())
+	if !db.hasClientTxn {
+		db.findings.addLimits(verdict.NoClientTxn{})
+	}
 	faults := db.faults.Report()
 	report = faults.Totals + db.findings.text(db.config.Level, db.config.Check) + faults.Warnings
 	if notice := db.console.ClosingGCNotice(); notice != "" {

@@ -2,13 +2,17 @@ package database
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"conclave/engine"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/server/fault"
 	"conclave/internal/sql/catalog"
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
+	"conclave/internal/verdict"
+	"conclave/internal/verdict/checklimit"
 )
 
 // An anomaly is a violation of an isolation level in the history of transactions, under Adya's name
@@ -34,10 +38,11 @@ func ParseLevel(name string) (Level, bool) {
 
 // findings is the result of checking one or more histories.
 type findings struct {
-	anomalies []string // a paragraph for each
-	checked   int      // transactions
-	oversize  int      // those of them whose reads were too many to keep
-	partial   bool     // earlier transactions were no longer in the history
+	anomalies []string        // a paragraph for each
+	checked   int             // transactions
+	oversize  int             // those of them whose reads were too many to keep
+	partial   bool            // earlier transactions were no longer in the history
+	limits    []verdict.Limit // besides oversize and partial
 }
 
 func (f *findings) add(more findings) {
@@ -46,23 +51,40 @@ func (f *findings) add(more findings) {
 	f.checked += more.checked
 	f.oversize += more.oversize
 	f.partial = f.partial || more.partial
+	f.addLimits(more.limits...)
+}
+
+// maxLimits bounds the limits of a report, because each RESET can add some.
+const maxLimits = 20
+
+// addLimits adds the limits that f does not have yet.
+func (f *findings) addLimits(limits ...verdict.Limit) {
+	for _, limit := range limits {
+		isSame := func(other verdict.Limit) bool { return other.Message() == limit.Message() }
+		if len(f.limits) < maxLimits && !slices.ContainsFunc(f.limits, isSame) {
+			f.limits = append(f.limits, limit)
+		}
+	}
 }
 
 // text returns the report. checked says whether anomalies were looked for.
 func (f *findings) text(level Level, checked bool) string {
 	var b strings.Builder
 	if checked {
-		verdict, span := "no anomaly", phrase.Count(f.checked, "transaction")
+		outcome, span := "no anomaly", phrase.Count(f.checked, "transaction")
 		if len(f.anomalies) > 0 {
-			verdict = "FAILED"
+			outcome = "FAILED"
 		}
 		if f.partial {
 			span = "the last " + span + "; earlier ones were not kept"
 		}
-		fmt.Fprintf(&b, "check at level %s: %s in %s\n", level, verdict, span)
+		fmt.Fprintf(&b, "check at level %s: %s in %s\n", level, outcome, span)
 		if f.oversize > 0 {
 			fmt.Fprintf(&b, "not checked, because of their size: the reads of %s\n",
 				phrase.Count(f.oversize, "transaction"))
+		}
+		for _, limit := range f.limits {
+			b.WriteString(kvtext.Escape(verdict.Line(limit)) + "\n")
 		}
 	}
 	for _, paragraph := range f.anomalies {
@@ -76,24 +98,44 @@ func (db *DB) finalFindings() findings {
 	if db.crashed != "" {
 		db.recoverCrashed()
 	}
-	if db.config.Check {
-		return db.check(func() []engine.Anomaly { return db.cluster().Check(levels[db.config.Level]) })
-	}
 	db.resolveOutcomes()
-	return findings{}
+	if db.parts == nil {
+		return findings{}
+	}
+	return db.parts.finish()
 }
 
-// check returns the anomalies of the current cluster. findAnomalies
-// may release the mutex meanwhile, so all that describes them is gathered first.
-func (db *DB) check(findAnomalies func() []engine.Anomaly) (f findings) {
-	db.resolveOutcomes()
-	f.checked, _, f.partial = db.cluster().HistorySpan()
+// historySize returns findings that count the transactions in the history.
+func (db *DB) historySize() (f findings) {
+	f.checked, _, _ = db.cluster().HistorySpan()
 	f.oversize = enginehook.Engine.OversizeTxns(db.cluster())
-	d := describer{db.faults.History(), db.console.Catalog().Tables(new(catalog.Txn)), db.config.Language}
-	for _, a := range findAnomalies() {
-		f.anomalies = append(f.anomalies, d.describeAnomaly(a))
+	return f
+}
+
+// missingStart returns findings that say so if transactions ran before those of the history.
+func (db *DB) missingStart() (f findings) {
+	_, _, f.partial = db.cluster().HistorySpan()
+	isReopened := !f.partial && enginehook.Engine.Coverage(db.cluster()).IsPartial
+	if isReopened || !db.cluster().HasHistory() {
+		f.addLimits(verdict.PartialHistory{})
 	}
 	return f
+}
+
+// limitsOfState returns the limits of a check that neither historySize nor missingStart covers.
+func (db *DB) limitsOfState() (limits []verdict.Limit) {
+	for _, limit := range checklimit.Of(db.cluster()) {
+		switch limit.(type) {
+		case verdict.PartialHistory, verdict.OversizeTxns:
+		default:
+			limits = append(limits, limit)
+		}
+	}
+	return append(limits, checklimit.ViolatedInvariants(db.cluster())...)
+}
+
+func (db *DB) newDescriber() *describer {
+	return &describer{db.faults.History(), db.console.Catalog().Tables(new(catalog.Txn)), db.config.Language}
 }
 
 // runCheck runs CHECK. It takes the mutex itself, and releases it while it searches a copy of the
@@ -103,11 +145,23 @@ func (db *DB) runCheck(level Level) string {
 	defer db.checking.Unlock()
 	db.lock()
 	defer db.unlock()
-	found := db.check(func() []engine.Anomaly {
-		run := enginehook.Engine.PrepareCheck(db.cluster(), levels[level], &db.mu)
-		db.unlock()
-		defer db.lock()
-		return run()
-	})
+	db.resolveOutcomes()
+	found := db.historySize()
+	found.add(db.missingStart())
+	found.addLimits(db.limitsOfState()...)
+	describer := db.newDescriber()
+	anomalies := db.checkCopy(level)
+	for _, a := range anomalies {
+		found.anomalies = append(found.anomalies, describer.describeAnomaly(a))
+	}
+	found.addLimits(checklimit.OfSearch(anomalies)...)
 	return found.text(level, true) + db.faults.Duplicates()
+}
+
+// checkCopy checks a copy of the history, and releases the mutex meanwhile.
+func (db *DB) checkCopy(level Level) []engine.Anomaly {
+	run := enginehook.Engine.PrepareCheck(db.cluster(), levels[level], &db.mu)
+	db.unlock()
+	defer db.lock()
+	return run()
 }

@@ -45,6 +45,7 @@ func (c *Conn) ensureTxn() *sqlerr.Error {
 	}
 	t.ID, t.Start = txn.ID(), types.OfTime(c.db.clock.lockedAt).N
 	c.db.console.Catalog().Begin(t)
+	c.db.hasClientTxn = true
 	c.beganAt = c.db.clock.lockedAt
 	c.beganReadOnly = t.Options.ReadOnly
 	c.txn, c.log = txn, c.db.faults.Begin(t.ID, c.session.Name(), levelNames[t.Options.Isolation])

@@ -13,6 +13,8 @@ import (
 	"conclave/internal/server/database"
 	"conclave/internal/server/pgwire"
 	"conclave/internal/server/proxy"
+	"conclave/internal/server/statement"
+	"conclave/internal/verdict"
 	"conclave/repl/session"
 )
 
@@ -42,6 +44,17 @@ func Read(names []string, isUpstream bool) (files Files, err error) {
 		files = append(files, File{name, string(text)})
 	}
 	return files, nil
+}
+
+// Limits names the SQL files that set a default isolation level. Each file has a connection of its own,
+// so that level reaches no client.
+func (files Files) Limits() (limits []verdict.Limit) {
+	for _, f := range files {
+		if place := statement.NewScript(f.Name, f.SQL).FindDefaultIsolation(); place != "" {
+			limits = append(limits, verdict.NotForConnections{Setting: statement.DefaultIsolation, Place: place})
+		}
+	}
+	return limits
 }
 
 // RunEmbedded runs the files on the embedded cluster.

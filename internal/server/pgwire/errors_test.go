@@ -9,6 +9,8 @@ import (
 	"time"
 
 	wire "github.com/jackc/pgx/v5/pgproto3"
+
+	"conclave/internal/server/database"
 )
 
 func TestDetailsOfViolations(t *testing.T) {
@@ -89,12 +91,27 @@ func TestTemplateIsIndependentOfItsCopy(t *testing.T) {
 }
 
 func TestReportOfShortHistory(t *testing.T) {
-	s := startServer(t, Config{})
-	c := s.connect()
-	c.script("CONCLAVE SET history 2 => ~ok" + strings.Repeat("\n"+charge+" => UPDATE 1", 150))
-	c.script("CHECK => ~earlier ones were not kept\nCONCLAVE RESET => ok")
-	report, _ := s.db.Close()
-	wantParts(t, report, "no anomaly in the last ")
+	db, err := database.Open(database.Config{Language: newLanguage(), Level: database.DefaultLevel})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := serveDB(t, db, Config{}).connect()
+	c.script("CONCLAVE SET history 2 => ~ok" + strings.Repeat("\nSELECT 1 => 1", 150))
+	c.script(`CHECK => ~earlier ones were not kept
+		CONCLAVE SET history off => ~ok
+		CHECK => ~earlier transactions were not checked`)
+}
+
+func TestHintOnChoosingALevel(t *testing.T) {
+	c := startServer(t, Config{}).connect()
+	for _, sql := range []string{
+		"SET isolation serializable", "SET isolation = serializable", "SET mode locking", "SHOW isolation",
+	} {
+		_, err := c.PgConn().Exec(c.ctx, sql).ReadAll()
+		if hint := pgErrorOf(t, err).Hint; !strings.Contains(hint, "PGOPTIONS") || strings.Contains(hint, "CONCLAVE") {
+			t.Errorf("%s: the hint is %q", sql, hint)
+		}
+	}
 }
 
 // The report at exit waits for no crashed node, and knows the outcome of each commit.

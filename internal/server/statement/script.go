@@ -81,12 +81,18 @@ func (s *Script) Run(session Session) error {
 // Notes reads the script without running it, and returns a note for each command of psql that Run
 // would skip.
 func (s *Script) Notes() []string {
-	for st, ok, _ := s.next(false); ok; st, ok, _ = s.next(false) { // Run reports an error
+	for range s.statements {
+	}
+	return s.notes
+}
+
+// statements yields the statements without running them. It stops at an error, which Run reports.
+func (s *Script) statements(yield func(Statement) bool) {
+	for st, ok, _ := s.next(false); ok && yield(st); st, ok, _ = s.next(false) {
 		if st.Kind == CopyIn {
 			s.cutCopyData()
 		}
 	}
-	return s.notes
 }
 
 // next returns the next statement, or false at the end of the file or after an error.

@@ -166,6 +166,9 @@ func (c *Conn) Attach(job *exec.Job) {
 	}
 }
 
+// Warn queues a WARNING of the backend.
+func (c *Conn) Warn(message string) { c.notify("WARNING", sqlerr.Warning, message) }
+
 // notify queues a NOTICE or WARNING, unless client_min_messages suppresses it.
 func (c *Conn) notify(severity, state, message string) {
 	level := c.Setting("client_min_messages")

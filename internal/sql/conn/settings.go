@@ -142,7 +142,7 @@ func showColumns(name string) ([]schema.Column, *sqlerr.Error) {
 	}
 	p, err := params.Find(name)
 	if err != nil {
-		return nil, err.Advise("CONCLAVE SHOW lists the settings of the cluster.")
+		return nil, adviseOnLevel(err.Advise("CONCLAVE SHOW lists the settings of the cluster."), name)
 	}
 	return TextColumns(p.Name), nil
 }
@@ -178,6 +178,8 @@ func (c *Conn) Set(name, value string, isLocal bool) *sqlerr.Error {
 	p, err := params.Find(name)
 	isNewName := strings.Contains(name, ".") && !slices.Contains(s.customNames, p.Name)
 	switch {
+	case err != nil && c.backend != nil:
+		return adviseOnLevel(err, name)
 	case err != nil:
 		return err
 	case p.Check == nil:

@@ -11,6 +11,7 @@ import (
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
+	"conclave/internal/verdict"
 )
 
 // Statement is a parsed statement: SQL, a Command, or neither if it is empty.
@@ -127,6 +128,9 @@ func ParseAt(text string, source Source, commands Commands) (*Statement, *sqlerr
 		if _, commandErr := commands.ParseCommand(word + rest); commandErr == nil {
 			err.Advise("For conclave's own %s, write CONCLAVE %s.", word, word)
 		}
+		if name, _ := parse.CutWord(rest); word == "SET" {
+			adviseOnLevel(err, name)
+		}
 	}
 	if parse.IsUnexpectedEnd(err) && source.hasSemicolonAfter(text) {
 		sqlerr.WithWireMessage(err, `syntax error at or near ";"`)
@@ -186,4 +190,13 @@ func TextColumns(names ...string) (columns []schema.Column) {
 		columns = append(columns, schema.Column{Name: name, Decl: types.Of(types.Text)})
 	}
 	return columns
+}
+
+// adviseOnLevel replaces the hint of an error about the cluster's setting isolation or mode, because
+// those do not apply to a connection. It leaves an error about any other name as it is.
+func adviseOnLevel(err *sqlerr.Error, name string) *sqlerr.Error {
+	if strings.EqualFold(name, "isolation") || strings.EqualFold(name, "mode") {
+		return err.Advise("Each connection %s.", verdict.ChoosingALevel)
+	}
+	return err
 }

@@ -17,6 +17,14 @@ func Of(c *engine.Cluster) []verdict.Limit { return limitsOf(enginehook.Engine.C
 // OfHistory returns the limits of engine.CheckHistory.
 func OfHistory(h *engine.History) []verdict.Limit { return limitsOf(enginehook.Engine.CoverageOf(h)) }
 
+// OfSearch returns the limits of the search that has found the anomalies.
+func OfSearch(anomalies []engine.Anomaly) []verdict.Limit {
+	if enginehook.Engine.MayHaveOtherAnomalies(anomalies) {
+		return []verdict.Limit{verdict.TruncatedSearch{}}
+	}
+	return nil
+}
+
 // ViolatedInvariants returns a limit for each invariant that does not hold now. A check of the history
 // ignores invariants.
 func ViolatedInvariants(c *engine.Cluster) (limits []verdict.Limit) {

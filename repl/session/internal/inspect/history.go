@@ -16,6 +16,7 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/text/phrase"
+	"conclave/internal/verdict/checklimit"
 	"conclave/repl/history"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
@@ -55,7 +56,7 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 	}
 	defer in.allowCancel()()
 	anomalies := in.Records.Check(LevelOf(st))
-	limits := in.checkLimits(len(anomalies) == 0)
+	limits := append(in.checkLimits(len(anomalies) == 0), checklimit.OfSearch(anomalies)...)
 	if in.Cancelled() {
 		return errs.New(errcode.Unavailable, "interrupted: the history is not checked.")
 	}

@@ -1,0 +1,93 @@
+package database
+
+import (
+	"slices"
+
+	"conclave/engine"
+	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/verdict"
+	"conclave/internal/verdict/checklimit"
+)
+
+// With Config.Check, no transaction leaves the history unchecked. Whenever the history has grown by
+// its limit, it is checked and then cut back to that limit, so consecutive parts overlap:
+//
+//	transactions   0       20,000    40,000    60,000
+//	a part         ├─────────┼─────────┤
+//	the next part            ├─────────┼─────────┤
+
+// maxGrowth is how much the history may grow, as a fraction of its limit, while a cut waits for a
+// moment without an open transaction.
+const maxGrowth = 1.25
+
+// partChecker checks the history of one cluster in parts. DB's mutex guards it.
+type partChecker struct {
+	db *DB
+	// found counts only the dropped transactions, until finish adds the others.
+	found findings
+	// names has the names of the anomalies in found. As in one check, each name is reported once.
+	names       []string
+	hasSpanning bool
+}
+
+// newPartChecker returns the checker of the current cluster, or nil without Config.Check.
+func (db *DB) newPartChecker() *partChecker {
+	if !db.config.Check {
+		return nil
+	}
+	enginehook.Engine.HoldHistory(db.cluster())
+	return &partChecker{db: db, found: db.missingStart()}
+}
+
+// maybeCut checks and cuts the history if that is due.
+func (p *partChecker) maybeCut() {
+	growth := enginehook.Engine.HistoryGrowth(p.db.cluster())
+	if growth < 1 || p.db.isClosed() {
+		return
+	}
+	hasOpenTxn := slices.ContainsFunc(p.db.conns, func(c *Conn) bool { return c.txn != nil })
+	if !hasOpenTxn || growth >= maxGrowth {
+		p.cut()
+	}
+}
+
+func (p *partChecker) cut() {
+	db, cluster := p.db, p.db.cluster()
+	db.resolveOutcomes()
+	before := db.historySize()
+	limits := checklimit.Of(cluster)
+	anomalies, spanning := enginehook.Engine.CutHistory(cluster, levels[db.config.Level])
+	kept := db.historySize()
+	p.found.checked += before.checked - kept.checked
+	p.found.oversize += before.oversize - kept.oversize
+	p.addAnomalies(anomalies)
+	if spanning != 0 && !p.hasSpanning {
+		p.hasSpanning = true
+		p.found.addLimits(verdict.SpansCut{Txn: spanning})
+	}
+	// A later part can still check the unknown writes of a transaction that is kept.
+	_, firstKept, _ := cluster.HistorySpan()
+	for _, limit := range limits {
+		if writes, ok := limit.(verdict.UnknownWrites); ok && (writes.Txn < firstKept || kept.checked == 0) {
+			p.found.addLimits(writes)
+		}
+	}
+}
+
+// finish checks the last part, and returns the findings of all parts.
+func (p *partChecker) finish() findings {
+	p.addAnomalies(p.db.cluster().Check(levels[p.db.config.Level]))
+	p.found.add(p.db.historySize())
+	p.found.addLimits(p.db.limitsOfState()...)
+	return p.found
+}
+
+func (p *partChecker) addAnomalies(anomalies []engine.Anomaly) {
+	p.found.addLimits(checklimit.OfSearch(anomalies)...)
+	for _, a := range anomalies {
+		if !slices.Contains(p.names, a.Name) {
+			p.names = append(p.names, a.Name)
+			p.found.anomalies = append(p.found.anomalies, p.db.newDescriber().describeAnomaly(a))
+		}
+	}
+}
