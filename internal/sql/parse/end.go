@@ -246,7 +246,16 @@ func (e *End) Uncommented(line string) string {
 
 // scan returns the offset of the first terminator or line comment, or len(line).
 func (e *End) scan(line string) int {
-	for i := e.skipWords(line, 0); i < len(line); i = e.skipWords(line, i+1) {
+	for i := 0; i < len(line); i++ {
+		if e.nesting.head != headOther && !e.Quoted() {
+			i = e.trackNesting(line, i)
+		}
+		for i < len(line) && (wordBytes[line[i]] || line[i] == ' ') {
+			i++
+		}
+		if i == len(line) {
+			break
+		}
 		c := line[i]
 		two := line[i:min(i+2, len(line))]
 		switch {
@@ -291,11 +300,11 @@ func (e *End) scan(line string) int {
 	return len(line)
 }
 
-// skipWords returns the offset of the first byte from i on that may start or end a quote, a comment or the
-// statement. While the statement may have a body, it passes the words and that sign to e.nesting.
-func (e *End) skipWords(line string, i int) int {
+// trackNesting passes the words from line[i] on to e.nesting, and the sign after them, as long as the statement
+// may have a body. It returns the offset after the words.
+func (e *End) trackNesting(line string, i int) int {
 	e.nesting.allowsEarlyEnd = true
-	for i < len(line) && e.nesting.head != headOther && !e.Quoted() {
+	for i < len(line) && e.nesting.head != headOther {
 		rest := line[i:]
 		r, size := utf8.DecodeRuneInString(rest)
 		n := wordLen(rest)
@@ -311,9 +320,6 @@ func (e *End) skipWords(line string, i int) int {
 			e.nesting.Add(Token{Class: Sign, Text: rest[:size]})
 			return i
 		}
-	}
-	for i < len(line) && (wordBytes[line[i]] || line[i] == ' ') {
-		i++
 	}
 	return i
 }

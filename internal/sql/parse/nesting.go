@@ -11,12 +11,14 @@ type Nesting struct {
 	// take that END for the name of a column.
 	allowsEarlyEnd bool
 
-	head        head
-	previous    Token
+	head         head
+	followsBegin bool // the previous token is BEGIN
+	expectsName  bool // the previous token is AS or a dot
+	startsInner  bool // the next token starts a statement of a body
+
 	parentheses int
-	bodies      int  // the open BEGIN ATOMIC
-	cases       int  // the open CASE in the current statement of a body
-	startsInner bool // the next token starts a statement of a body
+	bodies      int // the open BEGIN ATOMIC
+	cases       int // the open CASE in the current statement of a body
 }
 
 // head is what the first words of a statement have shown it to be.
@@ -54,25 +56,24 @@ func (n *Nesting) Add(t Token) {
 		n.parentheses++
 	case t.IsSign(")"):
 		n.parentheses--
-	case n.head == headRoutine && !n.InParentheses():
+	}
+	if n.head == headRoutine && !n.InParentheses() {
 		n.trackBodies(t)
 	}
-	n.previous = t
 }
 
 // trackBodies advances over a token of a routine that is outside parentheses.
 func (n *Nesting) trackBodies(t Token) {
 	isFirst := n.startsInner
-	isName := n.previous.IsWord("AS") || n.previous.IsSign(".")
 	n.startsInner = false
 	switch {
-	case t.IsWord("ATOMIC") && n.previous.IsWord("BEGIN"):
+	case t.IsWord("ATOMIC") && n.followsBegin:
 		n.bodies++
 		n.startsInner = true
 	case t.IsSign(";"):
 		n.cases = 0
 		n.startsInner = true
-	case n.bodies == 0 || isName:
+	case n.bodies == 0 || n.expectsName:
 	case t.IsWord("CASE"):
 		n.cases++
 	case t.IsWord("END") && n.cases > 0:
@@ -80,6 +81,8 @@ func (n *Nesting) trackBodies(t Token) {
 	case t.IsWord("END") && (isFirst || n.allowsEarlyEnd):
 		n.bodies--
 	}
+	n.followsBegin = t.IsWord("BEGIN")
+	n.expectsName = t.IsWord("AS") || t.IsSign(".")
 }
 
 // InParentheses reports whether a parenthesis is open.
