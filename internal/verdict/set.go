@@ -33,3 +33,15 @@ func (l ReplacedByDialect) Message() string {
 	return fmt.Sprintf("the dialect replaces your %s %s with %s, so set the %[1]s after the dialect",
 		l.Setting, l.Old, l.New)
 }
+
+// OfSet is a limit of a SET in a script, for a checker that does not show the script's results.
+type OfSet struct {
+	Set     Statement
+	Warning Warning
+}
+
+// Code implements Limit.
+func (l OfSet) Code() string { return l.Warning.Code }
+
+// Message implements Limit.
+func (l OfSet) Message() string { return l.Set.String() + ": " + l.Warning.Message }

@@ -27,6 +27,7 @@ func TestComparisonStatesItsLimit(t *testing.T) {
 		{protocols, transfer + "SET protocol none; a: COMMIT", ""},
 		{protocols, "SET protocol none; BACK; PUT a 1", ""},
 
+		{protocols, "BEGIN; SET isolation serializable; COMMIT", "does not apply to T1"},
 		{levels, skew, ""},
 		{levels, skew + "CHECK SERIALIZABLE", "in the row snapshot, CHECK SERIALIZABLE in line 5 failed with ANOMALY: G2-item"},
 		{levels, skew + "CHECK SERIALIZABLE => CHECK ANOMALY G2-item", ""},

@@ -16,6 +16,7 @@ import (
 	"conclave/repl/internal/compareconfig"
 	"conclave/repl/internal/observe"
 	"conclave/repl/internal/trait"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -206,6 +207,9 @@ func (r *run) onResult(res *session.Result) {
 	resp := r.recordResponse(res)
 	if res.Error != nil {
 		r.recordFailure(res, resp)
+	}
+	if _, isSet := res.Stmt.(lang.Set); isSet {
+		r.limits = append(r.limits, warning.LimitsOfSet(verdict.Statement{Text: res.Statement}, res.Warnings)...)
 	}
 	// The restored cluster is collected even if no statement follows.
 	if r.isGoingBack {

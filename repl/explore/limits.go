@@ -13,12 +13,13 @@ import (
 // This file finds the limits of a search without a violation: the parts of the script about which its
 // verdict says less than it seems to.
 
-// verdictLimits returns the limits of the search. A violation has none, because its counterexample proves it.
+// verdictLimits returns the limits of the search. A violation has only those of its settings, because its
+// counterexample proves it.
 func (s *search) verdictLimits() []verdict.Limit {
 	if s.violation != "" {
-		return nil
+		return s.setLimits
 	}
-	limits := s.program.setupLimits()
+	limits := slices.Concat(s.setLimits, s.program.setupLimits())
 	for i := range s.program.threads {
 		limits = append(limits, s.failureLimits(i)...)
 	}

@@ -44,6 +44,7 @@ func TestVerdictStatesItsLimit(t *testing.T) {
 		{"a: " + update + " => OK | ERROR UNAVAILABLE", Options{Crashes: 1}, "with NO_SUCH_TABLE"},
 		{"a: " + update + ";\nb: PUT zoe 1; PUT kim 1", Options{States: 20}, "in every order tried"},
 		{"SET dialect postgres\na: BEGIN; " + update + "; GET bob; COMMIT", Options{}, "NO_SUCH_TABLE"},
+		{"SET isolation serializable; SET dialect postgres\na: GET bob", Options{}, "replaces your isolation"},
 		{"a: RECOVER n1", Options{}, "with NODE_UP"},
 		{"a: " + update + " => ERROR NO_SUCH_TABLE", Options{}, ""},
 		{"a: CPUT bob 1 2\nb: PUT bob 1", Options{}, ""},

@@ -14,6 +14,7 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/verdict"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -51,6 +52,7 @@ type stepInfo struct {
 	unsynced      int                 // unsynced records at the transition's crash, or -1
 	immediate     []engine.Transition // the zero-delay transitions that followed it
 	results       []session.Result
+	setLimits     []verdict.Limit // of the SETs of the setup
 
 	// Reused buffers.
 	text       []byte
@@ -109,6 +111,10 @@ func (p *Program) start(o runOptions) (*runner, error) {
 			if r.Status == session.Waiting || r.Error != nil {
 				return nil, fmt.Errorf("%s:%d: %w: %s returns %s", p.Name, st.Pos.Line, errSetup,
 					st.Canonical(), summarize(&r))
+			}
+			if _, isSet := r.Stmt.(lang.Set); isSet {
+				set := verdict.Statement{Text: r.Statement, Line: r.Line}
+				run.setLimits = append(run.setLimits, warning.LimitsOfSet(set, r.Warnings)...)
 			}
 			if r.By == "" && !r.Resumed {
 				run.checkExpectations(&st, &r)

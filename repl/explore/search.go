@@ -80,6 +80,7 @@ type search struct {
 	errors   map[answer]verdict.StatementError // for the answers that are errors
 	// terminalLimits has the limits of the first terminal state that has the most.
 	terminalLimits []verdict.Limit
+	setLimits      []verdict.Limit // of the SETs of the setup
 
 	allPoints       bool // for tests: also crash at redundant points
 	exact           bool // distinguish the start order of read-only transactions
@@ -137,6 +138,7 @@ func (p *Program) search(o Options) (*search, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.setLimits = run.setLimits
 	s.nodes, s.exact = p.involvedNodes(run.cluster), o.NoReduction
 	if !o.NoReduction {
 		s.reductions = p.reductions(o.Crashes >= len(run.cluster.NodeNames()))

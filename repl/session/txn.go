@@ -213,7 +213,7 @@ func (s *Sessions) rollBackQuietly(c *client) {
 func (s *Sessions) recordOwner(c *stmt.Client, t Txn) {
 	id := t.ID()
 	s.owners.add(id, c.Name)
-	if s.settings.History > 0 {
+	if s.settings.History > 0 && !s.config.keepsWholeHistory {
 		s.owners.trim(int(s.settings.History))
 	}
 	c.LastTxn, c.LastNode = id, t.Node()
