@@ -318,8 +318,8 @@ func (call *callState) finish(s *Sessions, err *Error) {
 func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) {
 	c.applyToBlock(r, &s.settings)
 	s.clients.subject.track(c, r)
-	if r.Error != nil || c.failure.txn != "" {
-		c.trackFailure(r)
+	if r.Error != nil || len(s.rollbackCauses) > 0 {
+		c.trackFailure(r, s.rollbackCauses)
 	}
 	if r.Error != nil || len(c.missing.now) > 0 || len(s.incomplete) > 0 {
 		s.trackWrites(c, r)

@@ -31,8 +31,6 @@ type client struct {
 	source    catalogSource // what conn's pg_catalog describes
 	hasOwnEnv bool          // SetEnv has overridden SET dialect
 
-	// failure is the latest reason for which the session may roll back a transaction without a ROLLBACK.
-	failure txnFailure
 	// survived is the latest error that has undone only its own statement.
 	survived txnFailure
 	missing  missingWrites

@@ -104,9 +104,7 @@ func (s *Sessions) expireLeases(now int64) {
 			s.waiting.remove(w)
 		}
 		if lease.client.Txn != nil {
-			if c := s.clients.find(lease.client.Name); c != nil {
-				c.failure = txnFailure{lease.client.TxnName(), "its client had disconnected, and the keepalive expired"}
-			}
+			s.rollbackCauses.add(lease.client.Txn.ID(), "its client had disconnected, and the keepalive expired")
 			lease.client.Txn.Submit(engine.Op{Kind: engine.OpRollback}) // also cancels a waiting operation
 		}
 		return true

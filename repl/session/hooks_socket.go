@@ -63,6 +63,14 @@ func (hooks) AddOwner(s *Sessions, name string, txn uint64) { s.owners.add(txn, 
 // EndTxn forgets the transaction of BeginTxn.
 func (hooks) EndTxn(s *Sessions, name string) { s.clients.find(name).Txn = nil }
 
+// AddRollbackCause tells WHY the cause of a transaction's rollback. The cause can follow "because".
+func (hooks) AddRollbackCause(s *Sessions, txn uint64, cause string) {
+	s.rollbackCauses.add(txn, cause)
+}
+
+// DescribeAsCause words the error of a statement for AddRollbackCause.
+func (hooks) DescribeAsCause(err *Error) string { return describeAsCause(err) }
+
 // SetWaiting shows the session as blocked in a statement or, if ticket is nil, as not blocked. The
 // caller takes the ticket's result.
 func (hooks) SetWaiting(s *Sessions, name, statement string, ticket *engine.Ticket) {

@@ -80,11 +80,12 @@ type state struct {
 	origin   origin
 	settings settings.Settings
 
-	clients    clientSet
-	waiting    waitSet
-	owners     owners // which session began each transaction
-	admin      admin.Admin
-	incomplete incompleteTxns
+	clients        clientSet
+	waiting        waitSet
+	owners         owners // which session began each transaction
+	rollbackCauses rollbackCauses
+	admin          admin.Admin
+	incomplete     incompleteTxns
 	turnState
 	play          playState
 	catalog       *sql.Catalog
@@ -141,6 +142,7 @@ func (s *Sessions) open(store Store) {
 	s.store, s.catalog = store, newCatalog(store, s.origin.Topology.Seed)
 	s.clients = clientSet{byName: map[string]*client{}}
 	s.waiting, s.owners = waitSet{}, nil
+	s.rollbackCauses = rollbackCauses{}
 	s.admin = admin.New(s.cluster, s.origin.Topology.Replicas)
 	s.turnState = turnState{jobs: background.NewRunner(store, s.cluster, s.catalog)}
 	s.play = playState{}

@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"conclave/engine"
@@ -117,7 +118,7 @@ func explainTxn(s *Sessions, r *Result, txn uint64) *Error {
 // explainIdleTxn explains a transaction that has no waiting statement, beginning with an error that it has survived.
 func explainIdleTxn(s *Sessions, r *Result, txn uint64) {
 	r.Subject = phrase.Txn(txn)
-	setExplanation(r, s.explainer().ExplainTransaction(txn))
+	setExplanation(r, s.explainerOf(txn).ExplainTransaction(txn))
 	c := s.clients.find(s.Owner(txn))
 	if c == nil || c.survived.txn != r.Subject {
 		return
@@ -145,44 +146,42 @@ func setExplanation(r *Result, e explain.Explanation) {
 	}
 }
 
-// txnFailure is a failure that the engine does not know of, such as a violated constraint. Its trace shows
-// only the rollback that follows.
+// txnFailure is the error of a statement in a transaction.
 type txnFailure struct {
 	txn    string
 	reason string // it can follow "because"
 }
 
 // trackFailure keeps the first error that has ended or failed the session's transaction, and the latest that has not.
-func (c *client) trackFailure(r *Result) {
+func (c *client) trackFailure(r *Result, causes rollbackCauses) {
 	canGoOn := c.Txn != nil && !c.conn.HasFailed()
-	isKnown := r.Txn == c.failure.txn
 	switch {
 	case canGoOn && r.Error != nil && lang.RowOf(r.Stmt).Does.Has(lang.Transactional):
-		c.survived = failureOf(r)
-	case canGoOn && isKnown: // ROLLBACK TO has undone the failure
-		c.failure = txnFailure{}
-	case canGoOn || isKnown:
+		c.survived = txnFailure{r.Txn, describeAsCause(r.Error)}
+	case canGoOn: // ROLLBACK TO has undone the failure, if there was one
+		delete(causes, c.Txn.ID())
 	case r.Error != nil && r.Txn != "":
-		c.failure = failureOf(r)
+		txn, _ := phrase.ParseTxn(r.Txn)
+		causes.add(txn, describeAsCause(r.Error))
 	}
 }
 
-func failureOf(r *Result) txnFailure {
-	reason := "a statement failed with " + r.Error.Code
-	if r.Error.Code == errcode.ReadOnly {
+// describeAsCause words the error of a statement so that it can follow "because".
+func describeAsCause(err *Error) string {
+	reason := "a statement failed with " + err.Code
+	if err.Code == errcode.ReadOnly {
 		reason += ", as a read-only transaction may neither write nor lock"
-	} else if message, _, _ := strings.Cut(r.Error.Message, "\n"); message != "" {
+	} else if message, _, _ := strings.Cut(err.Message, "\n"); message != "" {
 		const maxWidth = 160
 		reason += ": " + phrase.Cut(strings.TrimSuffix(message, "."), maxWidth)
 	}
-	return txnFailure{r.Txn, reason}
+	return reason
 }
 
 // explainView returns the session in the form that package explain reads. Its On is the blocked
 // statement, if any.
 func (c *client) explainView() explain.Client {
-	v := explain.Client{Name: c.Name, Failure: c.failure.reason}
-	v.FailedTxn, _ = phrase.ParseTxn(c.failure.txn)
+	v := explain.Client{Name: c.Name}
 	if c.Txn != nil {
 		v.Txn = c.Txn.ID()
 	}
@@ -213,4 +212,22 @@ func (s *Sessions) explainer() *explain.World {
 		explain.Internal(hooktype.Key{}).MarkPlaybackPaused(&world)
 	}
 	return &world
+}
+
+// explainerOf is like explainer, and adds the cause for which a transaction was rolled back.
+func (s *Sessions) explainerOf(txn uint64) *explain.World {
+	world := s.explainer()
+	cause, hasCause := s.rollbackCauses[txn]
+	if !hasCause {
+		return world
+	}
+	owner := s.Owner(txn)
+	i := slices.IndexFunc(world.Clients, func(c explain.Client) bool { return c.Name == owner })
+	if i < 0 { // its connection has closed
+		i = len(world.Clients)
+		world.Clients = append(world.Clients, explain.Client{Name: owner})
+	}
+	world.Clients[i].FailedTxn = txn
+	world.Clients[i].Failure = cause
+	return world
 }

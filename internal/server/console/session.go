@@ -11,6 +11,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/server/database"
+	"conclave/internal/server/fault"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sql/conn"
 	"conclave/internal/sql/exec"
@@ -81,6 +82,17 @@ func (s *connSession) Begin(o engine.TxnOptions) (*engine.Txn, *sqlerr.Error) {
 }
 
 func (s *connSession) End() { sessionhook.Sessions.EndTxn(s.sessions, s.name) }
+
+func (s *connSession) NoteRollback(cause database.RollbackCause) {
+	text := "its connection had closed"
+	switch {
+	case cause.Fault != fault.None:
+		text = "of the injected FAULT " + string(cause.Fault)
+	case cause.Err != nil:
+		text = sessionhook.Sessions.DescribeAsCause(&session.Error{Code: cause.Err.Code, Message: cause.Err.What})
+	}
+	sessionhook.Sessions.AddRollbackCause(s.sessions, s.sessions.TxnOf(s.name), text)
+}
 
 func (s *connSession) Own(txn *engine.Txn) {
 	sessionhook.Sessions.AddOwner(s.sessions, s.name, txn.ID())

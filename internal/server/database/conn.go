@@ -56,6 +56,8 @@ type Conn struct {
 	txnState
 	statementState
 	waitState
+
+	injected RollbackCause // the latest fault that has hit the connection
 }
 
 // txnState is a connection's open transaction.
@@ -147,6 +149,7 @@ func (c *Conn) Rename(application string) {
 func (c *Conn) Close() {
 	c.db.lock()
 	defer c.db.unlock()
+	c.noteRollback(conn.FailureOf(&c.SQL))
 	c.rollback()
 	c.SQL.Advisory.UnlockAll()
 	if !c.db.isClosed() {

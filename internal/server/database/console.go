@@ -76,6 +76,8 @@ type Session interface {
 	// Begin begins the connection's transaction, and End forgets it.
 	Begin(o engine.TxnOptions) (*engine.Txn, *sqlerr.Error)
 	End()
+	// NoteRollback tells WHY the cause for which the connection's transaction is being rolled back.
+	NoteRollback(RollbackCause)
 	// Own records that another transaction belongs to the session.
 	Own(*engine.Txn)
 	// Placer returns the cluster as the connection's next statement sees it.

@@ -29,7 +29,7 @@ func (c *Conn) commitWithFault() *sqlerr.Error {
 	case kind == fault.Crash:
 		return c.commitWithCrash()
 	case !kind.Commits():
-		c.rollback()
+		return c.rollbackAfter(c.inject(kind))
 	default:
 		if err := c.commit(); outcomeOf(err) != fault.Committed {
 			return err

@@ -97,7 +97,7 @@ func (c *Conn) Run(call *exec.Call, text string) (*exec.Answer, *sqlerr.Error) {
 			Serials: fault.Serials(text, effect, r.Rows),
 		})
 		if kind != fault.None { // ROLLBACK or ROLLBACK TO undoes the statement
-			err = kind.ClientError()
+			err = c.inject(kind)
 		}
 	}
 	if c.db.hasDashboard {
@@ -122,8 +122,7 @@ func (c *Conn) runJob(r *exec.Run) error {
 	if p := c.SQL.PrepareRun(r, c.txn, c.session.Placer); p != nil {
 		for step := p.Advance(); step != nil; step = p.Advance() {
 			if _, abandoned := c.await(step, true); abandoned != nil {
-				c.rollback()
-				return abandoned
+				return c.rollbackAfter(abandoned)
 			}
 		}
 		if r.Splits() {
@@ -166,14 +165,12 @@ func (c *Conn) runJob(r *exec.Run) error {
 			}
 		}
 		if abandoned != nil {
-			c.rollback()
-			return abandoned
+			return c.rollbackAfter(abandoned)
 		}
 		if inSideTxn {
 			last.Err = exec.SideTxnError(last.Err)
 		} else if err := c.chargeTxn(op, last); err != nil {
-			c.rollback() // a savepoint would not free the memory
-			return err
+			return c.rollbackAfter(err) // a savepoint would not free the memory
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/server/fault"
 	"conclave/internal/sql/catalog"
+	"conclave/internal/sql/conn"
 	"conclave/internal/sql/memory"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
@@ -129,8 +130,10 @@ func (c *Conn) submitEnd(op engine.Op) *sqlerr.Error {
 		tables = new(catalog.Txn) // the catalog may keep it longer than the connection does
 		*tables = c.SQL.Txn
 		if err := schemas.Commit(tables); err != nil {
+			failure := c.clientError(err)
+			c.noteRollback(failure)
 			_, _ = c.control(engine.Op{Kind: engine.OpRollback}) // cannot fail
-			return c.clientError(err)
+			return failure
 		}
 	}
 	result, err := c.control(op)
@@ -163,6 +166,9 @@ func (c *Conn) Rollback() {
 	}
 	c.db.lock()
 	defer c.unlockAndDelay()
+	if failure := conn.FailureOf(&c.SQL); failure != nil {
+		c.noteRollback(failure)
+	}
 	c.rollback()
 }
 
@@ -223,6 +229,7 @@ func (c *Conn) PrepareTxn(gid string) *sqlerr.Error {
 		err = c.submitEnd(engine.Op{Kind: engine.OpPrepare, Key: gid})
 	}
 	if err != nil {
+		c.noteRollback(err)
 		c.rollback()
 		if err.Code == errcode.TxnOpen { // another prepared transaction has this gid
 			err.State = sqlerr.DuplicateObject

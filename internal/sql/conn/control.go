@@ -60,6 +60,7 @@ func (c *Conn) checkDeferred() (err *sqlerr.Error) {
 		_, err = c.backend.Run(call, "SET CONSTRAINTS ALL IMMEDIATE -- at COMMIT")
 	}
 	if err != nil {
+		c.block.failure = err
 		c.rollback()
 	}
 	return err
@@ -78,14 +79,19 @@ func (c *Conn) CommitImplicit() *sqlerr.Error {
 	return c.commit()
 }
 
+// FailureOf returns the error that has failed the transaction of a socket, or nil. A backend can ask
+// for it during Rollback.
+func FailureOf(c *Conn) *sqlerr.Error { return c.block.failure }
+
 // Abort reacts to an error. As in PostgreSQL, the locks since the latest savepoint are released at once.
 func (c *Conn) Abort(err *sqlerr.Error) {
 	b := &c.block
+	b.failure = cmp.Or(b.failure, err)
 	if !b.isExplicit {
 		c.rollback()
 		return
 	}
-	b.hasFailed, b.failure = true, cmp.Or(b.failure, err)
+	b.hasFailed = true
 	if n := len(b.savepoints); n == 0 {
 		c.backend.Rollback()
 	} else if c.Txn.ID != 0 {
