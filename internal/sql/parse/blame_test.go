@@ -7,13 +7,14 @@ import (
 
 func TestErrorNamesTheMisspelledWord(t *testing.T) {
 	for src, word := range map[string]string{
-		"SELECT * FROM t a WHER n = 1":  "WHER",
-		"SELECT * FROM t WHER n = 1":    "WHER",
-		"SELECT * FROM t st LIMT 1":     "LIMT",
-		"SELECT n total FORM t":         "FORM",
-		"SELECT n FORM t":               "FORM",
-		"UPDATE t a SETT n = 1":         "SETT",
-		"DELETE FROM t acct WHER n = 1": "WHER",
+		"SELECT * FROM t a WHER n = 1":   "WHER",
+		"SELECT * FROM t WHER n = 1":     "WHER",
+		"SELECT * FROM t st LIMT 1":      "LIMT",
+		"SELECT n total FORM t":          "FORM",
+		"SELECT * FROM t ord WHER n = 1": "WHER",
+		"SELECT n FORM t":                "FORM",
+		"UPDATE t a SETT n = 1":          "SETT",
+		"DELETE FROM t acct WHER n = 1":  "WHER",
 	} {
 		if _, err := Parse(src, Pos{Line: 1, Col: 1}); err == nil || err.Found != word {
 			t.Errorf("%s: got %+v, want an error at %s", src, err, word)

@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"slices"
 	"strings"
 
 	"conclave/internal/sql/sqlerr"
@@ -298,7 +299,13 @@ var clauseKeywords = strings.Fields(
 
 func resemblesClause(word string) bool {
 	const maxShortAlias = 2
-	return len(word) > maxShortAlias && phrase.Nearest(word, clauseKeywords) != ""
+	const maxLen = len("RETURNING") + 1
+	if len(word) <= maxShortAlias || len(word) > maxLen {
+		return false
+	}
+	return slices.ContainsFunc(clauseKeywords, func(keyword string) bool {
+		return phrase.IsWithinOneEdit(strings.ToUpper(word), keyword)
+	})
 }
 
 // endsItem reports whether a lower-case word can start the next clause, and so is not taken as an
