@@ -41,7 +41,7 @@ const (
 	ignoresAfter = `Ignored, [^.]*AFTER`
 	notAtomic    = `atomicity`
 	notTen       = `m does not hold`
-	notEarlier   = `no earlier history was kept`
+	notEarlier   = `no earlier history was kept|earlier ones were not kept`
 )
 
 var manyReads = strings.Repeat(" / GET k", 150)
@@ -215,7 +215,7 @@ func TestLostEvidence(t *testing.T) {
 	}
 }
 
-var anyLoss = regexp.MustCompile(`(was|were|are) not checked|no history|still pending`)
+var anyLoss = regexp.MustCompile(`(was|were|are) not (checked|kept)|no history|still pending`)
 
 func (loss evidenceLoss) testComplete(t *testing.T, check func(*checkedRun) string) {
 	r := newCheckedRun(t, loss.complete)

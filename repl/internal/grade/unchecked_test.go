@@ -34,7 +34,8 @@ func TestScoreSeesWholeHistory(t *testing.T) {
 
 func TestSubmissionCannotHideEvents(t *testing.T) {
 	r := parse(t, "# submission\n# task (1 point): x\nNO EVENT op=crash")
-	const hidden = "AFTER 1ms SET trace 1000; AFTER 2ms KILL n2; AFTER 3ms RECOVER n2; LOAD update FOR 2s"
+	hidden := "AFTER 1ms KILL n2; AFTER 2ms RECOVER n2; AFTER 1s SET trace 1000\n" +
+		strings.Repeat("AFTER 3ms MSET a 1 z 1\n", 200) + "ADVANCE 2s"
 	for _, submission := range []string{"KILL n2", hidden} {
 		if got := gradeText(t, r, t.TempDir(), submission); got.Score != 0 || got.NumErrors > 0 {
 			t.Errorf("%s: %+v", submission, got)
