@@ -81,7 +81,14 @@ func (c *Cluster) LimitTrace(events int) {
 // crashes, recoveries, syncs, and the ends of transactions that may have blocked it.
 func (c *Cluster) TraceOf(txn uint64) []TraceView {
 	defer lock(c).Unlock()
-	return inspect.TraceOf(schedOf(c), txn)
+	return inspect.TraceOf(schedOf(c), txn, false)
+}
+
+// TraceSinceBegin is TraceOf without the work that preceded the transaction. Unlike an earlier fault,
+// that work is not drawn, and decoding it would take most of a frame's time.
+func (hooks) TraceSinceBegin(c *Cluster, txn uint64) []TraceView {
+	defer lock(c).Unlock()
+	return inspect.TraceOf(schedOf(c), txn, true)
 }
 
 // TxnEvents returns the trace events of one transaction, and the other events that may have caused

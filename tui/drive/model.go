@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
 	"conclave/repl/diagram"
@@ -47,7 +48,7 @@ func (b *sceneBuilder) diagram(txn uint64) *diagram.Diagram {
 // diagramOf returns the diagram of a transaction. Its records abridge long SQL rows as the cards do.
 func (d *Driver) diagramOf(txn uint64) *diagram.Diagram {
 	c := d.sess.Cluster()
-	trace := c.TraceOf(txn)
+	trace := enginehook.Engine.TraceSinceBegin(c, txn)
 	for i := range trace {
 		v := &trace[i]
 		if v.Txn != txn || v.EventKind() != engine.TraceAppend {

@@ -76,8 +76,9 @@ func LimitTrace(sched *scheduler.Scheduler, events int) {
 	}
 }
 
-// TraceOf returns the events of one transaction, and the other events that its diagram needs.
-func TraceOf(sched *scheduler.Scheduler, txn uint64) []view.Trace {
+// TraceOf returns the events of one transaction, and the other events that its diagram needs. With
+// omitsEarlierWork, it leaves out the syncs and the other transactions from before its first event.
+func TraceOf(sched *scheduler.Scheduler, txn uint64, omitsEarlierWork bool) []view.Trace {
 	recorder := sched.World.Recorder
 	if recorder == nil {
 		return nil
@@ -90,9 +91,8 @@ func TraceOf(sched *scheduler.Scheduler, txn uint64) []view.Trace {
 	}
 	var selected []uint64 // a view is large, so a growing slice of views would be slow
 	for seq, h := range recorder.Headers {
-		// Unlike an earlier fault, earlier work is not drawn, and decoding it would take most of the time.
 		isEarlierWork := seq < firstSeq && (h.Txn != 0 || h.What == effect.Synced)
-		if isEarlierWork {
+		if omitsEarlierWork && isEarlierWork {
 			continue
 		}
 		if h.Txn == base.TxnID(txn) || mayAffectOthers(recorder, seq, h) {
