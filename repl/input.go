@@ -53,7 +53,7 @@ func (r *runner) readStatements(p *lang.Parser, count *int) (string, []lang.Stat
 		// The hint is not shown in the middle of a paste, when typeahead is waiting.
 		if !r.sqlHintShown && !r.tty.Ahead() {
 			r.sqlHintShown = true
-			r.note("SQL continues until a ; ends it. Ctrl-C discards it.")
+			r.note("SQL continues until a ; outside quotes and blocks. Ctrl-C discards it.")
 		}
 		label = prompt.Continuation(label)
 	}

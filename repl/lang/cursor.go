@@ -322,8 +322,12 @@ func (c *cursor) fail() {
 			wanted = append(wanted, w.description)
 		}
 	}
-	message := "expected " + orList(wanted) + ", found " + c.describe(t)
-	c.failf(t.pos, "%s", message+c.hint(t)+c.usage())
+	message := "expected " + orList(wanted) + ", found " + c.describe(t) + c.hint(t)
+	usage := c.usage()
+	if strings.HasSuffix(message, "?") {
+		usage = strings.TrimPrefix(usage, ";")
+	}
+	c.failf(t.pos, "%s", message+usage)
 }
 
 // failf records a syntax error, unless there already is one.

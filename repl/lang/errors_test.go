@@ -67,7 +67,7 @@ var syntaxCases = []struct {
 		`SNAPSHOT, SERIALIZABLE, READ or the end of the statement, found "FOO"; ` +
 		"HELP BEGIN shows the syntax"},
 	{"BEGIN PRIORITY HIGH PRIORITY LOW", 21, `BEGIN has PRIORITY twice`},
-	{"BEGIN READ ONYL", 12, `expected ONLY or COMMITTED, found "ONYL": did you mean ONLY?; ` +
+	{"BEGIN READ ONYL", 12, `expected ONLY or COMMITTED, found "ONYL": did you mean ONLY? ` +
 		"HELP BEGIN shows the syntax"},
 	{"BEGIN SNAPSHOT SERIALIZABLE", 16, "BEGIN has an isolation level twice"},
 	{"BEGIN AS OF now", 13, `expected a timestamp, found "now"; HELP BEGIN shows the syntax`},
