@@ -45,7 +45,7 @@ func BenchmarkCheckScans(b *testing.B) {
 		rowJob = "INSERT INTO jobs VALUES (#, 'new'); SELECT id FROM jobs WHERE state = 'new' ORDER BY id LIMIT 1; " +
 			"DELETE FROM jobs WHERE id = #;"
 		passes = "CHECK SERIALIZABLE => CHECK PASS\n"
-		fails  = "CHECK SERIALIZABLE => CHECK FAIL\n"
+		fails  = "CHECK SERIALIZABLE => CHECK ANOMALY G2\n"
 	)
 	program := buildBinary(b)
 	for _, run := range []struct{ name, script, check string }{
