@@ -223,16 +223,16 @@ func (hooks) PrepareCheck(c *Cluster, level Level, filterLock sync.Locker) func(
 	}
 }
 
-// HoldHistory makes the history exceed its limits until CutHistory is called, so that no transaction
-// is dropped unchecked. It needs LimitHistoryBytes, and the history must stay on.
+// HoldHistory makes the history exceed its limits until CutHistory is called, so that no
+// transaction is dropped unchecked. It needs LimitHistoryBytes, and the history must stay on.
 func (hooks) HoldHistory(c *Cluster) {
 	defer lock(c).Unlock()
 	clientsOf(c).History.Hold()
 }
 
-// HistoryGrowth returns how much a held history has grown since the latest cut, as a fraction of its
+// HistoryGrowth returns how much a held history has grown since the latest cut, in percent of its
 // limit in transactions or in bytes, whichever is larger.
-func (hooks) HistoryGrowth(c *Cluster) float64 {
+func (hooks) HistoryGrowth(c *Cluster) (percent int64) {
 	defer lock(c).Unlock()
 	return clientsOf(c).History.Growth()
 }
@@ -248,7 +248,9 @@ func (hooks) CutHistory(c *Cluster, level Level) (anomalies []Anomaly, spanning 
 
 // MayHaveOtherAnomalies reports whether the check that returned the anomalies has stopped at its
 // budget for the dependencies of scans.
-func (hooks) MayHaveOtherAnomalies(anomalies []Anomaly) bool { return check.MayHaveOthers(anomalies) }
+func (hooks) MayHaveOtherAnomalies(anomalies []Anomaly) bool {
+	return check.MayHaveOthers(anomalies)
+}
 
 // CancelHistoryWhen makes Check and History poll cancelled, and return nil once that is true. The
 // caller must then not take nil for the absence of anomalies. A nil function ends the polling.

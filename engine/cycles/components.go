@@ -57,7 +57,8 @@ func (g *Graph) components() (comp []int32, cyclic bool) {
 	return comp, count > 0
 }
 
-// tarjan calls done for each strongly connected component of the states, in reverse topological order.
+// tarjan calls done for each strongly connected component of the states, in reverse topological
+// order.
 func (g *Graph) tarjan(next func(state int32, e *Edge) int32, done func(states []int32)) {
 	scc.Each(scc.Graph{
 		NumVertices: 2 * g.txns(),

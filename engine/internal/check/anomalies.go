@@ -46,7 +46,9 @@ type Anomaly struct {
 
 // MayHaveOthers reports whether the check that returned the anomalies has searched only a part of
 // the dependencies of scans. A check that finds no anomaly has searched them all.
-func MayHaveOthers(anomalies []Anomaly) bool { return len(anomalies) > 0 && anomalies[0].mayHaveOthers }
+func MayHaveOthers(anomalies []Anomaly) bool {
+	return len(anomalies) > 0 && anomalies[0].mayHaveOthers
+}
 
 // Edge is a dependency of one transaction on another.
 type Edge struct {
@@ -98,8 +100,8 @@ func (c *Checker) Anomalies(level Level) []Anomaly {
 	return an.run()
 }
 
-// fewGapKeys is the number of keys in gaps, beyond one for each operation, up to which it is quicker to
-// visit them all than to build a gapIndex.
+// fewGapKeys is the number of keys in gaps, beyond one for each operation, up to which it is
+// quicker to visit them all than to build a gapIndex.
 const fewGapKeys = 1000
 
 func (c *Checker) newAnalysis(level Level) *analysis {

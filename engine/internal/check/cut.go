@@ -2,14 +2,14 @@ package check
 
 import "slices"
 
-// An endless history is checked in overlapping parts. After each check the history is cut: its oldest
-// transactions are dropped. That loses a cycle only if the cycle joins a dropped transaction and one
-// that commits later.
+// An endless history is checked in overlapping parts. After each check the history is cut: its
+// oldest transactions are dropped. That loses a cycle only if the cycle joins a dropped transaction
+// and one that commits later.
 
 // AnomaliesAtCut is like Anomalies, for a history that continues without the transactions whose IDs
-// are below firstKept. spanning is the ID of a dropped transaction that could still become part of a
-// cycle, or 0 if there is none.
-func (c *Checker) AnomaliesAtCut(level Level, firstKept uint64) (anomalies []Anomaly, spanning uint64) {
+// are below firstKept. spanning is the ID of a dropped transaction that could still become part of
+// a cycle, or 0 if there is none.
+func (c *Checker) AnomaliesAtCut(level Level, firstKept uint64) (found []Anomaly, spanning uint64) {
 	an := c.newAnalysis(level)
 	an.isAtCut = true
 	gaps, _ := c.allGaps()
@@ -17,8 +17,8 @@ func (c *Checker) AnomaliesAtCut(level Level, firstKept uint64) (anomalies []Ano
 	return an.run(), an.spanningTxn(firstKept)
 }
 
-// spanningTxn returns the ID of a dropped transaction that a future edge could make reachable, or 0.
-// An edge leads only to a transaction that had not ended when the edge's source began. So future
+// spanningTxn returns the ID of a dropped transaction that a future edge could make reachable, or
+// 0. An edge leads only to a transaction that had not ended when the edge's source began. So future
 // edges enter the graph at the transactions that overlap an unfinished one.
 func (an *analysis) spanningTxn(firstKept uint64) uint64 {
 	oldest := slices.IndexFunc(an.txns, an.isUnfinished)
@@ -48,7 +48,8 @@ func (an *analysis) isUnfinished(tx txn) bool {
 	if tx.committed || tx.abortLogged || tx.Answer == Aborted {
 		return false
 	}
-	return tx.Answer == Open || slices.ContainsFunc(an.state, func(r Range) bool { return isInDoubt(&r, tx.ID) })
+	isInDoubtAt := func(r Range) bool { return isInDoubt(&r, tx.ID) }
+	return tx.Answer == Open || slices.ContainsFunc(an.state, isInDoubtAt)
 }
 
 // hasCommittedSinceStartOf reports whether t committed after other began. It compares timestamps if

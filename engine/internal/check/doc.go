@@ -58,10 +58,10 @@
 //
 // # Scans
 //
-// A scan depends on every key that was ever in its span, so the graph can have a quadratic number of
-// edges. The checker summarizes the absent keys (gaps.go), finds the strongly connected components of
-// a smaller graph with the same paths (reduced.go), and builds those edges only inside a component
-// (expand.go).
+// A scan depends on every key that was ever in its span, so the graph can have a quadratic number
+// of edges. The checker summarizes the absent keys (gaps.go), finds the strongly connected
+// components of a smaller graph with the same paths (reduced.go), and builds those edges only
+// inside a component (expand.go).
 //
 // # Atomicity and durability
 //

@@ -8,11 +8,11 @@ import (
 )
 
 // To expand a gap is to build the edges of each of its keys. A cycle lies within one strongly
-// connected component of the reduced graph, so a gap is expanded only at the keys that its component
-// writes. A history without a cycle usually has no component.
+// connected component of the reduced graph, so a gap is expanded only at the keys that its
+// component writes. A history without a cycle usually has no component.
 
-// gapEdgeBudget bounds the edges of gaps in the first search for cycles. Real cycles can join a whole
-// run into one component, which has a quadratic number of edges.
+// gapEdgeBudget bounds the edges of gaps in the first search for cycles. Real cycles can join a
+// whole run into one component, which has a quadratic number of edges.
 const gapEdgeBudget = 4_000_000
 
 // filteredKeyCost is the number of edges as which a key counts if its scan has a filter. Evaluating
@@ -34,7 +34,8 @@ func (an *analysis) checkCycles() (isComplete bool) {
 	if len(an.found) == 0 {
 		// One long transaction can form a large component with only a few cycles, which the budget
 		// has missed. Unless a filter removes one of its edges, a closed walk contains such a cycle.
-		largest := slices.MaxFunc(components, func(a, b []int32) int { return cmp.Compare(len(a), len(b)) })
+		bySize := func(a, b []int32) int { return cmp.Compare(len(a), len(b)) }
+		largest := slices.MaxFunc(components, bySize)
 		an.searchComponents([][]int32{an.reduced.closedWalk(largest)}, an.budget)
 	}
 	for budget := 2 * an.budget; len(an.found) == 0; budget *= 2 {

@@ -49,8 +49,8 @@ func (c *Checker) valueRead(s *observation, at int32) (*string, bool) {
 	return c.valueOf(s.key, s.TS) // its writer is older than the history
 }
 
-// findPriorVersions fills in priorTS from the reads of each key's first writer. Without it, a filter
-// would take the first update of a row in a partial history for an insert.
+// findPriorVersions fills in priorTS from the reads of each key's first writer. Without it, a
+// filter would take the first update of a row in a partial history for an insert.
 func (c *Checker) findPriorVersions() {
 	if !c.partial || c.filters == nil {
 		return

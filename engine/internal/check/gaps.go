@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// A scan depends on every key in its span, including the keys that it did not return. In a job queue
-// those are all earlier jobs, so visiting each key for each scan takes quadratic time. This file
-// instead summarizes a run of such keys in logarithmic time.
+// A scan depends on every key in its span, including the keys that it did not return. In a job
+// queue those are all earlier jobs, so visiting each key for each scan takes quadratic time. This
+// file instead summarizes a run of such keys in logarithmic time.
 
 // gap is a run of keys [from, to) that a scan did not return, and that its transaction had not
 // written before.

@@ -231,3 +231,24 @@ func TestCycleThroughOldTxnIsFoundWithinBudget(t *testing.T) {
 		t.Errorf("found %+v", found)
 	}
 }
+
+// The filter of T6 skips the versions of T2 and T4, and T4 is not in the history.
+func TestFilterSkipsVersionOfPriorWriter(t *testing.T) {
+	h := newScanHistory(2)
+	for range 2 {
+		h.begin(Snapshot, 0)
+		h.write(h.begin(Snapshot, 0), Write, 0)
+	}
+	writer := h.begin(Snapshot, 0)
+	h.scan(writer, 1, 1)
+	h.write(writer, Write, 0)
+	reader := h.begin(Snapshot, 5)
+	h.scan(reader, 0, 0).Filter = oddValues{}
+	h.write(reader, Write, 1)
+	h.Txns = slices.Delete(h.Txns, 3, 4)
+	h.Partial = true
+	found := reducedAnalysis(&h.History, Serializable, gapEdgeBudget).run()
+	if len(found) != 1 || !slices.Equal(found[0].Txns, []uint64{5, 6}) {
+		t.Errorf("found %+v", found)
+	}
+}

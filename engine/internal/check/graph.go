@@ -44,7 +44,9 @@ func (an *analysis) graph() *cycles.Graph {
 
 // dependencies returns the edges between the committed transactions. appendGapEdges adds those of a
 // gap, unless it is nil.
-func (an *analysis) dependencies(appendGapEdges func([]cycles.Edge, gap) []cycles.Edge) (edges []cycles.Edge) {
+func (an *analysis) dependencies(
+	appendGapEdges func([]cycles.Edge, gap) []cycles.Edge,
+) (edges []cycles.Edge) {
 	for key := range int32(len(an.keys)) {
 		chain := an.chain(key)
 		for i := 1; i < len(chain); i++ {
@@ -57,14 +59,17 @@ func (an *analysis) dependencies(appendGapEdges func([]cycles.Edge, gap) []cycle
 	}
 	for reader := range int32(len(an.txns)) {
 		if an.txns[reader].committed {
-			an.eachRead(reader, func(s *observation) { edges = an.appendReadEdges(edges, reader, s) }, observeGap)
+			observe := func(s *observation) { edges = an.appendReadEdges(edges, reader, s) }
+			an.eachRead(reader, observe, observeGap)
 		}
 	}
 	return edges
 }
 
 // appendReadEdges appends the read dependency and the anti-dependency of an observation.
-func (an *analysis) appendReadEdges(edges []cycles.Edge, reader int32, s *observation) []cycles.Edge {
+func (an *analysis) appendReadEdges(
+	edges []cycles.Edge, reader int32, s *observation,
+) []cycles.Edge {
 	at, chain := an.position(s), an.chain(s.key)
 	if at == notInChain {
 		return edges
@@ -98,8 +103,8 @@ func appendDoubling[E any](list []E, element E) []E {
 	return append(list, element)
 }
 
-// forbidsPhantoms reports whether an anti-dependency of t on a key that a scan did not return may be
-// part of a cycle.
+// forbidsPhantoms reports whether an anti-dependency of t on a key that a scan did not return may
+// be part of a cycle.
 func (an *analysis) forbidsPhantoms(t int32) bool {
 	return an.levelOf(t) != RepeatableRead && an.rule(t) != cycles.None
 }

@@ -16,9 +16,9 @@ type observation struct {
 	missing bool // no version was found: never written, or deleted and perhaps collected
 }
 
-// eachRead visits, in order, t's reads of the keys that t had not written before. A scan reads every
-// known key in its span: observe gets those that it returned, and observeGap, unless it is nil, gets
-// the others. An observation is valid only during the call.
+// eachRead visits, in order, t's reads of the keys that t had not written before. A scan reads
+// every known key in its span: observe gets those that it returned, and observeGap, unless it is
+// nil, gets the others. An observation is valid only during the call.
 func (c *Checker) eachRead(t int32, observe func(*observation), observeGap func(gap)) {
 	obs := &c.observation
 	ops, first := c.opsOf(t)
@@ -54,8 +54,8 @@ func (c *Checker) eachRead(t int32, observe func(*observation), observeGap func(
 	}
 }
 
-// splitAtOwnWrites passes the runs of keys in g that its transaction had not written before the scan
-// to observeGap, unless that is nil.
+// splitAtOwnWrites passes the runs of keys in g that its transaction had not written before the
+// scan to observeGap, unless that is nil.
 func (c *Checker) splitAtOwnWrites(g gap, observeGap func(gap)) {
 	if observeGap == nil {
 		return

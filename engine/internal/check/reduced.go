@@ -57,12 +57,13 @@ func (an *analysis) reduce(edges []cycles.Edge) *reducedGraph {
 	return g
 }
 
-// entry returns the vertex at which a dependency reaches t, and from which an anti-dependency leaves.
+// entry returns the vertex at which a dependency reaches t, and from which an anti-dependency
+// leaves.
 func (g *reducedGraph) entry(t int32) int32 { return 2 * t }
 
-// exit returns the vertex from which a dependency leaves t, and at which an anti-dependency arrives.
-// It differs from the entry only under snapshot isolation, so that no path has two consecutive
-// anti-dependencies there.
+// exit returns the vertex from which a dependency leaves t, and at which an anti-dependency
+// arrives. It differs from the entry only under snapshot isolation, so that no path has two
+// consecutive anti-dependencies there.
 func (g *reducedGraph) exit(t int32) int32 {
 	if g.an.rule(t) == cycles.Apart {
 		return 2*t + 1
@@ -141,7 +142,10 @@ func (g *reducedGraph) addGaps() {
 }
 
 func (g *reducedGraph) joinAbsences(left, right absence) absence {
-	both := absence{g.union(left.deleters, right.deleters), g.union(left.nextWriters, right.nextWriters)}
+	both := absence{
+		deleters:    g.union(left.deleters, right.deleters),
+		nextWriters: g.union(left.nextWriters, right.nextWriters),
+	}
 	for _, half := range []absence{left, right} {
 		g.addEdge(half.deleters, both.deleters)
 		g.addEdge(both.nextWriters, half.nextWriters)

@@ -57,8 +57,8 @@ func (st *Store) enforceBudget() {
 	}
 }
 
-// restart discards the history and starts a partial one. It refuses if the history is held, or if an
-// invariant is set, because that needs every log record.
+// restart discards the history and starts a partial one. It refuses if the history is held, or if
+// an invariant is set, because that needs every log record.
 func (st *Store) restart() (done bool) {
 	if st.hold != nil || st.invariants != nil {
 		return false

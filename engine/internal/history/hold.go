@@ -17,17 +17,17 @@ type hold struct {
 // stay enabled.
 func (st *Store) Hold() { st.hold = &hold{st.recorder.count, st.budget.spent} }
 
-// Growth returns how much a held history has grown since the latest Cut, as a fraction of its limit
+// Growth returns how much a held history has grown since the latest Cut, in percent of its limit
 // or of its budget, whichever is larger. It returns 0 if the history is not held.
-func (st *Store) Growth() float64 {
+func (st *Store) Growth() (percent int64) {
 	if st.hold == nil {
 		return 0
 	}
-	growth := float64(st.budget.spent-st.hold.spent) / float64(st.budget.max)
+	percent = 100 * (st.budget.spent - st.hold.spent) / st.budget.max
 	if st.limit > 0 {
-		growth = max(growth, float64(st.recorder.count-st.hold.count)/float64(st.limit))
+		percent = max(percent, 100*int64(st.recorder.count-st.hold.count)/int64(st.limit))
 	}
-	return growth
+	return percent
 }
 
 // Cut returns a checker with all of a held history, and then enforces the limit and the budget. The

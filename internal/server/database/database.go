@@ -103,7 +103,7 @@ func Open(config Config) (*DB, error) {
 	}
 	numLogged := HistoryLimit + HistoryLimit/50 // the engine keeps a few more than its limit
 	if config.Check {
-		numLogged += maxGrowth * HistoryLimit
+		numLogged += HistoryLimit * maxGrowth / 100
 	}
 	db.faults = fault.NewInjector(fault.Config{Faults: config.Faults, Seed: db.console.Seed(), History: numLogged})
 	db.parts = db.newPartChecker()

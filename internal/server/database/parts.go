@@ -16,9 +16,9 @@ import (
 //	a part         ├─────────┼─────────┤
 //	the next part            ├─────────┼─────────┤
 
-// maxGrowth is how much the history may grow, as a fraction of its limit, while a cut waits for a
+// maxGrowth is how much the history may grow, in percent of its limit, while a cut waits for a
 // moment without an open transaction.
-const maxGrowth = 1.25
+const maxGrowth = 125
 
 // partChecker checks the history of one cluster in parts. DB's mutex guards it.
 type partChecker struct {
@@ -42,7 +42,7 @@ func (db *DB) newPartChecker() *partChecker {
 // maybeCut checks and cuts the history if that is due.
 func (p *partChecker) maybeCut() {
 	growth := enginehook.Engine.HistoryGrowth(p.db.cluster())
-	if growth < 1 || p.db.isClosed() {
+	if growth < 100 || p.db.isClosed() {
 		return
 	}
 	hasOpenTxn := slices.ContainsFunc(p.db.conns, func(c *Conn) bool { return c.txn != nil })
