@@ -130,6 +130,7 @@ func (x *explorer) explore(ctx context.Context) error {
 		return err
 	}
 	x.report.Races.IsFinished = x.search.Remaining() == 0
+	x.report.Races.IsBounded = x.search.IsBounded()
 	if !x.report.Races.IsFinished && !x.isHopeless() {
 		x.noteTimeLimit()
 	}

@@ -76,8 +76,10 @@ func explore(ctx context.Context, o *repl.Options, opts *Options, progress *prog
 	if err != nil {
 		return err
 	}
-	result.Limits = e.db.InitLimits
-	err = e.prepare(ctx)
+	if err = e.prepare(ctx); err == nil {
+		result.Limits, err = e.db.SettingLimits(ctx)
+	}
+	result.Limits = slices.Concat(e.db.InitLimits, result.Limits)
 	switch {
 	case err != nil:
 	case result.IsSuite:

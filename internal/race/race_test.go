@@ -39,7 +39,7 @@ type result struct {
 		Accepted                        bool
 	}
 	Notes, Ignored []string
-	Warnings       []struct{ Code string }
+	Warnings       []struct{ Code, Message string }
 	Commands       []struct {
 		Name, Stdout string
 		Tables       []string

@@ -103,12 +103,43 @@ func (r *Result) countText(all []*Finding) string {
 	return strings.Join(parts, ", ")
 }
 
+// limitsOf returns the limits of the result, and those of the searches of some test cases, each once.
+func (r *Result) limitsOf(cases ...testCase) []verdict.Limit {
+	limits := slices.Clone(r.Limits)
+	for _, c := range cases {
+		// All test cases have the same flags, so the first limit stands for the others.
+		if c.in.Replay != nil {
+			return append(limits, verdict.OnlyReplayed{})
+		}
+		if c.search != nil && c.search.IsBounded {
+			return append(limits, verdict.PreemptionBound{Preemptions: c.in.Preemptions})
+		}
+	}
+	return limits
+}
+
+// qualifications returns the facts of the text report's summary that apply to a test case.
+func (r *Result) qualifications(c testCase) string {
+	w := &writer{width: junitWidth}
+	w.accepted(r, c.findings)
+	for _, limit := range r.limitsOf(c) {
+		w.paragraph(verdict.Line(limit))
+	}
+	_, ignored := ignoredIn(c.in)
+	for _, text := range append(ignored, r.Notes...) {
+		w.paragraph(text)
+	}
+	return w.String()
+}
+
+const junitWidth = 100
+
 // JUnit returns the result as JUnit XML.
 func (r *Result) JUnit() []byte {
 	var all []junit.Case
 	for _, c := range r.cases() {
 		test := junit.Case{Class: "conclave.race." + c.class, Name: oneLine(c.name), Time: junit.Seconds(c.elapsed)}
-		w := &writer{width: 100}
+		w := &writer{width: junitWidth}
 		w.findings(r, c.findings)
 		for _, note := range c.in.Notes {
 			w.paragraph(note)
@@ -127,6 +158,7 @@ func (r *Result) JUnit() []byte {
 		default:
 			test.Output = w.String()
 		}
+		test.Output += r.qualifications(c)
 		all = append(all, test)
 	}
 	if r.IsInterrupted || r.Failure != "" && (r.IsSuite || all == nil) {
@@ -179,7 +211,7 @@ func (r *Result) JSON() string {
 		Warnings []verdict.Warning `json:"warnings,omitempty"`
 	}{
 		r.runs(), r.isComplete(), []jsonFinding{}, []string{}, r.notes(), []jsonCommand{}, []jsonCase{}, r.Failures(),
-		verdict.Warnings(r.Limits),
+		verdict.Warnings(r.limitsOf(r.cases()...)),
 	}
 	for _, f := range r.findings() {
 		summary, fix := f.explain()
@@ -188,7 +220,7 @@ func (r *Result) JSON() string {
 			f.ID, f.titles(), r.isWarning(f), r.accepts(f),
 		})
 	}
-	ignored, _ := r.ignored()
+	ignored, _ := ignoredIn(r.Reports...)
 	object.Ignored = append(object.Ignored, ignored...)
 	for _, b := range r.behaviours() {
 		object.Commands = append(object.Commands, jsonCommand{

@@ -137,6 +137,7 @@ type Search struct {
 	Tried      int  // schedules
 	Skipped    int  // schedules without a verdict
 	IsFinished bool // no schedule is left
+	IsBounded  bool // the bound on preemptions has excluded a schedule
 }
 
 func (s *Search) isComplete() bool { return s == nil || s.IsFinished && s.Skipped == 0 }

@@ -143,11 +143,11 @@ func (r *Result) behaviours() (all []Serial) {
 	return all
 }
 
-// ignored returns what any search has left out of the comparison, and a sentence for each reason.
-func (r *Result) ignored() (all, sentences []string) {
+// ignoredIn returns what any of the searches has left out of the comparison, and a sentence for each reason.
+func ignoredIn(reports ...*Report) (all, sentences []string) {
 	for _, reason := range []outcome.Reason{outcome.Named, outcome.FromSequence, outcome.Varying, outcome.Timestamp} {
 		start := len(all)
-		for _, report := range r.Reports {
+		for _, report := range reports {
 			all = appendNew(all, report.Ignored[reason]...)
 		}
 		if names := all[start:]; len(names) > 0 {

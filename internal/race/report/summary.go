@@ -23,7 +23,7 @@ func (w *writer) summary(r *Result) {
 	for _, limit := range r.Limits {
 		w.paragraph(verdict.Line(limit))
 	}
-	_, ignored := r.ignored()
+	_, ignored := ignoredIn(r.Reports...)
 	if len(r.Reports) > 0 && r.Reports[0].Replay == nil {
 		w.coverage(r, ignored != nil)
 	}
@@ -82,7 +82,6 @@ func (w *writer) caseTable(r *Result) {
 // totals counts the findings that fail, the warnings and the accepted findings, each apart.
 func (w *writer) totals(r *Result, all []*Finding) {
 	unaccepted := slices.DeleteFunc(slices.Clone(all), r.accepts)
-	accepted := all[len(unaccepted):] // they are sorted last
 	failing := slices.DeleteFunc(slices.Clone(unaccepted), r.isWarning)
 	warnings := slices.DeleteFunc(unaccepted, r.fails)
 	tone, count, list := cells.Doubt, "No findings", ""
@@ -95,9 +94,16 @@ func (w *writer) totals(r *Result, all []*Finding) {
 	if len(warnings) > 0 {
 		w.labelled(cells.Doubt, phrase.Count(len(warnings), "warning")+": ", r.countText(warnings)+".")
 	}
-	for _, f := range accepted {
-		summary, _ := f.explain()
-		w.labelled(cells.Dim, "Accepted: ", f.ID+": "+summary)
+	w.accepted(r, all)
+}
+
+// accepted writes a line for each of the findings that is accepted.
+func (w *writer) accepted(r *Result, all []*Finding) {
+	for _, f := range all {
+		if r.accepts(f) {
+			summary, _ := f.explain()
+			w.labelled(cells.Dim, "Accepted: ", f.ID+": "+summary)
+		}
 	}
 }
 

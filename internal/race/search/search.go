@@ -51,6 +51,7 @@ type Search struct {
 	classes    []int // of each command; identical commands have the same
 	root       node
 	candidates [][]*node   // by their number of preemptions
+	excluded   []*node     // the candidates with more preemptions than the bound
 	footprints []Footprint // all that the commands of each class have been seen to do
 	version    int         // counts the changes of footprints, from 1
 }
@@ -116,6 +117,8 @@ func (s *Search) addCandidates(n, taken *node) {
 		}
 		if c.preemptions < len(s.candidates) {
 			s.candidates[c.preemptions] = append(s.candidates[c.preemptions], c)
+		} else {
+			s.excluded = append(s.excluded, c)
 		}
 	}
 }
@@ -156,6 +159,9 @@ func (s *Search) Remaining() (n int) {
 	}
 	return n
 }
+
+// IsBounded reports whether the bound has excluded a schedule that would otherwise have to be run.
+func (s *Search) IsBounded() bool { return slices.ContainsFunc(s.excluded, s.isDue) }
 
 // isDue reports whether a candidate still has to be run.
 func (s *Search) isDue(c *node) bool {
