@@ -1,7 +1,9 @@
 package e2e
 
 import (
+	"context"
 	"errors"
+	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -9,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"conclave/internal/testutil/testsize"
 )
@@ -18,12 +22,19 @@ type evidenceLoss struct {
 	name string
 	// complete shows the violation, and lossy hides it. Their statements are separated by " / ".
 	complete, lossy string
-	// violation is a part of the output, and limit is a pattern for one.
+	// violation is a part of the output, and limit is a pattern for one. Without a limit, each checker
+	// must find the violation.
 	violation, limit string
 	// mustFind lists the checkers that keep the evidence, for which the limit is not enough.
 	mustFind []string
 	// omitted lists the checkers to which the loss cannot happen.
 	omitted []string
+	// only lists the checkers to which it can happen, if that list is shorter.
+	only []string
+	// atPrompt is typed before a statement that checks lossy.
+	atPrompt string
+	// isProgram means that a client sends the statements to the server.
+	isProgram bool
 	// reopens means that lossy runs first, on a data folder that the checker then opens.
 	reopens bool
 	// isSlow means that only the full tests run it with other checkers than grade.
@@ -31,12 +42,16 @@ type evidenceLoss struct {
 }
 
 const (
-	partialCommit = "SET protocol none / VOTE n3 NO / MSET bob 1 zoe 1 => ERROR CONFLICT"
+	refusedCommit = "VOTE n3 NO / MSET bob 1 zoe 1 => ERROR CONFLICT"
+	partialCommit = "SET protocol none / " + refusedCommit
 	unknownWrite  = "SET protocol none / SET latency 1ms / BEGIN / MSET bob 1 zoe 1 / AFTER 500us KILL n3 / " +
 		"COMMIT => ERROR OUTCOME_UNKNOWN"
 	sumOfTen = "MSET bob 5 zoe 5 / INVARIANT m SUM KEYS bob zoe = 10"
 	skew     = "MSET ann 1 zoe 1 / a: BEGIN / a: GET zoe / b: BEGIN / b: GET ann / b: PUT zoe 0 / b: COMMIT / " +
 		"a: PUT ann 0 / a: COMMIT"
+	sqlSkew = "CREATE TABLE d (id INT PRIMARY KEY, n INT); / INSERT INTO d VALUES (1, 1), (2, 1); / " +
+		"a: BEGIN / a: SELECT n FROM d; / b: BEGIN / b: SELECT n FROM d; / b: UPDATE d SET n = 0 WHERE id = 2; / " +
+		"b: COMMIT / a: UPDATE d SET n = 0 WHERE id = 1; / a: COMMIT / CHECK SERIALIZABLE"
 
 	ignoresAfter = `Ignored, [^.]*AFTER`
 	notAtomic    = `atomicity`
@@ -50,30 +65,30 @@ var evidenceLosses = []evidenceLoss{
 	{
 		name: "history off", violation: notAtomic, limit: `no history`,
 		complete: partialCommit, lossy: "SET history off / " + partialCommit,
-		mustFind: []string{"grade", "explore", "serve"},
+		mustFind: []string{"grade", "explore", "EXPLORE", "serve"},
 	},
 	{
 		name: "history restarted", violation: notAtomic, limit: notEarlier,
 		complete: partialCommit, lossy: partialCommit + " / SET history off / SET history on / GET k",
-		mustFind: []string{"grade", "explore", "serve"},
+		mustFind: []string{"grade", "explore", "EXPLORE", "serve"},
 	},
 	{
 		name: "history bounded", violation: notAtomic, limit: notEarlier,
 		complete: partialCommit + manyReads, lossy: "SET history 1 / " + partialCommit + manyReads,
-		mustFind: []string{"grade", "explore", "serve"},
+		mustFind: []string{"grade", "explore", "EXPLORE", "serve"},
 	},
 	{
 		name: "long load", violation: notAtomic, limit: notEarlier,
 		complete: partialCommit + " / LOAD update FOR 1s", lossy: partialCommit + " / LOAD update FOR 140s",
 		mustFind: []string{"grade"}, isSlow: true,
-		// It refuses LOAD.
-		omitted: []string{"explore"},
+		// They refuse LOAD.
+		omitted: []string{"explore", "EXPLORE"},
 	},
 	{
 		name: "data reopened", violation: notAtomic, limit: notEarlier,
 		complete: partialCommit, lossy: partialCommit, reopens: true,
 		// These have no --data.
-		omitted: []string{"test", "grade", "explore", "compare", "load", "load --under"},
+		omitted: []string{"test", "grade", "explore", "EXPLORE", "compare", "COMPARE", "load", "load --under"},
 	},
 	{
 		name: "unknown write", violation: notAtomic, limit: `on n3, whose outcome is unknown`,
@@ -107,14 +122,54 @@ var evidenceLosses = []evidenceLoss{
 		complete: skew + " / CHECK SERIALIZABLE", lossy: skew + " / AFTER 1h CHECK SERIALIZABLE",
 		omitted: []string{"check", "grade", "serve"},
 	},
+	{
+		name: "later weaker CHECK", violation: `G2-item`,
+		complete: skew + " / CHECK SERIALIZABLE", lossy: skew + " / CHECK SERIALIZABLE / CHECK",
+	},
+	{
+		name: "transaction in the set-up", violation: `G2-item`, limit: `ran once, as set-up`,
+		complete: "a: BEGIN; GET zoe; PUT ann 0; COMMIT / b: BEGIN; GET ann; PUT zoe 0; COMMIT / CHECK SERIALIZABLE",
+		lossy:    "BEGIN; GET zoe; PUT ann 0; COMMIT / b: BEGIN; GET ann; PUT zoe 0; COMMIT / CHECK SERIALIZABLE",
+		// The others run only the written order.
+		only: []string{"explore", "EXPLORE"},
+	},
+	{
+		name: "statement always fails", violation: `G2`, limit: `column \W*nosuch`,
+		complete: sqlSkew, lossy: strings.Replace(sqlSkew, "SET n", "SET nosuch", 1),
+	},
+	{
+		name: "SOURCE missing", violation: notAtomic, limit: `cannot (read|open) \S*missing.txt`,
+		complete: "SOURCE partial.txt", lossy: "SOURCE missing.txt",
+		// These refuse SOURCE.
+		omitted: []string{"explore", "EXPLORE", "load", "load --under"},
+	},
+	{
+		name: "configuration overridden", violation: `G2-item`, limit: `overrides snapshot`,
+		complete: skew + " / CHECK SERIALIZABLE", lossy: "SET isolation serializable / " + skew + " / CHECK SERIALIZABLE",
+		// The others have no configurations.
+		only: []string{"compare", "COMPARE", "load --under"},
+	},
+	{
+		name: "setting at the prompt", violation: notAtomic, limit: `SET protocol none was not used`,
+		complete: partialCommit, atPrompt: "SET protocol none", lossy: refusedCommit,
+		// The others have no prompt, or check the prompt's own cluster.
+		only: []string{"EXPLORE", "COMPARE"},
+	},
+	{
+		name: "no client transaction", violation: notAtomic, limit: `nothing of the program was checked`,
+		complete: partialCommit, lossy: "SET protocol none", isProgram: true,
+		only: []string{"serve"},
+	},
 }
 
-// checkedRun is a folder whose run.kv has some statements, and whose checked.kv adds a CHECK to them.
+// checkedRun is a folder whose run.kv has some statements, and whose checked.kv also ends with a CHECK.
 type checkedRun struct {
 	t          *testing.T
 	dir        string
 	statements []string
 	flags      []string // for a command that opens the cluster
+	atPrompt   string
+	isProgram  bool
 }
 
 // evidenceCheckers has a function for each checker, which returns all that the checker prints.
@@ -124,6 +179,8 @@ var evidenceCheckers = map[string]func(r *checkedRun) string{
 	"test":         func(r *checkedRun) string { return r.conclave("test", "checked.kv") },
 	"explore":      func(r *checkedRun) string { return r.conclave("explore", "checked.kv") },
 	"compare":      func(r *checkedRun) string { return r.conclave("compare", "--under", "snapshot", "run.kv") },
+	"EXPLORE":      func(r *checkedRun) string { return r.typed("EXPLORE checked.kv") },
+	"COMPARE":      func(r *checkedRun) string { return r.typed("COMPARE run.kv UNDER snapshot") },
 	"load":         func(r *checkedRun) string { return r.load("--check") },
 	"load --under": func(r *checkedRun) string { return r.load("--check", "--under", "snapshot") },
 	"check":        (*checkedRun).checkSavedHistory,
@@ -133,6 +190,8 @@ var evidenceCheckers = map[string]func(r *checkedRun) string{
 
 func newCheckedRun(t *testing.T, script string) *checkedRun {
 	r := &checkedRun{t: t, dir: t.TempDir()}
+	// A submission to grade cannot read a .kv file.
+	r.write("partial.txt", strings.Split(partialCommit, " / ")...)
 	r.setScript(script)
 	return r
 }
@@ -140,7 +199,11 @@ func newCheckedRun(t *testing.T, script string) *checkedRun {
 func (r *checkedRun) setScript(script string) {
 	r.statements = strings.Split(script, " / ")
 	r.write("run.kv", r.statements...)
-	r.write("checked.kv", append(r.statements, "CHECK")...)
+	checked := r.statements
+	if !strings.HasPrefix(checked[len(checked)-1], "CHECK") {
+		checked = append(checked, "CHECK")
+	}
+	r.write("checked.kv", checked...)
 }
 
 func (r *checkedRun) write(name string, lines ...string) {
@@ -158,6 +221,11 @@ func (r *checkedRun) conclave(args ...string) string {
 		r.t.Fatal(err)
 	}
 	return strings.Join(strings.Fields(string(output)), " ")
+}
+
+func (r *checkedRun) typed(statement string) string {
+	r.write("typed.kv", r.atPrompt, statement)
+	return r.conclave("typed.kv")
 }
 
 func (r *checkedRun) checkSavedHistory() string {
@@ -192,8 +260,25 @@ func (r *checkedRun) load(flags ...string) string {
 }
 
 func (r *checkedRun) serve() string {
+	if r.isProgram {
+		return r.conclave(append([]string{"serve", "--check", "snapshot", "--", "sqlclient"}, r.statements...)...)
+	}
 	return r.conclave(slices.Concat([]string{"serve", "--check", "snapshot", "--init", "run.kv"}, r.flags,
 		[]string{"--", "conclave", "--version"})...)
+}
+
+// sqlClient is a program for serve. It sends each argument as a CONCLAVE statement, and ignores its result.
+func sqlClient() {
+	ctx := context.Background()
+	conn, err := pgconn.Connect(ctx, os.Getenv("DATABASE_URL"))
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer conn.Close(ctx)
+	for _, statement := range os.Args[1:] {
+		statement, _, _ = strings.Cut(statement, " =>")
+		_ = conn.Exec(ctx, "CONCLAVE "+statement).Close()
+	}
 }
 
 // Each checker finds a violation whose evidence is at risk, or says what it could not see. With all the
@@ -203,7 +288,7 @@ func TestLostEvidence(t *testing.T) {
 	for _, loss := range evidenceLosses {
 		for name, check := range evidenceCheckers {
 			isTooSlow := loss.isSlow && name != "grade" && !testsize.IsFull()
-			if isTooSlow || slices.Contains(loss.omitted, name) {
+			if isTooSlow || !loss.canHappenTo(name) {
 				continue
 			}
 			t.Run(loss.name+"/"+name, func(t *testing.T) {
@@ -215,27 +300,43 @@ func TestLostEvidence(t *testing.T) {
 	}
 }
 
+func (loss evidenceLoss) canHappenTo(checker string) bool {
+	if loss.only != nil {
+		return slices.Contains(loss.only, checker)
+	}
+	return !slices.Contains(loss.omitted, checker)
+}
+
+func (loss evidenceLoss) isStatedIn(output string) bool {
+	return loss.limit != "" && regexp.MustCompile(loss.limit).MatchString(output)
+}
+
 var anyLoss = regexp.MustCompile(`(was|were|are) not (checked|kept)|no history|still pending`)
 
 func (loss evidenceLoss) testComplete(t *testing.T, check func(*checkedRun) string) {
 	r := newCheckedRun(t, loss.complete)
+	r.isProgram = loss.isProgram
 	if loss.reopens {
 		r.flags = []string{"--data", "data"}
 	}
-	if output := check(r); !strings.Contains(output, loss.violation) || anyLoss.MatchString(output) {
+	output := check(r)
+	statesLimit := anyLoss.MatchString(output) || (loss.limit != loss.violation && loss.isStatedIn(output))
+	if !strings.Contains(output, loss.violation) || statesLimit {
 		t.Errorf("with all the evidence, want %q and no limit:\n%s", loss.violation, output)
 	}
 }
 
 func (loss evidenceLoss) testLossy(t *testing.T, check func(*checkedRun) string, mustFind bool) {
 	r := newCheckedRun(t, loss.lossy)
+	r.atPrompt = loss.atPrompt
+	r.isProgram = loss.isProgram
 	if loss.reopens {
 		r.flags = []string{"--data", "data"}
 		r.conclave(append(r.flags, "run.kv")...)
 		r.setScript("GET bob")
 	}
 	output := check(r)
-	statesLimit := !mustFind && regexp.MustCompile(loss.limit).MatchString(output)
+	statesLimit := !mustFind && loss.isStatedIn(output)
 	if !strings.Contains(output, loss.violation) && !statesLimit {
 		t.Errorf("the violation is hidden:\n%s", output)
 	}

@@ -22,7 +22,7 @@ import (
 var update = golden.Update
 
 func TestMain(m *testing.M) {
-	testscript.Main(inRoot{m}, map[string]func(){"conclave": cli.Main})
+	testscript.Main(inRoot{m}, map[string]func(){"conclave": cli.Main, "sqlclient": sqlClient})
 }
 
 // inRoot runs the tests in the root of the repository.
