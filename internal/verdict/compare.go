@@ -83,6 +83,18 @@ func (l PendingStatement) Message() string {
 	return subject + " was still pending, and never ran"
 }
 
+// ReplacedReplicas means that the configuration replicated has replaced the value of --replicas.
+type ReplacedReplicas struct {
+	noEffect
+	Given, Used int
+}
+
+// Message implements Limit.
+func (l ReplacedReplicas) Message() string {
+	return fmt.Sprintf("the row replicated ignores --replicas %d: its configuration has %d replicas of each range",
+		l.Given, l.Used)
+}
+
 // CrashTableReplicas means that --replicas was given with --crash-table.
 type CrashTableReplicas struct{ noEffect }
 

@@ -45,7 +45,7 @@ func Scripts(
 	}
 	// The statements of an interrupted run fail because of the interrupt.
 	if !stop() {
-		for _, limit := range limitsOf(runs, script.File) {
+		for _, limit := range append(replicaLimits(runs, config.Replicas), limitsOf(runs, script.File)...) {
 			handle(limit)
 		}
 	}

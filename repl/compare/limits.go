@@ -8,6 +8,7 @@ import (
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/verdict"
 	"conclave/internal/verdict/checklimit"
+	"conclave/repl/internal/compareconfig"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/transient"
 	"conclave/repl/lang"
@@ -89,6 +90,16 @@ func overrideLimits(runs []*run, file string) (limits []verdict.Limit) {
 		})
 	}
 	return limits
+}
+
+// replicaLimits returns a limit if the user has asked for replication, and the row replicated has another
+// number of replicas.
+func replicaLimits(runs []*run, given int) []verdict.Limit {
+	hasRow := slices.ContainsFunc(runs, func(r *run) bool { return r.name == compareconfig.Replicated })
+	if !hasRow || given <= 1 || given == compareconfig.NumReplicas {
+		return nil
+	}
+	return []verdict.Limit{verdict.ReplacedReplicas{Given: given, Used: compareconfig.NumReplicas}}
 }
 
 // collectPending records the scheduled statements that the current cluster will never run.

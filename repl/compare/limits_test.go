@@ -3,6 +3,9 @@ package compare_test
 import (
 	"strings"
 	"testing"
+
+	"conclave/repl/compare"
+	"conclave/repl/session"
 )
 
 const (
@@ -58,6 +61,20 @@ func TestComparisonStatesItsLimit(t *testing.T) {
 		}
 		if c.want == "" || numWarnings != 1 || !strings.Contains(first, c.want) {
 			t.Errorf("%s\nwant the warning %q in:\n%s", c.src, c.want, notes)
+		}
+	}
+}
+
+func TestReplacedReplicasAreStated(t *testing.T) {
+	for _, c := range []struct {
+		row      string
+		replicas int
+		want     bool
+	}{{"replicated", 5, true}, {"replicated", 3, false}, {"replicated", 0, false}, {"two-phase", 5, false}} {
+		config := session.Config{Nodes: 5, Replicas: c.replicas}
+		_, notes := compare.Scripts(compare.Script{}, []string{c.row}, config, func() bool { return false })
+		if strings.Contains(notes, "ignores --replicas") != c.want {
+			t.Errorf("%+v:\n%s", c, notes)
 		}
 	}
 }

@@ -283,8 +283,12 @@ func (r *Report) writeVerdict(b *strings.Builder, line func(string, ...any)) {
 		}
 	default:
 		line("Not exhaustive: %s. No violation was found in the states visited.", r.Why)
+		prefix := phrase.Count(r.covered.Depth, "transition")
+		if r.covered.Depth == 1 {
+			prefix = "transition"
+		}
 		line("Covered: every interleaving of at least the first %s. Not expanded: %s.",
-			phrase.Count(r.covered.Depth, "transition"), phrase.Count(r.covered.Left, "state"))
+			prefix, phrase.Count(r.covered.Left, "state"))
 		if !r.stopped {
 			line("To go further, give conclave explore a larger --memory or --states.")
 		}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"conclave/internal/text/phrase"
 )
 
 // seedResult is the result of running one seed twice.
@@ -182,7 +184,7 @@ func (c *campaign) record(res *seedResult) {
 
 func (c *campaign) showProgress() {
 	if c.progress != nil {
-		c.progress(fmt.Sprintf("%d seeds, %d transactions, %s of virtual time, %s", c.stats.Seeds,
+		c.progress(fmt.Sprintf("%s, %d transactions, %s of virtual time, %s", phrase.Count(c.stats.Seeds, "seed"),
 			c.stats.Transactions, c.stats.Virtual.Round(time.Minute), c.throughput(time.Since(c.began))))
 	}
 }
@@ -197,7 +199,7 @@ func (c *campaign) throughput(took time.Duration) string {
 func (c *campaign) summary() string {
 	var b strings.Builder
 	t := &c.stats
-	fmt.Fprintf(&b, "%d seeds, each run twice\n", t.Seeds)
+	fmt.Fprintf(&b, "%d %s run twice\n", t.Seeds, phrase.Form(t.Seeds, "seed,", "seeds, each"))
 	fmt.Fprintf(&b, "%d statements, %.1f hours of virtual time\n", t.Statements, t.Virtual.Hours())
 	fmt.Fprintf(&b, "%d transactions: %d committed, %d aborted, %d with unknown outcome\n",
 		t.Transactions, t.Committed, t.Aborted, t.Unknown)
