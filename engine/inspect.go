@@ -84,8 +84,8 @@ func (c *Cluster) TraceOf(txn uint64) []TraceView {
 	return inspect.TraceOf(schedOf(c), txn, false)
 }
 
-// TraceSinceBegin is TraceOf without the work that preceded the transaction. Unlike an earlier fault,
-// that work is not drawn, and decoding it would take most of a frame's time.
+// TraceSinceBegin is TraceOf without the work that preceded the transaction. Unlike an earlier
+// fault, that work is not drawn, and decoding it would take most of a frame's time.
 func (hooks) TraceSinceBegin(c *Cluster, txn uint64) []TraceView {
 	defer lock(c).Unlock()
 	return inspect.TraceOf(schedOf(c), txn, true)

@@ -44,7 +44,7 @@ func (p Protocol) String() string { return protocol.ID(p).String() }
 // Options configures a new cluster. The zero value gives three nodes, even splits, seed 1, no
 // latency, garbage collection of old versions, and no trace.
 type Options struct {
-	Nodes  int      // 1 to 99; 0 means 3
+	Nodes  int      // 1 to 99; 0 means 3, or one more than the number of Splits
 	Seed   uint64   // 0 means 1
 	Splits []string // the first key of each node but the first, ascending
 

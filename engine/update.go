@@ -103,8 +103,9 @@ func runAttempt(t *Txn, fn func(*Txn) error) (hadNoEffect bool, err error) {
 // endedByFunction returns the error for a function that has committed, prepared or rolled back t.
 // The error must not advise a new transaction, which could repeat committed writes.
 func endedByFunction(t *Txn) error {
-	e := view.Errorf(ErrNoTxn, "the function has ended %v itself, and the result of that call applies. "+
-		"Inside Update or View, return nil to commit, or an error to roll back.", base.TxnID(t.ID()))
+	e := view.Errorf(ErrNoTxn, "the function has ended %v itself, and the result of that call "+
+		"applies. Inside Update or View, return nil to commit, or an error to roll back.",
+		base.TxnID(t.ID()))
 	e.Txn = t.ID()
 	return e
 }

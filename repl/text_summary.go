@@ -228,6 +228,6 @@ func describeFault(s lang.Stmt) string {
 // diskMessages describes each state that DISK can set.
 var diskMessages = map[lang.DiskState]string{
 	lang.DiskFull: "the disk of %v is full: it votes no, but still logs decisions",
-	lang.DiskFail: "the next sync on %v will fail and crash the node",
+	lang.DiskFail: "each sync on %v will fail and crash the node",
 	lang.DiskOK:   "the disk of %v works again",
 }

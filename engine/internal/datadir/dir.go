@@ -93,7 +93,8 @@ func Open(fsys vfs.System, path string, readOnly bool) (*Dir, error) {
 	switch {
 	case errors.Is(err, vfs.ErrLocked):
 		return nil, view.Errorf(view.ErrBusy,
-			"%s is in use by another process. Stop that one, or name another folder.", path)
+			"%s is in use by another process, or is still open in this one. "+
+				"Close it there, or name another folder.", path)
 	case err != nil:
 		return nil, ioError(path, err)
 	}

@@ -251,7 +251,20 @@ func (a *Admin) describeRecovery(r *result.Result) {
 	if doubt := a.inDoubt(); len(doubt) > 0 {
 		r.Told[0] += "; in doubt: " + strings.Join(doubt, ", ")
 	}
+	if _, recovers := r.Stmt.(lang.Recover); recovers {
+		r.Told = append(r.Told, a.describeFailingDisks()...)
+	}
 	r.Told = append(r.Told, a.cluster.TornTails()...)
+}
+
+// describeFailingDisks returns a sentence for each node that cannot restart, because a restart syncs its log.
+func (a *Admin) describeFailingDisks() (sentences []string) {
+	for _, node := range a.downNodes() {
+		if summary, _ := a.cluster.NodeSummary(node, engine.SummaryLimits{}); summary.Disk == view.DiskIsFailing {
+			sentences = append(sentences, fmt.Sprintf("%s cannot restart until DISK %[1]s OK repairs its disk", node))
+		}
+	}
+	return sentences
 }
 
 // inDoubt lists the transactions that are in doubt on live nodes, each with those nodes.
