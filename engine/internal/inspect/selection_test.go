@@ -103,8 +103,18 @@ func TestWhatTxnEventsSelects(t *testing.T) {
 	})
 }
 
+func traceOf(omitsEarlierWork bool) func(*scheduler.Scheduler, uint64) []view.Trace {
+	return func(sched *scheduler.Scheduler, txn uint64) []view.Trace {
+		return inspect.TraceOf(sched, txn, omitsEarlierWork)
+	}
+}
+
 func TestWhatTraceOfSelects(t *testing.T) {
-	checkSelection(t, inspect.TraceOf, [][2]string{
+	checkSelection(t, traceOf(true), [][2]string{
+		{"only earlier faults count", "crash, (COMMIT 2), (sync), READ 1, COMMIT 3, sync"},
+	})
+	checkSelection(t, traceOf(false), [][2]string{
+		{"earlier work counts", "crash, COMMIT 2, sync, READ 1"},
 		{"the work of others is omitted", "READ 1, (READ 2), (PREPARED 2), (waits 2), (lost), waits 1"},
 		{"the events of nodes count", "crash, recover, START, sync"},
 		{"the ends of others count", "ABORT 2, RELEASE 2, COMMITTED 2, ABORTED 2, COMMIT 2"},
