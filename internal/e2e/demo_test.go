@@ -69,6 +69,8 @@ func startShell(t *testing.T, script *tape.Tape, bin string) *repltest.Tmux {
 	t.Helper()
 	columns, rows := script.Size()
 	env := []string{"PATH=" + bin + ":" + os.Getenv("PATH"), "HOME=" + t.TempDir(), "PS1=> ", "LANG=C.UTF-8"}
+	// Otherwise bash writes its history as it exits, while the test removes that folder.
+	env = append(env, "HISTFILE="+os.DevNull)
 	for _, e := range script.Env {
 		env = append(env, e[0]+"="+e[1])
 	}
