@@ -235,6 +235,14 @@ test("a link cannot download, write HTML or control the terminal", async () => {
   }
 });
 
+test("a link opens a saved run whole, although a result differs", async () => {
+  const saved = "# A saved conclave run: each statement with its result.\nGET a => 1\nPUT later work => OK\n";
+  for (const command of ["resume+old.kv", "dash+old.kv+--step+2"]) {
+    await open(`#run=${command}&file=old.kv:${packed(saved)}`);
+    await shows("every statement of old.kv ran");
+  }
+});
+
 test("a link keeps sites, transaction names and a no vote", async () => {
   await open("#run=");
   await shows("kv>");
