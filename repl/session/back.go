@@ -116,7 +116,7 @@ func (s *Sessions) replayAfter(from snapshot, log journal.Journal, caller *Sessi
 func (s *Sessions) replayEntry(i int, last bool) {
 	traits := s.journal.Traits(i)
 	e := s.journal.Entry(i)
-	s.runningEntry, s.interrupt.stopPoll = i, e.StopPoll
+	s.runningEntry, s.interrupt.stopPoll = i, e.FirstPoll
 	defer s.clients.restoreMissing(e.Missing)
 	switch {
 	// A user interface ran this AUTO, STEP or RUN. StopAt repeats the user's interruptions.

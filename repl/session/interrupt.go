@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"conclave/internal/osfile/signals"
+	"conclave/repl/session/internal/journal"
 )
 
 // interruptState is the state of Interrupt, which accesses its atomic fields from another goroutine.
@@ -16,7 +17,7 @@ type interruptState struct {
 	replay atomic.Pointer[interruptState]
 
 	polls    int // the calls of pollInterrupt during this statement
-	stopPoll int // in a replay, the statement's journal.Extra.StopPoll
+	stopPoll int // in a replay, the statement's journal.Interrupts.FirstPoll
 }
 
 // loadStore returns a copy of Sessions.store.
@@ -63,8 +64,8 @@ func pollInterrupt(s *Sessions) bool {
 	}
 	if !s.replaying && s.runningEntry >= 0 {
 		e := s.journal.Extra(s.runningEntry)
-		e.StopPoll, e.PollStops = cmp.Or(e.StopPoll, i.polls), append(e.PollStops, len(e.Stops))
+		e.FirstPoll = cmp.Or(e.FirstPoll, i.polls)
 	}
-	s.recordStop(false)
+	s.appendStop(journal.Stop{IsAtPoll: true})
 	return true
 }

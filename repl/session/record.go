@@ -29,7 +29,10 @@ func (s *Sessions) Journal() []Entry {
 	entries := make([]Entry, s.journal.Len())
 	for i := range entries {
 		e := s.journal.Entry(i)
-		entries[i] = Entry{e.Statement, e.Named, e.At, e.Sourced, e.Steered, e.Stops}
+		entries[i] = Entry{e.Statement, e.Named, e.At, e.Sourced, e.Steered, nil}
+		for _, stop := range e.Stops {
+			entries[i].Stops = append(entries[i].Stops, stop.Events)
+		}
 	}
 	return entries
 }
@@ -95,24 +98,33 @@ func (s *Sessions) recordResult(r *Result, entry int) int {
 // recordStop journals the point at which a run of events was interrupted, if completed is false. It
 // returns completed.
 func (s *Sessions) recordStop(completed bool) bool {
-	s.interrupted = s.interrupted || !completed
-	if !completed && !s.replaying && s.runningEntry >= 0 {
-		e, now := s.journal.Extra(s.runningEntry), s.counters()
-		if len(e.Stops) == 0 {
-			e.Elapsed = journal.Elapsed{
-				Events: now.Events - s.startCounters.Events, Time: time.Duration(now.Now - s.startCounters.Now),
-			}
-		}
-		e.Stops = append(e.Stops, now.Events)
+	if !completed {
+		s.appendStop(journal.Stop{})
 	}
 	return completed
+}
+
+// appendStop marks the running statement as interrupted, and journals stop with the current event count.
+func (s *Sessions) appendStop(stop journal.Stop) {
+	s.interrupted = true
+	if s.replaying || s.runningEntry < 0 {
+		return
+	}
+	e, now := s.journal.Extra(s.runningEntry), s.counters()
+	if len(e.Stops) == 0 {
+		e.Elapsed = journal.Elapsed{
+			Events: now.Events - s.startCounters.Events, Time: time.Duration(now.Now - s.startCounters.Now),
+		}
+	}
+	stop.Events = now.Events
+	e.Stops = append(e.Stops, stop)
 }
 
 // recordLateInterrupt journals whether a statement of a transaction has succeeded despite an interrupt.
 func (call *callState) recordLateInterrupt(s *Sessions) {
 	if call.entry >= 0 && !s.replaying && usesTxn(call.Result.Stmt) {
 		r := &call.Result
-		s.journal.Extra(call.entry).IsStopLate = r.Error == nil || r.Error.Code == errcode.Invariant
+		s.journal.Extra(call.entry).CameTooLate = r.Error == nil || r.Error.Code == errcode.Invariant
 	}
 }
 

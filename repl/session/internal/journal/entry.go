@@ -1,7 +1,6 @@
 package journal
 
 import (
-	"slices"
 	"time"
 
 	"conclave/repl/internal/extension"
@@ -27,20 +26,11 @@ type Entry struct {
 
 // Extra holds the fields that few entries use.
 type Extra struct {
-	// Stops lists where the user interrupted the statement, as the cluster's event count at each
-	// interruption.
-	Stops []uint64
-	// SQL computes between events, so it counts its checks for an interrupt. StopPoll is the first
-	// that saw one, or 0, and PollStops has the indexes of the Stops that such checks have added.
-	StopPoll  int
-	PollStops []int
-	// IsStopLate is true if the Stops came too late to cancel the statement, as after a commit decision.
-	IsStopLate bool
+	Interrupts
 
-	Elapsed Elapsed        // until the first interruption
-	Import  *Import        // the file that an IMPORT read
-	Load    *LoadInput     // the user's input during a LOAD
-	Result  *result.Result // of a statement that is not replayed: SOURCE, SAVE, DIAGRAM TO, ...
+	Import *Import        // the file that an IMPORT read
+	Load   *LoadInput     // the user's input during a LOAD
+	Result *result.Result // of a statement that is not replayed: SOURCE, SAVE, DIAGRAM TO, ...
 
 	Missing []Missing // the changes after this entry that a replay would not make, in order
 
@@ -51,19 +41,6 @@ type Extra struct {
 type Missing struct {
 	Session string
 	Writes  warning.MissingWrites
-}
-
-// IsCutShort reports whether an interruption has kept the statement from running to its end.
-func (e *Extra) IsCutShort() bool { return len(e.Stops) > 0 && !e.IsStopLate }
-
-// EventStops returns the Stops at which a replay must stop running events.
-func (e *Extra) EventStops() (stops []uint64) {
-	for i, stop := range e.Stops {
-		if !slices.Contains(e.PollStops, i) {
-			stops = append(stops, stop)
-		}
-	}
-	return stops
 }
 
 // Original returns the statement as it was written: without a session, unless it had a prefix.

@@ -40,7 +40,7 @@ func TestRoundTrip(t *testing.T) {
 					Named: j.count%2 == 0, Sourced: j.count%3 == 0, Steered: j.count%5 == 0,
 				}
 				if j.count%100 == 0 {
-					e.Stops, e.Elapsed, e.Result = []uint64{uint64(j.count)}, Elapsed{Events: 4},
+					e.Stops, e.Elapsed, e.Result = []Stop{{Events: uint64(j.count)}}, Elapsed{Events: 4},
 						&result.Result{Line: j.count}
 				}
 				// the common case: consecutive lines of one file, with occasional ID gaps from BACK
@@ -103,10 +103,10 @@ func TestPrefixesAreIndependent(t *testing.T) {
 		b := a.Prefix(at)
 		full := common + add(&a, 300, "a")
 		c := a.Prefix(at)
-		a.Extra(at).Stops = []uint64{7} // an entry beyond the shared prefix
+		a.Extra(at).Stops = []Stop{{Events: 7}} // an entry beyond the shared prefix
 		for name, other := range map[string]*Journal{"b": &b, "c": &c} {
 			want := common + add(other, 300, name)
-			stopped := strings.Replace(text(&a), "[7]", "[]", 1)
+			stopped := strings.Replace(text(&a), "[{7 false}]", "[]", 1)
 			if text(other) != want || stopped != full {
 				t.Fatalf("diverged at %d: %s is %d long and the first one %d", at, name, other.count, a.count)
 			}
@@ -127,7 +127,7 @@ func TestEntryThatDiffersFromItsTemplateInOneField(t *testing.T) {
 		"sourced":   func(e *Entry) { e.Sourced = true },
 		"steered":   func(e *Entry) { e.Steered = true },
 		"ID":        func(e *Entry) { e.ID++ },
-		"stops":     func(e *Entry) { e.Stops = []uint64{1} },
+		"stops":     func(e *Entry) { e.Stops = []Stop{{Events: 1}} },
 		"result":    func(e *Entry) { e.Result = new(result.Result) },
 	} {
 		var j Journal
@@ -157,7 +157,7 @@ func TestChangesAreCountedFromAnEntryOn(t *testing.T) {
 }
 
 func TestEventStopsOmitThoseOfPolls(t *testing.T) {
-	e := Extra{Stops: []uint64{1, 5, 7, 9}, PollStops: []int{1, 2}}
+	e := Interrupts{Stops: []Stop{{Events: 1}, {Events: 5, IsAtPoll: true}, {Events: 7, IsAtPoll: true}, {Events: 9}}}
 	if got := fmt.Sprint(e.EventStops()); got != "[1 9]" {
 		t.Errorf("got %s, want [1 9]", got)
 	}
