@@ -303,14 +303,15 @@ var clusterRows = []Row{
 			"header if it does not exist. The other options resolve ambiguous files; the error names " +
 			"the option to use. DATA gives the content in quotes, and the file is then not read.",
 		Example: "IMPORT accounts.csv PREFIX account"},
-	{Form: "SAVE [HISTORY] file", Stmt: Save{}, Does: Inspects | trait.External | Unsaved | Portable,
+	{Form: "SAVE [HISTORY] file", Stmt: Save{},
+		Does: Inspects | trait.External | trait.OutsideEffect | Unsaved | Portable,
 		Text: "Writes the statements since the last CLUSTER or RESET as a self-contained script, " +
 			"with each result as an => expectation. It omits syntax errors, what BACK has undone, and " +
 			"statements such as HELP and EXPLORE. HISTORY writes the transaction history instead: " +
 			"for `conclave check`, or, if the name ends in .edn, for Jepsen's Elle, which requires " +
 			"every write of a key to have a distinct value.",
 		Example: "PUT bob 1; SAVE run.kv"},
-	{Form: "BACKUP dir", Stmt: Backup{}, Does: Inspects | trait.External | Unsaved,
+	{Form: "BACKUP dir", Stmt: Backup{}, Does: Inspects | trait.External | trait.OutsideEffect | Unsaved,
 		Text: "Writes a consistent copy of the running cluster to a new or empty folder, which " +
 			"conclave --data can open. It has every commit so far, and the prepared transactions. " +
 			"The cluster may be in memory.",

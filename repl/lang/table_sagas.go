@@ -1,5 +1,7 @@
 package lang
 
+import "conclave/repl/internal/trait"
+
 var sagaRows = []Row{
 	{Form: "SAGA name [TIMEOUT duration]", Stmt: Saga{}, Does: Ends | Steps | Portable,
 		Text: "Begins a saga in this session, or resumes the saga with that name, and returns the " +
@@ -49,7 +51,8 @@ var sagaRows = []Row{
 	{Form: "RECOVER service", Stmt: RecoverService{}, Does: Steps,
 		Text:    "Restarts a service from its consumer offset.",
 		Example: "WHEN count PREFIX in/ DO INCR n; KILL count; RECOVER count"},
-	{Form: "ENLIST participant operation [payload]", Stmt: Enlist{}, Does: Transactional | Portable,
+	{Form: "ENLIST participant operation [payload]", Stmt: Enlist{},
+		Does: Transactional | trait.OutsideEffect | Portable,
 		Text: "Adds a gRPC service to the open transaction. COMMIT then runs two-phase commit with " +
 			"it: Prepare carries the operation and the payload, and a no vote fails the COMMIT. It " +
 			"needs conclave-stores --participant NAME=ADDRESS; see docs/reference/participants.md.",

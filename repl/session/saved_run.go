@@ -5,6 +5,7 @@ import (
 
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/repl/session/internal/journal"
 )
 
 // A saved run records results, and a later release may correct one. The user's work must still open
@@ -81,30 +82,11 @@ func (s *Sessions) isHaltedBy(f Failure) bool {
 	return s.config.Policy != KeepGoing && !isTolerated
 }
 
-// hasOutsideEffect reports whether st writes a file, or lets a later COMMIT call another process.
-func hasOutsideEffect(st lang.Stmt) bool {
-	switch st := st.(type) {
-	case lang.Save, lang.Backup, lang.Enlist:
-		return true
-	case lang.After:
-		return hasOutsideEffect(st.Then)
-	case lang.Diagram:
-		return st.File != ""
-	case lang.Timeline:
-		return st.File != ""
-	case lang.Schedule:
-		return st.File != ""
-	case lang.Load:
-		return st.File != ""
-	}
-	return false
-}
-
 // isUnsafeAfterDifference reports whether a replay that has differed must halt before st. A statement
 // that the user types is no part of the replay.
 func (s *Sessions) isUnsafeAfterDifference(st *lang.Statement) bool {
 	isOfReplay := st.IsSaved || s.script.depth > 0
-	return isOfReplay && s.config.Policy != KeepGoing && hasOutsideEffect(st.Node)
+	return isOfReplay && s.config.Policy != KeepGoing && journal.TraitsOf(st.Node).Has(journal.OutsideEffect)
 }
 
 // haltBeforeUnsafe halts a replay that has differed, in place of running st.

@@ -10,9 +10,9 @@ const (
 	External                    // uses files or the terminal, so BACK does not replay it
 	Expects                     // tests a result that is already known, so BACK does not replay it
 	ReplacesCluster             // also discards all sessions
+	OutsideEffect               // writes a file, or lets a later COMMIT call another process
 
-	_ // three bits reserved for the journal
-	_
+	_ // two bits reserved for the journal
 	_
 
 	Begins        // begins a transaction; rejected in a waiting session or failed transaction
