@@ -7,6 +7,7 @@ import (
 
 	"conclave/repl/internal/compareconfig"
 	"conclave/repl/internal/extension"
+	"conclave/repl/internal/implied"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -57,7 +58,7 @@ func (t *settingTracker) beforeStatement(s *session.Sessions, st lang.Stmt) {
 func (t *settingTracker) onResult(s *session.Sessions, res *session.Result) {
 	switch st := res.Stmt.(type) {
 	case lang.Set:
-		if res.Error == nil && slices.Contains(compareconfig.SetBy(st), t.name) {
+		if res.Error == nil && slices.Contains(implied.Assigned(st), t.name) {
 			t.onSet(s, st, res)
 		}
 	case lang.Cluster, lang.Back:

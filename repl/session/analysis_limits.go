@@ -7,6 +7,7 @@ import (
 	"conclave/internal/course/syllabus"
 	"conclave/internal/verdict"
 	"conclave/repl/internal/compareconfig"
+	"conclave/repl/internal/implied"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/settings"
@@ -69,11 +70,14 @@ func (an analyzer) unusedSets(own *scriptSettings) (unused []string) {
 	chosen.Journal = initial.Journal
 	chosen.Trace = initial.Trace
 
-	// The dialect comes first, so that the level and the mode that it implies are not listed.
+	// A setting that implies others comes first, so that the values that it implies are not listed.
 	var changes []lang.Statement
-	if chosen.Dialect != initial.Dialect {
-		changes = settings.Statement("dialect", string(chosen.Dialect))
-		initial.Apply(changes[0].Node.(lang.Set))
+	for _, name := range implied.Sources() {
+		if value := chosen.Value(name); value != initial.Value(name) {
+			change := settings.Statement(name, value)
+			changes = append(changes, change...)
+			initial.Apply(change[0].Node.(lang.Set))
+		}
 	}
 	for _, st := range append(changes, settings.Diff(initial, chosen)...) {
 		if !own.sets[st.Node.(lang.Set).Name] {
@@ -146,7 +150,7 @@ func (own *scriptSettings) add(script Script, depth int) {
 		case lang.Quit:
 			return
 		case lang.Set:
-			for _, name := range compareconfig.SetBy(st) {
+			for _, name := range implied.Assigned(st) {
 				own.sets[name] = true
 			}
 		case lang.Latency:

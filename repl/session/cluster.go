@@ -2,10 +2,12 @@ package session
 
 import (
 	"math"
+	"slices"
 
 	"conclave/engine"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/text/phrase"
+	"conclave/repl/internal/implied"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
@@ -181,15 +183,15 @@ func handleSet(s *Sessions, call *callState, st lang.Set) *Error {
 	}
 	set := s.settings
 	set.Apply(st)
-	set.TrackChoice(st.Name, call.isUsersChoice())
-	if st.Name == "dialect" && s.catalog.Lockless {
+	set.TrackChoice(st, call.isUsersChoice())
+	if s.catalog.Lockless && slices.Contains(implied.Names(st), "mode") {
 		set.Mode = lang.Optimistic // the postgres dialect's writers cannot wait there
 	}
 	if s.external != nil {
 		if err := s.external.Set(set.TxnOptions(), set.Engine(), int(set.History)); err != nil {
 			return errs.From(err)
 		}
-		call.stateLimitsOfSet(s, st.Name, set)
+		call.stateLimitsOfSet(s, st, set)
 		s.settings = set
 		return nil
 	}
@@ -202,7 +204,7 @@ func handleSet(s *Sessions, call *callState, st lang.Set) *Error {
 	if err := s.cluster.SetSettings(set.Engine()); err != nil {
 		return errs.From(err)
 	}
-	call.stateLimitsOfSet(s, st.Name, set)
+	call.stateLimitsOfSet(s, st, set)
 	s.cluster.SetKeepVersions(!set.GC)
 	s.cluster.SetHistory(set.History != settings.KeepNone)
 	s.limitHistory(set.History.Max())

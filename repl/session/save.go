@@ -12,6 +12,7 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/text/phrase"
+	"conclave/repl/internal/implied"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
@@ -215,16 +216,18 @@ func (w *scriptWriter) preamble() []lang.Statement {
 	opening := []lang.Statement{{Node: st}}
 	initial, now := w.source.config.defaultSettings(), w.source.settings
 	initial.UseSites(topology.Sites != nil)
-	// SET dialect comes first, because it also sets the isolation level and the mode.
-	if set.Dialect != initial.Dialect || set.Dialect != now.Dialect {
-		setDialect := settings.Statement("dialect", string(set.Dialect))
-		opening = append(opening, setDialect...)
-		initial.Apply(setDialect[0].Node.(lang.Set))
+	sources := implied.Sources()
+	for _, name := range sources {
+		if value := set.Value(name); value != initial.Value(name) || value != now.Value(name) {
+			change := settings.Statement(name, value)
+			opening = append(opening, change...)
+			initial.Apply(change[0].Node.(lang.Set))
+		}
 	}
 	for _, name := range lang.SettingNames() {
 		value := set.Configured(name)
 		switch {
-		case name == "dialect":
+		case slices.Contains(sources, name): // written above
 		case name == "journal": // does not affect results
 		case name == "latency" && set.ClusterLatency != nil: // SET would cancel CLUSTER LATENCY
 		case value != initial.Configured(name) || value != now.Configured(name):

@@ -5,7 +5,9 @@ import (
 
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/verdict"
+	"conclave/repl/internal/implied"
 	"conclave/repl/internal/warning"
+	"conclave/repl/lang"
 	"conclave/repl/session/internal/settings"
 )
 
@@ -15,25 +17,22 @@ import (
 // generate have no line, and SAVE adds its own to a saved run.
 func (call *callState) isUsersChoice() bool { return call.Place.Line != 0 && !call.isSaved }
 
-// stateLimitsOfSet adds the limits of a SET of the named setting, which is about to make set the settings.
-func (call *callState) stateLimitsOfSet(s *Sessions, name string, set settings.Settings) {
+// stateLimitsOfSet adds the limits of st, which is about to make set the settings.
+func (call *callState) stateLimitsOfSet(s *Sessions, st lang.Set, set settings.Settings) {
+	defaults := settings.TxnDefaultsAssignedBy(st)
 	// The open transactions of a server belong to connections, which take no level or mode from a SET.
 	isServer := s.config.reviewSet != nil
-	if isServer && slices.Contains([]string{"isolation", "mode", "dialect"}, name) {
+	if isServer && (slices.Contains(defaults, "isolation") || slices.Contains(defaults, "mode")) {
 		return
 	}
-	switch name {
-	case "isolation", "mode", "protocol":
-		call.stateKeptSettings(&s.clients, set, name)
-	case "dialect":
-		for _, chosen := range s.settings.Chosen() {
-			limit := verdict.ReplacedByDialect{Setting: chosen, Old: s.settings.Value(chosen), New: set.Value(chosen)}
-			if limit.Old != limit.New && call.isUsersChoice() {
-				call.Warn(warning.ForLimit(limit))
-			}
+	for _, name := range implied.Names(st) {
+		limit := verdict.ReplacedByDialect{Setting: name, Old: s.settings.Value(name), New: set.Value(name)}
+		if s.settings.IsChosen(name) && limit.Old != limit.New && call.isUsersChoice() {
+			call.Warn(warning.ForLimit(limit))
 		}
-		call.stateKeptSettings(&s.clients, set, "isolation", "mode")
-	case "history":
+	}
+	call.stateKeptSettings(&s.clients, set, defaults...)
+	if st.Name == "history" {
 		if set.History != settings.KeepNone || s.cluster == nil {
 			return
 		}

@@ -159,4 +159,4 @@ func (s *Sessions) Owner(txn uint64) string {
 func (s *Sessions) DeadNodes() []string { return inspect.DeadNodes(s.store) }
 
 // AssignsTxnDefaults reports whether a SET assigns the commit protocol, the isolation level or the mode.
-func (hooks) AssignsTxnDefaults(st lang.Set) bool { return settings.AssignsTxnDefaults(st) }
+func (hooks) AssignsTxnDefaults(st lang.Set) bool { return len(settings.TxnDefaultsAssignedBy(st)) > 0 }

@@ -47,11 +47,3 @@ func Setting(name string) (setting, value string) {
 	set := stmts[0].Node.(lang.Set)
 	return set.Name, set.Word
 }
-
-// SetBy returns the settings that a SET statement assigns.
-func SetBy(st lang.Set) []string {
-	if st.Name == "dialect" {
-		return []string{st.Name, "isolation", "mode"}
-	}
-	return []string{st.Name}
-}

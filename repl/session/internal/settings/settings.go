@@ -11,6 +11,7 @@ import (
 	"conclave/engine"
 	"conclave/internal/protocol"
 	"conclave/internal/protocol/timestamp"
+	"conclave/repl/internal/implied"
 	"conclave/repl/lang"
 )
 
@@ -19,7 +20,7 @@ type Settings struct {
 	Isolation lang.Isolation
 	Mode      lang.Mode
 	Dialect   Dialect
-	// These are true if the user has set the value since the latest SET dialect.
+	// These are true if the value is from a SET of that setting which the user has written.
 	isIsolationChosen, isModeChosen bool
 
 	onePhase, abortRecord    sitesSwitch
@@ -156,12 +157,8 @@ func (s *Settings) Apply(st lang.Set) {
 		*f = lang.Isolation(st.Word)
 	case *lang.Mode:
 		*f = lang.Mode(st.Word)
-	case *Dialect: // each has its own defaults for transactions
-		*f, s.Isolation, s.Mode = Dialect(st.Word), lang.Snapshot,
-			lang.Optimistic
-		if *f == Postgres {
-			s.Isolation, s.Mode = lang.ReadCommitted, lang.Pessimistic
-		}
+	case *Dialect:
+		*f = Dialect(st.Word)
 	case *bool:
 		*f = st.Word == lang.SettingValues(st.Name)[0]
 	case *sitesSwitch:
@@ -183,30 +180,27 @@ func (s *Settings) Apply(st lang.Set) {
 	case *Latency:
 		*f, s.ClusterLatency = Latency{st.Min.D, st.Max.D}, nil
 	}
+	for _, other := range implied.Sets(st) {
+		s.Apply(other)
+	}
 }
 
-// TrackChoice records a SET of the named setting for Chosen. isByUser is false for a generated statement.
-func (s *Settings) TrackChoice(name string, isByUser bool) {
-	switch name {
+// TrackChoice records a SET for IsChosen. isByUser is false for a generated statement.
+func (s *Settings) TrackChoice(st lang.Set, isByUser bool) {
+	switch st.Name {
 	case "isolation":
 		s.isIsolationChosen = isByUser
 	case "mode":
 		s.isModeChosen = isByUser
-	case "dialect":
-		s.isIsolationChosen = false
-		s.isModeChosen = false
+	}
+	for _, other := range implied.Sets(st) {
+		s.TrackChoice(other, false)
 	}
 }
 
-// Chosen returns the names of the settings that the user has set, and that SET dialect would reset.
-func (s Settings) Chosen() (names []string) {
-	if s.isIsolationChosen {
-		names = append(names, "isolation")
-	}
-	if s.isModeChosen {
-		names = append(names, "mode")
-	}
-	return names
+// IsChosen reports whether the user has set the value of a setting that another can imply.
+func (s Settings) IsChosen(name string) bool {
+	return (name == "isolation" && s.isIsolationChosen) || (name == "mode" && s.isModeChosen)
 }
 
 // field returns a pointer to the named setting. Its type decides how the setting is parsed and
@@ -271,13 +265,18 @@ func Statement(name, value string) []lang.Statement {
 
 // Diff returns the SET statements that turn from into to.
 func Diff(from, to Settings) (list []lang.Statement) {
-	// SET dialect resets isolation and mode, so they are compared again after it.
-	for _, name := range append(lang.SettingNames(), "isolation", "mode") {
-		if value := to.Value(name); value != from.Value(name) {
-			for _, st := range Statement(name, value) {
-				from.Apply(st.Node.(lang.Set))
-				list = append(list, st)
-			}
+	names := lang.SettingNames()
+	for i := 0; i < len(names); i++ {
+		value := to.Value(names[i])
+		if value == from.Value(names[i]) {
+			continue
+		}
+		for _, st := range Statement(names[i], value) {
+			set := st.Node.(lang.Set)
+			from.Apply(set)
+			list = append(list, st)
+			// The settings that the statement has replaced are compared again at the end.
+			names = append(names, implied.Names(set)...)
 		}
 	}
 	return list

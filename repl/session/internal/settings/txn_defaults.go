@@ -1,17 +1,16 @@
 package settings
 
 import (
-	"math"
+	"slices"
 
-	"conclave/engine"
+	"conclave/repl/internal/implied"
 	"conclave/repl/lang"
 )
 
-// AssignsTxnDefaults reports whether a SET assigns the commit protocol, the isolation level or the
-// mode. It tries the statement, because one setting can assign others, as dialect does.
-func AssignsTxnDefaults(st lang.Set) bool {
-	const unassigned engine.Protocol = math.MaxUint8
-	s := Settings{Protocol: unassigned}
-	s.Apply(st)
-	return s.Protocol != unassigned || s.Isolation != "" || s.Mode != ""
+// TxnDefaultsAssignedBy returns those of the settings isolation, mode and protocol that a SET assigns.
+// A transaction keeps the values that they had when it began.
+func TxnDefaultsAssignedBy(st lang.Set) []string {
+	return slices.DeleteFunc(implied.Assigned(st), func(name string) bool {
+		return name != "isolation" && name != "mode" && name != "protocol"
+	})
 }
