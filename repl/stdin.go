@@ -9,8 +9,8 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/osfile/paths"
+	"conclave/internal/sessionapi/input"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
@@ -88,36 +88,32 @@ func (r *runner) countRest(in *statementReader) bool {
 
 // statementReader parses standard input line by line.
 type statementReader struct {
-	lines         *lineReader
-	parser        lang.Parser
-	stmts         []lang.Statement // reused from line to line
-	lineNo        int              // of the last line read
-	hasSavepoints bool             // a SAVEPOINT has been read
-	hasEnded      bool             // the input has no more lines
-
-	// unreadLine has ended the statement before it, and has yet to be parsed. It is "" if there is none.
-	unreadLine string
-	ahead      [][]lang.Statement // the lines that have been parsed, and not yet returned
+	lines      *lineReader
+	reader     input.Reader
+	hasStarted bool               // the first line has been read
+	hasEnded   bool               // the input has no more lines
+	ahead      [][]lang.Statement // the units that have been parsed, and not yet returned
 }
 
-// next returns the statements of the next line, or false if the input has ended. The slice is valid
-// until the next call. At the end of the input it returns a SQL statement that is still open. A syntax
-// error is returned as a lang.Invalid statement, so the parser's list of errors is not needed.
+// next returns the statements of the next unit, or false if the input has ended. The slice is valid
+// until the next call. At the end of the input it returns a SQL statement that is still open.
 func (in *statementReader) next() ([]lang.Statement, bool) {
-	if len(in.ahead) == 0 {
-		stmts, more := in.parseLine()
-		if !more || !slices.ContainsFunc(stmts, lacksFinalResult) {
-			return stmts, more
+	needsLine := func() bool { return len(in.ahead) == 0 || slices.ContainsFunc(in.ahead[0], lacksFinalResult) }
+	for !in.hasEnded && needsLine() {
+		units := in.readLine()
+		// Nearly every line is one unit that can run at once, and needs no copy.
+		if len(in.ahead) == 0 && len(units) == 1 && !slices.ContainsFunc(units[0].Stmts, lacksFinalResult) {
+			return units[0].Stmts, true
 		}
-		in.ahead = append(in.ahead, slices.Clone(stmts))
+		for _, unit := range units {
+			in.ahead = append(in.ahead, slices.Clone(unit.Stmts))
+		}
+	}
+	if len(in.ahead) == 0 {
+		return nil, false
 	}
 	first := in.ahead[0]
 	in.ahead = in.ahead[1:]
-	for !in.hasEnded && slices.ContainsFunc(first, lacksFinalResult) {
-		if stmts, more := in.parseLine(); more {
-			in.ahead = append(in.ahead, slices.Clone(stmts))
-		}
-	}
 	return first, true
 }
 
@@ -126,42 +122,26 @@ func lacksFinalResult(st lang.Statement) bool {
 	return st.IsSaved && extension.RefusalOf(st).IsPending()
 }
 
-// parseLine is next without reading ahead.
-func (in *statementReader) parseLine() ([]lang.Statement, bool) {
-	if in.hasEnded {
-		return nil, false
-	}
-	if text := in.unreadLine; text != "" {
-		in.unreadLine = ""
-		return in.parse(text), true
-	}
+// readLine reads a line, and returns the units that it completes.
+func (in *statementReader) readLine() []input.Unit {
 	line, more := in.lines.next()
 	if !more {
 		in.hasEnded = true
-		in.stmts, _ = in.parser.End(nil)
-		return in.stmts, errors.Is(in.lines.err, io.EOF)
+		if !errors.Is(in.lines.err, io.EOF) {
+			return nil
+		}
+		return []input.Unit{in.reader.End()}
 	}
-	in.lineNo++
-	if in.lineNo == 1 {
+	if !in.hasStarted {
+		in.hasStarted = true
 		line = bytes.TrimPrefix(line, []byte("\ufeff"))
 	}
-	text := string(line)
-	if held := lang.Internal(hooktype.Key{}).EndBefore(&in.parser, text); held != nil {
-		in.unreadLine = text
-		return held, true
+	units := in.reader.Add(string(line))
+	for _, unit := range units {
+		if slices.ContainsFunc(unit.Stmts, isA[lang.Savepoint]) {
+			// ROLLBACK is a whole statement, but from now on the next line may continue it with TO SAVEPOINT s.
+			in.reader.Extend = in.lines.completeRollback
+		}
 	}
-	return in.parse(text), true
-}
-
-// parse returns the statements that the latest line completes.
-func (in *statementReader) parse(text string) []lang.Statement {
-	joinedLines := 0
-	if in.hasSavepoints && !in.parser.Open() {
-		// ROLLBACK is a whole statement, but the next line may continue it with TO SAVEPOINT s.
-		text, joinedLines = in.lines.completeRollback(text)
-	}
-	in.stmts, _ = in.parser.Line(in.stmts[:0], text, in.lineNo)
-	in.lineNo += joinedLines
-	in.hasSavepoints = in.hasSavepoints || slices.ContainsFunc(in.stmts, isA[lang.Savepoint])
-	return in.stmts
+	return units
 }

@@ -1,6 +1,9 @@
 package lang
 
-import "conclave/internal/engineapi/hooktype"
+import (
+	"conclave/internal/engineapi/hooktype"
+	"conclave/internal/sql/parse"
+)
 
 // hooks has the operations that only conclave's own packages use.
 type hooks struct{}
@@ -15,4 +18,22 @@ func (hooks) EndBefore(p *Parser, line string) (stmts []Statement) {
 		stmts, _ = p.rejectDo(nil)
 	}
 	return stmts
+}
+
+// parserStatus is what a reader of lines needs to know of those that a Parser has seen.
+type parserStatus struct {
+	// BodyEnd is the last line with a part of a body, among the statements of several lines that have been parsed.
+	BodyEnd int
+
+	InString     bool // the latest line has ended within a string
+	InTranscript bool // a line has started with a prompt since the latest call of Typing
+}
+
+// StatusOf returns the status of p.
+func (hooks) StatusOf(p *Parser) parserStatus {
+	return parserStatus{
+		BodyEnd:      p.bodyEnd,
+		InString:     p.pending != nil && parse.InString(&p.pending.end),
+		InTranscript: p.pasted,
+	}
 }

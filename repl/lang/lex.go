@@ -83,6 +83,7 @@ type lexer struct {
 	inAfterDelay   bool            // the next word is the delay of AFTER
 	legacy         bool            // the script starts with legacySaveHeader
 	openSQL        unterminatedSQL // the SQL statement that src ended in, if any
+	bodyEnd        int             // the last line for which parse.LineHasBody holds, or 0
 	unicodeSpaceAt Pos             // the first Unicode space that was skipped as white space
 }
 

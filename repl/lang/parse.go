@@ -84,6 +84,7 @@ type Parser struct {
 	commentSessions commentSessions
 	refusals        refusalMarker
 	correctionDepth int // the number of corrections that the text has had; see reparse
+	bodyEnd         int // see parserStatus
 
 	isFile          bool // ParseFile is parsing
 	mayContinue     bool // Line is parsing
@@ -125,6 +126,9 @@ func (p *Parser) parseText(out []Statement, line string, lineNo int) ([]Statemen
 	p.lex.mayContinue, p.lex.postgres = p.mayContinue, p.postgres
 	p.session, p.out, p.errs, p.prompted = "", out, nil, false
 	for p.statement() {
+	}
+	if p.lex.bodyEnd != 0 && strings.Contains(line, "\n") {
+		p.bodyEnd = p.lex.bodyEnd
 	}
 	markFollowed(p.out[len(out):])
 	if p.isSaved {

@@ -219,7 +219,11 @@ func (l *lexer) sql(t *token) {
 	isOneLine := parse.IsOneLine(l.src[l.i:])
 	for l.atStmtStart = false; ; l.pos = (Pos{l.pos.Line + 1, 1}) {
 		line, _, more := strings.Cut(l.src[l.i:], "\n")
-		if n := u.end.In(line); n >= 0 {
+		n := u.end.In(line)
+		if parse.LineHasBody(&u.end) {
+			l.bodyEnd = l.pos.Line
+		}
+		if n >= 0 {
 			l.skip(n)
 			break
 		}

@@ -3,6 +3,7 @@ package webpage
 import (
 	"strings"
 
+	"conclave/internal/sessionapi/input"
 	"conclave/repl/lang"
 )
 
@@ -14,10 +15,9 @@ func (p *Page) TakeStoredWork() (stmts []lang.Statement) {
 	if p == nil || p.StoredWork == "" {
 		return nil
 	}
-	var parser lang.Parser
-	for i, line := range strings.Split(p.StoredWork, "\n") {
-		parsed, _ := parser.Line(nil, line, i+1)
-		for _, st := range parsed {
+	var reader input.Reader
+	for unit := range reader.Read(strings.Split(p.StoredWork, "\n")) {
+		for _, st := range unit.Stmts {
 			switch st.Node.(type) {
 			case lang.Expect, lang.Ask, lang.Pause:
 			default:

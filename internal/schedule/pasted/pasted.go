@@ -27,6 +27,7 @@ import (
 	"strings"
 
 	"conclave/internal/schedule/notation"
+	"conclave/internal/sessionapi/input"
 	"conclave/internal/text/lazy"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -157,13 +158,13 @@ func Schedules(typed, paste string) (statements, note string, err error) {
 
 // isScript reports whether text has no syntax error. It stops at the first line that has one.
 func isScript(text string) bool {
-	var p lang.Parser
-	for i, line := range strings.Split(text, "\n") {
-		if _, errs := p.Line(nil, line, i+1); len(errs) > 0 {
+	var script input.Reader
+	for unit := range script.Read(strings.Split(text, "\n")) {
+		if unit.FirstError() != nil {
 			return false
 		}
 	}
-	return !p.Open() || isValid(lang.OneLine(p.Held()))
+	return script.Held() == "" || isValid(lang.OneLine(script.Held()))
 }
 
 // isStatement reports whether l belongs to a script, and not to an exercise.

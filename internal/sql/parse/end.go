@@ -212,6 +212,7 @@ type End struct {
 	comments    int    // the nesting depth of comments, with nestsAlways
 	nestsAlways bool
 	nesting     Nesting
+	lineHasBody bool // see LineHasBody
 }
 
 // NewEnd returns an End at the start of a statement. In the postgres dialect, comments nest across
@@ -227,8 +228,16 @@ func (e *End) Nested() bool { return e.depth > 0 }
 // InBody reports whether e is among the statements that a routine or a rule contains.
 func InBody(e *End) bool { return e.nesting.InBody() }
 
+// LineHasBody reports whether the latest line that e has scanned has a part of a dollar quote, or of the statements
+// that a routine or a rule contains.
+func LineHasBody(e *End) bool { return e.lineHasBody }
+
+// InString reports whether a quote is open. Unlike Quoted, it does not count a comment.
+func InString(e *End) bool { return e.Quoted() && e.inside != '*' }
+
 // In scans the next line and returns the offset of the ; or => that ends the statement, or -1.
 func (e *End) In(line string) int {
+	e.lineHasBody = e.inside == '$' || e.nesting.InBody()
 	if i := e.scan(line); i < len(line) && !isComment(line[i:]) {
 		return i
 	}
@@ -284,6 +293,7 @@ func (e *End) scan(line string) int {
 			e.escapes = i > 0 && line[i-1]|0x20 == 'e' && (i == 1 || !wordBytes[line[i-2]])
 		case c == '$' && dollarTag(line[i:]) != "":
 			e.inside, e.tag = '$', dollarTag(line[i:])
+			e.lineHasBody = true
 			i += len(e.tag) - 1
 		case two == "/*" && e.nestsAlways && !endsAfterComment(line[i:]):
 			i += e.skipComment(line[i:]) - 1
@@ -311,6 +321,7 @@ func (e *End) trackNesting(line string, i int) int {
 		switch {
 		case n > 0:
 			e.nesting.Add(Token{Class: Word, Text: rest[:n]})
+			e.lineHasBody = e.lineHasBody || e.nesting.bodies > 0
 			i += n
 		case isSpace(r):
 			i += size

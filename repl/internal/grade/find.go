@@ -12,6 +12,7 @@ import (
 
 	"conclave/internal/course/class"
 	"conclave/internal/osfile/paths"
+	"conclave/internal/sessionapi/input"
 	"conclave/internal/text/textfile"
 	"conclave/repl/lang"
 )
@@ -103,12 +104,16 @@ func (*selector) IsPreferred(file string) bool { return isScript(file) }
 // readsAsScript reports whether the start of a file has more statements than syntax errors.
 func (sel *selector) readsAsScript(file string) bool {
 	head, _ := sel.reader.Read(file, 4<<10)
-	var parser lang.Parser
+	var reader input.Reader
 	valid, invalid := 0, 0
-	for i, line := range splitLines(textfile.Decode(head)) {
-		stmts, errs := parser.Line(nil, line, i+1)
-		valid += len(stmts) - len(errs)
-		invalid += len(errs)
+	for unit := range reader.Read(splitLines(textfile.Decode(head))) {
+		for _, st := range unit.Stmts {
+			if _, isInvalid := st.Node.(lang.Invalid); isInvalid {
+				invalid++
+			} else {
+				valid++
+			}
+		}
 	}
 	return valid > invalid
 }

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sessionapi/input"
 	"conclave/internal/sessionapi/sessionhook"
-	"conclave/internal/sql/sqlerr"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/textfile"
 	"conclave/internal/verdict"
@@ -169,41 +169,58 @@ func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, 
 // runSubmission runs the lines of src as the prompt would.
 func (a *attempt) runSubmission(src []byte) {
 	lines := splitLines(a.rubric.withoutSetup(a.config, src))
-	var parser lang.Parser
+	var reader input.Reader
 	a.result.IsEmpty = true
-	for first := 0; first < len(lines) && !a.sess.Quit(); {
-		stmts, errs := parser.Line(nil, lines[first], first+1)
-		next := first + 1
-		for ; parser.Open() && len(errs) == 0 && next < len(lines); next++ {
-			stmts, errs = parser.Line(stmts, lines[next], next+1)
-		}
-		if len(errs) == 0 {
-			stmts, errs = parser.End(stmts)
-		}
-		parser.Abandon()
-		if len(errs) > 0 && next > first+1 {
-			a.addError(first+1, errs[0].Code, errs[0].Message)
-			first += numRejectedLines(lines[first:next], errs)
+	for numDone := 0; numDone < len(lines) && !a.sess.Quit(); {
+		reader.ContinueAfter(numDone)
+		unit := readUnit(&reader, lines[numDone:])
+		if err := unit.FirstError(); err != nil && unit.Last > unit.First {
+			numDone = lastRejectedLine(unit, lines)
+			a.addRejection(unit.First, numDone, err)
 			continue
 		}
-		a.result.IsEmpty = a.result.IsEmpty && len(stmts) == 0
-		a.runLine(stmts)
-		first = next
+		a.result.IsEmpty = a.result.IsEmpty && len(unit.Stmts) == 0
+		a.runLine(unit.Stmts)
+		numDone = unit.Last
 	}
 }
 
-// numRejectedLines returns how many of the lines that have led to errs belong to the rejected statement.
-// Unfinished SQL has taken the following lines as its continuation, so those are parsed again on their own. But
-// unsupported SQL is refused as a whole, because its lines may be the body of a procedure.
-func numRejectedLines(lines []string, errs []*lang.Error) int {
-	if errs[0].State != sqlerr.FeatureNotSupported {
-		return 1
+// readUnit returns the first unit of lines.
+func readUnit(reader *input.Reader, lines []string) input.Unit {
+	for unit := range reader.Read(lines) {
+		return unit
 	}
-	// A session prefix starts another statement, even without a semicolon before it.
-	if last, _ := lang.ParseLine(lines[len(lines)-1], 1); len(last) > 0 && last[0].Session != "" {
-		return len(lines) - 1
+	return reader.End()
+}
+
+// lastRejectedLine returns the last line that the syntax error of a unit costs. That is its first line, because
+// SQL without its semicolon has taken the student's next statements for its continuation. But the lines of a body
+// must not run, so the error costs those too, and the following lines that are no statements by themselves, such as
+// LANGUAGE sql.
+func lastRejectedLine(unit input.Unit, lines []string) int {
+	if !unit.HasBody() {
+		return unit.First
 	}
-	return len(lines)
+	last := unit.BodyEnd
+	for i := last; i < unit.Last; i++ {
+		stmts, errs := lang.ParseLine(lines[i], i+1)
+		if len(errs) > 0 && lang.OpenSQL(lines[i]) == "" {
+			last = i + 1
+		} else if len(stmts) > 0 {
+			break
+		}
+	}
+	return last
+}
+
+// addRejection records the syntax error that has cost the lines from first to last. It names them before the
+// message, which may be cut.
+func (a *attempt) addRejection(first, last int, err *lang.Error) {
+	message := err.Message
+	if last > first {
+		message = fmt.Sprintf("lines %d to %d were skipped: %s", first, last, message)
+	}
+	a.addError(first, err.Code, message)
 }
 
 // runLine runs one line of the submission.

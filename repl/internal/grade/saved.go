@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/internal/engineapi/operation"
+	"conclave/internal/sessionapi/input"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -16,17 +17,17 @@ import (
 // withoutSetup returns src with an empty line for each that repeats the set-up. It changes nothing
 // unless src starts with CLUSTER and has the whole set-up, as SAVE writes it or as the rubric does.
 func (r *Rubric) withoutSetup(config session.Config, src []byte) []byte {
-	var lines [][]lang.Statement // the statements of each line
-	var parser lang.Parser
-	started, text := false, splitLines(src)
-	for i, line := range text {
-		stmts, _ := parser.Line(nil, line, i+1)
-		if len(stmts) > 0 && !started {
-			if _, started = stmts[0].Node.(lang.Cluster); !started {
+	text := splitLines(src)
+	lines := make([][]lang.Statement, len(text)) // the statements that end in each line
+	var reader input.Reader
+	started := false
+	for unit := range reader.Read(text) {
+		if len(unit.Stmts) > 0 && !started {
+			if _, started = unit.Stmts[0].Node.(lang.Cluster); !started {
 				return src
 			}
 		}
-		lines = append(lines, stmts)
+		lines[unit.Last-1] = append(lines[unit.Last-1], unit.Stmts...)
 	}
 	if !started {
 		return src
