@@ -1,6 +1,7 @@
 package repl
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +13,7 @@ import (
 	"conclave/internal/osfile/paths"
 	"conclave/internal/osfile/signals"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/text/synonym"
 	"conclave/internal/text/textfile"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
@@ -124,13 +126,18 @@ func (o *Options) ReadScript(name string) (displayName string, src []byte, err e
 	if lessonErr == nil {
 		return l.File(), l.Source, nil
 	}
+	hint := ""
+	if command := synonym.CommandFor(name, o.Commands); command != "" {
+		hint = "; try conclave " + command
+	}
 	if errors.Is(err, fs.ErrNotExist) {
 		err = errors.New("no such file")
 		if !strings.ContainsAny(name, "./") {
-			err = errors.New("no such command, file or lesson" + o.suggestName(name, lessonErr))
+			err = errors.New("no such command, file or lesson")
+			hint = cmp.Or(hint, o.suggestName(name, lessonErr))
 		}
 	}
-	return name, nil, fmt.Errorf("%s: %w", name, paths.Cause(err))
+	return name, nil, fmt.Errorf("%s: %w%s", name, paths.Cause(err), hint)
 }
 
 // isStdin reports whether an argument stands for standard input.

@@ -204,6 +204,9 @@ func (t *Table) helpCommand() *Command {
 			if c := t.lookup(args[0]); c != nil {
 				return o.Print(t.Help(c))
 			}
+			if meant := synonym.CommandFor(args[0], t.names()); meant != "" {
+				return Usage(o, meant, "unknown command %s: did you mean %s?", args[0], meant)
+			}
 			return Usage(o, "", "unknown command %s%s", args[0], Near(args[0], t.names()))
 		},
 	}

@@ -57,6 +57,19 @@ func Names(kind Kind, word string) (names []string) {
 	return names
 }
 
+// CommandFor returns the element of commands that does what word asks for, or else "". For example,
+// tui is another name for the statement DASHBOARD, whose command is dash.
+func CommandFor(word string, commands []string) string {
+	for _, statement := range Names(Statement, word) {
+		for _, name := range append(Names(Command, statement), statement) {
+			if command := find(commands, name); command != "" {
+				return command
+			}
+		}
+	}
+	return ""
+}
+
 // Resolve returns the element of choices that word is, or is another name for, or else "". It
 // ignores case.
 func Resolve(word string, choices []string) string {
