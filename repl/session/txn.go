@@ -4,6 +4,7 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"strconv"
 	"time"
 
 	"conclave/engine"
@@ -23,12 +24,25 @@ import (
 // priorities maps lang.Begin.Priority to the engine's type. Any other value is the normal priority.
 var priorities = map[string]engine.Priority{"high": engine.PriorityHigh, "low": engine.PriorityLow}
 
+// secondBeginError refuses a BEGIN in a session whose transaction is open. At the prompt, the user may
+// want two transactions at once, so the advice names a session that has none.
+func (s *Sessions) secondBeginError(call *callState) *Error {
+	advice := "COMMIT or ROLLBACK it first."
+	if s.isAtPrompt(call.Place) {
+		name := "alice"
+		for n := 2; !s.clients.findOrIdle(name).accepts(lang.Begin{}); n++ {
+			name = "alice" + strconv.Itoa(n)
+		}
+		advice += " To open another beside it, write " + name + ": BEGIN"
+	}
+	return errs.New(errcode.TxnOpen, "%s is open.", call.client.TxnName()).Advise("%s", advice)
+}
+
 // handleBegin starts a transaction. It only draws a timestamp; no event runs.
 func handleBegin(s *Sessions, call *callState, st lang.Begin) *Error {
 	c := call.client
 	if c.Txn != nil {
-		return errs.New(errcode.TxnOpen, "%s is open.", c.TxnName()).
-			Advise("COMMIT or ROLLBACK it first.")
+		return s.secondBeginError(call)
 	}
 	var err *Error
 	o := s.settings.TxnOptions()

@@ -107,9 +107,14 @@ func (call *callState) withPrefixAdvice(s *Sessions, err *Error, usual string) *
 	return err.Advise("%s", usual)
 }
 
+// isAtPrompt reports whether the user has typed or pasted the statement at a place.
+func (s *Sessions) isAtPrompt(at Place) bool {
+	return s.config.Policy == Prompt && at.File == stmt.Interactive
+}
+
 // isTyped reports whether the user has typed the statement at a place, and has not pasted it.
 func (s *Sessions) isTyped(at Place) bool {
-	return s.config.Policy == Prompt && at.File == stmt.Interactive && s.paste.id == notPasted
+	return s.isAtPrompt(at) && s.paste.id == notPasted
 }
 
 // hasNotedPrefix reports whether a statement that has not been undone has got that note. The
