@@ -33,6 +33,9 @@ type environment struct {
 	hasAllPolls bool              // a long watch has found no more
 
 	holding gate.Holding // in the present search
+
+	// initNotes names the commands of psql that the files of --init have skipped.
+	initNotes []string
 }
 
 // openEnvironment opens the database, runs --init, and starts the gate.
@@ -54,6 +57,7 @@ func openEnvironment(ctx context.Context, opts *Options, config session.Config, 
 	if err != nil {
 		return nil, err
 	}
+	e.initNotes = files.Notes(opts.Upstream != nil)
 	e.db.InitLimits = append(files.Limits(), e.db.InitLimits...)
 	e.gate = gate.New(e.db.Endpoint.Database, e.db.Handle)
 	e.gate.IsMalformed = e.db.IsMalformed

@@ -76,6 +76,7 @@ func explore(ctx context.Context, o *repl.Options, opts *Options, progress *prog
 	if err != nil {
 		return err
 	}
+	result.Notes = append(result.Notes, e.initNotes...)
 	if err = e.prepare(ctx); err == nil {
 		result.Limits, err = e.db.SettingLimits(ctx)
 	}

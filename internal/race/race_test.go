@@ -531,3 +531,14 @@ func TestLevelInInitFileWithPostgres(t *testing.T) {
 		}
 	}
 }
+
+func TestSkippedConnectIsNoted(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "shop.sql")
+	if err := os.WriteFile(file, []byte("\\c shop\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r := race(t, Options{Init: []string{file}, Commands: programs("add 1 5"), Only: "races"})
+	if !strings.Contains(fmt.Sprint(r.Notes), "later statements run in the default database") {
+		t.Errorf("got %+v", r)
+	}
+}

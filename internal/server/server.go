@@ -44,7 +44,6 @@ import (
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
 	"conclave/internal/server/initfile"
-	"conclave/internal/server/statement"
 	"conclave/internal/sessionapi/crashreport"
 	"conclave/internal/verdict"
 	"conclave/repl"
@@ -216,12 +215,8 @@ func readScripts(names []string, notes io.Writer, isUpstream bool) (initfile.Fil
 		}
 	}
 	files, err := initfile.Read(names, isUpstream)
-	for _, f := range files {
-		script := statement.NewScript(f.Name, f.SQL)
-		script.RefusesConnect = isUpstream
-		for _, note := range script.Notes() {
-			fmt.Fprintln(notes, "conclave:", note)
-		}
+	for _, note := range files.Notes(isUpstream) {
+		fmt.Fprintln(notes, "conclave:", note)
 	}
 	return files, err
 }

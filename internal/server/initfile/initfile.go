@@ -46,6 +46,16 @@ func Read(names []string, isUpstream bool) (files Files, err error) {
 	return files, nil
 }
 
+// Notes returns a note for each command of psql that will be skipped.
+func (files Files) Notes(isUpstream bool) (notes []string) {
+	for _, f := range files {
+		script := statement.NewScript(f.Name, f.SQL)
+		script.RefusesConnect = isUpstream
+		notes = append(notes, script.Notes()...)
+	}
+	return notes
+}
+
 // Limits names the SQL files that set a default isolation level. Each file has a connection of its own,
 // so that level reaches no client.
 func (files Files) Limits() (limits []verdict.Limit) {

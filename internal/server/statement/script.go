@@ -143,6 +143,9 @@ func (s *Script) skipCommand(command string, offset int) error {
 	case !slices.Contains(harmlessCommands, command), isConnect && s.RefusesConnect:
 		return fmt.Errorf("%s: %.40s is a command of psql: run the file with psql -f",
 			s.place(offset), command)
+	case isConnect:
+		s.notes = append(s.notes, s.place(offset)+": skipped the psql command "+command+", so the later "+
+			"statements run in the default database, conclave. Connect to that database to find their tables")
 	case !strings.HasSuffix(command, "restrict"): // pg_dump writes those, not the user
 		s.notes = append(s.notes, s.place(offset)+": skipped the psql command "+command)
 	}

@@ -63,8 +63,10 @@ func TestScript(t *testing.T) {
 }
 
 func TestScriptCommands(t *testing.T) {
-	const text = "\\restrict k\nCOPY t FROM stdin;\n\\t\n\\.\n\\connect shop\n"
-	const want = `[x.sql:5: skipped the psql command \connect]`
+	const text = "\\restrict k\nCOPY t FROM stdin;\n\\t\n\\.\n\\connect shop\n\\timing\n"
+	const want = `[x.sql:5: skipped the psql command \connect, so the later statements run in the default ` +
+		`database, conclave. Connect to that database to find their tables ` +
+		`x.sql:6: skipped the psql command \timing]`
 	if got := fmt.Sprint(NewScript("x.sql", text).Notes()); got != want {
 		t.Errorf("got %s", got)
 	}
