@@ -29,6 +29,10 @@ Type "KILL n1"
 Enter
 Wait+Screen@10s /time has stopped/
 Sleep 300ms
+Type "SAY The coordinator n1 has logged COMMIT, and has crashed. n2 and n3 are in doubt: they must wait."
+Enter
+Wait+Screen@10s /┃.*must wait\./
+Sleep 300ms
 Show
 Sleep 3s
 Hide
