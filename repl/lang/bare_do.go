@@ -9,10 +9,14 @@ import (
 // A DO at the end of a line is either a saga's step that lacks its writes, or the start of a block of SQL, whose
 // body must not run. The parser holds the line until the next token shows which.
 
-// bareDo is such a DO.
-type bareDo struct {
-	lineEnd      int // the offset of the end of its line
-	openComments int // the block comments that have been opened since, and not closed
+// tentative describes such a DO, or an openPrefix. Either ends before a line that does not continue it.
+type tentative struct {
+	lineEnd      int // the offset of the end of the last line that has a part of it
+	openComments int // for a DO, the block comments that have been opened since, and not closed
+}
+
+func (h *pendingLines) isTentative() bool {
+	return h.kind == openDo || (h.kind == openPrefix && !h.tooLong)
 }
 
 // isBareDo reports whether text is DO and no other token.
@@ -29,36 +33,40 @@ func (l *lexer) holdDo(t *token) {
 	_, open := parse.SkipBlank(l.src[l.i+len("DO"):], 0)
 	l.sql(t)
 	l.openSQL.kind = openDo
-	l.openSQL.do = bareDo{lineEnd: len(l.src), openComments: open}
+	l.openSQL.tentative = tentative{lineEnd: len(l.src), openComments: open}
 }
 
-// endsBefore reports whether p holds a bare DO, and line shows that it is not SQL.
+// endsBefore reports whether p holds a tentative statement, and line does not continue it.
 func (p *Parser) endsBefore(line string) bool {
-	if p.pending == nil || p.pending.kind != openDo {
+	if p.pending == nil || !p.pending.isTentative() {
 		return false
 	}
-	rest, _ := parse.SkipBlank(p.withoutPastedPrompt(line), p.pending.do.openComments)
+	line = p.withoutPastedPrompt(line)
+	if p.pending.kind == openPrefix {
+		return !p.continuesPrefix(line)
+	}
+	rest, _ := parse.SkipBlank(line, p.pending.tentative.openComments)
 	return rest != "" && !parse.StartsCode(rest)
 }
 
 // continueDo advances over a line that has no token, or that makes the DO a statement of SQL.
 func (h *pendingLines) continueDo(line string) {
-	rest, open := parse.SkipBlank(line, h.do.openComments)
-	h.do.openComments = open
+	rest, open := parse.SkipBlank(line, h.tentative.openComments)
+	h.tentative.openComments = open
 	if rest != "" {
 		h.kind = openStatement
 	}
 }
 
-// rejectDo parses the held lines as if the DO had not waited. The lines after that of the DO have only comments,
+// endTentative parses the held lines as if the statement had not waited. The lines after it have only comments,
 // the last of which may stay open.
-func (p *Parser) rejectDo(out []Statement) ([]Statement, []*Error) {
+func (p *Parser) endTentative(out []Statement) ([]Statement, []*Error) {
 	h := p.pending
 	p.pending = nil
 	text := h.text.String()
-	own, later := text[:h.do.lineEnd], text[h.do.lineEnd:]
+	own, later := text[:h.tentative.lineEnd], text[h.tentative.lineEnd:]
 	out, errs := p.parseText(out, own, h.first)
-	lineNo := h.pos.Line
+	lineNo := h.first + strings.Count(own, "\n")
 	for line := range strings.Lines(later) {
 		var more []*Error
 		out, more = p.Line(out, line, lineNo)

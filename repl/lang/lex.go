@@ -72,11 +72,13 @@ func (t *token) fail(at Pos, format string, args ...any) {
 type lexer struct {
 	mayContinue bool // further lines can follow src
 	postgres    bool // SET dialect postgres is in effect
+	hasSQLGaps  bool // up to the end of the statement, comments and line breaks are white space
 
 	src            string
 	i              int
 	pos            Pos
 	stmtStart      int             // the offset of the statement's first word
+	stmtPos        Pos             // the position of that word
 	atStmtStart    bool            // the next word starts a statement
 	afterSay       bool            // the previous word was SAY
 	afterSchedule  bool            // the previous word was SCHEDULE or PLAY
@@ -99,7 +101,11 @@ func (l *lexer) next(t *token) {
 		return
 	}
 	for n := l.spaceLen(); n > 0; n = l.spaceLen() {
-		l.skip(n)
+		if l.hasSQLGaps {
+			l.skipLines(n)
+		} else {
+			l.skip(n)
+		}
 	}
 	t.pos = l.pos
 	if l.i == len(l.src) {
@@ -121,18 +127,17 @@ func (l *lexer) next(t *token) {
 		(l.atStmtStart || l.postgres && strings.Contains(l.src[l.i+len("/*"):], "*/")):
 		l.skipComment()
 		l.next(t)
-	case l.atStmtStart && parse.Begins(l.src[l.i:]):
+	case l.atStmtStart && parse.Begins(l.firstTokens()):
+		l.stmtStart, l.stmtPos = l.i, l.pos
 		l.sql(t)
-	case l.atStmtStart && l.mayContinue && isSQLPrefix(l.src[l.i:], l.postgres):
-		l.sql(t)
-		l.openSQL.kind = openPrefix
 	case l.atStmtStart && l.mayContinue && isBareDo(l.src[l.i:]):
 		l.holdDo(t)
 	default:
 		from := l.i
 		l.word(t)
 		if l.atStmtStart {
-			l.atStmtStart, l.stmtStart = false, from
+			l.atStmtStart = false
+			l.stmtStart, l.stmtPos = from, t.pos
 			l.afterSay = t.kind == kWord && fold(t.text, "SAY")
 			l.afterSchedule = t.kind == kWord && (fold(t.text, "SCHEDULE") || fold(t.text, "PLAY"))
 			l.inAfterDelay = t.kind == kWord && fold(t.text, "AFTER")
@@ -142,13 +147,24 @@ func (l *lexer) next(t *token) {
 	}
 }
 
-// spaceLen returns the length in bytes of the white space character at the current position, or 0.
+// rewind returns to the start of the current statement, which has the given offset and position.
+func (l *lexer) rewind(offset int, pos Pos) {
+	l.i = offset
+	l.pos = pos
+	l.atStmtStart = true
+	l.inAfterDelay = false
+	l.openSQL = unterminatedSQL{}
+}
+
+// spaceLen returns the length in bytes of the white space at the current position, or 0.
 func (l *lexer) spaceLen() int {
 	switch {
 	case l.i == len(l.src):
 		return 0
 	case isBlank(l.src[l.i]):
 		return 1
+	case l.hasSQLGaps:
+		return parse.GapLen(l.src[l.i:])
 	case l.legacy || l.src[l.i] < utf8.RuneSelf:
 		return 0
 	}
@@ -340,8 +356,16 @@ func (l *lexer) scanUntil(t *token, ends kvtext.Class) string {
 			return l.src[from:l.i]
 		}
 		if kvtext.Classes[rest[n]]&kvtext.Punctuation != 0 {
+			mayStartComment := l.hasSQLGaps && ends == kvtext.EndsBare
+			if mayStartComment && l.spaceLen() > 0 {
+				return l.src[from:l.i]
+			}
 			t.hasPunctuation = true
-			stops &^= kvtext.Punctuation
+			if mayStartComment {
+				l.skip(1)
+			} else {
+				stops &^= kvtext.Punctuation
+			}
 			continue
 		}
 		if ends == kvtext.EndsBare && l.spaceLen() > 0 {

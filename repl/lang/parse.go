@@ -205,6 +205,27 @@ func detectNonText(src []byte) string {
 // statement parses up to the next ; or the end of the line, and reports whether more follows.
 func (p *Parser) statement() bool {
 	p.skipPrompt()
+	l := &p.lex
+	start, startPos := l.i, l.pos
+	numStmts, numErrs := len(p.out), len(p.errs)
+	p.readStatement()
+	hasWord := l.stmtStart >= start && l.stmtPos != (Pos{})
+	if len(p.errs) > numErrs && hasWord && l.mayHaveSQLGaps() {
+		p.out, p.errs = p.out[:numStmts], p.errs[:numErrs]
+		l.rewind(start, startPos)
+		l.hasSQLGaps = true
+		p.readStatement()
+	}
+	isValid := len(p.errs) == numErrs
+	mayBeIncomplete := (!isValid || p.postgres) && hasWord && l.openSQL.pos.Col == 0
+	if mayBeIncomplete && p.holdIfIncomplete(isValid) {
+		return false
+	}
+	return p.toks[len(p.toks)-1].kind == kSemi && len(p.errs) <= maxErrors
+}
+
+// readStatement lexes and parses a statement and its expectation, and leaves their tokens in p.toks.
+func (p *Parser) readStatement() {
 	toks, arrow := p.toks[:0], -1
 	start, known := p.lex.i, len(p.errs)
 	for {
@@ -215,16 +236,18 @@ func (p *Parser) statement() bool {
 		switch {
 		case t.kind == kArrow && arrow < 0:
 			arrow = last
+			p.lex.hasSQLGaps = false
 		case t.kind == kEnd || t.kind == kSemi:
 			if arrow < 0 {
 				arrow = last
 			}
+			p.lex.hasSQLGaps = false
 			p.toks = toks
 			p.add(toks[:arrow+1], toks[arrow+1:])
 			if len(p.errs) > known {
 				p.errs[known].Message += semicolonHint(p.lex.src[start:p.lex.i])
 			}
-			return t.kind == kSemi && len(p.errs) <= maxErrors
+			return
 		}
 	}
 }

@@ -119,7 +119,8 @@ type unterminatedSQL struct {
 	pos  Pos
 	end  parse.End
 	kind openKind
-	do   bareDo // for openDo
+
+	tentative tentative // for openPrefix and openDo
 }
 
 // openKind says why a statement or comment continues on the next line.
@@ -128,7 +129,7 @@ type openKind uint8
 const (
 	openStatement    openKind = iota // SQL without its semicolon
 	openComment                      // a block comment between statements
-	openPrefix                       // first words that are SQL only if the next line continues them
+	openPrefix                       // an incomplete statement that needs no semicolon, or is not yet known to be SQL
 	openContinuation                 // first words that are a key of continuations
 	openDo                           // a DO whose next token has not been seen
 )
@@ -144,64 +145,37 @@ func (l *lexer) skipComment() {
 	if n == 0 || awaitsNested {
 		l.openSQL, n = unterminatedSQL{from: l.i, pos: l.pos, kind: openComment}, len(rest)
 	}
-	end := l.i + n
-	if last := strings.LastIndexByte(l.src[l.i:end], '\n'); last >= 0 {
-		l.pos, l.i = Pos{l.pos.Line + strings.Count(rest[:n], "\n"), 1}, l.i+last+1
-	}
-	l.skip(end - l.i)
+	l.skipLines(n)
 }
 
-// isSQLPrefix reports whether text is only the first words of a SQL statement, which the key-value
-// language also has.
-func isSQLPrefix(text string, postgres bool) bool {
-	// Most statements are ruled out without an allocation: only DELETE and DROP apply to all
-	// dialects.
-	if len(text) > 40 || !postgres && text[0] != 'd' && text[0] != 'D' {
-		return false
+// skipLines is skip for bytes that may include line breaks.
+func (l *lexer) skipLines(n int) {
+	text := l.src[l.i : l.i+n]
+	if last := strings.LastIndexByte(text, '\n'); last >= 0 {
+		l.pos = Pos{l.pos.Line + strings.Count(text, "\n"), 1}
+		l.i += last + 1
+		n -= last + 1
 	}
-	switch normalizeWords(text) {
-	case "DELETE", "DROP":
-		return true
-	case "DELETE FROM", "LOCK", "LOCK TABLE", "TABLE", "PREPARE":
-		return postgres
-	}
-	return false
+	l.skip(n)
 }
 
 // normalizeWords returns text in upper case, with single spaces between its words.
 func normalizeWords(text string) string { return strings.Join(strings.Fields(upper(text)), " ") }
 
-// continuations has the first words of transaction statements that PostgreSQL's users break across
-// lines, each with the starts of the lines that can follow. Alone, the first words are an error.
+// continuations has the statements that PostgreSQL's users continue on the next line although they are whole,
+// each with the starts of the lines that can follow. Only in a file can such a statement wait for that line.
 var continuations = map[string][]string{
-	"START":            {"TRANSACTION"},
-	"SET":              {"TRANSACTION", "SESSION"},
-	"SET TRANSACTION":  {"ISOLATION", "READ"},
-	"SHOW TRANSACTION": {"ISOLATION"},
-	"SAVEPOINT":        {anyWord},
-	"RELEASE":          {anyWord},
-	"ROLLBACK TO":      {anyWord},
-}
-
-const anyWord = "*"
-
-// fileContinuations is like continuations, for first words that are a statement by themselves. Only
-// in a file can such a statement wait for the next line.
-var fileContinuations = map[string][]string{
 	"ROLLBACK": {"TO"},
 	"SHOW":     {"TRANSACTION", "TRANSACTION_ISOLATION"},
 }
 
 // holdForContinuation buffers line if it ends in a key of continuations, and reports whether so.
 func (p *Parser) holdForContinuation(line string, lineNo int) bool {
-	if !p.postgres || len(line) > 60 {
+	if !p.postgres || !p.isFile || len(line) > 60 {
 		return false
 	}
 	last := normalizeWords(line[strings.LastIndexAny(line, ";:")+1:])
 	next := continuations[last]
-	if next == nil && p.isFile {
-		next = fileContinuations[last]
-	}
 	mayEndInText := strings.ContainsAny(line, `#'"`) || strings.Contains(line, "--") ||
 		strings.Contains(upper(line), "SAY") // a comment, a quoted word or a caption
 	if next == nil || mayEndInText || OpenSQL(line) != "" {
@@ -213,10 +187,18 @@ func (p *Parser) holdForContinuation(line string, lineNo int) bool {
 	return true
 }
 
+// firstTokens returns the source at the current position, in the form that parse.Begins needs.
+func (l *lexer) firstTokens() string {
+	if l.hasSQLGaps {
+		return parse.FirstTokens(l.src[l.i:])
+	}
+	return l.src[l.i:]
+}
+
 // sql lexes a SQL statement. In "; =>" it skips the semicolon, so the expectation stays attached.
 func (l *lexer) sql(t *token) {
 	u := unterminatedSQL{from: l.i, pos: l.pos, end: parse.NewEnd(l.postgres)}
-	isOneLine := parse.IsOneLine(l.src[l.i:])
+	isOneLine := parse.IsOneLine(l.firstTokens())
 	for l.atStmtStart = false; ; l.pos = (Pos{l.pos.Line + 1, 1}) {
 		line, _, more := strings.Cut(l.src[l.i:], "\n")
 		n := u.end.In(line)
@@ -228,10 +210,15 @@ func (l *lexer) sql(t *token) {
 			break
 		}
 		l.skip(len(line))
-		if isOneLine && !u.end.Quoted() {
+		mayEnd := isOneLine && !u.end.Quoted()
+		if mayEnd && (!more || !parse.Try(l.src[u.from:l.i], parse.Pos{}).IsIncomplete) {
 			break
 		}
 		if !more {
+			if isOneLine {
+				u.kind = openPrefix
+				u.tentative.lineEnd = len(l.src)
+			}
 			l.openSQL = u
 			break
 		}
@@ -255,6 +242,9 @@ type pendingLines struct {
 
 	continuations []string // for openContinuation: the words that may start the next line
 }
+
+// statement returns the buffered text of the last statement.
+func (h *pendingLines) statement() string { return h.text.String()[h.from:] }
 
 // Open reports whether a SQL statement continues on the next line.
 func (p *Parser) Open() bool { return p.pending != nil }
@@ -289,8 +279,8 @@ func (p *Parser) End(out []Statement) ([]Statement, []*Error) {
 	if h == nil {
 		return out, nil
 	}
-	if h.kind == openDo {
-		out, errs := p.rejectDo(out)
+	if h.isTentative() {
+		out, errs := p.endTentative(out)
 		out, more := p.End(out)
 		return out, append(errs, more...)
 	}
@@ -308,7 +298,7 @@ func (p *Parser) End(out []Statement) ([]Statement, []*Error) {
 func (p *Parser) continueSQL(out []Statement, line string, lineNo int) ([]Statement, []*Error) {
 	h := p.pending
 	if p.endsBefore(line) {
-		out, errs := p.rejectDo(out)
+		out, errs := p.endTentative(out)
 		out, more := p.Line(out, line, lineNo)
 		return out, append(errs, more...)
 	}
@@ -319,18 +309,18 @@ func (p *Parser) continueSQL(out []Statement, line string, lineNo int) ([]Statem
 	case h.kind == openContinuation && h.isContinuedBy(line):
 		p.pending = nil
 		return p.Line(out, h.text.String()+" "+line, h.first)
-	case h.kind == openContinuation, h.kind == openPrefix && !h.becomesSQLWith(line):
+	case h.kind == openContinuation:
 		out, errs := p.End(out)
 		out, more := p.Line(out, line, lineNo)
 		return out, append(errs, more...)
-	case h.kind != openComment && h.lacksSemicolon(line):
+	case h.kind == openStatement && p.lacksSemicolon(line):
 		out, errs := p.End(out)
 		last := len(out) - 1 // only the SQL statement fails, not the others on its line
 		if _, invalid := out[last].Node.(Invalid); !invalid {
 			var missing []*Error
 			meant := out[last].Canonical()
 			out, missing = h.fail(out[:last], CodeSyntax, "has no `;`"+
-				semicolonHint(h.text.String()[h.from:]))
+				semicolonHint(h.statement()))
 			missing[0].Text = meant
 			if !endsInOpenChange(meant) {
 				missing[0].Meant = meant
@@ -365,13 +355,7 @@ func (p *Parser) withoutPastedPrompt(line string) string {
 // isContinuedBy reports whether line starts with one of h.continuations.
 func (h *pendingLines) isContinuedBy(line string) bool {
 	word, _, _ := strings.Cut(strings.TrimLeft(line, " \t"), " ")
-	return h.continuations[0] == anyWord || foldIn(strings.TrimSuffix(word, ";"), h.continuations)
-}
-
-// becomesSQLWith reports whether the buffered words, followed by line, can still be SQL.
-func (h *pendingLines) becomesSQLWith(line string) bool {
-	text := h.text.String()[h.from:] + " " + line
-	return strings.TrimSpace(line) == "" || parse.Begins(text) || isSQLPrefix(text, true)
+	return foldIn(strings.TrimSuffix(word, ";"), h.continuations)
 }
 
 // mayEndIn reports whether the statement or comment may end in line, and advances h.end over it.
@@ -379,36 +363,19 @@ func (h *pendingLines) mayEndIn(line string) bool {
 	if h.kind == openComment {
 		return strings.Contains(line, "*/")
 	}
-	return h.end.In(line) >= 0
-}
-
-// lacksSemicolon reports whether the user forgot the semicolon: line starts another statement, and
-// the buffered SQL could end here. SQL never continues with a session prefix or a psql command.
-func (h *pendingLines) lacksSemicolon(line string) bool {
-	if h.end.Quoted() || parse.InBody(&h.end) || strings.HasPrefix(strings.TrimSpace(line), "(") {
-		return false
+	if h.kind != openPrefix {
+		return h.end.In(line) >= 0
 	}
-	l, t := lexer{src: line, atStmtStart: true}, token{}
-	l.next(&t)
-	hasPrefix := t.kind == kPrefix && !strings.HasPrefix(line[l.i:], ":") // :: is a cast
-	isPsqlCommand := t.kind == kWord && t.text[0] == '\\'
-	if hasPrefix || isPsqlCommand {
-		return true
+	rest, _ := parse.SkipBlank(line, 0)
+	isPart := rest != "" || h.end.Quoted()
+	if isPart {
+		h.tentative.lineEnd = h.text.Len()
 	}
-	startsStatement := t.kind == kSQL || t.kind == kWord && beginsStatement(t.text)
-	if h.end.Nested() || !startsStatement {
-		return false
-	}
-	_, err := parse.Parse(h.text.String()[h.from:], parse.Pos{})
-	return err == nil
-}
-
-func beginsStatement(word string) bool {
-	return byWord[upper(word)] != nil || spellings[upper(word)] != nil && !fold(word, "NOT")
+	return h.end.In(line) >= 0 || (isPart && !h.end.Quoted())
 }
 
 func (h *pendingLines) fail(out []Statement, code, what string) ([]Statement, []*Error) {
-	text := h.text.String()[h.from:] + " "
+	text := h.statement() + " "
 	word := upper(text[:strings.IndexFunc(text, func(r rune) bool {
 		return r >= utf8.RuneSelf || !isNameRune(r, true)
 	})])

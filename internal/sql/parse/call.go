@@ -138,8 +138,7 @@ func (p *parser) call(name Name) *Expr {
 // arguments parses the positional arguments of a call.
 func (p *parser) arguments() (list []*Expr) {
 	for more := true; more; more = p.accept(",") {
-		if p.peekNamedArgument() || p.tok.class == Word &&
-			strings.HasPrefix(strings.TrimLeft(p.rest, " "), ":=") {
+		if p.peekNamedArgument() || (p.tok.class == Word && strings.HasPrefix(p.afterGap(), ":=")) {
 			p.rejectUnsupported("named arguments")
 		} else if p.peekIs("VARIADIC") && p.isWire {
 			p.rejectUnsupported("VARIADIC")
@@ -150,7 +149,7 @@ func (p *parser) arguments() (list []*Expr) {
 }
 
 func (p *parser) peekNamedArgument() bool {
-	return p.tok.class == Word && strings.HasPrefix(strings.TrimLeft(p.rest, " "), "=>")
+	return p.tok.class == Word && strings.HasPrefix(p.afterGap(), "=>")
 }
 
 // intervalParameters are those of make_interval, which is nearly always called with their names.
@@ -167,7 +166,8 @@ func (p *parser) intervalArguments(e *Expr) {
 			break
 		}
 		// The lexer has no token for =>, so skip it before the name is consumed.
-		p.rest = strings.TrimLeft(p.rest, " ")[len("=>"):]
+		p.skipSpace()
+		p.skip(len("=>"))
 		p.take(intervalParameters[i] + " =>")
 		e.List[i] = p.expr()
 	}

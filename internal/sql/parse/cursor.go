@@ -50,6 +50,9 @@ type parser struct {
 	spare    *Source // a preallocated source, or nil
 	size     int     // the operators and parentheses in the current expression
 
+	isAttempt bool // Try is parsing
+	needsMore bool // the text has ended where a further token could have continued it
+
 	templates *templateCache // kept when the parser is recycled
 
 	// trackWanted turns on the recording of wanted, which only errors and completion need.
@@ -164,6 +167,7 @@ func (p *parser) unexpected() {
 	if p.err != nil {
 		return
 	}
+	p.expectAt(p.tok)
 	e := &Error{Pos: p.tok.pos, Found: p.tok.text, Wanted: slices.Clone(p.wanted)}
 	switch p.tok.class {
 	case tBad:
@@ -240,7 +244,22 @@ func (p *parser) peekSecond() token {
 
 // peekPair reports whether the next two tokens are the given keywords or punctuation.
 func (p *parser) peekPair(first, second string) bool {
-	return p.peekIs(first) && p.peekSecond().is(second)
+	if !p.peekIs(first) {
+		return false
+	}
+	next := p.peekSecond()
+	p.expectAt(next)
+	return next.is(second)
+}
+
+// afterGap returns the source from the token after the next one. It is quicker than peekSecond.
+func (p *parser) afterGap() string {
+	if rest := strings.TrimPrefix(p.rest, " "); rest == "" || wordBytes[rest[0]] {
+		return rest
+	}
+	ahead := lexer{rest: p.rest, isWire: p.isWire}
+	ahead.skipSpace()
+	return ahead.rest
 }
 
 // acceptPhrase is accept for a first word that is a keyword only if the second follows.

@@ -54,7 +54,7 @@ func Begins(line string) bool {
 		return startsWithName(rest)
 	case line[0] == '(':
 		first, _ = cutWord(strings.TrimLeft(line, "( "))
-		return isKeyword(first, "SELECT")
+		return isKeyword(first, "SELECT") || isKeyword(first, "VALUES") || isKeyword(first, "WITH")
 	}
 	return slices.ContainsFunc(firstWords, func(word string) bool { return isKeyword(first, word) }) ||
 		IsOneLine(line)
@@ -98,13 +98,14 @@ func SkipBlank(line string, depth int) (rest string, open int) {
 // locksTables reports whether the word after LOCK, and the rest of the line, name tables. The
 // key-value statement is LOCK key [SHARED | EXCLUSIVE] [NOWAIT], and its key may be called table.
 func locksTables(word, rest string) bool {
-	if isKeyword(word, "public") && strings.HasPrefix(rest, ".") {
-		_, rest = cutWord(rest[1:])
+	next, after := cutWord(rest)
+	if isKeyword(word, "public") && next == "" && strings.HasPrefix(after, ".") {
+		_, rest = cutWord(after[1:])
+		next, after = cutWord(rest)
 	}
-	next, _ := cutWord(rest)
 	switch {
-	case strings.HasPrefix(rest, ","): // LOCK a, b
-		return startsWithName(rest[1:])
+	case next == "" && strings.HasPrefix(after, ","): // LOCK a, b
+		return startsWithName(after[1:])
 	case !startsWithName(rest):
 		return false
 	case isKeyword(next, "IN"): // LOCK a IN SHARE MODE
@@ -153,9 +154,9 @@ var languageSettings = []string{
 // needsValue, = or TO must follow its name, which tells SET from that of Redis.
 func startsWithParameter(s string, needsValue bool) bool {
 	name, rest := cutWord(s)
-	for strings.HasPrefix(rest, ".") {
+	for strings.HasPrefix(strings.TrimLeft(rest, " "), ".") {
 		var part string
-		part, rest = cutWord(rest[1:])
+		part, rest = cutWord(strings.TrimLeft(rest, " ")[1:])
 		name += "." + part
 	}
 	next, after := cutWord(rest)
@@ -213,6 +214,10 @@ type End struct {
 	nestsAlways bool
 	nesting     Nesting
 	lineHasBody bool // see LineHasBody
+
+	// followsParameter is set if the last token before the latest comment, line break or =>, within parentheses,
+	// names an argument of make_interval.
+	followsParameter bool
 }
 
 // NewEnd returns an End at the start of a statement. In the postgres dialect, comments nest across
@@ -255,6 +260,7 @@ func (e *End) Uncommented(line string) string {
 
 // scan returns the offset of the first terminator or line comment, or len(line).
 func (e *End) scan(line string) int {
+	code := 0 // the offset after the latest comment
 	for i := 0; i < len(line); i++ {
 		if e.nesting.head != headOther && !e.Quoted() {
 			i = e.trackNesting(line, i)
@@ -267,6 +273,10 @@ func (e *End) scan(line string) int {
 		}
 		c := line[i]
 		two := line[i:min(i+2, len(line))]
+		isInComment := e.inside == '*' || two == "/*"
+		if e.depth > 0 && !e.Quoted() && (two == "=>" || isInComment || isComment(line[i:])) {
+			e.noteLastToken(line[code:i])
+		}
 		switch {
 		case e.comments > 0:
 			i += e.skipComment(line[i:]) - 1
@@ -285,7 +295,7 @@ func (e *End) scan(line string) int {
 				e.inside = 0
 			}
 		case (c == ';' || two == "=>") && e.nesting.InBody():
-		case two == "=>" && e.depth > 0 && (e.nesting.head == headRoutine || endsInParameter(line[:i])):
+		case two == "=>" && e.depth > 0 && (e.nesting.head == headRoutine || e.followsParameter):
 		case c == ';', two == "=>", isComment(line[i:]):
 			return i
 		case c == '\'', c == '"':
@@ -306,8 +316,26 @@ func (e *End) scan(line string) int {
 		case c == ')':
 			e.depth--
 		}
+		if isInComment {
+			code = i + 1
+		}
+	}
+	if e.depth > 0 && !e.Quoted() {
+		e.noteLastToken(line[code:])
 	}
 	return len(line)
+}
+
+// noteLastToken sets followsParameter, unless code, which has no comments, is blank.
+func (e *End) noteLastToken(code string) {
+	code = strings.TrimRightFunc(code, isSpace)
+	if code == "" {
+		return
+	}
+	word := code[strings.LastIndexAny(code, "(, \t")+1:]
+	e.followsParameter = slices.ContainsFunc(intervalParameters, func(p string) bool {
+		return isKeyword(word, p)
+	})
 }
 
 // trackNesting passes the words from line[i] on to e.nesting, and the sign after them, as long as the statement
@@ -350,13 +378,4 @@ func (e *End) skipComment(s string) (n int) {
 func endsAfterComment(line string) bool {
 	_, open := SkipComment(line, 0)
 	return open > 0 && new(End).In(line) >= 0
-}
-
-// endsInParameter reports whether s ends in the name of an argument of make_interval.
-func endsInParameter(s string) bool {
-	s = strings.TrimRight(s, " ")
-	word := s[strings.LastIndexAny(s, "(, \t")+1:]
-	return slices.ContainsFunc(intervalParameters, func(p string) bool {
-		return isKeyword(word, p)
-	})
 }

@@ -426,7 +426,7 @@ func (p *parser) intervalUnit(literal *Expr) {
 func (p *parser) isTypedLiteral() bool {
 	word := strings.ToLower(p.tok.text)
 	if _, known := typeNames[word]; !known {
-		return strings.HasPrefix(p.rest, " '") && isUnsupportedType(word)
+		return strings.HasPrefix(p.afterGap(), "'") && isUnsupportedType(word)
 	}
 	ahead := p.lexer
 	if ahead.next(); ahead.tok.is("PRECISION") || ahead.tok.is("VARYING") {
@@ -506,7 +506,7 @@ func (p *parser) signed() *Expr {
 // reference parses a column or a call. For t.*, the column's name is "".
 func (p *parser) reference() *Expr {
 	isName := p.tok.class == Word || p.tok.class == QuotedName
-	if isName && strings.HasPrefix(strings.TrimLeft(p.rest, " \t\r\n"), "(") {
+	if isName && strings.HasPrefix(p.afterGap(), "(") {
 		return p.function()
 	}
 	p.want(aValue)

@@ -228,7 +228,7 @@ func (l *lexer) sign() {
 			}
 		}
 	case "/*":
-		l.fail("this comment is not closed with */")
+		l.fail(unclosedComment)
 		return
 	}
 	if l.isWire && strings.HasPrefix(l.rest, "#--") { // a comment ends an operator
@@ -244,8 +244,9 @@ func (l *lexer) sign() {
 }
 
 const (
-	controlInName = "a quoted name must not contain control characters"
-	notUTF8       = " is not UTF-8: save the script as UTF-8"
+	unclosedComment = "this comment is not closed with */"
+	controlInName   = "a quoted name must not contain control characters"
+	notUTF8         = " is not UTF-8: save the script as UTF-8"
 )
 
 // quoted lexes up to the closing quote. A doubled quote stands for one.

@@ -11,6 +11,10 @@ import (
 func (p *parser) maintenance(st *Statement) {
 	st.Kind, st.forbidsBlock = Maintenance, st.Command == "VACUUM"
 	if st.Command == "COMMENT" {
+		// Scripts may omit ON, but a line such as "comment FROM t" is meant to continue a query.
+		if p.isAttempt && !p.peekIs("ON") {
+			p.unexpected()
+		}
 		kind := strings.ToUpper(p.peekSecond().text)
 		p.commented(st)
 		p.storedComment(st, kind)

@@ -144,7 +144,8 @@ func (p *parser) modes() (m Modes) {
 
 func (p *parser) isolationLevel() string {
 	at, level := p.tok.pos, p.word("an isolation level", Word)
-	if level != "serializable" {
+	hasSecondWord := level == "read" || level == "repeatable" || (level != "serializable" && p.tok.class == Word)
+	if hasSecondWord {
 		level += " " + p.word("an isolation level", Word)
 	}
 	if _, ok := params.CheckIsolation(level); !ok {
@@ -214,14 +215,23 @@ func (p *parser) savepoint(u *Utility) Kind {
 
 // savepointName parses "[SAVEPOINT] name". A lone SAVEPOINT is itself the name.
 func (p *parser) savepointName() string {
-	if p.peekSecond().class != tEnd {
-		p.acceptSilently("SAVEPOINT")
+	if p.peekIs("SAVEPOINT") && !p.isLastKeyword() {
+		p.require("SAVEPOINT")
 	}
 	return p.identifier()
 }
 
+// isLastKeyword reports whether the next token, a keyword that a name would follow, ends the statement. It is
+// then the name.
+func (p *parser) isLastKeyword() bool {
+	next := p.peekSecond()
+	p.expectAt(next)
+	return next.class == tEnd
+}
+
 func (p *parser) set(u *Utility) Kind {
 	if p.acceptPhrase("SESSION", "CHARACTERISTICS", "AS", "TRANSACTION") {
+		p.expectAt(p.tok)
 		u.Modes = p.modes()
 		return SetDefaults
 	}
@@ -229,6 +239,7 @@ func (p *parser) set(u *Utility) Kind {
 	switch {
 	case p.acceptSilently("TRANSACTION"):
 		p.rejectAny("exported snapshots", "SNAPSHOT")
+		p.expectAt(p.tok)
 		u.Modes = p.modes()
 		return SetTransaction
 	case p.acceptSilently("CONSTRAINTS"):
@@ -338,7 +349,11 @@ func (p *parser) declare(u *Utility) Kind {
 // fetch parses FETCH and MOVE.
 func (p *parser) fetch(u *Utility) Kind {
 	u.Count = 1
-	if p.peekSecond().class != tEnd { // the last word is the cursor's name
+	isName := p.tok.class != Number && p.peekSecond().class == tEnd
+	if p.peekAny("NEXT", "FORWARD", "ALL", "FROM", "IN") {
+		isName = p.isLastKeyword()
+	}
+	if !isName {
 		p.rejectAny("scrolling a cursor",
 			"PRIOR", "FIRST", "LAST", "ABSOLUTE", "RELATIVE", "BACKWARD", "-")
 		switch {
