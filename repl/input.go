@@ -1,11 +1,12 @@
 package repl
 
 import (
-	"strings"
+	"iter"
 
 	"github.com/charmbracelet/x/ansi"
 
 	"conclave/internal/engineapi/hooktype"
+	"conclave/internal/sessionapi/input"
 	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
@@ -15,61 +16,106 @@ import (
 
 var terminalHooks = terminal.Internal(hooktype.Key{})
 
-// readStatements reads a line from the terminal, and continuation lines until an SQL statement is
-// complete. It returns them joined into one line for the history, and adds their number to *count.
-func (r *runner) readStatements(p *lang.Parser, count *int) (string, []lang.Statement, error) {
-	label, complete := prompt.Text(r.sess.Load().Standing()), r.tty.Complete
-	defer func() { r.tty.Complete = complete }()
-	r.tty.Complete = func(before string, widest int) (string, []string, string) {
-		if before == "" && !p.Open() && r.fix != "" {
-			return "", []string{lang.Escape(r.fix)}, ""
+// activePaste is the bracketed paste to which the latest line of the terminal belongs.
+type activePaste struct {
+	id int // 0 if that line was typed
+
+	// reader has checked the paste. It therefore reads all its lines, even if they reach into a lesson's pause.
+	reader *input.Prompt
+}
+
+// readEntries reads a line from the terminal, and continuation lines until no SQL statement is open. It yields the
+// entries that they complete. With an error it yields the text that was discarded.
+func (r *runner) readEntries(reader *input.Prompt) iter.Seq2[input.Entry, error] {
+	return func(yield func(input.Entry, error) bool) {
+		for {
+			line, following, err := r.readLine(reader)
+			if err != nil {
+				discarded := reader.Held() + line
+				reader.Discard()
+				yield(input.Entry{Text: discarded}, err)
+				return
+			}
+			isRefused := len(following) > 0 && !r.beginPaste(reader, append([]string{line}, following...))
+			if r.paste.reader != nil {
+				reader = r.paste.reader
+			}
+			var entries []input.Entry
+			if !isRefused {
+				entries = reader.Add(line)
+			}
+			for _, entry := range entries {
+				if entry.IsClear {
+					r.clearScreen()
+				}
+				if !yield(entry, nil) {
+					return
+				}
+			}
+			if !reader.IsOpen() {
+				return
+			}
+			// The hint is not shown in the middle of a paste, when typeahead is waiting.
+			if !r.sqlHintShown && !r.tty.Ahead() {
+				r.sqlHintShown = true
+				r.note("SQL continues until a ; outside quotes and blocks. Ctrl-C discards it.")
+			}
 		}
-		return complete(p.Held()+before, widest)
-	}
-	var entry prompt.Entry
-	for {
-		r.flushBeforePrompt()
-		line, err := r.tty.ReadLine(label)
-		// The user has read everything above the prompt, so the line's output starts a new page.
-		r.out.rows = 0
-		if err == nil && entry.EndBefore(p, line) {
-			terminalHooks.UnreadLine(r.tty, line)
-			return entry.Text(), entry.Stmts, nil
-		}
-		*count++
-		if err != nil {
-			all := p.Held() + line
-			p.Abandon()
-			return all, nil, err
-		}
-		sessionhook.Sessions.SetPaste(r.sess.Load(), terminalHooks.PasteOfLine(r.tty))
-		if !p.Open() && prompt.IsClear(line) {
-			r.clearScreen()
-			return line, nil, nil
-		}
-		if entry.Add(p, line, *count) {
-			return entry.Text(), entry.Stmts, nil
-		}
-		// The hint is not shown in the middle of a paste, when typeahead is waiting.
-		if !r.sqlHintShown && !r.tty.Ahead() {
-			r.sqlHintShown = true
-			r.note("SQL continues until a ; outside quotes and blocks. Ctrl-C discards it.")
-		}
-		label = prompt.Continuation(label)
 	}
 }
 
+// readLine shows the prompt that precedes the next line of reader, and reads that line. If it is the first of a
+// paste, following has the others.
+func (r *runner) readLine(reader *input.Prompt) (text string, following []string, err error) {
+	label, complete := prompt.Text(r.sess.Load().Standing()), r.tty.Complete
+	if reader.IsOpen() {
+		label = prompt.Continuation(label)
+	}
+	defer func() { r.tty.Complete = complete }()
+	r.tty.Complete = func(before string, widest int) (string, []string, string) {
+		if before == "" && !reader.IsOpen() && r.fix != "" {
+			return "", []string{lang.Escape(r.fix)}, ""
+		}
+		return complete(reader.Held()+before, widest)
+	}
+	r.flushBeforePrompt()
+	line, err := terminalHooks.ReadInput(r.tty, label)
+	// The user has read everything above the prompt, so the line's output starts a new page.
+	r.out.rows = 0
+	if line.Paste != r.paste.id {
+		r.paste = activePaste{id: line.Paste}
+	}
+	sessionhook.Sessions.SetPaste(r.sess.Load(), line.Paste)
+	return line.Text, line.Following, err
+}
+
+// beginPaste checks the lines of a paste, and reports whether they may run. If not, it drops them and says why.
+func (r *runner) beginPaste(reader *input.Prompt, lines []string) bool {
+	r.paste.reader = reader
+	refusal := reader.BeginPaste(lines)
+	if refusal == nil {
+		return true
+	}
+	terminalHooks.TakeRestOfPaste(r.tty)
+	r.announce(label{red, "error " + lang.CodeSyntax}, refusal.Summary())
+	for _, e := range refusal.Errors {
+		r.announce(label{bold, e.Place()}, e.Message)
+	}
+	r.note(refusal.Advice())
+	return false
+}
+
 // takeRestOfPaste returns the statements that are left of a paste, which then are not read.
-func (r *runner) takeRestOfPaste() (stmts []lang.Statement) {
-	parser := lang.Parser{Typed: true}
-	if loop := r.prompt.Load(); loop != nil {
-		parser = loop.parser // it knows whether the paste is a transcript
+func (r *runner) takeRestOfPaste() []lang.Statement {
+	return r.paste.reader.Preview(terminalHooks.TakeRestOfPaste(r.tty))
+}
+
+// addToHistory adds an entry to the history, unless it would come back as another statement.
+func (r *runner) addToHistory(entry input.Entry) error {
+	if entry.HasMultiLineString {
+		return nil
 	}
-	for line := range strings.Lines(terminalHooks.TakeRestOfPaste(r.tty)) {
-		stmts, _ = parser.Line(stmts, line, 0)
-	}
-	stmts, _ = parser.End(stmts)
-	return stmts
+	return r.tty.History.Add(entry.Text)
 }
 
 // clearScreen clears the screen, unless the terminal has no control sequences.

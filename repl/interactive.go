@@ -8,6 +8,7 @@ import (
 
 	"conclave/internal/course/webpage"
 	"conclave/internal/osfile/paths"
+	"conclave/internal/sessionapi/input"
 	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
@@ -39,7 +40,7 @@ func runPrompt(o *Options) (code int) {
 
 // newPromptLoop returns the prompt of r. From now on, Ctrl-C interrupts only a line.
 func newPromptLoop(r *runner) *promptLoop {
-	p := &promptLoop{runner: r, parser: lang.Parser{Typed: true}}
+	p := &promptLoop{runner: r, reader: input.NewPrompt()}
 	r.prompt.Store(p)
 	return p
 }
@@ -67,8 +68,7 @@ func (p *promptLoop) serve() int {
 // promptLoop is the state of the interactive prompt.
 type promptLoop struct {
 	*runner
-	parser  lang.Parser
-	lines   int
+	reader  *input.Prompt
 	running atomic.Bool // a line is running, so Ctrl-C interrupts it
 
 	notedEffect string // see noteTime
@@ -141,12 +141,12 @@ func (p *promptLoop) runFirst() bool {
 	if p.opts.First == "" {
 		return true
 	}
-	p.lines++
+	p.reader.CountLine()
 	if p.text != nil {
 		label := prompt.Text(p.sess.Load().Standing())
 		p.screen.line(p.text.Style.painted(dim, label+lang.Escape(p.opts.First)))
 	}
-	stmts, _ := lang.ParseLine(p.opts.First, p.lines)
+	stmts, _ := lang.ParseLine(p.opts.First, p.reader.NumLines())
 	if p.page = newPageLesson(p.runner, stmts); p.page != nil {
 		defer p.page.close()
 	}
@@ -157,24 +157,26 @@ func (p *promptLoop) loop() {
 	for {
 		// Without typeahead, the next line is typed by hand and not pasted.
 		if !p.tty.Ahead() {
-			p.parser.Typing()
+			p.reader.EndTranscript()
 		}
-		line, stmts, err := p.readStatements(&p.parser, &p.lines)
-		switch {
-		case errors.Is(err, terminal.ErrInterrupted):
-			if strings.TrimSpace(line) == "" {
-				p.screen.line("Use Ctrl-D or QUIT to exit.")
+		for entry, err := range p.readEntries(p.reader) {
+			switch {
+			case errors.Is(err, terminal.ErrInterrupted):
+				p.reader.CountLine()
+				if strings.TrimSpace(entry.Text) == "" {
+					p.screen.line("Use Ctrl-D or QUIT to exit.")
+				}
+				continue
+			case err != nil:
+				return
 			}
-			continue
-		case err != nil:
-			return
-		}
-		if err := p.tty.History.Add(line); err != nil {
-			p.historyPath = ""
-			p.note(fmt.Sprintf("history is no longer saved: %v", paths.Cause(err)))
-		}
-		if !p.run(stmts) {
-			return
+			if err := p.addToHistory(entry); err != nil {
+				p.historyPath = ""
+				p.note(fmt.Sprintf("history is no longer saved: %v", paths.Cause(err)))
+			}
+			if !p.run(entry.Stmts) {
+				return
+			}
 		}
 	}
 }

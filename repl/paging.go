@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 
+	"conclave/internal/sessionapi/input"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/repl/terminal"
@@ -82,22 +83,26 @@ func (r *runner) pause() {
 
 // runLineAtPause reads and runs a line during a PAUSE, and reports whether the pause continues.
 func (r *runner) runLineAtPause() bool {
-	line, stmts, err := r.readStatements(&lang.Parser{Typed: true}, new(int))
-	if err != nil {
-		return errors.Is(err, terminal.ErrInterrupted)
+	for entry, err := range r.readEntries(input.NewPrompt()) {
+		if err != nil {
+			return errors.Is(err, terminal.ErrInterrupted)
+		}
+		if !r.runAtPause(entry) {
+			return false
+		}
 	}
-	return r.runAtPause(line, stmts)
+	return true
 }
 
 // runAtPause runs a line typed at a PAUSE or a question, and reports whether the script continues.
 // TakePart keeps the line's errors from failing the script. Left means that the user has quit or
 // has started another lesson.
-func (r *runner) runAtPause(line string, stmts []lang.Statement) bool {
+func (r *runner) runAtPause(entry input.Entry) bool {
 	sess := r.sess.Load()
-	_ = r.tty.History.Add(line) // the main prompt loop reports such errors
+	_ = r.addToHistory(entry) // the main prompt loop reports such errors
 	saved := r.echoState
 	r.echoState = echoState{}
-	sess.TakePart(stmts, func() { r.runLine(stmts) })
+	sess.TakePart(entry.Stmts, func() { r.runLine(entry.Stmts) })
 	r.echoState = saved
 	return !sess.Left()
 }

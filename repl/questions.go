@@ -6,7 +6,8 @@ import (
 
 	"conclave/internal/course/quiz"
 	"conclave/internal/course/webpage"
-	"conclave/internal/sessionapi/prompt"
+	"conclave/internal/sessionapi/input"
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
@@ -106,26 +107,36 @@ func (r *runner) readAnswer(q lang.Ask) string {
 		if !typed {
 			return ""
 		}
-		line, stmts, err := r.readStatements(&lang.Parser{Typed: true}, new(int))
-		if errors.Is(err, terminal.ErrInterrupted) || err == nil && prompt.IsClear(line) {
-			continue
-		} else if err != nil {
-			return ""
-		}
-		switch answer, kind := quiz.Read(q, line); kind {
-		case quiz.Answer, quiz.Skip:
-			return answer
-		case quiz.Unclear:
-			r.note("that names no single choice: type a letter from a to " + quiz.Label(len(q.Choices)-1))
-		case quiz.Statement:
-			if !r.runAtPause(line, stmts) {
+		for entry, err := range r.readEntries(input.NewPrompt()) {
+			if errors.Is(err, terminal.ErrInterrupted) || entry.IsClear {
+				continue
+			} else if err != nil {
 				return ""
 			}
-			if r.text != nil && r.page == nil {
-				r.out.lines(func(dst []byte) []byte { return r.text.appendQuestion(dst, q, nil) })
+			if answer, isDone := r.handleReply(q, entry); isDone {
+				return answer
 			}
 		}
 	}
+}
+
+// handleReply takes an entry for the answer to q, or else runs it. isDone means that q waits no longer.
+func (r *runner) handleReply(q lang.Ask, entry input.Entry) (answer string, isDone bool) {
+	answer, kind := quiz.Read(q, kvtext.TabsAsSpaces(entry.Text))
+	switch kind {
+	case quiz.Answer, quiz.Skip:
+		return answer, true
+	case quiz.Unclear:
+		r.note("that names no single choice: type a letter from a to " + quiz.Label(len(q.Choices)-1))
+	case quiz.Statement:
+		if !r.runAtPause(entry) {
+			return "", true
+		}
+		if r.text != nil && r.page == nil {
+			r.out.lines(func(dst []byte) []byte { return r.text.appendQuestion(dst, q, nil) })
+		}
+	}
+	return "", false
 }
 
 // endScript shows the score of a script that has run to its end on a terminal, unless the user has

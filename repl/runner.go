@@ -30,6 +30,7 @@ type runner struct {
 	echoState
 	whyHint whyHint
 	shown   shownErrors
+	paste   activePaste
 	fix     string // what Tab types on an empty line, or ""
 
 	answers map[string]answerSheet // of the running scripts, by base name of the file
@@ -195,7 +196,7 @@ func (r *runner) runLine(stmts []lang.Statement) bool {
 			return true
 		}
 	}
-	isPasted := r.tty != nil && terminalHooks.PasteOfLine(r.tty) != 0
+	isPasted := r.paste.reader != nil
 	// At a terminal, Line must see a fix, to refuse it if it is stale.
 	mayBeFix := r.tty != nil && len(stmts) > 1 && isA[lang.Back](stmts[0])
 	runsAll := len(stmts) < 2 || r.opts.KeepGoing

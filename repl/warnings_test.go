@@ -32,8 +32,33 @@ func TestPasteWithoutNewlineIsShown(t *testing.T) {
 	s.Typed("\x15\x04").Ends(0)
 }
 
+func TestPasteWithSyntaxErrorDoesNotRun(t *testing.T) {
+	s := startScreen(t)
+	s.TypedAt("kv> ", "CREATE TABLE t (id INT); INSERT INTO t VALUES (4000), (321);")
+	s.Expect("kv> ").Typed(pasted("CREATE PROCEDURE p()\rBEGIN\rSELECT 1;\rDELETE FROM t;\rEND;\r"))
+	s.Expect("none of the paste was run").Expect("line 1 ").Expect("paste it again")
+	s.Expect("kv> ").Typed(pasted("DELETE FROM t;\r\n\r\nWHERE id = 1;")).Expect("line 3 ")
+	s.TypedAt("kv> ", "DELETE FROM t").Expect("-> ").Typed(pasted(";\rPTU a 1\r")).Expect("The statement before")
+	s.Expect("-> ").Typed("\x03").Expect("^C")
+	s.TypedAt("kv> ", "SELECT sum(id) FROM t;").Expect("4321")
+	s.Expect("kv> ").Typed("\x04").Ends(0)
+}
+
+func TestStringsSurvivePasteAndHistory(t *testing.T) {
+	const up = "\x1b[A"
+	s := startScreen(t)
+	s.Expect("kv> ").Typed(pasted("SELECT ascii('\t') + 1000;\rSELECT ascii('\r') + 2000;\r")).Expect("1009").Expect("2010")
+	// The second statement is not in the history.
+	s.Expect("kv> ").Typed(up + "\r").Expect("1009")
+	s.Expect("kv> ").Typed("\x04").Ends(0)
+
+	again := newScreen(t, s.home)
+	again.Start().Expect("kv> ").Typed(up + "\r").Expect("1009")
+	again.Expect("kv> ").Typed("\x04").Ends(0)
+}
+
 func TestPasteStopsBeforeIncompleteCommit(t *testing.T) {
-	const start = "BEGIN\rPUT bob 3\rPTU zoe 9\r"
+	const start = "BEGIN\rPUT bob x\rINCR bob\r"
 	for keys, want := range map[string]string{
 		pasted(start + "COMMIT\rGET a\rGET b"): "did not run COMMIT; GET a; GET b.",
 		pasted(start+"COMMIT") + "\r":          "did not run COMMIT.",
@@ -41,7 +66,7 @@ func TestPasteStopsBeforeIncompleteCommit(t *testing.T) {
 	} {
 		s := startScreen(t)
 		s.Expect("kv> ").Typed(keys).Expect("without this write").Expect(want)
-		s.Typed("COMMIT\r").Expect("T1 committed without PTU zoe 9, which failed.")
+		s.Typed("COMMIT\r").Expect("T1 committed without INCR bob, which failed.")
 		s.Expect("kv> ").Typed("\x04").Ends(0)
 	}
 }
@@ -49,7 +74,7 @@ func TestPasteStopsBeforeIncompleteCommit(t *testing.T) {
 func TestBodyOfRefusedBlockDoesNotRun(t *testing.T) {
 	s := startScreen(t)
 	s.TypedAt("kv> ", "DO").TypedAt("-> ", "INCR a 4000").Expect("usage: DO")
-	s.Expect("kv> ").Typed(pasted("SELECT 1\rDO\r$$\rDELETE a;\r$$;\r")).Expect("procedural code")
+	s.Expect("kv> ").Typed("SELECT 1\rDO\r$$\rDELETE a;\r$$;\r").Expect("procedural code")
 	s.TypedAt("kv> ", "INCR a 321").Expect("4321")
 	s.Expect("kv> ").Typed("\x04").Ends(0)
 }

@@ -57,10 +57,10 @@ func TestShiftTabStartsAtLastCandidate(t *testing.T) {
 	}
 }
 
-func TestPasteStopsAtALineThatIsTooLong(t *testing.T) {
+func TestLineThatIsTooLongRefusesPaste(t *testing.T) {
 	s := newHarness(t, "", 80, 24).
 		paste("PUT a 1\nPUT b " + strings.Repeat("x", maxLineLen) + "\nPUT c 3\n")
-	s.shows("PUT a 1", "a pasted line is too long").hides("PUT b", "PUT c")
+	s.shows("none of the paste was run", "line 2: the line is too long").hides("PUT a 1", "PUT c")
 }
 
 func TestOnlyAPressOfTheLeftButtonIsAClick(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"conclave/internal/sessionapi/input"
 	"conclave/internal/sessionapi/sessionhook"
-	"conclave/repl/lang"
 	"conclave/repl/terminal"
 	"conclave/tui/drive"
 	"conclave/tui/internal/player"
@@ -97,7 +97,7 @@ func newModel(w *World) *model {
 	m.overlays = (*overlayStack)(&m.ui.Overlays)
 	m.uiState = screen.StateOf(&m.ui)
 	m.command = commandLine{m: m}
-	m.prompt = promptLine{m: m, parser: lang.Parser{Typed: true}}
+	m.prompt = promptLine{m: m, reader: input.NewPrompt()}
 	m.editor = lineEditor{
 		field: textField{Input: &m.ui.Command.Input}, line: &m.ui.Command, world: w, jobs: &m.jobs,
 	}

@@ -5,7 +5,9 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"conclave/internal/sessionapi/input"
 	"conclave/internal/sessionapi/prompt"
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -32,11 +34,9 @@ type promptLine struct {
 	numPastes        int
 	pastedText       string // the line as the latest paste has left it
 
-	label  string      // the text before the line, such as "kv> "
-	draft  string      // the line while the prompt is closed
-	parser lang.Parser // holds the earlier lines of an unfinished SQL statement
-	entry  prompt.Entry
-	lines  int // the number of lines entered, for the positions of errors
+	label  string        // the text before the line, such as "kv> "
+	draft  string        // the line while the prompt is closed
+	reader *input.Prompt // holds the earlier lines of an unfinished SQL statement
 
 	// firstCommit is the suggested commit. There is none once the cluster has data, or is set up
 	// for an exercise.
@@ -83,10 +83,10 @@ func (p *promptLine) switchToCommandLine() {
 	p.m.openCommand("")
 }
 
-func (p *promptLine) hasEnteredLine() bool { return p.lines > 0 }
+func (p *promptLine) hasEnteredLine() bool { return p.reader.NumLines() > 0 }
 
 // continuesSQL reports whether the line continues an unfinished SQL statement.
-func (p *promptLine) continuesSQL() bool { return p.parser.Open() }
+func (p *promptLine) continuesSQL() bool { return p.reader.IsOpen() }
 
 // isEmpty reports whether nothing of a statement has been typed.
 func (p *promptLine) isEmpty() bool { return p.m.ui.Command.Text == "" && !p.continuesSQL() }
@@ -96,8 +96,7 @@ func (p *promptLine) interrupt() {
 	m := p.m
 	switch {
 	case !p.isEmpty():
-		p.parser.Abandon()
-		p.entry = prompt.Entry{}
+		p.reader.Discard()
 		p.hasPastedNewline = false
 		m.editor.open("")
 	case m.jobs.isBusy || m.playback.state == linePlaying:
@@ -135,38 +134,36 @@ func (p *promptLine) parseAndRun(text string) tea.Cmd {
 	isPasted := p.hasPastedNewline
 	if !isPasted {
 		// From now on, an invalid line is an error, and not output that was pasted along.
-		p.parser.Typing()
+		p.reader.EndTranscript()
 	}
 	p.isInUse = true
 	p.hasPastedNewline = false
-	p.lines++
 	m.editor.setText("")
 	line := player.Line{IsPasted: isPasted}
 	if isPasted && text == p.pastedText {
 		line.Paste = p.numPastes
 	}
-	var earlier tea.Cmd
-	if p.entry.EndBefore(&p.parser, text) {
-		earlier = p.runEntry(line)
+	var cmds []tea.Cmd
+	for _, entry := range p.reader.Add(text) {
+		cmds = append(cmds, p.runEntry(entry, line))
 	}
-	if !p.entry.Add(&p.parser, text, p.lines) {
-		return earlier
-	}
-	return tea.Batch(earlier, p.runEntry(line))
+	return tea.Batch(cmds...)
 }
 
-// runEntry runs the complete entry, and starts the next. line says whether it was pasted.
-func (p *promptLine) runEntry(line player.Line) tea.Cmd {
-	m := p.m
-	whole, stmts := p.entry.Text(), p.entry.Stmts
-	p.entry = prompt.Entry{}
-	m.addToHistory(whole)
-	if len(stmts) == 0 || isPastedOutput(stmts[0]) {
-		return nil
+// runEntry runs a complete entry. line says whether it was pasted.
+func (p *promptLine) runEntry(entry input.Entry, line player.Line) tea.Cmd {
+	m, stmts := p.m, entry.Stmts
+	if entry.HasMultiLineString {
+		m.editor.stopBrowsingHistory()
+	} else {
+		m.addToHistory(entry.Text)
 	}
 	// The shell's "clear" removes the table or chart.
-	if prompt.IsClear(whole) {
+	if entry.IsClear {
 		return m.submit(func(d *drive.Driver) error { d.CloseChart(); return nil })
+	}
+	if len(stmts) == 0 || isPastedOutput(stmts[0]) {
+		return nil
 	}
 	if name, ok := m.lessonNamed(stmts); ok {
 		return m.startLesson(name)
@@ -175,7 +172,7 @@ func (p *promptLine) runEntry(line player.Line) tea.Cmd {
 		// The user may quit before the results arrive.
 		p.hasUnsaved = true
 	}
-	line.Text = whole
+	line.Text = kvtext.TabsAsSpaces(entry.Text)
 	line.Stmts = stmts
 	return m.playLine(line)
 }
@@ -191,11 +188,11 @@ func isPastedOutput(st lang.Statement) bool {
 func (p *promptLine) copyToScreen() {
 	m := p.m
 	shown := screen.Prompt{
-		IsShown: p.isOpen || p.isInUse, IsOpen: p.isOpen, Label: p.label, Draft: p.draft,
+		IsShown: p.isOpen || p.isInUse, IsOpen: p.isOpen, Label: p.label, Draft: kvtext.TabsAsSpaces(p.draft),
 	}
 	if p.continuesSQL() {
 		shown.Label = prompt.Continuation(p.label)
-		shown.EarlierLines = lang.OneLine(p.parser.Held())
+		shown.EarlierLines = kvtext.TabsAsSpaces(lang.OneLine(p.reader.Held()))
 	}
 	shown.SearchLabel = m.editor.searchLabel()
 	if p.isOpen && p.isEmpty() && shown.SearchLabel == "" {

@@ -304,7 +304,7 @@ func TestPlayedRunEqualsREPL(t *testing.T) {
 		var lines []string
 		for line := randomSetups[int(seed)%len(randomSetups)]; len(lines) < 12; line = randomLine(r) {
 			lines = append(lines, line)
-			lineNo := s.m.prompt.lines + 1
+			lineNo := s.m.prompt.reader.NumLines() + 1
 			if s.start(line, r.IntN(20)); s.m.hasLineInFlight() {
 				s.ticks = 10_000
 				s.press([][]string{

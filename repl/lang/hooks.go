@@ -1,6 +1,10 @@
 package lang
 
 import (
+	"maps"
+	"slices"
+	"strings"
+
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sql/parse"
 )
@@ -18,6 +22,26 @@ func (hooks) EndBefore(p *Parser, line string) (stmts []Statement) {
 		stmts, _ = p.endTentative(nil)
 	}
 	return stmts
+}
+
+// Clone returns a parser that parses the next lines as p would, and shares nothing with p that it could change.
+func (hooks) Clone(p *Parser) Parser {
+	c := *p
+	c.toks = nil
+	c.cursor = cursor{}
+	c.commentSessions.names = slices.Clip(p.commentSessions.names)
+	c.refusals.waiting = maps.Clone(p.refusals.waiting)
+	for session, refusal := range c.refusals.waiting {
+		own := *refusal
+		c.refusals.waiting[session] = &own
+	}
+	if p.pending != nil {
+		pending := *p.pending
+		pending.text = strings.Builder{}
+		pending.text.WriteString(p.pending.text.String())
+		c.pending = &pending
+	}
+	return c
 }
 
 // parserStatus is what a reader of lines needs to know of those that a Parser has seen.

@@ -167,7 +167,7 @@ func TestPromptFollowsHaltedScript(t *testing.T) {
 	exec(t, s, "a: GET x\nb: GTE x\na: COMMIT")
 	internal.EndScript(s)
 	internal.LeaveOut(s, parse(t, "GET a => 1; GET b"))
-	const want = "at least 2 statements were not run. To go on,  correct line 2  or"
+	const want = "at least 2 statements were not run. To go on, correct line 2.A file is checked"
 	if got := strings.Join(internal.StopAdvice(s, true), ""); !strings.HasPrefix(got, want) {
 		t.Errorf("got %s, want %s", got, want)
 	}

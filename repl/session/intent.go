@@ -143,12 +143,3 @@ func intendedKeyword(e *lang.Error) string {
 	}
 	return lang.Nearest(word, lang.Keywords())
 }
-
-// isMeantAsBegin reports whether st is a BEGIN, even one that did not parse.
-func isMeantAsBegin(st lang.Stmt) bool {
-	if bad, isInvalid := st.(lang.Invalid); isInvalid {
-		return intendedKeyword(bad.Err) == "BEGIN"
-	}
-	_, isBegin := st.(lang.Begin)
-	return isBegin
-}

@@ -9,7 +9,7 @@ import (
 
 // During a paste the user cannot react to an error. So a paste stops before a COMMIT or PREPARE of a
 // transaction that lacks a write, and after a BEGIN that has failed, because the writes after that would
-// autocommit.
+// autocommit. A paste with a syntax error does not get here, unless it is a transcript: package input refuses it.
 
 // notPasted is the ID of the paste of a line that was typed.
 const notPasted = 0
@@ -60,6 +60,15 @@ func (p *pasteState) trackFailed(cs *clientSet, stmts []lang.Statement) {
 			p.failedBegin = cmp.Or(st.Session, cs.current.Name)
 		}
 	}
+}
+
+// isMeantAsBegin reports whether st is a BEGIN, even one that did not parse, as it can in a transcript.
+func isMeantAsBegin(st lang.Stmt) bool {
+	if bad, isInvalid := st.(lang.Invalid); isInvalid {
+		return intendedKeyword(bad.Err) == "BEGIN"
+	}
+	_, isBegin := st.(lang.Begin)
+	return isBegin
 }
 
 // leaveOut adds statements to those that the stopped paste has not run, and returns a report on all of them.

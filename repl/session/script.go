@@ -145,8 +145,7 @@ func (s *Sessions) newFailure(c *client, r *Result, entry int) Failure {
 	if bad, isInvalid := r.Stmt.(lang.Invalid); isInvalid {
 		typed = bad.Err.Text
 	}
-	isBegin := func(st lang.Statement) bool { return isMeantAsBegin(st.Node) }
-	losesBegin := isMeantAsBegin(r.Stmt) || (s.config.Policy == Stop && slices.ContainsFunc(s.line.rejected, isBegin))
+	_, losesBegin := r.Stmt.(lang.Begin)
 	return Failure{
 		File: r.File, Line: r.Line, Code: r.Error.Code, Message: message,
 		order: s.script.lastOrder, entry: entry, canFailScript: s.tracksFailures(),

@@ -95,15 +95,11 @@ func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []strin
 	if count == "" {
 		return nil
 	}
+	if f.kind == invalidStatement {
+		return f.adviceAfterSyntaxError(count)
+	}
 	if f.splitsTxn {
 		return f.adviceInTxn(count)
-	}
-	if f.kind == invalidStatement {
-		return []string{
-			count + " To go on,",
-			"  correct " + f.place(),
-			"  or " + keepGoing + ", which runs the rest without that statement",
-		}
 	}
 	if !takesExpectation(f.statement) {
 		return []string{count + " To go on after a failure, " + keepGoing + "."}
@@ -126,6 +122,16 @@ func describeNotRun(notRun int, isPartial bool) string {
 		return "at least " + count
 	}
 	return count
+}
+
+// adviceAfterSyntaxError is stopAdvice for a statement that did not parse. It does not offer --keep-going, because
+// the later lines may be a part of that statement, such as the body of a procedure.
+func (f Failure) adviceAfterSyntaxError(count string) []string {
+	lines := []string{count + " To go on, correct " + f.place() + "."}
+	if f.File == "-" {
+		lines = append(lines, "A file is checked before it runs, so conclave FILE runs nothing if it has a syntax error.")
+	}
+	return lines
 }
 
 // adviceInTxn is stopAdvice for a failure after which --keep-going would commit a part of a transaction.

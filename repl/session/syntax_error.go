@@ -137,7 +137,9 @@ func (s *Sessions) fixOfLine(stmts []lang.Statement) *warning.Fix {
 			st.Session = name
 		}
 		isRefused := latest[name] == nil && !s.clients.findOrIdle(name).accepts(st.Node)
-		beginsTwice := isMeantAsBegin(st.Node) && isMeantAsBegin(latest[name])
+		_, isBegin := st.Node.(lang.Begin)
+		_, followsBegin := latest[name].(lang.Begin)
+		beginsTwice := isBegin && followsBegin
 		discardsWork := lang.RowOf(st.Node).Does.Has(trait.ReplacesCluster) && len(s.owners) > 0
 		if s.dir != nil && s.dir.refusal(st.Node) != nil {
 			return nil

@@ -3,6 +3,7 @@ package terminal
 import (
 	"fmt"
 
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 )
 
@@ -58,6 +59,8 @@ func (e *editor) draw() {
 // visibleText returns the text before and after the cursor, shortened to fit in the given cells.
 func (e *editor) visibleText(cells int) (before, after string) {
 	before, after = e.buf.text()
+	before = kvtext.TabsAsSpaces(before)
+	after = kvtext.TabsAsSpaces(after)
 	line := before + after
 	cells -= phrase.Width(e.prompt)
 	if len(line) <= cells || phrase.Width(line) <= cells {

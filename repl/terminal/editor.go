@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 	"github.com/chzyer/readline"
 
+	"conclave/internal/text/kvtext"
 	"conclave/repl/lang"
 )
 
@@ -31,6 +32,7 @@ type editor struct {
 	vi            viState
 	listed        string // the text for which completions were last listed
 	pasteOfLine   int    // the number of the paste to which the line belongs, or 0
+	latestPaste   int    // the number of the latest paste that has ended a line
 
 	drawn    string // what is on the screen, up to the cursor
 	atRowEnd bool   // the line fills its last row, so the cursor is on the next one
@@ -39,21 +41,41 @@ type editor struct {
 // ReadLine prints prompt and reads a line. On Ctrl-C it returns the text typed so far and
 // ErrInterrupted. It returns io.EOF on Ctrl-D at an empty line, or when the terminal is closed.
 func (t *Terminal) ReadLine(prompt string) (string, error) {
-	if line := t.unread; line != "" {
-		t.unread = ""
-		return line, nil
-	}
-	defer t.Shows(t.editor.refresh)()
+	line, err := t.readLine(prompt)
+	return kvtext.TabsAsSpaces(line.Text), err
+}
+
+// inputLine is a line that the user has entered.
+type inputLine struct {
+	Text  string // with the tabs that were pasted
+	Paste int    // the number of the bracketed paste to which the line belongs, or 0 if it was typed
+
+	// Following has the other lines of the paste if this is its first, and is otherwise empty. They are still
+	// to be read. The last has no line break, and may be "".
+	Following []string
+}
+
+// ReadInput is Terminal.ReadLine with all that is known of the line.
+func (hooks) ReadInput(t *Terminal, prompt string) (inputLine, error) { return t.readLine(prompt) }
+
+func (t *Terminal) readLine(prompt string) (line inputLine, err error) {
+	e := &t.editor
+	defer t.Shows(e.refresh)()
 	if t.plain {
-		return t.editor.readCanonical(prompt)
+		line.Text, err = e.readCanonical(prompt)
+		return line, err
 	}
 	t.set(modeEdit)
 	defer t.set(modeRunning)
-	return t.editor.edit(prompt)
+	pasteBefore := e.latestPaste
+	line.Text, err = e.edit(prompt)
+	line.Paste = e.pasteOfLine
+	if err == nil && e.latestPaste != pasteBefore {
+		// The mode must stay until the end of the paste has arrived, or a pasted Ctrl-C would be a signal.
+		line.Following = t.keys.peekRestOfPaste()
+	}
+	return line, err
 }
-
-// UnreadLine makes ReadLine return its latest line again, without a prompt.
-func (hooks) UnreadLine(t *Terminal, line string) { t.unread = line }
 
 // readCanonical reads a line from a terminal that does its own editing.
 func (e *editor) readCanonical(prompt string) (string, error) {
@@ -124,7 +146,7 @@ func (e *editor) insertTyped() {
 	switch {
 	case text == "":
 	case e.search != nil:
-		e.setQuery(e.search.query + text)
+		e.setQuery(e.search.query + kvtext.TabsAsSpaces(text))
 	default:
 		e.buf.insert(text)
 	}

@@ -80,7 +80,7 @@ func TestEmacsKeys(t *testing.T) {
 		{"Delete keeps the kill", "abc" + left + ctrl('k') + home + del + ctrl('y'), "cb"},
 		{"words", "a öb c" + esc + "b" + esc + "b" + esc + "d" + esc + "fX", "a  cX"},
 		{"unbound keys", "a" + esc + "x" + ctrl('o') + ctrl('g') + "b", "ab"},
-		{"paste", pasteBegin + "GE\t" + ctrl('c') + pasteEnd + "x", `GE \x03x`},
+		{"paste", pasteBegin + "GE\t" + ctrl('c') + pasteEnd + "x", "GE\t\\x03x"},
 	})
 }
 

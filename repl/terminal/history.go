@@ -11,6 +11,7 @@ import (
 
 	"conclave/internal/osfile/atomicfile"
 	"conclave/internal/osfile/userfile"
+	"conclave/internal/text/kvtext"
 	"conclave/repl/lang"
 )
 
@@ -86,14 +87,14 @@ func (h *History) open(path string) error {
 	return h.read(f)
 }
 
-// read loads the lines of f, skipping those that contain control characters.
+// read loads the lines of f, skipping those that contain control characters other than tabs.
 func (h *History) read(f *os.File) error {
 	h.Lines, h.fileLines = nil, 0
 	in := bufio.NewScanner(f)
 	in.Buffer(make([]byte, 0, 4096), 1<<20)
 	for in.Scan() {
 		h.fileLines++
-		if line := in.Text(); lang.Escape(line) == line {
+		if line := in.Text(); kvtext.EscapeExceptTabs(line) == line {
 			h.push(line)
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"conclave/internal/text/kvtext"
 )
 
 // keyboard is the only reader of standard input for the life of the process. The editor, PAUSE and
@@ -157,7 +159,7 @@ func (k *keyboard) readToken(searching bool) (tok token, err error) {
 func (k *keyboard) readLine(ready func() (bool, error)) (line string, err error) {
 	err = k.consume(ready, func(raw []byte) (int, bool) {
 		n := bytes.IndexByte(raw, '\n') + 1
-		line = printable(strings.TrimSuffix(string(raw[:max(n-1, 0)]), "\r"))
+		line = kvtext.EscapeExceptTabs(strings.TrimSuffix(string(raw[:max(n-1, 0)]), "\r"))
 		return n, n > 0
 	})
 	return line, err

@@ -6,14 +6,10 @@ import (
 	"strings"
 )
 
-// PasteOfLine returns the number of the bracketed paste to which the last line of t belongs, or 0 if
-// that line was typed.
-func (hooks) PasteOfLine(t *Terminal) int { return t.editor.pasteOfLine }
+// TakeRestOfPaste returns the lines that are left of the current bracketed paste, which ReadLine then does not see.
+func (hooks) TakeRestOfPaste(t *Terminal) []string { return t.keys.takeRestOfPaste() }
 
-// TakeRestOfPaste returns what is left of the current bracketed paste, which ReadLine then does not see.
-func (hooks) TakeRestOfPaste(t *Terminal) string { return t.keys.takeRestOfPaste() }
-
-// trackPaste maintains pasteOfLine for the next token of a line. A line belongs to a paste if its newline
+// trackPaste maintains pasteOfLine and latestPaste for the next token of a line. A line belongs to a paste if its newline
 // was pasted. So does the last line of a paste of several, unless the user edits it before pressing Enter.
 func (e *editor) trackPaste(tok token) {
 	paste := e.keys.currentPaste()
@@ -21,6 +17,7 @@ func (e *editor) trackPaste(tok token) {
 	case tok == token{}:
 	case tok.key == keyEnter:
 		e.pasteOfLine = cmp.Or(paste, e.pasteOfLine)
+		e.latestPaste = cmp.Or(paste, e.latestPaste)
 	case paste != e.pasteOfLine:
 		e.pasteOfLine = 0
 	}
@@ -43,20 +40,44 @@ func (k *keyboard) awaitsEndOfPaste() bool {
 	return k.scan.pasting && !bytes.Contains(k.raw, []byte(pasteEnd))
 }
 
-// takeRestOfPaste consumes what is left of a bracketed paste, and returns its text.
-func (k *keyboard) takeRestOfPaste() string {
+// peekRestOfPaste waits for the end of the current bracketed paste, and returns the lines that are left of it.
+func (k *keyboard) peekRestOfPaste() []string {
+	searched := 0 // the bytes in which the end does not start
+	// After an error the terminal is closed, and the paste ends with what has arrived.
+	_ = k.consume(alwaysReady, func(raw []byte) (int, bool) {
+		hasEnded := bytes.Contains(raw[min(searched, len(raw)):], []byte(pasteEnd))
+		searched = max(len(raw)-len(pasteEnd), 0)
+		return 0, hasEnded
+	})
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	scan := k.scan
+	lines, _ := scan.restOfPaste(k.raw)
+	return lines
+}
+
+// takeRestOfPaste consumes the lines that are left of a bracketed paste, all of which has arrived with its first line.
+func (k *keyboard) takeRestOfPaste() []string {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	lines, n := k.scan.restOfPaste(k.raw)
+	k.raw = k.raw[n:]
+	return lines
+}
+
+// restOfPaste scans b up to the end of the current paste. It returns the lines, and their length in bytes.
+func (s *scanner) restOfPaste(b []byte) (lines []string, length int) {
 	var text strings.Builder
-	// After an error, the terminal is closed or the user has pressed Ctrl-C.
-	_ = k.consume(k.unlessStopped, func(raw []byte) (n int, done bool) {
-		if !k.scan.pasting {
-			return 0, true
+	for s.pasting {
+		tok, n := s.next(b[length:])
+		if n == 0 {
+			break
 		}
-		tok, n := k.scan.next(raw)
+		length += n
 		text.WriteString(tok.text)
 		if tok.key == keyEnter {
 			text.WriteByte('\n')
 		}
-		return n, false
-	})
-	return text.String()
+	}
+	return strings.Split(text.String(), "\n"), length
 }

@@ -1,10 +1,11 @@
 package terminal
 
 import (
+	"bytes"
 	"strings"
 	"unicode/utf8"
 
-	"conclave/repl/lang"
+	"conclave/internal/text/kvtext"
 )
 
 // token is a unit of terminal input: either a named key or a run of text. The zero token is input
@@ -56,7 +57,7 @@ func (s *scanner) next(b []byte) (token, int) {
 		return scanControl(b)
 	}
 	n := printableLength(b)
-	return token{text: printable(string(b[:n]))}, n
+	return token{text: kvtext.Escape(string(b[:n]))}, n
 }
 
 // scanControl scans one control character.
@@ -85,10 +86,6 @@ func printableLength(b []byte) (n int) {
 	}
 	return n
 }
-
-// printable makes s safe to display. An unsafe character becomes the escape that would denote it in
-// a quoted string, and a tab becomes a space, so the line shows exactly what it contains.
-func printable(s string) string { return lang.Escape(strings.ReplaceAll(s, "\t", " ")) }
 
 // escape scans input that starts with ESC: a special key, an Alt key, Escape itself, or a
 // terminal's reply to another program's query, which is ignored.
@@ -134,26 +131,27 @@ func (s *scanner) sequence(b []byte) (token, int) {
 }
 
 // paste scans the next piece of a bracketed paste. Pasted bytes are text, so a tab does not
-// complete, but each newline ends a line as it does in a file.
+// complete, but each newline ends a line as it does in a file. An unsafe character becomes the escape that
+// would denote it in a quoted string.
 func (s *scanner) paste(b []byte) (token, int) {
-	end := strings.Index(string(b), pasteEnd)
-	switch {
-	case end == 0:
+	if b[0] == '\r' || b[0] == '\n' {
+		return scanControl(b)
+	}
+	// Only one line is searched for the end, because b may have a long paste.
+	n := bytes.IndexAny(b, "\r\n")
+	if n < 0 {
+		n = len(b) - incompleteSuffix(b)
+	}
+	if end := bytes.Index(b[:n], []byte(pasteEnd)); end == 0 {
 		s.pasting = false
 		return token{}, len(pasteEnd)
-	case b[0] == '\r' || b[0] == '\n':
-		return scanControl(b)
-	case end < 0:
-		end = len(b) - incompleteSuffix(b)
+	} else if end > 0 {
+		n = end
 	}
-	piece := string(b[:end])
-	if i := strings.IndexAny(piece, "\r\n"); i >= 0 {
-		piece = piece[:i]
-	}
-	if piece == "" {
+	if n == 0 {
 		return token{}, 0
 	}
-	return token{text: printable(piece), pasted: true}, len(piece)
+	return token{text: kvtext.EscapeExceptTabs(string(b[:n])), pasted: true}, n
 }
 
 // incompleteSuffix returns how many bytes at the end of b may be the start of the end-of-paste

@@ -53,7 +53,7 @@ func TestScanner(t *testing.T) {
 		{"bidirectional override", "a\u202eb", `a\u202eb`},
 		{"C1", "a\u009bb", `a\u009bb`},
 		{"not UTF-8", "a\xffb", `a\xffb`},
-		{"a paste", "\x1b[200~GET\tb\nGET c\x1b[201~d", "GET b<enter>GET cd"},
+		{"a paste", "\x1b[200~GET\tb\nGET c\x1b[201~d", "GET\tb<enter>GET cd"},
 		{"a paste with keys in it", "\x1b[200~a\x1b[Ab\x03\x1b[201~", `a\x1b[Ab\x03`},
 	} {
 		if got := tokens(c.in); got != c.want {

@@ -21,7 +21,6 @@ type Terminal struct {
 	out    *os.File
 	redraw atomic.Pointer[func(resized bool)] // redraws whatever is waiting for input
 	editor editor
-	unread string // the line that ReadLine returns next, or ""
 }
 
 // Completer returns the completions for the text before the cursor. typed is the partial word being
@@ -74,7 +73,7 @@ func (t *Terminal) Hold() {
 }
 
 // Ahead reports whether there is typeahead: input that has not been consumed yet.
-func (t *Terminal) Ahead() bool { return t.unread != "" || t.keys.hasBuffered() || t.pending() > 0 }
+func (t *Terminal) Ahead() bool { return t.keys.hasBuffered() || t.pending() > 0 }
 
 // Shows registers the function that redraws the screen after a resize or after the process is
 // resumed. It stays registered until restore is called.
@@ -86,7 +85,7 @@ func (t *Terminal) Shows(redraw func(resized bool)) (restore func()) {
 // Pause waits for a key or for Stop. It reports whether the user has started typing a line, which
 // the caller should then read with ReadLine.
 func (t *Terminal) Pause() (typed bool) {
-	return t.unread != "" || t.promptForKey("-- press %s to continue, or type a statement --") == typedText
+	return t.promptForKey("-- press %s to continue, or type a statement --") == typedText
 }
 
 // More shows a pager prompt and reports whether the user wants the next page. It returns false if

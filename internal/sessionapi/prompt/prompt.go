@@ -43,8 +43,3 @@ func Text(state session.Standing) string {
 func Continuation(first string) string {
 	return strings.Repeat(" ", phrase.Width(first)-len("-> ")) + "-> "
 }
-
-// IsClear reports whether line is the prompt's own command `clear`, which is not a statement.
-func IsClear(line string) bool {
-	return strings.EqualFold(strings.TrimRight(strings.TrimSpace(line), "; "), "clear")
-}

@@ -10,6 +10,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/internal/draw/cells"
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 	"conclave/tui/style"
 )
@@ -40,23 +41,31 @@ func newInput() textinput.Model {
 	return in
 }
 
+// tabAlias replaces each tab while textinput has the text, because textinput would make it a space. It is the
+// left-to-right mark, which the text of a field has only as an escape.
+const tabAlias = "\u200e"
+
+func hideTabs(text string) string { return strings.ReplaceAll(text, "\t", tabAlias) }
+
+func restoreTabs(text string) string { return strings.ReplaceAll(text, tabAlias, "\t") }
+
 func (l Line) model() textinput.Model {
 	before, _ := l.split()
 	in := newInput()
-	in.SetValue(l.Text)
+	in.SetValue(hideTabs(l.Text))
 	in.SetCursor(utf8.RuneCountInString(before))
 	return in
 }
 
 func lineOf(in textinput.Model) Line {
-	text := in.Value()
+	text := restoreTabs(in.Value())
 	return Line{Text: text, Cursor: len(string([]rune(text)[:in.Position()]))}
 }
 
 // Insert returns the line with text inserted at the cursor. It sets only Text and Cursor.
 func (l Line) Insert(text string) Line {
 	// Paste keeps text such as "left" from matching a key binding.
-	in, _ := l.model().Update(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(text), Paste: true})
+	in, _ := l.model().Update(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(hideTabs(text)), Paste: true})
 	return lineOf(in)
 }
 
@@ -146,7 +155,8 @@ func (l Line) View(width int, blockCursor bool) []Span {
 		lookahead = 8 // runes kept in view after the cursor
 	)
 	before, after := l.split()
-	before, after = cells.Printable(before), cells.Printable(after)
+	before = cells.Printable(kvtext.TabsAsSpaces(before))
+	after = cells.Printable(kvtext.TabsAsSpaces(after))
 	in := newInput()
 	in.Width = max(width-reserved, 1)
 	in.TextStyle, in.Cursor.Style = marker(style.Strong), marker(style.BandAccent)

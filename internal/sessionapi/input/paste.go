@@ -1,0 +1,140 @@
+package input
+
+import (
+	"fmt"
+	"strings"
+
+	"conclave/internal/text/phrase"
+	"conclave/repl/lang"
+)
+
+// A paste of several lines is checked before it runs, like a file. After a syntax error nobody can tell what the
+// other lines were meant to be: they may be the body of a procedure, or the WHERE of a DELETE.
+
+// maxListedErrors is the number of errors that a Refusal lists.
+const maxListedErrors = 5
+
+// Refusal says why none of a paste runs.
+type Refusal struct {
+	Errors    []PasteError // the first ones
+	NumErrors int
+
+	// KeepsOpen means that a statement was unfinished before the paste, and still is.
+	KeepsOpen bool
+}
+
+// PasteError is an error in a paste.
+type PasteError struct {
+	Line    int    // in the paste, from 1; less for a line of the statement that was unfinished before it
+	Message string // escaped
+}
+
+// Place returns where e is, such as "line 2".
+func (e PasteError) Place() string {
+	if e.Line < 1 {
+		return "before the paste"
+	}
+	return fmt.Sprint("line ", e.Line)
+}
+
+// Summary returns the sentence that precedes the errors.
+func (r *Refusal) Summary() string {
+	text := "none of the paste was run, because it has " + phrase.Count(r.NumErrors, "error")
+	if r.NumErrors > len(r.Errors) {
+		text += fmt.Sprintf("; the first %d follow", len(r.Errors))
+	}
+	return text
+}
+
+// Advice returns the sentence that follows the errors.
+func (r *Refusal) Advice() string {
+	const advice = "correct the text, and paste it again"
+	if r.KeepsOpen {
+		return advice + ". The statement before it is still open: Ctrl-C discards it"
+	}
+	return advice
+}
+
+func (r *Refusal) add(line int, message string) {
+	r.NumErrors++
+	if len(r.Errors) < maxListedErrors {
+		r.Errors = append(r.Errors, PasteError{line, message})
+	}
+}
+
+// addSyntaxErrors adds the errors among stmts. offset is the number of the lines before the paste.
+func (r *Refusal) addSyntaxErrors(stmts []lang.Statement, offset int) {
+	for _, st := range stmts {
+		if bad, isInvalid := st.Node.(lang.Invalid); isInvalid {
+			// The parser counts the lines since the prompt has opened.
+			line := bad.Err.Pos.Line
+			r.add(line-offset, strings.Replace(bad.Err.Message, fmt.Sprint(" on line ", line), "", 1))
+		}
+	}
+}
+
+// unlessEmpty returns r, or nil if it has no errors.
+func (r *Refusal) unlessEmpty() *Refusal {
+	if r.NumErrors == 0 {
+		return nil
+	}
+	return r
+}
+
+// BeginPaste prepares p for the lines of a paste, and returns why none of them may run, or nil. The first line
+// includes what was typed before the paste. The last line has no line break, and is usually empty. A paste of
+// one line is not checked, and neither is a transcript, whose output does not parse.
+func (p *Prompt) BeginPaste(lines []string) *Refusal {
+	if !p.IsOpen() {
+		p.EndTranscript()
+	}
+	if !hasSeveralLines(lines) {
+		return nil
+	}
+	trial, offset := p.clone(), p.reader.lineNo
+	refusal := &Refusal{KeepsOpen: p.IsOpen()}
+	if held := langHooks.EndBefore(&trial.reader.parser, lines[0]); held != nil {
+		// The open entry ends before the paste, so its errors are not those of the paste.
+		trial.takeEntry()
+	}
+	for _, line := range lines {
+		for _, entry := range trial.Add(line) {
+			refusal.addSyntaxErrors(entry.Stmts, offset)
+		}
+	}
+	if trial.IsOpen() {
+		// The last statement is unfinished, which is no error. Those before it on its lines are complete.
+		held := trial.reader.End().Stmts
+		if bad, isInvalid := held[len(held)-1].Node.(lang.Invalid); !isInvalid || bad.Err.Code != lang.CodeLimit {
+			held = held[:len(held)-1]
+		}
+		refusal.addSyntaxErrors(append(trial.entry.Stmts, held...), offset)
+	}
+	if langHooks.StatusOf(&trial.reader.parser).InTranscript {
+		return nil
+	}
+	return refusal.unlessEmpty()
+}
+
+// hasSeveralLines reports whether more than one of lines is not blank.
+func hasSeveralLines(lines []string) bool {
+	n := 0
+	for _, line := range lines {
+		if strings.TrimSpace(line) != "" {
+			n++
+		}
+	}
+	return n > 1
+}
+
+// CheckLengths refuses a paste that has a line of more than maxLen bytes, and otherwise returns nil.
+func (p *Prompt) CheckLengths(lines []string, maxLen int) *Refusal {
+	refusal := &Refusal{KeepsOpen: p.IsOpen()}
+	for i, line := range lines {
+		if len(line) > maxLen {
+			refusal.add(i+1, fmt.Sprintf("the line is too long, over %d KiB: put the text in a file, and SOURCE it",
+				maxLen>>10))
+		}
+	}
+	return refusal.unlessEmpty()
+}

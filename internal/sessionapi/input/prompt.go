@@ -1,0 +1,133 @@
+package input
+
+import (
+	"slices"
+	"strings"
+
+	"conclave/internal/sql/parse"
+	"conclave/repl/lang"
+)
+
+// Entry is what a user has entered between two main prompts. It is one unit, except after a missing semicolon:
+// then it goes on to the end of the next statement, so that the fix has both.
+type Entry struct {
+	Stmts []lang.Statement // a syntax error is one of type lang.Invalid
+	Text  string           // the lines, joined into one
+
+	// IsClear means that the entry is the prompt's own command `clear`, which is not a statement.
+	IsClear bool
+
+	// HasMultiLineString means that Text has a space where a string had a line break. Text would run as
+	// another statement, so it must stay out of the history.
+	HasMultiLineString bool
+}
+
+// Prompt reads the lines that a user types or pastes, at the plain prompt or on the dashboard.
+type Prompt struct {
+	reader Reader
+	entry  Entry    // the entry that is open, without its Text
+	lines  []string // of that entry
+}
+
+// NewPrompt returns a Prompt before its first line.
+func NewPrompt() *Prompt {
+	return &Prompt{reader: Reader{parser: lang.Parser{Typed: true}}}
+}
+
+// Add takes the next line, and returns the entries that it completes.
+func (p *Prompt) Add(line string) (entries []Entry) {
+	units := p.reader.Add(line)
+	if len(units) > 0 && units[0].Last < p.reader.lineNo {
+		// The line is no part of the entry that was open.
+		p.entry.Stmts = append(p.entry.Stmts, units[0].Stmts...)
+		entries = append(entries, p.takeEntry())
+		units = units[1:]
+	}
+	p.lines = append(p.lines, line)
+	for _, unit := range units {
+		p.entry.Stmts = append(p.entry.Stmts, unit.Stmts...)
+		if p.IsOpen() {
+			p.endSecondStatement()
+		}
+	}
+	if !p.IsOpen() {
+		return append(entries, p.takeEntry())
+	}
+	if langHooks.StatusOf(&p.reader.parser).InString {
+		p.entry.HasMultiLineString = true
+	}
+	return entries
+}
+
+// takeEntry returns the entry that is complete, and starts the next.
+func (p *Prompt) takeEntry() Entry {
+	entry := p.entry
+	entry.Text = lang.OneLine(strings.Join(p.lines, "\n"))
+	entry.IsClear = strings.EqualFold(strings.TrimRight(strings.TrimSpace(entry.Text), "; "), "clear")
+	if entry.IsClear {
+		entry.Stmts = nil
+	}
+	p.entry = Entry{}
+	p.lines = nil
+	return entry
+}
+
+// endSecondStatement ends the SQL that is still open after a missing semicolon, so that the fix has both
+// statements. An UPDATE or DELETE becomes an error that has no fix. SQL that does not parse stays open, because
+// the rest of it, such as the body of a DO, would otherwise run.
+func (p *Prompt) endSecondStatement() {
+	tree, syntaxErr := parse.Parse(lang.OpenSQL(p.Held()), parse.Pos{})
+	if syntaxErr != nil {
+		return
+	}
+	p.entry.Stmts = append(p.entry.Stmts, p.reader.End().Stmts...)
+	if parse.UpdatesOrDeletes(tree) {
+		last := &p.entry.Stmts[len(p.entry.Stmts)-1]
+		err := &lang.Error{Pos: last.Pos, Code: lang.CodeSyntax, Text: tree.Text}
+		err.Message = "the " + lang.Keyword(lang.SQLStatement(tree)) + " that follows has no `;` either"
+		*last = lang.Statement{Pos: last.Pos, Session: last.Session, Node: lang.Invalid{Err: err}}
+	}
+}
+
+// IsOpen reports whether the next line continues an unfinished SQL statement.
+func (p *Prompt) IsOpen() bool { return p.reader.parser.Open() }
+
+// Held returns the lines of the unfinished statement, each with its line break, or "".
+func (p *Prompt) Held() string { return p.reader.Held() }
+
+// Discard drops the entry that is open.
+func (p *Prompt) Discard() {
+	p.reader.parser.Abandon()
+	p.entry = Entry{}
+	p.lines = nil
+}
+
+// NumLines returns the number of lines that p has taken.
+func (p *Prompt) NumLines() int { return p.reader.lineNo }
+
+// CountLine counts a line that has run without p, so that the numbers of the later lines include it.
+func (p *Prompt) CountLine() { p.reader.lineNo++ }
+
+// EndTranscript says that the next line does not belong to a transcript that was pasted earlier. If it does not
+// parse, it is therefore an error, and not output.
+func (p *Prompt) EndTranscript() { p.reader.parser.Typing() }
+
+// Preview returns the statements that lines have, without taking them.
+func (p *Prompt) Preview(lines []string) (stmts []lang.Statement) {
+	reader := &p.clone().reader
+	for unit := range reader.Read(lines) {
+		stmts = append(stmts, unit.Stmts...)
+	}
+	return append(stmts, reader.End().Stmts...)
+}
+
+// clone returns a Prompt that reads the next lines as p would, without any effect on p.
+func (p *Prompt) clone() *Prompt {
+	c := &Prompt{
+		reader: Reader{parser: langHooks.Clone(&p.reader.parser), lineNo: p.reader.lineNo, first: p.reader.first},
+		entry:  p.entry,
+		lines:  slices.Clip(p.lines),
+	}
+	c.entry.Stmts = slices.Clone(p.entry.Stmts)
+	return c
+}

@@ -1,0 +1,22 @@
+package tui
+
+import (
+	"strings"
+	"testing"
+
+	tea "github.com/charmbracelet/bubbletea"
+)
+
+func TestPastedTabStaysInString(t *testing.T) {
+	t.Parallel()
+	for name, keys := range map[string][]string{"prompt": nil, "single keys": {"esc"}, "command line": {"esc", ":"}} {
+		for _, text := range []string{"SELECT\tascii('\t') + 1000; GET a\n", "GET a\n\tSELECT ascii('\t') + 1000; GET a"} {
+			s := newHarness(t, "", 80, 24).press(keys...)
+			s.send(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(text), Paste: true})
+			s.press("enter")
+			if view := s.m.View(); !strings.Contains(view, "1009") {
+				t.Errorf("%s, %q:\n%s", name, text, view)
+			}
+		}
+	}
+}
