@@ -29,11 +29,15 @@ func (m *model) openEditor(text string) {
 	m.singleKeys.killDialog.close()
 	// The letters so far were shortcuts, and not the start of a statement.
 	m.singleKeys.detector.reset()
-	// A text or a diagram would cover the next result.
+	m.closeCoveringOverlays()
+	m.editor.open(text)
+}
+
+// closeCoveringOverlays closes the texts and diagrams, which would cover the next result.
+func (m *model) closeCoveringOverlays() {
 	*m.overlays = slices.DeleteFunc(*m.overlays, func(o screen.Overlay) bool {
 		return o.Kind == screen.Words || o.Kind == screen.TxnDiagram
 	})
-	m.editor.open(text)
 }
 
 // closeCommand closes the command line or the prompt.
@@ -58,6 +62,7 @@ func (c *commandLine) mode() mode {
 // not parse stays open, with the cursor at the error.
 func (c *commandLine) enter() tea.Cmd {
 	m, line := c.m, c.m.ui.Command.Text
+	m.closeCoveringOverlays()
 	if cmd, handled := m.enterScriptInput(line); handled {
 		return cmd
 	}

@@ -31,6 +31,7 @@ func (n pasteNotice) isAbout(line string) bool { return n.notice != "" && n.line
 // prompt with the text as one line.
 func (p *promptLine) handlePaste(text string) tea.Cmd {
 	m := p.m
+	m.closeCoveringOverlays()
 	text, note, err := p.joinPastedSchedule(lineEndings.Replace(text))
 	if err != nil {
 		p.paste = pasteNotice{line: m.ui.Command.Text, notice: err.Error(), isError: true}

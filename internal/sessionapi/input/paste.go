@@ -32,7 +32,7 @@ type PasteError struct {
 // Place returns where e is, such as "line 2".
 func (e PasteError) Place() string {
 	if e.Line < 1 {
-		return "before the paste"
+		return "earlier line"
 	}
 	return fmt.Sprint("line ", e.Line)
 }
