@@ -157,7 +157,7 @@ func runWithNewSessions(o *repl.Options, w *World) int {
 		w.historyPath = terminal.HistoryPath(o.LookupEnv)
 	}
 	w.Complete = repl.Completion(func() *session.Sessions { return w.Sessions }, o.Lessons)
-	w.Profile = colourProfile(o.Colour, o.LookupEnv)
+	w.applyColourFlag(o.Colour, o.LookupEnv)
 	w.finishedLessons = quiz.OpenProgress(o.LookupEnv)
 	return runUntilExit(o, w)
 }
@@ -280,11 +280,12 @@ func Dashboard(s *repl.Screen) error {
 	w := &World{
 		Sessions: s.Sessions, Lessons: s.Lessons, History: s.Terminal.History,
 		Out: s.Out, Terminal: s.Terminal, followsBackground: true,
-		Theme: defaultTheme(s.LookupEnv), Profile: colourProfile(s.Colour, s.LookupEnv),
+		Theme:         defaultTheme(s.LookupEnv),
 		returnsToREPL: true,
 		// Through Running, the REPL restores the terminal on a signal.
 		Running: s.Running,
 	}
+	w.applyColourFlag(s.Colour, s.LookupEnv)
 	w.Complete = repl.Completion(func() *session.Sessions { return w.Sessions }, s.Lessons)
 	w.finishedLessons = quiz.OpenProgress(s.LookupEnv)
 	if s.Lesson != "" {

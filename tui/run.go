@@ -74,6 +74,8 @@ type World struct {
 
 	followsBackground bool   // Theme is a guess, which the terminal's answer replaces
 	startTheme        string // the theme to start with in place of Theme, or ""
+	// keepsAttributes means that the screen uses bold, faint and reverse video even if Profile is NoColour.
+	keepsAttributes bool
 }
 
 // Run shows the dashboard until the user quits. It returns the script's failure if the script is in

@@ -40,10 +40,8 @@ type refreshTick struct{}
 
 // serveDashboard runs the dashboard of a server until the user quits or a signal arrives.
 func serveDashboard(s *repl.Screen) error {
-	w := &World{
-		Theme: defaultTheme(s.LookupEnv), Profile: colourProfile(s.Colour, s.LookupEnv),
-		served: s.Served, followsBackground: true,
-	}
+	w := &World{Theme: defaultTheme(s.LookupEnv), served: s.Served, followsBackground: true}
+	w.applyColourFlag(s.Colour, s.LookupEnv)
 	closeTerminal, err := openTerminal(
 		&repl.Options{Stdin: s.Served.Stdin, Stdout: s.Out, LookupEnv: s.LookupEnv}, w)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"conclave/internal/course/webpage"
 	"conclave/internal/engineapi/hooktype"
+	"conclave/repl"
 	"conclave/repl/terminal"
 	"conclave/tui/style"
 )
@@ -37,6 +38,13 @@ func (w *World) applyThemeFlag(name string, lookup func(string) (string, bool)) 
 	w.followsBackground = name != "plain"
 }
 
+// applyColourFlag sets the colour depth from --color and the environment. NO_COLOR concerns only
+// colour (no-color.org), so only --color never also turns off bold, faint and reverse video.
+func (w *World) applyColourFlag(c repl.Colour, lookup func(string) (string, bool)) {
+	w.Profile = colourProfile(c, lookup)
+	w.keepsAttributes = c != repl.ColourNever
+}
+
 // backgroundMsg is the terminal's answer to queryBackground.
 type backgroundMsg struct{ isLight bool }
 
@@ -60,7 +68,12 @@ func (m *model) chooseTheme(name string) {
 	m.chosenTheme = name
 	isLight := m.world.Theme == "light"
 	theme := cmp.Or(name, m.world.Theme)
-	m.styles = style.Internal(hooktype.Key{}).NewForBackground(theme, m.profile, isLight)
+	themes := style.Internal(hooktype.Key{})
+	if m.profile == style.NoColour && !m.world.keepsAttributes {
+		m.styles = themes.NewForBackground(theme, m.profile, isLight)
+		return
+	}
+	m.styles = themes.NewWithAttributes(theme, m.profile, isLight)
 }
 
 func (m *model) nextTheme() {

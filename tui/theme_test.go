@@ -4,8 +4,12 @@ package tui
 
 import (
 	"bytes"
+	"maps"
 	"os/exec"
+	"regexp"
+	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"conclave/repl/repltest"
@@ -41,6 +45,30 @@ func TestThemeFlagSendsNoQuery(t *testing.T) {
 		if bytes.Contains(s.Wrote(), []byte(backgroundRequest)) {
 			t.Errorf("%s: the terminal was asked for its background", name)
 		}
+	}
+}
+
+func TestDashboardWithoutColourKeepsAttributes(t *testing.T) {
+	t.Parallel()
+	attribute := regexp.MustCompile("\x1b\\[([1-9][0-9;]*)m")
+	for _, test := range []struct {
+		env  func(*exec.Cmd)
+		args []string
+		want string
+	}{
+		// The pty has NO_COLOR.
+		{nil, []string{"dash"}, "1 1;7 2"},
+		{withColour, []string{"dash", "--theme", "plain"}, "1 1;7 2"},
+		{withColour, []string{"dash", "--color", "never"}, ""},
+	} {
+		s := startOnPty(t, test.env, test.args...).Expect("interactive")
+		s.Typed("PUT a 1\r").Expect("committed @2").Signal(syscall.SIGTERM).Ends(128 + int(syscall.SIGTERM))
+		used := map[string]bool{}
+		for _, m := range attribute.FindAllSubmatch(s.Wrote(), -1) {
+			used[string(m[1])] = true
+		}
+		got := strings.Join(slices.Sorted(maps.Keys(used)), " ")
+		checkRule(t, strings.Join(test.args, " "), got, test.want)
 	}
 }
 

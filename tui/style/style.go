@@ -12,7 +12,7 @@ import (
 // Ink is a semantic style: it says what a piece of text means, and a theme says how it looks.
 type Ink uint8
 
-// The styles. Those named Band have a background colour. BandGood must stay last: its value is the
+// The styles. Those named Band have a background colour. BandGood must keep its value: that is the
 // length of Styles.Look, which holds every style before it.
 const (
 	Text   Ink = iota // normal text
@@ -28,15 +28,19 @@ const (
 	BandBad
 	BandAccent
 	BandGood
+	strongGood // Good in bold: the log record that decides a transaction
 	numInks
 )
+
+// StrongGood returns the ink that is Good in bold.
+func (hooks) StrongGood() Ink { return strongGood }
 
 // Profile is the colour depth of a terminal.
 type Profile uint8
 
 // The profiles.
 const (
-	NoColour Profile = iota // no escape sequences: NO_COLOR, or a file
+	NoColour Profile = iota // no escape sequences, as for a file
 	Sixteen                 // the 16 ANSI colours
 	Many                    // 256 colours
 	True                    // 24-bit colour
@@ -73,7 +77,9 @@ type Styles struct {
 	Look  [BandGood]Look
 	Paper Colour          // the background in SVG export; a terminal keeps its own
 	open  [numInks]string // the escape sequence that starts each style
-	good  Look            // the look of BandGood
+	looks [numInks]Look
+	// hasGround is set for the styles that a terminal shows with a background, or in reverse video.
+	hasGround [numInks]bool
 }
 
 // New returns the named theme for a colour profile. An unknown name selects dark.
@@ -82,6 +88,29 @@ func New(name string, profile Profile) *Styles { return newStyles(name, profile,
 // NewForBackground is New for a known background, on which the colours of the large theme depend.
 func (hooks) NewForBackground(name string, profile Profile, isLight bool) *Styles {
 	return newStyles(name, profile, isLight)
+}
+
+// NewWithAttributes is like NewForBackground. But where that has no escape sequences, for lack of
+// colour, it has those of bold, faint and reverse video.
+func (hooks) NewWithAttributes(name string, profile Profile, isLight bool) *Styles {
+	st := newStyles(name, profile, isLight)
+	if profile != NoColour && st.Name != "plain" {
+		return st
+	}
+	// The plain theme has no attributes of its own, and those of dark and light are equal.
+	t := dark()
+	if st.Large {
+		t = large()
+	}
+	// Colour alone sets a success apart from normal text.
+	t.styles[Good] = t.styles[strongGood]
+	r := Sixteen.renderer()
+	for i, s := range t.styles {
+		s = withoutColour(s)
+		st.open[i] = openingOf(s.Renderer(r))
+		st.hasGround[i] = s.GetReverse()
+	}
+	return st
 }
 
 // newStyles is New for a light or a dark background.
@@ -98,24 +127,29 @@ func newStyles(name string, profile Profile, isLight bool) *Styles {
 	}
 	t, r := newTheme(), profile.renderer()
 	st := &Styles{Name: name, Large: name == "large", Paper: colourOf(t.background)}
-	st.good = lookOf(t.styles[BandGood])
 	for i, s := range t.styles {
-		if i < len(st.Look) {
-			st.Look[i] = lookOf(s)
-		}
-		// Style.Render takes microseconds and a frame changes style hundreds of times, so render a
-		// placeholder once and keep the escape sequence before it.
-		st.open[i], _, _ = strings.Cut(resolveForeground(s, profile).Renderer(r).Render("x"), "x")
+		st.looks[i] = lookOf(s)
+		st.open[i] = openingOf(resolveForeground(s, profile).Renderer(r))
+		st.hasGround[i] = st.open[i] != "" && st.looks[i].Back.Hex != ""
 	}
+	copy(st.Look[:], st.looks[:])
 	return st
+}
+
+// openingOf returns the escape sequence that starts text in a style. Style.Render takes microseconds
+// and a frame changes style hundreds of times, so it is called only once, for a placeholder.
+func openingOf(s lipgloss.Style) string {
+	opening, _, _ := strings.Cut(s.Render("x"), "x")
+	return opening
 }
 
 // LookOf returns the attributes of a style, for SVG export.
 func (st *Styles) LookOf(i Ink) Look {
-	if i == BandGood {
-		return st.good
+	// A program may have changed Look.
+	if int(i) < len(st.Look) {
+		return st.Look[i]
 	}
-	return st.Look[i]
+	return st.looks[i]
 }
 
 // Open returns the escape sequence that starts text in style i. It is empty if none is needed.
@@ -124,6 +158,6 @@ func (st *Styles) Open(i Ink) string { return st.open[i] }
 // Close is the escape sequence that ends text started with Open.
 const Close = "\x1b[" + termenv.ResetSeq + "m"
 
-// Ground reports whether style i has a background colour, which makes its spaces visible. No style
-// has one without colour, where Open is empty.
-func (st *Styles) Ground(i Ink) bool { return st.open[i] != "" && st.LookOf(i).Back.Hex != "" }
+// Ground reports whether style i has a background, which makes its spaces visible. No style has one
+// where Open is empty.
+func (st *Styles) Ground(i Ink) bool { return st.hasGround[i] }

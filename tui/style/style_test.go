@@ -96,6 +96,27 @@ func TestEscapeSequences(t *testing.T) {
 	}
 }
 
+func isBand(i Ink) bool { return BandDoubt <= i && i <= BandGood }
+
+func TestAttributesWithoutColour(t *testing.T) {
+	const bold, faint, band = "\x1b[1m", "\x1b[2m", "\x1b[1;7m"
+	want := [numInks]string{
+		Dim: faint, Line: faint, Strong: bold, Good: bold, Doubt: bold, Bad: bold, Accent: bold, Speech: bold,
+		BandDoubt: band, BandBad: band, BandAccent: band, BandGood: band, strongGood: bold,
+	}
+	for name, profile := range map[string]Profile{"dark": NoColour, "light": NoColour, "plain": True} {
+		st := hooks{}.NewWithAttributes(name, profile, false)
+		for i := range numInks {
+			if st.Open(i) != want[i] || st.Ground(i) != isBand(i) {
+				t.Errorf("%s, style %d: got %q and ground %t, want %q", name, i, st.Open(i), st.Ground(i), want[i])
+			}
+		}
+	}
+	if st := (hooks{}).NewWithAttributes("dark", Many, false); *st != *New("dark", Many) {
+		t.Error("a theme with colours has changed")
+	}
+}
+
 func TestNextCycles(t *testing.T) {
 	name := Themes[0]
 	for range Themes {
@@ -122,7 +143,7 @@ func TestStylesKeepTheirMeaningAtEveryDepth(t *testing.T) {
 				isGrey := i == Line || (i == Dim && name != "large")
 				isFaint := hasColour && profile == Sixteen && isGrey
 				hasOwnColour := hasColour && i >= Good && i != Speech
-				check("only bands have a background", st.Ground(i) == (hasColour && i >= BandDoubt))
+				check("only bands have a background", st.Ground(i) == (hasColour && isBand(i)))
 				check("there are no escape sequences without colour", hasColour || st.Open(i) == "")
 				check("only the greys of 16 colours are faint",
 					(st.Open(i) == "\x1b[2m") == isFaint)

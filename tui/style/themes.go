@@ -54,6 +54,13 @@ func resolveForeground(s lipgloss.Style, p Profile) lipgloss.Style {
 	return s
 }
 
+// withoutColour returns the attributes that stand for a theme's style where there is no colour: a
+// grey becomes faint, and a band becomes reverse video.
+func withoutColour(s lipgloss.Style) lipgloss.Style {
+	look := lookOf(s)
+	return lipgloss.NewStyle().Bold(look.Bold).Faint(look.Fore.Few == faint).Reverse(look.Back.Hex != "")
+}
+
 func dark() theme {
 	black := colour("#12161d", 233, 0)
 	return theme{background: black, styles: [numInks]lipgloss.Style{
@@ -70,6 +77,7 @@ func dark() theme {
 		BandBad:    band(colour("#ff7d76", 210, 9), black),
 		BandAccent: band(colour("#6fc3ff", 117, 14), black),
 		BandGood:   band(colour("#79d6a0", 115, 2), black),
+		strongGood: fg("#79d6a0", 115, 2).Bold(true),
 	}}
 }
 
@@ -90,6 +98,7 @@ func light() theme {
 		BandBad:    band(colour("#c4232f", 160, 1), white),
 		BandAccent: band(colour("#0a63c9", 26, 4), white),
 		BandGood:   band(colour("#18793a", 28, 2), white),
+		strongGood: fg("#18793a", 28, 2).Bold(true),
 	}}
 }
 

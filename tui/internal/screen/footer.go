@@ -73,7 +73,7 @@ func drawHints(a canvas.Area, hints []Hint) {
 func (p *painter) drawInput(a canvas.Area, label string, in Input) int {
 	x := a.PutIn(edgeWidth, 0, a.W/2, label, style.Accent)
 	line := widget.Line{Text: in.Text, Cursor: in.Cursor}
-	// A theme without colours has no backgrounds.
+	// A screen without escape sequences has no backgrounds.
 	cursorHasBackground := p.st.Ground(style.BandAccent)
 	return spans(line.View(a.W-x, cursorHasBackground)).put(a, x, 0)
 }
