@@ -27,6 +27,19 @@ type Chart struct {
 	Events        []Event // by Seq
 	Doubts        []Doubt
 	Notes         []string // sentences that say what the events leave out
+
+	// decisionLSNs has, by node, the LSN of the record whose durability is the commit point, if there is one.
+	decisionLSNs map[string]uint64
+}
+
+// DecidingRecord returns, by node, the LSN of the log record for which Merge has the chart's commit point. On a
+// replicated range, each replica that has appended the entry has one. It returns nil if Merge has no commit point.
+func (c *Chart) DecidingRecord(a *why.Account) map[string]uint64 {
+	isShown := func(e Event) bool { return e.Kind == CommitPoint && c.needsCommitPoint(e.From, a) }
+	if !slices.ContainsFunc(c.Events, isShown) {
+		return nil
+	}
+	return c.decisionLSNs
 }
 
 // OfDiagram returns the chart that a *diagram.Diagram shows. Package diagram sets this variable when it is initialized,
@@ -46,6 +59,9 @@ func Of(trace []engine.TraceView, nodes []string, txn uint64, name func(txn uint
 	}
 	c.Participants = participantNodes(col.model)
 	c.Doubts = col.doubts()
+	if commit := col.model.CommitPoint(); commit != nil {
+		c.decisionLSNs = commit.LSNOn
+	}
 	others := c.addNodes(nodes, nodesOf(c.Events, c.Participants...))
 	c.addNotes(col, others)
 	return c

@@ -169,6 +169,7 @@ func (col *collector) findRepeats() (isRepeat map[uint64]bool) {
 	isRepeat = map[uint64]bool{}
 	changes, restarts := map[string]int{}, map[string]int{}
 	seen := map[repeatKey]bool{}
+	rejectedSends := col.rejectedSends()
 	for _, e := range col.events {
 		source := col.sources[e.Origin]
 		switch {
@@ -191,6 +192,13 @@ func (col *collector) findRepeats() (isRepeat map[uint64]bool) {
 			key := repeatKey{typ: source.Event, content: source.Content(), from: e.From, changes: changes[e.From]}
 			isRepeat[e.Origin] = seen[key] && !col.isCited(e.Origin, e.EndSeq)
 			seen[key] = true
+		case source.EventKind() == engine.TraceNotLeader:
+			key := repeatKey{typ: source.Event, content: source.Payload.Group, from: e.From}
+			// A request that is drawn keeps its rejection.
+			isRepeatedRequest, isInChart := isRepeat[rejectedSends[e.Origin]]
+			isRequestDrawn := isInChart && !isRepeatedRequest
+			isRepeat[e.Origin] = seen[key] && !isRequestDrawn && !col.isCited(e.Origin)
+			seen[key] = true
 		case e.IsNetworkChange():
 			clear(seen)
 		case e.Kind == Restart:
@@ -204,4 +212,15 @@ func (col *collector) findRepeats() (isRepeat map[uint64]bool) {
 		}
 	}
 	return isRepeat
+}
+
+// rejectedSends maps the Seq of each NOT_LEADER event to that of the send of the request which it rejects.
+func (col *collector) rejectedSends() map[uint64]uint64 {
+	sends := map[uint64]uint64{}
+	for _, m := range col.model.Messages {
+		if m.NotLeader != nil {
+			sends[m.NotLeader.Seq] = m.Sent.Seq
+		}
+	}
+	return sends
 }

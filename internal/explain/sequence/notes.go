@@ -1,12 +1,14 @@
 package sequence
 
 import (
+	"slices"
 	"strings"
 	"time"
 
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/explain/timeaxis"
+	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol/timestamp"
 	"conclave/repl/lang"
 )
@@ -33,7 +35,7 @@ func (col *collector) onNote(v *engine.TraceView) {
 		col.mark(v, Note, Undecided, "lock lease expired")
 	case engine.TraceTimeout:
 		if v.Node == col.model.Coordinator.Node { // the next inquiry already shows an inquiry's timeout
-			col.mark(v, Note, Failure, "timeout: "+detail, "timeout")
+			col.mark(v, Note, Failure, "timeout: "+col.timeoutCause(v), "timeout")
 		}
 	case engine.TraceWounded:
 		col.mark(v, Note, Neutral, "wounded at "+lang.Escape(v.Key())+", by "+col.name(v.Payload.Other), "wounded")
@@ -44,6 +46,22 @@ func (col *collector) onNote(v *engine.TraceView) {
 	default:
 		col.onClockEvent(v)
 	}
+}
+
+// timeoutCause says why the coordinator has had no reply. The trace names the node to which it has sent the request.
+// That misleads if the node has only rejected the request for lack of a leader, or is the coordinator's own.
+func (col *collector) timeoutCause(v *engine.TraceView) string {
+	// Of a node's several ranges, the one that was asked first times out first.
+	requests := col.model.Unanswered(v.Seq)
+	i := slices.IndexFunc(requests, func(m *txntrace.Message) bool { return m.To.Node == v.Payload.Node })
+	switch {
+	case i < 0, requests[i].To.Range == "":
+	case col.model.IsLeaderless(requests[i], v.Seq):
+		return requests[i].To.Range + " has no leader"
+	case v.Payload.Node == v.Node:
+		return requests[i].To.Range + " did not reply"
+	}
+	return lang.Escape(v.Detail)
 }
 
 // maxAxes limits the time axes below a chart. An axis is a line of text that draws the timestamps of an event.

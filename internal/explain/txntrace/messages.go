@@ -19,6 +19,7 @@ type Message struct {
 	Delivered *Event
 	Duplicate *Event
 	Failure   *Event // it was lost or refused, or its receiver crashed first
+	NotLeader *Event // its receiver rejected it, because that replica was not the leader
 	delay     *Fault // the DELAY of its link
 	late      *Event // the failure that the delay amounts to; see failureBefore
 

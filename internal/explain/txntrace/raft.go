@@ -105,6 +105,21 @@ func (t *Txn) causeOfElection(old string, noOp *engine.TraceView) *Fault {
 	})
 }
 
+// IsLeaderless reports whether a request has found its range without a leader, up to a sequence number: a replica
+// has rejected the last transmission that has ended, and none has won an election since.
+func (t *Txn) IsLeaderless(request *Message, until uint64) bool {
+	for request != nil && !request.Delivered.isBetween(0, until) && !request.Failure.isBetween(0, until) {
+		request = request.Previous
+	}
+	if request == nil || request.NotLeader == nil {
+		return false
+	}
+	return !slices.ContainsFunc(t.Trace, func(v engine.TraceView) bool {
+		isElection := v.EventKind() == engine.TraceElected && v.Payload.Group == request.To.Range
+		return isElection && request.NotLeader.Seq < v.Seq && v.Seq < until
+	})
+}
+
 // ElectionDelays returns the DELAYs between the running replicas of the undecided voters that have a quorum, and have
 // yet to replace a crashed leader.
 func (t *Txn) ElectionDelays() (delays []*Event) {

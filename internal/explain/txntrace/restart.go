@@ -108,3 +108,23 @@ func (t *Txn) finding() Finding {
 	}
 	return NoDecisionAborts
 }
+
+// PresumesAbort reports whether the coordinator has restarted without a decision in its log, and counts the
+// transaction as aborted without logging that.
+func (t *Txn) PresumesAbort() bool {
+	crash := t.Coordinator.Crash
+	if crash == nil || crash.Restart == nil {
+		return false
+	}
+	return crash.Restart.Finding == NoDecisionAborts && t.loggedDecision() == nil
+}
+
+// HasLeftDecisionToOthers reports whether the coordinator has crashed undecided, under a protocol in which
+// others then decide: the anchor, or a backup coordinator.
+func (t *Txn) HasLeftDecisionToOthers() bool {
+	c := &t.Coordinator
+	if c.Crash == nil || !t.HasAskedForVotes() || t.coordinatorDecidesAlone() {
+		return false
+	}
+	return t.loggedDecision() == nil && !c.Abort.isBetween(0, c.Crash.Event.Seq)
+}

@@ -357,6 +357,10 @@ func (t *Txn) readNodeEvent(e *Event) {
 		n.locks = max(n.locks-1, 0)
 	case engine.TraceLeaseExpired:
 		t.loseLocks(e.Node, e)
+	case engine.TraceNotLeader:
+		if request := n.lastInput; request != nil && request.Type == EventDelivery {
+			request.Msg.NotLeader = e
+		}
 	case engine.TraceBlocked:
 		for _, p := range t.ParticipantsOn(e.Node) {
 			if p.IsInDoubt() && p.Blocked == nil {
