@@ -43,6 +43,10 @@ func (hooks) SagaExpiry(s *Sessions, v SagaView) (isOverdue, isDisabled bool) {
 	return s.jobs.Expiry(v)
 }
 
+// SagaActions returns the writes of each of a saga's steps, and then those of its step in flight.
+// They are nil for a step that another process has run.
+func (hooks) SagaActions(s *Sessions, v SagaView) []lang.Writes { return s.jobs.Actions(v) }
+
 // Services returns the services, sorted by name.
 func (s *Sessions) Services() (views []ServiceView) { return s.jobs.Services() }
 

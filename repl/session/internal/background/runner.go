@@ -70,6 +70,7 @@ type Runner struct {
 	liveNodes int               // the number of live nodes at the last check
 
 	sagas     map[string]saga.Record // the latest record that a client has seen, by saga name
+	actions   map[string]stepActions // by saga name
 	endings   map[string]sagaEnding  // by saga name
 	deadlines deadlines
 	frozenAt  int64       // the time of FreezeDeadlines, or engine.Never
@@ -86,6 +87,7 @@ func NewRunner(store backend.Store, cluster *engine.Cluster, catalog *sql.Catalo
 	return &Runner{
 		store: store, cluster: cluster, catalog: catalog, frozenAt: engine.Never,
 		sagas: map[string]saga.Record{}, endings: map[string]sagaEnding{},
+		actions: map[string]stepActions{},
 	}
 }
 

@@ -92,7 +92,9 @@ func (r *Runner) newSagaCall(c *stmt.Client, st lang.Stmt) (*saga.Call, *result.
 			return nil, errs.New(errcode.Limit, "the saga keeps its own state in %s.", lang.Quote(key)).
 				Advise("Write another key.")
 		}
-		return c.Saga.Do(st), nil
+		call := c.Saga.Do(st)
+		r.rememberAction(call, st.Writes)
+		return call, nil
 	case lang.SagaEnd:
 		return c.Saga.End(), nil
 	}
@@ -110,6 +112,10 @@ func (r *Runner) takeSaga(c *stmt.Client, st lang.Saga) (call *saga.Call, _ *res
 			Advise("Leave out TIMEOUT, or run without --store.")
 	default:
 		call = saga.Take(st.Name, c.Name)
+	}
+	// A saga that begins anew has none of its earlier steps.
+	if r.sagas[st.Name].State.Over() {
+		delete(r.actions, st.Name)
 	}
 	c.Saga = call.Handle
 	return call, nil
