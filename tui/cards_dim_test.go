@@ -32,21 +32,44 @@ func (s *harness) wantInk(pattern string, ink style.Ink, want bool) *harness {
 	return s
 }
 
-func TestEndedRecordsAreDimBesideAPendingCommit(t *testing.T) {
-	t.Parallel()
-	const ended, pending = `[●○·] [A-Z]+ +T[12]\b`, `● (PREPARED|COMMIT) +T3\b`
-	for _, theme := range []string{"dark", "light"} {
-		s := newHarness(t, "", 120, 50)
-		s.m.styles = style.New(theme, style.True)
-		s.enter("MSET kim 1 zoe 1", "VOTE n3 NO", "BEGIN; PUT kim 2; PUT zoe 2; COMMIT")
-		s.wantInk(ended, style.Dim, false)
+// useTheme switches to a theme, as on a terminal with colours.
+func (s *harness) useTheme(name string) *harness {
+	s.m.profile = style.True
+	s.m.chooseTheme(name)
+	// The frames of an animation would only take time.
+	s.m.profile = style.NoColour
+	return s
+}
 
-		s.enter("BREAK decision.logged", "BEGIN; PUT kim 3; PUT zoe 3; COMMIT")
-		s.wantInk(ended, style.Dim, true).wantInk(pending, style.Dim, false)
-		for _, node := range []string{"n1", "n2", "n3"} {
-			s.enter("KILL "+node).wantInk(ended, style.Dim, true).wantInk(pending, style.Dim, false)
+func recordsOf(txns string) string { return `[●○·] [A-Z]+ +T[` + txns + `]\b` }
+
+func TestRecordsOfEarlierTransactionsAreDim(t *testing.T) {
+	t.Parallel()
+	for _, theme := range []string{"dark", "plain"} {
+		s := newHarness(t, "", 120, 50).withoutScenes().useTheme(theme)
+		want := func(dim, bright string) {
+			t.Helper()
+			s.wantInk(recordsOf(dim), style.Dim, true).wantInk(recordsOf(bright), style.Dim, false)
 		}
-		s.enter("BREAK CLEAR", "RECOVER ALL", "RUN").wantInk(ended, style.Dim, false)
-		s.enter("KILL n2").wantInk(ended, style.Dim, false)
+		// Only the last statement of a line is the latest.
+		s.enter("MSET kim 1 zoe 1; MSET kim 2 zoe 2")
+		want("1", "2")
+		s.enter("BREAK votes.in", "BEGIN; PUT kim 3; PUT zoe 3; COMMIT")
+		want("12", "3")
+		for _, node := range []string{"n1", "n2", "n3"} {
+			s.enter("KILL " + node)
+			want("12", "3")
+		}
+		s.enter("BREAK CLEAR", "RECOVER ALL", "RUN")
+		want("12", "3")
+		s.enter("DIAGRAM T1")
+		want("23", "1")
 	}
+}
+
+func TestAllRecordsOfTheLatestStatementAreBright(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 120, 60).withoutScenes().useTheme("dark")
+	s.enter("SAGA s", "DO PUT zoe 1 UNDO PUT zoe 0", "DO PUT zoe 2 UNDO PUT zoe 1", "SAGA CANCEL")
+	s.wantInk(recordsOf("123"), style.Dim, true).wantInk(recordsOf("4-9"), style.Dim, false)
 }

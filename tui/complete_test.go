@@ -82,6 +82,9 @@ func (o *omissionTally) playLecture(s *harness, seed int) {
 func (o *omissionTally) check(s *harness, before lectureMark, seed int, lines []string) {
 	screen := s.screen()
 	omissions := s.omissions(screen, before)
+	for _, fault := range s.decidingMarkFaults(screen) {
+		s.t.Errorf("%s, in lecture %d:\n%s\n%s", fault, seed, strings.Join(lines, " ⏎ "), screen)
+	}
 	o.numScreens++
 	if len(omissions) == 0 {
 		o.numPassed++

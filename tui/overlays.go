@@ -92,10 +92,9 @@ func (m *model) openNode(name string) {
 		o = screen.Overlay{Kind: screen.KeyHistory, Title: "keys of " + name + "   enter: log"}
 		o.Keys, hidden = m.driver.Keys(name)
 	} else {
-		o = screen.Overlay{
-			Kind: screen.NodeLog, Title: "log of " + name + "   enter: keys", Scroll: screen.Bottom,
-		}
-		o.Records, hidden = m.driver.Log(name)
+		var records []scene.Record
+		records, hidden = m.driver.Log(name)
+		o = screen.LogOverlay("log of "+name+"   enter: keys", name, records)
 	}
 	if hidden > 0 {
 		o.Title += fmt.Sprintf("   (%d more not shown)", hidden)

@@ -250,7 +250,7 @@ func TestScreensOfFaults(t *testing.T) {
 		},
 		{
 			"BEGIN ON n2; MSET bob 1 zoe 2; KILL n2 AT decision.sent.first; COMMIT\nCORRUPT n2 1; RECOVER n2; ADVANCE 5s",
-			"decided: abort|! PARTIAL COMMIT",
+			"presumes abort|! PARTIAL COMMIT",
 			"commit point",
 		},
 		{"AUTO OFF\n" + commit + "\nSTEP 2\nKILL n1", "✗ crash|YES, lost", ""},
@@ -335,7 +335,7 @@ func TestScreensOfFaults(t *testing.T) {
 		{"PUT bob 1\nT1: BEGIN", "T1 open", "T2 open"},
 		{
 			"CLUSTER REPLICAS 3\nBEGIN ON n2; MSET bob 1 zoe 2; BREAK decision.logged; COMMIT",
-			"phase│ T1 committed|bob=1 committed|COMMIT T1 @2 r1",
+			"phase│ T1 committed|bob=1 committed|COMMIT T1 r1 @2",
 			"",
 		},
 		{

@@ -25,7 +25,7 @@ const txnName = `(?:txn )?T\d+(?: of ?\w*)?`
 var (
 	phaseRow = regexp.MustCompile(`^(` + txnName +
 		`) (?:\w+ ){0,3}?(?:(coordinator|participant|replica), )?((?:` +
-		`counting|voted|decided|chose|has|votes|open|on disk|disk|[A-Z]{3}|no record|pre|commit|abort|outcome|unknown|not |done|only|active|waits|heuristic|half|` +
+		`counting|voted|decided|chose|presumes|learned|has|votes|open|on disk|disk|[A-Z]{3}|no record|pre|commit|abort|outcome|unknown|not |done|only|active|waits|heuristic|half|` +
 		`logs|asks|validating|one phase|no protocol|deciding|primary|secondary|buffered).*)`)
 	keyRow           = regexp.MustCompile(`^([a-z]{3}|[A-Z])=(.*)`)
 	lockRow          = regexp.MustCompile(`^([A-Za-z, ]+?)(?: \+(\d+))?(?: \(?([SX]|read)(?:-locked|\))| (held))? by (T\d+(?:, T\d+)*)(?: \+(\d+))?(.*)`)
@@ -78,7 +78,7 @@ func readCard(screen, node string) (card cardReading, ok bool) {
 			part = next
 			card.starts[part] = y
 		}
-		if text := strings.Trim(row, "│║┊╱▸ "); text != "" {
+		if text := strings.Trim(row, "│║┊╱▸◆ "); text != "" {
 			card.parts[part] = append(card.parts[part], text)
 		}
 	}
@@ -352,6 +352,8 @@ var statesOfWords = [][2]string{
 	{"prewritten", "PREPARED"},
 	{"decided: commit", "COMMITTED"},
 	{"decided: abort", "ABORTED"},
+	{"presumes abort", "ABORTED"},
+	{"learned: abort", "ABORTED"},
 	{"commits", "COMMITTED"},
 	{"aborts", "ABORTED"},
 	{"chose commit", "COMMITTED"},
@@ -364,7 +366,7 @@ var statesOfWords = [][2]string{
 }
 
 var coordinatorWords = regexp.MustCompile(
-	`^(decided|chose|commits|aborts|counting|votes|precommit\b)`)
+	`^(decided|chose|presumes|learned|commits|aborts|counting|votes|precommit\b)`)
 
 // checkPhases checks the phases in the subject. It also checks that the card lists no other
 // transaction that has finished, and all that the node coordinates or is in doubt about, unless a

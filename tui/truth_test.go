@@ -195,6 +195,7 @@ func (s *harness) checkPictures(where string) {
 		hasEveryStep := size != truthSizes[0]
 		screen := s.screen()
 		report("labels", screen, s.labelFaults(screen)...)
+		report("deciding record", screen, s.decidingMarkFaults(screen)...)
 		// The reader of cards knows only short keys and values.
 		if scene.Script.All == 0 {
 			report("cards", screen, s.cardContentFaults(screen, subject)...)

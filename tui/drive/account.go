@@ -158,6 +158,9 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	// about.
 	s.Step.IsEnding = alarm != nil && hasRunToEnd && isUncaptionedFocus
 	s.Step.Diagram = b.diagram(a.Txn)
+	if s.Step.Diagram != nil {
+		detail.FactsOf(&s.Step).DecidingLSN = sequence.OfDiagram(s.Step.Diagram).DecidingRecord(a)
+	}
 	if !b.accountReplacesCaption {
 		return
 	}

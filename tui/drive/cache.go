@@ -39,6 +39,7 @@ type derivedData struct {
 	accountNotes  memo[uint64, []sequence.Event]    // a note for each step of the account
 	elections     memo[string, []*diagram.Diagram]  // by range
 	victims       memo[uint64, []*engine.TraceView] // by the Seq from which they were sought
+	txnsSince     memo[uint64, map[uint64]bool]     // those with an event, by the Seq from which they were sought
 	stepTimelines memo[uint64, *timeline.Timeline]  // those that appear by themselves
 	// requestedTimelines are those that the user has asked for, which reach further back.
 	requestedTimelines memo[uint64, *timeline.Timeline]

@@ -29,7 +29,7 @@ func (b *sceneBuilder) addCardDetails(s *scene.Scene) {
 	if anchor := b.subject.Anchor; anchor != nil {
 		facts.AnchorRange = anchor.Range
 	}
-	facts.IsUnfinished, facts.HasPendingCommit = b.unfinishedTxns()
+	facts.IsCurrent = b.currentTxns()
 	s.Step.Cards = map[string]detail.Card{}
 	for i := range b.summaries {
 		summary := &b.summaries[i]

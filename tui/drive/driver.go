@@ -194,6 +194,10 @@ func (d *Driver) execute(st lang.Statement, kind stmtKind) {
 			d.warnings = warningLog{}
 		}
 		d.maybeBeginStep()
+		// RUN is executed only after its events have been stepped through.
+		if !isA[lang.Run](st.Node) {
+			d.latestStmtStart = d.nextSeq()
+		}
 	}
 	// The script has moved on from any commit that the user has typed.
 	if kind == scriptStmt {

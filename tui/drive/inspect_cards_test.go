@@ -391,7 +391,7 @@ func (k *cardInspection) wantRecord(r engine.RecordView) scene.Record {
 	// The writes come first, because a card may cut the end.
 	if k.c.Replicas() > 1 {
 		position := onlyIf(p.Index != 0, fmt.Sprintf("term %d #%d", p.Term, p.Index))
-		if text == "" || data != "" || ranges != "" {
+		if text == "" || data != "" {
 			text = joined("; ", text, joined(" ", r.Range, position))
 		} else {
 			text = joined("; ", joined(" ", r.Range, text), position)

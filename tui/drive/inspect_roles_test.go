@@ -90,7 +90,14 @@ func (k *cardInspection) checkRoles() {
 // wantCoordinator returns the row of a coordinator, and its state for the first row of the card.
 func (k *cardInspection) wantCoordinator(p engine.TxnRoleView) (role scene.Role, state string) {
 	count, missing := fmt.Sprintf("%d/%d", p.Yes, p.All), strings.Join(p.Missing, ", ")
-	waits := onlyIf(missing != "", "waits for "+missing)
+	// A request that is queued on the coordinator's own node waits for transactions.
+	awaited := mapped(p.Missing, func(node string) string {
+		queued := find(k.node.Parts, func(other engine.TxnRoleView) bool {
+			return other.Txn == p.Txn && other.Phase == view.PhaseWaiting && node == k.node.Node
+		})
+		return cmp.Or(strings.Join(mapped(slices.Sorted(slices.Values(queued.Holders)), k.name), ", "), node)
+	})
+	waits := onlyIf(missing != "", "waits for "+strings.Join(awaited, ", "))
 	txn := k.unfinished(p.Txn)
 	readsLatest := (txn.Mode == "locking" || txn.Isolation == engine.ReadCommitted.String()) &&
 		p.Snapshot >= txn.StartTS

@@ -136,6 +136,10 @@ func (b *sceneBuilder) phases(summary *nodeSummary) (phases []detail.RolePhase) 
 		p := detail.RolePhase{Role: role, State: state, Tone: detail.StateTones[state]}
 		p.HasVoted = role == detail.Participant && s.hasVoted(node)
 		p.IsPrimary = role == detail.Participant && s.isPrimaryOn(node)
+		if role == detail.Coordinator && state == detail.StateAborted {
+			p.IsPresumed = s.PresumesAbort()
+			p.IsLearned = s.HasLeftDecisionToOthers()
+		}
 		hasWholeTrace := s.HasBegun
 		wroteNothing := state == detail.StateCommitted && hasWholeTrace && len(s.Records) == 0
 		if wroteNothing || role == detail.OnDisk {

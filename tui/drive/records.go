@@ -81,10 +81,12 @@ func (b *sceneBuilder) record(v *engine.RecordView) scene.Record {
 	switch {
 	case b.c.Replicas() == 1, v.Range == "":
 	// Only a replicated record shows its range and its place in the Raft log.
-	case writesAndReads != "", view.Items(p.Ranges) != nil:
-		// A semicolon sets the range apart from a list of writes or of participants.
+	case writesAndReads != "":
+		// A semicolon sets the range apart from a list of writes.
 		text += "; " + v.Range + describePosition(" ", &p)
 	case text != "":
+		// A card may cut the end. Without its range, the COMMIT in a follower's log would read as the
+		// decision of the range that the node leads.
 		text = joinWords(v.Range, text) + describePosition("; ", &p)
 	default:
 		text = v.Range + describePosition(" ", &p)

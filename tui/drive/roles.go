@@ -63,7 +63,7 @@ func (b *sceneBuilder) addRoles(n *scene.Node, summary *nodeSummary) {
 	numPreparedByTxn := map[uint64]int{}
 	for _, p := range summary.Parts {
 		if p.Coordinator {
-			roles = append(roles, b.coordinatorRole(&p))
+			roles = append(roles, b.coordinatorRole(&p, summary))
 		} else if !onlyHoldsOrAwaitsLocks(&p, summary) {
 			role := b.participantRole(&p, summary)
 			if p.Phase == view.PhasePrepared {
@@ -153,7 +153,7 @@ func (b *sceneBuilder) rankOfRole(r scene.Role, summary *nodeSummary) int {
 	return working
 }
 
-func (b *sceneBuilder) coordinatorRole(p *engine.TxnRoleView) scene.Role {
+func (b *sceneBuilder) coordinatorRole(p *engine.TxnRoleView, summary *nodeSummary) scene.Role {
 	phase := coordinatorPhases[p.Phase]
 	r := scene.Role{
 		Txn: p.Txn, Part: detail.Coordinator,
@@ -172,11 +172,11 @@ func (b *sceneBuilder) coordinatorRole(p *engine.TxnRoleView) scene.Role {
 	case view.PhaseVoting:
 		r.IsVoting = true
 		r.Phase = fmt.Sprintf("votes %d/%d", p.Yes, p.All)
-		r.Detail = waitsFor(p.Missing)
+		r.Detail = b.describeAwaited(p, summary)
 	case view.PhasePrecommitting:
-		r.Phase, r.Detail = fmt.Sprintf("precommit acks %d/%d", p.Yes, p.All), waitsFor(p.Missing)
+		r.Phase, r.Detail = fmt.Sprintf("precommit acks %d/%d", p.Yes, p.All), b.describeAwaited(p, summary)
 	case view.PhaseOnePhase, view.PhaseValidating:
-		r.Detail = waitsFor(p.Missing)
+		r.Detail = b.describeAwaited(p, summary)
 	case view.PhaseNotifyingAbort:
 		// Yes includes the participants that have voted no, which send no ACK.
 		r.Detail = "needs " + phrase.Count(p.All-p.Yes, "ACK")
@@ -222,11 +222,24 @@ func (b *sceneBuilder) formatBufferedWrites(p *engine.TxnRoleView) string {
 	return strings.Join(text, " ")
 }
 
-func waitsFor(nodes []string) string {
-	if len(nodes) == 0 {
+// describeAwaited names the nodes whose replies a coordinator lacks, or returns "". If its request
+// waits for a lock on its own node, the transactions that block it take the place of that node.
+func (b *sceneBuilder) describeAwaited(coordinator *engine.TxnRoleView, summary *nodeSummary) string {
+	var blockers []uint64
+	for _, p := range summary.Parts {
+		if p.Txn == coordinator.Txn && p.Phase == view.PhaseWaiting {
+			blockers = append(blockers, p.Holders...)
+		}
+	}
+	slices.Sort(blockers)
+	awaited := slices.Clone(coordinator.Missing)
+	if i := slices.Index(awaited, summary.Node); i >= 0 && len(blockers) > 0 {
+		awaited = slices.Replace(awaited, i, i+1, b.names(slices.Compact(blockers))...)
+	}
+	if len(awaited) == 0 {
 		return ""
 	}
-	return "waits for " + strings.Join(nodes, ", ")
+	return "waits for " + strings.Join(awaited, ", ")
 }
 
 func (b *sceneBuilder) participantRole(p *engine.TxnRoleView, summary *nodeSummary) scene.Role {

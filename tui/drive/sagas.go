@@ -90,11 +90,18 @@ func (b *sceneBuilder) addSagaView(s *scene.Scene) {
 		Tone: status.Tone(), Current: max(v.Standing-1, 0),
 	}
 	steps := sagaSteps(v)
+	for i, action := range sessionhook.Sessions.SagaActions(b.driver.sess, v.SagaView) {
+		steps[i].action = action
+	}
 	// The saga's record has only the steps that committed.
 	last := b.driver.lastStatementOn(v)
 	if do, isStep := last.Stmt.(lang.Do); isStep && last.Error != nil && v.hasGivenUp() {
-		key := do.Writes.Keys()[0]
-		steps = append(steps, sagaStep{key: key, state: "failed", status: detail.Failed})
+		// The further sentences of the error are about the whole saga.
+		failure, _, _ := strings.Cut(last.Error.Message, ". ")
+		steps = append(steps, sagaStep{
+			key: do.Writes.Keys()[0], action: do.Writes, failure: failure,
+			state: "failed", status: detail.Failed,
+		})
 	}
 	if len(steps) > len(v.Steps) {
 		// The additional step is running, or has failed.
@@ -112,6 +119,9 @@ func (b *sceneBuilder) addSagaView(s *scene.Scene) {
 			Tone: step.status.Tone(),
 		})
 		facts.SagaStatus = append(facts.SagaStatus, step.status)
+		facts.SagaTexts = append(facts.SagaTexts, detail.SagaStepText{
+			Action: sanitize(step.action.String()), Failure: sanitize(step.failure),
+		})
 	}
 }
 
@@ -228,6 +238,8 @@ var sagaStatus = map[saga.State]detail.Status{
 // reports.
 type sagaStep struct {
 	key, compensation string
+	action            lang.Writes // nil if it is not known
+	failure           string      // why it has failed, or ""
 	state             saga.State
 	status            detail.Status
 }

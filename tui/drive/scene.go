@@ -64,7 +64,7 @@ func (b *sceneBuilder) build() *scene.Scene {
 	b.addWarnings(s)
 	// Other programs can build scenes too.
 	detail.FactsOf(&s.Step).IsFromDriver = true
-	detail.FactsOf(&s.Step).Stop = b.describeStop()
+	b.addStop(s)
 	b.addTxnNames(s)
 	markChanges(s, d.action.before)
 	b.addFirstFrame(s)

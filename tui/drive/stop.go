@@ -12,7 +12,9 @@ import (
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/tui/internal/detail"
 	"conclave/tui/internal/player"
+	"conclave/tui/scene"
 )
 
 // A stop is where the active statement has paused: between two of the engine's events or, for a
@@ -33,7 +35,8 @@ const (
 
 // These sentences follow the name of a node.
 const (
-	atCommitPoint   = " is at the commit point: the decision is durable, and not yet sent"
+	// Users' tapes, which script the dashboard, wait for the words of atCommitPoint.
+	atCommitPoint   = " is at the commit point: "
 	atAbortDecision = " has decided to abort: the decision is durable, and not yet sent"
 )
 
@@ -51,9 +54,18 @@ func (d *Driver) isAtCommitPoint() bool {
 	return isAtDecisionPoint && d.hasJustDecided(txntrace.Committed)
 }
 
-// describeStop returns a sentence on what has just happened in the active statement or at a
-// breakpoint, or "" if there is neither.
-func (b *sceneBuilder) describeStop() string {
+// addStop adds the sentence of describeStop to a scene.
+func (b *sceneBuilder) addStop(s *scene.Scene) {
+	if wordings := b.describeStop(); len(wordings) > 0 {
+		facts := detail.FactsOf(&s.Step)
+		facts.Stop = wordings[0]
+		facts.ShorterStops = wordings[1:]
+	}
+}
+
+// describeStop returns the wordings, longest first, of a sentence on what has just happened in the
+// active statement or at a breakpoint. It returns nil if there is neither.
+func (b *sceneBuilder) describeStop() []string {
 	d := b.driver
 	if d.active == nil {
 		return b.describeBreakpoint()
@@ -68,30 +80,59 @@ func (b *sceneBuilder) describeStop() string {
 	case hasCrashedHere:
 		// Describe the crash, and not the decision before it.
 	case d.isAtCommitPoint():
-		return d.pending.Node + atCommitPoint
+		return b.describeCommitPoint(d.pending.Node, d.revisit.commit.txn)
 	case hasAborted && d.pending.Point == decisionLogged:
-		return d.pending.Node + atAbortDecision
+		return []string{d.pending.Node + atAbortDecision}
 	case hasAborted:
-		return "the decision is to abort: " + lang.Escape(at.Sentence())
+		return []string{"the decision is to abort: " + lang.Escape(at.Sentence())}
 	}
-	return lang.Escape(at.Sentence())
+	return []string{lang.Escape(at.Sentence())}
 }
 
-// describeBreakpoint returns the sentence for a breakpoint, unless a caption explains it, or the
-// user has caused other events since.
-func (b *sceneBuilder) describeBreakpoint() string {
+// describeCommitPoint returns the wordings of the sentence for a node at the commit point. A
+// replicated decision has been sent already, but only to the replicas of its own range. Their nodes
+// may lead the other ranges, which still do not know it.
+func (b *sceneBuilder) describeCommitPoint(node string, txn uint64) []string {
+	opening := node + atCommitPoint
+	t := b.model(txn)
+	decision := t.CommitPoint()
+	if b.c.Replicas() == 1 || decision == nil || !decision.IsEntry() {
+		return []string{opening + "the decision is durable, and not yet sent"}
+	}
+	majority := "on a majority of " + decision.Range
+	var uninformed []string
+	for _, p := range t.Ending.Uninformed {
+		if p.Range != decision.Range {
+			uninformed = append(uninformed, p.Range)
+		}
+	}
+	if len(uninformed) == 0 {
+		return []string{opening + "the decision is " + majority}
+	}
+	untold := phrase.Who(uninformed, "has", "have") + " not been told"
+	return []string{
+		opening + "the decision is " + majority + ", and " + untold,
+		opening + "decided " + majority + "; " + untold,
+		opening + majority + "; " + untold,
+		opening + majority + "; the others are not told",
+	}
+}
+
+// describeBreakpoint returns the wordings of the sentence for a breakpoint, unless a caption explains
+// it, or the user has caused other events since.
+func (b *sceneBuilder) describeBreakpoint() []string {
 	at, _ := b.c.PausedAt()
 	if !b.driver.atBreakpoint() || b.hasCaption() || len(b.trace) == 0 {
-		return ""
+		return nil
 	}
 	state := b.model(at.Txn).Ending.State
 	switch {
 	case b.trace[len(b.trace)-1].Event != at.Point:
-		return ""
+		return nil
 	case at.Point == decisionLogged && state == txntrace.Committed:
-		return at.Node + atCommitPoint
+		return b.describeCommitPoint(at.Node, at.Txn)
 	case at.Point == decisionLogged && state == txntrace.Aborted:
-		return at.Node + atAbortDecision
+		return []string{at.Node + atAbortDecision}
 	}
 	here := stop.Stop{
 		Events:     stop.SinceLastInput(b.trace),
@@ -100,7 +141,7 @@ func (b *sceneBuilder) describeBreakpoint() string {
 		Names:      b.driver.namer(),
 		Model:      func(txn uint64) *txntrace.Txn { return b.model(txn).Txn },
 	}
-	return lang.Escape(here.Sentence())
+	return []string{lang.Escape(here.Sentence())}
 }
 
 // Status tells the dashboard where playback is, and which keys apply.
@@ -138,7 +179,7 @@ func (p linePlayer) Status() (s player.Status) {
 		}
 		s.IsCommitPoint = d.isAtCommitPoint()
 		// A sentence needs no room for the scene's lists.
-		s.Note = d.newSceneBuilder(Room{}).describeStop()
+		s.Note = d.newSceneBuilder(Room{}).describeStop()[0]
 	case !d.Ended():
 		// A script has statements left, and they decide when time passes.
 	case p.clockHasWork():

@@ -35,6 +35,8 @@ type transcript struct {
 	numStepResults int
 	// stepStart is the sequence number of that step's first trace event.
 	stepStart uint64
+	// latestStmtStart is that of the step's last statement. It is 0 if the step has only run RUN.
+	latestStmtStart uint64
 	// The trace events before firstUnhiddenSeq are not shown, because the script hides them.
 	firstUnhiddenSeq uint64
 	// tables has the results that are shown as tables.

@@ -48,6 +48,8 @@ type Facts struct {
 	// Stop is a sentence on the latest event of the statement that runs event by event or is at a
 	// breakpoint, or "".
 	Stop string
+	// ShorterStops has other wordings of Stop for a narrow screen, longest first.
+	ShorterStops []string
 
 	Warnings []string // of the latest line or step
 	Fix      string   // the line that corrects the latest mistake, or ""
@@ -55,6 +57,7 @@ type Facts struct {
 	ResultStatus  []Status          // of each of Step.Results
 	SessionStatus map[string]Status // of each session's latest result, by the session's name
 	SagaStatus    []Status          // of each step of Scene.Saga
+	SagaTexts     []SagaStepText    // of each step of Scene.Saga
 	SagaDeadline  string            // of Scene.Saga: "deadline 30s", "expired at 30s" or ""
 
 	// IsRejection tells, for each of the Raft messages in Scene.Raft.Finished, whether it rejects
@@ -74,10 +77,12 @@ type Facts struct {
 	IsCommitting   bool // the subject has begun a commit that some node has yet to finish
 	IsAutoOff      bool // the user has typed AUTO OFF
 
-	// HasPendingCommit means that some transaction is committing or in doubt. The logs then dim the
-	// records of the transactions that IsUnfinished lacks.
-	HasPendingCommit bool
-	IsUnfinished     map[uint64]bool
+	// IsCurrent has the transactions whose log records are bright: those that are unfinished, that
+	// of Account, and those of the latest statement.
+	IsCurrent map[uint64]bool
+	// DecidingLSN has, by node, the LSN of the record that is the commit point in the diagram of
+	// Account's transaction.
+	DecidingLSN map[string]uint64
 
 	// FirstFrame is the *scene.Scene with which the playing statement began, or nil if none is
 	// playing. This package cannot name that type, because package scene imports it.
@@ -86,6 +91,12 @@ type Facts struct {
 	// Layout starts as a copy of the previous scene's, and screen.KeepLayout updates it. The
 	// driver's state shares it, so going back restores it.
 	Layout *Layout
+}
+
+// SagaStepText is what the box of a saga's step shows beside its scene.SagaStep.
+type SagaStepText struct {
+	Action  string // the writes of its DO, or "" if another process has run it
+	Failure string // why it has failed, or ""
 }
 
 // Layout has the heights of the table's parts on a screen of W columns and H rows. It is zero until

@@ -57,6 +57,8 @@ type RolePhase struct {
 	Tone        diagram.Tone
 	HasVoted    bool // the participant has sent its vote
 	IsPrimary   bool // the participant has, or had, Percolator's primary lock
+	IsPresumed  bool // the coordinator has restarted without a decision, and logs no ABORT
+	IsLearned   bool // the coordinator has crashed undecided, and others have decided to abort
 	Changed     bool // by the last action
 }
 

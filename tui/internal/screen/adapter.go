@@ -55,6 +55,9 @@ func inferStatuses(facts *detail.Facts, s *scene.Scene) {
 	}
 	facts.SagaStatus = nil
 	if s.Saga != nil {
+		if len(facts.SagaTexts) != len(s.Saga.Steps) {
+			facts.SagaTexts = make([]detail.SagaStepText, len(s.Saga.Steps))
+		}
 		for _, step := range s.Saga.Steps {
 			facts.SagaStatus = append(facts.SagaStatus, statusOfTone[step.Tone])
 		}

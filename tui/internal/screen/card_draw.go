@@ -134,10 +134,17 @@ func (c *card) drawEntry(a canvas.Area, e *entry, y, rows int) {
 		case i == 0 && e.band != noBand:
 			a.Across(0, a.W, y, " ", e.band)
 			line = line.in(e.band)
+		case e.isDeciding:
+			line = line.in(e.decidingInk)
 		}
 		line.cut(c.textWidth).draw(a, c.textX, y+i, c.textWidth)
 	}
-	if e.isChanged && !e.isMarked() {
+	switch {
+	case e.isDeciding && e.isMarked():
+		a.Put(0, y, decidingMark, style.BandAccent)
+	case e.isDeciding:
+		a.Put(0, y, decidingMark, e.decidingInk)
+	case e.isChanged && !e.isMarked():
 		a.Put(0, y, changeMark, cmp.Or(e.band, style.Accent))
 	}
 }

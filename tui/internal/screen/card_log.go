@@ -61,6 +61,8 @@ func (p *painter) addLog(c *card) {
 		e := c.add(walPart, t, nil)
 		entries[i] = e
 		e.isChanged = r.Changed
+		e.isDeciding = p.isDeciding(c.node.Name, r)
+		e.decidingInk = p.decidingInk
 		e.order = p.orderOfRecord(log, i)
 		if t == topicLastWrite {
 			e.order = orderInLastWrite(log, i)
@@ -70,6 +72,9 @@ func (p *painter) addLog(c *card) {
 		if c.isInStrip && (r.Txn != 0 || r.Type == view.RecordDamaged) {
 			text := recordText{Record: r, card: c, head: p.headOf(r, columns)}
 			e.brief = text.line(text.writes(), "")
+			if e.isDeciding {
+				e.brief = append(spans{{Text: decidingMark}}, e.brief...).in(p.decidingInk)
+			}
 		}
 	}
 	c.linkOutcomes(entries)
@@ -318,7 +323,8 @@ func (r recordText) oneRow() spans {
 	}
 	// A part of the participants would read as all of them.
 	if list := r.card.facts.Records[r.LSN].Participants; list != "" {
-		before, _, _ := strings.Cut(r.Detail, list)
+		// The only participant may also be the record's own range, which comes first.
+		before := r.Detail[:max(strings.LastIndex(r.Detail, list), 0)]
 		if r.head.with(before+list).width()+ellipsisWidth > w {
 			return r.head.with(strings.TrimSpace(before)).withEllipsis().cutAtWord(w)
 		}

@@ -92,6 +92,10 @@ func (p *painter) phaseWords(phase detail.RolePhase, role scene.Role) []string {
 		return []string{"has not voted", "not voted"}
 	case isCoordinator && phase.State == detail.StateCommitted && p.hasVotingBegun():
 		return []string{"decided: commit", "chose commit", "commits"}
+	case phase.IsPresumed:
+		return []string{"presumes abort", "aborts"}
+	case phase.IsLearned:
+		return []string{"learned: abort", "aborts"}
 	case isCoordinator && phase.State == detail.StateAborted && p.hasVotingBegun():
 		return []string{"decided: abort", "chose abort", "aborts"}
 	case phase.State == detail.StateWaiting:

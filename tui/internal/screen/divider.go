@@ -31,6 +31,8 @@ func (p *painter) layOutDivider() (d divider) {
 	d.alarm = p.alarmLines()
 	// A listed account needs the rows that the latest event would take.
 	if latestEvent := StopSentence(p.s); latestEvent != "" && !p.listsAccount() {
+		wordings := slices.Concat([]string{latestEvent}, detail.FactsOf(&p.s.Step).ShorterStops)
+		latestEvent = longestFit(p.c.W-edgeWidth-alarmMarkWidth, wordings...)
 		text := spans{{"── ", style.Line}, {latestEvent, style.Strong}}
 		d.latestEvent = text.wrap(p.c.W-edgeWidth, alarmMarkWidth, maxEventLines)
 	}

@@ -36,6 +36,9 @@ var placeholders = []string{
 	"<no bracket>", `[^(]`,
 	// One of these symbols precedes a log record.
 	"<record>", `[●○]`,
+	// The commit point is on a lifeline. The mark of its record follows a border, or precedes a record.
+	"<commit point>", `(?:^| )◆[^●\d]`,
+	"<border>", `[│║┊╱]`,
 	// This is the start of "END" or "COMMITTED".
 	"<record type>", `[A-Z]{3}`,
 	"<arrowhead>", `[─╌]▸|◂[─╌]`,
@@ -57,7 +60,8 @@ var placeholders = []string{
 
 // legends has, for some samples, what the help shows in place of the text that they match.
 var legends = map[string]string{
-	"<key range>": "< – ≥", "<arrowhead>": "◂─ ─▸", "<ellipsis>": "…", "◆": "◆ ···", "▴": "┬ ▴",
+	"<key range>": "< – ≥", "<arrowhead>": "◂─ ─▸", "<ellipsis>": "…", "▴": "┬ ▴",
+	"<commit point>": "◆ ···",
 }
 
 // glossary lists the terms roughly from the top of the screen to the bottom. At 80 columns, a
@@ -119,6 +123,7 @@ var glossary = []term{
 	{"<n> between", "records among these"},
 	{"LSN|lsn", "a log record's number"},
 	{"●", "a log record on disk"},
+	{"<border>{◆}|{◆}<record>", "the record that decides"},
 	{"○", "a record not on disk yet"},
 	{" {·} <record type>|│{·} <record type>|▸{·} <record type>", "an unforced log record"},
 	{"unforced", "no wait for the disk"},
@@ -168,7 +173,7 @@ var glossary = []term{
 	{"▾", "one of several receivers"},
 	{"┴", "one of several senders"},
 	{"║", "the node is in doubt"},
-	{"◆", "the decision is on disk"},
+	{"<commit point>", "the decision is on disk"},
 	{"✗", "crashed, lost or wrong"},
 	{"↻", "the node restarts"},
 	{"✓", "committed, done or right"},

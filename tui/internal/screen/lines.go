@@ -16,6 +16,7 @@ import (
 type displayLine struct {
 	spans
 	isChanged bool // it has the change mark in its margin
+	mark      span // replaces the change mark in an overlay, unless it is zero
 	isPinned  bool // a heading, which does not scroll
 }
 
@@ -32,8 +33,9 @@ func newLines(texts []spans) (lines []displayLine) {
 func dimLine(text string) displayLine { return newLine(span{text, style.Dim}) }
 
 const (
-	changeMark = "▸" // the last step changed this row
-	listedMark = "▶" // a statement such as LOCKS has just listed this row
+	changeMark   = "▸" // the last step changed this row
+	listedMark   = "▶" // a statement such as LOCKS has just listed this row
+	decidingMark = "◆" // the commit point in the diagram, and its record in a log
 )
 
 func drawChangeMark(a canvas.Area, y int, isChanged bool) {

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/internal/text/phrase"
+	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
 	"conclave/tui/style"
 )
@@ -65,7 +66,7 @@ func (p *painter) headOf(r *scene.Record, c logColumns) recordHead {
 	h := recordHead{
 		kind:      r.Type,
 		kindWidth: min(c.kind, maxKindWidth),
-		ink:       highlight(style.Text, r.Changed),
+		ink:       highlight(style.Text, r.Changed && !p.reservesBold()),
 		stateInk:  style.Dim,
 	}
 	h.symbol, _ = recordState(r)
@@ -88,22 +89,39 @@ func (p *painter) headOf(r *scene.Record, c logColumns) recordHead {
 	return h
 }
 
-// isDimmed reports whether a record's transaction has ended, while another is committing or in
-// doubt. The records that decide the pending outcome then stand out.
+// isDimmed reports whether a record is of an earlier transaction, which the screen is not about. A
+// LOAD is about all its transactions.
 func (p *painter) isDimmed(r *scene.Record) bool {
-	facts := p.facts()
-	return facts.HasPendingCommit && r.Txn != 0 && !facts.IsUnfinished[r.Txn]
+	facts := detail.FactsOf(&p.s.Step)
+	return facts.IsFromDriver && p.s.Load == nil && r.Txn != 0 && !facts.IsCurrent[r.Txn]
 }
 
-// with returns the head, followed by a detail unless that is "".
-func (h recordHead) with(detail string) spans {
+// isDeciding reports whether a record on a node's disk is the one that the diagram marks as the
+// commit point.
+func (p *painter) isDeciding(node string, r *scene.Record) bool {
+	lsn, hasRecord := detail.FactsOf(&p.s.Step).DecidingLSN[node]
+	isOnDisk := r.Synced && !r.Lost && r.Type != view.RecordDamaged
+	return hasRecord && r.LSN == lsn && isOnDisk
+}
+
+// reservesBold reports whether the records that have changed go without their highlight. Without
+// colour it is bold, like the record that decides, which would no longer stand out.
+func (p *painter) reservesBold() bool {
+	if len(detail.FactsOf(&p.s.Step).DecidingLSN) == 0 {
+		return false
+	}
+	return p.st.Open(style.Accent) == p.st.Open(p.decidingInk)
+}
+
+// with returns the head, followed by data unless that is "".
+func (h recordHead) with(data string) spans {
 	kind := h.symbol + " " + padRight(h.kind, h.kindWidth)
 	// A detail and a state usually follow.
 	const usualSpans = 5
 	text := make(spans, 0, usualSpans)
 	text = append(text, span{h.lsn, style.Dim}, span{kind, h.ink}, span{h.txn, h.ink})
-	if detail != "" {
-		text = append(text, span{" " + detail, style.Dim})
+	if data != "" {
+		text = append(text, span{" " + data, style.Dim})
 	}
 	return text
 }

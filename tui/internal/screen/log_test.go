@@ -9,11 +9,11 @@ import (
 	"conclave/tui/style"
 )
 
-func TestInkOfRecordsBesideAPendingCommit(t *testing.T) {
+func TestInkOfRecords(t *testing.T) {
 	p := &painter{s: new(scene.Scene)}
 	facts := detail.FactsOf(&p.s.Step)
-	facts.HasPendingCommit = true
-	facts.IsUnfinished = map[uint64]bool{2: true}
+	facts.IsFromDriver = true
+	facts.IsCurrent = map[uint64]bool{2: true}
 	for name, test := range map[string]struct {
 		record scene.Record
 		symbol string

@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"fmt"
 
 	"conclave/internal/text/phrase"
@@ -76,7 +77,7 @@ func withMargin(lines []displayLine) [][]span {
 		if l.isChanged {
 			margin = span{Text: changeMark, Ink: style.Accent}
 		}
-		content[i] = append([]span{margin}, l.spans...)
+		content[i] = append([]span{cmp.Or(l.mark, margin)}, l.spans...)
 	}
 	return content
 }

@@ -18,7 +18,7 @@ func (p *painter) overlayLines(o *Overlay, w int) []displayLine {
 	case HelpKeys:
 		return append(p.helpLines(w), textLines(o.Text, w)...)
 	case NodeLog:
-		return p.recordLines(o.Records)
+		return p.recordLines(o.node, o.Records)
 	case KeyHistory:
 		return historyLines(o.Keys, w)
 	case TxnDiagram:
@@ -36,11 +36,16 @@ func (p *painter) overlayLines(o *Overlay, w int) []displayLine {
 	return textLines(o.Text, w)
 }
 
-func (p *painter) recordLines(records []scene.Record) (lines []displayLine) {
+func (p *painter) recordLines(node string, records []scene.Record) (lines []displayLine) {
 	cols := measureLog(records)
 	for i := range records {
 		r := &records[i]
-		lines = append(lines, displayLine{spans: p.headOf(r, cols).inFull(r), isChanged: r.Changed})
+		line := displayLine{spans: p.headOf(r, cols).inFull(r), isChanged: r.Changed}
+		if p.isDeciding(node, r) {
+			line.spans = line.in(p.decidingInk)
+			line.mark = span{decidingMark, p.decidingInk}
+		}
+		lines = append(lines, line)
 	}
 	if len(lines) == 0 {
 		lines = append(lines, dimLine("The log is empty."))

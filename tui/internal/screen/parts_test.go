@@ -149,7 +149,7 @@ func TestStepOfAScheduleHasTheMarkOfItsState(t *testing.T) {
 
 func TestLongCompensationIsWrappedAndThenCut(t *testing.T) {
 	step := &scene.SagaStep{State: "committed", Compensation: "DELETE anna & DELETE bert"}
-	draw := func(a canvas.Area) { drawSagaStep(a, step, detail.Neutral) }
+	draw := func(a canvas.Area) { sagaBox{SagaStep: step}.draw(a, false) }
 	checkInOrder(t, drawn(24, 5, draw), "UNDO DELETE anna & ┊\n", "DELETE bert")
 	checkInOrder(t, drawn(24, 4, draw), "UNDO DELETE anna & …")
 	checkInOrder(t, drawn(40, 4, draw), "UNDO DELETE anna & DELETE bert")

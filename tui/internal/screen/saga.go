@@ -2,6 +2,7 @@ package screen
 
 import (
 	"fmt"
+	"slices"
 
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
@@ -16,8 +17,8 @@ import (
 //
 //	╭─ 1  bob on n1 ───────╮  ┌╌ 2  zoe on n3 ╌╌╌╌╌╌╌┐    dashed unless the step has committed
 //	│ committed            │─▸┊ running              ┊    the state
-//	│ compensation:        │  ┊                      ┊
-//	│ ADD bob 10           │  ┊                      ┊
+//	│ INCR bob -10         │  ┊ INCR zoe 10          ┊    the action
+//	│ UNDO INCR bob 10     │  ┊                      ┊    the compensation, or why it has failed
 //	╰──────────────────────╯  └╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌┘
 func (p *painter) drawSaga(a canvas.Area) {
 	s := p.s.Saga
@@ -30,9 +31,13 @@ func (p *painter) drawSaga(a canvas.Area) {
 	slotsWidth := a.W - pictureMargins + arrowWidth
 	maxSlots := max(slotsWidth/(minWidth+arrowWidth), 1)
 	from, to := windowAround(s.Current, maxSlots, len(s.Steps))
-	steps, statuses := s.Steps[from:to], p.facts().SagaStatus[from:to]
+	var steps []sagaBox
+	facts := p.facts()
+	for i := from; i < to; i++ {
+		steps = append(steps, sagaBox{&s.Steps[i], facts.SagaTexts[i], facts.SagaStatus[i]})
+	}
 	note := "run by " + s.Owner
-	if deadline := p.facts().SagaDeadline; deadline != "" {
+	if deadline := facts.SagaDeadline; deadline != "" {
 		note = deadline + ", " + note
 	}
 	if len(steps) < len(s.Steps) {
@@ -46,42 +51,67 @@ func (p *painter) drawSaga(a canvas.Area) {
 	}
 	numSlots := max(len(steps), min(usualSteps, maxSlots))
 	w := min(slotsWidth/numSlots-arrowWidth, maxWidth)
-	for i := range steps {
+	h := min(body.H, boxHeight)
+	// A compensation is not cut for the sake of the action. If one needs a further row, all boxes
+	// have their state on the border instead.
+	isCramped := slices.ContainsFunc(steps, func(b sagaBox) bool {
+		return b.Compensation != "" && len(b.lines(w-boxBorders-2*edgeWidth)) >= h-boxBorders
+	})
+	for i, step := range steps {
 		x := i * (w + arrowWidth)
-		box := body.In(canvas.Rect{X: x, W: w, H: min(body.H, boxHeight)})
-		drawSagaStep(box, &steps[i], statuses[i])
+		step.draw(body.In(canvas.Rect{X: x, W: w, H: h}), isCramped)
 		if i > 0 {
 			body.Put(x-arrowWidth, 1, "─▸", style.Line)
 		}
 	}
 }
 
-func drawSagaStep(a canvas.Area, s *scene.SagaStep, status detail.Status) {
-	isCommitted := status == detail.Succeeded
-	frame, ink := canvas.Round, inkOf(s.Tone)
-	if !isCommitted {
+// sagaBox is the box of one step.
+type sagaBox struct {
+	*scene.SagaStep
+	detail.SagaStepText
+	status detail.Status
+}
+
+// lines returns the text below the state, in w columns. The action takes one row.
+func (b sagaBox) lines(w int) (lines []span) {
+	if b.Action != "" {
+		lines = append(lines, span{spans{{b.Action, style.Text}}.cutAtWord(w).text(), style.Text})
+	}
+	// A step that is running has neither: it may still get a compensation when it commits.
+	rest := span{b.Failure, inkOf(b.Tone)}
+	if b.Compensation != "" {
+		rest = span{"UNDO " + b.Compensation, style.Dim}
+	} else if b.status == detail.Succeeded {
+		rest = span{"no compensation", style.Dim}
+	}
+	if rest.Text == "" {
+		return lines
+	}
+	for _, text := range phrase.Break(rest.Text, w) {
+		lines = append(lines, span{text, rest.Ink})
+	}
+	return lines
+}
+
+func (b sagaBox) draw(a canvas.Area, hasStateOnBorder bool) {
+	frame, ink := canvas.Round, inkOf(b.Tone)
+	if b.status != detail.Succeeded {
 		frame = canvas.Dashed
 	}
-	inside := a.Box(frame, ink)
-	title := fmt.Sprintf(" %d  %s on %s ", s.Number, s.Key, s.Node)
+	inside := inset(a.Box(frame, ink), edgeWidth)
+	title := fmt.Sprintf(" %d  %s on %s ", b.Number, b.Key, b.Node)
 	inset(a, cornerWidth).Put(0, 0, title, style.Strong)
-	inside.Put(edgeWidth, 0, s.State, ink)
-	below := inset(rowsFrom(inside, 1, inside.H), edgeWidth)
-	lines := []string{"compensation:", s.Compensation}
-	switch {
-	case s.Compensation == "" && isCommitted:
-		lines = []string{"no compensation"}
-	case s.Compensation == "":
-		// The step may still get a compensation when it commits.
-		return
-	case below.H < len(lines) || phrase.Width(s.Compensation) > below.W:
-		// UNDO is shorter than "compensation:".
-		lines = phrase.Break("UNDO "+s.Compensation, below.W)
+	lines := b.lines(inside.W)
+	if hasStateOnBorder {
+		inset(a, cornerWidth).Put(0, a.H-1, padded(b.State), ink)
+	} else {
+		lines = slices.Insert(lines, 0, span{b.State, ink})
 	}
 	for y, l := range lines {
-		if y == below.H-1 && len(lines) > below.H {
-			l += " …"
+		if y == inside.H-1 && len(lines) > inside.H {
+			l.Text += " …"
 		}
-		below.Put(0, y, l, style.Dim)
+		inside.Put(0, y, l.Text, l.Ink)
 	}
 }

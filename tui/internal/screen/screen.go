@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
 	"conclave/tui/layout"
@@ -23,10 +24,11 @@ func Paint(s *scene.Scene, ui *UI, w, h int, st *style.Styles) *canvas.Canvas {
 }
 
 // PaintWithoutBandGood is like Paint, but draws in BandAccent what Paint draws in BandGood. It is
-// for programs that index style.Styles.Look by ink: that array has no element for BandGood, and its
-// length is public API.
+// for programs that index style.Styles.Look by ink: that array has no element for BandGood or a
+// later ink, and its length is public API.
 func PaintWithoutBandGood(s *scene.Scene, ui *UI, w, h int, st *style.Styles) *canvas.Canvas {
 	p := &painter{c: canvas.New(w, h), s: s, ui: ui, st: st, goodBand: style.BandAccent}
+	p.decidingInk = style.Good
 	p.layOut()
 	return p.paint()
 }
@@ -72,6 +74,8 @@ type painter struct {
 	st *style.Styles
 
 	goodBand style.Ink // highlights a commit: BandGood, or BandAccent in PaintWithoutBandGood
+	// decidingInk is that of the record that decides: Good in bold, or Good in PaintWithoutBandGood.
+	decidingInk style.Ink
 
 	cards    []*card   // in node order
 	margin   int       // the width of the labels beside them
@@ -93,6 +97,7 @@ type regions struct{ strip, cards, picture, divider, schedule, results, caption 
 
 func newPainter(s *scene.Scene, ui *UI, w, h int, st *style.Styles) *painter {
 	p := &painter{c: canvas.New(w, h), s: s, ui: ui, st: st, goodBand: style.BandGood}
+	p.decidingInk = style.Internal(hooktype.Key{}).StrongGood()
 	p.layOut()
 	return p
 }

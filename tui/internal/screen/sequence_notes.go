@@ -23,7 +23,7 @@ var noteSymbols = map[sequence.Kind]string{
 	sequence.Written:     "○",
 	sequence.Synced:      onDiskSymbol,
 	sequence.RecordLost:  "✗",
-	sequence.CommitPoint: "◆",
+	sequence.CommitPoint: decidingMark,
 	sequence.Crash:       "✗",
 	sequence.Restart:     "↻",
 }

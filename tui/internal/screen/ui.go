@@ -171,6 +171,12 @@ type Overlay struct {
 	About Panel
 
 	viewport widget.Viewport // scrolls the content; set up for each frame
+	node     string          // whose log Records is
+}
+
+// LogOverlay returns an overlay with the records of a node's log, scrolled to the end.
+func LogOverlay(title, node string, records []scene.Record) Overlay {
+	return Overlay{Kind: NodeLog, Title: title, Records: records, Scroll: Bottom, node: node}
 }
 
 // Bottom is a scroll position beyond the end of any content.
