@@ -142,7 +142,7 @@ func TestStylesKeepTheirMeaningAtEveryDepth(t *testing.T) {
 				}
 				isGrey := i == Line || (i == Dim && name != "large")
 				isFaint := hasColour && profile == Sixteen && isGrey
-				hasOwnColour := hasColour && i >= Good && i != Speech
+				hasOwnColour := hasColour && i >= Good && i != Speech && i != strongGood
 				check("only bands have a background", st.Ground(i) == (hasColour && isBand(i)))
 				check("there are no escape sequences without colour", hasColour || st.Open(i) == "")
 				check("only the greys of 16 colours are faint",
