@@ -37,9 +37,10 @@ func (n *none) HandleReply(c *Coordinator, p *txn.Participant, m msg.Message, ou
 	}
 }
 
-// replanWithoutEmptyPart is Replan, but drops p if splits have left it no keys. Its failure would
-// otherwise be reported for a transaction whose writes have all committed. A request that was
-// resent is kept, because its first transmission may have committed.
+// replanWithoutEmptyPart is Replan, but drops p if splits have left it no keys. If the request was
+// resent, p stays as an empty part and is asked first, because its first transmission may have
+// committed. The failure of an empty part loses no write, so the client never sees it (rule X1 in
+// protocol.md).
 func replanWithoutEmptyPart(c *Coordinator, p *txn.Participant, out *effect.List) {
 	if d := out.RoutingTable(); c.HasLeftRange(p, d) && p.Resends == 0 {
 		p.Close(out)
@@ -74,7 +75,7 @@ func (n *none) handleResult(
 		if reason.Code == msg.Withdrawn && n.withdraw.Code != msg.None {
 			reason = n.withdraw
 		}
-		n.recordFailure(reason)
+		n.recordFailure(p, reason)
 	}
 	last := c.MarkAnswered(p)
 	switch {
@@ -85,9 +86,9 @@ func (n *none) handleResult(
 	}
 }
 
-// recordFailure keeps the first failure.
-func (n *none) recordFailure(reason msg.Reason) {
-	if n.firstFailure.Code == msg.None {
+// recordFailure keeps the first failure of a part that has keys.
+func (n *none) recordFailure(p *txn.Participant, reason msg.Reason) {
+	if n.firstFailure.Code == msg.None && !p.IsEmpty() {
 		n.firstFailure = reason
 	}
 }
@@ -106,7 +107,7 @@ func (n *none) HandleFailure(
 	uncertain := m == nil || p.HasWaited
 	p.Close(out)
 	if !uncertain {
-		n.recordFailure(reason)
+		n.recordFailure(p, reason)
 		c.MarkAnswered(p)
 	}
 	n.sendNext(c, out)
@@ -135,7 +136,7 @@ func (n *none) sendNext(c *Coordinator, out *effect.List) {
 			return
 		}
 		p := &c.Parts[n.current] // skipped because of the ROLLBACK
-		n.recordFailure(msg.Reason{Code: msg.RolledBack})
+		n.recordFailure(p, msg.Reason{Code: msg.RolledBack})
 		c.MarkAnswered(p)
 		if len(p.Batch.Locks) > 0 { // free its locks (L6)
 			m := &msg.Release{}
@@ -145,7 +146,7 @@ func (n *none) sendNext(c *Coordinator, out *effect.List) {
 	}
 	c.ReleaseLocks(out)
 	r := c.NewReply(out)
-	r.Phases, r.Votes = c.Phases(), c.Votes()
+	r.Phases, r.Votes = c.Phases(), n.reportedVotes(c)
 	switch unanswered := c.Unanswered(); {
 	case len(unanswered) > 0: // the outcome is unknown (U1)
 		r.Failure = msg.Reason{Code: msg.OutcomeUnknown, Node: out.Directory.NodeOf(unanswered[0])}
@@ -160,6 +161,21 @@ func (n *none) sendNext(c *Coordinator, out *effect.List) {
 		out.Point(crashpoint.ClientTold, c.ID)
 	}
 	n.forget(c, out)
+}
+
+// reportedVotes returns the votes for the client. It leaves out an empty part whose result is not
+// that of the transaction, because the client would take the difference for a partial commit.
+func (n *none) reportedVotes(c *Coordinator) []txn.Vote {
+	hasCommitted := c.NumUnanswered() == 0 && n.firstFailure.Code == msg.None
+	votes := c.Votes()
+	reported := votes[:0]
+	for i, vote := range votes {
+		agrees := (vote.Value == txn.VoteYes) == hasCommitted
+		if agrees || !c.Parts[i].IsEmpty() {
+			reported = append(reported, vote)
+		}
+	}
+	return reported
 }
 
 // forget ends the transaction and closes its snapshot. If the last participant committed its part,

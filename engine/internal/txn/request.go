@@ -50,6 +50,13 @@ func (p *Participant) isReadOnly() bool {
 	return hasOnlyReads || p.wasReadOnly
 }
 
+// IsEmpty reports whether splits have moved all keys of p's batch to other participants (see
+// Replan).
+func (p *Participant) IsEmpty() bool {
+	b := &p.Batch
+	return len(b.Writes) == 0 && len(b.Locks) == 0 && len(b.Reads) == 0
+}
+
 // VoteValue is how a participant has voted.
 type VoteValue uint8
 
