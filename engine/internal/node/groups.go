@@ -89,6 +89,17 @@ func (gs *groups) bootstrap() {
 	}
 }
 
+// rewind is [replication.Group.Rewind]. The replica may have lost its latest terms too, and must be
+// able to serve when it reaches them again.
+func (gs *groups) rewind(r *raft.Raft) {
+	if g := gs.byRange[r.Range]; g.Rewind(r) {
+		term := r.Status().Term
+		g.leaderTerm = min(g.leaderTerm, term)
+		g.highestTerm = min(g.highestTerm, term)
+		g.moveTerm = min(g.moveTerm, term)
+	}
+}
+
 // Group returns the Raft group of a range, or nil if the range is unreplicated.
 func (gs *groups) Group(id base.RangeID) *replication.Group {
 	if g := gs.lookup(id); g != nil {
@@ -329,6 +340,7 @@ func (gs *groups) notify(g *group) {
 // messageLost is called for every lost message. If it was a Raft message, the next heartbeat
 // matters, so the group updates its timers.
 func (gs *groups) messageLost(m msg.Message) {
+	gs.world.Counters.LostMessages++
 	if _, ok := m.(raft.Message); ok {
 		gs.notify(gs.byRange[m.Head().Range.Range])
 	}

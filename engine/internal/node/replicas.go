@@ -55,7 +55,9 @@ func (n *Node) convertToGroup(old *host) {
 		w.groups.add(p.ID, snapshot.Members.Voters, n.ID, 1)
 		w.metadataChanged()
 	}
-	n.replicaOf(p.ID).replica.Bootstrap(snapshot.State, true)
+	replica := n.replicaOf(p.ID).replica
+	replica.Bootstrap(snapshot.State, true)
+	w.groups.rewind(replica.Raft) // the range may have been converted before
 	n.syncNow()
 }
 
@@ -104,6 +106,7 @@ func (n *Node) restoreReplicas(state *durableState) {
 	w := n.world
 	for _, replica := range state.replicas {
 		n.addReplica(replica).deferStep(replica.Raft.Restart)
+		w.groups.rewind(replica.Raft)
 	}
 	for _, h := range n.participants {
 		if w.groups.lookup(h.participant.ID) != nil { // the record of its conversion was lost (rule W2)

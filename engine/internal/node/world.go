@@ -51,6 +51,8 @@ type World struct {
 	fast   fastPath // applies effects as they are emitted
 	memory recycler // reuses messages and transactions
 
+	numKeptSnapshots int // the snapshots that KeepSnapshot has pinned
+
 	initial []*wal.Committed // see NewWorld
 	tuning  hooktype.Tuning  // the options that only tests set
 
@@ -65,6 +67,7 @@ type World struct {
 type Counters struct {
 	Records, Syncs, Checkpoints, Crashes, Recoveries int64
 	Redirects, Lookups                               int64 // with a placed directory
+	LostMessages                                     int64
 
 	// ForcedWrites counts the forced records of transactions, but only while records are observed for
 	// the trace or the history, so that a cluster without either does not pay for it.

@@ -96,6 +96,23 @@ func (g *Group) RecordCommit(e *wal.RaftEntry, node base.NodeID) (first bool) {
 	return true
 }
 
+// Rewind forgets the committed entries that a recovered replica has lost with a torn tail (rule
+// W2), if that replica is the only voter. No other replica can restore them, so the replica's next
+// entries take their indexes. It reports whether any entry was forgotten.
+func (g *Group) Rewind(r *raft.Raft) bool {
+	self := []base.NodeID{r.Node}
+	isOnlyVoter := slices.Equal(g.Members.Voters, self) && slices.Equal(r.Members().Voters, self)
+	last := r.Status().LastIndex
+	if !isOnlyVoter || last >= g.CommitIndex {
+		return false
+	}
+	g.CommitIndex = last
+	g.restoredIndex = min(g.restoredIndex, last)
+	g.Members = *r.Members()
+	g.terms = slices.DeleteFunc(g.terms, func(id raft.EntryID) bool { return id.Index > last })
+	return true
+}
+
 // IsCommitted reports whether e is committed.
 func (g *Group) IsCommitted(e *wal.RaftEntry) bool {
 	return e.Index <= g.CommitIndex && g.TermAt(e.Index) == e.Term

@@ -15,7 +15,7 @@ type stateMachine Replica
 
 // Apply applies a committed entry (rule Q3 in protocol.md).
 func (m *stateMachine) Apply(e *wal.RaftEntry, out *effect.List) {
-	if m.Group.RecordCommit(e, m.Raft.Node) {
+	if m.Group.RecordCommit(e, m.Raft.Node) || m.replacesLostEntry(e) {
 		m.host.OnCommit(e)
 	}
 	switch rec := e.Record.(type) {
@@ -29,6 +29,19 @@ func (m *stateMachine) Apply(e *wal.RaftEntry, out *effect.List) {
 			m.service.durable++
 		}
 	}
+}
+
+// replacesLostEntry reports whether e is new, although the group has committed its index before.
+// That happens after a quorum has lost committed entries with torn tails (W2).
+//
+// A leader is the first to commit the entries of its own term, unless a later leader has done so
+// while the acknowledgements were delayed.
+func (m *stateMachine) replacesLostEntry(e *wal.RaftEntry) bool {
+	if !m.Raft.IsLeader() || e.Term != m.Raft.Status().Term {
+		return false
+	}
+	wasCommittedByLaterLeader := e.Term < m.Group.Term() && m.Group.IsCommitted(e)
+	return !wasCommittedByLaterLeader
 }
 
 // split makes the right half this node's replica of the new range, unless the node already has one:
