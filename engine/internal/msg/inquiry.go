@@ -50,6 +50,9 @@ type Outcome struct {
 	LowWatermark, TxnWatermark base.TS
 }
 
+// IsFromCoordinator reports whether the coordinator has sent m, and not another participant.
+func (m *Outcome) IsFromCoordinator() bool { return m.From.Range == 0 }
+
 // Probe is a deadlock probe on its way to the participant where the last transaction of Path waits.
 // That participant forwards it to the coordinator of each holder, as a HolderProbe (L3).
 type Probe struct {

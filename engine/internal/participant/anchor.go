@@ -60,10 +60,19 @@ func (anchored) roundEnded(p *Participant, t *txn, out *effect.List) {
 	p.sendPeerInquiries(t, t.prepare.Participants[:1], out)
 }
 
-// handleOutcome does not trust an abort reported by the coordinator (Q8). It may be the reply to an
-// old inquiry about a lock (L4), from a node that has forgotten the transaction.
-func (anchored) handleOutcome(p *Participant, t *txn, m *msg.Outcome, out *effect.List) bool {
-	if m.From.Range != 0 || m.Status == msg.Pending || m.Status == msg.Committed {
+// handleOutcome intercepts the reply to an inquiry if the coordinator has sent it, and says that
+// the transaction has aborted or is unknown. Only the anchor can decide that (Q8): the reply may
+// belong to an old inquiry about a lock (L4), and come from a node that has since forgotten a
+// transaction that the anchor has committed. The participant then goes on as if the coordinator
+// were down, and asks the anchor.
+//
+// It returns true if it has handled m in that way. It returns false for any other reply, to which
+// the caller applies the rules that all protocols share (D3, D4).
+func (anchored) handleOutcome(
+	p *Participant, t *txn, m *msg.Outcome, out *effect.List,
+) (isHandled bool) {
+	isFromAnchor := !m.IsFromCoordinator() // askPeers asks no other participant
+	if isFromAnchor || m.Status == msg.Pending || m.Status == msg.Committed {
 		return false
 	}
 	p.coordinatorUnreachable(t.id, out)

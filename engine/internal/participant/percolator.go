@@ -115,7 +115,7 @@ func (percolator) answerInquiry(p *Participant, m *msg.PeerInquire, out *effect.
 // handleOutcome rolls the locks forward or back, as the primary says (E3).
 func (pc percolator) handleOutcome(p *Participant, t *txn, m *msg.Outcome, out *effect.List) bool {
 	switch {
-	case m.From.Range == 0: // the coordinator's reply to an old inquiry about a lock holder (L4)
+	case m.IsFromCoordinator(): // the reply to an old inquiry about a lock holder (L4)
 	case m.Status == msg.Committed:
 		t.traceResolution(effect.RolledForward, m.CommitTS, out)
 		p.commitPrepared(t, m.CommitTS, 0, 0, out)

@@ -218,7 +218,7 @@ func (p *Participant) handleOutcome(m *msg.Outcome, out *effect.List) {
 	if t.phase != prepared || terminators[t.protocol].handleOutcome(p, t, m, out) {
 		return
 	}
-	fromCoordinator := m.From.Range == 0
+	fromCoordinator := m.IsFromCoordinator()
 	switch m.Status {
 	case msg.Committed:
 		p.commitPrepared(t, m.CommitTS, m.LowWatermark, m.TxnWatermark, out)

@@ -165,7 +165,7 @@ func (threePhase) handleOutcome(p *Participant, t *txn, m *msg.Outcome, out *eff
 			t.termination.deferring++
 		}
 		return false
-	case m.Status == msg.NoRecord && m.From.Range == 0:
+	case m.Status == msg.NoRecord && m.IsFromCoordinator():
 		t.termination.coordinatorForgot = true
 		p.coordinatorUnreachable(t.id, out)
 	case t.isBackup():
