@@ -13,13 +13,18 @@ import (
 
 // In PostgreSQL the tables, indexes and sequences of a schema are relations, and share one namespace.
 // A generated name is cut to maxName bytes, and gets a number if it is taken.
+//
+// The counter of a sequence is the key that stores how far the sequence has advanced; nextval
+// increments it. Its name is made of those of the table and the column, such as orders#/id (see
+// Table.CounterOf). A sequence keeps its counter when its table or column is renamed, so a later
+// table that takes the old name must be given another counter.
 
 const maxName = 63
 
 // namespace holds what the objects that a statement leaves unchanged have taken.
 type namespace struct {
 	relations map[string]bool // by stored name
-	counters  map[string]bool // by Table.CounterOf
+	counters  map[string]bool // by key
 }
 
 // relationsOf returns the names of t, which may be nil, of its indexes and of its sequences.
@@ -79,8 +84,16 @@ func (d *definer) nameRelations() {
 		if d.Env.GeneratesPostgresNames() && e.after.IsTable() {
 			d.fitGeneratedNames(e, others)
 		}
-		if d.Env.Postgres {
-			d.checkNames(e, others)
+		if !d.Env.Postgres {
+			continue
+		}
+		for _, name := range d.takenNames(e, others) {
+			why := "a table, an index or a sequence is already named " + schema.FormatName(name)
+			if d.createsIfMissing(name) {
+				d.skipStatement(why)
+				return
+			}
+			d.fail(sqlerr.New(sqlerr.DuplicateTable, "%s", why))
 		}
 	}
 }
@@ -124,26 +137,28 @@ func (d *definer) placeCounters(e *edit, others namespace) {
 	}
 }
 
-// checkNames fails if an edit gives a relation the name of another.
-func (d *definer) checkNames(e *edit, others namespace) {
-	t, had := e.after, relationsOf(e.before)
-	names := relationsOf(t)
+// takenNames returns the names that an edit gives to a relation, although another relation has them.
+// A generated name counts only if the session generates PostgreSQL's names.
+func (d *definer) takenNames(e *edit, others namespace) (taken []string) {
+	oldNames, names := relationsOf(e.before), relationsOf(e.after)
 	for _, name := range names {
-		isTaken := others.relations[t.Prefix+name] || countOf(names, name) > 1
-		if !isTaken || countOf(names, name) <= countOf(had, name) ||
-			!d.Env.GeneratesPostgresNames() && !d.isGiven(name) {
-			continue
+		isTaken := others.relations[e.after.Prefix+name] || countOf(names, name) > 1
+		isAdded := countOf(names, name) > countOf(oldNames, name)
+		if isTaken && isAdded && (d.Env.GeneratesPostgresNames() || d.isGiven(name)) {
+			taken = append(taken, name)
 		}
-		why := "a table, an index or a sequence is already named " + schema.FormatName(name)
-		if d.createsIfMissing(name) {
-			if d.root != nil {
-				d.Tag = "CREATE TABLE AS"
-			}
-			*d, d.root = definer{Executor: d.Executor, notices: []string{why}}, nil
-			return
-		}
-		d.fail(sqlerr.New(sqlerr.DuplicateTable, "%s", why))
 	}
+	return taken
+}
+
+// skipStatement makes a CREATE ... IF NOT EXISTS do nothing but give a notice. It discards the edits
+// with all else that the definer has collected, and the query of a CREATE TABLE AS.
+func (d *definer) skipStatement(notice string) {
+	if d.root != nil {
+		d.Tag = "CREATE TABLE AS"
+		d.root = nil
+	}
+	*d = definer{Executor: d.Executor, notices: []string{notice}}
 }
 
 // createsIfMissing reports whether the statement is CREATE ... IF NOT EXISTS of a name.
@@ -213,19 +228,28 @@ func (d *definer) fitGeneratedNames(e *edit, others namespace) {
 	}
 }
 
-// shortName joins the parts of a generated name. It cuts the longer of the first two until that fits.
+// shortName joins the parts of a generated name, as in orders_customer_id_fkey. columns is empty in a
+// name such as orders_pkey. While the name is longer than maxName, the longer of table and columns
+// loses its last byte.
 func shortName(table, columns, label string) string {
-	a, b := len(table), len(columns)
-	for a+min(b, 1)+b+1+len(label) > maxName && a+b > 0 {
-		if a > b {
-			a--
+	tableLen, columnsLen := len(table), len(columns)
+	nameLen := func() int {
+		numUnderscores := 1
+		if columnsLen > 0 {
+			numUnderscores = 2
+		}
+		return tableLen + columnsLen + len(label) + numUnderscores
+	}
+	for nameLen() > maxName && tableLen+columnsLen > 0 {
+		if tableLen > columnsLen {
+			tableLen--
 		} else {
-			b--
+			columnsLen--
 		}
 	}
-	name := strings.ToValidUTF8(table[:a], "") + "_"
-	if b > 0 {
-		name += strings.ToValidUTF8(columns[:b], "") + "_"
+	name := strings.ToValidUTF8(table[:tableLen], "") + "_"
+	if columnsLen > 0 {
+		name += strings.ToValidUTF8(columns[:columnsLen], "") + "_"
 	}
 	return name + label
 }
