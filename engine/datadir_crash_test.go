@@ -135,7 +135,7 @@ func (l *ledger) verify(c *Cluster) error {
 	return c.CheckReplicas()
 }
 
-// verifyIn opens the cluster in fs, checks it, and checks that it accepts a transfer.
+// verifyIn opens the cluster in fs, checks it, and increments each account and a key of each range.
 // The next start must find the same commits, and nothing to repair.
 func (l *ledger) verifyIn(fs *memfs.FS, o Options) error {
 	c, err := open(o, fs)
@@ -146,7 +146,11 @@ func (l *ledger) verifyIn(fs *memfs.FS, o Options) error {
 	if err := cmp.Or(l.verify(c), verifySecondStart(c, fs, o)); err != nil {
 		return err
 	}
-	for _, key := range ledgerAccounts {
+	keys := slices.Clone(ledgerAccounts)
+	for _, r := range c.RangeViews() {
+		keys = append(keys, r.From+"!")
+	}
+	for _, key := range keys {
 		if err := c.await(c.SubmitAuto(TxnOptions{}, Op{Kind: OpIncr, Key: key})); err != nil {
 			return err
 		}
