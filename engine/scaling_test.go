@@ -267,3 +267,67 @@ func TestManyRangeTerminationIsLinear(t *testing.T) {
 		t.Errorf("%d ranges are still in doubt, after %d messages", n, messages)
 	}
 }
+
+// commitWork is what some transactions cost, counted and not timed.
+type commitWork struct {
+	events            uint64
+	messages, records int64
+	allocatedBytes    uint64
+}
+
+// The work of a commit depends neither on the size of the store nor on the number of earlier commits,
+// whether or not old versions are collected.
+func TestWorkPerCommitIsConstant(t *testing.T) {
+	const smallStore, largeStore = 20, 1500
+	for _, o := range []engine.Options{
+		{}, {Replicas: 3}, {History: true, KeepOutcomes: true},
+		{Settings: engine.Settings{Protocol: engine.Percolator}},
+	} {
+		for _, gc := range []string{"off", "on", "held back by a reader"} {
+			o.KeepVersions = gc == "off"
+			hasReader := gc == "held back by a reader"
+			small, large := measureCommits(t, o, smallStore, hasReader), measureCommits(t, o, largeStore, hasReader)
+			// Slabs and logs grow in steps of up to this size.
+			const slack = 192 << 10
+			isConstant := large.events == small.events && large.messages == small.messages &&
+				large.records == small.records && large.allocatedBytes <= 2*small.allocatedBytes+slack
+			if !isConstant {
+				t.Errorf("%+v with gc %s:\n%d keys: %+v\n%d keys: %+v", o, gc, smallStore, small, largeStore, large)
+			}
+		}
+	}
+}
+
+// measureCommits writes numKeys keys twice in each of two ranges, and returns the work of 40 further
+// transactions, half of which commit in one phase.
+func measureCommits(t *testing.T, o engine.Options, numKeys int, hasReader bool) commitWork {
+	c := enginetest.Cluster(t, o)
+	if hasReader {
+		enginetest.Begin(t, c, engine.TxnOptions{})
+	}
+	var pairs []string
+	for i := range numKeys {
+		pairs = append(pairs, fmt.Sprint("a", i), "1", fmt.Sprint("z", i), "1")
+	}
+	enginetest.Store(t, c, pairs...)
+	enginetest.Store(t, c, pairs...)
+	commit := func(n int) {
+		for range n / 2 {
+			enginetest.Store(t, c, "a0", "2")
+			enginetest.Store(t, c, "a1", "2", "z1", "2")
+		}
+		c.Advance(time.Second)
+	}
+	commit(4)
+	enginetest.Must(t, c.CheckReplicas()) // followers apply their entries only when needed
+	var memBefore, memAfter runtime.MemStats
+	before := c.Counters()
+	runtime.ReadMemStats(&memBefore)
+	commit(40)
+	runtime.ReadMemStats(&memAfter)
+	after := c.Counters()
+	return commitWork{
+		events: after.Events - before.Events, messages: after.Messages - before.Messages,
+		records: after.Records - before.Records, allocatedBytes: memAfter.TotalAlloc - memBefore.TotalAlloc,
+	}
+}

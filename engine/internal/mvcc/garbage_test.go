@@ -63,3 +63,60 @@ func TestHasGarbageAfterCollectionWasOff(t *testing.T) {
 		}
 	}
 }
+
+// scansStore reports whether fn walks the store's tree. It hides the tree, so that a walk panics.
+func scansStore(s *Store, fn func()) (scans bool) {
+	tree := s.tree
+	s.tree = nil
+	defer func() {
+		s.tree = tree
+		scans = recover() != nil
+	}()
+	fn()
+	return false
+}
+
+// A commit does not scan the store, except for the first one after gc is switched on. The queue has no
+// more entries than there are versions for gc to collect.
+func TestWorkOfACommit(t *testing.T) {
+	const numKeys, commitsPerPhase, readerLag = 8, 40, 5
+	s, ts := New(), base.TS(readerLag)
+	for i := range numKeys {
+		s.Install(s.Ensure(fmt.Sprint(i)), put(1, "v"), 0)
+	}
+	off := func() base.TS { return 0 }
+	on := func() base.TS { return ts }
+	onWithReader := func() base.TS { return ts - readerLag }
+	for _, phase := range []struct {
+		name               string
+		low                func() base.TS
+		numScans, maxQueue int
+	}{
+		{"off", off, 0, 0},
+		{"switched on", on, 1, 0},
+		{"on with a reader", onWithReader, 0, readerLag},
+		{"on", on, 0, 0},
+		{"switched off", off, 0, 0},
+		{"switched on with a reader", onWithReader, 1, readerLag},
+	} {
+		numScans := 0
+		for i := range commitsPerPhase {
+			ts++
+			collect := func() {
+				for s.HasGarbage() && s.NextGarbage(phase.low()) != nil {
+				}
+			}
+			s.Install(s.Find(fmt.Sprint(i%numKeys)), put(ts, "v"), phase.low())
+			if scansStore(s, collect) {
+				numScans++
+				collect()
+			}
+			if n := s.garbage.queue.Len(); n > phase.maxQueue {
+				t.Fatalf("with gc %s, commit %d leaves %d records in the queue", phase.name, i, n)
+			}
+		}
+		if numScans != phase.numScans {
+			t.Errorf("with gc %s, %d commits scan the store, want %d", phase.name, numScans, phase.numScans)
+		}
+	}
+}
