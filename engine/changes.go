@@ -47,10 +47,5 @@ func (c *Cluster) LastTS() uint64 {
 // Either may be 0 for none.
 func (c *Cluster) KeepSnapshot(ts, before uint64) {
 	defer lock(c).Unlock()
-	if ts != 0 {
-		worldOf(c).Shared.Oracle.Pin(base.TS(ts))
-	}
-	if before != 0 {
-		worldOf(c).Shared.Oracle.Unpin(base.TS(before))
-	}
+	worldOf(c).KeepSnapshot(base.TS(ts), base.TS(before))
 }

@@ -31,12 +31,17 @@ type harness struct {
 	world *node.World
 }
 
+// CheckEnd is clustertest.CheckEnd.
+var CheckEnd func(testing.TB, *Cluster)
+
+// newHarness returns a new cluster, which CheckEnd checks at the end of the test.
 func newHarness(t *testing.T, o Options) *harness {
 	t.Helper()
 	c, err := New(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(func() { CheckEnd(t, c) })
 	return &harness{t, c, worldOf(c)}
 }
 

@@ -18,6 +18,13 @@ func Internal(hooktype.Key) hooks { return hooks{} }
 // are not of type reflect.Type; see "Compile time" in contributing.md.
 func (hooks) Pointee() (owner, pointee any) { return participant.Pointee() }
 
+// Leftovers describes the state that has outlived its transaction. See [node.World.Leftovers] for
+// the moments at which there must be none.
+func (hooks) Leftovers(c *Cluster) []string {
+	defer lock(c).Unlock()
+	return worldOf(c).Leftovers()
+}
+
 // Tune sets the options of c that only tests use.
 func (hooks) Tune(c *Cluster, t hooktype.Tuning) {
 	defer lock(c).Unlock()

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	_ "conclave/engine/enginetest/steady" // makes garbage collection less frequent
+	"conclave/internal/engineapi/clustertest"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl"
 	"conclave/repl/explore"
@@ -47,6 +48,7 @@ func TestLessons(t *testing.T) {
 			t.Chdir(filepath.Dir(path))
 			got := run(t, repl.Options{Names: []string{filepath.Base(path)}}, "")
 			got.checkFailures(t, nil)
+			checkEnd(t, filepath.Base(path))
 			for line := range strings.Lines(got.stdout) {
 				if n := len([]rune(strings.TrimSuffix(line, "\n"))); n > 80 {
 					t.Errorf("%d columns: %s", n, line)
@@ -96,6 +98,7 @@ func testScript(t *testing.T, file string, everyMode bool) {
 		text = run(t, options, string(src))
 	}
 	text.checkFailures(t, marks)
+	checkEnd(t, file)
 	checkGolden(t, strings.TrimSuffix(file, ".kv")+".text", text.stdout)
 
 	goldenJSON := strings.TrimSuffix(file, ".kv") + ".json"
@@ -117,6 +120,27 @@ func testScript(t *testing.T, file string, everyMode bool) {
 		options.Exprs = []string{string(src)}
 		checkSameResults(t, "-e", first, run(t, options, ""))
 	}
+}
+
+// checkEnd applies clustertest.CheckEnd to the cluster that a script leaves. repl.Run does not return its
+// cluster, so the script runs again, without output, EXPLORE or files that it writes.
+func checkEnd(t *testing.T, file string) {
+	t.Helper()
+	src, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	discard := func(string, []byte) error { return nil }
+	s, err := session.New(session.Config{Policy: session.KeepGoing, Lessons: scripts.Lessons, WriteFile: discard})
+	if err != nil {
+		t.Fatal(err)
+	}
+	stmts, _ := lang.ParseFile(file, src)
+	for _, st := range stmts {
+		s.Stream(st, session.Place{File: file}, func(*session.Result) {})
+	}
+	s.End()
+	clustertest.CheckEnd(t, s.Cluster())
 }
 
 // TestSizes covers the limits that would need huge script files: of values, lines and logs.

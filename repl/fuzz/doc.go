@@ -40,8 +40,9 @@
 //   - corruptionChecker requires recovery to return CORRUPT for a flipped bit in a log (W2).
 //
 // All faults are then healed and liveness is checked: every client gets its result, and a virtual
-// minute later no transaction, lock or in-doubt state remains. Finally all nodes crash and recover,
-// which must change nothing. Each seed is run twice and must produce the same trace (S3).
+// minute later no transaction, lock or in-doubt state remains, on a node or in the oracle. Finally all
+// nodes crash and recover, which must change nothing. Each seed is run twice and must produce the same
+// trace (S3).
 //
 // The scenario "statements" mixes all statements of the language instead, and checks BACK and SAVE
 // (replayChecker).

@@ -34,6 +34,7 @@ func (sim *simulation) finish() {
 	sim.exec("ADVANCE 1m")
 	sim.checkQuiescent("a virtual minute after healing")
 	sim.verifyData()
+	sim.checkLeftovers()
 	if !sim.failed() && !sim.ledger.heuristicUsed {
 		sim.restartAll()
 	}
@@ -153,6 +154,17 @@ func (sim *simulation) checkQuiescent(when string) {
 	}
 	if len(left) > 0 {
 		sim.fail("liveness", "%s: %s", when, strings.Join(left, "; "))
+	}
+}
+
+// checkLeftovers checks that the oracle and the nodes keep no state of a transaction that has ended.
+// Such state holds back a watermark (G1, G2), or takes memory for ever.
+func (sim *simulation) checkLeftovers() {
+	if sim.failed() {
+		return
+	}
+	if leftovers := enginehook.Engine.Leftovers(sim.Cluster()); len(leftovers) > 0 {
+		sim.fail("gc", "%s", leftovers[0])
 	}
 }
 
@@ -279,6 +291,7 @@ func (sim *simulation) restartAll() {
 		sim.fail("durability", "after restarting all nodes: %s", describeChange(before, after))
 	}
 	sim.verifyData()
+	sim.checkLeftovers()
 }
 
 // versions returns all stored versions. For replicated ranges it omits the node, which depends on

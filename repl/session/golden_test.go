@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/internal/engineapi/clustertest"
 	"conclave/repl/golden"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -71,6 +72,10 @@ func transcript(t *testing.T, path string, beforeEnd func(*testing.T, *Sessions)
 		if strings.HasSuffix(name, ".kv") {
 			checkScriptPasses(t, name, written[name])
 		}
+	}
+	// A range whose SPLIT record is lost stays unavailable, and its requests are resent for ever (W2).
+	if filepath.Base(path) != "split_lost_from_the_log_gets_no_reply.kv" {
+		clustertest.CheckEnd(t, s.cluster)
 	}
 	return b.String()
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"conclave/internal/engineapi/clustertest"
 	"conclave/internal/testutil/rulefile"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
@@ -46,6 +47,7 @@ func TestRules(t *testing.T) {
 		if canReplay && (isSampled || testsize.IsFull()) {
 			checkReplays(t, s, disk)
 		}
+		clustertest.CheckEnd(t, s.cluster)
 	})
 }
 

@@ -55,3 +55,15 @@ func (n *Node) allocateFor(m *msg.GetTimestamp, l *effect.List) oracle.Stamp {
 	}
 	return stamp
 }
+
+// KeepSnapshot pins ts on behalf of a change feed, and unpins before. Either may be 0 for none.
+func (w *World) KeepSnapshot(ts, before base.TS) {
+	if ts != 0 {
+		w.Shared.Oracle.Pin(ts)
+		w.numKeptSnapshots++
+	}
+	if before != 0 {
+		w.Shared.Oracle.Unpin(before)
+		w.numKeptSnapshots--
+	}
+}

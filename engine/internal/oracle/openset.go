@@ -97,6 +97,16 @@ func (s *openSet) has(ts base.TS) bool {
 // len returns the number of open entries.
 func (s *openSet) len() int { return len(s.entries) - s.head - s.closed }
 
+// all returns the open timestamps in ascending order.
+func (s *openSet) all() (open []base.TS) {
+	for _, e := range s.entries[s.head:] {
+		if !e.closed {
+			open = append(open, e.ts)
+		}
+	}
+	return open
+}
+
 // minOr returns the smallest open timestamp, or fallback if the set is empty.
 func (s *openSet) minOr(fallback base.TS) base.TS {
 	if s.head == len(s.entries) {

@@ -125,6 +125,12 @@ func (o *Oracle) UnfinishedCount() int { return o.unfinished.len() }
 // IsUnfinished reports whether EndTxn is still outstanding for the transaction that began at start.
 func (o *Oracle) IsUnfinished(start base.TS) bool { return o.unfinished.has(start) }
 
+// Registered returns the timestamps of the open snapshots, of the pinned ones, and of the
+// unfinished transactions, each in ascending order.
+func (o *Oracle) Registered() (snapshots, pinned, unfinished []base.TS) {
+	return o.snapshots.all(), o.pinned.all(), o.unfinished.all()
+}
+
 // ChangeCount returns a number that increases whenever a timestamp is allocated, or a snapshot or
 // transaction ends.
 func (o *Oracle) ChangeCount() uint64 {

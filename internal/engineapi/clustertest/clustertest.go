@@ -1,0 +1,136 @@
+// Package clustertest has the checks that the test harnesses make at the end of every script. They
+// find the bugs that change no result of the script itself, such as a snapshot that is never closed.
+// Only test files may import it.
+package clustertest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/engineapi/enginehook"
+)
+
+// CheckEnd repairs the faults of a cluster that its test has finished with, and checks two things:
+//
+//   - No state has outlived its transaction, in the oracle or on a node.
+//   - If a node has ever recovered, each range can be written and read, and CHECK finds that write.
+//
+// It checks nothing if a node cannot recover, because its log is damaged or the cluster is closed.
+func CheckEnd(t testing.TB, c *engine.Cluster) {
+	t.Helper()
+	if c == nil || t.Failed() || !repair(c) {
+		return
+	}
+	checkLeftovers(t, c)
+	if hasRecovered(c) && !t.Failed() {
+		for _, r := range c.RangeViews() {
+			if err := useRange(c, r); err != nil {
+				t.Errorf("at the end, after a recovery, %s: %v", r.Range, err)
+			}
+		}
+		checkLeftovers(t, c)
+	}
+}
+
+// repair undoes every fault, and reports whether all nodes are up.
+func repair(c *engine.Cluster) bool {
+	c.StopAt()
+	c.BreakClear()
+	c.KillClear()
+	c.SetAuto(true)
+	c.RunFor(0) // it continues from a breakpoint
+	for _, node := range c.NodeNames() {
+		// These fail only for a node that has been removed, or whose disk is real.
+		_ = c.KillAtEffect(node, 0)
+		_ = c.Disk(node, engine.DiskOK)
+		_ = enginehook.Engine.SetNoVote(c, node, false)
+	}
+	c.ClearLinkFaults()
+	c.Heal()
+	for _, n := range c.NodeViews() {
+		if n.State == view.NodeDown && c.Recover(n.Node) != nil {
+			return false
+		}
+	}
+	return true
+}
+
+// checkLeftovers advances the time until nothing is left over. A script may have set long timeouts.
+func checkLeftovers(t testing.TB, c *engine.Cluster) {
+	t.Helper()
+	var leftovers []string
+	for _, d := range []time.Duration{time.Second, time.Minute, 3 * time.Hour} {
+		c.Advance(d)
+		if leftovers = enginehook.Engine.Leftovers(c); len(leftovers) == 0 {
+			return
+		}
+	}
+	for _, what := range leftovers {
+		t.Errorf("at the end, %s", what)
+	}
+}
+
+func hasRecovered(c *engine.Cluster) bool {
+	return slices.ContainsFunc(c.Stats(), func(s engine.StatView) bool {
+		return s.Name == "recoveries" && s.Value > 0
+	})
+}
+
+// useRange commits a key of its own in a range, reads it back, and has the history checked.
+func useRange(c *engine.Cluster, r engine.RangeView) error {
+	key := r.From + "\x00"
+	if key == r.To {
+		return nil
+	}
+	id, err := write(c, key)
+	if errors.Is(err, engine.ErrWaiting) && len(c.TxnViews()) > 0 {
+		return nil // a scan of an open or prepared transaction covers the key
+	}
+	if err = cmp.Or(err, read(c, key)); err != nil {
+		return err
+	}
+	for _, anomaly := range c.Check(engine.CheckOwn) {
+		if slices.Equal(anomaly.Txns, []uint64{id}) {
+			return fmt.Errorf("CHECK reports %s for a new write: %v", anomaly.Name, anomaly.Words)
+		}
+	}
+	return nil
+}
+
+const writtenValue = "0" // it changes no sum of an invariant
+
+func write(c *engine.Cluster, key string) (id uint64, err error) {
+	tx, err := c.Begin(engine.TxnOptions{NoWait: true})
+	if err != nil {
+		return 0, err
+	}
+	defer tx.Rollback()
+	if err := tx.Put(key, writtenValue); err != nil {
+		return 0, err
+	}
+	_, err = tx.Commit()
+	if errors.Is(err, engine.ErrInvariant) { // it has committed, and the script had violated the invariant
+		err = nil
+	}
+	return tx.ID(), err
+}
+
+func read(c *engine.Cluster, key string) error {
+	c.Advance(time.Second) // the reader's clock may be behind the writer's
+	tx, err := c.Begin(engine.TxnOptions{NoWait: true})
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback()
+	value, _, err := tx.Get(key)
+	if err == nil && value != writtenValue {
+		return fmt.Errorf("a new write is read as %q", value)
+	}
+	return err
+}
