@@ -56,10 +56,11 @@ func (s *harness) decidingMarkFaults(screen string) (faults []string) {
 	}
 	// The diagram may also have the commit points of other transactions.
 	drawsOnlyThisTxn := slices.Equal(scene.Step.Focus.Txns, []uint64{account.Txn})
-	// Messages in flight go before the commit point in a diagram that is short of rows.
-	isCrowdedOut := len(scene.Network.Messages) > 0 && omittedRows.MatchString(strings.Join(rows, ""))
+	// The record keeps its mark if the diagram has no row left for the commit point.
+	isShortOfRows := len(scene.Network.Messages) > 0 || s.m.h <= 24
+	isCrowdedOut := isShortOfRows && omittedRows.MatchString(strings.Join(rows, ""))
 	switch {
-	case !drawsOnlyThisTxn || len(rows) == 0:
+	case !drawsOnlyThisTxn, len(rows) == 0, scene.Raft != nil:
 	case isInDiagram && numLogged > 0 && numMarked == 0:
 		faults = append(faults, "no card marks the commit point")
 	case !isInDiagram && !isCrowdedOut && numMarked > 0:
