@@ -3,6 +3,8 @@ package lang
 import (
 	"cmp"
 	"strings"
+
+	"conclave/internal/sql/parse"
 )
 
 // InOneLine formats statements as a single line.
@@ -43,13 +45,22 @@ func Pasted(text, current string) string {
 	var p Parser
 	var all []Statement
 	parsedLines := 0
+	breaksString := false // a string in the lines after those has a line break
 	for i, line := range lines {
 		stmts, errs := p.Line(nil, line, i+1)
+		breaksString = p.Open() && len(errs) == 0 && (breaksString || parse.InString(&p.pending.end))
 		if len(errs) > 0 {
 			break
 		}
 		if !p.Open() {
 			all, parsedLines = append(all, stmts...), i+1
+		}
+	}
+	// OneLine would put a space into that string, whereas the canonical form has an escape.
+	if breaksString {
+		if stmts, errs := p.End(nil); len(errs) == 0 {
+			all = append(all, stmts...)
+			parsedLines = len(lines)
 		}
 	}
 	kept, prefix := all[:0], ""
