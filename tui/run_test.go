@@ -162,7 +162,7 @@ func (g *countingGate) Next() { *g++ }
 func TestGateOpensAfterAnyInput(t *testing.T) {
 	t.Parallel()
 	r := rand.New(rand.NewPCG(1, 2))
-	paste := burstOf("KILL n3\nq")
+	paste := burstOf("KILL n3\nGET q")
 	paste.Paste = true
 	sent := []tea.Msg{
 		tea.FocusMsg{},
