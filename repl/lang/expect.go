@@ -146,7 +146,7 @@ func (w *writer) value(s string) {
 // pair writes key=value, quoting each side as needed. kvtext.IsBareTail reports whether a value can follow
 // the = without quotes.
 func (w *writer) pair(p Pair) {
-	key, value := Quote(p.Key), p.Value
+	key, value := quoteInStatement(p.Key), p.Value
 	if strings.Contains(p.Key, "=") {
 		key = kvtext.Quoted(p.Key)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/sql/parse"
 	"conclave/internal/text/kvtext"
 )
 
@@ -16,6 +17,17 @@ func Canonical(s Stmt) string {
 	if tree := TreeOf(s); tree != nil {
 		return tree.Text
 	}
+	scan, isScan := s.(Scan)
+	text := format(s, isScan && startsLockingClause(scan.From, scan.To))
+	// Bare data can make a statement look like SQL, as the key "a," does in LOCK a, SHARED.
+	if parse.Begins(text) {
+		return format(s, true)
+	}
+	return text
+}
+
+// format returns the text of a statement that is not SQL. With quoteAll, all its data is in quotes.
+func format(s Stmt, quoteAll bool) string {
 	r := RowOf(s)
 	if r.Word == "" {
 		return ""
@@ -23,10 +35,7 @@ func Canonical(s Stmt) string {
 	var b strings.Builder
 	b.Grow(48) // enough for most statements, which then need one allocation
 	b.WriteString(r.Word)
-	w := writer{Builder: &b, competitors: r.competitors}
-	if scan, is := s.(Scan); is {
-		w.quoteAll = startsLockingClause(scan.From, scan.To)
-	}
+	w := writer{Builder: &b, competitors: r.competitors, quoteAll: quoteAll}
 	if custom, is := syntaxOf(s).(customSyntax); is {
 		custom.write(&w)
 	} else {
@@ -71,7 +80,7 @@ func (w *writer) data(s string, keywords ...string) {
 		w.emit(kvtext.Quoted(s))
 		return
 	}
-	w.emit(Quote(s, keywords...))
+	w.emit(quoteInStatement(s, keywords...))
 }
 
 // emitIf appends words if present is true.

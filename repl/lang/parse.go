@@ -360,8 +360,8 @@ func canonicalSource(src string, toks []token) string {
 	n := 0
 	for i := range toks[:len(toks)-1] {
 		t := &toks[i]
-		if t.kind != kWord || t.nonASCII || t.pos.Col != toks[0].pos.Col+n ||
-			n > 0 && src[n-1] != ' ' {
+		needsQuotes := t.kind != kWord || t.nonASCII || (t.hasPunctuation && strings.HasPrefix(t.text, "/*"))
+		if needsQuotes || t.pos.Col != toks[0].pos.Col+n || (n > 0 && src[n-1] != ' ') {
 			return ""
 		}
 		n += len(t.text) + 1

@@ -2,18 +2,28 @@ package lang
 
 import (
 	"slices"
+	"strings"
 
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 )
 
-// Quote returns s in a form that parses back as s: bare if possible, otherwise in double quotes. It
-// also quotes s if it equals one of keywords, the keywords that are valid at that position.
+// Quote returns s in a form that parses back as s in the conclave dialect: bare if possible, otherwise in
+// double quotes. It also quotes s if it equals one of keywords, the keywords that are valid at that position.
 func Quote(s string, keywords ...string) string {
 	if kvtext.IsBare(s) && !foldIn(s, keywords) {
 		return s
 	}
 	return kvtext.Quoted(s)
+}
+
+// quoteInStatement is Quote for a word of a statement's canonical text, which must parse in both dialects.
+// In the postgres dialect, /* starts a comment.
+func quoteInStatement(s string, keywords ...string) string {
+	if strings.HasPrefix(s, "/*") {
+		return kvtext.Quoted(s)
+	}
+	return Quote(s, keywords...)
 }
 
 // Escape makes s safe to print on a terminal. It replaces C0 and C1 control characters, DEL, bidi

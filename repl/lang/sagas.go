@@ -93,7 +93,7 @@ func (s When) write(w *writer) {
 		w.emit(s.Name, "OFF")
 		return
 	}
-	w.emit(s.Name, "PREFIX", Quote(s.Prefix))
+	w.emit(s.Name, "PREFIX", quoteInStatement(s.Prefix))
 	w.emitIf(s.Resume, kw("RESUME"))
 	w.emit("DO", s.Do.String())
 	w.emitIf(s.Else != nil, kw("ELSE"), s.Else)

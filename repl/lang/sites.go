@@ -81,7 +81,7 @@ func (s Sites) write(w *writer) {
 		if strings.ContainsAny(data, "=|,") || strings.HasSuffix(data, ":") {
 			return kvtext.Quoted(data)
 		}
-		return Quote(data, clusterOptions...)
+		return quoteInStatement(data, clusterOptions...)
 	}
 	for i, site := range s {
 		w.emitIf(i > 0, kw("|"))
