@@ -136,17 +136,24 @@ func (p *promptLoop) restoreWork() bool {
 
 func isPlaybackStep(st lang.Stmt) bool { return st == lang.StepPoint{} || st == lang.StepTimer{} }
 
-// runFirst runs Options.First as if it had been typed, and reports whether to continue.
+// runFirst runs the lines of Options.First, and reports whether to continue.
 func (p *promptLoop) runFirst() bool {
-	if p.opts.First == "" {
-		return true
+	for line := range strings.Lines(p.opts.First) {
+		if !p.runAsTyped(strings.TrimSuffix(line, "\n")) {
+			return false
+		}
 	}
+	return true
+}
+
+// runAsTyped shows and runs a line as if it had been typed, and reports whether to continue.
+func (p *promptLoop) runAsTyped(line string) bool {
 	p.reader.CountLine()
 	if p.text != nil {
 		label := prompt.Text(p.sess.Load().Standing())
-		p.screen.line(p.text.Style.painted(dim, label+lang.Escape(p.opts.First)))
+		p.screen.line(p.text.Style.painted(dim, label+lang.Escape(line)))
 	}
-	stmts, _ := lang.ParseLine(p.opts.First, p.reader.NumLines())
+	stmts, _ := lang.ParseLine(line, p.reader.NumLines())
 	if p.page = newPageLesson(p.runner, stmts); p.page != nil {
 		defer p.page.close()
 	}

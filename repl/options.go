@@ -31,7 +31,7 @@ const (
 type Options struct {
 	Names    []string // files and lessons; for Test, files and directories
 	Exprs    []string // -e
-	First    string   // a line to run before the first prompt, or ""
+	First    string   // lines to run before the first prompt, or ""
 	Commands []string // the names of all commands, for spelling suggestions
 	Program  string   // the program's name; "" means conclave
 

@@ -30,6 +30,7 @@ func TestMain(m *testing.M) {
 			LookupEnv: os.LookupEnv}
 		flag.BoolVar(&o.Stay, "i", false, "")
 		flag.BoolVar(&o.Raw, "raw", false, "")
+		flag.StringVar(&o.First, "first", "", "")
 		o.Explore = func(lang.Explore, []byte, session.Config, func() bool) session.Explored { panic("a bug") }
 		flag.Parse()
 		o.Names = flag.Args()
@@ -58,6 +59,10 @@ func startScreen(t *testing.T, args ...string) *screen {
 	s := newScreen(t, t.TempDir(), args...)
 	s.Start()
 	return s
+}
+
+func TestFirstLinesGoOnAfterFailure(t *testing.T) {
+	startScreen(t, "-first", "GET a => 1\nPUT a 2").Expect("EXPECTATION").Expect("T2 committed")
 }
 
 func TestNoTerminalQueries(t *testing.T) {

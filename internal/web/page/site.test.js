@@ -243,6 +243,12 @@ test("a link opens a saved run whole, although a result differs", async () => {
   }
 });
 
+test("a link to a run that differs opens the dashboard, if it was copied there", async () => {
+  const saved = "# A saved conclave run: each statement with its result.\nGET a => 1\nPUT later work => OK\n";
+  await open(`#run=resume+old.kv+--dash&file=old.kv:${packed(saved)}`);
+  await dashboard();
+});
+
 test("a link keeps sites, transaction names and a no vote", async () => {
   await open("#run=");
   await shows("kv>");

@@ -67,7 +67,8 @@ func resume() *command.Command {
 			if opensDashboard {
 				first = append(first, "DASHBOARD")
 			}
-			o.First = strings.Join(first, "; ")
+			// On one line, a result that differs from the saved one would skip DASHBOARD.
+			o.First = strings.Join(first, "\n")
 			return command.Of("", command.Scripts(), command.Exercise()).Run(o, args[1:])
 		},
 	}
