@@ -397,11 +397,11 @@ func OpenSQL(text string) string {
 	return text[l.openSQL.from:]
 }
 
-// endsInOpenChange reports whether text ends in an UPDATE or DELETE without its semicolon. No fix may add that:
-// the statement may lack a part of its condition, or the user may have typed it again.
+// endsInOpenChange reports whether text ends in SQL that may write rows, without its semicolon. No fix may add that:
+// the statement may lack a part, such as of its condition, or the user may have typed it again.
 func endsInOpenChange(text string) bool {
 	tree, err := parse.Parse(OpenSQL(text), parse.Pos{})
-	return err == nil && parse.UpdatesOrDeletes(tree)
+	return err == nil && parse.MayWrite(tree)
 }
 
 // Ended appends a semicolon to line if it ends in an unterminated SQL statement.

@@ -61,6 +61,18 @@ func TestUnsupportedSQLHints(t *testing.T) {
 	}
 }
 
+func TestNoFixEndsWrite(t *testing.T) {
+	for statement, hasFix := range map[string]bool{
+		"SELECT 1": true, "INSERT INTO t VALUES (1)": false, "UPDATE t SET a = 1": false, "DELETE FROM t": false,
+		"WITH i AS (INSERT INTO t VALUES (1) RETURNING a) SELECT 1": false, "EXECUTE q(1)": false,
+	} {
+		_, errs := ParseFile("", []byte(statement+"\nCOMMIT"))
+		if len(errs) != 1 || (errs[0].Meant != "") != hasFix {
+			t.Errorf("%s: %+v", statement, errs)
+		}
+	}
+}
+
 func TestOneLineKeepsSQLTogether(t *testing.T) {
 	got := OneLine("BEGIN\nDELETE FROM t -- not all\n  WHERE a = '--'\n;\nCOMMIT")
 	if got != "BEGIN; DELETE FROM t WHERE a = '--' ; COMMIT" {

@@ -73,7 +73,7 @@ func (p *Prompt) takeEntry() Entry {
 }
 
 // endSecondStatement ends the SQL that is still open after a missing semicolon, so that the fix has both
-// statements. An UPDATE or DELETE becomes an error that has no fix. SQL that does not parse stays open, because
+// statements. SQL that may write rows becomes an error that has no fix. SQL that does not parse stays open, because
 // the rest of it, such as the body of a DO, would otherwise run.
 func (p *Prompt) endSecondStatement() {
 	tree, syntaxErr := parse.Parse(lang.OpenSQL(p.Held()), parse.Pos{})
@@ -81,7 +81,7 @@ func (p *Prompt) endSecondStatement() {
 		return
 	}
 	p.entry.Stmts = append(p.entry.Stmts, p.reader.End().Stmts...)
-	if parse.UpdatesOrDeletes(tree) {
+	if parse.MayWrite(tree) {
 		last := &p.entry.Stmts[len(p.entry.Stmts)-1]
 		err := &lang.Error{Pos: last.Pos, Code: lang.CodeSyntax, Text: tree.Text}
 		err.Message = "the " + lang.Keyword(lang.SQLStatement(tree)) + " that follows has no `;` either"

@@ -131,11 +131,8 @@ func (st *Statement) Writes() bool {
 		slices.ContainsFunc(st.With, func(c CTE) bool { return c.Query.Writes() })
 }
 
-// UpdatesOrDeletes reports whether st is an UPDATE or a DELETE, or has one in its WITH.
-func UpdatesOrDeletes(st *Statement) bool {
-	return st.Kind == Update || st.Kind == Delete ||
-		slices.ContainsFunc(st.With, func(c CTE) bool { return UpdatesOrDeletes(c.Query) })
-}
+// MayWrite reports whether st inserts, updates or deletes rows, or executes a prepared statement, which may.
+func MayWrite(st *Statement) bool { return st.Writes() || st.Kind == Execute }
 
 // CTE is a common table expression: one element of WITH.
 type CTE struct {
