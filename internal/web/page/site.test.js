@@ -289,6 +289,24 @@ test("a link survives mail and Markdown", async () => {
   await says("The script has arrived.");
 });
 
+test("a paste with a syntax error runs neither at the prompt nor on the dashboard", async () => {
+  const paste = (/** @type {string} */ text) => page.evaluate((pasted) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData("text/plain", pasted);
+    document.activeElement?.dispatchEvent(new ClipboardEvent("paste", { clipboardData }));
+  }, text);
+  for (const link of ["#run=", "#run=dash"]) {
+    await open(link);
+    await shows("kv>");
+    await paste("PUT a 4000\r\nSELECT ascii('\t') + 1000;\r\n");
+    await shows("1009");
+    await paste("DELETE a\r\nWHERE id = 1;");
+    await shows("none of the paste was run");
+    await shows(/line 2\b.*WHERE/);
+    await enter("INCR a 321", "4321");
+  }
+});
+
 test("copy and paste work with Caps Lock and on a Russian layout", async () => {
   await open("#run=");
   await shows("kv>");
