@@ -96,10 +96,9 @@ func (b *sceneBuilder) addSagaView(s *scene.Scene) {
 	// The saga's record has only the steps that committed.
 	last := b.driver.lastStatementOn(v)
 	if do, isStep := last.Stmt.(lang.Do); isStep && last.Error != nil && v.hasGivenUp() {
-		// The further sentences of the error are about the whole saga.
-		failure, _, _ := strings.Cut(last.Error.Message, ". ")
+		// The box shows only the start of the message, which has the step's own error.
 		steps = append(steps, sagaStep{
-			key: do.Writes.Keys()[0], action: do.Writes, failure: failure,
+			key: do.Writes.Keys()[0], action: do.Writes, failure: last.Error.Message,
 			state: "failed", status: detail.Failed,
 		})
 	}
