@@ -78,3 +78,13 @@ func TestBodyOfRefusedBlockDoesNotRun(t *testing.T) {
 	s.TypedAt("kv> ", "INCR a 321").Expect("4321")
 	s.Expect("kv> ").Typed("\x04").Ends(0)
 }
+
+func TestTypedSQLErrorCountsLinesWithinItsStatement(t *testing.T) {
+	s := startScreen(t)
+	s.TypedAt("kv> ", "CREATE TABLE t (id INT);").TypedAt("kv> ", "GET a")
+	s.TypedAt("kv> ", "SELECT x FROM t;").Expect("(line 1, column 8)")
+	s.TypedAt("kv> ", "SELECT = FROM t;").Expect("(line 1, column 8)")
+	s.TypedAt("kv> ", "SELECT id,").TypedAt("-> ", "x FROM t;").Expect("(line 2, column 1)")
+	s.TypedAt("kv> ", "SELECT 1").TypedAt("-> ", "GET a").Expect("the SELECT has no `;`")
+	s.Expect("kv> ").Typed("\x04").Ends(0)
+}

@@ -286,10 +286,10 @@ func (p *Parser) End(out []Statement) ([]Statement, []*Error) {
 	}
 	p.pending = nil
 	if h.tooLong {
-		return h.fail(out, CodeLimit, "is longer than 4 MiB")
+		return p.failPending(h, out, CodeLimit, "is longer than 4 MiB")
 	}
 	if h.kind == openComment {
-		return h.fail(out, CodeSyntax, "is not closed with */")
+		return p.failPending(h, out, CodeSyntax, "is not closed with */")
 	}
 	return p.parseText(out, h.text.String(), h.first)
 }
@@ -319,7 +319,7 @@ func (p *Parser) continueSQL(out []Statement, line string, lineNo int) ([]Statem
 		if _, invalid := out[last].Node.(Invalid); !invalid {
 			var missing []*Error
 			meant := out[last].Canonical()
-			out, missing = h.fail(out[:last], CodeSyntax, "has no `;`"+
+			out, missing = p.failPending(h, out[:last], CodeSyntax, "has no `;`"+
 				semicolonHint(h.statement()))
 			missing[0].Text = meant
 			if !endsInOpenChange(meant) {
@@ -374,7 +374,8 @@ func (h *pendingLines) mayEndIn(line string) bool {
 	return h.end.In(line) >= 0 || (isPart && !h.end.Quoted())
 }
 
-func (h *pendingLines) fail(out []Statement, code, what string) ([]Statement, []*Error) {
+// failPending rejects the last statement of h. what is the predicate of the message, such as "has no `;`".
+func (p *Parser) failPending(h *pendingLines, out []Statement, code, what string) ([]Statement, []*Error) {
 	text := h.statement() + " "
 	word := upper(text[:strings.IndexFunc(text, func(r rune) bool {
 		return r >= utf8.RuneSelf || !isNameRune(r, true)
@@ -382,8 +383,12 @@ func (h *pendingLines) fail(out []Statement, code, what string) ([]Statement, []
 	if h.kind == openComment {
 		word = "comment"
 	}
-	e := &Error{Pos: h.pos, Session: h.session, Code: code,
-		Message: fmt.Sprintf("the %s on line %d %s", word, h.pos.Line, what)}
+	subject := "the " + word
+	// The lines at a prompt have no numbers that the user could see.
+	if !p.Typed {
+		subject += fmt.Sprint(" on line ", h.pos.Line)
+	}
+	e := &Error{Pos: h.pos, Session: h.session, Code: code, Message: subject + " " + what}
 	return append(out, Statement{Pos: e.Pos, Session: e.Session, Node: Invalid{e}}), []*Error{e}
 }
 

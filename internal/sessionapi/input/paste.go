@@ -66,9 +66,7 @@ func (r *Refusal) add(line int, message string) {
 func (r *Refusal) addSyntaxErrors(stmts []lang.Statement, offset int) {
 	for _, st := range stmts {
 		if bad, isInvalid := st.Node.(lang.Invalid); isInvalid {
-			// The parser counts the lines since the prompt has opened.
-			line := bad.Err.Pos.Line
-			r.add(line-offset, strings.Replace(bad.Err.Message, fmt.Sprint(" on line ", line), "", 1))
+			r.add(st.Pos.Line-offset, bad.Err.Message)
 		}
 	}
 }

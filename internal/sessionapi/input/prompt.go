@@ -31,7 +31,7 @@ type Prompt struct {
 
 // NewPrompt returns a Prompt before its first line.
 func NewPrompt() *Prompt {
-	return &Prompt{reader: Reader{parser: lang.Parser{Typed: true}}}
+	return &Prompt{reader: Reader{parser: lang.Parser{Typed: true}, countsWithinUnit: true}}
 }
 
 // Add takes the next line, and returns the entries that it completes.
@@ -124,7 +124,7 @@ func (p *Prompt) Preview(lines []string) (stmts []lang.Statement) {
 // clone returns a Prompt that reads the next lines as p would, without any effect on p.
 func (p *Prompt) clone() *Prompt {
 	c := &Prompt{
-		reader: Reader{parser: langHooks.Clone(&p.reader.parser), lineNo: p.reader.lineNo, first: p.reader.first},
+		reader: p.reader.clone(),
 		entry:  p.entry,
 		lines:  slices.Clip(p.lines),
 	}

@@ -56,6 +56,12 @@ type Reader struct {
 	lineNo int // of the latest line
 	first  int // the first line of the unit that is open
 
+	// countsWithinUnit makes the parser number the lines of each unit from 1, so that an error in SQL names its
+	// line within the unit. Statement.Pos still counts all lines, and Unit.BodyEnd is not set.
+	countsWithinUnit bool
+	// numSkipped is the number of lines before the one that the parser calls 1.
+	numSkipped int
+
 	// These buffers are reused from line to line.
 	units []Unit
 	stmts []lang.Statement
@@ -73,11 +79,14 @@ func (r *Reader) Add(line string) []Unit {
 	numJoined := 0
 	if !r.parser.Open() {
 		r.first = r.lineNo
+		if r.countsWithinUnit {
+			r.numSkipped = r.lineNo - 1
+		}
 		if r.Extend != nil {
 			line, numJoined = r.Extend(line)
 		}
 	}
-	r.stmts, _ = r.parser.Line(r.stmts[:0], line, r.lineNo)
+	r.stmts, _ = r.parser.Line(r.stmts[:0], line, r.lineNo-r.numSkipped)
 	r.lineNo += numJoined
 	if len(r.stmts) > 0 || !r.parser.Open() {
 		r.units = append(r.units, r.unitOf(r.stmts))
@@ -90,7 +99,11 @@ func (r *Reader) Add(line string) []Unit {
 // unitOf returns the unit that ends in the latest line.
 func (r *Reader) unitOf(stmts []lang.Statement) Unit {
 	unit := Unit{Stmts: stmts, First: r.first, Last: r.lineNo}
-	if bodyEnd := langHooks.StatusOf(&r.parser).BodyEnd; bodyEnd >= unit.First {
+	for i := range stmts {
+		stmts[i].Pos.Line += r.numSkipped
+	}
+	bodyEnd := langHooks.StatusOf(&r.parser).BodyEnd
+	if bodyEnd >= unit.First && !r.countsWithinUnit {
 		unit.BodyEnd = bodyEnd
 	}
 	return unit
@@ -122,4 +135,13 @@ func (r *Reader) Held() string { return r.parser.Held() }
 func (r *Reader) ContinueAfter(lineNo int) {
 	r.parser.Abandon()
 	r.lineNo = lineNo
+}
+
+// clone returns a Reader that reads the next lines as r would, without any effect on r.
+func (r *Reader) clone() Reader {
+	c := *r
+	c.parser = langHooks.Clone(&r.parser)
+	c.units = nil
+	c.stmts = nil
+	return c
 }
