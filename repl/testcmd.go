@@ -230,7 +230,7 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, warnings *test
 			sessionhook.Sessions.LeaveOut(sess, stmts[i:])
 			break
 		}
-		sess.Stream(st, session.Place{File: path}, warnings.addResult)
+		sess.Stream(st, session.Place{File: path}, func(res *session.Result) { warnings.addResult(sess, res) })
 	}
 	if !sess.Halted() {
 		warnings.addPendingCheck(sess)
@@ -244,5 +244,6 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, warnings *test
 			replayReport: sessionhook.Sessions.DifferenceReport(sess, false),
 		}
 	}
+	warnings.addLimitsOfPass()
 	return nil
 }

@@ -1,9 +1,12 @@
 package repl
 
 import (
+	"slices"
+
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/verdict"
+	"conclave/repl/internal/scriptlimit"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -15,7 +18,8 @@ import (
 type testWarnings struct {
 	list []placedWarning
 	// isReported keeps a service from adding a warning with each of its reactions.
-	isReported map[violationSource]bool
+	isReported   map[violationSource]bool
+	scriptLimits scriptlimit.Tracker
 }
 
 // violationSource is an AFTER or a WHEN, with the code of its error.
@@ -26,8 +30,13 @@ type violationSource struct {
 }
 
 // addResult adds the warnings of a result.
-func (w *testWarnings) addResult(res *session.Result) {
+func (w *testWarnings) addResult(sess *session.Sessions, res *session.Result) {
 	w.list = append(w.list, warningsOf(res)...)
+	w.scriptLimits.OnResult(sess, res)
+	// The warnings of a CHECK, and of a saga's compensation, name the invariants that do not hold.
+	if slices.ContainsFunc(res.Warnings, func(w warning.Warning) bool { return w.Code == verdict.CodeNotChecked }) {
+		w.scriptLimits.MarkReported()
+	}
 	if !isBackgroundViolation(res) {
 		return
 	}
@@ -38,7 +47,7 @@ func (w *testWarnings) addResult(res *session.Result) {
 	w.isReported[source] = true
 	limit := verdict.BackgroundViolation{
 		Statement: res.Statement,
-		Error:     verdict.NewStatementError(res.Error.Code, res.Error.Message),
+		Error:     verdict.NewStatementError(res.Error.Code, res.Error.Message, res.Error.Advice),
 	}
 	w.list = append(w.list, placedWarning{warning.ForLimit(limit), res.File, res.Line})
 }
@@ -48,6 +57,13 @@ func (w *testWarnings) addPendingCheck(sess *session.Sessions) {
 	if check, at := sessionhook.Sessions.PendingCheck(sess); check != nil {
 		limit := verdict.PendingStatement{Statement: check.Statement, Due: check.Time}
 		w.list = append(w.list, placedWarning{warning.ForLimit(limit), at.File, at.Line})
+	}
+}
+
+// addLimitsOfPass adds the limits of a script that has passed.
+func (w *testWarnings) addLimitsOfPass() {
+	for _, placed := range w.scriptLimits.Limits() {
+		w.list = append(w.list, placedWarning{warning.ForLimit(placed.Limit), placed.File, placed.Line})
 	}
 }
 

@@ -10,6 +10,8 @@
 // no result or exit code. A complete verdict has no limit.
 package verdict
 
+import "reflect"
+
 // The warning codes of limits. They are part of --json.
 const (
 	CodeNotChecked = "NOT_CHECKED" // something is outside the verdict
@@ -33,6 +35,9 @@ type (
 
 func (notChecked) Code() string { return CodeNotChecked }
 func (noEffect) Code() string   { return CodeNoEffect }
+
+// Equal reports whether two limits are of one kind, and have the same data.
+func Equal(a, b Limit) bool { return reflect.DeepEqual(a, b) }
 
 // Line returns a limit as a line of a command's report, without a newline.
 func Line(limit Limit) string { return "warning: " + limit.Message() }

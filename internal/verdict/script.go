@@ -7,7 +7,7 @@ import (
 	"conclave/internal/text/phrase"
 )
 
-// This file has what EXPLORE and COMPARE, which both run a script on new clusters, have in common.
+// This file has what EXPLORE, COMPARE and `conclave test`, which judge a whole script, have in common.
 
 // Statement identifies a statement of a script.
 type Statement struct {
@@ -36,13 +36,13 @@ func (s Statement) String() string {
 // StatementError is the error of a statement.
 type StatementError struct {
 	Code  string
-	Cause string // without a full stop; may be ""
+	Cause string // without a final full stop; may be ""
 }
 
-// NewStatementError returns an error whose cause is the first sentence of message. The rest is advice.
-func NewStatementError(code, message string) StatementError {
-	first, _, _ := strings.Cut(message, ". ")
-	return StatementError{Code: code, Cause: strings.TrimSuffix(first, ".")}
+// NewStatementError returns an error whose cause is message without its suffix advice, which may be "".
+func NewStatementError(code, message, advice string) StatementError {
+	cause := strings.TrimSpace(strings.TrimSuffix(message, advice))
+	return StatementError{Code: code, Cause: strings.TrimSuffix(cause, ".")}
 }
 
 // String returns the code and the cause, to end a sentence.
@@ -51,6 +51,24 @@ func (e StatementError) String() string {
 		return e.Code
 	}
 	return e.Code + ": " + e.Cause
+}
+
+// UnendedTxn means that a script never commits a transaction that has written. The transaction is
+// therefore in no cycle, whatever it has read.
+type UnendedTxn struct {
+	notChecked
+	Session    string
+	IsPrepared bool // by PREPARE TRANSACTION
+}
+
+// Message implements Limit.
+func (l UnendedTxn) Message() string {
+	state := "has written"
+	if l.IsPrepared {
+		state = "is prepared"
+	}
+	return fmt.Sprintf("%s's transaction %s, but the script never ends it, and only committed transactions "+
+		"are checked for cycles", l.Session, state)
 }
 
 // UnusedSettings means that the user has configured the current cluster, on which the script did

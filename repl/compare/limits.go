@@ -7,7 +7,6 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/verdict"
-	"conclave/internal/verdict/checklimit"
 	"conclave/repl/internal/compareconfig"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/transient"
@@ -23,16 +22,15 @@ import (
 // runs share is returned once.
 func limitsOf(runs []*run, file string) []verdict.Limit {
 	var groups []*verdict.InRows
-	bySubject := map[string]*verdict.InRows{}
 	shared := sharedFailures(runs)
 	for _, r := range runs {
 		for _, limit := range append(r.failureLimits(shared, file), r.limits...) {
-			group := bySubject[subjectOf(limit)]
-			if group == nil {
-				group = &verdict.InRows{Limit: limit}
-				bySubject[subjectOf(limit)] = group
-				groups = append(groups, group)
+			i := slices.IndexFunc(groups, func(g *verdict.InRows) bool { return haveSameSubject(g.Limit, limit) })
+			if i < 0 {
+				i = len(groups)
+				groups = append(groups, &verdict.InRows{Limit: limit})
 			}
+			group := groups[i]
 			if first, is := group.Limit.(verdict.FailedStatement); is && limit != group.Limit {
 				first.CauseRow = group.Rows[0]
 				group.Limit = first
@@ -53,14 +51,20 @@ func limitsOf(runs []*run, file string) []verdict.Limit {
 	return limits
 }
 
-// subjectOf returns a key that the same limit has in all runs. It omits the cause of an error, in which
+// haveSameSubject reports whether the limits of two runs are one. It ignores the cause of an error, in which
 // timestamps differ.
-func subjectOf(limit verdict.Limit) string {
-	if failed, is := limit.(verdict.FailedStatement); is {
-		failed.Error.Cause = ""
-		return failed.Message()
+func haveSameSubject(a, b verdict.Limit) bool {
+	return verdict.Equal(withoutCause(a), withoutCause(b))
+}
+
+func withoutCause(limit verdict.Limit) verdict.Limit {
+	failed, is := limit.(verdict.FailedStatement)
+	if !is {
+		return limit
 	}
-	return limit.Message()
+	failed.Error.Cause = ""
+	failed.CauseRow = ""
+	return failed
 }
 
 // overrideLimits returns a limit for each statement that has overridden configurations.
@@ -111,17 +115,6 @@ func (r *run) collectPending() {
 	}
 }
 
-// collectCheckLimits records what the column check cannot show of the current cluster.
-func (r *run) collectCheckLimits() {
-	c := r.sessions.Cluster()
-	r.limits = append(r.limits, checklimit.Of(c)...)
-	// A violation that a statement has returned is either expected, or reported as its failure.
-	if !r.hasInvariantError {
-		r.limits = append(r.limits, checklimit.ViolatedInvariants(c)...)
-	}
-	r.hasInvariantError = r.hasInvariantError && r.isGoingBack
-}
-
 // failure is the error of a statement.
 type failure struct {
 	location
@@ -134,7 +127,6 @@ type failure struct {
 // recordFailure records the error of a result, unless it does not bear on the table. resp is nil if
 // the statement's results are not compared.
 func (r *run) recordFailure(res *session.Result, resp *response) {
-	r.hasInvariantError = r.hasInvariantError || res.Error.Code == errcode.Invariant
 	switch {
 	case !affectsTable(res.Stmt):
 	case resp != nil && resp.column != "" && transient.Is(res.Error.Code): // the table counts it
@@ -175,19 +167,16 @@ func affectsTable(st lang.Stmt) bool {
 // dropExpectedFailures removes the errors that an EXPECT has matched. It is called after the last statement.
 func (r *run) dropExpectedFailures() {
 	type key struct {
-		file string
-		line int
+		location
 		code string
 	}
-	unmatched := map[key][]string{}
+	isUnmatched := map[key]bool{}
 	for _, f := range slices.Concat(r.sessions.Failures(), r.sessions.Pending()) {
-		k := key{f.File, f.Line, f.Code}
-		unmatched[k] = append(unmatched[k], f.Message)
+		name, statement := sessionhook.Sessions.FailedStatement(f)
+		isUnmatched[key{location{f.File, f.Line, name, statement}, f.Code}] = true
 	}
 	r.failures = slices.DeleteFunc(r.failures, func(f failure) bool {
-		// The sessions may add advice to the error's message.
-		isSame := func(message string) bool { return strings.HasPrefix(message, f.err.Message) }
-		return !f.isBackground && !slices.ContainsFunc(unmatched[key{f.file, f.line, f.err.Code}], isSame)
+		return !f.isBackground && !isUnmatched[key{f.location, f.err.Code}]
 	})
 }
 
@@ -227,7 +216,7 @@ func (r *run) failureLimits(shared map[location]bool, file string) (limits []ver
 // summary returns the error. That of a CHECK only names the anomalies, as the column check does.
 func (f failure) summary() verdict.StatementError {
 	if len(f.anomalies) == 0 {
-		return verdict.NewStatementError(f.err.Code, f.err.Message)
+		return verdict.NewStatementError(f.err.Code, f.err.Message, f.err.Advice)
 	}
 	var names []string
 	for _, a := range f.anomalies {

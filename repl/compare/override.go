@@ -2,9 +2,12 @@ package compare
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 
+	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/text/phrase"
 	"conclave/repl/internal/compareconfig"
 	"conclave/repl/internal/extension"
 	"conclave/repl/internal/implied"
@@ -25,21 +28,32 @@ type assignment struct {
 // settingTracker follows the setting of a configuration through a run.
 type settingTracker struct {
 	name, configured string
-	// used has the first assignment of each value with which a transaction has run.
+	// used has the first assignment of each value with which a transaction has run. It lacks those in open.
 	used []assignment
 
 	current assignment
-	open    map[string]string // the last explicit transaction of each session
-	lesson  lang.Stmt         // the previous statement, if it was a LESSON or an EXERCISE
+	open    map[string]openTxn // by session; empty unless isFixedByTxn
+	lesson  lang.Stmt          // the previous statement, if it was a LESSON or an EXERCISE
+}
+
+// openTxn is a transaction with its value of the setting, which SET TRANSACTION may still change.
+type openTxn struct {
+	id uint64
+	assignment
 }
 
 func newSettingTracker(configuration string) *settingTracker {
 	name, value := compareconfig.Setting(configuration)
-	return &settingTracker{name: name, configured: value, current: assignment{value: value}, open: map[string]string{}}
+	return &settingTracker{name: name, configured: value, current: assignment{value: value}, open: map[string]openTxn{}}
 }
 
 // isOverridden reports whether a transaction has so far run with another value than the configured one.
 func (t *settingTracker) isOverridden() bool {
+	for _, txn := range t.open {
+		if txn.value != t.configured {
+			return true
+		}
+	}
 	return slices.ContainsFunc(t.used, func(a assignment) bool { return a.value != t.configured })
 }
 
@@ -63,23 +77,50 @@ func (t *settingTracker) onResult(s *session.Sessions, res *session.Result) {
 		}
 	case lang.Cluster, lang.Back:
 		t.assign(t.read(s), locationOf(res))
-	case lang.Begin:
-		if res.Error == nil {
-			t.onBegin(st, res)
-		}
-	case lang.SetTransaction:
-		if res.Error == nil && t.name == "isolation" && st.Isolation != "" {
-			t.use(assignment{string(st.Isolation), locationOf(res)})
-		}
 	case lang.Load:
 		t.use(t.current)
 	default:
-		runsTxn := lang.RowOf(st).Does.Has(trait.Transactional|trait.Ends) && res.Txn != ""
-		hasBegun := res.Resumed || (res.Txn == t.open[res.Session] && !res.HasAuto)
-		if runsTxn && !(hasBegun && t.isFixedAtBegin()) {
+		runsTxn := lang.RowOf(st).Does.Has(trait.Begins|trait.Transactional|trait.Ends) && res.Txn != ""
+		if t.isFixedByTxn() {
+			// An autocommit statement takes the current value when it begins.
+			isOfOpenTxn := t.followOpenTxn(s, res)
+			runsTxn = runsTxn && !isOfOpenTxn && !res.Resumed
+		}
+		if runsTxn {
 			t.use(t.current)
 		}
 	}
+}
+
+// followOpenTxn asks the session of a result what its transaction runs with. It reports whether the result
+// belongs to that transaction, or has ended the previous one.
+func (t *settingTracker) followOpenTxn(s *session.Sessions, res *session.Result) (isOfOpenTxn bool) {
+	before := t.open[res.Session]
+	id, value := sessionhook.Sessions.TxnSetting(s, res.Session, t.name)
+	if before.id != 0 && before.id != id {
+		t.use(before.assignment)
+	}
+	switch value {
+	case "":
+		delete(t.open, res.Session)
+	case before.value: // also that of COMMIT AND CHAIN
+		t.open[res.Session] = openTxn{id, before.assignment}
+	case t.current.value:
+		t.open[res.Session] = openTxn{id, t.current}
+	default:
+		t.open[res.Session] = openTxn{id, assignment{value, locationOf(res)}}
+	}
+	txn, _ := phrase.ParseTxn(res.Txn)
+	return txn != 0 && (txn == id || txn == before.id)
+}
+
+// endOpenTxns counts the transactions that are open when their cluster is discarded.
+func (t *settingTracker) endOpenTxns() {
+	byID := func(a, b openTxn) int { return cmp.Compare(a.id, b.id) }
+	for _, txn := range slices.SortedFunc(maps.Values(t.open), byID) {
+		t.use(txn.assignment)
+	}
+	clear(t.open)
 }
 
 func (t *settingTracker) onSet(s *session.Sessions, st lang.Set, res *session.Result) {
@@ -96,20 +137,8 @@ func (t *settingTracker) onSet(s *session.Sessions, st lang.Set, res *session.Re
 	}
 }
 
-func (t *settingTracker) onBegin(st lang.Begin, res *session.Result) {
-	t.open[res.Session] = res.Txn
-	switch {
-	case t.name == "isolation" && st.Isolation != "":
-		t.use(assignment{string(st.Isolation), locationOf(res)})
-	case t.name == "mode" && st.Mode != "":
-		t.use(assignment{string(st.Mode), locationOf(res)})
-	default:
-		t.use(t.current)
-	}
-}
-
-// isFixedAtBegin reports whether a transaction keeps the value that the setting had when it began.
-func (t *settingTracker) isFixedAtBegin() bool {
+// isFixedByTxn reports whether a transaction has its own value of the setting, which a SET does not change.
+func (t *settingTracker) isFixedByTxn() bool {
 	return t.name == "protocol" || t.name == "isolation" || t.name == "mode"
 }
 

@@ -13,8 +13,10 @@ import (
 	"conclave/internal/protocol"
 	"conclave/internal/text/phrase"
 	"conclave/internal/verdict"
+	"conclave/internal/verdict/checklimit"
 	"conclave/repl/internal/compareconfig"
 	"conclave/repl/internal/observe"
+	"conclave/repl/internal/scriptlimit"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
@@ -48,15 +50,15 @@ type run struct {
 	limits   []verdict.Limit // found when a cluster was discarded
 
 	// The remaining fields are used only while the script runs.
-	sessions          *session.Sessions
-	level             engine.Level         // at which the history is checked
-	executions        map[location]int     // how often each statement has run
-	waiting           map[string]*response // by session
-	began             time.Duration        // virtual time at which the current statement started
-	counting          bool                 // the current cluster has run a statement since collectStats
-	isGoingBack       bool                 // the current statement is a BACK, after which the cluster continues
-	hasInvariantError bool                 // a statement on the current cluster has returned INVARIANT
-	numRead           int                  // the later commits are those of the current cluster
+	sessions     *session.Sessions
+	level        engine.Level         // at which the history is checked
+	executions   map[location]int     // how often each statement has run
+	waiting      map[string]*response // by session
+	began        time.Duration        // virtual time at which the current statement started
+	counting     bool                 // the current cluster has run a statement since collectStats
+	isGoingBack  bool                 // the current statement is a BACK, after which the cluster continues
+	scriptLimits scriptlimit.Tracker
+	numRead      int // the later commits are those of the current cluster
 }
 
 // runScript runs a script under a named configuration. It ends early once stop returns true.
@@ -85,6 +87,9 @@ func runScript(name string, script Script, config session.Config, stop func() bo
 		r.blocked += int64(len(c.Waits))
 	}
 	r.dropExpectedFailures()
+	for _, placed := range r.scriptLimits.Limits() {
+		r.limits = append(r.limits, placed.Limit)
+	}
 	r.sessions = nil // release the cluster before the next run
 	return r
 }
@@ -174,6 +179,7 @@ func (r *run) collectStats() {
 		r.endWait(name, time.Duration(c.Now()))
 	}
 	if !r.isGoingBack {
+		r.setting.endOpenTxns()
 		r.unfired = append(r.unfired, c.ArmedCrashPoints()...)
 		r.collectPending()
 	}
@@ -181,7 +187,7 @@ func (r *run) collectStats() {
 		r.unchecked = true
 		return
 	}
-	r.collectCheckLimits()
+	r.limits = append(r.limits, checklimit.Of(c)...)
 	for _, anomaly := range c.Check(r.level) {
 		if !slices.Contains(r.anomalies, anomaly.Name) {
 			r.anomalies = append(r.anomalies, anomaly.Name)
@@ -204,6 +210,7 @@ func (r *run) endWait(name string, now time.Duration) *response {
 // Waiting, and later its final result, which is marked Resumed.
 func (r *run) onResult(res *session.Result) {
 	r.setting.onResult(r.sessions, res)
+	r.scriptLimits.OnResult(r.sessions, res)
 	resp := r.recordResponse(res)
 	if res.Error != nil {
 		r.recordFailure(res, resp)

@@ -41,10 +41,11 @@ type terminal struct {
 
 // terminalResult is what a worker found out about a terminal state.
 type terminalResult struct {
-	outcome   outcome
-	blocked   bool
-	violation string
-	limits    []verdict.Limit // of the check of its history
+	outcome    outcome
+	blocked    bool
+	violation  string
+	limits     []verdict.Limit // of the check of its history
+	unfinished unfinished
 }
 
 // outcome holds the result of every statement in a terminal state, by session.
@@ -59,6 +60,7 @@ func (w *worker) checkTerminal(i int32) *terminalResult {
 	doubt, waiter := run.inDoubt(), run.waiting()
 	res := &terminalResult{outcome: run.outcome(), blocked: doubt != "" || waiter != ""}
 	res.limits = run.checkLimits()
+	res.unfinished = run.unfinished()
 	if w.onTerminal != nil {
 		w.onTerminal(run, terminal{state: i, blocked: res.blocked})
 	}
@@ -108,6 +110,7 @@ func (s *search) addTerminal(i int32, exp *expansion) {
 	if len(exp.terminal.limits) > len(s.terminalLimits) {
 		s.terminalLimits = exp.terminal.limits
 	}
+	s.unfinished.merge(exp.terminal.unfinished)
 	s.terminals = append(s.terminals, terminal{i, exp.terminal.blocked})
 	if exp.terminal.violation != "" {
 		s.violation, s.violatingState = exp.terminal.violation, i

@@ -1,13 +1,17 @@
 package explore
 
 import (
+	"slices"
 	"strings"
 	"testing"
+
+	"conclave/internal/verdict"
 )
 
 const (
 	writtenSkew = "MSET ann 1 zoe 1\na: BEGIN; GET zoe\nb: BEGIN; GET ann; PUT zoe 0; COMMIT\na: PUT ann 0; COMMIT\n"
 	mainPair    = "BEGIN; PUT bob 1; PUT zoe 1"
+	pairOnN1    = "a: BEGIN ON n1; PUT bob 1; PUT zoe 1; COMMIT"
 )
 
 func TestScriptCannotHideAViolation(t *testing.T) {
@@ -58,6 +62,21 @@ func TestVerdictStatesItsLimit(t *testing.T) {
 
 		{"MSET bob 5 zoe 5\nINVARIANT m SUM KEYS bob zoe = 10\na: " + mainPair +
 			"; KILL n1 AT decision.logged; COMMIT => ERROR OUTCOME_UNKNOWN\na: RECOVER n1", Options{}, "m does not hold"},
+
+		{"PUT \"St. Mary\" x\na: INCR \"St. Mary\"", Options{}, "with NOT_INTEGER: St. Mary is not"},
+
+		{"KILL n2 AT decision.logged\n" + pairOnN1, Options{Crashes: 1}, "n2 does not crash at decision.logged"},
+		{pairOnN1 + "\nb: GET zoe; KILL LEADER zoe AT votes.in", Options{}, "n3 does not crash at votes.in"},
+		{"KILL n1 AT decision.logged 2\n" + pairOnN1, Options{}, "often enough"},
+		{"KILL n2 AT decision.logged\n" + pairOnN1 + "\nb: GET zoe", Options{States: 12}, ""},
+		{pairOnN1 + "\nb: KILL n1 AT decision.logged", Options{}, ""}, // it fires in some orders
+
+		{"a: " + mainPair + "\nb: GET zoe", Options{}, "a's transaction has written, but the script never ends it"},
+		{"a: " + mainPair + "; PREPARE TRANSACTION p", Options{}, "a's transaction is prepared, but"},
+		{"a: " + mainPair + "; PREPARE TRANSACTION p\nb: COMMIT PREPARED p", Options{}, ""},
+		{"SET mode pessimistic\na: " + mainPair + "\nb: " + mainPair + "; COMMIT", Options{}, "a's transaction"},
+		{"a: BEGIN; GET zoe\nb: PUT zoe 1", Options{}, ""},
+		{"a: " + mainPair + "; ROLLBACK", Options{}, ""},
 	} {
 		text := strings.Join(strings.Fields(mustExplore(t, c.script, c.o).Text()), " ")
 		warnings := strings.Split(text, "warning: ")[1:]
@@ -67,5 +86,18 @@ func TestVerdictStatesItsLimit(t *testing.T) {
 		if c.want == "" || len(warnings) != 1 || !strings.Contains(warnings[0], c.want) {
 			t.Errorf("%s\nwant the warning %q in: %s", c.script, c.want, text)
 		}
+	}
+}
+
+// A crash point is unreached only if it is still armed in each terminal state that has armed one.
+func TestCrashPointThatFiresOnceIsReached(t *testing.T) {
+	n1, n2 := verdict.UnreachedCrashPoint{Node: "n1"}, verdict.UnreachedCrashPoint{Node: "n2"}
+	var all unfinished
+	all.merge(unfinished{})
+	all.merge(unfinished{hasArmed: true, armed: []verdict.UnreachedCrashPoint{n1, n2}})
+	all.merge(unfinished{hasArmed: true, armed: []verdict.UnreachedCrashPoint{n2}})
+	all.merge(unfinished{})
+	if limits := all.limits(true); !slices.Equal(limits, []verdict.Limit{n2}) {
+		t.Errorf("got %v, want only n2", limits)
 	}
 }

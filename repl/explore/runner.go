@@ -288,7 +288,7 @@ func (run *runner) onResult(r *session.Result) {
 	index := t.indexOf(r)
 	t.results[index] = summarize(r)
 	if e := r.Error; e != nil {
-		t.errors = append(t.errors, indexedError{index, verdict.NewStatementError(e.Code, e.Message)})
+		t.errors = append(t.errors, indexedError{index, verdict.NewStatementError(e.Code, e.Message, e.Advice)})
 	}
 	run.checkExpectations(&run.program.threads[k].stmts[index].Statement, r)
 	switch r.Stmt.(type) {

@@ -81,6 +81,7 @@ type search struct {
 	// terminalLimits has the limits of the first terminal state that has the most.
 	terminalLimits []verdict.Limit
 	setLimits      []verdict.Limit // of the SETs of the setup
+	unfinished     unfinished      // in the terminal states so far
 
 	allPoints       bool // for tests: also crash at redundant points
 	exact           bool // distinguish the start order of read-only transactions

@@ -29,6 +29,9 @@ type Failure struct {
 	entry         int  // journal index of the statement, or -1
 	canFailScript bool // it occurred while failures were tracked
 
+	// session and canonical are the Session and the Statement of the result with the error.
+	session, canonical string
+
 	statement string // that failed, if `=> ERROR` after it would match the error; otherwise ""
 	kind      statementKind
 	typed     string // the statement, even if it did not parse
@@ -149,6 +152,7 @@ func (s *Sessions) newFailure(c *client, r *Result, entry int) Failure {
 	return Failure{
 		File: r.File, Line: r.Line, Code: r.Error.Code, Message: message,
 		order: s.script.lastOrder, entry: entry, canFailScript: s.tracksFailures(),
+		session: r.Session, canonical: r.Statement,
 		statement: s.clients.expectableStatement(r), kind: statementKindOf(r.Stmt),
 		typed: typed, splitsTxn: c.canCommit() || losesBegin,
 	}

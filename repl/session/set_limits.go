@@ -73,15 +73,5 @@ func (call *callState) stateKeptSettings(clients *clientSet, set settings.Settin
 // keepsOtherValue reports whether the session has an open transaction whose isolation, mode or protocol,
 // as name says, differs from that in set.
 func (c *client) keepsOtherValue(name string, set *settings.Settings) bool {
-	if c.Txn == nil {
-		return false
-	}
-	own, selected := c.conn.Txn.Options, set.TxnOptions()
-	switch name {
-	case "isolation":
-		return own.Isolation != selected.Isolation
-	case "mode":
-		return own.Pessimistic != selected.Pessimistic || own.Locking != selected.Locking
-	}
-	return c.protocol != set.Protocol
+	return c.Txn != nil && c.txnSettings().Value(name) != set.Value(name)
 }

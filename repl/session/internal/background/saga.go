@@ -234,7 +234,7 @@ func (run *SagaRun) jobDone() {
 	if run.job.violation != nil {
 		err := errs.From(run.job.violation)
 		limit := verdict.BackgroundViolation{
-			Saga: lang.Quote(run.call.Name), Error: verdict.NewStatementError(err.Code, err.Message),
+			Saga: lang.Quote(run.call.Name), Error: verdict.NewStatementError(err.Code, err.Message, err.Advice),
 		}
 		r.warnings = append(r.warnings, warning.ForLimit(limit))
 	}

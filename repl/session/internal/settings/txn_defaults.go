@@ -3,6 +3,7 @@ package settings
 import (
 	"slices"
 
+	"conclave/engine"
 	"conclave/repl/internal/implied"
 	"conclave/repl/lang"
 )
@@ -13,4 +14,15 @@ func TxnDefaultsAssignedBy(st lang.Set) []string {
 	return slices.DeleteFunc(implied.Assigned(st), func(name string) bool {
 		return name != "isolation" && name != "mode" && name != "protocol"
 	})
+}
+
+// OfTxn returns the values of those three settings for a transaction. The other settings are zero.
+func OfTxn(o engine.TxnOptions, protocol engine.Protocol) Settings {
+	s := Settings{Isolation: lang.Isolation(IsolationName(o.Isolation.String())), Mode: lang.Optimistic, Protocol: protocol}
+	if o.Locking {
+		s.Mode = lang.TwoPhaseLocking
+	} else if o.Pessimistic {
+		s.Mode = lang.Pessimistic
+	}
+	return s
 }

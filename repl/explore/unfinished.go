@@ -1,0 +1,136 @@
+package explore
+
+import (
+	"cmp"
+	"slices"
+
+	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/verdict"
+	"conclave/repl/lang"
+)
+
+// This file finds what a script starts and never finishes: a crash point that fires in no order, and a
+// transaction without its COMMIT. The search then passes without having seen the crash, or the commit.
+
+// unfinished is what the script has left unfinished in a terminal state, or in all of those so far.
+type unfinished struct {
+	// hasArmed is true if a KILL ... AT has run. Only then does armed say anything.
+	hasArmed bool
+	// armed has the crash points that have not fired. Of several states, it has those that fired in none.
+	armed []verdict.UnreachedCrashPoint
+	// txns has the transactions that the script does not end. Of several states, it has those of any.
+	txns []verdict.UnendedTxn
+}
+
+// merge adds another terminal state.
+func (u *unfinished) merge(state unfinished) {
+	if !u.hasArmed {
+		u.hasArmed = state.hasArmed
+		u.armed = state.armed
+	} else if state.hasArmed {
+		u.armed = slices.DeleteFunc(u.armed, func(p verdict.UnreachedCrashPoint) bool {
+			return !slices.Contains(state.armed, p)
+		})
+	}
+	for _, txn := range state.txns {
+		if !slices.Contains(u.txns, txn) {
+			u.txns = append(u.txns, txn)
+		}
+	}
+}
+
+// limits returns the limits of a search. A search that is not exhaustive may have missed the order in which
+// a crash point fires.
+func (u *unfinished) limits(isExhaustive bool) (limits []verdict.Limit) {
+	if isExhaustive {
+		for _, p := range u.armed {
+			limits = append(limits, p)
+		}
+	}
+	slices.SortStableFunc(u.txns, func(a, b verdict.UnendedTxn) int { return cmp.Compare(a.Session, b.Session) })
+	for _, txn := range u.txns {
+		limits = append(limits, txn)
+	}
+	return limits
+}
+
+// unfinished describes the current state, which is terminal.
+func (run *runner) unfinished() (u unfinished) {
+	kills := run.killsAtPoints()
+	u.hasArmed = len(kills) > 0
+	for _, view := range run.cluster.ArmedCrashPoints() {
+		p := verdict.UnreachedCrashPoint{Node: view.Node, Point: view.Point}
+		p.IsRepeated = timesNeeded(kills, view.Node, view.Point) > 1
+		if !slices.Contains(u.armed, p) {
+			u.armed = append(u.armed, p)
+		}
+	}
+	for i, t := range run.program.threads {
+		isDone := run.threads[i].next == len(t.stmts)
+		if isDone && sessionhook.Sessions.CanCommitWrites(run.sessions, t.session) {
+			u.txns = append(u.txns, verdict.UnendedTxn{Session: t.session})
+		}
+	}
+	u.txns = append(u.txns, run.undecidedTxns()...)
+	return u
+}
+
+// killAtPoint is a KILL ... AT.
+type killAtPoint struct {
+	nodes []lang.NodeID // nil if the statement does not name them, as KILL COORDINATOR does not
+	point string
+	times int64
+}
+
+// killsAtPoints returns the KILL ... AT statements that have run.
+func (run *runner) killsAtPoints() (kills []killAtPoint) {
+	add := func(st lang.Stmt) {
+		var kill killAtPoint
+		switch st := st.(type) {
+		case lang.Kill:
+			kill = killAtPoint{point: st.Point, times: st.N.V}
+			if !st.Coordinator && !st.All {
+				kill.nodes = st.Nodes()
+			}
+		case lang.KillLeader:
+			kill = killAtPoint{point: st.Point, times: st.N.V}
+		}
+		if kill.point != "" {
+			kills = append(kills, kill)
+		}
+	}
+	for _, st := range run.program.setup {
+		add(st.Node)
+	}
+	for i, t := range run.program.threads {
+		for k := range run.threads[i].next {
+			add(t.stmts[k].Node)
+		}
+	}
+	return kills
+}
+
+// timesNeeded returns how often a node may have to reach a crash point for all of kills to fire.
+func timesNeeded(kills []killAtPoint, node, point string) (times int64) {
+	isNode := func(id lang.NodeID) bool { return id.String() == node }
+	for _, kill := range kills {
+		if kill.point == point && (kill.nodes == nil || slices.ContainsFunc(kill.nodes, isNode)) {
+			times += kill.times
+		}
+	}
+	return times
+}
+
+// undecidedTxns returns the prepared transactions that no statement of the script commits or rolls back.
+func (run *runner) undecidedTxns() (txns []verdict.UnendedTxn) {
+	for _, prepared := range run.cluster.Prepared() {
+		decides := func(st lang.Stmt) bool {
+			return st == lang.Stmt(lang.CommitPrepared{Name: prepared.Name}) ||
+				st == lang.Stmt(lang.RollbackPrepared{Name: prepared.Name})
+		}
+		if !run.program.contains(decides) {
+			txns = append(txns, verdict.UnendedTxn{Session: run.sessions.Owner(prepared.Txn), IsPrepared: true})
+		}
+	}
+	return txns
+}
