@@ -109,7 +109,9 @@ func Run(o *repl.Options, opts Options) int {
 		<-signals
 	}
 	signal.Stop(signals) // a second signal ends the process at once
+	checked := announceSlowCheck(o.Stderr, opts)
 	report, failed := in.stop()
+	checked()
 	fmt.Fprint(o.Stderr, "conclave: "+report)
 	failsStrict := opts.Strict && in.faults.Report().Warnings != ""
 	if code == 0 && (failed || failsStrict) {
