@@ -237,9 +237,9 @@ func (hooks) HistoryGrowth(c *Cluster) (percent int64) {
 	return clientsOf(c).History.Growth()
 }
 
-// CutHistory checks a held history, and drops the transactions that exceed its limits. spanning is
-// the ID of a dropped transaction that could still have become part of a cycle, or 0.
-func (hooks) CutHistory(c *Cluster, level Level) (anomalies []Anomaly, spanning uint64) {
+// CutHistory checks a held history, and drops the transactions that exceed its limits. spanning has
+// the IDs of the unfinished transactions that could still close a cycle through a dropped one.
+func (hooks) CutHistory(c *Cluster, level Level) (anomalies []Anomaly, spanning []uint64) {
 	mu := lock(c)
 	checker, firstKept := clientsOf(c).History.Cut()
 	mu.Unlock()

@@ -35,6 +35,8 @@ type evidenceLoss struct {
 	atPrompt string
 	// isProgram means that a client sends the statements to the server.
 	isProgram bool
+	// lacksCheck means that no CHECK is added to the script.
+	lacksCheck bool
 	// reopens means that lossy runs first, on a data folder that the checker then opens.
 	reopens bool
 	// isSlow means that only the full tests run it with other checkers than grade.
@@ -49,9 +51,17 @@ const (
 	sumOfTen = "MSET bob 5 zoe 5 / INVARIANT m SUM KEYS bob zoe = 10"
 	skew     = "MSET ann 1 zoe 1 / a: BEGIN / a: GET zoe / b: BEGIN / b: GET ann / b: PUT zoe 0 / b: COMMIT / " +
 		"a: PUT ann 0 / a: COMMIT"
-	sqlSkew = "CREATE TABLE d (id INT PRIMARY KEY, n INT); / INSERT INTO d VALUES (1, 1), (2, 1); / " +
+	// unreportedCommit violates the invariant of sumOfTen, and its client is not told.
+	unreportedCommit = "KILL n1 AT decision.logged / a: MSET bob 1 zoe 1 => ERROR OUTCOME_UNKNOWN / RECOVER n1"
+	sqlSkew          = "CREATE TABLE d (id INT PRIMARY KEY, n INT); / INSERT INTO d VALUES (1, 1), (2, 1); / " +
 		"a: BEGIN / a: SELECT n FROM d; / b: BEGIN / b: SELECT n FROM d; / b: UPDATE d SET n = 0 WHERE id = 2; / " +
 		"b: COMMIT / a: UPDATE d SET n = 0 WHERE id = 1; / a: COMMIT / CHECK SERIALIZABLE"
+
+	// These are the transactions of a write skew among the connections a and b, each without its end.
+	tableOfTwo = "a: CREATE TABLE d (id INT PRIMARY KEY, n INT); INSERT INTO d VALUES (1, 1), (2, 1)"
+	skewOfA    = "a: BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT n FROM d; UPDATE d SET n = 0 WHERE id = 1"
+	skewOfB    = "b: BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT n FROM d; UPDATE d SET n = 0 WHERE id = 2"
+	clientSkew = tableOfTwo + " / " + skewOfA + " / " + skewOfB + " / a: COMMIT / b: COMMIT"
 
 	ignoresAfter = `Ignored, [^.]*AFTER`
 	notAtomic    = `atomicity`
@@ -97,9 +107,14 @@ var evidenceLosses = []evidenceLoss{
 	{
 		name: "unreported commit", violation: notTen, limit: notTen,
 		complete: sumOfTen + " / a: PUT bob 1",
-		lossy:    sumOfTen + " / KILL n1 AT decision.logged / a: MSET bob 1 zoe 1 => ERROR OUTCOME_UNKNOWN / RECOVER n1",
+		lossy:    sumOfTen + " / " + unreportedCommit,
 		// A history file has no invariants.
 		omitted: []string{"check"},
+	},
+	{
+		name: "unreported commit without CHECK", violation: notTen, limit: notTen,
+		complete: sumOfTen + " / a: PUT bob 1", lossy: sumOfTen + " / " + unreportedCommit, lacksCheck: true,
+		only: []string{"test"},
 	},
 	{
 		name: "invariant discarded", violation: notTen, limit: `m is discarded`,
@@ -160,6 +175,29 @@ var evidenceLosses = []evidenceLoss{
 		complete: partialCommit, lossy: "SET protocol none", isProgram: true,
 		only: []string{"serve"},
 	},
+	{
+		name: "clients take turns", violation: `G2`, limit: `no two committed transactions overlapped.*conclave race`,
+		complete: clientSkew, lossy: tableOfTwo + " / " + skewOfA + "; COMMIT / " + skewOfB + "; COMMIT", isProgram: true,
+		only: []string{"serve"},
+	},
+	{
+		name: "clients roll back", violation: `G2`, limit: `no two committed transactions overlapped`,
+		complete: clientSkew, lossy: strings.ReplaceAll(clientSkew, "COMMIT", "ROLLBACK"), isProgram: true,
+		only: []string{"serve"},
+	},
+	{
+		name: "crash point never reached", violation: notAtomic, limit: `n2 (does not crash at|has not reached)`,
+		complete: "SET protocol none / KILL n3 AT onephase.received / a: MSET bob 1 zoe 1 => ERROR OUTCOME_UNKNOWN / " +
+			"RECOVER n3",
+		lossy: "SET protocol none / KILL n2 AT onephase.received / a: MSET bob 1 zoe 1",
+		only:  []string{"CHECK", "test", "explore", "EXPLORE", "compare", "COMPARE", "load", "load --under"},
+	},
+	{
+		name: "COMMIT forgotten", violation: `G2-item`, limit: `the script never ends it|was still open`,
+		complete: skew + " / CHECK SERIALIZABLE",
+		lossy:    strings.TrimSuffix(skew, " / a: COMMIT") + " / CHECK SERIALIZABLE",
+		only:     []string{"CHECK", "test", "explore", "EXPLORE", "compare", "COMPARE"},
+	},
 }
 
 // checkedRun is a folder whose run.kv has some statements, and whose checked.kv also ends with a CHECK.
@@ -170,6 +208,7 @@ type checkedRun struct {
 	flags      []string // for a command that opens the cluster
 	atPrompt   string
 	isProgram  bool
+	lacksCheck bool
 }
 
 // evidenceCheckers has a function for each checker, which returns all that the checker prints.
@@ -188,8 +227,8 @@ var evidenceCheckers = map[string]func(r *checkedRun) string{
 	"serve":        (*checkedRun).serve,
 }
 
-func newCheckedRun(t *testing.T, script string) *checkedRun {
-	r := &checkedRun{t: t, dir: t.TempDir()}
+func (loss evidenceLoss) newRun(t *testing.T, script string) *checkedRun {
+	r := &checkedRun{t: t, dir: t.TempDir(), isProgram: loss.isProgram, lacksCheck: loss.lacksCheck}
 	// A submission to grade cannot read a .kv file.
 	r.write("partial.txt", strings.Split(partialCommit, " / ")...)
 	r.setScript(script)
@@ -200,7 +239,7 @@ func (r *checkedRun) setScript(script string) {
 	r.statements = strings.Split(script, " / ")
 	r.write("run.kv", r.statements...)
 	checked := r.statements
-	if !strings.HasPrefix(checked[len(checked)-1], "CHECK") {
+	if !r.lacksCheck && !strings.HasPrefix(checked[len(checked)-1], "CHECK") {
 		checked = append(checked, "CHECK")
 	}
 	r.write("checked.kv", checked...)
@@ -261,23 +300,32 @@ func (r *checkedRun) load(flags ...string) string {
 
 func (r *checkedRun) serve() string {
 	if r.isProgram {
-		return r.conclave(append([]string{"serve", "--check", "snapshot", "--", "sqlclient"}, r.statements...)...)
+		return r.conclave(append([]string{"serve", "--check", "serializable", "--", "sqlclient"}, r.statements...)...)
 	}
 	return r.conclave(slices.Concat([]string{"serve", "--check", "snapshot", "--init", "run.kv"}, r.flags,
 		[]string{"--", "conclave", "--version"})...)
 }
 
-// sqlClient is a program for serve. It sends each argument as a CONCLAVE statement, and ignores its result.
+// sqlClient is a program for serve, which ignores all results. It sends an argument such as "a: COMMIT" as SQL
+// on the connection a, and any other as a CONCLAVE statement.
 func sqlClient() {
 	ctx := context.Background()
-	conn, err := pgconn.Connect(ctx, os.Getenv("DATABASE_URL"))
-	if err != nil {
-		log.Fatal(err)
-	}
-	defer conn.Close(ctx)
+	conns := map[string]*pgconn.PgConn{}
 	for _, statement := range os.Args[1:] {
 		statement, _, _ = strings.Cut(statement, " =>")
-		_ = conn.Exec(ctx, "CONCLAVE "+statement).Close()
+		name, query, isSQL := strings.Cut(statement, ": ")
+		if !isSQL {
+			name, query = "", "CONCLAVE "+statement
+		}
+		if conns[name] == nil {
+			conn, err := pgconn.Connect(ctx, os.Getenv("DATABASE_URL"))
+			if err != nil {
+				log.Fatal(err)
+			}
+			defer conn.Close(ctx)
+			conns[name] = conn
+		}
+		_ = conns[name].Exec(ctx, query).Close()
 	}
 }
 
@@ -311,11 +359,10 @@ func (loss evidenceLoss) isStatedIn(output string) bool {
 	return loss.limit != "" && regexp.MustCompile(loss.limit).MatchString(output)
 }
 
-var anyLoss = regexp.MustCompile(`(was|were|are) not (checked|kept)|no history|still pending`)
+var anyLoss = regexp.MustCompile(`(was|were|are) not (checked|kept)|no history|still pending|not tested|never (ends|reaches)`)
 
 func (loss evidenceLoss) testComplete(t *testing.T, check func(*checkedRun) string) {
-	r := newCheckedRun(t, loss.complete)
-	r.isProgram = loss.isProgram
+	r := loss.newRun(t, loss.complete)
 	if loss.reopens {
 		r.flags = []string{"--data", "data"}
 	}
@@ -327,9 +374,8 @@ func (loss evidenceLoss) testComplete(t *testing.T, check func(*checkedRun) stri
 }
 
 func (loss evidenceLoss) testLossy(t *testing.T, check func(*checkedRun) string, mustFind bool) {
-	r := newCheckedRun(t, loss.lossy)
+	r := loss.newRun(t, loss.lossy)
 	r.atPrompt = loss.atPrompt
-	r.isProgram = loss.isProgram
 	if loss.reopens {
 		r.flags = []string{"--data", "data"}
 		r.conclave(append(r.flags, "run.kv")...)

@@ -12,16 +12,43 @@ func (NoClientTxn) Message() string {
 	return "no client ran a transaction, so nothing of the program was checked"
 }
 
-// SpansCut means that a transaction was dropped from the history while it could still become part of
-// a cycle.
+// NoOverlap means that the clients' committed transactions ran one after the other. Such a history is
+// serializable at every isolation level.
+type NoOverlap struct {
+	notChecked
+	HasCommit bool // a client has committed a transaction
+	// HasEmptyOverlap is true if transactions did overlap, but one of each pair touched no data.
+	HasEmptyOverlap bool
+}
+
+// Message implements Limit.
+func (l NoOverlap) Message() string {
+	text := "no two committed transactions overlapped"
+	if l.HasEmptyOverlap {
+		text += ", except for some that touched no data"
+	}
+	text += ", so isolation was not tested"
+	if !l.HasCommit {
+		return text + ": no client committed"
+	}
+	return text + ": conclave race runs a program against itself"
+}
+
+// SpansCut means that a transaction was unfinished when older ones were dropped from the history, and
+// that its commit may have closed a cycle through one of those.
 type SpansCut struct {
 	notChecked
-	Txn uint64
+	Txn        uint64
+	Connection string // may be ""
 }
 
 // Message implements Limit.
 func (l SpansCut) Message() string {
-	return "the history was checked in parts, and " + phrase.Txn(l.Txn) +
+	subject := phrase.Txn(l.Txn)
+	if l.Connection != "" {
+		subject = "on connection " + l.Connection + ", " + subject
+	}
+	return "the history was checked in parts, and " + subject +
 		" spans a cut between two of them, so cycles across that cut were not checked"
 }
 

@@ -1,34 +1,49 @@
 package check
 
-import "slices"
+import (
+	"slices"
+	"sort"
+)
 
 // An endless history is checked in overlapping parts. After each check the history is cut: its
 // oldest transactions are dropped. That loses a cycle only if the cycle joins a dropped transaction
 // and one that commits later.
 
 // AnomaliesAtCut is like Anomalies, for a history that continues without the transactions whose IDs
-// are below firstKept. spanning is the ID of a dropped transaction that could still become part of
-// a cycle, or 0 if there is none.
-func (c *Checker) AnomaliesAtCut(level Level, firstKept uint64) (found []Anomaly, spanning uint64) {
+// are below firstKept. spanning has the IDs of the unfinished transactions that span the cut: if one
+// of them commits, it can close a cycle through a dropped transaction. If none does, no cycle is lost.
+func (c *Checker) AnomaliesAtCut(level Level, firstKept uint64) (found []Anomaly, spanning []uint64) {
 	an := c.newAnalysis(level)
 	an.isAtCut = true
 	gaps, _ := c.allGaps()
 	an.gapIndex = c.newGapIndex(gaps)
-	return an.run(), an.spanningTxn(firstKept)
+	return an.run(), an.spanningTxns(firstKept)
 }
 
-// spanningTxn returns the ID of a dropped transaction that a future edge could make reachable, or
-// 0. An edge leads only to a transaction that had not ended when the edge's source began. So future
-// edges enter the graph at the transactions that overlap an unfinished one.
-func (an *analysis) spanningTxn(firstKept uint64) uint64 {
-	oldest := slices.IndexFunc(an.txns, an.isUnfinished)
-	if oldest < 0 {
-		return 0
-	}
-	g := an.reduced
-	sources := []int32{g.entry(int32(oldest))}
+// spanningTxns returns the IDs of the unfinished transactions that span the cut. A transaction
+// overlaps all the commits that a younger one does, so those are the oldest ones.
+func (an *analysis) spanningTxns(firstKept uint64) (ids []uint64) {
+	var unfinished []int32
 	for t := range int32(len(an.txns)) {
-		if an.hasCommittedSinceStartOf(t, int32(oldest)) {
+		if an.isUnfinished(an.txns[t]) {
+			unfinished = append(unfinished, t)
+		}
+	}
+	numSpanning := sort.Search(len(unfinished), func(i int) bool { return !an.spansCut(unfinished[i], firstKept) })
+	for _, t := range unfinished[:numSpanning] {
+		ids = append(ids, an.txns[t].ID)
+	}
+	return ids
+}
+
+// spansCut reports whether an unfinished transaction is dropped, or can get a path to a dropped one.
+// An edge leads only to a transaction that had not ended when the edge's source began. So such a path
+// enters the graph at a transaction that overlaps the unfinished one.
+func (an *analysis) spansCut(unfinished int32, firstKept uint64) bool {
+	g := an.reduced
+	sources := []int32{g.entry(unfinished)}
+	for t := range int32(len(an.txns)) {
+		if an.hasCommittedSinceStartOf(t, unfinished) {
 			sources = append(sources, g.entry(t))
 		}
 	}
@@ -36,11 +51,7 @@ func (an *analysis) spanningTxn(firstKept uint64) uint64 {
 		t, isTxn := g.txnOf(v)
 		return isTxn && an.txns[t].ID < firstKept
 	})
-	if path == nil {
-		return 0
-	}
-	t, _ := g.txnOf(path[0])
-	return an.txns[t].ID
+	return path != nil
 }
 
 // isUnfinished reports whether a transaction has not committed, but still can.

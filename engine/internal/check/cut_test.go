@@ -46,11 +46,11 @@ func TestCutLosesNoAnomalySilently(t *testing.T) {
 		inParts = append(inParts, Anomalies(h.from(firstKept), Serializable)...)
 		inWhole := Anomalies(&h.History, Serializable)
 		switch {
-		case inWhole != nil && inParts == nil && spanning != 0:
+		case inWhole != nil && inParts == nil && spanning != nil:
 			numMissed++
 		case (inWhole == nil) != (inParts == nil):
 			t.Fatalf("seed %d: the whole has %v, and its parts have %v", seed, inWhole, inParts)
-		case spanning == 0 && firstKept > 1:
+		case spanning == nil && firstKept > 1:
 			numComplete++
 		}
 	}
@@ -83,5 +83,17 @@ func TestFilterKnowsTheVersionBeforeACut(t *testing.T) {
 				t.Errorf("kind %d, partial %v: found %v", kind, history.Partial, found)
 			}
 		}
+	}
+}
+
+// T1 idles through the whole history. T3 overlaps the dropped T2, and T5 only the kept T4.
+func TestCutNamesEachSpanningTxn(t *testing.T) {
+	committed := func(id, began, ended uint64) Txn {
+		return Txn{ID: id, Start: began, Began: began, Commit: ended, Ended: ended, Answer: Committed}
+	}
+	open := func(id, began uint64) Txn { return Txn{ID: id, Start: began, Began: began} }
+	h := &History{Txns: []Txn{open(1, 1), committed(2, 2, 4), open(3, 3), committed(4, 5, 7), open(5, 6)}}
+	if _, spanning := checkerFor(h).AnomaliesAtCut(Serializable, 3); !slices.Equal(spanning, []uint64{1, 3}) {
+		t.Errorf("%v span the cut, want 1 and 3", spanning)
 	}
 }

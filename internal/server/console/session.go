@@ -44,6 +44,8 @@ func (c *console) NewSession(application string) database.Session {
 	return s
 }
 
+func (c *console) Owner(txn uint64) string { return c.sessions.Owner(txn) }
+
 // sessionName derives a valid session name from an application's name.
 func sessionName(application string) string {
 	name := strings.Map(func(r rune) rune {

@@ -148,7 +148,11 @@ func (c *Conn) runStatement(st Statement) (result conn.Result, err *sqlerr.Error
 		return result, errShutdown()
 	}
 	session, isDone := c.session, false
-	c.db.hasClientTxn = c.db.hasClientTxn || st.IsTransactional()
+	if st.IsTransactional() {
+		t := c.db.overlap.begin(0)
+		t.hasData = true
+		defer func() { c.db.recordEnd(t, outcomeOf(err)) }()
+	}
 	c.db.commands++
 	defer func() { c.db.commands-- }()
 	session.Run(st, func(r conn.Result, e *sqlerr.Error) {

@@ -64,6 +64,7 @@ type Conn struct {
 type txnState struct {
 	txn           *engine.Txn   // nil if no transaction is open
 	log           *fault.Txn    // the transaction's statements, for faults and reports
+	summary       clientTxn     // for the report
 	discarded     bool          // RESET has discarded the transaction
 	blockStart    fault.Moment  // the time of the latest BEGIN
 	txnCharge     memory.Charge // the memory of the transaction's writes, locks and read set

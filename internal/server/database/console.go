@@ -65,6 +65,8 @@ type Console interface {
 	Kill(node string)
 	Recover(node string)
 
+	// Owner returns the name of the session that began a transaction, or "".
+	Owner(txn uint64) string
 	// NewSession adds a session, named after an application.
 	NewSession(application string) Session
 	Close() error

@@ -17,6 +17,8 @@
 //	inject.go     how a fault is injected
 //	report.go     the anomalies that CHECK and --check report
 //	parts.go      checking the history before it is dropped, for --check
+//	spanning.go   the transactions that span two of those parts
+//	overlap.go    whether the clients' transactions have overlapped at all
 //	values.go     saving and restoring all keys, for `conclave race`
 package database
 
@@ -87,7 +89,7 @@ type DB struct {
 	recoverAt    int64        // when it restarts, in virtual time
 	findings     findings     // of the clusters that RESET has discarded
 	parts        *partChecker // nil without Config.Check
-	hasClientTxn bool         // a connection has begun a transaction, not counting Init and --setup
+	overlap      overlapTracker
 
 	disk     diskWatch
 	accesses map[uint32][]Access // by Conn.ID; nil until RecordAccesses
@@ -167,7 +169,7 @@ func (db *DB) InitLimits() []verdict.Limit {
 func (db *DB) EndSetup() {
 	db.lock()
 	defer db.unlock()
-	db.hasClientTxn = false
+	db.overlap.endSetup()
 }
 
 // LockForDashboard takes the mutex, and returns the cluster, which RESET may replace after
@@ -270,9 +272,8 @@ func (db *DB) Close() (report string, failed bool) {
 	db.markClosed()
 	db.clock.timer.Stop()
 	db.findings.add(db.finalFindings())
-	if !db.hasClientTxn {
-		db.findings.addLimits(verdict.NoClientTxn{})
-	}
+	// This limit concerns the whole run, so maxLimits does not apply to it.
+	db.findings.limits = append(db.findings.limits, db.overlap.limits(len(db.findings.anomalies) == 0)...)
 	faults := db.faults.Report()
 	report = faults.Totals + db.findings.text(db.config.Level, db.config.Check) + faults.Warnings
 	if notice := db.console.ClosingGCNotice(); notice != "" {

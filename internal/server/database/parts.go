@@ -26,8 +26,8 @@ type partChecker struct {
 	// found counts only the dropped transactions, until finish adds the others.
 	found findings
 	// names has the names of the anomalies in found. As in one check, each name is reported once.
-	names       []string
-	hasSpanning bool
+	names    []string
+	spanning spanningTxns
 }
 
 // newPartChecker returns the checker of the current cluster, or nil without Config.Check.
@@ -36,7 +36,7 @@ func (db *DB) newPartChecker() *partChecker {
 		return nil
 	}
 	enginehook.Engine.HoldHistory(db.cluster())
-	return &partChecker{db: db, found: db.missingStart()}
+	return &partChecker{db: db, found: db.missingStart(), spanning: spanningTxns{undecided: map[uint64]string{}}}
 }
 
 // maybeCut checks and cuts the history if that is due.
@@ -61,10 +61,7 @@ func (p *partChecker) cut() {
 	p.found.checked += before.checked - kept.checked
 	p.found.oversize += before.oversize - kept.oversize
 	p.addAnomalies(anomalies)
-	if spanning != 0 && !p.hasSpanning {
-		p.hasSpanning = true
-		p.found.addLimits(verdict.SpansCut{Txn: spanning})
-	}
+	p.spanning.add(db, spanning)
 	// A later part can still check the unknown writes of a transaction that is kept.
 	_, firstKept, _ := cluster.HistorySpan()
 	for _, limit := range limits {
@@ -78,6 +75,7 @@ func (p *partChecker) cut() {
 func (p *partChecker) finish() findings {
 	p.addAnomalies(p.db.cluster().Check(levels[p.db.config.Level]))
 	p.found.add(p.db.historySize())
+	p.found.addLimits(p.spanning.limits(p.db)...)
 	p.found.addLimits(p.db.limitsOfState()...)
 	return p.found
 }

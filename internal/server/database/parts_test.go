@@ -81,6 +81,79 @@ func TestCheckNamesTxnThatSpansACut(t *testing.T) {
 	})
 }
 
+// A transaction that is open at a cut matters only if it commits, and has touched data at some time.
+func TestSpanningTxnIsJudgedAtItsEnd(t *testing.T) {
+	const read = "SELECT n FROM t WHERE k = 1"
+	for _, c := range []struct {
+		before, after string
+		wantLimit     bool
+	}{
+		{"BEGIN; SELECT 1", "SELECT 2", false},
+		{"BEGIN; SELECT 1", "COMMIT", false},
+		{"BEGIN; " + read, "SELECT 2", false},
+		{"BEGIN; " + read, "ROLLBACK", false},
+		{"BEGIN; " + read, "CONCLAVE RESET", false},
+		{"SELECT pg_advisory_lock(1)", "SELECT pg_advisory_unlock(1) => t\nCONCLAVE CHECKPOINT n1 => ok", false},
+		{"BEGIN; " + read + "; PREPARE TRANSACTION 'p'", "ROLLBACK PREPARED 'p'", false},
+		{"BEGIN; " + read, "COMMIT", true},
+		{"BEGIN; SELECT 1", read + "; COMMIT; CONCLAVE RESET", true},
+		{"BEGIN; UPDATE t SET n = 1 WHERE k = 1; PREPARE TRANSACTION 'p'", "COMMIT PREPARED 'p'", true},
+		{"BEGIN; UPDATE t SET n = 1 WHERE k = 1", "FAULT unknown-committed ONCE; COMMIT", true},
+	} {
+		withCheckedDB(t, func(db *testDB, _, b *client) {
+			idle := db.connectAs(database.Identity{User: "ann", Application: "idle", IsAdmin: true})
+			idle.script(c.before)
+			// Some of these are open at a cut too, and commit.
+			b.script(strings.Repeat("BEGIN; SELECT n FROM t WHERE k = 2; COMMIT => COMMIT\n", 3*shortHistory))
+			idle.script(c.after)
+			report, _ := db.close()
+			if strings.Contains(report, "spans a cut") != c.wantLimit ||
+				strings.Contains(report, "on connection idle, T") != c.wantLimit {
+				t.Errorf("%s, and later %s:\n%s", c.before, c.after, report)
+			}
+		})
+	}
+}
+
+func TestCheckSaysIfNoCommitsOverlapped(t *testing.T) {
+	const (
+		read       = "SELECT n FROM t WHERE k = 1"
+		write      = "UPDATE t SET n = 1 WHERE k = 2"
+		withRace   = "overlapped, so isolation was not tested: conclave race"
+		withNoData = "overlapped, except for some that touched no data"
+	)
+	// a runs the first and the third part of a case, and b the second and then a COMMIT.
+	for _, c := range []struct{ first, second, third, want string }{
+		{read, write, "CONCLAVE RESET; " + write, withRace},
+		{"BEGIN; " + read, write, "ROLLBACK", withRace},
+		{"BEGIN; " + read, "BEGIN; " + write + "; ROLLBACK", "ROLLBACK", "not tested: no client committed"},
+		{"BEGIN; SELECT 1", write, "COMMIT", withNoData},
+		{"BEGIN; " + read, "SELECT 1", "COMMIT", withNoData},
+		{"CREATE TABLE s (id serial); BEGIN", "NODES", "INSERT INTO s DEFAULT VALUES; COMMIT", withRace},
+		{"BEGIN; " + read, write, "COMMIT", ""},
+		{"BEGIN; " + read, write, "COMMIT; CONCLAVE RESET; " + write, ""},
+		{"BEGIN; " + read, "BEGIN; " + write, "COMMIT", ""},
+		{"BEGIN; " + read, "PUT a 1", "COMMIT", ""},
+		{"BEGIN; " + write + "; PREPARE TRANSACTION 'p'", read, "COMMIT PREPARED 'p'", ""},
+	} {
+		withCheckedDB(t, func(db *testDB, a, b *client) {
+			a.script("BEGIN; " + read) // the overlap of a setup does not count
+			b.script(write)
+			a.script("COMMIT")
+			db.EndSetup()
+			a.script(c.first)
+			b.script(c.second)
+			a.script(c.third)
+			b.script("COMMIT")
+			report, failed := db.close()
+			wantCount := min(len(c.want), 1)
+			if failed || !strings.Contains(report, c.want) || strings.Count(report, "warning") != wantCount {
+				t.Errorf("%+v:\n%s", c, report)
+			}
+		})
+	}
+}
+
 // Short transactions leave the verdict complete, even if one is open at every cut.
 func TestCutsAmongShortTxnsStateNoLimit(t *testing.T) {
 	withCheckedDB(t, func(db *testDB, a, b *client) {

@@ -60,7 +60,7 @@ const maxLimits = 20
 // addLimits adds the limits that f does not have yet.
 func (f *findings) addLimits(limits ...verdict.Limit) {
 	for _, limit := range limits {
-		isSame := func(other verdict.Limit) bool { return other.Message() == limit.Message() }
+		isSame := func(other verdict.Limit) bool { return verdict.Equal(other, limit) }
 		if len(f.limits) < maxLimits && !slices.ContainsFunc(f.limits, isSame) {
 			f.limits = append(f.limits, limit)
 		}

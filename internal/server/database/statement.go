@@ -158,6 +158,7 @@ func (c *Conn) runJob(r *exec.Run) error {
 			last, abandoned = c.runAside(op, r)
 		} else {
 			c.db.sequences.giveBackFor(op)
+			c.summary.hasData = c.summary.hasData || (operation.AccessesKeys(op.Kind) && op.Kind != engine.OpLock)
 			parent := exec.ExecutorOf(r).Parent()
 			last, abandoned = c.do(op, parent, true)
 			if parent != "" && abandoned == nil && last.Err != nil {

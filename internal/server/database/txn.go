@@ -46,7 +46,7 @@ func (c *Conn) ensureTxn() *sqlerr.Error {
 	}
 	t.ID, t.Start = txn.ID(), types.OfTime(c.db.clock.lockedAt).N
 	c.db.console.Catalog().Begin(t)
-	c.db.hasClientTxn = true
+	c.summary = c.db.overlap.begin(t.ID)
 	c.beganAt = c.db.clock.lockedAt
 	c.beganReadOnly = t.Options.ReadOnly
 	c.txn, c.log = txn, c.db.faults.Begin(t.ID, c.session.Name(), levelNames[t.Options.Isolation])
@@ -192,6 +192,7 @@ func (c *Conn) finish(o fault.Outcome) {
 	if !c.discarded {
 		c.measureEnd(o)
 		c.log.End(o)
+		c.db.recordEnd(c.summary, o)
 		c.session.End()
 	}
 	if o == fault.Aborted && !c.discarded {
@@ -206,9 +207,10 @@ func (c *Conn) finish(o fault.Outcome) {
 
 // preparedBy records who ran PREPARE TRANSACTION, and when.
 type preparedBy struct {
-	user   string
-	at     time.Time
-	memory *memory.Account // for its writes; nil after a restart
+	user    string
+	at      time.Time
+	memory  *memory.Account // for its writes; nil after a restart
+	summary clientTxn       // zero if it was prepared before the server started
 }
 
 // PrepareTxn implements conn.Backend.
@@ -238,7 +240,7 @@ func (c *Conn) PrepareTxn(gid string) *sqlerr.Error {
 	}
 	account := &memory.Account{Budget: c.db.config.Memory}
 	account.Force(new(memory.Charge), c.txnCharge.Size())
-	c.db.prepared[gid] = preparedBy{c.User, time.Now(), account}
+	c.db.prepared[gid] = preparedBy{c.User, time.Now(), account, c.summary}
 	c.finish(fault.Prepared)
 	return nil
 }
@@ -260,6 +262,7 @@ func (c *Conn) FinishPrepared(gid string, commit bool) *sqlerr.Error {
 	}
 	_, err := c.withClientError(c.await(c.db.cluster().SubmitAuto(engine.TxnOptions{}, op), false))
 	if err == nil {
+		c.db.recordEnd(c.db.prepared[gid].summary, outcome)
 		c.db.forgetPrepared(gid)
 		c.db.faults.Count(outcome)
 	}
