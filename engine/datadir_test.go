@@ -588,3 +588,20 @@ func TestDirConcurrentClients(t *testing.T) {
 		noError(t, l.verifyIn(fs.AfterPowerFailure(nil), o))
 	}
 }
+
+// After a restart, the oracle holds the transaction watermark back for a prepared transaction, and for
+// no other (rule G2 in protocol.md).
+func TestDirRestoresTheOracle(t *testing.T) {
+	for _, replicas := range []int{1, 3} {
+		fs := memfs.New()
+		c := openIn(t, fs, Options{Replicas: replicas})
+		noError(t, commitPairs(t, c, "ann", "1", "zoe", "1"))
+		noError(t, beginWriting(t, c, "bob", "1", "yan", "1").Prepare("p"))
+		beginWriting(t, c, "kim", "1")
+		c = openIn(t, fs.AfterPowerFailure(nil), Options{})
+		CheckEnd(t, c)
+		_, err := c.CommitPrepared("p")
+		noError(t, err)
+		CheckEnd(t, c)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -507,5 +508,22 @@ func (h *harness) checkOutcome(c pendingCommit, isAtomic bool) {
 		h.Errorf("atomicity: the commit of %v wrote %d keys: %v", c.keys, numWritten, err)
 	case isAtomic && isAborted && numWritten > 0:
 		h.Errorf("U1: the commit of %v took effect, and its client got: %v", c.keys, err)
+	}
+}
+
+// A recovering node sends nothing before its START record is durable, not even for a participant that
+// has logged nothing since. Otherwise two incarnations could have the same number.
+func TestRecoveryIsSilentUntilStartIsDurable(t *testing.T) {
+	h := newHarness(t, Options{Trace: 1000, Settings: Settings{Sync: time.Millisecond}})
+	noError(t, h.put(h.begin(TxnOptions{}), "kim", "1", "zoe", "1").Prepare("p"))
+	h.kill("n2")
+	before := h.TraceTotal()
+	h.recover("n2")
+	events := h.Trace(int(h.TraceTotal() - before))
+	firstOnN2 := func(kind TraceKind) int {
+		return slices.IndexFunc(events, func(e TraceView) bool { return e.Node == "n2" && e.EventKind() == kind })
+	}
+	if synced, sent := firstOnN2(TraceSync), firstOnN2(TraceSend); synced < 0 || sent < synced {
+		t.Errorf("n2 syncs in event %d, and inquires in event %d", synced, sent)
 	}
 }

@@ -30,13 +30,32 @@ func (w *World) Leftovers() (list []string) {
 		}
 	}
 	for _, d := range w.Shared.Directory.All() {
-		if p := w.Serving(d.ID); p != nil {
-			for _, what := range p.Leftovers(live) {
-				list = append(list, fmt.Sprintf("%v has %s", d.ID, what))
-			}
-		}
+		list = append(list, w.rangeLeftovers(d.ID, live)...)
 	}
 	return append(list, w.oracleLeftovers(coordinators)...)
+}
+
+// rangeLeftovers checks the participant that serves a range. In a Raft group it also checks the
+// committed state, from which the next leader and the next checkpoint start.
+func (w *World) rangeLeftovers(id base.RangeID, live participant.LiveTxns) (list []string) {
+	serving := w.Serving(id)
+	if serving == nil {
+		return nil
+	}
+	for _, what := range serving.Leftovers(live) {
+		list = append(list, fmt.Sprintf("%v has %s", id, what))
+	}
+	committed := w.CommittedState(id)
+	if committed == nil || committed == serving {
+		return list
+	}
+	for _, what := range committed.DurableLeftovers(live) {
+		list = append(list, fmt.Sprintf("the committed state of %v has %s", id, what))
+	}
+	if committed.HasTxnRecords() && !serving.HasTxnRecords() {
+		list = append(list, fmt.Sprintf("the committed state of %v has an ended transaction record", id))
+	}
+	return list
 }
 
 // leftovers describes the work that the node should have finished.

@@ -19,7 +19,17 @@ type LiveTxns struct {
 // Leftovers describes the state that has outlived its transaction. It must be called only when no
 // inquiry or retransmission is pending.
 func (p *Participant) Leftovers(live LiveTxns) []string {
-	return slices.Concat(p.txnLeftovers(live), p.lockLeftovers(live), p.keyLeftovers())
+	list := slices.Concat(p.DurableLeftovers(live), p.lockLeftovers(live))
+	if p.IsForwarding() {
+		list = append(list, "a decision to forward to a range that was split off")
+	}
+	return list
+}
+
+// DurableLeftovers is the part of Leftovers that also applies to the state that a replica builds
+// from its log. That state has no locks, and does not learn that a forwarding has ended.
+func (p *Participant) DurableLeftovers(live LiveTxns) []string {
+	return append(p.txnLeftovers(live), p.keyLeftovers()...)
 }
 
 // txnLeftovers checks the transaction table and the decisions. The locks and the transaction record
@@ -47,8 +57,10 @@ func (p *Participant) txnLeftovers(live LiveTxns) (list []string) {
 			list = append(list, fmt.Sprintf("the transaction record of %v", rec.txn))
 		}
 	}
-	if p.IsForwarding() {
-		list = append(list, "a decision to forward to a range that was split off")
+	for _, f := range base.Values(&p.forwardings) {
+		if p.txns.Get(f.txn).contradicted {
+			list = append(list, fmt.Sprintf("a commit of the aborted %v to forward", f.txn))
+		}
 	}
 	return list
 }

@@ -51,6 +51,13 @@ func newRuleRange() *ruleRange {
 	return &ruleRange{Participant: New(2, 1, base.Span{}, 2, 1), list: effect.NewList(shared), txn: 1}
 }
 
+// noOtherRanges is a node on which no other range has voted.
+type noOtherRanges struct{}
+
+func (noOtherRanges) VoteOf(base.NodeID, base.TxnID) (isPrepared, isRefused bool) {
+	return false, false
+}
+
 type ruleRange struct {
 	*Participant
 	list     *effect.List
@@ -75,6 +82,7 @@ func (r *ruleRange) Handle(in rulefile.Input, out *rulefile.Output) {
 		"wait-die":     func() { l.Settings.Deadlock = base.WaitDie },
 		"wound-wait":   func() { l.Settings.Deadlock = base.WoundWait },
 		"disk-full":    func() { l.DiskFull = true },
+		"vote-no":      func() { l.NoVotes = &effect.NoVotes{Armed: map[base.NodeID]bool{2: true}, Nodes: noOtherRanges{}} },
 		"timeout":      func() { r.HandleTimer(timerInquiry, uint64(r.txn), l) },
 		"holder-timer": func() { r.HandleTimer(timerHolder, uint64(r.txn), l) },
 		"lease-ends":   func() { r.HandleTimer(timerLease, uint64(r.txn), l) },
