@@ -325,7 +325,7 @@ func (c *Cluster) PrepareCheck(level Level, filterLock interface {
 	Lock()
 	Unlock()
 }) (run func() []Anomaly) {
-	return hooks{}.PrepareCheck(c, level, filterLock)
+	return hooks{}.PrepareCheck(c, level, filterLock, nil)
 }
 
 // InterruptWait fails an operation that waits for another transaction with ErrLocked.

@@ -128,6 +128,10 @@ const (
 // CheckHistory returns the anomalies of a history, at most one of each name.
 func CheckHistory(h *History, level Level) []Anomaly { return check.Anomalies(h, level) }
 
+// UsedReads returns h without the keys that SQL statements have read but not used, because a LIMIT
+// ended them. Those keys are in no dependency. h is not modified.
+func (hooks) UsedReads(h *History) *History { return check.UsedReads(h) }
+
 // SetHistory turns the recording of the history on or off (SET history). Turning it off discards
 // the history and the invariants, which depend on it. Turning it on again starts a partial history.
 func (c *Cluster) SetHistory(on bool) {
@@ -211,15 +215,18 @@ func (c *Cluster) Check(level Level) []Anomaly {
 
 // PrepareCheck divides Check in two. It copies the history, which is quick, and returns a function
 // that checks the copy. That may be called once, from any goroutine, while the cluster runs on. It
-// holds filterLock whenever it calls a RowFilter.
-func (hooks) PrepareCheck(c *Cluster, level Level, filterLock sync.Locker) func() []Anomaly {
+// holds filterLock whenever it uses a RowFilter. It polls cancelled, unless that is nil, and returns
+// nil once it is true.
+func (hooks) PrepareCheck(
+	c *Cluster, level Level, filterLock sync.Locker, cancelled func() bool,
+) func() []Anomaly {
 	defer lock(c).Unlock()
 	snapshot := clientsOf(c).History.Snapshot()
 	return func() []Anomaly {
 		if snapshot == nil {
 			return nil
 		}
-		return snapshot.NewChecker(filterLock).Anomalies(level)
+		return snapshot.NewChecker(filterLock, cancelled).Anomalies(level)
 	}
 }
 

@@ -150,7 +150,7 @@ func (r *viewRun) checkHistory() {
 	for _, level := range []Level{CheckOwn, CheckSerializable, CheckStrictSerializable} {
 		want := CheckHistory(h, level)
 		r.expect("Check agrees with the exported history", cache.Check(r.Cluster, level), want)
-		r.expect("PrepareCheck agrees with the exported history", hooks{}.PrepareCheck(r.Cluster, level, new(sync.Mutex))(), want)
+		r.expect("PrepareCheck agrees with the exported history", hooks{}.PrepareCheck(r.Cluster, level, new(sync.Mutex), nil)(), want)
 		r.require("each transaction gets its level", level != CheckOwn || want == nil || r.mayBreakAtomicity(), want)
 	}
 }

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"math"
 	"slices"
 
 	"conclave/engine/cycles"
@@ -94,11 +95,21 @@ func checkerFor(h *History) *Checker {
 // afterwards.
 func (c *Checker) Anomalies(level Level) []Anomaly {
 	an := c.newAnalysis(level)
-	if gaps, numKeys := c.allGaps(); numKeys > int64(len(c.ops))+fewGapKeys {
+	gaps, numKeys := c.allGaps()
+	switch {
+	case numKeys > int64(len(c.ops))+fewGapKeys:
 		an.gapIndex = c.newGapIndex(gaps)
+	case c.filters != nil && len(c.ops) > fewFilteredOps:
+		// The gaps have only a linear number of edges, so they need no budget.
+		an.gapIndex = c.newGapIndex(gaps)
+		an.budget = math.MaxInt64
 	}
 	return an.run()
 }
+
+// fewFilteredOps is the number of operations up to which a history is checked without the reduced
+// graph, although it has filters.
+const fewFilteredOps = 1000
 
 // fewGapKeys is the number of keys in gaps, beyond one for each operation, up to which it is
 // quicker to visit them all than to build a gapIndex.
@@ -116,6 +127,9 @@ func (an *analysis) run() []Anomaly {
 	an.checkReads()
 	an.checkTimestamps()
 	isComplete := an.checkCycles()
+	if an.isCancelled {
+		return nil
+	}
 	if len(an.state) > 0 {
 		an.checkFinalState()
 	}
@@ -137,12 +151,14 @@ type analysis struct {
 	found map[string]*Anomaly
 	steps map[string][]step // the edges of each anomaly in found that has a cycle
 
-	// gapIndex and reduced are nil if every key of every gap is visited.
+	// gapIndex and reduced are nil if the whole graph is built.
 	gapIndex *gapIndex
 	reduced  *reducedGraph
 	budget   int64 // see gapEdgeBudget
 	// isAtCut means that the history continues, so a commit may be in flight.
 	isAtCut bool
+	// hasTestedAllVersions means that spansCut has replaced reduced by a graph with the scope allVersions.
+	hasTestedAllVersions bool
 }
 
 func (an *analysis) reportCycle(name string, edges []cycles.Edge) {

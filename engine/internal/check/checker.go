@@ -12,7 +12,10 @@ import (
 // Retimestamp and AddDecision; then each range (AddRange), followed by its versions (AddVersion).
 type Checker struct {
 	filters []Filter
-	values  map[installID]string // kept only if there are filters
+	values  map[installID]string // of the versions that a filter may need
+	// chainValues caches values by the position of their version in chains. An element is nil until a
+	// filter has needed it.
+	chainValues []*string
 	// priorTS has, for the keys of a partial history with filters, the timestamp of the version that
 	// precedes the chain. A key without an entry counts as absent until then.
 	priorTS map[int32]uint64
@@ -45,6 +48,8 @@ type Checker struct {
 	lastOwnWrite []int32     // per key: 1 + index of the last write in this pass
 	state        []Range     // the final state, without versions
 	observation  observation // reused by eachRead
+
+	cancellation
 }
 
 // txn is a transaction, with what is known of its outcome.
@@ -116,15 +121,23 @@ func NewChecker(txns int, partial bool) *Checker {
 
 // AddTxn adds a transaction as its client saw it.
 func (c *Checker) AddTxn(t *Txn) {
+	if c.isCancelledAfter(1 + len(t.Ops)) {
+		return
+	}
 	c.appendTxn(t)
-	for i := range t.Ops {
-		o := &t.Ops[i]
+	ops := UsedOps(t.Ops)
+	// A writer's reads show the values that precede a partial history, which a filter of any later
+	// transaction may need; see findPriorVersions.
+	isWrite := func(o Op) bool { return o.Kind == Write || o.Kind == Delete }
+	keepsPriorValues := c.partial && slices.ContainsFunc(ops, isWrite)
+	for i := range ops {
+		o := &ops[i]
 		v := op{Kind: o.Kind, none: o.None, value: hash(o.Value), From: o.From, At: o.At}
 		if o.Filter != nil {
 			c.filters = append(c.filters, o.Filter)
 			v.filter = int32(len(c.filters))
 		}
-		if o.Filter != nil || c.isPrior(o.From) {
+		if o.Filter != nil || (keepsPriorValues && c.isPrior(o.From)) {
 			c.keepValue(o.Key, o.From.TS, o.Value)
 		}
 		if o.Kind != Scan {
@@ -137,7 +150,7 @@ func (c *Checker) AddTxn(t *Txn) {
 		c.ops = append(c.ops, v)
 		for k := range o.Found {
 			f := &o.Found[k]
-			if (o.Filter != nil && c.partial) || c.isPrior(f.Version) {
+			if (o.Filter != nil && c.partial) || (keepsPriorValues && c.isPrior(f.Version)) {
 				c.keepValue(f.Key, f.TS, f.Value)
 			}
 			c.ops = append(c.ops, op{
@@ -214,7 +227,9 @@ func (c *Checker) AddInstall(v *Install) {
 	default:
 		t = unknownWriter
 	}
-	c.keepValue(v.Key, v.TS, v.Value)
+	if c.filters != nil {
+		c.keepValue(v.Key, v.TS, v.Value)
+	}
 	if c.installs == nil {
 		c.installs, c.installKeys = make([]chainEntry, 0, len(c.txns)), make([]int32, 0,
 			len(c.txns))

@@ -47,10 +47,17 @@ func (an *analysis) spansCut(unfinished int32, firstKept uint64) bool {
 			sources = append(sources, g.entry(t))
 		}
 	}
-	path := g.shortestPath(sources, func(v int32) bool {
+	isDropped := func(v int32) bool {
 		t, isTxn := g.txnOf(v)
 		return isTxn && an.txns[t].ID < firstKept
-	})
+	}
+	path := g.shortestPath(sources, isDropped)
+	if len(path) > 1 && an.filters != nil && !an.hasTestedAllVersions {
+		// The path may have an edge that a test of its filter would remove.
+		an.reduced = an.reduce(allVersions)
+		an.hasTestedAllVersions = true
+		path = an.reduced.shortestPath(sources, isDropped)
+	}
 	return path != nil
 }
 

@@ -34,12 +34,6 @@ func TestCutLosesNoAnomalySilently(t *testing.T) {
 	for seed := range uint64(5000) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		h := randomScans(r)
-		// Behind a filter, a part needs each writer to read what it overwrites, as SQL does.
-		for _, txn := range h.Txns {
-			for i := range txn.Ops {
-				txn.Ops[i].Filter = nil
-			}
-		}
 		lastEnded := 1 + r.Uint64N(uint64(len(h.Txns)))
 		firstKept := 1 + r.Uint64N(lastEnded)
 		inParts, spanning := checkerFor(h.until(2*lastEnded)).AnomaliesAtCut(Serializable, firstKept)
@@ -59,10 +53,27 @@ func TestCutLosesNoAnomalySilently(t *testing.T) {
 	}
 }
 
-// existence is the filter of a foreign key's check.
-type existence struct{}
-
-func (existence) Matters(_ string, read, other *string) bool { return (read == nil) != (other == nil) }
+// T4 overlaps the open T5, and has missed a write of T2. T3 has missed a write of the dropped T1. So T5
+// spans the cut if T2 precedes T3. That is so if the filter of T2 selects what T3 has written, which the
+// reduced graph has not tested.
+func TestUntestedVersionDoesNotSpanACut(t *testing.T) {
+	for filter, want := range map[Filter]bool{noValues{}: false, oddValues{}: true} {
+		h := newScanHistory(3)
+		h.write(h.begin(Snapshot, 0), Write, 0)
+		second := h.begin(Snapshot, 0)
+		h.read(second, 1, second.Start).Filter = filter
+		h.write(second, Write, 2)
+		third := h.begin(Snapshot, 2)
+		h.read(third, 0, third.Start)
+		h.write(third, Write, 1)
+		fourth := h.begin(Snapshot, 2)
+		h.read(fourth, 2, fourth.Start)
+		h.begin(Snapshot, 1)
+		if _, spanning := checkerFor(h.until(8)).AnomaliesAtCut(Serializable, 2); (spanning != nil) != want {
+			t.Errorf("with the filter %T, the result is %v", filter, spanning)
+		}
+	}
+}
 
 // T3 overlaps T2, which changes a key that T1 has inserted. T3 misses one of T2's writes, and then
 // asks whether the key exists. That is a cycle if T2 has deleted the key, with or without T1.

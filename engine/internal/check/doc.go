@@ -63,6 +63,10 @@
 // components of a smaller graph with the same paths (reduced.go), and builds those edges only
 // inside a component (expand.go).
 //
+// A read with a Filter depends only on the versions that change its result. Most versions need not
+// be tested for that, because their edges cannot be part of a cycle (scope.go). A read that a LIMIT
+// has ended depends only on the keys that its statement has used (used.go).
+//
 // # Atomicity and durability
 //
 //	atomicity    a transaction is installed on some participants and missing on others that are

@@ -26,9 +26,19 @@ func (an *analysis) checkCycles() (isComplete bool) {
 		an.searchGraph(an.graph())
 		return true
 	}
-	an.reduced = an.reduce(an.dependencies(nil))
+	an.reduced = an.reduce(an.versionsUpToHorizon)
 	components := an.reduced.components()
-	if len(components) == 0 || an.searchComponents(components, an.budget) {
+	if len(components) == 0 {
+		return true
+	}
+	// The search of a closed walk expands fewer gaps, but needs the scopes of the whole components.
+	scopeOf := an.versionsInComponents(components)
+	search := func(vertexSets [][]int32, budget int64) (isComplete bool) {
+		x := newExpansion(an, vertexSets, budget)
+		an.searchGraph(an.graphOf(edgeBuilder{scopeOf: scopeOf, expandGap: x.addEdges}))
+		return !x.isTruncated
+	}
+	if search(components, an.budget) {
 		return true
 	}
 	if len(an.found) == 0 {
@@ -36,22 +46,14 @@ func (an *analysis) checkCycles() (isComplete bool) {
 		// has missed. Unless a filter removes one of its edges, a closed walk contains such a cycle.
 		bySize := func(a, b []int32) int { return cmp.Compare(len(a), len(b)) }
 		largest := slices.MaxFunc(components, bySize)
-		an.searchComponents([][]int32{an.reduced.closedWalk(largest)}, an.budget)
+		search([][]int32{an.reduced.closedWalk(largest)}, an.budget)
 	}
 	for budget := 2 * an.budget; len(an.found) == 0; budget *= 2 {
-		if an.searchComponents(components, budget) {
+		if search(components, budget) {
 			return true
 		}
 	}
 	return false
-}
-
-// searchComponents searches the graph in which the gaps are expanded within the components. It
-// returns false if that has needed more edges than the budget.
-func (an *analysis) searchComponents(components [][]int32, budget int64) (isComplete bool) {
-	x := newExpansion(an, components, budget)
-	an.searchGraph(cycles.New(an.dependencies(x.appendEdges), len(an.txns), an.rule))
-	return !x.isTruncated
 }
 
 func (an *analysis) searchGraph(graph *cycles.Graph) {
@@ -100,15 +102,15 @@ func (x *expansion) addKey(vertex, key int32) {
 	}
 }
 
-// appendEdges appends the edges of a gap. All edges of a read begin or end at the reader's entry.
-func (x *expansion) appendEdges(edges []cycles.Edge, g gap) []cycles.Edge {
+// addEdges adds the edges of a gap. All edges of a read begin or end at the reader's entry.
+func (x *expansion) addEdges(b *edgeBuilder, g gap) {
 	keys := x.keysOf[x.an.reduced.entry(g.txn)]
 	if keys == nil {
-		return edges
+		return
 	}
 	from, _ := slices.BinarySearch(*keys, g.from)
 	to, _ := slices.BinarySearch(*keys, g.to)
-	minCost := 1
+	minCost := int64(1)
 	if x.an.ops[g.op].filter != 0 {
 		minCost = filteredKeyCost
 	}
@@ -117,10 +119,9 @@ func (x *expansion) appendEdges(edges []cycles.Edge, g gap) []cycles.Edge {
 			x.isTruncated = true
 			break
 		}
-		numBefore := len(edges)
+		numBefore := b.numEdges
 		obs := x.an.absentKey(g, key)
-		edges = x.an.appendReadEdges(edges, g.txn, &obs)
-		x.budget -= int64(max(len(edges)-numBefore, minCost))
+		b.addRead(&obs)
+		x.budget -= max(b.numEdges-numBefore, minCost)
 	}
-	return edges
 }

@@ -13,24 +13,31 @@ type Filter interface {
 const maxFilterSteps = 100
 
 // dependencyRange returns the positions of the version on which a read at position at depends, and
-// of the version that overwrites it. Either may be outside the chain.
-func (c *Checker) dependencyRange(s *observation, at int32) (from, next int32) {
+// of the version that overwrites it. Either may be outside the chain. A version that is not in the
+// scope counts as one that changes the read's result.
+func (c *Checker) dependencyRange(s *observation, at int32, scope *filterScope) (from, next int32) {
 	if s.op.filter == 0 {
 		return at, at + 1
 	}
-	filter, chain := c.filters[s.op.filter-1], c.chain(s.key)
+	chain := c.chain(s.key)
+	testsEarlier := func(i int32) bool { return i >= 0 && scope.hasEarlier(&chain[i]) }
+	testsLater := func(i int32) bool { return int(i) < len(chain) && scope.hasLater(&chain[i]) }
+	if !testsEarlier(at) && !testsLater(at+1) {
+		return at, at + 1
+	}
+	filter := c.filters[s.op.filter-1]
 	read, isKnown := c.valueRead(s, at)
 	matters := func(i int32) bool {
 		other, ok := c.valueAt(s.key, i)
-		return !ok || !isKnown || filter.Matters(c.keys[s.key], read, other)
+		return !ok || !isKnown || c.isCancelledAfter(1) || filter.Matters(c.keys[s.key], read, other)
 	}
-	for from = at; from >= 0 && !matters(from-1); from-- {
+	for from = at; testsEarlier(from) && !matters(from-1); from-- {
 		if at-from == maxFilterSteps {
 			from = beforeFirst
 			break
 		}
 	}
-	for next = at + 1; int(next) < len(chain) && !matters(next); next++ {
+	for next = at + 1; testsLater(next) && !matters(next); next++ {
 		if next-at == maxFilterSteps {
 			return from, int32(len(chain))
 		}
@@ -82,7 +89,18 @@ func (c *Checker) valueAt(key, at int32) (*string, bool) {
 	if v.tombstone {
 		return nil, true
 	}
-	return c.valueOf(key, v.ts)
+	if c.chainValues == nil {
+		c.chainValues = make([]*string, len(c.chains))
+	}
+	cached := &c.chainValues[c.chainStart[key]+at]
+	if *cached == nil {
+		value, isKnown := c.valueOf(key, v.ts)
+		if !isKnown {
+			return nil, false
+		}
+		*cached = value
+	}
+	return *cached, true
 }
 
 func (c *Checker) valueOf(key int32, ts uint64) (*string, bool) {
@@ -96,9 +114,7 @@ type installID struct {
 	ts  uint64
 }
 
-// keepValue records the value of a version, if a filter may need it.
+// keepValue records the value of a version for the filters.
 func (c *Checker) keepValue(key string, ts uint64, value string) {
-	if c.filters != nil {
-		c.values[installID{key, ts}] = value
-	}
+	c.values[installID{key, ts}] = value
 }

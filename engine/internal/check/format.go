@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"strings"
 
 	"conclave/engine/cycles"
 	"conclave/engine/internal/base"
@@ -81,9 +82,16 @@ func (an *analysis) describeScan(s *step) string {
 		if ops[i].Kind != Scan || !an.scans[ops[i].key].Contains(an.keys[s.Key]) {
 			continue
 		}
-		switch r := &an.scans[ops[i].key]; {
+		r := &an.scans[ops[i].key]
+		// A scan that a LIMIT has ended includes its last key.
+		last, isInclusive := strings.CutSuffix(r.Hi, "\x00")
+		switch {
 		case keyspan.IsPrefix(r.Lo, r.Hi):
 			return keyspan.Describe(r.Lo, r.Hi)
+		case isInclusive && r.Lo != "":
+			return r.Lo + " through " + last
+		case isInclusive:
+			return "through " + last
 		case r.Lo != "" && r.Hi != "":
 			return r.Lo + " to " + r.Hi
 		case r.Lo != "":

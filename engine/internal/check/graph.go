@@ -32,66 +32,88 @@ func timestampOrder(from, to, key int32, kind cycles.Kind, fromTS, toTS uint64) 
 
 // graph builds the whole direct serialization graph of the committed transactions.
 func (an *analysis) graph() *cycles.Graph {
-	edges := an.dependencies(func(edges []cycles.Edge, g gap) []cycles.Edge {
-		for key := g.from; key < g.to; key++ {
-			obs := an.absentKey(g, key)
-			edges = an.appendReadEdges(edges, g.txn, &obs)
-		}
-		return edges
-	})
+	return an.graphOf(edgeBuilder{scopeOf: allVersions, expandGap: (*edgeBuilder).addWholeGap})
+}
+
+// graphOf returns the graph of the edges that b builds.
+func (an *analysis) graphOf(b edgeBuilder) *cycles.Graph {
+	var edges []cycles.Edge
+	b.emit = func(e cycles.Edge) { edges = appendDoubling(edges, e) }
+	b.run(an)
 	return cycles.New(edges, len(an.txns), an.rule)
 }
 
-// dependencies returns the edges between the committed transactions. appendGapEdges adds those of a
-// gap, unless it is nil.
-func (an *analysis) dependencies(
-	appendGapEdges func([]cycles.Edge, gap) []cycles.Edge,
-) (edges []cycles.Edge) {
+// edgeBuilder builds the dependencies between the committed transactions.
+type edgeBuilder struct {
+	// scopeOf returns the versions on which a reader's filters are tested, or false to leave out all
+	// edges of its reads.
+	scopeOf func(reader int32) (filterScope, bool)
+	// expandGap adds the edges of a gap. If it is nil, gaps have none.
+	expandGap func(*edgeBuilder, gap)
+	emit      func(cycles.Edge)
+
+	an       *analysis
+	reader   int32       // the transaction whose reads are being visited
+	scope    filterScope // of reader
+	numEdges int64       // emitted so far
+}
+
+func (b *edgeBuilder) run(an *analysis) {
+	b.an = an
 	for key := range int32(len(an.keys)) {
 		chain := an.chain(key)
 		for i := 1; i < len(chain); i++ {
-			edges = appendEdge(edges, chain[i-1].txn, chain[i].txn, key, cycles.WW)
+			b.add(chain[i-1].txn, chain[i].txn, key, cycles.WW)
 		}
 	}
 	var observeGap func(gap)
-	if appendGapEdges != nil {
-		observeGap = func(g gap) { edges = appendGapEdges(edges, g) }
+	if b.expandGap != nil {
+		observeGap = func(g gap) { b.expandGap(b, g) }
 	}
 	for reader := range int32(len(an.txns)) {
-		if an.txns[reader].committed {
-			observe := func(s *observation) { edges = an.appendReadEdges(edges, reader, s) }
-			an.eachRead(reader, observe, observeGap)
+		if !an.txns[reader].committed {
+			continue
+		}
+		if scope, isIncluded := b.scopeOf(reader); isIncluded {
+			b.reader = reader
+			b.scope = scope
+			an.eachRead(reader, b.addRead, observeGap)
 		}
 	}
-	return edges
 }
 
-// appendReadEdges appends the read dependency and the anti-dependency of an observation.
-func (an *analysis) appendReadEdges(
-	edges []cycles.Edge, reader int32, s *observation,
-) []cycles.Edge {
+// addWholeGap adds the edges of every key of a gap.
+func (b *edgeBuilder) addWholeGap(g gap) {
+	for key := g.from; key < g.to; key++ {
+		obs := b.an.absentKey(g, key)
+		b.addRead(&obs)
+	}
+}
+
+// addRead adds the read dependency and the anti-dependency of an observation.
+func (b *edgeBuilder) addRead(s *observation) {
+	an := b.an
 	at, chain := an.position(s), an.chain(s.key)
 	if at == notInChain {
-		return edges
+		return
 	}
-	from, next := an.dependencyRange(s, at)
+	from, next := an.dependencyRange(s, at, &b.scope)
 	// A read that found no value depends on a tombstone only if its snapshot shows which one.
 	if from >= 0 && (!s.missing || s.op.At != 0) {
-		edges = appendEdge(edges, chain[from].txn, reader, s.key, cycles.WR)
+		b.add(chain[from].txn, b.reader, s.key, cycles.WR)
 	}
 	isPhantom := s.missing && s.op.Kind == Scan
-	if int(next) < len(chain) && (!isPhantom || an.forbidsPhantoms(reader)) {
-		edges = appendEdge(edges, reader, chain[next].txn, s.key, s.antiDependencyKind())
+	if int(next) < len(chain) && (!isPhantom || an.forbidsPhantoms(b.reader)) {
+		b.add(b.reader, chain[next].txn, s.key, s.antiDependencyKind())
 	}
-	return edges
 }
 
-// appendEdge appends an edge, provided that it joins two transactions of the history.
-func appendEdge(edges []cycles.Edge, from, to, key int32, kind cycles.Kind) []cycles.Edge {
-	if from == to || from == priorWriter || to == priorWriter {
-		return edges
+// add emits an edge, provided that it joins two transactions of the history.
+func (b *edgeBuilder) add(from, to, key int32, kind cycles.Kind) {
+	if from != to && from != priorWriter && to != priorWriter {
+		b.numEdges++
+		b.emit(cycles.Edge{From: from, To: to, Key: key, Kind: kind})
 	}
-	return appendDoubling(edges, cycles.Edge{From: from, To: to, Key: key, Kind: kind})
 }
 
 // appendDoubling is append for a list of millions of edges. The built-in function grows a long list

@@ -51,8 +51,14 @@ func TestEdgeNamesItsHeuristicCommit(t *testing.T) {
 }
 
 func TestEdgeNamesTheScanThatCoversItsKey(t *testing.T) {
-	for span, want := range map[string]string{"k,p": "k to p", "k,": "from k on", ",p": "up to p", ",": "all"} {
+	for span, want := range map[string]string{
+		"k,p": "k to p", "k,": "from k on", ",p": "up to p", ",": "all", "k,n": "k through m", ",n": "through m",
+	} {
 		h := parseHistory(t, "s1[k,m)() s1[ma,p)() s1[a,c)() s1["+span+")() s1[q,t)() r2(x0) w2(m) c2 w1(x) c1", Serializable)
+		// The notation cannot express the end of a scan whose last key is m.
+		if r := h.Txns[0].Ops[3].Range; r.Hi == "n" {
+			r.Hi = "m\x00"
+		}
 		if got := Anomalies(h, OwnLevel)[0].Words; !slices.Contains(got, "T1 scanned "+want+" before T2 wrote m") {
 			t.Errorf("the scan of [%s): got %q", span, got)
 		}

@@ -22,6 +22,9 @@ type observation struct {
 func (c *Checker) eachRead(t int32, observe func(*observation), observeGap func(gap)) {
 	obs := &c.observation
 	ops, first := c.opsOf(t)
+	if c.isCancelledAfter(1 + len(ops)) {
+		return
+	}
 	for i := range ops {
 		o, at := &ops[i], first+int32(i)
 		switch o.Kind {

@@ -17,8 +17,9 @@ import (
 //	              ├─▶ ● ──┤           ├─▶ ● ──┤
 //	deleter of b ─┘       └─▶ scan 2 ─┘       └─▶ next writer of b
 //
-// It ignores the filters of gaps, so it can have a cycle that the serialization graph lacks. It
-// therefore only selects the edges that the search for cycles needs (expand.go).
+// It ignores the filters of gaps, and tests other filters on only some versions (scope.go). So it can
+// have a cycle that the serialization graph lacks, and only selects the edges that the search for
+// cycles needs (expand.go).
 //
 // Vertices 2t and 2t+1 belong to transaction t, and the auxiliary vertices follow.
 type reducedGraph struct {
@@ -35,19 +36,14 @@ type reducedEdge struct{ from, to int32 }
 // noVertex stands for an empty set of transactions.
 const noVertex = int32(-1)
 
-// reduce builds the reduced graph. edges are all dependencies but those of gaps.
-func (an *analysis) reduce(edges []cycles.Edge) *reducedGraph {
+// reduce builds the reduced graph. scopeOf is that of edgeBuilder.
+func (an *analysis) reduce(scopeOf func(reader int32) (filterScope, bool)) *reducedGraph {
 	g := &reducedGraph{an: an, numVertices: 2 * int32(len(an.txns))}
 	for t := range int32(len(an.txns)) {
 		g.addEdge(g.entry(t), g.exit(t))
 	}
-	for _, e := range edges {
-		if !e.Kind.Overtaken() {
-			g.addEdge(g.exit(e.From), g.entry(e.To))
-		} else if an.rule(e.From) != cycles.None {
-			g.addEdge(g.entry(e.From), g.exit(e.To))
-		}
-	}
+	builder := edgeBuilder{scopeOf: scopeOf, emit: g.addDependency}
+	builder.run(an)
 	g.bypassPriorWriters()
 	g.addGaps()
 	if an.level.IsStrict() {
@@ -55,6 +51,14 @@ func (an *analysis) reduce(edges []cycles.Edge) *reducedGraph {
 	}
 	g.sortEdges()
 	return g
+}
+
+func (g *reducedGraph) addDependency(e cycles.Edge) {
+	if !e.Kind.Overtaken() {
+		g.addEdge(g.exit(e.From), g.entry(e.To))
+	} else if g.an.rule(e.From) != cycles.None {
+		g.addEdge(g.entry(e.From), g.exit(e.To))
+	}
 }
 
 // entry returns the vertex at which a dependency reaches t, and from which an anti-dependency

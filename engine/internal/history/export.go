@@ -46,6 +46,7 @@ func (st *Store) NewChecker() *check.Checker {
 		return nil
 	}
 	checker := check.NewChecker(st.recorder.count, st.hasPriorVersions())
+	checker.CancelWhen(st.Cancelled)
 	st.recorder.each(checker.AddTxn, make([]check.Op, 0, 8))
 	if !st.exportNodes(checker) {
 		return nil

@@ -63,10 +63,17 @@ func (r recentVersions) AddVersion(v *check.Item) {
 }
 
 // NewChecker is Store.NewChecker for the snapshot, and may be called once. The filters of reads are
-// code of the cluster's clients, so the checker holds filterLock while it calls one.
-func (s *Snapshot) NewChecker(filterLock Locker) *check.Checker {
+// code of the cluster's clients, so the checker holds filterLock while it uses one. cancelled is
+// the argument of Checker.CancelWhen.
+func (s *Snapshot) NewChecker(filterLock Locker, cancelled func() bool) *check.Checker {
 	checker := check.NewChecker(s.txns.count, s.partial)
+	checker.CancelWhen(cancelled)
 	s.txns.each(func(t *check.Txn) {
+		if check.HasPartialRead(t.Ops) {
+			filterLock.Lock()
+			t.Ops = check.UsedOps(t.Ops)
+			filterLock.Unlock()
+		}
 		for i := range t.Ops {
 			if op := &t.Ops[i]; op.Filter != nil {
 				op.Filter = lockedFilter{op.Filter, filterLock}

@@ -18,6 +18,7 @@ type Store struct {
 	// Reserved translates IDs to the serial numbers by which transactions are stored.
 	Reserved base.ReservedIDs
 	// Cancelled, if not nil, is polled by Export and NewChecker, which return nil once it is true.
+	// The checker goes on polling it.
 	Cancelled func() bool
 
 	outcomes   *outcomeTable // nil unless outcomes are recorded

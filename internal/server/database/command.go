@@ -102,7 +102,8 @@ func (c *Conn) RunCommand(command conn.Command) (conn.Result, *sqlerr.Error) {
 			return conn.Result{}, sqlerr.New(sqlerr.SyntaxError,
 				"CHECK takes READ COMMITTED, SNAPSHOT, SERIALIZABLE or OWN")
 		}
-		return TextResult(c.db.runCheck(level)), nil
+		report, err := c.db.runCheck(level, c.client)
+		return TextResult(report), err
 	}
 	c.db.lock()
 	defer c.db.unlock()

@@ -64,8 +64,11 @@ type DB struct {
 
 	longStatements atomic.Int32 // the connections with isLong
 
-	checking  sync.Mutex    // serializes CHECK, which bounds its memory
-	backingUp sync.Mutex    // likewise for BACKUP
+	// checkTurn holds a value while no CHECK runs. It serializes them, which bounds their memory.
+	// Unlike the wait for a mutex, the wait for it can be cancelled.
+	checkTurn chan struct{}
+
+	backingUp sync.Mutex    // serializes BACKUP, which bounds its memory
 	resetting sync.Mutex    // serializes RESET, and guards the next two fields
 	spare     Console       // initialized for the next RESET, or nil
 	buildTime time.Duration // how long the latest initialization took
@@ -116,10 +119,12 @@ func Open(config Config) (*DB, error) {
 }
 
 func newDB(config Config) *DB {
-	return &DB{
+	db := &DB{
 		config: config, closed: make(chan struct{}), plans: exec.NewPlanCache(),
-		prepared: map[string]preparedBy{},
+		prepared: map[string]preparedBy{}, checkTurn: make(chan struct{}, 1),
 	}
+	db.checkTurn <- struct{}{}
+	return db
 }
 
 // build returns a newly initialized cluster. It runs Init on a private DB, which has no faults.

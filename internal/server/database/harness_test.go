@@ -92,6 +92,8 @@ type client struct {
 	db      *database.DB
 	t       *testing.T
 	timeout time.Duration // of each wait
+	// interrupted, if it is set, answers whether a computing statement must stop.
+	interrupted func() *sqlerr.Error
 }
 
 func (db *testDB) connect() *client {
@@ -124,12 +126,26 @@ func (*client) Copy(*conn.Statement) (conn.Result, *sqlerr.Error) {
 	return conn.Result{}, sqlerr.Unsupported("COPY")
 }
 
-func (*client) Interrupted() *sqlerr.Error { return nil }
-func (*client) Terminate(uint32)           {}
+func (c *client) Interrupted() *sqlerr.Error {
+	if c.interrupted == nil {
+		return nil
+	}
+	return c.interrupted()
+}
+
+func (*client) Terminate(uint32) {}
 
 // run runs a query. It returns the rows of its last statement, or else its tag, or the SQLSTATE.
 func (c *client) run(query string) string {
-	var result conn.Result
+	result, err := c.execute(query)
+	if err != nil {
+		return err.State
+	}
+	return cmp.Or(formatRows(result), result.Tag)
+}
+
+// execute runs a query, and returns the result of its last statement.
+func (c *client) execute(query string) (result conn.Result, err *sqlerr.Error) {
 	for _, text := range conn.Split(query, c.db) {
 		st, err := conn.Parse(text, c.db)
 		if err == nil {
@@ -137,9 +153,17 @@ func (c *client) run(query string) string {
 		}
 		if err != nil {
 			c.SQL.Abort(err)
-			return err.State
+			return result, err
 		}
 	}
+	if err := c.SQL.CommitImplicit(); err != nil {
+		c.SQL.Abort(err)
+		return result, err
+	}
+	return result, nil
+}
+
+func formatRows(result conn.Result) string {
 	var rows []string
 	for _, row := range result.Rows {
 		var cells []string
@@ -148,11 +172,7 @@ func (c *client) run(query string) string {
 		}
 		rows = append(rows, strings.Join(cells, "|"))
 	}
-	if err := c.SQL.CommitImplicit(); err != nil {
-		c.SQL.Abort(err)
-		return err.State
-	}
-	return cmp.Or(strings.Join(rows, ","), result.Tag)
+	return strings.Join(rows, ",")
 }
 
 // script runs lines of the form "query => part of the result".

@@ -9,6 +9,7 @@ import (
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/server/fault"
 	"conclave/internal/sql/catalog"
+	"conclave/internal/sql/sqlerr"
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 	"conclave/internal/verdict"
@@ -139,10 +140,12 @@ func (db *DB) newDescriber() *describer {
 }
 
 // runCheck runs CHECK. It takes the mutex itself, and releases it while it searches a copy of the
-// history, so that the other connections go on.
-func (db *DB) runCheck(level Level) string {
-	db.checking.Lock()
-	defer db.checking.Unlock()
+// history, so that the other connections go on. It returns an error if the client interrupts it.
+func (db *DB) runCheck(level Level, client Client) (string, *sqlerr.Error) {
+	if err := client.Wait(db.checkTurn, false); err != nil {
+		return "", err
+	}
+	defer func() { db.checkTurn <- struct{}{} }()
 	db.lock()
 	defer db.unlock()
 	db.resolveOutcomes()
@@ -150,18 +153,26 @@ func (db *DB) runCheck(level Level) string {
 	found.add(db.missingStart())
 	found.addLimits(db.limitsOfState()...)
 	describer := db.newDescriber()
-	anomalies := db.checkCopy(level)
+	anomalies, err := db.checkCopy(level, client)
+	if err != nil {
+		return "", err
+	}
 	for _, a := range anomalies {
 		found.anomalies = append(found.anomalies, describer.describeAnomaly(a))
 	}
 	found.addLimits(checklimit.OfSearch(anomalies)...)
-	return found.text(level, true) + db.faults.Duplicates()
+	return found.text(level, true) + db.faults.Duplicates(), nil
 }
 
 // checkCopy checks a copy of the history, and releases the mutex meanwhile.
-func (db *DB) checkCopy(level Level) []engine.Anomaly {
-	run := enginehook.Engine.PrepareCheck(db.cluster(), levels[level], &db.mu)
+func (db *DB) checkCopy(level Level, client Client) ([]engine.Anomaly, *sqlerr.Error) {
+	var interruption *sqlerr.Error
+	run := enginehook.Engine.PrepareCheck(db.cluster(), levels[level], &db.mu, func() bool {
+		interruption = client.Interrupted()
+		return interruption != nil
+	})
 	db.unlock()
 	defer db.lock()
-	return run()
+	anomalies := run()
+	return anomalies, interruption
 }

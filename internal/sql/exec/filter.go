@@ -2,6 +2,7 @@ package exec
 
 import (
 	"slices"
+	"sync"
 
 	"conclave/engine"
 	"conclave/internal/sql/bind"
@@ -53,28 +54,72 @@ func needsRun(e *bind.Expr) bool {
 
 // Matters implements engine.RowFilter.
 func (p *predicate) Matters(key string, read, other *string) bool {
-	if p.matches(key, read) {
+	m := matchers.Get().(*matcher)
+	defer matchers.Put(m)
+	if m.matchesRead(p, key, read) {
 		return !p.isRelocked
 	}
-	return p.matches(key, other)
+	return m.matches(p, key, other)
+}
+
+// matcher evaluates predicates, whose statements may have ended, in an Executor of its own.
+type matcher struct {
+	job      Job
+	executor Executor
+	// CHECK compares one version that was read with many others, so the latest answer for such a
+	// version is kept.
+	latestRead    versionTest
+	isLatestMatch bool
+}
+
+// versionTest identifies the test of a predicate on a version of a key.
+type versionTest struct {
+	predicate  *predicate
+	key, value string
+}
+
+// matchers has the idle matchers. To allocate an Executor takes longer than most tests.
+var matchers = sync.Pool{New: func() any { return new(matcher) }}
+
+// matchesRead is matches for the version that was read.
+func (m *matcher) matchesRead(p *predicate, key string, value *string) bool {
+	if value == nil {
+		return false
+	}
+	if test := (versionTest{p, key, *value}); test != m.latestRead {
+		m.isLatestMatch = m.matches(p, key, value)
+		m.latestRead = test
+	}
+	return m.isLatestMatch
 }
 
 // matches reports whether a version of a key can belong to a matching row. If in doubt it returns
 // true: for a key that holds no whole row, and if decoding or evaluation fails.
-func (p *predicate) matches(key string, value *string) bool {
+func (m *matcher) matches(p *predicate, key string, value *string) bool {
 	if value == nil {
 		return false
 	}
-	// The statement may have ended, so evaluate in a scratch Executor. An error sets its halted flag.
-	r := &Executor{Job: &Job{Env: p.context.Env}}
-	r.args, r.context = p.args, p.context
-	r.slots = make([]types.Value, max(len(p.slots), p.row.Hi))
-	copy(r.slots, p.slots)
 	if p.table.ByColumn || !p.table.IsRowKey(key) {
 		return true
 	}
+	r := m.resetFor(p)
 	r.decode(p.table, []engine.Pair{{Key: key, Value: *value}}, r.row(p.row), 0)
+	// An error sets the flag halted.
 	return r.halted || r.allTrue(p.terms) || r.halted
+}
+
+// resetFor returns the executor, with nothing left of earlier tests but its buffers.
+func (m *matcher) resetFor(p *predicate) *Executor {
+	r := &m.executor
+	m.job.Env = p.context.Env
+	r.Job = &m.job
+	r.halted = false
+	r.err = nil
+	numSlots := max(len(p.slots), p.row.Hi)
+	slots := slices.Grow(r.slots[:0], numSlots)[:numSlots]
+	clear(slots[copy(slots, p.slots):])
+	r.evalState = evalState{context: p.context, args: p.args, slots: slots, stack: r.stack[:0]}
+	return r
 }
 
 // existence is the engine.RowFilter of a read that only asks whether a key exists.
