@@ -70,7 +70,8 @@ func (d *dive) count(r *Executor, rd *reader, c *plan.Scan) (n int) {
 	}
 	for _, span := range spans {
 		op := rd.readOp(r, span)
-		if op.Filter = (irrelevant{}); span.To != "" {
+		op.Filter = unusedRead(span)
+		if span.To != "" {
 			op.Limit = d.limit
 		}
 		r.enqueue(op)

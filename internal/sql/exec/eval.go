@@ -38,6 +38,9 @@ type evalState struct {
 	// working has the working table of each recursive UNION.
 	working map[*bind.Relation][]types.Row
 
+	// mayStopEarly is set once a LIMIT or an EXISTS has begun; see stopReading.
+	mayStopEarly bool
+
 	memory       operatorMemory // of the query that is running
 	rowsExamined int            // the rows that operators have examined
 	heldRows     int

@@ -445,7 +445,12 @@ func (r *Executor) pull() {
 	if err, isSQL := r.err.(*sqlerr.Error); defersErrors && isSQL && IsErrorOfRow(err) {
 		r.RowError, r.err, r.halted = err, nil, false
 	}
-	if !r.halted {
-		r.step = (*Executor).validate
+	if r.halted {
+		return
 	}
+	// An element of WITH is computed only as far as it is read.
+	for i := range r.subqueries {
+		stopReading(r.subqueries[i].input)
+	}
+	r.step = (*Executor).validate
 }

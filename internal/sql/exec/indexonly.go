@@ -26,6 +26,7 @@ func (rd *reader) decodeEntry(r *Executor, row types.Row) bool {
 		return false
 	}
 	rd.countWork(1)
+	rd.lastKey = rd.entries[0]
 	if !schema.DecodeEntry(rd.table, rd.index, rd.entries[0], row) {
 		r.fail(invalidRow(rd.table, rd.entries[0]))
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sql/exec"
 	"conclave/internal/sql/parse"
 	"conclave/internal/text/phrase"
@@ -80,8 +81,12 @@ func describeFully(op *engine.Op, r *sql.Run) string {
 			text += option.word
 		}
 	}
-	if op.Filter != nil {
-		text += " " + strings.TrimLeft(strings.ReplaceAll(fmt.Sprintf("%T", op.Filter), "exec.", ""), "*")
+	filter := op.Filter
+	if partial, isPartial := filter.(*hooktype.PartialRead); isPartial {
+		filter = partial.Filter
+	}
+	if filter != nil {
+		text += " " + strings.TrimLeft(strings.ReplaceAll(fmt.Sprintf("%T", filter), "exec.", ""), "*")
 	}
 	return text
 }

@@ -46,6 +46,7 @@ func (r *Executor) open(n plan.Node) operator {
 	case *plan.Distinct:
 		return &distinct{input: r.open(n.Input), slots: n.Slots, seen: map[string]bool{}}
 	case *plan.Limit:
+		r.mayStopEarly = r.mayStopEarly || n.Count != nil
 		return &limit{Limit: n, input: r.open(n.Input)}
 	case *plan.SetOp:
 		if n.IsRecursive {
@@ -234,6 +235,9 @@ func (l *limit) next(r *Executor) bool {
 	for !r.halted && l.count != 0 && l.input.next(r) {
 		if l.offset == 0 {
 			l.count--
+			if l.count == 0 {
+				stopReading(l.input)
+			}
 			return true
 		}
 		l.offset--

@@ -58,9 +58,15 @@ type reader struct {
 	pairs     []engine.Pair
 	inline    [1]engine.Pair
 	last      engine.Pair // the first pair of the latest row; unset with trustsRows
-	repeats   *tableCopy  // if set, it counts the work of a repeated scan
-	walker    *walker     // if set, it supplies pairs or rowKeys in place of spans
-	sweep     *sweep      // likewise
+	// lastKey is the key or the index entry from which the latest call of next has taken its row. It is
+	// "" if that call has returned none.
+	lastKey string
+	// entrySpans has the original spans, if stop needs them: those of a secondary index whose entries
+	// are in the order of their rows.
+	entrySpans []schema.Span
+	repeats    *tableCopy // if set, it counts the work of a repeated scan
+	walker     *walker    // if set, it supplies pairs or rowKeys in place of spans
+	sweep      *sweep     // likewise
 }
 
 // pageForServer makes a reader use pages if a server runs the statement, so that a large scan does
@@ -77,6 +83,7 @@ func (rd *reader) pageForServer(r *Executor) {
 
 // next decodes the next row into row. It returns false at the end, and if it halts the run.
 func (rd *reader) next(r *Executor, row types.Row) bool {
+	rd.lastKey = ""
 	if rd.isWaiting {
 		rd.receive(r)
 	}
@@ -97,6 +104,7 @@ func (rd *reader) next(r *Executor, row types.Row) bool {
 		return false
 	}
 	rd.countWork(1)
+	rd.lastKey = rd.pairs[0].Key
 	if rd.trustsRows {
 		rd.decodeTrusted(r, row)
 	} else {

@@ -187,11 +187,12 @@ func (s *scan) start(r *Executor) {
 		in.page = pageSize
 	}
 	in.pageForServer(r)
-	s.trySweep(r)
 	s.isStarted = !r.halted
 	if !in.takesLocks && (s.needsFilter || s.isRelocked) {
 		in.filter = r.rowFilter(s)
 	}
+	in.allowStop(r, s.Scan)
+	s.trySweep(r)
 }
 
 // startAlternative points the reader at the current element of Alternatives.
@@ -218,6 +219,7 @@ func (s *scan) startWalk(r *Executor) {
 	if len(in.spans) > 1 {
 		s.merge = newMerge(r, s, nulls)
 	} else {
+		in.allowStop(r, s.Scan)
 		in.walk(s.Scan, in.spans, nulls)
 	}
 }

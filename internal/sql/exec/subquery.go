@@ -36,11 +36,12 @@ func (r *Executor) subquery(q *bind.Query, limit int) *valueSet {
 		return nil
 	}
 	s := r.startSubquery(q, limit > 0) // with a limit, no caller keeps the list
+	r.mayStopEarly = r.mayStopEarly || q.IsExistence
 	s.fill(r, q, limit)
-	s.done = !r.halted
 	if r.halted {
 		return nil
 	}
+	s.finish()
 	return &s.valueSet
 }
 
@@ -79,6 +80,14 @@ func (s *subquery) fill(r *Executor, q *bind.Query, limit int) {
 		s.rows = append(s.rows, r.gather(q.Out[:len(q.Columns)]))
 	}
 	r.memory, s.memory = s.memory, r.memory
+}
+
+// finish notes that no more rows of the subquery are needed.
+func (s *subquery) finish() {
+	if !s.done {
+		s.done = true
+		stopReading(s.input)
+	}
 }
 
 // cteScan returns the rows of an element of WITH. For a client, or if it locks them, it computes only

@@ -25,6 +25,11 @@ type walker struct {
 	hasRead   bool          // a scan has found keys
 	stringAt  int           // with SortsStrings, the offset of the string in the keys
 	ties      []engine.Pair // in reverse, the entries with the latest values, which may be incomplete
+
+	// span is all that the walker reads. nulls is the span of the NULLs, if they must be moved.
+	span, nulls schema.Span
+	// given includes the entries of a secondary index that the reader has got most recently.
+	given []engine.Pair
 }
 
 // walkPart is a span that is not yet read, or the pairs that were read from one.
@@ -53,18 +58,26 @@ func (rd *reader) walk(n *plan.Scan, spans, nulls []schema.Span) {
 	if w.IsReverse {
 		w.parts = make([]walkPart, 0, usualReverseParts)
 	}
-	for _, span := range spans {
+	if len(spans) > 0 {
+		w.span = spans[0]
 		// The key of NULL sorts before those of all values, except for some strings.
 		if len(nulls) > 0 && (w.NullsLast || w.SortsStrings || w.ByPrefix && len(w.Presorted) == 1) {
-			w.push(w.splitAtNulls(span, nulls[0])...)
-		} else {
-			w.push(walkPart{span: span})
+			w.nulls = nulls[0]
 		}
+		w.push(w.ascendingParts()...)
 	}
 	if !w.IsReverse {
 		slices.Reverse(w.parts)
 	}
 	rd.walker, rd.spans, rd.page = w, nil, w.page
+}
+
+// ascendingParts divides the walker's whole span into parts in ascending order.
+func (w *walker) ascendingParts() []walkPart {
+	if w.nulls == (schema.Span{}) {
+		return []walkPart{{span: w.span}}
+	}
+	return w.splitAtNulls(w.span, w.nulls)
 }
 
 // splitAtNulls divides a span into parts in ascending order, with the NULLs first or last.
@@ -195,6 +208,10 @@ func (w *walker) give(rd *reader, pairs []engine.Pair) bool {
 		return pairs != nil
 	}
 	isIndexOnly := w.returned >= minIndexOnlyEntries && rd.isCovered()
+	w.given = pairs
+	if len(w.ties) > 0 {
+		w.given = slices.Concat(w.ties, pairs)
+	}
 	flush := func() {
 		for _, p := range slices.Backward(w.ties) {
 			if isIndexOnly {
@@ -205,12 +222,9 @@ func (w *walker) give(rd *reader, pairs []engine.Pair) bool {
 		}
 		w.ties = w.ties[:0]
 	}
-	valuesOf := func(entry string) string {
-		return entry[:len(entry)-len(rd.table.RowKeyOf(rd.index, entry))+len(rd.table.Key.Prefix())]
-	}
 	keepsTies := w.IsReverse && w.KeepsTies
 	for _, p := range pairs {
-		if len(w.ties) > 0 && (!keepsTies || valuesOf(w.ties[0].Key) != valuesOf(p.Key)) {
+		if len(w.ties) > 0 && (!keepsTies || rd.valuesOf(w.ties[0].Key) != rd.valuesOf(p.Key)) {
 			flush()
 		}
 		w.ties = append(w.ties, p)
@@ -219,6 +233,11 @@ func (w *walker) give(rd *reader, pairs []engine.Pair) bool {
 		flush()
 	}
 	return len(rd.rowKeys)+len(rd.entries) > 0
+}
+
+// valuesOf returns an entry of the reader's secondary index without the key of its row.
+func (rd *reader) valuesOf(entry string) string {
+	return entry[:len(entry)-len(schema.KeyOfEntry(rd.index, entry))]
 }
 
 // merge returns the rows of several spans in one order.
@@ -238,6 +257,7 @@ func newMerge(r *Executor, s *scan, nulls []schema.Span) *merge {
 	m := &merge{keys: s.Order.MergeKeys}
 	for i := range s.reader.spans {
 		in := &mergeInput{s.reader, r.newRow(len(s.Table.Columns))}
+		in.allowStop(r, s.Scan)
 		in.walk(s.Scan, s.reader.spans[i:i+1], nulls[i:])
 		m.pending = append(m.pending, in)
 	}
