@@ -41,7 +41,6 @@ type runner struct {
 	interrupted   atomic.Bool
 	exiting       atomic.Bool           // see closeBeforeExit
 	interruptOnce sync.Once             // guards reportInterrupt
-	failures      failureQueue          // the failures of sess that have not been reported
 	onResult      func(*session.Result) // emit, bound once to save an allocation per statement
 	failed        bool
 	inCaption     bool                   // the previous statement of a paged lesson was a non-empty SAY
@@ -112,7 +111,6 @@ func (r *runner) startCluster(config session.Config) error {
 	if r.tty != nil && (config.Policy == session.Prompt || r.opts.Stay) {
 		sess.ExpectBack()
 	}
-	r.failures = failureQueue{}
 	r.sess.Store(sess)
 	if r.tty != nil && webpage.Current != nil {
 		webpage.Current.SetForeground(sess)
@@ -180,7 +178,7 @@ func (r *runner) step(stmts []lang.Statement, at session.Place) bool {
 		r.openDashboard = false
 		r.runDashboard()
 	}
-	r.reportFailures(r.failures.takeReady(sess))
+	r.reportFailures()
 	hasEnded := sess.Halted() || sess.Left()
 	return !hasEnded && !r.interrupted.Load() && !r.out.failed()
 }
@@ -214,7 +212,7 @@ func (r *runner) runLine(stmts []lang.Statement) bool {
 	}
 	if skipped != "" {
 		r.note(skipped)
-		r.reportFailures(r.failures.takeReady(sess))
+		r.reportFailures()
 	}
 	return more && !sess.Halted()
 }
@@ -275,49 +273,6 @@ func (r *runner) reportExpectation(res *session.Result) (isDone bool) {
 	}
 	r.note("the script expected " + strings.TrimPrefix(res.Statement, "EXPECT ") + "; your statements changed that")
 	return true
-}
-
-// reportFailures prints failures to standard error.
-func (r *runner) reportFailures(failures []session.Failure) {
-	if r.opts.Changes != nil && r.out.failed() {
-		return // the failure is only the interrupt caused by the closed output
-	}
-	r.reportDiskError()
-	for _, f := range failures {
-		if r.diskError != "" && f.Message == r.diskError { // closing the folder has repeated it
-			continue
-		}
-		if !r.shown.summarize(f) {
-			r.printError(lang.Escape(fmt.Sprintf("%s:%d: %s: %s", f.File, f.Line, f.Code, f.Message)))
-		}
-		r.failed = true
-	}
-}
-
-// reportLastFailures reports the remaining failures at the end of a script.
-func (r *runner) reportLastFailures() {
-	r.reportFailures(r.failures.takeAll(r.sess.Load()))
-	r.reportSummary()
-}
-
-// reportStop tells the user of a script that has halted how many statements were not run, and how to
-// go on. It also ends a replay that has differed. isPartial means that the statements could not all be
-// counted.
-func (r *runner) reportStop(isPartial bool) {
-	isGenerated := r.opts.Hides != nil && len(r.opts.Exprs) > 0 // by conclave load, from its flags
-	if isGenerated || r.out.failed() || r.interrupted.Load() {
-		return
-	}
-	lines := sessionhook.Sessions.StopAdvice(r.sess.Load(), isPartial)
-	for i, line := range lines {
-		if i == 0 {
-			line = "conclave: " + line
-		}
-		r.printError(lang.Escape(line))
-	}
-	if len(lines) > 0 && r.opts.Data != "" {
-		r.printError(lang.Escape("What has committed stays in " + r.opts.Data + ": a second run would repeat it."))
-	}
 }
 
 // printError flushes the results and writes a line to standard error. A write error is ignored,

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/osfile/paths"
 	"conclave/internal/osfile/signals"
 	"conclave/internal/sessionapi/sessionhook"
@@ -243,7 +244,7 @@ func (r *runner) runOnCluster(scripts []script) {
 		more = r.runAll(s.stmts, session.Place{File: s.name})
 		if more {
 			r.endScript(s.name, s.source)
-			sessionhook.Sessions.EndFile(sess)
+			sessionhook.Sessions.EndScript(sess, hooktype.ScriptFollows)
 			more = !sess.Halted()
 		}
 	}
@@ -263,11 +264,11 @@ func (r *runner) stay() int {
 		return r.readStdin()
 	}
 	sess := r.sess.Load()
-	sessionhook.Sessions.EndScript(sess)
+	sessionhook.Sessions.EndScript(sess, hooktype.UserFollows)
 	r.reportLastFailures()
 	r.reportStop(false)
-	sessionhook.Sessions.ContinueAtPrompt(sess)
-	r.failures = failureQueue{}
+	sessionhook.Sessions.ForgetScript(sess)
+	sess.SetPolicy(session.Prompt)
 	r.tty.Hold()
 	return newPromptLoop(r).serve()
 }

@@ -236,12 +236,12 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, warnings *test
 		warnings.addPendingCheck(sess)
 	}
 	sess.End()
-	if all := sess.Failures(); len(all) > 0 {
-		f := all[0]
+	if report := sessionhook.Sessions.ScriptReport(sess); len(report.Failures) > 0 {
+		f := report.Failures[0]
 		return &testFailure{
 			Failure:      f,
 			text:         fmt.Sprintf("%s:%d: %s: %s", f.File, f.Line, f.Code, f.Message),
-			replayReport: sessionhook.Sessions.DifferenceReport(sess, false),
+			replayReport: report.DescribeReplay(false),
 		}
 	}
 	warnings.addLimitsOfPass()

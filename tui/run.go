@@ -134,9 +134,10 @@ func Run(w *World) (*session.Failure, error) {
 		return nil, caught
 	}
 	w.hasUserRun = !m.jobs.isBusy && (m.prompt.hasEnteredLine() || !m.hasScript() || w.Sessions.Quit())
-	w.replayReport = sessionhook.Sessions.DifferenceReport(w.Sessions, !m.driver.Ended())
+	report := sessionhook.Sessions.ScriptReport(w.Sessions)
+	w.replayReport = report.DescribeReplay(!m.driver.Ended())
 	// The user may have left a saved run between a difference and its end.
-	return cmp.Or(m.driver.Failed(), sessionhook.Sessions.FirstDifference(w.Sessions)), err
+	return cmp.Or(m.driver.Failed(), report.FirstDifference), err
 }
 
 // filterSize gives the default size to Bubble Tea's renderer too. Without a width, the renderer does not

@@ -8,6 +8,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/course/webpage"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 )
@@ -165,15 +166,34 @@ func TestSessionOfConnection(t *testing.T) {
 func TestPromptFollowsHaltedScript(t *testing.T) {
 	s := newOnEngine(t, Config{Policy: Stop})
 	exec(t, s, "a: GET x\nb: GTE x\na: COMMIT")
-	internal.EndScript(s)
+	internal.EndScript(s, hooktype.UserFollows)
 	internal.LeaveOut(s, parse(t, "GET a => 1; GET b"))
 	const want = "at least 2 statements were not run. To go on, correct line 2.A file is checked"
-	if got := strings.Join(internal.StopAdvice(s, true), ""); !strings.HasPrefix(got, want) {
+	if got := strings.Join(internal.ScriptReport(s).Describe(true), ""); !strings.HasPrefix(got, want) {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	internal.ContinueAtPrompt(s)
+	internal.TakeFailures(s)
+	internal.ForgetScript(s)
+	s.SetPolicy(Prompt)
 	if len(exec(t, s, "COMMIT; GET a")) != 2 || s.Failures() != nil {
 		t.Errorf("the prompt has halted, or has the failures %v", s.Failures())
+	}
+}
+
+func TestFailuresAreTakenInOrder(t *testing.T) {
+	s := newOnEngine(t, Config{Policy: KeepGoing})
+	exec(t, s, "idle: COMMIT\nCOMMIT\nCOMMIT")
+	if taken := internal.TakeFailures(s); len(taken) > 0 {
+		t.Errorf("%v is taken before the open error of line 1", taken)
+	}
+	exec(t, s, strings.Repeat("COMMIT\n", maxHeldFailures+1))
+	if taken := internal.TakeFailures(s); len(taken) != 2 || len(s.heldFailures) != maxHeldFailures {
+		t.Errorf("%d failures are taken, and %d held", len(taken), len(s.heldFailures))
+	}
+	internal.EndScript(s, hooktype.UserFollows)
+	taken := internal.TakeFailures(s)
+	if len(taken) != maxHeldFailures+2 || !slices.IsSortedFunc(taken, func(a, b Failure) int { return a.order - b.order }) {
+		t.Errorf("%d failures are taken at the end, or they are out of order", len(taken))
 	}
 }
 
@@ -181,8 +201,8 @@ func TestOnlyFailedBeginWarnsOfAutocommit(t *testing.T) {
 	for script, want := range map[string]bool{"BEGIN ON n9": true, "BEGIN; BEGIN": false, "COMMIT": false} {
 		s := newOnEngine(t, Config{Policy: Stop})
 		exec(t, s, script)
-		internal.EndScript(s)
-		got := strings.Join(internal.StopAdvice(s, true), "\n")
+		internal.EndScript(s, hooktype.UserFollows)
+		got := strings.Join(internal.ScriptReport(s).Describe(true), "\n")
 		if !strings.HasPrefix(got, "the rest of the input") || strings.Contains(got, "autocommit") != want {
 			t.Errorf("%s: got %s", script, got)
 		}
@@ -296,7 +316,7 @@ func TestScriptHaltsOnlyBeforeAStatementOfTheFailedSession(t *testing.T) {
 		if got := internal.HaltsBefore(s, parse(t, c.next)[0]); got != c.want {
 			t.Errorf("%+v: got %t", c, got)
 		}
-		if s.SetPolicy(KeepGoing); s.Halted() || internal.StopAdvice(s, true) != nil {
+		if s.SetPolicy(KeepGoing); s.Halted() || internal.ScriptReport(s).Describe(true) != nil {
 			t.Errorf("%+v: the script does not resume", c)
 		}
 	}

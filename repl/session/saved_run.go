@@ -52,7 +52,7 @@ func (r *savedRun) count(f Failure) {
 		return
 	}
 	r.numDifferences++
-	if r.first == nil || (hooks{}).OccurredBefore(f, *r.first) {
+	if r.first == nil || f.occurredBefore(*r.first) {
 		r.first = &f
 	}
 }
@@ -106,15 +106,17 @@ func (s *Sessions) endSavedRun(hasDiffered bool) {
 	}
 }
 
-// differenceReport returns the sentences that end a replay that has differed. isPartial means that
-// statements remain which were not counted as left out. For example:
+// DescribeReplay is like Describe, but returns nil unless a replay has differed. For example:
 //
 //	every statement of old.kv ran, but 2 results differ, first in line 8.
 //	Another release may be the cause. SAVE records today's results.
-func (s *Sessions) differenceReport(isPartial bool) []string {
+func (r scriptReport) DescribeReplay(isPartial bool) []string {
+	if r.FirstDifference == nil {
+		return nil
+	}
 	const cause = "Another release may be the cause. "
-	run := &s.script.saved
-	notRun := describeNotRun(s.script.notRun, isPartial)
+	run := &r.saved
+	notRun := describeNotRun(r.numNotRun, isPartial)
 	name := run.file
 	if name == "-" {
 		name = "the saved run"
@@ -138,9 +140,9 @@ func (s *Sessions) differenceReport(isPartial bool) []string {
 		lines = append(lines,
 			"It stopped before "+lang.Keyword(run.stoppedBefore)+", to change nothing outside the process.",
 			"So "+notRun+" To go on, use --keep-going.")
-	case s.script.halted && s.outsideState() != "":
-		lines = append(lines, "It stopped to protect "+s.outsideState()+": "+notRun,
-			"To go on, run it without "+s.outsideState()+", or use --keep-going.")
+	case r.hasHalted && r.outsideState != "":
+		lines = append(lines, "It stopped to protect "+r.outsideState+": "+notRun,
+			"To go on, run it without "+r.outsideState+", or use --keep-going.")
 	}
 	return append(lines, cause+"After a whole replay, SAVE records today's results.")
 }
@@ -156,24 +158,6 @@ func (r *savedRun) describeDifferences() string {
 	}
 	return phrase.Count(r.numDifferences, "result") + " differ, first in " + place
 }
-
-// EndFile is called after the last statement of a file that the caller runs itself.
-func (hooks) EndFile(s *Sessions) { s.endSavedRun(s.script.saved.hasDiffered()) }
-
-// FirstDifference returns the first result of a saved run that differed in its replay, or nil.
-func (hooks) FirstDifference(s *Sessions) *Failure { return s.script.saved.first }
-
-// DifferenceReport returns the sentences that end a replay that has differed, or else nil. isPartial
-// means that statements remain which LeaveOut has not counted.
-func (hooks) DifferenceReport(s *Sessions, isPartial bool) []string {
-	if !s.script.saved.hasDiffered() {
-		return nil
-	}
-	return s.differenceReport(isPartial)
-}
-
-// ForgetDifferences prepares for another script on the same sessions.
-func (hooks) ForgetDifferences(s *Sessions) { s.script.saved = savedRun{} }
 
 // SetExactReplay sets whether a saved run stops at its first difference, like any other script. That is
 // for callers that rely on the state after it, such as the grader.

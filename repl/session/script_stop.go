@@ -180,28 +180,3 @@ func (hooks) HaltsBefore(s *Sessions, st lang.Statement) bool { return s.haltsBe
 
 // LeaveOut counts statements that the caller does not submit because the script has halted.
 func (hooks) LeaveOut(s *Sessions, stmts []lang.Statement) { s.script.leaveOut(stmts) }
-
-// StopAdvice returns the lines to print after a script that has left statements out, or after a replay
-// that has differed. isPartial means that the caller could not count all the remaining statements.
-func (hooks) StopAdvice(s *Sessions, isPartial bool) []string {
-	if s.script.saved.hasDiffered() {
-		return s.differenceReport(isPartial)
-	}
-	if !s.script.halted || len(s.script.failures) == 0 {
-		return nil
-	}
-	return stopAdvice(s.script.failures[0], s.script.notRun, isPartial, "run conclave with --keep-going")
-}
-
-// EndScript confirms the open errors as failures, for a script that the prompt is to follow.
-func (hooks) EndScript(s *Sessions) {
-	if !s.script.halted {
-		s.closeErrors(s.clients.all...)
-	}
-}
-
-// ContinueAtPrompt forgets the script that has run, and its failures.
-func (hooks) ContinueAtPrompt(s *Sessions) {
-	s.config.Policy = Prompt
-	s.script = script{lastOrder: s.script.lastOrder} // the numbering of errors continues
-}

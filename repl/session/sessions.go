@@ -59,6 +59,7 @@ type Sessions struct {
 
 	timing, quit bool
 	script       script
+	heldFailures []Failure // see hooks.TakeFailures
 	line         lineState
 	paste        pasteState
 	sources      sourceGuard

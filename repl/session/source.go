@@ -213,24 +213,21 @@ func (f sourcedFile) finish() *Error {
 // user continue.
 func (f sourcedFile) finishAtPrompt() *Error {
 	s := f.sessions
-	failures := s.script.failures
-	notRun := s.script.notRun
-	report := hooks{}.DifferenceReport(s, s.cancelled())
+	report := s.scriptReport()
 	s.script.halted = false
 	s.script.notRun = 0
 	s.script.hasLeftOutQuit = false
 	for _, c := range s.clients.all {
 		c.openErrors = nil
 	}
-	if report != nil {
-		first := s.script.saved.first
-		f.caller.Note(strings.Join(report, " "))
+	if first := report.FirstDifference; first != nil {
+		f.caller.Note(strings.Join(report.DescribeReplay(s.cancelled()), " "))
 		return errs.New(first.Code, "%s:%d: %s", first.File, first.Line, first.Message)
 	}
-	if len(failures) > 0 {
-		first := failures[0]
+	if len(report.Failures) > 0 {
+		first := report.Failures[0]
 		err := errs.New(first.Code, "stopped at %s:%d: %s", first.File, first.Line, first.Message)
-		return f.adviseAfterStop(err, first, notRun)
+		return f.adviseAfterStop(err, first, report.numNotRun)
 	}
 	if s.cancelled() {
 		return interruptedFile(f.path)

@@ -109,7 +109,7 @@ func (d *Driver) Load(script *Script) {
 	}
 	d.pushUndoAtStepStart()
 	d.selectedView = noViewSelected
-	sessionhook.Sessions.ForgetDifferences(d.sess)
+	sessionhook.Sessions.ForgetScript(d.sess)
 	// Clean only returns the statements.
 	for _, reset := range d.sess.Clean() {
 		d.execute(reset, standaloneStmt)

@@ -19,7 +19,7 @@ func (d *Driver) firstDifference() *session.Failure {
 	if !d.Scripted() {
 		return nil
 	}
-	return sessionhook.Sessions.FirstDifference(d.sess)
+	return sessionhook.Sessions.ScriptReport(d.sess).FirstDifference
 }
 
 // shownFailure returns the failure that the screen reports, or nil. That of a saved run which has
@@ -36,5 +36,6 @@ func (d *Driver) differenceReport() string {
 	if d.shownFailure() == nil {
 		return ""
 	}
-	return lang.Escape(strings.Join(sessionhook.Sessions.DifferenceReport(d.sess, !d.Ended()), " "))
+	lines := sessionhook.Sessions.ScriptReport(d.sess).DescribeReplay(!d.Ended())
+	return lang.Escape(strings.Join(lines, " "))
 }

@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 )
@@ -166,8 +167,8 @@ func (d *Driver) runTo(to int) {
 // point that was never reached.
 func (d *Driver) checkEnd() {
 	if d.script.isSaved() {
-		sessionhook.Sessions.EndScript(d.sess)
-		// With a data folder, an open error has just halted the sessions.
+		sessionhook.Sessions.EndScript(d.sess, hooktype.UserFollows)
+		// A difference has just halted the sessions, but the user may continue.
 		d.setErrorPolicy(standaloneStmt)
 	}
 	if d.firstDifference() != nil {

@@ -37,7 +37,7 @@ func TestPrintedFailuresAreNotKept(t *testing.T) {
 			longest := 0
 			r.onResult = func(res *session.Result) {
 				r.emit(res)
-				longest = max(longest, len(r.sess.Load().Failures()), len(r.failures.waiting),
+				longest = max(longest, len(r.sess.Load().Failures()),
 					len(r.shown.summary), len(r.shown.messages), len(r.shown.older))
 			}
 			stmts, _ := lang.ParseFile("run.kv", []byte(test.script))

@@ -1,0 +1,67 @@
+package session
+
+import "conclave/internal/engineapi/hooktype"
+
+// Every way of running a script ends it and reports it through this file:
+//
+//	for each statement: Stream, or LeaveOut once the script has halted
+//	EndScript, unless End follows at once
+//	ScriptReport
+//	ForgetScript, if another script or the prompt uses the same sessions
+
+// EndScript is called after the last statement of a file that the caller runs itself. If the user takes over,
+// no EXPECT can follow, so it confirms the open errors as failures. It does nothing if the script has halted.
+func (hooks) EndScript(s *Sessions, next hooktype.Sequel) {
+	if s.script.halted {
+		return
+	}
+	s.endSavedRun(s.script.saved.hasDiffered())
+	if next == hooktype.UserFollows {
+		s.closeErrors(s.clients.all...)
+	}
+}
+
+// ForgetScript forgets the script that has run, except for the failures that TakeFailures has not returned.
+func (hooks) ForgetScript(s *Sessions) {
+	// The numbering of errors continues.
+	s.script = script{failures: s.script.untakenFailures(), lastOrder: s.script.lastOrder}
+}
+
+// scriptReport is the outcome of a script so far.
+type scriptReport struct {
+	// Failures are in the order in which they were confirmed. TakeFailures removes all but the first.
+	Failures []Failure
+	// FirstDifference is the first result of a saved run that has differed in its replay, or nil.
+	FirstDifference *Failure
+
+	hasHalted    bool
+	numNotRun    int
+	saved        savedRun
+	outsideState string // see Sessions.outsideState
+}
+
+// ScriptReport returns the outcome of the script so far. It changes nothing.
+func (hooks) ScriptReport(s *Sessions) scriptReport { return s.scriptReport() }
+
+func (s *Sessions) scriptReport() scriptReport {
+	return scriptReport{
+		Failures:        s.script.failures,
+		FirstDifference: s.script.saved.first,
+		hasHalted:       s.script.halted,
+		numNotRun:       s.script.notRun,
+		saved:           s.script.saved,
+		outsideState:    s.outsideState(),
+	}
+}
+
+// Describe returns the lines to print after a replay that has differed, or after a script that has left
+// statements out, and otherwise nil. isPartial means that statements remain which LeaveOut has not counted.
+func (r scriptReport) Describe(isPartial bool) []string {
+	if r.FirstDifference != nil {
+		return r.DescribeReplay(isPartial)
+	}
+	if !r.hasHalted || len(r.Failures) == 0 {
+		return nil
+	}
+	return stopAdvice(r.Failures[0], r.numNotRun, isPartial, "run conclave with --keep-going")
+}
