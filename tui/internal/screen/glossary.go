@@ -123,7 +123,7 @@ var glossary = []term{
 	{"<n> between", "records among these"},
 	{"LSN|lsn", "a log record's number"},
 	{"●", "a log record on disk"},
-	{"<border>{◆}|{◆}<record>", "the record that decides"},
+	{"<border>{◆}|{◆}<record>", "decides the shown commit"},
 	{"○", "a record not on disk yet"},
 	{" {·} <record type>|│{·} <record type>|▸{·} <record type>", "an unforced log record"},
 	{"unforced", "no wait for the disk"},

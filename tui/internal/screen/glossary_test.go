@@ -19,7 +19,7 @@ func TestSamplesOfTheGlossary(t *testing.T) {
 		"crashed at votes.in": "votes.in: a protocol step",
 		"r12 ":                "r12: a range of keys",
 		"◆ COMMIT":            "COMMIT: record: the decision; ◆ ···: the decision is on disk",
-		"│◆ 5 ● ":             "●: a log record on disk; ◆: the record that decides",
+		"│◆ 5 ● ":             "●: a log record on disk; ◆: decides the shown commit",
 		"seed 7\n":            "seed 7: fixes all random choices",
 		"conclave\nseed 7":    "",
 	} {
