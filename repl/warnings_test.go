@@ -38,7 +38,7 @@ func TestPasteWithSyntaxErrorDoesNotRun(t *testing.T) {
 	s.Expect("kv> ").Typed(pasted("CREATE PROCEDURE p()\rBEGIN\rSELECT 1;\rDELETE FROM t;\rEND;\r"))
 	s.Expect("none of the paste was run").Expect("line 1 ").Expect("paste it again")
 	s.Expect("kv> ").Typed(pasted("DELETE FROM t;\r\n\r\nWHERE id = 1;")).Expect("line 3 ")
-	s.TypedAt("kv> ", "DELETE FROM t").Expect("-> ").Typed(pasted(";\rPTU a 1\r")).Expect("The statement before")
+	s.TypedAt("kv> ", "DELETE FROM t").Expect("-> ").Typed(pasted(";\rPTU a 1\r")).Expect("The statement before").Expect("FROM t.")
 	s.Expect("-> ").Typed("\x03").Expect("^C")
 	s.TypedAt("kv> ", "SELECT sum(id) FROM t;").Expect("4321")
 	s.Expect("kv> ").Typed("\x04").Ends(0)

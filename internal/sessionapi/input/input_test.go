@@ -64,6 +64,11 @@ func TestLinesOfErrorsInPaste(t *testing.T) {
 		{"GET a", "PUT a 1 / SELECT * FROM", nil},
 		{"GET a", "PUT a 1 / DO / ", nil},
 		{"GET a", "PUT a 1 / /* x", nil},
+		{"GET a", "PUT a 1 / SELECT * FR", nil},
+		{"GET a", "PUT a 1 / SELECT 'a / b; / ", nil},
+		{"GET a", "PUT a 1 / CREATE PROCEDURE p() / BEGIN ATOMIC / SELECT 1; / ", nil},
+		{"GET a", "PUT a 1 / INSERT INTO t VALUES ('O'Brien'); / PUT b 1 / ", []int{2}},
+		{"GET a", "PUT a 1 / UPDATE t SET n = 1 / WERE id = 1", []int{3}},
 		{"GET a", "PUT a 1 / PTU b 1; SELECT * FROM", []int{2}},
 		{"GET a", "PUT a 1 / SELECT 1 / DO $$", []int{2}},
 		{"DELETE FROM t", "WHERE id = 1; / GET a", nil},
@@ -86,6 +91,26 @@ func TestLinesOfErrorsInPaste(t *testing.T) {
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s, then %.80s: errors in lines %v, want %v", c.typed, c.paste, got, c.want)
+		}
+	}
+}
+
+// A paste may end after any token of valid SQL that needs a semicolon, or within a word or a string.
+func TestStartOfValidSQLIsNoError(t *testing.T) {
+	sample, err := os.ReadFile("../../../repl/lang/testdata/gaps.sql")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for statement := range strings.Lines(string(sample)) {
+		for end := range strings.LastIndex(statement, ";") {
+			start := statement[:end]
+			splitsArrow := strings.HasPrefix(statement[max(end-1, 0):], "=>")
+			if lang.OpenSQL(start) == "" || splitsArrow {
+				continue
+			}
+			if refusal := NewPrompt().BeginPaste([]string{"PUT a 1", start}); refusal != nil {
+				t.Errorf("%s: %+v", start, refusal.Errors)
+			}
 		}
 	}
 }

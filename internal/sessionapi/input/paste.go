@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"conclave/internal/sql/parse"
+	"conclave/internal/sql/sqlerr"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -19,8 +21,8 @@ type Refusal struct {
 	Errors    []PasteError // the first ones
 	NumErrors int
 
-	// KeepsOpen means that a statement was unfinished before the paste, and still is.
-	KeepsOpen bool
+	// Held has the lines of a statement that was unfinished before the paste, and still is. Otherwise it is "".
+	Held string
 }
 
 // PasteError is an error in a paste.
@@ -49,10 +51,12 @@ func (r *Refusal) Summary() string {
 // Advice returns the sentence that follows the errors.
 func (r *Refusal) Advice() string {
 	const advice = "correct the text, and paste it again"
-	if r.KeepsOpen {
-		return advice + ". The statement before it is still open: Ctrl-C discards it"
+	if r.Held == "" {
+		return advice
 	}
-	return advice
+	// The terminal has shown the first pasted line as if it continued that statement.
+	open := phrase.Clip(lang.Escape(strings.TrimSpace(lang.OneLine(r.Held))))
+	return advice + ". The statement before it is still open, and so far is only " + open + ". Ctrl-C discards it"
 }
 
 func (r *Refusal) add(line int, message string) {
@@ -90,7 +94,7 @@ func (p *Prompt) BeginPaste(lines []string) *Refusal {
 		return nil
 	}
 	trial, offset := p.clone(), p.reader.lineNo
-	refusal := &Refusal{KeepsOpen: p.IsOpen()}
+	refusal := &Refusal{Held: p.Held()}
 	if held := langHooks.EndBefore(&trial.reader.parser, lines[0]); held != nil {
 		// The open entry ends before the paste, so its errors are not those of the paste.
 		trial.takeEntry()
@@ -101,9 +105,10 @@ func (p *Prompt) BeginPaste(lines []string) *Refusal {
 		}
 	}
 	if trial.IsOpen() {
-		// The last statement is unfinished, which is no error. Those before it on its lines are complete.
+		// The statements before the unfinished one on its lines are complete.
+		unfinished := lang.OpenSQL(strings.TrimSuffix(trial.Held(), "\n"))
 		held := trial.reader.End().Stmts
-		if bad, isInvalid := held[len(held)-1].Node.(lang.Invalid); !isInvalid || bad.Err.Code != lang.CodeLimit {
+		if !isBeyondRepair(held[len(held)-1], unfinished) {
 			held = held[:len(held)-1]
 		}
 		refusal.addSyntaxErrors(append(trial.entry.Stmts, held...), offset)
@@ -112,6 +117,24 @@ func (p *Prompt) BeginPaste(lines []string) *Refusal {
 		return nil
 	}
 	return refusal.unlessEmpty()
+}
+
+// isBeyondRepair reports whether an unfinished statement has an error that no further text can correct. st is
+// its text, parsed as if it had ended. For example, a forgotten quote leaves this statement open, but Brien is
+// wrong whatever follows:
+//
+//	INSERT INTO t VALUES ('O'Brien');
+//
+// Unsupported SQL does not count. It stays open, so that the rest of its body is refused with it.
+func isBeyondRepair(st lang.Statement, text string) bool {
+	bad, isInvalid := st.Node.(lang.Invalid)
+	switch {
+	case !isInvalid, bad.Err.State == sqlerr.FeatureNotSupported:
+		return false
+	case bad.Err.Code == lang.CodeLimit:
+		return true
+	}
+	return bad.Err.InSQL && parse.CannotBeCompleted(text)
 }
 
 // hasSeveralLines reports whether more than one of lines is not blank.
@@ -127,7 +150,7 @@ func hasSeveralLines(lines []string) bool {
 
 // CheckLengths refuses a paste that has a line of more than maxLen bytes, and otherwise returns nil.
 func (p *Prompt) CheckLengths(lines []string, maxLen int) *Refusal {
-	refusal := &Refusal{KeepsOpen: p.IsOpen()}
+	refusal := &Refusal{Held: p.Held()}
 	for i, line := range lines {
 		if len(line) > maxLen {
 			refusal.add(i+1, fmt.Sprintf("the line is too long, over %d KiB: put the text in a file, and SOURCE it",

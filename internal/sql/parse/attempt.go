@@ -1,6 +1,9 @@
 package parse
 
-import "strings"
+import (
+	"strings"
+	"unicode"
+)
 
 // A script arrives a line at a time. This file tells its reader whether the next line can belong to a statement.
 
@@ -21,6 +24,24 @@ func Try(src string, at Pos) Attempt {
 		return Attempt{IsIncomplete: p.needsMore}
 	}
 	return Attempt{IsRejected: true, RejectedAt: p.err.Pos}
+}
+
+// CannotBeCompleted reports whether no text after src can make it valid. src may end within a word or a string, so
+// the error must precede the last token. A word that may be cut off does not count as that token, because the
+// parser blames the first word of a phrase such as NO MINVALUE for a mistake in the second.
+func CannotBeCompleted(src string) bool {
+	src = strings.TrimRightFunc(src, unicode.IsLetter)
+	var last Pos
+	l := lexer{rest: src}
+	for l.next(); l.tok.class != tEnd; l.next() {
+		last = l.tok.pos
+		if l.tok.class == tBad {
+			break
+		}
+	}
+	attempt := Try(src, Pos{})
+	at := attempt.RejectedAt
+	return attempt.IsRejected && (at.Line < last.Line || (at.Line == last.Line && at.Col < last.Col))
 }
 
 // expectAt records that the parser needs a further token at t.
