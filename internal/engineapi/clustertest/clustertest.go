@@ -97,7 +97,7 @@ func useRange(c *engine.Cluster, r engine.RangeView) error {
 	}
 	for _, anomaly := range c.Check(engine.CheckOwn) {
 		if slices.Equal(anomaly.Txns, []uint64{id}) {
-			return fmt.Errorf("CHECK reports %s for a new write: %v", anomaly.Name, anomaly.Words)
+			return fmt.Errorf("a new write has the anomaly %s: %v", anomaly.Name, anomaly.Words)
 		}
 	}
 	return nil
