@@ -204,7 +204,7 @@ func (w *writer) reasonForCommit(r *txntrace.Record) string {
 	case r.Backup != nil:
 		return "the backup coordinator " + w.render(says(txntrace.Actor{Node: r.Node}, w.findingOfBackup(r)))
 	case w.Protocol == protocol.None:
-		return "no participant refused its part"
+		return "no participant refused a write"
 	case r.WasUnsynced && !r.IsEntry():
 		return "the unsynced " + r.RecordType() + " record survived the crash"
 	case r.IsOfAnchor && w.Protocol == protocol.Percolator:

@@ -63,7 +63,7 @@ var endingForms = []form{
 	{"(its only participant, $node,|the leader $node) found no conflict", func(c *claim) events {
 		return fact(c.commitPoint().Payload.IsOnePhase && c.commitPoint().Node == c.args["node"])
 	}},
-	{"no participant refused its part", func(c *claim) events {
+	{"no participant refused a write", func(c *claim) events {
 		return fact(c.protocol == protocol.None && !c.lacksWrites(actor{}))
 	}},
 	{`$self \(the statement (?P<statement>GET|SCAN)( $key)?\) aborted`, func(c *claim) events {
