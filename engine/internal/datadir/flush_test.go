@@ -1,9 +1,11 @@
 package datadir
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 
@@ -193,6 +195,109 @@ func TestFilesAreClosedBeforeTheirNameChanges(t *testing.T) {
 		d, root := newWatchedDir(t)
 		if change(&fill(t, d.Files(1, sim.NewDisk())).writer); root.open != 0 {
 			t.Errorf("%s: %d files are open", name, root.open)
+		}
+	}
+}
+
+// Other files take over the marks of a disk. A mark that a failed flush has advanced would make the
+// next start refuse the folder, or let the journal drop entries that no log has.
+func TestFailedFlushMarksNothingAsDurable(t *testing.T) {
+	for name, flush := range map[string]func(d *Disk) error{
+		"Flush":   (*Disk).Flush,
+		"Sync":    (*Disk).Sync,
+		"EndSync": func(d *Disk) error { return d.EndSync(d.BeginSync()) },
+		"StartSync": func(d *Disk) error {
+			sync := d.BeginSync()
+			d.StartSync()
+			return d.EndSync(sync)
+		},
+	} {
+		j := newJournaled(t)
+		j.add(10)
+		before := j.disk.durable
+		j.disk.writer.fail(errInjected)
+		for range 2 {
+			if err := flush(j.disk); err != errInjected || j.disk.durable != before || !j.disk.lagsJournal() {
+				t.Errorf("%s: got %v, the mark %+v, and %d bytes in the file",
+					name, err, j.disk.durable, j.disk.inFile.Load())
+			}
+		}
+	}
+}
+
+// After a restart, a log gets the new run with its first write. Each way to sync must note that.
+func TestFlushMarksTheRunAndThePosition(t *testing.T) {
+	for name, flush := range map[string]func(d *Disk) error{
+		"Flush":   func(d *Disk) error { return errors.Join(d.buffers.Sync(), d.Flush()) },
+		"Sync":    (*Disk).Sync,
+		"EndSync": func(d *Disk) error { return d.EndSync(d.BeginSync()) },
+	} {
+		j := newJournaled(t)
+		j.run++
+		j.save()
+		must(t, j.disk.Open(wal.LogFile).Append([]byte("record"), false))
+		must(t, flush(j.disk))
+		if want := (logMark{Node: 1, Run: j.run, Position: 6}); j.disk.durable != want {
+			t.Errorf("%s: got %+v, want %+v", name, j.disk.durable, want)
+		}
+	}
+}
+
+// A flush runs without the cluster's mutex, so the buffer may change before it writes.
+func TestFlushWritesTheBytesOfItsPlan(t *testing.T) {
+	j := newJournaled(t)
+	log := j.disk.Open(wal.LogFile)
+	must(t, log.Append([]byte("planned"), false))
+	steps := j.disk.plan(nil)
+	log.Truncate(1)
+	must(t, log.Append([]byte("others"), false))
+	j.disk.run(steps)
+	if got := j.readLog(); got != "planned" {
+		t.Errorf("the file has %q", got)
+	}
+}
+
+// The flushes of a disk share its writer, and each starts from what the previous one has written.
+func TestFlushWaitsForThePreviousOne(t *testing.T) {
+	for name, flush := range map[string]func(*Disk, []step){"inline": (*Disk).run, "background": (*Disk).start} {
+		synctest.Test(t, func(t *testing.T) {
+			disk := newJournaled(t).disk
+			endFirst := make(chan struct{})
+			disk.start([]step{func(*writer) { <-endFirst }})
+			var hasRun atomic.Bool
+			go flush(disk, []step{func(*writer) { hasRun.Store(true) }})
+			synctest.Wait()
+			isEarly := hasRun.Load()
+			close(endFirst)
+			synctest.Wait()
+			if isEarly || !hasRun.Load() {
+				t.Errorf("%s: has run during the first flush: %t, at all: %t", name, isEarly, hasRun.Load())
+			}
+		})
+	}
+}
+
+// Once another program has replaced the files, no caller may write or be told of success, whether or
+// not the journal has entries to sync.
+func TestNothingIsWrittenAfterAReplacement(t *testing.T) {
+	for _, hasEntry := range []bool{false, true} {
+		j := newJournaled(t)
+		if hasEntry {
+			j.add(10)
+		}
+		journal := logCalls(&j.journal.writer, journalFile)
+		must(t, j.root.Remove(manifestFile))
+		j.root.calls = nil
+		for range 2 {
+			if j.Save(j.meta) == nil {
+				t.Errorf("with an entry: %t; Save succeeds", hasEntry)
+			}
+		}
+		if err := j.journal.sync(j.journal.end()); hasEntry && !errors.Is(err, vfs.ErrReplaced) {
+			t.Errorf("the sync of the journal returns %v", err)
+		}
+		if j.root.calls != nil || journal.calls != nil {
+			t.Errorf("with an entry: %t; got %v, and in the journal %v", hasEntry, j.root.calls, journal.calls)
 		}
 	}
 }

@@ -83,3 +83,16 @@ func TestJournalTellsDamageFromTornTail(t *testing.T) {
 		}
 	}
 }
+
+// A crash can leave a journal whose entries end too close to its end for the header of another.
+func TestJournalThatIsNearlyFullIsRead(t *testing.T) {
+	for numFree := range entryHeaderSize + 1 {
+		j := &journal{size: 1 << 10}
+		j.reset(1)
+		j.add(journalEntry{node: 1, bytes: make([]byte, j.size-headerSize-entryHeaderSize-numFree)})
+		read := new(journal)
+		if _, problem := read.decode(j.contents[:j.size]); problem != "" || !slices.Equal(read.contents, j.contents) {
+			t.Errorf("with %d free bytes, decode keeps %d: %q", numFree, len(read.contents), problem)
+		}
+	}
+}
