@@ -40,7 +40,8 @@ func wantError(t *testing.T, err, kind error, text string) {
 	}
 }
 
-// openIn opens a cluster, which is closed at the end of the test.
+// openIn opens a cluster, which is closed at the end of the test. CheckEnd checks it first, unless its
+// files are real or the test intercepts their operations.
 func openIn(t *testing.T, fs vfs.System, o Options) *Cluster {
 	t.Helper()
 	if o.Dir == "" {
@@ -48,7 +49,12 @@ func openIn(t *testing.T, fs vfs.System, o Options) *Cluster {
 	}
 	c, err := open(o, fs)
 	noError(t, err)
-	t.Cleanup(func() { c.Close() })
+	t.Cleanup(func() {
+		if files, isMemory := fs.(*memfs.FS); isMemory && files.Before == nil {
+			CheckEnd(t, c)
+		}
+		c.Close()
+	})
 	return c
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -197,6 +198,25 @@ func leftovers(w *node.World) []string {
 		}
 	}
 	return list
+}
+
+// checkBetweenEvents checks for the leftovers that CheckEnd cannot find, because they end with time.
+// The timer of a coordinator that is gone could fire in the next transaction that reuses its memory.
+func checkBetweenEvents(t testing.TB, c *Cluster) {
+	t.Helper()
+	w := worldOf(c)
+	if w.AtStop() || w.Paused() {
+		return
+	}
+	for _, e := range w.Sim.Timers() {
+		isOfHost := e.To != 0 // the timer of an admin operation belongs to no node
+		if isOfHost && reflect.ValueOf(e.Owner).Elem().FieldByName("gone").Bool() {
+			t.Errorf("%v has a timer of kind %d for a state machine that is gone", e.To, e.TimerKind)
+		}
+	}
+	if !w.IsWatchingPlacement() && w.TakePlacementChanges() != nil {
+		t.Error("changes of placement are collected, but no REBALANCE or REMOVE NODE takes them")
+	}
 }
 
 // workloadKeys are all keys that a workload uses, in order.

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"conclave/engine/internal/base"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
@@ -525,5 +526,28 @@ func TestRecoveryIsSilentUntilStartIsDurable(t *testing.T) {
 	}
 	if synced, sent := firstOnN2(TraceSync), firstOnN2(TraceSend); synced < 0 || sent < synced {
 		t.Errorf("n2 syncs in event %d, and inquires in event %d", synced, sent)
+	}
+}
+
+// The participants of three-phase commit end a transaction without its coordinator. They may forget its
+// outcome once the oracle has ended it, so the oracle must wait until no crash can leave one of them in
+// doubt (rule H6).
+func TestOrphanIsUnfinishedUntilItsOutcomeIsDurable(t *testing.T) {
+	for _, isMoved := range []bool{false, true} {
+		h := newHarness(t, Options{Settings: Settings{Protocol: ThreePhase, Sync: time.Millisecond}})
+		if isMoved {
+			noError(t, h.MoveReplica("zoe", "n3", "n1"))
+		}
+		h.crashAt(2, crashpoint.VotesIn)
+		h.put(h.begin(TxnOptions{Node: "n2"}), "ann", "1", "zoe", "1").Submit(Op{Kind: OpCommit})
+		h.runUntil("the crash", func() bool { return h.isDown(2) })
+		h.runUntil("the end at the oracle", func() bool { return h.world.Shared.Oracle.UnfinishedCount() == 0 })
+		for _, id := range []base.NodeID{1, 3} {
+			log := h.world.Nodes[id].Log()
+			if h.inDoubt(id) > 0 || log.SyncedLSN() < log.LastLSN() {
+				t.Errorf("moved: %t; %v has %d in doubt, and has synced %d of %d records",
+					isMoved, id, h.inDoubt(id), log.SyncedLSN(), log.LastLSN())
+			}
+		}
 	}
 }

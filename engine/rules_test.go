@@ -72,6 +72,7 @@ func (c *ruleCluster) Handle(in rulefile.Input, out *rulefile.Output) {
 		}
 	}
 	printResult(result, strings.Fields(fields), out)
+	checkBetweenEvents(c.t, c.Cluster)
 }
 
 func (c *ruleCluster) create(words []string) {

@@ -113,6 +113,7 @@ func (r *viewRun) run() {
 		}
 		r.takeResults()
 		r.readTrace()
+		checkBetweenEvents(r.t, r.Cluster)
 		if step%5 == 4 {
 			r.checkViews()
 		}
