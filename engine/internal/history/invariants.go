@@ -148,6 +148,9 @@ func (inv *invariants) removePrepared(id base.TxnID, rangeID base.RangeID) *wal.
 	for i, p := range inv.prepared[id] {
 		if p.Range == rangeID {
 			inv.prepared[id] = append(inv.prepared[id][:i:i], inv.prepared[id][i+1:]...)
+			if len(inv.prepared[id]) == 0 {
+				delete(inv.prepared, id)
+			}
 			return p
 		}
 	}
