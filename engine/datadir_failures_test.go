@@ -58,6 +58,7 @@ func TestDirWorksAfterEachFailureOfAStatement(t *testing.T) {
 		"SPLIT":      func(c *Cluster) error { return c.Split("c", "") },
 		"SPLIT ON":   func(c *Cluster) error { return c.Split("c", "n2") },
 		"MOVE":       func(c *Cluster) error { return c.MoveReplica("ann", "n1", "n2") },
+		"ADD NODE":   func(c *Cluster) error { _, err := c.AddNode(); return err },
 		"CHECKPOINT": func(c *Cluster) error { return c.Checkpoint("n1") },
 		"RECOVER":    func(c *Cluster) error { return cmp.Or(c.Kill("n1"), c.Recover("n1")) },
 	} {
@@ -94,9 +95,17 @@ func failDuringStatement(t *testing.T, files *memfs.FS, n int, statement func(*C
 		t.Errorf("%s was acknowledged, but the folder has %s", layout, got)
 	}
 	recoverAll(c)
+	if err != nil {
+		_ = statement(c) // it fails again if its first attempt has taken effect
+	}
 	for _, c := range []*Cluster{c, reopened} {
 		wantPairs(t, c, "ann=1 zoe=1")
 		CheckEnd(t, c)
+	}
+	numNodes := len(c.NodeNames())
+	noError(t, c.Close())
+	if manifest, _ := files.ReadFile("data/manifest"); strings.Count(string(manifest), `"position"`) != numNodes {
+		t.Errorf("the manifest must list the logs of %d nodes: %s", numNodes, manifest)
 	}
 	return failedOp != ""
 }

@@ -494,3 +494,33 @@ func TestJournalIsSyncedBeforeALog(t *testing.T) {
 	commitInBackground(t, c, c.SyncInBackground(), tx)
 	wantPairs(t, openIn(t, fs.AfterPowerFailure(nil), Options{}), "ann="+large+" zoe=1")
 }
+
+// A sync that no client waits for is put off only for a few syncs of other nodes, however busy they are.
+func TestDirLimitsTheDelayOfASync(t *testing.T) {
+	fs := memfs.New()
+	c := openIn(t, fs, Options{})
+	released := make(chan struct{})
+	defer close(released)
+	fs.Before = func(op, path string) error {
+		if op == "Sync" && strings.Contains(path, "n1") {
+			<-released
+		}
+		return nil
+	}
+	synced := c.SyncInBackground()
+	c.Settle(c.SubmitAuto(TxnOptions{}, Op{Kind: OpPut, Key: "ann"})) // its sync stays in flight
+	commitOnN2 := func(keys ...string) {
+		tx, err := c.Begin(TxnOptions{Node: "n2"})
+		noError(t, err, putAll(tx, keys, "1"))
+		commitInBackground(t, c, synced, tx)
+	}
+	commitOnN2("max", "zoe")
+	const maxSyncDelay = 8
+	for range maxSyncDelay + 1 {
+		commitOnN2("max")
+	}
+	// Only the delayed sync of n3 can end the first commit. If it has not started, this waits for ever.
+	for c.Settle(nil); len(c.TxnViews()) > 1; c.Settle(nil) {
+		<-synced
+	}
+}

@@ -39,6 +39,11 @@ func TestOpenSetMatchesModel(t *testing.T) {
 			if got := set.minOr(999_999); got != want {
 				t.Fatalf("minimum is %v, want %v, of %v", got, want, list)
 			}
+			for _, ts := range []base.TS{last / 2, last, last + 1} {
+				if set.has(ts) != slices.Contains(list, ts) || set.len() != len(list) {
+					t.Fatalf("has(%v) is %t and len is %d, of %v", ts, set.has(ts), set.len(), list)
+				}
+			}
 		}
 	})
 }
@@ -53,6 +58,26 @@ func TestOpenSetCompacts(t *testing.T) {
 	}
 	if n := len(set.entries); n > 200 {
 		t.Errorf("%d entries for one that is open", n)
+	}
+}
+
+// A compaction visits every entry, so it must wait until its cost is shared by as many removals.
+func TestOpenSetCompactsInAmortizedConstantTime(t *testing.T) {
+	const numOpen, numRemovals = 2000, 10_000
+	var set openSet
+	numVisited := 0
+	for ts := base.TS(1); ts <= numOpen+numRemovals; ts++ {
+		set.add(ts)
+		if ts > numOpen {
+			before := len(set.entries)
+			set.remove(ts)
+			if len(set.entries) < before {
+				numVisited += before
+			}
+		}
+	}
+	if numVisited == 0 || numVisited > 2*numRemovals {
+		t.Errorf("%d removals have visited %d entries", numRemovals, numVisited)
 	}
 }
 
