@@ -135,7 +135,7 @@ func startError(name string, err error) error {
 	var damage *wal.CorruptError
 	if errors.As(err, &damage) {
 		e.Message = fmt.Sprintf(
-			"%s does not start: %s/%s is damaged at offset %d, LSN %d. Nothing was changed.",
+			"%s does not start: %s/%s is damaged at offset %d, LSN %d. The file is left as it is.",
 			name, name, damage.File, damage.Offset, damage.LSN)
 	}
 	return e
