@@ -215,8 +215,8 @@ func (c *Cluster) Check(level Level) []Anomaly {
 
 // PrepareCheck divides Check in two. It copies the history, which is quick, and returns a function
 // that checks the copy. That may be called once, from any goroutine, while the cluster runs on. It
-// holds filterLock whenever it uses a RowFilter. It polls cancelled, unless that is nil, and returns
-// nil once it is true.
+// holds filterLock whenever it uses a RowFilter. It polls cancelled, unless that is nil, and
+// returns nil once it is true.
 func (hooks) PrepareCheck(
 	c *Cluster, level Level, filterLock sync.Locker, cancelled func() bool,
 ) func() []Anomaly {

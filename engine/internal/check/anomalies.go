@@ -157,7 +157,8 @@ type analysis struct {
 	budget   int64 // see gapEdgeBudget
 	// isAtCut means that the history continues, so a commit may be in flight.
 	isAtCut bool
-	// hasTestedAllVersions means that spansCut has replaced reduced by a graph with the scope allVersions.
+	// hasTestedAllVersions means that spansCut has replaced reduced by a graph with the scope
+	// allVersions.
 	hasTestedAllVersions bool
 }
 

@@ -10,8 +10,9 @@ import (
 // and one that commits later.
 
 // AnomaliesAtCut is like Anomalies, for a history that continues without the transactions whose IDs
-// are below firstKept. spanning has the IDs of the unfinished transactions that span the cut: if one
-// of them commits, it can close a cycle through a dropped transaction. If none does, no cycle is lost.
+// are below firstKept. spanning has the IDs of the unfinished transactions that span the cut: if
+// one of them commits, it can close a cycle through a dropped transaction. If none does, no cycle
+// is lost.
 func (c *Checker) AnomaliesAtCut(level Level, firstKept uint64) (found []Anomaly, spanning []uint64) {
 	an := c.newAnalysis(level)
 	an.isAtCut = true
@@ -36,9 +37,9 @@ func (an *analysis) spanningTxns(firstKept uint64) (ids []uint64) {
 	return ids
 }
 
-// spansCut reports whether an unfinished transaction is dropped, or can get a path to a dropped one.
-// An edge leads only to a transaction that had not ended when the edge's source began. So such a path
-// enters the graph at a transaction that overlaps the unfinished one.
+// spansCut reports whether an unfinished transaction is dropped, or can get a path to a dropped
+// one. An edge leads only to a transaction that had not ended when the edge's source began. So such
+// a path enters the graph at a transaction that overlaps the unfinished one.
 func (an *analysis) spansCut(unfinished int32, firstKept uint64) bool {
 	g := an.reduced
 	sources := []int32{g.entry(unfinished)}

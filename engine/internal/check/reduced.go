@@ -17,9 +17,9 @@ import (
 //	              ├─▶ ● ──┤           ├─▶ ● ──┤
 //	deleter of b ─┘       └─▶ scan 2 ─┘       └─▶ next writer of b
 //
-// It ignores the filters of gaps, and tests other filters on only some versions (scope.go). So it can
-// have a cycle that the serialization graph lacks, and only selects the edges that the search for
-// cycles needs (expand.go).
+// It ignores the filters of gaps, and tests other filters on only some versions (scope.go). So it
+// can have a cycle that the serialization graph lacks, and only selects the edges that the search
+// for cycles needs (expand.go).
 //
 // Vertices 2t and 2t+1 belong to transaction t, and the auxiliary vertices follow.
 type reducedGraph struct {

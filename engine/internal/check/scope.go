@@ -2,21 +2,23 @@ package check
 
 import "conclave/engine/cycles"
 
-// To test each filter on every version of every key that it has rejected takes far longer than the run
-// itself. A version that is not tested counts as one that changes the result. That loses no path,
-// because ww edges lead on from that version to the one that really does:
+// To test each filter on every version of every key that it has rejected takes far longer than the
+// run itself. A version that is not tested counts as one that changes the result. That loses no
+// path, because ww edges lead on from that version to the one that really does:
 //
 //	reader ──rw──▶ untested ──ww──▶ ... ──ww──▶ first version that matches
 //
-// It can add a cycle, so there are two passes. The first builds the reduced graph, and tests only where
-// an edge could point back in time. A history without an anomaly then usually has no component. The
-// second pass builds the edges within the components, and tests every version that could be in a cycle.
+// It can add a cycle, so there are two passes. The first builds the reduced graph, and tests only
+// where an edge could point back in time. A history without an anomaly then usually has no
+// component. The second pass builds the edges within the components, and tests every version that
+// could be in a cycle.
 
 // filterScope selects the versions on which the filters of one reader are tested. A version of a
 // priorWriter is in every scope, because it has no edge that could stand for the others.
 type filterScope struct {
 	hasAll bool
-	// If hasHorizon is set, the scope has the versions after the one read, up to the timestamp horizon.
+	// If hasHorizon is set, the scope has the versions after the one read, up to the timestamp
+	// horizon.
 	hasHorizon bool
 	horizon    uint64
 	// The scope has the versions of each writer t for which writerComponents[t] is component.
@@ -41,8 +43,8 @@ func (s *filterScope) hasLater(v *chainEntry) bool {
 // allVersions is the scope that gives the edges of the serialization graph itself.
 func allVersions(int32) (filterScope, bool) { return filterScope{hasAll: true}, true }
 
-// versionsUpToHorizon is the scope of the first pass. A reader's horizon is its latest timestamp. Only
-// an anti-dependency on a version up to the horizon points back in time.
+// versionsUpToHorizon is the scope of the first pass. A reader's horizon is its latest timestamp.
+// Only an anti-dependency on a version up to the horizon points back in time.
 func (an *analysis) versionsUpToHorizon(reader int32) (filterScope, bool) {
 	scope := filterScope{hasHorizon: an.rule(reader) != cycles.None, horizon: an.txns[reader].Commit}
 	ops, _ := an.opsOf(reader)
@@ -58,8 +60,8 @@ const noComponent = int32(0)
 // versionsInComponents returns the scope of the second pass. All edges of a read join the reader's
 // entry and a writer's exit, so they can be in a cycle only if one component has both.
 //
-// The scope includes that of the first pass. Otherwise an untested version could get an edge that the
-// reduced graph lacks, and so close a false cycle outside the components.
+// The scope includes that of the first pass. Otherwise an untested version could get an edge that
+// the reduced graph lacks, and so close a false cycle outside the components.
 func (an *analysis) versionsInComponents(components [][]int32) func(int32) (filterScope, bool) {
 	componentOf := make([]int32, 2*len(an.txns))
 	for i, vertices := range components {

@@ -7,9 +7,9 @@ import (
 	"conclave/internal/engineapi/hooktype"
 )
 
-// A SQL statement reads keys in pages, and a LIMIT can end it in the middle of one. The history has the
-// whole page, as the trace does. The read's hooktype.PartialRead says which keys the statement has not
-// used, and no dependency involves those.
+// A SQL statement reads keys in pages, and a LIMIT can end it in the middle of one. The history has
+// the whole page, as the trace does. The read's hooktype.PartialRead says which keys the statement
+// has not used, and no dependency involves those.
 
 // UsedReads returns h with UsedOps in place of each transaction's operations. h is not modified.
 func UsedReads(h *History) *History {
@@ -31,8 +31,8 @@ func HasPartialRead(ops []Op) bool {
 	return false
 }
 
-// UsedOps returns ops without the keys that their statements have not used. A scan can become shorter,
-// or become several scans, and any read can disappear. ops is not modified.
+// UsedOps returns ops without the keys that their statements have not used. A scan can become
+// shorter, or become several scans, and any read can disappear. ops is not modified.
 func UsedOps(ops []Op) []Op {
 	if !HasPartialRead(ops) {
 		return ops
@@ -82,6 +82,7 @@ func scanWithin(scan Op, lo, hi string) Op {
 	scan.Range = &Range{Lo: lo, Hi: hi}
 	found := scan.Found
 	found = found[sort.Search(len(found), func(i int) bool { return found[i].Key >= lo }):]
-	scan.Found = found[:sort.Search(len(found), func(i int) bool { return !scan.Range.Contains(found[i].Key) })]
+	end := sort.Search(len(found), func(i int) bool { return !scan.Range.Contains(found[i].Key) })
+	scan.Found = found[:end]
 	return scan
 }
