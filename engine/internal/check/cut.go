@@ -13,7 +13,9 @@ import (
 // are below firstKept. spanning has the IDs of the unfinished transactions that span the cut: if
 // one of them commits, it can close a cycle through a dropped transaction. If none does, no cycle
 // is lost.
-func (c *Checker) AnomaliesAtCut(level Level, firstKept uint64) (found []Anomaly, spanning []uint64) {
+func (c *Checker) AnomaliesAtCut(
+	level Level, firstKept uint64,
+) (found []Anomaly, spanning []uint64) {
 	an := c.newAnalysis(level)
 	an.isAtCut = true
 	gaps, _ := c.allGaps()
@@ -30,7 +32,9 @@ func (an *analysis) spanningTxns(firstKept uint64) (ids []uint64) {
 			unfinished = append(unfinished, t)
 		}
 	}
-	numSpanning := sort.Search(len(unfinished), func(i int) bool { return !an.spansCut(unfinished[i], firstKept) })
+	numSpanning := sort.Search(len(unfinished), func(i int) bool {
+		return !an.spansCut(unfinished[i], firstKept)
+	})
 	for _, t := range unfinished[:numSpanning] {
 		ids = append(ids, an.txns[t].ID)
 	}
