@@ -27,7 +27,9 @@ type Refusal struct {
 
 // PasteError is an error in a paste.
 type PasteError struct {
-	Line    int    // in the paste, from 1; less for a line of the statement that was unfinished before it
+	// Line counts the lines of the paste from 1. It is less for a line of the statement that was unfinished
+	// before the paste.
+	Line    int
 	Message string // escaped
 }
 

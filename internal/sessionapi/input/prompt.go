@@ -25,8 +25,9 @@ type Entry struct {
 // Prompt reads the lines that a user types or pastes, at the plain prompt or on the dashboard.
 type Prompt struct {
 	reader Reader
-	entry  Entry    // the entry that is open, without its Text
-	lines  []string // of that entry
+	// entry is the entry that is open, without its Text, and lines has its lines so far.
+	entry Entry
+	lines []string
 }
 
 // NewPrompt returns a Prompt before its first line.

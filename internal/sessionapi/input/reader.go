@@ -53,7 +53,7 @@ type Reader struct {
 	Extend func(line string) (text string, numJoined int)
 
 	parser lang.Parser
-	lineNo int // of the latest line
+	lineNo int // the number of the latest line
 	first  int // the first line of the unit that is open
 
 	// countsWithinUnit makes the parser number the lines of each unit from 1, so that an error in SQL names its

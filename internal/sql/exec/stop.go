@@ -123,7 +123,8 @@ func (rd *reader) spansAfterRow() []schema.Span {
 
 // spansAfterWalk returns the keys after the latest row of a reader that has a walker.
 func (rd *reader) spansAfterWalk(usesLastRow bool) (spans []schema.Span) {
-	t, w, last := rd.table, rd.walker, rd.lastKey
+	t, w := rd.table, rd.walker
+	last := rd.lastKey
 	if !usesLastRow {
 		spans = append(spans, t.SpanAround(last))
 	}

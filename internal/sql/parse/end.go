@@ -274,7 +274,8 @@ func (e *End) scan(line string) int {
 		c := line[i]
 		two := line[i:min(i+2, len(line))]
 		isInComment := e.inside == '*' || two == "/*"
-		if e.depth > 0 && !e.Quoted() && (two == "=>" || isInComment || isComment(line[i:])) {
+		isInParentheses := e.depth > 0 && !e.Quoted()
+		if isInParentheses && (two == "=>" || isInComment || isComment(line[i:])) {
 			e.noteLastToken(line[code:i])
 		}
 		switch {
