@@ -34,6 +34,13 @@ var hookAccessors = []string{
 	"conclave/repl/lang.Internal", "conclave/tui/style.Internal",
 }
 
+// concernsHook reports whether a message of apidiff is about a method of the type that a hook accessor
+// returns, as "./repl/session.hooks.EndFile: removed" is. apidiff follows every exported function.
+func concernsHook(message string) bool {
+	path, _, isOfHooks := strings.Cut(message, ".hooks.")
+	return isOfHooks && slices.Contains(hookAccessors, "conclave"+strings.TrimPrefix(path, ".")+".Internal")
+}
+
 // isOpaque reports whether the types that a name leads to are not followed.
 func isOpaque(name string) bool {
 	return strings.Contains(name, zeroDoor) || slices.Contains(hookAccessors, name)

@@ -63,7 +63,7 @@ func main() {
 // breakingChanges describes each incompatible change from old to current.
 func breakingChanges(old, current *apidiff.Module) (changes []string) {
 	for _, c := range apidiff.ModuleChanges(old, current).Changes {
-		if !c.Compatible && !strings.Contains(c.Message, ": changed from ") {
+		if !c.Compatible && !strings.Contains(c.Message, ": changed from ") && !concernsHook(c.Message) {
 			changes = append(changes, c.Message)
 		}
 	}

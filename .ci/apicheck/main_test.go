@@ -122,3 +122,16 @@ var Unreached int`)
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestOnlyHooksMayBeRemoved(t *testing.T) {
+	for message, want := range map[string]bool{
+		"./repl/session.hooks.EndFile: removed":     true,
+		"./repl/session.(*Sessions).End: removed":   false,
+		"./repl/session.Internal: removed":          false,
+		"./repl/result.hooks.WithoutAnAccessor: no": false,
+	} {
+		if got := concernsHook(message); got != want {
+			t.Errorf("%s: got %t", message, got)
+		}
+	}
+}
