@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"conclave/internal/testutil/fuzzseed"
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -83,7 +84,12 @@ func FuzzScanner(tf *testing.F) {
 					return
 				}
 				rest = rest[n:]
-				if tok.text != lang.Escape(tok.text) {
+				// Only a paste keeps its tabs, which the editor draws as spaces.
+				drawn := tok.text
+				if tok.pasted {
+					drawn = kvtext.TabsAsSpaces(drawn)
+				}
+				if drawn != lang.Escape(drawn) {
 					t.Fatalf("%q gives %q", in, tok.text)
 				}
 				if !utf8.ValidString(tok.text) {
