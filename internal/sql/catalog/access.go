@@ -107,7 +107,7 @@ func (t *Txn) seesAllRows(name string) bool {
 }
 
 // Damaged returns the last schema of a table whose descriptor was overwritten or deleted by a
-// key-value statement, or nil.
+// key-value statement, or nil. DROP TABLE still removes the rows of such a table.
 func (c *Catalog) Damaged(name string) *schema.Table {
 	if cached := c.tables[name]; cached != nil && cached.damaged {
 		return cached.table

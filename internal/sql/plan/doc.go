@@ -40,7 +40,8 @@
 //   - If 128 rows or more match in a secondary index, it also scans the table, and takes the rows from
 //     whichever of the two ends first. It scans for matches that lie close together (exec/sweep.go).
 //   - A SELECT without locks that reads 32 entries or more of an index takes its rows from them,
-//     if they have all the columns that it needs (exec/indexonly.go).
+//     if they have all the columns that it needs (exec/indexonly.go). These columns must be
+//     integers, text, booleans, UUIDs or dates.
 //   - It reads an index on a string in the exact order of the strings (exec/walk_strings.go).
 //   - When it reads a secondary index in order, it gets the rows in batches that grow from one.
 //   - It merges the spans of an IN in the order of their index.
