@@ -10,10 +10,13 @@ import (
 
 // tableCopy holds all rows of a scan in memory: to sort them, or because the scan runs many times.
 type tableCopy struct {
-	rows        []types.Row
-	isFull      bool
-	opens       int
-	opensBefore int // see opensBeforeCopy
+	rows   []types.Row
+	isFull bool
+	// opens counts how often the statement has opened the scan: in a correlated subquery, once for each
+	// outer row. It is 0 in a copy that only sorts the rows of one run.
+	opens int
+	// opensBefore is the result of opensBeforeCopy. The scan reads the copy once opens exceeds it.
+	opensBefore int
 	// byValue has the rows by the column of each of Scan.Equalities.
 	equalities []plan.Equality
 	byValue    []rowBuckets
@@ -24,10 +27,21 @@ type tableCopy struct {
 	rowsPerRun      int // how many a run takes from the copy, on average
 }
 
+// The size of a table is unknown until it is read. So a scan uses its index until the runs have cost
+// about as much as a copy is likely to. Both numbers are estimates, and change no result.
+const (
+	// opensBeforeHashing applies to a scan with an equality, which reads few rows in a run. At opCost
+	// each, 2,000 lookups cost as much as a copy of 32,000 rows.
+	opensBeforeHashing = 2000
+	// opensWithBound applies to a scan with one bound, such as b.id < a.id, which reads half of the table
+	// on average. 21 runs have then read it about ten times, so the copy adds a tenth. A statement with
+	// fewer outer rows reads only their ranges.
+	opensWithBound = 21
+)
+
 // opensBeforeCopy returns how often a scan reads its index before a copy of the table is cheaper, or 0
 // if it never is. A copy is searched by a hash table if there is an equality, and else row by row.
 func opensBeforeCopy(n *plan.Scan, isShared bool) int {
-	const opensBeforeHashing, opensWithBound = 2000, 21
 	switch {
 	case len(n.Equal) > 0:
 		if _, value := n.Probe(); value != nil && len(n.Equal) == 1 && n.IsOneSpan() {
@@ -64,14 +78,16 @@ func (s *scan) fillCopy(r *Executor) {
 		s.alternative++
 		s.startAlternative(r)
 		if r.halted { // a subquery in its values has to read first
-			s.alternative, s.reader.spans = s.alternative-1, nil
+			s.alternative--
+			s.reader.spans = nil
 			return
 		}
 	}
 	if r.halted {
 		return
 	}
-	c.rows, c.isFull = s.sortByKey(c.rows), true
+	c.rows = s.sortByKey(c.rows)
+	c.isFull = true
 	if c.opens > 0 {
 		c.equalities = s.Equalities()
 	}
@@ -140,8 +156,10 @@ func (s *scan) prefersCopy(r *Executor, c *tableCopy) bool {
 			r.enqueue(whole.readOp(r, schema.PrefixSpan(s.Table.Key.Prefix())))
 			return false
 		}
-		s.isCopying, c.tried = false, limit
-		whole.pairs, r.pairs = r.pairs, r.inline.pairs[:0]
+		s.isCopying = false
+		c.tried = limit
+		whole.pairs = r.pairs
+		r.pairs = r.inline.pairs[:0]
 		if len(whole.pairs) < limit {
 			loader := scan{Scan: s.Scan, reader: whole, copy: c}
 			loader.fillCopy(r)

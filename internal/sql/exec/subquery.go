@@ -99,12 +99,14 @@ type cteScan struct {
 
 func (c *cteScan) next(r *Executor) bool {
 	s := r.startSubquery(c.CTE, false)
-	switch own := r.row(c.CTE.Range); {
+	own := r.row(c.CTE.Range)
+	switch {
 	case s.done || c.position < len(s.rows):
 	case r.Env.EvaluatesCTELazily() || c.CTE.Lock != nil:
 		copy(own, s.slots) // a sort in the enclosing query overwrites them
 		s.fill(r, c.CTE, c.position+1)
-		s.slots, s.done = append(s.slots[:0], own...), !r.halted && c.position == len(s.rows)
+		s.slots = append(s.slots[:0], own...)
+		s.done = !r.halted && c.position == len(s.rows)
 	default:
 		r.subquery(c.CTE, 0)
 	}
@@ -124,7 +126,8 @@ func (r *Executor) evalSubquery(e *bind.Expr) types.Value {
 		// A second row is enough to detect the error.
 		limit = 2
 	}
-	switch s := r.subquery(e.Query, limit); {
+	s := r.subquery(e.Query, limit)
+	switch {
 	case s == nil:
 	case e.Op == bind.Exists:
 		return types.OfBool(len(s.rows) > 0)
@@ -152,22 +155,29 @@ func setOf(values []types.Value) *valueSet {
 	return &valueSet{rows: slices.Collect(slices.Chunk(types.Row(values), 1))}
 }
 
+// maxUnhashedRows is the size of the largest set that is always searched row by row.
+const maxUnhashedRows = 8
+
 // any compares left with each row, and returns the three-valued OR. From the second test for
-// equality on, a set of more than 8 rows uses a hash table, and compares only the rows with NULL.
+// equality on, a large set uses a hash table, and compares only the rows with NULL.
 func (s *valueSet) any(r *Executor, op parse.Op, left types.Row) types.Value {
 	rows := s.rows
-	if op == parse.Eq && s.isTested && len(rows) > 8 && !slices.Contains(left, null) {
+	isWorthHashing := s.isTested && len(rows) > maxUnhashedRows
+	if op == parse.Eq && isWorthHashing && !slices.Contains(left, null) {
 		s.hash(r)
 		if s.hashed[string(r.hashKey(left))] {
 			return sqlTrue
 		}
 		rows = s.withNull
 	}
-	found := sqlFalse
+	s.isTested = true
 	// Count the work in multiples of pollEvery, so that tick does not skip its next check.
-	s.isTested, r.rowsExamined = true, r.rowsExamined+len(rows)/pollEvery*pollEvery
+	r.rowsExamined += len(rows) / pollEvery * pollEvery
+	found := sqlFalse
 	for i := 0; i < len(rows) && found != sqlTrue; i++ {
-		if found = logical(sqlTrue, found, compareRows(op, left, rows[i])); len(left) == 1 && left[0].IsNull() {
+		found = logical(sqlTrue, found, compareRows(op, left, rows[i]))
+		// A single NULL gives the same result with every row.
+		if len(left) == 1 && left[0].IsNull() {
 			break
 		}
 	}
@@ -203,16 +213,21 @@ func (r *Executor) keepSet(e *bind.Expr, s *valueSet) *valueSet {
 }
 
 func isConstant(e *bind.Expr) bool {
-	return e.Op == bind.Const || e.Op == bind.Param || e.Op == bind.Cast && isConstant(e.Args[0])
+	return e.Op == bind.Const || e.Op == bind.Param || (e.Op == bind.Cast && isConstant(e.Args[0]))
 }
 
-// evalIn evaluates IN with a list. A list of more than 8 constants is evaluated once and kept.
+// isLongConstantList reports whether a list has more than maxUnhashedRows values, and all are constants.
+func isLongConstantList(list []*bind.Expr) bool {
+	isVariable := func(e *bind.Expr) bool { return !isConstant(e) }
+	return len(list) > maxUnhashedRows && !slices.ContainsFunc(list, isVariable)
+}
+
+// evalIn evaluates IN with a list. A long list of constants is evaluated once and kept.
 func (r *Executor) evalIn(e *bind.Expr) types.Value {
-	left, list, s := r.eval(e.Args[0]), e.Args[1:], r.sets[e]
-	if s == nil && len(list) > 8 && !slices.ContainsFunc(list, func(e *bind.Expr) bool {
-		return !isConstant(e)
-	}) &&
-		!r.halted {
+	left := r.eval(e.Args[0])
+	list := e.Args[1:]
+	s := r.sets[e]
+	if s == nil && isLongConstantList(list) && !r.halted {
 		s = r.keepSet(e, setOf(slices.Clone(r.evalAll(list))))
 	}
 	if s != nil {
@@ -230,7 +245,8 @@ func (r *Executor) anyOperand(e *bind.Expr) *valueSet {
 	if e.Query != nil {
 		return r.subquery(e.Query, 0)
 	}
-	array, s := r.eval(e.Args[1]), r.sets[e]
+	array := r.eval(e.Args[1])
+	s := r.sets[e]
 	switch {
 	case array.IsNull() || r.halted:
 		return nil
@@ -245,10 +261,12 @@ func (r *Executor) anyOperand(e *bind.Expr) *valueSet {
 }
 
 func (r *Executor) evalAny(e *bind.Expr) types.Value {
-	s, left := r.anyOperand(e), e.Args
+	s := r.anyOperand(e)
 	if s == nil {
 		return null
-	} else if e.Query == nil {
+	}
+	left := e.Args
+	if e.Query == nil {
 		left = left[:1]
 	}
 	return s.any(r, e.Cmp, r.evalAll(left))
