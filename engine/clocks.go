@@ -41,7 +41,7 @@ const (
 	TraceUncertainty    = effect.UncertaintySet  // the snapshot Timestamp has an UncertaintyLimit
 	TraceUncertainRead  = effect.UncertainRead   // Key has a version at Timestamp; Status follows
 	TraceCommitWait     = effect.CommitWaitBegan // the commit at Timestamp waits for Duration
-	TraceCommitWaitOver = effect.CommitWaitEnded // Timestamp has passed on every clock
+	TraceCommitWaitOver = effect.CommitWaitEnded // Timestamp has certainly passed in true time
 	TracePrewrite       = effect.Prewritten      // Key has a lock; Status is primary or secondary
 	TraceLockExpired    = effect.LockExpired     // the lock of Key is older than lock-ttl
 	TraceRollForward    = effect.RolledForward   // the lock of Key is committed at Timestamp

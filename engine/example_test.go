@@ -239,7 +239,7 @@ func ExampleCluster_Verify() {
 	fmt.Println(c.Verify(engine.CheckSerializable))
 	// Output:
 	// <nil>
-	// anomaly: G2-item: T1 read zoe before T2 wrote it; T2 read ann before T1 wrote it.
+	// anomaly: G2-item: T1 read zoe without T2's write; T2 read ann without T1's write.
 }
 
 // The trace shows the messages of two-phase commit.

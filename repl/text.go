@@ -198,7 +198,7 @@ func (t *Text) appendError(dst []byte, r *session.Result) []byte {
 	}
 	if r.Phases == 1 && len(r.Participants) > 1 {
 		dst = t.appendDetail(dst, "Without a protocol: "+formatParts(r.Participants)+".")
-	} else if len(r.Participants) > 0 {
+	} else if hasReceivedVote(r) {
 		dst = t.appendDetail(dst, "Votes received: "+formatVotes(r.Participants)+".")
 	}
 	if r.Text != "" {

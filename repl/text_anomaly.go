@@ -16,8 +16,8 @@ import (
 // of its cycle as an arrow and in words.
 //
 //	write skew (G2-item): a cycle with read-write anti-dependencies on keys
-//	  T3 -rw y-> T4  T3 read y before T4 wrote it
-//	  T4 -rw x-> T3  T4 read x before T3 wrote it
+//	  T3 -rw y-> T4  T3 read y without T4's write
+//	  T4 -rw x-> T3  T4 read x without T3's write
 func anomalyLines(a *result.Anomaly, summary string, w int) []string {
 	lines := phrase.Wrap(anomaly.Label(a.Name, textbookName(a))+": "+summary, w)
 	arrowWidth := 0

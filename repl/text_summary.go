@@ -53,6 +53,13 @@ func appendPhases(dst []byte, phases int, participants []result.Participant) []b
 	return dst
 }
 
+// hasReceivedVote reports whether a vote on the transaction of r has reached its coordinator. The reply to
+// a one-phase commit is an outcome, and not a vote.
+func hasReceivedVote(r *session.Result) bool {
+	hasVoted := func(p result.Participant) bool { return p.Vote != view.VoteNone }
+	return r.Phases != 1 && slices.ContainsFunc(r.Participants, hasVoted)
+}
+
 // maxNamedRanges is how many ranges of one node formatVotes names. It counts any more.
 const maxNamedRanges = 8
 

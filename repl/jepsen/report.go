@@ -113,17 +113,16 @@ func (ck *checker) edgeText(e cycles.Edge) string {
 // edgeSentence describes an edge in words.
 func (ck *checker) edgeSentence(e cycles.Edge) string {
 	from, to, key := txnName(e.From), txnName(e.To), ck.keyNames.texts[e.Key]
-	verb := "wrote"
-	if ck.isLists {
-		verb = "appended to"
-	}
 	switch e.Kind {
 	case cycles.WW:
-		return fmt.Sprintf("%s %s %s before %s did", from, verb, key, to)
+		if ck.isLists {
+			return fmt.Sprintf("%s appended to %s before %s did", from, key, to)
+		}
+		return fmt.Sprintf("%s overwrote %s's write to %s", to, from, key)
 	case cycles.WR:
 		return fmt.Sprintf("%s read what %s wrote to %s", to, from, key)
 	case cycles.RW:
-		return fmt.Sprintf("%s read %s before %s wrote it", from, key, to)
+		return fmt.Sprintf("%s read %s without %s's write", from, key, to)
 	}
 	return fmt.Sprintf("%s ended before %s began", from, to)
 }

@@ -91,13 +91,13 @@ func isDecision(st lang.Stmt) bool {
 }
 
 // applyPreparedResult applies the outcome of PREPARE name, COMMIT PREPARED or ROLLBACK PREPARED.
-func applyPreparedResult(c *client, r *Result, outcome *engine.Result, err *Error) {
+func applyPreparedResult(s *Sessions, c *client, r *Result, outcome *engine.Result, err *Error) {
 	switch st := r.Stmt.(type) {
 	case lang.CommitPrepared:
 		stmt.FillCommit(r, outcome, err)
 	case lang.RollbackPrepared:
 		if err == nil {
-			r.Outcome = stmt.RolledBack
+			reportRollback(s, r)
 		}
 	case lang.Prepare:
 		// The session lets go of its transaction, which is now prepared or has ended. The
@@ -125,5 +125,18 @@ func describePrepared(r *Result, name string) []string {
 	return []string{
 		fmt.Sprintf("%s is prepared as %s: %s", r.Txn, name, strings.Join(votes, ", ")),
 		fmt.Sprintf("COMMIT PREPARED %s or ROLLBACK PREPARED %s ends it.", name, name),
+	}
+}
+
+// reportRollback completes the result of a rollback of a transaction that participants may have prepared.
+func reportRollback(s *Sessions, r *Result) {
+	r.Outcome = stmt.RolledBack
+	mayPredateRun := false
+	if isDecision(r.Stmt) {
+		id, _ := phrase.ParseTxn(r.Txn)
+		mayPredateRun = s.Owner(id) == ""
+	}
+	if remaining := s.admin.RemainingWrites(r, mayPredateRun); remaining != "" {
+		r.Told = []string{remaining}
 	}
 }

@@ -293,6 +293,9 @@ func (s *Sessions) takeResult(c *client, r *Result, ticket Ticket) (done bool, e
 		stmt.FillCommit(r, &outcome.Result, err) // under protocol none, some parts may have committed
 	}
 	trackAbort(s, c, ticket, auto, err)
+	if remaining := s.admin.RemainingWrites(r, false); remaining != "" && err.Code != errcode.OutcomeUnknown {
+		return true, err.Advise("%s.", remaining)
+	}
 	if auto && !r.Torn() && errors.Is(outcome.Err, autocommit.ErrVotedNo) { // it was not retried
 		return true, err.Advise("Nothing has changed.")
 	}
@@ -315,7 +318,7 @@ func (s *Sessions) applyResult(c *client, r *Result, outcome *engine.Result, aut
 		c.endAndChain(s, r, err == nil, st.Chain && err == nil)
 		return
 	case lang.Prepare, lang.CommitPrepared, lang.RollbackPrepared:
-		applyPreparedResult(c, r, outcome, err)
+		applyPreparedResult(s, c, r, outcome, err)
 		return
 	case lang.Rollback:
 		c.endAndChain(s, r, false, st.Chain && err == nil)

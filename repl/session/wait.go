@@ -147,7 +147,7 @@ func (s *Sessions) cancel(call *callState, w *wait, st lang.Rollback) *Error {
 	if cancelErr == nil {
 		s.waiting.remove(w)
 		call.client.endAndChain(s, &call.Result, false, st.Chain && call.client.Txn != nil)
-		call.Result.Outcome = stmt.RolledBack
+		reportRollback(s, &call.Result)
 		return nil
 	}
 	if committed := takePartialCommit(s, w); committed != "" {

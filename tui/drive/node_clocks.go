@@ -17,7 +17,7 @@ import (
 // Timestamps come from one central oracle, or from the nodes' clocks, which may be skewed. With
 // hybrid clocks, a read cannot tell whether a version just after its timestamp, in its uncertainty
 // interval, was written before it. With TrueTime, a coordinator delays its reply until the commit
-// timestamp has passed on every clock: the commit wait.
+// timestamp has certainly passed in true time: the commit wait.
 
 // normalRate is the rate of a clock that keeps true time, in percent.
 const normalRate = 100

@@ -20,8 +20,8 @@
 // doctors each go off call because the other is still on call:
 //
 //	time ──▶
-//	T1   read x0    write y1         T1 -rw x-> T2    T1 read x before T2 wrote it
-//	T2   read y0    write x2         T2 -rw y-> T1    T2 read y before T1 wrote it
+//	T1   read x0    write y1         T1 -rw x-> T2    T1 read x without T2's write
+//	T2   read y0    write x2         T2 -rw y-> T1    T2 read y without T1's write
 //
 // A cycle is named after its edges:
 //

@@ -31,20 +31,21 @@ func (an *analysis) edgeOf(s *step) Edge {
 // Describe explains an edge that concerns a key in a sentence.
 func (e Edge) Describe() string { return e.DescribeNamed(txnName) }
 
-// DescribeNamed is like Describe, with the given names for transactions.
+// DescribeNamed is like Describe, with the given names for transactions. An edge orders versions, and
+// not events: a snapshot read can miss a write that has long been committed. So no sentence says "before".
 func (e Edge) DescribeNamed(name func(txn uint64) string) string {
 	from, to := name(e.From), name(e.To)
 	switch {
 	case e.Kind == cycles.WW:
-		return fmt.Sprintf("%s wrote %s before %s did", from, e.Key, to)
+		return fmt.Sprintf("%s overwrote %s's write to %s", to, from, e.Key)
 	case e.Kind == cycles.WR:
 		return fmt.Sprintf("%s read %s's write to %s", to, from, e.Key)
 	case e.Kind == cycles.RWRange:
-		return fmt.Sprintf("%s %s before %s wrote %s", from, e.Scan, to, e.Key)
+		return fmt.Sprintf("%s %s without %s's write to %s", from, e.Scan, to, e.Key)
 	case e.From == e.To:
 		return fmt.Sprintf("%s wrote %s but did not read its own write", from, e.Key)
 	}
-	return fmt.Sprintf("%s read %s before %s wrote it", from, e.Key, to)
+	return fmt.Sprintf("%s read %s without %s's write", from, e.Key, to)
 }
 
 // Format returns the edge as "T1 -rw x-> T2", with the given names for transactions.

@@ -19,11 +19,11 @@ func TestEdgeNamesItsHeuristicCommit(t *testing.T) {
 		resolvedOn    string
 		edge, node    string // the one edge with that reason, and the node that it names
 	}{
-		{"a reader misses a write in its snapshot", missesY, "n1 n2 n3", "bob read y before ann wrote it", "n2"},
+		{"a reader misses a write in its snapshot", missesY, "n1 n2 n3", "bob read y without ann's write", "n2"},
 		{"a reader sees a write beyond its snapshot", seesEarly, "n2 n1 n3", "bob read ann's write to x", "n1"},
-		{"another node stands in for that of the key", missesY, "n3 n1", "bob read y before ann wrote it", "n3"},
-		{"a concurrent writer passes the intent", "b1@1 b2@2 w1(x) w2(x) c1@3 c2@4", "n1", "ann wrote x before bob did", "n1"},
-		{"a writer passes the read intent", "T1=serializable " + writeSkew, "n1", "ann read x before bob wrote it", "n1"},
+		{"another node stands in for that of the key", missesY, "n3 n1", "bob read y without ann's write", "n3"},
+		{"a concurrent writer passes the intent", "b1@1 b2@2 w1(x) w2(x) c1@3 c2@4", "n1", "bob overwrote ann's write to x", "n1"},
+		{"a writer passes the read intent", "T1=serializable " + writeSkew, "n1", "ann read x without bob's write", "n1"},
 		{"write skew under SNAPSHOT needs no heuristic decision", writeSkew, "n1", "", ""},
 	} {
 		h := parseHistory(t, test.history, Snapshot)
@@ -59,7 +59,7 @@ func TestEdgeNamesTheScanThatCoversItsKey(t *testing.T) {
 		if r := h.Txns[0].Ops[3].Range; r.Hi == "n" {
 			r.Hi = "m\x00"
 		}
-		if got := Anomalies(h, OwnLevel)[0].Words; !slices.Contains(got, "T1 scanned "+want+" before T2 wrote m") {
+		if got := Anomalies(h, OwnLevel)[0].Words; !slices.Contains(got, "T1 scanned "+want+" without T2's write to m") {
 			t.Errorf("the scan of [%s): got %q", span, got)
 		}
 	}

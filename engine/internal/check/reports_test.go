@@ -76,21 +76,21 @@ func TestBoundsOfTheFinalState(t *testing.T) {
 func TestSentencesOfAnomalies(t *testing.T) {
 	for _, test := range []struct{ rule, history, want string }{
 		{"a snapshot includes its own timestamp", "w1(x) c1@5 b2@5 r2(x0) c2",
-			"T1 committed @5, and T2's snapshot is @5; T2 read x before T1 wrote it"},
+			"T1 committed @5, and T2's snapshot is @5; T2 read x without T1's write"},
 		{"a read at that timestamp is right", "w1(x) c1@5 b2@5 r2(x1) w2(x) c2@6", ""},
 		{"a missed write", "w1(x) c1@5 b2@7 r2(x0) c2",
-			"T1 committed @5, and T2's snapshot is @7; T2 read x before T1 wrote it"},
+			"T1 committed @5, and T2's snapshot is @7; T2 read x without T1's write"},
 		{"a read from the future", "b2@3 w1(x) c1@5 r2(x1) c2",
 			"T2 read T1's write to x; T2's snapshot is @3, and T1 committed @5"},
 		{"a second committer", "b1@1 b2@2 w1(x) w2(x) c1@3 c2@4",
-			"T1 wrote x before T2 did; T2's snapshot is @2, and T1 committed @3"},
+			"T2 overwrote T1's write to x; T2's snapshot is @2, and T1 committed @3"},
 		{"a scan misses its own write", "w1(x) s1[a,z)() c1",
 			"T1 wrote x but did not read its own write"},
 		{"it misses the first of two", "w1(x) w1(y) s1[a,z)(y1) c1",
 			"T1 wrote x but did not read its own write"},
 		{"IDs may have gaps", "r1(x0) c1 w3(x) a3 w4(y) c4 r5(x3) c5", "T5 read T3's write to x"},
 		{"the first of equal witnesses is reported", "w1(x) w1(y) c1@5 b2@7 r2(x0) r2(y0) c2",
-			"T1 committed @5, and T2's snapshot is @7; T2 read x before T1 wrote it"},
+			"T1 committed @5, and T2's snapshot is @7; T2 read x without T1's write"},
 	} {
 		var words []string
 		for _, a := range Anomalies(parseHistory(t, test.history, Snapshot), OwnLevel) {

@@ -170,6 +170,7 @@ func (t *Txn) fillResult(r *view.Result, tk *Ticket, reply *txn.Reply) {
 	default:
 		builder := t.errors()
 		builder.IsPartialCommit = isPartialCommit
+		builder.IsOnePhase = reply.Phases == 1
 		builder.State = &t.coord.Txn
 		r.Err = builder.FromReason(reply.Failure)
 	}

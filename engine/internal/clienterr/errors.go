@@ -29,6 +29,8 @@ type Builder struct {
 	// IsPartialCommit is true if some nodes have committed their writes although the commit has
 	// failed. The message must then not say that the transaction has aborted.
 	IsPartialCommit bool
+	// IsOnePhase is true if each participant was asked to commit at once, so that none has prepared or voted.
+	IsOnePhase bool
 	// State is the coordinator's state of the transaction, or nil. It shows when a lock was granted.
 	State *txn.Txn
 }
@@ -278,17 +280,14 @@ func (b Builder) describeReason(reason msg.Reason) *base.Sentence {
 		return base.Sentencef("a range was split during the vote on %v.", id)
 	case msg.BelowWatermark:
 		return base.Sentencef("the request of %v is too old: its outcome is no longer recorded.", id)
-	case msg.VotedNo:
-		return base.Sentencef("%v: %v voted no, because of VOTE %[2]v NO.",
-			b.describeEnd(), reason.Node)
+	case msg.VotedNo, msg.DiskFull:
+		return b.describeRefusal(reason)
 	case msg.HeuristicAbort:
 		return base.Sentencef("%v: %v voted no, because RESOLVE had aborted it there.",
 			b.describeEnd(), reason.Node)
 	case msg.TooManyParticipants:
 		return base.Sentencef("%v aborted: it has keys in more than %d ranges, the limit of three-phase "+
 			"commit. Divide it, or SET protocol two-phase.", id, protocol.MaxParticipants)
-	case msg.DiskFull:
-		return base.Sentencef("the disk of %v is full: it cannot prepare %v.", reason.Node, id)
 	case msg.Refused:
 		return base.Sentencef("%v is down. RECOVER it, or retry when it is back.", reason.Node)
 	case msg.Timeout:
@@ -298,6 +297,19 @@ func (b Builder) describeReason(reason msg.Reason) *base.Sentence {
 			reason.Node, id)
 	}
 	return describeStatementFailure(id, reason)
+}
+
+// describeRefusal describes a request to prepare or to commit that an injected fault has made a node refuse.
+func (b Builder) describeRefusal(reason msg.Reason) *base.Sentence {
+	request, refusal := "prepare", "voted no"
+	if b.IsOnePhase {
+		request = "commit"
+		refusal = "refused to commit"
+	}
+	if reason.Code == msg.DiskFull {
+		return base.Sentencef("the disk of %v is full: it cannot %s %v.", reason.Node, request, b.Txn)
+	}
+	return base.Sentencef("%v: %v %s, because of VOTE %[2]v NO.", b.describeEnd(), reason.Node, refusal)
 }
 
 // whyLockLost names the move that has cost the transaction its lock on key, or else the causes that

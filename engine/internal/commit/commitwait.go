@@ -7,7 +7,7 @@ import (
 	"conclave/internal/engineapi/crashpoint"
 )
 
-// commitWait reports whether the commit timestamp has passed on every clock, and sets a timer if it
+// commitWait reports whether the commit timestamp has certainly passed in true time, and sets a timer if it
 // has not (rule K7 in protocol.md; Corbett et al. 2012, §4.1.2). Nothing is retransmitted
 // before the decision, so that timer is free.
 func (c *Coordinator) commitWait(out *effect.List) (isOver bool) {

@@ -25,7 +25,7 @@ func writeSkew() *Timeline {
 		},
 		Notes: []string{"G2-item: write skew"},
 		Edges: []Edge{
-			{2, 5, "rw", "ann read zoe before zoe wrote it"}, {3, 4, "rw", "zoe read ann before ann wrote it"},
+			{2, 5, "rw", "ann read zoe without zoe's write"}, {3, 4, "rw", "zoe read ann without ann's write"},
 		},
 	}
 }

@@ -33,16 +33,16 @@ func TestKeysAreDescribedAsRows(t *testing.T) {
 		kind      cycles.Kind
 		key, want string
 	}{
-		{cycles.RW, "t/1", "T1 read row (k)=(1) of t before T2 wrote it"},
+		{cycles.RW, "t/1", "T1 read row (k)=(1) of t without T2's write"},
 		{cycles.WR, "t/1", "T2 read T1's write to row (k)=(1) of t"},
-		{cycles.RWRange, "t/1", "T1 searched t before T2 wrote row (k)=(1) of t"},
-		{cycles.RWRange, "alice", "T1 scanned a to z before T2 wrote alice"},
-		{cycles.WW, "t/x", "T1 wrote a row of t before T2 did"},
-		{cycles.WW, "u/1", "T1 wrote a row of u before T2 did"},
-		{cycles.WW, "gone/1", "T1 wrote a row of gone before T2 did"},
-		{cycles.WW, "t@i/1/1", "T1 wrote a row of t (found by the index i) before T2 did"},
-		{cycles.WW, "t#/k", "T1 wrote the sequence of t.k before T2 did"},
-		{cycles.WW, "t", "T1 wrote the definition of t before T2 did"},
+		{cycles.RWRange, "t/1", "T1 searched t without T2's write to row (k)=(1) of t"},
+		{cycles.RWRange, "alice", "T1 scanned a to z without T2's write to alice"},
+		{cycles.WW, "t/x", "T2 overwrote T1's write to a row of t"},
+		{cycles.WW, "u/1", "T2 overwrote T1's write to a row of u"},
+		{cycles.WW, "gone/1", "T2 overwrote T1's write to a row of gone"},
+		{cycles.WW, "t@i/1/1", "T2 overwrote T1's write to a row of t (found by the index i)"},
+		{cycles.WW, "t#/k", "T2 overwrote T1's write to the sequence of t.k"},
+		{cycles.WW, "t", "T2 overwrote T1's write to the definition of t"},
 	} {
 		a := engine.Anomaly{Name: "G0"}
 		a.Edges = slices.Grow(a.Edges, 2)[:2] // their type has no exported name

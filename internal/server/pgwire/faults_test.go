@@ -120,7 +120,7 @@ func TestWriteSkewReportNamesTables(t *testing.T) {
 	b.script(begin)
 	a.script("UPDATE accounts SET balance = 0 WHERE id = 1; COMMIT => COMMIT")
 	b.script(`UPDATE accounts SET balance = 0 WHERE id = 42; COMMIT => COMMIT
-		CHECK SERIALIZABLE => ~T3 searched accounts before T4 wrote row (id)=(42) of accounts.`)
+		CHECK SERIALIZABLE => ~T3 searched accounts without T4's write to row (id)=(42) of accounts.`)
 }
 
 func TestReportShowsKeyValues(t *testing.T) {

@@ -40,11 +40,14 @@ type Admin struct {
 	breakpoints []warning.Trigger
 	noVoter     string // the node of the latest VOTE NO
 	hintChecks  int    // the commits that PlacementHint has examined
+
+	// heuristicCommits holds the names of the transactions that RESOLVE was told to commit.
+	heuristicCommits map[string]bool
 }
 
 // New returns the Admin of a cluster with the given replicas per range. The caller must set Host.
 func New(cluster *engine.Cluster, replicas int) Admin {
-	return Admin{cluster: cluster, replicated: replicas > 1}
+	return Admin{cluster: cluster, replicated: replicas > 1, heuristicCommits: map[string]bool{}}
 }
 
 // Describe completes the result of a statement that has waited for ticket, and whose error is err.

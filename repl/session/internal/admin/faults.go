@@ -66,6 +66,9 @@ func (a *Admin) Corrupt(call *stmt.Call, st lang.Corrupt) *result.Error {
 
 // Resolve makes a heuristic decision for an in-doubt transaction on one node.
 func (a *Admin) Resolve(call *stmt.Call, st lang.Resolve) *result.Error {
+	if st.Commit {
+		a.heuristicCommits[st.Txn.String()] = true
+	}
 	return a.act(call, func() error {
 		return a.cluster.Resolve(uint64(st.Txn), st.Commit, st.Node.String())
 	})
