@@ -14,6 +14,7 @@ import (
 	"github.com/charmbracelet/x/term"
 	"golang.org/x/text/encoding/charmap"
 
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/schedule/pasted"
 	"conclave/internal/text/phrase"
@@ -103,7 +104,8 @@ func readSchedules(stdin *os.File, text string, isStdin bool) (in scheduleInput,
 		if isStdin || syntaxErr != nil {
 			return in, err
 		}
-		isReordered := len(in.Schedules) == 1 && !slices.Equal(in.Schedules[0].Stmt.(lang.Schedule).Steps, st.Steps)
+		stepsOf := lang.Internal(hooktype.Key{}).StepsWithBegins
+		isReordered := len(in.Schedules) == 1 && !slices.Equal(stepsOf(in.Schedules[0].Stmt.(lang.Schedule)), stepsOf(st))
 		if isReordered {
 			return in, nil
 		}

@@ -18,6 +18,9 @@ type Schedule struct {
 	File  string
 
 	IsPartial bool // the steps end with an ellipsis
+
+	// begins holds the begin steps, which are not among Steps.
+	begins []beginStep
 }
 
 // Action is a step of a schedule.
@@ -37,7 +40,7 @@ func (a Action) IsLocking() bool {
 
 // String returns the step in textbook notation.
 func (a Action) String() string {
-	if a.Ends() {
+	if a.Ends() || a.Kind == play.Begin {
 		return fmt.Sprintf("%c%d", a.Kind, a.Txn)
 	}
 	return fmt.Sprintf("%c%d(%s)", a.Kind, a.Txn, a.Item)
@@ -128,11 +131,9 @@ func ParseSteps(text string, at Pos) (steps []Action, err *Error) {
 
 // ParseSchedule is like ParseSteps, but also notes a final ellipsis.
 func ParseSchedule(text string, at Pos) (Schedule, *Error) {
-	st := Schedule{IsPartial: notation.IsPartial(text)}
 	parsed, err := notation.ParseSchedule(text)
-	for _, step := range parsed {
-		st.Steps = append(st.Steps, Action{Kind: step.Kind, Txn: step.Txn, Item: step.Item})
-	}
+	st := hooks{}.NewSchedule(parsed)
+	st.IsPartial = notation.IsPartial(text)
 	return st, locateStepError(err, text, at)
 }
 
@@ -162,7 +163,7 @@ func (Schedule) read(c *cursor) Stmt {
 }
 
 func (s Schedule) write(w *writer) {
-	for _, step := range s.Steps {
+	for _, step := range (hooks{}).StepsWithBegins(s) {
 		w.emit(step.String())
 	}
 	if s.IsPartial {

@@ -16,9 +16,7 @@ func TestScheduleNotations(t *testing.T) {
 		"Schedule 2: R1(X) W2(X) C2 A1",
 		"(a) S′ : r1 (X); w 2 (X); c 2; a1;",
 		"T1:R(X), T2:W(X), T2:Commit, T1:Abort",
-		"S1: T1: R(X) T2: Begin, W(X) Commit T1: Rollback",
 		"H1: r1[X=50]...w2[X=-40]…c2 ... a1",
-		"b1; r1(X); b2; w2(X, 5); e2; c2; a1",
 		"read(T1, X) write(T2, X := (X + 1) * 2) commit T2 abort(T1)",
 		"T1:R(X); w2(X); commit(T2); abort",
 		"T1:R(X); T2:W(X); c2(T2); abort(t_1)",
@@ -51,6 +49,9 @@ func TestScheduleErrors(t *testing.T) {
 		"T1: T2: R(X) W(X)":    "a transaction number",
 		"r1 c1":                "needs one item",
 		"A = 5; r1(A)":         "belongs to no transaction",
+		"e1 b1 w1(B) a1":       "comes after e1",
+		"e1 r1(A) e1":          "comes after e1",
+		"b1 b2":                "expected steps",
 		"e1 r1(A)":             "comes after c1",
 		"S1:":                  "expected steps",
 	} {
@@ -126,6 +127,9 @@ func TestSentenceAfterSchedule(t *testing.T) {
 // The canonical form is what SAVE writes, so it must also parse to itself.
 func TestValuesAndEndSteps(t *testing.T) {
 	for _, c := range [][2]string{
+		{"SCHEDULE S1: T1: R(X) T2: Begin, W(X) Commit T1: Rollback", "SCHEDULE r1(X) b2 w2(X) c2 a1"},
+		{"SCHEDULE b1; r1(X); b2; w2(X, 5); e2; c2; a1", "SCHEDULE b1 r1(X) b2 w2(X) c2 a1"},
+		{"SCHEDULE s2 T1:Begin w1(A) e1 c1 r2(A) e2 a2", "SCHEDULE b2 b1 w1(A) c1 r2(A) a2"},
 		{"SCHEDULE w1(A) r2(A) e2 e1", "SCHEDULE w1(A) r2(A) c2 c1"},
 		{"PLAY b1; X1(A); e1; u1(A); w2(A); e2; r3(A); a2", "PLAY b1 X1(A) c1 w2(A) r3(A) a2"},
 		{"PLAY read(A); A := A – 50; write(A); commit.", "PLAY r1(A) T1:A:=A-50 w1(A) c1"},

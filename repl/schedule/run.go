@@ -36,11 +36,7 @@ type runner struct {
 // Play runs the steps on a cluster and describes the results. how describes the cluster's settings.
 func (s *Schedule) Play(c Cluster, how string) string {
 	r := runner{Cluster: c, txns: map[string]int{}, waits: map[int]bool{}}
-	var steps []play.Step
-	for _, step := range s.steps {
-		steps = append(steps, play.Step{Kind: step.Kind, Txn: step.Txn, Item: step.Item})
-	}
-	r.queue.Add(steps)
+	r.queue.Add(s.stepsToRun())
 	for r.runNext() {
 	}
 	var p page
@@ -58,6 +54,16 @@ func (s *Schedule) Play(c Cluster, how string) string {
 	return strings.TrimSuffix(p.String(), "\n")
 }
 
+// stepsToRun returns the steps that are judged, and the begin steps of their transactions.
+func (s *Schedule) stepsToRun() (steps []play.Step) {
+	for _, step := range complete(lang.Schedule{Steps: s.withBegins, IsPartial: s.isPartial}).steps {
+		if _, isJudged := s.end[step.Txn]; isJudged {
+			steps = append(steps, play.Step{Kind: step.Kind, Txn: step.Txn, Item: step.Item})
+		}
+	}
+	return steps
+}
+
 // runNext runs or defers the next step, and reports whether there was one.
 func (r *runner) runNext() bool {
 	next, found := r.queue.Take(func(txn int) bool { return r.waits[txn] })
@@ -69,10 +75,10 @@ func (r *runner) runNext() bool {
 		r.addRow(next.Step, "deferred: "+session+" waits")
 		return true
 	}
-	if _, hasBegun := r.txns[session]; !hasBegun {
-		r.txns[session] = next.Txn
+	if _, hasBegun := r.txns[session]; !hasBegun && next.Kind != play.Begin {
 		r.Say(session, lang.Begin{})
 	}
+	r.txns[session] = next.Txn
 	for _, a := range r.Say(session, playstep.Statement(next.Step)) {
 		txn := r.txns[a.Session]
 		if r.waits[txn] {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -19,6 +20,9 @@ type Schedule struct {
 	end       map[int]int   // the index of each transaction's commit or abort
 	committed []int         // the transactions that commit, sorted
 	graph     *graph        // their precedence graph
+
+	// withBegins holds the written steps together with the begin steps, which only Play needs.
+	withBegins []lang.Action
 }
 
 // New returns the schedule of these steps. A transaction with no commit or abort commits right
@@ -29,6 +33,7 @@ func New(steps []lang.Action) *Schedule { return Of(lang.Schedule{Steps: steps})
 func Of(st lang.Schedule) *Schedule {
 	s := complete(st)
 	s.graph = s.precedence()
+	s.withBegins = lang.Internal(hooktype.Key{}).StepsWithBegins(st)
 	return s
 }
 

@@ -198,7 +198,7 @@ func (s Step) Fail(problem string) *Error {
 	return &Error{Offset: s.Offset, Word: stepWord().FindString(s.text), Problem: problem}
 }
 
-// ParseSchedule returns the steps that SCHEDULE judges.
+// ParseSchedule returns the steps that SCHEDULE judges, and the begin steps for its run.
 func ParseSchedule(text string) ([]play.Step, *Error) {
 	s := newStepScanner(text)
 	if !namesTxn().MatchString(s.text) && strings.Contains(strings.ToLower(text), "unlock") {
@@ -207,7 +207,7 @@ func ParseSchedule(text string) ([]play.Step, *Error) {
 	return s.parse()
 }
 
-// ParsePlay is like ParseSchedule, but refuses early unlocks, and keeps begin steps and assignments. If no
+// ParsePlay is like ParseSchedule, but refuses early unlocks, and keeps assignments. If no
 // step has a number, all belong to the session's transaction if that is named like T2, and otherwise to T1.
 func ParsePlay(text, session string) ([]play.Step, *Error) {
 	s := newStepScanner(text)
@@ -282,13 +282,17 @@ func Resolve(written []Step, isPlay bool) (steps []play.Step, err *Error) {
 		}
 	}
 	latest := map[int]play.Step{} // by transaction
+	hasEndStep := map[int]bool{}
 	for _, step := range resolveEnds(written) {
 		before, hasBegun := latest[step.Txn]
-		isOnlyForPlay := step.Kind == play.Begin || step.Kind == play.Assign
+		isAccess := step.Kind == play.Read || step.Kind == play.Write
 		switch {
+		case step.Kind == End:
+			hasEndStep[step.Txn] = true
+			continue
 		case step.Kind == play.Begin && hasBegun && startStep().MatchString(step.text):
 			return nil, step.Fail(notAStep + "give one schedule at a time")
-		case isOnlyForPlay && !isPlay, step.Kind == play.Begin && hasBegun, step.Kind == Unlock && before.Ends():
+		case step.Kind == play.Assign && !isPlay, step.Kind == play.Begin && hasBegun, step.Kind == Unlock && before.Ends():
 			continue
 		case step.Kind == Unlock:
 			unlocks, problem := splitUnlock(step, steps, isPlay)
@@ -299,17 +303,29 @@ func Resolve(written []Step, isPlay bool) (steps []play.Step, err *Error) {
 			continue
 		case before.Ends():
 			return nil, step.Fail(fmt.Sprintf("comes after %v, which ended T%d", before, before.Txn))
+		case isAccess && hasEndStep[step.Txn]:
+			return nil, step.Fail(fmt.Sprintf("comes after e%d, which ended T%[1]d", step.Txn))
 		}
 		steps = append(steps, step.Step)
 		latest[step.Txn] = step.Step
 	}
-	if len(steps) == 0 {
+	if CountSteps(steps, isPlay) == 0 {
 		return nil, &Error{Problem: "expected steps, as in r1(A) w2(A) c1 a2"}
 	}
 	return steps, nil
 }
 
-// resolveEnds turns an end step into a commit, or drops it if its transaction has a commit or an abort.
+// CountSteps returns the length of a resolved schedule. Begin steps count only in PLAY.
+func CountSteps(steps []play.Step, isPlay bool) (n int) {
+	for _, step := range steps {
+		if isPlay || step.Kind != play.Begin {
+			n++
+		}
+	}
+	return n
+}
+
+// resolveEnds turns a transaction's last end step into a commit, unless the transaction has a commit or an abort.
 func resolveEnds(steps []Step) []Step {
 	hasEnd := map[int]bool{}
 	for _, step := range steps {
@@ -321,7 +337,7 @@ func resolveEnds(steps []Step) []Step {
 			hasEnd[step.Txn] = true
 		}
 	}
-	return slices.DeleteFunc(steps, func(step Step) bool { return step.Kind == End })
+	return steps
 }
 
 const notAStep = "is not a step: "

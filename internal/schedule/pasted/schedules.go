@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/schedule/notation"
 	"conclave/internal/sessionapi/play"
 	"conclave/internal/text/lazy"
@@ -186,7 +187,7 @@ func resolve(steps []*token, isPlay bool) ([]play.Step, *notation.Error) {
 		}
 	}
 	resolved, err := notation.Resolve(written, isPlay)
-	if len(resolved) > lang.MaxSteps {
+	if notation.CountSteps(resolved, isPlay) > lang.MaxSteps {
 		err = written[lang.MaxSteps].Fail(fmt.Sprintf("is too much: a schedule can have at most %d steps", lang.MaxSteps))
 	}
 	return resolved, err
@@ -220,13 +221,11 @@ func (r *reader) statementOf(b block) lang.Stmt {
 	numEnded := len(filter(steps, play.Step.Ends))
 	endsOnlySome := numEnded > 0 && numEnded < countTxns(b.steps)
 	hasEllipsis := !b.isTable && ellipsis().MatchString(last.after)
-	st := lang.Schedule{IsPartial: endsOnlySome || hasEllipsis}
+	st := lang.Internal(hooktype.Key{}).NewSchedule(steps)
+	st.IsPartial = endsOnlySome || hasEllipsis
 	if !st.IsPartial && r.partialTerm != "" {
 		st.IsPartial = true
 		r.note(`the final "..." is added because the text says "%s"`, r.partialTerm)
-	}
-	for _, step := range steps {
-		st.Steps = append(st.Steps, lang.Action{Kind: step.Kind, Txn: step.Txn, Item: step.Item})
 	}
 	return st
 }
