@@ -57,6 +57,7 @@ type Conn struct {
 	statementState
 	waitState
 
+	attempt  attempt
 	injected RollbackCause // the latest fault that has hit the connection
 }
 

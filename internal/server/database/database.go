@@ -11,6 +11,7 @@
 //	sequences.go  counters that are stored ahead, with --data
 //	conn.go       one connection, and what the system catalog reads of it
 //	statement.go  running a SQL statement on the engine; txn.go has its transaction
+//	failure.go    failed statements
 //	wait.go       blocking, cancelling, and sharing the mutex
 //	tablelocks.go waiting for the table locks of other connections
 //	command.go    conclave's own statements; console.go has the interfaces to their language
@@ -279,6 +280,8 @@ func (db *DB) Close() (report string, failed bool) {
 	db.findings.add(db.finalFindings())
 	// This limit concerns the whole run, so maxLimits does not apply to it.
 	db.findings.limits = append(db.findings.limits, db.overlap.limits(len(db.findings.anomalies) == 0)...)
+	// The history also has transactions that no client began, such as those of sequences and of Init.
+	db.findings.checked = int(db.overlap.numBegun)
 	faults := db.faults.Report()
 	report = faults.Totals + db.findings.text(db.config.Level, db.config.Check) + faults.Warnings
 	if notice := db.console.ClosingGCNotice(); notice != "" {

@@ -152,12 +152,12 @@ func (c *client) execute(query string) (result conn.Result, err *sqlerr.Error) {
 			result, err = c.SQL.Execute(st, nil)
 		}
 		if err != nil {
-			c.SQL.Abort(err)
+			c.Abort(err)
 			return result, err
 		}
 	}
 	if err := c.SQL.CommitImplicit(); err != nil {
-		c.SQL.Abort(err)
+		c.Abort(err)
 		return result, err
 	}
 	return result, nil

@@ -23,7 +23,7 @@ const maxGrowth = 125
 // partChecker checks the history of one cluster in parts. DB's mutex guards it.
 type partChecker struct {
 	db *DB
-	// found counts only the dropped transactions, until finish adds the others.
+	// found counts only the dropped oversize transactions, until finish adds the others.
 	found findings
 	// names has the names of the anomalies in found. As in one check, each name is reported once.
 	names    []string
@@ -58,7 +58,6 @@ func (p *partChecker) cut() {
 	limits := checklimit.Of(cluster)
 	anomalies, spanning := enginehook.Engine.CutHistory(cluster, levels[db.config.Level])
 	kept := db.historySize()
-	p.found.checked += before.checked - kept.checked
 	p.found.oversize += before.oversize - kept.oversize
 	p.addAnomalies(anomalies)
 	p.spanning.add(db, spanning)

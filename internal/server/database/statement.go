@@ -76,6 +76,9 @@ func (c *Conn) Run(call *exec.Call, text string) (*exec.Answer, *sqlerr.Error) {
 	c.db.lock()
 	defer c.unlockAndDelay()
 	c.setQuery(text)
+	if text != "" {
+		c.attempt = attempt{text: text, args: call.Args}
+	}
 	if call.Prepared.Statement.Definition != nil { // before its snapshot
 		c.db.sequences.giveBackAll()
 	}
@@ -96,6 +99,7 @@ func (c *Conn) Run(call *exec.Call, text string) (*exec.Answer, *sqlerr.Error) {
 			Text: text, Args: call.Args, Effect: effect, Rows: max(r.Count, len(r.Rows)),
 			Serials: fault.Serials(text, effect, r.Rows),
 		})
+		c.attempt.isLogged = true
 		if kind != fault.None { // ROLLBACK or ROLLBACK TO undoes the statement
 			err = c.inject(kind)
 		}

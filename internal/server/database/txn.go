@@ -79,7 +79,9 @@ func (c *Conn) Savepoint(kind engine.OpKind, name string) *sqlerr.Error {
 	case engine.OpRelease:
 		c.log.Release(name)
 	default:
-		c.log.RollbackTo(name)
+		if !c.attempt.isAborting {
+			c.log.RollbackTo(name)
+		}
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ const (
 	Call    // may have changed rows without saying so, as in a function; see Txn.MarkWritten
 )
 
-// Statement is a SQL statement that has succeeded.
+// Statement is a SQL statement that a client has sent.
 type Statement struct {
 	Text    string        // "" for a part of another statement, which is not listed
 	Args    []types.Value // must not be changed afterwards
@@ -48,6 +48,8 @@ type loggedStatement struct {
 	isWrite bool // it has changed rows
 	// digest is the hash of the whole statement if it was too large to keep, and otherwise 0.
 	digest uint64
+	// failure is the SQLSTATE with which the statement has failed, or "".
+	failure string
 }
 
 func newLogged(st Statement) loggedStatement {

@@ -105,11 +105,36 @@ func (t *Txn) log(st Statement) {
 		}
 	}
 	in.duplicates.observeStatement(st)
+	t.list(s, isFirstWrite)
+}
+
+// LogFailure logs a statement that has failed with a SQLSTATE. It is only listed: it attracts no fault,
+// and does not count in the search for duplicates.
+func (t *Txn) LogFailure(st Statement, state string) {
+	t.injector.mu.Lock()
+	defer t.injector.mu.Unlock()
+	st.Effect = Control
+	s := newLogged(st)
+	s.failure = state
+	t.list(s, false)
+}
+
+// FailLatest notes that the statement that was logged last has failed after all.
+func (t *Txn) FailLatest(state string) {
+	t.injector.mu.Lock()
+	defer t.injector.mu.Unlock()
+	if n := len(t.statements); n > 0 && t.omitted == 0 {
+		t.statements[n-1].failure = state
+	}
+}
+
+// list keeps a statement for Listing. Beyond maxLoggedStatements, it keeps only the first write.
+func (t *Txn) list(s loggedStatement, isFirstWrite bool) {
 	switch {
-	case st.Text == "":
+	case s.Text == "":
 	case len(t.statements) >= maxLoggedStatements && !isFirstWrite:
 		t.omitted++
-		t.omitsLock = t.omitsLock || st.Effect == Read && isLockingRead(st.Text)
+		t.omitsLock = t.omitsLock || (s.Effect == Read && isLockingRead(s.Text))
 	default:
 		if t.statements == nil {
 			t.statements = t.first[:0]
@@ -189,7 +214,7 @@ func (t *Txn) HasLockingRead() bool {
 	t.injector.mu.Lock()
 	defer t.injector.mu.Unlock()
 	return t.omitsLock || slices.ContainsFunc(t.statements, func(s loggedStatement) bool {
-		return isLockingRead(s.Text)
+		return s.failure == "" && isLockingRead(s.Text)
 	})
 }
 
@@ -318,6 +343,9 @@ func (t *Txn) listing() string {
 	for _, s := range t.statements {
 		s.shorten()
 		b.WriteString("    " + kvtext.Escape(s.String()) + "\n")
+		if s.failure != "" {
+			b.WriteString("      failed with SQLSTATE " + s.failure + "\n")
+		}
 	}
 	if t.omitted > 0 {
 		b.WriteString("    and " + phrase.Count(t.omitted, "more statement") + "\n")

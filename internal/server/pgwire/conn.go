@@ -41,6 +41,10 @@ type connection struct {
 	tagStart, tagEnd int
 	description      pgproto3.RowDescription // the latest
 
+	// hasTakenCancel is true if Wait has taken a request from canceled. The request stays in force, because
+	// the operation that waited may succeed nevertheless.
+	hasTakenCancel bool
+
 	deadline time.Time     // of statement_timeout; zero if there is none
 	sleep    time.Duration // requested by pg_sleep in the current statement
 	timer    *time.Timer   // reused by Wait
@@ -112,7 +116,11 @@ func (c *connection) serve() {
 	var m pgproto3.FrontendMessage
 	for err = c.startup(); err == nil; {
 		_, isAfterFlush := m.(*pgproto3.Flush)
+		isIdle := !c.continuesPipeline(m)
 		if m, err = c.receiveWhileIdle(isAfterFlush); err == nil {
+			if isIdle {
+				c.dropCancel()
+			}
 			err = c.handle(m)
 			c.releaseMemory()
 		}
@@ -175,6 +183,7 @@ func (c *connection) releaseMemory() {
 	c.sql.Memory.Free(&c.messageCharge)
 	c.sql.Memory.Free(&c.treeCharge)
 	c.sql.ReleaseResult()
+	c.db.Attempt("")
 }
 
 // readError returns the reason for ending a connection that could not be read.
@@ -256,7 +265,7 @@ func (c *connection) fail(err *sqlerr.Error) *sqlerr.Error {
 	case fault.StateDisconnect, sqlerr.AdminShutdown, sqlerr.CrashShutdown, sqlerr.IdleInTransaction:
 		return err
 	}
-	c.sql.Abort(err)
+	c.db.Abort(err)
 	c.sendNotices()
 	c.sendError("ERROR", err)
 	return nil
@@ -345,78 +354,5 @@ func (c *connection) reportSettings() {
 	report("session_authorization", c.db.User)
 	if application := c.sql.Setting("application_name"); application != c.db.Application {
 		c.db.Rename(application)
-	}
-}
-
-// startStatement starts statement_timeout, and drops a cancel request that came too late for the
-// previous statement.
-func (c *connection) startStatement() {
-	if len(c.canceled) > 0 {
-		<-c.canceled
-	}
-	c.deadline, c.sleep = time.Time{}, 0
-	if c.sql.Timeouts().Statement > 0 {
-		c.deadline = time.Now().Add(c.sql.Timeouts().Statement)
-	}
-}
-
-func errCanceled(reason string) *sqlerr.Error {
-	return sqlerr.New(sqlerr.QueryCanceled, "canceling statement due to %s", reason)
-}
-
-// Interrupted implements database.Client.
-func (c *connection) Interrupted() *sqlerr.Error {
-	switch {
-	case len(c.canceled) > 0:
-		return errCanceled("user request")
-	case !c.deadline.IsZero() && time.Now().After(c.deadline):
-		return errCanceled("statement timeout")
-	}
-	return c.checkAlive()
-}
-
-// watchDelay is how long a statement waits before the socket is watched for a disconnect. Most
-// waits are shorter, and need no goroutine.
-const watchDelay = 20 * time.Millisecond
-
-// Wait implements database.Client.
-func (c *connection) Wait(done <-chan struct{}, isLock bool) *sqlerr.Error {
-	deadline, isLockTimeout := c.deadline, false
-	if limit := c.sql.Timeouts().Lock; isLock && limit > 0 {
-		if at := time.Now().Add(limit); deadline.IsZero() || at.Before(deadline) {
-			deadline, isLockTimeout = at, true
-		}
-	}
-	var expired <-chan time.Time
-	if !deadline.IsZero() {
-		expired = time.After(time.Until(deadline))
-	}
-	c.timer.Reset(watchDelay)
-	defer c.timer.Stop()
-	// gone is nil, and so never ready, until the socket is watched.
-	for gone := (<-chan struct{})(nil); ; {
-		select {
-		case <-done:
-			return nil
-		case <-c.canceled:
-			return errCanceled("user request")
-		case <-expired:
-			if isLockTimeout {
-				return sqlerr.New(sqlerr.LockNotAvailable, "canceling statement due to lock timeout")
-			}
-			return errCanceled("statement timeout")
-		case <-c.server.closed:
-			return errShutdown()
-		case <-c.terminated:
-			return errTerminated()
-		case <-gone:
-			return errDisconnect
-		case <-c.timer.C: // fires once
-			if _, isScript := c.Conn.(*scriptInput); !isScript {
-				var stop func()
-				gone, stop = c.watch()
-				defer stop()
-			}
-		}
 	}
 }

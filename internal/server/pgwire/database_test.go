@@ -237,7 +237,7 @@ func TestReportsOfAnomalies(t *testing.T) {
 	wantParts(t, a.run("COMMIT; CHECK SERIALIZABLE"), "write skew", "allowed at REPEATABLE READ",
 		"a row of t (found by the index ", "Use SERIALIZABLE")
 	report, _ := s.db.Close()
-	wantParts(t, report, "FAILED in 10 transactions", "read skew", "!write skew")
+	wantParts(t, report, "FAILED in 5 transactions", "read skew", "!write skew")
 }
 
 // What a savepoint has undone, a read and a change of the schema are no cause for a fault.

@@ -20,6 +20,7 @@ func (c *connection) handleParse(m *pgproto3.Parse) *sqlerr.Error {
 	if m.Name == "" {
 		c.sql.DropPrepared("")
 	}
+	c.db.Attempt(m.Query)
 	if err := c.admitQuery(m.Query); err != nil {
 		return err
 	}
@@ -38,7 +39,10 @@ func (c *connection) handleParse(m *pgproto3.Parse) *sqlerr.Error {
 		t, _ := types.FromOID(oid) // a type that conclave lacks is inferred like an undeclared one
 		st.Params = append(st.Params, t)
 	}
-	c.startStatement() // it can wait for a table lock
+	// Preparing can wait for a table lock.
+	if err := c.startStatement(); err != nil {
+		return err
+	}
 	if err := c.sql.Prepare(m.Name, st); err != nil {
 		return err
 	}
@@ -48,9 +52,11 @@ func (c *connection) handleParse(m *pgproto3.Parse) *sqlerr.Error {
 
 func (c *connection) handleBind(m *pgproto3.Bind) *sqlerr.Error {
 	st, err := conn.PreparedForBind(c.sql, m.PreparedStatement)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
+	}
+	c.db.Attempt(st.Text)
+	switch {
 	case len(m.Parameters) != len(st.Params):
 		return errProtocol("bind message supplies %d parameters, but prepared statement %q requires %d",
 			len(m.Parameters), m.PreparedStatement, len(st.Params))
@@ -141,7 +147,10 @@ func (c *connection) handleExecute(m *pgproto3.Execute) *sqlerr.Error {
 		c.send(&pgproto3.EmptyQueryResponse{})
 		return nil
 	}
-	c.startStatement()
+	c.db.Attempt(p.Statement.Text)
+	if err := c.startStatement(); err != nil {
+		return err
+	}
 	result, err := c.sql.ExecutePortal(p, int(int32(m.MaxRows)))
 	if err = c.endStatement(err); err != nil {
 		c.withdrawBind(p, err)
@@ -170,7 +179,9 @@ func (c *connection) readBoundPortals() *sqlerr.Error {
 	if !c.sql.HasBoundPortals() {
 		return nil
 	}
-	c.startStatement()
+	if err := c.startStatement(); err != nil {
+		return err
+	}
 	return c.endStatement(c.sql.ReadBoundPortals())
 }
 

@@ -18,6 +18,7 @@ import (
 // handleQuery runs a simple query. Its statements are parsed first, and share an implicit
 // transaction, which commits before the last one is answered.
 func (c *connection) handleQuery(query string) *sqlerr.Error {
+	c.db.Attempt(query)
 	if err := c.admitQuery(query); err != nil {
 		return err
 	}
@@ -38,7 +39,10 @@ func (c *connection) handleQuery(query string) *sqlerr.Error {
 	c.sql.SetImplicitBlock(len(statements) > 1)
 	defer c.sql.SetImplicitBlock(false)
 	for i, st := range statements {
-		c.startStatement()
+		c.db.Attempt(st.Text)
+		if err := c.startStatement(); err != nil {
+			return err
+		}
 		result, err := c.sql.Execute(st, nil)
 		if err = c.endStatement(conn.Locate(st, err)); err == nil && i == len(statements)-1 {
 			err = c.sql.CommitImplicit()

@@ -5,6 +5,7 @@
 // reading and writing happens outside the database's mutex, so a slow client delays only itself.
 //
 //	server.go     accepting connections, their limits, cancel requests
+//	interrupt.go  how a cancel request or a timeout ends a statement
 //	startup.go    TLS, authentication, the first messages
 //	socket.go     buffering; noticing a disconnect while a statement waits
 //	conn.go       the message loop, errors, timeouts
