@@ -13,6 +13,12 @@ import (
 type tentative struct {
 	lineEnd      int // the offset of the end of the last line that has a part of it
 	openComments int // for a DO, the block comments that have been opened since, and not closed
+
+	// hasUsage is set if a user who types the statement gets its usage, instead of a prompt for the next line.
+	hasUsage bool
+	// mayEndInKey is set if the open comment starts within a word, as in LOCK acct/* x. Unless its end
+	// makes the statement valid, it is no comment, and the lines since lineEnd are statements.
+	mayEndInKey bool
 }
 
 func (h *pendingLines) isTentative() bool {
@@ -58,14 +64,19 @@ func (h *pendingLines) continueDo(line string) {
 	}
 }
 
-// endTentative parses the held lines as if the statement had not waited. The lines after it have only comments,
-// the last of which may stay open.
+// endTentative parses the held lines as if the statement had not waited. The lines after it, which
+// are usually comments, are read again, and the last may stay open.
 func (p *Parser) endTentative(out []Statement) ([]Statement, []*Error) {
 	h := p.pending
 	p.pending = nil
 	text := h.text.String()
 	own, later := text[:h.tentative.lineEnd], text[h.tentative.lineEnd:]
 	out, errs := p.parseText(out, own, h.first)
+	isInComment := h.end.Quoted() && !parse.InString(&h.end)
+	hasSkippedLines := isInComment && strings.Contains(own, "\n") && !h.tentative.mayEndInKey
+	if hasSkippedLines && len(errs) > 0 {
+		errs[len(errs)-1].Message += ". Its /* starts a comment, which is not closed with */"
+	}
 	lineNo := h.first + strings.Count(own, "\n")
 	for line := range strings.Lines(later) {
 		var more []*Error

@@ -1,7 +1,9 @@
 package lang
 
 import (
+	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -33,17 +35,38 @@ func gapsOf(statement string) (offsets []int) {
 	return offsets
 }
 
-// endsEarly reports whether one of the first lines of a statement is a whole statement that needs no semicolon.
-func endsEarly(dialect, layout string) bool {
-	for i, c := range layout {
-		if c != '\n' {
-			continue
-		}
-		if _, isValid := describeFile(dialect + layout[:i] + "\nGET a"); isValid {
+const postgres = "SET dialect postgres\n"
+
+// wholeStarts lists the starts of the statements in gaps.sql that are whole statements and need no semicolon. A line
+// break after one of them ends it. Those of wholeStartsInConclave do so only in that dialect.
+var (
+	wholeStarts = []string{
+		"BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ", "START TRANSACTION", "COMMIT", "ROLLBACK", "ROLLBACK TO SAVEPOINT",
+		"RELEASE SAVEPOINT", "PREPARE p", "PREPARE TRANSACTION", "SHOW", "RESET", "SET search_path = a",
+		"FETCH FORWARD", "LOCK a", "LOCK a,", "LOCK public", "LOCK public.", "LOCK public.t",
+	}
+	wholeStartsInConclave = []string{"LOCK TABLE", "PREPARE"}
+)
+
+// endsEarly reports whether line breaks at the given offsets end a statement before its last token.
+func endsEarly(dialect, statement string, breaks []int) bool {
+	for i, offset := range breaks {
+		start := strings.TrimSpace(statement[:offset])
+		deletesKey := start == "DELETE FROM" && i == 0
+		endsInConclave := deletesKey || slices.Contains(wholeStartsInConclave, start)
+		if slices.Contains(wholeStarts, start) || (endsInConclave && dialect != postgres) {
 			return true
 		}
 	}
 	return false
+}
+
+// withGaps returns statement with gap inserted at each of the offsets.
+func withGaps(statement, gap string, offsets []int) string {
+	for _, offset := range slices.Backward(offsets) {
+		statement = statement[:offset] + gap + statement[offset:]
+	}
+	return statement
 }
 
 func TestGapsBetweenTokens(t *testing.T) {
@@ -54,24 +77,25 @@ func TestGapsBetweenTokens(t *testing.T) {
 	gaps := testsize.Pick([]string{"\n", " /* c */ "}, []string{"\n", " /* c */ ", "/**/ ", " -- c;\n\n  ", " /* a\nb */ "})
 	for line := range strings.Lines(string(sample)) {
 		statement := strings.TrimSuffix(line, ";\n")
-		for _, dialect := range []string{"", "SET dialect postgres\n"} {
+		everywhere := gapsOf(statement)
+		places := append(slices.Collect(slices.Chunk(everywhere, 1)), everywhere)
+		for _, dialect := range []string{"", postgres} {
 			want, isValid := describeFile(dialect + statement + ";\nGET z")
 			if !isValid {
 				t.Fatal(want)
 			}
+			layouts := []string{strings.ReplaceAll(statement, " ", "\t")}
 			for _, gap := range gaps {
-				everywhere, end := "", 0
-				var layouts []string
-				for _, i := range gapsOf(statement) {
-					layouts = append(layouts, statement[:i]+gap+statement[i:])
-					everywhere += statement[end:i] + gap
-					end = i
-				}
-				for _, layout := range append(layouts, everywhere+statement[end:]) {
-					got, _ := describeFile(dialect + layout + ";\nGET z")
-					if got != want && !endsEarly(dialect, layout) {
-						t.Errorf("%q\n got %s\nwant %s", dialect+layout, got, want)
+				endsLine := !strings.Contains(gap, "/*")
+				for _, offsets := range places {
+					if !endsLine || !endsEarly(dialect, statement, offsets) {
+						layouts = append(layouts, withGaps(statement, gap, offsets))
 					}
+				}
+			}
+			for _, layout := range layouts {
+				if got, _ := describeFile(dialect + layout + ";\nGET z"); got != want {
+					t.Errorf("%q\n got %s\nwant %s", dialect+layout, got, want)
 				}
 			}
 		}
@@ -80,7 +104,6 @@ func TestGapsBetweenTokens(t *testing.T) {
 
 func TestLineAfterStatement(t *testing.T) {
 	const missing = "has no `;`"
-	const postgres = "SET dialect postgres\n"
 	for src, want := range map[string]string{
 		"DELETE FROM t\nEND;":                          missing,
 		"DELETE FROM t\nCOMMIT":                        missing,
@@ -111,6 +134,25 @@ func TestLineAfterStatement(t *testing.T) {
 		"SELECT EXISTS -- c\n(SELECT 1);": "SELECT EXISTS",
 		"DELETE -- c\nFROM /* a\nb */ t;": "DELETE FROM t",
 
+		// The key FROM is deleted only if no table can follow.
+		"DELETE\nFROM\nmessages;":             "DELETE FROM messages",
+		"DELETE\nFROM\n\nhistory h\nWHERE a;": "DELETE FROM history AS h WHERE a",
+		"DELETE\nFROM\nt WHER a = 1;":         "did you mean WHERE",
+		"DELETE\nFROM\nPUT a 1":               "DELETE FROM|PUT a 1",
+		"DELETE FROM\nmessages;":              "DELETE FROM|MESSAGES",
+
+		"GRANT ALL ON SCHEMA public\nTO PUBLIC;":           "GRANT ALL ON SCHEMA public TO PUBLIC",
+		"REVOKE ALL ON DATABASE d FROM a, b CASCADE;":      "REVOKE ALL ON DATABASE d FROM a, b CASCADE",
+		"GRANT ALL ON SCHEMA s TO a\nUPDATE t\nSET a = 1;": missing,
+		"GRANT ALL ON t TO a\nGTE a":                       "everything|2:1: SYNTAX",
+
+		// A key with /* hides no later line.
+		"SET acct/* 0\nGTE a\n/* c */":    "|2:1: SYNTAX",
+		"LOCK acct/* x\nGTE a":            "|2:1: SYNTAX",
+		"LOCK acct/* x\nGTE a\nPUT b*/ c": "|2:1: SYNTAX",
+		"SAVEPOINT s/* a\nb\nc */":        "SAVEPOINT s",
+		"SET /* a\nGET a":                 "not closed with */",
+
 		// These have always been valid.
 		postgres + "SAVEPOINT\nstep":       "SAVEPOINT step",
 		postgres + "DELETE FROM\nhistory;": "DELETE FROM history",
@@ -119,6 +161,70 @@ func TestLineAfterStatement(t *testing.T) {
 	} {
 		if got, _ := describeFile(src); !strings.Contains(got, want) {
 			t.Errorf("%q\n got %s\nwant %s", src, got, want)
+		}
+	}
+}
+
+func TestHashInSQL(t *testing.T) {
+	const operator, comment, warned = "operator", "comment", "comment with a warning"
+	for text, want := range map[string]string{
+		"j #- '{a}'": operator, "j #>\t'{a}'": operator, "j #>> p": operator, "j #- ('{a}')": operator,
+		"j #> ( (ARRAY['a']))": operator, "j #-($1)": operator, "j #- cast (p AS text[])": operator,
+		"j #--- totals": comment, "j # - p": comment, "j #-> p": comment, "j\n#- p": comment, "1, #- p\n2": comment,
+		"j #- p": warned, "f(j) /* c */ #>p": warned, "j #- (only one)": warned, "j #- cast to text": warned,
+	} {
+		stmts, errs := ParseFile("", []byte("SELECT "+text+"\n;"))
+		if errs != nil {
+			t.Fatalf("%q: %v", text, errs)
+		}
+		got := comment
+		if stmts[0].Remark != "" {
+			got = warned
+		} else if strings.Contains(stmts[0].Canonical(), "#") {
+			got = operator
+		}
+		if got != want {
+			t.Errorf("%q: got %s, want %s", text, got, want)
+		}
+	}
+}
+
+// longStatements are made of a head, a part that repeats, and a tail. Each part has a line that starts with a keyword.
+var longStatements = []struct{ name, head, part, tail string }{
+	{"union", "", "SELECT 1 UNION ALL\n", "SELECT 1"},
+	{"formatted", "", "SELECT 1\nUNION\n", "SELECT 1"},
+	{"case", "SELECT CASE\n", "WHEN a = 1 THEN 2\n", "END"},
+	{"cases", "SELECT 1\n", ", CASE\nWHEN a THEN 2\nEND\n", "FROM t"},
+	{"alter", "ALTER TABLE t\n", "ALTER a\nSET DEFAULT 1,\n", "DROP b"},
+}
+
+func TestLongStatementIsNotParsedForEachLine(t *testing.T) {
+	for _, s := range longStatements {
+		var p Parser
+		for line := range strings.Lines(s.head + strings.Repeat(s.part, 200) + s.tail) {
+			p.Line(nil, line, 1)
+		}
+		if n := p.pending.endCheck.numParses; n > 10 {
+			t.Errorf("%s: parsed %d times", s.name, n)
+		}
+		if _, errs := p.Line(nil, "END;", 2); len(errs) != 1 || !strings.Contains(errs[0].Message, "has no `;`") {
+			t.Errorf("%s: errors %v, want a missing semicolon", s.name, errs)
+		}
+	}
+}
+
+// Ten times the lines may take 15 times as long.
+func BenchmarkLongStatement(b *testing.B) {
+	for _, s := range longStatements {
+		for _, n := range []int{100, 1000} {
+			src := []byte(s.head + strings.Repeat(s.part, n) + s.tail + ";")
+			b.Run(fmt.Sprint(s.name, "/", n), func(b *testing.B) {
+				for b.Loop() {
+					if _, errs := ParseFile("", src); errs != nil {
+						b.Fatal(errs)
+					}
+				}
+			})
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/lazy"
 )
 
@@ -29,6 +30,7 @@ type commentSessions struct {
 // assign gives a line's statements to the session named in its comment. A Hermitage begin line
 // declares its session, and becomes pessimistic like the databases that the tests were written for.
 func (cs *commentSessions) assign(stmts []Statement, line, comment string) {
+	comment = kvtext.TabsAsSpaces(comment)
 	words := strings.FieldsFunc(comment[len("--"):], func(r rune) bool {
 		return !isNameRune(r, false)
 	})
@@ -36,7 +38,7 @@ func (cs *commentSessions) assign(stmts []Statement, line, comment string) {
 		cs.names, cs.listed = words[1:], true
 		return
 	}
-	opens := !cs.listed && hermitageBegin().MatchString(line)
+	opens := !cs.listed && hermitageBegin().MatchString(kvtext.TabsAsSpaces(line))
 	if opens && !slices.Contains(cs.names, words[0]) {
 		cs.names = append(cs.names, words[0])
 	}

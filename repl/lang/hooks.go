@@ -1,12 +1,14 @@
 package lang
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
 
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sql/parse"
+	"conclave/repl/internal/trait"
 )
 
 // hooks has the operations that only conclave's own packages use.
@@ -22,6 +24,44 @@ func (hooks) EndBefore(p *Parser, line string) (stmts []Statement) {
 		stmts, _ = p.endTentative(nil)
 	}
 	return stmts
+}
+
+// SetInPaste says whether the next line belongs to a paste of several. It then waits for more lines as in a file.
+func (hooks) SetInPaste(p *Parser, isInPaste bool) { p.isInPaste = isInPaste }
+
+// EndUnlessContinued returns the statements that p holds if they must not wait for the user to type, and otherwise
+// nil. They may wait for next, a line that has already been pasted, unless it is "".
+func (hooks) EndUnlessContinued(p *Parser, next string) (stmts []Statement) {
+	h := p.pending
+	switch {
+	case h == nil:
+	case h.kind == openContinuation && !h.isContinuedBy(next):
+		stmts, _ = p.End(nil)
+	case h.isTentative() && h.tentative.hasUsage && (next == "" || p.endsBefore(next)):
+		stmts, _ = p.endTentative(nil)
+	}
+	return stmts
+}
+
+// NextExpect returns the EXPECT in rest that compares the last result of session, or nil. current is the current
+// session before rest.
+func (hooks) NextExpect(session, current string, rest []Statement) *Expect {
+	for _, st := range rest {
+		isOwn := cmp.Or(st.Session, current) == session
+		switch node := st.Node.(type) {
+		case Use:
+			current = node.Session
+		case Expect:
+			if isOwn {
+				return &node
+			}
+		default:
+			if isOwn && !RowOf(node).Does.Has(trait.KeepsLastResult) {
+				return nil
+			}
+		}
+	}
+	return nil
 }
 
 // Clone returns a parser that parses the next lines as p would, and shares nothing with p that it could change.
@@ -49,15 +89,19 @@ type parserStatus struct {
 	// BodyEnd is the last line with a part of a body, among the statements of several lines that have been parsed.
 	BodyEnd int
 
+	HasUsage     bool // the open statement is one whose usage a user gets who types it
+	InText       bool // the latest line has ended within a string, a comment or a body
 	InString     bool // the latest line has ended within a string
 	InTranscript bool // a line has started with a prompt since the latest call of Typing
 }
 
 // StatusOf returns the status of p.
 func (hooks) StatusOf(p *Parser) parserStatus {
-	return parserStatus{
-		BodyEnd:      p.bodyEnd,
-		InString:     p.pending != nil && parse.InString(&p.pending.end),
-		InTranscript: p.pasted,
+	status := parserStatus{BodyEnd: p.bodyEnd, InTranscript: p.pasted}
+	if h := p.pending; h != nil {
+		status.HasUsage = h.tentative.hasUsage
+		status.InText = h.kind == openComment || h.end.Quoted() || parse.InBody(&h.end)
+		status.InString = parse.InString(&h.end)
 	}
+	return status
 }

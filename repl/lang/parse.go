@@ -87,6 +87,7 @@ type Parser struct {
 	bodyEnd         int // see parserStatus
 
 	isFile          bool // ParseFile is parsing
+	isInPaste       bool // the line belongs to a paste of several
 	mayContinue     bool // Line is parsing
 	postgres        bool // SET dialect postgres has been parsed
 	legacy          bool // the first line was legacySaveHeader
@@ -149,10 +150,10 @@ func (p *Parser) parseText(out []Statement, line string, lineNo int) ([]Statemen
 		p.rejectPastedOutput(out, line, lineNo)
 	case len(p.errs) > 0 && p.followsSchedule && notation.BeginsWithStep(line):
 		p.out, p.errs = out, nil
-		p.fail(Pos{lineNo, 1}, splitSchedule)
+		p.fail(Pos{lineNo, 1}, p.afterSchedule(splitSchedule, straySteps))
 	case len(p.errs) > 0 && p.followsSchedule && isSentence(line, p.out[len(out):]):
 		p.out, p.errs = out, nil
-		p.fail(Pos{lineNo, 1}, sentenceAfterSchedule)
+		p.fail(Pos{lineNo, 1}, p.afterSchedule(sentenceAfterSchedule, straySentence))
 	case len(p.errs) > 0 && isBareSchedule(line, p.out[len(out):]):
 		p.out, p.errs = out, nil
 		p.fail(Pos{lineNo, 1}, "write SCHEDULE before these steps to classify them, or PLAY to run them. "+whereToPaste)
@@ -170,6 +171,23 @@ func (p *Parser) parseText(out []Statement, line string, lineNo int) ([]Statemen
 		p.hasStatement = true
 	}
 	return p.out, p.errs
+}
+
+// isCheckedFirst reports whether all lines are known, and a syntax error keeps all of them from running.
+func (p *Parser) isCheckedFirst() bool { return p.isFile || p.isInPaste }
+
+// These are the errors for a line after a schedule that has not run.
+const (
+	straySteps    = "the schedule above lacks these steps: put all steps on one line. " + whereToPaste
+	straySentence = "the schedule above does not take this sentence into account. " + whereToPaste
+)
+
+// afterSchedule selects the message for a line that follows a schedule.
+func (p *Parser) afterSchedule(ifRun, ifRefused string) string {
+	if p.isCheckedFirst() {
+		return ifRefused
+	}
+	return ifRun
 }
 
 func lineTooLong(lineNo int) *Error {
@@ -210,14 +228,16 @@ func (p *Parser) statement() bool {
 	numStmts, numErrs := len(p.out), len(p.errs)
 	p.readStatement()
 	hasWord := l.stmtStart >= start && l.stmtPos != (Pos{})
-	if len(p.errs) > numErrs && hasWord && l.mayHaveSQLGaps() {
+	hasGaps := len(p.errs) > numErrs && hasWord && l.mayHaveSQLGaps()
+	if hasGaps {
 		p.out, p.errs = p.out[:numStmts], p.errs[:numErrs]
 		l.rewind(start, startPos)
 		l.hasSQLGaps = true
 		p.readStatement()
 	}
 	isValid := len(p.errs) == numErrs
-	mayBeIncomplete := (!isValid || p.postgres) && hasWord && l.openSQL.pos.Col == 0
+	mayBeSQL := !isValid || p.postgres || hasGaps
+	mayBeIncomplete := mayBeSQL && hasWord && l.openSQL.pos.Col == 0
 	if mayBeIncomplete && p.holdIfIncomplete(isValid) {
 		return false
 	}

@@ -73,6 +73,7 @@ func (p *Parser) respell(toks []token, suggested replacement, err *Error) {
 	if err.Meant != "" || toks[0].kind != kWord {
 		return
 	}
+	source = kvtext.UnquotedTabsAsSpaces(source)
 	if isPutOnNode(toks) {
 		err.Meant = p.reparse("PUT " + source[p.lex.offsetOf(toks[2].pos)-start:])
 		err.Message = "a write takes no node, because its key decides where it is stored"

@@ -105,7 +105,7 @@ func TestScheduleOnSeveralLines(t *testing.T) {
 		t.Fatal(errs)
 	}
 	for i, err := range errs {
-		if isSteps := i < 3; isSteps != (err.Message == splitSchedule) {
+		if isSteps := i < 3; isSteps != (err.Message == straySteps) {
 			t.Error(err)
 		}
 	}
@@ -118,7 +118,7 @@ func TestSentenceAfterSchedule(t *testing.T) {
 		t.Fatal(errs)
 	}
 	for _, err := range errs {
-		if want := err.Pos.Line == 3; want != (err.Message == sentenceAfterSchedule) {
+		if want := err.Pos.Line == 3; want != (err.Message == straySentence) {
 			t.Error(err)
 		}
 	}

@@ -28,7 +28,7 @@ func (SQL) read(c *cursor) Stmt {
 	t := c.take()
 	tree, err := parse.Parse(t.text, parse.Pos(t.pos))
 	if err != nil {
-		c.failf(Pos(err.Pos), "%s", c.sqlMessage(err))
+		c.failf(Pos(err.Pos), "%s", c.sqlMessage(err)+pathOperatorHint(t.text))
 		c.err.State = err.State
 		return nil
 	}
@@ -163,7 +163,7 @@ func (l *lexer) skipLines(n int) {
 func normalizeWords(text string) string { return strings.Join(strings.Fields(upper(text)), " ") }
 
 // continuations has the statements that PostgreSQL's users continue on the next line although they are whole,
-// each with the starts of the lines that can follow. Only in a file can such a statement wait for that line.
+// each with the starts of the lines that can follow. Such a statement waits only in a file or a paste.
 var continuations = map[string][]string{
 	"ROLLBACK": {"TO"},
 	"SHOW":     {"TRANSACTION", "TRANSACTION_ISOLATION"},
@@ -171,7 +171,7 @@ var continuations = map[string][]string{
 
 // holdForContinuation buffers line if it ends in a key of continuations, and reports whether so.
 func (p *Parser) holdForContinuation(line string, lineNo int) bool {
-	if !p.postgres || !p.isFile || len(line) > 60 {
+	if !p.postgres || !p.isCheckedFirst() || len(line) > 60 {
 		return false
 	}
 	last := normalizeWords(line[strings.LastIndexAny(line, ";:")+1:])
@@ -241,6 +241,8 @@ type pendingLines struct {
 	tooLong bool   // the text exceeded MaxLine and is no longer buffered
 
 	continuations []string // for openContinuation: the words that may start the next line
+
+	endCheck endCheck
 }
 
 // statement returns the buffered text of the last statement.
@@ -320,9 +322,9 @@ func (p *Parser) continueSQL(out []Statement, line string, lineNo int) ([]Statem
 			var missing []*Error
 			meant := out[last].Canonical()
 			out, missing = p.failPending(h, out[:last], CodeSyntax, "has no `;`"+
-				semicolonHint(h.statement()))
+				semicolonHint(h.statement())+pathOperatorHint(h.statement()))
 			missing[0].Text = meant
-			if !endsInOpenChange(meant) {
+			if !endsInOpenChange(meant) && pathOperatorHint(h.statement()) == "" {
 				missing[0].Meant = meant
 			}
 			errs = append(errs, missing...)
@@ -346,7 +348,7 @@ func (p *Parser) continueSQL(out []Statement, line string, lineNo int) ([]Statem
 
 // withoutPastedPrompt removes the continuation prompt from a line of a transcript.
 func (p *Parser) withoutPastedPrompt(line string) string {
-	if rest, is := strings.CutPrefix(strings.TrimLeft(line, " "), "->"); is && p.pasted {
+	if rest, is := strings.CutPrefix(strings.TrimLeft(line, " \t"), "->"); is && p.pasted {
 		return rest
 	}
 	return line
@@ -354,8 +356,8 @@ func (p *Parser) withoutPastedPrompt(line string) string {
 
 // isContinuedBy reports whether line starts with one of h.continuations.
 func (h *pendingLines) isContinuedBy(line string) bool {
-	word, _, _ := strings.Cut(strings.TrimLeft(line, " \t"), " ")
-	return foldIn(strings.TrimSuffix(word, ";"), h.continuations)
+	words := strings.Fields(line)
+	return len(words) > 0 && foldIn(strings.TrimSuffix(words[0], ";"), h.continuations)
 }
 
 // mayEndIn reports whether the statement or comment may end in line, and advances h.end over it.
@@ -368,7 +370,7 @@ func (h *pendingLines) mayEndIn(line string) bool {
 	}
 	rest, _ := parse.SkipBlank(line, 0)
 	isPart := rest != "" || h.end.Quoted()
-	if isPart {
+	if isPart && !h.tentative.mayEndInKey {
 		h.tentative.lineEnd = h.text.Len()
 	}
 	return h.end.In(line) >= 0 || (isPart && !h.end.Quoted())

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
@@ -120,23 +121,7 @@ func (cs *clientSet) isUnexpectedSyntaxError(stmts []lang.Statement) bool {
 
 // nextExpect returns the EXPECT in rest that compares the last result of session, or nil.
 func (cs *clientSet) nextExpect(session string, rest []lang.Statement) *lang.Expect {
-	current := cs.current.Name
-	for _, st := range rest {
-		name := cmp.Or(st.Session, current)
-		switch node := st.Node.(type) {
-		case lang.Use:
-			current = node.Session
-		case lang.Expect:
-			if name == session {
-				return &node
-			}
-		default:
-			if name == session && !journal.KeepsLastResult(node) {
-				return nil
-			}
-		}
-	}
-	return nil
+	return lang.Internal(hooktype.Key{}).NextExpect(session, cs.current.Name, rest)
 }
 
 // skipAfterFailure skips the rest of a line if its last statement has failed, in the session failedIn,

@@ -16,7 +16,7 @@ func (p *parser) alterIndex(st *Statement) bool {
 	st.Kind, st.Command, st.If = AlterTable, "ALTER INDEX", p.acceptPhrase("IF", "EXISTS")
 	a := Action{Kind: ActionRenameConstraint, Part: "INDEX", Name: p.tableName(aName)}
 	if !p.acceptPhrase("RENAME", "TO") {
-		p.rejectUnsupported("this form of ALTER INDEX")
+		p.rejectOtherForm("this form of ALTER INDEX")
 	}
 	a.NewName = p.newName()
 	st.Actions = []Action{a}
@@ -156,7 +156,7 @@ func (p *parser) triggers() string {
 	if p.acceptSilently("USER") {
 		return ActionNothing
 	} else if !p.acceptSilently("ALL") {
-		p.rejectUnsupported("triggers")
+		p.rejectOtherForm("triggers")
 	}
 	return kind
 }

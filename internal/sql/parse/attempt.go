@@ -44,6 +44,20 @@ func CannotBeCompleted(src string) bool {
 	return attempt.IsRejected && (at.Line < last.Line || (at.Line == last.Line && at.Col < last.Col))
 }
 
+// StaysUnsupported reports whether src, which uses an unsupported feature, does so whatever text follows. src may
+// end within a word or a quote, which then is not judged.
+func StaysUnsupported(src string) bool {
+	whole := 0
+	l := lexer{rest: src}
+	for l.next(); l.tok.class != tEnd; l.next() {
+		mayBeCutOff := l.rest == "" && (l.tok.class == Word || l.tok.class == tBad)
+		if !mayBeCutOff {
+			whole = len(src) - len(l.rest)
+		}
+	}
+	return Try(src[:whole], Pos{}).IsRejected
+}
+
 // expectAt records that the parser needs a further token at t.
 func (p *parser) expectAt(t token) {
 	isEnd := t.class == tEnd || (t.class == tBad && t.text == unclosedComment)

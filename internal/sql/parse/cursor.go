@@ -207,6 +207,13 @@ func (p *parser) rejectUnsupported(feature string) {
 	}
 }
 
+// rejectOtherForm is rejectUnsupported where another token would be supported. If the text ends here, it
+// is therefore only incomplete.
+func (p *parser) rejectOtherForm(feature string) {
+	p.expectAt(p.tok)
+	p.rejectUnsupported(feature)
+}
+
 // rejectAny is rejectUnsupported if the next token is one of the words.
 func (p *parser) rejectAny(feature string, words ...string) {
 	if p.peekAny(words...) {

@@ -74,7 +74,7 @@ func (p *parser) extension(st *Statement) bool {
 	st.Kind, st.Command = Maintenance, "CREATE EXTENSION"
 	p.acceptPhrase("IF", "NOT", "EXISTS")
 	if !slices.Contains([]string{"pgcrypto", "uuid-ossp", "plpgsql"}, strings.ToLower(p.tok.text)) {
-		p.rejectUnsupported("extensions")
+		p.rejectOtherForm("extensions")
 	}
 	for p.tok.class != tEnd {
 		p.takeAny()

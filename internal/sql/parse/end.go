@@ -4,217 +4,49 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
-
-	"conclave/internal/sql/params"
-	"conclave/internal/text/lazy"
 )
 
-// A script mixes SQL with conclave's key-value language (GET, PUT, ...). This file finds where a
-// SQL statement begins and ends, without parsing it. It ends at a semicolon, or at the => that
-// introduces its expected result.
-
-// Begins reports whether line starts with a SQL statement. Where the key-value language has the
-// same first word, it is SQL only if the rest cannot be a statement of that language.
-func Begins(line string) bool {
-	if len(line) < len("DO'") || strings.IndexByte(firstLetters, line[0]|0x20) < 0 {
-		return false
-	}
-	// The most frequent statements whose first letter is also one of SQL.
-	if strings.HasPrefix(line, "PUT ") || strings.HasPrefix(line, "INCR ") || line == "COMMIT" {
-		return false
-	}
-	first, rest := cutWord(line)
-	if strings.HasPrefix(rest, ":") || strings.HasPrefix(rest, "-") && !isComment(rest) {
-		return false // the word names a session, as in "update: GET k"
-	}
-	switch second, after := cutWord(rest); {
-	case isKeyword(first, "SELECT"), isKeyword(first, "UPDATE"):
-		return true
-	case isKeyword(first, "DROP"):
-		return slices.Contains(droppable, strings.ToUpper(second)) ||
-			unsupportedObjects[strings.ToUpper(second)] != ""
-	case isKeyword(first, "DELETE"):
-		return isKeyword(second, "FROM") && startsWithName(after)
-	// The saga statement DO is followed by a write.
-	case isKeyword(first, "DO"):
-		l := lexer{rest: rest}
-		l.skipSpace()
-		return strings.HasPrefix(l.rest, "$") || StartsCode(l.rest)
-	// These are refused either way, but only SQL keeps the text of a dollar quote together.
-	case isKeyword(first, "CALL"), isKeyword(first, "NOTIFY"):
-		i := strings.IndexAny(rest, "$;")
-		return i >= 0 && rest[i] == '$' && dollarTag(rest[i:]) != ""
-	case isKeyword(first, "LOCK"):
-		return locksTables(second, after)
-	case isKeyword(first, "PREPARE"):
-		word, _ := cutWord(after)
-		return second != "" && (isKeyword(word, "AS") ||
-			strings.HasPrefix(strings.TrimLeft(after, " "), "("))
-	case isKeyword(first, "TABLE"):
-		return startsWithName(rest)
-	case line[0] == '(':
-		first, _ = cutWord(strings.TrimLeft(line, "( "))
-		return isKeyword(first, "SELECT") || isKeyword(first, "VALUES") || isKeyword(first, "WITH")
-	}
-	return slices.ContainsFunc(firstWords, func(word string) bool { return isKeyword(first, word) }) ||
-		IsOneLine(line)
-}
-
-// firstLetters has the first character of every SQL statement that Begins accepts, in lower case.
-const firstLetters = "acdefilmnprstuvw("
-
-// StartsCode reports whether s starts with a token that can follow the DO of SQL: a string, a dollar quote or
-// LANGUAGE.
-func StartsCode(s string) bool {
-	word, rest := cutWord(s)
-	switch strings.ToUpper(word) {
-	case "":
-		return strings.HasPrefix(rest, "'") || (strings.HasPrefix(rest, "$") && dollarTag(rest) != "")
-	case "E", "N":
-		return strings.HasPrefix(rest, "'")
-	case "U":
-		return strings.HasPrefix(rest, "&'")
-	}
-	return isKeyword(word, "LANGUAGE") && !strings.HasPrefix(rest, ":")
-}
-
-// SkipBlank returns a line from its first token on, or "" if it has none. depth and open count the block comments
-// that are open before the line and after it.
-func SkipBlank(line string, depth int) (rest string, open int) {
-	for {
-		line = strings.TrimLeftFunc(line, isSpace)
-		switch {
-		case line == "", depth == 0 && isComment(line):
-			return "", depth
-		case depth == 0 && !strings.HasPrefix(line, "/*"):
-			return line, 0
-		}
-		var n int
-		n, depth = SkipComment(line, depth)
-		line = line[n:]
-	}
-}
-
-// locksTables reports whether the word after LOCK, and the rest of the line, name tables. The
-// key-value statement is LOCK key [SHARED | EXCLUSIVE] [NOWAIT], and its key may be called table.
-func locksTables(word, rest string) bool {
-	next, after := cutWord(rest)
-	if isKeyword(word, "public") && next == "" && strings.HasPrefix(after, ".") {
-		_, rest = cutWord(after[1:])
-		next, after = cutWord(rest)
-	}
-	switch {
-	case next == "" && strings.HasPrefix(after, ","): // LOCK a, b
-		return startsWithName(after[1:])
-	case !startsWithName(rest):
-		return false
-	case isKeyword(next, "IN"): // LOCK a IN SHARE MODE
-		return true
-	}
-	isOption := slices.Contains([]string{"SHARED", "EXCLUSIVE", "NOWAIT"}, strings.ToUpper(next))
-	return isKeyword(word, "TABLE") && !isOption
-}
-
-// droppable lists what DROP can name in SQL.
-var droppable = []string{"TABLE", "INDEX", ClassDatabase, ClassSchema, ClassType, ClassSequence}
-
-// IsOneLine reports whether line starts with a short utility statement: SET, SHOW or RESET of one
-// of PostgreSQL's parameters, DISCARD, FETCH, MOVE or CLOSE. In a script it ends with its line, as
-// the key-value statements with the same first words do.
-func IsOneLine(line string) bool {
-	first, rest := cutWord(line)
-	second, after := cutWord(rest)
-	switch {
-	case isKeyword(first, "SET") && (isKeyword(second, "SESSION") || isKeyword(second, "LOCAL")):
-		return startsWithParameter(after, true)
-	case isKeyword(first, "SET"):
-		return isKeyword(second, "CONSTRAINTS") || startsWithParameter(rest, true)
-	case isKeyword(first, "SHOW"):
-		return startsWithParameter(rest, false)
-	case isKeyword(first, "RESET"):
-		return isKeyword(second, "ALL") || startsWithParameter(rest, false)
-	case isKeyword(first, "DISCARD"):
-		return slices.Contains(discarded, strings.ToUpper(second))
-	case isKeyword(first, "MOVE"):
-		return movesCursor().MatchString(rest)
-	}
-	return isKeyword(first, "FETCH") || isKeyword(first, "CLOSE")
-}
-
-// movesCursor matches what follows MOVE in SQL. The key-value statement ends in TO and a node.
-var movesCursor = lazy.Regexp(`(?i)^(\s+(forward|next|all|\d+))*\s+(in|from)\s+(\w+|"[^"]+")` +
-	`\s*($|[;#\n]|--|=>)`)
-
-// languageSettings are the parameters that the key-value language has as settings of its own.
-var languageSettings = []string{
-	"lock_timeout", "default_transaction_isolation", "transaction_isolation",
-}
-
-// startsWithParameter reports whether s starts with one of PostgreSQL's parameters. With
-// needsValue, = or TO must follow its name, which tells SET from that of Redis.
-func startsWithParameter(s string, needsValue bool) bool {
-	name, rest := cutWord(s)
-	for strings.HasPrefix(strings.TrimLeft(rest, " "), ".") {
-		var part string
-		part, rest = cutWord(strings.TrimLeft(rest, " ")[1:])
-		name += "." + part
-	}
-	next, after := cutWord(rest)
-	switch name = strings.ToLower(name); {
-	case name == "time":
-		return isKeyword(next, "ZONE")
-	case needsValue && !isKeyword(next, "TO") && (next != "" || !strings.HasPrefix(after, "=")):
-		return false
-	}
-	_, err := params.Find(name)
-	return err == nil && !slices.Contains(languageSettings, name)
-}
-
-// firstWords start only SQL statements.
-var firstWords = []string{
-	"INSERT", "CREATE", "EXPLAIN", "WITH", "VALUES", "ALTER", "TRUNCATE", "VACUUM", "ANALYZE",
-	"COMMENT", "EXECUTE", "DEALLOCATE", "MERGE", "DECLARE",
-}
-
-// startsWithName reports whether s is white space followed by an identifier.
-func startsWithName(s string) bool {
-	name := strings.TrimLeftFunc(s, isSpace)
-	return name != s && (wordLen(name) > 0 || strings.HasPrefix(name, `"`))
-}
-
-// cutWord skips white space, and splits s after its first word.
-func cutWord(s string) (word, rest string) {
-	if s != "" && !wordBytes[s[0]] {
-		s = strings.TrimLeftFunc(s, isSpace)
-	}
-	n := wordLen(s)
-	return s[:n], s[n:]
-}
-
-// isComment reports whether s starts a line comment. #>> is an operator of JSON, and so are #> and
-// #- before a path.
-func isComment(s string) bool {
-	if !strings.HasPrefix(s, "#>") && !strings.HasPrefix(s, "#-") {
-		return s[0] == '#' || strings.HasPrefix(s, "--")
-	}
-	path := strings.TrimLeft(s[2:], " ")
-	word, _ := cutWord(path)
-	return !strings.HasPrefix(s, "#>>") && !strings.HasPrefix(path, "'") &&
-		!strings.HasPrefix(path, "$") && !isKeyword(word, "ARRAY")
-}
-
-// End finds the end of a statement that may span lines. The zero value is at the start of a
-// statement, and lets comments nest only within a line; see NewEnd.
+// End finds the end of a statement in a script, without parsing it. It is given one line at a time. A statement
+// ends at a semicolon, or at the => that introduces its expected result, unless that sign is in a quote, a comment
+// or a body. So End remembers which of those is open at the end of a line:
+//
+//	state            opened by      closed by                 fields
+//	code             (the start)                              inside is 0
+//	string           ' or E'        ' that is not doubled     inside is ', escapes
+//	quoted name      "              "                         inside is "
+//	dollar quote     $tag$          the same $tag$            inside is $, tag
+//	flat comment     /*             the first */              inside is *, comments is 0
+//	nested comment   /*             the matching */           inside is *, comments > 0
+//
+// Each state is entered from code, and returns to code. A line comment needs no state, and neither does a block
+// comment that ends on its line. Any other comment is nested in the postgres dialect, and otherwise flat. That
+// decides only where the statement ends: the lexer then reads the whole statement, by the rule of CommentLen.
+//
+// In code, End also follows two constructs in which a sign does not end the statement:
+//
+//	BEGIN ATOMIC DELETE FROM t; END    a body has statements of its own (nesting)
+//	make_interval(days => 1)           a named argument is no expectation (depth, followsParameter)
+//
+// The zero value is at the start of a statement in the conclave dialect.
 type End struct {
-	inside      byte   // the open quote (', " or $), * inside a block comment, or 0
-	tag         string // the open dollar quote
-	escapes     bool   // the open quote is E'
-	depth       int    // the nesting depth of parentheses
-	comments    int    // the nesting depth of comments, with nestsAlways
+	// inside is the character that names the state in the table above.
+	inside byte
+	// tag is the delimiter of the open dollar quote.
+	tag string
+	// escapes is set if the open string began with E', so that a backslash escapes a quote.
+	escapes bool
+	// comments counts the open levels of a nested comment.
+	comments int
+	// nestsAlways is set in the postgres dialect.
 	nestsAlways bool
-	nesting     Nesting
-	lineHasBody bool // see LineHasBody
 
+	// nesting knows whether a body is open. It gets tokens only while the statement may have a body.
+	nesting Nesting
+	// lineHasBody is the result of LineHasBody.
+	lineHasBody bool
+
+	// depth counts the open parentheses.
+	depth int
 	// followsParameter is set if the last token before the latest comment, line break or =>, within parentheses,
 	// names an argument of make_interval.
 	followsParameter bool
@@ -239,6 +71,17 @@ func LineHasBody(e *End) bool { return e.lineHasBody }
 
 // InString reports whether a quote is open. Unlike Quoted, it does not count a comment.
 func InString(e *End) bool { return e.Quoted() && e.inside != '*' }
+
+// EndsInBody reports whether a statement ends within a body, which may be written as a string.
+func EndsInBody(statement string) bool {
+	var e End
+	for line := range strings.SplitSeq(statement, "\n") {
+		e.In(line)
+	}
+	first, _ := cutWord(statement)
+	takesCode := e.nesting.head == headRoutine || isKeyword(first, "DO")
+	return InBody(&e) || e.inside == '$' || (takesCode && InString(&e))
+}
 
 // In scans the next line and returns the offset of the ; or => that ends the statement, or -1.
 func (e *End) In(line string) int {
@@ -279,6 +122,7 @@ func (e *End) scan(line string) int {
 			e.noteLastToken(line[code:i])
 		}
 		switch {
+		// In a comment or a quote, only its end matters.
 		case e.comments > 0:
 			i += e.skipComment(line[i:]) - 1
 		case e.inside == '*':
@@ -295,10 +139,12 @@ func (e *End) scan(line string) int {
 			if c == e.inside {
 				e.inside = 0
 			}
+		// In code, a terminator counts unless it belongs to a body or a named argument.
 		case (c == ';' || two == "=>") && e.nesting.InBody():
 		case two == "=>" && e.depth > 0 && (e.nesting.head == headRoutine || e.followsParameter):
 		case c == ';', two == "=>", isComment(line[i:]):
 			return i
+		// Any other sign may open a quote, a comment or a parenthesis.
 		case c == '\'', c == '"':
 			e.inside = c
 			e.escapes = i > 0 && line[i-1]|0x20 == 'e' && (i == 1 || !wordBytes[line[i-2]])

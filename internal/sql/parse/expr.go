@@ -307,7 +307,7 @@ func (p *parser) collation() string {
 	p.acceptPhrase("pg_catalog", ".")
 	name := p.tok.text
 	if !slices.Contains([]string{"c", "posix", "default", "ucs_basic"}, strings.ToLower(name)) {
-		p.rejectUnsupported("collations other than C")
+		p.rejectOtherForm("collations other than C")
 	}
 	p.takeAny()
 	return name

@@ -117,7 +117,7 @@ func (p *parser) createObject(o *Object) {
 		p.rejectAny("statements inside CREATE SCHEMA", "CREATE", "GRANT")
 	case ClassType:
 		if !p.acceptPhrase("AS", "ENUM") {
-			p.rejectUnsupported("user-defined types other than enums")
+			p.rejectOtherForm("user-defined types other than enums")
 		}
 		o.Labels = p.labels()
 	default:
@@ -191,7 +191,7 @@ func (p *parser) alterObject(st *Statement, o *Object) {
 	case o.Class == ClassSequence && p.tok.class != tEnd:
 		p.sequenceOptions(&o.Options)
 	default:
-		p.rejectUnsupported("this form of " + st.Command)
+		p.rejectOtherForm("this form of " + st.Command)
 	}
 }
 
@@ -207,28 +207,52 @@ func (p *parser) acceptOwner() bool {
 // grantOnSchema parses GRANT or REVOKE on a schema or a database, and reports whether that was next.
 // Dumps have them, and they change nothing for the owner, which every user is.
 func (p *parser) grantOnSchema(st *Statement) bool {
-	if !p.peekAny("GRANT", "REVOKE") {
-		return false
-	}
-	ahead := p.lexer
-	for ahead.tok.class != tEnd && !ahead.tok.is("ON") {
-		ahead.next()
-	}
-	ahead.next()
-	if !ahead.tok.is(ClassSchema) && !ahead.tok.is(ClassDatabase) {
+	if !p.peekAny("GRANT", "REVOKE") || !grantsOnSchema(p.lexer) {
 		return false
 	}
 	st.Kind, st.Definition = Maintenance, &Definition{Command: strings.ToUpper(p.tok.text)}
+	for p.tok.class != tEnd && !p.acceptSilently("ON") {
+		p.takeAny()
+	}
+	p.requiredNames(st, p.requireAny(ClassSchema, ClassDatabase))
+	if !p.isWire {
+		// If a script lacks the semicolon, its next statement must not be skipped as a part of this one.
+		p.grantees(st.Command)
+		return true
+	}
 	for p.tok.class != tEnd {
-		if p.acceptPhrase("ON", ClassSchema) {
-			p.requiredNames(st, ClassSchema)
-		} else if p.isWire && p.acceptPhrase("ON", ClassDatabase) {
-			p.requiredNames(st, ClassDatabase)
-		} else {
-			p.takeAny()
-		}
+		p.takeAny()
 	}
 	return true
+}
+
+// grantsOnSchema reports whether the GRANT or REVOKE that a lexer is reading has ON SCHEMA or ON DATABASE.
+func grantsOnSchema(ahead lexer) bool {
+	for ahead.next(); !ahead.tok.is("ON"); ahead.next() {
+		if ahead.tok.class == tEnd || ahead.tok.is(";") {
+			return false
+		}
+	}
+	ahead.next()
+	return ahead.tok.is(ClassSchema) || ahead.tok.is(ClassDatabase)
+}
+
+// grantees parses the roles of a GRANT or a REVOKE, and the options after them.
+func (p *parser) grantees(command string) {
+	if command == "GRANT" {
+		p.require("TO")
+	} else {
+		p.require("FROM")
+	}
+	for more := true; more; more = p.accept(",") {
+		p.acceptSilently("GROUP")
+		p.identifier()
+	}
+	p.acceptPhrase("WITH", "GRANT", "OPTION")
+	if p.acceptPhrase("GRANTED", "BY") {
+		p.identifier()
+	}
+	p.acceptAny("CASCADE", "RESTRICT")
 }
 
 // requiredNames parses the schemas or databases of a statement that only requires them to exist.

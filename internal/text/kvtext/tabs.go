@@ -15,3 +15,13 @@ func EscapeExceptTabs(line string) string {
 
 // TabsAsSpaces returns such a line as it is drawn.
 func TabsAsSpaces(line string) string { return strings.ReplaceAll(line, "\t", " ") }
+
+// UnquotedTabsAsSpaces replaces the tabs that cannot be in a string: those before the first quote, and after the last.
+func UnquotedTabsAsSpaces(line string) string {
+	const quotes = `'"$“”‘’`
+	first, last := strings.IndexAny(line, quotes), strings.LastIndexAny(line, quotes)
+	if first < 0 {
+		return TabsAsSpaces(line)
+	}
+	return TabsAsSpaces(line[:first]) + line[first:last] + TabsAsSpaces(line[last:])
+}
