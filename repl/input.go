@@ -45,6 +45,10 @@ func (r *runner) readEntries(reader *input.Prompt) iter.Seq2[input.Entry, error]
 				entries = reader.Add(line)
 			}
 			for _, entry := range entries {
+				// With --keep-going, the other statements on the line of an incomplete SET run now.
+				if r.opts.KeepGoing && len(entry.Stmts) > 1 {
+					reader.ForgetUsage()
+				}
 				if entry.IsClear {
 					r.clearScreen()
 				}
@@ -92,6 +96,7 @@ func (r *runner) readLine(reader *input.Prompt) (text string, following []string
 // beginPaste checks the lines of a paste, and reports whether they may run. If not, it drops them and says why.
 func (r *runner) beginPaste(reader *input.Prompt, lines []string) bool {
 	r.paste.reader = reader
+	reader.Session = r.sess.Load().Standing().Session
 	refusal := reader.BeginPaste(lines)
 	if refusal == nil {
 		return true
@@ -99,15 +104,33 @@ func (r *runner) beginPaste(reader *input.Prompt, lines []string) bool {
 	terminalHooks.TakeRestOfPaste(r.tty)
 	r.announce(label{red, "error " + lang.CodeSyntax}, refusal.Summary())
 	for _, e := range refusal.Errors {
-		r.announce(label{bold, e.Place()}, e.Message)
+		r.showPasteError(e)
 	}
 	r.note(refusal.Advice())
+	// Tab types no fix now, because one corrected line would run without the others.
+	r.fix = ""
 	return false
+}
+
+// showPasteError quotes a faulty line of a paste, with its error and its correction.
+func (r *runner) showPasteError(e input.PasteError) {
+	head := label{bold, e.Place()}
+	for _, text := range e.Description() {
+		r.announce(head, text)
+		if r.text != nil {
+			head = label{}
+		}
+	}
+	if r.text != nil {
+		r.out.lines(func(dst []byte) []byte { return r.text.appendFix(dst, e.Fix) })
+	} else if e.Fix != "" {
+		r.printError("fix: " + e.Fix)
+	}
 }
 
 // takeRestOfPaste returns the statements that are left of a paste, which then are not read.
 func (r *runner) takeRestOfPaste() []lang.Statement {
-	return r.paste.reader.Preview(terminalHooks.TakeRestOfPaste(r.tty))
+	return r.paste.reader.SkipRestOfPaste(terminalHooks.TakeRestOfPaste(r.tty))
 }
 
 // addToHistory adds an entry to the history, unless it would come back as another statement.

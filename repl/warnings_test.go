@@ -44,6 +44,23 @@ func TestPasteWithSyntaxErrorDoesNotRun(t *testing.T) {
 	s.Expect("kv> ").Typed("\x04").Ends(0)
 }
 
+func TestTextAfterCursorFollowsPaste(t *testing.T) {
+	const home = "\x01"
+	s := startScreen(t)
+	s.TypedAt("kv> ", "PUT a 4000")
+	s.Expect("kv> ").Typed("ROLLBACK;" + home + pasted("BEGIN;\rDELETE a;\r")).Expect("kv[T2*]> ROLLBACK;").Typed("\r")
+	s.TypedAt("kv> ", "INCR a 321").Expect("4321")
+	s.Expect("kv> ").Typed("\x04").Ends(0)
+}
+
+func TestTabTypesNoFixAfterRefusal(t *testing.T) {
+	s := startScreen(t)
+	s.TypedAt("kv> ", "PTU a 1").Expect("Tab types the fix")
+	s.Expect("kv> ").Typed(pasted("GET a\rPTU b 2\r")).Expect("PTU b 2").Expect("PUT b 2").Expect("paste it again")
+	s.Expect("kv> ").Typed("\tSELECT 4000 + 321;\r").Expect("4321")
+	s.Expect("kv> ").Typed("\x04").Ends(0)
+}
+
 func TestStringsSurvivePasteAndHistory(t *testing.T) {
 	const up = "\x1b[A"
 	s := startScreen(t)

@@ -7,6 +7,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"conclave/internal/sessionapi/input"
 	"conclave/repl/lang"
 	"conclave/tui/internal/screen"
 )
@@ -63,6 +64,9 @@ func (c *commandLine) mode() mode {
 func (c *commandLine) enter() tea.Cmd {
 	m, line := c.m, c.m.ui.Command.Text
 	m.closeCoveringOverlays()
+	if lines := m.prompt.takeJoinedLines(); lines != nil {
+		return c.enterJoinedLines(lines)
+	}
 	if cmd, handled := m.enterScriptInput(line); handled {
 		return cmd
 	}
@@ -79,7 +83,34 @@ func (c *commandLine) enter() tea.Cmd {
 		return nil
 	}
 	m.addToHistory(line)
+	return c.run(stmts)
+}
+
+// enterJoinedLines runs the statements of a joinedPaste as one line. None of them runs if the last is incomplete.
+func (c *commandLine) enterJoinedLines(lines []string) tea.Cmd {
+	m, reader := c.m, input.NewPrompt()
+	if refusal := m.prompt.beginPaste(reader, lines); refusal != nil {
+		m.closeCommand()
+		m.prompt.showRefusal(refusal)
+		return nil
+	}
+	var stmts []lang.Statement
+	for _, entry := range reader.ReadAll(lines) {
+		if !entry.HasMultiLineString {
+			m.addToHistory(entry.Text)
+		}
+		stmts = append(stmts, entry.Stmts...)
+	}
+	return c.run(slices.DeleteFunc(stmts, isPastedOutput))
+}
+
+// run closes the command line, and runs its statements.
+func (c *commandLine) run(stmts []lang.Statement) tea.Cmd {
+	m := c.m
 	m.closeCommand()
+	if len(stmts) == 0 {
+		return nil
+	}
 	if name, ok := m.lessonNamed(stmts); ok {
 		return m.startLesson(name)
 	}

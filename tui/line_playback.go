@@ -62,6 +62,7 @@ func (m *model) playShortcut(line player.Line) tea.Cmd {
 }
 
 func (m *model) submitLine(line player.Line) tea.Cmd {
+	m.prompt.followsRefusal = false
 	m.uncoverPicture()
 	m.faultTimeLimit.restartOnFault(line.Stmts)
 	return m.submitEvenIfQueueFull(func(d *drive.Driver) error {
@@ -71,6 +72,7 @@ func (m *model) submitLine(line player.Line) tea.Cmd {
 
 // runAtOnce runs statements that the user has entered, without playing them event by event.
 func (m *model) runAtOnce(stmts []lang.Statement) tea.Cmd {
+	m.prompt.followsRefusal = false
 	if m.load != nil {
 		m.load.enqueue(stmts)
 		return nil

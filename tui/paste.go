@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"slices"
 	"strings"
 
 	tea "github.com/charmbracelet/bubbletea"
@@ -38,10 +37,7 @@ func (p *promptLine) handlePaste(text string) tea.Cmd {
 		m.notice = err.Error()
 		return nil
 	}
-	lines := strings.Split(text, "\n")
-	for i, line := range lines {
-		lines[i] = kvtext.EscapeExceptTabs(line)
-	}
+	lines, tail := p.linesWith(text)
 	if refusal := p.checkPaste(lines); refusal != nil {
 		p.showRefusal(refusal)
 		return nil
@@ -49,42 +45,105 @@ func (p *promptLine) handlePaste(text string) tea.Cmd {
 	m.notice = lang.Escape(note)
 	p.paste = pasteNotice{line: text, notice: m.notice}
 	p.numPastes++
+	p.joined = joinedPaste{}
 	if p.isOpen {
-		return p.pasteLines(lines)
+		return p.pasteLines(lines, tail)
 	}
 	if !m.ui.Command.Open {
 		p.open("")
 		// Several lines run without playing.
 		p.hasPastedNewline = len(lines) > 1
 	}
-	// "bob: GET x" runs the rest of its line in the session bob. As Pasted joins the lines, it
-	// therefore puts the current session's name before the next one: "bob: GET x; main: GET y".
-	joinedLines := lang.Pasted(strings.TrimRight(text, "\n"), currentSession(m.scene.Sessions))
-	if fits := m.editor.field.insert(kvtext.EscapeExceptTabs(joinedLines)); !fits {
-		m.notice = "the paste is too long for one line: put the text in a file, and SOURCE it"
-	}
-	p.pastedText = m.ui.Command.Text
-	m.editor.clearCompletions()
+	p.joinLines(lines, tail)
 	return nil
 }
 
+// linesWith returns the lines that the field has once text is inserted at its cursor. The last line ends in
+// tail, which is the text after the cursor.
+func (p *promptLine) linesWith(text string) (lines []string, tail string) {
+	field := p.m.ui.Command
+	head, tail := field.Text[:field.Cursor], field.Text[field.Cursor:]
+	if p.joined.isShownAs(head) && strings.Contains(text, "\n") {
+		head = strings.Join(p.joined.lines, "\n")
+	}
+	for line := range strings.SplitSeq(head+text+tail, "\n") {
+		lines = append(lines, kvtext.EscapeExceptTabs(line))
+	}
+	return lines, tail
+}
+
+// joinedPaste is a paste of several lines that waits for Enter. The field shows it as one line, which cannot say all
+// that the lines do: PLAY takes the rest of its line, for example. So Enter runs the lines, unless the user has
+// edited the field.
+type joinedPaste struct {
+	lines []string
+	text  string
+}
+
+func (j joinedPaste) isShownAs(text string) bool { return j.lines != nil && j.text == text }
+
+// joinLines shows the lines of a paste in the field, without running them.
+func (p *promptLine) joinLines(lines []string, tail string) {
+	text := input.Join(lines, currentSession(p.m.scene.Sessions))
+	text = kvtext.EscapeExceptTabs(text)
+	if len(text) > maxLineLen {
+		p.m.notice = "the paste is too long for one line: put the text in a file, and SOURCE it"
+		return
+	}
+	if input.HasSeveralLines(lines) {
+		p.joined = joinedPaste{lines: lines, text: text}
+	}
+	p.showPastedLine(text, tail)
+}
+
+// takeJoinedLines returns the lines that the field stands for, or nil if it is an ordinary line.
+func (p *promptLine) takeJoinedLines() []string {
+	joined := p.joined
+	p.joined = joinedPaste{}
+	if !joined.isShownAs(p.m.ui.Command.Text) {
+		return nil
+	}
+	return joined.lines
+}
+
+// enterJoinedLines runs the lines of a joinedPaste at the prompt.
+func (p *promptLine) enterJoinedLines(lines []string) tea.Cmd {
+	if lines[len(lines)-1] != "" {
+		lines = append(lines, "")
+	}
+	// Enter has completed the last line, which may only now turn out to be wrong.
+	if refusal := p.checkPaste(lines); refusal != nil {
+		p.m.editor.setText("")
+		p.hasPastedNewline = false
+		p.showRefusal(refusal)
+		return nil
+	}
+	return p.pasteLines(lines, "")
+}
+
+// showPastedLine puts a line into the field, with the cursor before tail if the line ends in that.
+func (p *promptLine) showPastedLine(line, tail string) {
+	p.m.editor.setText(line)
+	p.m.ui.Command.Cursor = len(strings.TrimSuffix(line, tail))
+	p.pastedText = line
+}
+
 // checkPaste returns why none of the lines of a paste may run, or nil.
-func (p *promptLine) checkPaste(pasted []string) *input.Refusal {
-	reader, field := p.reader, p.m.ui.Command
-	if field.Open && !p.isOpen {
+func (p *promptLine) checkPaste(lines []string) *input.Refusal {
+	reader := p.reader
+	if p.m.ui.Command.Open && !p.isOpen {
 		// The command line continues no statement of the prompt.
 		reader = input.NewPrompt()
 	}
-	// At the open prompt, the first line break enters all that the field has. Otherwise the lines are joined there.
-	lines, endsInField := slices.Clone(pasted), len(pasted)-1
-	if p.isOpen {
-		endsInField = 0
-	}
-	lines[0] = field.Text[:field.Cursor] + lines[0]
-	lines[endsInField] += field.Text[field.Cursor:]
+	return p.beginPaste(reader, lines)
+}
+
+// beginPaste prepares a reader for the lines of a paste, and returns why none of them may run, or nil.
+func (p *promptLine) beginPaste(reader *input.Prompt, lines []string) *input.Refusal {
 	if refusal := reader.CheckLengths(lines, maxLineLen); refusal != nil {
 		return refusal
 	}
+	reader.Session = currentSession(p.m.scene.Sessions)
 	return reader.BeginPaste(lines)
 }
 
@@ -95,12 +154,21 @@ func (p *promptLine) showRefusal(refusal *input.Refusal) {
 	width := screen.WordsWidth(m.w)
 	text := phrase.Wrap(refusal.Summary(), width)
 	for _, e := range refusal.Errors {
-		for i, line := range phrase.Wrap(e.Place()+": "+e.Message, width-len(indent)) {
-			text = append(text, onlyIf(i > 0, indent)+line)
+		parts := e.Description()
+		parts[0] = e.Place() + ": " + parts[0]
+		if e.Fix != "" {
+			parts = append(parts, "fix: "+e.Fix)
+		}
+		first := len(text)
+		for _, part := range parts {
+			for _, line := range phrase.Break(part, width-len(indent)) {
+				text = append(text, onlyIf(len(text) > first, indent)+line)
+			}
 		}
 	}
 	text = append(text, phrase.Wrap(refusal.Advice(), width)...)
 	m.notice = ""
+	p.followsRefusal = true
 	m.overlays.push(screen.Overlay{Kind: screen.Words, Title: "paste refused", MayCoverCaption: true, Text: text})
 }
 
@@ -115,27 +183,25 @@ func currentSession(sessions []scene.Session) string {
 	return defaultSession
 }
 
-// pasteLines runs the complete lines of a paste, without playing them, and leaves the rest on the
-// line.
-func (p *promptLine) pasteLines(lines []string) tea.Cmd {
-	m := p.m
+// pasteLines runs the complete lines of a paste, without playing them. It leaves the last line in the field, with the
+// cursor before tail.
+func (p *promptLine) pasteLines(lines []string, tail string) tea.Cmd {
 	var cmds []tea.Cmd
-	m.editor.clearCompletions()
-	for i, line := range lines {
-		isComplete := i < len(lines)-1
-		if !isComplete && line == "" {
-			break
+	complete, last := lines[:len(lines)-1], lines[len(lines)-1]
+	for _, line := range complete {
+		p.showPastedLine(line, "")
+		p.hasPastedNewline = true
+		cmds = append(cmds, p.enter())
+		p.hasPastedNewline = false
+		// A line such as LESSON closes the prompt.
+		if !p.isOpen {
+			return tea.Batch(cmds...)
 		}
-		m.editor.field.insert(line)
-		p.pastedText = m.ui.Command.Text
-		followsPastedLine := len(cmds) > 0
+	}
+	if last != "" {
+		p.showPastedLine(last, tail)
 		// Only a paste without any newline plays like a typed line.
-		p.hasPastedNewline = isComplete || followsPastedLine
-		// An earlier line, such as LESSON, may have closed the prompt.
-		if isComplete && p.isOpen {
-			cmds = append(cmds, p.enter())
-			p.hasPastedNewline = false
-		}
+		p.hasPastedNewline = len(complete) > 0
 	}
 	return tea.Batch(cmds...)
 }

@@ -20,3 +20,11 @@ func TestPastedTabStaysInString(t *testing.T) {
 		}
 	}
 }
+
+func TestPastedTabEndsWord(t *testing.T) {
+	s := newHarness(t, "", 80, 24).paste("PUT\ta\tb")
+	s.send(tea.KeyMsg{Type: tea.KeyCtrlW})
+	if got := s.m.ui.Command.Text; got != "PUT\ta\t" {
+		t.Errorf("line = %q", got)
+	}
+}

@@ -33,6 +33,10 @@ type promptLine struct {
 	hasPastedNewline bool
 	numPastes        int
 	pastedText       string // the line as the latest paste has left it
+	joined           joinedPaste
+	// followsRefusal is set from a refused paste until the next statement. Tab types nothing meanwhile, because the
+	// user would take an earlier fix for that of the paste.
+	followsRefusal bool
 
 	label  string        // the text before the line, such as "kv> "
 	draft  string        // the line while the prompt is closed
@@ -97,6 +101,7 @@ func (p *promptLine) interrupt() {
 	switch {
 	case !p.isEmpty():
 		p.reader.Discard()
+		p.joined = joinedPaste{}
 		p.hasPastedNewline = false
 		m.editor.open("")
 	case m.jobs.isBusy || m.playback.state == linePlaying:
@@ -109,6 +114,9 @@ func (p *promptLine) interrupt() {
 // enter runs the line as the REPL would, unless it answers the script's question or names a step to
 // go to.
 func (p *promptLine) enter() tea.Cmd {
+	if lines := p.takeJoinedLines(); lines != nil {
+		return p.enterJoinedLines(lines)
+	}
 	m, line := p.m, p.m.ui.Command.Text
 	paste := p.paste
 	p.paste = pasteNotice{}

@@ -117,6 +117,9 @@ func exampleKeys(ranges []engine.RangeView, candidates []string) (keys []string)
 // suggestion returns the line that tab types on an empty line, and what it is for. That is the fix on
 // the screen, or else the next statement of the guided commit.
 func (p *promptLine) suggestion() (line, purpose string) {
+	if p.followsRefusal {
+		return "", ""
+	}
 	if fix := detail.FactsOf(&p.m.scene.Step).Fix; fix != "" {
 		return fix, ""
 	}

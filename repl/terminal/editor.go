@@ -34,6 +34,10 @@ type editor struct {
 	pasteOfLine   int    // the number of the paste to which the line belongs, or 0
 	latestPaste   int    // the number of the latest paste that has ended a line
 
+	// afterPaste is the text that followed the cursor at a pasted line break. It moves to the next line, and so to
+	// the end of the paste.
+	afterPaste string
+
 	drawn    string // what is on the screen, up to the cursor
 	atRowEnd bool   // the line fills its last row, so the cursor is on the next one
 }
@@ -73,6 +77,7 @@ func (t *Terminal) readLine(prompt string) (line inputLine, err error) {
 	if err == nil && e.latestPaste != pasteBefore {
 		// The mode must stay until the end of the paste has arrived, or a pasted Ctrl-C would be a signal.
 		line.Following = t.keys.peekRestOfPaste()
+		line.Following[len(line.Following)-1] += e.afterPaste
 	}
 	return line, err
 }
@@ -103,6 +108,10 @@ func (e *editor) edit(prompt string) (line string, err error) {
 	// No line equals "\x00", so the first Tab lists its completions even on an empty line.
 	e.historyLoaded, e.search, e.vi, e.listed = false, nil, viState{}, "\x00"
 	defer func() { e.active = false }()
+	if e.afterPaste != "" {
+		e.buf.setText("", e.afterPaste)
+		e.afterPaste = ""
+	}
 	for {
 		// Redraw only when no input is waiting (Ahead), and not in the middle of a paste.
 		if !e.Ahead() && (e.typed.Len() == 0 || !e.keys.awaitsEndOfPaste()) {
@@ -122,6 +131,9 @@ func (e *editor) edit(prompt string) (line string, err error) {
 			continue
 		}
 		e.insertTyped()
+		if tok.key == keyEnter && e.keys.currentPaste() != 0 {
+			e.breakLineAtCursor()
+		}
 		if e.handleKey(tok.key) {
 			return e.finish(tok.key)
 		}

@@ -80,6 +80,7 @@ func TestEmacsKeys(t *testing.T) {
 		{"Delete keeps the kill", "abc" + left + ctrl('k') + home + del + ctrl('y'), "cb"},
 		{"words", "a öb c" + esc + "b" + esc + "b" + esc + "d" + esc + "fX", "a  cX"},
 		{"unbound keys", "a" + esc + "x" + ctrl('o') + ctrl('g') + "b", "ab"},
+		{"a tab ends a word", pasteBegin + "PUT\ta\tb" + pasteEnd + ctrl('w'), "PUT\ta\t"},
 		{"paste", pasteBegin + "GE\t" + ctrl('c') + pasteEnd + "x", "GE\t\\x03x"},
 	})
 }

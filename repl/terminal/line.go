@@ -63,13 +63,13 @@ func (l *Line) cut(from, to int) string {
 	return piece
 }
 
-// wordStart returns the offset at which the last word of s starts. Words are separated by spaces.
-func wordStart(s string) int { return strings.LastIndexByte(strings.TrimRight(s, " "), ' ') + 1 }
+// wordStart returns the offset at which the last word of s starts. Words are separated by spaces and tabs.
+func wordStart(s string) int { return strings.LastIndexAny(strings.TrimRight(s, " \t"), " \t") + 1 }
 
 // wordEnd returns the offset at which the first word of s ends.
 func wordEnd(s string) int {
-	blanks := len(s) - len(strings.TrimLeft(s, " "))
-	if n := strings.IndexByte(s[blanks:], ' '); n >= 0 {
+	blanks := len(s) - len(strings.TrimLeft(s, " \t"))
+	if n := strings.IndexAny(s[blanks:], " \t"); n >= 0 {
 		return blanks + n
 	}
 	return len(s)

@@ -7,7 +7,22 @@ import (
 )
 
 // TakeRestOfPaste returns the lines that are left of the current bracketed paste, which ReadLine then does not see.
-func (hooks) TakeRestOfPaste(t *Terminal) []string { return t.keys.takeRestOfPaste() }
+func (hooks) TakeRestOfPaste(t *Terminal) []string {
+	lines := t.keys.takeRestOfPaste()
+	lines[len(lines)-1] += t.editor.afterPaste
+	t.editor.afterPaste = ""
+	return lines
+}
+
+// breakLineAtCursor keeps the text after the cursor for the next line. During a search, the cursor only marks the match.
+func (e *editor) breakLineAtCursor() {
+	if e.search != nil || e.buf.cursor == len(e.buf.line) {
+		return
+	}
+	before, after := e.buf.text()
+	e.buf.setText(before, "")
+	e.afterPaste = after
+}
 
 // trackPaste maintains pasteOfLine and latestPaste for the next token of a line. A line belongs to a paste if its newline
 // was pasted. So does the last line of a paste of several, unless the user edits it before pressing Enter.

@@ -49,7 +49,6 @@ func TestLinesOfErrorsInPaste(t *testing.T) {
 		{"GET a", "SET autocommit = 0; / DELETE FROM t; / ROLLBACK; / ", []int{1}},
 		{"GET a", "DELETE t / WHERE id = 1;", []int{2}},
 		{"GET a", "PUT a 1 /  / DELETE FROM t / END;", []int{3}},
-		{"GET a", "PUT a 1 / PTU b 2 => ERROR SYNTAX", []int{2}},
 		{"GET a", "x / x / GET a / x / x / x / x / x", []int{1, 2, 4, 5, 6}},
 		{"GET a", "PUT a 1 / PUT b " + strings.Repeat("x", lang.MaxLine), []int{2}},
 		{"GET a", "PUT a 1 / clear / PUT b 1", nil},
@@ -76,10 +75,35 @@ func TestLinesOfErrorsInPaste(t *testing.T) {
 		{"DELETE FROM t", "GET a / GET b", []int{0}},
 		{"DO", "GET a / GET b", nil},
 
+		// An error that the paste expects.
+		{"GET a", "PUT a 1 / PTU b 2 => ERROR SYNTAX", nil},
+		{"GET a", "PTU b 2 / a: GET b / main: EXPECT ERROR SYNTAX", nil},
+		{"GET a", "SET isolation / EXPECT ERROR SYNTAX", nil},
+		{"GET a", "PUT a 1 / PTU b 2 => ERROR LIMIT", []int{2}},
+		{"GET a", "PTU b 2 / GET b / EXPECT ERROR SYNTAX", []int{1}},
+		{"GET a", "PTU b 2 / USE a / EXPECT ERROR SYNTAX", []int{1}},
+
+		// Unsupported SQL at the end.
+		{"GET a", "DROP TABLE t; / CREATE TABLE t (p POINT)", []int{2}},
+		{"GET a", "DROP TABLE t; / ALTER TABLE u ADD p POINT / ", []int{2}},
+		{"GET a", "DROP TABLE t; / CREATE VIEW v", []int{2}},
+		{"GET a", "DROP TABLE t; / DO $$ $$", []int{2}},
+		{"GET a", "DROP TABLE t; / ALTER SEQUENCE q / ", nil},
+		{"GET a", "DROP TABLE t; / CREATE FUNCTION f() AS ' / ", nil},
+
+		// A fence within a statement, or beside one.
+		{"GET a", "``` / PUT a 1 / DELETE FROM t / ```", []int{4}},
+		{"GET a", "```sql GET a / GET b", []int{1}},
+
+		// A last line that would get its usage.
+		{"GET a", "DELETE FROM t; / SET isolation", []int{2}},
+		{"GET a", "DELETE FROM t; / SET isolation / -- c / ", []int{2}},
+		{"SET dialect postgres", "DELETE FROM t; / SET isolation / ", []int{2}},
+
 		// The dialect is that of the prompt, until the paste changes it.
-		{"GET a", "START / TRANSACTION;", []int{1, 2}},
-		{"SET dialect postgres", "START / TRANSACTION;", nil},
-		{"GET a", "SET dialect postgres / START / TRANSACTION;", nil},
+		{"GET a", "GET a / START", []int{2}},
+		{"SET dialect postgres", "GET a / START", nil},
+		{"GET a", "SET dialect postgres / START", nil},
 	} {
 		p := NewPrompt()
 		p.Add(c.typed)
@@ -92,6 +116,63 @@ func TestLinesOfErrorsInPaste(t *testing.T) {
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s, then %.80s: errors in lines %v, want %v", c.typed, c.paste, got, c.want)
 		}
+	}
+}
+
+// describeEntries returns the statements that lines complete, with ! for a syntax error.
+func describeEntries(p *Prompt, lines []string) string {
+	var texts []string
+	for _, line := range lines {
+		for _, entry := range p.Add(line) {
+			if (Unit{Stmts: entry.Stmts}).FirstError() != nil {
+				texts = append(texts, "!")
+			} else if len(entry.Stmts) > 0 {
+				texts = append(texts, lang.InOneLine(entry.Stmts))
+			}
+		}
+	}
+	return strings.Join(texts, " / ")
+}
+
+func TestStatementsOfPaste(t *testing.T) {
+	for text, want := range map[string]string{
+		"```sql / GET a / ``` /   ~~~ / GET b / ~~~":           "GET a / GET b",
+		"SELECT ' / ``` / ';":                                  "SELECT E'\\n```\\n'",
+		"SET TRANSACTION /  / ISOLATION LEVEL / SERIALIZABLE;": "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE",
+		"SET dialect postgres / ROLLBACK / TO\ts / ROLLBACK":   "SET dialect postgres / ROLLBACK TO s / ROLLBACK",
+	} {
+		p := NewPrompt()
+		if refusal := p.BeginPaste(split(text)); refusal != nil {
+			t.Errorf("%s: %+v", text, refusal)
+		} else if got := describeEntries(p, split(text)); got != want {
+			t.Errorf("%s: got %s", text, got)
+		}
+	}
+}
+
+func TestTypedSettingShowsItsChoicesAtOnce(t *testing.T) {
+	for text, want := range map[string]string{
+		"SET protocol":                      "!",
+		"GET a; SET protocol /  / TO none;": "! / GET a; SET protocol none",
+		"SET protocol / GET a / TO none;":   "! / GET a / !",
+		"SET lock_timeout / = '5s';":        "SET lock-timeout 5s",
+	} {
+		p := NewPrompt()
+		p.Add("SET dialect postgres")
+		if got := describeEntries(p, split(text)); got != want {
+			t.Errorf("%s: got %s", text, got)
+		}
+	}
+}
+
+func TestRefusalQuotesAndCorrects(t *testing.T) {
+	errs := NewPrompt().BeginPaste(split("a: GET x;\tPUT city “New York” / SCHEDULE r1(A) / w2(A) w1(A)")).Errors
+	want := PasteError{
+		Line: 1, Column: 20, Message: errs[0].Message,
+		Source: "a: GET x; PUT city “New York”", Fix: `a: GET x; PUT city "New York"`,
+	}
+	if errs[0] != want || strings.Contains(errs[1].Message, "result") {
+		t.Errorf("got %+v", errs)
 	}
 }
 

@@ -1,122 +1,141 @@
 package input
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
-	"conclave/internal/text/phrase"
+	"conclave/internal/text/lazy"
 	"conclave/repl/lang"
 )
 
 // A paste of several lines is checked before it runs, like a file. After a syntax error nobody can tell what the
 // other lines were meant to be: they may be the body of a procedure, or the WHERE of a DELETE.
 
-// maxListedErrors is the number of errors that a Refusal lists.
-const maxListedErrors = 5
-
-// Refusal says why none of a paste runs.
-type Refusal struct {
-	Errors    []PasteError // the first ones
-	NumErrors int
-
-	// Held has the lines of a statement that was unfinished before the paste, and still is. Otherwise it is "".
-	Held string
+// pastedLines has what a Prompt knows of the paste that it is reading.
+type pastedLines struct {
+	// ahead has the lines that are still to come, without their surrounding white space, and without blank lines. A
+	// lesson's pause takes those for keys.
+	ahead        []string
+	isTranscript bool
 }
 
-// PasteError is an error in a paste.
-type PasteError struct {
-	// Line counts the lines of the paste from 1. It is less for a line of the statement that was unfinished
-	// before the paste.
-	Line    int
-	Message string // escaped
-}
-
-// Place returns where e is, such as "line 2".
-func (e PasteError) Place() string {
-	if e.Line < 1 {
-		return "earlier line"
+// advance reports whether line is the next of the paste. Any other text, such as an edited last line, ends the paste.
+func (p *pastedLines) advance(line string) bool {
+	line = strings.TrimSpace(line)
+	switch {
+	case len(p.ahead) == 0:
+		return false
+	case line == p.ahead[0]:
+		p.ahead = p.ahead[1:]
+	case line != "":
+		p.ahead = nil
+		return false
 	}
-	return fmt.Sprint("line ", e.Line)
+	return true
 }
 
-// Summary returns the sentence that precedes the errors.
-func (r *Refusal) Summary() string {
-	text := "none of the paste was run, because it has " + phrase.Count(r.NumErrors, "error")
-	if r.NumErrors > len(r.Errors) {
-		text += fmt.Sprintf("; the first %d follow", len(r.Errors))
+// next returns the next line that is not blank, or "".
+func (p *pastedLines) next() string {
+	if len(p.ahead) == 0 {
+		return ""
 	}
-	return text
+	return p.ahead[0]
 }
 
-// Advice returns the sentence that follows the errors.
-func (r *Refusal) Advice() string {
-	const advice = "correct the text, and paste it again"
-	if r.Held == "" {
-		return advice
-	}
-	// The terminal has shown the first pasted line as if it continued that statement.
-	open := phrase.Clip(lang.Escape(strings.TrimSpace(lang.OneLine(r.Held))))
-	return advice + ". The statement before it is still open, and so far is only " + open + ". Ctrl-C discards it"
-}
+// fence matches a line that opens or closes a block of code in Markdown.
+var fence = lazy.Regexp("^\\s*(?:`{3,}|~{3,})\\s*[\\w+#./-]*\\s*$")
 
-func (r *Refusal) add(line int, message string) {
-	r.NumErrors++
-	if len(r.Errors) < maxListedErrors {
-		r.Errors = append(r.Errors, PasteError{line, message})
-	}
-}
-
-// addSyntaxErrors adds the errors among stmts. offset is the number of the lines before the paste.
-func (r *Refusal) addSyntaxErrors(stmts []lang.Statement, offset int) {
-	for _, st := range stmts {
-		if bad, isInvalid := st.Node.(lang.Invalid); isInvalid {
-			r.add(st.Pos.Line-offset, bad.Err.Message)
-		}
-	}
-}
-
-// unlessEmpty returns r, or nil if it has no errors.
-func (r *Refusal) unlessEmpty() *Refusal {
-	if r.NumErrors == 0 {
-		return nil
-	}
-	return r
-}
+func isFence(line string) bool { return fence().MatchString(line) }
 
 // BeginPaste prepares p for the lines of a paste, and returns why none of them may run, or nil. The first line
-// includes what was typed before the paste. The last line has no line break, and is usually empty. A paste of
-// one line is not checked, and neither is a transcript, whose output does not parse.
+// includes the text before the cursor. The last line has no line break, and includes the text after the cursor. A
+// paste of one line is not checked, and neither is a transcript, whose output does not parse.
 func (p *Prompt) BeginPaste(lines []string) *Refusal {
 	if !p.IsOpen() {
 		p.EndTranscript()
 	}
-	if !hasSeveralLines(lines) {
+	p.paste = pastedLines{}
+	if !HasSeveralLines(lines) {
 		return nil
 	}
-	trial, offset := p.clone(), p.reader.lineNo
-	refusal := &Refusal{Held: p.Held()}
-	if held := langHooks.EndBefore(&trial.reader.parser, lines[0]); held != nil {
-		// The open entry ends before the paste, so its errors are not those of the paste.
-		trial.takeEntry()
+	paste := pastedLines{ahead: withoutBlanks(lines)}
+	trial := p.clone()
+	trial.paste = paste
+	entries := trial.tryPaste(lines)
+	paste.isTranscript = langHooks.StatusOf(&trial.reader.parser).InTranscript
+	if refusal := p.refusalOf(entries, lines); refusal != nil && !paste.isTranscript {
+		return refusal
 	}
+	p.paste = paste
+	return nil
+}
+
+// tryPaste returns the entries of a paste. They include an unfinished last statement only if it is beyond repair.
+func (p *Prompt) tryPaste(lines []string) (entries []Entry) {
+	// If the open entry ends before the paste, its errors are not those of the paste.
+	p.endWith(langHooks.EndBefore(&p.reader.parser, lines[0]))
 	for _, line := range lines {
-		for _, entry := range trial.Add(line) {
-			refusal.addSyntaxErrors(entry.Stmts, offset)
+		isInText := langHooks.StatusOf(&p.reader.parser).InText
+		entries = append(entries, p.Add(line)...)
+		if p.IsOpen() && !isInText && isFence(line) {
+			entries = append(entries, p.rejectFence())
 		}
 	}
-	if trial.IsOpen() {
-		// The statements before the unfinished one on its lines are complete.
-		unfinished := lang.OpenSQL(strings.TrimSuffix(trial.Held(), "\n"))
-		held := trial.reader.End().Stmts
-		if !isBeyondRepair(held[len(held)-1], unfinished) {
-			held = held[:len(held)-1]
-		}
-		refusal.addSyntaxErrors(append(trial.entry.Stmts, held...), offset)
+	if !p.IsOpen() {
+		return entries
 	}
-	if langHooks.StatusOf(&trial.reader.parser).InTranscript {
-		return nil
+	unfinished := lang.OpenSQL(strings.TrimSuffix(p.Held(), "\n"))
+	held := p.reader.End().Stmts
+	// The statements before the unfinished one on its lines are complete.
+	if !isBeyondRepair(held[len(held)-1], unfinished) {
+		held = held[:len(held)-1]
+	}
+	return append(entries, Entry{Stmts: append(p.entry.Stmts, held...)})
+}
+
+// rejectFence ends the open entry with an error, because its latest line is a fence.
+func (p *Prompt) rejectFence() Entry {
+	p.reader.parser.Abandon()
+	at := lang.Pos{Line: p.reader.lineNo, Col: 1}
+	err := &lang.Error{Pos: at, Message: "the statement before this fence has no `;`"}
+	p.entry.Stmts = append(p.entry.Stmts, lang.Statement{Pos: at, Node: lang.Invalid{Err: err}})
+	return p.takeEntry()
+}
+
+// refusalOf lists the syntax errors that no EXPECT names, among the entries that the lines of a paste would give.
+func (p *Prompt) refusalOf(entries []Entry, lines []string) *Refusal {
+	var rest []lang.Statement
+	for _, entry := range entries {
+		rest = append(rest, entry.Stmts...)
+	}
+	refusal := &Refusal{Held: p.Held()}
+	current := p.Session
+	for _, entry := range entries {
+		numListed := len(refusal.Errors)
+		for _, st := range entry.Stmts {
+			rest = rest[1:]
+			switch node := st.Node.(type) {
+			case lang.Use:
+				current = node.Session
+			case lang.Invalid:
+				expect := langHooks.NextExpect(cmp.Or(st.Session, current), current, rest)
+				if expect == nil || !expect.Names(node.Err.Code) {
+					refusal.add(PasteError{Line: st.Pos.Line - p.reader.lineNo, Column: st.Pos.Col, Message: node.Err.Message})
+				}
+			}
+		}
+		if len(refusal.Errors) > numListed {
+			refusal.Errors[len(refusal.Errors)-1].Fix = correction(entry.Stmts)
+		}
+	}
+	for i, e := range refusal.Errors {
+		if e.Line >= 1 && e.Line <= len(lines) {
+			refusal.Errors[i].Source = excerpt(lines[e.Line-1], e.Column)
+		}
 	}
 	return refusal.unlessEmpty()
 }
@@ -127,27 +146,49 @@ func (p *Prompt) BeginPaste(lines []string) *Refusal {
 //
 //	INSERT INTO t VALUES ('O'Brien');
 //
-// Unsupported SQL does not count. It stays open, so that the rest of its body is refused with it.
+// Unsupported SQL stays open within a body, so that the rest of that body is refused with it.
 func isBeyondRepair(st lang.Statement, text string) bool {
 	bad, isInvalid := st.Node.(lang.Invalid)
 	switch {
-	case !isInvalid, bad.Err.State == sqlerr.FeatureNotSupported:
+	case !isInvalid:
 		return false
+	case bad.Err.State == sqlerr.FeatureNotSupported:
+		return !parse.EndsInBody(text) && parse.StaysUnsupported(text)
 	case bad.Err.Code == lang.CodeLimit:
 		return true
 	}
 	return bad.Err.InSQL && parse.CannotBeCompleted(text)
 }
 
-// hasSeveralLines reports whether more than one of lines is not blank.
-func hasSeveralLines(lines []string) bool {
-	n := 0
+// HasSeveralLines reports whether more than one of lines is not blank.
+func HasSeveralLines(lines []string) bool { return len(withoutBlanks(lines)) > 1 }
+
+// withoutBlanks trims lines, and leaves out those that are then empty.
+func withoutBlanks(lines []string) (trimmed []string) {
 	for _, line := range lines {
-		if strings.TrimSpace(line) != "" {
-			n++
+		if text := strings.TrimSpace(line); text != "" {
+			trimmed = append(trimmed, text)
 		}
 	}
-	return n > 1
+	return trimmed
+}
+
+// Join returns a paste as one line, for a field that cannot show several. session is the current session.
+func Join(lines []string, session string) string {
+	if len(lines) == 1 {
+		return lines[0]
+	}
+	lines = slices.DeleteFunc(slices.Clone(lines), isFence)
+	text := strings.TrimRight(strings.Join(lines, "\n"), "\n")
+	joined := cmp.Or(lang.Pasted(text, session), lang.OneLine(text))
+	var reader Reader
+	for _, line := range lines {
+		reader.Add(line)
+	}
+	if reader.parser.Open() || joined == text {
+		return joined
+	}
+	return lang.Ended(joined)
 }
 
 // CheckLengths refuses a paste that has a line of more than maxLen bytes, and otherwise returns nil.
@@ -155,8 +196,8 @@ func (p *Prompt) CheckLengths(lines []string, maxLen int) *Refusal {
 	refusal := &Refusal{Held: p.Held()}
 	for i, line := range lines {
 		if len(line) > maxLen {
-			refusal.add(i+1, fmt.Sprintf("the line is too long, over %d KiB: put the text in a file, and SOURCE it",
-				maxLen>>10))
+			message := fmt.Sprintf("the line is too long, over %d KiB: put the text in a file, and SOURCE it", maxLen>>10)
+			refusal.add(PasteError{Line: i + 1, Message: message})
 		}
 	}
 	return refusal.unlessEmpty()

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/internal/sql/parse"
+	"conclave/internal/text/kvtext"
 	"conclave/repl/lang"
 )
 
@@ -24,19 +25,83 @@ type Entry struct {
 
 // Prompt reads the lines that a user types or pastes, at the plain prompt or on the dashboard.
 type Prompt struct {
+	// Session is the current session. The check of a paste needs it to find the EXPECT of an error.
+	Session string
+
 	reader Reader
 	// entry is the entry that is open, without its Text, and lines has its lines so far.
 	entry Entry
 	lines []string
+
+	paste pastedLines
+	// beforeUsage is the state before the latest entry ended, if that was a typed SET that lacks only its value.
+	// The user has been shown the choices, but the next line may still complete the statement. Otherwise it is nil.
+	beforeUsage *Prompt
 }
 
 // NewPrompt returns a Prompt before its first line.
 func NewPrompt() *Prompt {
-	return &Prompt{reader: Reader{parser: lang.Parser{Typed: true}, countsWithinUnit: true}}
+	return &Prompt{Session: "main", reader: Reader{parser: lang.Parser{Typed: true}, countsWithinUnit: true}}
 }
 
 // Add takes the next line, and returns the entries that it completes.
 func (p *Prompt) Add(line string) (entries []Entry) {
+	isPasted := p.paste.advance(line)
+	langHooks.SetInPaste(&p.reader.parser, isPasted && !p.paste.isTranscript)
+	if isPasted && isFence(line) {
+		entries = p.endWith(langHooks.EndBefore(&p.reader.parser, line))
+		if !p.IsOpen() {
+			line = ""
+		}
+	}
+	isResumed := p.maybeResume(line)
+	entries = append(entries, p.read(line)...)
+	if isResumed {
+		return entries
+	}
+	if !isPasted && langHooks.StatusOf(&p.reader.parser).HasUsage {
+		p.beforeUsage = p.clone()
+	}
+	return append(entries, p.endWith(langHooks.EndUnlessContinued(&p.reader.parser, p.paste.next()))...)
+}
+
+// maybeResume returns to the state beforeUsage if line continues that statement, and reports whether so.
+func (p *Prompt) maybeResume(line string) bool {
+	if rest, _ := parse.SkipBlank(line, 0); p.beforeUsage == nil || rest == "" {
+		return false
+	}
+	before := p.beforeUsage.clone()
+	p.beforeUsage = nil
+	if p.IsOpen() || langHooks.EndBefore(&before.reader.parser, line) != nil {
+		return false
+	}
+	before.reader.lineNo = p.reader.lineNo
+	p.reader = before.reader
+	p.entry = before.entry
+	p.lines = before.lines
+	return true
+}
+
+// ForgetUsage keeps the next line from completing the latest entry, which would then run again.
+func (p *Prompt) ForgetUsage() { p.beforeUsage = nil }
+
+// endWith completes the open entry with statements that the parser has held. Without any, it returns nil.
+func (p *Prompt) endWith(held []lang.Statement) []Entry {
+	if held == nil {
+		return nil
+	}
+	p.entry.Stmts = append(p.entry.Stmts, p.reader.unitOf(held).Stmts...)
+	return []Entry{p.takeEntry()}
+}
+
+// end completes the entry that is open, if any, as the end of a file does.
+func (p *Prompt) end() []Entry {
+	held, _ := p.reader.parser.End(nil)
+	return p.endWith(held)
+}
+
+// read passes a line to the reader, and returns the entries that it completes.
+func (p *Prompt) read(line string) (entries []Entry) {
 	units := p.reader.Add(line)
 	if len(units) > 0 && units[0].Last < p.reader.lineNo {
 		// The line is no part of the entry that was open.
@@ -63,7 +128,7 @@ func (p *Prompt) Add(line string) (entries []Entry) {
 // takeEntry returns the entry that is complete, and starts the next.
 func (p *Prompt) takeEntry() Entry {
 	entry := p.entry
-	entry.Text = lang.OneLine(strings.Join(p.lines, "\n"))
+	entry.Text = kvtext.UnquotedTabsAsSpaces(lang.OneLine(strings.Join(p.lines, "\n")))
 	entry.IsClear = strings.EqualFold(strings.TrimRight(strings.TrimSpace(entry.Text), "; "), "clear")
 	if entry.IsClear {
 		entry.Stmts = nil
@@ -99,6 +164,8 @@ func (p *Prompt) Held() string { return p.reader.Held() }
 // Discard drops the entry that is open.
 func (p *Prompt) Discard() {
 	p.reader.parser.Abandon()
+	p.paste = pastedLines{}
+	p.beforeUsage = nil
 	p.entry = Entry{}
 	p.lines = nil
 }
@@ -113,22 +180,28 @@ func (p *Prompt) CountLine() { p.reader.lineNo++ }
 // parse, it is therefore an error, and not output.
 func (p *Prompt) EndTranscript() { p.reader.parser.Typing() }
 
-// Preview returns the statements that lines have, without taking them.
-func (p *Prompt) Preview(lines []string) (stmts []lang.Statement) {
-	reader := &p.clone().reader
-	for unit := range reader.Read(lines) {
-		stmts = append(stmts, unit.Stmts...)
+// SkipRestOfPaste returns the statements of the lines that are left of a paste, which p then does not expect.
+func (p *Prompt) SkipRestOfPaste(lines []string) (stmts []lang.Statement) {
+	for _, entry := range p.clone().ReadAll(lines) {
+		stmts = append(stmts, entry.Stmts...)
 	}
-	return append(stmts, reader.End().Stmts...)
+	p.paste = pastedLines{}
+	return stmts
+}
+
+// ReadAll returns the entries of lines after which no other can follow.
+func (p *Prompt) ReadAll(lines []string) (entries []Entry) {
+	for _, line := range lines {
+		entries = append(entries, p.Add(line)...)
+	}
+	return append(entries, p.end()...)
 }
 
 // clone returns a Prompt that reads the next lines as p would, without any effect on p.
 func (p *Prompt) clone() *Prompt {
-	c := &Prompt{
-		reader: p.reader.clone(),
-		entry:  p.entry,
-		lines:  slices.Clip(p.lines),
-	}
+	c := *p
+	c.reader = p.reader.clone()
 	c.entry.Stmts = slices.Clone(p.entry.Stmts)
-	return c
+	c.lines = slices.Clip(p.lines)
+	return &c
 }

@@ -114,7 +114,8 @@ func (l Line) transpose() Line {
 }
 
 func (l Line) moveOrDelete(msg tea.KeyMsg) Line {
-	in := l.model()
+	// A tab separates words, which its alias would not.
+	in := Line{Text: kvtext.TabsAsSpaces(l.Text), Cursor: l.Cursor}.model()
 	keys := &in.KeyMap
 	before, after := l.split()
 	// textinput moves and deletes by rune, so repeat the key to cover a whole grapheme cluster.
@@ -143,7 +144,11 @@ func (l Line) moveOrDelete(msg tea.KeyMsg) Line {
 	for range repeat {
 		in, _ = in.Update(msg)
 	}
-	return lineOf(in)
+	// The cursor is now where the removed text began. Remove the same bytes from the text that has the tabs.
+	edited := lineOf(in)
+	numRemoved := len(l.Text) - len(edited.Text)
+	edited.Text = l.Text[:edited.Cursor] + l.Text[edited.Cursor+numRemoved:]
+	return edited
 }
 
 // View renders the part of the line around the cursor in at most width cells. An ellipsis at
