@@ -14,7 +14,7 @@ import (
 // hooks has the operations that only conclave's own packages use.
 type hooks struct{}
 
-// Internal returns those operations. No other module can call it.
+// Internal returns those operations. They may change in any release.
 func Internal(hooktype.Key) hooks { return hooks{} }
 
 // EndBefore returns the statements that p holds if they end in a tentative statement that line does not continue, and
