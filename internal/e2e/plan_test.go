@@ -63,6 +63,53 @@ func TestPagePlans(t *testing.T) {
 	}
 }
 
+var (
+	// planWeek matches a week of a plan: its number, its lessons and its exercises.
+	planWeek = regexp.MustCompile(`(?m)^\| (\d): [^|]*\|([^|]*)\|([^|]*)\|$`)
+	// neededLessons matches the lessons that an exercise needs.
+	neededLessons = regexp.MustCompile(`Lessons?: ([a-z0-9, -]+)\.`)
+)
+
+// TestPlansTeachWhatExercisesNeed checks that a plan sets an exercise no earlier than the week of
+// the last lesson that the exercise needs.
+func TestPlansTeachWhatExercisesNeed(t *testing.T) {
+	weeks := planWeek.FindAllStringSubmatch(pages(t)[coursePage], -1)
+	if len(weeks) != 14 {
+		t.Fatalf("the plans have %d weeks", len(weeks))
+	}
+	isTaught := map[string]bool{}
+	for _, week := range weeks {
+		if week[1] == "1" {
+			clear(isTaught)
+		}
+		for _, entry := range planEntry.FindAllStringSubmatch(week[2], -1) {
+			isTaught[entry[1]] = true
+		}
+		for _, entry := range planEntry.FindAllStringSubmatch(week[3], -1) {
+			exercise := entry[1]
+			needed := neededLessons.FindSubmatch(exerciseOutput(t, exercise))
+			if needed == nil {
+				t.Fatalf("the exercise %s names no lesson", exercise)
+			}
+			for name := range strings.SplitSeq(string(needed[1]), ", ") {
+				if !isTaught[name] {
+					t.Errorf("the exercise %s comes before the lesson %s:\n%s", exercise, name, week[0])
+				}
+			}
+		}
+	}
+}
+
+// exerciseOutput returns what `conclave exercise` prints with the given arguments.
+func exerciseOutput(t *testing.T, args ...string) []byte {
+	t.Helper()
+	out, err := exec.Command("conclave", append([]string{"exercise"}, args...)...).Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
 // lessonMinutes estimates each lesson: its running time, and a minute for each question.
 func lessonMinutes(t *testing.T) map[string]int {
 	minutes := map[string]int{}
@@ -81,17 +128,10 @@ func lessonMinutes(t *testing.T) map[string]int {
 // exerciseMinutes estimates each exercise: ten minutes, and two for each statement of its solution,
 // rounded up to a multiple of five.
 func exerciseMinutes(t *testing.T) map[string]int {
-	exercise := func(args ...string) []byte {
-		out, err := exec.Command("conclave", append([]string{"exercise"}, args...)...).Output()
-		if err != nil {
-			t.Fatal(err)
-		}
-		return out
-	}
 	minutes := map[string]int{}
-	for _, m := range regexp.MustCompile(`(?m)^ *\d* *([a-z-]+)  `).FindAllSubmatch(exercise(), -1) {
+	for _, m := range regexp.MustCompile(`(?m)^ *\d* *([a-z-]+)  `).FindAllSubmatch(exerciseOutput(t), -1) {
 		name := string(m[1])
-		stmts, _ := lang.ParseFile(name, exercise(name, "--solution"))
+		stmts, _ := lang.ParseFile(name, exerciseOutput(t, name, "--solution"))
 		n := 10
 		for _, st := range stmts {
 			if !st.Arrow {

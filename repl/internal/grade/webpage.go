@@ -10,7 +10,7 @@ import (
 
 var (
 	titleLine   = lazy.Regexp(`^Exercise \d+: `)
-	lessonsLine = lazy.Regexp(`^Lessons?: ([\w-]+(?:, [\w-]+)*)\.?$`)
+	lessonsLine = lazy.Regexp(`^(Lessons?|Further reading): ([\w-]+(?:, [\w-]+)*)\.?$`)
 )
 
 // showOnPage sends the exercise to the web page, if there is one. res is nil until the run is graded.
@@ -25,7 +25,11 @@ func (r *Rubric) showOnPage(res *Result) {
 		isHeading := len(comments) > 1 && comments[1] == "" || titleLine().MatchString(line)
 		switch lessons := lessonsLine().FindStringSubmatch(line); {
 		case lessons != nil:
-			e.Lessons = append(e.Lessons, strings.Split(lessons[1], ", ")...)
+			e.Lessons = append(e.Lessons, strings.Split(lessons[2], ", ")...)
+			// The page has one list of links, so the text must say which of them are optional.
+			if lessons[1] == "Further reading" {
+				e.Text = append(e.Text, line)
+			}
 		case i == 0 && isHeading && line != "":
 			e.Title = line
 		default:
