@@ -41,13 +41,20 @@ func TestScripts(t *testing.T) {
 	}
 }
 
-// TestLessons runs the lesson scripts, whose output must also fit in 80 columns.
+// TestLessons runs the lesson scripts, whose output must also fit in 80 columns. Each transcript is a
+// golden file, so that a change in the product shows beside the caption that it may make false.
 func TestLessons(t *testing.T) {
+	transcripts, err := filepath.Abs("internal/e2e/testdata/lessons")
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, path := range scriptPaths(t, "scripts") {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			t.Chdir(filepath.Dir(path))
 			got := run(t, repl.Options{Names: []string{filepath.Base(path)}}, "")
 			got.checkFailures(t, nil)
+			name := strings.TrimSuffix(filepath.Base(path), ".kv")
+			golden.Hold(t, filepath.Join(transcripts, name+".text"), got.stdout)
 			checkEnd(t, filepath.Base(path))
 			for line := range strings.Lines(got.stdout) {
 				if n := len([]rune(strings.TrimSuffix(line, "\n"))); n > 80 {

@@ -1,6 +1,7 @@
 package grade
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -102,5 +103,21 @@ func TestStoredWorkIsRestored(t *testing.T) {
 		if err := typeAtPrompt(t, sess, "SCORE => score=10 task=total").Error; err != nil {
 			t.Errorf("%s: %v\n%s", e.Name, err, stored)
 		}
+	}
+}
+
+// The web page links to every lesson that an exercise names, and says which are further reading.
+func TestPageLinksFurtherReading(t *testing.T) {
+	var shown webpage.Exercise
+	webpage.Current = &webpage.Page{ShowExercise: func(e webpage.Exercise) { shown = e }}
+	t.Cleanup(func() { webpage.Current = nil })
+
+	e, _ := FindExercise("saga")
+	e.Rubric.showOnPage(nil)
+	if !slices.Equal(shown.Lessons, []string{"saga", "dinners"}) {
+		t.Errorf("the links are %q", shown.Lessons)
+	}
+	if !slices.Contains(shown.Text, "Further reading: dinners.") {
+		t.Errorf("the text is %q", shown.Text)
 	}
 }
