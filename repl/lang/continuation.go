@@ -96,10 +96,7 @@ func beginsStatement(word string) bool {
 // rejects later on, or accepts only because its first word can be a name.
 func (p *Parser) startsOwnStatement(line string, first token) bool {
 	h := p.pending
-	own, end := line, h.end
-	if n := end.In(line); n >= 0 {
-		own = line[:n]
-	}
+	own := h.partIn(line)
 	// Number the lines such that line is the second, as it is for firstToken.
 	text := h.statement() + "\n"
 	at := parse.Pos{Line: 2 - strings.Count(text, "\n")}
@@ -123,6 +120,15 @@ func (p *Parser) startsOwnStatement(line string, first token) bool {
 	return p.couldBeStatement(line, first)
 }
 
+// partIn returns the part of the next line that would belong to the buffered statement.
+func (h *pendingLines) partIn(line string) string {
+	end := h.end
+	if n := end.In(line); n >= 0 {
+		return line[:n]
+	}
+	return line
+}
+
 func isBefore(a, b parse.Pos) bool { return a.Line < b.Line || (a.Line == b.Line && a.Col < b.Col) }
 
 // continuesPrefix reports whether line can belong to the buffered openPrefix.
@@ -140,8 +146,7 @@ func (p *Parser) continuesPrefix(line string) bool {
 	first, isForeign := firstToken(line)
 	if !p.postgres && fold(words, "DELETE FROM") {
 		// The key FROM is meant only before a statement that cannot be a table with its clauses.
-		own, _, _ := strings.Cut(line, ";")
-		isTable := !parse.Try(words+" "+own, parse.Pos{}).IsRejected
+		isTable := !parse.Try(words+" "+h.partIn(line), parse.Pos{}).IsRejected
 		return isTable || (!isForeign && !p.couldBeStatement(line, first))
 	}
 	// A name may look like a statement. After TABLE, only the postgres dialect takes it for a name even so.

@@ -138,6 +138,7 @@ func TestLineAfterStatement(t *testing.T) {
 		"DELETE\nFROM\nmessages;":             "DELETE FROM messages",
 		"DELETE\nFROM\n\nhistory h\nWHERE a;": "DELETE FROM history AS h WHERE a",
 		"DELETE\nFROM\nt WHER a = 1;":         "did you mean WHERE",
+		"DELETE\nFROM\nmessages => 2":         "DELETE FROM messages|EXPECT 2",
 		"DELETE\nFROM\nPUT a 1":               "DELETE FROM|PUT a 1",
 		"DELETE FROM\nmessages;":              "DELETE FROM|MESSAGES",
 
