@@ -108,6 +108,9 @@ func valueLabel(v result.Optional) label {
 
 // describeEmpty says why a SCAN or an MGET has returned no pairs.
 func describeEmpty(st lang.Stmt) string {
+	if scan, isScan := st.(lang.Scan); isScan && scan.Skip {
+		return "no unlocked keys in that range"
+	}
 	mget, isMGet := st.(lang.MGet)
 	if !isMGet {
 		return "no keys in that range"

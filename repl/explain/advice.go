@@ -142,6 +142,7 @@ func letsLearn(learners []string, outcome string) string {
 func outcomeOf(t *txntrace.Txn) string {
 	end := t.Ending
 	switch {
+	case end.Commit != nil && t.MayStillAbort():
 	case t.CommitPoint() != nil && end.Abort == nil && t.CommitPoint().Corruption == nil:
 		return "commit"
 	case end.Commit == nil && end.Abort != nil && end.State != txntrace.Split:

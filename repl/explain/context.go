@@ -14,7 +14,7 @@ import (
 // explainFormerHolder says how the holder of an awaited lock has ended, if it has aborted or met a fault.
 func (e *explanation) explainFormerHolder(t *txntrace.Txn) {
 	wait := t.Coordinator.Wait
-	if wait == nil || t.Ending.State == txntrace.Aborted {
+	if wait == nil || t.Ending.State == txntrace.Aborted || t.EndOfWait(wait) == txntrace.WaitSkipped {
 		return
 	}
 	holders := view.Items(wait.Payload.Holders)

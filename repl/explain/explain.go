@@ -52,6 +52,16 @@ type World struct {
 	Inquiry, LockLease, VoteTimeout time.Duration // the timeouts that can end a wait
 
 	isPlaybackPaused bool // the dashboard has switched AUTO off
+
+	policy engine.DeadlockPolicy
+	// isPostgres has the names of the clients in the postgres dialect, in which ROLLBACK TO releases locks.
+	isPostgres map[string]bool
+}
+
+// SetLockRules notes in w the settings on which the rules of a wait depend.
+func (hooks) SetLockRules(w *World, policy engine.DeadlockPolicy, isPostgres map[string]bool) {
+	w.policy = policy
+	w.isPostgres = isPostgres
 }
 
 // MarkPlaybackPaused notes in w that the dashboard, and not the user, has switched AUTO off.

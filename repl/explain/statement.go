@@ -1,14 +1,13 @@
 package explain
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
+	"conclave/internal/explain/why"
 	"conclave/internal/protocol"
 	"conclave/internal/protocol/timestamp"
 	"conclave/internal/sql/advisory"
@@ -59,88 +58,10 @@ func (w *World) ExplainStatement(c Client) Explanation {
 		}
 	}
 	e.addTimeAxes(c.On.Txn)
+	if wait != nil && c.On.For.Reason == view.WaitLock {
+		e.addRuleOfWait(wait)
+	}
 	return e.result()
-}
-
-// explainPriorities says how priorities affect a wait: which waiters are ahead because theirs is
-// higher, and that a holder of a lower priority keeps its lock.
-func (e *explanation) explainPriorities(wait *engine.WaitView) {
-	priorities := e.priorities()
-	rank := priorities.rank
-	var ahead []uint64
-	for _, other := range e.Cluster.Waits() {
-		if other.Node == wait.Node && other.Key == wait.Key && rank(other.Txn) > rank(wait.Txn) {
-			ahead = append(ahead, other.Txn)
-		}
-	}
-	name, priority := e.name(wait.Txn), cmp.Or(priorities[wait.Txn], "normal")
-	if n := len(ahead); n > 0 {
-		e.addf("%s has %s priority, so %s %s ahead of it in the queue.", name, priority,
-			e.listTxns(ahead), phrase.Form(n, "is", "are"))
-	}
-	// The priority of a prepared holder is unknown once its coordinator has crashed.
-	if holder := wait.Holders[0]; !holder.Prepared && rank(holder.Txn) < rank(wait.Txn) {
-		e.addf("%s has a higher priority than %s, but a priority takes no lock away from its holder.",
-			name, e.name(holder.Txn))
-	}
-}
-
-// priorities has the priority of each transaction, which is "" if it is normal.
-type priorities map[uint64]string
-
-func (p priorities) rank(txn uint64) int { return slices.Index([]string{"low", "", "high"}, p[txn]) }
-
-func (e *explanation) priorities() priorities {
-	all := priorities{}
-	for _, v := range e.Cluster.TxnViews() {
-		all[v.Txn] = v.Priority
-	}
-	return all
-}
-
-// explainOtherBlockers names the transactions that must end before a wait does, apart from the first holder.
-func (e *explanation) explainOtherBlockers(wait *engine.WaitView) {
-	var holders []uint64
-	for _, h := range wait.Holders {
-		if !slices.Contains(holders, h.Txn) {
-			holders = append(holders, h.Txn)
-		}
-	}
-	if others := holders[1:]; len(others) > 0 {
-		e.addf("%s must end too, because %s %s as well.", e.listTxns(others),
-			phrase.Form(len(others), "it holds", "they hold"), quoteKey(wait.Key))
-	}
-	ahead := slices.DeleteFunc(e.queuedAhead(wait), func(txn uint64) bool { return slices.Contains(holders, txn) })
-	if len(ahead) > 0 {
-		e.addf("Then %s the lock first, and must end too.", e.listTxns(ahead)+phrase.Form(len(ahead), " gets", " get"))
-	}
-}
-
-// queuedAhead returns the transactions that get a conflicting lock before a waiting request does: those of a higher
-// priority, and those of the same that have asked earlier. An upgrade of a shared lock goes first.
-func (e *explanation) queuedAhead(wait *engine.WaitView) (ahead []uint64) {
-	locks, _ := e.Cluster.LockViews(wait.Node)
-	isUpgrade := slices.ContainsFunc(locks, func(l engine.LockView) bool { return l.Txn == wait.Txn && l.Key == wait.Key })
-	if isUpgrade || wait.Request != view.MsgLock {
-		return nil
-	}
-	askedAt := map[uint64]uint64{}
-	for _, v := range e.Cluster.Trace(0) {
-		if v.EventKind() == engine.TraceWait {
-			askedAt[v.Txn] = v.Seq
-		}
-	}
-	rank := e.priorities().rank
-	compare := func(a, b uint64) int { return cmp.Or(rank(b)-rank(a), cmp.Compare(askedAt[a], askedAt[b])) }
-	for _, other := range e.Cluster.Waits() {
-		isInQueue := other.Node == wait.Node && other.Key == wait.Key && other.Request == view.MsgLock
-		conflicts := !other.Shared || !wait.Shared
-		if isInQueue && conflicts && compare(other.Txn, wait.Txn) < 0 {
-			ahead = append(ahead, other.Txn)
-		}
-	}
-	slices.SortStableFunc(ahead, compare)
-	return ahead
 }
 
 // listTxns names transactions, as in "T2 and T3 of alice". A long list ends in their number.
@@ -190,8 +111,10 @@ func (e *explanation) describeHolder(wait *engine.WaitView) string {
 		what = "on which " + e.txnWithOwner(h.Txn) + " has a write intent"
 	case mode == view.LockShared:
 		what = "on which " + e.txnWithOwner(h.Txn) + " has a shared lock"
-	case h.Prepared:
+	case h.Prepared && e.modelOf(h.Txn).HasRead(wait.Key):
 		what = "which " + e.txnWithOwner(h.Txn) + " has read and holds until it is decided"
+	case h.Prepared:
+		what = "which " + e.txnWithOwner(h.Txn) + " holds until it is decided"
 	}
 	return what
 }
@@ -233,9 +156,10 @@ func (e *explanation) explainHolder(wait *engine.WaitView) {
 func (e *explanation) warnOfConflict(wait *engine.WaitView) {
 	t, holder := e.modelOf(wait.Txn), wait.Holders[0].Txn
 	isExplicit := e.ownerState(t.ID).Txn == t.ID // an autocommit statement is retried
-	keepsSnapshot := t.Mode != view.ModeLocking && t.Isolation != engine.ReadCommitted.String()
+	// A commit from a slow local clock can fall below the snapshot.
+	isSnapshotOlder := t.KeepsSnapshot() && t.TimestampSource() != engine.LocalClocks
 	hasTwoWriters := t.HasWritten(wait.Key) && e.modelOf(holder).HasWritten(wait.Key)
-	if isExplicit && keepsSnapshot && hasTwoWriters {
+	if isExplicit && isSnapshotOlder && hasTwoWriters {
 		e.addf("If %s commits a write of that key, %s aborts, because its snapshot is older.", e.name(holder), e.name(t.ID))
 	}
 }
@@ -253,7 +177,7 @@ func (e *explanation) explainHolderOpen(wait *engine.WaitView) {
 		grant := t.Last(txntrace.Now, func(v *txntrace.Event) bool { return v.EventKind() == engine.TraceGrant && v.Key() == wait.Key })
 		rollback := t.Last(txntrace.Now, func(v *txntrace.Event) bool { return v.Statement() == "ROLLBACK TO" })
 		if grant != nil && rollback != nil && grant.Seq < rollback.Seq {
-			e.addf("A rollback to a savepoint undoes writes, but releases no locks.")
+			e.addf("%s", why.RuleOfKeptLock(e.isPostgres[c.Name] || t.HasUnlockedEarly()))
 		}
 		e.addf("%s is open and idle: COMMIT or ROLLBACK in session %s ends it.", name, c.Name)
 	case c.Name != "" && tablelock.TableOfWaitKey(wait.Key) != "":
@@ -310,12 +234,12 @@ var phaseTemplates = map[string]string{
 	view.PhaseVoting:              "Coordinator $NODE has requested votes and is waiting for $MISSING.",
 	view.PhasePrecommitting:       "Coordinator $NODE $PRECOMMIT.",
 	view.PhaseLoggingPrepare:      "All votes are in, and $NODE is logging PROMISED for $TXN.",
-	view.PhaseCommitWait:          "All votes are in, and $NODE waits until commit_ts has passed on every clock (commit wait).",
+	view.PhaseCommitWait:          "All votes are in, and $NODE waits until it is sure that commit_ts has passed in true time (commit wait).",
 	view.PhaseLoggingCommit:       "All votes are in, and $NODE is logging COMMIT for $TXN.",
 	view.PhaseAwaitingAnchor:      "All votes are in, and $NODE has asked its anchor range $ANCHOR to store the decision.",
-	view.PhaseNotifying:           "$NODE has decided: $TXN commits $TS, whatever happens now.",
+	view.PhaseNotifying:           "$NODE has decided: $TXN commits $TS, $FINALITY.",
 	view.PhaseLoggingAbort:        "$NODE is logging its decision to abort $TXN.",
-	view.PhaseNotifyingAbort:      "$NODE has decided: $TXN aborts, whatever happens now.",
+	view.PhaseNotifyingAbort:      "$NODE has decided: $TXN aborts, $FINALITY.",
 	view.PhaseValidating:          "$TXN wrote nothing. Coordinator $NODE is waiting for $MISSING to confirm its locks.",
 	view.PhaseOnePhase:            "$MISSING alone decides $TXN, in one phase.",
 }
@@ -332,6 +256,18 @@ func (e *explanation) explainCommitPhase(txn uint64) {
 		e.addf("%s", expand(phaseTemplates[progress.Phase], map[string]string{
 			"NODE": progress.Node, "TXN": e.name(txn), "MISSING": phrase.And(progress.Missing),
 			"ANCHOR": progress.Anchor, "TS": timestamp.Format(progress.CommitTS), "PRECOMMIT": describePrecommit(&progress),
+			"FINALITY": describeFinality(e.modelOf(txn)),
 		}))
 	}
+}
+
+// describeFinality says whether a coordinator's decision binds every participant.
+func describeFinality(t *txntrace.Txn) string {
+	switch {
+	case t.Ending.State == txntrace.Split:
+		return "but a participant already has the opposite outcome"
+	case t.MayStillAbort():
+		return "but a participant that has missed PRECOMMIT may still abort"
+	}
+	return "whatever happens now"
 }

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol"
+	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/text/phrase"
 )
 
@@ -273,8 +274,19 @@ func (e *explanation) describeLocks(txn uint64) (held, waiting string) {
 		held += " and " + phrase.Count(len(locks)-1, "more key")
 	}
 	var waiters []string
+	isBlocked := map[string]bool{} // a request in the same queue may wait for another transaction
+	for _, wait := range e.Cluster.Waits() {
+		if slices.Contains(waitfor.Blockers(&wait), txn) {
+			isBlocked[phrase.Txn(wait.Txn)] = true
+		}
+	}
 	for _, l := range locks {
-		waiters = append(waiters, l.Waiters...)
+		for _, waiter := range l.Waiters {
+			if isBlocked[waiter] {
+				waiters = append(waiters, waiter)
+				delete(isBlocked, waiter)
+			}
+		}
 	}
 	if waiters == nil {
 		return held, "no transaction waits"

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/engine"
-	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/explain/txntrace"
@@ -74,20 +72,11 @@ func explainID(s *Sessions, r *Result, id lang.TxnID) *Error {
 	return nil
 }
 
-// rulesOfWaiting has a paragraph on each policy that lets only some transactions wait for a lock.
-var rulesOfWaiting = map[engine.DeadlockPolicy]string{
-	engine.WaitDie:   "\nAn older transaction waits for a younger one, whereas a younger one would abort (wait-die).",
-	engine.WoundWait: "\nA younger transaction waits for an older one, whereas an older one would abort the holder (wound-wait).",
-}
-
 // explainSession explains the waiting statement of a session, or else its latest transaction.
 func explainSession(s *Sessions, r *Result, c *client) *Error {
 	if client := c.explainView(); client.On != nil {
 		r.Subject = phrase.Txn(client.On.Txn)
 		setExplanation(r, s.explainer().ExplainStatement(client))
-		if client.On.For.Reason == view.WaitLock {
-			r.Text += rulesOfWaiting[s.settings.Engine().Deadlock]
-		}
 		return nil
 	}
 	if c.LastTxn == 0 {
@@ -205,9 +194,12 @@ func (s *Sessions) explainer() *explain.World {
 		Cluster: s.cluster, Owner: s.Owner, Names: s.txnName, Vanished: s.leases.expiries(),
 		Inquiry: now.Inquiry, LockLease: now.LockLease, VoteTimeout: now.VoteTimeout,
 	}
+	isPostgres := map[string]bool{}
 	for _, c := range s.clients.all {
 		world.Clients = append(world.Clients, c.explainView())
+		isPostgres[c.Name] = c.isPostgres(&s.settings)
 	}
+	explain.Internal(hooktype.Key{}).SetLockRules(&world, s.settings.Engine().Deadlock, isPostgres)
 	if s.isPlayingBack != nil && s.isPlayingBack() {
 		explain.Internal(hooktype.Key{}).MarkPlaybackPaused(&world)
 	}

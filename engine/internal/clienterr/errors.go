@@ -360,6 +360,20 @@ func describeAbortByPeer(id base.TxnID, reason msg.Reason) *base.Sentence {
 		"another participant inquired about %v before all had prepared, which aborted it.", id)
 }
 
+// describeClaim says how a wounded transaction was in the way at a key. A request that is only
+// queued blocks the shared requests behind it (rule L7 in protocol.md).
+func (b Builder) describeClaim(key string) string {
+	if b.State == nil {
+		return "held"
+	}
+	_, hasLock := txn.GrantOf(b.State, key)
+	hasIntent := len(b.State.Parts) > 0 && b.State.Wait.Key != key
+	if hasLock || hasIntent {
+		return "held"
+	}
+	return "had asked for"
+}
+
 func (b Builder) describeDeadlock(reason msg.Reason) *base.Sentence {
 	id := b.Txn
 	aborted := "aborted"
@@ -372,8 +386,8 @@ func (b Builder) describeDeadlock(reason msg.Reason) *base.Sentence {
 			"under wait-die it is %s instead.",
 			id, reason.Key, reason.Txn, aborted)
 	case reason.Policy == base.WoundWait:
-		return base.Sentencef("%v held %s, which the older %v needed; under wound-wait %v is %s.",
-			id, reason.Key, reason.Txn, id, aborted)
+		return base.Sentencef("%v %s %s, which the older %v needed; under wound-wait %v is %s.",
+			id, b.describeClaim(reason.Key), reason.Key, reason.Txn, id, aborted)
 	case reason.ByPriority:
 		return base.Sentencef("%v waits for %v in a cycle; %v has the lowest priority, so it is %s.",
 			id, reason.Txn, id, aborted)

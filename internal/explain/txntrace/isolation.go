@@ -50,9 +50,10 @@ func (t *Txn) nextVersion(m *Message) (_ engine.VersionView, found bool) {
 }
 
 // unseenVersion returns the event that the snapshot hides a version which was committed before the
-// transaction ended, or nil. Under read committed no snapshot outlasts its statement, so none is hidden.
+// transaction ended, or nil. Under read committed no snapshot outlasts its statement, so only a slow clock hides one.
 func (t *Txn) unseenVersion() *Event {
-	if t.Isolation == engine.ReadCommitted.String() {
+	isReadCommitted := t.Isolation == engine.ReadCommitted.String()
+	if isReadCommitted && !timestamp.IsFromClock(t.startTS) {
 		return nil
 	}
 	endSeq := Now
@@ -63,6 +64,9 @@ func (t *Txn) unseenVersion() *Event {
 		snapshot := m.Sent.Payload.Snapshot
 		version, found := t.nextVersion(m)
 		if snapshot == 0 || !found || t.commitSeq(version.Txn) > endSeq {
+			continue
+		}
+		if isReadCommitted && !t.isHiddenByClock(version.Txn, version.CommitTS, m.First().Sent.Seq) {
 			continue
 		}
 		v := *m.Reply.Sent.TraceView
@@ -86,7 +90,7 @@ func IsInitial(c *engine.Cluster, txn uint64) bool {
 // FasterClock returns the node whose clock has hidden the version of an EventUnseenVersion, although its writer had
 // reported the commit before this transaction began. It returns "" for any other version.
 func (t *Txn) FasterClock(unseen *Event) string {
-	if snapshot := unseen.Payload.Snapshot; !timestamp.IsFromClock(snapshot) || snapshot != t.startTS {
+	if !timestamp.IsFromClock(unseen.Payload.Snapshot) || t.isAsOf() {
 		return ""
 	}
 	writer := t.Related(unseen.Payload.Other)
@@ -97,6 +101,60 @@ func (t *Txn) FasterClock(unseen *Event) string {
 		}
 	}
 	return ""
+}
+
+// isHiddenByClock reports whether a version that is above a timestamp of this transaction was committed before that
+// timestamp was taken, at a sequence number. Only clocks allow that.
+func (t *Txn) isHiddenByClock(writer, version, takenAt uint64) bool {
+	return t.Cluster != nil && timestamp.IsFromClock(version) && t.commitSeq(writer) < takenAt
+}
+
+// IsConflictOfClocks reports whether a request was rejected for a version that only seems to be newer than what the
+// transaction could see, because its timestamp is from a faster clock.
+func (t *Txn) IsConflictOfClocks(rejection *Message) bool {
+	p := &rejection.Sent.Payload
+	if !timestamp.IsFromClock(p.Version) || rejection.Sent.Reason() != view.ReasonWriteConflict {
+		return false
+	}
+	takenAt := t.Events[0].Seq
+	if !t.KeepsSnapshot() {
+		// A write that follows no read is checked only against the clock (rule K3).
+		isCheckedRead := func(m *Message) bool { return m.IsOfStatement() && m.Sent.Payload.Snapshot == p.Snapshot }
+		takenAt = cmp.Or(findFirst(t.Messages, isCheckedRead), rejection).Sent.Seq
+	}
+	return t.isHiddenByClock(p.Other, p.Version, takenAt)
+}
+
+// IsReadCommitted reports whether the transaction follows the rules of READ COMMITTED. The mode LOCKING has its own.
+func (t *Txn) IsReadCommitted() bool {
+	return t.Isolation == engine.ReadCommitted.String() && t.Mode != view.ModeLocking
+}
+
+// KeepsSnapshot reports whether all statements of the transaction read at one snapshot.
+func (t *Txn) KeepsSnapshot() bool { return t.Mode != view.ModeLocking && !t.IsReadCommitted() }
+
+// isAsOf reports whether the transaction has read at a snapshot from before its beginning. With a placed oracle, such
+// a transaction has no start_ts (rule O2).
+func (t *Txn) isAsOf() bool {
+	read := findFirst(t.Messages, func(m *Message) bool { return m.Is(view.MsgRead, view.MsgScan) })
+	return t.HasBegun && read != nil && (t.firstTS == 0 || read.Sent.Payload.Snapshot < t.firstTS)
+}
+
+// TimestampSource returns where the timestamps come from. Without a cluster it returns the weakest source that agrees
+// with the trace.
+func (t *Txn) TimestampSource() engine.TimestampSource {
+	switch {
+	case !timestamp.IsFromClock(t.startTS):
+		return engine.Oracle
+	case t.Cluster != nil:
+		source, _ := t.Cluster.Clocks()
+		return source
+	case t.LastOfKind(Now, engine.TraceCommitWait) != nil:
+		return engine.TrueTime
+	case t.LastOfKind(Now, engine.TraceUncertainty) != nil:
+		return engine.HybridClocks
+	}
+	return engine.LocalClocks
 }
 
 // commitSeq returns the sequence number at which another transaction got its commit timestamp, or 0 if the trace

@@ -90,3 +90,35 @@ func (t *Txn) IsLostOn(node string) bool {
 	}
 	return slices.ContainsFunc(t.ParticipantsOn(node), func(p *Participant) bool { return p.lockLoss != nil })
 }
+
+// HasForgotten reports whether a participant that is in doubt knew the outcome before a crash or a change of leader.
+func (p *Participant) HasForgotten() bool { return len(p.Learnings) > 0 && p.Learned == nil }
+
+// MayStillAbort reports whether a participant of three-phase commit can abort in spite of a decision to commit. It has
+// missed PRECOMMIT and has not crashed, so it may become a backup coordinator that finds no sign of that decision (H4).
+func (t *Txn) MayStillAbort() bool {
+	return t.Protocol.Describe().CanTerminate && slices.ContainsFunc(t.Ending.Uninformed, func(p *Participant) bool {
+		hasCrashed := t.HasCrashedBetween(p.Node, p.Prepared.Seq, Now)
+		return p.Learned == nil && !t.IsPrecommitted(p.Range, Now) && !hasCrashed
+	})
+}
+
+// HasRestartedPrecommit reports whether a PRECOMMITTED participant has restarted in doubt. A backup coordinator that
+// has not crashed ignores its state (H5).
+func (t *Txn) HasRestartedPrecommit() bool {
+	isPrecommit := func(r *Record) bool { return r.RecordType() == view.RecordPrecommitted }
+	return slices.ContainsFunc(t.Faults, func(f *Fault) bool {
+		return f.IsRestartInDoubt() && slices.ContainsFunc(f.Restart.Read, isPrecommit)
+	})
+}
+
+// IgnoredPrecommits returns the ranges that told a backup coordinator that they were PRECOMMITTED, before it aborted.
+func (t *Txn) IgnoredPrecommits(abort *Record) (ranges []string) {
+	for _, m := range t.Messages {
+		isPrecommitted := m.Is(view.MsgStateReply) && m.Status() == view.StatusPrecommitted
+		if isPrecommitted && m.To.Range == abort.Range && m.Delivered.isBetween(abort.Backup.Seq, abort.Seq) {
+			ranges = append(ranges, m.From.Range)
+		}
+	}
+	return ranges
+}

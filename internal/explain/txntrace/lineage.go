@@ -284,17 +284,6 @@ func (t *Txn) HasFailedLastStatement() bool {
 	return t.Coordinator.LastAnswer != nil && t.Coordinator.LastAnswer.ReplyType() == view.ReplyError
 }
 
-// HasFailedAtOnce reports whether the request of a wait event failed instead of waiting, because of NOWAIT or wait-die.
-func (t *Txn) HasFailedAtOnce(wait *Event) bool {
-	end := findFirst(t.Events, func(e *Event) bool {
-		return e.Seq > wait.Seq && (e.EventKind() == engine.TraceReply || e.EventKind() == engine.TraceDied)
-	})
-	if wait.Txn != t.ID || end == nil {
-		return false
-	}
-	return end.EventKind() == engine.TraceDied || end.IsErrorFor(view.ReasonLocked)
-}
-
 // FaultsAmong returns the sequence numbers of the faults among some events.
 func FaultsAmong(events []*Event) (seqs []uint64) {
 	for _, e := range events {

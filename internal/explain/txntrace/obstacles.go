@@ -318,10 +318,11 @@ func (t *Txn) UnreachedPrecommits(abort *Record) (_ []*Participant, state string
 	if abort == nil || abort.Backup == nil || abort.IsCommit() {
 		return nil, ""
 	}
+	reached := t.IgnoredPrecommits(abort)
 	inState := func(state string) []*Participant {
 		return filter(t.Voters(), func(p *Participant) bool {
 			latest := findLast(t.Records, func(r *Record) bool { return r.Range == p.Range && r.Seq < abort.Backup.Seq && !r.IsLost })
-			return latest != nil && latest.RecordType() == state
+			return latest != nil && latest.RecordType() == state && !slices.Contains(reached, p.Range)
 		})
 	}
 	if committed := inState(view.RecordCommitted); len(committed) > 0 {

@@ -62,6 +62,16 @@ func (t *Txn) settleEntries(p *Participant, v *engine.TraceView) {
 	}
 }
 
+// IsOverwritten reports whether the leader that appended a lost entry has replaced it by those of a later term
+// (Raft §5.3).
+func (t *Txn) IsOverwritten(r *Record) bool {
+	return r.IsEntry() && r.IsLost && slices.ContainsFunc(t.Trace, func(v engine.TraceView) bool {
+		isInSameLog := v.EventKind() == engine.TraceAppend && v.Node == r.Node && v.Range == r.Range
+		isOfLaterTerm := v.Payload.Index != 0 && v.Payload.Term > r.Payload.Term
+		return isInSameLog && isOfLaterTerm && r.LSNOn[r.Node] != 0
+	})
+}
+
 // readNewLeader reads the event that a range has a new leader, which is ready to serve.
 func (t *Txn) readNewLeader(p *Participant, v *engine.TraceView) {
 	old := p.oldLeader

@@ -3,13 +3,12 @@ package txntrace
 import (
 	"cmp"
 	"slices"
-	"sort"
-	"strings"
 
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/operation"
+	"conclave/internal/protocol/timestamp"
 )
 
 // ReadResult is what a statement has read, and what it has not seen.
@@ -21,13 +20,25 @@ type ReadResult struct {
 	// HasOwnWrites reports whether the transaction had written a key that the statement has read.
 	HasOwnWrites bool
 
-	// Version is the version of the key that the snapshot has. Its CommitTS is 0 if there is none, or if the
+	// Version is the version of the key that was read. Its CommitTS is 0 if there is none, or if the
 	// statement is a scan. Its Txn is 0 if the node of the key is down.
 	Version engine.VersionView
+
+	// Missed is a newer version that belongs to the snapshot, and that the node did not have at the read. Its
+	// CommitTS is 0 if there is none, or if the statement is a scan.
+	Missed engine.VersionView
+
+	// IsLeaseRead reports whether a replica has served the statement without asking a quorum.
+	IsLeaseRead bool
+
+	// MayBeBehind reports whether the snapshot is from a clock, and a newer version may have existed at the read.
+	MayBeBehind bool
 
 	// Change is a version that this read has seen, and an earlier read of the same keys has not. Its CommitTS is 0
 	// if there is none.
 	Change engine.VersionView
+	// IsChangeOlder reports whether Change was committed even before that earlier read, whose clock was slow.
+	IsChangeOlder bool
 
 	// Uncommitted is another transaction's latest write of a key that the statement has read, if that
 	// transaction had not committed by then. IsAborted reports whether it had aborted.
@@ -108,19 +119,54 @@ func (t *Txn) resultOf(statement *Event) *ReadResult {
 	})
 	r.HasOwnWrites = t.Last(statement.Seq, func(e *Event) bool { return writesKeyOf(e.TraceView, statement) && t.IsWrite(e) }) != nil
 	switch {
-	case r.Request == nil && (!r.HasOwnWrites || r.IsScan()), strings.Contains(statement.Payload.LockClause, "SKIP"):
+	case r.Request == nil && (!r.HasOwnWrites || r.IsScan()), r.IsScan() && statement.skipsLocked():
 		return nil
 	case r.Request == nil:
 		return r
 	case !r.IsScan():
-		r.Version = t.VersionAt(statement.Key(), r.Request.Sent.Payload.Snapshot)
-		if found := r.Request.Reply.Sent; found.Status() != view.StatusNoValue && found.Timestamp() != r.Version.CommitTS {
-			r.Version = engine.VersionView{CommitTS: found.Timestamp()}
-		}
+		t.findVersion(r)
 	}
+	r.IsLeaseRead = t.LastOfKind(reply.Seq, engine.TraceLeaseRead).isBetween(statement.Seq, Now)
+	r.MayBeBehind = t.mayBeBehind(r)
 	t.findChange(r)
 	t.findUncommitted(r)
 	return r
+}
+
+// findVersion compares the reply to a GET with the versions that its key has now. They disagree if a former leader
+// has served the read, or if a later commit has taken its timestamp from a slow clock.
+func (t *Txn) findVersion(r *ReadResult) {
+	key := r.Statement.Key()
+	found := r.Request.Reply.Sent
+	newest := t.VersionAt(key, r.Request.Sent.Payload.Snapshot)
+	switch {
+	case found.Status() != view.StatusNoValue:
+		r.Version = t.VersionAt(key, found.Timestamp())
+		if r.Version.CommitTS != found.Timestamp() {
+			r.Version = engine.VersionView{CommitTS: found.Timestamp()}
+		}
+	case newest.Deleted && t.commitSeq(newest.Txn) > found.Seq:
+		return
+	case newest.Deleted:
+		r.Version = newest
+	}
+	if newest.CommitTS > r.Version.CommitTS {
+		r.Missed = newest
+	}
+}
+
+// mayBeBehind computes ReadResult.MayBeBehind. The versions of a node that is down are unknown.
+func (t *Txn) mayBeBehind(r *ReadResult) bool {
+	if !timestamp.IsFromClock(r.Request.Sent.Payload.Snapshot) {
+		return false
+	}
+	return slices.ContainsFunc(t.Messages, func(m *Message) bool {
+		if !m.Is(r.Request.Kind) || !m.Sent.isBetween(r.Statement.Seq, r.Seq) {
+			return false
+		}
+		_, hasNewer := t.nextVersion(m)
+		return hasNewer || t.IsDown(m.To.Node)
+	})
 }
 
 // findChange compares each request of a statement with the first read of the same keys. A scan has one for each range.
@@ -139,6 +185,7 @@ func (t *Txn) findChange(r *ReadResult) {
 		} else if first := firstRead[span]; first != nil && m.Sent.Seq < r.Seq {
 			if version, found := t.nextVersion(first); found && version.CommitTS <= read.Snapshot {
 				r.Change = version
+				r.IsChangeOlder = t.isHiddenByClock(version.Txn, version.CommitTS, first.Sent.Seq)
 			}
 		}
 	}
@@ -146,8 +193,7 @@ func (t *Txn) findChange(r *ReadResult) {
 
 // NextReply returns the first reply to the client after an event, or nil.
 func (t *Txn) NextReply(after *Event) *Event {
-	start := sort.Search(len(t.Events), func(i int) bool { return t.Events[i].Seq > after.Seq })
-	return findFirst(t.Events[start:], func(e *Event) bool { return e.ReplyType() != "" })
+	return findFirst(t.eventsAfter(after.Seq), func(e *Event) bool { return e.ReplyType() != "" })
 }
 
 func isSuccess(reply *engine.TraceView) bool {
@@ -224,52 +270,11 @@ func (t *Txn) Overwritten() (version engine.VersionView) {
 	if commit == nil || write == nil || t.startTS == 0 {
 		return version
 	}
-	if v := t.VersionAt(write.Key(), commit.Payload.CommitTS-1); v.CommitTS > t.startTS && v.Txn != t.ID {
+	v := t.VersionAt(write.Key(), commit.Payload.CommitTS-1)
+	if v.CommitTS > t.startTS && v.Txn != t.ID && !t.isHiddenByClock(v.Txn, v.CommitTS, t.Events[0].Seq) {
 		return v
 	}
 	return version
-}
-
-// Wounded returns the holders of a lock that the transaction has aborted under wound-wait, instead of waiting.
-func (t *Txn) Wounded(wait *Event) []uint64 {
-	const maxHolders = 20
-	holders := view.Items(wait.Payload.Holders)
-	if len(holders) > maxHolders {
-		return nil
-	}
-	return filter(holders, func(holder uint64) bool { return t.Wounder(holder, wait.Key()) == wait.Txn })
-}
-
-// Wounder returns the transaction that has wounded the holder of a key, or 0.
-func (t *Txn) Wounder(holder uint64, key string) uint64 {
-	if t.Cluster == nil {
-		return 0
-	}
-	if wound := t.Related(holder).LastOfKind(Now, engine.TraceWounded); wound != nil && wound.Key() == key {
-		return wound.Payload.Other
-	}
-	return 0
-}
-
-// HasSharedLock reports whether the transaction's latest lock on a key before a sequence number is a shared one.
-func (t *Txn) HasSharedLock(key string, before uint64) bool {
-	granted := findLast(t.Messages, func(m *Message) bool {
-		return m.Is(view.MsgLock) && m.Sent.Key() == key && m.Reply != nil && m.Reply.Sent.Seq < before
-	})
-	return granted != nil && granted.Sent.Value() == view.LockShared
-}
-
-// HasReadAgain reports whether a statement under read committed has read a key, waited for it, and read it again.
-func (t *Txn) HasReadAgain() bool {
-	wait := t.Coordinator.Wait
-	if wait == nil || t.Isolation != engine.ReadCommitted.String() || t.NextReply(wait) == nil {
-		return false
-	}
-	isRead := func(e *Event) bool {
-		isInSpan := e.Payload.From <= wait.Key() && (e.Payload.To == "" || wait.Key() < e.Payload.To)
-		return e.Type == EventSend && e.Msg.Is(view.MsgRead, view.MsgScan) && e.Msg.Previous == nil && isInSpan
-	}
-	return t.Last(wait.Seq, isRead) != nil && t.Last(t.NextReply(wait).Seq, isRead).isBetween(wait.Seq, Now)
 }
 
 // UndoneWrites returns the keys whose writes a ROLLBACK TO has undone.

@@ -81,7 +81,7 @@ func (t *Txn) conflictingTxns(anomaly *Anomaly) []uint64 {
 			return []uint64{t.ID, e.Payload.Other}
 		}
 	}
-	if v := t.Overwritten(); v.CommitTS != 0 && t.Isolation == engine.ReadCommitted.String() {
+	if v := t.Overwritten(); v.CommitTS != 0 && t.IsReadCommitted() {
 		return []uint64{t.ID, v.Txn}
 	}
 	result := t.ReadResult()
@@ -127,5 +127,5 @@ func writesKeyOf(v *engine.TraceView, statement *Event) bool {
 		return IsWriteOf(v, statement.Key())
 	}
 	span := &statement.Payload
-	return IsWriteOf(v, v.Key()) && span.From <= v.Key() && (span.To == "" || v.Key() < span.To)
+	return IsWriteOf(v, v.Key()) && isInSpan(v.Key(), span.From, span.To)
 }

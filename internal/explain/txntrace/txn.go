@@ -21,9 +21,11 @@ type Txn struct {
 	Events    []*Event // the transaction's own, except those of Raft
 	HasBegun  bool     // the trace has its first event
 	Protocol  protocol.ID
-	Isolation string // as in view.Txn
+	Isolation string // as in view.Txn, but the level of an AS OF transaction is that of a snapshot
 	Mode      string // as in view.Txn
 	startTS   uint64
+	// firstTS is the first start_ts. A restart after an uncertain read, or LOCK TABLE, allocates another.
+	firstTS uint64
 
 	Coordinator  Coordinator
 	Participants []*Participant // in the order in which they appeared
@@ -168,7 +170,6 @@ type node struct {
 func Of(c *engine.Cluster, txn uint64) *Txn {
 	t := Read(enginehook.Engine.TxnEvents(c, txn), txn)
 	t.Cluster = c
-	t.related = map[uint64]*Txn{txn: t}
 	t.replicaStates = map[Actor]engine.ReplicaView{}
 	for _, g := range c.Groups() {
 		for _, replica := range g.Copies {
@@ -180,9 +181,14 @@ func Of(c *engine.Cluster, txn uint64) *Txn {
 	return t
 }
 
-// Related returns the model of any transaction of t.Cluster, which must not be nil. Each is read once.
+// Related returns the model of any transaction. Each is read once. Without a cluster, it has only the events
+// of t.Trace.
 func (t *Txn) Related(txn uint64) *Txn {
-	if t.related[txn] == nil {
+	switch {
+	case t.related[txn] != nil:
+	case t.Cluster == nil:
+		t.related[txn] = Read(t.Trace, txn)
+	default:
 		t.related[txn] = Of(t.Cluster, txn)
 	}
 	return t.related[txn]
@@ -202,7 +208,11 @@ func Read(trace []engine.TraceView, txn uint64) *Txn {
 		linkFaults:    map[linkFault]*Fault{},
 		replicas:      map[string][]string{},
 	}
+	t.related = map[uint64]*Txn{txn: t}
 	t.read(trace)
+	if t.isAsOf() {
+		t.Isolation = engine.Snapshot.String()
+	}
 	t.Ending = t.findEnding()
 	return t
 }
@@ -281,6 +291,7 @@ func (t *Txn) readClientEvent(e *Event) {
 		if e.Status() == view.TimestampStart {
 			t.HasBegun = true
 			t.startTS = e.Timestamp()
+			t.firstTS = cmp.Or(t.firstTS, t.startTS)
 		}
 		return
 	case engine.TraceSubmit:
@@ -415,6 +426,11 @@ func (t *Txn) Last(before uint64, matches func(*Event) bool) *Event {
 // LastOfKind returns the latest event of a kind before a sequence number, or nil.
 func (t *Txn) LastOfKind(before uint64, kind engine.TraceKind) *Event {
 	return t.Last(before, func(e *Event) bool { return e.EventKind() == kind })
+}
+
+// eventsAfter returns the events after a sequence number.
+func (t *Txn) eventsAfter(seq uint64) []*Event {
+	return t.Events[sort.Search(len(t.Events), func(i int) bool { return t.Events[i].Seq > seq }):]
 }
 
 // Now is a sequence number after all events.

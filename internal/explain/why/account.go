@@ -1,6 +1,7 @@
 package why
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -72,13 +73,13 @@ func From(t *txntrace.Txn, names txnname.Namer) *Account {
 	}
 	w.anomaly = t.Anomaly()
 	w.lineage = t.Lineage()
-	rule := w.rule()
+	closing := cmp.Or(w.rule(), &rule{})
 	a := &Account{
 		Txn:          t.ID,
 		State:        t.Ending.State,
 		Summary:      w.summary(),
-		Rule:         w.nameAnchor(rule.text),
-		Lesson:       rule.lesson,
+		Rule:         w.nameAnchor(closing.text),
+		Lesson:       closing.lesson,
 		Faults:       txntrace.FaultsAmong(w.lineage),
 		IsSettled:    t.Ending.IsSettled(),
 		cost:         w.describeCost(t.Cost()),

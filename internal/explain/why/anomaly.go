@@ -12,17 +12,11 @@ import (
 // weakLevels has the name and the rule of each isolation level that allows anomalies.
 var weakLevels = map[engine.Level]struct {
 	name string
-	rule rule
+	rule *rule
 }{
-	engine.CheckReadCommitted: {"read committed", rule{
-		"Each statement reads the newest committed data, and COMMIT does not check a plain read again (read committed).",
-		"isolation"}},
-	engine.CheckSnapshot: {"snapshot isolation", rule{
-		"COMMIT checks only the keys that were written; SERIALIZABLE also checks those that were read (snapshot isolation).",
-		"write-skew"}},
-	engine.CheckRepeatableRead: {"the mode LOCKING", rule{
-		"A scan locks the keys that it finds, but not the gaps; " +
-			"only under SERIALIZABLE does the mode LOCKING check those at COMMIT (phantom problem).", "locking"}},
+	engine.CheckReadCommitted:  {"read committed", ruleReadCommitted},
+	engine.CheckSnapshot:       {"snapshot isolation", ruleSnapshotIsolation},
+	engine.CheckRepeatableRead: {"the mode LOCKING", rulePhantomProblem},
 }
 
 // describeAnomaly names the anomaly of a committed transaction, and the check that would have prevented it.

@@ -175,6 +175,9 @@ func (w *writer) clauseOf(e *txntrace.Event) *clause {
 		return w.failureClause(e)
 	case txntrace.EventRecord:
 		c := w.recordClause(e.Record)
+		if c.importance == routine && w.IsOverwritten(e.Record) {
+			c.importance = milestone
+		}
 		c.isTimed = e.Record.Input != nil && e.Record.Input.Msg.IsDelayed()
 		return c
 	case txntrace.EventFault:
@@ -212,21 +215,15 @@ func (w *writer) clauseOf(e *txntrace.Event) *clause {
 func (w *writer) otherClause(e *txntrace.Event) *clause {
 	node := txntrace.Actor{Node: e.Node}
 	txn := w.txnName()
-	key := quote(e.Key())
 	switch e.EventKind() {
 	case engine.TraceWait:
 		return w.waitClause(e)
 	case engine.TraceDeadlock:
-		return sentence("that closed the cycle, and %s was the victim", txn).as(essential)
+		return w.deadlockClause(e).as(essential)
 	case engine.TraceDied:
-		return sentence("%s is younger than %s, so it died instead of waiting",
-			txn, w.namer.Full(e.Payload.Other)).as(essential)
+		return w.deathClause(e).as(essential)
 	case engine.TraceWounded:
-		if w.HasSharedLock(e.Key(), e.Seq) {
-			key += " with a shared lock"
-		}
-		return sentence("%s blocked the older %s at %s, so it was aborted and lost its locks",
-			txn, w.namer.Full(e.Payload.Other), key).as(essential)
+		return w.woundClause(e).as(essential)
 	case engine.TraceTimeout:
 		return w.timeoutClause(e)
 	case engine.TraceBlocked:
@@ -257,50 +254,13 @@ func (w *writer) otherClause(e *txntrace.Event) *clause {
 		return sentence("%s found a version of %s in its uncertainty interval, which a node with a faster clock "+
 			"may have committed before %[1]s began. %[3]s", w.txnName(), quote(e.Key()), consequence).as(essential)
 	case engine.TraceCommitWait:
-		return says(node, "had to wait %s, until commit_ts had passed on every clock (commit wait)",
+		return says(node, "had to wait %s, until it was sure that commit_ts had passed in true time (commit wait)",
 			phrase.Duration(e.Duration()))
 	case engine.TraceLeaseRead:
 		return says(node, "served a read without asking a quorum: by its own clock, its lease of %s had %s left",
 			e.Payload.Group, phrase.Duration(e.Duration()))
 	}
 	return nil
-}
-
-// waitClause returns the clause of a request that met a lock.
-func (w *writer) waitClause(e *txntrace.Event) *clause {
-	verb := "had to wait for"
-	if w.HasFailedAtOnce(e) {
-		verb = "needed"
-	}
-	if wounded := w.Wounded(e); len(wounded) > 0 {
-		return sentence("%s needed %s on %s, and wounded the younger %s", w.namer.Short(e.Txn), quote(e.Key()), e.Node,
-			w.namesOf(wounded))
-	}
-	if e.Payload.Other != 0 { // it could share the lock, but is behind a waiting writer
-		return sentence("%s "+verb+" %s on %s, behind a waiting writer", w.namer.Short(e.Txn), quote(e.Key()), e.Node)
-	}
-	return sentence("%s "+verb+" %s on %s, which %s", w.namer.Short(e.Txn), quote(e.Key()), e.Node, w.describeHolders(e))
-}
-
-// describeHolders says who held the lock that a request met. Of a single holder, it adds whether the lock was
-// shared, whether the holder was wounded, and whether the request was an upgrade.
-func (w *writer) describeHolders(wait *txntrace.Event) string {
-	holders := view.Items(wait.Payload.Holders)
-	text := w.namesOf(holders) + " held"
-	if len(holders) != 1 || w.Cluster == nil {
-		return text
-	}
-	holder := w.Related(holders[0])
-	if holder.HasSharedLock(wait.Key(), wait.Seq) {
-		text += " with a shared lock"
-	}
-	if older := w.Wounder(holder.ID, wait.Key()); older != 0 && !w.HasFailedAtOnce(wait) {
-		text += " until " + w.namer.Full(older) + " wounded it"
-	}
-	if w.Related(wait.Txn).HasSharedLock(wait.Key(), wait.Seq) {
-		text += "; " + w.namer.Short(wait.Txn) + " wanted to upgrade its own lock to exclusive"
-	}
-	return text
 }
 
 // savepointClause returns the clause of a ROLLBACK TO, or nil if that has undone no write.
@@ -312,7 +272,11 @@ func (w *writer) savepointClause(e *txntrace.Event) *clause {
 	if keys == nil {
 		return nil
 	}
-	return sentence("%s rolled back to a savepoint, which undid only its later %s of %s", w.txnName(),
+	effect := "undid only"
+	if w.HasUnlockedAt(e) {
+		effect = "gave up locks and undid"
+	}
+	return sentence("%s rolled back to a savepoint, which %s its later %s of %s", w.txnName(), effect,
 		phrase.Form(len(keys), "write", "writes"), shortList(keys)).as(essential)
 }
 
@@ -431,6 +395,8 @@ func (w *writer) describeAppend(r *txntrace.Record) string {
 		logged += " (" + r.RecordType() + " in the WAL)"
 	}
 	switch {
+	case w.IsOverwritten(r):
+		return "appended " + name + ", which Raft never committed and has overwritten"
 	case r.IsEntry() && r.IsLost:
 		return "appended " + name + ", which Raft never committed"
 	case r.IsEntry() && !r.IsDurable:
@@ -514,6 +480,8 @@ func (w *writer) outcomeClause(r *txntrace.Record, logged string) *clause {
 // findingOfBackup returns a template that says why a backup coordinator logged its decision.
 func (w *writer) findingOfBackup(r *txntrace.Record) string {
 	switch {
+	case !r.IsCommit() && w.IgnoredPrecommits(r) != nil:
+		return "did not count a PRECOMMITTED participant that had crashed"
 	case !r.IsCommit():
 		return "reached no PRECOMMITTED participant"
 	case w.IsPrecommitted(r.Range, r.Backup.Seq):

@@ -13,8 +13,9 @@
 // An account words the model that package txntrace reads from the trace, and uses that package's terms.
 // There is no text for a scenario: each kind of event has a clause.
 //
-// Each event of the lineage becomes a clause (clauses.go, clauses_messages.go, clauses_faults.go). Equal
+// Each event of the lineage becomes a clause (clauses*.go). Equal
 // clauses of several nodes are merged, and the least important are dropped until the account is short
 // enough (steps.go). The first sentence names the faults or conflicts at which the lineage of the
-// decision ends (summary*.go, origins.go, reads.go), and the last states the rule that applied (rules.go).
+// decision ends (summary*.go, origins.go, reads.go), and the last states the rule that applied
+// (rules_choice.go). Each rule (rules.go, rules_wait.go) has a premise, and is printed only where that holds (premise.go).
 package why

@@ -46,8 +46,12 @@ func (w *writer) describeResult(r *txntrace.ReadResult) string {
 			change = verb + " between two scans (a " + anomalyname.Phantom + ")"
 		}
 		w.isInSummary[r.Event] = true
-		return fmt.Sprintf("saw %s %s, because %s committed it %s in between",
-			quote(v.Key), change, w.writerName(v.Txn), timestamp.Format(v.CommitTS))
+		when := "in between"
+		if r.IsChangeOlder {
+			when = "between their snapshots"
+		}
+		return fmt.Sprintf("saw %s %s, because %s committed it %s %s",
+			quote(v.Key), change, w.writerName(v.Txn), timestamp.Format(v.CommitTS), when)
 	}
 	if write := r.Uncommitted; write != nil {
 		state := "not committed"
@@ -68,11 +72,15 @@ func (w *writer) describeRead(r *txntrace.ReadResult) string {
 		return "read its own write of " + key
 	}
 	when := "at " + w.txnName() + "'s snapshot " + timestamp.Format(r.Request.Sent.Payload.Snapshot)
-	if w.Mode == view.ModeLocking || w.isReadCommitted() { // no snapshot outlasts the statement
+	if !w.KeepsSnapshot() && !r.MayBeBehind {
 		when = "when the statement ran"
 	}
 	version := timestamp.Format(r.Version.CommitTS)
 	switch {
+	case r.IsScan() && r.IsLeaseRead: // the trace lacks the versions that a scan returns
+		return describeScan(r, when) + ", as far as the leaseholder knew"
+	case r.Missed.CommitTS != 0:
+		return w.describeStaleRead(r)
 	case r.IsScan():
 		return describeScan(r, when)
 	case r.Version.CommitTS == 0:
@@ -87,6 +95,27 @@ func (w *writer) describeRead(r *txntrace.ReadResult) string {
 		version, key, w.writerName(r.Version.Txn), when)
 }
 
+// describeStaleRead returns the predicate of a GET that has missed a version of its snapshot.
+func (w *writer) describeStaleRead(r *txntrace.ReadResult) string {
+	result := "found no value"
+	if r.Version.CommitTS != 0 {
+		result = "read the version " + timestamp.Format(r.Version.CommitTS)
+	}
+	return fmt.Sprintf("%s of %s, because %s did not have the newer version %s, which %s wrote", result,
+		quote(r.Statement.Key()), r.Request.Reply.From.Node, timestamp.Format(r.Missed.CommitTS), w.writerName(r.Missed.Txn))
+}
+
+// ruleOfStaleRead returns the rule by which a GET has missed a version of its snapshot.
+func (w *writer) ruleOfStaleRead(r *txntrace.ReadResult) *rule {
+	switch {
+	case w.Related(r.Missed.Txn).HasHeuristic():
+		return ruleHeuristic
+	case r.IsLeaseRead:
+		return ruleLease
+	}
+	return ruleLateCommit
+}
+
 func describeScan(r *txntrace.ReadResult, when string) string {
 	n := r.Payload.NumPairs
 	switch {
@@ -99,8 +128,6 @@ func describeScan(r *txntrace.ReadResult, when string) string {
 	return fmt.Sprintf("found %s in a scan, %s the version that was newest %s", phrase.Count(n, "key"),
 		phrase.Form(n, "in", "each in"), when)
 }
-
-func (w *writer) isReadCommitted() bool { return w.Isolation == engine.ReadCommitted.String() }
 
 // readClause returns the step of an EventRead or an EventUnseenVersion, or nil if the summary has it.
 func (w *writer) readClause(e *txntrace.Event) *clause {
@@ -120,10 +147,12 @@ func (w *writer) readClause(e *txntrace.Event) *clause {
 }
 
 // ruleOfReads returns the rule of a transaction that is open, has written nothing, or has a ReadResult.
-func (w *writer) ruleOfReads() rule {
+func (w *writer) ruleOfReads() *rule {
 	result := w.ReadResult()
 	unseen := find(w.lineage, txntrace.EventUnseenVersion)
 	switch {
+	case result != nil && result.Missed.CommitTS != 0:
+		return w.ruleOfStaleRead(result)
 	case w.LastOfKind(txntrace.Now, engine.TraceUncertainRead) != nil:
 		return ruleUncertainty
 	case unseen != nil && w.FasterClock(unseen) != "":
@@ -139,10 +168,16 @@ func (w *writer) ruleOfReads() rule {
 		return ruleSavepoint
 	case result.Request == nil, result.Uncommitted != nil:
 		return ruleNoDirtyRead
+	case result.IsScan() && result.IsLeaseRead:
+		return ruleLease
 	case w.has(isElection):
 		return ruleQuorum
-	case w.isReadCommitted():
-		return weakLevels[engine.CheckReadCommitted].rule
+	case w.IsReadCommitted():
+		return ruleReadCommitted
+	case result.IsChangeOlder:
+		return ruleClockSkew
+	case w.Mode == view.ModeLocking && w.LockLosses(txntrace.Now) != nil:
+		return ruleLostLock
 	case w.Mode == view.ModeLocking && result.Change.CommitTS != 0:
 		return ruleUnlockedGap
 	case w.Mode == view.ModeLocking:

@@ -63,7 +63,10 @@ func (w *writer) reasonOf(m *txntrace.Message) string {
 	case m.Status() == view.ReasonUncertain:
 		return fmt.Sprintf("the version %s of %s by %s was in %s's uncertainty interval",
 			timestamp.Format(p.Version), key, other, w.txnName())
-	case why == view.ReasonWriteConflict && p.Version != 0 && w.isReadCommitted():
+	case w.IsConflictOfClocks(m) && !w.KeepsSnapshot():
+		return fmt.Sprintf("%s had committed %s %s, and the clock of %s showed only %s", w.writerName(p.Other), key,
+			timestamp.Format(p.Version), w.Coordinator.Node, timestamp.Format(p.Snapshot))
+	case why == view.ReasonWriteConflict && p.Version != 0 && w.IsReadCommitted():
 		return fmt.Sprintf("%s had committed %s %s, after %s had read it in order to write it", w.writerName(p.Other), key,
 			timestamp.Format(p.Version), w.txnName())
 	case why == view.ReasonWriteConflict && p.Version != 0 && w.hasOnlyScanned(p.Key) && w.Mode == view.ModeLocking:

@@ -179,10 +179,10 @@ func (w *writer) laggingClause() *clause {
 	case lagging == nil:
 		return nil
 	case !lagging[0].Prepared.IsEntry():
-		return &clause{template: "{does|do} not know that yet", who: actorsOf(lagging)}
+		return &clause{template: describeIgnorance(lagging), who: actorsOf(lagging)}
 	}
 	// The node of a replica may have the decision in the log of another range.
-	c := sentence("the {range|ranges} {whom} (on %s) {does|do} not know that yet")
+	c := sentence("the {range|ranges} {whom} (on %s) " + describeIgnorance(lagging))
 	var leaders []txntrace.Actor
 	for _, p := range lagging {
 		c.whom = append(c.whom, asActor(p.Range))
@@ -190,6 +190,18 @@ func (w *writer) laggingClause() *clause {
 	}
 	c.args = []any{w.names(leaders)}
 	return c
+}
+
+// describeIgnorance returns the predicate of participants that lack the outcome.
+func describeIgnorance(lagging []*txntrace.Participant) string {
+	neverInformed := slices.DeleteFunc(slices.Clone(lagging), (*txntrace.Participant).HasForgotten)
+	switch len(neverInformed) {
+	case 0:
+		return "{has|have} forgotten that"
+	case len(lagging):
+		return "{does|do} not know that yet"
+	}
+	return "{does|do} not know that"
 }
 
 // whyLagging returns the ", because ..." that follows a laggingClause, or "".

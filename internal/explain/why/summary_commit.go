@@ -21,6 +21,9 @@ func (w *writer) summaryOfCommit() string {
 	switch {
 	case lagging != nil && commit != nil && commit.Backup != nil:
 		return w.describeCommit(commit) + "; " + w.render(lagging) + "."
+	case lagging != nil && w.MayStillAbort():
+		return w.fullName + " committed, but " + w.render(lagging) + w.whyLagging(lagging) +
+			"; a participant without PRECOMMIT may still abort."
 	case lagging != nil:
 		return w.fullName + " committed, but " + w.render(lagging) + w.whyLagging(lagging) + "."
 	case w.anomaly != nil && ruleOfContention == ruleReadAgain:
@@ -90,38 +93,24 @@ func (w *writer) hasEndedBy(outage *txntrace.Event, r *txntrace.Record) bool {
 }
 
 // describeContention returns what follows "committed" if no fault, but another transaction, was in the way, and the
-// rule that settled that. It returns "" otherwise.
-func (w *writer) describeContention() (string, rule) {
+// rule that settled that. It returns "" otherwise, and for a key that was only skipped.
+func (w *writer) describeContention() (string, *rule) {
 	if txntrace.FaultsAmong(w.lineage) != nil {
-		return "", rule{}
+		return "", nil
 	}
 	if wait := w.Coordinator.Wait; wait != nil {
-		if len(w.Wounded(wait)) > 0 {
-			return ", because " + w.describeWound(), ruleWoundWait
-		}
-		next := w.NextReply(wait)
-		if wait.Payload.Other == 0 && next != nil && next.ReplyType() != view.ReplyError {
-			text := fmt.Sprintf(" once %s had released %s", w.namesOf(view.Items(wait.Payload.Holders)), quote(wait.Key()))
-			if w.HasReadAgain() {
-				return text + ", and " + w.txnName() + " then read it again", ruleReadAgain
-			}
-			return text, ruleLocking
+		if text, r := w.describeWait(wait); r != nil {
+			return text, r
 		}
 	}
-	if !w.isReadCommitted() {
-		return "", rule{}
+	if !w.IsReadCommitted() {
+		return "", nil
 	}
 	if v := w.Overwritten(); v.CommitTS != 0 {
 		return fmt.Sprintf(" although %s had meanwhile committed %s %s, because read committed lets the last writer win",
 			w.writerName(v.Txn), quote(v.Key), timestamp.Format(v.CommitTS)), ruleConditionalWrite
 	}
-	return "", rule{}
-}
-
-// describeWound says from which holders the transaction's latest request took its lock.
-func (w *writer) describeWound() string {
-	wait := w.Coordinator.Wait
-	return fmt.Sprintf("it took %s from the younger %s", quote(wait.Key()), w.namesOf(w.Wounded(wait)))
+	return "", nil
 }
 
 // briefFaults names the first faults of the lineage, and those that kept replicas away, without their circumstances.

@@ -2,7 +2,8 @@
 //
 // It reads every word of the summary and the steps back (reader.go). Each phrase has a form (forms_*.go) that says
 // which events make it true, so a new phrase in package why needs a new form here. It then checks that the
-// phrases are in order, that nothing is left out, and that the rule applies (this file and rules.go).
+// phrases are in order, that nothing is left out, and that the rule applies (this file and rules.go). The
+// rule must also survive the experiments that could refute it (experiments.go). waits.go checks a waiting statement.
 package whytest
 
 import (
@@ -27,6 +28,8 @@ type Checker struct {
 	cluster *engine.Cluster
 	trace   events          // of that cluster, as far as it has been read
 	isUsed  map[string]bool // by pattern
+	// precedences has what CheckWait has read on the order of that cluster's queues.
+	precedences []precedence
 }
 
 // UnusedForms returns the patterns of the phrases that no account has used.
@@ -54,9 +57,10 @@ func (k *Checker) Check(model *txntrace.Txn) error {
 	r.checkSteps()
 	r.checkOmissions()
 	r.checkRule()
+	r.checkExperiments()
 	r.checkModel(model)
 	if r.problems == nil {
-		return nil
+		return k.checkPrecedences()
 	}
 	return fmt.Errorf("%s\nin the account:\n%s", strings.Join(slices.Compact(r.problems), "\n"), r.account.Text())
 }
@@ -66,6 +70,7 @@ func (k *Checker) readTrace(c *engine.Cluster) bool {
 	if k.cluster != c {
 		k.cluster = c
 		k.trace = nil
+		k.precedences = nil
 	}
 	total := int(c.TraceTotal())
 	if total > len(k.trace) {
@@ -85,6 +90,7 @@ type review struct {
 	*facts
 	account  *why.Account
 	isUsed   map[string]bool
+	summary  []finding
 	causes   events // the evidence of the summary
 	told     events // the evidence of the steps
 	schedule events // the operations that the steps tell
@@ -167,6 +173,7 @@ func (r *review) checkSummary() {
 		scope = append(scope.before(report), report)
 	}
 	findings := r.read(r.account.Summary, scope)
+	r.summary = findings
 	for _, f := range findings {
 		r.causes = append(r.causes, f.evidence...)
 		if strings.Contains(r.account.Summary, "had already ") && r.account.State == txntrace.Committed && f.evidence.exist() {

@@ -46,7 +46,8 @@ func (c *claim) listsTxns(txns []uint64) bool {
 }
 
 var conflictForms = []form{
-	{"$txn (had to wait for|(?P<needed>needed)) $key on $whom, (which $txns held|behind a waiting writer)", func(c *claim) events {
+	{"$txn (had to wait for|(?P<needed>needed)|(?P<skipped>skipped)) $key on $whom, " +
+		"(which $txns held|behind a waiting writer)", func(c *claim) events {
 		return happened(engine.TraceWait)(c).where(c.describesWait)
 	}},
 	{"until $other wounded it", func(c *claim) events {
@@ -64,27 +65,43 @@ var conflictForms = []form{
 	{"$self then read it again", func(c *claim) events {
 		wait := c.own.of(engine.TraceWait).last()
 		reads := c.readsOf(c.txn, wait.Key())
-		return fact(c.isReadCommitted() && reads.before(wait).exist() && reads.after(wait).exist())
+		return fact(!c.isSkipped(wait) && reads.before(wait).exist() && reads.after(wait).exist())
 	}},
-	{"$self rolled back to a savepoint, which undid only its later writes? of (?P<keys>[^.]+)", func(c *claim) events {
+	{"$self rolled back to a savepoint, which (undid only|(?P<unlocks>gave up locks) and undid) its later writes? of (?P<keys>[^.]+)", func(c *claim) events {
 		key, _, _ := strings.Cut(strings.ReplaceAll(c.args["keys"], ",", ""), " ")
-		return c.scope.of(engine.TraceSubmit, "ROLLBACK TO").provided(c.hasWritten(c.txn, key))
+		rollbacks := c.scope.of(engine.TraceSubmit, "ROLLBACK TO")
+		hasUnlocked := c.unlocksAtRollbacks(c.txn).after(rollbacks.last()).exist()
+		return rollbacks.provided(c.hasWritten(c.txn, key) && c.has("unlocks") == hasUnlocked)
 	}},
-	{"($txn needed $key on $whom, and wounded|it took $key from) the younger $txns", func(c *claim) events {
-		waits := c.scope.of(engine.TraceWait).forKey(c.args["key"])
-		return waits.where(func(wait *event) bool { return c.listsTxns(c.woundedBy(wait)) })
+	{"$txn needed $key on $whom, and wounded the younger $txns", woundingWaits},
+	{"it wounded the younger $txns at $key", woundingWaits},
+	{"it took $key from the younger $txns", func(c *claim) events {
+		return woundingWaits(c).where(func(wait *event) bool { return wait.Payload.Other == 0 && c.answerTo(wait) != noEvent })
 	}},
-	{"$txns had released $key", func(c *claim) events {
+	{"$txns ((?P<released>had released)|no longer blocked it at) $key", func(c *claim) events {
 		wait := c.own.of(engine.TraceWait).last()
-		return events{wait}.forKey(c.args["key"]).provided(c.listsTxns(view.Items(wait.Payload.Holders)) && c.woundedBy(wait) == nil)
+		holders := view.Items(wait.Payload.Holders)
+		isKept := slices.ContainsFunc(holders, func(holder uint64) bool { return !c.hasReleased(holder, wait) })
+		hasWaited := !c.isSkipped(wait) && c.woundedBy(wait) == nil
+		return events{wait}.forKey(c.args["key"]).provided(c.listsTxns(holders) && hasWaited && c.has("released") != isKept)
 	}},
 	{`it (was the youngest|(?P<priority>had the lowest priority)) in the wait-for cycle ($txns|of (?P<count>\d+) transactions)`,
 		func(c *claim) events { return c.scope.of(engine.TraceDeadlock).where(c.describesCycle) }},
-	{"that closed the cycle, and $self was the victim", happened(engine.TraceDeadlock)},
+	{"that (closed|wait was part of) the cycle, and $self was the victim", happened(engine.TraceDeadlock)},
+	{"$self then found the older $other in its way, so it died", happened(engine.TraceDied)},
+	{"$self was ahead of the older $other in the queue for $key, so it was aborted", func(c *claim) events {
+		wait := c.own.of(engine.TraceWait).forKey(c.args["key"]).last()
+		return happened(engine.TraceWounded)(c).where(func(wound *event) bool {
+			return wait != noEvent && !c.own.arrivals(view.MsgGranted).after(wait).before(wound).exist()
+		})
+	}},
 	{"$self is younger than $other, so it died instead of waiting", happened(engine.TraceDied)},
 	{"under wait-die it may not wait for the older $other at $key", happened(engine.TraceDied)},
 	{"$self blocked the older $other at $key(?P<shared> with a shared lock)?, so it was aborted and lost its locks", func(c *claim) events {
-		return happened(engine.TraceWounded)(c).where(func(v *event) bool { return c.has("shared") == c.hasSharedLock(c.txn, v) })
+		return happened(engine.TraceWounded)(c).where(func(v *event) bool {
+			hasHeld := c.own.of(engine.TraceGrant).forKey(v.Key()).exist() || c.records.exist()
+			return hasHeld && c.has("shared") == c.hasSharedLock(c.txn, v)
+		})
 	}},
 	{"the older $other needed $key, and wounded it", happened(engine.TraceWounded)},
 	{"the {lock|locks} on $whom expired .lock-ttl.", happened(engine.TraceLockExpired)},
@@ -93,7 +110,7 @@ var conflictForms = []form{
 		return c.scope.of(engine.TraceLockExpired).on(waits.last().Node).provided(waits.exist())
 	}},
 	{"released the locks of $self, whose coordinator had not replied for lock-lease", did(engine.TraceLeaseExpired)},
-	{"had to wait $time, until commit_ts had passed on every clock .commit wait.", happened(engine.TraceCommitWait)},
+	{"had to wait $time, until it was sure that commit_ts had passed in true time .commit wait.", happened(engine.TraceCommitWait)},
 	{"served a read without asking a quorum: by its own clock, its lease of $range had $time left", happened(engine.TraceLeaseRead)},
 	{"$self found a version of $key in its uncertainty interval[^.]*. It had ((?P<first>read nothing)|already read)[^.]*", func(c *claim) events {
 		return happened(engine.TraceUncertainRead)(c).where(func(v *event) bool {
@@ -109,7 +126,11 @@ var conflictForms = []form{
 		return reason(view.ReasonWriteConflict)(c).provided(c.isOnlyScanned(c.args["key"]) && c.isLocking())
 	}},
 	{"$other had committed $key $version, after $self had read it in order to write it", func(c *claim) events {
-		return reason(view.ReasonWriteConflict)(c).provided(c.isReadCommitted())
+		reads := c.readsOf(c.txn, c.args["key"]).before(c.reportOf(c.number("other")))
+		return reason(view.ReasonWriteConflict)(c).provided(c.isReadCommitted() && reads.exist())
+	}},
+	{"$other had committed $key $version, and the clock of $whom showed only $snapshot", func(c *claim) events {
+		return reason(view.ReasonWriteConflict)(c).provided(c.whom.node == c.coordinator && strings.Contains(c.args["snapshot"], "n"))
 	}},
 	{"$self had read $key at its snapshot $snapshot, and $other had changed that key $version", func(c *claim) events {
 		key := c.args["key"]
@@ -145,12 +166,12 @@ var conflictForms = []form{
 		return fact(c.readsOf(c.number("txn"), c.args["key"]).exist() && c.hasWritten(c.number("other"), c.args["key"]))
 	}},
 	{"saw $key ((?P<change>change) between two reads .a non-repeatable read|(?P<gone>dis)?appear between two scans .a phantom)., " +
-		"because $other committed it $version in between",
+		"because $other committed it $version (in between|(?P<skew>between their snapshots))",
 		func(c *claim) events {
 			reads := c.readsOf(c.txn, c.args["key"])
 			commit := c.all.ofTxn(c.number("other")).saying(view.TimestampCommit).last()
 			hasVersion := c.hasVersion(c.has("gone")) || (c.has("change") && c.hasVersion(true))
-			return fact(reads.before(commit).exist() && reads.after(commit).exist() && hasVersion)
+			return fact((c.has("skew") || reads.before(commit).exist()) && reads.after(commit).exist() && hasVersion)
 		}},
 	{"did not see the write of $key that $other had committed before $self began, because the clock of $node was behind that of $nodes",
 		func(c *claim) events {
@@ -189,8 +210,12 @@ func (c *claim) describesWait(wait *event) bool {
 		return false
 	}
 	reply := later.of(engine.TraceReply).first()
-	isRefused := reply.Reason() == view.ReasonLocked || later.before(reply).of(engine.TraceDied).exist()
-	if c.woundedBy(wait) != nil {
+	death := later.before(reply).of(engine.TraceDied).first()
+	isOfFirstBlocker := slices.Contains(blockersOf(wait), death.Payload.Other)
+	notices := later.before(death).arrivals(view.MsgWaiting).forKey(wait.Key())
+	hasDiedAtOnce := death != noEvent && (isOfFirstBlocker || len(notices) <= 1)
+	isRefused := reply.Reason() == view.ReasonLocked || hasDiedAtOnce
+	if c.woundedBy(wait) != nil || c.has("skipped") != c.isSkipped(wait) {
 		return false
 	}
 	if wait.Payload.Other != 0 {
@@ -199,16 +224,64 @@ func (c *claim) describesWait(wait *event) bool {
 	return c.has("needed") == isRefused && c.listsTxns(view.Items(wait.Payload.Holders))
 }
 
-// hasSharedLock reports whether a transaction's latest lock on the key of an event was then a shared one.
+// answerTo returns the arrival of the reply that served the request of a wait event.
+func (f *facts) answerTo(wait *event) *event {
+	later := f.all.ofTxn(wait.Txn).after(wait)
+	later = later.before(later.of(engine.TraceReply).first()).before(later.sends(view.MsgUnlock).first())
+	return later.arrivals(replyKinds[wait.WaitingRequest()]).first()
+}
+
+// isSkipped reports whether the request of a wait event was never served, although its statement went on.
+func (f *facts) isSkipped(wait *event) bool {
+	later := f.all.ofTxn(wait.Txn).after(wait)
+	reply := later.of(engine.TraceReply).first()
+	isCancelled := later.before(reply).sends(view.MsgUnlock).exist() && f.answerTo(wait) == noEvent
+	return isCancelled && reply.Reason() != view.ReasonLocked && reply.Reason() != view.ReasonLockTimeout
+}
+
+// hasReleased reports whether a holder gave up the key of a wait before the waiting statement ended.
+func (f *facts) hasReleased(holder uint64, wait *event) bool {
+	past := f.all.ofTxn(holder).on(wait.Node).before(f.own.of(engine.TraceReply).after(wait).first())
+	ends := slices.Concat(past.after(wait).of(engine.TraceUnlock).forKey(wait.Key()), past.arrivals("ABORT"),
+		past.appends("COMMIT", "COMMITTED", "ABORTED"), past.arrivals("OUTCOME").saying(view.StatusAborted))
+	return ends.exist() && !past.of(engine.TraceLeaseExpired).exist()
+}
+
+// reportOf returns the reply that told a client of its commit.
+func (f *facts) reportOf(txn uint64) *event {
+	return f.all.ofTxn(txn).of(engine.TraceReply, view.ReplyCommitted).first()
+}
+
+// hasSharedLock reports whether a transaction had a shared lock on the key of an event, and no prepared write of it.
 func (f *facts) hasSharedLock(txn uint64, at *event) bool {
-	locks := f.all.ofTxn(txn).forKey(at.Key()).before(at)
-	grants := locks.of(engine.TraceGrant)
-	return grants.exist() && locks.sends("LOCK").before(grants.last()).last().Value() == view.LockShared
+	past := f.all.ofTxn(txn).before(at)
+	locks := past.forKey(at.Key())
+	grant := locks.of(engine.TraceGrant).last()
+	intents := past.appends().where(func(v *event) bool {
+		return slices.ContainsFunc(view.Items(v.Payload.Writes), func(w view.Write) bool { return w.Key == at.Key() })
+	})
+	ends := slices.Concat(locks.of(engine.TraceUnlock), f.shared.crashes(grant.Node), intents).after(grant).before(at)
+	isDowngraded := locks.arrivals(view.MsgUnlock).after(grant).exist()
+	isShared := isDowngraded || locks.sends("LOCK").before(grant).last().Value() == view.LockShared
+	return grant != noEvent && isShared && !ends.exist()
+}
+
+func blockersOf(wait *event) []uint64 {
+	if wait.Payload.Other != 0 {
+		return []uint64{wait.Payload.Other}
+	}
+	return view.Items(wait.Payload.Holders)
+}
+
+// woundingWaits selects the requests for the key that have wounded the transactions of the claim.
+func woundingWaits(c *claim) events {
+	waits := c.scope.of(engine.TraceWait).forKey(c.args["key"])
+	return waits.where(func(wait *event) bool { return c.listsTxns(c.woundedBy(wait)) })
 }
 
 // woundedBy returns the holders that a request has wounded.
 func (f *facts) woundedBy(wait *event) (txns []uint64) {
-	for _, holder := range view.Items(wait.Payload.Holders) {
+	for _, holder := range blockersOf(wait) {
 		wounds := f.all.ofTxn(holder).of(engine.TraceWounded).forKey(wait.Key())
 		if wounds.exist() && wounds.last().Payload.Other == wait.Txn {
 			txns = append(txns, holder)

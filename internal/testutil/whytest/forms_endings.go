@@ -108,8 +108,21 @@ var endingForms = []form{
 	{"$self is about to be in doubt on $whom", func(c *claim) events {
 		return fact(c.own.appends("PREPARED").by(c.whom).where(not(c.isDurable)).exist())
 	}},
-	{"{does|do} not know that yet", func(c *claim) events { return fact(c.isUninformed(c.who) && !c.hasOutcomeInLog(c.who.node)) }},
-	{`the {range|ranges} $ranges \(on $nodes\) {does|do} not know that yet`, func(c *claim) events {
+	{ignorancePattern, func(c *claim) events {
+		outcomes := slices.Concat(c.own.arrivals("COMMIT", "ABORT"), c.own.arrivals("OUTCOME").saying("committed", "aborted"),
+			c.own.appends("COMMITTED", "ABORTED")).on(c.who.node)
+		prepared := c.records.appends("PREPARED").by(c.who)
+		restart := c.shared.appends("START").on(c.who.node).last()
+		knew := func(v *event) bool {
+			return restart != noEvent && outcomes.in(v.Range).after(v).before(restart).exist()
+		}
+		isPastRight := (!c.has("forgotten") || prepared.where(knew).exist()) && (!c.has("yet") || prepared.where(not(knew)).exist())
+		return fact(isPastRight && c.isUninformed(c.who) && !c.hasOutcomeInLog(c.who.node))
+	}},
+	{"a participant without PRECOMMIT may still abort", func(c *claim) events {
+		return fact(c.own.sends("PRECOMMIT").exist() && len(c.records.appends("PRECOMMITTED").ranges()) < len(c.plan()))
+	}},
+	{`the {range|ranges} $ranges \(on $nodes\) ` + ignorancePattern, func(c *claim) events {
 		return fact(c.forEachRange(func(rng string) bool {
 			isNamed := func(a actor) bool { return c.records.appends("PREPARED").in(rng).on(a.node).exist() }
 			return c.isUninformed(actor{rng: rng}) && slices.ContainsFunc(actorsIn(c.args["nodes"], ""), isNamed)
@@ -138,6 +151,8 @@ var endingForms = []form{
 	}},
 	{omission, func(c *claim) events { return fact(true) }},
 }
+
+const ignorancePattern = "({does|do} not know that(?P<yet> yet)?|{has|have} (?P<forgotten>forgotten) that)"
 
 const omission = "TRACE has further steps"
 

@@ -198,6 +198,14 @@ var recordForms = []form{
 			return c.has("never") == electionsOf(c.shared, v.Range).after(v).exist()
 		})
 	}},
+	{"has overwritten", func(c *claim) events {
+		return c.previous.where(func(entry *event) bool {
+			return c.all.appends().on(entry.Node).in(entry.Range).where(func(v *event) bool {
+				isAtIndex := v.Payload.Index == entry.Payload.Index || (isEntry(v) && v.Txn == 0)
+				return isAtIndex && v.Payload.Term > entry.Payload.Term
+			}).exist()
+		})
+	}},
 	{`(on a majority of $range )?\(the commit point\)`, func(c *claim) events {
 		return c.previous.where(func(v *event) bool { return v == c.commitPoint() && c.has("range") == isEntry(v) }).
 			where(c.isLogged).by(actor{rng: c.args["range"]})
@@ -241,7 +249,13 @@ var recordForms = []form{
 	{"had not committed $self", abortedAfter(func(c *claim, past events) bool { return past.arrivals("WITHDRAW").exist() })},
 	{"(was the anchor and had no decision|had not committed the primary lock|found it uncommitted)",
 		abortedAfter(func(c *claim, past events) bool { return past.last().Range == c.anchor() })},
-	{"reached no PRECOMMITTED participant", func(c *claim) events { return c.backupDecisions("ABORTED") }},
+	{"(reached no PRECOMMITTED participant|did not count a PRECOMMITTED participant that had (?P<crashed>crashed))", func(c *claim) events {
+		return c.backupDecisions("ABORTED").where(func(v *event) bool {
+			start := c.own.named(view.PointTerminationStarted).on(v.Node).before(v).last()
+			states := c.own.arrivals("STATE").on(v.Node).after(start).before(v).saying(view.StatusPrecommitted)
+			return c.has("crashed") == states.exist()
+		})
+	}},
 	{"(the backup coordinator $whom )?({was|were} PRECOMMITTED|(?P<found>found) a PRECOMMITTED participant)", func(c *claim) events {
 		return c.backupDecisions("COMMITTED").where(func(v *event) bool {
 			start := c.own.named(view.PointTerminationStarted).on(v.Node).before(v).last()

@@ -38,8 +38,17 @@ var readForms = []form{
 		readOf(func(c *claim, reply *event) bool {
 			return reply.Status() == view.StatusNoValue && (!c.has("other") || c.hasVersion(true))
 		})},
+	{`(found no value|read the version (?P<seen>\S+)) of $key, because $node did not have the newer version $version, which $other wrote`,
+		func(c *claim) events {
+			return c.readsOf(c.txn, c.args["key"]).where(func(request *event) bool {
+				reply := c.own.sends("VALUE").on(c.args["node"]).after(request).first()
+				isSeen := c.args["seen"] == timestamp.Format(reply.Timestamp()) || (!c.has("seen") && reply.Status() == view.StatusNoValue)
+				return isSeen && !c.isNewestOfSnapshot(request, reply) && (c.hasVersion(false) || c.hasVersion(true))
+			}).asFact()
+		}},
 	{`found (no key in a scan, because none existed|(?P<count>\d+) keys? in a scan, ((each )?in the version that was|` +
-		`(?P<own>which shows its own writes) and otherwise the versions that were) newest) ` + snapshotPattern, func(c *claim) events {
+		`(?P<own>which shows its own writes) and otherwise the versions that were) newest) ` + snapshotPattern +
+		`(?P<lease>, as far as the leaseholder knew)?`, func(c *claim) events {
 		return c.own.of(engine.TraceSubmit, "SCAN").where(func(scan *event) bool {
 			reply := c.own.of(engine.TraceReply).after(scan).first()
 			request := c.own.sends("SCAN").after(scan).before(reply).last()
@@ -47,7 +56,10 @@ var readForms = []form{
 				return scan.Payload.From <= v.Key() && (scan.Payload.To == "" || v.Key() < scan.Payload.To)
 			})
 			hasCount := uint64(reply.Payload.NumPairs) == c.number("count")
-			return hasCount && c.hasSnapshotOf(request) && c.has("own") == ownWrites.exist()
+			requests := c.own.sends("SCAN").after(scan).before(reply)
+			isNewest := c.has("lease") || c.has("snapshot") || !requests.where(c.missesReportedCommit).exist()
+			isOfSnapshot := isNewest && c.hasSnapshotOf(request)
+			return hasCount && isOfSnapshot && c.has("own") == ownWrites.exist()
 		}).asFact()
 	}},
 	{"did not see the write of $key by $other, because $txn had (not committed|(?P<aborted>aborted))", func(c *claim) events {
@@ -131,15 +143,43 @@ func (es events) asFact() events { return fact(es.exist()) }
 func readOf(holds func(c *claim, reply *event) bool) func(*claim) events {
 	return func(c *claim) events {
 		return c.readsOf(c.txn, c.args["key"]).sends("READ").where(func(request *event) bool {
-			return c.hasSnapshotOf(request) && holds(c, c.own.sends("VALUE").after(request).first())
+			reply := c.own.sends("VALUE").after(request).first()
+			isNewest := c.isNewestOfSnapshot(request, reply) && (c.has("snapshot") || !c.missesReportedCommit(request))
+			return c.hasSnapshotOf(request) && isNewest && holds(c, reply)
 		}).asFact()
 	}
 }
 
-// hasSnapshotOf reports whether the claim has the snapshot of a request, in the words for its isolation level.
+// isNewestOfSnapshot reports whether the store has no version above the one in a reply, and within the snapshot.
+func (f *facts) isNewestOfSnapshot(request, reply *event) bool {
+	isNewest := true
+	for _, v := range f.cluster.VersionViews(request.Payload.From) {
+		if v.CommitTS <= request.Payload.Snapshot {
+			isNewest = v.CommitTS <= reply.Timestamp() || (v.Deleted && reply.Status() == view.StatusNoValue)
+		}
+	}
+	return isNewest
+}
+
+// missesReportedCommit reports whether the snapshot of a statement's last read hides a write of its span whose client
+// already knew of the commit.
+func (f *facts) missesReportedCommit(request *event) bool {
+	span := &request.Payload
+	statement := f.own.of(engine.TraceSubmit).before(request).last()
+	return f.all.appends().before(statement).where(func(v *event) bool {
+		isInSpan := func(w view.Write) bool { return span.From <= w.Key && (span.To == "" || w.Key < span.To) }
+		if !slices.ContainsFunc(view.Items(v.Payload.Writes), isInSpan) {
+			return false
+		}
+		report := f.reportOf(v.Txn)
+		return report.Timestamp() > span.Snapshot && report.Seq < statement.Seq
+	}).exist()
+}
+
+// hasSnapshotOf reports whether the claim has the snapshot of a request. It may omit one that lasts for one statement.
 func (c *claim) hasSnapshotOf(request *event) bool {
-	if c.isLocking() || c.isReadCommitted() {
-		return !c.has("snapshot")
+	if !c.has("snapshot") {
+		return c.isLocking() || c.isReadCommitted()
 	}
 	return c.args["snapshot"] == timestamp.Format(request.Payload.Snapshot)
 }

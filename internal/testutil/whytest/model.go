@@ -102,6 +102,10 @@ func (r *review) checkRestart(model *txntrace.Txn, crash *txntrace.Fault) {
 }
 
 func (r *review) checkMessage(send *event, m *txntrace.Message) {
+	if m == nil {
+		r.require(false, "the model lacks %s", send.Detail)
+		return
+	}
 	var fault uint64
 	if m.Failure != nil {
 		fault = m.Failure.Fault.Event.Seq

@@ -1,6 +1,7 @@
 package whytest
 
 import (
+	"slices"
 	"strings"
 
 	"conclave/engine"
@@ -14,6 +15,9 @@ func (r *review) checkRule() {
 	for words, applies := range r.ruleConditions() {
 		r.require(applies || !strings.Contains(r.account.Rule, words), "the rule %q does not apply", words)
 	}
+	isOfCommit := slices.ContainsFunc(rulesOfProtocols, func(name string) bool { return strings.HasSuffix(r.account.Rule, name) })
+	hasBegunCommit := r.requests.exist() || r.records.exist() || r.own.of(engine.TraceSubmit, "COMMIT", "PREPARE").exist()
+	r.require(!isOfCommit || hasBegunCommit, "the rule is on a commit that has not begun")
 	if r.records.where(isHeuristic).exist() || r.shared.named("corrupt").exist() {
 		return
 	}
@@ -22,6 +26,8 @@ func (r *review) checkRule() {
 		r.require(!hasCause || strings.Contains(r.account.Rule, pair.rule), "%q calls for the rule %q", pair.cause, pair.rule)
 	}
 }
+
+var rulesOfProtocols = []string{"-phase commit).", "(Percolator).", "(the atomic commit problem)."}
 
 var rulesOfCauses = []struct{ cause, rule string }{
 	{"wait-for cycle", "(deadlock detection)"},
@@ -89,7 +95,12 @@ func (r *review) ruleConditions() map[string]bool {
 		"(read validation)":         conflicts.where(not(isOfWrite)).exist(),
 		"(phantom)":                 conflicts.where(r.isPhantom).exist() || strings.Contains(r.account.Summary, "(a phantom)"),
 		"(deadlock detection)":      has(engine.TraceDeadlock),
-		"strict two-phase locking":  has(engine.TraceWait) || r.isLocking(),
+		"strict two-phase locking":  !r.unlocksAtRollbacks(r.txn).exist(),
+		"(lock conflict)":           r.own.of(engine.TraceWait).where(not(r.isSkipped)).exist() || r.own.sends("LOCK").exist(),
+		"(non-blocking read)":       r.own.of(engine.TraceWait).where(r.isSkipped).exist(),
+		"(leader lease)":            has(engine.TraceLeaseRead),
+		"has asked for votes":       r.protocol != protocol.None && !r.records.exist(),
+		"and else abort":            !isAborted || !r.own.arrivals("STATE").saying(view.StatusPrecommitted).saying("was down").exist(),
 		"still holds all its locks": r.own.saying(view.ReasonLockLost).exist() || r.requests.sends("VALIDATE").exist(),
 		"(partial rollback)":        r.own.of(engine.TraceSubmit, "ROLLBACK TO").exist(),
 		"(lock timeout)":            r.own.saying(view.ReasonLockTimeout).exist(),

@@ -12,6 +12,7 @@ import (
 	"conclave/internal/draw/timeline"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/engineapi/operation"
+	"conclave/internal/explain/txntrace"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -50,6 +51,8 @@ type request struct {
 	result    string            // of an autocommit statement, which is shown when it has committed
 	isDone    bool              // there is such a result
 	scan      *engine.HistoryOp // for a SCAN: its span and its results, if they are recorded
+	// neverWaits is true if the statement has NOWAIT or SKIP LOCKED.
+	neverWaits bool
 }
 
 func (q *request) writes() bool { return operation.Named(q.word).Writes() }
@@ -95,6 +98,7 @@ func (r *Run) observe(e *engine.TraceView) {
 	case t == nil || !t.isOpen():
 	case e.EventKind() == engine.TraceSubmit:
 		t.request = newRequest(e)
+	case e.EventKind() == engine.TraceWait && t.request != nil && t.request.neverWaits:
 	case e.EventKind() == engine.TraceWait:
 		r.observeWait(t, e)
 	case e.EventKind() == engine.TraceCommitWait && t.request != nil:
@@ -159,6 +163,7 @@ func newRequest(e *engine.TraceView) *request {
 	if q.key != "" {
 		q.text += " " + lang.Quote(q.key)
 	}
+	q.neverWaits = txntrace.NeverWaits(e)
 	op := operation.Submitted(e)
 	switch {
 	case q.writes():
@@ -215,7 +220,7 @@ const maxValue = 60
 
 func (r *Run) observeWait(t *txn, e *engine.TraceView) {
 	q := t.request
-	blockers := view.Items(e.Payload.Holders)
+	blockers := txntrace.Blockers(e)
 	if q == nil || t.wait != nil && t.wait.waitsAt == e.Key() &&
 		slices.Equal(t.wait.blockers, blockers) {
 		return
