@@ -56,7 +56,12 @@ type World struct {
 	policy engine.DeadlockPolicy
 	// isPostgres has the names of the clients in the postgres dialect, in which ROLLBACK TO releases locks.
 	isPostgres map[string]bool
+	// txnWithoutError is an open transaction whose client has seen no error, or 0.
+	txnWithoutError uint64
 }
+
+// MarkWithoutError notes in w that no statement of an open transaction has failed, whatever the engine has replied.
+func (hooks) MarkWithoutError(w *World, txn uint64) { w.txnWithoutError = txn }
 
 // SetLockRules notes in w the settings on which the rules of a wait depend.
 func (hooks) SetLockRules(w *World, policy engine.DeadlockPolicy, isPostgres map[string]bool) {
@@ -161,6 +166,7 @@ func (e *explanation) accountOf(txn uint64) *why.Account {
 func (e *explanation) modelOf(txn uint64) *txntrace.Txn {
 	if e.models[txn] == nil {
 		e.models[txn] = e.readModel(txn)
+		e.models[txn].AreErrorsHandled = txn == e.txnWithoutError
 	}
 	return e.models[txn]
 }

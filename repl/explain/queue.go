@@ -93,6 +93,11 @@ func (e *explanation) explainNextHolders(wait *engine.WaitView, ahead []uint64) 
 			phrase.Form(len(ahead), "is", "are"), e.name(first), e.name(next), effect)
 		return
 	}
+	// If the holder commits a write, a request with an older snapshot is refused the lock (rule L2).
+	if e.modelOf(wait.Holders[0].Txn).HasWritten(wait.Key) && e.modelOf(ahead[0]).KeepsSnapshot() {
+		e.addf("%s %s ahead in the queue, and must end too.", e.listTxns(ahead), phrase.Form(len(ahead), "is", "are"))
+		return
+	}
 	e.addf("Then %s the lock first, and must end too.", e.listTxns(ahead)+phrase.Form(len(ahead), " gets", " get"))
 }
 
@@ -121,6 +126,24 @@ func (e *explanation) queuedAhead(wait *engine.WaitView) (ahead []engine.WaitVie
 		}
 	}
 	return ahead
+}
+
+// contendersFor returns the transactions that hold a key now, and then those that are queued for it.
+func (e *explanation) contendersFor(key string) (txns []uint64) {
+	locks, _ := e.Cluster.LockViews("")
+	var queue []string
+	for _, l := range locks {
+		if l.Key == key {
+			txns = append(txns, l.Txn)
+			queue = l.Waiters
+		}
+	}
+	for _, name := range queue {
+		if txn, _ := phrase.ParseTxn(name); !slices.Contains(txns, txn) {
+			txns = append(txns, txn)
+		}
+	}
+	return txns
 }
 
 func isPlainRead(wait *engine.WaitView) bool {

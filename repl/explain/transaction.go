@@ -207,12 +207,12 @@ func (e *explanation) explainActive(txn uint64) {
 func (e *explanation) suggestRelease(txn uint64) bool {
 	c := &e.modelOf(txn).Coordinator
 	hasGivenUp := c.LastAnswer.IsErrorFor(view.ReasonLockTimeout) || c.LastAnswer.IsErrorFor(view.ReasonLocked)
-	if !hasGivenUp || c.Wait == nil {
+	if !hasGivenUp || c.Wait == nil || txn == e.txnWithoutError {
 		return false
 	}
 	var sessions []string
-	for _, holder := range view.Items(c.Wait.Payload.Holders) {
-		if e.ownerState(holder).Txn == holder {
+	for _, holder := range e.contendersFor(c.Wait.Key()) {
+		if holder != txn && e.ownerState(holder).Txn == holder {
 			sessions = append(sessions, "session "+e.Owner(holder))
 		}
 	}

@@ -107,15 +107,23 @@ func explainTxn(s *Sessions, r *Result, txn uint64) *Error {
 // explainIdleTxn explains a transaction that has no waiting statement, beginning with an error that it has survived.
 func explainIdleTxn(s *Sessions, r *Result, txn uint64) {
 	r.Subject = phrase.Txn(txn)
-	setExplanation(r, s.explainerOf(txn).ExplainTransaction(txn))
+	world := s.explainerOf(txn)
 	c := s.clients.find(s.Owner(txn))
+	isOpen := c != nil && c.Txn != nil && c.Txn.ID() == txn
+	if isOpen && c.survived.txn != r.Subject && !c.conn.HasFailed() {
+		explain.Internal(hooktype.Key{}).MarkWithoutError(world, txn)
+	}
+	setExplanation(r, world.ExplainTransaction(txn))
 	if c == nil || c.survived.txn != r.Subject {
 		return
 	}
 	model := txntrace.Of(s.cluster, txn)
 	isLatest := c.last != nil && c.last.Error != nil
+	undoesWrites := func(e *txntrace.Event) bool { return e.Statement() == "ROLLBACK TO" && model.UndoneWrites(e) != nil }
 	var sequel string
 	switch {
+	case model.Ending.State == txntrace.Committed && slices.ContainsFunc(model.Events, undoesWrites):
+		sequel = "the transaction went on"
 	case model.Ending.State == txntrace.Committed:
 		sequel = "the others were committed"
 	case model.Ending.State == txntrace.Open && isLatest && !model.HasFailedLastStatement():

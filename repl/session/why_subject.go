@@ -90,7 +90,9 @@ func passesOver(read, earlier *txntrace.Txn) bool {
 	if result == nil || result.IsScan() {
 		return true
 	}
-	return earlier.HasWritten(result.Statement.Key())
+	// A write that ROLLBACK TO has undone explains the read too.
+	isWriteOfKey := func(e *txntrace.Event) bool { return e.Key() == result.Statement.Key() && earlier.IsWrite(e) }
+	return slices.ContainsFunc(earlier.Events, isWriteOfKey)
 }
 
 // mostInteresting returns the transaction of a schedule that most needs an explanation, such as its victim. Among

@@ -41,6 +41,10 @@ type txnSelection struct {
 	// before that event, and then does not cover a record that it appends.
 	nextSyncs map[base.NodeID][2]uint64
 
+	// grants has the grants to other transactions between the current event and the transaction's
+	// next reply to its client.
+	grants []uint64
+
 	hasEvent      bool // an event of the transaction has been visited
 	isAtSend      bool // the previously visited event is a send of the transaction
 	isAtStartTS   bool // the previously visited event allocates its start_ts
@@ -66,6 +70,8 @@ func (s *txnSelection) visit(seq uint64, h trace.Header) {
 		s.visitOwn(seq, h)
 	case h.What == effect.Synced:
 		s.nextSyncs[h.Node] = [2]uint64{seq, s.nextSyncs[h.Node][0]}
+	case h.What == effect.LockGranted && s.hasEvent:
+		s.grants = append(s.grants, seq)
 	case h.What == effect.LockWait: // it may have triggered the inquiry that follows it
 		isSelected = s.isAtSend
 	case h.What == effect.Lost: // of an election, or of a ReadIndex round
@@ -93,6 +99,16 @@ func (s *txnSelection) visitOwn(seq uint64, h trace.Header) {
 				s.selected = append(s.selected, sync)
 			}
 		}
+	case effect.Answered:
+		s.grants = s.grants[:0]
+	case effect.LockWait: // other requests may have got the key first
+		key := s.recorder.Event(seq).Facts.Key
+		for _, grant := range s.grants {
+			if s.recorder.Event(grant).Facts.Key == key {
+				s.selected = append(s.selected, grant)
+			}
+		}
+		s.grants = s.grants[:0]
 	case effect.TimestampIssued:
 		s.isAtStartTS = s.recorder.Event(seq).Facts.Status == view.TimestampStart
 	case effect.Submitted:

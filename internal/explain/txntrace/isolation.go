@@ -63,7 +63,8 @@ func (t *Txn) unseenVersion() *Event {
 	for _, m := range t.reads() {
 		snapshot := m.Sent.Payload.Snapshot
 		version, found := t.nextVersion(m)
-		if snapshot == 0 || !found || t.commitSeq(version.Txn) > endSeq {
+		isHidden := snapshot != 0 && found && t.commitSeq(version.Txn) <= endSeq
+		if !isHidden || !t.reaches(m, version.Key) {
 			continue
 		}
 		if isReadCommitted && !t.isHiddenByClock(version.Txn, version.CommitTS, m.First().Sent.Seq) {

@@ -257,7 +257,7 @@ func (t *Txn) clientEvents() []*Event {
 		events = append(events, t.LastOfKind(Now, what))
 	}
 	if answer := t.LastResult(); answer != nil && answer.Node != "" {
-		isError := answer.ReplyType() == view.ReplyUnknown || answer.ReplyType() == view.ReplyError
+		isError := answer.ReplyType() == view.ReplyUnknown || (answer.ReplyType() == view.ReplyError && !t.AreErrorsHandled)
 		if isError {
 			events = append(events, answer)
 		}
@@ -281,7 +281,8 @@ func (t *Txn) LastResult() *Event {
 
 // HasFailedLastStatement reports whether the engine's latest reply to the client is an error.
 func (t *Txn) HasFailedLastStatement() bool {
-	return t.Coordinator.LastAnswer != nil && t.Coordinator.LastAnswer.ReplyType() == view.ReplyError
+	answer := t.Coordinator.LastAnswer
+	return answer != nil && answer.ReplyType() == view.ReplyError && !t.AreErrorsHandled
 }
 
 // FaultsAmong returns the sequence numbers of the faults among some events.

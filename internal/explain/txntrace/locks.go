@@ -164,6 +164,30 @@ func (t *Txn) HasReadAgain() bool {
 	return t.EndOfWait(wait) == WaitServed && t.lastReadOf(wait.Key(), wait.Seq) != nil && isReadAfterWait
 }
 
+// HoldersDuring returns the transactions for whose locks a served request has waited: those that it met, and those
+// that got the key before it did and gave it up again.
+func (t *Txn) HoldersDuring(wait *Event) []uint64 {
+	holders := view.Items(wait.Payload.Holders)
+	served := findFirst(t.eventsAfter(wait.Seq), func(e *Event) bool {
+		return e.Node == wait.Node && (e.EventKind() == engine.TraceGrant || e.Type == EventRecord)
+	})
+	isRead := wait.WaitingRequest() == view.MsgRead || wait.WaitingRequest() == view.MsgScan
+	if served == nil || isRead || t.Cluster == nil {
+		return holders
+	}
+	for i := range t.Trace {
+		grant := &Event{TraceView: &t.Trace[i]}
+		isInWait := grant.EventKind() == engine.TraceGrant && grant.Key() == wait.Key() && grant.isBetween(wait.Seq, served.Seq)
+		if !isInWait || slices.Contains(holders, grant.Txn) {
+			continue
+		}
+		if len(holders) > maxBlockers || t.Related(grant.Txn).hasReleased(wait, served.Seq) {
+			holders = append(holders, grant.Txn)
+		}
+	}
+	return holders
+}
+
 // WasReleased reports whether each holder that a request has met released the key before that request's statement
 // ended. A wait can also end because a lock expires, is downgraded, or is lost with its leader.
 func (t *Txn) WasReleased(wait *Event) bool {

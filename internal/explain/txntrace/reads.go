@@ -160,13 +160,49 @@ func (t *Txn) mayBeBehind(r *ReadResult) bool {
 	if !timestamp.IsFromClock(r.Request.Sent.Payload.Snapshot) {
 		return false
 	}
-	return slices.ContainsFunc(t.Messages, func(m *Message) bool {
-		if !m.Is(r.Request.Kind) || !m.Sent.isBetween(r.Statement.Seq, r.Seq) {
-			return false
-		}
+	return slices.ContainsFunc(t.requestsOf(r), func(m *Message) bool {
 		_, hasNewer := t.nextVersion(m)
 		return hasNewer || t.IsDown(m.To.Node)
 	})
+}
+
+// requestsOf returns the successful reads of a statement.
+func (t *Txn) requestsOf(r *ReadResult) []*Message {
+	return filter(t.Messages, func(m *Message) bool {
+		isAnswered := m.Reply != nil && !m.Reply.IsRejection()
+		return m.Is(r.Request.Kind) && isAnswered && m.Sent.isBetween(r.Statement.Seq, r.Seq)
+	})
+}
+
+// reaches reports whether a successful read has got as far as a key. A scan that stops at its LIMIT has not, if its
+// snapshot has that many keys before the key. The trace lacks the keys that a scan returns, so they are counted in
+// the store, but only for a small LIMIT.
+func (t *Txn) reaches(m *Message, key string) bool {
+	const maxLookups = 64
+	read := &m.Sent.Payload
+	if !isInSpan(key, read.From, read.To) {
+		return false
+	}
+	if read.Limit == 0 || read.Limit > maxLookups || m.Reply.Sent.Payload.NumPairs < read.Limit {
+		return true
+	}
+	numBefore := 0
+	spans := []view.KeySpan{{From: read.From, To: key}}
+	for i := 0; i < min(len(spans), maxLookups) && numBefore < read.Limit; i++ {
+		span := spans[i]
+		if span.From >= span.To {
+			continue
+		}
+		other, found := enginehook.Engine.NextVersion(t.Cluster, span.From, span.To, 0)
+		if !found {
+			continue
+		}
+		if v := t.VersionAt(other.Key, read.Snapshot); v.CommitTS != 0 && !v.Deleted {
+			numBefore++
+		}
+		spans = append(spans, view.KeySpan{From: span.From, To: other.Key}, view.KeySpan{From: other.Key + "\x00", To: span.To})
+	}
+	return numBefore < read.Limit
 }
 
 // findChange compares each request of a statement with the first read of the same keys. A scan has one for each range.
@@ -217,7 +253,11 @@ func (t *Txn) findUncommitted(r *ReadResult) {
 		}
 		return writesKeyOf(v, r.Statement) && hasSucceeded[v.Txn]
 	})
-	if write == nil {
+	reachesWrite := func(m *Message) bool { return t.reaches(m, write.Key()) }
+	if write == nil || !slices.ContainsFunc(t.requestsOf(r), reachesWrite) {
+		return
+	}
+	if !t.Related(write.Txn).hasWriteAt(write.Key(), r.Seq) {
 		return
 	}
 	end := t.Related(write.Txn).Ending
@@ -250,9 +290,29 @@ func (t *Txn) IsWrite(e *Event) bool {
 	return reply == nil || (reply.ReplyType() != view.ReplyError && !operation.HasRejectedValue(reply.TraceView))
 }
 
-// HasWritten reports whether the transaction has a write of a key, as IsWrite defines it.
-func (t *Txn) HasWritten(key string) bool {
-	return t.Last(Now, func(e *Event) bool { return e.Key() == key && t.IsWrite(e) }) != nil
+// HasWritten reports whether the transaction has a write of a key, as IsWrite defines it, that no ROLLBACK TO has undone.
+func (t *Txn) HasWritten(key string) bool { return t.hasWriteAt(key, Now) }
+
+// hasWriteAt is HasWritten just before a sequence number.
+func (t *Txn) hasWriteAt(key string, before uint64) bool {
+	for _, e := range slices.Backward(t.Events) {
+		switch {
+		case e.Seq >= before:
+		case e.Statement() == "ROLLBACK TO":
+			before = cmp.Or(t.savepointOf(e), e).Seq
+		case e.Key() == key && t.IsWrite(e):
+			return true
+		}
+	}
+	return false
+}
+
+// savepointOf returns the SAVEPOINT to which a ROLLBACK TO has returned, or nil if it has failed.
+func (t *Txn) savepointOf(rollback *Event) *Event {
+	if reply := t.NextReply(rollback); reply == nil || !isSuccess(reply.TraceView) {
+		return nil
+	}
+	return t.Last(rollback.Seq, func(e *Event) bool { return e.Statement() == "SAVEPOINT" && e.Value() == rollback.Value() })
 }
 
 // IsPhantom reports whether a version has made its key appear or disappear since a snapshot.
@@ -279,8 +339,8 @@ func (t *Txn) Overwritten() (version engine.VersionView) {
 
 // UndoneWrites returns the keys whose writes a ROLLBACK TO has undone.
 func (t *Txn) UndoneWrites(rollback *Event) (keys []string) {
-	savepoint := t.Last(rollback.Seq, func(e *Event) bool { return e.Statement() == "SAVEPOINT" && e.Value() == rollback.Value() })
-	if reply := t.NextReply(rollback); savepoint == nil || reply == nil || !isSuccess(reply.TraceView) {
+	savepoint := t.savepointOf(rollback)
+	if savepoint == nil {
 		return nil
 	}
 	for _, e := range t.Events {

@@ -27,6 +27,10 @@ type Txn struct {
 	// firstTS is the first start_ts. A restart after an uncertain read, or LOCK TABLE, allocates another.
 	firstTS uint64
 
+	// AreErrorsHandled is set by a caller that knows that no statement of the client has failed. SQL handles some
+	// errors of the engine itself, as in pg_try_advisory_xact_lock.
+	AreErrorsHandled bool
+
 	Coordinator  Coordinator
 	Participants []*Participant // in the order in which they appeared
 	ByRange      map[string]*Participant

@@ -247,12 +247,7 @@ func (w *writer) otherClause(e *txntrace.Event) *clause {
 			return says(node, "received %s from a client", e.Statement()).as(essential)
 		}
 	case engine.TraceUncertainRead:
-		consequence := "It had already read at its snapshot, so it could not take a later one"
-		if e.Status() == view.UncertainRestart {
-			consequence = "It had read nothing yet, so it took a later snapshot and read again"
-		}
-		return sentence("%s found a version of %s in its uncertainty interval, which a node with a faster clock "+
-			"may have committed before %[1]s began. %[3]s", w.txnName(), quote(e.Key()), consequence).as(essential)
+		return w.uncertaintyClause(e).as(essential)
 	case engine.TraceCommitWait:
 		return says(node, "had to wait %s, until it was sure that commit_ts had passed in true time (commit wait)",
 			phrase.Duration(e.Duration()))

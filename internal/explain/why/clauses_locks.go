@@ -105,7 +105,7 @@ func (w *writer) describeWait(wait *txntrace.Event) (string, *rule) {
 	case end != txntrace.WaitServed, wait.Payload.Other != 0, reply == nil, reply.ReplyType() == view.ReplyError:
 		return "", nil
 	}
-	holders := w.namesOf(view.Items(wait.Payload.Holders))
+	holders := w.namesOf(w.HoldersDuring(wait))
 	text := fmt.Sprintf(" once %s had released %s", holders, quote(wait.Key()))
 	if !w.WasReleased(wait) {
 		text = fmt.Sprintf(" once %s no longer blocked it at %s", holders, quote(wait.Key()))

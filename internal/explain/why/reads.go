@@ -146,6 +146,23 @@ func (w *writer) readClause(e *txntrace.Event) *clause {
 		showing([]*txntrace.Message{e.Msg}).as(essential)
 }
 
+// uncertaintyClause returns the clause of an uncertain read. The interval belongs to the snapshot, and so to the
+// statement if each has its own.
+func (w *writer) uncertaintyClause(e *txntrace.Event) *clause {
+	owner := w.txnName()
+	subject := "It"
+	if !w.KeepsSnapshot() {
+		owner = "the statement"
+		subject = "The statement"
+	}
+	consequence := "had already read at its snapshot, so it could not take a later one"
+	if e.Status() == view.UncertainRestart {
+		consequence = "had read nothing yet, so it took a later snapshot and read again"
+	}
+	return sentence("%s found a version of %s in its uncertainty interval, which a node with a faster clock "+
+		"may have committed before %s began. %s %s", w.txnName(), quote(e.Key()), owner, subject, consequence)
+}
+
 // ruleOfReads returns the rule of a transaction that is open, has written nothing, or has a ReadResult.
 func (w *writer) ruleOfReads() *rule {
 	result := w.ReadResult()

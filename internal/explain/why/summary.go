@@ -59,6 +59,9 @@ func (w *writer) summaryOfCommitting() string {
 			return w.fullName + " is not decided yet, but " + w.render(w.rejectionClause(p.Vote.Msg)) + "."
 		}
 	}
+	if w.LastRecord(view.RecordPreparedTxn) != nil && w.LastRecord(view.RecordCommit) == nil {
+		return w.fullName + " is undecided, because it is prepared, and no client has decided it."
+	}
 	return w.fullName + " is committing, and is not decided yet."
 }
 

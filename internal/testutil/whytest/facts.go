@@ -201,8 +201,21 @@ func (f *facts) readsOf(txn uint64, key string) events {
 	})
 }
 
+// hasWritten reports whether a transaction has a write of a key that no ROLLBACK TO has undone.
 func (f *facts) hasWritten(txn uint64, key string) bool {
-	return f.all.ofTxn(txn).forKey(key).where(f.isWrite).exist()
+	statements := f.all.ofTxn(txn).of(engine.TraceSubmit)
+	isUndone := func(write *event) bool {
+		return statements.of(engine.TraceSubmit, "ROLLBACK TO").after(write).where(func(rollback *event) bool {
+			hasName := func(v *event) bool { return v.Value() == rollback.Value() }
+			savepoint := statements.of(engine.TraceSubmit, "SAVEPOINT").before(rollback).where(hasName).last()
+			return savepoint != noEvent && savepoint.Seq < write.Seq
+		}).exist()
+	}
+	return f.writesOf(txn, key).where(not(isUndone)).exist()
+}
+
+func (f *facts) writesOf(txn uint64, key string) events {
+	return f.all.ofTxn(txn).forKey(key).where(f.isWrite)
 }
 
 // isOnlyScanned reports whether the transaction knows a key only from a scan.

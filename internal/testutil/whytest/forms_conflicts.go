@@ -11,6 +11,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/protocol"
 	"conclave/internal/protocol/timestamp"
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 )
 
@@ -27,7 +28,7 @@ func happened(kind engine.TraceKind) func(*claim) events {
 func (c *claim) hasDetailsOf(v *event) bool {
 	p := &v.Payload
 	for name, value := range map[string]string{
-		"key": cmp.Or(p.Key, v.Key()), "txn": fmt.Sprint(v.Txn), "other": fmt.Sprint(p.Other), "range": p.Group,
+		"key": kvtext.Quote(cmp.Or(p.Key, v.Key())), "txn": fmt.Sprint(v.Txn), "other": fmt.Sprint(p.Other), "range": p.Group,
 		"version": timestamp.Format(p.Version), "snapshot": timestamp.Format(p.Snapshot),
 		"time": phrase.Duration(v.Duration()),
 	} {
@@ -71,7 +72,7 @@ var conflictForms = []form{
 		key, _, _ := strings.Cut(strings.ReplaceAll(c.args["keys"], ",", ""), " ")
 		rollbacks := c.scope.of(engine.TraceSubmit, "ROLLBACK TO")
 		hasUnlocked := c.unlocksAtRollbacks(c.txn).after(rollbacks.last()).exist()
-		return rollbacks.provided(c.hasWritten(c.txn, key) && c.has("unlocks") == hasUnlocked)
+		return rollbacks.provided(c.writesOf(c.txn, key).exist() && c.has("unlocks") == hasUnlocked)
 	}},
 	{"$txn needed $key on $whom, and wounded the younger $txns", woundingWaits},
 	{"it wounded the younger $txns at $key", woundingWaits},
@@ -81,6 +82,17 @@ var conflictForms = []form{
 	{"$txns ((?P<released>had released)|no longer blocked it at) $key", func(c *claim) events {
 		wait := c.own.of(engine.TraceWait).last()
 		holders := view.Items(wait.Payload.Holders)
+		served := c.own.after(wait).on(wait.Node).where(func(v *event) bool {
+			return v.EventKind() == engine.TraceGrant || v.EventKind() == engine.TraceAppend
+		}).first()
+		for _, grant := range c.all.of(engine.TraceGrant).forKey(wait.Key()).after(wait).before(served) {
+			ends := c.all.ofTxn(grant.Txn).after(grant).before(served)
+			hasEnded := ends.of(engine.TraceUnlock).forKey(wait.Key()).exist() || ends.appends().exist()
+			isRead := wait.WaitingRequest() == view.MsgRead || wait.WaitingRequest() == view.MsgScan
+			if hasEnded && !isRead && !slices.Contains(holders, grant.Txn) {
+				holders = append(holders, grant.Txn)
+			}
+		}
 		isKept := slices.ContainsFunc(holders, func(holder uint64) bool { return !c.hasReleased(holder, wait) })
 		hasWaited := !c.isSkipped(wait) && c.woundedBy(wait) == nil
 		return events{wait}.forKey(c.args["key"]).provided(c.listsTxns(holders) && hasWaited && c.has("released") != isKept)
@@ -112,9 +124,13 @@ var conflictForms = []form{
 	{"released the locks of $self, whose coordinator had not replied for lock-lease", did(engine.TraceLeaseExpired)},
 	{"had to wait $time, until it was sure that commit_ts had passed in true time .commit wait.", happened(engine.TraceCommitWait)},
 	{"served a read without asking a quorum: by its own clock, its lease of $range had $time left", happened(engine.TraceLeaseRead)},
-	{"$self found a version of $key in its uncertainty interval[^.]*. It had ((?P<first>read nothing)|already read)[^.]*", func(c *claim) events {
+	{"$self found a version of $key in its uncertainty interval[^.]*. (It|(?P<statement>The statement)) had " +
+		"((?P<first>read nothing)|already read)[^.]*", func(c *claim) events {
 		return happened(engine.TraceUncertainRead)(c).where(func(v *event) bool {
-			return c.has("first") == (v.Status() == view.UncertainRestart)
+			earlier := c.own.before(c.own.of(engine.TraceSubmit).before(v).last())
+			hasRead := earlier.arrivals("VALUE").exist()
+			isFirst := c.has("statement") || !hasRead
+			return c.has("first") == (isFirst && v.Status() == view.UncertainRestart)
 		})
 	}},
 

@@ -68,7 +68,7 @@ var readForms = []form{
 		isUncommitted := writer.commitPoint() == noEvent || (writer.commitPoint().Seq > read.Seq && !c.has("aborted"))
 		hasEnded := writer.own.of(engine.TraceReply, view.ReplyAborted, view.ReplyRolledBack).before(read).exist()
 		isStateRight := c.has("aborted") || !hasEnded
-		return fact(read != noEvent && c.hasWritten(writer.txn, c.args["key"]) && isUncommitted && isStateRight)
+		return fact(read != noEvent && c.writesOf(writer.txn, c.args["key"]).exist() && isUncommitted && isStateRight)
 	}},
 }
 

@@ -18,7 +18,7 @@ import (
 var (
 	waitSentence = regexp.MustCompile(`\((T\d+)\) waits on (n\d+) for (\S+), (?:on )?which (T\d+)(?: of \w+)? ([a-z ]+)\.`)
 	// aheadSentence matches the claims that other transactions get a lock first.
-	aheadSentence = regexp.MustCompile(`priority, so ([^.]+) ahead of it|Then ([^.]+) the lock first, and must end too`)
+	aheadSentence = regexp.MustCompile(`priority, so ([^.]+) ahead of it|([^.]+) ahead in the queue,|Then ([^.]+) the lock first, and must end too`)
 )
 
 // modesOfPredicate has the modes of LOCKS of which each predicate on a holder is true.

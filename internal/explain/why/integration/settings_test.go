@@ -80,7 +80,7 @@ func TestQueuesAndReadsUnderEverySetting(t *testing.T) {
 func TestFaultsUnderEverySetting(t *testing.T) {
 	for seed := range testsize.Scale(15, 200, 1500) {
 		g := generator{rand.New(rand.NewPCG(uint64(seed), 2)), 3}
-		r := start(t, g.settings())
+		r := start(t, g.settings()+"; SET trace 100000")
 		for _, line := range g.commit() {
 			r.exec(line)
 			r.checkAccount(r.model())

@@ -353,6 +353,8 @@ func (r *Runner) whySaga(v SagaView) string {
 			undo = phrase.Clip(step.Undo)
 		}
 		next = fmt.Sprintf("%s cannot succeed: fix the data, then SAGA %s retries it.", undo, name)
+	case v.State == saga.Open && !v.Left && sagaHooks.Pivot(v.Record) != 0: // SAGA CANCEL would fail (rule J4)
+		next = "It waits for DO or SAGA END in " + v.Owner + "."
 	case v.State == saga.Open && !v.Left:
 		next = "It waits for DO, SAGA END or SAGA CANCEL in " + v.Owner + "."
 	case !v.State.Over():
