@@ -65,6 +65,7 @@ func (p *Parser) respell(toks []token, suggested replacement, err *Error) {
 	if !utf8.ValidString(source) {
 		return
 	}
+	source = kvtext.UnquotedTabsAsSpaces(source)
 	if at := p.lex.offsetOf(suggested.at) - start; suggested.new != "" && at >= 0 && at < len(source) {
 		if rest, found := strings.CutPrefix(source[at:], suggested.old); found {
 			err.Meant = p.reparse(source[:at] + suggested.new + rest)
@@ -73,7 +74,6 @@ func (p *Parser) respell(toks []token, suggested replacement, err *Error) {
 	if err.Meant != "" || toks[0].kind != kWord {
 		return
 	}
-	source = kvtext.UnquotedTabsAsSpaces(source)
 	if isPutOnNode(toks) {
 		err.Meant = p.reparse("PUT " + source[p.lex.offsetOf(toks[2].pos)-start:])
 		err.Message = "a write takes no node, because its key decides where it is stored"

@@ -50,7 +50,7 @@ func (a Action) String() string {
 const MaxSteps = notation.MaxSteps
 
 // endOfSteps matches what ends the steps: =>, a comment, TO, or, in its group, another SCHEDULE.
-var endOfSteps = lazy.Regexp(`=>|(?:^|[ \t;])(?:#|--(?:[^>]|$)|[Tt][Oo](?:[ \t]|$))|(; *(?:\w+: *)?(?i:SCHEDULE) [^:=])`)
+var endOfSteps = lazy.Regexp(`=>|(?:^|[ \t;])(?:#|--(?:[^>]|$)|[Tt][Oo](?:[ \t]|$))|(;\s*(?:\w+:\s*)?(?i:SCHEDULE)\s[^:=])`)
 
 // steps lexes the text after SCHEDULE or PLAY, including semicolons, as one token.
 func (l *lexer) steps(t *token) {
@@ -106,7 +106,7 @@ func isSentence(line string, stmts []Statement) bool {
 	return isInvalid && !bad.Err.InSQL && !hasValidStatement(stmts) && sentenceLine().MatchString(line)
 }
 
-var hasKeyword = lazy.Regexp(`\b(?:PLAY|SCHEDULE)\b|^\s*(?:\w+: *)?(?:play|schedule)\b`)
+var hasKeyword = lazy.Regexp(`\b(?:PLAY|SCHEDULE)\b|^\s*(?:\w+:\s*)?(?:play|schedule)\b`)
 
 const splitSchedule = "the schedule above lacks these steps, so ignore its result: put all steps on one line. " + whereToPaste
 

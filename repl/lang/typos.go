@@ -8,6 +8,7 @@ import (
 
 	"conclave/internal/engineapi/operation"
 	"conclave/internal/sql/parse"
+	"conclave/internal/text/kvtext"
 	"conclave/repl/internal/extension"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
@@ -58,7 +59,7 @@ func pathOperatorHint(statement string) string {
 
 // checkAssignments looks for a typo in the text of an UPDATE.
 func (s *Statement) checkAssignments(text string) {
-	w, meant := warning.ForAssignment(text)
+	w, meant := warning.ForAssignment(kvtext.UnquotedTabsAsSpaces(text))
 	if w.Code == "" {
 		return
 	}
