@@ -325,7 +325,8 @@ func (c *Cluster) PrepareCheck(level Level, filterLock interface {
 	Lock()
 	Unlock()
 }) (run func() []Anomaly) {
-	return hooks{}.PrepareCheck(c, level, filterLock, nil)
+	search := hooks{}.PrepareCheck(c, level, filterLock, nil)
+	return func() []Anomaly { return search().Anomalies }
 }
 
 // InterruptWait fails an operation that waits for another transaction with ErrLocked.

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/internal/check"
 	"conclave/engine/internal/clienterr"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/hooktype"
 )
 
 // History is a run as its clients saw it, with the order in which each node installed (durably
@@ -207,26 +208,40 @@ func (c *Cluster) Verify(level Level) error {
 // Check returns the anomalies of the history so far, at most one of each name. It also returns nil
 // if no history is recorded, and ignores invariants, so a test should call [Cluster.Verify].
 func (c *Cluster) Check(level Level) []Anomaly {
-	if checker := newChecker(c); checker != nil {
-		return checker.Anomalies(level)
-	}
-	return nil
+	return hooks{}.Check(c, level).Anomalies
 }
+
+// Check is Cluster.Check, and also returns the limits of its search.
+func (hooks) Check(c *Cluster, level Level) (search hooktype.Search[Anomaly]) {
+	if checker := newChecker(c); checker != nil {
+		return searchOf(checker, checker.Anomalies(level))
+	}
+	return search
+}
+
+func searchOf(checker *check.Checker, found []Anomaly) hooktype.Search[Anomaly] {
+	return hooktype.Search[Anomaly]{Anomalies: found, HasUntestedVersions: checker.HasUntestedVersions()}
+}
+
+// ReadKey returns the key that the reader of an edge has read or scanned. That is e.Key, or an index
+// entry that points to it.
+func (hooks) ReadKey(e check.Edge) string { return check.ReadKey(e) }
 
 // PrepareCheck divides Check in two. It copies the history, which is quick, and returns a function
 // that checks the copy. That may be called once, from any goroutine, while the cluster runs on. It
 // holds filterLock whenever it uses a RowFilter. It polls cancelled, unless that is nil, and
-// returns nil once it is true.
+// finds nothing once it is true.
 func (hooks) PrepareCheck(
 	c *Cluster, level Level, filterLock sync.Locker, cancelled func() bool,
-) func() []Anomaly {
+) func() hooktype.Search[Anomaly] {
 	defer lock(c).Unlock()
 	snapshot := clientsOf(c).History.Snapshot()
-	return func() []Anomaly {
+	return func() (search hooktype.Search[Anomaly]) {
 		if snapshot == nil {
-			return nil
+			return search
 		}
-		return snapshot.NewChecker(filterLock, cancelled).Anomalies(level)
+		checker := snapshot.NewChecker(filterLock, cancelled)
+		return searchOf(checker, checker.Anomalies(level))
 	}
 }
 
@@ -246,11 +261,12 @@ func (hooks) HistoryGrowth(c *Cluster) (percent int64) {
 
 // CutHistory checks a held history, and drops the transactions that exceed its limits. spanning has
 // the IDs of the unfinished transactions that could still close a cycle through a dropped one.
-func (hooks) CutHistory(c *Cluster, level Level) (anomalies []Anomaly, spanning []uint64) {
+func (hooks) CutHistory(c *Cluster, level Level) (search hooktype.Search[Anomaly], spanning []uint64) {
 	mu := lock(c)
 	checker, firstKept := clientsOf(c).History.Cut()
 	mu.Unlock()
-	return checker.AnomaliesAtCut(level, firstKept)
+	found, spanning := checker.AnomaliesAtCut(level, firstKept)
+	return searchOf(checker, found), spanning
 }
 
 // MayHaveOtherAnomalies reports whether the check that returned the anomalies has stopped at its

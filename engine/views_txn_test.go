@@ -150,7 +150,8 @@ func (r *viewRun) checkHistory() {
 	for _, level := range []Level{CheckOwn, CheckSerializable, CheckStrictSerializable} {
 		want := CheckHistory(h, level)
 		r.expect("Check agrees with the exported history", cache.Check(r.Cluster, level), want)
-		r.expect("PrepareCheck agrees with the exported history", hooks{}.PrepareCheck(r.Cluster, level, new(sync.Mutex), nil)(), want)
+		search := hooks{}.PrepareCheck(r.Cluster, level, new(sync.Mutex), nil)
+		r.expect("PrepareCheck agrees with the exported history", search().Anomalies, want)
 		r.require("each transaction gets its level", level != CheckOwn || want == nil || r.mayBreakAtomicity(), want)
 	}
 }

@@ -8,3 +8,12 @@ type TruncatedSearch struct{ notChecked }
 func (TruncatedSearch) Message() string {
 	return "there may be other anomalies, because only a part of the scans' dependencies was searched"
 }
+
+// UntestedVersions means that a check has spent its budget for testing the conditions of SQL reads on other
+// versions of their rows.
+type UntestedVersions struct{ notChecked }
+
+// Message implements Limit.
+func (UntestedVersions) Message() string {
+	return "some SQL reads were not checked against all versions of their rows, because those rows changed too often"
+}

@@ -9,6 +9,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol"
 	"conclave/internal/text/phrase"
@@ -188,7 +189,9 @@ func (r *run) collectStats() {
 		return
 	}
 	r.limits = append(r.limits, checklimit.Of(c)...)
-	for _, anomaly := range c.Check(r.level) {
+	search := enginehook.Engine.Check(c, r.level)
+	r.limits = append(r.limits, checklimit.OfSearch(search)...)
+	for _, anomaly := range search.Anomalies {
 		if !slices.Contains(r.anomalies, anomaly.Name) {
 			r.anomalies = append(r.anomalies, anomaly.Name)
 		}

@@ -60,6 +60,8 @@ type Edge struct {
 	Kind cycles.Kind
 	Key  string
 	Scan string // for RWRange, what From did, such as "scanned a to b"
+	// entry is set if the reader depends on the row Key through an index entry that it did not find.
+	entry string
 
 	// These describe an edge that is an order in time: cycles.Before, committedFirst or snapshotFirst.
 	order        cycles.Kind
@@ -117,6 +119,8 @@ const fewGapKeys = 1000
 
 func (c *Checker) newAnalysis(level Level) *analysis {
 	c.buildIndex()
+	c.filterBudget = filterStepBudget
+	c.hasUntestedVersions = false
 	return &analysis{
 		Checker: c, level: level, budget: gapEdgeBudget,
 		found: map[string]*Anomaly{}, steps: map[string][]step{},
@@ -158,7 +162,7 @@ type analysis struct {
 	// isAtCut means that the history continues, so a commit may be in flight.
 	isAtCut bool
 	// hasTestedAllVersions means that spansCut has replaced reduced by a graph with the scope
-	// allVersions.
+	// versionsWithinBudget.
 	hasTestedAllVersions bool
 }
 
@@ -207,7 +211,7 @@ func (an *analysis) isPhantom(e cycles.Edge) (isPhantom bool) {
 			isPhantom = o.Kind == Delete
 		}
 	}
-	for _, obs := range an.observationsOf(e.From, e.Key) {
+	for _, obs := range an.observationsOf(e.From, an.readKey(e)) {
 		wasAbsent := obs.missing || obs.none
 		isPhantom = isPhantom || (obs.op.Kind == Scan && wasAbsent)
 	}

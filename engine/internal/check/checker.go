@@ -19,6 +19,9 @@ type Checker struct {
 	// priorTS has, for the keys of a partial history with filters, the timestamp of the version that
 	// precedes the chain. A key without an entry counts as absent until then.
 	priorTS map[int32]uint64
+	// filterBudget is what the current check has left of filterStepBudget.
+	filterBudget        int64
+	hasUntestedVersions bool
 
 	partial     bool
 	txns        []txn

@@ -59,7 +59,7 @@ func (an *analysis) spansCut(unfinished int32, firstKept uint64) bool {
 	path := g.shortestPath(sources, isDropped)
 	if len(path) > 1 && an.filters != nil && !an.hasTestedAllVersions {
 		// The path may have an edge that a test of its filter would remove.
-		an.reduced = an.reduce(allVersions)
+		an.reduced = an.reduce(versionsWithinBudget)
 		an.hasTestedAllVersions = true
 		path = an.reduced.shortestPath(sources, isDropped)
 	}

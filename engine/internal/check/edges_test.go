@@ -3,6 +3,7 @@ package check
 import (
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"conclave/engine/cycles"
@@ -101,18 +102,33 @@ func TestCyclesAboveTheBudgetAreReal(t *testing.T) {
 	}
 }
 
-// A filter that has rejected maxFilterSteps versions depends on none that is further away.
-func TestFilterGivesUpWithoutAnEdge(t *testing.T) {
+// Beyond freeFilterSteps, a search along a chain draws on the budget. It then finds the edge, or says
+// that it has given up.
+func TestFilterDrawsOnTheBudget(t *testing.T) {
+	const distance = 2 * freeFilterSteps
 	h := newScanHistory(1)
-	for range 3 * maxFilterSteps {
+	for range 2 * distance {
 		h.write(h.begin(Snapshot, 0), Write, 0)
 	}
-	reader := h.begin(Snapshot, len(h.Txns)/2)
-	h.read(reader, 0, reader.Start).Filter = noValues{}
-	for e := range namedEdgesOf(&h.History, Serializable) {
-		if e.kind != cycles.WW {
-			t.Errorf("found the edge %+v", e)
+	h.write(h.begin(Snapshot, 0), Delete, 0)
+	reader := h.begin(Snapshot, distance+1)
+	h.read(reader, 0, reader.Start).Filter = existence{}
+	for budget, want := range map[int64]int{0: 0, freeFilterSteps: 1, 2 * freeFilterSteps: 2} {
+		an := checkerFor(&h.History).newAnalysis(Serializable)
+		an.filterBudget = budget
+		edges := slices.DeleteFunc(edgesOf(an), func(e cycles.Edge) bool { return e.Kind == cycles.WW })
+		if len(edges) != want || an.HasUntestedVersions() != (want < 2) {
+			t.Errorf("budget %d: the edges are %+v, untested versions: %v", budget, edges, an.HasUntestedVersions())
 		}
+	}
+	// The search for a path across a cut keeps an edge instead.
+	an := reducedAnalysis(&h.History, Serializable, gapEdgeBudget)
+	an.filterBudget = 0
+	g := an.reduce(versionsWithinBudget)
+	last := int32(len(h.Txns) - 1)
+	isDeleter := func(v int32) bool { return v == g.exit(last-1) }
+	if g.shortestPath([]int32{g.entry(last)}, isDeleter) == nil || an.HasUntestedVersions() {
+		t.Error("the reduced graph has lost the path from the reader to the deleter")
 	}
 }
 

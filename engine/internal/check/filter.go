@@ -9,41 +9,93 @@ type Filter interface {
 	Matters(key string, read, other *string) bool
 }
 
-// maxFilterSteps limits how many versions are tested in each direction from the one that was read.
-const maxFilterSteps = 100
+// A read is tested on freeFilterSteps versions in each direction from the one that it has returned. To
+// test all versions takes quadratic time, so further tests draw on one budget for the whole check.
+const (
+	freeFilterSteps  = 100
+	filterStepBudget = 2_000_000
+)
 
-// dependencyRange returns the positions of the version on which a read at position at depends, and
-// of the version that overwrites it. Either may be outside the chain. A version that is not in the
-// scope counts as one that changes the read's result.
-func (c *Checker) dependencyRange(s *observation, at int32, scope *filterScope) (from, next int32) {
+// chainPosition identifies a version by its key and its position, which may be outside the chain.
+type chainPosition struct{ key, at int32 }
+
+var noVersion = chainPosition{at: notInChain}
+
+// writerAt returns the writer of a version, or false if the position is outside its chain.
+func (c *Checker) writerAt(p chainPosition) (t int32, exists bool) {
+	if chain := c.chain(p.key); p.at >= 0 && int(p.at) < len(chain) {
+		return chain[p.at].txn, true
+	}
+	return 0, false
+}
+
+// dependencies returns the version on which a read at position at depends, and the version that
+// overwrites it. A version that is not in the scope counts as one that changes the read's result.
+func (c *Checker) dependencies(s *observation, at int32, scope *filterScope) (from, next chainPosition) {
+	from, next = chainPosition{s.key, at}, chainPosition{s.key, at + 1}
 	if s.op.filter == 0 {
-		return at, at + 1
+		return from, next
 	}
 	chain := c.chain(s.key)
 	testsEarlier := func(i int32) bool { return i >= 0 && scope.hasEarlier(&chain[i]) }
 	testsLater := func(i int32) bool { return int(i) < len(chain) && scope.hasLater(&chain[i]) }
 	if !testsEarlier(at) && !testsLater(at+1) {
-		return at, at + 1
+		return from, next
 	}
 	filter := c.filters[s.op.filter-1]
+	if row, isEntry := c.rowOf(filter, s.key); isEntry {
+		entry := entryRead{Checker: c, filter: filter, scope: scope, entry: s.key, row: row}
+		if from, next, isJudged := entry.dependencies(s, at); isJudged {
+			return from, next
+		}
+	}
 	read, isKnown := c.valueRead(s, at)
 	matters := func(i int32) bool {
 		other, ok := c.valueAt(s.key, i)
-		return !ok || !isKnown || c.isCancelledAfter(1) || filter.Matters(c.keys[s.key], read, other)
+		return !ok || !isKnown || c.matters(filter, s.key, read, other)
 	}
-	for from = at; testsEarlier(from) && !matters(from-1); from-- {
-		if at-from == maxFilterSteps {
-			from = beforeFirst
+	for steps := 0; testsEarlier(from.at) && !matters(from.at-1); from.at-- {
+		if !c.takeStep(&steps) {
+			from = c.giveUpAt(from, scope)
 			break
 		}
 	}
-	for next = at + 1; testsLater(next) && !matters(next); next++ {
-		if next-at == maxFilterSteps {
-			return from, int32(len(chain))
+	for steps := 0; testsLater(next.at) && !matters(next.at); next.at++ {
+		if !c.takeStep(&steps) {
+			return from, c.giveUpAt(next, scope)
 		}
 	}
 	return from, next
 }
+
+// matters is Filter.Matters. It returns true once the check is cancelled, which ends a search.
+func (c *Checker) matters(filter Filter, key int32, read, other *string) bool {
+	return c.isCancelledAfter(1) || filter.Matters(c.keys[key], read, other)
+}
+
+// takeStep adds one to the steps of a search along a chain, and reports whether the budget allows that.
+func (c *Checker) takeStep(steps *int) bool {
+	*steps++
+	if *steps <= freeFilterSteps {
+		return true
+	}
+	c.filterBudget--
+	return c.filterBudget >= 0
+}
+
+// giveUpAt returns the result of a search that has spent the budget at a version. An edge to that version
+// would keep every path, but could close a false cycle.
+func (c *Checker) giveUpAt(version chainPosition, scope *filterScope) chainPosition {
+	if scope.keepsAllPaths {
+		return version
+	}
+	c.hasUntestedVersions = true
+	return noVersion
+}
+
+// HasUntestedVersions reports whether the latest check has spent its budget for the tests of filters, and
+// so may have missed a dependency.
+func (c *Checker) HasUntestedVersions() bool { return c.hasUntestedVersions }
 
 // valueRead returns the value that a read at position at has seen, and whether it is known.
 func (c *Checker) valueRead(s *observation, at int32) (*string, bool) {

@@ -22,6 +22,9 @@ func (an *analysis) edgeOf(s *step) Edge {
 		e.order = s.Kind
 		e.fromTS, e.toTS = s.fromTS, s.toTS
 	}
+	if key := an.readKey(s.Edge); key != s.Key {
+		e.entry = an.keys[key]
+	}
 	if s.Kind == cycles.RWRange {
 		e.Scan = "scanned " + an.describeScan(s)
 	}
@@ -78,9 +81,10 @@ func (e Edge) Explain(name func(txn uint64) string) string {
 
 // describeScan describes the span of the scan at which a step starts.
 func (an *analysis) describeScan(s *step) string {
+	key := an.keys[an.readKey(s.Edge)]
 	ops, _ := an.opsOf(s.From)
 	for i := range ops {
-		if ops[i].Kind != Scan || !an.scans[ops[i].key].Contains(an.keys[s.Key]) {
+		if ops[i].Kind != Scan || !an.scans[ops[i].key].Contains(key) {
 			continue
 		}
 		r := &an.scans[ops[i].key]

@@ -93,18 +93,18 @@ func (b *edgeBuilder) addWholeGap(g gap) {
 // addRead adds the read dependency and the anti-dependency of an observation.
 func (b *edgeBuilder) addRead(s *observation) {
 	an := b.an
-	at, chain := an.position(s), an.chain(s.key)
+	at := an.position(s)
 	if at == notInChain {
 		return
 	}
-	from, next := an.dependencyRange(s, at, &b.scope)
+	from, next := an.dependencies(s, at, &b.scope)
 	// A read that found no value depends on a tombstone only if its snapshot shows which one.
-	if from >= 0 && (!s.missing || s.op.At != 0) {
-		b.add(chain[from].txn, b.reader, s.key, cycles.WR)
+	if writer, exists := an.writerAt(from); exists && (!s.missing || s.op.At != 0) {
+		b.add(writer, b.reader, from.key, cycles.WR)
 	}
 	isPhantom := s.missing && s.op.Kind == Scan
-	if int(next) < len(chain) && (!isPhantom || an.forbidsPhantoms(b.reader)) {
-		b.add(b.reader, chain[next].txn, s.key, s.antiDependencyKind())
+	if writer, exists := an.writerAt(next); exists && (!isPhantom || an.forbidsPhantoms(b.reader)) {
+		b.add(b.reader, writer, next.key, s.antiDependencyKind())
 	}
 }
 

@@ -17,6 +17,8 @@ import "conclave/engine/cycles"
 // priorWriter is in every scope, because it has no edge that could stand for the others.
 type filterScope struct {
 	hasAll bool
+	// keepsAllPaths makes a search that has spent filterStepBudget end with an edge.
+	keepsAllPaths bool
 	// If hasHorizon is set, the scope has the versions after the one read, up to the timestamp
 	// horizon.
 	hasHorizon bool
@@ -42,6 +44,11 @@ func (s *filterScope) hasLater(v *chainEntry) bool {
 
 // allVersions is the scope that gives the edges of the serialization graph itself.
 func allVersions(int32) (filterScope, bool) { return filterScope{hasAll: true}, true }
+
+// versionsWithinBudget is allVersions for a search for paths, which must miss none.
+func versionsWithinBudget(int32) (filterScope, bool) {
+	return filterScope{hasAll: true, keepsAllPaths: true}, true
+}
 
 // versionsUpToHorizon is the scope of the first pass. A reader's horizon is its latest timestamp.
 // Only an anti-dependency on a version up to the horizon points back in time.

@@ -63,7 +63,10 @@ func appendScanExcluding(ops []check.Op, scan check.Op, keys []string) []check.O
 			n++
 		}
 		if hi == "" || lo < hi {
-			ops = append(ops, check.Op{Kind: check.Scan, At: scan.At, Range: span, Found: scan.Found[:n]})
+			part := scan
+			part.Range = span
+			part.Found = scan.Found[:n]
+			ops = append(ops, part)
 		}
 		scan.Found = scan.Found[n:]
 	}

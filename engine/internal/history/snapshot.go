@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine/internal/check"
 	"conclave/engine/internal/trace"
+	"conclave/internal/engineapi/hooktype"
 )
 
 // Snapshot is a copy of a history that shares no mutable memory with its cluster, so it can be
@@ -98,4 +99,15 @@ func (f lockedFilter) Matters(key string, read, other *string) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.Filter.Matters(key, read, other)
+}
+
+// RowOf implements hooktype.IndexFilter.
+func (f lockedFilter) RowOf(entry string) (rowKey string, isEntry bool) {
+	index, hasIndex := f.Filter.(hooktype.IndexFilter)
+	if !hasIndex {
+		return "", false
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return index.RowOf(entry)
 }

@@ -17,6 +17,9 @@ var Engine = engine.Internal(hooktype.Key{})
 // SiteItem is a key of a cluster of sites.
 type SiteItem = hooktype.SiteItem
 
+// Search is the result of a check of a history.
+type Search = hooktype.Search[engine.Anomaly]
+
 // Tuning holds the options of a cluster that only tests set.
 type Tuning = hooktype.Tuning
 

@@ -11,6 +11,15 @@ type Coverage struct {
 	UnknownWrites []UnknownWrite // in order of transaction and key
 }
 
+// Search is the result of a check of a history. Anomaly is engine.Anomaly, which this package cannot
+// import.
+type Search[Anomaly any] struct {
+	Anomalies []Anomaly
+	// HasUntestedVersions means that the check has spent its budget for testing the filters of reads, and
+	// so may have missed a dependency.
+	HasUntestedVersions bool
+}
+
 // UnknownWrite is a write of a transaction whose outcome is unknown, to a range that is down.
 type UnknownWrite struct {
 	Txn       uint64

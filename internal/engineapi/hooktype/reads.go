@@ -19,3 +19,11 @@ type Span struct{ From, To string }
 func (p *PartialRead) Matters(key string, read, other *string) bool {
 	return p.Filter == nil || p.Filter.Matters(key, read, other)
 }
+
+// IndexFilter is a further method that an engine.RowFilter has if its read may go through a secondary
+// index. CHECK then judges an entry by the versions of its row.
+type IndexFilter interface {
+	// RowOf returns the key that holds the whole row to which an index entry points. It returns false
+	// for any other key.
+	RowOf(entry string) (rowKey string, isEntry bool)
+}

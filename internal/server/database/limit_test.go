@@ -8,12 +8,14 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"conclave/engine"
 	"conclave/internal/server/database"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/history"
 	"conclave/repl/lang"
+	"conclave/repl/result"
 	"conclave/repl/session"
 )
 
@@ -22,11 +24,21 @@ import (
 
 // sqlStore is a new cluster with named sessions.
 type sqlStore struct {
-	// run returns the rows of a statement as text, and fails the test on an error.
-	run     func(session, statement string) string
+	t *testing.T
+	// send starts a statement that may wait or fail. The channel has its outcome once it has ended.
+	send    func(session, statement string) <-chan outcome
 	cluster *engine.Cluster
 	// begin starts a transaction that reads one snapshot.
 	begin string
+	// beginReadCommitted starts a transaction whose writes lock their rows.
+	beginReadCommitted string
+}
+
+// outcome is the result of a statement.
+type outcome struct {
+	rows string
+	// failure is the text of its error, or "".
+	failure string
 }
 
 var sqlStores = map[string]func(*testing.T, func(sqlStore)){"script": withScript, "server": withServer}
@@ -36,41 +48,82 @@ func withScript(t *testing.T, test func(sqlStore)) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	run := func(name, statement string) (rows string) {
+	pending := map[string]chan outcome{}
+	send := func(name, statement string) <-chan outcome {
 		statements, syntaxErrors := lang.ParseLine(name+": "+statement+";", 1)
 		if syntaxErrors != nil {
 			t.Fatalf("%s: %v", statement, syntaxErrors)
 		}
-		for _, st := range statements {
-			for _, result := range sessions.Execute(st, session.Place{File: "-"}) {
-				if result.Error != nil {
-					t.Fatalf("%s: %v", statement, result.Error)
-				}
-				if result.Rows != nil {
-					rows = fmt.Sprint(result.Rows.Rows)
-				}
+		pending[name] = make(chan outcome, 1)
+		for _, res := range sessions.Execute(statements[0], session.Place{File: "-"}) {
+			switch {
+			case res.Status == result.Waiting:
+			case res.Error != nil:
+				pending[res.Session] <- outcome{failure: fmt.Sprint(res.Error)}
+			case res.Rows != nil:
+				pending[res.Session] <- outcome{rows: formatTable(res.Rows)}
+			default:
+				pending[res.Session] <- outcome{}
 			}
 		}
-		return rows
+		return pending[name]
 	}
-	test(sqlStore{run, sessions.Cluster(), "BEGIN SNAPSHOT"})
+	test(sqlStore{t, send, sessions.Cluster(), "BEGIN SNAPSHOT", "BEGIN READ COMMITTED PESSIMISTIC"})
+}
+
+// formatTable is formatRows for the result of a script's statement.
+func formatTable(table *result.Table) string {
+	var rows []string
+	for _, row := range table.Rows {
+		var cells []string
+		for i, cell := range row {
+			if cell.State == result.Present && table.Columns[i].Kind == result.Number {
+				cells = append(cells, fmt.Sprint(cell.N))
+			} else {
+				cells = append(cells, fmt.Sprint(cell))
+			}
+		}
+		rows = append(rows, strings.Join(cells, "|"))
+	}
+	return strings.Join(rows, ",")
 }
 
 func withServer(t *testing.T, test func(sqlStore)) {
 	withDB(t, "", database.Config{}, func(db *testDB) {
 		clients := map[string]*client{}
-		run := func(name, statement string) string {
+		send := func(name, statement string) <-chan outcome {
 			if clients[name] == nil {
 				clients[name] = db.connect()
 			}
-			result, err := clients[name].execute(statement)
-			if err != nil {
-				db.t.Fatalf("%s: %v", statement, err)
-			}
-			return formatRows(result)
+			c, done := clients[name], make(chan outcome, 1)
+			go func() {
+				if res, err := c.execute(statement); err != nil {
+					done <- outcome{failure: err.Error()}
+				} else {
+					done <- outcome{rows: formatRows(res)}
+				}
+			}()
+			synctest.Wait()
+			return done
 		}
-		test(sqlStore{run, db.cluster, "BEGIN ISOLATION LEVEL REPEATABLE READ"})
+		test(sqlStore{db.t, send, db.cluster, "BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN"})
 	})
+}
+
+// run runs statements that neither wait nor fail, and returns the rows of the last one.
+func (s sqlStore) run(session, statements string) (rows string) {
+	for statement := range strings.SplitSeq(statements, "; ") {
+		done := s.send(session, statement)
+		if len(done) == 0 {
+			s.t.Fatalf("%s waits", statement)
+		}
+		result := <-done
+		if result.failure != "" {
+			s.t.Fatalf("%s: %s", statement, result.failure)
+		}
+		rows = result.rows
+	}
+	return rows
 }
 
 // The columns g and s have an index, and n has none. The strings do not sort as their keys do.

@@ -3,7 +3,6 @@ package database
 import (
 	"slices"
 
-	"conclave/engine"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/verdict"
 	"conclave/internal/verdict/checklimit"
@@ -56,10 +55,10 @@ func (p *partChecker) cut() {
 	db.resolveOutcomes()
 	before := db.historySize()
 	limits := checklimit.Of(cluster)
-	anomalies, spanning := enginehook.Engine.CutHistory(cluster, levels[db.config.Level])
+	search, spanning := enginehook.Engine.CutHistory(cluster, levels[db.config.Level])
 	kept := db.historySize()
 	p.found.oversize += before.oversize - kept.oversize
-	p.addAnomalies(anomalies)
+	p.addAnomalies(search)
 	p.spanning.add(db, spanning)
 	// A later part can still check the unknown writes of a transaction that is kept.
 	_, firstKept, _ := cluster.HistorySpan()
@@ -72,16 +71,16 @@ func (p *partChecker) cut() {
 
 // finish checks the last part, and returns the findings of all parts.
 func (p *partChecker) finish() findings {
-	p.addAnomalies(p.db.cluster().Check(levels[p.db.config.Level]))
+	p.addAnomalies(enginehook.Engine.Check(p.db.cluster(), levels[p.db.config.Level]))
 	p.found.add(p.db.historySize())
 	p.found.addLimits(p.spanning.limits(p.db)...)
 	p.found.addLimits(p.db.limitsOfState()...)
 	return p.found
 }
 
-func (p *partChecker) addAnomalies(anomalies []engine.Anomaly) {
-	p.found.addLimits(checklimit.OfSearch(anomalies)...)
-	for _, a := range anomalies {
+func (p *partChecker) addAnomalies(search enginehook.Search) {
+	p.found.addLimits(checklimit.OfSearch(search)...)
+	for _, a := range search.Anomalies {
 		if !slices.Contains(p.names, a.Name) {
 			p.names = append(p.names, a.Name)
 			p.found.anomalies = append(p.found.anomalies, p.db.newDescriber().describeAnomaly(a))

@@ -153,19 +153,19 @@ func (db *DB) runCheck(level Level, client Client) (string, *sqlerr.Error) {
 	found.add(db.missingStart())
 	found.addLimits(db.limitsOfState()...)
 	describer := db.newDescriber()
-	anomalies, err := db.checkCopy(level, client)
+	search, err := db.checkCopy(level, client)
 	if err != nil {
 		return "", err
 	}
-	for _, a := range anomalies {
+	for _, a := range search.Anomalies {
 		found.anomalies = append(found.anomalies, describer.describeAnomaly(a))
 	}
-	found.addLimits(checklimit.OfSearch(anomalies)...)
+	found.addLimits(checklimit.OfSearch(search)...)
 	return found.text(level, true) + db.faults.Duplicates(), nil
 }
 
 // checkCopy checks a copy of the history, and releases the mutex meanwhile.
-func (db *DB) checkCopy(level Level, client Client) ([]engine.Anomaly, *sqlerr.Error) {
+func (db *DB) checkCopy(level Level, client Client) (enginehook.Search, *sqlerr.Error) {
 	var interruption *sqlerr.Error
 	run := enginehook.Engine.PrepareCheck(db.cluster(), levels[level], &db.mu, func() bool {
 		interruption = client.Interrupted()
@@ -173,6 +173,6 @@ func (db *DB) checkCopy(level Level, client Client) ([]engine.Anomaly, *sqlerr.E
 	})
 	db.unlock()
 	defer db.lock()
-	anomalies := run()
-	return anomalies, interruption
+	search := run()
+	return search, interruption
 }

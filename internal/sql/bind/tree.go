@@ -91,6 +91,8 @@ type Lock struct {
 	NoKey   bool // the lock does not block FOR KEY SHARE
 	// ForWrite is the lock of UPDATE and DELETE, which only pessimistic READ COMMITTED takes.
 	ForWrite bool
+	// Assigned has the columns that an UPDATE assigns.
+	Assigned []int
 	// NewKey has the values that an UPDATE assigns to primary key columns, by the column's slot. It
 	// is nil if they cannot be computed ahead of the write.
 	NewKey []KeyValue

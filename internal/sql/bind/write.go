@@ -34,6 +34,7 @@ func (b *binder) write(st *parse.Statement, q *Query, s *scope) {
 		// An UPDATE that assigns no primary key column locks like FOR NO KEY UPDATE.
 		w.Source.Lock.NoKey = st.Kind == parse.Update && !schema.Overlap(w.Columns, t.Key.Columns)
 		w.Source.Lock.NewKey = newKey(w)
+		w.Source.Lock.Assigned = w.Columns
 	}
 	q.From, s.clause = &Relation{Range: Range{w.Row.Lo, b.Slots}, Write: w}, "RETURNING"
 	earlier := b.sequences

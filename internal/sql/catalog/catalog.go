@@ -120,6 +120,7 @@ type Txn struct {
 	changedRows           map[string]bool // the rows with foreign keys that it has updated or deleted
 	lockedParents         map[string]bool // see LockedParent
 	removed               map[string]bool // see Removed
+	watchers              map[string]RowWatcher
 	accesses              []access
 	deferrals             deferrals
 	counters              []Counter // one for each access of the kind counterReset
@@ -162,6 +163,7 @@ func (c *Catalog) Begin(t *Txn) {
 	t.beganAt, t.accesses, t.locks, t.drawn, t.changedRows = c.clock, t.accesses[:0], t.locks[:0],
 		nil, nil
 	t.lockedParents, t.removed, t.counters, t.hasRolledBackCounters = nil, nil, nil, false
+	t.watchers = nil
 }
 
 // Ended returns the state of a session whose transaction t has ended. It keeps t's options, and the

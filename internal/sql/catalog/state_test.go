@@ -45,6 +45,8 @@ func TestStateCoversEveryField(t *testing.T) {
 		"clock": nil, "beganAt": nil, "replacements": nil, "ID": nil, "Start": nil,
 		// The cluster's state has the descriptor, and the client's results have the outcome.
 		"table": nil, "outcomeUnknown": nil,
+		// This follows from the statements that have run, and from their reads in the history.
+		"watchers": nil,
 		// These only save work.
 		"parsed": nil, "mayHaveInvalidRows": nil,
 	}

@@ -34,7 +34,7 @@ type evalState struct {
 	copies map[*plan.Scan]*tableCopy
 	sets   map[*bind.Expr]*valueSet
 	// relocked has the tables on the right side of a join whose rows are read again under a lock.
-	relocked []*bind.Relation
+	relocked map[*bind.Relation]*lockCandidates
 	// working has the working table of each recursive UNION.
 	working map[*bind.Relation][]types.Row
 

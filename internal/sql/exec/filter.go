@@ -1,8 +1,9 @@
 package exec
 
 import (
+	"math"
 	"slices"
-	"sync"
+	"strings"
 
 	"conclave/engine"
 	"conclave/internal/sql/bind"
@@ -17,13 +18,14 @@ import (
 
 // predicate is the engine.RowFilter of a scan: a row matters only if it matches the terms.
 type predicate struct {
-	table      *schema.Table
-	row        bind.Range
-	terms      []*bind.Expr
-	slots      []types.Value // as they were when the scan began; nil if the terms read only row
-	args       []types.Value // of its parameters
-	context    builtin.Context
-	isRelocked bool // a matching row is read again under a lock, and only that read counts
+	table   *schema.Table
+	row     bind.Range
+	terms   []*bind.Expr
+	slots   []types.Value // as they were when the scan began; nil if the terms read only row
+	args    []types.Value // of its parameters
+	context builtin.Context
+	// candidates is set if the rows that the statement selects are read again under a lock.
+	candidates *lockCandidates
 }
 
 // rowFilter returns the filter for the reads of a scan, or nil if all its keys matter.
@@ -32,19 +34,24 @@ func (r *Executor) rowFilter(s *scan) engine.RowFilter {
 	if slices.ContainsFunc(terms, needsRun) { // without these terms, more rows match
 		terms = slices.DeleteFunc(slices.Clone(terms), needsRun)
 	}
-	if len(terms) == 0 && !s.isRelocked {
+	if len(terms) == 0 && !s.isRelocked() {
 		return nil
 	}
-	context := r.context
-	context.Poller = noLongWork{}
-	// The history keeps the filter, so it gets a copy of the slots only if it needs one.
-	var slots []types.Value
-	before, after := bind.Range{Hi: s.Lo}, bind.Range{Lo: s.Hi, Hi: len(r.slots)}
-	readsOtherRows := func(e *bind.Expr) bool { return e.Reads(before) || e.Reads(after) }
-	if slices.ContainsFunc(terms, readsOtherRows) {
-		slots = slices.Clone(r.slots)
+	p := r.newPredicate(s.Relation, terms)
+	p.candidates = s.lockCandidates
+	return p
+}
+
+func (r *Executor) newPredicate(relation *bind.Relation, terms []*bind.Expr) *predicate {
+	p := &predicate{
+		table: relation.Table, row: relation.Range, terms: terms, args: slices.Clone(r.args), context: r.context,
 	}
-	return &predicate{s.Table, s.Range, terms, slots, slices.Clone(r.args), context, s.isRelocked}
+	p.context.Poller = noLongWork{}
+	// The history keeps the filter, so it gets a copy of the slots only if it needs one.
+	if slices.ContainsFunc(terms, func(e *bind.Expr) bool { return readsOtherRows(e, p.row) }) {
+		p.slots = slices.Clone(r.slots)
+	}
+	return p
 }
 
 // needsRun reports whether e cannot be evaluated after its statement has ended.
@@ -52,74 +59,47 @@ func needsRun(e *bind.Expr) bool {
 	return e.Query != nil || e.IsVolatile() || slices.ContainsFunc(e.Args, needsRun)
 }
 
+func readsOtherRows(e *bind.Expr, row bind.Range) bool {
+	return e.Reads(bind.Range{Hi: row.Lo}) || e.Reads(bind.Range{Lo: row.Hi, Hi: math.MaxInt})
+}
+
+// isFunctionOfRow reports whether e can be computed from one row and the statement's parameters.
+func isFunctionOfRow(e *bind.Expr, row bind.Range) bool {
+	return !needsRun(e) && !readsOtherRows(e, row)
+}
+
 // Matters implements engine.RowFilter.
 func (p *predicate) Matters(key string, read, other *string) bool {
+	// A key that holds no whole row can belong to a matching row whenever it exists.
+	if p.table.ByColumn || !p.table.IsRowKey(key) {
+		if read != nil {
+			return p.candidates == nil
+		}
+		return other != nil
+	}
 	m := matchers.Get().(*matcher)
 	defer matchers.Put(m)
-	if m.matchesRead(p, key, read) {
-		return !p.isRelocked
+	if p.candidates != nil && !p.candidates.displaced[key] {
+		return p.candidates.matters(m, p, key, read, other)
 	}
-	return m.matches(p, key, other)
-}
-
-// matcher evaluates predicates, whose statements may have ended, in an Executor of its own.
-type matcher struct {
-	job      Job
-	executor Executor
-	// CHECK compares one version that was read with many others, so the latest answer for such a
-	// version is kept.
-	latestRead    versionTest
-	isLatestMatch bool
-}
-
-// versionTest identifies the test of a predicate on a version of a key.
-type versionTest struct {
-	predicate  *predicate
-	key, value string
-}
-
-// matchers has the idle matchers. To allocate an Executor takes longer than most tests.
-var matchers = sync.Pool{New: func() any { return new(matcher) }}
-
-// matchesRead is matches for the version that was read.
-func (m *matcher) matchesRead(p *predicate, key string, value *string) bool {
-	if value == nil {
-		return false
-	}
-	if test := (versionTest{p, key, *value}); test != m.latestRead {
-		m.isLatestMatch = m.matches(p, key, value)
-		m.latestRead = test
-	}
-	return m.isLatestMatch
-}
-
-// matches reports whether a version of a key can belong to a matching row. If in doubt it returns
-// true: for a key that holds no whole row, and if decoding or evaluation fails.
-func (m *matcher) matches(p *predicate, key string, value *string) bool {
-	if value == nil {
-		return false
-	}
-	if p.table.ByColumn || !p.table.IsRowKey(key) {
+	if _, wasMatch := m.testRead(p, key, read); wasMatch {
 		return true
 	}
-	r := m.resetFor(p)
-	r.decode(p.table, []engine.Pair{{Key: key, Value: *value}}, r.row(p.row), 0)
-	// An error sets the flag halted.
-	return r.halted || r.allTrue(p.terms) || r.halted
+	_, isMatch := m.test(p, key, other)
+	return isMatch
 }
 
-// resetFor returns the executor, with nothing left of earlier tests but its buffers.
-func (m *matcher) resetFor(p *predicate) *Executor {
-	r := &m.executor
-	m.job.Env = p.context.Env
-	r.Job = &m.job
-	r.halted = false
-	r.err = nil
-	numSlots := max(len(p.slots), p.row.Hi)
-	slots := slices.Grow(r.slots[:0], numSlots)[:numSlots]
-	clear(slots[copy(slots, p.slots):])
-	r.evalState = evalState{context: p.context, args: p.args, slots: slots, stack: r.stack[:0]}
-	return r
+// RowOf implements hooktype.IndexFilter.
+func (p *predicate) RowOf(entry string) (rowKey string, isEntry bool) {
+	if p.table.ByColumn {
+		return "", false
+	}
+	for i := range p.table.Indexes {
+		if index := &p.table.Indexes[i]; strings.HasPrefix(entry, index.Prefix()) {
+			return p.table.RowKeyOf(index, entry), true
+		}
+	}
+	return "", false
 }
 
 // existence is the engine.RowFilter of a read that only asks whether a key exists.

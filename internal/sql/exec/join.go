@@ -32,6 +32,11 @@ type join struct {
 	rows      []joinRow
 	chains    hashTable[[2]int32] // the first and last row with each key, counted from 1
 	candidate int                 // the next row to test, counted from 1; -1 before the probe
+
+	// With keepsKeys, keys has the values of RightKeys for a lockRecorder. It stops growing once it
+	// has more than maxResolvedValues rows.
+	keepsKeys bool
+	keys      []types.Row
 }
 
 // joinRow is a right row in the hash table. next is the following row with the same key, counted
@@ -142,6 +147,9 @@ func (j *join) build(r *Executor) bool {
 		chain := j.chains.get(r, key)
 		if chain[0] == 0 {
 			chain[0] = int32(len(j.rows))
+			if j.keepsKeys && len(j.keys) <= maxResolvedValues {
+				j.keys = append(j.keys, slices.Clone(key))
+			}
 		} else {
 			j.rows[chain[1]-1].next = len(j.rows)
 		}

@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/sql/bind"
+	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/plan"
@@ -134,6 +135,7 @@ func (u *update) next(r *Executor) bool {
 				isBlind: u.isBlind})
 			if u.Kind == parse.Update {
 				c.after = r.save(row)
+				catalog.NotifyWatcher(r.Txn, t, row, u.Columns)
 			}
 		}
 		if !u.assign(r, c.after, u.Columns, u.Set) {

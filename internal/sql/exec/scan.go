@@ -19,10 +19,11 @@ type scan struct {
 	*plan.Scan
 	reader      reader
 	isStarted   bool
-	isRelocked  bool // each row that it returns is read again under a lock
 	hasRow      bool // the slots hold a row that is not yet tested
 	needsFilter bool // a row that is read can fail the filter
 	inline      [1]schema.Span
+	// lockCandidates is set if the rows that the statement selects are read again under a lock.
+	lockCandidates *lockCandidates
 
 	alternative int // the element of Alternatives that the reader reads
 	dive        dive
@@ -51,7 +52,7 @@ func (r *Executor) openScan(n *plan.Scan) *scan {
 	if st := r.Statement; st != nil && st.Kind == parse.Select && !st.HasLocks && !st.Writes() {
 		s.skipUnusedColumns(r)
 	}
-	s.isRelocked = slices.Contains(r.relocked, n.Relation)
+	s.lockCandidates = r.relocked[n.Relation]
 	isOrdered := n.Order != nil && !n.Order.IsAny
 	if r.root == nil || isOrdered && !n.IsRepeated {
 		return s
@@ -69,6 +70,8 @@ func (r *Executor) openScan(n *plan.Scan) *scan {
 	}
 	return s
 }
+
+func (s *scan) isRelocked() bool { return s.lockCandidates != nil }
 
 // skipUnusedColumns tells the reader which columns the statement does not read.
 func (s *scan) skipUnusedColumns(r *Executor) {
@@ -188,7 +191,7 @@ func (s *scan) start(r *Executor) {
 	}
 	in.pageForServer(r)
 	s.isStarted = !r.halted
-	if !in.takesLocks && (s.needsFilter || s.isRelocked) {
+	if !in.takesLocks && (s.needsFilter || s.isRelocked()) {
 		in.filter = r.rowFilter(s)
 	}
 	in.allowStop(r, s.Scan)
@@ -213,7 +216,7 @@ func (s *scan) startWalk(r *Executor) {
 	if r.halted || r.Inspects() {
 		return
 	}
-	if s.needsFilter || s.isRelocked {
+	if s.needsFilter || s.isRelocked() {
 		in.filter = r.rowFilter(s)
 	}
 	if len(in.spans) > 1 {
@@ -245,7 +248,7 @@ func (s *scan) next(r *Executor) bool {
 		s.rejected++
 		if s.rejected > orderedDiveLimit && s.fallback != nil {
 			in := reader{table: s.Table, index: s.fallback.Index, locking: s.reader.locking}
-			*s = scan{Scan: s.fallback, reader: in, isRelocked: s.isRelocked, dive: s.dive}
+			*s = scan{Scan: s.fallback, reader: in, lockCandidates: s.lockCandidates, dive: s.dive}
 			return s.next(r)
 		}
 	}
@@ -280,6 +283,10 @@ type lock struct {
 	recheck
 	keyShare
 	lockOrder
+
+	recorders []lockRecorder
+	// picksByOrder is set if a LIMIT or an OFFSET may select rows by their position in the input.
+	picksByOrder bool
 }
 
 // lockingOf returns the locks that n takes in this transaction, and whether its scan takes them.
@@ -323,21 +330,25 @@ func (r *Executor) openLock(n *plan.Lock) operator {
 	if !locking.For {
 		return in
 	}
-	if s := scanBelow(in); s != nil {
+	s := scanBelow(in)
+	if s != nil {
 		s.reader.locking = locking
 		s.reader.takesLocks = isDirect
-		s.isRelocked = !isDirect
 		if isDirect {
 			r.needsNoPin = r.needsNoPin || r.plan.ReadsOnly(n)
 			return in
 		}
-	} else {
+	}
+	l := &lock{Lock: n, locking: locking, input: input{operator: in}}
+	// SKIP LOCKED does not promise the first rows.
+	l.picksByOrder = (r.mayStopEarly || n.Query.Offset != nil) && !n.Skip
+	l.recordInput(r, in, nil)
+	if s == nil {
 		// The input is a join, which keeps its current rows in the slots. Locking reads newer
 		// versions into the same slots, so let the join finish first.
-		in = &buffer{input: in, rowList: rowList{slots: n.Slots}}
-		r.markRelocked(in, n)
+		l.input.operator = &buffer{input: in, rowList: rowList{slots: n.Slots}}
 	}
-	return &lock{Lock: n, locking: locking, input: input{operator: in}}
+	return l
 }
 
 // scanBelow returns the scan that is the only source of o, or nil.
@@ -353,27 +364,24 @@ func scanBelow(o operator) *scan {
 	return nil
 }
 
-// markRelocked marks the scan of the first table of a join, if n locks that.
-func (r *Executor) markRelocked(o operator, n *plan.Lock) {
-	switch o := o.(type) {
-	case *scan:
-		o.isRelocked = slices.Contains(n.Tables, o.Relation)
-	case *project:
-		r.markRelocked(o.input.operator, n)
-	case *buffer:
-		r.markRelocked(o.input, n)
-	case *sorter:
-		if slices.Contains(n.Tables, o.First) && !slices.Contains(r.relocked, o.First) {
-			r.relocked = append(r.relocked, o.First)
-		}
-		r.markRelocked(o.input, n)
-	case *join:
-		r.markRelocked(o.left, n)
+// peek is input.peek, and tells the recorders of each new row and of the end.
+func (l *lock) peek(r *Executor) bool {
+	if l.input.hasRow {
+		return true
 	}
+	hasRow := l.input.peek(r)
+	for i := range l.recorders {
+		if hasRow {
+			l.recorders[i].recordRow(r)
+		} else if !r.halted {
+			l.recorders[i].recordEnd(r)
+		}
+	}
+	return hasRow
 }
 
 func (l *lock) next(r *Executor) bool {
-	for l.input.peek(r) {
+	for l.peek(r) {
 		exists := true
 		for ; exists && l.locked < len(l.Tables); l.locked++ {
 			exists = l.lockCurrentRow(r, l.Tables[l.locked])
@@ -384,6 +392,11 @@ func (l *lock) next(r *Executor) bool {
 		matches := exists && (l.changed == nil || r.stillJoins(l.Joins) && l.stillMatches(r, l.Recheck))
 		if !l.input.consume(r) {
 			return false
+		}
+		if matches && l.changed != nil && l.picksByOrder {
+			for i := range l.recorders {
+				l.recorders[i].recordChange(r, l.input.operator)
+			}
 		}
 		l.locked, l.recheck = 0, recheck{}
 		if matches {

@@ -111,6 +111,7 @@ type Join struct {
 type Lock struct {
 	*bind.Lock
 	Input   Node
+	Query   *bind.Query
 	Slots   bind.Range
 	Joins   *bind.Relation // the FROM clause, unless that is one table
 	Recheck []*bind.Expr
@@ -411,7 +412,7 @@ func (p planner) lock(input Node, q *bind.Query, scan *Scan) Node {
 	if q.Lock == nil || q.Lock.Tables == nil {
 		return input
 	}
-	l := &Lock{Lock: q.Lock, Input: input, Slots: q.Range}
+	l := &Lock{Lock: q.Lock, Input: input, Query: q, Slots: q.Range}
 	if scan == nil {
 		l.Joins = q.From
 		l.Recheck = bind.Terms(nil, q.Where)

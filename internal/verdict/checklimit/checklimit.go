@@ -17,12 +17,15 @@ func Of(c *engine.Cluster) []verdict.Limit { return limitsOf(enginehook.Engine.C
 // OfHistory returns the limits of engine.CheckHistory.
 func OfHistory(h *engine.History) []verdict.Limit { return limitsOf(enginehook.Engine.CoverageOf(h)) }
 
-// OfSearch returns the limits of the search that has found the anomalies.
-func OfSearch(anomalies []engine.Anomaly) []verdict.Limit {
-	if enginehook.Engine.MayHaveOtherAnomalies(anomalies) {
-		return []verdict.Limit{verdict.TruncatedSearch{}}
+// OfSearch returns the limits of a search for anomalies.
+func OfSearch(search enginehook.Search) (limits []verdict.Limit) {
+	if enginehook.Engine.MayHaveOtherAnomalies(search.Anomalies) {
+		limits = append(limits, verdict.TruncatedSearch{})
 	}
-	return nil
+	if search.HasUntestedVersions {
+		limits = append(limits, verdict.UntestedVersions{})
+	}
+	return limits
 }
 
 // ViolatedInvariants returns a limit for each invariant that does not hold now. A check of the history

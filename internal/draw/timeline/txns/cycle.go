@@ -5,8 +5,10 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/engine/cycles"
 	"conclave/internal/draw/timeline"
 	"conclave/internal/engineapi/anomalyname"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/repl/lang"
 )
 
@@ -89,7 +91,13 @@ func (r *Run) dependencyCycle(group []*txn) (title string, edges []edge) {
 			if key != "" {
 				kind = e.Kind.String()
 			}
-			from, to := r.byID[e.From].source(kind, key), r.byID[e.To].target(kind, key)
+			fromKey, toKey := key, key
+			if e.Kind == cycles.WR {
+				toKey = enginehook.Engine.ReadKey(e)
+			} else {
+				fromKey = enginehook.Engine.ReadKey(e)
+			}
+			from, to := r.byID[e.From].source(kind, fromKey), r.byID[e.To].target(kind, toKey)
 			if from == nil || to == nil {
 				break
 			}

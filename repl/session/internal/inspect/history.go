@@ -55,8 +55,9 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 		defer debug.SetGCPercent(debug.SetGCPercent(checkGCPercent))
 	}
 	defer in.allowCancel()()
-	anomalies := in.Records.Check(LevelOf(st))
-	limits := append(in.checkLimits(len(anomalies) == 0), checklimit.OfSearch(anomalies)...)
+	search := in.search(LevelOf(st))
+	anomalies := search.Anomalies
+	limits := append(in.checkLimits(len(anomalies) == 0), checklimit.OfSearch(search)...)
 	if in.Cancelled() {
 		return errs.New(errcode.Unavailable, "interrupted: the history is not checked.")
 	}
@@ -89,6 +90,14 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 		}
 	}
 	return err
+}
+
+// search checks the history of the simulated cluster, or else that of a real database.
+func (in *Inspector) search(level engine.Level) enginehook.Search {
+	if in.Cluster == nil {
+		return enginehook.Search{Anomalies: in.Records.Check(level)}
+	}
+	return enginehook.Engine.Check(in.Cluster, level)
 }
 
 // isLostUpdate reports whether the reader of a stale read has overwritten the write that it missed. The

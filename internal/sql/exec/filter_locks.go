@@ -1,0 +1,133 @@
+package exec
+
+import (
+	"slices"
+
+	"conclave/internal/sql/bind"
+	"conclave/internal/sql/lazymap"
+	"conclave/internal/sql/schema"
+	"conclave/internal/sql/types"
+)
+
+// A locking statement scans for candidates, and then reads each of them again under its lock:
+//
+//	scan ──▶ subquery terms, joins ──▶ sort ──▶ lock ──▶ LIMIT
+//
+// For a row that reaches the lock, only the second read counts, and none if SKIP LOCKED skips the row.
+// Any other row matters only through a version that could have entered the result. It must not count as
+// an ordinary read: each worker of a priority queue scans the jobs that the other workers take.
+
+// lockCandidates says what became of the rows of one table on their way to a lock. The history keeps
+// it as a part of the scan's predicate, and a lockRecorder fills it in while the statement runs.
+type lockCandidates struct {
+	// reached has the keys of the rows that have reached the lock.
+	reached keySet
+	// displaced has those of the keys whose rows changed before the lock was granted, and may have
+	// lost their place in the order. Their scan is an ordinary read.
+	displaced map[string]bool
+
+	// resolved has the conditions of subqueries and joins that can still be evaluated.
+	resolved resolvedTerms
+	// termColumns has the columns that a join or a subquery term reads, and sortColumns those that
+	// ORDER BY reads.
+	termColumns, sortColumns []int
+	// updatesTermColumn is set if the transaction updates one of termColumns in the rows that it locks.
+	updatesTermColumn bool
+	// accepted has the termValues of the first rows that have reached the lock.
+	accepted map[string]bool
+	// order has the leading elements of ORDER BY that can be computed from the row alone.
+	order []sortTerm
+	// last is the last row that has reached the lock from a sorted input. It is nil if the lock has
+	// exhausted its input, because a row at any position would then have reached it.
+	last types.Row
+}
+
+// sortTerm is an element of ORDER BY. The Index of its key is 0.
+type sortTerm struct {
+	value *bind.Expr
+	key   bind.SortKey
+}
+
+// matters is predicate.Matters for a row that is not displaced.
+func (c *lockCandidates) matters(m *matcher, p *predicate, key string, read, other *string) bool {
+	if c.reached.has(key) {
+		return false
+	}
+	otherRow, isMatch := m.test(p, key, other)
+	if !isMatch {
+		return false
+	}
+	readRow, wasMatch := m.testRead(p, key, read)
+	switch {
+	// The version has other columns, as after ALTER TABLE.
+	case otherRow == nil:
+		return !wasMatch
+	case c.last != nil && c.compare(m, p, otherRow, c.last) > 0:
+		return false
+	case !wasMatch || readRow == nil:
+		return true
+	}
+	// The row was discarded. The other version would be too, unless it differs in the cause of that.
+	mayFollowLimit := c.last != nil && c.compare(m, p, readRow, c.last) >= 0
+	if mayFollowLimit && differIn(c.sortColumns, readRow, otherRow) {
+		return true
+	}
+	if !differIn(c.termColumns, readRow, otherRow) {
+		return false
+	}
+	// Two transactions that each update such a column of their own row would form a false cycle. So for
+	// them a version counts only if the terms are known to accept it.
+	return !c.updatesTermColumn || c.accepted[c.termValues(otherRow)]
+}
+
+// RowUpdated implements catalog.RowWatcher.
+func (c *lockCandidates) RowUpdated(columns []int) {
+	c.updatesTermColumn = c.updatesTermColumn || schema.Overlap(columns, c.termColumns)
+}
+
+// termValues returns a map key for a row's values of termColumns.
+func (c *lockCandidates) termValues(row types.Row) string {
+	var key []byte
+	for _, column := range c.termColumns {
+		key = appendHash(key, row[column])
+	}
+	return string(key)
+}
+
+// compare orders two rows as ORDER BY does. It returns 0 for a tie, and if their order is unknown.
+func (c *lockCandidates) compare(m *matcher, p *predicate, a, b types.Row) int {
+	for _, term := range c.order {
+		x, hasX := m.eval(p, term.value, a)
+		y, hasY := m.eval(p, term.value, b)
+		if !hasX || !hasY {
+			return 0
+		}
+		if order := compareByKeys(types.Row{x}, types.Row{y}, []bind.SortKey{term.key}); order != 0 {
+			return order
+		}
+	}
+	return 0
+}
+
+func differIn(columns []int, a, b types.Row) bool {
+	return slices.ContainsFunc(columns, func(column int) bool { return a[column] != b[column] })
+}
+
+// keySet is a set of keys. It needs no hash table for those that are added in ascending order.
+type keySet struct {
+	ascending []string
+	others    map[string]bool
+}
+
+func (s *keySet) add(key string) {
+	if n := len(s.ascending); n == 0 || s.ascending[n-1] < key {
+		s.ascending = append(s.ascending, key)
+	} else {
+		lazymap.Set(&s.others, key, true)
+	}
+}
+
+func (s *keySet) has(key string) bool {
+	_, isFound := slices.BinarySearch(s.ascending, key)
+	return isFound || s.others[key]
+}

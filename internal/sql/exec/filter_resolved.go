@@ -1,0 +1,106 @@
+package exec
+
+import (
+	"slices"
+
+	"conclave/internal/sql/bind"
+	"conclave/internal/sql/parse"
+	"conclave/internal/sql/types"
+)
+
+// resolvedTerms are conditions on one row, with the results of uncorrelated subqueries and the keys of
+// hash joins as constants. CHECK can evaluate them after their statement has ended. Without them,
+// DELETE ... WHERE p = (SELECT 1) would depend on every change of p.
+//
+// The reads that gave those constants have dependencies of their own.
+type resolvedTerms struct {
+	terms       []*bind.Expr
+	memberships []membership
+}
+
+// membership is the condition that a value is in a sorted list.
+type membership struct {
+	value *bind.Expr
+	list  []types.Value
+}
+
+// maxResolvedValues limits each set of values that a filter has, because the history keeps the filter.
+const maxResolvedValues = 1000
+
+// allTrue reports whether the row in the slots satisfies the conditions.
+func (t *resolvedTerms) allTrue(r *Executor) bool {
+	for _, m := range t.memberships {
+		value := r.eval(m.value)
+		if r.halted || value.IsNull() {
+			return false
+		}
+		if _, isFound := slices.BinarySearchFunc(m.list, value, types.Value.Compare); !isFound {
+			return false
+		}
+	}
+	return r.allTrue(t.terms)
+}
+
+// addTerm adds a term with subqueries, if their results make it a condition on the row alone.
+func (t *resolvedTerms) addTerm(r *Executor, term *bind.Expr, row bind.Range) {
+	isIn := term.Op == bind.Any && term.Cmp == parse.Eq && len(term.Args) == 1
+	if rows, isKnown := r.constantRows(term.Query); isIn && isKnown {
+		t.addMembership(term.Args[0], row, rows, 0)
+	} else if resolved := r.withSubqueryValues(term); isFunctionOfRow(resolved, row) {
+		t.terms = append(t.terms, resolved)
+	}
+}
+
+// addJoin adds the equalities of an inner join that has the row on its left side.
+func (t *resolvedTerms) addJoin(j *join, row bind.Range) {
+	for i, key := range j.LeftKeys {
+		if j.isBuilt && key.Reads(row) {
+			t.addMembership(key, row, j.keys, i)
+		}
+	}
+}
+
+// addMembership adds the condition that value is in one column of some rows.
+func (t *resolvedTerms) addMembership(value *bind.Expr, row bind.Range, rows []types.Row, column int) {
+	if len(rows) > maxResolvedValues || !isFunctionOfRow(value, row) {
+		return
+	}
+	list := make([]types.Value, len(rows))
+	for i := range rows {
+		list[i] = rows[i][column]
+	}
+	slices.SortFunc(list, types.Value.Compare)
+	t.memberships = append(t.memberships, membership{value, list})
+}
+
+// withSubqueryValues returns e with a constant in place of each EXISTS and each scalar subquery whose
+// result is known. e is not modified.
+func (r *Executor) withSubqueryValues(e *bind.Expr) *bind.Expr {
+	constant := func(v types.Value) *bind.Expr { return &bind.Expr{Op: bind.Const, Type: e.Type, Value: v} }
+	rows, isKnown := r.constantRows(e.Query)
+	switch {
+	case isKnown && e.Op == bind.Exists:
+		return constant(types.OfBool(len(rows) > 0))
+	case isKnown && e.Op == bind.Scalar && len(rows) == 0:
+		return constant(null)
+	case isKnown && e.Op == bind.Scalar:
+		return constant(rows[0][e.Slot])
+	case len(e.Args) == 0:
+		return e
+	}
+	resolved := *e
+	resolved.Args = make([]*bind.Expr, len(e.Args))
+	for i, arg := range e.Args {
+		resolved.Args[i] = r.withSubqueryValues(arg)
+	}
+	return &resolved
+}
+
+// constantRows returns the result of q, which may be nil, if q is uncorrelated and has run.
+func (r *Executor) constantRows(q *bind.Query) (rows []types.Row, isKnown bool) {
+	if q == nil || len(q.Outer) > 0 || r.subqueries == nil {
+		return nil, false
+	}
+	s := &r.subqueries[q.ID]
+	return s.rows, s.done
+}

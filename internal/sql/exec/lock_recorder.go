@@ -1,0 +1,201 @@
+package exec
+
+import (
+	"slices"
+
+	"conclave/internal/sql/bind"
+	"conclave/internal/sql/catalog"
+	"conclave/internal/sql/lazymap"
+	"conclave/internal/sql/types"
+)
+
+// lockRecorder fills in the lockCandidates of one table, as a lock takes rows from its input. It has no
+// effect on the statement.
+type lockRecorder struct {
+	*lockCandidates
+	relation *bind.Relation
+	isSorted bool
+	// previous is the row that reached the lock before last, or nil.
+	previous types.Row
+	// terms and joins can discard rows that pass the scan's predicate. resolve consumes them.
+	terms []*bind.Expr
+	joins []*join
+}
+
+// recordInput adds a recorder for the table that is read first and for the one that is written first, if l
+// locks them. o is an operator below l, and joins has the inner joins between the two.
+func (l *lock) recordInput(r *Executor, o operator, joins []*join) {
+	switch o := o.(type) {
+	case *scan:
+		if slices.Contains(l.Tables, o.Relation) {
+			o.lockCandidates = l.record(o.Relation, joins)
+		}
+	case *project:
+		l.recordInput(r, o.input.operator, joins)
+	case *sorter:
+		if slices.Contains(l.Tables, o.First) {
+			lazymap.Set(&r.relocked, o.First, l.record(o.First, nil))
+		}
+		l.recordInput(r, o.input, joins)
+	case *join:
+		if o.Kind == "INNER" {
+			o.keepsKeys = true
+			joins = append(joins, o)
+		}
+		l.recordInput(r, o.left, joins)
+	}
+}
+
+// record adds a recorder for one of the lock's tables.
+func (l *lock) record(relation *bind.Relation, joins []*join) *lockCandidates {
+	rec := lockRecorder{lockCandidates: new(lockCandidates), relation: relation, joins: joins}
+	rec.addTerms(l.Recheck, l.Query.From.Range)
+	rec.addJoinConditions(l.Query.From)
+	// All versions of a row have the same primary key.
+	canChange := func(column int) bool { return !slices.Contains(relation.Table.Key.Columns, column) }
+	if !slices.ContainsFunc(rec.termColumns, canChange) {
+		rec.termColumns = nil
+	}
+	rec.RowUpdated(l.Assigned)
+	// The rows of a grouped query are locked before they are sorted.
+	if !l.Query.IsGrouped {
+		rec.addOrder(l.Query)
+	}
+	l.recorders = append(l.recorders, rec)
+	return rec.lockCandidates
+}
+
+// addTerms adds the terms that the scan's predicate lacks. from is the slots of the joined relations.
+func (rec *lockRecorder) addTerms(terms []*bind.Expr, from bind.Range) {
+	before := bind.Range{Lo: from.Lo, Hi: rec.relation.Lo}
+	after := bind.Range{Lo: rec.relation.Hi, Hi: from.Hi}
+	for _, term := range terms {
+		if needsRun(term) || term.Reads(before) || term.Reads(after) {
+			rec.terms = append(rec.terms, term)
+			rec.termColumns = rec.appendColumns(rec.termColumns, term)
+		}
+	}
+}
+
+// addJoinConditions adds what the relations of a FROM clause read of the table, in ON or with LATERAL.
+func (rec *lockRecorder) addJoinConditions(from *bind.Relation) {
+	for _, slot := range from.Outer {
+		if rec.relation.Has(slot) {
+			rec.termColumns = append(rec.termColumns, slot-rec.relation.Lo)
+		}
+	}
+	if from.Join == "" {
+		return
+	}
+	if from.Join == "INNER" && from.Has(rec.relation.Lo) {
+		rec.addTerms(bind.Terms(nil, from.On), from.Range)
+	} else {
+		rec.termColumns = rec.appendColumns(rec.termColumns, from.On)
+	}
+	rec.addJoinConditions(from.Left)
+	rec.addJoinConditions(from.Right)
+}
+
+func (rec *lockRecorder) addOrder(q *bind.Query) {
+	rec.isSorted = len(q.Order) > 0
+	isComputable := true
+	for _, key := range q.Order {
+		value := q.Outputs[key.Index]
+		rec.sortColumns = rec.appendColumns(rec.sortColumns, value)
+		isComputable = isComputable && isFunctionOfRow(value, rec.relation.Range)
+		if isComputable {
+			key.Index = 0
+			rec.order = append(rec.order, sortTerm{value, key})
+		}
+	}
+}
+
+// appendColumns appends the columns of the table that e reads.
+func (rec *lockRecorder) appendColumns(columns []int, e *bind.Expr) []int {
+	for column := range rec.relation.Table.Columns {
+		slot := rec.relation.Lo + column
+		if !slices.Contains(columns, column) && e.Reads(bind.Range{Lo: slot, Hi: slot + 1}) {
+			columns = append(columns, column)
+		}
+	}
+	return columns
+}
+
+// recordRow records that the row in the slots has reached the lock.
+func (rec *lockRecorder) recordRow(r *Executor) {
+	rec.resolve(r)
+	row := r.row(rec.relation.Range)
+	key := rec.relation.Table.RowKey(row)
+	rec.reached.add(key)
+	if len(rec.termColumns) > 0 {
+		catalog.WatchRow(r.Txn, key, rec.lockCandidates)
+		if len(rec.accepted) < maxResolvedValues {
+			lazymap.Set(&rec.accepted, rec.termValues(row), true)
+		}
+	}
+	if rec.isSorted {
+		rec.previous, rec.last = rec.last, rec.previous
+		rec.last = append(rec.last[:0], row...)
+	}
+}
+
+// recordEnd records that the lock has exhausted its input.
+func (rec *lockRecorder) recordEnd(r *Executor) {
+	rec.resolve(r)
+	rec.last = nil
+}
+
+// resolve keeps the results of the subqueries and joins, which have run by the time that the lock gets
+// its first row.
+func (rec *lockRecorder) resolve(r *Executor) {
+	for _, term := range rec.terms {
+		rec.resolved.addTerm(r, term, rec.relation.Range)
+	}
+	for _, j := range rec.joins {
+		rec.resolved.addJoin(j, rec.relation.Range)
+	}
+	rec.terms = nil
+	rec.joins = nil
+}
+
+// recordChange records that the lock returns a newer version of the last row than the one that was
+// sorted. The row is displaced unless it still sorts between its neighbors in the lock's input.
+func (rec *lockRecorder) recordChange(r *Executor, input operator) {
+	locked := r.row(rec.relation.Range)
+	if !differIn(rec.sortColumns, rec.last, locked) {
+		return
+	}
+	m := matchers.Get().(*matcher)
+	defer matchers.Put(m)
+	p := r.newPredicate(rec.relation, nil)
+	precedes := func(a, b types.Row) bool { return rec.compare(m, p, a, b) < 0 }
+	var keepsPlace bool
+	if precedes(locked, rec.last) {
+		keepsPlace = rec.previous == nil || precedes(rec.previous, locked)
+	} else {
+		next, isKnown := nextSorted(input, rec.relation.Range)
+		keepsPlace = isKnown && (next == nil || precedes(locked, next))
+		copy(rec.last, locked)
+	}
+	if !keepsPlace {
+		lazymap.Set(&rec.displaced, rec.relation.Table.RowKey(locked), true)
+	}
+}
+
+// nextSorted returns some slots of the row that o will return next, or nil at its end. That is known
+// only if o has read all of its input.
+func nextSorted(o operator, slots bind.Range) (row types.Row, isKnown bool) {
+	var rest rowList
+	switch o := o.(type) {
+	case *sorter:
+		rest = rowList{o.Slots, o.sorted}
+		isKnown = o.input == nil
+	case *buffer:
+		rest = o.rowList
+		isKnown = true
+	}
+	if !isKnown || len(rest.rows) == 0 {
+		return nil, isKnown
+	}
+	return rest.rows[0][slots.Lo-rest.slots.Lo : slots.Hi-rest.slots.Lo], true
+}
