@@ -240,3 +240,27 @@ func TestRepeatsAndLostWritesAreShownApart(t *testing.T) {
 		}
 	}
 }
+
+func TestAbortsBeforeCommitAreNoted(t *testing.T) {
+	const (
+		locks    = "a: BEGIN; LOCK x; b: BEGIN; LOCK y; a: LOCK y\n"
+		deadlock = locks + "b: LOCK x\n"
+		note     = "aborted before COMMIT: "
+	)
+	for src, want := range map[string]string{
+		deadlock + "b: GET x\nb: ROLLBACK":                     "1",
+		deadlock + "RESET\n" + deadlock:                        "2",
+		"SET deadlock wound-wait\n" + locks + "b: ROLLBACK":    "1",
+		"SET mode locking\nPLAY r1(X) r2(Y) w1(Y) w2(X) c1 c2": "1",
+		"BEGIN; PUT k 1; KILL n2; PREPARE p":                   "1",
+		"BEGIN; KILL n1; GET k":                                "1",
+		deadlock + "b: COMMIT":                                 "", // the column has it
+		"BEGIN; PUT k x; INCR k\nROLLBACK":                     "",
+	} {
+		_, notes := runCompare(t, src, "two-phase")
+		_, counts, _ := strings.Cut(notes, note)
+		if got, _, _ := strings.Cut(counts, " "); got != want {
+			t.Errorf("%s\nwant %q aborts in the notes: %s", src, want, notes)
+		}
+	}
+}

@@ -46,6 +46,8 @@ type run struct {
 	responses []*response // the statements' results, in order
 	commits   []*response // those that have tried to commit writes, in the order in which they ended
 
+	earlyAborts earlyAborts
+
 	setting  *settingTracker
 	failures []failure
 	limits   []verdict.Limit // found when a cluster was discarded
@@ -66,6 +68,7 @@ type run struct {
 func runScript(name string, script Script, config session.Config, stop func() bool) *run {
 	r := &run{name: name, executions: map[location]int{}, waiting: map[string]*response{}}
 	r.level = levelOf(script)
+	r.earlyAborts.isOmitted = map[uint64]bool{}
 	r.setting = newSettingTracker(name)
 	runner, err := observe.New(r.sessionConfig(config), observe.Hooks{
 		Next: r.onNext, Collect: r.collectStats, Before: r.beforeStatement, Result: r.onResult,
@@ -181,6 +184,7 @@ func (r *run) collectStats() {
 	}
 	if !r.isGoingBack {
 		r.setting.endOpenTxns()
+		r.earlyAborts.endCluster(r.sessions)
 		r.unfired = append(r.unfired, c.ArmedCrashPoints()...)
 		r.collectPending()
 	}
@@ -276,6 +280,7 @@ func (r *run) recordResponse(res *session.Result) *response {
 		r.waiting[res.Session] = resp
 	} else if isClientStmt {
 		r.countOutcome(res, resp)
+		r.earlyAborts.onResult(r.sessions, res, resp)
 	}
 	return resp
 }

@@ -160,13 +160,17 @@ func helpPoint(word string) string {
 		if !fold(p.Name, word) {
 			continue
 		}
+		exceptions, qualifier := exceptionsAt(p), ""
+		if exceptions != nil {
+			qualifier = ", by default"
+		}
 		text := p.Name + "\n\n" + wrap("A crash point for KILL ... AT and BREAK. Durable at this "+
-			"point: "+p.Durable+".", "  ")
+			"point"+qualifier+": "+p.Durable+".", "  ")
 		if p.ClientHas != "" {
 			text += "\n" + wrap("The client has received: "+p.ClientHas+".", "  ")
 		}
-		if p.DiffersUnderBasic {
-			text += "\n" + wrap(basicPoints, "  ")
+		for _, exception := range exceptions {
+			text += "\n" + wrap(exception, "  ")
 		}
 		return text
 	}

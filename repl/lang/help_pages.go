@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/protocol/anomaly"
 	"conclave/internal/text/phrase"
 )
@@ -64,24 +63,6 @@ func helpSettings() string {
 		lines = append(lines, tableRow("%-12s  %-10s  ", what, s.Name, s.Default))
 	}
 	lines = append(lines, "", "SET name value changes a setting; SHOW [name] shows its value.")
-	return joinTrimmed(lines)
-}
-
-// basicPoints says where the table of crash points does not hold under the basic protocol.
-const basicPoints = "Under protocol basic, the coordinator's PREPARING is durable from prepare.send " +
-	"on, and in an abort, ABORT and ABORTED take the place of COMMIT and COMMITTED."
-
-func helpPoints() string {
-	const format = "%-19s  %-39s  %s"
-	lines := []string{fmt.Sprintf(format, "crash point", "durable state", "client has")}
-	for _, p := range crashpoint.All() {
-		lines = append(lines, fmt.Sprintf(format, p.Name, p.Durable, p.ClientHas))
-	}
-	lines = append(lines, "", wrap("KILL node AT point crashes a node there; BREAK point sets a "+
-		"breakpoint. A one-phase commit reaches only prepare.send, prepare.sent and client.told at "+
-		"the coordinator, and onephase.* at the participant. An abort does not reach decision.*, "+
-		"acks.in or ack.sent, except under protocol basic.", ""))
-	lines = append(lines, "", wrap(basicPoints, ""))
 	return joinTrimmed(lines)
 }
 

@@ -50,7 +50,7 @@ var settings = []Setting{
 	{Name: "dialect", Default: "conclave", Values: []string{"conclave", "postgres"}, Bound: true,
 		Summary: "postgres: SQL behaves as in PostgreSQL; it also sets isolation and mode"},
 	{Name: "one-phase", Default: "on", Values: onOff, Summary: "off: single-range transactions " +
-		"also use both phases"},
+		"also use both phases, except under protocol none"},
 	{Name: "abort-record", Default: "off", Values: onOff, Bound: true,
 		Summary: "on: a prepared participant appends ABORTED when it aborts, without forcing it"},
 	{Name: "protocol", Default: protocol.TwoPhase.String(), Values: protocol.Names(),
@@ -149,11 +149,14 @@ var codes = []ErrorCode{
 	{errcode.ReadOnly, "a write, LOCK or ENLIST in a read-only transaction"},
 	{errcode.NotInteger, "INCR of a value that is not a 64-bit integer, or the sum overflows"},
 	{errcode.ConditionFailed, "CPUT found a value other than the expected one"},
-	{errcode.Conflict, "the transaction conflicted with another and was aborted; retry it"},
-	{errcode.Deadlock, "the transaction was aborted to end or prevent a deadlock; retry it"},
-	{errcode.Locked, "NOWAIT found a lock, or lock-timeout expired; an open transaction is unchanged"},
+	{errcode.Conflict, "the transaction conflicted with another, lost a lock or met VOTE NO, and was aborted; " +
+		"retry it. Under protocol none, a part may have committed"},
+	{errcode.Deadlock, "the transaction was aborted to end or prevent a deadlock; retry it. " +
+		"Under protocol none, a part may have committed"},
+	{errcode.Locked, "NOWAIT found a lock, or lock-timeout expired; an open transaction is unchanged, " +
+		"except that it fails in the postgres dialect"},
 	{errcode.Unavailable, "a required node refused the request or did not reply; " +
-		"the statement had no effect"},
+		"the statement had no effect, unless the error reports a partial commit, as under protocol none"},
 	{errcode.OutcomeUnknown, "the transaction may or may not have committed; " +
 		"STATUS shows the outcome later"},
 	{errcode.Busy, "the session is waiting, or the range is in use (SPLIT) or being moved"},
@@ -162,7 +165,8 @@ var codes = []ErrorCode{
 	{errcode.NoSuchTxn, "no such transaction or prepared name, or RESOLVE of a transaction that is " +
 		"not " +
 		"in doubt on that node"},
-	{errcode.NoSuchSavepoint, "the transaction has no savepoint of that name; nothing has changed"},
+	{errcode.NoSuchSavepoint, "the transaction has no savepoint of that name; nothing has changed, " +
+		"except that it fails in the postgres dialect"},
 	{errcode.NoSuchParticipant, "ENLIST of a name that no --participant flag has given"},
 	{errcode.NoSuchPoint, "no crash point of that name; HELP POINTS lists them"},
 	{errcode.NoSuchMessage, "no such message is in flight; MESSAGES lists them"},

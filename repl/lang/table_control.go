@@ -68,8 +68,8 @@ var timeRows = []Row{
 		Text: "Schedules a statement to run after a virtual delay, in this session or in the one " +
 			"named by its prefix. If that session is waiting then, the statement runs when the wait " +
 			"ends. Its result is printed, but its error does not fail the script and EXPECT does not " +
-			"see it. It is not retried, and is lost in a restart: for a reservation that must " +
-			"expire, use SAGA name TIMEOUT.",
+			"see it. It is not retried, and is lost when the program exits, but not by KILL and RECOVER of a node. " +
+			"For a reservation that must expire, use SAGA name TIMEOUT.",
 		Example: "PUT lamp on; AFTER 30s timer: PUT lamp off\nADVANCE 1m; GET lamp => off"},
 	{Form: "AFTER", Stmt: AfterList{}, Does: Inspects,
 		Text:    "Lists the scheduled statements.",

@@ -49,11 +49,13 @@ var dataRows = []Row{
 		Example: "BEGIN; LOCK bob; LOCKS => ROWS 1"},
 	{Form: "COMMIT [AND CHAIN]", Stmt: Commit{}, Does: Ends | Steps | Portable,
 		Text: "Commits the transaction atomically: all of its writes take effect on every node, " +
-			"or none do. It uses one phase if all keys are in one range, two phases otherwise, and " +
-			"none if nothing was written. SET protocol selects another commit protocol. " +
-			"AND CHAIN then begins a transaction with the same options. An error undoes only its own " +
-			"statement, so COMMIT commits the others, and warns of a write that has failed. In the " +
-			"postgres dialect, an error aborts the transaction instead.",
+			"or none do. By default it uses one phase if all keys are in one range, two phases otherwise, and " +
+			"none if nothing was written. There is no one-phase commit with SET one-phase off, timestamps local " +
+			"or truetime, or a placed oracle. SET protocol selects another commit protocol: none is not atomic, " +
+			"nor is three-phase in a partition. " +
+			"AND CHAIN then begins a transaction with the same options. An error such as NOT_INTEGER undoes " +
+			"only its own statement, so COMMIT commits the others, and warns of a write that has failed. In the " +
+			"postgres dialect, every error aborts the transaction instead.",
 		Example: "BEGIN; PUT bob 3; PUT zoe 9; COMMIT => COMMITTED"},
 	{Form: "ROLLBACK [AND CHAIN]", Also: "ABORT", Stmt: Rollback{}, Does: Steps | Portable,
 		Text: "Ends the transaction and discards its writes. It also cancels a waiting statement. " +
@@ -76,7 +78,8 @@ var dataRows = []Row{
 		Text: "Undoes the writes made since the savepoint and discards later savepoints. The " +
 			"transaction stays open and keeps the savepoint and its read set. It also keeps its locks, " +
 			"except that the postgres dialect releases those taken since the savepoint. A transaction " +
-			"that an error has aborted stays aborted.",
+			"that an error has aborted stays aborted, except that the postgres dialect recovers from errors " +
+			"such as NOT_INTEGER.",
 		Example: "BEGIN; SAVEPOINT s; PUT bob 2; ROLLBACK TO s; GET bob => NIL"},
 	{Form: "RELEASE [SAVEPOINT] name", Stmt: Release{}, Does: Transactional | Portable,
 		Text:    "Discards a savepoint and all later ones. The writes are kept.",
@@ -103,7 +106,7 @@ var dataRows = []Row{
 		Example: "PUT ann 5; PUT zoe 9; MGET zoe bob ann => zoe=9 ann=5"},
 	{Form: "MSET key value [key value ...]", Stmt: MSet{},
 		Does:    Transactional | Alters | Steps | Portable,
-		Text:    "Writes several keys atomically.",
+		Text:    "Writes several keys atomically, except under protocol none.",
 		Example: "MSET ann 5 zoe 9; SCAN => ann=5 zoe=9"},
 	{Form: "EXISTS key ...", Stmt: Exists{}, Does: Transactional | Steps | Portable,
 		Text:    "Returns how many of the given keys have a value.",
@@ -127,7 +130,7 @@ var faultRows = []Row{
 		Example: "KILL n3 AT vote.sent; KILL CLEAR"},
 	{Form: "RECOVER node ... | ALL", Stmt: Recover{}, Does: trait.ChangesDisk | trait.AdminOp | Steps,
 		Text: "Restarts crashed nodes. " +
-			"Each replays its write-ahead log and resolves its in-doubt transactions.",
+			"Each replays its write-ahead log and tries to resolve its in-doubt transactions.",
 		Example: "KILL n3; RECOVER n3; NODES"},
 	{Form: "PARTITION n1 [n2 ...] | ...", Stmt: Partition{}, Does: Steps,
 		Text: "Partitions the network into the given groups; the nodes that are not listed form " +
@@ -167,7 +170,7 @@ var faultRows = []Row{
 		Example: "VOTE n3 NO; MSET bob 1 zoe 2 => ERROR CONFLICT"},
 	{Form: "DISK node FULL|FAIL|OK", Stmt: Disk{}, Does: trait.ChangesDisk | Steps,
 		Text: "Injects a disk fault: FULL rejects new writes but not decisions, FAIL makes syncs fail, and OK " +
-			"clears the fault.",
+			"clears the fault. With replicas, a leader whose disk is full hands over to another replica if it can.",
 		Example: "DISK n2 FULL; PUT joe 1 => ERROR UNAVAILABLE"},
 	{Form: "CORRUPT node lsn", Stmt: Corrupt{}, Does: trait.ChangesDisk,
 		Text: "Flips a bit in one record of a node's log; the next RECOVER detects it. WAL shows " +

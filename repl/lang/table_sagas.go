@@ -32,8 +32,8 @@ var sagaRows = []Row{
 			"values. It stops before the first undecided transaction.",
 		Example: "PUT bob 1; PUT bob 2; CHANGES => old=1 new=2"},
 	{Form: "WHEN name PREFIX p [RESUME] DO writes [ELSE writes]\nWHEN name OFF", Stmt: When{},
-		Text: "Starts a service that processes each later change under the prefix exactly once. In " +
-			"the writes, {key} (without the prefix), {value} and {old} are replaced by those of the " +
+		Text: "Starts a service that processes each later change under the prefix exactly once, " +
+			"if commits are atomic. In the writes, {key} (without the prefix), {value} and {old} are replaced by those of the " +
 			"change. If the writes fail, the ELSE writes run instead. The consumer offset is stored in " +
 			"the key when/NAME. With RESUME, the service stores its offset when it is first " +
 			"declared, and later continues from the stored offset, as after a restart with --data. " +

@@ -130,6 +130,9 @@ func (s *Sessions) cancelAtEnd(c *client, w *wait) string {
 	case err == nil:
 		s.waiting.remove(w)
 		c.clearTxn()
+		if remaining := s.admin.RemainingWrites(&w.result, false); remaining != "" {
+			return what + ": it is rolled back, but " + remaining
+		}
 		return what + ": it is rolled back"
 	case errs.From(err).Code == errcode.OutcomeUnknown:
 		s.waiting.remove(w)

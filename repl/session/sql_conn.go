@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/internal/protocol/timestamp"
 	"conclave/internal/sql/conn"
 	"conclave/internal/sql/pgcatalog"
 	"conclave/internal/sql/placement"
@@ -68,8 +69,17 @@ func (c *client) placer(s *Sessions) *placement.Placer {
 		Cluster: s.cluster, OneRange: s.origin.Topology.OneRange, Splits: s.origin.Topology.Splits,
 		Planner: &sql.Cluster{
 			Ranges: s.cluster.RangeViews(), Live: s.store.LiveNodes(), Home: home,
-			Protocol: s.Setting("protocol"), OnePhase: s.Setting("one-phase") == "on",
+			Protocol: s.Setting("protocol"), OnePhase: allowsOnePhase(s),
 			Replicas: s.cluster.Replicas(),
 		},
 	}
+}
+
+// allowsOnePhase reports whether a transaction in one range commits in one phase. Its participant must
+// be able to allocate the commit timestamp (rule K8).
+func allowsOnePhase(s *Sessions) bool {
+	source, _ := timestamp.Lookup(s.Setting("timestamps"))
+	oracleNode, _ := s.cluster.Services()
+	asksPlacedOracle := source == timestamp.Oracle && oracleNode != ""
+	return s.Setting("one-phase") == "on" && source.AllowsOnePhase() && !asksPlacedOracle
 }

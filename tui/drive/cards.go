@@ -92,7 +92,8 @@ func (b *sceneBuilder) nodeFacts(
 	s := b.subject
 	facts := detail.NodeFacts{Phases: b.phases(summary), IsCoordinator: s.isCoordinatedBy(summary)}
 	facts.HasDiskFault = summary.Disk != ""
-	facts.RangeStart = describeRangeStart(summary.Ranges)
+	facts.RangeStart = describeRangeStart(b.rangesInTitle(summary.Node))
+	facts.IsReplicated = b.c.Replicas() > 1
 	facts.SchemaKeys = schemaKeys(summary)
 	facts.SagaKeys = sagaKeys(summary)
 	facts.HasFailed = slices.ContainsFunc(s.Participants, func(p *txntrace.Participant) bool {

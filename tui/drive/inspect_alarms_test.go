@@ -289,7 +289,7 @@ func (in *inspection) wantClusterAlarms() (want []scene.Alarm) {
 		if in.c.Replicas() == 1 {
 			want = append(want, wantMoveAlarm(g))
 		} else if inFocus == nil || isOneOf(g.Range, inFocus...) || g.MovesTo != "" {
-			want = append(want, wantRaftAlarm(g))
+			want = append(want, in.wantRaftAlarm(g))
 		}
 	}
 	for _, n := range in.s.Nodes {
@@ -307,9 +307,13 @@ func wantMoveAlarm(g engine.GroupView) scene.Alarm {
 		g.Range, g.MovesFrom, g.MovesTo, stage, g.MoveStage))
 }
 
-func wantRaftAlarm(g engine.GroupView) scene.Alarm {
+func (in *inspection) wantRaftAlarm(g engine.GroupView) scene.Alarm {
 	switch {
 	case g.Majority == nil:
+		raft := find(in.c.RaftViews("", 1), func(r engine.RaftView) bool { return r.Range == g.Range })
+		if slices.ContainsFunc(raft.Replicas, func(r view.RaftReplica) bool { return r.Lease > 0 }) {
+			return alarmf(diagram.Bad, "%s has no quorum: no writes, and reads only until its lease ends", g.Range)
+		}
 		return alarmf(diagram.Bad, "%s has no quorum: its keys cannot be read or written", g.Range)
 	case g.Serves && isOneOf(g.Leader, g.Majority...):
 		return wantMoveAlarm(g)

@@ -65,13 +65,23 @@ func (k *cardInspection) equal(what string, got, want any) {
 
 func (k *cardInspection) serves(key string) bool { return k.rangeOf(key).Node == k.node.Node }
 
+// leads reports whether the node has a range or, with replicas, is its latest leader and still acts as one.
+func (k *cardInspection) leads(r engine.RangeView) bool {
+	if k.c.Replicas() == 1 {
+		return r.Node == k.node.Node
+	}
+	g := find(k.c.Groups(), func(g engine.GroupView) bool { return g.Range == r.Range })
+	own := find(g.Copies, func(c engine.ReplicaView) bool { return c.Node == k.node.Node })
+	isSuccessor := func(c engine.ReplicaView) bool { return c.Role == view.RoleLeader && c.Term > own.Term }
+	return own.Role == view.RoleLeader && own.Term >= g.Term && !slices.ContainsFunc(g.Copies, isSuccessor)
+}
+
 func (k *cardInspection) checkTitle() {
 	var title, span string
 	siteKeys := enginehook.Engine.SiteKeys(k.c)
-	items := strings.Join(mapped(where(siteKeys, k.serves), literal), ", ")
-	ranges := where(k.c.RangeViews(), func(r engine.RangeView) bool {
-		return r.Node == k.node.Node
-	})
+	leadsKey := func(key string) bool { return k.leads(k.rangeOf(key)) }
+	items := strings.Join(mapped(where(siteKeys, leadsKey), literal), ", ")
+	ranges := where(k.c.RangeViews(), k.leads)
 	switch {
 	case items != "":
 		title = "has " + items
@@ -313,6 +323,10 @@ func (k *cardInspection) wantLog() (want []scene.Record) {
 			continue
 		}
 		record := k.wantRecord(r)
+		if r.Uncommitted && k.hasDropped(i) {
+			record.Detail += onlyIf(record.Type != "ENTRY", "; was "+record.Type)
+			record.Type = "overwritten"
+		}
 		isDecision := isOneOf(r.Type, view.RecordCommitted, view.RecordAborted) &&
 			!r.Uncommitted && !r.Heuristic
 		isContradicted := slices.ContainsFunc(k.node.Log[:i], func(earlier engine.RecordView) bool {
@@ -324,6 +338,19 @@ func (k *cardInspection) wantLog() (want []scene.Record) {
 		want = append(want, record)
 	}
 	return want
+}
+
+// hasDropped replays the WAL from its i-th record, and reports whether the Raft log then lacks that entry.
+func (k *cardInspection) hasDropped(i int) bool {
+	entry := k.node.Log[i]
+	var log []view.Payload
+	for _, r := range k.node.Log[i:] {
+		if r.Range == entry.Range && r.Payload.Index != 0 {
+			isKept := func(p view.Payload) bool { return p.Index < r.Payload.Index && r.Type != "SNAPSHOT" }
+			log = append(where(log, isKept), r.Payload)
+		}
+	}
+	return log[0].Term != entry.Payload.Term
 }
 
 func (k *cardInspection) checkLog() {
@@ -380,6 +407,7 @@ func (k *cardInspection) wantRecord(r engine.RecordView) scene.Record {
 		return cmp.Or(onlyIf(k.c.Replicas() == 1, node), name)
 	}))
 	ranges := recordtext.List(names, len(names), func(name string) string { return name })
+	ranges = onlyIf(ranges != "" && k.c.Replicas() > 1, "for ") + ranges
 	text := data
 	if r.Type != view.RecordPrepared {
 		text = joined(" ", data, cmp.Or(
@@ -394,7 +422,7 @@ func (k *cardInspection) wantRecord(r engine.RecordView) scene.Record {
 		if text == "" || data != "" {
 			text = joined("; ", text, joined(" ", r.Range, position))
 		} else {
-			text = joined("; ", joined(" ", r.Range, text), position)
+			text = joined("; ", joined(" ", onlyIf(ranges != "" && r.Range != "", "in"), r.Range, text), position)
 		}
 	}
 	isEntry := r.Uncommitted && strings.HasPrefix(r.Type, "COMMIT")

@@ -89,7 +89,8 @@ func (k *cardInspection) checkRoles() {
 
 // wantCoordinator returns the row of a coordinator, and its state for the first row of the card.
 func (k *cardInspection) wantCoordinator(p engine.TxnRoleView) (role scene.Role, state string) {
-	count, missing := fmt.Sprintf("%d/%d", p.Yes, p.All), strings.Join(p.Missing, ", ")
+	isOther := func(name string) bool { return name != k.node.Node }
+	count, missing := fmt.Sprintf("%d/%d", p.Yes, p.All), strings.Join(where(p.Missing, isOther), ", ")
 	// A request that is queued on the coordinator's own node waits for transactions.
 	awaited := mapped(p.Missing, func(node string) string {
 		queued := find(k.node.Parts, func(other engine.TxnRoleView) bool {
@@ -97,7 +98,8 @@ func (k *cardInspection) wantCoordinator(p engine.TxnRoleView) (role scene.Role,
 		})
 		return cmp.Or(strings.Join(mapped(slices.Sorted(slices.Values(queued.Holders)), k.name), ", "), node)
 	})
-	waits := onlyIf(missing != "", "waits for "+strings.Join(awaited, ", "))
+	awaited = where(awaited, isOther)
+	waits := onlyIf(len(awaited) > 0, "waits for "+strings.Join(awaited, ", "))
 	txn := k.unfinished(p.Txn)
 	readsLatest := (txn.Mode == "locking" || txn.Isolation == engine.ReadCommitted.String()) &&
 		p.Snapshot >= txn.StartTS
@@ -134,7 +136,7 @@ func (k *cardInspection) wantCoordinator(p engine.TxnRoleView) (role scene.Role,
 			"ABORTED", "aborted", "needs " + phrase.Count(p.All-p.Yes, "ACK"), diagram.Bad,
 		},
 		view.PhaseQuerying: {
-			"UNKNOWN", "outcome unknown", "asks " + missing, diagram.Doubt,
+			"UNKNOWN", "outcome unknown", onlyIf(missing != "", "asks "+missing), diagram.Doubt,
 		},
 	}[p.Phase]
 	writes := mapped(p.Unsent, func(w view.Write) string {
@@ -156,7 +158,7 @@ func (k *cardInspection) wantPrepared(p engine.TxnRoleView, earlier []scene.Role
 		want.InDoubt = true
 		want.Tone = diagram.Doubt
 		want.Stage = map[string]string{
-			view.StageAskingCoordinator: "asks " + p.Home,
+			view.StageAskingCoordinator: onlyIf(p.Home != k.node.Node, "asks "+p.Home),
 			view.StageAskingPeers: cmp.Or(
 				onlyIf(k.c.Replicas() > 1, "asks for outcome"), "asks peers",
 			),

@@ -121,6 +121,25 @@ n3 has logged COMMITTED, and its acknowledgement is on its way to n1
 n1 has received its own acknowledgement, and still waits for n3`)
 }
 
+func TestStopsOfAReadNameWhatItWaitsForAndWhoIsAsked(t *testing.T) {
+	const line = "; KILL n3 AT votes.in; BEGIN ON n3; MSET bob 1 joe 1 zoe 1; COMMIT => ERROR OUTCOME_UNKNOWN; c: GET zoe"
+	for setup, asked := range map[string]string{
+		"CLUSTER NODES 4":                          "the other participants",
+		"CLUSTER NODES 4 REPLICAS 3":               "the anchor range",
+		"CLUSTER NODES 4; SET protocol percolator": "the range of the primary lock",
+	} {
+		p := New(newSessions(t), nil).Player()
+		notes := ""
+		for p.Enter(player.Line{Text: setup + line, Stmts: mustParse(t, setup+line).stmts}); p.InFlight(); p.Step() {
+			notes += p.Status().Note + "\n"
+		}
+		numRight := strings.Count(notes, "has asked "+asked)
+		if numRight == 0 || numRight != strings.Count(notes, "has asked ") || strings.Contains(notes, "for a lock") {
+			t.Errorf("after %s, want only %q, and no wait for a lock:\n%s", setup, asked, notes)
+		}
+	}
+}
+
 func wantPartialSend(run *randomRun, node string) string {
 	var told []string
 	last := new(engine.TraceView)

@@ -32,6 +32,7 @@ func (b *sceneBuilder) maxVersions() int {
 
 func (b *sceneBuilder) readNodes() {
 	b.ranges = b.c.RangeViews()
+	b.leaders = currentLeaders(b.c)
 	for _, name := range b.c.NodeNames() {
 		b.summaries = append(b.summaries, b.summary(name))
 	}
@@ -55,6 +56,11 @@ func (s *nodeSummary) leads(keyRange string) bool {
 	return slices.ContainsFunc(s.Ranges, func(r engine.RangeView) bool {
 		return r.Range == keyRange
 	})
+}
+
+// othersOf returns names without that of the node itself, which a card never waits for or asks.
+func (s *nodeSummary) othersOf(names []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == s.Node })
 }
 
 // syncedLSN returns the LSN of the node's last durable record. LSNs count from 1.
@@ -245,6 +251,24 @@ func lockOf(v *engine.LockView) scene.Lock {
 	return l
 }
 
+// isInTitle reports whether the title of a node's card names a range. A replicated range is named only while
+// the node leads it, although the directory keeps a former leader until its successor serves.
+func (b *sceneBuilder) isInTitle(r engine.RangeView, node string) bool {
+	if leader, isReplicated := b.leaders[r.Range]; isReplicated {
+		return leader == node
+	}
+	return r.Node == node
+}
+
+func (b *sceneBuilder) rangesInTitle(node string) (ranges []engine.RangeView) {
+	for _, r := range b.ranges {
+		if b.isInTitle(r, node) {
+			ranges = append(ranges, r)
+		}
+	}
+	return ranges
+}
+
 // setTitle describes what a node holds, which is usually its ranges. After CLUSTER SITES, as in a
 // textbook's example, each node has a few chosen keys (items) instead, and n1 only coordinates.
 func (b *sceneBuilder) setTitle(n *scene.Node, summary *nodeSummary) {
@@ -252,17 +276,18 @@ func (b *sceneBuilder) setTitle(n *scene.Node, summary *nodeSummary) {
 	siteKeys := enginehook.Engine.SiteKeys(b.c)
 	var items []string
 	for _, key := range siteKeys {
-		if keyrange.Of(b.ranges, key).Node == summary.Node {
+		if b.isInTitle(keyrange.Of(b.ranges, key), summary.Node) {
 			items = append(items, formatData(key))
 		}
 	}
+	ranges := b.rangesInTitle(summary.Node)
 	switch {
 	case items != nil:
 		n.Items = strings.Join(items, ", ")
 		n.Range = "has " + n.Items
-	case len(summary.Ranges) > 0:
-		n.Range, n.Span = formatSpan(summary.Ranges[0].From, summary.Ranges[0].To)
-		if more := len(summary.Ranges) - 1; more > 0 {
+	case len(ranges) > 0:
+		n.Range, n.Span = formatSpan(ranges[0].From, ranges[0].To)
+		if more := len(ranges) - 1; more > 0 {
 			others := ", +" + phrase.Count(more, "range")
 			n.Range, n.Span = n.Range+others, n.Span+others
 		}

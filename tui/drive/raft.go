@@ -48,14 +48,38 @@ func (b *sceneBuilder) raftGroups() (groups []scene.Group) {
 	return groups
 }
 
+// currentLeaders returns, for each replicated range, the running leader that has no successor, or "".
+func currentLeaders(c *engine.Cluster) map[string]string {
+	leaders := map[string]string{}
+	for _, g := range replicatedGroups(c) {
+		leader, term := "", g.Term
+		for _, replica := range g.Copies {
+			if replica.Role == view.RoleLeader && replica.Term >= term {
+				leader = replica.Node
+				term = replica.Term
+			}
+		}
+		leaders[g.Range] = leader
+	}
+	return leaders
+}
+
+// raftReplicas returns the replicas of a group, in more detail than g has.
+func (b *sceneBuilder) raftReplicas(g *engine.GroupView) []view.RaftReplica {
+	const numEntries = 1
+	isOfGroup := func(r engine.RaftView) bool { return r.Range == g.Range }
+	return find(b.c.RaftViews(g.From, numEntries), isOfGroup).Replicas
+}
+
+// hasLease reports whether a leader of a group can still serve reads without a quorum.
+func (b *sceneBuilder) hasLease(g *engine.GroupView) bool {
+	return slices.ContainsFunc(b.raftReplicas(g), func(r view.RaftReplica) bool { return r.Lease > 0 })
+}
+
 // isPreCandidate reports whether a node's replica is in the PreVote phase. A GroupView reports such
 // a replica as a candidate.
 func (b *sceneBuilder) isPreCandidate(g *engine.GroupView, node string) bool {
-	const numEntries = 1
-	raft := find(b.c.RaftViews(g.From, numEntries), func(r engine.RaftView) bool {
-		return r.Range == g.Range
-	})
-	return slices.ContainsFunc(raft.Replicas, func(r view.RaftReplica) bool {
+	return slices.ContainsFunc(b.raftReplicas(g), func(r view.RaftReplica) bool {
 		return r.Node == node && r.Role == view.RolePreCandidate
 	})
 }
@@ -66,6 +90,8 @@ func (b *sceneBuilder) addRaftAlarms(list *alarmList) {
 	for _, g := range replicatedGroups(b.c) {
 		switch {
 		case !isMoving(&g) && !b.isRangeInFocus(g.Range):
+		case len(g.Majority) == 0 && b.hasLease(&g):
+			list.add(diagram.Bad, "%s has no quorum: no writes, and reads only until its lease ends", g.Range)
 		case len(g.Majority) == 0:
 			list.add(diagram.Bad, "%s has no quorum: its keys cannot be read or written", g.Range)
 		case needsElection(g):

@@ -35,6 +35,12 @@ func (b *sceneBuilder) records(log []engine.RecordView) (list []scene.Record) {
 			continue
 		}
 		r := b.record(v)
+		if isOverwritten(v, log[i+1:]) {
+			if r.Type != uncommittedEntry {
+				r.Detail += "; was " + r.Type
+			}
+			r.Type = detail.OverwrittenEntry
+		}
 		p := participant{v.Txn, v.Range}
 		// Uncommitted marks a Raft entry that Raft has not committed, and which therefore decides
 		// nothing yet.
@@ -51,6 +57,15 @@ func (b *sceneBuilder) records(log []engine.RecordView) (list []scene.Record) {
 		list = append(list, r)
 	}
 	return list
+}
+
+// isOverwritten reports whether one of the later records of a node has removed an entry from its Raft log.
+// A follower drops a conflicting entry and all that follow it (Raft §5.3), or its whole log for a snapshot.
+func isOverwritten(entry *engine.RecordView, later []engine.RecordView) bool {
+	return entry.Uncommitted && slices.ContainsFunc(later, func(r engine.RecordView) bool {
+		isOfOtherTerm := r.Range == entry.Range && r.Payload.Index != 0 && r.Payload.Term != entry.Payload.Term
+		return isOfOtherTerm && (r.Payload.Index <= entry.Payload.Index || r.Type == "SNAPSHOT")
+	})
 }
 
 // record formats a record. Its writes come first, because a card may cut the end.
@@ -84,6 +99,9 @@ func (b *sceneBuilder) record(v *engine.RecordView) scene.Record {
 	case writesAndReads != "":
 		// A semicolon sets the range apart from a list of writes.
 		text += "; " + v.Range + describePosition(" ", &p)
+	case text != "" && view.Items(p.Ranges) != nil:
+		// The record names two kinds of range: "in r1 @6 for r1, r3".
+		text = joinWords("in", v.Range, text) + describePosition("; ", &p)
 	case text != "":
 		// A card may cut the end. Without its range, the COMMIT in a follower's log would read as the
 		// decision of the range that the node leads.
@@ -157,7 +175,11 @@ func describePosition(separator string, p *view.Payload) string {
 // describeParticipants lists the participants that a record names, if any.
 func (b *sceneBuilder) describeParticipants(p *view.Payload) string {
 	names := b.participantNames(view.Items(p.Ranges))
-	return recordtext.List(names, len(names), recordtext.Shorten)
+	list := recordtext.List(names, len(names), recordtext.Shorten)
+	if list != "" && b.c.Replicas() > 1 {
+		return "for " + list
+	}
+	return list
 }
 
 // participantNames returns the nodes that hold some ranges, each once. With replication, a range is
@@ -176,12 +198,14 @@ func (b *sceneBuilder) participantNames(ranges []string) (names []string) {
 	return names
 }
 
+const uncommittedEntry = "ENTRY"
+
 // shownType returns the type of a record as a card shows it. A coordinator's COMMIT and a
 // participant's COMMITTED would be misread as the state of a Raft entry, so they are shown only
 // once Raft has committed the entry.
 func shownType(typ string, isUncommittedEntry bool) string {
 	if isUncommittedEntry && (typ == view.RecordCommit || typ == view.RecordCommitted) {
-		return "ENTRY"
+		return uncommittedEntry
 	}
 	return typ
 }

@@ -185,10 +185,12 @@ func (b *sceneBuilder) coordinatorRole(p *engine.TxnRoleView, summary *nodeSumma
 		r.Detail = fmt.Sprintf("acks %d/%d", p.Yes, p.All)
 	case view.PhaseQuerying:
 		// The coordinator asks for an outcome that it does not know.
-		r.Detail = "asks " + strings.Join(p.Missing, ", ")
+		if others := summary.othersOf(p.Missing); len(others) > 0 {
+			r.Detail = "asks " + strings.Join(others, ", ")
+		}
 	case view.PhaseCommitWait:
-		// The coordinator delays its reply until the commit timestamp has passed on every node's
-		// clock.
+		// The coordinator delays its reply until the commit timestamp has certainly passed in
+		// true time.
 		r.Detail = rafttable.FormatLeft(p.CommitWait)
 		// The time that is left matters more than the uncertainty limit.
 		return r
@@ -222,7 +224,7 @@ func (b *sceneBuilder) formatBufferedWrites(p *engine.TxnRoleView) string {
 	return strings.Join(text, " ")
 }
 
-// describeAwaited names the nodes whose replies a coordinator lacks, or returns "". If its request
+// describeAwaited names the other nodes whose replies a coordinator lacks, or returns "". If its request
 // waits for a lock on its own node, the transactions that block it take the place of that node.
 func (b *sceneBuilder) describeAwaited(coordinator *engine.TxnRoleView, summary *nodeSummary) string {
 	var blockers []uint64
@@ -236,6 +238,7 @@ func (b *sceneBuilder) describeAwaited(coordinator *engine.TxnRoleView, summary 
 	if i := slices.Index(awaited, summary.Node); i >= 0 && len(blockers) > 0 {
 		awaited = slices.Replace(awaited, i, i+1, b.names(slices.Compact(blockers))...)
 	}
+	awaited = summary.othersOf(awaited)
 	if len(awaited) == 0 {
 		return ""
 	}
@@ -253,7 +256,7 @@ func (b *sceneBuilder) participantRole(p *engine.TxnRoleView, summary *nodeSumma
 			r.Phase = "PRECOMMITTED"
 		}
 		if b.inDoubt(summary, p.Txn) {
-			b.describeDoubt(&r, p)
+			b.describeDoubt(&r, p, summary.Node)
 		}
 	case view.PhaseWaiting:
 		r.Phase, r.Tone = "waits for "+strings.Join(b.names(p.Holders), ", "), diagram.Doubt
@@ -264,7 +267,7 @@ func (b *sceneBuilder) participantRole(p *engine.TxnRoleView, summary *nodeSumma
 
 // describeDoubt says how long a transaction has been in doubt, and which stage of the termination
 // protocol the participant has reached.
-func (b *sceneBuilder) describeDoubt(r *scene.Role, p *engine.TxnRoleView) {
+func (b *sceneBuilder) describeDoubt(r *scene.Role, p *engine.TxnRoleView, node string) {
 	stages := map[string]string{
 		view.StageAskingCoordinator: "asks " + p.Home,
 		view.StageAskingPeers:       "asks peers",
@@ -275,6 +278,9 @@ func (b *sceneBuilder) describeDoubt(r *scene.Role, p *engine.TxnRoleView) {
 	// With replication, a participant asks no peers, but the one range that records the decision.
 	if b.c.Replicas() > 1 {
 		stages[view.StageAskingPeers] = "asks for outcome"
+	}
+	if p.Home == node {
+		delete(stages, view.StageAskingCoordinator)
 	}
 	r.Stage = stages[p.Stage]
 	r.InDoubt = true

@@ -180,8 +180,7 @@ func (b Builder) FromReason(reason msg.Reason) error {
 		return e
 	}
 	if reason.Code == msg.NewerVersion && b.IsLocking {
-		b.setMessage(e, "%v: %v wrote %s %v, a phantom in what %v read at %v.",
-			b.describeEnd(), reason.Txn, reason.Key, reason.TS, b.Txn, reason.ReadTS)
+		b.setMessage(e, "%s", b.describeLockingConflict(reason))
 	}
 	if reason.Code == msg.VotedNo {
 		e.Cause = autocommit.ErrVotedNo
@@ -297,6 +296,17 @@ func (b Builder) describeReason(reason msg.Reason) *base.Sentence {
 			reason.Node, id)
 	}
 	return describeStatementFailure(id, reason)
+}
+
+// describeLockingConflict describes a newer version under two-phase locking. Outside a scanned span, only
+// a clock that is behind the writer's can cause one.
+func (b Builder) describeLockingConflict(reason msg.Reason) *base.Sentence {
+	if b.State == nil || txn.HasScanned(b.State, reason.Key) {
+		return base.Sentencef("%v: %v wrote %s %v, a phantom in what %v read at %v.",
+			b.describeEnd(), reason.Txn, reason.Key, reason.TS, b.Txn, reason.ReadTS)
+	}
+	return base.Sentencef("%v: %v wrote %s %v, above %v's timestamp %v.",
+		b.describeEnd(), reason.Txn, reason.Key, reason.TS, b.Txn, reason.ReadTS)
 }
 
 // describeRefusal describes a request to prepare or to commit that an injected fault has made a node refuse.

@@ -1,6 +1,8 @@
 package txn
 
 import (
+	"slices"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/view"
@@ -45,6 +47,11 @@ func (t *Txn) trackScan(span base.Span, readTS base.TS) {
 	case !mutant.Active(mutant.PhantomsNotValidated):
 		t.reads = append(t.reads, base.Read{Span: span, ScanTS: readTS})
 	}
+}
+
+// HasScanned reports whether key is in a span that t has scanned under two-phase locking.
+func HasScanned(t *Txn, key string) bool {
+	return slices.ContainsFunc(t.reads, func(r base.Read) bool { return r.AsSpan().Contains(key) })
 }
 
 // NeedsValidation reports whether a transaction that wrote nothing must check its locks and scans

@@ -123,7 +123,7 @@ func (a *activity) describeSends(sends []*engine.TraceView) string {
 	case first.MessageType() == view.MsgAppendEntries && a.describeRecord() != "":
 		return "has sent it to " + receivers
 	case first.MessageType() == view.MsgAskPeer:
-		return "has asked the other participants"
+		return "has asked " + a.describeAskedPeers()
 	case first.MessageType() == view.MsgOutcome && !isSingleReply:
 		return "has announced the outcome to " + receivers
 	case noun == "" && m != nil && m.IsRepeatedRequest():
@@ -136,6 +136,17 @@ func (a *activity) describeSends(sends []*engine.TraceView) string {
 		return "its " + noun + " is on its way to " + receivers
 	}
 	return "has sent its " + noun + " to " + receivers
+}
+
+// describeAskedPeers names the participants that an in-doubt participant asks for the outcome.
+func (a *activity) describeAskedPeers() string {
+	switch {
+	case a.txn.Protocol == protocol.Percolator:
+		return "the range of the primary lock"
+	case a.txn.Protocol.Describe().UsesAnchor:
+		return "the anchor range"
+	}
+	return "the other participants"
 }
 
 // describePartialDecision returns the sentence for a stop between two messages of a decision.

@@ -232,7 +232,10 @@ func (a *activity) describeNodeEvent(e *engine.TraceView) string {
 // effect returns the second half of the sentence, or "".
 func (a *activity) effect() string {
 	sends, reply := a.lastSends(), a.last(engine.TraceReply)
+	isRead := a.events[0].MessageType() == view.MsgRead || a.events[0].MessageType() == view.MsgScan
 	switch {
+	case a.last(engine.TraceWait) != nil && isRead: // the request needs no lock
+		return "has made " + a.Names.Short(a.txn.ID) + " wait for a writer"
 	case a.last(engine.TraceWait) != nil:
 		return "has made " + a.Names.Short(a.txn.ID) + " wait for a lock"
 	case sends != nil:

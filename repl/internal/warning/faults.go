@@ -45,6 +45,9 @@ func (t Trigger) NeedsThreePhases(isReplicated bool) Warning {
 	return WithFix(t.because("%s needs SET protocol three-phase", t.Point), Next("SET protocol three-phase"))
 }
 
+// NeedsVote is for a point of two-phase commit under protocol none, where no placement of the keys reaches it.
+func (t Trigger) NeedsVote() Warning { return t.because("protocol none has no vote and no decision") }
+
 // NeedsTrueTime is for the point of the commit wait. It has no fix, because the setting needs a new cluster.
 func (t Trigger) NeedsTrueTime() Warning {
 	return t.because("%s needs SET timestamps truetime before the first transaction", t.Point)

@@ -21,6 +21,8 @@ type NodeFacts struct {
 	// OpenTxns lists the transactions that the node coordinates, and that have not begun to commit.
 	OpenTxns []uint64
 
+	// IsReplicated means that the keys in the node's title are only those that it leads.
+	IsReplicated bool
 	// RangeStart is the shortest description of the node's keys, "from bob", or "" if they have no
 	// lower bound.
 	RangeStart string
@@ -50,6 +52,10 @@ type RecordFacts struct {
 	RaftGroup    string // the range in whose Raft log it is an entry, or ""
 	IsOnFollower bool   // it is a Raft entry of a range that the node does not lead
 }
+
+// OverwrittenEntry is the scene.Record.Type of a Raft entry that a later leader has replaced. The WAL is
+// append-only, so the entry is still on the disk.
+const OverwrittenEntry = "overwritten"
 
 // RolePhase is the state of a node in one of its roles in a transaction.
 type RolePhase struct {

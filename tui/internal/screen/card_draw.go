@@ -320,12 +320,12 @@ func (p *painter) drawCardTitle(a canvas.Area, c *card) {
 		x = a.Put(x, 0, role.Text+" ", role.Ink)
 	}
 	w := end - x
-	keys := longestFit(w, append([]string{cmp.Or(n.Span, n.Range)}, c.keyWordings()...)...)
-	title := span{keys, style.Dim}
-	if c.isWide && phrase.Width(n.Range) <= w {
-		title.Text = n.Range
+	long, short := c.keyTitles()
+	title := span{longestFit(w, short...), style.Dim}
+	if c.isWide && phrase.Width(long) <= w {
+		title.Text = long
 	}
-	if leadsKeys := n.Span != "" || n.Items != ""; showsRole && leadsKeys {
+	if showsRole && c.hasKeysInTitle() {
 		// The keys are those that the node leads, which need not be in the role's range.
 		title.Text = longestFit(w, append(affix("· leads ", c.keyWordings(), ""), "")...)
 	}
@@ -355,14 +355,29 @@ func (p *painter) bufferTitles(c *card) []string {
 	list := strings.Join(txns, ", ")
 	titles := []string{"coordinates " + list, "coord. of " + list, detail.Coordinator, "coord."}
 	if n := c.node; n.Span != "" && n.Span != detail.Coordinator {
-		titles = slices.Insert(titles, 0, titles[0]+"; "+n.Range, "coord.; "+n.Range,
-			titles[1]+"; "+c.keyWordings()[0])
+		long, short := c.keyTitles()
+		titles = slices.Insert(titles, 0, titles[0]+"; "+long, "coord.; "+long, titles[1]+"; "+short[1])
 	}
 	return titles
 }
 
 // A title that is cut to fewer cells says nothing.
 const readableTitleWidth = 12
+
+func (c *card) hasKeysInTitle() bool { return c.node.Span != "" || c.node.Items != "" }
+
+// keyTitles returns the title of a wide card, and at least two shorter ones, longest first. With replicas
+// a card also lists the keys that its node follows, so every wording says "leads".
+func (c *card) keyTitles() (long string, short []string) {
+	n := c.node
+	wordings := c.keyWordings()
+	if !c.facts.IsReplicated || !c.hasKeysInTitle() {
+		return n.Range, slices.Insert(wordings, 0, cmp.Or(n.Span, n.Range))
+	}
+	// "j–r, +1 range" becomes "j–r, +1".
+	withBareCount, _, _ := strings.Cut(wordings[1], " range")
+	return "leads " + cmp.Or(n.Items, n.Range), affix("leads ", slices.Insert(wordings, 2, withBareCount), "")
+}
 
 // keyWordings returns the short descriptions of a node's keys, longest first. Its Range is "keys
 // before j", its Span is "keys < j", and its Items are "A, B" if the user has placed single keys on

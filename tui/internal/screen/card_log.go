@@ -310,26 +310,36 @@ func (r recordText) shortHead() recordHead {
 func (r recordText) oneRow() spans {
 	w := r.card.textWidth
 	r.head = r.shortHead()
-	data := spans{{r.Detail, style.Dim}}
+	text := r.detailForOneRow()
+	data := spans{{text, style.Dim}}
 	if lines := r.lines(data); len(lines) == 1 {
 		return lines[0]
 	}
 	// An ellipsis is not worth the transaction's name, or the last word before the Raft position.
-	beforePosition, _, _ := strings.Cut(r.Detail, ";")
-	for _, text := range []string{beforePosition, ""} {
-		if line := r.head.with(text); line.width() == w {
+	beforePosition, _, _ := strings.Cut(text, ";")
+	for _, part := range []string{beforePosition, ""} {
+		if line := r.head.with(part); line.width() == w {
 			return line
 		}
 	}
 	// A part of the participants would read as all of them.
 	if list := r.card.facts.Records[r.LSN].Participants; list != "" {
-		// The only participant may also be the record's own range, which comes first.
-		before := r.Detail[:max(strings.LastIndex(r.Detail, list), 0)]
+		before := text[:max(strings.LastIndex(text, list), 0)]
 		if r.head.with(before+list).width()+ellipsisWidth > w {
 			return r.head.with(strings.TrimSpace(before)).withEllipsis().cutAtWord(w)
 		}
 	}
 	return r.line(data, "").cutAtWord(w)
+}
+
+// detailForOneRow returns the record's detail. Of a replicated decision, "in r1 @6 for r1, r3", it drops
+// the first word if that could cost the timestamp or the participants.
+func (r recordText) detailForOneRow() string {
+	beforePosition, _, _ := strings.Cut(r.Detail, ";")
+	if r.card.facts.IsReplicated && r.head.with(beforePosition).width() > r.card.textWidth {
+		return strings.TrimPrefix(r.Detail, "in ")
+	}
+	return r.Detail
 }
 
 // addFormsWithWrites adds the forms of a record that has writes, and does not fit on one row.

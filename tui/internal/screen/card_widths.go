@@ -186,6 +186,7 @@ func (p *painter) fitWidthsToContent() {
 // titleWidth returns the width of the narrowest card that has a node's name, range and state.
 func (p *painter) titleWidth(c *card) int {
 	n := c.node
-	keys := min(phrase.Width(longestFit(readableTitleWidth, c.keyWordings()...)), readableTitleWidth)
+	_, titles := c.keyTitles()
+	keys := min(phrase.Width(longestFit(readableTitleWidth, titles[1:]...)), readableTitleWidth)
 	return phrase.Width("╭─"+padded(n.Name)+padded(p.stateLabel(n).Text)+"╮") + keys
 }

@@ -76,7 +76,7 @@ func (p *painter) headOf(r *scene.Record, c logColumns) recordHead {
 	switch {
 	case r.Type == view.RecordDamaged, r.Lost:
 		h.ink = style.Bad
-	case p.isDimmed(r):
+	case p.isDimmed(r), r.Type == detail.OverwrittenEntry:
 		h.ink = style.Dim
 		h.stateInk = style.Dim
 	}

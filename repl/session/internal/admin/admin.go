@@ -15,6 +15,7 @@ import (
 	"conclave/repl/result"
 	"conclave/repl/session/internal/backend"
 	"conclave/repl/session/internal/errs"
+	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
 )
 
@@ -27,6 +28,8 @@ type Host interface {
 	RecordStop(completed bool) bool
 	// FirstInTxn returns the first session that has an open transaction, or nil.
 	FirstInTxn() *stmt.Client
+	// Settings returns the settings that are in force.
+	Settings() settings.Settings
 }
 
 // Admin runs the administrative statements of one cluster. It is plain data, so it can be

@@ -28,7 +28,16 @@ func (a *Admin) Disk(call *stmt.Call, st lang.Disk) *result.Error {
 	modes := map[lang.DiskState]engine.DiskMode{
 		lang.DiskOK: engine.DiskOK, lang.DiskFull: engine.DiskFull, lang.DiskFail: engine.DiskFail,
 	}
-	return a.act(call, func() error { return a.cluster.Disk(st.Node.String(), modes[st.State]) })
+	node := st.Node.String()
+	err := a.act(call, func() error { return a.cluster.Disk(node, modes[st.State]) })
+	switch {
+	case err != nil, st.State != lang.DiskFull:
+	case a.replicated:
+		call.Tell("the disk of " + node + " is full: as a leader, it takes no new writes")
+	case !a.commitProtocol().Atomic:
+		call.Tell("the disk of " + node + " is full: it refuses new writes")
+	}
+	return err
 }
 
 // Vote arms or disarms the no vote of a node.
@@ -42,7 +51,11 @@ func (a *Admin) Vote(call *stmt.Call, st lang.Vote) *result.Error {
 		return nil
 	}
 	a.noVoter = node
-	call.Tell(node + " will vote no on its next commit request")
+	if a.commitProtocol().Atomic {
+		call.Tell(node + " will vote no on its next commit request")
+	} else {
+		call.Tell(node + " will refuse its next commit request")
+	}
 	isServed := func(r engine.RangeView) bool { return r.Node == node }
 	if !slices.ContainsFunc(a.cluster.RangeViews(), isServed) {
 		call.Note(node + " serves no range, so it is not asked; a coordinator aborts with ROLLBACK")

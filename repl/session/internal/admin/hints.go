@@ -8,6 +8,7 @@ import (
 	"conclave/engine"
 	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/protocol"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
@@ -44,6 +45,10 @@ func (a *Admin) checkTriggers(r *result.Result, coordinator string) warning.Warn
 			return t.NeedsTrueTime()
 		case needsThreePhases && (r.Phases == 2 || a.replicated):
 			return t.NeedsThreePhases(a.replicated)
+		case isOnePhase(r) && !a.commitProtocol().Atomic && needsThreePhases:
+			return t.NeedsThreePhases(a.replicated)
+		case isOnePhase(r) && !a.commitProtocol().Atomic && point.Protocol == crashpoint.TwoPhase:
+			return t.NeedsVote()
 		case isOnePhase(r) && (needsThreePhases || point.Protocol == crashpoint.TwoPhase):
 			keys := a.writtenKeys(r)
 			return t.OnePhase(describeKeys(keys, r), a.separation(keys, r.Participants[0].Node, t.Node))
@@ -62,6 +67,11 @@ func (a *Admin) checkTriggers(r *result.Result, coordinator string) warning.Warn
 
 func (a *Admin) hasNoVote() bool {
 	return a.noVoter != "" && enginehook.Engine.HasNoVote(a.cluster, a.noVoter)
+}
+
+// commitProtocol describes the protocol of the next transaction.
+func (a *Admin) commitProtocol() *protocol.Descriptor {
+	return protocol.ID(a.Host.Settings().Protocol).Describe()
 }
 
 func (a *Admin) usesTrueTime() bool {
@@ -134,10 +144,11 @@ func (a *Admin) placementHint(r *result.Result) []string {
 	}
 	a.hintChecks++
 	keys := a.writtenKeys(r)
-	if len(keys) < 2 {
+	if len(keys) < 2 || !a.commitProtocol().Atomic {
 		return nil
 	}
 	a.hintChecks = maxHintChecks
+	phases := phrase.Phases(a.commitProtocol().Phases)
 	why := "one phase: " + describeKeys(keys, r)
 	if slices.ContainsFunc(keys, func(k string) bool { return k[0] >= 'A' && k[0] <= 'Z' }) {
 		why += ", because capitals sort before lower case"
@@ -147,11 +158,11 @@ func (a *Admin) placementHint(r *result.Result) []string {
 		lang.Canonical(lang.Cluster{Sites: lang.Sites{{{Key: keys[0]}}, {{Key: keys[1]}}}})
 	for _, other := range a.cluster.RangeViews() {
 		if other.Node != r.Participants[0].Node {
-			return []string{why, fmt.Sprintf("for two phases, also write a key %s, which is on %s",
-				describeBounds(other), other.Node), scene}
+			return []string{why, fmt.Sprintf("for %s, also write a key %s, which is on %s",
+				phases, describeBounds(other), other.Node), scene}
 		}
 	}
-	return []string{why, "for two phases, SET one-phase off", scene}
+	return []string{why, "for " + phases + ", SET one-phase off", scene}
 }
 
 func describeBounds(r engine.RangeView) string {

@@ -44,6 +44,9 @@ type job struct {
 	violation  error             // an INVARIANT that one of them violated
 	note       string            // set if the client's home node did not coordinate
 
+	// partialCommit is the latest attempt that failed but committed on some nodes, under protocol none, or 0.
+	partialCommit uint64
+
 	failures  int   // consecutive attempts for which the program returned once.Retry
 	began     int64 // when the first of them began
 	retryAt   int64 // the end of the current backoff, or 0
@@ -251,6 +254,8 @@ func (j *job) recordCommit(err error) error {
 	j.commit = (engine.CommitInfo{})
 	if err == nil {
 		j.commit = j.loop.Commit
+	} else if !once.Unknown(err) && j.loop.Commit.WrittenOn() != nil {
+		j.partialCommit = j.txn.ID()
 	}
 	if err == nil || once.Unknown(err) {
 		j.commits = append(j.commits, j.txn.ID())
@@ -294,10 +299,18 @@ func (j *job) lastCommit() uint64 {
 	return j.commits[len(j.commits)-1]
 }
 
+// notePartialCommit warns in r that the job's key no longer says which of its writes have taken effect.
+func (j *job) notePartialCommit(r *result.Result) {
+	if j.partialCommit != 0 {
+		r.Notes = append(r.Notes, phrase.Txn(j.partialCommit)+" is a partial commit, so "+
+			lang.Quote(j.program.Key())+" may not match the data")
+	}
+}
+
 // fillCommit describes in r how the job's writes committed.
 func (j *job) fillCommit(r *result.Result) *result.Error {
 	r.Txn, r.HasAuto, r.Auto = phrase.Txn(j.lastCommit()), true, j.commit
-	if j.wroteNothing() {
+	if j.wroteNothing() && j.partialCommit == 0 {
 		r.Told = append(r.Told, fmt.Sprintf("%s got no reply, but %s shows that it committed",
 			r.Txn, lang.Quote(j.program.Key())))
 	}

@@ -294,6 +294,7 @@ func (run *SagaRun) Fill(r *result.Result) *result.Error {
 	if j.note != "" {
 		r.Notes = append(r.Notes, j.note)
 	}
+	j.notePartialCommit(r)
 	if run.err != nil {
 		if j.txn != nil {
 			r.Txn = phrase.Txn(j.txn.ID())

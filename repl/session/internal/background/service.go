@@ -229,6 +229,7 @@ func (c *consumer) jobDone() {
 	for i, branch := range reaction.Tries {
 		fill := func(r *result.Result) *result.Error {
 			r.Statement, r.Subject = strings.TrimPrefix(r.Statement, "DO "), reaction.Doing()
+			j.notePartialCommit(r)
 			switch {
 			case branch.Err == nil:
 				return j.fillCommit(r)
