@@ -56,7 +56,7 @@ func TestResultDoesNotCallPartialCommitAborted(t *testing.T) {
 	s.shows("T1 committed only on n2", "T1 failed in").hides("T1 aborted:")
 
 	s = newHarness(t, "", 80, 24).enter(sitesAB, "SET protocol none", "VOTE n2 NO; VOTE n3 NO")
-	s.enter(transferAB).shows("aborted: n2 voted no").hides("in part")
+	s.enter(transferAB).shows("aborted: n2 refused to commit").hides("in part")
 }
 
 func TestCrashHasItsPointBetweenNodesInDoubt(t *testing.T) {

@@ -251,7 +251,7 @@ func TestAbortsBeforeCommitAreNoted(t *testing.T) {
 		deadlock + "b: GET x\nb: ROLLBACK":                     "1",
 		deadlock + "RESET\n" + deadlock:                        "2",
 		"SET deadlock wound-wait\n" + locks + "b: ROLLBACK":    "1",
-		"SET mode locking\nPLAY r1(X) r2(Y) w1(Y) w2(X) c1 c2": "1",
+		"SET mode locking\nPLAY w1(X) w2(Y) r1(Y) r2(X) c1 c2": "1",
 		"BEGIN; PUT k 1; KILL n2; PREPARE p":                   "1",
 		"BEGIN; KILL n1; GET k":                                "1",
 		deadlock + "b: COMMIT":                                 "", // the column has it

@@ -92,7 +92,9 @@ func (b *sceneBuilder) nodeFacts(
 	s := b.subject
 	facts := detail.NodeFacts{Phases: b.phases(summary), IsCoordinator: s.isCoordinatedBy(summary)}
 	facts.HasDiskFault = summary.Disk != ""
-	facts.RangeStart = describeRangeStart(b.rangesInTitle(summary.Node))
+	ranges, isFormerLeader := b.rangesInTitle(summary)
+	facts.RangeStart = describeRangeStart(ranges)
+	facts.IsFormerLeader = isFormerLeader
 	facts.IsReplicated = b.c.Replicas() > 1
 	facts.SchemaKeys = schemaKeys(summary)
 	facts.SagaKeys = sagaKeys(summary)

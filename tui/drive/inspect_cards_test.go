@@ -79,9 +79,15 @@ func (k *cardInspection) leads(r engine.RangeView) bool {
 func (k *cardInspection) checkTitle() {
 	var title, span string
 	siteKeys := enginehook.Engine.SiteKeys(k.c)
-	leadsKey := func(key string) bool { return k.leads(k.rangeOf(key)) }
-	items := strings.Join(mapped(where(siteKeys, leadsKey), literal), ", ")
-	ranges := where(k.c.RangeViews(), k.leads)
+	isNamed := k.leads
+	isFormerLeader := k.c.Replicas() > 1 && !slices.ContainsFunc(k.c.RangeViews(), k.leads)
+	if isFormerLeader {
+		isNamed = func(r engine.RangeView) bool { return r.Node == k.node.Node }
+	}
+	k.equal("is a former leader", detail.FactsOf(&k.s.Step).Nodes[k.node.Node].IsFormerLeader, isFormerLeader)
+	isItem := func(key string) bool { return isNamed(k.rangeOf(key)) }
+	items := strings.Join(mapped(where(siteKeys, isItem), literal), ", ")
+	ranges := where(k.c.RangeViews(), isNamed)
 	switch {
 	case items != "":
 		title = "has " + items

@@ -258,7 +258,7 @@ func (in *inspection) checkReplicas() {
 		term := slices.Max(mapped(g.Copies, func(r engine.ReplicaView) uint64 { return r.Term }))
 		in.equal("a Raft group",
 			[]any{got.Name, got.Keys, got.Term, got.Tone},
-			[]any{g.Range, keys, term, wantRaftAlarm(g).Tone})
+			[]any{g.Range, keys, term, in.wantRaftAlarm(g).Tone})
 		replicas := mapped(g.Copies, func(r engine.ReplicaView) scene.Copy {
 			isStale := r.Role == view.RoleLeader && r.Term < g.Term
 			inTable := find(in.c.RaftViews("", 1)[i].Replicas, func(v view.RaftReplica) bool {

@@ -251,22 +251,18 @@ func lockOf(v *engine.LockView) scene.Lock {
 	return l
 }
 
-// isInTitle reports whether the title of a node's card names a range. A replicated range is named only while
-// the node leads it, although the directory keeps a former leader until its successor serves.
-func (b *sceneBuilder) isInTitle(r engine.RangeView, node string) bool {
-	if leader, isReplicated := b.leaders[r.Range]; isReplicated {
-		return leader == node
-	}
-	return r.Node == node
-}
-
-func (b *sceneBuilder) rangesInTitle(node string) (ranges []engine.RangeView) {
+// rangesInTitle returns the ranges that the title of a card names: with replicas, those that the node leads.
+// If it leads none now, they are the ranges that it has led, and that no successor serves yet.
+func (b *sceneBuilder) rangesInTitle(summary *nodeSummary) (ranges []engine.RangeView, isFormerLeader bool) {
 	for _, r := range b.ranges {
-		if b.isInTitle(r, node) {
+		if b.leaders[r.Range] == summary.Node {
 			ranges = append(ranges, r)
 		}
 	}
-	return ranges
+	if ranges == nil {
+		return summary.Ranges, b.c.Replicas() > 1
+	}
+	return ranges, false
 }
 
 // setTitle describes what a node holds, which is usually its ranges. After CLUSTER SITES, as in a
@@ -274,13 +270,14 @@ func (b *sceneBuilder) rangesInTitle(node string) (ranges []engine.RangeView) {
 func (b *sceneBuilder) setTitle(n *scene.Node, summary *nodeSummary) {
 	// siteKeys is nil unless this is a cluster of sites.
 	siteKeys := enginehook.Engine.SiteKeys(b.c)
+	ranges, _ := b.rangesInTitle(summary)
 	var items []string
 	for _, key := range siteKeys {
-		if b.isInTitle(keyrange.Of(b.ranges, key), summary.Node) {
+		name := keyrange.Of(b.ranges, key).Range
+		if slices.ContainsFunc(ranges, func(r engine.RangeView) bool { return r.Range == name }) {
 			items = append(items, formatData(key))
 		}
 	}
-	ranges := b.rangesInTitle(summary.Node)
 	switch {
 	case items != nil:
 		n.Items = strings.Join(items, ", ")

@@ -23,6 +23,8 @@ type NodeFacts struct {
 
 	// IsReplicated means that the keys in the node's title are only those that it leads.
 	IsReplicated bool
+	// IsFormerLeader means that the node no longer leads the keys in its title.
+	IsFormerLeader bool
 	// RangeStart is the shortest description of the node's keys, "from bob", or "" if they have no
 	// lower bound.
 	RangeStart string

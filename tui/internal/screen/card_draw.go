@@ -327,7 +327,7 @@ func (p *painter) drawCardTitle(a canvas.Area, c *card) {
 	}
 	if showsRole && c.hasKeysInTitle() {
 		// The keys are those that the node leads, which need not be in the role's range.
-		title.Text = longestFit(w, append(affix("· leads ", c.keyWordings(), ""), "")...)
+		title.Text = longestFit(w, append(affix("· "+c.titleVerb(), c.keyWordings(), ""), "")...)
 	}
 	if c.facts.IsCoordinator && p.hasVotingBegun() && p.cardsShowSubject() {
 		title = span{longestFit(w, detail.Coordinator, "coord."), style.Text}
@@ -366,8 +366,15 @@ const readableTitleWidth = 12
 
 func (c *card) hasKeysInTitle() bool { return c.node.Span != "" || c.node.Items != "" }
 
+func (c *card) titleVerb() string {
+	if c.facts.IsFormerLeader {
+		return "led "
+	}
+	return "leads "
+}
+
 // keyTitles returns the title of a wide card, and at least two shorter ones, longest first. With replicas
-// a card also lists the keys that its node follows, so every wording says "leads".
+// a card also lists the keys that its node follows, so every wording says "leads" or "led".
 func (c *card) keyTitles() (long string, short []string) {
 	n := c.node
 	wordings := c.keyWordings()
@@ -376,7 +383,7 @@ func (c *card) keyTitles() (long string, short []string) {
 	}
 	// "j–r, +1 range" becomes "j–r, +1".
 	withBareCount, _, _ := strings.Cut(wordings[1], " range")
-	return "leads " + cmp.Or(n.Items, n.Range), affix("leads ", slices.Insert(wordings, 2, withBareCount), "")
+	return c.titleVerb() + cmp.Or(n.Items, n.Range), affix(c.titleVerb(), slices.Insert(wordings, 2, withBareCount), "")
 }
 
 // keyWordings returns the short descriptions of a node's keys, longest first. Its Range is "keys
