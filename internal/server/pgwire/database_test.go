@@ -227,7 +227,7 @@ func TestReportsOfAnomalies(t *testing.T) {
 	b.script("UPDATE accounts SET balance = 0 => UPDATE 2")
 	a.script(read(42) + "; COMMIT => COMMIT")
 	wantParts(t, a.run("CHECK"), "FAILED in 4 transactions", "read skew (G-single)",
-		"read row (id)=(1) of accounts before", "write to row (id)=(42) of accounts.",
+		"read row (id)=(1) of accounts without", "write to row (id)=(42) of accounts.",
 		"allowed at READ COMMITTED", "Use REPEATABLE READ, so", "!not checked", "!the last")
 
 	a.script("CONCLAVE RESET; CREATE TABLE t (name text UNIQUE) => CREATE TABLE")
