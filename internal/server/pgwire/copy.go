@@ -172,11 +172,23 @@ func (cp *copyStatement) runTo(c *connection) (conn.Result, *sqlerr.Error) {
 		send(data.Data)
 	}
 	for _, row := range a.Rows {
+		if c.sql.Env.HasISOIntervals && !cp.format.Binary {
+			row = withISOIntervals(row)
+		}
 		send(cp.format.AppendRow(data.Data, row, columnTypes, c.sql.Env.Zone))
 	}
 	send(cp.format.AppendTrailer(data.Data))
 	c.send(&pgproto3.CopyDone{})
 	return conn.Result{Tag: "COPY " + strconv.Itoa(len(a.Rows))}, nil
+}
+
+// withISOIntervals returns a copy of a row, with its intervals as text in the format of ISO 8601.
+func withISOIntervals(row types.Row) types.Row {
+	styled := make(types.Row, len(row))
+	for i, v := range row {
+		styled[i] = v.WithISOIntervals()
+	}
+	return styled
 }
 
 // runFrom runs COPY FROM STDIN.

@@ -42,8 +42,7 @@ func (b *binder) convert(e *Expr, to types.Type, context types.Coercion) *Expr {
 		from.Elem == to.Elem:
 		return e // the values are the same
 	// A constant is cast now, unless that needs a setting and the result may outlive its value.
-	case e.Op == Const && !hasZone(from) && from.Kind != types.Interval && (b.catalog != nil ||
-		!hasZone(to)):
+	case e.Op == Const && !dependsOnSetting(from) && (b.catalog != nil || !hasZone(to)):
 		v, err := types.Cast(e.Value, to, context == types.Explicit, b.env.Zone)
 		if err == nil { // otherwise it fails only if it is evaluated
 			return b.constant(v, to, e.Source)
@@ -53,6 +52,9 @@ func (b *binder) convert(e *Expr, to types.Type, context types.Coercion) *Expr {
 	cast.Explicit = context == types.Explicit
 	return cast
 }
+
+// dependsOnSetting reports whether TimeZone or IntervalStyle decides the text of a type's values.
+func dependsOnSetting(t types.Type) bool { return hasZone(t) || t.Scalar().Kind == types.Interval }
 
 func hasZone(t types.Type) bool {
 	return t.Kind == types.TimestampTZ || t.Elem == types.TimestampTZ

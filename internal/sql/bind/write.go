@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"conclave/internal/sql/builtin"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -69,8 +70,7 @@ func (b *binder) value(e *parse.Expr, t *schema.Table, c int, s *scope) *Expr {
 		// A constant under a cast is one that could not be converted. PostgreSQL reports that even
 		// if no row is written.
 		if value.Op == Cast && value.Args[0].Op == Const && b.env.Postgres {
-			if _, err := types.Cast(value.Args[0].Value, value.Type, value.Explicit,
-				b.env.Zone); err != nil {
+			if _, err := builtin.Cast(b.env, value.Args[0].Value, value.Type, value.Explicit); err != nil {
 				panic(evaluationError{err.At(value.Pos())})
 			}
 		}

@@ -188,6 +188,14 @@ func TakesInt4(name string) bool {
 	return false
 }
 
+// Cast is types.Cast under a session's TimeZone and IntervalStyle.
+func Cast(env *Env, v types.Value, to types.Type, explicit bool) (types.Value, *sqlerr.Error) {
+	if env.HasISOIntervals && to.Scalar().Kind.IsString() {
+		v = v.WithISOIntervals()
+	}
+	return types.Cast(v, to, explicit, env.Zone)
+}
+
 // Choose returns the overload that needs the smallest implicit casts of the arguments, or nil.
 func Choose(overloads []*Func, args []types.Type) (best *Func) {
 	least := 0

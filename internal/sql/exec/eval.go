@@ -297,10 +297,8 @@ func (r *Executor) compute(e *bind.Expr, args []types.Value) (v types.Value, err
 	case slices.ContainsFunc(args, types.Value.IsNull) && (e.Func == nil || !e.Func.CalledOnNull):
 	case e.Op == bind.Arithmetic:
 		return builtin.Arithmetic(e.Cmp.String()[0], args[0], args[1], e.Type.Kind)
-	case e.Op == bind.Cast && r.Env.HasISOIntervals && e.Type.Kind.IsString():
-		return types.Cast(args[0].WithISOIntervals(), e.Type, e.Explicit, r.Env.Zone)
 	case e.Op == bind.Cast:
-		return types.Cast(args[0], e.Type, e.Explicit, r.Env.Zone)
+		return builtin.Cast(r.Env, args[0], e.Type, e.Explicit)
 	default:
 		return e.Func.Call(&r.context, r.inIntervalStyle(args, e.Type))
 	}
