@@ -104,6 +104,13 @@ func (c *Catalog) OtherExclusive(t *Txn, table string) (exists, blocksReads bool
 	return exists, blocksReads
 }
 
+// IsSchemaCommitting reports whether a transaction that has changed a schema is prepared, or is in
+// its COMMIT. Its exclusive locks are then read intents, which admit shared locks (rule L7 in
+// protocol.md). Only the schema key, which it has written, still makes others wait.
+func IsSchemaCommitting(c *Catalog, name string) bool {
+	return !c.Shared && c.committing(schemaWrite, name) != nil
+}
+
 // HasRead reports whether Read has recorded a table.
 func (t *Txn) HasRead(table string) bool { return slices.Contains(t.tablesRead, table) }
 

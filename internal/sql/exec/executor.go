@@ -81,6 +81,8 @@ type batchMode struct {
 	// These are set if the batch locks, or reads, the key that holds a table's schema.
 	locksTable bool
 	loadsTable bool
+	// awaitsSchema is set if that read may wait for a change of the schema; see takeDescriptor.
+	awaitsSchema bool
 
 	locksAdvisory bool
 	triesLock     bool // a lock that is not free is no error
@@ -230,7 +232,7 @@ func (r *Executor) handleResult(op *engine.Op, got *engine.Result) {
 			r.advisory.granted(r)
 		}
 	case r.loadsTable:
-		r.setTable(op.Key, r.Catalog.ParseSchema(op.Key, got.Value))
+		r.takeDescriptor(op.Key, got.Value)
 		r.isKeyTaken = r.isKeyTaken || got.Found && op.Key == r.Name
 	case got.Found && (op.Kind == engine.OpGet || op.Kind == engine.OpIncr):
 		r.pairs = slices.Grow(r.pairs, 1+len(r.ops)-r.next)

@@ -12,6 +12,7 @@ import (
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/tablelock"
 	"conclave/internal/sql/types"
 )
 
@@ -174,6 +175,9 @@ func (r *Executor) awaitSequence(t *schema.Table, c int) {
 	switch {
 	case !t.IsTable() || !r.Env.KeepsSequenceIdentity():
 		r.lockForReading(t.Name)
+		if catalog.IsSchemaCommitting(r.Catalog, t.Name) && r.Txn.LockOf(tablelock.ReadKey(t.Name)) != 0 {
+			r.lockTable(t.Name, engine.Shared)
+		}
 	case s.awaited == key:
 		r.pairs = nil
 	case !r.Txn.OwnsCounter(key):

@@ -68,8 +68,21 @@ func (r *Executor) object(name string) *schema.Table {
 	if t == nil {
 		r.enqueue(engine.Op{Kind: engine.OpGet, Key: name, Filter: irrelevant{}})
 		r.loadsTable = true
+		readsRowsLater := r.isBinding && r.hasStatementSnapshots()
+		r.awaitsSchema = readsRowsLater && catalog.IsSchemaCommitting(r.Catalog, name)
 	}
 	return t
+}
+
+// takeDescriptor takes the result of the read of a descriptor. A read that has waited for the commit
+// of a schema change returns the old schema. Under READ COMMITTED the rows are read at a later
+// snapshot, so they need the new one.
+func (r *Executor) takeDescriptor(name, descriptor string) {
+	t := r.Catalog.ParseSchema(name, descriptor)
+	if t != nil && r.awaitsSchema {
+		t = r.Catalog.Look(r.Txn, name)
+	}
+	r.setTable(name, t)
 }
 
 func (r *Executor) noTable(name parse.Name) *sqlerr.Error {
