@@ -79,10 +79,5 @@ func TestErrorFieldsOfPostgres(t *testing.T) {
 }
 
 func TestRecordedErrorFields(t *testing.T) {
-	recorded := readRecordings(t, "errors/fields.answers")[0]
-	for i, got := range recordErrors(t, startConclave(t)).steps {
-		if want := recorded.answer(t, i, got.statement); got.answer != want {
-			t.Errorf("%s\n got %s\nwant %s", got.statement, got.answer, want)
-		}
-	}
+	requireAnswers(t, recordErrors(t, startConclave(t)), readRecordings(t, "errors/fields.answers")[0])
 }

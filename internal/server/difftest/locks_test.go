@@ -214,7 +214,7 @@ func (ls *lockSchedule) step() (statement, answer string) {
 	before := slices.Clone(ls.status)
 	ls.run(i, text)
 	statement = fmt.Sprintf("%c: %s", 'a'+i, text)
-	answer = ls.describeStep(i, before)
+	answer = describeStep(i, before, ls.status)
 	ls.trace = append(ls.trace, fmt.Sprintf("%-53s -- %s", statement, answer))
 	return statement, answer
 }

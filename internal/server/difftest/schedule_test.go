@@ -52,6 +52,22 @@ func readSchedules(t *testing.T) map[string][]schedule {
 	return files
 }
 
+// stillWaits is the result of a step that was not run, because its session waits.
+const stillWaits = "still waits"
+
+// playStep runs a line of a schedule, and describes its results.
+func (s *sessions) playStep(step string) string {
+	i := int(step[0] - 'a')
+	before := slices.Clone(s.status)
+	if before[i] == waits {
+		return stillWaits
+	}
+	if s.run(i, step[2:])[i] == waits && step[1] == '!' {
+		s.status[i] = <-s.results[i]
+	}
+	return describeStep(i, before, s.status)
+}
+
 // run records the schedule. It stops at the first step that differs from want, unless that is nil.
 func (sc schedule) run(s *sessions, empty string, want *recording) recording {
 	mustRun(s.t, s.monitor, empty)
@@ -60,15 +76,10 @@ func (sc schedule) run(s *sessions, empty string, want *recording) recording {
 	}
 	r := recording{name: sc.name}
 	for n, step := range sc.steps {
-		i := int(step[0] - 'a')
-		before := slices.Clone(s.status)
-		if before[i] == waits {
+		got := s.playStep(step)
+		if got == stillWaits {
 			s.t.Fatalf("%s: the session of %q still waits", sc.name, step)
 		}
-		if s.run(i, step[2:])[i] == waits && step[1] == '!' {
-			s.status[i] = <-s.results[i]
-		}
-		got := s.describeStep(i, before)
 		r.add(step, got)
 		if want != nil && got != want.answer(s.t, n, step) {
 			s.t.Errorf("%s, step %d: %s\n got %s\nwant %s", sc.name, n+1, step, got, want.steps[n].answer)

@@ -82,7 +82,7 @@ type answer struct {
 // query runs statements. One with $1 gets the value 1 through the extended protocol.
 func query(c *pgconn.PgConn, text string) (a answer) {
 	var err error
-	if strings.Contains(text, " $1") && !strings.Contains(text, "PREPARE") {
+	if hasParameter(text) {
 		a, err = readAnswer(c.ExecParams(context.Background(), text, [][]byte{[]byte("1")}, nil, nil, nil))
 	} else {
 		results := c.Exec(context.Background(), text)
@@ -96,12 +96,21 @@ func query(c *pgconn.PgConn, text string) (a answer) {
 	} else if err != nil {
 		return answer{state: err.Error()}
 	}
-	// Rows count in their order only if the statement ends in ORDER BY, or fetches them.
-	if i := strings.LastIndex(text, "ORDER BY"); !strings.HasPrefix(text, "FETCH") &&
-		(i < 0 || strings.Count(text[i:], ")") > strings.Count(text[i:], "(")) {
+	if !hasOrder(text) {
 		slices.Sort(a.rows)
 	}
 	return a
+}
+
+func hasParameter(text string) bool {
+	return strings.Contains(text, " $1") && !strings.Contains(text, "PREPARE")
+}
+
+// hasOrder reports whether the order of a statement's rows counts: it ends in ORDER BY, or fetches them.
+func hasOrder(text string) bool {
+	i := strings.LastIndex(text, "ORDER BY")
+	endsInOrderBy := i >= 0 && strings.Count(text[i:], ")") <= strings.Count(text[i:], "(")
+	return endsInOrderBy || strings.HasPrefix(text, "FETCH")
 }
 
 func readAnswer(r *pgconn.ResultReader) (a answer, err error) {

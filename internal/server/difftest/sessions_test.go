@@ -70,11 +70,11 @@ func (s *sessions) run(i int, text string) []string {
 }
 
 // describeStep returns the status of the session that has run last, and of those whose wait has ended.
-func (s *sessions) describeStep(i int, before []string) string {
-	line := fmt.Sprintf("%c: %s", 'a'+i, s.status[i])
+func describeStep(i int, before, after []string) string {
+	line := fmt.Sprintf("%c: %s", 'a'+i, after[i])
 	for k := range before {
-		if before[k] == waits && s.status[k] != waits {
-			line += fmt.Sprintf(", %c: %s", 'a'+k, s.status[k])
+		if before[k] == waits && after[k] != waits {
+			line += fmt.Sprintf(", %c: %s", 'a'+k, after[k])
 		}
 	}
 	return line

@@ -173,6 +173,12 @@ SELECT 1 UNION SELECT 1, 2;
 INSERT INTO t (n, s) VALUES (1);
 INSERT INTO t (n) SELECT 1, 2;
 INSERT INTO parent VALUES (1, 'a', 2);
+CREATE TABLE timed (z timestamptz, i interval, spans interval[], n int NOT NULL CHECK (n > 0), UNIQUE (z, i));
+INSERT INTO timed VALUES ('2024-01-01 00:00Z', '1 day', '{2 hours}', 0);
+INSERT INTO timed VALUES ('2024-01-01 00:00Z', '1 day', '{2 hours}', NULL);
+INSERT INTO timed SELECT '2024-01-01 00:00Z', '1 day', NULL, generate_series(1, 2);
+CREATE TABLE timed_child (z timestamptz, i interval, FOREIGN KEY (z, i) REFERENCES timed (z, i));
+INSERT INTO timed_child VALUES ('2024-01-01 00:00Z', '1 day');
 -- Read-only transactions
 SET default_transaction_read_only = on;
 INSERT INTO t VALUES (1);
