@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -21,10 +22,11 @@ import (
 //   - No state has outlived its transaction, in the oracle or on a node.
 //   - If a node has ever recovered, each range can be written and read, and CHECK finds that write.
 //
-// It checks nothing if a node cannot recover, because its log is damaged or the cluster is closed.
+// It checks nothing if a node cannot recover, because its log is damaged or the cluster is closed. Any
+// other failure of a recovery fails the test.
 func CheckEnd(t testing.TB, c *engine.Cluster) {
 	t.Helper()
-	if c == nil || t.Failed() || !repair(c) {
+	if c == nil || t.Failed() || !repair(t, c) {
 		return
 	}
 	checkLeftovers(t, c)
@@ -39,7 +41,8 @@ func CheckEnd(t testing.TB, c *engine.Cluster) {
 }
 
 // repair undoes every fault, and reports whether all nodes are up.
-func repair(c *engine.Cluster) bool {
+func repair(t testing.TB, c *engine.Cluster) bool {
+	t.Helper()
 	c.StopAt()
 	c.BreakClear()
 	c.KillClear()
@@ -54,11 +57,28 @@ func repair(c *engine.Cluster) bool {
 	c.ClearLinkFaults()
 	c.Heal()
 	for _, n := range c.NodeViews() {
-		if n.State == view.NodeDown && c.Recover(n.Node) != nil {
+		if n.State != view.NodeDown {
+			continue
+		}
+		if err := c.Recover(n.Node); err != nil {
+			if !isClosed(err) && !hasDamagedDisk(c, n.Node) {
+				t.Errorf("at the end, %s does not recover: %v", n.Node, err)
+			}
 			return false
 		}
 	}
 	return true
+}
+
+func isClosed(err error) bool {
+	return errors.Is(err, engine.ErrUnavailable) && strings.Contains(err.Error(), "the cluster is closed")
+}
+
+// hasDamagedDisk reports whether a node's last recovery has found damage. ErrCorrupt does not tell,
+// because Recover also returns it if the replay of an intact log fails.
+func hasDamagedDisk(c *engine.Cluster, node string) bool {
+	summary, err := c.NodeSummary(node, engine.SummaryLimits{})
+	return err == nil && summary.Fell == "damaged on disk"
 }
 
 // checkLeftovers advances the time until nothing is left over. A script may have set long timeouts.
