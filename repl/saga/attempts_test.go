@@ -104,6 +104,18 @@ var dialogues = map[string]struct {
 		unknown => retry
 		read open owner=ann turn=1 steps=2|0.1 a UNDO PUT a 0|1.1 b UNDO PUT b 0 => nothing
 		result => <nil> step 2 of saga s is done mine=true`},
+	"a step without a reply has committed before a takeover": {doStep, `read open NONE => steps=1
+		unknown => retry
+		read open owner=eve turn=2 steps=1|1.1 b UNDO PUT b 0 => nothing
+		result => <nil> step 1 of saga s is done mine=true`},
+	"a step without a reply has been compensated after a takeover": {doStep, `read open NONE => steps=1
+		unknown => retry
+		read undone owner=eve turn=2 steps=0|1.1 b UNDO PUT b 0 => nothing
+		result => <nil> step 1 of saga s is done, but has been compensated since`},
+	"the record was deleted, and another owner has a step with the same ID": {doStep, `read open NONE => steps=1
+		unknown => retry
+		read open owner=eve turn=1 steps=1|1.1 b UNDO PUT b 0 => nothing
+		result => eve has taken over`},
 	"another turn has a step in its place": {doStep, `read open NONE => steps=1
 		unknown => retry
 		read open owner=eve turn=2 steps=1|2.1 b UNDO PUT b 0 => nothing

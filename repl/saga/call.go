@@ -77,8 +77,11 @@ type Call struct {
 
 	// proposed is the record that the latest attempt of SAGA name has tried to write.
 	proposed Record
-	// isEndConfirmed is set if a SAGA END without a reply is known to have committed.
-	isEndConfirmed bool
+	// isConfirmed is set if a DO or SAGA END without a reply is known to have committed.
+	isConfirmed bool
+	// mayHaveExpired is set if an attempt without a reply has written the saga's expiry in place of
+	// the statement. A commit then does not confirm the statement.
+	mayHaveExpired bool
 
 	// The DO, if the call is one.
 	writes          lang.Writes
@@ -145,7 +148,7 @@ func (c *Call) Key() string { return Key(c.Name) }
 func (c *Call) State() string {
 	return fmt.Sprint(c.phase, c.turn, c.step.ID, c.conflicts, c.maybeCommitted, c.disconnected,
 		c.Mine, c.next, c.tookOverUndo, errorKind(c.cause), c.isExpiry, c.numDecisive, c.outage != nil,
-		c.proposed.Turn, c.undoErr != nil)
+		c.proposed.Turn, c.undoErr != nil, c.mayHaveExpired)
 }
 
 // Read returns the writes of the next transaction, given the stored record. The work and the
@@ -158,7 +161,7 @@ func (c *Call) Read(value string) lang.Writes {
 	if c.env != nil {
 		r.Deadline = c.env.Deadline(c.Name, r)
 	}
-	if c.isEndConfirmed && !c.owns(r) { // the next run has overwritten the record
+	if c.isConfirmed && c.phase == ending && !c.owns(r) { // the next run has overwritten the record
 		c.Known.State = Done
 		c.followRecord()
 		return nil
@@ -177,6 +180,9 @@ func (c *Call) Read(value string) lang.Writes {
 		return c.release(c.errExpired())
 	case c.writes != nil && c.hasCommitted(): // the attempt that got no reply did commit (J2)
 		c.Told, c.Mine = c.stepDoneText(), true
+		return nil
+	case c.isConfirmed && c.phase == stepping && !c.owns(r): // the next run has overwritten the step
+		c.Told = c.stepOfEndedRunText()
 		return nil
 	case c.phase == acquiring && c.turn == noTurn:
 		return c.acquire()
@@ -420,6 +426,9 @@ func (c *Call) followRecord() bool {
 // transaction lost a conflict or a deadlock, and once.IsPermanent that a retry would fail too.
 func (c *Call) Ended(err error) once.Next {
 	c.resolveDecisive(err)
+	if once.Unknown(err) && c.isForward() && c.next.Expired {
+		c.mayHaveExpired = true
+	}
 	if err != nil && c.isForward() && c.hasDeadline() {
 		if next, isHandled := c.handleTimedError(err); isHandled {
 			return next

@@ -34,11 +34,13 @@ func (hooks) Owns(h *Handle, r Record) bool { return h.owns(r) }
 // IsFenced reports whether the client has had a turn, and r belongs to another.
 func (hooks) IsFenced(h *Handle, r Record) bool { return h.turn != noTurn && !h.owns(r) }
 
-// IsUnansweredEnd reports whether the call is a SAGA END with an attempt whose outcome is unknown.
-func (hooks) IsUnansweredEnd(c *Call) bool { return c.phase == ending && c.maybeCommitted }
+// IsUnanswered reports whether the call is a DO or SAGA END with an attempt whose outcome is unknown.
+func (hooks) IsUnanswered(c *Call) bool {
+	return c.isForward() && c.maybeCommitted && !c.mayHaveExpired
+}
 
-// ConfirmEnd tells such a call that the attempt has committed.
-func (hooks) ConfirmEnd(c *Call) { c.isEndConfirmed = true }
+// Confirm tells such a call that the attempt has committed.
+func (hooks) Confirm(c *Call) { c.isConfirmed = true }
 
 // CheckExpiry returns an error if the client's saga has expired. The client then no longer holds it.
 func (hooks) CheckExpiry(h *Handle) error { return h.checkExpiry() }

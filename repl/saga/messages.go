@@ -228,6 +228,12 @@ func (c *Call) errTooLong() error {
 		"This step has not run, and the saga stays open.", c.named())
 }
 
+// stepOfEndedRunText is the result of a DO that has committed, although the record no longer shows it.
+func (c *Call) stepOfEndedRunText() string {
+	return fmt.Sprintf("step %d of %s is done, but that run has ended since, and may have been undone",
+		c.position, c.named())
+}
+
 // deadlineText continues the result of SAGA name with the deadline of the record that it writes.
 func deadlineText(r Record, isNew bool) string {
 	if isNew {

@@ -148,13 +148,13 @@ func (run *SagaRun) prepareRead(record string) error {
 		return sagaHooks.CheckSnapshot(run.call, record)
 	}
 	cluster := r.cluster
-	if cluster == nil || !sagaHooks.IsUnansweredEnd(run.call) {
+	if cluster == nil || !sagaHooks.IsUnanswered(run.call) {
 		return nil
 	}
-	// If the name has been used again, the record no longer shows how this run has ended.
+	// If the name has been used again, the record no longer shows what this run has done.
 	hasCommitted := func(txn backend.Txn) bool { return cluster.Outcome(txn.ID()) == view.OutcomeCommitted }
 	if slices.ContainsFunc(run.job.unanswered, hasCommitted) {
-		sagaHooks.ConfirmEnd(run.call)
+		sagaHooks.Confirm(run.call)
 	}
 	return nil
 }
