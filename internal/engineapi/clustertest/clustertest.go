@@ -22,7 +22,7 @@ import (
 //   - No state has outlived its transaction, in the oracle or on a node.
 //   - If a node has ever recovered, each range can be written and read, and CHECK finds that write.
 //
-// It checks nothing if a node cannot recover, because its log is damaged or the cluster is closed. Any
+// It checks nothing if a node cannot recover, because its disk is damaged or the cluster is closed. Any
 // other failure of a recovery fails the test.
 func CheckEnd(t testing.TB, c *engine.Cluster) {
 	t.Helper()
@@ -61,7 +61,7 @@ func repair(t testing.TB, c *engine.Cluster) bool {
 			continue
 		}
 		if err := c.Recover(n.Node); err != nil {
-			if !isClosed(err) && !hasDamagedDisk(c, n.Node) {
+			if !isPermanentOutage(err) && !hasDamagedDisk(c, n.Node) {
 				t.Errorf("at the end, %s does not recover: %v", n.Node, err)
 			}
 			return false
@@ -70,8 +70,12 @@ func repair(t testing.TB, c *engine.Cluster) bool {
 	return true
 }
 
-func isClosed(err error) bool {
-	return errors.Is(err, engine.ErrUnavailable) && strings.Contains(err.Error(), "the cluster is closed")
+// isPermanentOutage reports whether the cluster is closed, or has lost a file of its folder. The engine
+// exports no error value for either.
+func isPermanentOutage(err error) bool {
+	isClosed := strings.Contains(err.Error(), "the cluster is closed")
+	hasLostFile := strings.Contains(err.Error(), "deleted or replaced the file")
+	return errors.Is(err, engine.ErrUnavailable) && (isClosed || hasLostFile)
 }
 
 // hasDamagedDisk reports whether a node's last recovery has found damage. ErrCorrupt does not tell,
