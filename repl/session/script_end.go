@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"conclave/engine"
+	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/text/phrase"
 	"conclave/repl/session/internal/admin"
@@ -120,6 +121,7 @@ func (s *Sessions) cancelAtEnd(c *client, w *wait) string {
 	if id := w.result.Txn; id != "" {
 		what += " in " + id
 	}
+	wasUndecided := awaitsOtherNodesToDecide(s.cluster, w.result.Txn)
 	// Cancel the statement, and run the events that this causes.
 	err := w.ticket.Cancel()
 	s.settle(nil)
@@ -142,7 +144,20 @@ func (s *Sessions) cancelAtEnd(c *client, w *wait) string {
 	if committed := takePartialCommit(s, w); committed != "" {
 		return what + ": " + committed + " had already committed, and the rest is rolled back"
 	}
+	if wasUndecided {
+		return what + ": it was too late to roll it back"
+	}
 	return what + ": it was already decided"
+}
+
+// awaitsOtherNodesToDecide reports whether the coordinator of txn has no decision, but may no longer abort.
+func awaitsOtherNodesToDecide(cluster *engine.Cluster, txn string) bool {
+	if cluster == nil {
+		return false
+	}
+	id, _ := phrase.ParseTxn(txn)
+	progress, _ := cluster.CommitProgress(id)
+	return progress.Phase == view.PhasePrecommitting || progress.Phase == view.PhaseAwaitingAnchor
 }
 
 // rollbackAtEnd rolls back a session's open transaction. It returns a note, unless the transaction

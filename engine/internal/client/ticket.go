@@ -285,6 +285,9 @@ func (t *Txn) cancel() error {
 	if tk.state == done && failure != nil && failure.Kind == view.ErrOutcomeUnknown {
 		return failure
 	}
+	if tk.state != done && t.coord.Irrevocable() {
+		return t.errors().Irrevocable()
+	}
 	return t.errors().AlreadyDecided()
 }
 

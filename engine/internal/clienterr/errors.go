@@ -63,6 +63,12 @@ func (b Builder) AlreadyDecided() error {
 		"%v has already been decided: the result of its COMMIT applies.", b.Txn)
 }
 
+// Irrevocable returns the error for a ROLLBACK that comes before the decision, but after the coordinator
+// has given up its right to abort, as by PRECOMMIT or DECIDE.
+func (b Builder) Irrevocable() error {
+	return b.errorf(view.ErrNoTxn, "it is too late to roll %v back: the result of its waiting statement applies.", b.Txn)
+}
+
 // Cancelled returns the error for a statement whose transaction was rolled back while it waited.
 func (b Builder) Cancelled() error {
 	return b.errorf(view.ErrNoTxn, "%v was rolled back while it waited.", b.Txn)

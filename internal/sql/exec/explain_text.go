@@ -251,6 +251,10 @@ func (x *explainer) describeCommit() (text, rounds string) {
 		text = "In three phases: " + c.Home + " asks " + names +
 			" for votes, announces the decision, and then makes it."
 		rounds = "PREPARE, PRECOMMIT, COMMIT"
+	case id == protocol.Percolator:
+		text = "In two phases: " + c.Home + " asks " + names + " to prewrite. " +
+			"When all have done so, the commit of the primary lock decides, and any other locks follow."
+		rounds = "PREWRITE, vote, commit"
 	default:
 		text = "In two phases: " + c.Home + " asks " + names + " to prepare. " +
 			"When all have voted yes, the decision is logged and sent to them."
