@@ -180,7 +180,7 @@ func TestStaleReadIsDrawn(t *testing.T) {
 	text := mustDraw(t, "x.kv", "SET timestamps truetime; CLOCK n1 OFFSET 50ms; PUT access denied\n"+
 		"dave: BEGIN ON n2; GET access => NIL; COMMIT", 0).Text(80)
 	for _, want := range []string{"READ access", "G-single-realtime (stale read)",
-		"T2 read access without T1&#39;s write"} {
+		"T2 read access without T1's write"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)
 		}
