@@ -109,16 +109,19 @@ func submitAdminOp(c *Cluster, key string, plan func() (*node.AdminOp, error)) *
 		ticket.End(err)
 		return (*Ticket)(ticket.Handle())
 	}
-	op.Owner = adminTicket{ticket}
+	op.Owner = adminTicket{ticket, worldOf(c)}
 	worldOf(c).StartAdminOp(op)
 	schedOf(c).AfterChange()
 	return (*Ticket)(ticket.Handle())
 }
 
 // adminTicket lets the nodes complete the ticket of a LEAD or MOVE.
-type adminTicket struct{ *client.Ticket }
+type adminTicket struct {
+	*client.Ticket
+	world *node.World
+}
 
-func (t adminTicket) AdminOpEnded(op *node.AdminOp) { t.End(fault.AdminError(op)) }
+func (t adminTicket) AdminOpEnded(op *node.AdminOp) { t.End(fault.AdminError(t.world, op)) }
 
 // CheckReplicas returns an error if two replicas of a range have committed different entries, or
 // have reached different states from the same entries. It reads all data of every live replica.

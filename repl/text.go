@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/protocol/timestamp"
 	"conclave/internal/text/lazy"
 	"conclave/internal/text/phrase"
@@ -74,8 +75,8 @@ func (t *Text) appendResult(dst []byte, r *session.Result) []byte {
 		return t.appendError(dst, r)
 	case session.Waiting:
 		text := explain.Wait(*r.WaitsFor)
-		if r.WaitsFor.Reason == view.WaitLock && len(r.Told) > 0 {
-			text = r.Told[0] // it names every blocker
+		if (r.WaitsFor.Reason == view.WaitLock || r.WaitsFor.Reason == view.WaitRetry) && len(r.Told) > 0 {
+			text = r.Told[0] // it names every blocker, or the repair
 		}
 		return t.appendLine(dst, label{amber, "waiting"}, text, t.notesFor(r))
 	default:
@@ -188,10 +189,15 @@ func (t *Text) appendError(dst []byte, r *session.Result) []byte {
 	if len(r.Anomalies) > 0 {
 		return t.appendAnomalies(dst, r)
 	}
-	message := strings.TrimSpace(strings.TrimSuffix(e.Message, e.Advice))
+	advice := e.Advice
+	// A mere RECOVER is short, and continues the sentence on the node that is down.
+	if repair.Of(e).Plan.IsOnlyRecovery() {
+		advice = strings.TrimSpace(strings.TrimPrefix(advice, repair.TextOf(e)))
+	}
+	message := strings.TrimSpace(strings.TrimSuffix(e.Message, advice))
 	dst = t.appendLine(dst, label{red, e.Code}, lang.Escape(message), t.notesFor(r))
-	if e.Advice != "" {
-		dst = t.appendDetail(dst, lang.Escape(e.Advice))
+	if advice != "" {
+		dst = t.appendDetail(dst, lang.Escape(advice))
 	}
 	if r.Outcome == "committed" {
 		return t.appendDetail(dst, commitSummary(r.CommitTS, r.Phases, r.Participants))

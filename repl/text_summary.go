@@ -212,7 +212,7 @@ func describeFault(s lang.Stmt) string {
 	case lang.Disk:
 		return fmt.Sprintf(diskMessages[s.State], s.Node)
 	case lang.Corrupt:
-		return fmt.Sprintf("a bit of LSN %s is flipped: %v will notice when it restarts", s.LSN, s.Node)
+		return fmt.Sprintf("a bit of LSN %s is flipped: that record of %v is now corrupt", s.LSN, s.Node)
 	case lang.Resolve:
 		outcome := "aborted"
 		if s.Commit {

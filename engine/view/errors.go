@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"conclave/engine/internal/base"
+	"conclave/internal/protocol/repair"
 )
 
 // The values of Error.Kind. Package engine documents each, and whether to retry.
@@ -49,7 +50,11 @@ type Error struct {
 	Cause   error  // the error of a context that has ended or of the file system, or nil
 
 	source *base.Sentence // of Message, or nil
+	diagnosis
 }
+
+// diagnosis holds the faults and repairs with which the message ends.
+type diagnosis = repair.Attachment
 
 // Error returns the kind and the message.
 func (e *Error) Error() string { return e.Kind.Error() + ": " + e.Message }

@@ -55,6 +55,17 @@ func (l UnknownWrites) Message() string {
 		phrase.Count(l.Count, "write"), phrase.And(l.Nodes), first)
 }
 
+// DownNodes means that committed writes are only on nodes that are down, which may have lost them.
+type DownNodes struct {
+	notChecked
+	Nodes []string
+}
+
+// Message implements Limit.
+func (l DownNodes) Message() string {
+	return phrase.Who(l.Nodes, "is down, and was", "are down, and were") + " not checked for lost writes"
+}
+
 // UnloggedAbort means that operators have committed an aborted transaction on every participant. The
 // history then shows a whole commit.
 type UnloggedAbort struct {

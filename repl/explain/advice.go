@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/text/phrase"
 )
 
@@ -27,21 +27,25 @@ type advice struct {
 
 // advise adds a piece of advice on a transaction.
 func (e *explanation) advise(t *txntrace.Txn, a advice) {
-	nodes := e.withQuorums(a.nodes, a.ranges)
-	for _, node := range nodes {
-		if lsn, preventsRestart := t.LogDamage(node); preventsRestart {
-			e.addf("%s cannot restart, because its log is corrupt at LSN %d.", node, lsn)
-			if e.findInDoubt(t.ID, "") != nil {
-				e.addf("RESOLVE makes a heuristic decision.")
-			}
-			return
+	e.adviseByPlan(t, a, e.planFor(a.nodes, a.ranges))
+}
+
+// adviseByPlan is like advise, for a caller that has planned the repairs.
+func (e *explanation) adviseByPlan(t *txntrace.Txn, a advice, plan repair.Plan) {
+	if plan.IsImpossible() {
+		e.addf("%s", plan.Faults(repair.None))
+		if e.findInDoubt(t.ID, "") != nil {
+			e.addf("RESOLVE makes a heuristic decision.")
+		} else {
+			e.addf("%s", plan.Instruction(""))
 		}
+		return
 	}
 	e.explainElections(a.ranges)
-	statements := e.repairs(nodes)
+	statements := plan.Statements()
 	_, isAtBreakpoint := e.pausedAt()
 	// Only HEAL and RECOVER make the nodes ask again at once.
-	isIdle := a.requests == nil && !slices.ContainsFunc(statements, func(s string) bool { return !strings.HasPrefix(s, "DISK") })
+	isIdle := a.requests == nil && !plan.NeedsHeal() && !plan.Has(repair.Down)
 	if isAtBreakpoint {
 		statements = append(statements, "BREAK CLEAR", "RUN")
 	}
@@ -58,56 +62,6 @@ func (e *explanation) advise(t *txntrace.Txn, a advice) {
 // advance returns a statement that lets at least a duration pass.
 func advance(d time.Duration) string {
 	return "ADVANCE " + (d + time.Second - 1).Truncate(time.Second).String()
-}
-
-// withQuorums returns some nodes and the replicas that some ranges need: a quorum or, if there is none, the running
-// replicas and as few others as make one.
-func (e *explanation) withQuorums(nodes, ranges []string) []string {
-	nodes = slices.Clone(nodes)
-	for _, g := range e.Cluster.Groups() {
-		if !slices.Contains(ranges, g.Range) {
-			continue
-		}
-		nodes = append(nodes, g.Majority...)
-		var down []string
-		for _, replica := range g.Copies {
-			if !e.isUp(replica.Node) && !slices.Contains(nodes, replica.Node) {
-				down = append(down, replica.Node)
-			} else if g.Majority == nil {
-				nodes = append(nodes, replica.Node)
-			}
-		}
-		tolerated := (len(g.Copies) - 1) / 2
-		nodes = append(nodes, down[:max(len(down)-tolerated, 0)]...)
-	}
-	slices.Sort(nodes)
-	return slices.Compact(nodes)
-}
-
-// repairs returns the statements after which some nodes are up and reach each other.
-func (e *explanation) repairs(nodes []string) (statements []string) {
-	for _, node := range nodes {
-		if e.diskOf(node) == view.DiskIsFailing {
-			statements = append(statements, "DISK "+node+" OK")
-		}
-	}
-	if slices.ContainsFunc(nodes, func(from string) bool { return e.isCutOff(from, nodes...) }) {
-		statements = append(statements, "HEAL")
-	}
-	if down := slices.DeleteFunc(slices.Clone(nodes), e.isUp); len(down) > 0 {
-		statements = append(statements, "RECOVER "+strings.Join(down, " "))
-	}
-	return statements
-}
-
-// diskOf returns the state of a node's disk, such as view.DiskIsFull.
-func (e *explanation) diskOf(node string) string {
-	c, isEngine := e.Cluster.(*engine.Cluster)
-	if !isEngine {
-		return ""
-	}
-	summary, _ := c.NodeSummary(node, engine.SummaryLimits{})
-	return summary.Disk
 }
 
 // isCutOff reports whether a partition, a DROP or a long DELAY is between a node and one of some others.

@@ -72,7 +72,7 @@ func (e *explanation) explainHarmlessFaults(t *txntrace.Txn) {
 		return
 	}
 	// Only the whole trace has a harmless fault from before the BEGIN.
-	if _, links := t.Cluster.Network(); len(links) > 0 || e.repairs(t.Cluster.NodeNames()) != nil {
+	if _, links := t.Cluster.Network(); len(links) > 0 || len(e.planFor(t.Cluster.NodeNames(), nil)) > 0 {
 		t = txntrace.Read(e.Cluster.Trace(0), t.ID)
 	}
 	const maxSentences = 2

@@ -3,7 +3,6 @@ package explain
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -74,12 +73,17 @@ func (e *explanation) suggestForCoordinator(t *txntrace.Txn, d *engine.InDoubtVi
 		a.ranges = e.placesOf(t.Ending.Uninformed)
 	}
 	peer := e.informedPeer(t, d, learners)
-	if e.isUp(peer) {
+	isCoordinatorGone := e.planFor(a.nodes, a.ranges).IsImpossible()
+	usesPeer := e.isUp(peer) || (peer != "" && isCoordinatorGone)
+	if usesPeer {
 		a = advice{nodes: append([]string{peer}, learners...), result: letsLearn(learners, "") + " from " + peer}
 	}
 	e.advise(t, a)
-	if peer != "" && !e.isUp(peer) {
-		e.addf("So does %s; %s.", strings.Join(e.repairs(append(learners, peer)), "; "), advance(2*e.VoteTimeout))
+	if peer == "" || usesPeer {
+		return
+	}
+	if plan := e.planFor(append(learners, peer), nil); plan.Line() != "" {
+		e.addf("So does %s; %s.", plan.Line(), advance(2*e.VoteTimeout))
 	}
 }
 

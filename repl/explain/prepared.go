@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
 )
 
 // explainPreparedByName applies to a transaction of PREPARE name, which only a client can decide.
@@ -25,8 +26,13 @@ func (e *explanation) explainPreparedByName(txn uint64) bool {
 	if locks, waiting := e.describeLocks(txn); locks != "" && e.client == "" {
 		e.addf("It holds %s, and %s for it.", locks, waiting)
 	}
-	if !e.isUp(p.Coordinator) {
-		e.addf("Its coordinator %s is down: run RECOVER %s first.", p.Coordinator, p.Coordinator)
+	plan := e.plan(repair.Need{Coordinator: p.Coordinator})
+	if plan.IsImpossible() {
+		e.adviseByPlan(e.modelOf(txn), advice{}, plan)
+		return true
+	}
+	if len(plan) > 0 {
+		e.addf("Its coordinator %s is down: run %s first.", p.Coordinator, plan.Line())
 	}
 	e.addf("COMMIT PREPARED %s or ROLLBACK PREPARED %s ends it, from any idle session.",
 		name, name)

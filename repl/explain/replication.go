@@ -2,8 +2,8 @@ package explain
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
-	"strings"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -40,8 +40,8 @@ func (e *explanation) explainRange(g *engine.GroupView, from string) bool {
 	from = cmp.Or(from, g.Leader)
 	switch {
 	case g.Majority == nil:
-		e.addf("%s has replicas on %s, and no quorum: %s ends that.", g.Range, phrase.And(nodes),
-			strings.Join(e.repairs(e.withQuorums(nil, []string{g.Range})), "; "))
+		e.addObstacle(fmt.Sprintf("%s has replicas on %s, and no quorum", g.Range, phrase.And(nodes)),
+			e.planFor(nil, []string{g.Range}))
 	case !slices.Contains(g.Majority, leader.Node):
 		e.addf("%s led %s and %s; %s a leader.", g.Leader, g.Range, e.formerLeaderState(g),
 			phrase.Who(g.Majority, "elects", "elect"))
@@ -51,7 +51,8 @@ func (e *explanation) explainRange(g *engine.GroupView, from string) bool {
 			leader.Node,
 			leader.Term, g.Range)
 	case !e.Cluster.Reaches(from, leader.Node):
-		e.addf("%s leads %s, but %s is partitioned from it: HEAL ends that.", leader.Node, g.Range, from)
+		e.addObstacle(fmt.Sprintf("%s leads %s, but %s is partitioned from it", leader.Node, g.Range, from),
+			e.planFor([]string{from}, []string{g.Range}))
 	case g.MovesTo != "":
 		e.addf("The replica of %s on %s is moving to %s.", g.Range, g.MovesFrom, g.MovesTo)
 	case leader.Last > leader.Committed:

@@ -2,7 +2,6 @@ package explain
 
 import (
 	"fmt"
-	"strings"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -134,8 +133,10 @@ func (e *explanation) explainHolder(wait *engine.WaitView) {
 		e.addf("%s's coordinator %s is %s, so %s cannot tell whether %[1]s is still running.", name, holder.Coordinator,
 			e.whyUnreachable(holder.Coordinator), wait.Node)
 		e.addf("%s releases the lock when the lock-lease (%s) expires: %s.", wait.Node, e.LockLease, advance(e.LockLease+e.Inquiry))
-		e.addf("After %s, it can ask %s instead; if %s is still open, its session must then end it.",
-			strings.Join(e.repairs([]string{wait.Node, holder.Coordinator}), "; "), holder.Coordinator, name)
+		if line := e.planFor([]string{wait.Node, holder.Coordinator}, nil).Line(); line != "" {
+			e.addf("After %s, it can ask %s instead; if %s is still open, its session must then end it.",
+				line, holder.Coordinator, name)
+		}
 	case e.explainDisconnected(holder.Txn):
 	case holderWait != nil:
 		e.addf("%s is also waiting, on %s for %s, %s.", name, holderWait.Node, quoteKey(holderWait.Key),

@@ -57,6 +57,8 @@ func (e *explanation) suggestRemedy(txn uint64) {
 		e.explainSplit(txn)
 		if t := e.modelOf(txn); len(t.Ending.Uninformed) > 0 && !t.HasHeuristic() {
 			e.suggestRecovery(t)
+		} else if t.Protocol == protocol.None {
+			e.suggestRepair(t)
 		}
 	case e.explainPreparedByName(txn):
 	case progress.Phase == view.PhaseNotifying, progress.Phase == view.PhaseNotifyingAbort:
@@ -166,7 +168,7 @@ func (e *explanation) adviceToReach(progress *engine.CommitProgressView) advice 
 	if e.Cluster.Replicas() > 1 {
 		return advice{nodes: []string{progress.Node}, ranges: progress.Ranges}
 	}
-	return advice{nodes: append([]string{progress.Node}, progress.Missing...)}
+	return advice{nodes: append([]string{progress.Node}, progress.Missing...), ranges: progress.Ranges}
 }
 
 // explainOnePhaseUnknown explains a one-phase request that got no reply.
@@ -187,6 +189,7 @@ func (e *explanation) explainFailed(row *engine.TxnView) {
 		e.addf("It holds %s until another transaction has waited there for the lock-lease (%s), "+
 			"or until %s recovers.", locks, e.LockLease, row.Coordinator)
 	}
+	e.suggestRepair(e.modelOf(row.Txn))
 	e.addf("ROLLBACK in session %s lets that session go on.", e.Owner(row.Txn))
 }
 
@@ -222,36 +225,6 @@ func (e *explanation) suggestRelease(txn uint64) bool {
 	e.addf("COMMIT or ROLLBACK in %s releases %s. Then repeat the statement in session %s.", phrase.And(sessions),
 		quoteKey(c.Wait.Key()), e.Owner(txn))
 	return true
-}
-
-// suggestRepair applies if a transaction or its last statement has failed for lack of a quorum, a node or disk
-// space, and a retry would too.
-func (e *explanation) suggestRepair(t *txntrace.Txn) bool {
-	if t.Ending.State != txntrace.Aborted && !t.HasFailedLastStatement() {
-		return false
-	}
-	coordinator := t.Coordinator.Node
-	isReachable := func(node string) bool { return e.isUp(node) && !e.isCutOff(coordinator, node) }
-	for _, cause := range t.Ancestry(t.Ending.Abort, t.Coordinator.LastAnswer) {
-		a := advice{nodes: []string{coordinator}, ranges: []string{cause.Range}}
-		isRequest := cause.Type == txntrace.EventSend && cause.Msg.IsFromCoordinator()
-		isFailedRequest := isRequest && !isReachable(cause.Msg.To.Node)
-		switch {
-		case cause.Type == txntrace.EventNoQuorum && e.repairs(e.withQuorums(a.nodes, a.ranges)) != nil:
-			a.result = "lets a retry reach a quorum of " + cause.Range
-		case cause.Type == txntrace.EventSend && cause.Reason() == view.ReasonDiskFull && e.diskOf(cause.Node) == view.DiskIsFull:
-			e.addf("DISK %s OK lets a retry write to the disk of %[1]s.", cause.Node)
-			return true
-		case isFailedRequest && e.Cluster.Replicas() <= 1 && t.Coordinator.Crash == nil:
-			a = e.adviceFor(t.Voters(), coordinator, cause.Msg.To.Node)
-			a.result = "lets a retry get a reply from " + phrase.And(slices.DeleteFunc(e.withQuorums(a.nodes, nil), isReachable))
-		default:
-			continue
-		}
-		e.advise(t, a)
-		return true
-	}
-	return false
 }
 
 // txnView returns the transaction's row of TXNS, or nil.

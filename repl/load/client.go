@@ -10,6 +10,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/repl/internal/retry"
 )
 
@@ -97,7 +98,7 @@ func (c *client) Begin() error {
 		if c.breaker.isOpen(o.Node, c.run.now) {
 			continue
 		}
-		if txn, err := c.run.cluster.Begin(o); err == nil {
+		if txn := enginehook.Engine.TryBegin(c.run.cluster, o); txn != nil {
 			c.txn, c.firstTxn = txn, cmp.Or(c.firstTxn, txn.ID())
 			c.run.Begun++
 			return nil

@@ -8,6 +8,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
@@ -168,7 +169,12 @@ type Error struct {
 	// the SQLSTATE: in the postgres dialect, and for an unsupported feature
 	State                             string
 	Constraint, Table, Column, Detail string // what a violated constraint concerns
+
+	diagnosis
 }
+
+// diagnosis holds the faults and repairs with which the advice begins.
+type diagnosis = repair.Attachment
 
 // Error returns the code and the message.
 func (e *Error) Error() string { return e.Code + ": " + e.Message }
@@ -187,8 +193,12 @@ func (e *Error) Label() string {
 
 // Advise appends advice to the message, and returns e.
 func (e *Error) Advise(format string, args ...any) *Error {
-	e.Advice = fmt.Sprintf(format, args...)
-	e.Message += " " + e.Advice
+	advice := fmt.Sprintf(format, args...)
+	e.Message += " " + advice
+	if repair.TextOf(e) != "" {
+		advice = e.Advice + " " + advice
+	}
+	e.Advice = advice
 	return e
 }
 

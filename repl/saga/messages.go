@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -57,16 +58,30 @@ func (c *Call) Overdue(err error) error {
 		}
 	}
 	if c.phase == aborting && !c.hasExpired {
-		return view.Errorf(code, "%sThe %s is to be cancelled, but that is not recorded yet, so "+
+		return errorAfter(err, code, "%sThe %s is to be cancelled, but that is not recorded yet, so "+
 			"another client can still take it over and complete it. %s.", why, c.named(), GoesOn(err))
 	}
-	return view.Errorf(code, "%s%sThe %s is undoing, with %s left. %s.", why, c.undoneSoFar(),
+	return errorAfter(err, code, "%s%sThe %s is undoing, with %s left. %s.", why, c.undoneSoFar(),
 		c.named(), steps(c.Known.Standing), GoesOn(err))
+}
+
+// errorAfter returns an error that ends with the faults and repairs of its cause.
+func errorAfter(cause, kind error, format string, args ...any) error {
+	e := view.Errorf(kind, format, args...)
+	if text := repair.Inherit(e, cause); text != "" {
+		e.Message += " " + text
+	}
+	return e
 }
 
 // GoesOn returns a sentence on when work that failed with err will continue.
 func GoesOn(err error) string {
+	plan := repair.Of(err).Plan
 	switch {
+	case plan.IsImpossible():
+		return "It cannot continue"
+	case len(plan) > 0 && !plan.IsOnlyRecovery():
+		return "It continues automatically after the repair"
 	case errors.Is(err, engine.ErrLocked), errors.Is(err, engine.ErrDeadlock):
 		return "It retries automatically as time passes and when the lock is released"
 	case errors.Is(err, engine.ErrConflict), errors.Is(err, errStaleSnapshot):
@@ -79,14 +94,14 @@ func (h *Handle) named() string { return "saga " + lang.Quote(h.Name) }
 
 func steps(n int) string { return phrase.Count(n, "step") }
 
-// sentence returns the message of err followed by a space, or "" for nil.
+// sentence returns the symptom of err followed by a space, or "" for nil.
 func sentence(err error) string {
 	var engineErr *engine.Error
 	switch {
 	case err == nil:
 		return ""
 	case errors.As(err, &engineErr):
-		return engineErr.Message + " "
+		return repair.Symptom(err, engineErr.Message) + " "
 	}
 	return err.Error() + ". "
 }
@@ -177,7 +192,7 @@ func (c *Call) undoneResult() (string, error) {
 		text = c.expiredText() + ", and is undone: " + detail
 	}
 	if c.cause != nil {
-		return "", view.Errorf(errorKind(c.cause), "%sThe %s.", sentence(c.cause), text)
+		return "", errorAfter(c.cause, errorKind(c.cause), "%sThe %s.", sentence(c.cause), text)
 	}
 	return text, nil
 }
@@ -200,9 +215,12 @@ func (c *Call) errPastPivot() error {
 		return view.Errorf(ErrStuck, "step %d of %s has no UNDO, so nothing is undone. Continue with DO "+
 			"and SAGA END.", c.Known.pivot(), c.named())
 	}
-	return view.Errorf(errorKind(c.cause),
-		"%sStep %d has no UNDO, so %s stays open: try this step again.",
-		sentence(c.cause), c.Known.pivot(), c.named())
+	advice := ": try this step again"
+	if repair.Of(c.cause).Plan.IsImpossible() {
+		advice = ""
+	}
+	return errorAfter(c.cause, errorKind(c.cause), "%sStep %d has no UNDO, so %s stays open%s.",
+		sentence(c.cause), c.Known.pivot(), c.named(), advice)
 }
 
 func (c *Call) errFenced() error {

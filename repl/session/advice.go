@@ -2,6 +2,7 @@ package session
 
 import (
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/sql/conn"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
@@ -17,9 +18,14 @@ func addAdvice(e *Error, r *Result, autocommit, failed bool) {
 	_, imports := r.Stmt.(lang.Import)
 	conflict := e.Code == errcode.Conflict || e.Code == errcode.Deadlock
 	name := ownTxnName(r)
+	diagnosis := repair.Of(e)
 	switch {
 	case e.Code == errcode.OutcomeUnknown && (prepares || isDecision(r.Stmt)):
-		e.Advise("After RECOVER, PREPARED shows whether %s awaits a decision.", name)
+		when := "After RECOVER, "
+		if diagnosis.Need.IsTxn { // the coordinator has replied, so it has not crashed
+			when = ""
+		}
+		e.Advise("%sPREPARED shows whether %s awaits a decision.", when, name)
 	case e.Code == errcode.OutcomeUnknown && name != r.Txn:
 		e.Advise("Its ID is %[1]s, so STATUS %[1]s reports its outcome.", r.Txn)
 	case e.Code == errcode.OutcomeUnknown && r.Txn != "":
@@ -47,10 +53,29 @@ func addAdvice(e *Error, r *Result, autocommit, failed bool) {
 		e.Advise("%s has changed nothing: BEGIN again and retry.", name)
 	case errs.IsDiskFailure(e):
 		e.Advise("Repair the disk, then RECOVER the node or restart conclave.")
-	case e.Code == errcode.Unavailable && failed:
+	case e.Code == errcode.Unavailable:
+		adviseAfterOutage(e, name, failed, commit || prepares)
+	}
+}
+
+// retryCanWork is the advice after a fault that has passed, such as a DROP that is used up.
+const retryCanWork = "No fault is in the way now, so a retry can work."
+
+// adviseAfterOutage continues the repair of an UNAVAILABLE error with what the transaction needs.
+func adviseAfterOutage(e *Error, txn string, hasFailed, hasEnded bool) {
+	diagnosis := repair.Of(e)
+	canRetry := !diagnosis.Plan.IsImpossible()
+	switch {
+	case hasFailed && canRetry:
 		e.Advise("ROLLBACK, then BEGIN again and retry.")
-	case e.Code == errcode.Unavailable && (commit || prepares):
-		e.Advise("%s has changed nothing: BEGIN again and retry.", name)
+	case hasFailed:
+		e.Advise("ROLLBACK ends %s.", txn)
+	case hasEnded && canRetry:
+		e.Advise("%s has changed nothing: BEGIN again and retry.", txn)
+	case hasEnded:
+		e.Advise("%s has changed nothing.", txn)
+	case diagnosis.Need.IsTxn && len(diagnosis.Plan) == 0:
+		e.Advise(retryCanWork)
 	}
 }
 

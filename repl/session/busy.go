@@ -1,10 +1,16 @@
 package session
 
 import (
+	"strings"
+
+	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/protocol/repair"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
+	"conclave/repl/session/internal/background"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
 )
@@ -24,20 +30,44 @@ func (w *wait) busyError(s *Sessions) *Error {
 	if w.isAdmin() {
 		cancelled = "the wait"
 	}
-	if on.Reason == view.WaitInDoubt {
-		err.Fix = s.offer(w.client, s.repairOfDoubt(on.Txn))
+	plan := w.plan(s.cluster)
+	if plan.IsImpossible() {
+		return err.Advise("%s No repair ends the wait. ROLLBACK cancels %s.", plan.Faults(repair.None), cancelled)
 	}
-	if err.Fix != "" {
+	if on.Reason == view.WaitInDoubt && len(plan) > 0 {
+		err.Fix = s.offer(w.client, warning.Next(plan.Statements()...))
+		if p, isPrepared := s.cluster.PreparedByID(on.Txn); isPrepared {
+			return err.Advise("After %s, COMMIT PREPARED %s in another session ends the wait. ROLLBACK cancels %s.",
+				plan.Line(), lang.Quote(p.Name), cancelled)
+		}
 		return err.Advise("%s ends the wait. ROLLBACK cancels %s.", err.Fix, cancelled)
 	}
 	return err.Advise("ROLLBACK cancels %s; AWAIT %s advances time.", cancelled, w.client.Name)
 }
 
-// repairOfDoubt returns the fix after which the participants of a transaction learn its outcome, or
-// nil if no fault keeps them from that, or if it awaits a COMMIT PREPARED.
-func (s *Sessions) repairOfDoubt(txn uint64) *warning.Fix {
-	if _, decision := decisionAdvice(s, txn, "COMMIT"); decision != "" {
+// plan returns the faults that keep a wait from ending. cluster is nil on an external store.
+func (w *wait) plan(cluster *engine.Cluster) repair.Plan {
+	if cluster == nil {
 		return nil
 	}
-	return warning.Next(s.repairs()...)
+	if run, isSaga := w.ticket.(*background.SagaRun); isSaga && run.InFlight() == nil {
+		if plan := run.Obstacles(); len(plan) > 0 {
+			return plan
+		}
+	}
+	if on := w.waitsFor(); on.Reason == view.WaitInDoubt {
+		return enginehook.Engine.PlanForWait(cluster, *on)
+	}
+	return nil
+}
+
+// describeOutage says what a saga waits for between two attempts, or returns "" if no fault is in its way.
+func describeOutage(plan repair.Plan) string {
+	switch {
+	case len(plan) == 0:
+		return ""
+	case plan.IsImpossible():
+		return "for the deadline of the saga: " + strings.TrimSuffix(plan.Faults(repair.None), ".")
+	}
+	return "for " + plan.Line() + ": the saga retries"
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
 	"conclave/repl/internal/extension"
 	"conclave/repl/internal/trait"
@@ -333,6 +334,8 @@ func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) 
 	}
 	if waitsForLock(r) {
 		tellBlockers(s, r)
+	} else if r.WaitsFor != nil && r.WaitsFor.Reason == view.WaitRetry && c.waiting() != nil {
+		r.Told = []string{c.waiting().describe(s.cluster)}
 	}
 	if s.clients.hasTxnName {
 		noteOwners(s, r)

@@ -9,6 +9,7 @@ import (
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
+	"conclave/repl/session/internal/admin"
 	"conclave/repl/session/internal/stmt"
 )
 
@@ -63,6 +64,8 @@ type wait struct {
 	entry      int    // journal index, or -1
 	unreported bool   // no Waiting result was emitted, so the final one is not marked Resumed
 	result     Result // the final result, filled in as far as it is known
+	// nodesBefore is the state of the nodes when an admin operation began. It is nil for other statements.
+	nodesBefore *admin.Nodes
 }
 
 // waiting returns the session's blocked statement, preferring a data statement, or nil.

@@ -70,8 +70,11 @@ func (hooks) CloseDir(s *Sessions) error {
 
 // noNodeError returns the error for a transaction that finds no node up. It names a failed disk.
 func (s *Sessions) noNodeError() *Error {
+	if s.cluster == nil {
+		return errs.New(errcode.Unavailable, "no node is up.")
+	}
 	if s.dir == nil || s.cluster.DiskError() == nil {
-		return errs.New(errcode.Unavailable, "no node is up.").Advise("RECOVER one first.")
+		return errs.From(enginehook.Engine.CheckCoordinator(s.cluster, ""))
 	}
 	e := errs.From(s.cluster.DiskError())
 	e.Message = "no node is up, and " + e.Message

@@ -35,7 +35,8 @@ var mistakes = []mistake{
 	{"BEGIN", "INC max 7 / INCR ann / INC max 7 / INCR ann / PTU zoe 1 / COMMIT", "INCR ann 2"},
 	{"BEGIN", "DELET FROM t; / INSERT INTO t VALUES (3, 3) / COMMIT", "INSERT INTO t VALUES (3, 3)"},
 	{"BEGIN", "PTU max 1 / PUT ann 1 / PREPARE p", "PUT ann 1"},
-	{"BEGIN", "KILL n2 n3 / INCR zoe 7", "INCR zoe 7"},
+	{"BEGIN", "PARTITION n1 / INCR zoe 7", "INCR zoe 7"},
+	{"BEGIN PESSIMISTIC", "KILL n2 n3 / MSET mia 1 zoe 7", "MSET mia 1 zoe 7"},
 	{"BREAK votes.in", "MSET ann 1 bob 2", "MSET ann 1 bob 2"},
 	{"SAGA trip TIMEOUT 1s / ADVANCE 2s", "SAGA trip", "SAGA trip TIMEOUT 1s"},
 	{

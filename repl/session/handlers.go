@@ -121,7 +121,15 @@ func onAdmin[S lang.Stmt](run func(*admin.Admin, *stmt.Call, S) *Error) binding 
 // onAdminOp binds a method that submits an admin operation. The statement waits for its ticket.
 func onAdminOp[S lang.Stmt](submit func(*admin.Admin, S) *engine.Ticket) binding {
 	return on(func(s *Sessions, call *callState, st S) *Error {
-		return s.submit(call, clusterTicket{submit(&s.admin, st)})
+		before := s.admin.Nodes()
+		ticket := clusterTicket{submit(&s.admin, st)}
+		err := s.submit(call, ticket)
+		if w := s.waiting[ticket]; w != nil {
+			w.nodesBefore = before
+		} else {
+			s.admin.ReportChanges(&call.Result, err, before)
+		}
+		return err
 	})
 }
 

@@ -6,8 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
@@ -150,6 +153,7 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 		return
 	}
 	missing.Code = r.Error.Code
+	missing.IsImpossible = repair.Of(r.Error).Plan.IsImpossible()
 	if missing.Cause == warning.Invalid {
 		s.setMissing(c, c.missing.now.Add(missing))
 	} else {
@@ -161,7 +165,8 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 	// The journal keeps the error of an IMPORT for replays, so this changes a copy.
 	err := *r.Error
 	r.Error = &err
-	if err.Code == errcode.Locked {
+	// The advice below replaces one that only says to try again.
+	if err.Code == errcode.Locked || err.Advice == retryCanWork {
 		err.Message = strings.TrimSuffix(err.Message, " "+err.Advice)
 	}
 	// The parser's messages have no full stop.
@@ -172,18 +177,37 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 		err.Advise(lostTxnAdvice, r.Txn)
 		return
 	}
+	plan := repair.Of(&err).Plan
 	choices := "retry it, or ROLLBACK"
 	if err.Code == errcode.ReadOnly {
 		choices = "ROLLBACK, and retry it outside"
+	} else if plan.IsImpossible() {
+		choices = "ROLLBACK ends it"
 	}
 	err.Advise("%s is still open without this write: %s.", r.Txn, choices)
 	// A retry of one statement would drop the rest of its line.
 	if missing.Cause != warning.Unavailable || r.By != "" || s.line.isFollowed {
 		return
 	}
-	if repairs := s.repairs(); repairs != nil {
+	if len(plan) > 0 && len(missing.Keys) > 1 {
+		plan = planForKeys(s.cluster, repair.Of(&err).Need, missing.Keys)
+	}
+	if repairs := plan.Statements(); repairs != nil {
 		err.Fix = s.offer(c, &warning.Fix{Statements: append(repairs, r.Statement), IsForTxn: true})
 	}
+}
+
+// planForKeys returns the plan for a write of several keys, whose error has only the need of the first
+// that has failed.
+func planForKeys(cluster *engine.Cluster, need repair.Need, keys []string) repair.Plan {
+	need.Ranges = nil
+	for _, key := range keys {
+		for _, replica := range cluster.ReplicaViews(key) {
+			need.Ranges = append(need.Ranges, replica.Range)
+		}
+	}
+	need.Ranges = slices.Compact(need.Ranges)
+	return enginehook.Engine.PlanRepair(cluster, need)
 }
 
 func causeOf(err *Error) warning.Cause {
@@ -239,24 +263,4 @@ func (s *Sessions) warnOfMissingWrites(r *Result) {
 	case r.Error != nil && r.Error.Code == errcode.OutcomeUnknown:
 		stmt.Warn(r, missing.Undecided(ownTxnName(r)))
 	}
-}
-
-// repairs returns the statements after which all nodes are up and reach each other.
-func (s *Sessions) repairs() (statements []string) {
-	if s.cluster == nil {
-		return nil
-	}
-	if groups, links := s.cluster.Network(); len(groups) > 0 || len(links) > 0 {
-		statements = append(statements, "HEAL")
-	}
-	var down []string
-	for _, n := range s.cluster.NodeViews() {
-		if n.State == view.NodeDown {
-			down = append(down, n.Node)
-		}
-	}
-	if down != nil {
-		statements = append(statements, "RECOVER "+strings.Join(down, " "))
-	}
-	return statements
 }

@@ -10,6 +10,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/autocommit"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/engineapi/operation"
 	"conclave/internal/text/phrase"
@@ -73,7 +74,7 @@ func handleBegin(s *Sessions, call *callState, st lang.Begin) *Error {
 	}
 	var note string
 	if st.HasNode {
-		o.Node, err = liveNode(s.store, st.Node)
+		o.Node, err = liveNode(s, st.Node)
 	} else if o.Node == "" {
 		o.Node, note, err = s.coordinatorFor(&c.Client)
 	}
@@ -126,16 +127,18 @@ func (c *client) endAndChain(s *Sessions, r *Result, committed, chains bool) {
 }
 
 // liveNode returns the name of a node that exists and is up, or an error.
-func liveNode(store Store, id lang.NodeID) (string, *Error) {
-	node, err := stmt.NodeName(store, id)
+func liveNode(s *Sessions, id lang.NodeID) (string, *Error) {
+	node, err := stmt.NodeName(s.store, id)
 	if err != nil {
 		return "", err
 	}
-	if !slices.Contains(store.LiveNodes(), node) {
-		return "", errs.New(errcode.NodeDown, "%s is down.", node).
-			Advise("RECOVER it, or begin on another node.")
+	switch {
+	case slices.Contains(s.store.LiveNodes(), node):
+		return node, nil
+	case s.cluster == nil:
+		return "", errs.New(errcode.NodeDown, "%s is down.", node)
 	}
-	return node, nil
+	return "", errs.WithAlternative(enginehook.Engine.CheckCoordinator(s.cluster, node), "begin on another node")
 }
 
 // runData runs a read or write, in the open transaction or in autocommit mode.

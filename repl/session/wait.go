@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -67,6 +68,9 @@ func (w *wait) describe(cluster *engine.Cluster) string {
 			return waitfor.Describe(r, phrase.Txn)
 		}
 	}
+	if on.Reason == view.WaitRetry {
+		return cmp.Or(describeOutage(w.plan(cluster)), explain.Wait(*on))
+	}
 	return explain.Wait(*on)
 }
 
@@ -132,6 +136,9 @@ func (s *Sessions) resume(w *wait) *wait {
 	if _, err := s.takeResult(w.client, &w.result, w.ticket); err != nil {
 		w.result.Status, w.result.Error = Failed, err
 		warnOfRefusal(&w.result, false)
+	}
+	if w.nodesBefore != nil {
+		s.admin.ReportChanges(&w.result, w.result.Error, w.nodesBefore)
 	}
 	return w
 }

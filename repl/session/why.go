@@ -168,7 +168,7 @@ func describeAsCause(err *Error) string {
 	reason := "a statement failed with " + err.Code
 	if err.Code == errcode.ReadOnly {
 		reason += ", as a read-only transaction may neither write nor lock"
-	} else if message, _, _ := strings.Cut(err.Message, "\n"); message != "" {
+	} else if message, _, _ := strings.Cut(errs.Symptom(err), "\n"); message != "" {
 		const maxWidth = 160
 		reason += ": " + phrase.Cut(strings.TrimSuffix(message, "."), maxWidth)
 	}

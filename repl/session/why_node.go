@@ -7,6 +7,8 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/session/internal/inspect"
@@ -23,8 +25,11 @@ func explainNode(s *Sessions, call *callState, node view.Node) *Error {
 		}
 	} else {
 		r.Text = fmt.Sprintf("%s is %s, and no transaction is known to have used it.", node.Node, node.State)
-		if node.State == view.NodeDown {
-			r.Text += fmt.Sprintf(" RECOVER %s restarts it.", node.Node)
+		plan := enginehook.Engine.PlanRepair(s.cluster, repair.Need{Coordinator: node.Node})
+		if plan.IsImpossible() {
+			r.Text += " " + plan.Faults(repair.None)
+		} else if len(plan) > 0 {
+			r.Text += " " + plan.Line() + " restarts it."
 		}
 	}
 	faults := append(describeNetworkFaults(s.cluster, node.Node), describeLocalFaults(s.cluster, node.Node)...)

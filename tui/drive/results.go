@@ -9,6 +9,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/explain/txntrace"
+	"conclave/internal/protocol/repair"
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -80,6 +81,10 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 		row.Txn = ""
 		row.Statement = sanitize(r.Subject)
 	}
+	if r.Error != nil {
+		d := repair.Of(r.Error)
+		row.Repair = d.Plan.Instruction(d.Alternative)
+	}
 	isOutcomeUnknown := r.Error != nil && r.Error.Code == errcode.OutcomeUnknown
 	// The divider explains the subject's unknown outcome, so a row without room for Detail may just
 	// say what to do.
@@ -125,7 +130,12 @@ func (b *sceneBuilder) resultDetail(r *session.Result) string {
 		// The script or a warning says how to go on, so omit the advice.
 		// The message ends with the advice.
 		causeLen := len(r.Error.Message) - len(r.Error.Advice)
-		return sanitizeTo(r.Error.Message[:max(causeLen, 0)], maxDetailLen)
+		cause := sanitizeTo(r.Error.Message[:max(causeLen, 0)], maxDetailLen)
+		// The warning names no fault.
+		if diagnosis := repair.TextOf(r.Error); isTyped && diagnosis != "" {
+			return strings.TrimSpace(cause) + " " + diagnosis
+		}
+		return cause
 	}
 	text := answerDetail(r)
 	// The user should get more than "ok", so add the sentence with which the REPL confirms the

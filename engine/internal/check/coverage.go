@@ -13,7 +13,9 @@ func CoverageOf(h *History) hooktype.Coverage {
 		coverage.FirstTxn = h.Txns[0].ID
 	}
 	if slices.ContainsFunc(h.State, func(r Range) bool { return r.Down }) {
-		coverage.UnknownWrites = checkerFor(h).UnknownWrites()
+		checker := checkerFor(h)
+		coverage.UnknownWrites = checker.UnknownWrites()
+		coverage.UnexaminedNodes = checker.UnexaminedNodes()
 	}
 	return coverage
 }
@@ -49,4 +51,24 @@ func (t *txn) hasUnknownOutcome() bool {
 	isUnanswered := t.Answer == Unknown || (t.Answer == Open && t.installed)
 	isDecided := t.abortLogged || t.commitLogged
 	return isUnanswered && !isDecided
+}
+
+// UnexaminedNodes returns the nodes that are down with a range to which a transaction has committed a
+// write. The check of durability cannot see whether they still have it.
+func (c *Checker) UnexaminedNodes() (nodes []string) {
+	c.buildIndex()
+	an := &analysis{Checker: c}
+	for t := range int32(len(c.txns)) {
+		if c.txns[t].Answer != Committed {
+			continue
+		}
+		for _, w := range c.writesOf(t) {
+			r := an.rangeOf(c.keys[c.ops[w.op].key])
+			if r != nil && r.Down && !slices.Contains(nodes, r.Node) {
+				nodes = append(nodes, r.Node)
+			}
+		}
+	}
+	slices.Sort(nodes)
+	return nodes
 }

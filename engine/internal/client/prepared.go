@@ -5,10 +5,12 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/clienterr"
+	"conclave/engine/internal/diagnose"
 	"conclave/engine/internal/history"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
 )
 
 // preparedIndex finds the transactions of PREPARE name by their name, as the records of an external
@@ -93,9 +95,9 @@ func (c *Clients) decide(tk *Ticket) {
 		err = view.Errorf(view.ErrNoSuchTxn,
 			"no transaction is prepared as %s. PREPARED lists them.", name)
 	case coord == nil:
-		e := view.Errorf(view.ErrUnavailable, "coordinator %v of %s is down. Nothing has changed: "+
-			"RECOVER %v and retry.", p.node, name, p.node)
-		err = node.ExplainOutage(c.sched.World, e)
+		e := view.Errorf(view.ErrUnavailable, "coordinator %v of %s is down. Nothing has changed.", p.node, name)
+		w := c.sched.World
+		err = diagnose.Explain(w, node.ExplainOutage(w, e), repair.Down, repair.Need{Nodes: diagnose.Names(p.node)})
 	case !coord.Decidable():
 		err = view.Errorf(view.ErrUnavailable, "coordinator %v of %s is still recovering. Nothing has "+
 			"changed: RUN and retry.", p.node, name)

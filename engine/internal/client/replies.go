@@ -159,7 +159,6 @@ func (t *Txn) fillResult(r *view.Result, tk *Ticket, reply *txn.Reply) {
 		r.Commit = view.Commit{CommitTS: uint64(reply.CommitTS), Phases: reply.Phases}
 		r.Commit.Participants = c.participants.ForVotes(reply.Votes, c.sched.World.Shared.Directory)
 	}
-	isPartialCommit := !reply.Committed && len(r.Commit.WrittenOn()) > 0
 	switch {
 	case reply.Failure.Code == msg.None:
 		if reply.CommitTS != 0 {
@@ -168,14 +167,7 @@ func (t *Txn) fillResult(r *view.Result, tk *Ticket, reply *txn.Reply) {
 	case reply.Failure.Code == msg.ConditionFailed && operation.Of(tk.op.Kind).Has(operation.FieldOld):
 		r.Err = t.errors().ConditionFailed(&tk.op, reply)
 	default:
-		builder := t.errors()
-		builder.IsPartialCommit = isPartialCommit
-		builder.IsOnePhase = reply.Phases == 1
-		builder.State = &t.coord.Txn
-		r.Err = builder.FromReason(reply.Failure)
-	}
-	if isPartialCommit {
-		clienterr.NotePartialCommit(r)
+		t.fillFailure(r, &tk.op, reply)
 	}
 	if len(reply.Pairs) > 0 && !(tk.blocking && tk.op.Kind == view.OpScan) { // see ScanResult
 		r.Pairs = make([]view.Pair, len(reply.Pairs))
@@ -185,5 +177,21 @@ func (t *Txn) fillResult(r *view.Result, tk *Ticket, reply *txn.Reply) {
 	}
 	if reply.Found && !reply.Version.Value.Tombstone {
 		r.Value, r.Found = reply.Version.Value.Data, true
+	}
+}
+
+// fillFailure sets the error of r for a reply that reports a failure.
+func (t *Txn) fillFailure(r *view.Result, op *view.Op, reply *txn.Reply) {
+	builder := t.errors()
+	builder.IsPartialCommit = !reply.Committed && len(r.Commit.WrittenOn()) > 0
+	builder.IsOnePhase = reply.Phases == 1
+	builder.State = &t.coord.Txn
+	e, stated := builder.Symptom(reply.Failure)
+	r.Err = e
+	if builder.IsPartialCommit {
+		clienterr.NotePartialCommit(r)
+	}
+	if !t.options.OmitsDiagnosis {
+		builder.Diagnose(e, stated, op, reply)
 	}
 }

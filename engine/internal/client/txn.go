@@ -1,6 +1,8 @@
 package client
 
 import (
+	"slices"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/clienterr"
 	"conclave/engine/internal/history"
@@ -40,7 +42,9 @@ type txnOptions struct {
 	Pessimistic bool
 	NoWait      bool
 	Locking     bool
-	RetryOf     uint64
+	// OmitsDiagnosis means that the errors of the transaction name no fault and no repair.
+	OmitsDiagnosis bool
+	RetryOf        uint64
 }
 
 // txnState is the state of a transaction as its client sees it.
@@ -88,6 +92,15 @@ func (c *Clients) Begin(o *Options) (*Txn, error) {
 	}
 	return t, nil
 }
+
+// IsDown reports whether the named node is down or recovering.
+func (c *Clients) IsDown(name string) bool {
+	isNamedAndDown := func(n *node.Node) bool { return n.State != node.Up && n.ID.String() == name }
+	return slices.ContainsFunc(c.sched.World.Members(), isNamedAndDown)
+}
+
+// OmitDiagnosis makes the errors of the transaction name no fault and no repair.
+func (t *Txn) OmitDiagnosis() { t.options.OmitsDiagnosis = true }
 
 // begin initializes t as the cluster's next transaction. It fills t in place, because copying a
 // struct right after writing its fields stalls on the CPU's store buffer.

@@ -13,6 +13,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/autocommit"
 	"conclave/internal/protocol"
+	"conclave/internal/protocol/repair"
 )
 
 // ErrRolledBack is the result of a statement whose transaction was rolled back while it waited.
@@ -137,20 +138,8 @@ func (b Builder) describeWait(w view.Wait) *base.Sentence {
 	if w.Reason == view.WaitInDoubt {
 		holderState = "is in doubt"
 	}
-	text := base.Sentencef("for %s on %s: %s %s",
-		w.Key, b.nodeOf(w.Key), base.TxnID(w.Txn), holderState)
-	keyNode := b.World.Shared.Directory.Locate(w.Key).Node
-	coordinator := b.holderCoordinator(base.TxnID(w.Txn))
-	switch {
-	case coordinator == nil: // the holder has just ended
-	case coordinator.State != node.Up:
-		return base.Sentencef("%s, and its coordinator %v is down. RECOVER %v ends the wait",
-			text, coordinator.ID, coordinator.ID)
-	case b.World.Sim.Partitioned(keyNode, coordinator.ID):
-		return base.Sentencef("%s, and its coordinator %v is unreachable. HEAL ends the wait",
-			text, coordinator.ID)
-	}
-	return text
+	return base.Sentencef("for %s on %s: %s %s%s",
+		w.Key, b.nodeOf(w.Key), base.TxnID(w.Txn), holderState, b.describeObstacles(w))
 }
 
 // holderCoordinator returns the coordinator of a transaction that blocks this one, or nil if that
@@ -180,10 +169,17 @@ func (b Builder) nodeOf(key string) string {
 
 // FromReason converts a protocol failure into a client error.
 func (b Builder) FromReason(reason msg.Reason) error {
-	e := b.errorf(KindOf(reason.Code), "%s", b.describeReason(reason))
+	e, _ := b.Symptom(reason)
+	return e
+}
+
+// Symptom is like FromReason, and also returns the kind of obstacle that the message names.
+func (b Builder) Symptom(reason msg.Reason) (e *view.Error, stated repair.Kind) {
+	e = b.errorf(KindOf(reason.Code), "%s", b.describeReason(reason))
+	stated = statedBy(reason.Code)
 	// For this code, reason.Key is the name of a savepoint and belongs to no node.
 	if reason.Code == msg.NoSavepoint {
-		return e
+		return e, stated
 	}
 	if reason.Code == msg.NewerVersion && b.IsLocking {
 		b.setMessage(e, "%s", b.describeLockingConflict(reason))
@@ -196,15 +192,16 @@ func (b Builder) FromReason(reason msg.Reason) error {
 	case reason.Range == 0:
 	case reason.Code != msg.OutcomeUnknown && b.World.Nodes[b.Node].NeedsDirectory(reason.Range):
 		reason.Node = b.World.Services.DirectoryNode
-		b.setMessage(e, "%v has no working route to %v, and cannot reach the directory on %v. "+
-			"RECOVER or HEAL it, or begin on another node.", b.Node, reason.Range, reason.Node)
+		b.setMessage(e, "%v has no working route to %v, and cannot reach the directory on %v.",
+			b.Node, reason.Range, reason.Node)
+		stated = repair.None
 	case b.World.Shared.Settings.Replicated:
-		b.setMessage(e, "%s", b.rangeTimeoutMessage(reason))
+		stated = b.setRangeTimeout(e, reason)
 	case b.lacksSecondVoter(reason):
 		if missing := b.World.MissingVoters(reason.Range); missing != nil {
 			reason.Node = missing[0]
 		}
-		b.setMessage(e, "%s", b.rangeTimeoutMessage(reason))
+		stated = b.setRangeTimeout(e, reason)
 	}
 	e.Key, e.Other = reason.Key, uint64(reason.Txn)
 	if reason.Node != 0 {
@@ -212,7 +209,7 @@ func (b Builder) FromReason(reason msg.Reason) error {
 	} else {
 		e.Node = b.nodeOf(reason.Key)
 	}
-	return node.ExplainOutage(b.World, e)
+	return node.ExplainOutage(b.World, e), stated
 }
 
 // KindOf returns the sentinel error for a failure code. The default is ErrUnavailable.
@@ -275,8 +272,7 @@ func (b Builder) describeReason(reason msg.Reason) *base.Sentence {
 		return base.Sentencef("%v aborted: its locks outlived lock-ttl, and another transaction rolled "+
 			"back its primary.", id)
 	case msg.NoTimestamp:
-		return base.Sentencef("%v got no timestamp from the oracle on %v. RECOVER or HEAL it, or "+
-			"PLACE ORACLE on another node.", id, reason.Node)
+		return base.Sentencef("%v got no timestamp from the oracle on %v.", id, reason.Node)
 	case msg.RangeSplit:
 		if reason.Node != 0 { // X3
 			return base.Sentencef("%v followed a stale route to %v, which is down. The route is now "+
@@ -294,7 +290,7 @@ func (b Builder) describeReason(reason msg.Reason) *base.Sentence {
 		return base.Sentencef("%v aborted: it has keys in more than %d ranges, the limit of three-phase "+
 			"commit. Divide it, or SET protocol two-phase.", id, protocol.MaxParticipants)
 	case msg.Refused:
-		return base.Sentencef("%v is down. RECOVER it, or retry when it is back.", reason.Node)
+		return base.Sentencef("%v is down.", reason.Node)
 	case msg.Timeout:
 		return base.Sentencef("%v did not reply in time.", reason.Node)
 	case msg.OutcomeUnknown:

@@ -5,27 +5,29 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
+	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
 )
 
-// rangeTimeoutMessage explains why a replicated range has not replied.
-func (b Builder) rangeTimeoutMessage(reason msg.Reason) *base.Sentence {
+// setRangeTimeout sets a message that explains why a replicated range has not replied. It returns the
+// kind of obstacle that the message names.
+func (b Builder) setRangeTimeout(e *view.Error, reason msg.Reason) repair.Kind {
 	text := base.Sentencef("%v did not reply in time", reason.Range)
 	if reason.Code == msg.OutcomeUnknown {
 		text = base.Sentencef("%v may have committed, but %v did not reply", b.Txn, reason.Range)
 	}
 	voters := b.World.Voters(reason.Range)
 	quorum := b.World.Quorum(reason.Range)
-	missing := b.World.MissingVoters(reason.Range)
 	switch {
-	case missing != nil:
-		return base.Sentencef("%s: its replicas on %s have no quorum. RECOVER %s restores it.",
-			text, base.JoinNames(voters...), base.JoinNames(missing...))
-	case quorum == nil:
-		return base.Sentencef("%s: its replicas on %s have no quorum.", text, base.JoinNames(voters...))
+	case b.World.MissingVoters(reason.Range) != nil || quorum == nil:
+		b.setMessage(e, "%s: its replicas on %s have no quorum.", text, base.JoinNames(voters...))
+		return repair.Down
 	case b.World.Sim.Partitioned(b.Node, quorum[0]):
-		return base.Sentencef("%s: %v is partitioned from a quorum of its replicas.", text, b.Node)
+		b.setMessage(e, "%s: %v is partitioned from a quorum of its replicas.", text, b.Node)
+		return repair.Partitioned
 	}
-	return base.Sentencef("%s.", text)
+	b.setMessage(e, "%s.", text)
+	return repair.None
 }
 
 // lacksSecondVoter reports whether a range of a cluster without replication has not replied because

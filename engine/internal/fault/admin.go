@@ -4,11 +4,13 @@ import (
 	"slices"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/diagnose"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
 )
 
 // members returns the committed Raft configuration of a range. A range that is not a Raft group has
@@ -36,13 +38,16 @@ func Lead(s *scheduler.Scheduler, key, name string) (*node.AdminOp, error) {
 	w := s.World
 	d := w.Shared.Directory.Locate(key)
 	n, err := s.Node(name)
-	switch leader := w.Leader(d.ID); {
-	case err != nil:
+	if err != nil {
 		return nil, err
+	}
+	op := &node.AdminOp{Kind: node.AdminLead, Range: d.ID, To: n.ID}
+	leader := w.Leader(d.ID)
+	switch {
 	case !members(s, d).IsVoter(n.ID):
 		return nil, noReplicaError(s, d, n)
 	case n.State != node.Up:
-		return nil, node.DownError(n)
+		return nil, diagnose.DownErrorFor(w, n, view.ErrNodeDown, needOf(w, op))
 	case leader == n.ID, w.Group(d.ID) == nil:
 		return nil, nil
 	case leader == 0 || w.Sim.Partitioned(leader, n.ID):
@@ -50,7 +55,7 @@ func Lead(s *scheduler.Scheduler, key, name string) (*node.AdminOp, error) {
 		s.Settle(nil)
 		return nil, nil
 	}
-	return &node.AdminOp{Kind: node.AdminLead, Range: d.ID, To: n.ID}, nil
+	return op, nil
 }
 
 // Move returns the admin operation that moves a replica of key's range (rule Q11 in
@@ -74,37 +79,77 @@ func Move(s *scheduler.Scheduler, key, from, to string) (*node.AdminOp, error) {
 		return nil, err
 	}
 	target, err := s.Node(to)
-	down := func(n base.NodeID) bool { return scheduler.IsDown(s.World.Nodes[n]) }
-	switch live := slices.DeleteFunc(slices.Clone(config.Voters), down); {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	// config.To is the target node of a move in progress, or 0.
-	case config.To != 0 && s.World.Sim.Partitioned(desc.Node, config.To):
-		return nil, view.Errorf(view.ErrBusy,
-			"%v is being moved to %v, which is partitioned from %v. HEAL lets that move finish.",
-			desc.ID, config.To, desc.Node)
-	case config.To != 0 || slices.ContainsFunc(s.World.AdminOps(), func(op *node.AdminOp) bool {
-		return op.Kind == node.AdminMove && op.Range == desc.ID
-	}):
-		return nil, view.Errorf(view.ErrBusy, "%v is being moved. Try again when that is done.", desc.ID)
-	case !config.Has(source.ID):
-		return nil, noReplicaError(s, desc, source)
-	case config.Has(target.ID):
-		return nil, view.Errorf(view.ErrLimit,
-			"%s already has a replica of %v. Name a node that has none.", to, desc.ID)
-	case down(target.ID):
-		return nil, node.DownError(target)
-	case target.Membership == node.Draining:
-		return nil, scheduler.DrainingError(target)
-	case 2*len(live) <= len(config.Voters):
-		return nil, view.Errorf(view.ErrUnavailable,
-			"%v has no quorum: its replicas are on %s, with %d up. RECOVER a node first.",
-			desc.ID, base.JoinNames(config.Voters...), len(live))
-	case target.DiskFull() || source.DiskFull() && s.World.Group(desc.ID) == nil:
-		return nil, view.Errorf(view.ErrUnavailable,
-			"cannot MOVE while a disk is full. Free the disk first.")
 	}
-	return &node.AdminOp{Kind: node.AdminMove, Range: desc.ID, From: source.ID, To: target.ID}, nil
+	move := &node.AdminOp{Kind: node.AdminMove, Range: desc.ID, From: source.ID, To: target.ID}
+	if err := checkMove(s, desc, move); err != nil {
+		return nil, err
+	}
+	return move, nil
+}
+
+// checkMove returns an error if a move of a replica of desc cannot start now.
+func checkMove(s *scheduler.Scheduler, desc *ranges.Descriptor, move *node.AdminOp) error {
+	w := s.World
+	config := members(s, desc)
+	source := w.Nodes[move.From]
+	target := w.Nodes[move.To]
+	isDown := func(n base.NodeID) bool { return scheduler.IsDown(w.Nodes[n]) }
+	live := slices.DeleteFunc(slices.Clone(config.Voters), isDown)
+	isMoveOfRange := func(op *node.AdminOp) bool { return op.Kind == node.AdminMove && op.Range == desc.ID }
+	switch {
+	// config.To is the target node of a move in progress, or 0.
+	case config.To != 0 || slices.ContainsFunc(w.AdminOps(), isMoveOfRange):
+		e := view.Errorf(view.ErrBusy, "%v is being moved. Try again when that is done.", desc.ID)
+		return diagnose.Explain(w, e, repair.None, needOfEarlierMove(w, desc.ID))
+	case !config.Has(source.ID):
+		return noReplicaError(s, desc, source)
+	case config.Has(target.ID):
+		return view.Errorf(view.ErrLimit,
+			"%v already has a replica of %v. Name a node that has none.", target.ID, desc.ID)
+	case isDown(target.ID):
+		return diagnose.DownErrorFor(w, target, view.ErrNodeDown, needOf(w, move))
+	case target.Membership == node.Draining:
+		return scheduler.DrainingError(target)
+	case 2*len(live) <= len(config.Voters):
+		e := view.Errorf(view.ErrUnavailable, "%v has no quorum: its replicas are on %s, with %d up.",
+			desc.ID, base.JoinNames(config.Voters...), len(live))
+		return diagnose.Explain(w, e, repair.Down, needOf(w, move))
+	case target.DiskFull() || (source.DiskFull() && w.Group(desc.ID) == nil):
+		e := view.Errorf(view.ErrUnavailable, "cannot MOVE while a disk is full.")
+		return diagnose.Explain(w, e, repair.FullDisk, needOf(w, move))
+	}
+	return nil
+}
+
+// needOf returns what an admin operation needs: a quorum of its range, and a target that the leader reaches.
+func needOf(w *node.World, op *node.AdminOp) repair.Need {
+	need := repair.Need{
+		Ranges: diagnose.Names(op.Range),
+		// An unreplicated range first writes a snapshot of itself.
+		Writes:      w.Group(op.Range) == nil,
+		HasTimedOut: op.Status == node.AdminTimedOut,
+	}
+	if op.To != 0 {
+		need.Nodes = diagnose.Names(op.To)
+		need.Writers = need.Nodes
+	}
+	return need
+}
+
+// needOfEarlierMove returns what the move of a range needs in order to finish, if one is in progress.
+func needOfEarlierMove(w *node.World, id base.RangeID) repair.Need {
+	g := w.Group(id)
+	if g == nil || g.Members.To == 0 {
+		return repair.Need{}
+	}
+	need := repair.Need{Ranges: diagnose.Names(id)}
+	// A move to a node that is down is rolled back (rule Q11).
+	if w.Nodes[g.Members.To].State != node.Down {
+		need.Nodes = diagnose.Names(g.Members.To)
+	}
+	return need
 }
 
 // CheckDirectory returns an error if the range directory is placed on a node that is down, so that
@@ -115,9 +160,9 @@ func CheckDirectory(w *node.World) error {
 		return nil
 	}
 	e := view.Errorf(view.ErrUnavailable,
-		"the directory on %v is down, so no range can be split or moved. RECOVER %v first.", at, at)
+		"the directory on %v is down, so no range can be split or moved.", at)
 	e.Node = at.String()
-	return node.ExplainOutage(w, e)
+	return diagnose.Explain(w, node.ExplainOutage(w, e), repair.Down, repair.Need{Directory: e.Node})
 }
 
 func noReplicaError(s *scheduler.Scheduler, d *ranges.Descriptor, n *node.Node) error {
@@ -127,32 +172,30 @@ func noReplicaError(s *scheduler.Scheduler, d *ranges.Descriptor, n *node.Node) 
 
 // AdminError returns the error of a failed admin operation, or nil if it is pending or has
 // succeeded.
-func AdminError(op *node.AdminOp) error {
+func AdminError(w *node.World, op *node.AdminOp) error {
 	switch op.Status {
 	case node.AdminTimedOut:
-		if op.MissingVoters != nil {
-			return view.Errorf(view.ErrUnavailable,
-				"the operation on %v timed out, and may still complete: "+
-					"the range has no quorum with %s down. RECOVER %[2]s lets it continue.",
-				op.Range, base.JoinNames(op.MissingVoters...))
-		}
-		return view.Errorf(view.ErrUnavailable,
-			"the operation on %v timed out, and may still complete. REPLICAS shows its state.",
-			op.Range)
+		e := view.Errorf(view.ErrUnavailable,
+			"the operation on %v timed out, and may still complete. REPLICAS shows its state.", op.Range)
+		return diagnose.Explain(w, e, repair.None, needOf(w, op))
 	case node.AdminTargetDown:
-		if op.Kind == node.AdminLead {
-			return view.Errorf(view.ErrNodeDown,
-				"%v went down before it could become leader of %v.", op.To, op.Range)
-		}
-		return view.Errorf(view.ErrUnavailable,
+		e := view.Errorf(view.ErrUnavailable,
 			"%v went down, so the replica of %v stays on %v.", op.To, op.Range, op.From)
+		if op.Kind == node.AdminLead {
+			e = view.Errorf(view.ErrNodeDown, "%v went down before it could become leader of %v.", op.To, op.Range)
+		}
+		return diagnose.Explain(w, e, repair.Down, needOf(w, op))
 	case node.AdminTargetFull:
-		return view.Errorf(view.ErrUnavailable,
-			"%v cannot lead %v while its disk is full. DISK %v OK frees it.", op.To, op.Range, op.To)
+		e := view.Errorf(view.ErrUnavailable, "%v cannot lead %v while its disk is full.", op.To, op.Range)
+		return diagnose.Explain(w, e, repair.FullDisk, needOf(w, op))
 	case node.AdminRangeBusy:
-		return view.Errorf(view.ErrBusy,
+		e := view.Errorf(view.ErrBusy,
 			"range %v has a lock, an intent or a waiter, or is being moved: try again when it is idle.",
 			op.Range)
+		if need := needOfEarlierMove(w, op.Range); len(need.Ranges) > 0 {
+			return diagnose.Explain(w, e, repair.None, need)
+		}
+		return diagnose.ExplainRangeInUse(w, e, op.Range)
 	}
 	return nil
 }
@@ -211,5 +254,5 @@ type adminOperation struct {
 func (r adminOperation) IsRunnable() bool           { return r.Status == node.AdminPending }
 func (r adminOperation) Ended() bool                { return !r.IsRunnable() }
 func (adminOperation) MarkPaused()                  {}
-func (r adminOperation) Next()                      { r.end(AdminError(r.AdminOp)) }
+func (r adminOperation) Next()                      { r.end(AdminError(r.sched.World, r.AdminOp)) }
 func (r adminOperation) AdminOpEnded(*node.AdminOp) { r.sched.Defer(r) }

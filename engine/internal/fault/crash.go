@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/diagnose"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/wal"
@@ -20,7 +21,7 @@ func Kill(s *scheduler.Scheduler, name string) error {
 		return err
 	}
 	if n.State == node.Down {
-		return node.DownError(n)
+		return diagnose.DownError(s.World, n)
 	}
 	n.Crash("killed")
 	s.World.TopologyChanged()

@@ -5,12 +5,14 @@ import (
 	"strings"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/diagnose"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/sim"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
 )
 
 // Disk makes a node's disk full, failing or healthy.
@@ -44,6 +46,7 @@ func Corrupt(s *scheduler.Scheduler, name string, lsn uint64) error {
 		return view.Errorf(view.ErrLimit,
 			"LSN %d is not in the WAL of %s. WAL %s lists its records.", lsn, name, name)
 	}
+	n.HandleFlippedBit()
 	// Facts holds the details of a trace event. For this event, its Count field is the LSN.
 	n.Trace(effect.Corrupted, base.Facts{Count: lsn})
 	return nil
@@ -62,7 +65,7 @@ func Checkpoint(s *scheduler.Scheduler, name string) error {
 			}
 			n.Checkpoint()
 			if n.HasDiskError() {
-				failed = unavailableError(s, n)
+				failed = unavailableError(s, n, repair.Need{Nodes: diagnose.Names(n.ID)})
 			}
 		}
 		s.Settle(nil)
@@ -73,12 +76,12 @@ func Checkpoint(s *scheduler.Scheduler, name string) error {
 		return err
 	}
 	if n.State != node.Up {
-		return node.DownError(n)
+		return diagnose.DownError(s.World, n)
 	}
 	n.Checkpoint()
 	s.Settle(nil)
 	if n.State != node.Up {
-		return unavailableError(s, n) // a sync of the checkpoint failed, which crashes the node
+		return unavailableError(s, n, repair.Need{Nodes: diagnose.Names(n.ID)}) // a sync of the checkpoint failed, which crashes the node
 	}
 	return nil
 }
@@ -91,7 +94,7 @@ func Resolve(s *scheduler.Scheduler, txn uint64, commit bool, name string) error
 	case err != nil:
 		return err
 	case n.State == node.Down:
-		return node.DownError(n)
+		return diagnose.DownError(s.World, n)
 	case !n.Resolve(base.TxnID(txn), commit):
 		return &view.Error{
 			Kind: view.ErrNoSuchTxn, Txn: txn, Node: name,

@@ -8,10 +8,12 @@ import (
 	"unicode"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/diagnose"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
 )
 
 // Split splits the range that contains key at key. The right half goes to node to, or stays in
@@ -60,6 +62,7 @@ func beginSplit(s *scheduler.Scheduler, key, to string) (*node.AdminOp, error) {
 	if err := CheckDirectory(s.World); err != nil {
 		return nil, err
 	}
+	need := repair.Need{Writers: diagnose.Names(from.ID, target.ID)}
 	switch {
 	case d.Span.Lo == key && target != from:
 		return nil, view.Errorf(view.ErrLimit, "a range already starts at %s. To put it on %v, use %s.",
@@ -73,12 +76,12 @@ func beginSplit(s *scheduler.Scheduler, key, to string) (*node.AdminOp, error) {
 	case s.World.Shared.Settings.Replicated:
 		return planGroupSplit(s, &d, key, from)
 	case from.State != node.Up:
-		return nil, unavailableError(s, from)
+		return nil, unavailableError(s, from, need)
 	case target.State != node.Up:
-		return nil, unavailableError(s, target)
+		return nil, unavailableError(s, target, need)
 	case from.DiskFull() || target.DiskFull():
-		return nil, view.Errorf(view.ErrUnavailable,
-			"cannot SPLIT while a disk is full. Free the disk first.")
+		e := view.Errorf(view.ErrUnavailable, "cannot SPLIT while a disk is full.")
+		return nil, diagnose.Explain(s.World, e, repair.FullDisk, need)
 	case s.World.Group(d.ID) != nil:
 		return planGroupSplit(s, &d, key, target)
 	}
@@ -89,7 +92,7 @@ func beginSplit(s *scheduler.Scheduler, key, to string) (*node.AdminOp, error) {
 	s.Settle(nil)
 	for _, n := range []*node.Node{from, target} {
 		if n.State != node.Up {
-			return nil, unavailableError(s, n) // a sync of the split failed, which crashes the node
+			return nil, unavailableError(s, n, need) // a sync of the split failed, which crashes the node
 		}
 	}
 	return nil, nil
@@ -111,24 +114,21 @@ func checkSplittable(w *node.World, d *ranges.Descriptor, key string, to base.No
 	r := w.Serving(d.ID)
 	switch {
 	case r == nil || r.Node != d.Node || r.Epoch != d.Epoch:
-		return &view.Error{
-			Kind: view.ErrUnavailable, Node: d.Node.String(),
-			Message: fmt.Sprintf("%v has lost range %v with the tail of its WAL.", d.Node, d.ID),
-		}
+		e := view.Errorf(view.ErrUnavailable, "%v has lost range %v with the tail of its WAL.", d.Node, d.ID)
+		e.Node = d.Node.String()
+		return diagnose.Explain(w, e, repair.LostRange, repair.Need{Ranges: diagnose.Names(d.ID)})
 	case r.InUse():
-		return view.Errorf(view.ErrBusy,
+		e := view.Errorf(view.ErrBusy,
 			"range %v has a lock, an intent or a waiter: try again when it is idle.", d.ID)
+		return diagnose.ExplainRangeInUse(w, e, d.ID)
 	case to != d.Node && !r.EmptyFrom(key):
 		return notEmptyError(key, to)
 	}
 	return nil
 }
 
-func unavailableError(s *scheduler.Scheduler, n *node.Node) error {
-	return node.ExplainOutage(s.World, &view.Error{
-		Kind: view.ErrUnavailable, Node: n.ID.String(),
-		Message: fmt.Sprintf("%v is down. RECOVER it first.", n.ID),
-	})
+func unavailableError(s *scheduler.Scheduler, n *node.Node, need repair.Need) error {
+	return diagnose.DownErrorFor(s.World, n, view.ErrUnavailable, need)
 }
 
 func notEmptyError(key string, to base.NodeID) error {

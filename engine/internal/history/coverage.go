@@ -20,6 +20,7 @@ func (st *Store) Coverage() (coverage hooktype.Coverage) {
 	if st.hasDownRange() {
 		if checker := st.NewChecker(); checker != nil {
 			coverage.UnknownWrites = checker.UnknownWrites()
+			coverage.UnexaminedNodes = checker.UnexaminedNodes()
 		}
 	}
 	return coverage

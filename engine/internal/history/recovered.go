@@ -3,7 +3,9 @@ package history
 import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/check"
+	"conclave/engine/internal/diagnose"
 	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
 )
 
 // The history of a cluster that was recovered from its data folder starts from the recovered
@@ -33,8 +35,8 @@ func (st *Store) addRecoveredPrepares() {
 func (st *Store) checkRecoveredReadable() error {
 	for _, d := range st.World.Shared.Directory.All() {
 		if st.recoveredTxn > 0 && st.World.CommittedState(d.ID) == nil {
-			return view.Errorf(view.ErrUnavailable,
-				"an invariant starts from the recovered data, and %v is down. RECOVER it first.", d.Node)
+			e := view.Errorf(view.ErrUnavailable, "an invariant starts from the recovered data, and %v is down.", d.Node)
+			return diagnose.Explain(st.World, e, repair.Down, repair.Need{Ranges: diagnose.Names(d.ID)})
 		}
 	}
 	return nil

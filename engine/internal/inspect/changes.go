@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/diagnose"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/node"
@@ -12,6 +13,7 @@ import (
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/sim"
 	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
 )
 
 // Changes returns the committed writes under prefix with timestamps above after. The list is
@@ -145,7 +147,8 @@ func unavailableError(sched *scheduler.Scheduler, n base.NodeID, r base.RangeID)
 		e.Message = n.String() + " is down, so its changes cannot be read."
 	}
 	e.Node = n.String()
-	return node.ExplainOutage(sched.World, e)
+	w := sched.World
+	return diagnose.Explain(w, node.ExplainOutage(w, e), repair.Down, repair.Need{Ranges: diagnose.Names(r)})
 }
 
 func dataOf(v base.Value) *string {

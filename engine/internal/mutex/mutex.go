@@ -96,6 +96,22 @@ func (m *Mutex) Begin(o *client.Options) (*client.Txn, error) {
 	return m.begin(o)
 }
 
+// TryBegin is like Begin for a client that reads no error message, such as one of LOAD. It returns nil
+// in place of an error, and the errors of the transaction have no diagnosis.
+func (m *Mutex) TryBegin(o *client.Options) *client.Txn {
+	m.lockToBegin()
+	defer m.mu.Unlock()
+	if m.clients.IsDown(o.Node) {
+		return nil
+	}
+	t, err := m.begin(o)
+	if err != nil {
+		return nil
+	}
+	t.OmitDiagnosis()
+	return t
+}
+
 func (m *Mutex) begin(o *client.Options) (*client.Txn, error) {
 	t, err := m.clients.Begin(o)
 	m.lastTxnID.Store(uint64(m.clients.LastTxnID()))

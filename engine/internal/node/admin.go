@@ -17,8 +17,6 @@ type AdminOp struct {
 	Status   AdminStatus
 	Owner    interface{ AdminOpEnded(*AdminOp) } // may be nil
 
-	MissingVoters []base.NodeID // AdminTimedOut: the nodes without which the range has no quorum
-
 	started      bool   // AdminMove: its first configuration change is committed
 	transferTerm uint64 // AdminLead: the term of the last leader that started a transfer
 	timer        uint64

@@ -96,7 +96,7 @@ func (f *frame) mutantSkipsHold() bool {
 // guarantees and crashes.
 func (n *Node) appendRecord(h *host, e *effect.Effect) (ok bool) {
 	if _, err := n.log.Append(e.Record, e.Decision); err != nil {
-		n.Crash("its disk is full")
+		n.Crash(crashpoint.ReasonDiskFull)
 		return false
 	}
 	h.Appended++

@@ -77,9 +77,7 @@ func (w *World) dispatch(e *sim.Event) {
 	// Nodes is indexed by node ID, from 1. An event for node 0 is the timeout of an admin
 	// operation.
 	if n == nil {
-		op := e.Owner.(*AdminOp)
-		op.MissingVoters = w.MissingVoters(op.Range)
-		w.adminOps.finish(op, AdminTimedOut)
+		w.adminOps.finish(e.Owner.(*AdminOp), AdminTimedOut)
 		return
 	}
 	// The node has crashed since the event was scheduled.

@@ -60,6 +60,7 @@ type Node struct {
 	// Bookkeeping of the simulation, which a crash does not affect.
 	splitTarget      base.NodeID // the other node of a split that the directory does not list yet
 	orphans          []orphan
+	damage           logDamage
 	downReason       string  // "killed", "at decision.logged", ...
 	downPoint        string  // the crash point that downReason names, or ""
 	diskErr          error   // the I/O error of its files at the last crash, or nil
@@ -177,6 +178,7 @@ func (n *Node) stop() {
 			n.noteDiskError()
 		}
 	}
+	n.verifyLog()
 	if w.DecisionLog != nil && n.log.SyncedLSN() < n.log.LastLSN() {
 		w.DecisionLog.DropLost(n.ID, n.disk, n.log.SyncedLSN())
 	}

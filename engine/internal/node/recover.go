@@ -13,7 +13,6 @@ import (
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/replication"
 	"conclave/engine/internal/wal"
-	"conclave/engine/view"
 	"conclave/internal/engineapi/crashpoint"
 )
 
@@ -107,11 +106,12 @@ func (n *Node) Recover() error {
 	if err == nil {
 		err = n.repairFiles()
 	}
+	n.damage.record(err)
 	if err != nil {
-		n.downReason = "recovery failed"
+		n.downReason = reasonRecoveryFailed
 		n.downPoint = ""
-		if errors.As(err, new(*wal.CorruptError)) || errors.Is(err, view.ErrCorrupt) {
-			n.downReason = "damaged on disk"
+		if n.damage.isRefused {
+			n.downReason = reasonDamaged
 		}
 		return err
 	}

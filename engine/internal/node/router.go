@@ -47,6 +47,15 @@ func (n *Node) NeedsDirectory(id base.RangeID) bool {
 	return e != nil && e.Leader != w.Shared.Directory.NodeOf(id)
 }
 
+// HasRoute reports whether the node can address a range without the placed directory.
+func (n *Node) HasRoute(id base.RangeID) bool {
+	if n.routing == nil {
+		return false
+	}
+	e := n.routing.cache.Get(id)
+	return e != nil && e.Leader == n.world.Shared.Directory.NodeOf(id)
+}
+
 func (r *router) copyDirectory() {
 	w := r.host.node.world
 	for _, d := range w.Shared.Directory.All() {

@@ -211,13 +211,6 @@ func ExplainOutage(w *World, e *view.Error) *view.Error {
 	return w.AddDiskError(e)
 }
 
-// DownError returns the error for an operation that needs n to be up.
-func DownError(n *Node) error {
-	e := view.Errorf(view.ErrNodeDown, "%v is down. RECOVER it first.", n.ID)
-	e.Node = n.ID.String()
-	return ExplainOutage(n.world, e)
-}
-
 // AddDiskError extends the message of an error that a node's absence can cause. If an I/O error has
 // taken a node down, it names that error. It returns e.
 func (w *World) AddDiskError(e *view.Error) *view.Error {

@@ -3,6 +3,7 @@ package node
 import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
+	"conclave/internal/engineapi/crashpoint"
 )
 
 // A record is durable once a sync of the node's disk has covered it. At most one sync is in flight
@@ -62,7 +63,7 @@ func (n *Node) handleSyncEnd() {
 // the sync must not be retried (rule W3 in protocol.md).
 func (n *Node) handleSyncFailure() {
 	n.Trace(effect.SyncFailed, base.Facts{})
-	n.Crash("a sync failed")
+	n.Crash(crashpoint.ReasonSyncFailed)
 }
 
 // handleDurable is called after a sync. It schedules the notification of the hosts whose records

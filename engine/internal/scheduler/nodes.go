@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/diagnose"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
@@ -35,7 +36,7 @@ func (s *Scheduler) CoordinatorNode(name string) (*node.Node, error) {
 	if name != "" {
 		n, err := s.Node(name)
 		if err == nil && n.State != node.Up {
-			err = node.DownError(n)
+			err = diagnose.DownError(s.World, n)
 		} else if err == nil && n.Membership == node.Draining {
 			err = DrainingError(n)
 		}
@@ -46,8 +47,7 @@ func (s *Scheduler) CoordinatorNode(name string) (*node.Node, error) {
 			return n, nil
 		}
 	}
-	none := view.Errorf(view.ErrUnavailable, "no node is up. RECOVER one first.")
-	return nil, node.ExplainOutage(s.World, none)
+	return nil, diagnose.NoCoordinatorError(s.World)
 }
 
 // NextCoordinator returns the name of the next node after previous, cyclically, that can coordinate

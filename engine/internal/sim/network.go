@@ -89,6 +89,9 @@ func (s *Sim) Delay(from, to base.NodeID, d base.Time) {
 	s.network.faulty = true
 }
 
+// DelayOf returns the extra latency of messages from one node to another.
+func (s *Sim) DelayOf(from, to base.NodeID) base.Time { return s.network.delay(from, to) }
+
 // Heal removes all partitions, drops, duplications and delays.
 func (s *Sim) Heal() { s.network = newNetwork(s.network.nodes - 1) }
 

@@ -2,6 +2,7 @@ package topology
 
 import (
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/diagnose"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/txn"
@@ -75,7 +76,7 @@ func serviceNode(s *scheduler.Scheduler, name string) (*node.Node, error) {
 	case err != nil:
 		return nil, err
 	case n.State != node.Up:
-		return nil, node.DownError(n)
+		return nil, diagnose.DownError(s.World, n)
 	case n.Membership == node.Draining:
 		return nil, scheduler.DrainingError(n)
 	}

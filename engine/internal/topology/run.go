@@ -4,10 +4,12 @@ import (
 	"slices"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/diagnose"
 	"conclave/engine/internal/fault"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
 )
 
 // Reporter receives the progress of a run. Its methods are called during events.
@@ -96,12 +98,12 @@ func (r *run) checkRemovable() error {
 	held := &r.placement.nodes[n.ID]
 	for _, id := range slices.Sorted(slices.Values(slices.Concat(held.led, held.followed))) {
 		if g := w.Group(id); g == nil && n.State != node.Up {
-			return view.Errorf(view.ErrUnavailable,
-				"%v is down, and has the only replica of %v. RECOVER it first.", n.ID, id)
+			e := view.Errorf(view.ErrUnavailable, "%v is down, and has the only replica of %v.", n.ID, id)
+			return diagnose.Explain(w, e, repair.Down, repair.Need{Writers: diagnose.Names(n.ID)})
 		} else if g != nil && w.Quorum(id) == nil {
-			return view.Errorf(view.ErrUnavailable,
-				"%v has no quorum among its replicas on %s. RECOVER or HEAL first.",
+			e := view.Errorf(view.ErrUnavailable, "%v has no quorum among its replicas on %s.",
 				id, base.JoinNames(g.Members.Voters...))
+			return diagnose.Explain(w, e, repair.Down, repair.Need{Ranges: diagnose.Names(id)})
 		}
 	}
 	if held.replicas() > 0 {
@@ -169,7 +171,7 @@ func (r *run) AdminOpEnded(op *node.AdminOp) {
 		return
 	case s.id == 0 && op.Status == node.AdminTargetDown: // an earlier move was rolled back
 	case op.Status != node.AdminDone:
-		r.end(fault.AdminError(op))
+		r.end(fault.AdminError(r.sched.World, op))
 		return
 	case s.id != 0:
 		r.reporter.AddStep(view.RebalanceStep{
@@ -199,8 +201,10 @@ func (r *run) next() (*node.AdminOp, error) {
 	// Without elections, the transfers end long before this limit.
 	r.transfers++
 	if r.transfers > 4*len(r.placement.ranges) {
-		return nil, view.Errorf(view.ErrUnavailable,
-			"elections keep undoing the leadership transfers. HEAL the network, and REBALANCE again.")
+		e := view.Errorf(view.ErrUnavailable, "elections keep undoing the leadership transfers.")
+		need := repair.Need{Nodes: diagnose.Names(s.target), Ranges: diagnose.Names(s.id), HasTimedOut: true}
+		need.Writers = need.Nodes
+		return nil, diagnose.Explain(r.sched.World, e, repair.None, need)
 	}
 	r.current = s
 	return &node.AdminOp{Kind: node.AdminLead, Range: s.id, To: s.target}, nil
@@ -229,10 +233,21 @@ func (r *run) nextForRemoval(targets []base.NodeID) (*node.AdminOp, error) {
 	case r.placement.ranges[s.id].isMoving:
 		return r.awaitMove(s.id), nil
 	case s.target == 0:
-		return nil, view.Errorf(view.ErrUnavailable,
-			"no running node can take the replica of %v from %v. RECOVER a node, or ADD NODE.", s.id, n.ID)
+		return nil, r.noTargetError(s.id)
 	}
 	return r.move(s)
+}
+
+// noTargetError returns the error for a replica of the leaving node that no running node can take.
+func (r *run) noTargetError(id base.RangeID) error {
+	var candidates []string
+	for _, n := range r.sched.World.Members() {
+		if n.AcceptsReplicas() && !slices.Contains(r.placement.ranges[id].holders, n.ID) {
+			candidates = append(candidates, n.ID.String())
+		}
+	}
+	e := view.Errorf(view.ErrUnavailable, "no running node can take the replica of %v from %v.", id, r.leaving.ID)
+	return diagnose.ExplainForAny(r.sched.World, e, candidates, "ADD NODE")
 }
 
 func (r *run) move(s step) (*node.AdminOp, error) {
@@ -254,15 +269,15 @@ func (r *run) finishRemoval(op *node.AdminOp) {
 	r.refresh()
 	switch source := n.UnsettledSplitSource(); {
 	case op.Status != node.AdminDone:
-		r.end(busyError(n))
+		r.end(busyError(r.sched.World, n))
 	case r.placement.nodes[n.ID].replicas() > 0: // an earlier MOVE has reached it meanwhile
 		r.advance()
 	case r.isMoveTarget(n.ID):
 		r.end(view.Errorf(view.ErrBusy,
 			"a MOVE to %v is in progress. Let it end, and repeat REMOVE NODE.", n.ID))
 	case source != nil:
-		r.end(view.Errorf(view.ErrBusy, "%v crashed while it split a range onto %v. RECOVER %v, and "+
-			"repeat REMOVE NODE.", source.ID, n.ID, source.ID))
+		e := view.Errorf(view.ErrBusy, "%v crashed while it split a range onto %v.", source.ID, n.ID)
+		r.end(diagnose.Explain(r.sched.World, e, repair.Down, repair.Need{Nodes: diagnose.Names(source.ID)}))
 	default:
 		r.end(n.Remove())
 	}
@@ -277,19 +292,23 @@ func (r *run) isMoveTarget(id base.NodeID) bool {
 }
 
 // busyError explains which transaction keeps a draining node from being removed.
-func busyError(n *node.Node) error {
+func busyError(w *node.World, n *node.Node) error {
 	id := n.BlockingTxn()
-	why := "which is still open. Let it end"
-	switch t := n.Coordinator(id); {
+	t := n.Coordinator(id)
+	need := repair.Need{Coordinator: n.ID.String()}
+	why := "which is still open. Let it end, and repeat REMOVE NODE"
+	switch {
 	case t == nil:
-		why = "whose decision may be in its log. RECOVER " + n.ID.String()
+		why = "whose decision may be in its log"
 	case t.AwaitsClient():
-		why = "which is prepared as " + t.Name() + ". COMMIT PREPARED or ROLLBACK PREPARED it"
+		why = "which is prepared as " + t.Name() + ". COMMIT PREPARED or ROLLBACK PREPARED it, and repeat REMOVE NODE"
 	case t.IsRetransmitting():
-		why = "whose participants have not all answered. RECOVER or HEAL them"
+		why = "whose participants have not all answered"
+		need.Ranges = diagnose.Names(t.Unanswered()...)
+		need.HasTimedOut = true
 	}
-	e := view.Errorf(view.ErrBusy, "%v is draining, but coordinates %v, %s, and repeat REMOVE NODE.",
-		n.ID, id, why)
-	e.Node, e.Other = n.ID.String(), uint64(id)
-	return e
+	e := view.Errorf(view.ErrBusy, "%v is draining, but coordinates %v, %s.", n.ID, id, why)
+	e.Node = n.ID.String()
+	e.Other = uint64(id)
+	return diagnose.Explain(w, e, repair.Down, need)
 }

@@ -191,6 +191,9 @@ func (t *Txn) TimerFired(kind uint8, arg uint64) (r *Request, p *Participant) {
 	return r, p
 }
 
+// StatementRange returns the range of the latest request of a statement, or 0.
+func (t *Txn) StatementRange() base.RangeID { return t.statement.Addr.Range }
+
 // AwaitedRange returns the range whose reply the timer with this argument waits for.
 func (t *Txn) AwaitedRange(arg uint64) base.RangeID {
 	if arg == statementArg {

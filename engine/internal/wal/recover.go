@@ -28,27 +28,39 @@ type Recovered struct {
 // Open is idempotent: after a crash between any two of its changes, a second Open has the same
 // result (rule D2).
 func Open(disk Disk) (*Log, *Recovered, error) {
-	c, err := readCheckpoint(disk)
-	if err != nil {
-		return nil, nil, err
-	}
-	file := disk.Open(LogFile)
-	if err := checkFile(file, c); err != nil {
-		return nil, nil, err
-	}
-	l := &Log{disk: disk, checkpointSize: c.size, index: index{file: file, first: c.lsn + 1}}
-	tail, err := l.scanAll(c.logOffset)
+	l, c, tail, err := read(disk)
 	if err != nil {
 		return nil, nil, err
 	}
 
 	if tail != nil {
-		file.Truncate(tail.Offset)
+		l.file.Truncate(tail.Offset)
 	}
-	file.DropBefore(c.logOffset)
+	l.file.DropBefore(c.logOffset)
 	disk.Remove(checkpointTemp)
 	l.synced = l.LastLSN()
 	return l, &Recovered{c.payload, c.lsn, tail, l, l.LastLSN()}, nil
+}
+
+// Verify returns the error that Open would return. It changes nothing.
+func Verify(disk Disk) error {
+	_, _, _, err := read(disk)
+	return err
+}
+
+// read reads the checkpoint, and indexes the records after it.
+func read(disk Disk) (l *Log, c storedCheckpoint, tail *TornTail, err error) {
+	c, err = readCheckpoint(disk)
+	if err != nil {
+		return nil, c, nil, err
+	}
+	file := disk.Open(LogFile)
+	if err := checkFile(file, c); err != nil {
+		return nil, c, nil, err
+	}
+	l = &Log{disk: disk, checkpointSize: c.size, index: index{file: file, first: c.lsn + 1}}
+	tail, err = l.scanAll(c.logOffset)
+	return l, c, tail, err
 }
 
 // scanAll indexes the records from offset on, and classifies any invalid bytes after them as a torn

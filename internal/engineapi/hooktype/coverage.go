@@ -9,6 +9,8 @@ type Coverage struct {
 	// NumOversize counts the transactions whose operations were too large to keep.
 	NumOversize   int
 	UnknownWrites []UnknownWrite // in order of transaction and key
+	// UnexaminedNodes are down, and should have committed writes that no running node shows.
+	UnexaminedNodes []string
 }
 
 // Search is the result of a check of a history. Anomaly is engine.Anomaly, which this package cannot

@@ -8,6 +8,7 @@ import (
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/engineapi/operation"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/server/fault"
 	"conclave/internal/sql/conn"
 	"conclave/internal/sql/exec"
@@ -223,15 +224,19 @@ func (c *Conn) clientError(err error) *sqlerr.Error {
 	}
 	e := &sqlerr.Error{Code: errcode.Of(err), What: strings.TrimSpace(err.Error())}
 	if engineErr := (*engine.Error)(nil); errors.As(err, &engineErr) {
-		e.What, e.State = engineErr.Message, sqlerr.DiskState(engineErr)
+		e.What = repair.Symptom(err, engineErr.Message)
+		e.State = sqlerr.DiskState(engineErr)
 	}
 	e.State = cmp.Or(e.State, sqlerr.StateOf(e.Code))
 	switch {
+	case e.State == sqlerr.SerializationFailure && repair.Of(err).Plan.IsImpossible():
+		e.Advise("The transaction has changed nothing.")
 	case e.State == sqlerr.SerializationFailure, e.State == fault.StateDeadlock:
 		e.Advise("The transaction has changed nothing. Retry it.")
 	case e.State == fault.StateOutcomeUnknown && c.txn != nil:
 		e.Advise("STATUS %s reports its outcome.", phrase.Txn(c.txn.ID()))
 	}
+	e.Fix = strings.TrimSpace(repair.TextOf(err) + " " + e.Fix)
 	return WithPostgresWording(e)
 }
 

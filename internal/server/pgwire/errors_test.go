@@ -2,12 +2,14 @@ package pgwire
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"math"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgconn"
 	wire "github.com/jackc/pgx/v5/pgproto3"
 
 	"conclave/internal/server/database"
@@ -192,4 +194,18 @@ func TestResetReleasesAdvisoryLocks(t *testing.T) {
 	c.script("SELECT pg_try_advisory_lock(1) => t\nCONCLAVE RESET => ok")
 	s.connect().script("SELECT pg_try_advisory_lock(1) => t")
 	c.script("SELECT pg_try_advisory_lock(1) => f")
+}
+
+// The message is what the client saw, and the hint is the repair.
+func TestRepairIsTheHint(t *testing.T) {
+	withFakeClock(t, func(t *testing.T, s *fakeClockServer) {
+		c := s.connect()
+		c.script("DISK n1 FULL; DISK n2 FULL; DISK n3 FULL => ~")
+		_, err := c.PgConn().Exec(t.Context(), charge).ReadAll()
+		var failure *pgconn.PgError
+		if !errors.As(err, &failure) || strings.Contains(failure.Message, "DISK") {
+			t.Fatalf("the error is %v", err)
+		}
+		wantParts(t, failure.Hint, "Run DISK n", " OK first. The transaction has changed nothing. Retry it.")
+	})
 }

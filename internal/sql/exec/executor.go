@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/builtin"
 	"conclave/internal/sql/catalog"
@@ -169,7 +170,11 @@ func SideTxnError(err error) error {
 	if e.Cause != nil {
 		message = "the disk of a sequence has failed: " + e.Cause.Error() + "."
 	}
-	return &engine.Error{Kind: engine.ErrUnavailable, Message: message, Cause: e.Cause}
+	converted := &engine.Error{Kind: engine.ErrUnavailable, Message: message, Cause: e.Cause}
+	if text := repair.Inherit(converted, e); text != "" {
+		converted.Message = "the range of a sequence did not reply. " + text
+	}
+	return converted
 }
 
 // SharesLockTimeout reports whether the operations of a job are the parts of one locking statement

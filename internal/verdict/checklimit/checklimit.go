@@ -55,5 +55,8 @@ func limitsOf(coverage hooktype.Coverage) (limits []verdict.Limit) {
 		}
 		limits = append(limits, limit)
 	}
+	if nodes := coverage.UnexaminedNodes; len(nodes) > 0 {
+		limits = append(limits, verdict.DownNodes{Nodes: nodes})
+	}
 	return limits
 }

@@ -5,11 +5,12 @@ import (
 	"strings"
 )
 
-// This file has the warnings on a fault that has not affected a commit as its user expects.
+// This file has the warnings on a fault whose effect is not what its user expects.
 
 const (
 	codeNotTriggered   = "NOT_TRIGGERED"
 	codeBufferedWrites = "BUFFERED_WRITES"
+	codeNodeDown       = "NODE_DOWN"
 )
 
 // Trigger is an armed crash point, or a breakpoint, that a commit has not reached.
@@ -72,3 +73,6 @@ func BufferedWrites(node, txn string) Warning {
 	return newf(codeBufferedWrites,
 		"The crash of %s lost no write of %s: the coordinator buffers writes until COMMIT.", node, txn)
 }
+
+// NodeDown is for a statement that has succeeded, although it has crashed a node or has not restarted one.
+func NodeDown(message string) Warning { return Warning{Code: codeNodeDown, Message: message} }

@@ -36,6 +36,8 @@ type MissingWrite struct {
 	typedWords []string // the words of Typed, if it is Invalid
 	// numFailed and numSkipped count the statements that were typed exactly like this one.
 	numFailed, numSkipped int
+	// IsImpossible means that no repair lets the write succeed.
+	IsImpossible bool
 }
 
 // MissingWrites lists the missing writes of one transaction, oldest first. A list is never modified, so
@@ -194,6 +196,9 @@ func Reopen() *Fix {
 
 // Reminder returns a sentence on an open transaction that lacks the writes.
 func (list MissingWrites) Reminder(txn string) string {
+	if slices.ContainsFunc(list, func(w *MissingWrite) bool { return w.IsImpossible }) {
+		return txn + " is still open without " + list.Describe() + ", and no retry helps."
+	}
 	return txn + " is still open without " + list.Describe() + ": retry, or ROLLBACK."
 }
 

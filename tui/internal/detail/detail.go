@@ -215,6 +215,9 @@ type Result struct {
 	// Advice says what to do if the subject's outcome is unknown. It replaces a Detail that does
 	// not fit.
 	Advice string
+	// Repair is the sentence of Detail that says how to end the faults, or that nothing does. It is the
+	// last to be cut.
+	Repair string
 }
 
 // Mark identifies a row of a card, or an arrow, that a result refers to.

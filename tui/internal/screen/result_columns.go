@@ -1,6 +1,8 @@
 package screen
 
 import (
+	"strings"
+
 	"conclave/internal/text/phrase"
 	"conclave/tui/style"
 )
@@ -135,10 +137,33 @@ func (p *painter) lastResultLines(r resultRow, cols resultColumns, w, freeRows i
 		r.Statement = phrase.Cut(r.Statement, max(rows*textPerRow-phrase.Width(r.Detail), w/2))
 	}
 	unwrappedWidth := w + (rows-1)*textPerRow
+	if r.Repair != "" && strings.Contains(r.Detail, r.Repair) {
+		r.Detail, rows = cols.fitRepair(r, w, unwrappedWidth, rows)
+	}
 	if rows == 1 {
 		return []displayLine{cols.oneLine(&r, w)}
 	}
 	lines := newLines(cols.spans(&r, unwrappedWidth).wrap(w, cols.statementColumn(), rows))
 	lines[0].isChanged = r.IsNew
 	return lines
+}
+
+// fitRepair returns a detail and a number of rows with which the repair in the detail of r is whole. It
+// first adds rows, and then drops words from the end of the text before the repair.
+func (c resultColumns) fitRepair(r resultRow, w, unwrappedWidth, minRows int) (text string, rows int) {
+	const maxRows = 3
+	before, after, _ := strings.Cut(r.Detail, r.Repair)
+	words := strings.Fields(before)
+	for {
+		r.Detail = before + r.Repair
+		if after != "" { // the mark of a cut needs room too
+			r.Detail += " …"
+		}
+		rows = len(c.spans(&r, unwrappedWidth).wrap(w, c.statementColumn(), maxRows+1))
+		if rows <= maxRows || len(words) == 0 {
+			return before + r.Repair + after, max(rows, minRows)
+		}
+		words = words[:len(words)-1]
+		before = strings.Join(words, " ") + "… "
+	}
 }

@@ -76,11 +76,15 @@ func (a *Admin) Describe(r *result.Result, ticket backend.Ticket, err *result.Er
 // causes.
 func (a *Admin) act(x *stmt.Call, do func() error) *result.Error {
 	x.Result.Time = time.Duration(a.cluster.Now())
-	if err := do(); err != nil {
-		return errs.From(err)
+	before := a.Nodes()
+	if cause := do(); cause != nil {
+		err := errs.From(cause)
+		a.ReportChanges(&x.Result, err, before)
+		return err
 	}
 	if !a.Host.Settle(nil) {
 		x.Note("interrupted: its effects continue with the next statement")
 	}
+	a.ReportChanges(&x.Result, nil, before)
 	return nil
 }

@@ -72,9 +72,19 @@ func (a *Admin) Vote(call *stmt.Call, st lang.Vote) *result.Error {
 	return nil
 }
 
-// Corrupt damages a record in a node's log.
+// Corrupt flips a bit of a record in a node's log. The same statement flips it back.
 func (a *Admin) Corrupt(call *stmt.Call, st lang.Corrupt) *result.Error {
-	return a.act(call, func() error { return a.cluster.Corrupt(st.Node.String(), uint64(st.LSN.V)) })
+	node := st.Node.String()
+	lsn := uint64(st.LSN.V)
+	if err := a.act(call, func() error { return a.cluster.Corrupt(node, lsn) }); err != nil {
+		return err
+	}
+	records, _ := a.cluster.Records(node, 0)
+	isValid := func(r engine.RecordView) bool { return r.LSN == lsn && r.Type != view.RecordDamaged }
+	if slices.ContainsFunc(records, isValid) {
+		call.Tell(fmt.Sprintf("the bit of LSN %d is flipped back: that record of %s is valid again", lsn, node))
+	}
+	return nil
 }
 
 // Resolve makes a heuristic decision for an in-doubt transaction on one node.
@@ -267,20 +277,7 @@ func (a *Admin) describeRecovery(r *result.Result) {
 	if doubt := a.inDoubt(); len(doubt) > 0 {
 		r.Told[0] += "; in doubt: " + strings.Join(doubt, ", ")
 	}
-	if _, recovers := r.Stmt.(lang.Recover); recovers {
-		r.Told = append(r.Told, a.describeFailingDisks()...)
-	}
 	r.Told = append(r.Told, a.cluster.TornTails()...)
-}
-
-// describeFailingDisks returns a sentence for each node that cannot restart, because a restart syncs its log.
-func (a *Admin) describeFailingDisks() (sentences []string) {
-	for _, node := range a.downNodes() {
-		if summary, _ := a.cluster.NodeSummary(node, engine.SummaryLimits{}); summary.Disk == view.DiskIsFailing {
-			sentences = append(sentences, fmt.Sprintf("%s cannot restart until DISK %[1]s OK repairs its disk", node))
-		}
-	}
-	return sentences
 }
 
 // inDoubt lists the transactions that are in doubt on live nodes, each with those nodes.

@@ -210,9 +210,9 @@ func (run *SagaRun) noteEnding() {
 	switch {
 	case call.Err == nil:
 	case known.State != saga.Undone:
-		ending.text = "Its last statement failed: " + errs.From(call.Err).Message
+		ending.text = "Its last statement failed: " + errs.Symptom(call.Err)
 	default:
-		ending.text = "A step failed: " + errs.From(call.Err).Message
+		ending.text = "A step failed: " + errs.Symptom(call.Err)
 	}
 	endings[call.Name] = ending
 }

@@ -11,7 +11,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/saga"
-	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
 )
 
@@ -253,7 +252,7 @@ func (r *Runner) Why(name string) string {
 		}
 	}
 	if c := r.consumer(name); c != nil {
-		return c.why()
+		return c.why(r)
 	}
 	if _, known := r.sagas[name]; known && session == nil {
 		return r.whySaga(r.sagaView(name))
@@ -302,9 +301,8 @@ func (r *Runner) WhyUnfinished(owner string) (text string) {
 
 func (j *job) why(activity string) string {
 	if j.ticket == nil && j.err != nil {
-		return fmt.Sprintf("%s's %s waits: %s %s, and reads %s to learn what has committed.",
-			j.client.Name, activity, errs.From(j.err).Message, saga.GoesOn(j.err),
-			lang.Quote(j.program.Key()))
+		sequel := ", and reads " + lang.Quote(j.program.Key()) + " to learn what has committed"
+		return fmt.Sprintf("%s's %s waits: %s", j.client.Name, activity, j.runner.describeOutage(j.err, sequel))
 	}
 	on := &explain.Statement{Text: activity}
 	if j.ticket != nil {
@@ -314,7 +312,7 @@ func (j *job) why(activity string) string {
 	return j.runner.Host.Explainer().Statement(explain.Client{Name: j.client.Name, On: on})
 }
 
-func (c *consumer) why() string {
+func (c *consumer) why(r *Runner) string {
 	switch feed := c.Feed; {
 	case c.stopped:
 		return fmt.Sprintf("%s is stopped at @%d. RECOVER %s restarts it from there.", c.Name,
@@ -322,8 +320,7 @@ func (c *consumer) why() string {
 	case c.job != nil:
 		return c.job.why(c.activity())
 	case feed.Err != nil:
-		return fmt.Sprintf("%s waits: %s It continues automatically when the node is back.", c.Name,
-			errs.From(feed.Err).Message)
+		return c.Name + " waits: " + r.describeOutage(feed.Err, "")
 	case feed.Undecided != 0:
 		txn := phrase.Txn(feed.Undecided)
 		return fmt.Sprintf("%s waits for %s, which writes under %s and is undecided: it may commit "+

@@ -10,6 +10,7 @@ import (
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/paths"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/sql/sqlerr"
 	"conclave/repl/result"
 	"conclave/repl/saga"
@@ -40,10 +41,38 @@ func From(err error) *result.Error {
 	}
 	var engineErr *engine.Error
 	if errors.As(err, &engineErr) {
-		return &result.Error{Code: code, Message: engineErr.Message, Key: engineErr.Key,
+		e := &result.Error{Code: code, Message: engineErr.Message, Key: engineErr.Key,
 			Other: engineErr.Other, State: sqlerr.DiskState(engineErr)}
+		e.Advice = repair.Inherit(e, engineErr)
+		return e
 	}
 	return &result.Error{Code: code, Message: strings.TrimSpace(err.Error())}
+}
+
+// Symptom returns the message of an error without the faults and repairs of its moment.
+func Symptom(err error) string {
+	e := From(err)
+	return repair.Symptom(e, e.Message)
+}
+
+// WithAlternative is like From, and adds to the repair another way out, such as "begin on another node".
+func WithAlternative(err error, alternative string) *result.Error {
+	e := From(err)
+	d := repair.Of(e)
+	if len(d.Plan) == 0 {
+		return e
+	}
+	d.Alternative = alternative
+	symptom := Symptom(e)
+	e.Advice = repair.Attach(e, d)
+	e.Message = symptom + " " + e.Advice
+	return e
+}
+
+// AddFact inserts a sentence into the message of e, before its advice.
+func AddFact(e *result.Error, sentence string) {
+	facts := strings.TrimSpace(strings.TrimSuffix(e.Message, e.Advice))
+	e.Message = strings.TrimSpace(facts + " " + sentence + " " + e.Advice)
 }
 
 // IsDiskFailure reports whether a failed disk has caused e.

@@ -1,7 +1,6 @@
 package inspect
 
 import (
-	"errors"
 	"fmt"
 	"math"
 	"path/filepath"
@@ -222,11 +221,8 @@ func (in *Inspector) firstChanges(prefix string, after uint64, n int) (engine.Ch
 func (in *Inspector) Changes(x *stmt.Call, st lang.Changes) *result.Error {
 	after := uint64(max(st.From.V, 1) - 1)
 	got, err := in.firstChanges(st.Prefix, after, int(min(st.Limit.V, math.MaxInt32)))
-	if e := new(engine.Error); errors.As(err, &e) && e.Node != "" {
-		return errs.From(err).Advise("RECOVER the node, or use a PREFIX on other nodes.")
-	}
 	if err != nil {
-		return errs.From(err)
+		return errs.WithAlternative(err, "use a PREFIX on other nodes")
 	}
 	var remarks []string
 	if after < got.Cut {

@@ -1,0 +1,103 @@
+package clienterr
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/diagnose"
+	"conclave/engine/internal/msg"
+	"conclave/engine/internal/node"
+	"conclave/engine/internal/txn"
+	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
+	"conclave/internal/protocol"
+	"conclave/internal/protocol/repair"
+)
+
+// Diagnose appends to the error of a failed operation the faults that would also fail its retry, and
+// their repairs. It leaves an error that no fault can cause as it is. b.State must be set.
+func (b Builder) Diagnose(e *view.Error, stated repair.Kind, op *view.Op, reply *txn.Reply) {
+	if e.Kind != view.ErrUnavailable && e.Kind != view.ErrOutcomeUnknown {
+		return
+	}
+	d := repair.Diagnosis{Need: b.needOf(op, reply), Stated: stated}
+	d.Plan = diagnose.Plan(b.World, d.Need)
+	isOnlyAtOracle := len(d.Plan) == 1 && d.Plan[0] == repair.Obstacle{Kind: repair.Down, Node: e.Node}
+	if reply.Failure.Code == msg.NoTimestamp && isOnlyAtOracle {
+		d.Stated = repair.Down
+		d.Alternative = "PLACE ORACLE on another node"
+	}
+	diagnose.Append(b.World, e, d)
+}
+
+// needOf returns what a retry needs: every participant of a commit, or else the range of the statement.
+func (b Builder) needOf(op *view.Op, reply *txn.Reply) repair.Need {
+	reason := reply.Failure
+	need := repair.Need{Coordinator: b.Node.String(), IsTxn: true, Writes: operation.Of(op.Kind).Writes()}
+	// The request of an unreplicated statement takes one round trip, so a merely slow link explains nothing.
+	takesRoundTrips := b.World.Group(reason.Range) != nil || b.World.Services.DirectoryNode != 0 || reply.Phases > 1
+	need.HasTimedOut = takesRoundTrips && reason.Code != msg.Refused && reason.Code != msg.DiskFull
+	for _, vote := range reply.Votes {
+		need.Ranges = append(need.Ranges, vote.Range.String())
+		need.Writes = need.Writes || !vote.ReadOnly
+	}
+	switch {
+	case need.Ranges != nil:
+	case reason.Code == msg.NoTimestamp:
+		need.Ranges = diagnose.Names(b.World.Shared.Directory.Locate(op.Key).ID)
+	default:
+		need.Ranges = diagnose.Names(cmp.Or(reason.Range, b.State.StatementRange()))
+	}
+	// Without an anchor range, the coordinator logs the decision itself.
+	hasAnchor := b.World.Shared.Settings.Replicated || b.State.Protocol == protocol.Percolator
+	if reply.Phases > 1 && !hasAnchor {
+		need.Nodes = diagnose.Names(b.Node)
+	}
+	return need
+}
+
+// statedBy returns the kind of obstacle that describeReason names.
+func statedBy(code msg.Code) repair.Kind {
+	switch code {
+	case msg.Refused:
+		return repair.Down
+	case msg.DiskFull:
+		return repair.FullDisk
+	}
+	return repair.None
+}
+
+// describeObstacles continues the description of a wait with the faults that keep it from ending. The
+// result has no final full stop, and is "" if there are none.
+func (b Builder) describeObstacles(w view.Wait) string {
+	coordinator := b.holderCoordinator(base.TxnID(w.Txn))
+	if coordinator == nil {
+		return ""
+	}
+	keyNode := b.World.Shared.Directory.Locate(w.Key).Node
+	text := ""
+	stated := repair.None
+	if coordinator.State != node.Up {
+		text = fmt.Sprintf(", and its coordinator %v is down", coordinator.ID)
+		stated = repair.Down
+	} else if b.World.Sim.Partitioned(keyNode, coordinator.ID) {
+		text = fmt.Sprintf(", and its coordinator %v is unreachable", coordinator.ID)
+		stated = repair.Partitioned
+	}
+	plan := diagnose.Plan(b.World, repair.Need{Nodes: diagnose.Names(keyNode, coordinator.ID)})
+	if w.Reason == view.WaitInDoubt {
+		plan = diagnose.PlanForDoubt(b.World, w.Key, base.TxnID(w.Txn))
+	} else if stated == repair.None {
+		// The holder can go on, and only its client ends the wait.
+		return ""
+	}
+	if faults := plan.Faults(stated); faults != "" {
+		text += ". " + strings.TrimSuffix(faults, ".")
+	}
+	if line := plan.Line(); line != "" {
+		text += ". " + line + " ends the wait"
+	}
+	return text
+}

@@ -1,0 +1,159 @@
+// Package diagnose connects the planner of package repair to the nodes. It shows the planner their
+// state, and appends the plan to the errors of the engine. It reads no log, and changes nothing.
+package diagnose
+
+import (
+	"strconv"
+
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/node"
+	"conclave/engine/internal/sim"
+	"conclave/internal/engineapi/crashpoint"
+	"conclave/internal/protocol/repair"
+)
+
+// cluster implements repair.Cluster.
+type cluster struct{ world *node.World }
+
+// Plan returns the present obstacles to a need.
+func Plan(w *node.World, need repair.Need) repair.Plan {
+	if need.IsTxn {
+		need = withServices(w, need)
+	}
+	return repair.PlanFor(cluster{w}, need)
+}
+
+// Names returns the names of nodes or of ranges.
+func Names[ID interface{ String() string }](ids ...ID) []string {
+	names := make([]string, len(ids))
+	for i, id := range ids {
+		names[i] = id.String()
+	}
+	return names
+}
+
+// numberOf returns the number in a name such as n2 or r7, or 0 for "".
+func numberOf(name string) int {
+	if name == "" {
+		return 0
+	}
+	number, _ := strconv.Atoi(name[1:])
+	return number
+}
+
+func (c cluster) Node(name string) repair.Node {
+	n := c.world.Nodes[numberOf(name)]
+	// WHY does not know the coordinator of a transaction whose beginning the trace has lost.
+	if n == nil {
+		return repair.Node{}
+	}
+	lsn, isCorrupt := n.Corruption()
+	return repair.Node{
+		IsDown:         n.State == node.Down,
+		IsRemoved:      n.Membership == node.Removed,
+		IsCorrupt:      isCorrupt,
+		CorruptLSN:     uint64(lsn),
+		HasFailingDisk: n.Disk().Mode() == sim.DiskFail,
+		HasFullDisk:    n.DiskFull(),
+		HasUsedReserve: n.State == node.Down && n.DownReason() == crashpoint.ReasonDiskFull,
+	}
+}
+
+func (c cluster) Range(name string) (r repair.Range) {
+	w := c.world
+	id := base.RangeID(numberOf(name))
+	home := w.Shared.Directory.NodeOf(id)
+	if home == 0 {
+		return r
+	}
+	if leader := w.Leader(id); leader != 0 {
+		r.Leader = leader.String()
+	}
+	if w.Group(id) == nil {
+		r.Voters = Names(home)
+	} else {
+		r.Voters = Names(w.Voters(id)...)
+	}
+	if hasLostRange(w, id) {
+		r.LostBy = home.String()
+	}
+	return r
+}
+
+// hasLostRange reports whether the node of a range is up, but does not have the range as the directory
+// describes it. Recovery truncates a corrupt last record as if it were torn (rule W2 in protocol.md),
+// and that record can be a SPLIT, or the last configuration of a MOVE.
+func hasLostRange(w *node.World, id base.RangeID) bool {
+	d := w.Shared.Directory.ByID(id)
+	if w.Nodes[d.Node].State != node.Up {
+		return false
+	}
+	if serving := w.Serving(id); serving != nil {
+		return serving.Epoch < d.Epoch
+	}
+	g := w.Group(id)
+	if g == nil {
+		return true
+	}
+	// Raft restores a lost entry from the other voters.
+	if len(g.Members.Voters) > 1 || g.Members.To != 0 {
+		return false
+	}
+	replica, _ := w.Replica(id, d.Node)
+	if replica == nil || replica.Raft.IsUninitialized() {
+		return true
+	}
+	// The replica waits for the source of a finished move, which has left the group.
+	return replica.Raft.Members().To == d.Node
+}
+
+// maxRoundTrips bounds the round trips within one timeout, which a MOVE or an election needs.
+const maxRoundTrips = 16
+
+func (c cluster) Link(a, b string) repair.Obstacle {
+	network := c.world.Sim
+	if !network.HasNetworkFaults() || a == "" || b == "" {
+		return repair.Obstacle{}
+	}
+	from, to := base.NodeID(numberOf(a)), base.NodeID(numberOf(b))
+	switch {
+	case network.Partitioned(from, to):
+		return repair.Obstacle{Kind: repair.Partitioned, Node: a, Peer: b}
+	case network.IsDropping(from, to):
+		return repair.Obstacle{Kind: repair.Dropping, Node: a, Peer: b}
+	case network.IsDropping(to, from):
+		return repair.Obstacle{Kind: repair.Dropping, Node: b, Peer: a}
+	}
+	there, back := network.DelayOf(from, to), network.DelayOf(to, from)
+	if back > there {
+		a, b = b, a
+	}
+	return repair.Obstacle{Kind: c.kindOfDelay(there, back), Node: a, Peer: b}
+}
+
+// kindOfDelay says whether the delays of a link can make a request time out.
+func (c cluster) kindOfDelay(there, back base.Time) repair.Kind {
+	settings := c.world.Shared.Settings
+	timeout := settings.VoteTimeout
+	if settings.Replicated {
+		timeout = min(timeout, 2*settings.ElectionTimeout)
+	}
+	switch {
+	case there == 0 && back == 0:
+		return repair.None
+	case there >= settings.VoteTimeout-2*settings.LatencyMax-2*settings.Sync-back:
+		return repair.Delayed
+	case there >= timeout/maxRoundTrips-back:
+		return repair.Slow
+	}
+	return repair.None
+}
+
+func (c cluster) ActiveNodes() (names []string) {
+	for _, n := range c.world.Members() {
+		if n.Membership == node.Active {
+			names = append(names, n.ID.String())
+		}
+	}
+	return names
+}

@@ -1,0 +1,137 @@
+package diagnose
+
+import (
+	"slices"
+
+	"conclave/engine/internal/base"
+	"conclave/engine/internal/node"
+	"conclave/engine/view"
+	"conclave/internal/protocol/repair"
+)
+
+// Explain completes an error whose message is a symptom, and returns it. stated is the kind of obstacle
+// that the symptom names, or repair.None.
+func Explain(w *node.World, e *view.Error, stated repair.Kind, need repair.Need) *view.Error {
+	return Append(w, e, repair.Diagnosis{Need: need, Plan: Plan(w, need), Stated: stated})
+}
+
+// Append appends a diagnosis to an error, and returns the error. It appends nothing if the cluster is
+// closed or a real disk has failed, because no statement repairs those.
+func Append(w *node.World, e *view.Error, d repair.Diagnosis) *view.Error {
+	if w.IsClosed() || e.Cause != nil {
+		return e
+	}
+	text := repair.Attach(e, d)
+	switch {
+	case text == "":
+	case w.KeepsErrorSources:
+		e.Appendf(" %s", text)
+	default:
+		e.Message += " " + text
+	}
+	return e
+}
+
+// DownError returns the error for an operation that needs n to be up.
+func DownError(w *node.World, n *node.Node) error {
+	return DownErrorFor(w, n, view.ErrNodeDown, repair.Need{Nodes: Names(n.ID)})
+}
+
+// DownErrorFor is like DownError for an operation that needs more than n.
+func DownErrorFor(w *node.World, n *node.Node, kind error, need repair.Need) error {
+	e := &view.Error{Kind: kind, Node: n.ID.String(), Message: n.ID.String() + " is down."}
+	if n.State == node.Recovering {
+		e.Message = n.ID.String() + " is still recovering. RUN lets it finish."
+	}
+	return Explain(w, node.ExplainOutage(w, e), repair.Down, need)
+}
+
+// NoCoordinatorError returns the error for a transaction that no node can coordinate.
+func NoCoordinatorError(w *node.World) *view.Error {
+	e := &view.Error{Kind: view.ErrUnavailable, Message: "no node is up."}
+	var draining []base.NodeID
+	for _, n := range w.Members() {
+		if n.State == node.Up && n.Membership == node.Draining {
+			draining = append(draining, n.ID)
+		}
+	}
+	if len(draining) > 0 {
+		e.Message = "no node can coordinate: every running node (" + base.JoinNames(draining...) + ") is draining."
+	}
+	return ExplainForAny(w, node.ExplainOutage(w, e), cluster{w}.ActiveNodes(), "")
+}
+
+// ExplainForAny is like Explain for an operation that needs any one of some nodes, none of which is up.
+// alternative may follow the repair of one of those nodes.
+func ExplainForAny(w *node.World, e *view.Error, nodes []string, alternative string) *view.Error {
+	d := repair.Diagnosis{Plan: repair.PlanForAny(cluster{w}, nodes), Stated: repair.Down}
+	if d.Plan.Has(repair.Down) {
+		d.Alternative = alternative
+	}
+	return Append(w, e, d)
+}
+
+// withServices adds to the need of a transaction the placed services that its coordinator must ask.
+func withServices(w *node.World, need repair.Need) repair.Need {
+	if w.Shared.Oracle.IsRemote() {
+		need.Oracle = w.Services.OracleNode.String()
+	}
+	if w.Services.DirectoryNode == 0 || need.Coordinator == "" {
+		return need
+	}
+	coordinator := w.Nodes[numberOf(need.Coordinator)]
+	lacksRoute := func(name string) bool { return !coordinator.HasRoute(base.RangeID(numberOf(name))) }
+	if slices.ContainsFunc(need.Ranges, lacksRoute) {
+		need.Directory = w.Services.DirectoryNode.String()
+	}
+	return need
+}
+
+// ExplainRangeInUse is like Explain for an operation that needs a range to be idle. A fault can keep a
+// transaction in doubt there for ever.
+func ExplainRangeInUse(w *node.World, e *view.Error, id base.RangeID) *view.Error {
+	serving := w.Serving(id)
+	if serving == nil {
+		return e
+	}
+	for _, doubt := range serving.InDoubt() {
+		if plan := PlanForDoubt(w, serving.Span.Lo, doubt.Txn); plan.Line() != "" {
+			return Append(w, e, repair.Diagnosis{Plan: plan})
+		}
+	}
+	return e
+}
+
+// PlanForDoubt returns what keeps the range of a key from learning the outcome of a transaction that is
+// in doubt there.
+func PlanForDoubt(w *node.World, key string, txn base.TxnID) repair.Plan {
+	id := w.Shared.Directory.Locate(key).ID
+	// A slow link between replicas can keep a range electing leaders.
+	need := repair.Need{Ranges: Names(id), HasTimedOut: w.Shared.Settings.Replicated}
+	serving := w.Serving(id)
+	if serving == nil {
+		return Plan(w, need)
+	}
+	doubt, isInDoubt := serving.FindInDoubt(txn)
+	need.Nodes = Names(serving.Node)
+	switch {
+	case !isInDoubt:
+	case doubt.Anchor != 0:
+		need.Ranges = append(need.Ranges, doubt.Anchor.String())
+	// A participant answers its own inquiry to a removed coordinator (rule N5 in protocol.md).
+	case w.Nodes[doubt.Coordinator].Membership != node.Removed:
+		need.Nodes = append(need.Nodes, doubt.Coordinator.String())
+	}
+	// Under three-phase commit, a participant that has crashed must hear from all others (rule H5).
+	if doubt.CanTerminate && doubt.WasDown {
+		for _, other := range doubt.Others {
+			need.Ranges = append(need.Ranges, other.Range.String())
+		}
+	}
+	plan := Plan(w, need)
+	// Otherwise the termination protocol ends the wait even if the coordinator is gone (rule H4).
+	if doubt.CanTerminate && !doubt.WasDown && plan.IsImpossible() {
+		return nil
+	}
+	return plan
+}

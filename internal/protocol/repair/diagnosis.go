@@ -1,0 +1,91 @@
+package repair
+
+import (
+	"errors"
+	"strings"
+)
+
+// Diagnosis is the part of an error that is true only while the faults last. It follows the symptom,
+// which is what the client saw.
+type Diagnosis struct {
+	Need Need
+	Plan Plan
+	// Stated is the kind of obstacle that the symptom has named already, or None.
+	Stated Kind
+	// Alternative is the argument of Plan.Instruction.
+	Alternative string
+}
+
+// Text returns the faults and the instruction, or "" if no fault is in the way.
+func (d Diagnosis) Text() string {
+	instruction := d.Plan.Instruction(d.Alternative)
+	if faults := d.Plan.Faults(d.Stated); faults != "" {
+		return faults + " " + instruction
+	}
+	return instruction
+}
+
+// Attachment lets the error type that embeds it carry a Diagnosis. It has no exported field or method,
+// so it adds nothing to the API of that type.
+type Attachment struct{ attached *attached }
+
+// attached is a diagnosis with its Text.
+type attached struct {
+	Diagnosis
+	text string
+}
+
+func (a *Attachment) attachment() *Attachment { return a }
+
+// Carrier is an error that embeds an Attachment.
+type Carrier interface {
+	error
+	attachment() *Attachment
+}
+
+// Attach gives an error its diagnosis. It returns the Text, which the caller must append to the message.
+func Attach(err Carrier, d Diagnosis) (text string) {
+	text = d.Text()
+	err.attachment().attached = &attached{d, text}
+	return text
+}
+
+// Inherit is like Attach with the diagnosis of the error's cause, if that has one.
+func Inherit(err Carrier, cause error) (text string) {
+	err.attachment().attached = find(cause)
+	return TextOf(err)
+}
+
+// Of returns the diagnosis of an error. It is zero if there is none.
+func Of(err error) Diagnosis {
+	if a := find(err); a != nil {
+		return a.Diagnosis
+	}
+	return Diagnosis{}
+}
+
+// TextOf returns the sentences that the diagnosis has added to the message of an error, or "".
+func TextOf(err error) string {
+	if a := find(err); a != nil {
+		return a.text
+	}
+	return ""
+}
+
+// Symptom returns the message of an error up to its diagnosis. It can be quoted after the repair.
+func Symptom(err error, message string) string {
+	text := TextOf(err)
+	if end := strings.LastIndex(message, text); text != "" && end >= 0 {
+		return strings.TrimSpace(message[:end])
+	}
+	return message
+}
+
+func find(err error) *attached {
+	for ; err != nil; err = errors.Unwrap(err) {
+		if carrier, is := err.(Carrier); is {
+			return carrier.attachment().attached
+		}
+	}
+	return nil
+}
