@@ -128,7 +128,7 @@ func TestReplicatedCommitNamesItsRanges(t *testing.T) {
 	s.press("left").shows("COMMIT T1 r1 @2",
 		"n1 is at the commit point: decided on a majority of r1; r3 has not been told")
 	s.m.w = 120
-	s.shows("COMMIT T1 r1 @2 r1, r3", "the decision is on a majority of r1, and r3 has not been told")
+	s.shows("COMMIT T1 in r1 @2 for r1, r3", "the decision is on a majority of r1, and r3 has not been told")
 	s.enter("KILL n1", "KILL n2", "PUT zoe 1").shows("timeout: r3 has no leader").hides("n3 did not reply")
 	s.m.h = 50
 	checkRule(t, "the rejections", strings.Count(s.screen(), "NOT_LEADER"), 1)

@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -94,6 +95,7 @@ func (b *sceneBuilder) nodeFacts(
 	facts.HasDiskFault = summary.Disk != ""
 	ranges, isFormerLeader := b.rangesInTitle(summary)
 	facts.RangeStart = describeRangeStart(ranges)
+	facts.CompactSpan = compactSpan(ranges)
 	facts.IsFormerLeader = isFormerLeader
 	facts.IsReplicated = b.c.Replicas() > 1
 	facts.SchemaKeys = schemaKeys(summary)
@@ -160,10 +162,15 @@ func (b *sceneBuilder) recordFacts(summary *nodeSummary) map[uint64]detail.Recor
 		if b.c.Replicas() > 1 {
 			group = r.Range
 		}
+		shortDetail := ""
+		if group != "" && r.Type == view.RecordCommit {
+			shortDetail = sanitize(withRaftPosition(r, b.describeRest(r)))
+		}
 		facts[r.LSN] = detail.RecordFacts{
 			CommitTS:     r.Payload.CommitTS,
 			Participants: sanitize(b.describeParticipants(&r.Payload)),
 			RaftGroup:    group,
+			ShortDetail:  shortDetail,
 			IsOnFollower: group != "" && !summary.leads(group),
 		}
 	}
@@ -181,6 +188,15 @@ func describeRangeStart(ranges []engine.RangeView) string {
 		text += "…"
 	}
 	return text
+}
+
+// compactSpan names the keys of the first of several ranges, and counts the others.
+func compactSpan(ranges []engine.RangeView) string {
+	if len(ranges) < 2 {
+		return ""
+	}
+	_, first := formatSpan(ranges[0].From, ranges[0].To)
+	return fmt.Sprintf("%s, +%d", first, len(ranges)-1)
 }
 
 // schemaKeys returns a node's keys that hold the definition of an SQL table.

@@ -101,11 +101,11 @@ func (b *sceneBuilder) record(v *engine.RecordView) scene.Record {
 		text += "; " + v.Range + describePosition(" ", &p)
 	case text != "" && view.Items(p.Ranges) != nil:
 		// The record names two kinds of range: "in r1 @6 for r1, r3".
-		text = joinWords("in", v.Range, text) + describePosition("; ", &p)
+		text = "in " + withRaftPosition(v, text)
 	case text != "":
 		// A card may cut the end. Without its range, the COMMIT in a follower's log would read as the
 		// decision of the range that the node leads.
-		text = joinWords(v.Range, text) + describePosition("; ", &p)
+		text = withRaftPosition(v, text)
 	default:
 		text = v.Range + describePosition(" ", &p)
 	}
@@ -161,6 +161,11 @@ func (b *sceneBuilder) describeRest(v *engine.RecordView) string {
 	}
 	// Content is the engine's own description.
 	return cmp.Or(v.Content, ts)
+}
+
+// withRaftPosition puts the range of a record before text, and its place in the Raft log after it.
+func withRaftPosition(v *engine.RecordView, text string) string {
+	return joinWords(v.Range, text) + describePosition("; ", &v.Payload)
 }
 
 // describePosition returns a separator, the term and the index of a Raft entry, and "" for any

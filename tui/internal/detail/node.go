@@ -25,6 +25,8 @@ type NodeFacts struct {
 	IsReplicated bool
 	// IsFormerLeader means that the node no longer leads the keys in its title.
 	IsFormerLeader bool
+	// CompactSpan describes the keys of a node with several ranges as "keys j–r, +1". It is "" for any other node.
+	CompactSpan string
 	// RangeStart is the shortest description of the node's keys, "from bob", or "" if they have no
 	// lower bound.
 	RangeStart string
@@ -53,6 +55,9 @@ type RecordFacts struct {
 	Participants string // as the record's Detail lists them, or ""
 	RaftGroup    string // the range in whose Raft log it is an entry, or ""
 	IsOnFollower bool   // it is a Raft entry of a range that the node does not lead
+
+	// ShortDetail is the Detail of a replicated decision in fewer cells. It is "" for any other record.
+	ShortDetail string
 }
 
 // OverwrittenEntry is the scene.Record.Type of a Raft entry that a later leader has replaced. The WAL is

@@ -381,9 +381,7 @@ func (c *card) keyTitles() (long string, short []string) {
 	if !c.facts.IsReplicated || !c.hasKeysInTitle() {
 		return n.Range, slices.Insert(wordings, 0, cmp.Or(n.Span, n.Range))
 	}
-	// "j–r, +1 range" becomes "j–r, +1".
-	withBareCount, _, _ := strings.Cut(wordings[1], " range")
-	return c.titleVerb() + cmp.Or(n.Items, n.Range), affix(c.titleVerb(), slices.Insert(wordings, 2, withBareCount), "")
+	return c.titleVerb() + cmp.Or(n.Items, n.Range), affix(c.titleVerb(), wordings, "")
 }
 
 // keyWordings returns the short descriptions of a node's keys, longest first. Its Range is "keys
@@ -393,6 +391,9 @@ func (c *card) keyWordings() []string {
 	n := c.node
 	short := cmp.Or(n.Items, strings.TrimPrefix(cmp.Or(n.Span, n.Range), "keys "))
 	wordings := []string{short, withoutTableNames(short)}
+	if c.facts.IsReplicated && c.facts.CompactSpan != "" && n.Items == "" {
+		wordings = append(wordings, withoutTableNames(strings.TrimPrefix(c.facts.CompactSpan, "keys ")))
+	}
 	start := withoutTableNames(c.facts.RangeStart)
 	isShorter := start != "" && phrase.Width(start) < phrase.Width(wordings[1])
 	if isShorter && n.Items == "" {

@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -332,12 +333,12 @@ func (r recordText) oneRow() spans {
 	return r.line(data, "").cutAtWord(w)
 }
 
-// detailForOneRow returns the record's detail. Of a replicated decision, "in r1 @6 for r1, r3", it drops
-// the first word if that could cost the timestamp or the participants.
+// detailForOneRow returns the record's detail. It prefers the short form of a replicated decision
+// if the long one could cost the timestamp or the participants.
 func (r recordText) detailForOneRow() string {
 	beforePosition, _, _ := strings.Cut(r.Detail, ";")
-	if r.card.facts.IsReplicated && r.head.with(beforePosition).width() > r.card.textWidth {
-		return strings.TrimPrefix(r.Detail, "in ")
+	if r.head.with(beforePosition).width() > r.card.textWidth {
+		return cmp.Or(r.card.facts.Records[r.LSN].ShortDetail, r.Detail)
 	}
 	return r.Detail
 }
