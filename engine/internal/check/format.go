@@ -34,8 +34,9 @@ func (an *analysis) edgeOf(s *step) Edge {
 // Describe explains an edge that concerns a key in a sentence.
 func (e Edge) Describe() string { return e.DescribeNamed(txnName) }
 
-// DescribeNamed is like Describe, with the given names for transactions. An edge orders versions, and
-// not events: a snapshot read can miss a write that has long been committed. So no sentence says "before".
+// DescribeNamed is like Describe, with the given names for transactions. An edge orders
+// versions, and not events: a snapshot read can miss a write that has long been committed. So no
+// sentence says "before".
 func (e Edge) DescribeNamed(name func(txn uint64) string) string {
 	from, to := name(e.From), name(e.To)
 	switch {

@@ -30,7 +30,8 @@ type Builder struct {
 	// IsPartialCommit is true if some nodes have committed their writes although the commit has
 	// failed. The message must then not say that the transaction has aborted.
 	IsPartialCommit bool
-	// IsOnePhase is true if each participant was asked to commit at once, so that none has prepared or voted.
+	// IsOnePhase is true if each participant was asked to commit at once, so that none has prepared
+	// or voted.
 	IsOnePhase bool
 	// State is the coordinator's state of the transaction, or nil. It shows when a lock was granted.
 	State *txn.Txn
@@ -64,10 +65,11 @@ func (b Builder) AlreadyDecided() error {
 		"%v has already been decided: the result of its COMMIT applies.", b.Txn)
 }
 
-// Irrevocable returns the error for a ROLLBACK that comes before the decision, but after the coordinator
-// has given up its right to abort, as by PRECOMMIT or DECIDE.
+// Irrevocable returns the error for a ROLLBACK that comes before the decision, but after the
+// coordinator has given up its right to abort, as by PRECOMMIT or DECIDE.
 func (b Builder) Irrevocable() error {
-	return b.errorf(view.ErrNoTxn, "it is too late to roll %v back: the result of its waiting statement applies.", b.Txn)
+	return b.errorf(view.ErrNoTxn,
+		"it is too late to roll %v back: the result of its waiting statement applies.", b.Txn)
 }
 
 // Cancelled returns the error for a statement whose transaction was rolled back while it waited.
@@ -300,8 +302,8 @@ func (b Builder) describeReason(reason msg.Reason) *base.Sentence {
 	return describeStatementFailure(id, reason)
 }
 
-// describeLockingConflict describes a newer version under two-phase locking. Outside a scanned span, only
-// a clock that is behind the writer's can cause one.
+// describeLockingConflict describes a newer version under two-phase locking. Outside a scanned
+// span, only a clock that is behind the writer's can cause one.
 func (b Builder) describeLockingConflict(reason msg.Reason) *base.Sentence {
 	if b.State == nil || txn.HasScanned(b.State, reason.Key) {
 		return base.Sentencef("%v: %v wrote %s %v, a phantom in what %v read at %v.",
@@ -311,7 +313,8 @@ func (b Builder) describeLockingConflict(reason msg.Reason) *base.Sentence {
 		b.describeEnd(), reason.Txn, reason.Key, reason.TS, b.Txn, reason.ReadTS)
 }
 
-// describeRefusal describes a request to prepare or to commit that an injected fault has made a node refuse.
+// describeRefusal describes a request to prepare or to commit that an injected fault has made a
+// node refuse.
 func (b Builder) describeRefusal(reason msg.Reason) *base.Sentence {
 	request, refusal := "prepare", "voted no"
 	if b.IsOnePhase {
@@ -321,7 +324,8 @@ func (b Builder) describeRefusal(reason msg.Reason) *base.Sentence {
 	if reason.Code == msg.DiskFull {
 		return base.Sentencef("the disk of %v is full: it cannot %s %v.", reason.Node, request, b.Txn)
 	}
-	return base.Sentencef("%v: %v %s, because of VOTE %[2]v NO.", b.describeEnd(), reason.Node, refusal)
+	return base.Sentencef("%v: %v %s, because of VOTE %[2]v NO.",
+		b.describeEnd(), reason.Node, refusal)
 }
 
 // whyLockLost names the move that has cost the transaction its lock on key, or else the causes that

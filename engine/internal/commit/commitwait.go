@@ -7,9 +7,9 @@ import (
 	"conclave/internal/engineapi/crashpoint"
 )
 
-// commitWait reports whether the commit timestamp has certainly passed in true time, and sets a timer if it
-// has not (rule K7 in protocol.md; Corbett et al. 2012, §4.1.2). Nothing is retransmitted
-// before the decision, so that timer is free.
+// commitWait reports whether the commit timestamp has certainly passed in true time, and sets a
+// timer if it has not (rule K7 in protocol.md; Corbett et al. 2012, §4.1.2). Nothing is
+// retransmitted before the decision, so that timer is free.
 func (c *Coordinator) commitWait(out *effect.List) (isOver bool) {
 	wait := out.Oracle.Source.CommitWait(c.Node, c.record.CommitTS)
 	wasWaiting := c.inCommitWait
