@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"slices"
 
 	"conclave/engine"
@@ -42,6 +43,26 @@ func (e *explanation) addTimeAxes(txn uint64) {
 	}
 }
 
+// explainExceededOffset names the two clocks that differ most, if they break the bound on which the timestamp source
+// relies. The account may name other nodes, because a message advances the clock of its receiver (rule K4).
+func (e *explanation) explainExceededOffset() {
+	c, isEngine := e.Cluster.(*engine.Cluster)
+	if !isEngine {
+		return
+	}
+	source, clocks := c.Clocks()
+	if source == engine.LocalClocks || len(clocks) == 0 || e.maxOffset == 0 {
+		return
+	}
+	byOffset := func(a, b engine.ClockView) int { return cmp.Compare(a.Offset, b.Offset) }
+	fastest := slices.MaxFunc(clocks, byOffset)
+	slowest := slices.MinFunc(clocks, byOffset)
+	if skew := fastest.Offset - slowest.Offset; skew > e.maxOffset {
+		e.addf("The physical clock of %s is %v ahead of that of %s, but %s assumes at most max-offset (%v). "+
+			"A message advances its receiver's clock to its sender's.", fastest.Node, skew, slowest.Node, source, e.maxOffset)
+	}
+}
+
 // explainLeaseWait applies if a range's new leader is waiting for the lease of its predecessor.
 func (e *explanation) explainLeaseWait(g *engine.GroupView) bool {
 	c, ok := e.Cluster.(clockViews)
@@ -74,12 +95,11 @@ func (e *explanation) suggestForPercolator(t *txntrace.Txn, p *txntrace.Particip
 	} else {
 		a.requests = []string{"GET " + key}
 	}
-	primary := t.Anchor.Learned
 	hasAskedToCommit := slices.ContainsFunc(t.Messages, func(m *txntrace.Message) bool { return m.Is(view.MsgDecide) })
 	switch {
 	case outcomeOf(t) == "commit":
 		a.result = "rolls the lock on " + key + " forward, because the primary has committed"
-	case primary != nil && primary.Record != nil && primary.Record.IsDurable && outcomeOf(t) == "abort":
+	case outcomeOf(t) == "abort" && e.primaryKnowsAbort(t):
 		a.result = "rolls the lock on " + key + " back, because the primary has aborted"
 	default:
 		expiry := " when it has expired (lock-ttl)"
@@ -99,6 +119,18 @@ func (e *explanation) suggestForPercolator(t *txntrace.Txn, p *txntrace.Particip
 		e.addf("The waiting request can clean up once it finds the primary lock, on %s, decided or expired.", quoteKey(lock.PrimaryKey))
 	}
 	e.advise(t, a)
+}
+
+// primaryKnowsAbort reports whether the primary of an aborted transaction has that outcome in its log or, without
+// replicas, in its memory (rule C5).
+func (e *explanation) primaryKnowsAbort(t *txntrace.Txn) bool {
+	if learned := t.Anchor.Learned; learned != nil && learned.Record != nil && learned.Record.IsDurable {
+		return true
+	}
+	abort := t.Last(txntrace.Now, func(v *txntrace.Event) bool {
+		return v.Type == txntrace.EventDelivery && v.Msg.Is(view.MsgAbort) && v.Msg.To == t.Anchor.Actor
+	})
+	return abort != nil && e.Cluster.Replicas() == 1 && !t.HasCrashedBetween(abort.Node, abort.Seq, txntrace.Now)
 }
 
 // percolatorLock returns the key of a participant's lock, and the time until it expires. That time begins again

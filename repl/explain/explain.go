@@ -53,7 +53,8 @@ type World struct {
 
 	isPlaybackPaused bool // the dashboard has switched AUTO off
 
-	policy engine.DeadlockPolicy
+	policy    engine.DeadlockPolicy
+	maxOffset time.Duration
 	// isPostgres has the names of the clients in the postgres dialect, in which ROLLBACK TO releases locks.
 	isPostgres map[string]bool
 	// txnWithoutError is an open transaction whose client has seen no error, or 0.
@@ -63,9 +64,10 @@ type World struct {
 // MarkWithoutError notes in w that no statement of an open transaction has failed, whatever the engine has replied.
 func (hooks) MarkWithoutError(w *World, txn uint64) { w.txnWithoutError = txn }
 
-// SetLockRules notes in w the settings on which the rules of a wait depend.
-func (hooks) SetLockRules(w *World, policy engine.DeadlockPolicy, isPostgres map[string]bool) {
+// SetRuleSettings notes in w the settings on which the rules of waits and clocks depend.
+func (hooks) SetRuleSettings(w *World, policy engine.DeadlockPolicy, maxOffset time.Duration, isPostgres map[string]bool) {
 	w.policy = policy
+	w.maxOffset = maxOffset
 	w.isPostgres = isPostgres
 }
 

@@ -8,6 +8,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
+	"conclave/internal/explain/why"
 	"conclave/internal/protocol"
 	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/text/phrase"
@@ -40,6 +41,9 @@ func (w *World) ExplainTransaction(txn uint64) Explanation {
 	}
 	if a.State == txntrace.Committed && a.IsSettled {
 		e.explainEarlierAttempt(e.modelOf(txn))
+	}
+	if why.IsDueToSkew(a) {
+		e.explainExceededOffset()
 	}
 	e.suggestRemedy(txn)
 	e.addTimeAxes(txn)

@@ -119,10 +119,10 @@ func explainIdleTxn(s *Sessions, r *Result, txn uint64) {
 	}
 	model := txntrace.Of(s.cluster, txn)
 	isLatest := c.last != nil && c.last.Error != nil
-	undoesWrites := func(e *txntrace.Event) bool { return e.Statement() == "ROLLBACK TO" && model.UndoneWrites(e) != nil }
+	isPartialRollback := func(e *txntrace.Event) bool { return e.Statement() == "ROLLBACK TO" }
 	var sequel string
 	switch {
-	case model.Ending.State == txntrace.Committed && slices.ContainsFunc(model.Events, undoesWrites):
+	case model.Ending.State == txntrace.Committed && slices.ContainsFunc(model.Events, isPartialRollback):
 		sequel = "the transaction went on"
 	case model.Ending.State == txntrace.Committed:
 		sequel = "the others were committed"
@@ -207,7 +207,7 @@ func (s *Sessions) explainer() *explain.World {
 		world.Clients = append(world.Clients, c.explainView())
 		isPostgres[c.Name] = c.isPostgres(&s.settings)
 	}
-	explain.Internal(hooktype.Key{}).SetLockRules(&world, s.settings.Engine().Deadlock, isPostgres)
+	explain.Internal(hooktype.Key{}).SetRuleSettings(&world, s.settings.Engine().Deadlock, now.MaxOffset, isPostgres)
 	if s.isPlayingBack != nil && s.isPlayingBack() {
 		explain.Internal(hooktype.Key{}).MarkPlaybackPaused(&world)
 	}

@@ -383,7 +383,8 @@ func (b Builder) describeClaim(key string) string {
 		return "held"
 	}
 	_, hasLock := txn.GrantOf(b.State, key)
-	hasIntent := len(b.State.Parts) > 0 && b.State.Wait.Key != key
+	part := b.State.FindPart(b.World.Shared.Directory.Locate(key).ID)
+	hasIntent := part != nil && part.Vote == txn.VoteYes
 	if hasLock || hasIntent {
 		return "held"
 	}

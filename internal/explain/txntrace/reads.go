@@ -197,7 +197,7 @@ func (t *Txn) reaches(m *Message, key string) bool {
 		if !found {
 			continue
 		}
-		if v := t.VersionAt(other.Key, read.Snapshot); v.CommitTS != 0 && !v.Deleted {
+		if t.existsAt(other.Key, read.Snapshot) {
 			numBefore++
 		}
 		spans = append(spans, view.KeySpan{From: span.From, To: other.Key}, view.KeySpan{From: other.Key + "\x00", To: span.To})
@@ -219,7 +219,9 @@ func (t *Txn) findChange(r *ReadResult) {
 		if m.Sent.Seq < r.Statement.Seq {
 			firstRead[span] = cmp.Or(firstRead[span], m)
 		} else if first := firstRead[span]; first != nil && m.Sent.Seq < r.Seq {
-			if version, found := t.nextVersion(first); found && version.CommitTS <= read.Snapshot {
+			version, found := t.nextVersion(first)
+			isVisible := t.existsAt(version.Key, first.Sent.Payload.Snapshot) || t.existsAt(version.Key, read.Snapshot)
+			if found && version.CommitTS <= read.Snapshot && isVisible {
 				r.Change = version
 				r.IsChangeOlder = t.isHiddenByClock(version.Txn, version.CommitTS, first.Sent.Seq)
 			}
@@ -278,6 +280,12 @@ func (t *Txn) VersionAt(key string, ts uint64) (newest engine.VersionView) {
 		}
 	}
 	return newest
+}
+
+// existsAt reports whether a key has a value at a timestamp.
+func (t *Txn) existsAt(key string, ts uint64) bool {
+	v := t.VersionAt(key, ts)
+	return v.CommitTS != 0 && !v.Deleted
 }
 
 // IsWrite reports whether an event is a client's write, other than one that has failed and so has left the

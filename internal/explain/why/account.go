@@ -39,6 +39,9 @@ type Account struct {
 // It is no method, because programs can reach an Account.
 func HasAnomaly(a *Account) bool { return a.hasAnomaly }
 
+// IsDueToSkew reports whether the rule of an account is one of clock skew.
+func IsDueToSkew(a *Account) bool { return a.Lesson == ruleClockSkew.lesson }
+
 // Step is one numbered step of an account.
 type Step struct {
 	Text   string

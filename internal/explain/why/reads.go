@@ -176,7 +176,7 @@ func (w *writer) ruleOfReads() *rule {
 		return ruleClockSkew
 	case unseen != nil:
 		return ruleSnapshot
-	case w.HasReadAgain():
+	case w.HasReadAgain() && len(w.Wounded(w.Coordinator.Wait)) == 0:
 		return ruleReadAgain
 	case result == nil:
 		_, ruleOfContention := w.describeContention()

@@ -222,8 +222,8 @@ var (
 		lesson: "minority",
 	}
 	ruleCommitWait = &rule{
-		text: "N" +
-			"o one learns of a commit until its coordinator is sure that its timestamp has passed in true time (commit wait).",
+		text: "No one learns of a commit until its coordinator is sure " +
+			"that its timestamp has passed in true time (commit wait).",
 		lesson:  "spanner",
 		premise: premise{sources: []engine.TimestampSource{engine.TrueTime}},
 	}

@@ -174,8 +174,9 @@ func (c *clause) dependsOn(earlier *clause) bool {
 	if hasElection || overlaps(c.causes, earlier.sources) || overlaps(c.who, earlier.who) {
 		return true
 	}
-	isTakeoverAfterCrash := earlier.isCrash && c.source().EventKind() == engine.TracePoint
-	if isTakeoverAfterCrash || (c.isBarrier && earlier.isCrash != c.isCrash) {
+	// A backup coordinator, and a participant that commits in one phase, go on without the node that has crashed.
+	actsAloneAfterCrash := earlier.isCrash && (c.source().EventKind() == engine.TracePoint || c.source().Payload.IsOnePhase)
+	if actsAloneAfterCrash || (c.isBarrier && earlier.isCrash != c.isCrash) {
 		return true
 	}
 	if !earlier.isBarrier && !c.isBarrier {

@@ -17,6 +17,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
+	"conclave/internal/protocol"
 	"conclave/internal/sessionapi/txnname"
 )
 
@@ -221,6 +222,10 @@ func (r *review) firstEffectOfOutcome() *event {
 		return noEvent
 	}
 	first := r.own.of(engine.TraceReply, reply).first()
+	if r.protocol == protocol.None && r.account.State == txntrace.Committed && r.committedParts().exist() {
+		// That outcome takes the commit of every part.
+		return r.syncOf(r.committedParts().last())
+	}
 	for _, v := range r.records.appends(record).where(not(isHeuristic)).where(not(isEntry)) {
 		if sync := r.syncOf(v); sync != noEvent && (first == noEvent || sync.Seq < first.Seq) {
 			first = sync

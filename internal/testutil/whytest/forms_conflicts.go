@@ -9,6 +9,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/operation"
 	"conclave/internal/protocol"
 	"conclave/internal/protocol/timestamp"
 	"conclave/internal/text/kvtext"
@@ -83,7 +84,7 @@ var conflictForms = []form{
 		wait := c.own.of(engine.TraceWait).last()
 		holders := view.Items(wait.Payload.Holders)
 		served := c.own.after(wait).on(wait.Node).where(func(v *event) bool {
-			return v.EventKind() == engine.TraceGrant || v.EventKind() == engine.TraceAppend
+			return v.EventKind() == engine.TraceGrant || slices.Contains(c.records, v)
 		}).first()
 		for _, grant := range c.all.of(engine.TraceGrant).forKey(wait.Key()).after(wait).before(served) {
 			ends := c.all.ofTxn(grant.Txn).after(grant).before(served)
@@ -142,7 +143,9 @@ var conflictForms = []form{
 		return reason(view.ReasonWriteConflict)(c).provided(c.isOnlyScanned(c.args["key"]) && c.isLocking())
 	}},
 	{"$other had committed $key $version, after $self had read it in order to write it", func(c *claim) events {
-		reads := c.readsOf(c.txn, c.args["key"]).before(c.reportOf(c.number("other")))
+		isConditional := func(v *event) bool { return operation.Named(v.Statement()).IsReadModifyWrite() }
+		reads := slices.Concat(c.readsOf(c.txn, c.args["key"]), c.writesOf(c.txn, c.args["key"]).where(isConditional))
+		reads = reads.before(c.reportOf(c.number("other")))
 		return reason(view.ReasonWriteConflict)(c).provided(c.isReadCommitted() && reads.exist())
 	}},
 	{"$other had committed $key $version, and the clock of $whom showed only $snapshot", func(c *claim) events {

@@ -63,12 +63,15 @@ var readForms = []form{
 		}).asFact()
 	}},
 	{"did not see the write of $key by $other, because $txn had (not committed|(?P<aborted>aborted))", func(c *claim) events {
-		read := c.own.of(engine.TraceReply).after(c.readsOf(c.txn, c.args["key"]).last()).first()
 		writer := newFacts(c.cluster, c.all, c.number("other"))
-		isUncommitted := writer.commitPoint() == noEvent || (writer.commitPoint().Seq > read.Seq && !c.has("aborted"))
-		hasEnded := writer.own.of(engine.TraceReply, view.ReplyAborted, view.ReplyRolledBack).before(read).exist()
-		isStateRight := c.has("aborted") || !hasEnded
-		return fact(read != noEvent && c.writesOf(writer.txn, c.args["key"]).exist() && isUncommitted && isStateRight)
+		return c.readsOf(c.txn, c.args["key"]).where(func(request *event) bool {
+			read := c.own.of(engine.TraceReply).after(request).first()
+			isUncommitted := writer.commitPoint() == noEvent || (writer.commitPoint().Seq > read.Seq && !c.has("aborted"))
+			hasEnded := writer.own.of(engine.TraceReply, view.ReplyAborted, view.ReplyRolledBack).before(read).exist()
+			isStateRight := c.has("aborted") || !hasEnded
+			isWritten := read != noEvent && c.writesOf(writer.txn, c.args["key"]).before(read).exist()
+			return isWritten && isUncommitted && isStateRight
+		}).asFact()
 	}},
 }
 
@@ -172,7 +175,9 @@ func (f *facts) missesReportedCommit(request *event) bool {
 			return false
 		}
 		report := f.reportOf(v.Txn)
-		return report.Timestamp() > span.Snapshot && report.Seq < statement.Seq
+		// Under the protocol none, each part has its own timestamp.
+		version := cmp.Or(v.Payload.CommitTS, report.Timestamp())
+		return version > span.Snapshot && report != noEvent && report.Seq < statement.Seq
 	}).exist()
 }
 

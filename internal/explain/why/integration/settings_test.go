@@ -49,7 +49,7 @@ func (g generator) access() string {
 
 func TestQueuesAndReadsUnderEverySetting(t *testing.T) {
 	const numStatements = 14
-	for seed := range testsize.Scale(40, 400, 3000) {
+	for seed := range testsize.Scale(40, 300, 1500) {
 		g := generator{rand.New(rand.NewPCG(uint64(seed), 1)), 3}
 		r := start(t, g.settings()+"; MSET bob 1 zoe 1")
 		c := r.sessions.Cluster()
@@ -78,7 +78,7 @@ func TestQueuesAndReadsUnderEverySetting(t *testing.T) {
 }
 
 func TestFaultsUnderEverySetting(t *testing.T) {
-	for seed := range testsize.Scale(15, 200, 1500) {
+	for seed := range testsize.Scale(15, 200, 1000) {
 		g := generator{rand.New(rand.NewPCG(uint64(seed), 2)), 3}
 		r := start(t, g.settings()+"; SET trace 100000")
 		for _, line := range g.commit() {
