@@ -102,6 +102,7 @@ func (r *runner) beginPaste(reader *input.Prompt, lines []string) bool {
 		return true
 	}
 	terminalHooks.TakeRestOfPaste(r.tty)
+	sessionhook.Sessions.RefusePaste(r.sess.Load(), refusal.Stmts)
 	r.announce(label{red, "error " + lang.CodeSyntax}, refusal.Summary())
 	for _, e := range refusal.Errors {
 		r.showPasteError(e)

@@ -53,6 +53,14 @@ func TestTextAfterCursorFollowsPaste(t *testing.T) {
 	s.Expect("kv> ").Typed("\x04").Ends(0)
 }
 
+func TestCommitWarnsOfRefusedPaste(t *testing.T) {
+	s := startScreen(t)
+	s.TypedAt("kv> ", "BEGIN; INCR a -5")
+	s.Expect("kv[T1*]> ").Typed(pasted("INCR z 5\rGTE z\r")).Expect("paste it again")
+	s.TypedAt("kv[T1*]> ", "COMMIT").Expect("without INCR z 5")
+	s.Expect("kv> ").Typed("\x04").Ends(0)
+}
+
 func TestTabTypesNoFixAfterRefusal(t *testing.T) {
 	s := startScreen(t)
 	s.TypedAt("kv> ", "PTU a 1").Expect("Tab types the fix")

@@ -91,8 +91,7 @@ func (c *commandLine) enterJoinedLines(lines []string) tea.Cmd {
 	m, reader := c.m, input.NewPrompt()
 	if refusal := m.prompt.beginPaste(reader, lines); refusal != nil {
 		m.closeCommand()
-		m.prompt.showRefusal(refusal)
-		return nil
+		return m.prompt.refuse(refusal)
 	}
 	var stmts []lang.Statement
 	for _, entry := range reader.ReadAll(lines) {

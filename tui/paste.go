@@ -10,6 +10,7 @@ import (
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/tui/drive"
 	"conclave/tui/internal/screen"
 	"conclave/tui/scene"
 )
@@ -39,8 +40,7 @@ func (p *promptLine) handlePaste(text string) tea.Cmd {
 	}
 	lines, tail := p.linesWith(text)
 	if refusal := p.checkPaste(lines); refusal != nil {
-		p.showRefusal(refusal)
-		return nil
+		return p.refuse(refusal)
 	}
 	m.notice = lang.Escape(note)
 	p.paste = pasteNotice{line: text, notice: m.notice}
@@ -115,8 +115,7 @@ func (p *promptLine) enterJoinedLines(lines []string) tea.Cmd {
 	if refusal := p.checkPaste(lines); refusal != nil {
 		p.m.editor.setText("")
 		p.hasPastedNewline = false
-		p.showRefusal(refusal)
-		return nil
+		return p.refuse(refusal)
 	}
 	return p.pasteLines(lines, "")
 }
@@ -145,6 +144,19 @@ func (p *promptLine) beginPaste(reader *input.Prompt, lines []string) *input.Ref
 	}
 	reader.Session = currentSession(p.m.scene.Sessions)
 	return reader.BeginPaste(lines)
+}
+
+// refuse shows why a paste does not run, and tells the sessions which writes they lack.
+func (p *promptLine) refuse(refusal *input.Refusal) tea.Cmd {
+	m := p.m
+	p.showRefusal(refusal)
+	if m.load != nil || m.server != nil {
+		return nil
+	}
+	return m.submitEvenIfQueueFull(func(d *drive.Driver) error {
+		d.Player().RefusePaste(refusal.Stmts)
+		return nil
+	})
 }
 
 // showRefusal lists the errors of a paste in an overlay.

@@ -45,7 +45,7 @@ var (
 		"RELEASE SAVEPOINT", "PREPARE p", "PREPARE TRANSACTION", "SHOW", "RESET", "SET search_path = a",
 		"FETCH FORWARD", "LOCK a", "LOCK a,", "LOCK public", "LOCK public.", "LOCK public.t",
 	}
-	wholeStartsInConclave = []string{"LOCK TABLE", "PREPARE"}
+	wholeStartsInConclave = []string{"LOCK TABLE"}
 )
 
 // endsEarly reports whether line breaks at the given offsets end a statement before its last token.

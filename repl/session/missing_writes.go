@@ -139,8 +139,11 @@ func (s *Sessions) trackWrites(c *client, r *Result) {
 	case !c.canCommit() || r.Txn != c.TxnName():
 	case r.Error != nil:
 		s.addFailedWrite(c, r)
-	case len(c.missing.now) > 0 && !c.missing.now.IsFull():
-		if done, isWrite := writeOf(r.Stmt, r.Statement); isWrite {
+	case len(c.missing.now) > 0:
+		if lang.RowOf(r.Stmt).Does.Has(trait.Writes) {
+			s.forgetRefusedPaste(c)
+		}
+		if done, isWrite := writeOf(r.Stmt, r.Statement); isWrite && !c.missing.now.IsFull() {
 			c.missing.now = c.missing.now.After(&done)
 		}
 	}
@@ -220,9 +223,35 @@ func causeOf(err *Error) warning.Cause {
 	return warning.Rejected
 }
 
-// addSkippedWrites records the writes among the statements of a line that do not run, as far as they
-// belong to transactions that are open now.
+// addSkippedWrites records the writes among the statements of a line that do not run.
 func (s *Sessions) addSkippedWrites(skipped []lang.Statement) {
+	s.forEachSkippedWrite(skipped, func(c *client, missing *warning.MissingWrite) {
+		// A write that did not parse has been recorded with its error.
+		if missing.Cause != warning.Invalid {
+			s.setMissing(c, c.missing.now.Add(missing))
+		}
+	})
+}
+
+// RefusePaste records the writes of a paste that does not run.
+func (hooks) RefusePaste(s *Sessions, stmts []lang.Statement) {
+	s.forEachSkippedWrite(stmts, func(c *client, missing *warning.MissingWrite) {
+		missing.IsOfRefusedPaste = true
+		s.setMissing(c, c.missing.now.Add(missing))
+	})
+}
+
+// forgetRefusedPaste drops those writes again if a later paste is running. The corrected text may have quite different
+// writes, as when a stray semicolon had cut a DELETE from its WHERE.
+func (s *Sessions) forgetRefusedPaste(c *client) {
+	isRefused := func(w *warning.MissingWrite) bool { return w.IsOfRefusedPaste }
+	if s.paste.id != notPasted && !s.replaying && slices.ContainsFunc(c.missing.now, isRefused) {
+		s.setMissing(c, slices.DeleteFunc(slices.Clone(c.missing.now), isRefused))
+	}
+}
+
+// forEachSkippedWrite calls record for each write among skipped that belongs to a transaction that is open now.
+func (s *Sessions) forEachSkippedWrite(skipped []lang.Statement, record func(*client, *warning.MissingWrite)) {
 	current := s.clients.current.Name
 	hasEnded := map[*client]bool{}
 	for _, st := range skipped {
@@ -232,13 +261,12 @@ func (s *Sessions) addSkippedWrites(skipped []lang.Statement) {
 			current = node.Session
 		case lang.Begin, lang.Commit, lang.Prepare, lang.Rollback:
 			hasEnded[c] = true
-		case lang.Invalid: // its error has recorded it
 		default:
 			if c == nil || hasEnded[c] || !c.canCommit() {
 				continue
 			}
 			if missing := missingWriteOf(node, st.Canonical(), warning.Skipped); missing != nil {
-				s.setMissing(c, c.missing.now.Add(missing))
+				record(c, missing)
 			}
 		}
 	}

@@ -66,6 +66,13 @@ func (d *Driver) beginLine(paste int) {
 	d.paste = paste
 }
 
+// RefusePaste implements player.Player.
+func (p linePlayer) RefusePaste(stmts []lang.Statement) {
+	sessionhook.Sessions.RefusePaste(p.d.sess, stmts)
+	p.d.fix = ""
+	p.d.version++
+}
+
 // enterPasted runs a line of a paste at once, unless the paste has stopped.
 func (d *Driver) enterPasted(stmts []lang.Statement) (skipped string) {
 	sessionhook.Sessions.SetPaste(d.sess, d.paste)

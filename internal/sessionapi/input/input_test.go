@@ -176,6 +176,13 @@ func TestRefusalQuotesAndCorrects(t *testing.T) {
 	}
 }
 
+func TestCorrectionLeavesOutNextStatement(t *testing.T) {
+	errs := NewPrompt().BeginPaste(split("SELECT 1 / DELETE FROM t / WHERE id = 1;")).Errors
+	if len(errs) != 1 || errs[0].Fix != "SELECT 1;" {
+		t.Errorf("got %+v", errs)
+	}
+}
+
 // A paste may end after any token of valid SQL that needs a semicolon, or within a word or a string.
 func TestStartOfValidSQLIsNoError(t *testing.T) {
 	sample, err := os.ReadFile("../../../repl/lang/testdata/gaps.sql")

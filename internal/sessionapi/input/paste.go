@@ -112,11 +112,11 @@ func (p *Prompt) refusalOf(entries []Entry, lines []string) *Refusal {
 	for _, entry := range entries {
 		rest = append(rest, entry.Stmts...)
 	}
-	refusal := &Refusal{Held: p.Held()}
+	refusal := &Refusal{Held: p.Held(), Stmts: rest}
 	current := p.Session
-	for _, entry := range entries {
+	for _, unit := range splitAtMissingSemicolons(entries) {
 		numListed := len(refusal.Errors)
-		for _, st := range entry.Stmts {
+		for _, st := range unit {
 			rest = rest[1:]
 			switch node := st.Node.(type) {
 			case lang.Use:
@@ -129,7 +129,7 @@ func (p *Prompt) refusalOf(entries []Entry, lines []string) *Refusal {
 			}
 		}
 		if len(refusal.Errors) > numListed {
-			refusal.Errors[len(refusal.Errors)-1].Fix = correction(entry.Stmts)
+			refusal.Errors[len(refusal.Errors)-1].Fix = correction(unit)
 		}
 	}
 	for i, e := range refusal.Errors {
@@ -138,6 +138,23 @@ func (p *Prompt) refusalOf(entries []Entry, lines []string) *Refusal {
 		}
 	}
 	return refusal.unlessEmpty()
+}
+
+// splitAtMissingSemicolons returns the statements of each entry. If an entry goes on after a missing semicolon, the
+// later lines are separate, because a correction that repeated them would make the user paste them twice.
+func splitAtMissingSemicolons(entries []Entry) (units [][]lang.Statement) {
+	for _, entry := range entries {
+		stmts, start := entry.Stmts, 0
+		for i := 1; i < len(stmts); i++ {
+			bad, isInvalid := stmts[i-1].Node.(lang.Invalid)
+			if isInvalid && !bad.Err.InSQL && stmts[i].Pos.Line > stmts[i-1].Pos.Line {
+				units = append(units, stmts[start:i])
+				start = i
+			}
+		}
+		units = append(units, stmts[start:])
+	}
+	return units
 }
 
 // isBeyondRepair reports whether an unfinished statement has an error that no further text can correct. st is

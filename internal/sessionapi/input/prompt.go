@@ -112,7 +112,8 @@ func (p *Prompt) read(line string) (entries []Entry) {
 	p.lines = append(p.lines, line)
 	for _, unit := range units {
 		p.entry.Stmts = append(p.entry.Stmts, unit.Stmts...)
-		if p.IsOpen() {
+		mayContinue := p.paste.next() != "" && !p.paste.isTranscript
+		if p.IsOpen() && !mayContinue {
 			p.endSecondStatement()
 		}
 	}

@@ -18,6 +18,9 @@ type Refusal struct {
 	Errors    []PasteError // the first ones
 	NumErrors int
 
+	// Stmts has the statements of the paste, unless it was too long to be parsed.
+	Stmts []lang.Statement
+
 	// Held has the lines of a statement that was unfinished before the paste, and still is. Otherwise it is "".
 	Held string
 }
@@ -87,7 +90,7 @@ func (r *Refusal) unlessEmpty() *Refusal {
 	return r
 }
 
-// correction returns the statements of an entry with each syntax error corrected, or "" if one has no correction.
+// correction returns the statements of a unit with each syntax error corrected, or "" if one has no correction.
 func correction(stmts []lang.Statement) string {
 	var corrected []lang.Statement
 	for _, st := range stmts {

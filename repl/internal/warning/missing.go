@@ -34,6 +34,9 @@ type MissingWrite struct {
 	IsRollback bool
 
 	typedWords []string // the words of Typed, if it is Invalid
+	// IsOfRefusedPaste is set if the write was part of a paste of which nothing has run.
+	IsOfRefusedPaste bool
+
 	// numFailed and numSkipped count the statements that were typed exactly like this one.
 	numFailed, numSkipped int
 	// IsImpossible means that no repair lets the write succeed.
@@ -63,6 +66,7 @@ func (list MissingWrites) Add(w *MissingWrite) MissingWrites {
 	if i := list.index(w.Typed); i >= 0 {
 		w.numFailed = list[i].numFailed
 		w.numSkipped = list[i].numSkipped
+		w.IsOfRefusedPaste = w.IsOfRefusedPaste && list[i].IsOfRefusedPaste
 	}
 	if w.Cause == Skipped {
 		w.numSkipped++

@@ -20,6 +20,8 @@ type Player interface {
 	// Enter runs a line, up to the first step of a statement that writes or commits. It returns a
 	// note about any statements that it skipped.
 	Enter(line Line) (skipped string)
+	// RefusePaste notes the statements of a paste that does not run, so that a COMMIT can warn of its writes.
+	RefusePaste(stmts []lang.Statement)
 	// InFlight reports whether a typed statement or the clock has steps left.
 	InFlight() bool
 	// Step runs the next of those steps. After the last step of a revisited commit, it restores the
