@@ -199,13 +199,18 @@ func Join(lines []string, session string) string {
 	text := strings.TrimRight(strings.Join(lines, "\n"), "\n")
 	joined := cmp.Or(lang.Pasted(text, session), lang.OneLine(text))
 	var reader Reader
-	for _, line := range lines {
-		reader.Add(line)
+	var last lang.Stmt
+	for unit := range reader.Read(lines) {
+		for _, st := range unit.Stmts {
+			last = st.Node
+		}
 	}
-	if reader.parser.Open() || joined == text {
-		return joined
+	// The canonical form of SQL has no semicolon.
+	endsInWholeSQL := lang.TreeOf(last) != nil && !reader.parser.Open()
+	if endsInWholeSQL && joined != text {
+		return strings.TrimSuffix(joined, ";") + ";"
 	}
-	return lang.Ended(joined)
+	return joined
 }
 
 // CheckLengths refuses a paste that has a line of more than maxLen bytes, and otherwise returns nil.
