@@ -14,6 +14,8 @@ import (
 type matcher struct {
 	job      Job
 	executor Executor
+	// loaded is the predicate for which the executor was last reset.
+	loaded *predicate
 	// rows has recently decoded versions, because CHECK tests a version with the predicates of many
 	// statements. rowBytes is their size.
 	rows     map[storedRow]types.Row
@@ -63,8 +65,8 @@ func (m *matcher) test(p *predicate, key string, value *string) (row types.Row, 
 		return nil, false
 	}
 	row = m.decode(storedRow{p.table, key, *value})
-	if row == nil || (len(p.terms) == 0 && p.candidates == nil) {
-		return row, true
+	if row == nil {
+		return nil, true
 	}
 	r := m.load(p, row)
 	isMatch = r.allTrue(p.terms) && (p.candidates == nil || p.candidates.resolved.allTrue(r))
@@ -101,9 +103,23 @@ func (m *matcher) eval(p *predicate, e *bind.Expr, row types.Row) (types.Value, 
 	return value, !r.halted
 }
 
-// load returns the executor with a row in its slots. Nothing is left of earlier tests but its buffers.
+// load returns the executor, ready to evaluate the expressions of a predicate on a row.
 func (m *matcher) load(p *predicate, row types.Row) *Executor {
 	r := &m.executor
+	// Earlier tests must not count toward the limits of a statement.
+	hasUsedResources := r.heldBytes != 0 || r.heldRows != 0 || r.rowsExamined != 0
+	if m.loaded != p || r.halted || hasUsedResources {
+		m.resetFor(p)
+	}
+	r.context = p.context
+	copy(r.row(p.row), row)
+	return r
+}
+
+// resetFor leaves nothing of earlier tests in the executor but its buffers.
+func (m *matcher) resetFor(p *predicate) {
+	r := &m.executor
+	m.loaded = p
 	m.job.Env = p.context.Env
 	r.Job = &m.job
 	r.halted = false
@@ -111,7 +127,5 @@ func (m *matcher) load(p *predicate, row types.Row) *Executor {
 	numSlots := max(len(p.slots), p.row.Hi)
 	slots := slices.Grow(r.slots[:0], numSlots)[:numSlots]
 	clear(slots[copy(slots, p.slots):])
-	r.evalState = evalState{context: p.context, args: p.args, slots: slots, stack: r.stack[:0]}
-	copy(r.row(p.row), row)
-	return r
+	r.evalState = evalState{args: p.args, slots: slots, stack: r.stack[:0]}
 }
