@@ -28,6 +28,10 @@ func TestQueryDependsOnRowsThatMatter(t *testing.T) {
 		{"SELECT id FROM j ORDER BY n + (SELECT 0), id LIMIT 1 FOR UPDATE", sets(30, "n = -1"), sets(30, "s = ''")},
 
 		{"SELECT id FROM j WHERE n = (SELECT 1) FOR UPDATE", sets(20, "n = 1"), sets(20, "n = 2")},
+		{"SELECT id FROM j WHERE n = (SELECT 7)", sets(20, "n = 7"), sets(20, "n = 2")},
+		{"SELECT id FROM j WHERE n = 1 OR EXISTS (SELECT 1 WHERE false)", sets(10, "n = 2"), sets(20, "n = 2")},
+		{"SELECT id FROM j WHERE n = coalesce((SELECT 2 WHERE false), 1)", sets(20, "n = 1"), sets(20, "n = 2")},
+		{"SELECT id FROM j WHERE n = 7 AND g + 0 = (SELECT 0)", sets(20, "n = 7"), sets(20, "n = 2")},
 		{"SELECT id FROM j WHERE n IN (VALUES (7), (1)) FOR UPDATE", sets(20, "n = 7"), sets(20, "n = 2")},
 		{"SELECT id FROM j WHERE n IN (SELECT generate_series(1, 1100)) FOR UPDATE", sets(20, "n = 1100"), sets(20, "s = ''")},
 		{"SELECT id FROM j WHERE EXISTS (SELECT 1 WHERE n = 1) FOR UPDATE", sets(20, "n = 1"), sets(20, "s = ''")},

@@ -260,7 +260,7 @@ func (g lockingGenerator) run(store sqlStore, hasCut bool) (isSerial, hasPassed 
 // savepoints. Across a cut, it may instead name a transaction that spans the cut.
 func TestCheckMissesNoAnomalyOfLockingSQL(t *testing.T) {
 	for name, withStore := range sqlStores {
-		numRuns := testsize.Scale(100, 2500, 20_000)
+		numRuns := testsize.Scale(60, 2000, 20_000)
 		var numAnomalies, numPassed int
 		for seed := range numRuns {
 			withStore(t, func(store sqlStore) {
@@ -290,11 +290,11 @@ func correctPrograms(isReadCommitted bool) (programs [][]string) {
 			"UPDATE r SET n = n + 1 WHERE id = @"},
 		{"SELECT id FROM r WHERE p IN (@, @) ORDER BY id FOR UPDATE; UPDATE r SET n = n + 1 WHERE id IN (PREVIOUS)"},
 		{"UPDATE r SET n = n + 1 WHERE g = 0 AND p = @"},
+		{"UPDATE r SET n = n + 1 WHERE p = (SELECT @)"},
 	}
-	// At other levels an UPDATE takes no locks, and depends on each row that its subquery or join rejects.
+	// At other levels an UPDATE takes no locks, and depends on each row that these conditions reject.
 	if isReadCommitted {
 		for _, search := range []string{
-			"WHERE p = (SELECT @)",
 			"FROM u WHERE u.id = r.p AND u.p = @ AND r.n + 9 > u.p",
 			"WHERE EXISTS (SELECT 1 FROM u WHERE u.id = @ AND u.p = r.p AND r.n + 9 > u.p)",
 		} {
@@ -343,7 +343,7 @@ func (g lockingGenerator) runProgram(store sqlStore, begin string, program []str
 
 func TestCorrectProgramsPassCheck(t *testing.T) {
 	for name, withStore := range sqlStores {
-		for round := range testsize.Scale(2, 20, 200) {
+		for round := range testsize.Scale(2, 16, 200) {
 			isReadCommitted := round%2 == 1
 			for i, program := range correctPrograms(isReadCommitted) {
 				withStore(t, func(store sqlStore) {

@@ -35,6 +35,8 @@ type evalState struct {
 	sets   map[*bind.Expr]*valueSet
 	// relocked has the tables on the right side of a join whose rows are read again under a lock.
 	relocked map[*bind.Relation]*lockCandidates
+	// resolved has the results of scan.subqueryTerms.
+	resolved map[*plan.Scan]*resolvedTerms
 	// working has the working table of each recursive UNION.
 	working map[*bind.Relation][]types.Row
 

@@ -24,6 +24,8 @@ type predicate struct {
 	slots   []types.Value // as they were when the scan began; nil if the terms read only row
 	args    []types.Value // of its parameters
 	context builtin.Context
+	// subqueryTerms has the other terms of the scan, once their subqueries have run. It may be nil.
+	subqueryTerms *resolvedTerms
 	// candidates is set if the rows that the statement selects are read again under a lock.
 	candidates *lockCandidates
 }
@@ -31,13 +33,16 @@ type predicate struct {
 // rowFilter returns the filter for the reads of a scan, or nil if all its keys matter.
 func (r *Executor) rowFilter(s *scan) engine.RowFilter {
 	terms := s.Filter
-	if slices.ContainsFunc(terms, needsRun) { // without these terms, more rows match
+	var subqueryTerms *resolvedTerms
+	if slices.ContainsFunc(terms, needsRun) {
+		subqueryTerms = s.subqueryTerms(r)
 		terms = slices.DeleteFunc(slices.Clone(terms), needsRun)
 	}
-	if len(terms) == 0 && !s.isRelocked() {
+	if len(s.Filter) == 0 && !s.isRelocked() {
 		return nil
 	}
 	p := r.newPredicate(s.Relation, terms)
+	p.subqueryTerms = subqueryTerms
 	p.candidates = s.lockCandidates
 	return p
 }

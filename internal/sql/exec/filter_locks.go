@@ -26,8 +26,8 @@ type lockCandidates struct {
 	// lost their place in the order. Their scan is an ordinary read.
 	displaced map[string]bool
 
-	// resolved has the conditions of subqueries and joins that can still be evaluated.
-	resolved resolvedTerms
+	// joinTerms has the equalities of the hash joins between the scan and the lock.
+	joinTerms resolvedTerms
 	// termColumns has the columns that a join or a subquery term reads, and sortColumns those that
 	// ORDER BY reads.
 	termColumns, sortColumns []int

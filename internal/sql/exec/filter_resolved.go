@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"conclave/internal/sql/bind"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/types"
 )
@@ -27,8 +28,30 @@ type membership struct {
 // maxResolvedValues limits each set of values that a filter has, because the history keeps the filter.
 const maxResolvedValues = 1000
 
-// allTrue reports whether the row in the slots satisfies the conditions.
+// subqueryTerms returns the resolved terms that all runs of the scan share. The first run fills them in.
+func (s *scan) subqueryTerms(r *Executor) *resolvedTerms {
+	if r.resolved[s.Scan] == nil {
+		lazymap.Set(&r.resolved, s.Scan, new(resolvedTerms))
+		s.unresolved = slices.DeleteFunc(slices.Clone(s.Filter), func(e *bind.Expr) bool { return !needsRun(e) })
+	}
+	return r.resolved[s.Scan]
+}
+
+// resolveSubqueries fills in the scan's subqueryTerms. A subquery runs only when a row needs it, so the
+// scan calls this at its first match, after which a LIMIT may stop it, and at its end.
+func (s *scan) resolveSubqueries(r *Executor) {
+	if len(s.unresolved) == 0 || r.halted {
+		return
+	}
+	isDone := func(term *bind.Expr) bool { return r.resolved[s.Scan].addTerm(r, term, s.Range) }
+	s.unresolved = slices.DeleteFunc(s.unresolved, isDone)
+}
+
+// allTrue reports whether the row in the slots satisfies the conditions. t may be nil.
 func (t *resolvedTerms) allTrue(r *Executor) bool {
+	if t == nil {
+		return true
+	}
 	for _, m := range t.memberships {
 		value := r.eval(m.value)
 		if r.halted || value.IsNull() {
@@ -41,14 +64,20 @@ func (t *resolvedTerms) allTrue(r *Executor) bool {
 	return r.allTrue(t.terms)
 }
 
-// addTerm adds a term with subqueries, if their results make it a condition on the row alone.
-func (t *resolvedTerms) addTerm(r *Executor, term *bind.Expr, row bind.Range) {
+// addTerm adds a term if the results of its subqueries make it a condition on the row alone. It returns
+// false if a later call may still do so.
+func (t *resolvedTerms) addTerm(r *Executor, term *bind.Expr, row bind.Range) (isDone bool) {
 	isIn := term.Op == bind.Any && term.Cmp == parse.Eq && len(term.Args) == 1
 	if rows, isKnown := r.constantRows(term.Query); isIn && isKnown {
 		t.addMembership(term.Args[0], row, rows, 0)
-	} else if resolved := r.withSubqueryValues(term); isFunctionOfRow(resolved, row) {
-		t.terms = append(t.terms, resolved)
+		return true
 	}
+	resolved := r.withSubqueryValues(term)
+	if !isFunctionOfRow(resolved, row) {
+		return false
+	}
+	t.terms = append(t.terms, resolved)
+	return true
 }
 
 // addJoin adds the equalities of an inner join that has the row on its left side.

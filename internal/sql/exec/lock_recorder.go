@@ -17,8 +17,7 @@ type lockRecorder struct {
 	isSorted bool
 	// previous is the row that reached the lock before last, or nil.
 	previous types.Row
-	// terms and joins can discard rows that pass the scan's predicate. resolve consumes them.
-	terms []*bind.Expr
+	// joins has the inner joins above the scan, until resolveJoins consumes them.
 	joins []*join
 }
 
@@ -65,13 +64,12 @@ func (l *lock) record(relation *bind.Relation, joins []*join) *lockCandidates {
 	return rec.lockCandidates
 }
 
-// addTerms adds the terms that the scan's predicate lacks. from is the slots of the joined relations.
+// addTerms adds the columns of subquery terms and join terms. from is the slots of the joined relations.
 func (rec *lockRecorder) addTerms(terms []*bind.Expr, from bind.Range) {
 	before := bind.Range{Lo: from.Lo, Hi: rec.relation.Lo}
 	after := bind.Range{Lo: rec.relation.Hi, Hi: from.Hi}
 	for _, term := range terms {
 		if needsRun(term) || term.Reads(before) || term.Reads(after) {
-			rec.terms = append(rec.terms, term)
 			rec.termColumns = rec.appendColumns(rec.termColumns, term)
 		}
 	}
@@ -123,7 +121,7 @@ func (rec *lockRecorder) appendColumns(columns []int, e *bind.Expr) []int {
 
 // recordRow records that the row in the slots has reached the lock.
 func (rec *lockRecorder) recordRow(r *Executor) {
-	rec.resolve(r)
+	rec.resolveJoins()
 	row := r.row(rec.relation.Range)
 	key := rec.relation.Table.RowKey(row)
 	rec.reached.add(key)
@@ -140,21 +138,16 @@ func (rec *lockRecorder) recordRow(r *Executor) {
 }
 
 // recordEnd records that the lock has exhausted its input.
-func (rec *lockRecorder) recordEnd(r *Executor) {
-	rec.resolve(r)
+func (rec *lockRecorder) recordEnd() {
+	rec.resolveJoins()
 	rec.last = nil
 }
 
-// resolve keeps the results of the subqueries and joins, which have run by the time that the lock gets
-// its first row.
-func (rec *lockRecorder) resolve(r *Executor) {
-	for _, term := range rec.terms {
-		rec.resolved.addTerm(r, term, rec.relation.Range)
-	}
+// resolveJoins keeps the keys of the joins, which have finished before the lock gets its first row.
+func (rec *lockRecorder) resolveJoins() {
 	for _, j := range rec.joins {
-		rec.resolved.addJoin(j, rec.relation.Range)
+		rec.joinTerms.addJoin(j, rec.relation.Range)
 	}
-	rec.terms = nil
 	rec.joins = nil
 }
 

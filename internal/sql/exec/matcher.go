@@ -69,7 +69,10 @@ func (m *matcher) test(p *predicate, key string, value *string) (row types.Row, 
 		return nil, true
 	}
 	r := m.load(p, row)
-	isMatch = r.allTrue(p.terms) && (p.candidates == nil || p.candidates.resolved.allTrue(r))
+	isMatch = r.allTrue(p.terms) && p.subqueryTerms.allTrue(r)
+	if isMatch && p.candidates != nil {
+		isMatch = p.candidates.joinTerms.allTrue(r)
+	}
 	// An error sets the flag halted.
 	return row, isMatch || r.halted
 }

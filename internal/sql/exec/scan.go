@@ -24,6 +24,9 @@ type scan struct {
 	inline      [1]schema.Span
 	// lockCandidates is set if the rows that the statement selects are read again under a lock.
 	lockCandidates *lockCandidates
+	// unresolved has the terms of the filter that resolveSubqueries has yet to add.
+	unresolved []*bind.Expr
+	hasMatched bool
 
 	alternative int // the element of Alternatives that the reader reads
 	dive        dive
@@ -243,15 +246,21 @@ func (s *scan) next(r *Executor) bool {
 			if w := s.reader.sweep; w != nil && !r.halted {
 				w.matched++
 			}
+			if !s.hasMatched && !r.halted {
+				s.hasMatched = true
+				s.resolveSubqueries(r)
+			}
 			return matches
 		}
 		s.rejected++
 		if s.rejected > orderedDiveLimit && s.fallback != nil {
+			s.resolveSubqueries(r)
 			in := reader{table: s.Table, index: s.fallback.Index, locking: s.reader.locking}
 			*s = scan{Scan: s.fallback, reader: in, lockCandidates: s.lockCandidates, dive: s.dive}
 			return s.next(r)
 		}
 	}
+	s.resolveSubqueries(r)
 	return false
 }
 
@@ -374,7 +383,7 @@ func (l *lock) peek(r *Executor) bool {
 		if hasRow {
 			l.recorders[i].recordRow(r)
 		} else if !r.halted {
-			l.recorders[i].recordEnd(r)
+			l.recorders[i].recordEnd()
 		}
 	}
 	return hasRow
