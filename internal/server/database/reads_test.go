@@ -35,6 +35,8 @@ func TestQueryDependsOnRowsThatMatter(t *testing.T) {
 		{"SELECT id FROM j WHERE n IN (VALUES (7), (1)) FOR UPDATE", sets(20, "n = 7"), sets(20, "n = 2")},
 		{"SELECT id FROM j WHERE n IN (SELECT generate_series(1, 1100)) FOR UPDATE", sets(20, "n = 1100"), sets(20, "s = ''")},
 		{"SELECT id FROM j WHERE EXISTS (SELECT 1 WHERE n = 1) FOR UPDATE", sets(20, "n = 1"), sets(20, "s = ''")},
+		{"SELECT id FROM j WHERE EXISTS (SELECT 1 WHERE n = 7) FOR UPDATE", sets(20, "n = 7"), sets(20, "s = ''")},
+		{"SELECT j.id FROM j LEFT JOIN flag USING (n) WHERE g = 0 FOR UPDATE OF j", inserts("5, 0, 7"), inserts("5, 1, 7")},
 		{"SELECT j.id FROM j JOIN flag f ON f.n = j.n FOR UPDATE OF j", sets(10, "n = 0"), sets(10, "n = 2")},
 		{"SELECT j.id FROM j JOIN flag f ON f.id = j.n + 1 FOR UPDATE OF j", sets(10, "n = 0"), sets(10, "s = ''")},
 		{"SELECT id FROM j, generate_series(1, 1100) i WHERE i = n FOR UPDATE", sets(20, "n = 1100"), sets(20, "s = ''")},
@@ -70,6 +72,8 @@ func TestRowChangesBeforeItsLock(t *testing.T) {
 		{"ORDER BY p LIMIT 1 OFFSET 1", "p = 15", false},
 		{"ORDER BY p LIMIT 2", "p = 35", true},
 		{"ORDER BY p LIMIT 2", "p = 25", false},
+		{"ORDER BY p DESC LIMIT 2", "p = 25", false},
+		{"ORDER BY p LIMIT 2", "p = 22 WHERE id = 3; UPDATE r SET p = 25", true},
 		{"ORDER BY p LIMIT 2", "n = 1", false},
 		{"WHERE p < 35 ORDER BY p LIMIT 2", "p = 35", false},
 		{"ORDER BY g LIMIT 2", "g = 35", true},
@@ -118,6 +122,52 @@ func TestDependencyThroughAbsentEntry(t *testing.T) {
 				s.run("a", seat+"; COMMIT")
 				check(s, n, "-wr j/1->")
 			})
+		}
+	}
+}
+
+// A transaction at READ COMMITTED runs a query before and after a change. One of the two reads the table
+// u, which the change also writes, so there is a cycle if the other query depends on the change.
+func TestReadsAroundAChange(t *testing.T) {
+	const (
+		fill   = "INSERT INTO r SELECT i, 0, i, 0 FROM generate_series(1, 40) i"
+		index  = "CREATE INDEX ON r (g)"
+		readsU = "SELECT * FROM u"
+		seat   = "SELECT id FROM r WHERE g = 0 AND p = 7"
+	)
+	for _, c := range []struct {
+		setup, before, change, after string
+		wantCycle                    bool
+	}{
+		{index + "; " + fill, readsU, "DELETE FROM r WHERE id = 7", seat, true},
+		{fill + "; " + index, readsU, "DELETE FROM r WHERE id = 7", seat, true},
+		{fill + "; " + index, readsU, "DELETE FROM r WHERE id = 8", seat, false},
+		// The server reads only the index.
+		{index + "; " + fill, "SELECT id FROM r WHERE g = 0 AND id % 2 = 1", "DELETE FROM r WHERE id = 7", readsU, true},
+		{index + "; " + fill, "SELECT id FROM r WHERE g = 0 AND id % 2 = 1", "DELETE FROM r WHERE id = 8", readsU, false},
+		// The row never has an entry in the span of the scan.
+		{fill, readsU, "UPDATE r SET g = 1 WHERE id = 7; COMMIT; BEGIN; " + index, seat, true},
+		// An UPDATE of no row still assigns a column that its subquery reads.
+		{fill, "UPDATE r SET n = 0 WHERE EXISTS (SELECT 1 WHERE n = 9)", "UPDATE r SET n = 1", readsU, false},
+	} {
+		for name, withStore := range sqlStores {
+			for _, dropsSetup := range []bool{false, true} {
+				withStore(t, func(s sqlStore) {
+					s.run("a", createRU+"; "+c.setup)
+					if dropsSetup {
+						prepareCut(s, 0)
+					}
+					s.run("a", s.beginReadCommitted+"; "+c.before)
+					s.run("b", "BEGIN; INSERT INTO u VALUES (1); "+c.change+"; COMMIT")
+					s.run("a", c.after+"; COMMIT")
+					s.cluster.LimitHistory(1)
+					_, _, isPartial := s.cluster.HistorySpan()
+					found := s.cluster.Check(engine.CheckSerializable)
+					if (found != nil) != c.wantCycle || isPartial != dropsSetup {
+						t.Errorf("%s, partial history %v: %+v: found %v", name, isPartial, c, found)
+					}
+				})
+			}
 		}
 	}
 }
