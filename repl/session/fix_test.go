@@ -124,7 +124,7 @@ func (b bystanders) check(t *testing.T, m mistake, between string) {
 		if between != "BACK" {
 			fix = "BACK 2; " + statements
 		}
-	} else if !strings.Contains(u.output, "UNAVAILABLE") {
+	} else if !strings.Contains(u.output, "UNAVAILABLE") && !strings.Contains(u.output, "OUTCOME_UNKNOWN") {
 		want.enter(notPasted, between)
 	}
 	u.enter(notPasted, fix)

@@ -170,7 +170,7 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 	r.Error = &err
 	// The advice below replaces one that only says to try again.
 	if err.Code == errcode.Locked || err.Advice == retryCanWork {
-		err.Message = strings.TrimSuffix(err.Message, " "+err.Advice)
+		dropAdvice(&err)
 	}
 	// The parser's messages have no full stop.
 	if missing.Cause == warning.Invalid && strings.TrimRight(err.Message, ".?") == err.Message {

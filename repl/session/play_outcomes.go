@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/play"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -107,13 +108,17 @@ func (p player) adviseAfterFailure(txn *playedTxn, r *Result) {
 	dropAdvice(r.Error)
 	if txn.needsRollback {
 		r.Error.Advise("%s is rolled back, and its later steps are skipped.", ownTxnName(r))
-	} else {
+	} else if !repair.Of(r.Error).Plan.IsImpossible() {
 		r.Error.Advise("%s.", adviseRetry(c.Name))
 	}
 }
 
-// dropAdvice removes the advice from the message of e, so that other advice can replace it.
-func dropAdvice(e *Error) { e.Message = strings.TrimSpace(strings.TrimSuffix(e.Message, e.Advice)) }
+// dropAdvice removes the advice from the message of e, so that other advice can replace it. The repair stays.
+func dropAdvice(e *Error) {
+	diagnosis := repair.TextOf(e)
+	e.Message = strings.TrimSpace(strings.TrimSuffix(e.Message, e.Advice) + diagnosis)
+	e.Advice = diagnosis
+}
 
 // adviseRetry says how to restart the failed transaction of a session.
 func adviseRetry(session string) string {

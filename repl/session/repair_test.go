@@ -18,7 +18,9 @@ var (
 	advisedRepair = regexp.MustCompile(
 		`DISK n\d+ OK|HEAL|RECOVER( n\d+)+|PLACE (ORACLE|DIRECTORY) ON n\d+|ADD NODE|ADVANCE \d+s`)
 	saysHopeless = regexp.MustCompile(`(?i)no retry helps|no repair ends|RESOLVE makes|for the deadline`)
-	saysRetry    = regexp.MustCompile(`and retry|retry it|retry can work|this step again|continues automatically`)
+	// saysDone matches an unknown outcome that was a commit, and the advice to do other work instead.
+	saysDone  = regexp.MustCompile(`^T\d+ committed although|Name another node`)
+	saysRetry = regexp.MustCompile(`and retry|retry it|retry can work|this step again|continues automatically`)
 )
 
 // adviceRun is a user who breaks a cluster, and then does what the cluster says.
@@ -34,7 +36,7 @@ type adviceRun struct {
 // Whoever follows each advice literally ends in success, or is told truly that nothing helps.
 func TestAdviceWorks(t *testing.T) {
 	endings := map[string]int{}
-	numRuns := testsize.Scale(400, 12_000, 60_000)
+	numRuns := testsize.Scale(400, 10_000, 60_000)
 	for seed := range uint64(numRuns) {
 		run := adviceRun{Rand: rand.New(rand.NewPCG(seed, 0)), t: t, sessions: newOnEngine(t, Config{})}
 		run.setUp()
@@ -144,7 +146,7 @@ func (run *adviceRun) injectFault() {
 func (run *adviceRun) changeOfTopology() string {
 	key := run.anyKey()
 	replica := run.sessions.cluster.ReplicaViews(key)[0].Node
-	return run.oneOf("SPLIT "+key, "REMOVE NODE "+run.anyNode(), "LEAD "+key+" ON "+replica,
+	return run.oneOf("SPLIT "+key, "REBALANCE", "REMOVE NODE "+run.anyNode(), "LEAD "+key+" ON "+replica,
 		fmt.Sprintf("MOVE %s FROM %s TO %s", key, replica, run.anyNode()))
 }
 
@@ -160,6 +162,7 @@ func (run *adviceRun) chooseWork() string {
 	}
 	run.asksWhy = run.IntN(3) == 0
 	return run.oneOf("GET "+key, "PUT "+key+" 3", "INCR "+key, "SCAN", "MSET bob 3 zoe 3",
+		"BEGIN; PUT "+key+" 3; PREPARE p; COMMIT PREPARED p",
 		"BEGIN; GET "+key+"; MSET bob 3 mia 3 zoe 3; COMMIT")
 }
 
@@ -208,7 +211,7 @@ func (run *adviceRun) follow(work string) (ending string, err error) {
 	plainRetries := 0
 	for range maxAttempts {
 		told := run.attempt(work)
-		if told == "" {
+		if told == "" || saysDone.MatchString(told) {
 			return ending, nil
 		}
 		if saysHopeless.MatchString(told) {

@@ -120,6 +120,7 @@ func (a *Admin) stepNode(call *stmt.Call, st lang.Step) *result.Error {
 
 // Run runs events until none is left in the foreground, or for a given time.
 func (a *Admin) Run(call *stmt.Call, st lang.Run) *result.Error {
+	defer a.ReportChanges(&call.Result, nil, a.Nodes())
 	before := a.cluster.EventCount()
 	var completed bool
 	if st.HasFor {
@@ -136,6 +137,7 @@ func (a *Admin) Run(call *stmt.Call, st lang.Run) *result.Error {
 
 // Advance advances virtual time, running every event that falls due.
 func (a *Admin) Advance(call *stmt.Call, st lang.Advance) *result.Error {
+	defer a.ReportChanges(&call.Result, nil, a.Nodes())
 	before := a.cluster.EventCount()
 	if _, held := a.cluster.PausedAt(); held {
 		call.Note("time does not advance at a breakpoint: RUN continues")
