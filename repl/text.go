@@ -112,6 +112,11 @@ func (t *Text) appendSuccess(dst []byte, r *session.Result) []byte {
 		return t.appendTable(dst, r.Rows)
 	case lang.Compare:
 		return t.appendComparison(t.appendNotes(dst, notes), r)
+	case lang.Wal:
+		// As in a comparison, the columns move closer together if the table then fits the screen.
+		if r.Rows != nil && !t.fits(r.Rows, false) && t.fits(r.Rows, true) {
+			return (&Text{Style: t.Style, tight: true}).appendTable(t.appendNotes(dst, notes), r.Rows)
+		}
 	case lang.Why:
 		return t.appendParagraphs(t.appendNotes(dst, notes), r.Text)
 	}
