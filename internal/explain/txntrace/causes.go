@@ -317,6 +317,8 @@ func (t *Txn) causesOfRecord(r *Record) []*Event {
 		return nil
 	case r.Event == t.Coordinator.Abort:
 		return t.causesOfFailure(r.Event, t.Coordinator.AbortReason)
+	case r.By.Range == "" && r.RecordType() == view.RecordAborted: // a crash has lost the record of ROLLBACK PREPARED
+		return []*Event{t.Last(r.Seq, (*Event).isRollback)}
 	case r.By.Range == "": // another record of the coordinator
 		return t.repliesBefore(r.Event)
 	case r.Backup != nil:

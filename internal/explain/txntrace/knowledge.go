@@ -91,8 +91,16 @@ func (t *Txn) IsLostOn(node string) bool {
 	return slices.ContainsFunc(t.ParticipantsOn(node), func(p *Participant) bool { return p.lockLoss != nil })
 }
 
-// HasForgotten reports whether a participant that is in doubt knew the outcome before a crash or a change of leader.
-func (p *Participant) HasForgotten() bool { return len(p.Learnings) > 0 && p.Learned == nil }
+// HasForgotten reports whether a participant that is in doubt knew the outcome before a restart or a change of leader.
+// Its node did if it sent or received the outcome, even as the coordinator.
+func (t *Txn) HasForgotten(p *Participant) bool {
+	if len(p.Learnings) > 0 {
+		return p.Learned == nil
+	}
+	crash := findLast(t.Faults, func(f *Fault) bool { return f.Event.Node == p.Node && f.IsRestartInDoubt() })
+	hasOutcome := func(e *Event) bool { return e.Node == p.Node && e.Msg.CarriesOutcome() }
+	return crash != nil && t.Last(crash.Event.Seq, hasOutcome) != nil
+}
 
 // MayStillAbort reports whether a participant of three-phase commit can abort in spite of a decision to commit. It has
 // missed PRECOMMIT and has not crashed, so it may become a backup coordinator that finds no sign of that decision (H4).

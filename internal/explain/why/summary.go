@@ -182,10 +182,10 @@ func (w *writer) laggingClause() *clause {
 	case lagging == nil:
 		return nil
 	case !lagging[0].Prepared.IsEntry():
-		return &clause{template: describeIgnorance(lagging), who: actorsOf(lagging)}
+		return &clause{template: w.describeIgnorance(lagging), who: actorsOf(lagging)}
 	}
 	// The node of a replica may have the decision in the log of another range.
-	c := sentence("the {range|ranges} {whom} (on %s) " + describeIgnorance(lagging))
+	c := sentence("the {range|ranges} {whom} (on %s) " + w.describeIgnorance(lagging))
 	var leaders []txntrace.Actor
 	for _, p := range lagging {
 		c.whom = append(c.whom, asActor(p.Range))
@@ -196,8 +196,8 @@ func (w *writer) laggingClause() *clause {
 }
 
 // describeIgnorance returns the predicate of participants that lack the outcome.
-func describeIgnorance(lagging []*txntrace.Participant) string {
-	neverInformed := slices.DeleteFunc(slices.Clone(lagging), (*txntrace.Participant).HasForgotten)
+func (w *writer) describeIgnorance(lagging []*txntrace.Participant) string {
+	neverInformed := slices.DeleteFunc(slices.Clone(lagging), w.HasForgotten)
 	switch len(neverInformed) {
 	case 0:
 		return "{has|have} forgotten that"

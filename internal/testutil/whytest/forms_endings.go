@@ -110,11 +110,12 @@ var endingForms = []form{
 	}},
 	{ignorancePattern, func(c *claim) events {
 		outcomes := slices.Concat(c.own.arrivals("COMMIT", "ABORT"), c.own.arrivals("OUTCOME").saying("committed", "aborted"),
+			c.own.sends("COMMIT", "ABORT"), c.own.sends("OUTCOME").saying("committed", "aborted"),
 			c.own.appends("COMMITTED", "ABORTED")).on(c.who.node)
 		prepared := c.records.appends("PREPARED").by(c.who)
 		restart := c.shared.appends("START").on(c.who.node).last()
 		knew := func(v *event) bool {
-			return restart != noEvent && outcomes.in(v.Range).after(v).before(restart).exist()
+			return restart != noEvent && outcomes.after(v).before(restart).exist()
 		}
 		isPastRight := (!c.has("forgotten") || prepared.where(knew).exist()) && (!c.has("yet") || prepared.where(not(knew)).exist())
 		return fact(isPastRight && c.isUninformed(c.who) && !c.hasOutcomeInLog(c.who.node))

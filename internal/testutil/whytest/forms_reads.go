@@ -56,7 +56,8 @@ var readForms = []form{
 				return scan.Payload.From <= v.Key() && (scan.Payload.To == "" || v.Key() < scan.Payload.To)
 			})
 			hasCount := uint64(reply.Payload.NumPairs) == c.number("count")
-			requests := c.own.sends("SCAN").after(scan).before(reply)
+			// A restart after an uncertain read discards the earlier requests.
+			requests := c.own.sends("SCAN").where(func(v *event) bool { return v.Payload.Snapshot == request.Payload.Snapshot })
 			isNewest := c.has("lease") || c.has("snapshot") || !requests.where(c.missesReportedCommit).exist()
 			isOfSnapshot := isNewest && c.hasSnapshotOf(request)
 			return hasCount && isOfSnapshot && c.has("own") == ownWrites.exist()
