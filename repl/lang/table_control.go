@@ -178,7 +178,8 @@ var checkRows = []Row{
 			"durability. An anomaly is reported with the shortest dependency cycle that proves it; " +
 			"HELP ANOMALIES lists them. STRICT also requires that a transaction follows all that ended " +
 			"before it began, which finds stale reads; its default level is SERIALIZABLE. Only committed " +
-			"transactions are in cycles, so a read skew that ends in ROLLBACK passes.",
+			"transactions are in cycles, so a read skew that ends in ROLLBACK passes. For SQL, " +
+			"docs/reference/checking.md says what CHECK can miss or needlessly report.",
 		Example: "PUT bob 1; CHECK SERIALIZABLE => CHECK PASS"},
 	{Form: "INVARIANT name SUM [from [to] | PREFIX p | KEYS k ...] = n",
 		Stmt: Invariant{}, Does: trait.Configures | Portable,

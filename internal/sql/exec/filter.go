@@ -38,7 +38,7 @@ func (r *Executor) rowFilter(s *scan) engine.RowFilter {
 		subqueryTerms = s.subqueryTerms(r)
 		terms = slices.DeleteFunc(slices.Clone(terms), needsRun)
 	}
-	if len(s.Filter) == 0 && !s.isRelocked() {
+	if len(terms) == 0 && subqueryTerms == nil && !s.isRelocked() {
 		return nil
 	}
 	p := r.newPredicate(s.Relation, terms)

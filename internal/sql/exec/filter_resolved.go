@@ -28,13 +28,35 @@ type membership struct {
 // maxResolvedValues limits each set of values that a filter has, because the history keeps the filter.
 const maxResolvedValues = 1000
 
-// subqueryTerms returns the resolved terms that all runs of the scan share. The first run fills them in.
+// subqueryTerms returns the resolved terms that all runs of the scan share, or nil if there can be none.
+// The first run fills them in.
 func (s *scan) subqueryTerms(r *Executor) *resolvedTerms {
-	if r.resolved[s.Scan] == nil {
+	if shared := r.resolved[s.Scan]; shared != nil {
+		return shared
+	}
+	s.unresolved = nil
+	for _, term := range s.Filter {
+		if isUncorrelatedIn(term) || (needsRun(term) && hasOnlyValueSubqueries(term)) {
+			s.unresolved = append(s.unresolved, term)
+		}
+	}
+	if len(s.unresolved) > 0 {
 		lazymap.Set(&r.resolved, s.Scan, new(resolvedTerms))
-		s.unresolved = slices.DeleteFunc(slices.Clone(s.Filter), func(e *bind.Expr) bool { return !needsRun(e) })
 	}
 	return r.resolved[s.Scan]
+}
+
+func isUncorrelatedIn(e *bind.Expr) bool {
+	isIn := e.Op == bind.Any && e.Cmp == parse.Eq && len(e.Args) == 1
+	return isIn && e.Query != nil && len(e.Query.Outer) == 0
+}
+
+// hasOnlyValueSubqueries reports whether each subquery in e is an uncorrelated scalar or EXISTS.
+func hasOnlyValueSubqueries(e *bind.Expr) bool {
+	if e.Query != nil {
+		return len(e.Query.Outer) == 0 && (e.Op == bind.Scalar || e.Op == bind.Exists)
+	}
+	return !slices.ContainsFunc(e.Args, func(arg *bind.Expr) bool { return !hasOnlyValueSubqueries(arg) })
 }
 
 // resolveSubqueries fills in the scan's subqueryTerms. A subquery runs only when a row needs it, so the
@@ -67,8 +89,7 @@ func (t *resolvedTerms) allTrue(r *Executor) bool {
 // addTerm adds a term if the results of its subqueries make it a condition on the row alone. It returns
 // false if a later call may still do so.
 func (t *resolvedTerms) addTerm(r *Executor, term *bind.Expr, row bind.Range) (isDone bool) {
-	isIn := term.Op == bind.Any && term.Cmp == parse.Eq && len(term.Args) == 1
-	if rows, isKnown := r.constantRows(term.Query); isIn && isKnown {
+	if rows, isKnown := r.constantRows(term.Query); isKnown && isUncorrelatedIn(term) {
 		t.addMembership(term.Args[0], row, rows, 0)
 		return true
 	}
@@ -125,9 +146,9 @@ func (r *Executor) withSubqueryValues(e *bind.Expr) *bind.Expr {
 	return &resolved
 }
 
-// constantRows returns the result of q, which may be nil, if q is uncorrelated and has run.
+// constantRows returns the result of an uncorrelated subquery, if it has run. q may be nil.
 func (r *Executor) constantRows(q *bind.Query) (rows []types.Row, isKnown bool) {
-	if q == nil || len(q.Outer) > 0 || r.subqueries == nil {
+	if q == nil || r.subqueries == nil {
 		return nil, false
 	}
 	s := &r.subqueries[q.ID]

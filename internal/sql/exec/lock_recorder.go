@@ -26,7 +26,9 @@ type lockRecorder struct {
 func (l *lock) recordInput(r *Executor, o operator, joins []*join) {
 	switch o := o.(type) {
 	case *scan:
-		if slices.Contains(l.Tables, o.Relation) {
+		if l.getsEveryMatch(o) {
+			o.lockCandidates = &noDiscardedRows
+		} else if slices.Contains(l.Tables, o.Relation) {
 			o.lockCandidates = l.record(o.Relation, joins)
 		}
 	case *project:
@@ -43,6 +45,18 @@ func (l *lock) recordInput(r *Executor, o operator, joins []*join) {
 		}
 		l.recordInput(r, o.left, joins)
 	}
+}
+
+// noDiscardedRows is shared by the scans that need no recorder, and stays empty. No row that has matched
+// then matters, because it differs from its other versions in no column that could discard it.
+var noDiscardedRows lockCandidates
+
+// getsEveryMatch reports whether the scan's predicate alone says which rows reach the lock. It does not
+// for an absent index entry, which has no value to test.
+func (l *lock) getsEveryMatch(s *scan) bool {
+	readsNoEntries := s.Index == &s.Table.Key && s.Candidates == nil && s.Alternatives == nil
+	canDiscard := l.Joins != nil || l.Query.Order != nil || slices.ContainsFunc(s.Filter, needsRun)
+	return readsNoEntries && !canDiscard
 }
 
 // record adds a recorder for one of the lock's tables.
