@@ -220,11 +220,13 @@ func (hooks) Check(c *Cluster, level Level) (search hooktype.Search[Anomaly]) {
 }
 
 func searchOf(checker *check.Checker, found []Anomaly) hooktype.Search[Anomaly] {
-	return hooktype.Search[Anomaly]{Anomalies: found, HasUntestedVersions: checker.HasUntestedVersions()}
+	return hooktype.Search[Anomaly]{
+		Anomalies: found, HasUntestedVersions: checker.HasUntestedVersions(),
+	}
 }
 
-// ReadKey returns the key that the reader of an edge has read or scanned. That is e.Key, or an index
-// entry that points to it.
+// ReadKey returns the key that the reader of an edge has read or scanned. That is e.Key, or an
+// index entry that points to it.
 func (hooks) ReadKey(e check.Edge) string { return check.ReadKey(e) }
 
 // PrepareCheck divides Check in two. It copies the history, which is quick, and returns a function
@@ -261,7 +263,9 @@ func (hooks) HistoryGrowth(c *Cluster) (percent int64) {
 
 // CutHistory checks a held history, and drops the transactions that exceed its limits. spanning has
 // the IDs of the unfinished transactions that could still close a cycle through a dropped one.
-func (hooks) CutHistory(c *Cluster, level Level) (search hooktype.Search[Anomaly], spanning []uint64) {
+func (hooks) CutHistory(
+	c *Cluster, level Level,
+) (search hooktype.Search[Anomaly], spanning []uint64) {
 	mu := lock(c)
 	checker, firstKept := clientsOf(c).History.Cut()
 	mu.Unlock()

@@ -9,8 +9,9 @@ type Filter interface {
 	Matters(key string, read, other *string) bool
 }
 
-// A read is tested on freeFilterSteps versions in each direction from the one that it has returned. To
-// test all versions takes quadratic time, so further tests draw on one budget for the whole check.
+// A read is tested on freeFilterSteps versions in each direction from the one that it has returned.
+// To test all versions takes quadratic time, so further tests draw on one budget for the whole
+// check.
 const (
 	freeFilterSteps  = 100
 	filterStepBudget = 2_000_000
@@ -31,7 +32,9 @@ func (c *Checker) writerAt(p chainPosition) (t int32, exists bool) {
 
 // dependencies returns the version on which a read at position at depends, and the version that
 // overwrites it. A version that is not in the scope counts as one that changes the read's result.
-func (c *Checker) dependencies(s *observation, at int32, scope *filterScope) (from, next chainPosition) {
+func (c *Checker) dependencies(
+	s *observation, at int32, scope *filterScope,
+) (from, next chainPosition) {
 	from, next = chainPosition{s.key, at}, chainPosition{s.key, at + 1}
 	if s.op.filter == 0 {
 		return from, next
@@ -73,7 +76,8 @@ func (c *Checker) matters(filter Filter, key int32, read, other *string) bool {
 	return c.isCancelledAfter(1) || filter.Matters(c.keys[key], read, other)
 }
 
-// takeStep adds one to the steps of a search along a chain, and reports whether the budget allows that.
+// takeStep adds one to the steps of a search along a chain, and reports whether the budget allows
+// that.
 func (c *Checker) takeStep(steps *int) bool {
 	*steps++
 	if *steps <= freeFilterSteps {
@@ -83,8 +87,8 @@ func (c *Checker) takeStep(steps *int) bool {
 	return c.filterBudget >= 0
 }
 
-// giveUpAt returns the result of a search that has spent the budget at a version. An edge to that version
-// would keep every path, but could close a false cycle.
+// giveUpAt returns the result of a search that has spent the budget at a version. An edge to that
+// version would keep every path, but could close a false cycle.
 func (c *Checker) giveUpAt(version chainPosition, scope *filterScope) chainPosition {
 	if scope.keepsAllPaths {
 		return version
@@ -93,8 +97,8 @@ func (c *Checker) giveUpAt(version chainPosition, scope *filterScope) chainPosit
 	return noVersion
 }
 
-// HasUntestedVersions reports whether the latest check has spent its budget for the tests of filters, and
-// so may have missed a dependency.
+// HasUntestedVersions reports whether the latest check has spent its budget for the tests of
+// filters, and so may have missed a dependency.
 func (c *Checker) HasUntestedVersions() bool { return c.hasUntestedVersions }
 
 // valueRead returns the value that a read at position at has seen, and whether it is known.

@@ -7,16 +7,16 @@ import (
 	"conclave/internal/engineapi/hooktype"
 )
 
-// An entry of a SQL index lacks most columns of its row, so a filter cannot judge the entry itself. It
-// judges the versions of the row that had the entry. Here a scan of an index on g looks for g = 0 and
-// p = 1, before any of these writes:
+// An entry of a SQL index lacks most columns of its row, so a filter cannot judge the entry itself.
+// It judges the versions of the row that had the entry. Here a scan of an index on g looks for g =
+// 0 and p = 1, before any of these writes:
 //
 //	        T1          T2          T3
 //	row     g=0, p=2    g=0, p=1    g=5, p=1
 //	entry   written                 deleted
 //
-// The scan's anti-dependency leads to T2, which has not written the entry. The reduced graph still has
-// a path for that edge: to T1 by the entry's key, and from there along the row's chain.
+// The scan's anti-dependency leads to T2, which has not written the entry. The reduced graph still
+// has a path for that edge: to T1 by the entry's key, and from there along the row's chain.
 
 // entryRead is a read of an index entry, or of its absence.
 type entryRead struct {
@@ -40,9 +40,11 @@ func (c *Checker) rowOf(filter Filter, key int32) (row int32, isEntry bool) {
 	return c.findKey(rowKey)
 }
 
-// dependencies is Checker.dependencies for the entry. It returns false if the entry must be treated as
-// any other key.
-func (r *entryRead) dependencies(s *observation, at int32) (from, next chainPosition, isJudged bool) {
+// dependencies is Checker.dependencies for the entry. It returns false if the entry must be treated
+// as any other key.
+func (r *entryRead) dependencies(
+	s *observation, at int32,
+) (from, next chainPosition, isJudged bool) {
 	if s.missing || s.none {
 		return r.previousMatch(at), r.nextMatch(at), true
 	}
@@ -59,8 +61,8 @@ func (r *entryRead) dependencies(s *observation, at int32) (from, next chainPosi
 	return noVersion, noVersion, true
 }
 
-// rowMattersAt reports whether the result depends on the row as of a snapshot. It does if the snapshot or
-// the row's value is unknown.
+// rowMattersAt reports whether the result depends on the row as of a snapshot. It does if the
+// snapshot or the row's value is unknown.
 func (r *entryRead) rowMattersAt(snapshot uint64) bool {
 	value, isKnown := r.valueAt(r.row, int32(newestAt(r.chain(r.row), snapshot)))
 	if snapshot == 0 || !isKnown || value == nil {
@@ -69,8 +71,8 @@ func (r *entryRead) rowMattersAt(snapshot uint64) bool {
 	return r.matters(r.filter, r.row, value, nil)
 }
 
-// nextMatch returns the first version of the row that matches, among those that have the entry after
-// its position at.
+// nextMatch returns the first version of the row that matches, among those that have the entry
+// after its position at.
 func (r *entryRead) nextMatch(at int32) chainPosition {
 	entries, rows := r.chain(r.entry), r.chain(r.row)
 	steps := 0
@@ -94,8 +96,8 @@ func (r *entryRead) nextMatch(at int32) chainPosition {
 	return noVersion
 }
 
-// previousMatch returns the version that has overwritten the last matching version of the row, among
-// those that had the entry before its position at.
+// previousMatch returns the version that has overwritten the last matching version of the row,
+// among those that had the entry before its position at.
 func (r *entryRead) previousMatch(at int32) chainPosition {
 	rows := r.chain(r.row)
 	steps := 0
@@ -128,16 +130,16 @@ func (r *entryRead) hadEntryBefore(e int32) bool {
 	return !entries[e-1].tombstone
 }
 
-// canFollowRowFrom reports whether an edge may pass from the entry's version e to the row's chain. The
-// version's writer must have written the row too. The reduced graph has no path through a dropped
-// transaction, but a cycle that needs one spans the cut.
+// canFollowRowFrom reports whether an edge may pass from the entry's version e to the row's chain.
+// The version's writer must have written the row too. The reduced graph has no path through a
+// dropped transaction, but a cycle that needs one spans the cut.
 func (r *entryRead) canFollowRowFrom(e int32) bool {
 	hasPath := r.scope.hasAll || r.chain(r.entry)[e].txn != priorWriter
 	return hasPath && r.rowPosition(e) != notInChain
 }
 
-// rowVersions returns the positions [first, end) of the row's versions that have the entry's version e,
-// which may be beforeFirst.
+// rowVersions returns the positions [first, end) of the row's versions that have the entry's
+// version e, which may be beforeFirst.
 func (r *entryRead) rowVersions(e int32) (first, end int32, isKnown bool) {
 	entries, rows := r.chain(r.entry), r.chain(r.row)
 	first, end = beforeFirst, int32(len(rows))
@@ -154,8 +156,8 @@ func (r *entryRead) rowVersions(e int32) (first, end int32, isKnown bool) {
 	return first, end, first < end
 }
 
-// rowPosition returns the position of the row's version that was written with the entry's version e. It
-// returns notInChain if there is none, as for CREATE INDEX.
+// rowPosition returns the position of the row's version that was written with the entry's version
+// e. It returns notInChain if there is none, as for CREATE INDEX.
 func (r *entryRead) rowPosition(e int32) int32 {
 	written, rows := &r.chain(r.entry)[e], r.chain(r.row)
 	if written.txn != priorWriter {
@@ -173,8 +175,8 @@ func (r *entryRead) matches(i int32) bool {
 	return !isKnown || r.matters(r.filter, r.row, nil, value)
 }
 
-// position returns the row's version i, or the entry's version e if the two were written together. An
-// edge is easier to follow if its key is in the span of the scan.
+// position returns the row's version i, or the entry's version e if the two were written together.
+// An edge is easier to follow if its key is in the span of the scan.
 func (r *entryRead) position(e, i int32) chainPosition {
 	if r.rowPosition(e) == i {
 		return chainPosition{r.entry, e}
@@ -182,8 +184,8 @@ func (r *entryRead) position(e, i int32) chainPosition {
 	return chainPosition{r.row, i}
 }
 
-// ReadKey returns the key that the reader of an edge has read or scanned. That is e.Key, or an index entry
-// that points to it.
+// ReadKey returns the key that the reader of an edge has read or scanned. That is e.Key, or an
+// index entry that points to it.
 func ReadKey(e Edge) string { return cmp.Or(e.entry, e.Key) }
 
 // readKey is ReadKey for an edge of the graph.
