@@ -19,15 +19,16 @@ func (hooks) PlanForWait(c *Cluster, w Wait) repair.Plan {
 	return diagnose.PlanForDoubt(worldOf(c), w.Key, base.TxnID(w.Txn))
 }
 
-// CheckCoordinator returns the error with which Begin would refuse a coordinator. node is "" for any.
+// CheckCoordinator returns the error with which Begin would refuse a coordinator. node is "" for
+// any.
 func (hooks) CheckCoordinator(c *Cluster, node string) error {
 	defer lock(c).Unlock()
 	_, err := schedOf(c).CoordinatorNode(node)
 	return err
 }
 
-// TryBegin is like Begin for a client that reads no error message, and so need not pay for plans. It
-// returns nil in place of an error.
+// TryBegin is like Begin for a client that reads no error message, and so need not pay for plans.
+// It returns nil in place of an error.
 func (hooks) TryBegin(c *Cluster, o TxnOptions) *Txn {
 	return (*Txn)(stateOf(c).mu.TryBegin((*client.Options)(&o)).Handle())
 }

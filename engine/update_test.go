@@ -450,7 +450,7 @@ func (c *stressClient) transfer(id int) (tr stressTransfer) {
 	fn := func(x *Txn) error { return c.write(x, &tr, cancel) }
 	if c.random.IntN(3) > 0 {
 		tr.err = c.Update(ctx, fn)
-		if tr.err != nil && strings.Contains(tr.err.Error(), "is draining") {
+		if tr.err != nil && strings.Contains(tr.err.Error(), "is draining, and takes nothing new") {
 			c.t.Errorf("Update has tried to begin on a draining node: %v", tr.err)
 		}
 	} else {

@@ -133,28 +133,29 @@ func (p *promptLine) guidedStatement() (statement, purpose string) {
 	m, nodes := p.m, p.m.scene.Nodes
 	menu := m.faultMenu()
 	isInCommit := m.playback.state == linePaused && slices.ContainsFunc(nodes, menu.isCoordinating)
+	facts := detail.FactsOf(&m.scene.Step).Nodes
 	if i := menu.targetNode(); isInCommit && i >= 0 {
-		return menu.suggestFault(nodes[i])
+		return menu.suggestFault(nodes[i], facts[nodes[i].Name].Restart)
 	}
-	down := slices.IndexFunc(nodes, isDown)
+	down := slices.IndexFunc(nodes, func(n scene.Node) bool { return facts[n.Name].Restart != "" })
 	// The clock counts as part of the line.
 	haveStatementsEnded := !m.hasLineInFlight() || m.status.IsClockRunning
 	switch {
 	case isAtBreakpoint(m.scene) && !m.hasScript() && !m.hasLineInFlight():
 		return "RUN", "continues from the breakpoint"
 	case down >= 0 && haveStatementsEnded:
-		return menu.suggestFault(nodes[down])
-	case m.hasScript() || m.hasLineInFlight():
+		return menu.suggestFault(nodes[down], facts[nodes[down].Name].Restart)
+	case m.hasScript() || m.hasLineInFlight() || slices.ContainsFunc(nodes, isDown):
 		return "", ""
 	}
 	return p.firstCommit.line, ""
 }
 
 // suggestFault returns the statement that crashes or restarts a node, and what it is for.
-func (f faultMenu) suggestFault(n scene.Node) (statement, purpose string) {
+func (f faultMenu) suggestFault(n scene.Node, restart string) (statement, purpose string) {
 	switch {
 	case isDown(n):
-		return "RECOVER " + n.Name, "restarts it from its log"
+		return restart, "restarts it from its log"
 	case f.isCoordinating(n):
 		return "KILL " + n.Name, "crashes the coordinator"
 	}

@@ -49,7 +49,7 @@ const (
 // shared lists the packages outside engine that the engine may import.
 var shared = []string{
 	protocolPkg, "internal/engineapi/autocommit", "internal/engineapi/hooktype",
-	"internal/engineapi/crashpoint", "internal/engineapi/operation",
+	"internal/engineapi/crashpoint", "internal/engineapi/operation", "internal/protocol/repair",
 	"internal/protocol/timestamp", "internal/protocol/keyspan", "internal/osfile/asyncsync", "internal/osfile/signals",
 }
 

@@ -1,11 +1,16 @@
 package session
 
 import (
+	"slices"
+
+	"conclave/engine"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/sql/conn"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
+	"conclave/repl/session/internal/stmt"
 )
 
 // addAdvice tells the user what to do about a transaction's error; Error.Advise appends the advice
@@ -77,6 +82,52 @@ func adviseAfterOutage(e *Error, txn string, hasFailed, hasEnded bool) {
 	case diagnosis.Need.IsTxn && len(diagnosis.Plan) == 0:
 		e.Advise(retryCanWork)
 	}
+}
+
+// widenRepair makes the repair of a failed statement cover all its keys. The engine has seen only the
+// request that failed, or none if no node was up.
+func widenRepair(cluster *engine.Cluster, r *Result) {
+	d := repair.Of(r.Error)
+	if len(d.Plan) == 0 {
+		return
+	}
+	keys := keysOf(r.Stmt)
+	// The node of a key can also coordinate, unless it is draining.
+	needsAnyNode := !d.Need.IsTxn && len(keys) > 0 && !cluster.Counters().HasRetiredNode
+	hasFurtherKeys := d.Need.IsTxn && len(keys) > 1
+	if !needsAnyNode && !hasFurtherKeys {
+		return
+	}
+	ranges := slices.Clone(d.Need.Ranges)
+	for _, key := range keys {
+		ranges = append(ranges, cluster.ReplicaViews(key)[0].Range)
+	}
+	d.Need.Ranges = slices.Compact(ranges)
+	d.Need.IsTxn = true
+	d.Plan = enginehook.Engine.PlanRepair(cluster, d.Need)
+	// The rest of the advice assumes a repair.
+	if len(d.Plan) > 0 && !d.Plan.IsImpossible() {
+		errs.ReplaceDiagnosis(r.Error, d)
+	}
+}
+
+// keysOf returns the keys that a key-value statement names.
+func keysOf(st lang.Stmt) (keys []string) {
+	switch st := st.(type) {
+	case lang.MGet:
+		return st.Keys
+	case lang.Exists:
+		return st.Keys
+	case lang.MSet:
+		for _, pair := range st.Pairs {
+			keys = append(keys, pair.Key)
+		}
+		return keys
+	}
+	if op, isData := stmt.OpOf(st); isData {
+		return []string{op.Key}
+	}
+	return nil
 }
 
 // failedTxnError returns the error of a statement in the failed transaction of session c.

@@ -31,8 +31,9 @@ func (w *wait) busyError(s *Sessions) *Error {
 		cancelled = "the wait"
 	}
 	plan := w.plan(s.cluster)
-	if plan.IsImpossible() {
-		return err.Advise("%s No repair ends the wait. ROLLBACK cancels %s.", plan.Faults(repair.None), cancelled)
+	if on.Reason == view.WaitInDoubt && plan.IsImpossible() {
+		return err.Advise("%s No repair ends the wait, but RESOLVE makes a heuristic decision. ROLLBACK cancels %s.",
+			plan.Faults(repair.None), cancelled)
 	}
 	if on.Reason == view.WaitInDoubt && len(plan) > 0 {
 		err.Fix = s.offer(w.client, warning.Next(plan.Statements()...))
@@ -57,6 +58,14 @@ func (w *wait) plan(cluster *engine.Cluster) repair.Plan {
 	}
 	if on := w.waitsFor(); on.Reason == view.WaitInDoubt {
 		return enginehook.Engine.PlanForWait(cluster, *on)
+	}
+	return nil
+}
+
+// PlanOfWait returns the faults that keep the statement of a session waiting.
+func (hooks) PlanOfWait(s *Sessions, name string) repair.Plan {
+	if w := s.clients.findOrIdle(name).waiting(); w != nil {
+		return w.plan(s.cluster)
 	}
 	return nil
 }

@@ -317,6 +317,9 @@ func (call *callState) finish(s *Sessions, err *Error) {
 
 // deliver records a result as the last of its session, and emits it.
 func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) {
+	if r.Error != nil && r.Error.Code == errcode.Unavailable {
+		widenRepair(s.cluster, r)
+	}
 	c.applyToBlock(r, &s.settings)
 	s.clients.subject.track(c, r)
 	if r.Error != nil || len(s.rollbackCauses) > 0 {

@@ -6,9 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/text/phrase"
@@ -192,25 +190,9 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 	if missing.Cause != warning.Unavailable || r.By != "" || s.line.isFollowed {
 		return
 	}
-	if len(plan) > 0 && len(missing.Keys) > 1 {
-		plan = planForKeys(s.cluster, repair.Of(&err).Need, missing.Keys)
-	}
 	if repairs := plan.Statements(); repairs != nil {
 		err.Fix = s.offer(c, &warning.Fix{Statements: append(repairs, r.Statement), IsForTxn: true})
 	}
-}
-
-// planForKeys returns the plan for a write of several keys, whose error has only the need of the first
-// that has failed.
-func planForKeys(cluster *engine.Cluster, need repair.Need, keys []string) repair.Plan {
-	need.Ranges = nil
-	for _, key := range keys {
-		for _, replica := range cluster.ReplicaViews(key) {
-			need.Ranges = append(need.Ranges, replica.Range)
-		}
-	}
-	need.Ranges = slices.Compact(need.Ranges)
-	return enginehook.Engine.PlanRepair(cluster, need)
 }
 
 func causeOf(err *Error) warning.Cause {

@@ -11,6 +11,7 @@ import (
 	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/explain/recordtext"
 	"conclave/internal/explain/txntrace"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
@@ -93,6 +94,9 @@ func (b *sceneBuilder) nodeFacts(
 	s := b.subject
 	facts := detail.NodeFacts{Phases: b.phases(summary), IsCoordinator: s.isCoordinatedBy(summary)}
 	facts.HasDiskFault = summary.Disk != ""
+	if summary.State == view.NodeDown {
+		facts.Restart = enginehook.Engine.PlanRepair(b.c, repair.Need{Coordinator: summary.Node}).Line()
+	}
 	ranges, isFormerLeader := b.rangesInTitle(summary)
 	facts.RangeStart = describeRangeStart(ranges)
 	facts.CompactSpan = compactSpan(ranges)

@@ -11,6 +11,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/play"
 	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/text/phrase"
@@ -324,6 +325,10 @@ func (in *inspection) checkResults() {
 		case r.Status == session.Waiting, r == order, isShownBySchedule, hasSchedule && !isNew:
 		default:
 			row := in.wantResult(r, isNew)
+			if r.Error != nil {
+				d := repair.Of(r.Error)
+				row.Repair = d.Plan.Instruction(d.Alternative)
+			}
 			if replay := in.wantReplay(r); replay != "" && isNew {
 				row.Answer = replay
 				row.IsTrivial = false

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine/view"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -73,6 +74,13 @@ func (b *sceneBuilder) session(c *session.ClientView) sessionRow {
 	for _, w := range c.Waits {
 		s.Statement = sanitize(w.Statement)
 		s.Answer = formatWait(&w.For, b.name)
+		if w.For.Reason == view.WaitRetry {
+			// That answer can name only a node that is down.
+			plan := sessionhook.Sessions.PlanOfWait(b.driver.sess, c.Name)
+			if plan.Line() != "" && !plan.IsOnlyRecovery() {
+				s.Answer = "waits for " + plan.Line()
+			}
+		}
 		s.status = detail.Unresolved
 		s.More = ""
 		// w.Txn is the transaction in which the statement began, or "" if it needs none, like

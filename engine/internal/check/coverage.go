@@ -53,8 +53,8 @@ func (t *txn) hasUnknownOutcome() bool {
 	return isUnanswered && !isDecided
 }
 
-// UnexaminedNodes returns the nodes that are down with a range to which a transaction has committed a
-// write. The check of durability cannot see whether they still have it.
+// UnexaminedNodes returns the nodes that are down with a range to which a transaction has committed
+// a write. The check of durability cannot see whether they still have it.
 func (c *Checker) UnexaminedNodes() (nodes []string) {
 	c.buildIndex()
 	an := &analysis{Checker: c}

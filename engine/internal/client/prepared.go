@@ -95,9 +95,11 @@ func (c *Clients) decide(tk *Ticket) {
 		err = view.Errorf(view.ErrNoSuchTxn,
 			"no transaction is prepared as %s. PREPARED lists them.", name)
 	case coord == nil:
-		e := view.Errorf(view.ErrUnavailable, "coordinator %v of %s is down. Nothing has changed.", p.node, name)
+		e := view.Errorf(view.ErrUnavailable,
+			"coordinator %v of %s is down. Nothing has changed.", p.node, name)
 		w := c.sched.World
-		err = diagnose.Explain(w, node.ExplainOutage(w, e), repair.Down, repair.Need{Nodes: diagnose.Names(p.node)})
+		need := repair.Need{Nodes: diagnose.Names(p.node)}
+		err = diagnose.Explain(w, node.ExplainOutage(w, e), repair.Down, need)
 	case !coord.Decidable():
 		err = view.Errorf(view.ErrUnavailable, "coordinator %v of %s is still recovering. Nothing has "+
 			"changed: RUN and retry.", p.node, name)

@@ -16,9 +16,12 @@ import (
 	"conclave/internal/protocol/repair"
 )
 
-// Diagnose appends to the error of a failed operation the faults that would also fail its retry, and
-// their repairs. It leaves an error that no fault can cause as it is. b.State must be set.
+// Diagnose appends to the error of a failed operation the faults that would also fail its retry,
+// and their repairs. It leaves an error that no fault can cause as it is. b.State must be set.
 func (b Builder) Diagnose(e *view.Error, stated repair.Kind, op *view.Op, reply *txn.Reply) {
+	if e.Kind == view.ErrLocked {
+		diagnose.ExplainLocked(b.World, e)
+	}
 	if e.Kind != view.ErrUnavailable && e.Kind != view.ErrOutcomeUnknown {
 		return
 	}
@@ -32,12 +35,16 @@ func (b Builder) Diagnose(e *view.Error, stated repair.Kind, op *view.Op, reply 
 	diagnose.Append(b.World, e, d)
 }
 
-// needOf returns what a retry needs: every participant of a commit, or else the range of the statement.
+// needOf returns what a retry needs: every participant of a commit, or else the range of the
+// statement.
 func (b Builder) needOf(op *view.Op, reply *txn.Reply) repair.Need {
 	reason := reply.Failure
-	need := repair.Need{Coordinator: b.Node.String(), IsTxn: true, Writes: operation.Of(op.Kind).Writes()}
-	// The request of an unreplicated statement takes one round trip, so a merely slow link explains nothing.
-	takesRoundTrips := b.World.Group(reason.Range) != nil || b.World.Services.DirectoryNode != 0 || reply.Phases > 1
+	need := repair.Need{Coordinator: b.Node.String(), IsTxn: true}
+	need.Writes = operation.Of(op.Kind).Writes()
+	// The request of an unreplicated statement takes one round trip, so a merely slow link explains
+	// nothing.
+	mayRedirect := b.World.Group(reason.Range) != nil || b.World.Services.DirectoryNode != 0
+	takesRoundTrips := mayRedirect || reply.Phases > 1
 	need.HasTimedOut = takesRoundTrips && reason.Code != msg.Refused && reason.Code != msg.DiskFull
 	for _, vote := range reply.Votes {
 		need.Ranges = append(need.Ranges, vote.Range.String())
@@ -49,6 +56,9 @@ func (b Builder) needOf(op *view.Op, reply *txn.Reply) repair.Need {
 		need.Ranges = diagnose.Names(b.World.Shared.Directory.Locate(op.Key).ID)
 	default:
 		need.Ranges = diagnose.Names(cmp.Or(reason.Range, b.State.StatementRange()))
+		if op.Kind == view.OpScan && op.Limit == 0 {
+			need.Ranges = append(need.Ranges, b.rangesOfScan(op)...)
+		}
 	}
 	// Without an anchor range, the coordinator logs the decision itself.
 	hasAnchor := b.World.Shared.Settings.Replicated || b.State.Protocol == protocol.Percolator
@@ -56,6 +66,22 @@ func (b Builder) needOf(op *view.Op, reply *txn.Reply) repair.Need {
 		need.Nodes = diagnose.Names(b.Node)
 	}
 	return need
+}
+
+// rangesOfScan returns the first ranges that a scan reads. The limit keeps the cost of an error
+// constant.
+func (b Builder) rangesOfScan(op *view.Op) (names []string) {
+	const maxRanges = 16
+	key := op.Key
+	for range maxRanges {
+		d := b.World.Shared.Directory.Locate(key)
+		names = append(names, d.ID.String())
+		key = d.Span.Hi
+		if key == "" || (op.To != "" && key >= op.To) {
+			break
+		}
+	}
+	return names
 }
 
 // statedBy returns the kind of obstacle that describeReason names.
@@ -69,8 +95,8 @@ func statedBy(code msg.Code) repair.Kind {
 	return repair.None
 }
 
-// describeObstacles continues the description of a wait with the faults that keep it from ending. The
-// result has no final full stop, and is "" if there are none.
+// describeObstacles continues the description of a wait with the faults that keep it from ending.
+// The result has no final full stop, and is "" if there are none.
 func (b Builder) describeObstacles(w view.Wait) string {
 	coordinator := b.holderCoordinator(base.TxnID(w.Txn))
 	if coordinator == nil {

@@ -9,8 +9,8 @@ import (
 	"conclave/internal/protocol/repair"
 )
 
-// setRangeTimeout sets a message that explains why a replicated range has not replied. It returns the
-// kind of obstacle that the message names.
+// setRangeTimeout sets a message that explains why a replicated range has not replied. It returns
+// the kind of obstacle that the message names.
 func (b Builder) setRangeTimeout(e *view.Error, reason msg.Reason) repair.Kind {
 	text := base.Sentencef("%v did not reply in time", reason.Range)
 	if reason.Code == msg.OutcomeUnknown {

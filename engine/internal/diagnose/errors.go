@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"fmt"
 	"slices"
 
 	"conclave/engine/internal/base"
@@ -9,14 +10,14 @@ import (
 	"conclave/internal/protocol/repair"
 )
 
-// Explain completes an error whose message is a symptom, and returns it. stated is the kind of obstacle
-// that the symptom names, or repair.None.
+// Explain completes an error whose message is a symptom, and returns it. stated is the kind of
+// obstacle that the symptom names, or repair.None.
 func Explain(w *node.World, e *view.Error, stated repair.Kind, need repair.Need) *view.Error {
 	return Append(w, e, repair.Diagnosis{Need: need, Plan: Plan(w, need), Stated: stated})
 }
 
-// Append appends a diagnosis to an error, and returns the error. It appends nothing if the cluster is
-// closed or a real disk has failed, because no statement repairs those.
+// Append appends a diagnosis to an error, and returns the error. It appends nothing if the cluster
+// is closed or a real disk has failed, because no statement repairs those.
 func Append(w *node.World, e *view.Error, d repair.Diagnosis) *view.Error {
 	if w.IsClosed() || e.Cause != nil {
 		return e
@@ -56,13 +57,14 @@ func NoCoordinatorError(w *node.World) *view.Error {
 		}
 	}
 	if len(draining) > 0 {
-		e.Message = "no node can coordinate: every running node (" + base.JoinNames(draining...) + ") is draining."
+		e.Message = fmt.Sprintf("no node can coordinate: every running node (%s) is draining.",
+			base.JoinNames(draining...))
 	}
 	return ExplainForAny(w, node.ExplainOutage(w, e), cluster{w}.ActiveNodes(), "")
 }
 
-// ExplainForAny is like Explain for an operation that needs any one of some nodes, none of which is up.
-// alternative may follow the repair of one of those nodes.
+// ExplainForAny is like Explain for an operation that needs any one of some nodes, none of which is
+// up. alternative may follow the repair of one of those nodes.
 func ExplainForAny(w *node.World, e *view.Error, nodes []string, alternative string) *view.Error {
 	d := repair.Diagnosis{Plan: repair.PlanForAny(cluster{w}, nodes), Stated: repair.Down}
 	if d.Plan.Has(repair.Down) {
@@ -87,8 +89,8 @@ func withServices(w *node.World, need repair.Need) repair.Need {
 	return need
 }
 
-// ExplainRangeInUse is like Explain for an operation that needs a range to be idle. A fault can keep a
-// transaction in doubt there for ever.
+// ExplainRangeInUse is like Explain for an operation that needs a range to be idle. A fault can
+// keep a transaction in doubt there for ever.
 func ExplainRangeInUse(w *node.World, e *view.Error, id base.RangeID) *view.Error {
 	serving := w.Serving(id)
 	if serving == nil {
@@ -102,8 +104,27 @@ func ExplainRangeInUse(w *node.World, e *view.Error, id base.RangeID) *view.Erro
 	return e
 }
 
-// PlanForDoubt returns what keeps the range of a key from learning the outcome of a transaction that is
-// in doubt there.
+// ExplainLocked completes the error of a request that has given up on a lock, if a fault keeps the
+// holder in doubt.
+func ExplainLocked(w *node.World, e *view.Error) {
+	holder := base.TxnID(e.Other)
+	serving := w.Serving(w.Shared.Directory.Locate(e.Key).ID)
+	if serving == nil || !serving.IsInDoubt(holder) {
+		return
+	}
+	d := repair.Diagnosis{Plan: PlanForDoubt(w, e.Key, holder)}
+	if len(d.Plan) == 0 {
+		return
+	}
+	if d.Plan.IsImpossible() {
+		d.Alternative = "RESOLVE makes a heuristic decision"
+	}
+	e.Appendf(" %v is in doubt.", holder)
+	Append(w, e, d)
+}
+
+// PlanForDoubt returns what keeps the range of a key from learning the outcome of a transaction
+// that is in doubt there.
 func PlanForDoubt(w *node.World, key string, txn base.TxnID) repair.Plan {
 	id := w.Shared.Directory.Locate(key).ID
 	// A slow link between replicas can keep a range electing leaders.

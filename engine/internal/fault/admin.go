@@ -97,11 +97,18 @@ func checkMove(s *scheduler.Scheduler, desc *ranges.Descriptor, move *node.Admin
 	target := w.Nodes[move.To]
 	isDown := func(n base.NodeID) bool { return scheduler.IsDown(w.Nodes[n]) }
 	live := slices.DeleteFunc(slices.Clone(config.Voters), isDown)
-	isMoveOfRange := func(op *node.AdminOp) bool { return op.Kind == node.AdminMove && op.Range == desc.ID }
+	isMoveOfRange := func(op *node.AdminOp) bool {
+		return op.Kind == node.AdminMove && op.Range == desc.ID
+	}
 	switch {
 	// config.To is the target node of a move in progress, or 0.
 	case config.To != 0 || slices.ContainsFunc(w.AdminOps(), isMoveOfRange):
 		e := view.Errorf(view.ErrBusy, "%v is being moved. Try again when that is done.", desc.ID)
+		if config.To != 0 && w.Sim.Partitioned(desc.Node, config.To) {
+			e = view.Errorf(view.ErrBusy, "%v is being moved to %v, which is partitioned from %v.",
+				desc.ID, config.To, desc.Node)
+			return diagnose.Explain(w, e, repair.Partitioned, needOfEarlierMove(w, desc.ID))
+		}
 		return diagnose.Explain(w, e, repair.None, needOfEarlierMove(w, desc.ID))
 	case !config.Has(source.ID):
 		return noReplicaError(s, desc, source)
@@ -123,7 +130,8 @@ func checkMove(s *scheduler.Scheduler, desc *ranges.Descriptor, move *node.Admin
 	return nil
 }
 
-// needOf returns what an admin operation needs: a quorum of its range, and a target that the leader reaches.
+// needOf returns what an admin operation needs: a quorum of its range, and a target that the leader
+// reaches.
 func needOf(w *node.World, op *node.AdminOp) repair.Need {
 	need := repair.Need{
 		Ranges: diagnose.Names(op.Range),
@@ -138,7 +146,8 @@ func needOf(w *node.World, op *node.AdminOp) repair.Need {
 	return need
 }
 
-// needOfEarlierMove returns what the move of a range needs in order to finish, if one is in progress.
+// needOfEarlierMove returns what the move of a range needs in order to finish, if one is in
+// progress.
 func needOfEarlierMove(w *node.World, id base.RangeID) repair.Need {
 	g := w.Group(id)
 	if g == nil || g.Members.To == 0 {
@@ -182,11 +191,13 @@ func AdminError(w *node.World, op *node.AdminOp) error {
 		e := view.Errorf(view.ErrUnavailable,
 			"%v went down, so the replica of %v stays on %v.", op.To, op.Range, op.From)
 		if op.Kind == node.AdminLead {
-			e = view.Errorf(view.ErrNodeDown, "%v went down before it could become leader of %v.", op.To, op.Range)
+			e = view.Errorf(view.ErrNodeDown,
+				"%v went down before it could become leader of %v.", op.To, op.Range)
 		}
 		return diagnose.Explain(w, e, repair.Down, needOf(w, op))
 	case node.AdminTargetFull:
-		e := view.Errorf(view.ErrUnavailable, "%v cannot lead %v while its disk is full.", op.To, op.Range)
+		e := view.Errorf(view.ErrUnavailable,
+			"%v cannot lead %v while its disk is full.", op.To, op.Range)
 		return diagnose.Explain(w, e, repair.FullDisk, needOf(w, op))
 	case node.AdminRangeBusy:
 		e := view.Errorf(view.ErrBusy,

@@ -81,7 +81,8 @@ func Checkpoint(s *scheduler.Scheduler, name string) error {
 	n.Checkpoint()
 	s.Settle(nil)
 	if n.State != node.Up {
-		return unavailableError(s, n, repair.Need{Nodes: diagnose.Names(n.ID)}) // a sync of the checkpoint failed, which crashes the node
+		// A sync of the checkpoint failed, which crashes the node.
+		return unavailableError(s, n, repair.Need{Nodes: diagnose.Names(n.ID)})
 	}
 	return nil
 }

@@ -114,7 +114,8 @@ func checkSplittable(w *node.World, d *ranges.Descriptor, key string, to base.No
 	r := w.Serving(d.ID)
 	switch {
 	case r == nil || r.Node != d.Node || r.Epoch != d.Epoch:
-		e := view.Errorf(view.ErrUnavailable, "%v has lost range %v with the tail of its WAL.", d.Node, d.ID)
+		e := view.Errorf(view.ErrUnavailable,
+			"%v has lost range %v with the tail of its WAL.", d.Node, d.ID)
 		e.Node = d.Node.String()
 		return diagnose.Explain(w, e, repair.LostRange, repair.Need{Ranges: diagnose.Names(d.ID)})
 	case r.InUse():

@@ -148,7 +148,8 @@ func unavailableError(sched *scheduler.Scheduler, n base.NodeID, r base.RangeID)
 	}
 	e.Node = n.String()
 	w := sched.World
-	return diagnose.Explain(w, node.ExplainOutage(w, e), repair.Down, repair.Need{Ranges: diagnose.Names(r)})
+	need := repair.Need{Ranges: diagnose.Names(r)}
+	return diagnose.Explain(w, node.ExplainOutage(w, e), repair.Down, need)
 }
 
 func dataOf(v base.Value) *string {

@@ -96,8 +96,8 @@ func (m *Mutex) Begin(o *client.Options) (*client.Txn, error) {
 	return m.begin(o)
 }
 
-// TryBegin is like Begin for a client that reads no error message, such as one of LOAD. It returns nil
-// in place of an error, and the errors of the transaction have no diagnosis.
+// TryBegin is like Begin for a client that reads no error message, such as one of LOAD. It returns
+// nil in place of an error, and the errors of the transaction have no diagnosis.
 func (m *Mutex) TryBegin(o *client.Options) *client.Txn {
 	m.lockToBegin()
 	defer m.mu.Unlock()

@@ -14,10 +14,11 @@ const (
 	reasonRecoveryFailed = "recovery failed"
 )
 
-// logDamage remembers whether recovery would refuse the log of a node that is down, so that an error
-// can say so without reading the log.
+// logDamage remembers whether recovery would refuse the log of a node that is down, so that an
+// error can say so without reading the log.
 type logDamage struct {
-	// wasInjected means that CORRUPT has changed the log at some time. Only then does a crash verify it.
+	// wasInjected means that CORRUPT has changed the log at some time. Only then does a crash
+	// verify it.
 	wasInjected bool
 	isRefused   bool
 	// lsn is the record that recovery refuses, or 0 if that is not known.
@@ -34,8 +35,8 @@ func (d *logDamage) record(err error) {
 	}
 }
 
-// Corruption reports whether the node is down with a log that recovery refuses (rule W2). lsn is the
-// damaged record, or 0 if that is not known.
+// Corruption reports whether the node is down with a log that recovery refuses (rule W2). lsn is
+// the damaged record, or 0 if that is not known.
 func (n *Node) Corruption() (lsn base.LSN, isCorrupt bool) {
 	return n.damage.lsn, n.State == Down && n.damage.isRefused
 }

@@ -202,7 +202,8 @@ func (r *run) next() (*node.AdminOp, error) {
 	r.transfers++
 	if r.transfers > 4*len(r.placement.ranges) {
 		e := view.Errorf(view.ErrUnavailable, "elections keep undoing the leadership transfers.")
-		need := repair.Need{Nodes: diagnose.Names(s.target), Ranges: diagnose.Names(s.id), HasTimedOut: true}
+		need := repair.Need{Nodes: diagnose.Names(s.target), Ranges: diagnose.Names(s.id)}
+		need.HasTimedOut = true
 		need.Writers = need.Nodes
 		return nil, diagnose.Explain(r.sched.World, e, repair.None, need)
 	}
@@ -246,7 +247,8 @@ func (r *run) noTargetError(id base.RangeID) error {
 			candidates = append(candidates, n.ID.String())
 		}
 	}
-	e := view.Errorf(view.ErrUnavailable, "no running node can take the replica of %v from %v.", id, r.leaving.ID)
+	e := view.Errorf(view.ErrUnavailable,
+		"no running node can take the replica of %v from %v.", id, r.leaving.ID)
 	return diagnose.ExplainForAny(r.sched.World, e, candidates, "ADD NODE")
 }
 
@@ -277,7 +279,8 @@ func (r *run) finishRemoval(op *node.AdminOp) {
 			"a MOVE to %v is in progress. Let it end, and repeat REMOVE NODE.", n.ID))
 	case source != nil:
 		e := view.Errorf(view.ErrBusy, "%v crashed while it split a range onto %v.", source.ID, n.ID)
-		r.end(diagnose.Explain(r.sched.World, e, repair.Down, repair.Need{Nodes: diagnose.Names(source.ID)}))
+		need := repair.Need{Nodes: diagnose.Names(source.ID)}
+		r.end(diagnose.Explain(r.sched.World, e, repair.Down, need))
 	default:
 		r.end(n.Remove())
 	}
@@ -301,7 +304,8 @@ func busyError(w *node.World, n *node.Node) error {
 	case t == nil:
 		why = "whose decision may be in its log"
 	case t.AwaitsClient():
-		why = "which is prepared as " + t.Name() + ". COMMIT PREPARED or ROLLBACK PREPARED it, and repeat REMOVE NODE"
+		why = "which is prepared as " + t.Name() +
+			". COMMIT PREPARED or ROLLBACK PREPARED it, and repeat REMOVE NODE"
 	case t.IsRetransmitting():
 		why = "whose participants have not all answered"
 		need.Ranges = diagnose.Names(t.Unanswered()...)

@@ -93,7 +93,8 @@ func NamesIn(p Protocol) (names []string) {
 	return names
 }
 
-// The reasons with which a node's summary reports a crash that its disk has caused (rule W3 in protocol.md).
+// The reasons with which a node's summary reports a crash that its disk has caused (rule W3 in
+// protocol.md).
 const (
 	ReasonSyncFailed = "a sync failed"
 	ReasonDiskFull   = "its disk is full" // it has used up the reserve

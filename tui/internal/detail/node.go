@@ -15,6 +15,9 @@ type NodeFacts struct {
 	// coordinator of three-phase commit.
 	HasDecidedAsBackup bool
 
+	// Restart is the line that restarts a node that is down. It is "" if none does.
+	Restart string
+
 	// PrimaryKey is the key that the subject's secondary lock on the node names in Percolator, or "".
 	PrimaryKey string
 

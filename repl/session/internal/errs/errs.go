@@ -63,10 +63,16 @@ func WithAlternative(err error, alternative string) *result.Error {
 		return e
 	}
 	d.Alternative = alternative
-	symptom := Symptom(e)
-	e.Advice = repair.Attach(e, d)
-	e.Message = symptom + " " + e.Advice
+	ReplaceDiagnosis(e, d)
 	return e
+}
+
+// ReplaceDiagnosis replaces the faults and repairs with which the advice of e begins.
+func ReplaceDiagnosis(e *result.Error, d repair.Diagnosis) {
+	facts := strings.TrimSuffix(e.Message, e.Advice)
+	sequel := strings.TrimPrefix(e.Advice, repair.TextOf(e))
+	e.Advice = repair.Attach(e, d) + sequel
+	e.Message = facts + e.Advice
 }
 
 // AddFact inserts a sentence into the message of e, before its advice.
