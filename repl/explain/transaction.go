@@ -77,7 +77,7 @@ func (e *explanation) suggestRemedy(txn uint64) {
 	case row != nil && e.ownerState(txn).Txn == txn:
 		e.explainActive(txn)
 	case a == nil:
-		e.addf("%s is open. Its next event ends it.", e.txnWithOwner(txn))
+		e.addf("%s is open. It ends with its statement.", e.txnWithOwner(txn))
 	case a.IsTruncated:
 	case a.IsSettled:
 		e.suggestRetry(e.modelOf(txn))

@@ -78,7 +78,8 @@ func (w *writer) describeRead(r *txntrace.ReadResult) string {
 	version := timestamp.Format(r.Version.CommitTS)
 	switch {
 	case r.IsScan() && r.IsLeaseRead: // the trace lacks the versions that a scan returns
-		return describeScan(r, when) + ", as far as the leaseholder knew"
+		return fmt.Sprintf("found %s in a scan of the versions that the leaseholder had %s",
+			phrase.Count(r.Payload.NumPairs, "key"), when)
 	case r.Missed.CommitTS != 0:
 		return w.describeStaleRead(r)
 	case r.IsScan():

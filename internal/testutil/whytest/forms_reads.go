@@ -46,9 +46,13 @@ var readForms = []form{
 				return isSeen && !c.isNewestOfSnapshot(request, reply) && (c.hasVersion(false) || c.hasVersion(true))
 			}).asFact()
 		}},
+	{`found (?P<count>\d+) keys? in a scan of the versions that the leaseholder had ` + snapshotPattern, func(c *claim) events {
+		return c.own.of(engine.TraceLeaseRead).where(func(read *event) bool {
+			return uint64(c.own.of(engine.TraceReply).after(read).first().Payload.NumPairs) == c.number("count")
+		}).asFact()
+	}},
 	{`found (no key in a scan, because none existed|(?P<count>\d+) keys? in a scan, ((each )?in the version that was|` +
-		`(?P<own>which shows its own writes) and otherwise the versions that were) newest) ` + snapshotPattern +
-		`(?P<lease>, as far as the leaseholder knew)?`, func(c *claim) events {
+		`(?P<own>which shows its own writes) and otherwise the versions that were) newest) ` + snapshotPattern, func(c *claim) events {
 		return c.own.of(engine.TraceSubmit, "SCAN").where(func(scan *event) bool {
 			reply := c.own.of(engine.TraceReply).after(scan).first()
 			request := c.own.sends("SCAN").after(scan).before(reply).last()
@@ -58,7 +62,7 @@ var readForms = []form{
 			hasCount := uint64(reply.Payload.NumPairs) == c.number("count")
 			// A restart after an uncertain read discards the earlier requests.
 			requests := c.own.sends("SCAN").where(func(v *event) bool { return v.Payload.Snapshot == request.Payload.Snapshot })
-			isNewest := c.has("lease") || c.has("snapshot") || !requests.where(c.missesReportedCommit).exist()
+			isNewest := c.has("snapshot") || !requests.where(c.missesReportedCommit).exist()
 			isOfSnapshot := isNewest && c.hasSnapshotOf(request)
 			return hasCount && isOfSnapshot && c.has("own") == ownWrites.exist()
 		}).asFact()
