@@ -174,7 +174,8 @@ func (run *adviceRun) attempt(work string) (told string) {
 	}
 	outages := []string{errcode.Unavailable, errcode.OutcomeUnknown, errcode.NodeDown}
 	switch {
-	case r.Error == nil:
+	// The name is taken if the PREPARE of the last attempt has waited, and then succeeded.
+	case r.Error == nil, r.Error.Code == errcode.TxnOpen:
 		return ""
 	case run.asksWhy && (r.Txn != "" || run.isWaiting()):
 		return run.enter("main: WHY").Text
