@@ -177,7 +177,12 @@ func (b Builder) FromReason(reason msg.Reason) error {
 
 // Symptom is like FromReason, and also returns the kind of obstacle that the message names.
 func (b Builder) Symptom(reason msg.Reason) (e *view.Error, stated repair.Kind) {
-	e = b.errorf(KindOf(reason.Code), "%s", b.describeReason(reason))
+	e = &view.Error{Kind: KindOf(reason.Code), Txn: uint64(b.Txn)}
+	if b.World.KeepsErrorSources {
+		e.Appendf("%s", b.describeReason(reason))
+	} else {
+		e.Message = b.describeReason(reason).String()
+	}
 	stated = statedBy(reason.Code)
 	// For this code, reason.Key is the name of a savepoint and belongs to no node.
 	if reason.Code == msg.NoSavepoint {

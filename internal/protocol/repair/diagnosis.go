@@ -75,7 +75,7 @@ func TextOf(err error) string {
 // Symptom returns the message of an error up to its diagnosis. It can be quoted after the repair.
 func Symptom(err error, message string) string {
 	text := TextOf(err)
-	if end := strings.LastIndex(message, text); text != "" && end >= 0 {
+	if end := strings.Index(message, text); text != "" && end >= 0 {
 		return strings.TrimSpace(message[:end])
 	}
 	return message

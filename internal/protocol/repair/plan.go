@@ -112,8 +112,10 @@ func (p Plan) Nodes(kinds ...Kind) (nodes []string) {
 // Statements returns the repairs. RECOVER follows DISK and HEAL, because a node that restarts syncs its
 // log, and then asks the others about its transactions.
 func (p Plan) Statements() (statements []string) {
-	for _, node := range p.Nodes(FailingDisk, FullDisk) {
-		statements = append(statements, "DISK "+node+" OK")
+	for _, o := range p {
+		if o.Kind == FailingDisk || o.Kind == FullDisk {
+			statements = append(statements, "DISK "+o.Node+" OK")
+		}
 	}
 	if p.NeedsHeal() {
 		statements = append(statements, "HEAL")
@@ -172,12 +174,12 @@ func (p Plan) Instruction(alternative string) string {
 	case p.IsImpossible():
 		return "No statement repairs that, and no retry helps."
 	}
-	line := p.Line()
-	if !p.IsOnlyRecovery() {
-		line = "Run " + line
+	verb := "Run "
+	if p.IsOnlyRecovery() {
+		verb = ""
 	}
 	if alternative != "" {
-		return line + ", or " + alternative + "."
+		return verb + p.Line() + ", or " + alternative + "."
 	}
-	return line + " first."
+	return verb + p.Line() + " first."
 }

@@ -129,6 +129,10 @@ func PlanForAny(c Cluster, nodes []string) Plan {
 
 // add adds the obstacles that the plan lacks.
 func (p *planner) add(obstacles Plan) {
+	// Most plans have one obstacle, and then need no second array.
+	if p.plan == nil {
+		p.plan = obstacles[:0]
+	}
 	for _, o := range obstacles {
 		if !p.plan.covers(o) {
 			p.plan = append(p.plan, o)

@@ -222,17 +222,19 @@ func (c *Conn) clientError(err error) *sqlerr.Error {
 	if e, is := err.(*sqlerr.Error); is {
 		return e
 	}
-	e := &sqlerr.Error{Code: errcode.Of(err), What: strings.TrimSpace(err.Error())}
+	e := &sqlerr.Error{Code: errcode.Of(err)}
 	if engineErr := (*engine.Error)(nil); errors.As(err, &engineErr) {
 		e.What = repair.Symptom(err, engineErr.Message)
 		e.State = sqlerr.DiskState(engineErr)
+	} else {
+		e.What = strings.TrimSpace(err.Error())
 	}
 	e.State = cmp.Or(e.State, sqlerr.StateOf(e.Code))
 	switch {
 	case e.State == sqlerr.SerializationFailure && repair.Of(err).Plan.IsImpossible():
-		e.Advise("The transaction has changed nothing.")
+		e.Fix = "The transaction has changed nothing."
 	case e.State == sqlerr.SerializationFailure, e.State == fault.StateDeadlock:
-		e.Advise("The transaction has changed nothing. Retry it.")
+		e.Fix = "The transaction has changed nothing. Retry it."
 	case e.State == fault.StateOutcomeUnknown && c.txn != nil:
 		e.Advise("STATUS %s reports its outcome.", phrase.Txn(c.txn.ID()))
 	}
