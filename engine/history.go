@@ -208,11 +208,11 @@ func (c *Cluster) Verify(level Level) error {
 // Check returns the anomalies of the history so far, at most one of each name. It also returns nil
 // if no history is recorded, and ignores invariants, so a test should call [Cluster.Verify].
 func (c *Cluster) Check(level Level) []Anomaly {
-	return hooks{}.Check(c, level).Anomalies
+	return hooks{}.Search(c, level).Anomalies
 }
 
-// Check is Cluster.Check, and also returns the limits of its search.
-func (hooks) Check(c *Cluster, level Level) (search hooktype.Search[Anomaly]) {
+// Search is Cluster.Check, and also returns the limits of its search.
+func (hooks) Search(c *Cluster, level Level) (search hooktype.Search[Anomaly]) {
 	if checker := newChecker(c); checker != nil {
 		return searchOf(checker, checker.Anomalies(level))
 	}

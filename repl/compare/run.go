@@ -193,7 +193,7 @@ func (r *run) collectStats() {
 		return
 	}
 	r.limits = append(r.limits, checklimit.Of(c)...)
-	search := enginehook.Engine.Check(c, r.level)
+	search := enginehook.Engine.Search(c, r.level)
 	r.limits = append(r.limits, checklimit.OfSearch(search)...)
 	for _, anomaly := range search.Anomalies {
 		if !slices.Contains(r.anomalies, anomaly.Name) {

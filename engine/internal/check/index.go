@@ -8,8 +8,8 @@ import (
 )
 
 // An entry of a SQL index lacks most columns of its row, so a filter cannot judge the entry itself.
-// It judges the versions of the row that had the entry. Here a scan of an index on g looks for g =
-// 0 and p = 1, before any of these writes:
+// It judges the versions of the row that had the entry. Here a scan of an index on g looks for
+// g = 0 and p = 1, before any of these writes:
 //
 //	        T1          T2          T3
 //	row     g=0, p=2    g=0, p=1    g=5, p=1

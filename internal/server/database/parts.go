@@ -71,7 +71,7 @@ func (p *partChecker) cut() {
 
 // finish checks the last part, and returns the findings of all parts.
 func (p *partChecker) finish() findings {
-	p.addAnomalies(enginehook.Engine.Check(p.db.cluster(), levels[p.db.config.Level]))
+	p.addAnomalies(enginehook.Engine.Search(p.db.cluster(), levels[p.db.config.Level]))
 	p.found.add(p.db.historySize())
 	p.found.addLimits(p.spanning.limits(p.db)...)
 	p.found.addLimits(p.db.limitsOfState()...)

@@ -96,7 +96,7 @@ func (in *Inspector) search(level engine.Level) enginehook.Search {
 	if in.Cluster == nil {
 		return enginehook.Search{Anomalies: in.Records.Check(level)}
 	}
-	return enginehook.Engine.Check(in.Cluster, level)
+	return enginehook.Engine.Search(in.Cluster, level)
 }
 
 // isLostUpdate reports whether the reader of a stale read has overwritten the write that it missed. The
