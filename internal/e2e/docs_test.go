@@ -54,6 +54,7 @@ func blocks(page, language string) (out []string) {
 // install the program (TestInstall), or that would run these tests again.
 var testedElsewhere = []string{
 	"./conclave", "./conclave dash", "./conclave dash in-doubt", "go install .", "go test ./...",
+	"go test -v engine_test.go",
 }
 
 // slowCommand matches the commands of the pages that only the full tests and -update run.

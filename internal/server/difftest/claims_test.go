@@ -103,11 +103,23 @@ var claims = []claim{
 		bob: UPDATE t SET n = 3 => waits
 		alice: ROLLBACK TO s
 		bob: ...`},
-	{"In the postgres dialect, an error aborts the transaction instead", oneRow + `
+	{"In the postgres dialect, every error aborts the transaction instead", oneRow + `
 		alice: BEGIN; UPDATE t SET n = 2
 		alice: SELECT 1 / 0 => 22012
 		alice: COMMIT
 		alice: SELECT n FROM t => 1`},
+	{"the postgres dialect recovers from errors", oneRow + `
+		alice: BEGIN; UPDATE t SET n = 2; SAVEPOINT s
+		alice: SELECT 'x'::int => 22P02
+		alice: ROLLBACK TO s; COMMIT
+		alice: SELECT n FROM t => 2`},
+	{"an open transaction is unchanged, except that it fails in the postgres dialect", oneRow + `
+		alice: BEGIN; UPDATE t SET n = 2
+		bob: BEGIN; SELECT n FROM t FOR UPDATE NOWAIT => 55P03
+		bob: SELECT 1 => 25P02`},
+	{"nothing has changed, except that it fails in the postgres dialect", `
+		alice: BEGIN; ROLLBACK TO s => 3B001
+		alice: SELECT 1 => 25P02`},
 	{"until the transaction ends. In the postgres dialect they wait", oneRow + `
 		alice: BEGIN; LOCK TABLE t
 		bob: INSERT INTO t VALUES (2) => waits

@@ -260,7 +260,7 @@ func TestAdviceOnAnomalies(t *testing.T) {
 	for _, test := range []struct{ before, other, after, want string }{
 		{read, write, read + " FOR UPDATE; " + charge, "already locks rows"},
 		{read, write, write + " WHERE id = 42", "anomaly: read skew"},
-		{"TABLE t", "UPDATE t SET n = 1", "UPDATE t SET n = 2", "wrote a row of t"},
+		{"TABLE t", "UPDATE t SET n = 1", "UPDATE t SET n = 2", "overwrote T5's write to a row of t"},
 	} {
 		s := startServer(t, Config{})
 		a := s.connect()
