@@ -311,7 +311,7 @@ func correctPrograms(isReadCommitted bool) (programs [][]string) {
 		programs = append(programs, []string{lock + "; UPDATE r SET n = n + 1 WHERE id = PREVIOUS"})
 	}
 	const producer = "INSERT INTO r VALUES (NEW, 0, @, 0)"
-	for _, order := range []string{"id", "p", "p, id"} {
+	for _, order := range []string{"id", "p", "p, id", "p / 10", "p + (SELECT 0), id"} {
 		take := "SELECT id FROM r WHERE g = 0 ORDER BY " + order + " LIMIT 1 FOR UPDATE SKIP LOCKED"
 		for _, finish := range []string{"UPDATE r SET g = 1", "DELETE FROM r", "UPDATE r SET p = p + @"} {
 			for _, worker := range []string{take + "; " + finish + " WHERE id = PREVIOUS", finish + " WHERE id = (" + take + ")"} {

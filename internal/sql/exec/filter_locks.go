@@ -33,6 +33,8 @@ type lockCandidates struct {
 	termColumns, sortColumns []int
 	// updatesTermColumn is set if the transaction updates one of termColumns in the rows that it locks.
 	updatesTermColumn bool
+	// updatesSortColumn is like updatesTermColumn, for sortColumns.
+	updatesSortColumn bool
 	// accepted has the termValues of the first rows that have reached the lock.
 	accepted map[string]bool
 	// order has the leading elements of ORDER BY that can be computed from the row alone.
@@ -70,7 +72,11 @@ func (c *lockCandidates) matters(m *matcher, p *predicate, key string, read, oth
 	// The row was discarded. The other version would be too, unless it differs in the cause of that.
 	mayFollowLimit := c.last != nil && c.compare(m, p, readRow, c.last) >= 0
 	if mayFollowLimit && differIn(c.sortColumns, readRow, otherRow) {
-		return true
+		// Workers that each postpone their own job would form a false cycle. So for them a version
+		// counts only if it is known to sort earlier.
+		if !c.updatesSortColumn || c.compare(m, p, otherRow, readRow) < 0 {
+			return true
+		}
 	}
 	if !differIn(c.termColumns, readRow, otherRow) {
 		return false
@@ -83,6 +89,7 @@ func (c *lockCandidates) matters(m *matcher, p *predicate, key string, read, oth
 // RowUpdated implements catalog.RowWatcher.
 func (c *lockCandidates) RowUpdated(columns []int) {
 	c.updatesTermColumn = c.updatesTermColumn || schema.Overlap(columns, c.termColumns)
+	c.updatesSortColumn = c.updatesSortColumn || schema.Overlap(columns, c.sortColumns)
 }
 
 // termValues returns a map key for a row's values of termColumns.

@@ -15,6 +15,8 @@ type lockRecorder struct {
 	*lockCandidates
 	relation *bind.Relation
 	isSorted bool
+	// hasComputedOrder is set if ORDER BY has anything but columns of the table.
+	hasComputedOrder bool
 	// previous is the row that reached the lock before last, or nil.
 	previous types.Row
 	// joins has the inner joins above the scan, until resolveJoins consumes them.
@@ -115,6 +117,7 @@ func (rec *lockRecorder) addOrder(q *bind.Query) {
 		value := q.Outputs[key.Index]
 		rec.sortColumns = rec.appendColumns(rec.sortColumns, value)
 		isComputable = isComputable && isFunctionOfRow(value, rec.relation.Range)
+		rec.hasComputedOrder = rec.hasComputedOrder || !isComputable || value.Op != bind.Slot
 		if isComputable {
 			key.Index = 0
 			rec.order = append(rec.order, sortTerm{value, key})
@@ -139,7 +142,7 @@ func (rec *lockRecorder) recordRow(r *Executor) {
 	row := r.row(rec.relation.Range)
 	key := rec.relation.Table.RowKey(row)
 	rec.reached.add(key)
-	if len(rec.termColumns) > 0 {
+	if len(rec.termColumns) > 0 || rec.hasComputedOrder {
 		catalog.WatchRow(r.Txn, key, rec.lockCandidates)
 		if len(rec.accepted) < maxResolvedValues {
 			lazymap.Set(&rec.accepted, rec.termValues(row), true)
