@@ -133,7 +133,7 @@ type sceneBuilder struct {
 	subject         *subject
 	prepared        []preparedTxn
 	ranges          []engine.RangeView
-	leaders         map[string]string   // by replicated range; "" between two leaders
+	leaders         map[string]string   // the result of currentLeaders
 	lockRequests    []engine.WaitView   // those that are queued in the lock table
 	play            *play.View          // nil unless a PLAY is shown
 	victims         []*engine.TraceView // the events that have aborted the latest step's victims

@@ -73,14 +73,7 @@ func (b *sceneBuilder) session(c *session.ClientView) sessionRow {
 	// If the session has several waiting statements, the last one is shown.
 	for _, w := range c.Waits {
 		s.Statement = sanitize(w.Statement)
-		s.Answer = formatWait(&w.For, b.name)
-		if w.For.Reason == view.WaitRetry {
-			// That answer can name only a node that is down.
-			plan := sessionhook.Sessions.PlanOfWait(b.driver.sess, c.Name)
-			if plan.Line() != "" && !plan.IsOnlyRecovery() {
-				s.Answer = "waits for " + plan.Line()
-			}
-		}
+		s.Answer = b.answerOfWait(c.Name, &w.For)
 		s.status = detail.Unresolved
 		s.More = ""
 		// w.Txn is the transaction in which the statement began, or "" if it needs none, like
@@ -114,6 +107,17 @@ func (b *sceneBuilder) session(c *session.ClientView) sessionRow {
 		}
 	}
 	return s
+}
+
+// answerOfWait is formatWait, except for a retry that needs more than a RECOVER. It then names the repair.
+func (b *sceneBuilder) answerOfWait(sessionName string, wait *view.Wait) string {
+	if wait.Reason == view.WaitRetry {
+		plan := sessionhook.Sessions.PlanOfWait(b.driver.sess, sessionName)
+		if plan.Line() != "" && !plan.IsOnlyRecovery() {
+			return "waits for " + plan.Line()
+		}
+	}
+	return formatWait(wait, b.name)
 }
 
 const maxRecentSessions = 16
