@@ -50,6 +50,7 @@ type Error struct {
 	Cause   error  // the error of a context that has ended or of the file system, or nil
 
 	source *base.Sentence // of Message, or nil
+	//lint:ignore U1000 Package repair reaches it through the interface Carrier.
 	diagnosis
 }
 

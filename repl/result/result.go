@@ -170,6 +170,7 @@ type Error struct {
 	State                             string
 	Constraint, Table, Column, Detail string // what a violated constraint concerns
 
+	//lint:ignore U1000 Package repair reaches it through the interface Carrier.
 	diagnosis
 }
 

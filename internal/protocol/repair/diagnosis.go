@@ -37,10 +37,13 @@ type attached struct {
 
 func (a *Attachment) attachment() *Attachment { return a }
 
+// embedder is a type that embeds an Attachment.
+type embedder interface{ attachment() *Attachment }
+
 // Carrier is an error that embeds an Attachment.
 type Carrier interface {
 	error
-	attachment() *Attachment
+	embedder
 }
 
 // Attach gives an error its diagnosis. It returns the Text, which the caller must append to the message.

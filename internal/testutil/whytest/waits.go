@@ -123,7 +123,7 @@ func (k *Checker) checkPrecedences() error {
 		first := later.ofTxn(p.first).before(second.of(engine.TraceReply).first())
 		answers := first.sends(view.MsgGranted, view.MsgVote, view.MsgOnePhaseReply)
 		if !answers.exist() && !first.of(engine.TraceReply).exist() && second.of(engine.TraceReply).exist() {
-			return fmt.Errorf("T%d was said to be ahead of T%d at %s, and was not served first", p.first, p.second, p.key)
+			return fmt.Errorf("the request of T%d was said to be ahead of T%d at %s, and was not served first", p.first, p.second, p.key)
 		}
 	}
 	return nil
