@@ -428,6 +428,10 @@ func recordHeading(r engine.RecordView) (text, pattern string) {
 	if r.Uncommitted && (r.Type == view.RecordCommit || r.Type == view.RecordCommitted) {
 		pattern = "(ENTRY|" + r.Type + ")"
 	}
+	// The tests of package drive check which of these entries a new leader has replaced.
+	if r.Uncommitted {
+		pattern = "(?:overwritten|" + pattern + ")"
+	}
 	if r.Txn != 0 {
 		text += " " + phrase.Txn(r.Txn)
 		pattern += " " + phrase.Txn(r.Txn) + `\b`

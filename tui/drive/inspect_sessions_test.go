@@ -393,7 +393,7 @@ func (in *inspection) wantResult(r *session.Result, isNew bool) detail.Result {
 		isFailedWrite := strings.Contains(r.Error.Advice, "without this write") ||
 			strings.Contains(r.Error.Advice, "is lost, with all its writes")
 		if hasReminder && isFailedWrite {
-			row.Detail = cut(strings.TrimSuffix(r.Error.Message, r.Error.Advice), maxDetailLen)
+			row.Detail = cut(strings.TrimSuffix(r.Error.Message, r.Error.Advice), maxDetailLen) + repair.TextOf(r.Error)
 		}
 		row.Detail = onlyIf(!isVictim, row.Detail)
 		isUnknown := r.Error.Code == errcode.OutcomeUnknown && idOf(r.Txn) == in.s.Step.Subject
