@@ -11,6 +11,7 @@ import (
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/tui/drive"
+	"conclave/tui/internal/player"
 	"conclave/tui/internal/screen"
 	"conclave/tui/scene"
 )
@@ -154,7 +155,7 @@ func (p *promptLine) refuse(refusal *input.Refusal) tea.Cmd {
 		return nil
 	}
 	return m.submitEvenIfQueueFull(func(d *drive.Driver) error {
-		d.Player().RefusePaste(refusal.Stmts)
+		d.Player().(player.PasteRefuser).RefusePaste(refusal.Stmts)
 		return nil
 	})
 }

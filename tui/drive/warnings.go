@@ -66,7 +66,7 @@ func (d *Driver) beginLine(paste int) {
 	d.paste = paste
 }
 
-// RefusePaste implements player.Player.
+// RefusePaste implements player.PasteRefuser.
 func (p linePlayer) RefusePaste(stmts []lang.Statement) {
 	sessionhook.Sessions.RefusePaste(p.d.sess, stmts)
 	p.d.fix = ""

@@ -215,10 +215,16 @@ type Result struct {
 	// Advice says what to do if the subject's outcome is unknown. It replaces a Detail that does
 	// not fit.
 	Advice string
-	// Repair is the sentence of Detail that says how to end the faults, or that nothing does. It is the
+	// repair is the sentence of Detail that says how to end the faults, or that nothing does. It is the
 	// last to be cut.
-	Repair string
+	repair string
 }
+
+// RepairOf returns the repair in the Detail of r, or "". Like FactsOf, it keeps a field out of the API.
+func RepairOf(r Result) string { return r.repair }
+
+// SetRepair sets what RepairOf returns.
+func SetRepair(r *Result, sentence string) { r.repair = sentence }
 
 // Mark identifies a row of a card, or an arrow, that a result refers to.
 type Mark struct {

@@ -20,8 +20,6 @@ type Player interface {
 	// Enter runs a line, up to the first step of a statement that writes or commits. It returns a
 	// note about any statements that it skipped.
 	Enter(line Line) (skipped string)
-	// RefusePaste notes the statements of a paste that does not run, so that a COMMIT can warn of its writes.
-	RefusePaste(stmts []lang.Statement)
 	// InFlight reports whether a typed statement or the clock has steps left.
 	InFlight() bool
 	// Step runs the next of those steps. After the last step of a revisited commit, it restores the
@@ -46,6 +44,12 @@ type Player interface {
 	// OmitSourcedResults stops collecting the results of a file that SOURCE runs, which can be
 	// millions. The screen still shows the latest of them.
 	OmitSourcedResults()
+}
+
+// PasteRefuser is a further method of the driver's Player. The methods of Player itself are released.
+type PasteRefuser interface {
+	// RefusePaste notes the statements of a paste that does not run, so that a COMMIT can warn of its writes.
+	RefusePaste(stmts []lang.Statement)
 }
 
 // Stepper moves through a PLAY. Its steps are the operations of the schedule, each of which may

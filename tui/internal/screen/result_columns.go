@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"conclave/internal/text/phrase"
+	"conclave/tui/internal/detail"
 	"conclave/tui/style"
 )
 
@@ -137,7 +138,7 @@ func (p *painter) lastResultLines(r resultRow, cols resultColumns, w, freeRows i
 		r.Statement = phrase.Cut(r.Statement, max(rows*textPerRow-phrase.Width(r.Detail), w/2))
 	}
 	unwrappedWidth := w + (rows-1)*textPerRow
-	if r.Repair != "" && strings.Contains(r.Detail, r.Repair) {
+	if repair := detail.RepairOf(r.Result); repair != "" && strings.Contains(r.Detail, repair) {
 		r.Detail, rows = cols.fitRepair(r, w, unwrappedWidth, rows)
 	}
 	if rows == 1 {
@@ -152,16 +153,17 @@ func (p *painter) lastResultLines(r resultRow, cols resultColumns, w, freeRows i
 // first adds rows, and then drops words from the end of the text before the repair.
 func (c resultColumns) fitRepair(r resultRow, w, unwrappedWidth, minRows int) (text string, rows int) {
 	const maxRows = 3
-	before, after, _ := strings.Cut(r.Detail, r.Repair)
+	repair := detail.RepairOf(r.Result)
+	before, after, _ := strings.Cut(r.Detail, repair)
 	words := strings.Fields(before)
 	for {
-		r.Detail = before + r.Repair
+		r.Detail = before + repair
 		if after != "" { // the mark of a cut needs room too
 			r.Detail += " …"
 		}
 		rows = len(c.spans(&r, unwrappedWidth).wrap(w, c.statementColumn(), maxRows+1))
 		if rows <= maxRows || len(words) == 0 {
-			return before + r.Repair + after, max(rows, minRows)
+			return before + repair + after, max(rows, minRows)
 		}
 		words = words[:len(words)-1]
 		before = strings.Join(words, " ") + "… "
