@@ -81,13 +81,14 @@ type World struct {
 // Run shows the dashboard until the user quits. It returns the script's failure if the script is in
 // a failed state at that point.
 func Run(w *World) (*session.Failure, error) {
+	// The closures below use p only once it runs.
+	var p *tea.Program
 	if w.Terminal != nil {
 		keys, release := w.Terminal.Keys()
 		defer release()
-		w.In, w.Gate = keys, keys
+		w.In = quitAtEnd{keys: keys, quit: func() { p.Quit() }}
+		w.Gate = keys
 	}
-	// The closures below use p only once it runs.
-	var p *tea.Program
 	// On Windows, Bubble Tea would garble input that is not ASCII.
 	if w.Terminal != nil && runtime.GOOS == "windows" {
 		w.In = &asciiKeys{keys: w.In, send: func(msg tea.Msg) { p.Send(msg) }}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/signal"
 	"strings"
 	"syscall"
 
@@ -44,11 +43,8 @@ type runner struct {
 func (opts *options) check(o *repl.Options, words []string) int {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	defer cancel(nil)
-	received, isUnderNohup := make(chan os.Signal, 1), signal.Ignored(syscall.SIGHUP)
+	received := make(chan os.Signal, 1)
 	signals.NotifyFatal(received)
-	if isUnderNohup {
-		signal.Ignore(syscall.SIGHUP)
-	}
 	defer signals.Stop(received)
 	go func() {
 		select {

@@ -14,6 +14,7 @@ import (
 
 	"conclave/internal/draw/palette"
 	"conclave/internal/osfile/tty"
+	"conclave/internal/osfile/signals"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/race/report"
 	"conclave/internal/text/phrase"
@@ -35,8 +36,7 @@ const (
 func Run(o *repl.Options, opts Options) int {
 	result := &report.Result{Policy: opts.Policy, IsSuite: opts.Suite != "" && opts.Replay == nil}
 	// Signals stay caught until all is cleaned up. The commands are in sessions of their own.
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP,
-		syscall.SIGQUIT)
+	ctx, stop := signal.NotifyContext(context.Background(), append(signals.Terminating(), syscall.SIGQUIT)...)
 	defer stop()
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	line := progress.NewLogged(o.Stderr)

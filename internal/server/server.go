@@ -35,10 +35,8 @@ import (
 	"io"
 	"net"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"strings"
-	"syscall"
 
 	"conclave/internal/server/child"
 	"conclave/internal/server/database"
@@ -78,20 +76,19 @@ type Options struct {
 // Run serves until the command (the program after --) ends, the dashboard is closed or a signal
 // arrives. It returns the exit code.
 func Run(o *repl.Options, opts Options) int {
-	signals := make(chan os.Signal, 4)
-	catchSignals := func() { signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP) }
+	signals := newStopSignals()
 	if opts.Upstream == nil { // Ctrl-C must end a proxy that waits for its server
-		catchSignals()
+		signals.catch()
 	}
-	defer signal.Stop(signals)
+	defer signals.release()
 	defer tuneRuntime(o, opts)()
 	in, err := start(o, opts)
 	if err != nil {
 		printError(o, err)
 		return exitUsage
 	}
-	catchSignals()
-	if err := in.runSetup(o, opts.Setup, signals); err != nil {
+	signals.catch()
+	if err := in.runSetup(o, opts.Setup, signals.received); err != nil {
 		in.stop()
 		printError(o, err)
 		return exitUsage
@@ -100,15 +97,16 @@ func Run(o *repl.Options, opts Options) int {
 	switch {
 	case len(opts.Command) > 0:
 		fmt.Fprintln(o.Stderr, in.endpoint.URL())
-		code = in.runCommand(o, opts.Command, o.Stdout, signals)
+		code = in.runCommand(o, opts.Command, o.Stdout, signals.received)
 	case opts.Dash:
 		fmt.Fprintln(o.Stdout, in.endpoint.URL())
-		code = in.showDashboard(o, signals)
+		code = in.showDashboard(o, signals.received)
 	default:
 		fmt.Fprintln(o.Stdout, in.endpoint.URL())
-		<-signals
+		<-signals.received
 	}
-	signal.Stop(signals) // a second signal ends the process at once
+	signals.release()
+	signals.report(o.Stderr, len(opts.Command) > 0, code)
 	checked := announceSlowCheck(o.Stderr, opts)
 	report, failed := in.stop()
 	checked()

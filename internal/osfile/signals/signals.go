@@ -13,10 +13,18 @@ import (
 // NotifyInterrupt relays Ctrl-C to c.
 func NotifyInterrupt(c chan<- os.Signal) { signal.Notify(c, os.Interrupt) }
 
-// NotifyFatal relays Ctrl-C, and the other signals that ask the process to end, to c.
-func NotifyFatal(c chan<- os.Signal) {
-	signal.Notify(c, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT)
+// Terminating returns the signals that a command catches in order to end cleanly: Ctrl-C, SIGTERM and SIGHUP.
+// It leaves SIGHUP out if the process was started with it ignored, as by nohup, because signal.Notify would
+// undo that, also for child processes.
+func Terminating() []os.Signal {
+	if signal.Ignored(syscall.SIGHUP) {
+		return []os.Signal{os.Interrupt, syscall.SIGTERM}
+	}
+	return []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}
 }
+
+// NotifyFatal relays the signals of Terminating, and SIGQUIT, to c.
+func NotifyFatal(c chan<- os.Signal) { signal.Notify(c, append(Terminating(), syscall.SIGQUIT)...) }
 
 // Stop stops relaying signals to c.
 func Stop(c chan<- os.Signal) { signal.Stop(c) }

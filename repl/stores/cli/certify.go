@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"conclave-stores/internal/certify"
+	"conclave/internal/osfile/signals"
 	"conclave/repl"
 	"conclave/repl/command"
 )
@@ -58,8 +59,7 @@ breaks with the calls that show it. docs/reference/participants.md explains the 
 func runCertify(o *repl.Options, config certify.Config) int {
 	// The participant has its own process group, so these signals do not reach it. certify must
 	// survive them, and a closed pipe, to kill it.
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM,
-		syscall.SIGHUP)
+	ctx, stop := signal.NotifyContext(context.Background(), signals.Terminating()...)
 	defer stop()
 	signal.Ignore(syscall.SIGPIPE)
 	passed, err := certify.Run(ctx, config, o.Stdout)
