@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -74,8 +75,8 @@ func Exists(fsys vfs.FS, path string) bool {
 
 // Make creates a directory and its missing parents, durably.
 func Make(fsys vfs.FS, path string) error {
-	parent := filepath.Dir(filepath.Clean(path))
-	if !Exists(fsys, parent) && parent != filepath.Clean(path) {
+	parent := parentOf(path)
+	if !Exists(fsys, parent) && parent != path {
 		if err := Make(fsys, parent); err != nil {
 			return err
 		}
@@ -85,6 +86,22 @@ func Make(fsys vfs.FS, path string) error {
 		err = fsys.SyncDir(parent)
 	}
 	return ioError(path, err)
+}
+
+// parentOf returns path without its last element. Unlike filepath.Dir, it does not clean the path: the system
+// resolves new/. and new/../db only if new exists.
+func parentOf(path string) string {
+	dir, _ := filepath.Split(trimSeparators(path))
+	return cmp.Or(trimSeparators(dir), ".")
+}
+
+// trimSeparators removes the separators at the end of path, except for that of a root.
+func trimSeparators(path string) string {
+	rootLen := len(filepath.VolumeName(path)) + 1
+	for len(path) > rootLen && os.IsPathSeparator(path[len(path)-1]) {
+		path = path[:len(path)-1]
+	}
+	return path
 }
 
 // Open locks an existing directory and reads its manifest. It changes nothing.
