@@ -18,10 +18,12 @@ import (
 	"conclave/internal/sql/types"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/extension"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
+	"conclave/repl/session/internal/stmt"
 	"conclave/repl/sql"
 )
 
@@ -205,6 +207,9 @@ func (q *query) fill(r *Result) {
 	if q.File != nil { // an IMPORT; File.Left lists the rows that it skipped
 		q.imported.Inserted, q.imported.Created, r.ImportedInto = true, q.Created, q.File
 		r.Told = append(append(r.Told, describeSkipped(q.File.Left)), q.File.Notes...)
+		if q.Created {
+			stmt.Warn(r, warning.ForHeader(q.File, q.Name))
+		}
 	}
 }
 

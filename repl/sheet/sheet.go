@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/sql/importer"
 	"conclave/internal/text/lazy"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -99,7 +100,7 @@ func (t *Table) warnAboutValues(last Line) {
 		t.Notes = append(t.Notes, fmt.Sprintf(format, args...))
 	}
 	for _, p := range t.Pairs {
-		if !isDigits(p.Value) && formattedNumber().MatchString(p.Value) {
+		if !importer.IsDigits(p.Value) && formattedNumber().MatchString(p.Value) {
 			note("%s on line %d is not a number for INCR and INVARIANT: write digits only",
 				p.Value, p.Line)
 			break
@@ -118,7 +119,7 @@ var keyName = lazy.Regexp(`(?i)(?:^|[ _])(?:key|id|no|nr|number|code|year|date)\
 func (t *Table) warnAboutColumnOrder(rows []Line, names []string) {
 	numbers := func(c int) bool {
 		return !slices.ContainsFunc(rows, func(r Line) bool {
-			return c < len(r.Cells) && !isNumber(r.Cells[c])
+			return c < len(r.Cells) && !importer.LooksNumeric(r.Cells[c])
 		})
 	}
 	named := slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, "key") })
@@ -175,38 +176,11 @@ func (t *Table) addPairs(rows []Line, names []string, prefix string) *Error {
 	return nil
 }
 
-// Patterns for header detection: numbers, years (which can be column names), and placeholders for a
-// missing number.
-var (
-	number  = lazy.Regexp(`^[^\pL]*\p{Nd}[^\pL]*(?:[eE][-+]?\d+)?$`)
-	year    = lazy.Regexp(`^(?:19|20)\d\d$`)
-	missing = lazy.Regexp(
-		`(?i)\p{Nd}|^(?:n/?a|nan|nil|null|none|[-+]?inf(?:inity)?|#.*|\PL*)$`)
-)
-
-// isDigits is for the usual number, which need not be matched with a pattern.
-func isDigits(cell string) bool { return cell != "" && strings.Trim(cell, "0123456789") == "" }
-
-func isNumber(cell string) bool { return isDigits(cell) || number().MatchString(cell) }
-
 // hasHeader reports whether the first row is a header. Unless option decides, it is one if it has a
 // word in a column that is otherwise numeric, and is not if it has a number there.
 func hasHeader(rows []Line, option string) (is bool, err *Error) {
 	first, wide := rows[0], len(rows[0].Cells) > 2
-	body := rows[min(1, len(rows)-1):]               // a single row is compared with itself
-	startsWithWord, startsWithNumber := false, false // some numeric column does
-	for c, top := range first.Cells {
-		hasNumbers, hasText := classifyColumn(body, c)
-		if hasText {
-			continue
-		}
-		if hasNumbers && !missing().MatchString(top) {
-			startsWithWord = true
-		}
-		if mayBeName := wide && year().MatchString(top); isNumber(top) && !mayBeName {
-			startsWithNumber = true
-		}
-	}
+	startsWithWord, startsWithNumber := importer.ClassifyFirstLine(rows)
 	looksLikeHeader := !startsWithNumber && (startsWithWord || wide)
 	switch {
 	case option == "on", option == "" && looksLikeHeader:
@@ -225,20 +199,6 @@ func hasHeader(rows []Line, option string) (is bool, err *Error) {
 	}
 	return false, &Error{first.Number, "these may be column names, or a key and its value: " +
 		formatCells(first.Cells) + ".", "Use HEADER ON or HEADER OFF."}
-}
-
-// classifyColumn reports whether column c has text, or else numbers. A placeholder is neither.
-func classifyColumn(rows []Line, c int) (hasNumbers, hasText bool) {
-	for _, r := range rows {
-		switch {
-		case c >= len(r.Cells):
-		case isNumber(r.Cells[c]):
-			hasNumbers = true
-		case !missing().MatchString(r.Cells[c]):
-			return false, true
-		}
-	}
-	return hasNumbers, false
 }
 
 // formatCells quotes and truncates cells for a message.
