@@ -2,9 +2,11 @@ package repl
 
 import (
 	"fmt"
+	"slices"
 
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
+	"conclave/repl/session"
 )
 
 // maxHeldFailures bounds each list in which failures wait to be reported, so that the memory of an
@@ -18,7 +20,7 @@ func (r *runner) reportFailures() {
 		return // the failure is only the interrupt caused by the closed output
 	}
 	r.reportDiskError()
-	for _, f := range failures {
+	for _, f := range slices.Concat(r.takePassedErrors(), failures) {
 		if r.diskError != "" && f.Message == r.diskError { // closing the folder has repeated it
 			continue
 		}
@@ -27,6 +29,22 @@ func (r *runner) reportFailures() {
 		}
 		r.failed = true
 	}
+}
+
+// takePassedErrors returns the errors that the script has passed, and that have not been reported. At the
+// prompt there are none, because they become notes of LESSON.
+func (r *runner) takePassedErrors() []session.Failure {
+	if !r.opts.passesErrors || r.prompt.Load() != nil {
+		return nil
+	}
+	// Only the end of the run confirms the last error of each session.
+	sess := r.sess.Load()
+	if r.hasReportedPassed || !(sess.Halted() || sess.Quit()) {
+		return nil
+	}
+	passed := sessionhook.Sessions.ScriptReport(sess).PassedErrors()
+	r.hasReportedPassed = true
+	return passed
 }
 
 // reportLastFailures reports the remaining failures at the end of a script.

@@ -76,6 +76,9 @@ type Options struct {
 	Lessons               fs.FS // NAME.kv for each lesson
 	Stdin, Stdout, Stderr *os.File
 	LookupEnv             func(string) (string, bool)
+
+	// passesErrors is set for `conclave lesson`, whose script goes on after an error such as CONFLICT.
+	passesErrors bool
 }
 
 // Process returns the default Options for this process, before flags are parsed.

@@ -43,16 +43,18 @@ type runner struct {
 	interruptOnce sync.Once             // guards reportInterrupt
 	onResult      func(*session.Result) // emit, bound once to save an allocation per statement
 	failed        bool
-	inCaption     bool                   // the previous statement of a paged lesson was a non-empty SAY
-	diskError     string                 // the message of the disk failure that has been reported
-	sqlHintShown  bool                   // the hint about multi-line SQL has been shown
-	tabHintShown  bool                   // see maybeExplainTab
-	tty           *terminal.Terminal     // nil unless the run is interactive
-	screen        *output                // the terminal of tty; it is out unless that is redirected
-	lastLesson    string                 // see Screen.Lesson
-	openDashboard bool                   // a DASHBOARD statement has just run
-	inDashboard   atomic.Bool            // the dashboard owns the screen
-	restore       atomic.Pointer[func()] // restores the screen on a fatal signal
+	// hasReportedPassed means that the errors that the script has passed have been printed.
+	hasReportedPassed bool
+	inCaption         bool                   // the previous statement of a paged lesson was a non-empty SAY
+	diskError         string                 // the message of the disk failure that has been reported
+	sqlHintShown      bool                   // the hint about multi-line SQL has been shown
+	tabHintShown      bool                   // see maybeExplainTab
+	tty               *terminal.Terminal     // nil unless the run is interactive
+	screen            *output                // the terminal of tty; it is out unless that is redirected
+	lastLesson        string                 // see Screen.Lesson
+	openDashboard     bool                   // a DASHBOARD statement has just run
+	inDashboard       atomic.Bool            // the dashboard owns the screen
+	restore           atomic.Pointer[func()] // restores the screen on a fatal signal
 }
 
 // echoState controls how the statements of a script are displayed.
@@ -97,6 +99,9 @@ func (r *runner) startCluster(config session.Config) error {
 				r.pause()
 			}
 		}
+	}
+	if r.opts.passesErrors {
+		config = sessionhook.Sessions.WithPassedErrors(config)
 	}
 	if r.text != nil {
 		config.Sourced = r.beforeSourced

@@ -300,8 +300,9 @@ func Run(o *Options) int {
 }
 
 // Begin runs line and then, if the process is interactive, opens the prompt. It returns the exit
-// code.
+// code. It implements `conclave lesson`, so the file of a LESSON goes on after an error such as CONFLICT.
 func Begin(o *Options, line string) int {
+	o.passesErrors = strings.HasPrefix(line, "LESSON ")
 	if o.isInteractive() {
 		o.First = line
 	} else {

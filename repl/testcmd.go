@@ -241,7 +241,7 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, warnings *test
 		return &testFailure{
 			Failure:      f,
 			text:         fmt.Sprintf("%s:%d: %s: %s", f.File, f.Line, f.Code, f.Message),
-			replayReport: report.DescribeReplay(false),
+			replayReport: report.WithoutKeepGoing().DescribeReplay(false),
 		}
 	}
 	warnings.addLimitsOfPass()

@@ -128,7 +128,7 @@ func (flags *dashFlags) run(o *repl.Options, args []string) int {
 
 // runWithNewSessions opens the sessions and the history of w, and shows the dashboard until it ends.
 func runWithNewSessions(o *repl.Options, w *World) int {
-	config := o.Config()
+	config := sessionhook.Sessions.WithPassedErrors(o.Config())
 	// As at the plain prompt, an error does not end the run, and a terminal is available.
 	config.Policy = session.Prompt
 	config.Screen = true
@@ -220,15 +220,25 @@ func runUntilExit(o *repl.Options, w *World) int {
 	case err != nil:
 		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(err.Error()))
 		return 1
-	case failed != nil:
-		fmt.Fprintln(o.Stderr, lang.Escape(fmt.Sprintf("%s:%d: %s: %s", failed.File, failed.Line,
-			failed.Code, failed.Message)))
-		if w.replayReport != nil {
-			fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(strings.Join(w.replayReport, " ")))
-		}
+	case failed != nil || len(w.passedErrors) > 0:
+		w.reportFailures(o.Stderr, failed)
 		return 1
 	}
 	return 0
+}
+
+// reportFailures prints the errors that the script has passed, and then its failure, which may be nil.
+func (w *World) reportFailures(stderr io.Writer, failed *session.Failure) {
+	failures := w.passedErrors
+	if failed != nil {
+		failures = append(failures, *failed)
+	}
+	for _, f := range failures {
+		fmt.Fprintln(stderr, lang.Escape(fmt.Sprintf("%s:%d: %s: %s", f.File, f.Line, f.Code, f.Message)))
+	}
+	if advice := cmp.Or(lang.Escape(strings.Join(w.replayReport, " ")), w.stopAdvice); advice != "" {
+		fmt.Fprintln(stderr, "conclave: "+advice)
+	}
 }
 
 // endRun rolls back what is open, and prints the plain prompt's closing notes below the closed screen.
@@ -292,6 +302,7 @@ func Dashboard(s *repl.Screen) error {
 		// The plain prompt has run the lesson, and has reported any error.
 		w.lessonToReplay, _ = openLesson(s.Lessons, s.Lesson)
 	}
+	defer sessionhook.Sessions.PassErrors(s.Sessions)()
 	_, err := Run(w)
 	return err
 }

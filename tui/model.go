@@ -215,6 +215,7 @@ func (m *model) displayedScene() *scene.Scene {
 	s := *m.scene
 	s.Speed = m.playback.speed
 	s.Mode = m.headerMode()
+	s.Waits = s.Waits || m.playback.isPausedByError
 	// Waits announces that space ends the script's PAUSE, but space acts on a line in flight
 	// instead. At a breakpoint, space still belongs to the script.
 	if m.hasLineInFlight() && !isAtBreakpoint(m.scene) {

@@ -1,10 +1,13 @@
 package tui
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	tea "github.com/charmbracelet/bubbletea"
+
+	"conclave/tui/internal/detail"
 )
 
 // playback is the state of the automatic stepping of a script or a line. The wait for each event is
@@ -13,6 +16,10 @@ type playback struct {
 	state          playState
 	stateAfterLine playState // the state to return to when the line in flight ends
 	speed          float64   // divides every wait; 1 is normal speed
+
+	// isPausedByError means that the last job has stopped automatic playback, or a run to the end,
+	// before the script passes an error.
+	isPausedByError bool
 
 	generation int // identifies the current wait
 	frames     int // the number of frames in the current wait
@@ -70,8 +77,8 @@ func (p *playback) restoreStateBeforeLine() {
 }
 
 // updatePlayState makes the transitions that the result of a job causes. The script stops at a
-// failure or at its end, and pauses at a PAUSE. A line ends with its last event, and going back
-// into it pauses it.
+// failure or at its end, and pauses at a PAUSE and before it passes an error. A line ends with its
+// last event, and going back into it pauses it.
 func (m *model) updatePlayState() {
 	p, d := &m.playback, m.driver
 	// Only the prompt plays lines.
@@ -80,6 +87,8 @@ func (m *model) updatePlayState() {
 	// election.
 	hasScriptEnded := d.Ended() && (p.state == runningToEnd || !d.Electing())
 	isAtPauseStatement := d.Waits()
+	errorLine := detail.FactsOf(&m.scene.Step).ErrorLine
+	p.isPausedByError = errorLine > 0 && (p.state == scriptPlaying || p.state == runningToEnd)
 	switch {
 	case p.state.hasLine():
 		// A queued job may be the next line.
@@ -91,9 +100,20 @@ func (m *model) updatePlayState() {
 		p.switchToLine(linePaused)
 	case d.Failed() != nil || hasScriptEnded:
 		p.state = manual
+	case p.isPausedByError:
+		p.halt()
+		m.notice = fmt.Sprintf("paused after the error in line %d: space goes on", errorLine)
 	case isAtPauseStatement:
 		p.state = p.state.paused()
 	}
+}
+
+// halt pauses automatic playback, or ends a run to the end, which has no paused form.
+func (p *playback) halt() {
+	if p.state == runningToEnd {
+		p.state = manual
+	}
+	p.state = p.state.paused()
 }
 
 // pause pauses automatic playback, or the line that is playing.
@@ -110,11 +130,9 @@ func (m *model) pause() {
 
 // stop interrupts the current job, drops queued jobs and pauses playback.
 func (m *model) stop() {
-	if m.playback.state == runningToEnd {
-		m.playback.state = manual
-	}
 	m.jobs.queue = nil
 	m.pause()
+	m.playback.halt()
 	if m.jobs.isBusy {
 		m.driver.Interrupt()
 	}

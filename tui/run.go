@@ -17,6 +17,7 @@ import (
 	"conclave/repl/session"
 	"conclave/repl/terminal"
 	"conclave/tui/drive"
+	"conclave/tui/internal/detail"
 	_ "conclave/tui/quiet" // must be initialised before Bubble Tea
 	"conclave/tui/style"
 )
@@ -71,6 +72,10 @@ type World struct {
 	historyPath string // the file that keeps the typed lines, or ""
 	// replayReport is set when Run returns, if the script is a saved run whose results have differed.
 	replayReport []string
+	// passedErrors and stopAdvice are set when Run returns. They are the unexpected errors after which
+	// the script has gone on, and how to go on after its failure.
+	passedErrors []session.Failure
+	stopAdvice   string
 
 	followsBackground bool   // Theme is a guess, which the terminal's answer replaces
 	startTheme        string // the theme to start with in place of Theme, or ""
@@ -137,6 +142,8 @@ func Run(w *World) (*session.Failure, error) {
 	w.hasUserRun = !m.jobs.isBusy && (m.prompt.hasEnteredLine() || !m.hasScript() || w.Sessions.Quit())
 	report := sessionhook.Sessions.ScriptReport(w.Sessions)
 	w.replayReport = report.DescribeReplay(!m.driver.Ended())
+	w.passedErrors = report.PassedErrors()
+	w.stopAdvice = detail.FactsOf(&m.scene.Step).StopAdvice
 	// The user may have left a saved run between a difference and its end.
 	return cmp.Or(m.driver.Failed(), report.FirstDifference), err
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"conclave/internal/osfile/userfile"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl"
 	"conclave/repl/handout"
@@ -88,7 +89,7 @@ func (d *diagramFlags) run(o *repl.Options, args []string) int {
 	if err != nil {
 		return Usage(o, "diagram", "%v", err)
 	}
-	text, failures, err := d.draw(script, o.Config(), format)
+	text, failures, err := d.draw(script, sessionhook.Sessions.WithPassedErrors(o.Config()), format)
 	if err != nil {
 		return Usage(o, "diagram", "%v", err)
 	}

@@ -47,7 +47,7 @@ func drawTimelines(
 		return "", nil, err
 	}
 	runner.Run(s.File, s.Stmts)
-	runner.Sessions.End()
+	failures = runner.End()
 	switch {
 	case len(all) == 0:
 	case format == "svg":
@@ -56,5 +56,5 @@ func drawTimelines(
 		rule := "\n" + strings.Repeat("─", 80) + "\n"
 		text = s.Title + "\n" + rule + strings.Join(texts, rule)
 	}
-	return text, runner.Sessions.Failures(), nil
+	return text, failures, nil
 }

@@ -47,12 +47,12 @@ func Of(s Script, config session.Config, txn uint64) (*diagram.Handout, []sessio
 	}
 	w.sess = runner.Sessions
 	runner.Run(s.File, s.Stmts)
-	runner.Sessions.End()
+	failures := runner.End()
 	h := &diagram.Handout{Title: s.Title, Pages: w.pages}
 	if w.readOnly > 0 {
 		h.Notes = []string{"Not drawn: " + phrase.Count(w.readOnly, "read-only transaction") + "."}
 	}
-	return h, runner.Sessions.Failures(), nil
+	return h, failures, nil
 }
 
 // recorder collects the diagrams of a running script.

@@ -60,10 +60,11 @@ func (s *Sessions) runTimer() {
 	if st == nil {
 		return
 	}
-	// A saved run may have scheduled an ENLIST before its first difference.
+	// A saved run may have scheduled an ENLIST before its first difference, and so may a script
+	// before the first error that it passes.
 	scheduled := lang.Statement{Node: st, IsSaved: place.File == s.script.saved.file}
-	if s.script.saved.hasDiffered() && s.tracksFailures() && s.isUnsafeAfterDifference(&scheduled) {
-		s.script.haltBeforeUnsafe(st)
+	if s.tracksFailures() && s.isUnsafe(&scheduled) {
+		s.script.haltBeforeUnsafe(&scheduled, place)
 		return
 	}
 	call := s.newBackgroundCall(s.clients.find(session), st, place, result.ByAfter)

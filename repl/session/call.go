@@ -65,8 +65,8 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 		s.script.notRun++
 		return
 	}
-	if s.script.saved.hasDiffered() && s.isUnsafeAfterDifference(&st) {
-		s.script.haltBeforeUnsafe(st.Node)
+	if s.isUnsafe(&st) {
+		s.script.haltBeforeUnsafe(&st, at)
 		return
 	}
 	if at.Line == 0 {

@@ -90,6 +90,7 @@ type Config struct {
 	reviewSet setReviewer       // nil except on a server
 
 	keepsWholeHistory bool // see hooks.WithWholeHistory
+	passesErrors      bool // see hooks.WithPassedErrors
 
 	handleLimit func(verdict.Limit) // see hooks.WithLimitHandler
 }

@@ -328,7 +328,7 @@ func TestAdviceSpellsOutOnlyAShortStatementThatTakesAnExpectation(t *testing.T) 
 		"GET " + strings.Repeat("a", 200): "add => ERROR IO at the end of the statement that starts in line 3",
 		"SAY a":                           "To go on after a failure",
 	} {
-		got := strings.Join(stopAdvice(Failure{Line: 3, Code: "IO", statement: statement}, 1, false, ""), "\n")
+		got := strings.Join(stopAdvice(Failure{Line: 3, Code: "IO", statement: statement}, 1, false, "use --keep-going"), "\n")
 		if !strings.Contains(got, want) {
 			t.Errorf("got %s, want %s", got, want)
 		}

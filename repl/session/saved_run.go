@@ -79,7 +79,14 @@ func (s *Sessions) toleratesDifferences() bool {
 // isHaltedBy reports whether the failure f halts the script.
 func (s *Sessions) isHaltedBy(f Failure) bool {
 	isTolerated := s.script.saved.isDifference(f) && s.toleratesDifferences()
-	return s.config.Policy != KeepGoing && !isTolerated
+	return s.config.Policy != KeepGoing && !isTolerated && !s.canPass(f)
+}
+
+// isUnsafe reports whether the script must halt before st, because st has an outside effect, and a replay
+// has differed or an error has been passed.
+func (s *Sessions) isUnsafe(st *lang.Statement) bool {
+	return (s.script.saved.hasDiffered() && s.isUnsafeAfterDifference(st)) ||
+		(len(s.script.passed) > 0 && s.isUnsafeAfterPassing(st))
 }
 
 // isUnsafeAfterDifference reports whether a replay that has differed must halt before st. A statement
@@ -89,9 +96,13 @@ func (s *Sessions) isUnsafeAfterDifference(st *lang.Statement) bool {
 	return isOfReplay && s.config.Policy != KeepGoing && journal.TraitsOf(st.Node).Has(journal.OutsideEffect)
 }
 
-// haltBeforeUnsafe halts a replay that has differed, in place of running st.
-func (sc *script) haltBeforeUnsafe(st lang.Stmt) {
-	sc.saved.stoppedBefore = st
+// haltBeforeUnsafe halts the script in place of running st, which isUnsafe.
+func (sc *script) haltBeforeUnsafe(st *lang.Statement, at Place) {
+	if sc.saved.hasDiffered() {
+		sc.saved.stoppedBefore = st.Node
+	} else {
+		sc.failures = append(sc.failures, sc.unsafeFailure(st, at))
+	}
 	sc.halted = true
 	sc.notRun++
 }
@@ -130,7 +141,7 @@ func (r scriptReport) DescribeReplay(isPartial bool) []string {
 			cause + "SAVE records today's results.",
 		}
 		if notRun != "" {
-			lines = append(lines, "After that file, "+notRun+" To go on, use --keep-going.")
+			lines = append(lines, "After that file, "+notRun+" To go on, "+r.keepGoingOr("replay that file alone, and SAVE it again")+".")
 		}
 		return lines
 	}
@@ -139,12 +150,23 @@ func (r scriptReport) DescribeReplay(isPartial bool) []string {
 	case run.stoppedBefore != nil:
 		lines = append(lines,
 			"It stopped before "+lang.Keyword(run.stoppedBefore)+", to change nothing outside the process.",
-			"So "+notRun+" To go on, use --keep-going.")
+			"So "+notRun+" To go on, "+r.keepGoingOr("remove that statement")+".")
 	case r.hasHalted && r.outsideState != "":
-		lines = append(lines, "It stopped to protect "+r.outsideState+": "+notRun,
-			"To go on, run it without "+r.outsideState+", or use --keep-going.")
+		advice := "To go on, run it without " + r.outsideState
+		if r.hasKeepGoing {
+			advice += ", or use --keep-going"
+		}
+		lines = append(lines, "It stopped to protect "+r.outsideState+": "+notRun, advice+".")
 	}
 	return append(lines, cause+"After a whole replay, SAVE records today's results.")
+}
+
+// keepGoingOr returns the advice to use --keep-going or, if the command has no such flag, other.
+func (r scriptReport) keepGoingOr(other string) string {
+	if r.hasKeepGoing {
+		return "use --keep-going"
+	}
+	return other
 }
 
 // describeDifferences says how many results differ, and where the first is.

@@ -37,6 +37,8 @@ type Failure struct {
 	typed     string // the statement, even if it did not parse
 	// splitsTxn means that the statements after it would commit only a part of a transaction.
 	splitsTxn bool
+	// isSourced means that the error occurred while a SOURCE was running.
+	isSourced bool
 	// hasFailedExpectation means that an EXPECT of this error has failed, and is a failure of its own.
 	hasFailedExpectation bool
 	// isTaken means that TakeFailures has returned this failure.
@@ -58,6 +60,8 @@ type script struct {
 	changed        bool // the user changed state, so expectations need not hold
 	abandoned      bool // the user started another lesson
 	saved          savedRun
+	// passed has the confirmed errors after which the script has gone on. They are not among failures.
+	passed []Failure
 }
 
 // Failures returns the confirmed failures, in the order they were confirmed. An error of a
@@ -128,21 +132,33 @@ func (s *Sessions) trackResult(c *client, r *Result, entry int) {
 		return
 	}
 	entry = s.recordResult(r, entry)
-	c.last, c.lastEntry = r, entry
 	if r.Error != nil {
 		c.openErrors = append(c.openErrors, s.newFailure(c, r, entry))
 	}
+	c.last, c.lastEntry = r, entry
+}
+
+// hasWaited reports whether r, which is about to replace the last result of c, ends a wait that the script
+// can see. A statement that has only waited for the steps of a dashboard has no such wait.
+func (s *Sessions) hasWaited(c *client, r *Result) bool {
+	isPlayedBack := s.isPlayingBack != nil && s.isPlayingBack()
+	if !r.Resumed || !isPlayedBack || c.last == nil {
+		return r.Resumed
+	}
+	return c.last.WaitsFor == nil || c.last.WaitsFor.Reason != view.WaitStep
 }
 
 func (s *Sessions) newFailure(c *client, r *Result, entry int) Failure {
 	s.script.lastOrder++
-	message := r.Error.Message
+	message, statement := r.Error.Message, ""
 	if isPlayedStep(r) {
 		message += fmt.Sprintf(" If %s is meant to fail, add `%s: EXPECT ERROR %s` after the statement that "+
 			"runs it.", r.Subject, r.Session, r.Error.Code)
-	} else if r.Resumed {
+	} else if s.hasWaited(c, r) {
 		message += fmt.Sprintf(" If this end of the wait is intended, add `%s: EXPECT ERROR %s` after the "+
 			"statement that causes it.", r.Session, r.Error.Code)
+	} else {
+		statement = s.clients.expectableStatement(r)
 	}
 	typed := r.Statement
 	if bad, isInvalid := r.Stmt.(lang.Invalid); isInvalid {
@@ -153,8 +169,8 @@ func (s *Sessions) newFailure(c *client, r *Result, entry int) Failure {
 		File: r.File, Line: r.Line, Code: r.Error.Code, Message: message,
 		order: s.script.lastOrder, entry: entry, canFailScript: s.tracksFailures(),
 		session: r.Session, canonical: r.Statement,
-		statement: s.clients.expectableStatement(r), kind: statementKindOf(r.Stmt),
-		typed: typed, splitsTxn: c.canCommit() || losesBegin,
+		statement: statement, kind: statementKindOf(r.Stmt),
+		typed: typed, splitsTxn: c.canCommit() || losesBegin, isSourced: len(s.sources.running) > 0,
 	}
 }
 
@@ -182,8 +198,12 @@ func (s *Sessions) addFailures(f ...Failure) bool {
 	if len(f) == 0 {
 		return true
 	}
-	s.script.failures = append(s.script.failures, f...)
 	for _, failure := range f {
+		if s.canPass(failure) {
+			s.script.passed = append(s.script.passed, failure)
+			continue
+		}
+		s.script.failures = append(s.script.failures, failure)
 		s.script.saved.count(failure)
 		s.script.halted = s.script.halted || s.isHaltedBy(failure)
 	}

@@ -37,7 +37,9 @@ type scriptReport struct {
 	hasHalted    bool
 	numNotRun    int
 	saved        savedRun
+	passed       []Failure
 	outsideState string // see Sessions.outsideState
+	hasKeepGoing bool   // the command has the flag --keep-going
 }
 
 // ScriptReport returns the outcome of the script so far. It changes nothing.
@@ -50,8 +52,16 @@ func (s *Sessions) scriptReport() scriptReport {
 		hasHalted:       s.script.halted,
 		numNotRun:       s.script.notRun,
 		saved:           s.script.saved,
+		passed:          s.script.passed,
 		outsideState:    s.outsideState(),
+		hasKeepGoing:    !s.config.passesErrors,
 	}
+}
+
+// WithoutKeepGoing returns the report for a command that has no flag --keep-going.
+func (r scriptReport) WithoutKeepGoing() scriptReport {
+	r.hasKeepGoing = false
+	return r
 }
 
 // Describe returns the lines to print after a replay that has differed, or after a script that has left
@@ -63,5 +73,17 @@ func (r scriptReport) Describe(isPartial bool) []string {
 	if !r.hasHalted || len(r.Failures) == 0 {
 		return nil
 	}
-	return stopAdvice(r.Failures[0], r.numNotRun, isPartial, "run conclave with --keep-going")
+	return r.adviseAfterStop(isPartial, "run conclave with --keep-going")
+}
+
+// adviseAfterStop returns the stopAdvice for the first failure, which must exist.
+func (r scriptReport) adviseAfterStop(isPartial bool, keepGoing string) []string {
+	first := r.Failures[0]
+	if first.kind == unsafeStatement {
+		return r.adviceAfterUnsafe(describeNotRun(r.numNotRun, isPartial))
+	}
+	if !r.hasKeepGoing {
+		keepGoing = ""
+	}
+	return stopAdvice(first, r.numNotRun, isPartial, keepGoing)
 }

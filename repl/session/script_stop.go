@@ -20,6 +20,7 @@ const (
 	invalidStatement
 	beginStatement
 	sqlStatement
+	unsafeStatement // it has not run; see Sessions.isUnsafe
 )
 
 func statementKindOf(st lang.Stmt) statementKind {
@@ -36,22 +37,26 @@ func statementKindOf(st lang.Stmt) statementKind {
 }
 
 // haltsBefore reports whether st would not run: it confirms an open error of its session as the
-// failure that halts the script, it is unsafe in a replay that has differed, or the script has halted
-// already.
+// failure that halts the script, it is unsafe, or the script has halted already.
 func (s *Sessions) haltsBefore(st lang.Statement) bool {
-	isUnsafe := s.isUnsafeAfterDifference(&st)
-	if s.script.halted || (isUnsafe && s.script.saved.hasDiffered()) {
+	if s.script.halted || s.isUnsafe(&st) {
 		return true
 	}
 	if !s.tracksFailures() || s.config.Policy == KeepGoing || journal.KeepsLastResult(st.Node) {
 		return false
 	}
-	c := s.clients.current
-	if st.Session != "" {
-		c = s.clients.find(st.Session)
-	}
-	halts := func(f Failure) bool { return f.canFailScript && (isUnsafe || s.isHaltedBy(f)) }
+	c := s.clients.of(st)
+	hasOutsideEffect := s.isUnsafeAfterDifference(&st) || s.isUnsafeAfterPassing(&st)
+	halts := func(f Failure) bool { return f.canFailScript && (hasOutsideEffect || s.isHaltedBy(f)) }
 	return c != nil && slices.ContainsFunc(c.openErrors, halts)
+}
+
+// of returns the session in which st would run, or nil if st would create it.
+func (cs *clientSet) of(st lang.Statement) *client {
+	if st.Session == "" {
+		return cs.current
+	}
+	return cs.find(st.Session)
 }
 
 // leaveOut counts statements that do not run if the script has halted. An expectation after => is
@@ -71,11 +76,11 @@ func (sc *script) leaveOut(stmts []lang.Statement) {
 }
 
 // expectableStatement returns the statement of the failed result r as it can be written before
-// `=> ERROR`, or "" if no such expectation would match.
+// `=> ERROR`, or "" for an EXPECT. r must neither end a wait nor be a step of a PLAY.
 func (cs *clientSet) expectableStatement(r *Result) string {
 	_, isExpect := r.Stmt.(lang.Expect)
 	switch {
-	case isExpect, r.Resumed, isPlayedStep(r), r.Statement == "":
+	case isExpect, r.Statement == "":
 		return ""
 	case r.Session != cs.current.Name:
 		return r.Session + ": " + r.Statement
@@ -85,7 +90,7 @@ func (cs *clientSet) expectableStatement(r *Result) string {
 
 // stopAdvice returns lines that say how many statements the failure f has kept from running, and
 // the ways to continue. isPartial means that there may be more statements than were counted.
-// keepGoing says how to run the script with --keep-going. For example:
+// keepGoing says how to run the script with --keep-going, or is "" if the command has no such flag. For example:
 //
 //	3 statements were not run. To go on,
 //	  in line 7, write COMMIT => ERROR CONFLICT
@@ -100,6 +105,9 @@ func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []strin
 	}
 	if f.splitsTxn {
 		return f.adviceInTxn(count)
+	}
+	if keepGoing == "" {
+		return f.adviceWithoutFlag(count)
 	}
 	if !takesExpectation(f.statement) {
 		return []string{count + " To go on after a failure, " + keepGoing + "."}
@@ -134,6 +142,14 @@ func (f Failure) adviceAfterSyntaxError(count string) []string {
 	return lines
 }
 
+// adviceWithoutFlag is stopAdvice for a command that has no flag --keep-going.
+func (f Failure) adviceWithoutFlag(count string) []string {
+	if f.Code == errcode.Expectation {
+		return []string{count + " To go on, correct " + f.place() + "."}
+	}
+	return []string{count + " To go on, remove the cause of the error or, if it is intended,", "  " + f.howToExpect()}
+}
+
 // adviceInTxn is stopAdvice for a failure after which --keep-going would commit a part of a transaction.
 func (f Failure) adviceInTxn(count string) []string {
 	if !takesExpectation(f.statement) {
@@ -156,6 +172,15 @@ func (f Failure) place() string {
 		return fmt.Sprintf("line %d", f.Line)
 	}
 	return fmt.Sprintf("line %d of %s", f.Line, f.File)
+}
+
+// howToExpect is like expectationAdvice, but also covers the errors that `=>` cannot match.
+func (f Failure) howToExpect() string {
+	if takesExpectation(f.statement) {
+		return f.expectationAdvice()
+	}
+	return fmt.Sprintf("for %s, add `%s: EXPECT ERROR %s` after the statement that causes the error",
+		f.place(), f.session, f.Code)
 }
 
 // expectationAdvice says how to make the script expect the error of f. A SQL statement is not

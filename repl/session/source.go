@@ -159,11 +159,13 @@ func (f sourcedFile) run(statements []lang.Statement) *Error {
 
 // setFailuresAside hides the failures of a paused script from a file that the user sources meanwhile.
 func (sc *script) setFailuresAside() (restore func()) {
-	failures, saved := sc.failures, sc.saved
+	failures, passed, saved := sc.failures, sc.passed, sc.saved
 	sc.failures = nil
+	sc.passed = nil
 	sc.saved = savedRun{}
 	return func() {
 		sc.failures = failures
+		sc.passed = passed
 		sc.saved = saved
 	}
 }
@@ -213,7 +215,11 @@ func (f sourcedFile) finish() *Error {
 // user continue.
 func (f sourcedFile) finishAtPrompt() *Error {
 	s := f.sessions
+	s.passOpenErrors()
 	report := s.scriptReport()
+	for _, passed := range report.PassedErrors() {
+		f.caller.Note(fmt.Sprintf("%s:%d: %s: %s", passed.File, passed.Line, passed.Code, passed.Message))
+	}
 	s.script.halted = false
 	s.script.notRun = 0
 	s.script.hasLeftOutQuit = false
@@ -227,7 +233,7 @@ func (f sourcedFile) finishAtPrompt() *Error {
 	if len(report.Failures) > 0 {
 		first := report.Failures[0]
 		err := errs.New(first.Code, "stopped at %s:%d: %s", first.File, first.Line, first.Message)
-		return f.adviseAfterStop(err, first, report.numNotRun)
+		return f.adviseAfterStop(err, report)
 	}
 	if s.cancelled() {
 		return interruptedFile(f.path)
@@ -236,8 +242,8 @@ func (f sourcedFile) finishAtPrompt() *Error {
 }
 
 // adviseAfterStop adds to the error of a SOURCE how many statements were not run, and how to go on.
-func (f sourcedFile) adviseAfterStop(err *Error, first Failure, notRun int) *Error {
-	lines := stopAdvice(first, notRun, false, "run conclave -i --keep-going "+lang.Quote(f.path))
+func (f sourcedFile) adviseAfterStop(err *Error, report scriptReport) *Error {
+	lines := report.adviseAfterStop(false, "run conclave -i --keep-going "+lang.Quote(f.path))
 	if len(lines) == 0 {
 		return err
 	}

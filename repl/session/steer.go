@@ -36,6 +36,7 @@ type clientMark struct {
 func (s *Sessions) Mark() Mark {
 	m := Mark{journal: s.journal.Prefix(s.journal.Len()), script: s.script}
 	m.script.failures = slices.Clip(m.script.failures)
+	m.script.passed = slices.Clip(m.script.passed)
 	for _, c := range s.clients.all {
 		last := c.shareLast()
 		// A resumed result is stored in its wait, which restoring a memory snapshot may overwrite.

@@ -36,6 +36,8 @@ type Driver struct {
 	typedText string
 	// paste is that of the latest line; see player.Line.
 	paste int
+	// pausesAtErrors is set while an action must end before it passes an error; see errorAhead.
+	pausesAtErrors bool
 }
 
 // choices is how the user wants to watch the run. Going back keeps it.
@@ -81,6 +83,7 @@ type scriptRun struct {
 	isAtPauseStmt  bool             // stopped at a PAUSE
 	lastAnswer     *lineResult      // the latest result of the script's lines, or nil
 	failed         *session.Failure // what has stopped the script, or nil
+	stopAdvice     string           // how to go on after that failure, or ""
 	intervened     bool             // the user has changed the run, so expectations may fail
 }
 
@@ -243,6 +246,7 @@ func (d *Driver) setErrorPolicy(kind stmtKind) {
 func (d *Driver) afterStatement(start uint64) {
 	if all := d.sess.Failures(); d.failed == nil && d.sess.Halted() && len(all) > 0 {
 		d.failed = cmp.Or(d.firstDifference(), &all[len(all)-1])
+		d.stopAdvice = d.adviceAfterStop()
 	}
 	// d.pending is from before the statement. It names a node if that node was partway through
 	// handling an event.

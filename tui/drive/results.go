@@ -122,11 +122,13 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 // resultDetail returns the text beside an answer, without what another part of the screen explains.
 func (b *sceneBuilder) resultDetail(r *session.Result) string {
 	isTyped := r.File == typedFile
+	script := b.driver.script
+	isExplainedByScript := r.Error != nil && !isTyped && script.hasCaptions && script.expectsError(r)
 	switch {
 	case r.Error != nil && b.isDeadlockVictim(focus.ParseTxn(r.Txn)):
 		// The wait-for graph gives the reason.
 		return ""
-	case r.Error != nil && !isTyped && b.driver.script.hasCaptions, b.hasReminder(r):
+	case isExplainedByScript, b.hasReminder(r):
 		// The script or a warning says how to go on, so omit the advice.
 		// The message ends with the advice.
 		causeLen := len(r.Error.Message) - len(r.Error.Advice)

@@ -62,6 +62,7 @@ func (s scheduleStepper) Forward() bool { return s.forward(byScheduleStep) }
 // Play is Forward for automatic playback. Inside a step it reports false, and the caller goes on
 // event by event.
 func (s scheduleStepper) Play() bool {
+	defer s.d.pauseAtErrors()()
 	isInsideStep := s.d.active != nil && !s.d.isAtScheduleStop()
 	return !isInsideStep && s.forward(byPlayback)
 }

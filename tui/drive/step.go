@@ -45,6 +45,7 @@ func (d *Driver) Next() bool {
 func (d *Driver) Step() bool {
 	// A PLAY now shows its single messages, until the user moves by its operations again.
 	d.lastMovedBy = byEvent
+	defer d.pauseAtErrors()()
 	d.maybeLoadLessonToReplay()
 	switch {
 	case d.active.isPromptLineOrClock(), d.isRevisiting():
@@ -70,13 +71,18 @@ func (d *Driver) Step() bool {
 }
 
 // Go calls Next at most maxSteps times, without stopping at PAUSE. It stops early on Interrupt or a
-// failure, and reports whether there is more to run.
+// failure, and reports whether there is more to run. Under `conclave dash`, it also stops before it
+// passes an error.
 func (d *Driver) Go(maxSteps int) bool {
 	d.maybeLoadLessonToReplay()
+	defer d.pauseAtErrors()()
 	for range maxSteps {
 		isDone := d.Ended() && !d.hasPendingEvents()
 		if isDone || !d.Next() || d.interrupted.Load() {
 			return false
+		}
+		if d.errorAhead() != nil {
+			break
 		}
 	}
 	return !d.Ended() && d.failed == nil
@@ -145,6 +151,9 @@ func (d *Driver) runRestOfStep(stopsAt func(*activeStmt) bool) (lastSteppable *a
 
 // continuesAfter reports whether the key press that has run g also runs the next group.
 func (d *Driver) continuesAfter(g stmtGroup) bool {
+	if d.pausesAtErrors && d.errorAhead() != nil {
+		return false
+	}
 	return d.script.joinsNext(g) && d.failed == nil && !d.interrupted.Load()
 }
 
@@ -174,6 +183,7 @@ func (d *Driver) checkEnd() {
 	if d.firstDifference() != nil {
 		return
 	}
+	sessionhook.Sessions.PassOpenErrors(d.sess)
 	// Pending returns the failures that the end of the input would cause.
 	for _, failure := range d.sess.Pending() {
 		if failure.File == d.script.Name {

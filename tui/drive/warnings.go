@@ -109,7 +109,9 @@ func (b *sceneBuilder) addWarnings(s *scene.Scene) {
 	if report := d.differenceReport(); report != "" {
 		list = append(list, report)
 	}
-	if d.warnings.pasteStop != "" {
+	if d.stopAdvice != "" {
+		list = append(list, d.stopAdvice)
+	} else if d.warnings.pasteStop != "" {
 		list = append(list, d.warnings.pasteStop)
 	} else if _, reminder := sessionhook.Sessions.IncompleteTxn(d.sess); reminder != "" {
 		list = append(list, lang.Escape(reminder))

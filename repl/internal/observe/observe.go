@@ -4,8 +4,11 @@
 package observe
 
 import (
+	"slices"
+
 	"conclave/internal/course/syllabus"
 	"conclave/internal/engineapi/hooktype"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -48,14 +51,27 @@ func New(config session.Config, hooks Hooks) (r *Runner, err error) {
 
 // Run runs the statements of the named file, until one quits or halts the script.
 func (r *Runner) Run(file string, stmts []lang.Statement) {
-	for _, st := range stmts {
+	for i, st := range stmts {
 		if r.Sessions.Halted() || r.Sessions.Quit() || r.hooks.Stop != nil && r.hooks.Stop() {
+			sessionhook.Sessions.LeaveOut(r.Sessions, stmts[i:])
 			break
 		}
 		r.before(st.Node)
 		r.Sessions.Stream(st, session.Place{File: file}, r.hooks.Result)
 	}
 	r.hooks.Collect()
+}
+
+// End ends the run, and returns its failures after the errors that it has passed. If the sessions pass
+// errors, the failure that has halted the script also says how to go on.
+func (r *Runner) End() []session.Failure {
+	r.Sessions.End()
+	report := sessionhook.Sessions.ScriptReport(r.Sessions)
+	failures := slices.Clone(report.Failures)
+	if advice := report.StopSentences(); advice != "" {
+		failures[0].Message += " " + advice
+	}
+	return append(report.PassedErrors(), failures...)
 }
 
 func (r *Runner) before(st lang.Stmt) {

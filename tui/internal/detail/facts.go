@@ -16,6 +16,12 @@ type Voter struct {
 // Facts is what package drive tells the screen beyond the public fields of a scene. It is zero in a
 // scene that another program has built. Its user text is escaped.
 type Facts struct {
+	// ErrorLine is the line of the unexpected error that the script passes with its next statement.
+	// It is 0 if there is none.
+	ErrorLine int
+	// StopAdvice says how to go on with a script that has failed. It may be "".
+	StopAdvice string
+
 	// IsFromDriver is false if another program has built the scene. The screen then infers the
 	// facts from the public fields.
 	IsFromDriver bool
