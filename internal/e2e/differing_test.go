@@ -10,13 +10,15 @@ import (
 	"conclave/repl"
 )
 
-// TestDifferingSavedRuns replays the runs in testdata/differing. The release in their name saved them,
-// and did not yet retry background work when a lock was released. Never edit or regenerate them.
+// TestDifferingSavedRuns replays the runs in testdata/differing. The release in their name saved them with
+// a wrong result: 40206cd3 did not retry background work when a lock was released, and in 79bd5800 a
+// blocked service read again after a partial repair. Never edit or regenerate them.
 func TestDifferingSavedRuns(t *testing.T) {
 	for name, want := range map[string]string{
 		"40206cd3-service.kv": " ran, but 1 result differs, in line 10.",
 		"40206cd3-saga.kv":    " ran, but 2 results differ, first in line 12.",
 		"40206cd3-error.kv":   " ran, but 2 results differ, first in line 12.",
+		"79bd5800-service.kv": " ran, but 2 results differ, first in line 11.",
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join("internal/e2e/testdata/differing", name)

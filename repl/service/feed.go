@@ -1,9 +1,10 @@
 package service
 
 import (
-	"fmt"
+	"errors"
 
 	"conclave/engine"
+	"conclave/internal/protocol/repair"
 	"conclave/repl/lang"
 	"conclave/repl/once"
 )
@@ -22,13 +23,33 @@ type Feed struct {
 	Undecided  uint64
 	Err        error
 	blockedKey string // a key whose read meets Undecided or Err, or "" if not blocked
-	probed     string // Undecided and Err at the last Probe, as text
+	// probed is the obstacle for which Probe has last returned a key. It is nil if Probe has since
+	// found the feed unblocked.
+	probed *obstacle
 
 	source   Source
 	prefix   string
 	readTS   uint64          // changes up to here have been read
 	queue    []engine.Change // read but not yet taken
 	pinnedTS uint64          // the pinned snapshot
+}
+
+// obstacle identifies what blocks a feed. The repair that Err advises is no part of it, so a partial
+// repair does not make a new obstacle.
+type obstacle struct {
+	undecided uint64
+	outage    repair.Outage
+	// node is the Node of an error that has no outage, because its Source is not a cluster.
+	node string
+}
+
+func (f *Feed) obstacle() obstacle {
+	o := obstacle{undecided: f.Undecided, outage: repair.OutageOf(f.Err)}
+	var engineErr *engine.Error
+	if o.outage == (repair.Outage{}) && errors.As(f.Err, &engineErr) {
+		o.node = engineErr.Node
+	}
+	return o
 }
 
 // NewFeed returns a feed of the changes after a timestamp.
@@ -82,15 +103,18 @@ func (f *Feed) pin(ts uint64) {
 type Probe string
 
 // Probe returns a read of the key at which the feed is blocked. It returns "" if the feed is not
-// blocked, or if it has already returned a probe for the same Undecided and Err.
+// blocked, or if it has already returned a probe for the same transaction, node or range.
 func (f *Feed) Probe() Probe {
 	if f.blockedKey == "" {
-		f.probed = ""
-	} else if obstacle := fmt.Sprint(f.Undecided, f.Err); obstacle != f.probed {
-		f.probed = obstacle
-		return Probe(f.blockedKey)
+		f.probed = nil
+		return ""
 	}
-	return ""
+	current := f.obstacle()
+	if f.probed != nil && *f.probed == current {
+		return ""
+	}
+	f.probed = &current
+	return Probe(f.blockedKey)
 }
 
 // Key returns the key to read.

@@ -42,8 +42,7 @@ func Changes(sched *scheduler.Scheduler, prefix string, after base.TS,
 		// The right half of a split has no range until the directory lists it.
 		right := base.Span{Lo: r.Span.Hi, Hi: d.Span.Hi}
 		if r.Epoch > d.Epoch && right.Overlaps(span) {
-			return view.Changes{Key: max(prefix, right.Lo)},
-				view.Errorf(view.ErrUnavailable, "%v is being split, so its changes cannot be read.", d.ID)
+			return view.Changes{Key: max(prefix, right.Lo)}, splitError(d.ID)
 		}
 		for _, in := range r.IntentsIn(span) {
 			if ts, isKnown := percolatorOutcome(sched.World, &in); !isKnown {
@@ -143,13 +142,23 @@ func NewestVersion(sched *scheduler.Scheduler, key string) (view.Version, bool) 
 
 func unavailableError(sched *scheduler.Scheduler, n base.NodeID, r base.RangeID) error {
 	e := view.Errorf(view.ErrUnavailable, "%v has no leader, so its changes cannot be read.", r)
+	outage := repair.Outage{LeaderlessRange: r.String()}
 	if scheduler.IsDown(sched.World.Nodes[n]) {
 		e.Message = n.String() + " is down, so its changes cannot be read."
+		outage = repair.Outage{DownNode: n.String()}
 	}
+	repair.SetOutage(e, outage)
 	e.Node = n.String()
 	w := sched.World
 	need := repair.Need{Ranges: diagnose.Names(r)}
 	return diagnose.Explain(w, node.ExplainOutage(w, e), repair.Down, need)
+}
+
+// splitError returns the error for the changes of a range that is being split.
+func splitError(r base.RangeID) error {
+	e := view.Errorf(view.ErrUnavailable, "%v is being split, so its changes cannot be read.", r)
+	repair.SetOutage(e, repair.Outage{SplittingRange: r.String()})
+	return e
 }
 
 func dataOf(v base.Value) *string {

@@ -25,9 +25,12 @@ func (d Diagnosis) Text() string {
 	return instruction
 }
 
-// Attachment lets the error type that embeds it carry a Diagnosis. It has no exported field or method,
-// so it adds nothing to the API of that type.
-type Attachment struct{ attached *attached }
+// Attachment lets the error type that embeds it carry a Diagnosis and an Outage. It has no exported
+// field or method, so it adds nothing to the API of that type.
+type Attachment struct {
+	attached *attached
+	outage   *Outage
+}
 
 // attached is a diagnosis with its Text.
 type attached struct {
