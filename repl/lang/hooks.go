@@ -26,6 +26,9 @@ func (hooks) EndBefore(p *Parser, line string) (stmts []Statement) {
 	return stmts
 }
 
+// IsTxnUncertain reports whether the Txn of e may be a part of the data, or the name of a session.
+func (hooks) IsTxnUncertain(e *Error) bool { return e.isTxnUncertain }
+
 // SetInPaste says whether the next line belongs to a paste of several. It then waits for more lines as in a file.
 func (hooks) SetInPaste(p *Parser, isInPaste bool) { p.isInPaste = isInPaste }
 

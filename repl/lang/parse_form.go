@@ -33,6 +33,7 @@ func (c *cursor) statement() Stmt {
 		rows := byWord[upper(t.text)]
 		if rows == nil {
 			c.failf(t.pos, "%s", c.unknownWord())
+			c.err.isStep = isScheduleStep(t.text)
 			if parse.Instead(t.text) != "" && t.text[0] != '\\' { // not a command of psql
 				c.err.State = sqlerr.FeatureNotSupported
 			}
@@ -237,6 +238,12 @@ func applyDefault(e *element, v reflect.Value) {
 	}
 }
 
+// isScheduleStep reports whether a word begins like a read or a write of a schedule, such as r1(A).
+func isScheduleStep(word string) bool {
+	step, _, hasItem := strings.Cut(upper(word), "(")
+	return hasItem && foldIn(strings.TrimRight(step, "0123456789"), []string{"R", "W", "READ", "WRITE"})
+}
+
 // unknownWord returns the error message for the next word, which starts no statement.
 func (c *cursor) unknownWord() string {
 	word := c.peek().text
@@ -258,8 +265,7 @@ func (c *cursor) unknownWord() string {
 		c.suggest(c.peek(), near)
 		return "unknown word " + shown + ": use " + near
 	}
-	step, _, hasItem := strings.Cut(upper(word), "(")
-	if hasItem && foldIn(strings.TrimRight(step, "0123456789"), []string{"R", "W", "READ", "WRITE"}) {
+	if isScheduleStep(word) {
 		return "unknown word " + shown + ": use GET key, PUT key value, or SCHEDULE r1(A) w2(A). " + whereToPaste
 	}
 	if helpRelated(word) != "" {

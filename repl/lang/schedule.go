@@ -3,7 +3,6 @@ package lang
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"unicode/utf8"
 
 	"conclave/internal/schedule/notation"
@@ -92,7 +91,7 @@ var exerciseLine = lazy.Regexp(`^[\s|]*(?i:(?:time|step)[\s|]+)?T[0-9]+:?[\s|]+T
 // isPartOfExercise reports whether a line, which has parsed to stmts, seems to be copied from an exercise.
 func isPartOfExercise(line string, stmts []Statement) bool {
 	bad, isInvalid := stmts[0].Node.(Invalid)
-	if !isInvalid || bad.Err.InSQL || strings.HasSuffix(bad.Err.Message, whereToPaste) {
+	if !isInvalid || bad.Err.InSQL || bad.Err.isStep {
 		return false
 	}
 	return !hasValidStatement(stmts) && !hasKeyword().MatchString(line) && exerciseLine().MatchString(line)

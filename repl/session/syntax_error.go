@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
@@ -194,7 +195,7 @@ func (cs *clientSet) explainTxnID(c *client, e *lang.Error) (message string, _ g
 			meant = holder.Name + ": " + meant
 		}
 		return fmt.Sprintf("%s. To run it in %s, write %s", rule, holder.TxnName(), meant), guess{e.Meant, holder.Name}
-	case !strings.HasPrefix(e.Message, txnIDRule): // the ID may be a part of the data
+	case lang.Internal(hooktype.Key{}).IsTxnUncertain(e):
 		return e.Message, guess{}
 	case c.Txn != nil:
 		return fmt.Sprintf("%s, and %s is not open. To run it in %s, write %s",

@@ -172,7 +172,7 @@ func (p *parser) unexpected() {
 	switch p.tok.class {
 	case tBad:
 		e.Message = p.tok.text
-		if p.isWire && e.Message == controlInName {
+		if p.isWire && p.hasControlInName {
 			e.State = sqlerr.FeatureNotSupported
 		}
 	case String:

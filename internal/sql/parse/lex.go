@@ -43,6 +43,9 @@ type lexer struct {
 	// isWire is set for text from a PostgreSQL client instead of a script. Then # is an operator,
 	// and a string can hold control characters.
 	isWire bool
+	// hasControlInName means that tok is bad because a quoted name has a control character, which
+	// PostgreSQL would accept.
+	hasControlInName bool
 	// isLenient and hasEscapes are set only by NewScanner.
 	isLenient, hasEscapes bool
 }
@@ -245,7 +248,6 @@ func (l *lexer) sign() {
 
 const (
 	unclosedComment = "this comment is not closed with */"
-	controlInName   = "a quoted name must not contain control characters"
 	notUTF8         = " is not UTF-8: save the script as UTF-8"
 )
 
@@ -279,7 +281,8 @@ func (l *lexer) quoted(as Class, escapes bool) {
 	case !l.isWire && as == QuotedName && !utf8.ValidString(text):
 		l.bad("this name" + notUTF8)
 	case !l.isLenient && as == QuotedName && !kvtext.IsSafe(text):
-		l.bad(controlInName)
+		l.hasControlInName = true
+		l.bad("a quoted name must not contain control characters")
 	case !l.isWire && !utf8.ValidString(text):
 		l.bad("this string" + notUTF8 + `. In binary data, write E'\xff'`)
 	case !l.isWire && !kvtext.IsSafe(text) && strings.ContainsFunc(text, isControl):

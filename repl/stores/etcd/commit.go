@@ -139,8 +139,9 @@ func (t *txn) Commit(ctx context.Context) (none driver.Commit, err error) {
 		return none, driver.Errorf(engine.ErrLimit, "revision %d is too old to check for conflicts: "+
 			"tombstones are kept for %v. Nothing was written: BEGIN again.", t.start, t.db.keep)
 	}
-	return none, driver.Errorf(engine.ErrConflict, "%s was changed at revision %d, after this "+
-		"transaction's snapshot.", strings.TrimPrefix(string(kv.Key), t.db.key("")), kv.ModRevision)
+	key := strings.TrimPrefix(string(kv.Key), t.db.key(""))
+	return none, &engine.Error{Kind: engine.ErrConflict, Key: key, Message: fmt.Sprintf(
+		"%s was changed at revision %d, after this transaction's snapshot.", key, kv.ModRevision)}
 }
 
 // commitError interprets an error of the commit Txn. The limits are server flags (dev-guide/limit).

@@ -129,11 +129,20 @@ func (m *commit) End(err error) error {
 			c.announce(t, aborted)
 		}
 	})
-	if errors.Is(err, engine.ErrConflict) && strings.Contains(message(err), t.id) {
+	if t.isConflictOnRecord(err) {
 		return driver.Errorf(engine.ErrConflict, "another coordinator started on this store while %s "+
 			"preparing, and aborted the transaction.", phrase.Who(m.names(), "was", "were"))
 	}
 	return err
+}
+
+// isConflictOnRecord reports whether err is a conflict on one of the keys that record t.
+func (t *transaction) isConflictOnRecord(err error) bool {
+	var e *engine.Error
+	if !errors.As(err, &e) || e.Kind != engine.ErrConflict {
+		return false
+	}
+	return e.Key == t.decisionKey || e.Key == t.participantsKey
 }
 
 // names returns the names of the participants, sorted and without repetition.
