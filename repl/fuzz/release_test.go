@@ -1,0 +1,151 @@
+package fuzz
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// .ci/compare-release builds the programs, and sets these flags.
+var (
+	programFolder   = flag.String("programs", "", "the folder of the programs to compare, named by their commits")
+	oldProgram      = flag.String("old", "", "the program whose results are expected")
+	newProgram      = flag.String("new", "", "the program to check")
+	correctionsFile = flag.String("corrections", "testdata/corrections.txt", "the runs that differ on purpose")
+)
+
+// comparedSeeds returns the number of a scenario's seeds that are compared with the release.
+func comparedSeeds(s *scenario) uint64 {
+	switch {
+	case slices.Contains(s.events, covAutoCheckpoint):
+		return 0 // its scripts write megabytes
+	case s == swarmScenario, s == statementScenario:
+		return 150
+	case s == serviceScenario, s == sagaScenario, s == sqlScenario:
+		return 60
+	}
+	return 15
+}
+
+// Random scripts give the results of the last release, apart from their wording.
+func TestSameResultsAsRelease(t *testing.T) {
+	if *programFolder == "" {
+		t.Skip("run .ci/compare-release")
+	}
+	corrections := readCorrections(t, *correctionsFile)
+	numScripts := 0
+	for _, s := range append([]*scenario{general}, scenarios...) {
+		for seed := uint64(1); seed <= comparedSeeds(s); seed++ {
+			name := fmt.Sprintf("%s/%d", s.name, seed)
+			listed := corrections[name]
+			delete(corrections, name)
+			numScripts++
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				lines := append(s.simulate(seed).lines, "CHECK SERIALIZABLE")
+				compareWithRelease(t, lines, listed)
+			})
+		}
+	}
+	for name := range corrections {
+		t.Errorf("%s lists %s, which is not compared", *correctionsFile, name)
+	}
+	if numScripts < 1000 {
+		t.Errorf("only %d scripts are compared", numScripts)
+	}
+}
+
+// compareWithRelease runs a script with both programs. listed is nil unless the run differs on purpose.
+func compareWithRelease(t *testing.T, lines []string, listed *correction) {
+	got := runProgram(t, *newProgram, lines)
+	reference := *oldProgram
+	found := compareResults(runProgram(t, reference, lines), got)
+	if listed != nil {
+		if found == nil {
+			t.Fatalf("the results are those of %s, so remove the seed from %s", reference, *correctionsFile)
+		}
+		if listed.release == "" {
+			return
+		}
+		reference = listed.release
+		found = compareResults(runProgram(t, reference, lines), got)
+	}
+	if found != nil {
+		t.Errorf("line %d differs\n%s: %s\n%s: %s\nThe script, up to that line:\n%s",
+			found.line, reference, found.want, *newProgram, found.got,
+			strings.Join(lines[:min(found.line, len(lines))], "\n"))
+	}
+}
+
+// runProgram pipes a script to a program, in a new folder that has the files that scripts read.
+func runProgram(t *testing.T, program string, lines []string) []comparedResult {
+	folder := t.TempDir()
+	for name, text := range statementFiles {
+		if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	script := strings.Join(lines, "\n") + "\n"
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, filepath.Join(*programFolder, program), "--json", "--keep-going")
+	var stderr bytes.Buffer
+	cmd.Dir = folder
+	cmd.Stdin = strings.NewReader(script)
+	cmd.Stderr = &stderr
+	output, err := cmd.Output()
+	var exit *exec.ExitError
+	hasExited := err == nil || (errors.As(err, &exit) && exit.Exited())
+	if !hasExited || len(output) == 0 {
+		t.Fatalf("%s: %v\n%s\nThe script:\n%s", program, err, &stderr, script)
+	}
+	results, err := parseResults(output)
+	if err != nil {
+		t.Fatalf("%s: %v", program, err)
+	}
+	return append(results, comparedResult{len(lines), fmt.Sprint("exit code ", cmd.ProcessState.ExitCode())})
+}
+
+// correction is a deliberate change of results since the release.
+type correction struct {
+	// release is an earlier release that has the right results, or "" if none has.
+	release string
+}
+
+// readCorrections returns the corrections of a file by their runs, such as "services/3". The file
+// explains its format.
+func readCorrections(t *testing.T, path string) map[string]*correction {
+	byRun := map[string]*correction{}
+	if path == "" {
+		return byRun
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for paragraph := range strings.SplitSeq(strings.TrimSpace(string(text)), "\n\n") {
+		if !strings.HasPrefix(paragraph, "# ") {
+			t.Fatalf("%s: these seeds have no reason:\n%s", path, paragraph)
+		}
+		c := &correction{}
+		for line := range strings.SplitSeq(paragraph, "\n") {
+			if release, isRelease := strings.CutPrefix(line, "as in "); isRelease {
+				c.release = release
+			} else if !strings.HasPrefix(line, "#") {
+				for _, run := range strings.Fields(line) {
+					byRun[run] = c
+				}
+			}
+		}
+	}
+	return byRun
+}
