@@ -71,7 +71,7 @@ func (r *runner) readEntries(reader *input.Prompt) iter.Seq2[input.Entry, error]
 // readLine shows the prompt that precedes the next line of reader, and reads that line. If it is the first of a
 // paste, following has the others.
 func (r *runner) readLine(reader *input.Prompt) (text string, following []string, err error) {
-	label, complete := prompt.Text(r.sess.Load().Standing()), r.tty.Complete
+	label, complete := prompt.Text(r.standing()), r.tty.Complete
 	if reader.IsOpen() {
 		label = prompt.Continuation(label)
 	}
@@ -89,20 +89,26 @@ func (r *runner) readLine(reader *input.Prompt) (text string, following []string
 	if line.Paste != r.paste.id {
 		r.paste = activePaste{id: line.Paste}
 	}
-	sessionhook.Sessions.SetPaste(r.sess.Load(), line.Paste)
+	if r.remote == nil {
+		sessionhook.Sessions.SetPaste(r.sess.Load(), line.Paste)
+	}
 	return line.Text, line.Following, err
 }
 
 // beginPaste checks the lines of a paste, and reports whether they may run. If not, it drops them and says why.
 func (r *runner) beginPaste(reader *input.Prompt, lines []string) bool {
 	r.paste.reader = reader
-	reader.Session = r.sess.Load().Standing().Session
+	reader.Session = r.standing().Session
 	refusal := reader.BeginPaste(lines)
 	if refusal == nil {
 		return true
 	}
 	terminalHooks.TakeRestOfPaste(r.tty)
-	sessionhook.Sessions.RefusePaste(r.sess.Load(), refusal.Stmts)
+	if r.remote != nil {
+		r.remote.refusePaste(refusal.Stmts)
+	} else {
+		sessionhook.Sessions.RefusePaste(r.sess.Load(), refusal.Stmts)
+	}
 	r.announce(label{red, "error " + lang.CodeSyntax}, refusal.Summary())
 	for _, e := range refusal.Errors {
 		r.showPasteError(e)

@@ -45,8 +45,8 @@ func newPromptLoop(r *runner) *promptLoop {
 	return p
 }
 
-// serve reads and runs lines until the user quits, ends the run, and returns the exit code.
-func (p *promptLoop) serve() int {
+// openHistory loads the lines of earlier runs.
+func (p *promptLoop) openHistory() {
 	var warning string
 	p.tty.History, warning = terminal.OpenHistory(p.opts.LookupEnv)
 	if warning != "" {
@@ -54,9 +54,14 @@ func (p *promptLoop) serve() int {
 	} else {
 		p.historyPath = terminal.HistoryPath(p.opts.LookupEnv)
 	}
+}
+
+// serve reads and runs lines until the user quits, ends the run, and returns the exit code.
+func (p *promptLoop) serve() int {
+	p.openHistory()
 	if p.restoreWork() && p.runFirst() {
 		p.echo = p.opts.Echo && !p.out.isTerminal
-		p.loop()
+		p.loop(func(entry input.Entry) bool { return p.run(entry.Stmts) })
 	}
 	p.interrupted.Store(false) // interrupting a line does not affect the exit code
 	p.tty.Close()
@@ -160,7 +165,8 @@ func (p *promptLoop) runAsTyped(line string) bool {
 	return p.run(stmts)
 }
 
-func (p *promptLoop) loop() {
+// loop reads entries, and passes each to run until that returns false or the input ends.
+func (p *promptLoop) loop(run func(input.Entry) bool) {
 	for {
 		// Without typeahead, the next line is typed by hand and not pasted.
 		if !p.tty.Ahead() {
@@ -181,7 +187,7 @@ func (p *promptLoop) loop() {
 				p.historyPath = ""
 				p.note(fmt.Sprintf("history is no longer saved: %v", paths.Cause(err)))
 			}
-			if !p.run(entry.Stmts) {
+			if !run(entry) {
 				return
 			}
 		}
@@ -190,16 +196,23 @@ func (p *promptLoop) loop() {
 
 // run runs the statements of one line and reports whether to continue.
 func (p *promptLoop) run(stmts []lang.Statement) bool {
+	p.runInterruptibly(func() {
+		p.runLine(stmts)
+		p.noteTime()
+	})
+	return !p.sess.Load().Quit() && !p.out.failed()
+}
+
+// runInterruptibly calls runLine, during which Ctrl-C interrupts the line.
+func (p *promptLoop) runInterruptibly(runLine func()) {
 	p.interrupted.Store(false)
 	p.out.stopped.Store(false)
 	p.tty.Stop(false)
 	p.running.Store(true)
 	defer p.running.Store(false)
-	p.runLine(stmts)
-	p.noteTime()
+	runLine()
 	p.maybeExplainTab()
 	p.out.flush()
-	return !p.sess.Load().Quit() && !p.out.failed()
 }
 
 // interruptLine handles Ctrl-C at the prompt: it interrupts only the running line.

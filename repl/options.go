@@ -7,6 +7,7 @@ import (
 
 	"conclave/internal/osfile/signals"
 	"conclave/internal/osfile/tty"
+	"conclave/internal/sessionapi/remote"
 	"conclave/internal/text/version"
 	"conclave/repl/compare"
 	"conclave/repl/internal/grade"
@@ -79,7 +80,12 @@ type Options struct {
 
 	// passesErrors is set for `conclave lesson`, whose script goes on after an error such as CONFLICT.
 	passesErrors bool
+
+	remoteConn
 }
+
+// remoteConn holds the connection of `conclave connect`, if there is one.
+type remoteConn = remote.Attachment
 
 // Process returns the default Options for this process, before flags are parsed.
 func Process(lessons fs.FS) *Options {

@@ -118,15 +118,21 @@ func (r *runner) printPaged(res *session.Result) bool {
 	if !isLong || !canPage || r.inDashboard.Load() {
 		return false
 	}
-	lines := bytes.SplitAfter(r.printer.Append(nil, res), []byte("\n"))
+	r.printPages(r.printer.Append(nil, res), help)
+	return true
+}
+
+// printPages prints help, or else rows, one screen at a time.
+func (r *runner) printPages(text []byte, isHelp bool) {
+	lines := bytes.SplitAfter(text, []byte("\n"))
 	for _, height := terminal.Size(r.opts.Stdout); ; {
 		n := min(height-1, len(lines))
 		r.out.lines(func(dst []byte) []byte { return append(dst, bytes.Join(lines[:n], nil)...) })
 		if lines = lines[n:]; len(lines) < 2 { // the last element is empty
-			return true
+			return
 		}
-		if help && r.waitForKey() || rows && !r.wantsNextPage(len(lines)-1) || r.interrupted.Load() {
-			return true
+		if (isHelp && r.waitForKey()) || (!isHelp && !r.wantsNextPage(len(lines)-1)) || r.interrupted.Load() {
+			return
 		}
 	}
 }

@@ -33,6 +33,9 @@ type runner struct {
 	paste   activePaste
 	fix     string // what Tab types on an empty line, or ""
 
+	// remote is set in `conclave connect`, which has no sessions of its own. Otherwise it is nil.
+	remote remoteSession
+
 	answers map[string]answerSheet // of the running scripts, by base name of the file
 	page    *pageLesson            // nil unless a lesson is running in a browser
 
@@ -74,7 +77,7 @@ func newRunner(o *Options) *runner {
 	}
 	r.text = &Text{}
 	if tty.UsesColour(string(o.Colour), r.out.isTerminal, o.LookupEnv) {
-		r.text.Style.colours = palette.For(o.LookupEnv)
+		palette.Attach(&r.text.Style, palette.For(o.LookupEnv))
 	}
 	if r.out.isTerminal {
 		r.text.Width = func() int {
@@ -192,12 +195,8 @@ func (r *runner) step(stmts []lang.Statement, at session.Place) bool {
 // decides which statements are skipped after an error; with --keep-going none are, except in a paste.
 func (r *runner) runLine(stmts []lang.Statement) bool {
 	at := session.Place{File: "-"}
-	if len(stmts) == 1 {
-		// Err.Answer is set if the line looks like output that was pasted with the statements.
-		if bad, ok := stmts[0].Node.(lang.Invalid); ok && bad.Err.Answer != "" {
-			r.note("skipped answer: " + bad.Err.Answer)
-			return true
-		}
+	if r.skipsAnswer(stmts) {
+		return true
 	}
 	isPasted := r.paste.reader != nil
 	// At a terminal, Line must see a fix, to refuse it if it is stale.
@@ -220,6 +219,27 @@ func (r *runner) runLine(stmts []lang.Statement) bool {
 		r.reportFailures()
 	}
 	return more && !sess.Halted()
+}
+
+// skipsAnswer reports whether a line looks like output that was pasted with the statements, and if so prints a note.
+func (r *runner) skipsAnswer(stmts []lang.Statement) bool {
+	if len(stmts) != 1 {
+		return false
+	}
+	bad, isInvalid := stmts[0].Node.(lang.Invalid)
+	if !isInvalid || bad.Err.Answer == "" {
+		return false
+	}
+	r.note("skipped answer: " + bad.Err.Answer)
+	return true
+}
+
+// standing returns the state that the prompt shows.
+func (r *runner) standing() session.Standing {
+	if r.remote != nil {
+		return r.remote.standing()
+	}
+	return r.sess.Load().Standing()
 }
 
 // printResult prints one result, unless it is hidden or is shown in another way.

@@ -7,12 +7,14 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/osfile/paths"
 	"conclave/internal/osfile/signals"
+	"conclave/internal/sessionapi/remote"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/synonym"
 	"conclave/internal/text/textfile"
@@ -288,6 +290,10 @@ func usageError(o *Options, err error) int {
 // Run runs the scripts, the prompt or standard input, and returns the exit code.
 func Run(o *Options) int {
 	signals.IgnoreClosedPipes()
+	// The constant keeps the prompt of `conclave connect` out of the browser build.
+	if conn := remote.ConnOf(o.remoteConn); runtime.GOOS != "js" && conn != nil {
+		return runRemote(o, conn)
+	}
 	isOnlyStdin := len(o.Names) == 1 && isStdin(o.Names[0])
 	hasFiles := len(o.Names) > 0 && !isOnlyStdin
 	switch {

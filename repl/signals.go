@@ -55,6 +55,10 @@ func (r *runner) handleSignals() (stop func()) {
 // interruptGrace.
 func (r *runner) interruptScript() {
 	r.interrupted.Store(true)
+	// The server says what has become of the transaction, and the connection has its own time limit for that.
+	if r.remote != nil && r.remote.interruptLine() {
+		return
+	}
 	r.interrupt()
 	time.AfterFunc(interruptGrace, func() {
 		r.restoreTerminal()
@@ -68,6 +72,9 @@ func (r *runner) interruptScript() {
 func (r *runner) interrupt() {
 	if sess := r.sess.Load(); sess != nil {
 		sess.Interrupt()
+	}
+	if r.remote != nil {
+		r.remote.interruptLine()
 	}
 	if r.tty != nil {
 		r.tty.Stop(true)

@@ -4,7 +4,12 @@ import "conclave/internal/draw/palette"
 
 // Style decides whether text is styled. The zero Style prints plain text, so no meaning may depend
 // on colour alone.
-type Style struct{ colours *palette.Palette }
+type Style struct{ colours }
+
+// colours holds the palette, if there is one.
+type colours = palette.Attachment
+
+func (st Style) hasColour() bool { return palette.Of(st.colours) != nil }
 
 // textStyle selects a style of the palette.
 type textStyle int
@@ -36,22 +41,23 @@ func (st Style) paint(dst []byte, style textStyle, s string) []byte {
 
 // painted returns s, which must be a single line, in the given style.
 func (st Style) painted(style textStyle, s string) string {
-	if st.colours == nil || s == "" {
+	p := palette.Of(st.colours)
+	if p == nil || s == "" {
 		return s
 	}
 	switch style {
 	case dim:
-		return st.colours.Dim.Render(s)
+		return p.Dim.Render(s)
 	case bold:
-		return st.colours.Bold.Render(s)
+		return p.Bold.Render(s)
 	case red:
-		return st.colours.Bad.Render(s)
+		return p.Bad.Render(s)
 	case green:
-		return st.colours.Good.Render(s)
+		return p.Good.Render(s)
 	case amber:
-		return st.colours.Doubt.Render(s)
+		return p.Doubt.Render(s)
 	case accent:
-		return st.colours.Accent.Render(s)
+		return p.Accent.Render(s)
 	}
 	return s
 }

@@ -86,7 +86,7 @@ func (t *Text) appendRow(dst []byte, style textStyle, cols []result.Column, text
 			dst = pad(append(dst, s...), s, widths[c])
 		}
 	}
-	if t.Style.colours != nil {
+	if t.Style.hasColour() {
 		dst = t.Style.paint(dst[:from], style, string(dst[from:]))
 	}
 	return append(dst, '\n')

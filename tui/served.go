@@ -14,6 +14,7 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/drive"
+	"conclave/tui/internal/detail"
 	"conclave/tui/internal/screen"
 	"conclave/tui/scene"
 )
@@ -27,6 +28,8 @@ type servedModel struct {
 	connections []live.Connection // the most recently active first
 	txnEnds     map[string]string // by session: its last statement, if that is COMMIT or ROLLBACK
 	isPaused    bool              // as of the last Update, for View
+	// hasBegun means that the cluster has had a transaction or a key.
+	hasBegun bool
 	// splitHint is advice to split a SQL table, so that its commits have votes to watch, or "".
 	splitHint string
 	// traffic charts the clients' commits, aborts and latencies. It can replace the picture.
@@ -78,6 +81,7 @@ func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 	s.splitHint = splitHint(sess.Cluster())
 	s.connections = s.server.Connections()
 	s.txnEnds = txnEndsOf(sess)
+	s.hasBegun = s.hasBegun || hasRunTxn(sess) || len(sess.Keys("", 1)) > 0
 	s.isPaused = isClusterPaused(sess)
 	return s, cmd
 }
@@ -190,7 +194,7 @@ func (s *servedModel) View() string {
 			shown.Mode = scene.Paused
 		}
 	}
-	shown.Sessions = s.connectionRows(shown.Sessions)
+	shown.Sessions = s.connectionRows(shown.Sessions, detail.FactsOf(&shown.Step).SessionStatus)
 	if len(s.connections) == 0 {
 		shown.Caption = []string{"Connect to " + s.server.URL}
 	}
@@ -202,13 +206,16 @@ func (s *servedModel) View() string {
 		shown.Notice = cmp.Or(shown.Notice, s.traffic.summary(s.isPaused), s.splitHint)
 	}
 	s.dash.ui.Hints = s.dash.hints()
+	if s.hasBegun { // the prompt learns only of its own statements
+		s.dash.uiState.Prompt.HidesExample = true
+	}
 	return screen.Screen(shown, &s.dash.ui, s.dash.w, s.dash.h, s.dash.styles)
 }
 
 // connectionRows keeps the sessions that belong to connections, and gives each its connection's
 // latest SQL, because the session's own last statement is often just the COMMIT of an implicit
-// transaction.
-func (s *servedModel) connectionRows(sessions []scene.Session) (rows []scene.Session) {
+// transaction. statuses is by name, so it gains an entry for a row that is renamed.
+func (s *servedModel) connectionRows(sessions []scene.Session, statuses map[string]detail.Status) (rows []scene.Session) {
 	for _, row := range sessions {
 		rank := slices.IndexFunc(s.connections, func(c live.Connection) bool {
 			return c.Session == row.Name
@@ -216,15 +223,19 @@ func (s *servedModel) connectionRows(sessions []scene.Session) (rows []scene.Ses
 		if rank < 0 {
 			continue
 		}
-		query := lang.Escape(strings.Join(strings.Fields(s.connections[rank].Query), " "))
-		if ending := s.txnEnds[row.Name]; ending != "" {
-			// The server does not record COMMIT or ROLLBACK as a Query.
-			query = ending + " after " + query
+		connection := s.connections[rank]
+		if connection.Query != "" {
+			row.Statement = lang.Escape(strings.Join(strings.Fields(connection.Query), " "))
+			if ending := s.txnEnds[row.Name]; ending != "" {
+				// The server does not record COMMIT or ROLLBACK as a Query.
+				row.Statement = ending + " after " + row.Statement
+			}
 		}
 		// Ago is the row's rank by recency, which is the order of s.connections. The driver cannot
 		// set it, because it has not run the clients' statements.
 		row.Ago = rank
-		row.Statement = query
+		row.Name = lang.Escape(connection.Name)
+		statuses[row.Name] = statuses[connection.Session]
 		rows = append(rows, row)
 	}
 	return rows

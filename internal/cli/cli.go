@@ -39,6 +39,7 @@ func Commands() command.Table {
 		tui.Command(),
 		race.Command(),
 		command.Serve(),
+		connectCommand(),
 		command.Inspect(),
 		command.Test(),
 		command.Exercise(),

@@ -10,6 +10,7 @@
 //	frame      the messages of the protocol, undecoded
 //	statement  the boundaries and kinds of statements, without a parser
 //	initfile   the files of --init
+//	connect    the network side of `conclave connect`
 //	child      the program that runs against the server
 //
 // # The path of an UPDATE
@@ -69,6 +70,7 @@ type Options struct {
 	Dash            bool           // show the dashboard
 	Memory          int64          // the budget of all connections, in bytes; 0 for the default
 	Backups         string         // the folder for BACKUP, or ""
+	AllowKeyWrites  bool           // with a password, every user may write the keys that belong to no table
 	TLSCert, TLSKey string
 	Command         []string // the program to run against the server, with its arguments
 }

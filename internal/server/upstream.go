@@ -23,6 +23,7 @@ func checkUpstreamFlags(o *repl.Options, opts Options) error {
 		{o.Data != "", "--data", "the upstream server keeps the data"},
 		{opts.Backups != "", "--backups", "the upstream server keeps the data"},
 		{opts.Memory != 0, "--memory", "it limits the embedded cluster"},
+		{opts.AllowKeyWrites, "--allow-key-writes", "the upstream server has no keys"},
 		{opts.Dash, "--dash", "the dashboard shows the embedded cluster"},
 		{o.Sites != nil, "--sites", "it configures the embedded cluster"},
 		{o.Splits != nil, "--split", "it configures the embedded cluster"},

@@ -44,9 +44,8 @@ func (t Table) Help(c *Command) string {
 
 // audiences groups conclave's commands by who needs them.
 var audiences = []struct{ heading, commands string }{
-	{"For students and teachers:", "lesson dash exercise grade lab schedule diagram compare link"},
-	{"For application developers:", "race serve test check changes inspect"},
-	{"For testing and measuring protocols:", "fuzz explore load bench"},
+	{"For students and teachers:", "lesson dash connect exercise grade lab schedule diagram compare link"},
+	{"For developers of applications and protocols:", "race serve test check changes inspect fuzz explore load bench"},
 }
 
 // builtIns are the commands that every program has. The list gives only their names.

@@ -26,14 +26,13 @@ your own server, and prints its URL. With a PROGRAM, it picks a free port, runs
 the program with DATABASE_URL and the PG* variables set, and exits with the
 program's exit code. At the end it reports possible duplicates, and faults that
 never fired. To test an application's retry code:
-
   conclave serve --upstream postgres://localhost/shop_test \
       --fault 'disconnect-committed 10%' -- pytest
-
 A FAULT is a kind, then ONCE (the default), EVERY n or n%, and then optionally
-MATCHING 'text'. The kinds are conflict, conflict-statement, deadlock,
-unknown-committed, unknown-aborted, disconnect-committed, disconnect-aborted
-and crash.`,
+MATCHING 'text'. The kinds: conflict, conflict-statement, deadlock, crash,
+unknown-committed, unknown-aborted, disconnect-committed, disconnect-aborted.
+From a PostgreSQL client, a write such as PUT commits by itself, even after
+BEGIN. For transactions on keys, use conclave connect.`,
 		Tail: `An address other than loopback needs CONCLAVE_PASSWORD. Statements that affect
 other users then need the user admin, with CONCLAVE_ADMIN_PASSWORD.`,
 		Cluster:      true,
@@ -82,6 +81,7 @@ func serveFlags(opts *server.Options, f *flag.FlagSet) {
 		return err
 	})
 	f.StringVar(&opts.Backups, "backups", "", "let the statement BACKUP write a new folder in `DIR`")
+	f.BoolVar(&opts.AllowKeyWrites, "allow-key-writes", false, "with a password, let every user write and lock keys")
 	f.BoolVar(&opts.Dash, "dash", false, "show the cluster on the dashboard")
 	f.StringVar(&opts.TLSCert, "tls-cert", "", "`FILE` with the TLS certificate, in PEM")
 	f.StringVar(&opts.TLSKey, "tls-key", "", "`FILE` with its private key")

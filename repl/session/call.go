@@ -321,7 +321,7 @@ func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) 
 		widenRepair(s.cluster, r)
 	}
 	c.applyToBlock(r, &s.settings)
-	s.clients.subject.track(c, r)
+	s.clients.subjectFor(c).track(c, r)
 	if r.Error != nil || len(s.rollbackCauses) > 0 {
 		c.trackFailure(r, s.rollbackCauses)
 	}

@@ -24,6 +24,8 @@ type client struct {
 	waits []*wait // at most one data statement, and any number of admin operations
 	// successor is set only on the orphaned copy that keeps a transaction after a disconnect.
 	successor *client
+	// terminal is nil unless the session is that of a `conclave connect`.
+	terminal *terminalState
 
 	locals   txnVariables    // for PLAY
 	enlisted enlistments     // the external participants of the open transaction

@@ -31,11 +31,12 @@ func (s *Sessions) offer(c *client, fix *warning.Fix) string {
 	}
 	o := offeredFix{Fix: *fix, lastTxn: c.LastTxn, wasInTxn: c.Txn != nil}
 	o.Session = cmp.Or(fix.Session, c.Name)
-	o.line = lang.Ended(o.Line(s.clients.current.Name))
+	o.line = lang.Ended(o.Line(s.clients.currentFor(c).Name))
 	// BACK alone is never refused, because it is also how the user undoes a later statement.
 	canBeStale := len(fix.Statements) > 0 && (fix.Undoes || fix.IsForTxn)
 	if s.config.Policy == Prompt && canBeStale {
-		s.offered = append(s.offered[max(len(s.offered)-maxKept, 0):], o)
+		offered := s.offeredTo(c)
+		*offered = append((*offered)[max(len(*offered)-maxKept, 0):], o)
 	}
 	return o.line
 }
@@ -88,12 +89,13 @@ func withFixAdvice(r *Result, advice string) *Result {
 // refuseStaleFix returns a sentence if a line at the prompt is a fix that would now act on other work than
 // its mistake, and otherwise "". It refuses a fix only once.
 func (s *Sessions) refuseStaleFix(stmts []lang.Statement) string {
-	if s.config.Policy != Prompt || len(s.offered) == 0 {
+	offered := s.offeredTo(s.clients.current)
+	if s.config.Policy != Prompt || len(*offered) == 0 {
 		return ""
 	}
 	line := lang.Ended(lang.InOneLine(stmts))
 	refusal := ""
-	for _, o := range s.offered {
+	for _, o := range *offered {
 		if o.line != line {
 			continue
 		}
@@ -114,7 +116,7 @@ func (s *Sessions) refuseStaleFix(stmts []lang.Statement) string {
 			refusal = "not run: this fix is for " + phrase.Clip(mistake.Text()) + ", but would now undo a later statement"
 		}
 	}
-	s.offered = slices.DeleteFunc(s.offered, func(o offeredFix) bool { return o.line == line })
+	*offered = slices.DeleteFunc(*offered, func(o offeredFix) bool { return o.line == line })
 	return refusal
 }
 

@@ -63,6 +63,11 @@ type guess struct{ text, session string }
 
 // fitGuess returns the message for session c's statement that did not parse, and what was meant.
 func (s *Sessions) fitGuess(c *client, e *lang.Error) (message string, meant guess) {
+	if c.terminal != nil && e.Txn != 0 {
+		if message := s.clients.explainTxnIDToTerminal(c, e); message != "" {
+			return message, guess{}
+		}
+	}
 	node, meansRecover := strings.CutPrefix(e.Meant, "RECOVER ")
 	switch {
 	case e.InSQL:

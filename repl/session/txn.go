@@ -29,7 +29,9 @@ var priorities = map[string]engine.Priority{"high": engine.PriorityHigh, "low": 
 // want two transactions at once, so the advice names a session that has none.
 func (s *Sessions) secondBeginError(call *callState) *Error {
 	advice := "COMMIT or ROLLBACK it first."
-	if s.isAtPrompt(call.Place) {
+	if call.client.terminal != nil {
+		advice += " To open another beside it, use another terminal."
+	} else if s.isAtPrompt(call.Place) {
 		name := "alice"
 		for n := 2; !s.clients.findOrIdle(name).accepts(lang.Begin{}); n++ {
 			name = "alice" + strconv.Itoa(n)

@@ -95,8 +95,12 @@ type Standing struct {
 }
 
 // Standing returns the status of the current session.
-func (s *Sessions) Standing() Standing {
-	c := s.clients.current
+func (s *Sessions) Standing() Standing { return s.standingOf(s.clients.current) }
+
+// StandingOf returns the status of a session.
+func (hooks) StandingOf(s *Sessions, name string) Standing { return s.standingOf(s.clients.find(name)) }
+
+func (s *Sessions) standingOf(c *client) Standing {
 	st := Standing{
 		Session: c.Name, Txn: c.TxnName(), Failed: c.conn.HasFailed(), Waits: len(c.waits) > 0,
 		Up: len(s.store.LiveNodes()), All: len(s.store.NodeNames()),

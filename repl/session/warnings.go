@@ -44,7 +44,7 @@ func (call *callState) warnBeforeRun(s *Sessions, st *lang.Statement, written ex
 			s.warnOfDescriptor(call, &op)
 		}
 	}
-	if c.Txn == nil && len(s.clients.all) > 1 && usesTxn(st.Node) {
+	if c.Txn == nil && len(s.clients.all) > 1 && c.terminal == nil && usesTxn(st.Node) {
 		call.Warn(nodeSessionWarning(s, c, st.Node))
 		call.Warn(strayWarning(s, call, st))
 	}

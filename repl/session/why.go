@@ -26,14 +26,15 @@ func handleWhy(s *Sessions, call *callState, st lang.Why) *Error {
 	}
 	name := cmp.Or(st.Session, call.client.Name)
 	isBare := st.Session == "" && call.prefix == ""
-	if isBare && s.clients.find(s.clients.subject.session) != nil {
-		name = s.clients.subject.session
+	subject := s.clients.subjectFor(call.client)
+	if isBare && s.clients.find(subject.session) != nil {
+		name = subject.session
 	}
 	r.Text = s.jobs.Why(name)
 	if r.Text != "" {
 		return nil
 	}
-	if isBare && s.clients.subject.explain(s, r) {
+	if isBare && subject.explain(s, r) {
 		return nil
 	}
 	if c := s.clients.find(name); c != nil {

@@ -139,10 +139,14 @@ func (c *console) runAsServer(st lang.Stmt) {
 	c.sessions.Stream(lang.Statement{Session: serverSession, Node: st}, session.Place{}, c.emit)
 }
 
-// route passes a final result to the connection that waits for it. It ignores the notice that a
-// statement is blocked, and the results of statements that AFTER or a service ran (r.By).
+// route passes a final result to the connection that waits for it. Only a terminal gets the notice that a
+// statement is blocked. It ignores the results of statements that AFTER or a service ran (r.By).
 func (c *console) route(r *session.Result) {
-	if s := c.byName[r.Session]; s != nil && r.Status != session.Waiting && r.By == "" {
+	switch s := c.byName[r.Session]; {
+	case s == nil, r.By != "":
+	case s.terminal != nil:
+		s.terminal.receive(r)
+	case r.Status != session.Waiting:
 		s.deliver(r)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/errcode"
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
 	"conclave/internal/sessionapi/sessionhook"
@@ -32,6 +33,8 @@ type connSession struct {
 	name string
 	// second is the name of a session for the commands that run outside the transaction, or "".
 	second string
+	// terminal is nil unless the connection is that of `conclave connect`.
+	terminal *terminal
 
 	running  statement                        // the command that has no result yet
 	done     func(conn.Result, *sqlerr.Error) // nil if there is none
@@ -46,6 +49,9 @@ func (c *console) NewSession(application string) database.Session {
 
 func (c *console) Owner(txn uint64) string { return c.sessions.Owner(txn) }
 
+// maxNameLen is the length at which the name of a session is cut.
+const maxNameLen = 24
+
 // sessionName derives a valid session name from an application's name.
 func sessionName(application string) string {
 	name := strings.Map(func(r rune) rune {
@@ -55,7 +61,7 @@ func sessionName(application string) string {
 		return '_'
 	}, strings.ToLower(application))
 	name = strings.TrimLeft(name, "_0123456789")
-	return cmp.Or(name[:min(len(name), 24)], "client")
+	return cmp.Or(name[:min(len(name), maxNameLen)], "client")
 }
 
 // register adds a session with the name base, followed by a number if that is taken.
@@ -70,6 +76,8 @@ func (s *connSession) register(base string) string {
 }
 
 func (s *connSession) Name() string { return s.name }
+
+func (s *connSession) CommandSession() string { return s.second }
 
 func (s *connSession) Close() {
 	for _, name := range []string{s.name, s.second} {
@@ -155,7 +163,7 @@ func (s *connSession) Run(command database.Statement, done func(conn.Result, *sq
 		done(database.TextResult("ok"), nil)
 		return
 	}
-	if !lang.RowOf(st.Stmt).Does.Has(lang.Inspects) {
+	if !st.IsInspection() {
 		if s.second == "" {
 			s.second = s.register(s.name + "_cmd")
 		}
@@ -172,6 +180,12 @@ func (s *connSession) deliver(r *session.Result) {
 	s.done = nil
 	switch {
 	case done == nil:
+	case r.Error != nil && r.Error.Code == errcode.NoTxn && s.running.IsTransactional():
+		// It has asked for a lock. The usual advice is BEGIN, which would begin a SQL transaction.
+		err := clientError(r.Error)
+		err.What = "a lock needs an open transaction, and conclave's own statements run outside that of the connection."
+		err.Fix = "Lock keys in conclave connect, and rows with SELECT ... FOR UPDATE."
+		done(conn.Result{}, err)
 	case r.Error != nil:
 		done(conn.Result{}, clientError(r.Error))
 	default:

@@ -38,6 +38,9 @@ func (st statement) NeedsAdmin() bool { return st.needsAdmin }
 
 func (st statement) IsTransactional() bool { return lang.RowOf(st.Stmt).Does.Has(lang.Transactional) }
 
+func (st statement) IsInspection() bool { return lang.RowOf(st.Stmt).Does.Has(lang.Inspects) }
+func (st statement) WritesKeys() bool   { return lang.RowOf(st.Stmt).Does.Has(lang.Alters) }
+
 func (*language) Parse(text string) (database.Statement, *sqlerr.Error) {
 	stmts, errs := lang.ParseLine(strings.NewReplacer("\r", " ", "\n", " ").Replace(text), 1)
 	switch {
@@ -51,6 +54,9 @@ func (*language) Parse(text string) (database.Statement, *sqlerr.Error) {
 	// A connection cannot kill a session, so node2 is always a node.
 	st, _ := lang.ResolveNode(stmts[0].Node, func(string) bool { return false })
 	needs, err := needsAdmin(st)
+	if err != nil && usesTxn(st) && refusalOf(lang.Statement{Node: st}) == "" {
+		err.Advise("For transactions on keys, use conclave connect.")
+	}
 	return statement{st, needs}, err
 }
 

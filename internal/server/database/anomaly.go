@@ -24,6 +24,9 @@ type describer struct {
 func (d *describer) describeAnomaly(a engine.Anomaly) string {
 	var b strings.Builder
 	title, advice := d.classify(a)
+	if d.isOfTerminals(a) {
+		advice = terminalAdvice[title]
+	}
 	fmt.Fprintf(&b, "anomaly: %s (%s)\n", title, a.Name)
 	for i, sentence := range a.Words {
 		if i < len(a.Edges) { // name the row instead of the key, and the table instead of a span
@@ -48,6 +51,21 @@ func (d *describer) describeAnomaly(a engine.Anomaly) string {
 	return b.String()
 }
 
+// terminalAdvice says, by the title of an anomaly, how a transaction on keys avoids it.
+var terminalAdvice = map[string]string{
+	"lost update": "Read the key with FOR UPDATE, or use BEGIN SNAPSHOT.",
+	"read skew":   "Use BEGIN SNAPSHOT, so that all statements see one snapshot.",
+	"write skew":  "Use BEGIN SERIALIZABLE, and retry after a CONFLICT.",
+}
+
+// isOfTerminals reports whether terminals have run all the transactions of an anomaly.
+func (d *describer) isOfTerminals(a engine.Anomaly) bool {
+	return !slices.ContainsFunc(a.Txns, func(id uint64) bool {
+		t := d.txns.Find(id)
+		return t == nil || !t.IsOfTerminal
+	})
+}
+
 // allowance says so if the level at which one of its transactions ran allows an anomaly.
 func (d *describer) allowance(a engine.Anomaly) string {
 	if strings.HasPrefix(a.Name, "G0") || strings.HasPrefix(a.Name, "G1") {
@@ -59,7 +77,7 @@ func (d *describer) allowance(a engine.Anomaly) string {
 	}
 	for _, level := range weak {
 		for _, id := range a.Txns {
-			if t := d.txns.Find(id); t != nil && t.Isolation == levelNames[level] {
+			if t := d.txns.Find(id); t != nil && (t.Isolation == levelNames[level] || t.Isolation == terminalLevelNames[level]) {
 				return fmt.Sprintf("This anomaly is allowed at %s, the level at which %s ran.\n"+
 					"It is a bug only if the program depends on a stronger level.",
 					t.Isolation, phrase.Txn(id))

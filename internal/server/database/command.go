@@ -86,9 +86,12 @@ func (c *Conn) DescribeCommand(command conn.Command) ([]schema.Column, *sqlerr.E
 // RunCommand implements conn.Backend.
 func (c *Conn) RunCommand(command conn.Command) (conn.Result, *sqlerr.Error) {
 	cmd := command.(*Command)
-	if cmd.needsAdmin() && !c.IsAdmin {
+	if cmd.needsAdmin() && !c.IsAdmin && !c.mayWriteKeys(cmd) {
 		return conn.Result{}, sqlerr.New(sqlerr.InsufficientPrivilege,
 			"permission denied: %s affects other users", cmd.word).Advise("Connect as the user admin.")
+	}
+	if cmd.statement != nil && cmd.statement.WritesKeys() && c.SQL.InBlock() {
+		c.warnOfAutocommit(cmd)
 	}
 	switch cmd.word { // these do most of their work without the mutex
 	case "BACKUP":
@@ -111,12 +114,32 @@ func (c *Conn) RunCommand(command conn.Command) (conn.Result, *sqlerr.Error) {
 		return c.runFaultCommand(cmd.fault)
 	}
 	c.db.tracing.keep(c.db)
+	if !cmd.statement.IsInspection() {
+		c.commandAt = c.db.clock.lockedAt
+	}
 	c.db.sequences.giveBackAll()
 	result, err := c.runStatement(cmd.statement)
 	if cmd.word == "REMOVE" && err != nil && err.State == sqlerr.ObjectInUse && c.awaitDrain() {
 		return c.runStatement(cmd.statement)
 	}
 	return result, err
+}
+
+// mayWriteKeys reports whether cmd is a write that Config.AllowsKeyWrites allows to every user.
+func (c *Conn) mayWriteKeys(cmd *Command) bool {
+	c.db.lock()
+	defer c.db.unlock()
+	return c.db.config.AllowsKeyWrites && cmd.statement != nil && c.session.WritesOnlyFreeKeys(cmd.statement)
+}
+
+// warnOfAutocommit warns that a write of keys is no part of the transaction block. The client gets the warning at
+// once, because the write may wait for a lock of that very block.
+func (c *Conn) warnOfAutocommit(cmd *Command) {
+	c.SQL.Warn(cmd.word + " commits by itself, outside this transaction block, so ROLLBACK will not undo it. " +
+		"For transactions on keys, use conclave connect.")
+	if flusher, canFlush := c.client.(NoticeFlusher); canFlush {
+		flusher.FlushNotices()
+	}
 }
 
 // drainTimeLimit is how long REMOVE NODE waits for the transactions of other connections.

@@ -1,7 +1,6 @@
 package database
 
 import (
-	"cmp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -33,6 +32,9 @@ type Client interface {
 	Terminate(id uint32)
 }
 
+// NoticeFlusher is a Client that can send the queued notices before the statement has ended.
+type NoticeFlusher interface{ FlushNotices() }
+
 // Identity describes a connection.
 type Identity struct {
 	User, Database, Application string
@@ -49,6 +51,10 @@ type Conn struct {
 	db      *DB
 	client  Client
 	session Session
+	host    *TerminalHost // nil unless the connection is a terminal
+
+	// commandAt is when the latest of conclave's statements began that was no inspection.
+	commandAt time.Time
 
 	hasOneThread bool // GOMAXPROCS is 1
 	wasAlone     bool // its latest statement found no other connection
@@ -130,7 +136,13 @@ func (c *Conn) HoldsAdvisoryLocks() bool {
 
 // reattach moves the connection to the cluster that RESET has installed, and wakes its statement.
 func (c *Conn) reattach() {
-	c.session, c.ticket = c.db.console.NewSession(c.Application), nil
+	if c.host != nil {
+		c.host.txns.discard()
+		c.session = c.db.console.AttachTerminal(c.host.terminal)
+	} else {
+		c.session = c.db.console.NewSession(c.Application)
+	}
+	c.ticket = nil
 	c.discarded = c.txn != nil
 	c.SQL.Advisory = advisory.Locks{}
 	c.wake()
@@ -151,6 +163,9 @@ func (c *Conn) Rename(application string) {
 func (c *Conn) Close() {
 	c.db.lock()
 	defer c.db.unlock()
+	if c.host != nil {
+		c.host.terminal.Close()
+	}
 	c.noteRollback(conn.FailureOf(&c.SQL))
 	c.rollback()
 	c.SQL.Advisory.UnlockAll()
@@ -162,15 +177,27 @@ func (c *Conn) Close() {
 	c.db.conns = slices.DeleteFunc(c.db.conns, func(o *Conn) bool { return o == c })
 }
 
-// Connections returns the connections, the most recently active first. It needs the mutex.
+// Connections returns the sessions of the connections, the most recently active first. It needs the mutex.
 func (db *DB) Connections() (list []live.Connection) {
-	conns := slices.Clone(db.conns)
-	slices.SortFunc(conns, func(a, b *Conn) int {
-		return cmp.Or(b.activeAt.Compare(a.activeAt), cmp.Compare(a.ID, b.ID))
-	})
-	for _, c := range conns {
-		list = append(list, live.Connection{Session: c.session.Name(), Query: fault.Abbreviate(c.query, 400)})
+	for _, c := range db.conns {
+		name := c.session.Name()
+		own := live.Connection{Session: name, Name: name, ActiveAt: c.activeAt}
+		if c.host == nil {
+			own.Query = fault.Abbreviate(c.query, 400)
+		}
+		commands := live.Connection{Session: c.session.CommandSession(), ActiveAt: c.commandAt}
+		switch {
+		case commands.Session == "":
+			list = append(list, own)
+		case c.query == "": // it has sent no SQL
+			commands.Name = name
+			list = append(list, commands)
+		default:
+			commands.Name = commands.Session
+			list = append(list, own, commands)
+		}
 	}
+	slices.SortStableFunc(list, func(a, b live.Connection) int { return b.ActiveAt.Compare(a.ActiveAt) })
 	return list
 }
 
@@ -203,6 +230,9 @@ func (s catalogSource) Activity() (all []pgcatalog.Activity) {
 		}
 		if c.txn != nil && !c.discarded {
 			a.Txn = c.txn.ID()
+		}
+		if c.host != nil && c.host.txns.log != nil {
+			a.Txn = c.host.txns.log.ID
 		}
 		if c.isWaiting && c.ticket != nil {
 			a.Wait, _ = c.ticket.Waits()

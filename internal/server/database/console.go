@@ -24,6 +24,8 @@ type Language interface {
 	IsKeyword(word string) bool
 	// Parse parses a statement, and rejects one that no connection may run.
 	Parse(text string) (Statement, *sqlerr.Error)
+	// NewTerminal returns a terminal that asks for a name, which may be "".
+	NewTerminal(name string, host *TerminalHost) Terminal
 	// AnomalyTitle returns the common name of an anomaly such as G1c.
 	AnomalyTitle(name string) string
 }
@@ -33,8 +35,12 @@ type Statement interface {
 	Keyword() string
 	// NeedsAdmin reports whether it affects other users.
 	NeedsAdmin() bool
+	// IsInspection reports whether it changes nothing.
+	IsInspection() bool
 	// IsTransactional reports whether it runs a transaction, as PUT does.
 	IsTransactional() bool
+	// WritesKeys reports whether that transaction writes.
+	WritesKeys() bool
 }
 
 // Console is one cluster. DB's mutex guards it and its sessions.
@@ -69,6 +75,8 @@ type Console interface {
 	Owner(txn uint64) string
 	// NewSession adds a session, named after an application.
 	NewSession(application string) Session
+	// AttachTerminal adds the session of a terminal. After a RESET, it fails the terminal's transaction.
+	AttachTerminal(Terminal) Session
 	Close() error
 }
 
@@ -95,6 +103,11 @@ type Session interface {
 	// from the goroutine that unblocks the statement, unless Cancel has ended that.
 	Run(st Statement, done func(conn.Result, *sqlerr.Error))
 	Cancel()
+	// CommandSession returns the name of the session in which Run has run a statement other than an
+	// inspection, or "".
+	CommandSession() string
+	// WritesOnlyFreeKeys reports whether a statement writes keys, and none that belongs to a table.
+	WritesOnlyFreeKeys(Statement) bool
 	// TakeWarnings returns the messages of the limits that the latest statement has stated.
 	TakeWarnings() []string
 	Close()

@@ -15,6 +15,7 @@
 //	wait.go       blocking, cancelling, and sharing the mutex
 //	tablelocks.go waiting for the table locks of other connections
 //	command.go    conclave's own statements; console.go has the interfaces to their language
+//	terminal.go   the connections of `conclave connect`; terminal_txns.go counts their transactions
 //	inject.go     how a fault is injected
 //	report.go     the anomalies that CHECK and --check report
 //	parts.go      checking the history before it is dropped, for --check
@@ -50,6 +51,8 @@ type Config struct {
 	Level  Level
 	Check  bool
 	Memory *memory.Budget // of all connections; nil for no limit
+	// AllowsKeyWrites lets every user write and lock the keys that belong to no table.
+	AllowsKeyWrites bool
 	// Backups is the folder in which BACKUP creates its folders, or "" to refuse it.
 	Backups string
 	// Init fills a new DB, at the start and for each RESET. It may be nil. It does not run on

@@ -29,7 +29,10 @@ func (in *Injector) Duplicates() string {
 }
 
 // totals counts what the clients have done since the server started.
-type totals struct{ commits, aborts, faults int }
+type totals struct {
+	commits, aborts, faults int
+	hasTerminals            bool // some of the transactions were those of terminals
+}
 
 func (t *totals) count(o Outcome) {
 	switch o {

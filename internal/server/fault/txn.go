@@ -31,6 +31,8 @@ type Txn struct {
 	Session   string
 	Isolation string
 	Database  string // set by a back end that has several
+	// IsOfTerminal means that it is a transaction on keys, of `conclave connect`.
+	IsOfTerminal bool
 
 	injector     *Injector
 	statements   []loggedStatement
@@ -343,7 +345,9 @@ func (t *Txn) listing() string {
 	for _, s := range t.statements {
 		s.shorten()
 		b.WriteString("    " + kvtext.Escape(s.String()) + "\n")
-		if s.failure != "" {
+		if s.failure != "" && t.IsOfTerminal {
+			b.WriteString("      failed with " + s.failure + "\n")
+		} else if s.failure != "" {
 			b.WriteString("      failed with SQLSTATE " + s.failure + "\n")
 		}
 	}

@@ -54,6 +54,9 @@ func describeUnfired(all []*usage, total totals) (text string) {
 		if total == (totals{}) {
 			reason = "  No transaction ran. Does the program connect to DATABASE_URL or PGPORT?\n"
 		}
+		if total.hasTerminals {
+			reason += "  " + SparesTerminals + ".\n"
+		}
 		if n <= MaxReported {
 			text += fmt.Sprintf("\nwarning: the fault %s never fired.\n%s", u.fault, reason)
 		}

@@ -29,6 +29,7 @@ type connection struct {
 	secret     [4]byte        // the key that a cancel request must present
 	canceled   chan struct{}  // holds a value while a cancel request is pending
 	terminated chan struct{}  // closed by pg_terminate_backend
+	isTerminal bool           // the client is `conclave connect`
 
 	reported        map[string]string // the values last sent in ParameterStatus
 	reportedVersion int               // of the settings then
@@ -113,8 +114,12 @@ func (c *connection) serve() {
 			_ = encrypted.CloseWrite() // has its own deadline; fails if the client is gone
 		}
 	}()
+	err = c.startup()
+	if err == nil && c.isTerminal {
+		err = c.serveTerminal()
+	}
 	var m pgproto3.FrontendMessage
-	for err = c.startup(); err == nil; {
+	for err == nil {
 		_, isAfterFlush := m.(*pgproto3.Flush)
 		isIdle := !c.continuesPipeline(m)
 		if m, err = c.receiveWhileIdle(isAfterFlush); err == nil {

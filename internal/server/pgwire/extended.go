@@ -1,6 +1,7 @@
 package pgwire
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -32,6 +33,9 @@ func (c *connection) handleParse(m *pgproto3.Parse) *sqlerr.Error {
 	default:
 		err = sqlerr.New(sqlerr.SyntaxError, "cannot insert multiple commands into a prepared statement")
 	}
+	if err != nil && st != nil && st.Tree == nil { // one of conclave's statements, such as INCR k $1
+		return cmp.Or(refuseParameters(st.Text, len(m.ParameterOIDs)), err)
+	}
 	if err != nil {
 		return err
 	}
@@ -56,6 +60,11 @@ func (c *connection) handleBind(m *pgproto3.Bind) *sqlerr.Error {
 		return err
 	}
 	c.db.Attempt(st.Text)
+	if st.Command != nil {
+		if err := refuseParameters(st.Text, len(m.Parameters)); err != nil {
+			return err
+		}
+	}
 	switch {
 	case len(m.Parameters) != len(st.Params):
 		return errProtocol("bind message supplies %d parameters, but prepared statement %q requires %d",

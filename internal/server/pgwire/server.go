@@ -13,6 +13,8 @@
 //	extended.go   Parse, Bind, Describe, Execute
 //	copy.go       COPY
 //	functions.go  the SQL functions that only a socket has
+//	commands.go   what only conclave's own statements need
+//	terminal.go   the message loop for `conclave connect`
 //	script.go     running a .sql file without a client
 package pgwire
 

@@ -13,6 +13,7 @@ import (
 	"github.com/xdg-go/scram"
 
 	"conclave/internal/server/database"
+	"conclave/internal/sessionapi/remote"
 	"conclave/internal/sql/sqlerr"
 )
 
@@ -73,6 +74,11 @@ func (c *connection) startup() *sqlerr.Error {
 	c.endLogin()
 	c.send(&pgproto3.AuthenticationOk{})
 	c.reportSettings()
+	if version, isTerminal := hello.Parameters[remote.Parameter]; isTerminal {
+		if err := c.startTerminal(version); err != nil {
+			return err
+		}
+	}
 	c.send(&pgproto3.BackendKeyData{ProcessID: c.db.ID, SecretKey: c.secret[:]})
 	c.sendReady()
 	return nil
@@ -164,7 +170,7 @@ func (c *connection) applyStartup(parameters map[string]string) *sqlerr.Error {
 	given := parseOptions(parameters["options"])
 	for name, value := range parameters {
 		switch name {
-		case "user", "database", "options":
+		case "user", "database", "options", remote.Parameter:
 		case "replication":
 			return sqlerr.Unsupported("replication connections")
 		default:

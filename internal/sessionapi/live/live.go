@@ -4,6 +4,7 @@ package live
 
 import (
 	"os"
+	"time"
 
 	"conclave/internal/sessionapi/traffic"
 	"conclave/repl/lang"
@@ -37,8 +38,13 @@ type Cluster interface {
 	Traffic() *traffic.Report
 }
 
-// Connection is a client's connection.
+// Connection is a session of a client's connection. A PostgreSQL client that sends both SQL and conclave's own
+// statements has two.
 type Connection struct {
 	Session string
-	Query   string // its latest SQL statement
+	// Name is what the dashboard calls the session.
+	Name string
+	// Query is its latest SQL statement. It is "" if the session itself knows its latest statement.
+	Query    string
+	ActiveAt time.Time
 }

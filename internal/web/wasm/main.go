@@ -29,7 +29,7 @@ func main() {
 		command.Compare(), check.Command(), command.Schedule(), explore.Command(), command.Load(),
 		command.Changes(),
 	}
-	for _, name := range []string{"serve", "race", "lab", "grade", "inspect", "link", "fuzz", "bench"} {
+	for _, name := range []string{"serve", "connect", "race", "lab", "grade", "inspect", "link", "fuzz", "bench"} {
 		commands = append(commands, &command.Command{
 			Name: name, Summary: "not available in a browser",
 			Run: func(*repl.Options, []string) int { return refuse(name) },

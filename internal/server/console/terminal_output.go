@@ -1,0 +1,184 @@
+package console
+
+import (
+	"slices"
+	"strings"
+
+	"conclave/internal/draw/palette"
+	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sessionapi/prompt"
+	"conclave/internal/sessionapi/remote"
+	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sql/conn"
+	"conclave/internal/sql/sqlerr"
+	"conclave/internal/verdict"
+	"conclave/repl"
+	"conclave/repl/lang"
+	"conclave/repl/result"
+	"conclave/repl/session"
+)
+
+// maxWidth bounds the padding that a client can ask for.
+const maxWidth = 1000
+
+// terminalOutput turns results into replies. It formats each result at once, because the session reuses it.
+type terminalOutput struct {
+	printer repl.Text
+	display remote.Display
+	isTyped bool // of the current request
+	unsent  []remote.Reply
+	// fix is what Tab types on an empty line, or "".
+	fix string
+}
+
+// prepare adapts the output to a request.
+func (o *terminalOutput) prepare(request *remote.Request) {
+	o.isTyped = request.IsTyped
+	d := request.Display
+	if d == o.display {
+		return
+	}
+	o.display = d
+	o.printer.Width = nil
+	if d.Width > 0 {
+		o.printer.Width = func() int { return min(d.Width, maxWidth) }
+	}
+	var colours *palette.Palette
+	if d.HasColour {
+		environment := map[string]string{"TERM": d.Term, "COLORTERM": d.ColorTerm}
+		colours = palette.For(func(name string) (string, bool) { return environment[name], true })
+	}
+	palette.Attach(&o.printer.Style, colours)
+}
+
+// show adds the reply for a result of t.
+func (o *terminalOutput) show(t *terminal, r session.Result) {
+	adaptSet(&r)
+	dropFixes(&r, t.mayType)
+	o.fix = prompt.FixAfter(o.fix, &r)
+	_, isHelp := r.Stmt.(lang.HelpOn)
+	reply := remote.Reply{IsHelp: isHelp, EndsStatement: r.Status != session.Waiting}
+	if r.Error != nil {
+		reply.Failure = &remote.Failure{Code: r.Error.Code, Message: lang.Escape(r.Error.Message)}
+	}
+	if !o.isTyped {
+		for _, w := range r.Warnings {
+			reply.Warnings = append(reply.Warnings, remote.Warning{Message: lang.Escape(w.Message), Fix: lang.Escape(w.Fix)})
+		}
+		r.Warnings = nil
+	}
+	reply.Text = string(o.printer.Append(nil, &r))
+	o.unsent = append(o.unsent, reply)
+}
+
+// note adds a reply with a note. With "", it only makes sure that there is a reply.
+func (o *terminalOutput) note(text string) {
+	if text != "" || !o.hasUnsent() {
+		o.unsent = append(o.unsent, remote.Reply{Note: lang.Escape(text)})
+	}
+}
+
+func (o *terminalOutput) hasUnsent() bool { return len(o.unsent) > 0 }
+func (o *terminalOutput) dropUnsent()     { o.unsent = nil }
+
+// adaptSet makes the result of a SET say that it affects other terminals. For the defaults of transactions, that
+// replaces the warning that was written for SQL clients.
+func adaptSet(r *session.Result) {
+	set, isSet := r.Stmt.(lang.Set)
+	if !isSet || r.Error != nil {
+		return
+	}
+	hasNoEffect := func(w result.Warning) bool { return w.Code == verdict.CodeNoEffect }
+	switch {
+	case set.Name == "isolation", set.Name == "mode", set.Name == "dialect":
+		r.Warnings = slices.DeleteFunc(slices.Clone(r.Warnings), hasNoEffect)
+		r.Notes = append(slices.Clip(r.Notes), "this affects the later transactions of every terminal, but no SQL connection")
+	case !slices.ContainsFunc(r.Warnings, hasNoEffect):
+		r.Notes = append(slices.Clip(r.Notes), "this affects every terminal")
+	}
+}
+
+// dropFixes removes the fixes of r that the user cannot enter. It changes nothing that r points to.
+func dropFixes(r *session.Result, mayType func(line string) bool) {
+	if r.Error != nil && r.Error.Fix != "" && !mayType(r.Error.Fix) {
+		err := *r.Error
+		err.Fix = ""
+		r.Error = &err
+	}
+	r.Warnings = slices.Clone(r.Warnings)
+	for i, w := range r.Warnings {
+		if w.Fix != "" && !mayType(w.Fix) {
+			r.Warnings[i].Fix = ""
+		}
+	}
+}
+
+// flush sends the replies, and releases the mutex meanwhile. If that fails, it sets t.end.
+func (t *terminal) flush() {
+	// A small reply is always sent, because it may report a commit.
+	const maxUncharged = 64 << 10
+	for t.output.hasUnsent() && t.end == nil {
+		reply := t.output.unsent[0]
+		t.output.unsent = slices.Delete(t.output.unsent, 0, 1)
+		if len(reply.Text) > maxUncharged {
+			// The text is also in its JSON, and in the socket's buffer.
+			if err := t.host.HoldOutput(3 * len(reply.Text)); err != nil {
+				t.output.show(t, errorResult(nil, sessionError(err)))
+				continue
+			}
+		}
+		reply.Status = t.status()
+		t.end = t.host.Send(&reply)
+		_ = t.host.HoldOutput(0) // freeing cannot fail
+	}
+}
+
+func (t *terminal) status() remote.Status {
+	status := remote.Status{Standing: t.standing(), Fix: lang.Escape(t.output.fix), HasQuit: t.hasQuit}
+	if t.lost != nil {
+		status.Txn = t.lost.name
+		status.Failed = true
+	}
+	t.asCurrent(func(s *session.Sessions) {
+		status.Nodes = slices.Clone(s.NodeNames())
+		status.LiveNodes = slices.Clone(s.LiveNodes())
+		status.HasPasteStopped = sessionhook.Sessions.HasPasteStopped(s)
+	})
+	return status
+}
+
+// errorResult returns the result of a statement, which may be nil, that fails without reaching the session.
+func errorResult(st lang.Stmt, err *session.Error) session.Result {
+	return session.Result{Stmt: st, Status: session.Failed, Error: err}
+}
+
+// sessionError converts an error of the server.
+func sessionError(err *sqlerr.Error) *session.Error {
+	converted := &session.Error{Code: err.Code, Message: err.What}
+	switch err.State {
+	case sqlerr.InsufficientPrivilege:
+		converted.Code = errcode.Unsupported
+	case sqlerr.OutOfMemory:
+		converted.Code = errcode.Limit
+	}
+	if err.Fix != "" {
+		converted.Advise("%s", err.Fix)
+	}
+	return converted
+}
+
+// resultOfRows converts the answer of a command of the server, whose columns are all text.
+func resultOfRows(answer conn.Result) session.Result {
+	var lines []string
+	for _, row := range answer.Rows {
+		var fields []string
+		for _, value := range row {
+			fields = append(fields, value.S)
+		}
+		lines = append(lines, strings.Join(fields, "  "))
+	}
+	if len(lines) == 0 {
+		lines = []string{"(no rows)"}
+	}
+	return session.Result{Status: session.OK, Text: strings.Join(lines, "\n")}
+}

@@ -1,0 +1,164 @@
+package console
+
+import (
+	"time"
+
+	"conclave/engine/view"
+	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sql/sqlerr"
+	"conclave/internal/text/phrase"
+	"conclave/repl/lang"
+	"conclave/repl/session"
+)
+
+const (
+	// recheckInterval is how often a wait that is not worth a line is examined again. A COMMIT that waits for a
+	// sync may next stop at a breakpoint, which produces no result.
+	recheckInterval = 100 * time.Millisecond
+	// decisionGrace is how long Ctrl-C waits for the result of a commit that it can no longer cancel.
+	decisionGrace = time.Second
+)
+
+func isCancel(reason *sqlerr.Error) bool { return reason.State == sqlerr.QueryCanceled }
+
+// receive takes a result of the terminal's session, from the goroutine that has produced it.
+func (t *terminal) receive(r *session.Result) {
+	switch {
+	case t.running == nil:
+	case r.Status != session.Waiting:
+		t.finish(*r)
+	case r.WaitsFor.Reason != view.WaitSync && !t.running.hasShownWait:
+		t.running.hasShownWait = true
+		t.host.NoteWait(r.WaitsFor)
+		t.output.show(t, *r)
+	}
+}
+
+// wait returns what the session is waiting for, or nil.
+func (t *terminal) wait() *session.Result {
+	return sessionhook.Sessions.WaitOf(t.session.sessions, t.session.name)
+}
+
+// await blocks until the running statement has ended, or the server has.
+func (t *terminal) await() {
+	for t.running != nil && !t.host.IsClosed() {
+		if t.end == nil && t.output.hasUnsent() {
+			t.flush()
+			continue
+		}
+		_, isCommit := t.running.Stmt.(lang.Commit)
+		switch {
+		case t.end == nil:
+			t.awaitNews()
+		case isCommit: // it goes on without its client
+			_ = t.host.Block(false, 0) // fails only if the server is closed
+		default:
+			t.interrupt()
+		}
+	}
+}
+
+// awaitNews blocks once, and reacts to a cancel request or a disconnect.
+func (t *terminal) awaitNews() {
+	limit := recheckInterval
+	if t.running.hasShownWait {
+		limit = 0
+	}
+	reason := t.host.Block(true, limit)
+	switch {
+	case reason != nil && !isCancel(reason):
+		t.end = reason
+	case t.running == nil:
+	case reason != nil:
+		t.interrupt()
+	default:
+		t.session.Settle()
+		if wait := t.wait(); wait != nil {
+			t.receive(wait)
+		}
+	}
+}
+
+// interrupt ends the wait of the running statement. It rolls the transaction back, unless that has been decided.
+// In either case the statement's result says what has become of the transaction.
+func (t *terminal) interrupt() {
+	// The statement may have finished already. ROLLBACK would then find no transaction, or end one that need not end.
+	t.session.Settle()
+	st := t.running
+	if st == nil {
+		return
+	}
+	txn := t.session.sessions.TxnOf(t.session.name)
+	r := t.runQuietly(lang.Rollback{})
+	switch {
+	case t.running == nil:
+	case t.wait() != nil:
+		t.leaveDecidedTxn(txn)
+	default:
+		r.Notes = append(r.Notes, "interrupted")
+		t.finish(r)
+		st.hasFailed = true
+	}
+}
+
+// leaveDecidedTxn ends the wait for a transaction that can no longer be cancelled, and reports its outcome.
+func (t *terminal) leaveDecidedTxn(txn uint64) {
+	if cluster := t.session.Cluster(); cluster.Auto() && !cluster.Paused() {
+		if err := t.host.Block(false, decisionGrace); err != nil {
+			t.end = err
+			return
+		}
+	}
+	st := t.running
+	if st == nil {
+		return
+	}
+	t.detach()
+	name := phrase.Txn(txn)
+	status, _ := lang.ParseLine("STATUS "+name, 1)
+	r := t.runQuietly(status[0].Node)
+	if r.Outcome == view.OutcomeCommitted || r.Outcome == view.OutcomeAborted {
+		r.Rows = nil
+		r.Notes = append(r.Notes, "interrupted too late: it had been decided")
+	} else {
+		err := &session.Error{Code: errcode.OutcomeUnknown, Message: "interrupted: " + name + " goes on without this terminal."}
+		r = errorResult(st.Stmt, err.Advise("STATUS %s reports its outcome.", name))
+	}
+	r.Txn = name
+	t.finish(r)
+	st.hasFailed = r.Outcome != view.OutcomeCommitted
+}
+
+// rollBack rolls back the open transaction of a terminal that has no running statement. It shows no result.
+func (t *terminal) rollBack() {
+	t.start(lang.Rollback{}, "ROLLBACK")
+	r := t.runQuietly(lang.Rollback{})
+	if t.wait() != nil { // the cluster is paused
+		t.detach()
+	}
+	t.recordEnd(&r)
+}
+
+// detach lets the waiting statement and its transaction go on without the session.
+func (t *terminal) detach() { t.session.runAsServer(lang.KillClient{Session: t.session.name}) }
+
+// runQuietly runs a statement in the terminal's session, and returns its result without showing it.
+func (t *terminal) runQuietly(st lang.Stmt) session.Result {
+	return t.session.capture(st, t.session.name, func(emit func(*session.Result)) {
+		t.asCurrent(func(s *session.Sessions) { s.Stream(lang.Statement{Node: st}, session.Place{}, emit) })
+	})
+}
+
+// capture returns the result of st in the named session, which run must emit. It routes all other results.
+func (c *console) capture(st lang.Stmt, name string, run func(emit func(*session.Result))) (own session.Result) {
+	run(func(r *session.Result) {
+		isDirect := r.Session == name && !r.Resumed && r.By == ""
+		if isDirect && lang.RowOf(r.Stmt) == lang.RowOf(st) {
+			own = *r
+		} else {
+			c.route(r)
+		}
+	})
+	return own
+}

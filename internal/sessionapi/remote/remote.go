@@ -1,0 +1,127 @@
+// Package remote defines the private protocol between `conclave connect` and `conclave serve`.
+//
+// A terminal is a PostgreSQL connection with the startup parameter Parameter. It sends each line as a
+// Query that holds a Request in JSON. The server answers with notices, each of which holds a Reply in
+// JSON, and then with ReadyForQuery:
+//
+//	Request  BEGIN; LOCK k
+//	Reply    ok            T2 began at 2, n1 coordinates
+//	Reply    waiting       for k: T1 holds it
+//	Reply    resumed ...   (after T1 has ended)
+//	ReadyForQuery
+//
+// The server parses the line and formats its results, so that it alone decides what may run. Ctrl-C is
+// an ordinary cancel request.
+package remote
+
+import "conclave/repl/session"
+
+const (
+	// Parameter has Version as its value. Its name has no dot, because PostgreSQL and older versions of
+	// conclave accept any dotted setting.
+	Parameter = "conclave_terminal"
+	// Version changes whenever the types of this package do.
+	Version = "1"
+)
+
+// Kind says what a Request asks for.
+type Kind string
+
+// The kinds of request.
+const (
+	// Greet asks for the first Status, and for notes on the server.
+	Greet Kind = "greet"
+	// Run runs the statements of Line.
+	Run Kind = "run"
+	// RefusePaste reports the statements of a paste that has not run, so that COMMIT can warn of its writes.
+	RefusePaste Kind = "refuse-paste"
+	// End rolls back the open transaction.
+	End Kind = "end"
+)
+
+// Request is a message of the terminal.
+type Request struct {
+	Kind Kind
+	// Line is not a string, because JSON would replace invalid UTF-8.
+	Line []byte
+	// IsTyped means that the line comes from a keyboard, and not from a pipe.
+	IsTyped bool
+	// Paste identifies the paste to which the line belongs. It is 0 for any other line.
+	Paste   int
+	Display Display
+}
+
+// Display describes where the terminal prints results.
+type Display struct {
+	// Width is 0 unless the output is a screen.
+	Width     int
+	HasColour bool
+	// Term and ColorTerm are the variables TERM and COLORTERM, which select the palette.
+	Term, ColorTerm string
+}
+
+// Reply is a message of the server. Its texts are escaped.
+type Reply struct {
+	// Text is a formatted result, in whole lines. It may be "".
+	Text   string
+	IsHelp bool
+	// EndsStatement means that Text is the final result of the line's next statement.
+	EndsStatement bool
+	// Failure is set if that statement has failed.
+	Failure *Failure
+	// Warnings are those of a line that was not typed. Otherwise they are a part of Text.
+	Warnings []Warning
+	// Note is a remark that is not a result, or "".
+	Note   string
+	Status Status
+}
+
+// Failure is the error of a statement.
+type Failure struct{ Code, Message string }
+
+// Warning is the warning of a statement. Fix may be "".
+type Warning struct{ Message, Fix string }
+
+// Status is the state of the terminal's session.
+type Status struct {
+	session.Standing
+	Nodes, LiveNodes []string
+	// Fix is what Tab types on an empty line, or "".
+	Fix     string
+	HasQuit bool
+	// HasPasteStopped means that the server will run no more of the current paste.
+	HasPasteStopped bool
+}
+
+// Conn is the terminal's end of a connection.
+type Conn interface {
+	// Address returns the server's host and port.
+	Address() string
+	// Exchange sends a request, and calls receive with each reply. It returns nil after the last one.
+	Exchange(request *Request, receive func(*Reply)) *Loss
+	// Interrupt ends the wait of the running statement. It may be called from any goroutine.
+	Interrupt()
+}
+
+// Loss says that the connection has ended.
+type Loss struct {
+	// WasSent means that the server may have received the request.
+	WasSent bool
+	// Reason is the server's last message, or "".
+	Reason string
+}
+
+// Attachment lets repl.Options, which embeds it, carry a Conn. It has no exported field or method, so it
+// adds nothing to the API of that type.
+type Attachment struct{ conn Conn }
+
+func (a *Attachment) attachment() *Attachment { return a }
+
+// Carrier is a type that embeds an Attachment.
+type Carrier interface{ attachment() *Attachment }
+
+// Attach makes repl.Run run its statements on conn.
+func Attach(options Carrier, conn Conn) { options.attachment().conn = conn }
+
+// ConnOf returns the attached connection, or nil.
+func ConnOf(a Attachment) Conn { return a.conn }
