@@ -162,7 +162,6 @@ func (cp *copyStatement) runTo(c *connection) (conn.Result, *sqlerr.Error) {
 		data.Data = b
 		if len(b) > 0 {
 			c.send(&data)
-			c.flushIfFull()
 		}
 		data.Data = b[:0]
 	}
@@ -176,6 +175,9 @@ func (cp *copyStatement) runTo(c *connection) (conn.Result, *sqlerr.Error) {
 			row = withISOIntervals(row)
 		}
 		send(cp.format.AppendRow(data.Data, row, columnTypes, c.sql.Env.Zone))
+		if err := c.flushRows(); err != nil {
+			return conn.Result{}, err
+		}
 	}
 	send(cp.format.AppendTrailer(data.Data))
 	c.send(&pgproto3.CopyDone{})

@@ -165,7 +165,9 @@ func (c *connection) handleExecute(m *pgproto3.Execute) *sqlerr.Error {
 		c.withdrawBind(p, err)
 		return err
 	}
-	c.sendRows(result.Columns, result.Rows, p.Formats)
+	if err := c.sendRows(p.Statement, result, p.Formats); err != nil {
+		return err
+	}
 	if result.Tag == "" {
 		c.send(&pgproto3.PortalSuspended{})
 	} else {

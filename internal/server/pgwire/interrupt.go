@@ -55,6 +55,19 @@ func (c *connection) Interrupted() *sqlerr.Error {
 	return c.checkAlive()
 }
 
+// flushRows follows each row of a result. It sends a full buffer, which takes as long as the client
+// likes, and then returns an error if the statement must end.
+func (c *connection) flushRows() *sqlerr.Error {
+	if len(c.out) < flushSize {
+		return nil
+	}
+	c.flush()
+	if c.err != nil {
+		return errDisconnect
+	}
+	return c.Interrupted()
+}
+
 // watchDelay is how long a statement waits before the socket is watched for a disconnect. Most
 // waits are shorter, and need no goroutine.
 const watchDelay = 20 * time.Millisecond

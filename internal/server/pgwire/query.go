@@ -16,7 +16,7 @@ import (
 )
 
 // handleQuery runs a simple query. Its statements are parsed first, and share an implicit
-// transaction, which commits before the last one is answered.
+// transaction, which commits before the CommandComplete of the last one.
 func (c *connection) handleQuery(query string) *sqlerr.Error {
 	c.db.Attempt(query)
 	if err := c.admitQuery(query); err != nil {
@@ -44,19 +44,37 @@ func (c *connection) handleQuery(query string) *sqlerr.Error {
 			return err
 		}
 		result, err := c.sql.Execute(st, nil)
-		if err = c.endStatement(conn.Locate(st, err)); err == nil && i == len(statements)-1 {
-			err = c.sql.CommitImplicit()
-		}
-		if err != nil {
+		if err = c.endStatement(conn.Locate(st, err)); err != nil {
 			return err
 		}
-		if result.Columns != nil {
-			c.sendDescription(result.Columns, nil)
-			c.sendRows(result.Columns, result.Rows, nil)
+		if err := c.answerQuery(st, result, i == len(statements)-1); err != nil {
+			return err
 		}
-		c.sendTag(result.Tag)
-		c.flushIfFull()
 	}
+	return nil
+}
+
+// answerQuery sends the result of one statement of a simple query. As in PostgreSQL, the last
+// statement commits after its rows, so that a cancel request during them still rolls it back. If the
+// commit fails while the whole result is in the buffer, the error takes its place.
+func (c *connection) answerQuery(st *conn.Statement, result conn.Result, isLast bool) *sqlerr.Error {
+	start, numFlushes := len(c.out), c.numFlushes
+	if result.Columns != nil {
+		c.sendDescription(result.Columns, nil)
+		if err := c.sendRows(st, result, nil); err != nil {
+			return err
+		}
+	}
+	if isLast {
+		if err := c.sql.CommitImplicit(); err != nil {
+			if c.numFlushes == numFlushes {
+				c.out = c.out[:start]
+			}
+			return err
+		}
+	}
+	c.sendTag(result.Tag)
+	c.flushIfFull()
 	return nil
 }
 
@@ -118,9 +136,10 @@ func (c *connection) sendDescription(columns []schema.Column, f formats) {
 }
 
 // sendRows encodes DataRow messages in place, which saves an allocation for each value.
-func (c *connection) sendRows(columns []schema.Column, rows []types.Row, f formats) {
+func (c *connection) sendRows(st *conn.Statement, result conn.Result, f formats) *sqlerr.Error {
 	zone, hasISOIntervals := c.sql.Env.Zone, c.sql.Env.HasISOIntervals
-	for _, row := range rows {
+	columns := result.Columns
+	for _, row := range result.Rows {
 		// A message is the type 'D', a length that is filled in below, and the number of columns.
 		start := len(c.out) + 1
 		out := binary.BigEndian.AppendUint16(append(c.out, 'D', 0, 0, 0, 0), uint16(len(columns)))
@@ -136,11 +155,14 @@ func (c *connection) sendRows(columns []schema.Column, rows []types.Row, f forma
 		}
 		binary.BigEndian.PutUint32(out[start:], uint32(len(out)-start))
 		c.out = out
-		c.flushIfFull()
-		if c.err != nil {
-			return
+		if st.Command != nil {
+			// One of conclave's statements has taken effect by itself, so it is too late to cancel it.
+			c.flushIfFull()
+		} else if err := c.flushRows(); err != nil {
+			return err
 		}
 	}
+	return nil
 }
 
 // sendTag sends CommandComplete, and notes its place in the buffer so that sync can withdraw it.

@@ -42,6 +42,8 @@ type socket struct {
 		sync     pgproto3.Sync
 	}
 	err error // the first failure to write; later output is dropped
+	// numFlushes counts the calls of flush. Output can be withdrawn for as long as it is unchanged.
+	numFlushes int
 
 	lastBind bindReplies
 }
@@ -147,6 +149,7 @@ func (s *socket) send(m pgproto3.BackendMessage) {
 // flush writes the output buffer. It frees a buffer that a large message has grown.
 func (s *socket) flush() {
 	s.lastBind = bindReplies{}
+	s.numFlushes++
 	if s.err == nil && len(s.out) > 0 {
 		_, s.err = s.sink.Write(s.out)
 	}
