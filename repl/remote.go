@@ -66,7 +66,6 @@ func runRemote(o *Options, conn remote.Conn) int {
 		r.servePipe()
 	}
 	r.request(remote.End, "")
-	r.reportSummary()
 	return r.exitCode()
 }
 
@@ -126,6 +125,10 @@ func (r *remoteRunner) servePipe() {
 				r.runEntry(entry)
 			}
 		}
+	}
+	r.reportSummary()
+	if r.failed && r.lineNo > 0 && !r.interrupted.Load() {
+		r.printError(fmt.Sprintf("conclave: stopped at line %d. What has committed stays on the server.", r.lineNo))
 	}
 }
 

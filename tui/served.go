@@ -194,7 +194,8 @@ func (s *servedModel) View() string {
 			shown.Mode = scene.Paused
 		}
 	}
-	shown.Sessions = s.connectionRows(shown.Sessions, detail.FactsOf(&shown.Step).SessionStatus)
+	shown.Sessions = s.connectionRows(shown.Sessions)
+	s.applyAliases(shown.Sessions, detail.FactsOf(&shown.Step).SessionStatus)
 	if len(s.connections) == 0 {
 		shown.Caption = []string{"Connect to " + s.server.URL}
 	}
@@ -214,8 +215,8 @@ func (s *servedModel) View() string {
 
 // connectionRows keeps the sessions that belong to connections, and gives each its connection's
 // latest SQL, because the session's own last statement is often just the COMMIT of an implicit
-// transaction. statuses is by name, so it gains an entry for a row that is renamed.
-func (s *servedModel) connectionRows(sessions []scene.Session, statuses map[string]detail.Status) (rows []scene.Session) {
+// transaction.
+func (s *servedModel) connectionRows(sessions []scene.Session) (rows []scene.Session) {
 	for _, row := range sessions {
 		rank := slices.IndexFunc(s.connections, func(c live.Connection) bool {
 			return c.Session == row.Name
@@ -234,9 +235,18 @@ func (s *servedModel) connectionRows(sessions []scene.Session, statuses map[stri
 		// Ago is the row's rank by recency, which is the order of s.connections. The driver cannot
 		// set it, because it has not run the clients' statements.
 		row.Ago = rank
-		row.Name = lang.Escape(connection.Name)
-		statuses[row.Name] = statuses[connection.Session]
 		rows = append(rows, row)
 	}
 	return rows
+}
+
+// applyAliases renames the results of connectionRows whose session has an alias. statuses is by name, so it
+// gains an entry for each of those.
+func (s *servedModel) applyAliases(rows []scene.Session, statuses map[string]detail.Status) {
+	for i, row := range rows {
+		if alias := s.connections[row.Ago].Alias; alias != "" {
+			rows[i].Name = alias
+			statuses[alias] = statuses[row.Name]
+		}
+	}
 }

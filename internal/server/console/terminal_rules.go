@@ -12,7 +12,6 @@ import (
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sql/advisory"
 	"conclave/internal/sql/schema"
-	"conclave/internal/sql/sqlerr"
 	"conclave/repl/lang"
 )
 
@@ -56,7 +55,7 @@ const (
 
 // alternatives says, by keyword, what to use instead of a statement that a terminal refuses.
 var alternatives = map[string]string{
-	"USE": useOtherTerminal, "AWAIT": useOtherTerminal, "KILL": useOtherTerminal,
+	"USE": useOtherTerminal, "AWAIT": useOtherTerminal,
 	"EXPECT": useScript, "SAY": useScript, "PAUSE": useScript, "ASK": useScript,
 	"LESSON": useLocalLesson, "EXERCISE": useLocalLesson, "SCORE": useLocalLesson,
 	"BACK":      "Other terminals have seen the past. ROLLBACK undoes a transaction, and RESET starts over.",
@@ -84,8 +83,7 @@ func refusalOf(st lang.Statement) string {
 	if row.Group == lang.GroupSQL {
 		return "SQL is not available in conclave connect. Send it with psql or a driver, to the same server."
 	}
-	_, err := needsAdmin(st.Node)
-	if err == nil {
+	if _, err := needsAdmin(st.Node); err == nil {
 		return ""
 	}
 	subject, alternative := row.Word, alternatives[row.Word]
@@ -93,12 +91,11 @@ func refusalOf(st lang.Statement) string {
 	case lang.After:
 		subject, alternative = "AFTER with this statement", "Type the statement itself when its time has come."
 	case lang.KillClient:
-		subject = "KILL of a session"
+		subject, alternative = "KILL of a session", "Quit that terminal, or call pg_terminate_backend in psql."
+	case lang.Diagram, lang.Timeline, lang.Backup:
+		subject += " with a file's name"
 	case lang.CommitPrepared, lang.RollbackPrepared:
 		subject += " PREPARED"
-	}
-	if err.State == sqlerr.InsufficientPrivilege && row.Word != "AFTER" {
-		subject += " with a file"
 	}
 	if alternative == "" {
 		alternative = useLocalPrompt

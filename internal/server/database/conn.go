@@ -179,25 +179,26 @@ func (c *Conn) Close() {
 
 // Connections returns the sessions of the connections, the most recently active first. It needs the mutex.
 func (db *DB) Connections() (list []live.Connection) {
+	activeAt := map[string]time.Time{}
 	for _, c := range db.conns {
-		name := c.session.Name()
-		own := live.Connection{Session: name, Name: name, ActiveAt: c.activeAt}
+		own := live.Connection{Session: c.session.Name()}
 		if c.host == nil {
 			own.Query = fault.Abbreviate(c.query, 400)
 		}
-		commands := live.Connection{Session: c.session.CommandSession(), ActiveAt: c.commandAt}
+		commands := live.Connection{Session: c.session.CommandSession()}
+		activeAt[own.Session] = c.activeAt
+		activeAt[commands.Session] = c.commandAt
 		switch {
 		case commands.Session == "":
 			list = append(list, own)
 		case c.query == "": // it has sent no SQL
-			commands.Name = name
+			commands.Alias = own.Session
 			list = append(list, commands)
 		default:
-			commands.Name = commands.Session
 			list = append(list, own, commands)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b live.Connection) int { return b.ActiveAt.Compare(a.ActiveAt) })
+	slices.SortStableFunc(list, func(a, b live.Connection) int { return activeAt[b.Session].Compare(activeAt[a.Session]) })
 	return list
 }
 

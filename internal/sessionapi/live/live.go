@@ -4,7 +4,6 @@ package live
 
 import (
 	"os"
-	"time"
 
 	"conclave/internal/sessionapi/traffic"
 	"conclave/repl/lang"
@@ -42,9 +41,8 @@ type Cluster interface {
 // statements has two.
 type Connection struct {
 	Session string
-	// Name is what the dashboard calls the session.
-	Name string
+	// Alias, unless it is "", is what the dashboard calls the session.
+	Alias string
 	// Query is its latest SQL statement. It is "" if the session itself knows its latest statement.
-	Query    string
-	ActiveAt time.Time
+	Query string
 }
