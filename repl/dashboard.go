@@ -43,12 +43,23 @@ func (r *runner) trackLesson(st lang.Stmt) {
 	}
 }
 
+// keepForDashboard remembers a result, so that DASHBOARD can show the latest ones.
+func (r *runner) keepForDashboard(res *session.Result) {
+	const maxResults = 24
+	if _, opensDashboard := res.Stmt.(lang.Dashboard); opensDashboard {
+		return
+	}
+	earlier := r.latestResults[max(len(r.latestResults)-maxResults+1, 0):]
+	r.latestResults = append(earlier, *res)
+}
+
 // runDashboard runs the dashboard until the user leaves it.
 func (r *runner) runDashboard() {
 	r.out.flush()
 	r.inDashboard.Store(true)
 	sess := r.sess.Load()
 	policy := sess.SetPolicy(session.Prompt)
+	sessionhook.Sessions.SetPromptResults(sess, r.latestResults)
 	err := errNoDashboard
 	if show := r.opts.Dashboard; show != nil {
 		err = show(&Screen{
@@ -61,6 +72,9 @@ func (r *runner) runDashboard() {
 		panic(caught) // the prompt must not continue on this cluster
 	}
 	sess.SetPolicy(policy)
+	// The dashboard may have undone those statements.
+	r.latestResults = nil
+	sessionhook.Sessions.SetPromptResults(sess, nil)
 	r.lastLesson = ""
 	r.fix = ""
 	sessionhook.Sessions.SetPaste(sess, 0)

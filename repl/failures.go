@@ -31,20 +31,16 @@ func (r *runner) reportFailures() {
 	}
 }
 
-// takePassedErrors returns the errors that the script has passed, and that have not been reported. At the
-// prompt there are none, because they become notes of LESSON.
+// takePassedErrors returns the errors that the script has passed, once it has ended. At the prompt there
+// are none, because they become notes of LESSON.
 func (r *runner) takePassedErrors() []session.Failure {
-	if !r.opts.passesErrors || r.prompt.Load() != nil {
-		return nil
-	}
-	// Only the end of the run confirms the last error of each session.
 	sess := r.sess.Load()
-	if r.hasReportedPassed || !(sess.Halted() || sess.Quit()) {
+	hasScriptEnded := sess.Halted() || r.hasEnded
+	if r.hasReportedPassed || !hasScriptEnded || r.prompt.Load() != nil {
 		return nil
 	}
-	passed := sessionhook.Sessions.ScriptReport(sess).PassedErrors()
 	r.hasReportedPassed = true
-	return passed
+	return sessionhook.Sessions.ScriptReport(sess).PassedErrors()
 }
 
 // reportLastFailures reports the remaining failures at the end of a script.

@@ -36,6 +36,13 @@ type runner struct {
 	// remote is set in `conclave connect`, which has no sessions of its own. Otherwise it is nil.
 	remote remoteSession
 
+	// hasEnded means that finish has ended a run, which confirms the last error of each session.
+	hasEnded bool
+	// hasReportedPassed means that the errors that the script has passed have been printed.
+	hasReportedPassed bool
+	// latestResults has the last results on a terminal, for DASHBOARD.
+	latestResults []session.Result
+
 	answers map[string]answerSheet // of the running scripts, by base name of the file
 	page    *pageLesson            // nil unless a lesson is running in a browser
 
@@ -46,18 +53,16 @@ type runner struct {
 	interruptOnce sync.Once             // guards reportInterrupt
 	onResult      func(*session.Result) // emit, bound once to save an allocation per statement
 	failed        bool
-	// hasReportedPassed means that the errors that the script has passed have been printed.
-	hasReportedPassed bool
-	inCaption         bool                   // the previous statement of a paged lesson was a non-empty SAY
-	diskError         string                 // the message of the disk failure that has been reported
-	sqlHintShown      bool                   // the hint about multi-line SQL has been shown
-	tabHintShown      bool                   // see maybeExplainTab
-	tty               *terminal.Terminal     // nil unless the run is interactive
-	screen            *output                // the terminal of tty; it is out unless that is redirected
-	lastLesson        string                 // see Screen.Lesson
-	openDashboard     bool                   // a DASHBOARD statement has just run
-	inDashboard       atomic.Bool            // the dashboard owns the screen
-	restore           atomic.Pointer[func()] // restores the screen on a fatal signal
+	inCaption     bool                   // the previous statement of a paged lesson was a non-empty SAY
+	diskError     string                 // the message of the disk failure that has been reported
+	sqlHintShown  bool                   // the hint about multi-line SQL has been shown
+	tabHintShown  bool                   // see maybeExplainTab
+	tty           *terminal.Terminal     // nil unless the run is interactive
+	screen        *output                // the terminal of tty; it is out unless that is redirected
+	lastLesson    string                 // see Screen.Lesson
+	openDashboard bool                   // a DASHBOARD statement has just run
+	inDashboard   atomic.Bool            // the dashboard owns the screen
+	restore       atomic.Pointer[func()] // restores the screen on a fatal signal
 }
 
 // echoState controls how the statements of a script are displayed.
@@ -120,6 +125,7 @@ func (r *runner) startCluster(config session.Config) error {
 		sess.ExpectBack()
 	}
 	r.sess.Store(sess)
+	r.latestResults = nil
 	if r.tty != nil && webpage.Current != nil {
 		webpage.Current.SetForeground(sess)
 	}
@@ -312,6 +318,7 @@ func (r *runner) finish() {
 	sess := r.sess.Load()
 	gcNotice := sessionhook.Sessions.ClosingGCNotice(sess)
 	end := sess.End()
+	r.hasEnded = true
 	for i := range end.Results {
 		r.emit(&end.Results[i])
 	}

@@ -87,6 +87,7 @@ func (r *runner) emit(res *session.Result) {
 	defer r.maybeReportBacklog()
 	if r.tty != nil {
 		r.fix = prompt.FixAfter(r.fix, res)
+		r.keepForDashboard(res)
 	}
 	if res.Warnings == nil || r.printsWarningsInline(res) {
 		r.printResult(res)

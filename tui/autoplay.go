@@ -3,9 +3,7 @@ package tui
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
-	"unicode/utf8"
 
 	tea "github.com/charmbracelet/bubbletea"
 
@@ -45,6 +43,11 @@ func (m *model) toggleAutoplay() tea.Cmd {
 // statement instead.
 func (m *model) playScriptEvent() tea.Cmd {
 	m.playback.cancelWait()
+	if m.playsWithoutPauses() && !m.isDriverAhead() && m.hasScriptEnded() {
+		// The last scene has had its time.
+		m.playback.state = manual
+		return nil
+	}
 	// An overlay would cover the event.
 	m.overlays.close()
 	hasPlayedTooLong := m.faultTimeLimit.hasExpired()
@@ -88,6 +91,14 @@ func (m *model) startSceneTimer() tea.Cmd {
 
 // sceneDelay returns how long the current scene stays on the screen at speed 1.
 func (m *model) sceneDelay() time.Duration {
+	if m.playsWithoutPauses() {
+		return m.contentDelay() + m.pauseDelay()
+	}
+	return m.contentDelay()
+}
+
+// contentDelay is the part of sceneDelay for the scene's caption, table or messages.
+func (m *model) contentDelay() time.Duration {
 	hasNewCaption := m.driver.Spoke()
 	isInStatement := m.driver.UnderWay()
 	isBetweenScheduleSteps := m.status.IsBetweenSteps
@@ -98,8 +109,7 @@ func (m *model) sceneDelay() time.Duration {
 	case m.scene.OffScript && isInStatement:
 		return offScriptDelay
 	case hasNewCaption:
-		letters := utf8.RuneCountInString(strings.Join(m.scene.Caption, ""))
-		return captionDelay + time.Duration(letters)*delayPerRune
+		return readingTime(m.scene.Caption)
 	case m.scene.Step.Tables != nil && !isInStatement:
 		lines := 0
 		for _, r := range m.scene.Step.Tables {

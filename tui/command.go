@@ -37,6 +37,7 @@ import (
 type dashFlags struct {
 	play, mouse bool
 	holdClock   bool
+	noPause     bool
 	speed       string
 	theme       string
 	step        int
@@ -60,7 +61,8 @@ A script can also be piped in. These keys move through a script:` + describePlay
 		Cluster: true,
 		Data:    true,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
-			f.BoolVar(&flags.play, "play", false, "play the script without waiting for keys")
+			f.BoolVar(&flags.play, "play", false, "play the script, up to each question, PAUSE or error")
+			f.BoolVar(&flags.noPause, "no-pause", false, "play it to its end without any key, to record it")
 			f.StringVar(&flags.speed, "speed", "", "playback speed, such as `2x` or 0.5")
 			f.StringVar(&flags.theme, "theme", "",
 				"`NAME` is one of "+strings.Join(style.Themes, ", "))
@@ -89,6 +91,8 @@ func describePlaybackKeys() string {
 func (flags *dashFlags) run(o *repl.Options, args []string) int {
 	w := &World{Play: flags.play, Mouse: flags.mouse, Lessons: o.Lessons, startStep: flags.step}
 	w.holdsClock = flags.holdClock
+	w.skipsPauses = flags.noPause
+	w.Play = w.Play || flags.noPause
 	var err error
 	w.Speed, err = parseSpeed(flags.speed)
 	if err != nil {

@@ -58,6 +58,7 @@
 //	remote        a presenter's slide clicker, which sends the arrow or the page keys
 //	detector      notices that single keys spell a statement, undoes them, and moves the letters to
 //	              the prompt
+//	pass          to go on after an error, such as CONFLICT, that the script does not expect
 //	plain prompt  the REPL, outside the dashboard
 //	server        `conclave serve --dash`, whose PostgreSQL clients run the transactions
 //	data folder   where --data keeps the cluster on disk; the run cannot go back then

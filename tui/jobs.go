@@ -96,6 +96,7 @@ func (m *model) applyResult(msg jobResult) tea.Cmd {
 		// Tab was pressed while the job had the cluster.
 		m.editor.complete(forward)
 	}
+	m.playback.newError = lastErrorOf(msg.results)
 	m.updatePlayState()
 	m.updateFaultTimeLimit()
 	// This must follow updatePlayState, which may have ended the line.

@@ -129,8 +129,7 @@ func (m *model) modes() modeStack {
 	case m.prompt.isOpen:
 		return append(top, m.prompt.modes()...)
 	case m.ui.Command.Open:
-		// The colon that has opened the command line may follow a session's name: "eve: BEGIN".
-		return append(top, m.singleKeys.detector.sessionNameMode(), m.command.mode())
+		return append(top, m.command.mode())
 	case m.ui.Filter.Open:
 		return append(top, m.filter.mode())
 	}

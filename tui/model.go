@@ -47,6 +47,7 @@ type model struct {
 	singleKeys  singleKeys
 	answerInput answerInput
 	quitDialog  quitDialog
+	sessionName sessionNameDetector
 
 	ui            screen.UI     // what the user has selected, opened, scrolled and typed
 	uiState       *screen.State // points to the unexported part of ui
@@ -107,6 +108,7 @@ func newModel(w *World) *model {
 	m.singleKeys = singleKeys{m: m, killDialog: killDialog{m: m}, detector: statementDetector{m: m}}
 	m.answerInput = answerInput{m: m}
 	m.quitDialog = quitDialog{m: m}
+	m.sessionName = sessionNameDetector{m: m}
 	m.place = m.driver.Place()
 	m.questions = questionState{script: m.driver.Script(), answers: map[int]string{}}
 	if w.Speed > 0 {
@@ -120,6 +122,10 @@ func newModel(w *World) *model {
 		m.prompt.isInUse = true
 		m.prompt.open("")
 	}
+	// A screen without results says how to begin.
+	if w.returnsToREPL && len(m.scene.Step.Results) > 0 && !m.hasLessonToReplay() {
+		m.notice = "you can type statements here too; q returns to the plain prompt"
+	}
 	return m
 }
 
@@ -132,6 +138,10 @@ func (m *model) Init() tea.Cmd {
 			m.playback.state = scriptPlaying
 		}
 		return cmd
+	}
+	if m.world.skipsPauses && m.titlePage() != nil {
+		m.playback.state = scriptPlaying
+		return m.startSceneTimer()
 	}
 	if m.world.Play {
 		return m.toggleAutoplay()
@@ -234,6 +244,9 @@ func (m *model) displayedScene() *scene.Scene {
 // its job returns.
 func (m *model) headerMode() scene.Mode {
 	state := m.playback.state
+	if mode, ok := m.modeWithoutPauses(); ok {
+		return mode
+	}
 	switch {
 	case m.load != nil && m.load.isWaiting():
 		return scene.Paused
@@ -290,6 +303,7 @@ func (m *model) isTooSmall() bool {
 // treated as shortcuts.
 func (m *model) handleKeyMsg(msg tea.KeyMsg) tea.Cmd {
 	if msg.Paste {
+		m.sessionName.reset()
 		return m.modes().handlePaste(string(msg.Runes))
 	}
 	if isOneKey := len(msg.Runes) <= 1 || msg.Alt; isOneKey {
@@ -309,6 +323,9 @@ func (m *model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	m.notice = ""
 	// A later key cancels a tab that waits for a job.
 	m.editor.awaitsCompletion = false
+	if cmd, handled := m.sessionName.handleKey(msg); handled {
+		return cmd
+	}
 	return m.modes().handleKey(msg)
 }
 

@@ -20,6 +20,8 @@ type playback struct {
 	// isPausedByError means that the last job has stopped automatic playback, or a run to the end,
 	// before the script passes an error.
 	isPausedByError bool
+	// newError is the message of an error that the last job has returned, or "".
+	newError string
 
 	generation int // identifies the current wait
 	frames     int // the number of frames in the current wait
@@ -83,12 +85,10 @@ func (m *model) updatePlayState() {
 	p, d := &m.playback, m.driver
 	// Only the prompt plays lines.
 	lineHasSteps := m.prompt.isInUse && d.Player().InFlight()
-	// If a script ends with the crash of a Raft leader, automatic playback goes on to show the
-	// election.
-	hasScriptEnded := d.Ended() && (p.state == runningToEnd || !d.Electing())
 	isAtPauseStatement := d.Waits()
 	errorLine := detail.FactsOf(&m.scene.Step).ErrorLine
-	p.isPausedByError = errorLine > 0 && (p.state == scriptPlaying || p.state == runningToEnd)
+	isRunning := p.state == scriptPlaying || p.state == runningToEnd
+	p.isPausedByError = errorLine > 0 && isRunning && !m.playsWithoutPauses()
 	switch {
 	case p.state.hasLine():
 		// A queued job may be the next line.
@@ -98,7 +98,9 @@ func (m *model) updatePlayState() {
 	case lineHasSteps && (p.state == manual || p.state == scriptPaused):
 		// This happens after going back into a line, for example.
 		p.switchToLine(linePaused)
-	case d.Failed() != nil || hasScriptEnded:
+	case m.playsWithoutPauses() && d.Failed() == nil:
+		// playScriptEvent ends the playback, once the last scene has had its time.
+	case d.Failed() != nil || m.hasScriptEnded():
 		p.state = manual
 	case p.isPausedByError:
 		p.halt()
@@ -106,6 +108,12 @@ func (m *model) updatePlayState() {
 	case isAtPauseStatement:
 		p.state = p.state.paused()
 	}
+}
+
+// hasScriptEnded reports whether playback has nothing left to show. If a script ends with the crash of a
+// Raft leader, automatic playback goes on to show the election.
+func (m *model) hasScriptEnded() bool {
+	return m.driver.Ended() && (m.playback.state == runningToEnd || !m.driver.Electing())
 }
 
 // halt pauses automatic playback, or ends a run to the end, which has no paused form.

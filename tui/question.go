@@ -100,6 +100,10 @@ func (m *model) showQuestion(sc *scene.Scene) {
 	if !s.isFinished() || sc.Notice != "" || m.uiState.HidesCaption {
 		return
 	}
+	// In a recording, no one was there to answer.
+	if m.world.skipsPauses && len(s.answers) == 0 {
+		return
+	}
 	if score := s.score(); score != (quiz.Score{}) {
 		sc.Notice = "score: " + score.String()
 	}

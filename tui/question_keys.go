@@ -116,7 +116,7 @@ func (a *answerInput) typedAnswerMode() mode {
 		return a.m.now().Sub(start.at) <= answerTypingGap && start.question.hasWordWithPrefix(text)
 	}
 	moveToPrompt := func(text string) tea.Cmd {
-		a.m.questions.picked = noChoice
+		start.before.pickedChoice = noChoice
 		return start.before.undoAndType(text)
 	}
 	isAbbreviation := func() bool { return unicode.IsLetter(start.r) && isAnswer(first) }

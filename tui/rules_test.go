@@ -98,7 +98,8 @@ func (s *harness) pressRuleKey(name string) {
 
 func (s *harness) reopen(flags string) {
 	old, w := s.m, s.m.world
-	w.Play = strings.Contains(flags, "--play")
+	w.skipsPauses = strings.Contains(flags, "--no-pause")
+	w.Play = strings.Contains(flags, "--play") || w.skipsPauses
 	w.holdsClock = strings.Contains(flags, "--hold-clock")
 	w.returnsToREPL = flags == "DASHBOARD"
 	_, _ = fmt.Sscanf(flags, "--step=%d", &w.startStep)

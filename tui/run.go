@@ -65,6 +65,7 @@ type World struct {
 	returnsToREPL  bool // DASHBOARD has opened it, so quitting loses nothing
 	hasTxnFromREPL bool // the plain prompt had run a transaction before DASHBOARD
 	holdsClock     bool // --hold-clock
+	skipsPauses    bool // --no-pause
 	hasDataDir     bool // --data
 
 	// hasUserRun is set when Run returns, if the user has entered statements, and none is still running.

@@ -212,6 +212,8 @@ func (k *singleKeys) generalMode() mode {
 	hasOtherViews := isLocal && hasRaftOrSaga && s.Load == nil
 	hasProblem := len(s.Alarms) > 0 || len(s.Step.Waiting) > 0
 	return mode{name: "general", bindings: []binding{
+		// The sessionNameDetector takes a name. Without the first colon, the q of q1 would quit.
+		helpRow("name:", onlyIf(isLocal, "session; or :q1: GET x")),
 		// This row hides the account's numbered steps, which e shows.
 		{keys: "esc", when: func() bool { return m.uiState.ShowsSteps },
 			do: func() { m.uiState.ShowsSteps = false }},
@@ -228,7 +230,7 @@ func (k *singleKeys) generalMode() mode {
 		{keys: "esc", when: func() bool { return m.ui.Filter.Text != "" }, do: m.filter.clear},
 		{keys: "esc", do: m.clearSelection, help: "close, stop, or prompt"},
 		{keys: "e", cmd: m.explain, hint: onlyIf(isIdle && hasProblem, "why"), help: "explain why"},
-		{keys: ":", do: k.detector.handleColon,
+		{keys: ":", do: func() { m.openCommand("") },
 			hint: onlyIf(!returnsToPrompt, "command"), help: "type one statement"},
 		{keys: "#", do: func() { m.openCommand("#") }, help: "go to a step"},
 		{keys: "?", do: m.toggleHelp, hint: "keys", help: "help"},

@@ -20,10 +20,10 @@ import (
 //	"get"    three letters start a keyword, however slowly they were typed
 //	"pa"     two letters start a keyword, and the second is no shortcut
 //	"bo"     the last letter is no shortcut; its burst may start a session's name ("bob: GET x")
-//	"eve: "  a colon and a space follow a burst, so that was a session's name
 //	"qu"     q has opened the quit dialog, and the next letter does not answer it
 //
-// A burst is a run of letters that were typed without a pause.
+// A burst is a run of letters that were typed without a pause. A session's name that consists of
+// shortcuts is left to the sessionNameDetector.
 const (
 	maxBurstGap       = 400 * time.Millisecond // between two letters of a burst
 	maxTwoLetterGap   = 3 * time.Second        // between the letters of "pa"
@@ -32,9 +32,8 @@ const (
 
 // statementDetector watches the letters that act as single keys.
 type statementDetector struct {
-	m           *model
-	letters     []typedLetter // since the last key that was not a letter
-	beforeColon []typedLetter // the burst before the colon that has just opened the command line
+	m       *model
+	letters []typedLetter // since the last key that was not a letter
 }
 
 // typedLetter is a letter that was pressed as a single key.
@@ -67,8 +66,6 @@ func (d *statementDetector) startWordAtLastLetter() {
 func (d *statementDetector) mode(shortcuts modeStack) mode {
 	return mode{
 		name: "statement detector", paste: d.m.prompt.handlePaste,
-		// A colon reaches handleColon with the letters still recorded.
-		bindings: []binding{{keys: ":", fallsThrough: true}},
 		otherKey: func(msg tea.KeyMsg) (tea.Cmd, bool) {
 			if !isText(msg) || !isLetter(msg.Runes[0]) {
 				d.reset()
@@ -139,25 +136,6 @@ func (d *statementDetector) findKeywordStart(minLength int) []typedLetter {
 	return nil
 }
 
-// handleColon opens the command line, and keeps the last burst for sessionNameMode.
-func (d *statementDetector) handleColon() {
-	burst := d.lastBurst()
-	// openCommand resets the detector.
-	d.m.openCommand("")
-	d.beforeColon = burst
-}
-
-// sessionNameMode watches the first key on the command line, for the space of "eve: BEGIN".
-func (d *statementDetector) sessionNameMode() mode {
-	name := d.beforeColon
-	typeName := func() tea.Cmd { return name[0].before.undoAndType(textOf(name) + ": ") }
-	return mode{
-		// One letter is more likely a shortcut than a name.
-		name: "session name", isOff: len(name) < 2,
-		bindings: []binding{{keys: "space", cmd: typeName}}, onUnhandled: d.reset,
-	}
-}
-
 // isLetter reports whether r is an ASCII letter.
 func isLetter(r rune) bool { return ('a' <= r && r <= 'z') || ('A' <= r && r <= 'Z') }
 
@@ -200,13 +178,15 @@ type undoPoint struct {
 	ui             screen.UI
 	chosenTheme    string
 	state          playState
+	speed          float64
+	pickedChoice   int
 	numScreenshots int
 }
 
 func newUndoPoint(m *model) undoPoint {
 	u := undoPoint{
 		m: m, ui: m.ui, chosenTheme: m.chosenTheme, state: m.playback.state,
-		numScreenshots: len(m.screenshots),
+		speed: m.playback.speed, pickedChoice: m.questions.picked, numScreenshots: len(m.screenshots),
 	}
 	// Shortcuts scroll and remove the overlays in place.
 	u.ui.Overlays = slices.Clone(m.ui.Overlays)
@@ -230,11 +210,10 @@ func (u undoPoint) undoAndType(text string) (cmd tea.Cmd) {
 	// The animation of that moment has ended.
 	m.ui.Ahead = nil
 	m.chooseTheme(u.chosenTheme)
-	m.playback.state = u.state.paused()
-	// runningToEnd has no paused form.
-	if u.state == runningToEnd {
-		m.playback.state = manual
-	}
+	m.playback.state = u.state
+	m.playback.halt()
+	m.playback.speed = u.speed
+	m.questions.picked = u.pickedChoice
 	m.screenshots.removeAfter(u.numScreenshots)
 	if u.place != nil {
 		cmd = m.submit(func(d *drive.Driver) error { return d.Undo(u.place) })

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/repltest"
@@ -16,7 +17,8 @@ import (
 )
 
 // TestReplayDemo types the keys of demo.tape into the real program in tmux and waits for the same
-// screens as vhs, so that the tape cannot go stale. It also replays the tapes of earlier releases.
+// screens as vhs, so that the tape cannot go stale. It also replays the tape for recording
+// a script, and the tapes of earlier releases.
 func TestReplayDemo(t *testing.T) {
 	testsize.NeedFull(t)
 	released, _ := filepath.Glob("internal/e2e/testdata/*.tape")
@@ -31,7 +33,7 @@ func TestReplayDemo(t *testing.T) {
 	// The tapes mostly wait, so they all play at once, whatever the limit on parallel tests is.
 	var group sync.WaitGroup
 	defer group.Wait()
-	for _, path := range append(released, "demo.tape") {
+	for _, path := range append(released, "demo.tape", "examples/record.tape") {
 		group.Add(1)
 		go func() {
 			defer group.Done()
@@ -57,7 +59,9 @@ func replayTape(t *testing.T, path, bin string) {
 		case step.Key != "":
 			x.Key(tmuxKey(step.Key))
 		case step.Wait != nil:
-			if screen, matched := x.Await(step.Wait, max(step.Limit, repltest.Patience)); !matched {
+			// record.tape allows an hour, for a long script.
+			limit := max(min(step.Limit, 2*time.Minute), repltest.Patience)
+			if screen, matched := x.Await(step.Wait, limit); !matched {
 				t.Fatalf("%s:%d: /%v/ did not match the screen:\n%s", path, step.Line, step.Wait, screen)
 			}
 		} // Sleep is only for viewers

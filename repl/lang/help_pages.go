@@ -17,7 +17,7 @@ type page struct {
 var helpPages []page
 
 // prosePages are the pages that do not merely list other topics.
-var prosePages = []string{"LINES", "SCRIPTS", "SQL", "PLACEMENT", "DIALECTS", "KEYBOARD"}
+var prosePages = []string{"LINES", "SCRIPTS", "SQL", "PLACEMENT", "DIALECTS", "KEYBOARD", "RECORDING"}
 
 func init() { // avoids an initialization cycle: helpIndex lists the pages
 	helpPages = []page{
@@ -36,6 +36,7 @@ func init() { // avoids an initialization cycle: helpIndex lists the pages
 		{"SYNONYMS", helpSynonyms},
 		{"DIALECTS", helpDialects},
 		{"KEYBOARD", helpFile("keyboard")},
+		{"RECORDING", helpFile("recording")},
 	}
 	for i := range outputPages {
 		helpPages = append(helpPages, page{outputPages[i].word, outputPages[i].list})

@@ -71,6 +71,7 @@ type Sessions struct {
 
 	needsExactReplay bool        // see hooks.SetExactReplay
 	isPlayingBack    func() bool // see hooks.ObservePlayback; nil without a dashboard
+	promptResults    []Result    // see hooks.SetPromptResults
 }
 
 // state is everything that BACK restores. It must be plain data, without closures or goroutines,

@@ -9,6 +9,6 @@
 //	Set Width 1200                    configure the recording
 //	Env NAME "value"                  set a variable in the shell's environment
 //
-// It accepts only the subset of the language that demo.tape uses, so vhs accepts every tape that
+// It accepts only the subset of the language that our tapes use, so vhs accepts every tape that
 // this package does. .ci/run checks demo.tape with vhs if vhs is installed.
 package tape

@@ -98,6 +98,7 @@ func New(sess *session.Sessions, script *Script) *Driver {
 	d.action.firstSeq = 1
 	d.script = script
 	d.cache.downSummaries = map[string]nodeSummary{}
+	d.adoptResults(sessionhook.Sessions.PromptResults(sess))
 	return d
 }
 

@@ -48,6 +48,7 @@ func (b *sceneBuilder) addResults(step *detail.Step) {
 		step.Results = []detail.Result{}
 	}
 	facts := detail.FactsOf(step)
+	facts.HasPromptResults = d.isFromPrompt
 	for _, row := range rows {
 		row.Tone = row.status.Tone()
 		step.Results = append(step.Results, row.Result)

@@ -65,10 +65,7 @@ func (b *sceneBuilder) build() *scene.Scene {
 	// Other programs can build scenes too.
 	detail.FactsOf(&s.Step).IsFromDriver = true
 	b.addStop(s)
-	if passed := d.errorAhead(); passed != nil {
-		detail.FactsOf(&s.Step).ErrorLine = passed.Line
-	}
-	detail.FactsOf(&s.Step).StopAdvice = d.stopAdvice
+	b.addScriptFacts(detail.FactsOf(&s.Step))
 	b.addTxnNames(s)
 	markChanges(s, d.action.before)
 	b.addFirstFrame(s)

@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 
 	"conclave/repl/session"
+	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
 )
 
@@ -73,6 +74,15 @@ func (b *sceneBuilder) script() scene.Script {
 		}
 	}
 	return s
+}
+
+func (b *sceneBuilder) addScriptFacts(facts *detail.Facts) {
+	d := b.driver
+	if passed := d.errorAhead(); passed != nil {
+		facts.ErrorLine = passed.Line
+	}
+	facts.StopAdvice = d.stopAdvice
+	facts.LacksCaptions = d.Scripted() && !d.script.hasCaptions
 }
 
 // baseName returns the file name of a script without its directory, to fit the header.

@@ -31,6 +31,8 @@ const (
 // screen of a step. A step that only shows a caption leaves it unchanged.
 type transcript struct {
 	recentResults []*session.Result // oldest first
+	// isFromPrompt means that recentResults are those of the plain prompt, and no step has run since.
+	isFromPrompt bool
 	// numStepResults counts the results of the latest step. It may exceed len(recentResults).
 	numStepResults int
 	// stepStart is the sequence number of that step's first trace event.
@@ -61,6 +63,14 @@ func (d *Driver) maybeBeginStep() {
 			firstUnhiddenSeq: d.firstUnhiddenSeq,
 		}
 	}
+}
+
+// adoptResults makes the results of the plain prompt those of earlier steps.
+func (d *Driver) adoptResults(results []session.Result) {
+	for i := range results {
+		d.transcribe(&results[i])
+	}
+	d.transcript = transcript{recentResults: d.recentResults, isFromPrompt: len(d.recentResults) > 0}
 }
 
 func (d *Driver) transcribe(r *session.Result) {

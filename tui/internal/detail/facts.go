@@ -21,6 +21,11 @@ type Facts struct {
 	ErrorLine int
 	// StopAdvice says how to go on with a script that has failed. It may be "".
 	StopAdvice string
+	// HasPromptResults means that the results are the last ones of the plain prompt, which has just
+	// opened the dashboard.
+	HasPromptResults bool
+	// LacksCaptions means that there is a script, and that it has no SAY.
+	LacksCaptions bool
 
 	// IsFromDriver is false if another program has built the scene. The screen then infers the
 	// facts from the public fields.

@@ -39,6 +39,11 @@ func (p *painter) howToBeginLines() (lines []displayLine) {
 	case p.s.Notice != "", len(p.s.Caption) > 0, p.s.Traffic != nil, p.isPlayingSchedule():
 		// The user has already begun.
 		return nil
+	case p.ui.Opening != nil && p.s.Mode == scene.Playing:
+		// The lesson begins by itself.
+		return nil
+	case p.facts().LacksCaptions:
+		return []displayLine{dimLine("press space to start. For captions, add lines such as  SAY Bob pays Joe.")}
 	case len(p.s.Script.Lines) > 0:
 		return []displayLine{dimLine("press space to start")}
 	case prompt.HidesExample:

@@ -244,6 +244,11 @@ func (p *painter) minResultRows() int {
 	const maxRows = 3
 	least, hidden := p.resultLines(0)
 	h := len(least)
+	// The user has just seen the plain prompt's results, so the last ones count as new.
+	if p.facts().HasPromptResults {
+		lines, _ := p.resultLines(h + maxRows - 1)
+		return len(lines)
+	}
 	for hidden > 0 && h < maxRows {
 		h++
 		_, hidden = p.resultLines(h)
