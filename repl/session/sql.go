@@ -308,6 +308,18 @@ func (c catalogStore) Outcome(txn uint64) sql.Outcome {
 	return sql.Undecided
 }
 
+// IsDown reports whether the node that has a key is down, so that Newest cannot read the key.
+func (c catalogStore) IsDown(key string) bool {
+	if store, isSimulated := c.Store.(clusterStore); isSimulated {
+		for _, r := range store.cluster.RangeViews() {
+			if r.To == "" || key < r.To {
+				return !slices.Contains(c.LiveNodes(), r.Node)
+			}
+		}
+	}
+	return false
+}
+
 // Newest returns the latest committed value of a key, or "". On a real database it is always "".
 func (c catalogStore) Newest(key string) string {
 	if store, isSimulated := c.Store.(clusterStore); isSimulated {

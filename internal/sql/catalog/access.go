@@ -44,32 +44,39 @@ func (c *Catalog) Renew(t *Txn) {
 
 // WroteRows records that t wrote rows of a table, after reading its schema at clock since.
 func (c *Catalog) WroteRows(t *Txn, table *schema.Table, since uint64) {
-	c.add(t, access{kind: rowWrite, name: table.Name, table: table, since: since,
+	WroteRowsOf(c, t, table, since, true)
+}
+
+// WroteRowsOf is WroteRows for a statement that knows whether it has updated or deleted any row.
+func WroteRowsOf(c *Catalog, t *Txn, table *schema.Table, since uint64, hasUpdatedRows bool) {
+	change := Change{Effects: writesRows}
+	if hasUpdatedRows {
+		change.Effects |= UpdatesRows
+	}
+	c.add(t, access{kind: rowWrite, name: table.Name, table: table, change: change, since: since,
 		isLocked: t.LockOf(table.Name) != 0})
 }
 
 // WroteSchema records that t wrote a descriptor. table is nil after DROP TABLE.
 func (c *Catalog) WroteSchema(t *Txn, name string, table *schema.Table, since uint64) {
 	c.add(t, access{kind: schemaWrite, name: name, table: table, since: since,
-		isLocked: t.seesAllRows(name)})
+		change: Change{Effects: writesSchema}, isLocked: t.seesAllRows(name)})
 }
 
-// Claimed records that t truncated or locked a table, so that it conflicts with its writers.
+// Claimed records that t truncated, dropped or locked a table, so that it conflicts with its writers.
 func (c *Catalog) Claimed(t *Txn, name string, since uint64) {
-	c.add(t, access{kind: tableClaim, name: name, table: nil, since: since,
-		isLocked: t.seesAllRows(name)})
+	Changed(c, t, name, Change{Effects: claimsTable}, since, t.seesAllRows(name))
 }
 
 // ChangedKey records that t changed the primary key of a row of a table.
 func (c *Catalog) ChangedKey(t *Txn, table string) {
-	c.add(t, access{kind: keyChange, name: table, isLocked: true})
+	Changed(c, t, table, Change{Effects: changesKey}, 0, true)
 }
 
 // HasKeyChanged reports whether a transaction that called ChangedKey has committed after the clock
 // since, or is committing.
 func (c *Catalog) HasKeyChanged(table string, since uint64) bool {
-	cached := c.tables[table]
-	return cached != nil && (cached.keyChangedAt > since || c.committing(keyChange, table) != nil)
+	return c.hasChanged(table, changesKey, nil, since)
 }
 
 // NoteRename records that a transaction gives a sequence or a type a new name.

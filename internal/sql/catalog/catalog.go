@@ -13,7 +13,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/engine/view"
 	"conclave/internal/engineapi/operation"
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/schema"
@@ -25,9 +24,9 @@ import (
 // It caches each schema. The cached schema is valid for a transaction that began after the last
 // schema change; any other transaction reads the schema key.
 //
-// It also detects conflicts between row writes and CREATE INDEX or DROP. These write different
-// keys, so the store sees no conflict, yet a new index would miss a concurrently inserted row. The
-// catalog applies first-committer-wins to them.
+// It also detects the conflicts of schema changes, with row writes and with each other. These write
+// different keys, so the store sees no conflict, yet a new index would miss a concurrently inserted row.
+// The catalog applies first-committer-wins to them; see conflicts.go.
 type Catalog struct {
 	Store    Store
 	Shared   bool // other processes use the store too, so statements bypass the cache
@@ -97,12 +96,10 @@ type cacheEntry struct {
 	isReadByScripts bool
 	// damaged is set once a key-value statement has overwritten or deleted the descriptor.
 	damaged bool
-	// the clock at the last commit of TRUNCATE or LOCK TABLE
-	lockedAt uint64
-	// the clock at the last commit that changed the primary key of a row
-	keyChangedAt uint64
-	// the clock at the last commit of the schema, and of a row
-	schemaChangedAt, rowsWrittenAt uint64
+	// schemaChangedAt is the clock at the last commit of the schema.
+	schemaChangedAt uint64
+	// changes has each distinct change of the table that has been committed.
+	changes []committedChange
 }
 
 // Txn is the SQL layer's state of a transaction.
@@ -140,7 +137,12 @@ type access struct {
 	tablesRead int32         // of a savepoint: how many there were
 	exclusive  int32         // of a savepoint: how many of Catalog.exclusive the transaction had
 	deferrals  *deferrals    // of a savepoint
-	keys       *[]string     // of rowsReplaced
+	keys       *[]string     // of rowsReplaced and keptLock
+
+	// change is what the access does to its table. Its Effects are 0 if it conflicts with nothing.
+	change Change
+	// conflicting has the effects of other transactions that invalidate the access.
+	conflicting Effects
 }
 
 type accessKind uint8
@@ -149,11 +151,12 @@ const (
 	rowWrite accessKind = iota
 	schemaWrite
 	savepointMark
-	tableClaim   // TRUNCATE or LOCK TABLE
+	tableChange  // any other effect on a table
 	counterReset // name is the key of a sequence's counter
-	keyChange    // an UPDATE of a primary key
 	labelAdded   // name is that of an enum, a zero byte, and the label
 	rowsReplaced
+	exclusiveGrant // see LockedOutWriters
+	keptLock       // see KeepTableLocks
 )
 
 // Begin records the start of a transaction.
@@ -235,7 +238,9 @@ func (t *Txn) last(kind accessKind, name string) int {
 
 // HasWritten reports whether a SQL statement has written in the transaction.
 func (t *Txn) HasWritten() bool {
-	return slices.ContainsFunc(t.accesses, func(a access) bool { return a.kind != savepointMark })
+	return slices.ContainsFunc(t.accesses, func(a access) bool {
+		return a.kind != savepointMark && a.kind != exclusiveGrant
+	})
 }
 
 // IsReadCommitted reports whether each statement takes a new snapshot. Despite the name, that is
@@ -244,14 +249,30 @@ func (t *Txn) IsReadCommitted() bool {
 	return t.Options.Isolation == engine.ReadCommitted || t.Options.Locking && t.Options.AsOf == 0
 }
 
-// add records an access, unless it repeats an earlier one, and creates the table's cache entry.
+// add records an access, unless an earlier one covers it, and creates the table's cache entry.
 func (c *Catalog) add(t *Txn, a access) {
-	if i := t.last(a.kind, a.name); i >= 0 && sameSchema(t.accesses[i].table, a.table) {
-		return
+	for i := len(t.accesses) - 1; i >= 0; i-- {
+		earlier := &t.accesses[i]
+		if earlier.kind != a.kind || earlier.name != a.name {
+			continue
+		}
+		if earlier.covers(&a) {
+			return
+		}
+		if a.kind != tableChange { // only the latest schema counts
+			break
+		}
 	}
+	a.conflicting = conflictingWith(a.change.Effects, t)
 	t.accesses = append(t.accesses, a)
 	c.entry(a.name)
 	c.note(a.table)
+}
+
+// covers reports whether a has all the effects of a later access of the same kind to the same table.
+func (a *access) covers(later *access) bool {
+	hasEffects := later.change.Effects&^a.change.Effects == 0 && slices.Equal(a.change.Columns, later.change.Columns)
+	return hasEffects && sameSchema(a.table, later.table)
 }
 
 // entry returns the cache entry for a name, creating it if necessary.
@@ -279,16 +300,9 @@ func (c *Catalog) Commit(t *Txn) error {
 			Advise("Run SET CONSTRAINTS ALL IMMEDIATE first.")
 	}
 	c.resolvePending()
-	for _, a := range t.accesses {
-		switch {
-		case !c.conflicts(a):
-		case a.kind == rowWrite:
-			return view.Errorf(engine.ErrConflict,
-				"another transaction dropped, altered or locked "+
-					"%s while this one was writing its rows.", FormatStored(c, a.name))
-		default:
-			return view.Errorf(engine.ErrConflict, "another transaction wrote rows of %s that "+
-				"this change of the table did not see.", FormatStored(c, a.name))
+	for i := range t.accesses {
+		if a := &t.accesses[i]; c.conflicts(a) {
+			return c.conflictError(a)
 		}
 	}
 	c.pending = append(c.pending, t)
@@ -296,30 +310,20 @@ func (c *Catalog) Commit(t *Txn) error {
 	return nil
 }
 
-// conflicts reports whether a concurrent transaction has committed, or is committing, an access to
-// the same table that conflicts with a. Row writes conflict with schema changes, TRUNCATE and LOCK
-// TABLE, but not with each other.
-func (c *Catalog) conflicts(a access) bool {
-	cached := c.tables[a.name]
-	switch {
-	case a.isLocked, a.kind == savepointMark, a.kind == counterReset:
-		return false
-	case a.kind != rowWrite:
-		return cached.rowsWrittenAt > a.since || c.committing(rowWrite, a.name) != nil
-	case cached.lockedAt > a.since || c.committing(tableClaim, a.name) != nil:
-		return true
-	}
-	next := c.committing(schemaWrite, a.name)
-	return cached.schemaChangedAt > a.since && !sameSchema(cached.table, a.table) ||
-		next != nil && !sameSchema(next.table, a.table)
-}
-
 // committing returns the latest matching access of a transaction whose COMMIT is in progress, or
 // nil.
 func (c *Catalog) committing(kind accessKind, name string) *access {
+	if t := c.committer(kind, name); t != nil {
+		return &t.accesses[t.last(kind, name)]
+	}
+	return nil
+}
+
+// committer returns the transaction of the access that committing returns, or nil.
+func (c *Catalog) committer(kind accessKind, name string) *Txn {
 	for _, t := range slices.Backward(c.pending) {
-		if i := t.last(kind, name); i >= 0 {
-			return &t.accesses[i]
+		if t.last(kind, name) >= 0 {
+			return t
 		}
 	}
 	return nil
@@ -343,13 +347,11 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 	}
 	c.clock++
 	for _, a := range t.accesses {
-		switch cached := c.tables[a.name]; a.kind {
-		case rowWrite:
-			cached.rowsWrittenAt = c.clock
-		case tableClaim:
-			cached.lockedAt = c.clock
-		case keyChange:
-			cached.keyChangedAt = c.clock
+		cached := c.tables[a.name]
+		if a.change.Effects != 0 {
+			cached.noteCommit(a.change, c.clock)
+		}
+		switch a.kind {
 		case schemaWrite:
 			cached.isReadByScripts = cached.schemaChangedAt == c.clock
 			if !cached.isReadByScripts {
@@ -425,7 +427,37 @@ func (c *Catalog) Look(t *Txn, name string) *schema.Table {
 	case cached != nil && (c.Shared || !cached.stale && c.committing(schemaWrite, name) == nil):
 		return cached.table
 	}
-	return c.parse(name, c.Store.Newest(name))
+	return c.lookInStore(name)
+}
+
+// lookInStore returns the last committed schema of a table whose cache entry may be out of date.
+func (c *Catalog) lookInStore(name string) *schema.Table {
+	// A transaction can be committed before the node of the schema key has learnt that.
+	if t := c.committer(schemaWrite, name); t != nil && c.Store.Outcome(t.ID) == Committed {
+		return t.accesses[t.last(schemaWrite, name)].table
+	}
+	descriptor := c.Store.Newest(name)
+	// A table whose node is down still exists, and hides others of its name in the search path.
+	if cached := c.tables[name]; descriptor == "" && cached != nil && cached.table != nil {
+		if store, canFail := c.Store.(interface{ IsDown(key string) bool }); canFail && store.IsDown(name) {
+			return cached.table
+		}
+	}
+	return c.parse(name, descriptor)
+}
+
+// NewerSchema reports whether another transaction has changed a schema that was current at the catalog
+// clock since, and returns the result of Look if so.
+func NewerSchema(c *Catalog, t *Txn, old *schema.Table, since uint64) (now *schema.Table, isNewer bool) {
+	cached := c.tables[old.Name]
+	if cached == nil || c.Shared {
+		return nil, false
+	}
+	if cached.schemaChangedAt <= since && c.committing(schemaWrite, old.Name) == nil {
+		return nil, false
+	}
+	now = c.Look(t, old.Name)
+	return now, !sameSchema(now, old)
 }
 
 // Names returns the sorted names of all current, dropped and uncommitted tables.

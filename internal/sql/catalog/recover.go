@@ -20,20 +20,22 @@ func (c *Catalog) RecoverValue(key, value string) {
 	}
 }
 
-// RecoverPreparedWrite records a write of a prepared transaction, if that is to a schema key or to
-// the rows of a table. The transaction is then pending, as it was after its PREPARE. value is ""
-// for a deletion.
+// RecoverPreparedWrite records a write of a prepared transaction, if that is to a schema key, to the
+// rows of a table, or to the marker of a table lock. The transaction is then pending, as it was after
+// its PREPARE. value is "" for a deletion.
 func (c *Catalog) RecoverPreparedWrite(txn uint64, key, value string) {
 	c.noteRawWrite(key)
-	a := access{kind: schemaWrite, name: key, table: schema.Described(key, value)}
-	if a.table == nil && c.tables[key] == nil {
+	a := access{kind: schemaWrite, name: key, table: schema.Described(key, value), change: Change{Effects: writesSchema}}
+	if name, isMarker := strings.CutSuffix(key, markerSuffix(txn)); isMarker && c.tables[name] != nil {
+		a = access{kind: keptLock, name: name, keys: &[]string{key}}
+	} else if a.table == nil && c.tables[key] == nil {
 		// The rows of a table that the transaction creates conflict with nothing, so it does not
 		// matter whether that table is known yet.
 		name, _, _ := strings.Cut(key, "/")
 		if c.tables[name] == nil {
 			return
 		}
-		a = access{kind: rowWrite, name: name, table: c.tables[name].table}
+		a = access{kind: rowWrite, name: name, table: c.tables[name].table, change: Change{Effects: writesRows | UpdatesRows}}
 	}
 	i := slices.IndexFunc(c.pending, func(t *Txn) bool { return t.ID == txn })
 	if i < 0 {

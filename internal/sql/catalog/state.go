@@ -23,12 +23,7 @@ func (c *Catalog) State(t *Txn) string {
 	for _, name := range slices.Sorted(maps.Keys(c.tables)) {
 		e := c.tables[name]
 		fmt.Fprintln(&b, name, e.table != nil, e.stale || e.isReadByScripts, e.damaged, e.renamedTo)
-		for _, at := range [...]uint64{e.schemaChangedAt, e.rowsWrittenAt, e.lockedAt, e.keyChangedAt} {
-			fmt.Fprint(&b, at > t.beganAt)
-		}
-		for _, kind := range [...]accessKind{rowWrite, schemaWrite, keyChange} {
-			fmt.Fprint(&b, c.committing(kind, name) != nil)
-		}
+		fmt.Fprintln(&b, e.schemaChangedAt > t.beganAt, c.recentChanges(name, t.beganAt))
 	}
 	for _, l := range c.exclusive {
 		fmt.Fprintln(&b, l.table, l.txn == t.ID, l.blocksReads)
@@ -37,10 +32,30 @@ func (c *Catalog) State(t *Txn) string {
 		fmt.Fprintln(&b, r.keys, r.number)
 	}
 	for _, a := range t.accesses {
-		fmt.Fprintln(&b, a.kind, a.name, a.isLocked, a.tablesRead, a.exclusive, a.deferrals, a.keys)
-		if a.kind != savepointMark {
-			fmt.Fprintln(&b, c.conflicts(a))
+		fmt.Fprintln(&b, a.kind, a.name, a.isLocked, a.tablesRead, a.exclusive, a.deferrals, a.change)
+		if a.kind == rowsReplaced {
+			fmt.Fprintln(&b, a.keys)
 		}
+		fmt.Fprintln(&b, c.conflicts(&a))
 	}
 	return b.String()
+}
+
+// recentChanges describes the changes of a table that are committed after the clock since, or are
+// committing. The order of their commits does not matter, so the list is sorted.
+func (c *Catalog) recentChanges(table string, since uint64) (list []string) {
+	for _, ch := range c.tables[table].changes {
+		if ch.at > since {
+			list = append(list, fmt.Sprint("committed", ch.Change))
+		}
+	}
+	for _, t := range c.pending {
+		for _, a := range t.accesses {
+			if a.name == table {
+				list = append(list, fmt.Sprint(a.kind, a.change))
+			}
+		}
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
 }

@@ -310,7 +310,7 @@ func (d *definer) linkParents(e *edit) {
 func (d *definer) preserves(t *schema.Table, fk *schema.ForeignKey) bool {
 	e := d.find(t.Name)
 	if e == nil || e.source() == nil ||
-		slices.ContainsFunc(d.edits, func(e *edit) bool { return e.converted != nil }) {
+		slices.ContainsFunc(d.edits, func(e *edit) bool { return e.converted != nil || e.replacesAny(fk) }) {
 		return false
 	}
 	return slices.ContainsFunc(e.source().ForeignKeys, func(old schema.ForeignKey) bool {
@@ -386,10 +386,13 @@ func (d *definer) checkChildren(e *edit) {
 				continue
 			}
 			err := d.validateReference(child, &fk, e.after)
+			// PostgreSQL's foreign key depends on the dropped column. A script without CASCADE keeps
+			// the key if the rows allow that.
+			isDropped := e.replacesAny(&fk) && d.isOldKey(child, &fk) && (d.cascades() || d.Env.ChecksStrictly())
 			switch {
-			case err == nil:
+			case err == nil && !isDropped:
 				d.recheckChild(e, name, &fk)
-			case err.State == sqlerr.DatatypeMismatch, err.State == sqlerr.FeatureNotSupported:
+			case !isDropped && (err.State == sqlerr.DatatypeMismatch || err.State == sqlerr.FeatureNotSupported):
 				d.fail(err)
 			case !d.cascades():
 				d.fail(sqlerr.New(sqlerr.DependentObjects, "the foreign key %s of %s depends on %s",
@@ -407,10 +410,27 @@ func (d *definer) checkChildren(e *edit) {
 // recheckChild has the rows of a child checked again, if the edit gives new values to a column that
 // they reference.
 func (d *definer) recheckChild(e *edit, child string, fk *schema.ForeignKey) {
-	if slices.ContainsFunc(fk.ParentColumns, func(c string) bool { return e.converted[c] != nil }) &&
-		d.edit(child) != nil {
+	isConverted := slices.ContainsFunc(fk.ParentColumns, func(c string) bool { return e.converted[c] != nil })
+	if (isConverted || e.replacesAny(fk)) && d.edit(child) != nil {
 		d.edit(child).validates = true
 	}
+}
+
+// replacesAny reports whether the edit drops a column that fk references, and adds one with its name.
+func (e *edit) replacesAny(fk *schema.ForeignKey) bool {
+	return fk.Parent == e.name && slices.ContainsFunc(fk.ParentColumns, func(c string) bool {
+		return slices.Contains(e.added, c) && e.before.Column(c) >= 0
+	})
+}
+
+// isOldKey reports whether a foreign key of child existed before the statement.
+func (d *definer) isOldKey(child *schema.Table, fk *schema.ForeignKey) bool {
+	e := d.find(child.Name)
+	if e == nil {
+		return true
+	}
+	_, isDropped := e.newNames[fk.Name]
+	return e.before != nil && e.before.ForeignKey(fk.Name) != nil && !isDropped
 }
 
 func (d *definer) cascades() bool {

@@ -52,6 +52,11 @@ type edit struct {
 	addedLabel    *string               // of ADD VALUE
 	follows       bool                  // it only follows the change of a type or a sequence
 	movedFrom     *schema.Table         // for a renamed table, its former schema; before is nil
+
+	// hasRows is set once the migrator has visited a row of the table.
+	hasRows bool
+	// changedColumns has the names of the columns in which the rewrite has changed a value.
+	changedColumns []string
 }
 
 // source returns the table from which the rows come, or nil.
@@ -417,10 +422,11 @@ func (d *definer) record() {
 		if e.addedLabel != nil {
 			d.Txn.AddedLabel(e.name, *e.addedLabel)
 		}
-		if e.truncates {
+		if e.truncates || (e.before.IsTable() && e.after == nil) {
 			d.Catalog.Claimed(d.Txn, e.name, d.since)
 		}
 	}
+	d.recordEffects()
 	for _, t := range d.used {
 		d.Catalog.WroteRows(d.Txn, t, d.since)
 	}

@@ -61,6 +61,7 @@ type Executor struct {
 		args   [2]types.Value
 		stack  [3]types.Value
 		tables [1]*schema.Table
+		keys   [1]*schema.ForeignKey
 		scan   scan   // unused while its plan is nil
 		update update // likewise
 	}
@@ -85,6 +86,9 @@ type batchMode struct {
 	// awaitsSchema is set if that read may wait for a change of the schema; see takeDescriptor.
 	awaitsSchema bool
 
+	// awaitsKeptLock is set if the batch ends with the read that waits for a prepared table lock.
+	awaitsKeptLock bool
+
 	locksAdvisory bool
 	triesLock     bool // a lock that is not free is no error
 }
@@ -107,7 +111,7 @@ func (r *Executor) start() {
 		*r = Executor{Job: r.Job, Answer: r.Answer, sequences: r.sequences.restarted()}
 	}
 	r.ops, r.pairs, r.writes = r.inline.ops[:0], r.inline.pairs[:0], r.inline.writes[:0]
-	r.stack, r.tables = r.inline.stack[:0], r.inline.tables[:0]
+	r.stack, r.tables, r.checkedKeys = r.inline.stack[:0], r.inline.tables[:0], r.inline.keys[:0]
 	if r.Env == nil {
 		r.Env = &defaultEnv
 	}
@@ -128,6 +132,9 @@ func (r *Executor) nextOp(last *engine.Result) (*engine.Op, error) {
 		r.step(r)
 		if r.err != nil && !failed {
 			r.abort(r.err)
+			if r.outdated != nil {
+				r.retryOutdated()
+			}
 		}
 		if r.parent != nil {
 			r.checkFirstOp()
@@ -230,12 +237,10 @@ func (r *Executor) handleResult(op *engine.Op, got *engine.Result) {
 		r.handleError(op, got.Err, hasYielded)
 	case op.Kind == engine.OpSavepoint:
 		r.hasSavepoint = !op.NoLock // that of awaitRemoval ends with its batch
-	case r.locksTable:
-		r.Txn.Locked(op.Key, op.Lock)
+	case r.awaitsKeptLock:
 		r.forgetSchemas()
-		if r.locksAdvisory {
-			r.advisory.granted(r)
-		}
+	case r.locksTable:
+		r.takeTableLock(op.Key, op.Lock)
 	case r.loadsTable:
 		r.takeDescriptor(op.Key, got.Value)
 		r.isKeyTaken = r.isKeyTaken || got.Found && op.Key == r.Name

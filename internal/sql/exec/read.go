@@ -141,9 +141,13 @@ func (rd *reader) countWork(n int) {
 // columns in the bit set skipped.
 func (r *Executor) decode(t *schema.Table, pairs []engine.Pair, row types.Row, skipped uint64) int {
 	n, ok := t.DecodeColumns(pairs, row, skipped)
-	if !ok {
-		r.fail(invalidRow(t, pairs[n].Key))
+	if ok {
+		return n
 	}
+	if _, isNewer := r.newerSchema(t); isNewer {
+		r.outdated = t
+	}
+	r.fail(invalidRow(t, pairs[n].Key))
 	return n
 }
 
@@ -247,6 +251,7 @@ func (r *Executor) snapshotBeforeWait() bool {
 // rows to read next. After a full page, the span continues with a larger one.
 func (rd *reader) receive(r *Executor) {
 	rd.isWaiting, rd.pairs = false, rd.takePairs(r)
+	r.checkSchema(rd.table, rd.index, rd.skipped)
 	switch {
 	case rd.densePage > 0:
 		rd.receiveDensePage()
@@ -338,6 +343,7 @@ func (r *Executor) lockRow(t *schema.Table, key string, l parse.Locking) {
 func (r *Executor) takeRow(t *schema.Table, row types.Row) bool {
 	pairs := r.pairs
 	r.pairs = r.inline.pairs[:0]
+	r.checkSchema(t, &t.Key, 0)
 	if len(pairs) > 0 {
 		r.decode(t, pairs, row, 0)
 	}

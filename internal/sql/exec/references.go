@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/engine/view"
-	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -40,6 +38,10 @@ type referenceTask struct {
 	action string
 	// keepsPlace is set by inTriggerOrder, so that a NO ACTION check is not moved after the actions.
 	keepsPlace bool
+	// isNewKey is set if fk is newer than the transaction's snapshot. child is then the latest schema.
+	isNewKey bool
+	// newKeyTasks has the tasks of such foreign keys that share this one's search; see latest_children.go.
+	newKeyTasks []referenceTask
 
 	// isWaiting is set once reads are queued. The run halts, and resumes with the results in
 	// r.pairs.
@@ -52,7 +54,8 @@ type referenceTask struct {
 
 	// The remaining fields are the state of findChildren and handleChildren.
 	byKey    map[string]rowChange // by the hash of the removed values
-	readers  []*reader            // those that are not yet exhausted
+	reader   *reader              // nil once it is exhausted
+	latest   latestSearch         // only with a fixed snapshot
 	children []types.Row          // not yet locked
 	cascaded []rowChange          // the results of the action
 	seen     map[string]bool      // the keys of the children in the transaction's own view
@@ -231,24 +234,29 @@ func (r *Executor) appendParentTasks(tasks []referenceTask, t *schema.Table) []r
 		if child == nil {
 			continue
 		}
+		first := len(tasks)
 		for i := range child.ForeignKeys {
-			fk := &child.ForeignKeys[i]
-			if fk.Parent != t.Name {
-				continue
+			if fk := &child.ForeignKeys[i]; fk.Parent == t.Name {
+				tasks = r.appendRemovalTasks(tasks, referenceTask{parent: t, child: child, fk: fk})
 			}
-			task := referenceTask{parent: t, child: child, fk: fk, referenced: t.Referenced(fk),
-				removesParent: true}
-			task.action = fk.OnDelete
-			tasks = r.appendTask(tasks, task, func(c *rowChange) bool {
-				return c.after == nil && r.triggersAction(c, &task)
-			})
-			task.action = fk.OnUpdate
-			tasks = r.appendTask(tasks, task, func(c *rowChange) bool {
-				return c.after != nil && r.triggersAction(c, &task)
-			})
 		}
+		tasks = r.appendNewKeyTasks(tasks, first, t, child)
 	}
 	return tasks
+}
+
+// appendRemovalTasks appends one copy of task for the deleted rows of its parent, and one for the updated rows.
+func (r *Executor) appendRemovalTasks(tasks []referenceTask, task referenceTask) []referenceTask {
+	task.referenced = task.parent.Referenced(task.fk)
+	task.removesParent = true
+	task.action = task.fk.OnDelete
+	tasks = r.appendTask(tasks, task, func(c *rowChange) bool {
+		return c.after == nil && r.triggersAction(c, &task)
+	})
+	task.action = task.fk.OnUpdate
+	return r.appendTask(tasks, task, func(c *rowChange) bool {
+		return c.after != nil && r.triggersAction(c, &task)
+	})
 }
 
 // triggersAction reports whether a change of a parent row triggers the referential action of task.
@@ -310,6 +318,7 @@ func (task *referenceTask) checkParents(r *Executor) {
 			return
 		}
 		task.parent, task.referenced = parent, parent.Referenced(task.fk)
+		r.checkedKeys = append(r.checkedKeys, task.fk)
 	}
 	t := task.parent
 	index := t.UniqueOn(task.referenced)
@@ -341,6 +350,7 @@ func (task *referenceTask) checkParents(r *Executor) {
 			task.missing = append(task.missing,
 				rowChange{table: t, before: slices.Clone(row), wasParent: c.wasParent})
 		case task.isWaiting:
+			r.checkSchema(t, index, ^uint64(0))
 			task.failWithoutParent(r, row, c.n)
 			return
 		default:
@@ -377,22 +387,43 @@ func hashColumns(row types.Row, columns []int) string {
 
 // start indexes the removed keys, and opens the readers of the children.
 func (task *referenceTask) start(r *Executor) {
-	t, row := task.child, make(types.Row, len(task.child.Columns))
 	// Under READ COMMITTED, take a new snapshot, to see what committed while this statement waited.
 	r.hasSnapshot = false
-	task.byKey, task.seen = map[string]rowChange{}, map[string]bool{}
-	in := reader{table: t, index: &t.Key}
-	all := t.AllIndexes()
-	// Use an index that starts with a column of the foreign key, or else scan the whole table.
-	usable := slices.IndexFunc(all, func(i *schema.Index) bool {
-		return !i.HasExpression() && !schema.IsLegacyIndex(i) && slices.Contains(task.fk.Columns, i.Columns[0])
-	})
+	task.indexChanges()
+	task.seen = map[string]bool{}
+	if !task.isNewKey {
+		task.reader = childReader(task.child, task)
+	}
+	if !r.hasStatementSnapshots() {
+		task.latest = newLatestSearch(r, task)
+	}
+}
+
+func (task *referenceTask) indexChanges() {
+	task.byKey = map[string]rowChange{}
 	for _, c := range task.changes {
 		task.byKey[hashColumns(c.before, task.referenced)] = c
-		if usable < 0 {
-			continue
-		}
-		in.index = all[usable]
+	}
+}
+
+// childReader returns a reader of the rows of t that may reference a key that task removes. It uses an
+// index that starts with a column of the foreign key. Without one, or if task is nil, it scans the table.
+func childReader(t *schema.Table, task *referenceTask) *reader {
+	// The anomaly check can ignore these reads: each child is read again under a lock, and the
+	// guard excludes new ones.
+	in := &reader{table: t, index: &t.Key, filter: irrelevant{}}
+	all := t.AllIndexes()
+	usable := slices.IndexFunc(all, func(i *schema.Index) bool {
+		hasEntries := !i.HasExpression() && !schema.IsLegacyIndex(i)
+		return task != nil && hasEntries && slices.Contains(task.fk.Columns, i.Columns[0])
+	})
+	if usable < 0 {
+		in.spans = []schema.Span{schema.PrefixSpan(t.Key.Prefix())}
+		return in
+	}
+	in.index = all[usable]
+	row := make(types.Row, len(t.Columns))
+	for _, c := range task.changes {
 		copyColumns(row, task.fk.Columns, c.before, task.referenced)
 		last := t.IsLastPart(in.index, 0)
 		span := schema.Span{From: schema.WithPart(in.index.Prefix(), row[in.index.Columns[0]],
@@ -403,21 +434,7 @@ func (task *referenceTask) start(r *Executor) {
 		in.spans = append(in.spans, span)
 	}
 	in.spans = sortSpans(in.spans)
-	if usable < 0 {
-		in.spans = []schema.Span{schema.PrefixSpan(t.Key.Prefix())}
-	}
-	// The anomaly check can ignore these reads: each child is read again under a lock, and the
-	// guard excludes new ones.
-	in.filter = irrelevant{}
-	// With a fixed snapshot, a second reader sees the latest committed rows, provided that the
-	// table itself is committed. It runs in a separate transaction (isAside).
-	latest := in
-	task.readers = []*reader{&in}
-	// An empty catalog.Txn sees only the committed schema.
-	if !r.hasStatementSnapshots() && r.Catalog.Look(new(catalog.Txn), t.Name) != nil {
-		latest.isAside = true
-		task.readers = append(task.readers, &latest)
-	}
+	return in
 }
 
 // findChildren collects the rows that reference a removed key, and reports whether it is done.
@@ -427,30 +444,17 @@ func (task *referenceTask) findChildren(r *Executor) bool {
 		task.start(r)
 	}
 	row := make(types.Row, len(t.Columns))
-	for ; len(task.readers) > 0; task.readers = task.readers[1:] {
-		in := task.readers[0]
-		for in.next(r, row) {
-			c, refers := task.byKey[hashColumns(row, task.fk.Columns)]
-			switch {
-			case !refers:
-			case !in.isAside:
-				task.children = append(task.children, r.save(row))
-				task.seen[t.RowKey(row)] = true
-			// The first reader has found this child, or this transaction has changed it.
-			case task.seen[t.RowKey(row)] || r.Txn.HasChangedRow(t.RowKey(row)):
-			case task.restricts():
-				task.failStillReferenced(r, c)
-			default:
-				r.failWith(view.Errorf(engine.ErrConflict,
-					"another transaction has added a row of %s that "+
-						"references a row that this one removes.", schema.FormatTable(t)))
-			}
-		}
-		if r.halted {
-			return false
+	for task.reader != nil && task.reader.next(r, row) {
+		if _, refers := task.byKey[hashColumns(row, task.fk.Columns)]; refers {
+			task.children = append(task.children, r.save(row))
+			task.seen[t.RowKey(row)] = true
 		}
 	}
-	return true
+	if r.halted {
+		return false
+	}
+	task.reader = nil
+	return task.latest.run(r, task.seen)
 }
 
 // handleChildren locks each child, because another transaction may be changing it. If it still

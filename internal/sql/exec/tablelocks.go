@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/sql/advisory"
+	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/tablelock"
@@ -65,6 +66,38 @@ func (r *Executor) lockKey(key string, mode engine.LockMode) {
 	}
 	r.enqueue(op)
 	r.locksTable = true
+}
+
+// takeTableLock follows the grant of a request of lockKey. A writer may have been admitted although a
+// prepared transaction has locked the table, and then waits for that one's outcome (catalog/commitlocks.go).
+func (r *Executor) takeTableLock(key string, mode engine.LockMode) {
+	r.Txn.Locked(key, mode)
+	r.forgetSchemas()
+	switch {
+	case r.locksAdvisory:
+		r.advisory.granted(r)
+	case !r.usesTableLocks() || r.Catalog.Shared:
+	case mode == engine.Exclusive:
+		catalog.LockedOutWriters(r.Txn, key)
+	default:
+		r.awaitKeptLock(key)
+	}
+}
+
+// awaitKeptLock queues the read that waits for a prepared transaction that has locked a table, if there is
+// one. The read needs a new snapshot, and must take no lock.
+func (r *Executor) awaitKeptLock(table string) {
+	key, isLocked := catalog.KeptLock(r.Catalog, table)
+	if !isLocked {
+		return
+	}
+	op := engine.Op{Kind: engine.OpGet, Key: key, Filter: irrelevant{}}
+	if r.isNoWait() {
+		op.IfLocked = engine.NoWait
+	}
+	r.enqueue(op)
+	r.awaitsKeptLock = true
+	r.inSideTxn = !r.hasStatementSnapshots() || r.Txn.Options.Locking
 }
 
 // lockAmongClients takes a client's table lock, and halts the run if it has had to wait. It reports

@@ -25,6 +25,9 @@ type tableState struct {
 	isBinding     bool   // it is looking up the tables that it reads
 	target        string // the table that it writes, and has locked for that
 
+	// outdated is a schema with which the statement has read rows of a later one, or nil; see outdated.go.
+	outdated *schema.Table
+
 	listed   []*schema.Table // the tables found so far on a shared store
 	listing  bool
 	isListed bool

@@ -32,6 +32,11 @@ type writeState struct {
 	rowsWritten  map[string]bool // the rows and unique keys written, if one could recur
 	hasSavepoint bool
 	isRereading  bool // a duplicate key is being read again under a lock
+
+	// checkedKeys has the foreign keys whose parents the statement has looked for.
+	checkedKeys []*schema.ForeignKey
+	// hasUpdatedRows is set if the statement updates or deletes a row of any table.
+	hasUpdatedRows bool
 }
 
 // write is the change of one key. existed and exists say whether it has a value before and after.
@@ -99,6 +104,7 @@ func (r *Executor) addChange(c rowChange, columns []int) {
 	if !slices.Contains(r.tables, t) {
 		r.tables = append(r.tables, t)
 	}
+	r.hasUpdatedRows = r.hasUpdatedRows || c.before != nil
 	hasLaterChecks := t.ForeignKeys != nil || t.Children != nil || hasDeferrableIndex(t)
 	mayNeedGuardLock := r.Env.Postgres && c.before != nil && !c.isBlind // see guardRemovedKeys
 	if hasLaterChecks || mayNeedGuardLock || hasLegacyIndex(r, t) {
@@ -311,6 +317,9 @@ func (w *write) isColumnOfNewRow() bool {
 
 // validate checks the size limits, and queues reads of the new keys that must be unused.
 func (r *Executor) validate() {
+	if r.failIfOutdated() {
+		return
+	}
 	r.mergeWrites()
 	for i := 0; i < len(r.writes) && !r.halted; i++ {
 		if w := &r.writes[i]; len(w.key) > kvtext.MaxKey || len(w.new) > kvtext.MaxValue {
@@ -447,7 +456,7 @@ func (r *Executor) opFor(w *write) engine.Op {
 
 // finish is the last step: it reports the writes to the catalog.
 func (r *Executor) finish() {
-	if r.storeAssigned() {
+	if r.failIfOutdated() || r.storeAssigned() {
 		return
 	}
 	if r.hasSavepoint {
@@ -459,9 +468,8 @@ func (r *Executor) finish() {
 	deferrer{r}.record()
 	if r.ddl != nil {
 		r.ddl.record()
-		return
+	} else {
+		r.recordWrites()
 	}
-	for _, t := range r.tables {
-		r.Catalog.WroteRows(r.Txn, t, r.since)
-	}
+	r.recordParents()
 }

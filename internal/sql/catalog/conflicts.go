@@ -1,0 +1,177 @@
+package catalog
+
+import (
+	"slices"
+
+	"conclave/engine"
+	"conclave/engine/view"
+)
+
+// The store detects a conflict only between two writes of one key, and under READ COMMITTED not even
+// that. A statement on a whole table also depends on keys that it does not write: a new index must
+// have an entry for each row, and TRUNCATE must delete the entries of each index. So each access
+// records its effects on a table, and which effects of other transactions would invalidate it. Of two
+// transactions that conflict in this way, the first to commit wins.
+
+// Effects is a set of things that a transaction does to a table.
+type Effects uint16
+
+// The effects. Those from UpdatesRows on count only if they concern at least one row.
+const (
+	writesRows   Effects = 1 << iota // INSERT, UPDATE or DELETE
+	writesSchema                     // it writes the descriptor
+	claimsTable                      // TRUNCATE, DROP TABLE or LOCK TABLE
+
+	ScansRows     // a schema change reads all rows or index entries
+	ReferencesKey // a new foreign key needs a unique constraint of the table
+	DropsKey      // a unique constraint is dropped, or its columns get other names or types
+
+	UpdatesRows    // UPDATE or DELETE
+	changesKey     // an UPDATE of the primary key
+	ReferencesRows // the check of a foreign key has found its parents in the table
+	RemovesRows    // TRUNCATE, DROP TABLE or RENAME TO
+	RewritesRows   // a schema change stores each row anew, possibly with the same value
+	ConvertsRows   // that rewrite changes values or their types
+	ChecksRows     // the rows are checked against a new constraint
+	AddsEntries    // existing rows get new keys, such as the entries of an index
+	RemovesEntries // the entries of an index are deleted
+	RemovesParents // values that a child can reference are removed without the locks on their guards
+)
+
+// conflictingWith returns the effects of a concurrent transaction that invalidate the effects of t.
+func conflictingWith(effects Effects, t *Txn) (conflicting Effects) {
+	// Under two-phase locking, the rows that t has read stay as they are until it ends.
+	changesRows := UpdatesRows | ConvertsRows | RemovesRows
+	if t.Options.Locking {
+		changesRows = 0
+	}
+	add := func(own, others Effects) {
+		if effects&own != 0 {
+			conflicting |= others
+		}
+	}
+	add(writesRows, claimsTable)
+	add(writesSchema|claimsTable|ScansRows, writesRows)
+	add(ReferencesKey, DropsKey)
+	add(DropsKey, ReferencesKey)
+	add(ReferencesRows, RemovesParents)
+	add(RemovesParents, ReferencesRows)
+	add(RemovesRows|RemovesEntries|ConvertsRows, AddsEntries)
+	add(RemovesRows, changesRows&UpdatesRows)
+	add(AddsEntries, changesRows)
+	add(ConvertsRows, ChecksRows)
+	add(ChecksRows, changesRows&ConvertsRows)
+	// With a fixed snapshot, the store detects these as writes of the same keys.
+	if t.IsReadCommitted() {
+		add(RewritesRows, changesRows|RemovesEntries)
+		add(RemovesParents, writesRows) // a new row may have a unique value that t also writes
+	}
+	return conflicting
+}
+
+// Change is some effects on some columns of a table.
+type Change struct {
+	Effects Effects
+	// Columns has the names of the columns. It is nil for the whole table.
+	Columns []string
+}
+
+// has reports whether ch has one of the effects on one of the columns, where nil stands for all.
+func (ch Change) has(effects Effects, columns []string) bool {
+	if ch.Effects&effects == 0 {
+		return false
+	}
+	isShared := func(name string) bool { return slices.Contains(columns, name) }
+	return ch.Columns == nil || columns == nil || slices.ContainsFunc(ch.Columns, isShared)
+}
+
+// committedChange is a change of a table, with the catalog clock at its latest commit.
+type committedChange struct {
+	Change
+	at uint64
+}
+
+// Changed records a change that t has made to a table, in a statement with a snapshot at the catalog
+// clock since. isLocked says that table locks have kept all conflicting changes out since then.
+func Changed(c *Catalog, t *Txn, table string, ch Change, since uint64, isLocked bool) {
+	c.add(t, access{kind: tableChange, name: table, change: ch, since: since, isLocked: isLocked})
+}
+
+// HasEffect reports whether t has one of the effects on a table.
+func HasEffect(t *Txn, table string, effects Effects) bool {
+	return slices.ContainsFunc(t.accesses, func(a access) bool {
+		return a.change.has(effects, nil) && a.name == table
+	})
+}
+
+// noteCommit records that a change has been committed at the given clock.
+func (e *cacheEntry) noteCommit(ch Change, clock uint64) {
+	for i := range e.changes {
+		if old := &e.changes[i]; old.Effects == ch.Effects && slices.Equal(old.Columns, ch.Columns) {
+			old.at = clock
+			return
+		}
+	}
+	e.changes = append(e.changes, committedChange{ch, clock})
+}
+
+// hasChanged reports whether a transaction that has committed after the clock since, or is committing,
+// has one of the effects on one of the columns of a table.
+func (c *Catalog) hasChanged(table string, effects Effects, columns []string, since uint64) bool {
+	cached := c.tables[table]
+	if cached == nil {
+		return false
+	}
+	for _, ch := range cached.changes {
+		if ch.at > since && ch.has(effects, columns) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(c.pending, func(t *Txn) bool {
+		return slices.ContainsFunc(t.accesses, func(a access) bool {
+			return a.change.has(effects, columns) && a.name == table
+		})
+	})
+}
+
+// conflicts reports whether a concurrent transaction has committed, or is committing, an access to
+// the same table that conflicts with a.
+func (c *Catalog) conflicts(a *access) bool {
+	switch {
+	case a.isLocked || a.change.Effects == 0:
+		return false
+	case c.hasChanged(a.name, a.conflicting, a.change.Columns, a.since), c.invalidatesPending(a):
+		return true
+	case a.kind != rowWrite:
+		return false
+	}
+	// Rows stay valid under a schema that has been written again with the same text.
+	cached, next := c.tables[a.name], c.committing(schemaWrite, a.name)
+	return (cached.schemaChangedAt > a.since && !sameSchema(cached.table, a.table)) ||
+		(next != nil && !sameSchema(next.table, a.table))
+}
+
+// invalidatesPending reports whether a would invalidate a transaction whose COMMIT is in flight. That one
+// has passed its check, but may be waiting for a lock, and so commit later. A prepared transaction has
+// its intents, and comes first.
+func (c *Catalog) invalidatesPending(a *access) bool {
+	return slices.ContainsFunc(c.pending, func(t *Txn) bool {
+		return !t.outcomeUnknown && slices.ContainsFunc(t.accesses, func(other access) bool {
+			return !other.isLocked && a.change.has(other.conflicting, other.change.Columns) && other.name == a.name
+		})
+	})
+}
+
+// conflictError returns the error of a transaction for which conflicts(a) is true.
+func (c *Catalog) conflictError(a *access) error {
+	format := "another transaction changed %s, or referenced it, while this one was changing the table."
+	switch {
+	case a.kind == rowWrite:
+		format = "another transaction dropped, altered or locked %s while this one was writing its rows."
+	case a.change.Effects == ReferencesRows || a.change.Effects == ReferencesKey:
+		format = "another transaction truncated, dropped or altered %s while this one was referencing it."
+	case c.hasChanged(a.name, a.conflicting&(writesRows|UpdatesRows), nil, a.since):
+		format = "another transaction wrote rows of %s that this change of the table did not see."
+	}
+	return view.Errorf(engine.ErrConflict, format, FormatStored(c, a.name))
+}

@@ -1,0 +1,180 @@
+package exec
+
+import (
+	"slices"
+
+	"conclave/engine"
+	"conclave/internal/sql/catalog"
+	"conclave/internal/sql/schema"
+	"conclave/internal/sql/types"
+)
+
+// A finished statement tells the catalog what it has done to each table, so that COMMIT can find the
+// conflicts that the store does not see (catalog/conflicts.go). The effects follow from the keys that the
+// statement has written. So two changes of an empty table, or of different columns, both commit.
+
+// recordWrites reports the row writes of an INSERT, UPDATE, DELETE or COPY.
+func (r *Executor) recordWrites() {
+	for _, t := range r.tables {
+		catalog.WroteRowsOf(r.Catalog, r.Txn, t, r.since, r.hasUpdatedRows)
+	}
+}
+
+// recordParents reports the foreign keys whose parents the statement has found.
+func (r *Executor) recordParents() {
+	// A statement that removes all parents locks the tables of their children.
+	isLocked := r.usesTableLocks() && r.hasStatementSnapshots()
+	for _, fk := range r.checkedKeys {
+		change := catalog.Change{Effects: catalog.ReferencesRows, Columns: fk.ParentColumns}
+		catalog.Changed(r.Catalog, r.Txn, fk.Parent, change, r.since, isLocked)
+	}
+}
+
+// keyWrites says what the writes of a statement do to the keys of a table.
+type keyWrites struct{ adds, deletes bool }
+
+// recordEffects reports what the edits have done to existing tables.
+func (d *definer) recordEffects() {
+	byTable := map[*schema.Table]keyWrites{}
+	for i := range d.writes {
+		if w := &d.writes[i]; w.exists != w.existed {
+			old := byTable[w.table]
+			byTable[w.table] = keyWrites{adds: old.adds || w.exists, deletes: old.deletes || w.existed}
+		}
+	}
+	for _, e := range d.edits {
+		if e.after != nil {
+			for _, fk := range e.newForeignKeys() {
+				d.recordChange(fk.Parent, catalog.ReferencesKey, fk.ParentColumns)
+			}
+		}
+		if e.before.IsTable() {
+			d.recordEffectsOf(e, keyWrites{adds: byTable[e.after].adds, deletes: byTable[e.before].deletes})
+		}
+	}
+}
+
+func (d *definer) recordChange(table string, effects catalog.Effects, columns []string) {
+	isLocked := d.usesTableLocks() && d.hasStatementSnapshots() && d.Txn.LockOf(table) == engine.Exclusive
+	catalog.Changed(d.Catalog, d.Txn, table, catalog.Change{Effects: effects, Columns: columns}, d.since, isLocked)
+}
+
+func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
+	record := func(applies bool, effects catalog.Effects, columns []string) {
+		if applies {
+			d.recordChange(e.name, effects, columns)
+		}
+	}
+	record(e.changesDescriptor() && (e.visitsRows() || len(e.listings()) > 0), catalog.ScansRows, nil)
+	if e.after == nil || e.truncates {
+		record(keys.deletes, catalog.RemovesRows|catalog.RemovesParents, nil)
+		record(keys.deletes && d.isMoved(e), catalog.RewritesRows|catalog.AddsEntries, nil)
+		return
+	}
+	dropped := e.droppedKeyColumns()
+	record(dropped != nil, catalog.DropsKey, dropped)
+	record(keys.deletes && len(e.oldIndexes()) > 0, catalog.RemovesEntries, nil)
+	if !e.hasRows {
+		return
+	}
+	if checked := e.checkedColumns(); checked != nil {
+		record(true, catalog.ChecksRows, checked)
+	}
+	if !e.rewrites {
+		record(keys.adds, catalog.AddsEntries, indexedColumns(e.after, e.newIndexes()))
+		return
+	}
+	record(true, catalog.RewritesRows, nil)
+	record(keys.adds, catalog.AddsEntries, nil)
+	record(e.changesDescriptor(), catalog.ConvertsRows|catalog.ChecksRows, nil)
+	record(e.changedColumns != nil, catalog.ConvertsRows, e.changedColumns)
+	removed := e.changedKeyColumns()
+	record(removed != nil, catalog.RemovesParents, removed)
+}
+
+// noteRow is called with each row that the edit visits, as it was and as it becomes.
+func (e *edit) noteRow(old, row types.Row) {
+	e.hasRows = true
+	for c := 0; e.rewrites && c < len(row); c++ {
+		col := &e.after.Columns[c]
+		if e.converted[col.Name] == nil && !slices.Contains(e.added, col.Name) {
+			continue
+		}
+		was := e.source().Column(col.Name)
+		if was >= 0 && old[was] != row[c] && !slices.Contains(e.changedColumns, col.Name) {
+			e.changedColumns = append(e.changedColumns, col.Name)
+		}
+	}
+}
+
+func namesOf(t *schema.Table, columns []int) (names []string) {
+	for _, c := range columns {
+		names = append(names, t.Columns[c].Name)
+	}
+	return names
+}
+
+func indexedColumns(t *schema.Table, indexes []schema.Index) (names []string) {
+	for i := range indexes {
+		names = append(names, namesOf(t, t.DependsOn(&indexes[i]))...)
+	}
+	return names
+}
+
+// newForeignKeys returns the foreign keys that the table did not have before the edit.
+func (e *edit) newForeignKeys() (added []*schema.ForeignKey) {
+	for i := range e.after.ForeignKeys {
+		if fk := &e.after.ForeignKeys[i]; e.before == nil || sameForeignKey(e.before, e.after, fk) == nil {
+			added = append(added, fk)
+		}
+	}
+	return added
+}
+
+// checkedColumns returns the columns of the new CHECK, NOT NULL and foreign key constraints.
+func (e *edit) checkedColumns() (names []string) {
+	t := e.after
+	for _, check := range t.Checks {
+		if !slices.Contains(e.before.Checks, check) {
+			names = append(names, namesOf(t, t.CheckColumns(check))...)
+		}
+	}
+	for _, fk := range e.newForeignKeys() {
+		names = append(names, namesOf(t, fk.Columns)...)
+	}
+	for i := range t.Columns {
+		col := &t.Columns[i]
+		if was := e.sourceOf(col); col.NotNull && was >= 0 && !e.before.Columns[was].NotNull {
+			names = append(names, col.Name)
+		}
+	}
+	return names
+}
+
+// changedKeyColumns returns the columns of the unique indexes, and of the primary key, in which the edit
+// has changed a value.
+func (e *edit) changedKeyColumns() (names []string) {
+	for _, i := range e.before.AllIndexes() {
+		columns := namesOf(e.before, e.before.DependsOn(i))
+		isChanged := slices.ContainsFunc(columns, func(c string) bool { return slices.Contains(e.changedColumns, c) })
+		if i.Unique && isChanged {
+			names = append(names, columns...)
+		}
+	}
+	return names
+}
+
+// droppedKeyColumns returns the columns of the keys that a foreign key could reference before the edit,
+// but cannot reference in the same way afterwards.
+func (e *edit) droppedKeyColumns() (names []string) {
+	for _, i := range e.before.AllIndexes() {
+		if !i.IsKey() {
+			continue
+		}
+		columns, areKept := sameColumns(e.before, e.after, i.Columns)
+		if !areKept || e.after.UniqueOn(columns) == nil {
+			names = append(names, namesOf(e.before, i.Columns)...)
+		}
+	}
+	return names
+}
