@@ -114,7 +114,9 @@ func namesOf(t *schema.Table, columns []int) (names []string) {
 	return names
 }
 
-func indexedColumns(t *schema.Table, indexes []schema.Index) (names []string) {
+// indexedColumns returns the columns whose values are in the keys of some indexes, which end with the primary key.
+func indexedColumns(t *schema.Table, indexes []schema.Index) []string {
+	names := namesOf(t, t.Key.Columns)
 	for i := range indexes {
 		names = append(names, namesOf(t, t.DependsOn(&indexes[i]))...)
 	}
