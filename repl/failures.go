@@ -69,6 +69,16 @@ func (r *runner) reportStop(isPartial bool) {
 	}
 }
 
+// reportPlacement tells the user of `conclave lesson` how the script can commit on several nodes, if it never does.
+func (r *runner) reportPlacement() {
+	if !r.opts.passesErrors || r.out.failed() || r.interrupted.Load() {
+		return
+	}
+	if hint := sessionhook.Sessions.PlacementHint(r.sess.Load()); hint != "" {
+		r.printError("conclave: " + lang.Escape(hint))
+	}
+}
+
 // maybeReportBacklog reports failures early if many have accumulated. Otherwise those of a SOURCE
 // wait for the end of its file, and the summary on a terminal waits for the end of the script.
 func (r *runner) maybeReportBacklog() {

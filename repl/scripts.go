@@ -225,6 +225,7 @@ func runScripts(o *Options) (code int) {
 		}
 		r.finish()
 		r.reportStop(false)
+		r.reportPlacement()
 	}
 	return r.exitCode()
 }

@@ -95,7 +95,9 @@ func (c *compareCmd) run(o *repl.Options, args []string) int {
 		return Usage(o, "compare", "%v", err)
 	}
 	st := lang.Compare{File: args[len(args)-1], Under: c.names}
-	return c.compare(o, compare.Script{File: script.File, Stmts: script.Stmts}).print(o, lang.Canonical(st))
+	config, printHint := hintedConfig(o)
+	defer printHint()
+	return c.compare(config, compare.Script{File: script.File, Stmts: script.Stmts}).print(o, lang.Canonical(st))
 }
 
 // comparison is a table with its notes, and the limits of its verdicts.
@@ -106,9 +108,9 @@ type comparison struct {
 }
 
 // compare runs a script under the configurations of --under.
-func (c *compareCmd) compare(o *repl.Options, script compare.Script) *comparison {
+func (c *compareCmd) compare(config session.Config, script compare.Script) *comparison {
 	found := &comparison{}
-	config := sessionhook.Sessions.WithLimitHandler(o.Config(), func(limit verdict.Limit) {
+	config = sessionhook.Sessions.WithLimitHandler(config, func(limit verdict.Limit) {
 		found.limits = append(found.limits, limit)
 	})
 	found.rows, found.text = compare.Scripts(script, c.names, config, func() bool { return false })

@@ -89,7 +89,9 @@ func (d *diagramFlags) run(o *repl.Options, args []string) int {
 	if err != nil {
 		return Usage(o, "diagram", "%v", err)
 	}
-	text, failures, err := d.draw(script, sessionhook.Sessions.WithPassedErrors(o.Config()), format)
+	config, printHint := hintedConfig(o)
+	defer printHint()
+	text, failures, err := d.draw(script, sessionhook.Sessions.WithPassedErrors(config), format)
 	if err != nil {
 		return Usage(o, "diagram", "%v", err)
 	}

@@ -123,7 +123,7 @@ func (l *loadCmd) run(o *repl.Options, args []string) int {
 	case l.options["o"] != "":
 		return Usage(o, "load", "--under prints a table, and has no chart for -o")
 	}
-	found := l.compared.compare(o, script)
+	found := l.compared.compare(o.Config(), script)
 	for i, limit := range found.limits {
 		if override, is := limit.(verdict.OverriddenRows); is {
 			override.Flag = l.flagOf[override.By.Text]

@@ -12,6 +12,7 @@ import (
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/internal/verdict"
 	"conclave/internal/verdict/checklimit"
@@ -89,6 +90,9 @@ func runScript(name string, script Script, config session.Config, stop func() bo
 	runner.Run(script.File, slices.Concat(setConfig, script.Stmts))
 	for _, c := range r.sessions.Clients() {
 		r.blocked += int64(len(c.Waits))
+	}
+	if r.excluded == "" {
+		sessionhook.Sessions.ReportHint(r.sessions, config)
 	}
 	r.dropExpectedFailures()
 	for _, placed := range r.scriptLimits.Limits() {

@@ -268,6 +268,7 @@ func (s *Sessions) perform(call *callState, st lang.Stmt) *Error {
 	}
 	call.Result.Stmt = st
 	s.jobs.Observe(st)
+	s.trackScriptStatement(st, call.Place)
 	before := s.admin.Triggers(call.before.Held)
 	numAdvisoryLocks := call.client.conn.Advisory.Len()
 	err = s.dispatch(call, st)

@@ -115,6 +115,7 @@ func (ch *chain) fill(r *Result) {
 // outcome, so the ticket is a chain.
 func (s *Sessions) submitCommit(c *client, op engine.Op) Ticket {
 	if !c.conn.Txn.HasWritten() && !catalog.HasLockedOutWriters(&c.conn.Txn) {
+		s.trackOp(c.Txn, &c.conn.Txn, op.Kind, op.Key)
 		return c.Txn.Submit(op)
 	}
 	sqlTxn := c.conn.Txn // the catalog may keep it longer than the session does
@@ -187,6 +188,7 @@ func (ch *chain) Submit(op engine.Op) {
 	if run != nil && ch.sessions.external != nil {
 		ch.sessions.external.Narrow(ch.txn, run.TakeMerged())
 	}
+	ch.sessions.trackOp(ch.txn, ch.sqlTxn, op.Kind, op.Key)
 	ch.ticket = ch.txn.Submit(op)
 }
 

@@ -93,6 +93,7 @@ type Config struct {
 	passesErrors      bool // see hooks.WithPassedErrors
 
 	handleLimit func(verdict.Limit) // see hooks.WithLimitHandler
+	handleHint  func(string)        // see hooks.WithHintHandler
 }
 
 // defaultTopology returns the topology of a CLUSTER without arguments.

@@ -3,12 +3,14 @@ package session
 import (
 	"conclave/engine"
 	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/sql/schema"
 	"conclave/repl/explain"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/background"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
+	"conclave/repl/sql"
 )
 
 // host adapts Sessions to the callback interfaces of the cluster's alarm, package admin and package
@@ -42,6 +44,8 @@ func (h *host) RecordStop(completed bool) bool { return h.sessions().recordStop(
 func (h *host) SetAlarm()                      { h.sessions().setAlarm() }
 func (h *host) Settings() settings.Settings    { return h.sessions().effectiveSettings() }
 func (h *host) Explainer() *explain.World      { return h.sessions().explainer() }
+
+func (h *host) TableOf(key string) *schema.Table { return h.sessions().tableOfKey(new(sql.Txn), key) }
 
 func (h *host) Listen(ticket Ticket, l interface{ OnDone() }) {
 	if h.cluster != nil {

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
 	"conclave/repl/internal/extension"
+	"conclave/repl/internal/keyspread"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
@@ -41,6 +42,8 @@ type Failure struct {
 	isSourced bool
 	// hasFailedExpectation means that an EXPECT of this error has failed, and is a failure of its own.
 	hasFailedExpectation bool
+	// remedy is the placement under which the error, a NODE_UP, would not occur. It is nil for most errors.
+	remedy *keyspread.Advice
 	// isTaken means that TakeFailures has returned this failure.
 	isTaken bool
 }
@@ -62,6 +65,8 @@ type script struct {
 	saved          savedRun
 	// passed has the confirmed errors after which the script has gone on. They are not among failures.
 	passed []Failure
+	// spread finds out whether the keys of the script should be on more nodes.
+	spread keyspread.Tracker
 }
 
 // Failures returns the confirmed failures, in the order they were confirmed. An error of a
@@ -168,7 +173,7 @@ func (s *Sessions) newFailure(c *client, r *Result, entry int) Failure {
 	return Failure{
 		File: r.File, Line: r.Line, Code: r.Error.Code, Message: message,
 		order: s.script.lastOrder, entry: entry, canFailScript: s.tracksFailures(),
-		session: r.Session, canonical: r.Statement,
+		session: r.Session, canonical: r.Statement, remedy: s.placementRemedy(r),
 		statement: statement, kind: statementKindOf(r.Stmt),
 		typed: typed, splitsTxn: c.canCommit() || losesBegin, isSourced: len(s.sources.running) > 0,
 	}

@@ -71,6 +71,7 @@ func (sc *script) leaveOut(stmts []lang.Statement) {
 		if !st.Arrow && !isPastedOutput {
 			sc.notRun++
 		}
+		sc.spread.ObserveLeftOut(st.Node)
 		_, sc.hasLeftOutQuit = st.Node.(lang.Quit)
 	}
 }
@@ -97,6 +98,9 @@ func (cs *clientSet) expectableStatement(r *Result) string {
 //	  or run conclave with --keep-going
 func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []string {
 	count := describeNotRun(notRun, isPartial)
+	if f.remedy != nil {
+		return f.adviceAfterMissedCrash(count)
+	}
 	if count == "" {
 		return nil
 	}

@@ -12,6 +12,7 @@ import (
 	"conclave/internal/course/webpage"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/text/phrase"
+	"conclave/repl/internal/keyspread"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
 	"conclave/repl/session/internal/errs"
@@ -163,7 +164,10 @@ func (sc *script) setFailuresAside() (restore func()) {
 	sc.failures = nil
 	sc.passed = nil
 	sc.saved = savedRun{}
+	spread := sc.spread
+	sc.spread = keyspread.Tracker{}
 	return func() {
+		sc.spread = spread
 		sc.failures = failures
 		sc.passed = passed
 		sc.saved = saved
@@ -219,6 +223,9 @@ func (f sourcedFile) finishAtPrompt() *Error {
 	report := s.scriptReport()
 	for _, passed := range report.PassedErrors() {
 		f.caller.Note(fmt.Sprintf("%s:%d: %s: %s", passed.File, passed.Line, passed.Code, passed.Message))
+	}
+	if _, isLesson := f.caller.Result.Stmt.(lang.Lesson); isLesson && !s.cancelled() {
+		f.caller.Note(s.placementHint())
 	}
 	s.script.halted = false
 	s.script.notRun = 0

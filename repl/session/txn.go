@@ -155,6 +155,7 @@ func (s *Sessions) runData(call *callState, op engine.Op) *Error {
 	}
 	s.catalog.Sees(&call.client.conn.Txn, &op)
 	if call.client.Txn != nil {
+		s.trackOp(call.client.Txn, &call.client.conn.Txn, op.Kind, op.Key)
 		return s.submit(call, call.client.Txn.Submit(op))
 	}
 	if op.Kind.OnSavepoint() {
@@ -283,6 +284,7 @@ func (s *Sessions) takeResult(c *client, r *Result, ticket Ticket) (done bool, e
 	case !begun:
 		r.Time = time.Duration(s.store.Now()) // rejected before a transaction began
 	}
+	s.trackOutcome(c, outcome)
 	if err == nil || errs.BrokeInvariant(outcome.Err) {
 		s.applyResult(c, r, &outcome.Result, auto, nil)
 		if chain, is := ticket.(*chain); is && chain.program != nil && chain.endOp == nil {

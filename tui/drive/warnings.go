@@ -119,6 +119,10 @@ func (b *sceneBuilder) addWarnings(s *scene.Scene) {
 	facts := detail.FactsOf(&s.Step)
 	facts.Warnings = list
 	facts.Fix = lang.Escape(d.fix)
+	if hasScriptEnded := d.Ended() || d.failed != nil; hasScriptEnded && !d.intervened {
+		facts.Hint = lang.Escape(sessionhook.Sessions.PlacementHint(d.sess))
+		facts.AdvisedCluster = lang.Escape(sessionhook.Sessions.AdvisedCluster(d.sess))
+	}
 }
 
 // hasReminder reports whether r is a failed write, whose advice the warnings give.

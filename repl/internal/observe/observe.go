@@ -34,12 +34,13 @@ type Hooks struct {
 // Runner runs a script in its own sessions.
 type Runner struct {
 	Sessions *session.Sessions
+	config   session.Config
 	hooks    Hooks
 }
 
 // New returns a runner on a new cluster. The files that its statements write are discarded.
 func New(config session.Config, hooks Hooks) (r *Runner, err error) {
-	r = &Runner{hooks: hooks}
+	r = &Runner{config: config, hooks: hooks}
 	if hooks.Result == nil {
 		r.hooks.Result = func(*session.Result) {}
 	}
@@ -66,6 +67,7 @@ func (r *Runner) Run(file string, stmts []lang.Statement) {
 // errors, the failure that has halted the script also says how to go on.
 func (r *Runner) End() []session.Failure {
 	r.Sessions.End()
+	sessionhook.Sessions.ReportHint(r.Sessions, r.config)
 	report := sessionhook.Sessions.ScriptReport(r.Sessions)
 	failures := slices.Clone(report.Failures)
 	if advice := report.StopSentences(); advice != "" {

@@ -64,6 +64,10 @@ type Facts struct {
 
 	Warnings []string // of the latest line or step
 	Fix      string   // the line that corrects the latest mistake, or ""
+	// Hint says how the script, which has ended or stopped, can commit on several nodes. It is usually "".
+	Hint string
+	// AdvisedCluster is the statement with which Hint or StopAdvice ends, if it is about that.
+	AdvisedCluster string
 
 	ResultStatus  []Status          // of each of Step.Results
 	SessionStatus map[string]Status // of each session's latest result, by the session's name

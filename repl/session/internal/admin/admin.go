@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/internal/sql/schema"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
@@ -30,6 +31,8 @@ type Host interface {
 	FirstInTxn() *stmt.Client
 	// Settings returns the settings that are in force.
 	Settings() settings.Settings
+	// TableOf returns the SQL table to which a key belongs, or nil.
+	TableOf(key string) *schema.Table
 }
 
 // Admin runs the administrative statements of one cluster. It is plain data, so it can be
@@ -57,7 +60,7 @@ func New(cluster *engine.Cluster, replicas int) Admin {
 func (a *Admin) Describe(r *result.Result, ticket backend.Ticket, err *result.Error) {
 	switch st := r.Stmt.(type) {
 	case lang.Rebalance, lang.RemoveNode:
-		describeSteps(r, ticket.(interface{ Steps() []engine.RebalanceStep }).Steps(), err)
+		a.describeSteps(r, ticket.(interface{ Steps() []engine.RebalanceStep }).Steps(), err)
 	case lang.Lead:
 		if err == nil {
 			r.Told = []string{a.describeElection(st.Key, st.Node.String())}

@@ -204,7 +204,7 @@ func (a *Admin) killNode(call *stmt.Call, node, point string, n lang.Num) *resul
 		return a.cluster.KillAt(node, point, int(min(n.V, math.MaxInt32)))
 	})
 	if err != nil {
-		return err
+		return suggestPoint(err, point)
 	}
 	a.crashPoints = append(a.crashPoints, crashPoint{call.Place, call.Result.Statement})
 	call.Tell(fmt.Sprintf("%s will crash %stime it reaches %s", node, ordinal(n.V), point))

@@ -11,7 +11,6 @@ import (
 	"conclave/internal/protocol"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/warning"
-	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
 )
@@ -50,8 +49,7 @@ func (a *Admin) checkTriggers(r *result.Result, coordinator string) warning.Warn
 		case isOnePhase(r) && !a.commitProtocol().Atomic && point.Protocol == crashpoint.TwoPhase:
 			return t.NeedsVote()
 		case isOnePhase(r) && (needsThreePhases || point.Protocol == crashpoint.TwoPhase):
-			keys := a.writtenKeys(r)
-			return t.OnePhase(describeKeys(keys, r), a.separation(keys, r.Participants[0].Node, t.Node))
+			return a.explainOnePhase(t, r)
 		case r.Phases == 1:
 		case t.Node != "" && t.Node != coordinator && point.Role == crashpoint.Coordinator:
 			return t.OtherCoordinator(coordinator)
@@ -81,25 +79,17 @@ func (a *Admin) usesTrueTime() bool {
 
 func isOnePhase(r *result.Result) bool { return r.Phases == 1 && len(r.Participants) == 1 }
 
-// separation returns the statements that divide keys, which are in one range on the node holder, between two
-// ranges on two nodes. The second node is preferred, if possible. It returns nil for fewer than two keys,
-// and if a lock on holder may make SPLIT fail.
-func (a *Admin) separation(keys []string, holder, preferred string) []string {
-	if locks, _ := a.cluster.LockViews(holder); len(keys) < 2 || len(locks) > 0 {
-		return nil
+// explainOnePhase returns the warning for a trigger that needs a vote, and that the commit r has missed.
+func (a *Admin) explainOnePhase(t warning.Trigger, r *result.Result) warning.Warning {
+	keys, holder := a.writtenKeys(r), r.Participants[0].Node
+	remedy := a.separation(keys, holder, t.Node)
+	w := t.OnePhase(describeKeys(keys, r), remedy)
+	isOfParticipant := crashpoint.Lookup(t.Point).Describe().Role == crashpoint.Participant
+	lead, leader := a.leaderTransfer(keys, holder, t.Node)
+	if remedy != nil && isOfParticipant && lead != "" && leader == t.Node {
+		w.Message += ". Only a leader votes, so also " + lead
 	}
-	key := slices.Max(keys)
-	split := lang.Canonical(lang.Split{Key: key})
-	others := slices.DeleteFunc(slices.Clone(a.cluster.ActiveNodes()), func(node string) bool {
-		return node == holder || !a.cluster.Reaches(holder, node)
-	})
-	if a.replicated || len(others) == 0 {
-		return []string{split}
-	}
-	if !slices.Contains(others, preferred) {
-		preferred = others[0]
-	}
-	return []string{split, "MOVE " + lang.Quote(key, "RANGE") + " TO " + preferred}
+	return w
 }
 
 // maxCountedKeys bounds the keys counted by writtenKeys, which looks at a node's most recently
@@ -153,26 +143,8 @@ func (a *Admin) placementHint(r *result.Result) []string {
 	if slices.ContainsFunc(keys, func(k string) bool { return k[0] >= 'A' && k[0] <= 'Z' }) {
 		why += ", because capitals sort before lower case"
 	}
-	slices.Sort(keys)
-	scene := "or start over with one key on each site: " +
-		lang.Canonical(lang.Cluster{Sites: lang.Sites{{{Key: keys[0]}}, {{Key: keys[1]}}}})
-	for _, other := range a.cluster.RangeViews() {
-		if other.Node != r.Participants[0].Node {
-			return []string{why, fmt.Sprintf("for %s, also write a key %s, which is on %s",
-				phases, describeBounds(other), other.Node), scene}
-		}
-	}
-	return []string{why, "for " + phases + ", SET one-phase off", scene}
-}
-
-func describeBounds(r engine.RangeView) string {
-	switch {
-	case r.From == "":
-		return "before " + lang.Quote(r.To)
-	case r.To == "":
-		return "from " + lang.Quote(r.From) + " on"
-	}
-	return "between " + lang.Quote(r.From) + " and " + lang.Quote(r.To)
+	// This is no fix: the commit was no mistake, and Tab may have another line to type.
+	return []string{why, "for " + phases + ", repeat it after " + a.remedyForOnePhase(keys, r.Participants[0].Node)}
 }
 
 // whyNotAsked explains why a node was no participant of the COMMIT with result r.

@@ -37,7 +37,7 @@ func (a *Admin) Break(call *stmt.Call, st lang.Break) *result.Error {
 	if err == nil {
 		a.breakpoints = append(a.breakpoints, warning.Trigger{Node: node, Point: st.Point, IsBreakpoint: true})
 	}
-	return err
+	return suggestPoint(err, st.Point)
 }
 
 // BreakClear removes all breakpoints.

@@ -45,8 +45,16 @@ func (a *Admin) Place(call *stmt.Call, st lang.Place) *result.Error {
 	return err
 }
 
+// explainBalance says what REBALANCE balances, and what spreads keys instead.
+func (a *Admin) explainBalance() string {
+	if a.replicated {
+		return "REBALANCE evens out replicas and leaders, not keys: SPLIT a large range, then LEAD a part on another node"
+	}
+	return "REBALANCE evens out ranges, not keys: SPLIT a large range, then MOVE a part to another node"
+}
+
 // describeSteps adds the steps of a REBALANCE or REMOVE NODE to its result.
-func describeSteps(r *result.Result, steps []engine.RebalanceStep, err *result.Error) {
+func (a *Admin) describeSteps(r *result.Result, steps []engine.RebalanceStep, err *result.Error) {
 	st, removes := r.Stmt.(lang.RemoveNode)
 	count := phrase.Count(len(steps), "step")
 	switch {
@@ -60,7 +68,7 @@ func describeSteps(r *result.Result, steps []engine.RebalanceStep, err *result.E
 	case removes:
 		r.Told = []string{st.Node.String() + " is removed, after " + count}
 	case len(steps) == 0:
-		r.Told = []string{"the running nodes are balanced already"}
+		r.Told = []string{"the running nodes are balanced already", a.explainBalance()}
 	default:
 		r.Told = []string{"the running nodes are balanced, after " + count}
 	}

@@ -1,0 +1,222 @@
+package session
+
+import (
+	"bytes"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/engineapi/crashpoint"
+	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/keyrange"
+	"conclave/internal/engineapi/operation"
+	"conclave/internal/sql/schema"
+	"conclave/repl/internal/keyspread"
+	"conclave/repl/lang"
+	"conclave/repl/sql"
+)
+
+// This file tells package keyspread what a script does, and offers its advice: as a hint when the script ends
+// or stops, and as the remedy for a RECOVER whose node has never reached its crash point.
+
+// trackScriptStatement reports a statement that is about to run, if a script has it.
+func (s *Sessions) trackScriptStatement(st lang.Stmt, at Place) {
+	// The statements that a command generates, such as those of Clean, have no line.
+	if at.Line > 0 && s.tracksFailures() && !s.replaying && s.cluster != nil {
+		s.script.spread.Observe(st, keyspread.Line{File: at.File, Number: at.Line})
+	}
+}
+
+// trackOp reports an operation that is about to be submitted in txn, whose state in the SQL layer is sqlTxn.
+func (s *Sessions) trackOp(txn Txn, sqlTxn *sql.Txn, kind engine.OpKind, key string) {
+	switch {
+	case !s.script.spread.IsTracking() || s.replaying:
+	case kind == engine.OpCommit || kind == engine.OpPrepare:
+		s.trackCommit(txn, sqlTxn)
+	case operation.Of(kind).Writes():
+		s.script.spread.AddWrite(txn.ID(), key)
+	}
+}
+
+func (s *Sessions) trackCommit(txn Txn, sqlTxn *sql.Txn) {
+	keys := s.script.spread.Writes(txn.ID())
+	if len(keys) < 2 {
+		return
+	}
+	node, isOneNode := s.nodeOfAll(keys)
+	if !isOneNode {
+		s.script.spread.Dismiss()
+		return
+	}
+	// A row, its index entries and its table's descriptor are one write to the user.
+	keys = slices.DeleteFunc(keys, func(key string) bool {
+		table := s.tableOfKey(sqlTxn, key)
+		return table != nil && !table.IsRowKey(key)
+	})
+	if len(keys) > 1 {
+		s.script.spread.AddCommit(keyspread.Commit{
+			Keys: keys, Node: node, Coordinator: txn.Node(),
+			NumNodes: s.origin.Topology.Nodes, Faults: armedFaults(s.cluster),
+		})
+	}
+}
+
+// trackOutcome reports the outcome of an operation in the latest transaction of c. A commit on two nodes
+// needs no advice, even if one of them only validates reads. Nor does an attempt on two nodes that has failed.
+func (s *Sessions) trackOutcome(c *client, outcome *engine.Completion) {
+	if !s.script.spread.IsTracking() || s.replaying {
+		return
+	}
+	participants := outcome.Commit.Participants
+	isOnOtherNode := func(p view.Participant) bool { return p.Node != participants[0].Node }
+	spansNodes := slices.ContainsFunc(participants, isOnOtherNode)
+	if outcome.Err != nil && !spansNodes {
+		_, isOneNode := s.nodeOfAll(s.script.spread.Writes(c.LastTxn))
+		spansNodes = !isOneNode
+	}
+	if spansNodes {
+		s.script.spread.Dismiss()
+	}
+}
+
+// nodeOfAll returns the node that has all of keys, and whether there is one. Two replicated ranges count as
+// two nodes, even while they have the same leader.
+func (s *Sessions) nodeOfAll(keys []string) (node string, exists bool) {
+	if len(keys) == 0 {
+		return "", true
+	}
+	ranges := s.cluster.RangeViews()
+	first := keyrange.Of(ranges, keys[0])
+	isReplicated := s.origin.Topology.Replicas > 1
+	return first.Node, !slices.ContainsFunc(keys, func(key string) bool {
+		r := keyrange.Of(ranges, key)
+		return r.Node != first.Node || (isReplicated && r.From != first.From)
+	})
+}
+
+// tableOfKey returns the table of a row, an index entry, a counter or a descriptor, and nil for any other key.
+func (s *Sessions) tableOfKey(sqlTxn *sql.Txn, key string) *schema.Table {
+	name := key
+	if end := strings.IndexAny(key, "/@#"); end >= 0 {
+		name = key[:end]
+	}
+	if !s.catalog.Knows(name) {
+		return nil
+	}
+	return s.catalog.Look(sqlTxn, name)
+}
+
+// armedFaults returns the nodes with an armed crash point of a commit, or an armed VOTE NO.
+func armedFaults(cluster *engine.Cluster) (faults keyspread.Faults) {
+	for _, armed := range cluster.ArmedCrashPoints() {
+		switch crashpoint.Lookup(armed.Point).Describe().Role {
+		case crashpoint.Participant:
+			faults.Participants = append(faults.Participants, armed.Node)
+		case crashpoint.Coordinator:
+			faults.Coordinators = append(faults.Coordinators, armed.Node)
+		}
+	}
+	for _, node := range cluster.NodeNames() {
+		if enginehook.Engine.HasNoVote(cluster, node) {
+			faults.Participants = append(faults.Participants, node)
+		}
+	}
+	return faults
+}
+
+// placementAdvice returns the advice for the script so far, if it needs one.
+func (s *Sessions) placementAdvice() (_ keyspread.Advice, exists bool) {
+	isUsersScript := !s.script.saved.hasBegun && !s.script.changed && s.config.practice == nil
+	hasFixedPlacement := s.config.Splits != nil || s.config.Sites != nil || s.dir != nil
+	if !s.script.spread.IsTracking() || !isUsersScript || hasFixedPlacement {
+		return keyspread.Advice{}, false
+	}
+	advice, exists := s.script.spread.Advise(armedFaults(s.cluster), s.config.defaultTopology().Nodes)
+	return advice, exists && !s.config.isOwnLesson(s.script.spread.File())
+}
+
+// isOwnLesson reports whether file is a lesson of the course, and not a user's script of the same name.
+func (c *Config) isOwnLesson(file string) bool {
+	if c.Lessons == nil {
+		return false
+	}
+	lesson, err := fs.ReadFile(c.Lessons, filepath.Base(file))
+	if err != nil {
+		return false
+	}
+	onDisk, err := c.ReadFile(file)
+	return err != nil || bytes.Equal(onDisk, lesson)
+}
+
+// placementRemedy returns the advice for r if r is a RECOVER that has failed only because the keys share a
+// node, which has kept its node from reaching a crash point. Otherwise it returns nil.
+func (s *Sessions) placementRemedy(r *Result) *keyspread.Advice {
+	st, isRecover := r.Stmt.(lang.Recover)
+	if !isRecover || r.Error.Code != errcode.NodeUp {
+		return nil
+	}
+	advice, exists := s.placementAdvice()
+	if !exists {
+		return nil
+	}
+	for _, armed := range s.cluster.ArmedCrashPoints() {
+		point := crashpoint.Lookup(armed.Point).Describe()
+		isRecovered := slices.ContainsFunc(st.Nodes(), func(n lang.NodeID) bool { return n.String() == armed.Node })
+		wouldReach := point.Role == crashpoint.Participant ||
+			(point.Role == crashpoint.Coordinator && armed.Node == advice.Commit.Coordinator)
+		if isRecovered && wouldReach {
+			return &advice
+		}
+	}
+	return nil
+}
+
+// adviceAfterMissedCrash is stopAdvice for a failure that has a placement remedy. count may be "".
+func (f Failure) adviceAfterMissedCrash(count string) []string {
+	cause := "The crash never happened, because " + f.remedy.Cause() + "."
+	return []string{strings.TrimSpace(count + " " + cause + " To go on,"), "  " + f.remedy.Edit()}
+}
+
+// placementHint returns the advice for a script that has ended or stopped as a sentence. It returns "" if there
+// is none, or if the script's stopAdvice gives it.
+func (s *Sessions) placementHint() string {
+	advice, exists := s.placementAdvice()
+	isStopAdvice := s.script.halted && len(s.script.failures) > 0 && s.script.failures[0].remedy != nil
+	if !exists || isStopAdvice {
+		return ""
+	}
+	return advice.Cause() + ". For a commit on several nodes, " + advice.Edit()
+}
+
+// PlacementHint says how a script that has ended or stopped can commit on several nodes, or returns "".
+func (hooks) PlacementHint(s *Sessions) string { return s.placementHint() }
+
+// AdvisedCluster returns the statement with which the PlacementHint, or the advice after a stop, ends. It returns
+// "" if the script needs no other placement.
+func (hooks) AdvisedCluster(s *Sessions) string {
+	if advice, exists := s.placementAdvice(); exists {
+		return lang.Canonical(advice.Cluster)
+	}
+	return ""
+}
+
+// WithHintHandler returns a configuration for a tool that runs a script in sessions of its own. ReportHint
+// passes the PlacementHint of those sessions to handle.
+func (hooks) WithHintHandler(config Config, handle func(hint string)) Config {
+	config.handleHint = handle
+	return config
+}
+
+// ReportHint passes the PlacementHint of s, if there is one, to the handler of config, if there is one.
+func (hooks) ReportHint(s *Sessions, config Config) {
+	if config.handleHint == nil {
+		return
+	}
+	if hint := s.placementHint(); hint != "" {
+		config.handleHint(hint)
+	}
+}
