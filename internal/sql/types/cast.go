@@ -10,8 +10,6 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/cockroachdb/apd/v3"
-
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/text/phrase"
 )
@@ -199,7 +197,7 @@ func castNumber(v Value, to Type) (_ Value, err *sqlerr.Error) {
 	case k == Numeric:
 		return castNumeric(v, to)
 	case v.Type == Numeric:
-		if v, err = Round(v.Decimal(), 0, apd.RoundHalfUp); err != nil {
+		if v, err = roundHalfUp(v, 0); err != nil {
 			return v, err
 		}
 		return parseInt(v.S, to)
@@ -223,15 +221,25 @@ func castNumeric(v Value, to Type) (_ Value, err *sqlerr.Error) {
 	case Float4:
 		v, err = parseNumeric(strconv.FormatFloat(v.Float(), 'g', 6, 64))
 	}
-	if err == nil && to.Len > 0 && v.Scale() != to.Scale {
-		v, err = Round(v.Decimal(), to.Scale, apd.RoundHalfUp)
+	if err != nil || to.Len == 0 {
+		return v, err
 	}
-	if whole, _, _ := strings.Cut(strings.TrimLeft(v.S, "-0"), "."); to.Len > 0 &&
-		len(whole) > int(to.Len-to.Scale) {
+	// A number that is far too long is refused without the cost of rounding it.
+	const margin = 40
+	if v.Scale() != to.Scale && numWholeDigits(v) <= max(int(to.Len-to.Scale), 0)+margin {
+		v, err = roundHalfUp(v, to.Scale)
+	}
+	if numWholeDigits(v) > int(to.Len-to.Scale) {
 		return Value{}, sqlerr.New(sqlerr.OutOfRange, "overflow: %s does not fit in %s",
 			phrase.Cut(v.S, 40), to)
 	}
 	return v, err
+}
+
+// numWholeDigits returns the number of digits before the point of a Numeric, without a leading zero.
+func numWholeDigits(v Value) int {
+	whole, _, _ := strings.Cut(strings.TrimLeft(v.S, "-0"), ".")
+	return len(whole)
 }
 
 func invalid(s string, t Type) *sqlerr.Error {
@@ -346,17 +354,25 @@ func parseBytea(s string) (Value, *sqlerr.Error) {
 		}
 		return Value{Type: Bytea, S: string(b)}, nil
 	}
-	var b []byte
+	b := make([]byte, 0, len(s))
 	for i := 0; i < len(s); i++ {
 		if s[i] != '\\' {
 			b = append(b, s[i])
-		} else if strings.HasPrefix(s[i:], `\\`) {
-			b, i = append(b, '\\'), i+1
-		} else if n, err := strconv.ParseUint((s + "   ")[i+1:i+4], 8, 8); err == nil {
-			b, i = append(b, byte(n)), i+3
-		} else {
+			continue
+		}
+		if strings.HasPrefix(s[i:], `\\`) {
+			b = append(b, '\\')
+			i++
+			continue
+		}
+		const numDigits = 3
+		digits := s[i+1 : min(i+1+numDigits, len(s))]
+		n, err := strconv.ParseUint(digits, 8, 8)
+		if err != nil || len(digits) < numDigits {
 			return Value{}, invalid(s, Of(Bytea))
 		}
+		b = append(b, byte(n))
+		i += numDigits
 	}
 	return Value{Type: Bytea, S: string(b)}, nil
 }

@@ -55,14 +55,11 @@ func SplitShortDecimal(v Value) (coefficient int64, scale int32, ok bool) {
 
 // OfDecimal returns a Numeric with the scale of d.
 func OfDecimal(d *apd.Decimal) (Value, *sqlerr.Error) {
-	if d.Form != apd.Finite || d.NumDigits()+int64(d.Exponent) > maxDigits ||
-		d.Exponent < -maxDigits {
-		const postgresDigits = 131072
-		if d.Form == apd.Finite && d.Exponent >= -maxDigits &&
-			d.NumDigits()+int64(d.Exponent) <= postgresDigits {
-			return Value{}, errDigits()
-		}
-		return Value{}, sqlerr.New(sqlerr.OutOfRange, "the value overflows the numeric format")
+	if d.Form != apd.Finite {
+		return Value{}, errNumericOverflow()
+	}
+	if err := checkDigits(d.NumDigits(), int64(d.Exponent)); err != nil {
+		return Value{}, err
 	}
 	if d.IsZero() {
 		d.Negative, d.Exponent = false, min(d.Exponent, 0)
@@ -70,21 +67,20 @@ func OfDecimal(d *apd.Decimal) (Value, *sqlerr.Error) {
 	return Value{Type: Numeric, S: d.Text('f')}, nil
 }
 
-func errDigits() *sqlerr.Error {
-	return sqlerr.Unsupported("numbers of more than 16,383 digits").WithCode(errcode.Type)
+// checkDigits fails unless a Numeric can hold a coefficient of numDigits digits with an exponent.
+func checkDigits(numDigits, exponent int64) *sqlerr.Error {
+	const postgresDigits = 131072
+	switch numWhole := numDigits + exponent; {
+	case exponent < -maxDigits || numWhole > postgresDigits:
+		return errNumericOverflow()
+	case numWhole > maxDigits:
+		return sqlerr.Unsupported("numbers of more than 16,383 digits").WithCode(errcode.Type)
+	}
+	return nil
 }
 
-func parseNumeric(s string) (Value, *sqlerr.Error) {
-	d, _, err := apd.NewFromString(s)
-	switch _, exponent, _ := strings.Cut(s, "e"); {
-	case err != nil && len(exponent) == len("131071") && strings.Contains(err.Error(), "exponent out of range"):
-		return Value{}, errDigits()
-	case err != nil:
-		return Value{}, invalid(s, Of(Numeric))
-	case d.Form != apd.Finite:
-		return Value{}, sqlerr.Unsupported("NaN and infinity as numeric values")
-	}
-	return OfDecimal(d)
+func errNumericOverflow() *sqlerr.Error {
+	return sqlerr.New(sqlerr.OutOfRange, "the value overflows the numeric format")
 }
 
 // Scale returns the number of fractional digits of a Numeric.
