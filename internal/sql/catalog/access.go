@@ -157,18 +157,15 @@ func (c *Catalog) RowIDs(key string) *Block {
 	return c.rowIDs[key]
 }
 
-// ResetCounter records that t wrote a sequence's counter. Until t ends, it advances the counter
-// with its own writes.
-func (c *Catalog) ResetCounter(t *Txn, key string) { c.ResetCounterTo(t, key, 0) }
-
-// ResetCounterTo is ResetCounter for a counter that starts at count.
+// ResetCounterTo records that t wrote count to a sequence's counter. Until t ends, it advances the
+// counter with its own writes.
 func (c *Catalog) ResetCounterTo(t *Txn, key string, count int64) {
 	delete(c.rowIDs, key)
 	t.accesses = append(t.accesses, access{kind: counterReset, name: key})
 	t.counters = append(t.counters, Counter{Key: key, Count: count})
 }
 
-// Counter is the state of a counter from one ResetCounter on.
+// Counter is the state of a counter from one ResetCounterTo on.
 type Counter struct {
 	Key       string
 	Count     int64

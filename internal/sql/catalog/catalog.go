@@ -7,6 +7,7 @@
 package catalog
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"math"
@@ -36,6 +37,7 @@ type Catalog struct {
 
 	hasObjects bool              // a name has stood for a schema, a database, a type or a sequence
 	rowIDs     map[string]*Block // row numbers that this process has reserved, by counter key
+	counters   map[string]counterState
 	tables     map[string]*cacheEntry
 	clock      uint64 // a logical clock: counts the commits that wrote rows or a schema
 	pending    []*Txn // transactions whose COMMIT has started and whose outcome is unknown
@@ -143,6 +145,8 @@ type access struct {
 	change Change
 	// conflicting has the effects of other transactions that invalidate the access.
 	conflicting Effects
+	// continuation is set in an access of the kind counterContinued.
+	continuation *Continuation
 }
 
 type accessKind uint8
@@ -155,8 +159,9 @@ const (
 	counterReset // name is the key of a sequence's counter
 	labelAdded   // name is that of an enum, a zero byte, and the label
 	rowsReplaced
-	exclusiveGrant // see LockedOutWriters
-	keptLock       // see KeepTableLocks
+	exclusiveGrant   // see LockedOutWriters
+	keptLock         // see KeepTableLocks
+	counterContinued // name is the key of a sequence's counter
 )
 
 // Begin records the start of a transaction.
@@ -305,6 +310,9 @@ func (c *Catalog) Commit(t *Txn) error {
 			return c.conflictError(a)
 		}
 	}
+	if err := cmp.Or(c.checkContinuations(t), c.checkDependencies(t)); err != nil {
+		return err
+	}
 	c.pending = append(c.pending, t)
 	c.addReplacement(t)
 	return nil
@@ -352,6 +360,8 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 			cached.noteCommit(a.change, c.clock)
 		}
 		switch a.kind {
+		case counterReset:
+			c.countReset(a.name)
 		case schemaWrite:
 			cached.isReadByScripts = cached.schemaChangedAt == c.clock
 			if !cached.isReadByScripts {

@@ -36,6 +36,9 @@ func (c *Catalog) State(t *Txn) string {
 		if a.kind == rowsReplaced {
 			fmt.Fprintln(&b, a.keys)
 		}
+		if k := a.continuation; k != nil {
+			fmt.Fprintln(&b, k.Seen, k.hasDrawn)
+		}
 		fmt.Fprintln(&b, c.conflicts(&a))
 	}
 	return b.String()

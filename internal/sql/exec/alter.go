@@ -199,10 +199,7 @@ func (d *definer) setDefault(e *edit, col *schema.Column, f *parse.Field) (err *
 	switch isNew := slices.Contains(e.added, col.Name); {
 	case isIdentity(col) && d.Env.Postgres:
 		return errIdentity(col)
-	case col.Sequence != nil && slices.ContainsFunc(schema.SequencesIn(f.Default),
-		func(l *parse.Expr) bool {
-			return schema.ParseName(l.Value.S).Is == e.after.SequenceName(col)
-		}):
+	case col.Sequence != nil && d.drawsFromOwnSequence(f.Default, e.after, col):
 		return nil // it has that default
 	case isNew && col.Sequence != nil:
 		return sqlerr.Unsupported("changing the default of a SERIAL column while it is added")
@@ -252,6 +249,9 @@ func (d *definer) changeType(e *edit, col *schema.Column, a *parse.Action) (err 
 	}
 	col.Decl = decl.In(d.Env.Postgres)
 	col.Type = col.Decl.Kind.Class()
+	if isIdentity(col) { // its sequence follows the column, even after AS
+		editSequence(col, func(s *schema.Sequence) { parse.SetSequenceKind(s, 0) })
+	}
 	cannotHoldSequence := col.Sequence != nil && col.Type != types.Int
 	if cannotHoldSequence && !isIdentity(col) && d.Env.NamesUnsupportedFeatures() {
 		return sqlerr.Unsupported("a SERIAL column that is no integer").Advise("DROP its DEFAULT first.")

@@ -31,6 +31,8 @@ type definer struct {
 	migrator *migrator // applies the edits
 	// typedParents has the names after REFERENCES as they were typed, by their stored names.
 	typedParents map[string]parse.Name
+	// sequenceUsers has the tables that named any sequence before the statement. It is nil until needed.
+	sequenceUsers []*schema.Table
 }
 
 // edit is the change of one table. before is nil for CREATE TABLE, and after for DROP TABLE.
@@ -39,7 +41,6 @@ type edit struct {
 	before, after *schema.Table
 	text          string // the CREATE TABLE as it was typed
 	truncates     bool
-	restarts      bool                  // its sequences start again
 	isDamaged     bool                  // a key-value statement overwrote or deleted the descriptor
 	rewrites      bool                  // every row is stored anew
 	validates     bool                  // every row must be checked against new constraints
@@ -57,6 +58,10 @@ type edit struct {
 	hasRows bool
 	// changedColumns has the names of the columns in which the rewrite has changed a value.
 	changedColumns []string
+	// detached is the sequence of a column that the edit creates as an object.
+	detached sequenceRef
+	// droppedSequences has the columns whose sequences DROP SEQUENCE names.
+	droppedSequences map[string]bool
 }
 
 // source returns the table from which the rows come, or nil.
@@ -175,6 +180,7 @@ func (d *definer) define() {
 
 // seal completes the edits: it links the foreign keys, and computes the descriptors.
 func (d *definer) seal() {
+	d.detachSequences()
 	d.nameRelations()
 	pending := d.Txn.Pending()
 	for i := 0; i < len(d.edits) && !d.halted; i++ { // the list can grow
@@ -214,7 +220,6 @@ func (d *definer) resetSequences(e *edit) {
 		// An existing column keeps its counter, except with RESTART. The hidden row number never
 		// restarts.
 		count, restarts := e.counts[col.Name]
-		restarts = restarts || e.restarts && !col.Hidden
 		if old := e.sourceOf(col); old >= 0 && !restarts {
 			key := e.source().SequenceKey(&e.source().Columns[old])
 			if key == t.SequenceKey(col) {
@@ -224,12 +229,6 @@ func (d *definer) resetSequences(e *edit) {
 				d.lockTable(key, engine.Exclusive)
 			}
 			count = d.latestCount(key)
-			isRenamedInSchema := t.IsTable() && !col.Hidden && t.Prefix == e.source().Prefix
-			if s := *col.Sequence; d.Env.Postgres && isRenamedInSchema && s.FirstName == "" {
-				s.FirstName = e.source().SequenceName(&e.source().Columns[old])
-				col.Sequence = &s
-				t.Seal("")
-			}
 		}
 		// Values are drawn in separate transactions. If this one has drawn some, its own write of
 		// the counter would conflict with them, so the sequence moves to a new key: the next epoch.
@@ -349,12 +348,11 @@ func (d *definer) truncate() {
 		if e == nil {
 			return
 		}
-		e.truncates, e.restarts = true, st.Restart
+		e.truncates = true
 		d.report("table", e.name, "truncated")
 		if st.Restart {
-			d.editOwned(e.name, func(string) bool { return true }, func(sequence *edit) {
-				d.fail(sequence.restartAt(&sequence.after.Columns[0], nil))
-			})
+			e.restartAll()
+			d.editOwned(e.name, func(string) bool { return true }, (*edit).restartAll)
 		}
 		for _, child := range e.before.Children {
 			if slices.ContainsFunc(names, func(n parse.Name) bool { return n.Is == child }) {
@@ -416,9 +414,10 @@ func (d *definer) record() {
 		} else if followsSequences && e.after == nil && !d.isMoved(e) {
 			d.Drawn.drop(e.name)
 		}
-		if followsSequences {
+		if followsSequences || (d.Drawn != nil && e.detached.table != nil) {
 			d.Drawn.follow(e)
 		}
+		d.recordCounters(e)
 		if e.addedLabel != nil {
 			d.Txn.AddedLabel(e.name, *e.addedLabel)
 		}

@@ -177,7 +177,19 @@ func (c resolver) noType(t parse.TypeName) *sqlerr.Error {
 }
 
 // SequenceOwner implements bind.Catalog. A sequence that is not a column's is its own owner.
-func (c resolver) SequenceOwner(name parse.Name) (renamed *schema.Table, column int) {
+func (c resolver) SequenceOwner(name parse.Name) (*schema.Table, int) {
+	owner, column := c.knownSequence(name)
+	if owner == nil && !c.exec.Catalog.Knows(c.locate(name)) { // a key-value statement may have written it
+		if t := c.exec.object(c.locate(name)); t.Is(parse.ClassSequence) {
+			return t, 0
+		}
+	}
+	return owner, column
+}
+
+// knownSequence is SequenceOwner for the sequences that the catalog has. Only on a shared store can it
+// halt the run.
+func (c resolver) knownSequence(name parse.Name) (renamed *schema.Table, column int) {
 	if t := c.peek(c.locate(name)); t.Is(parse.ClassSequence) {
 		return t, 0
 	}
@@ -186,9 +198,9 @@ func (c resolver) SequenceOwner(name parse.Name) (renamed *schema.Table, column 
 			return t, 0
 		}
 	}
-	tables := c.exec.allTables()
+	objects := c.exec.allObjects()
 	for _, prefix := range c.prefixes(name) {
-		for _, t := range tables {
+		for _, t := range objects {
 			for i := 0; i < len(t.Columns) && t.Prefix == prefix; i++ {
 				switch col := &t.Columns[i]; {
 				case col.Sequence == nil:
@@ -198,11 +210,6 @@ func (c resolver) SequenceOwner(name parse.Name) (renamed *schema.Table, column 
 					renamed, column = t, i
 				}
 			}
-		}
-	}
-	if renamed == nil && !c.exec.Catalog.Knows(c.locate(name)) { // a key-value statement may have written it
-		if t := c.exec.object(c.locate(name)); t.Is(parse.ClassSequence) {
-			return t, 0
 		}
 	}
 	return renamed, column

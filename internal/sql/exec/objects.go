@@ -285,9 +285,10 @@ func (d *definer) followDependencies(e *edit) {
 	case t.Class == parse.ClassType && e.after == nil:
 		d.dropColumnsOfType(t)
 	case t.Class == parse.ClassSequence && e.after == nil:
-		d.dropUses(t, t.LocalName())
+		d.dropUses(sequenceRef{t, 0})
 	case t.IsTable():
 		d.dropOwned(e)
+		d.dropUnused(e)
 	}
 }
 

@@ -77,12 +77,21 @@ func (d *definer) nameRelations() {
 		}
 	}
 	for _, e := range d.edits {
-		if t := e.after; t == nil || t.Database() != d.Env.Database || t.Class == parse.ClassDatabase {
+		if e.detached.table != nil { // it keeps the name and the counter that it had
+			others.add(e.after)
+		}
+	}
+	for _, e := range d.edits {
+		t := e.after
+		if t == nil || t.Database() != d.Env.Database || t.Class == parse.ClassDatabase || e.detached.table != nil {
 			continue
 		}
 		d.placeCounters(e, others)
 		if d.Env.GeneratesPostgresNames() && e.after.IsTable() {
 			d.fitGeneratedNames(e, others)
+		}
+		if e.after.IsTable() {
+			d.numberSequences(e, others)
 		}
 		if !d.Env.Postgres {
 			continue
@@ -131,9 +140,14 @@ func (d *definer) placeCounters(e *edit, others namespace) {
 		others.counters[t.CounterOf(col)] = true
 	}
 	for _, col := range placed {
-		for others.counters[t.CounterOf(col)] { // no escaped name ends in %
-			editSequence(col, func(s *schema.Sequence) { s.Counter = t.CounterOf(col) + "%" })
-		}
+		others.avoidCounters(t, col)
+	}
+}
+
+// avoidCounters gives the sequence of a column of t a counter that is not taken.
+func (n namespace) avoidCounters(t *schema.Table, col *schema.Column) {
+	for n.counters[t.CounterOf(col)] { // no escaped name ends in %
+		editSequence(col, func(s *schema.Sequence) { s.Counter = t.CounterOf(col) + "%" })
 	}
 }
 

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -29,6 +30,10 @@ const rowIDBlock = 1000
 type sequenceState struct {
 	reserved  []reservation
 	requested int64 // the number of values in the INCR that is in flight
+	// requestedFor is the definition of the sequence when that INCR was queued, and numRedefinitions
+	// what the catalog counted then.
+	requestedFor     *schema.Column
+	numRedefinitions uint64
 	// assigned has the counters that setval has set, by key, until the statement ends.
 	assigned map[string]int64
 	// read has the results of latestCount, and reading is the key of its latest read.
@@ -54,6 +59,12 @@ type reservation struct {
 	first int64
 	catalog.Block
 	isOwned bool // it was drawn in the statement's transaction
+	// definition is the column with the sequence under which the counts were drawn.
+	definition *schema.Column
+	// numResets is what the catalog counted at the draw. isReused is set in a later attempt, which
+	// must not use the values if the counter has been reset since.
+	numResets uint64
+	isReused  bool
 }
 
 // restarted returns the state for another attempt, which uses the same values again.
@@ -61,6 +72,7 @@ func (s sequenceState) restarted() sequenceState {
 	list := slices.DeleteFunc(s.reserved, func(v reservation) bool { return v.isOwned })
 	for i := range list {
 		list[i].Next = list[i].first
+		list[i].isReused = true
 	}
 	return sequenceState{reserved: list, used: s.used}
 }
@@ -69,7 +81,7 @@ func (s sequenceState) restarted() sequenceState {
 func (r *Executor) defaultOf(t *schema.Table, c, remaining int) types.Value {
 	switch col := &t.Columns[c]; {
 	case col.Sequence != nil:
-		return r.nextValue(t, c, remaining)
+		return r.drawDefault(t, c, remaining)
 	case col.DefaultExpr == nil:
 		return null
 	}
@@ -81,14 +93,32 @@ func (r *Executor) defaultOf(t *schema.Table, c, remaining int) types.Value {
 	return r.eval(rules.Defaults[c])
 }
 
+// drawDefault draws the value of a SERIAL or identity column. Like nextval it uses the present definition
+// of the sequence, because the counter is not read at the statement's snapshot either.
+func (r *Executor) drawDefault(t *schema.Table, c, remaining int) types.Value {
+	col := &t.Columns[c]
+	if r.ddl == nil && !col.Hidden {
+		if now, at := r.latestSequence(t, c); now != nil {
+			t, c = now, at
+		}
+	}
+	v := r.nextValue(t, c, remaining)
+	if !r.halted && schema.SequenceType(&t.Columns[c]).Kind != col.Decl.Kind {
+		var err *sqlerr.Error
+		v, err = types.Cast(v, col.Decl, false, nil)
+		r.fail(err)
+	}
+	return v
+}
+
 // nextValue draws the next value of a column's sequence. It reserves remaining values at once.
 func (r *Executor) nextValue(t *schema.Table, c, remaining int) types.Value {
 	col := &t.Columns[c]
 	if !r.mayChangeSequence("nextval()") {
 		return null
 	}
-	n := r.nextCount(t.SequenceKey(col), int64(remaining), col.Hidden)
-	next, ok := col.NthValue(n)
+	n, definition := r.nextCount(t.SequenceKey(col), col, int64(remaining))
+	next, ok := definition.NthValue(n)
 	if !ok && !r.halted {
 		r.sequences.undraw(t.SequenceKey(col))
 		r.fail(sqlerr.New(sqlerr.SequenceLimitExceeded, "the sequence %s has reached its limit",
@@ -124,13 +154,31 @@ func (r *Executor) latestSequence(t *schema.Table, c int) (*schema.Table, int) {
 	if r.Catalog.Shared {
 		return t, c
 	}
-	now, key := r.Catalog.Look(r.Txn, t.Name), t.SequenceKey(&t.Columns[c])
-	for i := 0; now != nil && i < len(now.Columns); i++ {
-		if col := &now.Columns[i]; col.Sequence != nil && now.SequenceKey(col) == key {
-			return now, i
+	now := r.Catalog.Look(r.Txn, t.Name)
+	if now == t {
+		return t, c
+	}
+	key := t.SequenceKey(&t.Columns[c])
+	if at := columnWithCounter(now, key); at >= 0 {
+		return now, at
+	}
+	for _, name := range r.Catalog.Names() { // its table has been renamed, or it has been detached
+		now = r.Catalog.Look(r.Txn, name)
+		if at := columnWithCounter(now, key); at >= 0 {
+			return now, at
 		}
 	}
 	return nil, 0
+}
+
+// columnWithCounter returns the column of t, which may be nil, whose sequence has a counter, or -1.
+func columnWithCounter(t *schema.Table, key string) int {
+	for i := 0; t != nil && i < len(t.Columns); i++ {
+		if col := &t.Columns[i]; col.Sequence != nil && t.SequenceKey(col) == key {
+			return i
+		}
+	}
+	return -1
 }
 
 // restartIfMoved restarts the statement if the counter of a column's sequence has moved since the
@@ -160,11 +208,18 @@ func (r *Executor) setValue(t *schema.Table, c int, v, isDrawn types.Value) type
 	}
 	if isDrawn.IsTrue() {
 		n++
-		if r.Drawn != nil {
-			r.Drawn.record(drawnValue{t.Name, col.Name, v.N, false})
-		}
 	}
-	lazymap.Set(&s.assigned, t.SequenceKey(col), n)
+	key := t.SequenceKey(col)
+	if !r.Txn.OwnsCounter(key) {
+		r.failWith(catalog.Assigned(r.Catalog, r.Txn, key, n))
+	}
+	if r.halted {
+		return null
+	}
+	if isDrawn.IsTrue() && r.Drawn != nil {
+		r.Drawn.record(drawnValue{t.Name, col.Name, v.N, false})
+	}
+	lazymap.Set(&s.assigned, key, n)
 	return v
 }
 
@@ -172,15 +227,19 @@ func (r *Executor) setValue(t *schema.Table, c int, v, isDrawn types.Value) type
 // other changes of its table leave the counter alone, so that one waits only for the counter.
 func (r *Executor) awaitSequence(t *schema.Table, c int) {
 	s, key := &r.sequences, t.SequenceKey(&t.Columns[c])
-	switch {
-	case !t.IsTable() || !r.Env.KeepsSequenceIdentity():
+	waitsForCounter := t.IsTable() && r.Env.KeepsSequenceIdentity()
+	if !waitsForCounter {
 		r.lockForReading(t.Name)
 		if catalog.IsSchemaCommitting(r.Catalog, t.Name) && r.Txn.LockOf(tablelock.ReadKey(t.Name)) != 0 {
 			r.lockTable(t.Name, engine.Shared)
 		}
+	}
+	switch {
+	case r.halted:
 	case s.awaited == key:
 		r.pairs = nil
-	case !r.Txn.OwnsCounter(key):
+	case r.Txn.OwnsCounter(key):
+	case waitsForCounter || catalog.IsBeingRedefined(r.Catalog, r.Txn, key):
 		r.enqueue(engine.Op{Kind: engine.OpIncr, Key: key})
 		s.awaited, r.inSideTxn = key, true
 	}
@@ -227,7 +286,7 @@ func (r *Executor) giveBack() bool {
 		for i := range w.Table.Columns {
 			if col := &w.Table.Columns[i]; col.Sequence != nil && w.Table.SequenceKey(col) == v.key {
 				v.Next -= s.unused
-				last, _ := col.NthValue(v.Next - 1)
+				last, _ := v.definition.NthValue(v.Next - 1)
 				r.Drawn.record(drawnValue{w.Table.Name, col.Name, last, false})
 			}
 		}
@@ -294,13 +353,13 @@ func (d *LastValues) record(v drawnValue) {
 	}), v)
 }
 
-// follow lets currval find the values of the sequences that an edit renames.
+// follow lets currval find the values of the sequences that an edit renames or detaches.
 func (d *LastValues) follow(e *edit) {
 	for i := 0; e.after != nil && i < len(e.after.Columns); i++ {
 		col := &e.after.Columns[i]
-		c := e.sourceOf(col)
+		old := cmp.Or(e.detached, sequenceRef{e.source(), e.sourceOf(col)})
 		at := slices.IndexFunc(*d, func(v drawnValue) bool {
-			return c >= 0 && v.table == e.source().Name && v.column == e.source().Columns[c].Name
+			return old.column >= 0 && v.table == old.table.Name && v.column == old.col().Name
 		})
 		if at >= 0 && ((*d)[at].table != e.name || (*d)[at].column != col.Name) {
 			renamed := drawnValue{e.name, col.Name, (*d)[at].value, false}
@@ -341,59 +400,87 @@ func (r *Executor) lastValue(t *schema.Table, c int) types.Value {
 	return null
 }
 
-// nextCount returns the next value of a counter, from 1. If none is reserved, it queues an INCR,
-// which halts the run, and returns 0; the next call finds the result in r.pairs. With mayCache,
-// unused values stay in the catalog for later statements.
-func (r *Executor) nextCount(key string, remaining int64, mayCache bool) int64 {
+// nextCount returns the next value of the counter of col, from 1, and the definition under which that was
+// drawn. If none is reserved, it queues an INCR, which halts the run, and returns 0; the next call finds
+// the result in r.pairs. The unused values of a hidden column stay in the catalog for later statements.
+func (r *Executor) nextCount(key string, col *schema.Column, remaining int64) (int64, *schema.Column) {
 	if r.ddl != nil && r.ddl.counters[key] != nil {
 		*r.ddl.counters[key]++
-		return *r.ddl.counters[key]
+		return *r.ddl.counters[key], col
 	}
 	s, isOwned := &r.sequences, r.Txn.OwnsCounter(key)
 	if n, isAssigned := s.assigned[key]; isAssigned && s.requested == 0 {
 		s.assigned[key]++
-		return n + 1
+		return n + 1, col
 	}
-	var block *catalog.Block
-	if mayCache && !isOwned && !r.Catalog.Shared {
-		block, remaining = r.Catalog.RowIDs(key), max(remaining, rowIDBlock)
+	var cache *catalog.Block
+	if col.Hidden && !isOwned && !r.Catalog.Shared {
+		cache, remaining = r.Catalog.RowIDs(key), max(remaining, rowIDBlock)
 	}
 	if s.requested > 0 {
-		last, _ := strconv.ParseInt(r.pairs[0].Value, 10, 64) // INCR returns an integer
-		s.add(key, catalog.Block{Next: last - s.requested + 1, Last: last}, block, isOwned)
-		s.requested, r.pairs = 0, nil
-		r.Txn.SetCount(key, last)
+		r.takeCounts(key, col, cache, isOwned)
 	}
-	for i := 0; i < len(s.reserved) && (block == nil || block.Next > block.Last); i++ {
-		if s.reserved[i].key == key {
-			block = &s.reserved[i].Block
+	if r.halted {
+		return 0, col
+	}
+	if cache != nil && cache.Next <= cache.Last {
+		cache.Next++
+		return cache.Next - 1, col
+	}
+	for i := range s.reserved {
+		v := &s.reserved[i]
+		if v.key != key || v.Next > v.Last || (v.isReused && v.numResets != catalog.NumResets(r.Catalog, key)) {
+			continue
 		}
+		v.Next++
+		return v.Next - 1, v.definition
 	}
-	if block == nil || block.Next > block.Last {
-		r.enqueue(engine.Op{Kind: engine.OpIncr, Key: key, By: remaining})
-		s.requested, r.inSideTxn = remaining, !isOwned
-		if !isOwned {
-			r.Txn.Drew(key)
-		}
-		return 0
+	r.enqueue(engine.Op{Kind: engine.OpIncr, Key: key, By: remaining})
+	r.inSideTxn = !isOwned
+	s.requested = remaining
+	s.requestedFor = col
+	s.numRedefinitions = catalog.NumRedefinitions(r.Catalog, key)
+	if !isOwned {
+		r.Txn.Drew(key)
 	}
-	block.Next++
-	return block.Next - 1
+	return 0, col
 }
 
-// add keeps newly reserved values: in cache, if that is not nil.
-func (s *sequenceState) add(key string, b catalog.Block, cache *catalog.Block, isOwned bool) {
+// takeCounts keeps the counts that an INCR has reserved: in cache, if that is not nil. col is the present
+// definition of the sequence.
+//
+// If that is not the one for which the INCR was queued, DDL has committed meanwhile. Usually the INCR has
+// waited for it, so that the counts belong to col. But if the DDL statement ran only after the INCR was
+// queued, they can belong to either definition, and are dropped.
+func (r *Executor) takeCounts(key string, col *schema.Column, cache *catalog.Block, isOwned bool) {
+	s := &r.sequences
+	last, _ := strconv.ParseInt(r.pairs[0].Value, 10, 64) // INCR returns an integer
+	b := catalog.Block{Next: last - s.requested + 1, Last: last}
+	s.requested, r.pairs = 0, nil
+	r.Txn.SetCount(key, last)
 	if cache != nil {
 		*cache = b
 		return
 	}
+	if !isOwned {
+		r.failWith(catalog.Advanced(r.Catalog, r.Txn, key, b.Next-1, last))
+	}
+	isAmbiguous := !schema.HaveSameValues(s.requestedFor, col) &&
+		s.numRedefinitions != catalog.NumRedefinitions(r.Catalog, key)
+	if r.halted || isAmbiguous {
+		return
+	}
+	numResets := catalog.NumResets(r.Catalog, key)
 	for i := range s.reserved {
-		if v := &s.reserved[i]; v.key == key && v.Last+1 == b.Next {
+		v := &s.reserved[i]
+		if v.key == key && v.Last+1 == b.Next && v.numResets == numResets && schema.HaveSameValues(v.definition, col) {
 			v.Last = b.Last
 			return
 		}
 	}
-	s.reserved = append(s.reserved, reservation{key, b.Next, b, isOwned})
+	s.reserved = append(s.reserved, reservation{
+		key: key, first: b.Next, Block: b, isOwned: isOwned, definition: col, numResets: numResets,
+	})
 }
 
 // evalSequence evaluates nextval, setval, currval or lastval.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/engine/view"
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
@@ -25,43 +26,57 @@ func (d *definer) changeSequence(n parse.Name, o *parse.Object) {
 		}
 		e = d.editObject(owner.Name)
 	}
-	if e == nil || e.before.Descriptor() != owner.Descriptor() {
+	if e == nil {
 		d.missing(parse.ClassSequence, sqlerr.UndefinedTable, n)
+		return
+	}
+	if e.before.Descriptor() != owner.Descriptor() {
+		d.failWith(view.Errorf(engine.ErrConflict, "another transaction changed %s after this one's snapshot.",
+			d.names().format(owner.Name)))
 		return
 	}
 	if e.after == nil || e.after.Columns[c].Sequence == nil { // the statement names it twice
 		return
 	}
-	switch col := &e.after.Columns[c]; {
+	s := sequenceRef{e.before, c}
+	switch {
 	case o.Verb == "DROP":
-		d.dropSequence(e, col)
+		d.dropSequence(e, s)
 		d.report("sequence", n.Is, "dropped")
 		return
 	case o.NewName != parse.Name{}:
-		d.renameSequence(e, col, o.NewName)
+		d.renameSequence(e, c, o.NewName)
+	case d.givesAway(s, &o.Options):
+		schema.SetDrawAsDefault(&e.after.Columns[c], s.table.Qualified(s.name()))
+		if detached := d.detach(s); detached != nil {
+			d.alterSequence(detached, &detached.after.Columns[0], &o.Options)
+		}
 	default:
-		d.alterSequence(e, col, &o.Options)
+		d.alterSequence(e, &e.after.Columns[c], &o.Options)
 	}
 	d.report(owner.Noun(), owner.Name, "altered")
 }
 
-func (d *definer) dropSequence(e *edit, col *schema.Column) {
+func (d *definer) dropSequence(e *edit, s sequenceRef) {
 	if !e.before.IsTable() {
 		e.after = nil
 		return
 	}
-	name := e.after.SequenceName(col)
+	col := &e.after.Columns[s.column]
 	if isIdentity(col) || !d.cascades() {
 		d.fail(sqlerr.New(sqlerr.DependentObjects, "the column %s of %s needs the sequence %s",
-			schema.FormatName(col.Name), d.names().format(e.name), schema.FormatName(name)))
+			schema.FormatName(col.Name), d.names().format(e.name), schema.FormatName(s.name())))
 	}
 	col.Sequence = nil
-	d.dropUses(e.before, name)
+	lazymap.Set(&e.droppedSequences, col.Name, true)
+	d.dropUses(s)
 }
 
-func (d *definer) renameSequence(e *edit, col *schema.Column, to parse.Name) {
-	t, old := e.after, e.before.Qualified(e.after.SequenceName(col))
-	switch other, _ := d.names().SequenceOwner(beside(t, to)); {
+// renameSequence runs RENAME TO or SET SCHEMA on the sequence of column c.
+func (d *definer) renameSequence(e *edit, c int, to parse.Name) {
+	t, col := e.after, &e.after.Columns[c]
+	other, _ := d.names().SequenceOwner(beside(t, to))
+	switch {
 	case !t.IsTable():
 		t = d.move(e, to)
 		if !d.halted {
@@ -74,31 +89,22 @@ func (d *definer) renameSequence(e *edit, col *schema.Column, to parse.Name) {
 	default:
 		editSequence(col, func(s *schema.Sequence) { s.Name = to.Is })
 	}
-	if d.halted {
-		return
+	if !d.halted {
+		d.respellUses(sequenceRef{e.before, c}, t, col)
 	}
-	name := t.Qualified(t.SequenceName(col))
-	d.editSequenceUsers(t, old, func(user *edit) { schema.RenameSequence(user.after, old, name) })
 }
 
 // alterSequence applies options to the sequence of a column. The next value stays what it was,
 // apart from RESTART and a new INCREMENT.
 func (d *definer) alterSequence(e *edit, col *schema.Column, o *parse.SequenceOptions) {
 	old := *col
+	if e.detached.table != nil {
+		old = e.movedFrom.Columns[0]
+	}
 	s := o.Applied(*col.Sequence)
 	col.Sequence = &s
-	if o.Type != nil && !e.after.IsTable() { // that of a column follows the column's type
-		*col = schema.NewColumn(col.Name, o.Type.In(d.Env.Postgres))
-		col.Sequence = &s
-		// A bound that was the limit of the old type follows the type.
-		was, is := old.Limit(), col.Limit()
-		lowest, highest := old.Bounds()
-		if o.Min == nil && s.HasMin && lowest == -was-1 {
-			s.Min = -is - 1
-		}
-		if o.Max == nil && !o.NoMax && highest == was {
-			s.Max, s.HasMax = is, s.HasMax || s.Step < 0
-		}
+	if o.Type != nil {
+		d.setSequenceType(e.after, col, &old, o)
 	}
 	s.Offset += old.Sequence.Start - s.Start
 	d.fail(col.ValidateSequence())
@@ -111,33 +117,78 @@ func (d *definer) alterSequence(e *edit, col *schema.Column, o *parse.SequenceOp
 	case d.Env.OwnsAlteredSequences() && !onlySetsOwner:
 		d.resumeSequence(e, &old, col)
 	case s.Step != old.Sequence.Step || old.Sequence.Cycles:
-		count := d.latestCount(e.before.SequenceKey(&old))
-		if last, ok := old.NthValue(count); count != 0 && ok {
-			s.Offset = last - s.Start
-			e.setCount(col, 1)
+		if count := d.latestCount(e.source().SequenceKey(&old)); count != 0 {
+			last, isDrawn := schema.Position(&old, count)
+			e.resumeAt(col, last, isDrawn)
 		}
+	}
+}
+
+// setSequenceType runs AS on the sequence of a column of t. A bound that was the limit of the old type
+// follows the type.
+func (d *definer) setSequenceType(t *schema.Table, col, old *schema.Column, o *parse.SequenceOptions) {
+	s, typ := col.Sequence, o.Type.In(d.Env.Postgres)
+	switch {
+	case typ.Kind.Class() != types.Int:
+		d.fail(sqlerr.New(sqlerr.InvalidParameter, "a sequence must have an integer type"))
+		return
+	case !t.IsTable():
+		col.Decl = typ
+	case typ == col.Decl:
+		parse.SetSequenceKind(s, 0)
+	default:
+		parse.SetSequenceKind(s, typ.Kind)
+	}
+	was, is := old.Limit(), col.Limit()
+	lowest, highest := old.Bounds()
+	if o.Min == nil && s.HasMin && lowest == -was-1 {
+		s.Min = -is - 1
+	}
+	if o.Max == nil && !o.NoMax && highest == was && was != is {
+		s.Max = is
+		s.HasMax = s.HasMax || s.Step < 0
 	}
 }
 
 // resumeSequence lets an altered sequence go on after its last value, which must be within the new
 // bounds. As in PostgreSQL, the transaction then owns the counter.
 func (d *definer) resumeSequence(e *edit, old, col *schema.Column) {
-	key := e.before.SequenceKey(old)
+	key := e.source().SequenceKey(old)
 	if d.Txn.CanWriteCounter(key) { // no value must be drawn after the read
 		d.lockTable(key, engine.Exclusive)
 	}
-	count := d.latestCount(key)
-	last, isInBounds := old.NthValue(count)
-	isDrawn := isInBounds && count != 0
-	if !isDrawn {
-		last, _ = old.NthValue(count + 1)
-	}
+	last, isDrawn := schema.Position(old, d.latestCount(key))
 	if lowest, highest := col.Bounds(); last < lowest || last > highest {
 		d.fail(sqlerr.New(sqlerr.InvalidParameter, "the current value %d is not between %d and %d", last,
 			lowest, highest))
 	}
-	col.Sequence.Offset = last - col.Sequence.Start
+	e.resumeAt(col, last, isDrawn)
+}
+
+// resumeAt makes value the last value of a column's sequence or, unless isDrawn is set, the next.
+func (e *edit) resumeAt(col *schema.Column, value int64, isDrawn bool) {
+	editSequence(col, func(s *schema.Sequence) { s.Offset = value - s.Start })
 	e.setCount(col, types.OfBool(isDrawn).N)
+}
+
+// restartAll runs RESTART IDENTITY.
+func (e *edit) restartAll() {
+	for _, s := range sequencesOf(e.after) {
+		e.resumeAt(s.col(), s.col().Sequence.Start, false)
+	}
+}
+
+// drawsFromOwnSequence reports whether a default only calls nextval on the sequence of its column of t.
+func (d *definer) drawsFromOwnSequence(value *parse.Expr, t *schema.Table, col *schema.Column) bool {
+	name, isPlain := schema.PlainDraw(value)
+	if !isPlain {
+		return false
+	}
+	if owner, c := d.names().knownSequence(name); owner != nil {
+		return owner.Name == t.Name && owner.Columns[c].Name == col.Name
+	}
+	// The statement may have added the column.
+	return name.Is == t.SequenceName(col) && cmp.Or(name.Schema, t.Schema()) == t.Schema()
 }
 
 // setOwner runs OWNED BY.
@@ -150,6 +201,7 @@ func (d *definer) setOwner(e *edit, o *parse.SequenceOptions) {
 		}
 	case o.Owner.Is == "":
 		e.after.Owner = schema.Owner{}
+		schema.SetLifetime(e.after, parse.UntilDropped)
 	default:
 		t, err := d.names().Table(o.Owner)
 		if err == nil {
@@ -157,85 +209,8 @@ func (d *definer) setOwner(e *edit, o *parse.SequenceOptions) {
 			e.after.Owner = schema.Owner{Table: t.Name, Column: o.OwnerColumn.Is}
 		}
 		d.fail(err)
-	}
-}
-
-// editOwned calls change with the edit of each sequence that a column of a table owns.
-func (d *definer) editOwned(table string, test func(column string) bool, change func(*edit)) {
-	if !d.Catalog.HasObjects() && !d.Catalog.Shared {
-		return
-	}
-	for _, t := range d.members(func(t *schema.Table) bool {
-		return t.Owner.Table == table && test(t.Owner.Column)
-	}) {
-		if e := d.editObject(t.Name); e != nil && e.after != nil {
-			change(e)
-		}
-	}
-}
-
-// dropOwned drops the sequences of the columns that an edit drops.
-func (d *definer) dropOwned(e *edit) {
-	isDropped := func(column string) bool {
-		return e.after == nil || e.after.Column(column) < 0 && e.oldNames == nil
-	}
-	if slices.ContainsFunc(e.before.ColumnNames(), isDropped) {
-		d.editOwned(e.name, isDropped, func(sequence *edit) { sequence.after = nil })
-	}
-}
-
-// editSequenceUsers calls change for each table in the database of t that has a default or a check
-// which names a sequence.
-func (d *definer) editSequenceUsers(t *schema.Table, qualified string, change func(*edit)) {
-	d.editUsers(func(user *schema.Table) bool {
-		inDefault := func(c schema.Column) bool { return namesSequence(c.DefaultExpr, qualified) }
-		inCheck := func(c schema.Check) bool { return namesSequence(c.Expr, qualified) }
-		return user.Database() == t.Database() &&
-			(slices.ContainsFunc(user.Columns, inDefault) || slices.ContainsFunc(user.Checks, inCheck))
-	}, change)
-}
-
-func namesSequence(e *parse.Expr, qualified string) bool {
-	return slices.ContainsFunc(schema.SequencesIn(e), func(l *parse.Expr) bool { return l.Value.S == qualified })
-}
-
-// dropUses drops the defaults and checks that use a sequence in the schema of t.
-func (d *definer) dropUses(t *schema.Table, sequence string) {
-	qualified := t.Qualified(sequence)
-	d.editSequenceUsers(t, qualified, func(e *edit) {
-		before := len(e.after.Checks)
-		e.after.Checks = slices.DeleteFunc(e.after.Checks, func(c schema.Check) bool {
-			return namesSequence(c.Expr, qualified)
-		})
-		isUser := len(e.after.Checks) < before
-		for i := range e.after.Columns {
-			if col := &e.after.Columns[i]; namesSequence(col.DefaultExpr, qualified) {
-				col.DefaultExpr, col.DefaultText, isUser = nil, "", true
-			}
-		}
-		if isUser { // the statement may have dropped the column itself
-			d.requireCascade(&schema.Table{Name: sequence, Class: parse.ClassSequence}, e.after.LocalName())
-		}
-	})
-}
-
-// followSequences edits what names the sequence of a column that an edit drops, or moves to another
-// schema.
-func (d *definer) followSequences(e *edit) {
-	old := e.source()
-	if !d.Env.KeepsSequenceIdentity() || !old.IsTable() || d.isMoved(e) {
-		return
-	}
-	for c := range old.Columns {
-		if old.Columns[c].Sequence == nil {
-			continue
-		}
-		name, t := old.SequenceName(&old.Columns[c]), e.after
-		if t == nil || !slices.ContainsFunc(t.Columns, func(col schema.Column) bool { return e.sourceOf(&col) == c }) {
-			d.dropUses(old, name)
-		} else if from, to := old.Qualified(name), t.Qualified(name); from != to {
-			schema.RenameSequence(t, from, to)
-			d.editSequenceUsers(old, from, func(user *edit) { schema.RenameSequence(user.after, from, to) })
+		if schema.LifetimeOf(e.after) == parse.WhileUsed {
+			schema.SetLifetime(e.after, parse.WhileOwned)
 		}
 	}
 }

@@ -11,7 +11,11 @@ import (
 // the code of the last statement's error, or its single value, or OK.
 func checkLines(t *testing.T, lines string) {
 	t.Helper()
-	s := newSessions(t, session.Config{})
+	checkLinesIn(t, newSessions(t, session.Config{}), lines)
+}
+
+func checkLinesIn(t *testing.T, s *session.Sessions, lines string) {
+	t.Helper()
 	for line := range strings.Lines(strings.TrimSpace(lines)) {
 		text, want, _ := strings.Cut(strings.TrimSpace(line), " => ")
 		r := execLine(t, s, text)

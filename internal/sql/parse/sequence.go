@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/types"
 )
 
 // SequenceOptions holds the options of CREATE SEQUENCE, ALTER SEQUENCE or an identity column. One
@@ -26,7 +27,27 @@ type SequenceOptions struct {
 	// These occur only in a descriptor.
 	Epoch, Offset      int64
 	FirstName, Counter string
+	Lifetime           Lifetime
+	Kind               *TypeName // see SequenceKind
 }
+
+// Lifetime says when a sequence that is an object of its own is dropped.
+type Lifetime string
+
+// The lifetimes, as a descriptor spells them. The last two are those of a sequence that has been detached
+// from a SERIAL or identity column.
+const (
+	UntilDropped Lifetime = ""      // by DROP SEQUENCE, or with its owner
+	WhileUsed    Lifetime = "USED"  // also with the last default or check that names it
+	WhileOwned   Lifetime = "OWNED" // OWNED BY has given it a column, so it needs no user
+)
+
+// SequenceKind returns the type that AS has given to the sequence of a column. It is zero while the
+// sequence has the type of its column.
+func SequenceKind(s *Sequence) types.Kind { return s.kind }
+
+// SetSequenceKind sets the result of SequenceKind.
+func SetSequenceKind(s *Sequence, kind types.Kind) { s.kind = kind }
 
 // Applied returns s with the options that are given.
 func (o *SequenceOptions) Applied(s Sequence) Sequence {
@@ -65,7 +86,11 @@ func (p *parser) sequence(identity string) *Sequence {
 		one := int64(1)
 		o.Start = &one
 	}
-	return o.NewSequence(identity)
+	s := o.NewSequence(identity)
+	if o.Kind != nil {
+		s.kind = o.Kind.In(false).Kind
+	}
+	return s
 }
 
 // sequenceOptions parses any number of options.
@@ -151,6 +176,13 @@ func (p *parser) sequenceOption(o *SequenceOptions) bool {
 		o.Counter = p.stringLiteral()
 	case p.isStored && p.acceptSilently("OFFSET"):
 		o.Offset = p.integer("a number")
+	case p.isStored && p.acceptSilently("TYPE"):
+		t := p.typeName()
+		o.Kind = &t
+	case p.isStored && p.acceptPhrase("WHILE", string(WhileUsed)):
+		o.Lifetime = WhileUsed
+	case p.isStored && p.acceptPhrase("WHILE", string(WhileOwned)):
+		o.Lifetime = WhileOwned
 	default:
 		return false
 	}

@@ -317,6 +317,8 @@ type Sequence struct {
 	HasMin, HasMax, Cycles bool
 	Name                   string // "" for the one that follows from its table and column
 	Counter                string // the key of epoch 0; "" for the one that follows from its table and column
+
+	kind types.Kind // see SequenceKind
 }
 
 // Field is a column as CREATE TABLE declares it.

@@ -96,7 +96,8 @@ func (c *Catalog) serialRows(add func(...any)) {
 	for _, s := range c.sequences() {
 		if options := s.column.Sequence; options.Identity == "" {
 			lowest, highest := s.column.Bounds()
-			add(c.database, s.table.Schema(), s.name(), s.column.Decl.String(), 8*int(s.column.Decl.Size()),
+			typ := schema.SequenceType(s.column)
+			add(c.database, s.table.Schema(), s.name(), typ.String(), 8*int(typ.Size()),
 				fmt.Sprint(options.Start), fmt.Sprint(lowest), fmt.Sprint(highest),
 				fmt.Sprint(options.Step), yesOrNo(options.Cycles))
 		}

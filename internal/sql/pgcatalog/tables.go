@@ -316,7 +316,7 @@ func (c *Catalog) sequenceRows(add func(...any)) {
 	for _, s := range c.sequences() {
 		lowest, highest := s.column.Bounds()
 		o := s.column.Sequence
-		add(s.oid(), s.column.Decl.OID(), o.Start, o.Step, lowest, highest, o.Cycles)
+		add(s.oid(), schema.SequenceType(s.column).OID(), o.Start, o.Step, lowest, highest, o.Cycles)
 	}
 }
 
@@ -326,9 +326,8 @@ func (c *Catalog) sequenceStateRows(add func(...any)) {
 		count, _ := strconv.ParseInt(c.source.Newest(s.table.SequenceKey(s.column)), 10, 64) // "" is 0
 		last, isValid := s.column.NthValue(count)
 		o := s.column.Sequence
-		add(s.table.Schema(), s.name(), c.role(), s.column.Decl.String(), o.Start, lowest, highest, o.Step,
-			o.Cycles,
-			valueIf(isValid && count != 0, last))
+		add(s.table.Schema(), s.name(), c.role(), schema.SequenceType(s.column).String(), o.Start, lowest, highest,
+			o.Step, o.Cycles, valueIf(isValid && count != 0, last))
 	}
 }
 

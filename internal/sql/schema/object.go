@@ -40,6 +40,7 @@ func NewObject(name, prefix string, o *parse.Object, postgres bool) (*Table, *sq
 		}
 		c.Sequence = o.Options.NewSequence("")
 		t.Columns, t.Owner = []Column{c}, Owner{o.Options.Owner.Is, o.Options.OwnerColumn.Is}
+		t.lifetime = o.Options.Lifetime
 	}
 	return t, nil
 }
@@ -91,6 +92,9 @@ func (t *Table) renderObject() string {
 		text += " AS " + t.Columns[0].TypeText() + " " + renderOptions(t.Columns[0].Sequence)
 		if t.Owner.Table != "" {
 			text += " OWNED BY " + parse.QuoteName(t.Owner.Table) + "." + parse.QuoteName(t.Owner.Column)
+		}
+		if t.lifetime != parse.UntilDropped {
+			text += " WHILE " + string(t.lifetime)
 		}
 	}
 	return text

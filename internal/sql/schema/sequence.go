@@ -68,8 +68,45 @@ func (t *Table) SequenceName(c *Column) string {
 	return cmp.Or(c.Sequence.Name, t.LocalName()+"_"+c.Name+"_seq")
 }
 
-// Limit returns the greatest value of an integer column's type.
-func (c *Column) Limit() int64 { return math.MaxInt64 >> (64 - 8*c.Decl.Size()) }
+// SequenceType returns the type of a column's sequence: that of the column, unless AS has changed it.
+func SequenceType(c *Column) types.Type {
+	if c.Sequence != nil && parse.SequenceKind(c.Sequence) != 0 {
+		return types.Of(parse.SequenceKind(c.Sequence))
+	}
+	return c.Decl
+}
+
+// Limit returns the greatest value of an integer column's SequenceType.
+func (c *Column) Limit() int64 { return math.MaxInt64 >> (64 - 8*SequenceType(c).Size()) }
+
+// HaveSameValues reports whether each count stands for the same value in the sequences of two columns.
+func HaveSameValues(a, b *Column) bool {
+	x, y := a.Sequence, b.Sequence
+	return x.Step == y.Step && x.Start+x.Offset == y.Start+y.Offset
+}
+
+// Position returns the last value that a column's sequence has given at a count. If it has given none,
+// Position returns the next value, and false. Draws that have failed at the bound do not count.
+func Position(c *Column, count int64) (value int64, isDrawn bool) {
+	if last, ok := c.NthValue(count); ok && count != 0 {
+		return last, true
+	}
+	if next, ok := c.NthValue(count + 1); ok {
+		return next, false
+	}
+	s := c.Sequence
+	_, remainder := splitCounter(count, s.Step)
+	first := s.Start + s.Offset + remainder
+	lowest, highest := c.Bounds()
+	// The distance from the first value to the bound fits in 64 bits only without a sign.
+	switch {
+	case first < lowest || first > highest:
+		return first, false
+	case s.Step < 0:
+		return lowest + int64(uint64(first-lowest)%uint64(-s.Step)), true
+	}
+	return highest - int64(uint64(highest-first)%uint64(s.Step)), true
+}
 
 // Bounds returns the least and the greatest value of a column's sequence.
 func (c *Column) Bounds() (lowest, highest int64) {
@@ -89,7 +126,7 @@ func (c *Column) Bounds() (lowest, highest int64) {
 
 // ValidateSequence fails unless the options of a column's sequence agree with each other.
 func (c *Column) ValidateSequence() *sqlerr.Error {
-	if c.Type != types.Int {
+	if SequenceType(c).Kind.Class() != types.Int {
 		return sqlerr.New(sqlerr.InvalidParameter, "a sequence must have an integer type")
 	}
 	lowest, highest := c.Bounds()
@@ -97,7 +134,7 @@ func (c *Column) ValidateSequence() *sqlerr.Error {
 	switch {
 	case lowest >= highest || highest > limit || lowest < -limit-1:
 		return sqlerr.New(sqlerr.InvalidParameter, "MINVALUE %d and MAXVALUE %d are invalid for %s",
-			lowest, highest, c.Decl)
+			lowest, highest, SequenceType(c))
 	case c.Sequence.Start < lowest || c.Sequence.Start > highest:
 		return sqlerr.New(sqlerr.InvalidParameter, "START %d is not between %d and %d",
 			c.Sequence.Start, lowest, highest)
@@ -169,6 +206,9 @@ func renderOptions(s *Sequence) string {
 	}
 	if s.Cycles {
 		text += " CYCLE"
+	}
+	if kind := parse.SequenceKind(s); kind != 0 {
+		text += " TYPE " + (&Column{Decl: types.Of(kind)}).TypeText()
 	}
 	if s.FirstName != "" {
 		text += " NAME " + parse.QuoteName(s.FirstName)

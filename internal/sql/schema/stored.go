@@ -131,22 +131,17 @@ func (t *Table) RenameType(old, name string) {
 	}
 }
 
-// RenameSequence replaces the name of a sequence in the expressions of t.
-func RenameSequence(t *Table, old, name string) {
+// RenameSequences gives a new name to the sequences in the expressions of t that isOld selects.
+func RenameSequences(t *Table, isOld func(parse.Name) bool, name string) {
 	for _, s := range StoredExprs(t) {
-		s.renameSequence(old, name)
+		s.renameSequences(isOld, name)
 	}
 }
 
-// ReplaceInDefault replaces the name of a sequence in the default of c.
-func (c *Column) ReplaceInDefault(old, value string) {
-	Stored{Text: &c.DefaultText, Expr: &c.DefaultExpr}.renameSequence(old, value)
-}
-
-func (s Stored) renameSequence(old, name string) {
+func (s Stored) renameSequences(isOld func(parse.Name) bool, name string) {
 	s.Respell(func(tree *parse.Expr, spellings map[parse.Pos]string) {
 		for _, l := range SequencesIn(tree) {
-			if l.Value.S == old {
+			if isOld(ParseName(l.Value.S)) {
 				spellings[l.Pos] = literal(name)
 			}
 		}

@@ -109,6 +109,7 @@ type Table struct {
 	// It is set once the table gets an index for which the two can differ.
 	HasCanonicalKeys bool
 
+	lifetime     parse.Lifetime // of a sequence
 	partComments []partComment
 	keyName      string
 	create       string // the CREATE TABLE of the descriptor

@@ -1,0 +1,144 @@
+package catalog
+
+import (
+	"strconv"
+
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/sql/lazymap"
+	"conclave/internal/sql/schema"
+)
+
+// A value of a sequence is computed from two keys: the counter, which a side transaction advances,
+// and the descriptor, which has the start and the increment. DDL changes both in its own transaction.
+// This file has what keeps a count from being combined with the wrong descriptor, and a draw from
+// being lost to DDL. It sends no message.
+
+// counterState is what DDL has done to one counter.
+type counterState struct {
+	// numResets counts the commits that have written the counter.
+	numResets uint64
+	// numRedefinitions counts the statements, committed or not, that have moved the counter or changed
+	// the values that its counts stand for.
+	numRedefinitions uint64
+	// redefiner is the transaction of the latest such statement. isLocked is set if it has locked
+	// the counter.
+	redefiner uint64
+	isLocked  bool
+}
+
+// NumResets returns the number of committed transactions that have restarted, rewritten or deleted a
+// counter. Counts that were drawn before the latest one must not be used any more.
+func NumResets(c *Catalog, key string) uint64 { return c.counters[key].numResets }
+
+func (c *Catalog) countReset(key string) {
+	state := c.counters[key]
+	state.numResets++
+	lazymap.Set(&c.counters, key, state)
+}
+
+// NumRedefinitions returns the number of calls of Redefined for a counter.
+func NumRedefinitions(c *Catalog, key string) uint64 { return c.counters[key].numRedefinitions }
+
+// Redefined records that t has written a counter in order to move it, or to change the values that its
+// counts stand for.
+func Redefined(c *Catalog, t *Txn, key string) {
+	state := c.counters[key]
+	state.numRedefinitions++
+	state.redefiner = t.ID
+	state.isLocked = t.Options.Pessimistic || t.Options.Locking
+	lazymap.Set(&c.counters, key, state)
+}
+
+// IsBeingRedefined reports whether a write of a counter would wait for another transaction that has
+// called Redefined.
+func IsBeingRedefined(c *Catalog, t *Txn, key string) bool {
+	state := c.counters[key]
+	if c.Shared || state.redefiner == 0 || state.redefiner == t.ID {
+		return false
+	}
+	blocksWrites := state.isLocked || c.committing(counterReset, key) != nil
+	return blocksWrites && c.Store.Outcome(state.redefiner) == Undecided
+}
+
+// Continuation says where DDL lets a sequence go on. It is needed if other transactions can draw from
+// the old definition between the read of the counter and the commit, and the store would not notice.
+type Continuation struct {
+	// Old and New are the column with the sequence before and after the statement.
+	Old, New schema.Column
+	// Seen is the count that the statement has read.
+	Seen int64
+	// Count is the count from which New goes on. It is nil if the counter is left as it is.
+	Count *int64
+
+	// hasDrawn is set once the transaction has used New with a counter that others still use with Old.
+	hasDrawn bool
+}
+
+// Continued records a continuation of the counter with the given key.
+func Continued(t *Txn, key string, k *Continuation) {
+	t.accesses = append(t.accesses, access{kind: counterContinued, name: key, continuation: k, isLocked: true})
+}
+
+// mayRepeat reports whether the new definition may give a value again, if the old one has reached count.
+// With INCREMENT 10 after the value 3, the next is 13. So other transactions may draw 4 to 12.
+func (k *Continuation) mayRepeat(count int64) bool {
+	if count == k.Seen {
+		return false
+	}
+	isAscending := k.Old.Sequence.Step > 0
+	if k.hasDrawn || isAscending != (k.New.Sequence.Step > 0) {
+		return true
+	}
+	last, _ := k.Old.NthValue(count)
+	if k.Count != nil {
+		count = *k.Count
+	}
+	next, _ := k.New.NthValue(count + 1)
+	if isAscending {
+		return next <= last
+	}
+	return next >= last
+}
+
+// Advanced records that a side transaction of t has moved a counter from one count to another. It
+// returns a conflict if it is too late to stop DDL that will give those values again.
+func Advanced(c *Catalog, t *Txn, key string, from, to int64) error {
+	if i := t.last(counterContinued, key); i >= 0 {
+		k := t.accesses[i].continuation
+		if !k.mayRepeat(from) {
+			k.Seen = to
+		}
+		k.hasDrawn = true
+	}
+	for _, other := range c.pending {
+		i := other.last(counterContinued, key)
+		if i >= 0 && other.accesses[i].continuation.mayRepeat(to) && c.Store.Outcome(other.ID) == Undecided {
+			return view.Errorf(engine.ErrConflict, "another transaction is committing a change of the sequence.")
+		}
+	}
+	return nil
+}
+
+// Assigned is Advanced for setval, which replaces whatever count there was.
+func Assigned(c *Catalog, t *Txn, key string, count int64) error {
+	if i := t.last(counterContinued, key); i >= 0 {
+		t.accesses[i].continuation.Seen = count
+	}
+	return Advanced(c, t, key, count, count)
+}
+
+// checkContinuations fails if others have drawn values that t would let a sequence give again.
+func (c *Catalog) checkContinuations(t *Txn) error {
+	for _, a := range t.accesses {
+		if a.kind != counterContinued {
+			continue
+		}
+		count, err := strconv.ParseInt(c.Store.Newest(a.name), 10, 64)
+		if err == nil && a.continuation.mayRepeat(count) {
+			return view.Errorf(engine.ErrConflict,
+				"another transaction drew values that this change of their sequence did not see.")
+		}
+	}
+	return nil
+}

@@ -1,0 +1,126 @@
+package catalog
+
+import (
+	"maps"
+	"slices"
+
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/sql/parse"
+	"conclave/internal/sql/schema"
+)
+
+// A descriptor repeats the labels of its enums, and names the sequences of its defaults. So a change of
+// an enum or a sequence edits the tables that use it. It misses a table that starts to use it
+// concurrently, and as the two transactions write different keys, the store sees no conflict. The
+// transaction that commits later therefore checks that its descriptors fit those of the others.
+
+// descriptors has objects by their stored names. A dropped one is nil.
+type descriptors map[string]*schema.Table
+
+// apply adds the descriptors that t has written.
+func (all descriptors) apply(t *Txn) {
+	for _, a := range t.accesses {
+		if a.kind == schemaWrite {
+			all[a.name] = a.table
+		}
+	}
+}
+
+// checkDependencies fails if t and a concurrent schema change would together leave a table with an enum
+// or a sequence that is gone or out of date. A transaction that is committing can still abort, so the
+// check runs both without and with those.
+func (c *Catalog) checkDependencies(t *Txn) error {
+	if c.Shared || !c.hasConcurrentSchemaChange(t) {
+		return nil
+	}
+	others := descriptors{}
+	for _, object := range c.Objects(new(Txn)) {
+		others[object.Name] = object
+	}
+	if err := others.checkWith(t); err != nil || len(c.pending) == 0 {
+		return err
+	}
+	for _, other := range c.pending {
+		others.apply(other)
+	}
+	return others.checkWith(t)
+}
+
+// hasConcurrentSchemaChange reports whether t has changed a schema, and so has a transaction that t may
+// not have seen.
+func (c *Catalog) hasConcurrentSchemaChange(t *Txn) bool {
+	isSchemaWrite := func(a access) bool { return a.kind == schemaWrite }
+	first := slices.IndexFunc(t.accesses, isSchemaWrite)
+	if first < 0 {
+		return false
+	}
+	for _, cached := range c.tables {
+		if cached.schemaChangedAt > t.accesses[first].since {
+			return true
+		}
+	}
+	return slices.ContainsFunc(c.pending, func(other *Txn) bool {
+		return slices.ContainsFunc(other.accesses, isSchemaWrite)
+	})
+}
+
+// checkWith fails if the descriptors of t break a dependency that is intact without them.
+func (all descriptors) checkWith(t *Txn) error {
+	merged := maps.Clone(all)
+	merged.apply(t)
+	before := all.broken()
+	for _, d := range merged.broken() {
+		if !slices.ContainsFunc(before, func(old dependency) bool { return old.key == d.key }) {
+			return view.Errorf(engine.ErrConflict, "one transaction changed the %s %s while another "+
+				"changed %s, which uses it.", d.noun, d.name, schema.FormatTable(d.user))
+		}
+	}
+	return nil
+}
+
+// dependency is the use of an enum or a sequence by a table. key is its stored name.
+type dependency struct {
+	user            *schema.Table
+	noun, name, key string
+}
+
+// broken returns the uses of enums that are gone or have other labels, and of sequences that are gone.
+func (all descriptors) broken() (list []dependency) {
+	sequences := all.sequenceNames()
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		t := all[name]
+		if !t.IsTable() {
+			continue
+		}
+		for _, col := range t.Columns {
+			if !col.Decl.IsEnum() {
+				continue
+			}
+			enum := all[col.Decl.Name()]
+			if !enum.Is(parse.ClassType) || !slices.Equal(enum.EnumType().Labels(), col.Decl.Labels()) {
+				list = append(list, dependency{t, "type", schema.FormatName(col.Decl.LocalName()), col.Decl.Name()})
+			}
+		}
+		for _, n := range schema.SequencesOf(t, schema.SequencesIn) {
+			if key := schema.PrefixOf(t.Database(), n.Schema) + n.Is; n.Schema != "" && !sequences[key] {
+				list = append(list, dependency{t, "sequence", schema.FormatName(n.Is), key})
+			}
+		}
+	}
+	return list
+}
+
+// sequenceNames returns the names to which sequences answer, each after the prefix of its schema.
+func (all descriptors) sequenceNames() map[string]bool {
+	names := map[string]bool{}
+	for _, t := range all {
+		for i := 0; t != nil && i < len(t.Columns); i++ {
+			if col := &t.Columns[i]; col.Sequence != nil && !col.Hidden {
+				names[t.Prefix+t.SequenceName(col)] = true
+				names[t.Prefix+col.Sequence.FirstName] = true
+			}
+		}
+	}
+	return names
+}

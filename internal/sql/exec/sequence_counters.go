@@ -1,0 +1,33 @@
+package exec
+
+import (
+	"conclave/engine"
+	"conclave/internal/sql/catalog"
+	"conclave/internal/sql/schema"
+)
+
+// recordCounters tells the catalog how an edit changes the meaning of counters, so that it can keep
+// concurrent draws from repeating a value; see catalog/counters.go.
+func (d *definer) recordCounters(e *edit) {
+	for _, s := range sequencesOf(e.after) {
+		c := e.sourceOf(s.col())
+		if c < 0 || e.source().Columns[c].Sequence == nil || e.source().Database() != e.after.Database() {
+			continue
+		}
+		old := sequenceRef{e.source(), c}
+		key := old.key()
+		isRedefined := key != s.key() || !schema.HaveSameValues(old.col(), s.col())
+		isWritten := d.counters[key] != nil
+		if isRedefined && isWritten {
+			catalog.Redefined(d.Catalog, d.Txn, key)
+		}
+		// The store itself excludes a draw if the counter is locked, or written under a fixed snapshot.
+		isProtected := d.Txn.LockOf(key) == engine.Exclusive || (isWritten && !d.hasStatementSnapshots())
+		seen, isRead := d.sequences.read[key]
+		if isRead && !isProtected && !d.Txn.OwnsCounter(key) && !old.col().Sequence.Cycles {
+			catalog.Continued(d.Txn, key, &catalog.Continuation{
+				Old: *old.col(), New: *s.col(), Seen: seen, Count: d.counters[s.key()],
+			})
+		}
+	}
+}

@@ -1,0 +1,128 @@
+package exec_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"conclave/repl/session"
+)
+
+// These results differ from PostgreSQL's, which refuses the statements or keeps the sequence. The package
+// difftest has the cases in which they agree.
+func TestLifetimeOfSequenceInScripts(t *testing.T) {
+	const shared = `
+		CREATE TABLE t (id SERIAL PRIMARY KEY, v INT); INSERT INTO t (v) VALUES (1), (2), (3) => OK
+		CREATE TABLE u (n INT DEFAULT nextval('t_id_seq'), v INT) => OK`
+	const draw = "INSERT INTO u (v) VALUES (0) RETURNING n => "
+	for name, lines := range map[string]string{
+		"it outlives its table until its last user goes": shared + `
+			CREATE TABLE w (n INT DEFAULT nextval('t_id_seq')); DROP TABLE t => OK
+			` + draw + `4
+			CREATE TABLE t (id SERIAL, v INT); INSERT INTO t (v) VALUES (1) RETURNING id => 1
+			SELECT pg_get_serial_sequence('t', 'id') => public.t_id_seq1
+			DROP TABLE w => OK
+			` + draw + `5
+			ALTER TABLE u ALTER n DROP DEFAULT; SELECT count(*) FROM pg_sequences => 1
+			SELECT nextval('t_id_seq1') => 2`,
+		"it goes with its table and its user": shared + `
+			DROP TABLE t, u; SELECT count(*) FROM pg_sequences => 0
+			CREATE TABLE t (id SERIAL); SELECT nextval('t_id_seq') => 1`,
+		"it outlives its column": shared + `
+			ALTER TABLE t DROP id, ADD id SERIAL => OK
+			` + draw + `4
+			INSERT INTO t (v) VALUES (4) RETURNING id => 4
+			` + draw + `5`,
+		"it outlives its new owner": shared + `
+			ALTER SEQUENCE t_id_seq OWNED BY t.v; DROP TABLE t => OK
+			` + draw + `4
+			DROP TABLE u; SELECT nextval('t_id_seq') => 42P01`,
+		"it outlives an identity": `
+			CREATE TABLE t (id INT GENERATED ALWAYS AS IDENTITY (START 7)) => OK
+			CREATE TABLE u (n INT DEFAULT nextval('t_id_seq'), v INT); ALTER TABLE t ALTER id DROP IDENTITY => OK
+			` + draw + `7`,
+		"it goes with a default that is its only user": `
+			CREATE TABLE t (id SERIAL); ALTER TABLE t ALTER id DROP DEFAULT => OK
+			SELECT nextval('t_id_seq') => 42P01
+			CREATE TABLE u (id SERIAL); ALTER TABLE u ALTER id SET DEFAULT nextval('u_id_seq') * 2 => OK
+			ALTER TABLE u ALTER id SET DEFAULT 0; CREATE SEQUENCE u_id_seq => OK`,
+		"it answers to each name of its table": shared + `
+			ALTER TABLE t RENAME TO r; SELECT nextval('r_id_seq') => 4
+			CREATE TABLE w (n INT DEFAULT nextval('r_id_seq')); ALTER TABLE r RENAME TO s => OK
+			INSERT INTO w DEFAULT VALUES RETURNING n => 5
+			SELECT nextval('s_id_seq') => 6
+			DROP TABLE s => OK
+			` + draw + `7
+			INSERT INTO w DEFAULT VALUES RETURNING n => 8`,
+		"a rename leaves an unused name to a new table": `
+			CREATE TABLE t (id SERIAL); INSERT INTO t DEFAULT VALUES; ALTER TABLE t RENAME TO r => OK
+			CREATE TABLE t (id SERIAL); SELECT nextval('t_id_seq') => 1`,
+		"its name is taken": shared + `
+			PUT t_id_seq 1; DROP TABLE t => 42P07
+			ALTER SEQUENCE t_id_seq RENAME TO s; DROP TABLE t => OK
+			` + draw + `4`,
+	} {
+		for _, dialect := range []string{"conclave", "postgres"} {
+			t.Run(name+"/"+dialect, func(t *testing.T) { checkLines(t, "SET dialect "+dialect+" => OK"+lines) })
+		}
+	}
+}
+
+// An overlap that repeats no value commits, although no lock orders it.
+func TestDrawBesideAlterSequence(t *testing.T) {
+	const begin = `
+		CREATE SEQUENCE s; SELECT setval('s', 3) => 3
+		a: BEGIN ISOLATION LEVEL READ COMMITTED; ALTER SEQUENCE s INCREMENT 10 => OK`
+	checkLines(t, begin+`
+		b: SELECT max(nextval('s')) FROM generate_series(1, 9) => 12
+		a: COMMIT; SELECT nextval('s') => 13`)
+	checkLines(t, begin+`
+		b: SELECT max(nextval('s')) FROM generate_series(1, 10) => 13
+		a: COMMIT => CONFLICT
+		a: SELECT nextval('s') => 14`)
+}
+
+// checkFolder runs lines on a copy of a data folder in testdata/folders. Never edit or regenerate those.
+func checkFolder(t *testing.T, name, lines string) {
+	dir := filepath.Join(t.TempDir(), "data")
+	if err := os.CopyFS(dir, os.DirFS(filepath.Join("testdata", "folders", name))); err != nil {
+		t.Fatal(err)
+	}
+	s := newSessions(t, session.Config{Dir: dir})
+	defer s.End()
+	checkLinesIn(t, s, lines)
+}
+
+// The release 79bd5800 has written this folder: a and b through its server, and the rest in a script. It
+// has renamed first to second, and dropped gone, although defaults use their sequences.
+func TestSequencesOfReleasedFolder(t *testing.T) {
+	checkFolder(t, "79bd5800", `
+		SELECT string_agg(sequencename, '.' ORDER BY sequencename) FROM pg_sequences => `+
+		`a_id_seq.a_id_seq1.epoch_id_seq.own.plain_id_seq.second_id_seq.started_id_seq
+		INSERT INTO plain (v) VALUES (4) RETURNING id => 4
+		INSERT INTO started (v) VALUES (4) RETURNING id => 8
+		INSERT INTO epoch (v) VALUES (2) RETURNING id => 50
+		INSERT INTO owner (v) VALUES (1) RETURNING n => 35
+		INSERT INTO a (v) VALUES (2) RETURNING id => 2
+		INSERT INTO b (v) VALUES (4) RETURNING id => 4
+		SELECT nextval('first_id_seq') => 5
+		SELECT nextval('second_id_seq') => 6
+		CREATE TABLE first (id SERIAL); INSERT INTO sharer (v) VALUES (2) RETURNING n => 7
+		DROP TABLE second; INSERT INTO sharer (v) VALUES (3) RETURNING n => 8
+		TRUNCATE started RESTART IDENTITY; INSERT INTO started (v) VALUES (1) RETURNING id => 100
+		TRUNCATE b RESTART IDENTITY; INSERT INTO b (v) VALUES (1) RETURNING id => 1
+		ALTER TABLE dangling RENAME TO broken; INSERT INTO broken (v) VALUES (1) => 42P01
+		CREATE TABLE gone (id SERIAL); INSERT INTO broken (v) VALUES (1) RETURNING n => 1`)
+}
+
+// This folder has each stored form of a detached sequence, and one with a type of its own.
+func TestDetachedSequencesOfFolder(t *testing.T) {
+	checkFolder(t, "detached", `
+		INSERT INTO moved (v) VALUES (4) RETURNING big => 4
+		INSERT INTO scaled (v) VALUES (4) RETURNING id => 40
+		INSERT INTO sharer (v) VALUES (1) RETURNING n => 4
+		SELECT nextval('wide_id_seq') => 3000000001
+		ALTER TABLE moved ALTER big DROP DEFAULT; SELECT nextval('moved_id_seq') => 5
+		ALTER TABLE scaled ALTER id DROP DEFAULT; SELECT nextval('scaled_id_seq') => 42P01
+		DROP TABLE sharer; SELECT nextval('gone_id_seq') => 42P01`)
+}
