@@ -177,7 +177,7 @@ var codes = []ErrorCode{
 	{errcode.Expectation, "the result does not match EXPECT"},
 	{errcode.Invariant, "an INVARIANT is violated"},
 	{errcode.Anomaly, "CHECK found an anomaly"},
-	{errcode.Stuck, "a saga cannot be compensated: a compensation cannot succeed, or a step has none"},
+	{errcode.Stuck, "a saga cannot be compensated: a compensation has failed, or a step has none"},
 	{errcode.IO, "a file cannot be read or written; DASHBOARD without a terminal"},
 	{errcode.NoSuchTable, "there is no such table or index; TABLES lists them"},
 	{errcode.TableExists, "the name of a new table or index is in use, " +
