@@ -35,9 +35,12 @@ func (e *explanation) addTimeAxes(txn uint64) {
 		e.addParagraph(timeaxis.Of(interval.TraceView))
 	}
 	if wait := t.LastOfKind(txntrace.Now, engine.TraceCommitWait); wait != nil {
-		draw := timeaxis.Of
-		if t.Ending.State == txntrace.Committed {
+		progress, _ := e.commitProgress(txn)
+		draw := timeaxis.OfInterruptedWait
+		if t.HasEndedCommitWait(wait) {
 			draw = timeaxis.OfEndedWait
+		} else if progress.Phase == view.PhaseCommitWait {
+			draw = timeaxis.Of
 		}
 		e.addParagraph(draw(wait.TraceView))
 	}

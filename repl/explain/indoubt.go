@@ -6,8 +6,10 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/text/phrase"
 )
 
@@ -52,6 +54,7 @@ func (e *explanation) suggestResolution(d *engine.InDoubtView) {
 	switch {
 	case d.Reachable && d.Verdict == view.DecisionUndecided:
 		e.explainUndecided(d)
+	case e.suggestLastResort(t, d.Node):
 	case t.Protocol == protocol.Percolator && i >= 0:
 		e.suggestForPercolator(t, onNode[i])
 	// Under three-phase commit the participants decide among themselves, unless the coordinator can
@@ -72,19 +75,70 @@ func (e *explanation) suggestForCoordinator(t *txntrace.Txn, d *engine.InDoubtVi
 	if e.Cluster.Replicas() > 1 {
 		a.ranges = e.placesOf(t.Ending.Uninformed)
 	}
-	peer := e.informedPeer(t, d, learners)
-	isCoordinatorGone := e.planFor(a.nodes, a.ranges).IsImpossible()
-	usesPeer := e.isUp(peer) || (peer != "" && isCoordinatorGone)
-	if usesPeer {
-		a = advice{nodes: append([]string{peer}, learners...), result: letsLearn(learners, "") + " from " + peer}
-	}
-	e.advise(t, a)
-	if peer == "" || usesPeer {
+	peer, hasPeer := e.otherInformant(d.Txn, d.Node)
+	if !hasPeer || d.Reachable {
+		e.advise(t, a)
 		return
 	}
-	if plan := e.planFor(append(learners, peer), nil); plan.Line() != "" {
+	// A blocked participant has asked its peers in vain, and may wait long before it asks again.
+	if len(peer.Plan) == 0 && d.Stage != view.StageBlocked {
+		e.advise(t, e.adviceToAsk(t, peer.Node, learners))
+		return
+	}
+	repairs := e.planFor(a.nodes, a.ranges).Statements()
+	e.advise(t, a)
+	plan := e.planFor(append(learners, peer.Node), nil)
+	if plan.HasRepair() && !slices.Equal(plan.Statements(), repairs) {
 		e.addf("So does %s; %s.", plan.Line(), advance(2*e.VoteTimeout))
 	}
+}
+
+// informants returns the sources from which a node could learn the outcome, the usual one first. Only the engine
+// knows them.
+func (e *explanation) informants(txn uint64, node string) []repair.Informant {
+	if c, isEngine := e.Cluster.(*engine.Cluster); isEngine {
+		return enginehook.Engine.Informants(c, node, txn)
+	}
+	return nil
+}
+
+// otherInformant returns the node that needs the least repair in order to tell the outcome in place of the usual source.
+func (e *explanation) otherInformant(txn uint64, node string) (_ repair.Informant, exists bool) {
+	for i, informant := range e.informants(txn, node) {
+		if i > 0 && !informant.Plan.IsImpossible() {
+			return informant, true
+		}
+	}
+	return repair.Informant{}, false
+}
+
+// suggestLastResort applies if no repair lets a node reach the usual source of the outcome, but another node can
+// tell it.
+func (e *explanation) suggestLastResort(t *txntrace.Txn, node string) bool {
+	informants := e.informants(t.ID, node)
+	if len(informants) == 0 || !informants[0].Plan.IsImpossible() {
+		return false
+	}
+	other, exists := e.otherInformant(t.ID, node)
+	// The termination protocol of three-phase commit has advice of its own.
+	if !exists || (other.Node == node && t.Protocol.Describe().CanTerminate && e.isUp(node)) {
+		return false
+	}
+	learners := e.nodesInDoubt(t.ID)
+	if !slices.Contains(learners, node) {
+		learners = append(learners, node)
+	}
+	learners = slices.DeleteFunc(learners, func(learner string) bool { return learner == other.Node && learner != node })
+	e.advise(t, e.adviceToAsk(t, other.Node, learners))
+	return true
+}
+
+// adviceToAsk returns the advice by which some nodes learn the outcome from another.
+func (e *explanation) adviceToAsk(t *txntrace.Txn, informant string, learners []string) advice {
+	a := advice{nodes: append([]string{informant}, learners...), result: letsLearn(learners, "") + " from " + informant}
+	// The coordinator is asked first, and only a timeout ends an inquiry that is lost.
+	a.needsTime = e.isCutOff(t.Coordinator.Node, learners...) || t.Protocol.Describe().CanTerminate
+	return a
 }
 
 // describeVerdict words the decision that a coordinator holds, or returns "".
@@ -103,25 +157,6 @@ func (e *explanation) describeVerdict(t *txntrace.Txn, d *engine.InDoubtView) st
 		return "abort, which " + d.Coordinator + " has logged"
 	}
 	return "abort, because " + d.Coordinator + " has no COMMIT record of " + e.name(d.Txn)
-}
-
-// informedPeer returns the node of another participant that can tell the outcome in place of an unreachable
-// coordinator, or "". A participant that has not voted can, by aborting. One that is down must have logged COMMITTED.
-func (e *explanation) informedPeer(t *txntrace.Txn, d *engine.InDoubtView, learners []string) (peer string) {
-	if d.Reachable || t.HasHeuristic() || e.Cluster.Replicas() > 1 {
-		return ""
-	}
-	for _, p := range t.Voters() {
-		switch {
-		case p.Node == d.Coordinator || slices.Contains(learners, p.Node) || e.isCutOff(p.Node, learners...):
-		case t.MayHandleRequest(p): // it may yet vote yes
-		case e.isUp(p.Node) && d.Stage != view.StageBlocked:
-			return p.Node
-		case t.IsDown(p.Node) && t.RemembersCommit(p):
-			peer = p.Node
-		}
-	}
-	return peer
 }
 
 // nodesInDoubt returns the running nodes on which a transaction is in doubt.

@@ -24,7 +24,7 @@ func (e *explanation) explainPreparedByName(txn uint64) bool {
 			e.txnWithOwner(txn), name, ago)
 	}
 	if locks, waiting := e.describeLocks(txn); locks != "" && e.client == "" {
-		e.addf("It holds %s, and %s for it.", locks, waiting)
+		e.addf("It holds %s, and %s.", locks, waiting)
 	}
 	plan := e.plan(repair.Need{Coordinator: p.Coordinator})
 	if plan.IsImpossible() {

@@ -2,6 +2,7 @@ package explain
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"conclave/engine"
@@ -53,8 +54,10 @@ func (e *explanation) priorities() priorities {
 // explainOtherBlockers names the transactions that must end before a wait does, apart from the first holder.
 func (e *explanation) explainOtherBlockers(wait *engine.WaitView) {
 	var holders []uint64
+	isHolder := map[uint64]bool{}
 	for _, h := range wait.Holders {
-		if !slices.Contains(holders, h.Txn) {
+		if !isHolder[h.Txn] {
+			isHolder[h.Txn] = true
 			holders = append(holders, h.Txn)
 		}
 	}
@@ -65,7 +68,7 @@ func (e *explanation) explainOtherBlockers(wait *engine.WaitView) {
 	var ahead []uint64
 	for _, other := range e.queuedAhead(wait) {
 		conflicts := !other.Shared || !wait.Shared
-		if conflicts && other.Request == view.MsgLock && !slices.Contains(holders, other.Txn) {
+		if conflicts && other.Request == view.MsgLock && !isHolder[other.Txn] {
 			ahead = append(ahead, other.Txn)
 		}
 	}
@@ -128,18 +131,55 @@ func (e *explanation) queuedAhead(wait *engine.WaitView) (ahead []engine.WaitVie
 	return ahead
 }
 
+// describeQueues names the requests that are queued at the locks of a holder, as in "T2 waits for it; T3 is
+// queued behind T2".
+func (e *explanation) describeQueues(holder uint64, locks []engine.LockView) string {
+	isLocked := map[string]bool{}
+	for _, l := range locks {
+		isLocked[l.Key] = true
+	}
+	blockers := map[string]uint64{} // the holder, or else the request that is ahead
+	for _, wait := range e.Cluster.Waits() {
+		if slices.Contains(waitfor.Blockers(&wait), holder) {
+			blockers[phrase.Txn(wait.Txn)] = holder
+		} else if wait.Behind != 0 && isLocked[wait.Key] {
+			blockers[phrase.Txn(wait.Txn)] = wait.Behind
+		}
+	}
+	waiters := map[uint64][]string{}
+	for _, l := range locks {
+		for _, name := range l.Waiters {
+			if blocker, isBlocked := blockers[name]; isBlocked {
+				waiters[blocker] = append(waiters[blocker], name)
+				delete(blockers, name)
+			}
+		}
+	}
+	text := "no transaction waits for it"
+	if names := waiters[holder]; names != nil {
+		text = phrase.Who(names, "waits", "wait") + " for it"
+	}
+	delete(waiters, holder)
+	for _, ahead := range slices.Sorted(maps.Keys(waiters)) {
+		text += "; " + phrase.Who(waiters[ahead], "is", "are") + " queued behind " + phrase.Txn(ahead)
+	}
+	return text
+}
+
 // contendersFor returns the transactions that hold a key now, and then those that are queued for it.
 func (e *explanation) contendersFor(key string) (txns []uint64) {
 	locks, _ := e.Cluster.LockViews("")
 	var queue []string
+	isHolder := map[uint64]bool{}
 	for _, l := range locks {
 		if l.Key == key {
+			isHolder[l.Txn] = true
 			txns = append(txns, l.Txn)
 			queue = l.Waiters
 		}
 	}
 	for _, name := range queue {
-		if txn, _ := phrase.ParseTxn(name); !slices.Contains(txns, txn) {
+		if txn, _ := phrase.ParseTxn(name); !isHolder[txn] {
 			txns = append(txns, txn)
 		}
 	}

@@ -65,10 +65,10 @@ func (c viewedCluster) Range(name string) (r repair.Range) {
 }
 
 // suggestRepair applies if a transaction or its last statement has failed for lack of a quorum, a node or disk
-// space, and a retry would too.
+// space, and a retry would too. It advises no retry if a part of the transaction has committed.
 func (e *explanation) suggestRepair(t *txntrace.Txn) bool {
-	isPartialCommit := t.Ending.State == txntrace.Split
-	if t.Ending.State != txntrace.Aborted && !isPartialCommit && !endsInError(t) {
+	hasFailedStatement := t.Ending.State == txntrace.Open && endsInError(t)
+	if t.Ending.State != txntrace.Aborted && !hasFailedStatement {
 		return false
 	}
 	need, hasMetOutage := e.needOfRetry(t)

@@ -44,7 +44,7 @@ func (w *World) ExplainStatement(c Client) Explanation {
 		e.addf("%s waits on %s for %s, %s.", who, wait.Node, quoteKey(wait.Key), e.describeHolder(wait))
 		if wait.Behind != 0 {
 			e.addf("It could share the lock, but %s is ahead of it in the queue for an exclusive lock. "+
-				"Readers do not overtake a waiting writer, which could otherwise starve.",
+				"Without a higher priority, a reader does not overtake a waiting writer, which could otherwise starve.",
 				e.txnWithOwner(wait.Behind))
 		}
 		e.explainPriorities(wait)

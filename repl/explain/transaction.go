@@ -10,7 +10,6 @@ import (
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
 	"conclave/internal/protocol"
-	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/text/phrase"
 )
 
@@ -29,9 +28,16 @@ func (w *World) ExplainTransaction(txn uint64) Explanation {
 		e.addf("%s stands for the latest transaction of session %[1]s. Its ID in results and tables is %[2]s.", e.name(txn), id)
 	}
 	a := e.accountOf(txn)
+	firstAttempt := e.firstAttemptOf(txn)
+	if firstAttempt != nil {
+		e.summarizeRetry(a, firstAttempt)
+	}
 	// Of an open transaction to which nothing has happened, the present state says everything.
 	if a.State != txntrace.Open || len(a.Steps) > 0 || a.Read != "" || a.IsTruncated {
 		e.addAccount(a)
+	}
+	if firstAttempt != nil {
+		e.explainFirstAttempt(txn, firstAttempt)
 	}
 	if a.Faults == nil && !a.IsTruncated {
 		t := e.modelOf(txn)
@@ -61,8 +67,6 @@ func (e *explanation) suggestRemedy(txn uint64) {
 		e.explainSplit(txn)
 		if t := e.modelOf(txn); len(t.Ending.Uninformed) > 0 && !t.HasHeuristic() {
 			e.suggestRecovery(t)
-		} else if t.Protocol == protocol.None {
-			e.suggestRepair(t)
 		}
 	case e.explainPreparedByName(txn):
 	case progress.Phase == view.PhaseNotifying, progress.Phase == view.PhaseNotifyingAbort:
@@ -112,6 +116,9 @@ func (e *explanation) suggestRecovery(t *txntrace.Txn) {
 	}
 	if t.Protocol == protocol.Percolator && len(uninformed) > 0 {
 		e.suggestForPercolator(t, uninformed[0])
+		return
+	}
+	if len(uninformed) > 0 && e.suggestLastResort(t, uninformed[0].Node) {
 		return
 	}
 	a := e.adviceFor(t.Voters())
@@ -203,7 +210,7 @@ func (e *explanation) explainActive(txn uint64) {
 		e.addf("%s is open and idle.", e.txnWithOwner(txn))
 	}
 	if locks, waiting := e.describeLocks(txn); locks != "" {
-		e.addf("%s has locked %s, and %s for it.", e.name(txn), locks, waiting)
+		e.addf("%s has locked %s, and %s.", e.name(txn), locks, waiting)
 	}
 	if !e.suggestRelease(txn) && !e.suggestRepair(e.modelOf(txn)) {
 		e.addf("COMMIT or ROLLBACK in session %s ends %s.", e.Owner(txn), e.name(txn))
@@ -236,7 +243,7 @@ func (e *explanation) txnView(txn uint64) *engine.TxnView {
 	return findView(e.Cluster.TxnViews(), func(v engine.TxnView) bool { return v.Txn == txn })
 }
 
-// describeLocks words a transaction's locks ("bob on n1 and 2 more keys") and their waiters ("T2 waits").
+// describeLocks words a transaction's locks ("bob on n1 and 2 more keys") and their queues ("T2 waits for it").
 // Both are "" if it has no locks.
 func (e *explanation) describeLocks(txn uint64) (held, waiting string) {
 	locks, _ := e.Cluster.LockViews("")
@@ -250,25 +257,7 @@ func (e *explanation) describeLocks(txn uint64) (held, waiting string) {
 	} else if len(locks) > 2 {
 		held += " and " + phrase.Count(len(locks)-1, "more key")
 	}
-	var waiters []string
-	isBlocked := map[string]bool{} // a request in the same queue may wait for another transaction
-	for _, wait := range e.Cluster.Waits() {
-		if slices.Contains(waitfor.Blockers(&wait), txn) {
-			isBlocked[phrase.Txn(wait.Txn)] = true
-		}
-	}
-	for _, l := range locks {
-		for _, waiter := range l.Waiters {
-			if isBlocked[waiter] {
-				waiters = append(waiters, waiter)
-				delete(isBlocked, waiter)
-			}
-		}
-	}
-	if waiters == nil {
-		return held, "no transaction waits"
-	}
-	return held, phrase.Who(waiters, "waits", "wait")
+	return held, e.describeQueues(txn, locks)
 }
 
 // explainDisconnected applies if the client was killed and the coordinator has not noticed yet.

@@ -64,7 +64,7 @@ func TestArchivedSteps(t *testing.T) {
 
 	r := start(t, 1)
 	r.exec("SAGA s; DO PUT a 1 UNDO CPUT a 2 3; " + steps(40) + "; SAGA CANCEL => ERROR STUCK")
-	if why := r.exec("WHY s")[0].Text; !strings.Contains(why, "CPUT a 2 3 cannot succeed") {
+	if why := r.exec("WHY s")[0].Text; !strings.Contains(why, "CPUT a 2 3 failed") {
 		t.Errorf("WHY says: %s", why)
 	}
 	r.exec("PUT a 2; SAGA s; GET a => 3; GET n => 0")

@@ -68,7 +68,7 @@ func (c *Call) Overdue(err error) error {
 // errorAfter returns an error that ends with the faults and repairs of its cause.
 func errorAfter(cause, kind error, format string, args ...any) error {
 	e := view.Errorf(kind, format, args...)
-	if text := repair.Inherit(e, cause); text != "" {
+	if text := repair.InheritForRetry(e, cause); text != "" {
 		e.Message += " " + text
 	}
 	return e

@@ -1,14 +1,18 @@
 package session
 
 import (
+	"fmt"
 	"slices"
 
 	"conclave/engine"
+	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/sql/conn"
+	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
 )
@@ -27,12 +31,16 @@ func addAdvice(e *Error, r *Result, autocommit, failed bool) {
 	switch {
 	case e.Code == errcode.OutcomeUnknown && (prepares || isDecision(r.Stmt)):
 		when := "After RECOVER, "
-		if diagnosis.Need.IsTxn { // the coordinator has replied, so it has not crashed
+		if diagnosis.Plan.HasRepair() {
+			when = "Then "
+		} else if diagnosis.Need.IsTxn { // the coordinator has replied, so it has not crashed
 			when = ""
 		}
 		e.Advise("%sPREPARED shows whether %s awaits a decision.", when, name)
 	case e.Code == errcode.OutcomeUnknown && name != r.Txn:
 		e.Advise("Its ID is %[1]s, so STATUS %[1]s reports its outcome.", r.Txn)
+	case e.Code == errcode.OutcomeUnknown && r.Txn != "" && diagnosis.Plan.HasRepair():
+		e.Advise("Then STATUS %s reports it.", name)
 	case e.Code == errcode.OutcomeUnknown && r.Txn != "":
 		e.Advise("STATUS %s reports its outcome.", name)
 	// Without a commit protocol, some participants may have committed and others not.
@@ -61,6 +69,46 @@ func addAdvice(e *Error, r *Result, autocommit, failed bool) {
 	case e.Code == errcode.Unavailable:
 		adviseAfterOutage(e, name, failed, commit || prepares)
 	}
+}
+
+// adviseOfCommittedParts applies if the client is told of an abort, although a prepared participant has
+// committed, or still may. A retry would then repeat the writes there.
+func (s *Sessions) adviseOfCommittedParts(r *Result, e *Error) bool {
+	if e.Code == errcode.OutcomeUnknown {
+		return false
+	}
+	d := repair.Of(e)
+	d.Effect = repair.PartlyCommitted
+	advice := s.admin.RemainingWrites(r, false)
+	if advice == "" {
+		nodes := nodesThatMayCommit(s.cluster, r)
+		if nodes == nil {
+			return false
+		}
+		d.Effect = repair.MayHaveCommitted
+		advice = fmt.Sprintf("%s is still PRECOMMITTED on %s, and may commit there: STATUS %[1]s reports its outcome",
+			r.Txn, phrase.And(nodes))
+	}
+	if len(d.Plan) > 0 {
+		errs.ReplaceDiagnosis(e, d)
+	}
+	e.Advise("%s.", advice)
+	return true
+}
+
+// nodesThatMayCommit returns the participants of an aborted three-phase commit that have not learned of the abort,
+// and would commit as backup coordinators (rule H4 in protocol.md).
+func nodesThatMayCommit(cluster *engine.Cluster, r *Result) (nodes []string) {
+	lacksYes := func(p result.Participant) bool { return p.Vote != view.VoteYes }
+	if cluster == nil || r.Phases != 3 || slices.ContainsFunc(r.Participants, lacksYes) {
+		return nil
+	}
+	for _, d := range cluster.InDoubt() {
+		if phrase.Txn(d.Txn) == r.Txn && d.Precommit != 0 && !d.WasDown {
+			nodes = append(nodes, d.Node)
+		}
+	}
+	return slices.Compact(nodes)
 }
 
 // retryCanWork is the advice after a fault that has passed, such as a DROP that is used up.
@@ -106,7 +154,7 @@ func widenRepair(cluster *engine.Cluster, r *Result) {
 	d.Need.IsTxn = true
 	d.Plan = enginehook.Engine.PlanRepair(cluster, d.Need)
 	// The rest of the advice assumes a repair.
-	if len(d.Plan) > 0 && !d.Plan.IsImpossible() {
+	if d.Plan.HasRepair() {
 		errs.ReplaceDiagnosis(r.Error, d)
 	}
 }

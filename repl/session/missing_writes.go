@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"conclave/engine/view"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/text/phrase"
@@ -98,8 +99,8 @@ func (s *Sessions) reminder(c *client) string {
 // isTxnLost reports whether the cluster has aborted a session's transaction, as after a crash of its
 // coordinator or a wound. The session itself learns that only from its next statement.
 func (s *Sessions) isTxnLost(c *client) bool {
-	isAborted := func(v view.Txn) bool { return v.Txn == c.Txn.ID() && v.State == view.TxnFailed }
-	return s.cluster != nil && slices.ContainsFunc(s.cluster.TxnViews(), isAborted)
+	txn, isSimulated := c.Txn.(clusterTxn)
+	return isSimulated && enginehook.Engine.IsAborted(txn.Txn)
 }
 
 // canCommit reports whether the session has a transaction that has neither failed nor begun to end.

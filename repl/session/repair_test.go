@@ -8,8 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/testutil/testsize"
+	"conclave/internal/text/phrase"
+	"conclave/repl/lang"
 	"conclave/repl/result"
 )
 
@@ -20,7 +23,9 @@ var (
 	saysHopeless = regexp.MustCompile(`(?i)no retry helps|no repair ends|RESOLVE makes|for the deadline`)
 	// saysDone matches an unknown outcome that was a commit, and the advice to do other work instead.
 	saysDone  = regexp.MustCompile(`^T\d+ committed although|Name another node`)
-	saysRetry = regexp.MustCompile(`and retry|retry it|retry can work|this step again|continues automatically`)
+	saysRetry = regexp.MustCompile(
+		`and retry|retry it|retry can work|this step again|continues automatically|lets a retry|(n\d+|OK|HEAL) first\.`)
+	saysPartial = regexp.MustCompile(`is a partial commit|Nothing repairs that|No write has the wrong|writes there remain`)
 )
 
 // adviceRun is a user who breaks a cluster, and then does what the cluster says.
@@ -31,9 +36,15 @@ type adviceRun struct {
 	// asksWhy means that the user follows WHY instead of the error.
 	asksWhy    bool
 	transcript []string
+	// resumed is the latest result of a statement that had been waiting, or nil.
+	resumed *Result
 }
 
-// Whoever follows each advice literally ends in success, or is told truly that nothing helps.
+// counters are the keys that only the work increments, one in each of the first ranges.
+var counters = []string{"bobs", "mias", "zoes"}
+
+// Whoever follows each advice literally ends in success, or is told truly that nothing helps. No
+// advice makes an increment happen twice.
 func TestAdviceWorks(t *testing.T) {
 	endings := map[string]int{}
 	numRuns := testsize.Scale(400, 10_000, 60_000)
@@ -44,6 +55,9 @@ func TestAdviceWorks(t *testing.T) {
 			run.injectFault()
 		}
 		ending, err := run.follow(run.chooseWork())
+		if err == nil && ending != "hopeless" {
+			err = run.checkCounters()
+		}
 		if err != nil {
 			t.Errorf("seed %d: %v\n%s", seed, err, strings.Join(run.transcript, "\n"))
 		}
@@ -52,6 +66,30 @@ func TestAdviceWorks(t *testing.T) {
 	t.Log(endings)
 	if endings["repaired"] < numRuns/4 || endings["hopeless"] < numRuns/50 {
 		t.Errorf("too few runs have met a fault: %v", endings)
+	}
+}
+
+// Few random runs fail after something has committed, so these do.
+func TestAdviceRepeatsNoIncrement(t *testing.T) {
+	const transfer = "BEGIN ON n2; INCR bobs; INCR zoes; "
+	for _, tt := range []struct{ fault, work, want string }{
+		{"SET protocol none; KILL n3 AT onephase.received", transfer + "COMMIT", "partial"},
+		{"SET protocol none; DISK n3 FULL", transfer + "COMMIT", "partial"},
+		{"KILL n2 AT onephase.logged", "INCR mias", "committed, by STATUS"},
+		{"KILL n2 AT onephase.received", "INCR mias", "repaired"},
+		{"SET protocol percolator; KILL n1 AT decision.applied", transfer + "COMMIT", "committed, by STATUS"},
+	} {
+		for _, asksWhy := range []bool{false, true} {
+			run := adviceRun{t: t, sessions: newOnEngine(t, Config{}), asksWhy: asksWhy}
+			run.enter(tt.fault)
+			ending, err := run.follow(tt.work)
+			if err == nil {
+				err = run.checkCounters()
+			}
+			if err != nil || (!asksWhy && ending != tt.want) {
+				t.Errorf("got %q, %v; want %q\n%s", ending, err, tt.want, strings.Join(run.transcript, "\n"))
+			}
+		}
 	}
 }
 
@@ -65,7 +103,9 @@ func (run *adviceRun) anyKey() string { return run.oneOf("bob", "mia", "zoe") }
 func (run *adviceRun) enter(line string) (last *Result) {
 	for _, statement := range strings.Split(line, "; ") {
 		for _, r := range exec(run.t, run.sessions, statement) {
-			if !r.Resumed {
+			if r.Resumed {
+				run.resumed = &r
+			} else {
 				last = &r
 			}
 		}
@@ -111,7 +151,7 @@ func (run *adviceRun) setUp() {
 func (run *adviceRun) injectFault() {
 	node := run.anyNode()
 	link := run.oneOf("n1 "+node, node+" n1", node+" "+run.anyNode())
-	switch run.IntN(10) {
+	switch run.IntN(11) {
 	case 0, 1:
 		run.enter("KILL " + node)
 	case 2:
@@ -138,6 +178,8 @@ func (run *adviceRun) injectFault() {
 		run.enter(fmt.Sprintf("KILL %s AT %s; BEGIN ON %[1]s; MSET bob 2 mia 2 zoe 2; COMMIT", node, point))
 		run.enter("ROLLBACK")
 		run.enter("KILL CLEAR")
+	case 8:
+		run.enter("KILL " + node + " AT " + run.oneOf("onephase.received", "onephase.logged", "decision.applied"))
 	default:
 		run.enter(run.changeOfTopology())
 	}
@@ -161,17 +203,24 @@ func (run *adviceRun) chooseWork() string {
 		return run.oneOf("INSERT INTO t (n) VALUES (1)", "SELECT * FROM t", "BEGIN; UPDATE t SET n = 2; PUT bob 3; COMMIT")
 	}
 	run.asksWhy = run.IntN(3) == 0
-	return run.oneOf("GET "+key, "PUT "+key+" 3", "INCR "+key, "SCAN", "MSET bob 3 zoe 3",
+	return run.oneOf("GET "+key, "PUT "+key+" 3", "INCR "+key+"s", "SCAN", "MSET bob 3 zoe 3",
+		"BEGIN; INCR bobs; INCR zoes; COMMIT",
 		"BEGIN; PUT "+key+" 3; PREPARE p; COMMIT PREPARED p",
-		"BEGIN; GET "+key+"; MSET bob 3 mia 3 zoe 3; COMMIT")
+		"BEGIN; GET "+key+"; INCR bobs; INCR mias; INCR zoes; COMMIT")
 }
 
 // attempt tries the work, and returns what the user is told about an outage, or "" if it has met none.
-func (run *adviceRun) attempt(work string) (told string) {
-	r := run.enter(work)
+func (run *adviceRun) attempt(work string) (r *Result, told string) {
+	r = run.enter(work)
+	run.resumed = nil
 	if r.Status == Waiting {
 		r = run.enter("GET bob") // its BUSY has the advice
 	}
+	return r, run.readAdvice(r)
+}
+
+// readAdvice returns what the user is told about the outage that a statement has met, or "".
+func (run *adviceRun) readAdvice(r *Result) string {
 	outages := []string{errcode.Unavailable, errcode.OutcomeUnknown, errcode.NodeDown}
 	switch {
 	// The name is taken if the PREPARE of the last attempt has waited, and then succeeded.
@@ -211,7 +260,7 @@ func (run *adviceRun) follow(work string) (ending string, err error) {
 	ending = "untroubled"
 	plainRetries := 0
 	for range maxAttempts {
-		told := run.attempt(work)
+		r, told := run.attempt(work)
 		if told == "" || saysDone.MatchString(told) {
 			return ending, nil
 		}
@@ -219,24 +268,98 @@ func (run *adviceRun) follow(work string) (ending string, err error) {
 			return "hopeless", run.checkHopeless(work, told)
 		}
 		ending = "repaired"
-		repairs := advisedRepair.FindAllString(told, -1)
-		if len(repairs) == 0 {
+		if !advisedRepair.MatchString(told) {
 			plainRetries++
 		}
 		if plainRetries > maxPlainRetries {
 			return "", fmt.Errorf("no advice")
 		}
-		for i, statement := range repairs {
-			if slices.Contains(repairs[:i], statement) {
-				continue
+		if err := run.enterRepairs(told); err != nil {
+			return "", err
+		}
+		run.endAttempt()
+		// The repair may have let a waiting statement end, and its result then counts.
+		if run.resumed != nil && lang.Keyword(run.resumed.Stmt) == lastKeyword(work) {
+			r = run.resumed
+			if r.Error == nil {
+				return ending, nil
 			}
-			if r := run.enter(statement); r.Error != nil || saysStillDown(r) {
-				return "", fmt.Errorf("the advised %s has failed", statement)
+			told = r.Error.Message
+		}
+		switch {
+		case saysRetry.MatchString(told):
+		case saysPartial.MatchString(told):
+			return "partial", nil
+		case r.Error.Code == errcode.OutcomeUnknown && strings.Contains(work, "INCR") && !strings.HasPrefix(work, "SAGA"):
+			if ending, err := run.askStatus(r, told); ending != "" || err != nil {
+				return ending, err
 			}
+		}
+	}
+	return "", fmt.Errorf("the advice loops")
+}
+
+func lastKeyword(work string) string {
+	statements := strings.Split(work, "; ")
+	return strings.Fields(statements[len(statements)-1])[0]
+}
+
+// enterRepairs enters each repair that a text advises.
+func (run *adviceRun) enterRepairs(told string) error {
+	repairs := advisedRepair.FindAllString(told, -1)
+	for i, statement := range repairs {
+		if slices.Contains(repairs[:i], statement) {
+			continue
+		}
+		if r := run.enter(statement); r.Error != nil || saysStillDown(r) {
+			return fmt.Errorf("the advised %s has failed", statement)
+		}
+	}
+	return nil
+}
+
+// askStatus follows the advice after an unknown outcome. ending is "" if STATUS allows a retry.
+func (run *adviceRun) askStatus(r *Result, told string) (ending string, err error) {
+	if !strings.Contains(r.Error.Message, "STATUS "+r.Txn) {
+		return "", fmt.Errorf("the error does not lead to STATUS")
+	}
+	id, _ := phrase.ParseTxn(r.Txn)
+	status, _ := run.sessions.cluster.Status(id)
+	run.transcript = append(run.transcript, "STATUS "+r.Txn+" # "+status.Outcome)
+	switch {
+	case status.Split:
+		return "partial", nil
+	case status.Outcome == view.OutcomeCommitted:
+		return "committed, by STATUS", nil
+	case status.Outcome == view.OutcomeAborted:
+		return "", nil
+	case strings.Contains(told, "settles the outcome"):
+		return "", fmt.Errorf("the repair has not settled the outcome")
+	}
+	return "undecided", nil
+}
+
+// repairAll enters every statement that can repair a fault.
+func (run *adviceRun) repairAll() {
+	run.enter("KILL CLEAR")
+	for _, node := range run.sessions.cluster.NodeNames() {
+		run.enter("DISK " + node + " OK")
+	}
+	run.enter("HEAL; RECOVER ALL")
+	run.enter("ADVANCE 20s")
+	run.endAttempt()
+}
+
+// checkCounters returns an error if the work has incremented a key twice.
+func (run *adviceRun) checkCounters() error {
+	run.repairAll()
+	for _, key := range counters {
+		if r := run.enter("GET " + key); r.Status == OK && !r.Value.Null && r.Value.S != "1" {
+			return fmt.Errorf("%s was incremented %s times", key, r.Value.S)
 		}
 		run.endAttempt()
 	}
-	return "", fmt.Errorf("the advice loops")
+	return nil
 }
 
 func saysStillDown(r *Result) bool {
@@ -248,12 +371,9 @@ func (run *adviceRun) checkHopeless(work, told string) error {
 	if saysRetry.MatchString(told) {
 		return fmt.Errorf("a hopeless retry is advised")
 	}
-	for _, node := range run.sessions.cluster.NodeNames() {
-		run.enter("DISK " + node + " OK")
+	if err := run.checkCounters(); err != nil {
+		return err
 	}
-	run.enter("HEAL; RECOVER ALL")
-	run.enter("ADVANCE 20s")
-	run.endAttempt()
 	if run.enter(work).Status == OK {
 		return fmt.Errorf("a repair was possible")
 	}

@@ -300,8 +300,8 @@ func (s *Sessions) takeResult(c *client, r *Result, ticket Ticket) (done bool, e
 		stmt.FillCommit(r, &outcome.Result, err) // under protocol none, some parts may have committed
 	}
 	trackAbort(s, c, ticket, auto, err)
-	if remaining := s.admin.RemainingWrites(r, false); remaining != "" && err.Code != errcode.OutcomeUnknown {
-		return true, err.Advise("%s.", remaining)
+	if s.adviseOfCommittedParts(r, err) {
+		return true, err
 	}
 	if auto && !r.Torn() && errors.Is(outcome.Err, autocommit.ErrVotedNo) { // it was not retried
 		return true, err.Advise("Nothing has changed.")

@@ -8,6 +8,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/text/phrase"
@@ -64,7 +65,7 @@ func (w *wait) waitsFor() *result.WaitsFor {
 func (w *wait) describe(cluster *engine.Cluster) string {
 	on := w.waitsFor()
 	if txn := w.ticket.Txn(); cluster != nil && txn != nil && on.Reason == view.WaitLock {
-		if r := waitfor.Find(cluster.Waits(), phrase.Txn(txn.ID()), on.Key); r != nil {
+		if r := waitfor.Find(enginehook.Engine.WaitsOf(cluster, txn.ID()), phrase.Txn(txn.ID()), on.Key); r != nil {
 			return waitfor.Describe(r, phrase.Txn)
 		}
 	}

@@ -83,8 +83,7 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 		row.Statement = sanitize(r.Subject)
 	}
 	if r.Error != nil {
-		d := repair.Of(r.Error)
-		detail.SetRepair(&row.Result, d.Plan.Instruction(d.Alternative))
+		detail.SetRepair(&row.Result, repair.Of(r.Error).Instruction())
 	}
 	isOutcomeUnknown := r.Error != nil && r.Error.Code == errcode.OutcomeUnknown
 	// The divider explains the subject's unknown outcome, so a row without room for Detail may just

@@ -30,6 +30,7 @@ type Clients struct {
 	settledTicket  *Ticket        // for the next SubmitAndSettle; may be nil
 	freeAuto       *autoStatement // released by Take, for reuse; may be nil
 	outcomes       outcomeCounts
+	retries        retryLog
 
 	handles      slab.Slab[Txn]             // never reused, because clients may keep them
 	freeTxns     []*node.Txn                // coordinator state, for reuse

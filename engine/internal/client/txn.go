@@ -131,6 +131,7 @@ func (t *Txn) begin(o *Options, auto bool) error {
 	c.lastID++
 	if o.RetryOf != 0 {
 		c.sched.World.Shared.Ages[c.lastID] = c.History.Reserved.Serial(base.TxnID(o.RetryOf))
+		c.retries.add(c.lastID, base.TxnID(o.RetryOf))
 	}
 	t.handle.target = t
 	t.id, t.node = c.lastID, coordNode.ID

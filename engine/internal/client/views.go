@@ -78,12 +78,18 @@ func (t *Txn) txnView() view.Txn {
 		v.Priority = t.options.Priority.String()
 	}
 	switch {
-	case t.state == failed || t.lost || t.coord.WasWoundedIdle():
+	case t.IsAborted():
 		v.State = view.TxnFailed
 	case t.coord.Phase != txn.Active:
 		v.State = view.TxnCommitting
 	}
 	return v
+}
+
+// IsAborted reports whether a transaction that its client has not ended can no longer commit. The client
+// may not have been told yet.
+func (t *Txn) IsAborted() bool {
+	return t.state == failed || t.lost || (t.coord != nil && t.coord.WasWoundedIdle())
 }
 
 // ReadCounters stores the cluster's progress counters in out.

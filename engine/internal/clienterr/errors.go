@@ -149,11 +149,10 @@ func (b Builder) describeWait(w view.Wait) *base.Sentence {
 func (b Builder) holderCoordinator(holder base.TxnID) *node.Node {
 	for _, n := range b.World.Nodes[1:] {
 		for _, r := range n.Participants() {
-			for _, w := range r.QueuedRequests() {
-				for _, h := range w.Holders {
-					if w.Txn == b.Txn && h.Txn == holder {
-						return b.World.Nodes[h.Coordinator]
-					}
+			request, _ := r.FindQueuedRequest(b.Txn)
+			for _, h := range request.Holders {
+				if h.Txn == holder {
+					return b.World.Nodes[h.Coordinator]
 				}
 			}
 		}

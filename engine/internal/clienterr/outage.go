@@ -16,16 +16,24 @@ import (
 	"conclave/internal/protocol/repair"
 )
 
-// Diagnose appends to the error of a failed operation the faults that would also fail its retry,
-// and their repairs. It leaves an error that no fault can cause as it is. b.State must be set.
+// Diagnose appends to the error of a failed operation the faults that are in its way, and their
+// repairs. It leaves the message of an error that no fault can cause as it is. b.State must be set.
 func (b Builder) Diagnose(e *view.Error, stated repair.Kind, op *view.Op, reply *txn.Reply) {
 	if e.Kind == view.ErrLocked {
 		diagnose.ExplainLocked(b.World, e)
 	}
+	d := repair.Diagnosis{Stated: stated}
+	switch {
+	case e.Kind == view.ErrOutcomeUnknown:
+		d.Effect = repair.MayHaveCommitted
+	case b.IsPartialCommit:
+		d.Effect = repair.PartlyCommitted
+		repair.Attach(e, d) // a conflict too can leave a partial commit
+	}
 	if e.Kind != view.ErrUnavailable && e.Kind != view.ErrOutcomeUnknown {
 		return
 	}
-	d := repair.Diagnosis{Need: b.needOf(op, reply), Stated: stated}
+	d.Need = b.needOf(op, reply)
 	d.Plan = diagnose.Plan(b.World, d.Need)
 	isOnlyAtOracle := len(d.Plan) == 1 && d.Plan[0] == repair.Obstacle{Kind: repair.Down, Node: e.Node}
 	if reply.Failure.Code == msg.NoTimestamp && isOnlyAtOracle {

@@ -122,37 +122,3 @@ func ExplainLocked(w *node.World, e *view.Error) {
 	e.Appendf(" %v is in doubt.", holder)
 	Append(w, e, d)
 }
-
-// PlanForDoubt returns what keeps the range of a key from learning the outcome of a transaction
-// that is in doubt there.
-func PlanForDoubt(w *node.World, key string, txn base.TxnID) repair.Plan {
-	id := w.Shared.Directory.Locate(key).ID
-	// A slow link between replicas can keep a range electing leaders.
-	need := repair.Need{Ranges: Names(id), HasTimedOut: w.Shared.Settings.Replicated}
-	serving := w.Serving(id)
-	if serving == nil {
-		return Plan(w, need)
-	}
-	doubt, isInDoubt := serving.FindInDoubt(txn)
-	need.Nodes = Names(serving.Node)
-	switch {
-	case !isInDoubt:
-	case doubt.Anchor != 0:
-		need.Ranges = append(need.Ranges, doubt.Anchor.String())
-	// A participant answers its own inquiry to a removed coordinator (rule N5 in protocol.md).
-	case w.Nodes[doubt.Coordinator].Membership != node.Removed:
-		need.Nodes = append(need.Nodes, doubt.Coordinator.String())
-	}
-	// Under three-phase commit, a participant that has crashed must hear from all others (rule H5).
-	if doubt.CanTerminate && doubt.WasDown {
-		for _, other := range doubt.Others {
-			need.Ranges = append(need.Ranges, other.Range.String())
-		}
-	}
-	plan := Plan(w, need)
-	// Otherwise the termination protocol ends the wait even if the coordinator is gone (rule H4).
-	if doubt.CanTerminate && !doubt.WasDown && plan.IsImpossible() {
-		return nil
-	}
-	return plan
-}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/participant"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
@@ -15,19 +16,36 @@ func Waits(sched *scheduler.Scheduler) []view.Request {
 	for _, n := range sched.World.Nodes[1:] {
 		for _, r := range n.Participants() {
 			for _, w := range r.QueuedRequests() {
-				v := view.Request{Txn: uint64(w.Txn), Node: n.ID.String(), Key: w.Key, Request: w.Kind}
-				v.Shared = w.IsShared
-				v.Behind = uint64(w.QueuedBehind)
-				for _, h := range w.Holders {
-					v.Holders = append(v.Holders, view.Holder{
-						Txn: uint64(h.Txn), Coordinator: h.Coordinator.String(), Prepared: h.Prepared,
-					})
-				}
-				views = append(views, v)
+				views = append(views, requestView(n.ID, &w))
 			}
 		}
 	}
 	return views
+}
+
+// WaitsOf is like Waits for one transaction. Its cost does not depend on the other waiting requests.
+func WaitsOf(sched *scheduler.Scheduler, id uint64) []view.Request {
+	var views []view.Request
+	for _, n := range sched.World.Nodes[1:] {
+		for _, r := range n.Participants() {
+			if w, isQueued := r.FindQueuedRequest(base.TxnID(id)); isQueued {
+				views = append(views, requestView(n.ID, &w))
+			}
+		}
+	}
+	return views
+}
+
+func requestView(node base.NodeID, w *participant.QueuedRequest) view.Request {
+	v := view.Request{Txn: uint64(w.Txn), Node: node.String(), Key: w.Key, Request: w.Kind}
+	v.Shared = w.IsShared
+	v.Behind = uint64(w.QueuedBehind)
+	for _, h := range w.Holders {
+		v.Holders = append(v.Holders, view.Holder{
+			Txn: uint64(h.Txn), Coordinator: h.Coordinator.String(), Prepared: h.Prepared,
+		})
+	}
+	return v
 }
 
 // nodesOf returns the nodes of some ranges. A node with several of them is listed once.
@@ -46,24 +64,23 @@ func nodesOf(sched *scheduler.Scheduler, ranges []base.RangeID) (nodes []string)
 // is coordinating the transaction.
 func CommitProgress(sched *scheduler.Scheduler, id uint64) (view.CommitProgress, bool) {
 	for _, n := range sched.World.Nodes[1:] {
-		for _, t := range n.Coordinators() {
-			if t.ID != base.TxnID(id) || t.Phase == txn.Ended {
-				continue
-			}
-			v := view.CommitProgress{Txn: id, Node: n.ID.String(), Phase: t.PhaseName()}
-			if t.Phase == txn.Notifying {
-				v.CommitTS = uint64(t.CommitTS())
-			}
-			v.Missing = nodesOf(sched, t.Unanswered())
-			for _, r := range t.PendingRanges() {
-				v.Ranges = append(v.Ranges, r.String())
-			}
-			// The anchor is the range that holds the transaction record, if ranges are replicated.
-			if t.Anchor() != 0 {
-				v.Anchor = t.Anchor().String()
-			}
-			return v, true
+		t := n.Coordinator(base.TxnID(id))
+		if t == nil || t.Phase == txn.Ended {
+			continue
 		}
+		v := view.CommitProgress{Txn: id, Node: n.ID.String(), Phase: t.PhaseName()}
+		if t.Phase == txn.Notifying {
+			v.CommitTS = uint64(t.CommitTS())
+		}
+		v.Missing = nodesOf(sched, t.Unanswered())
+		for _, r := range t.PendingRanges() {
+			v.Ranges = append(v.Ranges, r.String())
+		}
+		// The anchor is the range that holds the transaction record, if ranges are replicated.
+		if t.Anchor() != 0 {
+			v.Anchor = t.Anchor().String()
+		}
+		return v, true
 	}
 	return view.CommitProgress{}, false
 }

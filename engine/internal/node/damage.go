@@ -23,6 +23,8 @@ type logDamage struct {
 	isRefused   bool
 	// lsn is the record that recovery refuses, or 0 if that is not known.
 	lsn base.LSN
+	// preview caches the result of Node.preview until the log is next verified or recovered.
+	preview *preview
 }
 
 // record takes the error of a recovery or of a verification of the log, which may be nil.
@@ -30,6 +32,7 @@ func (d *logDamage) record(err error) {
 	var corrupt *wal.CorruptError
 	d.isRefused = errors.As(err, &corrupt) || errors.Is(err, view.ErrCorrupt)
 	d.lsn = 0
+	d.preview = nil
 	if corrupt != nil {
 		d.lsn = corrupt.LSN
 	}

@@ -34,15 +34,19 @@ func (cooperative) inquire(p *Participant, t *txn, out *effect.List) {
 const peersAtEachEnd = 4
 
 // askPeers asks the other participants, because one of them may know the outcome (rule D4 in
-// protocol.md). Asking fewer is safe, and only makes blocking more likely. Messages are sent in key
-// order, so the first participants are the most likely to have a decision, and the last to have no
-// PREPARE.
+// protocol.md).
 func (cooperative) askPeers(p *Participant, t *txn, out *effect.List) {
-	peers := t.prepare.Participants
-	if len(peers) > protocol.MaxParticipants {
-		peers = slices.Concat(peers[:peersAtEachEnd], peers[len(peers)-peersAtEachEnd:])
+	p.sendPeerInquiries(t, PeersToAsk(t.prepare.Participants), out)
+}
+
+// PeersToAsk selects the participants that are asked for the outcome. Asking fewer than all is safe,
+// and only makes blocking more likely. Messages are sent in key order, so the first participants are
+// the most likely to have a decision, and the last to have no PREPARE.
+func PeersToAsk(participants []base.Addr) []base.Addr {
+	if len(participants) <= protocol.MaxParticipants {
+		return participants
 	}
-	p.sendPeerInquiries(t, peers, out)
+	return slices.Concat(participants[:peersAtEachEnd], participants[len(participants)-peersAtEachEnd:])
 }
 
 // roundEnded blocks the transaction (D5).
@@ -98,4 +102,19 @@ func (p *Participant) handlePeerInquire(m *msg.PeerInquire, out *effect.List) {
 		reply.Status, reply.CommitTS, reply.TxnWatermark = msg.Committed, t.commitTS, p.txnWatermark
 	}
 	out.Send(reply)
+}
+
+// WouldTellOutcome reports whether an inquiry of a peer, which is in doubt as d describes, would get the
+// outcome from this participant. It follows the cases of handlePeerInquire, and changes nothing.
+func (p *Participant) WouldTellOutcome(d *InDoubtTxn) bool {
+	t := p.txns.Get(d.Txn)
+	switch {
+	// Under three-phase commit, even a transaction that may have been forgotten has aborted (H6).
+	case t == nil:
+		return d.Start >= p.txnWatermark || d.CanTerminate
+	// A participant that has not crashed decides as the backup coordinator (H4).
+	case t.phase == prepared:
+		return d.CanTerminate && !t.termination.wasDown
+	}
+	return !t.heuristic
 }

@@ -108,6 +108,8 @@ type InDoubtTxn struct {
 	Stage       string       // the stage of the inquiry
 	Others      []base.Addr  // the other participants
 	Anchor      base.RangeID // the range with the transaction record (Q7), or 0
+	// Participants has this participant too. It must not be modified.
+	Participants []base.Addr
 
 	InquiryPending bool    // an inquiry is in flight
 	CanTerminate   bool    // the participants can decide without the coordinator (H4)
@@ -139,6 +141,7 @@ func (p *Participant) FindInDoubt(id base.TxnID) (d InDoubtTxn, inDoubt bool) {
 
 func (p *Participant) describeInDoubt(t *txn) InDoubtTxn {
 	d := InDoubtTxn{Txn: t.id, Start: t.start, Coordinator: t.coordinator}
+	d.Participants = t.prepare.Participants
 	d.Stage = t.inquiry.stage.String()
 	if t.isBackup() {
 		d.Stage = view.StageLeading
@@ -200,18 +203,30 @@ type QueuedRequest struct {
 func (p *Participant) QueuedRequests() []QueuedRequest {
 	var list []QueuedRequest
 	for _, w := range base.Values(&p.locks.waiters) {
-		head := w.m.Head()
-		v := QueuedRequest{Txn: head.Txn, Coordinator: head.Node, Key: w.at.Key, Kind: w.m.Kind()}
-		v.IsShared = w.IsShared
-		if before := w.queuedBehind(1); len(before) > 0 {
-			v.QueuedBehind = before[0].m.Head().Txn
-		}
-		for _, h := range p.locks.blockers(w) {
-			v.Holders = append(v.Holders, h.holder())
-		}
-		list = append(list, v)
+		list = append(list, p.describeQueued(w))
 	}
 	return list
+}
+
+// FindQueuedRequest describes the waiting request of one transaction, and reports whether it has one here.
+func (p *Participant) FindQueuedRequest(id base.TxnID) (v QueuedRequest, isQueued bool) {
+	if w := p.locks.waiters.Get(id); w != nil {
+		return p.describeQueued(w), true
+	}
+	return v, false
+}
+
+func (p *Participant) describeQueued(w *waiter) QueuedRequest {
+	head := w.m.Head()
+	v := QueuedRequest{Txn: head.Txn, Coordinator: head.Node, Key: w.at.Key, Kind: w.m.Kind()}
+	v.IsShared = w.IsShared
+	if before := w.queuedBehind(1); len(before) > 0 {
+		v.QueuedBehind = before[0].m.Head().Txn
+	}
+	for _, h := range p.locks.blockers(w) {
+		v.Holders = append(v.Holders, h.holder())
+	}
+	return v
 }
 
 // LockHolderNode returns the coordinator of a transaction that holds locks here, or 0 if it holds

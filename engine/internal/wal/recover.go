@@ -42,6 +42,15 @@ func Open(disk Disk) (*Log, *Recovered, error) {
 	return l, &Recovered{c.payload, c.lsn, tail, l, l.LastLSN()}, nil
 }
 
+// Preview returns what Open would find. It changes nothing.
+func Preview(disk Disk) (*Recovered, error) {
+	l, c, tail, err := read(disk)
+	if err != nil {
+		return nil, err
+	}
+	return &Recovered{c.payload, c.lsn, tail, l, l.LastLSN()}, nil
+}
+
 // Verify returns the error that Open would return. It changes nothing.
 func Verify(disk Disk) error {
 	_, _, _, err := read(disk)

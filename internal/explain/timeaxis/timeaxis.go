@@ -45,6 +45,9 @@ func Of(v *engine.TraceView) string {
 // OfEndedWait returns the axis of a commit wait that is over.
 func OfEndedWait(v *engine.TraceView) string { return commitWait(v, "waited") }
 
+// OfInterruptedWait returns the axis of a commit wait that a crash or an abort has cut short.
+func OfInterruptedWait(v *engine.TraceView) string { return commitWait(v, "was to wait") }
+
 func commitWait(v *engine.TraceView, verb string) string {
 	from := v.Payload.Reading
 	wait := v.Duration()

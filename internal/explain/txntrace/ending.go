@@ -112,14 +112,10 @@ func (t *Txn) hasLearned(p *Participant) bool {
 	return p.Learned != nil && (p.Learned.Record == nil || p.Learned.Record.IsDurable)
 }
 
-// RemembersCommit reports whether a participant whose node is down would restart with the protocol's decision
-// to commit.
-func (t *Txn) RemembersCommit(p *Participant) bool {
-	if p.Heuristic != nil || p.Learned == nil || p.Learned.Record == nil {
-		return false
-	}
-	r := p.Learned.Record
-	return r.IsCommit() && r.Corruption == nil && !t.isMissingOnDisk(r)
+// HasEndedCommitWait reports whether a commit wait has lasted its full time.
+func (t *Txn) HasEndedCommitWait(wait *Event) bool {
+	end := t.LastOfKind(Now, engine.TraceCommitWaitOver)
+	return end != nil && end.Seq > wait.Seq
 }
 
 // CommitPoint returns the record whose DurableAt is the commit point. It returns nil if the transaction has

@@ -249,6 +249,9 @@ func (w *writer) otherClause(e *txntrace.Event) *clause {
 	case engine.TraceUncertainRead:
 		return w.uncertaintyClause(e).as(essential)
 	case engine.TraceCommitWait:
+		if !w.HasEndedCommitWait(e) {
+			return says(node, "began a wait of %s for commit_ts to pass in true time (commit wait)", phrase.Duration(e.Duration()))
+		}
 		return says(node, "had to wait %s, until it was sure that commit_ts had passed in true time (commit wait)",
 			phrase.Duration(e.Duration()))
 	case engine.TraceLeaseRead:

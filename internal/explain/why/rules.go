@@ -57,11 +57,11 @@ var (
 		},
 	}
 	ruleUnreachable = &rule{
-		text:    "Until it has decided, a coordinator may abort if a participant is down (unilateral abort).",
+		text:    "Until it has decided, a coordinator may abort if a node that it needs is down (unilateral abort).",
 		lesson:  "lost-messages",
 		premise: premise{protocols: twoPhases},
 		otherwise: &rule{
-			text:    "Until it has sent PRECOMMIT, a coordinator may abort if a participant is down (unilateral abort).",
+			text:    "Until it has sent PRECOMMIT, a coordinator may abort if a node that it needs is down (unilateral abort).",
 			lesson:  "lost-messages",
 			premise: premise{protocols: threePhase},
 		},

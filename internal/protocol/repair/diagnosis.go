@@ -14,15 +14,36 @@ type Diagnosis struct {
 	Stated Kind
 	// Alternative is the argument of Plan.Instruction.
 	Alternative string
+	// Effect decides whether the repair leads to a retry.
+	Effect Effect
+}
+
+// Effect says what failed work has left in the data.
+type Effect uint8
+
+// The effects of failed work. A retry is safe only after the first.
+const (
+	NothingCommitted Effect = iota
+	MayHaveCommitted
+	PartlyCommitted
+)
+
+// Instruction says what to do about the faults, or returns "".
+func (d Diagnosis) Instruction() string {
+	switch {
+	case d.Effect == NothingCommitted:
+		return d.Plan.Instruction(d.Alternative)
+	case !d.Plan.HasRepair():
+		return ""
+	case d.Effect == MayHaveCommitted:
+		return d.Plan.Line() + " settles the outcome."
+	}
+	return d.Plan.Line() + " ends the outage, but does not complete the commit."
 }
 
 // Text returns the faults and the instruction, or "" if no fault is in the way.
 func (d Diagnosis) Text() string {
-	instruction := d.Plan.Instruction(d.Alternative)
-	if faults := d.Plan.Faults(d.Stated); faults != "" {
-		return faults + " " + instruction
-	}
-	return instruction
+	return strings.TrimSpace(d.Plan.Faults(d.Stated) + " " + d.Instruction())
 }
 
 // Attachment lets the error type that embeds it carry a Diagnosis and an Outage. It has no exported
@@ -60,6 +81,17 @@ func Attach(err Carrier, d Diagnosis) (text string) {
 func Inherit(err Carrier, cause error) (text string) {
 	err.attachment().attached = find(cause)
 	return TextOf(err)
+}
+
+// InheritForRetry is like Inherit for work that is safe to repeat even if the cause has committed, such as a
+// step of a saga, whose record shows whether it is done.
+func InheritForRetry(err Carrier, cause error) (text string) {
+	d := Of(cause)
+	if d.Effect != MayHaveCommitted {
+		return Inherit(err, cause)
+	}
+	d.Effect = NothingCommitted
+	return Attach(err, d)
 }
 
 // Of returns the diagnosis of an error. It is zero if there is none.

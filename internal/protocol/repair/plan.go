@@ -77,6 +77,15 @@ func (o Obstacle) sentence() string {
 // Plan is the obstacles to some work. It is empty if no fault is in the way.
 type Plan []Obstacle
 
+// Informant is a source from which a participant in doubt can learn the outcome.
+type Informant struct {
+	// Node is the node that would report the outcome. It is "" if the source is the anchor range, or takes
+	// several nodes.
+	Node string
+	// Plan is what keeps the participant from that source.
+	Plan Plan
+}
+
 // covers reports whether the repairs of the plan also end o. HEAL repairs every link.
 func (p Plan) covers(o Obstacle) bool {
 	return slices.Contains(p, o) || (o.isOnLink() && p.NeedsHeal())
@@ -92,6 +101,9 @@ func (p Plan) NeedsHeal() bool { return slices.ContainsFunc(p, Obstacle.isOnLink
 
 // IsImpossible reports whether no repair lets the work succeed.
 func (p Plan) IsImpossible() bool { return slices.ContainsFunc(p, Obstacle.isPermanent) }
+
+// HasRepair reports whether a fault is in the way, and statements end it.
+func (p Plan) HasRepair() bool { return len(p) > 0 && !p.IsImpossible() }
 
 // IsOnlyRecovery reports whether one RECOVER is the whole repair.
 func (p Plan) IsOnlyRecovery() bool {

@@ -231,6 +231,8 @@ func (c *Conn) clientError(err error) *sqlerr.Error {
 	}
 	e.State = cmp.Or(e.State, sqlerr.StateOf(e.Code))
 	switch {
+	case repair.Of(err).Effect == repair.PartlyCommitted:
+		e.Fix = "It is a partial commit: CHECK shows it."
 	case e.State == sqlerr.SerializationFailure && repair.Of(err).Plan.IsImpossible():
 		e.Fix = "The transaction has changed nothing."
 	case e.State == sqlerr.SerializationFailure, e.State == fault.StateDeadlock:

@@ -178,7 +178,7 @@ func SideTxnError(err error) error {
 		message = "the disk of a sequence has failed: " + e.Cause.Error() + "."
 	}
 	converted := &engine.Error{Kind: engine.ErrUnavailable, Message: message, Cause: e.Cause}
-	if text := repair.Inherit(converted, e); text != "" {
+	if text := repair.InheritForRetry(converted, e); text != "" {
 		converted.Message = "the range of a sequence did not reply. " + text
 	}
 	return converted

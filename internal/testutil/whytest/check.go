@@ -28,7 +28,7 @@ var namer txnname.Namer = func(id uint64) txnname.Name { return txnname.Name{Ses
 type Checker struct {
 	cluster *engine.Cluster
 	trace   events          // of that cluster, as far as it has been read
-	isUsed  map[string]bool // by pattern
+	isUsed  map[string]bool // by the pattern of a form, or the phrase of an experiment
 	// precedences has what CheckWait has read on the order of that cluster's queues.
 	precedences []precedence
 }

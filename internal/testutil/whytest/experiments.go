@@ -36,8 +36,10 @@ var experiments = []experiment{
 	{[]string{"(lock conflict)"}, "b: BEGIN / a: BEGIN; LOCK bob / b: LOCK bob SHARED", "waiting"},
 	{[]string{"A transaction commits only if it still holds"}, lostLock + "COMMIT", "CONFLICT"},
 	{[]string{"only if it still holds"}, lostLock + "PUT ann 2; COMMIT", "CONFLICT"},
-	{[]string{"A serializable transaction commits only"}, "a: BEGIN; SCAN / b: PUT joe 2 / a: COMMIT", "CONFLICT"},
-	{[]string{"only if the spans", "(read validation)"}, "a: BEGIN; SCAN / b: PUT joe 2 / a: PUT zoe 2; COMMIT", "CONFLICT"},
+	{
+		[]string{"that writes commits only if the spans", "that writes commits only if what it read"},
+		"a: BEGIN; SCAN / b: PUT joe 2 / a: PUT zoe 2; COMMIT", "CONFLICT",
+	},
 	{[]string{"A scan locks the keys"}, "a: BEGIN; SCAN / b: PUT bob 2", "waiting"},
 	{[]string{"but not the gaps"}, "a: BEGIN; SCAN / b: PUT joe 2", "ok"},
 	{[]string{"(first committer wins)"}, "a: BEGIN / b: PUT bob 2 / a: PUT bob 3; COMMIT / b: GET bob", "2"},
@@ -59,6 +61,19 @@ var experiments = []experiment{
 	{[]string{"Until it has decided, a coordinator may abort"}, transfer + "KILL n3 AT precommit.logged; COMMIT / GET zoe", "2"},
 }
 
+// UnusedExperiments returns the phrases of experiments that the rule of no account has had. A reworded rule
+// would otherwise lose its experiment without notice.
+func (k *Checker) UnusedExperiments() (phrases []string) {
+	for _, x := range experiments {
+		for _, phrase := range x.phrases {
+			if !k.isUsed[phrase] {
+				phrases = append(phrases, phrase)
+			}
+		}
+	}
+	return phrases
+}
+
 // checkExperiments runs the experiments of the account's rule.
 func (r *review) checkExperiments() {
 	subject := r.facts
@@ -70,6 +85,7 @@ func (r *review) checkExperiments() {
 	for _, x := range experiments {
 		for _, phrase := range x.phrases {
 			if strings.Contains(r.account.Rule, phrase) {
+				r.isUsed[phrase] = true
 				script := subject.inOwnSettings(x.script)
 				got := outcomeOf(script)
 				r.require(got == x.want, "the rule %q is false here: %s gives %s, want %s", phrase, script, got, x.want)

@@ -123,7 +123,10 @@ var conflictForms = []form{
 		return c.scope.of(engine.TraceLockExpired).on(waits.last().Node).provided(waits.exist())
 	}},
 	{"released the locks of $self, whose coordinator had not replied for lock-lease", did(engine.TraceLeaseExpired)},
-	{"had to wait $time, until it was sure that commit_ts had passed in true time .commit wait.", happened(engine.TraceCommitWait)},
+	{"had to wait $time, until it was sure that commit_ts had passed in true time .commit wait.", func(c *claim) events {
+		return happened(engine.TraceCommitWait)(c).provided(c.own.of(engine.TraceCommitWaitOver).exist())
+	}},
+	{"began a wait of $time for commit_ts to pass in true time .commit wait.", happened(engine.TraceCommitWait)},
 	{"served a read without asking a quorum: by its own clock, its lease of $range had $time left", happened(engine.TraceLeaseRead)},
 	{"$self found a version of $key in its uncertainty interval[^.]*. (It|(?P<statement>The statement)) had " +
 		"((?P<first>read nothing)|already read)[^.]*", func(c *claim) events {

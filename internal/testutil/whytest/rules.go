@@ -74,7 +74,7 @@ func (r *review) ruleConditions() map[string]bool {
 		"a part that has committed": r.committedParts().exist() && len(r.plan()) > 1,
 		"One no vote":               isAborted && r.own.sends("VOTE").saying(view.ReasonVotedNo, view.ReasonDiskFull).exist(),
 		"(timeout action)":          isAborted && hasVoting && has(engine.TraceTimeout),
-		"if a participant is down":  isAborted && hasVoting && has(engine.TraceRefused),
+		"that it needs is down":     isAborted && hasVoting && has(engine.TraceRefused),
 		"(commit point)":            state == txntrace.Committed && hasVoting && r.account.Faults != nil,
 		"(the blocking problem)":    isTwoPhase && r.isUninformed(actor{}),
 		"(presumed abort)":          isAborted && r.protocol == protocol.TwoPhase && restarts.on(r.coordinator).exist(),

@@ -39,6 +39,9 @@ func TestRules(t *testing.T) {
 		for _, pattern := range checker.UnusedForms() {
 			t.Errorf("no account says %q", pattern)
 		}
+		for _, phrase := range checker.UnusedExperiments() {
+			t.Errorf("the experiment for %q has not run, because no account ends with such a rule", phrase)
+		}
 	})
 }
 

@@ -12,9 +12,6 @@ func TestWhatSingleNodesKnow(t *testing.T) {
 	isUninformed := func(m *txntrace.Txn, node string) bool {
 		return node == m.Coordinator.Node && m.IsCoordinatorUninformed()
 	}
-	remembersCommit := func(m *txntrace.Txn, node string) bool {
-		return m.IsDown(node) && m.RemembersCommit(m.ParticipantsOn(node)[0])
-	}
 	hasUnapplied := func(m *txntrace.Txn, node string) bool { return m.UnappliedEntry(node) != nil }
 	cannotRestart := func(m *txntrace.Txn, node string) bool {
 		lsn, preventsRestart := m.LogDamage(node)
@@ -40,10 +37,6 @@ func TestWhatSingleNodesKnow(t *testing.T) {
 			"BEGIN ON n1; GET joe; GET zoe; KILL n2 n3; RECOVER ALL; GET joe", (*txntrace.Txn).IsLostOn, "n3"},
 		{"a later request does not restore a lost lock",
 			"BEGIN ON n1; LOCK joe; LOCK zoe; KILL n2; RECOVER n2; GET kim", (*txntrace.Txn).IsLostOn, "n2"},
-		{"a corrupt commit is not remembered", writes + "COMMIT; KILL n2 n3; CORRUPT n2 2", remembersCommit, "n3"},
-		{"a heuristic decision is not the protocol's",
-			writes + "PREPARE p; RESOLVE T1 ABORT ON n3; COMMIT PREPARED p; KILL n2 n3", remembersCommit, "n2"},
-		{"an abort is no commit", "SET protocol basic; " + writes + "VOTE n3 NO; COMMIT; KILL n2", remembersCommit, ""},
 		{"an entry without a majority is not applied", "CLUSTER REPLICAS 3; AUTO OFF; PUT bob 1; STEP 2", hasUnapplied, "n1 n2"},
 		{"a committed entry is applied", "CLUSTER REPLICAS 3; " + writes + "COMMIT; ADVANCE 1s", hasUnapplied, ""},
 		{"only a valid record after the damage prevents a restart",

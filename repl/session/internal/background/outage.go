@@ -20,6 +20,10 @@ func (r *Runner) rediagnose(err error) error {
 		return err
 	}
 	d.Plan = enginehook.Engine.PlanRepair(r.cluster, d.Need)
+	// A saga or a service finds in its record whether the earlier attempt has committed.
+	if d.Effect == repair.MayHaveCommitted {
+		d.Effect = repair.NothingCommitted
+	}
 	e := &engine.Error{Kind: earlier.Kind}
 	e.Message = strings.TrimSpace(errs.Symptom(err) + " " + repair.Attach(e, d))
 	return e

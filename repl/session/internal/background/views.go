@@ -349,7 +349,7 @@ func (r *Runner) whySaga(v SagaView) string {
 		if step, found := v.Step(v.Name, v.Standing, r.newest); found {
 			undo = phrase.Clip(step.Undo)
 		}
-		next = fmt.Sprintf("%s cannot succeed: fix the data, then SAGA %s retries it.", undo, name)
+		next = fmt.Sprintf("%s failed: fix the data, then SAGA %s retries it.", undo, name)
 	case v.State == saga.Open && !v.Left && sagaHooks.Pivot(v.Record) != 0: // SAGA CANCEL would fail (rule J4)
 		next = "It waits for DO or SAGA END in " + v.Owner + "."
 	case v.State == saga.Open && !v.Left:
