@@ -149,6 +149,7 @@ func (r *remoteRunner) runEntry(entry input.Entry) {
 	r.exchange(remote.Run, entry.Text, r.receiveForLine)
 	r.isRunning.Store(false)
 	r.unfinished = nil
+	wasCancelled := r.status.WasCancelled || r.interrupted.Load()
 	if r.paste.reader != nil && r.status.HasPasteStopped {
 		// The server only adds these statements to its note.
 		r.exchange(remote.Run, lang.InOneLine(r.takeRestOfPaste()), r.receiveForLine)
@@ -156,8 +157,11 @@ func (r *remoteRunner) runEntry(entry input.Entry) {
 	if r.lineNote != "" {
 		r.note(r.lineNote)
 	}
-	// Ctrl-C has ended the transaction, so the writes in the rest of a paste would commit one by one.
-	if r.paste.reader != nil && r.interrupted.Load() {
+	// A cancel may have ended the transaction, so the writes in the rest of a pipe or a paste would commit one by one.
+	if wasCancelled && !r.interrupted.Load() {
+		r.recordFailure(remote.Failure{Code: errcode.Unavailable, Message: "another connection has cancelled this line."})
+	}
+	if wasCancelled && r.paste.reader != nil {
 		if rest := r.takeRestOfPaste(); len(rest) > 0 {
 			r.note("the paste stopped, and did not run " + phrase.Clip(lang.InOneLine(rest)))
 		}

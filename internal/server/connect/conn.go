@@ -110,15 +110,19 @@ func (c *Conn) Exchange(request *remote.Request, receive func(*remote.Reply)) *r
 	if len(c.interrupts) > 0 { // it was meant for an earlier line
 		<-c.interrupts
 	}
+	if c.write(request) != nil {
+		return &remote.Loss{WasSent: true}
+	}
+	return c.await(request.Display.HasColour, receive)
+}
+
+func (c *Conn) write(request *remote.Request) error {
 	text, _ := json.Marshal(request) // cannot fail for this type
 	query, err := (&pgproto3.Query{String: string(text)}).Encode(nil)
 	if err == nil {
 		_, err = c.pg.Conn().Write(query)
 	}
-	if err != nil {
-		return &remote.Loss{WasSent: true}
-	}
-	return c.await(request.Display.HasColour, receive)
+	return err
 }
 
 // await receives the replies to a request, and turns interrupts into cancel requests.

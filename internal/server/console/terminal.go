@@ -44,6 +44,8 @@ type terminal struct {
 	end *sqlerr.Error
 
 	hasQuit bool
+	// wasCancelled means that a cancel request has cut the current line short.
+	wasCancelled bool
 }
 
 // runningStatement is a statement of a terminal.
@@ -107,6 +109,7 @@ func (l *lostTxn) error() *session.Error {
 // Handle implements database.Terminal.
 func (t *terminal) Handle(request *remote.Request) *sqlerr.Error {
 	t.output.prepare(request)
+	t.wasCancelled = false
 	t.asCurrent(func(s *session.Sessions) { sessionhook.Sessions.SetPaste(s, request.Paste) })
 	switch request.Kind {
 	case remote.Greet:
@@ -166,6 +169,7 @@ func (t *terminal) runLine(request *remote.Request) {
 func (t *terminal) runFirst(rest []lang.Statement) (hasFailed, more bool) {
 	if reason := t.host.Interrupted(); reason != nil {
 		if isCancel(reason) {
+			t.wasCancelled = true
 			t.output.note("interrupted, and skipped: " + phrase.Clip(lang.InOneLine(rest)))
 		} else {
 			t.end = reason
@@ -174,6 +178,7 @@ func (t *terminal) runFirst(rest []lang.Statement) (hasFailed, more bool) {
 	}
 	if _, isQuit := rest[0].Node.(lang.Quit); isQuit {
 		t.hasQuit = true
+		t.output.show(t, session.Result{Stmt: lang.Quit{}, Status: session.OK})
 		return false, false
 	}
 	hasFailed = t.runStatement(rest[0])

@@ -134,7 +134,9 @@ func (t *terminal) flush() {
 }
 
 func (t *terminal) status() remote.Status {
-	status := remote.Status{Standing: t.standing(), Fix: lang.Escape(t.output.fix), HasQuit: t.hasQuit}
+	status := remote.Status{
+		Standing: t.standing(), Fix: lang.Escape(t.output.fix), HasQuit: t.hasQuit, WasCancelled: t.wasCancelled,
+	}
 	if t.lost != nil {
 		status.Txn = t.lost.name
 		status.Failed = true

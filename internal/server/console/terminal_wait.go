@@ -71,6 +71,7 @@ func (t *terminal) awaitNews() {
 		t.end = reason
 	case t.running == nil:
 	case reason != nil:
+		t.wasCancelled = true
 		t.interrupt()
 	default:
 		t.session.Settle()

@@ -89,6 +89,8 @@ type Status struct {
 	// Fix is what Tab types on an empty line, or "".
 	Fix     string
 	HasQuit bool
+	// WasCancelled means that Ctrl-C, or pg_cancel_backend, has cut the current line short.
+	WasCancelled bool
 	// HasPasteStopped means that the server will run no more of the current paste.
 	HasPasteStopped bool
 }

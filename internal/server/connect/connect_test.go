@@ -1,0 +1,127 @@
+package connect
+
+import (
+	"crypto/ed25519"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"math/big"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"conclave/internal/server/pgwire"
+	"conclave/internal/sessionapi/remote"
+)
+
+func TestTarget(t *testing.T) {
+	t.Setenv("PGHOST", "/nowhere")
+	t.Setenv("PGPORT", "1")
+	t.Setenv("PGOPTIONS", "-c lock_timeout=1")
+	for target, want := range map[string]string{
+		"":                             "conclave@127.0.0.1:5433",
+		"6000":                         "conclave@127.0.0.1:6000",
+		"localhost":                    "conclave@localhost:5433",
+		"postgres:///db":               "conclave@127.0.0.1:5433",
+		"postgresql://ann@[::1]:7/db?": "ann@::1:7",
+	} {
+		config, err := configOf(target, "", noEnv)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprintf("%s@%s:%d", config.User, config.Host, config.Port); got != want || len(config.RuntimeParams) != 2 {
+			t.Errorf("%q: %s with %v, want %s", target, got, config.RuntimeParams, want)
+		}
+	}
+	for _, target := range []string{"http://ann:secret@host", "postgres://ann:secret@host:port", "ann:secret@host?sslmode=x"} {
+		_, err := configOf(target, "", noEnv)
+		checkMatch(t, target, fmt.Sprint(err), "^(connect takes a URL|the URL or a PG. variable is not valid: sslmode is invalid$)")
+	}
+}
+
+// fakeServer answers one startup message. The channel gets what the client sends next, which may be nil.
+func fakeServer(t *testing.T, answer ...pgproto3.BackendMessage) (target string, next <-chan pgproto3.FrontendMessage) {
+	listener, received := listen(t), make(chan pgproto3.FrontendMessage, 1)
+	go func() {
+		defer close(received)
+		conn, err := listener.Accept()
+		if err != nil {
+			return
+		}
+		defer conn.Close()
+		backend := pgproto3.NewBackend(conn, conn)
+		_, _ = backend.ReceiveStartupMessage() // the client's error shows a failure
+		for _, m := range answer {
+			backend.Send(m)
+		}
+		_ = backend.Flush()
+		m, _ := backend.Receive()
+		received <- m
+	}()
+	return "ann:secret@" + listener.Addr().String() + "?sslmode=disable", received
+}
+
+func TestOtherServers(t *testing.T) {
+	unknown := func(file string) pgproto3.BackendMessage {
+		return &pgproto3.ErrorResponse{Severity: "FATAL", Code: "42704", File: file}
+	}
+	for _, c := range []struct {
+		answer []pgproto3.BackendMessage
+		want   string
+	}{
+		{[]pgproto3.BackendMessage{unknown("")}, "is an older conclave"},
+		{[]pgproto3.BackendMessage{unknown("guc.c")}, "is PostgreSQL"},
+		{[]pgproto3.BackendMessage{&pgproto3.AuthenticationCleartextPassword{}}, "without SCRAM"},
+		{[]pgproto3.BackendMessage{&pgproto3.AuthenticationMD5Password{}}, "without SCRAM"},
+		{[]pgproto3.BackendMessage{&pgproto3.AuthenticationOk{}, &pgproto3.ReadyForQuery{TxStatus: 'I'}}, "is not conclave serve"},
+	} {
+		target, next := fakeServer(t, c.answer...)
+		_, err := Dial(target, "", noEnv)
+		checkMatch(t, "Dial", fmt.Sprint(err), c.want)
+		if m := <-next; m != nil {
+			t.Errorf("%s: the client has sent %#v", c.want, m)
+		}
+	}
+}
+
+func TestLogin(t *testing.T) {
+	public, private, _ := ed25519.GenerateKey(nil)
+	template := &x509.Certificate{SerialNumber: big.NewInt(1)}
+	certificate, err := x509.CreateCertificate(nil, template, template, public, private)
+	if err != nil {
+		t.Fatal(err)
+	}
+	encryption := &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{certificate}, PrivateKey: private}}}
+	t.Setenv("PGPASSWORD", "")
+	s := startServer(t, serverOptions{wire: pgwire.Config{Password: "class", AdminPassword: "teacher", TLS: encryption}})
+	_, err = Dial(s.address, "", noEnv)
+	checkMatch(t, "no password", fmt.Sprint(err), "needs a password")
+	_, err = Dial("admin:class@"+s.address, "", noEnv)
+	checkMatch(t, "a wrong password", fmt.Sprint(err), "refused the password of the user admin$")
+
+	target := "admin:teacher@" + s.address + "?sslmode=require"
+	ann, bob := s.terminalAt(target, "ann"), s.terminalAt(target, "bob")
+	ann.expect("BEGIN; LOCK k", "ok$")
+	printed := bob.block("PUT k 1")
+	bob.Interrupt()
+	checkMatch(t, "Ctrl-C over TLS", <-printed, "rolled back")
+
+	s.stop()
+	_, err = Dial(s.address, "", noEnv)
+	checkMatch(t, "no server", fmt.Sprint(err), "^no server is listening")
+}
+
+func TestOnlyColoursPass(t *testing.T) {
+	const text = "\x1b[38;5;28mok\x1b[0m \x1b[2J\x1b]0;title\a\r\x1b[8m\u009b\n\x1b[31mopen"
+	for hasColour, want := range map[bool]string{
+		true:  "\x1b[38;5;28mok\x1b[0m " + `\x1b[2J\x1b]0;title\x07\r\x1b[8m\u009b` + "\n\x1b[31mopen\x1b[0m\n",
+		false: `\x1b[38;5;28mok\x1b[0m \x1b[2J\x1b]0;title\x07\r\x1b[8m\u009b` + "\n" + `\x1b[31mopen` + "\n",
+	} {
+		reply := remote.Reply{Text: text, Note: "\x1b[31m"}
+		reply.Status.Session = "\x1b[31m"
+		sanitize(&reply, hasColour)
+		if reply.Text != want || reply.Note != `\x1b[31m` || reply.Status.Session != `\x1b[31m` {
+			t.Errorf("colour %v: %q, %q, %q", hasColour, reply.Text, reply.Note, reply.Status.Session)
+		}
+	}
+}
