@@ -232,6 +232,10 @@ func (s *servedModel) connectionRows(sessions []scene.Session) (rows []scene.Ses
 				row.Statement = ending + " after " + row.Statement
 			}
 		}
+		if connection.IsTerminal && row.Statement == "" { // the screen leaves out a row without a statement
+			row.Statement = "connected"
+			row.Answer = "no statement yet"
+		}
 		// Ago is the row's rank by recency, which is the order of s.connections. The driver cannot
 		// set it, because it has not run the clients' statements.
 		row.Ago = rank

@@ -53,6 +53,7 @@ func TestTwoTerminals(t *testing.T) {
 	ann, joe := start("connect --as ann '"+url+"'"), start("connect --as joe '"+url+"'")
 	ann.Shows("kv ann>")
 	joe.Shows("kv joe>")
+	shows(dash, `ann +connected`)
 
 	// A lost update.
 	enter(ann, "BEGIN READ COMMITTED; GET bob", `10\nkv ann\[T2\]>`)
@@ -63,7 +64,7 @@ func TestTwoTerminals(t *testing.T) {
 	// A lock wait, which Ctrl-C ends.
 	enter(ann, "BEGIN; LOCK bob", `kv ann\[T4\*?\]>`)
 	enter(joe, "PUT bob 0", `waiting +for bob: T4 holds it`)
-	shows(dash, `joe +T5 +PUT bob 0 +waits`)
+	shows(dash, `joe +T5 +PUT bob 0 +→ waits`)
 	joe.Key("C-c")
 	shows(joe, `(?s)rolled back +T5 has changed nothing.*kv joe>\s*$`)
 
@@ -78,9 +79,9 @@ func TestTwoTerminals(t *testing.T) {
 	// The coordinator's crash blocks the other terminal until RECOVER.
 	enter(ann, "BEGIN ON n2; PUT bob 3; PUT zoe 12; KILL n2 AT decision.logged; COMMIT", `OUTCOME_UNKNOWN.*kv ann\(2/3\)>`)
 	enter(joe, "GET zoe", `waiting +for zoe: T7 is in doubt[^>]*`)
-	shows(dash, `joe +T8 +GET zoe +waits`)
+	shows(dash, `joe +T8 +GET zoe +→ waits`)
 	enter(ann, "RECOVER n2", `kv ann>`)
-	shows(joe, `(?s)resumed +joe: GET zoe\n12 .*kv joe>\s*$`)
+	shows(joe, `(?s)resumed +joe: GET zoe\n12\nkv joe>\s*$`)
 
 	// The check of a paste, completion and history.
 	joe.Type("\x1b[200~PUT zoe 0\rPUTT bob 0\r\x1b[201~")

@@ -123,6 +123,14 @@ func (hooks) WaitOf(s *Sessions, name string) *Result {
 	return &r
 }
 
+// DetachAdminOps lets the statement for which a session waits, such as RECOVER, continue in the background.
+// Unlike ROLLBACK, it leaves the session's transaction open. It returns the notes that say so.
+func (hooks) DetachAdminOps(s *Sessions, name string) (notes []string) {
+	call := &callState{client: s.clients.find(name)}
+	s.detachAdminOps(call)
+	return call.Result.Notes
+}
+
 // TxnOptionsOf returns the options of a session's open transaction, or else those of an autocommit statement.
 func (hooks) TxnOptionsOf(s *Sessions, name string) engine.TxnOptions {
 	if c := s.clients.find(name); c.Txn != nil {

@@ -62,6 +62,14 @@ func TestInterruptAfterDecision(t *testing.T) {
 	checkMatch(t, "the report", s.stop(), "^3 commits, 0 aborts")
 }
 
+func TestInterruptOfRecoverKeepsTxn(t *testing.T) {
+	ann := startServer(t, serverOptions{session: session.Config{Replicas: 3}}).terminal("ann")
+	printed := ann.block("BEGIN; PUT a 1; KILL n3; AUTO OFF; RECOVER n3")
+	ann.Interrupt()
+	checkMatch(t, "Ctrl-C", <-printed, "RECOVER n3 continues in the background interrupted T1 is still open$")
+	ann.expect("AUTO ON; COMMIT", "committed")
+}
+
 func TestDisconnect(t *testing.T) {
 	s := startServer(t, serverOptions{})
 	ann, idle, blocked, committing := s.terminal("ann"), s.terminal("idle"), s.terminal("blocked"), s.terminal("committing")

@@ -90,6 +90,10 @@ func (t *terminal) interrupt() {
 	if st == nil {
 		return
 	}
+	if lang.RowOf(st.Stmt).Does.Has(lang.Asks) {
+		t.leaveAdminOp()
+		return
+	}
 	txn := t.session.sessions.TxnOf(t.session.name)
 	r := t.runQuietly(lang.Rollback{})
 	switch {
@@ -101,6 +105,18 @@ func (t *terminal) interrupt() {
 		t.finish(r)
 		st.hasFailed = true
 	}
+}
+
+// leaveAdminOp ends the wait of a statement such as RECOVER, which belongs to no transaction.
+func (t *terminal) leaveAdminOp() {
+	st := t.running
+	r := session.Result{Stmt: st.Stmt, Status: session.OK, Notes: []string{"interrupted"}}
+	r.Told = sessionhook.Sessions.DetachAdminOps(t.session.sessions, t.session.name)
+	if txn := t.standing().Txn; txn != "" {
+		r.Told = append(r.Told, txn+" is still open")
+	}
+	t.finish(r)
+	st.hasFailed = true
 }
 
 // leaveDecidedTxn ends the wait for a transaction that can no longer be cancelled, and reports its outcome.

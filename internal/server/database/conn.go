@@ -181,8 +181,8 @@ func (c *Conn) Close() {
 func (db *DB) Connections() (list []live.Connection) {
 	activeAt := map[string]time.Time{}
 	for _, c := range db.conns {
-		own := live.Connection{Session: c.session.Name()}
-		if c.host == nil {
+		own := live.Connection{Session: c.session.Name(), IsTerminal: c.host != nil}
+		if !own.IsTerminal {
 			own.Query = fault.Abbreviate(c.query, 400)
 		}
 		commands := live.Connection{Session: c.session.CommandSession()}

@@ -41,6 +41,11 @@ type Step struct {
 	ErrorCode string
 }
 
+// canAutocommit reports whether the statement begins a transaction of its own if none is open.
+func (s *Step) canAutocommit() bool {
+	return len(s.Ops) > 0 && !s.Ops[0].Locks() && !s.Ops[0].Kind.OnSavepoint()
+}
+
 // StartStep is called before a statement runs.
 func (h *TerminalHost) StartStep(step *Step) {
 	c := h.c
@@ -48,7 +53,7 @@ func (h *TerminalHost) StartStep(step *Step) {
 	c.db.sequences.giveBackAll()
 	if h.txns.log == nil {
 		c.SQL.Memory.Free(&c.txnCharge) // see discard
-		if len(step.Ops) > 0 {
+		if step.canAutocommit() {
 			h.txns.start(0)
 		}
 	}
@@ -64,7 +69,7 @@ func (h *TerminalHost) NoteWait(wait *engine.Wait) { h.c.measureWait(wait) }
 func (h *TerminalHost) EndStep(step *Step) {
 	t := &h.txns
 	h.c.isActive = false
-	if isAutocommit := t.log == nil && step.Txn != 0 && step.Open == 0 && len(step.Ops) > 0; isAutocommit {
+	if isAutocommit := t.log == nil && step.Txn != 0 && step.Open == 0 && step.canAutocommit(); isAutocommit {
 		t.openLog(step.Txn, step.Options)
 	}
 	if t.log != nil && step.Txn == t.log.ID {

@@ -45,4 +45,6 @@ type Connection struct {
 	Alias string
 	// Query is its latest SQL statement. It is "" if the session itself knows its latest statement.
 	Query string
+	// IsTerminal means that the client is `conclave connect`.
+	IsTerminal bool
 }
