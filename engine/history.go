@@ -222,6 +222,7 @@ func (hooks) Search(c *Cluster, level Level) (search hooktype.Search[Anomaly]) {
 func searchOf(checker *check.Checker, found []Anomaly) hooktype.Search[Anomaly] {
 	return hooktype.Search[Anomaly]{
 		Anomalies: found, HasUntestedVersions: checker.HasUntestedVersions(),
+		UnevaluatedStatements: checker.UnevaluatedStatements(),
 	}
 }
 

@@ -1,5 +1,7 @@
 package verdict
 
+import "conclave/internal/text/phrase"
+
 // TruncatedSearch means that a check has found an anomaly, and has then stopped at its budget for the
 // dependencies of scans.
 type TruncatedSearch struct{ notChecked }
@@ -16,4 +18,17 @@ type UntestedVersions struct{ notChecked }
 // Message implements Limit.
 func (UntestedVersions) Message() string {
 	return "some SQL reads were not checked against all versions of their rows, because those rows changed too often"
+}
+
+// UnknownDependency means that the history has a cycle if a locking statement depends on a write, and that
+// the check could not evaluate whether it does.
+type UnknownDependency struct {
+	notChecked
+	Statement string
+}
+
+// Message implements Limit.
+func (l UnknownDependency) Message() string {
+	return "a possible anomaly was not checked, because it is unknown whether a concurrent write changes the result of " +
+		phrase.Clip(l.Statement)
 }

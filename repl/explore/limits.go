@@ -3,11 +3,13 @@ package explore
 import (
 	"slices"
 
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/verdict"
 	"conclave/internal/verdict/checklimit"
 	"conclave/repl/internal/transient"
 	"conclave/repl/lang"
+	"conclave/repl/session"
 )
 
 // This file finds the limits of a search without a violation: the parts of the script about which its
@@ -37,7 +39,12 @@ func (run *runner) checkLimits() []verdict.Limit {
 	if slices.ContainsFunc(run.crashed, func(node string) bool { return !slices.Contains(live, node) }) {
 		return nil
 	}
-	return append(checklimit.Of(run.cluster), checklimit.ViolatedInvariants(run.cluster)...)
+	limits := append(checklimit.Of(run.cluster), checklimit.ViolatedInvariants(run.cluster)...)
+	for _, check := range run.program.checks {
+		search := enginehook.Engine.Search(run.cluster, session.LevelOf(check))
+		limits = append(limits, checklimit.OfSearch(search)...)
+	}
+	return limits
 }
 
 // setupLimits returns a limit if the setup has an explicit transaction. Autocommit statements only

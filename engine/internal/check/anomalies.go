@@ -96,6 +96,12 @@ func checkerFor(h *History) *Checker {
 // Anomalies checks the history that was added, like the function Anomalies. Nothing may be added
 // afterwards.
 func (c *Checker) Anomalies(level Level) []Anomaly {
+	found, _ := c.search(func() *analysis { return c.newFastestAnalysis(level) })
+	return found
+}
+
+// newFastestAnalysis returns an analysis that uses the reduced graph if that saves time.
+func (c *Checker) newFastestAnalysis(level Level) *analysis {
 	an := c.newAnalysis(level)
 	gaps, numKeys := c.allGaps()
 	switch {
@@ -106,7 +112,7 @@ func (c *Checker) Anomalies(level Level) []Anomaly {
 		an.gapIndex = c.newGapIndex(gaps)
 		an.budget = math.MaxInt64
 	}
-	return an.run()
+	return an
 }
 
 // fewFilteredOps is the number of operations up to which a history is checked without the reduced
@@ -121,6 +127,10 @@ func (c *Checker) newAnalysis(level Level) *analysis {
 	c.buildIndex()
 	c.filterBudget = filterStepBudget
 	c.hasUntestedVersions = false
+	if c.evaluatedReads != nil {
+		c.evaluationBudget = minEvaluationBudget + evaluationRowsPerOp*int64(len(c.ops))
+		c.unknownEdges = map[readerAndWriter]*evaluatedRead{}
+	}
 	return &analysis{
 		Checker: c, level: level, budget: gapEdgeBudget,
 		found: map[string]*Anomaly{}, steps: map[string][]step{},

@@ -200,12 +200,12 @@ func (d *Decision) fact() fact {
 }
 
 // rangeOf returns the range that contains key in the final state, or nil.
-func (an *analysis) rangeOf(key string) *Range {
-	i := sort.Search(len(an.state), func(i int) bool { return an.state[i].Lo > key }) - 1
-	if i < 0 || !an.state[i].Contains(key) {
+func (c *Checker) rangeOf(key string) *Range {
+	i := sort.Search(len(c.state), func(i int) bool { return c.state[i].Lo > key }) - 1
+	if i < 0 || !c.state[i].Contains(key) {
 		return nil
 	}
-	return &an.state[i]
+	return &c.state[i]
 }
 
 func isInDoubt(r *Range, id uint64) bool {

@@ -52,6 +52,7 @@ type Checker struct {
 	state        []Range     // the final state, without versions
 	observation  observation // reused by eachRead
 
+	evaluations
 	cancellation
 }
 
@@ -129,6 +130,7 @@ func (c *Checker) AddTxn(t *Txn) {
 	}
 	c.appendTxn(t)
 	ops := UsedOps(t.Ops)
+	c.addEvaluatedReads(ops, int32(len(c.filters)))
 	// A writer's reads show the values that precede a partial history, which a filter of any later
 	// transaction may need; see findPriorVersions.
 	isWrite := func(o Op) bool { return o.Kind == Write || o.Kind == Delete }
@@ -277,6 +279,9 @@ func (c *Checker) AddRange(r *Range) {
 // AddVersion adds a version of the final state.
 func (c *Checker) AddVersion(v *Item) {
 	t, known := c.txnIndex(v.Txn)
+	if !known && c.partial && c.evaluatedReads != nil {
+		c.priorVersions = append(c.priorVersions, *v)
+	}
 	key, keyKnown := c.findKey(v.Key)
 	if !known || !keyKnown {
 		return

@@ -57,13 +57,12 @@ func (t *txn) hasUnknownOutcome() bool {
 // a write. The check of durability cannot see whether they still have it.
 func (c *Checker) UnexaminedNodes() (nodes []string) {
 	c.buildIndex()
-	an := &analysis{Checker: c}
 	for t := range int32(len(c.txns)) {
 		if c.txns[t].Answer != Committed {
 			continue
 		}
 		for _, w := range c.writesOf(t) {
-			r := an.rangeOf(c.keys[c.ops[w.op].key])
+			r := c.rangeOf(c.keys[c.ops[w.op].key])
 			if r != nil && r.Down && !slices.Contains(nodes, r.Node) {
 				nodes = append(nodes, r.Node)
 			}

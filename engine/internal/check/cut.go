@@ -16,11 +16,14 @@ import (
 func (c *Checker) AnomaliesAtCut(
 	level Level, firstKept uint64,
 ) (found []Anomaly, spanning []uint64) {
-	an := c.newAnalysis(level)
-	an.isAtCut = true
-	gaps, _ := c.allGaps()
-	an.gapIndex = c.newGapIndex(gaps)
-	return an.run(), an.spanningTxns(firstKept)
+	found, first := c.search(func() *analysis {
+		an := c.newAnalysis(level)
+		an.isAtCut = true
+		gaps, _ := c.allGaps()
+		an.gapIndex = c.newGapIndex(gaps)
+		return an
+	})
+	return found, first.spanningTxns(firstKept)
 }
 
 // spanningTxns returns the IDs of the unfinished transactions that span the cut. A transaction

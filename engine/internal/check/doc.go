@@ -66,7 +66,9 @@
 // A read with a Filter depends only on the versions that change its result. Most versions need not
 // be tested for that, because their edges cannot be part of a cycle (scope.go). A read that a LIMIT
 // has ended depends only on the keys that its statement has used (used.go). An entry of a SQL index
-// is judged by its row (index.go).
+// is judged by its row (index.go). A locking statement is evaluated on the rows of the history
+// (pastrows.go), and a cycle through a version whose effect stays unknown is no anomaly
+// (evaluate.go).
 //
 // # Atomicity and durability
 //

@@ -47,7 +47,7 @@ func (c *Checker) dependencies(
 	}
 	filter := c.filters[s.op.filter-1]
 	if row, isEntry := c.rowOf(filter, s.key); isEntry {
-		entry := entryRead{Checker: c, filter: filter, scope: scope, entry: s.key, row: row}
+		entry := entryRead{Checker: c, filter: s.op.filter, scope: scope, entry: s.key, row: row}
 		if from, next, isJudged := entry.dependencies(s, at); isJudged {
 			return from, next
 		}
@@ -55,7 +55,7 @@ func (c *Checker) dependencies(
 	read, isKnown := c.valueRead(s, at)
 	matters := func(i int32) bool {
 		other, ok := c.valueAt(s.key, i)
-		return !ok || !isKnown || c.matters(filter, s.key, read, other)
+		return !ok || !isKnown || c.versionMatters(s.op.filter, chainPosition{s.key, i}, read, other)
 	}
 	for steps := 0; testsEarlier(from.at) && !matters(from.at-1); from.at-- {
 		if !c.takeStep(&steps) {

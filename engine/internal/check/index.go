@@ -21,7 +21,8 @@ import (
 // entryRead is a read of an index entry, or of its absence.
 type entryRead struct {
 	*Checker
-	filter Filter
+	// filter is the op.filter of the read.
+	filter int32
 	scope  *filterScope
 	// entry and row are indexes in Checker.keys.
 	entry, row int32
@@ -54,7 +55,7 @@ func (r *entryRead) dependencies(
 	// The scan has also read the row, unless the entry has all the columns that it needs. Either way,
 	// a change that makes the row match has an edge at another key.
 	isFromCreateIndex := at >= 0 && r.rowPosition(at) == notInChain
-	if isFromCreateIndex && r.matters(r.filter, r.entry, new(string), nil) {
+	if isFromCreateIndex && r.matters(r.filters[r.filter-1], r.entry, new(string), nil) {
 		// Through CREATE INDEX, the scan depends on the earlier writes of rows that have no entry here.
 		return chainPosition{r.entry, at}, noVersion, true
 	}
@@ -68,7 +69,7 @@ func (r *entryRead) rowMattersAt(snapshot uint64) bool {
 	if snapshot == 0 || !isKnown || value == nil {
 		return true
 	}
-	return r.matters(r.filter, r.row, value, nil)
+	return r.matters(r.filters[r.filter-1], r.row, value, nil)
 }
 
 // nextMatch returns the first version of the row that matches, among those that have the entry
@@ -172,7 +173,7 @@ func (r *entryRead) rowPosition(e int32) int32 {
 // matches reports whether the row's version i could have been in the result.
 func (r *entryRead) matches(i int32) bool {
 	value, isKnown := r.valueAt(r.row, i)
-	return !isKnown || r.matters(r.filter, r.row, nil, value)
+	return !isKnown || r.versionMatters(r.filter, chainPosition{r.row, i}, nil, value)
 }
 
 // position returns the row's version i, or the entry's version e if the two were written together.

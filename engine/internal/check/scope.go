@@ -53,12 +53,7 @@ func versionsWithinBudget(int32) (filterScope, bool) {
 // versionsUpToHorizon is the scope of the first pass. A reader's horizon is its latest timestamp.
 // Only an anti-dependency on a version up to the horizon points back in time.
 func (an *analysis) versionsUpToHorizon(reader int32) (filterScope, bool) {
-	scope := filterScope{hasHorizon: an.rule(reader) != cycles.None, horizon: an.txns[reader].Commit}
-	ops, _ := an.opsOf(reader)
-	for i := range ops {
-		scope.horizon = max(scope.horizon, ops[i].At)
-	}
-	return scope, true
+	return filterScope{hasHorizon: an.rule(reader) != cycles.None, horizon: an.endOf(reader)}, true
 }
 
 // noComponent is the component of a vertex that is in none.

@@ -36,7 +36,11 @@ func (l *TxnLog) applySavepointOp(op *txn.Op) []check.Op {
 func externalReads(ops []check.Op) (reads []check.Op) {
 	var keys []string
 	written := map[string]bool{}
-	for _, op := range ops {
+	undone := check.NewWriteSet(ops)
+	for i, op := range ops {
+		if len(keys) > 0 {
+			op.Filter = check.AfterUndoneWrites(op.Filter, undone.Before(i))
+		}
 		switch {
 		case op.Kind == check.Scan:
 			slices.Sort(keys)

@@ -14,7 +14,7 @@ import (
 type Snapshot struct {
 	txns    recorder
 	log     *trace.DecisionLog
-	state   []check.Range // with only the versions that the recorded transactions wrote
+	state   []check.Range // with only the versions that the checker uses
 	partial bool
 }
 
@@ -43,6 +43,9 @@ func (st *Store) Snapshot() *Snapshot {
 		s.txns.chunks = append(s.txns.chunks, &clone)
 	}
 	state := recentVersions{historyBuilder{new(check.History), r.reserved}, r.first}
+	if s.partial && r.hasEvaluator() {
+		state.first = 0
+	}
 	for _, d := range st.World.Shared.Directory.All() {
 		st.exportRange(state, d)
 	}
@@ -50,8 +53,18 @@ func (st *Store) Snapshot() *Snapshot {
 	return s
 }
 
-// recentVersions is a sink that skips the versions of the transactions before first, which the
-// checker would ignore.
+// hasEvaluator reports whether the filter of any read has a hooktype.Evaluator.
+func (r *recorder) hasEvaluator() bool {
+	isInRefs := func(refs opRefs) bool { return hooktype.EvaluatorOf(refs.filter) != nil }
+	isInOp := func(op check.Op) bool { return hooktype.EvaluatorOf(op.Filter) != nil }
+	isInTxn := func(t check.Txn) bool { return slices.ContainsFunc(t.Ops, isInOp) }
+	return slices.ContainsFunc(r.chunks, func(c *chunk) bool {
+		return slices.ContainsFunc(c.refs, isInRefs) || slices.ContainsFunc(c.live, isInTxn)
+	})
+}
+
+// recentVersions is a sink that skips the versions of the transactions before first. The checker
+// needs those only for a hooktype.Evaluator.
 type recentVersions struct {
 	historyBuilder
 	first uint64
@@ -110,4 +123,28 @@ func (f lockedFilter) RowOf(entry string) (rowKey string, isEntry bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return index.RowOf(entry)
+}
+
+// Evaluator implements hooktype.EvaluatingFilter.
+func (f lockedFilter) Evaluator() hooktype.Evaluator {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if evaluator := hooktype.EvaluatorOf(f.Filter); evaluator != nil {
+		return lockedEvaluator{evaluator, f.mu}
+	}
+	return nil
+}
+
+// lockedEvaluator evaluates with a mutex held.
+type lockedEvaluator struct {
+	hooktype.Evaluator
+	mu Locker
+}
+
+func (e lockedEvaluator) Evaluate(
+	key string, read, other *string, rows hooktype.Rows,
+) (effect hooktype.Effect, isForAllVersions bool) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.Evaluator.Evaluate(key, read, other, rows)
 }

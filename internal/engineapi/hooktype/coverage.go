@@ -20,6 +20,9 @@ type Search[Anomaly any] struct {
 	// HasUntestedVersions means that the check has spent its budget for testing the filters of reads, and
 	// so may have missed a dependency.
 	HasUntestedVersions bool
+	// UnevaluatedStatements has the SQL statements that would be in a further anomaly, if they had a
+	// dependency that their Evaluator could not decide.
+	UnevaluatedStatements []string
 }
 
 // UnknownWrite is a write of a transaction whose outcome is unknown, to a range that is down.

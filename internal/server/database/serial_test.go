@@ -236,14 +236,14 @@ func (g lockingGenerator) run(store sqlStore, hasCut bool) (isSerial, hasPassed 
 		stepsUntilCut--
 		if stepsUntilCut == 0 {
 			search, spanning := hooks.CutHistory(store.cluster, engine.CheckSerializable)
-			hasPassed = search.Anomalies == nil && spanning == nil
+			hasPassed = verdictOf(search) == passes && spanning == nil
 		}
 	})
 	// Check builds the whole graph of so short a history, and a cut always uses the reduced graph.
-	whole := store.cluster.Check(engine.CheckSerializable)
+	whole := hooks.Search(store.cluster, engine.CheckSerializable)
 	reduced, _ := hooks.CutHistory(store.cluster, engine.CheckSerializable)
-	if hasPassed && (whole == nil) != (reduced.Anomalies == nil) {
-		store.t.Errorf("the whole graph has %v, and the reduced graph %v:\n%s", whole, reduced.Anomalies, log)
+	if hasPassed && verdictOf(whole) != verdictOf(reduced) {
+		store.t.Errorf("the whole graph has %v, and the reduced graph %v:\n%s", whole, reduced, log)
 	}
 	final := store.run("a", selectRU)
 	store.run("a", store.begin+"; DELETE FROM r; DELETE FROM u; "+fill)
@@ -252,7 +252,7 @@ func (g lockingGenerator) run(store sqlStore, hasCut bool) (isSerial, hasPassed 
 	hasWaitedInJoin := func(txn *sqlTxn) bool {
 		return txn.statements[0] == store.beginReadCommitted && slices.ContainsFunc(txn.waited, joinsU)
 	}
-	hasPassed = hasPassed && whole == nil && !slices.ContainsFunc(committed, hasWaitedInJoin)
+	hasPassed = hasPassed && verdictOf(whole) == passes && !slices.ContainsFunc(committed, hasWaitedInJoin)
 	return isSerializable(store, committed, final), hasPassed, log
 }
 
@@ -352,8 +352,8 @@ func TestCorrectProgramsPassCheck(t *testing.T) {
 						begin = store.beginReadCommitted
 					}
 					log := lockingGenerator{newScriptGenerator(1000*i + round)}.runProgram(store, begin, program)
-					if found := store.cluster.Check(engine.CheckSerializable); found != nil {
-						t.Errorf("%s, program %d, round %d: %q\n%s", name, i, round, found[0].Words, log)
+					if search := enginehook.Engine.Search(store.cluster, engine.CheckSerializable); verdictOf(search) != passes {
+						t.Errorf("%s, program %d, round %d: %v\n%s", name, i, round, search, log)
 					}
 				})
 			}

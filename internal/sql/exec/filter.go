@@ -84,7 +84,7 @@ func (p *predicate) Matters(key string, read, other *string) bool {
 	}
 	m := matchers.Get().(*matcher)
 	defer matchers.Put(m)
-	if p.candidates != nil && !p.candidates.displaced[key] {
+	if p.candidates != nil && p.candidates.moves[key] == nil {
 		return p.candidates.matters(m, p, key, read, other)
 	}
 	if _, wasMatch := m.testRead(p, key, read); wasMatch {

@@ -22,9 +22,13 @@ import (
 type lockCandidates struct {
 	// reached has the keys of the rows that have reached the lock.
 	reached keySet
-	// displaced has those of the keys whose rows changed before the lock was granted, and may have
-	// lost their place in the order. Their scan is an ordinary read.
-	displaced map[string]bool
+	// moves has those of the keys whose rows changed before the lock was granted, and may have lost
+	// their place in the order. If one has, its scan is an ordinary read.
+	moves map[string]*move
+	// dropped has those of the keys whose rows no longer matched once they were locked.
+	dropped keySet
+	// input is set if the row alone does not decide whether a version matters; see lockEvaluator.
+	input *lockInput
 
 	// joinTerms has the equalities of the hash joins between the scan and the lock.
 	joinTerms resolvedTerms
@@ -39,9 +43,28 @@ type lockCandidates struct {
 	accepted map[string]bool
 	// order has the leading elements of ORDER BY that can be computed from the row alone.
 	order []sortTerm
-	// last is the last row that has reached the lock from a sorted input. It is nil if the lock has
-	// exhausted its input, because a row at any position would then have reached it.
+	// isOrderComputable is set if order has all elements of ORDER BY.
+	isOrderComputable bool
+	// breaksTiesByKey is set if the rows that ORDER BY does not distinguish reach the lock in the order
+	// of their primary key.
+	breaksTiesByKey bool
+	// last is the last row that has reached the lock. It is nil if the lock has exhausted its input,
+	// because a row at any position would then have reached it.
 	last types.Row
+	// lastSortValues has the values of ORDER BY for last. It is nil if isOrderComputable is set, or if
+	// last has changed since it was sorted.
+	lastSortValues types.Row
+}
+
+// move describes a row whose sort key changed before its lock was granted.
+type move struct {
+	// value is the version that was locked.
+	value string
+	// positions has the positions of the row among those that the lock has returned, counted from 0. A
+	// join can return a row several times.
+	positions []int
+	// hasPassedNeighbor is set if the version is known to sort beyond an adjacent row of the lock's input.
+	hasPassedNeighbor bool
 }
 
 // sortTerm is an element of ORDER BY. The Index of its key is 0.
@@ -50,7 +73,7 @@ type sortTerm struct {
 	key   bind.SortKey
 }
 
-// matters is predicate.Matters for a row that is not displaced.
+// matters is predicate.Matters for a row that has no move.
 func (c *lockCandidates) matters(m *matcher, p *predicate, key string, read, other *string) bool {
 	if c.reached.has(key) {
 		return false
@@ -101,7 +124,7 @@ func (c *lockCandidates) termValues(row types.Row) string {
 	return string(key)
 }
 
-// compare orders two rows as ORDER BY does. It returns 0 for a tie, and if their order is unknown.
+// compare orders two rows as the lock's input does. It returns 0 if their order is unknown.
 func (c *lockCandidates) compare(m *matcher, p *predicate, a, b types.Row) int {
 	for _, term := range c.order {
 		x, hasX := m.eval(p, term.value, a)
@@ -112,6 +135,9 @@ func (c *lockCandidates) compare(m *matcher, p *predicate, a, b types.Row) int {
 		if order := compareByKeys(types.Row{x}, types.Row{y}, []bind.SortKey{term.key}); order != 0 {
 			return order
 		}
+	}
+	if c.isOrderComputable && c.breaksTiesByKey {
+		return schema.CompareColumns(p.table.Key.Columns, a, b)
 	}
 	return 0
 }

@@ -6,6 +6,7 @@ import (
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/lazymap"
+	"conclave/internal/sql/plan"
 	"conclave/internal/sql/types"
 )
 
@@ -14,39 +15,55 @@ import (
 type lockRecorder struct {
 	*lockCandidates
 	relation *bind.Relation
-	isSorted bool
+	query    *bind.Query
 	// hasComputedOrder is set if ORDER BY has anything but columns of the table.
 	hasComputedOrder bool
 	// previous is the row that reached the lock before last, or nil.
 	previous types.Row
 	// joins has the inner joins above the scan, until resolveJoins consumes them.
 	joins []*join
+	// numReturned counts the rows that the lock has returned, if it picks them by their order.
+	numReturned int
+	// mayHavePassedRows is set if a row has moved toward rows that the lock's input has yet to read.
+	mayHavePassedRows bool
 }
 
 // recordInput adds a recorder for the table that is read first and for the one that is written first, if l
-// locks them. o is an operator below l, and joins has the inner joins between the two.
-func (l *lock) recordInput(r *Executor, o operator, joins []*join) {
+// locks them. o is an operator below l, and joins has the inner joins between the two. isReordered is set
+// if a sort between them restores the order of another table.
+func (l *lock) recordInput(r *Executor, o operator, joins []*join, isReordered bool) {
 	switch o := o.(type) {
 	case *scan:
 		if l.getsEveryMatch(o) {
 			o.lockCandidates = &noDiscardedRows
 		} else if slices.Contains(l.Tables, o.Relation) {
-			o.lockCandidates = l.record(o.Relation, joins)
+			o.lockCandidates = l.record(r, o.Relation, joins, !isReordered && keepsTiesInKeyOrder(o.Scan))
 		}
 	case *project:
-		l.recordInput(r, o.input.operator, joins)
+		l.recordInput(r, o.input.operator, joins, isReordered)
 	case *sorter:
 		if slices.Contains(l.Tables, o.First) {
-			lazymap.Set(&r.relocked, o.First, l.record(o.First, nil))
+			lazymap.Set(&r.relocked, o.First, l.record(r, o.First, nil, !isReordered))
 		}
-		l.recordInput(r, o.input, joins)
+		l.recordInput(r, o.input, joins, isReordered || o.First != nil)
 	case *join:
 		if o.Kind == "INNER" {
 			o.keepsKeys = true
 			joins = append(joins, o)
 		}
-		l.recordInput(r, o.left, joins)
+		l.recordInput(r, o.left, joins, isReordered)
 	}
+}
+
+// keepsTiesInKeyOrder reports whether a scan returns the rows with equal sort keys in the order of their
+// primary key.
+func keepsTiesInKeyOrder(s *plan.Scan) bool {
+	ordered := s.Ordered()
+	if ordered == nil {
+		return true
+	}
+	isForwardAndComplete := !ordered.Order.IsReverse && ordered.Order.Presorted == nil
+	return isForwardAndComplete || ordered.Order.KeepsTies
 }
 
 // noDiscardedRows is shared by the scans that need no recorder, and stays empty. No row that has matched
@@ -62,8 +79,9 @@ func (l *lock) getsEveryMatch(s *scan) bool {
 }
 
 // record adds a recorder for one of the lock's tables.
-func (l *lock) record(relation *bind.Relation, joins []*join) *lockCandidates {
-	rec := lockRecorder{lockCandidates: new(lockCandidates), relation: relation, joins: joins}
+func (l *lock) record(r *Executor, relation *bind.Relation, joins []*join, breaksTiesByKey bool) *lockCandidates {
+	rec := lockRecorder{lockCandidates: new(lockCandidates), relation: relation, query: l.Query, joins: joins}
+	rec.breaksTiesByKey = breaksTiesByKey
 	rec.addTerms(l.Recheck, l.Query.From.Range)
 	rec.addJoinConditions(l.Query.From)
 	// All versions of a row have the same primary key.
@@ -75,6 +93,11 @@ func (l *lock) record(relation *bind.Relation, joins []*join) *lockCandidates {
 	// The rows of a grouped query are locked before they are sorted.
 	if !l.Query.IsGrouped {
 		rec.addOrder(l.Query)
+	}
+	needsOtherRows := l.Joins != nil || slices.ContainsFunc(l.Recheck, needsRun)
+	isOrderKnown := l.Query.IsGrouped || (rec.isOrderComputable && breaksTiesByKey)
+	if needsOtherRows || !isOrderKnown {
+		rec.input = r.newLockInput(l.Lock)
 	}
 	l.recorders = append(l.recorders, rec)
 	return rec.lockCandidates
@@ -111,7 +134,6 @@ func (rec *lockRecorder) addJoinConditions(from *bind.Relation) {
 }
 
 func (rec *lockRecorder) addOrder(q *bind.Query) {
-	rec.isSorted = len(q.Order) > 0
 	isComputable := true
 	for _, key := range q.Order {
 		value := q.Outputs[key.Index]
@@ -123,6 +145,7 @@ func (rec *lockRecorder) addOrder(q *bind.Query) {
 			rec.order = append(rec.order, sortTerm{value, key})
 		}
 	}
+	rec.isOrderComputable = isComputable
 }
 
 // appendColumns appends the columns of the table that e reads.
@@ -148,9 +171,14 @@ func (rec *lockRecorder) recordRow(r *Executor) {
 			lazymap.Set(&rec.accepted, rec.termValues(row), true)
 		}
 	}
-	if rec.isSorted {
-		rec.previous, rec.last = rec.last, rec.previous
-		rec.last = append(rec.last[:0], row...)
+	isOrderRelevant := len(rec.query.Order) > 0 || r.mayStopEarly
+	if rec.query.IsGrouped || !isOrderRelevant {
+		return
+	}
+	rec.previous, rec.last = rec.last, rec.previous
+	rec.last = append(rec.last[:0], row...)
+	if !rec.isOrderComputable {
+		rec.lastSortValues = appendSortValues(rec.lastSortValues[:0], r, rec.query)
 	}
 }
 
@@ -168,9 +196,23 @@ func (rec *lockRecorder) resolveJoins() {
 	rec.joins = nil
 }
 
-// recordChange records that the lock returns a newer version of the last row than the one that was
-// sorted. The row is displaced unless it still sorts between its neighbors in the lock's input.
-func (rec *lockRecorder) recordChange(r *Executor, input operator) {
+// recordOutcome records whether l returns the last row, now that it has locked it.
+func (rec *lockRecorder) recordOutcome(r *Executor, l *lock, isReturned bool) {
+	if !isReturned {
+		if rec.last != nil {
+			rec.dropped.add(rec.relation.Table.RowKey(rec.last))
+		}
+		return
+	}
+	if l.changed != nil {
+		rec.recordChange(r, l)
+	}
+	rec.numReturned++
+}
+
+// recordChange records that l returns a newer version of the last row than the one that was sorted. The
+// row gets a move unless it is known to sort between its neighbors in the lock's input.
+func (rec *lockRecorder) recordChange(r *Executor, l *lock) {
 	locked := r.row(rec.relation.Range)
 	if !differIn(rec.sortColumns, rec.last, locked) {
 		return
@@ -179,17 +221,41 @@ func (rec *lockRecorder) recordChange(r *Executor, input operator) {
 	defer matchers.Put(m)
 	p := r.newPredicate(rec.relation, nil)
 	precedes := func(a, b types.Row) bool { return rec.compare(m, p, a, b) < 0 }
-	var keepsPlace bool
+	var keepsPlace, hasPassedNeighbor bool
 	if precedes(locked, rec.last) {
 		keepsPlace = rec.previous == nil || precedes(rec.previous, locked)
+		hasPassedNeighbor = rec.previous != nil && precedes(locked, rec.previous)
 	} else {
-		next, isKnown := nextSorted(input, rec.relation.Range)
+		next, isKnown := nextSorted(l.input.operator, rec.relation.Range)
 		keepsPlace = isKnown && (next == nil || precedes(locked, next))
+		hasPassedNeighbor = next != nil && precedes(next, locked)
+		rec.mayHavePassedRows = rec.mayHavePassedRows || !isKnown
 		copy(rec.last, locked)
+		rec.lastSortValues = nil
 	}
 	if !keepsPlace {
-		lazymap.Set(&rec.displaced, rec.relation.Table.RowKey(locked), true)
+		rec.addMove(locked, hasPassedNeighbor)
+		if rec.input == nil {
+			rec.input = r.newLockInput(l.Lock)
+		}
 	}
+}
+
+func (rec *lockRecorder) addMove(locked types.Row, hasPassedNeighbor bool) {
+	table := rec.relation.Table
+	key := table.RowKey(locked)
+	if rec.moves[key] == nil {
+		lazymap.Set(&rec.moves, key, &move{value: table.EncodeValue(locked)})
+	}
+	m := rec.moves[key]
+	m.positions = append(m.positions, rec.numReturned)
+	m.hasPassedNeighbor = m.hasPassedNeighbor || hasPassedNeighbor
+}
+
+// dependsOnLaterRows reports whether the result depends on the keys after the last row that l has taken
+// from its input. That row's locked version may sort after some of them.
+func (l *lock) dependsOnLaterRows() bool {
+	return slices.ContainsFunc(l.recorders, func(rec lockRecorder) bool { return rec.mayHavePassedRows })
 }
 
 // nextSorted returns some slots of the row that o will return next, or nil at its end. That is known

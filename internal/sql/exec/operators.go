@@ -21,6 +21,11 @@ type operator interface {
 
 // open returns an operator that is before the first row of n. For nil, it has one empty row.
 func (r *Executor) open(n plan.Node) operator {
+	if r.rerun != nil {
+		if replacement := r.rerun.open(n); replacement != nil {
+			return replacement
+		}
+	}
 	switch n := n.(type) {
 	case nil:
 		return &rowList{rows: []types.Row{nil}}

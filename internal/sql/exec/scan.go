@@ -351,7 +351,7 @@ func (r *Executor) openLock(n *plan.Lock) operator {
 	l := &lock{Lock: n, locking: locking, input: input{operator: in}}
 	// SKIP LOCKED does not promise the first rows.
 	l.picksByOrder = (r.mayStopEarly || n.Query.Offset != nil) && !n.Skip
-	l.recordInput(r, in, nil)
+	l.recordInput(r, in, nil, false)
 	if s == nil {
 		// The input is a join, which keeps its current rows in the slots. Locking reads newer
 		// versions into the same slots, so let the join finish first.
@@ -402,10 +402,8 @@ func (l *lock) next(r *Executor) bool {
 		if !l.input.consume(r) {
 			return false
 		}
-		if matches && l.changed != nil && l.picksByOrder {
-			for i := range l.recorders {
-				l.recorders[i].recordChange(r, l.input.operator)
-			}
+		for i := 0; i < len(l.recorders) && l.picksByOrder; i++ {
+			l.recorders[i].recordOutcome(r, l, matches)
 		}
 		l.locked, l.recheck = 0, recheck{}
 		if matches {

@@ -32,7 +32,9 @@ func stopReading(o operator) {
 	case *project:
 		stopReading(o.input.operator)
 	case *lock:
-		stopReading(o.input.operator)
+		if !o.dependsOnLaterRows() {
+			stopReading(o.input.operator)
+		}
 	case *group:
 		stopReading(o.input.operator)
 	case *expand:

@@ -54,6 +54,10 @@ func (r *Executor) evalVolatile(e *bind.Expr) types.Value {
 	if !isSubquery && !isVolatileCall {
 		return r.evalNode(e) // only its operands are volatile
 	}
+	if r.rerun != nil && isVolatileCall {
+		r.rerun.giveUp()
+		return null
+	}
 	s := &r.volatile
 	for _, result := range s.results {
 		if result.call == e {

@@ -25,6 +25,9 @@ func OfSearch(search enginehook.Search) (limits []verdict.Limit) {
 	if search.HasUntestedVersions {
 		limits = append(limits, verdict.UntestedVersions{})
 	}
+	for _, statement := range search.UnevaluatedStatements {
+		limits = append(limits, verdict.UnknownDependency{Statement: statement})
+	}
 	return limits
 }
 

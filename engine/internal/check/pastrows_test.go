@@ -1,0 +1,73 @@
+package check
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"conclave/internal/engineapi/hooktype"
+)
+
+// rowsAt returns the rows of a snapshot, with the version of the first key that it has.
+func rowsAt(c *Checker, snapshot uint64, budget int64) *pastRows {
+	c.buildIndex()
+	version := chainPosition{0, int32(newestAt(c.chain(0), snapshot))}
+	return c.rowsWith(&evaluatedRead{snapshot: snapshot}, version, &evaluationWork{rowsLeft: budget})
+}
+
+// valuesChecker is checkerFor, but keeps the values although no read has a filter.
+func valuesChecker(h *History) *Checker {
+	c := checkerFor(h)
+	for _, v := range h.Installs {
+		c.keepValue(v.Key, v.TS, v.Value)
+	}
+	return c
+}
+
+func TestPastRowsHaveTheSnapshot(t *testing.T) {
+	const numKeys, numTxns = 37, 60
+	for seed := range uint64(20) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		h := newScanHistory(numKeys)
+		for range numTxns {
+			h.write(h.begin(Snapshot, 0), []Kind{Write, Delete}[r.IntN(2)], r.IntN(numKeys))
+		}
+		c := valuesChecker(&h.History)
+		for range 50 {
+			snapshot, limit := 1+r.Uint64N(2*numTxns), r.IntN(4)
+			first := r.IntN(numKeys)
+			keys := h.keys[first : first+1+r.IntN(numKeys-first)]
+			var want []hooktype.Pair
+			for _, key := range keys {
+				item, exists := h.visibleAt(new(Txn), key, snapshot)
+				if exists && !item.None && (limit == 0 || len(want) < limit) {
+					want = append(want, hooktype.Pair{Key: key, Value: item.Value})
+				}
+			}
+			span := hooktype.Span{From: keys[0], To: keys[len(keys)-1] + "\x00"}
+			got, isKnown := rowsAt(c, snapshot, maxEvaluationRows).Read(span, limit)
+			if !isKnown || !slices.Equal(got, want) {
+				t.Fatalf("seed %d: %v at %d has %v, want %v", seed, span, snapshot, got, want)
+			}
+		}
+	}
+}
+
+// In a queue, the keys of the finished jobs and of the future ones cost nearly nothing.
+func TestPastRowsSkipKeysWithoutValues(t *testing.T) {
+	const numJobs = 5000
+	h := newScanHistory(numJobs)
+	for job := range numJobs {
+		h.write(h.begin(Snapshot, 0), Write, job)
+		h.write(h.begin(Snapshot, 0), Delete, job)
+	}
+	c := valuesChecker(&h.History)
+	snapshot := h.Txns[numJobs].Commit
+	all := hooktype.Span{From: "k", To: "l"}
+	if pairs, isKnown := rowsAt(c, snapshot, 50).Read(all, 0); !isKnown || len(pairs) != 1 {
+		t.Errorf("with a budget of 50 rows: %v, known: %v", pairs, isKnown)
+	}
+	if _, isKnown := rowsAt(c, snapshot, 1).Read(all, 0); isKnown {
+		t.Error("a read has exceeded its budget")
+	}
+}
