@@ -108,6 +108,11 @@ func (x *expansion) addEdges(b *edgeBuilder, g gap) {
 	if keys == nil {
 		return
 	}
+	// The edge of an index entry may bypass the entry's writer, which is then not in the component.
+	if x.an.isAlwaysExpanded(g) {
+		b.addWholeGap(g)
+		return
+	}
 	from, _ := slices.BinarySearch(*keys, g.from)
 	to, _ := slices.BinarySearch(*keys, g.to)
 	minCost := int64(1)

@@ -17,9 +17,9 @@ import (
 //	              ├─▶ ● ──┤           ├─▶ ● ──┤
 //	deleter of b ─┘       └─▶ scan 2 ─┘       └─▶ next writer of b
 //
-// It ignores the filters of gaps, and tests other filters on only some versions (scope.go). So it
-// can have a cycle that the serialization graph lacks, and only selects the edges that the search
-// for cycles needs (expand.go).
+// It ignores the filters of most gaps, and tests other filters on only some versions (scope.go). So
+// it can have a cycle that the serialization graph lacks, and only selects the edges that the
+// search for cycles needs (expand.go).
 //
 // Vertices 2t and 2t+1 belong to transaction t, and the auxiliary vertices follow.
 type reducedGraph struct {
@@ -43,6 +43,13 @@ func (an *analysis) reduce(scopeOf func(reader int32) (filterScope, bool)) *redu
 		g.addEdge(g.entry(t), g.exit(t))
 	}
 	builder := edgeBuilder{scopeOf: scopeOf, emit: g.addDependency}
+	if an.evaluatedReads != nil {
+		builder.expandGap = func(b *edgeBuilder, keys gap) {
+			if an.isAlwaysExpanded(keys) {
+				b.addWholeGap(keys)
+			}
+		}
+	}
 	builder.run(an)
 	g.bypassPriorWriters()
 	g.addGaps()
@@ -120,12 +127,23 @@ type absence struct {
 	nextWriters int32 // precedes the transactions that write them next
 }
 
+// maxAlwaysExpandedKeys is the size of the largest gap for which isAlwaysExpanded can hold.
+const maxAlwaysExpandedKeys = 64
+
+// isAlwaysExpanded reports whether a gap is tested with its filter even in the reduced graph. A
+// locking scan that has waited for a row has a short gap with that row's newer index entries.
+// Without the filter, each such wait would be a cycle, and a busy row one large component.
+func (c *Checker) isAlwaysExpanded(g gap) bool {
+	return g.to-g.from <= maxAlwaysExpandedKeys && c.evaluatedReads[c.ops[g.op].filter] != nil
+}
+
 // addGaps adds the dependencies of the committed scans on their gaps.
 func (g *reducedGraph) addGaps() {
 	an := g.an
 	s := sweep[absence]{
 		timestampOf: func(keys gap) (uint64, bool) {
-			return cmp.Or(an.ops[keys.op].At, math.MaxUint64), an.txns[keys.txn].committed
+			isSummarized := an.txns[keys.txn].committed && !an.isAlwaysExpanded(keys)
+			return cmp.Or(an.ops[keys.op].At, math.MaxUint64), isSummarized
 		},
 		leaf: func(key int32, ts uint64) absence {
 			chain := an.chain(key)

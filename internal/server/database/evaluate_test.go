@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/server/database"
+	"conclave/internal/testutil/testsize"
 	"conclave/internal/verdict"
 )
 
@@ -221,6 +222,24 @@ func TestServerNamesUnevaluatedStatement(t *testing.T) {
 		a.script("SELECT n FROM t WHERE k = 2; COMMIT => COMMIT\nCHECK SERIALIZABLE => " + want)
 		if report, _ := db.close(); !strings.Contains(report, want) || !strings.Contains(report, "no anomaly") {
 			t.Error(report)
+		}
+	})
+}
+
+// The waits for one row of an index must not join all transactions in the checker's search, which would
+// then spend its budget.
+func TestCheckPassesBusyRowInIndex(t *testing.T) {
+	const body = "SELECT id, n FROM w WHERE g = 1 ORDER BY p LIMIT 1 FOR UPDATE; UPDATE w SET p = p + 1, n = n + 1 WHERE id = 1"
+	withServer(t, func(s sqlStore) {
+		s.run("a", createWU+"; CREATE INDEX ON w (g, p); "+setsP(1_000_000))
+		clients := make([][]*sqlTxn, 4)
+		for i := range testsize.Scale(200, 2000, 10_000) {
+			clients[i%len(clients)] = append(clients[i%len(clients)], newTxn(s.beginReadCommitted, body))
+		}
+		interleave(s, newScriptGenerator(1).Rand, clients, func() {})
+		search := enginehook.Engine.Search(s.cluster, engine.CheckSerializable)
+		if verdictOf(search) != passes || search.HasUntestedVersions {
+			t.Errorf("%+v", search)
 		}
 	})
 }

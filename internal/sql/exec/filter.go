@@ -84,7 +84,8 @@ func (p *predicate) Matters(key string, read, other *string) bool {
 	}
 	m := matchers.Get().(*matcher)
 	defer matchers.Put(m)
-	if p.candidates != nil && p.candidates.moves[key] == nil {
+	// A row with a move is judged as an ordinary read, but not again by its absent index entries.
+	if p.candidates != nil && (p.candidates.moves[key] == nil || read == nil) {
 		return p.candidates.matters(m, p, key, read, other)
 	}
 	if _, wasMatch := m.testRead(p, key, read); wasMatch {

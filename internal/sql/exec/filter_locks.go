@@ -25,6 +25,8 @@ type lockCandidates struct {
 	// moves has those of the keys whose rows changed before the lock was granted, and may have lost
 	// their place in the order. If one has, its scan is an ordinary read.
 	moves map[string]*move
+	// movedPastScan has the locked versions that may sort after rows which the scan had yet to return.
+	movedPastScan []types.Row
 	// dropped has those of the keys whose rows no longer matched once they were locked.
 	dropped keySet
 	// input is set if the row alone does not decide whether a version matters; see lockEvaluator.
@@ -107,6 +109,14 @@ func (c *lockCandidates) matters(m *matcher, p *predicate, key string, read, oth
 	// Two transactions that each update such a column of their own row would form a false cycle. So for
 	// them a version counts only if the terms are known to accept it.
 	return !c.updatesTermColumn || c.accepted[c.termValues(otherRow)]
+}
+
+// rowsMovedPastScan returns movedPastScan. c may be nil.
+func (c *lockCandidates) rowsMovedPastScan() []types.Row {
+	if c == nil {
+		return nil
+	}
+	return c.movedPastScan
 }
 
 // RowUpdated implements catalog.RowWatcher.

@@ -24,8 +24,6 @@ type lockRecorder struct {
 	joins []*join
 	// numReturned counts the rows that the lock has returned, if it picks them by their order.
 	numReturned int
-	// mayHavePassedRows is set if a row has moved toward rows that the lock's input has yet to read.
-	mayHavePassedRows bool
 }
 
 // recordInput adds a recorder for the table that is read first and for the one that is written first, if l
@@ -229,7 +227,9 @@ func (rec *lockRecorder) recordChange(r *Executor, l *lock) {
 		next, isKnown := nextSorted(l.input.operator, rec.relation.Range)
 		keepsPlace = isKnown && (next == nil || precedes(locked, next))
 		hasPassedNeighbor = next != nil && precedes(next, locked)
-		rec.mayHavePassedRows = rec.mayHavePassedRows || !isKnown
+		if !isKnown {
+			rec.movedPastScan = append(rec.movedPastScan, slices.Clone(locked))
+		}
 		copy(rec.last, locked)
 		rec.lastSortValues = nil
 	}
@@ -250,12 +250,6 @@ func (rec *lockRecorder) addMove(locked types.Row, hasPassedNeighbor bool) {
 	m := rec.moves[key]
 	m.positions = append(m.positions, rec.numReturned)
 	m.hasPassedNeighbor = m.hasPassedNeighbor || hasPassedNeighbor
-}
-
-// dependsOnLaterRows reports whether the result depends on the keys after the last row that l has taken
-// from its input. That row's locked version may sort after some of them.
-func (l *lock) dependsOnLaterRows() bool {
-	return slices.ContainsFunc(l.recorders, func(rec lockRecorder) bool { return rec.mayHavePassedRows })
 }
 
 // nextSorted returns some slots of the row that o will return next, or nil at its end. That is known

@@ -8,6 +8,7 @@ import (
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sql/plan"
 	"conclave/internal/sql/schema"
+	"conclave/internal/sql/types"
 )
 
 // A LIMIT or an EXISTS takes only the first rows of a scan, although the reader has fetched a whole page.
@@ -32,9 +33,7 @@ func stopReading(o operator) {
 	case *project:
 		stopReading(o.input.operator)
 	case *lock:
-		if !o.dependsOnLaterRows() {
-			stopReading(o.input.operator)
-		}
+		stopReading(o.input.operator)
 	case *group:
 		stopReading(o.input.operator)
 	case *expand:
@@ -59,16 +58,17 @@ func stopReading(o operator) {
 }
 
 func (s *scan) stop() {
+	moved := s.lockCandidates.rowsMovedPastScan()
 	if s.merge == nil {
-		s.reader.stop(true)
+		s.reader.stop(true, moved)
 		return
 	}
 	for _, in := range s.merge.pending {
-		in.stop(true)
+		in.stop(true, moved)
 	}
 	// The rows of the other inputs have only lost a comparison, which any later row would lose too.
 	for _, in := range s.merge.heads {
-		in.stop(false)
+		in.stop(false, moved)
 	}
 }
 
@@ -87,8 +87,9 @@ func (rd *reader) allowStop(r *Executor, n *plan.Scan) {
 }
 
 // stop marks the keys after the reader's latest row as unused. Unless usesLastRow is set, it marks those
-// of that row too.
-func (rd *reader) stop(usesLastRow bool) {
+// of that row too. The rows in moved were changed before they were locked, and the keys up to their new
+// positions in the index stay in use.
+func (rd *reader) stop(usesLastRow bool, moved []types.Row) {
 	partial, mayStop := rd.filter.(*hooktype.PartialRead)
 	if !mayStop || rd.lastKey == "" {
 		return
@@ -99,6 +100,12 @@ func (rd *reader) stop(usesLastRow bool) {
 	} else {
 		unused = rd.spansAfterWalk(usesLastRow)
 	}
+	if rd.walker != nil && rd.index != &rd.table.Key {
+		for _, row := range moved {
+			entry := rd.table.IndexEntry(rd.index, row)
+			unused = intersectSpans(unused, rd.walker.spansAfter(entry, rd.valuesOf(entry)))
+		}
+	}
 	partial.Unused = make([]hooktype.Span, 0, len(unused))
 	for _, span := range unused {
 		if span.From < span.To {
@@ -106,6 +113,18 @@ func (rd *reader) stop(usesLastRow bool) {
 		}
 	}
 	slices.SortFunc(partial.Unused, func(a, b hooktype.Span) int { return strings.Compare(a.From, b.From) })
+}
+
+// intersectSpans returns the keys that are in both lists.
+func intersectSpans(first, second []schema.Span) (both []schema.Span) {
+	for _, a := range first {
+		for _, b := range second {
+			if span := (schema.Span{From: max(a.From, b.From), To: min(a.To, b.To)}); span.From < span.To {
+				both = append(both, span)
+			}
+		}
+	}
+	return both
 }
 
 // spansAfterRow returns the keys after the latest row of a reader that returns rows in the order of their
