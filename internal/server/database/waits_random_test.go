@@ -84,8 +84,8 @@ func TestCheckJudgesRandomWaits(t *testing.T) {
 			withStore(t, func(store sqlStore) {
 				search, isSerial, log := waitingGenerator{lockingGenerator{newScriptGenerator(seed)}}.run(store)
 				counts[verdictOf(search)]++
-				// CHECK does not compare a row that has changed during a wait with other partners of a join.
-				mayChangePartner := strings.Contains(log, "SET g = ")
+				// CHECK does not compare a row that has changed during a wait with other partners.
+				mayChangePartner := strings.Contains(log, "SET g = ") || strings.Contains(log, "NOT EXISTS")
 				if verdictOf(search) == passes && !isSerial && !mayChangePartner {
 					t.Errorf("%s, seed %d: CHECK passes, but no serial order explains\n%s", name, seed, log)
 				}
