@@ -134,6 +134,7 @@ func (s *Sessions) readAsSQL(c *client, op *engine.Op) *sqlparse.Statement {
 	case s.settings.Dialect != settings.Postgres || c.hasOwnEnv:
 	case op.Kind.OnSavepoint():
 		op.Key = strings.ToLower(op.Key)
+	case c.terminal != nil: // it runs no SQL, so its LOCK names a key
 	case op.Kind == engine.OpLock && op.Lock != engine.Shared &&
 		!strings.ContainsAny(op.Key, " -#"):
 		text := "LOCK TABLE " + op.Key

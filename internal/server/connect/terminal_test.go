@@ -154,6 +154,7 @@ func TestRefusals(t *testing.T) {
 		ann.expect("PUT a 1; "+line, "^UNSUPPORTED .*"+alternative+".* nothing on this line was run$")
 	}
 	ann.expect("GET a", "^NIL$")
+	ann.expect("SET dialect postgres; BEGIN; LOCK k; LOCKS; ROLLBACK", " n2 k T\\d+ ")
 	ann.expect("SELEKT 1", "^SYNTAX [^;]*$")
 	ann.expect("SET mode pessimistic", "^ok SET mode pessimistic this affects the later transactions of every terminal, but no SQL connection$")
 }
