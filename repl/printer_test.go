@@ -20,7 +20,10 @@ import (
 	"conclave/repl/session"
 )
 
-var sixteenColours = Style{palette.For(func(string) (string, bool) { return "", false })}
+var sixteenColours = func() (style Style) {
+	palette.Attach(&style, palette.For(func(string) (string, bool) { return "", false }))
+	return style
+}()
 
 // resultOf returns a successful result for line, after applying modify to it if that is not nil.
 func resultOf(line string, modify func(r *session.Result)) session.Result {
