@@ -1,10 +1,11 @@
 package engine
 
 import (
-	"conclave/internal/engineapi/hooktype"
 	"time"
 
 	"conclave/engine/internal/inspect"
+	"conclave/engine/internal/scheduler"
+	"conclave/internal/engineapi/hooktype"
 )
 
 // NodeViews returns the nodes, in order.
@@ -135,6 +136,18 @@ func (c *Cluster) NodeNames() []string {
 func (c *Cluster) LiveNodes() []string {
 	defer lock(c).Unlock()
 	return inspect.LiveNodes(schedOf(c))
+}
+
+// UnavailableNodes returns the nodes that are down or recovering, in order. It allocates nothing if
+// all nodes are up.
+func (hooks) UnavailableNodes(c *Cluster) (names []string) {
+	defer lock(c).Unlock()
+	for _, n := range worldOf(c).Members() {
+		if scheduler.IsDown(n) {
+			names = append(names, n.ID.String())
+		}
+	}
+	return names
 }
 
 // Messages returns the messages in flight, in order of arrival.

@@ -20,23 +20,23 @@ import (
 // This file makes a statement say what it has done to the nodes, where its status does not imply that.
 
 // Nodes is the state of the nodes before a statement.
-type Nodes struct{ live []string }
+type Nodes struct{ down []string }
 
 // Nodes returns the present state, for ReportChanges.
 func (a *Admin) Nodes() *Nodes {
-	return &Nodes{live: a.cluster.LiveNodes()}
+	return &Nodes{down: enginehook.Engine.UnavailableNodes(a.cluster)}
 }
 
 // ReportChanges adds to the result of a statement the nodes that have crashed or stay down and, if it has
 // failed with err, those that have started or are draining all the same.
 func (a *Admin) ReportChanges(r *result.Result, err *result.Error, before *Nodes) {
-	for _, node := range without(before.live, a.cluster.LiveNodes()) {
+	for _, node := range without(enginehook.Engine.UnavailableNodes(a.cluster), before.down) {
 		a.reportCrash(r, err, node)
 	}
 	if st, recovers := r.Stmt.(lang.Recover); recovers {
 		requested := names(st.Nodes())
 		if st.All {
-			requested = without(a.cluster.NodeNames(), before.live)
+			requested = before.down
 		}
 		a.reportRecovery(r, err, requested)
 	}
@@ -105,6 +105,9 @@ func (a *Admin) describeRestart(node string) string {
 
 // without returns the nodes that are not among some others.
 func without(nodes, others []string) (rest []string) {
+	if slices.Equal(nodes, others) { // most statements change no node
+		return nil
+	}
 	for _, node := range nodes {
 		if !slices.Contains(others, node) {
 			rest = append(rest, node)
