@@ -15,6 +15,11 @@ import (
 //
 // With SetAuto(false), or at a breakpoint, it runs no events, and the ticket waits for Step or Run.
 // It returns false if Interrupt stopped it early.
+//
+// Settle, Await and Run(0) also return when the cluster has stalled, as it does if a range holds
+// elections for ever: after both a million events and twice the longest timeout have passed without
+// progress. The pending events then move to the background. That limit does not apply before an
+// Alarm's time.
 func (c *Cluster) Settle(ticket *Ticket) bool {
 	defer lockToRun(c).Unlock()
 	if ticket == nil {
@@ -124,7 +129,11 @@ func (c *Cluster) StopAt(counts ...uint64) {
 }
 
 // Interrupt makes a running Settle, Await, Run or Advance stop within a bounded number of events.
-// It is the only method that does not take the mutex, so it may be called while a statement runs.
+// A blocking method, such as Txn.Commit, still finishes its operation, but does not wait for a
+// cluster that makes no progress afterwards.
+//
+// Interrupt is the only method that does not take the mutex, so it may be called while a statement
+// runs.
 func (c *Cluster) Interrupt() { stateOf(c).mu.Interrupt() }
 
 // Alarm lets a client act at a virtual time, between two events, whichever caller advances the

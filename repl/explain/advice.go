@@ -41,7 +41,11 @@ func (e *explanation) adviseByPlan(t *txntrace.Txn, a advice, plan repair.Plan) 
 		}
 		return
 	}
-	e.explainElections(a.ranges)
+	if cause := plan.DescribeElections(); cause != "" {
+		e.addf("%s", cause)
+	} else {
+		e.explainElections(a.ranges)
+	}
 	statements := plan.Statements()
 	_, isAtBreakpoint := e.pausedAt()
 	// Only HEAL and RECOVER make the nodes ask again at once.

@@ -122,6 +122,7 @@ func (s *Sessions) complete(call *callState, st lang.Stmt, err *Error, isNewSess
 	if s.interrupted {
 		call.recordLateInterrupt(s)
 	}
+	s.noteStall(call)
 	if !s.play.isWatching() {
 		s.deliverInOrder(call, emit)
 		return

@@ -46,12 +46,15 @@ const (
 	MaxBackoff = 10 * Second
 )
 
-// ClampTimeouts raises each timeout above the longest time that a reply can take, so that a slow
-// reply is not mistaken for a failure (rule U2 in protocol.md). A round trip takes up to two
+// RoundTrip returns a time in which a reply arrives over a healthy link. It takes up to two
 // latencies and four syncs: at each end a message may wait for the sync in progress and for the
-// next one (W4). The factors below add a margin to that.
+// next one (rule W4 in protocol.md). The factors add a margin to that.
+func (s *Settings) RoundTrip() Time { return 4*s.LatencyMax + 5*s.Sync }
+
+// ClampTimeouts raises each timeout above the longest time that a reply can take, so that a slow
+// reply is not mistaken for a failure (rule U2 in protocol.md).
 func (s *Settings) ClampTimeouts() {
-	roundTrip := 4*s.LatencyMax + 5*s.Sync
+	roundTrip := s.RoundTrip()
 	s.ElectionTimeout = max(s.ElectionTimeout, roundTrip)
 	election := Time(0)
 	if s.Replicated { // a reply also waits for a quorum, and may wait for an election

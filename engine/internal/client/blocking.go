@@ -55,12 +55,16 @@ func (t *Txn) Resume(tk *Ticket) *view.Result {
 	return nil
 }
 
-// RunEvents runs the events that the operation needs, and any others that are pending. Settle
-// returns false if Cluster.Interrupt stopped it. RunEvents then calls it again, because no other
-// goroutine would run the remaining events, and the caller would wait forever.
-func (tk *Ticket) RunEvents() {
-	for !tk.clients.sched.Settle(tk) {
-	}
+// RunEvents runs the events that the operation of a blocking method needs, and any others that are
+// pending. Cluster.Interrupt does not stop the operation.
+func (tk *Ticket) RunEvents() { tk.clients.sched.Settle(tk) }
+
+// IsBlocking implements scheduler.BlockingOperation.
+func (tk *Ticket) IsBlocking() bool { return tk.blocking }
+
+// HasContextEnded implements scheduler.BlockingOperation.
+func (tk *Ticket) HasContextEnded() bool {
+	return tk.txn != nil && tk.txn.context != nil && tk.txn.context.Err() != nil
 }
 
 // IsBlocked reports whether the operation is waiting for another transaction.

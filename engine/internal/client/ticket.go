@@ -258,9 +258,7 @@ func (t *Txn) cancel() error {
 	if t.coord.Rollback() {
 		// The rollback is usually complete at once. But a one-phase commit is decided by its
 		// participant, so the coordinator must ask for it to be withdrawn and await the reply.
-		for tk.state != done && !c.sched.Manual && !c.sched.Paused && c.sched.FireNext(base.Forever) {
-			c.sched.RunDeferred()
-		}
+		c.sched.FinishRollback(tk)
 		switch {
 		case tk.state == done:
 		case wasActive: // it is rolled back, but a breakpoint on its node holds back the reply
@@ -268,7 +266,7 @@ func (t *Txn) cancel() error {
 		case t.coord.IsAborting(): // the sync of ABORT cannot change the outcome
 			t.coord.Reply = t.coord.AbortReply()
 			c.HandleReply(t.coord)
-		default: // no event may run, so the outcome is unknown
+		default: // the wait for the reply has ended, so the outcome is unknown
 			t.coord.GiveUp()
 		}
 	}

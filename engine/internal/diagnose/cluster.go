@@ -21,7 +21,7 @@ func Plan(w *node.World, need repair.Need) repair.Plan {
 	if need.IsTxn {
 		need = withServices(w, need)
 	}
-	return repair.PlanFor(cluster{w}, need)
+	return withElections(w, need, repair.PlanFor(cluster{w}, need))
 }
 
 // Names returns the names of nodes or of ranges.

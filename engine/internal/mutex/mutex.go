@@ -68,10 +68,15 @@ func (m *Mutex) With(fn func()) {
 	fn()
 }
 
-// LockToRun is Lock for a caller that is about to run events. It clears an earlier Interrupt. It
-// loads the flag first, because the flag is rarely set and an atomic store costs as much as a lock.
+// LockToRun is Lock for a caller that is about to run events.
 func (m *Mutex) LockToRun() {
 	m.Lock()
+	m.clearInterrupt()
+}
+
+// clearInterrupt forgets an earlier Interrupt. It loads the flag first, because the flag is rarely
+// set and an atomic store costs as much as a lock.
+func (m *Mutex) clearInterrupt() {
 	if m.interrupted.Load() && !m.sched.InAlarm {
 		m.interrupted.Store(false)
 	}

@@ -15,6 +15,7 @@ func Do(h *client.Handle, op *view.Op, result *view.Result) {
 	m := Of(t.Clients())
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.clearInterrupt()
 	m.beginBlockingCall()
 	r, ticket := t.Call(op)
 	wakeups := 0
@@ -47,7 +48,7 @@ func Scan(t *client.Txn, op *view.Op, fn func(key, value string) bool) error {
 
 // Decide runs COMMIT PREPARED or ROLLBACK PREPARED to completion.
 func (m *Mutex) Decide(op view.Op) view.Result {
-	m.Lock()
+	m.LockToRun()
 	defer m.Unlock()
 	m.beginBlockingCall()
 	ticket, wakeups := m.clients.Decide(op), 0

@@ -100,7 +100,7 @@ func (n *Node) appendRecord(h *host, e *effect.Effect) (ok bool) {
 		return false
 	}
 	h.Appended++
-	n.world.noteAppended(n, e.Record)
+	n.world.noteAppended(n, h, e.Record)
 	record := h.lastRecord()
 	record.unforced = unforcedAbort(e.Record)
 	if n.files != nil {
@@ -111,10 +111,13 @@ func (n *Node) appendRecord(h *host, e *effect.Effect) (ok bool) {
 	return true
 }
 
-// noteAppended counts a record that n's WAL has accepted, and reports it to the trace and the
+// noteAppended counts a record of h that n's WAL has accepted, and reports it to the trace and the
 // decision log.
-func (w *World) noteAppended(n *Node, rec wal.Record) {
+func (w *World) noteAppended(n *Node, h *host, rec wal.Record) {
 	w.Counters.Records++
+	if h.replica == nil {
+		w.progress++
+	}
 	if w.DecisionLog != nil || w.Recorder != nil {
 		n.observeRecord(rec)
 	}

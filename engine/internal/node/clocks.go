@@ -55,6 +55,7 @@ func (n *Node) passClock(to *Node) {
 // SetClock sets the offset and the rate of the node's clocks.
 func (n *Node) SetClock(offset base.Time, rate int) {
 	n.world.Shared.Clocks.Set(n.ID, offset, rate)
+	n.world.hasHadSlowClock = n.world.hasHadSlowClock || rate < clock.NormalRate
 	n.Trace(effect.ClockSet, base.Facts{Value: offset.Text(), Count: uint64(rate)})
 }
 

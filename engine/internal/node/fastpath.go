@@ -177,7 +177,7 @@ func (h *host) Append(rec wal.Record, decision bool) {
 		return
 	}
 	h.Appended++
-	n.world.noteAppended(n, rec)
+	n.world.noteAppended(n, h, rec)
 }
 
 // Send implements effect.Sink. A state machine that waits for its records to become durable is

@@ -33,6 +33,7 @@ type group struct {
 	leaderTerm    uint64        // the term of the leader in the range directory
 	highestTerm   uint64        // the highest term that any replica has reached
 	moveTerm      uint64        // the term of the latest leader that took over in a move, or 0
+	campaigns     campaigns     // the latest series of elections
 	notifyPending bool          // notify has scheduled a task that has not run yet
 	leaderChanged bool          // the group is in groups.leaderChanges
 	isActive      bool          // the group is in groups.active

@@ -60,8 +60,12 @@ func (rh raftHost) ReplicaOf(id base.RangeID) *replication.Replica {
 func (rh raftHost) GroupChanged() {
 	w, g := rh.node.world, rh.group
 	w.groups.notify(g)
-	if term := rh.replica.Raft.Status().Term; term > g.highestTerm {
-		g.highestTerm = term
+	status := rh.replica.Raft.Status()
+	if status.Role == raft.PreCandidate {
+		w.groups.noteCampaign(g)
+	}
+	if status.Term > g.highestTerm {
+		g.highestTerm = status.Term
 		w.notifyCoordinators(func(t *Txn, l *effect.List) { t.HandleNewTerm(g.Range, l) })
 	}
 }
@@ -146,6 +150,7 @@ func (rh raftHost) OnCommit(e *wal.RaftEntry) {
 			w.Shared.Oracle.EndTxn(rec.StartTS)
 		}
 	}
+	w.progress++
 	w.exec.priority.Background = false
 	if w.DecisionLog != nil {
 		w.DecisionLog.AddCommitted(rh.node.ID, e.Record)

@@ -21,3 +21,6 @@ func (w *World) Tune(t hooktype.Tuning) {
 
 // minCheckpointSize returns the WAL size up to which no automatic checkpoint is taken (rule G3).
 func (w *World) minCheckpointSize() int64 { return cmp.Or(w.tuning.MinCheckpointSize, 4<<20) }
+
+// StallEvents returns how many events a wait lets pass without progress (rule U3).
+func (w *World) StallEvents() uint64 { return cmp.Or(w.tuning.StallEvents, 1_000_000) }

@@ -59,6 +59,8 @@ type World struct {
 	chunks          sim.ChunkPool // the memory of all disks
 	diskRandom      *sim.Rand     // chooses where a crash truncates a WAL
 	externalEffects uint64        // messages sent to other nodes, and answers to clients
+	progress        uint64        // see Progress
+	hasHadSlowClock bool          // its timers keep their deadlines when the clock is corrected
 	terminating     bool          // some orphan is waiting for its peers (orphans.go)
 	clientReady     bool          // a client must act before the next event
 }

@@ -7,6 +7,8 @@
 //	Run       continues from a breakpoint, to the next one or to the end
 //	Advance   runs for a given duration of virtual time
 //
+// Settle, Await and a Run without a duration give up if the cluster stalls (stall.go).
+//
 // With AUTO OFF (Manual), and while a breakpoint has paused the cluster (Paused), only Step and Run
 // run events.
 //

@@ -11,15 +11,20 @@ func (s *Scheduler) idleTimeout() base.Time {
 	return max(60*base.Second, 30*s.World.Shared.Settings.LatencyMax)
 }
 
-// Await runs events until op has finished, or until idleTimeout passes without progress. Like Run
-// and Advance, it returns false if it was interrupted.
+// Await runs events until op has finished, idleTimeout passes without a new WAL record, or the
+// cluster has stalled. Like Run and Advance, it returns false if it was interrupted.
 func (s *Scheduler) Await(op Operation) bool {
 	s.World.BeginInline()
 	defer s.World.EndInline()
 	records, until := s.World.Counters.Records, s.World.Sim.Now()+s.idleTimeout()
+	watch := progressWatch{advancesTime: true}
 	for n := uint(1); !op.Ended() && !s.Paused; n++ {
 		if s.shouldStop(n) {
 			return false
+		}
+		if s.hasStalled(n, &watch, op) {
+			s.giveUp(op)
+			return true
 		}
 		if !s.FireNext(until) {
 			s.World.Sim.Advance(until)
@@ -31,6 +36,18 @@ func (s *Scheduler) Await(op Operation) bool {
 		}
 	}
 	return s.Settle(nil)
+}
+
+// FinishRollback runs events until op, whose transaction is being rolled back, has finished. It
+// cannot be interrupted. It returns early if no event may run, or if the cluster has stalled.
+func (s *Scheduler) FinishRollback(op Operation) {
+	watch := progressWatch{advancesTime: true}
+	for n := uint(1); !op.Ended() && !s.Manual && !s.Paused; n++ {
+		if s.hasStalled(n, &watch, op) || !s.FireNext(base.Forever) {
+			return
+		}
+		s.RunDeferred()
+	}
 }
 
 // Step runs the next n events. If only timers are left and a statement is waiting, time advances to
@@ -125,7 +142,8 @@ func (s *Scheduler) StepWith(fire func() bool) (v view.Step, err error) {
 }
 
 // Run runs events for the virtual duration d, resuming from a breakpoint if necessary. If d is
-// Forever, it runs until no statement is waiting for events. It stops early at the next breakpoint.
+// Forever, it runs until no statement is waiting for events, or the cluster has stalled. It stops
+// early at the next breakpoint.
 func (s *Scheduler) Run(d base.Time) bool {
 	s.World.BeginInline()
 	defer s.World.EndInline()
@@ -165,6 +183,7 @@ func (s *Scheduler) AdvanceIfIdle(d base.Time) bool {
 }
 
 func (s *Scheduler) run(until base.Time) bool {
+	watch := progressWatch{advancesTime: true}
 	for n := uint(1); !s.Paused; n++ {
 		s.RunDeferred()
 		switch {
@@ -172,6 +191,9 @@ func (s *Scheduler) run(until base.Time) bool {
 			return false
 		case until == base.Forever && s.World.Sim.Foreground() == 0 && !s.hasWaiters():
 			return s.Settle(nil)
+		case until == base.Forever && s.hasStalled(n, &watch, nil):
+			s.giveUp(nil)
+			return true
 		case !s.FireNext(until):
 			if until != base.Forever {
 				s.World.Sim.Advance(min(until, s.World.SyncHorizon()))

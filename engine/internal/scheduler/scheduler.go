@@ -17,6 +17,8 @@ type Scheduler struct {
 	// StopAt lists values of EventCount at which to stop, once each. It is used to replay a run
 	// that was interrupted.
 	StopAt []uint64
+	// StalledAt is the EventCount at which a wait last gave up (stall.go), or 0 if none has.
+	StalledAt uint64
 
 	Alarm   Alarm
 	InAlarm bool // the alarm's listener is running
@@ -26,6 +28,7 @@ type Scheduler struct {
 	OnSettled      func()      // if not nil, called when Settle finds no foreground event
 
 	deferred       []Operation // operations whose Next must be called
+	clientSteps    uint64      // the number of such calls so far
 	onResolved     []func()    // called when the inquiries started by Resend are answered
 	resendDeadline base.Time   // the time at which they are called at the latest
 }
@@ -43,8 +46,10 @@ const interruptEvery = 256
 
 // Settle runs events until none is in the foreground and op, if not nil, has finished or is waiting
 // for another client. It advances time to timers if necessary. It returns false if it was
-// interrupted. It returns early if only background syncs of real files are left (syncs.go).
+// interrupted. It returns early if only background syncs of real files are left (syncs.go), and
+// if the cluster has stalled (stall.go).
 func (s *Scheduler) Settle(op Operation) bool {
+	var watch progressWatch
 	for n := uint(1); ; {
 		if len(s.deferred) > 0 {
 			s.RunDeferred()
@@ -60,7 +65,7 @@ func (s *Scheduler) Settle(op Operation) bool {
 			return true
 		case s.World.HasPendingSyncs() && s.World.Sim.Foreground() == 0:
 			if !s.World.PollSyncs() {
-				s.yieldToSyncs(op)
+				s.suspend(op)
 				return true
 			}
 		case s.World.Sim.Foreground() == 0 && (op == nil || !op.IsRunnable()) && !s.Alarm.Busy:
@@ -68,8 +73,12 @@ func (s *Scheduler) Settle(op Operation) bool {
 				s.OnSettled()
 			}
 			return true
-		case s.shouldStop(n):
+		// After an interrupt no other goroutine would run the events of a blocking caller.
+		case s.shouldStop(n) && blockingCaller(op) == nil:
 			return false
+		case s.hasStalled(n, &watch, op):
+			s.giveUp(op)
+			return true
 		}
 		// End the batch at the next multiple of interruptEvery, where shouldStop polls.
 		fired := s.fireDue(int(interruptEvery - n%interruptEvery))
@@ -78,13 +87,23 @@ func (s *Scheduler) Settle(op Operation) bool {
 		}
 		if fired == 0 {
 			if s.World.HasPendingSyncs() {
-				s.yieldToSyncs(op)
+				s.suspend(op)
 			} else {
 				s.expireInquiries()
 			}
 			return true // no event or timer is left that may run now
 		}
 		n += uint(fired)
+	}
+}
+
+// suspend ends a Settle that can do nothing more for op now. op may be nil.
+func (s *Scheduler) suspend(op Operation) {
+	if op != nil {
+		op.MarkPaused()
+	}
+	if s.OnSettled != nil {
+		s.OnSettled()
 	}
 }
 
@@ -167,6 +186,7 @@ func (s *Scheduler) RunDeferred() {
 	for len(s.deferred) > 0 {
 		op := s.deferred[0]
 		s.deferred = s.deferred[:copy(s.deferred, s.deferred[1:])]
+		s.clientSteps++
 		op.Next()
 	}
 }

@@ -20,15 +20,5 @@ func (s *Scheduler) fireDuringSyncs(until base.Time) bool {
 	return s.fire(min(until, s.World.SyncHorizon()))
 }
 
-// yieldToSyncs ends a Settle that can do nothing until a sync is done.
-func (s *Scheduler) yieldToSyncs(op Operation) {
-	if op != nil {
-		op.MarkPaused()
-	}
-	if s.OnSettled != nil {
-		s.OnSettled()
-	}
-}
-
 // AwaitsSync reports whether the end of a background sync will let more events run.
 func (s *Scheduler) AwaitsSync() bool { return s.World.HasPendingSyncs() && !s.Manual && !s.Paused }

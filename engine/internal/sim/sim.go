@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"slices"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
 )
@@ -220,6 +222,29 @@ func (s *Sim) Promote(seq uint64) {
 			s.foreground++
 		}
 	}
+}
+
+// DemoteAll moves all pending events to the background, because no statement waits for them any
+// more.
+func (s *Sim) DemoteAll() {
+	for e := range s.EachPending {
+		e.Background = true
+	}
+	s.foreground = 0
+}
+
+// NextSeq returns the sequence number that the next event or timer will get.
+func (s *Sim) NextSeq() uint64 { return s.seq }
+
+// LastDeadlineBefore returns when the last of the pending events and timers with a sequence number
+// below seq is due, or 0 if there is none.
+func (s *Sim) LastDeadlineBefore(seq uint64) (deadline base.Time) {
+	for _, e := range s.timers.appendAll(slices.Collect(s.EachPending)) {
+		if e.Seq < seq {
+			deadline = max(deadline, e.At)
+		}
+	}
+	return deadline
 }
 
 // NewTimer adds a timer that fires after the given duration. The caller fills in To, Incarnation,

@@ -13,9 +13,9 @@ type Attempts struct {
 	terms    uint8  // Raft terms that began while the request was pending
 }
 
-// maxTerms limits how many elections can extend a request's timeout. If messages take longer than
+// MaxTerms limits how many elections can extend a request's timeout. If messages take longer than
 // the election timeout, elections never stop.
-const maxTerms = 20
+const MaxTerms = 20
 
 // AllRefused reports whether every transmission was rejected, so that no replica has accepted the
 // request.
@@ -35,7 +35,7 @@ func (t *Txn) StartRoundWith(p *Participant) {
 // HandleNewTerm restarts the timeouts of the requests to a range in which a Raft term has begun.
 func (t *Txn) HandleNewTerm(rangeID base.RangeID, out *effect.List) {
 	restart := func(r *Request, arg uint64) {
-		if r.Pending && r.Addr.Range == rangeID && r.terms < maxTerms {
+		if r.Pending && r.Addr.Range == rangeID && r.terms < MaxTerms {
 			r.terms++
 			out.SetTimer(&r.voteTimer, TimerVote, arg, out.Settings.VoteTimeout, effect.Foreground)
 		}

@@ -7,6 +7,8 @@ type Tuning struct {
 	// MinCheckpointSize, if not 0, replaces the WAL size of 4 MiB up to which a node takes no
 	// automatic checkpoint.
 	MinCheckpointSize int64
+	// StallEvents, if not 0, replaces the million events that a wait lets pass without progress.
+	StallEvents uint64
 }
 
 // WholeTrace is the limit of a trace that is to keep the events of a whole script. Such a trace drops

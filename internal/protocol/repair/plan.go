@@ -24,6 +24,12 @@ const (
 	Removed
 	LostRange
 	NoNode // the cluster has no node that could do the work
+
+	// The remaining kinds concern the timing of Raft (elections.go).
+	EndlessElections
+	LateElection
+	FastClock
+	SlowClock
 )
 
 // Obstacle is a fault that is in force.
@@ -32,8 +38,11 @@ type Obstacle struct {
 	Node string
 	// Peer is the node to which a faulty link leads from Node.
 	Peer string
-	// Range is the range that Node has lost.
+	// Range is the range that Node has lost, or that lacks a leader.
 	Range string
+	// Nanoseconds is the election timeout that would end EndlessElections, or the time that a LateElection
+	// still takes. It is 0 if there is none to suggest.
+	Nanoseconds int64
 	// LSN is the first corrupt record of the log, or 0 if that is not known.
 	LSN uint64
 	// Bypass is a statement after which the work no longer needs a node that is gone for good, or "".
@@ -124,6 +133,7 @@ func (p Plan) Nodes(kinds ...Kind) (nodes []string) {
 // Statements returns the repairs. RECOVER follows DISK and HEAL, because a node that restarts syncs its
 // log, and then asks the others about its transactions.
 func (p Plan) Statements() (statements []string) {
+	statements = p.clockRepairs()
 	for _, o := range p {
 		if o.Kind == FailingDisk || o.Kind == FullDisk {
 			statements = append(statements, "DISK "+o.Node+" OK")
@@ -140,7 +150,7 @@ func (p Plan) Statements() (statements []string) {
 			statements = append(statements, o.Bypass)
 		}
 	}
-	return statements
+	return append(statements, p.waitForElection()...)
 }
 
 // Line returns the repairs as one line of input.
@@ -152,6 +162,9 @@ func (p Plan) Faults(stated Kind) string {
 	var sentences []string
 	if stated != Down && p.Has(Down) {
 		sentences = append(sentences, describeDown(p.Nodes(Down)))
+	}
+	if sentence := p.DescribeElections(); sentence != "" {
+		sentences = append(sentences, sentence)
 	}
 	for _, o := range p {
 		if o.Kind == stated || len(sentences) == maxSentences {
@@ -165,11 +178,10 @@ func (p Plan) Faults(stated Kind) string {
 }
 
 func describeDown(nodes []string) string {
-	last := len(nodes) - 1
-	if last == 0 {
+	if len(nodes) == 1 {
 		return nodes[0] + " is down."
 	}
-	return strings.Join(nodes[:last], ", ") + " and " + nodes[last] + " are down."
+	return joinWithAnd(nodes) + " are down."
 }
 
 // Instruction says what to do before a retry, or that nothing helps. alternative is another way out,
@@ -190,6 +202,7 @@ func (p Plan) Instruction(alternative string) string {
 	if p.IsOnlyRecovery() {
 		verb = ""
 	}
+	alternative = cmp.Or(alternative, p.LongerElection())
 	if alternative != "" {
 		return verb + p.Line() + ", or " + alternative + "."
 	}

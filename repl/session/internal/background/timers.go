@@ -48,6 +48,9 @@ func (q *Timers) Add(at time.Duration, session string, st lang.Stmt, place stmt.
 // HasDeferred reports whether a due statement is waiting for its session.
 func (q *Timers) HasDeferred() bool { return len(q.deferred) > 0 }
 
+// HasFuture reports whether a statement is not yet due.
+func (q *Timers) HasFuture() bool { return len(q.future) > 0 }
+
 // NextDue returns the virtual time at which Pop next has work.
 func (q *Timers) NextDue(sessions Sessions) int64 {
 	switch {
