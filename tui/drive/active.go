@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sessionapi/play"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -186,9 +187,15 @@ func (d *Driver) completeIfIdle() {
 	}
 	if d.active.is(clockStmt) {
 		linePlayer{d}.stopClockIfDone()
-	} else if d.atBreakpoint() || (c.IsQuiescent() && !d.sess.Stepping()) {
+	} else if d.atBreakpoint() || (c.IsQuiescent() && !d.sess.Stepping()) || d.isOutlastedByElections() {
 		d.complete()
 	}
+}
+
+// isOutlastedByElections reports whether the active statement has shown enough of elections that may
+// never end. Its remaining events then run at once, under the cluster's limit on waiting.
+func (d *Driver) isOutlastedByElections() bool {
+	return d.numEventsRun >= maxStepsWithoutProgress && d.Electing()
 }
 
 // complete ends the active statement, and runs what follows it.
@@ -226,13 +233,16 @@ func (d *Driver) endStepwise() {
 	stmt := d.active
 	// Executing RUN now would run past the new breakpoint.
 	hitBreakpoint := stmt.isRunStmt() && d.atBreakpoint()
+	eventsBefore := d.sess.Cluster().EventCount()
 	if !stmt.isRunStmt() {
 		d.executeControl(lang.Auto{On: true})
 	} else if !hitBreakpoint {
 		d.execute(stmt.st, stmt.kind)
 	}
 	d.active = nil
-	if stmt.interleaved {
+	// Without the steps, a replay would stop waiting at another event.
+	_, hasStalled := enginehook.Engine.StallSince(d.sess.Cluster(), eventsBefore)
+	if stmt.interleaved || hasStalled {
 		return
 	}
 	d.sess.Unsteer(stmt.journalPos)
