@@ -29,19 +29,14 @@ func suggestPoint(err *result.Error, name string) *result.Error {
 	if near != "" && phrase.IsOneEditFrom(name, near) && len(near) <= len(name)+1 {
 		return unknown.Advise("Did you mean %s? HELP POINTS lists all.", near)
 	}
-	return unknown.Advise("Two-phase commit passes %s. HELP POINTS lists all.", describeMainPoints())
-}
-
-// describeMainPoints lists mainPoints. The role follows each run of points that have it.
-func describeMainPoints() string {
-	roles := map[crashpoint.Role]string{crashpoint.Coordinator: "coordinator", crashpoint.Participant: "participant"}
-	var items []string
-	for i, id := range mainPoints {
-		item, role := id.String(), id.Describe().Role
-		if isLastOfRun := i+1 == len(mainPoints) || mainPoints[i+1].Describe().Role != role; isLastOfRun {
-			item += " (" + roles[role] + ")"
+	var all, ofCoordinator []string
+	for _, id := range mainPoints {
+		all = append(all, id.String())
+		if id.Describe().Role == crashpoint.Coordinator {
+			ofCoordinator = append(ofCoordinator, id.String())
 		}
-		items = append(items, item)
 	}
-	return strings.Join(items, ", ")
+	// The list comes first, because a small dashboard cuts the rest.
+	return unknown.Advise("2PC passes %s. Only the coordinator reaches %s. HELP POINTS lists all.",
+		strings.Join(all, ", "), phrase.And(ofCoordinator))
 }

@@ -68,7 +68,8 @@ func (a *Admin) describeSteps(r *result.Result, steps []engine.RebalanceStep, er
 	case removes:
 		r.Told = []string{st.Node.String() + " is removed, after " + count}
 	case len(steps) == 0:
-		r.Told = []string{"the running nodes are balanced already", a.explainBalance()}
+		r.Told = []string{"the running nodes are balanced already"}
+		r.Notes = append(r.Notes, a.explainBalance())
 	default:
 		r.Told = []string{"the running nodes are balanced, after " + count}
 	}
