@@ -63,6 +63,10 @@ func TestVerdictStatesItsLimit(t *testing.T) {
 		{"MSET bob 5 zoe 5\nINVARIANT m SUM KEYS bob zoe = 10\na: " + mainPair +
 			"; KILL n1 AT decision.logged; COMMIT => ERROR OUTCOME_UNKNOWN\na: RECOVER n1", Options{}, "m does not hold"},
 
+		{"SET dialect postgres\nCREATE TABLE t (id INT PRIMARY KEY, p INT); INSERT INTO t VALUES (1, 1), (2, 9);\n" +
+			"a: DELETE FROM t WHERE p + 0 * random() < 5;\nb: BEGIN; UPDATE t SET p = p + 1; COMMIT;\nCHECK SERIALIZABLE",
+			Options{}, "changes the result of DELETE FROM t WHERE"},
+
 		{"PUT \"St. Mary\" x\na: INCR \"St. Mary\"", Options{}, "with NOT_INTEGER: St. Mary is not"},
 
 		{"KILL n2 AT decision.logged\n" + pairOnN1, Options{Crashes: 1}, "n2 does not crash at decision.logged"},
