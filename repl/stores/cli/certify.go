@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"conclave-stores/internal/certify"
-	"conclave/internal/osfile/signals"
 	"conclave/repl"
 	"conclave/repl/command"
 )
@@ -56,10 +55,19 @@ breaks with the calls that show it. docs/reference/participants.md explains the 
 	}
 }
 
+// terminatingSignals returns Ctrl-C, SIGTERM and, unless it was ignored at the start, SIGHUP. It repeats
+// Terminating of conclave/internal/osfile/signals, which another module cannot import.
+func terminatingSignals() []os.Signal {
+	if signal.Ignored(syscall.SIGHUP) {
+		return []os.Signal{os.Interrupt, syscall.SIGTERM}
+	}
+	return []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}
+}
+
 func runCertify(o *repl.Options, config certify.Config) int {
 	// The participant has its own process group, so these signals do not reach it. certify must
 	// survive them, and a closed pipe, to kill it.
-	ctx, stop := signal.NotifyContext(context.Background(), signals.Terminating()...)
+	ctx, stop := signal.NotifyContext(context.Background(), terminatingSignals()...)
 	defer stop()
 	signal.Ignore(syscall.SIGPIPE)
 	passed, err := certify.Run(ctx, config, o.Stdout)
