@@ -10,7 +10,7 @@ func TestRepairIsReadable(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct{ faults, statement, repair string }{
 		{"PARTITION n2; BEGIN", "INCR mia", "Run HEAL first."},
-		{"PARTITION n2; KILL n2; DISK n2 FAIL", "PUT mia 1", "Run DISK n2 OK; HEAL; RECOVER n2 first."},
+		{"PARTITION n2; KILL n2; DISK n2 FAIL", "PUT mia 1", "DISK n2 OK; HEAL; RECOVER n2 settles the outcome."},
 		{"CLUSTER REPLICAS 3; KILL n2 n3; DISK n2 FAIL; DISK n3 FAIL", "GET mia", "Run DISK n2 OK; RECOVER n2 first."},
 		{"PARTITION n2; SAGA s TIMEOUT 90s", "DO INCR mia", "waits for HEAL"},
 		{"DISK n1 FAIL", "KILL n1", "tab types DISK n1 OK; RECOVER n1"},

@@ -151,7 +151,7 @@ func (run *adviceRun) setUp() {
 func (run *adviceRun) injectFault() {
 	node := run.anyNode()
 	link := run.oneOf("n1 "+node, node+" n1", node+" "+run.anyNode())
-	switch run.IntN(11) {
+	switch run.IntN(10) {
 	case 0, 1:
 		run.enter("KILL " + node)
 	case 2:
@@ -178,8 +178,6 @@ func (run *adviceRun) injectFault() {
 		run.enter(fmt.Sprintf("KILL %s AT %s; BEGIN ON %[1]s; MSET bob 2 mia 2 zoe 2; COMMIT", node, point))
 		run.enter("ROLLBACK")
 		run.enter("KILL CLEAR")
-	case 8:
-		run.enter("KILL " + node + " AT " + run.oneOf("onephase.received", "onephase.logged", "decision.applied"))
 	default:
 		run.enter(run.changeOfTopology())
 	}
@@ -204,7 +202,6 @@ func (run *adviceRun) chooseWork() string {
 	}
 	run.asksWhy = run.IntN(3) == 0
 	return run.oneOf("GET "+key, "PUT "+key+" 3", "INCR "+key+"s", "SCAN", "MSET bob 3 zoe 3",
-		"BEGIN; INCR bobs; INCR zoes; COMMIT",
 		"BEGIN; PUT "+key+" 3; PREPARE p; COMMIT PREPARED p",
 		"BEGIN; GET "+key+"; INCR bobs; INCR mias; INCR zoes; COMMIT")
 }

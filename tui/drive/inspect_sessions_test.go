@@ -327,7 +327,7 @@ func (in *inspection) checkResults() {
 			row := in.wantResult(r, isNew)
 			if r.Error != nil {
 				d := repair.Of(r.Error)
-				detail.SetRepair(&row, d.Plan.Instruction(d.Alternative))
+				detail.SetRepair(&row, d.Instruction())
 			}
 			if replay := in.wantReplay(r); replay != "" && isNew {
 				row.Answer = replay

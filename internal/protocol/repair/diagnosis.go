@@ -31,10 +31,8 @@ const (
 // Instruction says what to do about the faults, or returns "".
 func (d Diagnosis) Instruction() string {
 	switch {
-	case d.Effect == NothingCommitted:
+	case d.Effect == NothingCommitted || !d.Plan.HasRepair():
 		return d.Plan.Instruction(d.Alternative)
-	case !d.Plan.HasRepair():
-		return ""
 	case d.Effect == MayHaveCommitted:
 		return d.Plan.Line() + " settles the outcome."
 	}
