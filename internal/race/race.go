@@ -13,8 +13,8 @@ import (
 	"github.com/charmbracelet/x/term"
 
 	"conclave/internal/draw/palette"
-	"conclave/internal/osfile/tty"
 	"conclave/internal/osfile/signals"
+	"conclave/internal/osfile/tty"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/race/report"
 	"conclave/internal/text/phrase"
