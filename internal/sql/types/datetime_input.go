@@ -32,7 +32,30 @@ func parseTime(s string, t Type, zone *time.Location) (Value, *sqlerr.Error) {
 	if v, ok := ParseISO(s, t.Kind); ok && t.Len == 0 {
 		return v, nil
 	}
-	return parseTimeByPattern(s, t, zone)
+	short, ok := shortened(s)
+	if !ok {
+		return Value{}, invalid(s, t)
+	}
+	return parseTimeByPattern(short, t, zone)
+}
+
+// maxPatternInput bounds the text that a pattern gets. Package regexp is many times slower on a longer
+// one, and PostgreSQL refuses a time or an interval whose fields have more than 256 bytes.
+const maxPatternInput = 1000
+
+// shortened returns a text of at most maxPatternInput bytes, or false. In a longer s, it replaces each
+// run of spaces by one.
+func shortened(s string) (string, bool) {
+	if len(s) <= maxPatternInput {
+		return s, true
+	}
+	var short []byte
+	for i := 0; i < len(s) && len(short) <= maxPatternInput; i++ {
+		if i == 0 || s[i] != ' ' || s[i-1] != ' ' {
+			short = append(short, s[i])
+		}
+	}
+	return string(short), len(short) <= maxPatternInput
 }
 
 func parseTimeByPattern(s string, t Type, zone *time.Location) (Value, *sqlerr.Error) {

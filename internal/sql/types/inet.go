@@ -38,7 +38,7 @@ var looseInet = lazy.Regexp(`^(\d+(\.\d+){0,2}/\d+|(\d+\.)*0\d[\d./]*)$`)
 
 func parseInet(s string) (Value, *sqlerr.Error) {
 	p, ok := parsePrefix(s)
-	if !ok && looseInet().MatchString(s) {
+	if !ok && len(s) <= maxPatternInput && looseInet().MatchString(s) {
 		return Value{}, sqlerr.Unsupported("IP addresses with leading zeros or omitted parts").WithCode(errcode.Type)
 	} else if !ok {
 		return Value{}, invalid(s, Of(Inet))

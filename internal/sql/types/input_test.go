@@ -123,6 +123,21 @@ func TestByteaEscapes(t *testing.T) {
 	}
 }
 
+// As in PostgreSQL, spaces do not count towards the limit on the length of a time.
+func TestLongTimes(t *testing.T) {
+	gap, digits := strings.Repeat(" ", 2000), strings.Repeat("1", 2000)
+	for kind, short := range map[types.Kind]string{types.Timestamp: "2024-01-31 14:30:00.5", types.Interval: "1 day 2.5"} {
+		typ := types.Of(kind)
+		want, _ := types.Parse(short, typ, nil)
+		if got, err := types.Parse(strings.ReplaceAll(short, " ", gap), typ, nil); err != nil || got != want {
+			t.Errorf("%s with gaps is %v, %v", short, got, err)
+		}
+		if _, err := types.Parse(short+digits, typ, nil); err == nil || err.State != sqlerr.InvalidDatetime {
+			t.Errorf("%s with more digits gives %v", short, err)
+		}
+	}
+}
+
 // The library that does the arithmetic must read each text as the same number.
 func TestNumericInputAgreesWithDecimal(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 0))

@@ -68,7 +68,11 @@ type intervalSum struct {
 
 // parseInterval parses quantities with units, a time such as 04:05:06, or the format of ISO 8601.
 func parseInterval(text string) (Value, *sqlerr.Error) {
-	s, ago := strings.CutSuffix(strings.ToLower(text), " ago")
+	s, ok := shortened(text)
+	if !ok {
+		return Value{}, invalid(text, Of(Interval))
+	}
+	s, ago := strings.CutSuffix(strings.ToLower(s), " ago")
 	// In ISO 8601, as in P1M2DT3M, an M means months before the T and minutes after it.
 	if strings.HasPrefix(text, "p") { // the designator of ISO 8601 is a capital
 		return Value{}, invalid(text, Of(Interval))
