@@ -161,7 +161,7 @@ func (s *Sessions) deliverInOrder(call *callState, emit func(*Result)) {
 	own := &call.Result
 	var resumed []*wait
 	// A waiting statement may have gone on to another lock, and closed a cycle that the engine cannot see.
-	mayHaveDeadlock := s.clients.hasUsedAdvisoryLocks && !isReadOnly(own.Stmt)
+	mayHaveDeadlock := s.clients.mayHideDeadlock() && !isReadOnly(own.Stmt)
 	if call.after.Resumed || len(s.ready) > 0 || mayHaveDeadlock {
 		resumed = s.takeResumed()
 	}

@@ -54,6 +54,9 @@ type chain struct {
 	isVictim   bool       // its wait has been interrupted, to break a deadlock
 	stopped    bool       // Follow must not continue: it is being cancelled, or its client is gone
 	doneAt     int64
+
+	// isDrawing is set while a side transaction advances a sequence, and so may wait for a lock.
+	isDrawing bool
 }
 
 // run runs the program until it finishes or blocks. It uses the session's open transaction, or an
@@ -200,6 +203,10 @@ func (ch *chain) submitInSideTxn(op engine.Op) {
 	if !ch.isRecording() {
 		o = sqlexec.SideTxn(&op, o.Node, ch.sessions.catalog)
 	}
+	if o.Pessimistic && ch.sessions.cluster != nil {
+		ch.isDrawing = true
+		ch.sessions.clients.numDrawing++
+	}
 	if ch.sessions.external != nil {
 		ch.sessions.external.Use(ch.client.Name)
 	}
@@ -275,6 +282,10 @@ func (ch *chain) advance() {
 		}
 		if !ch.ticket.Take(got) {
 			return
+		}
+		if ch.isDrawing {
+			ch.isDrawing = false
+			ch.sessions.clients.numDrawing--
 		}
 		// Only the model checker needs the digest.
 		if r := &got.Result; ch.hasBlocked && ch.loop.Stage == retry.Working {

@@ -57,7 +57,12 @@ type clientSet struct {
 	numChecked   int  // the statements of transactions so far, up to maxChecked
 
 	hasUsedAdvisoryLocks bool
+	// numDrawing counts the statements whose operation in flight advances a sequence.
+	numDrawing int
 }
+
+// mayHideDeadlock reports whether sessions can wait for each other in a way that the engine does not see.
+func (c *clientSet) mayHideDeadlock() bool { return c.hasUsedAdvisoryLocks || c.numDrawing > 0 }
 
 // wait is a blocked statement. Its ticket is the future for the result.
 type wait struct {

@@ -9,9 +9,9 @@ import (
 )
 
 // sessionDeadlockVictim returns the statement that has closed a cycle through an advisory lock of session
-// scope, or nil.
+// scope or the draw from a sequence, or nil.
 func sessionDeadlockVictim(s *Sessions) *wait {
-	if len(s.waiting) < 2 || !s.clients.hasUsedAdvisoryLocks {
+	if len(s.waiting) < 2 || !s.clients.mayHideDeadlock() {
 		return nil
 	}
 	var blocked []*wait
@@ -20,7 +20,8 @@ func sessionDeadlockVictim(s *Sessions) *wait {
 			blocked = append(blocked, w)
 		}
 	}
-	if !slices.ContainsFunc(blocked, func(w *wait) bool { return w.client.conn.Advisory.Holders() != nil }) {
+	isHidden := func(w *wait) bool { return w.ticket.(*chain).isDrawing || w.client.conn.Advisory.Holders() != nil }
+	if !slices.ContainsFunc(blocked, isHidden) {
 		return nil
 	}
 	slices.SortFunc(blocked, func(a, b *wait) int {
@@ -29,7 +30,7 @@ func sessionDeadlockVictim(s *Sessions) *wait {
 	waiters := make([]advisory.Waiter, len(blocked))
 	for i, w := range blocked {
 		waiters[i] = advisory.Waiter{Locks: &w.client.conn.Advisory, Txn: w.ticket.Txn().ID(),
-			Wait: *w.waitsFor()}
+			Wait: *w.waitsFor(), IsInSideTxn: w.ticket.(*chain).isDrawing}
 	}
 	if i := advisory.FindVictim(waiters); i >= 0 {
 		return blocked[i]

@@ -101,6 +101,9 @@ type waitState struct {
 	isVictim  bool           // the wait must end, to break a deadlock
 	isWaiting bool           // the goroutine waits for done
 	done      chan struct{}  // receives one value when isWaiting is cleared
+
+	// isInSideTxn is set while the pending operation runs in a transaction of its own.
+	isInSideTxn bool
 }
 
 // Connect opens a connection. functions are the client's own SQL functions.

@@ -145,5 +145,7 @@ func (c *Conn) runAside(op *engine.Op, r *exec.Run) (*engine.Result, *sqlerr.Err
 		return &c.completion.Result, nil
 	}
 	c.db.sequences.giveBackFor(op)
+	c.isInSideTxn = true
+	defer func() { c.isInSideTxn = false }()
 	return c.await(c.db.cluster().SubmitAuto(options, *op), true)
 }

@@ -68,20 +68,20 @@ func (c *Conn) awaitDisconnects(key string, isForced bool) *sqlerr.Error {
 	}
 }
 
-// breakSessionDeadlock interrupts the statement that has closed a cycle through a table lock or an
-// advisory lock of session scope, if there is one. As in PostgreSQL, it first reorders the queue of the
-// table locks, which may be enough.
+// breakSessionDeadlock interrupts the statement that has closed a cycle through a table lock, a side
+// transaction or an advisory lock of session scope, if there is one. As in PostgreSQL, it first reorders
+// the queue of the table locks, which may be enough.
 func (db *DB) breakSessionDeadlock() {
 	blocked := slices.DeleteFunc(slices.Clone(db.conns), func(c *Conn) bool {
 		return !c.isWaiting || c.ticket == nil
 	})
-	if !slices.ContainsFunc(blocked, func(c *Conn) bool { return c.SQL.Advisory.Holders() != nil }) {
+	if !slices.ContainsFunc(blocked, func(c *Conn) bool { return c.isInSideTxn || c.SQL.Advisory.Holders() != nil }) {
 		return
 	}
 	slices.SortStableFunc(blocked, func(a, b *Conn) int { return a.activeAt.Compare(b.activeAt) })
 	waiters := make([]advisory.Waiter, len(blocked))
 	for i, c := range blocked {
-		waiters[i] = advisory.Waiter{Locks: &c.SQL.Advisory, Txn: c.SQL.Txn.ID}
+		waiters[i] = advisory.Waiter{Locks: &c.SQL.Advisory, Txn: c.SQL.Txn.ID, IsInSideTxn: c.isInSideTxn}
 		waiters[i].Wait, _ = c.ticket.Waits()
 	}
 	for i, c := range blocked {

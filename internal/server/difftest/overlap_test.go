@@ -180,6 +180,20 @@ func TestDefaultKeepsItsSequence(t *testing.T) {
 	})
 }
 
+func TestServerBreaksDeadlockThroughDraw(t *testing.T) {
+	s := connectSessions(t, startConclave(t), 2)
+	mustRun(t, s.monitor, "CREATE TABLE t (id serial); CREATE TABLE u (v int); INSERT INTO u VALUES (0)")
+	s.run(0, "BEGIN; ALTER SEQUENCE t_id_seq RESTART 100")
+	s.run(1, "BEGIN; UPDATE u SET v = 2; SELECT nextval('t_id_seq')")
+	if got := statusOf(query(s.conns[0], "UPDATE u SET v = 1")); got != "error 40P01" {
+		t.Fatalf("the statement that closes the cycle gives %s", got)
+	}
+	mustRun(t, s.conns[0], "ROLLBACK")
+	if got := <-s.results[1]; got != `["1"] 1` {
+		t.Errorf("the draw gives %s", got)
+	}
+}
+
 const enumSetup = "CREATE SCHEMA z; CREATE TYPE e AS ENUM ('a', 'b'); CREATE TYPE unused AS ENUM ('a', 'b'); " +
 	"CREATE TABLE t (k int PRIMARY KEY, m e, v int); CREATE INDEX ON t (m); INSERT INTO t VALUES (1, 'a', 0), (2, 'b', 0); " +
 	"CREATE TABLE plain (k int PRIMARY KEY, s text, v int); INSERT INTO plain VALUES (1, 'a', 0)"

@@ -12,10 +12,13 @@ type Waiter struct {
 	Locks *Locks
 	Txn   uint64 // its open transaction, or 0
 	Wait  engine.Wait
+	// IsInSideTxn is set if the wait is that of a side transaction, such as the draw from a sequence. The
+	// engine does not know that Txn waits with it.
+	IsInSideTxn bool
 }
 
 // FindVictim returns the index of the last waiter that is in a cycle through a lock of session
-// scope, or -1. The engine breaks all other cycles.
+// scope or a side transaction, or -1. The engine breaks all other cycles.
 func FindVictim(waiters []Waiter) int {
 	for i := len(waiters) - 1; i >= 0; i-- {
 		if IsDeadlocked(waiters, i) {
@@ -25,11 +28,12 @@ func FindVictim(waiters []Waiter) int {
 	return -1
 }
 
-// IsDeadlocked searches the wait-for graph for a path from start to itself that involves a holder.
+// IsDeadlocked searches the wait-for graph for a path from start to itself with an edge that is hidden
+// from the engine: one to a holder, or from a side transaction.
 func IsDeadlocked(waiters []Waiter, start int) bool {
 	type step struct {
-		waiter    int
-		hasHolder bool
+		waiter   int
+		isHidden bool
 	}
 	seen := map[step]bool{}
 	for open := []step{{start, false}}; len(open) > 0; open = open[1:] {
@@ -39,7 +43,7 @@ func IsDeadlocked(waiters []Waiter, start int) bool {
 			if i == open[0].waiter || !byHolder && !waiters[i].blocksWithTxn(from) {
 				continue
 			}
-			next := step{i, open[0].hasHolder || byHolder}
+			next := step{i, open[0].isHidden || byHolder || from.IsInSideTxn}
 			if next == (step{start, true}) {
 				return true
 			}
@@ -67,5 +71,5 @@ func (w *Waiter) blocksWithHolder(other *Waiter) bool {
 
 // ErrDeadlock returns the error of a victim.
 func ErrDeadlock() error {
-	return view.Errorf(engine.ErrDeadlock, "sessions wait for each other's advisory or table locks.")
+	return view.Errorf(engine.ErrDeadlock, "sessions wait for each other's advisory locks, table locks or sequences.")
 }

@@ -126,3 +126,22 @@ func TestDetachedSequencesOfFolder(t *testing.T) {
 		ALTER TABLE scaled ALTER id DROP DEFAULT; SELECT nextval('scaled_id_seq') => 42P01
 		DROP TABLE sharer; SELECT nextval('gone_id_seq') => 42P01`)
 }
+
+// The draw waits in a side transaction, so the engine sees no cycle.
+func TestDeadlockThroughDraw(t *testing.T) {
+	const begin = `
+		SET dialect postgres => OK
+		CREATE TABLE t (id SERIAL); CREATE TABLE u (v INT); INSERT INTO u VALUES (0) => OK
+		a: BEGIN; ALTER SEQUENCE t_id_seq RESTART 100 => OK
+		b: BEGIN; UPDATE u SET v = 2 => OK`
+	checkLines(t, begin+`
+		b: SELECT nextval('t_id_seq') => OK
+		a: UPDATE u SET v = 1 => DEADLOCK
+		a: ROLLBACK => OK
+		b: SELECT currval('t_id_seq') => 1`)
+	checkLines(t, begin+`
+		a: UPDATE u SET v = 1 => OK
+		b: SELECT nextval('t_id_seq') => DEADLOCK
+		b: ROLLBACK => OK
+		a: COMMIT; SELECT v FROM u => 1`)
+}
