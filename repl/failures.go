@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/repl/internal/lessoncmd"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -71,7 +72,7 @@ func (r *runner) reportStop(isPartial bool) {
 
 // reportPlacement tells the user of `conclave lesson` how the script can commit on several nodes, if it never does.
 func (r *runner) reportPlacement() {
-	if !r.opts.passesErrors || r.out.failed() || r.interrupted.Load() {
+	if !lessoncmd.IsSet(r.opts) || r.out.failed() || r.interrupted.Load() {
 		return
 	}
 	if hint := sessionhook.Sessions.PlacementHint(r.sess.Load()); hint != "" {

@@ -11,6 +11,7 @@ import (
 	"conclave/internal/text/version"
 	"conclave/repl/compare"
 	"conclave/repl/internal/grade"
+	"conclave/repl/internal/lessoncmd"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -78,11 +79,13 @@ type Options struct {
 	Stdin, Stdout, Stderr *os.File
 	LookupEnv             func(string) (string, bool)
 
-	// passesErrors is set for `conclave lesson`, whose script goes on after an error such as CONFLICT.
-	passesErrors bool
-
+	//lint:ignore U1000 Package lessoncmd reaches it through its interface Options.
+	lessonMark
 	remoteConn
 }
+
+// lessonMark is set for `conclave lesson`.
+type lessonMark = lessoncmd.Mark
 
 // remoteConn holds the connection of `conclave connect`, if there is one.
 type remoteConn = remote.Attachment

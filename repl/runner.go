@@ -16,6 +16,7 @@ import (
 	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/progress"
+	"conclave/repl/internal/lessoncmd"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/repl/terminal"
@@ -108,7 +109,7 @@ func (r *runner) startCluster(config session.Config) error {
 			}
 		}
 	}
-	if r.opts.passesErrors {
+	if lessoncmd.IsSet(r.opts) {
 		config = sessionhook.Sessions.WithPassedErrors(config)
 	}
 	if r.text != nil {

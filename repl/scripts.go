@@ -307,9 +307,8 @@ func Run(o *Options) int {
 }
 
 // Begin runs line and then, if the process is interactive, opens the prompt. It returns the exit
-// code. It implements `conclave lesson`, so the file of a LESSON goes on after an error such as CONFLICT.
+// code.
 func Begin(o *Options, line string) int {
-	o.passesErrors = strings.HasPrefix(line, "LESSON ")
 	if o.isInteractive() {
 		o.First = line
 	} else {

@@ -8,6 +8,7 @@ import (
 	"conclave/internal/course/syllabus"
 	"conclave/internal/text/flagvalue"
 	"conclave/repl"
+	"conclave/repl/internal/lessoncmd"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
 	"conclave/repl/session"
@@ -93,6 +94,7 @@ the same way.`,
 			if l.File() == args[0] {
 				name = args[0]
 			}
+			lessoncmd.Set(o)
 			return repl.Begin(o, "LESSON "+lang.Quote(name))
 		},
 	}
