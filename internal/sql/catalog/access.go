@@ -76,7 +76,7 @@ func (c *Catalog) ChangedKey(t *Txn, table string) {
 // HasKeyChanged reports whether a transaction that called ChangedKey has committed after the clock
 // since, or is committing.
 func (c *Catalog) HasKeyChanged(table string, since uint64) bool {
-	return c.hasChanged(table, changesKey, nil, since)
+	return c.hasChanged(table, changesKey, since)
 }
 
 // NoteRename records that a transaction gives a sequence or a type a new name.

@@ -145,6 +145,8 @@ type access struct {
 	change Change
 	// conflicting has the effects of other transactions that invalidate the access.
 	conflicting Effects
+	// leftToStore has the effects of another transaction that exempt it from that; see leftToStore.
+	leftToStore Effects
 	// continuation is set in an access of the kind counterContinued.
 	continuation *Continuation
 }
@@ -269,6 +271,7 @@ func (c *Catalog) add(t *Txn, a access) {
 		}
 	}
 	a.conflicting = conflictingWith(a.change.Effects, t)
+	a.leftToStore = leftToStore(t, &a)
 	t.accesses = append(t.accesses, a)
 	c.entry(a.name)
 	c.note(a.table)
@@ -306,7 +309,7 @@ func (c *Catalog) Commit(t *Txn) error {
 	}
 	c.resolvePending()
 	for i := range t.accesses {
-		if a := &t.accesses[i]; c.conflicts(a) {
+		if a := &t.accesses[i]; c.conflicts(t, a) {
 			return c.conflictError(a)
 		}
 	}
@@ -357,7 +360,7 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 	for _, a := range t.accesses {
 		cached := c.tables[a.name]
 		if a.change.Effects != 0 {
-			cached.noteCommit(a.change, c.clock)
+			cached.noteCommit(committedChange{a.change, t.effectsOn(a.name), c.clock})
 		}
 		switch a.kind {
 		case counterReset:

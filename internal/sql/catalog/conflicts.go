@@ -14,7 +14,7 @@ import (
 // transactions that conflict in this way, the first to commit wins.
 
 // Effects is a set of things that a transaction does to a table.
-type Effects uint16
+type Effects uint32
 
 // The effects. Those from UpdatesRows on count only if they concern at least one row.
 const (
@@ -33,7 +33,8 @@ const (
 	RewritesRows   // a schema change stores each row anew, possibly with the same value
 	ConvertsRows   // that rewrite changes values or their types
 	ChecksRows     // the rows are checked against a new constraint
-	AddsEntries    // existing rows get new keys, such as the entries of an index
+	MovesRows      // that rewrite gives rows or their index entries new keys
+	AddsEntries    // a new index gets the entries of the existing rows
 	RemovesEntries // the entries of an index are deleted
 	RemovesParents // values that a child can reference are removed without the locks on their guards
 )
@@ -41,7 +42,7 @@ const (
 // conflictingWith returns the effects of a concurrent transaction that invalidate the effects of t.
 func conflictingWith(effects Effects, t *Txn) (conflicting Effects) {
 	// Under two-phase locking, the rows that t has read stay as they are until it ends.
-	changesRows := UpdatesRows | ConvertsRows | RemovesRows
+	changesRows := UpdatesRows | ConvertsRows | MovesRows | RemovesRows
 	if t.Options.Locking {
 		changesRows = 0
 	}
@@ -56,9 +57,10 @@ func conflictingWith(effects Effects, t *Txn) (conflicting Effects) {
 	add(DropsKey, ReferencesKey)
 	add(ReferencesRows, RemovesParents)
 	add(RemovesParents, ReferencesRows)
-	add(RemovesRows|RemovesEntries|ConvertsRows, AddsEntries)
+	add(RemovesRows|RemovesEntries|ConvertsRows, AddsEntries|changesRows&MovesRows)
 	add(RemovesRows, changesRows&UpdatesRows)
-	add(AddsEntries, changesRows)
+	add(AddsEntries, changesRows&^MovesRows)
+	add(MovesRows, changesRows)
 	add(ConvertsRows, ChecksRows)
 	add(ChecksRows, changesRows&ConvertsRows)
 	// With a fixed snapshot, the store detects these as writes of the same keys.
@@ -88,7 +90,24 @@ func (ch Change) has(effects Effects, columns []string) bool {
 // committedChange is a change of a table, with the catalog clock at its latest commit.
 type committedChange struct {
 	Change
-	at uint64
+	// txnEffects has all effects of its transaction on the table.
+	txnEffects Effects
+	at         uint64
+}
+
+// leftToStore returns the effects of another transaction with which it writes a key that t has written too,
+// so that the store refuses the second commit. The catalog then need not refuse either: the store waits for
+// the outcome of a prepared transaction, and names the key in its error.
+func leftToStore(t *Txn, a *access) (effects Effects) {
+	if a.kind != tableChange || a.change.Effects == claimsTable {
+		return 0
+	}
+	const writesAllRows = RewritesRows | RemovesRows
+	own := t.effectsOn(a.name) | a.change.Effects
+	if own&writesAllRows != 0 && !t.IsReadCommitted() {
+		effects = writesAllRows
+	}
+	return effects | own&writesSchema
 }
 
 // Changed records a change that t has made to a table, in a statement with a snapshot at the catalog
@@ -98,49 +117,69 @@ func Changed(c *Catalog, t *Txn, table string, ch Change, since uint64, isLocked
 }
 
 // HasEffect reports whether t has one of the effects on a table.
-func HasEffect(t *Txn, table string, effects Effects) bool {
-	return slices.ContainsFunc(t.accesses, func(a access) bool {
-		return a.change.has(effects, nil) && a.name == table
-	})
+func HasEffect(t *Txn, table string, effects Effects) bool { return t.effectsOn(table)&effects != 0 }
+
+func (t *Txn) effectsOn(table string) (effects Effects) {
+	for i := range t.accesses {
+		if a := &t.accesses[i]; a.name == table {
+			effects |= a.change.Effects
+		}
+	}
+	return effects
 }
 
-// noteCommit records that a change has been committed at the given clock.
-func (e *cacheEntry) noteCommit(ch Change, clock uint64) {
-	for i := range e.changes {
-		if old := &e.changes[i]; old.Effects == ch.Effects && slices.Equal(old.Columns, ch.Columns) {
-			old.at = clock
+// noteCommit records a change, in place of an earlier one that differs only in its clock.
+func (e *cacheEntry) noteCommit(ch committedChange) {
+	for i, old := range e.changes {
+		if old.Effects == ch.Effects && old.txnEffects == ch.txnEffects && slices.Equal(old.Columns, ch.Columns) {
+			e.changes[i] = ch
 			return
 		}
 	}
-	e.changes = append(e.changes, committedChange{ch, clock})
+	e.changes = append(e.changes, ch)
 }
 
-// hasChanged reports whether a transaction that has committed after the clock since, or is committing,
-// has one of the effects on one of the columns of a table.
-func (c *Catalog) hasChanged(table string, effects Effects, columns []string, since uint64) bool {
-	cached := c.tables[table]
+// isInvalidatedBy reports whether an access of another transaction invalidates a.
+func (a *access) isInvalidatedBy(other *access, t *Txn) bool {
+	return other.change.has(a.conflicting, a.change.Columns) && other.name == a.name &&
+		t.effectsOn(a.name)&a.leftToStore == 0
+}
+
+// isInvalidated reports whether a is invalidated by a transaction that has committed after its snapshot, or
+// is committing.
+func (c *Catalog) isInvalidated(a *access) bool {
+	cached := c.tables[a.name]
 	if cached == nil {
 		return false
 	}
 	for _, ch := range cached.changes {
-		if ch.at > since && ch.has(effects, columns) {
+		if ch.at > a.since && ch.has(a.conflicting, a.change.Columns) && ch.txnEffects&a.leftToStore == 0 {
 			return true
 		}
 	}
-	return slices.ContainsFunc(c.pending, func(t *Txn) bool {
-		return slices.ContainsFunc(t.accesses, func(a access) bool {
-			return a.change.has(effects, columns) && a.name == table
-		})
-	})
+	for _, t := range c.pending {
+		for i := range t.accesses {
+			if a.isInvalidatedBy(&t.accesses[i], t) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// hasChanged reports whether a transaction that has committed after the clock since, or is committing,
+// has one of the effects on a table.
+func (c *Catalog) hasChanged(table string, effects Effects, since uint64) bool {
+	return c.isInvalidated(&access{name: table, conflicting: effects, since: since})
 }
 
 // conflicts reports whether a concurrent transaction has committed, or is committing, an access to
-// the same table that conflicts with a.
-func (c *Catalog) conflicts(a *access) bool {
+// the same table that conflicts with the access a of t.
+func (c *Catalog) conflicts(t *Txn, a *access) bool {
 	switch {
 	case a.isLocked || a.change.Effects == 0:
 		return false
-	case c.hasChanged(a.name, a.conflicting, a.change.Columns, a.since), c.invalidatesPending(a):
+	case c.isInvalidated(a), c.invalidatesPending(t, a):
 		return true
 	case a.kind != rowWrite:
 		return false
@@ -154,15 +193,18 @@ func (c *Catalog) conflicts(a *access) bool {
 // invalidatesPending reports whether a would invalidate a transaction whose COMMIT is in flight. That one
 // has passed its check, but may be waiting for a lock, and so commit later. A prepared transaction has
 // its intents, and comes first.
-func (c *Catalog) invalidatesPending(a *access) bool {
-	return slices.ContainsFunc(c.pending, func(t *Txn) bool {
-		return !t.outcomeUnknown && slices.ContainsFunc(t.accesses, func(other access) bool {
-			return !other.isLocked && a.change.has(other.conflicting, other.change.Columns) && other.name == a.name
-		})
-	})
+func (c *Catalog) invalidatesPending(t *Txn, a *access) bool {
+	for _, pending := range c.pending {
+		for i := 0; i < len(pending.accesses) && !pending.outcomeUnknown; i++ {
+			if other := &pending.accesses[i]; !other.isLocked && other.isInvalidatedBy(a, t) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
-// conflictError returns the error of a transaction for which conflicts(a) is true.
+// conflictError returns the error of a transaction whose access a conflicts.
 func (c *Catalog) conflictError(a *access) error {
 	format := "another transaction changed %s, or referenced it, while this one was changing the table."
 	switch {
@@ -170,7 +212,7 @@ func (c *Catalog) conflictError(a *access) error {
 		format = "another transaction dropped, altered or locked %s while this one was writing its rows."
 	case a.change.Effects == ReferencesRows || a.change.Effects == ReferencesKey:
 		format = "another transaction truncated, dropped or altered %s while this one was referencing it."
-	case c.hasChanged(a.name, a.conflicting&(writesRows|UpdatesRows), nil, a.since):
+	case c.hasChanged(a.name, a.conflicting&(writesRows|UpdatesRows), a.since):
 		format = "another transaction wrote rows of %s that this change of the table did not see."
 	}
 	return view.Errorf(engine.ErrConflict, format, FormatStored(c, a.name))

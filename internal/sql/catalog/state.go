@@ -39,7 +39,7 @@ func (c *Catalog) State(t *Txn) string {
 		if k := a.continuation; k != nil {
 			fmt.Fprintln(&b, k.Seen, k.hasDrawn)
 		}
-		fmt.Fprintln(&b, c.conflicts(&a))
+		fmt.Fprintln(&b, c.conflicts(t, &a))
 	}
 	return b.String()
 }
@@ -49,7 +49,7 @@ func (c *Catalog) State(t *Txn) string {
 func (c *Catalog) recentChanges(table string, since uint64) (list []string) {
 	for _, ch := range c.tables[table].changes {
 		if ch.at > since {
-			list = append(list, fmt.Sprint("committed", ch.Change))
+			list = append(list, fmt.Sprint("committed", ch.Change, ch.txnEffects))
 		}
 	}
 	for _, t := range c.pending {

@@ -23,7 +23,7 @@ func TestStateCoversEveryField(t *testing.T) {
 		"stale":                 func() { c.entry("t").stale = false },
 		"isReadByScripts":       func() { c.entry("current").isReadByScripts = true },
 		"damaged":               func() { c.entry("t").damaged = true },
-		"changes":               func() { c.entry("t").noteCommit(Change{Effects: claimsTable}, 1) },
+		"changes":               func() { c.entry("t").noteCommit(committedChange{at: 1}) },
 		"schemaChangedAt":       func() { c.entry("t").schemaChangedAt++ },
 		"locks":                 func() { txn.locks = []tableLock{{name: "t"}} },
 		"tablesRead":            func() { txn.tablesRead = []string{"t"} },

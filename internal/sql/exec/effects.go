@@ -68,24 +68,24 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 	record(e.changesDescriptor() && (e.visitsRows() || len(e.listings()) > 0), catalog.ScansRows, nil)
 	if e.after == nil || e.truncates {
 		record(keys.deletes, catalog.RemovesRows|catalog.RemovesParents, nil)
-		record(keys.deletes && d.isMoved(e), catalog.RewritesRows|catalog.AddsEntries, nil)
+		record(keys.deletes && d.isMoved(e), catalog.RewritesRows|catalog.MovesRows, nil)
 		return
 	}
+	// This comes before the effects of the rewrite, whose conflicts the store may detect.
+	record(e.hasRows && e.rewrites, catalog.RewritesRows, nil)
 	dropped := e.droppedKeyColumns()
 	record(dropped != nil, catalog.DropsKey, dropped)
 	record(keys.deletes && len(e.oldIndexes()) > 0, catalog.RemovesEntries, nil)
 	if !e.hasRows {
 		return
 	}
-	if checked := e.checkedColumns(); checked != nil {
-		record(true, catalog.ChecksRows, checked)
-	}
+	checked := e.checkedColumns()
+	record(checked != nil, catalog.ChecksRows, checked)
 	if !e.rewrites {
 		record(keys.adds, catalog.AddsEntries, indexedColumns(e.after, e.newIndexes()))
 		return
 	}
-	record(true, catalog.RewritesRows, nil)
-	record(keys.adds, catalog.AddsEntries, nil)
+	record(keys.adds, catalog.MovesRows, nil)
 	record(e.changesDescriptor(), catalog.ConvertsRows|catalog.ChecksRows, nil)
 	record(e.changedColumns != nil, catalog.ConvertsRows, e.changedColumns)
 	removed := e.changedKeyColumns()

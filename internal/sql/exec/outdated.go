@@ -24,6 +24,14 @@ func (r *Executor) checkSchema(t *schema.Table, index *schema.Index, skipped uin
 	}
 }
 
+// failInvalidRow fails for a key that is no row of t. It may be one of a newer schema.
+func (r *Executor) failInvalidRow(t *schema.Table, key string) {
+	if _, isNewer := r.newerSchema(t); isNewer {
+		r.outdated = t
+	}
+	r.fail(invalidRow(t, key))
+}
+
 // newerSchema returns the schema that has replaced t while the statement ran, if its reads can see that.
 func (r *Executor) newerSchema(t *schema.Table) (now *schema.Table, isNewer bool) {
 	if !r.hasStatementSnapshots() || r.Txn.Options.AsOf != 0 {

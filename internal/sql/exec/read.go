@@ -125,7 +125,7 @@ func (rd *reader) decodeTrusted(r *Executor, row types.Row) {
 		isValid = schema.DecodeLeading(t, pair.Value, row, rd.numLeading, rd.skipped)
 	}
 	if !isValid {
-		r.fail(invalidRow(t, pair.Key))
+		r.failInvalidRow(t, pair.Key)
 		return
 	}
 	rd.pairs = rd.pairs[1:]
@@ -141,13 +141,9 @@ func (rd *reader) countWork(n int) {
 // columns in the bit set skipped.
 func (r *Executor) decode(t *schema.Table, pairs []engine.Pair, row types.Row, skipped uint64) int {
 	n, ok := t.DecodeColumns(pairs, row, skipped)
-	if ok {
-		return n
+	if !ok {
+		r.failInvalidRow(t, pairs[n].Key)
 	}
-	if _, isNewer := r.newerSchema(t); isNewer {
-		r.outdated = t
-	}
-	r.fail(invalidRow(t, pairs[n].Key))
 	return n
 }
 
@@ -251,7 +247,6 @@ func (r *Executor) snapshotBeforeWait() bool {
 // rows to read next. After a full page, the span continues with a larger one.
 func (rd *reader) receive(r *Executor) {
 	rd.isWaiting, rd.pairs = false, rd.takePairs(r)
-	r.checkSchema(rd.table, rd.index, rd.skipped)
 	switch {
 	case rd.densePage > 0:
 		rd.receiveDensePage()
@@ -270,6 +265,7 @@ func (rd *reader) receive(r *Executor) {
 
 // takePairs returns what the latest batch has read.
 func (rd *reader) takePairs(r *Executor) []engine.Pair {
+	r.checkSchema(rd.table, rd.index, rd.skipped)
 	pairs := r.pairs
 	r.pairs = r.inline.pairs[:0]
 	if len(pairs) == 1 { // it may be in the run's inline buffer, which the next read overwrites
