@@ -44,15 +44,12 @@ func (c *Catalog) Renew(t *Txn) {
 
 // WroteRows records that t wrote rows of a table, after reading its schema at clock since.
 func (c *Catalog) WroteRows(t *Txn, table *schema.Table, since uint64) {
-	WroteRowsOf(c, t, table, since, true)
+	WroteRowsOf(c, t, table, since, InsertsRows|UpdatesRows)
 }
 
-// WroteRowsOf is WroteRows for a statement that knows whether it has updated or deleted any row.
-func WroteRowsOf(c *Catalog, t *Txn, table *schema.Table, since uint64, hasUpdatedRows bool) {
-	change := Change{Effects: writesRows}
-	if hasUpdatedRows {
-		change.Effects |= UpdatesRows
-	}
+// WroteRowsOf is WroteRows for a statement that knows which of InsertsRows and UpdatesRows apply.
+func WroteRowsOf(c *Catalog, t *Txn, table *schema.Table, since uint64, effects Effects) {
+	change := Change{Effects: writesRows | effects}
 	c.add(t, access{kind: rowWrite, name: table.Name, table: table, change: change, since: since,
 		isLocked: t.LockOf(table.Name) != 0})
 }

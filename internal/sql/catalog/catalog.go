@@ -266,7 +266,7 @@ func (c *Catalog) add(t *Txn, a access) {
 		if earlier.covers(&a) {
 			return
 		}
-		if a.kind != tableChange { // only the latest schema counts
+		if !sameSchema(earlier.table, a.table) { // only the latest schema counts
 			break
 		}
 	}

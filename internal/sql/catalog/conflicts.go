@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/sql/schema"
 )
 
 // The store detects a conflict only between two writes of one key, and under READ COMMITTED not even
@@ -16,7 +17,7 @@ import (
 // Effects is a set of things that a transaction does to a table.
 type Effects uint32
 
-// The effects. Those from UpdatesRows on count only if they concern at least one row.
+// The effects. Those from InsertsRows on count only if they concern at least one row.
 const (
 	writesRows   Effects = 1 << iota // INSERT, UPDATE or DELETE
 	writesSchema                     // it writes the descriptor
@@ -26,13 +27,16 @@ const (
 	ReferencesKey // a new foreign key needs a unique constraint of the table
 	DropsKey      // a unique constraint is dropped, or its columns get other names or types
 
+	InsertsRows    // INSERT or COPY
 	UpdatesRows    // UPDATE or DELETE
 	changesKey     // an UPDATE of the primary key
 	ReferencesRows // the check of a foreign key has found its parents in the table
 	RemovesRows    // TRUNCATE, DROP TABLE or RENAME TO
 	RewritesRows   // a schema change stores each row anew, possibly with the same value
 	ConvertsRows   // that rewrite changes values or their types
-	ChecksRows     // the rows are checked against a new constraint
+	WritesNulls    // that rewrite changes values to NULL
+	ChecksRows     // the rows are checked against a new CHECK, foreign key or type
+	ChecksNulls    // the rows are checked against a new NOT NULL
 	MovesRows      // that rewrite gives rows or their index entries new keys
 	AddsEntries    // a new index gets the entries of the existing rows
 	RemovesEntries // the entries of an index are deleted
@@ -42,7 +46,7 @@ const (
 // conflictingWith returns the effects of a concurrent transaction that invalidate the effects of t.
 func conflictingWith(effects Effects, t *Txn) (conflicting Effects) {
 	// Under two-phase locking, the rows that t has read stay as they are until it ends.
-	changesRows := UpdatesRows | ConvertsRows | MovesRows | RemovesRows
+	changesRows := UpdatesRows | ConvertsRows | WritesNulls | MovesRows | RemovesRows
 	if t.Options.Locking {
 		changesRows = 0
 	}
@@ -63,10 +67,12 @@ func conflictingWith(effects Effects, t *Txn) (conflicting Effects) {
 	add(MovesRows, changesRows)
 	add(ConvertsRows, ChecksRows)
 	add(ChecksRows, changesRows&ConvertsRows)
+	add(WritesNulls, ChecksNulls)
+	add(ChecksNulls, changesRows&WritesNulls)
 	// With a fixed snapshot, the store detects these as writes of the same keys.
 	if t.IsReadCommitted() {
 		add(RewritesRows, changesRows|RemovesEntries)
-		add(RemovesParents, writesRows) // a new row may have a unique value that t also writes
+		add(RemovesParents, InsertsRows) // a new row may have a unique value that t also writes
 	}
 	return conflicting
 }
@@ -114,6 +120,19 @@ func leftToStore(t *Txn, a *access) (effects Effects) {
 // clock since. isLocked says that table locks have kept all conflicting changes out since then.
 func Changed(c *Catalog, t *Txn, table string, ch Change, since uint64, isLocked bool) {
 	c.add(t, access{kind: tableChange, name: table, change: ch, since: since, isLocked: isLocked})
+}
+
+// SinceOf returns the clock from which the changes of a table are news to a statement that has started at
+// since, and has read the given schema. Under two-phase locking, that read may have waited for a commit.
+func SinceOf(c *Catalog, t *Txn, table *schema.Table, since uint64) uint64 {
+	if !t.Options.Locking {
+		return since
+	}
+	c.resolvePending()
+	if cached := c.tables[table.Name]; cached != nil && sameSchema(cached.table, table) {
+		return max(since, cached.schemaChangedAt)
+	}
+	return since
 }
 
 // HasEffect reports whether t has one of the effects on a table.

@@ -35,7 +35,8 @@ func (c *Catalog) RecoverPreparedWrite(txn uint64, key, value string) {
 		if c.tables[name] == nil {
 			return
 		}
-		a = access{kind: rowWrite, name: name, table: c.tables[name].table, change: Change{Effects: writesRows | UpdatesRows}}
+		change := Change{Effects: writesRows | InsertsRows | UpdatesRows}
+		a = access{kind: rowWrite, name: name, table: c.tables[name].table, change: change}
 	}
 	i := slices.IndexFunc(c.pending, func(t *Txn) bool { return t.ID == txn })
 	if i < 0 {

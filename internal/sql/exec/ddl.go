@@ -58,6 +58,8 @@ type edit struct {
 	hasRows bool
 	// changedColumns has the names of the columns in which the rewrite has changed a value.
 	changedColumns []string
+	// nulledColumns has those of them in which it has changed a value to NULL.
+	nulledColumns []string
 	// detached is the sequence of a column that the edit creates as an object.
 	detached sequenceRef
 	// droppedSequences has the columns whose sequences DROP SEQUENCE names.

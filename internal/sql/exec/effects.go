@@ -16,7 +16,7 @@ import (
 // recordWrites reports the row writes of an INSERT, UPDATE, DELETE or COPY.
 func (r *Executor) recordWrites() {
 	for _, t := range r.tables {
-		catalog.WroteRowsOf(r.Catalog, r.Txn, t, r.since, r.hasUpdatedRows)
+		catalog.WroteRowsOf(r.Catalog, r.Txn, t, r.since, r.rowEffects)
 	}
 }
 
@@ -45,7 +45,7 @@ func (d *definer) recordEffects() {
 	for _, e := range d.edits {
 		if e.after != nil {
 			for _, fk := range e.newForeignKeys() {
-				d.recordChange(fk.Parent, catalog.ReferencesKey, fk.ParentColumns)
+				d.recordChange(fk.Parent, catalog.Change{Effects: catalog.ReferencesKey, Columns: fk.ParentColumns}, d.since)
 			}
 		}
 		if e.before.IsTable() {
@@ -54,15 +54,16 @@ func (d *definer) recordEffects() {
 	}
 }
 
-func (d *definer) recordChange(table string, effects catalog.Effects, columns []string) {
+func (d *definer) recordChange(table string, change catalog.Change, since uint64) {
 	isLocked := d.usesTableLocks() && d.hasStatementSnapshots() && d.Txn.LockOf(table) == engine.Exclusive
-	catalog.Changed(d.Catalog, d.Txn, table, catalog.Change{Effects: effects, Columns: columns}, d.since, isLocked)
+	catalog.Changed(d.Catalog, d.Txn, table, change, since, isLocked)
 }
 
 func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
+	since := catalog.SinceOf(d.Catalog, d.Txn, e.before, d.since)
 	record := func(applies bool, effects catalog.Effects, columns []string) {
 		if applies {
-			d.recordChange(e.name, effects, columns)
+			d.recordChange(e.name, catalog.Change{Effects: effects, Columns: columns}, since)
 		}
 	}
 	record(e.changesDescriptor() && (e.visitsRows() || len(e.listings()) > 0), catalog.ScansRows, nil)
@@ -81,6 +82,8 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 	}
 	checked := e.checkedColumns()
 	record(checked != nil, catalog.ChecksRows, checked)
+	required := e.newNotNullColumns()
+	record(required != nil, catalog.ChecksNulls, required)
 	if !e.rewrites {
 		record(keys.adds, catalog.AddsEntries, indexedColumns(e.after, e.newIndexes()))
 		return
@@ -88,6 +91,7 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 	record(keys.adds, catalog.MovesRows, nil)
 	record(e.changesDescriptor(), catalog.ConvertsRows|catalog.ChecksRows, nil)
 	record(e.changedColumns != nil, catalog.ConvertsRows, e.changedColumns)
+	record(e.nulledColumns != nil, catalog.WritesNulls, e.nulledColumns)
 	removed := e.changedKeyColumns()
 	record(removed != nil, catalog.RemovesParents, removed)
 }
@@ -101,8 +105,14 @@ func (e *edit) noteRow(old, row types.Row) {
 			continue
 		}
 		was := e.source().Column(col.Name)
-		if was >= 0 && old[was] != row[c] && !slices.Contains(e.changedColumns, col.Name) {
+		if was < 0 || old[was] == row[c] {
+			continue
+		}
+		if !slices.Contains(e.changedColumns, col.Name) {
 			e.changedColumns = append(e.changedColumns, col.Name)
+		}
+		if row[c].IsNull() && !slices.Contains(e.nulledColumns, col.Name) {
+			e.nulledColumns = append(e.nulledColumns, col.Name)
 		}
 	}
 }
@@ -133,7 +143,7 @@ func (e *edit) newForeignKeys() (added []*schema.ForeignKey) {
 	return added
 }
 
-// checkedColumns returns the columns of the new CHECK, NOT NULL and foreign key constraints.
+// checkedColumns returns the columns of the new CHECK and foreign key constraints.
 func (e *edit) checkedColumns() (names []string) {
 	t := e.after
 	for _, check := range t.Checks {
@@ -144,8 +154,13 @@ func (e *edit) checkedColumns() (names []string) {
 	for _, fk := range e.newForeignKeys() {
 		names = append(names, namesOf(t, fk.Columns)...)
 	}
-	for i := range t.Columns {
-		col := &t.Columns[i]
+	return names
+}
+
+// newNotNullColumns returns the existing columns that the edit makes NOT NULL.
+func (e *edit) newNotNullColumns() (names []string) {
+	for i := range e.after.Columns {
+		col := &e.after.Columns[i]
 		if was := e.sourceOf(col); col.NotNull && was >= 0 && !e.before.Columns[was].NotNull {
 			names = append(names, col.Name)
 		}

@@ -95,9 +95,12 @@ func (r *Executor) awaitKeptLock(table string) {
 	if r.isNoWait() {
 		op.IfLocked = engine.NoWait
 	}
-	r.enqueue(op)
 	r.awaitsKeptLock = true
 	r.inSideTxn = !r.hasStatementSnapshots() || r.Txn.Options.Locking
+	if r.inSideTxn {
+		op.Part = engine.FirstPart // so that lock-timeout applies
+	}
+	r.enqueue(op)
 }
 
 // lockAmongClients takes a client's table lock, and halts the run if it has had to wait. It reports

@@ -35,8 +35,8 @@ type writeState struct {
 
 	// checkedKeys has the foreign keys whose parents the statement has looked for.
 	checkedKeys []*schema.ForeignKey
-	// hasUpdatedRows is set if the statement updates or deletes a row of any table.
-	hasUpdatedRows bool
+	// rowEffects says whether the statement inserts, and whether it updates or deletes, rows of any table.
+	rowEffects catalog.Effects
 }
 
 // write is the change of one key. existed and exists say whether it has a value before and after.
@@ -104,7 +104,11 @@ func (r *Executor) addChange(c rowChange, columns []int) {
 	if !slices.Contains(r.tables, t) {
 		r.tables = append(r.tables, t)
 	}
-	r.hasUpdatedRows = r.hasUpdatedRows || c.before != nil
+	if c.before == nil {
+		r.rowEffects |= catalog.InsertsRows
+	} else {
+		r.rowEffects |= catalog.UpdatesRows
+	}
 	hasLaterChecks := t.ForeignKeys != nil || t.Children != nil || hasDeferrableIndex(t)
 	mayNeedGuardLock := r.Env.Postgres && c.before != nil && !c.isBlind // see guardRemovedKeys
 	if hasLaterChecks || mayNeedGuardLock || hasLegacyIndex(r, t) {
