@@ -447,7 +447,10 @@ func (c *Catalog) Look(t *Txn, name string) *schema.Table {
 func (c *Catalog) lookInStore(name string) *schema.Table {
 	// A transaction can be committed before the node of the schema key has learnt that.
 	if t := c.committer(schemaWrite, name); t != nil && c.Store.Outcome(t.ID) == Committed {
-		return t.accesses[t.last(schemaWrite, name)].table
+		if table := t.accesses[t.last(schemaWrite, name)].table; table != nil {
+			return c.parse(name, table.Descriptor())
+		}
+		return nil
 	}
 	descriptor := c.Store.Newest(name)
 	// A table whose node is down still exists, and hides others of its name in the search path.
