@@ -11,6 +11,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -59,6 +60,16 @@ type World struct {
 	isPostgres map[string]bool
 	// txnWithoutError is an open transaction whose client has seen no error, or 0.
 	txnWithoutError uint64
+	// failedTxn is the transaction whose client has just got an error with needOfError, or 0.
+	failedTxn   uint64
+	needOfError repair.Need
+}
+
+// SetNeedOfError notes in w what a retry of the failed statement of a transaction needs. The trace shows only
+// how far that statement has got.
+func (hooks) SetNeedOfError(w *World, txn uint64, need repair.Need) {
+	w.failedTxn = txn
+	w.needOfError = need
 }
 
 // MarkWithoutError notes in w that no statement of an open transaction has failed, whatever the engine has replied.

@@ -146,6 +146,14 @@ func (e *explanation) needOfRetry(t *txntrace.Txn) (need repair.Need, hasMetOuta
 	if request := lastRequest(t); len(voters) == 0 && request != nil {
 		add(txntrace.Actor{Node: request.To.Node, Range: request.Sent.Range})
 	}
+	if t.ID == e.failedTxn {
+		need.Writes = need.Writes || e.needOfError.Writes
+		for _, name := range e.needOfError.Ranges {
+			if !slices.Contains(need.Ranges, name) {
+				need.Ranges = append(need.Ranges, name)
+			}
+		}
+	}
 	return need, hasMetOutage
 }
 

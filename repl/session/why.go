@@ -9,6 +9,7 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/explain/txntrace"
+	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/explain"
@@ -113,6 +114,9 @@ func explainIdleTxn(s *Sessions, r *Result, txn uint64) {
 	isOpen := c != nil && c.Txn != nil && c.Txn.ID() == txn
 	if isOpen && c.survived.txn != r.Subject && !c.conn.HasFailed() {
 		explain.Internal(hooktype.Key{}).MarkWithoutError(world, txn)
+	}
+	if c != nil && c.last != nil && c.last.Error != nil && c.last.Txn == r.Subject {
+		explain.Internal(hooktype.Key{}).SetNeedOfError(world, txn, repair.Of(c.last.Error).Need)
 	}
 	setExplanation(r, world.ExplainTransaction(txn))
 	if c == nil || c.survived.txn != r.Subject {
