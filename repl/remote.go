@@ -80,7 +80,7 @@ func (r *remoteRunner) serveKeyboard() {
 	head := fmt.Sprintf("conclave %s   terminal %s of %s   %s", version.Name, r.status.Session,
 		lang.Escape(r.conn.Address()), phrase.Count(r.status.All, "node"))
 	r.screen.line(r.text.Style.painted(bold, head))
-	r.screen.line("Other terminals share this cluster. HELP explains.  Try:  SCAN LIMIT 10")
+	r.screen.line("Other terminals share this cluster. HELP conclave-connect explains.")
 	r.screen.line("")
 	for _, note := range notes {
 		if note != "" {
@@ -150,6 +150,9 @@ func (r *remoteRunner) runEntry(entry input.Entry) {
 	r.isRunning.Store(false)
 	r.unfinished = nil
 	wasCancelled := r.status.WasCancelled || r.interrupted.Load()
+	if wasCancelled && !r.interrupted.Load() && r.tty != nil { // only Ctrl-C discards what has been typed ahead
+		r.exchange(remote.KeepFailed, "", r.receiveForLine)
+	}
 	if r.paste.reader != nil && r.status.HasPasteStopped {
 		// The server only adds these statements to its note.
 		r.exchange(remote.Run, lang.InOneLine(r.takeRestOfPaste()), r.receiveForLine)

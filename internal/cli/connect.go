@@ -33,11 +33,13 @@ A statement that must wait says for what, and blocks. Ctrl-C ends the wait, and
 rolls the transaction back unless it has been decided. Leaving rolls it back
 too. Piped statements run in order, and stop at the first error.
 
-SQL, session prefixes, expectations, BACK, lessons and files are not available.
+SQL, session prefixes, expectations, PREPARE, sagas, services, BACK, lessons
+and files are not available.
 The faults of serve --fault hit only SQL connections: here, use KILL or DROP.`,
-		Tail: `The password comes from the URL, PGPASSWORD or CONCLAVE_PASSWORD, and is sent
-only by SCRAM. If the server has one, only the user admin may write or lock
-keys, unless the server has --allow-key-writes. --as grants nothing.
+		Tail: `The password comes from the URL, PGPASSWORD or CONCLAVE_PASSWORD (for admin,
+CONCLAVE_ADMIN_PASSWORD), and is sent only by SCRAM. If the server has one, only
+the user admin may write or lock keys, unless the server has --allow-key-writes.
+--as grants nothing.
 Exit code: 0 ok, 1 failure or lost connection, 2 cannot connect, 130 Ctrl-C`,
 		YieldsToFile: true,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {

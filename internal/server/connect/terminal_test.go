@@ -127,6 +127,26 @@ func TestCancelStopsPipe(t *testing.T) {
 	ann.expect("ROLLBACK; GET a", "NIL$")
 }
 
+// The statements that were typed during the wait arrive after the cancel.
+func TestCancelByAnotherConnectionFailsRestOfTxn(t *testing.T) {
+	s := startServer(t, serverOptions{})
+	ann, bob := s.terminal("ann"), s.terminal("bob")
+	ann.expect("SET mode pessimistic; BEGIN; LOCK a", "ok$")
+	printed := bob.block("BEGIN; INCR a -10")
+	bob.Interrupt()
+	<-printed
+	checkMatch(t, "the note", bob.send(remote.KeepFailed, "", nil), "T2 has failed, because another connection")
+	bob.expect("INCR z 10", "^TXN_ABORTED")
+	bob.expect("ROLLBACK; GET z", "NIL$")
+}
+
+func TestWaitForStepsNamesAnotherTerminal(t *testing.T) {
+	s := startServer(t, serverOptions{})
+	printed := s.terminal("ann").block("AUTO OFF; PUT a 1")
+	s.terminal("bob").run("RUN")
+	checkMatch(t, "the wait", <-printed, "every terminal and connection .* use another one.* committed")
+}
+
 func TestResetFailsRestOfTxn(t *testing.T) {
 	s := startServer(t, serverOptions{})
 	ann, bob, cat := s.terminal("ann"), s.terminal("bob"), s.terminal("cat")

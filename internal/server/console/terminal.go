@@ -46,6 +46,8 @@ type terminal struct {
 	hasQuit bool
 	// wasCancelled means that a cancel request has cut the current line short.
 	wasCancelled bool
+	// cancelledTxn is the transaction of BEGIN that a cancel request has rolled back in the latest line, or "".
+	cancelledTxn string
 }
 
 // runningStatement is a statement of a terminal.
@@ -118,6 +120,8 @@ func (t *terminal) Handle(request *remote.Request) *sqlerr.Error {
 		t.runLine(request)
 	case remote.RefusePaste:
 		t.asCurrent(func(s *session.Sessions) { sessionhook.Sessions.RefusePaste(s, parseForTerminal(request)) })
+	case remote.KeepFailed:
+		t.keepFailed()
 	case remote.End:
 		if txn := t.standing().Txn; txn != "" {
 			t.output.note(phrase.TxnOf(txn, t.session.name) + " was still open: it is rolled back")
@@ -131,6 +135,15 @@ func (t *terminal) Handle(request *remote.Request) *sqlerr.Error {
 		t.flush()
 	}
 	return t.end
+}
+
+// keepFailed makes the statements of the cancelled transaction fail until its ROLLBACK.
+func (t *terminal) keepFailed() {
+	if t.cancelledTxn == "" || t.openTxn() != 0 {
+		return
+	}
+	t.lost = &lostTxn{t.cancelledTxn, "another connection has cancelled its statement"}
+	t.output.note(t.lost.error().Message)
 }
 
 // greet adds the notes with which a terminal starts.
@@ -155,6 +168,7 @@ func (t *terminal) Close() {
 
 // runLine runs the statements of a line, by the rules of the prompt.
 func (t *terminal) runLine(request *remote.Request) {
+	t.cancelledTxn = ""
 	if cmd := t.host.ServerCommand(strings.TrimRight(string(request.Line), "; \t\r")); cmd != nil {
 		t.runServerCommand(cmd)
 		return

@@ -54,6 +54,9 @@ func (o *terminalOutput) prepare(request *remote.Request) {
 // show adds the reply for a result of t.
 func (o *terminalOutput) show(t *terminal, r session.Result) {
 	adaptSet(&r)
+	if auto, isAuto := r.Stmt.(lang.Auto); isAuto && !auto.On && r.Error == nil {
+		r.Notes = append(slices.Clip(r.Notes), "every terminal and connection now waits for STEP or RUN, until AUTO ON")
+	}
 	dropFixes(&r, t.mayType)
 	o.fix = prompt.FixAfter(o.fix, &r)
 	_, isHelp := r.Stmt.(lang.HelpOn)

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"slices"
 	"time"
 
 	"conclave/engine/view"
@@ -31,8 +32,16 @@ func (t *terminal) receive(r *session.Result) {
 	case r.WaitsFor.Reason != view.WaitSync && !t.running.hasShownWait:
 		t.running.hasShownWait = true
 		t.host.NoteWait(r.WaitsFor)
-		t.output.show(t, *r)
+		t.output.show(t, withSteppingNote(*r))
 	}
+}
+
+// withSteppingNote tells a terminal that waits for STEP or RUN where those can be entered.
+func withSteppingNote(r session.Result) session.Result {
+	if reason := r.WaitsFor.Reason; reason == view.WaitStep || reason == view.WaitBreakpoint {
+		r.Notes = append(slices.Clip(r.Notes), "this terminal is blocked: use another one, or the dashboard")
+	}
+	return r
 }
 
 // wait returns what the session is waiting for, or nil.
@@ -95,6 +104,9 @@ func (t *terminal) interrupt() {
 		return
 	}
 	txn := t.session.sessions.TxnOf(t.session.name)
+	if !endsTxn(st.Stmt) {
+		t.cancelledTxn = t.standing().Txn
+	}
 	r := t.runQuietly(lang.Rollback{})
 	switch {
 	case t.running == nil:

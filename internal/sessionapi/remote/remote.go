@@ -35,6 +35,9 @@ const (
 	Run Kind = "run"
 	// RefusePaste reports the statements of a paste that has not run, so that COMMIT can warn of its writes.
 	RefusePaste Kind = "refuse-paste"
+	// KeepFailed follows a line that another connection has cancelled. The user may have typed further statements
+	// of its transaction, which must fail, and not commit one by one.
+	KeepFailed Kind = "keep-failed"
 	// End rolls back the open transaction.
 	End Kind = "end"
 )
