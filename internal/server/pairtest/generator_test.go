@@ -21,9 +21,6 @@ type scenario struct {
 	// setup has a list of alternatives for each step.
 	setup                 [][]string
 	schemaChanges, writes []string
-	// drawsValues is set if the writes use sequences. A draw runs in a separate transaction, so deadlock
-	// detection misses a cycle through it, and a script needs lock-timeout.
-	drawsValues bool
 }
 
 // Each row has a value that no other statement writes, so that a lost or a restored row shows. Every
@@ -141,7 +138,6 @@ var foreignKeys = scenario{
 }
 
 var objects = scenario{
-	drawsValues: true,
 	setup: [][]string{
 		{"CREATE TYPE mood AS ENUM ('sad', 'ok'); CREATE SEQUENCE s; CREATE SCHEMA z"},
 		{
@@ -217,9 +213,6 @@ func newPair(kind clientKind, seed uint64) *pair {
 	g := generator{rand.New(rand.NewPCG(seed, uint64(len(kind))))}
 	s := scenarios[g.IntN(len(scenarios))]
 	p := &pair{kind: kind, settings: g.settings(kind)}
-	if s.drawsValues && kind != server {
-		p.settings = append(p.settings, "SET lock-timeout 30s")
-	}
 	for _, alternatives := range s.setup {
 		p.setup = append(p.setup, split(g.pick(alternatives...))...)
 	}
