@@ -21,8 +21,8 @@ func (hooks) PlanForWait(c *Cluster, w Wait) repair.Plan {
 	return diagnose.PlanForDoubt(worldOf(c), w.Key, base.TxnID(w.Txn))
 }
 
-// Informants returns the sources from which a node could learn the outcome of a transaction, the usual
-// one first. It returns nil unless the node is in doubt, or would be after a restart.
+// Informants returns the sources from which a node could learn the outcome of a transaction, the
+// usual one first. It returns nil unless the node is in doubt, or would be after a restart.
 func (hooks) Informants(c *Cluster, node string, txn uint64) []repair.Informant {
 	defer lock(c).Unlock()
 	return diagnose.InformantsOn(worldOf(c), node, base.TxnID(txn))

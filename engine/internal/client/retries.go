@@ -7,8 +7,8 @@ import (
 	"conclave/engine/internal/base"
 )
 
-// retryLog has the first attempts of the latest retries, in the order of the retries' IDs. The trace
-// does not connect the attempts of a statement, so WHY needs it.
+// retryLog has the first attempts of the latest retries, in the order of the retries' IDs. The
+// trace does not connect the attempts of a statement, so WHY needs it.
 type retryLog []retry
 
 type retry struct{ txn, firstAttempt base.TxnID }

@@ -86,8 +86,8 @@ func (t *Txn) txnView() view.Txn {
 	return v
 }
 
-// IsAborted reports whether a transaction that its client has not ended can no longer commit. The client
-// may not have been told yet.
+// IsAborted reports whether a transaction that its client has not ended can no longer commit. The
+// client may not have been told yet.
 func (t *Txn) IsAborted() bool {
 	return t.state == failed || t.lost || (t.coord != nil && t.coord.WasWoundedIdle())
 }

@@ -88,8 +88,8 @@ func Make(fsys vfs.FS, path string) error {
 	return ioError(path, err)
 }
 
-// parentOf returns path without its last element. Unlike filepath.Dir, it does not clean the path: the system
-// resolves new/. and new/../db only if new exists.
+// parentOf returns path without its last element. Unlike filepath.Dir, it does not clean the path:
+// the system resolves new/. and new/../db only if new exists.
 func parentOf(path string) string {
 	dir, _ := filepath.Split(trimSeparators(path))
 	return cmp.Or(trimSeparators(dir), ".")

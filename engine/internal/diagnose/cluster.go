@@ -1,6 +1,7 @@
 // Package diagnose connects the planner of package repair to the nodes. It shows the planner their
 // state, and appends the plan to the errors of the engine. It changes nothing. It reads a log only
-// to find out whether a node that is down knows the outcome of a transaction, and then once per crash.
+// to find out whether a node that is down knows the outcome of a transaction, and then once per
+// crash.
 package diagnose
 
 import (

@@ -48,7 +48,9 @@ func InformantsOn(w *node.World, name string, txn base.TxnID) []repair.Informant
 //
 // For example, if the coordinator n2 has sent COMMIT only to n1, and both are down, the informants
 // of n3 are n2 and n1. If n1 is in doubt too, or has only a heuristic decision, n2 is the only one.
-func informants(w *node.World, p *participant.Participant, txn base.TxnID) iter.Seq[repair.Informant] {
+func informants(
+	w *node.World, p *participant.Participant, txn base.TxnID,
+) iter.Seq[repair.Informant] {
 	return func(yield func(repair.Informant) bool) {
 		d := doubt{world: w, participant: p}
 		d.InDoubtTxn, _ = p.FindInDoubt(txn)
@@ -64,7 +66,9 @@ func informants(w *node.World, p *participant.Participant, txn base.TxnID) iter.
 				others = append(others, repair.Informant{Node: name, Plan: d.planToReach([]string{name}, nil)})
 			}
 		}
-		slices.SortStableFunc(others, func(a, b repair.Informant) int { return len(a.Plan) - len(b.Plan) })
+		slices.SortStableFunc(others, func(a, b repair.Informant) int {
+			return len(a.Plan) - len(b.Plan)
+		})
 		for _, other := range others {
 			if !yield(other) {
 				return
@@ -80,7 +84,8 @@ type doubt struct {
 	world       *node.World
 }
 
-// needOfRange returns the need of a range to serve. A slow link between replicas can keep it electing leaders.
+// needOfRange returns the need of a range to serve. A slow link between replicas can keep it
+// electing leaders.
 func needOfRange(w *node.World, id base.RangeID) repair.Need {
 	return repair.Need{Ranges: Names(id), HasTimedOut: w.Shared.Settings.Replicated}
 }
@@ -106,7 +111,8 @@ func (d *doubt) usualInformant() repair.Informant {
 	if !d.CanTerminate || !d.WasDown {
 		return repair.Informant{Node: coordinator.String(), Plan: d.planToReach(Names(coordinator), nil)}
 	}
-	// Under three-phase commit, a participant that has crashed may decide only with all others (rule H5).
+	// Under three-phase commit, a participant that has crashed may decide only with all others (rule
+	// H5).
 	var peers []string
 	for _, other := range d.Others {
 		peers = append(peers, other.Range.String())
@@ -114,14 +120,16 @@ func (d *doubt) usualInformant() repair.Informant {
 	return repair.Informant{Plan: d.planToReach(Names(coordinator), peers)}
 }
 
-// informedNodes returns the nodes that would end the doubt by themselves, once they are up and can be reached.
+// informedNodes returns the nodes that would end the doubt by themselves, once they are up and can
+// be reached.
 func (d *doubt) informedNodes() (nodes []base.NodeID) {
 	coordinator := d.world.Nodes[d.Coordinator]
 	switch {
 	// Only the primary is asked (rule E3).
 	case d.IsPercolator:
 		return nil
-	// The coordinator keeps the anchor's decision only in memory, and no other peer is asked (rule Q8).
+	// The coordinator keeps the anchor's decision only in memory, and no other peer is asked (rule
+	// Q8).
 	case d.Anchor != 0:
 		if coordinator.State == node.Up && coordinator.HasCommitOnceUp(d.Txn) {
 			return []base.NodeID{d.Coordinator}
@@ -141,7 +149,8 @@ func (d *doubt) informedNodes() (nodes []base.NodeID) {
 	return nodes
 }
 
-// wouldTellOutcome reports whether an unreplicated peer would answer an inquiry with the outcome (rule D4).
+// wouldTellOutcome reports whether an unreplicated peer would answer an inquiry with the outcome
+// (rule D4).
 func (d *doubt) wouldTellOutcome(id base.RangeID) bool {
 	home := d.world.Nodes[d.world.Shared.Directory.NodeOf(id)]
 	peer := d.world.Serving(id)
@@ -153,7 +162,8 @@ func (d *doubt) wouldTellOutcome(id base.RangeID) bool {
 	if !peer.WouldTellOutcome(&d.InDoubtTxn) {
 		return false
 	}
-	// A peer that has not voted aborts when it is asked, but it votes yes if its PREPARE arrives first.
+	// A peer that has not voted aborts when it is asked, but it votes yes if its PREPARE arrives
+	// first.
 	isItsPrepare := func(e *sim.Event) bool {
 		prepare, is := e.Msg.(*msg.Prepare)
 		return is && e.Kind == sim.Deliver && prepare.Txn == d.Txn && e.To == home.ID

@@ -23,7 +23,8 @@ func Waits(sched *scheduler.Scheduler) []view.Request {
 	return views
 }
 
-// WaitsOf is like Waits for one transaction. Its cost does not depend on the other waiting requests.
+// WaitsOf is like Waits for one transaction. Its cost does not depend on the other waiting
+// requests.
 func WaitsOf(sched *scheduler.Scheduler, id uint64) []view.Request {
 	var views []view.Request
 	for _, n := range sched.World.Nodes[1:] {

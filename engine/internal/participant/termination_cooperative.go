@@ -39,14 +39,15 @@ func (cooperative) askPeers(p *Participant, t *txn, out *effect.List) {
 	p.sendPeerInquiries(t, PeersToAsk(t.prepare.Participants), out)
 }
 
-// PeersToAsk selects the participants that are asked for the outcome. Asking fewer than all is safe,
-// and only makes blocking more likely. Messages are sent in key order, so the first participants are
-// the most likely to have a decision, and the last to have no PREPARE.
+// PeersToAsk selects the participants that are asked for the outcome. Asking fewer than all is
+// safe, and only makes blocking more likely. Messages are sent in key order, so the first
+// participants are the most likely to have a decision, and the last to have no PREPARE.
 func PeersToAsk(participants []base.Addr) []base.Addr {
 	if len(participants) <= protocol.MaxParticipants {
 		return participants
 	}
-	return slices.Concat(participants[:peersAtEachEnd], participants[len(participants)-peersAtEachEnd:])
+	first, last := participants[:peersAtEachEnd], participants[len(participants)-peersAtEachEnd:]
+	return slices.Concat(first, last)
 }
 
 // roundEnded blocks the transaction (D5).
@@ -104,8 +105,9 @@ func (p *Participant) handlePeerInquire(m *msg.PeerInquire, out *effect.List) {
 	out.Send(reply)
 }
 
-// WouldTellOutcome reports whether an inquiry of a peer, which is in doubt as d describes, would get the
-// outcome from this participant. It follows the cases of handlePeerInquire, and changes nothing.
+// WouldTellOutcome reports whether an inquiry of a peer, which is in doubt as d describes, would
+// get the outcome from this participant. It follows the cases of handlePeerInquire, and changes
+// nothing.
 func (p *Participant) WouldTellOutcome(d *InDoubtTxn) bool {
 	t := p.txns.Get(d.Txn)
 	switch {

@@ -208,7 +208,8 @@ func (p *Participant) QueuedRequests() []QueuedRequest {
 	return list
 }
 
-// FindQueuedRequest describes the waiting request of one transaction, and reports whether it has one here.
+// FindQueuedRequest describes the waiting request of one transaction, and reports whether it has
+// one here.
 func (p *Participant) FindQueuedRequest(id base.TxnID) (v QueuedRequest, isQueued bool) {
 	if w := p.locks.waiters.Get(id); w != nil {
 		return p.describeQueued(w), true

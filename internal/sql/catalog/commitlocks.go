@@ -2,10 +2,10 @@ package catalog
 
 import (
 	"slices"
-	"strconv"
 
 	"conclave/engine"
 	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/protocol"
 )
 
 // A table lock that excludes writers is an exclusive lock on the schema key. When its transaction
@@ -28,10 +28,6 @@ func HasLockedOutWriters(t *Txn) bool {
 	return slices.ContainsFunc(t.accesses, func(a access) bool { return a.kind == exclusiveGrant })
 }
 
-// markerSuffix follows the name of a table in the key that marks a lock of the transaction. Each
-// transaction has its own key, so that no two conflict.
-func markerSuffix(txn uint64) string { return "#T" + strconv.FormatUint(txn, 10) }
-
 // KeepTableLocks makes the table locks of t exclude writers until its outcome is known. It must precede
 // Commit, and returns the writes that txn must buffer first: a marker for each table in whose range it has
 // written nothing. PREPARE TRANSACTION always writes the markers, from which RecoverPreparedWrite learns of
@@ -46,7 +42,7 @@ func KeepTableLocks(c *Catalog, t *Txn, cluster *engine.Cluster, txn *engine.Txn
 		}
 		key, isWritten := firstWriteInRange(cluster, txn, a.name)
 		if prepares || !isWritten {
-			key = a.name + markerSuffix(t.ID)
+			key = a.name + protocol.LockMarkerSuffix(t.ID)
 			ops = append(ops, engine.Op{Kind: engine.OpDelete, Key: key, NoLock: true, SameSnapshot: true})
 		}
 		t.accesses = append(t.accesses, access{kind: keptLock, name: a.name, keys: &[]string{key}})

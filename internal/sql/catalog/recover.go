@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/protocol"
 	"conclave/internal/sql/schema"
 )
 
@@ -26,7 +27,7 @@ func (c *Catalog) RecoverValue(key, value string) {
 func (c *Catalog) RecoverPreparedWrite(txn uint64, key, value string) {
 	c.noteRawWrite(key)
 	a := access{kind: schemaWrite, name: key, table: schema.Described(key, value), change: Change{Effects: writesSchema}}
-	if name, isMarker := strings.CutSuffix(key, markerSuffix(txn)); isMarker && c.tables[name] != nil {
+	if name, isMarker := strings.CutSuffix(key, protocol.LockMarkerSuffix(txn)); isMarker && c.tables[name] != nil {
 		a = access{kind: keptLock, name: name, keys: &[]string{key}}
 	} else if a.table == nil && c.tables[key] == nil {
 		// The rows of a table that the transaction creates conflict with nothing, so it does not
