@@ -68,7 +68,7 @@ func Of(trace []engine.TraceView, nodes []string, txn uint64, name func(txn uint
 }
 
 // participantNodes returns the nodes that take part in the commit of writes. For a range whose leader has changed,
-// that is the node that has voted.
+// that is the node that has voted, or else the last one that was asked to.
 func participantNodes(t *txntrace.Txn) (nodes []string) {
 	for _, p := range t.Voters() {
 		switch {
@@ -76,11 +76,22 @@ func participantNodes(t *txntrace.Txn) (nodes []string) {
 		case p.Vote != nil:
 			nodes = append(nodes, p.Vote.Node)
 		default:
-			nodes = append(nodes, p.Node)
+			nodes = append(nodes, lastAsked(t, p))
 		}
 	}
 	slices.SortFunc(nodes, CompareNodes)
 	return slices.Compact(nodes)
+}
+
+// lastAsked returns the receiver of the latest commit request to p. p.Node may be a later leader, which has never
+// heard of the transaction. It is returned only if the trace has no such request.
+func lastAsked(t *txntrace.Txn, p *txntrace.Participant) string {
+	for _, m := range slices.Backward(t.Messages) {
+		if m.To.Range == p.Range && m.Is(view.MsgPrepare, view.MsgOnePhase) {
+			return m.To.Node
+		}
+	}
+	return p.Node
 }
 
 // CompareNodes orders n9 before n10.
