@@ -55,6 +55,7 @@ transactions and logs, the messages between them, and the last results.
 Without a script, type statements at its prompt. A commit plays message by
 message; space pauses it, and KILL n1 then crashes a node. Timeouts and
 elections follow by themselves. ? explains the screen, and lists all keys.
+To record a script as a GIF, see HELP RECORDING at the prompt.
 
 A script can also be piped in. These keys move through a script:` + describePlaybackKeys(),
 		// The command takes the flags that configure a cluster, and --data.
