@@ -1,9 +1,10 @@
 package repl
 
 import (
-	"fmt"
+	"strings"
 
 	"conclave/internal/sessionapi/prompt"
+	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
@@ -56,11 +57,11 @@ func warningsOf(res *session.Result) (list []placedWarning) {
 
 // text returns a line for the warning, and another for its fix.
 func (w placedWarning) text() string {
-	text := lang.Escape(fmt.Sprintf("%s:%d: warning: %s", w.file, w.line, w.Message))
-	if w.Fix != "" {
-		text += "\n" + lang.Escape(fmt.Sprintf("%s:%d: fix: %s", w.file, w.line, w.Fix))
+	lines := warning.Lines(w.Warning, w.file, w.line)
+	for i, line := range lines {
+		lines[i] = lang.Escape(line)
 	}
-	return text
+	return strings.Join(lines, "\n")
 }
 
 // reportWarnings prints warnings on standard error.

@@ -91,6 +91,9 @@ func (d *diagramFlags) run(o *repl.Options, args []string) int {
 	}
 	config, printHint := hintedConfig(o)
 	defer printHint()
+	config = sessionhook.Sessions.WithWarningHandler(config, func(line string) {
+		fmt.Fprintln(o.Stderr, lang.Escape(line))
+	})
 	text, failures, err := d.draw(script, sessionhook.Sessions.WithPassedErrors(config), format)
 	if err != nil {
 		return Usage(o, "diagram", "%v", err)

@@ -92,8 +92,9 @@ type Config struct {
 	keepsWholeHistory bool // see hooks.WithWholeHistory
 	passesErrors      bool // see hooks.WithPassedErrors
 
-	handleLimit func(verdict.Limit) // see hooks.WithLimitHandler
-	handleHint  func(string)        // see hooks.WithHintHandler
+	handleLimit   func(verdict.Limit) // see hooks.WithLimitHandler
+	handleHint    func(string)        // see hooks.WithHintHandler
+	handleWarning func(string)        // see hooks.WithWarningHandler
 }
 
 // defaultTopology returns the topology of a CLUSTER without arguments.

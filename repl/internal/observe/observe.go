@@ -44,6 +44,8 @@ func New(config session.Config, hooks Hooks) (r *Runner, err error) {
 	if hooks.Result == nil {
 		r.hooks.Result = func(*session.Result) {}
 	}
+	// A COMPARE in the script inherits this configuration, and its runs must not report their warnings.
+	config = sessionhook.Sessions.WithWarningHandler(config, nil)
 	config.WriteFile = func(string, []byte) error { return nil }
 	config.Sourced = func(rest []lang.Statement, _ bool) { r.before(rest[0].Node) }
 	r.Sessions, err = session.New(config)
@@ -58,7 +60,7 @@ func (r *Runner) Run(file string, stmts []lang.Statement) {
 			break
 		}
 		r.before(st.Node)
-		r.Sessions.Stream(st, session.Place{File: file}, r.hooks.Result)
+		r.Sessions.Stream(st, session.Place{File: file}, r.handleResult)
 	}
 	r.hooks.Collect()
 }
@@ -74,6 +76,11 @@ func (r *Runner) End() []session.Failure {
 		failures[0].Message += " " + advice
 	}
 	return append(report.PassedErrors(), failures...)
+}
+
+func (r *Runner) handleResult(result *session.Result) {
+	sessionhook.Sessions.ReportWarnings(r.Sessions, r.config, result)
+	r.hooks.Result(result)
 }
 
 func (r *Runner) before(st lang.Stmt) {

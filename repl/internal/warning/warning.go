@@ -35,6 +35,16 @@ func newf(code, format string, args ...any) Warning {
 	return Warning{Code: code, Message: fmt.Sprintf(format, args...)}
 }
 
+// Lines returns the lines with which a script reports w: one for the warning, and one for its fix if it has one.
+// They are not escaped. Lines is no method, because that would be released.
+func Lines(w Warning, file string, line int) []string {
+	lines := []string{fmt.Sprintf("%s:%d: warning: %s", file, line, w.Message)}
+	if w.Fix != "" {
+		lines = append(lines, fmt.Sprintf("%s:%d: fix: %s", file, line, w.Fix))
+	}
+	return lines
+}
+
 // quote returns a key or a value as it must be typed.
 func quote(s string) string {
 	if kvtext.IsBare(s) {
