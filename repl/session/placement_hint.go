@@ -11,12 +11,12 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/engineapi/enginehook"
-	"conclave/internal/engineapi/errcode"
 	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/engineapi/operation"
 	"conclave/internal/sql/schema"
 	"conclave/repl/internal/keyspread"
 	"conclave/repl/lang"
+	"conclave/repl/session/internal/admin"
 	"conclave/repl/sql"
 )
 
@@ -152,41 +152,21 @@ func (c *Config) isOwnLesson(file string) bool {
 	return err != nil || bytes.Equal(onDisk, lesson)
 }
 
-// placementRemedy returns the advice for r if r is a RECOVER that has failed only because the keys share a
-// node, which has kept its node from reaching a crash point. Otherwise it returns nil.
-func (s *Sessions) placementRemedy(r *Result) *keyspread.Advice {
-	st, isRecover := r.Stmt.(lang.Recover)
-	if !isRecover || r.Error.Code != errcode.NodeUp {
-		return nil
-	}
+// placementAdviceFor returns the advice for the script, and whether that would take the node of m to its crash point.
+func (s *Sessions) placementAdviceFor(m admin.MissedCrash) (_ keyspread.Advice, helps bool) {
 	advice, exists := s.placementAdvice()
-	if !exists {
-		return nil
-	}
-	for _, armed := range s.cluster.ArmedCrashPoints() {
-		point := crashpoint.Lookup(armed.Point).Describe()
-		isRecovered := slices.ContainsFunc(st.Nodes(), func(n lang.NodeID) bool { return n.String() == armed.Node })
-		wouldReach := point.Role == crashpoint.Participant ||
-			(point.Role == crashpoint.Coordinator && armed.Node == advice.Commit.Coordinator)
-		if isRecovered && wouldReach {
-			return &advice
-		}
-	}
-	return nil
-}
-
-// adviceAfterMissedCrash is stopAdvice for a failure that has a placement remedy. count may be "".
-func (f Failure) adviceAfterMissedCrash(count string) []string {
-	cause := "The crash never happened, because " + f.remedy.Cause() + "."
-	return []string{strings.TrimSpace(count + " " + cause + " To go on,"), "  " + f.remedy.Edit()}
+	role := crashpoint.Lookup(m.Point).Describe().Role
+	wouldHaveRole := role == crashpoint.Participant ||
+		(role == crashpoint.Coordinator && m.Node == advice.Commit.Coordinator)
+	return advice, exists && wouldHaveRole && m.NumReached == 0
 }
 
 // placementHint returns the advice for a script that has ended or stopped as a sentence. It returns "" if there
-// is none, or if the script's stopAdvice gives it.
+// is none, or if the script's stopAdvice has a crashRemedy, which is this advice or replaces it.
 func (s *Sessions) placementHint() string {
 	advice, exists := s.placementAdvice()
-	isStopAdvice := s.script.halted && len(s.script.failures) > 0 && s.script.failures[0].remedy != nil
-	if !exists || isStopAdvice {
+	hasRemedy := s.script.halted && len(s.script.failures) > 0 && s.script.failures[0].remedy != nil
+	if !exists || hasRemedy {
 		return ""
 	}
 	return advice.Cause() + ". For a commit on several nodes, " + advice.Edit()

@@ -42,8 +42,8 @@ type Failure struct {
 	isSourced bool
 	// hasFailedExpectation means that an EXPECT of this error has failed, and is a failure of its own.
 	hasFailedExpectation bool
-	// remedy is the placement under which the error, a NODE_UP, would not occur. It is nil for most errors.
-	remedy *keyspread.Advice
+	// remedy is nil unless the error is the NODE_UP of a node whose crash point has not fired.
+	remedy *crashRemedy
 	// isTaken means that TakeFailures has returned this failure.
 	isTaken bool
 }
@@ -173,7 +173,7 @@ func (s *Sessions) newFailure(c *client, r *Result, entry int) Failure {
 	return Failure{
 		File: r.File, Line: r.Line, Code: r.Error.Code, Message: message,
 		order: s.script.lastOrder, entry: entry, canFailScript: s.tracksFailures(),
-		session: r.Session, canonical: r.Statement, remedy: s.placementRemedy(r),
+		session: r.Session, canonical: r.Statement, remedy: s.crashRemedyFor(r),
 		statement: statement, kind: statementKindOf(r.Stmt),
 		typed: typed, splitsTxn: c.canCommit() || losesBegin, isSourced: len(s.sources.running) > 0,
 	}

@@ -99,7 +99,7 @@ func (cs *clientSet) expectableStatement(r *Result) string {
 func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []string {
 	count := describeNotRun(notRun, isPartial)
 	if f.remedy != nil {
-		return f.adviceAfterMissedCrash(count)
+		return f.remedy.stopAdvice(count)
 	}
 	if count == "" {
 		return nil
@@ -170,12 +170,14 @@ func (f Failure) adviceInTxn(count string) []string {
 	}
 }
 
-// place returns the line of f, and its file unless that is standard input.
-func (f Failure) place() string {
-	if f.File == "-" || f.File == "" {
-		return fmt.Sprintf("line %d", f.Line)
+func (f Failure) place() string { return describePlace(Place{File: f.File, Line: f.Line}) }
+
+// describePlace returns the line of a place, and its file unless that is standard input.
+func describePlace(at Place) string {
+	if at.File == "-" || at.File == "" {
+		return fmt.Sprintf("line %d", at.Line)
 	}
-	return fmt.Sprintf("line %d of %s", f.Line, f.File)
+	return fmt.Sprintf("line %d of %s", at.Line, at.File)
 }
 
 // howToExpect is like expectationAdvice, but also covers the errors that `=>` cannot match.

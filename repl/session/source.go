@@ -254,6 +254,9 @@ func (f sourcedFile) adviseAfterStop(err *Error, report scriptReport) *Error {
 	if len(lines) == 0 {
 		return err
 	}
+	if report.Failures[0].remedy != nil {
+		return err.Advise("%s", joinAdvice(lines))
+	}
 	for i := range lines {
 		lines[i] = strings.TrimSpace(lines[i])
 	}

@@ -20,47 +20,74 @@ type Trigger struct {
 	IsBreakpoint bool
 }
 
-func (t Trigger) because(format string, args ...any) Warning {
-	reason := fmt.Sprintf(format, args...)
+// Miss says why a commit has not reached a Trigger. It is zero if no reason is known.
+type Miss struct {
+	Warning Warning
+	// Reason is the clause of the warning that gives the cause, such as "n1 was the coordinator".
+	Reason string
+	// Setting is the SET statement under which the commit has the trigger's point, or "" if none would help.
+	Setting string
+	// NeedsNewCluster means that Setting must precede the first transaction of the cluster.
+	NeedsNewCluster bool
+}
+
+func (t Trigger) because(format string, args ...any) Miss {
+	m := Miss{Reason: fmt.Sprintf(format, args...)}
 	if t.IsBreakpoint {
-		return newf(codeNotTriggered, "the breakpoint %s was not reached: %s", t.Point, reason)
+		m.Warning = newf(codeNotTriggered, "the breakpoint %s was not reached: %s", t.Point, m.Reason)
+	} else {
+		m.Warning = newf(codeNotTriggered, "the crash of %s at %s is still armed: %s", t.Node, t.Point, m.Reason)
 	}
-	return newf(codeNotTriggered, "the crash of %s at %s is still armed: %s", t.Node, t.Point, reason)
+	return m
 }
 
 // OnePhase is for a commit in one range. placement says where its keys are. remedy has the statements
 // after which the same commit takes two phases, or is nil.
-func (t Trigger) OnePhase(placement string, remedy []string) Warning {
+func (t Trigger) OnePhase(placement string, remedy []string) Miss {
+	m := t.because("%s, so the commit took one phase", placement)
+	m.Setting = "SET one-phase off"
 	if remedy == nil {
-		return t.because("%s, so the commit took one phase; HELP placement", placement)
+		m.Warning.Message += "; HELP placement"
+		return m
 	}
-	w := t.because("%s, so the commit took one phase. Repeat it after %s", placement, strings.Join(remedy, "; "))
-	return WithFix(w, Next(remedy...))
+	m.Warning.Message += ". Repeat it after " + strings.Join(remedy, "; ")
+	m.Warning = WithFix(m.Warning, Next(remedy...))
+	return m
 }
 
 // NeedsThreePhases is for a point of three-phase commit.
-func (t Trigger) NeedsThreePhases(isReplicated bool) Warning {
+func (t Trigger) NeedsThreePhases(isReplicated bool) Miss {
 	if isReplicated {
 		return t.because("%s needs three-phase commit, which a cluster with replicas cannot use", t.Point)
 	}
-	return WithFix(t.because("%s needs SET protocol three-phase", t.Point), Next("SET protocol three-phase"))
+	m := t.because("%s needs SET protocol three-phase", t.Point)
+	m.Setting = "SET protocol three-phase"
+	m.Warning = WithFix(m.Warning, Next(m.Setting))
+	return m
 }
 
 // NeedsVote is for a point of two-phase commit under protocol none, where no placement of the keys reaches it.
-func (t Trigger) NeedsVote() Warning { return t.because("protocol none has no vote and no decision") }
+func (t Trigger) NeedsVote() Miss {
+	m := t.because("protocol none has no vote and no decision")
+	m.Setting = "SET protocol two-phase"
+	return m
+}
 
 // NeedsTrueTime is for the point of the commit wait. It has no fix, because the setting needs a new cluster.
-func (t Trigger) NeedsTrueTime() Warning {
-	return t.because("%s needs SET timestamps truetime before the first transaction", t.Point)
+func (t Trigger) NeedsTrueTime() Miss {
+	m := t.because("%s needs SET timestamps truetime before the first transaction", t.Point)
+	m.Setting = "SET timestamps truetime"
+	m.NeedsNewCluster = true
+	return m
 }
 
 // OtherCoordinator is for a point that only the coordinator reaches.
-func (t Trigger) OtherCoordinator(coordinator string) Warning {
+func (t Trigger) OtherCoordinator(coordinator string) Miss {
 	return t.because("%s was the coordinator", coordinator)
 }
 
 // NoParticipant is for a point that only a participant reaches.
-func (t Trigger) NoParticipant(reason string) Warning { return t.because("%s", reason) }
+func (t Trigger) NoParticipant(reason string) Miss { return t.because("%s", reason) }
 
 // NotAskedToVote is for a commit in which the node of a VOTE NO was no participant.
 func NotAskedToVote(node, reason string) Warning {

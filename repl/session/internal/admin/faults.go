@@ -200,13 +200,14 @@ func (a *Admin) killNode(call *stmt.Call, node, point string, n lang.Num) *resul
 		call.Tell(node + " is down")
 		return a.act(call, func() error { return a.cluster.Kill(node) })
 	}
-	err := a.act(call, func() error {
-		return a.cluster.KillAt(node, point, int(min(n.V, math.MaxInt32)))
-	})
+	count := int(min(n.V, math.MaxInt32))
+	err := a.act(call, func() error { return a.cluster.KillAt(node, point, count) })
 	if err != nil {
 		return suggestPoint(err, point)
 	}
-	a.crashPoints = append(a.crashPoints, crashPoint{call.Place, call.Result.Statement})
+	a.crashPoints = append(a.crashPoints, crashPoint{
+		at: call.Place, statement: call.Result.Statement, node: node, count: count,
+	})
 	call.Tell(fmt.Sprintf("%s will crash %stime it reaches %s", node, ordinal(n.V), point))
 	return nil
 }

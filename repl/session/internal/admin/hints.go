@@ -28,39 +28,59 @@ func (a *Admin) armedTriggers() (list []warning.Trigger) {
 // checkTriggers returns a warning if the commit with result r cannot have reached a crash point or a
 // breakpoint, or was not affected by a VOTE NO.
 func (a *Admin) checkTriggers(r *result.Result, coordinator string) warning.Warning {
-	wasLeftOut := func(node string) bool {
-		isOnNode := func(p result.Participant) bool { return p.Node == node }
-		return node != "" && r.CommitTS != 0 && !slices.ContainsFunc(r.Participants, isOnNode)
-	}
-	if wasLeftOut(a.noVoter) && a.hasNoVote() {
+	if wasLeftOut(a.noVoter, r) && a.hasNoVote() {
 		return warning.NotAskedToVote(a.noVoter, a.whyNotAsked(a.noVoter, r))
 	}
 	for _, t := range a.armedTriggers() {
-		point := crashpoint.Lookup(t.Point).Describe()
-		needsThreePhases := point.Protocol == crashpoint.ThreePhase
-		switch {
-		case r.Phases == 0:
-		case point.Protocol == crashpoint.TrueTime && !a.usesTrueTime():
-			return t.NeedsTrueTime()
-		case needsThreePhases && (r.Phases == 2 || a.replicated):
-			return t.NeedsThreePhases(a.replicated)
-		case isOnePhase(r) && !a.commitProtocol().Atomic && needsThreePhases:
-			return t.NeedsThreePhases(a.replicated)
-		case isOnePhase(r) && !a.commitProtocol().Atomic && point.Protocol == crashpoint.TwoPhase:
-			return t.NeedsVote()
-		case isOnePhase(r) && (needsThreePhases || point.Protocol == crashpoint.TwoPhase):
-			return a.explainOnePhase(t, r)
-		case r.Phases == 1:
-		case t.Node != "" && t.Node != coordinator && point.Role == crashpoint.Coordinator:
-			return t.OtherCoordinator(coordinator)
+		if miss := a.checkPoint(t, r, coordinator); miss.Reason != "" {
+			return miss.Warning
 		}
 	}
 	for _, t := range a.armedTriggers() {
-		if crashpoint.Lookup(t.Point).Describe().Role == crashpoint.Participant && wasLeftOut(t.Node) {
-			return t.NoParticipant(a.whyNotAsked(t.Node, r))
+		if miss := a.checkParticipant(t, r); miss.Reason != "" {
+			return miss.Warning
 		}
 	}
 	return warning.Warning{}
+}
+
+// checkPoint returns a miss if the commit with result r does not have the point of t, or has it only at
+// another coordinator.
+func (a *Admin) checkPoint(t warning.Trigger, r *result.Result, coordinator string) warning.Miss {
+	point := crashpoint.Lookup(t.Point).Describe()
+	needsThreePhases := point.Protocol == crashpoint.ThreePhase
+	switch {
+	case r.Phases == 0:
+	case point.Protocol == crashpoint.TrueTime && !a.usesTrueTime():
+		return t.NeedsTrueTime()
+	case needsThreePhases && (r.Phases == 2 || a.replicated):
+		return t.NeedsThreePhases(a.replicated)
+	case isOnePhase(r) && !a.commitProtocol().Atomic && needsThreePhases:
+		return t.NeedsThreePhases(a.replicated)
+	case isOnePhase(r) && !a.commitProtocol().Atomic && point.Protocol == crashpoint.TwoPhase:
+		return t.NeedsVote()
+	case isOnePhase(r) && (needsThreePhases || point.Protocol == crashpoint.TwoPhase):
+		return a.explainOnePhase(t, r)
+	case r.Phases == 1:
+	case t.Node != "" && t.Node != coordinator && point.Role == crashpoint.Coordinator:
+		return t.OtherCoordinator(coordinator)
+	}
+	return warning.Miss{}
+}
+
+// checkParticipant returns a miss if t is at a participant's point, on a node that was no participant of the
+// commit with result r.
+func (a *Admin) checkParticipant(t warning.Trigger, r *result.Result) warning.Miss {
+	if crashpoint.Lookup(t.Point).Describe().Role == crashpoint.Participant && wasLeftOut(t.Node, r) {
+		return t.NoParticipant(a.whyNotAsked(t.Node, r))
+	}
+	return warning.Miss{}
+}
+
+// wasLeftOut reports whether r is the result of a commit that has succeeded without node.
+func wasLeftOut(node string, r *result.Result) bool {
+	isOnNode := func(p result.Participant) bool { return p.Node == node }
+	return node != "" && r.CommitTS != 0 && !slices.ContainsFunc(r.Participants, isOnNode)
 }
 
 func (a *Admin) hasNoVote() bool {
@@ -79,17 +99,17 @@ func (a *Admin) usesTrueTime() bool {
 
 func isOnePhase(r *result.Result) bool { return r.Phases == 1 && len(r.Participants) == 1 }
 
-// explainOnePhase returns the warning for a trigger that needs a vote, and that the commit r has missed.
-func (a *Admin) explainOnePhase(t warning.Trigger, r *result.Result) warning.Warning {
+// explainOnePhase explains why the commit r has missed a trigger that needs a vote.
+func (a *Admin) explainOnePhase(t warning.Trigger, r *result.Result) warning.Miss {
 	keys, holder := a.writtenKeys(r), r.Participants[0].Node
 	remedy := a.separation(keys, holder, t.Node)
-	w := t.OnePhase(describeKeys(keys, r), remedy)
+	miss := t.OnePhase(describeKeys(keys, r), remedy)
 	isOfParticipant := crashpoint.Lookup(t.Point).Describe().Role == crashpoint.Participant
 	lead, leader := a.leaderTransfer(keys, holder, t.Node)
 	if remedy != nil && isOfParticipant && lead != "" && leader == t.Node {
-		w.Message += ". Only a leader votes, so also " + lead
+		miss.Warning.Message += ". Only a leader votes, so also " + lead
 	}
-	return w
+	return miss
 }
 
 // maxCountedKeys bounds the keys counted by writtenKeys, which looks at a node's most recently
@@ -162,6 +182,7 @@ func (a *Admin) whyNotAsked(node string, r *result.Result) string {
 // ExplainCommit adds to the result of a COMMIT why it has missed a fault or a breakpoint that the user has
 // set, or else why it took one phase although it wrote several keys.
 func (a *Admin) ExplainCommit(r *result.Result, coordinator string) {
+	a.recordMisses(r, coordinator)
 	if w := a.checkTriggers(r, coordinator); w.Code != "" {
 		stmt.Warn(r, w)
 	} else if isOnePhase(r) && a.cluster != nil && r.CommitTS != 0 {
@@ -177,7 +198,9 @@ func (a *Admin) ExplainAutocommit(r *result.Result, coordinator string) {
 	}
 	commit := &result.Result{
 		Txn: r.Txn, CommitTS: r.Auto.CommitTS, Phases: r.Auto.Phases, Participants: r.Auto.Participants,
+		File: r.File, Line: r.Line,
 	}
+	a.recordMisses(commit, coordinator)
 	if n := len(commit.Participants); n > 1 || (n == 1 && len(a.writtenKeys(commit)) > 1) {
 		stmt.Warn(r, a.checkTriggers(commit, coordinator))
 	}

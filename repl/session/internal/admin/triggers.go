@@ -14,6 +14,11 @@ import (
 type crashPoint struct {
 	at        stmt.Place
 	statement string // "KILL n3 AT decision.logged"
+	node      string
+	// count is how often the node must reach the point, as the statement gives it.
+	count int
+	// missedBy is the commit that best explains why the point is still armed. It is zero if none does.
+	missedBy MissedCommit
 }
 
 // Triggers is a snapshot of the armed crash points and of the breakpoint at which the cluster is
