@@ -25,7 +25,7 @@ func (hooks) Leftovers(c *Cluster) []string {
 	return worldOf(c).Leftovers()
 }
 
-// Tune sets the options of c that only tests use.
+// Tune sets the options of c that users cannot set.
 func (hooks) Tune(c *Cluster, t hooktype.Tuning) {
 	defer lock(c).Unlock()
 	worldOf(c).Tune(t)

@@ -9,7 +9,7 @@ import (
 // DefaultTuning is the tuning of a new World. Only enginetest.WithoutFastPath changes it.
 var DefaultTuning hooktype.Tuning
 
-// Tune replaces the options that only tests set.
+// Tune replaces the options that users cannot set.
 func (w *World) Tune(t hooktype.Tuning) {
 	w.tuning = t
 	for _, n := range w.Nodes[1:] {
@@ -24,3 +24,6 @@ func (w *World) minCheckpointSize() int64 { return cmp.Or(w.tuning.MinCheckpoint
 
 // StallEvents returns how many events a wait lets pass without progress (rule U3).
 func (w *World) StallEvents() uint64 { return cmp.Or(w.tuning.StallEvents, 1_000_000) }
+
+// IsShared reports whether a wait holds up other clients (rule U3).
+func (w *World) IsShared() bool { return w.tuning.IsShared }

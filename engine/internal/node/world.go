@@ -54,7 +54,7 @@ type World struct {
 	numKeptSnapshots int // the snapshots that KeepSnapshot has pinned
 
 	initial []*wal.Committed // see NewWorld
-	tuning  hooktype.Tuning  // the options that only tests set
+	tuning  hooktype.Tuning  // the options that users cannot set
 
 	chunks          sim.ChunkPool // the memory of all disks
 	diskRandom      *sim.Rand     // chooses where a crash truncates a WAL

@@ -65,15 +65,20 @@ func (s *Scheduler) checkProgress(watch *progressWatch, op Operation) (hasStalle
 	if s.isAbandoned(op) {
 		return isOverdue
 	}
+	hasNewElections := w.Counters.Records != watch.records
+	awaitsResult := watch.advancesTime || (op != nil && op.IsRunnable())
+	awaitsOnlyElections := hasNewElections && !awaitsResult
+	// Hours of virtual time can take as long in real time, and no other client is served meanwhile.
+	if w.IsShared() && awaitsOnlyElections && s.EventCount-watch.events >= w.StallEvents() {
+		return true
+	}
 	if s.hasScheduledStatement() {
 		s.restartWatch(watch, progress)
 		return false
 	}
 	// Any statement can bring the elections of a stalled range back to the foreground, for example
 	// by sharing a sync with them. It need not prove again that they are endless.
-	hasNewElections := w.Counters.Records != watch.records
-	awaitsResult := watch.advancesTime || (op != nil && op.IsRunnable())
-	if s.StalledAt != 0 && hasNewElections && !awaitsResult {
+	if s.StalledAt != 0 && awaitsOnlyElections {
 		return isOverdue
 	}
 	return s.isPastLimit(watch)

@@ -20,7 +20,7 @@ type SiteItem = hooktype.SiteItem
 // Search is the result of a check of a history.
 type Search = hooktype.Search[engine.Anomaly]
 
-// Tuning holds the options of a cluster that only tests set.
+// Tuning holds the options of a cluster that users cannot set.
 type Tuning = hooktype.Tuning
 
 // Reductions is what the model checker guarantees about the rest of a run.

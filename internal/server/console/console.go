@@ -44,6 +44,7 @@ func New(config session.Config) database.Language {
 	// As at the prompt, a failed statement does not end the run. EXPLORE and COMPARE are disabled.
 	config.Policy, config.Explore, config.Compare = session.Prompt, nil, nil
 	config.WriteFile = func(string, []byte) error { return errNoFiles }
+	config = sessionhook.Sessions.WithTuning(config, enginehook.Tuning{IsShared: true})
 	return &language{config, map[string][]byte{}}
 }
 
