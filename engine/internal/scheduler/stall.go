@@ -65,11 +65,9 @@ func (s *Scheduler) checkProgress(watch *progressWatch, op Operation) (hasStalle
 	if s.isAbandoned(op) {
 		return isOverdue
 	}
-	hasNewElections := w.Counters.Records != watch.records
 	awaitsResult := watch.advancesTime || (op != nil && op.IsRunnable())
-	awaitsOnlyElections := hasNewElections && !awaitsResult
-	// Hours of virtual time can take as long in real time, and no other client is served meanwhile.
-	if w.IsShared() && awaitsOnlyElections && s.EventCount-watch.events >= w.StallEvents() {
+	// With short timers, virtual hours can take real hours, in which no other client is served.
+	if w.IsShared() && !awaitsResult && s.EventCount-watch.events >= w.StallEvents() {
 		return true
 	}
 	if s.hasScheduledStatement() {
@@ -78,7 +76,8 @@ func (s *Scheduler) checkProgress(watch *progressWatch, op Operation) (hasStalle
 	}
 	// Any statement can bring the elections of a stalled range back to the foreground, for example
 	// by sharing a sync with them. It need not prove again that they are endless.
-	if s.StalledAt != 0 && awaitsOnlyElections {
+	hasNewElections := w.Counters.Records != watch.records
+	if s.StalledAt != 0 && hasNewElections && !awaitsResult {
 		return isOverdue
 	}
 	return s.isPastLimit(watch)

@@ -10,8 +10,8 @@ import (
 	"conclave/repl/session"
 )
 
-// Fifteen such delays, which a script would let pass, take billions of events.
-func TestEndlessElectionsDoNotHoldServerForLongDelay(t *testing.T) {
+// With such a short timeout, the hour takes many millions of events, which a script would run.
+func TestLongDelayDoesNotHoldServer(t *testing.T) {
 	testsize.NeedFull(t)
 	started, err := New(session.Config{}).Start()
 	if err != nil {
@@ -19,7 +19,7 @@ func TestEndlessElectionsDoNotHoldServerForLongDelay(t *testing.T) {
 	}
 	c := started.(*console)
 	const maxEvents = 4_000_000
-	for _, line := range []string{"CLUSTER REPLICAS 3", "SET election 1ms", "DELAY n1 n3 1h", "PUT zoe 1"} {
+	for _, line := range []string{"CLUSTER REPLICAS 3", "SET election 1ms", "DELAY n1 n3 1h", "PUT zoe 1", "ADVANCE 1ms"} {
 		statements, err := lang.ParseLine(line, 1)
 		if err != nil {
 			t.Fatal(err)
