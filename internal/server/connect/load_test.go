@@ -56,7 +56,7 @@ func TestTransfersWithDisconnects(t *testing.T) {
 	if sum != 100*len(accounts) {
 		t.Errorf("the sum is %d", sum)
 	}
-	checkMatch(t, "the report", s.stop(), `^\d\d+ commits, \d\d+ aborts, 0 faults\ncheck at level snapshot: no anomaly`)
+	checkMatch(t, "the report", s.stop(), `^\d[\d,]+ commits, \d[\d,]+ aborts, 0 faults\ncheck at level snapshot: no anomaly`)
 }
 
 // transfer moves a random amount between two accounts. It may hang up before any statement, or during one.
