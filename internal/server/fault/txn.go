@@ -31,8 +31,6 @@ type Txn struct {
 	Session   string
 	Isolation string
 	Database  string // set by a back end that has several
-	// IsOfTerminal means that it is a transaction on keys, of `conclave connect`.
-	IsOfTerminal bool
 
 	injector     *Injector
 	statements   []loggedStatement
@@ -54,6 +52,8 @@ type Txn struct {
 	atCommit    *armed   // the fault that hits its commit, or nil
 	triedCommit bool
 	isListed    bool // FAULTS lists it
+	// IsOfTerminal means that it is a transaction on keys, of `conclave connect`.
+	IsOfTerminal bool
 
 	start     Moment
 	ambiguous bool // the client does not know the outcome
