@@ -1,7 +1,6 @@
 package pgwire
 
 import (
-	"fmt"
 	"net"
 	"strings"
 	"testing"
@@ -71,9 +70,8 @@ func TestCancelBetweenStatements(t *testing.T) {
 	for name, send := range senders {
 		t.Run(name, func(t *testing.T) {
 			c := connectWithSmallBuffer(t)
-			for i := range 20 {
-				c.run(fmt.Sprintf("PUT large%d %s", i, strings.Repeat("x", 1_000_000)))
-			}
+			c.script("CREATE TABLE large (id int PRIMARY KEY, pad text) => CREATE TABLE")
+			c.script("INSERT INTO large SELECT g, repeat('x', 100000) FROM generate_series(1, 200) g => INSERT 0 200")
 			if err := c.cancelDuringResults(send(c, largeScan)); err != nil {
 				t.Errorf("a statement that has ended fails with %v", err)
 			}
