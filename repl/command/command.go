@@ -42,6 +42,8 @@ type Command struct {
 	Run func(o *repl.Options, args []string) int
 
 	program string // root command only: the program's name, if not conclave
+	// complete is set in the command completion. A program without that command does not link it.
+	complete func(t Table, o *repl.Options, request []string) int
 }
 
 // Table is the list of a program's commands. The first is the root command, which has no name,
@@ -73,7 +75,7 @@ const exitUsage = 2
 // Run parses the command line, runs the command, and returns the exit code.
 func (t Table) Run(o *repl.Options, args []string) int {
 	if t.isCompletionRequest(args) {
-		return t.complete(o, args[1:])
+		return t.lookup("completion").complete(t, o, args[1:])
 	}
 	c, rest := t.Find(args)
 	if t.yieldsToFile(c, args, rest) {

@@ -39,6 +39,7 @@ func (t *Table) completionCommand() *Command {
   bash   source <(conclave completion bash)
   zsh    source <(conclave completion zsh)     after compinit, in ~/.zshrc
   fish   conclave completion fish | source`,
+		complete: Table.complete,
 		Run: func(o *repl.Options, args []string) int {
 			// Writing to a strings.Builder cannot fail.
 			var script strings.Builder
@@ -64,7 +65,7 @@ func (t *Table) completionCommand() *Command {
 // which would run a script file of that name.
 func (t Table) isCompletionRequest(args []string) bool {
 	return len(args) > 2 && args[0] == "completion" && args[1] == cobra.ShellCompRequestCmd &&
-		t.lookup("completion") != nil
+		t.lookup("completion") != nil && t.lookup("completion").complete != nil
 }
 
 // longOneLetterFlag matches completions such as --e. cobra requires a long name for every flag, but

@@ -1,12 +1,19 @@
 package command
 
 import (
+	"errors"
 	"flag"
+	"fmt"
+	"io/fs"
 	"os"
+	"strings"
 
 	"conclave/internal/course/exercise"
+	"conclave/internal/osfile/paths"
 	"conclave/repl"
 	"conclave/repl/internal/grade"
+	"conclave/repl/lang"
+	"conclave/repl/session"
 )
 
 // exerciseFlags holds the flags of `conclave exercise`.
@@ -75,4 +82,40 @@ func (e *exerciseFlags) run(o *repl.Options, args []string) int {
 		return o.Print(chosen.Solution)
 	}
 	return o.Print(chosen.Text())
+}
+
+// loadRubric reads the file called name or, failing that, the rubric of the built-in exercise.
+func loadRubric(name string) (*grade.Rubric, error) {
+	src, err := session.ReadScript(name)
+	if err == nil {
+		return grade.ParseRubric(name, src)
+	}
+	if info, statErr := os.Stat(name); statErr != nil || info.IsDir() {
+		if e, found := grade.FindExercise(name); found {
+			return e.Rubric, nil
+		}
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		err = errors.New("no such file or exercise" + nearExercise(name))
+	}
+	return nil, fmt.Errorf("%s: %w", name, err)
+}
+
+func nearExercise(name string) string {
+	var names []string
+	for _, e := range grade.Exercises() {
+		names = append(names, e.Name)
+	}
+	return Near(name, names)
+}
+
+// fail prints an error in the input files, and returns the exit code.
+func fail(o *repl.Options, err error) int {
+	if pathErr, is := err.(*fs.PathError); is {
+		err = fmt.Errorf("%s: %w", pathErr.Path, paths.Cause(err))
+	}
+	for line := range strings.SplitSeq(err.Error(), "\n") {
+		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(line))
+	}
+	return exitUsage
 }

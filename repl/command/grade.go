@@ -1,10 +1,11 @@
+//go:build !js
+
 package command
 
 import (
 	"errors"
 	"flag"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,13 +13,11 @@ import (
 
 	"conclave/internal/course/class"
 	"conclave/internal/course/gradebook"
-	"conclave/internal/osfile/paths"
 	"conclave/internal/text/bytesize"
 	"conclave/internal/text/flagvalue"
 	"conclave/repl"
 	"conclave/repl/internal/grade"
 	"conclave/repl/lang"
-	"conclave/repl/session"
 )
 
 // gradeFlags holds the flags of `conclave grade`.
@@ -230,40 +229,4 @@ func (g *gradeFlags) grade(o *repl.Options, rubric *grade.Rubric, submissions []
 		return nil, fail(o, err)
 	}
 	return grades, code
-}
-
-// loadRubric reads the file called name or, failing that, the rubric of the built-in exercise.
-func loadRubric(name string) (*grade.Rubric, error) {
-	src, err := session.ReadScript(name)
-	if err == nil {
-		return grade.ParseRubric(name, src)
-	}
-	if info, statErr := os.Stat(name); statErr != nil || info.IsDir() {
-		if e, found := grade.FindExercise(name); found {
-			return e.Rubric, nil
-		}
-	}
-	if errors.Is(err, fs.ErrNotExist) {
-		err = errors.New("no such file or exercise" + nearExercise(name))
-	}
-	return nil, fmt.Errorf("%s: %w", name, err)
-}
-
-func nearExercise(name string) string {
-	var names []string
-	for _, e := range grade.Exercises() {
-		names = append(names, e.Name)
-	}
-	return Near(name, names)
-}
-
-// fail prints an error in the input files, and returns the exit code.
-func fail(o *repl.Options, err error) int {
-	if pathErr, is := err.(*fs.PathError); is {
-		err = fmt.Errorf("%s: %w", pathErr.Path, paths.Cause(err))
-	}
-	for line := range strings.SplitSeq(err.Error(), "\n") {
-		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(line))
-	}
-	return exitUsage
 }

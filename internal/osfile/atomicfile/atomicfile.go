@@ -3,11 +3,12 @@
 package atomicfile
 
 import (
-	"crypto/rand"
 	"errors"
 	"io/fs"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 
@@ -88,7 +89,7 @@ func update(path string, data []byte, old fs.FileInfo) error {
 // replace renames a new file to path. If path exists, the new file gets its access rights.
 func replace(path string, data []byte, perm fs.FileMode, exists bool) (err error) {
 	dir, _ := filepath.Split(path)
-	temp := dir + ".conclave-" + rand.Text()[:12] + ".tmp"
+	temp := dir + ".conclave-" + strconv.FormatUint(rand.Uint64(), 36) + ".tmp"
 	f, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
 	if err != nil {
 		return err

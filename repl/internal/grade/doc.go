@@ -13,6 +13,7 @@
 // rubric tests it against right and wrong answers (verify.go).
 //
 // Package class divides the files among the students, and find.go selects each student's scripts.
+// A browser only lets a student practise, so its build omits the files that grade a class.
 //
 // # Isolation
 //

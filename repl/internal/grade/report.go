@@ -1,3 +1,5 @@
+//go:build !js
+
 package grade
 
 import (
@@ -16,16 +18,6 @@ import (
 type Format interface {
 	Header() string
 	Row(Result) string
-}
-
-func formatPoints(points float64) string { return strconv.FormatFloat(points, 'f', -1, 64) }
-
-// earned returns the points that a result has for task i.
-func (r *Rubric) earned(res Result, i int) float64 {
-	if res.Tasks[i].Passed {
-		return r.Tasks[i].Points
-	}
-	return 0
 }
 
 // note summarizes what went wrong outside the tasks.

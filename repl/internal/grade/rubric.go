@@ -219,3 +219,13 @@ func (r *Rubric) MaxScore() (sum float64) {
 	}
 	return sum
 }
+
+func formatPoints(points float64) string { return strconv.FormatFloat(points, 'f', -1, 64) }
+
+// earned returns the points that a result has for task i.
+func (r *Rubric) earned(res Result, i int) float64 {
+	if res.Tasks[i].Passed {
+		return r.Tasks[i].Points
+	}
+	return 0
+}
