@@ -154,6 +154,9 @@ func (t *Txn) IsUnused() bool {
 // HasWritten reports whether a write is buffered.
 func (t *Txn) HasWritten() bool { return t.writes.len() > 0 }
 
+// AllWrites returns the buffered writes in key order, also during COMMIT. They must not be modified.
+func (t *Txn) AllWrites() []base.Write { return t.writes.all() }
+
 // BufferedWrites returns up to limit writes of an active transaction, in key order, and the number
 // of further writes.
 func (t *Txn) BufferedWrites(limit int) (writes []base.Write, more int) {

@@ -127,6 +127,7 @@ func (c *serverCluster) start(name, statement string) func() *reply {
 func (c *serverCluster) control(statement string) {
 	if text, passesTime := strings.CutPrefix(statement, "ADVANCE "); passesTime {
 		d, _ := time.ParseDuration(text)
+		// The clock of a synctest bubble is fake, so this takes no real time.
 		time.Sleep(d)
 		synctest.Wait()
 		return

@@ -44,6 +44,11 @@ type Catalog struct {
 
 	exclusive []exclusiveLock
 
+	// validator is nil until a schema change has run on a simulated cluster.
+	validator Validator
+	// hasValidatedParents is set once a transaction has had the effect validatesParents.
+	hasValidatedParents bool
+
 	mayHaveInvalidRows bool // see HasOnlyValidRows
 
 	replaced     []replacement
@@ -139,14 +144,15 @@ type access struct {
 	tablesRead int32         // of a savepoint: how many there were
 	exclusive  int32         // of a savepoint: how many of Catalog.exclusive the transaction had
 	deferrals  *deferrals    // of a savepoint
-	keys       *[]string     // of rowsReplaced and keptLock
 
+	// keys is set in an access of the kind rowsReplaced or keptLock.
+	keys *[]string
 	// change is what the access does to its table. Its Effects are 0 if it conflicts with nothing.
 	change Change
 	// conflicting has the effects of other transactions that invalidate the access.
 	conflicting Effects
-	// leftToStore has the effects of another transaction that exempt it from that; see leftToStore.
-	leftToStore Effects
+	// rewrite is set in an access of the kind rowsRewritten.
+	rewrite *Rewrite
 	// continuation is set in an access of the kind counterContinued.
 	continuation *Continuation
 }
@@ -161,6 +167,7 @@ const (
 	counterReset // name is the key of a sequence's counter
 	labelAdded   // name is that of an enum, a zero byte, and the label
 	rowsReplaced
+	rowsRewritten    // see Rewrote
 	exclusiveGrant   // see LockedOutWriters
 	keptLock         // see KeepTableLocks
 	counterContinued // name is the key of a sequence's counter
@@ -271,7 +278,6 @@ func (c *Catalog) add(t *Txn, a access) {
 		}
 	}
 	a.conflicting = conflictingWith(a.change.Effects, t)
-	a.leftToStore = leftToStore(t, &a)
 	t.accesses = append(t.accesses, a)
 	c.entry(a.name)
 	c.note(a.table)
@@ -308,12 +314,10 @@ func (c *Catalog) Commit(t *Txn) error {
 			Advise("Run SET CONSTRAINTS ALL IMMEDIATE first.")
 	}
 	c.resolvePending()
-	for i := range t.accesses {
-		if a := &t.accesses[i]; c.conflicts(t, a) {
-			return c.conflictError(a)
-		}
+	if err := cmp.Or(c.checkAccesses(t), c.checkContinuations(t)); err != nil {
+		return err
 	}
-	if err := cmp.Or(c.checkContinuations(t), c.checkDependencies(t)); err != nil {
+	if err := c.checkDependencies(t); err != nil && !c.isLeftToStore(t) {
 		return err
 	}
 	c.pending = append(c.pending, t)
@@ -360,7 +364,7 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 	for _, a := range t.accesses {
 		cached := c.tables[a.name]
 		if a.change.Effects != 0 {
-			cached.noteCommit(committedChange{a.change, t.effectsOn(a.name), c.clock})
+			cached.noteCommit(committedChange{a.change, c.clock})
 		}
 		switch a.kind {
 		case counterReset:

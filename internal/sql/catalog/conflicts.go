@@ -12,7 +12,8 @@ import (
 // that. A statement on a whole table also depends on keys that it does not write: a new index must
 // have an entry for each row, and TRUNCATE must delete the entries of each index. So each access
 // records its effects on a table, and which effects of other transactions would invalidate it. Of two
-// transactions that conflict in this way, the first to commit wins.
+// transactions that conflict in this way, the first to commit wins, unless the data shows that the overlap
+// is harmless (validation.go).
 
 // Effects is a set of things that a transaction does to a table.
 type Effects uint32
@@ -41,6 +42,8 @@ const (
 	AddsEntries    // a new index gets the entries of the existing rows
 	RemovesEntries // the entries of an index are deleted
 	RemovesParents // values that a child can reference are removed without the locks on their guards
+
+	validatesParents // the validation of a COMMIT has examined the table as a parent
 )
 
 // conflictingWith returns the effects of a concurrent transaction that invalidate the effects of t.
@@ -61,7 +64,7 @@ func conflictingWith(effects Effects, t *Txn) (conflicting Effects) {
 	add(DropsKey, ReferencesKey)
 	add(ReferencesRows, RemovesParents)
 	add(RemovesParents, ReferencesRows)
-	add(RemovesRows|RemovesEntries|ConvertsRows, AddsEntries|changesRows&MovesRows)
+	add(RemovesRows|RemovesEntries|ConvertsRows, AddsEntries|(changesRows&MovesRows))
 	add(RemovesRows, changesRows&UpdatesRows)
 	add(AddsEntries, changesRows&^MovesRows)
 	add(MovesRows, changesRows)
@@ -96,24 +99,7 @@ func (ch Change) has(effects Effects, columns []string) bool {
 // committedChange is a change of a table, with the catalog clock at its latest commit.
 type committedChange struct {
 	Change
-	// txnEffects has all effects of its transaction on the table.
-	txnEffects Effects
-	at         uint64
-}
-
-// leftToStore returns the effects of another transaction with which it writes a key that t has written too,
-// so that the store refuses the second commit. The catalog then need not refuse either: the store waits for
-// the outcome of a prepared transaction, and names the key in its error.
-func leftToStore(t *Txn, a *access) (effects Effects) {
-	if a.kind != tableChange || a.change.Effects == claimsTable {
-		return 0
-	}
-	const writesAllRows = RewritesRows | RemovesRows
-	own := t.effectsOn(a.name) | a.change.Effects
-	if own&writesAllRows != 0 && !t.IsReadCommitted() {
-		effects = writesAllRows
-	}
-	return effects | own&writesSchema
+	at uint64
 }
 
 // Changed records a change that t has made to a table, in a statement with a snapshot at the catalog
@@ -150,7 +136,7 @@ func (t *Txn) effectsOn(table string) (effects Effects) {
 // noteCommit records a change, in place of an earlier one that differs only in its clock.
 func (e *cacheEntry) noteCommit(ch committedChange) {
 	for i, old := range e.changes {
-		if old.Effects == ch.Effects && old.txnEffects == ch.txnEffects && slices.Equal(old.Columns, ch.Columns) {
+		if old.Effects == ch.Effects && slices.Equal(old.Columns, ch.Columns) {
 			e.changes[i] = ch
 			return
 		}
@@ -158,10 +144,9 @@ func (e *cacheEntry) noteCommit(ch committedChange) {
 	e.changes = append(e.changes, ch)
 }
 
-// isInvalidatedBy reports whether an access of another transaction invalidates a.
-func (a *access) isInvalidatedBy(other *access, t *Txn) bool {
-	return other.change.has(a.conflicting, a.change.Columns) && other.name == a.name &&
-		t.effectsOn(a.name)&a.leftToStore == 0
+// isInvalidatedBy reports whether an access of another transaction may invalidate a.
+func (a *access) isInvalidatedBy(other *access) bool {
+	return other.change.has(a.conflicting, a.change.Columns) && other.name == a.name
 }
 
 // isInvalidated reports whether a is invalidated by a transaction that has committed after its snapshot, or
@@ -172,13 +157,13 @@ func (c *Catalog) isInvalidated(a *access) bool {
 		return false
 	}
 	for _, ch := range cached.changes {
-		if ch.at > a.since && ch.has(a.conflicting, a.change.Columns) && ch.txnEffects&a.leftToStore == 0 {
+		if ch.at > a.since && ch.has(a.conflicting, a.change.Columns) {
 			return true
 		}
 	}
 	for _, t := range c.pending {
 		for i := range t.accesses {
-			if a.isInvalidatedBy(&t.accesses[i], t) {
+			if a.isInvalidatedBy(&t.accesses[i]) {
 				return true
 			}
 		}
@@ -192,13 +177,19 @@ func (c *Catalog) hasChanged(table string, effects Effects, since uint64) bool {
 	return c.isInvalidated(&access{name: table, conflicting: effects, since: since})
 }
 
-// conflicts reports whether a concurrent transaction has committed, or is committing, an access to
-// the same table that conflicts with the access a of t.
-func (c *Catalog) conflicts(t *Txn, a *access) bool {
+// mayConflict reports whether a concurrent transaction has committed, or is committing, an access to
+// the same table whose effects conflict with those of a.
+func (c *Catalog) mayConflict(a *access) bool {
+	return !a.isLocked && a.change.Effects != 0 && (c.isInvalidated(a) || c.invalidatesPending(a))
+}
+
+// certainlyConflicts reports whether a has a conflict that holds whatever the data: that between a writer
+// of rows and a transaction that claims their table or changes its descriptor.
+func (c *Catalog) certainlyConflicts(a *access) bool {
 	switch {
-	case a.isLocked || a.change.Effects == 0:
+	case a.isLocked || a.change.Effects&(writesRows|writesSchema|claimsTable) == 0:
 		return false
-	case c.isInvalidated(a), c.invalidatesPending(t, a):
+	case c.isInvalidated(a):
 		return true
 	case a.kind != rowWrite:
 		return false
@@ -212,15 +203,26 @@ func (c *Catalog) conflicts(t *Txn, a *access) bool {
 // invalidatesPending reports whether a would invalidate a transaction whose COMMIT is in flight. That one
 // has passed its check, but may be waiting for a lock, and so commit later. A prepared transaction has
 // its intents, and comes first.
-func (c *Catalog) invalidatesPending(t *Txn, a *access) bool {
+func (c *Catalog) invalidatesPending(a *access) bool {
 	for _, pending := range c.pending {
 		for i := 0; i < len(pending.accesses) && !pending.outcomeUnknown; i++ {
-			if other := &pending.accesses[i]; !other.isLocked && other.isInvalidatedBy(a, t) {
+			if other := &pending.accesses[i]; !other.isLocked && other.isInvalidatedBy(a) {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+// CheckRowWrites returns the error with which COMMIT will fail, if t has written rows of a table whose
+// schema another transaction has changed since.
+func CheckRowWrites(c *Catalog, t *Txn, table string) error {
+	for i := range t.accesses {
+		if a := &t.accesses[i]; a.kind == rowWrite && a.name == table && c.certainlyConflicts(a) {
+			return c.conflictError(a)
+		}
+	}
+	return nil
 }
 
 // conflictError returns the error of a transaction whose access a conflicts.

@@ -42,7 +42,9 @@ func (c *Catalog) checkDependencies(t *Txn) error {
 		return err
 	}
 	for _, other := range c.pending {
-		others.apply(other)
+		if !c.cannotBothCommit(t, other) {
+			others.apply(other)
+		}
 	}
 	return others.checkWith(t)
 }

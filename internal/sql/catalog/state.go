@@ -36,10 +36,13 @@ func (c *Catalog) State(t *Txn) string {
 		if a.kind == rowsReplaced {
 			fmt.Fprintln(&b, a.keys)
 		}
+		if r := a.rewrite; r != nil {
+			fmt.Fprintln(&b, r.Rows, r.NeedsAllRows)
+		}
 		if k := a.continuation; k != nil {
 			fmt.Fprintln(&b, k.Seen, k.hasDrawn)
 		}
-		fmt.Fprintln(&b, c.conflicts(t, &a))
+		fmt.Fprintln(&b, c.certainlyConflicts(&a), c.mayConflict(&a), c.overlapsValidation(&a))
 	}
 	return b.String()
 }
@@ -49,7 +52,7 @@ func (c *Catalog) State(t *Txn) string {
 func (c *Catalog) recentChanges(table string, since uint64) (list []string) {
 	for _, ch := range c.tables[table].changes {
 		if ch.at > since {
-			list = append(list, fmt.Sprint("committed", ch.Change, ch.txnEffects))
+			list = append(list, fmt.Sprint("committed", ch.Change))
 		}
 	}
 	for _, t := range c.pending {

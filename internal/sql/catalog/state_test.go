@@ -46,7 +46,9 @@ func TestStateCoversEveryField(t *testing.T) {
 		// This follows from the statements that have run, and from their reads in the history.
 		"watchers": nil,
 		// These only save work.
-		"parsed": nil, "mayHaveInvalidRows": nil,
+		"parsed": nil, "mayHaveInvalidRows": nil, "hasValidatedParents": nil,
+		// This only gives access to the cluster's state.
+		"validator": nil,
 	}
 	for _, v := range []any{Catalog{}, cacheEntry{}, Txn{}} {
 		for _, field := range reflect.VisibleFields(reflect.TypeOf(v)) {

@@ -388,7 +388,8 @@ func (d *definer) checkChildren(e *edit) {
 			err := d.validateReference(child, &fk, e.after)
 			// PostgreSQL's foreign key depends on the dropped column. A script without CASCADE keeps
 			// the key if the rows allow that.
-			isDropped := e.replacesAny(&fk) && d.isOldKey(child, &fk) && (d.cascades() || d.Env.ChecksStrictly())
+			losesColumn := e.replacesAny(&fk) && d.isOldKey(child, &fk)
+			isDropped := losesColumn && (d.cascades() || d.Env.ChecksStrictly())
 			switch {
 			case err == nil && !isDropped:
 				d.recheckChild(e, name, &fk)

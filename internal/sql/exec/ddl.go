@@ -56,6 +56,8 @@ type edit struct {
 
 	// hasRows is set once the migrator has visited a row of the table.
 	hasRows bool
+	// oldRows has the rows that the rewrite has read, if another transaction can change them unnoticed.
+	oldRows []types.Row
 	// changedColumns has the names of the columns in which the rewrite has changed a value.
 	changedColumns []string
 	// nulledColumns has those of them in which it has changed a value to NULL.

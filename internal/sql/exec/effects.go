@@ -35,6 +35,9 @@ type keyWrites struct{ adds, deletes bool }
 
 // recordEffects reports what the edits have done to existing tables.
 func (d *definer) recordEffects() {
+	if d.Simulated != nil {
+		catalog.SetValidator(d.Catalog, &validator{cluster: d.Simulated, env: *d.Env})
+	}
 	byTable := map[*schema.Table]keyWrites{}
 	for i := range d.writes {
 		if w := &d.writes[i]; w.exists != w.existed {
@@ -43,6 +46,7 @@ func (d *definer) recordEffects() {
 		}
 	}
 	for _, e := range d.edits {
+		d.recordRewrite(e)
 		if e.after != nil {
 			for _, fk := range e.newForeignKeys() {
 				d.recordChange(fk.Parent, catalog.Change{Effects: catalog.ReferencesKey, Columns: fk.ParentColumns}, d.since)
@@ -54,9 +58,21 @@ func (d *definer) recordEffects() {
 	}
 }
 
+// recordRewrite reports what an edit that replaces or removes rows expects of them.
+func (d *definer) recordRewrite(e *edit) {
+	needsAllRows := e.after == nil || e.truncates || (e.rewrites && e.changesDescriptor())
+	if e.source().IsTable() && (needsAllRows || e.oldRows != nil) {
+		catalog.Rewrote(d.Txn, catalog.Rewrite{Table: e.source(), Rows: e.oldRows, NeedsAllRows: needsAllRows})
+	}
+}
+
 func (d *definer) recordChange(table string, change catalog.Change, since uint64) {
-	isLocked := d.usesTableLocks() && d.hasStatementSnapshots() && d.Txn.LockOf(table) == engine.Exclusive
-	catalog.Changed(d.Catalog, d.Txn, table, change, since, isLocked)
+	catalog.Changed(d.Catalog, d.Txn, table, change, since, d.excludesChanges(table))
+}
+
+// excludesChanges reports whether a table lock has kept all changes of a table out since the statement's snapshot.
+func (d *definer) excludesChanges(table string) bool {
+	return d.usesTableLocks() && d.hasStatementSnapshots() && d.Txn.LockOf(table) == engine.Exclusive
 }
 
 func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
@@ -72,7 +88,6 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 		record(keys.deletes && d.isMoved(e), catalog.RewritesRows|catalog.MovesRows, nil)
 		return
 	}
-	// This comes before the effects of the rewrite, whose conflicts the store may detect.
 	record(e.hasRows && e.rewrites, catalog.RewritesRows, nil)
 	dropped := e.droppedKeyColumns()
 	record(dropped != nil, catalog.DropsKey, dropped)
@@ -97,8 +112,12 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 }
 
 // noteRow is called with each row that the edit visits, as it was and as it becomes.
-func (e *edit) noteRow(old, row types.Row) {
+func (d *definer) noteRow(e *edit, old, row types.Row) {
 	e.hasRows = true
+	isUnchecked := d.hasStatementSnapshots() && !d.Txn.Options.Locking
+	if e.rewrites && isUnchecked && !d.excludesChanges(e.source().Name) {
+		e.oldRows = append(e.oldRows, slices.Clone(old))
+	}
 	for c := 0; e.rewrites && c < len(row); c++ {
 		col := &e.after.Columns[c]
 		if e.converted[col.Name] == nil && !slices.Contains(e.added, col.Name) {

@@ -61,9 +61,11 @@ type Executor struct {
 		args   [2]types.Value
 		stack  [3]types.Value
 		tables [1]*schema.Table
-		keys   [1]*schema.ForeignKey
 		scan   scan   // unused while its plan is nil
 		update update // likewise
+
+		// checkedKeys backs writeState.checkedKeys.
+		checkedKeys [1]*schema.ForeignKey
 	}
 }
 
@@ -111,7 +113,9 @@ func (r *Executor) start() {
 		*r = Executor{Job: r.Job, Answer: r.Answer, sequences: r.sequences.restarted()}
 	}
 	r.ops, r.pairs, r.writes = r.inline.ops[:0], r.inline.pairs[:0], r.inline.writes[:0]
-	r.stack, r.tables, r.checkedKeys = r.inline.stack[:0], r.inline.tables[:0], r.inline.keys[:0]
+	r.stack = r.inline.stack[:0]
+	r.tables = r.inline.tables[:0]
+	r.checkedKeys = r.inline.checkedKeys[:0]
 	if r.Env == nil {
 		r.Env = &defaultEnv
 	}

@@ -74,12 +74,14 @@ func newLatestSearch(r *Executor, task *referenceTask) (s latestSearch) {
 	if !now.IsTable() {
 		return s
 	}
-	if r.Catalog.Shared { // the catalog may not know the latest schema, but the statement has read it
+	// The catalog of a shared store may not know the latest schema, but the statement has read it.
+	if r.Catalog.Shared {
 		now = task.child
 	}
 	var indexed *referenceTask
 	for _, t := range append([]referenceTask{*task}, task.newKeyTasks...) {
-		t.fk, t.child = sameForeignKey(now, t.child, t.fk), now
+		t.fk = sameForeignKey(now, t.child, t.fk)
+		t.child = now
 		if t.fk != nil {
 			t.indexChanges()
 			s.tasks = append(s.tasks, t)
@@ -90,7 +92,8 @@ func newLatestSearch(r *Executor, task *referenceTask) (s latestSearch) {
 	}
 	s.reader = childReader(now, indexed)
 	s.reader.isAside = true
-	if catalog.HasEffect(r.Txn, now.Name, catalog.RemovesRows) { // a new child makes COMMIT fail
+	// After TRUNCATE of the child table, a new child makes COMMIT fail.
+	if catalog.HasEffect(r.Txn, now.Name, catalog.RemovesRows) {
 		s.tasks = nil
 	}
 	return s

@@ -208,7 +208,7 @@ func (m *migrator) visitRows(e *edit) {
 		if m.ddl.halted {
 			return
 		}
-		e.noteRow(m.oldRow, c.after)
+		m.ddl.noteRow(e, m.oldRow, c.after)
 		m.visited, m.oldRow = m.visited+1, nil
 		// The limit on a statement's memory would bar any change of a large table. So only what a row
 		// needs beyond its present size counts.

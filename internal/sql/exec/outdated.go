@@ -16,19 +16,27 @@ import (
 // index, or a column that it needs. The statement then goes on as far as its first write, its end or an
 // error, and starts again.
 
+// allColumns is the bit set of all columns.
+const allColumns = ^uint64(0)
+
 // checkSchema is called after a read of rows of t through an index. skipped is the bit set of the
-// columns that are not needed.
+// columns that are not needed. A read that has left nothing in r.pairs needs no column.
 func (r *Executor) checkSchema(t *schema.Table, index *schema.Index, skipped uint64) {
+	if len(r.pairs) == 0 {
+		skipped = allColumns
+	}
 	if now, isNewer := r.newerSchema(t); isNewer && !canRead(t, now, index, skipped) {
 		r.outdated = t
 	}
 }
 
-// failInvalidRow fails for a key that is no row of t. It may be one of a newer schema.
+// failInvalidRow fails for a key that is no row of t. It may be one of a newer schema, or one that the
+// transaction has written under an older schema.
 func (r *Executor) failInvalidRow(t *schema.Table, key string) {
 	if _, isNewer := r.newerSchema(t); isNewer {
 		r.outdated = t
 	}
+	r.failWith(catalog.CheckRowWrites(r.Catalog, r.Txn, t.Name))
 	r.fail(invalidRow(t, key))
 }
 
@@ -63,8 +71,11 @@ func canRead(old, now *schema.Table, index *schema.Index, skipped uint64) bool {
 // be nil.
 func hasSameKeys(old, now *schema.Table, was, is *schema.Index) bool {
 	columns, areKept := sameColumns(old, now, was.Columns)
-	return areKept && is != nil && slices.Equal(columns, is.Columns) && was.HasExpression() == is.HasExpression() &&
-		schema.IsLegacyIndex(was) == schema.IsLegacyIndex(is)
+	if !areKept || is == nil {
+		return false
+	}
+	hasSameFormat := was.HasExpression() == is.HasExpression() && schema.IsLegacyIndex(was) == schema.IsLegacyIndex(is)
+	return hasSameFormat && slices.Equal(columns, is.Columns)
 }
 
 // sameColumns returns the positions in now of some columns of old. It reports whether all of them still
@@ -116,7 +127,8 @@ func (r *Executor) retryOutdated() {
 	if own, isSQL := r.err.(*sqlerr.Error); isSQL && own.State == sqlerr.QueryCanceled {
 		return
 	}
-	r.err, r.step = r.outdatedError(), nil
+	r.err = r.outdatedError()
+	r.step = nil
 	canUndoWrites := r.queued == 0 || r.hasSavepoint
 	if canUndoWrites && !r.isAutocommit() {
 		r.step = (*Executor).restart

@@ -337,9 +337,9 @@ func (r *Executor) lockRow(t *schema.Table, key string, l parse.Locking) {
 
 // takeRow decodes the one row that the latest batch has read, and reports whether there is one.
 func (r *Executor) takeRow(t *schema.Table, row types.Row) bool {
+	r.checkSchema(t, &t.Key, 0)
 	pairs := r.pairs
 	r.pairs = r.inline.pairs[:0]
-	r.checkSchema(t, &t.Key, 0)
 	if len(pairs) > 0 {
 		r.decode(t, pairs, row, 0)
 	}

@@ -54,13 +54,15 @@ type referenceTask struct {
 
 	// The remaining fields are the state of findChildren and handleChildren.
 	byKey    map[string]rowChange // by the hash of the removed values
-	reader   *reader              // nil once it is exhausted
-	latest   latestSearch         // only with a fixed snapshot
 	children []types.Row          // not yet locked
 	cascaded []rowChange          // the results of the action
 	seen     map[string]bool      // the keys of the children in the transaction's own view
 	isLocked bool                 // the first of children is locked, and has been read again
 	values   types.Row            // the new values of its foreign key, as far as they are computed
+	// reader finds the children in the transaction's own view. It is nil once it is exhausted.
+	reader *reader
+	// latest finds the children that were committed since. It is used only with a fixed snapshot.
+	latest latestSearch
 }
 
 // removesKey reports whether the row had non-NULL values in the columns, and no longer has them.
@@ -350,7 +352,7 @@ func (task *referenceTask) checkParents(r *Executor) {
 			task.missing = append(task.missing,
 				rowChange{table: t, before: slices.Clone(row), wasParent: c.wasParent})
 		case task.isWaiting:
-			r.checkSchema(t, index, ^uint64(0))
+			r.checkSchema(t, index, allColumns)
 			task.failWithoutParent(r, row, c.n)
 			return
 		default:

@@ -1,0 +1,104 @@
+package client
+
+import (
+	"conclave/engine/internal/base"
+	"conclave/engine/view"
+	"conclave/internal/engineapi/hooktype"
+)
+
+// This file predicts the result of commits from the state of the whole cluster. The protocol does not
+// depend on it.
+
+// writesOf returns the writes of an open or a prepared transaction. Those of a prepared one are its
+// intents on the ranges that are available.
+func (c *Clients) writesOf(id base.TxnID) (writes []base.Write, isKnown bool) {
+	if _, isPrepared := c.PreparedByID(uint64(id)); !isPrepared {
+		t := c.findOpen(id)
+		if t == nil || t.coord == nil || t.lost {
+			return nil, false
+		}
+		return t.coord.AllWrites(), true
+	}
+	for _, d := range c.sched.World.Shared.Directory.All() {
+		if p := c.sched.World.CommittedState(d.ID); p != nil {
+			p.EachPreparedWrite(func(owner base.TxnID, w base.Write) {
+				if owner == id {
+					writes = append(writes, w)
+				}
+			})
+		}
+	}
+	return writes, true
+}
+
+// Preview returns the contents of a span after txns have committed in that order.
+func (c *Clients) Preview(span base.Span, txns []uint64) (preview hooktype.Preview, isKnown bool) {
+	preview.Values = map[string]string{}
+	apply := func(key string, v base.Value) {
+		if v.Tombstone {
+			delete(preview.Values, key)
+		} else if span.Contains(key) {
+			preview.Values[key] = v.Data
+		}
+	}
+	isKnown = true
+	for _, d := range c.sched.World.Shared.Directory.Overlapping(span) {
+		p := c.sched.World.CommittedState(d.ID)
+		if p == nil {
+			return preview, false
+		}
+		p.Versions(span, func(key string, v base.Version) { apply(key, v.Value) })
+		// A participant may not have learnt yet that a transaction has committed.
+		outcomes := map[base.TxnID]string{}
+		p.EachPreparedWrite(func(owner base.TxnID, w base.Write) {
+			if !span.Contains(w.Key) {
+				return
+			}
+			if outcomes[owner] == "" {
+				outcomes[owner] = c.Outcome(owner)
+			}
+			if outcomes[owner] == view.OutcomeCommitted {
+				apply(w.Key, w.Value)
+			}
+			isKnown = isKnown && outcomes[owner] != view.OutcomeUnknown
+		})
+	}
+	for _, id := range txns {
+		writes, areKnown := c.writesOf(base.TxnID(id))
+		isKnown = isKnown && areKnown
+		preview.Written = map[string]bool{}
+		for _, w := range writes {
+			apply(w.Key, w.Value)
+			preview.Written[w.Key] = true
+		}
+	}
+	return preview, isKnown
+}
+
+// HasWriteConflict reports whether one of txns writes a key that has a version newer than its check
+// timestamp, or that an earlier one of them writes (rule P2.3 in protocol.md).
+func (c *Clients) HasWriteConflict(txns []uint64) bool {
+	written := map[string]bool{}
+	for _, id := range txns {
+		writes, _ := c.writesOf(base.TxnID(id))
+		for _, w := range writes {
+			if w.CheckTS != base.Unchecked && (written[w.Key] || c.newestTS(w.Key) > w.CheckTS) {
+				return true
+			}
+			written[w.Key] = true
+		}
+	}
+	return false
+}
+
+// newestTS returns the timestamp of the newest version of a key. It returns 0 if there is none, or if its
+// range is unavailable.
+func (c *Clients) newestTS(key string) (newest base.TS) {
+	span := base.KeySpan(key)
+	for _, d := range c.sched.World.Shared.Directory.Overlapping(span) {
+		if p := c.sched.World.CommittedState(d.ID); p != nil {
+			p.Versions(span, func(_ string, v base.Version) { newest = v.TS })
+		}
+	}
+	return newest
+}

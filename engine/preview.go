@@ -1,0 +1,20 @@
+package engine
+
+import (
+	"conclave/engine/internal/base"
+	"conclave/internal/engineapi/hooktype"
+)
+
+// Preview returns the keys in [from, to) as they would be if some transactions committed now, in the
+// given order. It runs no events. isKnown is false if a crash hides some of the keys or of the writes.
+func (hooks) Preview(c *Cluster, from, to string, txns []uint64) (p hooktype.Preview, isKnown bool) {
+	defer lock(c).Unlock()
+	return clientsOf(c).Preview(base.Span{Lo: from, Hi: to}, txns)
+}
+
+// HasWriteConflict reports whether the write-write conflict check would certainly refuse one of some
+// transactions, if they committed in the given order. It runs no events.
+func (hooks) HasWriteConflict(c *Cluster, txns []uint64) bool {
+	defer lock(c).Unlock()
+	return clientsOf(c).HasWriteConflict(txns)
+}

@@ -1,0 +1,188 @@
+package exec
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"conclave/engine"
+	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/sql/builtin"
+	"conclave/internal/sql/catalog"
+	"conclave/internal/sql/parse"
+	"conclave/internal/sql/schema"
+	"conclave/internal/sql/types"
+)
+
+// validator implements catalog.Validator on a simulated cluster.
+type validator struct {
+	cluster *engine.Cluster
+	// env is that of the latest schema change. Constraints are evaluated in its dialect and time zone.
+	env builtin.Env
+}
+
+// tableImage is a table as it would be after some commits.
+type tableImage struct {
+	// table is nil if there would be no such table.
+	table *schema.Table
+	// pairs has the keys of the rows, in order.
+	pairs []engine.Pair
+	// indexKeys has the index entries and the uniqueness keys.
+	indexKeys map[string]string
+	// written has the keys that the last of the commits writes.
+	written map[string]bool
+}
+
+func idsOf(order []*catalog.Txn) (ids []uint64) {
+	for _, t := range order {
+		ids = append(ids, t.ID)
+	}
+	return ids
+}
+
+// HasWriteConflict implements catalog.Validator.
+func (v *validator) HasWriteConflict(order []*catalog.Txn) bool {
+	return enginehook.Engine.HasWriteConflict(v.cluster, idsOf(order))
+}
+
+// IsSound implements catalog.Validator.
+func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalog.Txn) bool {
+	earlier, last := order[:len(order)-1], order[len(order)-1]
+	r := inspect(Job{Catalog: c, Txn: last, Env: &v.env, Now: last.Start})
+	schemas := map[string]*schema.Table{}
+	rows := map[string][]types.Row{}
+	for _, name := range tables {
+		image, isKnown := v.preview(name, order)
+		if !isKnown {
+			return false
+		}
+		for _, rewrite := range catalog.RewritesOf(last, name) {
+			before, isKnown := v.preview(name, earlier)
+			if !isKnown || !before.fits(rewrite, image.written) {
+				return false
+			}
+		}
+		decoded, areValid := image.decode(image.table)
+		if !areValid || !image.matches(r, decoded) {
+			return false
+		}
+		schemas[name] = image.table
+		rows[name] = decoded
+	}
+	for _, name := range tables {
+		child := schemas[name]
+		for i := 0; child != nil && i < len(child.ForeignKeys); i++ {
+			fk := child.ForeignKeys[i]
+			parent, isExamined := schemas[fk.Parent]
+			if !isExamined {
+				continue
+			}
+			isDefined := (&definer{Executor: r}).validateReference(child, &fk, parent) == nil
+			if !isDefined || hasOrphan(rows[name], fk.Columns, rows[fk.Parent], parent.Referenced(&fk)) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func (v *validator) preview(name string, order []*catalog.Txn) (image tableImage, isKnown bool) {
+	// Of the characters that follow a table's name in its keys, @ is the greatest.
+	keys, isKnown := enginehook.Engine.Preview(v.cluster, name, schema.PrefixEnd(name+"@"), idsOf(order))
+	image = tableImage{indexKeys: map[string]string{}, written: keys.Written}
+	if t := schema.Described(name, keys.Values[name]); t.IsTable() {
+		image.table = t
+	}
+	for _, key := range slices.Sorted(maps.Keys(keys.Values)) {
+		rest := key[len(name):]
+		switch {
+		case strings.HasPrefix(rest, "/"):
+			image.pairs = append(image.pairs, engine.Pair{Key: key, Value: keys.Values[key]})
+		case strings.HasPrefix(rest, "#/"): // the counter of a sequence
+		case strings.HasPrefix(rest, "@"), strings.HasPrefix(rest, "#"):
+			image.indexKeys[key] = keys.Values[key]
+		}
+	}
+	return image, isKnown
+}
+
+// decode returns the rows, and whether all of them are valid under t, which may be nil.
+func (image *tableImage) decode(t *schema.Table) (rows []types.Row, areValid bool) {
+	if t == nil {
+		return nil, len(image.pairs) == 0
+	}
+	for pairs := image.pairs; len(pairs) > 0; {
+		row := make(types.Row, len(t.Columns))
+		n, isValid := t.DecodeRow(pairs, row)
+		if !isValid {
+			return nil, false
+		}
+		// With LAYOUT COLUMNS, columns that are stored under the key of another row can be decoded too.
+		key := t.OwnedKey(&t.Key, row)
+		if !slices.ContainsFunc(pairs[:n], func(p engine.Pair) bool { return p.Key == key }) {
+			return nil, false
+		}
+		rows = append(rows, row)
+		pairs = pairs[n:]
+	}
+	return rows, true
+}
+
+// fits reports whether the table has the rows that a rewrite expects. written has the keys that the
+// transaction of the rewrite writes.
+func (image *tableImage) fits(rewrite *catalog.Rewrite, written map[string]bool) bool {
+	isMissed := func(p engine.Pair) bool { return !written[p.Key] }
+	if image.table == nil || (rewrite.NeedsAllRows && slices.ContainsFunc(image.pairs, isMissed)) {
+		return false
+	}
+	// Both lists are in the order of their keys, and the table may have gained rows.
+	expected := rewrite.Rows
+	rows, _ := image.decode(rewrite.Table)
+	for _, row := range rows {
+		if len(expected) > 0 && slices.Equal(row, expected[0]) {
+			expected = expected[1:]
+		}
+	}
+	return len(expected) == 0
+}
+
+// matches reports whether the rows of the table satisfy its constraints, other than foreign keys, and its
+// indexes have exactly their keys.
+func (image *tableImage) matches(r *Executor, rows []types.Row) bool {
+	t := image.table
+	r.writes = nil
+	deferrable := map[string]bool{}
+	for _, row := range rows {
+		c := rowChange{table: t, after: row}
+		r.checkRow(&c)
+		for n := range t.Indexes {
+			i := &t.Indexes[n]
+			r.addIndexKeys(i, row, write{exists: true, rowChange: c})
+			if i.Deferral == parse.NotDeferrable || hasNull(row, i.Columns) {
+				continue
+			}
+			key := t.IndexPrefix(i, row)
+			if deferrable[key] {
+				return false
+			}
+			deferrable[key] = true
+		}
+	}
+	// A uniqueness key has the key of its row as its value, so it cannot match two rows.
+	isMissing := func(w write) bool {
+		value, exists := image.indexKeys[w.key]
+		return !exists || value != w.new
+	}
+	return !r.halted && len(r.writes) == len(image.indexKeys) && !slices.ContainsFunc(r.writes, isMissing)
+}
+
+// hasOrphan reports whether a child has values in some columns that no parent has in the referenced ones.
+func hasOrphan(children []types.Row, columns []int, parents []types.Row, referenced []int) bool {
+	keys := map[string]bool{}
+	for _, row := range parents {
+		keys[hashColumns(row, referenced)] = true
+	}
+	return slices.ContainsFunc(children, func(row types.Row) bool {
+		return !hasNull(row, columns) && !keys[hashColumns(row, columns)]
+	})
+}
