@@ -86,7 +86,7 @@ type Config struct {
 	Connect func() (Server, error)
 
 	practice  *practice         // the latest start or end of an exercise, or nil
-	tuning    enginehook.Tuning // of each cluster
+	tuning    enginehook.Tuning // of each cluster; only tests set it
 	reviewSet setReviewer       // nil except on a server
 
 	keepsWholeHistory bool // see hooks.WithWholeHistory

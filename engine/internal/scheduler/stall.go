@@ -67,7 +67,7 @@ func (s *Scheduler) checkProgress(watch *progressWatch, op Operation) (hasStalle
 	}
 	awaitsResult := watch.advancesTime || (op != nil && op.IsRunnable())
 	// With short timers, virtual hours can take real hours, in which no other client is served.
-	if w.IsShared() && !awaitsResult && s.EventCount-watch.events >= w.StallEvents() {
+	if !awaitsResult && s.EventCount-watch.events >= w.StallEvents() && w.IsContended() {
 		return true
 	}
 	if s.hasScheduledStatement() {

@@ -2,8 +2,8 @@ package hooktype
 
 // Tuning holds the options of a cluster that users cannot set. The zero value is the default.
 type Tuning struct {
-	// IsShared is set by a server, where one client's wait holds up all the others.
-	IsShared bool
+	// Server is nil unless the cluster belongs to `conclave serve`.
+	Server Server
 	// DisableFastPath makes every step buffer its effects, as it does when a crash point is set.
 	DisableFastPath bool
 	// MinCheckpointSize, if not 0, replaces the WAL size of 4 MiB up to which a node takes no
@@ -11,6 +11,13 @@ type Tuning struct {
 	MinCheckpointSize int64
 	// StallEvents, if not 0, replaces the million events that a wait lets pass without progress.
 	StallEvents uint64
+}
+
+// Server shares a cluster among clients, of which only one can run events at a time.
+type Server interface {
+	// IsContended reports whether others wait for the cluster, or the client that runs its events has
+	// been interrupted. It is called with the cluster's mutex held.
+	IsContended() bool
 }
 
 // WholeTrace is the limit of a trace that is to keep the events of a whole script. Such a trace drops

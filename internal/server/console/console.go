@@ -44,7 +44,6 @@ func New(config session.Config) database.Language {
 	// As at the prompt, a failed statement does not end the run. EXPLORE and COMPARE are disabled.
 	config.Policy, config.Explore, config.Compare = session.Prompt, nil, nil
 	config.WriteFile = func(string, []byte) error { return errNoFiles }
-	config = sessionhook.Sessions.WithTuning(config, enginehook.Tuning{IsShared: true})
 	return &language{config, map[string][]byte{}}
 }
 
@@ -143,7 +142,8 @@ func (c *console) runAsServer(st lang.Stmt) {
 // route passes a final result to the connection that waits for it. Only a terminal gets the notice that a
 // statement is blocked. It ignores the results of statements that AFTER or a service ran (r.By).
 func (c *console) route(r *session.Result) {
-	switch s := c.byName[r.Session]; {
+	s := c.byName[r.Session]
+	switch {
 	case s == nil, r.By != "":
 	case s.terminal != nil:
 		s.terminal.receive(r)

@@ -108,7 +108,7 @@ func (c *Conn) RunCommand(command conn.Command) (conn.Result, *sqlerr.Error) {
 		report, err := c.db.runCheck(level, c.client)
 		return TextResult(report), err
 	}
-	c.db.lock()
+	c.lock()
 	defer c.db.unlock()
 	if cmd.fault != nil {
 		return c.runFaultCommand(cmd.fault)
@@ -127,7 +127,7 @@ func (c *Conn) RunCommand(command conn.Command) (conn.Result, *sqlerr.Error) {
 
 // mayWriteKeys reports whether cmd is a write that Config.AllowsKeyWrites allows to every user.
 func (c *Conn) mayWriteKeys(cmd *Command) bool {
-	c.db.lock()
+	c.lock()
 	defer c.db.unlock()
 	return c.db.config.AllowsKeyWrites && cmd.statement != nil && c.session.WritesOnlyFreeKeys(cmd.statement)
 }
@@ -158,7 +158,7 @@ func (c *Conn) awaitDrain() bool {
 		session := c.session
 		c.db.unlock()
 		err := c.Sleep(tickInterval)
-		c.db.lock()
+		c.lock()
 		if err != nil || c.db.isClosed() || c.session != session {
 			break
 		}

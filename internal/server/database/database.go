@@ -5,6 +5,7 @@
 // whichever goroutine runs the event that it waits for.
 //
 //	database.go   the mutex, RESET, shutdown
+//	contention.go ending a long wait for events that holds up others
 //	clock.go      virtual time, which follows the wall clock while the mutex is free
 //	tracing.go    pausing the trace under load
 //	datadir.go    group commit, and what else differs with --data
@@ -30,6 +31,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/server/fault"
 	"conclave/internal/sessionapi/traffic"
 	"conclave/internal/sql/exec"
@@ -78,6 +80,7 @@ type DB struct {
 	buildTime time.Duration // how long the latest initialization took
 
 	mu           sync.Mutex
+	contention   contention
 	console      Console
 	plans        *exec.PlanCache
 	conns        []*Conn // by ID
@@ -156,8 +159,10 @@ func (db *DB) build() (Console, error) {
 	}
 	if err != nil {
 		_ = console.Close() // the first error is the one to report
+		return console, err
 	}
-	return console, err
+	enginehook.Engine.Tune(console.Cluster(), enginehook.Tuning{Server: &db.contention})
+	return console, nil
 }
 
 // Source runs a .kv script. It is for Config.Init.
@@ -194,8 +199,22 @@ func (db *DB) LockForDashboard() Console {
 func (db *DB) UnlockForDashboard() { db.unlock() }
 
 // lock takes the mutex and brings virtual time up to date.
-func (db *DB) lock() {
-	db.mu.Lock()
+func (db *DB) lock() { db.lockFor(nil) }
+
+// lock is DB.lock for the connection's own goroutine.
+func (c *Conn) lock() { c.db.lockFor(c) }
+
+func (db *DB) lockFor(holder *Conn) {
+	if !db.mu.TryLock() {
+		db.contention.numWaiting.Add(1)
+		db.mu.Lock()
+		db.contention.numWaiting.Add(-1)
+	}
+	db.afterLock(holder)
+}
+
+func (db *DB) afterLock(holder *Conn) {
+	db.contention.holder = holder
 	if !db.isClosed() {
 		db.catchUp()
 	}
@@ -208,6 +227,7 @@ func (db *DB) unlock() {
 	}
 	db.disk.check(db)
 	db.clock.release(db.needsTicks())
+	db.contention.holder = nil
 	db.mu.Unlock()
 }
 

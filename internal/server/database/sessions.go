@@ -19,7 +19,7 @@ import (
 // SelectDatabase must be called before the first statement. A name that was never created stands for
 // the default database.
 func (c *Conn) SelectDatabase() *sqlerr.Error {
-	c.db.lock()
+	c.lock()
 	defer c.db.unlock()
 	key, objects := schema.DatabaseKey(c.Database), c.db.console.Catalog()
 	c.SQL.Env.Database = ""
@@ -38,7 +38,7 @@ func (c *Conn) SelectDatabase() *sqlerr.Error {
 
 // usersOf returns the other connections to a database.
 func (c *Conn) usersOf(key string) []*Conn {
-	c.db.lock()
+	c.lock()
 	defer c.db.unlock()
 	return slices.DeleteFunc(slices.Clone(c.db.conns), func(o *Conn) bool {
 		return o == c || o.SQL.Env.Database != key

@@ -31,7 +31,7 @@ func (c *Conn) initJob(job *exec.Job, call *exec.Call) {
 // Describe implements conn.Backend. It locks the statement's tables, but begins a transaction in the
 // engine only for a fixed snapshot.
 func (c *Conn) Describe(p *exec.Prepared) (err *sqlerr.Error) {
-	c.db.lock()
+	c.lock()
 	defer c.unlockAndDelay()
 	c.setQuery(p.Statement.Text)
 	job := exec.Job{Poller: c, Plans: c.db.plans}
@@ -74,7 +74,7 @@ func (c *Conn) Run(call *exec.Call, text string) (*exec.Answer, *sqlerr.Error) {
 			return nil, err
 		}
 	}
-	c.db.lock()
+	c.lock()
 	defer c.unlockAndDelay()
 	c.setQuery(text)
 	if text != "" {

@@ -32,7 +32,7 @@ type TerminalHost struct {
 // BecomeTerminal makes a new connection a terminal that is named after its application. send writes a
 // reply to the client, and is called without the mutex.
 func (c *Conn) BecomeTerminal(send func(*remote.Reply) *sqlerr.Error) {
-	c.db.lock()
+	c.lock()
 	defer c.db.unlock()
 	c.host = &TerminalHost{c: c, send: send, txns: terminalTxns{c: c}}
 	c.host.terminal = c.db.config.Language.NewTerminal(c.Application, c.host)
@@ -43,7 +43,7 @@ func (c *Conn) BecomeTerminal(send func(*remote.Reply) *sqlerr.Error) {
 
 // HandleRequest runs a request of a terminal. It returns an error only to end the connection.
 func (c *Conn) HandleRequest(request *remote.Request) *sqlerr.Error {
-	c.db.lock()
+	c.lock()
 	defer c.db.unlock()
 	if c.db.isClosed() {
 		return errShutdown()
@@ -72,7 +72,7 @@ func (h *TerminalHost) Interrupted() *sqlerr.Error { return h.c.client.Interrupt
 func (h *TerminalHost) Send(reply *remote.Reply) *sqlerr.Error {
 	h.c.db.unlock()
 	err := h.send(reply)
-	h.c.db.lock()
+	h.c.lock()
 	if h.IsClosed() {
 		return errShutdown()
 	}
@@ -118,7 +118,7 @@ func (h *TerminalHost) ServerCommand(line string) *Command {
 // RunCommand runs a result of ServerCommand, without the mutex.
 func (h *TerminalHost) RunCommand(cmd *Command) (conn.Result, *sqlerr.Error) {
 	h.c.db.unlock()
-	defer h.c.db.lock()
+	defer h.c.lock()
 	return h.c.RunCommand(cmd)
 }
 

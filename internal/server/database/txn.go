@@ -58,7 +58,7 @@ func (c *Conn) ensureTxn() *sqlerr.Error {
 
 // Savepoint implements conn.Backend.
 func (c *Conn) Savepoint(kind engine.OpKind, name string) *sqlerr.Error {
-	c.db.lock()
+	c.lock()
 	defer c.unlockAndDelay()
 	if err := c.ensureTxn(); err != nil {
 		return err
@@ -108,7 +108,7 @@ func (c *Conn) Commit() *sqlerr.Error {
 		c.Rollback()
 		return nil
 	}
-	c.db.lock()
+	c.lock()
 	defer c.unlockAndDelay()
 	if err := c.checkUsable(); err != nil {
 		c.rollback()
@@ -184,7 +184,7 @@ func (c *Conn) Rollback() {
 	if c.txn == nil && len(c.SQL.TableLocks.Held) == 0 {
 		return
 	}
-	c.db.lock()
+	c.lock()
 	defer c.unlockAndDelay()
 	if failure := conn.FailureOf(&c.SQL); failure != nil {
 		c.noteRollback(failure)
@@ -235,7 +235,7 @@ type preparedBy struct {
 
 // PrepareTxn implements conn.Backend.
 func (c *Conn) PrepareTxn(gid string) *sqlerr.Error {
-	c.db.lock()
+	c.lock()
 	defer c.unlockAndDelay()
 	err := c.ensureTxn()
 	if c.SQL.Advisory.KeepsForTxn() {
@@ -268,7 +268,7 @@ func (c *Conn) PrepareTxn(gid string) *sqlerr.Error {
 // FinishPrepared implements conn.Backend. Only the user who prepared the transaction, or an
 // administrator, may finish it. After a restart that user is unknown, and any may.
 func (c *Conn) FinishPrepared(gid string, commit bool) *sqlerr.Error {
-	c.db.lock()
+	c.lock()
 	defer c.unlockAndDelay()
 	if err := c.checkUsable(); err != nil {
 		return err

@@ -132,7 +132,7 @@ func (c *Conn) block(mayInterrupt bool) (reason *sqlerr.Error) {
 			reason = errShutdown()
 		}
 	}
-	c.db.lock()
+	c.lock()
 	if reason != nil { // nothing has been received from done
 		c.wake()
 		<-c.done
@@ -160,7 +160,7 @@ func (c *Conn) Poll() error {
 		// runtime.Gosched would not do on a single thread.
 		time.Sleep(turn)
 	}
-	c.db.lock()
+	c.lock()
 	if err := c.checkUsable(); err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ func (c *Conn) Unlock() {
 
 // Lock implements exec.Host.
 func (c *Conn) Lock() {
-	c.db.lock()
+	c.lock()
 	c.isUnlocked = false
 }
 
