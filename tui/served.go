@@ -232,7 +232,8 @@ func (s *servedModel) connectionRows(sessions []scene.Session) (rows []scene.Ses
 				row.Statement = ending + " after " + row.Statement
 			}
 		}
-		if connection.IsTerminal && row.Statement == "" { // the screen leaves out a row without a statement
+		// The screen leaves out a row without a statement.
+		if live.IsTerminal(connection) && row.Statement == "" {
 			row.Statement = "connected"
 			row.Answer = "no statement yet"
 		}
@@ -248,7 +249,7 @@ func (s *servedModel) connectionRows(sessions []scene.Session) (rows []scene.Ses
 // gains an entry for each of those.
 func (s *servedModel) applyAliases(rows []scene.Session, statuses map[string]detail.Status) {
 	for i, row := range rows {
-		if alias := s.connections[row.Ago].Alias; alias != "" {
+		if alias := live.Alias(s.connections[row.Ago]); alias != "" {
 			rows[i].Name = alias
 			statuses[alias] = statuses[row.Name]
 		}

@@ -132,7 +132,7 @@ func (c *Conn) Copy(st *conn.Statement) (conn.Result, *sqlerr.Error) { return c.
 
 // HoldsAdvisoryLocks implements conn.Backend.
 func (c *Conn) HoldsAdvisoryLocks() bool {
-	c.db.lock()
+	c.lock()
 	defer c.db.unlock()
 	return c.SQL.Advisory.Holders() != nil
 }
@@ -153,7 +153,7 @@ func (c *Conn) reattach() {
 
 // Rename follows a change of application_name. A session with an open transaction keeps its name.
 func (c *Conn) Rename(application string) {
-	c.db.lock()
+	c.lock()
 	defer c.db.unlock()
 	c.Application = application
 	if c.txn == nil {
@@ -164,7 +164,7 @@ func (c *Conn) Rename(application string) {
 
 // Close rolls back the open transaction and ends the connection.
 func (c *Conn) Close() {
-	c.db.lock()
+	c.lock()
 	defer c.db.unlock()
 	if c.host != nil {
 		c.host.terminal.Close()
@@ -184,9 +184,9 @@ func (c *Conn) Close() {
 func (db *DB) Connections() (list []live.Connection) {
 	activeAt := map[string]time.Time{}
 	for _, c := range db.conns {
-		own := live.Connection{Session: c.session.Name(), IsTerminal: c.host != nil}
-		if !own.IsTerminal {
-			own.Query = fault.Abbreviate(c.query, 400)
+		own := live.Connection{Session: c.session.Name(), Query: fault.Abbreviate(c.query, 400)}
+		if c.host != nil {
+			own = live.Terminal(own.Session)
 		}
 		commands := live.Connection{Session: c.session.CommandSession()}
 		activeAt[own.Session] = c.activeAt
@@ -195,8 +195,7 @@ func (db *DB) Connections() (list []live.Connection) {
 		case commands.Session == "":
 			list = append(list, own)
 		case c.query == "": // it has sent no SQL
-			commands.Alias = own.Session
-			list = append(list, commands)
+			list = append(list, live.WithAlias(commands, own.Session))
 		default:
 			list = append(list, own, commands)
 		}
