@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"flag"
-	"os"
 	"os/exec"
 	"os/signal"
 	"syscall"
@@ -55,19 +54,10 @@ breaks with the calls that show it. docs/reference/participants.md explains the 
 	}
 }
 
-// terminatingSignals returns Ctrl-C, SIGTERM and, unless it was ignored at the start, SIGHUP. It repeats
-// Terminating of conclave/internal/osfile/signals, which another module cannot import.
-func terminatingSignals() []os.Signal {
-	if signal.Ignored(syscall.SIGHUP) {
-		return []os.Signal{os.Interrupt, syscall.SIGTERM}
-	}
-	return []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}
-}
-
 func runCertify(o *repl.Options, config certify.Config) int {
 	// The participant has its own process group, so these signals do not reach it. certify must
 	// survive them, and a closed pipe, to kill it.
-	ctx, stop := signal.NotifyContext(context.Background(), terminatingSignals()...)
+	ctx, stop := signal.NotifyContext(context.Background(), command.TerminatingSignals()...)
 	defer stop()
 	signal.Ignore(syscall.SIGPIPE)
 	passed, err := certify.Run(ctx, config, o.Stdout)
