@@ -131,8 +131,16 @@ func (r *runner) printPages(text []byte, isHelp bool) {
 		if lines = lines[n:]; len(lines) < 2 { // the last element is empty
 			return
 		}
-		if (isHelp && r.waitForKey()) || (!isHelp && !r.wantsNextPage(len(lines)-1)) || r.interrupted.Load() {
+		if r.quitsPaging(isHelp, len(lines)-1) || r.interrupted.Load() {
 			return
 		}
 	}
+}
+
+// quitsPaging waits for the user's key after a page, and reports whether the remaining lines are unwanted.
+func (r *runner) quitsPaging(isHelp bool, numLeft int) bool {
+	if isHelp {
+		return r.waitForKey()
+	}
+	return !r.wantsNextPage(numLeft)
 }

@@ -251,7 +251,8 @@ func (r *remoteRunner) reportLoss(loss *remote.Loss) {
 	if loss.Reason != "" {
 		e.Message += " (" + loss.Reason + ")"
 	}
-	switch txn := r.status.Txn; {
+	txn := r.status.Txn
+	switch {
 	case loss.WasSent && mayCommit(r.unfinished, txn != ""):
 		e.Code = errcode.OutcomeUnknown
 		e.Message += ", so " + cmp.Or(txn, "the write") + " may or may not have committed."

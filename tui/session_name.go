@@ -43,16 +43,18 @@ func (d *sessionNameDetector) handleKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bo
 		d.hasActedForGood = true
 	}
 	isCharacter := isText(msg)
+	isInName := d.name != "" && !d.hasColon
+	acceptsShortcuts := !m.isEditing() && !m.isTooSmall()
 	switch {
 	case d.hasColon && key == " ":
 		d.hasPaused = d.hasPaused || !isInBurst
 		return d.finish()
-	case d.name != "" && !d.hasColon && key == ":":
+	case isInName && key == ":":
 		d.hasColon = true
 		d.hasPaused = !isInBurst
-	case d.name != "" && !d.hasColon && isInBurst && isCharacter && lang.ValidName(d.name+key):
+	case isInName && isInBurst && isCharacter && lang.ValidName(d.name+key):
 		d.name += key
-	case isCharacter && lang.ValidName(key) && !m.isEditing() && !m.isTooSmall():
+	case isCharacter && lang.ValidName(key) && acceptsShortcuts:
 		*d = sessionNameDetector{m: m, name: key, before: newUndoPoint(m)}
 	default:
 		d.reset()

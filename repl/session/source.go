@@ -160,7 +160,9 @@ func (f sourcedFile) run(statements []lang.Statement) *Error {
 
 // setFailuresAside hides the failures of a paused script from a file that the user sources meanwhile.
 func (sc *script) setFailuresAside() (restore func()) {
-	failures, passed, saved := sc.failures, sc.passed, sc.saved
+	failures := sc.failures
+	passed := sc.passed
+	saved := sc.saved
 	sc.failures = nil
 	sc.passed = nil
 	sc.saved = savedRun{}

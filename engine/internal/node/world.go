@@ -60,9 +60,11 @@ type World struct {
 	diskRandom      *sim.Rand     // chooses where a crash truncates a WAL
 	externalEffects uint64        // messages sent to other nodes, and answers to clients
 	progress        uint64        // see Progress
-	hasHadSlowClock bool          // its timers keep their deadlines when the clock is corrected
 	terminating     bool          // some orphan is waiting for its peers (orphans.go)
 	clientReady     bool          // a client must act before the next event
+
+	// hasHadSlowClock stays set when the clock is corrected, because timers keep their deadlines.
+	hasHadSlowClock bool
 }
 
 // Counters holds the totals that STATS shows.

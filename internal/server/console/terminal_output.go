@@ -25,7 +25,8 @@ const maxWidth = 1000
 type terminalOutput struct {
 	printer repl.Text
 	display remote.Display
-	isTyped bool // of the current request
+	// isTyped is Request.IsTyped of the current request.
+	isTyped bool
 	unsent  []remote.Reply
 	// fix is what Tab types on an empty line, or "".
 	fix string

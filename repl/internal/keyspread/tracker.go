@@ -45,8 +45,9 @@ type Commit struct {
 	Keys        []string // sorted and distinct
 	Node        string
 	Coordinator string
-	NumNodes    int // of the cluster
 	Faults      Faults
+	// NumNodes is the size of the cluster.
+	NumNodes int
 
 	cluster origin
 }
