@@ -114,10 +114,10 @@ func (ch *chain) fill(r *Result) {
 }
 
 // submitCommit submits op, the COMMIT or PREPARE of the open transaction. If the transaction has
-// written or locked SQL tables, the catalog (the cache of schemas) must approve the commit and learn its
+// written SQL tables, the catalog (the cache of schemas) must approve the commit and learn its
 // outcome, so the ticket is a chain.
 func (s *Sessions) submitCommit(c *client, op engine.Op) Ticket {
-	if !c.conn.Txn.HasWritten() && !catalog.HasLockedOutWriters(&c.conn.Txn) {
+	if !c.conn.Txn.HasWritten() {
 		s.trackOp(c.Txn, &c.conn.Txn, op.Kind, op.Key)
 		return c.Txn.Submit(op)
 	}
@@ -215,9 +215,6 @@ func (ch *chain) submitInSideTxn(op engine.Op) {
 
 // CommitOp implements retry.Client.
 func (ch *chain) CommitOp() (engine.Op, error) {
-	if err := ch.keepTableLocks(); err != nil {
-		return engine.Op{}, err
-	}
 	if ch.endOp != nil {
 		return *ch.endOp, ch.sessions.catalog.Commit(ch.sqlTxn)
 	}
@@ -229,22 +226,6 @@ func (ch *chain) CommitOp() (engine.Op, error) {
 		op.IfLocked = engine.TimeOut
 	}
 	return op, ch.sessions.catalog.Commit(ch.sqlTxn)
-}
-
-// keepTableLocks buffers the writes that keep the table locks of a prepared transaction in force. They
-// send no message, and so end at once.
-func (ch *chain) keepTableLocks() error {
-	txn, isSimulated := ch.txn.(clusterTxn)
-	if !isSimulated {
-		return nil
-	}
-	for _, op := range catalog.KeepTableLocks(ch.sessions.catalog, ch.sqlTxn, ch.sessions.cluster, txn.Txn, ch.prepares) {
-		var got engine.Completion
-		if txn.Txn.Submit(op).Take(&got) && got.Err != nil {
-			return got.Err
-		}
-	}
-	return nil
 }
 
 // Rollback implements retry.Client.

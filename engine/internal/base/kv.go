@@ -76,6 +76,9 @@ type Write struct {
 type Read struct {
 	Span  Span
 	Point bool // only the key Span.Lo was read; Span.Hi is empty
+	// IsTableLock is set in a point read that replaces an exclusive table lock of a prepared
+	// transaction (rule L18 in protocol.md).
+	IsTableLock bool
 	// ScanTS is the snapshot of a scan under two-phase locking, against which it is validated (rule
 	// L12 in protocol.md). It is 0 for any other read, and is not logged.
 	ScanTS TS

@@ -16,6 +16,7 @@ import (
 var (
 	errOverflow32 = errors.New("codec: 32-bit overflow")
 	errProtocol   = errors.New("codec: no such protocol")
+	errReadKind   = errors.New("codec: no such kind of read")
 )
 
 // Uint32 reads a varint that must fit in 32 bits. A larger number is an error.
@@ -133,12 +134,29 @@ func AppendWrites(b []byte, writes []base.Write) []byte {
 // Writes reads what AppendWrites wrote.
 func Writes(d *Decoder) []base.Write { return List(d, Write) }
 
+// The first byte of an encoded read. The values are part of the on-disk format.
+const (
+	spanRead byte = iota
+	pointRead
+	tableLockRead
+)
+
+func kindOfRead(r *base.Read) byte {
+	switch {
+	case r.IsTableLock:
+		return tableLockRead
+	case r.Point:
+		return pointRead
+	}
+	return spanRead
+}
+
 // AppendReads appends a read set. Of a point read only the key is written.
 func AppendReads(b []byte, reads []base.Read) []byte {
 	b = AppendUint(b, uint64(len(reads)))
 	for i := range reads {
 		r := &reads[i]
-		b = AppendBool(b, r.Point)
+		b = append(b, kindOfRead(r))
 		b = AppendString(b, r.Span.Lo)
 		if !r.Point {
 			b = AppendString(b, r.Span.Hi)
@@ -151,7 +169,12 @@ func AppendReads(b []byte, reads []base.Read) []byte {
 func Reads(d *Decoder) []base.Read { return List(d, decodeRead) }
 
 func decodeRead(d *Decoder) (r base.Read) {
-	r.Point = d.Bool()
+	kind := d.Byte()
+	if kind > tableLockRead {
+		d.Fail(errReadKind)
+	}
+	r.Point = kind != spanRead
+	r.IsTableLock = kind == tableLockRead
 	r.Span.Lo = d.String()
 	if !r.Point {
 		r.Span.Hi = d.String()

@@ -13,7 +13,6 @@ import (
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/sim"
 	"conclave/engine/view"
-	"conclave/internal/protocol"
 	"conclave/internal/protocol/repair"
 )
 
@@ -69,9 +68,15 @@ func Changes(sched *scheduler.Scheduler, prefix string, after base.TS,
 	v.List = slices.DeleteFunc(v.List, func(c view.Change) bool {
 		return c.TS <= uint64(after) || c.TS > v.UpTo
 	})
-	wanted := changeQuery{span: span, after: after, upTo: base.TS(v.UpTo), last: last, limit: limit}
+	add := func(key string, w base.Version, old base.Value) {
+		v.List = append(v.List, newChange(key, w, old))
+	}
 	for _, r := range replicas {
-		v.List = wanted.appendChanges(v.List, r)
+		if limit > 0 {
+			r.FirstVersions(span, after, base.TS(v.UpTo), last, limit, add)
+		} else {
+			r.VersionsBetween(span, after, base.TS(v.UpTo), last, add)
+		}
 	}
 	slices.SortFunc(v.List, func(a, b view.Change) int {
 		return cmp.Or(cmp.Compare(a.TS, b.TS), cmp.Compare(a.Key, b.Key))
@@ -80,42 +85,6 @@ func Changes(sched *scheduler.Scheduler, prefix string, after base.TS,
 		v.List = v.List[:min(limit, len(v.List))]
 	}
 	return v, nil
-}
-
-// changeQuery selects the versions in a span with after < ts <= upTo. last is the latest timestamp.
-type changeQuery struct {
-	span              base.Span
-	after, upTo, last base.TS
-	// limit is the number of first changes that are needed, or 0 for all.
-	limit int
-}
-
-// appendChanges appends the changes of one range. It may append more than the limit.
-func (q changeQuery) appendChanges(list []view.Change, r *participant.Participant) []view.Change {
-	start, numMarkers := len(list), 0
-	add := func(key string, w base.Version, old base.Value) {
-		if isLockMarker(key, w) {
-			numMarkers++
-		} else {
-			list = append(list, newChange(key, w, old))
-		}
-	}
-	if q.limit == 0 {
-		r.VersionsBetween(q.span, q.after, q.upTo, q.last, add)
-		return list
-	}
-	// Markers count towards the limit of FirstVersions.
-	for n := q.limit; ; n *= 2 {
-		list, numMarkers = list[:start], 0
-		r.FirstVersions(q.span, q.after, q.upTo, q.last, n, add)
-		if found := len(list) - start; found >= q.limit || found+numMarkers < n {
-			return list
-		}
-	}
-}
-
-func isLockMarker(key string, w base.Version) bool {
-	return w.Value.Tombstone && protocol.IsLockMarker(key, uint64(w.Txn))
 }
 
 // percolatorOutcome returns what a request would find at the primary of Percolator locks (E3):
@@ -149,9 +118,7 @@ func appendIntents(
 		old, found := r.NewestVersion(w.Key)
 		old.Value.Tombstone = old.Value.Tombstone || !found
 		version := base.Version{TS: commitTS, Txn: in.Txn, Value: w.Value}
-		if !isLockMarker(w.Key, version) {
-			list = append(list, newChange(w.Key, version, old.Value))
-		}
+		list = append(list, newChange(w.Key, version, old.Value))
 	}
 	return list
 }

@@ -245,12 +245,14 @@ func (m *Lock) append(b []byte) []byte {
 	b = codec.AppendUint(b, m.Seq)
 	b = codec.AppendString(codec.AppendString(b, m.Key), m.Parent)
 	b = appendTS(appendTS(appendTS(b, m.Start), m.CheckTS), m.FoundTS)
-	return codec.AppendBool(codec.AppendBool(codec.AppendBool(b, m.Shared), m.NoWait), m.Reads)
+	b = codec.AppendBool(codec.AppendBool(codec.AppendBool(b, m.Shared), m.NoWait), m.Reads)
+	return codec.AppendBool(b, m.IsTableLock)
 }
 
 func (m *Lock) decode(d *codec.Decoder) {
 	m.Seq, m.Key, m.Parent, m.Start, m.CheckTS = d.Uint(), d.String(), d.String(), d.TS(), d.TS()
 	m.FoundTS, m.Shared, m.NoWait, m.Reads = d.TS(), d.Bool(), d.Bool(), d.Bool()
+	m.IsTableLock = d.Bool()
 }
 
 func (m *LockReply) append(b []byte) []byte {

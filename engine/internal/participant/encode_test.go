@@ -29,7 +29,9 @@ func TestEveryFieldIsAccountedFor(t *testing.T) {
 			"ID", "Epoch", "Node", "incarnation", "Span", "appended", "pendingPoints", "txnRecords", "forwardings",
 		}},
 		{lockTable{}, []string{"waiters", "lockPool", "spanIntents", "holders", "grants", "keys"}},
-		{lockEntry{}, []string{"intent", "holds", "exclusive", "readers", "queue"}},
+		{lockEntry{}, []string{
+			"intent", "holds", "exclusive", "isTableLock", "numPreparedTableLocks", "readers", "queue",
+		}},
 		{hold{}, []string{"owner", "grant", "seq"}},
 		{lockHolder{}, []string{
 			"id", "coordinator", "records", "inline", "inquiryTimer", "lease", "backoff", "inquiring",

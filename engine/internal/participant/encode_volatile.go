@@ -174,7 +174,11 @@ func appendLockHolder(b []byte, l *lockHolder) []byte {
 	b = codec.AppendList(b, l.records, func(b []byte, rec *record) []byte {
 		h := holdOf(rec, l.id)
 		b = codec.AppendUint(codec.AppendString(b, rec.Key), h.grant.Number)
-		return codec.AppendBool(codec.AppendUint(b, h.seq), entryOf(rec).exclusive)
+		b = codec.AppendBool(codec.AppendUint(b, h.seq), entryOf(rec).exclusive)
+		if entryOf(rec).exclusive {
+			b = codec.AppendBool(b, entryOf(rec).isTableLock)
+		}
+		return b
 	})
 	b = codec.AppendBool(b, l.lease.Running)
 	b = codec.AppendBool(b, l.inquiryTimer.Running)
@@ -202,6 +206,9 @@ func (p *Participant) decodeLockHolder(d *codec.Decoder) *lockHolder {
 			return l
 		}
 		entry.addHold(hold{l, base.Grant{Incarnation: p.incarnation, Number: number}, seq}, exclusive)
+		if exclusive {
+			entry.isTableLock = d.Bool()
+		}
 		l.records = append(l.records, rec)
 		last = number
 	}

@@ -25,6 +25,9 @@ func (p *Participant) tryLock(m *msg.Lock, out *effect.List) *record {
 	case m.Reads && (rec == nil || rec.PackedAt(base.MaxTS).IsAbsent()):
 		out.Send(reply)
 		return nil
+	// The transaction may already hold a shared lock, if it has read the key under two-phase locking.
+	case m.IsTableLock && hasPreparedTableLock(rec):
+		return rec
 	case h != nil && (m.Shared || entryOf(rec).exclusive): // already held
 		reply.Grant, h.seq = h.grant, max(h.seq, m.Seq)
 	case rec != nil && p.locks.mustWait(rec, &m.Header, m.Shared):
@@ -46,6 +49,9 @@ func (p *Participant) tryLock(m *msg.Lock, out *effect.List) *record {
 			reply.Grant = p.locks.grant(m, rec, p.incarnation)
 			out.Trace(effect.LockGranted, m.Txn, base.Facts{Key: m.Key})
 		}
+	}
+	if m.IsTableLock && !m.Shared && reply.Failure.Code == msg.None {
+		entryOf(p.keys.Find(m.Key)).isTableLock = true
 	}
 	reply.IsUnchanged = m.FoundTS != 0 && rec != nil && rec.NewestTS() == m.FoundTS
 	if m.Reads {

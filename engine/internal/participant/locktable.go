@@ -29,6 +29,8 @@ import (
 // would otherwise starve. An upgrade from shared to exclusive goes to the front of the queue,
 // because all other waiters already wait for that holder. Both rules apply among equal priorities:
 // a shared request does overtake an exclusive request or an upgrade of a lower priority (L10).
+//
+// The table lock of a prepared transaction is an exception to the first row; see locktable_tables.go.
 type lockTable struct {
 	waiters base.Table[waiter]
 	*lockPool
@@ -55,8 +57,14 @@ type lockEntry struct {
 	intent    *txn   // the transaction with a prepared, undecided write
 	holds     []hold // the lock holders, in order of transaction ID
 	exclusive bool   // the lock has one holder, in exclusive mode
-	readers   []*txn // the transactions with a read intent on this key, in order of ID
-	queue     lock.Queue[*waiter]
+	// isTableLock is set if the lock is exclusive, and stands for a SQL table.
+	isTableLock bool
+	// numPreparedTableLocks counts the readers that had such a lock (L18). It exceeds 1 only if
+	// recovery has restored a transaction whose abort was not logged.
+	numPreparedTableLocks int32
+
+	readers []*txn // the transactions with a read intent on this key, in order of ID
+	queue   lock.Queue[*waiter]
 }
 
 func (e *lockEntry) isUnused() bool {
@@ -142,8 +150,14 @@ func (lt *lockTable) blockers(w *waiter) []*blocker {
 	if w.IsReader {
 		return list
 	}
+	awaitsTableLock := w.meetsPreparedTableLock()
 	for _, t := range entry.readers {
-		add(t)
+		if !awaitsTableLock || t.hasTableLock(rec.Key) {
+			add(t)
+		}
+	}
+	if awaitsTableLock {
+		return list
 	}
 	for _, h := range lt.spanIntents {
 		if h.span.Contains(rec.Key) {

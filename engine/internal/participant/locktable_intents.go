@@ -29,6 +29,9 @@ func (lt *lockTable) placeIntents(t *txn, found []*record) {
 		if read.Point {
 			entry := lt.ensureEntry(lt.keys.Ensure(read.Span.Lo))
 			entry.readers = slices.Insert(entry.readers, insertionIndex(entry.readers, t, pointOwner), t)
+			if read.IsTableLock {
+				entry.numPreparedTableLocks++
+			}
 		} else {
 			i := insertionIndex(lt.spanIntents, t, spanOwner)
 			lt.spanIntents = slices.Insert(lt.spanIntents, i, spanIntent{read.Span, t})
@@ -64,6 +67,9 @@ func (lt *lockTable) removeIntents(t *txn) {
 		rec := lt.keys.Find(read.Span.Lo)
 		entry := entryOf(rec)
 		entry.readers = slices.DeleteFunc(entry.readers, func(o *txn) bool { return o == t })
+		if read.IsTableLock {
+			entry.numPreparedTableLocks--
+		}
 		lt.keyReleased(rec)
 	}
 	if spans {

@@ -61,7 +61,14 @@ func (e *lockEntry) addHold(h hold, exclusive bool) {
 // removeHold removes a transaction that holds the lock.
 func (e *lockEntry) removeHold(id base.TxnID) {
 	i, _ := e.findHold(id)
-	e.holds, e.exclusive = slices.Delete(e.holds, i, i+1), false
+	e.holds = slices.Delete(e.holds, i, i+1)
+	e.downgrade()
+}
+
+// downgrade makes the lock shared.
+func (e *lockEntry) downgrade() {
+	e.exclusive = false
+	e.isTableLock = false
 }
 
 // mode returns the lock's mode as LOCKS shows it.
@@ -100,12 +107,14 @@ func (lt *lockTable) grantParent(
 	m *msg.Lock, span *base.Span, i base.Incarnation, reply *msg.LockReply, out *effect.List,
 ) bool {
 	rec := lt.keys.Find(m.Parent)
-	switch h := holdOf(rec, m.Txn); {
-	case h != nil: // m has waited for its own key, or is a duplicate
-		reply.Parent.Grant, h.seq = h.grant, max(h.seq, m.Seq)
-	case !span.Contains(m.Parent), rec != nil && lt.mustWait(rec, &m.Header, true):
+	h := holdOf(rec, m.Txn)
+	isHeldByOther := h == nil && rec != nil && lt.mustWait(rec, &m.Header, true)
+	switch {
+	case !span.Contains(m.Parent), isHeldByOther, hasPreparedTableLock(rec):
 		reply.Failure = msg.Reason{Code: msg.Locked, Key: m.Parent}
 		return false
+	case h != nil: // m has waited for its own key, or is a duplicate
+		reply.Parent.Grant, h.seq = h.grant, max(h.seq, m.Seq)
 	default:
 		shared := msg.Lock{Seq: m.Seq, Key: m.Parent, Shared: true}
 		shared.Header = m.Header
@@ -123,7 +132,7 @@ func (lt *lockTable) stillHolds(id base.TxnID, l base.HeldLock) bool {
 }
 
 // convertLocks replaces t's locks when it prepares. Written keys get intents anyway, and the other
-// locked keys get read intents (P2.6).
+// locked keys get read intents (P2.6, L18).
 func (lt *lockTable) convertLocks(t *txn, out *effect.List) {
 	l := lt.holders.Get(t.id)
 	if l == nil {
@@ -132,12 +141,19 @@ func (lt *lockTable) convertLocks(t *txn, out *effect.List) {
 	lt.removeHolder(l, out)
 	reads := append([]base.Read(nil), t.prepare.Reads...)
 	for _, rec := range l.records {
+		isTableLock := entryOf(rec).isTableLock
 		entryOf(rec).removeHold(t.id)
 		lt.wakeShared(rec)
+		if writesKey(t.prepare.Writes, rec.Key) {
+			continue
+		}
 		read := base.Read{Point: true, Span: base.Span{Lo: rec.Key}}
-		if !writesKey(t.prepare.Writes, rec.Key) && !slices.Contains(t.prepare.Reads, read) {
+		i := slices.Index(t.prepare.Reads, read)
+		if i < 0 {
+			i = len(reads)
 			reads = append(reads, read)
 		}
+		reads[i].IsTableLock = isTableLock
 	}
 	t.prepare.Reads = reads
 }
@@ -186,7 +202,7 @@ func (lt *lockTable) unlock(m *msg.Unlock, out *effect.List) {
 		return
 	// A downgrade: the transaction keeps a shared lock.
 	case m.Shared:
-		entryOf(rec).exclusive = false
+		entryOf(rec).downgrade()
 	default:
 		l := h.owner
 		entryOf(rec).removeHold(m.Txn)

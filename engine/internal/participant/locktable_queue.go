@@ -74,7 +74,7 @@ func (e *lockEntry) exclusiveAhead(from *msg.Header, limit int) (list []*waiter)
 // queuedBehind returns up to limit exclusive requests that block w, if w is a shared request that
 // no holder blocks.
 func (w *waiter) queuedBehind(limit int) []*waiter {
-	if entry := entryOf(w.at); w.IsShared && !entry.hasWriter() {
+	if entry := entryOf(w.at); w.IsShared && !entry.hasWriter() && !w.meetsPreparedTableLock() {
 		return entry.exclusiveAhead(w.m.Head(), limit)
 	}
 	return nil
@@ -98,9 +98,9 @@ func (lt *lockTable) edges(w *waiter, fn func(id base.TxnID, coordinator base.No
 		}
 		return
 	}
+	waitsForReadIntents := !w.IsShared || w.meetsPreparedTableLock()
 	for _, h := range lt.blockers(w) {
-		// A read intent does not block a shared request.
-		if holder := h.holder(); !w.IsShared || h.lock != nil || h.txn == entryOf(w.at).intent {
+		if holder := h.holder(); waitsForReadIntents || h.lock != nil || h.txn == entryOf(w.at).intent {
 			fn(holder.Txn, holder.Coordinator)
 		}
 	}

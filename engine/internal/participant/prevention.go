@@ -49,7 +49,8 @@ func compareQueue(p *Participant, rec *record, skip base.TxnID, out *effect.List
 	}
 	for e := entryOf(rec).queue.Front(); e != nil; e = e.Next() {
 		w, head := e.Value, e.Value.m.Head()
-		if head.Txn == skip || !w.IsReader && !p.locks.mustWait(rec, head, w.IsShared) {
+		isBlocked := w.IsReader || w.meetsPreparedTableLock() || p.locks.mustWait(rec, head, w.IsShared)
+		if head.Txn == skip || !isBlocked {
 			continue // it is about to be served
 		}
 		if older := w.compareAges(p, out); older != 0 {

@@ -125,3 +125,26 @@ func TestOrderOfConfirmedWaits(t *testing.T) {
 		}
 	}
 }
+
+// Only a table lock waits for the read intent that has replaced an exclusive table lock (L18).
+func TestSharedRequestAgainstPreparedLock(t *testing.T) {
+	for _, holdsTableLock := range []bool{false, true} {
+		for _, wantsTableLock := range []bool{false, true} {
+			p, out := newParticipant()
+			receiveFrom(p, 1, base.PriorityNormal, &msg.Lock{Key: "k", IsTableLock: holdsTableLock}, out)
+			p.Receive(prepare(1), out)
+			receiveFrom(p, 2, base.PriorityNormal, &msg.Lock{Key: "k", Shared: true, IsTableLock: wantsTableLock}, out)
+			var waitsFor []base.TxnID
+			if w := p.locks.waiters.Get(2); w != nil {
+				p.locks.edges(w, func(id base.TxnID, _ base.NodeID) { waitsFor = append(waitsFor, id) })
+			}
+			if waits := slices.Equal(waitsFor, []base.TxnID{1}); waits != (holdsTableLock && wantsTableLock) {
+				t.Errorf("held %v, wanted %v: the request waits for %v", holdsTableLock, wantsTableLock, waitsFor)
+			}
+			receiveFrom(p, 1, base.PriorityNormal, &msg.Abort{}, out)
+			if p.IsQueued(2) {
+				t.Error("the request still waits after the decision")
+			}
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/engineapi/operation"
 )
 
@@ -270,6 +271,7 @@ func (s *statement) append(b []byte) []byte {
 	b = appendOptional(b, s.op.New)
 	b = appendTS(b, s.readTS)
 	b = codec.AppendBool(codec.AppendBool(b, s.locked), s.op.SameSnapshot)
+	b = codec.AppendBool(b, s.op.isTableLock())
 	if s.op.Kind == view.OpScan {
 		b = codec.AppendSpan(b, s.rest)
 		b = codec.AppendSpan(b, s.piece)
@@ -294,6 +296,9 @@ func (s *statement) decode(d *codec.Decoder) {
 	}
 	s.readTS, s.locked = d.Snapshot(), d.Bool()
 	s.op.SameSnapshot = d.Bool()
+	if isTableLock := d.Bool(); isTableLock {
+		s.op.Filter = hooktype.TableLock{}
+	}
 	if s.op.Kind == view.OpScan {
 		s.scanState = new(scanState)
 		s.rest, s.piece, s.results = codec.Span(d), codec.Span(d), msg.DecodePairs(d)

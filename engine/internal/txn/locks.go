@@ -180,6 +180,7 @@ func (s *statement) sendLock(key string, out *effect.List) {
 	m.FoundTS, m.Reads = s.foundTS(out), s.scanState != nil && s.locksFirst
 	m.Header, m.Shared, m.NoWait = t.Head(s.Addr), s.wantedMode(key) == view.Shared, s.op.noWait()
 	m.Parent = t.lockState.parent
+	m.IsTableLock = s.op.isTableLock()
 	t.addLockRange(s.Addr)
 	out.Send(m)
 }

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/slab"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/engineapi/operation"
 )
 
@@ -50,6 +51,12 @@ func (o *Op) describeScan() string {
 func (o *Op) describe() *operation.Descriptor { return operation.Of(o.Kind) }
 
 func (o *Op) writes() bool { return o.describe().Writes() }
+
+// isTableLock reports whether the operation locks a SQL table (rule L18 in protocol.md).
+func (o *Op) isTableLock() bool {
+	_, isTableLock := o.Filter.(hooktype.TableLock)
+	return isTableLock
+}
 
 // statement is the data operation in progress, with its current request and partial results.
 type statement struct {

@@ -88,6 +88,17 @@ func Blockers(wait *engine.TraceView) []uint64 {
 	return view.Items(wait.Payload.Holders)
 }
 
+// WantsUpgrade reports whether the request of a wait event is for the exclusive lock on a key that its
+// transaction has locked in shared mode. Such a holder can also wait for a shared table lock (rule L18).
+func (t *Txn) WantsUpgrade(wait *Event) bool {
+	request := t.Last(wait.Seq, func(e *Event) bool {
+		isRequest := e.Type == EventDelivery && e.Msg.Is(view.MsgLock, view.MsgPrepare, view.MsgOnePhase)
+		return isRequest && e.Node == wait.Node
+	})
+	isShared := request != nil && request.Msg.Is(view.MsgLock) && request.Value() == view.LockShared
+	return !isShared && t.LockAt(wait.Key(), wait.Seq) == view.LockShared
+}
+
 // LockAt returns how the transaction held a key just before a sequence number: view.LockShared, LockExclusive,
 // LockIntent or LockReadIntent, or "" if it did not. It ignores the end of a prepared transaction.
 func (t *Txn) LockAt(key string, before uint64) (mode string) {

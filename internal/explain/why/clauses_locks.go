@@ -47,7 +47,7 @@ func (w *writer) describeHolders(wait *txntrace.Event) string {
 	if older := w.Wounder(holder.ID, wait.Key()); older != 0 && hasWaited {
 		text += " until " + w.namer.Full(older) + " wounded it"
 	}
-	if w.Related(wait.Txn).LockAt(wait.Key(), wait.Seq) == view.LockShared {
+	if w.Related(wait.Txn).WantsUpgrade(wait) {
 		text += "; " + w.namer.Short(wait.Txn) + " wanted to upgrade its own lock to exclusive"
 	}
 	return text

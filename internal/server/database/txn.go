@@ -127,11 +127,6 @@ func (c *Conn) commit() *sqlerr.Error {
 // that and learn the outcome.
 func (c *Conn) submitEnd(op engine.Op) *sqlerr.Error {
 	schemas := c.db.console.Catalog()
-	if err := c.keepTableLocks(op.Kind == engine.OpPrepare); err != nil {
-		c.noteRollback(err)
-		_, _ = c.control(engine.Op{Kind: engine.OpRollback}) // cannot fail
-		return err
-	}
 	var tables *catalog.Txn
 	if c.SQL.Txn.HasWritten() {
 		tables = new(catalog.Txn) // the catalog may keep it longer than the connection does
@@ -153,19 +148,6 @@ func (c *Conn) submitEnd(op engine.Op) *sqlerr.Error {
 		c.session.ShowEnd(&result.Commit, err)
 	}
 	return err
-}
-
-// keepTableLocks buffers the writes that keep the table locks of a prepared transaction in force.
-func (c *Conn) keepTableLocks(prepares bool) *sqlerr.Error {
-	if !catalog.HasLockedOutWriters(&c.SQL.Txn) {
-		return nil
-	}
-	for _, op := range catalog.KeepTableLocks(c.db.console.Catalog(), &c.SQL.Txn, c.db.cluster(), c.txn, prepares) {
-		if _, err := c.control(op); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // outcomeOf returns the outcome of a commit that has ended with err.

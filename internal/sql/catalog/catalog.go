@@ -145,7 +145,7 @@ type access struct {
 	exclusive  int32         // of a savepoint: how many of Catalog.exclusive the transaction had
 	deferrals  *deferrals    // of a savepoint
 
-	// keys is set in an access of the kind rowsReplaced or keptLock.
+	// keys is set in an access of the kind rowsReplaced.
 	keys *[]string
 	// change is what the access does to its table. Its Effects are 0 if it conflicts with nothing.
 	change Change
@@ -168,8 +168,6 @@ const (
 	labelAdded   // name is that of an enum, a zero byte, and the label
 	rowsReplaced
 	rowsRewritten    // see Rewrote
-	exclusiveGrant   // see LockedOutWriters
-	keptLock         // see KeepTableLocks
 	counterContinued // name is the key of a sequence's counter
 )
 
@@ -253,7 +251,7 @@ func (t *Txn) last(kind accessKind, name string) int {
 // HasWritten reports whether a SQL statement has written in the transaction.
 func (t *Txn) HasWritten() bool {
 	return slices.ContainsFunc(t.accesses, func(a access) bool {
-		return a.kind != savepointMark && a.kind != exclusiveGrant
+		return a.kind != savepointMark
 	})
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/protocol"
 	"conclave/internal/sql/schema"
 )
 
@@ -21,15 +20,12 @@ func (c *Catalog) RecoverValue(key, value string) {
 	}
 }
 
-// RecoverPreparedWrite records a write of a prepared transaction, if that is to a schema key, to the
-// rows of a table, or to the marker of a table lock. The transaction is then pending, as it was after
-// its PREPARE. value is "" for a deletion.
+// RecoverPreparedWrite records a write of a prepared transaction, if that is to a schema key or to the
+// rows of a table. The transaction is then pending, as it was after its PREPARE. value is "" for a deletion.
 func (c *Catalog) RecoverPreparedWrite(txn uint64, key, value string) {
 	c.noteRawWrite(key)
 	a := access{kind: schemaWrite, name: key, table: schema.Described(key, value), change: Change{Effects: writesSchema}}
-	if name, isMarker := strings.CutSuffix(key, protocol.LockMarkerSuffix(txn)); isMarker && c.tables[name] != nil {
-		a = access{kind: keptLock, name: name, keys: &[]string{key}}
-	} else if a.table == nil && c.tables[key] == nil {
+	if a.table == nil && c.tables[key] == nil {
 		// The rows of a table that the transaction creates conflict with nothing, so it does not
 		// matter whether that table is known yet.
 		name, _, _ := strings.Cut(key, "/")

@@ -88,9 +88,6 @@ type batchMode struct {
 	// awaitsSchema is set if that read may wait for a change of the schema; see takeDescriptor.
 	awaitsSchema bool
 
-	// awaitsKeptLock is set if the batch ends with the read that waits for a prepared table lock.
-	awaitsKeptLock bool
-
 	locksAdvisory bool
 	triesLock     bool // a lock that is not free is no error
 }
@@ -241,10 +238,12 @@ func (r *Executor) handleResult(op *engine.Op, got *engine.Result) {
 		r.handleError(op, got.Err, hasYielded)
 	case op.Kind == engine.OpSavepoint:
 		r.hasSavepoint = !op.NoLock // that of awaitRemoval ends with its batch
-	case r.awaitsKeptLock:
-		r.forgetSchemas()
 	case r.locksTable:
-		r.takeTableLock(op.Key, op.Lock)
+		r.Txn.Locked(op.Key, op.Lock)
+		r.forgetSchemas()
+		if r.locksAdvisory {
+			r.advisory.granted(r)
+		}
 	case r.loadsTable:
 		r.takeDescriptor(op.Key, got.Value)
 		r.isKeyTaken = r.isKeyTaken || got.Found && op.Key == r.Name

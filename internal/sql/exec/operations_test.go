@@ -85,7 +85,7 @@ func describeFully(op *engine.Op, r *sql.Run) string {
 	if partial, isPartial := filter.(*hooktype.PartialRead); isPartial {
 		filter = partial.Filter
 	}
-	if filter != nil {
+	if filter != nil && op.Kind != engine.OpLock {
 		text += " " + strings.TrimLeft(strings.ReplaceAll(fmt.Sprintf("%T", filter), "exec.", ""), "*")
 	}
 	return text

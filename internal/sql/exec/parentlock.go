@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"conclave/engine"
-	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/plan"
 	"conclave/internal/sql/schema"
@@ -38,8 +37,7 @@ func (r *Executor) deferTableLock(name string) bool {
 	if isExecute := r.Call != nil && r.Call.Exprs != nil; !isSmallUpdate || isExecute {
 		return false
 	}
-	isWanted, _ := r.Catalog.OtherExclusive(r.Txn, name)
-	if _, isKept := catalog.KeptLock(r.Catalog, name); !isWanted && !isKept {
+	if isWanted, _ := r.Catalog.OtherExclusive(r.Txn, name); !isWanted {
 		r.parent = r.cachedSchema(r.since, name)
 	}
 	return r.parent != nil

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sql/advisory"
-	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/tablelock"
@@ -61,6 +61,7 @@ func (r *Executor) lockKey(key string, mode engine.LockMode) {
 		return
 	}
 	op := engine.Op{Kind: engine.OpLock, Key: key, Lock: mode, SetsSnapshot: r.DefersSnapshot}
+	op.Filter = r.filterOfLock(key, mode)
 	if noWait {
 		op.IfLocked = engine.NoWait
 	}
@@ -68,39 +69,19 @@ func (r *Executor) lockKey(key string, mode engine.LockMode) {
 	r.locksTable = true
 }
 
-// takeTableLock follows the grant of a request of lockKey. A writer may have been admitted although a
-// prepared transaction has locked the table, and then waits for that one's outcome (catalog/commitlocks.go).
-func (r *Executor) takeTableLock(key string, mode engine.LockMode) {
-	r.Txn.Locked(key, mode)
-	r.forgetSchemas()
-	switch {
-	case r.locksAdvisory:
-		r.advisory.granted(r)
-	case !r.usesTableLocks() || r.Catalog.Shared:
-	case mode == engine.Exclusive:
-		catalog.LockedOutWriters(r.Txn, key)
-	default:
-		r.awaitKeptLock(key)
+// filterOfLock returns hooktype.TableLock for a request that keeps writers out of a table, or that a writer
+// makes. The engine then makes the writer wait for a prepared transaction too (rule L18 in protocol.md).
+func (r *Executor) filterOfLock(key string, mode engine.LockMode) engine.RowFilter {
+	if !r.usesTableLocks() || r.Catalog.Shared || tablelock.IsReadKey(key) {
+		return nil
 	}
-}
-
-// awaitKeptLock queues the read that waits for a prepared transaction that has locked a table, if there is
-// one. The read needs a new snapshot, and must take no lock.
-func (r *Executor) awaitKeptLock(table string) {
-	key, isLocked := catalog.KeptLock(r.Catalog, table)
-	if !isLocked {
-		return
+	if mode == engine.Exclusive {
+		// A table that is not committed yet may exist when the lock is granted.
+		if object := r.Catalog.Look(r.Txn, key); object != nil && !object.IsTable() {
+			return nil
+		}
 	}
-	op := engine.Op{Kind: engine.OpGet, Key: key, Filter: irrelevant{}}
-	if r.isNoWait() {
-		op.IfLocked = engine.NoWait
-	}
-	r.awaitsKeptLock = true
-	r.inSideTxn = !r.hasStatementSnapshots() || r.Txn.Options.Locking
-	if r.inSideTxn {
-		op.Part = engine.FirstPart // so that lock-timeout applies
-	}
-	r.enqueue(op)
+	return hooktype.TableLock{}
 }
 
 // lockAmongClients takes a client's table lock, and halts the run if it has had to wait. It reports

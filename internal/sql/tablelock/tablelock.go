@@ -70,6 +70,9 @@ func (l Lock) conflicts(other Lock) bool {
 // ReadKey returns the key that stands for the rows of a table in the engine's lock table.
 func ReadKey(table string) string { return table + "#" }
 
+// IsReadKey reports whether key is the ReadKey of a table.
+func IsReadKey(key string) bool { return strings.HasSuffix(key, "#") }
+
 // WaitKey returns the key on which a connection waits for a lock on a table.
 func WaitKey(table string, connection uint32) string {
 	return table + "##" + strconv.Itoa(int(connection))
