@@ -3,6 +3,7 @@ package engine
 import (
 	"slices"
 
+	"conclave/engine/internal/base"
 	"conclave/engine/internal/inspect"
 )
 
@@ -49,5 +50,19 @@ func (c *Cluster) EachValue(fn func(key, value string)) {
 // transaction. value is "" for a deletion.
 func (c *Cluster) EachPreparedWrite(fn func(txn uint64, key, value string)) {
 	defer lock(c).Unlock()
-	inspect.EachPreparedWrite(schedOf(c), fn)
+	inspect.EachPreparedWrite(schedOf(c), func(id base.TxnID, w base.Write) {
+		fn(uint64(id), w.Key, w.Value.Data)
+	})
+}
+
+// PreparedDeletions returns the keys that each undecided transaction deletes, in key order.
+func (hooks) PreparedDeletions(c *Cluster) map[uint64][]string {
+	defer lock(c).Unlock()
+	keys := map[uint64][]string{}
+	inspect.EachPreparedWrite(schedOf(c), func(id base.TxnID, w base.Write) {
+		if w.Value.Tombstone {
+			keys[uint64(id)] = append(keys[uint64(id)], w.Key)
+		}
+	})
+	return keys
 }

@@ -15,10 +15,10 @@ func EachValue(sched *scheduler.Scheduler, fn func(key, value string)) {
 }
 
 // EachPreparedWrite calls fn for each write of each transaction that is in doubt.
-func EachPreparedWrite(sched *scheduler.Scheduler, fn func(txn uint64, key, value string)) {
+func EachPreparedWrite(sched *scheduler.Scheduler, fn func(id base.TxnID, w base.Write)) {
 	for _, d := range sched.World.Shared.Directory.All() {
 		if p := sched.World.CommittedState(d.ID); p != nil {
-			p.EachPreparedWrite(func(id base.TxnID, w base.Write) { fn(uint64(id), w.Key, w.Value.Data) })
+			p.EachPreparedWrite(fn)
 		}
 	}
 }

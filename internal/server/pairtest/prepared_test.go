@@ -54,6 +54,38 @@ func TestPreparedTableLockSurvivesRestart(t *testing.T) {
 	})
 }
 
+// Conclave's dialect takes no table locks, so the catalog must infer what a recovered transaction has done.
+func TestConflictsOfPreparedTransactionSurviveRestart(t *testing.T) {
+	const setup = "CREATE TABLE p (id INT PRIMARY KEY); CREATE TABLE c (p INT PRIMARY KEY REFERENCES p); " +
+		"CREATE TABLE t (id INT PRIMARY KEY, v INT); INSERT INTO p VALUES (1), (2); INSERT INTO t VALUES (1, 2); "
+	for _, test := range []struct{ prepared, overlapping, want string }{
+		{"TRUNCATE p, c", "INSERT INTO c VALUES (2)", errcode.Conflict},
+		{"ALTER TABLE p ALTER id TYPE INT USING 2 * id - 1", "INSERT INTO c VALUES (2)", errcode.Conflict},
+		{"INSERT INTO c VALUES (2)", "ALTER TABLE p ALTER id TYPE INT USING 2 * id - 1", errcode.Conflict},
+		{"CREATE UNIQUE INDEX i ON t (v)", "TRUNCATE t", errcode.Conflict},
+		{"ALTER TABLE t ADD CHECK (v < 3)", "ALTER TABLE t ALTER v TYPE INT USING v + 5", errcode.Conflict},
+		{"ALTER TABLE t ADD FOREIGN KEY (v) REFERENCES p", "TRUNCATE p CASCADE", errcode.Conflict},
+		{"DELETE FROM p WHERE id = 1", "INSERT INTO c VALUES (2)", ""},
+		{"INSERT INTO p VALUES (3)", "INSERT INTO c VALUES (2)", ""},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			dir := t.TempDir()
+			c := newCluster(t, defaultScript, dir)
+			mustRun(t, c, "a", setup+"BEGIN; "+test.prepared+"; PREPARE TRANSACTION 'x'")
+			c.close()
+
+			c = newCluster(t, defaultScript, dir)
+			defer c.close()
+			mustRun(t, c, "b", "BEGIN")
+			c.start("b", test.overlapping)
+			mustRun(t, c, "a", "COMMIT PREPARED 'x'")
+			if got := c.start("b", "COMMIT")(); got == nil || got.code != test.want {
+				t.Errorf("%s beside %s: COMMIT gives %+v, want %q", test.overlapping, test.prepared, got, test.want)
+			}
+		})
+	}
+}
+
 func TestTableOfDownNodeHidesOthers(t *testing.T) {
 	forPostgresClients(t, func(t *testing.T, open func(string) cluster) {
 		numUnavailable := 0

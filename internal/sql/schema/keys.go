@@ -339,14 +339,30 @@ func (t *Table) OwnedKey(i *Index, row types.Row) string {
 // but not its other columns. Foreign keys lock it. For the primary key it sorts next to the row,
 // and never has a value.
 func (t *Table) GuardKey(i *Index, row types.Row) string {
-	switch last := i.Columns[len(i.Columns)-1]; {
-	case i != &t.Key:
+	if i != &t.Key {
 		return t.UniqueKey(i, row)
-	case t.Columns[last].Type.IsString() && !t.ByColumn:
-		// Without the NUL, this would be the key of a row whose string ends in #key.
-		return t.RowKey(row) + "\x00#key"
 	}
-	return t.RowKey(row) + "#key"
+	return t.RowKey(row) + t.guardSuffix()
+}
+
+// guardSuffix follows the RowKey in the guard of the primary key.
+func (t *Table) guardSuffix() string {
+	last := t.Key.Columns[len(t.Key.Columns)-1]
+	if t.Columns[last].Type.IsString() && !t.ByColumn {
+		// Without the NUL, this would be the key of a row whose string ends in #key.
+		return "\x00#key"
+	}
+	return "#key"
+}
+
+// GuardOfStoredKey returns the guard of the row that exists for as long as key does. key has the prefix of
+// t's rows. It returns false for a guard, and for a column outside the primary key in LAYOUT COLUMNS.
+func GuardOfStoredKey(t *Table, key string) (guard string, hasGuard bool) {
+	if !t.ByColumn {
+		return key + t.guardSuffix(), !strings.HasSuffix(key, t.guardSuffix())
+	}
+	rowKey, isKeyColumn := strings.CutSuffix(key, "/"+t.Columns[t.Key.Columns[0]].Name)
+	return rowKey + "/" + t.guardSuffix(), isKeyColumn
 }
 
 // Prefixes returns the key prefixes of the given secondary indexes.
