@@ -167,13 +167,16 @@ type Counter struct {
 	Key       string
 	Count     int64
 	isChanged bool
+	// origin is the key that other transactions still use for the sequence, if this one has only renamed it.
+	origin string
 }
 
 // SetCount records the new value of a counter, if t owns that.
 func (t *Txn) SetCount(key string, count int64) {
 	for i := len(t.counters) - 1; i >= 0; i-- {
 		if t.counters[i].Key == key {
-			t.counters[i] = Counter{key, count, true}
+			t.counters[i].Count = count
+			t.counters[i].isChanged = true
 			return
 		}
 	}

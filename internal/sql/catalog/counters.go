@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"slices"
 	"strconv"
 
 	"conclave/engine"
@@ -25,6 +26,8 @@ type counterState struct {
 	// the counter.
 	redefiner uint64
 	isLocked  bool
+	// floor is the highest count that an uncommitted transaction has drawn under a new name; see Floor.
+	floor int64
 }
 
 // NumResets returns the number of committed transactions that have restarted, rewritten or deleted a
@@ -34,7 +37,47 @@ func NumResets(c *Catalog, key string) uint64 { return c.counters[key].numResets
 func (c *Catalog) countReset(key string) {
 	state := c.counters[key]
 	state.numResets++
+	state.floor = 0
 	lazymap.Set(&c.counters, key, state)
+}
+
+// Floor returns the count up to which draws must skip the values of a counter, or 0.
+//
+// A RENAME copies the counter to a new key, which its transaction advances with its own writes. If that rolls
+// back, the old counter is in use again, and does not have those draws.
+func Floor(c *Catalog, t *Txn, key string) int64 {
+	if t.OwnsCounter(key) {
+		return 0
+	}
+	return c.counters[key].floor
+}
+
+func (c *Catalog) setFloor(key string, floor int64) {
+	if state := c.counters[key]; state.floor != floor {
+		state.floor = floor
+		lazymap.Set(&c.counters, key, state)
+	}
+}
+
+// OriginOf returns the counter that the sequence with the given one has again if t rolls back. It returns ""
+// if t has created or restarted the sequence.
+func OriginOf(t *Txn, key string) string {
+	for _, counter := range slices.Backward(t.counters) {
+		if counter.Key == key {
+			return counter.origin
+		}
+	}
+	return key
+}
+
+// SetOrigin sets the result of OriginOf for the counter of t's latest ResetCounterTo.
+func SetOrigin(t *Txn, origin string) { t.counters[len(t.counters)-1].origin = origin }
+
+// AdvancedOwn records that t has moved a counter that it owns to count.
+func AdvancedOwn(c *Catalog, t *Txn, key string, count int64) {
+	if origin := OriginOf(t, key); origin != "" && !c.Shared {
+		c.setFloor(origin, max(count, c.counters[origin].floor))
+	}
 }
 
 // NumRedefinitions returns the number of calls of Redefined for a counter.
@@ -122,6 +165,7 @@ func Advanced(c *Catalog, t *Txn, key string, from, to int64) error {
 
 // Assigned is Advanced for setval, which replaces whatever count there was.
 func Assigned(c *Catalog, t *Txn, key string, count int64) error {
+	c.setFloor(key, 0)
 	if i := t.last(counterContinued, key); i >= 0 {
 		t.accesses[i].continuation.Seen = count
 	}

@@ -435,6 +435,7 @@ func (d *definer) record() {
 	}
 	for _, key := range d.migrator.resetKeys {
 		d.Catalog.ResetCounterTo(d.Txn, key, *d.counters[key])
+		catalog.SetOrigin(d.Txn, d.sequences.origins[key])
 	}
 	if st := d.Statement; d.IsLockTable() && !st.Share && !d.Env.Postgres {
 		for _, name := range st.Names {

@@ -77,13 +77,15 @@ func (d *definer) nameRelations() {
 		}
 	}
 	for _, e := range d.edits {
-		if e.detached.table != nil { // it keeps the name and the counter that it had
+		// A detached sequence keeps the name and the counter that it had.
+		if e.detached.table != nil {
 			others.add(e.after)
 		}
 	}
 	for _, e := range d.edits {
 		t := e.after
-		if t == nil || t.Database() != d.Env.Database || t.Class == parse.ClassDatabase || e.detached.table != nil {
+		isInDatabase := t != nil && t.Database() == d.Env.Database && t.Class != parse.ClassDatabase
+		if !isInDatabase || e.detached.table != nil {
 			continue
 		}
 		d.placeCounters(e, others)

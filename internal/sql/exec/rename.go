@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"conclave/engine"
+	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
@@ -109,6 +110,9 @@ func (d *definer) latestCount(key string) int64 {
 		}
 		lazymap.Set(&s.read, key, n)
 		d.pairs = nil
+	}
+	if floor := catalog.Floor(d.Catalog, d.Txn, key); floor != 0 {
+		return max(n, floor)
 	}
 	return n
 }

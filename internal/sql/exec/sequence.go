@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"conclave/engine"
+	"conclave/engine/view"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/lazymap"
@@ -39,6 +40,8 @@ type sequenceState struct {
 	// read has the results of latestCount, and reading is the key of its latest read.
 	read    map[string]int64
 	reading string
+	// origins has the result of catalog.OriginOf for each counter that a RENAME creates.
+	origins map[string]string
 	awaited string // the counter of the latest awaitSequence
 	// rows is the number of rows that an INSERT has filled, and unused that of those after a duplicate.
 	rows, unused int64
@@ -98,8 +101,12 @@ func (r *Executor) defaultOf(t *schema.Table, c, remaining int) types.Value {
 func (r *Executor) drawDefault(t *schema.Table, c, remaining int) types.Value {
 	col := &t.Columns[c]
 	if r.ddl == nil && !col.Hidden {
-		if now, at := r.latestSequence(t, c); now != nil {
+		now, at := r.latestSequence(t, c)
+		if now != nil {
 			t, c = now, at
+		} else if _, isNewer := catalog.NewerSchema(r.Catalog, r.Txn, t, r.since); isNewer {
+			r.failMoved(t)
+			return null
 		}
 	}
 	v := r.nextValue(t, c, remaining)
@@ -109,6 +116,24 @@ func (r *Executor) drawDefault(t *schema.Table, c, remaining int) types.Value {
 		r.fail(err)
 	}
 	return v
+}
+
+// failMoved ends a statement that would draw from a counter of t that another transaction has moved or
+// dropped. The deleted counter would start again at its first value.
+func (r *Executor) failMoved(t *schema.Table) {
+	if r.halted {
+		return
+	}
+	if r.hasStatementSnapshots() {
+		r.outdated = t
+	}
+	r.failChanged(t.Name)
+}
+
+// failChanged fails with CONFLICT, because the transaction does not see the present schema of an object.
+func (r *Executor) failChanged(name string) {
+	r.failWith(view.Errorf(engine.ErrConflict, "another transaction changed %s after this one's snapshot.",
+		r.names().format(name)))
 }
 
 // nextValue draws the next value of a column's sequence. It reserves remaining values at once.
@@ -162,7 +187,8 @@ func (r *Executor) latestSequence(t *schema.Table, c int) (*schema.Table, int) {
 	if at := columnWithCounter(now, key); at >= 0 {
 		return now, at
 	}
-	for _, name := range r.Catalog.Names() { // its table has been renamed, or it has been detached
+	// The sequence may have been detached, or its table renamed.
+	for _, name := range r.Catalog.Names() {
 		now = r.Catalog.Look(r.Txn, name)
 		if at := columnWithCounter(now, key); at >= 0 {
 			return now, at
@@ -418,7 +444,7 @@ func (r *Executor) nextCount(key string, col *schema.Column, remaining int64) (i
 		cache, remaining = r.Catalog.RowIDs(key), max(remaining, rowIDBlock)
 	}
 	if s.requested > 0 {
-		r.takeCounts(key, col, cache, isOwned)
+		remaining += r.takeCounts(key, col, cache, isOwned)
 	}
 	if r.halted {
 		return 0, col
@@ -429,7 +455,8 @@ func (r *Executor) nextCount(key string, col *schema.Column, remaining int64) (i
 	}
 	for i := range s.reserved {
 		v := &s.reserved[i]
-		if v.key != key || v.Next > v.Last || (v.isReused && v.numResets != catalog.NumResets(r.Catalog, key)) {
+		isStale := v.isReused && v.numResets != catalog.NumResets(r.Catalog, key)
+		if v.key != key || v.Next > v.Last || isStale {
 			continue
 		}
 		v.Next++
@@ -447,12 +474,12 @@ func (r *Executor) nextCount(key string, col *schema.Column, remaining int64) (i
 }
 
 // takeCounts keeps the counts that an INCR has reserved: in cache, if that is not nil. col is the present
-// definition of the sequence.
+// definition of the sequence. It returns by how much the counter is still below its catalog.Floor.
 //
-// If that is not the one for which the INCR was queued, DDL has committed meanwhile. Usually the INCR has
+// If col is not the definition for which the INCR was queued, DDL has committed meanwhile. Usually the INCR has
 // waited for it, so that the counts belong to col. But if the DDL statement ran only after the INCR was
 // queued, they can belong to either definition, and are dropped.
-func (r *Executor) takeCounts(key string, col *schema.Column, cache *catalog.Block, isOwned bool) {
+func (r *Executor) takeCounts(key string, col *schema.Column, cache *catalog.Block, isOwned bool) (gap int64) {
 	s := &r.sequences
 	last, _ := strconv.ParseInt(r.pairs[0].Value, 10, 64) // INCR returns an integer
 	b := catalog.Block{Next: last - s.requested + 1, Last: last}
@@ -460,27 +487,37 @@ func (r *Executor) takeCounts(key string, col *schema.Column, cache *catalog.Blo
 	r.Txn.SetCount(key, last)
 	if cache != nil {
 		*cache = b
-		return
+		return 0
 	}
-	if !isOwned {
+	if isOwned {
+		catalog.AdvancedOwn(r.Catalog, r.Txn, key, last)
+	} else {
 		r.failWith(catalog.Advanced(r.Catalog, r.Txn, key, b.Next-1, last))
 	}
 	isAmbiguous := !schema.HaveSameValues(s.requestedFor, col) &&
 		s.numRedefinitions != catalog.NumRedefinitions(r.Catalog, key)
 	if r.halted || isAmbiguous {
-		return
+		return 0
+	}
+	if floor := catalog.Floor(r.Catalog, r.Txn, key); floor != 0 {
+		if last <= floor {
+			return floor - last
+		}
+		b.Next = max(b.Next, floor+1)
 	}
 	numResets := catalog.NumResets(r.Catalog, key)
 	for i := range s.reserved {
 		v := &s.reserved[i]
-		if v.key == key && v.Last+1 == b.Next && v.numResets == numResets && schema.HaveSameValues(v.definition, col) {
+		isAdjacent := v.key == key && v.Last+1 == b.Next
+		if isAdjacent && v.numResets == numResets && schema.HaveSameValues(v.definition, col) {
 			v.Last = b.Last
-			return
+			return 0
 		}
 	}
 	s.reserved = append(s.reserved, reservation{
 		key: key, first: b.Next, Block: b, isOwned: isOwned, definition: col, numResets: numResets,
 	})
+	return 0
 }
 
 // evalSequence evaluates nextval, setval, currval or lastval.

@@ -3,6 +3,7 @@ package exec
 import (
 	"conclave/engine"
 	"conclave/internal/sql/catalog"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/schema"
 )
 
@@ -21,10 +22,14 @@ func (d *definer) recordCounters(e *edit) {
 		if isRedefined && isWritten {
 			catalog.Redefined(d.Catalog, d.Txn, key)
 		}
+		if _, restarts := e.counts[s.col().Name]; key != s.key() && !restarts {
+			lazymap.Set(&d.sequences.origins, s.key(), catalog.OriginOf(d.Txn, key))
+		}
 		// The store itself excludes a draw if the counter is locked, or written under a fixed snapshot.
 		isProtected := d.Txn.LockOf(key) == engine.Exclusive || (isWritten && !d.hasStatementSnapshots())
 		seen, isRead := d.sequences.read[key]
-		if isRead && !isProtected && !d.Txn.OwnsCounter(key) && !old.col().Sequence.Cycles {
+		othersMayDraw := !isProtected && !d.Txn.OwnsCounter(key)
+		if isRead && othersMayDraw && !old.col().Sequence.Cycles {
 			catalog.Continued(d.Txn, key, &catalog.Continuation{
 				Old: *old.col(), New: *s.col(), Seen: seen, Count: d.counters[s.key()],
 			})

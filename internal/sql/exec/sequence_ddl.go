@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/engine/view"
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
@@ -31,8 +30,7 @@ func (d *definer) changeSequence(n parse.Name, o *parse.Object) {
 		return
 	}
 	if e.before.Descriptor() != owner.Descriptor() {
-		d.failWith(view.Errorf(engine.ErrConflict, "another transaction changed %s after this one's snapshot.",
-			d.names().format(owner.Name)))
+		d.failChanged(owner.Name)
 		return
 	}
 	if e.after == nil || e.after.Columns[c].Sequence == nil { // the statement names it twice
@@ -144,7 +142,8 @@ func (d *definer) setSequenceType(t *schema.Table, col, old *schema.Column, o *p
 	if o.Min == nil && s.HasMin && lowest == -was-1 {
 		s.Min = -is - 1
 	}
-	if o.Max == nil && !o.NoMax && highest == was && was != is {
+	keepsMax := o.Max == nil && !o.NoMax
+	if keepsMax && highest == was && was != is {
 		s.Max = is
 		s.HasMax = s.HasMax || s.Step < 0
 	}

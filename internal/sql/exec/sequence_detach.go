@@ -29,7 +29,8 @@ func (d *definer) detach(s sequenceRef) *edit {
 		return nil
 	}
 	e := &edit{name: t.Name, movedFrom: t, after: t.Clone(), detached: s}
-	if d.Catalog.Shared { // placeCounters would not keep a new table away from the old key
+	// On a shared store, placeCounters would not keep a new table away from the old key.
+	if d.Catalog.Shared {
 		editSequence(&e.after.Columns[0], func(s *schema.Sequence) { s.Counter = "" })
 	}
 	d.edits = append(d.edits, e)
@@ -39,7 +40,10 @@ func (d *definer) detach(s sequenceRef) *edit {
 // detachmentOf returns the edit that detaches a sequence, or nil.
 func (d *definer) detachmentOf(s sequenceRef) *edit {
 	e := d.find(s.table.Prefix + s.name())
-	if e == nil || e.detached.table == nil || e.detached.table.Name != s.table.Name || e.detached.column != s.column {
+	if e == nil || e.detached.table == nil {
+		return nil
+	}
+	if e.detached.table.Name != s.table.Name || e.detached.column != s.column {
 		return nil
 	}
 	return e
@@ -117,7 +121,8 @@ func (d *definer) dropOwned(e *edit) {
 // dropped. Only a detached one can. For a connection, the column must also have had no more to do with the
 // sequence than to be its first owner.
 func (d *definer) outlivesOwner(sequence, table *schema.Table) bool {
-	s, lifetime := sequenceRef{sequence, 0}, schema.LifetimeOf(sequence)
+	s := sequenceRef{sequence, 0}
+	lifetime := schema.LifetimeOf(sequence)
 	if lifetime == parse.UntilDropped {
 		return false
 	}

@@ -82,6 +82,40 @@ func TestDrawBesideAlterSequence(t *testing.T) {
 		a: SELECT nextval('s') => 14`)
 }
 
+func TestRenameRepeatsNoValue(t *testing.T) {
+	const setup = `
+		CREATE TABLE t (id SERIAL PRIMARY KEY, v INT); INSERT INTO t (v) VALUES (1), (2), (3) => OK`
+	const rolledBack = `
+		BEGIN; ALTER TABLE t RENAME TO r; INSERT INTO r (v) VALUES (4), (5); ROLLBACK => OK`
+	const draw = "INSERT INTO t (v) VALUES (0) RETURNING id => "
+	for name, lines := range map[string]string{
+		"rollback": rolledBack + `
+			` + draw + `6
+			` + draw + `7`,
+		"rollback to a savepoint": `
+			BEGIN; SAVEPOINT s; ALTER TABLE t RENAME id TO k; ALTER TABLE t RENAME TO r => OK
+			INSERT INTO r (v) VALUES (4) RETURNING k => 4
+			ROLLBACK TO s; ` + draw + `5`,
+		"another rename": rolledBack + `
+			ALTER TABLE t RENAME TO s; SELECT nextval('s_id_seq') => 6`,
+		"restart": rolledBack + `
+			TRUNCATE t RESTART IDENTITY; ` + draw + `1`,
+		"setval": rolledBack + `
+			SELECT setval('t_id_seq', 3); ` + draw + `4`,
+		"a restart that is rolled back too": `
+			BEGIN; ALTER TABLE t RENAME TO r; ALTER SEQUENCE r_id_seq RESTART 50; SELECT nextval('r_id_seq') => 50
+			ROLLBACK; ` + draw + `4`,
+		"an older snapshot": `
+			b: BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t => 3
+			a: ALTER TABLE t RENAME TO r => OK
+			b: ` + draw + `CONFLICT`,
+	} {
+		for _, dialect := range []string{"conclave", "postgres"} {
+			t.Run(name+"/"+dialect, func(t *testing.T) { checkLines(t, "SET dialect "+dialect+" => OK"+setup+lines) })
+		}
+	}
+}
+
 // checkFolder runs lines on a copy of a data folder in testdata/folders. Never edit or regenerate those.
 func checkFolder(t *testing.T, name, lines string) {
 	dir := filepath.Join(t.TempDir(), "data")
@@ -125,6 +159,16 @@ func TestDetachedSequencesOfFolder(t *testing.T) {
 		ALTER TABLE moved ALTER big DROP DEFAULT; SELECT nextval('moved_id_seq') => 5
 		ALTER TABLE scaled ALTER id DROP DEFAULT; SELECT nextval('scaled_id_seq') => 42P01
 		DROP TABLE sharer; SELECT nextval('gone_id_seq') => 42P01`)
+}
+
+// The checkpoint of this folder has the lock of a prepared transaction on early, and its log one on late.
+func TestPreparedTableLocksOfFolder(t *testing.T) {
+	checkFolder(t, "prepared-locks", `
+		SET dialect postgres => OK
+		a: BEGIN; LOCK TABLE early IN ROW EXCLUSIVE MODE NOWAIT => LOCKED
+		b: BEGIN; LOCK TABLE late IN ROW EXCLUSIVE MODE NOWAIT => LOCKED
+		c: COMMIT PREPARED 'early'; INSERT INTO early VALUES (1) RETURNING id => 1
+		c: ROLLBACK PREPARED 'late'; INSERT INTO late VALUES (1) RETURNING id => 1`)
 }
 
 // The draw waits in a side transaction, so the engine sees no cycle.

@@ -75,7 +75,8 @@ func (d *definer) usersOf(s sequenceRef, find func(*parse.Expr) []*parse.Expr) (
 
 // editTables calls change with the edit of each table.
 func (d *definer) editTables(tables []*schema.Table, change func(*edit)) {
-	for _, t := range tables { // all locks first, because each makes the statement start again
+	// All locks come first, because each makes the statement start again.
+	for _, t := range tables {
 		d.lockTable(t.Name, engine.Exclusive)
 	}
 	for _, t := range tables {
@@ -105,7 +106,8 @@ func (d *definer) dropUses(s sequenceRef) {
 func (d *definer) respellUses(s sequenceRef, t *schema.Table, col *schema.Column) {
 	name := t.SequenceName(col)
 	isStale := func(old parse.Name) bool {
-		isKept := old.Is == name || (old.Is == col.Sequence.FirstName && !d.sharesFirstName(s, old.Is))
+		isOwnFirstName := old.Is == col.Sequence.FirstName && !d.sharesFirstName(s, old.Is)
+		isKept := old.Is == name || isOwnFirstName
 		return (t.Prefix != s.table.Prefix || !isKept) && d.standsFor(old, s)
 	}
 	users := slices.DeleteFunc(d.usersOf(s, schema.SequencesIn), func(user *schema.Table) bool {

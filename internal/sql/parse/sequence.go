@@ -28,7 +28,8 @@ type SequenceOptions struct {
 	Epoch, Offset      int64
 	FirstName, Counter string
 	Lifetime           Lifetime
-	Kind               *TypeName // see SequenceKind
+	// Kind is the type that AS has given the sequence of a column; see SequenceKind.
+	Kind *TypeName
 }
 
 // Lifetime says when a sequence that is an object of its own is dropped.
@@ -37,9 +38,12 @@ type Lifetime string
 // The lifetimes, as a descriptor spells them. The last two are those of a sequence that has been detached
 // from a SERIAL or identity column.
 const (
-	UntilDropped Lifetime = ""      // by DROP SEQUENCE, or with its owner
-	WhileUsed    Lifetime = "USED"  // also with the last default or check that names it
-	WhileOwned   Lifetime = "OWNED" // OWNED BY has given it a column, so it needs no user
+	// UntilDropped ends with DROP SEQUENCE, or when the owner is dropped.
+	UntilDropped Lifetime = ""
+	// WhileUsed also ends with the last default or check that names the sequence.
+	WhileUsed Lifetime = "USED"
+	// WhileOwned is that of a sequence to which OWNED BY has given a column, so that it needs no user.
+	WhileOwned Lifetime = "OWNED"
 )
 
 // SequenceKind returns the type that AS has given to the sequence of a column. It is zero while the

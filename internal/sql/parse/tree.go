@@ -318,7 +318,8 @@ type Sequence struct {
 	Name                   string // "" for the one that follows from its table and column
 	Counter                string // the key of epoch 0; "" for the one that follows from its table and column
 
-	kind types.Kind // see SequenceKind
+	// kind is the result of SequenceKind.
+	kind types.Kind
 }
 
 // Field is a column as CREATE TABLE declares it.

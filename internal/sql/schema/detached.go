@@ -84,7 +84,8 @@ func PlainDraw(e *parse.Expr) (name parse.Name, isPlain bool) {
 	if e != nil && e.Op == parse.Cast && e.To.Type.Kind.Class() == types.Int {
 		e = e.L
 	}
-	if e == nil || e.Op != parse.Call || e.Name != "nextval" || len(e.List) != 1 || quotedName(e.List[0]) == nil {
+	isNextval := e != nil && e.Op == parse.Call && e.Name == "nextval"
+	if !isNextval || len(e.List) != 1 || quotedName(e.List[0]) == nil {
 		return name, false
 	}
 	return ParseName(quotedName(e.List[0]).Value.S), true

@@ -109,7 +109,9 @@ type Table struct {
 	// It is set once the table gets an index for which the two can differ.
 	HasCanonicalKeys bool
 
-	lifetime     parse.Lifetime // of a sequence
+	// lifetime says what else drops a sequence that is an object, apart from DROP SEQUENCE and its owner.
+	lifetime parse.Lifetime
+
 	partComments []partComment
 	keyName      string
 	create       string // the CREATE TABLE of the descriptor

@@ -70,7 +70,8 @@ func OfDecimal(d *apd.Decimal) (Value, *sqlerr.Error) {
 // checkDigits fails unless a Numeric can hold a coefficient of numDigits digits with an exponent.
 func checkDigits(numDigits, exponent int64) *sqlerr.Error {
 	const postgresDigits = 131072
-	switch numWhole := numDigits + exponent; {
+	numWhole := numDigits + exponent
+	switch {
 	case exponent < -maxDigits || numWhole > postgresDigits:
 		return errNumericOverflow()
 	case numWhole > maxDigits:

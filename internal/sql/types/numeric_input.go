@@ -18,11 +18,13 @@ func parseNumeric(s string) (Value, *sqlerr.Error) {
 		unsigned = strings.TrimPrefix(s, "+")
 	}
 	mantissa, exponentText, hasExponent := strings.Cut(strings.ToLower(unsigned), "e")
-	if !hasExponent && (mantissa == "nan" || mantissa == "inf" || mantissa == "infinity") {
+	isSpecial := mantissa == "nan" || mantissa == "inf" || mantissa == "infinity"
+	if isSpecial && !hasExponent {
 		return Value{}, sqlerr.Unsupported("NaN and infinity as numeric values")
 	}
 	whole, fraction, _ := strings.Cut(mantissa, ".")
-	if (whole == "" && fraction == "") || !isDigits(whole) || !isDigits(fraction) {
+	isEmpty := whole == "" && fraction == ""
+	if isEmpty || !isDigits(whole) || !isDigits(fraction) {
 		return Value{}, invalid(s, Of(Numeric))
 	}
 	exponent := 0

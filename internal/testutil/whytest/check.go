@@ -27,8 +27,9 @@ var namer txnname.Namer = func(id uint64) txnname.Name { return txnname.Name{Ses
 // Checker checks accounts. Its zero value is ready to use.
 type Checker struct {
 	cluster *engine.Cluster
-	trace   events          // of that cluster, as far as it has been read
-	isUsed  map[string]bool // by the pattern of a form, or the phrase of an experiment
+	trace   events // of that cluster, as far as it has been read
+	// isUsed has the patterns of the forms, and the phrases of the experiments, that have been used.
+	isUsed map[string]bool
 	// precedences has what CheckWait has read on the order of that cluster's queues.
 	precedences []precedence
 }
