@@ -63,7 +63,7 @@ type Lock struct {
 	Shared  bool    // request a shared lock (L7)
 	NoWait  bool    // the request is cancelled on a confirmed WAITING (L8)
 	Reads   bool    // lock the key only if it has a value, and return that (L9)
-	// IsTableLock is set if Key is the schema key of a SQL table, and the lock stands for that table (L18).
+	// IsTableLock is set if the lock stands for the SQL table whose schema key is Key (L18).
 	IsTableLock bool
 	// Parent, if not empty, is another key of the range, which is locked first, in shared mode. The
 	// request fails with Locked if it would have to wait for that key (L9).

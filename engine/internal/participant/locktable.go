@@ -30,7 +30,7 @@ import (
 // because all other waiters already wait for that holder. Both rules apply among equal priorities:
 // a shared request does overtake an exclusive request or an upgrade of a lower priority (L10).
 //
-// The table lock of a prepared transaction is an exception to the first row; see locktable_tables.go.
+// A prepared transaction's table lock is an exception to the first row; see locktable_tables.go.
 type lockTable struct {
 	waiters base.Table[waiter]
 	*lockPool

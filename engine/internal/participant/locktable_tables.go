@@ -8,9 +8,9 @@ import (
 )
 
 // The writers of a SQL table take a shared lock on its schema key, and LOCK TABLE or TRUNCATE takes
-// the exclusive lock. At PREPARE that becomes a read intent, which would admit the writers before the
-// transaction is decided. So a read intent records that it replaces an exclusive table lock, and then
-// blocks the shared requests for a table lock too (rule L18 in protocol.md).
+// the exclusive lock. At PREPARE that becomes a read intent, which would admit the writers before
+// the transaction is decided. So a read intent records that it replaces an exclusive table lock,
+// and then blocks the shared requests for a table lock too (rule L18 in protocol.md).
 
 // hasPreparedTableLock reports whether a read intent on the key replaces an exclusive table lock.
 // rec may be nil.
