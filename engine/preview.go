@@ -12,9 +12,9 @@ func (hooks) Preview(c *Cluster, from, to string, txns []uint64) (p hooktype.Pre
 	return clientsOf(c).Preview(base.Span{Lo: from, Hi: to}, txns)
 }
 
-// HasWriteConflict reports whether the write-write conflict check would certainly refuse one of some
-// transactions, if they committed in the given order. It runs no events.
-func (hooks) HasWriteConflict(c *Cluster, txns []uint64) bool {
+// WouldRefuse reports whether the participants would certainly refuse one of some transactions
+// for a conflict, if they committed in the given order. It runs no events.
+func (hooks) WouldRefuse(c *Cluster, txns []uint64) bool {
 	defer lock(c).Unlock()
-	return clientsOf(c).HasWriteConflict(txns)
+	return clientsOf(c).WouldRefuse(txns)
 }

@@ -2,6 +2,7 @@ package client
 
 import (
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/txn"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/hooktype"
 )
@@ -75,30 +76,40 @@ func (c *Clients) Preview(span base.Span, txns []uint64) (preview hooktype.Previ
 	return preview, isKnown
 }
 
-// HasWriteConflict reports whether one of txns writes a key that has a version newer than its check
-// timestamp, or that an earlier one of them writes (rule P2.3 in protocol.md).
-func (c *Clients) HasWriteConflict(txns []uint64) bool {
+// WouldRefuse reports whether one of txns has a conflict with a committed version, or a write-write
+// conflict with an earlier one of them (rules P2.3 and P2.5 in protocol.md).
+func (c *Clients) WouldRefuse(txns []uint64) bool {
 	written := map[string]bool{}
-	for _, id := range txns {
-		writes, _ := c.writesOf(base.TxnID(id))
+	for _, number := range txns {
+		id := base.TxnID(number)
+		writes, _ := c.writesOf(id)
 		for _, w := range writes {
-			if w.CheckTS != base.Unchecked && (written[w.Key] || c.newestTS(w.Key) > w.CheckTS) {
+			if w.CheckTS != base.Unchecked && (written[w.Key] || c.hasNewerVersion(base.KeySpan(w.Key), w.CheckTS, id)) {
 				return true
 			}
 			written[w.Key] = true
+		}
+		// Only an active transaction with writes has yet to validate its reads.
+		t := c.findOpen(id)
+		if len(writes) == 0 || t == nil || t.coord == nil || t.coord.Phase != txn.Active {
+			continue
+		}
+		for _, read := range t.coord.AllReads() {
+			if c.hasNewerVersion(read.AsSpan(), max(t.coord.Start, read.ScanTS), id) {
+				return true
+			}
 		}
 	}
 	return false
 }
 
-// newestTS returns the timestamp of the newest version of a key. It returns 0 if there is none, or if its
-// range is unavailable.
-func (c *Clients) newestTS(key string) (newest base.TS) {
-	span := base.KeySpan(key)
+// hasNewerVersion reports whether the available ranges have a version in span that is newer than ts, other
+// than those of the transaction id.
+func (c *Clients) hasNewerVersion(span base.Span, ts base.TS, id base.TxnID) (isFound bool) {
 	for _, d := range c.sched.World.Shared.Directory.Overlapping(span) {
 		if p := c.sched.World.CommittedState(d.ID); p != nil {
-			p.Versions(span, func(_ string, v base.Version) { newest = v.TS })
+			p.Versions(span, func(_ string, v base.Version) { isFound = isFound || (v.TS > ts && v.Txn != id) })
 		}
 	}
-	return newest
+	return isFound
 }

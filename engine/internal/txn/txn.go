@@ -157,6 +157,9 @@ func (t *Txn) HasWritten() bool { return t.writes.len() > 0 }
 // AllWrites returns the buffered writes in key order, also during COMMIT. They must not be modified.
 func (t *Txn) AllWrites() []base.Write { return t.writes.all() }
 
+// AllReads returns the read set that COMMIT validates. It must not be modified.
+func (t *Txn) AllReads() []base.Read { return t.reads }
+
 // BufferedWrites returns up to limit writes of an active transaction, in key order, and the number
 // of further writes.
 func (t *Txn) BufferedWrites(limit int) (writes []base.Write, more int) {

@@ -60,7 +60,8 @@ func (t *terminal) await() {
 		switch {
 		case t.end == nil:
 			t.awaitNews()
-		case isCommit: // it goes on without its client
+		case isCommit:
+			// A COMMIT goes on without its client.
 			_ = t.host.Block(false, 0) // fails only if the server is closed
 		default:
 			t.interrupt()

@@ -25,7 +25,8 @@ var terminalLevelNames = [...]string{
 // Step is a statement of a terminal.
 type Step struct {
 	Text string
-	Ops  []engine.Op // its operations on keys
+	// Ops has the statement's operations on keys.
+	Ops []engine.Op
 
 	// The other fields are known when it has ended.
 

@@ -121,6 +121,11 @@ func SinceOf(c *Catalog, t *Txn, table *schema.Table, since uint64) uint64 {
 	return since
 }
 
+// HasMoved reports whether the rows of a table have got new keys since a catalog clock, as by RENAME TO.
+func HasMoved(c *Catalog, table string, since uint64) bool {
+	return c.hasChanged(table, MovesRows, since)
+}
+
 // HasEffect reports whether t has one of the effects on a table.
 func HasEffect(t *Txn, table string, effects Effects) bool { return t.effectsOn(table)&effects != 0 }
 
@@ -214,11 +219,11 @@ func (c *Catalog) invalidatesPending(a *access) bool {
 	return false
 }
 
-// CheckRowWrites returns the error with which COMMIT will fail, if t has written rows of a table whose
-// schema another transaction has changed since.
-func CheckRowWrites(c *Catalog, t *Txn, table string) error {
+// CheckTable returns the error with which COMMIT will fail, if t and another transaction have changed a
+// table's schema and written its rows, one each.
+func CheckTable(c *Catalog, t *Txn, table string) error {
 	for i := range t.accesses {
-		if a := &t.accesses[i]; a.kind == rowWrite && a.name == table && c.certainlyConflicts(a) {
+		if a := &t.accesses[i]; a.name == table && c.certainlyConflicts(a) {
 			return c.conflictError(a)
 		}
 	}

@@ -15,8 +15,8 @@ import (
 
 // Validator examines the data. An order lists transactions as they would commit.
 type Validator interface {
-	// HasWriteConflict reports whether the store would refuse one of the transactions.
-	HasWriteConflict(order []*Txn) bool
+	// WouldRefuse reports whether the store would refuse one of the transactions.
+	WouldRefuse(order []*Txn) bool
 	// IsSound reports whether the tables would have their constraints and index entries intact, and
 	// whether the last transaction would find the rows that its rewrites expect.
 	IsSound(c *Catalog, tables []string, order []*Txn) bool
@@ -93,7 +93,7 @@ func (c *Catalog) overlapsValidation(a *access) bool {
 // isLeftToStore reports whether the store will refuse t. The catalog then need not, and the store's error
 // names the key.
 func (c *Catalog) isLeftToStore(t *Txn) bool {
-	return c.validator != nil && c.validator.HasWriteConflict([]*Txn{t})
+	return c.validator != nil && c.validator.WouldRefuse([]*Txn{t})
 }
 
 // ordersWith returns the orders in which t and a pending transaction can commit. A prepared transaction
@@ -107,7 +107,7 @@ func (t *Txn) ordersWith(pending *Txn) [][]*Txn {
 
 // cannotBothCommit reports whether the store will refuse t or a pending transaction.
 func (c *Catalog) cannotBothCommit(t, pending *Txn) bool {
-	canCommit := func(order []*Txn) bool { return !c.validator.HasWriteConflict(order) }
+	canCommit := func(order []*Txn) bool { return !c.validator.WouldRefuse(order) }
 	return c.validator != nil && !slices.ContainsFunc(t.ordersWith(pending), canCommit)
 }
 
@@ -157,7 +157,7 @@ func (c *Catalog) validate(t *Txn, tables []string) bool {
 		}
 	}
 	for _, order := range orders {
-		if !c.validator.HasWriteConflict(order) && !c.validator.IsSound(c, tables, order) {
+		if !c.validator.WouldRefuse(order) && !c.validator.IsSound(c, tables, order) {
 			return false
 		}
 	}

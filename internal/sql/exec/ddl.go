@@ -425,7 +425,7 @@ func (d *definer) record() {
 		if e.addedLabel != nil {
 			d.Txn.AddedLabel(e.name, *e.addedLabel)
 		}
-		if e.truncates || (e.before.IsTable() && e.after == nil) {
+		if e.claimsTable() {
 			d.Catalog.Claimed(d.Txn, e.name, d.since)
 		}
 	}
@@ -442,6 +442,19 @@ func (d *definer) record() {
 			d.Catalog.Claimed(d.Txn, d.names().locate(name), d.since)
 		}
 	}
+}
+
+// claimsTable reports whether the edit conflicts with all writers of the table, even if the descriptor ends
+// up as it was. A SERIAL column that is dropped and added again would repeat the values that they have drawn.
+func (e *edit) claimsTable() bool {
+	if !e.before.IsTable() {
+		return false
+	}
+	replacesSequence := func(name string) bool {
+		c := e.after.Column(name)
+		return c >= 0 && e.after.Columns[c].Sequence != nil && e.before.Column(name) >= 0
+	}
+	return e.truncates || e.after == nil || slices.ContainsFunc(e.added, replacesSequence)
 }
 
 func (e *edit) changesDescriptor() bool {

@@ -16,7 +16,11 @@ import (
 // recordWrites reports the row writes of an INSERT, UPDATE, DELETE or COPY.
 func (r *Executor) recordWrites() {
 	for _, t := range r.tables {
-		catalog.WroteRowsOf(r.Catalog, r.Txn, t, r.since, r.rowEffects)
+		since := r.since
+		if t.Name == r.target {
+			since = max(since, r.targetSince)
+		}
+		catalog.WroteRowsOf(r.Catalog, r.Txn, t, since, r.rowEffects)
 	}
 }
 
@@ -36,7 +40,7 @@ type keyWrites struct{ adds, deletes bool }
 // recordEffects reports what the edits have done to existing tables.
 func (d *definer) recordEffects() {
 	if d.Simulated != nil {
-		catalog.SetValidator(d.Catalog, &validator{cluster: d.Simulated, env: *d.Env})
+		catalog.SetValidator(d.Catalog, newValidator(d.Simulated, d.Env))
 	}
 	byTable := map[*schema.Table]keyWrites{}
 	for i := range d.writes {

@@ -160,6 +160,9 @@ func (m *migrator) migrateStage(e *edit) {
 			ops = ops[:len(ops)-1] // the last listing is that of the rows
 		}
 	case deletingKeys:
+		if e.truncates && len(m.ddl.pairs) == 0 {
+			m.ddl.checkSchema(e.before, &e.before.Key, allColumns)
+		}
 		m.ddl.writes = slices.Grow(m.ddl.writes, len(m.ddl.pairs))
 		for _, p := range m.ddl.pairs {
 			m.ddl.addWrite(e.deletion(p.Key))

@@ -23,6 +23,9 @@ const allColumns = ^uint64(0)
 // columns that are not needed. A read that has left nothing in r.pairs needs no column.
 func (r *Executor) checkSchema(t *schema.Table, index *schema.Index, skipped uint64) {
 	if len(r.pairs) == 0 {
+		if r.isMigrating(t, index) && !catalog.HasMoved(r.Catalog, t.Name, r.since) {
+			return
+		}
 		skipped = allColumns
 	}
 	if now, isNewer := r.newerSchema(t); isNewer && !canRead(t, now, index, skipped) {
@@ -30,13 +33,20 @@ func (r *Executor) checkSchema(t *schema.Table, index *schema.Index, skipped uin
 	}
 }
 
-// failInvalidRow fails for a key that is no row of t. It may be one of a newer schema, or one that the
-// transaction has written under an older schema.
+// isMigrating reports whether a read through an index of t is the scan of all rows that a schema change
+// makes. That finds the rows whatever their schema, unless they have moved to another table.
+func (r *Executor) isMigrating(t *schema.Table, index *schema.Index) bool {
+	isSchemaChange := r.ddl != nil && r.root == nil
+	return isSchemaChange && index == &t.Key && r.ddl.find(t.Name) != nil
+}
+
+// failInvalidRow fails for a key that is no row of t. It may be one of a newer schema, or one that was
+// written under an older schema in a transaction that overlaps the change.
 func (r *Executor) failInvalidRow(t *schema.Table, key string) {
 	if _, isNewer := r.newerSchema(t); isNewer {
 		r.outdated = t
 	}
-	r.failWith(catalog.CheckRowWrites(r.Catalog, r.Txn, t.Name))
+	r.failWith(catalog.CheckTable(r.Catalog, r.Txn, t.Name))
 	r.fail(invalidRow(t, key))
 }
 

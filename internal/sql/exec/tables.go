@@ -25,6 +25,9 @@ type tableState struct {
 	isBinding     bool   // it is looking up the tables that it reads
 	target        string // the table that it writes, and has locked for that
 
+	// targetSince is the catalog clock at which the statement has got the schema of target, if it has
+	// waited for a change of that schema. Otherwise it is 0.
+	targetSince uint64
 	// outdated is a schema with which the statement has read rows of a later one, or nil; see outdated.go.
 	outdated *schema.Table
 
@@ -84,6 +87,9 @@ func (r *Executor) takeDescriptor(name, descriptor string) {
 	t := r.Catalog.ParseSchema(name, descriptor)
 	if t != nil && r.awaitsSchema {
 		t = r.Catalog.Look(r.Txn, name)
+	}
+	if r.awaitsSchema && name == r.target {
+		r.targetSince = r.Catalog.Since(r.Txn)
 	}
 	r.setTable(name, t)
 }

@@ -17,8 +17,14 @@ import (
 // validator implements catalog.Validator on a simulated cluster.
 type validator struct {
 	cluster *engine.Cluster
-	// env is that of the latest schema change. Constraints are evaluated in its dialect and time zone.
+	// env has the dialect and the time zone of the latest schema change, in which constraints are evaluated.
 	env builtin.Env
+}
+
+// newValidator copies no callback of env, because other sessions use the result.
+func newValidator(cluster *engine.Cluster, env *builtin.Env) *validator {
+	own := builtin.Env{Postgres: env.Postgres, IsClient: env.IsClient, Zone: env.Zone}
+	return &validator{cluster: cluster, env: own}
 }
 
 // tableImage is a table as it would be after some commits.
@@ -40,9 +46,9 @@ func idsOf(order []*catalog.Txn) (ids []uint64) {
 	return ids
 }
 
-// HasWriteConflict implements catalog.Validator.
-func (v *validator) HasWriteConflict(order []*catalog.Txn) bool {
-	return enginehook.Engine.HasWriteConflict(v.cluster, idsOf(order))
+// WouldRefuse implements catalog.Validator.
+func (v *validator) WouldRefuse(order []*catalog.Txn) bool {
+	return enginehook.Engine.WouldRefuse(v.cluster, idsOf(order))
 }
 
 // IsSound implements catalog.Validator.
