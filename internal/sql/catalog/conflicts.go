@@ -46,6 +46,9 @@ const (
 	validatesParents // the validation of a COMMIT has examined the table as a parent
 )
 
+// independentOfData has the effects whose conflicts no validation can excuse.
+const independentOfData = writesRows | writesSchema | claimsTable
+
 // conflictingWith returns the effects of a concurrent transaction that invalidate the effects of t.
 func conflictingWith(effects Effects, t *Txn) (conflicting Effects) {
 	// Under two-phase locking, the rows that t has read stay as they are until it ends.
@@ -183,16 +186,19 @@ func (c *Catalog) hasChanged(table string, effects Effects, since uint64) bool {
 }
 
 // mayConflict reports whether a concurrent transaction has committed, or is committing, an access to
-// the same table whose effects conflict with those of a.
+// the same table whose effects conflict with those of a. It leaves out the cases of certainlyConflicts.
 func (c *Catalog) mayConflict(a *access) bool {
-	return !a.isLocked && a.change.Effects != 0 && (c.isInvalidated(a) || c.invalidatesPending(a))
+	if a.isLocked || a.change.Effects == 0 {
+		return false
+	}
+	return (a.change.Effects&independentOfData == 0 && c.isInvalidated(a)) || c.invalidatesPending(a)
 }
 
 // certainlyConflicts reports whether a has a conflict that holds whatever the data: that between a writer
 // of rows and a transaction that claims their table or changes its descriptor.
 func (c *Catalog) certainlyConflicts(a *access) bool {
 	switch {
-	case a.isLocked || a.change.Effects&(writesRows|writesSchema|claimsTable) == 0:
+	case a.isLocked || a.change.Effects&independentOfData == 0:
 		return false
 	case c.isInvalidated(a):
 		return true
@@ -234,6 +240,7 @@ func CheckTable(c *Catalog, t *Txn, table string) error {
 func (c *Catalog) conflictError(a *access) error {
 	format := "another transaction changed %s, or referenced it, while this one was changing the table."
 	switch {
+	case c.overlapsValidation(a):
 	case a.kind == rowWrite:
 		format = "another transaction dropped, altered or locked %s while this one was writing its rows."
 	case a.change.Effects == ReferencesRows || a.change.Effects == ReferencesKey:
