@@ -46,6 +46,8 @@ type remoteRunner struct {
 	// effect, and have no final result.
 	lineNo     int
 	unfinished []lang.Statement
+	// hasLineSucceeded means that every statement of that line has its final result, and none has failed.
+	hasLineSucceeded bool
 	// lineNote is the server's note on the running line, or "".
 	lineNote string
 }
@@ -128,8 +130,17 @@ func (r *remoteRunner) servePipe() {
 	}
 	r.reportSummary()
 	if r.failed && r.lineNo > 0 && !r.interrupted.Load() {
-		r.printError(fmt.Sprintf("conclave: stopped at line %d. What has committed stays on the server.", r.lineNo))
+		r.reportStop()
 	}
+}
+
+// reportStop says where a pipe has stopped. A user who resumes it must not repeat a line that has succeeded.
+func (r *remoteRunner) reportStop() {
+	place := "at"
+	if r.hasLineSucceeded {
+		place = "after"
+	}
+	r.printError(fmt.Sprintf("conclave: stopped %s line %d. What has committed stays on the server.", place, r.lineNo))
 }
 
 func (r *remoteRunner) canContinue() bool { return !r.isLost && !r.status.HasQuit && !r.out.failed() }
@@ -144,11 +155,15 @@ func (r *remoteRunner) runEntry(entry input.Entry) {
 	}
 	r.lineNo = entry.Stmts[0].Pos.Line
 	r.unfinished = entry.Stmts
+	r.hasLineSucceeded = false
 	r.lineNote = ""
 	r.isRunning.Store(true)
 	r.exchange(remote.Run, entry.Text, r.receiveForLine)
 	r.isRunning.Store(false)
 	r.unfinished = nil
+	if r.interrupted.Load() && r.tty != nil {
+		terminalHooks.DiscardTypeahead(r.tty)
+	}
 	wasCancelled := r.status.WasCancelled || r.interrupted.Load()
 	if wasCancelled && !r.interrupted.Load() && r.tty != nil { // only Ctrl-C discards what has been typed ahead
 		r.exchange(remote.KeepFailed, "", r.receiveForLine)
@@ -183,12 +198,14 @@ func (r *remoteRunner) receiveForLine(reply *remote.Reply) {
 		r.out.flush()
 	} else if len(r.unfinished) > 0 {
 		r.unfinished = r.unfinished[1:]
+		r.hasLineSucceeded = len(r.unfinished) == 0 && !reply.Status.WasCancelled
 	}
 	for _, w := range reply.Warnings {
 		r.printError(placedWarning{result.Warning{Message: w.Message, Fix: w.Fix}, "-", r.lineNo}.text())
 	}
 	if reply.Failure != nil {
 		r.unfinished = nil
+		r.hasLineSucceeded = false
 		r.recordFailure(*reply.Failure)
 	}
 }
@@ -261,6 +278,8 @@ func (r *remoteRunner) reportLoss(loss *remote.Loss) {
 		e.Message += ", so " + txn + " is rolled back."
 	case !loss.WasSent && len(r.unfinished) > 0:
 		e.Message += ", and this line was not run."
+	case r.hasLineSucceeded && r.tty == nil:
+		e.Message += " after this line had run."
 	default:
 		e.Message += "."
 	}

@@ -91,12 +91,14 @@ func (l *lecture) loseUpdate() {
 }
 
 func (l *lecture) waitForLocks() {
-	// A lock wait, which Ctrl-C ends.
+	// A lock wait, which Ctrl-C ends. The next line has arrived with it, as in a paste without brackets, and must not run.
 	l.enter(l.ann, "BEGIN; LOCK bob", `kv ann\[T4\*?\]>`)
-	l.enter(l.joe, "PUT bob 0", `waiting +for bob: T4 holds it`)
+	l.joe.Type("PUT bob 0\rPUT zoe 0\r")
+	l.shows(l.joe, `waiting +for bob: T4 holds it\s*$`)
 	l.shows(l.dash, `joe +T5 +PUT bob 0 +→ waits`)
 	l.joe.Key("C-c")
 	l.shows(l.joe, `(?s)rolled back +T5 has changed nothing.*kv joe>\s*$`)
+	l.shows(l.dash, `joe +T5 +PUT bob 0 +→ rolled back`)
 
 	// A deadlock.
 	l.enter(l.joe, "BEGIN; LOCK zoe", `kv joe\[T6\*?\]>`)

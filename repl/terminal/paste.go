@@ -14,6 +14,18 @@ func (hooks) TakeRestOfPaste(t *Terminal) []string {
 	return lines
 }
 
+// DiscardTypeahead completes the effect of Ctrl-C, which empties only the terminal's own queue. It drops the input
+// that was read together with the latest line, as a paste without brackets is. A bracketed paste is left to
+// TakeRestOfPaste.
+func (hooks) DiscardTypeahead(t *Terminal) {
+	k := t.keys
+	k.update(func() {
+		if !k.scan.pasting {
+			k.raw = nil
+		}
+	})
+}
+
 // breakLineAtCursor keeps the text after the cursor for the next line. During a search, the cursor only marks the match.
 func (e *editor) breakLineAtCursor() {
 	if e.search != nil || e.buf.cursor == len(e.buf.line) {

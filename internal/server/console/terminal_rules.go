@@ -58,7 +58,7 @@ var alternatives = map[string]string{
 	"USE": useOtherTerminal, "AWAIT": useOtherTerminal,
 	"EXPECT": useScript, "SAY": useScript, "PAUSE": useScript, "ASK": useScript,
 	"LESSON": useLocalLesson, "EXERCISE": useLocalLesson, "SCORE": useLocalLesson,
-	"BACK":      "Other terminals have seen the past. ROLLBACK undoes a transaction, and RESET starts over.",
+	"BACK":      "Other terminals have seen the past. ROLLBACK undoes a transaction that is still open.",
 	"CLUSTER":   "Give conclave serve flags such as --nodes and --replicas.",
 	"DASHBOARD": "Start the server with conclave serve --dash.",
 	"SOURCE":    "To run a file's statements, use conclave connect < FILE.",

@@ -115,9 +115,19 @@ func (t *terminal) interrupt() {
 		t.leaveDecidedTxn(txn)
 	default:
 		r.Notes = append(r.Notes, "interrupted")
-		t.finish(r)
+		t.finishInterrupted(r)
 		st.hasFailed = true
 	}
+}
+
+// finishInterrupted is finish with the result of a statement that the user has not entered, such as the ROLLBACK of
+// Ctrl-C. The dashboard shows that result beside the user's statement.
+func (t *terminal) finishInterrupted(r session.Result) {
+	shown := r
+	shown.Stmt = t.running.Stmt
+	shown.Statement = t.running.step.Text
+	sessionhook.Sessions.SetLastResult(t.session.sessions, t.session.name, &shown)
+	t.finish(r)
 }
 
 // leaveAdminOp ends the wait of a statement such as RECOVER, which belongs to no transaction.
@@ -156,7 +166,7 @@ func (t *terminal) leaveDecidedTxn(txn uint64) {
 		r = errorResult(st.Stmt, err.Advise("STATUS %s reports its outcome.", name))
 	}
 	r.Txn = name
-	t.finish(r)
+	t.finishInterrupted(r)
 	st.hasFailed = r.Outcome != view.OutcomeCommitted
 }
 
