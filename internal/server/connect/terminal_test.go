@@ -9,6 +9,7 @@ import (
 	"conclave/internal/server/pgwire"
 	"conclave/internal/sessionapi/remote"
 	"conclave/internal/sql/memory"
+	"conclave/internal/testutil/testsize"
 	"conclave/repl"
 	"conclave/repl/session"
 )
@@ -108,6 +109,39 @@ func TestLostConnection(t *testing.T) {
 			t.Errorf("%q: exit code %d", script, code)
 		}
 	}
+}
+
+// cutAtEndOfLine is a connection that is lost between the last result of a line and its ReadyForQuery.
+type cutAtEndOfLine struct{ remote.Conn }
+
+func (c cutAtEndOfLine) Exchange(request *remote.Request, receive func(*remote.Reply)) *remote.Loss {
+	loss := c.Conn.Exchange(request, receive)
+	if request.Kind == remote.Run {
+		return &remote.Loss{WasSent: true}
+	}
+	return loss
+}
+
+func TestLossDoesNotBlameFinishedLine(t *testing.T) {
+	s := startServer(t, serverOptions{})
+	_, stderr, _ := pipe(t, cutAtEndOfLine{s.terminal("ann")}, "BEGIN; INCR a; COMMIT\nINCR a\n", repl.ColourNever)
+	checkMatch(t, "a line that has committed", stderr, "(?s)lost after this line had run.*stopped after line 1")
+	_, stderr, _ = pipe(t, cutAtEndOfLine{s.terminal("bob")}, "INCR a; COMMIT\n", repl.ColourNever)
+	checkMatch(t, "a line that has failed", stderr, "stopped at line 1")
+}
+
+func TestTimeLimitStopsPipe(t *testing.T) {
+	testsize.NeedFull(t)
+	s := startServer(t, serverOptions{})
+	// The participants ask for the outcome all the time, so the ADVANCE would take hours.
+	s.terminal("ann").expect("BEGIN ON n2; PUT a 1; PUT y 1; KILL n2 AT votes.in; COMMIT", "OUTCOME_UNKNOWN")
+	bob := s.terminal("bob")
+	_, stderr, code := pipe(t, bob, "ADVANCE 80000h\nPUT z 1\n", repl.ColourNever)
+	checkMatch(t, "the error", stderr, "(?s)-:1: LIMIT: the server has interrupted.*stopped at line 1")
+	if code != 1 {
+		t.Errorf("exit code %d", code)
+	}
+	bob.expect("GET z", "NIL$")
 }
 
 func TestCancelStopsPipe(t *testing.T) {

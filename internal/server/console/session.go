@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -24,8 +23,6 @@ import (
 	"conclave/repl/session"
 )
 
-// commandTimeLimit is how long a command, such as a huge ADVANCE, may hold the mutex.
-const commandTimeLimit = 2 * time.Second
 
 // connSession implements database.Session.
 type connSession struct {
@@ -170,8 +167,12 @@ func (s *connSession) Run(command database.Statement, done func(conn.Result, *sq
 		name = s.second
 	}
 	s.running, s.done = st, done
-	defer time.AfterFunc(commandTimeLimit, s.sessions.Interrupt).Stop()
-	s.sessions.Stream(lang.Statement{Session: name, Node: st.Stmt}, session.Place{}, s.emit)
+	hasReachedLimit := s.runWithTimeLimit(func() {
+		s.sessions.Stream(lang.Statement{Session: name, Node: st.Stmt}, session.Place{}, s.emit)
+	})
+	if hasReachedLimit {
+		s.warnings = append(s.warnings, timeLimitMessage())
+	}
 }
 
 // deliver passes the result of a command to the connection.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"time"
 
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
@@ -214,13 +213,16 @@ func (t *terminal) runStatement(st lang.Statement) (hasFailed bool) {
 		return t.reset()
 	}
 	running := t.start(st.Node, st.Canonical())
-	timer := time.AfterFunc(commandTimeLimit, t.session.sessions.Interrupt)
-	if _, isAfter := st.Node.(lang.After); isAfter {
-		t.schedule(st)
-	} else {
-		t.asCurrent(func(s *session.Sessions) { s.Stream(st, session.Place{File: "-"}, t.session.emit) })
+	hasReachedLimit := t.session.runWithTimeLimit(func() {
+		if _, isAfter := st.Node.(lang.After); isAfter {
+			t.schedule(st)
+		} else {
+			t.asCurrent(func(s *session.Sessions) { s.Stream(st, session.Place{File: "-"}, t.session.emit) })
+		}
+	})
+	if hasReachedLimit && t.output.reportTimeLimit(st.Node) {
+		running.hasFailed = true
 	}
-	timer.Stop()
 	t.await()
 	isStillOpen := running.step.Open != 0 && t.end == nil && t.lost == nil
 	if !isStillOpen || running.hasFailed {
