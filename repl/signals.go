@@ -32,6 +32,7 @@ func (r *runner) handleSignals() (stop func()) {
 		for s := range received {
 			if s != os.Interrupt {
 				r.restoreTerminal()
+				r.flushBeforeExit()
 				r.closeBeforeExit()
 				// By convention, a process that a signal ends exits with 128 plus the signal's
 				// number.
@@ -47,6 +48,20 @@ func (r *runner) handleSignals() (stop func()) {
 	return func() {
 		signals.Stop(received)
 		close(received)
+	}
+}
+
+// flushBeforeExit writes the results of the finished statements, for a signal handler that is about to exit.
+// It gives up on a pipe that nobody reads.
+func (r *runner) flushBeforeExit() {
+	flushed := make(chan struct{})
+	go func() {
+		r.out.flush()
+		close(flushed)
+	}()
+	select {
+	case <-flushed:
+	case <-time.After(interruptGrace):
 	}
 }
 

@@ -4,10 +4,16 @@ package e2e
 
 import (
 	"bufio"
+	"os"
 	"os/exec"
+	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
+
+	"conclave/repl/repltest"
 )
 
 // ignoreHangup is a shell command that runs its arguments as nohup does.
@@ -64,5 +70,28 @@ func TestScriptKeepsHangupIgnored(t *testing.T) {
 	stdin.Close()
 	if err := cmd.Wait(); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestSignalKeepsResultsOfFinishedStatements(t *testing.T) {
+	t.Parallel()
+	saved := filepath.Join(t.TempDir(), "run.kv")
+	cmd := exec.CommandContext(t.Context(), "conclave", "-e", "GET a; SAVE '"+saved+"'; LOAD transfer FOR 1000h")
+	var stdout strings.Builder
+	cmd.Stdout = &stdout
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	// The file shows that GET has finished.
+	for deadline := time.Now().Add(repltest.Patience); time.Now().Before(deadline); runtime.Gosched() {
+		if _, err := os.Stat(saved); err == nil {
+			break
+		}
+	}
+	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Wait(); err == nil || !strings.HasPrefix(stdout.String(), "NIL\n") {
+		t.Errorf("%v, and on standard output: %q", err, &stdout)
 	}
 }
