@@ -386,10 +386,9 @@ func (d *definer) checkChildren(e *edit) {
 				continue
 			}
 			err := d.validateReference(child, &fk, e.after)
-			// PostgreSQL's foreign key depends on the dropped column. A script without CASCADE keeps
-			// the key if the rows allow that.
-			losesColumn := e.replacesAny(&fk) && d.isOldKey(child, &fk)
-			isDropped := losesColumn && (d.cascades() || d.Env.ChecksStrictly())
+			// As in PostgreSQL, CASCADE drops a foreign key with its referenced column. Without CASCADE,
+			// the key stays if the rows allow that.
+			isDropped := d.cascades() && e.replacesAny(&fk) && d.isOldKey(child, &fk)
 			switch {
 			case err == nil && !isDropped:
 				d.recheckChild(e, name, &fk)
