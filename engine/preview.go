@@ -5,9 +5,10 @@ import (
 	"conclave/internal/engineapi/hooktype"
 )
 
-// Preview returns the keys in [from, to) as they would be if some transactions committed now, in the
-// given order. It runs no events. isKnown is false if a crash hides some of the keys or of the writes.
-func (hooks) Preview(c *Cluster, from, to string, txns []uint64) (p hooktype.Preview, isKnown bool) {
+// Preview returns the keys in [from, to) as they would be if some transactions committed now, in
+// the given order. It runs no events. The second result is false if a crash hides some of the keys
+// or of the writes.
+func (hooks) Preview(c *Cluster, from, to string, txns []uint64) (hooktype.Preview, bool) {
 	defer lock(c).Unlock()
 	return clientsOf(c).Preview(base.Span{Lo: from, Hi: to}, txns)
 }

@@ -7,8 +7,8 @@ import (
 	"conclave/internal/engineapi/hooktype"
 )
 
-// This file predicts the result of commits from the state of the whole cluster. The protocol does not
-// depend on it.
+// This file predicts the result of commits from the state of the whole cluster. The protocol does
+// not depend on it.
 
 // writesOf returns the writes of an open or a prepared transaction. Those of a prepared one are its
 // intents on the ranges that are available.
@@ -84,7 +84,9 @@ func (c *Clients) WouldRefuse(txns []uint64) bool {
 		id := base.TxnID(number)
 		writes, _ := c.writesOf(id)
 		for _, w := range writes {
-			if w.CheckTS != base.Unchecked && (written[w.Key] || c.hasNewerVersion(base.KeySpan(w.Key), w.CheckTS, id)) {
+			isChecked := w.CheckTS != base.Unchecked
+			span := base.KeySpan(w.Key)
+			if isChecked && (written[w.Key] || c.hasNewerVersion(span, w.CheckTS, id)) {
 				return true
 			}
 			written[w.Key] = true
@@ -103,12 +105,14 @@ func (c *Clients) WouldRefuse(txns []uint64) bool {
 	return false
 }
 
-// hasNewerVersion reports whether the available ranges have a version in span that is newer than ts, other
-// than those of the transaction id.
+// hasNewerVersion reports whether the available ranges have a version in span that is newer than ts,
+// other than those of the transaction id.
 func (c *Clients) hasNewerVersion(span base.Span, ts base.TS, id base.TxnID) (isFound bool) {
 	for _, d := range c.sched.World.Shared.Directory.Overlapping(span) {
 		if p := c.sched.World.CommittedState(d.ID); p != nil {
-			p.Versions(span, func(_ string, v base.Version) { isFound = isFound || (v.TS > ts && v.Txn != id) })
+			p.Versions(span, func(_ string, v base.Version) {
+				isFound = isFound || (v.TS > ts && v.Txn != id)
+			})
 		}
 	}
 	return isFound

@@ -154,7 +154,7 @@ func (t *Txn) IsUnused() bool {
 // HasWritten reports whether a write is buffered.
 func (t *Txn) HasWritten() bool { return t.writes.len() > 0 }
 
-// AllWrites returns the buffered writes in key order, also during COMMIT. They must not be modified.
+// AllWrites returns the buffered writes in key order, also during COMMIT. Do not modify them.
 func (t *Txn) AllWrites() []base.Write { return t.writes.all() }
 
 // AllReads returns the read set that COMMIT validates. It must not be modified.

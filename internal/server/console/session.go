@@ -23,7 +23,6 @@ import (
 	"conclave/repl/session"
 )
 
-
 // connSession implements database.Session.
 type connSession struct {
 	*console
