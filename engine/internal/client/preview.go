@@ -105,7 +105,7 @@ func (c *Clients) WouldRefuse(txns []uint64) bool {
 	return false
 }
 
-// hasNewerVersion reports whether the available ranges have a version in span that is newer than ts,
+// hasNewerVersion reports whether the available ranges have a version in span newer than ts,
 // other than those of the transaction id.
 func (c *Clients) hasNewerVersion(span base.Span, ts base.TS, id base.TxnID) (isFound bool) {
 	for _, d := range c.sched.World.Shared.Directory.Overlapping(span) {
