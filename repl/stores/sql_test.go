@@ -46,6 +46,17 @@ func TestSequencesAreShared(t *testing.T) {
 	})
 }
 
+func TestDefaultKeepsSequenceOfAnotherTable(t *testing.T) {
+	forEachStore(t, func(t *testing.T, testdb testDB) {
+		client := connect(t, testdb.url())
+		client.run("CREATE TABLE t (id SERIAL, v INT); INSERT INTO t (v) VALUES (1), (2), (3)")
+		client.run("CREATE TABLE u (n INT DEFAULT nextval('t_id_seq'), v INT)")
+		client.run("ALTER TABLE t RENAME TO r; CREATE TABLE t (id SERIAL)")
+		client.run("INSERT INTO u (v) VALUES (0) RETURNING n => 4")
+		client.run("DROP TABLE r; INSERT INTO u (v) VALUES (0) RETURNING n => 5")
+	})
+}
+
 // Two transactions begin. One adds a child and the other removes its parent, in either order, and
 // the first commits before or after the second one's statement. Exactly one may succeed.
 func TestForeignKeysLeaveNoOrphan(t *testing.T) {

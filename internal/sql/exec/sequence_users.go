@@ -107,7 +107,8 @@ func (d *definer) respellUses(s sequenceRef, t *schema.Table, col *schema.Column
 	name := t.SequenceName(col)
 	isStale := func(old parse.Name) bool {
 		isOwnFirstName := old.Is == col.Sequence.FirstName && !d.sharesFirstName(s, old.Is)
-		isKept := old.Is == name || isOwnFirstName
+		// A new table on a shared store takes a first name even if that is in use; see nameRelations.
+		isKept := old.Is == name || (isOwnFirstName && !d.Catalog.Shared)
 		return (t.Prefix != s.table.Prefix || !isKept) && d.standsFor(old, s)
 	}
 	users := slices.DeleteFunc(d.usersOf(s, schema.SequencesIn), func(user *schema.Table) bool {
