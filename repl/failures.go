@@ -21,7 +21,10 @@ func (r *runner) reportFailures() {
 		return // the failure is only the interrupt caused by the closed output
 	}
 	r.reportDiskError()
-	for _, f := range slices.Concat(r.takePassedErrors(), failures) {
+	if passed := r.takePassedErrors(); len(passed) > 0 {
+		failures = slices.Concat(passed, failures)
+	}
+	for _, f := range failures {
 		if r.diskError != "" && f.Message == r.diskError { // closing the folder has repeated it
 			continue
 		}

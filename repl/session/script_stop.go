@@ -46,9 +46,12 @@ func (s *Sessions) haltsBefore(st lang.Statement) bool {
 		return false
 	}
 	c := s.clients.of(st)
+	if c == nil || len(c.openErrors) == 0 {
+		return false
+	}
 	hasOutsideEffect := s.isUnsafeAfterDifference(&st) || s.isUnsafeAfterPassing(&st)
 	halts := func(f Failure) bool { return f.canFailScript && (hasOutsideEffect || s.isHaltedBy(f)) }
-	return c != nil && slices.ContainsFunc(c.openErrors, halts)
+	return slices.ContainsFunc(c.openErrors, halts)
 }
 
 // of returns the session in which st would run, or nil if st would create it.
