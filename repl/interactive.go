@@ -196,6 +196,7 @@ func (p *promptLoop) loop(run func(input.Entry) bool) {
 
 // run runs the statements of one line and reports whether to continue.
 func (p *promptLoop) run(stmts []lang.Statement) bool {
+	webpage.Current.AwaitReader()
 	p.runInterruptibly(func() {
 		p.runLine(stmts)
 		p.noteTime()

@@ -7,6 +7,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"conclave/internal/course/webpage"
 	"conclave/internal/sessionapi/crashreport"
 	"conclave/repl/lang"
 	"conclave/repl/load"
@@ -86,6 +87,7 @@ func newCoroutine(d *drive.Driver, limits drive.Room, j job) *coroutine {
 // run is the tea.Cmd that starts or resumes the job. It returns a loadUpdate, or finally a
 // jobResult.
 func (c *coroutine) run() tea.Msg {
+	webpage.Current.AwaitReader()
 	if update, isSuspended := c.next(); isSuspended {
 		return update
 	}

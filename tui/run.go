@@ -178,6 +178,7 @@ func newProgramModel(w *World) (*model, tea.Model) {
 // leaveRun ends a revisit, and then the line in flight, when the dashboard closes. It does neither
 // while a job is running, because only that job may use the driver.
 func (m *model) leaveRun() {
+	webpage.Current.AwaitReader()
 	if m.status.IsRevisit && !m.jobs.isBusy {
 		// Skip restores the run that the user has left.
 		m.driver.Player().Skip()

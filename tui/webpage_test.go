@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 
 	"conclave/internal/course/syllabus"
 	"conclave/internal/course/webpage"
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/detail"
@@ -227,6 +229,40 @@ func TestPageDecidesWhetherALessonStarts(t *testing.T) {
 	forwardWebPageActions(nil)()
 	checkRule(t, "leaving the dashboard clears the panel",
 		shown.IsDashboard || webpage.Current.IsRevisit, false)
+}
+
+// This test sets webpage.Current, so it must not run in parallel.
+func TestRunIsUnchangedWhilePageReadsIt(t *testing.T) {
+	page := &webpage.Page{}
+	webpage.Current = page
+	defer func() { webpage.Current = nil }()
+	s := newHarness(t, "", 80, 24)
+	revision := func() [3]uint64 {
+		current, _ := sessionhook.Sessions.Revision(s.m.world.Sessions)
+		return current
+	}
+	checkWaitsForReader := func(name string, change func()) {
+		before := revision()
+		var atEndOfRead [3]uint64
+		hasStarted, mustEnd := make(chan struct{}), make(chan struct{})
+		cancel := sync.OnceFunc(func() { close(mustEnd) })
+		read := func() {
+			close(hasStarted)
+			<-mustEnd
+			atEndOfRead = revision()
+		}
+		var group sync.WaitGroup
+		group.Go(func() { page.ReadSessions(read, cancel) })
+		<-hasStarted
+		change()
+		cancel()
+		group.Wait()
+		checkRule(t, name+" changes the run", revision() != before, true)
+		checkRule(t, name+" waits for the page", atEndOfRead == before, true)
+	}
+	checkWaitsForReader("a job", func() { s.enter("PUT bob 1; PUT joe 2") })
+	s.start(suggested, 1)
+	checkWaitsForReader("leaving a line in flight", s.m.leaveRun)
 }
 
 func TestSentencesAboutANode(t *testing.T) {

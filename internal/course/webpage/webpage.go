@@ -11,7 +11,7 @@ import (
 )
 
 // Current is the page in which the program runs. The main function of internal/web/wasm supplies it, with
-// every field set. It is nil outside a browser.
+// every exported field set. It is nil outside a browser.
 var Current *Page
 
 // Page holds what the page asks of the program, and the functions that reach the page.
@@ -42,6 +42,9 @@ type Page struct {
 	// SwitchExercise replaces the start of the named exercise, or with "" the end of one. The page stops the
 	// program and opens the work that it has stored. SwitchExercise returns only if the user declines.
 	SwitchExercise func(name string)
+
+	// reader is nil unless the page is reading the sessions.
+	reader *reader
 }
 
 // Place is the student's progress in a lesson, which the page restores after a reload.

@@ -20,7 +20,7 @@ const files = new FileSystem((name, data) => {
 let typeahead = "";
 /** @type {(() => void) | undefined} completes a read that waits for input */
 let finishRead;
-/** @type {"" | "script" | "work" | "cancelled"} what is being saved. Input waits, so that the session stays as it is. */
+/** @type {"" | "script" | "work"} what is being saved. Input waits, so that the session stays as it is. */
 let saving = "";
 
 // Storing the work replays the session, so it waits for a pause in the input and output. After Enter
@@ -54,7 +54,6 @@ const conclave = {
   reducesMotion: false,
   pending: () => typeahead.length,
   hasInput: false, // until then there is nothing new to store
-  isCancelled: () => saving === "cancelled",
   send: post,
   stay() {},
   /** @type {(name: string, text: string) => void} */
@@ -182,10 +181,8 @@ function receiveInput(text) {
   conclave.hasInput = true;
   hasEntered ||= keepsWork && text.includes("\r");
   scheduleStore();
-  if (saving === "work") { // the user must not wait for it
-    saving = "cancelled";
-    conclave.cancelStore();
-  }
+  // The user must not wait for the work to be stored.
+  if (saving === "work") conclave.cancelStore();
   if (text === "\x03" && !conclave.isRaw) {
     typeahead = "";
     conclave.interrupt();

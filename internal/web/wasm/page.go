@@ -48,20 +48,23 @@ func connectWorker(page *webpage.Page) {
 	provide("act", func(args []js.Value) {
 		page.Actions <- webpage.Action{Name: args[0].String(), Text: args[1].String()}
 	})
-	provide("saveAs", func(args []js.Value) { args[1].Invoke(saveAs(args[0].String())) })
+	provide("saveAs", func(args []js.Value) {
+		var problem string
+		page.ReadSessions(func() { problem = saveAs(args[0].String()) }, nil)
+		args[1].Invoke(problem)
+	})
 	provide("save", func(args []js.Value) {
-		if files, err := saveSession(); err != nil {
+		var files map[string]any
+		var err error
+		page.ReadSessions(func() { files, err = saveSession() }, nil)
+		if err != nil {
 			args[0].Invoke(nil, err.Error())
 		} else {
 			args[0].Invoke(files, "")
 		}
 	})
 	provide("store", func(args []js.Value) { args[0].Invoke(reportWorkIfIdle()) })
-	provide("cancelStore", func([]js.Value) {
-		if storing != nil {
-			storing.Interrupt()
-		}
-	})
+	provide("cancelStore", func([]js.Value) { page.CancelReader() })
 	provide("stay", func([]js.Value) { stay <- struct{}{} })
 }
 
@@ -125,12 +128,14 @@ func toPage(saved map[string]string) map[string]any {
 var (
 	foreground *session.Sessions // the sessions that the terminal shows, or nil
 	reported   [3]uint64         // the revision of the work that the page has
-	storing    *session.Sessions // the sessions that reportWorkIfIdle is replaying, or nil
+
+	// isStoreCancelled means that a key or a job of the dashboard waits for reportWorkIfIdle to return.
+	isStoreCancelled bool
 )
 
 // reportWorkIfIdle is reportWork for a moment that the worker has chosen. It returns false if the
 // worker should try again.
-func reportWorkIfIdle() bool {
+func reportWorkIfIdle() (isDone bool) {
 	s := foreground
 	if s == nil || signals.IsPolling() {
 		return false
@@ -139,13 +144,17 @@ func reportWorkIfIdle() bool {
 		return true // a lesson or a pager waits for a key, after which there is output again
 	}
 	signals.StartSlice()
-	storing = s
-	defer func() { storing = nil }()
-	return reportWork()
+	cancel := func() {
+		isStoreCancelled = true
+		s.Interrupt()
+	}
+	webpage.Current.ReadSessions(func() { isDone = reportWork() }, cancel)
+	isStoreCancelled = false
+	return isDone
 }
 
-// reportWork sends the page the work, if it has changed, and then its score. It returns false if a
-// key has interrupted it.
+// reportWork sends the page the work, if it has changed, and then its score. It returns false if it
+// was cancelled.
 func reportWork() bool {
 	s := foreground
 	if s == nil || worker.Get("work").IsUndefined() || webpage.Current.IsRevisit {
@@ -156,7 +165,7 @@ func reportWork() bool {
 		return reportScore(s)
 	}
 	saved, err := sessionhook.Sessions.SavedWork(s, sessionFile)
-	if err != nil && worker.Call("isCancelled").Bool() {
+	if err != nil && isStoreCancelled {
 		return false
 	}
 	reported = revision

@@ -57,15 +57,15 @@ func saveAs(file string) string {
 // graded is the revision of the work whose points the page has.
 var graded *[3]uint64
 
-// reportScore grades the work if it has changed, which sends the page its points. It returns false if a
-// key has interrupted it.
+// reportScore grades the work if it has changed, which sends the page its points. It returns false if it
+// was cancelled.
 func reportScore(s *session.Sessions) bool {
 	revision, _ := sessionhook.Sessions.Revision(s)
 	if graded != nil && *graded == revision {
 		return true
 	}
 	err := s.Look(lang.Score{}).Error
-	if worker.Call("isCancelled").Bool() {
+	if isStoreCancelled {
 		return false
 	}
 	graded = &revision
