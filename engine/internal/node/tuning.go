@@ -25,7 +25,7 @@ func (w *World) minCheckpointSize() int64 { return cmp.Or(w.tuning.MinCheckpoint
 // StallEvents returns how many events a wait lets pass without progress (rule U3).
 func (w *World) StallEvents() uint64 { return cmp.Or(w.tuning.StallEvents, 1_000_000) }
 
-// IsContended reports whether a server wants a long wait to end (rule U3).
-func (w *World) IsContended() bool {
-	return w.tuning.Server != nil && w.tuning.Server.IsContended()
+// IsClientInterrupted reports whether a server's client wants its wait to end (rule U3).
+func (w *World) IsClientInterrupted() bool {
+	return w.tuning.Server != nil && w.tuning.Server.IsClientInterrupted()
 }

@@ -66,8 +66,8 @@ func (s *Scheduler) checkProgress(watch *progressWatch, op Operation) (hasStalle
 		return isOverdue
 	}
 	awaitsResult := watch.advancesTime || (op != nil && op.IsRunnable())
-	// With short timers, virtual hours can take real hours, in which no other client is served.
-	if !awaitsResult && s.EventCount-watch.events >= w.StallEvents() && w.IsContended() {
+	// With short timers, virtual hours can take real hours, and a server must be able to stop.
+	if !awaitsResult && s.EventCount-watch.events >= w.StallEvents() && w.IsClientInterrupted() {
 		return true
 	}
 	if s.hasScheduledStatement() {

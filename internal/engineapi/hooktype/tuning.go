@@ -15,9 +15,9 @@ type Tuning struct {
 
 // Server shares a cluster among clients, of which only one can run events at a time.
 type Server interface {
-	// IsContended reports whether others wait for the cluster, or the client that runs its events has
-	// been interrupted. It is called with the cluster's mutex held.
-	IsContended() bool
+	// IsClientInterrupted reports whether the client that runs the events has been cancelled or
+	// terminated, or the server is shutting down. It is called with the cluster's mutex held.
+	IsClientInterrupted() bool
 }
 
 // WholeTrace is the limit of a trace that is to keep the events of a whole script. Such a trace drops

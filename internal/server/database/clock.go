@@ -47,10 +47,9 @@ func (clk *clock) release(needsTicks bool) {
 	}
 }
 
-// tick advances virtual time, which is a side effect of afterLock. unlock schedules the next tick.
+// tick advances virtual time, which is a side effect of lock. unlock schedules the next tick.
 func (db *DB) tick() {
-	db.mu.Lock() // no client waits for a tick, so this is no contention
-	db.afterLock(nil)
+	db.lock()
 	defer db.unlock()
 	db.clock.ticking = false
 	db.breakSessionDeadlock()

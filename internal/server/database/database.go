@@ -5,7 +5,7 @@
 // whichever goroutine runs the event that it waits for.
 //
 //	database.go   the mutex, RESET, shutdown
-//	contention.go ending a long wait for events that holds up others
+//	holder.go     ending a long wait for events when its client is interrupted
 //	clock.go      virtual time, which follows the wall clock while the mutex is free
 //	tracing.go    pausing the trace under load
 //	datadir.go    group commit, and what else differs with --data
@@ -80,7 +80,7 @@ type DB struct {
 	buildTime time.Duration // how long the latest initialization took
 
 	mu           sync.Mutex
-	contention   contention
+	holder       lockHolder
 	console      Console
 	plans        *exec.PlanCache
 	conns        []*Conn // by ID
@@ -161,7 +161,7 @@ func (db *DB) build() (Console, error) {
 		_ = console.Close() // the first error is the one to report
 		return console, err
 	}
-	enginehook.Engine.Tune(console.Cluster(), enginehook.Tuning{Server: &db.contention})
+	enginehook.Engine.Tune(console.Cluster(), enginehook.Tuning{Server: &db.holder})
 	return console, nil
 }
 
@@ -205,16 +205,8 @@ func (db *DB) lock() { db.lockFor(nil) }
 func (c *Conn) lock() { c.db.lockFor(c) }
 
 func (db *DB) lockFor(holder *Conn) {
-	if !db.mu.TryLock() {
-		db.contention.numWaiting.Add(1)
-		db.mu.Lock()
-		db.contention.numWaiting.Add(-1)
-	}
-	db.afterLock(holder)
-}
-
-func (db *DB) afterLock(holder *Conn) {
-	db.contention.holder = holder
+	db.mu.Lock()
+	db.holder.conn = holder
 	if !db.isClosed() {
 		db.catchUp()
 	}
@@ -227,7 +219,7 @@ func (db *DB) unlock() {
 	}
 	db.disk.check(db)
 	db.clock.release(db.needsTicks())
-	db.contention.holder = nil
+	db.holder.conn = nil
 	db.mu.Unlock()
 }
 

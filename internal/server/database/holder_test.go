@@ -1,7 +1,6 @@
 package database_test
 
 import (
-	"sync"
 	"testing"
 	"time"
 
@@ -40,39 +39,12 @@ func (db delayedDB) connect() *client {
 
 func (db delayedDB) hasPassedDelay() bool { return time.Duration(db.cluster.Now()) >= db.delay }
 
-func TestClientAloneWaitsAsLongAsScript(t *testing.T) {
+func TestClientWaitsAsLongAsScript(t *testing.T) {
 	db := openDelayed(t, 10*time.Minute)
 	database.SetStallEvents(db.DB, 2000)
 	db.connect().script("INSERT INTO bob VALUES (1) => INSERT 0 1")
 	if !db.hasPassedDelay() {
 		t.Errorf("the wait has ended at %v", time.Duration(db.cluster.Now()))
-	}
-}
-
-func TestOtherClientEndsLongWait(t *testing.T) {
-	db := openDelayed(t, 10*time.Minute)
-	database.SetStallEvents(db.DB, 2000)
-	c, other := db.connect(), db.connect()
-	var group sync.WaitGroup
-	wasHeldUp := true
-	// work polls while the other client has the mutex.
-	note := sync.OnceFunc(func() { wasHeldUp = db.hasPassedDelay() })
-	other.interrupted = func() *sqlerr.Error {
-		note()
-		return nil
-	}
-	startOther := sync.OnceFunc(func() {
-		group.Go(func() { other.run("SELECT work(0)") })
-		database.AwaitContention(db.DB)
-	})
-	c.interrupted = func() *sqlerr.Error {
-		startOther()
-		return nil
-	}
-	c.script("INSERT INTO bob VALUES (1) => INSERT 0 1")
-	group.Wait()
-	if wasHeldUp {
-		t.Error("the other client has waited for the whole delay")
 	}
 }
 
