@@ -85,9 +85,10 @@ type Config struct {
 	// Connect, if not nil, connects to a real database that replaces the simulated cluster.
 	Connect func() (Server, error)
 
-	practice  *practice         // the latest start or end of an exercise, or nil
-	tuning    enginehook.Tuning // of each cluster; only tests set it
-	reviewSet setReviewer       // nil except on a server
+	practice  *practice   // the latest start or end of an exercise, or nil
+	reviewSet setReviewer // nil except on a server
+	// tuning applies to each cluster. Only tests set it.
+	tuning enginehook.Tuning
 
 	keepsWholeHistory bool // see hooks.WithWholeHistory
 	passesErrors      bool // see hooks.WithPassedErrors

@@ -23,7 +23,8 @@ import (
 const (
 	defaultHost = "127.0.0.1"
 	defaultPort = "5433"
-	defaultName = "conclave" // of the user and of the database
+	// defaultName names both the user and the database.
+	defaultName = "conclave"
 )
 
 const (

@@ -144,6 +144,17 @@ func TestTimeLimitStopsPipe(t *testing.T) {
 	bob.expect("GET z", "NIL$")
 }
 
+func TestTimeLimitWarnsPostgresClient(t *testing.T) {
+	testsize.NeedFull(t)
+	s := startServer(t, serverOptions{})
+	s.terminal("ann").expect("BEGIN ON n2; PUT a 1; PUT y 1; KILL n2 AT votes.in; COMMIT", "OUTCOME_UNKNOWN")
+	sql, notices := s.sql("bob")
+	if err := sql.Exec(t.Context(), "ADVANCE 80000h").Close(); err != nil || len(notices) != 1 {
+		t.Fatalf("%v, with %d notices", err, len(notices))
+	}
+	checkMatch(t, "the warning", <-notices, "the server has interrupted this statement")
+}
+
 func TestCancelStopsPipe(t *testing.T) {
 	s := startServer(t, serverOptions{})
 	ann, bob := s.terminal("ann"), s.terminal("bob")

@@ -15,7 +15,8 @@ const commandTimeLimit = 2 * time.Second
 // runWithTimeLimit calls run, and interrupts its statement after commandTimeLimit. It reports whether it has.
 func (c *console) runWithTimeLimit(run func()) (hasReachedLimit bool) {
 	timer := time.AfterFunc(commandTimeLimit, c.sessions.Interrupt)
-	defer timer.Stop() // in case of a panic
+	// After a panic, the timer must not interrupt the statement of another client.
+	defer timer.Stop()
 	run()
 	return !timer.Stop()
 }

@@ -27,7 +27,8 @@ var namer txnname.Namer = func(id uint64) txnname.Name { return txnname.Name{Ses
 // Checker checks accounts. Its zero value is ready to use.
 type Checker struct {
 	cluster *engine.Cluster
-	trace   events // of that cluster, as far as it has been read
+	// trace has the events of that cluster, as far as they have been read.
+	trace events
 	// isUsed has the patterns of the forms, and the phrases of the experiments, that have been used.
 	isUsed map[string]bool
 	// precedences has what CheckWait has read on the order of that cluster's queues.
