@@ -54,6 +54,26 @@ func TestPreparedTableLockSurvivesRestart(t *testing.T) {
 	})
 }
 
+func TestTableLockOfReadOnlyTransactionOutlivesPrepare(t *testing.T) {
+	for _, decision := range []string{"COMMIT PREPARED 'x'", "ROLLBACK PREPARED 'x'"} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, server, "")
+			defer c.close()
+			mustRun(t, c, "a", "CREATE TABLE t (id INT PRIMARY KEY); BEGIN READ ONLY; LOCK TABLE t IN SHARE MODE; "+
+				"PREPARE TRANSACTION 'x'; SELECT * FROM t")
+			insert := c.start("b", "INSERT INTO t VALUES (1)")
+			c.control("ADVANCE 11s")
+			if got := insert(); got != nil {
+				t.Fatalf("the INSERT has not waited: %+v", got)
+			}
+			mustRun(t, c, "a", decision)
+			if got := insert(); got == nil || got.code != "" {
+				t.Errorf("after %s, the INSERT gives %+v", decision, got)
+			}
+		})
+	}
+}
+
 // Conclave's dialect takes no table locks, so the catalog must infer what a recovered transaction has done.
 func TestConflictsOfPreparedTransactionSurviveRestart(t *testing.T) {
 	const setup = "CREATE TABLE p (id INT PRIMARY KEY); CREATE TABLE c (p INT PRIMARY KEY REFERENCES p); " +
