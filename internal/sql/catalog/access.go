@@ -50,9 +50,15 @@ func (c *Catalog) WroteRows(t *Txn, table *schema.Table, since uint64) {
 // WroteRowsOf is WroteRows for a statement that knows which of InsertsRows and UpdatesRows apply.
 func WroteRowsOf(c *Catalog, t *Txn, table *schema.Table, since uint64, effects Effects) {
 	change := Change{Effects: writesRows | effects}
+	if t.hasDrawn {
+		change.Effects |= drawsValues
+	}
 	c.add(t, access{kind: rowWrite, name: table.Name, table: table, change: change, since: since,
 		isLocked: t.LockOf(table.Name) != 0})
 }
+
+// UsedSequence records that t has got a value from a sequence, which any later write may store.
+func UsedSequence(t *Txn) { t.hasDrawn = true }
 
 // WroteSchema records that t wrote a descriptor. table is nil after DROP TABLE.
 func (c *Catalog) WroteSchema(t *Txn, name string, table *schema.Table, since uint64) {
@@ -60,7 +66,7 @@ func (c *Catalog) WroteSchema(t *Txn, name string, table *schema.Table, since ui
 		change: Change{Effects: writesSchema}, isLocked: t.seesAllRows(name)})
 }
 
-// Claimed records that t truncated, dropped or locked a table, so that it conflicts with its writers.
+// Claimed records that t truncated or locked a table, so that it conflicts with its writers.
 func (c *Catalog) Claimed(t *Txn, name string, since uint64) {
 	Changed(c, t, name, Change{Effects: claimsTable}, since, t.seesAllRows(name))
 }

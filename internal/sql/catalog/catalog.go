@@ -48,6 +48,8 @@ type Catalog struct {
 	validator Validator
 	// hasValidatedParents is set once a transaction has had the effect validatesParents.
 	hasValidatedParents bool
+	// hasReplacedKeys is set once a transaction with the effect ReplacesKey has begun to commit.
+	hasReplacedKeys bool
 
 	mayHaveInvalidRows bool // see HasOnlyValidRows
 
@@ -128,6 +130,7 @@ type Txn struct {
 	accesses              []access
 	deferrals             deferrals
 	counters              []Counter // one for each access of the kind counterReset
+	hasDrawn              bool      // see UsedSequence
 	hasRolledBackCounters bool
 	hasForgottenLocks     bool
 	outcomeUnknown        bool // its COMMIT returned without a known outcome
@@ -179,6 +182,7 @@ func (c *Catalog) Begin(t *Txn) {
 		nil, nil
 	t.lockedParents, t.removed, t.counters, t.hasRolledBackCounters = nil, nil, nil, false
 	t.watchers = nil
+	t.hasDrawn = false
 }
 
 // Ended returns the state of a session whose transaction t has ended. It keeps t's options, and the
@@ -312,7 +316,7 @@ func (c *Catalog) Commit(t *Txn) error {
 			Advise("Run SET CONSTRAINTS ALL IMMEDIATE first.")
 	}
 	c.resolvePending()
-	if err := cmp.Or(c.checkAccesses(t), c.checkContinuations(t)); err != nil {
+	if err := cmp.Or(c.checkAccesses(t), c.checkContinuations(t), c.checkReplacedKeys(t)); err != nil {
 		return err
 	}
 	if err := c.checkDependencies(t); err != nil && !c.isLeftToStore(t) {

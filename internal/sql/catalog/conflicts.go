@@ -18,11 +18,15 @@ import (
 // Effects is a set of things that a transaction does to a table.
 type Effects uint32
 
-// The effects. Those from InsertsRows on count only if they concern at least one row.
+// The effects. Those that change rows or keys count only if they concern at least one.
 const (
 	writesRows   Effects = 1 << iota // INSERT, UPDATE or DELETE
 	writesSchema                     // it writes the descriptor
-	claimsTable                      // TRUNCATE, DROP TABLE or LOCK TABLE
+	claimsTable                      // TRUNCATE or LOCK TABLE
+
+	DropsTable       // DROP TABLE or RENAME TO, even if an equal table takes the name
+	ReplacesSequence // a SERIAL column is dropped, and another one of that name is added
+	drawsValues      // it writes rows after it has drawn from a sequence
 
 	ScansRows     // a schema change reads all rows or index entries
 	ReferencesKey // a new foreign key needs a unique constraint of the table
@@ -42,12 +46,17 @@ const (
 	AddsEntries    // a new index gets the entries of the existing rows
 	RemovesEntries // the entries of an index are deleted
 	RemovesParents // values that a child can reference are removed without the locks on their guards
+	ReplacesKey    // they are removed with their column, and the children are not locked or checked
+	ChangesText    // the text that is stored under the name of a column changes
 
 	validatesParents // the validation of a COMMIT has examined the table as a parent
 )
 
 // independentOfData has the effects whose conflicts no validation can excuse.
 const independentOfData = writesRows | writesSchema | claimsTable
+
+// replacesObject has the effects that invalidate a writer although the descriptor may end up as it was.
+const replacesObject = DropsTable | ReplacesSequence
 
 // conflictingWith returns the effects of a concurrent transaction that invalidate the effects of t.
 func conflictingWith(effects Effects, t *Txn) (conflicting Effects) {
@@ -61,7 +70,9 @@ func conflictingWith(effects Effects, t *Txn) (conflicting Effects) {
 			conflicting |= others
 		}
 	}
-	add(writesRows, claimsTable)
+	add(writesRows, claimsTable|DropsTable)
+	add(drawsValues, ReplacesSequence) // the new sequence would repeat the values
+	add(ReplacesSequence, drawsValues)
 	add(writesSchema|claimsTable|ScansRows, writesRows)
 	add(ReferencesKey, DropsKey)
 	add(DropsKey, ReferencesKey)
@@ -129,6 +140,24 @@ func HasMoved(c *Catalog, table string, since uint64) bool {
 	return c.hasChanged(table, MovesRows, since)
 }
 
+// HasLostRows reports whether a table has been truncated or dropped since a catalog clock.
+func HasLostRows(c *Catalog, table string, since uint64) bool {
+	return c.isInvalidatedByCommitted(&access{name: table, conflicting: RemovesRows, since: since})
+}
+
+// HasSameText reports whether a table still has the rows that it had at a catalog clock, with the same
+// stored text in some columns.
+func HasSameText(c *Catalog, table string, columns []string, since uint64) bool {
+	const changesRows = writesRows | RemovesRows | ChangesText
+	return !c.isInvalidated(&access{name: table, change: Change{Columns: columns}, conflicting: changesRows, since: since})
+}
+
+// HasSameKeys reports whether no schema change has given rows new keys, or removed index entries, since a
+// catalog clock.
+func HasSameKeys(c *Catalog, table string, since uint64) bool {
+	return !c.hasChanged(table, MovesRows|RemovesEntries, since)
+}
+
 // HasEffect reports whether t has one of the effects on a table.
 func HasEffect(t *Txn, table string, effects Effects) bool { return t.effectsOn(table)&effects != 0 }
 
@@ -160,20 +189,23 @@ func (a *access) isInvalidatedBy(other *access) bool {
 // isInvalidated reports whether a is invalidated by a transaction that has committed after its snapshot, or
 // is committing.
 func (c *Catalog) isInvalidated(a *access) bool {
+	return c.isInvalidatedByCommitted(a) || slices.ContainsFunc(c.pending, a.isInvalidatedByTxn)
+}
+
+func (c *Catalog) isInvalidatedByCommitted(a *access) bool {
 	cached := c.tables[a.name]
-	if cached == nil {
-		return false
-	}
-	for _, ch := range cached.changes {
-		if ch.at > a.since && ch.has(a.conflicting, a.change.Columns) {
+	for i := 0; cached != nil && i < len(cached.changes); i++ {
+		if ch := &cached.changes[i]; ch.at > a.since && ch.has(a.conflicting, a.change.Columns) {
 			return true
 		}
 	}
-	for _, t := range c.pending {
-		for i := range t.accesses {
-			if a.isInvalidatedBy(&t.accesses[i]) {
-				return true
-			}
+	return false
+}
+
+func (a *access) isInvalidatedByTxn(t *Txn) bool {
+	for i := range t.accesses {
+		if a.isInvalidatedBy(&t.accesses[i]) {
+			return true
 		}
 	}
 	return false
@@ -189,13 +221,13 @@ func (c *Catalog) hasChanged(table string, effects Effects, since uint64) bool {
 // the same table whose effects conflict with those of a. It leaves out the cases of certainlyConflicts.
 func (c *Catalog) mayConflict(a *access) bool {
 	if a.isLocked || a.change.Effects == 0 {
-		return false
+		return c.hasReplacedKeys && a.change.Effects == ReferencesRows && c.hasChanged(a.name, ReplacesKey, a.since)
 	}
 	return (a.change.Effects&independentOfData == 0 && c.isInvalidated(a)) || c.invalidatesPending(a)
 }
 
 // certainlyConflicts reports whether a has a conflict that holds whatever the data: that between a writer
-// of rows and a transaction that claims their table or changes its descriptor.
+// of rows and a transaction that claims or drops their table, or changes its descriptor.
 func (c *Catalog) certainlyConflicts(a *access) bool {
 	switch {
 	case a.isLocked || a.change.Effects&independentOfData == 0:
@@ -225,11 +257,16 @@ func (c *Catalog) invalidatesPending(a *access) bool {
 	return false
 }
 
-// CheckTable returns the error with which COMMIT will fail, if t and another transaction have changed a
-// table's schema and written its rows, one each.
+// CheckTable is called when t has found a key that is no row of a table. It returns a conflict if t has
+// written that table or its schema, and a concurrent transaction has written it too.
 func CheckTable(c *Catalog, t *Txn, table string) error {
 	for i := range t.accesses {
-		if a := &t.accesses[i]; a.name == table && c.certainlyConflicts(a) {
+		a := &t.accesses[i]
+		if a.name != table {
+			continue
+		}
+		isOverwritten := a.kind == schemaWrite && c.hasChanged(table, writesSchema, a.since)
+		if isOverwritten || c.certainlyConflicts(a) || c.mayConflict(a) {
 			return c.conflictError(a)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 
 // possibleSchemaEffects is what a transaction that writes a descriptor may also have done to the table.
 const possibleSchemaEffects = DropsKey | ConvertsRows | WritesNulls | ChecksRows | ChecksNulls | MovesRows |
-	AddsEntries | RemovesEntries
+	AddsEntries | RemovesEntries | ChangesText
 
 // RecoverValue caches the table that a committed key describes, if it describes one.
 func (c *Catalog) RecoverValue(key, value string) {

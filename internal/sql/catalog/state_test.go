@@ -36,6 +36,7 @@ func TestStateCoversEveryField(t *testing.T) {
 		"counters":              func() { txn.counters = []Counter{{Key: "k"}} },
 		"hasRolledBackCounters": func() { txn.hasRolledBackCounters = true },
 		"hasForgottenLocks":     func() { txn.hasForgottenLocks = true },
+		"hasDrawn":              func() { txn.hasDrawn = true },
 
 		// These are the same throughout a search, or are options of the engine's transaction.
 		"Store": nil, "Shared": nil, "Lockless": nil, "Options": nil, "Own": nil,
@@ -46,7 +47,7 @@ func TestStateCoversEveryField(t *testing.T) {
 		// This follows from the statements that have run, and from their reads in the history.
 		"watchers": nil,
 		// These only save work.
-		"parsed": nil, "mayHaveInvalidRows": nil, "hasValidatedParents": nil,
+		"parsed": nil, "mayHaveInvalidRows": nil, "hasValidatedParents": nil, "hasReplacedKeys": nil,
 		// This only gives access to the cluster's state.
 		"validator": nil,
 	}

@@ -1,8 +1,10 @@
 package catalog
 
 import (
+	"cmp"
 	"slices"
 
+	"conclave/internal/sql/bind"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
 )
@@ -10,16 +12,19 @@ import (
 // Effects (conflicts.go) only show that two transactions may conflict. A conversion of a column and a new
 // CHECK on it do so only if a converted value fails the check. Before COMMIT refuses a transaction for
 // its effects, it therefore validates the tables as the commit would leave them. Like the rest of the
-// catalog, validation sends no message and takes no virtual time. Without a Validator, or if a crash hides
-// some of the data, the effects decide.
+// catalog, validation sends no message and takes no virtual time. Without a Validator the effects decide.
+// If a crash hides some of the data, COMMIT fails as if it had needed that node.
 
 // Validator examines the data. An order lists transactions as they would commit.
 type Validator interface {
-	// WouldRefuse reports whether the store would refuse one of the transactions.
+	// WouldRefuse reports whether the store would refuse one of the transactions, or their order.
 	WouldRefuse(order []*Txn) bool
 	// IsSound reports whether the tables would have their constraints and index entries intact, and
-	// whether the last transaction would find the rows that its rewrites expect.
-	IsSound(c *Catalog, tables []string, order []*Txn) bool
+	// whether the last transaction would find the rows that its rewrites expect. It fails if a
+	// crash hides the data.
+	IsSound(c *Catalog, tables []string, order []*Txn) (bool, error)
+	// CheckChildren fails if a row that references a table would lack its parent, or if a crash hides the data.
+	CheckChildren(parent string, order []*Txn) error
 }
 
 // SetValidator sets the Validator for later commits.
@@ -29,8 +34,13 @@ func SetValidator(c *Catalog, v Validator) { c.validator = v }
 type Rewrite struct {
 	// Table is the schema with which the statement has read the rows.
 	Table *schema.Table
-	// Rows has the rows that must be unchanged. It is empty if locks or the store ensure that.
+	// Rows has the rows whose changes the statement would lose. It is empty if locks or the store
+	// exclude those.
 	Rows []types.Row
+	// Copied has the columns whose values the new rows keep, and Conversions what they compute from the
+	// old rows. A change that affects neither is not lost.
+	Copied      []int
+	Conversions []*bind.Expr
 	// NeedsAllRows is set if the table must have no row that the transaction does not write.
 	NeedsAllRows bool
 }
@@ -57,7 +67,7 @@ func (c *Catalog) checkAccesses(t *Txn) error {
 	for i := range t.accesses {
 		a := &t.accesses[i]
 		switch {
-		case c.certainlyConflicts(a):
+		case c.certainlyConflicts(a) && !c.isReplacementLeftToStore(t, a):
 			return c.conflictError(a)
 		case !mayConflict && c.mayConflict(a):
 			suspect = a
@@ -70,8 +80,8 @@ func (c *Catalog) checkAccesses(t *Txn) error {
 		return nil
 	}
 	tables, parents := c.relatedTables(t)
-	if !c.validate(t, tables) {
-		return c.conflictError(suspect)
+	if isSound, err := c.validate(t, tables); !isSound {
+		return cmp.Or(err, c.conflictError(suspect))
 	}
 	// Validation has found parents without locking their guards, so a concurrent transaction that
 	// changes them must be validated too. That one passes the duty on only if it has a conflict of its own.
@@ -96,23 +106,41 @@ func (c *Catalog) isLeftToStore(t *Txn) bool {
 	return c.validator != nil && c.validator.WouldRefuse([]*Txn{t})
 }
 
-// ordersWith returns the orders in which t and a pending transaction can commit. A prepared transaction
-// has its intents, and so comes first.
-func (t *Txn) ordersWith(pending *Txn) [][]*Txn {
-	if pending.outcomeUnknown {
-		return [][]*Txn{{pending, t}}
+// isReplacementLeftToStore reports whether the only certain conflicts of a are with replacements of its
+// table or sequence, and the store will refuse t if one of those commits.
+func (c *Catalog) isReplacementLeftToStore(t *Txn, a *access) bool {
+	others := *a
+	others.conflicting &^= replacesObject
+	if c.certainlyConflicts(&others) {
+		return false
 	}
-	return [][]*Txn{{pending, t}, {t, pending}}
+	isUnnoticed := func(pending *Txn) bool { return a.isInvalidatedByTxn(pending) && !c.cannotBothCommit(t, pending) }
+	return c.isLeftToStore(t) || (!c.isInvalidatedByCommitted(a) && !slices.ContainsFunc(c.pending, isUnnoticed))
+}
+
+// ordersWith returns the orders in which a pending transaction can join an order of commits. A prepared
+// transaction has its intents, and so comes first.
+func ordersWith(order []*Txn, pending *Txn) (orders [][]*Txn) {
+	for i := 0; i == 0 || (i <= len(order) && !pending.outcomeUnknown); i++ {
+		orders = append(orders, slices.Insert(slices.Clone(order), i, pending))
+	}
+	return orders
 }
 
 // cannotBothCommit reports whether the store will refuse t or a pending transaction.
 func (c *Catalog) cannotBothCommit(t, pending *Txn) bool {
 	canCommit := func(order []*Txn) bool { return !c.validator.WouldRefuse(order) }
-	return c.validator != nil && !slices.ContainsFunc(t.ordersWith(pending), canCommit)
+	return c.validator != nil && !slices.ContainsFunc(ordersWith([]*Txn{t}, pending), canCommit)
 }
 
-// relatedTables returns the tables on which t has effects, with their parents and children. parents has
-// those among them that a foreign key references.
+// These effects can break a foreign key, in its parent and in its child.
+const (
+	mayBreakParent = UpdatesRows | RemovesRows | RemovesParents | DropsKey
+	mayBreakChild  = InsertsRows | UpdatesRows | ConvertsRows | ChecksRows
+)
+
+// relatedTables returns the tables on which t has effects, and the other sides of the foreign keys that
+// those can break. parents has the tables that such keys reference.
 func (c *Catalog) relatedTables(t *Txn) (tables, parents []string) {
 	viewers := append([]*Txn{t, new(Txn)}, c.pending...)
 	for _, a := range t.accesses {
@@ -125,12 +153,15 @@ func (c *Catalog) relatedTables(t *Txn) (tables, parents []string) {
 			if !table.IsTable() {
 				continue
 			}
-			tables = append(tables, table.Children...)
-			if len(table.Children) > 0 {
+			if len(table.Children) > 0 && a.change.Effects&mayBreakParent != 0 {
+				tables = append(tables, table.Children...)
 				parents = append(parents, a.name)
 			}
 			for _, fk := range table.ForeignKeys {
-				parents = append(parents, fk.Parent)
+				isAffected := func(c int) bool { return a.change.has(mayBreakChild, []string{table.Columns[c].Name}) }
+				if slices.ContainsFunc(fk.Columns, isAffected) {
+					parents = append(parents, fk.Parent)
+				}
 			}
 		}
 	}
@@ -139,27 +170,75 @@ func (c *Catalog) relatedTables(t *Txn) (tables, parents []string) {
 	return slices.Compact(tables), parents
 }
 
-// validate reports whether the tables are sound after the commit of t, whatever becomes of a pending
-// transaction that uses them. It gives up if there are several of those, as their orders multiply.
-func (c *Catalog) validate(t *Txn, tables []string) bool {
-	if c.validator == nil {
-		return false
-	}
-	orders := [][]*Txn{{t}}
+// maxOrders limits the work of a validation. It admits six prepared transactions, or three whose COMMIT is
+// in flight.
+const maxOrders = 64
+
+// possibleOrders returns the orders in which the store would let t commit, alone or with any of the pending
+// transactions that use the tables. The second result is false if there are too many.
+func (c *Catalog) possibleOrders(t *Txn, tables []string) (orders [][]*Txn, areListed bool) {
+	orders = [][]*Txn{{t}}
 	for _, other := range c.pending {
 		usesTables := slices.ContainsFunc(tables, func(name string) bool { return other.effectsOn(name) != 0 })
-		switch {
-		case !usesTables || c.Store.Outcome(other.ID) == Committed:
-		case len(orders) > 1:
-			return false
-		default:
-			orders = append(orders, t.ordersWith(other)...)
+		if !usesTables || c.Store.Outcome(other.ID) == Committed {
+			continue
 		}
+		for _, order := range orders {
+			orders = append(orders, ordersWith(order, other)...)
+		}
+		if len(orders) > maxOrders {
+			return nil, false
+		}
+	}
+	return slices.DeleteFunc(orders, c.validator.WouldRefuse), true
+}
+
+// validate reports whether the tables are sound after the commit of t, whatever becomes of the pending
+// transactions.
+func (c *Catalog) validate(t *Txn, tables []string) (bool, error) {
+	if c.validator == nil {
+		return false, nil
+	}
+	orders, areListed := c.possibleOrders(t, tables)
+	for _, order := range orders {
+		if isSound, err := c.validator.IsSound(c, tables, order); !isSound {
+			return false, err
+		}
+	}
+	return areListed, nil
+}
+
+// checkReplacedKeys fails if t has replaced a referenced column, and has not given the children their
+// parents again.
+func (c *Catalog) checkReplacedKeys(t *Txn) error {
+	if c.validator == nil {
+		return nil
+	}
+	first := 0
+	for first < len(t.accesses) && t.accesses[first].change.Effects&ReplacesKey == 0 {
+		first++
+	}
+	if first == len(t.accesses) {
+		return nil
+	}
+	c.hasReplacedKeys = true
+	tables, _ := c.relatedTables(t)
+	orders, areListed := c.possibleOrders(t, tables)
+	if !areListed {
+		return c.conflictError(&t.accesses[first])
 	}
 	for _, order := range orders {
-		if !c.validator.WouldRefuse(order) && !c.validator.IsSound(c, tables, order) {
-			return false
+		for _, name := range tables {
+			// ChangesText also marks the new name of a table that has been renamed since.
+			if !HasEffect(t, name, ChangesText) {
+				continue
+			}
+			if err := c.validator.CheckChildren(name, order); err != nil && len(order) > 1 {
+				return c.conflictError(&t.accesses[first])
+			} else if err != nil {
+				return err
+			}
 		}
 	}
-	return true
+	return nil
 }

@@ -408,10 +408,15 @@ func (d *definer) checkChildren(e *edit) {
 }
 
 // recheckChild has the rows of a child checked again, if the edit gives new values to a column that
-// they reference.
+// they reference. A replaced column is checked at COMMIT if the store can be examined, so that the
+// transaction can fill it first.
 func (d *definer) recheckChild(e *edit, child string, fk *schema.ForeignKey) {
 	isConverted := slices.ContainsFunc(fk.ParentColumns, func(c string) bool { return e.converted[c] != nil })
-	if (isConverted || e.replacesAny(fk)) && d.edit(child) != nil {
+	switch {
+	case !isConverted && !e.replacesAny(fk):
+	case !isConverted && d.Simulated != nil:
+		e.replacesKey = true
+	case d.edit(child) != nil:
 		d.edit(child).validates = true
 	}
 }

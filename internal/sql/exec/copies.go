@@ -150,7 +150,7 @@ func (s *scan) prefersCopy(r *Executor, c *tableCopy) bool {
 		limit = max(limit, firstCopyRows)
 	}
 	if !c.isFull && limit >= max(4*c.tried, firstCopyRows) {
-		whole := reader{table: s.Table, index: &s.Table.Key, skipped: s.reader.skipped, limit: limit}
+		whole := reader{table: s.Table, index: &s.Table.Key, skipped: s.reader.skipped, slots: s.Range, limit: limit}
 		if !s.isCopying {
 			s.isCopying = true
 			r.enqueue(whole.readOp(r, schema.PrefixSpan(s.Table.Key.Prefix())))

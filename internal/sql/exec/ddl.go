@@ -62,6 +62,13 @@ type edit struct {
 	changedColumns []string
 	// nulledColumns has those of them in which it has changed a value to NULL.
 	nulledColumns []string
+	// respelledColumns has those of them in which the stored text of a value has changed.
+	respelledColumns []string
+	// ownKeys has the keys of the table that the transaction has written before the statement, if oldRows
+	// is needed.
+	ownKeys map[string]bool
+	// replacesKey is set if the edit replaces a referenced column, and leaves the check of the children to COMMIT.
+	replacesKey bool
 	// detached is the sequence of a column that the edit creates as an object.
 	detached sequenceRef
 	// droppedSequences has the columns whose sequences DROP SEQUENCE names.
@@ -425,7 +432,7 @@ func (d *definer) record() {
 		if e.addedLabel != nil {
 			d.Txn.AddedLabel(e.name, *e.addedLabel)
 		}
-		if e.claimsTable() {
+		if e.truncates {
 			d.Catalog.Claimed(d.Txn, e.name, d.since)
 		}
 	}
@@ -442,19 +449,6 @@ func (d *definer) record() {
 			d.Catalog.Claimed(d.Txn, d.names().locate(name), d.since)
 		}
 	}
-}
-
-// claimsTable reports whether the edit conflicts with all writers of the table, even if the descriptor ends
-// up as it was. A SERIAL column that is dropped and added again would repeat the values that they have drawn.
-func (e *edit) claimsTable() bool {
-	if !e.before.IsTable() {
-		return false
-	}
-	replacesSequence := func(name string) bool {
-		c := e.after.Column(name)
-		return c >= 0 && e.after.Columns[c].Sequence != nil && e.before.Column(name) >= 0
-	}
-	return e.truncates || e.after == nil || slices.ContainsFunc(e.added, replacesSequence)
 }
 
 func (e *edit) changesDescriptor() bool {

@@ -56,6 +56,9 @@ func (d *definer) recordEffects() {
 				d.recordChange(fk.Parent, catalog.Change{Effects: catalog.ReferencesKey, Columns: fk.ParentColumns}, d.since)
 			}
 		}
+		if e.before == nil && (e.hasRows || d.root != nil) {
+			d.recordChange(e.name, catalog.Change{Effects: catalog.ChangesText}, d.since)
+		}
 		if e.before.IsTable() {
 			d.recordEffectsOf(e, keyWrites{adds: byTable[e.after].adds, deletes: byTable[e.before].deletes})
 		}
@@ -64,10 +67,30 @@ func (d *definer) recordEffects() {
 
 // recordRewrite reports what an edit that replaces or removes rows expects of them.
 func (d *definer) recordRewrite(e *edit) {
-	needsAllRows := e.after == nil || e.truncates || (e.rewrites && e.changesDescriptor())
-	if e.source().IsTable() && (needsAllRows || e.oldRows != nil) {
-		catalog.Rewrote(d.Txn, catalog.Rewrite{Table: e.source(), Rows: e.oldRows, NeedsAllRows: needsAllRows})
+	if !e.source().IsTable() {
+		return
 	}
+	rewrite := catalog.Rewrite{Table: e.source(), Rows: e.oldRows}
+	rewrite.NeedsAllRows = e.after == nil || e.truncates || (e.rewrites && e.changesDescriptor()) || e.replacesSequence()
+	for c := 0; e.oldRows != nil && c < len(e.after.Columns); c++ {
+		col := &e.after.Columns[c]
+		if conversion := e.converted[col.Name]; conversion != nil {
+			rewrite.Conversions = append(rewrite.Conversions, conversion)
+		} else if was := e.sourceOf(col); was >= 0 {
+			rewrite.Copied = append(rewrite.Copied, was)
+		}
+	}
+	if rewrite.NeedsAllRows || e.oldRows != nil {
+		catalog.Rewrote(d.Txn, rewrite)
+	}
+}
+
+// replacesSequence reports whether the edit drops a column, and adds one with its name and a sequence.
+func (e *edit) replacesSequence() bool {
+	return e.before != nil && slices.ContainsFunc(e.added, func(name string) bool {
+		c := e.after.Column(name)
+		return c >= 0 && e.after.Columns[c].Sequence != nil && e.before.Column(name) >= 0
+	})
 }
 
 func (d *definer) recordChange(table string, change catalog.Change, since uint64) {
@@ -87,6 +110,8 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 		}
 	}
 	record(e.changesDescriptor() && (e.visitsRows() || len(e.listings()) > 0), catalog.ScansRows, nil)
+	record(e.after == nil, catalog.DropsTable, nil)
+	record(e.replacesSequence(), catalog.ReplacesSequence, nil)
 	if e.after == nil || e.truncates {
 		record(keys.deletes, catalog.RemovesRows|catalog.RemovesParents, nil)
 		record(keys.deletes && d.isMoved(e), catalog.RewritesRows|catalog.MovesRows, nil)
@@ -96,38 +121,48 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 	dropped := e.droppedKeyColumns()
 	record(dropped != nil, catalog.DropsKey, dropped)
 	record(keys.deletes && len(e.oldIndexes()) > 0, catalog.RemovesEntries, nil)
-	if !e.hasRows {
-		return
-	}
+	// New constraints and indexes count even in an empty table, which the transaction may go on to fill.
 	checked := e.checkedColumns()
 	record(checked != nil, catalog.ChecksRows, checked)
 	required := e.newNotNullColumns()
 	record(required != nil, catalog.ChecksNulls, required)
-	if !e.rewrites {
-		record(keys.adds, catalog.AddsEntries, indexedColumns(e.after, e.newIndexes()))
+	record(e.rewrites && e.changesDescriptor(), catalog.ChecksRows, nil)
+	if !e.rewrites || !e.hasRows {
+		record(len(e.newIndexes()) > 0, catalog.AddsEntries, indexedColumns(e.after, e.newIndexes()))
 		return
 	}
 	record(keys.adds, catalog.MovesRows, nil)
-	record(e.changesDescriptor(), catalog.ConvertsRows|catalog.ChecksRows, nil)
+	record(e.changesDescriptor(), catalog.ConvertsRows, nil)
 	record(e.changedColumns != nil, catalog.ConvertsRows, e.changedColumns)
 	record(e.nulledColumns != nil, catalog.WritesNulls, e.nulledColumns)
 	removed := e.changedKeyColumns()
 	record(removed != nil, catalog.RemovesParents, removed)
+	record(removed != nil && e.replacesKey, catalog.ReplacesKey, removed)
+	respelled := e.columnsWithNewText()
+	record(respelled != nil, catalog.ChangesText, respelled)
 }
 
 // noteRow is called with each row that the edit visits, as it was and as it becomes.
 func (d *definer) noteRow(e *edit, old, row types.Row) {
-	e.hasRows = true
+	source := e.source()
 	isUnchecked := d.hasStatementSnapshots() && !d.Txn.Options.Locking
-	if e.rewrites && isUnchecked && !d.excludesChanges(e.source().Name) {
-		e.oldRows = append(e.oldRows, slices.Clone(old))
+	if e.rewrites && isUnchecked && !d.excludesChanges(source.Name) {
+		if !e.hasRows {
+			e.ownKeys = d.writtenKeys(source.Name)
+		}
+		// A row that the transaction has written is checked as part of that write.
+		isShared := func(key string) bool { return !e.ownKeys[key] }
+		if e.ownKeys == nil || slices.ContainsFunc(source.KeysOf(source.RowKey(old)), isShared) {
+			e.oldRows = append(e.oldRows, slices.Clone(old))
+		}
 	}
+	e.hasRows = true
 	for c := 0; e.rewrites && c < len(row); c++ {
 		col := &e.after.Columns[c]
 		if e.converted[col.Name] == nil && !slices.Contains(e.added, col.Name) {
 			continue
 		}
-		was := e.source().Column(col.Name)
+		was := source.Column(col.Name)
 		if was < 0 || old[was] == row[c] {
 			continue
 		}
@@ -137,7 +172,42 @@ func (d *definer) noteRow(e *edit, old, row types.Row) {
 		if row[c].IsNull() && !slices.Contains(e.nulledColumns, col.Name) {
 			e.nulledColumns = append(e.nulledColumns, col.Name)
 		}
+		if !slices.Contains(e.respelledColumns, col.Name) && !hasSameText(old[was], row[c]) {
+			e.respelledColumns = append(e.respelledColumns, col.Name)
+		}
 	}
+}
+
+// writtenKeys returns the keys of a table that the transaction has written, as far as they are known.
+func (d *definer) writtenKeys(table string) map[string]bool {
+	if d.Simulated == nil || !catalog.HasEffect(d.Txn, table, catalog.InsertsRows|catalog.UpdatesRows|catalog.RewritesRows) {
+		return nil
+	}
+	image, _ := newValidator(d.Simulated, d.Env).preview(table, []*catalog.Txn{d.Txn})
+	return image.written
+}
+
+// hasSameText reports whether two values of different types are stored alike. A char(n) loses its padding.
+func hasSameText(a, b types.Value) bool {
+	isPlain := func(v types.Value) bool { return !v.IsNull() && v.Type != types.Char }
+	return isPlain(a) && isPlain(b) && a.String() == b.String()
+}
+
+// columnsWithNewText returns the old columns under whose names the rewrite stores other text, or none.
+// The key of a row has no names, so it survives a RENAME COLUMN.
+func (e *edit) columnsWithNewText() (names []string) {
+	for was := range e.before.Columns {
+		name := e.before.Columns[was].Name
+		c := e.after.Column(name)
+		if c < 0 && slices.Contains(e.before.Key.Columns, was) && e.oldNames != nil && e.converted == nil {
+			continue
+		}
+		isKept := c >= 0 && e.sourceOf(&e.after.Columns[c]) == was && e.relabeled == nil
+		if !isKept || slices.Contains(e.respelledColumns, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 func namesOf(t *schema.Table, columns []int) (names []string) {

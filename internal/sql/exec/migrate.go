@@ -161,7 +161,7 @@ func (m *migrator) migrateStage(e *edit) {
 		}
 	case deletingKeys:
 		if e.truncates && len(m.ddl.pairs) == 0 {
-			m.ddl.checkSchema(e.before, &e.before.Key, allColumns)
+			m.ddl.checkSchema(e.before, &e.before.Key, allColumns, noSlots)
 		}
 		m.ddl.writes = slices.Grow(m.ddl.writes, len(m.ddl.pairs))
 		for _, p := range m.ddl.pairs {

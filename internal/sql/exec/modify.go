@@ -348,7 +348,8 @@ func (in *insert) updateConflicting(r *Executor, i *schema.Index, proposed types
 		return
 	case u.stage == readRow:
 		u.old, u.stage = r.newRow(len(t.Columns)), testingRow
-		if !r.takeRow(t, u.old) || ownedKey(r, t, i, u.old) != ownedKey(r, t, i, in.asStored(r, i, proposed)) {
+		if !r.takeRow(t, u.old, noSlots) ||
+			ownedKey(r, t, i, u.old) != ownedKey(r, t, i, in.asStored(r, i, proposed)) {
 			u.stage, u.arbiter = probing, 0 // the row has changed meanwhile: start again
 			in.resolveConflict(r, rowChange{table: t, after: proposed, n: in.n})
 			return

@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/sql/bind"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -14,23 +15,90 @@ import (
 // it has locked their table, a schema change may have committed meanwhile, so that its schema is
 // outdated. That matters only if the change has touched what the statement reads: the primary key, the
 // index, or a column that it needs. The statement then goes on as far as its first write, its end or an
-// error, and starts again.
+// error, and starts again. A change that keeps the stored keys and text, as from INT to TEXT, leaves the
+// rows as they were for the old schema, so a reader has the result that it would have had without the wait.
 
 // allColumns is the bit set of all columns.
 const allColumns = ^uint64(0)
 
+// noSlots stands for the slots of a row that no plan reads. All its columns count as used.
+var noSlots bind.Range
+
 // checkSchema is called after a read of rows of t through an index. skipped is the bit set of the
-// columns that are not needed. A read that has left nothing in r.pairs needs no column.
-func (r *Executor) checkSchema(t *schema.Table, index *schema.Index, skipped uint64) {
+// columns that are not decoded, and slots is where the statement's expressions read the others. A read
+// that has left nothing in r.pairs needs no column.
+func (r *Executor) checkSchema(t *schema.Table, index *schema.Index, skipped uint64, slots bind.Range) {
 	if len(r.pairs) == 0 {
 		if r.isMigrating(t, index) && !catalog.HasMoved(r.Catalog, t.Name, r.since) {
 			return
 		}
 		skipped = allColumns
 	}
-	if now, isNewer := r.newerSchema(t); isNewer && !canRead(t, now, index, skipped) {
+	now, isNewer := r.newerSchema(t)
+	if !isNewer || canRead(t, now, index, skipped) {
+		return
+	}
+	if !r.hasMisread {
 		r.outdated = t
 	}
+	if !r.canIgnoreChanges(t, now, index, skipped|r.plan.Unused(slots)) {
+		r.outdated = t
+		r.hasMisread = true
+	}
+}
+
+// canIgnoreChanges reports whether a read through an index of old has a correct result, although now is
+// nil, or lacks some of its columns or their types. The columns in the bit set unused do not count.
+func (r *Executor) canIgnoreChanges(old, now *schema.Table, index *schema.Index, unused uint64) bool {
+	needed := columnsExcept(old, unused)
+	hasIndex := canRead(old, now, index, allColumns)
+	if r.isMigrating(old, index) {
+		if !hasIndex {
+			return false
+		}
+		// A rewrite stores what it computes, so the new schema must give that the same meaning.
+		if _, areKept := sameColumns(old, now, r.ddl.find(old.Name).inputsOf(old)); !areKept {
+			return false
+		}
+		needed = slices.DeleteFunc(needed, func(c int) bool { return now.Column(old.Columns[c].Name) < 0 })
+	}
+	if hasIndex {
+		if _, areKept := sameColumns(old, now, needed); areKept {
+			return true
+		}
+	} else if !catalog.HasSameKeys(r.Catalog, old.Name, r.since) {
+		return false
+	}
+	needed = slices.Concat(needed, old.Key.Columns, old.DependsOn(index))
+	return catalog.HasSameText(r.Catalog, old.Name, namesOf(old, needed), r.since)
+}
+
+// inputsOf returns the columns of the old table that the edit does more with than to copy them.
+func (e *edit) inputsOf(old *schema.Table) (columns []int) {
+	for i := range old.Indexes {
+		columns = append(columns, old.DependsOn(&old.Indexes[i])...)
+	}
+	for c := range old.Columns {
+		for name, conversion := range e.converted {
+			if name == old.Columns[c].Name || conversion.Reads(bind.Range{Lo: c, Hi: c + 1}) {
+				columns = append(columns, c)
+			}
+		}
+		if e.validates || slices.Contains(e.added, old.Columns[c].Name) {
+			columns = append(columns, c)
+		}
+	}
+	return columns
+}
+
+// columnsExcept returns the columns of t that are not in a bit set.
+func columnsExcept(t *schema.Table, set uint64) (columns []int) {
+	for c := range t.Columns {
+		if set&(1<<c) == 0 {
+			columns = append(columns, c)
+		}
+	}
+	return columns
 }
 
 // isMigrating reports whether a read through an index of t is the scan of all rows that a schema change
@@ -67,13 +135,7 @@ func canRead(old, now *schema.Table, index *schema.Index, skipped uint64) bool {
 	if index != &old.Key && !hasSameKeys(old, now, index, now.Index(index.Name)) {
 		return false
 	}
-	var needed []int
-	for c := range old.Columns {
-		if skipped&(1<<c) == 0 {
-			needed = append(needed, c)
-		}
-	}
-	_, areKept := sameColumns(old, now, needed)
+	_, areKept := sameColumns(old, now, columnsExcept(old, skipped))
 	return areKept
 }
 
@@ -119,7 +181,11 @@ func (r *Executor) failIfOutdated() bool {
 		e := r.ddl.find(name)
 		writesTable = e != nil && e.changesDescriptor()
 	}
-	if writesTable && (len(r.Rows) == 0 || r.isAutocommit()) {
+	mustRestart := r.hasMisread
+	if writesTable {
+		mustRestart = len(r.Rows) > 0 && !r.isAutocommit()
+	}
+	if !mustRestart {
 		return false
 	}
 	r.failWith(r.outdatedError())

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/sql/bind"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -31,6 +32,8 @@ type reader struct {
 	index   *schema.Index
 	spans   []schema.Span // not yet read
 	skipped uint64        // the columns that need not be decoded, as a bit set
+	// slots is where the statement's expressions read the rows. It is empty if they belong to no plan.
+	slots bind.Range
 	// trustsRows is set if the columns that are not needed are not validated either. The needed
 	// ones are then among the first numLeading.
 	trustsRows bool
@@ -265,7 +268,7 @@ func (rd *reader) receive(r *Executor) {
 
 // takePairs returns what the latest batch has read.
 func (rd *reader) takePairs(r *Executor) []engine.Pair {
-	r.checkSchema(rd.table, rd.index, rd.skipped)
+	r.checkSchema(rd.table, rd.index, rd.skipped, rd.slots)
 	pairs := r.pairs
 	r.pairs = r.inline.pairs[:0]
 	if len(pairs) == 1 { // it may be in the run's inline buffer, which the next read overwrites
@@ -336,8 +339,9 @@ func (r *Executor) lockRow(t *schema.Table, key string, l parse.Locking) {
 }
 
 // takeRow decodes the one row that the latest batch has read, and reports whether there is one.
-func (r *Executor) takeRow(t *schema.Table, row types.Row) bool {
-	r.checkSchema(t, &t.Key, 0)
+// slots is as in checkSchema.
+func (r *Executor) takeRow(t *schema.Table, row types.Row, slots bind.Range) bool {
+	r.checkSchema(t, &t.Key, 0, slots)
 	pairs := r.pairs
 	r.pairs = r.inline.pairs[:0]
 	if len(pairs) > 0 {

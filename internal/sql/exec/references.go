@@ -352,7 +352,7 @@ func (task *referenceTask) checkParents(r *Executor) {
 			task.missing = append(task.missing,
 				rowChange{table: t, before: slices.Clone(row), wasParent: c.wasParent})
 		case task.isWaiting:
-			r.checkSchema(t, index, allColumns)
+			r.checkSchema(t, index, allColumns, noSlots)
 			task.failWithoutParent(r, row, c.n)
 			return
 		default:
@@ -487,7 +487,7 @@ func (task *referenceTask) lockChild(r *Executor, child types.Row) bool {
 	task.isWaiting = !task.isWaiting
 	switch {
 	case !task.isWaiting:
-		return r.takeRow(t, child)
+		return r.takeRow(t, child, noSlots)
 	case r.Catalog.Lockless:
 		r.enqueue(t.RowSpan(t.RowKey(child)).Read())
 	default:

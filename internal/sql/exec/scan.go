@@ -52,6 +52,7 @@ func (r *Executor) openScan(n *plan.Scan) *scan {
 		s = new(scan)
 	}
 	s.Scan, s.reader.table, s.reader.index = n, n.Table, n.Index
+	s.reader.slots = n.Range
 	if st := r.Statement; st != nil && st.Kind == parse.Select && !st.HasLocks && !st.Writes() {
 		s.skipUnusedColumns(r)
 	}
@@ -422,7 +423,7 @@ func (l *lock) lockCurrentRow(r *Executor, rel *bind.Relation) bool {
 	if isGranted {
 		// Copy the row into the spare capacity of the stack, to avoid an allocation.
 		before := append(r.stack, row...)[len(r.stack):]
-		exists := r.takeRow(t, row) && !r.wasReplaced(t, row)
+		exists := r.takeRow(t, row, rel.Range) && !r.wasReplaced(t, row)
 		if !exists || l.KeyOnly {
 			l.adjust(r, t, row, before, exists)
 		}

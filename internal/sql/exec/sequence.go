@@ -130,6 +130,17 @@ func (r *Executor) failMoved(t *schema.Table) {
 	r.failChanged(t.Name)
 }
 
+// failIfRestarted precedes the report of a duplicate. After TRUNCATE RESTART IDENTITY, a sequence gives the values
+// of rows that an older snapshot still has. That is a conflict, which a retry resolves.
+func (r *Executor) failIfRestarted(w *write) {
+	t := w.table
+	hasSequence := func(c int) bool { return t.Columns[c].Sequence != nil }
+	isDrawn := len(r.sequences.reserved) > 0 && w.unique != nil && slices.ContainsFunc(w.unique.Columns, hasSequence)
+	if isDrawn && catalog.HasLostRows(r.Catalog, t.Name, r.since) {
+		r.failChanged(t.Name)
+	}
+}
+
 // failChanged fails with CONFLICT, because the transaction does not see the present schema of an object.
 func (r *Executor) failChanged(name string) {
 	r.failWith(view.Errorf(engine.ErrConflict, "another transaction changed %s after this one's snapshot.",
@@ -150,6 +161,9 @@ func (r *Executor) nextValue(t *schema.Table, c, remaining int) types.Value {
 			schema.FormatName(t.SequenceName(col))))
 	}
 	v := types.OfInt(next)
+	if !col.Hidden {
+		catalog.UsedSequence(r.Txn)
+	}
 	if !r.halted && !col.Hidden && r.Drawn != nil {
 		r.Drawn.record(drawnValue{t.Name, col.Name, v.N, false})
 	}

@@ -30,6 +30,8 @@ type tableState struct {
 	targetSince uint64
 	// outdated is a schema with which the statement has read rows of a later one, or nil; see outdated.go.
 	outdated *schema.Table
+	// hasMisread is set if the result of the statement may depend on the difference.
+	hasMisread bool
 
 	listed   []*schema.Table // the tables found so far on a shared store
 	listing  bool

@@ -6,11 +6,14 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/sql/bind"
 	"conclave/internal/sql/builtin"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
+	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
 )
 
@@ -48,29 +51,45 @@ func idsOf(order []*catalog.Txn) (ids []uint64) {
 
 // WouldRefuse implements catalog.Validator.
 func (v *validator) WouldRefuse(order []*catalog.Txn) bool {
+	for i, t := range order {
+		if slices.ContainsFunc(order[i+1:], func(later *catalog.Txn) bool { return v.mustFollow(t, later) }) {
+			return true
+		}
+	}
 	return enginehook.Engine.WouldRefuse(v.cluster, idsOf(order))
 }
 
+// mustFollow reports whether t waits for the lock on a key that holder has written, and so cannot commit first.
+func (v *validator) mustFollow(t, holder *catalog.Txn) bool {
+	for _, wait := range enginehook.Engine.WaitsOf(v.cluster, t.ID) {
+		if slices.ContainsFunc(wait.Holders, func(h view.Holder) bool { return h.Txn == holder.ID }) {
+			keys, _ := enginehook.Engine.Preview(v.cluster, wait.Key, wait.Key+"\x00", []uint64{holder.ID})
+			return keys.Written[wait.Key]
+		}
+	}
+	return false
+}
+
 // IsSound implements catalog.Validator.
-func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalog.Txn) bool {
+func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalog.Txn) (bool, error) {
 	earlier, last := order[:len(order)-1], order[len(order)-1]
 	r := inspect(Job{Catalog: c, Txn: last, Env: &v.env, Now: last.Start})
 	schemas := map[string]*schema.Table{}
 	rows := map[string][]types.Row{}
 	for _, name := range tables {
-		image, isKnown := v.preview(name, order)
-		if !isKnown {
-			return false
+		image, err := v.preview(name, order)
+		if err != nil {
+			return false, err
 		}
 		for _, rewrite := range catalog.RewritesOf(last, name) {
-			before, isKnown := v.preview(name, earlier)
-			if !isKnown || !before.fits(rewrite, image.written) {
-				return false
+			before, err := v.preview(name, earlier)
+			if err != nil || !before.fits(r, rewrite, image.written) {
+				return false, err
 			}
 		}
 		decoded, areValid := image.decode(image.table)
 		if !areValid || !image.matches(r, decoded) {
-			return false
+			return false, nil
 		}
 		schemas[name] = image.table
 		rows[name] = decoded
@@ -85,17 +104,49 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 			}
 			isDefined := (&definer{Executor: r}).validateReference(child, &fk, parent) == nil
 			if !isDefined || hasOrphan(rows[name], fk.Columns, rows[fk.Parent], parent.Referenced(&fk)) {
-				return false
+				return false, nil
 			}
 		}
 	}
-	return true
+	return true, nil
 }
 
-func (v *validator) preview(name string, order []*catalog.Txn) (image tableImage, isKnown bool) {
+// CheckChildren implements catalog.Validator.
+func (v *validator) CheckChildren(name string, order []*catalog.Txn) error {
+	parent, err := v.preview(name, order)
+	if err != nil {
+		return err
+	}
+	parents, _ := parent.decode(parent.table)
+	for i := 0; parent.table != nil && i < len(parent.table.Children); i++ {
+		child, err := v.preview(parent.table.Children[i], order)
+		if err != nil {
+			return err
+		}
+		children, _ := child.decode(child.table)
+		for k := 0; child.table != nil && k < len(child.table.ForeignKeys); k++ {
+			fk := &child.table.ForeignKeys[k]
+			referenced := parent.table.Referenced(fk)
+			isDefined := fk.Parent == name && !slices.Contains(referenced, -1)
+			if isDefined && hasOrphan(children, fk.Columns, parents, referenced) {
+				err := sqlerr.New(sqlerr.ForeignKeyViolation, "%s references values that %s has lost with its column %s",
+					schema.FormatTable(child.table), schema.FormatTable(parent.table), parent.table.ColumnList(referenced))
+				setViolated(err, child.table, fk.Name)
+				return err.Advise("Fill the new column in the same transaction, or drop the foreign key with CASCADE.")
+			}
+		}
+	}
+	return nil
+}
+
+func (v *validator) preview(name string, order []*catalog.Txn) (tableImage, error) {
 	// Of the characters that follow a table's name in its keys, @ is the greatest.
 	keys, isKnown := enginehook.Engine.Preview(v.cluster, name, schema.PrefixEnd(name+"@"), idsOf(order))
-	image = tableImage{indexKeys: map[string]string{}, written: keys.Written}
+	if !isKnown {
+		return tableImage{}, view.Errorf(engine.ErrUnavailable,
+			"a node is down, so the rows that this transaction depends on cannot be checked.")
+	}
+	image := tableImage{indexKeys: map[string]string{}, written: keys.Written}
 	if t := schema.Described(name, keys.Values[name]); t.IsTable() {
 		image.table = t
 	}
@@ -109,7 +160,7 @@ func (v *validator) preview(name string, order []*catalog.Txn) (image tableImage
 			image.indexKeys[key] = keys.Values[key]
 		}
 	}
-	return image, isKnown
+	return image, nil
 }
 
 // decode returns the rows, and whether all of them are valid under t, which may be nil.
@@ -136,7 +187,7 @@ func (image *tableImage) decode(t *schema.Table) (rows []types.Row, areValid boo
 
 // fits reports whether the table has the rows that a rewrite expects. written has the keys that the
 // transaction of the rewrite writes.
-func (image *tableImage) fits(rewrite *catalog.Rewrite, written map[string]bool) bool {
+func (image *tableImage) fits(r *Executor, rewrite *catalog.Rewrite, written map[string]bool) bool {
 	isMissed := func(p engine.Pair) bool { return !written[p.Key] }
 	if image.table == nil || (rewrite.NeedsAllRows && slices.ContainsFunc(image.pairs, isMissed)) {
 		return false
@@ -145,11 +196,26 @@ func (image *tableImage) fits(rewrite *catalog.Rewrite, written map[string]bool)
 	expected := rewrite.Rows
 	rows, _ := image.decode(rewrite.Table)
 	for _, row := range rows {
-		if len(expected) > 0 && slices.Equal(row, expected[0]) {
+		if len(expected) > 0 && r.convertsAlike(rewrite, row, expected[0]) {
 			expected = expected[1:]
 		}
 	}
 	return len(expected) == 0
+}
+
+// convertsAlike reports whether two rows have the same key, and a rewrite would make the same row of both.
+// USING NULL, for example, loses no change of its column.
+func (r *Executor) convertsAlike(rewrite *catalog.Rewrite, a, b types.Row) bool {
+	if slices.Equal(a, b) {
+		return true
+	}
+	differs := func(c int) bool { return a[c] != b[c] }
+	if slices.ContainsFunc(rewrite.Table.Key.Columns, differs) || slices.ContainsFunc(rewrite.Copied, differs) {
+		return false
+	}
+	return !slices.ContainsFunc(rewrite.Conversions, func(e *bind.Expr) bool {
+		return e.IsVolatile() || r.evalOn(e, a) != r.evalOn(e, b) || r.halted
+	})
 }
 
 // matches reports whether the rows of the table satisfy its constraints, other than foreign keys, and its

@@ -362,6 +362,7 @@ func (r *Executor) apply() {
 		r.lockUpdatedRow(r.writeOf(r.pairs[0].Key))
 		r.enqueue(engine.Op{Kind: engine.OpGet, Key: r.pairs[0].Key, Lock: engine.Shared})
 	case len(r.pairs) > 0:
+		r.failIfRestarted(r.writeOf(r.pairs[0].Key))
 		r.fail(r.duplicate(r.writeOf(r.pairs[0].Key), alreadyHas))
 	case r.isRereading:
 		// The duplicate was removed during the wait, so check all keys again.
