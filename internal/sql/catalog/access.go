@@ -57,8 +57,14 @@ func WroteRowsOf(c *Catalog, t *Txn, table *schema.Table, since uint64, effects 
 		isLocked: t.LockOf(table.Name) != 0})
 }
 
-// UsedSequence records that t has got a value from a sequence, which any later write may store.
-func UsedSequence(t *Txn) { t.hasDrawn = true }
+// UsedSequence records that t has got a value from the sequence of a column, which any later write may store.
+func UsedSequence(c *Catalog, t *Txn) {
+	if !t.hasDrawn {
+		c.resolvePending()
+		t.hasDrawn = true
+		t.firstDrawAt = c.clock
+	}
+}
 
 // WroteSchema records that t wrote a descriptor. table is nil after DROP TABLE.
 func (c *Catalog) WroteSchema(t *Txn, name string, table *schema.Table, since uint64) {

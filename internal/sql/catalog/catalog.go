@@ -120,6 +120,7 @@ type Txn struct {
 	Start int64 // the value of now(), as a timestamp
 
 	beganAt               uint64
+	firstDrawAt           uint64 // the clock at which hasDrawn was set
 	locks                 []tableLock
 	tablesRead            []string        // see Read
 	drawn                 []string        // the counters that it has advanced outside the transaction

@@ -26,7 +26,7 @@ const (
 
 	DropsTable       // DROP TABLE or RENAME TO, even if an equal table takes the name
 	ReplacesSequence // a SERIAL column is dropped, and another one of that name is added
-	drawsValues      // it writes rows after it has drawn from a sequence
+	drawsValues      // it writes rows after it has drawn from the sequence of a column
 
 	ScansRows     // a schema change reads all rows or index entries
 	ReferencesKey // a new foreign key needs a unique constraint of the table
@@ -45,6 +45,7 @@ const (
 	MovesRows      // that rewrite gives rows or their index entries new keys
 	AddsEntries    // a new index gets the entries of the existing rows
 	RemovesEntries // the entries of an index are deleted
+	MissesEntries  // rows may have been inserted between the scan of the old entries and that of the rows
 	RemovesParents // values that a child can reference are removed without the locks on their guards
 	ReplacesKey    // they are removed with their column, and the children are not locked or checked
 	ChangesText    // the text that is stored under the name of a column changes
@@ -89,6 +90,7 @@ func conflictingWith(effects Effects, t *Txn) (conflicting Effects) {
 	// With a fixed snapshot, the store detects these as writes of the same keys.
 	if t.IsReadCommitted() {
 		add(RewritesRows, changesRows|RemovesEntries)
+		add(MissesEntries, InsertsRows)
 		add(RemovesParents, InsertsRows) // a new row may have a unique value that t also writes
 	}
 	return conflicting
@@ -138,6 +140,11 @@ func SinceOf(c *Catalog, t *Txn, table *schema.Table, since uint64) uint64 {
 // HasMoved reports whether the rows of a table have got new keys since a catalog clock, as by RENAME TO.
 func HasMoved(c *Catalog, table string, since uint64) bool {
 	return c.hasChanged(table, MovesRows, since)
+}
+
+// HasNewRows reports whether rows have been inserted into a table since a catalog clock, or are being committed.
+func HasNewRows(c *Catalog, table string, since uint64) bool {
+	return c.hasChanged(table, InsertsRows, since)
 }
 
 // HasLostRows reports whether a table has been truncated or dropped since a catalog clock.

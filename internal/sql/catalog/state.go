@@ -42,6 +42,9 @@ func (c *Catalog) State(t *Txn) string {
 		if k := a.continuation; k != nil {
 			fmt.Fprintln(&b, k.Seen, k.hasDrawn)
 		}
+		if a.change.Effects&drawsValues != 0 {
+			fmt.Fprintln(&b, c.hasChanged(a.name, ReplacesSequence, t.firstDrawAt))
+		}
 		fmt.Fprintln(&b, c.certainlyConflicts(&a), c.mayConflict(&a), c.overlapsValidation(&a))
 	}
 	return b.String()

@@ -41,7 +41,7 @@ func TestStateCoversEveryField(t *testing.T) {
 		// These are the same throughout a search, or are options of the engine's transaction.
 		"Store": nil, "Shared": nil, "Lockless": nil, "Options": nil, "Own": nil,
 		// These count only in comparisons. States have no time.
-		"clock": nil, "beganAt": nil, "replacements": nil, "ID": nil, "Start": nil,
+		"clock": nil, "beganAt": nil, "firstDrawAt": nil, "replacements": nil, "ID": nil, "Start": nil,
 		// The cluster's state has the descriptor, and the client's results have the outcome.
 		"table": nil, "outcomeUnknown": nil,
 		// This follows from the statements that have run, and from their reads in the history.

@@ -67,7 +67,7 @@ func (c *Catalog) checkAccesses(t *Txn) error {
 	for i := range t.accesses {
 		a := &t.accesses[i]
 		switch {
-		case c.certainlyConflicts(a) && !c.isReplacementLeftToStore(t, a):
+		case c.certainlyConflicts(a) && !c.toleratesReplacement(t, a):
 			return c.conflictError(a)
 		case !mayConflict && c.mayConflict(a):
 			suspect = a
@@ -106,13 +106,17 @@ func (c *Catalog) isLeftToStore(t *Txn) bool {
 	return c.validator != nil && c.validator.WouldRefuse([]*Txn{t})
 }
 
-// isReplacementLeftToStore reports whether the only certain conflicts of a are with replacements of its
-// table or sequence, and the store will refuse t if one of those commits.
-func (c *Catalog) isReplacementLeftToStore(t *Txn, a *access) bool {
+// toleratesReplacement reports whether the only certain conflicts of a are with replacements of its table
+// or sequence, and need no refusal: t has drawn only from the new sequence, or the store will refuse t if
+// the replacement commits.
+func (c *Catalog) toleratesReplacement(t *Txn, a *access) bool {
 	others := *a
 	others.conflicting &^= replacesObject
 	if c.certainlyConflicts(&others) {
 		return false
+	}
+	if !c.hasChanged(a.name, DropsTable, a.since) && !c.hasChanged(a.name, ReplacesSequence, t.firstDrawAt) {
+		return true
 	}
 	isUnnoticed := func(pending *Txn) bool { return a.isInvalidatedByTxn(pending) && !c.cannotBothCommit(t, pending) }
 	return c.isLeftToStore(t) || (!c.isInvalidatedByCommitted(a) && !slices.ContainsFunc(c.pending, isUnnoticed))

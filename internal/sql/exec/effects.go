@@ -132,6 +132,7 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 		return
 	}
 	record(keys.adds, catalog.MovesRows, nil)
+	record(len(e.before.Indexes) > 0 && catalog.HasNewRows(d.Catalog, e.name, since), catalog.MissesEntries, nil)
 	record(e.changesDescriptor(), catalog.ConvertsRows, nil)
 	record(e.changedColumns != nil, catalog.ConvertsRows, e.changedColumns)
 	record(e.nulledColumns != nil, catalog.WritesNulls, e.nulledColumns)

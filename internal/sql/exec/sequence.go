@@ -161,8 +161,8 @@ func (r *Executor) nextValue(t *schema.Table, c, remaining int) types.Value {
 			schema.FormatName(t.SequenceName(col))))
 	}
 	v := types.OfInt(next)
-	if !col.Hidden {
-		catalog.UsedSequence(r.Txn)
+	if !r.halted && !col.Hidden && t.IsTable() {
+		catalog.UsedSequence(r.Catalog, r.Txn)
 	}
 	if !r.halted && !col.Hidden && r.Drawn != nil {
 		r.Drawn.record(drawnValue{t.Name, col.Name, v.N, false})

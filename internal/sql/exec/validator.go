@@ -195,12 +195,30 @@ func (image *tableImage) fits(r *Executor, rewrite *catalog.Rewrite, written map
 	// Both lists are in the order of their keys, and the table may have gained rows.
 	expected := rewrite.Rows
 	rows, _ := image.decode(rewrite.Table)
+	if len(expected) > 0 && !image.hasSameValues(rewrite.Table, rows) {
+		return false
+	}
 	for _, row := range rows {
 		if len(expected) > 0 && r.convertsAlike(rewrite, row, expected[0]) {
 			expected = expected[1:]
 		}
 	}
 	return len(expected) == 0
+}
+
+// hasSameValues reports whether the rows, as decoded with an older schema, have lost nothing. An INT column
+// reads the TEXT '07' as 7, for example.
+func (image *tableImage) hasSameValues(old *schema.Table, rows []types.Row) bool {
+	present, _ := image.decode(image.table)
+	for c := range old.Columns {
+		at := image.table.Column(old.Columns[c].Name)
+		for i := 0; at >= 0 && i < min(len(rows), len(present)); i++ {
+			if a, b := rows[i][c], present[i][at]; a != b && !hasSameText(a, b) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // convertsAlike reports whether two rows have the same key, and a rewrite would make the same row of both.
