@@ -2,7 +2,6 @@ package pairtest
 
 import (
 	"testing"
-	"testing/synctest"
 
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -23,10 +22,14 @@ func TestStatementRestartsOnlyIfItHasMisreadRows(t *testing.T) {
 		{"ALTER TABLE t DROP w", "UPDATE t SET v = 0 WHERE v = 7", false},
 		{"ALTER TABLE t DROP w", "ALTER TABLE t ALTER v TYPE INT USING v + 1", false},
 		{"ALTER TABLE t DROP w", "ALTER TABLE t ALTER v TYPE INT USING w", true},
+		{"ALTER TABLE t ALTER w TYPE TEXT; UPDATE t SET w = '7'", "ALTER TABLE t ALTER v TYPE INT USING v + 1", false},
+		{"ALTER TABLE t ALTER w TYPE TEXT; UPDATE t SET w = '07'", "ALTER TABLE t ALTER v TYPE INT USING v + 1", true},
+		{"ALTER TABLE t RENAME TO u", "ALTER TABLE t ALTER v TYPE INT", false},
+		{"ALTER TABLE t RENAME TO u", "ALTER TABLE t ALTER v TYPE INT USING v + 1", true},
 		{"ALTER TABLE t RENAME id TO k", "SELECT v FROM t", false},
 		{"ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (w)", "SELECT v FROM t WHERE id = 1", true},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		t.Run(test.change+", "+test.statement, func(t *testing.T) {
 			c := newCluster(t, defaultScript, "").(*scriptCluster)
 			defer c.close()
 			c.control("SET mode locking")
@@ -43,7 +46,7 @@ func TestStatementRestartsOnlyIfItHasMisreadRows(t *testing.T) {
 				})
 			}
 			if len(txns) != 2 || (txns[0] != txns[1]) != test.restarts {
-				t.Errorf("%s after %s ran in %v; want a restart: %v", test.statement, test.change, txns, test.restarts)
+				t.Errorf("it ran in %v; want a restart: %v", txns, test.restarts)
 			}
 		})
 	}

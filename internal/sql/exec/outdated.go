@@ -29,7 +29,8 @@ var noSlots bind.Range
 // that has left nothing in r.pairs needs no column.
 func (r *Executor) checkSchema(t *schema.Table, index *schema.Index, skipped uint64, slots bind.Range) {
 	if len(r.pairs) == 0 {
-		if r.isMigrating(t, index) && !catalog.HasMoved(r.Catalog, t.Name, r.since) {
+		if r.isMigrating(t, index) &&
+			(r.ddl.find(t.Name).changesNothing() || !catalog.HasMoved(r.Catalog, t.Name, r.since)) {
 			return
 		}
 		skipped = allColumns
@@ -50,18 +51,11 @@ func (r *Executor) checkSchema(t *schema.Table, index *schema.Index, skipped uin
 // canIgnoreChanges reports whether a read through an index of old has a correct result, although now is
 // nil, or lacks some of its columns or their types. The columns in the bit set unused do not count.
 func (r *Executor) canIgnoreChanges(old, now *schema.Table, index *schema.Index, unused uint64) bool {
-	needed := columnsExcept(old, unused)
 	hasIndex := canRead(old, now, index, allColumns)
 	if r.isMigrating(old, index) {
-		if !hasIndex {
-			return false
-		}
-		// A rewrite stores what it computes, so the new schema must give that the same meaning.
-		if _, areKept := sameColumns(old, now, r.ddl.find(old.Name).inputsOf(old)); !areKept {
-			return false
-		}
-		needed = slices.DeleteFunc(needed, func(c int) bool { return now.Column(old.Columns[c].Name) < 0 })
+		return hasIndex && r.ddl.find(old.Name).canRewrite(old, &tableImage{table: now, pairs: r.pairs})
 	}
+	needed := columnsExcept(old, unused)
 	if hasIndex {
 		if _, areKept := sameColumns(old, now, needed); areKept {
 			return true
@@ -73,22 +67,42 @@ func (r *Executor) canIgnoreChanges(old, now *schema.Table, index *schema.Index,
 	return catalog.HasSameText(r.Catalog, old.Name, namesOf(old, needed), r.since)
 }
 
-// inputsOf returns the columns of the old table that the edit does more with than to copy them.
-func (e *edit) inputsOf(old *schema.Table) (columns []int) {
+// canRewrite reports whether the edit can store rows of a newer schema anew with the schema old. The new
+// schema must give what it computes the same meaning, and what it only copies must keep its text.
+func (e *edit) canRewrite(old *schema.Table, read *tableImage) bool {
+	var inputs []int
 	for i := range old.Indexes {
-		columns = append(columns, old.DependsOn(&old.Indexes[i])...)
+		inputs = append(inputs, old.DependsOn(&old.Indexes[i])...)
 	}
 	for c := range old.Columns {
+		isInput := e.validates || slices.Contains(e.added, old.Columns[c].Name)
 		for name, conversion := range e.converted {
-			if name == old.Columns[c].Name || conversion.Reads(bind.Range{Lo: c, Hi: c + 1}) {
-				columns = append(columns, c)
-			}
+			usesColumn := name == old.Columns[c].Name || conversion.Reads(bind.Range{Lo: c, Hi: c + 1})
+			isInput = isInput || (usesColumn && !e.keepsValues(name))
 		}
-		if e.validates || slices.Contains(e.added, old.Columns[c].Name) {
-			columns = append(columns, c)
+		if isInput {
+			inputs = append(inputs, c)
 		}
 	}
-	return columns
+	_, areKept := sameColumns(old, read.table, inputs)
+	rows, areValid := read.decode(old)
+	return areKept && areValid && read.hasSameValues(old, rows)
+}
+
+// keepsValues reports whether the conversion of a column is that column itself.
+func (e *edit) keepsValues(column string) bool {
+	conversion := e.converted[column]
+	return conversion.Op == bind.Slot && conversion.Slot == e.before.Column(column)
+}
+
+// changesNothing reports whether the edit only gives columns the types that they have.
+func (e *edit) changesNothing() bool {
+	for column := range e.converted {
+		if !e.keepsValues(column) {
+			return false
+		}
+	}
+	return e.converted != nil && e.added == nil && !e.changesDescriptor()
 }
 
 // columnsExcept returns the columns of t that are not in a bit set.
