@@ -47,6 +47,7 @@ type evalState struct {
 
 	memory       operatorMemory // of the query that is running
 	rowsExamined int            // the rows that operators have examined
+	work         int            // what spend has counted since its last poll
 	heldRows     int
 	heldBytes    int  // the size of the rows that the statement has kept or computed
 	host         Host // the Poller, if it is one
@@ -147,8 +148,10 @@ func appendHash(b []byte, v types.Value) []byte {
 // call.
 func (r *Executor) hashKey(values []types.Value) []byte {
 	r.hashBuf = r.hashBuf[:0]
-	if totalLength(values) > longValues && !r.canCopy(values) {
-		return nil
+	if length := totalLength(values); length > longValues {
+		if !r.spend(length) || !r.canCopy(values) {
+			return nil
+		}
 	}
 	for _, v := range values {
 		r.hashBuf = appendHash(r.hashBuf, v)
@@ -196,17 +199,23 @@ func (r *Executor) evalOn(e *bind.Expr, row types.Row) types.Value {
 // eval evaluates an expression. If that halts the run, the result is meaningless, and the
 // expression must be evaluated again later.
 func (r *Executor) eval(e *bind.Expr) types.Value {
+	var v types.Value
 	switch {
 	case e.Op == bind.Const:
-		return e.Value
+		v = e.Value
 	case e.Op == bind.Slot:
-		return r.slots[e.Slot]
+		v = r.slots[e.Slot]
 	case e.Op == bind.Param:
-		return r.args[e.Slot]
+		v = r.args[e.Slot]
 	case e.IsVolatile():
-		return r.evalVolatile(e)
+		v = r.evalVolatile(e)
+	default:
+		v = r.evalNode(e)
 	}
-	return r.evalNode(e)
+	if len(v.S) > maxShortValue {
+		r.spend(len(v.S))
+	}
+	return v
 }
 
 // evalNode evaluates an operator and, with eval, its operands.
@@ -273,10 +282,10 @@ func (r *Executor) evalNode(e *bind.Expr) types.Value {
 	}
 	if err != nil {
 		r.fail(err.At(r.position(e)))
-	} else if len(v.S) > 256 { // only long strings count toward the memory limit
+	} else if len(v.S) > maxShortValue {
+		// A long result counts toward the limits on memory and, up to the next check, on rows.
 		r.chargeMemory(0, len(v.S))
-		// They also count as work, up to the next check, so that a few slow rows can be cancelled.
-		r.rowsExamined = min(r.rowsExamined+len(v.S)/256, r.rowsExamined|(pollEvery-1))
+		r.rowsExamined = min(r.rowsExamined+len(v.S)/maxShortValue, r.rowsExamined|(pollEvery-1))
 	}
 	return v
 }

@@ -72,16 +72,19 @@ func (g *group) next(r *Executor) bool {
 		if g.GroupBy == nil {
 			g.find(r, nil)
 		}
-		g.sortGroups()
+		g.sortGroups(r)
 	}
 	return len(g.groups) > 0 && g.takeGroup(r)
 }
 
 // sortGroups orders the groups by their keys. After a fallback they must have the order of ORDER BY, and
 // those that were streamed are dropped.
-func (g *group) sortGroups() {
+func (g *group) sortGroups(r *Executor) {
 	if !g.hasFallenBack {
 		slices.SortFunc(g.groups, func(a, b *groupState) int {
+			if !r.spend(workPerComparison + totalLength(a.key) + totalLength(b.key)) {
+				return 0
+			}
 			return slices.CompareFunc(a.key, b.key, types.Value.Compare)
 		})
 		return
@@ -175,7 +178,7 @@ func (g *group) add(r *Executor) {
 func (s *groupState) result(r *Executor, a *bind.Aggregate, i int) types.Value {
 	if s.collected != nil {
 		seen := map[string]bool{}
-		for _, args := range sortRows(s.collected[i], a.Order) {
+		for _, args := range r.sortRows(s.collected[i], a.Order) {
 			if key := string(r.hashKey(args[:a.Arity])); !seen[key] {
 				// Without DISTINCT nothing is marked as seen, so duplicates count.
 				seen[key] = a.Distinct

@@ -136,6 +136,30 @@ func TestRefusalEndsStatement(t *testing.T) {
 	}
 }
 
+// Each of these statements examines too few rows for a poll, but does much work on them.
+func TestFewSlowRowsCanBeCancelled(t *testing.T) {
+	s := modeNamed("client").newStore(t, "CREATE TABLE t (id int PRIMARY KEY)")
+	const with = `WITH g AS (SELECT generate_series(1, 500) n),
+		long AS MATERIALIZED (SELECT repeat('x', 9000) s, ARRAY(SELECT -n * 100000 FROM g) a),
+		rows AS MATERIALIZED (SELECT lpad((n * 7 % 500)::text, 200) s FROM g) `
+	for _, text := range []string{
+		"SELECT count(*) FROM g WHERE n = ANY (ARRAY(SELECT -n * 100000 FROM g))",
+		"SELECT count(*) FROM g WHERE -n > ANY (SELECT n FROM g)",
+		"SELECT sum(length(s) + n) FROM g, long",
+		"SELECT count(*) FROM g, long WHERE a > ARRAY[n]",
+		"SELECT s FROM g, long UNION SELECT ''",
+		"SELECT s FROM rows ORDER BY s",
+		"SELECT count(*) FROM rows GROUP BY s",
+		"SELECT cardinality(array_agg(1 ORDER BY s)) FROM rows",
+	} {
+		h := &refusingHost{meter{counts: map[string]int{}}, true}
+		_, err := s.runJob(sql.Job{Statement: mustParse(t, with+text), Env: &s.env, Poller: h})
+		if !strings.Contains(fmt.Sprint(err), "canceled") || h.counts["polls"] != 1 {
+			t.Errorf("%s: %v after %v", text, err, h.counts)
+		}
+	}
+}
+
 func TestCopyCall(t *testing.T) {
 	s := modeNamed("snapshot").newStore(t, "CREATE TABLE t (a smallint, b text)")
 	one, large := types.OfText("1"), types.OfInt(1<<20)

@@ -186,6 +186,7 @@ func (r *Executor) hashSlots(slots []int) []byte {
 	for _, slot := range slots {
 		r.hashBuf = appendHash(r.hashBuf, r.slots[slot])
 	}
+	r.spend(len(r.hashBuf))
 	return r.hashBuf
 }
 

@@ -26,3 +26,26 @@ func (r *Executor) pollBeforeOp() (hasFailed bool) {
 	}
 	return err != nil
 }
+
+// One row can take as long as thousands of others, because of a long value or a long list, and a sort
+// reads no rows. Besides its rows (see tick), a statement therefore counts work: the bytes of the long
+// values that it uses, and its comparisons.
+const (
+	workPerPoll       = 1 << 20
+	workPerComparison = 16
+	// maxShortValue is the length of the longest value that counts only as a part of its row.
+	maxShortValue = 256
+)
+
+// spend counts work, and polls if that is due. It reports whether the run may continue. A rerun does
+// not poll here, because its polls count rows.
+func (r *Executor) spend(work int) bool {
+	r.work += work
+	if r.work >= workPerPoll && !r.halted {
+		r.work = 0
+		if r.Poller != nil && r.rerun == nil {
+			r.failWith(r.Poller.Poll())
+		}
+	}
+	return !r.halted
+}

@@ -46,13 +46,13 @@ func (s *sorter) next(r *Executor) bool {
 				return false
 			}
 			s.input = nil
-			s.sortGroup()
+			s.sortGroup(r)
 			break
 		}
 		if order := s.orderOfInput(); order != nil && order.Presorted == nil {
 			return true
 		} else if order != nil && len(s.group) > 0 && !s.isInGroup(r, order) {
-			s.sortGroup()
+			s.sortGroup(r)
 		}
 		s.group = append(s.group, r.save(r.row(s.Slots)))
 	}
@@ -99,21 +99,25 @@ func (s *sorter) isInGroup(r *Executor, order *plan.Order) bool {
 	return true
 }
 
-func (s *sorter) sortGroup() {
+func (s *sorter) sortGroup(r *Executor) {
 	keys := slices.Clone(s.Keys)
 	for i := range keys {
 		keys[i].Index -= s.Slots.Lo
 	}
-	s.sorted, s.group = sortRows(s.group, keys), s.group[:0]
+	s.sorted, s.group = r.sortRows(s.group, keys), s.group[:0]
 }
 
-// sortRows returns rows in the order of the keys. Equal rows keep their order.
-func sortRows(rows []types.Row, keys []bind.SortKey) []types.Row {
+// sortRows returns rows in the order of the keys. Equal rows keep their order. If the run is
+// halted, the order is meaningless.
+func (r *Executor) sortRows(rows []types.Row, keys []bind.SortKey) []types.Row {
 	positions := make([]int32, len(rows))
 	for i := range positions {
 		positions[i] = int32(i)
 	}
 	slices.SortFunc(positions, func(i, j int32) int {
+		if !r.spend(workOfComparing(rows[i], rows[j], keys)) {
+			return 0
+		}
 		if order := compareByKeys(rows[i], rows[j], keys); order != 0 {
 			return order
 		}
@@ -124,6 +128,15 @@ func sortRows(rows []types.Row, keys []bind.SortKey) []types.Row {
 		sorted[i] = rows[from]
 	}
 	return sorted
+}
+
+// workOfComparing returns what compareByKeys counts as; see Executor.spend.
+func workOfComparing(x, y types.Row, keys []bind.SortKey) int {
+	work := workPerComparison
+	for _, k := range keys {
+		work += len(x[k.Index].S) + len(y[k.Index].S)
+	}
+	return work
 }
 
 func compareByKeys(x, y types.Row, keys []bind.SortKey) int {

@@ -132,7 +132,10 @@ func (r *Executor) evalSubquery(e *bind.Expr) types.Value {
 	case e.Op == bind.Exists:
 		return types.OfBool(len(s.rows) > 0)
 	case e.Op == bind.ArrayOfQuery:
-		return types.OfArray(e.Type.Elem, slices.Concat(s.rows...))
+		if s.array.IsNull() {
+			s.array = types.OfArray(e.Type.Elem, slices.Concat(s.rows...))
+		}
+		return s.array
 	case len(s.rows) > 1:
 		r.fail(sqlerr.New(sqlerr.CardinalityViolation,
 			"a subquery that gives a value returned several rows").At(r.position(e)))
@@ -145,7 +148,7 @@ func (r *Executor) evalSubquery(e *bind.Expr) types.Value {
 // valueSet is the right-hand side of IN or ANY.
 type valueSet struct {
 	rows     []types.Row
-	array    types.Value     // the array from which rows were taken
+	array    types.Value     // the same values as an array, if one was given or asked for
 	hashed   map[string]bool // the rows without NULL; built at the second test for equality
 	withNull []types.Row
 	isTested bool
@@ -175,6 +178,9 @@ func (s *valueSet) any(r *Executor, op parse.Op, left types.Row) types.Value {
 	r.rowsExamined += len(rows) / pollEvery * pollEvery
 	found := sqlFalse
 	for i := 0; i < len(rows) && found != sqlTrue; i++ {
+		if !r.spend(workPerComparison + totalLength(left) + totalLength(rows[i])) {
+			return null
+		}
 		found = logical(sqlTrue, found, compareRows(op, left, rows[i]))
 		// A single NULL gives the same result with every row.
 		if len(left) == 1 && left[0].IsNull() {
