@@ -24,7 +24,7 @@ type Validator interface {
 	// crash hides the data.
 	IsSound(c *Catalog, tables []string, order []*Txn) (bool, error)
 	// CheckChildren fails if a row that references a table would lack its parent, or if a crash hides the data.
-	CheckChildren(parent string, order []*Txn) error
+	CheckChildren(c *Catalog, parent string, order []*Txn) error
 }
 
 // SetValidator sets the Validator for later commits.
@@ -237,7 +237,7 @@ func (c *Catalog) checkReplacedKeys(t *Txn) error {
 			if !HasEffect(t, name, ChangesText) {
 				continue
 			}
-			if err := c.validator.CheckChildren(name, order); err != nil && len(order) > 1 {
+			if err := c.validator.CheckChildren(c, name, order); err != nil && len(order) > 1 {
 				return c.conflictError(&t.accesses[first])
 			} else if err != nil {
 				return err

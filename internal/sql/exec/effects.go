@@ -184,7 +184,7 @@ func (d *definer) writtenKeys(table string) map[string]bool {
 	if d.Simulated == nil || !catalog.HasEffect(d.Txn, table, catalog.InsertsRows|catalog.UpdatesRows|catalog.RewritesRows) {
 		return nil
 	}
-	image, _ := newValidator(d.Simulated, d.Env).preview(table, []*catalog.Txn{d.Txn})
+	image, _ := newValidator(d.Simulated, d.Env).preview(d.Catalog, table, []*catalog.Txn{d.Txn})
 	return image.written
 }
 

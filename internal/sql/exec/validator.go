@@ -77,12 +77,12 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 	schemas := map[string]*schema.Table{}
 	rows := map[string][]types.Row{}
 	for _, name := range tables {
-		image, err := v.preview(name, order)
+		image, err := v.preview(c, name, order)
 		if err != nil {
 			return false, err
 		}
 		for _, rewrite := range catalog.RewritesOf(last, name) {
-			before, err := v.preview(name, earlier)
+			before, err := v.preview(c, name, earlier)
 			if err != nil || !before.fits(r, rewrite, image.written) {
 				return false, err
 			}
@@ -112,14 +112,14 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 }
 
 // CheckChildren implements catalog.Validator.
-func (v *validator) CheckChildren(name string, order []*catalog.Txn) error {
-	parent, err := v.preview(name, order)
+func (v *validator) CheckChildren(c *catalog.Catalog, name string, order []*catalog.Txn) error {
+	parent, err := v.preview(c, name, order)
 	if err != nil {
 		return err
 	}
 	parents, _ := parent.decode(parent.table)
 	for i := 0; parent.table != nil && i < len(parent.table.Children); i++ {
-		child, err := v.preview(parent.table.Children[i], order)
+		child, err := v.preview(c, parent.table.Children[i], order)
 		if err != nil {
 			return err
 		}
@@ -139,12 +139,14 @@ func (v *validator) CheckChildren(name string, order []*catalog.Txn) error {
 	return nil
 }
 
-func (v *validator) preview(name string, order []*catalog.Txn) (tableImage, error) {
+func (v *validator) preview(c *catalog.Catalog, name string, order []*catalog.Txn) (tableImage, error) {
 	// Of the characters that follow a table's name in its keys, @ is the greatest.
 	keys, isKnown := enginehook.Engine.Preview(v.cluster, name, schema.PrefixEnd(name+"@"), idsOf(order))
 	if !isKnown {
 		return tableImage{}, view.Errorf(engine.ErrUnavailable,
-			"a node is down, so the rows that this transaction depends on cannot be checked.")
+			"COMMIT must check the rows of %s, which a crash has made unavailable. "+
+				"RECOVER the nodes that are down, and try again.",
+			catalog.FormatStored(c, name))
 	}
 	image := tableImage{indexKeys: map[string]string{}, written: keys.Written}
 	if t := schema.Described(name, keys.Values[name]); t.IsTable() {
