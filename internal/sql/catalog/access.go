@@ -77,6 +77,18 @@ func (c *Catalog) Claimed(t *Txn, name string, since uint64) {
 	Changed(c, t, name, Change{Effects: claimsTable}, since, t.seesAllRows(name))
 }
 
+// RemovedAllRows records that t dropped or truncated a table. If t has claimed the table under a lock that
+// writers do not wait for, it now conflicts with those that have committed since: it may have copied the
+// rows before they were written.
+func RemovedAllRows(t *Txn, name string) {
+	isLockedClaim := func(a access) bool { return a.name == name && a.change.Effects == claimsTable && a.isLocked }
+	if i := slices.IndexFunc(t.accesses, isLockedClaim); i >= 0 {
+		claim := t.accesses[i]
+		claim.isLocked = false
+		t.accesses = append(t.accesses, claim)
+	}
+}
+
 // ChangedKey records that t changed the primary key of a row of a table.
 func (c *Catalog) ChangedKey(t *Txn, table string) {
 	Changed(c, t, table, Change{Effects: changesKey}, 0, true)
