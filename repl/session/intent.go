@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/engineapi/operation"
+	sqlparse "conclave/internal/sql/parse"
 	"conclave/internal/text/synonym"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
@@ -50,6 +51,7 @@ func writeOf(st lang.Stmt, text string) (w warning.Write, isWrite bool) {
 	}
 	if tree := lang.TreeOf(st); tree != nil {
 		w.Table = tree.Table.Is
+		w.ChangesSchema = sqlparse.ChangesSchema(tree.Kind)
 		w.Verb, _, _ = strings.Cut(text, " ")
 		_, isInsert := st.(lang.Insert)
 		// The result of an EXECUTE has its own text, and the tree of the prepared statement.

@@ -211,6 +211,27 @@ func (f transferForm) check(t *testing.T, setting string, script []string, paste
 	return isWarned
 }
 
+func TestSchemaChangeCorrectsNoMissingRows(t *testing.T) {
+	const failedCopy, failedCheck = "INSERT INTO copy SELECT * FROM t;", "ALTER TABLE t ADD CHECK (n IS NOT NULL);"
+	for _, test := range []struct {
+		failed, next string
+		isWarned     bool
+	}{
+		{failedCopy, "ALTER TABLE copy RENAME TO renamed;", true},
+		{failedCopy, "INSERT INTO copy SELECT id, id FROM t;", false},
+		{failedCheck, "DELETE FROM t;", true},
+		{failedCheck, "ALTER TABLE t ADD CHECK (id IS NOT NULL);", false},
+	} {
+		u := &typist{sess: newOnEngine(t, Config{})}
+		u.enter(notPasted, "CREATE TABLE t (id INT PRIMARY KEY, n INT);", "INSERT INTO t VALUES (1, NULL);",
+			"CREATE TABLE copy (id INT PRIMARY KEY, n INT NOT NULL);", "BEGIN", test.failed, test.next, "COMMIT")
+		isMissingWrite := func(w result.Warning) bool { return w.Code == "MISSING_WRITE" }
+		if slices.ContainsFunc(u.warnings, isMissingWrite) != test.isWarned {
+			t.Errorf("want a warning: %v\n%s", test.isWarned, u.output)
+		}
+	}
+}
+
 func TestStaleFixUndoesNoOtherStatement(t *testing.T) {
 	for _, mistake := range []string{
 		"INCR zoe, 7", "PUT zoe zoe+7", "amy: INCR zoe, 7",

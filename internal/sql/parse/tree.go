@@ -70,6 +70,9 @@ const (
 // IsUtility reports whether a kind of statement concerns the connection and not only its tables.
 func IsUtility(k Kind) bool { return k >= Prepare }
 
+// ChangesSchema reports whether a kind of statement is a CREATE, an ALTER or a DROP.
+func ChangesSchema(k Kind) bool { return CreateTable <= k && k <= AlterTable }
+
 // Statement is a parsed statement. Fields that do not apply to its Kind are zero.
 type Statement struct {
 	Kind    Kind

@@ -20,6 +20,8 @@ type Write struct {
 	Verb, Table string   // of a SQL statement; "" if it is not known
 	Inserts     bool     // its values, and no WHERE, identify its rows
 	IsImport    bool
+	// ChangesSchema is set for CREATE, ALTER and DROP.
+	ChangesSchema bool
 	terms
 }
 
@@ -127,10 +129,12 @@ func namesKeyOf(failed []string, done *Write) bool {
 }
 
 // hasTargetOf reports whether w is about the table of the SQL statement done. After a syntax error, the verb must
-// be the same too.
+// be the same too. A change of the schema does not make up for missing rows, nor the reverse.
 func (w *MissingWrite) hasTargetOf(done *Write) bool {
 	switch {
 	case w.Cause == Invalid && w.Verb != "" && w.Verb != done.Verb:
+		return false
+	case w.Cause != Invalid && w.ChangesSchema != done.ChangesSchema:
 		return false
 	case w.Table == done.Table || w.Code == errcode.NoSuchTable:
 		return true
