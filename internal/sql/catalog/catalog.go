@@ -173,6 +173,7 @@ const (
 	rowsReplaced
 	rowsRewritten    // see Rewrote
 	counterContinued // name is the key of a sequence's counter
+	rowsCopied       // see CopiedRows
 )
 
 // Begin records the start of a transaction.

@@ -433,7 +433,7 @@ func (d *definer) record() {
 		if e.addedLabel != nil {
 			d.Txn.AddedLabel(e.name, *e.addedLabel)
 		}
-		if (isDropped || e.truncates) && !d.Env.Postgres {
+		if isDropped || e.truncates {
 			catalog.RemovedAllRows(d.Txn, e.name)
 		}
 		if e.truncates {

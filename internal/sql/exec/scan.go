@@ -53,6 +53,9 @@ func (r *Executor) openScan(n *plan.Scan) *scan {
 	}
 	s.Scan, s.reader.table, s.reader.index = n, n.Table, n.Index
 	s.reader.slots = n.Range
+	if r.copiesUnlockedRows(n.Table) {
+		catalog.CopiedRows(r.Txn, n.Table.Name, r.since)
+	}
 	if st := r.Statement; st != nil && st.Kind == parse.Select && !st.HasLocks && !st.Writes() {
 		s.skipUnusedColumns(r)
 	}
