@@ -77,31 +77,6 @@ func (c *Catalog) Claimed(t *Txn, name string, since uint64) {
 	Changed(c, t, name, Change{Effects: claimsTable}, since, t.seesAllRows(name))
 }
 
-// CopiedRows records that a statement of t, with a snapshot at the clock since, reads a table in order to
-// write another. That matters only under a LOCK TABLE whose claim is not checked; see RemovedAllRows.
-func CopiedRows(t *Txn, name string, since uint64) {
-	isUncheckedClaim := func(a access) bool { return a.name == name && a.change.Effects == claimsTable && a.isLocked }
-	if slices.ContainsFunc(t.accesses, isUncheckedClaim) && t.firstCopyOf(name) < 0 {
-		t.accesses = append(t.accesses, access{kind: rowsCopied, name: name, since: since, isLocked: true})
-	}
-}
-
-// firstCopyOf returns the index of the access that CopiedRows has recorded for a table, or -1.
-func (t *Txn) firstCopyOf(name string) int {
-	return slices.IndexFunc(t.accesses, func(a access) bool { return a.kind == rowsCopied && a.name == name })
-}
-
-// RemovedAllRows records that t dropped or truncated a table. In conclave's dialect no writer waits for LOCK
-// TABLE. If t has copied the rows under that lock, it now conflicts with the writers that the copy has missed.
-func RemovedAllRows(t *Txn, name string) {
-	if i := t.firstCopyOf(name); i >= 0 {
-		t.accesses = append(t.accesses, access{
-			kind: tableChange, name: name, since: t.accesses[i].since,
-			change: Change{Effects: claimsTable}, conflicting: conflictingWith(claimsTable, t),
-		})
-	}
-}
-
 // ChangedKey records that t changed the primary key of a row of a table.
 func (c *Catalog) ChangedKey(t *Txn, table string) {
 	Changed(c, t, table, Change{Effects: changesKey}, 0, true)

@@ -173,7 +173,8 @@ const (
 	rowsReplaced
 	rowsRewritten    // see Rewrote
 	counterContinued // name is the key of a sequence's counter
-	rowsCopied       // see CopiedRows
+	rowsCopied       // see Copy
+	rowsCopiedInPlace
 )
 
 // Begin records the start of a transaction.

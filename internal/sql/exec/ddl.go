@@ -420,10 +420,9 @@ func (d *definer) record() {
 		if e.changesDescriptor() {
 			d.Catalog.WroteSchema(d.Txn, e.name, e.after, d.since)
 		}
-		isDropped := e.after == nil && !d.isMoved(e)
 		if e.source() == nil && d.Drawn != nil { // an earlier table may have had the name
 			d.Drawn.forget(e.name)
-		} else if followsSequences && isDropped {
+		} else if followsSequences && e.after == nil && !d.isMoved(e) {
 			d.Drawn.drop(e.name)
 		}
 		if followsSequences || (d.Drawn != nil && e.detached.table != nil) {
@@ -433,9 +432,7 @@ func (d *definer) record() {
 		if e.addedLabel != nil {
 			d.Txn.AddedLabel(e.name, *e.addedLabel)
 		}
-		if isDropped || e.truncates {
-			catalog.RemovedAllRows(d.Txn, e.name)
-		}
+		d.recordRemoval(e)
 		if e.truncates {
 			d.Catalog.Claimed(d.Txn, e.name, d.since)
 		}

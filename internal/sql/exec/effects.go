@@ -5,7 +5,6 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/sql/catalog"
-	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
 )
@@ -289,14 +288,4 @@ func (e *edit) droppedKeyColumns() (names []string) {
 		}
 	}
 	return names
-}
-
-// copiesUnlockedRows reports whether the statement reads t in order to write another table, at an isolation
-// level and in a dialect in which nothing keeps t from changing afterwards.
-func (r *Executor) copiesUnlockedRows(t *schema.Table) bool {
-	st := r.Statement
-	if st == nil || r.Env.Postgres || !r.Txn.IsReadCommitted() {
-		return false
-	}
-	return st.Kind == parse.CreateTable || (st.Writes() && t.Name != r.target)
 }
