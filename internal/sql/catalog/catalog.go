@@ -175,6 +175,8 @@ const (
 	counterContinued // name is the key of a sequence's counter
 	rowsCopied       // see Copy
 	rowsCopiedInPlace
+	relationNamed // see NewName
+	indexNamed
 )
 
 // Begin records the start of a transaction.

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -28,8 +29,8 @@ func (all descriptors) apply(t *Txn) {
 }
 
 // checkDependencies fails if t and a concurrent schema change would together leave a table with an enum
-// or a sequence that is gone or out of date. A transaction that is committing can still abort, so the
-// check runs both without and with those.
+// or a sequence that is gone or out of date, or give one name to two relations (relations.go). A
+// transaction that is committing can still abort, so the check runs both without and with those.
 func (c *Catalog) checkDependencies(t *Txn) error {
 	if c.Shared || !c.hasConcurrentSchemaChange(t) {
 		return nil
@@ -38,7 +39,7 @@ func (c *Catalog) checkDependencies(t *Txn) error {
 	for _, object := range c.Objects(new(Txn)) {
 		others[object.Name] = object
 	}
-	if err := others.checkWith(t); err != nil || len(c.pending) == 0 {
+	if err := cmp.Or(others.checkWith(t), c.checkNames(others, t)); err != nil || len(c.pending) == 0 {
 		return err
 	}
 	for _, other := range c.pending {
@@ -46,7 +47,7 @@ func (c *Catalog) checkDependencies(t *Txn) error {
 			others.apply(other)
 		}
 	}
-	return others.checkWith(t)
+	return cmp.Or(others.checkWith(t), c.checkNames(others, t))
 }
 
 // hasConcurrentSchemaChange reports whether t has changed a schema, and so has a transaction that t may

@@ -120,6 +120,7 @@ func (d *definer) alter(e *edit, a *parse.Action) *sqlerr.Error {
 			return sqlerr.New(sqlerr.DuplicateTable, "the index %s already exists",
 				schema.FormatName(a.NewName.Is)).At(a.NewName.Pos)
 		} else if isIndex {
+			d.takeIndexName(t, a.NewName)
 			return t.RenameIndex(a.Name, a.NewName)
 		}
 		return t.RenameConstraint(a.Name, a.NewName)

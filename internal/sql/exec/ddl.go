@@ -33,6 +33,8 @@ type definer struct {
 	typedParents map[string]parse.Name
 	// sequenceUsers has the tables that named any sequence before the statement. It is nil until needed.
 	sequenceUsers []*schema.Table
+	// freeNames has the new names that the statement has found free.
+	freeNames []catalog.NewName
 }
 
 // edit is the change of one table. before is nil for CREATE TABLE, and after for DROP TABLE.
@@ -438,6 +440,9 @@ func (d *definer) record() {
 		}
 	}
 	d.recordEffects()
+	for _, name := range d.freeNames {
+		catalog.TookName(d.Txn, name)
+	}
 	for _, t := range d.used {
 		d.Catalog.WroteRows(d.Txn, t, d.since)
 	}

@@ -29,6 +29,7 @@ func (d *definer) createIndex() {
 			schema.FormatName(st.Index.Is)).At(st.Index.Pos).
 			Advise("Choose another name, or DROP INDEX it first."))
 	}
+	d.takeIndexName(t, st.Index)
 	i, err := t.NewIndex(st)
 	d.fail(err)
 	if i.Name == "" {

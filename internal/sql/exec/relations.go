@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -27,25 +28,8 @@ type namespace struct {
 	counters  map[string]bool // by key
 }
 
-// relationsOf returns the names of t, which may be nil, of its indexes and of its sequences.
-func relationsOf(t *schema.Table) []string {
-	if !t.IsTable() && !t.Is(parse.ClassSequence) {
-		return nil
-	}
-	names := append(indexNames(t), t.LocalName())
-	if t.IsTable() && t.HasKey() {
-		names = append(names, t.KeyName())
-	}
-	for i := range t.Columns {
-		if col := &t.Columns[i]; t.IsTable() && col.Sequence != nil && !col.Hidden {
-			names = append(names, t.SequenceName(col))
-		}
-	}
-	return names
-}
-
 func (n namespace) add(t *schema.Table) {
-	for _, name := range relationsOf(t) {
+	for _, name := range schema.RelationsOf(t) {
 		n.relations[t.Prefix+name] = true
 	}
 	for i := range t.Columns {
@@ -98,7 +82,12 @@ func (d *definer) nameRelations() {
 		if !d.Env.Postgres {
 			continue
 		}
-		for _, name := range d.takenNames(e, others) {
+		relations := schema.RelationsOf(t)
+		for _, name := range d.addedNames(e) {
+			if !others.relations[t.Prefix+name] && countOf(relations, name) == 1 {
+				d.freeNames = append(d.freeNames, catalog.NewName{Stored: t.Prefix + name})
+				continue
+			}
 			why := "a table, an index or a sequence is already named " + schema.FormatName(name)
 			if d.createsIfMissing(name) {
 				d.skipStatement(why)
@@ -153,18 +142,24 @@ func (n namespace) avoidCounters(t *schema.Table, col *schema.Column) {
 	}
 }
 
-// takenNames returns the names that an edit gives to a relation, although another relation has them.
-// A generated name counts only if the session generates PostgreSQL's names.
-func (d *definer) takenNames(e *edit, others namespace) (taken []string) {
-	oldNames, names := relationsOf(e.before), relationsOf(e.after)
+// addedNames returns the names that an edit gives to relations. A generated name counts only if the session
+// generates PostgreSQL's names.
+func (d *definer) addedNames(e *edit) (added []string) {
+	oldNames, names := schema.RelationsOf(e.before), schema.RelationsOf(e.after)
 	for _, name := range names {
-		isTaken := others.relations[e.after.Prefix+name] || countOf(names, name) > 1
 		isAdded := countOf(names, name) > countOf(oldNames, name)
-		if isTaken && isAdded && (d.Env.GeneratesPostgresNames() || d.isGiven(name)) {
-			taken = append(taken, name)
+		if isAdded && (d.Env.GeneratesPostgresNames() || d.isGiven(name)) {
+			added = append(added, name)
 		}
 	}
-	return taken
+	return added
+}
+
+// takeIndexName notes that the statement has found no index with a name in the schema of t.
+func (d *definer) takeIndexName(t *schema.Table, name parse.Name) {
+	if name.Is != "" {
+		d.freeNames = append(d.freeNames, catalog.NewName{Stored: t.Prefix + name.Is, IsAmongIndexes: true})
+	}
 }
 
 // skipStatement makes a CREATE ... IF NOT EXISTS do nothing but give a notice. It discards the edits
@@ -218,7 +213,7 @@ func (d *definer) fitGeneratedNames(e *edit, others namespace) {
 		columns, label := rest[:max(at, 0)], strings.TrimRight(rest[at+1:], "0123456789")
 		for n := 0; ; n++ {
 			fitted := shortName(t.LocalName(), columns, label+strings.TrimPrefix(strconv.Itoa(n), "0"))
-			uses := countOf(relationsOf(t), fitted)
+			uses := countOf(schema.RelationsOf(t), fitted)
 			isFreeInTable := fitted == name && uses <= 1 || uses == 0 && !t.HasConstraint(fitted)
 			if isFreeInTable && !others.relations[t.Prefix+fitted] {
 				return fitted

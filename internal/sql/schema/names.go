@@ -71,3 +71,23 @@ func ParseName(text string) (n parse.Name) {
 	}
 	return n
 }
+
+// RelationsOf returns the names of t, which may be nil, of its indexes and of its sequences.
+func RelationsOf(t *Table) (names []string) {
+	if !t.IsTable() && !t.Is(parse.ClassSequence) {
+		return nil
+	}
+	for i := range t.Indexes {
+		names = append(names, t.Indexes[i].Name)
+	}
+	names = append(names, t.LocalName())
+	if t.IsTable() && t.HasKey() {
+		names = append(names, t.KeyName())
+	}
+	for i := range t.Columns {
+		if col := &t.Columns[i]; t.IsTable() && col.Sequence != nil && !col.Hidden {
+			names = append(names, t.SequenceName(col))
+		}
+	}
+	return names
+}
