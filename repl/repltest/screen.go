@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"os"
 	"os/exec"
+	"os/signal"
 	"syscall"
 	"testing"
 	"time"
@@ -68,6 +69,11 @@ func (s *Screen) Resize(columns, rows uint16) {
 // Start starts the program.
 func (s *Screen) Start() *Screen {
 	s.t.Helper()
+	// The program would inherit an ignored SIGHUP, as under nohup. A signal that the test catches has its
+	// default action in the program.
+	if signal.Ignored(syscall.SIGHUP) {
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
+	}
 	if err := s.Cmd.Start(); err != nil {
 		s.t.Fatal(err)
 	}
