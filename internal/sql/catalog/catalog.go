@@ -445,10 +445,16 @@ func (c *Catalog) parse(key, value string) *schema.Table {
 // Look looks up a table's schema: as changed by t, or else as last committed, or nil. It runs no
 // operation.
 func (c *Catalog) Look(t *Txn, name string) *schema.Table {
-	switch i, cached := t.last(schemaWrite, name), c.tables[name]; {
-	case i >= 0:
+	if i := t.last(schemaWrite, name); i >= 0 {
 		return t.accesses[i].table
-	case cached != nil && (c.Shared || !cached.stale && c.committing(schemaWrite, name) == nil):
+	}
+	return c.lookCommitted(name)
+}
+
+// lookCommitted returns the last committed schema of a table, or nil.
+func (c *Catalog) lookCommitted(name string) *schema.Table {
+	cached := c.tables[name]
+	if cached != nil && (c.Shared || (!cached.stale && c.committing(schemaWrite, name) == nil)) {
 		return cached.table
 	}
 	return c.lookInStore(name)
@@ -497,8 +503,15 @@ func (c *Catalog) Tables(t *Txn) []*schema.Table {
 
 // Objects is Tables for the objects of all classes.
 func (c *Catalog) Objects(t *Txn) (all []*schema.Table) {
+	// Look would search the accesses of t for each name, which is slow if t creates many tables.
+	own := descriptors{}
+	own.apply(t)
 	for _, name := range c.Names() {
-		if object := c.Look(t, name); object != nil {
+		object, isOwn := own[name]
+		if !isOwn {
+			object = c.lookCommitted(name)
+		}
+		if object != nil {
 			all = append(all, object)
 		}
 	}
