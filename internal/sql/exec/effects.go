@@ -71,7 +71,9 @@ func (d *definer) recordRewrite(e *edit) {
 		return
 	}
 	rewrite := catalog.Rewrite{Table: e.source(), Rows: e.oldRows}
-	rewrite.NeedsAllRows = e.after == nil || e.truncates || (e.rewrites && e.changesDescriptor()) || e.replacesSequence()
+	removesRows := e.after == nil || e.truncates
+	changesLayout := e.rewrites && e.changesDescriptor()
+	rewrite.NeedsAllRows = removesRows || changesLayout || e.replacesSequence()
 	for c := 0; e.oldRows != nil && c < len(e.after.Columns); c++ {
 		col := &e.after.Columns[c]
 		if conversion := e.converted[col.Name]; conversion != nil {
