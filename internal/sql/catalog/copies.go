@@ -9,7 +9,7 @@ import (
 // In conclave's dialect no writer waits for LOCK TABLE. Under READ COMMITTED the holder need not conflict
 // with writers, because each of its statements sees their rows. That is not enough for a migration that
 // copies data in one statement and removes the original in another: it would lose what a writer commits
-// in between. The removal therefore conflicts with the writers that the copy has missed.
+// in between. The removal therefore conflicts with the writers that the copy may have missed.
 
 // Copy is a read of a table by a statement that stores what it reads.
 type Copy struct {
@@ -35,7 +35,7 @@ func Copied(t *Txn, c Copy, since uint64) {
 	a.change.Columns = c.Columns
 	a.conflicting = writesRows
 	if c.LocksRows {
-		a.conflicting = InsertsRows | changesKey
+		a.conflicting = InsertsRows
 	}
 	if c.IsInPlace {
 		a.kind = rowsCopiedInPlace
@@ -101,8 +101,8 @@ func RemovedValues(t *Txn, table string, columns []string) {
 	}
 }
 
-// claimSince makes t conflict with the writers that a copy has missed. They know the table by the name that it
-// had at the time of the copy.
+// claimSince makes t conflict with the writers that a copy may have missed. They know the table by the name
+// that it had at the time of the copy.
 func (t *Txn) claimSince(c access) {
 	t.accesses = append(t.accesses, access{
 		kind: tableChange, name: c.table.Name, since: c.since,
