@@ -174,27 +174,44 @@ func (c *Catalog) relatedTables(t *Txn) (tables, parents []string) {
 	return slices.Compact(tables), parents
 }
 
-// maxOrders limits the work of a validation. It admits six prepared transactions, or three whose COMMIT is
-// in flight.
-const maxOrders = 64
-
-// possibleOrders returns the orders in which the store would let t commit, alone or with any of the pending
-// transactions that use the tables. The second result is false if there are too many.
-func (c *Catalog) possibleOrders(t *Txn, tables []string) (orders [][]*Txn, areListed bool) {
-	orders = [][]*Txn{{t}}
+// possibleOrders returns the orders of commits that show whether t is sound, whatever becomes of the pending
+// transactions that use the tables. It leaves out those that the store would refuse.
+//
+// Not every subset of those transactions is needed. A violation involves at most two rows and the descriptor
+// that relates them. As the others have been checked against each other, t has a part in it, so two others
+// suffice to show it. If both only write rows, one of them suffices.
+func (c *Catalog) possibleOrders(t *Txn, tables []string) [][]*Txn {
+	const effectsOfWriter = writesRows | drawsValues | InsertsRows | UpdatesRows | changesKey | ReferencesRows
+	var schemaChanges, writers []*Txn
 	for _, other := range c.pending {
-		usesTables := slices.ContainsFunc(tables, func(name string) bool { return other.effectsOn(name) != 0 })
-		if !usesTables || c.Store.Outcome(other.ID) == Committed {
-			continue
+		var effects Effects
+		for _, name := range tables {
+			effects |= other.effectsOn(name)
 		}
-		for _, order := range orders {
-			orders = append(orders, ordersWith(order, other)...)
-		}
-		if len(orders) > maxOrders {
-			return nil, false
+		switch {
+		case effects == 0 || c.Store.Outcome(other.ID) == Committed:
+		case effects&^effectsOfWriter == 0:
+			writers = append(writers, other)
+		default:
+			schemaChanges = append(schemaChanges, other)
 		}
 	}
-	return slices.DeleteFunc(orders, c.validator.WouldRefuse), true
+	alone := []*Txn{t}
+	orders := [][]*Txn{alone}
+	others := slices.Concat(schemaChanges, writers)
+	for i, first := range others {
+		withFirst := ordersWith(alone, first)
+		orders = append(orders, withFirst...)
+		if i >= len(schemaChanges) {
+			continue
+		}
+		for _, second := range others[i+1:] {
+			for _, order := range withFirst {
+				orders = append(orders, ordersWith(order, second)...)
+			}
+		}
+	}
+	return slices.DeleteFunc(orders, c.validator.WouldRefuse)
 }
 
 // validate reports whether the tables are sound after the commit of t, whatever becomes of the pending
@@ -203,13 +220,12 @@ func (c *Catalog) validate(t *Txn, tables []string) (bool, error) {
 	if c.validator == nil {
 		return false, nil
 	}
-	orders, areListed := c.possibleOrders(t, tables)
-	for _, order := range orders {
+	for _, order := range c.possibleOrders(t, tables) {
 		if isSound, err := c.validator.IsSound(c, tables, order); !isSound {
 			return false, err
 		}
 	}
-	return areListed, nil
+	return true, nil
 }
 
 // checkReplacedKeys fails if t has replaced a referenced column, and has not given the children their
@@ -227,11 +243,7 @@ func (c *Catalog) checkReplacedKeys(t *Txn) error {
 	}
 	c.hasReplacedKeys = true
 	tables, _ := c.relatedTables(t)
-	orders, areListed := c.possibleOrders(t, tables)
-	if !areListed {
-		return c.conflictError(&t.accesses[first])
-	}
-	for _, order := range orders {
+	for _, order := range c.possibleOrders(t, tables) {
 		for _, name := range tables {
 			// ChangesText also marks the new name of a table that has been renamed since.
 			if !HasEffect(t, name, ChangesText) {
