@@ -13,6 +13,12 @@ func (hooks) Preview(c *Cluster, from, to string, txns []uint64) (hooktype.Previ
 	return clientsOf(c).Preview(base.Span{Lo: from, Hi: to}, txns)
 }
 
+// BufferedKeys returns the sorted keys in [from, to) that an open transaction has written.
+func (hooks) BufferedKeys(c *Cluster, txn uint64, from, to string) []string {
+	defer lock(c).Unlock()
+	return clientsOf(c).BufferedKeys(base.TxnID(txn), base.Span{Lo: from, Hi: to})
+}
+
 // WouldRefuse reports whether the participants would certainly refuse one of some transactions
 // for a conflict, if they committed in the given order. It runs no events.
 func (hooks) WouldRefuse(c *Cluster, txns []uint64) bool {

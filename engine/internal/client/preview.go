@@ -32,6 +32,14 @@ func (c *Clients) writesOf(id base.TxnID) (writes []base.Write, isKnown bool) {
 	return writes, true
 }
 
+// BufferedKeys returns the sorted keys in a span that an open transaction has written.
+func (c *Clients) BufferedKeys(id base.TxnID, span base.Span) []string {
+	if t := c.findOpen(id); t != nil && t.coord != nil {
+		return t.coord.BufferedKeys(span)
+	}
+	return nil
+}
+
 // Preview returns the contents of a span after txns have committed in that order.
 func (c *Clients) Preview(span base.Span, txns []uint64) (preview hooktype.Preview, isKnown bool) {
 	preview.Values = map[string]string{}

@@ -157,6 +157,12 @@ func (t *Txn) HasWritten() bool { return t.writes.len() > 0 }
 // AllWrites returns the buffered writes in key order, also during COMMIT. Do not modify them.
 func (t *Txn) AllWrites() []base.Write { return t.writes.all() }
 
+// BufferedKeys returns the sorted keys of the buffered writes in a span.
+func (t *Txn) BufferedKeys(s base.Span) []string {
+	keys, _ := t.writes.keysIn(&s, -1)
+	return keys
+}
+
 // AllReads returns the read set that COMMIT validates. It must not be modified.
 func (t *Txn) AllReads() []base.Read { return t.reads }
 

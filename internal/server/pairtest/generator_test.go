@@ -69,6 +69,9 @@ var oneTable = scenario{
 		"ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (w)",
 		"CREATE TABLE copy AS SELECT id, v FROM t WHERE v = 1",
 		"LOCK TABLE t; CREATE INDEX l ON t (w)",
+		"LOCK TABLE t; CREATE TABLE moved AS SELECT id, v FROM t; DROP TABLE t",
+		"LOCK TABLE t; CREATE TABLE moved AS SELECT id, w FROM t WHERE v = 1; TRUNCATE t",
+		"LOCK TABLE t; INSERT INTO log SELECT id + 30, v FROM t; ALTER TABLE t DROP v",
 	},
 	writes: []string{
 		"INSERT INTO t (id, x, w, v) VALUES (4, 0, 14, 4)",

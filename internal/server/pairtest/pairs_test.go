@@ -211,12 +211,13 @@ func (a *actor) takeDecision(step string, got *reply) {
 }
 
 // checkSerialOrder fails unless the committed statements give the same tables when they run one at a time.
-// READ COMMITTED lets the statements of two transactions alternate, so every merge of the two lists counts.
+// READ COMMITTED lets the statements of two transactions alternate, so every merge of the two lists counts
+// that does not interrupt a migration under LOCK TABLE.
 func (r *run) checkSerialOrder(got *state) error {
 	var tried []string
 	for _, first := range possibleStatements(r.actors[0].committed) {
 		for _, second := range possibleStatements(r.actors[1].committed) {
-			for _, order := range merges(first, second) {
+			for _, order := range merges(joinLocked(first), joinLocked(second)) {
 				want := r.replay(order)
 				if want == got.String() {
 					return nil
@@ -232,8 +233,8 @@ func (r *run) checkSerialOrder(got *state) error {
 func (r *run) replay(statements []string) string {
 	serial := newRun(r.t, r.pair)
 	defer serial.cluster.close()
-	for _, statement := range statements {
-		if strings.HasPrefix(statement, "LOCK") {
+	for _, statement := range split(strings.Join(statements, "; ")) {
+		if statement == "" || strings.HasPrefix(statement, "LOCK") {
 			continue
 		}
 		if _, err := serial.execute(statement); err != nil {
@@ -261,6 +262,16 @@ func possibleStatements(commits []commit) [][]string {
 		lists = next
 	}
 	return lists
+}
+
+// joinLocked makes one element of a LOCK TABLE and the two statements that follow it.
+func joinLocked(statements []string) []string {
+	first := slices.IndexFunc(statements, func(s string) bool { return strings.HasPrefix(s, "LOCK") })
+	if first < 0 {
+		return statements
+	}
+	end := min(first+3, len(statements))
+	return slices.Concat(statements[:first], []string{strings.Join(statements[first:end], "; ")}, statements[end:])
 }
 
 // merges returns the interleavings of two lists.

@@ -159,6 +159,8 @@ type access struct {
 	rewrite *Rewrite
 	// continuation is set in an access of the kind counterContinued.
 	continuation *Continuation
+	// original is set in an access of the kinds rowsCopied and originalRemoved.
+	original *Original
 }
 
 type accessKind uint8
@@ -174,7 +176,7 @@ const (
 	rowsRewritten    // see Rewrote
 	counterContinued // name is the key of a sequence's counter
 	rowsCopied       // see Copy
-	rowsCopiedInPlace
+	originalRemoved
 	relationNamed // see NewName
 	indexNamed
 )
@@ -321,7 +323,7 @@ func (c *Catalog) Commit(t *Txn) error {
 			Advise("Run SET CONSTRAINTS ALL IMMEDIATE first.")
 	}
 	c.resolvePending()
-	if err := cmp.Or(c.checkAccesses(t), c.checkContinuations(t), c.checkReplacedKeys(t)); err != nil {
+	if err := cmp.Or(c.checkAccesses(t), c.checkContinuations(t), c.checkReplacedKeys(t), c.checkCopies(t)); err != nil {
 		return err
 	}
 	if err := c.checkDependencies(t); err != nil && !c.isLeftToStore(t) {

@@ -39,6 +39,12 @@ func (c *Catalog) State(t *Txn) string {
 		if r := a.rewrite; r != nil {
 			fmt.Fprintln(&b, r.Rows, r.NeedsAllRows)
 		}
+		if o := a.original; o != nil {
+			fmt.Fprintln(&b, o.Part, o.IsRemovedWithRows, c.recentChanges(o.Table.Name, a.since))
+			for _, set := range o.ReadSets {
+				fmt.Fprintln(&b, set.Reads)
+			}
+		}
 		if k := a.continuation; k != nil {
 			fmt.Fprintln(&b, k.Seen, k.hasDrawn)
 		}

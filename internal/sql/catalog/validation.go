@@ -25,6 +25,9 @@ type Validator interface {
 	IsSound(c *Catalog, tables []string, order []*Txn) (bool, error)
 	// CheckChildren fails if a row that references a table would lack its parent, or if a crash hides the data.
 	CheckChildren(c *Catalog, parent string, order []*Txn) error
+	// IsCopyCurrent reports whether an original would have no change that its copy has missed. It fails if a
+	// crash hides the data.
+	IsCopyCurrent(c *Catalog, o *Original, order []*Txn) (bool, error)
 }
 
 // SetValidator sets the Validator for later commits.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
@@ -27,17 +28,74 @@ func (r *Executor) copiesUnlockedRows(t *schema.Table) bool {
 	return storesValues && catalog.HasUncheckedClaim(r.Txn, t.Name)
 }
 
-// recordCopy reports a scan whose values the statement stores.
-func (r *Executor) recordCopy(n *plan.Scan) {
-	c := catalog.Copy{Table: n.Table, IsInPlace: n.Table.Name == r.target}
-	updatesRows := c.IsInPlace && r.Statement.Kind == parse.Update
-	c.LocksRows = r.Txn.Options.Locking || (r.Txn.Options.Pessimistic && updatesRows)
+// copying is what a statement has read of the tables for which copiesUnlockedRows holds.
+type copying struct {
+	scans []*plan.Scan
+	// copies has an element with one read set for each of those tables.
+	copies []*catalog.Copy
+}
+
+// noteCopiedScan notes the columns and the condition of a scan whose values the statement stores.
+func (r *Executor) noteCopiedScan(n *plan.Scan) {
+	if r.copying == nil {
+		r.copying = new(copying)
+	}
+	if slices.Contains(r.copying.scans, n) {
+		return
+	}
+	r.copying.scans = append(r.copying.scans, n)
+	at := slices.IndexFunc(r.copying.copies, func(c *catalog.Copy) bool { return c.Table == n.Table })
+	if at < 0 {
+		at = len(r.copying.copies)
+		r.copying.copies = append(r.copying.copies,
+			&catalog.Copy{Table: n.Table, IsInPlace: n.Table.Name == r.target, ReadSets: []*catalog.ReadSet{{}}})
+	}
+	c := r.copying.copies[at]
 	for i := range n.Table.Columns {
-		if r.plan.Unused(bind.Range{Lo: n.Lo + i, Hi: n.Lo + i + 1}) == 0 {
-			c.Columns = append(c.Columns, n.Table.Columns[i].Name)
+		isUsed := r.plan.Unused(bind.Range{Lo: n.Lo + i, Hi: n.Lo + i + 1}) == 0
+		if isUsed && !slices.Contains(c.Columns, i) {
+			c.Columns = append(c.Columns, i)
 		}
 	}
-	catalog.Copied(r.Txn, c, r.since)
+	terms := slices.DeleteFunc(slices.Clone(n.Filter), func(e *bind.Expr) bool { return !isFunctionOfRow(e, n.Range) })
+	c.ReadSets[0].Filters = append(c.ReadSets[0].Filters, r.newPredicate(n.Relation, terms))
+}
+
+// noteCopiedRead notes the result of an operation, if that has read rows or index entries of a copied table.
+func (r *Executor) noteCopiedRead(op *engine.Op, got *engine.Result) {
+	read := catalog.SpanRead{From: op.Key, To: op.To}
+	switch op.Kind {
+	case engine.OpGet:
+		read.To = op.Key + "\x00"
+		if got.Found {
+			read.Pairs = []engine.Pair{{Key: op.Key, Value: got.Value}}
+		}
+	case engine.OpScan:
+		read.Pairs = slices.Clone(got.Pairs)
+		if op.Limit > 0 && len(got.Pairs) == op.Limit {
+			read.To = got.Pairs[op.Limit-1].Key + "\x00"
+		}
+	default:
+		return
+	}
+	for _, c := range r.copying.copies {
+		if !c.Table.IsRowKey(op.Key) && indexWithEntry(c.Table, op.Key) == nil {
+			continue
+		}
+		// Without this, as on an external store, the transaction's own writes count as missed changes.
+		if r.Simulated != nil {
+			read.OwnKeys = enginehook.Engine.BufferedKeys(r.Simulated, r.Txn.ID, read.From, read.To)
+		}
+		c.ReadSets[0].Reads = append(c.ReadSets[0].Reads, read)
+	}
+}
+
+// recordCopies reports the reads of a statement that has succeeded.
+func (r *Executor) recordCopies() {
+	for _, c := range r.copying.copies {
+		catalog.Copied(r.Txn, c, r.since)
+	}
+	r.copying = nil
 }
 
 // recordRemoval reports the data that an edit removes or renames, which the transaction may have copied.

@@ -51,6 +51,8 @@ type Executor struct {
 	sequences   sequenceState
 	advisory    advisoryState
 	ddl         *definer // nil unless the statement works on whole tables
+	// copying is nil unless the statement stores what it reads under LOCK TABLE; see copied_rows.go.
+	copying *copying
 
 	// inline provides the initial slice storage, so a single-row statement allocates little.
 	inline struct {
@@ -146,6 +148,9 @@ func (r *Executor) nextOp(last *engine.Result) (*engine.Op, error) {
 		if r.isAutocommit() && r.Advisory != nil {
 			r.Advisory.EndTxn()
 		}
+		if r.copying != nil && r.err == nil {
+			r.recordCopies()
+		}
 		return nil, r.err
 	}
 	if r.Poller != nil && r.pollBeforeOp() {
@@ -231,6 +236,9 @@ func (r *Executor) abort(err error) {
 func (r *Executor) handleResult(op *engine.Op, got *engine.Result) {
 	hasYielded := r.hasYielded
 	r.hasYielded = false
+	if r.copying != nil && got.Err == nil {
+		r.noteCopiedRead(op, got)
+	}
 	switch {
 	case r.err != nil: // rolling back to the savepoint
 	case r.parent != nil && !r.takeParentLock(got.Err):

@@ -100,12 +100,28 @@ func (p *predicate) RowOf(entry string) (rowKey string, isEntry bool) {
 	if p.table.ByColumn {
 		return "", false
 	}
-	for i := range p.table.Indexes {
-		if index := &p.table.Indexes[i]; strings.HasPrefix(entry, index.Prefix()) {
-			return p.table.RowKeyOf(index, entry), true
-		}
+	if index := indexWithEntry(p.table, entry); index != nil {
+		return p.table.RowKeyOf(index, entry), true
 	}
 	return "", false
+}
+
+// indexWithEntry returns the secondary index among whose entries a key is, or nil.
+func indexWithEntry(t *schema.Table, key string) *schema.Index {
+	for i := range t.Indexes {
+		if strings.HasPrefix(key, t.Indexes[i].Prefix()) {
+			return &t.Indexes[i]
+		}
+	}
+	return nil
+}
+
+// Matches reports whether a row satisfies the terms, or makes one of them fail.
+func (p *predicate) Matches(row types.Row) bool {
+	m := matchers.Get().(*matcher)
+	defer matchers.Put(m)
+	r := m.load(p, row)
+	return r.allTrue(p.terms) || r.halted
 }
 
 // existence is the engine.RowFilter of a read that only asks whether a key exists.
