@@ -2,6 +2,7 @@ package clienterr
 
 import (
 	"conclave/engine/view"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/engineapi/operation"
 )
 
@@ -72,6 +73,10 @@ func checkLockOptions(op *view.Op, readOnly bool) error {
 
 // CheckOp validates op, independently of what its transaction has done so far.
 func CheckOp(op *view.Op, readOnly bool) error {
+	// As in PostgreSQL, a read-only transaction may lock a table (rule L18 in protocol.md).
+	if readOnly && op.Kind == view.OpLock && op.Filter == (hooktype.TableLock{}) {
+		readOnly = false
+	}
 	if op.Lock != 0 || op.IfLocked != 0 {
 		if err := checkLockOptions(op, readOnly); err != nil {
 			return err

@@ -75,7 +75,7 @@ func (c *Conn) BeganReadOnly() bool { return c.beganReadOnly }
 
 // releaseTableLocks releases all but the first n table locks of the connection.
 func (c *Conn) releaseTableLocks(n int) {
-	if c.beganReadOnly { // holders have its locks in the engine
+	if c.beganReadOnly { // holders have its read locks in the engine
 		for _, l := range c.SQL.TableLocks.Held[n:] {
 			c.SQL.Advisory.Unshare(l.Table)
 			c.SQL.Advisory.Unshare(tablelock.ReadKey(l.Table))

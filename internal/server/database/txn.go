@@ -7,7 +7,6 @@ import (
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/advisory"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/conn"
 	"conclave/internal/sql/memory"
@@ -214,8 +213,6 @@ type preparedBy struct {
 	at      time.Time
 	memory  *memory.Account // for its writes; nil after a restart
 	summary clientTxn       // zero if it was prepared before the server started
-	// holders have the table locks of a READ ONLY transaction, which takes none itself.
-	holders []*engine.Txn
 }
 
 // PrepareTxn implements conn.Backend.
@@ -245,7 +242,7 @@ func (c *Conn) PrepareTxn(gid string) *sqlerr.Error {
 	}
 	account := &memory.Account{Budget: c.db.config.Memory}
 	account.Force(new(memory.Charge), c.txnCharge.Size())
-	c.db.prepared[gid] = preparedBy{c.User, time.Now(), account, c.summary, advisory.TakeTableLocks(&c.SQL.Advisory)}
+	c.db.prepared[gid] = preparedBy{c.User, time.Now(), account, c.summary}
 	c.finish(fault.Prepared)
 	return nil
 }
@@ -277,9 +274,6 @@ func (c *Conn) FinishPrepared(gid string, commit bool) *sqlerr.Error {
 func (db *DB) forgetPrepared(gid string) {
 	if account := db.prepared[gid].memory; account != nil {
 		account.Close()
-	}
-	for _, holder := range db.prepared[gid].holders {
-		holder.Submit(engine.Op{Kind: engine.OpRollback})
 	}
 	delete(db.prepared, gid)
 }

@@ -55,20 +55,28 @@ func TestPreparedTableLockSurvivesRestart(t *testing.T) {
 }
 
 func TestTableLockOfReadOnlyTransactionOutlivesPrepare(t *testing.T) {
-	for _, decision := range []string{"COMMIT PREPARED 'x'", "ROLLBACK PREPARED 'x'"} {
+	for _, test := range []struct {
+		decision string
+		restarts bool
+	}{{"COMMIT PREPARED 'x'", false}, {"ROLLBACK PREPARED 'x'", false}, {"COMMIT PREPARED 'x'", true}} {
 		synctest.Test(t, func(t *testing.T) {
-			c := newCluster(t, server, "")
-			defer c.close()
+			dir := t.TempDir()
+			c := newCluster(t, server, dir)
 			mustRun(t, c, "a", "CREATE TABLE t (id INT PRIMARY KEY); BEGIN READ ONLY; LOCK TABLE t IN SHARE MODE; "+
 				"PREPARE TRANSACTION 'x'; SELECT * FROM t")
+			if test.restarts {
+				c.close()
+				c = newCluster(t, server, dir)
+			}
+			defer c.close()
 			insert := c.start("b", "INSERT INTO t VALUES (1)")
 			c.control("ADVANCE 11s")
 			if got := insert(); got != nil {
-				t.Fatalf("the INSERT has not waited: %+v", got)
+				t.Fatalf("%+v: the INSERT has not waited: %+v", test, got)
 			}
-			mustRun(t, c, "a", decision)
+			mustRun(t, c, "a", test.decision)
 			if got := insert(); got == nil || got.code != "" {
-				t.Errorf("after %s, the INSERT gives %+v", decision, got)
+				t.Errorf("%+v: the INSERT gives %+v", test, got)
 			}
 		})
 	}

@@ -18,7 +18,6 @@ import (
 	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/tablelock"
 )
 
 // prefix starts the key of a lock, after that of its database. No table has a name with a #.
@@ -152,18 +151,6 @@ func (s *Locks) KeepsForTxn() bool { return len(s.KeptForTxn()) > 0 }
 // KeptForTxn returns the keys of the advisory locks of transaction scope that holders have, in order.
 func (s *Locks) KeptForTxn() []string {
 	return slices.DeleteFunc(s.keys(), func(key string) bool { return !IsKey(key) || !s.held[key].forTxn })
-}
-
-// TakeTableLocks removes the holders that keep writers out of tables, and returns them. They hold the
-// locks of a READ ONLY transaction, which must outlive its PREPARE.
-func TakeTableLocks(s *Locks) (holders []*engine.Txn) {
-	for _, key := range s.keys() {
-		if l := s.held[key]; l.mode == engine.Exclusive && !IsKey(key) && !tablelock.IsReadKey(key) {
-			holders = append(holders, l.holder)
-			delete(s.held, key)
-		}
-	}
-	return holders
 }
 
 // Has reports whether the session has a holder for a key.

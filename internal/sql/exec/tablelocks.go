@@ -38,9 +38,9 @@ func (j *Job) IsLockTable() bool { return j.Statement != nil && j.Statement.Kind
 
 func (r *Executor) isNoWait() bool { return r.IsLockTable() && r.Statement.NoWait }
 
-// needsHolders reports whether the engine gives the transaction no locks, so that holders (package
-// advisory) must take them. A client's transaction that has become READ ONLY later takes its own: a holder
-// would wait for the locks that the transaction already has.
+// needsHolders reports whether the engine gives the transaction no ordinary locks, so that holders
+// (package advisory) must take them. A client's transaction that has become READ ONLY later takes its own:
+// a holder would wait for the locks that the transaction already has.
 func (r *Executor) needsHolders() bool {
 	if peers, isClient := r.Poller.(Peers); isClient {
 		return peers.BeganReadOnly()
@@ -55,13 +55,14 @@ func (r *Executor) lockKey(key string, mode engine.LockMode) {
 		return
 	}
 	noWait := r.isNoWait()
-	if r.needsHolders() {
+	filter := r.filterOfLock(key, mode)
+	// The engine grants a TableLock to a read-only transaction too, and keeps it durably after PREPARE.
+	if filter == nil && r.needsHolders() {
 		r.advisory.lock(r, advisory.Request{Key: key, Mode: mode, ForTxn: true, NoWait: noWait})
 		r.locksTable = r.halted
 		return
 	}
-	op := engine.Op{Kind: engine.OpLock, Key: key, Lock: mode, SetsSnapshot: r.DefersSnapshot}
-	op.Filter = r.filterOfLock(key, mode)
+	op := engine.Op{Kind: engine.OpLock, Key: key, Lock: mode, SetsSnapshot: r.DefersSnapshot, Filter: filter}
 	if noWait {
 		op.IfLocked = engine.NoWait
 	}
