@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/sql/bind"
+	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/conn"
 	sqlexec "conclave/internal/sql/exec"
 	sqlparse "conclave/internal/sql/parse"
@@ -275,6 +276,12 @@ func (s *Sessions) Tables() []*sql.Table { return s.catalog.Tables(&s.clients.cu
 // catalogStore adapts a Store to the SQL catalog.
 type catalogStore struct{ Store }
 
+// previewingStore is the catalogStore of a Server on which COMMIT can validate overlapping schema changes.
+type previewingStore struct {
+	catalogStore
+	catalog.Previewer
+}
+
 // newCatalog returns the cache of table schemas for a store. seed drives random() and UUIDs.
 func newCatalog(store Store, seed uint64) *sql.Catalog {
 	_, isSimulated := store.(clusterStore)
@@ -282,7 +289,11 @@ func newCatalog(store Store, seed uint64) *sql.Catalog {
 		seed = rand.Uint64()
 	}
 	locker, mayLackLocks := store.(interface{ HasLocks() bool })
-	return &sql.Catalog{Store: catalogStore{store}, Shared: !isSimulated, Random: seed,
+	var inspected sql.Store = catalogStore{store}
+	if previewer, canPreview := store.(catalog.Previewer); canPreview {
+		inspected = previewingStore{catalogStore{store}, previewer}
+	}
+	return &sql.Catalog{Store: inspected, Shared: !isSimulated, Random: seed,
 		Lockless: mayLackLocks && !locker.HasLocks()}
 }
 

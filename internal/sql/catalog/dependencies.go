@@ -32,12 +32,13 @@ func (all descriptors) apply(t *Txn) {
 // or a sequence that is gone or out of date, or give one name to two relations (relations.go). A
 // transaction that is committing can still abort, so the check runs both without and with those.
 func (c *Catalog) checkDependencies(t *Txn) error {
-	if c.Shared || !c.hasConcurrentSchemaChange(t) {
+	_, canPreview := c.Store.(Previewer)
+	if (c.Shared && !canPreview) || !c.hasConcurrentSchemaChange(t) {
 		return nil
 	}
-	others := descriptors{}
-	for _, object := range c.Objects(new(Txn)) {
-		others[object.Name] = object
+	others, err := c.committedDescriptors()
+	if err != nil {
+		return err
 	}
 	if err := cmp.Or(others.checkWith(t), c.checkNames(others, t)); err != nil || len(c.pending) == 0 {
 		return err
@@ -48,6 +49,26 @@ func (c *Catalog) checkDependencies(t *Txn) error {
 		}
 	}
 	return cmp.Or(others.checkWith(t), c.checkNames(others, t))
+}
+
+// committedDescriptors returns the latest committed descriptors of all names that the catalog knows. On a
+// shared store it reads them, because the cache may have one that was rolled back, or that another process
+// has replaced.
+func (c *Catalog) committedDescriptors() (descriptors, error) {
+	all := descriptors{}
+	store, mustRead := c.Store.(Previewer)
+	for _, name := range c.Names() {
+		if !mustRead {
+			all[name] = c.lookCommitted(name)
+			continue
+		}
+		values, _, err := store.Preview(name, name+"\x00", nil)
+		if err != nil {
+			return nil, PreviewError("the schemas that other transactions have changed", err)
+		}
+		all[name] = c.parse(name, values[name])
+	}
+	return all, nil
 }
 
 // hasConcurrentSchemaChange reports whether t has changed a schema, and so has a transaction that t may

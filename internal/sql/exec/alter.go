@@ -415,7 +415,7 @@ func (d *definer) recheckChild(e *edit, child string, fk *schema.ForeignKey) {
 	isConverted := slices.ContainsFunc(fk.ParentColumns, func(c string) bool { return e.converted[c] != nil })
 	switch {
 	case !isConverted && !e.replacesAny(fk):
-	case !isConverted && d.Simulated != nil:
+	case !isConverted && d.previewer() != nil:
 		e.replacesKey = true
 	case d.edit(child) != nil:
 		d.edit(child).validates = true

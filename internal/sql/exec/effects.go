@@ -39,8 +39,8 @@ type keyWrites struct{ adds, deletes bool }
 
 // recordEffects reports what the edits have done to existing tables.
 func (d *definer) recordEffects() {
-	if d.Simulated != nil {
-		catalog.SetValidator(d.Catalog, newValidator(d.Simulated, d.Env))
+	if store := d.previewer(); store != nil {
+		catalog.SetValidator(d.Catalog, newValidator(store, d.Env))
 	}
 	byTable := map[*schema.Table]keyWrites{}
 	for i := range d.writes {
@@ -183,11 +183,13 @@ func (d *definer) noteRow(e *edit, old, row types.Row) {
 
 // writtenKeys returns the keys of a table that the transaction has written, as far as they are known.
 func (d *definer) writtenKeys(table string) map[string]bool {
-	if d.Simulated == nil || !catalog.HasEffect(d.Txn, table, catalog.InsertsRows|catalog.UpdatesRows|catalog.RewritesRows) {
+	store := d.previewer()
+	if store == nil || !catalog.HasEffect(d.Txn, table, catalog.InsertsRows|catalog.UpdatesRows|catalog.RewritesRows) {
 		return nil
 	}
-	image, _ := newValidator(d.Simulated, d.Env).preview(d.Catalog, table, []*catalog.Txn{d.Txn})
-	return image.written
+	// An empty span needs no read.
+	_, written, _ := store.Preview(table, table, []uint64{d.Txn.ID})
+	return written
 }
 
 // hasSameText reports whether two values of different types are stored alike. A char(n) loses its padding.

@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/builtin"
 	"conclave/internal/sql/catalog"
@@ -17,17 +15,17 @@ import (
 	"conclave/internal/sql/types"
 )
 
-// validator implements catalog.Validator on a simulated cluster.
+// validator implements catalog.Validator.
 type validator struct {
-	cluster *engine.Cluster
+	store catalog.Previewer
 	// env has the dialect and the time zone of the latest schema change, in which constraints are evaluated.
 	env builtin.Env
 }
 
 // newValidator copies no callback of env, because other sessions use the result.
-func newValidator(cluster *engine.Cluster, env *builtin.Env) *validator {
+func newValidator(store catalog.Previewer, env *builtin.Env) *validator {
 	own := builtin.Env{Postgres: env.Postgres, IsClient: env.IsClient, Zone: env.Zone}
-	return &validator{cluster: cluster, env: own}
+	return &validator{store: store, env: own}
 }
 
 // tableImage is a table as it would be after some commits.
@@ -51,23 +49,7 @@ func idsOf(order []*catalog.Txn) (ids []uint64) {
 
 // WouldRefuse implements catalog.Validator.
 func (v *validator) WouldRefuse(order []*catalog.Txn) bool {
-	for i, t := range order {
-		if slices.ContainsFunc(order[i+1:], func(later *catalog.Txn) bool { return v.mustFollow(t, later) }) {
-			return true
-		}
-	}
-	return enginehook.Engine.WouldRefuse(v.cluster, idsOf(order))
-}
-
-// mustFollow reports whether t waits for the lock on a key that holder has written, and so cannot commit first.
-func (v *validator) mustFollow(t, holder *catalog.Txn) bool {
-	for _, wait := range enginehook.Engine.WaitsOf(v.cluster, t.ID) {
-		if slices.ContainsFunc(wait.Holders, func(h view.Holder) bool { return h.Txn == holder.ID }) {
-			keys, _ := enginehook.Engine.Preview(v.cluster, wait.Key, wait.Key+"\x00", []uint64{holder.ID})
-			return keys.Written[wait.Key]
-		}
-	}
-	return false
+	return v.store.WouldRefuse(idsOf(order))
 }
 
 // IsSound implements catalog.Validator.
@@ -141,25 +123,22 @@ func (v *validator) CheckChildren(c *catalog.Catalog, name string, order []*cata
 
 func (v *validator) preview(c *catalog.Catalog, name string, order []*catalog.Txn) (tableImage, error) {
 	// Of the characters that follow a table's name in its keys, @ is the greatest.
-	keys, isKnown := enginehook.Engine.Preview(v.cluster, name, schema.PrefixEnd(name+"@"), idsOf(order))
-	if !isKnown {
-		return tableImage{}, view.Errorf(engine.ErrUnavailable,
-			"COMMIT must check the rows of %s, which a crash has made unavailable. "+
-				"RECOVER the nodes that are down, and try again.",
-			catalog.FormatStored(c, name))
+	values, written, err := v.store.Preview(name, schema.PrefixEnd(name+"@"), idsOf(order))
+	if err != nil {
+		return tableImage{}, catalog.PreviewError("the rows of "+catalog.FormatStored(c, name), err)
 	}
-	image := tableImage{indexKeys: map[string]string{}, written: keys.Written}
-	if t := schema.Described(name, keys.Values[name]); t.IsTable() {
+	image := tableImage{indexKeys: map[string]string{}, written: written}
+	if t := schema.Described(name, values[name]); t.IsTable() {
 		image.table = t
 	}
-	for _, key := range slices.Sorted(maps.Keys(keys.Values)) {
+	for _, key := range slices.Sorted(maps.Keys(values)) {
 		rest := key[len(name):]
 		switch {
 		case strings.HasPrefix(rest, "/"):
-			image.pairs = append(image.pairs, engine.Pair{Key: key, Value: keys.Values[key]})
+			image.pairs = append(image.pairs, engine.Pair{Key: key, Value: values[key]})
 		case strings.HasPrefix(rest, "#/"): // the counter of a sequence
 		case strings.HasPrefix(rest, "@"), strings.HasPrefix(rest, "#"):
-			image.indexKeys[key] = keys.Values[key]
+			image.indexKeys[key] = values[key]
 		}
 	}
 	return image, nil

@@ -21,6 +21,9 @@ type txn struct {
 
 	undo       []undo
 	savepoints []int // the length of undo at each savepoint
+
+	// refusal is the error with which Commit must fail, if WouldRefuse has set one.
+	refusal error
 }
 
 // write is a buffered write.

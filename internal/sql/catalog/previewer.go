@@ -1,0 +1,26 @@
+package catalog
+
+import (
+	"conclave/engine"
+	"conclave/engine/view"
+)
+
+// Previewer shows what commits would do to a store. Transactions are given by their IDs, in the order in which
+// they would commit. A shared Store may implement it; its methods then send requests.
+type Previewer interface {
+	// Preview returns the values that the keys in [from, to) would have after the commits, and all keys that
+	// the last transaction writes or deletes.
+	Preview(from, to string, txns []uint64) (values map[string]string, written map[string]bool, err error)
+	// WouldRefuse reports whether the store would certainly refuse one of the transactions, or their order.
+	WouldRefuse(txns []uint64) bool
+}
+
+// PreviewError returns the error of a COMMIT whose Preview of some data has failed with err. A shared store
+// gives its reason. On a simulated cluster only a crash can hide data.
+func PreviewError(data string, err error) error {
+	why := "which a crash has made unavailable. RECOVER the nodes that are down, and try again."
+	if cause, hasReason := err.(*engine.Error); hasReason {
+		why = "but cannot read them: " + cause.Message
+	}
+	return view.Errorf(engine.ErrUnavailable, "COMMIT must check %s, %s", data, why)
+}
