@@ -76,7 +76,8 @@ func (r *Executor) object(name string) *schema.Table {
 	if t == nil {
 		r.enqueue(engine.Op{Kind: engine.OpGet, Key: name, Filter: irrelevant{}})
 		r.loadsTable = true
-		readsRowsLater := r.isBinding && r.hasStatementSnapshots()
+		// The search for the children of changed rows takes a new snapshot too.
+		readsRowsLater := (r.isBinding || r.changes != nil) && r.hasStatementSnapshots()
 		r.awaitsSchema = readsRowsLater && catalog.IsSchemaCommitting(r.Catalog, name)
 	}
 	return t
