@@ -32,7 +32,10 @@ type counterState struct {
 
 // NumResets returns the number of committed transactions that have restarted, rewritten or deleted a
 // counter. Counts that were drawn before the latest one must not be used any more.
-func NumResets(c *Catalog, key string) uint64 { return c.counters[key].numResets }
+func NumResets(c *Catalog, key string) uint64 {
+	c.resolvePending() // a draw may have waited for a prepared transaction
+	return c.counters[key].numResets
+}
 
 func (c *Catalog) countReset(key string) {
 	state := c.counters[key]
