@@ -21,13 +21,17 @@ type scenario struct {
 	// setup has a list of alternatives for each step.
 	setup                 [][]string
 	schemaChanges, writes []string
+	// tables has those that a transaction may lock first.
+	tables []string
 }
 
 // Each row has a value that no other statement writes, so that a lost or a restored row shows. Every
-// UPDATE leaves a column unchanged, because a blind write may restore a deleted row by design.
+// UPDATE leaves a column unchanged, because a blind write may restore a deleted row by design. No row gets
+// the value v = 1 later, because under READ COMMITTED a statement that has waited does not search again.
 var scenarios = []scenario{oneTable, oneTable, foreignKeys, foreignKeys, objects}
 
 var oneTable = scenario{
+	tables: []string{"t"},
 	setup: [][]string{
 		{
 			"CREATE TABLE t (id INT PRIMARY KEY, x INT, w INT, v INT)",
@@ -83,13 +87,14 @@ var oneTable = scenario{
 		"UPDATE t SET v = v + 10",
 		"UPDATE t SET id = 9 WHERE id = 3",
 		"DELETE FROM t WHERE id = 1",
-		"DELETE FROM t WHERE v = 2",
+		"DELETE FROM t WHERE v = 1",
 		"INSERT INTO log SELECT id, v FROM t WHERE v = 1",
 		"INSERT INTO log SELECT 20, count(v) FROM t WHERE id = 2",
 	},
 }
 
 var foreignKeys = scenario{
+	tables: []string{"p", "c", "p, c"},
 	setup: [][]string{
 		{"CREATE TABLE p (id INT PRIMARY KEY, x INT, u INT UNIQUE)"},
 		{
@@ -143,6 +148,7 @@ var foreignKeys = scenario{
 }
 
 var objects = scenario{
+	tables: []string{"t"},
 	setup: [][]string{
 		{"CREATE TYPE mood AS ENUM ('sad', 'ok'); CREATE SEQUENCE s; CREATE SCHEMA z"},
 		{
@@ -225,8 +231,8 @@ func newPair(kind clientKind, seed uint64) *pair {
 	if g.oneIn(2) {
 		second = s.schemaChanges
 	}
-	p.txns[0] = g.transaction(kind, "a", s.schemaChanges, s.writes)
-	p.txns[1] = g.transaction(kind, "b", second, s.writes)
+	p.txns[0] = g.transaction(kind, "a", s.schemaChanges, s)
+	p.txns[1] = g.transaction(kind, "b", second, s)
 	p.turns = g.turns(len(p.txns[0].steps()), len(p.txns[1].steps()))
 	if g.oneIn(5) {
 		p.crash = "KILL " + g.pick("n1", "n2", "n3") + g.pick("", "", " AT votes.in", " AT decision.logged",
@@ -257,10 +263,10 @@ func (g generator) settings(kind clientKind) (list []string) {
 	return list
 }
 
-func (g generator) transaction(kind clientKind, session string, main, writes []string) transaction {
+func (g generator) transaction(kind clientKind, session string, main []string, s scenario) transaction {
 	t := transaction{session: session, statements: split(g.pick(main...))}
 	if g.oneIn(5) {
-		t.statements = slices.Insert(t.statements, g.IntN(2)*len(t.statements), g.pick(writes...))
+		t.statements = slices.Insert(t.statements, g.IntN(2)*len(t.statements), g.pick(s.writes...))
 	}
 	if g.oneIn(5) {
 		return t
@@ -271,6 +277,9 @@ func (g generator) transaction(kind clientKind, session string, main, writes []s
 	}
 	if kind != defaultScript && g.oneIn(2) {
 		t.begin = append(t.begin, "SELECT 1") // takes the snapshot
+	}
+	if g.oneIn(6) {
+		t.begin = append(t.begin, "LOCK TABLE "+g.pick(s.tables...)+" IN "+g.pick("SHARE", "EXCLUSIVE")+" MODE")
 	}
 	t.prepares = g.oneIn(3)
 	t.rollsBack = g.oneIn(12)

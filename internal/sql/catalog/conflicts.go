@@ -227,6 +227,10 @@ func (c *Catalog) hasChanged(table string, effects Effects, since uint64) bool {
 // mayConflict reports whether a concurrent transaction has committed, or is committing, an access to
 // the same table whose effects conflict with those of a. It leaves out the cases of certainlyConflicts.
 func (c *Catalog) mayConflict(a *access) bool {
+	// In conclave's dialect, a schema change meets a table lock only in its COMMIT, after it has been checked.
+	if a.isLocked && a.kind == rowWrite {
+		return c.invalidatesPending(a)
+	}
 	if a.isLocked || a.change.Effects == 0 {
 		return c.hasReplacedKeys && a.change.Effects == ReferencesRows && c.hasChanged(a.name, ReplacesKey, a.since)
 	}

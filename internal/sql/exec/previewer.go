@@ -40,12 +40,11 @@ func (p clusterPreviewer) WouldRefuse(txns []uint64) bool {
 	return enginehook.Engine.WouldRefuse(p.cluster, txns)
 }
 
-// mustFollow reports whether t waits for the lock on a key that holder has written, and so cannot commit first.
+// mustFollow reports whether t waits for a lock of holder, and so cannot commit first.
 func (p clusterPreviewer) mustFollow(t, holder uint64) bool {
 	for _, wait := range enginehook.Engine.WaitsOf(p.cluster, t) {
 		if slices.ContainsFunc(wait.Holders, func(h view.Holder) bool { return h.Txn == holder }) {
-			keys, _ := enginehook.Engine.Preview(p.cluster, wait.Key, wait.Key+"\x00", []uint64{holder})
-			return keys.Written[wait.Key]
+			return true
 		}
 	}
 	return false
