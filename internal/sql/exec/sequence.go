@@ -126,6 +126,9 @@ func (r *Executor) failMoved(t *schema.Table) {
 	}
 	if r.hasStatementSnapshots() {
 		r.outdated = t
+	} else {
+		// The transaction stays open, but must not commit the rest of its work without this write.
+		catalog.WroteRowsOf(r.Catalog, r.Txn, t, r.since, catalog.InsertsRows)
 	}
 	r.failChanged(t.Name)
 }
