@@ -168,7 +168,7 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 	err := *r.Error
 	r.Error = &err
 	// The advice below replaces one that only says to try again.
-	if err.Code == errcode.Locked || err.Advice == retryCanWork {
+	if err.Code == errcode.Locked || err.Code == errcode.Conflict || err.Advice == retryCanWork {
 		dropAdvice(&err)
 	}
 	// The parser's messages have no full stop.
@@ -183,6 +183,8 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 	choices := "retry it, or ROLLBACK"
 	if err.Code == errcode.ReadOnly {
 		choices = "ROLLBACK, and retry it outside"
+	} else if err.Code == errcode.Conflict {
+		choices = "ROLLBACK, then BEGIN again and retry"
 	} else if plan.IsImpossible() {
 		choices = "ROLLBACK ends it"
 	}
