@@ -86,6 +86,15 @@ func TestRewriteLosesNoChangeOnEtcd(t *testing.T) {
 	client.run("a: BEGIN READ COMMITTED; a: ALTER TABLE t ALTER v TYPE INT USING NULL; main: UPDATE t SET v = 8; a: COMMIT")
 }
 
+// etcd has no lock that would make a draw wait for ALTER SEQUENCE. After the value 1, INCREMENT 2 goes on with 3.
+func TestAlteredSequenceRepeatsNoValueOnEtcd(t *testing.T) {
+	client := connect(t, sharedEtcd(t).newDB().url())
+	client.run("CREATE SEQUENCE s; CREATE SEQUENCE r; SELECT nextval('s'), nextval('r')")
+	client.run("a: BEGIN READ COMMITTED; ALTER SEQUENCE s INCREMENT 2; main: SELECT nextval('s') => 2; a: COMMIT")
+	client.run("a: BEGIN READ COMMITTED; ALTER SEQUENCE r INCREMENT 2; main: SELECT nextval('r'), nextval('r')")
+	client.run("a: COMMIT => ERROR CONFLICT")
+}
+
 // If etcd refuses the transaction anyway, the client gets etcd's reason.
 func TestOverlapKeepsErrorOfEtcd(t *testing.T) {
 	client := connect(t, sharedEtcd(t).newDB().url())

@@ -13,7 +13,7 @@ import (
 // A value of a sequence is computed from two keys: the counter, which a side transaction advances,
 // and the descriptor, which has the start and the increment. DDL changes both in its own transaction.
 // This file has what keeps a count from being combined with the wrong descriptor, and a draw from
-// being lost to DDL. It sends no message.
+// being lost to DDL. On a simulated cluster it sends no message.
 
 // counterState is what DDL has done to one counter.
 type counterState struct {
@@ -181,7 +181,15 @@ func (c *Catalog) checkContinuations(t *Txn) error {
 		if a.kind != counterContinued {
 			continue
 		}
-		count, err := strconv.ParseInt(c.Store.Newest(a.name), 10, 64)
+		value := c.Store.Newest(a.name)
+		if store, mustRead := c.Store.(Previewer); mustRead {
+			values, _, err := store.Preview(a.name, a.name+"\x00", nil)
+			if err != nil {
+				return PreviewError("the counters of the sequences that it changes", err)
+			}
+			value = values[a.name]
+		}
+		count, err := strconv.ParseInt(value, 10, 64)
 		if err == nil && a.continuation.mayRepeat(count) {
 			return view.Errorf(engine.ErrConflict,
 				"another transaction drew values that this change of their sequence did not see.")
