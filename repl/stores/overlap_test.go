@@ -95,6 +95,14 @@ func TestAlteredSequenceRepeatsNoValueOnEtcd(t *testing.T) {
 	client.run("a: COMMIT => ERROR CONFLICT")
 }
 
+// A draw that has waited for ALTER SEQUENCE uses the new increment.
+func TestAlteredSequenceRepeatsNoValueOnPostgres(t *testing.T) {
+	client := connect(t, sharedPostgres(t).newDB().url())
+	client.run("CREATE SEQUENCE s INCREMENT 2; SELECT nextval('s') => 1")
+	client.run("a: BEGIN; ALTER SEQUENCE s INCREMENT 1; b: SELECT nextval('s') => WAITING; a: COMMIT")
+	client.run("AWAIT b; b: SELECT currval('s') => 2; SELECT nextval('s') => 3")
+}
+
 // If etcd refuses the transaction anyway, the client gets etcd's reason.
 func TestOverlapKeepsErrorOfEtcd(t *testing.T) {
 	client := connect(t, sharedEtcd(t).newDB().url())

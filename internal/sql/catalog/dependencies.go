@@ -71,6 +71,12 @@ func (c *Catalog) committedDescriptors() (descriptors, error) {
 	return all, nil
 }
 
+// HasNewSchema reports whether a descriptor has been committed under a name since a catalog clock.
+func HasNewSchema(c *Catalog, name string, since uint64) bool {
+	cached := c.tables[name]
+	return cached != nil && cached.schemaChangedAt > since
+}
+
 // hasConcurrentSchemaChange reports whether t has changed a schema, and so has a transaction that t may
 // not have seen.
 func (c *Catalog) hasConcurrentSchemaChange(t *Txn) bool {

@@ -193,7 +193,9 @@ func (r *Executor) nextval(t *schema.Table, c int) types.Value {
 // latestSequence returns the present definition of the sequence of a bound column, or nil if its
 // counter has moved.
 func (r *Executor) latestSequence(t *schema.Table, c int) (*schema.Table, int) {
-	if r.Catalog.Shared {
+	// On a shared store the cache is newer than t only after a commit of this process, which the draw may
+	// have waited for.
+	if r.Catalog.Shared && !catalog.HasNewSchema(r.Catalog, t.Name, r.since) {
 		return t, c
 	}
 	now := r.Catalog.Look(r.Txn, t.Name)
@@ -203,6 +205,9 @@ func (r *Executor) latestSequence(t *schema.Table, c int) (*schema.Table, int) {
 	key := t.SequenceKey(&t.Columns[c])
 	if at := columnWithCounter(now, key); at >= 0 {
 		return now, at
+	}
+	if r.Catalog.Shared {
+		return t, c
 	}
 	// The sequence may have been detached, or its table renamed.
 	for _, name := range r.Catalog.Names() {
