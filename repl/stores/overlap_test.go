@@ -103,6 +103,14 @@ func TestAlteredSequenceRepeatsNoValueOnPostgres(t *testing.T) {
 	client.run("AWAIT b; b: SELECT currval('s') => 2; SELECT nextval('s') => 3")
 }
 
+func TestAlterTableDoesNotReadItsSequences(t *testing.T) {
+	forEachStore(t, func(t *testing.T, testdb testDB) {
+		client := connect(t, testdb.url())
+		client.run("SET isolation serializable; CREATE SEQUENCE s; CREATE TABLE t (n INT DEFAULT nextval('s'))")
+		client.run("a: BEGIN; ALTER TABLE t ADD v INT; main: ALTER SEQUENCE s INCREMENT 5; a: COMMIT")
+	})
+}
+
 // If etcd refuses the transaction anyway, the client gets etcd's reason.
 func TestOverlapKeepsErrorOfEtcd(t *testing.T) {
 	client := connect(t, sharedEtcd(t).newDB().url())

@@ -139,7 +139,15 @@ func (d *definer) dropUnused(e *edit) {
 	if e.before.Database() != d.Env.Database || e.follows {
 		return
 	}
+	var kept []parse.Name
+	if e.after != nil {
+		kept = schema.SequencesOf(e.after, schema.SequencesMentionedIn)
+	}
 	for _, name := range schema.SequencesOf(e.before, schema.SequencesMentionedIn) {
+		// On a shared store the lookup is a read, which could conflict with a change of the sequence.
+		if d.Catalog.Shared && slices.Contains(kept, name) {
+			continue
+		}
 		t, _ := d.names().knownSequence(name)
 		if !t.Is(parse.ClassSequence) {
 			continue
