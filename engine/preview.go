@@ -1,22 +1,19 @@
 package engine
 
-import (
-	"conclave/engine/internal/base"
-	"conclave/internal/engineapi/hooktype"
-)
+import "conclave/engine/internal/base"
 
-// Preview returns the keys in [from, to) as they would be if some transactions committed now, in
+// Preview returns the values of the keys in [from, to) if some transactions committed now, in
 // the given order. It runs no events. The second result is false if a crash hides some of the keys
 // or of the writes.
-func (hooks) Preview(c *Cluster, from, to string, txns []uint64) (hooktype.Preview, bool) {
+func (hooks) Preview(c *Cluster, from, to string, txns []uint64) (map[string]string, bool) {
 	defer lock(c).Unlock()
 	return clientsOf(c).Preview(base.Span{Lo: from, Hi: to}, txns)
 }
 
-// BufferedKeys returns the sorted keys in [from, to) that an open transaction has written.
-func (hooks) BufferedKeys(c *Cluster, txn uint64, from, to string) []string {
+// WrittenKeys returns the sorted keys in [from, to) that an open or a prepared transaction writes or deletes.
+func (hooks) WrittenKeys(c *Cluster, txn uint64, from, to string) []string {
 	defer lock(c).Unlock()
-	return clientsOf(c).BufferedKeys(base.TxnID(txn), base.Span{Lo: from, Hi: to})
+	return clientsOf(c).WrittenKeys(base.TxnID(txn), base.Span{Lo: from, Hi: to})
 }
 
 // WouldRefuse reports whether the participants would certainly refuse one of some transactions

@@ -86,6 +86,15 @@ func TestRewriteLosesNoChangeOnEtcd(t *testing.T) {
 	client.run("a: BEGIN READ COMMITTED; a: ALTER TABLE t ALTER v TYPE INT USING NULL; main: UPDATE t SET v = 8; a: COMMIT")
 }
 
+// The removal of a copied table conflicts only with a change that the copy has missed.
+func TestCopyLosesNoChangeOnPostgres(t *testing.T) {
+	client := connect(t, sharedPostgres(t).newDB().url())
+	client.run("CREATE TABLE t (id INT PRIMARY KEY, v INT, x INT); CREATE TABLE n (v INT); INSERT INTO t VALUES (1, 1)")
+	const copies = "a: BEGIN READ COMMITTED; LOCK TABLE t; INSERT INTO t VALUES (2, 2); INSERT INTO n SELECT v FROM t"
+	client.run(copies + "; main: UPDATE t SET v = 7; a: TRUNCATE t; COMMIT => ERROR CONFLICT")
+	client.run(copies + "; main: UPDATE t SET x = 7; a: TRUNCATE t; COMMIT => COMMITTED")
+}
+
 // etcd has no lock that would make a draw wait for ALTER SEQUENCE. After the value 1, INCREMENT 2 goes on with 3.
 func TestAlteredSequenceRepeatsNoValueOnEtcd(t *testing.T) {
 	client := connect(t, sharedEtcd(t).newDB().url())

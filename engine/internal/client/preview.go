@@ -1,10 +1,11 @@
 package client
 
 import (
+	"slices"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
 )
 
 // This file predicts the result of commits from the state of the whole cluster. The protocol does
@@ -32,29 +33,36 @@ func (c *Clients) writesOf(id base.TxnID) (writes []base.Write, isKnown bool) {
 	return writes, true
 }
 
-// BufferedKeys returns the sorted keys in a span that an open transaction has written.
-func (c *Clients) BufferedKeys(id base.TxnID, span base.Span) []string {
-	if t := c.findOpen(id); t != nil && t.coord != nil {
-		return t.coord.BufferedKeys(span)
+// WrittenKeys returns the sorted keys in a span that an open or a prepared transaction writes or deletes.
+func (c *Clients) WrittenKeys(id base.TxnID, span base.Span) (keys []string) {
+	if t := c.findOpen(id); t != nil && t.coord != nil && t.coord.Phase == txn.Active {
+		return t.coord.BufferedKeys(span) // its cost does not grow with the writes outside the span
 	}
-	return nil
+	writes, _ := c.writesOf(id)
+	for _, w := range writes {
+		if span.Contains(w.Key) {
+			keys = append(keys, w.Key)
+		}
+	}
+	slices.Sort(keys)
+	return keys
 }
 
 // Preview returns the contents of a span after txns have committed in that order.
-func (c *Clients) Preview(span base.Span, txns []uint64) (preview hooktype.Preview, isKnown bool) {
-	preview.Values = map[string]string{}
+func (c *Clients) Preview(span base.Span, txns []uint64) (values map[string]string, isKnown bool) {
+	values = map[string]string{}
 	apply := func(key string, v base.Value) {
 		if v.Tombstone {
-			delete(preview.Values, key)
+			delete(values, key)
 		} else if span.Contains(key) {
-			preview.Values[key] = v.Data
+			values[key] = v.Data
 		}
 	}
 	isKnown = true
 	for _, d := range c.sched.World.Shared.Directory.Overlapping(span) {
 		p := c.sched.World.CommittedState(d.ID)
 		if p == nil {
-			return preview, false
+			return values, false
 		}
 		p.Versions(span, func(key string, v base.Version) { apply(key, v.Value) })
 		// A participant may not have learnt yet that a transaction has committed.
@@ -75,13 +83,11 @@ func (c *Clients) Preview(span base.Span, txns []uint64) (preview hooktype.Previ
 	for _, id := range txns {
 		writes, areKnown := c.writesOf(base.TxnID(id))
 		isKnown = isKnown && areKnown
-		preview.Written = map[string]bool{}
 		for _, w := range writes {
 			apply(w.Key, w.Value)
-			preview.Written[w.Key] = true
 		}
 	}
-	return preview, isKnown
+	return values, isKnown
 }
 
 // WouldRefuse reports whether one of txns has a conflict with a committed version, or a write-write

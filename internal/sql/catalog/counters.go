@@ -183,7 +183,7 @@ func (c *Catalog) checkContinuations(t *Txn) error {
 		}
 		value := c.Store.Newest(a.name)
 		if store, mustRead := c.Store.(Previewer); mustRead {
-			values, _, err := store.Preview(a.name, a.name+"\x00", nil)
+			values, err := store.Preview(a.name, a.name+"\x00", nil)
 			if err != nil {
 				return PreviewError("the counters of the sequences that it changes", err)
 			}

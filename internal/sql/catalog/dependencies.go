@@ -62,7 +62,7 @@ func (c *Catalog) committedDescriptors() (descriptors, error) {
 			all[name] = c.lookCommitted(name)
 			continue
 		}
-		values, _, err := store.Preview(name, name+"\x00", nil)
+		values, err := store.Preview(name, name+"\x00", nil)
 		if err != nil {
 			return nil, PreviewError("the schemas that other transactions have changed", err)
 		}

@@ -8,9 +8,10 @@ import (
 // Previewer shows what commits would do to a store. Transactions are given by their IDs, in the order in which
 // they would commit. A shared Store may implement it; its methods then send requests.
 type Previewer interface {
-	// Preview returns the values that the keys in [from, to) would have after the commits, and all keys that
-	// the last transaction writes or deletes.
-	Preview(from, to string, txns []uint64) (values map[string]string, written map[string]bool, err error)
+	// Preview returns the values that the keys in [from, to) would have after the commits.
+	Preview(from, to string, txns []uint64) (map[string]string, error)
+	// WrittenKeys returns the sorted keys in [from, to) that a transaction writes or deletes. It sends no request.
+	WrittenKeys(from, to string, txn uint64) []string
 	// WouldRefuse reports whether the store would certainly refuse one of the transactions, or their order.
 	WouldRefuse(txns []uint64) bool
 }

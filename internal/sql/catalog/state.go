@@ -37,7 +37,7 @@ func (c *Catalog) State(t *Txn) string {
 			fmt.Fprintln(&b, a.keys)
 		}
 		if r := a.rewrite; r != nil {
-			fmt.Fprintln(&b, r.Rows, r.NeedsAllRows)
+			fmt.Fprintln(&b, r.Rows, r.NeedsAllRows, r.RemovedKeys)
 		}
 		if o := a.original; o != nil {
 			fmt.Fprintln(&b, o.Part, o.IsRemovedWithRows, c.recentChanges(o.Table.Name, a.since))

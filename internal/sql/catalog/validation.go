@@ -46,6 +46,10 @@ type Rewrite struct {
 	Conversions []*bind.Expr
 	// NeedsAllRows is set if the table must have no row that the transaction does not write.
 	NeedsAllRows bool
+	// HasRemovedKeys is set if the statement has removed all rows, and a later one may find and store a row
+	// that it has missed. RemovedKeys then has the sorted keys that it has not missed.
+	HasRemovedKeys bool
+	RemovedKeys    []string
 }
 
 // Rewrote records a Rewrite of t.

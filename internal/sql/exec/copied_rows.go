@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
@@ -82,10 +81,7 @@ func (r *Executor) noteCopiedRead(op *engine.Op, got *engine.Result) {
 		if !c.Table.IsRowKey(op.Key) && indexWithEntry(c.Table, op.Key) == nil {
 			continue
 		}
-		// Without this, as on an external store, the transaction's own writes count as missed changes.
-		if r.Simulated != nil {
-			read.OwnKeys = enginehook.Engine.BufferedKeys(r.Simulated, r.Txn.ID, read.From, read.To)
-		}
+		read.OwnKeys = r.writtenKeys(schema.Span{From: read.From, To: read.To})
 		c.ReadSets[0].Reads = append(c.ReadSets[0].Reads, read)
 	}
 }

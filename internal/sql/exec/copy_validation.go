@@ -37,7 +37,7 @@ func hasMissedChange(o *catalog.Original, set *catalog.ReadSet, current []engine
 	latest := latestRows(t, set.Reads)
 	for _, read := range set.Reads {
 		for _, key := range differingKeys(read.Pairs, pairsIn(current, read.From, read.To)) {
-			if _, isOwn := slices.BinarySearch(read.OwnKeys, key); isOwn {
+			if hasKey(read.OwnKeys, key) {
 				continue
 			}
 			index := indexWithEntry(t, key)

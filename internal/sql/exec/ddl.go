@@ -66,9 +66,9 @@ type edit struct {
 	nulledColumns []string
 	// respelledColumns has those of them in which the stored text of a value has changed.
 	respelledColumns []string
-	// ownKeys has the keys of the table that the transaction has written before the statement, if oldRows
+	// ownKeys has the sorted keys of rows that the transaction has written before the statement, if oldRows
 	// is needed.
-	ownKeys map[string]bool
+	ownKeys []string
 	// replacesKey is set if the edit replaces a referenced column, and leaves the check of the children to COMMIT.
 	replacesKey bool
 	// detached is the sequence of a column that the edit creates as an object.

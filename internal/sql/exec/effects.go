@@ -74,6 +74,10 @@ func (d *definer) recordRewrite(e *edit) {
 	removesRows := e.after == nil || e.truncates
 	changesLayout := e.rewrites && e.changesDescriptor()
 	rewrite.NeedsAllRows = removesRows || changesLayout || e.replacesSequence()
+	if removesRows && d.hasStatementSnapshots() && !d.excludesChanges(e.name) {
+		rewrite.HasRemovedKeys = true
+		rewrite.RemovedKeys = d.writtenKeys(rowsOf(e.name))
+	}
 	for c := 0; e.oldRows != nil && c < len(e.after.Columns); c++ {
 		col := &e.after.Columns[c]
 		if conversion := e.converted[col.Name]; conversion != nil {
@@ -151,10 +155,10 @@ func (d *definer) noteRow(e *edit, old, row types.Row) {
 	isUnchecked := d.hasStatementSnapshots() && !d.Txn.Options.Locking
 	if e.rewrites && isUnchecked && !d.excludesChanges(source.Name) {
 		if !e.hasRows {
-			e.ownKeys = d.writtenKeys(source.Name)
+			e.ownKeys = d.writtenKeys(rowsOf(source.Name))
 		}
 		// A row that the transaction has written is checked as part of that write.
-		isShared := func(key string) bool { return !e.ownKeys[key] }
+		isShared := func(key string) bool { return !hasKey(e.ownKeys, key) }
 		if e.ownKeys == nil || slices.ContainsFunc(source.KeysOf(source.RowKey(old)), isShared) {
 			e.oldRows = append(e.oldRows, slices.Clone(old))
 		}
@@ -179,17 +183,6 @@ func (d *definer) noteRow(e *edit, old, row types.Row) {
 			e.respelledColumns = append(e.respelledColumns, col.Name)
 		}
 	}
-}
-
-// writtenKeys returns the keys of a table that the transaction has written, as far as they are known.
-func (d *definer) writtenKeys(table string) map[string]bool {
-	store := d.previewer()
-	if store == nil || !catalog.HasEffect(d.Txn, table, catalog.InsertsRows|catalog.UpdatesRows|catalog.RewritesRows) {
-		return nil
-	}
-	// An empty span needs no read.
-	_, written, _ := store.Preview(table, table, []uint64{d.Txn.ID})
-	return written
 }
 
 // hasSameText reports whether two values of different types are stored alike. A char(n) loses its padding.

@@ -7,6 +7,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/catalog"
+	"conclave/internal/sql/schema"
 )
 
 // previewer returns the source of the data that COMMIT validates. It returns nil if the store offers none.
@@ -18,16 +19,38 @@ func (j *Job) previewer() catalog.Previewer {
 	return store
 }
 
+// writtenKeys returns the sorted keys of a span that the transaction has written, as far as they are known.
+func (j *Job) writtenKeys(span schema.Span) []string {
+	if store := j.previewer(); store != nil {
+		return store.WrittenKeys(span.From, span.To, j.Txn.ID)
+	}
+	return nil
+}
+
+// rowsOf returns the span of the rows of a table.
+func rowsOf(table string) schema.Span { return schema.PrefixSpan(table + "/") }
+
+// hasKey reports whether a key is among some sorted keys.
+func hasKey(sorted []string, key string) bool {
+	_, isFound := slices.BinarySearch(sorted, key)
+	return isFound
+}
+
 // clusterPreviewer implements catalog.Previewer on a simulated cluster. It sends no message.
 type clusterPreviewer struct{ cluster *engine.Cluster }
 
 // Preview implements catalog.Previewer. It fails if a crash hides the data.
-func (p clusterPreviewer) Preview(from, to string, txns []uint64) (map[string]string, map[string]bool, error) {
-	keys, isKnown := enginehook.Engine.Preview(p.cluster, from, to, txns)
+func (p clusterPreviewer) Preview(from, to string, txns []uint64) (map[string]string, error) {
+	values, isKnown := enginehook.Engine.Preview(p.cluster, from, to, txns)
 	if !isKnown {
-		return nil, nil, engine.ErrUnavailable
+		return nil, engine.ErrUnavailable
 	}
-	return keys.Values, keys.Written, nil
+	return values, nil
+}
+
+// WrittenKeys implements catalog.Previewer.
+func (p clusterPreviewer) WrittenKeys(from, to string, txn uint64) []string {
+	return enginehook.Engine.WrittenKeys(p.cluster, txn, from, to)
 }
 
 // WouldRefuse implements catalog.Previewer.

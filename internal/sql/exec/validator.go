@@ -36,8 +36,6 @@ type tableImage struct {
 	pairs []engine.Pair
 	// indexKeys has the index entries and the uniqueness keys.
 	indexKeys map[string]string
-	// written has the keys that the last of the commits writes.
-	written map[string]bool
 }
 
 func idsOf(order []*catalog.Txn) (ids []uint64) {
@@ -65,8 +63,12 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 		}
 		for _, rewrite := range catalog.RewritesOf(last, name) {
 			before, err := v.preview(c, name, earlier)
-			if err != nil || !before.fits(r, rewrite, image.written) {
+			if err != nil {
 				return false, err
+			}
+			written := v.store.WrittenKeys(rowsOf(name).From, rowsOf(name).To, last.ID)
+			if !before.fits(r, rewrite, written) || before.hasSurvivor(rewrite, &image) {
+				return false, nil
 			}
 		}
 		decoded, areValid := image.decode(image.table)
@@ -123,11 +125,11 @@ func (v *validator) CheckChildren(c *catalog.Catalog, name string, order []*cata
 
 func (v *validator) preview(c *catalog.Catalog, name string, order []*catalog.Txn) (tableImage, error) {
 	// Of the characters that follow a table's name in its keys, @ is the greatest.
-	values, written, err := v.store.Preview(name, schema.PrefixEnd(name+"@"), idsOf(order))
+	values, err := v.store.Preview(name, schema.PrefixEnd(name+"@"), idsOf(order))
 	if err != nil {
 		return tableImage{}, catalog.PreviewError("the rows of "+catalog.FormatStored(c, name), err)
 	}
-	image := tableImage{indexKeys: map[string]string{}, written: written}
+	image := tableImage{indexKeys: map[string]string{}}
 	if t := schema.Described(name, values[name]); t.IsTable() {
 		image.table = t
 	}
@@ -166,10 +168,10 @@ func (image *tableImage) decode(t *schema.Table) (rows []types.Row, areValid boo
 	return rows, true
 }
 
-// fits reports whether the table has the rows that a rewrite expects. written has the keys that the
+// fits reports whether the table has the rows that a rewrite expects. written has the sorted keys that the
 // transaction of the rewrite writes.
-func (image *tableImage) fits(r *Executor, rewrite *catalog.Rewrite, written map[string]bool) bool {
-	isMissed := func(p engine.Pair) bool { return !written[p.Key] }
+func (image *tableImage) fits(r *Executor, rewrite *catalog.Rewrite, written []string) bool {
+	isMissed := func(p engine.Pair) bool { return !hasKey(written, p.Key) }
 	if image.table == nil || (rewrite.NeedsAllRows && slices.ContainsFunc(image.pairs, isMissed)) {
 		return false
 	}
@@ -185,6 +187,15 @@ func (image *tableImage) fits(r *Executor, rewrite *catalog.Rewrite, written map
 		}
 	}
 	return len(expected) == 0
+}
+
+// hasSurvivor reports whether the table has a row that a removal of all rows has missed, and that is still
+// there after the commit.
+func (image *tableImage) hasSurvivor(removal *catalog.Rewrite, after *tableImage) bool {
+	return removal.HasRemovedKeys && slices.ContainsFunc(image.pairs, func(p engine.Pair) bool {
+		_, remains := slices.BinarySearchFunc(after.pairs, p.Key, compareKey)
+		return remains && !hasKey(removal.RemovedKeys, p.Key)
+	})
 }
 
 // hasSameValues reports whether the rows, as decoded with an older schema, have lost nothing. An INT column

@@ -5,56 +5,59 @@ import (
 	"slices"
 
 	"conclave-stores/driver"
-	"conclave/engine"
 )
 
 // If a schema change overlaps another transaction of this run, the SQL layer validates the tables as a COMMIT
-// would leave them. It finds the two methods of this file by a type assertion.
+// would leave them. It finds the exported methods of this file by a type assertion.
 
 // Preview returns the values that the keys in [from, to) would have if the given transactions committed in
-// that order, and all keys that the last transaction writes or deletes. It reads the committed keys in a
-// transaction that has no ID and is not in the history. An empty span sends no request.
-func (s *Server) Preview(from, to string, txns []uint64) (
-	values map[string]string, written map[string]bool, err error,
-) {
+// that order. It reads the committed keys in a transaction that has no ID and is not in the history.
+func (s *Server) Preview(from, to string, txns []uint64) (map[string]string, error) {
 	span := driver.Query{From: from, To: to, Range: true}
-	isEmpty := to != "" && to <= from
 	var rows []driver.Row
-	if !isEmpty {
-		err = s.interruptible(func(ctx context.Context) (err error) {
-			rows, err = s.readUnrecorded(ctx, s.session, span)
-			return err
-		})
-	}
+	err := s.interruptible(func(ctx context.Context) (err error) {
+		rows, err = s.readUnrecorded(ctx, s.session, span)
+		return err
+	})
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	values = map[string]string{}
+	values := map[string]string{}
 	for _, row := range rows {
 		values[row.Key] = row.Value
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	for _, id := range txns {
-		t := s.txns[id]
-		if t == nil {
-			return nil, nil, driver.Errorf(engine.ErrNoSuchTxn, "there is no transaction T%d in this run.", id)
-		}
-		written = map[string]bool{}
-		// ROLLBACK TO has removed the writes that it undid from the steps.
-		for _, step := range t.steps {
-			if !step.writes {
-				continue
-			}
-			written[step.From] = true
-			if step.value == nil {
-				delete(values, step.From)
-			} else if !isEmpty && span.Covers(step.From) {
-				values[step.From] = *step.value
+		for _, write := range s.writesIn(span, id) {
+			if write.value == nil {
+				delete(values, write.From)
+			} else {
+				values[write.From] = *write.value
 			}
 		}
 	}
-	return values, written, nil
+	return values, nil
+}
+
+// WrittenKeys returns the sorted keys in [from, to) that a transaction writes or deletes. It sends no request.
+func (s *Server) WrittenKeys(from, to string, txn uint64) (keys []string) {
+	for _, write := range s.writesIn(driver.Query{From: from, To: to, Range: true}, txn) {
+		keys = append(keys, write.From)
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+// writesIn returns the writes of a transaction to a span, in order, without those that ROLLBACK TO has undone.
+func (s *Server) writesIn(span driver.Query, id uint64) (writes []step) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	t := s.txns[id]
+	for i := 0; t != nil && i < len(t.steps); i++ {
+		if t.steps[i].writes && span.Covers(t.steps[i].From) {
+			writes = append(writes, t.steps[i])
+		}
+	}
+	return writes
 }
 
 // lateChecker is a driver.Txn whose conflicts are not detected before Commit, as on etcd.
