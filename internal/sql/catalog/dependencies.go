@@ -109,17 +109,23 @@ func (all descriptors) checkWith(t *Txn) error {
 	return nil
 }
 
-// dependency is the use of an enum or a sequence by a table. key is its stored name.
+// dependency is the use of an enum or a sequence by a table, or of a column by the sequence that it owns. key
+// identifies what is used.
 type dependency struct {
 	user            *schema.Table
 	noun, name, key string
 }
 
-// broken returns the uses of enums that are gone or have other labels, and of sequences that are gone.
+// broken returns the uses of enums that are gone or have other labels, and of sequences and owners that are gone.
 func (all descriptors) broken() (list []dependency) {
 	sequences := all.sequenceNames()
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		t := all[name]
+		if t.Is(parse.ClassSequence) && t.Owner.Table != "" {
+			if owner := all[t.Owner.Table]; !owner.IsTable() || owner.Column(t.Owner.Column) < 0 {
+				list = append(list, dependency{t, "column", schema.FormatName(t.Owner.Column), "owner of " + name})
+			}
+		}
 		if !t.IsTable() {
 			continue
 		}
