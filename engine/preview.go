@@ -10,7 +10,8 @@ func (hooks) Preview(c *Cluster, from, to string, txns []uint64) (map[string]str
 	return clientsOf(c).Preview(base.Span{Lo: from, Hi: to}, txns)
 }
 
-// WrittenKeys returns the sorted keys in [from, to) that an open or a prepared transaction writes or deletes.
+// WrittenKeys returns the sorted keys in [from, to) that an open or a prepared transaction writes
+// or deletes.
 func (hooks) WrittenKeys(c *Cluster, txn uint64, from, to string) []string {
 	defer lock(c).Unlock()
 	return clientsOf(c).WrittenKeys(base.TxnID(txn), base.Span{Lo: from, Hi: to})

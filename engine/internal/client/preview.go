@@ -33,10 +33,12 @@ func (c *Clients) writesOf(id base.TxnID) (writes []base.Write, isKnown bool) {
 	return writes, true
 }
 
-// WrittenKeys returns the sorted keys in a span that an open or a prepared transaction writes or deletes.
+// WrittenKeys returns the sorted keys in a span that an open or a prepared transaction writes or
+// deletes.
 func (c *Clients) WrittenKeys(id base.TxnID, span base.Span) (keys []string) {
 	if t := c.findOpen(id); t != nil && t.coord != nil && t.coord.Phase == txn.Active {
-		return t.coord.BufferedKeys(span) // its cost does not grow with the writes outside the span
+		// Unlike writesOf, this does not visit the writes outside the span.
+		return t.coord.BufferedKeys(span)
 	}
 	writes, _ := c.writesOf(id)
 	for _, w := range writes {
