@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 
 	"conclave/engine/internal/base"
@@ -17,8 +18,19 @@ import (
 
 // This file has the API of a cluster with a data folder (Options.Dir; docs/reference/storage.md).
 
+// supportsFolders is false in a browser, which can neither lock nor sync a folder. As it is a
+// constant, the linker leaves the code for folders out of the web page.
+const supportsFolders = runtime.GOOS != "js"
+
+func noFoldersError() error {
+	return view.Errorf(view.ErrUnavailable, "a browser cannot have a data folder or a backup.")
+}
+
 // open starts the cluster in o.Dir, or creates one there.
 func open(o Options, fs vfs.System) (*Cluster, error) {
+	if !supportsFolders {
+		return nil, noFoldersError()
+	}
 	if err := checkStoredSource(o.Settings.Timestamps); err != nil {
 		return nil, err
 	}
@@ -128,6 +140,9 @@ func (c *Cluster) backup(dir string, fs vfs.System) error {
 	if dir == "" {
 		return clienterr.Limitf("a backup needs the name of a folder.")
 	}
+	if !supportsFolders {
+		return noFoldersError()
+	}
 	lock(c)
 	if err := checkStoredSource(TimestampSource(stateOf(c).settings.Timestamps)); err != nil {
 		stateOf(c).mu.Unlock()
@@ -143,7 +158,7 @@ func (c *Cluster) backup(dir string, fs vfs.System) error {
 // stored data.
 func (hooks) Recreate(c *Cluster, o Options) (*Cluster, error) {
 	o.Dir = ""
-	if stateOf(c).dir == nil {
+	if !supportsFolders || stateOf(c).dir == nil {
 		return New(o)
 	}
 	defer lock(c).Unlock()
