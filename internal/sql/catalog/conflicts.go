@@ -289,6 +289,8 @@ func (c *Catalog) conflictError(a *access) error {
 	format := "another transaction changed %s, or referenced it, while this one was changing the table."
 	switch {
 	case c.overlapsValidation(a):
+	case a.kind == rowWrite && !a.table.IsTable():
+		format = "another transaction dropped or altered %s while this one was using it."
 	case a.kind == rowWrite:
 		format = "another transaction dropped, altered or locked %s while this one was writing its rows."
 	case a.change.Effects == ReferencesRows || a.change.Effects == ReferencesKey:

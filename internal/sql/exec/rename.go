@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"strings"
+
 	"slices"
 	"strconv"
 
@@ -49,10 +51,10 @@ func (d *definer) renameTable(e *edit, name parse.Name) *sqlerr.Error {
 func (d *definer) claimName(name parse.Name) {
 	d.Name = name.Is
 	d.lockTable(name.Is, engine.Exclusive)
-	if d.object(name.Is) != nil {
-		d.fail(sqlerr.New(sqlerr.DuplicateTable, "table %s already exists",
+	if other := d.object(name.Is); other != nil {
+		d.fail(sqlerr.New(sqlerr.DuplicateTable, "%s %s already exists", other.Noun(),
 			d.names().format(name.Is)).At(name.Pos).
-			Advise("Choose another name, or DROP TABLE it first."))
+			Advise("Choose another name, or DROP %s it first.", strings.ToUpper(other.Noun())))
 	} else if d.isKeyTaken {
 		d.failOccupied(name.Is, name.Is)
 	}
