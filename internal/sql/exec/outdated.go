@@ -132,6 +132,17 @@ func (r *Executor) failInvalidRow(t *schema.Table, key string) {
 	r.fail(invalidRow(t, key))
 }
 
+// checkRewrittenRows precedes the report of a missing parent. A schema change that only stores the children anew
+// may have read one that another transaction has since removed or changed, together with its parent.
+func (task *referenceTask) checkRewrittenRows(r *Executor) {
+	if r.ddl == nil || !r.hasStatementSnapshots() || !r.ddl.preserves(task.child, task.fk) {
+		return
+	}
+	if old := r.ddl.find(task.child.Name).source(); !catalog.HasSameText(r.Catalog, old.Name, nil, r.since) {
+		r.outdated = old
+	}
+}
+
 // newerSchema returns the schema that has replaced t while the statement ran, if its reads can see that.
 func (r *Executor) newerSchema(t *schema.Table) (now *schema.Table, isNewer bool) {
 	if !r.hasStatementSnapshots() || r.Txn.Options.AsOf != 0 {

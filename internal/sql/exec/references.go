@@ -353,6 +353,7 @@ func (task *referenceTask) checkParents(r *Executor) {
 				rowChange{table: t, before: slices.Clone(row), wasParent: c.wasParent})
 		case task.isWaiting:
 			r.checkSchema(t, index, allColumns, noSlots)
+			task.checkRewrittenRows(r)
 			task.failWithoutParent(r, row, c.n)
 			return
 		default:
