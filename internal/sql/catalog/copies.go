@@ -12,7 +12,8 @@ import (
 // In conclave's dialect no writer waits for LOCK TABLE. Under READ COMMITTED the holder need not conflict
 // with writers, because each of its statements sees their rows. That is not enough for a migration that
 // copies data in one statement and removes the original in another: it would lose what a writer commits
-// in between. If there has been a writer, COMMIT therefore validates the reads of the copy.
+// in between. Two-phase locking at the level SNAPSHOT has the same gap, for rows that are inserted.
+// If there has been a writer, COMMIT therefore validates the reads of the copy.
 
 // Copy is the reads of some columns of a table by statements that store what they read.
 type Copy struct {

@@ -40,7 +40,7 @@ func (c *Catalog) State(t *Txn) string {
 			fmt.Fprintln(&b, r.Rows, r.NeedsAllRows, r.RemovedKeys)
 		}
 		if o := a.original; o != nil {
-			fmt.Fprintln(&b, o.Part, o.IsRemovedWithRows, c.recentChanges(o.Table.Name, a.since))
+			fmt.Fprintln(&b, o.Part, o.IsRemovedWithRows)
 			for _, set := range o.ReadSets {
 				fmt.Fprintln(&b, set.Reads)
 			}

@@ -11,20 +11,22 @@ import (
 	"conclave/internal/sql/schema"
 )
 
-// copiesUnlockedRows reports whether the statement stores what it reads of t, under a LOCK TABLE that does not
-// keep t from changing afterwards (catalog/copies.go).
-func (r *Executor) copiesUnlockedRows(t *schema.Table) bool {
-	st := r.Statement
-	if st == nil || r.Env.Postgres || !r.Txn.IsReadCommitted() {
-		return false
-	}
+// copiesUnlockedRows reports whether the statement stores what a scan reads, under locks that do not keep
+// those rows from changing afterwards (catalog/copies.go).
+func (r *Executor) copiesUnlockedRows(n *plan.Scan) bool {
+	st, o := r.Statement, &r.Txn.Options
 	// Under two-phase locking with SERIALIZABLE, the store refuses a scan that has missed a row.
-	if r.Txn.Options.Isolation == engine.Serializable {
+	if st == nil || !r.Txn.IsReadCommitted() || o.Isolation == engine.Serializable || r.isAutocommit() {
 		return false
 	}
-	onlyDeletesRows := st.Kind == parse.Delete && t.Name == r.target
+	onlyDeletesRows := st.Kind == parse.Delete && n.Table.Name == r.target
 	storesValues := st.Kind == parse.CreateTable || (st.Writes() && !onlyDeletesRows)
-	return storesValues && catalog.HasUncheckedClaim(r.Txn, t.Name)
+	if !storesValues {
+		return false
+	}
+	// At this level, the other modes refuse the removal of a row that is newer than the snapshot.
+	mayMissPhantom := o.Isolation == engine.Snapshot && !n.IsPointLookup()
+	return mayMissPhantom || (!r.Env.Postgres && catalog.HasUncheckedClaim(r.Txn, n.Table.Name))
 }
 
 // copying is what a statement has read of the tables for which copiesUnlockedRows holds.
@@ -52,12 +54,22 @@ func (r *Executor) noteCopiedScan(n *plan.Scan) {
 	c := r.copying.copies[at]
 	for i := range n.Table.Columns {
 		isUsed := r.plan.Unused(bind.Range{Lo: n.Lo + i, Hi: n.Lo + i + 1}) == 0
-		if isUsed && !slices.Contains(c.Columns, i) {
+		if isUsed && !r.assignsOnly(n.Table, i) && !slices.Contains(c.Columns, i) {
 			c.Columns = append(c.Columns, i)
 		}
 	}
 	terms := slices.DeleteFunc(slices.Clone(n.Filter), func(e *bind.Expr) bool { return !isFunctionOfRow(e, n.Range) })
 	c.ReadSets[0].Filters = append(c.ReadSets[0].Filters, r.newPredicate(n.Relation, terms))
+}
+
+// assignsOnly reports whether the statement writes nothing but one column of t. What it reads of that column
+// then has no copy, as in UPDATE t SET v = v + 1.
+func (r *Executor) assignsOnly(t *schema.Table, column int) bool {
+	if r.Statement.Kind != parse.Update || r.plan.Effects != nil {
+		return false
+	}
+	update := r.plan.Query.From.Write
+	return update.Table == t && slices.Equal(update.Columns, []int{column})
 }
 
 // noteCopiedRead notes the result of an operation, if that has read rows or index entries of a copied table.

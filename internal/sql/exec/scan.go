@@ -53,7 +53,7 @@ func (r *Executor) openScan(n *plan.Scan) *scan {
 	}
 	s.Scan, s.reader.table, s.reader.index = n, n.Table, n.Index
 	s.reader.slots = n.Range
-	if r.copiesUnlockedRows(n.Table) {
+	if r.copiesUnlockedRows(n) {
 		r.noteCopiedScan(n)
 	}
 	if st := r.Statement; st != nil && st.Kind == parse.Select && !st.HasLocks && !st.Writes() {
