@@ -55,8 +55,8 @@ type chain struct {
 	stopped    bool       // Follow must not continue: it is being cancelled, or its client is gone
 	doneAt     int64
 
-	// isDrawing is set while a side transaction advances a sequence, and so may wait for a lock.
-	isDrawing bool
+	// awaitsSideTxn is set while a side transaction of SQL is in flight, which may wait for a lock or an intent.
+	awaitsSideTxn bool
 }
 
 // run runs the program until it finishes or blocks. It uses the session's open transaction, or an
@@ -203,9 +203,9 @@ func (ch *chain) submitInSideTxn(op engine.Op) {
 	if !ch.isRecording() {
 		o = sqlexec.SideTxn(&op, o.Node, ch.sessions.catalog)
 	}
-	if o.Pessimistic && ch.sessions.cluster != nil {
-		ch.isDrawing = true
-		ch.sessions.clients.numDrawing++
+	if !ch.isRecording() && ch.sessions.cluster != nil {
+		ch.awaitsSideTxn = true
+		ch.sessions.clients.numInSideTxn++
 	}
 	if ch.sessions.external != nil {
 		ch.sessions.external.Use(ch.client.Name)
@@ -264,9 +264,9 @@ func (ch *chain) advance() {
 		if !ch.ticket.Take(got) {
 			return
 		}
-		if ch.isDrawing {
-			ch.isDrawing = false
-			ch.sessions.clients.numDrawing--
+		if ch.awaitsSideTxn {
+			ch.awaitsSideTxn = false
+			ch.sessions.clients.numInSideTxn--
 		}
 		// Only the model checker needs the digest.
 		if r := &got.Result; ch.hasBlocked && ch.loop.Stage == retry.Working {

@@ -57,12 +57,12 @@ type clientSet struct {
 	numChecked   int  // the statements of transactions so far, up to maxChecked
 
 	hasUsedAdvisoryLocks bool
-	// numDrawing counts the statements whose operation in flight advances a sequence.
-	numDrawing int
+	// numInSideTxn counts the statements whose operation in flight runs in a side transaction of SQL.
+	numInSideTxn int
 }
 
 // mayHideDeadlock reports whether sessions can wait for each other in a way that the engine does not see.
-func (c *clientSet) mayHideDeadlock() bool { return c.hasUsedAdvisoryLocks || c.numDrawing > 0 }
+func (c *clientSet) mayHideDeadlock() bool { return c.hasUsedAdvisoryLocks || c.numInSideTxn > 0 }
 
 // wait is a blocked statement. Its ticket is the future for the result.
 type wait struct {

@@ -167,8 +167,9 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 	// The journal keeps the error of an IMPORT for replays, so this changes a copy.
 	err := *r.Error
 	r.Error = &err
+	needsNewTxn := err.Code == errcode.Conflict || err.Code == errcode.Deadlock
 	// The advice below replaces one that only says to try again.
-	if err.Code == errcode.Locked || err.Code == errcode.Conflict || err.Advice == retryCanWork {
+	if err.Code == errcode.Locked || needsNewTxn || err.Advice == retryCanWork {
 		dropAdvice(&err)
 	}
 	// The parser's messages have no full stop.
@@ -183,7 +184,7 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 	choices := "retry it, or ROLLBACK"
 	if err.Code == errcode.ReadOnly {
 		choices = "ROLLBACK, and retry it outside"
-	} else if err.Code == errcode.Conflict {
+	} else if needsNewTxn {
 		choices = "ROLLBACK, then BEGIN again and retry"
 	} else if plan.IsImpossible() {
 		choices = "ROLLBACK ends it"

@@ -9,7 +9,7 @@ import (
 )
 
 // sessionDeadlockVictim returns the statement that has closed a cycle through an advisory lock of session
-// scope or the draw from a sequence, or nil.
+// scope or a side transaction, such as the draw from a sequence, or nil.
 func sessionDeadlockVictim(s *Sessions) *wait {
 	if len(s.waiting) < 2 || !s.clients.mayHideDeadlock() {
 		return nil
@@ -20,7 +20,7 @@ func sessionDeadlockVictim(s *Sessions) *wait {
 			blocked = append(blocked, w)
 		}
 	}
-	isHidden := func(w *wait) bool { return w.ticket.(*chain).isDrawing || w.client.conn.Advisory.Holders() != nil }
+	isHidden := func(w *wait) bool { return w.ticket.(*chain).awaitsSideTxn || w.client.conn.Advisory.Holders() != nil }
 	if !slices.ContainsFunc(blocked, isHidden) {
 		return nil
 	}
@@ -30,7 +30,7 @@ func sessionDeadlockVictim(s *Sessions) *wait {
 	waiters := make([]advisory.Waiter, len(blocked))
 	for i, w := range blocked {
 		waiters[i] = advisory.Waiter{Locks: &w.client.conn.Advisory, Txn: w.ticket.Txn().ID(),
-			Wait: *w.waitsFor(), IsInSideTxn: w.ticket.(*chain).isDrawing}
+			Wait: *w.waitsFor(), IsInSideTxn: w.ticket.(*chain).awaitsSideTxn}
 	}
 	if i := advisory.FindVictim(waiters); i >= 0 {
 		return blocked[i]

@@ -71,5 +71,6 @@ func (w *Waiter) blocksWithHolder(other *Waiter) bool {
 
 // ErrDeadlock returns the error of a victim.
 func ErrDeadlock() error {
-	return view.Errorf(engine.ErrDeadlock, "sessions wait for each other's advisory locks, table locks or sequences.")
+	return view.Errorf(engine.ErrDeadlock,
+		"sessions wait for each other's advisory locks, table locks, sequences or child rows.")
 }
